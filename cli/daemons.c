@@ -40,8 +40,8 @@ const char *daemon_agent_type(enum daemon_agent agent)
 
 int daemon_list_local(enum daemon_agent agent, struct local_daemons *ret_daemons)
 {
-	const struct daemon_kind kind = {.prefix = daemon_agents[agent].file_prefix,
-					 .suffix = daemon_agents[agent].file_suffix};
+	const struct daemon_kind kind = {.file_prefix = daemon_agents[agent].file_prefix,
+					 .file_suffix = daemon_agents[agent].file_suffix};
 
 	return lookup_all_daemons(&kind, ret_daemons);
 }
@@ -199,19 +199,19 @@ void daemon_reports_add(struct daemon_reports *reports, const struct state_resou
 		const enum daemon_agent agent = daemon_agent_of(instance->agent);
 
 		if (!instance->running || agent == DAEMON_NONE ||
-		    json_object_get(reports->by_id, instance->id))
+		    json_object_get(reports->by_instance_id, instance->id))
 			continue;
-		if (!*reports->node)
-			local_node_name(deadline, reports->node);
-		if (!strcmp(instance->node, reports->node))
-			json_put(reports->by_id, instance->id,
+		if (!*reports->local_node)
+			local_node_name(deadline, reports->local_node);
+		if (!strcmp(instance->node, reports->local_node))
+			json_put(reports->by_instance_id, instance->id,
 				 query_daemon_health(instance, agent));
 	}
 }
 
 void daemon_reports_release(struct daemon_reports *reports)
 {
-	json_release(&reports->by_id);
+	json_release(&reports->by_instance_id);
 }
 
 /* rsync takes node names from corosync.conf, which need not contain any. It also reports node IDs. */

@@ -59,11 +59,11 @@ bool real_server_is_available(const json_t *server);
 
 struct daemon_reports {
 	/* By instance id: the local daemon's status, or a string with the reason why it is unavailable. */
-	json_t *by_id;
-	char node[256]; /* the local node; "" until it is needed */
+	json_t *by_instance_id;
+	char local_node[256]; /* the local node; "" until it is needed */
 };
 
-#define DAEMON_REPORTS_INIT ((struct daemon_reports){.by_id = json_object()})
+#define DAEMON_REPORTS_INIT ((struct daemon_reports){.by_instance_id = json_object()})
 
 /* Queries the resource's daemons on this node, if it has any, unless they are already listed. */
 void daemon_reports_add(struct daemon_reports *reports, const struct state_resource *resource,

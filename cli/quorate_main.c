@@ -10,19 +10,19 @@
 static const struct command mysql_command = {
 	.name = "mysql",
 	.summary = "inspect and repair database replication (quorate-mysql)",
-	.delegate = "quorate-mysql",
+	.delegate_program = "quorate-mysql",
 };
 
 static const struct command rsync_command = {
 	.name = "rsync",
 	.summary = "inspect and control directory replication (quorate-rsync)",
-	.delegate = "quorate-rsync",
+	.delegate_program = "quorate-rsync",
 };
 
 static const struct command ipvs_command = {
 	.name = "ipvs",
 	.summary = "inspect and control load balancers (quorate-ipvs)",
-	.delegate = "quorate-ipvs",
+	.delegate_program = "quorate-ipvs",
 };
 
 static const struct command *const commands[] = {

@@ -11,7 +11,7 @@
 
 const struct param *resolve_alias(const struct agent *agent, const struct param *param)
 {
-	return param->support == PARAM_ALIAS ? params_find(agent, param->instead) : param;
+	return param->support == PARAM_ALIAS ? params_find(agent, param->alias_or_reason) : param;
 }
 
 static const char *const type_names[] = {
@@ -44,8 +44,8 @@ static void describe_unique(const struct agent *agent, const struct param *param
 
 	buf_adds(text, ", unique");
 	for (const struct param *p = agent->params; p->name; p++) {
-		if (p == param || p->support != PARAM_SUPPORTED || !p->unique ||
-		    strcmp(p->unique, param->unique) != 0)
+		if (p == param || p->support != PARAM_SUPPORTED || !p->unique_group ||
+		    strcmp(p->unique_group, param->unique_group) != 0)
 			continue;
 		buf_addf(text, "%s%s", before, p->name);
 		before = " and ";
@@ -61,7 +61,7 @@ void describe_properties(const struct agent *agent, const struct param *param, s
 		buf_addf(text, ", default %s", param->default_value);
 	else
 		buf_adds(text, ", no default");
-	if (param->unique)
+	if (param->unique_group)
 		describe_unique(agent, param, text);
 	if (param->reloadable)
 		buf_adds(text, ", reloadable");
@@ -144,7 +144,7 @@ static void describe_syntax(const struct param *param, struct buf *text)
 
 void describe_deprecation(const struct param *param, struct buf *text)
 {
-	const char *instead = param->instead;
+	const char *instead = param->alias_or_reason;
 
 	if (param->support == PARAM_ALIAS)
 		buf_addf(text, "Deprecated alias of %s.", instead);
@@ -157,7 +157,7 @@ void describe_deprecation(const struct param *param, struct buf *text)
 void describe_longdesc(const struct agent *agent, const struct param *param, struct buf *text)
 {
 	describe_deprecation(param, text);
-	buf_addf(text, " %s ", param->text ?: "");
+	buf_addf(text, " %s ", param->help ?: "");
 	if (param->support == PARAM_SUPPORTED || param->support == PARAM_ALIAS)
 		describe_syntax(resolve_alias(agent, param), text);
 }
@@ -169,6 +169,6 @@ void describe_manual_entry(const struct agent *agent, const struct param *param,
 		describe_longdesc(agent, param, text);
 	} else {
 		describe_deprecation(param, text);
-		buf_addf(text, " %s", param->text ? param->text : "");
+		buf_addf(text, " %s", param->help ? param->help : "");
 	}
 }

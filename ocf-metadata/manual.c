@@ -222,7 +222,7 @@ static void print_crmsh_example(const struct agent *agent, const char *options, 
 	/* In one command, or the primitive would be started before it is a clone. */
 	buf_adds(lines, options ? "crm configure <<END\n" : "crm configure ");
 	buf_addf(lines, "primitive %s ocf:" QUORATE_PROVIDER ":%s \\\n    params %s", name, name,
-		 agent->example);
+		 agent->example_params);
 	print_crmsh_operations(agent, options != NULL, lines);
 	if (options)
 		buf_addf(lines, "clone %s-clone %s meta promotable=true%s%s\nEND\n", name, name,
@@ -236,7 +236,7 @@ static void print_pcs_example(const struct agent *agent, const char *options, st
 	const char *name = agent->name;
 
 	buf_addf(lines, "pcs resource create %s ocf:" QUORATE_PROVIDER ":%s \\\n    %s", name, name,
-		 agent->example);
+		 agent->example_params);
 	if (options && *options)
 		buf_addf(lines,
 			 " \\\n    --disabled\n"
@@ -251,7 +251,7 @@ static void print_pcs_example(const struct agent *agent, const char *options, st
 /* Appends EXAMPLE: pcs and crmsh commands with the table's example parameters. */
 static void print_examples(const struct agent *agent, struct buf *page)
 {
-	const char *options = agent->example_clone;
+	const char *options = agent->example_clone_options;
 	AUTO_BUF struct buf lines = BUF_INIT;
 
 	roff_section(page, "EXAMPLE");
@@ -344,7 +344,7 @@ static void print_parameters(const struct agent *agent, struct buf *page)
 
 		if (p->support != PARAM_SUPPORTED)
 			continue;
-		if (agent->fence)
+		if (agent->fence_ops)
 			fence_format_option(p, option);
 		buf_addf(&remark, "%s%s(", option, *option ? " " : "");
 		describe_properties(agent, p, &remark);
@@ -367,7 +367,7 @@ static void print_resource_agent_page(const struct agent *agent, struct buf *pag
 	roff_usage(page, "", agent->name, " --help");
 
 	roff_section(page, "DESCRIPTION");
-	roff_paragraph(page, agent->text);
+	roff_paragraph(page, agent->help);
 	buf_addf(&text,
 		 "%s is an OCF 1.1 resource agent. Pacemaker passes the action as an argument and "
 		 "the parameters in the environment. When you run the agent manually, you can also "
@@ -439,19 +439,19 @@ static void print_fence_examples(const struct agent *agent, struct buf *page)
 	buf_addf(&lines,
 		 "pcs stonith create fence %s \\\n    %s \\\n"
 		 "    pcmk_host_map=\"n1:web-1;n2:web-2\"\n",
-		 agent->name, agent->example);
+		 agent->name, agent->example_params);
 	roff_example(page, lines.data);
 	buf_clear(&lines);
 	buf_addf(&lines,
 		 "crm configure primitive fence stonith:%s \\\n    params %s \\\n"
 		 "    pcmk_host_map=\"n1:web-1;n2:web-2\" \\\n"
 		 "    op monitor interval=60s timeout=20s\n",
-		 agent->name, agent->example);
+		 agent->name, agent->example_params);
 	roff_example(page, lines.data);
 	roff_paragraph(page, "Query the power state of a node manually:");
 	buf_clear(&lines);
-	buf_addf(&lines, "printf '%%s\\n' action=status plug=web-1 %s | %s\n", agent->example,
-		 agent->name);
+	buf_addf(&lines, "printf '%%s\\n' action=status plug=web-1 %s | %s\n",
+		 agent->example_params, agent->name);
 	roff_example(page, lines.data);
 }
 
@@ -465,7 +465,7 @@ static void print_fence_agent_page(const struct agent *agent, struct buf *page)
 	roff_usage(page, "", agent->name, " -o action [option ...]");
 
 	roff_section(page, "DESCRIPTION");
-	roff_paragraph(page, agent->text);
+	roff_paragraph(page, agent->help);
 	roff_paragraph(
 		page,
 		"Without options, the agent reads NAME=VALUE lines from standard input, which "
@@ -477,7 +477,7 @@ static void print_fence_agent_page(const struct agent *agent, struct buf *page)
 	print_parameters(agent, page);
 
 	roff_section(page, "ACTIONS");
-	for (size_t n = 0; (action = fence_action_name(agent->fence, n)); n++)
+	for (size_t n = 0; (action = fence_action_name(agent->fence_ops, n)); n++)
 		roff_entry(page, action, "", find_action_text(fence_action_texts, action));
 	print_fence_examples(agent, page);
 
@@ -498,7 +498,7 @@ static void print_fence_agent_page(const struct agent *agent, struct buf *page)
 
 int manual_render(const struct agent *agent, struct buf *page)
 {
-	if (agent->fence)
+	if (agent->fence_ops)
 		print_fence_agent_page(agent, page);
 	else
 		print_resource_agent_page(agent, page);

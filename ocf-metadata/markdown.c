@@ -55,7 +55,7 @@ static void print_parameter(const struct agent *agent, const struct param *param
 	buf_addf(page, "\n### %s\n", param->name);
 	buf_adds(&text, "Type: ");
 	describe_properties(agent, param, &text);
-	if (agent->fence) {
+	if (agent->fence_ops) {
 		fence_format_option(param, option);
 		buf_addf(&text, ". Command line: %s", option);
 	}
@@ -85,8 +85,8 @@ static void print_actions(const struct agent *agent, struct buf *page)
 	const char *action;
 
 	buf_adds(page, "\n## Actions\n\n");
-	if (agent->fence) {
-		for (size_t n = 0; (action = fence_action_name(agent->fence, n)); n++)
+	if (agent->fence_ops) {
+		for (size_t n = 0; (action = fence_action_name(agent->fence_ops, n)); n++)
 			buf_addf(page, "- `%s`\n", action);
 		return;
 	}
@@ -101,20 +101,20 @@ static void print_actions(const struct agent *agent, struct buf *page)
 static void print_variant(const struct agent *common, const struct agent *variant, struct buf *page)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	const char *shared = strstr(common->text, "\n\n");
-	const char *found = shared ? strstr(variant->text, shared) : NULL;
+	const char *shared = strstr(common->help, "\n\n");
+	const char *found = shared ? strstr(variant->help, shared) : NULL;
 	const char *separator = "\n\nParameters that it lacks: ";
 
 	/* Its description is an introduction, the shared paragraphs, and then its own. */
 	buf_addf(&text, "For %s. %s", variant->brief,
-		 found ? found + strlen(shared) : variant->text);
+		 found ? found + strlen(shared) : variant->help);
 	for (const struct param *p = variant->params; p->name; p++) {
 		const struct param *general = params_find(common, p->name);
 
 		if (p->required)
 			buf_addf(&text, "\n\n%s is required.", p->name);
-		if (!general || p->text != general->text)
-			buf_addf(&text, "\n\n%s: %s", p->name, p->text);
+		if (!general || p->help != general->help)
+			buf_addf(&text, "\n\n%s: %s", p->name, p->help);
 	}
 	for (const struct param *p = common->params; p->name; p++) {
 		if (params_find(variant, p->name))
@@ -131,9 +131,9 @@ int markdown_render(const struct agent *agent, struct buf *page)
 	struct agent_variant variant;
 
 	buf_addf(page, "<!-- " GENERATED_NOTICE " -->\n\n# %s%s\n",
-		 agent->fence ? "" : "ocf:" QUORATE_PROVIDER ":", agent->name);
-	markdown_paragraphs(page, agent->text);
-	if (agent->variant)
+		 agent->fence_ops ? "" : "ocf:" QUORATE_PROVIDER ":", agent->name);
+	markdown_paragraphs(page, agent->help);
+	if (agent->get_variant)
 		markdown_paragraphs(page,
 				    "Each provider's agent is this program under another name. "
 				    "The sections after the actions describe the differences.");
@@ -143,7 +143,7 @@ int markdown_render(const struct agent *agent, struct buf *page)
 			print_parameter(agent, p, page);
 	print_deprecated_parameters(agent, page);
 	print_actions(agent, page);
-	for (size_t n = 0; agent->variant && agent->variant(n, &variant); n++)
+	for (size_t n = 0; agent->get_variant && agent->get_variant(n, &variant); n++)
 		print_variant(agent, &variant.agent, page);
 	return buf_error(page);
 }

@@ -72,7 +72,7 @@ static void add_description(struct document *document, xmlNodePtr parent, const 
 	usage_wrap(&lines, text, 0, DOCUMENT_COLUMNS);
 	document->error = document->error ?: buf_error(&lines);
 	add_element(document, parent, name, lines.data,
-		    ATTRIBUTES("lang", document->agent->fence ? NULL : "en"));
+		    ATTRIBUTES("lang", document->agent->fence_ops ? NULL : "en"));
 }
 
 static int serialize(xmlNodePtr root, const char *prolog, struct buf *xml)
@@ -111,7 +111,7 @@ static void add_deprecated(struct document *document, xmlNodePtr parent, const s
 	describe_deprecation(param, &why);
 	if (param->support == PARAM_ALIAS)
 		add_element(document, node, "replaced-with", NULL,
-			    ATTRIBUTES("name", param->instead));
+			    ATTRIBUTES("name", param->alias_or_reason));
 	else
 		add_description(document, node, "desc", why.data);
 }
@@ -129,7 +129,7 @@ static void add_content(struct document *document, xmlNodePtr parent, const stru
 		type = "boolean";
 	else if (target->type == PARAM_CHOICE)
 		type = "select";
-	else if (target->type == PARAM_DURATION && document->agent->fence)
+	else if (target->type == PARAM_DURATION && document->agent->fence_ops)
 		type = "second";
 	node = add_element(document, parent, "content", NULL,
 			   ATTRIBUTES("type", type, "default", default_value));
@@ -142,11 +142,11 @@ static void add_ocf_parameter(struct document *document, xmlNodePtr parent,
 {
 	const struct param *target = resolve_alias(document->agent, param);
 	AUTO_BUF struct buf text = BUF_INIT;
-	xmlNodePtr node = add_element(document, parent, "parameter", NULL,
-				      ATTRIBUTES("name", param->name, "unique-group", param->unique,
-						 "unique", param->unique ? "1" : "0", "required",
-						 param->required ? "1" : "0", "reloadable",
-						 target->reloadable ? "1" : "0"));
+	xmlNodePtr node = add_element(
+		document, parent, "parameter", NULL,
+		ATTRIBUTES("name", param->name, "unique-group", param->unique_group, "unique",
+			   param->unique_group ? "1" : "0", "required", param->required ? "1" : "0",
+			   "reloadable", target->reloadable ? "1" : "0"));
 
 	add_deprecated(document, node, param);
 	describe_longdesc(document->agent, param, &text);
@@ -163,7 +163,7 @@ static void add_resource_agent(struct document *document, xmlNodePtr root)
 
 	add_attributes(document, root, ATTRIBUTES("name", a->name, "version", VERSION_PLACEHOLDER));
 	add_element(document, root, "version", "1.1", NULL);
-	add_description(document, root, "longdesc", a->text);
+	add_description(document, root, "longdesc", a->help);
 	add_description(document, root, "shortdesc", a->brief);
 	list = add_element(document, root, "parameters", NULL, NULL);
 	for (const struct param *p = a->params; p->name; p++)
@@ -180,7 +180,7 @@ static void add_resource_agent(struct document *document, xmlNodePtr root)
 static const char *first_alias(const struct agent *agent, const struct param *param)
 {
 	for (const struct param *p = agent->params; p->name; p++)
-		if (p->support == PARAM_ALIAS && !strcmp(p->instead, param->name))
+		if (p->support == PARAM_ALIAS && !strcmp(p->alias_or_reason, param->name))
 			return p->name;
 	return NULL;
 }
@@ -203,7 +203,7 @@ static void add_fence_parameter(struct document *document, xmlNodePtr parent,
 	/* This format has no longdesc, so shortdesc contains the whole description. */
 	if (target->support == PARAM_SUPPORTED)
 		buf_addf(&words, "%c%s. %s", toupper((unsigned char)*target->brief),
-			 target->brief + 1, target->text);
+			 target->brief + 1, target->help);
 	else
 		describe_deprecation(target, &words);
 	add_element(document, node, "shortdesc", words.data, ATTRIBUTES("lang", "en"));
@@ -225,11 +225,11 @@ static bool next_sorted_variant(const struct agent *agent, const char *name,
 	struct agent_variant variant;
 	bool found = false;
 
-	for (size_t n = 0; agent->variant && agent->variant(n, &variant); n++) {
+	for (size_t n = 0; agent->get_variant && agent->get_variant(n, &variant); n++) {
 		if (compare_fence_names(variant.agent.name, name) <= 0 ||
 		    (found && compare_fence_names(variant.agent.name, ret_next->agent.name) >= 0))
 			continue;
-		found = agent->variant(n, ret_next);
+		found = agent->get_variant(n, ret_next);
 	}
 	return found;
 }
@@ -245,13 +245,13 @@ static void add_fence_agent(struct document *document, xmlNodePtr root)
 	for (const char *name = ""; next_sorted_variant(a, name, &link); name = link.agent.name)
 		add_element(document, root, "symlink", NULL,
 			    ATTRIBUTES("name", link.agent.name, "shortdesc", link.agent.brief));
-	add_description(document, root, "longdesc", a->text);
-	add_element(document, root, "vendor-url", a->url, NULL);
+	add_description(document, root, "longdesc", a->help);
+	add_element(document, root, "vendor-url", a->vendor_url, NULL);
 	list = add_element(document, root, "parameters", NULL, NULL);
 	for (const struct param *p = a->params; p->name; p++)
 		add_fence_parameter(document, list, p);
 	list = add_element(document, root, "actions", NULL, NULL);
-	for (size_t n = 0; (action = fence_action_name(a->fence, n)); n++)
+	for (size_t n = 0; (action = fence_action_name(a->fence_ops, n)); n++)
 		add_element(document, list, "action", NULL,
 			    ATTRIBUTES("name", action, "automatic",
 				       strcmp(action, "on") ? NULL : "0"));
@@ -269,12 +269,12 @@ int metadata_render(const struct agent *agent, struct buf *xml, struct fault *fa
 		return -ENOMEM;
 	}
 	xmlDocSetRootElement(tree, root);
-	if (agent->fence)
+	if (agent->fence_ops)
 		add_fence_agent(&document, root);
 	else
 		add_resource_agent(&document, root);
 	if (!document.error)
-		document.error = serialize(root, agent->fence ? "" : doctype, xml);
+		document.error = serialize(root, agent->fence_ops ? "" : doctype, xml);
 	xmlFreeDoc(tree);
 	return document.error;
 }

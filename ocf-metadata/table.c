@@ -38,11 +38,11 @@ static bool is_valid_name(const char *name, bool allow_hyphens)
 
 static const char *current_param_error(const struct agent *agent, const struct param *p)
 {
-	if (p->instead)
+	if (p->alias_or_reason)
 		return ".instead is only for deprecated parameters";
 	if (!is_phrase(p->brief))
 		return ".brief must be a phrase without a full stop";
-	if (!is_sentence(p->text))
+	if (!is_sentence(p->help))
 		return ".text must consist of complete sentences";
 	if (p->required && p->default_value)
 		return "a required parameter cannot have a default";
@@ -59,7 +59,7 @@ static const char *deprecated_param_error(const struct agent *agent, const struc
 {
 	const struct param *target;
 
-	if (!p->instead || !*p->instead)
+	if (!p->alias_or_reason || !*p->alias_or_reason)
 		return ".instead is missing";
 	if (p->required || p->default_value)
 		return "a deprecated parameter cannot be required or have a default";
@@ -71,10 +71,10 @@ static const char *deprecated_param_error(const struct agent *agent, const struc
 
 static bool short_option_is_taken(const struct agent *agent, const struct param *param)
 {
-	for (const struct param *p = agent->params; param->letter && p != param; p++)
-		if (p->letter == param->letter)
+	for (const struct param *p = agent->params; param->short_option && p != param; p++)
+		if (p->short_option == param->short_option)
 			return true;
-	return param->letter && strchr("hV", param->letter);
+	return param->short_option && strchr("hV", param->short_option);
 }
 
 static int table_check_params(const struct agent *agent, struct fault *fault)
@@ -87,7 +87,7 @@ static int table_check_params(const struct agent *agent, struct fault *fault)
 
 		if (short_option_is_taken(agent, p))
 			why = "duplicate short option";
-		if (!is_valid_name(p->name, agent->fence && p->support == PARAM_ALIAS))
+		if (!is_valid_name(p->name, agent->fence_ops && p->support == PARAM_ALIAS))
 			why = "use only lowercase letters, digits and underscores";
 		if (params_find(agent, p->name) != p)
 			why = "duplicate name";
@@ -186,9 +186,9 @@ static int table_check_example(const struct agent *agent, struct fault *fault)
 	void *config = NULL;
 	int r;
 
-	if (!agent->example)
+	if (!agent->example_params)
 		return table_error(fault, "agent", agent->name, ".example is missing");
-	if (wordexp(agent->example, &words, WRDE_NOCMD | WRDE_UNDEF))
+	if (wordexp(agent->example_params, &words, WRDE_NOCMD | WRDE_UNDEF))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "example: expected NAME=VALUE words");
 	for (char **word = words.we_wordv; *word; word++) {
@@ -216,13 +216,13 @@ int table_check(const struct agent *agent, struct fault *fault)
 	if (!is_phrase(agent->brief))
 		return table_error(fault, "agent", agent->name,
 				   ".brief must be a phrase without a full stop");
-	if (!is_sentence(agent->text))
+	if (!is_sentence(agent->help))
 		return table_error(fault, "agent", agent->name,
 				   ".text must consist of complete sentences");
 	r = table_check_params(agent, fault);
-	if (!r && agent->fence && !agent->url)
+	if (!r && agent->fence_ops && !agent->vendor_url)
 		r = table_error(fault, "agent", agent->name, ".url is missing");
-	if (!r && !agent->fence)
+	if (!r && !agent->fence_ops)
 		r = table_check_actions(agent, fault);
 	if (!r)
 		r = table_check_example(agent, fault);

@@ -52,7 +52,7 @@ struct floatip {
 	struct deadline deadline;
 	char session_file[PATH_MAX];
 	char mac[LINK_ADDRESS_TEXT_MAX];
-	struct cloud_config config;
+	struct cloud_config cloud_config;
 	struct cloud cloud;
 };
 
@@ -88,7 +88,7 @@ static int local_address_add(struct call *call, const struct floatip_config *con
 
 	if (r || !link.index)
 		return r;
-	addr.index = link.index;
+	addr.ifindex = link.index;
 	addr.inet = config->ip;
 	addr.inet.prefix = inet_bits(config->ip.family);
 	addr.flags = config->ip.family == AF_INET6 ? IFA_F_NODAD : 0;
@@ -234,7 +234,7 @@ static const char *floatip_record_get(const struct call *call, const struct floa
 {
 	char key[RECORD_KEY_SIZE];
 
-	return record_get(&call->record, floatip_record_key(config, prefix, key));
+	return record_get(&call->run_record, floatip_record_key(config, prefix, key));
 }
 
 /*
@@ -243,35 +243,38 @@ static const char *floatip_record_get(const struct call *call, const struct floa
  */
 static void floatip_load_ids(struct floatip *f, const struct call *call)
 {
-	struct cloud_config *c = &f->config;
+	struct cloud_config *c = &f->cloud_config;
 
-	if (!record_get(&call->record, "server"))
+	if (!record_get(&call->run_record, "server"))
 		return;
-	c->server = record_get(&call->record, "server");
-	c->mac = record_get(&call->record, "mac");
-	c->network_project = record_get(&call->record, "network_project");
-	c->nic = record_get(&call->record, "nic");
-	c->zone = record_get(&call->record, "zone");
-	c->region = record_get(&call->record, "region");
-	c->network = c->network ?: record_get(&call->record, "network");
-	c->project = c->project ?: record_get(&call->record, "project");
+	c->server_id = record_get(&call->run_record, "server");
+	c->mac = record_get(&call->run_record, "mac");
+	c->network_project = record_get(&call->run_record, "network_project");
+	c->nic = record_get(&call->run_record, "nic");
+	c->zone = record_get(&call->run_record, "zone");
+	c->region = record_get(&call->run_record, "region");
+	c->vpc_network = c->vpc_network ?: record_get(&call->run_record, "network");
+	c->project = c->project ?: record_get(&call->run_record, "project");
 }
 
 static void floatip_save_ids(const struct floatip *f, struct call *call)
 {
 	const struct variables *v = &f->cloud.variables;
 
-	if (*v->network_project && !f->config.network_project)
-		call_store(call, "network_project", v->network_project);
-	if (record_get(&call->record, "server") || !*v->server)
+	if (*v->network_project && !f->cloud_config.network_project)
+		call_store_in_record(call, "network_project", v->network_project);
+	if (record_get(&call->run_record, "server") || !*v->server)
 		return;
-	call_store(call, "mac", f->config.mac && !strcmp(f->config.mac, v->mac) ? v->mac : NULL);
-	call_store(call, "nic", *v->nic ? v->nic : NULL);
-	call_store(call, "zone", *v->zone ? v->zone : NULL);
-	call_store(call, "region", *v->region ? v->region : NULL);
-	call_store(call, "network", *v->network ? v->network : NULL);
-	call_store(call, "project", *v->project && !f->config.project ? v->project : NULL);
-	call_store(call, "server", v->server);
+	call_store_in_record(call, "mac",
+			     f->cloud_config.mac && !strcmp(f->cloud_config.mac, v->mac) ? v->mac :
+											   NULL);
+	call_store_in_record(call, "nic", *v->nic ? v->nic : NULL);
+	call_store_in_record(call, "zone", *v->zone ? v->zone : NULL);
+	call_store_in_record(call, "region", *v->region ? v->region : NULL);
+	call_store_in_record(call, "network", *v->network ? v->network : NULL);
+	call_store_in_record(call, "project",
+			     *v->project && !f->cloud_config.project ? v->project : NULL);
+	call_store_in_record(call, "server", v->server);
 }
 
 static bool action_is_either(const struct call *call, const char *one, const char *other)
@@ -295,17 +298,18 @@ static int floatip_open(struct floatip *f, struct call *call, const struct float
 	int r;
 
 	f->deadline.at = call->deadline.at - DEADLINE_MARGIN_MS * 1000000LL;
-	f->config = floatip_cloud_config(config);
-	if (!config->cloud.nic && !record_get(&call->record, "server"))
-		f->config.mac = local_interface_mac(call, config, f->mac);
+	f->cloud_config = floatip_cloud_config(config);
+	if (!config->cloud.nic && !record_get(&call->run_record, "server"))
+		f->cloud_config.mac = local_interface_mac(call, config, f->mac);
 	floatip_load_ids(f, call);
 	/* A probe or validate-all of a stopped resource does not cache its login. */
-	if ((record_get(&call->record, "role") ||
+	if ((record_get(&call->run_record, "role") ||
 	     !action_is_either(call, "monitor", "validate-all")) &&
 	    floatip_state_file_path(call, "login", f->session_file))
-		f->config.session_file = f->session_file;
-	r = cloud_open(&f->cloud, floatip_provider(config), &f->config, &f->deadline, &call->fault);
-	f->cloud.address = floatip_address_api(config);
+		f->cloud_config.session_file = f->session_file;
+	r = cloud_open(&f->cloud, floatip_provider(config), &f->cloud_config, &f->deadline,
+		       &call->fault);
+	f->cloud.address_api = floatip_address_api(config);
 	address_set_variables(&f->cloud, &config->ip);
 	f->cloud.metadata_retry_ms = floatip_metadata_timeout_ms(call);
 	return r;
@@ -322,17 +326,17 @@ static int floatip_resolve_ids(struct floatip *f, struct call *call,
 	bool known;
 	int r = metadata_resolve_server_ids(&f->cloud, &call->fault);
 
-	if (!f->config.ip_id)
-		f->config.ip_id = floatip_record_get(call, config, RECORD_KEY_IP_ID);
-	known = f->config.ip_id;
+	if (!f->cloud_config.ip_id)
+		f->cloud_config.ip_id = floatip_record_get(call, config, RECORD_KEY_IP_ID);
+	known = f->cloud_config.ip_id;
 	if (!r)
 		r = address_resolve_id(&f->cloud, &call->fault);
 	/* If a probe created a run record, the resource would count as started. */
 	if (!r && !known && *f->cloud.variables.ip_id &&
-	    (!call->probe || record_get(&call->record, "role")))
-		call_store(call, floatip_record_key(config, RECORD_KEY_IP_ID, key),
-			   f->cloud.variables.ip_id);
-	if (!r && record_get(&call->record, "role"))
+	    (!call->probe || record_get(&call->run_record, "role")))
+		call_store_in_record(call, floatip_record_key(config, RECORD_KEY_IP_ID, key),
+				     f->cloud.variables.ip_id);
+	if (!r && record_get(&call->run_record, "role"))
 		floatip_save_ids(f, call);
 	return r;
 }
@@ -345,7 +349,7 @@ static void floatip_save_owner(struct call *call, const struct floatip_config *c
 	if (strcmp(owner, "other") != 0 || !strcmp(call->action, "stop"))
 		unassigned_marker_remove(call, config);
 	(void)snprintf(text, sizeof(text), "%s %lld", owner, clock_sec(CLOCK_MONOTONIC));
-	call_store(call, floatip_record_key(config, RECORD_KEY_OWNER, key), text);
+	call_store_in_record(call, floatip_record_key(config, RECORD_KEY_OWNER, key), text);
 }
 
 static void floatip_load_owner(const struct call *call, const struct floatip_config *config,
@@ -389,8 +393,8 @@ static bool floatip_is_unassigned(const struct call *call, const struct floatip_
 		return true;
 	if (last)
 		return !strncmp(last, "other ", 6);
-	return call->started &&
-	       config != call->started; /* the instance was started with another address */
+	return call->started_config &&
+	       config != call->started_config; /* the instance was started with another address */
 }
 
 /*
@@ -400,7 +404,7 @@ static bool floatip_is_unassigned(const struct call *call, const struct floatip_
 static bool unassigned_marker_applies(const struct call *call, const struct floatip_config *config)
 {
 	return (action_is_either(call, "start", "promote") ||
-		(!strcmp(call->action, "monitor") && !record_get(&call->record, "role"))) &&
+		(!strcmp(call->action, "monitor") && !record_get(&call->run_record, "role"))) &&
 	       unassigned_marker_exists(call, config);
 }
 
@@ -421,7 +425,7 @@ static int floatip_read_owner(struct floatip *f, struct call *call,
 {
 	const bool stopping = action_is_either(call, "stop", "demote");
 	const bool stopped = unassigned_marker_applies(call, config);
-	const struct metadata_query *query = &f->cloud.address->assignment_query;
+	const struct metadata_query *query = &f->cloud.address_api->assignment_query;
 	const struct deadline outer = f->deadline;
 	bool unassigned = stopped || (stopping && floatip_is_unassigned(call, config));
 	int r = open_result;
@@ -463,16 +467,16 @@ static void floatip_query_api(struct floatip *f, struct call *call,
 	const int r = floatip_read_owner(f, call, config, open_result,
 					 health_expects_assigned_here(observed), &owner);
 
-	observed->api = r < 0			    ? HEALTH_API_FAILED :
-			!r && owner == ADDRESS_OURS ? HEALTH_API_ASSIGNED_HERE :
-						      HEALTH_API_NOT_ASSIGNED_HERE;
+	observed->api_result = r < 0			   ? HEALTH_API_FAILED :
+			       !r && owner == ADDRESS_OURS ? HEALTH_API_ASSIGNED_HERE :
+							     HEALTH_API_NOT_ASSIGNED_HERE;
 	if (r)
 		return;
 	/*
 	 * Do not update the time of the last API response, so that each monitor queries the API
 	 * until traffic arrives again.
 	 */
-	if (owner == ADDRESS_OURS && f->cloud.traffic >= TRAFFIC_BROKEN &&
+	if (owner == ADDRESS_OURS && f->cloud.traffic_state >= TRAFFIC_BROKEN &&
 	    observed->was_assigned_here)
 		return;
 	floatip_save_owner(call, config, owner == ADDRESS_OURS ? "ours" : "other");
@@ -484,22 +488,25 @@ static enum role_state floatip_assigned_state(const struct floatip *f, struct ca
 	const struct cloud *cloud = &f->cloud;
 
 	/*
-	 * For start and promote, ROLE_BROKEN makes floatip_activate() run, which waits for the
+	 * For start and promote, ROLE_FAILED makes floatip_activate() run, which waits for the
 	 * assignment, repairs it or fails.
 	 */
 	if (action_is_either(call, "start", "promote"))
-		return cloud->traffic == TRAFFIC_OK && !cloud->address->verify ? ROLE_ACTIVE :
-										 ROLE_BROKEN;
-	if (cloud->traffic < TRAFFIC_BROKEN)
+		return cloud->traffic_state == TRAFFIC_OK &&
+				       !cloud->address_api->verify_assignment ?
+			       ROLE_ACTIVE :
+			       ROLE_FAILED;
+	if (cloud->traffic_state < TRAFFIC_BROKEN)
 		return ROLE_ACTIVE;
 	call->fault = cloud->traffic_problem;
 	/*
 	 * Report "degraded" where a restart would not help: it does not lift a provider's block,
 	 * and a failed update at Azure leaves the previous configuration in effect.
 	 */
-	return cloud->traffic == TRAFFIC_BLOCKED || cloud->address->reports_unapplied_changes ?
+	return cloud->traffic_state == TRAFFIC_BLOCKED ||
+			       cloud->address_api->reports_unapplied_changes ?
 		       ROLE_DEGRADED :
-		       ROLE_BROKEN;
+		       ROLE_FAILED;
 }
 
 static int owner_unknown_error(struct call *call)
@@ -510,7 +517,7 @@ static int owner_unknown_error(struct call *call)
 	 * ocf/exit.h). A probe that reported "active and failed" would cause a stop on each node,
 	 * which fails for the same reason, and Pacemaker would fence them all.
 	 */
-	if (call->probe && !record_get(&call->record, "role"))
+	if (call->probe && !record_get(&call->run_record, "role"))
 		call->fault.kind = FAULT_INSTALLED;
 	return -EIO;
 }
@@ -519,8 +526,8 @@ static int floatip_observe_cloud(struct call *call, const struct floatip_config 
 				 enum role_state *ret_state)
 {
 	AUTO_FLOATIP struct floatip f = {.cloud = {.provider = NULL}};
-	struct health_observation observed = {.grace = config->api_grace,
-					      .metadata = METADATA_UNKNOWN};
+	struct health_observation observed = {.api_grace_ms = config->api_grace_ms,
+					      .metadata_result = METADATA_UNKNOWN};
 	const bool recurring = !strcmp(call->action, "monitor") && !call->probe;
 	int r = floatip_open(&f, call, config);
 
@@ -528,14 +535,14 @@ static int floatip_observe_cloud(struct call *call, const struct floatip_config 
 		return owner_unknown_error(call);
 	floatip_load_owner(call, config, &observed);
 	if (recurring)
-		observed.metadata =
-			address_query_metadata(&f.cloud, &f.cloud.address->assignment_query);
-	if (!recurring || health_needs_api(&observed, config->api_interval))
+		observed.metadata_result =
+			address_query_metadata(&f.cloud, &f.cloud.address_api->assignment_query);
+	if (!recurring || health_needs_api(&observed, config->api_interval_ms))
 		floatip_query_api(&f, call, config, r, &observed);
-	if (r && observed.api == HEALTH_API_FAILED)
+	if (r && observed.api_result == HEALTH_API_FAILED)
 		return owner_unknown_error(call);
 	r = health_state(&observed, ret_state);
-	if (observed.api == HEALTH_API_ASSIGNED_HERE)
+	if (observed.api_result == HEALTH_API_ASSIGNED_HERE)
 		*ret_state = floatip_assigned_state(&f, call);
 	return r == HEALTH_UNKNOWN ? owner_unknown_error(call) : 0;
 }
@@ -543,7 +550,7 @@ static int floatip_observe_cloud(struct call *call, const struct floatip_config 
 /* Returns whether stop leaves the address assigned until another server takes it over. */
 static bool floatip_stays_assigned(const struct floatip_config *config)
 {
-	return config->stop == FLOATIP_STOP_LEAVE_ASSIGNED ||
+	return config->stop_mode == FLOATIP_STOP_LEAVE_ASSIGNED ||
 	       !address_can_release(floatip_address_api(config));
 }
 
@@ -555,7 +562,7 @@ static bool floatip_stays_assigned(const struct floatip_config *config)
 static bool floatip_counts_as_stopped(const struct call *call, const struct floatip_config *config,
 				      bool present)
 {
-	const char *role = record_get(&call->record, "role");
+	const char *role = record_get(&call->run_record, "role");
 
 	return floatip_stays_assigned(config) &&
 	       (action_is_either(call, "stop", "demote") ||
@@ -574,7 +581,7 @@ static bool floatip_can_skip_query(const struct call *call, const struct floatip
 		return true;
 	floatip_load_owner(call, config, &observed);
 	if (!strcmp(call->action, "demote")) /* floatip_halt() follows */
-		return observed.was_assigned_here && record_get(&call->record, "role");
+		return observed.was_assigned_here && record_get(&call->run_record, "role");
 	/* floatip_activate() follows, or floatip_halt() has just rolled it back */
 	return action_is_either(call, "start", "promote") && !observed.was_assigned_here;
 }
@@ -592,7 +599,7 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 		return r;
 	stopped = floatip_counts_as_stopped(call, c, present);
 	if (stopped)
-		*ret_state = interface && present ? ROLE_BROKEN : ROLE_ABSENT;
+		*ret_state = interface && present ? ROLE_FAILED : ROLE_ABSENT;
 	else if (floatip_can_skip_query(call, c))
 		*ret_state = ROLE_ABSENT;
 	else
@@ -604,7 +611,7 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 		return r;
 	(void)inet_host_text(&c->ip, ip);
 	if (*ret_state == ROLE_ABSENT && interface && present) {
-		*ret_state = ROLE_BROKEN;
+		*ret_state = ROLE_FAILED;
 		(void)fault_set(&call->fault, FAULT_GENERIC, 0,
 				"%s is on %s, but the cloud has assigned it elsewhere", ip,
 				interface);
@@ -612,12 +619,12 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 		(void)fault_set(&call->fault, FAULT_GENERIC, 0, "%s is not assigned to this server",
 				ip);
 	} else if (*ret_state == ROLE_ACTIVE && !present) {
-		*ret_state = ROLE_BROKEN;
+		*ret_state = ROLE_FAILED;
 		(void)fault_set(&call->fault, FAULT_GENERIC, 0,
 				"%s is assigned to this server, but not on interface %s", ip,
 				interface);
 	} else if (*ret_state == ROLE_ACTIVE && local_interface_check_up(call, c)) {
-		*ret_state = ROLE_BROKEN;
+		*ret_state = ROLE_FAILED;
 	}
 	return 0;
 }
@@ -639,8 +646,9 @@ static int floatip_activate(struct call *call, const void *config)
 	if (!r) {
 		floatip_save_owner(call, c, "asked");
 		r = address_acquire(&f.cloud, &call->fault);
-		if (r && unassigned && !f.cloud.assigned) {
-			call_store(call, floatip_record_key(c, RECORD_KEY_OWNER, key), before);
+		if (r && unassigned && !f.cloud.assign_request_sent) {
+			call_store_in_record(call, floatip_record_key(c, RECORD_KEY_OWNER, key),
+					     before);
 			unassigned_marker_create(call, c);
 		}
 	}
@@ -679,7 +687,7 @@ static int floatip_halt(struct call *call, const void *config)
 {
 	AUTO_FLOATIP struct floatip f = {.cloud = {.provider = NULL}};
 	const struct floatip_config *c = config;
-	struct health_observation observed = {.metadata = METADATA_UNKNOWN};
+	struct health_observation observed = {.metadata_result = METADATA_UNKNOWN};
 	enum address_owner owner = ADDRESS_OURS;
 	int r = local_address_remove(call, c);
 
@@ -766,17 +774,17 @@ static const struct action floatip_actions[] = {
 const struct agent agent = {
 	.name = "floatip",
 	.brief = "a cloud's floating IP address",
-	.text = "Moves a cloud's floating IP address (reserved IP, elastic IP, flexible IP), private address "
+	.help = "Moves a cloud's floating IP address (reserved IP, elastic IP, flexible IP), private address "
 		"or route to the node where the resource is active, through the provider's API.\n\n"
 		"start succeeds only after the API shows the address on this server. An API failure is "
 		"never reported as \"not running\", and it fails a stop if the address may still be here. "
 		"monitor queries the instance's metadata service if that lists the address, and the API "
 		"once per api_interval.",
-	.example = "provider=digitalocean ip=203.0.113.7 token_file=/etc/quorate/do.token",
+	.example_params = "provider=digitalocean ip=203.0.113.7 token_file=/etc/quorate/do.token",
 	.params = floatip_params,
 	.actions = floatip_actions,
 	.config_size = sizeof(struct floatip_config),
-	.role = &floatip_role_ops,
-	.check = floatip_check_config,
+	.role_ops = &floatip_role_ops,
+	.check_config = floatip_check_config,
 	.check_host = floatip_check_host,
 };

@@ -4,29 +4,30 @@
 
 bool health_needs_api(const struct health_observation *observed, long long interval)
 {
-	if (observed->metadata != METADATA_UNKNOWN &&
-	    (observed->metadata == METADATA_LISTS_IP) != observed->was_assigned_here)
+	if (observed->metadata_result != METADATA_UNKNOWN &&
+	    (observed->metadata_result == METADATA_LISTS_IP) != observed->was_assigned_here)
 		return true;
 	return observed->last_response_age_ms < 0 || observed->last_response_age_ms >= interval;
 }
 
 bool health_expects_assigned_here(const struct health_observation *observed)
 {
-	if (observed->metadata != METADATA_UNKNOWN)
-		return observed->metadata == METADATA_LISTS_IP;
+	if (observed->metadata_result != METADATA_UNKNOWN)
+		return observed->metadata_result == METADATA_LISTS_IP;
 	return observed->was_assigned_here;
 }
 
 int health_state(const struct health_observation *observed, enum role_state *ret_state)
 {
-	if (observed->api == HEALTH_API_NOT_QUERIED)
+	if (observed->api_result == HEALTH_API_NOT_QUERIED)
 		*ret_state = observed->was_assigned_here ? ROLE_ACTIVE : ROLE_ABSENT;
-	else if (observed->api != HEALTH_API_FAILED)
-		*ret_state = observed->api == HEALTH_API_ASSIGNED_HERE ? ROLE_ACTIVE : ROLE_ABSENT;
-	else if (observed->metadata == METADATA_LISTS_IP)
+	else if (observed->api_result != HEALTH_API_FAILED)
+		*ret_state = observed->api_result == HEALTH_API_ASSIGNED_HERE ? ROLE_ACTIVE :
+										ROLE_ABSENT;
+	else if (observed->metadata_result == METADATA_LISTS_IP)
 		*ret_state = ROLE_ACTIVE;
-	else if (observed->grace && observed->last_response_age_ms >= 0 &&
-		 observed->last_response_age_ms <= observed->grace)
+	else if (observed->api_grace_ms && observed->last_response_age_ms >= 0 &&
+		 observed->last_response_age_ms <= observed->api_grace_ms)
 		*ret_state = observed->was_assigned_here ? ROLE_DEGRADED : ROLE_ABSENT;
 	else
 		return HEALTH_UNKNOWN;

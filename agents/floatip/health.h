@@ -17,12 +17,12 @@ enum health_api_result {
 };
 
 struct health_observation {
-	enum metadata_listing metadata;
-	enum health_api_result api;
+	enum metadata_listing metadata_result;
+	enum health_api_result api_result;
 	/* the API last reported the address here, or this node has since requested it */
 	bool was_assigned_here;
 	long long last_response_age_ms; /* of the API; -1 if there was none */
-	long long grace;		/* the api_grace parameter, in milliseconds */
+	long long api_grace_ms;		/* the api_grace parameter, in milliseconds */
 };
 
 /*

@@ -9,19 +9,19 @@
 #define ONE_DAY_MS 86400000
 #define FLOATIP_LABEL_MAX 15 /* the kernel's limit for an address label, in bytes */
 
-#define CONFIG_FIELD(kind, member) FIELD(kind, struct floatip_config, member)
+#define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct floatip_config, member)
 
 #define ALIAS_PARAM(other, current)                                                                \
 	{                                                                                          \
 		.name = (other), .type = PARAM_STRING, .support = PARAM_ALIAS,                     \
-		.instead = (current), .brief = "alias of " current,                                \
-		.text = "Accepted from configurations of other agents.",                           \
+		.alias_or_reason = (current), .brief = "alias of " current,                        \
+		.help = "Accepted from configurations of other agents.",                           \
 	}
 #define IGNORED_PARAM(other, reason)                                                               \
 	{                                                                                          \
 		.name = (other), .type = PARAM_STRING, .support = PARAM_IGNORED,                   \
-		.instead = (reason), .brief = "not needed",                                        \
-		.text = "Accepted from configurations of other agents.",                           \
+		.alias_or_reason = (reason), .brief = "not needed",                                \
+		.help = "Accepted from configurations of other agents.",                           \
 	}
 #define NO_CLI_TOOL_REASON "the agent calls the API directly"
 
@@ -37,15 +37,15 @@ const struct param floatip_params[] = {
 		.choices = floatip_provider_names,
 		.required = true,
 		.brief = "cloud provider",
-		.text = "The provider whose API moves the address.",
+		.help = "The provider whose API moves the address.",
 	},
 	{
 		.name = "ip",
 		CONFIG_FIELD(PARAM_ADDRESS, ip),
-		.unique = "address",
+		.unique_group = "address",
 		.required = true,
 		.brief = "the floating IP address",
-		.text = "A floating (reserved, elastic, flexible) IP address of the account, or an "
+		.help = "A floating (reserved, elastic, flexible) IP address of the account, or an "
 			"internal address (see mode). IPv6 is supported at DigitalOcean, Hetzner, "
 			"Scaleway and Vultr. Except at DigitalOcean, an IPv6 address belongs to a "
 			"network whose ip_id must be set. A prefix length is ignored, except for an "
@@ -56,7 +56,7 @@ const struct param floatip_params[] = {
 		CONFIG_FIELD(PARAM_CHOICE, mode),
 		.choices = floatip_modes,
 		.brief = "kind of address",
-		.text = "floating: a public address.\n\n"
+		.help = "floating: a public address.\n\n"
 			"private: an additional address in the servers' subnet: a secondary private "
 			"address at AWS, an alias range at Google Cloud.\n\n"
 			"route: an address outside all subnets, reached through a route in "
@@ -70,40 +70,40 @@ const struct param floatip_params[] = {
 		.name = "routing_table",
 		CONFIG_FIELD(PARAM_STRING, routing_table),
 		.brief = "AWS route tables",
-		.text = "Comma-separated IDs of the route tables that contain the route.",
+		.help = "Comma-separated IDs of the route tables that contain the route.",
 	},
 	{
 		.name = "route_name",
 		CONFIG_FIELD(PARAM_STRING, route_name),
 		.brief = "name of the Google Cloud route",
-		.text = "The default is derived from the address, for example quorate-10-0-0-7.",
+		.help = "The default is derived from the address, for example quorate-10-0-0-7.",
 	},
 	{
 		.name = "vpc_network",
-		CONFIG_FIELD(PARAM_STRING, cloud.network),
+		CONFIG_FIELD(PARAM_STRING, cloud.vpc_network),
 		.brief = "network of the Google Cloud route",
-		.text = "The name of a VPC network that the server is attached to. The default is the "
+		.help = "The name of a VPC network that the server is attached to. The default is the "
 			"network of its interface. The host project of a shared VPC is detected.",
 	},
 	{
 		.name = "alias_range_name",
 		CONFIG_FIELD(PARAM_STRING, cloud.subnet_range),
 		.brief = "secondary range at Google Cloud",
-		.text = "The name of the subnet's secondary range that contains the alias address. The "
+		.help = "The name of the subnet's secondary range that contains the alias address. The "
 			"default is the primary range.",
 	},
 	{
 		.name = "ip_id",
 		CONFIG_FIELD(PARAM_STRING, cloud.ip_id),
 		.brief = "ID of the address",
-		.text = "The provider's ID for the address, if its API needs one. By default the agent "
+		.help = "The provider's ID for the address, if its API needs one. By default the agent "
 			"searches the account's addresses.",
 	},
 	{
 		.name = "token_file",
 		CONFIG_FIELD(PARAM_SECRET_FILE, cloud.token_file),
 		.brief = "file with the API credentials",
-		.text = "A file owned by root, mode 0600. It contains the API token on its first line; "
+		.help = "A file owned by root, mode 0600. It contains the API token on its first line; "
 			"for AWS, the lines aws_access_key_id=... and aws_secret_access_key=...; for "
 			"OpenStack, an openrc file; for Azure, a service principal; for Google Cloud, "
 			"the JSON key of a service account. Without a file, AWS, Azure and Google Cloud "
@@ -114,20 +114,20 @@ const struct param floatip_params[] = {
 		CONFIG_FIELD(PARAM_STRING, cloud.token),
 		.secret = true,
 		.brief = "the API token itself",
-		.text = "An alternative to token_file, for a value that Pacemaker keeps out of the CIB "
+		.help = "An alternative to token_file, for a value that Pacemaker keeps out of the CIB "
 			"(cibsecret set RESOURCE token ...).",
 	},
 	{
 		.name = "server",
-		CONFIG_FIELD(PARAM_STRING, cloud.server),
+		CONFIG_FIELD(PARAM_STRING, cloud.server_id),
 		.brief = "ID of this node's server",
-		.text = "By default it is read from the metadata service.",
+		.help = "By default it is read from the metadata service.",
 	},
 	{
 		.name = "nic",
 		CONFIG_FIELD(PARAM_STRING, cloud.nic),
 		.brief = "cloud interface that gets the address",
-		.text = "The provider's name for it: a network interface at AWS or Azure, nic0 or nic1 "
+		.help = "The provider's name for it: a network interface at AWS or Azure, nic0 or nic1 "
 			"at Google Cloud, a port at OpenStack, a MAC address at UpCloud. The default is "
 			"the one that the parameter interface names, or else the primary one.",
 	},
@@ -135,7 +135,7 @@ const struct param floatip_params[] = {
 		.name = "private_ip",
 		CONFIG_FIELD(PARAM_STRING, cloud.private_ip),
 		.brief = "private address that the floating IP is translated to",
-		.text = "An address of the network interface at AWS, Azure or OpenStack. The default is "
+		.help = "An address of the network interface at AWS, Azure or OpenStack. The default is "
 			"its primary address. Each private address can have one floating IP, so a "
 			"second resource on the same node needs another private_ip.",
 	},
@@ -143,106 +143,106 @@ const struct param floatip_params[] = {
 		.name = "zone",
 		CONFIG_FIELD(PARAM_STRING, cloud.zone),
 		.brief = "zone",
-		.text = "The zone of the server. By default it is read from the metadata service.",
+		.help = "The zone of the server. By default it is read from the metadata service.",
 	},
 	{
 		.name = "region",
 		CONFIG_FIELD(PARAM_STRING, cloud.region),
 		.brief = "region",
-		.text = "The region of the address. By default it is read from the metadata service.",
+		.help = "The region of the address. By default it is read from the metadata service.",
 	},
 	{
 		.name = "project",
 		CONFIG_FIELD(PARAM_STRING, cloud.project),
 		.brief = "project",
-		.text = "The Google Cloud project of the servers, or the Azure subscription ID.",
+		.help = "The Google Cloud project of the servers, or the Azure subscription ID.",
 	},
 	{
 		.name = "group",
-		CONFIG_FIELD(PARAM_STRING, cloud.group),
+		CONFIG_FIELD(PARAM_STRING, cloud.resource_group),
 		.brief = "resource group",
-		.text = "The Azure resource group that contains the servers, their interfaces and the "
+		.help = "The Azure resource group that contains the servers, their interfaces and the "
 			"address.",
 	},
 	{
 		.name = "api_url",
 		CONFIG_FIELD(PARAM_STRING, cloud.api_url),
 		.brief = "base URL of the API",
-		.text = "Overrides the provider's endpoint, for example in a private or sovereign "
+		.help = "Overrides the provider's endpoint, for example in a private or sovereign "
 			"cloud.",
 	},
 	{
 		.name = "ca_file",
-		CONFIG_FIELD(PARAM_PATH, cloud.http.ca_file),
+		CONFIG_FIELD(PARAM_PATH, cloud.http_options.ca_file),
 		.brief = "CA certificates",
-		.text = "A PEM file for verifying the API's certificate. The default is the host's "
+		.help = "A PEM file for verifying the API's certificate. The default is the host's "
 			"trust store.",
 	},
 	{
 		.name = "proxy",
-		CONFIG_FIELD(PARAM_STRING, cloud.http.proxy),
+		CONFIG_FIELD(PARAM_STRING, cloud.http_options.proxy),
 		.reloadable = true,
 		.brief = "proxy for the API",
-		.text = "A URL such as http://proxy.example.com:3128. The default is https_proxy from the "
+		.help = "A URL such as http://proxy.example.com:3128. The default is https_proxy from the "
 			"environment. The metadata service is always queried directly.",
 	},
 	{
 		.name = "proxy_password_file",
-		CONFIG_FIELD(PARAM_SECRET_FILE, cloud.http.proxy_password_file),
+		CONFIG_FIELD(PARAM_SECRET_FILE, cloud.http_options.proxy_password_file),
 		.reloadable = true,
 		.brief = "file with the proxy's password",
-		.text = "A regular file owned by root, mode 0600, with the password on its first line. "
+		.help = "A regular file owned by root, mode 0600, with the password on its first line. "
 			"Put the user name into the proxy's URL: http://USER@proxy.example.com:3128.",
 	},
 	{
 		.name = "profile",
-		CONFIG_FIELD(PARAM_STRING, cloud.profile),
+		CONFIG_FIELD(PARAM_STRING, cloud.credentials_profile),
 		.reloadable = true,
 		.brief = "AWS profile, or cloud in clouds.yaml",
-		.text = "The section to use if token_file contains several. At AWS the default is "
+		.help = "The section to use if token_file contains several. At AWS the default is "
 			"[default], or else the first one.",
 	},
 	{
 		.name = "metadata_host",
 		CONFIG_FIELD(PARAM_STRING, cloud.metadata_host),
 		.brief = "address of the metadata service",
-		.text = "Overrides the provider's IP address, with an optional :port.",
+		.help = "Overrides the provider's IP address, with an optional :port.",
 	},
 	{
 		.name = "api_interval",
-		CONFIG_FIELD(PARAM_DURATION, api_interval),
+		CONFIG_FIELD(PARAM_DURATION, api_interval_ms),
 		.default_value = "60s",
 		.max = ONE_DAY_MS,
 		.reloadable = true,
 		.brief = "interval between API queries",
-		.text = "How often monitor queries the API for the owner of the address. In between, it "
+		.help = "How often monitor queries the API for the owner of the address. In between, it "
 			"uses the metadata service if that lists the address, or else the last result.",
 	},
 	{
 		.name = "api_grace",
-		CONFIG_FIELD(PARAM_DURATION, api_grace),
+		CONFIG_FIELD(PARAM_DURATION, api_grace_ms),
 		.default_value = "5min",
 		.max = ONE_DAY_MS,
 		.reloadable = true,
 		.brief = "how long an API failure is tolerated",
-		.text = "While the API is unavailable, monitor reports its last result for this long, "
+		.help = "While the API is unavailable, monitor reports its last result for this long, "
 			"and then fails.",
 	},
 	{
 		.name = "stop",
-		CONFIG_FIELD(PARAM_CHOICE, stop),
+		CONFIG_FIELD(PARAM_CHOICE, stop_mode),
 		.choices = floatip_stop_modes,
 		.default_value = "release",
 		.reloadable = true,
 		.brief = "whether stop releases the address",
-		.text = "release: stop unassigns the address from this server, and fails if it cannot. "
+		.help = "release: stop unassigns the address from this server, and fails if it cannot. "
 			"leave: stop does not use the API, and the next start moves the address.",
 	},
 	{
 		.name = "interface",
 		CONFIG_FIELD(PARAM_STRING, interface),
 		.brief = "network interface that gets the address",
-		.text = "start adds the address to this interface as /32 or /128, and stop removes it. "
+		.help = "start adds the address to this interface as /32 or /128, and stop removes it. "
 			"Needed if the provider does not translate the address. On a server with "
 			"several cloud interfaces it also selects one, by MAC address. With mode=route "
 			"the default is eth0.",
@@ -251,7 +251,7 @@ const struct param floatip_params[] = {
 		.name = "iflabel",
 		CONFIG_FIELD(PARAM_STRING, iflabel),
 		.brief = "label of the address on the interface",
-		.text = "For IPv4: the part of the label after the interface name and colon.",
+		.help = "For IPv4: the part of the label after the interface name and colon.",
 	},
 	ALIAS_PARAM("address", "ip"),
 	ALIAS_PARAM("secondary_private_ip", "ip"),
@@ -273,10 +273,10 @@ const struct param floatip_params[] = {
 		.name = "routing_table_role",
 		.type = PARAM_STRING,
 		.support = PARAM_REFUSED,
-		.instead =
+		.alias_or_reason =
 			"assuming another role is not supported; let the instance's role or the keys in token_file change the route table",
 		.brief = "not supported",
-		.text = "The agent does not assume another role.",
+		.help = "The agent does not assume another role.",
 	},
 	{.name = NULL},
 };
@@ -290,9 +290,9 @@ enum cloud_address_mode floatip_mode(const struct floatip_config *config)
 
 	if (config->mode != PARAM_UNSET_CHOICE)
 		return (enum cloud_address_mode)config->mode;
-	if (config->routing_table || config->route_name || config->cloud.network)
+	if (config->routing_table || config->route_name || config->cloud.vpc_network)
 		return CLOUD_MODE_ROUTE;
-	for (size_t i = 0; provider->private_address && i < ARRAY_SIZE(private_ranges); i++)
+	for (size_t i = 0; provider->private_api && i < ARRAY_SIZE(private_ranges); i++)
 		if (!inet_parse(private_ranges[i], &net) &&
 		    inet_in_net(&config->ip, &net, net.prefix))
 			return CLOUD_MODE_PRIVATE;
@@ -305,13 +305,15 @@ const struct cloud_address_api *floatip_address_api(const struct floatip_config 
 	const enum cloud_address_mode mode = floatip_mode(config);
 
 	if (mode != CLOUD_MODE_FLOATING)
-		return mode == CLOUD_MODE_PRIVATE ? provider->private_address : provider->route;
-	return config->ip.family == AF_INET6 && provider->ipv6 ? provider->ipv6 : provider->address;
+		return mode == CLOUD_MODE_PRIVATE ? provider->private_api : provider->route_api;
+	return config->ip.family == AF_INET6 && provider->ipv6_api ? provider->ipv6_api :
+								     provider->floating_api;
 }
 
 const char *floatip_interface(const struct floatip_config *config)
 {
-	return config->interface ? config->interface : floatip_address_api(config)->interface;
+	return config->interface ? config->interface :
+				   floatip_address_api(config)->default_interface;
 }
 
 const struct cloud_provider *floatip_provider(const struct floatip_config *config)
@@ -342,14 +344,14 @@ int floatip_check_config(const void *config, struct fault *fault)
 				 "token and token_file cannot both be set");
 	if (!api)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "mode=%s is not supported at %s",
-				 floatip_modes[floatip_mode(c)], provider->title);
+				 floatip_modes[floatip_mode(c)], provider->display_name);
 	r = cloud_check_config(provider, &cloud, api->required_params, fault);
 	if (r)
 		return r;
-	if (c->ip.family == AF_INET6 && !provider->ipv6)
+	if (c->ip.family == AF_INET6 && !provider->ipv6_api)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "ip must be an IPv4 address: %s has no floating IPv6 addresses",
-				 provider->title);
+				 provider->display_name);
 	if (c->ip.family == AF_INET6 && provider->ipv6_needs_id && !c->cloud.ip_id)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "ip_id must be given: the ID of the network that contains ip");
@@ -357,7 +359,7 @@ int floatip_check_config(const void *config, struct fault *fault)
 		return fault_set(
 			fault, FAULT_CONFIGURED, -EINVAL,
 			"private_ip is not supported: %s assigns the address to the server as a whole",
-			provider->title);
+			provider->display_name);
 	if (cloud.private_ip &&
 	    (inet_parse(cloud.private_ip, &inet) || inet.prefix != INET_NO_PREFIX))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,

@@ -56,7 +56,7 @@ struct claim claim_make(const struct ipvs_config *config, const struct record *r
 		.sync = {.role = active ? IPVS_SYNC_MASTER : IPVS_SYNC_BACKUP,
 			 .id = (uint32_t)config->sync_id,
 			 .max_length = (uint16_t)config->sync_maxlen,
-			 .group = config->sync_group,
+			 .mcast_group = config->sync_group,
 			 .port = (uint16_t)config->sync_port,
 			 .ttl = (uint8_t)config->sync_ttl},
 	};
@@ -65,7 +65,7 @@ struct claim claim_make(const struct ipvs_config *config, const struct record *r
 		claim.settings[i] = sysctls[i] == PARAM_UNSET ? CLAIM_UNSET : sysctls[i];
 	claim_read_timeouts(config, record, &claim.settings[CLAIM_TIMEOUT_TCP]);
 	if (config->sync_interface)
-		(void)LINE_JOIN(claim.sync.link, config->sync_interface);
+		(void)LINE_JOIN(claim.sync.interface, config->sync_interface);
 	return claim;
 }
 
@@ -83,7 +83,8 @@ int claim_store(const struct claim *claim, struct record *record)
 	if (!r)
 		r = record_set(record, CLAIM_KEY_TIMEOUTS, claim ? timeouts : NULL);
 	return r ? r :
-		   record_set(record, CLAIM_KEY_SYNC, claim && claim->sync.link[0] ? "yes" : NULL);
+		   record_set(record, CLAIM_KEY_SYNC,
+			      claim && claim->sync.interface[0] ? "yes" : NULL);
 }
 
 int claims_lock(const char *path, const struct deadline *deadline, int *ret_fd, struct fault *fault)
@@ -122,7 +123,7 @@ static void claims_add(struct claims *claims, const struct agent *agent,
 	void *config = NULL;
 
 	if (!role || (params_read(agent, recorded_param, &record, &config, NULL) &&
-		      params_read_valid(agent, recorded_param, &record, &config)))
+		      params_read_valid_subset(agent, recorded_param, &record, &config)))
 		return;
 	*claim = claim_make(config, &record, !strcmp(role, "active"));
 	(void)LINE_JOIN(claim->name, sibling->name);
@@ -134,7 +135,7 @@ int claims_read_others(const struct agent *agent, const char *record_path,
 		       struct claims *ret_claims, struct fault *fault)
 {
 	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
-	const int r = siblings_list(record_path, &records, fault);
+	const int r = sibling_files_list(record_path, &records, fault);
 
 	*ret_claims = CLAIMS_INIT;
 	if (r || !records.count)
@@ -158,7 +159,7 @@ int claims_read_services(const char *table_path, const struct ipvs_table *needed
 {
 	AUTO_SIBLINGS struct siblings tables = SIBLINGS_INIT;
 	char text[IPVS_KEY_TEXT_MAX];
-	int r = siblings_list(table_path, &tables, fault);
+	int r = sibling_files_list(table_path, &tables, fault);
 
 	for (size_t i = 0; !r && i < tables.count; i++) {
 		AUTO_IPVS_TABLE struct ipvs_table table = IPVS_TABLE_INIT;

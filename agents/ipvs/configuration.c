@@ -58,7 +58,7 @@ static int check_add_type_settings(const struct reader *at, const struct ipvs_co
 	*url = (struct check_url){
 		.path = check->request ? check->request : "/",
 		.digest = pool_strdup(at->lb_config, c->check_digest),
-		.status = pool_strdup(at->lb_config, c->check_status),
+		.status_codes = pool_strdup(at->lb_config, c->check_status),
 		.receive = check->receive,
 	};
 	check->urls = url;
@@ -74,14 +74,14 @@ static int check_from_params(const struct reader *at, const struct ipvs_config *
 	int r;
 
 	(void)check_kind_find(check_kind_names[c->check], &check.kind, &check.tls);
-	check.verify = c->check_verify;
+	check.verify_tls = c->check_verify;
 	check.ca_file = pool_strdup(at->lb_config, c->check_ca_file);
 	check.host = pool_strdup(at->lb_config, c->check_host);
 	check.tls_name = check.host;
-	check.method = pool_strdup(at->lb_config, c->check_method);
+	check.http_method = pool_strdup(at->lb_config, c->check_method);
 	check.request = pool_strdup(at->lb_config, c->check_request);
 	check.receive = pool_strdup(at->lb_config, c->check_receive);
-	check.type = pool_strdup(at->lb_config, c->check_type);
+	check.dns_type = pool_strdup(at->lb_config, c->check_type);
 	check.login = pool_strdup(at->lb_config, c->check_login);
 	check.database = pool_strdup(at->lb_config, c->check_database);
 	check.user = pool_strdup(at->lb_config, c->check_user);
@@ -96,7 +96,7 @@ static int check_from_params(const struct reader *at, const struct ipvs_config *
 	check.lag_limit = value_or(c->check_lag, -1);
 	check.lag_weight = c->check_lag_weight;
 	check.read_only = c->check_read_only == 0 ? -1 : c->check_read_only == 1;
-	check.style = EXTERNAL_MISC_DYNAMIC;
+	check.command_style = EXTERNAL_MISC_DYNAMIC;
 	check.require_reply = check.receive != NULL;
 	r = read_password(at, c->check_password_file, &check.password);
 	command.parameter = "check_command";
@@ -125,11 +125,11 @@ static int parse_server_option(const struct reader *at, const char *name, const 
 	if (reader_parse_number(at, name, value, 0, INT32_MAX, &number))
 		return -EINVAL;
 	if (!strcmp(name, "upper"))
-		server->server.upper = (uint32_t)number;
+		server->ipvs.upper_threshold = (uint32_t)number;
 	else if (!strcmp(name, "lower"))
-		server->server.lower = (uint32_t)number;
+		server->ipvs.lower_threshold = (uint32_t)number;
 	else if (!strcmp(name, "tunnel_port") && number <= UINT16_MAX)
-		server->server.tunnel_port = (uint16_t)number;
+		server->ipvs.tunnel_port = (uint16_t)number;
 	else
 		return reader_error(at, "invalid real server option '%.40s'", name);
 	return 0;
@@ -151,10 +151,10 @@ static int parse_server_argument(const struct reader *at, const char *word,
 	if (word[0] >= '0' && word[0] <= '9') {
 		if (reader_parse_number(at, "a weight", word, 0, 65535, &weight))
 			return -EINVAL;
-		server->server.weight = (int)weight;
+		server->ipvs.weight = (int)weight;
 		return 0;
 	}
-	return reader_parse_forwarding(at, word, &server->server);
+	return reader_parse_forwarding(at, word, &server->ipvs);
 }
 
 /* Parses "ADDRESS[:PORT] [masq|gate|ipip|gue|gre] [WEIGHT] [NAME=VALUE...]". */
@@ -172,8 +172,8 @@ static int parse_server_entry(const struct reader *at, const struct ipvs_config 
 	server = reader_add_server(at, service, fallback);
 	if (!server)
 		return -ENOMEM;
-	server->server.port = service->service.key.port;
-	r = reader_parse_server(at, words[0], service->service.key.protocol, server);
+	server->ipvs.port = service->ipvs.key.port;
+	r = reader_parse_server(at, words[0], service->ipvs.key.protocol, server);
 	for (words++; !r && *words; words++)
 		r = parse_server_argument(at, *words, server, &server_check);
 	if (r || fallback || server_check.kind == CHECK_ON)
@@ -252,8 +252,8 @@ static int service_add(struct reader *at, const struct ipvs_config *c, uint16_t 
 
 	if (!service)
 		return -ENOMEM;
-	service->service = *kernel;
-	service->service.key.port = port;
+	service->ipvs = *kernel;
+	service->ipvs.key.port = port;
 	service->quorum = (int)c->quorum;
 	service->hysteresis = (int)c->hysteresis;
 	service->withdraw = c->withdraw;
@@ -351,7 +351,7 @@ static int apply_common_params(const struct ipvs_config *config, struct reader *
 	r = parse_nodes(at, config->nodes);
 	at->parameter = "notify";
 	if (!r && config->notify)
-		r = reader_parse_command(at, config->notify, &lb_config->notify);
+		r = reader_parse_command(at, config->notify, &lb_config->notify_command);
 	return r;
 }
 

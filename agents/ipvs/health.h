@@ -17,34 +17,36 @@ struct fault;
 	300 /* a second daemon failure within this time fails the resource */
 
 struct health_facts {
-	enum daemon_ctl_state daemon;
+	enum daemon_ctl_state daemon_state;
 	/* why the daemon does not answer; after a restart, why it did not answer before */
 	const char *daemon_reason;
 	const char *restart_failure; /* why this monitor could not restart the daemon, or NULL */
-	bool restarted;		     /* this monitor has restarted the daemon */
-	long long restarted_ago; /* seconds since the previous restart, or HEALTH_NEVER_RESTARTED */
-	size_t present;		 /* number of this resource's virtual services in the kernel */
+	bool daemon_restarted;	     /* this monitor has restarted the daemon */
+	long long
+		seconds_since_restart; /* seconds since the previous restart, or HEALTH_NEVER_RESTARTED */
+	size_t services_in_kernel; /* number of this resource's virtual services in the kernel */
 	/* number of differences between the kernel's table and the desired table */
-	size_t differences;
+	size_t difference_count;
 	const char *first_difference; /* describes the first difference */
-	bool repaired;		      /* the daemon has corrected the differences */
+	bool table_repaired;	      /* the daemon has corrected the differences */
 	bool repair_failed;	      /* the daemon failed to correct the differences */
-	const char *sync_reason;      /* why connection sync is not as configured, or NULL */
+	const char *sync_problem;     /* why connection sync is not as configured, or NULL */
 	bool sync_restarted;	      /* this monitor has restarted the sync daemon */
 	const char *sync_failure;     /* why restarting the sync daemon failed, or NULL */
-	const char *setting_reason;   /* which sysctl or timeout differs, or NULL */
+	const char *setting_problem;  /* which sysctl or timeout differs, or NULL */
 	bool setting_restored;	      /* this monitor has restored that sysctl or timeout */
 	/* a virtual service that has no usable real server or fallback, or NULL */
 	const char *down_service;
 	/* a service that still has healthy servers, but less weight than its `quorum`; or NULL */
-	const char *below_quorum;
-	const char *fallback;	 /* a service that uses its fallback servers, or NULL */
-	const char *quorum_loss; /* why the node has lost cluster quorum, or NULL */
+	const char *service_below_quorum;
+	const char *service_on_fallback; /* a service that uses its fallback servers, or NULL */
+	const char *quorum_loss;	 /* why the node has lost cluster quorum, or NULL */
 	const char *
 		unresponsive_service; /* a service that does not answer a request from this host, or NULL */
-	const char *unresolved;	 /* a real server name that does not resolve, or NULL */
-	const char *certificate; /* why a file of the client certificate is unusable, or NULL */
-	long dead, servers;
+	const char *unresolved_name; /* a real server name that does not resolve, or NULL */
+	const char
+		*certificate_error; /* why a file of the client certificate is unusable, or NULL */
+	long dead_servers, server_count;
 	bool probe;   /* the action is a Pacemaker probe, which must not start a daemon */
 	bool started; /* the resource's run record shows that it was started */
 	bool active;  /* the role in the run record is active, not standby */

@@ -58,19 +58,19 @@ struct ipvs_paths {
 
 /* The repairs made by this monitor. They are reported even though their cause is gone. */
 struct ipvs_repairs {
-	bool attempted, daemon, table, sync;
-	size_t differences;
-	char difference[IPVS_CHANGE_TEXT_MAX], sync_reason[IPVS_CHANGE_TEXT_MAX];
+	bool attempted, daemon_restarted, table_repaired, sync_restarted;
+	size_t difference_count;
+	char first_difference[IPVS_CHANGE_TEXT_MAX], sync_problem[IPVS_CHANGE_TEXT_MAX];
 	struct fault daemon_failure, sync_failure;
-	struct fault setting; /* describes the sysctl or timeout that differed */
+	struct fault setting_problem; /* describes the sysctl or timeout that differed */
 };
 
 /* What a monitor has observed: the input for health_decide(), and the buffers for its strings. */
 struct ipvs_observation {
 	struct health_facts facts;
-	char difference[IPVS_CHANGE_TEXT_MAX], sync[IPVS_CHANGE_TEXT_MAX];
-	struct fault daemon, setting;
-	struct buf servers, unresponsive_service;
+	char first_difference[IPVS_CHANGE_TEXT_MAX], sync_problem[IPVS_CHANGE_TEXT_MAX];
+	struct fault daemon_fault, setting_problem;
+	struct buf monitor_reply, unresponsive_service;
 	struct ipvs_repairs repairs;
 };
 
@@ -78,7 +78,7 @@ static void ipvs_release_observation(void *observation)
 {
 	struct ipvs_observation *findings = observation;
 
-	buf_release(&findings->servers);
+	buf_release(&findings->monitor_reply);
 	buf_release(&findings->unresponsive_service);
 }
 
@@ -135,7 +135,7 @@ static int ipvs_plan_removal(struct call *call, struct ipvs *ipvs, const struct 
 	for (size_t i = 0; !r && i < listed.count; i++)
 		r = add_service_except(&owned, &listed.services[i], &foreign);
 	for (size_t i = 0; !r && i < lb_config.service_count; i++)
-		r = add_service_except(&owned, &lb_config.services[i].service, &foreign);
+		r = add_service_except(&owned, &lb_config.services[i].ipvs, &foreign);
 	if (!r)
 		r = ipvs_dump(ipvs, &call->fault, have);
 	if (!r)
@@ -157,19 +157,19 @@ static int ipvs_query_servers(struct call *call, const struct ipvs_paths *paths,
 			  &call->fault);
 	next = answer->data;
 	while (!r && (line = strsep(&next, "\n"))) {
-		(void)sscanf(line, "dead %ld %ld", &facts->dead, &facts->servers);
+		(void)sscanf(line, "dead %ld %ld", &facts->dead_servers, &facts->server_count);
 		if (!strncmp(line, "below ", 6))
 			facts->down_service = facts->down_service ? facts->down_service : line + 6;
 		else if (!strncmp(line, "few ", 4))
-			facts->below_quorum = line + 4;
+			facts->service_below_quorum = line + 4;
 		else if (!strncmp(line, "fallback ", 9))
-			facts->fallback = line + 9;
+			facts->service_on_fallback = line + 9;
 		else if (!strncmp(line, "cut ", 4))
 			facts->quorum_loss = line + 4;
 		else if (!strncmp(line, "nameless ", 9))
-			facts->unresolved = line + 9;
+			facts->unresolved_name = line + 9;
 		else if (!strncmp(line, "certificate ", 12))
-			facts->certificate = line + 12;
+			facts->certificate_error = line + 12;
 	}
 	return r;
 }
@@ -252,7 +252,7 @@ static int ipvs_observe_running(struct call *call, const void *config, struct ip
 	AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT, want = IPVS_TABLE_INIT;
 	AUTO_IPVS_CHANGES struct ipvs_changes changes = IPVS_CHANGES_INIT;
 	struct health_facts *facts = &findings->facts;
-	int r = ipvs_query_servers(call, paths, facts, &findings->servers);
+	int r = ipvs_query_servers(call, paths, facts, &findings->monitor_reply);
 
 	/*
 	 * Skip the comparison during reload-agent, which applies the new configuration to the
@@ -265,17 +265,20 @@ static int ipvs_observe_running(struct call *call, const void *config, struct ip
 		r = ipvs_dump(ipvs, &call->fault, &have);
 	if (!r)
 		r = ipvs_difference(&have, &want, NULL, &changes);
-	facts->differences = changes.count;
+	facts->difference_count = changes.count;
 	if (changes.count)
-		facts->first_difference = ipvs_change_text(&changes.items[0], findings->difference);
+		facts->first_difference =
+			ipvs_change_text(&changes.items[0], findings->first_difference);
 	if (!r)
-		r = shared_state_check(call, ipvs, config, findings->sync, &findings->setting);
+		r = shared_state_check(call, ipvs, config, findings->sync_problem,
+				       &findings->setting_problem);
 	if (r)
 		return r;
 	/* This takes precedence over a conflict between resources, which may last. */
-	forwarding_check(&want, &call->deadline, &findings->setting);
-	facts->sync_reason = findings->sync[0] ? findings->sync : NULL;
-	facts->setting_reason = findings->setting.kind ? findings->setting.reason : NULL;
+	forwarding_check(&want, &call->deadline, &findings->setting_problem);
+	facts->sync_problem = findings->sync_problem[0] ? findings->sync_problem : NULL;
+	facts->setting_problem = findings->setting_problem.kind ? findings->setting_problem.reason :
+								  NULL;
 	/*
 	 * If a repair is pending, postpone the test requests: they could fail because of the
 	 * problem that is about to be repaired. A service without servers is reported anyway.
@@ -289,23 +292,23 @@ static int ipvs_observe_running(struct call *call, const void *config, struct ip
 
 static void add_repairs_to_facts(struct health_facts *facts, const struct ipvs_repairs *repairs)
 {
-	facts->restarted = repairs->daemon;
+	facts->daemon_restarted = repairs->daemon_restarted;
 	if (repairs->daemon_failure.kind)
 		facts->restart_failure = repairs->daemon_failure.reason;
-	if (repairs->differences) {
-		facts->differences = repairs->differences;
-		facts->first_difference = repairs->difference;
-		facts->repaired = repairs->table;
-		facts->repair_failed = !repairs->table;
+	if (repairs->difference_count) {
+		facts->difference_count = repairs->difference_count;
+		facts->first_difference = repairs->first_difference;
+		facts->table_repaired = repairs->table_repaired;
+		facts->repair_failed = !repairs->table_repaired;
 	}
-	if (repairs->setting.kind && !facts->setting_reason) {
-		facts->setting_reason = repairs->setting.reason;
+	if (repairs->setting_problem.kind && !facts->setting_problem) {
+		facts->setting_problem = repairs->setting_problem.reason;
 		facts->setting_restored = true;
 	}
-	if (repairs->sync_reason[0]) {
-		facts->sync_reason = repairs->sync_reason;
-		facts->sync_restarted = repairs->sync;
-		facts->sync_failure = repairs->sync ? NULL : repairs->sync_failure.reason;
+	if (repairs->sync_problem[0]) {
+		facts->sync_problem = repairs->sync_problem;
+		facts->sync_restarted = repairs->sync_restarted;
+		facts->sync_failure = repairs->sync_restarted ? NULL : repairs->sync_failure.reason;
 	}
 }
 
@@ -318,8 +321,10 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 	 * Wait for a quarter of the remaining time, or a sixteenth if this daemon process has
 	 * already failed to answer during this action.
 	 */
-	const int divisor = facts->daemon == DAEMON_UNRESPONSIVE && !findings->repairs.daemon ? 16 :
-												4;
+	const int divisor = facts->daemon_state == DAEMON_UNRESPONSIVE &&
+					    !findings->repairs.daemon_restarted ?
+				    16 :
+				    4;
 	const struct deadline timeout =
 		deadline_within(&call->deadline, deadline_left(&call->deadline) / divisor);
 	const long long now = clock_sec(CLOCK_MONOTONIC);
@@ -331,30 +336,30 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 	if (r)
 		return r;
 	ipvs_release_observation(findings);
-	findings->sync[0] = '\0';
-	*facts = (struct health_facts){.daemon =
+	findings->sync_problem[0] = '\0';
+	*facts = (struct health_facts){.daemon_state =
 					       daemon_ctl_ping(&paths.daemon_ctl, &timeout, &fault),
-				       .daemon_reason = findings->daemon.reason,
-				       .restarted_ago = HEALTH_NEVER_RESTARTED,
+				       .daemon_reason = findings->daemon_fault.reason,
+				       .seconds_since_restart = HEALTH_NEVER_RESTARTED,
 				       .probe = call->probe,
-				       .started = record_get(&call->record, "role"),
+				       .started = record_get(&call->run_record, "role"),
 				       .active = shared_state_is_active(call)};
-	if (!record_get_number(&call->record, IPVS_KEY_RESTARTED_AT, 0, now, &restarted_at))
-		facts->restarted_ago = now - restarted_at;
-	if (!findings->daemon.kind)
-		findings->daemon = fault;
+	if (!record_get_number(&call->run_record, IPVS_KEY_RESTARTED_AT, 0, now, &restarted_at))
+		facts->seconds_since_restart = now - restarted_at;
+	if (!findings->daemon_fault.kind)
+		findings->daemon_fault = fault;
 	r = ipvs_open(&ipvs, &call->deadline, &call->fault);
-	if (r && facts->daemon == DAEMON_NOT_RUNNING) {
+	if (r && facts->daemon_state == DAEMON_NOT_RUNNING) {
 		/* A kernel without IPVS has no services. */
 		call->fault = FAULT_INIT;
 		return 0;
 	}
-	if (!r && facts->daemon != DAEMON_RESPONSIVE) {
+	if (!r && facts->daemon_state != DAEMON_RESPONSIVE) {
 		AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT;
 		AUTO_IPVS_CHANGES struct ipvs_changes removals = IPVS_CHANGES_INIT;
 
 		r = ipvs_plan_removal(call, &ipvs, config, paths.table, &have, &removals);
-		facts->present = removals.count;
+		facts->services_in_kernel = removals.count;
 	} else if (!r) {
 		r = ipvs_observe_running(call, config, &ipvs, &paths, findings);
 	}
@@ -368,7 +373,7 @@ static struct role_decision ipvs_decide(const void *config, const void *observat
 	const struct health_facts *facts = &((const struct ipvs_observation *)observation)->facts;
 
 	return (struct role_decision){.state = health_decide(facts, fault),
-				      .repair = health_needs_repair(facts)};
+				      .needs_repair = health_needs_repair(facts)};
 }
 
 /* A daemon that does not answer, or is of an earlier release, earns no bonus. */
@@ -381,7 +386,7 @@ static int ipvs_score(struct call *call, const void *config, enum role_state sta
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct ipvs_paths paths;
 
-	if (state == ROLE_BROKEN || ipvs_make_paths(call, &paths) ||
+	if (state == ROLE_FAILED || ipvs_make_paths(call, &paths) ||
 	    control_query(paths.daemon_ctl.socket, "preferred", &limit, &answer, NULL))
 		return score;
 	return strcmp(answer.data, "yes") ? score : score + IPVS_SCORE_BONUS;
@@ -400,9 +405,9 @@ static int ipvs_restart_daemon(struct call *call, const void *config,
 		return 0;
 	}
 	(void)snprintf(now, sizeof(now), "%lld", clock_sec(CLOCK_MONOTONIC));
-	call_store(call, IPVS_KEY_RESTARTED_AT, now);
-	log_line(&call->log, LOG_WARNING, "%s; restarted it", findings->daemon.reason);
-	findings->repairs.daemon = true;
+	call_store_in_record(call, IPVS_KEY_RESTARTED_AT, now);
+	log_line(&call->log, LOG_WARNING, "%s; restarted it", findings->daemon_fault.reason);
+	findings->repairs.daemon_restarted = true;
 	return ipvs_observe(call, config, findings);
 }
 
@@ -417,15 +422,15 @@ static int ipvs_repair_shared_state(struct call *call, const void *config,
 	const int r = ipvs_open(&ipvs, &call->deadline, &call->fault);
 
 	if (!r && health_should_restore_setting(&findings->facts)) {
-		repairs->setting = findings->setting;
+		repairs->setting_problem = findings->setting_problem;
 		if (shared_state_restore(call, &ipvs, config, &fault))
 			log_line(&call->log, LOG_WARNING, "%s", fault.reason);
 		ipvs_enable_forwarding(call, config, paths);
 	}
 	if (r || !health_should_restart_sync(&findings->facts))
 		return r;
-	memcpy(repairs->sync_reason, findings->sync, sizeof(repairs->sync_reason));
-	repairs->sync =
+	memcpy(repairs->sync_problem, findings->sync_problem, sizeof(repairs->sync_problem));
+	repairs->sync_restarted =
 		!shared_state_update_sync(call, &ipvs, config, false, &repairs->sync_failure);
 	return 0;
 }
@@ -444,10 +449,11 @@ static int ipvs_reconcile(struct call *call, const void *config, void *observati
 
 	if (!r && health_should_restart_daemon(facts))
 		r = ipvs_restart_daemon(call, config, &paths, findings);
-	if (!r && facts->differences) {
-		repairs->differences = facts->differences;
-		memcpy(repairs->difference, findings->difference, sizeof(repairs->difference));
-		repairs->table = ipvs_repair_table(call, &paths);
+	if (!r && facts->difference_count) {
+		repairs->difference_count = facts->difference_count;
+		memcpy(repairs->first_difference, findings->first_difference,
+		       sizeof(repairs->first_difference));
+		repairs->table_repaired = ipvs_repair_table(call, &paths);
 	}
 	if (!r && (health_should_restart_sync(facts) || health_should_restore_setting(facts)))
 		r = ipvs_repair_shared_state(call, config, &paths, findings);
@@ -610,10 +616,10 @@ static bool ipvs_check_certificate(struct call *call, const struct lb_server *se
 {
 	for (size_t n = 0; n < server->check_count; n++) {
 		const struct check *check = server->checks[n];
-		const char *const files[] = {check->client.file, check->client.key_file,
+		const char *const files[] = {check->client_cert.file, check->client_cert.key_file,
 					     check->ca_file};
 
-		if (!check->client.file)
+		if (!check->client_cert.file)
 			continue;
 		for (size_t i = 0; i < ARRAY_SIZE(files); i++)
 			if (files[i] && access(files[i], R_OK))
@@ -667,10 +673,11 @@ static int ipvs_check_prerequisites(struct call *call, const void *config)
 	char program[DAEMON_PROGRAM_PATH_MAX];
 	struct ipvs_paths paths;
 	const char *const argv[] = {program, "check", paths.base, NULL};
-	int status = 0, r = ipvs_require_quorum(call, call->started ? call->started : config);
+	int status = 0,
+	    r = ipvs_require_quorum(call, call->started_config ? call->started_config : config);
 
 	/* A started instance needs only quorum, and its parameters may be newer than `config`. */
-	if (r || call->started)
+	if (r || call->started_config)
 		return r;
 	r = params_check_secrets(call->agent, config, &call->fault);
 	if (!r)
@@ -686,7 +693,7 @@ static int ipvs_check_prerequisites(struct call *call, const void *config)
 
 static const struct role_ops ipvs_role = {
 	.observation_size = sizeof(struct ipvs_observation),
-	.release = ipvs_release_observation,
+	.release_observation = ipvs_release_observation,
 	.observe = ipvs_observe,
 	.decide = ipvs_decide,
 	.reconcile = ipvs_reconcile,
@@ -694,8 +701,8 @@ static const struct role_ops ipvs_role = {
 	.make_standby = ipvs_make_standby,
 	.halt = ipvs_halt,
 	.reload = ipvs_reload,
-	.score = ipvs_score,
-	.ready = ipvs_check_prerequisites,
+	.promotion_score = ipvs_score,
+	.check_ready = ipvs_check_prerequisites,
 };
 
 static const struct action ipvs_actions[] = {
@@ -715,7 +722,7 @@ static const struct action ipvs_actions[] = {
 const struct agent agent = {
 	.name = "ipvs",
 	.brief = "IPVS load balancer with health checks",
-	.text = "Manages virtual services of IPVS (LVS), the Linux kernel's load balancer. A daemon runs "
+	.help = "Manages virtual services of IPVS (LVS), the Linux kernel's load balancer. A daemon runs "
 		"health checks and removes failed real servers. The agent replaces ldirectord and "
 		"keepalived's virtual_server, and can read their configuration files. Use ocf:quorate:vip "
 		"for the virtual IP address.\n\n"
@@ -726,15 +733,15 @@ const struct agent agent = {
 		"In a promotable clone, unpromoted instances are warm standbys. They run the health checks, "
 		"and with sync_interface they receive the promoted instance's connections, which then "
 		"survive a failover.",
-	.example =
+	.example_params =
 		"vip=192.0.2.10 port=80 realservers=\"192.0.2.21:80 masq 2, 192.0.2.22:80 masq 1\" "
 		"check=http",
-	.example_clone = "",
+	.example_clone_options = "",
 	.params = ipvs_params,
 	.actions = ipvs_actions,
 	.config_size = sizeof(struct ipvs_config),
-	.role = &ipvs_role,
-	.check = ipvs_validate_params,
+	.role_ops = &ipvs_role,
+	.check_config = ipvs_validate_params,
 	.check_files = ipvs_check_files,
 	.check_host = ipvs_check_host,
 };

@@ -10,7 +10,7 @@
 
 #define ONE_DAY_MS 86400000
 
-#define CONFIG_FIELD(kind, member) FIELD(kind, struct ipvs_config, member)
+#define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct ipvs_config, member)
 
 static const char *const protocols[] = {"tcp", "udp", "sctp", NULL};
 static const char *const families[] = {"ipv4", "ipv6", NULL};
@@ -22,7 +22,7 @@ static const char *const read_only[] = {"any", "yes", "no", NULL};
 #define RELOADABLE_PARAM(kind, member, default_, brief_, text_, ...)                               \
 	{                                                                                          \
 		.name = #member, CONFIG_FIELD(kind, member), .default_value = (default_),          \
-		.reloadable = true, .brief = (brief_), .text = (text_), __VA_ARGS__                \
+		.reloadable = true, .brief = (brief_), .help = (text_), __VA_ARGS__                \
 	}
 #define TEXT_PARAM(...) RELOADABLE_PARAM(PARAM_STRING, __VA_ARGS__)
 #define BOOLEAN_PARAM(...) RELOADABLE_PARAM(PARAM_BOOLEAN, __VA_ARGS__)
@@ -36,9 +36,9 @@ const struct param ipvs_params[] = {
 	{
 		.name = "vip",
 		CONFIG_FIELD(PARAM_ADDRESS, vip),
-		.unique = "service",
+		.unique_group = "service",
 		.brief = "virtual IP address",
-		.text = "The address that clients connect to. This agent does not assign it to an "
+		.help = "The address that clients connect to. This agent does not assign it to an "
 			"interface; use ocf:quorate:vip for that. A prefix length is ignored. Set exactly "
 			"one of vip, fwmark and config.",
 	},
@@ -47,17 +47,17 @@ const struct param ipvs_params[] = {
 		CONFIG_FIELD(PARAM_INTEGER, fwmark),
 		.min = 1,
 		.max = 4294967295,
-		.unique = "service",
+		.unique_group = "service",
 		.brief = "firewall mark",
-		.text = "Selects the service's packets by an nftables or iptables mark, instead of by "
+		.help = "Selects the service's packets by an nftables or iptables mark, instead of by "
 			"vip, port and protocol.",
 	},
 	{
 		.name = "port",
 		CONFIG_FIELD(PARAM_STRING, port),
-		.unique = "service",
+		.unique_group = "service",
 		.brief = "service ports",
-		.text = "Comma-separated port numbers or names, for example \"80,443\". Each port becomes a "
+		.help = "Comma-separated port numbers or names, for example \"80,443\". Each port becomes a "
 			"virtual service with the same real servers. Port 0 matches all ports and "
 			"requires persistence.",
 	},
@@ -66,26 +66,26 @@ const struct param ipvs_params[] = {
 		CONFIG_FIELD(PARAM_CHOICE, protocol),
 		.choices = protocols,
 		.default_value = "tcp",
-		.unique = "service",
+		.unique_group = "service",
 		.brief = "transport protocol",
-		.text = "The protocol of the virtual service.",
+		.help = "The protocol of the virtual service.",
 	},
 	{
 		.name = "family",
 		CONFIG_FIELD(PARAM_CHOICE, family),
 		.choices = families,
 		.default_value = "ipv4",
-		.unique = "service",
+		.unique_group = "service",
 		.brief = "address family of a fwmark service",
-		.text = "IPv4 and IPv6 packets with the same mark belong to separate virtual services. "
+		.help = "IPv4 and IPv6 packets with the same mark belong to separate virtual services. "
 			"Ignored with vip.",
 	},
 	{
 		.name = "config",
 		CONFIG_FIELD(PARAM_PATH, file),
-		.unique = "service",
+		.unique_group = "service",
 		.brief = "keepalived or ldirectord configuration file",
-		.text = "Path of an unmodified keepalived.conf or ldirectord.cf. Its virtual services "
+		.help = "Path of an unmodified keepalived.conf or ldirectord.cf. Its virtual services "
 			"replace the parameters that describe services, real servers and health checks. "
 			"Unsupported settings are reported with file and line.",
 	},

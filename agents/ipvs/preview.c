@@ -109,10 +109,10 @@ void ipvsadm_print_server(const struct ipvs_key *key, const struct ipvs_server *
 	else
 		buf_addf(text, " -r %s", ipvs_server_text(server, address));
 	buf_addf(text, " %s -w %d", option, server->weight);
-	if (server->upper)
-		buf_addf(text, " -x %u", server->upper);
-	if (server->lower)
-		buf_addf(text, " -y %u", server->lower);
+	if (server->upper_threshold)
+		buf_addf(text, " -x %u", server->upper_threshold);
+	if (server->lower_threshold)
+		buf_addf(text, " -y %u", server->lower_threshold);
 	if (server->forward == IPVS_TUNNEL)
 		ipvsadm_print_tunnel(server, text);
 }
@@ -177,9 +177,9 @@ static bool status_resolve_name(const char *line, const char *address, struct lb
 	if (!server->name || !line_ends_with(line, server->name) || !colon)
 		return false;
 	if (!ipvs_parse_address(address + ipv6, (size_t)(colon - address - 2L * ipv6), &found) ||
-	    found.family != server->server.address.family)
+	    found.family != server->ipvs.address.family)
 		return false;
-	server->server.address = found;
+	server->ipvs.address = found;
 	server->unresolved = false;
 	return true;
 }
@@ -195,15 +195,15 @@ static void status_read_server(const char *service, struct lb_server *server,
 	for (const char *line = next_line(service); *line == ' '; line = next_line(line)) {
 		if (sscanf(line, " %*c %79s %15s", address, state) != 2)
 			continue;
-		if (strcmp(address, ipvs_server_text(&server->server, text)) &&
+		if (strcmp(address, ipvs_server_text(&server->ipvs, text)) &&
 		    !status_resolve_name(line, address, server))
 			continue;
 		available->alive = !strcmp(state, "alive");
-		available->absent = !strcmp(state, "maint");
+		available->removed = !strcmp(state, "maint");
 		if (!strcmp(state, "drain"))
 			*available = (struct availability){
 				.alive = true,
-				.absent = line_contains(line, " not in the table"),
+				.removed = line_contains(line, " not in the table"),
 				.weight = 0};
 		return;
 	}
@@ -220,7 +220,7 @@ static void status_read(const char *status, struct lb_config *lb_config,
 {
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		struct lb_service *s = &lb_config->services[i];
-		const char *line = status_find_service(status, &s->service.key);
+		const char *line = status_find_service(status, &s->ipvs.key);
 
 		quorum[i] = line && !line_ends_with(line, "no quorum");
 		for (size_t n = 0; n < s->server_count; n++)
@@ -236,14 +236,14 @@ static void preview_print_check(const struct check *check, const struct lb_serve
 				struct buf *text)
 {
 	const struct inet *address = check->address.family ? &check->address :
-							     &server->server.address;
+							     &server->ipvs.address;
 	char host[INET_TEXT_MAX];
 
 	buf_addf(text, "# check %s %s %u every %lld within %lld fall %d\n",
 		 check_kind_name(check->kind, check->tls),
 		 server->unresolved && !check->address.family ? server->name :
 								inet_host_text(address, host),
-		 check->port ? check->port : server->server.port, check->interval, check->timeout,
+		 check->port ? check->port : server->ipvs.port, check->interval, check->timeout,
 		 check->fall);
 }
 
@@ -262,7 +262,7 @@ static bool preview_print_servers(const struct lb_service *service, const struct
 		serves |= available.alive;
 		if (!wanted_server_entry(&server, &available, &entry))
 			continue;
-		ipvsadm_print_server(&service->service.key, &entry,
+		ipvsadm_print_server(&service->ipvs.key, &entry,
 				     servers[i].unresolved ? server.name : NULL, text);
 		buf_adds(text, "\n");
 		for (size_t n = 0; checks && n < server.check_count; n++)
@@ -277,7 +277,7 @@ int preview_table(const struct lb_config *lb_config, bool checks, struct buf *te
 		const struct lb_service *service = &lb_config->services[i];
 		bool serves;
 
-		ipvsadm_print_service(&service->service, text);
+		ipvsadm_print_service(&service->ipvs, text);
 		buf_adds(text, "\n");
 		serves = preview_print_servers(service, service->servers, service->server_count,
 					       checks, text);
@@ -310,7 +310,7 @@ static void preview_print_change(const struct ipvs_change *change, const struct 
 
 	if (command == IPVS_CMD_SET_SERVICE || command == IPVS_CMD_DEL_SERVICE)
 		preview_print_line(old, NULL, "-", text);
-	for (size_t i = 0; command == IPVS_CMD_DEL_SERVICE && i < old->count; i++)
+	for (size_t i = 0; command == IPVS_CMD_DEL_SERVICE && i < old->server_count; i++)
 		preview_print_line(old, &old->servers[i], "-", text);
 	if (command == IPVS_CMD_SET_DEST || command == IPVS_CMD_DEL_DEST)
 		preview_print_line(old, ipvs_service_find(old, &server->address, server->port), "-",
@@ -325,16 +325,16 @@ static void keep_failed_servers_out(const struct lb_config *lb_config,
 {
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		const struct lb_service *service = &lb_config->services[i];
-		const struct ipvs_service *entry = ipvs_table_find(have, &service->service.key);
+		const struct ipvs_service *entry = ipvs_table_find(have, &service->ipvs.key);
 
-		if (!entry || !(service->service.flags & IP_VS_SVC_F_PERSISTENT))
+		if (!entry || !(service->ipvs.flags & IP_VS_SVC_F_PERSISTENT))
 			continue;
 		for (size_t n = 0; n < service->server_count; n++) {
 			const struct lb_server *s = &service->servers[n];
 
-			available[s->id].absent |=
+			available[s->id].removed |=
 				!available[s->id].alive &&
-				!ipvs_service_find(entry, &s->server.address, s->server.port);
+				!ipvs_service_find(entry, &s->ipvs.address, s->ipvs.port);
 		}
 	}
 }

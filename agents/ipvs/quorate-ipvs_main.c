@@ -24,10 +24,10 @@
 
 /* The keyword reference, generated from the parsers' tables ------------------------------------ */
 
-/* The page being written. `block` is the configuration block of the previous keyword. */
+/* The page being written. `previous_block` is the configuration block of the previous keyword. */
 struct keyword_page {
 	struct buf *text;
-	const char *block;
+	const char *previous_block;
 };
 
 static const char keyword_page_intro[] =
@@ -54,13 +54,14 @@ static void print_keyword_row(const struct keyword *keyword, void *data)
 		[KEYWORD_REJECTED] = "refused",
 	};
 	struct keyword_page *keyword_page = data;
-	const char *use = uses[keyword->use], *block = keyword->block;
+	const char *use = uses[keyword->support], *block = keyword->block;
 
-	if (!keyword_page->block != !block || (block && strcmp(block, keyword_page->block)))
+	if (!keyword_page->previous_block != !block ||
+	    (block && strcmp(block, keyword_page->previous_block)))
 		buf_addf(keyword_page->text,
 			 "\n### %s%s\n\n| keyword | default | note |\n|---|---|---|\n",
 			 block ? "In " : "Top level", block ? block : "");
-	keyword_page->block = block;
+	keyword_page->previous_block = block;
 	buf_addf(keyword_page->text, "| `%s` | ", keyword->name);
 	print_table_cell(keyword_page->text, keyword->default_text ? keyword->default_text : "");
 	buf_addf(keyword_page->text, " | %s%s", use, *use && keyword->note ? ": " : "");
@@ -71,12 +72,12 @@ static void print_keyword_row(const struct keyword *keyword, void *data)
 static int tool_print_keywords(const struct command_line *line)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	struct keyword_page keyword_page = {.text = &text, .block = ""};
+	struct keyword_page keyword_page = {.text = &text, .previous_block = ""};
 
 	buf_adds(&text, keyword_page_intro);
 	buf_adds(&text, "\n## keepalived\n");
 	keepalived_keywords(print_keyword_row, &keyword_page);
-	keyword_page.block = "";
+	keyword_page.previous_block = "";
 	buf_adds(&text, "\n## ldirectord\n");
 	ldirectord_keywords(print_keyword_row, &keyword_page);
 	return command_print(line, &text);
@@ -179,7 +180,7 @@ static int tool_query_daemon(const struct local_daemon *daemon, struct ipvs_tabl
 	AUTO_BUF struct buf path = BUF_INIT;
 	int r = control_query(daemon->daemon_ctl.socket, "status", &deadline, status, fault);
 
-	buf_addf(&path, "%s.table", daemon->base);
+	buf_addf(&path, "%s.table", daemon->path_prefix);
 	return r ? r :
 		   fault_errno(fault, ipvs_load(path.data, ret_owned), "cannot read %s", path.data);
 }
@@ -209,13 +210,14 @@ static bool tool_has_directors(const struct command_line *line)
 {
 	AUTO_DAEMONS struct local_daemons daemons = {NULL, 0};
 
-	return !lookup_all_daemons(line->program->kind, &daemons) && daemons.count;
+	return !lookup_all_daemons(line->program->daemon_kind, &daemons) && daemons.count;
 }
 
 static int tool_print_table(const struct command_line *line)
 {
-	const bool checks = command_flag(line, "checks"), difference = command_flag(line, "diff");
-	const bool running = command_flag(line, "resource") ||
+	const bool checks = command_has_option(line, "checks"),
+		   difference = command_has_option(line, "diff");
+	const bool running = command_has_option(line, "resource") ||
 			     (difference && tool_has_directors(line));
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -240,17 +242,17 @@ static const struct command *const commands[] = {
 	&(const struct command){
 		.name = "status",
 		.operands = "[RESOURCE]",
-		.max = 1,
+		.max_operands = 1,
 		.summary = "show virtual services, real servers, connections and health checks",
 		.options = query_status_options,
-		.complete = complete_daemon_names,
+		.complete_operand = complete_daemon_names,
 		.run = tool_status,
 	},
 	&(const struct command){
 		.name = "drain",
 		.operands = "SERVER [LIMIT]",
-		.min = 1,
-		.max = 2,
+		.min_operands = 1,
+		.max_operands = 2,
 		.summary =
 			"send no new connections to a real server, and remove it when it is idle",
 		.details = TOOL_SERVER_SYNTAX_HELP
@@ -260,8 +262,8 @@ static const struct command *const commands[] = {
 	&(const struct command){
 		.name = "maint",
 		.operands = "SERVER",
-		.min = 1,
-		.max = 1,
+		.min_operands = 1,
+		.max_operands = 1,
 		.summary = "remove a real server immediately",
 		.details = TOOL_SERVER_SYNTAX_HELP,
 		.run = tool_set_override,
@@ -269,8 +271,8 @@ static const struct command *const commands[] = {
 	&(const struct command){
 		.name = "undrain",
 		.operands = "SERVER",
-		.min = 1,
-		.max = 1,
+		.min_operands = 1,
+		.max_operands = 1,
 		.summary = "return a real server to service after drain or maint",
 		.details = TOOL_SERVER_SYNTAX_HELP,
 		.run = tool_set_override,
@@ -278,22 +280,22 @@ static const struct command *const commands[] = {
 	&(const struct command){
 		.name = "reload",
 		.operands = "[RESOURCE]",
-		.max = 1,
+		.max_operands = 1,
 		.summary = "reload the configuration and wait until it is applied",
-		.complete = complete_daemon_names,
+		.complete_operand = complete_daemon_names,
 		.run = tool_reload,
 	},
 	&(const struct command){
 		.name = "table",
 		.operands = "FILE",
-		.min = 1,
-		.max = 1,
+		.min_operands = 1,
+		.max_operands = 1,
 		.summary = "print the IPVS table for a keepalived or ldirectord file",
 		.details = "FILE may be - for standard input.",
 		.options = COMMAND_OPTIONS(
 			{"checks", NULL, "also list the health checks", NULL, 0},
 			{"diff", NULL, "print what would change in the kernel's table", NULL, 0}),
-		.complete = command_complete_files,
+		.complete_operand = command_complete_files,
 		.run = tool_print_table,
 	},
 	&(const struct command){
@@ -307,9 +309,9 @@ static const struct command *const commands[] = {
 
 static const struct daemon_kind kind = {
 	.program = "quorate-ipvsd",
-	.prefix = "ipvs-",
-	.suffix = "",
-	.ambiguous_status = COMMAND_FAILED,
+	.file_prefix = "ipvs-",
+	.file_suffix = "",
+	.exit_if_ambiguous = COMMAND_FAILED,
 	.json_request = "status json",
 	.json_flags = JSON_INDENT(1),
 };
@@ -319,7 +321,7 @@ static const struct command_program program = {
 	.summary = "Inspect and control ocf:quorate:ipvs resources.",
 	.options = COMMAND_OPTIONS(RESOURCE_NAME_OPTION),
 	.commands = commands,
-	.kind = &kind,
+	.daemon_kind = &kind,
 	.print_versions = query_print_versions,
 };
 

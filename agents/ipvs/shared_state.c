@@ -212,11 +212,11 @@ static void sync_format_binding(const struct ipvs_sync *sync, char text[SYNC_BIN
 	struct sockaddr_in source = {.sin_family = AF_INET};
 	struct ifreq request = {.ifr_ifindex = 0};
 
-	(void)LINE_JOIN(request.ifr_name, sync->link);
+	(void)LINE_JOIN(request.ifr_name, sync->interface);
 	if (sync->role == IPVS_SYNC_MASTER && fd >= 0 && !ioctl(fd, SIOCGIFADDR, &request))
 		memcpy(&source, &request.ifr_addr, sizeof(source));
 	(void)snprintf(text, SYNC_BINDING_TEXT_MAX, "version=1 index=%u source=%08x\n",
-		       if_nametoindex(sync->link), ntohl(source.sin_addr.s_addr));
+		       if_nametoindex(sync->interface), ntohl(source.sin_addr.s_addr));
 }
 
 /*
@@ -263,7 +263,7 @@ static int sync_start(struct ipvs *ipvs, const struct ipvs_sync *sync, struct fa
 
 static bool sync_satisfies(const struct ipvs_sync *running, const struct claim *claim)
 {
-	return claim->sync.link[0] && ipvs_sync_matches(running, &claim->sync);
+	return claim->sync.interface[0] && ipvs_sync_matches(running, &claim->sync);
 }
 
 /* Returns a resource that requires the running sync daemon, or NULL. */
@@ -280,17 +280,17 @@ static int sync_conflict_error(const struct claim *other, struct fault *fault)
 {
 	return fault_set(fault, FAULT_GENERIC, -EBUSY,
 			 "sync_* conflicts with resource %s (%s, id %u); use the same values",
-			 other->name, other->sync.link, other->sync.id);
+			 other->name, other->sync.interface, other->sync.id);
 }
 
 /* Fails with -EBUSY if another resource uses different sync parameters. */
 static int sync_check_conflict(const struct claim *own, const struct claims *others,
 			       struct fault *fault)
 {
-	for (size_t i = 0; own->sync.link[0] && i < others->count; i++) {
+	for (size_t i = 0; own->sync.interface[0] && i < others->count; i++) {
 		const struct claim *other = &others->items[i];
 
-		if (other->sync.link[0] && !ipvs_sync_same_settings(&own->sync, &other->sync))
+		if (other->sync.interface[0] && !ipvs_sync_same_settings(&own->sync, &other->sync))
 			return sync_conflict_error(other, fault);
 	}
 	return 0;
@@ -305,7 +305,7 @@ static int sync_respect_backup_only(struct ipvs *ipvs, const struct claim *own,
 
 	if (!kernel_setting_enabled("backup_only"))
 		return 0;
-	for (size_t i = 0; !own->active && own->sync.link[0] && i < others->count; i++)
+	for (size_t i = 0; !own->active && own->sync.interface[0] && i < others->count; i++)
 		if (others->items[i].active)
 			return fault_set(
 				fault, FAULT_GENERIC, -EBUSY,
@@ -314,7 +314,7 @@ static int sync_respect_backup_only(struct ipvs *ipvs, const struct claim *own,
 	if (!own->active)
 		return 0;
 	r = ipvs_sync_get(ipvs, IPVS_SYNC_BACKUP, &backup, fault);
-	if (r || !backup.link[0])
+	if (r || !backup.interface[0])
 		return r;
 	if (sync_find_claim(&backup, others))
 		return sync_stop(ipvs, IPVS_SYNC_BACKUP, fault);
@@ -335,7 +335,7 @@ static int sync_acquire(struct ipvs *ipvs, const struct claim *own, const struct
 	struct ipvs_sync running;
 	int r = sync_respect_backup_only(ipvs, own, others, fault);
 
-	if (r || !own->sync.link[0])
+	if (r || !own->sync.interface[0])
 		return r;
 	r = ipvs_sync_get(ipvs, own->sync.role, &running, fault);
 	if (r)
@@ -358,11 +358,11 @@ static int sync_release(struct ipvs *ipvs, const struct claim *own, enum ipvs_sy
 	struct ipvs_sync running;
 	int r;
 
-	if (!used && !own->sync.link[0])
+	if (!used && !own->sync.interface[0])
 		return 0;
 	in_role.sync.role = role;
 	r = ipvs_sync_get(ipvs, role, &running, fault);
-	if (r || !running.link[0] || sync_find_claim(&running, others))
+	if (r || !running.interface[0] || sync_find_claim(&running, others))
 		return r;
 	return used || sync_satisfies(&running, &in_role) ? sync_stop(ipvs, role, fault) : 0;
 }
@@ -389,25 +389,25 @@ static int sync_pause(struct ipvs *ipvs, const struct claim *own, const struct c
 static int sync_check(struct ipvs *ipvs, const struct claim *own, char text[IPVS_CHANGE_TEXT_MAX],
 		      struct fault *fault)
 {
-	struct ipvs_sync running = {.link = ""};
+	struct ipvs_sync running = {.interface = ""};
 	int r = 0;
 
 	text[0] = '\0';
 	if (own->active && kernel_setting_enabled("backup_only"))
 		r = ipvs_sync_get(ipvs, IPVS_SYNC_BACKUP, &running, fault);
-	if (running.link[0])
+	if (running.interface[0])
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
 			       "net.ipv4.vs.backup_only=1 and a backup sync daemon disable IPVS");
-	if (r || text[0] || !own->sync.link[0])
+	if (r || text[0] || !own->sync.interface[0])
 		return r;
 	r = ipvs_sync_get(ipvs, own->sync.role, &running, fault);
 	if (!r && !sync_satisfies(&running, own))
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
 			       "no %s sync daemon is running on %s with id %u",
-			       ipvs_role_text(own->sync.role), own->sync.link, own->sync.id);
+			       ipvs_role_text(own->sync.role), own->sync.interface, own->sync.id);
 	else if (!r && sync_is_stale(&running))
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX, "sync interface %s has changed",
-			       own->sync.link);
+			       own->sync.interface);
 	return r;
 }
 
@@ -415,7 +415,7 @@ static int sync_check(struct ipvs *ipvs, const struct claim *own, char text[IPVS
 
 bool shared_state_is_active(const struct call *call)
 {
-	const char *role = record_get(&call->record, CLAIM_KEY_ROLE);
+	const char *role = record_get(&call->run_record, CLAIM_KEY_ROLE);
 
 	return role ? !strcmp(role, "active") : !call->promotable;
 }
@@ -429,7 +429,7 @@ static int shared_state_release_sync(struct call *call, struct ipvs *ipvs, const
 {
 	const enum ipvs_sync_role before = shared_state_is_active(call) ? IPVS_SYNC_MASTER :
 									  IPVS_SYNC_BACKUP;
-	const bool synced = record_get(&call->record, CLAIM_KEY_SYNC);
+	const bool synced = record_get(&call->run_record, CLAIM_KEY_SYNC);
 	int r = 0;
 
 	for (enum ipvs_sync_role role = IPVS_SYNC_MASTER; !r && role <= IPVS_SYNC_BACKUP; role++)
@@ -461,7 +461,8 @@ int shared_state_claim(struct call *call, struct ipvs *ipvs, const struct ipvs_c
 	 * A conflict is only logged, because the resource can work with the other's values and a
 	 * failed start would ban it from the node.
 	 */
-	if (!r && !strcmp(call->action, "start") && !record_get(&call->record, CLAIM_KEY_ROLE)) {
+	if (!r && !strcmp(call->action, "start") &&
+	    !record_get(&call->run_record, CLAIM_KEY_ROLE)) {
 		if (kernel_settings_conflict(&own, &others, &conflict))
 			log_line(&call->log, LOG_WARNING, "%s", conflict.reason);
 		if (sync_check_conflict(&own, &others, &conflict))
@@ -470,19 +471,20 @@ int shared_state_claim(struct call *call, struct ipvs *ipvs, const struct ipvs_c
 	if (!r)
 		r = kernel_settings_apply(ipvs, &own, &others, &call->fault);
 	if (!r)
-		r = shared_state_release_sync(call, ipvs, &own, own.sync.link[0], &others);
+		r = shared_state_release_sync(call, ipvs, &own, own.sync.interface[0], &others);
 	if (r)
 		return r;
-	r = claim_store(&own, &call->record);
+	r = claim_store(&own, &call->run_record);
 	if (!r)
-		r = record_save(&call->record, call->record_path);
+		r = record_save(&call->run_record, call->record_path);
 	return fault_errno(&call->fault, r, "cannot write %s", call->record_path);
 }
 
 int shared_state_restore(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
 			 struct fault *fault)
 {
-	const struct claim own = claim_make(config, &call->record, shared_state_is_active(call));
+	const struct claim own =
+		claim_make(config, &call->run_record, shared_state_is_active(call));
 	AUTO_CLAIMS struct claims others = CLAIMS_INIT;
 	AUTO_CLOSE int lock = -1;
 	int r = shared_state_lock(call, &lock, &others, fault);
@@ -513,13 +515,14 @@ int shared_state_update_sync(struct call *call, struct ipvs *ipvs, const struct 
 
 int shared_state_release(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config)
 {
-	const struct claim own = claim_make(config, &call->record, shared_state_is_active(call));
+	const struct claim own =
+		claim_make(config, &call->run_record, shared_state_is_active(call));
 	AUTO_CLAIMS struct claims others = CLAIMS_INIT;
 	int r = claims_read_others(call->agent, call->record_path, &others, &call->fault);
 
 	if (!r)
 		r = shared_state_release_sync(call, ipvs, &own, false, &others);
-	if (r || !record_get(&call->record, CLAIM_KEY_ROLE))
+	if (r || !record_get(&call->run_record, CLAIM_KEY_ROLE))
 		return r;
 	/*
 	 * Apply the other resources' settings that were blocked by a conflict with this one. If
@@ -529,15 +532,16 @@ int shared_state_release(struct call *call, struct ipvs *ipvs, const struct ipvs
 		if (kernel_settings_conflict(&own, &(struct claims){&others.items[i], 1}, NULL))
 			(void)kernel_settings_apply(ipvs, &others.items[i], &others, NULL);
 	/* A full run directory must not fail the stop, which removes the run record anyway. */
-	if (!claim_store(NULL, &call->record))
-		(void)record_save(&call->record, call->record_path);
+	if (!claim_store(NULL, &call->run_record))
+		(void)record_save(&call->run_record, call->record_path);
 	return 0;
 }
 
 int shared_state_check(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
 		       char sync[IPVS_CHANGE_TEXT_MAX], struct fault *setting)
 {
-	const struct claim own = claim_make(config, &call->record, shared_state_is_active(call));
+	const struct claim own =
+		claim_make(config, &call->run_record, shared_state_is_active(call));
 	AUTO_CLAIMS struct claims others = CLAIMS_INIT;
 
 	*setting = FAULT_INIT;
@@ -570,7 +574,8 @@ static int forwarding_add_link(struct netlink *netlink, struct inet server, stru
 
 	server.prefix = inet_bits(AF_INET);
 	if (route_lookup(netlink, &server, &route) || route.type != RTN_UNICAST ||
-	    link_list_find(links, route.index) || link_by_index(netlink, route.index, NULL, &link))
+	    link_list_find(links, route.ifindex) ||
+	    link_by_index(netlink, route.ifindex, NULL, &link))
 		return 0;
 	return link_list_add(links, &link);
 }
@@ -583,7 +588,7 @@ static int forwarding_collect_links(const struct ipvs_table *table, const struct
 	const int r = netlink_open(&netlink, NETLINK_ROUTE, deadline, fault);
 
 	for (size_t i = 0; !r && i < table->count; i++)
-		for (size_t n = 0; n < table->services[i].count; n++) {
+		for (size_t n = 0; n < table->services[i].server_count; n++) {
 			const struct ipvs_server *server = &table->services[i].servers[n];
 
 			if (server->forward == IPVS_MASQ && server->address.family == AF_INET &&

@@ -39,10 +39,11 @@ static int report_setting_violations(struct call *call, const struct rows *setti
 		settings_explain_violation(rule, settings, scope, &text);
 		if (buf_error(&text))
 			return fault_no_memory(&call->fault);
-		if (rule->needed && !r)
+		if (rule->required && !r)
 			r = fault_set(&call->fault, FAULT_ARGS, -EINVAL, "%s", text.data);
 		else
-			log_line(&call->log, rule->needed ? LOG_ERR : LOG_WARNING, "%s", text.data);
+			log_line(&call->log, rule->required ? LOG_ERR : LOG_WARNING, "%s",
+				 text.data);
 	}
 	return r;
 }
@@ -84,10 +85,10 @@ static struct settings_scope make_settings_scope(const struct context *ctx,
 
 	return (struct settings_scope){
 		.flavour = dialect->flavour,
-		.release = dialect->release,
+		.major_version = dialect->major_version,
 		.replicates = context_uses_replication(ctx),
-		.clones = ctx->config->resync == RESYNC_CLONE,
-		.remote = self && strncmp(self->address, "127.", 4) != 0,
+		.uses_clone = ctx->config->resync == RESYNC_CLONE,
+		.over_network = self && strncmp(self->address, "127.", 4) != 0,
 	};
 }
 
@@ -100,8 +101,8 @@ static int check_server_variables(struct context *ctx, bool needed, struct rows 
 	struct settings_scope scope = make_settings_scope(ctx, ctx->dialect);
 	int r = context_query(ctx, variables, "SHOW GLOBAL VARIABLES");
 
-	scope.running = true;
-	scope.needed = needed;
+	scope.server_running = true;
+	scope.required_only = needed;
 	return r ? r : report_setting_violations(ctx->call, variables, &scope);
 }
 
@@ -168,7 +169,7 @@ static int check_resync_port_is_unique(struct call *call, const struct mysql_con
 {
 	AUTO_SIBLINGS struct siblings others = SIBLINGS_INIT;
 
-	(void)siblings_list(call->record_path, &others, NULL);
+	(void)sibling_files_list(call->record_path, &others, NULL);
 	for (size_t i = 0; i < others.count; i++) {
 		AUTO_RECORD struct record other = RECORD_INIT;
 		const char *resync, *text, *datadir;
@@ -236,7 +237,7 @@ static int check_host_settings(struct call *call, const struct mysql_config *con
 /* Rejects parameter combinations that cannot work on any node. */
 static int check_host_parameters(struct call *call, const struct mysql_config *c)
 {
-	const char *max = call_meta("promoted_max");
+	const char *max = call_get_meta("promoted_max");
 	struct config_nodes nodes = {.count = 0};
 	long long primaries = 1;
 	int r = c->node_list ? config_read_nodes(c, &nodes, &call->fault) : 0;
@@ -308,7 +309,7 @@ int check_host(struct call *call, const void *config)
 	if (!r)
 		r = check_file_access(call, "binary", c->binary, X_OK);
 	if (!r)
-		r = check_file_access(call, "config", c->config, R_OK);
+		r = check_file_access(call, "config", c->option_file, R_OK);
 	if (!r && !user)
 		r = fault_set(&call->fault, FAULT_INSTALLED, -ENOENT,
 			      "user: user '%.60s' does not exist", c->user);
@@ -356,7 +357,7 @@ static void paths_default_from_process(struct call *call, const struct mysql_con
 {
 	AUTO_ROWS struct rows arguments = ROWS_INIT;
 	AUTO_BUF struct buf line = BUF_INIT;
-	const pid_t server = record_get(&call->record, "role") ? 0 : process_find(c);
+	const pid_t server = record_get(&call->run_record, "role") ? 0 : process_find(c);
 
 	if (!server || !process_started_by_agent(server) || proc_read(server, "cmdline", &line))
 		return;
@@ -389,14 +390,14 @@ int check_host_find_paths(struct call *call, void *config)
 	struct mysql_config *c = config;
 	const char *const binaries[] = {c->binary, "/usr/libexec/mariadbd", "/usr/sbin/mysqld",
 					"/usr/libexec/mysqld", NULL};
-	const char *const files[] = {c->config, "/etc/my.cnf", NULL};
+	const char *const files[] = {c->option_file, "/etc/my.cnf", NULL};
 	const bool debian = !path_is_missing(params_find(call->agent, "config")->default_value);
 	AUTO_ROWS struct rows options = ROWS_INIT;
 	int r = 0;
 
 	c->binary = call_set_default(call, "binary", first_existing_path(binaries));
-	c->config = call_set_default(call, "config", first_existing_path(files));
-	if (access(c->binary, X_OK) < 0 || access(c->config, R_OK) < 0)
+	c->option_file = call_set_default(call, "config", first_existing_path(files));
+	if (access(c->binary, X_OK) < 0 || access(c->option_file, R_OK) < 0)
 		return 0; /* check_host() reports that */
 	/* RPM packages install an empty directory, wherever the data is. */
 	if (!call_has_param(call, "datadir") &&

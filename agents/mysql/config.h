@@ -26,7 +26,7 @@ enum config_boolean {
 };
 
 struct mysql_config {
-	const char *binary, *config, *datadir, *user, *log, *pid, *socket;
+	const char *binary, *option_file, *datadir, *user, *error_log, *pid_file, *socket;
 	const char *additional_parameters;
 	const char *test_table;
 	const char *sql_user, *sql_option_file;

@@ -67,7 +67,7 @@ bool context_is_action(const struct context *ctx, const char *action)
 
 const char *context_recorded_value(const struct context *ctx, const char *key)
 {
-	return record_get(&ctx->call->record, key);
+	return record_get(&ctx->call->run_record, key);
 }
 
 bool context_has_role(const struct context *ctx, const char *role)
@@ -79,29 +79,29 @@ bool context_has_role(const struct context *ctx, const char *role)
 
 bool context_is_repairing(const struct call *call)
 {
-	const char *repair = record_get(&call->record, RECORD_REPAIR);
+	const char *repair = record_get(&call->run_record, RECORD_REPAIR);
 
-	return repair && strcmp(repair, "failed") != 0 && record_get(&call->record, "role");
+	return repair && strcmp(repair, "failed") != 0 && record_get(&call->run_record, "role");
 }
 
 void context_set_flag(struct context *ctx, const char *key, bool set)
 {
 	if (set != !!context_recorded_value(ctx, key))
-		call_store(ctx->call, key, set ? "yes" : NULL);
+		call_store_in_record(ctx->call, key, set ? "yes" : NULL);
 }
 
 long long context_recorded_number(const struct call *call, const char *key)
 {
 	long long number;
 
-	return record_get_number(&call->record, key, 0, LLONG_MAX, &number) ? -1 : number;
+	return record_get_number(&call->run_record, key, 0, LLONG_MAX, &number) ? -1 : number;
 }
 
 void context_record_number(struct call *call, const char *key, long long number)
 {
 	char text[24];
 
-	call_store(call, key, number < 0 ? NULL : num_text((uint64_t)number, text));
+	call_store_in_record(call, key, number < 0 ? NULL : num_text((uint64_t)number, text));
 }
 
 void context_set_apply_timeout(struct context *ctx, long long ms)
@@ -345,13 +345,13 @@ int context_read_repl_state(struct context *ctx)
 	if (r)
 		return r;
 	ctx->repl = repl_state_resolve(&copies);
-	ctx->cib_option_stale = !repl_state_equal(&ctx->repl, &copies.option);
-	ctx->answered = copies.storing_nodes;
-	(void)node_names_add(&ctx->answered, ctx->self);
+	ctx->cib_option_stale = !repl_state_equal(&ctx->repl, &copies.cib_option);
+	ctx->confirming_nodes = copies.storing_nodes;
+	(void)node_names_add(&ctx->confirming_nodes, ctx->self);
 	ctx->version_holders = copies.version_holders;
 	if (repl_state_is_newer(&ctx->repl, &copies.announced))
 		ctx->version_holders.count = 0;
-	if (ctx->call->lock < 0)
+	if (ctx->call->lock_fd < 0)
 		return 0;
 	if (!repl_state_is_storable(&ctx->repl))
 		return copies.stored.epoch ?
@@ -369,7 +369,7 @@ int context_read_repl_state(struct context *ctx)
 
 int context_confirm_repl_state(struct context *ctx)
 {
-	const char *absent = repl_state_unconfirmed_node(&ctx->repl, &ctx->answered);
+	const char *absent = repl_state_unconfirmed_node(&ctx->repl, &ctx->confirming_nodes);
 
 	/* A state without a revision is from an earlier release, whose nodes show no stored copy. */
 	if (!absent || !ctx->repl.revision)
@@ -419,7 +419,7 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 	if (!repl_state_equal(next, &ctx->repl) ||
 	    strcmp(next->min_position, ctx->repl.min_position) ||
 	    next->min_transactions != ctx->repl.min_transactions ||
-	    strcmp(next->events, ctx->repl.events) ||
+	    strcmp(next->disabled_events, ctx->repl.disabled_events) ||
 	    !node_names_has_all(&ctx->version_holders, &ctx->members)) {
 		struct repl_state announced = *next;
 
@@ -544,7 +544,7 @@ int context_await_position(struct context *ctx, const struct config_node *node,
 	int r;
 
 	gtid_print(position, &text);
-	buf_addf(&query, "SELECT %s(", ctx->dialect->wait);
+	buf_addf(&query, "SELECT %s(", ctx->dialect->wait_function);
 	sql_quote(&query, text.data);
 	buf_addf(&query, ", %d.%03d) AS late", left / 1000, left % 1000);
 	r = buf_error(&query);

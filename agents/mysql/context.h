@@ -36,11 +36,12 @@ struct context {
 	/* The replication state: the local copy, or the cluster's after context_read_repl_state(). */
 	struct repl_state repl;
 	struct node_names
-		version_holders;    /* nodes whose node attribute holds this version of `repl` */
-	struct node_names answered; /* nodes that are known to have written no later version */
-	bool cib_option_stale;	    /* the cluster option in the CIB differs from `repl` */
-	struct node_names refused;  /* replicas that denied the login of the primary */
-	struct node_names members;  /* cluster members, from context_require_quorum() */
+		version_holders; /* nodes whose node attribute holds this version of `repl` */
+	struct node_names
+		confirming_nodes; /* nodes that are known to have written no later version */
+	bool cib_option_stale;	  /* the cluster option in the CIB differs from `repl` */
+	struct node_names login_denied_by; /* replicas that denied the login of the primary */
+	struct node_names members;	   /* cluster members, from context_require_quorum() */
 };
 
 /* Keys of the resource's run record (ocf/record.h) that more than one file uses. */

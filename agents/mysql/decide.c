@@ -16,7 +16,7 @@
 
 bool action_was_run(const struct observation *o, enum decide_action action)
 {
-	return o->done & 1U << action;
+	return o->actions_run & 1U << action;
 }
 
 /* Returns whether this is a monitor of any kind, and not a role change or a notification. */
@@ -60,15 +60,16 @@ static enum role_state decide_unresponsive_state(const struct observation *o, st
 		(void)REPORT_FAULT(fault, "the server is being recovered after a crash");
 		return ROLE_STANDBY_DEGRADED;
 	}
-	if (!o->server) {
+	if (!o->server_pid) {
 		(void)REPORT_FAULT(fault, "no server is running on the data directory");
 		return ROLE_ABSENT;
 	}
 	if (o->error == -ECONNREFUSED && o->trigger != TRIGGER_OTHER_ACTION)
 		return ROLE_ABSENT; /* starting or shutting down */
 	/* A server without a free connection is overloaded, not down. */
-	if (!o->within_timeout && !(o->error == -EUSERS && context_recorded_value(&o->ctx, "role")))
-		return ROLE_BROKEN;
+	if (!o->silence_tolerated &&
+	    !(o->error == -EUSERS && context_recorded_value(&o->ctx, "role")))
+		return ROLE_FAILED;
 	return context_has_role(&o->ctx, "active") ? ROLE_DEGRADED : ROLE_STANDBY_DEGRADED;
 }
 
@@ -105,8 +106,9 @@ static bool decide_primary_failed(const struct observation *o, struct fault *fau
 	 * If the agent itself started this primary, missing transactions mean that its GTID history
 	 * was reset, not that data was lost. That is repaired without failing the resource.
 	 */
-	if (o->verdict != DATA_VERIFIED && !(o->started_by_agent && o->verdict == DATA_BEHIND))
-		return REPORT_FAULT(fault, "%s", data_verdict_message(o->verdict));
+	if (o->data_verdict != DATA_VERIFIED &&
+	    !(o->started_by_agent && o->data_verdict == DATA_BEHIND))
+		return REPORT_FAULT(fault, "%s", data_verdict_message(o->data_verdict));
 	/* Only the first of two primaries can record such a client in the replication state. */
 	if (context_other_primary(ctx) && ctx->status.semisync_clients > 1)
 		return REPORT_FAULT(fault, EXTERNAL_REPLICA_MESSAGE);
@@ -141,7 +143,7 @@ static bool decide_primary_warning(const struct observation *o, struct fault *fa
 			"the server was found accepting writes and is not replicated; restart the resource");
 	if (ctx->status.has_source && ctx->status.sql_error)
 		return REPORT_FAULT(fault, "the applier has stopped: %s", ctx->status.error);
-	if (o->stalled)
+	if (o->commits_stalled)
 		return REPORT_FAULT(fault, "commits are stalled: no replica acknowledges them");
 	if (problem)
 		return REPORT_FAULT(fault, "%s", problem);
@@ -153,7 +155,7 @@ static bool decide_primary_warning(const struct observation *o, struct fault *fa
 					    ctx->nodes.nodes[i].name);
 	if (lag_exceeds_limit(ctx))
 		return REPORT_FAULT(fault, "replication lag exceeds max_slave_lag");
-	if (ctx->status.saturated)
+	if (ctx->status.connections_full)
 		return REPORT_FAULT(fault,
 				    "max_connections is exhausted: clients are being refused");
 	return false;
@@ -162,20 +164,21 @@ static bool decide_primary_warning(const struct observation *o, struct fault *fa
 static struct role_decision decide_primary_state(const struct observation *o, struct fault *fault)
 {
 	if (decide_primary_failed(o, fault))
-		return (struct role_decision){.state = ROLE_BROKEN,
-					      .repair = context_has_role(&o->ctx, "standby")};
+		return (struct role_decision){.state = ROLE_FAILED,
+					      .needs_repair = context_has_role(&o->ctx, "standby")};
 	struct role_decision health = {
 		.state = ROLE_DEGRADED,
-		.repair = primary_needs_repair(&o->ctx) || o->verdict != DATA_VERIFIED ||
-			  context_recorded_value(&o->ctx, RECORD_REPAIR_ERROR)};
+		.needs_repair = primary_needs_repair(&o->ctx) || o->data_verdict != DATA_VERIFIED ||
+				context_recorded_value(&o->ctx, RECORD_REPAIR_ERROR)};
 
 	/* Exit code 191 would stay in the status after the problem has ended. */
-	if (*primary_problem_text(o->ctx.status.problem)) {
+	if (*primary_problem_text(o->ctx.status.primary_problem)) {
 		const struct config_node *self = config_find_node(&o->ctx.nodes, o->ctx.self);
 		char text[PROBLEM_TEXT_MAX];
 
 		health.warning_only = REPORT_FAULT(
-			fault, "%s", primary_problem_describe(o->ctx.status.problem, self, text));
+			fault, "%s",
+			primary_problem_describe(o->ctx.status.primary_problem, self, text));
 		return health;
 	}
 	if (decide_primary_degraded(o, fault))
@@ -191,8 +194,9 @@ static bool applier_needs_restart(const struct observation *o)
 {
 	const struct server_status *status = &o->ctx.status;
 
-	return status->has_source && !status->applying && status->sql_error && !status->errant &&
-	       !(context_is_clustered(&o->ctx) && replica_has_data_error(status, o->verdict));
+	return status->has_source && !status->applying && status->sql_error &&
+	       !status->errant_count &&
+	       !(context_is_clustered(&o->ctx) && replica_has_data_error(status, o->data_verdict));
 }
 
 static bool decide_may_repair(const struct observation *o)
@@ -218,10 +222,10 @@ static bool decide_replica_failed(const struct observation *o, struct fault *fau
 	if (!ctx->call->promotable && !context_is_action(ctx, "demote") &&
 	    !context_has_role(ctx, "standby"))
 		return REPORT_FAULT(fault, "the server is read-only");
-	if (status->errant || standby_waits_for_copy(ctx) ||
+	if (status->errant_count || standby_waits_for_copy(ctx) ||
 	    context_recorded_value(ctx, RECORD_REINIT))
 		return false;
-	if (status->conflict)
+	if (status->gtid_conflict)
 		return REPORT_FAULT(fault,
 				    "the GTID positions of the server contradict each other");
 	if (applier_needs_restart(o) && !(o->watcher_answered && decide_may_repair(o)))
@@ -247,12 +251,12 @@ static bool decide_replica_unready(const struct observation *o, struct fault *fa
 		return REPORT_FAULT(fault, "replication has stopped: %s",
 				    context_recorded_value(ctx, RECORD_RESYNC));
 	if (standby_waits_for_copy(ctx) || context_recorded_value(ctx, RECORD_REINIT))
-		return *status->copy ?
+		return *status->copy_error ?
 			       REPORT_FAULT(fault, "the full copy failed and will be retried: %s",
-					    status->copy) :
+					    status->copy_error) :
 			       REPORT_FAULT(fault,
 					    "waiting for a full copy; see quorate-mysql status");
-	if (replica_has_data_error(status, o->verdict) || applier_needs_restart(o))
+	if (replica_has_data_error(status, o->data_verdict) || applier_needs_restart(o))
 		return REPORT_FAULT(fault, "the applier has stopped: %s", status->error);
 	if (replica_is_catching_up(ctx) && status->applying)
 		return REPORT_FAULT(
@@ -260,8 +264,8 @@ static bool decide_replica_unready(const struct observation *o, struct fault *fa
 			"applying the relay log; this node can be promoted afterwards (see quorate-mysql status)");
 	if (problem)
 		return REPORT_FAULT(fault, "%s", problem);
-	if (o->verdict != DATA_VERIFIED)
-		return REPORT_FAULT(fault, "%s", data_verdict_message(o->verdict));
+	if (o->data_verdict != DATA_VERIFIED)
+		return REPORT_FAULT(fault, "%s", data_verdict_message(o->data_verdict));
 	if (!context_other_primary(ctx) || status->no_primary)
 		return REPORT_FAULT(fault, "there is no primary");
 	if (!receives_from_primary(ctx))
@@ -288,7 +292,7 @@ static bool decide_replica_warning(const struct observation *o, struct fault *fa
 		return REPORT_FAULT(fault, "the applier is stopped; run START REPLICA SQL_THREAD");
 	if (lag_exceeds_limit(ctx))
 		return REPORT_FAULT(fault, "replication lag exceeds max_slave_lag");
-	if (ctx->status.blocked)
+	if (ctx->status.applier_blocked)
 		return REPORT_FAULT(
 			fault,
 			"the applier makes no progress: it waits for a lock or applies a large transaction");
@@ -301,21 +305,22 @@ static struct role_decision decide_replica_state(const struct observation *o, st
 	struct role_decision decision = {.state = ROLE_STANDBY, .warning_only = true};
 
 	if (decide_replica_failed(o, fault))
-		return (struct role_decision){.state = ROLE_BROKEN};
+		return (struct role_decision){.state = ROLE_FAILED};
 	if (!context_is_clustered(ctx))
 		return decision;
 	if (observed_pending_promotion(o)) {
 		(void)REPORT_FAULT(
 			fault,
 			"promoted, but read-only until the relay log is applied (see quorate-mysql status)");
-		return (struct role_decision){ROLE_DEGRADED, .repair = true, .warning_only = true};
+		return (struct role_decision){ROLE_DEGRADED, .needs_repair = true,
+					      .warning_only = true};
 	}
-	decision.repair = decide_replica_unready(o, fault);
-	if (decision.repair || decide_replica_warning(o, fault))
+	decision.needs_repair = decide_replica_unready(o, fault);
+	if (decision.needs_repair || decide_replica_warning(o, fault))
 		decision.state = ROLE_STANDBY_DEGRADED;
-	decision.repair |= ctx->status.outdated || ctx->status.may_vote != o->may_vote ||
-			   context_recorded_value(ctx, RECORD_UNPROMOTABLE) ||
-			   replica_is_catching_up(ctx);
+	decision.needs_repair |= ctx->status.repl_outdated || ctx->status.may_vote != o->may_vote ||
+				 context_recorded_value(ctx, RECORD_UNPROMOTABLE) ||
+				 replica_is_catching_up(ctx);
 	return decision;
 }
 
@@ -323,8 +328,8 @@ static struct role_decision decide_replica_state(const struct observation *o, st
 
 static struct decision decide_for_primary(const struct observation *o, enum role_state state)
 {
-	if (o->trigger == TRIGGER_POST_PROMOTE || o->members.starting.count ||
-	    o->members.stopped.count || o->members.unfit.count)
+	if (o->trigger == TRIGGER_POST_PROMOTE || o->member_changes.starting.count ||
+	    o->member_changes.stopped.count || o->member_changes.unfit.count)
 		return DECISION(UPDATE_SYNC_SET,
 				"an instance starts, has stopped or has changed its role");
 	if (!trigger_is_monitor(o) || action_was_run(o, ACTION_READ_REPL_STATE) ||
@@ -332,14 +337,15 @@ static struct decision decide_for_primary(const struct observation *o, enum role
 		return NO_ACTION;
 	if (is_unexpectedly_writable(o) && o->trigger == TRIGGER_MONITOR)
 		return DECISION(STOP_WRITES, "this replica accepts writes");
-	if (state == ROLE_BROKEN || !o->ctx.repl.epoch)
+	if (state == ROLE_FAILED || !o->ctx.repl.epoch)
 		return DECISION(READ_REPL_STATE, "the local replication state may be outdated");
 	return DECISION(MAINTAIN_PRIMARY, "the in-sync set or the settings may need an update");
 }
 
 bool decide_may_discard_data(const struct observation *o)
 {
-	return !o->ctx.repl.revision || !context_is_in_sync(&o->ctx) || o->verdict != DATA_VERIFIED;
+	return !o->ctx.repl.revision || !context_is_in_sync(&o->ctx) ||
+	       o->data_verdict != DATA_VERIFIED;
 }
 
 /*
@@ -352,7 +358,7 @@ static bool needs_to_follow_primary(const struct observation *o)
 	const struct server_status *status = &ctx->status;
 
 	if (!replication_is_configured(ctx) || status->delayed || replica_is_catching_up(ctx) ||
-	    status_may_reorder_commits(status) || o->verdict != DATA_VERIFIED)
+	    status_may_reorder_commits(status) || o->data_verdict != DATA_VERIFIED)
 		return true;
 	if (!status->receiving)
 		return !status_is_reconnecting(status);
@@ -373,14 +379,14 @@ static struct decision decide_at_start(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
 
-	switch (o->follow) {
+	switch (o->follow_result) {
 	case FOLLOW_UNTRIED:
 		return context_other_primary(ctx) ?
 			       DECISION(FOLLOW, "the server has started") :
 			       DECISION(PREPARE_ELECTION, "there is no primary");
 	case FOLLOW_OK:
 		if (context_is_dual_primary(ctx) || !context_is_in_sync(ctx) ||
-		    o->verdict != DATA_VERIFIED)
+		    o->data_verdict != DATA_VERIFIED)
 			return DECISION(DENY_CANDIDACY, "the replica is not in sync yet");
 		return DECISION(ALLOW_CANDIDACY, "the replica is in sync");
 	case FOLLOW_DIVERGED:
@@ -417,11 +423,11 @@ static struct decision decide_at_notification(const struct observation *o)
 	}
 	if (!action_was_run(o, ACTION_READ_REPL_STATE))
 		return DECISION(READ_REPL_STATE, "a node was promoted");
-	if (!o->follow && context_other_primary(ctx) && !standby_waits_for_copy(ctx))
+	if (!o->follow_result && context_other_primary(ctx) && !standby_waits_for_copy(ctx))
 		return DECISION(FOLLOW, "another node was promoted");
 	/* If either node is not ready yet, the next monitor retries. */
-	return o->follow <= FOLLOW_NOT_READY ? NO_ACTION :
-					       DECISION(FAIL, "the server cannot replicate");
+	return o->follow_result <= FOLLOW_NOT_READY ? NO_ACTION :
+						      DECISION(FAIL, "the server cannot replicate");
 }
 
 /*
@@ -439,7 +445,7 @@ static struct decision decide_candidacy(const struct observation *o)
 	    (ctx->status.applying ? !replica_backlog(ctx) : o->trigger == TRIGGER_MONITOR))
 		return DECISION(APPLY_RELAY_LOG, "the applier has finished or stopped");
 	if (replicates && ctx->repl.trust == TRUST_CURRENT && context_is_in_sync(ctx) &&
-	    o->verdict == DATA_VERIFIED)
+	    o->data_verdict == DATA_VERIFIED)
 		return DECISION(ALLOW_CANDIDACY, "the replica is in sync");
 	if (o->trigger != TRIGGER_MONITOR && !applied && !action_was_run(o, ACTION_FINISH_START))
 		return NO_ACTION;
@@ -460,10 +466,11 @@ static struct decision decide_after_follow(const struct observation *o)
 	const struct context *ctx = &o->ctx;
 	const struct server_status *status = &ctx->status;
 
-	if (o->follow == FOLLOW_FOREIGN_DATA)
+	if (o->follow_result == FOLLOW_FOREIGN_DATA)
 		return DECISION(FAIL, "the server holds databases that the primary lacks");
-	if (o->follow == FOLLOW_DIVERGED && !replica_has_data_error(status, o->verdict)) {
-		if (status->io_error != IO_ERROR_FATAL || status->errant)
+	if (o->follow_result == FOLLOW_DIVERGED &&
+	    !replica_has_data_error(status, o->data_verdict)) {
+		if (status->io_error != IO_ERROR_FATAL || status->errant_count)
 			return decide_repair(o, "the replica has diverged from the primary");
 		if (!decide_may_await_copy(o))
 			return DECISION(FAIL, "the replica needs a full copy");
@@ -471,7 +478,7 @@ static struct decision decide_after_follow(const struct observation *o)
 			return DECISION(REQUEST_COPY,
 					"the primary cannot send the missing transactions");
 	}
-	if (o->follow == FOLLOW_NOT_READY && needs_relay_log_replay(ctx) &&
+	if (o->follow_result == FOLLOW_NOT_READY && needs_relay_log_replay(ctx) &&
 	    !action_was_run(o, ACTION_APPLY_RELAY_LOG))
 		return DECISION(APPLY_RELAY_LOG, "an election needs the commits in the relay log");
 	return decide_candidacy(o);
@@ -490,7 +497,7 @@ static struct decision decide_for_replica(const struct observation *o)
 		return decide_at_start(o);
 	if (!trigger_is_monitor(o))
 		return decide_at_notification(o);
-	if (o->follow)
+	if (o->follow_result)
 		return decide_after_follow(o);
 	if (context_recorded_value(ctx, RECORD_STARTING) && !action_was_run(o, ACTION_FINISH_START))
 		return DECISION(FINISH_START, "crash recovery has finished");
@@ -508,7 +515,7 @@ static struct decision decide_for_replica(const struct observation *o)
 		return DECISION(RECORD_DEMOTION, "this monitor reports the instance as unpromoted");
 	if (context_recorded_value(ctx, RECORD_REINIT))
 		return DECISION(REQUEST_COPY, "the administrator ran quorate-mysql reinit");
-	if (o->copy_complete && !*ctx->status.copy && o->trigger == TRIGGER_MONITOR &&
+	if (o->copy_complete && !*ctx->status.copy_error && o->trigger == TRIGGER_MONITOR &&
 	    !o->no_primary && !ctx->repl.forced)
 		return decide_repair(o, "a full copy is ready to be installed");
 	if (standby_waits_for_copy(ctx))
@@ -517,7 +524,7 @@ static struct decision decide_for_replica(const struct observation *o)
 	 * A replica with a data error keeps running, so that the administrator can repair it. A
 	 * commit that only this node had acknowledged could not be applied, and would block a failover.
 	 */
-	if (replica_has_data_error(&ctx->status, o->verdict))
+	if (replica_has_data_error(&ctx->status, o->data_verdict))
 		return context_is_in_sync(ctx) ?
 			       NO_ACTION :
 			       DECISION(STOP_RECEIVER, "the applier cannot apply what it receives");
@@ -536,16 +543,16 @@ static struct decision decide_for_replica(const struct observation *o)
 static struct decision decide_next_action(const struct observation *o,
 					  const struct role_decision *health)
 {
-	const bool repairing = o->done & ~(1U << ACTION_START_WATCHER);
+	const bool repairing = o->actions_run & ~(1U << ACTION_START_WATCHER);
 
 	if (!context_is_clustered(&o->ctx) || o->trigger == TRIGGER_OTHER_ACTION ||
-	    o->done >> ACTION_FIRST_TERMINAL)
+	    o->actions_run >> ACTION_FIRST_TERMINAL)
 		return NO_ACTION;
 	if (o->trigger == TRIGGER_MONITOR && !repairing) {
-		if ((!o->watcher_answered || o->reload) && !o->done &&
-		    (health->state != ROLE_BROKEN || health->repair))
+		if ((!o->watcher_answered || o->watcher_outdated) && !o->actions_run &&
+		    (health->state != ROLE_FAILED || health->needs_repair))
 			return DECISION(START_WATCHER, "the watcher is missing or outdated");
-		if (!health->repair)
+		if (!health->needs_repair)
 			return NO_ACTION;
 	}
 	return o->ctx.status.read_only ? decide_for_replica(o) :
@@ -562,12 +569,12 @@ static struct decision decide_on_failed_storage(const struct observation *o, str
 {
 	const struct server_status *status = &o->ctx.status;
 	const bool promoted = context_has_role(&o->ctx, "active");
-	const bool answers = o->server && !o->error;
+	const bool answers = o->server_pid && !o->error;
 	const bool repairing = context_is_repairing(o->ctx.call);
 	const bool needs_restart =
-		normal.state == ROLE_ABSENT || normal.state == ROLE_BROKEN ||
+		normal.state == ROLE_ABSENT || normal.state == ROLE_FAILED ||
 		normal.action == ACTION_FAIL ||
-		(answers && !status->applying && status->sql_error && !status->errant);
+		(answers && !status->applying && status->sql_error && !status->errant_count);
 	struct decision decision = NO_ACTION;
 
 	if (answers ? promoted || !status->read_only || !needs_restart :
@@ -587,7 +594,7 @@ static struct decision decide_on_failed_storage(const struct observation *o, str
 
 struct decision decide(const struct observation *o, struct fault *problem)
 {
-	struct role_decision health = {.state = ROLE_BROKEN};
+	struct role_decision health = {.state = ROLE_FAILED};
 	struct decision decision = NO_ACTION;
 
 	if (context_is_repairing(o->ctx.call) && o->trigger != TRIGGER_START) {
@@ -595,9 +602,9 @@ struct decision decide(const struct observation *o, struct fault *problem)
 				   "the replica is being repaired; see the log of this node");
 		health = (struct role_decision){.state = ROLE_STANDBY_DEGRADED,
 						.warning_only = true};
-		if (o->trigger == TRIGGER_MONITOR && !o->recovering && !o->done)
+		if (o->trigger == TRIGGER_MONITOR && !o->recovering && !o->actions_run)
 			decision = DECISION(REPAIR, "the repair was postponed or interrupted");
-	} else if (!o->server || o->error) {
+	} else if (!o->server_pid || o->error) {
 		health.state = decide_unresponsive_state(o, problem);
 		health.warning_only = true;
 	} else if (!decide_instance_failed(o, problem)) {
@@ -622,24 +629,25 @@ enum decide_score decide_score(const struct observation *o, enum role_state stat
 	const struct context *ctx = &o->ctx;
 	const struct server_status *status = &ctx->status;
 
-	if (status->step_down || (o->storage && (!o->server || o->error) && !o->within_timeout))
+	if (status->step_down ||
+	    (o->storage && (!o->server_pid || o->error) && !o->silence_tolerated))
 		return SCORE_UNPROMOTABLE;
 	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		return SCORE_PRIMARY;
 	if (o->storage >= STORAGE_FAILING) /* a promotion would fail */
 		return SCORE_UNPROMOTABLE;
-	if (!o->server || o->error)
+	if (!o->server_pid || o->error)
 		return SCORE_LAST_RESORT;
-	if (o->verdict != DATA_VERIFIED || (ctx->repl.epoch && !context_is_in_sync(ctx)) ||
-	    replica_has_data_error(status, o->verdict))
+	if (o->data_verdict != DATA_VERIFIED || (ctx->repl.epoch && !context_is_in_sync(ctx)) ||
+	    replica_has_data_error(status, o->data_verdict))
 		return SCORE_UNPROMOTABLE;
-	if (ctx->state.partial || o->disk_full)
+	if (ctx->state.may_lack_commits || o->disk_full)
 		return SCORE_LAST_RESORT;
 	if (lag_exceeds_limit(ctx))
 		return SCORE_LAG_EXCEEDED;
 	if (gtid_contains(&status->executed, &status->received))
 		return SCORE_REPLICA;
-	if (status->blocked || !status->applying)
+	if (status->applier_blocked || !status->applying)
 		return SCORE_APPLIER_BLOCKED;
 	if (status->lag >= LONG_LAG_THRESHOLD_S)
 		return SCORE_LONG_BACKLOG;
@@ -656,15 +664,15 @@ enum decide_readable decide_readable(const struct observation *o, enum role_stat
 		return READABLE_DURING_GRACE;
 	/* One of two primaries can lag behind the other. */
 	if ((state == ROLE_ACTIVE || state == ROLE_DEGRADED) && !observed_pending_promotion(o) &&
-	    o->server && o->error != -ECONNREFUSED)
-		return lag_exceeds_limit(ctx) || (status->has_source && status->blocked) ?
+	    o->server_pid && o->error != -ECONNREFUSED)
+		return lag_exceeds_limit(ctx) || (status->has_source && status->applier_blocked) ?
 			       READABLE_DURING_GRACE :
 			       READABLE_YES;
 	if (o->error == -EUSERS)
 		return READABLE_DURING_GRACE;
-	if (state == ROLE_BROKEN || !o->server || o->error || o->verdict != DATA_VERIFIED ||
-	    standby_waits_for_copy(ctx) || lag_exceeds_limit(ctx) ||
-	    (status->has_source && !status->applying))
+	if (state == ROLE_FAILED || !o->server_pid || o->error ||
+	    o->data_verdict != DATA_VERIFIED || standby_waits_for_copy(ctx) ||
+	    lag_exceeds_limit(ctx) || (status->has_source && !status->applying))
 		return READABLE_NO;
 	if (!context_is_clustered(ctx))
 		return status->receiving ? READABLE_YES : READABLE_DURING_GRACE;

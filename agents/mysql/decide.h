@@ -41,34 +41,35 @@ enum follow_result {
 struct observation {
 	struct context ctx; /* the server's status, the replication state and the run record */
 	enum observe_trigger trigger;
-	pid_t server; /* PID of the database server; 0 if none is running */
+	pid_t server_pid; /* PID of the database server; 0 if none is running */
 	/* The error from querying the server, as from sql_open(). If set, ctx.status is invalid. */
 	int error;
-	bool recovering;     /* the server is starting, or the watcher is about to start it */
-	bool within_timeout; /* the server has not answered, but not yet for a whole monitor timeout */
+	bool recovering;	/* the server is starting, or the watcher is about to start it */
+	bool silence_tolerated; /* the server has not answered, but not yet for a whole monitor timeout */
 	bool started_by_agent; /* the agent has started the server */
 	bool watcher_answered; /* the watcher answered */
 	/*
 	 * The watcher runs with outdated parameters, because Pacemaker does not reload an instance
 	 * that it found by a probe.
 	 */
-	bool reload;
+	bool watcher_outdated;
 	bool disk_full;
 	enum storage_state storage; /* only examined by a monitor that has found a problem */
 	bool copy_complete;	    /* the requested full copy can be installed */
 	bool test_table_failed;	    /* test_table cannot be read; the fault is set */
-	bool stalled; /* commits have been waiting for a replica since an earlier monitor */
-	enum data_verdict verdict;
+	bool commits_stalled; /* commits have been waiting for a replica since an earlier monitor */
+	enum data_verdict data_verdict;
 	bool may_vote;
 	char alert[FAULT_REASON_MAX]; /* see alert_save(); empty if there is none */
 	bool no_primary;   /* according to the watchers, the recorded primary accepts no writes */
 	bool live_primary; /* according to them it does, whether or not this node can connect to it */
-	struct sync_facts members;    /* notifications: the instances that start or have stopped */
+	struct sync_facts
+		member_changes;	      /* notifications: the instances that start or have stopped */
 	struct node_names candidates; /* notifications: the nodes that are being promoted */
 
 	/* Set by monitor.c. */
-	unsigned done; /* the actions of this run so far; see action_was_run() */
-	enum follow_result follow;
+	unsigned actions_run; /* the actions of this run so far; see action_was_run() */
+	enum follow_result follow_result;
 	struct fault watcher_fault; /* why the watcher could not be started */
 };
 

@@ -89,14 +89,14 @@ static int observe_server(struct observation *o)
 	struct context *ctx = &o->ctx;
 	const struct deadline wait = deadline_within(&ctx->deadline, server_query_timeout(o));
 	const int r = o->trigger != TRIGGER_OTHER_ACTION && context_is_clustered(ctx) ?
-			      watcher_client_poll(ctx->call, &wait, o->server, &ctx->status) :
+			      watcher_client_poll(ctx->call, &wait, o->server_pid, &ctx->status) :
 			      -ESRCH;
 
 	o->watcher_answered = r != -ESRCH;
 	if (o->watcher_answered)
 		return r;
 	*ctx->fault = FAULT_INIT;
-	return context_reconnect_within(ctx, o->server, deadline_left(&wait));
+	return context_reconnect_within(ctx, o->server_pid, deadline_left(&wait));
 }
 
 static int observe_test_table(struct observation *o)
@@ -108,7 +108,7 @@ static int observe_test_table(struct observation *o)
 	if (o->trigger != TRIGGER_MONITOR || ctx->call->check_level < 10 ||
 	    !ctx->config->test_table)
 		return 0;
-	r = ctx->sql ? 0 : context_connect(ctx, o->server);
+	r = ctx->sql ? 0 : context_connect(ctx, o->server_pid);
 	sql_quote_table(&table, ctx->config->test_table);
 	if (!r)
 		r = buf_error(&table);
@@ -127,11 +127,11 @@ static bool startup_makes_progress(struct call *call, pid_t server)
 	if (proc_read(server, "io", &io))
 		return true;
 	(void)num_text(hash_text(io.data), text);
-	if (!strcmp(text, record_get(&call->record, RECORD_STARTING)))
+	if (!strcmp(text, record_get(&call->run_record, RECORD_STARTING)))
 		return timer_track_condition(call, RECORD_STARTUP_IDLE_SINCE, true) <
 		       STARTUP_IDLE_TIMEOUT_MS;
 	timer_restart(call, RECORD_STARTUP_IDLE_SINCE, false);
-	call_store(call, RECORD_STARTING, text);
+	call_store_in_record(call, RECORD_STARTING, text);
 	return true;
 }
 
@@ -151,11 +151,11 @@ static void observe_unresponsive(struct observation *o)
 	const struct context *ctx = &o->ctx;
 	struct call *call = ctx->call;
 
-	if (o->server && record_get(&call->record, RECORD_STARTING))
+	if (o->server_pid && record_get(&call->run_record, RECORD_STARTING))
 		o->recovering = (o->error == -ECONNREFUSED || o->error == -ETIMEDOUT) &&
 				(o->trigger == TRIGGER_OTHER_ACTION ||
-				 startup_makes_progress(call, o->server));
-	else if (!o->server || o->error == -ECONNREFUSED)
+				 startup_makes_progress(call, o->server_pid));
+	else if (!o->server_pid || o->error == -ECONNREFUSED)
 		o->recovering = watcher_client_query_bool(call, WATCHER_IS_RECOVERING);
 	if (o->error != -EUSERS)
 		o->storage = observe_storage(o);
@@ -165,13 +165,14 @@ static void observe_unresponsive(struct observation *o)
 	if (o->storage == STORAGE_FAILING_NO_SUCCESSOR)
 		timer_restart(call, RECORD_UNRESPONSIVE_SINCE, true);
 	if (context_has_role(ctx, "standby"))
-		o->within_timeout = !deadline_passed(&ctx->deadline) &&
-				    timer_elapsed(call, RECORD_UNRESPONSIVE_SINCE) +
-						    UNRESPONSIVE_QUERY_TIMEOUT_MS <
-					    deadline_left(&ctx->deadline);
+		o->silence_tolerated = !deadline_passed(&ctx->deadline) &&
+				       timer_elapsed(call, RECORD_UNRESPONSIVE_SINCE) +
+						       UNRESPONSIVE_QUERY_TIMEOUT_MS <
+					       deadline_left(&ctx->deadline);
 	else if (context_has_role(ctx, "active") && o->storage != STORAGE_FAILING)
-		o->within_timeout = o->storage == STORAGE_FAILING_NO_SUCCESSOR ||
-				    deadline_left(&ctx->deadline) > UNRESPONSIVE_QUERY_TIMEOUT_MS;
+		o->silence_tolerated = o->storage == STORAGE_FAILING_NO_SUCCESSOR ||
+				       deadline_left(&ctx->deadline) >
+					       UNRESPONSIVE_QUERY_TIMEOUT_MS;
 }
 
 int observe_instance(struct call *call, const void *config, void *observation)
@@ -182,19 +183,19 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	context_close(ctx);
 	*o = (struct observation){.ctx = {.config = config, .call = call},
 				  .trigger = TRIGGER_OTHER_ACTION,
-				  .server = process_find(config),
+				  .server_pid = process_find(config),
 				  .watcher_fault = o->watcher_fault};
 	if (context_is_action(ctx, "monitor"))
 		o->trigger = call->probe ? TRIGGER_PROBE : TRIGGER_MONITOR;
 	else if (context_is_action(ctx, REFRESH_ACTION_NAME))
 		o->trigger = TRIGGER_REFRESH;
 	if (context_is_repairing(call)) {
-		o->server = 0;
+		o->server_pid = 0;
 		o->recovering = watcher_client_query_bool(call, WATCHER_IS_RECOVERING);
 		o->storage = observe_storage(o);
 		return context_open(ctx, call, config);
 	}
-	if (o->server) {
+	if (o->server_pid) {
 		(void)signal(SIGPIPE, SIG_IGN);
 		o->error = context_open(ctx, call, config);
 		if (!o->error)
@@ -205,21 +206,22 @@ int observe_instance(struct call *call, const void *config, void *observation)
 			o->error = observe_server(o);
 		}
 	}
-	if (!o->server || o->error) {
+	if (!o->server_pid || o->error) {
 		observe_unresponsive(o);
-		return o->storage && !o->server ? context_open(ctx, call, config) : 0;
+		return o->storage && !o->server_pid ? context_open(ctx, call, config) : 0;
 	}
-	o->reload = o->watcher_answered && call->config &&
-		    ctx->status.peers_hash != config_replication_hash(config);
+	o->watcher_outdated = o->watcher_answered && call->config &&
+			      ctx->status.peers_hash != config_replication_hash(config);
 	o->no_primary = ctx->status.no_primary;
 	o->live_primary = ctx->status.live_primary;
-	o->copy_complete = record_get(&call->record, RECORD_RESYNC) && staging_is_complete(config);
-	o->started_by_agent = process_started_by_agent(o->server);
+	o->copy_complete = record_get(&call->run_record, RECORD_RESYNC) &&
+			   staging_is_complete(config);
+	o->started_by_agent = process_started_by_agent(o->server_pid);
 	o->disk_full = disk_is_full(ctx->config->datadir, 0);
-	if (o->disk_full || ctx->status.sql_error || record_get(&call->record, RECORD_REPAIR))
+	if (o->disk_full || ctx->status.sql_error || record_get(&call->run_record, RECORD_REPAIR))
 		o->storage = observe_storage(o);
-	o->stalled = primary_stalled_for(ctx) >= COMMIT_STALL_THRESHOLD_MS;
-	o->verdict = eligibility_verdict(ctx);
+	o->commits_stalled = primary_stalled_for(ctx) >= COMMIT_STALL_THRESHOLD_MS;
+	o->data_verdict = eligibility_verdict(ctx);
 	o->may_vote = eligibility_may_vote(ctx);
 	alert_load(call->instance, o->alert, sizeof(o->alert));
 	o->test_table_failed = observe_test_table(o) != 0;
@@ -234,7 +236,7 @@ int set_promotion_score(struct call *call, int value)
 
 	(void)snprintf(name, sizeof(name), "master-%s", call->instance);
 	(void)snprintf(score, sizeof(score), "%d", value);
-	call_store(call, "score", score);
+	call_store_in_record(call, "score", score);
 	return cached_attribute_set(call, name, score);
 }
 
@@ -243,7 +245,7 @@ static int act_start_watcher(struct observation *o)
 {
 	struct call *call = o->ctx.call;
 
-	if (o->reload ? watcher_client_renew(call) : watcher_client_ensure_running(call))
+	if (o->watcher_outdated ? watcher_client_renew(call) : watcher_client_ensure_running(call))
 		o->watcher_fault = call->fault;
 	call->fault = FAULT_INIT;
 	return 0;
@@ -251,10 +253,10 @@ static int act_start_watcher(struct observation *o)
 
 static int act_stop_writes(struct observation *o)
 {
-	const int r = context_reconnect_within(&o->ctx, o->server, PEER_QUERY_TIMEOUT_MS);
+	const int r = context_reconnect_within(&o->ctx, o->server_pid, PEER_QUERY_TIMEOUT_MS);
 
 	context_log(&o->ctx, LOG_WARNING, "this replica accepts writes: making it read-only");
-	return r ? r : demote_stop_writes(&o->ctx, o->server);
+	return r ? r : demote_stop_writes(&o->ctx, o->server_pid);
 }
 
 static int act_finish_start(struct context *ctx)
@@ -276,7 +278,7 @@ static int act_read_repl_state(struct observation *o)
 
 	if (r || !status->read_only || o->trigger == TRIGGER_POST_PROMOTE)
 		return r;
-	r = context_reconnect_within(ctx, o->server, PEER_QUERY_TIMEOUT_MS);
+	r = context_reconnect_within(ctx, o->server_pid, PEER_QUERY_TIMEOUT_MS);
 	if (!r && (status->may_vote || status->applying || !status->has_source || ctx->repl.forced))
 		r = replica_publish_may_vote(ctx);
 	return r;
@@ -395,8 +397,8 @@ static void save_repair_error(struct context *ctx)
 	const char *last = context_recorded_value(ctx, RECORD_REPAIR_ERROR);
 
 	if (strcmp(last ? last : "", ctx->fault->reason) != 0)
-		call_store(ctx->call, RECORD_REPAIR_ERROR,
-			   *ctx->fault->reason ? ctx->fault->reason : NULL);
+		call_store_in_record(ctx->call, RECORD_REPAIR_ERROR,
+				     *ctx->fault->reason ? ctx->fault->reason : NULL);
 	*ctx->fault = FAULT_INIT;
 }
 
@@ -447,7 +449,7 @@ static int act_request_copy(struct observation *o, const char *reason)
 	struct fault cause;
 	int r;
 
-	if (!o->follow) /* otherwise the fault gives the exact reason */
+	if (!o->follow_result) /* otherwise the fault gives the exact reason */
 		(void)context_fail(ctx, 0, "%s", reason);
 	cause = *ctx->fault;
 	context_log(ctx, LOG_WARNING, "%s: a full copy of another node is needed",
@@ -463,7 +465,7 @@ static int act_request_copy(struct observation *o, const char *reason)
 	if (r)
 		return r;
 	context_set_flag(ctx, RECORD_UNPROMOTABLE, true);
-	call_store(ctx->call, RECORD_RESYNC, cause.reason);
+	call_store_in_record(ctx->call, RECORD_RESYNC, cause.reason);
 	context_set_flag(ctx, RECORD_REINIT, false);
 	if (o->trigger != TRIGGER_START) /* a start has not launched the watcher yet */
 		standby_update_copy_job(ctx);
@@ -513,7 +515,7 @@ static int act_check_candidacy(struct context *ctx, bool live_primary)
 static int act_repair(struct context *ctx, const char *reason)
 {
 	const struct fault cause = *ctx->fault;
-	int r = call_store(ctx->call, RECORD_REPAIR, "yes");
+	int r = call_store_in_record(ctx->call, RECORD_REPAIR, "yes");
 
 	if (!r)
 		r = watcher_client_ensure_running(ctx->call);
@@ -521,7 +523,7 @@ static int act_repair(struct context *ctx, const char *reason)
 		r = watcher_client_repair(ctx->call);
 	*ctx->fault = cause;
 	if (r && r != -ETIMEDOUT) { /* without an answer, the next monitor asks again */
-		call_store(ctx->call, RECORD_REPAIR, "failed");
+		call_store_in_record(ctx->call, RECORD_REPAIR, "failed");
 		return 0;
 	}
 	context_log(ctx, LOG_WARNING, "repairing this replica: %s",
@@ -547,11 +549,11 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 	case ACTION_READ_REPL_STATE:
 		return act_read_repl_state(o);
 	case ACTION_RECORD_DEMOTION:
-		call_store(ctx->call, "role", "standby");
+		call_store_in_record(ctx->call, "role", "standby");
 		context_set_flag(ctx, RECORD_WRITE_FENCED, false);
 		break;
 	case ACTION_FOLLOW:
-		o->follow = act_follow_primary(ctx);
+		o->follow_result = act_follow_primary(ctx);
 		break;
 	case ACTION_APPLY_RELAY_LOG:
 		return act_apply_relay_log(ctx);
@@ -564,7 +566,7 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 	case ACTION_MAINTAIN_PRIMARY:
 		return primary_reconcile(ctx, o->trigger != TRIGGER_MONITOR);
 	case ACTION_UPDATE_SYNC_SET:
-		return primary_update_members(ctx, &o->members);
+		return primary_update_members(ctx, &o->member_changes);
 	case ACTION_FINISH_PROMOTION:
 		return promote_begin(ctx);
 	case ACTION_RESUME_PRIMARY:
@@ -600,12 +602,12 @@ int decide_and_act(struct observation *o)
 		struct fault problem = FAULT_INIT;
 		struct decision decision;
 
-		o->verdict = eligibility_verdict(&o->ctx);
+		o->data_verdict = eligibility_verdict(&o->ctx);
 		decision = decide(o, &problem);
 		if (decision.action == ACTION_NONE)
 			break;
 		context_log(&o->ctx, LOG_DEBUG, "next step: %s", decision.reason);
-		o->done |= 1U << decision.action;
+		o->actions_run |= 1U << decision.action;
 		r = execute_decision(o, &decision);
 	}
 	return r;
@@ -623,7 +625,7 @@ int act_reconcile(struct call *call, const void *config, void *observation)
 	if (r && (action_was_run(o, ACTION_FAIL) || action_was_run(o, ACTION_FINISH_PROMOTION)))
 		return r;
 	/* If no repair was attempted, the problem that the last one saved still applies. */
-	if (r || o->done >> ACTION_FIRST_TERMINAL)
+	if (r || o->actions_run >> ACTION_FIRST_TERMINAL)
 		save_repair_error(ctx);
 	return 0;
 }
@@ -633,19 +635,19 @@ int act_reconcile(struct call *call, const void *config, void *observation)
 static void publish_reader_attribute(struct call *call, const struct mysql_config *config,
 				     bool readable)
 {
-	const char *last = record_get(&call->record, RECORD_READER_ATTRIBUTE);
+	const char *last = record_get(&call->run_record, RECORD_READER_ATTRIBUTE);
 	const char *value = readable ? "1" : "0";
 
 	if (!call->promotable || !config->reader_attribute)
 		return;
 	if (!last || strcmp(last, value))
-		call_store(call, RECORD_READER_ATTRIBUTE, value);
+		call_store_in_record(call, RECORD_READER_ATTRIBUTE, value);
 	(void)cached_attribute_set(call, config->reader_attribute, value);
 }
 
 void publish_unreadable(struct call *call, const struct mysql_config *config)
 {
-	if (record_get(&call->record, RECORD_READER_ATTRIBUTE) ||
+	if (record_get(&call->run_record, RECORD_READER_ATTRIBUTE) ||
 	    (config->reader_attribute && cached_attribute_is_set(call, config->reader_attribute)))
 		publish_reader_attribute(call, config, false);
 }
@@ -654,7 +656,7 @@ static bool should_serve_reads(struct call *call, enum decide_readable readers)
 {
 	const long long grace = timer_track_condition(call, RECORD_READER_GRACE_SINCE,
 						      readers == READABLE_DURING_GRACE);
-	const char *last = record_get(&call->record, RECORD_READER_ATTRIBUTE);
+	const char *last = record_get(&call->run_record, RECORD_READER_ATTRIBUTE);
 
 	if (readers != READABLE_DURING_GRACE)
 		return readers == READABLE_YES;
@@ -667,14 +669,14 @@ static bool should_serve_reads(struct call *call, enum decide_readable readers)
  */
 static void hold_warning_in_failover(struct call *call)
 {
-	const char *first = record_get(&call->record, RECORD_HELD_WARNING);
+	const char *first = record_get(&call->run_record, RECORD_HELD_WARNING);
 	const long long grace = timer_elapsed(call, RECORD_READER_GRACE_SINCE);
 	const bool steady = call->fault.kind && grace >= 0 && grace < WARNING_HOLD_TIME_MS;
 
 	if (steady && first)
 		(void)fault_set(&call->fault, FAULT_GENERIC, 0, "%s", first);
 	else if (steady || first)
-		call_store(call, RECORD_HELD_WARNING, steady ? call->fault.reason : NULL);
+		call_store_in_record(call, RECORD_HELD_WARNING, steady ? call->fault.reason : NULL);
 }
 
 /*
@@ -683,8 +685,8 @@ static void hold_warning_in_failover(struct call *call)
  */
 static bool refresh_may_set_attributes(const struct observation *o, enum role_state state)
 {
-	if (o->ctx.call->lock < 0 && !o->within_timeout &&
-	    (!o->storage || (o->server && !o->error)))
+	if (o->ctx.call->lock_fd < 0 && !o->silence_tolerated &&
+	    (!o->storage || (o->server_pid && !o->error)))
 		return false;
 	return context_has_role(
 		&o->ctx, state == ROLE_ACTIVE || state == ROLE_DEGRADED ? "active" : "standby");
@@ -714,30 +716,30 @@ int publish_result(struct call *call, const void *config, const void *observatio
 			cached_attribute_invalidate(call, o->ctx.config->reader_attribute);
 	}
 	(void)timer_track_condition(call, RECORD_UNRESPONSIVE_SINCE, o->error == -ETIMEDOUT);
-	if (o->server && !o->error && !o->watcher_answered)
+	if (o->server_pid && !o->error && !o->watcher_answered)
 		watermark_advance(&o->ctx);
 	publish_reader_attribute(call, config, should_serve_reads(call, decide_readable(o, state)));
 	if (o->ctx.repl.epoch)
 		hold_warning_in_failover(call);
-	(void)record_set_number(&call->record, RECORD_NEXT_SCORE, decide_score(o, state));
+	(void)record_set_number(&call->run_record, RECORD_NEXT_SCORE, decide_score(o, state));
 	return 0;
 }
 
 int promotion_score(struct call *call, const void *config, enum role_state state)
 {
-	const char *last = record_get(&call->record, "score");
-	const char *stopping = call_meta("notify_stop_uname");
+	const char *last = record_get(&call->run_record, "score");
+	const char *stopping = call_get_meta("notify_stop_uname");
 	const bool primary = state == ROLE_ACTIVE || state == ROLE_DEGRADED;
 	long long score = primary ? SCORE_PRIMARY : SCORE_REPLICA;
 	char self[NODE_NAME_MAX];
 
 	config_local_node_name(self);
-	(void)record_get_number(&call->record, RECORD_NEXT_SCORE, INT_MIN, INT_MAX, &score);
-	(void)record_set(&call->record, RECORD_NEXT_SCORE, NULL);
+	(void)record_get_number(&call->run_record, RECORD_NEXT_SCORE, INT_MIN, INT_MAX, &score);
+	(void)record_set(&call->run_record, RECORD_NEXT_SCORE, NULL);
 	if (primary)
 		return (int)score;
-	if (record_get(&call->record, RECORD_UNPROMOTABLE) ||
-	    record_get(&call->record, RECORD_CATCH_UP_POSITION))
+	if (record_get(&call->run_record, RECORD_UNPROMOTABLE) ||
+	    record_get(&call->run_record, RECORD_CATCH_UP_POSITION))
 		return SCORE_UNPROMOTABLE;
 	/*
 	 * A demotion never raises the score, because it does not find out whether the node is in

@@ -46,7 +46,7 @@ static int mysql_start_and_join(struct observation *o, int (*prepare)(struct con
 
 	if (r || !o->ctx.sql)
 		return r;
-	o->server = sql_server_pid(o->ctx.sql);
+	o->server_pid = sql_server_pid(o->ctx.sql);
 	o->watcher_answered = watcher_client_is_installed(); /* it starts next */
 	context_set_apply_timeout(&o->ctx, START_APPLY_TIMEOUT_MS);
 	return decide_and_act(o);
@@ -57,7 +57,7 @@ static int mysql_become_replica(struct observation *o, struct call *call,
 {
 	struct context *ctx = &o->ctx;
 	const pid_t server = process_find(c);
-	const bool hung = record_get(&call->record, RECORD_UNRESPONSIVE_SINCE) &&
+	const bool hung = record_get(&call->run_record, RECORD_UNRESPONSIVE_SINCE) &&
 			  watcher_client_query_bool(call, WATCHER_IS_UNHEALTHY);
 	int r = mysql_open_context(ctx, call, c,
 				   hung ? HUNG_PRIMARY_TIMEOUT_MS : c->retire_timeout);
@@ -83,7 +83,7 @@ static int mysql_become_replica(struct observation *o, struct call *call,
 	 * one, possibly without discarding the unacknowledged commits.
 	 */
 	if (demote && r == -ECONNREFUSED &&
-	    (record_get(&call->record, RECORD_STARTING) ||
+	    (record_get(&call->run_record, RECORD_STARTING) ||
 	     watcher_client_query_bool(call, WATCHER_IS_RECOVERING)))
 		return 0;
 	if (demote) /* a hung server is demoted too: it is killed after retire_timeout */
@@ -110,7 +110,7 @@ static int mysql_make_standby(struct call *call, const void *config)
 	    (!r && (!context_is_action(&o.ctx, "demote") || process_find(config))))
 		return r;
 	if (r) /* a new watcher then looks for the logs without a server */
-		call_store(call, RECORD_REPAIR, "failed");
+		call_store_in_record(call, RECORD_REPAIR, "failed");
 	(void)watcher_client_ensure_running(call);
 	call->fault = cause;
 	return watcher_client_query_storage(call) ? recovery_suspend_server(&o.ctx) : r;
@@ -221,7 +221,7 @@ static int mysql_reload(struct call *call, const void *config, enum role_state s
 		return watcher_client_stop(call);
 	/* The next monitor finds out whether a copy is still needed. */
 	if (c->resync == RESYNC_NONE)
-		call_store(call, RECORD_RESYNC, NULL);
+		call_store_in_record(call, RECORD_RESYNC, NULL);
 	r = watcher_client_renew(call);
 	return r ? r : mysql_check_node_order(call, c);
 }
@@ -245,7 +245,7 @@ static int mysql_reload(struct call *call, const void *config, enum role_state s
 /* Returns whether a meta attribute, which is a space-separated list, contains the word. */
 static bool notify_list_contains(const char *attribute, const char *word)
 {
-	return name_list_contains(call_meta(attribute), word);
+	return name_list_contains(call_get_meta(attribute), word);
 }
 
 static bool notification_matches(const char *type, const char *operation)
@@ -296,13 +296,13 @@ static void notify_observe(struct observation *o)
 			continue;
 		if (notification_matches("pre", "start") &&
 		    notify_list_contains("notify_start_uname", node))
-			(void)node_names_add(&o->members.starting, node);
+			(void)node_names_add(&o->member_changes.starting, node);
 		else if (notify_is_stopped(ctx, node))
-			(void)node_names_add(&o->members.stopped, node);
+			(void)node_names_add(&o->member_changes.stopped, node);
 		else if (notification_matches("post", "demote") &&
 			 notify_list_contains("notify_demote_uname", node) &&
 			 context_is_dual_primary(ctx))
-			(void)node_names_add(&o->members.unfit, node);
+			(void)node_names_add(&o->member_changes.unfit, node);
 	}
 }
 
@@ -374,26 +374,26 @@ static int notify_run(struct call *call)
 	r = context_open(ctx, call, call->config);
 	if (r || !context_is_clustered(ctx) || !notify_await_recovery(ctx))
 		return r;
-	o.server = process_find(call->config);
-	if (!o.server || record_get(&call->record, RECORD_STARTING))
+	o.server_pid = process_find(call->config);
+	if (!o.server_pid || record_get(&call->run_record, RECORD_STARTING))
 		return 0;
 	r = role_lock(call);
 	context_load_state(ctx);
 	if (!r)
-		r = notify_connect(ctx, o.server);
+		r = notify_connect(ctx, o.server_pid);
 	notify_observe(&o);
 	if (!r && o.trigger == TRIGGER_POST_PROMOTE && context_has_role(ctx, "active") &&
 	    node_names_has(&o.candidates, ctx->self))
 		(void)set_promotion_score(call, SCORE_PRIMARY);
 	if (!r)
 		r = decide_and_act(&o);
-	if (!r && o.follow) {
+	if (!r && o.follow_result) {
 		context_log_fault(ctx, LOG_INFO);
 		context_set_flag(ctx, RECORD_REPAIR_ERROR, false);
 	}
 	if (r)
-		fault_prefix(&call->fault, "%s-%s: ", call_meta("notify_type"),
-			     call_meta("notify_operation"));
+		fault_prefix(&call->fault, "%s-%s: ", call_get_meta("notify_type"),
+			     call_get_meta("notify_operation"));
 	return r;
 }
 
@@ -405,13 +405,13 @@ static struct role_decision mysql_decide(const void *config, const void *observa
 	const struct decision decision = decide(observation, fault);
 
 	return (struct role_decision){.state = decision.state,
-				      .repair = decision.action != ACTION_NONE,
+				      .needs_repair = decision.action != ACTION_NONE,
 				      .warning_only = decision.warning_only};
 }
 
 static const struct role_ops mysql_role = {
 	.observation_size = sizeof(struct observation),
-	.release = observe_release,
+	.release_observation = observe_release,
 	.observe = observe_instance,
 	.decide = mysql_decide,
 	.reconcile = act_reconcile,
@@ -420,7 +420,7 @@ static const struct role_ops mysql_role = {
 	.make_standby = mysql_make_standby,
 	.halt = mysql_halt,
 	.reload = mysql_reload,
-	.score = promotion_score,
+	.promotion_score = promotion_score,
 	.defers_score = true,
 	.standby_has_process = true,
 };
@@ -443,7 +443,7 @@ static const struct action mysql_actions[] = {
 const struct agent agent = {
 	.name = "mysql",
 	.brief = "replicated MariaDB and MySQL servers",
-	.text = "Runs a MariaDB (10.5 or later) or MySQL (8.0.26 or later) server. As a promotable clone "
+	.help = "Runs a MariaDB (10.5 or later) or MySQL (8.0.26 or later) server. As a promotable clone "
 		"with notify=true, one node is the primary and the others replicate from it by GTID. A "
 		"failover loses no acknowledged commit: the primary waits until a replica has received "
 		"each commit, and a node is promoted only after every node that may hold a commit has "
@@ -460,14 +460,15 @@ const struct agent agent = {
 		"Each instance of a clone runs a watcher daemon. It reports a server crash immediately, "
 		"detects stalled commits, and stops writes when the node loses quorum (see write_fence). "
 		"\"quorate-mysql status\" shows the role, position and replication lag of every node.",
-	.example = "node_list=\"n1=192.0.2.1 n2=192.0.2.2 n3=192.0.2.3\" replication_user=repl "
-		   "replication_passwd_file=/etc/quorate/repl.secret",
-	.example_clone = "notify=true",
+	.example_params =
+		"node_list=\"n1=192.0.2.1 n2=192.0.2.2 n3=192.0.2.3\" replication_user=repl "
+		"replication_passwd_file=/etc/quorate/repl.secret",
+	.example_clone_options = "notify=true",
 	.params = mysql_params,
 	.actions = mysql_actions,
 	.config_size = sizeof(struct mysql_config),
-	.role = &mysql_role,
-	.check = config_check,
+	.role_ops = &mysql_role,
+	.check_config = config_check,
 	.check_host = check_host,
 	.find_defaults = check_host_find_paths,
 };

@@ -11,10 +11,11 @@
 #include "mysql/config.h"
 #include "ocf/call.h"
 
-#define IN(kind, member) FIELD(kind, struct mysql_config, member)
+#define IN(kind, member) PARAM_FIELD(kind, struct mysql_config, member)
 #define IGNORED(parameter, summary, why)                                                           \
-	.name = (parameter), .type = PARAM_STRING, .support = PARAM_IGNORED, .instead = (why),     \
-	.brief = (summary), .text = "Accepted for compatibility with ocf:heartbeat:mysql."
+	.name = (parameter), .type = PARAM_STRING, .support = PARAM_IGNORED,                       \
+	.alias_or_reason = (why), .brief = (summary),                                              \
+	.help = "Accepted for compatibility with ocf:heartbeat:mysql."
 
 #define STRINGIFY_TOKEN(number) #number
 #define STRINGIFY(number) STRINGIFY_TOKEN(number)
@@ -37,25 +38,25 @@ const struct param mysql_params[] = {
 		IN(PARAM_PATH, binary),
 		.default_value = "/usr/sbin/mariadbd",
 		.brief = "server executable",
-		.text = "Path of mariadbd or mysqld. mysqld_safe is rejected because it would "
+		.help = "Path of mariadbd or mysqld. mysqld_safe is rejected because it would "
 			"restart the server outside the cluster's control. If the default does not exist, "
 			"mariadbd and then mysqld are searched for in /usr/sbin and /usr/libexec.",
 	},
 	{
 		.name = "config",
-		IN(PARAM_PATH, config),
+		IN(PARAM_PATH, option_file),
 		.default_value = "/etc/mysql/my.cnf",
 		.brief = "server option file",
-		.text = "The server reads this file first; options passed by the agent override it. "
+		.help = "The server reads this file first; options passed by the agent override it. "
 			"If the default does not exist, /etc/my.cnf is used.",
 	},
 	{
 		.name = "datadir",
 		IN(PARAM_PATH, datadir),
 		.default_value = "/var/lib/mysql",
-		.unique = "datadir",
+		.unique_group = "datadir",
 		.brief = "data directory",
-		.text = "Must contain an initialized database; the agent never creates one. A "
+		.help = "Must contain an initialized database; the agent never creates one. A "
 			"directory belongs to one resource: a second resource that refers to it, by"
 			" any path, fails to start and never stops the running server. If the default "
 			"does not exist, the option file's datadir is used.",
@@ -65,23 +66,23 @@ const struct param mysql_params[] = {
 		IN(PARAM_STRING, user),
 		.default_value = "mysql",
 		.brief = "system user of the server",
-		.text = "The server is started as this user, with the user's groups.",
+		.help = "The server is started as this user, with the user's groups.",
 	},
 	{IGNORED("group", "system group of the server",
 		 "the server runs with the groups of its user")},
 	{
 		.name = "log",
-		IN(PARAM_PATH, log),
+		IN(PARAM_PATH, error_log),
 		.default_value = "/var/log/mysql/error.log",
 		.brief = "server error log",
-		.text = "The server appends to this file. Its directory is created if missing." DEFAULT_PATH_NOTE,
+		.help = "The server appends to this file. Its directory is created if missing." DEFAULT_PATH_NOTE,
 	},
 	{
 		.name = "pid",
-		IN(PARAM_PATH, pid),
+		IN(PARAM_PATH, pid_file),
 		.default_value = "/run/mysqld/mysqld.pid",
 		.brief = "server PID file",
-		.text = "Written for administrators and scripts; the agent identifies the server by"
+		.help = "Written for administrators and scripts; the agent identifies the server by"
 			" its lock on the data directory. The file's directory is created if "
 			"missing." DEFAULT_PATH_NOTE,
 	},
@@ -89,15 +90,15 @@ const struct param mysql_params[] = {
 		.name = "socket",
 		IN(PARAM_PATH, socket),
 		.default_value = "/run/mysqld/mysqld.sock",
-		.unique = "socket",
+		.unique_group = "socket",
 		.brief = "server UNIX socket",
-		.text = "The socket's directory is created if missing, for example after a reboot." DEFAULT_PATH_NOTE,
+		.help = "The socket's directory is created if missing, for example after a reboot." DEFAULT_PATH_NOTE,
 	},
 	{
 		.name = "additional_parameters",
 		IN(PARAM_STRING, additional_parameters),
 		.brief = "additional server options",
-		.text = "Space-separated options, without quotes. Options that the agent sets "
+		.help = "Space-separated options, without quotes. Options that the agent sets "
 			"(--read-only, --skip-slave-start and others) override them.",
 	},
 	{
@@ -105,14 +106,14 @@ const struct param mysql_params[] = {
 		IN(PARAM_STRING, sql_user),
 		.default_value = "root",
 		.brief = "database user of the agent",
-		.text = "The agent runs as root and logs in with UNIX socket authentication, which "
+		.help = "The agent runs as root and logs in with UNIX socket authentication, which "
 			"needs no password.",
 	},
 	{
 		.name = "sql_option_file",
 		IN(PARAM_SECRET_FILE, sql_option_file),
 		.brief = "option file with the agent's credentials",
-		.text = "Use this if socket authentication is unavailable. The file must be owned "
+		.help = "Use this if socket authentication is unavailable. The file must be owned "
 			"by root, have mode 0600, and set user and password in its [client] "
 			"section.",
 	},
@@ -121,14 +122,14 @@ const struct param mysql_params[] = {
 		IN(PARAM_STRING, test_table),
 		.reloadable = true,
 		.brief = "table for the deep health check",
-		.text = "DATABASE.TABLE. A monitor with OCF_CHECK_LEVEL=10 reads one row from it.",
+		.help = "DATABASE.TABLE. A monitor with OCF_CHECK_LEVEL=10 reads one row from it.",
 	},
 	{
 		.name = "node_list",
 		IN(PARAM_STRING, node_list),
 		.reloadable = true,
 		.brief = "database nodes",
-		.text = "Space-separated entries of the form NAME[=ADDRESS[:PORT]], such as "
+		.help = "Space-separated entries of the form NAME[=ADDRESS[:PORT]], such as "
 			"'db1=192.0.2.1 db2=192.0.2.2'. NAME is the node name shown by 'crm_node "
 			"-l'. The other nodes connect to ADDRESS, which defaults to NAME. Required "
 			"for a promotable clone, with at most " NODE_NAMES_MAX_STRING
@@ -141,7 +142,7 @@ const struct param mysql_params[] = {
 		IN(PARAM_STRING, replication_user),
 		.reloadable = true,
 		.brief = "replication user",
-		.text = "Must exist on all nodes with the privileges REPLICATION SLAVE and SLAVE "
+		.help = "Must exist on all nodes with the privileges REPLICATION SLAVE and SLAVE "
 			"MONITOR (MySQL: REPLICATION CLIENT). The agent also uses it to query the "
 			"positions of the other servers.",
 	},
@@ -151,7 +152,7 @@ const struct param mysql_params[] = {
 		.reloadable = true,
 		.secret = true,
 		.brief = "replication password",
-		.text = "Prefer replication_passwd_file, or keep the value out of the CIB with "
+		.help = "Prefer replication_passwd_file, or keep the value out of the CIB with "
 			"cibsecret. Changes are reloaded without restarting the servers.",
 	},
 	{
@@ -159,7 +160,7 @@ const struct param mysql_params[] = {
 		IN(PARAM_SECRET_FILE, replication_passwd_file),
 		.reloadable = true,
 		.brief = "file containing the replication password",
-		.text = "Must be owned by root and have mode 0600. The first line is the password, "
+		.help = "Must be owned by root and have mode 0600. The first line is the password, "
 			"including any quotes and spaces; the line ending and a byte-order mark are"
 			" ignored. Changing it does not require restarting the servers.",
 	},
@@ -168,14 +169,14 @@ const struct param mysql_params[] = {
 		IN(PARAM_PORT, replication_port),
 		.default_value = "3306",
 		.brief = "default server port",
-		.text = "Used for node_list entries that specify no port.",
+		.help = "Used for node_list entries that specify no port.",
 	},
 	{
 		.name = "replication_require_ssl",
 		IN(PARAM_BOOLEAN, replication_require_ssl),
 		.default_value = "false",
 		.brief = "replicate over TLS",
-		.text = "Use TLS for replication and for the agent's connections to other nodes. "
+		.help = "Use TLS for replication and for the agent's connections to other nodes. "
 			"Also set replication_master_ssl_ca to verify certificates and reject "
 			"servers without TLS.",
 	},
@@ -183,7 +184,7 @@ const struct param mysql_params[] = {
 		.name = "replication_master_ssl_ca",
 		IN(PARAM_PATH, ssl_ca),
 		.brief = "CA for server certificates",
-		.text = "A PEM file. Replicas and the agent reject certificates that this CA has "
+		.help = "A PEM file. Replicas and the agent reject certificates that this CA has "
 			"not signed.",
 	},
 	{
@@ -191,7 +192,7 @@ const struct param mysql_params[] = {
 		IN(PARAM_CHOICE, ssl_verify),
 		.choices = boolean_choices,
 		.brief = "verify server host names",
-		.text = "If true, each certificate must match its server's address in node_list. "
+		.help = "If true, each certificate must match its server's address in node_list. "
 			"Otherwise a MariaDB replica also accepts a primary that offers no TLS, and"
 			" only the agent rejects it. If unset, the server's default applies, which "
 			"is true since MariaDB 11.4.",
@@ -200,13 +201,13 @@ const struct param mysql_params[] = {
 		.name = "replication_master_ssl_cert",
 		IN(PARAM_PATH, ssl_cert),
 		.brief = "client certificate for replication",
-		.text = "A PEM file.",
+		.help = "A PEM file.",
 	},
 	{
 		.name = "replication_master_ssl_key",
 		IN(PARAM_PATH, ssl_key),
 		.brief = "client key for replication",
-		.text = "A PEM file.",
+		.help = "A PEM file.",
 	},
 	{
 		.name = "max_slave_lag",
@@ -215,7 +216,7 @@ const struct param mysql_params[] = {
 		.max = TEN_YEARS_S,
 		.reloadable = true,
 		.brief = "maximum replication lag, in seconds",
-		.text = "The reader attribute of a replica with more lag is set to 0.",
+		.help = "The reader attribute of a replica with more lag is set to 0.",
 	},
 	{
 		.name = "evict_outdated_slaves",
@@ -223,7 +224,7 @@ const struct param mysql_params[] = {
 		.default_value = "false",
 		.reloadable = true,
 		.brief = "restart lagging replicas",
-		.text = "If replication lag exceeds max_slave_lag, the monitor fails and Pacemaker "
+		.help = "If replication lag exceeds max_slave_lag, the monitor fails and Pacemaker "
 			"restarts the replica.",
 	},
 	{
@@ -231,7 +232,7 @@ const struct param mysql_params[] = {
 		IN(PARAM_STRING, reader_attribute),
 		.default_value = "readable",
 		.brief = "node attribute that marks readable servers",
-		.text = "A transient node attribute for the location constraints of reader "
+		.help = "A transient node attribute for the location constraints of reader "
 			"addresses. It is 1 on the primary, and on replicas that have verified "
 			"data, replicate from the primary, are in the in-sync set and are within "
 			"max_slave_lag; otherwise it is 0. A readable replica that loses its "
@@ -245,7 +246,7 @@ const struct param mysql_params[] = {
 		.default_value = "safe",
 		.reloadable = true,
 		.brief = "handling of errant transactions",
-		.text = "safe: when a crashed primary has been replaced, crash recovery discards "
+		.help = "safe: when a crashed primary has been replaced, crash recovery discards "
 			"its unacknowledged transactions. Errant ANALYZE, OPTIMIZE and FLUSH "
 			"statements, which change no data, are also resolved. auto: in addition, "
 			"errant transactions that contain only row changes are rolled back "
@@ -260,7 +261,7 @@ const struct param mysql_params[] = {
 		.default_value = "none",
 		.reloadable = true,
 		.brief = "full copy method for a node that cannot rejoin",
-		.text = "Applies when rejoin cannot repair a node or the primary has purged the "
+		.help = "Applies when rejoin cannot repair a node or the primary has purged the "
 			"binary logs that it needs. backup (MariaDB): the watcher copies another "
 			"node, preferably a replica, with mariadb-backup, over TLS keyed by the "
 			"replication password. clone (MySQL): it uses the CLONE plugin. none: the "
@@ -275,7 +276,7 @@ const struct param mysql_params[] = {
 		.default_value = "4444",
 		.reloadable = true,
 		.brief = "TCP port for full copies",
-		.text = "With resync=backup, the watcher listens on this port at the node's address"
+		.help = "With resync=backup, the watcher listens on this port at the node's address"
 			" in node_list. Clients must authenticate with the replication password.",
 	},
 	{
@@ -285,7 +286,7 @@ const struct param mysql_params[] = {
 		.max = ONE_HOUR_MS,
 		.reloadable = true,
 		.brief = "time limit for a graceful demotion",
-		.text = "How long demote waits for running writes to finish and reach a replica. "
+		.help = "How long demote waits for running writes to finish and reach a replica. "
 			"After that, the server is killed and restarted as a replica: waiting "
 			"clients get an error, and nothing is committed that the new primary lacks.",
 	},
@@ -296,7 +297,7 @@ const struct param mysql_params[] = {
 		.max = ONE_HOUR_MS,
 		.reloadable = true,
 		.brief = "longest wait for a replica",
-		.text = "If no replica acknowledges commits, the primary removes the replicas from the "
+		.help = "If no replica acknowledges commits, the primary removes the replicas from the "
 			"in-sync set and resumes committing within this time. Failover is then impossible "
 			"until a replica has caught up. Detection takes about 5 s, so lower values have "
 			"little effect. With 0, commits wait until the replica recovers or is stopped.",
@@ -308,7 +309,7 @@ const struct param mysql_params[] = {
 		.max = ONE_HOUR_MS,
 		.reloadable = true,
 		.brief = "time until an unhealthy primary is replaced",
-		.text = "If the primary cannot commit because its storage hangs, fails or is full, or if no "
+		.help = "If the primary cannot commit because its storage hangs, fails or is full, or if no "
 			"other node can connect to it, it is demoted after this time, provided that a "
 			"healthy in-sync replica can take over. Locks and overload never cause a failover. "
 			"With 0, the problem is only reported.",
@@ -319,7 +320,7 @@ const struct param mysql_params[] = {
 		.default_value = "true",
 		.reloadable = true,
 		.brief = "test commits on an idle primary",
-		.text = "While clients commit nothing, the watcher commits a transaction that changes no "
+		.help = "While clients commit nothing, the watcher commits a transaction that changes no "
 			"data every few seconds. Without the probe, a primary that "
 			"cannot commit appears to be idle.",
 	},
@@ -329,7 +330,7 @@ const struct param mysql_params[] = {
 		.default_value = "true",
 		.reloadable = true,
 		.brief = "stop writes when quorum is lost",
-		.text = "The watcher makes the primary read-only within retire_timeout, even if "
+		.help = "The watcher makes the primary read-only within retire_timeout, even if "
 			"Pacemaker hangs, when Corosync loses quorum, exits, or fails to confirm "
 			"quorum within the time needed to form a new membership. After a restart of"
 			" the cluster stack, the primary resumes accepting writes unless another "
@@ -505,7 +506,7 @@ bool name_list_contains(const char *list, const char *name)
 
 int config_dual_primary_number(const struct config_nodes *nodes, const char *node)
 {
-	const char *max = call_meta("promoted_max");
+	const char *max = call_get_meta("promoted_max");
 
 	if (nodes->count != 2 || !max || strcmp(max, "2") != 0)
 		return 0;

@@ -146,7 +146,7 @@ static int force_election_read(const struct repl_store *store, struct repl_state
 	struct repl_state_copies copies = {.primary = NULL};
 	const int r = store_read(store, &copies);
 
-	copies.configured = copies.option.acks;
+	copies.configured = copies.cib_option.acks;
 	*ret_repl = repl_state_resolve(&copies);
 	return r;
 }
@@ -222,32 +222,32 @@ static int force_election_run(const struct command_line *line)
 static const struct command status_command = {
 	.name = "status",
 	.operands = "[RESOURCE]",
-	.max = 1,
+	.max_operands = 1,
 	.summary = "show the role, position and replication lag of every node",
 	.options = query_status_options,
-	.complete = complete_daemon_names,
-	.run = query_status_run,
+	.complete_operand = complete_daemon_names,
+	.run = query_status_command,
 };
 
 static const struct command reinit_command = {
 	.name = "reinit",
 	.operands = "[RESOURCE]",
-	.max = 1,
+	.max_operands = 1,
 	.summary = "replace the data of this replica with a copy of another node",
 	.details =
 		"The previous data is kept in DATADIR.before-TIME, or below DATADIR/.quorate if that is a mount point.",
-	.complete = complete_daemon_names,
+	.complete_operand = complete_daemon_names,
 	.run = reinit_run,
 };
 
 static const struct command force_election_command = {
 	.name = "force-election",
 	.operands = "RESOURCE",
-	.min = 1,
-	.max = 1,
+	.min_operands = 1,
+	.max_operands = 1,
 	.summary = "elect a primary without the missing nodes; may lose commits",
 	.details = "Lists what may be lost and reads a confirmation from standard input.",
-	.complete = complete_daemon_names,
+	.complete_operand = complete_daemon_names,
 	.run = force_election_run,
 };
 
@@ -259,8 +259,11 @@ static const struct command *const commands[] = {
 	&reinit_command,
 	&force_election_command,
 	&renewal_command,
-	&(const struct command){
-		.name = "daemon", .operands = "BASE", .min = 1, .max = 1, .run = watcher_run},
+	&(const struct command){.name = "daemon",
+				.operands = "BASE",
+				.min_operands = 1,
+				.max_operands = 1,
+				.run = watcher_run},
 	COPY_COMMAND("donate", donor_listen),
 	COPY_COMMAND("receive", joiner_copy),
 	COPY_COMMAND("request", joiner_request_copy),
@@ -268,8 +271,8 @@ static const struct command *const commands[] = {
 	COPY_COMMAND("layout", copy_process_check_layout),
 	&(const struct command){.name = "test-storage",
 				.operands = "USER DATADIR PREFIXES",
-				.min = 3,
-				.max = 3,
+				.min_operands = 3,
+				.max_operands = 3,
 				.run = health_test_storage},
 	&(const struct command){.name = "refresh", .run = refresh_run},
 	NULL,
@@ -277,9 +280,9 @@ static const struct command *const commands[] = {
 
 static const struct daemon_kind kind = {
 	.program = "quorate-mysql",
-	.prefix = "mysql-",
-	.suffix = ".state",
-	.ambiguous_status = COMMAND_USAGE,
+	.file_prefix = "mysql-",
+	.file_suffix = ".state",
+	.exit_if_ambiguous = COMMAND_USAGE,
 	.json_request = "status --json",
 	.json_flags = JSON_COMPACT,
 };
@@ -289,7 +292,7 @@ static const struct command_program program = {
 	.summary = "Inspect and repair the replication of an ocf:quorate:mysql resource.",
 	.options = COMMAND_OPTIONS(RESOURCE_NAME_OPTION),
 	.commands = commands,
-	.kind = &kind,
+	.daemon_kind = &kind,
 	.print_versions = query_print_versions,
 };
 

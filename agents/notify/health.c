@@ -80,7 +80,7 @@ void notify_health_add(struct notify_health *health, const struct notify_tracker
 		       bool passing)
 {
 	if (!tracker->weight)
-		health->fault |= passing == tracker->reverse;
+		health->in_fault_state |= passing == tracker->reverse;
 	else if (passing == (tracker->weight > 0))
 		health->priority += tracker->reverse ? -tracker->weight : tracker->weight;
 }

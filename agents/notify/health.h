@@ -15,7 +15,7 @@ struct notify_tracker {
 };
 
 struct notify_health {
-	bool fault;
+	bool in_fault_state;
 	int priority;
 };
 

@@ -37,7 +37,7 @@ static const char *notify_local_node_name(void)
 
 static enum notify_state notify_recorded_state(const struct call *call)
 {
-	const char *text = record_get(&call->record, NOTIFY_STATE_KEY);
+	const char *text = record_get(&call->run_record, NOTIFY_STATE_KEY);
 
 	for (int state = 0; text && state < NOTIFY_STATE_COUNT; state++)
 		if (!strcmp(text, notify_states[state]))
@@ -94,7 +94,7 @@ static int notify_launch(const struct call *call, const char *command, const cha
 	if (r)
 		return r;
 	launch.argv = script.argv;
-	launch.session = true;
+	launch.new_session = true;
 	launch.user = script.user;
 	launch.group = script.group;
 	r = launch_start(&launch, &pid, &child);
@@ -146,17 +146,18 @@ static void notify_enter_state(struct call *call, const struct notify_config *co
 		return;
 	if (notify_runs_on_node(config->nodes, notify_local_node_name())) {
 		log_line(&call->log, LOG_INFO, "entering the %s state", notify_states[state]);
-		if (config->any.command && config->name) {
-			buf_adds(&command, config->any.command);
+		if (config->on_any_state.command && config->name) {
+			buf_adds(&command, config->on_any_state.command);
 			shell_format(&command, " %s %s %s %d",
 				     notify_types[config->type == NOTIFY_TYPE_GROUP], config->name,
 				     notify_states[state], notify_priority(call, config));
 		}
-		notify_run_script(call, config, config->on[state].command, config->on[state].user);
+		notify_run_script(call, config, config->on_state[state].command,
+				  config->on_state[state].user);
 		if (command.length && !buf_error(&command))
-			notify_run_script(call, config, command.data, config->any.user);
+			notify_run_script(call, config, command.data, config->on_any_state.user);
 	}
-	call_store(call, NOTIFY_STATE_KEY, notify_states[state]);
+	call_store_in_record(call, NOTIFY_STATE_KEY, notify_states[state]);
 }
 
 /*
@@ -169,7 +170,7 @@ static enum notify_state notify_standby_state(struct call *call, const struct no
 	struct notify_health health;
 	const bool complete = notify_query_health(call, config, &health);
 
-	if (health.fault)
+	if (health.in_fault_state)
 		return NOTIFY_FAULT;
 	return complete ? NOTIFY_BACKUP : fallback;
 }
@@ -193,7 +194,7 @@ static struct role_decision notify_decide(const void *config, const void *observ
 	const struct notify_observation *observed = observation;
 
 	return (struct role_decision){.state = roles[observed->state],
-				      .repair = observed->wanted_state != observed->state};
+				      .needs_repair = observed->wanted_state != observed->state};
 }
 
 static int notify_reconcile(struct call *call, const void *config, void *observation)
@@ -241,7 +242,7 @@ static const struct role_ops notify_role = {
 	.activate = notify_activate,
 	.make_standby = notify_make_standby,
 	.halt = notify_halt,
-	.score = notify_score,
+	.promotion_score = notify_score,
 };
 
 static const struct action notify_actions[] = {
@@ -261,16 +262,16 @@ static const struct action notify_actions[] = {
 const struct agent agent = {
 	.name = "notify",
 	.brief = "keepalived's notification scripts",
-	.text = "Runs keepalived's notify scripts with keepalived's arguments. Run it as a "
+	.help = "Runs keepalived's notify scripts with keepalived's arguments. Run it as a "
 		"promotable clone whose promoted role is colocated with the virtual IP. The "
 		"promoted instance is in the MASTER state, an unpromoted one in BACKUP or FAULT, "
 		"and a stopped one in STOP. The scripts run once for each change of state.\n\n"
 		"A failed script is logged and does not fail the resource. Its output is discarded.",
-	.example = "name=VI_1 notify=/bin/true",
-	.example_clone = "",
+	.example_params = "name=VI_1 notify=/bin/true",
+	.example_clone_options = "",
 	.params = notify_params,
 	.actions = notify_actions,
 	.config_size = sizeof(struct notify_config),
-	.role = &notify_role,
-	.check = notify_check_params,
+	.role_ops = &notify_role,
+	.check_config = notify_check_params,
 };

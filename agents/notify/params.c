@@ -7,7 +7,7 @@
 #include "notify/config.h"
 #include "notify/health.h"
 
-#define IN(kind, member) FIELD(kind, struct notify_config, member)
+#define IN(kind, member) PARAM_FIELD(kind, struct notify_config, member)
 
 #define ONE_HOUR_MS 3600000
 
@@ -17,17 +17,17 @@
 		IN(PARAM_STRING, command_field),                                                   \
 		.reloadable = true,                                                                \
 		.brief = "command to run " when,                                                   \
-		.text = "A command for /bin/sh. " arguments,                                       \
+		.help = "A command for /bin/sh. " arguments,                                       \
 	},                                                                                         \
 	{                                                                                          \
 		.name = #parameter "_user", IN(PARAM_STRING, user_field), .reloadable = true,      \
 		.brief = "account that runs " #parameter,                                          \
-		.text = "A user name, optionally followed by a space and a group name. If unset, " \
+		.help = "A user name, optionally followed by a space and a group name. If unset, " \
 			"the script runs as " SCRIPT_ACCOUNT_DEFAULT                               \
 			" where that account exists, and otherwise as root.",                      \
 	}
 #define STATE_SCRIPT_PARAMS(parameter, state, when)                                                \
-	SCRIPT_PARAMS(parameter, on[state].command, on[state].user, when,                          \
+	SCRIPT_PARAMS(parameter, on_state[state].command, on_state[state].user, when,              \
 		      "No arguments are appended.")
 
 const char *const notify_types[] = {"INSTANCE", "GROUP", NULL};
@@ -38,7 +38,7 @@ const struct param notify_params[] = {
 		IN(PARAM_STRING, name),
 		.required = true,
 		.brief = "name of the VRRP instance or sync group",
-		.text = "The second argument of the notify script.",
+		.help = "The second argument of the notify script.",
 	},
 	{
 		.name = "type",
@@ -46,10 +46,10 @@ const struct param notify_params[] = {
 		.choices = notify_types,
 		.default_value = "INSTANCE",
 		.brief = "whether name is an instance or a sync group",
-		.text = "The first argument of the notify script.",
+		.help = "The first argument of the notify script.",
 	},
 	SCRIPT_PARAMS(
-		notify, any.command, any.user, "at every state change",
+		notify, on_any_state.command, on_any_state.user, "at every state change",
 		"It runs after the script of the new state, with four appended arguments: type, "
 		"name, the state (MASTER, BACKUP, FAULT or STOP) and the effective priority."),
 	STATE_SCRIPT_PARAMS(notify_master, NOTIFY_MASTER, "after a promotion"),
@@ -62,7 +62,7 @@ const struct param notify_params[] = {
 		IN(PARAM_STRING, track),
 		.reloadable = true,
 		.brief = "node attributes of health checks",
-		.text = "Space-separated entries of the form ATTRIBUTE[:WEIGHT[:reverse]]. A check "
+		.help = "Space-separated entries of the form ATTRIBUTE[:WEIGHT[:reverse]]. A check "
 			"passes while its attribute is 1. With weight 0, the default, an unpromoted "
 			"instance is in the FAULT state unless the check passes. A positive weight "
 			"is added to the priority while the check passes, and a negative weight "
@@ -74,7 +74,7 @@ const struct param notify_params[] = {
 		.default_value = "100",
 		.reloadable = true,
 		.brief = "base priority for the notify script",
-		.text = "A number from 1 to 255, or space-separated entries of the form NODE=NUMBER. "
+		.help = "A number from 1 to 255, or space-separated entries of the form NODE=NUMBER. "
 			"It does not affect placement. The priority of a GROUP is always 0.",
 	},
 	{
@@ -82,7 +82,7 @@ const struct param notify_params[] = {
 		IN(PARAM_STRING, nodes),
 		.reloadable = true,
 		.brief = "nodes that run the scripts",
-		.text = "Space-separated node names. If unset, all nodes run the scripts. Use this "
+		.help = "Space-separated node names. If unset, all nodes run the scripts. Use this "
 			"instead of a location constraint, which would also restrict the resource "
 			"that the promoted instance is colocated with.",
 	},
@@ -93,7 +93,7 @@ const struct param notify_params[] = {
 		.max = ONE_HOUR_MS,
 		.reloadable = true,
 		.brief = "time to wait for each script",
-		.text = "Waiting keeps the scripts in order. A script that takes longer continues in "
+		.help = "Waiting keeps the scripts in order. A script that takes longer continues in "
 			"the background.",
 	},
 	{.name = NULL},

@@ -35,7 +35,7 @@ struct rsync_config {
 	long long interval, debounce; /* milliseconds */
 	long list_max;
 	int mode;
-	long keep; /* snapshots to keep in addition to the current one */
+	long snapshots_to_keep; /* snapshots to keep in addition to the current one */
 	long max_delete, max_delete_percent;
 	const char *max_delete_exempt;
 	bool mountpoint;
@@ -98,7 +98,7 @@ void config_free(struct rsync_config **config);
 struct hook {
 	char *pattern; /* see rsync/state/filter.h */
 	char *command;
-	bool due; /* a changed path has matched */
+	bool run_due; /* a changed path has matched */
 };
 
 struct hook_list {

@@ -17,9 +17,9 @@ int status_print(const struct status *s, struct buf *text)
 	buf_addf(text,
 		 "source=%d quorate=%d serving=%d sick=%d held=%d failing=%d generation=%llu "
 		 "sequence=%llu lag=%lld pending=%llu score=%d conflicts=%d\n%s\n",
-		 s->source, s->quorate, s->serving, s->rejected, s->deletions_held, s->failing,
-		 (unsigned long long)s->generation, (unsigned long long)s->sequence, s->lag,
-		 (unsigned long long)s->pending, s->score, s->conflicts, s->text);
+		 s->is_source, s->quorate, s->serving, s->dir_rejected, s->deletions_held,
+		 s->failing, (unsigned long long)s->generation, (unsigned long long)s->sequence,
+		 s->lag, (unsigned long long)s->pending_paths, s->score, s->has_conflicts, s->text);
 	return buf_error(text);
 }
 
@@ -46,17 +46,17 @@ int status_read(const char *text, struct status *ret_status)
 	if (r || values[10] > 1000000)
 		return -EPROTO;
 	(void)record_get_number(&record, "conflicts", 0, INT64_MAX, &conflicts);
-	*ret_status = (struct status){.source = values[0],
+	*ret_status = (struct status){.is_source = values[0],
 				      .quorate = values[1],
 				      .serving = values[2],
-				      .rejected = values[3],
+				      .dir_rejected = values[3],
 				      .deletions_held = values[4],
 				      .failing = values[5],
-				      .conflicts = conflicts,
+				      .has_conflicts = conflicts,
 				      .generation = (uint64_t)values[6],
 				      .sequence = (uint64_t)values[7],
 				      .lag = values[8],
-				      .pending = (uint64_t)values[9],
+				      .pending_paths = (uint64_t)values[9],
 				      .score = (int)values[10]};
 	if (text[length])
 		(void)snprintf(ret_status->text, sizeof(ret_status->text), "%.*s",
@@ -67,13 +67,13 @@ int status_read(const char *text, struct status *ret_status)
 
 static enum role_state health_evaluate_source(const struct status *s, struct fault *fault)
 {
-	if (s->rejected) {
+	if (s->dir_rejected) {
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->text);
-		return ROLE_BROKEN;
+		return ROLE_FAILED;
 	}
 	/* The source keeps serving while a loss of quorum is unconfirmed. */
 	if (s->serving && !s->failing) {
-		if (s->conflicts)
+		if (s->has_conflicts)
 			(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->text);
 		return ROLE_ACTIVE;
 	}
@@ -89,14 +89,14 @@ enum role_state health_evaluate(const struct rsync_config *config, const struct 
 {
 	const long long lag = s->lag * 1000;
 
-	if (s->source)
+	if (s->is_source)
 		return health_evaluate_source(s, fault);
 	if (lag > config->lag_degraded) /* lag_fail is never shorter */
 		(void)fault_set(fault, FAULT_GENERIC, 0, "out of sync for %lld s%s%s", s->lag,
 				*s->text ? ": " : "", s->text);
-	else if (s->deletions_held || s->rejected || s->failing)
+	else if (s->deletions_held || s->dir_rejected || s->failing)
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->text);
 	else
 		return ROLE_STANDBY;
-	return config->lag_fail && lag > config->lag_fail ? ROLE_BROKEN : ROLE_STANDBY_DEGRADED;
+	return config->lag_fail && lag > config->lag_fail ? ROLE_FAILED : ROLE_STANDBY_DEGRADED;
 }

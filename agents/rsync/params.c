@@ -20,7 +20,7 @@
 
 #define ONE_DAY_MS 86400000
 
-#define CONFIG_FIELD(kind, member) FIELD(kind, struct rsync_config, member)
+#define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct rsync_config, member)
 
 /* In the order of enum config_mode and enum config_transport. */
 static const char *const rsync_modes[] = {"live", "snapshot", NULL};
@@ -30,10 +30,10 @@ const struct param rsync_params[] = {
 	{
 		.name = "directory",
 		CONFIG_FIELD(PARAM_PATH, directory),
-		.unique = "directory",
+		.unique_group = "directory",
 		.required = true,
 		.brief = "replicated directory",
-		.text = "The directory that is replicated from the promoted node. Excluded paths, "
+		.help = "The directory that is replicated from the promoted node. Excluded paths, "
 			"mounts below it and its subdirectory .quorate (the agent's state, mode "
 			"0700) are not replicated, nor are the modification times of directories.",
 	},
@@ -41,7 +41,7 @@ const struct param rsync_params[] = {
 		.name = "network",
 		CONFIG_FIELD(PARAM_ADDRESS, network),
 		.brief = "replication network",
-		.text = "For example 10.0.0.0/24. Each node serves at its address in this network, "
+		.help = "For example 10.0.0.0/24. Each node serves at its address in this network, "
 			"preferring a Corosync address and avoiding the loopback interface. The "
 			"default is the address of Corosync's ring 0.",
 	},
@@ -50,7 +50,7 @@ const struct param rsync_params[] = {
 		CONFIG_FIELD(PARAM_PORT, port),
 		.default_value = "1873",
 		.brief = "TCP port",
-		.text = "The port on which the source listens, or the port of sshd with "
+		.help = "The port on which the source listens, or the port of sshd with "
 			"transport=ssh. Each resource needs its own port; otherwise the promotion "
 			"fails and names the other resource.",
 	},
@@ -58,7 +58,7 @@ const struct param rsync_params[] = {
 		.name = "secrets_file",
 		CONFIG_FIELD(PARAM_SECRET_FILE, secrets_file),
 		.brief = "shared secret file",
-		.text = "A file owned by root, with mode 0600 and the line \"quorate:SECRET\", "
+		.help = "A file owned by root, with mode 0600 and the line \"quorate:SECRET\", "
 			"identical on all nodes. Byte-order marks and CRLF are accepted; spaces and"
 			" quotes are part of the secret. Its path must not contain a symbolic link "
 			"owned by another user.",
@@ -69,7 +69,7 @@ const struct param rsync_params[] = {
 		.choices = rsync_transports,
 		.default_value = "rsync",
 		.brief = "transport protocol",
-		.text = "rsync: the rsync protocol, authenticated but not encrypted, for a private "
+		.help = "rsync: the rsync protocol, authenticated but not encrypted, for a private "
 			"network. tls: the same inside TLS (stunnel), with certificates on both "
 			"sides. ssh: targets log in to the source.",
 	},
@@ -77,7 +77,7 @@ const struct param rsync_params[] = {
 		.name = "ssh_key_file",
 		CONFIG_FIELD(PARAM_SECRET_FILE, ssh_key_file),
 		.brief = "private key for ssh",
-		.text = "For transport=ssh, which logs in as root and runs rsync with the module's "
+		.help = "For transport=ssh, which logs in as root and runs rsync with the module's "
 			"configuration. Host keys must already be known. Restrict the public key on"
 			" the other nodes with command=\"rsync "
 			"--config=/run/quorate/rsync-RESOURCE.state.rsyncd.conf --server --daemon "
@@ -87,7 +87,7 @@ const struct param rsync_params[] = {
 		.name = "tls_certificate_file",
 		CONFIG_FIELD(PARAM_PATH, tls_certificate_file),
 		.brief = "certificate of this node",
-		.text = "For transport=tls: a PEM file. If the certificate contains the node's "
+		.help = "For transport=tls: a PEM file. If the certificate contains the node's "
 			"cluster name or its replication address, targets verify that identity. "
 			"Otherwise they accept any certificate of the CA, and the source logs a "
 			"warning.",
@@ -96,13 +96,13 @@ const struct param rsync_params[] = {
 		.name = "tls_key_file",
 		CONFIG_FIELD(PARAM_SECRET_FILE, tls_key_file),
 		.brief = "private key of this node",
-		.text = "For transport=tls: a PEM file owned by root, with mode 0600.",
+		.help = "For transport=tls: a PEM file owned by root, with mode 0600.",
 	},
 	{
 		.name = "tls_ca_file",
 		CONFIG_FIELD(PARAM_PATH, tls_ca_file),
 		.brief = "CA certificate",
-		.text = "For transport=tls: both sides verify their peer against this CA. Anyone "
+		.help = "For transport=tls: both sides verify their peer against this CA. Anyone "
 			"with one of its certificates can read the directory, unless secrets_file "
 			"is also set.",
 	},
@@ -110,7 +110,7 @@ const struct param rsync_params[] = {
 		.name = "exclude",
 		CONFIG_FIELD(PARAM_STRING, exclude),
 		.brief = "excluded paths",
-		.text = "Space-separated rsync patterns, such as \"*.tmp /cache/ lost+found/\". A "
+		.help = "Space-separated rsync patterns, such as \"*.tmp /cache/ lost+found/\". A "
 			"leading / anchors a pattern at the top, and a trailing / matches only "
 			"directories. Excluded paths are neither transferred nor deleted. Exclude "
 			"caches and session files.",
@@ -119,7 +119,7 @@ const struct param rsync_params[] = {
 		.name = "filter_file",
 		CONFIG_FIELD(PARAM_PATH, filter_file),
 		.brief = "file of filter rules",
-		.text = "Lines of the form \"- PATTERN\" or \"+ PATTERN\", evaluated before exclude. "
+		.help = "Lines of the form \"- PATTERN\" or \"+ PATTERN\", evaluated before exclude. "
 			"The first match decides. The file must be identical on all nodes.",
 	},
 	{
@@ -130,7 +130,7 @@ const struct param rsync_params[] = {
 		.max = ONE_DAY_MS,
 		.reloadable = true,
 		.brief = "time between full comparisons",
-		.text = "How often a target compares the whole directory with the source, by size "
+		.help = "How often a target compares the whole directory with the source, by size "
 			"and nanosecond modification time, and repairs differences. Files that are "
 			"kept open are replicated at this interval, other changes immediately.",
 	},
@@ -141,7 +141,7 @@ const struct param rsync_params[] = {
 		.max = 100,
 		.reloadable = true,
 		.brief = "percentage of files verified by checksum",
-		.text = "Each full comparison verifies this percentage of the files by checksum, in"
+		.help = "Each full comparison verifies this percentage of the files by checksum, in"
 			" rotation. This finds differences that size and time do not show.",
 	},
 	{
@@ -151,7 +151,7 @@ const struct param rsync_params[] = {
 		.max = 60000,
 		.reloadable = true,
 		.brief = "time to collect changes",
-		.text = "How long the source collects changes before it announces them to the "
+		.help = "How long the source collects changes before it announces them to the "
 			"targets. With 0, each change is announced immediately.",
 	},
 	{
@@ -162,7 +162,7 @@ const struct param rsync_params[] = {
 		.max = 1000000,
 		.reloadable = true,
 		.brief = "maximum number of queued paths",
-		.text = "If more paths change, the targets run a full comparison instead.",
+		.help = "If more paths change, the targets run a full comparison instead.",
 	},
 	{
 		.name = "max_delete",
@@ -171,7 +171,7 @@ const struct param rsync_params[] = {
 		.max = 1000000000,
 		.reloadable = true,
 		.brief = "maximum deletions per minute",
-		.text = "A target counts deletions before it applies them, including those of the "
+		.help = "A target counts deletions before it applies them, including those of the "
 			"last minute. Above this limit or max_delete_percent, it holds and reports "
 			"them until \"quorate-rsync allow\" confirms them or the paths reappear. "
 			"Renamed files, local files and deleted releases do not count.",
@@ -183,7 +183,7 @@ const struct param rsync_params[] = {
 		.max = 100,
 		.reloadable = true,
 		.brief = "maximum percentage deleted per minute",
-		.text = "Like max_delete, as a percentage of the paths on the target; releases without a "
+		.help = "Like max_delete, as a percentage of the paths on the target; releases without a "
 			"link to their sibling count too. Up to ten paths may be deleted at any percentage, but "
 			"never all paths.",
 	},
@@ -193,7 +193,7 @@ const struct param rsync_params[] = {
 		.default_value = "*.git node_modules",
 		.reloadable = true,
 		.brief = "directories whose cleanup is not limited",
-		.text = "Patterns as in exclude. Deletions inside a matching directory count against "
+		.help = "Patterns as in exclude. Deletions inside a matching directory count against "
 			"neither max_delete nor max_delete_percent, unless the directory itself is "
 			"deleted. Use /.quorate to exempt nothing.",
 	},
@@ -202,14 +202,14 @@ const struct param rsync_params[] = {
 		CONFIG_FIELD(PARAM_BOOLEAN, mountpoint),
 		.default_value = "no",
 		.brief = "require a mount point",
-		.text = "If yes, the directory is neither served nor written to unless a filesystem"
+		.help = "If yes, the directory is neither served nor written to unless a filesystem"
 			" is mounted on it.",
 	},
 	{
 		.name = "conflict_dir",
 		CONFIG_FIELD(PARAM_PATH, conflict_dir),
 		.brief = "conflict store",
-		.text = "Where a target saves local files before it overwrites or deletes them, in "
+		.help = "Where a target saves local files before it overwrites or deletes them, in "
 			"subdirectories named after the time and generation. The default is "
 			".quorate/conflicts in the replicated directory. Keep it on the same mount:"
 			" otherwise files are copied, and later writes to an open file are not "
@@ -222,7 +222,7 @@ const struct param rsync_params[] = {
 		.max = 1000000000,
 		.reloadable = true,
 		.brief = "size limit of the conflict store in MiB",
-		.text = "Each file counts as at least 4 KiB; 0 means no limit. At the limit, local files that the "
+		.help = "Each file counts as at least 4 KiB; 0 means no limit. At the limit, local files that the "
 			"source lacks stay in place, the node reports it, and replication continues. Local files that "
 			"must be overwritten are saved up to twice the limit, and then not overwritten. Conflicts are "
 			"never deleted automatically.",
@@ -234,7 +234,7 @@ const struct param rsync_params[] = {
 		.max = 3660L * ONE_DAY_MS,
 		.reloadable = true,
 		.brief = "how long deleted files are kept",
-		.text = "A target moves each file that it deletes or overwrites into its trash, and "
+		.help = "A target moves each file that it deletes or overwrites into its trash, and "
 			"keeps it this long unless trash_limit is reached or the disk is nearly "
 			"full. 0 turns the trash off and empties it.",
 	},
@@ -245,7 +245,7 @@ const struct param rsync_params[] = {
 		.max = 1000000000,
 		.reloadable = true,
 		.brief = "size limit of the trash in MiB",
-		.text = "0 means a tenth of the filesystem, plus the largest single deletion. At "
+		.help = "0 means a tenth of the filesystem, plus the largest single deletion. At "
 			"the limit, old files from frequently changing directories are discarded "
 			"first. Each file counts as at least 4 KiB.",
 	},
@@ -255,25 +255,25 @@ const struct param rsync_params[] = {
 		.choices = rsync_modes,
 		.default_value = "live",
 		.brief = "how a target applies changes",
-		.text = "live: each file is replaced atomically. snapshot: the directory is a "
+		.help = "live: each file is replaced atomically. snapshot: the directory is a "
 			"symbolic link to a snapshot. Each pass updates a hard-linked copy and then"
 			" switches the link, so small changes wait for large files.",
 	},
 	{
 		.name = "keep",
-		CONFIG_FIELD(PARAM_INTEGER, keep),
+		CONFIG_FIELD(PARAM_INTEGER, snapshots_to_keep),
 		.default_value = "3",
 		.max = 1000,
 		.reloadable = true,
 		.brief = "number of old snapshots",
-		.text = "For mode=snapshot. \"quorate-rsync rollback\" returns to the newest of them.",
+		.help = "For mode=snapshot. \"quorate-rsync rollback\" returns to the newest of them.",
 	},
 	{
 		.name = "hooks",
 		CONFIG_FIELD(PARAM_STRING, hooks),
 		.reloadable = true,
 		.brief = "commands for changed paths",
-		.text = "Entries of the form PATTERN => COMMAND, separated by ; or newlines; write "
+		.help = "Entries of the form PATTERN => COMMAND, separated by ; or newlines; write "
 			"\\; for a semicolon in a command. After a pass has changed a matching path "
 			"on a target, /bin/sh runs the command once in the directory. Passes less "
 			"than half a second apart count as one. examples/join-conf in the package's"
@@ -287,7 +287,7 @@ const struct param rsync_params[] = {
 		.max = ONE_DAY_MS,
 		.reloadable = true,
 		.brief = "hook timeout",
-		.text = "A hook that runs longer is killed and counts as failed.",
+		.help = "A hook that runs longer is killed and counts as failed.",
 	},
 	{
 		.name = "bwlimit",
@@ -296,7 +296,7 @@ const struct param rsync_params[] = {
 		.max = 100000000,
 		.reloadable = true,
 		.brief = "bandwidth limit in KiB/s",
-		.text = "Applies to each target; 0 means no limit. Large transfers pause while "
+		.help = "Applies to each target; 0 means no limit. Large transfers pause while "
 			"small changes are replicated.",
 	},
 	{
@@ -305,7 +305,7 @@ const struct param rsync_params[] = {
 		.default_value = "yes",
 		.reloadable = true,
 		.brief = "resume interrupted transfers",
-		.text = "Keep partially transferred files under .quorate/ and resume them in the "
+		.help = "Keep partially transferred files under .quorate/ and resume them in the "
 			"next pass.",
 	},
 	{
@@ -313,7 +313,7 @@ const struct param rsync_params[] = {
 		CONFIG_FIELD(PARAM_BOOLEAN, owner),
 		.default_value = "yes",
 		.brief = "replicate owner and group",
-		.text = "They are replicated numerically, so users must have the same IDs on all "
+		.help = "They are replicated numerically, so users must have the same IDs on all "
 			"nodes.",
 	},
 	{
@@ -321,21 +321,21 @@ const struct param rsync_params[] = {
 		CONFIG_FIELD(PARAM_BOOLEAN, acls),
 		.default_value = "no",
 		.brief = "replicate ACLs",
-		.text = "Like rsync -A. Costs one system call per file.",
+		.help = "Like rsync -A. Costs one system call per file.",
 	},
 	{
 		.name = "xattrs",
 		CONFIG_FIELD(PARAM_BOOLEAN, xattrs),
 		.default_value = "no",
 		.brief = "replicate extended attributes",
-		.text = "Like rsync -X. Costs several system calls per file.",
+		.help = "Like rsync -X. Costs several system calls per file.",
 	},
 	{
 		.name = "hard_links",
 		CONFIG_FIELD(PARAM_BOOLEAN, hard_links),
 		.default_value = "no",
 		.brief = "replicate hard links",
-		.text = "Like rsync -H. Costs memory in large directories, and a full comparison "
+		.help = "Like rsync -H. Costs memory in large directories, and a full comparison "
 			"whenever a file with several names changes.",
 	},
 	{
@@ -343,7 +343,7 @@ const struct param rsync_params[] = {
 		CONFIG_FIELD(PARAM_BOOLEAN, fanotify),
 		.default_value = "no",
 		.brief = "watch with fanotify",
-		.text = "Use one mark on the filesystem instead of an inotify watch per directory. "
+		.help = "Use one mark on the filesystem instead of an inotify watch per directory. "
 			"Intended for more than about 50000 directories on a dedicated filesystem.",
 	},
 	{
@@ -353,7 +353,7 @@ const struct param rsync_params[] = {
 		.max = ONE_DAY_MS,
 		.reloadable = true,
 		.brief = "replication lag that is reported",
-		.text = "A target that has been out of sync for longer is shown as degraded.",
+		.help = "A target that has been out of sync for longer is shown as degraded.",
 	},
 	{
 		.name = "lag_fail",
@@ -362,7 +362,7 @@ const struct param rsync_params[] = {
 		.max = ONE_DAY_MS,
 		.reloadable = true,
 		.brief = "replication lag that fails the monitor",
-		.text = "A target that has been out of sync for longer fails and is restarted. 0 "
+		.help = "A target that has been out of sync for longer fails and is restarted. 0 "
 			"disables this.",
 	},
 	{.name = NULL},
@@ -555,7 +555,7 @@ static const struct agent rsync_params_only_agent = {
 	.name = "rsync",
 	.params = rsync_params,
 	.config_size = sizeof(struct rsync_config),
-	.check = rsync_check_config,
+	.check_config = rsync_check_config,
 };
 
 static const char *config_get_recorded_param(const char *name, const void *context)

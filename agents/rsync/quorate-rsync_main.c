@@ -39,11 +39,12 @@
 
 /* The state of "conflicts" or "restore". */
 struct cli_conflicts_context {
-	bool trash;
-	const char *since, *to; /* the options, or NULL */
+	bool use_trash;
+	const char *since, *to_directory; /* the options, or NULL */
 	const char *name; /* SET[/PATH] to restore, or with `since` a PATH or "."; NULL: list all */
-	int destination;
-	struct changes restored; /* the original paths that were restored, oldest version first */
+	int destination_fd;
+	struct changes
+		restored_paths; /* the original paths that were restored, oldest version first */
 	struct fault *fault;
 	int error;
 };
@@ -68,7 +69,8 @@ static int cli_restart(const struct local_daemon *daemon, const struct deadline 
 		r = daemon_ctl_stop(daemon_ctl, deadline, fault);
 	if (!r && source)
 		(void)setenv(HANDOVER_VARIABLE, "sequence=0", 1);
-	return r ? r : daemon_ctl_start(daemon_ctl, CLI_PROGRAM, daemon->base, deadline, fault);
+	return r ? r :
+		   daemon_ctl_start(daemon_ctl, CLI_PROGRAM, daemon->path_prefix, deadline, fault);
 }
 
 /* Implements daemon_kind.replace, for "quorate-rsync renew". */
@@ -88,11 +90,11 @@ static int cli_renew(const struct local_daemon *daemon, const struct deadline *d
 	if (r != -EINVAL)
 		return r;
 	*fault = FAULT_INIT;
-	r = restart_lock_take(daemon->base, deadline, &pause);
+	r = restart_lock_take(daemon->path_prefix, deadline, &pause);
 	if (r)
 		return fault_errno(fault, r, "cannot lock the daemon for its restart");
 	r = cli_restart(daemon, deadline, fault);
-	restart_lock_release(daemon->base, pause);
+	restart_lock_release(daemon->path_prefix, pause);
 	return r;
 }
 
@@ -228,9 +230,9 @@ static void cli_conflicts_visit_entry(struct cli_conflicts_context *v, int store
 	if (v->name && !(v->since && !strcmp(v->name, ".")) &&
 	    !cli_conflicts_matches(v->since ? path : e->path, v->name))
 		return;
-	if ((directory && !(v->trash && v->name)) || changes_find(&v->restored, path))
+	if ((directory && !(v->use_trash && v->name)) || changes_find(&v->restored_paths, path))
 		return;
-	if (v->trash && !directory && cli_conflicts_was_modified(e))
+	if (v->use_trash && !directory && cli_conflicts_was_modified(e))
 		cli_conflicts_print(
 			stderr,
 			"warning: modified through a hard link while in the trash:", e->path);
@@ -239,8 +241,8 @@ static void cli_conflicts_visit_entry(struct cli_conflicts_context *v, int store
 		cli_conflicts_print(stdout, size, e->path);
 		return;
 	}
-	changes_add(&v->restored, CHANGE_FILE, path);
-	r = cli_conflicts_restore_entry(store, e, v->destination);
+	changes_add(&v->restored_paths, CHANGE_FILE, path);
+	r = cli_conflicts_restore_entry(store, e, v->destination_fd);
 	if (r && !v->error)
 		v->error = fault_set(v->fault, FAULT_GENERIC, r, "cannot restore %s: %s%s", e->path,
 				     strerror(-r),
@@ -266,7 +268,7 @@ static void cli_conflicts_visit_store(struct cli_conflicts_context *v, int store
 	}
 	if (r && !v->error)
 		v->error = fault_errno(v->fault, r, "cannot read the %s",
-				       v->trash ? "trash" : "conflict store");
+				       v->use_trash ? "trash" : "conflict store");
 }
 
 static int cli_conflicts_list_or_restore(const struct rsync_config *config,
@@ -275,25 +277,28 @@ static int cli_conflicts_list_or_restore(const struct rsync_config *config,
 	AUTO_CLOSE int store = -1, trash = -1, top_fd = -1;
 	int r = conflicts_open(config, true, &store, v->fault);
 
-	if (v->trash)
+	if (v->use_trash)
 		r = trash_open(config, false, &trash, v->fault);
 	if (r && r != -ENOENT)
 		return r;
 	*v->fault = FAULT_INIT;
-	r = v->name ? trusted_path_open(v->to ? v->to : config->directory, &top_fd, v->fault) : 0;
+	r = v->name ? trusted_path_open(v->to_directory ? v->to_directory : config->directory,
+					&top_fd, v->fault) :
+		      0;
 	if (r)
 		return r;
-	v->destination = top_fd;
+	v->destination_fd = top_fd;
 	if (store >= 0)
-		cli_conflicts_visit_store(v, store, v->trash);
+		cli_conflicts_visit_store(v, store, v->use_trash);
 	if (trash >= 0)
 		cli_conflicts_visit_store(v, trash, false);
-	if (!v->name || v->restored.count || v->error)
+	if (!v->name || v->restored_paths.count || v->error)
 		return v->error;
 	return fault_set(
 		v->fault, FAULT_GENERIC, -ENOENT,
-		v->trash ? "the trash does not contain %s; see quorate-rsync conflicts --trash" :
-			   "no conflict is named %s; see quorate-rsync conflicts",
+		v->use_trash ?
+			"the trash does not contain %s; see quorate-rsync conflicts --trash" :
+			"no conflict is named %s; see quorate-rsync conflicts",
 		v->name);
 }
 
@@ -329,9 +334,9 @@ static int cli_conflicts(const struct command_line *line)
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_CONFIG struct rsync_config *config = NULL;
 	struct fault fault = FAULT_INIT;
-	struct cli_conflicts_context v = {.trash = command_flag(line, "trash"),
-					  .since = command_value(line, "since"),
-					  .to = command_value(line, "to"),
+	struct cli_conflicts_context v = {.use_trash = command_has_option(line, "trash"),
+					  .since = command_option_value(line, "since"),
+					  .to_directory = command_option_value(line, "to"),
 					  .name = name ? name : conflict,
 					  .fault = &fault};
 	struct local_daemon daemon;
@@ -347,14 +352,14 @@ static int cli_conflicts(const struct command_line *line)
 	r = lookup_one_daemon(line, line->operands[restores], &daemon);
 	if (r)
 		return r;
-	r = record_load(&record, daemon.base);
+	r = record_load(&record, daemon.path_prefix);
 	if (!r)
 		r = config_read(&record, &config, &fault);
-	if (!r && conflict && !v.to)
+	if (!r && conflict && !v.to_directory)
 		r = cli_require_source(&daemon, &fault);
 	if (!r)
 		r = cli_conflicts_list_or_restore(config, &v);
-	changes_clear(&v.restored);
+	changes_clear(&v.restored_paths);
 	return r ? command_fail(line, "%s", *fault.reason ? fault.reason : strerror(-r)) :
 		   COMMAND_OK;
 }
@@ -365,10 +370,10 @@ static int cli_conflicts(const struct command_line *line)
 #define RESOURCE_COMMAND(word, function, text, table)                                              \
 	(&(const struct command){.name = (word),                                                   \
 				 .operands = "[RESOURCE]",                                         \
-				 .max = 1,                                                         \
+				 .max_operands = 1,                                                \
 				 .summary = (text),                                                \
 				 .options = (table),                                               \
-				 .complete = complete_daemon_names,                                \
+				 .complete_operand = complete_daemon_names,                        \
 				 .run = (function)})
 
 /* These commands print no JSON, but accept the option. */
@@ -390,8 +395,8 @@ static const struct command_option restore_options[] = {
 static const struct command restore_command = {
 	.name = "restore",
 	.operands = "CONFLICT [RESOURCE]",
-	.min = 1,
-	.max = 2,
+	.min_operands = 1,
+	.max_operands = 2,
 	.summary = "move saved files out of the conflict store or the trash",
 	.details =
 		"CONFLICT is a name that 'conflicts' lists, or a directory above it.\n"
@@ -401,7 +406,7 @@ static const struct command restore_command = {
 };
 
 static const struct command *const commands[] = {
-	RESOURCE_COMMAND("status", query_status_run,
+	RESOURCE_COMMAND("status", query_status_command,
 			 "show the role, generation, lag, pending paths and error of each node",
 			 query_status_options),
 	RESOURCE_COMMAND("sync", cli_request, "run a full pass and wait for it", request_options),
@@ -418,19 +423,22 @@ static const struct command *const commands[] = {
 			 "list the local files that were saved as conflicts", restore_options + 1),
 	&restore_command,
 	&renewal_command,
-	&(const struct command){
-		.name = "daemon", .operands = "RECORD", .min = 1, .max = 1, .run = run_daemon},
+	&(const struct command){.name = "daemon",
+				.operands = "RECORD",
+				.min_operands = 1,
+				.max_operands = 1,
+				.run = run_daemon},
 	NULL,
 };
 
 static const struct daemon_kind kind = {
 	.program = CLI_PROGRAM,
-	.prefix = "rsync-",
-	.suffix = ".state",
-	.ambiguous_status = COMMAND_USAGE,
+	.file_prefix = "rsync-",
+	.file_suffix = ".state",
+	.exit_if_ambiguous = COMMAND_USAGE,
 	.json_request = "status --json",
 	.json_flags = JSON_COMPACT,
-	.replace = cli_renew,
+	.replace_daemon = cli_renew,
 };
 
 static const struct command_program program = {
@@ -438,7 +446,7 @@ static const struct command_program program = {
 	.summary = "Inspect and control ocf:quorate:rsync resources.",
 	.options = COMMAND_OPTIONS(RESOURCE_NAME_OPTION),
 	.commands = commands,
-	.kind = &kind,
+	.daemon_kind = &kind,
 	.print_versions = query_print_versions,
 };
 

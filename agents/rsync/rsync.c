@@ -63,7 +63,7 @@ static bool rsync_is_starting_or_stopping(const struct call *call)
 	struct deadline no_wait = deadline_in(0);
 	AUTO_CLOSE int lock = -1;
 
-	return call->lock < 0 && !strcmp(call->action, "monitor") &&
+	return call->lock_fd < 0 && !strcmp(call->action, "monitor") &&
 	       lockfile_take(call->lock_path, &no_wait, &lock) == -ETIMEDOUT;
 }
 
@@ -81,10 +81,10 @@ static enum role_state rsync_evaluate_health(struct call *call, const struct rsy
 		return health_evaluate(config, &status, &call->fault);
 	/* the daemon is still running, but gave no valid status */
 	if (runs && daemon_ctl_pid(ctl))
-		return ROLE_BROKEN;
+		return ROLE_FAILED;
 	(void)fault_set(&call->fault, FAULT_GENERIC, 0, "the daemon of %s is not running",
 			config->directory);
-	return record_get(&call->record, "role") ? ROLE_BROKEN : ROLE_ABSENT;
+	return record_get(&call->run_record, "role") ? ROLE_FAILED : ROLE_ABSENT;
 }
 
 /*
@@ -93,10 +93,10 @@ static enum role_state rsync_evaluate_health(struct call *call, const struct rsy
  */
 static bool rsync_is_unexpected_state(const struct call *call, enum role_state state)
 {
-	const char *role = record_get(&call->record, "role");
+	const char *role = record_get(&call->run_record, "role");
 
 	return role && !call->probe && !strcmp(call->action, "monitor") &&
-	       (state == ROLE_BROKEN || state == ROLE_ABSENT ||
+	       (state == ROLE_FAILED || state == ROLE_ABSENT ||
 		(!strcmp(role, "active") &&
 		 (state == ROLE_STANDBY || state == ROLE_STANDBY_DEGRADED)));
 }
@@ -212,7 +212,7 @@ static void rsync_publish_last_change(const struct call *call, const struct rsyn
 	if (state_file_path(strrchr(call->record_path, '/') + 1, config->directory, path) ||
 	    state_file_load(path, &state, NULL) || !state.highest_generation)
 		return;
-	if (same_boot && state.was_source && state.unclean)
+	if (same_boot && state.was_source && state.unclean_shutdown)
 		rsync_recover_position(config->directory, path, &state);
 	if (!node_attribute_attrd_pid())
 		return;
@@ -336,7 +336,7 @@ static const struct role_ops rsync_role = {
 	.make_standby = rsync_make_standby,
 	.halt = rsync_halt,
 	.reload = rsync_reload,
-	.score = rsync_score,
+	.promotion_score = rsync_score,
 };
 
 static const struct action rsync_actions[] = {
@@ -356,7 +356,7 @@ static const struct action rsync_actions[] = {
 const struct agent agent = {
 	.name = "rsync",
 	.brief = "directory replication from the promoted node",
-	.text = "Replicates a directory asynchronously from the promoted node, the source, "
+	.help = "Replicates a directory asynchronously from the promoted node, the source, "
 		"to all other nodes, the targets. The source watches the directory and "
 		"announces each change, which the targets fetch with rsync within "
 		"milliseconds. Each target also runs a periodic full comparison.\n\nFiles "
@@ -365,12 +365,12 @@ const struct agent agent = {
 		"rejected, mass deletions wait for confirmation, and nothing changes "
 		"without quorum.\n\nConfigure it as a promotable clone with one instance per "
 		"node and one promoted instance.",
-	.example = "directory=/srv/www secrets_file=/etc/quorate/www.secret",
-	.example_clone = "",
+	.example_params = "directory=/srv/www secrets_file=/etc/quorate/www.secret",
+	.example_clone_options = "",
 	.params = rsync_params,
 	.actions = rsync_actions,
 	.config_size = sizeof(struct rsync_config),
-	.role = &rsync_role,
-	.check = rsync_check_config,
+	.role_ops = &rsync_role,
+	.check_config = rsync_check_config,
 	.check_host = rsync_check_host,
 };

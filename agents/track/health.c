@@ -7,9 +7,10 @@
 struct track_health track_health_next(const struct track_config *config, struct track_health health,
 				      bool success)
 {
-	if (!health.known)
+	if (!health.has_result)
 		health = (struct track_health){true, success && !config->init_fail, 0};
-	if (success == health.passing || ++health.streak >= (success ? config->rise : config->fall))
+	if (success == health.passing ||
+	    ++health.contrary_results >= (success ? config->rise : config->fall))
 		return (struct track_health){true, success, 0};
 	return health;
 }

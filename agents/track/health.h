@@ -11,9 +11,9 @@
 struct track_config;
 
 struct track_health {
-	bool known; /* false before the first result */
+	bool has_result; /* false before the first result */
 	bool passing;
-	long streak; /* number of consecutive results that disagree with `passing` */
+	long contrary_results; /* number of consecutive results that disagree with `passing` */
 };
 
 /* Returns the state of the health check after one more run of the script. */

@@ -3,7 +3,7 @@
 #include "host/script.h"
 #include "track/config.h"
 
-#define IN(kind, member) FIELD(kind, struct track_config, member)
+#define IN(kind, member) PARAM_FIELD(kind, struct track_config, member)
 
 #define ONE_DAY_MS 86400000
 
@@ -14,7 +14,7 @@ const struct param track_params[] = {
 		.required = true,
 		.reloadable = true,
 		.brief = "health check command",
-		.text = "A command for /bin/sh. Exit status 0 is a success. Any other status, a "
+		.help = "A command for /bin/sh. Exit status 0 is a success. Any other status, a "
 			"signal or a timeout is a failure. A service that the command starts keeps "
 			"running after it, and its output is discarded.",
 	},
@@ -22,9 +22,9 @@ const struct param track_params[] = {
 		.name = "attribute",
 		IN(PARAM_STRING, attribute),
 		.required = true,
-		.unique = "attribute",
+		.unique_group = "attribute",
 		.brief = "node attribute for the result",
-		.text = "A transient node attribute for location rules. It is 1 while the check "
+		.help = "A transient node attribute for location rules. It is 1 while the check "
 			"passes and 0 while it fails, and is deleted when the resource stops. "
 			"Names that Pacemaker interprets, such as maintenance and standby, are refused.",
 	},
@@ -36,7 +36,7 @@ const struct param track_params[] = {
 		.max = ONE_DAY_MS,
 		.reloadable = true,
 		.brief = "time limit for one check",
-		.text = "After this time the script's process group receives SIGTERM, then SIGKILL. "
+		.help = "After this time the script's process group receives SIGTERM, then SIGKILL. "
 			"That includes background processes, unless they use setsid or daemonize. "
 			"The timeouts of the start and monitor operations should be at least 10 s "
 			"longer; otherwise they shorten this limit.",
@@ -49,7 +49,7 @@ const struct param track_params[] = {
 		.max = INT_MAX,
 		.reloadable = true,
 		.brief = "successes before the check passes",
-		.text = "The attribute changes from 0 to 1 after this many consecutive successes.",
+		.help = "The attribute changes from 0 to 1 after this many consecutive successes.",
 	},
 	{
 		.name = "fall",
@@ -59,14 +59,14 @@ const struct param track_params[] = {
 		.max = INT_MAX,
 		.reloadable = true,
 		.brief = "failures before the check fails",
-		.text = "The attribute changes from 1 to 0 after this many consecutive failures.",
+		.help = "The attribute changes from 1 to 0 after this many consecutive failures.",
 	},
 	{
 		.name = "user",
 		IN(PARAM_STRING, user),
 		.reloadable = true,
 		.brief = "account that runs the script",
-		.text = "A user name, optionally followed by a space and a group name. If unset, the "
+		.help = "A user name, optionally followed by a space and a group name. If unset, the "
 			"script runs as " SCRIPT_ACCOUNT_DEFAULT
 			" where that account exists, and otherwise as root.",
 	},
@@ -76,7 +76,7 @@ const struct param track_params[] = {
 		.default_value = "false",
 		.reloadable = true,
 		.brief = "start in the failed state",
-		.text = "If true, the attribute is 0 after a start until the script has succeeded "
+		.help = "If true, the attribute is 0 after a start until the script has succeeded "
 			"rise times. Otherwise the first result decides.",
 	},
 	{.name = NULL},

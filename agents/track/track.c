@@ -29,10 +29,10 @@
 
 static struct track_health track_recorded_health(const struct call *call)
 {
-	const char *passing = record_get(&call->record, TRACK_PASSING_KEY);
+	const char *passing = record_get(&call->run_record, TRACK_PASSING_KEY);
 	long long streak = 0;
 
-	(void)record_get_number(&call->record, TRACK_STREAK_KEY, 0, INT_MAX - 1, &streak);
+	(void)record_get_number(&call->run_record, TRACK_STREAK_KEY, 0, INT_MAX - 1, &streak);
 	return (struct track_health){passing, passing && !strcmp(passing, "1"), (long)streak};
 }
 
@@ -74,12 +74,15 @@ static void track_update_health(struct call *call, const struct track_config *co
 		track_health_next(config, before, !track_run_script(call, config, &fault));
 	char streak[24];
 
-	if (now.streak != before.streak)
-		call_store(call, TRACK_STREAK_KEY,
-			   now.streak ? num_text((unsigned long long)now.streak, streak) : NULL);
-	if (before.known && now.passing == before.passing)
+	if (now.contrary_results != before.contrary_results)
+		call_store_in_record(call, TRACK_STREAK_KEY,
+				     now.contrary_results ?
+					     num_text((unsigned long long)now.contrary_results,
+						      streak) :
+					     NULL);
+	if (before.has_result && now.passing == before.passing)
 		return;
-	call_store(call, TRACK_PASSING_KEY, now.passing ? "1" : "0");
+	call_store_in_record(call, TRACK_PASSING_KEY, now.passing ? "1" : "0");
 	if (now.passing)
 		log_line(&call->log, LOG_INFO, "health check %s passes", config->attribute);
 	else
@@ -93,8 +96,8 @@ static void track_update_health(struct call *call, const struct track_config *co
  */
 static int track_observe(struct call *call, const void *config, void *observation)
 {
-	*(enum role_state *)observation = track_recorded_health(call).known ? ROLE_ACTIVE :
-									      ROLE_ABSENT;
+	*(enum role_state *)observation = track_recorded_health(call).has_result ? ROLE_ACTIVE :
+										   ROLE_ABSENT;
 	return 0;
 }
 
@@ -125,8 +128,8 @@ static int track_halt(struct call *call, const void *config)
 {
 	const struct track_config *c = config;
 
-	(void)record_set(&call->record, TRACK_PASSING_KEY, NULL);
-	(void)record_set(&call->record, TRACK_STREAK_KEY, NULL);
+	(void)record_set(&call->run_record, TRACK_PASSING_KEY, NULL);
+	(void)record_set(&call->run_record, TRACK_STREAK_KEY, NULL);
 	if (c->attribute)
 		(void)cached_attribute_set(call, c->attribute, NULL);
 	return 0;
@@ -178,16 +181,16 @@ static const struct action track_actions[] = {
 const struct agent agent = {
 	.name = "track",
 	.brief = "a health check script as a node attribute",
-	.text = "Runs a command at every monitor and publishes its state as a node attribute, which "
+	.help = "Runs a command at every monitor and publishes its state as a node attribute, which "
 		"location rules use to place other resources. It replaces keepalived's vrrp_script. "
 		"Run it as a clone; the monitor interval is the check interval.\n\n"
 		"A failed check sets the attribute to 0 and is logged. It does not fail the "
 		"resource, so the check continues and the node recovers without a cleanup.",
-	.example = "script=/bin/true attribute=site-ok",
+	.example_params = "script=/bin/true attribute=site-ok",
 	.params = track_params,
 	.actions = track_actions,
 	.config_size = sizeof(struct track_config),
-	.role = &track_role,
-	.check = track_check_params,
+	.role_ops = &track_role,
+	.check_config = track_check_params,
 	.check_host = track_check_host,
 };

@@ -67,7 +67,7 @@ static int announcements_send_once(struct announcements *announcements, struct n
 	int r = 0;
 
 	for (size_t i = 0; r >= 0 && i < wanted->count; i++) {
-		const struct link *link = link_list_find(links, wanted->items[i].index);
+		const struct link *link = link_list_find(links, wanted->items[i].ifindex);
 		size_t count = 0;
 
 		if (!link || wanted_addr_first_on_link(wanted, i) != i)
@@ -103,7 +103,7 @@ static void announcements_drop_deleted(const struct addr *addr, void *data)
 	const struct inet_list *ip = &announcements->config->ip;
 	const struct inet *ours = inet_list_find(ip, &addr->inet);
 
-	if (!ours || announcements->wanted->items[ours - ip->items].index != addr->index)
+	if (!ours || announcements->wanted->items[ours - ip->items].ifindex != addr->ifindex)
 		return;
 	announcements->remaining -= !announcements->deleted[ours - ip->items];
 	announcements->deleted[ours - ip->items] = true;

@@ -34,24 +34,24 @@ static int health_expected_link(const struct vip_config *config, const struct he
 {
 	const struct addr *a = NULL;
 
-	if (input->nic || !input->placements || !*input->placements[i].link)
-		return input->nic;
+	if (input->nic_index || !input->placements || !*input->placements[i].link_name)
+		return input->nic_index;
 	while ((a = addr_list_next(input->addrs, &config->ip.items[i], 0, a))) {
-		const struct link *link = link_list_find(input->links, a->index);
+		const struct link *link = link_list_find(input->links, a->ifindex);
 
-		if (link && !strcmp(link->name, input->placements[i].link))
+		if (link && !strcmp(link->name, input->placements[i].link_name))
 			return link->index;
 	}
 	for (size_t k = 0; k < input->links->count; k++)
-		if (!strcmp(input->links->items[k].name, input->placements[i].link))
+		if (!strcmp(input->links->items[k].name, input->placements[i].link_name))
 			return input->links->items[k].index;
 	return -1;
 }
 
 static bool health_is_standby_addr(const struct health_input *input, const struct addr *addr)
 {
-	return input->loopback_standby && addr->index == LOOPBACK_LINK_INDEX &&
-	       input->nic != LOOPBACK_LINK_INDEX;
+	return input->lo_holds_standby && addr->ifindex == LOOPBACK_LINK_INDEX &&
+	       input->nic_index != LOOPBACK_LINK_INDEX;
 }
 
 /*
@@ -66,13 +66,13 @@ static const struct addr *health_find_addr(const struct health_input *input,
 	for (const struct addr *a = NULL; (a = addr_list_next(input->addrs, address, 0, a));) {
 		if (health_is_standby_addr(input, a))
 			continue;
-		if (!found || a->index == expected)
+		if (!found || a->ifindex == expected)
 			found = a;
 	}
 	return found;
 }
 
-#define REPORT_BROKEN(...) (fault_set(fault, FAULT_GENERIC, 0, __VA_ARGS__), ROLE_BROKEN)
+#define REPORT_BROKEN(...) (fault_set(fault, FAULT_GENERIC, 0, __VA_ARGS__), ROLE_FAILED)
 
 static enum role_state health_of_placement(const struct health_input *input,
 					   const struct addr *addr, int expected,
@@ -84,17 +84,17 @@ static enum role_state health_of_placement(const struct health_input *input,
 	if (expected < 0)
 		return REPORT_BROKEN(
 			"%s is on %s, not on the interface that is configured or was selected at start",
-			name, health_link_name(input, addr->index, link_name));
-	if (expected && addr->index != expected)
+			name, health_link_name(input, addr->ifindex, link_name));
+	if (expected && addr->ifindex != expected)
 		return REPORT_BROKEN("%s is on %s, not on %s", name,
-				     health_link_name(input, addr->index, link_name),
+				     health_link_name(input, addr->ifindex, link_name),
 				     health_link_name(input, expected, other_name));
 	for (const struct addr *a = NULL; (a = addr_list_next(input->addrs, &addr->inet, 0, a));) {
 		if (health_is_standby_addr(input, a) || a == addr)
 			continue;
-		if (a->index != addr->index)
+		if (a->ifindex != addr->ifindex)
 			return REPORT_BROKEN("%s is also on %s", name,
-					     health_link_name(input, a->index, other_name));
+					     health_link_name(input, a->ifindex, other_name));
 		return REPORT_BROKEN("%s is assigned twice, as /%d and as /%d", name,
 				     addr->inet.prefix, a->inet.prefix);
 	}
@@ -123,10 +123,10 @@ static enum role_state health_of_attributes(const struct vip_config *config,
 		if (strcmp(addr->label, wanted))
 			return REPORT_BROKEN("%s lacks the label %s", name, wanted);
 	}
-	if (addr->valid != ADDR_FOREVER)
+	if (addr->valid_lft != ADDR_FOREVER)
 		return fault_set(fault, FAULT_GENERIC, ROLE_DEGRADED,
 				 "%s expires in %u s: its lifetime was changed outside the cluster",
-				 name, addr->valid);
+				 name, addr->valid_lft);
 	if ((addr->flags & IFA_F_DEPRECATED) && vip_preferred_lft(config))
 		return fault_set(fault, FAULT_GENERIC, ROLE_DEGRADED,
 				 "%s is deprecated: its preferred lifetime has expired", name);
@@ -147,7 +147,7 @@ enum role_state health_of_link(const struct vip_config *config, const struct lin
 	vrf = link->vrf ? link_list_find(links, link->vrf) : NULL;
 	if (vrf && !link_is_up(vrf))
 		return REPORT_BROKEN("%s is unusable: its VRF %s is down", link->name, vrf->name);
-	lower = link->lower ? link_list_find(links, link->lower) : NULL;
+	lower = link->parent_index ? link_list_find(links, link->parent_index) : NULL;
 	if (lower && (!link_is_up(lower) || !link_has_carrier(lower)))
 		return REPORT_BROKEN("%s has no carrier: its parent device %s %s", link->name,
 				     lower->name, link_is_up(lower) ? "has no carrier" : "is down");
@@ -170,20 +170,20 @@ static enum role_state health_of_address(const struct vip_config *config,
 
 	if (!addr)
 		return ROLE_ABSENT;
-	link = link_list_find(input->links, addr->index);
-	if (prefix == INET_NO_PREFIX && input->placements && *input->placements[i].link)
+	link = link_list_find(input->links, addr->ifindex);
+	if (prefix == INET_NO_PREFIX && input->placements && *input->placements[i].link_name)
 		prefix = input->placements[i].prefix;
 	state = health_of_placement(input, addr, expected, fault);
 	if (state == ROLE_ACTIVE)
 		state = health_of_attributes(config, addr, link, prefix, fault);
-	if (state == ROLE_BROKEN)
+	if (state == ROLE_FAILED)
 		return state;
 	link_state = health_of_link(config, input->links, link, fault);
-	return link_state == ROLE_BROKEN ? link_state : state;
+	return link_state == ROLE_FAILED ? link_state : state;
 }
 
 /*
- * Evaluates lo while no address is active. Returns ROLE_STANDBY, ROLE_BROKEN if an unpromoted
+ * Evaluates lo while no address is active. Returns ROLE_STANDBY, ROLE_FAILED if an unpromoted
  * instance lacks an address there, or ROLE_ABSENT.
  */
 static enum role_state health_of_standby(const struct vip_config *config,
@@ -195,7 +195,7 @@ static enum role_state health_of_standby(const struct vip_config *config,
 	for (size_t i = 0; i < config->ip.count; i++)
 		if (addr_list_next(input->addrs, &config->ip.items[i], LOOPBACK_LINK_INDEX, NULL))
 			state = ROLE_STANDBY;
-		else if (input->standby)
+		else if (input->recorded_standby)
 			return REPORT_BROKEN(
 				"%s is missing from lo, where an unpromoted instance with lvs_support must hold it",
 				inet_host_text(&config->ip.items[i], text));
@@ -222,8 +222,8 @@ static void health_report_missing(const struct vip_config *config, const struct 
 				missing, config->ip.count, text, missing > 1 ? " ..." : "");
 	if (expected < 0)
 		fault_prefix(fault, "%.40s no longer exists, and ",
-			     input->nic < 0 ? vip_nic_name(config, nic) :
-					      input->placements[first].link);
+			     input->nic_index < 0 ? vip_nic_name(config, nic) :
+						    input->placements[first].link_name);
 	if (link && !link_is_up(link))
 		fault_prefix(fault, "%s is down, and ", link->name);
 }
@@ -247,15 +247,15 @@ enum role_state health_state(const struct vip_config *config, const struct healt
 			first = current;
 		}
 	}
-	if (missing == config->ip.count && input->loopback_standby &&
-	    (input->standby || input->promotable)) {
+	if (missing == config->ip.count && input->lo_holds_standby &&
+	    (input->recorded_standby || input->promotable)) {
 		worst = health_of_standby(config, input, fault);
 		if (worst != ROLE_ABSENT)
 			return worst;
 	}
 	if (missing) {
 		health_report_missing(config, input, missing, first_missing, fault);
-		return missing == config->ip.count ? ROLE_ABSENT : ROLE_BROKEN;
+		return missing == config->ip.count ? ROLE_ABSENT : ROLE_FAILED;
 	}
 	if (worst != ROLE_ACTIVE)
 		*fault = first;

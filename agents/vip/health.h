@@ -15,10 +15,10 @@ struct vip_config;
 struct health_input {
 	const struct addr_list *addrs;
 	const struct link_list *links; /* interfaces of the addresses, and their parent devices */
-	int nic;		       /* as in struct snapshot */
+	int nic_index;		       /* as in struct snapshot */
 	const struct placement *placements; /* one per address; NULL: unknown */
-	bool loopback_standby; /* an address on lo is a standby address, not a misplaced one */
-	bool standby;	       /* the run record says that the instance is unpromoted */
+	bool lo_holds_standby; /* an address on lo is a standby address, not a misplaced one */
+	bool recorded_standby; /* the run record says that the instance is unpromoted */
 	bool promotable;       /* a promotable clone, which adds the addresses to lo itself */
 };
 
@@ -26,7 +26,7 @@ struct health_input {
  * Evaluates the addresses, and describes the first problem found in the fault.
  *
  * Returns ROLE_ACTIVE if all are correct, ROLE_ABSENT if none is present, and ROLE_STANDBY if they are
- * standby addresses on lo. Returns ROLE_BROKEN if an address is missing, misplaced, misconfigured or
+ * standby addresses on lo. Returns ROLE_FAILED if an address is missing, misplaced, misconfigured or
  * unusable, or if its interface is down. Returns ROLE_DEGRADED if an address expires or is deprecated
  * contrary to the configuration.
  */
@@ -35,7 +35,7 @@ enum role_state health_state(const struct vip_config *config, const struct healt
 
 /*
  * Evaluates an interface and the parent device and VRF that `links` contains. Returns ROLE_ACTIVE,
- * also if link is NULL, or ROLE_BROKEN with the fault set.
+ * also if link is NULL, or ROLE_FAILED with the fault set.
  */
 enum role_state health_of_link(const struct vip_config *config, const struct link_list *links,
 			       const struct link *link, struct fault *fault);

@@ -52,7 +52,8 @@ static bool host_routes_find(struct snapshot *snapshot, const struct inet *netwo
 static bool route_is_in_main_table(struct snapshot *snapshot, const struct inet *network,
 				   const struct link *link)
 {
-	const struct route pattern = {.to = *network, .table = RT_TABLE_MAIN, .index = link->index};
+	const struct route pattern = {
+		.to = *network, .table = RT_TABLE_MAIN, .ifindex = link->index};
 	AUTO_ROUTE_LIST struct route_list list = ROUTE_LIST_INIT;
 
 	if (route_list_matching(&snapshot->netlink, &pattern, NULL, &list))
@@ -137,7 +138,7 @@ static bool host_routes_is_vip_owned(struct call *call, const struct vip_config 
 	    other_resources_list_active(call, &snapshot, &others))
 		return true;
 	for (size_t i = 0; i < others.count; i++) {
-		const struct vip_config *other = others.items[i].started;
+		const struct vip_config *other = others.items[i].started_config;
 
 		if ((added && other->routes) || inet_list_find(&other->ip, &route->source))
 			return true;
@@ -153,7 +154,7 @@ static bool host_routes_uses_link(struct snapshot *snapshot, const struct route 
 {
 	struct route bound;
 
-	if (route->index == index)
+	if (route->ifindex == index)
 		return true;
 	return !route->to.prefix &&
 	       !route_lookup_on_link(&snapshot->netlink, &route->to, index, &bound) &&
@@ -166,17 +167,17 @@ static bool host_routes_record_route(struct call *call, struct snapshot *snapsho
 {
 	const struct inet network = inet_subnet(&addr->inet, bits);
 	char key[INET_TEXT_MAX + sizeof(ROUTE_KEY_PREFIX)], text[INET_TEXT_MAX];
-	const struct link *link = snapshot_link(snapshot, addr->index);
+	const struct link *link = snapshot_link(snapshot, addr->ifindex);
 	struct route route;
 
 	if (!link || (bits && link->vrf))
 		return false;
 	(void)LINE_JOIN(key, ROUTE_KEY_PREFIX, inet_text(&network, text));
-	return !record_get(&call->record, key) &&
+	return !record_get(&call->run_record, key) &&
 	       host_routes_find(snapshot, &network, link, &route) && route.to.prefix == bits &&
 	       host_routes_uses_link(snapshot, &route, link->index) &&
 	       !host_routes_is_vip_owned(call, snapshot->config, &route) &&
-	       !record_set(&call->record, key, link->name);
+	       !record_set(&call->run_record, key, link->name);
 }
 
 /* Returns the address that provides the connected route. A /32 or /128 relies on another one, if there is any. */
@@ -188,7 +189,7 @@ static const struct addr *host_routes_find_provider(const struct snapshot *snaps
 	for (size_t i = 0; addr->inet.prefix == full && i < snapshot->addrs.count; i++) {
 		const struct addr *other = &snapshot->addrs.items[i];
 
-		if (other->index == addr->index && other->inet.prefix < full &&
+		if (other->ifindex == addr->ifindex && other->inet.prefix < full &&
 		    inet_in_net(&addr->inet, &other->inet, other->inet.prefix) &&
 		    !inet_list_find(&snapshot->config->ip, &other->inet))
 			return other;
@@ -205,14 +206,14 @@ static void host_routes_record_ipv6(struct call *call, struct snapshot *snapshot
 {
 	const struct route route = {.to = inet_subnet(&host->inet, host->inet.prefix),
 				    .source = host->inet};
-	const struct link *link = snapshot_link(snapshot, host->index);
+	const struct link *link = snapshot_link(snapshot, host->ifindex);
 	char key[INET_TEXT_MAX + sizeof(UNMONITORED_KEY_PREFIX ROUTE_KEY_PREFIX)],
 		text[INET_TEXT_MAX];
 
 	(void)LINE_JOIN(key, UNMONITORED_KEY_PREFIX ROUTE_KEY_PREFIX, inet_text(&route.to, text));
 	if (link && route_is_in_main_table(snapshot, &route.to, link) &&
 	    !host_routes_is_vip_owned(call, snapshot->config, &route))
-		(void)record_set(&call->record, key, link->name);
+		(void)record_set(&call->run_record, key, link->name);
 }
 
 void host_routes_collect(struct call *call, struct snapshot *snapshot,
@@ -220,9 +221,9 @@ void host_routes_collect(struct call *call, struct snapshot *snapshot,
 {
 	size_t count = 0;
 
-	(void)record_set(&call->record, RECORD_VERSION_KEY, HOST_ROUTES_FORMAT_VERSION);
-	record_remove_by_prefix(&call->record, ROUTE_KEY_PREFIX);
-	record_remove_by_prefix(&call->record, UNMONITORED_KEY_PREFIX);
+	(void)record_set(&call->run_record, RECORD_VERSION_KEY, HOST_ROUTES_FORMAT_VERSION);
+	record_remove_by_prefix(&call->run_record, ROUTE_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, UNMONITORED_KEY_PREFIX);
 	for (size_t i = 0; snapshot->config->check_link_status && i < wanted->count; i++) {
 		const struct addr *addr = &wanted->items[i], *provider;
 		size_t first = wanted_addr_first_on_link(wanted, i);
@@ -264,7 +265,7 @@ int host_routes_verify(struct call *call, struct snapshot *snapshot)
 	size_t next = 0;
 
 	if (snapshot->config->check_link_status)
-		name = host_routes_next_missing(&call->record, snapshot, &next, &network);
+		name = host_routes_next_missing(&call->run_record, snapshot, &next, &network);
 	return name ? host_routes_report_lost(call, &network, name) : 0;
 }
 
@@ -287,13 +288,13 @@ void host_routes_save_at_stop(struct call *call, struct snapshot *snapshot)
 	struct inet network;
 
 	host_routes_load(call, REQUIRED_ROUTES_SUFFIX, &lost);
-	for (size_t i = 0; i < call->record.count; i++) {
-		const struct record_entry *entry = &call->record.entries[i];
+	for (size_t i = 0; i < call->run_record.count; i++) {
+		const struct record_entry *entry = &call->run_record.entries[i];
 		const char *key = entry->key;
 
 		if (!strncmp(key, UNMONITORED_KEY_PREFIX, strlen(UNMONITORED_KEY_PREFIX)))
 			key += strlen(UNMONITORED_KEY_PREFIX);
-		if (host_routes_parse_key(&call->record, key, &network) &&
+		if (host_routes_parse_key(&call->run_record, key, &network) &&
 		    (host_routes_start_requires(call, snapshot->config, &network) ||
 		     host_routes_is_missing(snapshot, &network, entry->value)))
 			(void)record_set(&lost, key, entry->value);
@@ -302,8 +303,8 @@ void host_routes_save_at_stop(struct call *call, struct snapshot *snapshot)
 	if (lost.count && !record_set(&lost, RECORD_VERSION_KEY, HOST_ROUTES_FORMAT_VERSION) &&
 	    !file_ensure_directory(call_run_directory()))
 		(void)record_save(&lost, path);
-	record_remove_by_prefix(&call->record, ROUTE_KEY_PREFIX);
-	record_remove_by_prefix(&call->record, UNMONITORED_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, ROUTE_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, UNMONITORED_KEY_PREFIX);
 }
 
 /*

@@ -20,7 +20,7 @@ int other_resources_list_active(struct call *call, struct snapshot *snapshot,
 	int r = snapshot_reread_addrs(snapshot, call);
 
 	if (!r)
-		r = siblings_list(call->record_path, &records, &call->fault);
+		r = sibling_files_list(call->record_path, &records, &call->fault);
 	if (r || !records.count)
 		return r;
 	others->items = calloc(records.count, sizeof(*others->items));
@@ -30,14 +30,14 @@ int other_resources_list_active(struct call *call, struct snapshot *snapshot,
 		struct call *other = &others->items[others->count];
 		const struct vip_config *theirs;
 
-		*other = (struct call){.agent = call->agent, .lock = -1, .original_netns = -1};
+		*other = (struct call){.agent = call->agent, .lock_fd = -1, .original_netns = -1};
 		(void)LINE_JOIN(other->record_path, records.items[i].path);
 		(void)LINE_JOIN(other->instance, records.items[i].name);
 		call_load_record(other);
-		theirs = other->started;
+		theirs = other->started_config;
 		if (theirs && !strcmp(netns, theirs->network_namespace ?: "") &&
 		    (vip_is_active(theirs, &snapshot->addrs) ||
-		     vip_is_active(theirs, &snapshot->foreign)))
+		     vip_is_active(theirs, &snapshot->foreign_addrs)))
 			others->count++;
 		else
 			call_release(other);

@@ -16,13 +16,13 @@
 #include "vip/routing_text.h"
 #include "vip/snapshot.h"
 
-#define IN(kind, member) FIELD(kind, struct vip_config, member)
+#define IN(kind, member) PARAM_FIELD(kind, struct vip_config, member)
 
 #define IGNORED(parameter, reason)                                                                 \
 	{                                                                                          \
 		.name = (parameter), .type = PARAM_STRING, .support = PARAM_IGNORED,               \
-		.instead = (reason), .brief = "ignored",                                           \
-		.text = "Accepted for compatibility with IPaddr2.",                                \
+		.alias_or_reason = (reason), .brief = "ignored",                                   \
+		.help = "Accepted for compatibility with IPaddr2.",                                \
 	}
 
 #define NO_CLUSTERIP_MESSAGE                                                                       \
@@ -32,10 +32,10 @@ const struct param vip_params[] = {
 	{
 		.name = "ip",
 		IN(PARAM_ADDRESSES, ip),
-		.unique = "address",
+		.unique_group = "address",
 		.required = true,
 		.brief = "virtual IP addresses",
-		.text = "One or more IPv4 or IPv6 addresses, separated by spaces or commas, each with "
+		.help = "One or more IPv4 or IPv6 addresses, separated by spaces or commas, each with "
 			"an optional prefix length: \"192.0.2.10\" or \"192.0.2.10/24 "
 			"2001:db8::10/64\". All addresses start, stop and move together.",
 	},
@@ -43,7 +43,7 @@ const struct param vip_params[] = {
 		.name = "nic",
 		IN(PARAM_STRING, nic),
 		.brief = "network interface",
-		.text = "Name or alternative name of the interface to add the addresses to. By "
+		.help = "Name or alternative name of the interface to add the addresses to. By "
 			"default, the interface of the connected route that contains the address is "
 			"used: the longest prefix wins, then the lowest metric, and a tie fails the "
 			"start. Required for IPv6 link-local addresses. \"eth0:label\" is short for "
@@ -53,29 +53,29 @@ const struct param vip_params[] = {
 		.name = "cidr_netmask",
 		IN(PARAM_STRING, cidr_netmask),
 		.brief = "prefix length",
-		.text = "Prefix length (24) or IPv4 netmask (255.255.255.0) for addresses that do not "
+		.help = "Prefix length (24) or IPv4 netmask (255.255.255.0) for addresses that do not "
 			"specify one. By default, the prefix length of the connected route is used.",
 	},
 	{
 		.name = "netmask",
 		.type = PARAM_STRING,
 		.support = PARAM_ALIAS,
-		.instead = "cidr_netmask",
+		.alias_or_reason = "cidr_netmask",
 		.brief = "deprecated alias of cidr_netmask",
-		.text = "Use cidr_netmask instead.",
+		.help = "Use cidr_netmask instead.",
 	},
 	{
 		.name = "broadcast",
 		IN(PARAM_STRING, broadcast),
 		.brief = "IPv4 broadcast address",
-		.text = "A broadcast address, \"+\" for the highest address of the subnet, or \"-\" "
+		.help = "A broadcast address, \"+\" for the highest address of the subnet, or \"-\" "
 			"for none. The default is \"+\", which sets none for /31 and /32.",
 	},
 	{
 		.name = "iflabel",
 		IN(PARAM_STRING, iflabel),
 		.brief = "label for IPv4 addresses",
-		.text = "Label to append to the interface name: iflabel=web on eth0 gives eth0:web. "
+		.help = "Label to append to the interface name: iflabel=web on eth0 gives eth0:web. "
 			"The result must not exceed 15 characters. The monitor fails if the label is "
 			"missing.",
 	},
@@ -84,7 +84,7 @@ const struct param vip_params[] = {
 		IN(PARAM_BOOLEAN, lvs_support),
 		.default_value = "false",
 		.brief = "the node is also an LVS-DR real server",
-		.text = "Keep the addresses on the loopback interface while they are not active on "
+		.help = "Keep the addresses on the loopback interface while they are not active on "
 			"this node, so that it can serve packets that an LVS director forwards by "
 			"direct routing. An unpromoted instance of a promotable clone adds them to lo "
 			"itself, and sets arp_ignore and arp_announce so that the node does not "
@@ -95,7 +95,7 @@ const struct param vip_params[] = {
 		.name = "lvs_ipv6_addrlabel",
 		IN(PARAM_BOOLEAN, lvs_ipv6_addrlabel),
 		.brief = "do not use the IPv6 addresses as source addresses",
-		.text = "Assign a separate address label (see ip-addrlabel(8)) to the IPv6 addresses, "
+		.help = "Assign a separate address label (see ip-addrlabel(8)) to the IPv6 addresses, "
 			"so that the kernel does not select them as the source of outgoing "
 			"connections. By default this is done if lvs_support is true.",
 	},
@@ -105,7 +105,7 @@ const struct param vip_params[] = {
 		.default_value = "99",
 		.max = 2147483646,
 		.brief = "IPv6 address label",
-		.text = "The label that lvs_ipv6_addrlabel assigns. Choose a value that is not "
+		.help = "The label that lvs_ipv6_addrlabel assigns. Choose a value that is not "
 			"otherwise used on the host.",
 	},
 	{
@@ -115,7 +115,7 @@ const struct param vip_params[] = {
 		.max = 60000,
 		.reloadable = true,
 		.brief = "milliseconds between announcements",
-		.text = "Fixed interval between announcements, in milliseconds. By default they are "
+		.help = "Fixed interval between announcements, in milliseconds. By default they are "
 			"sent immediately and after 100 ms, 200 ms, 1.1 s and 5 s, which also reaches "
 			"neighbors that ignore changes for a second after a cache update.",
 	},
@@ -126,7 +126,7 @@ const struct param vip_params[] = {
 		.max = 1000,
 		.reloadable = true,
 		.brief = "number of announcements at start",
-		.text = "How many times to announce the addresses at start, with gratuitous ARP "
+		.help = "How many times to announce the addresses at start, with gratuitous ARP "
 			"(request and reply) for IPv4 and unsolicited neighbor advertisements for "
 			"IPv6. The start fails if the first announcement cannot be sent. 0 disables "
 			"announcements.",
@@ -138,7 +138,7 @@ const struct param vip_params[] = {
 		.max = 10,
 		.reloadable = true,
 		.brief = "number of announcements per monitor",
-		.text = "How many times each monitor operation announces the addresses again.",
+		.help = "How many times each monitor operation announces the addresses again.",
 	},
 	{
 		.name = "arp_bg",
@@ -146,7 +146,7 @@ const struct param vip_params[] = {
 		.default_value = "true",
 		.reloadable = true,
 		.brief = "repeat announcements in the background",
-		.text = "Return from start after the first announcement, and send the rest from a "
+		.help = "Return from start after the first announcement, and send the rest from a "
 			"background process. That process exits after the last announcement, or when "
 			"the addresses are removed.",
 	},
@@ -158,7 +158,7 @@ const struct param vip_params[] = {
 		.default_value = "true",
 		.reloadable = true,
 		.brief = "check for IPv4 address conflicts",
-		.text = "Before adding the IPv4 addresses, send ARP probes (RFC 5227) and fail the "
+		.help = "Before adding the IPv4 addresses, send ARP probes (RFC 5227) and fail the "
 			"start if another host uses one of them. The check takes conflict_wait.",
 	},
 	{
@@ -167,7 +167,7 @@ const struct param vip_params[] = {
 		.default_value = "false",
 		.reloadable = true,
 		.brief = "skip the check for IPv6 address conflicts",
-		.text = "Do not check whether another host uses the IPv6 addresses before adding "
+		.help = "Do not check whether another host uses the IPv6 addresses before adding "
 			"them. The agent performs this check itself, within conflict_wait. It never "
 			"uses the kernel's duplicate address detection, which takes a second or more.",
 	},
@@ -178,7 +178,7 @@ const struct param vip_params[] = {
 		.max = 10000,
 		.reloadable = true,
 		.brief = "duration of the address conflict check",
-		.text = "How long start waits for another host to answer for the addresses. Two "
+		.help = "How long start waits for another host to answer for the addresses. Two "
 			"probes are sent in this time. 0 disables the check. A monitor with "
 			"OCF_CHECK_LEVEL=10 waits equally long.",
 	},
@@ -189,7 +189,7 @@ const struct param vip_params[] = {
 		.max = 60000,
 		.reloadable = true,
 		.brief = "how long start waits for the network",
-		.text = "How long start waits for a missing interface, connected route, or route "
+		.help = "How long start waits for a missing interface, connected route, or route "
 			"listed in src, for example while the network service restarts or a DHCP "
 			"lease is pending. A waiting start delays the failover of other resources. "
 			"Under Pacemaker with on-fail=restart, the starts on a node therefore share "
@@ -200,7 +200,7 @@ const struct param vip_params[] = {
 		IN(PARAM_BOOLEAN, noprefixroute),
 		.default_value = "false",
 		.brief = "do not add a prefix route",
-		.text = "Prevent the kernel from adding a connected route for the subnet of each "
+		.help = "Prevent the kernel from adding a connected route for the subnet of each "
 			"address.",
 	},
 	{
@@ -208,7 +208,7 @@ const struct param vip_params[] = {
 		IN(PARAM_STRING, preferred_lft),
 		.default_value = "forever",
 		.brief = "preferred lifetime of IPv6 addresses",
-		.text = "A number of seconds, or \"forever\". 0 marks the addresses as deprecated: "
+		.help = "A number of seconds, or \"forever\". 0 marks the addresses as deprecated: "
 			"they accept connections, but the kernel avoids them as source addresses.",
 	},
 	{
@@ -217,13 +217,13 @@ const struct param vip_params[] = {
 		.default_value = "false",
 		.reloadable = true,
 		.brief = "flush the route cache at stop",
-		.text = "Flush the kernel's route cache after removing the addresses.",
+		.help = "Flush the kernel's route cache after removing the addresses.",
 	},
 	{
 		.name = "network_namespace",
 		IN(PARAM_STRING, network_namespace),
 		.brief = "network namespace",
-		.text = "Name of the network namespace (see ip-netns(8)) in which to manage the "
+		.help = "Name of the network namespace (see ip-netns(8)) in which to manage the "
 			"addresses.",
 	},
 	{
@@ -232,14 +232,14 @@ const struct param vip_params[] = {
 		.default_value = "true",
 		.reloadable = true,
 		.brief = "fail if the interface has no carrier",
-		.text = "Fail start and monitor operations if the interface has no carrier. The "
+		.help = "Fail start and monitor operations if the interface has no carrier. The "
 			"monitor also checks its parent device, such as the one under a VLAN.",
 	},
 	{
 		.name = "proto",
 		IN(PARAM_STRING, proto),
 		.brief = "routing protocol for interface selection",
-		.text = "When deriving the interface or prefix length from the routes, consider only "
+		.help = "When deriving the interface or prefix length from the routes, consider only "
 			"routes of this protocol: kernel, boot, static, dhcp, ra or a number.",
 	},
 	{
@@ -248,7 +248,7 @@ const struct param vip_params[] = {
 		.min = 1,
 		.max = 4294967295,
 		.brief = "routing table for interface selection",
-		.text = "Number of the routing table from which the interface and prefix length are "
+		.help = "Number of the routing table from which the interface and prefix length are "
 			"derived. The default is the main table (254).",
 	},
 	{
@@ -256,14 +256,14 @@ const struct param vip_params[] = {
 		IN(PARAM_INTEGER, metric),
 		.max = 4294967295,
 		.brief = "route metric for interface selection",
-		.text = "When deriving the interface or prefix length from the routes, consider only "
+		.help = "When deriving the interface or prefix length from the routes, consider only "
 			"routes with this metric.",
 	},
 	{
 		.name = "routes",
 		IN(PARAM_STRING, routes),
 		.brief = "routes to add with the addresses",
-		.text = "Comma-separated routes in ip-route(8) syntax, such as \"198.51.100.0/24 via "
+		.help = "Comma-separated routes in ip-route(8) syntax, such as \"198.51.100.0/24 via "
 			"192.0.2.1 table 100, default via 192.0.2.1 table 100\". Supported keywords: "
 			"via, onlink, dev, table, metric, src, scope and mtu, and the types blackhole, "
 			"unreachable, prohibit, throw and local. A table is a number or a name from "
@@ -275,7 +275,7 @@ const struct param vip_params[] = {
 		.name = "rules",
 		IN(PARAM_STRING, rules),
 		.brief = "policy routing rules to add with the addresses",
-		.text = "Comma-separated rules in ip-rule(8) syntax, such as \"from 192.0.2.10 table "
+		.help = "Comma-separated rules in ip-rule(8) syntax, such as \"from 192.0.2.10 table "
 			"100 priority 1000\". Supported keywords: not, from, to, fwmark, iif, oif, "
 			"tos, ipproto, sport, dport, uidrange, suppress_prefixlength, priority, and "
 			"table, lookup, blackhole, unreachable or prohibit. The "
@@ -286,7 +286,7 @@ const struct param vip_params[] = {
 		.name = "src",
 		IN(PARAM_STRING, src),
 		.brief = "routes that use the address as their source",
-		.text = "Destinations of existing routes in the main table, such as \"default\" or "
+		.help = "Destinations of existing routes in the main table, such as \"default\" or "
 			"\"198.51.100.0/24\", separated by spaces or commas. Start sets the preferred "
 			"source of each route to the resource's first address of the same family, "
 			"and stop restores the original route. Only one resource on a node can set "
@@ -298,7 +298,7 @@ const struct param vip_params[] = {
 		.default_value = "false",
 		.reloadable = true,
 		.brief = "close connections at stop",
-		.text = "Close the TCP and UDP connections that use the addresses when the resource "
+		.help = "Close the TCP and UDP connections that use the addresses when the resource "
 			"stops or is demoted. TCP clients then get a connection reset immediately, "
 			"instead of waiting for a reply that never arrives. This cannot help after a "
 			"node crash; see tickle_ack. Requires a kernel with CONFIG_INET_DIAG_DESTROY.",
@@ -308,7 +308,7 @@ const struct param vip_params[] = {
 		IN(PARAM_BOOLEAN, tickle_ack),
 		.default_value = "false",
 		.brief = "release waiting clients after a failover",
-		.text = "Send TCP tickle ACKs after taking over the addresses, so that clients that are "
+		.help = "Send TCP tickle ACKs after taking over the addresses, so that clients that are "
 			"waiting for a reply from the previous node get a connection reset instead of "
 			"hanging. Unlike kill_connections, this also works after that node has crashed. "
 			"The resource must be a promotable clone: a daemon on each node receives the list "
@@ -321,7 +321,7 @@ const struct param vip_params[] = {
 		.min = 100,
 		.max = 60000,
 		.brief = "interval between updates of the connection list",
-		.text = "With tickle_ack, how often the promoted instance checks for new and closed "
+		.help = "With tickle_ack, how often the promoted instance checks for new and closed "
 			"connections. A connection that was opened less than this long before a crash "
 			"may not be released.",
 	},
@@ -330,7 +330,7 @@ const struct param vip_params[] = {
 		IN(PARAM_BOOLEAN, unique_clone_address),
 		.default_value = "false",
 		.brief = "not supported",
-		.text = "Must be false. List all addresses in the ip parameter instead.",
+		.help = "Must be false. List all addresses in the ip parameter instead.",
 	},
 	IGNORED("mac", NO_CLUSTERIP_MESSAGE),
 	IGNORED("clusterip_hash", NO_CLUSTERIP_MESSAGE),
@@ -408,7 +408,7 @@ bool vip_is_active(const struct vip_config *config, const struct addr_list *addr
 		const struct addr *a = NULL;
 
 		while ((a = addr_list_next(addrs, &config->ip.items[i], 0, a)))
-			if (!skip_loopback || a->index != LOOPBACK_LINK_INDEX)
+			if (!skip_loopback || a->ifindex != LOOPBACK_LINK_INDEX)
 				return true;
 	}
 	return false;

@@ -37,8 +37,8 @@ static const char *placement_get_link_entry(const struct record *record, const c
 
 void placement_clear(struct call *call)
 {
-	record_remove_by_prefix(&call->record, PLACEMENT_KEY_PREFIX);
-	record_remove_by_prefix(&call->record, PLACEMENT_LINK_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, PLACEMENT_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, PLACEMENT_LINK_KEY_PREFIX);
 }
 
 static const char *placement_format_link(const struct link *link, char value[PLACEMENT_VALUE_MAX])
@@ -65,13 +65,14 @@ int placement_record(struct call *call, const struct addr *addr, const struct li
 		return 0;
 	(void)placement_key(PLACEMENT_KEY_PREFIX, inet_host_text(&addr->inet, text), key);
 	(void)LINE_JOIN(value, link->name, "/", num_text((unsigned int)addr->inet.prefix, text));
-	r = record_set(&call->record, key, value);
+	r = record_set(&call->run_record, key, value);
 	if (!r)
-		r = record_set(&call->record, RECORD_VERSION_KEY, PLACEMENT_FORMAT_VERSION);
+		r = record_set(&call->run_record, RECORD_VERSION_KEY, PLACEMENT_FORMAT_VERSION);
 	if (r)
 		return fault_set(&call->fault, FAULT_GENERIC, r, "out of memory");
 	/* A name that is not a valid key stays unrecorded, as in a record of an earlier release. */
-	(void)record_set(&call->record, placement_key(PLACEMENT_LINK_KEY_PREFIX, link->name, key),
+	(void)record_set(&call->run_record,
+			 placement_key(PLACEMENT_LINK_KEY_PREFIX, link->name, key),
 			 placement_format_link(link, value));
 	return 0;
 }
@@ -88,8 +89,8 @@ void placement_link_update(struct call *call, const struct link *link)
 {
 	char key[PLACEMENT_KEY_MAX], value[PLACEMENT_VALUE_MAX];
 
-	(void)call_store(call, placement_key(PLACEMENT_LINK_KEY_PREFIX, link->name, key),
-			 placement_format_link(link, value));
+	(void)call_store_in_record(call, placement_key(PLACEMENT_LINK_KEY_PREFIX, link->name, key),
+				   placement_format_link(link, value));
 }
 
 bool placement_read_link(const struct record *record, const char *name, struct link *ret_link)
@@ -115,7 +116,7 @@ struct placement placement_of_address(const struct record *record, const struct 
 	long long prefix;
 
 	if (slash && slash - value < LINK_NAME_MAX && !num_parse(slash + 1, 0, 128, &prefix)) {
-		memcpy(placement.link, value, (size_t)(slash - value));
+		memcpy(placement.link_name, value, (size_t)(slash - value));
 		placement.prefix = (int)prefix;
 	}
 	return placement;
@@ -127,8 +128,8 @@ bool placement_is_on_link(const struct record *record, const struct inet *addres
 	const struct placement placement = placement_of_address(record, address);
 	struct link recorded;
 
-	return !strcmp(placement.link, link->name) ||
-	       (placement_read_link(record, placement.link, &recorded) &&
+	return !strcmp(placement.link_name, link->name) ||
+	       (placement_read_link(record, placement.link_name, &recorded) &&
 		recorded.index == link->index);
 }
 
@@ -147,7 +148,7 @@ bool placement_held_by_other(const struct call *call, const struct vip_config *c
 	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
 	bool taken = false;
 
-	(void)siblings_list(call->record_path, &records, NULL);
+	(void)sibling_files_list(call->record_path, &records, NULL);
 	for (size_t i = 0; !taken && i < records.count; i++) {
 		AUTO_RECORD struct record other = RECORD_INIT;
 
@@ -165,7 +166,7 @@ static bool record_lists_address(const struct record *record, const struct vip_c
 		const struct placement placement =
 			placement_of_address(record, &config->ip.items[i]);
 
-		if (*placement.link && (!nic || !strcmp(nic, placement.link)))
+		if (*placement.link_name && (!nic || !strcmp(nic, placement.link_name)))
 			return true;
 	}
 	return false;
@@ -177,8 +178,8 @@ int placement_check_owner(const struct call *call, const struct vip_config *conf
 	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
 	char nic[128], text[INET_TEXT_MAX];
 
-	if (record_lists_address(&call->record, config, NULL) ||
-	    siblings_list(call->record_path, &records, NULL))
+	if (record_lists_address(&call->run_record, config, NULL) ||
+	    sibling_files_list(call->record_path, &records, NULL))
 		return 0;
 	for (size_t i = 0; i < records.count; i++) {
 		AUTO_RECORD struct record record = RECORD_INIT;

@@ -34,8 +34,8 @@ int placement_record(struct call *call, const struct addr *addr, const struct li
 void placement_clear(struct call *call);
 
 struct placement {
-	char link[LINK_NAME_MAX]; /* interface name; "" if none is recorded */
-	int prefix;		  /* prefix length */
+	char link_name[LINK_NAME_MAX]; /* interface name; "" if none is recorded */
+	int prefix;		       /* prefix length */
 };
 
 /* Reads the placement of one address from the run record. */

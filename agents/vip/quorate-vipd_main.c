@@ -153,7 +153,7 @@ static int tickle_ack_send(const struct connection_list *connections, const stru
 		const struct socket_endpoints *c = &connections->items[i];
 		const struct addr *local = addr_list_next(addrs, &c->local, 0, NULL);
 		int *fd = c->local.family == AF_INET ? &fd4 : &fd6;
-		const int r = local ? tickle_ack_send_one(fd, c, local->index) : 0;
+		const int r = local ? tickle_ack_send_one(fd, c, local->ifindex) : 0;
 
 		if (r)
 			error = fault_errno(fault, r, "cannot send a tickle ACK to %s",

@@ -101,14 +101,14 @@ static bool arp_settings_in_use(struct call *call, struct snapshot *snapshot)
 	for (size_t i = 0; i < snapshot->addrs.count; i++) {
 		const struct addr *addr = &snapshot->addrs.items[i];
 
-		if (addr->index == LOOPBACK_LINK_INDEX && addr->inet.family == AF_INET &&
+		if (addr->ifindex == LOOPBACK_LINK_INDEX && addr->inet.family == AF_INET &&
 		    addr->scope == RT_SCOPE_HOST && !inet_is_loopback(&addr->inet))
 			return true;
 	}
 	for (size_t i = 0; i < others.count; i++) {
-		const struct vip_config *theirs = others.items[i].started;
+		const struct vip_config *theirs = others.items[i].started_config;
 
-		if (theirs->lvs_support && record_get(&others.items[i].record, "promotable"))
+		if (theirs->lvs_support && record_get(&others.items[i].run_record, "promotable"))
 			return true;
 	}
 	return false;
@@ -143,14 +143,14 @@ void arp_settings_release(struct call *call, struct snapshot *snapshot)
 
 	arp_settings_load(snapshot->config, path, &originals);
 	/* Earlier releases stored the original values in the instance's run record. */
-	for (size_t i = 0; i < call->record.count; i++) {
-		const struct record_entry *entry = &call->record.entries[i];
+	for (size_t i = 0; i < call->run_record.count; i++) {
+		const struct record_entry *entry = &call->run_record.entries[i];
 
 		if (!strncmp(entry->key, ARP_SETTINGS_PREFIX, strlen(ARP_SETTINGS_PREFIX)) &&
 		    !record_get(&originals, entry->key))
 			(void)record_set(&originals, entry->key, entry->value);
 	}
-	record_remove_by_prefix(&call->record, ARP_SETTINGS_PREFIX);
+	record_remove_by_prefix(&call->run_record, ARP_SETTINGS_PREFIX);
 	if (!originals.count)
 		return;
 	if (arp_settings_in_use(call, snapshot)) {
@@ -204,7 +204,7 @@ int realserver_leave_loopback(struct call *call, struct snapshot *snapshot)
 	bool recorded = false;
 	int r;
 
-	if (!config->lvs_support || snapshot->nic == LOOPBACK_LINK_INDEX)
+	if (!config->lvs_support || snapshot->nic_index == LOOPBACK_LINK_INDEX)
 		return 0;
 	selected = calloc(snapshot->addrs.count + 1, sizeof(*selected));
 	if (!selected)
@@ -217,15 +217,15 @@ int realserver_leave_loopback(struct call *call, struct snapshot *snapshot)
 			selected[a - snapshot->addrs.items] = true;
 		if (!a || call->promotable)
 			continue;
-		(void)record_set_number(&call->record,
+		(void)record_set_number(&call->run_record,
 					realserver_record_key(LOOPBACK_KEY_PREFIX, &a->inet, key),
 					a->inet.prefix);
 		(void)record_set_number(
-			&call->record,
+			&call->run_record,
 			realserver_record_key(LOOPBACK_SCOPE_KEY_PREFIX, &a->inet, key), a->scope);
 		recorded = true;
 	}
-	r = recorded ? record_save(&call->record, call->record_path) : 0;
+	r = recorded ? record_save(&call->run_record, call->record_path) : 0;
 	return r ? r : snapshot_delete_addrs(snapshot, selected, &call->fault, NULL);
 }
 
@@ -234,7 +234,7 @@ static struct addr realserver_standby_addr(const struct inet *address)
 {
 	struct addr addr = ADDR_INIT;
 
-	addr.index = LOOPBACK_LINK_INDEX;
+	addr.ifindex = LOOPBACK_LINK_INDEX;
 	addr.inet = *address;
 	addr.inet.prefix = inet_bits(address->family);
 	addr.scope = address->family == AF_INET ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE;
@@ -252,12 +252,12 @@ int realserver_return_to_loopback(struct call *call, struct snapshot *snapshot)
 		struct addr addr = realserver_standby_addr(address);
 		int r;
 
-		if (record_get_number(&call->record,
+		if (record_get_number(&call->run_record,
 				      realserver_record_key(LOOPBACK_KEY_PREFIX, address, key), 0,
 				      inet_bits(address->family), &number))
 			continue;
 		addr.inet.prefix = (int)number;
-		if (!record_get_number(&call->record,
+		if (!record_get_number(&call->run_record,
 				       realserver_record_key(LOOPBACK_SCOPE_KEY_PREFIX, address,
 							     key),
 				       0, RT_SCOPE_HOST, &number))
@@ -265,7 +265,7 @@ int realserver_return_to_loopback(struct call *call, struct snapshot *snapshot)
 		r = addr_add(&snapshot->netlink, &addr, &call->fault);
 		if (r < 0)
 			return r;
-		(void)record_set(&call->record,
+		(void)record_set(&call->run_record,
 				 realserver_record_key(LOOPBACK_KEY_PREFIX, address, key), NULL);
 	}
 	return 0;
@@ -279,7 +279,7 @@ int realserver_make_standby(struct call *call, struct snapshot *snapshot,
 	int r = node_lock_take(call, &lock);
 
 	for (size_t i = 0; !r && i < wanted->count; i++) {
-		const struct link *link = snapshot_link(snapshot, wanted->items[i].index);
+		const struct link *link = snapshot_link(snapshot, wanted->items[i].ifindex);
 
 		if (!link || wanted->items[i].inet.family != AF_INET || link->index == previous)
 			continue;
@@ -298,11 +298,11 @@ int realserver_verify(struct call *call, struct snapshot *snapshot,
 		      const struct placement *placements)
 {
 	const struct vip_config *config = snapshot->config;
-	const struct link *nic = snapshot_link(snapshot, snapshot->nic);
+	const struct link *nic = snapshot_link(snapshot, snapshot->nic_index);
 	const char *previous = "";
 
 	for (size_t i = 0; i < config->ip.count; i++) {
-		const char *link = nic ? nic->name : placements ? placements[i].link : "";
+		const char *link = nic ? nic->name : placements ? placements[i].link_name : "";
 
 		if (config->ip.items[i].family != AF_INET || !*link || !strcmp(link, previous))
 			continue;
@@ -321,7 +321,7 @@ static bool source_label_is_ours(const struct call *call, const struct vip_confi
 	return address->family == AF_INET6 &&
 	       (config->lvs_ipv6_addrlabel ||
 		(config->lvs_support &&
-		 record_get(&call->record,
+		 record_get(&call->run_record,
 			    realserver_record_key(SOURCE_LABEL_PREFIX, address, key))));
 }
 
@@ -350,7 +350,7 @@ int source_label_add(struct call *call, struct snapshot *snapshot, const struct 
 	r = source_label_set(call, snapshot, *address, true);
 	if (r || config->lvs_ipv6_addrlabel)
 		return r < 0 ? r : 0;
-	r = record_set(&call->record, realserver_record_key(SOURCE_LABEL_PREFIX, address, key),
+	r = record_set(&call->run_record, realserver_record_key(SOURCE_LABEL_PREFIX, address, key),
 		       "yes");
 	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") : 0;
 }
@@ -364,7 +364,7 @@ void source_label_remove(struct call *call, struct snapshot *snapshot)
 		    source_label_set(call, snapshot, config->ip.items[i], false) < 0)
 			log_line(&call->log, LOG_WARNING, "lvs_ipv6_addrlabel: %s",
 				 call->fault.reason);
-	record_remove_by_prefix(&call->record, SOURCE_LABEL_PREFIX);
+	record_remove_by_prefix(&call->run_record, SOURCE_LABEL_PREFIX);
 }
 
 int source_label_verify(struct call *call, struct snapshot *snapshot)

@@ -64,7 +64,7 @@ static int routing_resolve_table(void *data, const char *name, uint32_t *ret_tab
 	long long number;
 
 	(void)LINE_JOIN(key, ROUTING_TABLE_PREFIX, name);
-	if (!record_get_number(&call->record, key, 0, UINT32_MAX, &number)) {
+	if (!record_get_number(&call->run_record, key, 0, UINT32_MAX, &number)) {
 		*ret_table = (uint32_t)number;
 		return 0;
 	}
@@ -73,7 +73,7 @@ static int routing_resolve_table(void *data, const char *name, uint32_t *ret_tab
 			&call->fault, FAULT_INSTALLED, -ENOENT,
 			"routing table %s is not defined on this host: add it to /etc/iproute2/rt_tables, or use its number",
 			name);
-	(void)record_set_number(&call->record, key, *ret_table);
+	(void)record_set_number(&call->run_record, key, *ret_table);
 	return 0;
 }
 
@@ -95,7 +95,7 @@ static int routing_resolve_link(struct call *call, const struct vip_config *conf
 				struct snapshot *snapshot, struct configured_route *route)
 {
 	const struct placement placement =
-		placement_of_address(&call->record, &config->ip.items[0]);
+		placement_of_address(&call->run_record, &config->ip.items[0]);
 	const struct addr *assigned =
 		addr_list_next(&snapshot->addrs, &config->ip.items[0], 0, NULL);
 	char name[128];
@@ -107,15 +107,16 @@ static int routing_resolve_link(struct call *call, const struct vip_config *conf
 	    (!*route->device && route->route.gateway.family && !route->route.onlink))
 		return 0;
 	if (!device && assigned) {
-		route->route.index = assigned->index;
+		route->route.ifindex = assigned->ifindex;
 		return 0;
 	}
 	/* Several interfaces may have such a route, so ours must be known. */
-	if (!device && !*placement.link)
+	if (!device && !*placement.link_name)
 		return -ENODEV;
-	r = link_by_name(&snapshot->netlink, device ? device : placement.link, &call->fault, &link);
+	r = link_by_name(&snapshot->netlink, device ? device : placement.link_name, &call->fault,
+			 &link);
 	if (!r)
-		route->route.index = link.index;
+		route->route.ifindex = link.index;
 	return r;
 }
 
@@ -125,7 +126,7 @@ static bool route_matches_wanted(const struct route *wanted, const struct route 
 
 	return inet_same(&wanted->to, &existing->to) && wanted->to.prefix == existing->to.prefix &&
 	       table == existing->table && wanted->type == existing->type &&
-	       (!wanted->index || wanted->index == existing->index) &&
+	       (!wanted->ifindex || wanted->ifindex == existing->ifindex) &&
 	       (!wanted->gateway.family || inet_same(&wanted->gateway, &existing->gateway)) &&
 	       (!wanted->source.family || inet_same(&wanted->source, &existing->source)) &&
 	       (!wanted->metric || wanted->metric == existing->metric);
@@ -149,7 +150,7 @@ static int routing_verify_route(struct call *call, struct snapshot *snapshot,
 				const struct route *wanted)
 {
 	struct route pattern = {.to = wanted->to,
-				.index = wanted->index,
+				.ifindex = wanted->ifindex,
 				.table = wanted->table ? wanted->table : RT_TABLE_MAIN,
 				.protocol = wanted->protocol};
 	struct route existing;
@@ -231,9 +232,9 @@ static int routing_save_original_route(struct call *call, size_t n,
 	route_snapshot_print(image, &text);
 	r = buf_error(&text);
 	if (!r)
-		r = record_set(&call->record, routing_src_record_key(n, "", key), text.data);
+		r = record_set(&call->run_record, routing_src_record_key(n, "", key), text.data);
 	if (!r)
-		r = record_set(&call->record, routing_src_record_key(n, EXPIRY_KEY_SUFFIX, key),
+		r = record_set(&call->run_record, routing_src_record_key(n, EXPIRY_KEY_SUFFIX, key),
 			       lifetime ? num_text((unsigned long long)expiry, number) : NULL);
 	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") :
 		   call_save_record(call);
@@ -253,13 +254,13 @@ static enum original_route routing_load_original_route(const struct call *call, 
 						       struct route_snapshot *ret_image)
 {
 	char key[32];
-	const char *text = record_get(&call->record, routing_src_record_key(n, "", key));
+	const char *text = record_get(&call->run_record, routing_src_record_key(n, "", key));
 	long long end;
 
 	if (!text || route_snapshot_parse(text, ret_image))
 		return ORIGINAL_ROUTE_UNKNOWN;
-	if (record_get_number(&call->record, routing_src_record_key(n, EXPIRY_KEY_SUFFIX, key), 0,
-			      LLONG_MAX, &end))
+	if (record_get_number(&call->run_record, routing_src_record_key(n, EXPIRY_KEY_SUFFIX, key),
+			      0, LLONG_MAX, &end))
 		return ORIGINAL_ROUTE_VALID;
 	end -= clock_sec(CLOCK_MONOTONIC);
 	ret_image->route.lifetime = end > 0 ? (uint32_t)end : 1;
@@ -312,8 +313,8 @@ int routing_claim_source_address(struct call *call, struct snapshot *snapshot, s
 	if (!r)
 		r = other_resources_list_active(call, snapshot, &others);
 	for (size_t i = 0; !r && i < others.count; i++)
-		for (size_t k = 0; !r && !routing_parse_src(others.items[i].started, k, &theirs);
-		     k++)
+		for (size_t k = 0;
+		     !r && !routing_parse_src(others.items[i].started_config, k, &theirs); k++)
 			if (routing_same_key(&wanted.route, &theirs.route) &&
 			    !routing_verify_route(call, snapshot, &theirs.route))
 				r = fault_set(
@@ -328,13 +329,13 @@ int routing_claim_source_address(struct call *call, struct snapshot *snapshot, s
 static int routing_add_route(struct call *call, struct snapshot *snapshot,
 			     const struct configured_route *wanted)
 {
-	const struct link *link = snapshot_link(snapshot, wanted->route.index);
+	const struct link *link = snapshot_link(snapshot, wanted->route.ifindex);
 	char text[INET_TEXT_MAX];
 	struct link recorded;
 	int r;
 
 	/* Record the interface, so that stop finds it after a rename. */
-	if (link && !(placement_read_link(&call->record, link->name, &recorded) &&
+	if (link && !(placement_read_link(&call->run_record, link->name, &recorded) &&
 		      recorded.index == link->index))
 		placement_link_update(call, link);
 	r = route_add(&snapshot->netlink, &wanted->route, &call->fault);
@@ -351,11 +352,11 @@ static int routing_add_route(struct call *call, struct snapshot *snapshot,
 
 int routing_add(struct call *call, struct snapshot *snapshot)
 {
-	const size_t recorded = call->record.count;
+	const size_t recorded = call->run_record.count;
 	struct routing_list list;
 	int r = routing_load_list(call, snapshot->config, &list);
 
-	if (!r && call->record.count != recorded)
+	if (!r && call->run_record.count != recorded)
 		r = call_save_record(call);
 	for (size_t i = 0; r >= 0 && i < list.route_count; i++) {
 		r = routing_resolve_link(call, snapshot->config, snapshot, &list.routes[i]);
@@ -417,7 +418,7 @@ static bool routing_rule_is_needed(const struct other_resources *others, struct 
 	struct routing_list theirs;
 
 	for (size_t k = 0; k < others->count; k++) {
-		if (routing_load_list(&others->items[k], others->items[k].started, &theirs))
+		if (routing_load_list(&others->items[k], others->items[k].started_config, &theirs))
 			continue;
 		for (size_t n = 0; n < theirs.rule_count; n++)
 			if (rule_list_count(&only, &theirs.rules[n]) &&
@@ -459,11 +460,11 @@ static bool routing_find_shared_route(const struct other_resources *others,
 	for (size_t k = 0; k < others->count; k++) {
 		struct call *other = &others->items[k];
 
-		if (routing_load_list(other, other->started, &theirs))
+		if (routing_load_list(other, other->started_config, &theirs))
 			continue;
 		for (size_t n = 0; n < theirs.route_count; n++)
 			if (routing_same_key(ours, &theirs.routes[n].route) &&
-			    !routing_resolve_link(other, other->started, snapshot,
+			    !routing_resolve_link(other, other->started_config, snapshot,
 						  &theirs.routes[n])) {
 				*ret_theirs = theirs.routes[n].route;
 				return true;
@@ -528,17 +529,17 @@ static int routing_remove_from_links(struct call *call, struct snapshot *snapsho
 				     struct configured_route *ours)
 {
 	const struct placement placement =
-		placement_of_address(&call->record, &snapshot->config->ip.items[0]);
+		placement_of_address(&call->run_record, &snapshot->config->ip.items[0]);
 	struct link former;
 	int r = routing_resolve_link(call, snapshot->config, snapshot, ours);
 
 	if (!r)
 		r = routing_remove_route(call, snapshot, others, &ours->route);
-	if ((r == -ENODEV || (r >= 0 && ours->route.index)) &&
-	    placement_read_link(&call->record, *ours->device ? ours->device : placement.link,
-				&former) &&
-	    former.index != ours->route.index) {
-		ours->route.index = former.index;
+	if ((r == -ENODEV || (r >= 0 && ours->route.ifindex)) &&
+	    placement_read_link(&call->run_record,
+				*ours->device ? ours->device : placement.link_name, &former) &&
+	    former.index != ours->route.ifindex) {
+		ours->route.ifindex = former.index;
 		r = routing_remove_route(call, snapshot, others, &ours->route);
 	}
 	return r == -ENODEV ? 0 : r;
@@ -564,8 +565,8 @@ int routing_remove(struct call *call, struct snapshot *snapshot)
 			log_line(&call->log, LOG_WARNING,
 				 "src: cannot restore the original route: %s", call->fault.reason);
 		call->fault = FAULT_INIT;
-		(void)record_set(&call->record, routing_src_record_key(sources, "", key), NULL);
-		(void)record_set(&call->record,
+		(void)record_set(&call->run_record, routing_src_record_key(sources, "", key), NULL);
+		(void)record_set(&call->run_record,
 				 routing_src_record_key(sources, EXPIRY_KEY_SUFFIX, key), NULL);
 	}
 	r = routing_load_list(call, config, &list);
@@ -578,7 +579,7 @@ int routing_remove(struct call *call, struct snapshot *snapshot)
 	for (size_t i = list.route_count; r >= 0 && i-- > 0;)
 		r = routing_remove_from_links(call, snapshot, &others, &list.routes[i]);
 	if (r >= 0)
-		record_remove_by_prefix(&call->record, ROUTING_TABLE_PREFIX);
+		record_remove_by_prefix(&call->run_record, ROUTING_TABLE_PREFIX);
 	return r < 0 ? r : 0;
 }
 

@@ -118,7 +118,7 @@ static int parse_table(const struct routing_context *context, const char *word, 
 	    !word[strspn(word, "-0123456789")])
 		return -EINVAL;
 	*ret_table = RT_TABLE_MAIN;
-	return context->table ? context->table(context->data, word, ret_table) : 0;
+	return context->resolve_table ? context->resolve_table(context->data, word, ret_table) : 0;
 }
 
 int routing_find_table(const char *text, const char *name, uint32_t *ret_table)
@@ -246,7 +246,7 @@ int routing_parse_route(const char *text, size_t length, const struct routing_co
 		else
 			r = parse_route_option(context, &route, key, next_word(&rest));
 	if (!r)
-		r = routing_apply_defaults(&route, context->family);
+		r = routing_apply_defaults(&route, context->default_family);
 	if (!r)
 		*ret_route = route;
 	return r;
@@ -292,8 +292,8 @@ static int parse_fwmark(char *word, struct rule_selectors *s)
 {
 	if (parse_number(strsep(&word, "/"), UINT32_MAX, &s->mark))
 		return -EINVAL;
-	s->mask = s->mark ? UINT32_MAX : 0; /* the kernel's default */
-	return word ? parse_number(word, UINT32_MAX, &s->mask) : 0;
+	s->mark_mask = s->mark ? UINT32_MAX : 0; /* the kernel's default */
+	return word ? parse_number(word, UINT32_MAX, &s->mark_mask) : 0;
 }
 
 /* Parses "NUMBER" or "FIRST-LAST". Returns 0 or -EINVAL. */
@@ -328,9 +328,9 @@ static int parse_selector(struct rule *rule, const char *key, char *value)
 	if (!strcmp(key, "fwmark"))
 		return parse_fwmark(value, s);
 	if (!strcmp(key, "iif"))
-		return parse_link_name(value, sizeof(s->input), s->input);
+		return parse_link_name(value, sizeof(s->iif), s->iif);
 	if (!strcmp(key, "oif"))
-		return parse_link_name(value, sizeof(s->output), s->output);
+		return parse_link_name(value, sizeof(s->oif), s->oif);
 	if (!strcmp(key, "tos"))
 		return parse_byte(value, NULL, &s->tos);
 	if (!strcmp(key, "ipproto"))
@@ -341,7 +341,7 @@ static int parse_selector(struct rule *rule, const char *key, char *value)
 		return parse_ports(value, &s->destination_ports);
 	if (!strcmp(key, "uidrange")) {
 		s->has_uid_range = true;
-		return parse_range(value, UINT32_MAX - 1, &s->users);
+		return parse_range(value, UINT32_MAX - 1, &s->uid_range);
 	}
 	if (strcmp(key, "suppress_prefixlength") || parse_number(value, 128, &s->min_prefix))
 		return -EINVAL;
@@ -366,7 +366,7 @@ static int parse_rule_option(const struct routing_context *context, struct rule 
 int routing_parse_rule(const char *text, size_t length, const struct routing_context *context,
 		       struct rule *ret_rule)
 {
-	struct rule rule = {.protocol = RTPROT_STATIC, .plain = true};
+	struct rule rule = {.protocol = RTPROT_STATIC, .fully_parsed = true};
 	char copy[ROUTING_TEXT_MAX], *rest = copy, *key;
 	bool selects = false;
 	int r = copy_text(text, length, copy);
@@ -385,7 +385,7 @@ int routing_parse_rule(const char *text, size_t length, const struct routing_con
 	    (rule.to.family && rule.to.family != rule.family))
 		return -EINVAL;
 	if (!rule.family)
-		rule.family = context->family;
+		rule.family = context->default_family;
 	*ret_rule = rule;
 	return 0;
 }
@@ -449,7 +449,7 @@ int routing_parse(const struct vip_config *config, const struct routing_context 
 
 int routing_parse_src(const struct vip_config *config, size_t n, struct configured_route *ret_route)
 {
-	const struct routing_context context = {.family = config->ip.items[0].family};
+	const struct routing_context context = {.default_family = config->ip.items[0].family};
 	const char *at = config->src;
 	size_t length = 0;
 
@@ -470,7 +470,7 @@ int routing_parse_src(const struct vip_config *config, size_t n, struct configur
 
 int routing_check_syntax(const struct vip_config *config, struct fault *fault)
 {
-	const struct routing_context context = {.family = config->ip.items[0].family};
+	const struct routing_context context = {.default_family = config->ip.items[0].family};
 	struct routing_list list;
 	struct configured_route route;
 	int r = routing_parse(config, &context, &list, fault);

@@ -29,10 +29,10 @@ struct routing_list {
 };
 
 struct routing_context {
-	int family; /* for a route or rule that contains no address */
+	int default_family; /* for a route or rule that contains no address */
 
 	/* Translates a table's name, and returns 0 or -errno. NULL: only the syntax matters. */
-	int (*table)(void *data, const char *name, uint32_t *ret_table);
+	int (*resolve_table)(void *data, const char *name, uint32_t *ret_table);
 	void *data;
 };
 

@@ -23,25 +23,26 @@ static int snapshot_find_nic(struct snapshot *snapshot, struct call *call)
 		return 0;
 	r = link_by_name(&snapshot->netlink, name, &fault, &link);
 	if (r == -ENODEV) {
-		snapshot->nic = -1;
+		snapshot->nic_index = -1;
 		return 0;
 	}
 	if (r) {
 		call->fault = fault;
 		return r;
 	}
-	snapshot->nic = link.index;
+	snapshot->nic_index = link.index;
 	return link_list_add(&snapshot->links, &link);
 }
 
 bool snapshot_expected_link(struct snapshot *snapshot, const struct call *call,
 			    const struct inet *address, struct link *ret_link)
 {
-	const struct link *nic = snapshot_link(snapshot, snapshot->nic);
+	const struct link *nic = snapshot_link(snapshot, snapshot->nic_index);
 
 	if (!nic)
 		return placement_read_link(
-			&call->record, placement_of_address(&call->record, address).link, ret_link);
+			&call->run_record,
+			placement_of_address(&call->run_record, address).link_name, ret_link);
 	*ret_link = *nic;
 	return true;
 }
@@ -53,15 +54,15 @@ static bool snapshot_is_foreign_addr(struct snapshot *snapshot, const struct cal
 	const struct vip_config *config = snapshot->config;
 	struct link expected = {.vrf = 0}, link;
 
-	if (addr->index == snapshot->nic || !inet_list_find(&config->ip, &addr->inet) ||
-	    (addr->index == LOOPBACK_LINK_INDEX && config->lvs_support) ||
-	    !snapshot_link(snapshot, addr->index))
+	if (addr->ifindex == snapshot->nic_index || !inet_list_find(&config->ip, &addr->inet) ||
+	    (addr->ifindex == LOOPBACK_LINK_INDEX && config->lvs_support) ||
+	    !snapshot_link(snapshot, addr->ifindex))
 		return false;
-	link = *snapshot_link(snapshot, addr->index);
-	if (placement_is_on_link(&call->record, &addr->inet, &link))
+	link = *snapshot_link(snapshot, addr->ifindex);
+	if (placement_is_on_link(&call->run_record, &addr->inet, &link))
 		return false;
 	/* Without `nic` and `table`, start selects no interface in a VRF. */
-	if (!snapshot_expected_link(snapshot, call, &addr->inet, &expected) && !snapshot->nic)
+	if (!snapshot_expected_link(snapshot, call, &addr->inet, &expected) && !snapshot->nic_index)
 		return link.vrf && config->table == PARAM_UNSET;
 	return inet_is_link_local(&addr->inet) || link.vrf != expected.vrf ||
 	       placement_held_by_other(call, config, &addr->inet, &link);
@@ -70,7 +71,7 @@ static bool snapshot_is_foreign_addr(struct snapshot *snapshot, const struct cal
 /* Reads the addresses, and moves the foreign ones to their own list. */
 static int snapshot_read_addrs(struct snapshot *snapshot, struct call *call, int family)
 {
-	struct addr_list *addrs = &snapshot->addrs, *foreign = &snapshot->foreign;
+	struct addr_list *addrs = &snapshot->addrs, *foreign = &snapshot->foreign_addrs;
 	size_t kept = 0;
 	int r;
 
@@ -126,7 +127,7 @@ const struct link *snapshot_link(struct snapshot *snapshot, int index)
 const struct link *snapshot_link_with_parent(struct snapshot *snapshot, int index)
 {
 	const struct link *link = snapshot_link(snapshot, index);
-	const int lower = link ? link->lower : 0, vrf = link ? link->vrf : 0;
+	const int lower = link ? link->parent_index : 0, vrf = link ? link->vrf : 0;
 
 	(void)snapshot_link(snapshot, lower);
 	(void)snapshot_link(snapshot, vrf);
@@ -150,7 +151,7 @@ static uint64_t subnet_hash(const struct addr *addr)
 {
 	const struct inet subnet = inet_subnet(&addr->inet, addr->inet.prefix);
 
-	return hash_update(inet_hash(&subnet), &addr->index, sizeof(addr->index));
+	return hash_update(inet_hash(&subnet), &addr->ifindex, sizeof(addr->ifindex));
 }
 
 /* Returns whether this primary address has secondaries that must remain. */
@@ -162,7 +163,7 @@ static bool primary_has_secondaries(const struct addr_list *addrs, const bool *s
 	for (; i < addrs->count; i = hash_index_next(subnets, i)) {
 		const struct addr *other = &addrs->items[i];
 
-		if (!selected[i] && other->index == addr->index &&
+		if (!selected[i] && other->ifindex == addr->ifindex &&
 		    other->inet.prefix == addr->inet.prefix &&
 		    inet_in_net(&other->inet, &addr->inet, addr->inet.prefix))
 			return true;
@@ -177,7 +178,7 @@ static bool primary_has_secondaries(const struct addr_list *addrs, const bool *s
 static int snapshot_delete_primary(struct snapshot *snapshot, const struct addr *addr,
 				   struct fault *fault)
 {
-	const struct link *link = snapshot_link(snapshot, addr->index);
+	const struct link *link = snapshot_link(snapshot, addr->ifindex);
 	int all = 0, own = 0;
 	int r = link ? sysctl_link_read(AF_INET, "all", "promote_secondaries", fault, &all) : 0;
 	bool overridden;
@@ -232,8 +233,8 @@ void snapshot_release(struct snapshot *snapshot)
 {
 	netlink_close(&snapshot->netlink);
 	addr_list_release(&snapshot->addrs);
-	addr_list_release(&snapshot->foreign);
+	addr_list_release(&snapshot->foreign_addrs);
 	link_list_release(&snapshot->links);
-	route_list_release(&snapshot->v4);
-	route_list_release(&snapshot->v6);
+	route_list_release(&snapshot->routes4);
+	route_list_release(&snapshot->routes6);
 }

@@ -98,7 +98,7 @@ static int start_wait_for_network(struct start *start, int (*step)(struct start 
 	    (strcmp(call->action, "start") && strcmp(call->action, "promote")))
 		return r;
 	(void)LINE_JOIN(path, call_run_directory(), "/vip.wait");
-	if (call_cluster_node() && !strcmp(call_meta("on_fail") ?: "restart", "restart"))
+	if (call_cluster_node() && !strcmp(call_get_meta("on_fail") ?: "restart", "restart"))
 		limit = join_shared_network_wait(path, limit);
 	until = deadline_within(&call->deadline, limit);
 	if (limit)
@@ -135,16 +135,16 @@ static int start_select_links(struct start *start)
 	else
 		r = snapshot_take(snapshot, start->call, config);
 	if (!r && needs_routes)
-		r = route_list(&snapshot->netlink, AF_INET, table, fault, &snapshot->v4);
+		r = route_list(&snapshot->netlink, AF_INET, table, fault, &snapshot->routes4);
 	if (!r && needs_routes)
-		r = route_list(&snapshot->netlink, AF_INET6, table, fault, &snapshot->v6);
+		r = route_list(&snapshot->netlink, AF_INET6, table, fault, &snapshot->routes6);
 	return r ? r : wanted_addr_choose(config, snapshot, fault, &start->wanted);
 }
 
 static int start_prepare(struct start *start, struct call *call, const struct vip_config *config)
 {
 	*start = START_INIT(call, config);
-	if (!strcmp(call_meta("globally_unique") ?: "", "true"))
+	if (!strcmp(call_get_meta("globally_unique") ?: "", "true"))
 		return fault_set(
 			&call->fault, FAULT_CONFIGURED, -EINVAL,
 			"globally-unique must be false: a cluster IP is not supported; to distribute load, use ocf:quorate:ipvs");
@@ -159,13 +159,14 @@ static int start_record_placements(struct start *start)
 	placement_clear(start->call);
 	for (size_t i = 0; !r && i < start->wanted.count; i++)
 		r = placement_record(start->call, &start->wanted.items[i],
-				     snapshot_link(&start->snapshot, start->wanted.items[i].index));
+				     snapshot_link(&start->snapshot,
+						   start->wanted.items[i].ifindex));
 	return r;
 }
 
 static const struct addr *start_find_addr(const struct start *start, const struct addr *wanted)
 {
-	return addr_list_next(&start->snapshot.addrs, &wanted->inet, wanted->index, NULL);
+	return addr_list_next(&start->snapshot.addrs, &wanted->inet, wanted->ifindex, NULL);
 }
 
 /*
@@ -182,7 +183,7 @@ static int start_check_links(struct start *start)
 
 		if (wanted_addr_first_on_link(&start->wanted, i) != i)
 			continue;
-		link = snapshot_link_with_parent(&start->snapshot, start->wanted.items[i].index);
+		link = snapshot_link_with_parent(&start->snapshot, start->wanted.items[i].ifindex);
 		if (health_of_link(start->config, &start->snapshot.links, link, &fault) ==
 		    ROLE_ACTIVE)
 			continue;
@@ -208,7 +209,7 @@ static int start_bring_up_links(struct start *start)
 		return -ENETUNREACH;
 	for (size_t i = 0; r >= 0 && i < start->wanted.count; i++) {
 		const struct link *link =
-			snapshot_link(&start->snapshot, start->wanted.items[i].index);
+			snapshot_link(&start->snapshot, start->wanted.items[i].ifindex);
 
 		if (link && wanted_addr_first_on_link(&start->wanted, i) == i && !link_is_up(link))
 			r = link_set_up(&start->snapshot.netlink, link, &call->fault);
@@ -236,13 +237,13 @@ static int start_check_conflicts(struct start *start)
 		if (!enabled || (existing && wanted_addr_matches(wanted, existing)))
 			continue;
 		/* The probe needs all local hardware addresses, to ignore replies from this host. */
-		if (!probe->own) {
+		if (!probe->local_links) {
 			link_list_release(links);
 			r = link_list(&start->snapshot.netlink, fault, links);
-			probe->own = links;
+			probe->local_links = links;
 		}
 		if (!r)
-			r = probe_add(probe, link_list_find(links, wanted->index), &wanted->inet,
+			r = probe_add(probe, link_list_find(links, wanted->ifindex), &wanted->inet,
 				      NULL, fault);
 	}
 	if (!r)
@@ -252,7 +253,7 @@ static int start_check_conflicts(struct start *start)
 	owner = &probe->conflict->owner;
 	return fault_set(fault, FAULT_GENERIC, -EADDRINUSE, "%s is in use on %s: %s answers for it",
 			 inet_host_text(&owner->inet, address), probe->conflict->link->name,
-			 link_address_text(owner->address, owner->address_length, hardware));
+			 link_address_text(owner->mac, owner->mac_length, hardware));
 }
 
 /* Deletes the copies of the addresses that have the wrong interface, prefix or label. */
@@ -270,15 +271,15 @@ static int start_delete_mismatched_addrs(struct start *start)
 
 		while ((a = addr_list_next(addrs, &wanted->inet, 0, a))) {
 			const bool standby = start->config->lvs_support &&
-					     a->index == LOOPBACK_LINK_INDEX &&
-					     wanted->index != LOOPBACK_LINK_INDEX;
+					     a->ifindex == LOOPBACK_LINK_INDEX &&
+					     wanted->ifindex != LOOPBACK_LINK_INDEX;
 
 			if (standby || wanted_addr_matches(wanted, a))
 				continue;
 			log_line(
 				&call->log, LOG_WARNING,
 				"removing %s from %s: its interface, prefix length or label differs from the configuration",
-				inet_text(&a->inet, text), link_index_text(a->index, link));
+				inet_text(&a->inet, text), link_index_text(a->ifindex, link));
 			wrong[a - addrs->items] = true;
 		}
 	}
@@ -368,7 +369,7 @@ static void start_log_addresses(struct start *start)
 	char address[INET_TEXT_MAX], link[LINK_NAME_MAX + 8];
 
 	(void)inet_text(&first->inet, address);
-	(void)link_index_text(first->index, link);
+	(void)link_index_text(first->ifindex, link);
 	if (start->wanted.count == 1)
 		log_line(&start->call->log, LOG_INFO, "added %s to %s", address, link);
 	else

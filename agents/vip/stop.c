@@ -21,7 +21,7 @@ static int stop_delete_addrs(struct call *call, struct snapshot *snapshot, size_
 {
 	const struct vip_config *config = snapshot->config;
 	const bool keep_loopback = config->lvs_support && !call->promotable &&
-				   snapshot->nic != LOOPBACK_LINK_INDEX;
+				   snapshot->nic_index != LOOPBACK_LINK_INDEX;
 	const struct addr_list *addrs = &snapshot->addrs;
 	AUTO_FREE bool *selected = calloc(addrs->count + 1, sizeof(*selected));
 
@@ -29,7 +29,7 @@ static int stop_delete_addrs(struct call *call, struct snapshot *snapshot, size_
 		return fault_no_memory(&call->fault);
 	for (size_t i = 0; i < addrs->count; i++)
 		selected[i] = inet_list_find(&config->ip, &addrs->items[i].inet) &&
-			      (!keep_loopback || addrs->items[i].index != LOOPBACK_LINK_INDEX);
+			      (!keep_loopback || addrs->items[i].ifindex != LOOPBACK_LINK_INDEX);
 	return snapshot_delete_addrs(snapshot, selected, &call->fault, count);
 }
 
@@ -39,7 +39,7 @@ static int socket_device_for_addr(const struct call *call, struct snapshot *snap
 {
 	struct link expected = {.index = 0};
 
-	if (!addr_list_next(&snapshot->foreign, address, 0, NULL))
+	if (!addr_list_next(&snapshot->foreign_addrs, address, 0, NULL))
 		return SOCKETS_ANY_DEVICE;
 	(void)snapshot_expected_link(snapshot, call, address, &expected);
 	return inet_is_link_local(address) ? expected.index : expected.vrf;

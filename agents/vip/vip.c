@@ -130,18 +130,18 @@ static enum tracker_health tracker_client_health(const struct call *call, struct
 static void monitor_query_links(struct snapshot *snapshot, const struct placement *placements)
 {
 	const struct vip_config *config = snapshot->config;
-	bool skip_missing = snapshot->nic || !placements;
+	bool skip_missing = snapshot->nic_index || !placements;
 
 	for (size_t i = 0; i < config->ip.count; i++) {
 		const struct addr *a = NULL;
 
-		if (!skip_missing && *placements[i].link &&
+		if (!skip_missing && *placements[i].link_name &&
 		    !addr_list_next(&snapshot->addrs, &config->ip.items[i], 0, NULL)) {
-			(void)snapshot_link_named(snapshot, placements[i].link);
+			(void)snapshot_link_named(snapshot, placements[i].link_name);
 			skip_missing = true;
 		}
 		while ((a = addr_list_next(&snapshot->addrs, &config->ip.items[i], 0, a)))
-			(void)snapshot_link_with_parent(snapshot, a->index);
+			(void)snapshot_link_with_parent(snapshot, a->ifindex);
 	}
 }
 
@@ -156,7 +156,7 @@ static const struct inet **list_link_local_addrs(const struct snapshot *snapshot
 	for (size_t i = 0; locals && i < snapshot->addrs.count; i++) {
 		const struct addr *addr = &snapshot->addrs.items[i];
 		const struct link *link = inet_is_link_local(&addr->inet) ?
-						  link_list_find(&snapshot->links, addr->index) :
+						  link_list_find(&snapshot->links, addr->ifindex) :
 						  NULL;
 
 		if (link && !locals[link - snapshot->links.items])
@@ -169,7 +169,8 @@ static const struct inet **list_link_local_addrs(const struct snapshot *snapshot
 static int monitor_check_conflicts(struct call *call, const struct vip_config *config,
 				   const struct snapshot *snapshot)
 {
-	AUTO_PROBE struct probe probe = {.own = &snapshot->links, .held = true, .fd = -1};
+	AUTO_PROBE struct probe probe = {
+		.local_links = &snapshot->links, .addresses_held = true, .fd = -1};
 	AUTO_FREE const struct inet **locals = list_link_local_addrs(snapshot);
 	char text[INET_TEXT_MAX], hardware[LINK_ADDRESS_TEXT_MAX];
 	const struct claim *owner;
@@ -180,11 +181,11 @@ static int monitor_check_conflicts(struct call *call, const struct vip_config *c
 		const struct addr *a = NULL;
 
 		while (!r && (a = addr_list_next(&snapshot->addrs, address, 0, a))) {
-			const struct link *link = link_list_find(&snapshot->links, a->index);
+			const struct link *link = link_list_find(&snapshot->links, a->ifindex);
 			const struct inet *source = link ? locals[link - snapshot->links.items] :
 							   NULL;
 
-			if (a->index != LOOPBACK_LINK_INDEX &&
+			if (a->ifindex != LOOPBACK_LINK_INDEX &&
 			    (address->family == AF_INET || source))
 				r = probe_add(&probe, link, address, source, &call->fault);
 		}
@@ -197,7 +198,7 @@ static int monitor_check_conflicts(struct call *call, const struct vip_config *c
 	return fault_set(&call->fault, FAULT_GENERIC, 1,
 			 "%s is also in use on another host: %s answers for it on %s (split-brain)",
 			 inet_host_text(&owner->inet, text),
-			 link_address_text(owner->address, owner->address_length, hardware),
+			 link_address_text(owner->mac, owner->mac_length, hardware),
 			 probe.conflict->link->name);
 }
 
@@ -211,7 +212,7 @@ static bool monitor_needs_start(const struct vip_config *config, const struct he
 	for (size_t i = 0; i < config->ip.count; i++) {
 		const struct addr *a = NULL;
 
-		if (!input->nic && (!input->placements || !*input->placements[i].link))
+		if (!input->nic_index && (!input->placements || !*input->placements[i].link_name))
 			return true;
 		while ((a = addr_list_next(input->addrs, &config->ip.items[i], 0, a)))
 			if (!wanted_addr_lifetime_ok(config, a))
@@ -231,12 +232,12 @@ static int monitor_observe(struct call *call, const struct vip_config *config,
 	/* start_check_link_selection() leaves a snapshot of the same configuration. */
 	struct snapshot *snapshot = call->host_cache ?: &own;
 	AUTO_FREE struct placement *placements = calloc(config->ip.count, sizeof(*placements));
-	const char *role = record_get(&call->record, "role");
+	const char *role = record_get(&call->run_record, "role");
 	struct health_input input = {
 		.addrs = &snapshot->addrs,
 		.links = &snapshot->links,
-		.loopback_standby = config->lvs_support,
-		.standby = role && call->promotable && !strcmp(role, "standby"),
+		.lo_holds_standby = config->lvs_support,
+		.recorded_standby = role && call->promotable && !strcmp(role, "standby"),
 		.promotable = call->promotable,
 		.placements = placements,
 	};
@@ -246,15 +247,15 @@ static int monitor_observe(struct call *call, const struct vip_config *config,
 	if (r)
 		return r;
 	for (size_t i = 0; placements && i < config->ip.count; i++)
-		placements[i] = placement_of_address(&call->record, &config->ip.items[i]);
+		placements[i] = placement_of_address(&call->run_record, &config->ip.items[i]);
 	monitor_query_links(snapshot, placements);
-	input.nic = snapshot->nic;
+	input.nic_index = snapshot->nic_index;
 	state = health_state(config, &input, &call->fault);
 	if ((!strcmp(call->action, "start") || !strcmp(call->action, "promote")) &&
 	    (state == ROLE_ACTIVE || state == ROLE_DEGRADED) && monitor_needs_start(config, &input))
-		state = ROLE_BROKEN;
+		state = ROLE_FAILED;
 	if (state == ROLE_STANDBY && realserver_verify(call, snapshot, placements))
-		state = ROLE_BROKEN;
+		state = ROLE_FAILED;
 	if (state == ROLE_ACTIVE && vip_has_routing(config))
 		r = routing_verify(call, snapshot);
 	if (!r && state == ROLE_ACTIVE)
@@ -267,9 +268,9 @@ static int monitor_observe(struct call *call, const struct vip_config *config,
 	    call->check_level >= CONFLICT_PROBE_CHECK_LEVEL && config->conflict_wait)
 		r = monitor_check_conflicts(call, config, snapshot);
 	for (size_t i = 0; changed && i < snapshot->links.count; i++)
-		if (placement_link_changed(&call->record, &snapshot->links.items[i]))
+		if (placement_link_changed(&call->run_record, &snapshot->links.items[i]))
 			(void)link_list_add(changed, &snapshot->links.items[i]);
-	*ret_state = r > 0 ? ROLE_BROKEN : state;
+	*ret_state = r > 0 ? ROLE_FAILED : state;
 	return r < 0 ? r : 0;
 }
 
@@ -289,8 +290,8 @@ static bool vip_needs_tracker(const struct call *call, const struct vip_config *
 	if (!config->tickle_ack || config != call->config || strcmp(call->action, "monitor") != 0)
 		return false;
 	if (state == ROLE_ABSENT)
-		return !strcmp(record_get(&call->record, "role") ?: "", "standby");
-	return state != ROLE_BROKEN;
+		return !strcmp(record_get(&call->run_record, "role") ?: "", "standby");
+	return state != ROLE_FAILED;
 }
 
 static void vip_release_observation(void *observation)
@@ -322,7 +323,7 @@ static struct role_decision vip_decide(const void *config, const void *observati
 {
 	const struct vip_observation *observed = observation;
 	struct role_decision decision = {.state = observed->state,
-					 .repair = observed->tracker == TRACKER_DOWN};
+					 .needs_repair = observed->tracker == TRACKER_DOWN};
 
 	if (observed->tracker == TRACKER_HEALTHY || observed->state == ROLE_DEGRADED)
 		return decision;
@@ -375,7 +376,7 @@ static int monitor_announce(struct call *call, const struct vip_config *config)
 	for (size_t i = 0; r >= 0 && i < config->ip.count; i++) {
 		const struct addr *a =
 			addr_list_next(&snapshot.addrs, &config->ip.items[i], 0, NULL);
-		const struct link *link = a ? snapshot_link(&snapshot, a->index) : NULL;
+		const struct link *link = a ? snapshot_link(&snapshot, a->ifindex) : NULL;
 
 		for (long n = 0; r >= 0 && link && n < config->arp_count_refresh; n++)
 			r = announce_send(fd, link, &config->ip.items[i], 1, &call->deadline,
@@ -407,8 +408,8 @@ static bool monitor_links_usable(struct call *call, const struct vip_config *con
 
 	for (size_t i = 0; usable && i < config->ip.count; i++) {
 		const struct placement placement =
-			placement_of_address(&call->record, &config->ip.items[i]);
-		const struct link *link = snapshot_link_named(&snapshot, placement.link);
+			placement_of_address(&call->run_record, &config->ip.items[i]);
+		const struct link *link = snapshot_link_named(&snapshot, placement.link_name);
 
 		link = link ? snapshot_link_with_parent(&snapshot, link->index) : NULL;
 		usable = link && health_of_link(config, &snapshot.links, link, NULL) == ROLE_ACTIVE;
@@ -431,7 +432,7 @@ static int vip_score(struct call *call, const void *config, enum role_state stat
 
 	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		return impaired ? PROMOTION_SCORE_LAST_RESORT : PROMOTION_SCORE_ACTIVE;
-	failed = state == ROLE_BROKEN || recovery_is_pending(call);
+	failed = state == ROLE_FAILED || recovery_is_pending(call);
 	if (!failed && !impaired && monitor_links_usable(call, config))
 		return PROMOTION_SCORE_STANDBY;
 	readiness = start_check_network_ready(call, config);
@@ -558,7 +559,7 @@ static int vip_check_host(struct call *call, const void *config)
 
 static const struct role_ops vip_role = {
 	.observation_size = sizeof(struct vip_observation),
-	.release = vip_release_observation,
+	.release_observation = vip_release_observation,
 	.observe = vip_observe,
 	.decide = vip_decide,
 	.reconcile = vip_reconcile,
@@ -567,9 +568,9 @@ static const struct role_ops vip_role = {
 	.make_standby = vip_make_standby,
 	.halt = vip_halt,
 	.reload = vip_reload,
-	.score = vip_score,
-	.ready = start_check_network_ready,
-	.last_resort = host_routes_set_waived,
+	.promotion_score = vip_score,
+	.check_ready = start_check_network_ready,
+	.allow_last_resort = host_routes_set_waived,
 };
 
 static const struct action vip_actions[] = {
@@ -589,7 +590,7 @@ static const struct action vip_actions[] = {
 const struct agent agent = {
 	.name = "vip",
 	.brief = "virtual IPv4 and IPv6 addresses",
-	.text = "Manages one or more virtual IP addresses as a single resource. Start checks "
+	.help = "Manages one or more virtual IP addresses as a single resource. Start checks "
 		"that no other host uses the addresses, adds them to a network interface and "
 		"announces them to the neighbors. Stop succeeds only after verifying that "
 		"they are gone from every interface.\n\n"
@@ -599,13 +600,13 @@ const struct agent agent = {
 		"connections of waiting clients, and run as a promotable clone on LVS-DR real "
 		"servers. The monitor detects a wrong interface, prefix length or label, a "
 		"failed duplicate address detection and a lost carrier.",
-	.example = "ip=192.0.2.10 nic=eth0",
+	.example_params = "ip=192.0.2.10 nic=eth0",
 	.params = vip_params,
 	.actions = vip_actions,
 	.config_size = sizeof(struct vip_config),
-	.role = &vip_role,
-	.check = vip_check_params,
+	.role_ops = &vip_role,
+	.check_config = vip_check_params,
 	.check_files = routing_check_tables,
 	.check_host = vip_check_host,
-	.enter = vip_enter_netns,
+	.enter_namespace = vip_enter_netns,
 };

@@ -26,7 +26,7 @@ static int wanted_addr_infer_prefix(const struct snapshot *snapshot, const struc
 	for (size_t i = 0; i < snapshot->addrs.count; i++) {
 		const struct addr *addr = &snapshot->addrs.items[i];
 
-		if (addr->index == wanted->index && addr->inet.prefix > bits &&
+		if (addr->ifindex == wanted->ifindex && addr->inet.prefix > bits &&
 		    addr->inet.prefix < inet_bits(addr->inet.family) &&
 		    !inet_same(&addr->inet, &wanted->inet) &&
 		    inet_in_net(&wanted->inet, &addr->inet, addr->inet.prefix))
@@ -38,7 +38,7 @@ static int wanted_addr_infer_prefix(const struct snapshot *snapshot, const struc
 /* Places a loopback address on lo. The main table has no route from which to derive that. */
 static void wanted_addr_place_on_loopback(const struct snapshot *snapshot, struct addr *wanted)
 {
-	wanted->index = LOOPBACK_LINK_INDEX;
+	wanted->ifindex = LOOPBACK_LINK_INDEX;
 	if (wanted->inet.prefix == INET_NO_PREFIX)
 		wanted->inet.prefix = wanted_addr_infer_prefix(snapshot, wanted);
 	if (wanted->inet.prefix == INET_NO_PREFIX)
@@ -49,10 +49,10 @@ static void wanted_addr_place_on_loopback(const struct snapshot *snapshot, struc
 static int wanted_addr_place_by_route(const struct vip_config *config, struct snapshot *snapshot,
 				      struct addr *wanted, struct fault *fault)
 {
-	const struct route_list *routes = wanted->inet.family == AF_INET ? &snapshot->v4 :
-									   &snapshot->v6;
+	const struct route_list *routes = wanted->inet.family == AF_INET ? &snapshot->routes4 :
+									   &snapshot->routes6;
 	struct route_filter filter = {
-		.index = snapshot->nic,
+		.ifindex = snapshot->nic_index,
 		.protocol = vip_route_protocol(config),
 		.metric = config->metric == PARAM_UNSET ? ROUTE_METRIC_ANY : config->metric,
 	};
@@ -60,7 +60,7 @@ static int wanted_addr_place_by_route(const struct vip_config *config, struct sn
 	char name[INET_TEXT_MAX], link_name[LINK_NAME_MAX + 8], other_name[LINK_NAME_MAX + 8];
 	int r = route_choose(routes, &wanted->inet, &filter, &choice);
 
-	if (r == ROUTE_NONE && snapshot->nic) {
+	if (r == ROUTE_NONE && snapshot->nic_index) {
 		wanted->inet.prefix = wanted_addr_infer_prefix(snapshot, wanted);
 		if (wanted->inet.prefix != INET_NO_PREFIX)
 			return 0;
@@ -70,18 +70,18 @@ static int wanted_addr_place_by_route(const struct vip_config *config, struct sn
 		return fault_set(
 			fault, FAULT_GENERIC, -EINVAL,
 			"nic must be given: the routes to %s through %s and %s match equally well",
-			name, link_index_text(choice.index, link_name),
-			link_index_text(choice.other, other_name));
-	if (r == ROUTE_NONE && snapshot->nic)
+			name, link_index_text(choice.ifindex, link_name),
+			link_index_text(choice.tied_ifindex, other_name));
+	if (r == ROUTE_NONE && snapshot->nic_index)
 		return fault_set(fault, FAULT_GENERIC, -ENETUNREACH,
 				 "cidr_netmask must be given: no connected route of %s contains %s",
-				 link_index_text(snapshot->nic, link_name), name);
+				 link_index_text(snapshot->nic_index, link_name), name);
 	if (r == ROUTE_NONE)
 		return fault_set(fault, FAULT_GENERIC, -ENETUNREACH,
 				 "nic must be given: no connected route contains %s", name);
-	wanted->index = choice.index;
+	wanted->ifindex = choice.ifindex;
 	if (wanted->inet.prefix == INET_NO_PREFIX)
-		wanted->inet.prefix = choice.bits;
+		wanted->inet.prefix = choice.prefix_length;
 	return 0;
 }
 
@@ -89,18 +89,18 @@ static void wanted_addr_set_attributes(const struct vip_config *config, struct a
 {
 	const char *broadcast = config->broadcast ? config->broadcast : "+";
 
-	wanted->valid = ADDR_FOREVER;
-	wanted->preferred = ADDR_FOREVER;
-	if (wanted->index == LOOPBACK_LINK_INDEX)
+	wanted->valid_lft = ADDR_FOREVER;
+	wanted->preferred_lft = ADDR_FOREVER;
+	if (wanted->ifindex == LOOPBACK_LINK_INDEX)
 		wanted->scope = RT_SCOPE_HOST;
 	if (config->noprefixroute)
 		wanted->flags |= IFA_F_NOPREFIXROUTE;
 	if (wanted->inet.family == AF_INET6) {
 		wanted->flags |= IFA_F_NODAD;
-		wanted->preferred = vip_preferred_lft(config);
+		wanted->preferred_lft = vip_preferred_lft(config);
 		return;
 	}
-	if (!strcmp(broadcast, "-") || wanted->index == LOOPBACK_LINK_INDEX)
+	if (!strcmp(broadcast, "-") || wanted->ifindex == LOOPBACK_LINK_INDEX)
 		return;
 	if (strcmp(broadcast, "+"))
 		(void)inet_parse(broadcast, &wanted->broadcast);
@@ -115,18 +115,18 @@ static int wanted_addr_build(const struct vip_config *config, struct snapshot *s
 	const struct link *link;
 	int r = 0;
 
-	*wanted = (struct addr){.index = snapshot->nic, .inet = *address};
+	*wanted = (struct addr){.ifindex = snapshot->nic_index, .inet = *address};
 	wanted->inet.prefix = vip_prefix(config, address);
-	if (!wanted->index && inet_is_loopback(address))
+	if (!wanted->ifindex && inet_is_loopback(address))
 		wanted_addr_place_on_loopback(snapshot, wanted);
-	if (!wanted->index || wanted->inet.prefix == INET_NO_PREFIX)
+	if (!wanted->ifindex || wanted->inet.prefix == INET_NO_PREFIX)
 		r = wanted_addr_place_by_route(config, snapshot, wanted, fault);
 	if (r)
 		return r;
-	link = snapshot_link(snapshot, wanted->index);
+	link = snapshot_link(snapshot, wanted->ifindex);
 	if (!link)
 		return fault_set(fault, FAULT_GENERIC, -ENODEV, "interface %d no longer exists",
-				 wanted->index);
+				 wanted->ifindex);
 	wanted_addr_set_attributes(config, wanted);
 	if (address->family == AF_INET && LINE_JOIN(wanted->label, link->name, label ? ":" : NULL,
 						    label) >= sizeof(wanted->label))
@@ -153,7 +153,7 @@ int wanted_addr_choose(const struct vip_config *config, struct snapshot *snapsho
 
 	if (!list.items)
 		return fault_no_memory(fault);
-	if (snapshot->nic < 0)
+	if (snapshot->nic_index < 0)
 		return fault_set(fault, FAULT_GENERIC, -ENODEV,
 				 "nic: network interface '%.40s' does not exist on this node",
 				 config->nic);
@@ -162,9 +162,9 @@ int wanted_addr_choose(const struct vip_config *config, struct snapshot *snapsho
 				      &list.items[list.count], fault);
 	if (r)
 		return r;
-	hash_index_open(&list.links, list.count);
+	hash_index_open(&list.by_link, list.count);
 	for (size_t i = list.count; i-- > 0;)
-		hash_index_add(&list.links, (uint64_t)list.items[i].index, i);
+		hash_index_add(&list.by_link, (uint64_t)list.items[i].ifindex, i);
 	*ret_list = list;
 	list = WANTED_ADDR_LIST_INIT;
 	return 0;
@@ -173,29 +173,29 @@ int wanted_addr_choose(const struct vip_config *config, struct snapshot *snapsho
 void wanted_addr_list_release(struct wanted_addr_list *list)
 {
 	free(list->items);
-	hash_index_release(&list->links);
+	hash_index_release(&list->by_link);
 	*list = WANTED_ADDR_LIST_INIT;
 }
 
 static size_t wanted_addr_find_on_link(const struct wanted_addr_list *list, int index, size_t from)
 {
-	while (from < list->count && list->items[from].index != index)
-		from = hash_index_next(&list->links, from);
+	while (from < list->count && list->items[from].ifindex != index)
+		from = hash_index_next(&list->by_link, from);
 	return from < list->count ? from : list->count;
 }
 
 size_t wanted_addr_first_on_link(const struct wanted_addr_list *list, size_t i)
 {
-	const int index = list->items[i].index;
+	const int index = list->items[i].ifindex;
 
 	return wanted_addr_find_on_link(list, index,
-					hash_index_first(&list->links, (uint64_t)index));
+					hash_index_first(&list->by_link, (uint64_t)index));
 }
 
 size_t wanted_addr_next_on_link(const struct wanted_addr_list *list, size_t i)
 {
-	return wanted_addr_find_on_link(list, list->items[i].index,
-					hash_index_next(&list->links, i));
+	return wanted_addr_find_on_link(list, list->items[i].ifindex,
+					hash_index_next(&list->by_link, i));
 }
 
 bool wanted_addr_lifetime_ok(const struct vip_config *config, const struct addr *existing)
@@ -203,16 +203,16 @@ bool wanted_addr_lifetime_ok(const struct vip_config *config, const struct addr 
 	const uint32_t wanted = existing->inet.family == AF_INET6 ? vip_preferred_lft(config) :
 								    ADDR_FOREVER;
 
-	if (existing->valid != ADDR_FOREVER)
+	if (existing->valid_lft != ADDR_FOREVER)
 		return false;
 	if (!wanted || wanted == ADDR_FOREVER)
-		return existing->preferred == wanted;
-	return existing->preferred && existing->preferred <= wanted;
+		return existing->preferred_lft == wanted;
+	return existing->preferred_lft && existing->preferred_lft <= wanted;
 }
 
 bool wanted_addr_matches(const struct addr *wanted, const struct addr *existing)
 {
-	return inet_same(&wanted->inet, &existing->inet) && wanted->index == existing->index &&
+	return inet_same(&wanted->inet, &existing->inet) && wanted->ifindex == existing->ifindex &&
 	       wanted->inet.prefix == existing->inet.prefix &&
 	       (wanted->inet.family == AF_INET6 || !strcmp(wanted->label, existing->label)) &&
 	       !(existing->flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE));

@@ -14,7 +14,7 @@ struct vip_config;
 struct wanted_addr_list {
 	struct addr *items; /* owned; one per configured address, ready for addr_add() */
 	size_t count;
-	struct hash_index links; /* hash index of `items`, by interface index */
+	struct hash_index by_link; /* hash index of `items`, by interface index */
 };
 
 #define WANTED_ADDR_LIST_INIT ((struct wanted_addr_list){.items = NULL})

@@ -25,16 +25,16 @@
 static int check_read_cib(const char *file, struct check_input *input, struct findings *findings,
 			  struct fault *fault)
 {
-	int r = cib_load(file, &input->deadline, fault, &input->cib, &input->now);
+	int r = cib_load(file, &input->deadline, fault, &input->cib, &input->cib_time);
 
 	if (r != -ENOTCONN || file ||
-	    cib_load(ON_DISK_CIB_PATH, &input->deadline, NULL, &input->cib, &input->now))
+	    cib_load(ON_DISK_CIB_PATH, &input->deadline, NULL, &input->cib, &input->cib_time))
 		return r;
 	findings->rule = "cluster-stopped";
 	findings_add(
 		findings,
 		"Pacemaker is not running on this node; checking its last saved configuration");
-	findings_add_fix(findings, findings->crm ? "crm cluster start" : "pcs cluster start");
+	findings_add_fix(findings, findings->use_crmsh ? "crm cluster start" : "pcs cluster start");
 	return 0;
 }
 
@@ -43,7 +43,7 @@ static int read_remote_facts(const char *node, struct check_input *input, struct
 {
 	const char *const argv[] = {"ssh",     "-o",	"BatchMode=yes", "--", node,
 				    "quorate", "check", "--facts",	 NULL};
-	struct record *facts = &input->host;
+	struct record *facts = &input->host_facts;
 	AUTO_BUF struct buf text = BUF_INIT;
 	const long long before = clock_ms(CLOCK_REALTIME);
 	long long clock;
@@ -67,7 +67,8 @@ static int read_remote_facts(const char *node, struct check_input *input, struct
 static int check_read_input(const struct command_line *line, struct check_input *input,
 			    struct findings *findings, struct fault *fault)
 {
-	const char *file = command_value(line, "cib"), *corosync = command_value(line, "corosync");
+	const char *file = command_option_value(line, "cib"),
+		   *corosync = command_option_value(line, "corosync");
 	const char *node = line->operands[0];
 	int r = check_read_cib(file, input, findings, fault);
 	char self[256];
@@ -81,9 +82,9 @@ static int check_read_input(const struct command_line *line, struct check_input 
 		if (node && strcmp(node, self) != 0)
 			r = read_remote_facts(node, input, fault);
 		else
-			host_read_facts(&input->cib, self, &input->host);
+			host_read_facts(&input->cib, self, &input->host_facts);
 	}
-	if (r || command_flag(line, "facts"))
+	if (r || command_has_option(line, "facts"))
 		return r;
 	if (file)
 		saved_cib_adapt(&input->cib, &input->deadline);
@@ -96,22 +97,23 @@ static int check_run(const struct command_line *line)
 {
 	CLEANUP(check_input_release)
 	struct check_input input = {.deadline = deadline_in(CHECK_TIMEOUT_MS)};
-	const bool json = command_flag(line, "json"), facts = command_flag(line, "facts");
+	const bool json = command_has_option(line, "json"),
+		   facts = command_has_option(line, "facts");
 	AUTO_FINDINGS struct findings findings = FINDINGS_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct fault fault = FAULT_INIT;
 	int r;
 
-	if (command_value(line, "cib") && line->operand_count)
+	if (command_option_value(line, "cib") && line->operand_count)
 		return command_usage_error(line, "--cib cannot be combined with NODE");
 	if (facts && (json || line->operand_count))
 		return command_usage_error(line, "--facts cannot be combined with --json or NODE");
-	findings.crm = prefers_crm_shell(command_value(line, "tool"));
+	findings.use_crmsh = prefers_crm_shell(command_option_value(line, "tool"));
 	r = check_read_input(line, &input, &findings, &fault);
 	if (r)
 		return fail_unreadable("quorate check", fault.kind ? fault.reason : strerror(-r));
 	if (facts) {
-		r = record_print(&input.host, &text);
+		r = record_format(&input.host_facts, &text);
 	} else {
 		rules_run(&input, &findings);
 		if (json)
@@ -130,7 +132,7 @@ static int check_run(const struct command_line *line)
 const struct command check_command = {
 	.name = "check",
 	.operands = "[NODE]",
-	.max = 1,
+	.max_operands = 1,
 	.summary = "find problems in the configuration and on a host, and suggest fixes",
 	.details = "NODE is checked over ssh; the default is this node.",
 	.options = COMMAND_OPTIONS(
@@ -139,6 +141,6 @@ const struct command check_command = {
 		 0},
 		{"corosync", "FILE", "read this corosync.conf", command_complete_files, 0},
 		{"facts", NULL, "print the facts about this host as NAME=VALUE lines", NULL, 0}),
-	.complete = completion_nodes,
+	.complete_operand = completion_nodes,
 	.run = check_run,
 };

@@ -23,7 +23,7 @@ struct new_order {
 	const char *first, *then;
 	const char *first_action, *then_action; /* "start" or "promote" */
 	bool optional;
-	const xmlNode *replaces; /* an existing constraint, or NULL */
+	const xmlNode *replaced_order; /* an existing constraint, or NULL */
 	enum new_order_verdict verdict;
 };
 
@@ -48,7 +48,7 @@ static void cold_start_print_status(const struct cib *cib, struct buf *text)
 			text,
 			"<node_state id='%d' uname='quorate.%d' in_ccm='true' crmd='online' join='member' expected='member'><transient_attributes id='%d'><instance_attributes id='status-%d'>",
 			n, n, n, n);
-		for (size_t i = 0; i < cib->count; i++) {
+		for (size_t i = 0; i < cib->resource_count; i++) {
 			if (!cib->resources[i].promotable)
 				continue;
 			buf_addf(text, "<nvpair id='status-%d-%zu' value='1' name=\"master-", n, i);
@@ -117,7 +117,7 @@ static long cold_start_count_blocked(const struct cib *cib, const struct new_ord
 		return -1;
 	for (size_t i = 0; i < schedule.actions.count; i++)
 		blocked += xml_is_true(schedule.actions.elements[i], "blocked");
-	return blocked + (long)schedule.stuck_count;
+	return blocked + (long)schedule.deadlocked_count;
 }
 
 /*
@@ -152,14 +152,14 @@ static void new_orders_simulate(const struct cib *cib, struct new_order *orders,
 struct order_graph {
 	const struct cib *cib;
 	struct order_vertex {
-		size_t first_edge; /* 0 ends the list */
-		size_t visit;	   /* number of the last search that reached this vertex */
-		size_t stack_next; /* the vertex below this one on that search's stack */
+		size_t first_edge;  /* 0 ends the list */
+		size_t last_search; /* number of the last search that reached this vertex */
+		size_t stack_next;  /* the vertex below this one on that search's stack */
 	} * vertices;
 	struct order_edge {
-		size_t to, next;
+		size_t to_vertex, next_edge;
 	} * edges;
-	size_t edge_count, visit;
+	size_t edge_count, search_number;
 };
 
 static size_t order_graph_vertex(const struct order_graph *graph, const char *id)
@@ -181,23 +181,23 @@ static bool order_graph_has_path(struct order_graph *graph, const char *first, c
 	const size_t goal = order_graph_vertex(graph, then);
 	size_t top = order_graph_vertex(graph, first);
 
-	graph->vertices[top].visit = ++graph->visit;
+	graph->vertices[top].last_search = ++graph->search_number;
 	graph->vertices[top].stack_next = SIZE_MAX;
-	while (top != SIZE_MAX && graph->vertices[goal].visit != graph->visit) {
+	while (top != SIZE_MAX && graph->vertices[goal].last_search != graph->search_number) {
 		const struct order_vertex *from = &graph->vertices[top];
 
 		top = from->stack_next;
-		for (size_t e = from->first_edge; e; e = graph->edges[e].next) {
-			struct order_vertex *to = &graph->vertices[graph->edges[e].to];
+		for (size_t e = from->first_edge; e; e = graph->edges[e].next_edge) {
+			struct order_vertex *to = &graph->vertices[graph->edges[e].to_vertex];
 
-			if (to->visit == graph->visit)
+			if (to->last_search == graph->search_number)
 				continue;
-			to->visit = graph->visit;
+			to->last_search = graph->search_number;
 			to->stack_next = top;
-			top = graph->edges[e].to;
+			top = graph->edges[e].to_vertex;
 		}
 	}
-	return graph->vertices[goal].visit == graph->visit;
+	return graph->vertices[goal].last_search == graph->search_number;
 }
 
 /* Two resources of one agent, such as two addresses, do not depend on each other. */
@@ -222,15 +222,16 @@ static const xmlNode *find_order_after_start(const struct check_input *input,
 	for (size_t i = 0; i < input->links.count; i++) {
 		const struct resource_link *link = &input->links.items[i];
 
-		if (!xml_is(link->source, "rsc_order") ||
+		if (!xml_is(link->constraint_or_group, "rsc_order") ||
 		    strcmp(cib_top_resource_id(&input->cib, link->primary), wanted->first) != 0 ||
 		    strcmp(cib_top_resource_id(&input->cib, link->dependent), wanted->then) != 0)
 			continue;
 		if (link->primary_promoted)
 			return NULL;
-		if (xml_get(link->source, "first") &&
-		    !strcmp(xml_get_or(link->source, "first-action", "start"), "start"))
-			early = link->source;
+		if (xml_get(link->constraint_or_group, "first") &&
+		    !strcmp(xml_get_or(link->constraint_or_group, "first-action", "start"),
+			    "start"))
+			early = link->constraint_or_group;
 	}
 	return early;
 }
@@ -246,7 +247,7 @@ static size_t find_missing_orders(const struct check_input *input, struct order_
 	size_t count = 0;
 
 	for (size_t i = 0; i < links->count; i++)
-		if (xml_is(links->items[i].source, "rsc_order"))
+		if (xml_is(links->items[i].constraint_or_group, "rsc_order"))
 			order_graph_add(graph, links->items[i].primary, links->items[i].dependent);
 	for (size_t i = 0; i < links->count; i++) {
 		const struct resource_link *link = &links->items[i];
@@ -259,12 +260,12 @@ static size_t find_missing_orders(const struct check_input *input, struct order_
 			.optional = !link->mandatory,
 		};
 
-		if (!xml_is(link->source, "rsc_colocation") || link->score <= 0)
+		if (!xml_is(link->constraint_or_group, "rsc_colocation") || link->score <= 0)
 			continue;
 		/* A clone starts on every node long before one instance is promoted. */
 		if (link->primary_promoted && !link->dependent_promoted)
-			order.replaces = find_order_after_start(input, &order);
-		if (order.replaces && link->mandatory) {
+			order.replaced_order = find_order_after_start(input, &order);
+		if (order.replaced_order && link->mandatory) {
 			orders[count++] = order;
 		} else if (!have_same_agent(&input->cib, order.first, order.then) &&
 			   !order_graph_has_path(graph, order.first, order.then) &&
@@ -281,7 +282,7 @@ static void constraint_suggest_order(const struct cib *cib, const struct new_ord
 {
 	AUTO_BUF struct buf id = BUF_INIT;
 
-	if (!findings->crm) {
+	if (!findings->use_crmsh) {
 		findings_add_fix(findings,
 				 order->optional ?
 					 "pcs constraint order %s %s then %s %s kind=Optional" :
@@ -302,8 +303,9 @@ static void constraint_suggest_order(const struct cib *cib, const struct new_ord
 static void constraint_report_order(const struct cib *cib, const struct new_order *order,
 				    struct findings *findings)
 {
-	findings->rule = order->replaces ? "order-before-promotion" : "colocation-without-order";
-	if (order->replaces)
+	findings->rule = order->replaced_order ? "order-before-promotion" :
+						 "colocation-without-order";
+	if (order->replaced_order)
 		findings_add(
 			findings,
 			"%s is colocated with the promoted instance of %s, but is ordered only after its start: it may start before the promotion",
@@ -317,11 +319,11 @@ static void constraint_report_order(const struct cib *cib, const struct new_orde
 		findings_append(
 			findings,
 			" (the fix could not be simulated; test it with crm_simulate first)");
-	if (order->replaces)
+	if (order->replaced_order)
 		findings_add_fix(
 			findings,
 			"cibadmin --modify --scope constraints --xml-text '<rsc_order id=\"%s\" first-action=\"promote\" then-action=\"start\"/>'",
-			xml_attr(order->replaces, "id"));
+			xml_attr(order->replaced_order, "id"));
 	else
 		constraint_suggest_order(cib, order, findings);
 }

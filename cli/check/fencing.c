@@ -39,7 +39,7 @@ static void rule_fence_device_missing(const struct check_input *input, struct fi
 		"no fence device is configured: a failed node cannot be fenced, and with fencing enabled Pacemaker starts no resources");
 	findings_add_fix(
 		findings,
-		findings->crm ?
+		findings->use_crmsh ?
 			"crm configure primitive FENCE-NAME stonith:AGENT params ip=ADDRESS username=USER password_file=FILE pcmk_host_list=NODE" :
 			"pcs stonith create FENCE-NAME AGENT ip=ADDRESS username=USER password_file=FILE pcmk_host_list=NODE");
 }
@@ -61,7 +61,7 @@ static void rule_fence_device_failed(const struct resource_check *check)
 	const struct cib_resource *device = check->resource;
 	const struct cluster_state *state = &check->input->state;
 	const xmlNode *failure =
-		device->fence_device ? state_last_failure(state, device->id, NULL) : NULL;
+		device->is_fence_device ? state_last_failure(state, device->id, NULL) : NULL;
 	AUTO_BUF struct buf reason = BUF_INIT;
 
 	if (!failure || state_is_serving(state_resource(state, device->id)))
@@ -74,9 +74,9 @@ static void rule_fence_device_failed(const struct resource_check *check)
 static void rule_fence_device_disabled(const struct resource_check *check)
 {
 	const struct cib_resource *device = check->resource;
-	const xmlNode *role = cib_meta_nvpair(check->cib, device->node, "target-role");
+	const xmlNode *role = cib_meta_nvpair(check->cib, device->element, "target-role");
 
-	if (!device->fence_device || strcasecmp(xml_attr(role, "value"), "Stopped") != 0)
+	if (!device->is_fence_device || strcasecmp(xml_attr(role, "value"), "Stopped") != 0)
 		return;
 	findings_add(check->findings, "fence device %s is disabled and will not be used",
 		     device->id);
@@ -88,7 +88,7 @@ static const xmlNode *find_device_ban(const struct check_input *input,
 {
 	XML_EACH(ban, state_section(&input->state, "bans"), "ban")
 		if (xml_attr_equals(ban, "node", node) &&
-		    cib_is_in_resource(device->node, xml_attr(ban, "resource")) &&
+		    cib_is_in_resource(device->element, xml_attr(ban, "resource")) &&
 		    cib_parse_score(xml_get(ban, "weight")) == -CIB_INFINITY)
 			return ban;
 	return NULL;
@@ -97,7 +97,7 @@ static const xmlNode *find_device_ban(const struct check_input *input,
 static void rule_fence_device_banned(const struct resource_check *check)
 {
 	const struct cib_resource *device = check->resource;
-	bool usable = !device->fence_device;
+	bool usable = !device->is_fence_device;
 	const xmlNode *ban = NULL, *location;
 
 	XML_EACH(node, state_section(&check->input->state, "nodes"), "node") {
@@ -123,7 +123,7 @@ static void rule_fence_level_invalid(const struct check_input *input, struct fin
 		while ((id = strsep(&rest, ", "))) {
 			const struct cib_resource *device = cib_find_primitive(&input->cib, id);
 
-			if (!*id || (device ? device->fence_device : !strcmp(id, "watchdog")))
+			if (!*id || (device ? device->is_fence_device : !strcmp(id, "watchdog")))
 				continue;
 			findings_add(
 				findings,
@@ -160,7 +160,7 @@ static bool device_can_fence(const struct cib *cib, const struct cib_resource *d
 {
 	const char *list, *map, *method;
 
-	if (!device->fence_device)
+	if (!device->is_fence_device)
 		return false;
 	list = cib_parameter(cib, device, "pcmk_host_list");
 	map = cib_parameter(cib, device, "pcmk_host_map");
@@ -183,7 +183,7 @@ static void rule_node_without_fencing(const struct check_input *input, struct fi
 				!cib_find_primitive(cib, name)) ||
 			       xml_get(state_node(&input->state, name), "id_as_resource");
 
-		for (size_t i = 0; !covered && i < cib->count; i++)
+		for (size_t i = 0; !covered && i < cib->resource_count; i++)
 			covered = device_can_fence(cib, &cib->resources[i], name);
 		if (covered)
 			continue;
@@ -193,7 +193,7 @@ static void rule_node_without_fencing(const struct check_input *input, struct fi
 			name);
 		findings_add_fix(
 			findings,
-			findings->crm ?
+			findings->use_crmsh ?
 				"crm configure primitive fence-%s stonith:%s params pcmk_host_list=%s PARAMETERS" :
 				"pcs stonith create fence-%s %s pcmk_host_list=%s PARAMETERS",
 			name, example->type, name);
@@ -220,10 +220,10 @@ static void rule_fence_host_map_invalid(const struct check_input *input, struct 
 	for (size_t i = 0; i < map.device_count; i++) {
 		const struct fence_device *device = &map.devices[i];
 
-		if (!device->error.kind)
+		if (!device->host_map_error.kind)
 			continue;
 		findings_add(findings, "fence device %s: %s", device->id.data,
-			     device->error.reason);
+			     device->host_map_error.reason);
 		findings_add_fix(
 			findings,
 			"crm_resource --resource %s --set-parameter pcmk_host_map --parameter-value MAP",
@@ -252,7 +252,8 @@ static const struct plug_mapping *find_plug_conflict(const struct fence_map *map
 	const bool fixed = device_ignores_plug(mapping->device);
 
 	for (const struct plug_mapping *other = map->mappings; other < mapping; other++)
-		if (other->active && other->device->scope == mapping->device->scope &&
+		if (other->is_usable &&
+		    other->device->plug_scope_hash == mapping->device->plug_scope_hash &&
 		    strcasecmp(other->node, mapping->node) != 0 &&
 		    (fixed || lists_overlap(other->plug, mapping->plug, ",", ",")))
 			return other;
@@ -269,7 +270,7 @@ static void rule_nodes_share_fence_plug(const struct check_input *input, struct 
 		const struct plug_mapping *mapping = &map.mappings[i];
 		const struct fence_device *device = mapping->device;
 		const struct plug_mapping *other =
-			mapping->active && strcmp(device->id.data, reported) != 0 ?
+			mapping->is_usable && strcmp(device->id.data, reported) != 0 ?
 				find_plug_conflict(&map, mapping) :
 				NULL;
 
@@ -289,8 +290,8 @@ static void rule_nodes_share_fence_plug(const struct check_input *input, struct 
 				"; give each BMC its own device and pcmk_host_list, or replace ip with port_as_ip" :
 				"; correct plug or pcmk_host_map");
 		findings_add_fix(findings,
-				 findings->crm ? "crm configure edit %s" :
-						 "pcs stonith update %s PARAMETERS",
+				 findings->use_crmsh ? "crm configure edit %s" :
+						       "pcs stonith update %s PARAMETERS",
 				 device->id.data);
 	}
 }

@@ -291,7 +291,7 @@ struct findings *findings_add_empty(struct findings *findings)
 {
 	struct finding finding = {findings->rule, BUF_INIT, FIXES_INIT, BUF_INIT};
 
-	buf_adds(&finding.resource, findings->resource ?: "");
+	buf_adds(&finding.resource_id, findings->resource ?: "");
 	ARRAY_PUSH(findings->items, findings->count, finding);
 	return findings;
 }
@@ -312,7 +312,7 @@ void findings_append(struct findings *findings, const char *format, ...)
 
 struct fixes *last_finding_fixes(struct findings *findings)
 {
-	return &findings->items[findings->count - 1].remedy;
+	return &findings->items[findings->count - 1].fixes;
 }
 
 void findings_suggest_deletion(struct findings *findings, const xmlNode *element)
@@ -324,8 +324,8 @@ void findings_release(struct findings *findings)
 {
 	for (size_t i = 0; i < findings->count; i++) {
 		buf_release(&findings->items[i].text);
-		fixes_release(&findings->items[i].remedy);
-		buf_release(&findings->items[i].resource);
+		fixes_release(&findings->items[i].fixes);
+		buf_release(&findings->items[i].resource_id);
 	}
 	free(findings->items);
 	findings->items = NULL;
@@ -338,9 +338,9 @@ void report_findings(const struct findings *findings, struct buf *text)
 		const struct finding *finding = &findings->items[i];
 
 		buf_addf(text, "%s: %s\n", finding->rule, finding->text.data);
-		for (size_t k = 0; k < finding->remedy.count; k++) {
+		for (size_t k = 0; k < finding->fixes.count; k++) {
 			buf_adds(text, "    ");
-			fix_print(&finding->remedy.items[k], text);
+			fix_print(&finding->fixes.items[k], text);
 			buf_adds(text, "\n");
 		}
 		buf_adds(text, "\n");
@@ -363,29 +363,29 @@ void report_text(const struct findings *findings, const struct record *corosync,
 	const struct corosync_timeouts recommended = corosync_recommended_timeouts(corosync);
 
 	report_findings(findings, text);
-	report_finding_count(findings->count, findings->not_examined, text);
+	report_finding_count(findings->count, findings->not_examined_note, text);
 	if (!corosync_node_count(corosync))
 		return;
 	buf_addf(text, "A node failure is detected after %.1f s",
-		 (double)timeouts.detection / 1000);
-	if (timeouts.device)
+		 (double)timeouts.failure_detection / 1000);
+	if (timeouts.qdevice_sync)
 		buf_addf(text, " (plus up to %.0f s for the quorum device)",
-			 (double)timeouts.device / 1000);
+			 (double)timeouts.qdevice_sync / 1000);
 	buf_adds(text, "; fencing and recovery follow.\n");
 	if (recommended.token >= timeouts.token)
 		return;
 	buf_addf(text, "A token timeout of %lld ms would reduce that to %.1f s:\n    %s\n",
-		 recommended.token, (double)recommended.detection / 1000,
-		 findings->crm ? SET_TOKEN_CRM_COMMAND : SET_TOKEN_PCS_COMMAND);
+		 recommended.token, (double)recommended.failure_detection / 1000,
+		 findings->use_crmsh ? SET_TOKEN_CRM_COMMAND : SET_TOKEN_PCS_COMMAND);
 }
 
 static json_t *finding_to_json(const struct finding *finding)
 {
-	const char *resource = finding->resource.length ? finding->resource.data : NULL;
+	const char *resource = finding->resource_id.length ? finding->resource_id.data : NULL;
 	json_t *remedy = json_array(), *warnings = json_array();
 
-	for (size_t i = 0; i < finding->remedy.count; i++) {
-		const struct fix *fix = &finding->remedy.items[i];
+	for (size_t i = 0; i < finding->fixes.count; i++) {
+		const struct fix *fix = &finding->fixes.items[i];
 		AUTO_BUF struct buf line = BUF_INIT;
 
 		fix_print(fix, &line);
@@ -414,12 +414,12 @@ int report_json(const struct findings *findings, const struct record *corosync, 
 {
 	const struct corosync_timeouts timeouts = corosync_effective_timeouts(corosync);
 	json_t *report = json_pack("{s:o, s:s*}", "findings", findings_to_json(findings),
-				   "not_examined", findings->not_examined);
+				   "not_examined", findings->not_examined_note);
 
 	if (corosync_node_count(corosync)) {
-		json_put(report, "failure_detection_ms", json_integer(timeouts.detection));
+		json_put(report, "failure_detection_ms", json_integer(timeouts.failure_detection));
 		json_put(report, "loss_noticed_ms",
-			 json_integer(timeouts.detection)); /* older name */
+			 json_integer(timeouts.failure_detection)); /* older name */
 	}
 	json_print_and_free(report, JSON_INDENT(2), text);
 	return buf_error(text);

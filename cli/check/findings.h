@@ -66,16 +66,16 @@ void fixes_release(struct fixes *fixes);
 struct finding {
 	const char *rule; /* a stable name such as "fencing-off" */
 	struct buf text;
-	struct fixes remedy;
-	struct buf resource; /* empty unless the finding explains one resource */
+	struct fixes fixes;
+	struct buf resource_id; /* empty unless the finding explains one resource */
 };
 
 struct findings {
 	struct finding *items; /* owned */
 	size_t count;
-	const char *rule, *resource; /* stored in the findings added next; resource may be NULL */
-	const char *not_examined;    /* the limits of the examination, or NULL */
-	bool crm;		     /* suggest crm commands instead of pcs commands */
+	const char *rule, *resource;   /* stored in the findings added next; resource may be NULL */
+	const char *not_examined_note; /* the limits of the examination, or NULL */
+	bool use_crmsh;		       /* suggest crm commands instead of pcs commands */
 };
 
 #define FINDINGS_INIT ((struct findings){.items = NULL})

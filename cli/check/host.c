@@ -16,7 +16,7 @@
 
 static const char *host_node_name(const struct check_input *input)
 {
-	return record_get(&input->host, "name") ?: "this node";
+	return record_get(&input->host_facts, "name") ?: "this node";
 }
 
 /* Returns the fact PREFIX followed by name, or NULL. */
@@ -25,13 +25,13 @@ static const char *host_fact(const struct check_input *input, const char *prefix
 	char key[320];
 
 	(void)LINE_JOIN(key, prefix, name);
-	return record_get(&input->host, key);
+	return record_get(&input->host_facts, key);
 }
 
 /* Returns whether the fact is known and has that value, which is not empty. */
 static bool host_fact_equals(const struct check_input *input, const char *fact, const char *value)
 {
-	return !strcmp(record_get(&input->host, fact) ?: "", value);
+	return !strcmp(record_get(&input->host_facts, fact) ?: "", value);
 }
 
 /* Returns the first resource of that agent ("ocf:quorate:ipvs"), or NULL. */
@@ -48,8 +48,8 @@ static const struct cib_resource *host_find_resource(const struct check_input *i
 
 static void rule_secret_not_private(const struct check_input *input, struct findings *findings)
 {
-	for (size_t i = 0; i < input->host.count; i++) {
-		const struct record_entry *fact = &input->host.entries[i];
+	for (size_t i = 0; i < input->host_facts.count; i++) {
+		const struct record_entry *fact = &input->host_facts.entries[i];
 		const char *owner = strchr(fact->value, ' ');
 		const char *path = owner ? strchr(owner + 1, ' ') : NULL;
 		const long mode = strtol(fact->value, NULL, 8);
@@ -90,8 +90,8 @@ static void rule_backup_tool_missing(const struct check_input *input, struct fin
 {
 	AUTO_BUF struct buf missing = BUF_INIT;
 
-	for (size_t i = 0; i < input->host.count; i++) {
-		const struct record_entry *fact = &input->host.entries[i];
+	for (size_t i = 0; i < input->host_facts.count; i++) {
+		const struct record_entry *fact = &input->host_facts.entries[i];
 		const char *path = skip_prefix(fact->key, "program.");
 
 		if (path && !strcmp(fact->value, "missing"))
@@ -192,9 +192,9 @@ static long long latest_operation_time(const xmlNode *node)
 static void rule_future_timestamps(const struct check_input *input, struct findings *findings)
 {
 	XML_EACH(node, input->cib.status, "node_state") {
-		const long long ahead = latest_operation_time(node) - input->now;
+		const long long ahead = latest_operation_time(node) - input->cib_time;
 
-		if (!input->now || ahead <= CLOCK_SKEW_MAX_S)
+		if (!input->cib_time || ahead <= CLOCK_SKEW_MAX_S)
 			continue;
 		findings_add(
 			findings,
@@ -206,7 +206,7 @@ static void rule_future_timestamps(const struct check_input *input, struct findi
 
 static void rule_clock_offset(const struct check_input *input, struct findings *findings)
 {
-	const char *text = record_get(&input->host, "ahead");
+	const char *text = record_get(&input->host_facts, "ahead");
 	const long long ahead = text ? strtoll(text, NULL, 10) : 0;
 
 	if (llabs(ahead) <= CLOCK_SKEW_MAX_S * 1000LL)
@@ -263,12 +263,12 @@ static bool uses_interface(const struct check_input *input, const struct cib_res
 static void rule_networkd_removes_addresses(const struct check_input *input,
 					    struct findings *findings)
 {
-	for (size_t i = 0; i < input->host.count; i++) {
-		const struct record_entry *fact = &input->host.entries[i];
+	for (size_t i = 0; i < input->host_facts.count; i++) {
+		const struct record_entry *fact = &input->host_facts.entries[i];
 		const char *interface = skip_prefix(fact->key, "networkd-drops.");
 		AUTO_BUF struct buf resources = BUF_INIT;
 
-		for (size_t j = 0; interface && j < input->cib.count; j++)
+		for (size_t j = 0; interface && j < input->cib.resource_count; j++)
 			if (uses_interface(input, &input->cib.resources[j], interface))
 				buf_addf(&resources, "%s%s", resources.length ? ", " : "",
 					 input->cib.resources[j].id);
@@ -323,8 +323,8 @@ static bool report_replaced_daemons(const struct check_input *input, const char 
 {
 	AUTO_BUF struct buf list = BUF_INIT;
 
-	for (size_t i = 0; i < input->host.count; i++) {
-		const struct record_entry *fact = &input->host.entries[i];
+	for (size_t i = 0; i < input->host_facts.count; i++) {
+		const struct record_entry *fact = &input->host_facts.entries[i];
 		const char *pid = skip_prefix(fact->key, "old.");
 
 		if (pid &&
@@ -352,13 +352,14 @@ static void rule_daemon_binary_replaced(const struct check_input *input, struct 
 
 	if (report_replaced_daemons(input, "corosync", "pacemaker", findings))
 		findings_add_fix(findings,
-				 findings->crm ? "crm cluster stop %s && crm cluster start %s" :
-						 "pcs cluster stop %s && pcs cluster start %s",
+				 findings->use_crmsh ?
+					 "crm cluster stop %s && crm cluster start %s" :
+					 "pcs cluster stop %s && pcs cluster start %s",
 				 node, node);
 	if (host_find_resource(input, "ocf:quorate:mysql") &&
 	    report_replaced_daemons(input, "mariadbd", "mysqld", findings))
 		findings_add_fix(findings,
-				 findings->crm ?
+				 findings->use_crmsh ?
 					 "crm --wait node standby %s && crm node online %s" :
 					 "pcs node standby %s --wait && pcs node unstandby %s",
 				 node, node);
@@ -417,10 +418,10 @@ static bool conflicts_with_unit(const struct cib *cib, const struct cib_resource
 
 static void rule_systemd_unit_enabled(const struct check_input *input, struct findings *findings)
 {
-	for (size_t i = 0; i < input->host.count; i++) {
-		const char *service = skip_prefix(input->host.entries[i].key, "service.");
+	for (size_t i = 0; i < input->host_facts.count; i++) {
+		const char *service = skip_prefix(input->host_facts.entries[i].key, "service.");
 
-		for (size_t j = 0; service && j < input->cib.count; j++) {
+		for (size_t j = 0; service && j < input->cib.resource_count; j++) {
 			const struct cib_resource *resource = &input->cib.resources[j];
 
 			if (!conflicts_with_unit(&input->cib, resource, service))
@@ -438,7 +439,7 @@ static void rule_systemd_unit_enabled(const struct check_input *input, struct fi
 static void rule_needrestart_restarts_cluster(const struct check_input *input,
 					      struct findings *findings)
 {
-	const char *units = record_get(&input->host, "needrestart");
+	const char *units = record_get(&input->host_facts, "needrestart");
 
 	if (!units)
 		return;

@@ -84,19 +84,19 @@ static bool pcs_can_add_op(const struct resource_check *check, const char *name,
 		if (xml_attr_equals(op, "name", name) && !promoted_role_of(op) == !role)
 			return false;
 	/* pcs 0.11 deprecates its resource commands for fence devices. */
-	return !check->resource->fence_device &&
-	       !xml_get(xml_first(check->resource->node, "operations"), "id-ref");
+	return !check->resource->is_fence_device &&
+	       !xml_get(xml_first(check->resource->element, "operations"), "id-ref");
 }
 
 static void suggest_new_op(const struct resource_check *check, const char *name, const char *role,
 			   const char *interval, const char *timeout, bool restart)
 {
 	const xmlNode *list =
-		cib_resolve_id_ref(check->cib, xml_first(check->resource->node, "operations"));
-	const xmlNode *owner = list ? list->parent : check->resource->node;
+		cib_resolve_id_ref(check->cib, xml_first(check->resource->element, "operations"));
+	const xmlNode *owner = list ? list->parent : check->resource->element;
 	AUTO_BUF struct buf id = BUF_INIT, op = BUF_INIT;
 
-	if (!check->findings->crm && pcs_can_add_op(check, name, role)) {
+	if (!check->findings->use_crmsh && pcs_can_add_op(check, name, role)) {
 		findings_add_fix(
 			check->findings,
 			role ? "pcs resource op add %s %s interval=%s timeout=%s role=Promoted" :
@@ -131,7 +131,7 @@ static void suggest_monitor(const struct resource_check *check, json_t *interval
 		return;
 	}
 	pick_unused_interval(intervals,
-			     duration_parse(check->resource->fence_device ? "60s" : wanted),
+			     duration_parse(check->resource->is_fence_device ? "60s" : wanted),
 			     &interval);
 	suggest_new_op(check, "monitor", role, interval.data,
 		       xml_get_or(recommended, "timeout", DEFAULT_OP_TIMEOUT), false);
@@ -273,7 +273,7 @@ static void rule_timeout_short(const struct resource_check *check)
 static void rule_notify_missing(const struct resource_check *check)
 {
 	const char *clone = xml_get(check->resource->clone, "id");
-	const xmlNode *pair = cib_meta_nvpair(check->cib, check->resource->node, "notify");
+	const xmlNode *pair = cib_meta_nvpair(check->cib, check->resource->element, "notify");
 
 	if (!clone || !agent_metadata_action(check->metadata, "notify", NULL) ||
 	    cib_parse_bool(xml_get(pair, "value"), false))
@@ -357,7 +357,8 @@ static void check_failure_timeout(const struct resource_check *check)
 		check->findings,
 		"%s has a migration-threshold but no failure-timeout: after monitors have timed out on every node, it stays down until a manual cleanup",
 		check->resource->id);
-	findings_suggest_meta(check->findings, check->resource->node, "failure-timeout", "10min");
+	findings_suggest_meta(check->findings, check->resource->element, "failure-timeout",
+			      "10min");
 }
 
 static void check_migration_threshold(const struct resource_check *check)
@@ -369,16 +370,17 @@ static void check_migration_threshold(const struct resource_check *check)
 		check->findings,
 		"%s has no migration-threshold, and start-failure-is-fatal is false: it stays down on a node that cannot start it, instead of moving",
 		check->resource->id);
-	findings_suggest_meta(check->findings, check->resource->node, "migration-threshold", "3");
+	findings_suggest_meta(check->findings, check->resource->element, "migration-threshold",
+			      "3");
 	if (!cib_meta(check->cib, check->resource, "failure-timeout"))
-		findings_suggest_meta(check->findings, check->resource->node, "failure-timeout",
+		findings_suggest_meta(check->findings, check->resource->element, "failure-timeout",
 				      "10min");
 }
 
 /* The members of a group are adjacent in the list of resources. */
 static bool precedes_vip_in_group(const struct resource_check *check)
 {
-	const struct cib_resource *const end = check->cib->resources + check->cib->count;
+	const struct cib_resource *const end = check->cib->resources + check->cib->resource_count;
 
 	for (const struct cib_resource *later = check->resource + 1;
 	     later < end && later->group && later->group == check->resource->group; later++)

@@ -22,7 +22,7 @@ static void rule_parameter_unknown(const struct resource_check *check)
 	const struct cib_resource *resource = check->resource;
 	const xmlNode *defined = xml_first(check->metadata, "parameters");
 
-	XML_EACH(set, check->metadata ? resource->node : NULL, "instance_attributes") {
+	XML_EACH(set, check->metadata ? resource->element : NULL, "instance_attributes") {
 		XML_EACH(pair, cib_resolve_id_ref(check->cib, set), "nvpair") {
 			const char *name = xml_get(pair, "name");
 
@@ -51,7 +51,7 @@ static void rule_parameter_missing(const struct resource_check *check)
 			continue;
 		findings_add(check->findings, "%s lacks required parameter %s and cannot start",
 			     resource->id, name);
-		findings_suggest_parameter(check->findings, resource->node, name, "VALUE");
+		findings_suggest_parameter(check->findings, resource->element, name, "VALUE");
 	}
 }
 
@@ -115,7 +115,7 @@ static void parameter_check_unique(const struct check_input *input,
 			continue;
 		findings_add(findings, "%s and %s both set %s=%s, which must be unique", owner,
 			     resource->id, name, cib_parameter(&input->cib, resource, name));
-		findings_suggest_parameter(findings, resource->node, name, "VALUE");
+		findings_suggest_parameter(findings, resource->element, name, "VALUE");
 	}
 }
 
@@ -148,7 +148,7 @@ static void rule_rsync_port_conflict(const struct check_input *input, struct fin
 	/* by port: the first resource that uses it, or to which it has been suggested */
 	AUTO_FREE const char **users = xcalloc(TCP_PORT_COUNT, sizeof(const char *));
 
-	for (size_t i = cib->count; i--;)
+	for (size_t i = cib->resource_count; i--;)
 		users[parameter_rsync_port(cib, &cib->resources[i])] = cib->resources[i].id;
 	CIB_EACH_PRIMITIVE(resource, cib) {
 		const long long port = parameter_rsync_port(cib, resource);
@@ -164,7 +164,7 @@ static void rule_rsync_port_conflict(const struct check_input *input, struct fin
 			findings,
 			"rsync resources %s and %s both use port %lld: only one of them can be promoted on a node",
 			users[port], resource->id, port);
-		findings_suggest_parameter(findings, resource->node, "port",
+		findings_suggest_parameter(findings, resource->element, "port",
 					   num_text(unused, text));
 	}
 }
@@ -223,7 +223,7 @@ static void rule_rsync_directory_nested(const struct resource_check *check)
 			primitive->id, outer->id);
 		buf_addf(&value, "%s%s%s/", exclude ? exclude : "", exclude ? " " : "",
 			 path + length);
-		findings_suggest_parameter(check->findings, outer->node, "exclude", value.data);
+		findings_suggest_parameter(check->findings, outer->element, "exclude", value.data);
 	}
 }
 
@@ -266,7 +266,7 @@ static void compare_mysql_settings(const struct cib *cib, const struct cib_resou
 		else
 			findings_add(findings, "databases %s and %s both use %s=%s: %s", first->id,
 				     second->id, own[i].name, value, own[i].effect);
-		findings_suggest_parameter(findings, second->node, own[i].name, "VALUE");
+		findings_suggest_parameter(findings, second->element, own[i].name, "VALUE");
 	}
 }
 

@@ -30,7 +30,7 @@ static void suggest_quorum_option(struct findings *findings, const char *option,
 	const enum fix_kind kind = value && !strcmp(option, "two_node") ? FIX_WEAKEN_QUORUM :
 									  FIX_OTHER;
 
-	if (findings->crm)
+	if (findings->use_crmsh)
 		findings_suggest(
 			findings, kind,
 			"crm corosync set quorum.%s %d && crm corosync push && crm corosync reload",
@@ -137,14 +137,15 @@ static void rule_failover_slow(const struct check_input *input, struct findings 
 		corosync_recommended_timeouts(&input->corosync);
 
 	if (!corosync_node_count(&input->corosync) ||
-	    timeouts.detection <= SLOW_DETECTION_THRESHOLD_MS)
+	    timeouts.failure_detection <= SLOW_DETECTION_THRESHOLD_MS)
 		return;
 	findings_add(
 		findings,
 		"detecting a node failure takes %.1f s (Corosync's token and consensus timeouts), which delays every failover; a token timeout of %lld ms reduces it to %.1f s",
-		(double)timeouts.detection / 1000, recommended.token,
-		(double)recommended.detection / 1000);
-	findings_add_fix(findings, findings->crm ? SET_TOKEN_CRM_COMMAND : SET_TOKEN_PCS_COMMAND);
+		(double)timeouts.failure_detection / 1000, recommended.token,
+		(double)recommended.failure_detection / 1000);
+	findings_add_fix(findings,
+			 findings->use_crmsh ? SET_TOKEN_CRM_COMMAND : SET_TOKEN_PCS_COMMAND);
 }
 
 const struct rule quorum_rules[] = {

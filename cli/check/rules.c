@@ -24,7 +24,7 @@ static void run_crm_verify(struct check_input *input)
 	AUTO_BUF struct buf text = BUF_INIT;
 	char path[TEMP_FILE_PATH_MAX];
 	const char *const argv[] = {"crm_verify", "--verbose", "--xml-file", path, NULL};
-	const struct program_call call = {.argv = argv, .errors = &input->verify_messages};
+	const struct program_call call = {.argv = argv, .stderr_text = &input->verify_messages};
 	struct fault fault = FAULT_INIT;
 	AUTO_CLOSE int file = -1;
 	int r;
@@ -32,20 +32,19 @@ static void run_crm_verify(struct check_input *input)
 	xml_print(input->cib.root, is_status_entry, NULL, &text);
 	file = temp_file_create(&text, &fault, path);
 	r = file < 0 ? file : program_run(&call, &input->deadline, &fault, NULL);
-	if (r && r != -EIO && !input->pacemaker_fault.kind)
-		input->pacemaker_fault = fault;
+	if (r && r != -EIO && !input->tool_fault.kind)
+		input->tool_fault = fault;
 }
 
 void check_input_run_tools(struct check_input *input)
 {
 	input->verify_messages = BUF_INIT;
-	if (input->cib.support == CIB_NO_TOOLS)
-		(void)state_from_saved_cib(&input->cib, &input->pacemaker_fault, &input->state);
+	if (input->cib.tool_support == CIB_NO_TOOLS)
+		(void)state_from_saved_cib(&input->cib, &input->tool_fault, &input->state);
 	else
-		(void)state_read(&input->cib, &input->deadline, &input->pacemaker_fault,
-				 &input->state);
+		(void)state_read(&input->cib, &input->deadline, &input->tool_fault, &input->state);
 	/* An older crm_verify would report valid new syntax as errors. */
-	if (input->cib.support == CIB_SUPPORTED)
+	if (input->cib.tool_support == CIB_SUPPORTED)
 		run_crm_verify(input);
 	links_read(&input->cib, &input->links);
 }
@@ -60,13 +59,13 @@ static void rule_tools_unavailable(const struct check_input *input, struct findi
 			"Pacemaker's tools are not installed or cannot read this CIB. Not examined: validation by crm_verify, rules in location constraints, and the timeouts and parameters of agents whose metadata is unavailable.",
 	};
 
-	findings->not_examined = not_examined[input->cib.support];
-	if (!input->pacemaker_fault.kind)
+	findings->not_examined_note = not_examined[input->cib.tool_support];
+	if (!input->tool_fault.kind)
 		return;
 	findings_add(
 		findings,
 		"cannot determine how Pacemaker evaluates this configuration, so some checks were skipped: %s",
-		input->pacemaker_fault.reason);
+		input->tool_fault.reason);
 	findings_add_fix(findings, "crm_verify --verbose --xml-file FILE");
 }
 
@@ -106,7 +105,7 @@ void rules_run_table(const struct rule *rule, const struct check_input *input,
 		findings->rule = rule->name;
 		if (rule->check_cluster)
 			rule->check_cluster(input, findings);
-		for (size_t i = 0; rule->check_resource && i < input->cib.count; i++) {
+		for (size_t i = 0; rule->check_resource && i < input->cib.resource_count; i++) {
 			check.resource = &input->cib.resources[i];
 			check.metadata = agent_metadata_of(&input->catalog, check.resource);
 			rule->check_resource(&check);
@@ -130,7 +129,7 @@ void check_input_release(struct check_input *input)
 	cib_release(&input->cib);
 	agent_catalog_release(&input->catalog);
 	record_release(&input->corosync);
-	record_release(&input->host);
+	record_release(&input->host_facts);
 	links_release(&input->links);
 	state_release(&input->state);
 	buf_release(&input->verify_messages);

@@ -17,13 +17,13 @@ struct check_input {
 	struct cib cib;
 	struct agent_catalog catalog;
 	struct record corosync;	  /* Corosync's settings (cluster/corosync_conf.h) */
-	struct record host;	  /* facts about one node's host (host/host.h) */
-	long long now;		  /* when the configuration was read, in seconds since 1970 */
+	struct record host_facts; /* facts about one node's host (host/host.h) */
+	long long cib_time;	  /* when the configuration was read, in seconds since 1970 */
 	struct deadline deadline; /* for Pacemaker's tools */
 	struct resource_links links;
 	struct cluster_state state;
-	struct buf verify_messages;   /* from crm_verify */
-	struct fault pacemaker_fault; /* why crm_mon or crm_verify could not be run */
+	struct buf verify_messages; /* from crm_verify */
+	struct fault tool_fault;    /* why crm_mon or crm_verify could not be run */
 };
 
 /* The primitive that a rule examines. */

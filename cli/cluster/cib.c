@@ -35,8 +35,8 @@ size_t cib_element_index(const struct cib *cib, const char *id)
 {
 	if (!id)
 		return cib->element_count;
-	for (size_t i = hash_index_first(&cib->by_id, hash_text(id)); i < cib->element_count;
-	     i = hash_index_next(&cib->by_id, i))
+	for (size_t i = hash_index_first(&cib->elements_by_id, hash_text(id));
+	     i < cib->element_count; i = hash_index_next(&cib->elements_by_id, i))
 		if (xml_attr_equals(cib->elements[i], "id", id))
 			return i;
 	return cib->element_count;
@@ -247,13 +247,13 @@ const xmlNode *cib_unmanaged_nvpair(const struct cib *cib, const xmlNode *resour
 const char *cib_parameter(const struct cib *cib, const struct cib_resource *resource,
 			  const char *name)
 {
-	return xml_get(cib_inherited_nvpair(cib, resource->node, "instance_attributes", name),
+	return xml_get(cib_inherited_nvpair(cib, resource->element, "instance_attributes", name),
 		       "value");
 }
 
 const char *cib_meta(const struct cib *cib, const struct cib_resource *resource, const char *name)
 {
-	return xml_get(cib_meta_nvpair(cib, resource->node, name), "value");
+	return xml_get(cib_meta_nvpair(cib, resource->element, name), "value");
 }
 
 const char *cib_promoted_max(const struct cib *cib, const struct cib_resource *resource)
@@ -279,7 +279,7 @@ static bool overrides_operation(const xmlNode *own, const xmlNode *inherited)
 const xmlNode *cib_next_operation(const struct cib *cib, const struct cib_resource *resource,
 				  const xmlNode *after)
 {
-	const xmlNode *own = cib_operations(cib, resource->node);
+	const xmlNode *own = cib_operations(cib, resource->element);
 	const xmlNode *op = after ? xml_next(after, "op") : xml_first(own, "op");
 
 	if (!after || after->parent == own) {
@@ -296,8 +296,8 @@ const struct cib_resource *cib_find_primitive(const struct cib *cib, const char 
 {
 	if (!id)
 		return NULL;
-	for (size_t i = hash_index_first(&cib->by_resource, hash_text(id)); i < cib->count;
-	     i = hash_index_next(&cib->by_resource, i))
+	for (size_t i = hash_index_first(&cib->resources_by_id, hash_text(id));
+	     i < cib->resource_count; i = hash_index_next(&cib->resources_by_id, i))
 		if (!strcmp(cib->resources[i].id, id))
 			return &cib->resources[i];
 	return NULL;
@@ -306,7 +306,7 @@ const struct cib_resource *cib_find_primitive(const struct cib *cib, const char 
 const struct cib_resource *cib_fence_device(const struct cib *cib)
 {
 	CIB_EACH_PRIMITIVE(primitive, cib)
-		if (primitive->fence_device)
+		if (primitive->is_fence_device)
 			return primitive;
 	return NULL;
 }
@@ -353,10 +353,10 @@ static void cib_resource_init(const struct cib *cib, const xmlNode *node,
 	const xmlNode *template = cib_element(cib, xml_get(node, "template"));
 	const xmlNode *agent = template ? template : node;
 
-	*resource = (struct cib_resource){.node = node, .template = template};
+	*resource = (struct cib_resource){.element = node, .template = template};
 	resource->id = xml_attr(node, "id");
 	resource->class = xml_attr(agent, "class");
-	resource->fence_device = !strcmp(resource->class, "stonith");
+	resource->is_fence_device = !strcmp(resource->class, "stonith");
 	resource->provider = xml_attr(agent, "provider");
 	resource->type = xml_attr(agent, "type");
 	for (const xmlNode *up = node->parent; up; up = up->parent) {
@@ -395,11 +395,12 @@ static int cib_build_index(struct cib *cib)
 	cib->resources = calloc(primitives + 1, sizeof(*cib->resources));
 	if (!cib->elements || !cib->resources)
 		return -ENOMEM;
-	hash_index_open(&cib->by_id, count);
+	hash_index_open(&cib->elements_by_id, count);
 	XML_EACH_IN_TREE(node, cib->configuration) {
 		if (!cib_defines_id(node))
 			continue;
-		hash_index_add(&cib->by_id, hash_text(xml_get(node, "id")), cib->element_count);
+		hash_index_add(&cib->elements_by_id, hash_text(xml_get(node, "id")),
+			       cib->element_count);
 		cib->elements[cib->element_count++] = node;
 	}
 	XML_EACH_IN_TREE(node, cib->configuration) {
@@ -409,12 +410,13 @@ static int cib_build_index(struct cib *cib)
 		if (target)
 			((xmlNode *)target)->_private = cib->document;
 	}
-	hash_index_open(&cib->by_resource, primitives);
+	hash_index_open(&cib->resources_by_id, primitives);
 	XML_EACH_IN_TREE(node, top) {
 		if (!xml_is(node, "primitive"))
 			continue;
-		cib_resource_init(cib, node, &cib->resources[cib->count]);
-		hash_index_add(&cib->by_resource, hash_text(xml_attr(node, "id")), cib->count++);
+		cib_resource_init(cib, node, &cib->resources[cib->resource_count]);
+		hash_index_add(&cib->resources_by_id, hash_text(xml_attr(node, "id")),
+			       cib->resource_count++);
 	}
 	return 0;
 }
@@ -444,8 +446,8 @@ void cib_release(struct cib *cib)
 {
 	free(cib->resources);
 	free(cib->elements);
-	hash_index_release(&cib->by_id);
-	hash_index_release(&cib->by_resource);
+	hash_index_release(&cib->elements_by_id);
+	hash_index_release(&cib->resources_by_id);
 	xml_release(&cib->document);
 	*cib = CIB_INIT;
 }

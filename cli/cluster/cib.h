@@ -21,9 +21,9 @@
 struct cib_resource {
 	const char *id;
 	const char *class, *provider, *type; /* "ocf", "heartbeat", "IPaddr2"; provider may be "" */
-	const xmlNode *node, *template;	     /* template may be NULL */
+	const xmlNode *element, *template;   /* template may be NULL */
 	const xmlNode *group, *clone;	     /* the enclosing group and clone, or NULL */
-	bool promotable, fence_device;
+	bool promotable, is_fence_device;
 };
 
 /* How well the installed Pacemaker understands a CIB; see saved_cib_adapt(). */
@@ -37,11 +37,11 @@ struct cib {
 	xmlDoc *document;
 	const xmlNode *root, *configuration, *status; /* status may be NULL */
 	struct cib_resource *resources;		      /* the primitives; owned */
-	size_t count;
+	size_t resource_count;
 	const xmlNode **elements; /* all elements that define an id; owned */
 	size_t element_count;
-	struct hash_index by_id, by_resource;
-	enum cib_tool_support support;
+	struct hash_index elements_by_id, resources_by_id;
+	enum cib_tool_support tool_support;
 };
 
 #define CIB_INIT ((struct cib){.document = NULL})
@@ -108,7 +108,7 @@ const xmlNode *cib_node_flag_nvpair(const struct cib *cib, const char *node, con
 
 #define CIB_EACH_PRIMITIVE(primitive, cib)                                                         \
 	for (const struct cib_resource *(primitive) = (cib)->resources;                            \
-	     (primitive) && (primitive) < (cib)->resources + (cib)->count; (primitive)++)
+	     (primitive) && (primitive) < (cib)->resources + (cib)->resource_count; (primitive)++)
 
 /* Iterates over the resource's <op> elements, then over those of its template that it does not override. */
 #define CIB_EACH_OPERATION(op, cib, resource)                                                      \

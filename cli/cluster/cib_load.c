@@ -41,14 +41,14 @@
 #define CIB_SIZE_MAX (64U << 20) /* bytes */
 
 struct size_limit {
-	long long count, limit;
-	const char *what;
+	long long actual, max;
+	const char *description;
 };
 
 struct cib_size {
 	const struct cib *cib;
-	long long *members; /* by cib_element_index(): the resources of a tag or template */
-	long long elements, nodes, instances, largest_resource, constraint_pairs, results;
+	long long *tagged_counts; /* by cib_element_index(): the resources of a tag or template */
+	long long elements, nodes, instances, largest_resource, constraint_pairs, status_entries;
 };
 
 static long long bundle_replicas(const xmlNode *bundle)
@@ -99,7 +99,7 @@ static void size_add_resources(struct cib_size *size)
 static void size_add_history(struct cib_size *size)
 {
 	XML_EACH(node, size->cib->status, "node_state") {
-		size->results +=
+		size->status_entries +=
 			(long long)(xml_count(node, "lrm_rsc_op") + xml_count(node, "nvpair"));
 		size->instances = MAX(size->instances, (long long)xml_count(node, "lrm_resource"));
 	}
@@ -107,7 +107,7 @@ static void size_add_history(struct cib_size *size)
 
 static long long count_tagged(const struct cib_size *size, const char *id)
 {
-	return MAX(size->members[cib_element_index(size->cib, id)], 1);
+	return MAX(size->tagged_counts[cib_element_index(size->cib, id)], 1);
 }
 
 /* Returns an upper bound for the pairs into which Pacemaker expands a constraint. */
@@ -146,9 +146,10 @@ static void measure_cib(struct cib_size *size)
 	XML_EACH_IN_TREE(element, cib->configuration) {
 		size->elements++;
 		if (xml_is(element, "obj_ref"))
-			size->members[cib_element_index(cib, xml_get(element->parent, "id"))]++;
+			size->tagged_counts[cib_element_index(cib,
+							      xml_get(element->parent, "id"))]++;
 		if (xml_get(element, "template"))
-			size->members[cib_element_index(cib, xml_get(element, "template"))]++;
+			size->tagged_counts[cib_element_index(cib, xml_get(element, "template"))]++;
 		if (xml_is(element, "bundle"))
 			remote += bundle_replicas(element);
 		else if (xml_attr_equals(element, "name", "remote-node") ||
@@ -156,7 +157,7 @@ static void measure_cib(struct cib_size *size)
 			  xml_attr_equals(element, "type", "remote")))
 			remote++;
 	}
-	size->members[cib->element_count] = 0;
+	size->tagged_counts[cib->element_count] = 0;
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
 		size->nodes += !xml_attr_equals(node, "type", "remote");
 	size->nodes = MAX(MAX(size->nodes + remote,
@@ -172,10 +173,10 @@ static void measure_cib(struct cib_size *size)
 static int limits_enforce(const struct size_limit *limits, size_t count, struct fault *fault)
 {
 	for (size_t i = 0; i < count; i++)
-		if (limits[i].count > limits[i].limit)
+		if (limits[i].actual > limits[i].max)
 			return fault_set(fault, FAULT_ARGS, -E2BIG,
 					 "the CIB is too large: it exceeds the limit of %lld %s",
-					 limits[i].limit, limits[i].what);
+					 limits[i].max, limits[i].description);
 	return 0;
 }
 
@@ -232,7 +233,7 @@ static int check_cib_size(const struct cib_size *size, struct fault *fault)
 		 INSTANCE_NODE_PAIRS_MAX, "combinations of an instance and a node"},
 		{size->constraint_pairs, EXPANDED_CONSTRAINTS_MAX,
 		 "constraints, with sets, tags and patterns expanded"},
-		{size->results, STATUS_ENTRIES_MAX, "operation results and node attributes"},
+		{size->status_entries, STATUS_ENTRIES_MAX, "operation results and node attributes"},
 		{size->elements, XML_ELEMENTS_MAX, "configuration elements"},
 	};
 
@@ -243,7 +244,7 @@ static int check_cib_size(const struct cib_size *size, struct fault *fault)
 static int check_cib_limits(const struct cib *cib, struct fault *fault)
 {
 	AUTO_FREE long long *members = calloc(cib->element_count + 1, sizeof(*members));
-	struct cib_size size = {.cib = cib, .members = members};
+	struct cib_size size = {.cib = cib, .tagged_counts = members};
 
 	if (!members)
 		return fault_no_memory(fault);
@@ -253,7 +254,7 @@ static int check_cib_limits(const struct cib *cib, struct fault *fault)
 
 void skip_probes_if_too_many(struct cib *cib)
 {
-	const size_t needed = cib->count * xml_count(cib->status, "node_state");
+	const size_t needed = cib->resource_count * xml_count(cib->status, "node_state");
 
 	if (needed > xml_count(cib->status, "lrm_resource") + SIMULATED_PROBES_MAX)
 		cib_set_option(cib, "enable-startup-probes", "false");

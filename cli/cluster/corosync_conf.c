@@ -32,7 +32,7 @@ static int corosync_set(struct record *settings, const char *name, const char *v
 /* The path of the open sections, such as "nodelist.node.0."; node sections are numbered. */
 struct section_path {
 	char path[COROSYNC_NAME_MAX];
-	int nodes;
+	int node_count;
 };
 
 static void section_enter(struct section_path *sections, const char *section)
@@ -41,7 +41,7 @@ static void section_enter(struct section_path *sections, const char *section)
 	char *end = sections->path + length;
 
 	if (!strcmp(sections->path, "nodelist.") && !strcmp(section, "node"))
-		(void)snprintf(end, COROSYNC_NAME_MAX - length, "node.%d.", sections->nodes++);
+		(void)snprintf(end, COROSYNC_NAME_MAX - length, "node.%d.", sections->node_count++);
 	else
 		(void)snprintf(end, COROSYNC_NAME_MAX - length, "%.60s.", section);
 }
@@ -83,7 +83,7 @@ static int corosync_parse_line(struct section_path *sections, char *line, struct
 int corosync_parse_conf(const char *text, struct record *settings)
 {
 	AUTO_FREE char *copy = xstrdup(text);
-	struct section_path sections = {.nodes = 0};
+	struct section_path sections = {.node_count = 0};
 	char *rest = copy, *line;
 	int r = 0;
 
@@ -149,10 +149,10 @@ static struct corosync_timeouts compute_timeouts(const struct record *settings, 
 	struct corosync_timeouts timeouts = {.token = token + (more > 0 ? more * coefficient : 0)};
 
 	timeouts.consensus = timeouts.token * 6 / 5;
-	timeouts.detection = timeouts.token + timeouts.consensus;
+	timeouts.failure_detection = timeouts.token + timeouts.consensus;
 	if (record_get(settings, "quorum.device.model"))
-		timeouts.device = corosync_get_number(settings, "quorum.device.sync_timeout",
-						      DEFAULT_QDEVICE_TIMEOUT_MS);
+		timeouts.qdevice_sync = corosync_get_number(settings, "quorum.device.sync_timeout",
+							    DEFAULT_QDEVICE_TIMEOUT_MS);
 	return timeouts;
 }
 
@@ -173,7 +173,7 @@ struct corosync_timeouts corosync_effective_timeouts(const struct record *settin
 		corosync_get_number(settings, "runtime.config.totem.token", timeouts.token);
 	timeouts.consensus =
 		corosync_get_number(settings, "runtime.config.totem.consensus", timeouts.consensus);
-	timeouts.detection = timeouts.token + timeouts.consensus;
+	timeouts.failure_detection = timeouts.token + timeouts.consensus;
 	return timeouts;
 }
 

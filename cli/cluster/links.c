@@ -55,7 +55,7 @@ static void links_add(const struct cib *cib, struct resource_links *links, const
 {
 	const char *kind = xml_get_or(set, "kind", xml_get(source, "kind"));
 	struct resource_link link = {
-		.source = source,
+		.constraint_or_group = source,
 		.dependent_promoted = is_promoted_or_promote(dependent.role),
 		.primary_promoted = is_promoted_or_promote(primary.role),
 		.score = cib_parse_score(
@@ -152,7 +152,7 @@ static void links_add_constraint(const struct cib *cib, struct resource_links *l
 
 void links_read(const struct cib *cib, struct resource_links *links)
 {
-	for (size_t i = 1; i < cib->count; i++) {
+	for (size_t i = 1; i < cib->resource_count; i++) {
 		const struct cib_resource *member = &cib->resources[i];
 		const xmlNode *group = member->group;
 

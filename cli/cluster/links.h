@@ -11,7 +11,7 @@
 
 /* The dependent is ordered after the primary, or placed relative to it. */
 struct resource_link {
-	const xmlNode *source; /* <rsc_order>, <rsc_colocation> or <group> */
+	const xmlNode *constraint_or_group; /* <rsc_order>, <rsc_colocation> or <group> */
 	const char *dependent, *primary;
 	bool dependent_promoted, primary_promoted; /* the link applies to that role or action */
 	long score;				   /* of a colocation */

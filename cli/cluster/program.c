@@ -146,7 +146,7 @@ int program_run(const struct program_call *call, const struct deadline *deadline
 		struct fault *fault, struct buf *output)
 {
 	AUTO_BUF struct buf own_errors = BUF_INIT, variable = BUF_INIT;
-	struct buf *errors = call->errors ? call->errors : &own_errors;
+	struct buf *errors = call->stderr_text ? call->stderr_text : &own_errors;
 	const char *full[PROGRAM_ARGS_MAX] = {"/usr/bin/env"}, *name = call->argv[0];
 	size_t count = 0;
 	char path[512];

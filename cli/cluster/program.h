@@ -18,7 +18,7 @@ bool uses_local_cluster(void);
 struct program_call {
 	const char *const *argv; /* argv[0] is searched for in PATH and in the sbin directories */
 	const char *cib_file;	 /* the CIB that a Pacemaker tool reads; NULL: the cluster's */
-	struct buf *errors;	 /* receives standard error; may be NULL */
+	struct buf *stderr_text; /* receives standard error; may be NULL */
 	size_t output_max;	 /* unless 0, the program cannot write more bytes than this */
 	bool is_pacemaker_tool; /* it is one of Pacemaker's tools, and connects to the cluster unless cib_file is set */
 };

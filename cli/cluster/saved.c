@@ -58,26 +58,26 @@ void saved_cib_adapt(struct cib *cib, const struct deadline *deadline)
 	cib_set_option(cib, "stonith-enabled", cib_option(cib, "fencing-enabled"));
 	cib_set_option(cib, "stonith-watchdog-timeout",
 		       cib_option(cib, "fencing-watchdog-timeout"));
-	cib->support = CIB_NO_TOOLS;
+	cib->tool_support = CIB_NO_TOOLS;
 	if (program_find("crm_mon", NULL, 0) || program_find("crm_simulate", NULL, 0) ||
 	    program_find("crm_verify", NULL, 0))
 		return;
 	if (cib_version_is_supported(cib->root, deadline)) {
-		cib->support = CIB_SUPPORTED;
+		cib->tool_support = CIB_SUPPORTED;
 		return;
 	}
 	xml_set_attr(cib->root, "validate-with", "none");
 	xml_set_attr(cib->root, "crm_feature_set", FALLBACK_FEATURE_SET);
 	if (cib_version_is_supported(cib->root, deadline) &&
 	    !state_read(cib, deadline, NULL, &state))
-		cib->support = CIB_NEWER_THAN_TOOLS;
+		cib->tool_support = CIB_NEWER_THAN_TOOLS;
 }
 
 /* The document that state_from_saved_cib() builds in the format of crm_mon. */
 struct crm_mon_document {
 	const struct cib *cib;
 	const xmlNode *root;
-	bool fencing;
+	bool fencing_enabled;
 };
 
 static const xmlNode *crm_mon_add_instance(const struct crm_mon_document *to,
@@ -90,7 +90,7 @@ static const xmlNode *crm_mon_add_instance(const struct crm_mon_document *to,
 	buf_addf(&agent, "%s:%s%s%s", resource->class, resource->provider,
 		 *resource->provider ? ":" : "", resource->type);
 	xml_set_attr(instance, "resource_agent", agent.data);
-	set_bool_attribute(instance, "managed", !cib_unmanaged_nvpair(to->cib, resource->node));
+	set_bool_attribute(instance, "managed", !cib_unmanaged_nvpair(to->cib, resource->element));
 	return instance;
 }
 
@@ -205,7 +205,8 @@ static void crm_mon_add_node(const struct crm_mon_document *to, const char *name
 	const bool remote = cib_parse_bool(xml_get(state, "remote_node"), false);
 	const bool online = cib_parse_bool(xml_get(state, "in_ccm"), remote) &&
 			    (remote || xml_attr_equals(state, "crmd", "online"));
-	const bool unclean = !online && to->fencing && xml_attr_equals(state, "expected", "member");
+	const bool unclean = !online && to->fencing_enabled &&
+			     xml_attr_equals(state, "expected", "member");
 
 	xml_set_attr(node, "type", remote ? "remote" : "member");
 	set_bool_attribute(node, "online", online);
@@ -225,7 +226,7 @@ static void crm_mon_add_configuration(const struct crm_mon_document *to)
 					       cib_option(cib, "no-quorum-policy"));
 	const xmlNode *bans = xml_add_child(to->root, "bans", NULL, NULL);
 
-	set_bool_attribute(options, "stonith-enabled", to->fencing);
+	set_bool_attribute(options, "stonith-enabled", to->fencing_enabled);
 	set_bool_attribute(options, "maintenance-mode",
 			   cib_parse_bool(cib_option(cib, "maintenance-mode"), false));
 	set_bool_attribute(options, "stop-all-resources",

@@ -19,7 +19,7 @@ struct graph_action {
 };
 
 struct graph_edge {
-	size_t to, next;
+	size_t to_action, next_edge;
 };
 
 static size_t graph_action_id(const xmlNode *action)
@@ -43,14 +43,14 @@ static void graph_simulate(struct graph_action *actions, size_t count,
 		if (!actions[i].pending_inputs)
 			queue[queued++] = i;
 	while (queued)
-		for (size_t e = actions[queue[--queued]].first_edge; e; e = edges[e].next)
-			if (!--actions[edges[e].to].pending_inputs)
-				queue[queued++] = edges[e].to;
+		for (size_t e = actions[queue[--queued]].first_edge; e; e = edges[e].next_edge)
+			if (!--actions[edges[e].to_action].pending_inputs)
+				queue[queued++] = edges[e].to_action;
 }
 
 static void schedule_find_deadlocked(struct schedule *schedule)
 {
-	const xmlNode *graph = xmlDocGetRootElement(schedule->graph);
+	const xmlNode *graph = xmlDocGetRootElement(schedule->transition_graph);
 	AUTO_FREE struct graph_action *actions = NULL;
 	AUTO_FREE struct graph_edge *edges = NULL;
 	size_t count = 1, edge_count = xml_count(graph, "trigger") + 1;
@@ -81,7 +81,7 @@ static void schedule_find_deadlocked(struct schedule *schedule)
 
 		if (actions[i].pending_inputs && resource &&
 		    word_is_in(xml_attr(action, "operation"), "start promote"))
-			ARRAY_PUSH(schedule->stuck, schedule->stuck_count, resource);
+			ARRAY_PUSH(schedule->deadlocked_ids, schedule->deadlocked_count, resource);
 	}
 }
 
@@ -113,7 +113,7 @@ int schedule_run(const struct buf *cib, const struct deadline *deadline, struct 
 		      &schedule.document);
 	if (!r)
 		r = xml_parse("the transition graph", graph.data, graph.length, fault,
-			      &schedule.graph);
+			      &schedule.transition_graph);
 	if (r)
 		return r;
 	root = xmlDocGetRootElement(schedule.document);
@@ -127,11 +127,11 @@ int schedule_run(const struct buf *cib, const struct deadline *deadline, struct 
 
 void schedule_release(struct schedule *schedule)
 {
-	free(schedule->stuck);
+	free(schedule->deadlocked_ids);
 	xml_index_release(&schedule->actions);
 	xml_index_release(&schedule->scores);
 	xml_release(&schedule->document);
-	xml_release(&schedule->graph);
+	xml_release(&schedule->transition_graph);
 	*schedule = SCHEDULE_INIT;
 }
 
@@ -167,8 +167,8 @@ const char *schedule_action_node(const xmlNode *action)
 
 bool schedule_is_deadlocked(const struct schedule *schedule, const char *resource)
 {
-	for (size_t i = 0; i < schedule->stuck_count; i++)
-		if (is_instance_of(schedule->stuck[i], resource))
+	for (size_t i = 0; i < schedule->deadlocked_count; i++)
+		if (is_instance_of(schedule->deadlocked_ids[i], resource))
 			return true;
 	return false;
 }

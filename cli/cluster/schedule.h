@@ -13,10 +13,10 @@
 struct deadline;
 
 struct schedule {
-	xmlDoc *document, *graph;
+	xmlDoc *document, *transition_graph;
 	struct xml_index actions, scores; /* <rsc_action> and <node_weight> */
-	const char **stuck; /* resources whose start or promotion can never run; owned */
-	size_t stuck_count;
+	const char **deadlocked_ids; /* resources whose start or promotion can never run; owned */
+	size_t deadlocked_count;
 };
 
 #define SCHEDULE_INIT ((struct schedule){.document = NULL})

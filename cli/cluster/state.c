@@ -68,8 +68,8 @@ const char *state_attribute(const struct cluster_state *state, const char *node,
 
 const struct state_resource *state_resource(const struct cluster_state *state, const char *id)
 {
-	for (size_t i = hash_index_first(&state->by_id, hash_resource_id(id)); i < state->count;
-	     i = hash_index_next(&state->by_id, i))
+	for (size_t i = hash_index_first(&state->resources_by_id, hash_resource_id(id));
+	     i < state->resource_count; i = hash_index_next(&state->resources_by_id, i))
 		if (is_instance_of(id, state->resources[i].id))
 			return &state->resources[i];
 	return NULL;
@@ -87,13 +87,13 @@ bool state_is_multiply_active(const struct cluster_state *state, const struct ci
 	const char *limit = NULL;
 	long count = 0;
 
-	if (!primitive || xml_enclosing(primitive->node, "bundle") ||
+	if (!primitive || xml_enclosing(primitive->element, "bundle") ||
 	    (primitive->clone && !primitive->promotable))
 		return false;
 	if (primitive->clone)
 		limit = cib_promoted_max(cib, primitive);
 	STATE_EACH_INSTANCE(instance, resource)
-		if (primitive->clone ? instance->promoted : !instance->pending)
+		if (primitive->clone ? instance->promoted : !instance->pending_op)
 			XML_EACH(node, instance->element, "node")
 				count += state_node_is_online(state, xml_attr(node, "name"));
 	return count > 1 && count > cib_parse_score(limit);
@@ -213,7 +213,7 @@ static struct state_instance instance_from_xml(const struct cluster_state *state
 		.agent = xml_attr(element, "resource_agent"),
 		.role = xml_get_or(element, "role", "Stopped"),
 		.node = xml_get(xml_first(element, "node"), "name"),
-		.pending = xml_get(element, "pending"),
+		.pending_op = xml_get(element, "pending"),
 		.failed = xml_is_true(element, "failed"),
 		.managed = xml_is_true(element, "managed"),
 		.orphaned = xml_is_true(element, "orphaned") || xml_is_true(element, "removed"),
@@ -243,7 +243,7 @@ static int state_build_index(struct cluster_state *state)
 	state->resources = calloc(count + 1, sizeof(*state->resources));
 	if (!state->instances || !state->resources)
 		return -ENOMEM;
-	hash_index_open(&state->by_id, count);
+	hash_index_open(&state->resources_by_id, count);
 	XML_EACH_IN_TREE(element, top) {
 		const char *id = xml_attr(element, "id");
 
@@ -252,10 +252,11 @@ static int state_build_index(struct cluster_state *state)
 		state->instances[state->instance_count++] = instance_from_xml(state, element);
 		if (state_resource(state, id))
 			continue;
-		state->resources[state->count].id = strndup(id, resource_name_length(id));
-		if (!state->resources[state->count].id)
+		state->resources[state->resource_count].id = strndup(id, resource_name_length(id));
+		if (!state->resources[state->resource_count].id)
 			return -ENOMEM;
-		hash_index_add(&state->by_id, hash_resource_id(id), state->count++);
+		hash_index_add(&state->resources_by_id, hash_resource_id(id),
+			       state->resource_count++);
 	}
 	for (size_t i = state->instance_count; i--;) {
 		struct state_instance *instance = &state->instances[i];
@@ -288,7 +289,7 @@ int state_parse(const char *text, size_t length, struct fault *fault,
 				 "crm_mon reported no cluster status");
 	dc = xml_first(summary, "current_dc");
 	state.dc = xml_get(dc, "name");
-	state.quorum = xml_is_true(dc, "with_quorum");
+	state.has_quorum = xml_is_true(dc, "with_quorum");
 	if (state_build_index(&state))
 		return fault_no_memory(fault);
 	*ret_state = state;
@@ -352,20 +353,20 @@ void state_check_stale(struct cluster_state *state, const struct deadline *deadl
 	if (!state->dc || !uses_local_cluster())
 		return;
 	if (query_times_out(corosync, deadline))
-		state->stale =
+		state->stale_reason =
 			"the cluster state may be out of date: Corosync is not responding on this node";
 	else if (query_times_out(controller, deadline))
-		state->stale =
+		state->stale_reason =
 			"the cluster state may be out of date: pacemaker-controld is not responding on this node or on the DC";
 }
 
 void state_release(struct cluster_state *state)
 {
-	for (size_t i = 0; i < state->count; i++)
+	for (size_t i = 0; i < state->resource_count; i++)
 		free(state->resources[i].id);
 	free(state->resources);
 	free(state->instances);
-	hash_index_release(&state->by_id);
+	hash_index_release(&state->resources_by_id);
 	xml_release(&state->document);
 	*state = CLUSTER_STATE_INIT;
 }

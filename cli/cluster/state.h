@@ -16,11 +16,11 @@ struct deadline;
 /* A primitive, one instance of a cloned primitive, or a resource that a bundle creates. */
 struct state_instance {
 	const xmlNode *element; /* <resource>; lists every node on which it is active */
-	const char *id;	     /* as crm_mon prints it: "db", or "ip:1" in a globally unique clone */
-	const char *agent;   /* "ocf:quorate:mysql" */
-	const char *role;    /* "Stopped", "Started", "Promoted", "Unpromoted", "Starting" ... */
-	const char *node;    /* the first node on which it is recorded; NULL if it is stopped */
-	const char *pending; /* the operation in progress, or NULL */
+	const char *id;	   /* as crm_mon prints it: "db", or "ip:1" in a globally unique clone */
+	const char *agent; /* "ocf:quorate:mysql" */
+	const char *role;  /* "Stopped", "Started", "Promoted", "Unpromoted", "Starting" ... */
+	const char *node;  /* the first node on which it is recorded; NULL if it is stopped */
+	const char *pending_op; /* the operation in progress, or NULL */
 	bool failed, managed, orphaned, promotable;
 	bool running;  /* started, not failed, and on a node that is online and clean */
 	bool promoted; /* running in the promoted role */
@@ -38,13 +38,14 @@ struct cluster_state {
 	const xmlNode *root;	/* <pacemaker-result>; NULL until the state has been read */
 	const xmlNode *options; /* <cluster_options> */
 	const char *dc;		/* NULL if there is none */
-	const char *stale; /* why this state may be out of date, or NULL; see state_check_stale() */
-	bool quorum;
+	const char *
+		stale_reason; /* why this state may be out of date, or NULL; see state_check_stale() */
+	bool has_quorum;
 	struct state_instance *instances; /* owned, in crm_mon's order */
 	size_t instance_count;
 	struct state_resource *resources; /* owned */
-	size_t count;
-	struct hash_index by_id;
+	size_t resource_count;
+	struct hash_index resources_by_id;
 };
 
 #define CLUSTER_STATE_INIT ((struct cluster_state){.document = NULL})

@@ -160,14 +160,14 @@ uint64_t hash_resource_id(const char *id)
 void xml_index_build(const xmlNode *top, const char *name, const char *attribute,
 		     struct xml_index *ret_index)
 {
-	struct xml_index index = {.attribute = attribute};
+	struct xml_index index = {.key_attribute = attribute};
 
 	XML_EACH_IN_TREE(element, top)
 		if (xml_is(element, name))
 			ARRAY_PUSH(index.elements, index.count, element);
-	hash_index_open(&index.by_name, index.count);
+	hash_index_open(&index.by_resource, index.count);
 	for (size_t i = index.count; i--;)
-		hash_index_add(&index.by_name,
+		hash_index_add(&index.by_resource,
 			       hash_resource_id(xml_attr(index.elements[i], attribute)), i);
 	*ret_index = index;
 }
@@ -175,17 +175,18 @@ void xml_index_build(const xmlNode *top, const char *name, const char *attribute
 void xml_index_release(struct xml_index *index)
 {
 	free(index->elements);
-	hash_index_release(&index->by_name);
+	hash_index_release(&index->by_resource);
 	*index = (struct xml_index){.elements = NULL};
 }
 
 const xmlNode *xml_index_next(const struct xml_index *index, const char *resource, size_t *position)
 {
-	for (size_t i = *position ? hash_index_next(&index->by_name, *position - 1) :
-				    hash_index_first(&index->by_name, hash_resource_id(resource));
-	     i < index->count; i = hash_index_next(&index->by_name, i)) {
+	for (size_t i = *position ?
+				hash_index_next(&index->by_resource, *position - 1) :
+				hash_index_first(&index->by_resource, hash_resource_id(resource));
+	     i < index->count; i = hash_index_next(&index->by_resource, i)) {
 		*position = i + 1;
-		if (is_instance_of(xml_attr(index->elements[i], index->attribute), resource))
+		if (is_instance_of(xml_attr(index->elements[i], index->key_attribute), resource))
 			return index->elements[i];
 	}
 	return NULL;

@@ -81,10 +81,10 @@ uint64_t hash_resource_id(const char *id);
 
 /* Finds elements by an attribute that names a resource. An instance number ("db:1") is ignored. */
 struct xml_index {
-	const char *attribute;
+	const char *key_attribute;
 	const xmlNode **elements; /* owned */
 	size_t count;
-	struct hash_index by_name;
+	struct hash_index by_resource;
 };
 
 /* Indexes the descendants of top, which may be NULL, that have that name. */

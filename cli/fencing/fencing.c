@@ -63,9 +63,9 @@ static const xmlNode *fencing_last_attempt(const xmlNode *example, int *ret_fail
 
 /* What the log says about the last attempt to fence one node. */
 struct fencing_log {
-	const char *result; /* of the last attempt, or NULL */
+	const char *last_result; /* of the last attempt, or NULL */
 	struct event errors[FENCING_ERRORS_MAX];
-	size_t count;
+	size_t error_count;
 };
 
 static void fencing_log_add_error(struct fencing_log *log, const struct event *error)
@@ -73,14 +73,14 @@ static void fencing_log_add_error(struct fencing_log *log, const struct event *e
 	struct event merged = *error;
 	size_t i = 0;
 
-	while (i < log->count && !event_is_same_device(&log->errors[i], error))
+	while (i < log->error_count && !event_is_same_device(&log->errors[i], error))
 		i++;
 	if (i == FENCING_ERRORS_MAX)
 		return;
-	if (i < log->count && !*error->source.device)
+	if (i < log->error_count && !*error->source.device)
 		merged.source = log->errors[i].source;
 	log->errors[i] = merged;
-	log->count += i == log->count;
+	log->error_count += i == log->error_count;
 }
 
 /*
@@ -92,7 +92,7 @@ static long long fencing_log_start_time(const struct events *events, const char 
 {
 	const struct event *last = NULL;
 
-	for (size_t i = events->count; i-- && events->items[i].at > since;) {
+	for (size_t i = events->count; i-- && events->items[i].time_ms > since;) {
 		const struct event *event = &events->items[i];
 
 		if (event->kind != EVENT_FENCE_FAILED || event_lacks_fence_device(event) ||
@@ -100,8 +100,8 @@ static long long fencing_log_start_time(const struct events *events, const char 
 			continue;
 		if (!last)
 			last = event;
-		else if (last->at - event->at >= SAME_ATTEMPT_WINDOW_MS)
-			return event->at;
+		else if (last->time_ms - event->time_ms >= SAME_ATTEMPT_WINDOW_MS)
+			return event->time_ms;
 	}
 	return since;
 }
@@ -112,12 +112,12 @@ static void fencing_log_read(struct fencing_log *log, const struct events *event
 	for (size_t i = 0; i < events->count; i++) {
 		const struct event *event = &events->items[i];
 
-		if (event->at < since || strcmp(event->subject, node) != 0)
+		if (event->time_ms < since || strcmp(event->subject, node) != 0)
 			continue;
 		if (event->kind == EVENT_FENCED)
-			*log = (struct fencing_log){.result = NULL};
+			*log = (struct fencing_log){.last_result = NULL};
 		else if (event->kind == EVENT_FENCE_FAILED)
-			log->result = event->detail;
+			log->last_result = event->detail;
 		else if (event->kind == EVENT_FENCE_DEVICE_ERROR)
 			fencing_log_add_error(log, event);
 	}
@@ -127,7 +127,7 @@ static json_t *failure_to_json(const struct cluster_state *state, const struct e
 			       const xmlNode *last, int attempts)
 {
 	const char *node = xml_attr(last, "target");
-	struct fencing_log log = {.result = NULL};
+	struct fencing_log log = {.last_result = NULL};
 	AUTO_BUF struct buf reason = BUF_INIT;
 	json_t *errors = json_array();
 
@@ -136,17 +136,17 @@ static json_t *failure_to_json(const struct cluster_state *state, const struct e
 				 fencing_log_start_time(events, node,
 							fencing_completion_time(last) -
 								FENCING_ERROR_AGE_MAX_MS));
-	for (const struct event *error = log.errors; error < log.errors + log.count; error++)
+	for (const struct event *error = log.errors; error < log.errors + log.error_count; error++)
 		json_append(errors, json_pack("{s:o, s:o, s:o}", "device",
 					      json_sanitized_string(event_fence_device(error)),
 					      "node", json_sanitized_string(error->source.node),
 					      "error", json_sanitized_string(error->detail)));
 	state_unescape(xml_attr(last, "exit-reason"), &reason);
 	/* The logged result adds a status such as "No fence device", unless that is only "Error". */
-	if (log.result && strncasecmp(log.result, "error", strlen("error")) != 0 &&
-	    strstr(log.result, reason.data)) {
+	if (log.last_result && strncasecmp(log.last_result, "error", strlen("error")) != 0 &&
+	    strstr(log.last_result, reason.data)) {
 		buf_clear(&reason);
-		buf_adds(&reason, log.result);
+		buf_adds(&reason, log.last_result);
 	}
 	return json_pack("{s:s, s:s, s:i, s:s, s:o?, s:o, s:b}", "node", node, "action",
 			 xml_attr(last, "action"), "attempts", attempts ? attempts : 1, "time",

@@ -116,7 +116,7 @@ static void systemd_read_link(const struct if_nameindex *link, const struct addr
 	for (size_t i = 0; i < addresses->count; i++) {
 		const struct addr *addr = &addresses->items[i];
 
-		if (addr->index == (int)link->if_index &&
+		if (addr->ifindex == (int)link->if_index &&
 		    (!*addr->label || !strcmp(addr->label, link->if_name)))
 			buf_addf(&networks, " %s", inet_text(&addr->inet, text));
 	}

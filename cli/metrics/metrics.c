@@ -25,10 +25,10 @@
 #define COLLECT_TIMEOUT_MS 10000
 
 struct metrics {
-	const struct command_line *line;
-	json_t *out; /* the exposition */
+	const struct command_line *command_line;
+	json_t *exposition; /* the exposition */
 	struct cluster_state state;
-	char node[256];
+	char local_node[256];
 };
 
 /*
@@ -38,10 +38,10 @@ struct metrics {
 static void metrics_add_source_up(struct metrics *m, const char *source, const char *resource,
 				  int result, const struct fault *fault)
 {
-	exposition_add(m->out, "source_up", LABELS("source", source, "resource", resource), !result,
-		       "Whether this source of metrics could be queried.");
+	exposition_add(m->exposition, "source_up", LABELS("source", source, "resource", resource),
+		       !result, "Whether this source of metrics could be queried.");
 	if (result)
-		(void)command_fail(m->line, "cannot query %s%s%s: %s", source,
+		(void)command_fail(m->command_line, "cannot query %s%s%s: %s", source,
 				   *resource ? " of " : "", resource,
 				   fault->kind ? fault->reason : strerror(-result));
 }
@@ -56,7 +56,7 @@ static void metrics_collect_fencing(struct metrics *m)
 
 	metrics_add_source_up(m, "fencing", "", r, &fault);
 	if (!r)
-		samples_add_fencing(m->out, &m->state, failures);
+		samples_add_fencing(m->exposition, &m->state, failures);
 }
 
 static void metrics_collect_cluster(struct metrics *m)
@@ -73,15 +73,15 @@ static void metrics_collect_cluster(struct metrics *m)
 	}
 	if (!r)
 		state_check_stale(&m->state, &deadline);
-	if (!r && m->state.stale)
-		r = fault_set(&fault, FAULT_TIMEOUT, -ETIMEDOUT, "%s", m->state.stale);
+	if (!r && m->state.stale_reason)
+		r = fault_set(&fault, FAULT_TIMEOUT, -ETIMEDOUT, "%s", m->state.stale_reason);
 	metrics_add_source_up(m, "pacemaker", "", r, &fault);
 	if (r) {
 		state_release(&m->state);
 		return;
 	}
-	local_node_name(&deadline, m->node);
-	samples_add_cluster(m->out, &m->state);
+	local_node_name(&deadline, m->local_node);
+	samples_add_cluster(m->exposition, &m->state);
 	metrics_collect_fencing(m);
 }
 
@@ -106,8 +106,8 @@ static void metrics_count_rsync_conflicts(struct metrics *m, const char *resourc
 		return;
 	for (const char *end = list.data; (end = strchr(end, '\n')); end++)
 		files++;
-	exposition_add(m->out, "rsync_conflict_files", LABELS("resource", resource), (double)files,
-		       "Files in this node's conflict store.");
+	exposition_add(m->exposition, "rsync_conflict_files", LABELS("resource", resource),
+		       (double)files, "Files in this node's conflict store.");
 }
 
 static void metrics_collect_daemon(struct metrics *m, enum daemon_agent agent, const char *resource)
@@ -119,9 +119,9 @@ static void metrics_collect_daemon(struct metrics *m, enum daemon_agent agent, c
 	metrics_add_source_up(m, daemon_agent_type(agent), resource, r, &fault);
 	/* An rsync daemon of an older release may omit its node name. */
 	if (!r && !json_object_get(status, "node"))
-		json_put(status, "node", json_sanitized_string(m->node));
+		json_put(status, "node", json_sanitized_string(m->local_node));
 	if (!r)
-		samples_add_daemon(m->out, agent, resource, status);
+		samples_add_daemon(m->exposition, agent, resource, status);
 	if (agent == DAEMON_RSYNC)
 		metrics_count_rsync_conflicts(m, resource);
 }
@@ -140,7 +140,7 @@ static void metrics_collect_agent(struct metrics *m, enum daemon_agent agent)
 		const struct state_instance *instance = &m->state.instances[i];
 
 		XML_EACH(node, instance->element, "node")
-			if (xml_attr_equals(node, "name", m->node) &&
+			if (xml_attr_equals(node, "name", m->local_node) &&
 			    daemon_agent_of(instance->agent) == agent &&
 			    !daemon_find(&daemons, instance->id))
 				metrics_collect_daemon(m, agent, instance->id);
@@ -189,19 +189,19 @@ static void metrics_on_exit(int status, void *path)
 
 static int metrics_run(const struct command_line *line)
 {
-	struct metrics m = {.line = line, .out = json_object()};
-	const char *path = command_value(line, "output");
+	struct metrics m = {.command_line = line, .exposition = json_object()};
+	const char *path = command_option_value(line, "output");
 	AUTO_BUF struct buf text = BUF_INIT;
 	int r;
 
 	(void)on_exit(metrics_on_exit, (void *)path);
-	exposition_add(m.out, "metrics_timestamp_seconds", NULL, (double)time(NULL),
+	exposition_add(m.exposition, "metrics_timestamp_seconds", NULL, (double)time(NULL),
 		       "When these metrics were collected.");
 	metrics_collect_cluster(&m);
 	for (enum daemon_agent agent = DAEMON_MYSQL; agent < DAEMON_NONE; agent++)
 		metrics_collect_agent(&m, agent);
-	exposition_print(m.out, &text);
-	json_decref(m.out);
+	exposition_print(m.exposition, &text);
+	json_decref(m.exposition);
 	state_release(&m.state);
 	if (!path)
 		return command_print(line, &text);

@@ -56,7 +56,7 @@ void exposition_print(json_t *exposition, struct buf *text)
 
 /* The state of one local instance, from which samples labelled with its resource are taken. */
 struct daemon_sampler {
-	json_t *out;
+	json_t *exposition;
 	enum daemon_agent agent;
 	const char *resource;
 	const json_t *status;
@@ -106,7 +106,7 @@ static void add_resource_samples(json_t *out, const struct cluster_state *state,
 
 void samples_add_cluster(json_t *out, const struct cluster_state *state)
 {
-	exposition_add(out, "cluster_quorate", NULL, state->quorum,
+	exposition_add(out, "cluster_quorate", NULL, state->has_quorum,
 		       "Whether this node's partition has quorum.");
 	/* Only the DC updates the status of nodes and resources. */
 	if (!state->dc)
@@ -116,7 +116,7 @@ void samples_add_cluster(json_t *out, const struct cluster_state *state)
 			       LABELS("node", xml_attr(node, "name"), "status",
 				      state_node_status(node)),
 			       1, "The status of a cluster node.");
-	for (size_t i = 0; i < state->count; i++)
+	for (size_t i = 0; i < state->resource_count; i++)
 		add_resource_samples(out, state, &state->resources[i]);
 }
 
@@ -143,7 +143,7 @@ void samples_add_fencing(json_t *out, const struct cluster_state *state, const j
 static void samples_add(const struct daemon_sampler *s, const char *name, double value,
 			const char *help)
 {
-	exposition_add(s->out, name, LABELS("resource", s->resource), value, help);
+	exposition_add(s->exposition, name, LABELS("resource", s->resource), value, help);
 }
 
 /* Adds a number or a boolean of the status, if it is present. */
@@ -269,12 +269,12 @@ static bool add_ipvs_server_samples(const struct daemon_sampler *s, const char *
 					   fallback ? "true" : "false");
 	const bool up = json_member_equals(server, "state", "alive");
 
-	exposition_add(s->out, "ipvs_server_up", labels, up,
+	exposition_add(s->exposition, "ipvs_server_up", labels, up,
 		       "Whether the real server passes its health checks.");
-	exposition_add(s->out, "ipvs_server_drained", labels, real_server_is_drained(server),
+	exposition_add(s->exposition, "ipvs_server_drained", labels, real_server_is_drained(server),
 		       "Whether the real server is drained or in maintenance.");
 	if (connections)
-		exposition_add(s->out, "ipvs_server_active_connections", labels,
+		exposition_add(s->exposition, "ipvs_server_active_connections", labels,
 			       json_get_number(connections, "active"),
 			       "Active connections of the real server.");
 	return real_server_is_available(server);
@@ -289,7 +289,7 @@ static void add_ipvs_samples(const struct daemon_sampler *s)
 		JSON_EACH(server, json_object_get(service, "servers"))
 			available += add_ipvs_server_samples(s, name, server);
 		exposition_add(
-			s->out, "ipvs_available_servers",
+			s->exposition, "ipvs_available_servers",
 			LABELS("resource", s->resource, "service", name), (double)available,
 			"Real servers, other than fallbacks, that can receive new connections.");
 	}

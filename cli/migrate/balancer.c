@@ -27,10 +27,10 @@ struct plan_resource *balancer_add(struct plan *plan, const char *path)
 
 	for (size_t i = 0; i < plan->resource_count; i++)
 		if (!strcmp(plan->resources[i].agent, BALANCER_AGENT) &&
-		    !strcmp(basename(plan->resources[i].values[0].value), basename(path)))
+		    !strcmp(basename(plan->resources[i].params[0].value), basename(path)))
 			return &plan->resources[i];
 	balancer = plan_add_resource(plan, plan_unique_id(plan, "balancer"), BALANCER_AGENT);
-	balancer->variant = PLAN_PROMOTABLE;
+	balancer->clone_kind = PLAN_PROMOTABLE;
 	plan_set_parameter(plan, balancer, "config", path);
 	return balancer;
 }
@@ -61,12 +61,12 @@ static void convert_sync_daemon(struct plan *plan, const json_t *line,
 	static const char *const options[] = {"id", "maxlen", "port", "ttl", "group"};
 	struct plan_resource wanted = *balancer;
 
-	wanted.count = 1;
+	wanted.param_count = 1;
 	plan_set_parameter(plan, &wanted, "sync_interface", block_word(line, 1));
 	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
 		plan_set_parameter(plan, &wanted, plan_sprintf(plan, "sync_%s", options[i]),
 				   block_option(line, options[i]));
-	if (balancer->count == 1)
+	if (balancer->param_count == 1)
 		*balancer = wanted;
 	if (plan_same_resource(&wanted, balancer))
 		mark_converted(line);
@@ -131,7 +131,7 @@ static void add_parser_warnings(struct plan *plan, const json_t *lines,
 static void balancer_add_service(struct plan *plan, const struct plan_resource *balancer,
 				 const struct lb_service *service)
 {
-	const struct ipvs_key *key = &service->service.key;
+	const struct ipvs_key *key = &service->ipvs.key;
 	char text[INET_TEXT_MAX];
 	const char *address = key->fwmark ? NULL :
 					    plan_intern(plan, inet_host_text(&key->address, text));
@@ -139,14 +139,14 @@ static void balancer_add_service(struct plan *plan, const struct plan_resource *
 	for (size_t i = 0; i < service->server_count; i++) {
 		const struct lb_server *real = &service->servers[i];
 
-		if (real->server.forward == IPVS_MASQ)
+		if (real->ipvs.forward == IPVS_MASQ)
 			json_add_key(json_object_get(plan->nat_servers, balancer->id),
-				     real->name ?: inet_host_text(&real->server.address, text));
+				     real->name ?: inet_host_text(&real->ipvs.address, text));
 	}
 	if (plan_first_occurrence(plan, "service",
 				  plan_join_words(plan, balancer->id, address ?: "")))
 		ARRAY_PUSH(plan->services, plan->service_count,
-			   (struct plan_service){balancer->id, balancer->values[0].value, address});
+			   (struct plan_service){balancer->id, balancer->params[0].value, address});
 }
 
 void balancer_read(struct plan *plan, const struct lb_config *lb_config, const json_t *lines,
@@ -160,7 +160,7 @@ void balancer_read(struct plan *plan, const struct lb_config *lb_config, const j
 	if (lb_config->problem_count || !lb_config->service_count)
 		return;
 	balancer = balancer_add(plan, path);
-	if (config_from_copy || strcmp(balancer->values[0].value, path))
+	if (config_from_copy || strcmp(balancer->params[0].value, path))
 		balancer->config_from_copy = true;
 	mark_balancer_lines(plan, lines, balancer);
 	if (!json_object_get(plan->nat_servers, balancer->id))
@@ -196,7 +196,7 @@ static void colocate_with_balancer(struct plan *plan, const char *rsc, const cha
 		plan_warn(
 			plan, own->position,
 			"%s now runs on the same node as %s, because only one node balances; their priorities and weights add up, so a weighted check of only one of them may no longer move it",
-			own->name, first->name);
+			own->original_name, first->original_name);
 }
 
 static void add_host_address(const char *word, json_t *hosts)
@@ -245,7 +245,7 @@ static void add_local_host_addresses(json_t *hosts)
 	    addr_list(&netlink, AF_UNSPEC, NULL, &list))
 		return;
 	for (size_t i = 0; i < list.count; i++)
-		if (list.items[i].index == LOOPBACK_INDEX || is_primary_address(&list, i))
+		if (list.items[i].ifindex == LOOPBACK_INDEX || is_primary_address(&list, i))
 			add_host_address(inet_text(&list.items[i].inet, text), hosts);
 }
 
@@ -364,7 +364,7 @@ void balancer_colocate_addresses(struct plan *plan)
 	for (size_t i = 0; i < plan->resource_count; i++)
 		index_address_owners(&plan->resources[i], owners);
 	add_local_host_addresses(hosts);
-	JSON_EACH(file, plan->files)
+	JSON_EACH(file, plan->keepalived_files)
 		add_configured_host_addresses(json_object_get(file, "blocks"), hosts);
 	for (size_t i = 0; i < plan->service_count; i++)
 		if (!i || strcmp(plan->services[i].balancer, plan->services[i - 1].balancer))

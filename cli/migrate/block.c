@@ -33,13 +33,13 @@ static json_t *json_from_words(const char *const *words)
 	return list;
 }
 
-json_t *block_build_tree(struct lb_config *pool, const struct ka_lines *lines)
+json_t *block_build_tree(struct lb_config *pool, const struct keepalived_lines *lines)
 {
 	json_t *blocks[BLOCK_DEPTH_MAX] = {json_array()};
 	size_t depth = 0;
 
 	for (size_t i = 0; i < lines->count; i++) {
-		const struct ka_line *line = &lines->items[i];
+		const struct keepalived_line *line = &lines->items[i];
 		const char *position =
 			check_allocation(pool_format(pool, "%s:%d", line->file, line->line));
 		json_t *json;
@@ -48,10 +48,10 @@ json_t *block_build_tree(struct lb_config *pool, const struct ka_lines *lines)
 			depth -= depth != 0;
 			continue;
 		}
-		json = json_pack(
-			"{s:o, s:o, s:o}", "place", json_from_text(position), "words",
-			json_from_words(line->words), "arguments",
-			json_from_words(check_allocation(ka_split_quoted(pool, line->text))));
+		json = json_pack("{s:o, s:o, s:o}", "place", json_from_text(position), "words",
+				 json_from_words(line->words), "arguments",
+				 json_from_words(check_allocation(
+					 keepalived_split_quoted(pool, line->text))));
 		json_array_append_new(blocks[MIN(depth, BLOCK_DEPTH_MAX - 1)], json);
 		if (line->opens_block && ++depth < BLOCK_DEPTH_MAX) {
 			blocks[depth] = json_array();

@@ -15,10 +15,10 @@
 #include "cli/migrate/plan.h"
 
 struct lb_config;
-struct ka_lines;
+struct keepalived_lines;
 
 /* Returns a new array of the top-level lines. `pool` provides temporary memory. */
-json_t *block_build_tree(struct lb_config *pool, const struct ka_lines *lines);
+json_t *block_build_tree(struct lb_config *pool, const struct keepalived_lines *lines);
 
 /* Returns a word of the line, or "". */
 const char *block_word(const json_t *line, size_t index);

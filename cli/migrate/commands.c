@@ -12,9 +12,9 @@
 /* Appends " name=value" for each parameter. */
 static void print_parameters(struct buf *text, const struct plan_resource *resource)
 {
-	for (size_t i = 0; i < resource->count; i++) {
-		buf_addf(text, " %s=", resource->values[i].name);
-		shell_quote(text, resource->values[i].value);
+	for (size_t i = 0; i < resource->param_count; i++) {
+		buf_addf(text, " %s=", resource->params[i].name);
+		shell_quote(text, resource->params[i].value);
 	}
 }
 
@@ -27,10 +27,10 @@ static void print_location_rule(struct buf *text, const struct constraint *const
 				const char *uname)
 {
 	shell_format(text, "%s %s %d", constraint->target, constraint->score ? "eq" : "ne",
-		     !constraint->reverse);
-	if (constraint->node) {
+		     !constraint->expects_failure);
+	if (constraint->only_node) {
 		buf_addf(text, " and %s eq ", uname);
-		shell_quote(text, constraint->node);
+		shell_quote(text, constraint->only_node);
 	}
 	buf_adds(text, "\n");
 }
@@ -44,18 +44,19 @@ static void print_pcs_resource(const struct plan_resource *resource, struct buf 
 
 	shell_format(text, "pcs resource create %s %s", resource->id, resource->agent);
 	print_parameters(text, resource);
-	if (resource->interval)
+	if (resource->monitor_interval)
 		buf_addf(text, " op monitor interval=%s timeout=%s op start timeout=%s",
-			 resource->interval, resource->timeout, resource->timeout);
-	if (!resource->options)
-		buf_adds(text, variants[resource->variant]);
+			 resource->monitor_interval, resource->monitor_timeout,
+			 resource->monitor_timeout);
+	if (!resource->clone_meta)
+		buf_adds(text, variants[resource->clone_kind]);
 	if (resource->group)
 		buf_addf(text, " --group %s", resource->group);
-	buf_adds(text, resource->starts_disabled || resource->options ? " --disabled\n" : "\n");
-	if (resource->options)
+	buf_adds(text, resource->starts_disabled || resource->clone_meta ? " --disabled\n" : "\n");
+	if (resource->clone_meta)
 		buf_addf(text, "pcs resource promotable %s meta %s\n", resource->id,
-			 resource->options);
-	if (resource->options && !resource->starts_disabled)
+			 resource->clone_meta);
+	if (resource->clone_meta && !resource->starts_disabled)
 		buf_addf(text, "pcs resource enable %s\n", resource->id);
 }
 
@@ -110,10 +111,10 @@ static void print_pcs_commands(const struct plan *plan, struct buf *text)
 
 	/* Clones come first, because the other resources depend on them. */
 	for (size_t i = 0; i < plan->resource_count; i++)
-		if (plan->resources[i].variant != PLAN_PRIMITIVE)
+		if (plan->resources[i].clone_kind != PLAN_PRIMITIVE)
 			print_pcs_resource(&plan->resources[i], text);
 	for (size_t i = 0; i < plan->resource_count; i++)
-		if (plan->resources[i].variant == PLAN_PRIMITIVE)
+		if (plan->resources[i].clone_kind == PLAN_PRIMITIVE)
 			print_pcs_resource(&plan->resources[i], text);
 	for (size_t i = 0; i < plan->constraint_count; i++)
 		print_pcs_constraint(&plan->constraints[i], text);
@@ -151,11 +152,12 @@ static void print_crm_operation(const xmlNode *metadata, const char *name, const
 static void print_crm_operations(const struct plan_resource *resource, const xmlNode *metadata,
 				 struct buf *text)
 {
-	const bool promotable = resource->variant == PLAN_PROMOTABLE;
+	const bool promotable = resource->clone_kind == PLAN_PROMOTABLE;
 
-	if (resource->interval) {
+	if (resource->monitor_interval) {
 		buf_addf(text, " op start timeout=%s op monitor interval=%s timeout=%s",
-			 resource->timeout, resource->interval, resource->timeout);
+			 resource->monitor_timeout, resource->monitor_interval,
+			 resource->monitor_timeout);
 		print_crm_operation(metadata, "stop", NULL, text);
 		return;
 	}
@@ -168,7 +170,7 @@ static void print_crm_operations(const struct plan_resource *resource, const xml
 	print_crm_operation(metadata, "monitor", NULL, text);
 	if (promotable)
 		print_crm_operation(metadata, "monitor", "Promoted", text);
-	if (resource->options && strstr(resource->options, "notify=true"))
+	if (resource->clone_meta && strstr(resource->clone_meta, "notify=true"))
 		print_crm_operation(metadata, "notify", NULL, text);
 }
 
@@ -185,17 +187,17 @@ static void print_crm_resource(const struct plan *plan, const struct plan_resour
 			       const struct agent_catalog *catalog, struct buf *text)
 {
 	buf_addf(text, "primitive %s ", resource->id);
-	shell_format(text, resource->count ? "%s params" : "%s", resource->agent);
+	shell_format(text, resource->param_count ? "%s params" : "%s", resource->agent);
 	print_parameters(text, resource);
 	print_crm_operations(resource, agent_catalog_find(catalog, resource->agent), text);
 	print_crm_stickiness(plan, resource->id, text);
 	buf_adds(text, "\n");
-	if (resource->variant == PLAN_PRIMITIVE)
+	if (resource->clone_kind == PLAN_PRIMITIVE)
 		return;
 	buf_addf(text, "clone %s-clone %s", resource->id, resource->id);
-	if (resource->variant == PLAN_PROMOTABLE)
-		buf_addf(text, " meta promotable=true%s%s", resource->options ? " " : "",
-			 resource->options ?: "");
+	if (resource->clone_kind == PLAN_PROMOTABLE)
+		buf_addf(text, " meta promotable=true%s%s", resource->clone_meta ? " " : "",
+			 resource->clone_meta ?: "");
 	buf_adds(text, "\n");
 }
 
@@ -287,20 +289,20 @@ static void print_quoted_keys(struct buf *text, const char *before, json_t *set)
 
 static void print_cluster_setup(const struct plan *plan, bool crm, struct buf *text)
 {
-	if (!json_object_size(plan->nodes))
+	if (!json_object_size(plan->ha_cf_nodes))
 		return;
 	buf_adds(text, "# Create the cluster first: ");
 	if (!crm) {
 		buf_adds(text, "pcs host auth");
-		print_quoted_keys(text, " ", plan->nodes);
+		print_quoted_keys(text, " ", plan->ha_cf_nodes);
 	}
 	buf_adds(text, crm ? "crm cluster init --name ha" : " && pcs cluster setup ha");
-	print_quoted_keys(text, crm ? " --node " : " ", plan->nodes);
-	if (plan->token)
+	print_quoted_keys(text, crm ? " --node " : " ", plan->ha_cf_nodes);
+	if (plan->token_timeout_ms)
 		buf_addf(text,
 			 crm ? "; then set `token: %d` in the totem section of corosync.conf" :
 			       " totem token=%d",
-			 plan->token);
+			 plan->token_timeout_ms);
 	buf_adds(text, crm ? "\n" : " --start --enable\n");
 }
 
@@ -310,15 +312,15 @@ int commands_print(const struct plan *plan, const struct agent_catalog *catalog,
 	if (plan->error)
 		return plan->error;
 	print_cluster_setup(plan, crm, text);
-	if (json_object_size(plan->units)) {
+	if (json_object_size(plan->replaced_units)) {
 		buf_adds(text, "# First, on every node: systemctl disable --now");
-		print_quoted_keys(text, " ", plan->units);
+		print_quoted_keys(text, " ", plan->replaced_units);
 		buf_adds(text, "\n");
 	}
 	for (size_t i = 0; i < plan->resource_count; i++)
 		if (!strcmp(plan->resources[i].agent, "ocf:quorate:ipvs"))
 			shell_format(text, "# Every node needs this file: %s\n",
-				     plan->resources[i].values[0].value);
+				     plan->resources[i].params[0].value);
 	if (crm)
 		print_crm_commands(plan, catalog, text);
 	else

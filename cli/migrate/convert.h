@@ -11,10 +11,10 @@
 struct input_file {
 	const char *name; /* for messages and relative includes */
 	const char *text;
-	/* absolute path; ocf:quorate:ipvs is configured to read it, unless `node` is set */
-	const char *path;
+	/* absolute path; ocf:quorate:ipvs is configured to read it, unless `source_node` is set */
+	const char *absolute_path;
 	/* the node that the file was copied from and where it has its standard path; or NULL */
-	const char *node;
+	const char *source_node;
 };
 
 /*

@@ -57,10 +57,10 @@ static bool is_balancer_config(const char *text)
 
 		if (!strcmp(first, "include") || starts_with(first, "virtual=") ||
 		    starts_with(first, "virtual6=") ||
-		    (lines.count > 1 && *lines.words[1] == '=' &&
+		    (lines.word_count > 1 && *lines.words[1] == '=' &&
 		     word_is_in(first, "virtual virtual6")))
 			return true;
-		for (size_t i = 0; i < lines.count; i++)
+		for (size_t i = 0; i < lines.word_count; i++)
 			if (strchr(lines.words[i], '{'))
 				return true;
 	}
@@ -79,20 +79,21 @@ static bool is_in_directory_of(const char *path, const char *sibling)
  * because that path is read on this host, where the contents may differ.
  */
 static void files_check_includes(struct plan *plan, const struct input_file *input,
-				 const struct ka_lines *lines)
+				 const struct keepalived_lines *lines)
 {
 	for (size_t i = 0; i < lines->missing_count; i++)
-		plan_add_problem(plan, "%s", plan_sanitize(plan, lines->missing[i]));
-	for (size_t i = 0; input->node && i < lines->file_count; i++) {
+		plan_add_problem(plan, "%s",
+				 plan_sanitize(plan, lines->missing_include_warnings[i]));
+	for (size_t i = 0; input->source_node && i < lines->file_count; i++) {
 		const char *path = plan_sanitize(plan, lines->files[i]);
 		const char *below = plan_sprintf(plan, "%s/", path);
 
 		if (*path == '/' && !is_in_directory_of(below, input->name) &&
-		    !is_in_directory_of(below, input->path))
+		    !is_in_directory_of(below, input->absolute_path))
 			plan_warn(
 				plan, NULL,
 				"%s: %s was read from this host, not from node %s; if they differ, copy it and include it by a relative path",
-				input->name, path, input->node);
+				input->name, path, input->source_node);
 	}
 }
 
@@ -140,26 +141,27 @@ static int files_read_balancer(struct plan *plan, const struct input_file *input
 {
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT, syntax = LB_CONFIG_INIT;
 	struct fault ignored = FAULT_INIT; /* the configuration lists all errors */
-	struct reader reading = {.lb_config = &syntax, .file = input->name, .host = input->node};
+	struct reader reading = {
+		.lb_config = &syntax, .file = input->name, .host_name = input->source_node};
 	AUTO_JSON json_t *blocks = NULL;
-	const char *path = input->path;
+	const char *path = input->absolute_path;
 	bool keepalived = false;
-	struct ka_lines lines;
+	struct keepalived_lines lines;
 
-	if (ka_lines_read(&reading, input->text, &lines) == -ENOMEM ||
-	    source_parse_for_host(input->node, input->name, input->text, &lb_config, &ignored) ==
-		    -ENOMEM)
+	if (keepalived_lines_read(&reading, input->text, &lines) == -ENOMEM ||
+	    source_parse_for_host(input->source_node, input->name, input->text, &lb_config,
+				  &ignored) == -ENOMEM)
 		memory_exhausted();
 	blocks = block_build_tree(&syntax, &lines);
 	JSON_EACH(line, blocks)
 		keepalived = keepalived || block_lines(line);
 	if (keepalived && check_size_limits(input, blocks, fault))
 		return -E2BIG;
-	if (input->node)
+	if (input->source_node)
 		path = keepalived ? "/etc/keepalived/keepalived.conf" : "/etc/ha.d/ldirectord.cf";
 	files_check_includes(plan, input, &lines);
-	balancer_read(plan, &lb_config, blocks, path, input->node);
-	json_add_key(plan->units, keepalived ? "keepalived" : "ldirectord");
+	balancer_read(plan, &lb_config, blocks, path, input->source_node);
+	json_add_key(plan->replaced_units, keepalived ? "keepalived" : "ldirectord");
 	if (!keepalived)
 		return plan->error;
 	for (size_t i = 0; i < syntax.warning_count; i++)
@@ -167,8 +169,9 @@ static int files_read_balancer(struct plan *plan, const struct input_file *input
 	JSON_EACH(line, blocks)
 		if (block_keyword_is(line, "global_defs"))
 			mark_converted(line);
-	json_array_append_new(plan->files, json_pack("{s:O, s:o*}", "blocks", blocks, "node",
-						     json_string_nocheck(input->node)));
+	json_array_append_new(plan->keepalived_files,
+			      json_pack("{s:O, s:o*}", "blocks", blocks, "node",
+					json_string_nocheck(input->source_node)));
 	return plan->error;
 }
 
@@ -200,7 +203,7 @@ int files_read(struct plan *plan, const struct input_file *input, struct fault *
 		if (++count > BLOCK_LINES_MAX)
 			return reject_too_large(input, BLOCK_LINES_MAX, "lines", fault);
 	reader(plan, input->name, input->text);
-	json_add_key(plan->units, "heartbeat");
+	json_add_key(plan->replaced_units, "heartbeat");
 	return plan->error;
 }
 
@@ -219,10 +222,10 @@ void files_finish_plan(struct plan *plan)
 	/* The monitor interval is the time for which a lost link goes unnoticed. */
 	for (size_t i = 0; i < plan->resource_count; i++)
 		if (!strcmp(plan->resources[i].agent, "ocf:quorate:vip")) {
-			plan->resources[i].interval = "1s";
-			plan->resources[i].timeout = "20s";
+			plan->resources[i].monitor_interval = "1s";
+			plan->resources[i].monitor_timeout = "20s";
 		}
-	JSON_EACH(file, plan->files)
+	JSON_EACH(file, plan->keepalived_files)
 		report_unconverted(plan, json_object_get(file, "blocks"));
 	plan_report_duplicate_ips(plan);
 	plan_sort_messages(plan);

@@ -35,14 +35,14 @@ static bool line_is_repeated(struct plan *plan, char *const *words)
 struct ha_line {
 	struct plan *plan;
 	const char *position;
-	const struct text_lines *words;
+	const struct text_lines *split_line;
 	const char *value; /* the first argument, or "" */
 };
 
 static void convert_node(const struct ha_line *line)
 {
-	for (size_t i = 1; i < line->words->count; i++)
-		json_add_key(line->plan->nodes, line->words->words[i]);
+	for (size_t i = 1; i < line->split_line->word_count; i++)
+		json_add_key(line->plan->ha_cf_nodes, line->split_line->words[i]);
 }
 
 /*
@@ -57,7 +57,7 @@ static void convert_deadtime(const struct ha_line *line)
 		plan_warn(line->plan, line->position,
 			  "deadtime is not carried over: invalid duration '%s'", line->value);
 	else
-		line->plan->token = (int)(milliseconds * 10 / 22);
+		line->plan->token_timeout_ms = (int)(milliseconds * 10 / 22);
 }
 
 static void convert_failback(const struct ha_line *line)
@@ -75,13 +75,13 @@ static void convert_ping(const struct ha_line *line)
 {
 	struct plan *plan = line->plan;
 	/* The first argument of ping_group is its name. */
-	const size_t first = strcmp(line->words->words[0], "ping_group") ? 1 : 2;
+	const size_t first = strcmp(line->split_line->words[0], "ping_group") ? 1 : 2;
 	AUTO_BUF struct buf hosts = BUF_INIT;
 
-	if (line_is_repeated(plan, line->words->words))
+	if (line_is_repeated(plan, line->split_line->words))
 		return;
-	for (size_t i = first; i < line->words->count; i++)
-		buf_addf(&hosts, "%s%s", hosts.length ? " " : "", line->words->words[i]);
+	for (size_t i = first; i < line->split_line->word_count; i++)
+		buf_addf(&hosts, "%s%s", hosts.length ? " " : "", line->split_line->words[i]);
 	buf_addf(&hosts, "%s%s", plan->ping_hosts.length && hosts.length ? " " : "",
 		 plan->ping_hosts.data);
 	buf_clear(&plan->ping_hosts);
@@ -92,10 +92,10 @@ static void convert_ping(const struct ha_line *line)
 
 static void convert_respawn(const struct ha_line *line)
 {
-	const char *program = line->words->count > 2 ? line->words->words[2] : "";
+	const char *program = line->split_line->word_count > 2 ? line->split_line->words[2] : "";
 
 	if (strstr(program, "ipfail"))
-		line->plan->ipfail = true;
+		line->plan->uses_ipfail = true;
 	else
 		plan_warn(line->plan, line->position,
 			  "respawn is not carried over: create a resource for %s", program);
@@ -104,7 +104,7 @@ static void convert_respawn(const struct ha_line *line)
 static const struct ha_keyword {
 	const char *names; /* separated by spaces */
 	void (*convert)(const struct ha_line *line);
-	const char *reason;
+	const char *skip_reason;
 } ha_keywords[] = {
 	{"node", convert_node, NULL},
 	{"deadtime", convert_deadtime, NULL},
@@ -149,7 +149,7 @@ void ha_cf_read(struct plan *plan, const char *name, const char *text)
 	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(text);
 
 	while (text_lines_next(&lines)) {
-		const char *position = plan_sprintf(plan, "%s:%d", name, lines.number);
+		const char *position = plan_sprintf(plan, "%s:%d", name, lines.line_number);
 		const struct ha_keyword *key = find_ha_keyword(lines.words[0]);
 		const struct ha_line line = {plan, position, &lines, lines.words[1] ?: ""};
 
@@ -166,7 +166,7 @@ void ha_cf_read(struct plan *plan, const char *name, const char *text)
 			key->convert(&line);
 		else
 			plan_warn(plan, position, "%s is not carried over: %s", lines.words[0],
-				  key ? key->reason : "it has no equivalent in the cluster");
+				  key ? key->skip_reason : "it has no equivalent in the cluster");
 	}
 }
 
@@ -176,14 +176,14 @@ void ha_cf_apply_to_groups(struct plan *plan)
 
 	for (size_t i = 0; plan->no_failback && i < plan->top_resource_count; i++)
 		plan_set_stickiness(plan, plan->top_resources[i].id, STICKINESS_NO_FAILBACK);
-	if (plan->ping_hosts.length && !plan->ipfail)
+	if (plan->ping_hosts.length && !plan->uses_ipfail)
 		plan_warn(
 			plan, plan->ping_position,
 			"the ping hosts are not carried over: they have no effect without ipfail");
-	if (!plan->ipfail || !plan->ping_hosts.length)
+	if (!plan->uses_ipfail || !plan->ping_hosts.length)
 		return;
 	ping = plan_add_resource(plan, plan_unique_id(plan, "ping"), HA_PING_AGENT);
-	ping->variant = PLAN_CLONE;
+	ping->clone_kind = PLAN_CLONE;
 	plan_set_parameter(plan, ping, "host_list", plan->ping_hosts.data);
 	for (size_t i = 0; i < plan->top_resource_count; i++)
 		plan_constrain(plan, plan->top_resources[i].id, LOCATION_SCORE_ATTRIBUTE,
@@ -282,13 +282,13 @@ static const char *find_or_add_drbd(struct plan *plan, const char *name)
 
 	for (size_t i = 0; i < plan->resource_count; i++) {
 		drbd = &plan->resources[i];
-		if (!strcmp(drbd->agent, "ocf:linbit:drbd") && drbd->count &&
-		    !strcmp(drbd->values[0].value, name))
+		if (!strcmp(drbd->agent, "ocf:linbit:drbd") && drbd->param_count &&
+		    !strcmp(drbd->params[0].value, name))
 			return drbd->id;
 	}
 	drbd = plan_add_resource(plan, plan_unique_id(plan, "drbd-%s", name), "ocf:linbit:drbd");
-	drbd->variant = PLAN_PROMOTABLE;
-	drbd->options = "notify=true";
+	drbd->clone_kind = PLAN_PROMOTABLE;
+	drbd->clone_meta = "notify=true";
 	plan_set_parameter(plan, drbd, "drbd_resource", name);
 	return drbd->id;
 }
@@ -442,7 +442,7 @@ bool looks_like_haresources(struct plan *plan, const char *text)
 	while (text_lines_next(&lines)) {
 		bool typical = false;
 
-		for (size_t i = 1; i < lines.count; i++)
+		for (size_t i = 1; i < lines.word_count; i++)
 			typical = typical || strstr(lines.words[i], "::") ||
 				  (strchr(lines.words[i], '.') &&
 				   resource_is_address(plan, lines.words[i]));
@@ -457,7 +457,7 @@ void haresources_read(struct plan *plan, const char *name, const char *text)
 
 	while (text_lines_next(&lines))
 		if (!line_is_repeated(plan, lines.words))
-			convert_haresources_line(plan,
-						 plan_sprintf(plan, "%s:%d", name, lines.number),
-						 lines.words, lines.count);
+			convert_haresources_line(
+				plan, plan_sprintf(plan, "%s:%d", name, lines.line_number),
+				lines.words, lines.word_count);
 }

@@ -27,7 +27,7 @@
 #define MIGRATE_XML_SIZE_MAX (64U << 20)
 
 struct migration {
-	const struct command_line *line;
+	const struct command_line *command_line;
 	struct deadline deadline;
 	struct fault fault;
 	struct plan plan;
@@ -62,7 +62,7 @@ static int migrate_cib(struct migration *m, const char *file)
 	if (r)
 		return r;
 	return stock_convert(&m->plan, &cib, &m->deadline, &m->catalog,
-			     command_flag(m->line, "crm"), &m->commands);
+			     command_has_option(m->command_line, "crm"), &m->commands);
 }
 
 static int migrate_file(struct migration *m, const char *file, const char *node)
@@ -81,10 +81,10 @@ static int migrate_file(struct migration *m, const char *file, const char *node)
 			&m->fault, FAULT_ARGS, -EINVAL,
 			"%s: a CIB must be converted with --cib, without other files or --node",
 			file);
-	if (!shell_can_quote(node ?: input.path))
+	if (!shell_can_quote(node ?: input.absolute_path))
 		return fault_set(&m->fault, FAULT_ARGS, -EINVAL,
 				 "cannot use a name with control characters in a command: %s",
-				 node ?: input.path);
+				 node ?: input.absolute_path);
 	return files_read(&m->plan, &input, &m->fault);
 }
 
@@ -103,16 +103,16 @@ static void migrate_load_agent(struct migration *m, const char *agent, bool crm)
 /* Each --node applies to the next file. */
 static int migrate_files(struct migration *m)
 {
-	const bool crm = command_flag(m->line, "crm");
+	const bool crm = command_has_option(m->command_line, "crm");
 	struct plan *plan = &m->plan;
 	const char *node = NULL;
 	int r = 0;
 
-	if (m->line->operand_count > MIGRATE_FILES_MAX)
+	if (m->command_line->operand_count > MIGRATE_FILES_MAX)
 		return fault_set(&m->fault, FAULT_ARGS, -E2BIG,
 				 "too large to convert: more than %d files", MIGRATE_FILES_MAX);
-	for (size_t i = 0; !r && i < m->line->argument_count; i++) {
-		const struct command_argument *argument = &m->line->arguments[i];
+	for (size_t i = 0; !r && i < m->command_line->argument_count; i++) {
+		const struct command_argument *argument = &m->command_line->arguments[i];
 
 		if (!argument->option)
 			r = migrate_file(m, argument->value, TAKE(node));
@@ -122,7 +122,7 @@ static int migrate_files(struct migration *m)
 	if (r)
 		return r;
 	files_finish_plan(plan);
-	if (plan->error || (!plan->resource_count && !json_object_size(plan->nodes)))
+	if (plan->error || (!plan->resource_count && !json_object_size(plan->ha_cf_nodes)))
 		return plan->error;
 	for (size_t i = 0; i < plan->resource_count; i++)
 		migrate_load_agent(m, plan->resources[i].agent, crm);
@@ -156,10 +156,12 @@ static int migrate_print(const struct migration *m)
 static int migrate_run(const struct command_line *line)
 {
 	CLEANUP(migration_release)
-	struct migration m = {
-		.line = line, .deadline = deadline_in(MIGRATE_TIMEOUT_MS), .commands = BUF_INIT};
-	const char *cib = command_value(line, "cib");
-	const bool live = command_flag(line, "live"), node = command_value(line, "node");
+	struct migration m = {.command_line = line,
+			      .deadline = deadline_in(MIGRATE_TIMEOUT_MS),
+			      .commands = BUF_INIT};
+	const char *cib = command_option_value(line, "cib");
+	const bool live = command_has_option(line, "live"),
+		   node = command_option_value(line, "node");
 	int r;
 
 	if (!!cib + live + !!line->operand_count != 1 || (node && !line->operand_count))
@@ -186,7 +188,7 @@ static int migrate_run(const struct command_line *line)
 const struct command migrate_command = {
 	.name = "migrate",
 	.operands = "[FILE...]",
-	.max = OPERANDS_UNLIMITED,
+	.max_operands = OPERANDS_UNLIMITED,
 	.summary =
 		"convert keepalived, ldirectord, Heartbeat or stock agents into cluster commands",
 	.details = "Prints commands and changes nothing. Settings that are not carried over are\n"
@@ -197,6 +199,6 @@ const struct command migrate_command = {
 		{"cib", "FILE", "convert the stock agents in a saved CIB", command_complete_files,
 		 0},
 		{"live", NULL, "convert the stock agents of the running cluster", NULL, 0}),
-	.complete = command_complete_files,
+	.complete_operand = command_complete_files,
 	.run = migrate_run,
 };

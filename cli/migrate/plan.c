@@ -14,27 +14,27 @@
 
 void plan_init(struct plan *plan)
 {
-	*plan = (struct plan){.strings = json_object(),
-			      .files = json_array(),
-			      .units = json_object(),
-			      .needed_checks = json_object(),
+	*plan = (struct plan){.interned_strings = json_object(),
+			      .keepalived_files = json_array(),
+			      .replaced_units = json_object(),
+			      .needed_trackers = json_object(),
 			      .nat_servers = json_object(),
-			      .seen = json_object(),
-			      .names = json_object(),
-			      .nodes = json_object(),
+			      .dedup_keys = json_object(),
+			      .used_ids = json_object(),
+			      .ha_cf_nodes = json_object(),
 			      .ping_hosts = BUF_INIT};
 }
 
 void plan_release(struct plan *plan)
 {
-	json_decref(plan->strings);
-	json_decref(plan->files);
-	json_decref(plan->units);
-	json_decref(plan->needed_checks);
+	json_decref(plan->interned_strings);
+	json_decref(plan->keepalived_files);
+	json_decref(plan->replaced_units);
+	json_decref(plan->needed_trackers);
 	json_decref(plan->nat_servers);
-	json_decref(plan->seen);
-	json_decref(plan->names);
-	json_decref(plan->nodes);
+	json_decref(plan->dedup_keys);
+	json_decref(plan->used_ids);
+	json_decref(plan->ha_cf_nodes);
 	buf_release(&plan->ping_hosts);
 	free(plan->resources);
 	free(plan->top_resources);
@@ -42,13 +42,13 @@ void plan_release(struct plan *plan)
 	free(plan->services);
 	free(plan->warnings);
 	free(plan->problems);
-	*plan = (struct plan){.strings = NULL};
+	*plan = (struct plan){.interned_strings = NULL};
 }
 
 const char *plan_intern(struct plan *plan, const char *text)
 {
-	json_add_key(plan->strings, text);
-	return json_object_iter_key(json_object_iter_at(plan->strings, text));
+	json_add_key(plan->interned_strings, text);
+	return json_object_iter_key(json_object_iter_at(plan->interned_strings, text));
 }
 
 const char *plan_vsprintf(struct plan *plan, const char *format, va_list arguments)
@@ -84,7 +84,7 @@ const char *plan_join_words(struct plan *plan, const char *list, const char *wor
 
 bool plan_first_occurrence(struct plan *plan, const char *list, const char *text)
 {
-	return json_add_key(plan->seen, plan_sprintf(plan, "%s %s", list, text));
+	return json_add_key(plan->dedup_keys, plan_sprintf(plan, "%s %s", list, text));
 }
 
 const char *plan_unique_id(struct plan *plan, const char *format, ...)
@@ -102,12 +102,12 @@ const char *plan_unique_id(struct plan *plan, const char *format, ...)
 		if (!isascii(*c) || (!isalnum(*c) && !strchr("._-", *c)))
 			*c = '-';
 	id = base = plan_sprintf(plan, "%s%s", isalpha(*wanted) ? "" : "r", wanted);
-	number = json_get_integer(plan->names, base);
-	while (json_object_get(plan->names, id))
+	number = json_get_integer(plan->used_ids, base);
+	while (json_object_get(plan->used_ids, id))
 		id = plan_sprintf(plan, "%s-%lld", base, (long long)++number);
-	json_object_set_new(plan->names, id, json_integer(1));
+	json_object_set_new(plan->used_ids, id, json_integer(1));
 	if (id != base)
-		json_object_set_new(plan->names, base, json_integer(number));
+		json_object_set_new(plan->used_ids, base, json_integer(number));
 	return id;
 }
 
@@ -130,24 +130,24 @@ void plan_set_parameter(struct plan *plan, struct plan_resource *resource, const
 		plan_add_problem(
 			plan, "cannot print parameter %s: its value contains a control character",
 			name);
-	if (value && *value && resource->count < PLAN_PARAMETERS_MAX)
-		resource->values[resource->count++] =
+	if (value && *value && resource->param_count < PLAN_PARAMETERS_MAX)
+		resource->params[resource->param_count++] =
 			(struct plan_parameter){name, plan_intern(plan, value)};
 }
 
 bool plan_same_resource(const struct plan_resource *resource, const struct plan_resource *other)
 {
-	size_t count = other->count;
+	size_t count = other->param_count;
 
-	if (count && !strcmp(other->values[count - 1].name, "attribute"))
+	if (count && !strcmp(other->params[count - 1].name, "attribute"))
 		count--;
 	/* Equal strings from plan_intern() have the same address. */
-	if (strcmp(resource->agent, other->agent) || resource->interval != other->interval ||
-	    resource->count != count)
+	if (strcmp(resource->agent, other->agent) ||
+	    resource->monitor_interval != other->monitor_interval || resource->param_count != count)
 		return false;
 	for (size_t i = 0; i < count; i++)
-		if (strcmp(resource->values[i].name, other->values[i].name) ||
-		    resource->values[i].value != other->values[i].value)
+		if (strcmp(resource->params[i].name, other->params[i].name) ||
+		    resource->params[i].value != other->params[i].value)
 			return false;
 	return true;
 }
@@ -163,8 +163,8 @@ struct inet_list plan_vip_addresses(const struct plan_resource *resource)
 	const char *at;
 	size_t length;
 
-	if (!strcmp(resource->agent, "ocf:quorate:vip") && resource->count)
-		(void)inet_list_parse(resource->values[0].value, &list, &at, &length);
+	if (!strcmp(resource->agent, "ocf:quorate:vip") && resource->param_count)
+		(void)inet_list_parse(resource->params[0].value, &list, &at, &length);
 	return list;
 }
 
@@ -177,9 +177,9 @@ void plan_report_duplicate_ips(struct plan *plan)
 		AUTO_INET_LIST struct inet_list list = plan_vip_addresses(resource);
 		const char *nic = "";
 
-		for (size_t n = 0; n < resource->count; n++)
-			if (!strcmp(resource->values[n].name, "nic"))
-				nic = resource->values[n].value;
+		for (size_t n = 0; n < resource->param_count; n++)
+			if (!strcmp(resource->params[n].name, "nic"))
+				nic = resource->params[n].value;
 		for (size_t n = 0; n < list.count; n++) {
 			char text[INET_TEXT_MAX];
 			/* A link-local address identifies a host only together with its interface. */
@@ -218,8 +218,9 @@ void plan_set_stickiness(struct plan *plan, const char *rsc, int stickiness)
 bool plan_add_constraint(struct plan *plan, const struct constraint *constraint)
 {
 	const char *key = plan_sprintf(plan, "%d %d %d %s %s %s", (int)constraint->kind,
-				       constraint->score, constraint->reverse, constraint->rsc,
-				       constraint->target, constraint->node ?: "");
+				       constraint->score, constraint->expects_failure,
+				       constraint->rsc, constraint->target,
+				       constraint->only_node ?: "");
 
 	if (!plan_first_occurrence(plan, "link", key))
 		return false;

@@ -29,20 +29,21 @@ enum plan_clone_kind {
 struct plan_resource {
 	const char *id, *agent;
 	const char *group; /* or NULL */
-	enum plan_clone_kind variant;
-	const char *options;		/* meta attributes of the clone, or NULL */
-	const char *interval, *timeout; /* monitor settings; NULL: as the agent advises */
-	bool starts_disabled;		/* must not start before its constraints exist */
+	enum plan_clone_kind clone_kind;
+	const char *clone_meta; /* meta attributes of the clone, or NULL */
+	const char *monitor_interval,
+		*monitor_timeout; /* monitor settings; NULL: as the agent advises */
+	bool starts_disabled;	  /* must not start before its constraints exist */
 	bool config_from_copy; /* its configuration file was read from a copy, not from the configured path */
 	struct plan_parameter {
 		const char *name, *value;
-	} values[PLAN_PARAMETERS_MAX];
-	size_t count;
+	} params[PLAN_PARAMETERS_MAX];
+	size_t param_count;
 };
 
 /* A top resource is what constraints refer to: a group, or a primitive outside any group. */
 struct plan_top_resource {
-	const char *id, *name; /* its id in the cluster, and its name in the input file */
+	const char *id, *original_name; /* its id in the cluster, and its name in the input file */
 	const char *position;
 	int stickiness;
 };
@@ -62,8 +63,9 @@ struct constraint {
 	enum constraint_kind kind;
 	const char *rsc, *target;
 	int score;
-	bool reverse;	  /* LOCATION_TRACK_RULE: the attribute must be 0 */
-	const char *node; /* LOCATION_TRACK_RULE: the only node that the rule applies to, or NULL */
+	bool expects_failure; /* LOCATION_TRACK_RULE: the attribute must be 0 */
+	const char *
+		only_node; /* LOCATION_TRACK_RULE: the only node that the rule applies to, or NULL */
 };
 
 /* A virtual server. The address is NULL for a firewall mark. */
@@ -72,24 +74,24 @@ struct plan_service {
 };
 
 struct plan {
-	json_t *strings; /* its keys are the plan's strings */
-	json_t *files;	 /* parsed keepalived.conf files, each with "blocks" and perhaps "node" */
-	json_t *needed_checks; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
-	json_t *nat_servers;   /* by balancer: its real servers that use NAT, as keys */
-	json_t *seen;	       /* the entries of the lists that omit duplicates */
-	json_t *names; /* the ids in use, each with the last number that was appended to it */
+	json_t *interned_strings; /* its keys are the plan's strings */
+	json_t *keepalived_files; /* parsed keepalived.conf files, each with "blocks" and perhaps "node" */
+	json_t *needed_trackers; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
+	json_t *nat_servers;	 /* by balancer: its real servers that use NAT, as keys */
+	json_t *dedup_keys;	 /* the entries of the lists that omit duplicates */
+	json_t *used_ids; /* the ids in use, each with the last number that was appended to it */
 	struct plan_resource *resources;
 	struct plan_top_resource *top_resources;
 	struct constraint *constraints;
 	struct plan_service *services;
-	json_t *units;			   /* set of the systemd units that the cluster replaces */
-	json_t *nodes;			   /* set of the nodes in ha.cf */
+	json_t *replaced_units;		   /* set of the systemd units that the cluster replaces */
+	json_t *ha_cf_nodes;		   /* set of the nodes in ha.cf */
 	const char **warnings, **problems; /* messages; a problem makes the result incomplete */
 	size_t resource_count, top_resource_count, constraint_count, service_count, warning_count,
 		problem_count;
-	int token;		  /* milliseconds, derived from deadtime in ha.cf, or 0 */
-	bool no_failback, ipfail; /* ha.cf turns auto_failback off; it runs ipfail */
-	struct buf ping_hosts;	  /* from ha.cf */
+	int token_timeout_ms;	       /* milliseconds, derived from deadtime in ha.cf, or 0 */
+	bool no_failback, uses_ipfail; /* ha.cf turns auto_failback off; it runs ipfail */
+	struct buf ping_hosts;	       /* from ha.cf */
 	const char *ping_position;
 	struct plan_resource overflow_resource; /* receives the resources beyond the limit */
 	int error;				/* 0 or -E2BIG */

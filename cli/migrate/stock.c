@@ -26,9 +26,9 @@ struct agent_conversion {
 	const struct cib *cib;
 	const struct cib_resource *resource;
 	const xmlNode *old_metadata, *new_metadata; /* NULL if the agent is not installed here */
-	xmlNode *patch;				    /* a <primitive>; owned */
-	json_t *values;				    /* the parameters after the change; owned */
-	json_t *removed;			    /* ids of the <nvpair>s to delete; owned */
+	xmlNode *cib_patch;			    /* a <primitive>; owned */
+	json_t *new_params;			    /* the parameters after the change; owned */
+	json_t *removed_nvpairs;		    /* ids of the <nvpair>s to delete; owned */
 };
 
 struct stock_agent {
@@ -40,15 +40,15 @@ struct stock_agent {
 	 * names. A NULL reason means that adjust() translates the parameter.
 	 */
 	const struct stock_parameter {
-		const char *names, *reason;
+		const char *names, *drop_reason;
 	} * dropped_parameters;
 
 	/* Returns why the resource cannot be converted, or NULL. */
 	const char *(*find_blocker)(const struct agent_conversion *change);
 
-	void (*adjust)(struct agent_conversion *change);
-	bool offline;		 /* the old agent must stop the resource before the change */
-	const char *preparation; /* comment lines that list manual steps, or NULL */
+	void (*adjust_params)(struct agent_conversion *change);
+	bool needs_stop;	  /* the old agent must stop the resource before the change */
+	const char *manual_steps; /* comment lines that list manual steps, or NULL */
 };
 
 /* The patch for one resource ------------------------------------------------------------------- */
@@ -88,9 +88,9 @@ static const char *unique_cib_id(const struct agent_conversion *change, const ch
 
 static void agent_conversion_release(struct agent_conversion *change)
 {
-	xmlFreeNode(change->patch);
-	json_decref(change->values);
-	json_decref(change->removed);
+	xmlFreeNode(change->cib_patch);
+	json_decref(change->new_params);
+	json_decref(change->removed_nvpairs);
 }
 
 static const char *parameter_default(const xmlNode *metadata, const char *name)
@@ -114,7 +114,7 @@ static const char *old_parameter(const struct agent_conversion *change, const ch
 /* Sets a parameter, unless the value is NULL or the new agent would use it anyway. */
 static void set_parameter(struct agent_conversion *change, const char *name, const char *value)
 {
-	const xmlNode *node = change->resource->node;
+	const xmlNode *node = change->resource->element;
 	const xmlNode *old = cib_find_nvpair(change->cib, node, "instance_attributes", name);
 	const char *current = old ? xml_get(old, "value") :
 				    parameter_default(change->new_metadata, name);
@@ -129,11 +129,11 @@ static void set_parameter(struct agent_conversion *change, const char *name, con
 		set = unique_cib_id(change, "instance_attributes");
 	id = old ? xml_get(old, "id") :
 		   unique_cib_id(change, plan_sprintf(change->plan, "params-%s", name));
-	pair = find_or_add_child(find_or_add_child(change->patch, "instance_attributes", set),
+	pair = find_or_add_child(find_or_add_child(change->cib_patch, "instance_attributes", set),
 				 "nvpair", id);
 	set_attribute(pair, "name", name);
 	set_attribute(pair, "value", value);
-	json_object_set_new(change->values, name, json_string(value));
+	json_object_set_new(change->new_params, name, json_string(value));
 }
 
 static long long duration_ms(const char *text)
@@ -170,7 +170,7 @@ static const char *unused_interval(const struct agent_conversion *change, const 
 
 	while (used) {
 		used = false;
-		XML_EACH(op, xml_first(change->resource->node, "operations"), "op")
+		XML_EACH(op, xml_first(change->resource->element, "operations"), "op")
 			used = used || duration_ms(xml_get(op, "interval")) == seconds * 1000;
 		seconds += used ? 2 : 0; /* the advised intervals of the two roles differ by 1 */
 	}
@@ -180,8 +180,8 @@ static const char *unused_interval(const struct agent_conversion *change, const 
 static xmlNode *add_op_to_patch(struct agent_conversion *change, const char *id,
 				const char *timeout)
 {
-	xmlNode *op =
-		find_or_add_child(find_or_add_child(change->patch, "operations", NULL), "op", id);
+	xmlNode *op = find_or_add_child(find_or_add_child(change->cib_patch, "operations", NULL),
+					"op", id);
 
 	set_attribute(op, "timeout", timeout);
 	return op;
@@ -197,7 +197,7 @@ static void adjust_operation(struct agent_conversion *change, const char *name, 
 	bool found = false, too_short;
 	xmlNode *added;
 
-	XML_EACH(op, xml_first(change->resource->node, "operations"), "op") {
+	XML_EACH(op, xml_first(change->resource->element, "operations"), "op") {
 		const char *timeout =
 			cib_nvpair_value(change->cib, op, "meta_attributes", "timeout") ?: fallback;
 
@@ -273,7 +273,7 @@ static void adjust_vip_parameters(struct agent_conversion *change)
 	const char *label = old_parameter(change, "lvs_ipv6_addrlabel");
 
 	if (!address || !strchr(address, ':') ||
-	    json_object_get(change->values, "lvs_ipv6_addrlabel"))
+	    json_object_get(change->new_params, "lvs_ipv6_addrlabel"))
 		return;
 	if (cib_parse_bool(label, true))
 		set_parameter(change, "lvs_ipv6_addrlabel", "true");
@@ -354,7 +354,7 @@ static bool may_run_on_node(const struct agent_conversion *change, const char *n
 
 		if (!xml_attr_equals(location, "node", node) ||
 		    role_is_promoted(xml_get(location, "role")) ||
-		    !cib_is_in_resource(change->resource->node, xml_attr(location, "rsc")) ||
+		    !cib_is_in_resource(change->resource->element, xml_attr(location, "rsc")) ||
 		    starts_with(xml_attr(location, "id"), "cli-ban-"))
 			continue;
 		if (score <= -CIB_INFINITY)
@@ -464,20 +464,20 @@ static const struct stock_agent *stock_agent_of(const struct cib_resource *resou
  * steps.
  */
 struct migration_procedure {
-	struct buf prepare, validate, stop, verify, change, start;
-	json_t *referenced; /* see referenced_primitives() */
-	bool crm;
+	struct buf prepare_step, validate_step, stop_step, verify_step, change_step, start_step;
+	json_t *referenced_ids; /* see referenced_primitives() */
+	bool use_crmsh;
 };
 
 static void procedure_release(struct migration_procedure *procedure)
 {
-	buf_release(&procedure->prepare);
-	buf_release(&procedure->validate);
-	buf_release(&procedure->stop);
-	buf_release(&procedure->verify);
-	buf_release(&procedure->change);
-	buf_release(&procedure->start);
-	json_release(&procedure->referenced);
+	buf_release(&procedure->prepare_step);
+	buf_release(&procedure->validate_step);
+	buf_release(&procedure->stop_step);
+	buf_release(&procedure->verify_step);
+	buf_release(&procedure->change_step);
+	buf_release(&procedure->start_step);
+	json_release(&procedure->referenced_ids);
 }
 
 /* Returns a new set of the primitives into whose definitions an id-ref points. */
@@ -500,7 +500,7 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 
 	if (resource->template)
 		return "it is based on a template";
-	if (xml_is(resource->node->parent, "bundle"))
+	if (xml_is(resource->element->parent, "bundle"))
 		return "it runs in a bundle";
 	if (!cib_parse_bool(cib_meta(change->cib, resource, "is-managed"), true) ||
 	    cib_parse_bool(cib_meta(change->cib, resource, "maintenance"), false) ||
@@ -511,8 +511,8 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 						    "maintenance"),
 				   false))
 			return "a node is in maintenance mode, so the old agent would not stop it there";
-	XML_EACH(set, resource->node, NULL) {
-		if (!agent->offline || xml_is(set, "meta_attributes"))
+	XML_EACH(set, resource->element, NULL) {
+		if (!agent->needs_stop || xml_is(set, "meta_attributes"))
 			continue;
 		if (xml_get(set, "id-ref") || xml_first(set, "rule"))
 			return "its parameters or operations use rules or references";
@@ -520,9 +520,9 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 			if (xml_get(pair, "id-ref"))
 				return "its parameters or operations use rules or references";
 	}
-	if (xml_get(xml_first(resource->node, "operations"), "id-ref"))
+	if (xml_get(xml_first(resource->element, "operations"), "id-ref"))
 		return "its operations are shared with another resource";
-	if (agent->offline && json_object_get(referenced, resource->id))
+	if (agent->needs_stop && json_object_get(referenced, resource->id))
 		return "another resource refers to its settings with id-ref, and would change with it";
 	return agent->find_blocker(change);
 }
@@ -540,17 +540,17 @@ static void convert_parameter(struct agent_conversion *change, const struct stoc
 
 	if (word_is_in(name, agent->kept_parameters)) {
 		(void)json_object_set_new(
-			change->values, name,
+			change->new_params, name,
 			json_string(cib_parameter(change->cib, change->resource, name)));
 		return;
 	}
 	while (dropped->names && !word_is_in(name, dropped->names))
 		dropped++;
-	if (!dropped->names || dropped->reason)
+	if (!dropped->names || dropped->drop_reason)
 		stock_warn(change, "parameter %s is not carried over: %s", name,
-			   dropped->reason ?: "the new agent has no equivalent");
-	if (agent->offline)
-		json_array_append_new(change->removed, json_string(xml_attr(pair, "id")));
+			   dropped->drop_reason ?: "the new agent has no equivalent");
+	if (agent->needs_stop)
+		json_array_append_new(change->removed_nvpairs, json_string(xml_attr(pair, "id")));
 }
 
 /*
@@ -586,7 +586,7 @@ static void print_validation(const struct agent_conversion *change, const struct
 
 	shell_format(text, "crm_resource --validate --class ocf --provider quorate --agent %s",
 		     agent->new_type);
-	json_object_foreach(change->values, name, value)
+	json_object_foreach(change->new_params, name, value)
 	{
 		const char *shown = json_string_value(value);
 
@@ -602,12 +602,12 @@ static void print_cibadmin_changes(const struct agent_conversion *change, struct
 {
 	xmlBuffer *xml = xmlBufferCreate();
 
-	if (!xml || xmlNodeDump(xml, NULL, change->patch, 0, 0) < 0)
+	if (!xml || xmlNodeDump(xml, NULL, change->cib_patch, 0, 0) < 0)
 		memory_exhausted();
 	shell_format(text, "cibadmin --modify --scope resources --xml-text %s\n",
 		     (const char *)xmlBufferContent(xml));
 	xmlBufferFree(xml);
-	JSON_EACH(id, change->removed)
+	JSON_EACH(id, change->removed_nvpairs)
 		shell_format(
 			text,
 			"cibadmin --delete --scope resources --xml-text '<nvpair id=\"%s\"/>'\n",
@@ -622,35 +622,37 @@ static void add_restart_commands(const struct agent_conversion *change,
 	const char *id = resource->clone ? xml_attr(resource->clone, "id") : resource->id;
 	const char *role = cib_meta(change->cib, resource, "target-role");
 
-	shell_format(&procedure->verify, "stopped %s\n", id);
+	shell_format(&procedure->verify_step, "stopped %s\n", id);
 	if (role && !strcasecmp(role, "Stopped"))
 		return;
-	buf_adds(&procedure->stop, procedure->crm ? "crm resource stop" : "pcs resource disable");
-	shell_format(&procedure->stop, " %s\n", id);
-	buf_adds(&procedure->start, procedure->crm ? "crm resource start" : "pcs resource enable");
-	shell_format(&procedure->start, " %s\n", id);
+	buf_adds(&procedure->stop_step,
+		 procedure->use_crmsh ? "crm resource stop" : "pcs resource disable");
+	shell_format(&procedure->stop_step, " %s\n", id);
+	buf_adds(&procedure->start_step,
+		 procedure->use_crmsh ? "crm resource start" : "pcs resource enable");
+	shell_format(&procedure->start_step, " %s\n", id);
 }
 
 static void convert_resource(struct agent_conversion *change, const struct stock_agent *agent,
 			     struct migration_procedure *procedure)
 {
-	const char *obstacle = conversion_blocker(change, agent, procedure->referenced);
+	const char *obstacle = conversion_blocker(change, agent, procedure->referenced_ids);
 
 	if (obstacle) {
 		plan_add_problem(change->plan, "%s: not converted: %s", change->resource->id,
 				 obstacle);
 		return;
 	}
-	change->patch = check_allocation(xmlNewNode(NULL, (const xmlChar *)"primitive"));
-	change->values = json_object();
-	change->removed = json_array();
-	set_attribute(change->patch, "id", change->resource->id);
-	set_attribute(change->patch, "provider", "quorate");
-	set_attribute(change->patch, "type", agent->new_type);
-	XML_EACH(set, change->resource->node, "instance_attributes")
+	change->cib_patch = check_allocation(xmlNewNode(NULL, (const xmlChar *)"primitive"));
+	change->new_params = json_object();
+	change->removed_nvpairs = json_array();
+	set_attribute(change->cib_patch, "id", change->resource->id);
+	set_attribute(change->cib_patch, "provider", "quorate");
+	set_attribute(change->cib_patch, "type", agent->new_type);
+	XML_EACH(set, change->resource->element, "instance_attributes")
 		XML_EACH(pair, cib_resolve_id_ref(change->cib, set), "nvpair")
 			convert_parameter(change, agent, cib_resolve_id_ref(change->cib, pair));
-	for (const xmlNode *up = change->resource->node->parent; cib_is_resource(up);
+	for (const xmlNode *up = change->resource->element->parent; cib_is_resource(up);
 	     up = up->parent)
 		XML_EACH(set, up, "instance_attributes")
 			if (xml_first(cib_resolve_id_ref(change->cib, set), "nvpair"))
@@ -658,17 +660,17 @@ static void convert_resource(struct agent_conversion *change, const struct stock
 					change,
 					"the parameters that it inherits from %s are neither converted nor validated",
 					xml_attr(up, "id"));
-	agent->adjust(change);
+	agent->adjust_params(change);
 	if (!validate_parameters(change->plan,
 				 &(struct validation){change->resource->id, agent->new_type,
-						      change->values, false}))
+						      change->new_params, false}))
 		return;
 	adjust_operations(change);
-	if (agent->preparation && !strstr(procedure->prepare.data, agent->preparation))
-		buf_adds(&procedure->prepare, agent->preparation);
-	print_validation(change, agent, &procedure->validate);
-	print_cibadmin_changes(change, &procedure->change);
-	if (agent->offline)
+	if (agent->manual_steps && !strstr(procedure->prepare_step.data, agent->manual_steps))
+		buf_adds(&procedure->prepare_step, agent->manual_steps);
+	print_validation(change, agent, &procedure->validate_step);
+	print_cibadmin_changes(change, &procedure->change_step);
+	if (agent->needs_stop)
 		add_restart_commands(change, procedure);
 }
 
@@ -690,30 +692,30 @@ static void print_procedure(const struct migration_procedure *procedure, struct 
 		text,
 		"# Run this script as root on one cluster node. It ends at the first error.\n(\nset -e\n");
 	print_step(text, &number, "Prepare manually:", NULL);
-	buf_addf(text, "#    - Install Quorate on every node.\n%s", procedure->prepare.data);
+	buf_addf(text, "#    - Install Quorate on every node.\n%s", procedure->prepare_step.data);
 	print_step(text, &number, "Validate the new parameters. Nothing has changed yet.",
-		   &procedure->validate);
+		   &procedure->validate_step);
 	print_step(text, &number, "Save the configuration, which may contain passwords.", NULL);
 	buf_adds(
 		text,
 		"saved=$(mktemp /var/lib/pacemaker/before-quorate.XXXXXX)\ncibadmin --query >\"$saved\"\necho \"saved the CIB as $saved\"\n");
-	if (procedure->verify.length) {
+	if (procedure->verify_step.length) {
 		print_step(
 			text, &number,
 			"Stop with the old agents. The outage starts here, also for dependent resources.",
-			&procedure->stop);
+			&procedure->stop_step);
 		buf_addf(
 			text,
 			"crm_resource --wait\nstopped() {\n\tnodes=$(crm_resource --locate --quiet --resource \"$1\")\n\t[ -z \"$nodes\" ] || { echo \"$1 is still active on: $nodes\" >&2; false; }\n}\n%s",
-			procedure->verify.data);
+			procedure->verify_step.data);
 	}
 	print_step(
 		text, &number,
 		"Change the agents. Pacemaker restarts a running address and the resources that depend on it.",
-		&procedure->change);
+		&procedure->change_step);
 	buf_adds(text, "crm_resource --wait\n");
-	if (procedure->start.length)
-		print_step(text, &number, "Start with the new agents.", &procedure->start);
+	if (procedure->start_step.length)
+		print_step(text, &number, "Start with the new agents.", &procedure->start_step);
 	buf_adds(text,
 		 ")\n\n# Follow the result with `quorate status`, then run `quorate check`.\n");
 }
@@ -722,14 +724,14 @@ int stock_convert(struct plan *plan, const struct cib *cib, const struct deadlin
 		  struct agent_catalog *catalog, bool crm, struct buf *text)
 {
 	CLEANUP(procedure_release)
-	struct migration_procedure procedure = {.prepare = BUF_INIT,
-						.validate = BUF_INIT,
-						.stop = BUF_INIT,
-						.verify = BUF_INIT,
-						.change = BUF_INIT,
-						.start = BUF_INIT,
-						.referenced = referenced_primitives(cib),
-						.crm = crm};
+	struct migration_procedure procedure = {.prepare_step = BUF_INIT,
+						.validate_step = BUF_INIT,
+						.stop_step = BUF_INIT,
+						.verify_step = BUF_INIT,
+						.change_step = BUF_INIT,
+						.start_step = BUF_INIT,
+						.referenced_ids = referenced_primitives(cib),
+						.use_crmsh = crm};
 	size_t count = 0;
 
 	/* Load all metadata first, because the validations may outlast the deadline. */
@@ -760,10 +762,10 @@ int stock_convert(struct plan *plan, const struct cib *cib, const struct deadlin
 			catalog, plan_sprintf(plan, "ocf:quorate:%s", agent->new_type));
 		convert_resource(&change, agent, &procedure);
 	}
-	if (buf_error(&procedure.prepare) || buf_error(&procedure.verify) ||
-	    buf_error(&procedure.change) || buf_error(&procedure.start))
+	if (buf_error(&procedure.prepare_step) || buf_error(&procedure.verify_step) ||
+	    buf_error(&procedure.change_step) || buf_error(&procedure.start_step))
 		return -ENOMEM;
-	if (procedure.change.length)
+	if (procedure.change_step.length)
 		print_procedure(&procedure, text);
 	return buf_error(text);
 }

@@ -9,7 +9,7 @@
 /* Appends one physical line. Returns whether the next one continues it. */
 static bool append_physical_line(struct text_lines *lines)
 {
-	const char *line = lines->rest;
+	const char *line = lines->unread_text;
 	const size_t length = strcspn(line, "\n");
 	size_t end = strcspn(line, "\n#");
 	bool continues;
@@ -17,29 +17,29 @@ static bool append_physical_line(struct text_lines *lines)
 	while (end && strchr(" \t\r", line[end - 1]))
 		end--;
 	continues = end && line[end - 1] == '\\';
-	buf_add(&lines->line, line, end - continues);
-	buf_adds(&lines->line, " ");
-	lines->rest = line + length + (line[length] == '\n');
-	lines->next++;
-	return continues && *lines->rest;
+	buf_add(&lines->word_storage, line, end - continues);
+	buf_adds(&lines->word_storage, " ");
+	lines->unread_text = line + length + (line[length] == '\n');
+	lines->next_line_number++;
+	return continues && *lines->unread_text;
 }
 
 bool text_lines_next(struct text_lines *lines)
 {
-	while (*lines->rest) {
+	while (*lines->unread_text) {
 		char *rest, *word;
 
-		buf_clear(&lines->line);
-		lines->number = lines->next;
-		lines->count = 0;
+		buf_clear(&lines->word_storage);
+		lines->line_number = lines->next_line_number;
+		lines->word_count = 0;
 		while (append_physical_line(lines))
 			;
-		rest = checked_text(&lines->line);
-		while (lines->count < TEXT_WORDS_MAX && (word = strsep(&rest, " \t\r")))
+		rest = checked_text(&lines->word_storage);
+		while (lines->word_count < TEXT_WORDS_MAX && (word = strsep(&rest, " \t\r")))
 			if (*word)
-				lines->words[lines->count++] = word;
-		lines->words[lines->count] = NULL;
-		if (lines->count)
+				lines->words[lines->word_count++] = word;
+		lines->words[lines->word_count] = NULL;
+		if (lines->word_count)
 			return true;
 	}
 	return false;
@@ -47,5 +47,5 @@ bool text_lines_next(struct text_lines *lines)
 
 void text_lines_release(struct text_lines *lines)
 {
-	buf_release(&lines->line);
+	buf_release(&lines->word_storage);
 }

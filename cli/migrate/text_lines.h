@@ -12,15 +12,17 @@
 #define TEXT_WORDS_MAX 256 /* per line; further words are ignored */
 
 struct text_lines {
-	const char *rest;
-	struct buf line; /* storage for the words */
+	const char *unread_text;
+	struct buf word_storage; /* storage for the words */
 	char *words[TEXT_WORDS_MAX + 1];
-	size_t count;
-	int number; /* number of the physical line on which the current line starts */
-	int next;   /* number of the next line */
+	size_t word_count;
+	int line_number;      /* number of the physical line on which the current line starts */
+	int next_line_number; /* number of the next line */
 };
 
-#define TEXT_LINES_INIT(text) ((struct text_lines){.rest = (text), .line = BUF_INIT, .next = 1})
+#define TEXT_LINES_INIT(text)                                                                      \
+	((struct text_lines){                                                                      \
+		.unread_text = (text), .word_storage = BUF_INIT, .next_line_number = 1})
 
 /* Reads the next non-empty line. Returns false at the end. */
 bool text_lines_next(struct text_lines *lines);

@@ -57,7 +57,7 @@ static int run_validate_all(struct plan *plan, json_t *values, const char *progr
 static bool only_config_is_unavailable(struct plan *plan, const struct validation *validation,
 				       int status)
 {
-	const char *file = json_get_string(validation->values, "config");
+	const char *file = json_get_string(validation->params, "config");
 
 	if (!file || !WIFEXITED(status) || WEXITSTATUS(status) != OCF_ERR_ARGS)
 		return false;
@@ -66,16 +66,16 @@ static bool only_config_is_unavailable(struct plan *plan, const struct validatio
 	if (!access(file, R_OK))
 		return false;
 	plan_warn(plan, NULL, "%s: %s is not validated, because it cannot be read on this host",
-		  validation->id, file);
+		  validation->resource_id, file);
 	return true;
 }
 
 bool validate_parameters(struct plan *plan, const struct validation *validation)
 {
-	const char *program = agent_path(plan, validation->type), *reason;
+	const char *program = agent_path(plan, validation->agent_type), *reason;
 	AUTO_BUF struct buf output = BUF_INIT;
 	int status = 0;
-	const int r = run_validate_all(plan, validation->values, program, &output, &status);
+	const int r = run_validate_all(plan, validation->params, program, &output, &status);
 
 	if (r) {
 		plan_add_problem(plan, "cannot validate parameters: cannot run %s: %s", program,
@@ -85,8 +85,9 @@ bool validate_parameters(struct plan *plan, const struct validation *validation)
 	if (!status || only_config_is_unavailable(plan, validation, status))
 		return true;
 	reason = text_after(output.data, EXIT_REASON_PREFIX) ?: "it reported no reason";
-	plan_add_problem(plan, "%s: ocf:quorate:%s rejects the parameters: %.*s", validation->id,
-			 validation->type, (int)strcspn(reason, "\n"), reason);
+	plan_add_problem(plan, "%s: ocf:quorate:%s rejects the parameters: %.*s",
+			 validation->resource_id, validation->agent_type,
+			 (int)strcspn(reason, "\n"), reason);
 	return false;
 }
 
@@ -112,10 +113,10 @@ void validate_plan(struct plan *plan, const struct agent_catalog *catalog)
 						      skip_prefix(resource->agent, "ocf:quorate:"),
 						      values, resource->config_from_copy};
 
-		for (size_t n = 0; n < resource->count; n++)
-			json_object_set_new(values, resource->values[n].name,
-					    json_string_nocheck(resource->values[n].value));
-		if (validation.type)
+		for (size_t n = 0; n < resource->param_count; n++)
+			json_object_set_new(values, resource->params[n].name,
+					    json_string_nocheck(resource->params[n].value));
+		if (validation.agent_type)
 			(void)validate_parameters(plan, &validation);
 		else
 			check_required_params(plan, resource, values,

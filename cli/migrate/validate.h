@@ -14,10 +14,10 @@ struct agent_catalog;
 struct plan;
 
 struct validation {
-	const char *id;
-	const char *type;      /* of an ocf:quorate agent */
-	json_t *values;	       /* an object with the parameters */
-	bool config_from_copy; /* the file that `config` names was already parsed, from a copy */
+	const char *resource_id;
+	const char *agent_type; /* of an ocf:quorate agent */
+	json_t *params;		/* an object with the parameters */
+	bool config_from_copy;	/* the file that `config` names was already parsed, from a copy */
 };
 
 /* Returns whether the agent accepts the parameters. Otherwise adds a problem to the plan. */

@@ -73,8 +73,8 @@ static void vrrp_build_index(struct plan *plan, json_t *file)
 static const json_t *vrrp_group_of(struct plan *plan, const struct vrrp_peer *peer,
 				   const json_t *instance)
 {
-	return json_array_get(vrrp_index_get(plan, peer->index, "group", block_word(instance, 1)),
-			      0);
+	return json_array_get(
+		vrrp_index_get(plan, peer->file_index, "group", block_word(instance, 1)), 0);
 }
 
 static bool is_unconverted_instance(const json_t *line)
@@ -87,12 +87,12 @@ static const json_t *find_peer_instance(struct plan *plan, const json_t *instanc
 					const struct vrrp_peer *peer)
 {
 	const json_t *named = json_array_get(
-		vrrp_index_get(plan, peer->index, "name", block_word(instance, 1)), 0);
+		vrrp_index_get(plan, peer->file_index, "name", block_word(instance, 1)), 0);
 	AUTO_JSON json_t *addresses = vrrp_address_keys(plan, instance);
 
 	JSON_EACH(address, addresses)
-		JSON_EACH(line,
-			  vrrp_index_get(plan, peer->index, "address", json_string_value(address)))
+		JSON_EACH(line, vrrp_index_get(plan, peer->file_index, "address",
+					       json_string_value(address)))
 			if (is_unconverted_instance(line))
 				return line;
 	if (strcmp(block_value(named, "virtual_router_id"),
@@ -106,8 +106,8 @@ static struct vrrp_peer peer_of_file(struct plan *plan, const json_t *file)
 	const json_t *index = json_object_get(file, "index");
 
 	return (struct vrrp_peer){.node = json_get_string(file, "node"),
-				  .lines = vrrp_index_get(plan, index, "all", ""),
-				  .index = index};
+				  .file_lines = vrrp_index_get(plan, index, "all", ""),
+				  .file_index = index};
 }
 
 static void add_first_peer(struct vrrp_failover_unit *unit, const json_t *file,
@@ -116,13 +116,14 @@ static void add_first_peer(struct vrrp_failover_unit *unit, const json_t *file,
 	struct vrrp_peer *peer = unit->peers;
 
 	*peer = peer_of_file(unit->plan, file);
-	peer->group = vrrp_group_of(unit->plan, peer, instance);
-	JSON_EACH(line, peer->lines) {
+	peer->sync_group = vrrp_group_of(unit->plan, peer, instance);
+	JSON_EACH(line, peer->file_lines) {
 		AUTO_JSON json_t *addresses = NULL;
 
 		if ((line != instance &&
-		     (!peer->group || vrrp_group_of(unit->plan, peer, line) != peer->group)) ||
-		    !is_unconverted_instance(line) || unit->member_count == VRRP_INSTANCES_MAX)
+		     (!peer->sync_group ||
+		      vrrp_group_of(unit->plan, peer, line) != peer->sync_group)) ||
+		    !is_unconverted_instance(line) || unit->instance_count == VRRP_INSTANCES_MAX)
 			continue;
 		addresses = vrrp_address_keys(unit->plan, line);
 		if (!json_array_size(addresses)) {
@@ -133,7 +134,7 @@ static void add_first_peer(struct vrrp_failover_unit *unit, const json_t *file,
 			continue;
 		}
 		mark_converted(line);
-		peer->members[unit->member_count++] = line;
+		peer->instances[unit->instance_count++] = line;
 	}
 	unit->peer_count = 1;
 }
@@ -151,8 +152,8 @@ static void add_other_peer(struct vrrp_failover_unit *unit, const json_t *file)
 	struct vrrp_peer peer = peer_of_file(unit->plan, file);
 	bool found = false;
 
-	for (size_t i = 0; i < unit->member_count; i++) {
-		const json_t *first = unit->peers[0].members[i];
+	for (size_t i = 0; i < unit->instance_count; i++) {
+		const json_t *first = unit->peers[0].instances[i];
 		const json_t *line = find_peer_instance(unit->plan, first, &peer);
 
 		if (line && !can_add_peer(unit, peer.node)) {
@@ -162,9 +163,9 @@ static void add_other_peer(struct vrrp_failover_unit *unit, const json_t *file)
 				block_word(line, 1), block_position(first));
 		} else if (line) {
 			mark_converted(line);
-			peer.members[i] = line;
-			if (unit->peers[0].group && !peer.group)
-				peer.group = vrrp_group_of(unit->plan, &peer, line);
+			peer.instances[i] = line;
+			if (unit->peers[0].sync_group && !peer.sync_group)
+				peer.sync_group = vrrp_group_of(unit->plan, &peer, line);
 			found = true;
 		}
 	}
@@ -175,17 +176,17 @@ static void add_other_peer(struct vrrp_failover_unit *unit, const json_t *file)
 static bool peer_has_instance(const struct vrrp_failover_unit *unit, const struct vrrp_peer *peer,
 			      const char *name)
 {
-	for (size_t i = 0; i < unit->member_count; i++)
-		if (peer->members[i] && !strcmp(block_word(peer->members[i], 1), name))
+	for (size_t i = 0; i < unit->instance_count; i++)
+		if (peer->instances[i] && !strcmp(block_word(peer->instances[i], 1), name))
 			return true;
 	return false;
 }
 
 static void mark_sync_group(const struct vrrp_failover_unit *unit, const struct vrrp_peer *peer)
 {
-	const json_t *list = block_setting(peer->group, "group");
+	const json_t *list = block_setting(peer->sync_group, "group");
 
-	mark_converted(peer->group);
+	mark_converted(peer->sync_group);
 	mark_converted(list);
 	JSON_EACH(line, block_lines(list)) {
 		mark_converted(line);
@@ -201,16 +202,16 @@ static void mark_sync_group(const struct vrrp_failover_unit *unit, const struct 
 /* Returns the interface if all nodes use the same one, otherwise "". */
 static const char *common_interface(const struct vrrp_failover_unit *unit, size_t member)
 {
-	const char *name = block_value(unit->peers[0].members[member], "interface");
+	const char *name = block_value(unit->peers[0].instances[member], "interface");
 	bool same = true;
 
 	for (size_t i = 1; i < unit->peer_count; i++) {
-		const json_t *other = unit->peers[i].members[member];
+		const json_t *other = unit->peers[i].instances[member];
 
 		same = same && (!other || !strcmp(name, block_value(other, "interface")));
 	}
 	for (size_t i = 0; i < unit->peer_count; i++) {
-		const json_t *line = block_setting(unit->peers[i].members[member], "interface");
+		const json_t *line = block_setting(unit->peers[i].instances[member], "interface");
 
 		if (same)
 			mark_converted(line);
@@ -226,19 +227,19 @@ static const char *common_interface(const struct vrrp_failover_unit *unit, size_
 static void convert_addresses(struct vrrp_failover_unit *unit)
 {
 	const struct vrrp_peer *first = unit->peers;
-	const json_t *named = first->group ? first->group : first->members[0];
+	const json_t *named = first->sync_group ? first->sync_group : first->instances[0];
 
-	if (first->group)
+	if (first->sync_group)
 		unit->rsc = plan_unique_id(unit->plan, "%s", block_word(named, 1));
-	for (size_t member = 0; member < unit->member_count; member++) {
+	for (size_t member = 0; member < unit->instance_count; member++) {
 		const size_t position = unit->plan->resource_count;
 
-		unit->rsc = vrrp_address_convert(unit->plan, first->members[member],
+		unit->rsc = vrrp_address_convert(unit->plan, first->instances[member],
 						 common_interface(unit, member), unit->rsc);
 		vrrp_garp_convert(unit, member, position);
 		for (size_t i = 1; i < unit->peer_count; i++)
-			vrrp_address_compare(unit->plan, first->members[member],
-					     unit->peers[i].members[member], unit->peers[i].node);
+			vrrp_address_compare(unit->plan, first->instances[member],
+					     unit->peers[i].instances[member], unit->peers[i].node);
 	}
 	plan_add_top_resource(unit->plan, unit->rsc, block_word(named, 1), block_position(named));
 }
@@ -249,12 +250,12 @@ static void convert_addresses(struct vrrp_failover_unit *unit)
  */
 static void vrrp_read_priority(const struct vrrp_failover_unit *unit, struct vrrp_peer *peer)
 {
-	for (size_t i = 0; i < unit->member_count; i++) {
-		const json_t *line = block_setting(peer->members[i], "priority");
+	for (size_t i = 0; i < unit->instance_count; i++) {
+		const json_t *line = block_setting(peer->instances[i], "priority");
 		long long value;
 
-		if (peer->members[i] && !peer->priority)
-			peer->priority = block_vrrp_priority(peer->members[i]);
+		if (peer->instances[i] && !peer->priority)
+			peer->priority = block_vrrp_priority(peer->instances[i]);
 		if (!line)
 			continue;
 		if (unit->peer_count == 1)
@@ -278,9 +279,9 @@ static bool uses_nopreempt(const struct vrrp_failover_unit *unit, const struct v
 {
 	bool found = false;
 
-	for (size_t i = 0; i < unit->member_count; i++) {
-		const json_t *line = block_setting(peer->members[i], "nopreempt");
-		const bool master = !strcmp(block_value(peer->members[i], "state"), "MASTER");
+	for (size_t i = 0; i < unit->instance_count; i++) {
+		const json_t *line = block_setting(peer->instances[i], "nopreempt");
+		const bool master = !strcmp(block_value(peer->instances[i], "state"), "MASTER");
 
 		if (line && (master || reason))
 			report_line(unit->plan, line, "nopreempt is not carried over: %s",
@@ -309,7 +310,7 @@ static void convert_nopreempt(const struct vrrp_failover_unit *unit)
 		reason = "the node with the highest priority preempts";
 	for (const struct vrrp_peer *peer = unit->peers; peer < end; peer++)
 		if (!uses_nopreempt(unit, peer, reason) && !reason)
-			plan_warn(unit->plan, block_position(top->members[0]),
+			plan_warn(unit->plan, block_position(top->instances[0]),
 				  "nopreempt now also applies to node %s", peer->node);
 }
 
@@ -324,7 +325,7 @@ static void add_node_preferences(const struct vrrp_failover_unit *unit)
 	for (size_t i = 0; unit->peer_count > 1 && i < unit->peer_count; i++)
 		plan_constrain(unit->plan, unit->rsc, LOCATION_PREFERS, unit->peers[i].node,
 			       unit->peers[i].priority + 1 - lowest);
-	JSON_EACH(file, unit->plan->files) {
+	JSON_EACH(file, unit->plan->keepalived_files) {
 		const char *node = json_get_string(file, "node");
 		bool known = !node || !unit->peers[0].node;
 
@@ -341,9 +342,9 @@ static void vrrp_convert_unit(struct plan *plan, const json_t *file, const json_
 
 	unit->plan = plan;
 	add_first_peer(unit, file, instance);
-	if (!unit->member_count)
+	if (!unit->instance_count)
 		return;
-	JSON_EACH(other, plan->files)
+	JSON_EACH(other, plan->keepalived_files)
 		if (other != file)
 			add_other_peer(unit, other);
 	convert_addresses(unit);
@@ -359,9 +360,9 @@ static void vrrp_convert_unit(struct plan *plan, const json_t *file, const json_
 
 void vrrp_convert(struct plan *plan)
 {
-	for (size_t i = 0; i < json_array_size(plan->files); i++)
-		vrrp_build_index(plan, json_array_get(plan->files, i));
-	JSON_EACH(file, plan->files)
+	for (size_t i = 0; i < json_array_size(plan->keepalived_files); i++)
+		vrrp_build_index(plan, json_array_get(plan->keepalived_files, i));
+	JSON_EACH(file, plan->keepalived_files)
 		JSON_EACH(line, json_object_get(file, "blocks"))
 			if (!plan->error && is_unconverted_instance(line))
 				vrrp_convert_unit(plan, file, line);

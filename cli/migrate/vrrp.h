@@ -26,12 +26,12 @@ struct vrrp_tracker {
 
 /* The unit's definition in one node's keepalived.conf. */
 struct vrrp_peer {
-	const char *node;    /* NULL if the file was given without --node */
-	const json_t *lines; /* top-level lines of the file, except the load balancer's */
-	const json_t *index; /* of the file; private to vrrp.c */
-	const json_t *group; /* NULL without a sync group */
+	const char *node;	  /* NULL if the file was given without --node */
+	const json_t *file_lines; /* top-level lines of the file, except the load balancer's */
+	const json_t *file_index; /* of the file; private to vrrp.c */
+	const json_t *sync_group; /* NULL without a sync group */
 	/* the vrrp_instance blocks, in the first node's order; NULL if this file lacks one */
-	const json_t *members[VRRP_INSTANCES_MAX];
+	const json_t *instances[VRRP_INSTANCES_MAX];
 	struct vrrp_tracker trackers[VRRP_TRACKERS_MAX];
 	size_t tracker_count;
 	int priority;
@@ -41,7 +41,7 @@ struct vrrp_peer {
 struct vrrp_failover_unit {
 	struct plan *plan;
 	const char *rsc; /* the resource or group that constraints refer to */
-	size_t member_count, peer_count;
+	size_t instance_count, peer_count;
 	struct vrrp_peer peers[VRRP_PEERS_MAX];
 };
 

@@ -26,8 +26,8 @@ static const char *const address_blocks[] = {"virtual_ipaddress", "virtual_ipadd
 /* Addresses that differ in these settings need separate resources. */
 struct address_settings {
 	const char *interface, *broadcast;
-	const char *label;    /* from its colon on, or "" */
-	const char *lifetime; /* preferred_lft; NULL for IPv4, which ignores it */
+	const char *label;	   /* from its colon on, or "" */
+	const char *preferred_lft; /* preferred_lft; NULL for IPv4, which ignores it */
 	bool noprefixroute;
 };
 
@@ -70,10 +70,11 @@ static bool merge_settings(struct address_settings *kind, const struct address_s
 {
 	if (strcmp(kind->interface, own->interface) || strcmp(kind->broadcast, own->broadcast) ||
 	    strcmp(kind->label, own->label) || kind->noprefixroute != own->noprefixroute ||
-	    (kind->lifetime && own->lifetime && strcmp(kind->lifetime, own->lifetime)))
+	    (kind->preferred_lft && own->preferred_lft &&
+	     strcmp(kind->preferred_lft, own->preferred_lft)))
 		return false;
-	if (own->lifetime)
-		kind->lifetime = own->lifetime;
+	if (own->preferred_lft)
+		kind->preferred_lft = own->preferred_lft;
 	return true;
 }
 
@@ -251,8 +252,8 @@ static struct plan_resource *address_add_resource(struct plan *plan, const json_
 	else if (*kind.label)
 		plan_set_parameter(plan, resource, "iflabel", kind.label + 1);
 	plan_set_parameter(plan, resource, "broadcast", kind.broadcast);
-	if (kind.lifetime && strcmp(kind.lifetime, "forever"))
-		plan_set_parameter(plan, resource, "preferred_lft", kind.lifetime);
+	if (kind.preferred_lft && strcmp(kind.preferred_lft, "forever"))
+		plan_set_parameter(plan, resource, "preferred_lft", kind.preferred_lft);
 	plan_set_parameter(plan, resource, "noprefixroute", kind.noprefixroute ? "true" : NULL);
 	resource->starts_disabled = true;
 	return resource;
@@ -346,11 +347,11 @@ void vrrp_address_compare(struct plan *plan, const json_t *instance, const json_
 static const json_t *find_garp_line(struct plan *plan, const struct vrrp_peer *peer, size_t member,
 				    const char *keyword)
 {
-	const json_t *line = block_setting(peer->members[member], keyword);
+	const json_t *line = block_setting(peer->instances[member], keyword);
 
-	if (line || !peer->members[member])
+	if (line || !peer->instances[member])
 		return line;
-	return block_global_setting(peer->lines, plan_sprintf(plan, "vrrp_%s", keyword));
+	return block_global_setting(peer->file_lines, plan_sprintf(plan, "vrrp_%s", keyword));
 }
 
 /* Returns the setting in the first node's file, and reports where the other nodes' differ. */
@@ -377,7 +378,7 @@ static long long read_garp_setting(const struct vrrp_failover_unit *unit, size_t
 			report_line(plan, other,
 				    "%s is not carried over: all nodes use the setting of node %s",
 				    block_word(other, 0), unit->peers->node);
-		else if (peer->members[member])
+		else if (peer->instances[member])
 			plan_warn(plan, block_position(line),
 				  "this line now also applies to node %s", peer->node);
 	}
@@ -387,10 +388,11 @@ static long long read_garp_setting(const struct vrrp_failover_unit *unit, size_t
 /* Returns whether vrrp_min_garp changes the defaults to a single announcement. */
 static bool uses_min_garp(const struct vrrp_failover_unit *unit)
 {
-	const json_t *line = block_global_setting(unit->peers->lines, "vrrp_min_garp");
+	const json_t *line = block_global_setting(unit->peers->file_lines, "vrrp_min_garp");
 
 	for (size_t i = 0; i < unit->peer_count; i++) {
-		const json_t *other = block_global_setting(unit->peers[i].lines, "vrrp_min_garp");
+		const json_t *other =
+			block_global_setting(unit->peers[i].file_lines, "vrrp_min_garp");
 
 		if (line && !strcmp(block_word(other, 1), block_word(line, 1)))
 			mark_converted(other);

@@ -34,9 +34,9 @@ enum routing_option_kind {
 
 /* Each list ends with NULL words. */
 struct routing_option {
-	const char *words; /* keepalived's spellings, separated by spaces */
+	const char *keepalived_words; /* keepalived's spellings, separated by spaces */
 	enum routing_option_kind kind;
-	const char *name; /* the agent's keyword; NULL: the same */
+	const char *vip_keyword; /* the agent's keyword; NULL: the same */
 };
 
 static const struct routing_option route_options[] = {
@@ -76,10 +76,10 @@ struct routing_parser {
 	struct plan *plan;
 	const json_t *instance, *line;
 	const struct inet_list *addresses; /* of the instance */
-	size_t next;			   /* index of the next word */
-	const char *type, *net, *options;
+	size_t next_word;		   /* index of the next word */
+	const char *route_type, *network, *options;
 	const char *table, *metric, *via; /* NULL if absent */
-	bool is_rule, has_hop;
+	bool is_rule, has_nexthop;
 };
 
 /* keepalived assumes IPv4 unless the line contains an IPv6 address or says otherwise. */
@@ -122,13 +122,13 @@ static void report_unsupported(const struct routing_parser *r, const char *optio
 /* Returns the value of an option, without the family of a gateway or the "lock" of a route's metric. */
 static const char *next_option_value(struct routing_parser *r)
 {
-	const char *value = block_word(r->line, r->next++);
+	const char *value = block_word(r->line, r->next_word++);
 
 	if (!strcmp(value, "lock"))
 		report_unsupported(r, value);
 	else if (!word_is_in(value, "inet inet6"))
 		return value;
-	return block_word(r->line, r->next++);
+	return block_word(r->line, r->next_word++);
 }
 
 static void translate_option(struct routing_parser *r, const struct routing_option *option,
@@ -144,23 +144,23 @@ static void translate_option(struct routing_parser *r, const struct routing_opti
 		value = vrrp_resolve_vmac(r->plan, r->instance, next_option_value(r));
 		break;
 	case OPTION_NETWORK:
-		value = r->net = translate_network(r, next_option_value(r));
+		value = r->network = translate_network(r, next_option_value(r));
 		break;
 	case OPTION_FLAG:
 		break;
 	case OPTION_ROUTE_TYPE:
-		r->type = word;
+		r->route_type = word;
 		return;
 	case OPTION_IGNORED:
 		return;
 	case OPTION_NEXTHOP:
-		if (r->has_hop) {
+		if (r->has_nexthop) {
 			report_line(
 				r->plan, r->line,
 				"only the first nexthop is carried over: ocf:quorate:vip does not support multipath routes");
-			r->next = json_array_size(json_object_get(r->line, "words"));
+			r->next_word = json_array_size(json_object_get(r->line, "words"));
 		}
-		r->has_hop = true;
+		r->has_nexthop = true;
 		return;
 	case OPTION_UNSUPPORTED_VALUE:
 		(void)next_option_value(r);
@@ -169,7 +169,7 @@ static void translate_option(struct routing_parser *r, const struct routing_opti
 		report_unsupported(r, word);
 		return;
 	}
-	word = option->name ? option->name : word;
+	word = option->vip_keyword ? option->vip_keyword : word;
 	if (!strcmp(word, "table"))
 		r->table = value;
 	else if (!strcmp(word, "metric"))
@@ -198,8 +198,8 @@ static bool may_collide_with_host_route(const struct routing_parser *r)
 	const char *metric = r->metric ? r->metric : "0";
 	struct inet net;
 
-	if (inet_parse(r->net, &net) || net.prefix == INET_NO_PREFIX ||
-	    net.prefix == inet_bits(net.family) || !strcmp(r->type, "local") ||
+	if (inet_parse(r->network, &net) || net.prefix == INET_NO_PREFIX ||
+	    net.prefix == inet_bits(net.family) || !strcmp(r->route_type, "local") ||
 	    (r->table && !word_is_in(r->table, "main 254")))
 		return false;
 	/* In IPv6, the default metric is 1024, and that of a connected route is 256. */
@@ -213,7 +213,7 @@ static bool may_collide_with_host_route(const struct routing_parser *r)
 		/* The subnet of a host address is unknown, but it needs no gateway. */
 		if (inet_in_net(address, &net, net.prefix) &&
 		    (address->prefix == net.prefix ||
-		     (address->prefix == inet_bits(net.family) && !r->via && !*r->type)))
+		     (address->prefix == inet_bits(net.family) && !r->via && !*r->route_type)))
 			return true;
 	}
 	return false;
@@ -224,14 +224,14 @@ static const char *format_route(struct routing_parser *r)
 {
 	const char *word;
 
-	if (!r->net)
+	if (!r->network)
 		return report_untranslatable(r, "it has no destination");
 	if (may_collide_with_host_route(r))
 		plan_warn(
 			r->plan, block_position(r->line),
 			"ocf:quorate:vip does not start on a node that already has a route to %s with the same metric, while keepalived adds a second one; give the route a different metric or, if it only selects the source address, replace it with the parameter src=%s",
-			r->net, r->net);
-	word = plan_join_words(r->plan, r->type, r->net);
+			r->network, r->network);
+	word = plan_join_words(r->plan, r->route_type, r->network);
 	return *r->options ? plan_join_words(r->plan, word, r->options) : word;
 }
 
@@ -239,7 +239,7 @@ static const char *format_rule(struct routing_parser *r)
 {
 	const json_t *priority = json_object_get(r->line, "priority");
 
-	if (!r->net)
+	if (!r->network)
 		r->options = plan_sprintf(r->plan, "from %s %s", translate_network(r, "all"),
 					  r->options);
 	return priority ? plan_sprintf(r->plan, "%s priority %d", r->options,
@@ -253,16 +253,16 @@ static const char *routing_translate(struct routing_parser *r)
 	struct inet address;
 	const char *word;
 
-	while (*(word = block_word(r->line, r->next++))) {
+	while (*(word = block_word(r->line, r->next_word++))) {
 		const struct routing_option *option = r->is_rule ? rule_options : route_options;
 
-		while (option->words && !word_is_in(word, option->words))
+		while (option->keepalived_words && !word_is_in(word, option->keepalived_words))
 			option++;
-		if (option->words)
+		if (option->keepalived_words)
 			translate_option(r, option, word);
-		else if (!r->is_rule && !r->net &&
+		else if (!r->is_rule && !r->network &&
 			 !inet_parse(translate_network(r, word), &address))
-			r->net = translate_network(r, word);
+			r->network = translate_network(r, word);
 		else
 			return report_untranslatable(
 				r, plan_sprintf(r->plan, "ocf:quorate:vip does not support '%s'",
@@ -287,7 +287,7 @@ static const char *translate_block(struct plan *plan, const json_t *instance,
 								  .line = line,
 								  .addresses = addresses,
 								  .is_rule = rules,
-								  .type = "",
+								  .route_type = "",
 								  .options = ""});
 		if (item)
 			buf_addf(&list, "%s%s", list.length ? ", " : "", item);

@@ -141,10 +141,10 @@ static const char *vrrp_script_user(struct plan *plan, const json_t *line, size_
 struct track_conversion {
 	struct plan *plan;
 	struct vrrp_peer *peer;
-	const json_t *owner; /* the instance or sync group */
+	const json_t *vrrp_block; /* the instance or sync group */
 	const json_t *line;
 	const json_t *definition; /* the vrrp_script or vrrp_track_process, or NULL */
-	struct plan_resource check;
+	struct plan_resource resource;
 };
 
 static const char *format_duration(struct plan *plan, long long milliseconds)
@@ -182,7 +182,7 @@ static void convert_rise_or_fall(struct track_conversion *track, const char *key
 		report_invalid_value(track->plan, line);
 		return;
 	}
-	plan_set_parameter(track->plan, &track->check, keyword,
+	plan_set_parameter(track->plan, &track->resource, keyword,
 			   plan_sprintf(track->plan, "%lld", count));
 	mark_converted(line);
 }
@@ -192,10 +192,10 @@ static void track_set_command(struct track_conversion *track, const char *comman
 {
 	struct plan *plan = track->plan;
 
-	plan_set_parameter(plan, &track->check, "script", command);
-	plan_set_parameter(plan, &track->check, "timeout", format_duration(plan, timeout));
-	track->check.interval = format_duration(plan, interval);
-	track->check.timeout = format_duration(plan, timeout + TRACK_TIMEOUT_MARGIN_MS);
+	plan_set_parameter(plan, &track->resource, "script", command);
+	plan_set_parameter(plan, &track->resource, "timeout", format_duration(plan, timeout));
+	track->resource.monitor_interval = format_duration(plan, interval);
+	track->resource.monitor_timeout = format_duration(plan, timeout + TRACK_TIMEOUT_MARGIN_MS);
 }
 
 static const char *convert_track_script(struct track_conversion *track)
@@ -216,10 +216,10 @@ static const char *convert_track_script(struct track_conversion *track)
 	track_set_command(track, command, interval, read_duration(track, "timeout", interval));
 	convert_rise_or_fall(track, "rise");
 	convert_rise_or_fall(track, "fall");
-	plan_set_parameter(plan, &track->check, "user",
+	plan_set_parameter(plan, &track->resource, "user",
 			   vrrp_script_user(plan, block_setting(track->definition, "user"), 1,
-					    track->peer->lines));
-	plan_set_parameter(plan, &track->check, "init_fail", init_fail ? "true" : NULL);
+					    track->peer->file_lines));
+	plan_set_parameter(plan, &track->resource, "init_fail", init_fail ? "true" : NULL);
 	mark_converted(init_fail);
 	return block_word(track->line, 0);
 }
@@ -266,7 +266,7 @@ static const char *convert_track_process(struct track_conversion *track)
 }
 
 static const struct track_kind {
-	const char *block, *definition;
+	const char *block_keyword, *definition_keyword;
 
 	/* Fills in the check. Returns a name for the resource, or NULL if there is nothing to run. */
 	const char *(*convert)(struct track_conversion *track);
@@ -302,13 +302,13 @@ static void convert_track_weight(const struct track_conversion *track, struct vr
 
 static bool track_ignores_weights(const struct track_conversion *track)
 {
-	const json_t *group = track->peer->group;
+	const json_t *group = track->peer->sync_group;
 	const json_t *allowed = block_setting(group, "sync_group_tracking_weight") ?:
 					block_setting(group, "global_tracking");
 
 	mark_converted(allowed);
 	return track->peer->priority == VRRP_PRIORITY_OWNER ||
-	       (group && track->owner != group && !allowed);
+	       (group && track->vrrp_block != group && !allowed);
 }
 
 /* The weights of two definitions add up even if their commands are equal, so each needs its own rule. */
@@ -331,14 +331,14 @@ static const char *find_or_add_track_resource(struct track_conversion *track, co
 	struct plan_resource *resource;
 
 	for (size_t i = 0; i < plan->resource_count; i++)
-		if (plan_same_resource(&track->check, &plan->resources[i]) &&
+		if (plan_same_resource(&track->resource, &plan->resources[i]) &&
 		    !used_by_other_weighted_check(track, plan->resources[i].id))
 			return plan->resources[i].id;
-	track->check.id = plan_unique_id(plan, "%s", name);
-	if (node_attribute_is_reserved(track->check.id))
-		track->check.id = plan_unique_id(plan, "check-%s", name);
-	resource = plan_add_resource(plan, track->check.id, TRACK_AGENT);
-	*resource = track->check;
+	track->resource.id = plan_unique_id(plan, "%s", name);
+	if (node_attribute_is_reserved(track->resource.id))
+		track->resource.id = plan_unique_id(plan, "check-%s", name);
+	resource = plan_add_resource(plan, track->resource.id, TRACK_AGENT);
+	*resource = track->resource;
 	plan_set_parameter(plan, resource, "attribute", resource->id);
 	return resource->id;
 }
@@ -358,8 +358,8 @@ static void add_tracker(const struct track_conversion *track, const struct vrrp_
 	struct vrrp_peer *peer = track->peer;
 
 	if (peer->node) {
-		json_add_key(track->plan->needed_checks, tracker->id);
-		json_add_key(track->plan->needed_checks,
+		json_add_key(track->plan->needed_trackers, tracker->id);
+		json_add_key(track->plan->needed_trackers,
 			     plan_join_words(track->plan, tracker->id, peer->node));
 	}
 	if (!has_tracker(peer, tracker))
@@ -374,27 +374,28 @@ static void convert_track_line(struct track_conversion *track, const struct trac
 
 	if (peer->tracker_count == VRRP_TRACKERS_MAX)
 		return;
-	track->definition = kind->definition ? block_find(peer->lines, kind->definition, name) :
-					       NULL;
+	track->definition = kind->definition_keyword ?
+				    block_find(peer->file_lines, kind->definition_keyword, name) :
+				    NULL;
 	convert_track_weight(track, &tracker);
 	if (tracker.weight && track_ignores_weights(track)) {
 		report_line(
 			track->plan, track->line,
 			"the weight of %s is not carried over: keepalived ignores it with priority 255, and in a sync group without sync_group_tracking_weight",
 			name);
-		if (kind->definition || peer->priority == VRRP_PRIORITY_OWNER)
+		if (kind->definition_keyword || peer->priority == VRRP_PRIORITY_OWNER)
 			return;
 		tracker.weight = 0;
 	}
 	mark_converted(track->line);
-	if (!kind->definition && !tracker.weight &&
-	    !strcmp(name, block_value(track->owner, "interface")))
+	if (!kind->definition_keyword && !tracker.weight &&
+	    !strcmp(name, block_value(track->vrrp_block, "interface")))
 		return; /* keepalived ignores the line; see track_implied_interfaces() */
 	id = kind->convert(track);
 	if (!id) {
 		report_line(track->plan, track->line,
 			    "%s is not carried over: there is no usable %s of that name", name,
-			    kind->definition);
+			    kind->definition_keyword);
 		return;
 	}
 	mark_converted(track->definition);
@@ -410,13 +411,13 @@ static void convert_track_line(struct track_conversion *track, const struct trac
 static void convert_track_blocks(struct plan *plan, struct vrrp_peer *peer, const json_t *owner)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(track_kinds); i++) {
-		AUTO_JSON json_t *lines = collect_block_lines(owner, track_kinds[i].block);
+		AUTO_JSON json_t *lines = collect_block_lines(owner, track_kinds[i].block_keyword);
 
 		JSON_EACH(line, lines)
 			convert_track_line(
 				&(struct track_conversion){plan, peer, owner, line,
-							   .check = {.agent = TRACK_AGENT,
-								     .variant = PLAN_CLONE}},
+							   .resource = {.agent = TRACK_AGENT,
+									.clone_kind = PLAN_CLONE}},
 				&track_kinds[i]);
 	}
 }
@@ -430,7 +431,7 @@ static void track_link_of_line(const struct track_conversion *instance, const js
 
 	if (!name || block_has_flag(line, "no_track"))
 		return;
-	name = vrrp_resolve_vmac(track.plan, track.owner, name);
+	name = vrrp_resolve_vmac(track.plan, track.vrrp_block, name);
 	if (!strcmp(name, "lo") || !json_add_key(covered, name))
 		return;
 	if (track.peer->tracker_count == VRRP_TRACKERS_MAX)
@@ -452,13 +453,14 @@ static void track_implied_interfaces(const struct vrrp_failover_unit *unit, stru
 	AUTO_JSON json_t *covered = json_object();
 	struct plan *plan = unit->plan;
 
-	for (size_t i = 0; i < unit->member_count; i++)
-		vrrp_collect_interfaces(plan, peer->members[i], covered);
-	for (size_t i = 0; i < unit->member_count; i++) {
-		const json_t *owner = peer->members[i], *own = block_setting(owner, "interface");
+	for (size_t i = 0; i < unit->instance_count; i++)
+		vrrp_collect_interfaces(plan, peer->instances[i], covered);
+	for (size_t i = 0; i < unit->instance_count; i++) {
+		const json_t *owner = peer->instances[i], *own = block_setting(owner, "interface");
 		const json_t *untracked = block_setting(owner, "dont_track_primary");
-		const struct track_conversion track = {
-			plan, peer, owner, .check = {.agent = TRACK_AGENT, .variant = PLAN_CLONE}};
+		const struct track_conversion track = {plan, peer, owner,
+						       .resource = {.agent = TRACK_AGENT,
+								    .clone_kind = PLAN_CLONE}};
 		AUTO_JSON json_t *routes = collect_block_lines(owner, "virtual_routes");
 		AUTO_JSON json_t *rules = collect_block_lines(owner, "virtual_rules");
 
@@ -495,8 +497,8 @@ static void add_tracker_constraints(const struct vrrp_failover_unit *unit, struc
 						 .rsc = unit->rsc,
 						 .target = tracker->id,
 						 .score = abs(tracker->weight),
-						 .reverse = tracker->reverse,
-						 .node = everywhere ? NULL : peer->node});
+						 .expects_failure = tracker->reverse,
+						 .only_node = everywhere ? NULL : peer->node});
 	plan_constrain(unit->plan, unit->rsc, ORDER_AFTER_CLONE, tracker->id, 0);
 }
 
@@ -505,9 +507,9 @@ void vrrp_track_convert(struct vrrp_failover_unit *unit)
 	struct vrrp_peer *const end = unit->peers + unit->peer_count;
 
 	for (struct vrrp_peer *peer = unit->peers; peer < end; peer++) {
-		for (size_t i = 0; i < unit->member_count; i++)
-			convert_track_blocks(unit->plan, peer, peer->members[i]);
-		convert_track_blocks(unit->plan, peer, peer->group);
+		for (size_t i = 0; i < unit->instance_count; i++)
+			convert_track_blocks(unit->plan, peer, peer->instances[i]);
+		convert_track_blocks(unit->plan, peer, peer->sync_group);
 		track_implied_interfaces(unit, peer);
 	}
 	for (struct vrrp_peer *peer = unit->peers; peer < end; peer++)
@@ -520,13 +522,13 @@ void vrrp_ban_unused_trackers(struct plan *plan)
 	for (size_t i = 0; i < plan->resource_count; i++) {
 		const char *id = plan->resources[i].id;
 
-		if (!json_object_get(plan->needed_checks, id))
+		if (!json_object_get(plan->needed_trackers, id))
 			continue;
-		JSON_EACH(file, plan->files) {
+		JSON_EACH(file, plan->keepalived_files) {
 			const char *node = json_get_string(file, "node");
 
-			if (node &&
-			    !json_object_get(plan->needed_checks, plan_join_words(plan, id, node)))
+			if (node && !json_object_get(plan->needed_trackers,
+						     plan_join_words(plan, id, node)))
 				plan_constrain(plan, plan_sprintf(plan, "%s-clone", id),
 					       LOCATION_AVOIDS, node, 0);
 		}
@@ -547,8 +549,8 @@ static const char *const notify_keywords[] = {"notify", "notify_master", "notify
 static const json_t *find_notify_block(const struct vrrp_failover_unit *unit, size_t peer,
 				       size_t index)
 {
-	return index < unit->member_count ? unit->peers[peer].members[index] :
-					    unit->peers[peer].group;
+	return index < unit->instance_count ? unit->peers[peer].instances[index] :
+					      unit->peers[peer].sync_group;
 }
 
 /*
@@ -584,8 +586,8 @@ static struct plan_resource build_notify_resource(struct plan *plan, const struc
 						  const json_t *owner)
 {
 	struct plan_resource resource = {.agent = NOTIFY_AGENT,
-					 .variant = PLAN_PROMOTABLE,
-					 .options = "interleave=true",
+					 .clone_kind = PLAN_PROMOTABLE,
+					 .clone_meta = "interleave=true",
 					 .starts_disabled = true};
 
 	for (size_t i = 0; i < ARRAY_SIZE(notify_keywords); i++) {
@@ -597,17 +599,17 @@ static struct plan_resource build_notify_resource(struct plan *plan, const struc
 		plan_set_parameter(plan, &resource, notify_keywords[i], command);
 		plan_set_parameter(plan, &resource,
 				   plan_sprintf(plan, "%s_user", notify_keywords[i]),
-				   vrrp_script_user(plan, line, 2, peer->lines));
+				   vrrp_script_user(plan, line, 2, peer->file_lines));
 		if (*block_argument(line, 2))
 			report_line(
 				plan, line,
 				"%s runs as user '%s', as with keepalived; to pass arguments, quote the whole command",
 				notify_keywords[i], block_argument(line, 2));
 	}
-	if (!resource.count)
+	if (!resource.param_count)
 		return resource;
 	plan_set_parameter(plan, &resource, "name", block_word(owner, 1));
-	plan_set_parameter(plan, &resource, "type", owner == peer->group ? "GROUP" : NULL);
+	plan_set_parameter(plan, &resource, "type", owner == peer->sync_group ? "GROUP" : NULL);
 	plan_set_parameter(plan, &resource, "track",
 			   format_tracker_list(plan, peer, notify_needs_priority(owner)));
 	return resource;
@@ -629,9 +631,10 @@ static void notify_add(const struct vrrp_failover_unit *unit, size_t index,
 	for (size_t i = first; i < unit->peer_count; i++) {
 		const char *node = unit->peers[i].node;
 
-		if (wanted[i].count != resource.count || !plan_same_resource(&wanted[i], &resource))
+		if (wanted[i].param_count != resource.param_count ||
+		    !plan_same_resource(&wanted[i], &resource))
 			continue;
-		wanted[i].count = 0;
+		wanted[i].param_count = 0;
 		count++;
 		nodes = plan_join_words(plan, nodes, node ?: "");
 		priorities = plan_join_words(
@@ -639,7 +642,7 @@ static void notify_add(const struct vrrp_failover_unit *unit, size_t index,
 			plan_sprintf(plan, "%s%s%d", node ?: "", node ? "=" : "",
 				     block_vrrp_priority(find_notify_block(unit, i, index))));
 	}
-	JSON_EACH(file, plan->files)
+	JSON_EACH(file, plan->keepalived_files)
 		named += json_object_get(file, "node") != NULL;
 	plan_set_parameter(plan, &resource, "priority",
 			   notify_needs_priority(owner) ? priorities : NULL);
@@ -654,14 +657,14 @@ static void notify_add(const struct vrrp_failover_unit *unit, size_t index,
 
 void vrrp_notify_convert(const struct vrrp_failover_unit *unit)
 {
-	for (size_t index = 0; index <= unit->member_count; index++) {
+	for (size_t index = 0; index <= unit->instance_count; index++) {
 		struct plan_resource wanted[VRRP_PEERS_MAX];
 
 		for (size_t i = 0; i < unit->peer_count; i++)
 			wanted[i] = build_notify_resource(unit->plan, &unit->peers[i],
 							  find_notify_block(unit, i, index));
 		for (size_t i = 0; i < unit->peer_count; i++)
-			if (wanted[i].count)
+			if (wanted[i].param_count)
 				notify_add(unit, index, wanted, i);
 	}
 }

@@ -16,7 +16,8 @@
 struct nagios_report {
 	const struct status_input *input;
 	struct buf problems[NAGIOS_STATE_COUNT];
-	size_t online, resources, serving, down, disabled, failures;
+	size_t online_nodes, resource_count, serving_count, down_count, disabled_count,
+		failure_count;
 };
 
 static void nagios_add_problem(struct nagios_report *n, enum nagios_state state, const char *name,
@@ -91,13 +92,13 @@ static enum nagios_state nagios_state_of_resource(struct nagios_report *n, const
 						  const json_t *item)
 {
 	const struct state_resource *resource = state_resource(n->input->state, id);
-	const json_t *status = json_object_get(n->input->daemons, id);
+	const json_t *status = json_object_get(n->input->daemon_statuses, id);
 	const json_t *promoted = json_object_get(item, "promoted");
 	enum nagios_state state = NAGIOS_OK;
 
-	n->resources++;
+	n->resource_count++;
 	if (json_get_bool(item, "disabled")) {
-		n->disabled++;
+		n->disabled_count++;
 		return NAGIOS_OK;
 	}
 	if (!state_is_serving(resource) || (json_is_array(promoted) && !resource->promoted))
@@ -111,26 +112,26 @@ static enum nagios_state nagios_state_of_resource(struct nagios_report *n, const
 	if (state == NAGIOS_OK && (nagios_has_outdated_copy(json_object_get(item, "replicas")) ||
 				   nagios_has_outdated_copy(json_object_get(item, "copies"))))
 		state = NAGIOS_WARNING;
-	n->serving += state <= NAGIOS_WARNING;
-	n->down += state == NAGIOS_CRITICAL;
+	n->serving_count += state <= NAGIOS_WARNING;
+	n->down_count += state == NAGIOS_CRITICAL;
 	return state;
 }
 
 static void nagios_add_summary_row(const struct screen_item *row, void *data)
 {
-	const bool healthy = json_get_bool(row->item, "healthy");
+	const bool healthy = json_get_bool(row->json, "healthy");
 	enum nagios_state state = NAGIOS_OK;
 	struct nagios_report *n = data;
 
-	if (!strcmp(row->list, "nodes")) {
-		n->online += json_member_equals(row->item, "state", "online");
+	if (!strcmp(row->list_path, "nodes")) {
+		n->online_nodes += json_member_equals(row->json, "state", "online");
 		/* A guest node is offline, and healthy, while its resource is disabled. */
-		if (!word_is_in(json_get_text(row->item, "state"), "online offline"))
+		if (!word_is_in(json_get_text(row->json, "state"), "online offline"))
 			state = NAGIOS_WARNING;
-	} else if (!strcmp(row->list, "failures")) {
-		n->failures += !healthy;
-	} else if (!word_is_in(row->list, "notices fencing.devices")) {
-		state = nagios_state_of_resource(n, row->name, row->item);
+	} else if (!strcmp(row->list_path, "failures")) {
+		n->failure_count += !healthy;
+	} else if (!word_is_in(row->list_path, "notices fencing.devices")) {
+		state = nagios_state_of_resource(n, row->name, row->json);
 	}
 	nagios_add_problem(n, state == NAGIOS_OK && !healthy ? NAGIOS_WARNING : state, row->name,
 			   row->text);
@@ -186,28 +187,28 @@ enum nagios_state nagios_print(const struct status_input *input, const json_t *s
 	enum nagios_state state;
 
 	/* In both cases, nothing updates what Pacemaker reports. */
-	if (input->state->stale)
-		return nagios_print_error(input->state->stale, line);
+	if (input->state->stale_reason)
+		return nagios_print_error(input->state->stale_reason, line);
 	if (!input->state->dc)
 		return nagios_print_error("no DC has been elected", line);
-	if (!input->state->quorum)
+	if (!input->state->has_quorum)
 		nagios_add_problem(&n, NAGIOS_CRITICAL, "cluster", "no quorum");
 	screen_each_item(summary, nagios_add_summary_row, &n);
-	if (!n.resources)
+	if (!n.resource_count)
 		nagios_add_problem(&n, NAGIOS_WARNING, "cluster", "no service is configured");
 	state = nagios_join_problems(&n, &text);
 	if (state == NAGIOS_OK && !json_get_bool(summary, "healthy"))
 		return nagios_print_error("the status is incomplete; run quorate status", line);
 	if (state == NAGIOS_OK)
 		buf_addf(&text, "nodes online: %zu, resources serving: %zu, disabled: %zu%s",
-			 n.online, n.serving, n.disabled,
+			 n.online_nodes, n.serving_count, n.disabled_count,
 			 state_has_fencing(input->state) ? "" : ", fencing is off");
 	buf_addf(line, "QUORATE %s - ", names[state]);
 	nagios_append_sanitized(text.data, line);
 	buf_addf(
 		line,
 		" | readable=1;;;0;1 nodes_online=%zu;;;0;%zu resources_serving=%zu;;;0 resources_down=%zu;;;0 resources_disabled=%zu;;;0 failures=%zu;;;0\n",
-		n.online, json_array_size(json_object_get(summary, "nodes")), n.serving, n.down,
-		n.disabled, n.failures);
+		n.online_nodes, json_array_size(json_object_get(summary, "nodes")), n.serving_count,
+		n.down_count, n.disabled_count, n.failure_count);
 	return state;
 }

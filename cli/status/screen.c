@@ -13,9 +13,9 @@
 #define TEXT_COLUMN 28 /* column of its text */
 
 struct screen {
-	struct buf *text;
+	struct buf *output;
 	bool colours;
-	const char *subject; /* of the lines that follow; printed once */
+	const char *heading; /* of the lines that follow; printed once */
 };
 
 /* Prints one row, wrapping its text at spaces. */
@@ -23,29 +23,29 @@ static void print_row(struct screen *screen, const char *name, const char *text,
 {
 	size_t at = TEXT_COLUMN;
 
-	buf_addf(screen->text, "%-*s ", NAME_COLUMN - 1, screen->subject);
-	screen->subject = "";
-	buf_adds(screen->text, unhealthy && screen->colours ? "\033[31m" : "");
+	buf_addf(screen->output, "%-*s ", NAME_COLUMN - 1, screen->heading);
+	screen->heading = "";
+	buf_adds(screen->output, unhealthy && screen->colours ? "\033[31m" : "");
 	if (*text)
-		buf_addf(screen->text, "%-*s ", TEXT_COLUMN - NAME_COLUMN - 1, name);
+		buf_addf(screen->output, "%-*s ", TEXT_COLUMN - NAME_COLUMN - 1, name);
 	else
-		buf_adds(screen->text, name);
+		buf_adds(screen->output, name);
 	if (NAME_COLUMN + strlen(name) >= TEXT_COLUMN)
 		at = NAME_COLUMN + strlen(name) + 1;
 	while (*text) {
 		const size_t length = strcspn(text, " ");
 
 		if (at > TEXT_COLUMN && at + length > SCREEN_COLUMNS) {
-			buf_addf(screen->text, "\n%*s", TEXT_COLUMN, "");
+			buf_addf(screen->output, "\n%*s", TEXT_COLUMN, "");
 			at = TEXT_COLUMN;
 		}
-		buf_add(screen->text, text, length);
+		buf_add(screen->output, text, length);
 		text += length + strspn(text + length, " ");
 		at += length + 1;
 		if (*text && at + strcspn(text, " ") <= SCREEN_COLUMNS)
-			buf_adds(screen->text, " ");
+			buf_adds(screen->output, " ");
 	}
-	buf_adds(screen->text, unhealthy && screen->colours ? "\033[m\n" : "\n");
+	buf_adds(screen->output, unhealthy && screen->colours ? "\033[m\n" : "\n");
 }
 
 /* Returns whether an array contains the node's name, or an object about that node. */
@@ -171,7 +171,7 @@ static void print_failure(const json_t *item, struct buf *text)
 }
 
 static const struct screen_list {
-	const char *subject, *list, *key;
+	const char *heading, *json_path, *name_key;
 	void (*print)(const json_t *item, struct buf *text);
 	const char *text_key; /* without a function, the member to print */
 } screen_lists[] = {
@@ -189,7 +189,7 @@ static const struct screen_list {
 static void screen_visit_list(const json_t *summary, const struct screen_list *kind,
 			      screen_visitor *visit, void *data)
 {
-	const json_t *list = json_at(summary, kind->list);
+	const json_t *list = json_at(summary, kind->json_path);
 
 	JSON_EACH(item, list) {
 		const json_t *conditions = json_object_get(item, "conditions");
@@ -199,13 +199,13 @@ static void screen_visit_list(const json_t *summary, const struct screen_list *k
 			kind->print(item, &text);
 		else
 			buf_adds(&text, json_get_text(item, kind->text_key));
-		if (!strcmp(kind->list, "nodes") &&
+		if (!strcmp(kind->json_path, "nodes") &&
 		    json_member_equals(item, "name", json_get_text(summary, "dc")))
 			buf_adds(&text, ", DC");
 		json_join(conditions, " (", "; ", &text);
 		buf_adds(&text, json_array_size(conditions) ? ")" : "");
-		visit(&(struct screen_item){kind->list, item, json_get_text(item, kind->key),
-					    text.data},
+		visit(&(struct screen_item){kind->json_path, item,
+					    json_get_text(item, kind->name_key), text.data},
 		      data);
 	}
 }
@@ -218,7 +218,7 @@ void screen_each_item(const json_t *summary, screen_visitor *visit, void *data)
 
 static void screen_print_item(const struct screen_item *row, void *screen)
 {
-	print_row(screen, row->name, row->text, !json_get_bool(row->item, "healthy"));
+	print_row(screen, row->name, row->text, !json_get_bool(row->json, "healthy"));
 }
 
 void screen_print(const json_t *summary, bool colours, struct buf *text)
@@ -227,16 +227,16 @@ void screen_print(const json_t *summary, bool colours, struct buf *text)
 	struct screen screen = {text, colours, "Quorum"};
 
 	print_row(&screen, quorum ? "yes" : "no", json_get_text(summary, "time"), !quorum);
-	screen.subject = screen_lists[0].subject;
+	screen.heading = screen_lists[0].heading;
 	screen_visit_list(summary, &screen_lists[0], screen_print_item, &screen);
-	screen.subject = "Fencing";
+	screen.heading = "Fencing";
 	if (!json_is_true(json_at(summary, "fencing.enabled")))
 		print_row(&screen, "off", "", true);
 	else if (!json_array_size(json_at(summary, "fencing.devices")))
 		print_row(&screen, "on", "without a device", true);
 	for (size_t i = 1; i < ARRAY_SIZE(screen_lists); i++) {
-		if (screen_lists[i].subject)
-			screen.subject = screen_lists[i].subject;
+		if (screen_lists[i].heading)
+			screen.heading = screen_lists[i].heading;
 		screen_visit_list(summary, &screen_lists[i], screen_print_item, &screen);
 	}
 }

@@ -11,8 +11,8 @@ struct buf;
 
 /* One row, not yet wrapped. It is valid only during the callback. */
 struct screen_item {
-	const char *list; /* the path of its list in the summary */
-	const json_t *item;
+	const char *list_path; /* the path of its list in the summary */
+	const json_t *json;
 	const char *name, *text;
 };
 

@@ -43,19 +43,19 @@ static int status_fail_nagios(const char *reason)
 
 static int status_fail(const struct command_line *line, const char *reason)
 {
-	if (command_flag(line, "nagios"))
+	if (command_has_option(line, "nagios"))
 		return status_fail_nagios(reason);
 	return fail_unreadable("quorate status", reason);
 }
 
 static int status_print(const struct command_line *line, const struct status_input *input)
 {
-	const bool json = command_flag(line, "json");
+	const bool json = command_has_option(line, "json");
 	const bool colours = isatty(STDOUT_FILENO) && !getenv("NO_COLOR");
 	AUTO_BUF struct buf text = BUF_INIT;
 	AUTO_JSON json_t *summary = summary_make(input);
 
-	if (command_flag(line, "nagios"))
+	if (command_has_option(line, "nagios"))
 		return status_write_nagios(nagios_print(input, summary, &text), &text);
 	if (json)
 		json_print_and_free(json_incref(summary), JSON_INDENT(2), &text);
@@ -63,8 +63,8 @@ static int status_print(const struct command_line *line, const struct status_inp
 		screen_print(summary, colours, &text);
 	if (buf_error(&text))
 		return status_fail(line, strerror(ENOMEM));
-	(void)fprintf(stdout, "%s%s", command_flag(line, "watch") && !json ? "\033[H\033[J" : "",
-		      text.data);
+	(void)fprintf(stdout, "%s%s",
+		      command_has_option(line, "watch") && !json ? "\033[H\033[J" : "", text.data);
 	if (fflush(stdout) || ferror(stdout))
 		return status_fail(line, "cannot write to standard output");
 	return json_get_bool(summary, "healthy") ? OUTCOME_OK : OUTCOME_PROBLEM;
@@ -88,10 +88,10 @@ static int status_query_and_print(const struct command_line *line)
 	}
 	state_check_stale(&state, &deadline);
 	fencing = fencing_read_failures(&state, &deadline);
-	for (size_t i = 0; i < state.count; i++)
+	for (size_t i = 0; i < state.resource_count; i++)
 		daemon_reports_add(&daemons, &state.resources[i], &deadline);
-	return status_print(line,
-			    &(const struct status_input){&state, &cib, daemons.by_id, fencing});
+	return status_print(line, &(const struct status_input){&state, &cib, daemons.by_instance_id,
+							       fencing});
 }
 
 static void on_nagios_timeout(int number)
@@ -112,10 +112,10 @@ static void status_on_exit(void)
 
 static int status_run(const struct command_line *line)
 {
-	if (!command_flag(line, "nagios"))
+	if (!command_has_option(line, "nagios"))
 		return command_watch(line, WATCH_INTERVAL_MS, OUTCOME_USAGE,
 				     status_query_and_print);
-	if (command_flag(line, "json") || command_flag(line, "watch"))
+	if (command_has_option(line, "json") || command_has_option(line, "watch"))
 		return status_fail_nagios("--nagios cannot be combined with --json or --watch");
 	(void)atexit(status_on_exit);
 	(void)signal(SIGALRM, on_nagios_timeout);
@@ -130,7 +130,7 @@ int status_usage_error(const struct command_line *line, char **argv, const char 
 		const size_t length = strcspn(*argv, "=");
 
 		/* "--n" also abbreviates an option of another command. */
-		if (command_flag(line, "nagios") ||
+		if (command_has_option(line, "nagios") ||
 		    (length > strlen("--n") && !strncmp(*argv, "--nagios", length)))
 			return status_fail_nagios(reason);
 	}
@@ -144,6 +144,6 @@ const struct command status_command = {
 		   "2 a service is down, 3 unknown.",
 	.options = COMMAND_OPTIONS(COMMAND_JSON_OPTION, COMMAND_WATCH_OPTION,
 				   {.name = "nagios",
-				    .text = "print one line, as a plugin for Icinga or Nagios"}),
+				    .help = "print one line, as a plugin for Icinga or Nagios"}),
 	.run = status_run,
 };

@@ -42,7 +42,7 @@ struct resource_entry {
 	const struct state_resource *resource;
 	const struct cib_resource *primitive; /* NULL for an orphan or a bundle's own resource */
 	const char *id, *agent;
-	const json_t *daemon; /* see status_input */
+	const json_t *daemon_status; /* see status_input */
 	json_t *conditions;
 	bool healthy;
 };
@@ -151,7 +151,7 @@ static json_t *summarize_balancer(struct resource_entry *entry)
 {
 	json_t *list = json_array();
 
-	JSON_EACH(service, json_object_get(entry->daemon, "services"))
+	JSON_EACH(service, json_object_get(entry->daemon_status, "services"))
 		json_append(list, summarize_service(service));
 	return json_pack("{s:s, s:o, s:o, s:o}", "resource", entry->id, "node", entry_node(entry),
 			 "standbys", entry_nodes(entry, role_is_unpromoted), "services", list);
@@ -164,10 +164,10 @@ static json_t *summarize_balancer(struct resource_entry *entry)
 static json_t *summarize_rsync_target(const struct resource_entry *entry, const char *node)
 {
 	const json_t *report =
-		find_node_status(entry->daemon, state_node(entry->input->state, node));
+		find_node_status(entry->daemon_status, state_node(entry->input->state, node));
 	const json_t *current = json_get_bool(report, "stale") ? NULL : report;
 
-	if (!entry->daemon)
+	if (!entry->daemon_status)
 		return json_pack("{s:s, s:o, s:o, s:n}", "node", node, "lag",
 				 entry_attribute_number(entry, node, "-lag"), "pending",
 				 entry_attribute_number(entry, node, "-pending"), "in_sync");
@@ -175,7 +175,7 @@ static json_t *summarize_rsync_target(const struct resource_entry *entry, const 
 			 json_object_get(current, "lag"), "pending",
 			 json_object_get(current, "pending"), "in_sync",
 			 current ? json_boolean(!daemon_status_replica_problem(
-					   DAEMON_RSYNC, entry->daemon, current)) :
+					   DAEMON_RSYNC, entry->daemon_status, current)) :
 				   json_null());
 }
 
@@ -184,7 +184,7 @@ static json_t *entry_unreplicated_paths(const struct resource_entry *entry)
 {
 	AUTO_JSON json_t *omissions = json_array();
 
-	JSON_EACH(report, json_object_get(entry->daemon, "nodes")) {
+	JSON_EACH(report, json_object_get(entry->daemon_status, "nodes")) {
 		const char *paths = skip_prefix(json_get_text(report, "error"), "not replicated: ");
 
 		if (paths)
@@ -210,13 +210,13 @@ static json_t *summarize_directory(struct resource_entry *entry)
 /* The local daemon receives the reports of all nodes, so its status includes each replica's lag. */
 static json_t *summarize_database(struct resource_entry *entry)
 {
-	const char *copy = json_get_text(entry->daemon, "copy");
+	const char *copy = json_get_text(entry->daemon_status, "copy");
 	AUTO_JSON json_t *nodes = entry_nodes(entry, role_is_unpromoted);
 	json_t *replicas = json_array();
 
 	JSON_EACH(name, nodes) {
 		const char *node = json_string_value(name);
-		const json_t *report = daemon_status_node(entry->daemon, node);
+		const json_t *report = daemon_status_node(entry->daemon_status, node);
 
 		if (json_get_bool(report, "stale"))
 			report = NULL;
@@ -289,16 +289,17 @@ static void add_instance_conditions(struct resource_entry *entry,
 		entry_add_condition(entry, false, "active on more than one node");
 	if (xml_get(element, "locked_to"))
 		entry_add_condition(entry, false, "locked to %s", xml_get(element, "locked_to"));
-	if (instance->pending || (strstr(instance->role, "ing") && instance->node))
+	if (instance->pending_op || (strstr(instance->role, "ing") && instance->node))
 		entry_add_condition(entry, true, "%s on %s",
-				    instance->pending ? instance->pending : instance->role, node);
+				    instance->pending_op ? instance->pending_op : instance->role,
+				    node);
 }
 
 /* Adds the conditions of all instances. Returns whether the entry is disabled. */
 static bool add_resource_conditions(struct resource_entry *entry)
 {
 	AUTO_JSON json_t *problems =
-		daemon_health_problems(entry->resource, entry->id, entry->daemon);
+		daemon_health_problems(entry->resource, entry->id, entry->daemon_status);
 	const char *role = NULL;
 	size_t count = 0, stopped = 0;
 	bool running = false, disabled;
@@ -341,7 +342,7 @@ static void summary_add_entry(struct summary *summary, const struct state_instan
 		.primitive = cib_find_primitive(input->cib, resource->id),
 		.id = first->id,
 		.agent = first->agent,
-		.daemon = json_object_get(input->daemons, first->id),
+		.daemon_status = json_object_get(input->daemon_statuses, first->id),
 		.conditions = json_array(),
 		.healthy = true,
 	};
@@ -380,8 +381,8 @@ static void add_cluster_notices(const struct cluster_state *state, struct summar
 {
 	const xmlNode *dc = xml_first(state_section(state, "summary"), "current_dc");
 
-	if (state->stale)
-		add_notice(summary, "cluster", false, "%s", state->stale);
+	if (state->stale_reason)
+		add_notice(summary, "cluster", false, "%s", state->stale_reason);
 	if (!state->dc)
 		add_notice(summary, "cluster", false, "no DC has been elected");
 	if (xml_is_true(dc, "mixed_version"))
@@ -409,7 +410,7 @@ static void add_fencing_notices(const struct status_input *input, struct summary
 	if (xml_get(history, "status"))
 		add_notice(summary, "fencing", false, "cannot read the fencing history: %s",
 			   xml_get(history, "status"));
-	JSON_EACH(failure, input->fencing) {
+	JSON_EACH(failure, input->fencing_failures) {
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		add_notice(summary, json_get_text(failure, "node"),
@@ -532,13 +533,13 @@ json_t *summary_make(const struct status_input *input)
 	json_t *directories = json_array();
 	json_t *fencing = json_pack("{s:b, s:[], s:o}", "enabled", state_has_fencing(state),
 				    "devices", "failures",
-				    json_incref(input->fencing) ?: json_array());
+				    json_incref(input->fencing_failures) ?: json_array());
 	json_t *json = json_pack(
 		"{s:b, s:s?, s:s, s:[], s:[], s:[], s:O, s:[], s:[], s:o, s:o, s:[], s:[]}",
-		"quorum", state->quorum, "dc", state->dc, "time", xml_attr(update, "time"), "nodes",
-		"addresses", "balancers", "trees", directories, "databases", "others",
+		"quorum", state->has_quorum, "dc", state->dc, "time", xml_attr(update, "time"),
+		"nodes", "addresses", "balancers", "trees", directories, "databases", "others",
 		"directories", directories, "fencing", fencing, "failures", "notices");
-	struct summary summary = {input, json, state->quorum};
+	struct summary summary = {input, json, state->has_quorum};
 
 	summary_add_nodes(state, &summary);
 	for (size_t i = 0; i < state->instance_count; i++) {

@@ -30,8 +30,8 @@
 struct status_input {
 	const struct cluster_state *state;
 	const struct cib *cib;
-	const json_t *daemons; /* by_id of struct daemon_reports */
-	json_t *fencing;       /* the result of fencing_read_failures(), or NULL */
+	const json_t *daemon_statuses; /* by_id of struct daemon_reports */
+	json_t *fencing_failures;      /* the result of fencing_read_failures(), or NULL */
 };
 
 /* Returns a new reference. */

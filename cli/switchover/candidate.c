@@ -36,7 +36,7 @@ enum candidate_result {
 static int await_rsync_target(const struct move *move, const char *id, const char *node,
 			      const json_t *status, struct fault *fault)
 {
-	const struct deadline deadline = deadline_in(move->max_lag + PROGRESS_REPORT_TIMEOUT_MS);
+	const struct deadline deadline = deadline_in(move->max_lag_ms + PROGRESS_REPORT_TIMEOUT_MS);
 	const double wanted =
 		json_get_number(daemon_status_primary(DAEMON_RSYNC, status), "sequence");
 	double reached = json_get_number(daemon_status_node(status, node), "sequence");
@@ -80,7 +80,7 @@ static int candidate_check_replica(const struct move *move, enum daemon_agent ag
 	if (problem)
 		return candidate_reject(fault, "%s is not in sync on %s: %s", id, node, problem);
 	lag = json_get_number(replica, "lag");
-	if (lag * 1000 > (double)move->max_lag)
+	if (lag * 1000 > (double)move->max_lag_ms)
 		return candidate_reject(
 			fault, "%s has a replication lag of %.0f s on %s; wait, or raise --max-lag",
 			id, lag, node);
@@ -96,7 +96,7 @@ static int candidate_check_replica(const struct move *move, enum daemon_agent ag
 static int candidate_check_promotion(const struct move *move, const char *id, const char *node,
 				     struct fault *fault)
 {
-	const struct cluster_state *state = &move->start->state;
+	const struct cluster_state *state = &move->snapshot->state;
 	const char *from = placement_node(state, id), *score = placement_score(state, id, node);
 	const struct state_instance *standby = NULL;
 	enum daemon_agent agent;
@@ -126,7 +126,7 @@ static int candidate_check_promotion(const struct move *move, const char *id, co
 static int check_dependent_promotions(const struct move *move,
 				      const struct cluster_state *predicted, struct fault *fault)
 {
-	const struct cib *cib = &move->start->cib;
+	const struct cib *cib = &move->snapshot->cib;
 	const char *stopped = move_find_stopped(move, predicted);
 	int r = 0;
 
@@ -134,12 +134,12 @@ static int check_dependent_promotions(const struct move *move,
 		return candidate_reject(
 			fault, "%s would be left stopped or unpromoted; check its constraints",
 			stopped);
-	for (size_t i = 0; !r && i < cib->count; i++) {
+	for (size_t i = 0; !r && i < cib->resource_count; i++) {
 		const char *id = cib->resources[i].id, *to = placement_node(predicted, id);
 
 		if (cib->resources[i].promotable && !move_includes(move, &cib->resources[i]) &&
-		    to && placement_node(&move->start->state, id) &&
-		    !placement_is_on(&move->start->state, id, to))
+		    to && placement_node(&move->snapshot->state, id) &&
+		    !placement_is_on(&move->snapshot->state, id, to))
 			r = candidate_check_promotion(move, id, to, fault);
 	}
 	return r;
@@ -152,7 +152,7 @@ static int candidate_simulate(const struct move *move, const struct constraint *
 	const struct placement_change add = {constraint->xml.data, {CONSTRAINT_ID, without}};
 	const struct placement_change remove = {NULL, {CONSTRAINT_ID, NULL}};
 	AUTO_PLACEMENT struct placement moved = PLACEMENT_INIT;
-	int r = placement_simulate(move->start, &add, fault, &moved);
+	int r = placement_simulate(move->snapshot, &add, fault, &moved);
 
 	if (r)
 		return r;
@@ -170,7 +170,7 @@ static bool constraint_refers_to(const struct move *move, const xmlNode *constra
 {
 	const char *id = xml_get(constraint, key);
 
-	return id && !strcmp(cib_top_resource_id(&move->start->cib, id), move->resource);
+	return id && !strcmp(cib_top_resource_id(&move->snapshot->cib, id), move->resource);
 }
 
 /*
@@ -182,7 +182,7 @@ static const char *find_blocking_constraint(const struct move *move,
 {
 	size_t tested = 0;
 
-	XML_EACH(suspect, cib_section(&move->start->cib, "constraints"), NULL) {
+	XML_EACH(suspect, cib_section(&move->snapshot->cib, "constraints"), NULL) {
 		AUTO_PLACEMENT struct placement end = PLACEMENT_INIT;
 		int r;
 
@@ -225,15 +225,15 @@ static int explain_rejection(const struct move *move, const struct constraint *c
 int candidate_check(const struct move *move, struct constraint *constraint, struct fault *fault,
 		    struct placement *ret_predicted)
 {
-	const xmlNode *node = state_node(&move->start->state, move->to);
-	const struct cib *cib = &move->start->cib;
+	const xmlNode *node = state_node(&move->snapshot->state, move->to);
+	const struct cib *cib = &move->snapshot->cib;
 	int r = 0;
 
 	if (!node)
 		return candidate_reject(fault, "it is not a node of this cluster");
 	if (strcmp(state_node_status(node), "online") != 0)
 		return candidate_reject(fault, "its status is %s", state_node_status(node));
-	for (size_t i = 0; !r && move->promotable && i < cib->count; i++)
+	for (size_t i = 0; !r && move->promotable && i < cib->resource_count; i++)
 		if (move_includes(move, &cib->resources[i]))
 			r = candidate_check_promotion(move, cib->resources[i].id, move->to, fault);
 	if (r)
@@ -250,16 +250,16 @@ static long candidate_score(const struct move *move, const char *node)
 {
 	long score = 0;
 
-	CIB_EACH_PRIMITIVE(primitive, &move->start->cib)
+	CIB_EACH_PRIMITIVE(primitive, &move->snapshot->cib)
 		if (move_includes(move, primitive))
 			score += cib_parse_score(
-				placement_score(&move->start->state, primitive->id, node));
+				placement_score(&move->snapshot->state, primitive->id, node));
 	return score;
 }
 
 const char **candidate_list(const struct move *move)
 {
-	const xmlNode *section = state_section(&move->start->state, "nodes");
+	const xmlNode *section = state_section(&move->snapshot->state, "nodes");
 	const char **nodes = xcalloc(xmlChildElementCount((xmlNode *)section) + 1, sizeof(*nodes));
 	size_t count = 0;
 

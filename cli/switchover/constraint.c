@@ -41,17 +41,17 @@ static void format_utc_date(time_t when, char text[DATE_TEXT_MAX])
 void constraint_build(struct constraint *constraint, const struct move *move)
 {
 	const time_t now = time(NULL);
-	struct buf *xml = &constraint->xml, *rule = &constraint->rule;
+	struct buf *xml = &constraint->xml, *rule = &constraint->rule_id;
 	char end[DATE_TEXT_MAX];
 
 	constraint_release(constraint);
-	constraint->expiry = now + (time_t)(move->timeout / 1000) + EXPIRY_MARGIN_S;
+	constraint->expiry = now + (time_t)(move->timeout_ms / 1000) + EXPIRY_MARGIN_S;
 	format_utc_date(constraint->expiry, end);
 	buf_addf(rule, "%s-%lld-%d", CONSTRAINT_ID, (long long)now, (int)getpid());
 	buf_addf(xml, "<rsc_location id=\"%s\" rsc=\"%s\"><rule id=\"%s\" score=\"INFINITY\"",
 		 CONSTRAINT_ID, move->resource, rule->data);
 	if (move->promotable)
-		buf_addf(xml, " role=\"%s\"", cib_promoted_role(&move->start->cib));
+		buf_addf(xml, " role=\"%s\"", cib_promoted_role(&move->snapshot->cib));
 	buf_addf(
 		xml,
 		" boolean-op=\"and\"><expression id=\"%s-node\" attribute=\"#uname\" operation=\"eq\" value=\"",
@@ -111,7 +111,7 @@ int constraint_remove(const char *rule, struct fault *fault)
 
 static bool constraint_exists(const struct constraint *constraint, const struct cib *cib)
 {
-	return cib_element(cib, constraint->rule.data);
+	return cib_element(cib, constraint->rule_id.data);
 }
 
 int constraint_create(const struct constraint *constraint, const struct move *move,
@@ -122,7 +122,7 @@ int constraint_create(const struct constraint *constraint, const struct move *mo
 				    "--xml-text", constraint->xml.data, NULL};
 	AUTO_PLACEMENT struct placement now = PLACEMENT_INIT;
 	const char *expiry;
-	const xmlNode *earlier = constraint_find_rule(&move->start->cib, &expiry);
+	const xmlNode *earlier = constraint_find_rule(&move->snapshot->cib, &expiry);
 	int r = 0;
 
 	if (expiry && is_expired(expiry))
@@ -147,7 +147,8 @@ static void constraint_renew(struct constraint *constraint)
 	if (expiry - constraint->expiry < EXPIRY_MARGIN_S / 2)
 		return;
 	format_utc_date(expiry, end);
-	buf_addf(&xml, "<date_expression id=\"%s-end\" end=\"%s\"/>", constraint->rule.data, end);
+	buf_addf(&xml, "<date_expression id=\"%s-end\" end=\"%s\"/>", constraint->rule_id.data,
+		 end);
 	if (!program_read_output((const char *const[]){"cibadmin", "--modify", "--scope",
 						       "constraints", "--xml-text", xml.data, NULL},
 				 &deadline, NULL, NULL))
@@ -157,7 +158,7 @@ static void constraint_renew(struct constraint *constraint)
 void constraint_release(struct constraint *constraint)
 {
 	buf_release(&constraint->xml);
-	buf_release(&constraint->rule);
+	buf_release(&constraint->rule_id);
 }
 
 /*
@@ -200,7 +201,7 @@ static int remove_constraint_after_move(const struct move *move, struct constrai
 		(void)poll(NULL, 0, MOVE_POLL_INTERVAL_MS);
 	for (int attempt = 0; r && attempt < REMOVAL_ATTEMPTS_MAX; attempt++) {
 		(void)poll(NULL, 0, attempt * REMOVAL_RETRY_DELAY_MS);
-		r = constraint_remove(constraint->rule.data, NULL);
+		r = constraint_remove(constraint->rule_id.data, NULL);
 	}
 	return r;
 }

@@ -19,7 +19,7 @@
 
 struct constraint {
 	struct buf xml;
-	struct buf rule; /* the id of its rule, which is unique to this process */
+	struct buf rule_id; /* the id of its rule, which is unique to this process */
 	time_t expiry;
 };
 

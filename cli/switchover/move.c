@@ -42,7 +42,7 @@ bool placement_is_on(const struct cluster_state *state, const char *primitive, c
 {
 	STATE_EACH_INSTANCE(instance, state_resource(state, primitive))
 		if (instance_is_serving(instance) && !strcmp(instance->node, node) &&
-		    (!instance->pending || !strcmp(instance->pending, "Monitoring")))
+		    (!instance->pending_op || !strcmp(instance->pending_op, "Monitoring")))
 			return true;
 	return false;
 }
@@ -85,7 +85,7 @@ static void placement_set_score(struct cib *cib, const char *primitive, const ch
  */
 static void placement_swap_scores(const struct cluster_state *before, struct placement *after)
 {
-	for (size_t i = 0; i < before->count; i++) {
+	for (size_t i = 0; i < before->resource_count; i++) {
 		const char *id = before->resources[i].id;
 		const char *from = placement_node(before, id);
 		const char *to = placement_node(&after->state, id);
@@ -103,9 +103,9 @@ static bool placement_omits_element(const xmlNode *node, const void *context)
 {
 	const struct placement_change *change = context;
 
-	for (size_t i = 0; i < ARRAY_SIZE(change->without); i++)
-		if (change->without[i] && xml_is(node->parent, "constraints") &&
-		    xml_attr_equals(node, "id", change->without[i]))
+	for (size_t i = 0; i < ARRAY_SIZE(change->omitted_ids); i++)
+		if (change->omitted_ids[i] && xml_is(node->parent, "constraints") &&
+		    xml_attr_equals(node, "id", change->omitted_ids[i]))
 			return true;
 	return false;
 }
@@ -116,8 +116,8 @@ static int placement_print(const struct cib *cib, const struct placement_change 
 	AUTO_BUF struct buf copy = BUF_INIT;
 	const char *end;
 
-	xml_print(cib->root, placement_omits_element, change, change->add ? &copy : text);
-	if (!change->add)
+	xml_print(cib->root, placement_omits_element, change, change->added_xml ? &copy : text);
+	if (!change->added_xml)
 		return 0;
 	/* xml_print() writes every end tag, and escapes "<" elsewhere. */
 	end = strstr(copy.data, "</constraints>");
@@ -125,7 +125,7 @@ static int placement_print(const struct cib *cib, const struct placement_change 
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM,
 				 "cannot add a constraint to the copy of the CIB");
 	buf_add(text, copy.data, (size_t)(end - copy.data));
-	buf_addf(text, "%s%s", change->add, end);
+	buf_addf(text, "%s%s", change->added_xml, end);
 	return 0;
 }
 
@@ -168,13 +168,13 @@ void placement_release(struct placement *placement)
 
 bool move_includes(const struct move *move, const struct cib_resource *primitive)
 {
-	return cib_is_in_resource(primitive->node, move->resource) &&
-	       placement_node(&move->start->state, primitive->id);
+	return cib_is_in_resource(primitive->element, move->resource) &&
+	       placement_node(&move->snapshot->state, primitive->id);
 }
 
 bool move_has_arrived(const struct move *move, const struct cluster_state *state)
 {
-	CIB_EACH_PRIMITIVE(primitive, &move->start->cib)
+	CIB_EACH_PRIMITIVE(primitive, &move->snapshot->cib)
 		if (move_includes(move, primitive) &&
 		    !placement_is_on(state, primitive->id, move->to))
 			return false;
@@ -183,9 +183,9 @@ bool move_has_arrived(const struct move *move, const struct cluster_state *state
 
 const char *move_find_stopped(const struct move *move, const struct cluster_state *state)
 {
-	const struct cluster_state *start = &move->start->state;
+	const struct cluster_state *start = &move->snapshot->state;
 
-	for (size_t i = 0; i < start->count; i++) {
+	for (size_t i = 0; i < start->resource_count; i++) {
 		const char *id = start->resources[i].id;
 
 		if (placement_instance_count(state, id) < placement_instance_count(start, id))
@@ -210,10 +210,10 @@ bool move_is_committed(const struct move *move, const struct cluster_state *stat
 {
 	bool begun = false;
 
-	CIB_EACH_PRIMITIVE(primitive, &move->start->cib) {
+	CIB_EACH_PRIMITIVE(primitive, &move->snapshot->cib) {
 		if (primitive->promotable &&
 		    placement_instance_count(state, primitive->id) <
-			    placement_instance_count(&move->start->state, primitive->id))
+			    placement_instance_count(&move->snapshot->state, primitive->id))
 			return false;
 		begun |= move_includes(move, primitive) &&
 			 move_is_assigned(move, state, primitive->id);
@@ -230,7 +230,7 @@ int move_predict_arrival(const struct move *move, const struct placement *now, c
 
 	if (r)
 		return r;
-	CIB_EACH_PRIMITIVE(primitive, &move->start->cib)
+	CIB_EACH_PRIMITIVE(primitive, &move->snapshot->cib)
 		if (move_includes(move, primitive) &&
 		    !move_is_assigned(move, &next.state, primitive->id))
 			return 0;
@@ -242,14 +242,14 @@ int move_has_failed(const struct move *move, const struct placement *now, struct
 {
 	int r;
 
-	if (!deadline_passed(&watch->next))
+	if (!deadline_passed(&watch->next_simulation))
 		return 0;
 	r = move_predict_arrival(move, now, NULL, fault);
 	if (r < 0)
 		return r;
-	watch->rejections = r ? 0 : watch->rejections + 1;
-	watch->next = deadline_in(MOVE_SIMULATION_INTERVAL_MS);
-	return watch->rejections >= MOVE_REJECTIONS_MAX;
+	watch->rejection_count = r ? 0 : watch->rejection_count + 1;
+	watch->next_simulation = deadline_in(MOVE_SIMULATION_INTERVAL_MS);
+	return watch->rejection_count >= MOVE_REJECTIONS_MAX;
 }
 
 static int move_check_cluster(const struct cluster_state *state, struct fault *fault)
@@ -258,7 +258,7 @@ static int move_check_cluster(const struct cluster_state *state, struct fault *f
 		return fault_set(
 			fault, FAULT_GENERIC, -EAGAIN,
 			"the cluster has no designated controller; wait until one is elected");
-	if (!state->quorum && !xml_attr_equals(state->options, "no-quorum-policy", "ignore"))
+	if (!state->has_quorum && !xml_attr_equals(state->options, "no-quorum-policy", "ignore"))
 		return fault_set(fault, FAULT_GENERIC, -EAGAIN, "this partition has no quorum");
 	XML_EACH(node, state_section(state, "nodes"), "node")
 		if (xml_is_true(node, "unclean"))
@@ -271,7 +271,7 @@ static int move_check_cluster(const struct cluster_state *state, struct fault *f
 static int move_check_primitive(struct move *move, const struct cib_resource *primitive,
 				struct fault *fault)
 {
-	const struct cluster_state *state = &move->start->state;
+	const struct cluster_state *state = &move->snapshot->state;
 
 	if (primitive->clone && !primitive->promotable)
 		return fault_set(
@@ -307,10 +307,10 @@ static int move_check_primitive(struct move *move, const struct cib_resource *pr
 static int refuse_dual_primary(const struct move *move, const struct cib_resource *database,
 			       struct fault *fault)
 {
-	const struct cib *cib = &move->start->cib;
+	const struct cib *cib = &move->snapshot->cib;
 
 	if (!cib_has_agent(database, "ocf:quorate:mysql") || !database->promotable ||
-	    placement_instance_count(&move->start->state, database->id) < 2)
+	    placement_instance_count(&move->snapshot->state, database->id) < 2)
 		return 0;
 	XML_EACH(c, cib_section(cib, "constraints"), "rsc_colocation") {
 		const char *id = xml_get(c, "rsc"), *with = xml_get(c, "with-rsc");
@@ -328,8 +328,8 @@ static int refuse_dual_primary(const struct move *move, const struct cib_resourc
 
 int move_resolve_resource(struct move *move, const char *id, struct fault *fault)
 {
-	const struct cib *cib = &move->start->cib;
-	const struct state_resource *instance = state_resource(&move->start->state, id);
+	const struct cib *cib = &move->snapshot->cib;
+	const struct state_resource *instance = state_resource(&move->snapshot->state, id);
 	const xmlNode *element = cib_element(cib, instance ? instance->id : id);
 	int r;
 
@@ -338,9 +338,9 @@ int move_resolve_resource(struct move *move, const char *id, struct fault *fault
 	move->resource = cib_top_resource_id(cib, xml_get(element, "id"));
 	if (xml_is(cib_element(cib, move->resource), "bundle"))
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "bundles are not supported");
-	r = move_check_cluster(&move->start->state, fault);
-	for (size_t i = 0; !r && i < cib->count; i++)
-		if (cib_is_in_resource(cib->resources[i].node, move->resource))
+	r = move_check_cluster(&move->snapshot->state, fault);
+	for (size_t i = 0; !r && i < cib->resource_count; i++)
+		if (cib_is_in_resource(cib->resources[i].element, move->resource))
 			r = move_check_primitive(move, &cib->resources[i], fault);
 		else
 			r = refuse_dual_primary(move, &cib->resources[i], fault);

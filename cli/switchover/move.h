@@ -21,8 +21,8 @@ struct placement {
 int placement_read(struct fault *fault, struct placement *ret_placement);
 
 struct placement_change {
-	const char *add;	/* XML of a constraint to add, or NULL */
-	const char *without[2]; /* ids of constraints to omit, or NULL */
+	const char *added_xml;	    /* XML of a constraint to add, or NULL */
+	const char *omitted_ids[2]; /* ids of constraints to omit, or NULL */
 };
 
 /*
@@ -51,11 +51,11 @@ const char *placement_score(const struct cluster_state *state, const char *primi
 			    const char *node);
 
 struct move {
-	const struct placement *start; /* the cluster before the move; owns the strings */
-	const char *resource;	       /* id of the top-level resource */
+	const struct placement *snapshot; /* the cluster before the move; owns the strings */
+	const char *resource;		  /* id of the top-level resource */
 	bool promotable;
-	const char *from, *to;	    /* nodes; to is NULL until one is chosen */
-	long long timeout, max_lag; /* milliseconds */
+	const char *from, *to;		  /* nodes; to is NULL until one is chosen */
+	long long timeout_ms, max_lag_ms; /* milliseconds */
 };
 
 /*
@@ -97,8 +97,8 @@ int move_predict_arrival(const struct move *move, const struct placement *now, c
 			 struct fault *fault);
 
 struct move_watch {
-	struct deadline next; /* simulation */
-	int rejections;	      /* consecutive simulations that rejected the destination */
+	struct deadline next_simulation; /* simulation */
+	int rejection_count;		 /* consecutive simulations that rejected the destination */
 };
 
 #define MOVE_SIMULATION_INTERVAL_MS 3000

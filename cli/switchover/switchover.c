@@ -43,23 +43,23 @@ enum switchover_result {
 struct switchover {
 	struct move move;
 	struct constraint constraint;
-	struct placement start, predicted, seen; /* before, simulated, last poll */
+	struct placement snapshot, prediction, last_poll; /* before, simulated, last poll */
 	struct fault fault;
-	sigset_t interrupts;
+	sigset_t interrupt_signals;
 	struct deadline deadline;
-	long long started;  /* clock_ms(CLOCK_MONOTONIC) */
-	long long duration; /* milliseconds until the resource served on the destination */
+	long long start_time_ms; /* clock_ms(CLOCK_MONOTONIC) */
+	long long duration_ms;	 /* milliseconds until the resource served on the destination */
 	enum switchover_result result;
-	json_t *lists; /* "skipped", "warnings", "plan" and "steps" of the report; NULL for text */
+	json_t *report_lists; /* "skipped", "warnings", "plan" and "steps" of the report; NULL for text */
 };
 
 static void switchover_release(struct switchover *s)
 {
 	constraint_release(&s->constraint);
-	placement_release(&s->start);
-	placement_release(&s->predicted);
-	placement_release(&s->seen);
-	json_release(&s->lists);
+	placement_release(&s->snapshot);
+	placement_release(&s->prediction);
+	placement_release(&s->last_poll);
+	json_release(&s->report_lists);
 }
 
 /* Adds the item to that list of the report, and releases it. Without --json, prints the text instead. */
@@ -69,8 +69,8 @@ static void report_add(const struct switchover *s, const char *list, json_t *ite
 {
 	va_list arguments;
 
-	if (s->lists) {
-		json_append(json_object_get(s->lists, list), item);
+	if (s->report_lists) {
+		json_append(json_object_get(s->report_lists, list), item);
 		return;
 	}
 	json_decref(item);
@@ -84,15 +84,15 @@ static void report_add(const struct switchover *s, const char *list, json_t *ite
 static void report_plan(struct switchover *s)
 {
 	const struct move *move = &s->move;
-	const struct cluster_state *start = &move->start->state;
+	const struct cluster_state *start = &move->snapshot->state;
 
-	if (!s->lists)
+	if (!s->report_lists)
 		(void)printf("Switchover of %s from %s to %s:\n", move->resource, move->from,
 			     move->to);
-	for (size_t i = 0; i < start->count; i++) {
+	for (size_t i = 0; i < start->resource_count; i++) {
 		const char *id = start->resources[i].id;
 		const char *from = placement_node(start, id),
-			   *to = placement_node(&s->predicted.state, id);
+			   *to = placement_node(&s->prediction.state, id);
 		const char *action = start->resources[i].promotable ? "promote" : "move";
 
 		if (from && to && placement_instance_count(start, id) == 1 && strcmp(from, to) != 0)
@@ -130,9 +130,9 @@ static const char *instance_role(const struct placement *placement, const char *
 static void report_role_changes(const struct switchover *s, const struct placement *before,
 				const struct placement *now)
 {
-	const long long elapsed = clock_ms(CLOCK_MONOTONIC) - s->started;
+	const long long elapsed = clock_ms(CLOCK_MONOTONIC) - s->start_time_ms;
 
-	for (size_t i = 0; i < now->state.count; i++)
+	for (size_t i = 0; i < now->state.resource_count; i++)
 		XML_EACH(element, state_section(&now->state, "nodes"), "node") {
 			const char *id = now->state.resources[i].id,
 				   *node = xml_attr(element, "name");
@@ -155,9 +155,9 @@ static void report_role_changes(const struct switchover *s, const struct placeme
 static int poll_cluster(struct switchover *s, const char *timeout_reason)
 {
 	const struct timespec pause = {.tv_nsec = PROGRESS_POLL_INTERVAL_MS * 1000000L};
-	const int number = sigtimedwait(&s->interrupts, NULL, &pause);
+	const int number = sigtimedwait(&s->interrupt_signals, NULL, &pause);
 	AUTO_PLACEMENT struct placement now = PLACEMENT_INIT;
-	struct placement previous = s->seen;
+	struct placement previous = s->last_poll;
 	int r;
 
 	if (number > 0)
@@ -170,8 +170,8 @@ static int poll_cluster(struct switchover *s, const char *timeout_reason)
 	r = placement_read(&s->fault, &now);
 	if (r)
 		return r;
-	report_role_changes(s, previous.state.root ? &previous : &s->start, &now);
-	s->seen = now;
+	report_role_changes(s, previous.state.root ? &previous : &s->snapshot, &now);
+	s->last_poll = now;
 	now = previous;
 	return 0;
 }
@@ -179,16 +179,16 @@ static int poll_cluster(struct switchover *s, const char *timeout_reason)
 static int explain_failed_move(struct switchover *s)
 {
 	const struct move *move = &s->move;
-	const struct cib *cib = &move->start->cib;
+	const struct cib *cib = &move->snapshot->cib;
 	AUTO_BUF struct buf reason = BUF_INIT;
 
-	for (size_t i = 0; !reason.length && i < cib->count; i++) {
+	for (size_t i = 0; !reason.length && i < cib->resource_count; i++) {
 		const xmlNode *failure =
-			state_last_failure(&s->seen.state, cib->resources[i].id, move->to);
+			state_last_failure(&s->last_poll.state, cib->resources[i].id, move->to);
 
 		/* A failed stop or demotion on the old node also blocks the move. */
 		if (!failure)
-			failure = state_last_failure(&s->seen.state, cib->resources[i].id,
+			failure = state_last_failure(&s->last_poll.state, cib->resources[i].id,
 						     move->from);
 		if (failure && move_includes(move, &cib->resources[i])) {
 			buf_addf(&reason, " (%s on %s: ", xml_attr(failure, "op_key"),
@@ -209,11 +209,11 @@ static int await_arrival(struct switchover *s)
 
 	while (!r) {
 		r = poll_cluster(s, "the move is not complete");
-		if (r || move_has_arrived(&s->move, &s->seen.state)) {
-			s->duration = clock_ms(CLOCK_MONOTONIC) - s->started;
+		if (r || move_has_arrived(&s->move, &s->last_poll.state)) {
+			s->duration_ms = clock_ms(CLOCK_MONOTONIC) - s->start_time_ms;
 			return r;
 		}
-		r = move_has_failed(&s->move, &s->seen, &watch, &s->fault);
+		r = move_has_failed(&s->move, &s->last_poll, &watch, &s->fault);
 	}
 	return r < 0 ? r : explain_failed_move(s);
 }
@@ -226,12 +226,12 @@ static int await_arrival(struct switchover *s)
 static int await_stable(struct switchover *s)
 {
 	for (;;) {
-		const char *stopped = move_find_stopped(&s->move, &s->seen.state);
+		const char *stopped = move_find_stopped(&s->move, &s->last_poll.state);
 		AUTO_BUF struct buf timeout_reason = BUF_INIT;
 		int r = 0;
 
-		if (!stopped && move_has_arrived(&s->move, &s->seen.state))
-			r = move_predict_arrival(&s->move, &s->seen, CONSTRAINT_ID, &s->fault);
+		if (!stopped && move_has_arrived(&s->move, &s->last_poll.state))
+			r = move_predict_arrival(&s->move, &s->last_poll, CONSTRAINT_ID, &s->fault);
 		if (r)
 			return r < 0 ? r : 0;
 		if (stopped)
@@ -253,16 +253,16 @@ static void block_signals(struct switchover *s)
 	static const int interrupts[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT};
 	sigset_t blocked;
 
-	(void)sigemptyset(&s->interrupts);
+	(void)sigemptyset(&s->interrupt_signals);
 	for (size_t i = 0; i < ARRAY_SIZE(interrupts); i++) {
 		struct sigaction action;
 
 		/* Under nohup, a hangup is not meant to interrupt. */
 		if (interrupts[i] != SIGHUP || sigaction(SIGHUP, NULL, &action) < 0 ||
 		    action.sa_handler != SIG_IGN)
-			(void)sigaddset(&s->interrupts, interrupts[i]);
+			(void)sigaddset(&s->interrupt_signals, interrupts[i]);
 	}
-	blocked = s->interrupts;
+	blocked = s->interrupt_signals;
 	(void)sigaddset(&blocked, SIGPIPE);
 	(void)sigprocmask(SIG_BLOCK, &blocked, NULL);
 }
@@ -279,7 +279,7 @@ static void hand_over_to_guard(const struct switchover *s, struct constraint_gua
 		stderr,
 		"Finishing the move to %s, so that no other node is chosen. Press Ctrl-C to stop waiting.\n",
 		to);
-	if (!constraint_guard_await(guard, &s->interrupts, &deadline))
+	if (!constraint_guard_await(guard, &s->interrupt_signals, &deadline))
 		(void)fprintf(
 			stderr,
 			"The move to %s continues in the background. Constraint %s will be removed when it ends.\n",
@@ -297,8 +297,8 @@ static int move_resource(struct switchover *s)
 	struct fault removal = FAULT_INIT;
 	int r, removed;
 
-	s->deadline = deadline_in(s->move.timeout);
-	s->started = clock_ms(CLOCK_MONOTONIC);
+	s->deadline = deadline_in(s->move.timeout_ms);
+	s->start_time_ms = clock_ms(CLOCK_MONOTONIC);
 	block_signals(s);
 	r = constraint_guard_start(&guard, &s->move, &s->constraint, &s->fault);
 	if (r)
@@ -315,7 +315,7 @@ static int move_resource(struct switchover *s)
 		hand_over_to_guard(s, &guard, r);
 		return r;
 	}
-	removed = constraint_remove(s->constraint.rule.data, &removal);
+	removed = constraint_remove(s->constraint.rule_id.data, &removal);
 	if (removed) {
 		if (r)
 			(void)fprintf(stderr, "%s\n", s->fault.reason);
@@ -333,7 +333,7 @@ static int move_resource(struct switchover *s)
 static int parse_duration_option(const struct command_line *line, const char *option, long long min,
 				 long long *value)
 {
-	const char *text = command_value(line, option);
+	const char *text = command_option_value(line, option);
 
 	if (text && (num_parse_duration(text, value) || *value < min ||
 		     *value > SWITCHOVER_DURATION_MAX_MS))
@@ -353,14 +353,14 @@ static int choose_destination(struct switchover *s)
 
 	for (const char **node = nodes; *node; node++) {
 		move->to = *node;
-		r = candidate_check(move, &s->constraint, &s->fault, &s->predicted);
+		r = candidate_check(move, &s->constraint, &s->fault, &s->prediction);
 		if (r != -EPERM)
 			return r;
 		report_add(s, "skipped",
 			   json_pack("{s:o, s:o}", "node", json_sanitized_string(*node), "reason",
 				     json_sanitized_string(s->fault.reason)),
 			   "Skipping %s: %s\n", *node, s->fault.reason);
-		placement_release(&s->predicted);
+		placement_release(&s->prediction);
 	}
 	move->to = NULL;
 	return fault_set(&s->fault, FAULT_GENERIC, -EPERM, "no other node is suitable");
@@ -369,16 +369,16 @@ static int choose_destination(struct switchover *s)
 /* Warns about long writes on every database whose primary moves, also through a colocation. */
 static void warn_about_long_writes(struct switchover *s)
 {
-	const struct cluster_state *start = &s->start.state;
+	const struct cluster_state *start = &s->snapshot.state;
 
-	for (size_t i = 0; i < start->count; i++) {
+	for (size_t i = 0; i < start->resource_count; i++) {
 		const char *id = start->resources[i].id, *from = placement_node(start, id);
 		AUTO_JSON json_t *status = NULL;
 		AUTO_BUF struct buf text = BUF_INIT;
 		double seconds;
 
 		if (!start->resources[i].promotable || !from ||
-		    placement_is_on(&s->predicted.state, id, from) ||
+		    placement_is_on(&s->prediction.state, id, from) ||
 		    daemon_status_read(DAEMON_MYSQL, id, NULL, &status))
 			continue;
 		seconds = json_get_number(daemon_status_node(status, from), "longest_write");
@@ -402,22 +402,22 @@ static int switchover_perform(struct switchover *s, const struct command_line *l
 	 * Report another switchover first: it may be the reason why the resource is not active
 	 * anywhere.
 	 */
-	if (move->resource && check_no_other_switchover(&move->start->cib, &s->fault))
+	if (move->resource && check_no_other_switchover(&move->snapshot->cib, &s->fault))
 		return -EBUSY;
 	if (r)
 		return r;
-	move->to = command_value(line, "to");
-	if (move->to && move_has_arrived(move, &move->start->state)) {
+	move->to = command_option_value(line, "to");
+	if (move->to && move_has_arrived(move, &move->snapshot->state)) {
 		s->result = SWITCHOVER_UNCHANGED;
 		return 0;
 	}
-	r = move->to ? candidate_check(move, &s->constraint, &s->fault, &s->predicted) :
+	r = move->to ? candidate_check(move, &s->constraint, &s->fault, &s->prediction) :
 		       choose_destination(s);
 	if (r)
 		return r;
 	report_plan(s);
 	warn_about_long_writes(s);
-	if (command_flag(line, "dry-run")) {
+	if (command_has_option(line, "dry-run")) {
 		s->result = SWITCHOVER_DRY_RUN;
 		return 0;
 	}
@@ -438,9 +438,9 @@ static json_t *report_json(const struct switchover *s, const char *error)
 		"{s:s, s:o?, s:o?, s:o?, s:o?, s:o?}", "result", results[s->result], "error",
 		json_sanitized_string(error), "resource", json_sanitized_string(move->resource),
 		"from", json_sanitized_string(move->from), "to", json_sanitized_string(move->to),
-		"duration_ms", s->result == SWITCHOVER_MOVED ? json_integer(s->duration) : NULL);
+		"duration_ms", s->result == SWITCHOVER_MOVED ? json_integer(s->duration_ms) : NULL);
 
-	(void)json_object_update(report, s->lists);
+	(void)json_object_update(report, s->report_lists);
 	return report;
 }
 
@@ -452,7 +452,7 @@ static int switchover_finish(const struct command_line *line, const struct switc
 	const char *to = move->to, *state = move->promotable ? "promoted" : "running";
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (s->lists)
+	if (s->report_lists)
 		json_print_and_free(report_json(s, error), JSON_INDENT(2), &text);
 	else if (s->result == SWITCHOVER_UNCHANGED)
 		buf_addf(&text, "%s is already %s on %s.\n", move->resource, state, move->to);
@@ -460,7 +460,7 @@ static int switchover_finish(const struct command_line *line, const struct switc
 		buf_adds(&text, "Dry run: nothing was changed.\n");
 	else if (s->result == SWITCHOVER_MOVED)
 		buf_addf(&text, "%s is %s on %s. The switchover took %.1f s.\n", move->resource,
-			 state, move->to, (double)s->duration / 1000);
+			 state, move->to, (double)s->duration_ms / 1000);
 	(void)command_print(line, &text);
 	if (!error)
 		return OUTCOME_OK;
@@ -479,25 +479,25 @@ static int switchover_run(const struct command_line *line)
 {
 	CLEANUP(switchover_release)
 	struct switchover s = {
-		.move = {.timeout = SWITCHOVER_TIMEOUT_MS, .max_lag = SWITCHOVER_MAX_LAG_MS},
+		.move = {.timeout_ms = SWITCHOVER_TIMEOUT_MS, .max_lag_ms = SWITCHOVER_MAX_LAG_MS},
 		.constraint = CONSTRAINT_INIT,
 		.result = SWITCHOVER_REFUSED,
 	};
 	int r;
 
-	if (parse_duration_option(line, "timeout", 1, &s.move.timeout) ||
-	    parse_duration_option(line, "max-lag", 0, &s.move.max_lag))
+	if (parse_duration_option(line, "timeout", 1, &s.move.timeout_ms) ||
+	    parse_duration_option(line, "max-lag", 0, &s.move.max_lag_ms))
 		return OUTCOME_USAGE;
-	if (command_flag(line, "json"))
-		s.lists = json_pack("{s:[], s:[], s:[], s:[]}", "skipped", "warnings", "plan",
-				    "steps");
-	r = placement_read(&s.fault, &s.start);
+	if (command_has_option(line, "json"))
+		s.report_lists = json_pack("{s:[], s:[], s:[], s:[]}", "skipped", "warnings",
+					   "plan", "steps");
+	r = placement_read(&s.fault, &s.snapshot);
 	if (r) {
 		(void)command_fail(line, "cannot read the cluster state: %s",
 				   s.fault.kind ? s.fault.reason : strerror(-r));
 		return OUTCOME_CLUSTER_UNREADABLE;
 	}
-	s.move.start = &s.start;
+	s.move.snapshot = &s.snapshot;
 	(void)on_exit(switchover_on_exit, NULL);
 	r = switchover_perform(&s, line);
 	if (!r)
@@ -508,8 +508,8 @@ static int switchover_run(const struct command_line *line)
 const struct command switchover_command = {
 	.name = "switchover",
 	.operands = "RESOURCE",
-	.min = 1,
-	.max = 1,
+	.min_operands = 1,
+	.max_operands = 1,
 	.summary = "move a resource, or its promoted role, to another node",
 	.details =
 		"The destination is checked first. A move that has begun is finished even after\nan interruption, and no constraint is left.",
@@ -521,6 +521,6 @@ const struct command switchover_command = {
 		{"max-lag", "DURATION", "the highest acceptable replication lag (default: 10s)",
 		 NULL, 0},
 		{"timeout", "DURATION", "how long to wait for the move (default: 5min)", NULL, 0}),
-	.complete = completion_resources,
+	.complete_operand = completion_resources,
 	.run = switchover_run,
 };

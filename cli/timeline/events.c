@@ -31,7 +31,7 @@ static const char *timestamp_parse_fraction(const char *text, struct timestamp *
 		return text;
 	text++;
 	for (int unit = 100; isdigit((unsigned char)*text); text++, unit /= 10)
-		stamp->clock += (*text - '0') * unit;
+		stamp->wall_clock_ms += (*text - '0') * unit;
 	return text;
 }
 
@@ -44,7 +44,7 @@ static const char *timestamp_parse_zone(const char *text, struct timestamp *stam
 	if (!rest)
 		return text;
 	stamp->has_zone = true;
-	stamp->offset = (int)tm.tm_gmtoff;
+	stamp->utc_offset_s = (int)tm.tm_gmtoff;
 	return rest;
 }
 
@@ -74,8 +74,8 @@ static const char *timestamp_parse_unix(const char *line, struct timestamp *stam
 	if (!localtime_r(&seconds, &tm))
 		return NULL;
 	stamp->has_zone = true;
-	stamp->offset = (int)tm.tm_gmtoff;
-	stamp->clock = ((long long)seconds + stamp->offset) * 1000;
+	stamp->utc_offset_s = (int)tm.tm_gmtoff;
+	stamp->wall_clock_ms = ((long long)seconds + stamp->utc_offset_s) * 1000;
 	return timestamp_parse_fraction(line + TIMESTAMP_UNIX_DIGITS, stamp);
 }
 
@@ -84,7 +84,7 @@ const char *timestamp_parse(const char *line, long long log_mtime, struct timest
 	struct tm tm = {.tm_year = 0};
 	const char *rest, *weekday = NULL;
 
-	*ret_stamp = (struct timestamp){.clock = 0};
+	*ret_stamp = (struct timestamp){.wall_clock_ms = 0};
 	if (strspn(line, digits) == TIMESTAMP_UNIX_DIGITS)
 		return timestamp_parse_unix(line, ret_stamp);
 	rest = timestamp_parse_syslog(line, log_mtime, &tm);
@@ -96,7 +96,7 @@ const char *timestamp_parse(const char *line, long long log_mtime, struct timest
 		rest = weekday = strptime(line, "%a %Y-%m-%d %H:%M:%S", &tm);
 	if (!rest)
 		return NULL;
-	ret_stamp->clock = (long long)timegm(&tm) * 1000;
+	ret_stamp->wall_clock_ms = (long long)timegm(&tm) * 1000;
 	rest = timestamp_parse_zone(timestamp_parse_fraction(rest, ret_stamp), ret_stamp);
 	/* journalctl -o short-full abbreviates the zone. Abbreviations are ambiguous: assume the local one. */
 	if (weekday && !ret_stamp->has_zone && *rest == ' ')
@@ -106,18 +106,18 @@ const char *timestamp_parse(const char *line, long long log_mtime, struct timest
 
 long long timestamp_epoch_ms(const struct timestamp *stamp)
 {
-	const time_t seconds = (time_t)(stamp->clock / 1000);
+	const time_t seconds = (time_t)(stamp->wall_clock_ms / 1000);
 	struct tm tm;
 
 	if (stamp->has_zone || !gmtime_r(&seconds, &tm))
-		return stamp->clock - stamp->offset * 1000LL;
+		return stamp->wall_clock_ms - stamp->utc_offset_s * 1000LL;
 	tm.tm_isdst = -1;
-	return (long long)mktime(&tm) * 1000 + stamp->clock % 1000;
+	return (long long)mktime(&tm) * 1000 + stamp->wall_clock_ms % 1000;
 }
 
 const char *timestamp_format(const struct timestamp *stamp, char text[TIMESTAMP_TEXT_MAX])
 {
-	const time_t seconds = (time_t)(stamp->clock / 1000);
+	const time_t seconds = (time_t)(stamp->wall_clock_ms / 1000);
 	struct tm tm;
 
 	if (!gmtime_r(&seconds, &tm) || !strftime(text, TIMESTAMP_TEXT_MAX, "%b %d %H:%M:%S", &tm))
@@ -150,11 +150,11 @@ static struct fence_output *fence_output_find_or_add(struct fence_outputs *outpu
 	struct fence_output *output = fence_output_find(outputs, &event->source);
 
 	if (!output) {
-		output = &outputs->items[outputs->next++ % ARRAY_SIZE(outputs->items)];
+		output = &outputs->items[outputs->next_slot++ % ARRAY_SIZE(outputs->items)];
 		*output = (struct fence_output){.error = *event};
 		*output->error.detail = '\0';
 	}
-	output->error.stamp = event->stamp;
+	output->error.timestamp = event->timestamp;
 	return output;
 }
 
@@ -188,10 +188,10 @@ static bool parse_agent_stderr(struct fence_outputs *outputs, const char *line, 
 	copy_until_last(error_marker ?: text, " ]", event->detail);
 	output = fence_output_find_or_add(outputs, event);
 	/* Stock agents warn about the options that Pacemaker adds, whether or not they fail. */
-	if (!output->error_marker && event->detail[strspn(event->detail, " ]")] &&
+	if (!output->has_error_marker && event->detail[strspn(event->detail, " ]")] &&
 	    !strstr(event->detail, "Ignoring unknown option")) {
 		memcpy(output->error.detail, event->detail, sizeof(event->detail));
-		output->error_marker = error_marker;
+		output->has_error_marker = error_marker;
 	}
 	return true;
 }
@@ -215,7 +215,7 @@ static bool parse_error_attribute(struct fence_outputs *outputs, const char *lin
 	if (strcmp(event->subject, "*") != 0)
 		event->kind = EVENT_FENCE_DEVICE_ERROR;
 	*fence_output_find_or_add(outputs, event) = (struct fence_output){
-		.error = *event, .taken = event->kind == EVENT_FENCE_DEVICE_ERROR};
+		.error = *event, .reported = event->kind == EVENT_FENCE_DEVICE_ERROR};
 	return true;
 }
 
@@ -239,7 +239,7 @@ static bool parse_agent_result(struct fence_outputs *outputs, const char *line, 
 	rest += start;
 	output = *source->pid ? fence_output_find(outputs, source) : NULL;
 	if (output) {
-		output->taken = true;
+		output->reported = true;
 		memcpy(source->agent, output->error.source.agent, sizeof(source->agent));
 		memcpy(event->detail, output->error.detail, sizeof(event->detail));
 	}
@@ -306,14 +306,14 @@ static bool pop_untargeted_fence_error(struct fence_outputs *outputs, const stru
 	for (size_t i = 0; i < ARRAY_SIZE(outputs->items); i++) {
 		struct fence_output *output = &outputs->items[i];
 
-		if (output->taken || !*output->error.detail ||
-		    llabs(failure->stamp.clock - output->error.stamp.clock) >
-			    FENCE_OUTPUT_AGE_MAX_MS)
+		if (output->reported || !*output->error.detail ||
+		    llabs(failure->timestamp.wall_clock_ms -
+			  output->error.timestamp.wall_clock_ms) > FENCE_OUTPUT_AGE_MAX_MS)
 			continue;
-		output->taken = true;
+		output->reported = true;
 		*ret_error = output->error;
 		ret_error->kind = EVENT_FENCE_DEVICE_ERROR;
-		ret_error->stamp = failure->stamp;
+		ret_error->timestamp = failure->timestamp;
 		memcpy(ret_error->subject, failure->subject, sizeof(failure->subject));
 		return true;
 	}
@@ -500,7 +500,7 @@ static bool parse_local_message(const char *line, struct event *event)
 
 static void events_append(struct events *events, struct event *event)
 {
-	event->at = timestamp_epoch_ms(&event->stamp);
+	event->time_ms = timestamp_epoch_ms(&event->timestamp);
 	line_sanitize(event->subject);
 	line_sanitize(event->detail);
 	line_sanitize(event->source.device);
@@ -534,16 +534,18 @@ void events_read(struct events *events, const char *line, long long log_mtime)
 
 	if (!strstr(line, " pacemaker-") && !strstr(line, " pacemakerd"))
 		return;
-	line = timestamp_parse(line, log_mtime, &event.stamp);
+	line = timestamp_parse(line, log_mtime, &event.timestamp);
 	if (!line)
 		return;
-	if (!events->lines || event.stamp.clock < events->first.clock)
-		events->first = event.stamp;
-	if (!events->lines++ || event.stamp.clock > events->last.clock)
-		events->last = event.stamp;
+	if (!events->message_count ||
+	    event.timestamp.wall_clock_ms < events->first_timestamp.wall_clock_ms)
+		events->first_timestamp = event.timestamp;
+	if (!events->message_count++ ||
+	    event.timestamp.wall_clock_ms > events->last_timestamp.wall_clock_ms)
+		events->last_timestamp = event.timestamp;
 	if (events->count && fill_fence_error_text(line, &events->items[events->count - 1]))
 		return;
-	if (fence_output_read(&events->outputs, line, &event)) {
+	if (fence_output_read(&events->fence_outputs, line, &event)) {
 		if (event.kind == EVENT_FENCE_DEVICE_ERROR)
 			events_append(events, &event);
 		return;
@@ -554,7 +556,7 @@ void events_read(struct events *events, const char *line, long long log_mtime)
 	    parse_local_message(line, &event))
 		events_append(events, &event);
 	while (event_lacks_fence_device(&event) &&
-	       pop_untargeted_fence_error(&events->outputs, &event, &error))
+	       pop_untargeted_fence_error(&events->fence_outputs, &event, &error))
 		events_append(events, &error);
 }
 
@@ -562,8 +564,8 @@ static int events_compare(const void *a, const void *b)
 {
 	const struct event *one = a, *other = b;
 
-	if (one->at != other->at)
-		return one->at < other->at ? -1 : 1;
+	if (one->time_ms != other->time_ms)
+		return one->time_ms < other->time_ms ? -1 : 1;
 	return one->kind != other->kind ? (int)one->kind - (int)other->kind :
 					  strcmp(one->subject, other->subject);
 }

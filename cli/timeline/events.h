@@ -13,8 +13,9 @@
 
 /* The start of a log line, in the formats of pacemaker.log, syslog and journalctl. */
 struct timestamp {
-	long long clock; /* the date and time as written, in milliseconds since 1970-01-01 00:00 */
-	int offset;	 /* seconds east of UTC, if zoned */
+	long long
+		wall_clock_ms; /* the date and time as written, in milliseconds since 1970-01-01 00:00 */
+	int utc_offset_s;      /* seconds east of UTC, if zoned */
 	bool has_zone;
 };
 
@@ -64,8 +65,8 @@ struct fence_error_source {
 };
 
 struct event {
-	long long at; /* milliseconds since the epoch */
-	struct timestamp stamp;
+	long long time_ms; /* milliseconds since the epoch */
+	struct timestamp timestamp;
 	enum event_kind kind;
 	char subject[EVENT_NAME_MAX], detail[EVENT_DETAIL_MAX];
 	struct fence_error_source source; /* only for EVENT_FENCE_DEVICE_ERROR */
@@ -75,9 +76,9 @@ struct event {
 struct fence_outputs {
 	struct fence_output {
 		struct event error;
-		bool error_marker, taken;
+		bool has_error_marker, reported;
 	} items[8];
-	size_t next;
+	size_t next_slot;
 };
 
 /* Returns the id of the device that reported an error or, if that is unknown, the name of its agent. */
@@ -92,10 +93,10 @@ bool event_is_same_device(const struct event *one, const struct event *other);
 struct events {
 	struct event *items; /* owned */
 	size_t count;
-	size_t lines; /* Pacemaker messages with a timestamp, events or not */
+	size_t message_count; /* Pacemaker messages with a timestamp, events or not */
 	/* timestamps of the earliest and the latest Pacemaker message */
-	struct timestamp first, last;
-	struct fence_outputs outputs;
+	struct timestamp first_timestamp, last_timestamp;
+	struct fence_outputs fence_outputs;
 };
 
 #define EVENTS_INIT ((struct events){.items = NULL})

@@ -33,30 +33,30 @@ enum membership {
 struct cluster_member {
 	const char *name;
 	enum membership membership;
-	size_t failover; /* index of the node's failover, if `membership` is MEMBERSHIP_FAILED */
+	size_t failover_index; /* index of the node's failover, if `membership` is MEMBERSHIP_FAILED */
 };
 
 struct failover_search {
 	struct failovers *failovers;
 	struct cluster_member *members; /* owned */
-	size_t count;
+	size_t member_count;
 };
 
 /* Returns the node's entry, which is added on first use. */
 static struct cluster_member *find_or_add_member(struct failover_search *search, const char *name)
 {
-	for (size_t i = 0; i < search->count; i++)
+	for (size_t i = 0; i < search->member_count; i++)
 		if (!strcmp(search->members[i].name, name))
 			return &search->members[i];
-	ARRAY_PUSH(search->members, search->count, (struct cluster_member){.name = name});
-	return &search->members[search->count - 1];
+	ARRAY_PUSH(search->members, search->member_count, (struct cluster_member){.name = name});
+	return &search->members[search->member_count - 1];
 }
 
 /* A NULL subject matches any. */
 static bool failover_has_step(const struct failover *failover, enum event_kind kind,
 			      const char *subject)
 {
-	for (size_t i = 0; i < failover->count; i++)
+	for (size_t i = 0; i < failover->step_count; i++)
 		if (failover->steps[i].kind == kind &&
 		    (!subject || !strcmp(failover->steps[i].subject, subject)))
 			return true;
@@ -87,13 +87,13 @@ static bool failover_merge_step(struct failover *failover, const struct event *e
 {
 	const bool error = event->kind == EVENT_FENCE_DEVICE_ERROR;
 
-	for (struct event *step = failover->steps; step < failover->steps + failover->count;
+	for (struct event *step = failover->steps; step < failover->steps + failover->step_count;
 	     step++) {
 		if (step->kind != event->kind || strcmp(step->subject, event->subject) != 0 ||
 		    (error && !event_is_same_device(step, event)))
 			continue;
 		if ((!error && event->kind != EVENT_FENCE_FAILED) ||
-		    failover->count >= FAILOVER_RETRIES_MAX)
+		    failover->step_count >= FAILOVER_RETRIES_MAX)
 			return true;
 		if (!is_same_error_text(step->detail, event->detail) &&
 		    (!*event->source.pid || strcmp(step->source.pid, event->source.pid) != 0))
@@ -111,26 +111,26 @@ static void failover_add_step(struct failover *failover, const struct event *eve
 {
 	if (failover_merge_step(failover, event))
 		return;
-	if (failover->count == FAILOVER_STEPS_MAX)
-		failover->truncated = true;
+	if (failover->step_count == FAILOVER_STEPS_MAX)
+		failover->steps_truncated = true;
 	else
-		failover->steps[failover->count++] = *event;
+		failover->steps[failover->step_count++] = *event;
 	if (event->kind == EVENT_MONITOR_OK)
 		return;
-	failover->last = event->at;
-	failover->idle = false;
+	failover->last_step_ms = event->time_ms;
+	failover->controller_idle = false;
 	failover->other_failure_at = 0;
 }
 
 /* Records an event that is not a step, but helps to determine the end of the recovery. */
 static void failover_track_recovery(struct failover *failover, const struct event *event)
 {
-	failover->idle |= event->kind == EVENT_CONTROLLER_IDLE;
+	failover->controller_idle |= event->kind == EVENT_CONTROLLER_IDLE;
 	failover->has_dc_log |= event->kind == EVENT_TRANSITION;
 	if (event->kind == EVENT_MONITOR_FAILED && !failover->other_failure_at &&
 	    (failover_has_recovered(failover, NULL) ||
-	     event->at - failover->last >= RELATED_FAILURE_WINDOW_MS))
-		failover->other_failure_at = event->at;
+	     event->time_ms - failover->last_step_ms >= RELATED_FAILURE_WINDOW_MS))
+		failover->other_failure_at = event->time_ms;
 }
 
 /* Returns when an operation began, or the time of its result if that is not logged since the failure. */
@@ -138,14 +138,14 @@ static long long failover_operation_start(const struct failover *failover,
 					  const struct events *events, const struct event *result)
 {
 	for (size_t i = (size_t)(result - events->items);
-	     i-- && events->items[i].at >= failover->start.at;) {
+	     i-- && events->items[i].time_ms >= failover->first_event.time_ms;) {
 		const struct event *event = &events->items[i];
 
 		if (event->kind == EVENT_OP_REQUESTED && !strcmp(event->subject, result->subject) &&
 		    !strcmp(event->detail, result->detail))
-			return event->at;
+			return event->time_ms;
 	}
-	return result->at;
+	return result->time_ms;
 }
 
 /* Returns whether the recovery had ended when the operation with this result began. */
@@ -154,30 +154,30 @@ static bool failover_has_ended(const struct failover *failover, const struct eve
 {
 	long long began;
 
-	if (failover->idle || failover->has_dc_log)
-		return failover->idle;
+	if (failover->controller_idle || failover->has_dc_log)
+		return failover->controller_idle;
 	began = failover_operation_start(failover, events, result);
 	return (failover->other_failure_at && began >= failover->other_failure_at) ||
-	       (failover->count && began - failover->last >= RECOVERY_IDLE_TIMEOUT_MS);
+	       (failover->step_count && began - failover->last_step_ms >= RECOVERY_IDLE_TIMEOUT_MS);
 }
 
 /* Returns whether a resource event or a loss of quorum is part of the response to this failure. */
 static bool failover_includes_event(const struct failover *failover, const struct events *events,
 				    const struct event *event)
 {
-	const long long pause = event->at - failover->last;
+	const long long pause = event->time_ms - failover->last_step_ms;
 
 	if (event->kind == EVENT_NO_QUORUM)
-		return !failover->rejoined && pause < ELECTION_WINDOW_MS;
+		return !failover->node_rejoined && pause < ELECTION_WINDOW_MS;
 	if (failover->awaits_fencing || pause >= FAILOVER_EVENT_GAP_MAX_MS ||
-	    !strcmp(event->detail, failover->start.subject))
+	    !strcmp(event->detail, failover->first_event.subject))
 		return false;
 	if (event->kind == EVENT_MONITOR_OK)
 		return failover_has_recovered(failover, event->subject);
 	if (!failover_has_ended(failover, events, event))
 		return true;
-	return !failover->rejoined && pause < ELECTION_WINDOW_MS &&
-	       (!failover->count || event->kind == EVENT_PROMOTED ||
+	return !failover->node_rejoined && pause < ELECTION_WINDOW_MS &&
+	       (!failover->step_count || event->kind == EVENT_PROMOTED ||
 		event->kind == EVENT_PROMOTE_FAILED);
 }
 
@@ -188,11 +188,13 @@ static void start_failover(struct failover_search *search, struct cluster_member
 	const bool crashed = member->membership == MEMBERSHIP_LEFT && event->kind == EVENT_UNCLEAN;
 	struct failovers *failovers = search->failovers;
 
-	failovers->shutdowns -= crashed;
+	failovers->planned_shutdowns -= crashed;
 	member->membership = MEMBERSHIP_FAILED;
-	member->failover = failovers->count;
+	member->failover_index = failovers->count;
 	ARRAY_PUSH(failovers->items, failovers->count,
-		   (struct failover){.start = *event, .last = event->at, .node_lost = crashed});
+		   (struct failover){.first_event = *event,
+				     .last_step_ms = event->time_ms,
+				     .node_lost = crashed});
 }
 
 /* Returns the node's latest failover, or NULL if it has none or has since shut down as planned. */
@@ -200,16 +202,16 @@ static struct failover *member_failover(const struct failover_search *search,
 					const struct cluster_member *member)
 {
 	return member->membership == MEMBERSHIP_FAILED ?
-		       &search->failovers->items[member->failover] :
+		       &search->failovers->items[member->failover_index] :
 		       NULL;
 }
 
 /* A node can rejoin before it is fenced, or before the result of the fencing is logged. */
 static bool failover_continues(const struct failover *failover, const struct event *event)
 {
-	const long long pause = event->at - failover->last;
+	const long long pause = event->time_ms - failover->last_step_ms;
 
-	if (!failover->rejoined)
+	if (!failover->node_rejoined)
 		return true;
 	if (failover->awaits_fencing)
 		return pause < FAILOVER_EVENT_GAP_MAX_MS;
@@ -224,16 +226,16 @@ static void track_node_failure(struct failover_search *search, struct cluster_me
 
 	if (event->kind == EVENT_NODE_LOST &&
 	    (member->membership == MEMBERSHIP_LEAVING || member->membership == MEMBERSHIP_LEFT)) {
-		search->failovers->shutdowns += member->membership == MEMBERSHIP_LEAVING;
+		search->failovers->planned_shutdowns += member->membership == MEMBERSHIP_LEAVING;
 		member->membership = MEMBERSHIP_LEFT;
 		return;
 	}
 	if (!failover || !failover_continues(failover, event))
 		start_failover(search, member, event);
-	failover = &search->failovers->items[member->failover];
+	failover = &search->failovers->items[member->failover_index];
 	if (event->kind == EVENT_NODE_LOST) {
 		failover->node_lost = true;
-		failover->rejoined = false;
+		failover->node_rejoined = false;
 		return;
 	}
 	/* The reason for fencing is obvious if the node was lost. */
@@ -250,12 +252,13 @@ static void track_node_membership(struct failover_search *search, const char *na
 	struct failover *failover = member_failover(search, member);
 
 	if (event->kind == EVENT_SHUTDOWN) {
-		if (member->membership == MEMBERSHIP_MEMBER || (failover && failover->rejoined))
+		if (member->membership == MEMBERSHIP_MEMBER ||
+		    (failover && failover->node_rejoined))
 			member->membership = MEMBERSHIP_LEAVING;
 	} else if (event->kind != EVENT_NODE_JOINED && event->kind != EVENT_STARTED) {
 		track_node_failure(search, member, event);
 	} else if (failover && failover->node_lost) {
-		failover->rejoined = true;
+		failover->node_rejoined = true;
 		failover->awaits_fencing &= event->kind == EVENT_NODE_JOINED;
 	} else if (member->membership == MEMBERSHIP_LEFT) {
 		member->membership = MEMBERSHIP_MEMBER;
@@ -269,10 +272,11 @@ static struct failover *current_failover(const struct failover_search *search)
 	struct failover *current = failovers->count ? &failovers->items[failovers->count - 1] :
 						      NULL;
 
-	for (size_t i = 0; current && i < search->count; i++)
+	for (size_t i = 0; current && i < search->member_count; i++)
 		if (search->members[i].membership == MEMBERSHIP_FAILED &&
-		    failovers->items[search->members[i].failover].last > current->last)
-			current = &failovers->items[search->members[i].failover];
+		    failovers->items[search->members[i].failover_index].last_step_ms >
+			    current->last_step_ms)
+			current = &failovers->items[search->members[i].failover_index];
 	return current;
 }
 
@@ -308,8 +312,9 @@ void failover_title(const struct failover *failover, struct buf *text)
 {
 	char date[TIMESTAMP_TEXT_MAX];
 
-	buf_addf(text, "%s: %s %s", timestamp_format(&failover->start.stamp, date),
-		 failover->start.subject, failover->node_lost ? "was lost" : "had to be fenced");
+	buf_addf(text, "%s: %s %s", timestamp_format(&failover->first_event.timestamp, date),
+		 failover->first_event.subject,
+		 failover->node_lost ? "was lost" : "had to be fenced");
 }
 
 void failover_describe(const struct event *step, struct buf *text)
@@ -338,11 +343,11 @@ void failover_describe(const struct event *step, struct buf *text)
 /* Returns whether an agent has failed, and no step tells why. */
 static bool failover_lacks_fence_error(const struct failover *failover)
 {
-	for (size_t i = 0; i < failover->count; i++)
+	for (size_t i = 0; i < failover->step_count; i++)
 		if (failover->steps[i].kind == EVENT_FENCE_FAILED &&
 		    !strcasecmp(failover->steps[i].detail, "error"))
 			return !failover_has_step(failover, EVENT_FENCE_DEVICE_ERROR,
-						  failover->start.subject);
+						  failover->first_event.subject);
 	return false;
 }
 
@@ -352,7 +357,7 @@ const char *failover_closing_remark(const struct failover *failover)
 		return "These logs show no successful fencing. The node's resources are not recovered without it. For the device's error, add the log of the node that ran it.";
 	if (failover->awaits_fencing)
 		return "These logs show no successful fencing. The node's resources are not recovered without it.";
-	if (failover->truncated)
+	if (failover->steps_truncated)
 		return "Further steps are omitted.";
 	if (failover_has_recovered(failover, NULL))
 		return NULL;

@@ -11,23 +11,24 @@
 struct buf;
 
 struct failover {
-	struct event start; /* the first sign of the failure; its subject is the failed node */
+	struct event
+		first_event; /* the first sign of the failure; its subject is the failed node */
 	struct event steps[FAILOVER_STEPS_MAX];
-	size_t count;
-	long long last;		    /* time of the latest step, or of the start */
+	size_t step_count;
+	long long last_step_ms;	    /* time of the latest step, or of the start */
 	long long other_failure_at; /* of an unrelated resource after the latest step, or 0 */
 	bool has_dc_log; /* the logs show the DC's transitions, and therefore when they end */
 	bool node_lost; /* the node left the membership; false if it was fenced while still a member */
-	bool awaits_fencing; /* the cluster waits for fencing */
-	bool idle;	     /* the controller became idle after the latest step */
-	bool rejoined;
-	bool truncated; /* there were more than FAILOVER_STEPS_MAX steps */
+	bool awaits_fencing;  /* the cluster waits for fencing */
+	bool controller_idle; /* the controller became idle after the latest step */
+	bool node_rejoined;
+	bool steps_truncated; /* there were more than FAILOVER_STEPS_MAX steps */
 };
 
 struct failovers {
 	struct failover *items; /* owned; oldest first */
 	size_t count;
-	size_t shutdowns; /* number of planned shutdowns, which are not failovers */
+	size_t planned_shutdowns; /* number of planned shutdowns, which are not failovers */
 };
 
 #define FAILOVERS_INIT ((struct failovers){.items = NULL})

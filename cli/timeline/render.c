@@ -37,7 +37,7 @@ static const struct {
 static json_t *step_to_json(const struct event *step, long long start)
 {
 	const char *detail = step_formats[step->kind].detail;
-	json_t *json = json_pack("{s:I, s:s, s:o}", "after_ms", (json_int_t)(step->at - start),
+	json_t *json = json_pack("{s:I, s:s, s:o}", "after_ms", (json_int_t)(step->time_ms - start),
 				 "event", step_formats[step->kind].name,
 				 step_formats[step->kind].subject,
 				 json_sanitized_string(step->subject));
@@ -55,13 +55,15 @@ static json_t *failover_to_json(const struct failover *failover)
 {
 	json_t *steps = json_array();
 
-	for (size_t i = 0; i < failover->count; i++)
-		json_append(steps, step_to_json(&failover->steps[i], failover->start.at));
+	for (size_t i = 0; i < failover->step_count; i++)
+		json_append(steps,
+			    step_to_json(&failover->steps[i], failover->first_event.time_ms));
 	return json_pack("{s:o, s:I, s:b, s:b, s:b, s:s?, s:o}", "node",
-			 json_sanitized_string(failover->start.subject), "time_ms",
-			 (json_int_t)failover->start.at, "lost", failover->node_lost, "unfenced",
-			 failover->awaits_fencing, "truncated", failover->truncated, "remark",
-			 failover_closing_remark(failover), "steps", steps);
+			 json_sanitized_string(failover->first_event.subject), "time_ms",
+			 (json_int_t)failover->first_event.time_ms, "lost", failover->node_lost,
+			 "unfenced", failover->awaits_fencing, "truncated",
+			 failover->steps_truncated, "remark", failover_closing_remark(failover),
+			 "steps", steps);
 }
 
 json_t *timeline_to_json(const struct events *events, const struct failovers *failovers,
@@ -72,15 +74,15 @@ json_t *timeline_to_json(const struct events *events, const struct failovers *fa
 	for (size_t i = first; i < failovers->count; i++)
 		json_append(list, failover_to_json(&failovers->items[i]));
 	return json_pack("{s:I, s:I, s:I, s:I, s:o}", "from_ms",
-			 (json_int_t)timestamp_epoch_ms(&events->first), "to_ms",
-			 (json_int_t)timestamp_epoch_ms(&events->last), "planned_shutdowns",
-			 (json_int_t)failovers->shutdowns, "earlier_failovers", (json_int_t)first,
-			 "failovers", list);
+			 (json_int_t)timestamp_epoch_ms(&events->first_timestamp), "to_ms",
+			 (json_int_t)timestamp_epoch_ms(&events->last_timestamp),
+			 "planned_shutdowns", (json_int_t)failovers->planned_shutdowns,
+			 "earlier_failovers", (json_int_t)first, "failovers", list);
 }
 
 struct chart {
-	xmlNode *top;
-	int row;
+	xmlNode *svg_root;
+	int current_row;
 };
 
 static void chart_set_attribute(xmlNode *node, const char *name, long long value)
@@ -93,10 +95,10 @@ static void chart_set_attribute(xmlNode *node, const char *name, long long value
 
 static void chart_draw_text(const struct chart *chart, long long x, const char *text)
 {
-	xmlNode *node = xmlNewTextChild(chart->top, NULL, BAD_CAST "text", BAD_CAST text);
+	xmlNode *node = xmlNewTextChild(chart->svg_root, NULL, BAD_CAST "text", BAD_CAST text);
 
 	chart_set_attribute(node, "x", x);
-	chart_set_attribute(node, "y", (chart->row + 1) * CHART_ROW_HEIGHT - 6);
+	chart_set_attribute(node, "y", (chart->current_row + 1) * CHART_ROW_HEIGHT - 6);
 }
 
 /* Times are milliseconds since the loss was detected; `last` is the right edge of the chart. */
@@ -106,13 +108,13 @@ static void chart_draw_step(const struct chart *chart, const struct event *step,
 	AUTO_BUF struct buf label = BUF_INIT;
 	const long long left = from * CHART_BARS_WIDTH / last;
 	const long long right = to * CHART_BARS_WIDTH / last;
-	xmlNode *bar = xmlNewChild(chart->top, NULL, BAD_CAST "rect", NULL);
+	xmlNode *bar = xmlNewChild(chart->svg_root, NULL, BAD_CAST "rect", NULL);
 	char time[32];
 
 	failover_describe(step, &label);
 	chart_draw_text(chart, CHART_LABEL_X, label.data);
 	chart_set_attribute(bar, "x", CHART_BARS_X + left);
-	chart_set_attribute(bar, "y", chart->row * CHART_ROW_HEIGHT + 4);
+	chart_set_attribute(bar, "y", chart->current_row * CHART_ROW_HEIGHT + 4);
 	chart_set_attribute(bar, "width", right > left ? right - left : 1);
 	chart_set_attribute(bar, "height", CHART_ROW_HEIGHT - 8);
 	xml_set_attr(bar, "fill", step_formats[step->kind].colour ?: "black");
@@ -122,47 +124,48 @@ static void chart_draw_step(const struct chart *chart, const struct event *step,
 
 static void chart_draw_failover(struct chart *chart, const struct failover *failover)
 {
-	const long long start = failover->start.at;
-	const long long last = failover->count ? failover->steps[failover->count - 1].at - start :
-						 0;
+	const long long start = failover->first_event.time_ms;
+	const long long last = failover->step_count ?
+				       failover->steps[failover->step_count - 1].time_ms - start :
+				       0;
 	const char *remark = failover_closing_remark(failover);
 	AUTO_BUF struct buf title = BUF_INIT;
 	long long before = 0;
 
 	failover_title(failover, &title);
 	chart_draw_text(chart, CHART_LABEL_X, title.data);
-	chart->row++;
-	for (size_t i = 0; i < failover->count; i++) {
-		const long long at = failover->steps[i].at - start;
+	chart->current_row++;
+	for (size_t i = 0; i < failover->step_count; i++) {
+		const long long at = failover->steps[i].time_ms - start;
 
 		chart_draw_step(chart, &failover->steps[i], before, at, last > 0 ? last : 1);
 		before = at;
-		chart->row++;
+		chart->current_row++;
 	}
 	if (remark) {
 		chart_draw_text(chart, CHART_LABEL_X, remark);
-		chart->row++;
+		chart->current_row++;
 	}
-	chart->row++;
+	chart->current_row++;
 }
 
 int chart_draw(const struct failovers *failovers, size_t max_count, struct buf *svg)
 {
 	const size_t first = failovers->count > max_count ? failovers->count - max_count : 0;
 	xmlDoc *document = xmlNewDoc(BAD_CAST "1.0");
-	struct chart chart = {.top = xmlNewNode(NULL, BAD_CAST "svg")};
+	struct chart chart = {.svg_root = xmlNewNode(NULL, BAD_CAST "svg")};
 	xmlChar *text = NULL;
 	int length = 0;
 
-	if (document && chart.top) {
-		(void)xmlDocSetRootElement(document, chart.top);
-		xml_set_attr(chart.top, "xmlns", "http://www.w3.org/2000/svg");
-		xml_set_attr(chart.top, "font-family", "sans-serif");
-		chart_set_attribute(chart.top, "font-size", 13);
+	if (document && chart.svg_root) {
+		(void)xmlDocSetRootElement(document, chart.svg_root);
+		xml_set_attr(chart.svg_root, "xmlns", "http://www.w3.org/2000/svg");
+		xml_set_attr(chart.svg_root, "font-family", "sans-serif");
+		chart_set_attribute(chart.svg_root, "font-size", 13);
 		for (size_t i = first; i < failovers->count; i++)
 			chart_draw_failover(&chart, &failovers->items[i]);
-		chart_set_attribute(chart.top, "width", CHART_WIDTH);
-		chart_set_attribute(chart.top, "height", chart.row * CHART_ROW_HEIGHT);
+		chart_set_attribute(chart.svg_root, "width", CHART_WIDTH);
+		chart_set_attribute(chart.svg_root, "height", chart.current_row * CHART_ROW_HEIGHT);
 		xmlDocDumpFormatMemory(document, &text, &length, 1);
 	}
 	if (text)

@@ -20,14 +20,14 @@
 static int timeline_read(const struct command_line *line, struct events *events,
 			 struct fault *fault)
 {
-	const bool journal = command_flag(line, "journal");
+	const bool journal = command_has_option(line, "journal");
 	int r = 0;
 
 	for (const char **log = line->operands; !r && *log; log++) {
-		const size_t before = events->lines;
+		const size_t before = events->message_count;
 
 		r = logs_read_file(*log, events, fault);
-		if (!r && events->lines == before && (journal || line->operand_count > 1))
+		if (!r && events->message_count == before && (journal || line->operand_count > 1))
 			(void)fprintf(
 				stderr,
 				"quorate timeline: warning: %s contains no Pacemaker messages\n",
@@ -35,10 +35,10 @@ static int timeline_read(const struct command_line *line, struct events *events,
 	}
 	if (!journal && !line->operand_count)
 		r = logs_read_rotated(PACEMAKER_LOG_PATH, TIMELINE_FAILOVERS_MAX, events, fault);
-	if (!r && (journal || (!line->operand_count && !events->lines &&
+	if (!r && (journal || (!line->operand_count && !events->message_count &&
 			       !program_find("journalctl", NULL, 0))))
 		r = logs_read_journal(events, fault);
-	if (!r && !events->lines)
+	if (!r && !events->message_count)
 		r = fault_set(
 			fault, FAULT_ARGS, -ENOMSG,
 			"cannot determine whether a node was lost: found no Pacemaker message with a recognizable timestamp in %s",
@@ -54,8 +54,8 @@ static void timeline_print_failover(const struct failover *failover, struct buf 
 
 	failover_title(failover, text);
 	buf_adds(text, "\n");
-	for (size_t i = 0; i < failover->count; i++) {
-		const long long after = failover->steps[i].at - failover->start.at;
+	for (size_t i = 0; i < failover->step_count; i++) {
+		const long long after = failover->steps[i].time_ms - failover->first_event.time_ms;
 
 		buf_addf(text, "%8lld.%03lld s  ", after / 1000, after % 1000);
 		failover_describe(&failover->steps[i], text);
@@ -83,12 +83,12 @@ static void timeline_print(const struct events *events, const struct failovers *
 		timeline_print_failover(&failovers->items[i], text);
 	if (!failovers->count)
 		buf_adds(text, "No node was lost.\n");
-	buf_addf(text, "The logs cover %s to %s.", timestamp_format(&events->first, from),
-		 timestamp_format(&events->last, to));
+	buf_addf(text, "The logs cover %s to %s.", timestamp_format(&events->first_timestamp, from),
+		 timestamp_format(&events->last_timestamp, to));
 	if (first)
 		buf_addf(text, " Earlier failovers: %zu.", first);
-	if (failovers->shutdowns)
-		buf_addf(text, " Planned shutdowns: %zu.", failovers->shutdowns);
+	if (failovers->planned_shutdowns)
+		buf_addf(text, " Planned shutdowns: %zu.", failovers->planned_shutdowns);
 	buf_adds(text, "\n");
 }
 
@@ -110,7 +110,7 @@ static int timeline_run(const struct command_line *line)
 	AUTO_EVENTS struct events events = EVENTS_INIT;
 	AUTO_FAILOVERS struct failovers failovers = FAILOVERS_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
-	const char *chart = command_value(line, "svg");
+	const char *chart = command_option_value(line, "svg");
 	struct fault fault = FAULT_INIT;
 	int r = timeline_read(line, &events, &fault);
 
@@ -120,14 +120,14 @@ static int timeline_run(const struct command_line *line)
 		r = timeline_draw(&failovers, chart, &fault);
 	if (r)
 		return fail_unreadable("quorate", fault.reason);
-	timeline_print(&events, &failovers, command_flag(line, "json"), &text);
+	timeline_print(&events, &failovers, command_has_option(line, "json"), &text);
 	return command_print(line, &text) ? OUTCOME_CLUSTER_UNREADABLE : OUTCOME_OK;
 }
 
 const struct command timeline_command = {
 	.name = "timeline",
 	.operands = "[LOG]...",
-	.max = OPERANDS_UNLIMITED,
+	.max_operands = OPERANDS_UNLIMITED,
 	.summary = "show recent failovers and the duration of each step",
 	.details =
 		"A LOG is a Pacemaker or system log, optionally compressed with gzip; - is standard input.\n"
@@ -137,6 +137,6 @@ const struct command timeline_command = {
 				   {"journal", NULL, "read the systemd journal", NULL, 0},
 				   {"svg", "FILE", "also draw the timeline into this file",
 				    command_complete_files, 0}),
-	.complete = command_complete_files,
+	.complete_operand = command_complete_files,
 	.run = timeline_run,
 };

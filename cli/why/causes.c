@@ -21,7 +21,7 @@ static void append_failed_devices(const struct evidence *evidence, struct findin
 {
 	CIB_EACH_PRIMITIVE(primitive, evidence->cib) {
 		const char *id = primitive->id;
-		const xmlNode *failure = primitive->fence_device ?
+		const xmlNode *failure = primitive->is_fence_device ?
 						 state_last_failure(&evidence->state, id, NULL) :
 						 NULL;
 		AUTO_BUF struct buf reason = BUF_INIT;
@@ -62,7 +62,7 @@ static void suggest_manual_confirmation(const struct evidence *evidence, const c
 void append_fencing_advice(const struct evidence *evidence, const char *node,
 			   struct findings *findings)
 {
-	const json_t *failure = fencing_find_failure(evidence->fencing, node, false);
+	const json_t *failure = fencing_find_failure(evidence->fencing_failures, node, false);
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	findings_add_fix(findings, "stonith_admin --history %s --verbose", node);
@@ -93,7 +93,7 @@ static bool diagnose_on_unclean_node(const struct diagnosis *diagnosis)
 	STATE_EACH_INSTANCE(instance, diagnosis->resource) {
 		if (!instance->node ||
 		    !xml_is_true(state_node(diagnosis->state, instance->node), "unclean") ||
-		    (diagnosis->promotion && !role_is_promoted(instance->role)))
+		    (diagnosis->about_promotion && !role_is_promoted(instance->role)))
 			continue;
 		findings_add(
 			diagnosis->findings,
@@ -117,7 +117,7 @@ static bool diagnose_unclean_node(const struct diagnosis *diagnosis)
 		findings_add(
 			diagnosis->findings,
 			"%s cannot %s until %s is fenced: that node is unclean and may still be running it",
-			diagnosis->id, diagnosis->goal, name);
+			diagnosis->id, diagnosis->goal_verb, name);
 		append_fencing_advice(diagnosis->evidence, name, diagnosis->findings);
 		return true;
 	}
@@ -126,7 +126,8 @@ static bool diagnose_unclean_node(const struct diagnosis *diagnosis)
 
 static const xmlNode *scheduled_activation(const struct diagnosis *diagnosis)
 {
-	return schedule_find_activation(diagnosis->schedule, diagnosis->id, diagnosis->promotion);
+	return schedule_find_activation(diagnosis->schedule, diagnosis->id,
+					diagnosis->about_promotion);
 }
 
 /* Fence devices start without waiting for fencing. */
@@ -143,7 +144,7 @@ static bool diagnose_ordering_loop(const struct diagnosis *diagnosis)
 	if (diagnose_by_simulation(diagnosis))
 		return true;
 	findings_add(diagnosis->findings, "%s cannot %s: it is waiting for an ordering loop",
-		     diagnosis->id, diagnosis->goal);
+		     diagnosis->id, diagnosis->goal_verb);
 	findings_add_fix(diagnosis->findings, "cibadmin --query --xpath //rsc_order");
 	return true;
 }
@@ -158,7 +159,7 @@ static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 		AUTO_BUF struct buf reason = BUF_INIT;
 
 		if (!instance->failed || !instance->node ||
-		    (diagnosis->promotion && !role_is_promoted(instance->role)))
+		    (diagnosis->about_promotion && !role_is_promoted(instance->role)))
 			continue;
 		failure = state_last_failure(diagnosis->state, diagnosis->id, instance->node);
 		findings_add(diagnosis->findings, "%s failed on %s", diagnosis->id, instance->node);
@@ -218,7 +219,7 @@ static bool diagnose_starting(const struct diagnosis *diagnosis)
 {
 	const xmlNode *action = scheduled_activation(diagnosis);
 	const struct state_instance *pending = NULL;
-	const json_t *unfencing = fencing_find_failure(diagnosis->evidence->fencing,
+	const json_t *unfencing = fencing_find_failure(diagnosis->evidence->fencing_failures,
 						       schedule_action_node(action), true);
 	AUTO_BUF struct buf text = BUF_INIT;
 
@@ -230,7 +231,7 @@ static bool diagnose_starting(const struct diagnosis *diagnosis)
 			     diagnosis->id, pending->node, pending->role);
 	else if (action)
 		findings_add(diagnosis->findings, "%s is scheduled to %s on %s%s", diagnosis->id,
-			     diagnosis->goal, schedule_action_node(action),
+			     diagnosis->goal_verb, schedule_action_node(action),
 			     diagnosis->state->dc ? "" : ", once the cluster has elected a DC");
 	else
 		return false;
@@ -253,9 +254,9 @@ static bool diagnose_cluster_option(const struct diagnosis *diagnosis)
 	if (!pair || !xml_is_true(diagnosis->state->options, option))
 		return false;
 	findings_add(diagnosis->findings, "%s cannot %s: the cluster option %s is true",
-		     diagnosis->id, diagnosis->goal, option);
+		     diagnosis->id, diagnosis->goal_verb, option);
 	findings_suggest_update(diagnosis->findings, pair, "false");
-	blocking_settings_add(diagnosis->settings, pair);
+	blocking_settings_add(diagnosis->blockers, pair);
 	return true;
 }
 
@@ -266,7 +267,7 @@ static bool diagnose_quorum(const struct diagnosis *diagnosis)
 	findings_add(
 		diagnosis->findings,
 		"%s cannot %s: this partition does not have quorum; start more nodes or restore the network between them",
-		diagnosis->id, diagnosis->goal);
+		diagnosis->id, diagnosis->goal_verb);
 	findings_add_fix(diagnosis->findings, "corosync-quorumtool -s");
 	return true;
 }
@@ -280,7 +281,7 @@ static bool diagnose_no_fence_device(const struct diagnosis *diagnosis)
 		return false;
 	findings_add(diagnosis->findings,
 		     "%s cannot %s: fencing is enabled, but no fence device is configured",
-		     diagnosis->id, diagnosis->goal);
+		     diagnosis->id, diagnosis->goal_verb);
 	findings_add_fix(diagnosis->findings, "quorate check");
 	return true;
 }
@@ -299,7 +300,7 @@ static bool report_blocking_option(const struct diagnosis *diagnosis, const char
 	findings_add(diagnosis->findings, "%s %s: %s is %s in %s", diagnosis->id, effect,
 		     xml_attr(pair, "name"), xml_attr(pair, "value"), cib_nvpair_owner(pair));
 	findings_suggest_deletion(diagnosis->findings, pair);
-	blocking_settings_add(diagnosis->settings, pair);
+	blocking_settings_add(diagnosis->blockers, pair);
 	return true;
 }
 
@@ -310,7 +311,7 @@ static bool diagnose_disabled(const struct diagnosis *diagnosis)
 
 	if (!strcasecmp(role, "Stopped"))
 		return report_blocking_option(diagnosis, "is disabled", pair);
-	return diagnosis->promotion && word_is_in_nocase(role, "Unpromoted Slave") &&
+	return diagnosis->about_promotion && word_is_in_nocase(role, "Unpromoted Slave") &&
 	       report_blocking_option(diagnosis, "cannot be promoted", pair);
 }
 
@@ -372,8 +373,8 @@ struct dependency_step {
 struct dependency_search {
 	const struct evidence *evidence;
 	struct dependency_step *steps;
-	size_t count;
-	bool *seen; /* by resource */
+	size_t step_count;
+	bool *is_queued; /* by resource */
 };
 
 static const struct dependency_result *examine_dependency(const struct evidence *evidence,
@@ -384,13 +385,13 @@ static const struct dependency_result *examine_dependency(const struct evidence 
 	AUTO_FINDINGS struct findings scratch = FINDINGS_INIT;
 	const struct diagnosis diagnosis = diagnosis_of(evidence, resource, &scratch);
 
-	if (result->known)
+	if (result->is_cached)
 		return result;
-	result->known = true;
-	result->starts = resource->running ||
-			 schedule_find_activation(&evidence->schedule, resource->id, false);
-	result->promotes = resource->promoted ||
-			   schedule_find_activation(&evidence->schedule, resource->id, true);
+	result->is_cached = true;
+	result->will_run = resource->running ||
+			   schedule_find_activation(&evidence->schedule, resource->id, false);
+	result->will_promote = resource->promoted ||
+			       schedule_find_activation(&evidence->schedule, resource->id, true);
 	result->has_direct_cause = !state_is_serving(resource) && diagnose_direct_cause(&diagnosis);
 	return result;
 }
@@ -407,15 +408,16 @@ static bool queue_dependency(struct dependency_search *search, const struct depe
 		resource ? examine_dependency(search->evidence, resource) : NULL;
 	struct dependency_step step = *from;
 
-	if (!result || (link && link->primary_promoted && resource->promotable ? result->promotes :
-										 result->starts))
+	if (!result ||
+	    (link && link->primary_promoted && resource->promotable ? result->will_promote :
+								      result->will_run))
 		return false;
 	if (!from->direct_dependency)
 		step = (struct dependency_step){.direct_dependency = resource, .link = link};
 	step.resource = resource;
-	if (!search->seen[resource - search->evidence->state.resources])
-		search->steps[search->count++] = step;
-	search->seen[resource - search->evidence->state.resources] = true;
+	if (!search->is_queued[resource - search->evidence->state.resources])
+		search->steps[search->step_count++] = step;
+	search->is_queued[resource - search->evidence->state.resources] = true;
 	return true;
 }
 
@@ -438,7 +440,8 @@ static bool queue_dependencies(struct dependency_search *search, const struct de
 	const xmlNode *own = from->resource->instances->element;
 	bool waits = false;
 
-	XML_EACH(part, xml_is(own->parent, "replica") && !diagnosis.promotion ? own->parent : NULL,
+	XML_EACH(part,
+		 xml_is(own->parent, "replica") && !diagnosis.about_promotion ? own->parent : NULL,
 		 "resource")
 		if (replica_start_order(evidence->cib, part) <
 		    replica_start_order(evidence->cib, own))
@@ -449,7 +452,8 @@ static bool queue_dependencies(struct dependency_search *search, const struct de
 		while ((link = links_next(&evidence->links, xml_attr(up, "id"), link))) {
 			const xmlNode *primary = cib_element(evidence->cib, link->primary);
 
-			if (!link->mandatory || link->dependent_promoted != diagnosis.promotion)
+			if (!link->mandatory ||
+			    link->dependent_promoted != diagnosis.about_promotion)
 				continue;
 			for (const xmlNode *node = primary; node;
 			     node = xml_next_in_tree(primary, node))
@@ -463,12 +467,12 @@ static bool queue_dependencies(struct dependency_search *search, const struct de
 
 static void report_dependency(const struct diagnosis *diagnosis, const struct dependency_step *root)
 {
-	const xmlNode *source = root->link ? root->link->source : NULL;
+	const xmlNode *source = root->link ? root->link->constraint_or_group : NULL;
 	const bool colocation = xml_is(source, "rsc_colocation");
 	struct findings *findings = diagnosis->findings;
 
 	findings->rule = colocation ? "colocation" : "order";
-	findings_add(findings, "%s cannot %s: ", diagnosis->id, diagnosis->goal);
+	findings_add(findings, "%s cannot %s: ", diagnosis->id, diagnosis->goal_verb);
 	if (!source)
 		findings_append(findings, "its bundle requires");
 	else if (xml_is(source, "group"))
@@ -481,7 +485,7 @@ static void report_dependency(const struct diagnosis *diagnosis, const struct de
 	if (root->resource != root->direct_dependency)
 		findings_append(findings, " because of %s", root->resource->id);
 	if (!root->resource->running &&
-	    examine_dependency(diagnosis->evidence, root->resource)->starts)
+	    examine_dependency(diagnosis->evidence, root->resource)->will_run)
 		findings_append(findings, "; %s is scheduled to start", root->resource->id);
 	findings_add_fix(findings, "quorate why %s", root->resource->id);
 }
@@ -490,8 +494,8 @@ static void report_dependency(const struct diagnosis *diagnosis, const struct de
 static bool diagnose_dependency(const struct diagnosis *diagnosis)
 {
 	const struct cluster_state *state = diagnosis->state;
-	AUTO_FREE struct dependency_step *steps = xcalloc(state->count, sizeof(*steps));
-	AUTO_FREE bool *seen = xcalloc(state->count, sizeof(*seen));
+	AUTO_FREE struct dependency_step *steps = xcalloc(state->resource_count, sizeof(*steps));
+	AUTO_FREE bool *seen = xcalloc(state->resource_count, sizeof(*seen));
 	struct dependency_search search = {diagnosis->evidence, steps, 0, seen};
 
 	if (deadline_passed(diagnosis->evidence->deadline))
@@ -499,7 +503,7 @@ static bool diagnose_dependency(const struct diagnosis *diagnosis)
 	seen[diagnosis->resource - state->resources] = true;
 	(void)queue_dependencies(&search,
 				 &(const struct dependency_step){.resource = diagnosis->resource});
-	for (size_t i = 0; i < search.count; i++) {
+	for (size_t i = 0; i < search.step_count; i++) {
 		if (!examine_dependency(search.evidence, steps[i].resource)->has_direct_cause &&
 		    queue_dependencies(&search, &steps[i]))
 			continue;
@@ -527,16 +531,17 @@ void diagnosis_explain(const struct diagnosis *diagnosis)
 	if (xml_get(blocked, "reason")) {
 		findings->rule = "blocked";
 		findings_add(findings, "%s cannot %s: Pacemaker blocks its %s on %s (%s)",
-			     diagnosis->id, diagnosis->goal, xml_attr(blocked, "action"),
+			     diagnosis->id, diagnosis->goal_verb, xml_attr(blocked, "action"),
 			     schedule_action_node(blocked), xml_get(blocked, "reason"));
 	} else {
 		findings->rule = "unexplained";
-		findings_add(
-			findings, "%s is not %s; cannot determine why%s", diagnosis->id,
-			diagnosis->promotion ? "promoted" : "running",
-			diagnosis->cib->support == CIB_NO_TOOLS ? " without Pacemaker's scheduler" :
-			deadline_passed(diagnosis->evidence->deadline) ? " within the time limit" :
-									 "");
+		findings_add(findings, "%s is not %s; cannot determine why%s", diagnosis->id,
+			     diagnosis->about_promotion ? "promoted" : "running",
+			     diagnosis->cib->tool_support == CIB_NO_TOOLS ?
+				     " without Pacemaker's scheduler" :
+			     deadline_passed(diagnosis->evidence->deadline) ?
+				     " within the time limit" :
+				     "");
 	}
 	findings_add_fix(findings, "crm_simulate --live-check --show-scores");
 	append_excluded_nodes(diagnosis);
@@ -559,7 +564,8 @@ static int simulate_fix(const struct diagnosis *diagnosis, struct fault *fault,
 	r = schedule_run(&text, evidence->deadline, fault, &evidence->schedule);
 	if (r)
 		return r;
-	if (schedule_find_activation(&evidence->schedule, diagnosis->id, diagnosis->promotion) &&
+	if (schedule_find_activation(&evidence->schedule, diagnosis->id,
+				     diagnosis->about_promotion) &&
 	    !schedule_is_deadlocked(&evidence->schedule, diagnosis->id))
 		return 0;
 	r = cib_parse(text.data, text.length, fault, &outcome->cib);
@@ -575,15 +581,15 @@ static int simulate_fix(const struct diagnosis *diagnosis, struct fault *fault,
 static struct diagnosis append_remaining_cause(const char *id, struct cluster_after_fix *outcome,
 					       struct findings *findings)
 {
-	AUTO_FINDINGS struct findings next = {.crm = findings->crm};
+	AUTO_FINDINGS struct findings next = {.use_crmsh = findings->use_crmsh};
 	struct diagnosis diagnosis = diagnosis_of(
 		&outcome->evidence, state_resource(&outcome->evidence.state, id), &next);
 
-	diagnosis.settings = &outcome->settings;
+	diagnosis.blockers = &outcome->settings;
 	diagnosis_explain(&diagnosis);
 	diagnosis.findings = findings;
 	findings_append(findings, ". After that is fixed, %s", next.items->text.data);
-	fixes_merge(last_finding_fixes(findings), &next.items->remedy);
+	fixes_merge(last_finding_fixes(findings), &next.items->fixes);
 	return diagnosis;
 }
 
@@ -595,7 +601,7 @@ void verify_fix(const struct diagnosis *diagnosis)
 	size_t used = 0;
 	int r = 1;
 
-	while (r > 0 && current.settings->count) {
+	while (r > 0 && current.blockers->count) {
 		r = used < FIX_SIMULATIONS_MAX ?
 			    simulate_fix(&current, &fault, &outcomes[used++]) :
 			    fault_set(&fault, FAULT_GENERIC, -E2BIG,

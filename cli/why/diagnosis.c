@@ -13,7 +13,7 @@
 int evidence_read(struct evidence *evidence, struct fault *fault)
 {
 	const struct cib *cib = evidence->cib;
-	const bool tools = cib->support != CIB_NO_TOOLS;
+	const bool tools = cib->tool_support != CIB_NO_TOOLS;
 	int r = tools ? state_read(cib, evidence->deadline, fault, &evidence->state) :
 			state_from_saved_cib(cib, fault, &evidence->state);
 
@@ -26,7 +26,7 @@ int evidence_read(struct evidence *evidence, struct fault *fault)
 	if (r)
 		return r;
 	evidence->dependency_cache =
-		xcalloc(evidence->state.count + 1, sizeof(*evidence->dependency_cache));
+		xcalloc(evidence->state.resource_count + 1, sizeof(*evidence->dependency_cache));
 	evidence->schedule_without_utilization =
 		xcalloc(1, sizeof(*evidence->schedule_without_utilization));
 	links_read(cib, &evidence->links);
@@ -34,13 +34,13 @@ int evidence_read(struct evidence *evidence, struct fault *fault)
 			&evidence->bans);
 	xml_index_build(state_section(&evidence->state, "node_history"), "resource_history", "id",
 			&evidence->fail_counts);
-	xml_index_build(cib->status, "lrm_resource", "id", &evidence->histories);
+	xml_index_build(cib->status, "lrm_resource", "id", &evidence->op_histories);
 	/* crm_mon does not mark a bundle as promotable, and state_from_saved_cib() marks nothing. */
-	for (size_t i = 0; i < evidence->state.count; i++) {
+	for (size_t i = 0; i < evidence->state.resource_count; i++) {
 		const struct cib_resource *primitive =
 			cib_find_primitive(cib, evidence->state.resources[i].id);
 
-		if (primitive && (!tools || xml_is(primitive->node->parent, "bundle")))
+		if (primitive && (!tools || xml_is(primitive->element->parent, "bundle")))
 			evidence->state.resources[i].promotable = primitive->promotable;
 	}
 	return 0;
@@ -53,7 +53,7 @@ void evidence_release(struct evidence *evidence)
 	links_release(&evidence->links);
 	xml_index_release(&evidence->bans);
 	xml_index_release(&evidence->fail_counts);
-	xml_index_release(&evidence->histories);
+	xml_index_release(&evidence->op_histories);
 	if (evidence->schedule_without_utilization)
 		schedule_release(evidence->schedule_without_utilization);
 	free(evidence->schedule_without_utilization);
@@ -67,7 +67,7 @@ void evidence_release(struct evidence *evidence)
 bool evidence_lacks_quorum(const struct evidence *evidence)
 {
 	return !cib_parse_bool(xml_get(evidence->cib->root, "have-quorum"),
-			       evidence->cib->support == CIB_NO_TOOLS) &&
+			       evidence->cib->tool_support == CIB_NO_TOOLS) &&
 	       !xml_attr_equals(evidence->state.options, "no-quorum-policy", "ignore");
 }
 
@@ -90,10 +90,10 @@ struct diagnosis diagnosis_of(const struct evidence *evidence,
 		.schedule = &evidence->schedule,
 		.resource = resource,
 		.id = resource->id,
-		.element = primitive ? primitive->node :
+		.element = primitive ? primitive->element :
 				       cib_element(evidence->cib, xml_get(bundle, "id")),
-		.promotion = resource->running,
-		.goal = resource->running ? "be promoted" : "start",
+		.about_promotion = resource->running,
+		.goal_verb = resource->running ? "be promoted" : "start",
 		.findings = findings,
 	};
 }

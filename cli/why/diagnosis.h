@@ -21,11 +21,11 @@ struct evidence {
 	struct schedule schedule;
 	struct resource_links links;
 	struct xml_index bans, fail_counts;	       /* crm_mon's <ban> and <resource_history> */
-	struct xml_index histories;		       /* the CIB's <lrm_resource> */
+	struct xml_index op_histories;		       /* the CIB's <lrm_resource> */
 	const struct deadline *deadline;	       /* for further simulations */
 	struct schedule *schedule_without_utilization; /* the last such simulation; owned */
 	struct dependency_result *dependency_cache;    /* by resource of the state; owned */
-	const json_t *fencing; /* see fencing/fencing.h; NULL for a saved CIB */
+	const json_t *fencing_failures; /* see fencing/fencing.h; NULL for a saved CIB */
 };
 
 /*
@@ -53,17 +53,17 @@ struct inactive_reason {
 	const char *rule; /* for a node: NULL, or a more specific rule than no-node */
 	struct buf text;
 	struct fixes fixes;
-	const char *node;	/* the excluded node */
-	const xmlNode *setting; /* the CIB element that the fix removes, or NULL */
+	const char *node;		 /* the excluded node */
+	const xmlNode *blocking_setting; /* the CIB element that the fix removes, or NULL */
 };
 
 void reason_release(struct inactive_reason *reason);
 
 /* What the search through dependencies has learned about a resource. */
 struct dependency_result {
-	bool known;
+	bool is_cached;
 	/* whether the resource is, or is about to be, started or promoted */
-	bool starts, promotes;
+	bool will_run, will_promote;
 	bool has_direct_cause;
 };
 
@@ -77,11 +77,11 @@ struct diagnosis {
 	const struct state_resource *resource;
 	const char *id;
 	const xmlNode *element; /* its <primitive>, or the <bundle> that creates it */
-	bool promotion;	  /* the resource is running; the question is why it is not promoted */
-	const char *goal; /* "start" or "be promoted" */
+	bool about_promotion;  /* the resource is running; the question is why it is not promoted */
+	const char *goal_verb; /* "start" or "be promoted" */
 	struct findings *findings;
 	/* filled by causes that do not simulate their fix; may be NULL */
-	struct blocking_settings *settings;
+	struct blocking_settings *blockers;
 };
 
 struct diagnosis diagnosis_of(const struct evidence *evidence,

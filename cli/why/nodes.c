@@ -19,12 +19,12 @@ static bool excluded_by_state(const struct diagnosis *diagnosis, const xmlNode *
 		fixes_add(&exclusion->fixes, FIX_CLEANUP, "crm_resource --cleanup --node %s", name);
 	} else if (!strcmp(status, "standby") || !strcmp(status, "maintenance")) {
 		buf_addf(&exclusion->text, "in %s", status);
-		exclusion->setting = cib_node_flag_nvpair(diagnosis->cib, name, status);
-		fixes_add_deletion(&exclusion->fixes, exclusion->setting);
+		exclusion->blocking_setting = cib_node_flag_nvpair(diagnosis->cib, name, status);
+		fixes_add_deletion(&exclusion->fixes, exclusion->blocking_setting);
 	} else if (!strcmp(status, "offline") && xml_attr_equals(node, "type", "member")) {
 		buf_adds(&exclusion->text, status);
 		fixes_add(&exclusion->fixes, FIX_RETURN_TO_SERVICE, "%s cluster start %s",
-			  diagnosis->findings->crm ? "crm" : "pcs", name);
+			  diagnosis->findings->use_crmsh ? "crm" : "pcs", name);
 	} else {
 		buf_adds(&exclusion->text, !strcmp(status, "shutdown") ? "shutting down" : status);
 		if (xml_is_true(node, "unclean"))
@@ -54,7 +54,7 @@ static void exclusion_describe_ban(const struct diagnosis *diagnosis, const xmlN
 			  name);
 		return;
 	}
-	exclusion->setting = location;
+	exclusion->blocking_setting = location;
 	fixes_add_deletion(&exclusion->fixes, location);
 }
 
@@ -65,7 +65,7 @@ static bool excluded_by_resource_ban(const struct diagnosis *diagnosis, const ch
 
 	for (size_t at = 0; (ban = xml_index_next(&diagnosis->evidence->bans, resource, &at));) {
 		if (!xml_attr_equals(ban, "node", exclusion->node) ||
-		    (xml_is_true(ban, "promoted-only") && !diagnosis->promotion))
+		    (xml_is_true(ban, "promoted-only") && !diagnosis->about_promotion))
 			continue;
 		/* Other scores may outweigh a finite one. */
 		if (cib_parse_score(xml_get(ban, "weight")) > -CIB_INFINITY &&
@@ -159,7 +159,7 @@ static bool excluded_by_probe(const struct diagnosis *diagnosis, struct inactive
 	const xmlNode *probe = NULL, *history;
 	AUTO_BUF struct buf reason = BUF_INIT;
 
-	for (size_t at = 0; !probe && (history = xml_index_next(&diagnosis->evidence->histories,
+	for (size_t at = 0; !probe && (history = xml_index_next(&diagnosis->evidence->op_histories,
 								diagnosis->id, &at));)
 		if (xml_attr_equals(xml_enclosing(history, "node_state"), "uname", exclusion->node))
 			probe = find_hard_probe_failure(history);
@@ -211,7 +211,7 @@ static bool exclusions_find(const struct diagnosis *diagnosis, struct inactive_r
 		all->rule = reason.rule ? reason.rule : all->rule;
 		buf_addf(&all->text, "%s %s: %s", excluded++ ? ";" : "", reason.node,
 			 reason.text.data);
-		blocking_settings_add(settings, reason.setting);
+		blocking_settings_add(settings, reason.blocking_setting);
 		fixes_merge(&all->fixes, &reason.fixes);
 	}
 	return candidates && excluded == candidates;
@@ -300,10 +300,10 @@ bool diagnose_no_eligible_node(const struct diagnosis *diagnosis)
 		return false;
 	diagnosis->findings->rule = all.rule;
 	findings_add(diagnosis->findings, "%s cannot %s on any node.%s", diagnosis->id,
-		     diagnosis->goal, all.text.data);
+		     diagnosis->goal_verb, all.text.data);
 	fixes_merge(last_finding_fixes(diagnosis->findings), &all.fixes);
-	if (diagnosis->settings)
-		*diagnosis->settings = settings;
+	if (diagnosis->blockers)
+		*diagnosis->blockers = settings;
 	return true;
 }
 
@@ -319,7 +319,7 @@ bool diagnose_not_configured(const struct diagnosis *diagnosis)
 		findings_add(
 			diagnosis->findings,
 			"%s cannot %s on any node: its agent reported an invalid configuration on %s (%s)",
-			diagnosis->id, diagnosis->goal, name,
+			diagnosis->id, diagnosis->goal_verb, name,
 			state_failure_reason(failure, &reason));
 		findings_suggest(diagnosis->findings, FIX_CLEANUP,
 				 "crm_resource --cleanup --resource %s   # after fixing the cause",
@@ -361,7 +361,7 @@ bool diagnose_no_promotion_score(const struct diagnosis *diagnosis)
 	const struct cluster_state *state = diagnosis->state;
 	AUTO_BUF struct buf reasons = BUF_INIT;
 
-	if (!diagnosis->promotion ||
+	if (!diagnosis->about_promotion ||
 	    schedule_find_blocked_action(diagnosis->schedule, diagnosis->id))
 		return false;
 	XML_EACH(node, state_section(state, "node_attributes"), "node") {

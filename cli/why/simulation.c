@@ -21,7 +21,7 @@
 
 struct simulation_scope {
 	const struct cib *cib;
-	size_t *sets; /* a disjoint-set forest over the CIB's elements; owned; NULL includes everything */
+	size_t *set_parents; /* a disjoint-set forest over the CIB's elements; owned; NULL includes everything */
 };
 
 /* Resources, templates, constraints and tags are included or excluded as a whole. */
@@ -42,9 +42,9 @@ static size_t scope_find_root(const struct simulation_scope *scope, const xmlNod
 	while (element && !is_top_level_object(element))
 		element = element->parent;
 	set = cib_element_index(scope->cib, xml_get(element, "id"));
-	while (scope->sets[set] != set) {
-		scope->sets[set] = scope->sets[scope->sets[set]];
-		set = scope->sets[set];
+	while (scope->set_parents[set] != set) {
+		scope->set_parents[set] = scope->set_parents[scope->set_parents[set]];
+		set = scope->set_parents[set];
 	}
 	return set;
 }
@@ -54,7 +54,7 @@ static void scope_join(const struct simulation_scope *scope, const xmlNode *elem
 {
 	const size_t set = scope_find_root(scope, element);
 
-	scope->sets[set] = scope_find_root(scope, other);
+	scope->set_parents[set] = scope_find_root(scope, other);
 }
 
 static bool scope_is_always_included(const xmlNode *element)
@@ -69,10 +69,10 @@ static struct simulation_scope scope_of_resource(const struct cib *cib, const xm
 	static const char *const references[] = {"rsc",	 "with-rsc", "first",
 						 "then", "template", "id-ref"};
 	const struct simulation_scope scope = {cib, xcalloc(cib->element_count + 1,
-							    sizeof(*scope.sets))};
+							    sizeof(*scope.set_parents))};
 
 	for (size_t i = 0; i <= cib->element_count; i++)
-		scope.sets[i] = i;
+		scope.set_parents[i] = i;
 	scope_join(&scope, resource, NULL);
 	XML_EACH_IN_TREE(element, cib->configuration) {
 		for (size_t i = 0; i < ARRAY_SIZE(references); i++)
@@ -91,14 +91,14 @@ static struct simulation_scope scope_of_resource(const struct cib *cib, const xm
 
 static void scope_release(struct simulation_scope *scope)
 {
-	free(scope->sets);
-	scope->sets = NULL;
+	free(scope->set_parents);
+	scope->set_parents = NULL;
 }
 
 /* Returns whether an element is the top of a subtree that lies outside the scope. */
 static bool scope_excludes(const struct simulation_scope *scope, const xmlNode *element)
 {
-	if (!scope->sets)
+	if (!scope->set_parents)
 		return false;
 	/* ACLs may refer to any element, and do not affect the scheduler. */
 	if (xml_is(element, "acls"))
@@ -147,11 +147,11 @@ struct simulation_trial {
 	const struct diagnosis *diagnosis;
 	struct simulation_scope scope;
 	const xmlNode **candidates; /* owned */
-	size_t count;
-	struct hash_index by_address; /* over the candidates */
-	size_t omitted; /* this many leading candidates are omitted, in addition to those found */
+	size_t candidate_count;
+	struct hash_index candidate_index; /* over the candidates */
+	size_t omitted_count; /* this many leading candidates are omitted, in addition to those found */
 	/* constraints, <nvpair> elements, and <lrm_resource> elements that record a failure */
-	struct blocking_settings found;
+	struct blocking_settings obstacles;
 	/* the resource waits for an ordering loop; success requires that no loop remains */
 	bool has_ordering_loop;
 };
@@ -238,10 +238,10 @@ static void trial_collect_candidates(struct simulation_trial *trial)
 	for (int rank = 0; rank < RANK_NONE; rank++)
 		for (size_t i = 0; i < count; i++)
 			if (rank_candidate(trial, unsorted[i]) == rank)
-				ARRAY_PUSH(trial->candidates, trial->count, unsorted[i]);
-	hash_index_open(&trial->by_address, trial->count);
-	for (size_t i = 0; i < trial->count; i++)
-		hash_index_add(&trial->by_address, hash_element(trial->candidates[i]), i);
+				ARRAY_PUSH(trial->candidates, trial->candidate_count, unsorted[i]);
+	hash_index_open(&trial->candidate_index, trial->candidate_count);
+	for (size_t i = 0; i < trial->candidate_count; i++)
+		hash_index_add(&trial->candidate_index, hash_element(trial->candidates[i]), i);
 }
 
 static bool trial_omits_element(const xmlNode *element, const void *context)
@@ -250,13 +250,13 @@ static bool trial_omits_element(const xmlNode *element, const void *context)
 	/* A reference must go together with its target. */
 	const xmlNode *target = cib_resolve_id_ref(trial->diagnosis->cib, element);
 
-	for (size_t i = 0; i < trial->found.count; i++)
-		if (target == trial->found.items[i])
+	for (size_t i = 0; i < trial->obstacles.count; i++)
+		if (target == trial->obstacles.items[i])
 			return true;
-	for (size_t i = hash_index_first(&trial->by_address, hash_element(target));
-	     i < trial->count; i = hash_index_next(&trial->by_address, i))
+	for (size_t i = hash_index_first(&trial->candidate_index, hash_element(target));
+	     i < trial->candidate_count; i = hash_index_next(&trial->candidate_index, i))
 		if (target == trial->candidates[i])
-			return i < trial->omitted;
+			return i < trial->omitted_count;
 	return scope_excludes(&trial->scope, element);
 }
 
@@ -265,7 +265,7 @@ void print_cib_after_fix(const struct diagnosis *diagnosis, struct buf *text)
 	struct simulation_trial trial = {.diagnosis = diagnosis,
 					 .scope = scope_of_resource(diagnosis->cib,
 								    diagnosis->element),
-					 .found = *diagnosis->settings};
+					 .obstacles = *diagnosis->blockers};
 
 	/* Without a scope, everything is printed. */
 	if (scope_needs_capacity(&trial.scope))
@@ -278,8 +278,8 @@ static bool trial_succeeded(const struct simulation_trial *trial, const struct s
 {
 	const struct diagnosis *diagnosis = trial->diagnosis;
 
-	return schedule_find_activation(schedule, diagnosis->id, diagnosis->promotion) &&
-	       !(trial->has_ordering_loop ? schedule->stuck_count :
+	return schedule_find_activation(schedule, diagnosis->id, diagnosis->about_promotion) &&
+	       !(trial->has_ordering_loop ? schedule->deadlocked_count :
 					    schedule_is_deadlocked(schedule, diagnosis->id));
 }
 
@@ -291,7 +291,7 @@ static bool trial_simulate(struct simulation_trial *trial, size_t omitted,
 
 	if (deadline_passed(evidence->deadline))
 		return false;
-	trial->omitted = omitted;
+	trial->omitted_count = omitted;
 	xml_print(evidence->cib->root, trial_omits_element, trial, &text);
 	return !schedule_run(&text, evidence->deadline, NULL, schedule) &&
 	       trial_succeeded(trial, schedule);
@@ -312,13 +312,13 @@ static bool trial_lacks_capacity(struct simulation_trial *trial)
 
 	if (!strategy)
 		return false;
-	trial->found = (struct blocking_settings){{strategy}, 1};
+	trial->obstacles = (struct blocking_settings){{strategy}, 1};
 	if (trial_succeeded(trial, last_schedule))
 		return true;
 	schedule_release(last_schedule);
 	if (trial_simulate(trial, 0, last_schedule))
 		return true;
-	trial->found.count = 0;
+	trial->obstacles.count = 0;
 	return false;
 }
 
@@ -350,7 +350,7 @@ static size_t count_candidates_to_omit(struct simulation_trial *trial, size_t li
 static void trial_release(struct simulation_trial *trial)
 {
 	scope_release(&trial->scope);
-	hash_index_release(&trial->by_address);
+	hash_index_release(&trial->candidate_index);
 	free(trial->candidates);
 }
 
@@ -362,7 +362,7 @@ static bool trial_find_obstacles(struct simulation_trial *trial)
 {
 	const struct diagnosis *diagnosis = trial->diagnosis;
 
-	if (diagnosis->cib->support == CIB_NO_TOOLS ||
+	if (diagnosis->cib->tool_support == CIB_NO_TOOLS ||
 	    deadline_passed(diagnosis->evidence->deadline))
 		return false;
 	trial->has_ordering_loop = schedule_is_deadlocked(diagnosis->schedule, diagnosis->id);
@@ -380,11 +380,11 @@ static bool trial_find_obstacles(struct simulation_trial *trial)
 	 * The last candidate of the shortest sufficient prefix is an obstacle. Any further
 	 * obstacles are among the candidates before it.
 	 */
-	for (size_t limit = trial->count; trial->found.count < OBSTACLES_MAX;) {
+	for (size_t limit = trial->candidate_count; trial->obstacles.count < OBSTACLES_MAX;) {
 		limit = count_candidates_to_omit(trial, limit);
 		if (!limit)
 			return false;
-		blocking_settings_add(&trial->found, trial->candidates[--limit]);
+		blocking_settings_add(&trial->obstacles, trial->candidates[--limit]);
 		if (trial_activates_resource(trial, 0))
 			return !deadline_passed(diagnosis->evidence->deadline);
 	}
@@ -399,7 +399,7 @@ static void describe_constraint(const struct diagnosis *diagnosis, const xmlNode
 	const struct resource_link *best = NULL;
 
 	for (size_t i = 0; i < links->count; i++)
-		if (links->items[i].source == constraint &&
+		if (links->items[i].constraint_or_group == constraint &&
 		    (!best || cib_is_in_resource(diagnosis->element, links->items[i].dependent)))
 			best = &links->items[i];
 	to->rule = order ? "order" : "colocation";
@@ -468,8 +468,9 @@ static void describe_option(const struct diagnosis *diagnosis, const xmlNode *pa
 			"symmetric-cluster is %s, and no location constraint allows an available node",
 			value);
 		fixes_add(&to->fixes, FIX_OTHER,
-			  diagnosis->findings->crm ? "crm configure location NAME %s 0: NODE" :
-						     "pcs constraint location %s prefers NODE=0",
+			  diagnosis->findings->use_crmsh ?
+				  "crm configure location NAME %s 0: NODE" :
+				  "pcs constraint location %s prefers NODE=0",
 			  cib_top_resource_id(diagnosis->cib, xml_attr(diagnosis->element, "id")));
 	} else if (!strcmp(name, "node-health-strategy")) {
 		buf_addf(&to->text, "the eligible nodes are unhealthy (node-health-strategy is %s)",
@@ -522,11 +523,11 @@ static void describe_colocations(const struct diagnosis *diagnosis)
 		const struct resource_link *link = NULL;
 
 		while ((link = links_next(&diagnosis->evidence->links, xml_attr(up, "id"), link)))
-			if (xml_is(link->source, "rsc_colocation") &&
+			if (xml_is(link->constraint_or_group, "rsc_colocation") &&
 			    labs(link->score) == CIB_INFINITY && count++ < OBSTACLES_MAX)
 				findings_append(diagnosis->findings, "%s constraint %s %s %s",
 						count > 1 ? "," : ", and",
-						xml_attr(link->source, "id"),
+						xml_attr(link->constraint_or_group, "id"),
 						link->score < 0 ? "keeps it apart from" :
 								  "colocates it with",
 						link->primary);
@@ -540,16 +541,16 @@ bool diagnose_by_simulation(const struct diagnosis *diagnosis)
 
 	if (!trial_find_obstacles(&trial))
 		return false;
-	for (size_t i = trial.found.count; i--;) {
+	for (size_t i = trial.obstacles.count; i--;) {
 		CLEANUP(reason_release) struct inactive_reason reason = {.text = BUF_INIT};
 
-		describe_obstacle(diagnosis, trial.found.items[i], &reason);
+		describe_obstacle(diagnosis, trial.obstacles.items[i], &reason);
 		if (strstr(described.data, reason.text.data))
 			continue;
 		if (!described.length) {
 			diagnosis->findings->rule = reason.rule;
 			findings_add(diagnosis->findings, "%s cannot %s", diagnosis->id,
-				     diagnosis->goal);
+				     diagnosis->goal_verb);
 		}
 		findings_append(diagnosis->findings, "%s %s", described.length ? ";" : ":",
 				reason.text.data);

@@ -61,16 +61,16 @@ static void explain_active(const struct diagnosis *diagnosis, struct explanation
 					 xml_attr(node, "name"),
 					 instance->managed ? "" : " (unmanaged)");
 	if (!stop) {
-		buf_addf(&explanation->active, "%s.\n", where.data);
+		buf_addf(&explanation->active_notes, "%s.\n", where.data);
 		return;
 	}
-	explanation->stopping.rule = "stopping";
-	explanation->stopping.resource = diagnosis->findings->resource;
-	findings_add(&explanation->stopping, "%s, but Pacemaker is about to %s it", where.data,
+	explanation->stop_findings.rule = "stopping";
+	explanation->stop_findings.resource = diagnosis->findings->resource;
+	findings_add(&explanation->stop_findings, "%s, but Pacemaker is about to %s it", where.data,
 		     xml_attr_equals(stop, "action", "stop") ? "stop" : "demote");
 	if (xml_get(stop, "reason"))
-		findings_append(&explanation->stopping, " (%s)", xml_get(stop, "reason"));
-	findings_add_fix(&explanation->stopping, "crm_resource --wait && quorate why %s",
+		findings_append(&explanation->stop_findings, " (%s)", xml_get(stop, "reason"));
+	findings_add_fix(&explanation->stop_findings, "crm_resource --wait && quorate why %s",
 			 diagnosis->id);
 }
 
@@ -79,10 +79,10 @@ static void explain_instances(struct diagnosis diagnosis, struct explanation *ex
 {
 	const bool serving = state_is_serving(diagnosis.resource);
 	const struct findings *earlier = diagnosis.findings;
-	struct findings *findings = &explanation->instances;
+	struct findings *findings = &explanation->instance_findings;
 
-	diagnosis.promotion = false;
-	diagnosis.goal = "start";
+	diagnosis.about_promotion = false;
+	diagnosis.goal_verb = "start";
 	diagnosis.findings = findings;
 	findings->resource = diagnosis.id;
 	(void)diagnose_multiply_active(&diagnosis);
@@ -91,7 +91,7 @@ static void explain_instances(struct diagnosis diagnosis, struct explanation *ex
 	diagnose_stopped_instances(
 		&diagnosis,
 		serving || !earlier->count ? "" : earlier->items[earlier->count - 1].text.data,
-		&explanation->active);
+		&explanation->active_notes);
 	findings->resource = NULL;
 }
 
@@ -99,9 +99,9 @@ static void explain_inactive(struct diagnosis diagnosis, struct explanation *exp
 {
 	struct blocking_settings settings = {.count = 0};
 
-	diagnosis.settings = &settings;
+	diagnosis.blockers = &settings;
 	diagnosis_explain(&diagnosis);
-	if (!settings.count || diagnosis.evidence->cib->support == CIB_NO_TOOLS)
+	if (!settings.count || diagnosis.evidence->cib->tool_support == CIB_NO_TOOLS)
 		return;
 	if (explanation->verified_fixes++ < VERIFIED_FIXES_MAX)
 		verify_fix(&diagnosis);
@@ -154,7 +154,7 @@ static void explain_daemons(const struct diagnosis *diagnosis, struct daemon_rep
 		return;
 	daemon_reports_add(daemons, resource, diagnosis->evidence->deadline);
 	STATE_EACH_INSTANCE(instance, resource) {
-		const json_t *status = json_object_get(daemons->by_id, instance->id);
+		const json_t *status = json_object_get(daemons->by_instance_id, instance->id);
 
 		/* The instances of an anonymous clone share one id. */
 		if (!status || status == last)
@@ -177,7 +177,7 @@ static size_t explain_ignored_resources(const struct evidence *evidence, const c
 
 	CIB_EACH_PRIMITIVE(resource, evidence->cib) {
 		if (state_resource(&evidence->state, resource->id) ||
-		    (name && !cib_is_in_resource(resource->node, name)))
+		    (name && !cib_is_in_resource(resource->element, name)))
 			continue;
 		count++;
 		findings->resource = resource->id;
@@ -220,14 +220,14 @@ static void explain_unclean(const struct evidence *evidence, const char *node,
 /* Failed fencing blocks the next recovery even if no resource waits for it yet. */
 static void explain_fencing(const struct evidence *evidence, struct explanation *explanation)
 {
-	JSON_EACH(failure, evidence->fencing) {
+	JSON_EACH(failure, evidence->fencing_failures) {
 		const char *node = json_get_text(failure, "node");
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		fencing_describe(failure, &text);
 		if (json_get_bool(failure, "blocking") &&
 		    !findings_mention(&explanation->findings, text.data) &&
-		    !findings_mention(&explanation->instances, text.data))
+		    !findings_mention(&explanation->instance_findings, text.data))
 			explain_unclean(evidence, node, &explanation->findings);
 	}
 }
@@ -249,10 +249,10 @@ static void explain_blocked_recovery(const struct evidence *evidence, struct fin
 static void explain_stale_state(struct evidence *evidence, struct findings *findings)
 {
 	state_check_stale(&evidence->state, evidence->deadline);
-	if (!evidence->state.stale)
+	if (!evidence->state.stale_reason)
 		return;
 	findings->rule = "cannot-determine";
-	findings_add(findings, "%s", evidence->state.stale);
+	findings_add(findings, "%s", evidence->state.stale_reason);
 	findings_add_fix(findings, "quorate status   # on another node");
 }
 
@@ -277,11 +277,11 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_rep
 		fault_prefix(fault, "cannot determine the state of the cluster: ");
 		return r;
 	}
-	findings->not_examined = not_examined[cib->support];
-	evidence.fencing = fencing;
+	findings->not_examined_note = not_examined[cib->tool_support];
+	evidence.fencing_failures = fencing;
 	if (daemons)
 		explain_stale_state(&evidence, findings);
-	for (size_t i = 0; i < evidence.state.count; i++) {
+	for (size_t i = 0; i < evidence.state.resource_count; i++) {
 		const struct diagnosis diagnosis =
 			diagnosis_of(&evidence, &evidence.state.resources[i], findings);
 
@@ -291,47 +291,47 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_rep
 		count++;
 		explain_resource(&diagnosis, explanation);
 		if (daemons)
-			explain_daemons(&diagnosis, daemons, &explanation->active);
+			explain_daemons(&diagnosis, daemons, &explanation->active_notes);
 	}
 	count += explain_ignored_resources(&evidence, name, findings);
-	findings->resource = explanation->stopping.resource = NULL;
+	findings->resource = explanation->stop_findings.resource = NULL;
 	explain_fencing(&evidence, explanation);
-	if (!name && count && !findings->count && !explanation->instances.count)
+	if (!name && count && !findings->count && !explanation->instance_findings.count)
 		explain_blocked_recovery(&evidence, findings);
 	if (name && !count)
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "no such resource: %s", name);
-	return buf_error(&explanation->active) ? fault_no_memory(fault) : 0;
+	return buf_error(&explanation->active_notes) ? fault_no_memory(fault) : 0;
 }
 
 void explanation_release(struct explanation *explanation)
 {
 	findings_release(&explanation->findings);
-	findings_release(&explanation->stopping);
-	findings_release(&explanation->instances);
-	buf_release(&explanation->active);
+	findings_release(&explanation->stop_findings);
+	findings_release(&explanation->instance_findings);
+	buf_release(&explanation->active_notes);
 }
 
 static int why_print(const struct command_line *line, const struct explanation *explanation)
 {
-	const size_t count = explanation->findings.count + explanation->stopping.count +
-			     explanation->instances.count;
+	const size_t count = explanation->findings.count + explanation->stop_findings.count +
+			     explanation->instance_findings.count;
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (command_flag(line, "json")) {
+	if (command_has_option(line, "json")) {
 		json_t *json = json_pack("{s:o, s:o, s:o, s:s*}", "findings",
 					 findings_to_json(&explanation->findings), "stopping",
-					 findings_to_json(&explanation->stopping), "instances",
-					 findings_to_json(&explanation->instances), "not_examined",
-					 explanation->findings.not_examined);
+					 findings_to_json(&explanation->stop_findings), "instances",
+					 findings_to_json(&explanation->instance_findings),
+					 "not_examined", explanation->findings.not_examined_note);
 
 		json_print_and_free(json, JSON_INDENT(2), &text);
 	} else {
 		if (line->operands[0])
-			buf_adds(&text, explanation->active.data);
+			buf_adds(&text, explanation->active_notes.data);
 		report_findings(&explanation->findings, &text);
-		report_findings(&explanation->stopping, &text);
-		report_findings(&explanation->instances, &text);
-		report_finding_count(count, explanation->findings.not_examined, &text);
+		report_findings(&explanation->stop_findings, &text);
+		report_findings(&explanation->instance_findings, &text);
+		report_finding_count(count, explanation->findings.not_examined_note, &text);
 	}
 	if (command_print(line, &text))
 		return OUTCOME_CLUSTER_UNREADABLE;
@@ -344,7 +344,7 @@ static int why_run(const struct command_line *line)
 	CLEANUP(explanation_release) struct explanation explanation = EXPLANATION_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
 	AUTO_DAEMON_REPORTS struct daemon_reports daemons = DAEMON_REPORTS_INIT;
-	const char *file = command_value(line, "cib");
+	const char *file = command_option_value(line, "cib");
 	struct fault fault = FAULT_INIT;
 	int r = cib_load(file, &deadline, &fault, &cib, NULL);
 
@@ -352,7 +352,7 @@ static int why_run(const struct command_line *line)
 		saved_cib_adapt(&cib, &deadline);
 	if (!r)
 		skip_probes_if_too_many(&cib);
-	explanation.findings.crm = prefers_crm_shell(command_value(line, "tool"));
+	explanation.findings.use_crmsh = prefers_crm_shell(command_option_value(line, "tool"));
 	if (r || explain_resources(&cib, line->operands[0], file ? NULL : &daemons, &deadline,
 				   &fault, &explanation))
 		return fail_unreadable("quorate", fault.reason);
@@ -362,12 +362,12 @@ static int why_run(const struct command_line *line)
 const struct command why_command = {
 	.name = "why",
 	.operands = "[RESOURCE]",
-	.max = 1,
+	.max_operands = 1,
 	.summary = "explain why a resource is not running or not promoted",
 	.options = COMMAND_OPTIONS(COMMAND_JSON_OPTION,
 				   {"tool", "pcs|crm", "suggest commands for this tool", NULL, 0},
 				   {"cib", "FILE", "read a saved CIB instead of the cluster",
 				    command_complete_files, 0}),
-	.complete = completion_resources,
+	.complete_operand = completion_resources,
 	.run = why_run,
 };

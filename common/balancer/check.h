@@ -17,11 +17,11 @@
 /* One request of an HTTP check; all of them must succeed. */
 struct check_url {
 	const char *path;
-	const char *host;    /* Host header; NULL: use the check's `host` */
-	const char *digest;  /* MD5 of the body, 32 lower-case hexadecimal digits, or NULL */
-	const char *status;  /* "200-299,302"; NULL: 200 to 299 */
-	const char *receive; /* regular expression (PCRE) that the body must match, or NULL */
-	bool no_match;	     /* the body must not match `receive` */
+	const char *host;	  /* Host header; NULL: use the check's `host` */
+	const char *digest;	  /* MD5 of the body, 32 lower-case hexadecimal digits, or NULL */
+	const char *status_codes; /* "200-299,302"; NULL: 200 to 299 */
+	const char *receive;	  /* regular expression (PCRE) that the body must match, or NULL */
+	bool must_not_match;	  /* the body must not match `receive` */
 };
 
 /* How external programs are called. */
@@ -43,7 +43,7 @@ struct check {
 	enum check_kind kind;
 	struct inet address;	    /* address to connect to; family 0: the real server's */
 	uint16_t port;		    /* 0: the real server's port, or the protocol's default */
-	struct inet bind;	    /* source address; family 0: any */
+	struct inet bind_address;   /* source address; family 0: any */
 	uint16_t bind_port;	    /* source port; 0: any */
 	const char *bind_interface; /* outgoing interface, or NULL */
 	uint32_t fwmark;	    /* mark for the check's packets; 0: none */
@@ -62,33 +62,34 @@ struct check {
 	/* also require `rise` successes before the server is first used */
 	bool alpha;
 
-	bool tls, verify, sni;
-	const char *ca_file;  /* CAs for `verify`, and for completing the chain of `client` */
+	bool tls, verify_tls, sni;
+	const char
+		*ca_file; /* CAs for `verify_tls`, and for completing the chain of `client_cert` */
 	const char *tls_name; /* name for SNI and verification */
-	struct check_certificate client;
-	const char *method, *version; /* HTTP: GET or HEAD; "1.0", "1.1" */
-	const char *host;	      /* HTTP virtual host, or SMTP HELO name */
-	struct check_url *urls;	      /* owned by the configuration */
+	struct check_certificate client_cert;
+	const char *http_method, *http_version; /* HTTP: GET or HEAD; "1.0", "1.1" */
+	const char *host;			/* HTTP virtual host, or SMTP HELO name */
+	struct check_url *urls;			/* owned by the configuration */
 	size_t url_count;
 	/*
 	 * For checks other than HTTP: `request` is the name, query or text to send, and `receive`
 	 * is the regular expression that the response must match.
 	 */
 	const char *request, *receive;
-	const char *type;	 /* DNS: "A", "SOA" */
+	const char *dns_type;	 /* DNS: "A", "SOA" */
 	bool allow_empty_answer; /* DNS: accept any response without an error code */
 	/* UDP: `request` and `receive` are hexadecimal; ?? in `receive` matches any byte */
-	bool hex;
+	bool hex_payload;
 	bool require_reply;    /* UDP: no reply counts as a failure */
 	bool no_line_ending;   /* TEXT: send the request without appending a line ending */
 	bool use_tcp;	       /* use TCP for a protocol that defaults to UDP */
 	bool follow_redirects; /* HTTP: follow redirects; one to another host counts as healthy */
 	const char *login, *password, *database;
-	const char *secret;  /* RADIUS: shared secret */
-	long long lag_limit; /* MySQL: maximum replication lag; -1: no limit */
-	int read_only;	     /* MySQL: required value of read_only (0 or 1); -1: either */
-	bool lag_weight;     /* MySQL: reduce the weight as the lag grows, to 1 at lag_limit */
-	enum external_check_style style;
+	const char *radius_secret; /* RADIUS: shared secret */
+	long long lag_limit;	   /* MySQL: maximum replication lag; -1: no limit */
+	int read_only;		   /* MySQL: required value of read_only (0 or 1); -1: either */
+	bool lag_weight; /* MySQL: reduce the weight as the lag grows, to 1 at lag_limit */
+	enum external_check_style command_style;
 	const char *const *command; /* argv, ends with NULL */
 	const char *user;	    /* user that runs the external program, or NULL */
 };

@@ -29,7 +29,7 @@ enum keyword_support {
 struct keyword {
 	const char *block; /* enclosing block, such as "HTTP_GET"; NULL: top level */
 	const char *name;
-	enum keyword_support use;
+	enum keyword_support support;
 	const char *default_text; /* the original program's default, or NULL */
 	const char *note;
 };

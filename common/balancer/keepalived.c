@@ -10,7 +10,7 @@
 #include "balancer/pool.h"
 
 /* Parses any subset of "tcp 900 tcpfin 120 udp 300". */
-static int read_lvs_timeouts(struct parser *p, const struct ka_line *line)
+static int read_lvs_timeouts(struct parser *p, const struct keepalived_line *line)
 {
 	struct lb_config *lb_config = p->at->lb_config;
 
@@ -34,7 +34,7 @@ static int read_lvs_timeouts(struct parser *p, const struct ka_line *line)
 }
 
 /* Like read_string_value(), but a line without a value cancels an earlier one. */
-static int read_optional_value(struct parser *p, const struct ka_line *line)
+static int read_optional_value(struct parser *p, const struct keepalived_line *line)
 {
 	(void)store_string(p, NULL);
 	return read_string_value(p, line);
@@ -206,7 +206,7 @@ static const struct block_type global_defs_block_type = {
 
 static const struct keyword_def track_file_keys[] = {
 	{"file", .read = read_optional_value, FIELD_OF(track_file, path)},
-	{"weight", "1", .read = read_weight_factor, FIELD_OF(track_file, factor)},
+	{"weight", "1", .read = read_weight_factor, FIELD_OF(track_file, weight_factor)},
 	{"init_file", .read = warn_and_skip,
 	 .note = "the file is not created; a missing file counts as 0"},
 	{.name = NULL},
@@ -214,9 +214,9 @@ static const struct keyword_def track_file_keys[] = {
 
 static const struct block_type track_file_block_type = {"track_file", {track_file_keys}};
 
-static int read_track_file(struct parser *p, const struct ka_line *line)
+static int read_track_file(struct parser *p, const struct keepalived_line *line)
 {
-	const struct track_file file = {.name = line_single_value(p, line), .factor = "1"};
+	const struct track_file file = {.name = line_single_value(p, line), .weight_factor = "1"};
 	int r;
 
 	if (!file.name)
@@ -231,19 +231,19 @@ static int read_track_file(struct parser *p, const struct ka_line *line)
 }
 
 /* Does not use line_single_value(), whose warning about surplus words would log part of the password. */
-static int read_ssl_password(struct parser *p, const struct ka_line *line)
+static int read_ssl_password(struct parser *p, const struct keepalived_line *line)
 {
 	if (line->count != 2)
 		reader_warn(p->at, "password takes one value: quote it if it contains spaces");
-	p->globals->client.password = line->words[1];
+	p->globals->client_cert.password = line->words[1];
 	return 0;
 }
 
 static const struct keyword_def ssl_keys[] = {
 	{"ca", .read = read_optional_value, FIELD_OF(globals, ca_file)},
-	{"certificate", .read = read_optional_value, FIELD_OF(globals, client.file)},
+	{"certificate", .read = read_optional_value, FIELD_OF(globals, client_cert.file)},
 	{"key", "the certificate's file", .read = read_optional_value,
-	 FIELD_OF(globals, client.key_file)},
+	 FIELD_OF(globals, client_cert.key_file)},
 	{"password", .read = read_ssl_password},
 	{.name = NULL},
 };
@@ -306,7 +306,7 @@ int keepalived_read(struct reader *reader, const char *text)
 {
 	struct global_options globals = {.script_user = NULL};
 	struct parser p = {.at = reader, .globals = &globals};
-	int r = ka_lines_read(reader, text, &p.lines);
+	int r = keepalived_lines_read(reader, text, &p.lines);
 
 	reader->lb_config->files = p.lines.files;
 	if (!r)

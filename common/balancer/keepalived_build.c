@@ -38,7 +38,7 @@ static const char *padded_reply(const struct check_block *from)
 
 	if (!reply || min_length <= length)
 		return reply;
-	padded = pool_alloc(from->at.lb_config, min_length + 1);
+	padded = pool_alloc(from->position.lb_config, min_length + 1);
 	if (!padded)
 		return NULL;
 	memset(padded, '?', min_length);
@@ -58,12 +58,13 @@ static int build_file_check(const struct check_block *from, int weight, struct c
 		"case $2 in 0) [ \"$n\" = 0 ]; exit;; -0) [ \"$n\" != 0 ]; exit;; esac; "
 		"[ \"$n\" != 0 ] || exit 0; n=$(($3 + n * $2)); "
 		"[ $n -ge 0 ] || n=0; [ $n -le 253 ] || n=253; exit $((n + 2))";
-	const char *base_weight = pool_format(from->at.lb_config, "%d", weight);
-	const char *argv[] = {"/bin/sh",  "-c",		script,	     "track_file",
-			      from->file, from->factor, base_weight, NULL};
+	const char *base_weight = pool_format(from->position.lb_config, "%d", weight);
+	const char *argv[] = {
+		"/bin/sh",	     "-c",	  script, "track_file", from->tracked_path,
+		from->weight_factor, base_weight, NULL};
 
-	check->command = pool_memdup(from->at.lb_config, argv, sizeof(argv));
-	check->style = EXTERNAL_MISC_DYNAMIC;
+	check->command = pool_memdup(from->position.lb_config, argv, sizeof(argv));
+	check->command_style = EXTERNAL_MISC_DYNAMIC;
 	check->interval = TRACK_FILE_INTERVAL;
 	check->warmup = 0;
 	check->retry_interval = TRACK_FILE_INTERVAL;
@@ -78,9 +79,9 @@ static void apply_connect_options(const struct connect_options *connection,
 {
 	check->address = connection->address;
 	check->port = connection->port;
-	check->bind = connection->bind;
+	check->bind_address = connection->bind_address;
 	check->bind_port = connection->bind_port;
-	check->bind_interface = connection->device;
+	check->bind_interface = connection->bind_interface;
 	check->fwmark = connection->fwmark;
 	check->timeout = inherited_value(connection->timeout, server->inherited.connect_timeout,
 					 virtual->inherited.connect_timeout, 5000);
@@ -109,13 +110,13 @@ static int build_check(const struct check_block *from, const struct real_server 
 		check->tls_name = check->tls_name ?: check->host;
 	}
 	if (check->tls) {
-		check->client = virtual->globals->client;
+		check->client_cert = virtual->globals->client_cert;
 		check->ca_file = virtual->globals->ca_file;
 	}
 	if (check->command && !check->user)
 		check->user = virtual->globals->script_user;
-	if (from->file)
-		return build_file_check(from, server->config.server.weight, check);
+	if (from->tracked_path)
+		return build_file_check(from, server->config.ipvs.weight, check);
 	if (check_kind_has_trait(check->kind, TRAIT_NEEDS_COMMAND))
 		check->timeout = from->misc_timeout ? from->misc_timeout * 1000 :
 						      inherited_value(v->delay_loop, VALUE_UNSET,
@@ -131,9 +132,10 @@ static bool targets_real_server(const struct check_block *from)
 {
 	const struct connect_options *connection = &from->connection;
 
-	return !from->host_count || connection->address.family || connection->port ||
-	       connection->bind.family || connection->bind_port || connection->device ||
-	       connection->fwmark || connection->timeout != VALUE_UNSET;
+	return !from->smtp_host_count || connection->address.family || connection->port ||
+	       connection->bind_address.family || connection->bind_port ||
+	       connection->bind_interface || connection->fwmark ||
+	       connection->timeout != VALUE_UNSET;
 }
 
 /* Adds the check to the configuration's server, once for each address to be checked. */
@@ -146,10 +148,10 @@ static int add_checks(const struct check_block *from, const struct real_server *
 	to->alpha |= inherited_value(from->inherited.alpha, server->inherited.alpha,
 				     virtual->inherited.alpha, 0) == 1;
 	if (!r && targets_real_server(from))
-		r = reader_add_check(&from->at, to, &check);
-	for (size_t i = 0; !r && i < from->host_count; i++) {
-		apply_connect_options(&from->hosts[i], server, virtual, &check);
-		r = reader_add_check(&from->at, to, &check);
+		r = reader_add_check(&from->position, to, &check);
+	for (size_t i = 0; !r && i < from->smtp_host_count; i++) {
+		apply_connect_options(&from->smtp_hosts[i], server, virtual, &check);
+		r = reader_add_check(&from->position, to, &check);
 	}
 	return r;
 }
@@ -164,7 +166,7 @@ static int add_checks(const struct check_block *from, const struct real_server *
 struct service_build {
 	const struct virtual_server *virtual;
 	struct lb_service *service;
-	bool first; /* warn about the servers only for the first service */
+	bool first_of_group; /* warn about the servers only for the first service */
 };
 
 static void copy_forwarding(const struct ipvs_server *method, struct ipvs_server *server)
@@ -180,14 +182,14 @@ static bool family_matches(const struct service_build *build, const struct reade
 {
 	char text[INET_TEXT_MAX];
 
-	if (server->name || server->server.forward == IPVS_TUNNEL ||
-	    server->server.address.family == build->service->service.key.family)
+	if (server->name || server->ipvs.forward == IPVS_TUNNEL ||
+	    server->ipvs.address.family == build->service->ipvs.key.family)
 		return true;
-	if (build->first)
+	if (build->first_of_group)
 		reader_warn(
 			at,
 			"%s is ignored: its address family differs from the service's, which requires lb_kind TUN",
-			inet_host_text(&server->server.address, text));
+			inet_host_text(&server->ipvs.address, text));
 	return false;
 }
 
@@ -195,34 +197,34 @@ static int add_real_server(const struct service_build *build, const struct real_
 {
 	const struct virtual_server *virtual = build->virtual;
 	struct lb_server server = from->config, *to;
-	struct ipvs_server *s = &server.server;
+	struct ipvs_server *s = &server.ipvs;
 	int r = 0;
 
-	if (!from->has_method)
-		copy_forwarding(&virtual->method, s);
-	server.quiescent = inherited_value(VALUE_UNSET, from->inherited.inhibit,
-					   virtual->inherited.inhibit, 0);
-	if (!family_matches(build, &from->at, &server))
+	if (!from->has_lvs_method)
+		copy_forwarding(&virtual->lvs_method, s);
+	server.quiescent = inherited_value(VALUE_UNSET, from->inherited.inhibit_on_failure,
+					   virtual->inherited.inhibit_on_failure, 0);
+	if (!family_matches(build, &from->position, &server))
 		return 0;
-	if (s->lower > s->upper) {
-		if (build->first)
+	if (s->lower_threshold > s->upper_threshold) {
+		if (build->first_of_group)
 			reader_warn(
-				&from->at,
+				&from->position,
 				"lthreshold %u is ignored: the kernel requires it to be below uthreshold",
-				s->lower);
-		s->lower = 0;
+				s->lower_threshold);
+		s->lower_threshold = 0;
 	}
 	/* Duplicates share one entry in the kernel, which is marked down if a check of either fails. */
-	to = reader_find_server(&from->at, build->service, build->service->servers,
+	to = reader_find_server(&from->position, build->service, build->service->servers,
 				build->service->server_count, &server);
 	if (!to) {
-		to = reader_add_server(&from->at, build->service, false);
+		to = reader_add_server(&from->position, build->service, false);
 		if (!to)
 			return -ENOMEM;
 		*to = server;
-	} else if (build->first) {
+	} else if (build->first_of_group) {
 		reader_warn(
-			&from->at,
+			&from->position,
 			"duplicate real_server: using the first one's weight and forwarding method, and the checks of both");
 	}
 	for (size_t i = 0; !r && i < from->check_count; i++)
@@ -233,53 +235,53 @@ static int add_real_server(const struct service_build *build, const struct real_
 static int add_sorry_server(const struct service_build *build)
 {
 	const struct virtual_server *virtual = build->virtual;
-	struct lb_server sorry = virtual->sorry, *to;
+	struct lb_server sorry = virtual->sorry_server, *to;
 
-	if ((!sorry.server.address.family && !sorry.name) || build->service->fallback_count)
+	if ((!sorry.ipvs.address.family && !sorry.name) || build->service->fallback_count)
 		return 0;
 	if (!virtual->has_sorry_method)
-		copy_forwarding(&virtual->method, &sorry.server);
-	if (!family_matches(build, &virtual->at, &sorry))
+		copy_forwarding(&virtual->lvs_method, &sorry.ipvs);
+	if (!family_matches(build, &virtual->position, &sorry))
 		return 0;
-	to = reader_add_server(&virtual->at, build->service, true);
+	to = reader_add_server(&virtual->position, build->service, true);
 	if (!to)
 		return -ENOMEM;
 	*to = sorry;
-	to->server.weight = 1;
+	to->ipvs.weight = 1;
 	return 0;
 }
 
 static int add_service(struct service_build *build, const struct ipvs_key *key)
 {
 	const struct virtual_server *virtual = build->virtual;
-	struct lb_config *lb_config = virtual->at.lb_config;
+	struct lb_config *lb_config = virtual->position.lb_config;
 	char text[IPVS_KEY_TEXT_MAX];
 	int r = 0;
 
 	build->service = lb_config_find_service(lb_config, lb_config->service_count, key);
 	if (build->service) {
 		reader_warn(
-			&virtual->at,
+			&virtual->position,
 			"%s is already defined in line %d: using the settings from there, and the real servers of both",
 			ipvs_key_text(key, text), build->service->line);
 	} else {
-		build->service = reader_add_service(&virtual->at);
+		build->service = reader_add_service(&virtual->position);
 		if (!build->service)
 			return -ENOMEM;
 		*build->service = virtual->config;
-		build->service->service.key = *key;
+		build->service->ipvs.key = *key;
 	}
 	for (size_t i = 0; !r && i < virtual->server_count; i++)
 		r = add_real_server(build, &virtual->servers[i]);
 	if (!r)
 		r = add_sorry_server(build);
 	if (!r && !build->service->server_count) {
-		reader_warn(&virtual->at, "%s is ignored: it has no real servers",
+		reader_warn(&virtual->position, "%s is ignored: it has no real servers",
 			    ipvs_key_text(key, text));
 		/* It was just added, so it is not indexed yet. */
 		lb_config->service_count--;
 	}
-	build->first = false;
+	build->first_of_group = false;
 	return r;
 }
 
@@ -290,9 +292,9 @@ static int add_service(struct service_build *build, const struct ipvs_key *key)
 static int fwmark_family(const struct virtual_server *virtual)
 {
 	for (size_t i = 0; !virtual->family && i < virtual->server_count; i++)
-		if (virtual->servers[i].config.server.address.family)
-			return virtual->servers[i].config.server.address.family;
-	return virtual->family ?: virtual->sorry.server.address.family ?: AF_INET;
+		if (virtual->servers[i].config.ipvs.address.family)
+			return virtual->servers[i].config.ipvs.address.family;
+	return virtual->family ?: virtual->sorry_server.ipvs.address.family ?: AF_INET;
 }
 
 static void apply_weights_and_quorum(struct virtual_server *virtual)
@@ -303,18 +305,18 @@ static void apply_weights_and_quorum(struct virtual_server *virtual)
 	for (size_t i = 0; i < virtual->server_count; i++) {
 		struct real_server *server = &virtual->servers[i];
 
-		if (server->config.server.weight == VALUE_UNSET)
-			server->config.server.weight = (int)virtual->weight;
-		sum += server->config.server.weight;
+		if (server->config.ipvs.weight == VALUE_UNSET)
+			server->config.ipvs.weight = (int)virtual->default_weight;
+		sum += server->config.ipvs.weight;
 	}
 	if (service->quorum > sum && service->quorum > 1) {
-		reader_warn(&virtual->at,
+		reader_warn(&virtual->position,
 			    "quorum %d exceeds the total weight of the real servers: using %lld",
 			    service->quorum, sum);
 		service->quorum = sum ? (int)sum : 1;
 	}
 	if (service->hysteresis >= service->quorum) {
-		reader_warn(&virtual->at, "hysteresis %d must be below quorum: using %d",
+		reader_warn(&virtual->position, "hysteresis %d must be below quorum: using %d",
 			    service->hysteresis, service->quorum - 1);
 		service->hysteresis = service->quorum - 1;
 	}
@@ -324,7 +326,7 @@ static void apply_weights_and_quorum(struct virtual_server *virtual)
 static void apply_address_defaults(struct virtual_server *virtual, const struct ipvs_key *keys,
 				   size_t count)
 {
-	struct ipvs_service *s = &virtual->config.service;
+	struct ipvs_service *s = &virtual->config.ipvs;
 	bool addresses = false, all_ports = false;
 
 	for (size_t i = 0; i < count; i++) {
@@ -335,17 +337,17 @@ static void apply_address_defaults(struct virtual_server *virtual, const struct 
 		return;
 	if (!s->key.protocol) {
 		reader_warn(
-			&virtual->at,
+			&virtual->position,
 			"virtual_server has no protocol: using UDP, as keepalived does; write protocol TCP for a TCP service");
 		s->key.protocol = IPPROTO_UDP;
 	}
 	if (s->flags & IP_VS_SVC_F_ONEPACKET && s->key.protocol != IPPROTO_UDP) {
-		reader_warn(&virtual->at, "ops has no effect: it needs protocol UDP");
+		reader_warn(&virtual->position, "ops has no effect: it needs protocol UDP");
 		s->flags &= ~(uint32_t)IP_VS_SVC_F_ONEPACKET;
 	}
 	if (all_ports && !s->persistence) {
 		reader_warn(
-			&virtual->at,
+			&virtual->position,
 			"virtual_server has no port, so it must be persistent: using persistence_timeout 360");
 		s->persistence = 360;
 	}
@@ -357,15 +359,15 @@ static const struct address_group *find_group(const struct parser *p,
 	for (size_t i = 0; i < p->group_count; i++)
 		if (!strcmp(p->groups[i].name, virtual->group))
 			return &p->groups[i];
-	reader_warn(&virtual->at, "virtual_server is ignored: group %.60s is not defined",
+	reader_warn(&virtual->position, "virtual_server is ignored: group %.60s is not defined",
 		    virtual->group);
 	return NULL;
 }
 
 static int build_virtual_server(struct parser *p, struct virtual_server *virtual)
 {
-	struct ipvs_service *s = &virtual->config.service;
-	struct service_build build = {.virtual = virtual, .first = true};
+	struct ipvs_service *s = &virtual->config.ipvs;
+	struct service_build build = {.virtual = virtual, .first_of_group = true};
 	const struct address_group *group = virtual->group ? find_group(p, virtual) : NULL;
 	const struct ipvs_key own = s->key, *keys = group ? group->keys : &own;
 	const size_t count = group ? group->key_count : virtual->group ? 0 : 1;
@@ -374,9 +376,9 @@ static int build_virtual_server(struct parser *p, struct virtual_server *virtual
 	/* A repetition or a group can easily exceed the size limits. */
 	p->server_count += count * virtual->server_count;
 	if (virtual->server_count > SERVERS_MAX || p->server_count > TOTAL_SERVERS_MAX ||
-	    virtual->at.lb_config->service_count + count > SERVICES_MAX)
+	    virtual->position.lb_config->service_count + count > SERVICES_MAX)
 		r = reader_error(
-			&virtual->at,
+			&virtual->position,
 			"the configuration is too large: the limits are %d services, %d real servers per service and %d real servers in total",
 			SERVICES_MAX, SERVERS_MAX, TOTAL_SERVERS_MAX);
 
@@ -386,7 +388,7 @@ static int build_virtual_server(struct parser *p, struct virtual_server *virtual
 		s->flags |= IP_VS_SVC_F_PERSISTENT;
 	/* A group may mix address families, and a mask applies to only one. */
 	if (group && s->host_mask)
-		reader_warn(&virtual->at,
+		reader_warn(&virtual->position,
 			    "persistence_granularity has no effect in a group, as with keepalived");
 	if (group || !s->persistence)
 		s->host_mask = 0;
@@ -407,8 +409,8 @@ int keepalived_build_services(struct parser *p)
 	int r = 0;
 
 	for (size_t i = 0; !r && i < p->virtual_count; i++)
-		r = reader_recover(p->at, build_virtual_server(p, &p->virtuals[i]));
+		r = reader_recover(p->at, build_virtual_server(p, &p->virtual_servers[i]));
 	if (!r && !lb_config->service_count && !lb_config->problem_count && p->ignored_reason[0])
-		return reader_error(&p->ignored_at, "%s", p->ignored_reason);
+		return reader_error(&p->ignored_position, "%s", p->ignored_reason);
 	return r;
 }

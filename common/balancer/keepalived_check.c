@@ -34,11 +34,11 @@ static int set_digest(struct parser *p, const char *value)
 }
 
 /* Converts status codes and ranges such as "200 300-399" to a comma-separated list. */
-static int read_status_code(struct parser *p, const struct ka_line *line)
+static int read_status_code(struct parser *p, const struct keepalived_line *line)
 {
 	AUTO_BUF struct buf list = BUF_INIT;
 
-	buf_adds(&list, p->url->status ?: "");
+	buf_adds(&list, p->url->status_codes ?: "");
 	for (size_t i = 1; i < line->count; i++) {
 		unsigned int from = 0, to = 0;
 		int end = 0, parsed = 0;
@@ -54,13 +54,13 @@ static int read_status_code(struct parser *p, const struct ka_line *line)
 	}
 	if (!list.length)
 		return 0;
-	p->url->status = pool_strndup(p->at->lb_config, list.data, list.length);
-	return p->url->status ? 0 : -ENOMEM;
+	p->url->status_codes = pool_strndup(p->at->lb_config, list.data, list.length);
+	return p->url->status_codes ? 0 : -ENOMEM;
 }
 
-static int read_regex(struct parser *p, const struct ka_line *line)
+static int read_regex(struct parser *p, const struct keepalived_line *line)
 {
-	const char *const *words = ka_split_quoted(p->at->lb_config, line->text);
+	const char *const *words = keepalived_split_quoted(p->at->lb_config, line->text);
 
 	if (!words)
 		return -ENOMEM;
@@ -74,7 +74,7 @@ static int read_regex(struct parser *p, const struct ka_line *line)
 }
 
 /* Converts regex_options to PCRE2's inline syntax. */
-static int read_regex_options(struct parser *p, const struct ka_line *line)
+static int read_regex_options(struct parser *p, const struct keepalived_line *line)
 {
 	static const struct {
 		const char *name, *letter, *verb;
@@ -101,10 +101,10 @@ static int read_regex_options(struct parser *p, const struct ka_line *line)
 			n++;
 		if (n == ARRAY_SIZE(options)) {
 			reader_warn(p->at, "regex_options: %.40s has no effect", line->words[i]);
-		} else if (!strstr(regex->letters, options[n].letter) ||
+		} else if (!strstr(regex->flag_letters, options[n].letter) ||
 			   !strstr(regex->pcre_verbs, options[n].verb)) {
-			strncat(regex->letters, options[n].letter,
-				sizeof(regex->letters) - strlen(regex->letters) - 1);
+			strncat(regex->flag_letters, options[n].letter,
+				sizeof(regex->flag_letters) - strlen(regex->flag_letters) - 1);
 			strncat(regex->pcre_verbs, options[n].verb,
 				sizeof(regex->pcre_verbs) - strlen(regex->pcre_verbs) - 1);
 		}
@@ -118,10 +118,10 @@ static const struct keyword_def url_keys[] = {
 	{"status_code", "200-299", .read = read_status_code},
 	{"virtualhost", "inherited from the check", .read = read_string_value, FIELD_OF(url, host)},
 	{"regex", "none", .read = read_regex},
-	{"regex_no_match", "off", .read = read_flag, FIELD_OF(url, no_match)},
+	{"regex_no_match", "off", .read = read_flag, FIELD_OF(url, must_not_match)},
 	{"regex_options", "none", .read = read_regex_options},
-	{"regex_min_offset", "0", NUMBER_FIELD(regex, from, 0, REGEX_OFFSET_MAX)},
-	{"regex_max_offset", "any", NUMBER_FIELD(regex, to, 0, REGEX_OFFSET_MAX)},
+	{"regex_min_offset", "0", NUMBER_FIELD(regex, min_offset, 0, REGEX_OFFSET_MAX)},
+	{"regex_max_offset", "any", NUMBER_FIELD(regex, max_offset, 0, REGEX_OFFSET_MAX)},
 	{"regex_stack", .read = skip_silently, .note = "the stack is sized automatically"},
 	{"tls_compliant", .read = skip_silently,
 	 .note = "closing the connection without a TLS shutdown is accepted"},
@@ -134,21 +134,22 @@ const struct block_type url_block_type = {"url", {url_keys}};
 static int build_url_pattern(struct parser *p)
 {
 	const struct url_regex *regex = p->regex;
-	const bool has_max_offset = regex->to != VALUE_UNSET && regex->to >= regex->from;
-	const bool has_min_offset = regex->from && regex->to == VALUE_UNSET;
+	const bool has_max_offset = regex->max_offset != VALUE_UNSET &&
+				    regex->max_offset >= regex->min_offset;
+	const bool has_min_offset = regex->min_offset && regex->max_offset == VALUE_UNSET;
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	if (!regex->pattern) {
-		p->url->no_match = false;
+		p->url->must_not_match = false;
 		return 0;
 	}
 	buf_adds(&text, regex->pcre_verbs);
 	if (has_max_offset)
-		buf_addf(&text, "\\A(?s:.{%lld,%lld}?)(?:", regex->from, regex->to);
+		buf_addf(&text, "\\A(?s:.{%lld,%lld}?)(?:", regex->min_offset, regex->max_offset);
 	else if (has_min_offset)
-		buf_addf(&text, "\\A(?s:.{%lld,}?)(?:", regex->from);
-	if (regex->letters[0])
-		buf_addf(&text, "(?%s)", regex->letters);
+		buf_addf(&text, "\\A(?s:.{%lld,}?)(?:", regex->min_offset);
+	if (regex->flag_letters[0])
+		buf_addf(&text, "(?%s)", regex->flag_letters);
 	buf_adds(&text, regex->pattern);
 	if (has_max_offset || has_min_offset)
 		buf_adds(&text, ")");
@@ -157,10 +158,10 @@ static int build_url_pattern(struct parser *p)
 }
 
 /* Parses a url block. One without a path is dropped. */
-static int read_url_block(struct parser *p, const struct ka_line *line)
+static int read_url_block(struct parser *p, const struct keepalived_line *line)
 {
 	struct check *check = &p->check->config;
-	struct url_regex regex = {.to = VALUE_UNSET};
+	struct url_regex regex = {.max_offset = VALUE_UNSET};
 	const struct reader at = *p->at;
 	int r;
 
@@ -210,24 +211,24 @@ static const struct keyword_def common_keys[] = {
 static const struct keyword_def connection_keys[] = {
 	{"connect_ip", "the real server", .set = set_address, FIELD_OF(connection, address)},
 	{"connect_port", "the real server's port", NUMBER_FIELD(connection, port, 1, UINT16_MAX)},
-	{"bindto", "any", .set = set_address, FIELD_OF(connection, bind)},
+	{"bindto", "any", .set = set_address, FIELD_OF(connection, bind_address)},
 	{"bind_port", "any", NUMBER_FIELD(connection, bind_port, 1, UINT16_MAX)},
-	{"bind_if", "any", .set = store_string, FIELD_OF(connection, device)},
+	{"bind_if", "any", .set = store_string, FIELD_OF(connection, bind_interface)},
 	{"connect_timeout", DEFAULT_INHERITED, DURATION_FIELD(connection, timeout), .min = 1},
 	{"fwmark", "0: none", NUMBER_FIELD(connection, fwmark, 0, UINT32_MAX)},
 	{.name = NULL},
 };
 
-static int read_http_protocol(struct parser *p, const struct ka_line *line)
+static int read_http_protocol(struct parser *p, const struct keepalived_line *line)
 {
 	const char *value = line->count > 1 ? line_single_value(p, line) : NULL;
 
 	if (!value)
 		reader_warn(p->at, "%s is ignored: it has no value", p->keyword->name);
 	else if (!strcmp(value, "1.1"))
-		p->check->config.version = "1.1";
+		p->check->config.http_version = "1.1";
 	else if (!strcasecmp(value, "1.0") || !strcasecmp(value, "1.0C"))
-		p->check->config.version = "1.0";
+		p->check->config.http_version = "1.0";
 	else
 		reader_warn(p->at, "http_protocol must be 1.0, 1.0C or 1.1, not '%.20s'", value);
 	return 0;
@@ -251,14 +252,15 @@ static const struct keyword_def http_keys[] = {
  * A host block adds an address to check. It replaces the real server's address unless SMTP_CHECK
  * has connection settings of its own.
  */
-static int read_smtp_host(struct parser *p, const struct ka_line *line)
+static int read_smtp_host(struct parser *p, const struct keepalived_line *line)
 {
 	struct check_block *check = p->check;
 	int r;
 
-	if (pool_grow(p->at->lb_config, &check->hosts, check->host_count, sizeof(*check->hosts)))
+	if (pool_grow(p->at->lb_config, &check->smtp_hosts, check->smtp_host_count,
+		      sizeof(*check->smtp_hosts)))
 		return -ENOMEM;
-	p->connection = &check->hosts[check->host_count++];
+	p->connection = &check->smtp_hosts[check->smtp_host_count++];
 	*p->connection = CONNECT_OPTIONS_INIT;
 	r = parse_block(p, &smtp_host_block_type, line);
 	p->connection = &check->connection;
@@ -277,7 +279,7 @@ static int set_dns_type(struct parser *p, const char *value)
 
 	for (size_t i = 0; i < ARRAY_SIZE(known); i++)
 		if (!strcasecmp(value, known[i])) {
-			p->check->config.type = known[i];
+			p->check->config.dns_type = known[i];
 			return 0;
 		}
 	reader_warn(p->at, "type '%.20s' is ignored: it must be A NS CNAME SOA MX TXT or AAAA",
@@ -314,7 +316,7 @@ static bool normalize_hex(const char *text, bool wildcards, struct buf *to)
 	return to->length > 0;
 }
 
-static int read_hex_bytes(struct parser *p, const struct ka_line *line)
+static int read_hex_bytes(struct parser *p, const struct keepalived_line *line)
 {
 	AUTO_BUF struct buf text = BUF_INIT, bytes = BUF_INIT;
 	const bool reply = !strcmp(p->keyword->name, "require_reply");
@@ -343,7 +345,7 @@ static const struct keyword_def udp_keys[] = {
 	{.name = NULL},
 };
 
-static int read_misc_path(struct parser *p, const struct ka_line *line)
+static int read_misc_path(struct parser *p, const struct keepalived_line *line)
 {
 	const char *rest;
 	int r = parse_script_command(p, line, &p->check->config.command, &rest);
@@ -363,7 +365,7 @@ static int read_misc_path(struct parser *p, const struct ka_line *line)
 }
 
 /* Parses "user USER" or "user USER GROUP". */
-static int read_user(struct parser *p, const struct ka_line *line)
+static int read_user(struct parser *p, const struct keepalived_line *line)
 {
 	if (line->count > 2)
 		reader_warn(p->at, "group %.40s is ignored: the user's primary group is used",
@@ -385,10 +387,11 @@ static int set_track_file(struct parser *p, const char *value)
 {
 	for (size_t i = 0; i < p->track_file_count; i++)
 		if (!strcmp(p->track_files[i].name, value)) {
-			p->check->file = p->track_files[i].path;
-			p->check->factor = p->check->factor ?: p->track_files[i].factor;
+			p->check->tracked_path = p->track_files[i].path;
+			p->check->weight_factor = p->check->weight_factor ?:
+							  p->track_files[i].weight_factor;
 		}
-	if (!p->check->file)
+	if (!p->check->tracked_path)
 		reader_warn(p->at, "track_file %.40s is not defined before this line", value);
 	return 0;
 }
@@ -396,7 +399,7 @@ static int set_track_file(struct parser *p, const char *value)
 static const struct keyword_def file_keys[] = {
 	{"track_file", .set = set_track_file},
 	{"weight", "inherited from track_file", .read = read_weight_factor,
-	 FIELD_OF(check, factor)},
+	 FIELD_OF(check, weight_factor)},
 	{.name = NULL},
 };
 
@@ -417,7 +420,7 @@ const struct block_type smtp_host_block_type = {"SMTP_CHECK host", {connection_k
 /* The defaults of each block in check_block_types. */
 static const struct check_defaults {
 	enum check_kind kind;
-	long long retry, delay; /* number of retries; ms between them (0: delay_loop) */
+	long long retry, retry_delay; /* number of retries; ms between them (0: delay_loop) */
 } check_defaults[CHECK_BLOCK_TYPE_COUNT] = {
 	[BLOCK_HTTP_GET] = {CHECK_HTTP, 1, 3000},
 	[BLOCK_SSL_GET] = {CHECK_HTTP, 1, 3000},
@@ -430,7 +433,7 @@ static const struct check_defaults {
 	[BLOCK_FILE_CHECK] = {CHECK_EXTERNAL, 0, 1000},
 };
 
-static int read_check_block(struct parser *p, const struct ka_line *line)
+static int read_check_block(struct parser *p, const struct keepalived_line *line)
 {
 	const enum check_block_type type =
 		(enum check_block_type)(p->keyword - check_block_keywords);
@@ -445,29 +448,29 @@ static int read_check_block(struct parser *p, const struct ka_line *line)
 		return -ENOMEM;
 	p->check = &server->checks[server->check_count];
 	*p->check = (struct check_block){
-		.at = at,
+		.position = at,
 		.config = check_with_defaults(defaults->kind),
 		.inherited = INHERITED_OPTIONS_INIT,
 		.connection = CONNECT_OPTIONS_INIT,
 		.retry_default = defaults->retry,
-		.delay_default = defaults->delay,
+		.delay_default = defaults->retry_delay,
 	};
 	p->connection = &p->check->connection;
 	p->inherited = &p->check->inherited;
 	p->check->config.tls = type == BLOCK_SSL_GET;
 	if (type == BLOCK_FILE_CHECK)
 		p->check->inherited.alpha = 0;
-	p->check->config.hex = type == BLOCK_UDP_CHECK;
+	p->check->config.hex_payload = type == BLOCK_UDP_CHECK;
 	p->check->config.allow_empty_answer = type == BLOCK_DNS_CHECK;
-	p->check->config.type = type == BLOCK_DNS_CHECK ? "SOA" : NULL;
+	p->check->config.dns_type = type == BLOCK_DNS_CHECK ? "SOA" : NULL;
 	r = parse_block(p, &check_block_types[type], line);
-	p->check->config.style = p->check->misc_dynamic ? EXTERNAL_MISC_DYNAMIC :
-							  EXTERNAL_MISC_CHECK;
+	p->check->config.command_style = p->check->misc_dynamic ? EXTERNAL_MISC_DYNAMIC :
+								  EXTERNAL_MISC_CHECK;
 	if (defaults->kind == CHECK_HTTP && !p->check->config.url_count)
 		missing = "url";
 	else if (type == BLOCK_MISC_CHECK && !p->check->config.command)
 		missing = "misc_path";
-	else if (type == BLOCK_FILE_CHECK && !p->check->file)
+	else if (type == BLOCK_FILE_CHECK && !p->check->tracked_path)
 		missing = "track_file";
 	if (!r && missing)
 		reader_warn(&at, "%s is ignored, as in keepalived: it has no %s", line->words[0],

@@ -31,15 +31,16 @@
 struct variable {
 	const char *name;
 	const char *value; /* may contain several lines */
-	bool open;	   /* its last line ended with a backslash */
+	bool continues;	   /* its last line ended with a backslash */
 };
 
 struct lexer {
-	struct reader *at;
-	struct ka_lines *lines;
+	struct reader *reader;
+	struct keepalived_lines *lines;
 	int include_depth, expansion_depth;
-	struct stat open[INCLUDE_DEPTH_MAX + 1]; /* the file that is being read at each depth */
-	size_t total_bytes;			 /* bytes counted towards EXPANDED_SIZE_MAX */
+	struct stat include_stack[INCLUDE_DEPTH_MAX +
+				  1]; /* the file that is being read at each depth */
+	size_t total_bytes;	      /* bytes counted towards EXPANDED_SIZE_MAX */
 	struct variable *definitions;
 	size_t definition_count;
 	const char *host;	      /* short host name, which @ conditions are compared with */
@@ -78,8 +79,8 @@ static int define_variable(struct lexer *lexer, const char *name, const char *va
 		return -ENOMEM;
 	definition = find_definition(lexer, name, strlen(name));
 	if (!definition)
-		return POOL_PUSH(lexer->at->lb_config, lexer->definitions, lexer->definition_count,
-				 defined) ?
+		return POOL_PUSH(lexer->reader->lb_config, lexer->definitions,
+				 lexer->definition_count, defined) ?
 			       0 :
 			       -ENOMEM;
 	*definition = defined;
@@ -90,8 +91,8 @@ static int define_variable(struct lexer *lexer, const char *name, const char *va
 static int extend_definition(struct lexer *lexer, struct variable *definition, const char *line,
 			     bool continues)
 {
-	definition->open = continues;
-	definition->value = pool_format(lexer->at->lb_config, "%s%s%s", definition->value,
+	definition->continues = continues;
+	definition->value = pool_format(lexer->reader->lb_config, "%s%s%s", definition->value,
 					*definition->value && *line ? "\n" : "", line);
 	return definition->value ? 1 : -ENOMEM;
 }
@@ -103,7 +104,7 @@ static int parse_definition(struct lexer *lexer, const char *line, bool continue
 	size_t length;
 
 	for (size_t i = 0; i < lexer->definition_count; i++)
-		if (lexer->definitions[i].open)
+		if (lexer->definitions[i].continues)
 			return extend_definition(lexer, &lexer->definitions[i], line, continues);
 	if (line[0] != '$')
 		return 0;
@@ -111,9 +112,9 @@ static int parse_definition(struct lexer *lexer, const char *line, bool continue
 	if (!length || line[length] != '=')
 		return 0;
 	if (lexer->definition_count >= DEFINITIONS_MAX && !find_definition(lexer, line, length))
-		return reader_error(lexer->at, "there are more than %d definitions",
+		return reader_error(lexer->reader, "there are more than %d definitions",
 				    DEFINITIONS_MAX);
-	if (define_variable(lexer, pool_strndup(lexer->at->lb_config, line, length), ""))
+	if (define_variable(lexer, pool_strndup(lexer->reader->lb_config, line, length), ""))
 		return -ENOMEM;
 	definition = find_definition(lexer, line, length);
 	line += length + 1;
@@ -130,7 +131,7 @@ static void evaluate_condition(struct lexer *lexer, const char **line)
 
 	if (!lexer->warned_about_conditions)
 		reader_warn(
-			lexer->at,
+			lexer->reader,
 			"@ conditions are compared with this host's name, '%.60s', as keepalived does without --config-id",
 			lexer->host);
 	lexer->warned_about_conditions = true;
@@ -185,11 +186,11 @@ static void warn_unexpanded(const struct lexer *lexer, const char *line)
 		if (!length || length > 60)
 			continue;
 		if (find_definition(lexer, name, (size_t)length))
-			reader_warn(lexer->at,
+			reader_warn(lexer->reader,
 				    "$%.*s is not expanded in this position: write ${%.*s}", length,
 				    name, length, name);
 		else
-			reader_warn(lexer->at,
+			reader_warn(lexer->reader,
 				    "$%.*s is not expanded: it is not defined before this line",
 				    length, name);
 	}
@@ -221,7 +222,7 @@ static int expand_references(const struct lexer *lexer, const char *line, struct
 		buf_add(&resolved, reference.value, reference.value_length);
 		buf_adds(&resolved, text + reference.length);
 		if (++substitutions > SUBSTITUTIONS_MAX || resolved.length > EXPANDED_LINE_MAX)
-			return reader_error(lexer->at, "the definition of %.40s is recursive",
+			return reader_error(lexer->reader, "the definition of %.40s is recursive",
 					    text);
 		buf_clear(ret_line);
 		buf_add(ret_line, resolved.data, resolved.length);
@@ -328,13 +329,13 @@ static int make_error_fatal(int r)
 
 static int watch_path(struct lexer *lexer, const char *path)
 {
-	struct ka_lines *lines = lexer->lines;
+	struct keepalived_lines *lines = lexer->lines;
 
 	if (lines->file_count == INCLUDED_FILES_MAX)
 		return make_error_fatal(
-			reader_error(lexer->at, "the configuration includes more than %d files",
+			reader_error(lexer->reader, "the configuration includes more than %d files",
 				     INCLUDED_FILES_MAX));
-	return pool_append(lexer->at->lb_config, &lines->files, &lines->file_count, path);
+	return pool_append(lexer->reader->lb_config, &lines->files, &lines->file_count, path);
 }
 
 /*
@@ -343,35 +344,35 @@ static int watch_path(struct lexer *lexer, const char *path)
  */
 static int warn_missing(struct lexer *lexer, const char *path, const char *reason)
 {
-	struct lb_config *lb_config = lexer->at->lb_config;
-	struct ka_lines *lines = lexer->lines;
+	struct lb_config *lb_config = lexer->reader->lb_config;
+	struct keepalived_lines *lines = lexer->lines;
 	const size_t warning = lb_config->warning_count;
 
-	reader_warn(lexer->at, "cannot include '%.160s': %s", path, reason);
+	reader_warn(lexer->reader, "cannot include '%.160s': %s", path, reason);
 	if (lb_config->warning_count == warning)
 		return -ENOMEM;
-	return pool_append(lb_config, &lines->missing, &lines->missing_count,
+	return pool_append(lb_config, &lines->missing_include_warnings, &lines->missing_count,
 			   lb_config->warnings[warning]);
 }
 
 /* Sets $_PWD to the absolute path of the current file's directory. */
 static int define_pwd(struct lexer *lexer)
 {
-	const char *file = lexer->at->file, *slash = strrchr(file, '/');
+	const char *file = lexer->reader->file, *slash = strrchr(file, '/');
 	const char *directory =
-		slash ? pool_strndup(lexer->at->lb_config, file, (size_t)(slash - file)) : ".";
+		slash ? pool_strndup(lexer->reader->lb_config, file, (size_t)(slash - file)) : ".";
 	AUTO_FREE char *resolved = directory ? realpath(*directory ? directory : "/", NULL) : NULL;
 
 	if (resolved)
-		directory = pool_strdup(lexer->at->lb_config, resolved);
+		directory = pool_strdup(lexer->reader->lb_config, resolved);
 	return define_variable(lexer, "_PWD", directory);
 }
 
 static int include_file(struct lexer *lexer, const char *path)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	struct reader before = *lexer->at;
-	struct stat *st = &lexer->open[lexer->include_depth];
+	struct reader before = *lexer->reader;
+	struct stat *st = &lexer->include_stack[lexer->include_depth];
 	char reason[FILE_ERROR_TEXT_MAX];
 	int r;
 
@@ -379,34 +380,36 @@ static int include_file(struct lexer *lexer, const char *path)
 		return warn_missing(lexer, path, strerror(errno));
 	/* keepalived skips these two kinds of file silently. */
 	if (!S_ISREG(st->st_mode)) {
-		reader_warn(lexer->at, "%.200s is not included: it is not a regular file", path);
+		reader_warn(lexer->reader, "%.200s is not included: it is not a regular file",
+			    path);
 		return 0;
 	}
 	if (st->st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) {
 		reader_warn(
-			lexer->at,
+			lexer->reader,
 			"%.200s is not included, because keepalived skips executable files: run chmod a-x to include it",
 			path);
 		return 0;
 	}
 	for (int i = 0; i < lexer->include_depth; i++)
-		if (lexer->open[i].st_dev == st->st_dev && lexer->open[i].st_ino == st->st_ino)
-			return reader_error(lexer->at,
+		if (lexer->include_stack[i].st_dev == st->st_dev &&
+		    lexer->include_stack[i].st_ino == st->st_ino)
+			return reader_error(lexer->reader,
 					    "the file includes itself: cannot include '%.160s'",
 					    path);
 	r = file_read_text(path, INCLUDE_SIZE_MAX, &text);
 	if (r)
-		return reader_error(lexer->at, "%s: %s", path,
+		return reader_error(lexer->reader, "%s: %s", path,
 				    file_error_text(r, INCLUDE_SIZE_MAX, reason));
-	lexer->at->file = pool_strdup(lexer->at->lb_config, path);
-	if (!lexer->at->file)
+	lexer->reader->file = pool_strdup(lexer->reader->lb_config, path);
+	if (!lexer->reader->file)
 		return -ENOMEM;
-	r = watch_path(lexer, lexer->at->file);
+	r = watch_path(lexer, lexer->reader->file);
 	if (!r)
 		r = process_text(lexer, text.data);
 	if (r)
 		return r;
-	*lexer->at = before;
+	*lexer->reader = before;
 	return define_pwd(lexer);
 }
 
@@ -419,7 +422,7 @@ static int watch_pattern_directory(struct lexer *lexer, const char *path)
 
 	if (!slash || !strpbrk(path, "*?[{"))
 		return 0;
-	directory = pool_strndup(lexer->at->lb_config, path, (size_t)(slash - path));
+	directory = pool_strndup(lexer->reader->lb_config, path, (size_t)(slash - path));
 	if (!directory)
 		return -ENOMEM;
 	return stat(directory, &st) ? 0 : watch_path(lexer, directory);
@@ -430,7 +433,7 @@ static bool pattern_may_be_empty(const struct lexer *lexer, const char *path)
 {
 	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
 	const char *directory =
-		slash ? pool_strndup(lexer->at->lb_config, path, (size_t)(name - path)) : ".";
+		slash ? pool_strndup(lexer->reader->lb_config, path, (size_t)(name - path)) : ".";
 
 	return strpbrk(name, "*?[") && directory && !access(directory, R_OK | X_OK);
 }
@@ -441,56 +444,56 @@ static bool pattern_may_be_empty(const struct lexer *lexer, const char *path)
  */
 static int include_pattern(struct lexer *lexer, const char *pattern, bool strict)
 {
-	const char *slash = pattern[0] == '/' ? NULL : strrchr(lexer->at->file, '/');
-	const int directory_length = slash ? (int)(slash + 1 - lexer->at->file) : 0;
+	const char *slash = pattern[0] == '/' ? NULL : strrchr(lexer->reader->file, '/');
+	const int directory_length = slash ? (int)(slash + 1 - lexer->reader->file) : 0;
 	char path[512];
 	glob_t found;
 	int r;
 
 	if (lexer->include_depth == INCLUDE_DEPTH_MAX)
-		return make_error_fatal(reader_error(lexer->at,
+		return make_error_fatal(reader_error(lexer->reader,
 						     "includes are nested more than %d levels deep",
 						     INCLUDE_DEPTH_MAX));
-	r = snprintf(path, sizeof(path), "%.*s%s", directory_length, lexer->at->file, pattern);
+	r = snprintf(path, sizeof(path), "%.*s%s", directory_length, lexer->reader->file, pattern);
 	if (r >= (int)sizeof(path))
-		return reader_error(lexer->at, "the name of an included file is too long");
+		return reader_error(lexer->reader, "the name of an included file is too long");
 	r = watch_pattern_directory(lexer, path);
 	if (r)
 		return r;
 	if (glob(path, GLOB_BRACE, NULL, &found)) {
 		if (strict)
-			return reader_error(lexer->at, "cannot include '%.160s': no such file",
+			return reader_error(lexer->reader, "cannot include '%.160s': no such file",
 					    path);
 		if (pattern[0] == '"')
 			return warn_missing(lexer, path,
 					    "no such file (write the name without quotes)");
 		if (!pattern_may_be_empty(lexer, path))
 			return warn_missing(lexer, path, "no such file");
-		reader_warn(lexer->at, "cannot include '%.160s': no file matches", path);
+		reader_warn(lexer->reader, "cannot include '%.160s': no file matches", path);
 		return 0;
 	}
 	lexer->include_depth++;
 	for (size_t i = 0; !r && i < found.gl_pathc; i++)
-		r = reader_recover(lexer->at, include_file(lexer, found.gl_pathv[i]));
+		r = reader_recover(lexer->reader, include_file(lexer, found.gl_pathv[i]));
 	lexer->include_depth--;
 	globfree(&found);
 	return r;
 }
 
-static int add_line(struct lexer *lexer, struct ka_line line)
+static int add_line(struct lexer *lexer, struct keepalived_line line)
 {
-	struct ka_lines *lines = lexer->lines;
+	struct keepalived_lines *lines = lexer->lines;
 
-	line.file = lexer->at->file;
-	line.line = lexer->at->line;
-	return POOL_PUSH(lexer->at->lb_config, lines->items, lines->count, line) ? 0 : -ENOMEM;
+	line.file = lexer->reader->file;
+	line.line = lexer->reader->line;
+	return POOL_PUSH(lexer->reader->lb_config, lines->items, lines->count, line) ? 0 : -ENOMEM;
 }
 
 /* Splits text into words at whitespace and double quotes. Quoted words may contain whitespace. */
 static int split_words(struct lexer *lexer, const char *text, size_t length)
 {
-	struct lb_config *lb_config = lexer->at->lb_config;
-	struct ka_line line = {.text = pool_strndup(lb_config, text, length)};
+	struct lb_config *lb_config = lexer->reader->lb_config;
+	struct keepalived_line line = {.text = pool_strndup(lb_config, text, length)};
 	const char **words = NULL;
 	const char *at = line.text;
 
@@ -501,7 +504,7 @@ static int split_words(struct lexer *lexer, const char *text, size_t length)
 		const size_t size = strcspn(begin, *at == '"' ? "\"" : " \t\f\v\"");
 
 		if (*at == '"' && !begin[size]) {
-			reader_warn(lexer->at,
+			reader_warn(lexer->reader,
 				    "the rest of the line is ignored: a closing \" is missing");
 			break;
 		}
@@ -516,15 +519,15 @@ static int split_words(struct lexer *lexer, const char *text, size_t length)
 
 static int add_brace(struct lexer *lexer, char brace)
 {
-	struct ka_lines *lines = lexer->lines;
-	struct ka_line *last = lines->count ? &lines->items[lines->count - 1] : NULL;
+	struct keepalived_lines *lines = lexer->lines;
+	struct keepalived_line *last = lines->count ? &lines->items[lines->count - 1] : NULL;
 
 	if (brace == '}')
-		return add_line(lexer, (struct ka_line){.closes_block = true});
+		return add_line(lexer, (struct keepalived_line){.closes_block = true});
 	if (last && !last->closes_block && !last->opens_block)
 		last->opens_block = true;
 	else
-		reader_warn(lexer->at, "ignoring a { that does not follow a keyword");
+		reader_warn(lexer->reader, "ignoring a { that does not follow a keyword");
 	return 0;
 }
 
@@ -605,8 +608,8 @@ static int process_repetition(struct lexer *lexer, const char *line)
 	int r;
 
 	if (!end)
-		return reader_error(lexer->at, "%.4s lacks its closing parenthesis", line);
-	text = pool_strndup(lexer->at->lb_config, line, (size_t)(end - line));
+		return reader_error(lexer->reader, "%.4s lacks its closing parenthesis", line);
+	text = pool_strndup(lexer->reader->lb_config, line, (size_t)(end - line));
 	r = text ? expand_references(lexer, text, &expanded) : -ENOMEM;
 	buf_adds(&expanded, end);
 	if (r < 0 || buf_error(&expanded))
@@ -616,18 +619,18 @@ static int process_repetition(struct lexer *lexer, const char *line)
 	text = expanded.data + 4 + hex;
 	text += strspn(text, " \t");
 	if (*text != '(')
-		return reader_error(lexer->at, "'%.20s' is neither ~SEQ(...) nor ~LST(...)",
+		return reader_error(lexer->reader, "'%.20s' is neither ~SEQ(...) nor ~LST(...)",
 				    expanded.data);
 	text += 1 + strspn(text + 1, " \t");
-	r = parse_value_set(lexer->at, &text, &names);
+	r = parse_value_set(lexer->reader, &text, &names);
 	name_count = list ? names.count : 1;
 	if (!r)
-		r = list ? parse_value_list(lexer->at, &text, name_count, &values) :
-			   parse_sequence(lexer->at, &text, hex, &values);
+		r = list ? parse_value_list(lexer->reader, &text, name_count, &values) :
+			   parse_sequence(lexer->reader, &text, hex, &values);
 	if (r)
 		return r;
 	if (*text != ')')
-		return reader_error(lexer->at, "%.4s lacks its closing parenthesis", line);
+		return reader_error(lexer->reader, "%.4s lacks its closing parenthesis", line);
 	text += 1 + strspn(text + 1, " \t");
 
 	for (size_t first = 0; !r && first < values.count; first += name_count) {
@@ -646,7 +649,7 @@ static int process_expansion(struct lexer *lexer, const char *lines)
 
 	while (!r && *lines) {
 		const size_t length = strcspn(lines, "\n");
-		char *line = pool_strndup(lexer->at->lb_config, lines, length);
+		char *line = pool_strndup(lexer->reader->lb_config, lines, length);
 
 		if (!line)
 			return -ENOMEM;
@@ -691,13 +694,13 @@ static int process_line(struct lexer *lexer, const char *line)
 
 	lexer->total_bytes += strlen(line) + LINE_OVERHEAD_BYTES;
 	if (lexer->total_bytes > EXPANDED_SIZE_MAX)
-		return make_error_fatal(reader_error(lexer->at,
+		return make_error_fatal(reader_error(lexer->reader,
 						     "the configuration is longer than %u MiB",
 						     EXPANDED_SIZE_MAX >> 20));
 	if (lexer->expansion_depth == EXPANSION_DEPTH_MAX)
-		return make_error_fatal(
-			reader_error(lexer->at, "definitions are nested more than %d levels deep",
-				     EXPANSION_DEPTH_MAX));
+		return make_error_fatal(reader_error(
+			lexer->reader, "definitions are nested more than %d levels deep",
+			EXPANSION_DEPTH_MAX));
 	lexer->expansion_depth++;
 	r = expand_or_split_line(lexer, line);
 	lexer->expansion_depth--;
@@ -722,7 +725,7 @@ static int process_raw_line(struct lexer *lexer, char *raw)
 		return r < 0 ? r : 0;
 	if (continues)
 		reader_warn(
-			lexer->at,
+			lexer->reader,
 			"the trailing \\ is ignored: only definitions can continue on the next line");
 	return process_line(lexer, line);
 }
@@ -735,13 +738,13 @@ static int process_text(struct lexer *lexer, const char *text)
 	if (!strncmp(text, "\xef\xbb\xbf", 3))
 		text += 3;
 	lexer->expansion_depth = 0;
-	for (lexer->at->line = 1; !r && *text; lexer->at->line++) {
+	for (lexer->reader->line = 1; !r && *text; lexer->reader->line++) {
 		const size_t length = strcspn(text, "\r\n");
-		char *line = pool_strndup(lexer->at->lb_config, text, length);
+		char *line = pool_strndup(lexer->reader->lb_config, text, length);
 
 		if (!line)
 			return -ENOMEM;
-		r = reader_recover(lexer->at, process_raw_line(lexer, line));
+		r = reader_recover(lexer->reader, process_raw_line(lexer, line));
 		text += length;
 		text += text[0] == '\r' && text[1] == '\n' ? 2 : *text != '\0';
 	}
@@ -749,18 +752,19 @@ static int process_text(struct lexer *lexer, const char *text)
 	return r;
 }
 
-int ka_lines_read(struct reader *reader, const char *text, struct ka_lines *ret_lines)
+int keepalived_lines_read(struct reader *reader, const char *text,
+			  struct keepalived_lines *ret_lines)
 {
-	struct lexer lexer = {.at = reader, .lines = ret_lines};
+	struct lexer lexer = {.reader = reader, .lines = ret_lines};
 	char host[256] = "";
 	int r;
 
-	*ret_lines = (struct ka_lines){.count = 0};
+	*ret_lines = (struct keepalived_lines){.count = 0};
 	/* If the text does not come from a file, no include can refer back to it. */
-	if (stat(reader->file, &lexer.open[0]))
-		lexer.open[0] = (struct stat){.st_ino = 0};
-	if (reader->host)
-		(void)snprintf(host, sizeof(host), "%s", reader->host);
+	if (stat(reader->file, &lexer.include_stack[0]))
+		lexer.include_stack[0] = (struct stat){.st_ino = 0};
+	if (reader->host_name)
+		(void)snprintf(host, sizeof(host), "%s", reader->host_name);
 	else
 		(void)gethostname(host, sizeof(host) - 1);
 	lexer.host = pool_strndup(reader->lb_config, host, strcspn(host, "."));
@@ -798,7 +802,7 @@ static char decode_escape(const char **text)
 	return letter && *letter ? decoded[letter - letters] : *at;
 }
 
-const char **ka_split_quoted(struct lb_config *lb_config, const char *text)
+const char **keepalived_split_quoted(struct lb_config *lb_config, const char *text)
 {
 	char *to = pool_alloc(lb_config, strlen(text) + 2);
 	const char **words = pool_alloc(lb_config, sizeof(*words));

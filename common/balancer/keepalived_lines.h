@@ -17,7 +17,7 @@
 #define INCLUDED_FILES_MAX 4096	      /* total number of files */
 #define EXPANDED_SIZE_MAX (16U << 20) /* total bytes after expansion; bounds repetitions */
 
-struct ka_line {
+struct keepalived_line {
 	const char *const *words; /* NULL-terminated; at least one, unless `closes_block` is set */
 	size_t count;
 	const char *text;  /* the whole line, for keywords with their own quoting rules */
@@ -27,20 +27,22 @@ struct ka_line {
 	int line;
 };
 
-struct ka_lines {
-	struct ka_line *items; /* owned by the configuration */
+struct keepalived_lines {
+	struct keepalived_line *items; /* owned by the configuration */
 	size_t count;
 	const char **files; /* files read, NULL-terminated */
 	size_t file_count;
-	const char **missing; /* the warnings about included files that could not be found */
+	const char **
+		missing_include_warnings; /* the warnings about included files that could not be found */
 	size_t missing_count;
 };
 
 /* Parses `text`, the contents of reader->file, and its includes. Returns 0, -EINVAL or -ENOMEM. */
-int ka_lines_read(struct reader *reader, const char *text, struct ka_lines *ret_lines);
+int keepalived_lines_read(struct reader *reader, const char *text,
+			  struct keepalived_lines *ret_lines);
 
 /*
  * Splits text into words, with quotes and backslash escapes as in C. Returns a NULL-terminated
  * array, or NULL if memory is exhausted.
  */
-const char **ka_split_quoted(struct lb_config *lb_config, const char *text);
+const char **keepalived_split_quoted(struct lb_config *lb_config, const char *text);

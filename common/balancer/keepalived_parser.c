@@ -23,25 +23,25 @@ void *keyword_field(const struct parser *p)
 {
 	char *object;
 
-	memcpy(&object, (const char *)p + p->keyword->object, sizeof(object));
-	return object + p->keyword->offset;
+	memcpy(&object, (const char *)p + p->keyword->object_offset, sizeof(object));
+	return object + p->keyword->field_offset;
 }
 
 static void store_integer(const struct parser *p, long long number)
 {
 	void *field = keyword_field(p);
 
-	if (p->keyword->size == sizeof(bool))
+	if (p->keyword->field_size == sizeof(bool))
 		*(bool *)field = number;
-	else if (p->keyword->size == sizeof(uint16_t))
+	else if (p->keyword->field_size == sizeof(uint16_t))
 		*(uint16_t *)field = (uint16_t)number;
-	else if (p->keyword->size == sizeof(uint32_t))
+	else if (p->keyword->field_size == sizeof(uint32_t))
 		*(uint32_t *)field = (uint32_t)number;
 	else
 		*(long long *)field = number;
 }
 
-const char *line_single_value(struct parser *p, const struct ka_line *line)
+const char *line_single_value(struct parser *p, const struct keepalived_line *line)
 {
 	if (line->count < 2) {
 		(void)reader_error(p->at, "%.40s needs a value", line->words[0]);
@@ -59,7 +59,7 @@ int store_string(struct parser *p, const char *value)
 	return 0;
 }
 
-int read_string_value(struct parser *p, const struct ka_line *line)
+int read_string_value(struct parser *p, const struct keepalived_line *line)
 {
 	if (line->count > 1)
 		return store_string(p, line_single_value(p, line));
@@ -147,7 +147,7 @@ int store_duration(struct parser *p, const char *value)
 	return 0;
 }
 
-int read_boolean(struct parser *p, const struct ka_line *line)
+int read_boolean(struct parser *p, const struct keepalived_line *line)
 {
 	static const char *const words[] = {"false", "true", "off", "on", "no", "yes"};
 	const char *text = line->count > 1 ? line->words[1] : "true";
@@ -161,7 +161,7 @@ int read_boolean(struct parser *p, const struct ka_line *line)
 	return 0;
 }
 
-int read_flag(struct parser *p, const struct ka_line *line)
+int read_flag(struct parser *p, const struct keepalived_line *line)
 {
 	store_integer(p, true);
 	return 0;
@@ -212,10 +212,10 @@ static const char *find_program(struct parser *p, const char *name)
 	return NULL;
 }
 
-int parse_script_command(struct parser *p, const struct ka_line *line,
+int parse_script_command(struct parser *p, const struct keepalived_line *line,
 			 const char *const **ret_command, const char **ret_user)
 {
-	const char *const *words = ka_split_quoted(p->at->lb_config, line->text);
+	const char *const *words = keepalived_split_quoted(p->at->lb_config, line->text);
 	const char **command;
 	const char *path = NULL;
 
@@ -224,7 +224,7 @@ int parse_script_command(struct parser *p, const struct ka_line *line,
 		return -ENOMEM;
 	if (!words[0] || !words[1])
 		return reader_error(p->at, "%s needs a program", line->words[0]);
-	command = ka_split_quoted(p->at->lb_config, words[1]);
+	command = keepalived_split_quoted(p->at->lb_config, words[1]);
 	if (!command)
 		return -ENOMEM;
 	*ret_user = words[2];
@@ -240,7 +240,7 @@ int parse_script_command(struct parser *p, const struct ka_line *line,
 	return 0;
 }
 
-int read_weight_factor(struct parser *p, const struct ka_line *line)
+int read_weight_factor(struct parser *p, const struct keepalived_line *line)
 {
 	const char *value = line->count > 1 ? line->words[1] : line_single_value(p, line);
 	const bool minus = value && value[0] == '-';
@@ -259,13 +259,13 @@ int read_weight_factor(struct parser *p, const struct ka_line *line)
 
 #define SUGGESTION_LENGTH_MAX 40 /* longest word for which a correction is suggested */
 
-const struct ka_line *parser_next_line(struct parser *p)
+const struct keepalived_line *parser_next_line(struct parser *p)
 {
-	const struct ka_line *line;
+	const struct keepalived_line *line;
 
-	if (p->next == p->lines.count)
+	if (p->next_line == p->lines.count)
 		return NULL;
-	line = &p->lines.items[p->next++];
+	line = &p->lines.items[p->next_line++];
 	p->at->file = line->file;
 	p->at->line = line->line;
 	return line;
@@ -273,7 +273,7 @@ const struct ka_line *parser_next_line(struct parser *p)
 
 static void skip_block(struct parser *p)
 {
-	const struct ka_line *line;
+	const struct keepalived_line *line;
 
 	for (int depth = 1; depth && (line = parser_next_line(p));)
 		depth += line->opens_block ? 1 : line->closes_block ? -1 : 0;
@@ -281,7 +281,7 @@ static void skip_block(struct parser *p)
 
 static const struct keyword_def *find_keyword(const struct block_type *type, const char *name)
 {
-	for (const struct keyword_def *const *keys = type->keys; *keys; keys++)
+	for (const struct keyword_def *const *keys = type->keyword_tables; *keys; keys++)
 		for (const struct keyword_def *key = *keys; key->name; key++)
 			if (!strcmp(key->name, name))
 				return key;
@@ -317,7 +317,7 @@ static const char *suggest_keyword(const struct block_type *type, const char *wo
 
 	if (length > SUGGESTION_LENGTH_MAX)
 		return NULL;
-	for (const struct keyword_def *const *keys = type->keys; *keys; keys++)
+	for (const struct keyword_def *const *keys = type->keyword_tables; *keys; keys++)
 		for (const struct keyword_def *key = *keys; key->name; key++) {
 			/*
 			 * Treat a keyword that is part of the word as a close match, such as
@@ -336,10 +336,10 @@ static const char *suggest_keyword(const struct block_type *type, const char *wo
 }
 
 /* Skips an unknown keyword as keepalived does, with a warning. */
-static int skip_unknown_keyword(struct parser *p, const struct ka_line *line)
+static int skip_unknown_keyword(struct parser *p, const struct keepalived_line *line)
 {
 	const char *word = line->words[0];
-	const char *similar = suggest_keyword(p->level->type, word);
+	const char *similar = suggest_keyword(p->open_block->type, word);
 	const struct block_type *const *type = all_block_types;
 
 	while (*type && !find_keyword(*type, word))
@@ -356,19 +356,19 @@ static int skip_unknown_keyword(struct parser *p, const struct ka_line *line)
 }
 
 /* Returns whether the line opens a block of an outer level, which means that a } is missing. */
-static bool opens_outer_block(const struct parser *p, const struct ka_line *line)
+static bool opens_outer_block(const struct parser *p, const struct keepalived_line *line)
 {
-	if (!line->opens_block || find_keyword(p->level->type, line->words[0]))
+	if (!line->opens_block || find_keyword(p->open_block->type, line->words[0]))
 		return false;
-	for (const struct open_block *level = p->level->parent; level; level = level->parent)
+	for (const struct open_block *level = p->open_block->parent; level; level = level->parent)
 		if (find_keyword(level->type, line->words[0]))
 			return true;
 	return false;
 }
 
-static int parse_line(struct parser *p, const struct ka_line *line)
+static int parse_line(struct parser *p, const struct keepalived_line *line)
 {
-	const struct keyword_def *key = find_keyword(p->level->type, line->words[0]);
+	const struct keyword_def *key = find_keyword(p->open_block->type, line->words[0]);
 	const char *value;
 
 	if (!key)
@@ -386,18 +386,18 @@ int parse_block_body(struct parser *p, const struct block_type *type)
 {
 	struct open_block *level = pool_alloc(p->at->lb_config, sizeof(*level));
 	const struct reader begin = *p->at;
-	const struct ka_line *line;
+	const struct keepalived_line *line;
 	int r = 0;
 
 	if (!level)
 		return -ENOMEM;
-	*level = (struct open_block){.type = type, .parent = p->level};
-	p->level = level;
+	*level = (struct open_block){.type = type, .parent = p->open_block};
+	p->open_block = level;
 	/* Mark the opening brace as consumed, even if no line of the block is read. */
 	if (level->parent)
-		p->lines.items[p->next - 1].opens_block = false;
+		p->lines.items[p->next_line - 1].opens_block = false;
 	while (!r && (line = parser_next_line(p))) {
-		const size_t next = p->next;
+		const size_t next = p->next_line;
 
 		if (line->closes_block && level->parent)
 			break;
@@ -410,11 +410,11 @@ int parse_block_body(struct parser *p, const struct block_type *type)
 				p->at,
 				"a } is missing before this line: assuming that %s from line %d ends here",
 				type->name, begin.line);
-			p->next--;
+			p->next_line--;
 			break;
 		}
 		r = parse_line(p, line);
-		if (line->opens_block && p->next == next) {
+		if (line->opens_block && p->next_line == next) {
 			if (!r)
 				reader_warn(p->at,
 					    "ignoring the block after %s, which does not take one",
@@ -426,18 +426,19 @@ int parse_block_body(struct parser *p, const struct block_type *type)
 	if (!r && !line && level->parent)
 		reader_warn(&begin,
 			    "a } is missing: assuming that the block ends at the end of the file");
-	p->level = level->parent;
+	p->open_block = level->parent;
 	return r;
 }
 
-int parse_block(struct parser *p, const struct block_type *type, const struct ka_line *line)
+int parse_block(struct parser *p, const struct block_type *type, const struct keepalived_line *line)
 {
-	const struct ka_line *next = p->next < p->lines.count ? &p->lines.items[p->next] : NULL;
+	const struct keepalived_line *next =
+		p->next_line < p->lines.count ? &p->lines.items[p->next_line] : NULL;
 
 	if (line->opens_block)
 		return parse_block_body(p, type);
 	if (next && !next->closes_block && find_keyword(type, next->words[0]) &&
-	    !find_keyword(p->level->type, next->words[0])) {
+	    !find_keyword(p->open_block->type, next->words[0])) {
 		reader_warn(p->at, "a { is missing after %s", line->words[0]);
 		return parse_block_body(p, type);
 	}
@@ -445,13 +446,13 @@ int parse_block(struct parser *p, const struct block_type *type, const struct ka
 	return 0;
 }
 
-int warn_and_skip(struct parser *p, const struct ka_line *line)
+int warn_and_skip(struct parser *p, const struct keepalived_line *line)
 {
 	reader_warn(p->at, "%s has no effect: %s", line->words[0], p->keyword->note);
 	return skip_silently(p, line);
 }
 
-int skip_silently(struct parser *p, const struct ka_line *line)
+int skip_silently(struct parser *p, const struct keepalived_line *line)
 {
 	if (line->opens_block)
 		skip_block(p);
@@ -461,14 +462,14 @@ int skip_silently(struct parser *p, const struct ka_line *line)
 void keepalived_keywords(keyword_visitor visit, void *data)
 {
 	for (const struct block_type *const *type = all_block_types; *type; type++)
-		for (const struct keyword_def *const *keys = (*type)->keys; *keys; keys++)
+		for (const struct keyword_def *const *keys = (*type)->keyword_tables; *keys; keys++)
 			for (const struct keyword_def *key = *keys; key->name; key++) {
 				const bool ignored = key->read == warn_and_skip ||
 						     key->read == skip_silently;
 				const struct keyword keyword = {
 					.block = (*type)->name,
 					.name = key->name,
-					.use = ignored ? KEYWORD_IGNORED : KEYWORD_SUPPORTED,
+					.support = ignored ? KEYWORD_IGNORED : KEYWORD_SUPPORTED,
 					.default_text = key->default_text,
 					.note = key->note,
 				};

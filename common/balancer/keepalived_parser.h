@@ -21,7 +21,7 @@ struct parser;
  * error; a line_handler parses the line itself. Both return 0 or -errno.
  */
 typedef int value_handler(struct parser *p, const char *value);
-typedef int line_handler(struct parser *p, const struct ka_line *line);
+typedef int line_handler(struct parser *p, const struct keepalived_line *line);
 
 struct keyword_def {
 	const char *name;
@@ -29,23 +29,24 @@ struct keyword_def {
 	value_handler *set;
 	line_handler *read;
 	const struct block_type *block; /* instead of a handler: the block that it opens */
-	size_t object, offset, size;	/* the field to set; see FIELD_OF */
-	long long min, max;		/* of a number; a duration has only a minimum, in ms */
-	const char *note; /* for a keyword without effect: the reason; otherwise NULL */
+	size_t object_offset, field_offset, field_size; /* the field to set; see FIELD_OF */
+	long long min, max; /* of a number; a duration has only a minimum, in ms */
+	const char *note;   /* for a keyword without effect: the reason; otherwise NULL */
 };
 
 /* In a row of a table: names the field p->pointer->member, which keyword_field() then returns. */
 #define FIELD_OF(pointer, member)                                                                  \
-	.object = offsetof(struct parser, pointer),                                                \
-	.offset = offsetof(__typeof__(*((struct parser *)NULL)->pointer), member),                 \
-	.size = sizeof(((struct parser *)NULL)->pointer->member)
+	.object_offset = offsetof(struct parser, pointer),                                         \
+	.field_offset = offsetof(__typeof__(*((struct parser *)NULL)->pointer), member),           \
+	.field_size = sizeof(((struct parser *)NULL)->pointer->member)
 #define NUMBER_FIELD(pointer, member, lowest, highest)                                             \
 	.set = store_number, FIELD_OF(pointer, member), .min = (lowest), .max = (highest)
 #define DURATION_FIELD(pointer, member) .set = store_duration, FIELD_OF(pointer, member)
 
 struct block_type {
-	const char *name;		   /* NULL: the top level of the file */
-	const struct keyword_def *keys[4]; /* NULL-terminated; each table ends with an empty row */
+	const char *name; /* NULL: the top level of the file */
+	const struct keyword_def
+		*keyword_tables[4]; /* NULL-terminated; each table ends with an empty row */
 };
 
 /* A block that is being parsed, linked to the block that encloses it. */
@@ -73,7 +74,7 @@ struct inherited_options {
 	long long delay_loop, connect_timeout, delay_before_retry, warmup; /* ms or VALUE_UNSET */
 	long long retry;
 	const char *virtualhost;
-	int alpha, inhibit; /* 0, 1 or VALUE_UNSET */
+	int alpha, inhibit_on_failure; /* 0, 1 or VALUE_UNSET */
 };
 
 #define INHERITED_OPTIONS_INIT                                                                     \
@@ -82,9 +83,9 @@ struct inherited_options {
 
 /* Connection settings of a check. Unset values are inherited from the real server. */
 struct connect_options {
-	struct inet address, bind;
+	struct inet address, bind_address;
 	uint16_t port, bind_port;
-	const char *device;
+	const char *bind_interface;
 	uint32_t fwmark;
 	long long timeout; /* ms or VALUE_UNSET */
 };
@@ -92,42 +93,43 @@ struct connect_options {
 #define CONNECT_OPTIONS_INIT ((struct connect_options){.timeout = VALUE_UNSET})
 
 struct check_block {
-	struct reader at;
+	struct reader position;
 	struct check config;
 	struct inherited_options inherited;
 	/* the check's own settings, and those of SMTP_CHECK's host blocks */
-	struct connect_options connection, *hosts;
-	size_t host_count;
+	struct connect_options connection, *smtp_hosts;
+	size_t smtp_host_count;
 	long long retry_default;
 	long long delay_default; /* ms before a retry; 0: delay_loop */
 	long long misc_timeout;	 /* seconds; 0: the service's delay_loop */
 	bool misc_dynamic;
 	long long min_reply_length; /* UDP_CHECK, in bytes */
-	const char *file, *factor;  /* FILE_CHECK: the file, and the multiplier for its value */
+	const char *tracked_path,
+		*weight_factor; /* FILE_CHECK: the file, and the multiplier for its value */
 };
 
 struct real_server {
-	struct reader at;
+	struct reader position;
 	struct lb_server config; /* still without checks; its weight may be VALUE_UNSET */
 	struct inherited_options inherited;
-	bool has_method; /* the block sets its own forwarding method */
+	bool has_lvs_method; /* the block sets its own forwarding method */
 	struct check_block *checks;
 	size_t check_count;
 };
 
 struct virtual_server {
-	struct reader at; /* position of its first line */
+	struct reader position; /* position of its first line */
 	struct lb_service config;
-	const char *group;	   /* name of its group, or NULL */
-	int family;		   /* 0: derived from the servers */
-	struct ipvs_server method; /* only the forwarding fields are used */
+	const char *group;	       /* name of its group, or NULL */
+	int family;		       /* 0: derived from the servers */
+	struct ipvs_server lvs_method; /* only the forwarding fields are used */
 	struct inherited_options inherited;
 	const struct global_options *globals; /* may be set anywhere in the file */
-	long long weight;		      /* default weight of its servers */
+	long long default_weight;	      /* default weight of its servers */
 	struct real_server *servers;
 	size_t server_count;
 	/* sorry_server; not configured if it has neither address nor name */
-	struct lb_server sorry;
+	struct lb_server sorry_server;
 	bool has_sorry_method; /* sorry_server_lvs_method is set */
 };
 
@@ -140,33 +142,33 @@ struct address_group {
 };
 
 struct track_file {
-	const char *name, *path, *factor;
+	const char *name, *path, *weight_factor;
 };
 
 /* The regex of a url block. Its options may come before or after it. */
 struct url_regex {
 	const char *pattern;
 	char pcre_verbs[80],
-		letters[16]; /* regex_options in PCRE2 syntax, such as "(*UTF)" and "im" */
-	/* regex_min_offset and regex_max_offset; `to` may be VALUE_UNSET */
-	long long from, to;
+		flag_letters[16]; /* regex_options in PCRE2 syntax, such as "(*UTF)" and "im" */
+	/* regex_min_offset and regex_max_offset; `max_offset` may be VALUE_UNSET */
+	long long min_offset, max_offset;
 };
 
 struct global_options {
 	const char *script_user;
 	/* the SSL block, which applies to every SSL_GET */
-	struct check_certificate client;
+	struct check_certificate client_cert;
 	const char *ca_file;
 };
 
 /* virtual, server, check and the like point to the blocks that are open. */
 struct parser {
 	struct reader *at; /* the current file and line */
-	struct ka_lines lines;
-	size_t next;
+	struct keepalived_lines lines;
+	size_t next_line;
 	const struct keyword_def *keyword; /* of the current line */
-	const struct open_block *level;
-	struct virtual_server *virtuals, *virtual;
+	const struct open_block *open_block;
+	struct virtual_server *virtual_servers, *virtual;
 	size_t virtual_count;
 	struct real_server *server;
 	struct check_block *check;
@@ -182,7 +184,7 @@ struct parser {
 	size_t server_count; /* total over all services */
 	/* why a virtual_server was ignored; reported as an error if no service remains */
 	char ignored_reason[200];
-	struct reader ignored_at;
+	struct reader ignored_position;
 };
 
 void *keyword_field(const struct parser *p);
@@ -213,19 +215,20 @@ extern const struct block_type *const all_block_types[];
  * Parses the block that follows `line`. If the { is missing, the block is empty, unless keywords of
  * this block type follow. Returns 0 or -errno.
  */
-int parse_block(struct parser *p, const struct block_type *type, const struct ka_line *line);
+int parse_block(struct parser *p, const struct block_type *type,
+		const struct keepalived_line *line);
 
 /* Parses lines up to the end of the open block, or of the file at the top level. */
 int parse_block_body(struct parser *p, const struct block_type *type);
 
 /* Advances to the next line. Returns NULL at the end of the input. */
-const struct ka_line *parser_next_line(struct parser *p);
+const struct keepalived_line *parser_next_line(struct parser *p);
 
 /* Handlers that skip a keyword that has no effect: warn_and_skip with a warning, skip_silently silently. */
 line_handler warn_and_skip, skip_silently;
 
 /* Returns the line's single value, or NULL with the fault set if it is missing. */
-const char *line_single_value(struct parser *p, const struct ka_line *line);
+const char *line_single_value(struct parser *p, const struct keepalived_line *line);
 
 /* Parses a number as keepalived does. If it is invalid, adds a warning and returns false. */
 bool parse_lenient_number(struct parser *p, const struct keyword_def *key, const char *text,
@@ -241,5 +244,5 @@ bool parse_lenient_port(struct parser *p, const char *text, uint16_t *ret_port);
  * Parses the program after the keyword and the optional user after that. If keepalived would not
  * run the program, adds a warning and leaves *ret_command NULL. Returns 0 or -errno.
  */
-int parse_script_command(struct parser *p, const struct ka_line *line,
+int parse_script_command(struct parser *p, const struct keepalived_line *line,
 			 const char *const **ret_command, const char **ret_user);

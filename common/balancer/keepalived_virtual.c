@@ -12,7 +12,7 @@
 #include "balancer/pool.h"
 
 /* Parses the options after TUN, such as "type gue port 5555 csum". */
-static void parse_tunnel_options(struct parser *p, const struct ka_line *line,
+static void parse_tunnel_options(struct parser *p, const struct keepalived_line *line,
 				 struct ipvs_server *to)
 {
 	static const struct keyword_def port_key = {.name = "port"};
@@ -41,15 +41,15 @@ static void parse_tunnel_options(struct parser *p, const struct ka_line *line,
 }
 
 /* Parses NAT, DR or TUN, which must be uppercase, for a service, a server or the sorry server. */
-static int read_forwarding_method(struct parser *p, const struct ka_line *line)
+static int read_forwarding_method(struct parser *p, const struct keepalived_line *line)
 {
 	const char *value = line->count > 1 ? line->words[1] : line_single_value(p, line);
 	struct ipvs_server *to = keyword_field(p);
-	const bool sorry = to == &p->virtual->sorry.server;
+	const bool sorry = to == &p->virtual->sorry_server.ipvs;
 
 	if (!value)
 		return -EINVAL;
-	if (sorry && !to->address.family && !p->virtual->sorry.name) {
+	if (sorry && !to->address.family && !p->virtual->sorry_server.name) {
 		reader_warn(p->at, "%s is ignored: it must follow sorry_server", p->keyword->name);
 		return 0;
 	}
@@ -70,12 +70,12 @@ static int read_forwarding_method(struct parser *p, const struct ka_line *line)
 	if (sorry)
 		p->virtual->has_sorry_method = true;
 	else if (p->server)
-		p->server->has_method = true;
+		p->server->has_lvs_method = true;
 	return 0;
 }
 
 /* Parses a notification script for a state change of the service or the server. */
-static int read_notify(struct parser *p, const struct ka_line *line)
+static int read_notify(struct parser *p, const struct keepalived_line *line)
 {
 	const char *const **to = keyword_field(p);
 	const char *user = NULL;
@@ -96,13 +96,13 @@ static int read_notify(struct parser *p, const struct ka_line *line)
 
 static const struct keyword_def real_server_keys[] = {
 	{"weight", "inherited from virtual_server, or 1",
-	 NUMBER_FIELD(server, config.server.weight, 0, INT32_MAX)},
+	 NUMBER_FIELD(server, config.ipvs.weight, 0, INT32_MAX)},
 	{"lvs_method", DEFAULT_INHERITED, .read = read_forwarding_method,
-	 FIELD_OF(server, config.server)},
-	{"uthreshold", "0: none", NUMBER_FIELD(server, config.server.upper, 0, UINT32_MAX)},
-	{"lthreshold", "0: none", NUMBER_FIELD(server, config.server.lower, 0, UINT32_MAX)},
+	 FIELD_OF(server, config.ipvs)},
+	{"uthreshold", "0: none", NUMBER_FIELD(server, config.ipvs.upper_threshold, 0, UINT32_MAX)},
+	{"lthreshold", "0: none", NUMBER_FIELD(server, config.ipvs.lower_threshold, 0, UINT32_MAX)},
 	{"inhibit_on_failure", DEFAULT_INHERITED, .read = read_boolean,
-	 FIELD_OF(inherited, inhibit)},
+	 FIELD_OF(inherited, inhibit_on_failure)},
 	{"notify_up", .read = read_notify, FIELD_OF(server, config.notify_up)},
 	{"notify_down", .read = read_notify, FIELD_OF(server, config.notify_down)},
 	{"alpha", DEFAULT_INHERITED, .read = read_boolean, FIELD_OF(inherited, alpha)},
@@ -123,17 +123,17 @@ const struct block_type real_server_block_type = {"real_server",
 						  {real_server_keys, check_block_keywords}};
 
 /* Parses a server's address and port. Unlike keepalived, this also accepts a host name. */
-static bool parse_server_address(struct parser *p, const struct ka_line *line,
+static bool parse_server_address(struct parser *p, const struct keepalived_line *line,
 				 struct lb_server *server)
 {
 	const char *text = line->words[1];
 
-	if (!parse_lenient_port(p, line->words[2], &server->server.port)) {
+	if (!parse_lenient_port(p, line->words[2], &server->ipvs.port)) {
 		reader_warn(p->at, "%s is ignored: '%.40s' is not a valid port", line->words[0],
 			    line->words[2]);
 		return false;
 	}
-	if (parse_lenient_address(text, &server->server.address))
+	if (parse_lenient_address(text, &server->ipvs.address))
 		return true;
 	if (!host_name_is_valid(text)) {
 		reader_warn(p->at, "%s is ignored: '%.60s' is not a valid address", line->words[0],
@@ -147,7 +147,7 @@ static bool parse_server_address(struct parser *p, const struct ka_line *line,
 	return !reader_parse_host(p->at, text, server);
 }
 
-static int read_real_server(struct parser *p, const struct ka_line *line)
+static int read_real_server(struct parser *p, const struct keepalived_line *line)
 {
 	struct virtual_server *v = p->virtual;
 	int r;
@@ -157,8 +157,8 @@ static int read_real_server(struct parser *p, const struct ka_line *line)
 	if (pool_grow(p->at->lb_config, &v->servers, v->server_count, sizeof(*v->servers)))
 		return -ENOMEM;
 	p->server = &v->servers[v->server_count];
-	*p->server = (struct real_server){.inherited = INHERITED_OPTIONS_INIT, .at = *p->at};
-	p->server->config.server.weight = VALUE_UNSET;
+	*p->server = (struct real_server){.inherited = INHERITED_OPTIONS_INIT, .position = *p->at};
+	p->server->config.ipvs.weight = VALUE_UNSET;
 	if (parse_server_address(p, line, &p->server->config)) {
 		v->server_count++;
 		p->inherited = &p->server->inherited;
@@ -171,7 +171,7 @@ static int read_real_server(struct parser *p, const struct ka_line *line)
 	return r;
 }
 
-static int read_sorry_server(struct parser *p, const struct ka_line *line)
+static int read_sorry_server(struct parser *p, const struct keepalived_line *line)
 {
 	struct lb_server sorry = {.id = 0};
 
@@ -179,14 +179,14 @@ static int read_sorry_server(struct parser *p, const struct ka_line *line)
 		return reader_error(p->at, "sorry_server needs an address and a port");
 	if (!parse_server_address(p, line, &sorry))
 		return 0;
-	p->virtual->sorry = sorry;
+	p->virtual->sorry_server = sorry;
 	p->virtual->has_sorry_method = false;
 	return 0;
 }
 
 static int set_scheduler(struct parser *p, const char *value)
 {
-	struct ipvs_service *service = &p->virtual->config.service;
+	struct ipvs_service *service = &p->virtual->config.ipvs;
 
 	if (scheduler_is_known(value))
 		return reader_parse_scheduler(p->at, value, service);
@@ -197,9 +197,9 @@ static int set_scheduler(struct parser *p, const char *value)
 	return 0;
 }
 
-static int read_service_flag(struct parser *p, const struct ka_line *line)
+static int read_service_flag(struct parser *p, const struct keepalived_line *line)
 {
-	struct ipvs_service *service = &p->virtual->config.service;
+	struct ipvs_service *service = &p->virtual->config.ipvs;
 	const char *flag = line->words[0];
 	const bool needs_scheduler = !strncmp(flag, "sh-", 3) || !strncmp(flag, "mh-", 3);
 
@@ -214,7 +214,7 @@ static int set_protocol(struct parser *p, const char *value)
 	const int protocol = protocol_from_name(value);
 
 	if (protocol)
-		p->virtual->config.service.key.protocol = protocol;
+		p->virtual->config.ipvs.key.protocol = protocol;
 	else
 		reader_warn(p->at, "protocol must be TCP, UDP or SCTP, not '%.40s'", value);
 	return 0;
@@ -236,9 +236,9 @@ static int set_ip_family(struct parser *p, const char *value)
 	return 0;
 }
 
-static int read_persistence(struct parser *p, const struct ka_line *line)
+static int read_persistence(struct parser *p, const struct keepalived_line *line)
 {
-	struct ipvs_service *service = &p->virtual->config.service;
+	struct ipvs_service *service = &p->virtual->config.ipvs;
 	const char *value = line->words[1];
 	long long seconds = 360;
 
@@ -257,7 +257,7 @@ static int set_persistence_granularity(struct parser *p, const char *value)
 
 	if (!family)
 		family = strchr(value, '.') ? AF_INET : AF_INET6;
-	if (host_mask_parse(value, family, &v->config.service.host_mask)) {
+	if (host_mask_parse(value, family, &v->config.ipvs.host_mask)) {
 		reader_warn(p->at, "persistence_granularity '%.40s' is ignored: it must be %s",
 			    value, family == AF_INET ? "a netmask" : "a prefix length");
 		return 0;
@@ -268,14 +268,14 @@ static int set_persistence_granularity(struct parser *p, const char *value)
 			"persistence_granularity %s is read as a prefix length; keepalived reads it as the netmask 0.0.0.%s",
 			value, value);
 	v->family = family;
-	if (!v->config.service.persistence)
-		v->config.service.persistence = 360;
+	if (!v->config.ipvs.persistence)
+		v->config.ipvs.persistence = 360;
 	return 0;
 }
 
 static int set_persistence_engine(struct parser *p, const char *value)
 {
-	struct ipvs_service *service = &p->virtual->config.service;
+	struct ipvs_service *service = &p->virtual->config.ipvs;
 
 	if (snprintf(service->engine, sizeof(service->engine), "%s", value) >=
 	    (int)sizeof(service->engine))
@@ -304,7 +304,7 @@ static const struct keyword_def virtual_server_keys[] = {
 	{"warmup", "delay_loop", DURATION_FIELD(inherited, warmup)},
 	{"connect_timeout", "5 s", DURATION_FIELD(inherited, connect_timeout), .min = 1},
 	{"delay_loop", "60 s", DURATION_FIELD(inherited, delay_loop), .min = 1},
-	{"inhibit_on_failure", "off", .read = read_flag, FIELD_OF(inherited, inhibit)},
+	{"inhibit_on_failure", "off", .read = read_flag, FIELD_OF(inherited, inhibit_on_failure)},
 	{"lb_algo", "wlc", .set = set_scheduler},
 	{"lvs_sched", "wlc", .set = set_scheduler},
 	{"hashed", .read = warn_and_skip, .note = "the kernel sets it automatically"},
@@ -316,8 +316,8 @@ static const struct keyword_def virtual_server_keys[] = {
 	{"sh-fallback", "off", .read = read_service_flag},
 	{"mh-port", "off", .read = read_service_flag},
 	{"mh-fallback", "off", .read = read_service_flag},
-	{"lb_kind", "NAT", .read = read_forwarding_method, FIELD_OF(virtual, method)},
-	{"lvs_method", "NAT", .read = read_forwarding_method, FIELD_OF(virtual, method)},
+	{"lb_kind", "NAT", .read = read_forwarding_method, FIELD_OF(virtual, lvs_method)},
+	{"lvs_method", "NAT", .read = read_forwarding_method, FIELD_OF(virtual, lvs_method)},
 	{"persistence_engine", "none", .set = set_persistence_engine},
 	{"persistence_timeout", "0: none; without a value 360 s", .read = read_persistence},
 	{"persistence_granularity", "a single address", .set = set_persistence_granularity},
@@ -333,12 +333,12 @@ static const struct keyword_def virtual_server_keys[] = {
 	{"quorum_down", .read = read_notify, FIELD_OF(virtual, config.quorum_down)},
 	{"quorum", "1", .set = set_quorum, FIELD_OF(virtual, config.quorum), .min = 1},
 	{"hysteresis", "0", .set = set_quorum, FIELD_OF(virtual, config.hysteresis)},
-	{"weight", "1", NUMBER_FIELD(virtual, weight, 1, INT32_MAX)},
+	{"weight", "1", NUMBER_FIELD(virtual, default_weight, 1, INT32_MAX)},
 	{"sorry_server", "none", .read = read_sorry_server},
 	{"sorry_server_inhibit", .read = warn_and_skip,
 	 .note = "the sorry server is in the table only while it is in use"},
 	{"sorry_server_lvs_method", "lb_kind", .read = read_forwarding_method,
-	 FIELD_OF(virtual, sorry.server)},
+	 FIELD_OF(virtual, sorry_server.ipvs)},
 	{.name = NULL},
 };
 
@@ -356,9 +356,9 @@ static bool parse_fwmark(struct parser *p, const char *text, struct ipvs_key *ke
 }
 
 /* Parses "ADDRESS PORT", "fwmark N" or "group NAME". Returns whether it is valid. */
-static bool parse_service_key(struct parser *p, const struct ka_line *line)
+static bool parse_service_key(struct parser *p, const struct keepalived_line *line)
 {
-	struct ipvs_key *key = &p->virtual->config.service.key;
+	struct ipvs_key *key = &p->virtual->config.ipvs.key;
 	const char *first = line->words[1], *value = line->count > 2 ? line->words[2] : "";
 
 	if (!strcmp(first, "group")) {
@@ -373,7 +373,7 @@ static bool parse_service_key(struct parser *p, const struct ka_line *line)
 			p->ignored_reason, sizeof(p->ignored_reason),
 			"virtual_server is ignored: '%.60s%s%.20s' is not a valid address and port",
 			first, *value ? " " : "", value);
-		p->ignored_at = *p->at;
+		p->ignored_position = *p->at;
 		reader_warn(p->at, "%s", p->ignored_reason);
 		return false;
 	}
@@ -381,22 +381,23 @@ static bool parse_service_key(struct parser *p, const struct ka_line *line)
 	return true;
 }
 
-int read_virtual_server(struct parser *p, const struct ka_line *line)
+int read_virtual_server(struct parser *p, const struct keepalived_line *line)
 {
 	if (line->count < 2 || (line->count < 3 && (!strcmp(line->words[1], "group") ||
 						    !strcmp(line->words[1], "fwmark"))))
 		return reader_error(
 			p->at,
 			"virtual_server needs an address and a port, fwmark and a number, or group and a name");
-	if (pool_grow(p->at->lb_config, &p->virtuals, p->virtual_count, sizeof(*p->virtuals)))
+	if (pool_grow(p->at->lb_config, &p->virtual_servers, p->virtual_count,
+		      sizeof(*p->virtual_servers)))
 		return -ENOMEM;
-	p->virtual = &p->virtuals[p->virtual_count];
-	*p->virtual = (struct virtual_server){.at = *p->at,
+	p->virtual = &p->virtual_servers[p->virtual_count];
+	*p->virtual = (struct virtual_server){.position = *p->at,
 					      .inherited = INHERITED_OPTIONS_INIT,
 					      .globals = p->globals,
-					      .weight = 1};
+					      .default_weight = 1};
 	p->virtual->config = (struct lb_service){
-		.service.scheduler = "wlc", .quorum = 1, .file = line->file, .line = line->line};
+		.ipvs.scheduler = "wlc", .quorum = 1, .file = line->file, .line = line->line};
 	p->inherited = &p->virtual->inherited;
 	if (!parse_service_key(p, line))
 		return skip_silently(p, line);
@@ -460,7 +461,7 @@ static bool network_last_address(const char *text, const struct inet *first, str
 
 /* Parses "ADDRESS PORT", "ADDRESS-END PORT", "NET/LENGTH PORT" or "fwmark N inet6". */
 static int parse_group_entry(struct parser *p, struct address_group *group,
-			     const struct ka_line *line)
+			     const struct keepalived_line *line)
 {
 	const char *text = line->words[0];
 	const char *suffix = text + strcspn(text, "-/");
@@ -497,7 +498,7 @@ static int parse_group_entry(struct parser *p, struct address_group *group,
 	}
 }
 
-int read_server_group(struct parser *p, const struct ka_line *line)
+int read_server_group(struct parser *p, const struct keepalived_line *line)
 {
 	const char *name = line_single_value(p, line);
 	struct address_group *group;
@@ -512,7 +513,7 @@ int read_server_group(struct parser *p, const struct ka_line *line)
 	if (!line->opens_block)
 		reader_warn(p->at, "virtual_server_group %.40s is not followed by a block", name);
 	while (!r && line->opens_block) {
-		const struct ka_line *entry = parser_next_line(p);
+		const struct keepalived_line *entry = parser_next_line(p);
 
 		if (!entry || entry->closes_block)
 			break;

@@ -23,9 +23,9 @@ struct lb_server {
 	const char *name; /* host name if configured by name, otherwise NULL */
 	/* `name` is not resolved yet, so the address is zero and the server gets no traffic */
 	bool unresolved;
-	struct ipvs_server server; /* address, port, forwarding, weight, thresholds, tunnel */
-	bool quiescent;		   /* when down, stay in the table with weight 0 */
-	bool alpha;		   /* needs check->rise successful checks before it is first used */
+	struct ipvs_server ipvs; /* address, port, forwarding, weight, thresholds, tunnel */
+	bool quiescent;		 /* when down, stay in the table with weight 0 */
+	bool alpha;		 /* needs check->rise successful checks before it is first used */
 	/* health checks, all of which must succeed; without any, the server is always up */
 	struct check **checks;
 	size_t check_count;
@@ -45,7 +45,7 @@ enum lb_balance {
 
 struct lb_service {
 	/* the service's IPVS settings; its server list is unused */
-	struct ipvs_service service;
+	struct ipvs_service ipvs;
 	struct lb_server *servers, *fallbacks; /* owned by the configuration */
 	size_t server_count, fallback_count;
 	/*
@@ -91,10 +91,10 @@ struct lb_config {
 	const char **files;
 	long long drain_limit; /* maximum drain time in seconds; 0: unlimited */
 	/*
-	 * Programs to run, as argv or NULL: `on_reload` after a reload, and `notify` when a server or
+	 * Programs to run, as argv or NULL: `reload_command` after a reload, and `notify_command` when a server or
 	 * service goes up or down.
 	 */
-	const char *const *on_reload, *const *notify;
+	const char *const *reload_command, *const *notify_command;
 	struct lb_node *nodes;
 	size_t node_count;
 	bool ignores_membership; /* do not mark a server down when its node leaves the cluster */

@@ -31,11 +31,11 @@ enum option_scope {
 
 struct parser {
 	struct reader *at;
-	struct shared_options global;
+	struct shared_options global_options;
 	struct virtual_section virtual;
 	bool in_virtual;
-	struct option_value *executed; /* files named by execute= */
-	size_t executed_count;
+	struct option_value *execute_files; /* files named by execute= */
+	size_t execute_file_count;
 };
 
 #define BLANKS " \t\r"
@@ -124,7 +124,7 @@ static void *option_field(struct parser *p, const struct option_def *option)
 {
 	if (option->scope == SCOPE_SERVICE)
 		return (char *)&p->virtual + option->offset;
-	return (char *)(p->in_virtual ? &p->virtual.options : &p->global) + option->offset;
+	return (char *)(p->in_virtual ? &p->virtual.options : &p->global_options) + option->offset;
 }
 
 static int set_seconds(struct parser *p, const struct option_def *option, char *value)
@@ -189,7 +189,7 @@ static int set_callback(struct parser *p, const struct option_def *option, char 
 			return -ENOMEM;
 	if (pool_append(lb_config, &words, &count, p->at->file))
 		return -ENOMEM;
-	lb_config->on_reload = words;
+	lb_config->reload_command = words;
 	return 0;
 }
 
@@ -208,7 +208,7 @@ static int add_execute_file(struct parser *p, const struct option_def *option, c
 {
 	const struct option_value file = {.line = p->at->line};
 	struct option_value *executed =
-		POOL_PUSH(p->at->lb_config, p->executed, p->executed_count, file);
+		POOL_PUSH(p->at->lb_config, p->execute_files, p->execute_file_count, file);
 
 	if (!executed)
 		return -ENOMEM;
@@ -218,7 +218,7 @@ static int add_execute_file(struct parser *p, const struct option_def *option, c
 static int set_fork(struct parser *p, const struct option_def *option, char *value)
 {
 	reader_warn(p->at, "%s has no effect: %s", option->name, option->note);
-	return parse_boolean(p->at, option->name, value, &p->global.forks);
+	return parse_boolean(p->at, option->name, value, &p->global_options.fork);
 }
 
 static int ignore_option(struct parser *p, const struct option_def *option, char *value)
@@ -237,7 +237,8 @@ static int add_real_server(struct parser *p, const struct option_def *option, ch
 	struct virtual_section *v = &p->virtual;
 	const struct option_value line = {value, p->at->line};
 
-	return POOL_PUSH(p->at->lb_config, v->real_servers, v->real_count, line) ? 0 : -ENOMEM;
+	return POOL_PUSH(p->at->lb_config, v->real_servers, v->real_server_count, line) ? 0 :
+											  -ENOMEM;
 }
 
 static int set_checkport(struct parser *p, const struct option_def *option, char *value)
@@ -316,7 +317,7 @@ static int set_protocol(struct parser *p, const struct option_def *option, char 
 
 static int set_one_packet_scheduling(struct parser *p, const struct option_def *option, char *value)
 {
-	return parse_boolean(p->at, option->name, value, &p->virtual.ops);
+	return parse_boolean(p->at, option->name, value, &p->virtual.one_packet);
 }
 
 static int set_httpmethod(struct parser *p, const struct option_def *option, char *value)
@@ -408,13 +409,13 @@ static const struct option_def *find_option(const char *name)
 static void visit_option(const struct option_def *option, const char *block, keyword_visitor visit,
 			 void *data)
 {
-	const bool ignored = option->read == ignore || option->read == set_fork;
+	const bool ignored = option->read == ignore_option || option->read == set_fork;
 	struct keyword keyword = {
 		.block = block,
 		.name = option->name,
-		.use = option->read == reject ? KEYWORD_REJECTED :
-		       ignored		      ? KEYWORD_IGNORED :
-						KEYWORD_SUPPORTED,
+		.support = option->read == reject ? KEYWORD_REJECTED :
+			   ignored		  ? KEYWORD_IGNORED :
+						    KEYWORD_SUPPORTED,
 		.default_text = option->default_text,
 		.note = option->note,
 	};
@@ -484,8 +485,8 @@ static int finish_virtual_service(struct parser *p)
 	if (!p->in_virtual)
 		return 0;
 	p->in_virtual = false;
-	p->virtual.address = first_word(&p->virtual.at, "virtual", p->virtual.address);
-	return reader_recover(p->at, ldirectord_build_service(&p->virtual, &p->global));
+	p->virtual.address = first_word(&p->virtual.position, "virtual", p->virtual.address);
+	return reader_recover(p->at, ldirectord_build_service(&p->virtual, &p->global_options));
 }
 
 /* Reports an option that is unknown or in the wrong section, with the fix. */
@@ -516,7 +517,7 @@ static int assign_option(struct parser *p, enum parser_pass pass, const char *na
 
 	if (!indented && (ipv6 || !strcmp(name, "virtual"))) {
 		if (pass == PASS_SERVICES)
-			p->virtual = (struct virtual_section){.at = *p->at,
+			p->virtual = (struct virtual_section){.position = *p->at,
 							      .address = value,
 							      .ipv6 = ipv6,
 							      .protocol = OPTION_UNSET,
@@ -615,11 +616,11 @@ static int parse_file(struct reader *at, const char *text)
 	if (!r)
 		r = run_parser_pass(&p, PASS_SERVICES, text);
 	/* ldirectord starts a separate process for each execute= file. Here their services are merged. */
-	for (size_t i = 0; !r && i < p.executed_count; i++) {
+	for (size_t i = 0; !r && i < p.execute_file_count; i++) {
 		AUTO_BUF struct buf contents = BUF_INIT;
 		struct reader file = *at;
 
-		r = read_execute_file(&file, &p.executed[i], &contents);
+		r = read_execute_file(&file, &p.execute_files[i], &contents);
 		r = reader_recover(at, r ? r : parse_file(&file, contents.data));
 	}
 	return r;

@@ -73,7 +73,7 @@ static const struct check_protocol *find_protocol(const struct virtual_section *
 static struct reader option_position(const struct virtual_section *v,
 				     const struct option_value *option)
 {
-	struct reader at = v->at;
+	struct reader at = v->position;
 
 	if (option->line)
 		at.line = option->line;
@@ -99,7 +99,7 @@ static int use_negotiate_check(const struct virtual_section *v, struct check *ch
 		/* ldirectord would run no check, and keep sending clients to failed servers. */
 		check->kind = is_udp(v) ? CHECK_UDP : CHECK_CONNECT;
 		reader_warn(
-			&v->at,
+			&v->position,
 			"service= is not set; using a %s health check (set checktype=on to disable checks)",
 			is_udp(v) ? "UDP" : "TCP connect");
 		return 0;
@@ -137,7 +137,7 @@ static int use_external_check(const struct virtual_section *v, bool perl, struct
 	for (; !r && *words; words++)
 		r = pool_append(at.lb_config, &argv, &count, *words);
 	check->kind = CHECK_EXTERNAL;
-	check->style = EXTERNAL_LDIRECTORD;
+	check->command_style = EXTERNAL_LDIRECTORD;
 	check->command = argv;
 	return r;
 }
@@ -202,9 +202,9 @@ static void set_timing(const struct virtual_section *v, const struct shared_opti
 	check->fall = (int)(v->options.failurecount ?: global->failurecount ?: 1);
 	if (check->kind == CHECK_PING)
 		check->fall *= (int)(v->options.checkcount ?: global->checkcount ?: 1);
-	if (v->options.checkinterval && !global->forks)
+	if (v->options.checkinterval && !global->fork)
 		reader_warn(
-			&v->at,
+			&v->position,
 			"the service's own checkinterval is used, although ldirectord would need fork=yes for that");
 }
 
@@ -231,7 +231,7 @@ static int set_check_url(const struct reader *at, const char *url, struct check 
 {
 	const char *host = strstr(url, "://") + 3;
 	const size_t length = strcspn(host, "/");
-	struct lb_server other = {.server = {.port = 0}};
+	struct lb_server other = {.ipvs = {.port = 0}};
 	const char *name = pool_strndup(at->lb_config, host, length);
 
 	if (!name)
@@ -247,8 +247,8 @@ static int set_check_url(const struct reader *at, const char *url, struct check 
 		check->host = check->host ? check->host : name;
 		return 0;
 	}
-	check->address = other.server.address;
-	check->port = other.server.port;
+	check->address = other.ipvs.address;
+	check->port = other.ipvs.port;
 	return 0;
 }
 
@@ -262,7 +262,7 @@ static int set_http_request(const struct virtual_section *v, const struct reader
 			    const char *request, struct check *check)
 {
 	check->follow_redirects = true;
-	check->version = "1.1";
+	check->http_version = "1.1";
 	if (find_protocol(v)->proxy) {
 		if (!request || strncmp(request, HTTP_PREFIX, strlen(HTTP_PREFIX)) != 0)
 			return 0;
@@ -372,10 +372,10 @@ static int build_check(const struct virtual_section *v, const struct shared_opti
 	check->login = v->login;
 	check->password = v->passwd;
 	check->database = v->database;
-	check->secret = v->secret ? v->secret : "";
+	check->radius_secret = v->secret ? v->secret : "";
 	check->host = v->virtualhost;
 	check->tls_name = v->virtualhost;
-	check->method = v->httpmethod;
+	check->http_method = v->httpmethod;
 	if (check->kind == CHECK_SIP && !check->login) {
 		char host[128] = "";
 
@@ -384,7 +384,7 @@ static int build_check(const struct virtual_section *v, const struct shared_opti
 		check->login = pool_format(at.lb_config, "ldirectord@%s", host);
 	}
 	if (check->kind == CHECK_RADIUS && !v->secret)
-		reader_warn(&v->at,
+		reader_warn(&v->position,
 			    "secret= is not set: a RADIUS server will not answer the health check");
 	return set_request(v, &at, v->request.text, v->receive.text, check);
 }
@@ -393,7 +393,7 @@ static int build_check(const struct virtual_section *v, const struct shared_opti
 
 struct real_server_line {
 	const struct virtual_section *virtual;
-	struct reader at; /* position of the line in the file */
+	struct reader position; /* position of the line in the file */
 	struct lb_service *service;
 	struct lb_server config;
 	struct check check;
@@ -406,7 +406,7 @@ struct real_server_line {
 static int parse_request_and_answer(struct real_server_line *real, const char *text,
 				    const char *end)
 {
-	struct lb_config *lb_config = real->at.lb_config;
+	struct lb_config *lb_config = real->position.lb_config;
 	const char *second = end - 1, *first = text;
 
 	while (second > text && !(*second == '"' && strchr(SEPARATORS, second[-1])))
@@ -415,14 +415,14 @@ static int parse_request_and_answer(struct real_server_line *real, const char *t
 		first--;
 	if (second <= text || first <= text || *first != '"')
 		return reader_error(
-			&real->at,
+			&real->position,
 			"a real server's check must be written as \"REQUEST\", \"ANSWER\", each in quotes");
 	if (first - text > 1 && text[1] == '/')
 		reader_warn(
-			&real->at,
+			&real->position,
 			"this server's request and answer are used, although ldirectord ignores them if the request starts with /");
 	return set_request(
-		real->virtual, &real->at,
+		real->virtual, &real->position,
 		first - text > 1 ? pool_strndup(lb_config, text + 1, (size_t)(first - text - 1)) :
 				   NULL,
 		end - second > 1 ? pool_strndup(lb_config, second + 1, (size_t)(end - second - 1)) :
@@ -442,16 +442,16 @@ static bool parse_threshold(const char *word, struct ipvs_server *server)
 	    strcmp(end, brackets ? ">" : "") != 0 || num_parse(digits, 0, UINT32_MAX, &value))
 		return false;
 	if (which == 'l')
-		server->lower = (uint32_t)value;
+		server->lower_threshold = (uint32_t)value;
 	else if (which == 'u')
-		server->upper = (uint32_t)value;
+		server->upper_threshold = (uint32_t)value;
 	return which == 'l' || which == 'u';
 }
 
 /* Parses the thresholds and the weight. ldirectord takes the first number as the weight. */
 static int parse_weight_and_thresholds(struct real_server_line *real, const char *const *words)
 {
-	struct ipvs_server *s = &real->config.server;
+	struct ipvs_server *s = &real->config.ipvs;
 	bool has_weight = false;
 
 	for (; *words; words++) {
@@ -460,36 +460,37 @@ static int parse_weight_and_thresholds(struct real_server_line *real, const char
 		if (parse_threshold(*words, s))
 			continue;
 		if (!has_weight && isdigit((unsigned char)*words[0])) {
-			if (reader_parse_number(&real->at, "a weight", *words, 0, WEIGHT_MAX,
+			if (reader_parse_number(&real->position, "a weight", *words, 0, WEIGHT_MAX,
 						&weight))
 				return -EINVAL;
 			s->weight = (int)weight;
 			has_weight = true;
 		} else if (has_weight || !words[1] || !isdigit((unsigned char)*words[1])) {
 			return reader_error(
-				&real->at,
+				&real->position,
 				"unexpected '%.60s': %s may be followed by a weight, l:NUMBER and u:NUMBER",
 				*words, "gate, masq or ipip");
 		} else if (strcmp(*words, "-w") != 0) {
-			reader_warn(&real->at, "'%.60s' before the weight is ignored", *words);
+			reader_warn(&real->position, "'%.60s' before the weight is ignored",
+				    *words);
 		}
 	}
 	/* The kernel rejects a lower threshold above the upper one, even if that is 0 (unlimited). */
-	if (s->lower <= s->upper)
+	if (s->lower_threshold <= s->upper_threshold)
 		return 0;
-	if (s->upper)
-		return reader_error(&real->at,
+	if (s->upper_threshold)
+		return reader_error(&real->position,
 				    "the lower threshold l:%u is above the upper threshold u:%u",
-				    s->lower, s->upper);
-	reader_warn(&real->at, "l:%u has no effect without u:", s->lower);
-	s->lower = 0;
+				    s->lower_threshold, s->upper_threshold);
+	reader_warn(&real->position, "l:%u has no effect without u:", s->lower_threshold);
+	s->lower_threshold = 0;
 	return 0;
 }
 
 /* Parses the text after the address: gate|masq|ipip [WEIGHT] ["REQUEST", "ANSWER"] [l:N] [u:N]. */
 static int parse_server_options(struct real_server_line *real, const char *text)
 {
-	struct lb_config *lb_config = real->at.lb_config;
+	struct lb_config *lb_config = real->position.lb_config;
 	char *plain = pool_strdup(lb_config, text);
 	char *quote = plain ? strchr(plain, '"') : NULL, *end = quote ? strrchr(quote, '"') : NULL;
 	const char *const *words;
@@ -504,9 +505,9 @@ static int parse_server_options(struct real_server_line *real, const char *text)
 		*comma = ' ';
 	words = pool_split_words(lb_config, plain);
 	if (!words)
-		return reader_error(&real->at,
+		return reader_error(&real->position,
 				    "a real server needs gate, masq or ipip after its address");
-	if (reader_parse_forwarding(&real->at, words[0], &real->config.server))
+	if (reader_parse_forwarding(&real->position, words[0], &real->config.ipvs))
 		return -EINVAL;
 	return parse_weight_and_thresholds(real, words + 1);
 }
@@ -515,17 +516,20 @@ static int parse_server_options(struct real_server_line *real, const char *text)
 static int add_server(struct real_server_line *real)
 {
 	struct lb_service *service = real->service;
-	struct lb_server *entry = reader_find_server(&real->at, service, service->servers,
+	struct lb_server *entry = reader_find_server(&real->position, service, service->servers,
 						     service->server_count, &real->config);
 
 	if (entry)
-		reader_warn(&real->at, "duplicate real server: this line replaces the earlier one");
+		reader_warn(&real->position,
+			    "duplicate real server: this line replaces the earlier one");
 	else
-		entry = reader_add_server(&real->at, service, false);
+		entry = reader_add_server(&real->position, service, false);
 	if (!entry)
 		return -ENOMEM;
 	*entry = real->config;
-	return real->check.kind == CHECK_ON ? 0 : reader_add_check(&real->at, entry, &real->check);
+	return real->check.kind == CHECK_ON ?
+		       0 :
+		       reader_add_check(&real->position, entry, &real->check);
 }
 
 static bool lookup_ipv4(const char *host, struct inet *ret_address)
@@ -553,13 +557,13 @@ static int add_address_range(struct real_server_line *real, const struct inet *f
 
 	if (from > to || to - from >= RANGE_SERVERS_MAX)
 		return reader_error(
-			&real->at,
+			&real->position,
 			"an address range must be ascending and contain at most %d servers",
 			RANGE_SERVERS_MAX);
 	for (uint32_t i = 0; !r && i <= to - from; i++) {
 		const uint32_t bytes = htonl(from + i);
 
-		real->config.server.address = inet_from_bytes(AF_INET, &bytes);
+		real->config.ipvs.address = inet_from_bytes(AF_INET, &bytes);
 		r = add_server(real);
 	}
 	return r;
@@ -594,15 +598,15 @@ static int add_name_range(struct real_server_line *real, const char *first, cons
 	}
 	if (from > to || to - from >= RANGE_SERVERS_MAX)
 		return reader_error(
-			&real->at,
+			&real->position,
 			"%.60s->%.60s is not a valid range: use addresses, or one line per server",
 			first, last);
-	reader_warn(&real->at, "the names from %.60s to %.60s will be resolved individually", first,
-		    last);
+	reader_warn(&real->position, "the names from %.60s to %.60s will be resolved individually",
+		    first, last);
 	for (; !r && from <= to; from++) {
 		(void)snprintf(name, sizeof(name), "%.*s%0*ld%s", (int)at, first, (int)digits, from,
 			       first + at + digits);
-		r = reader_parse_host(&real->at, name, &real->config);
+		r = reader_parse_host(&real->position, name, &real->config);
 		if (!r)
 			r = add_server(real);
 	}
@@ -641,10 +645,10 @@ static int split_host_port(struct real_server_line *real, char **host)
 		return 0;
 	*colon++ = '\0';
 	if (*colon == ':') { /* a typing error found in ldirectord's own examples */
-		reader_warn(&real->at, "'::' is read as ':'");
+		reader_warn(&real->position, "'::' is read as ':'");
 		colon++;
 	}
-	return parse_port(&real->at, colon, real->virtual->service.key.protocol, &real->port);
+	return parse_port(&real->position, colon, real->virtual->service.key.protocol, &real->port);
 }
 
 static int add_servers(struct real_server_line *real, char *text)
@@ -660,13 +664,13 @@ static int add_servers(struct real_server_line *real, char *text)
 	r = split_host_port(real, last ? &last : &text);
 	if (r)
 		return r;
-	real->config.server.port = real->port ? real->port : real->service->service.key.port;
-	set_check_port(real->virtual, &real->at, real->port, &real->check);
+	real->config.ipvs.port = real->port ? real->port : real->service->ipvs.key.port;
+	set_check_port(real->virtual, &real->position, real->port, &real->check);
 	if (last && lookup_ipv4(text, &from) && lookup_ipv4(last, &to))
 		return add_address_range(real, &from, &to);
 	if (last)
 		return add_name_range(real, text, last);
-	r = reader_parse_host(&real->at, text, &real->config);
+	r = reader_parse_host(&real->position, text, &real->config);
 	return r ? r : add_server(real);
 }
 
@@ -679,11 +683,11 @@ static int parse_real_server(const struct virtual_section *virtual, const struct
 {
 	const size_t length = strcspn(line->text, BLANKS);
 	struct real_server_line real = {.virtual = virtual,
-					.at = option_position(virtual, line),
+					.position = option_position(virtual, line),
 					.service = service,
-					.config = {.quiescent = quiescent, .server = {.weight = 1}},
+					.config = {.quiescent = quiescent, .ipvs = {.weight = 1}},
 					.check = *check};
-	char *address = pool_strndup(virtual->at.lb_config, line->text, length);
+	char *address = pool_strndup(virtual->position.lb_config, line->text, length);
 	int r;
 
 	if (!address)
@@ -698,10 +702,10 @@ static int parse_fwmark(struct virtual_section *v, const char *digits)
 {
 	long mark = 0;
 
-	if (reader_parse_number(&v->at, "a firewall mark", digits, 1, UINT32_MAX, &mark))
+	if (reader_parse_number(&v->position, "a firewall mark", digits, 1, UINT32_MAX, &mark))
 		return -EINVAL;
 	if (v->protocol > 0)
-		return reader_error(&v->at, "a firewall mark service needs protocol=fwm");
+		return reader_error(&v->position, "a firewall mark service needs protocol=fwm");
 	v->service.key =
 		(struct ipvs_key){.fwmark = (uint32_t)mark, .family = v->ipv6 ? AF_INET6 : AF_INET};
 	return 0;
@@ -719,24 +723,25 @@ static int parse_endpoint(struct virtual_section *v, char *host)
 		host++;
 	} else if (!colon || strchr(host, ':') != colon) {
 		return reader_error(
-			&v->at,
+			&v->position,
 			"virtual=%.60s must be ADDRESS:PORT, with port 0 for all ports and an IPv6 address in brackets",
 			host);
 	}
 	*colon = '\0';
 	if (!v->protocol)
-		return reader_error(
-			&v->at, "protocol=fwm needs a firewall mark, not the address %.60s", host);
+		return reader_error(&v->position,
+				    "protocol=fwm needs a firewall mark, not the address %.60s",
+				    host);
 	key->protocol = v->protocol == OPTION_UNSET ? IPPROTO_TCP : v->protocol;
-	if (parse_port(&v->at, colon + 1, key->protocol, &key->port))
+	if (parse_port(&v->position, colon + 1, key->protocol, &key->port))
 		return -EINVAL;
 	if (!host_name_is_valid(host)) {
-		if (reader_parse_address(&v->at, host, &key->address))
+		if (reader_parse_address(&v->position, host, &key->address))
 			return -EINVAL;
 	} else if (hosts_file_find(host, family, &key->address)) {
 		return reader_error(
-			&v->at, "'%.60s' is not in /etc/hosts: add it there, or write its address",
-			host);
+			&v->position,
+			"'%.60s' is not in /etc/hosts: add it there, or write its address", host);
 	}
 	if (v->protocol == OPTION_UNSET && key->port == DNS_PORT)
 		key->protocol = IPPROTO_UDP;
@@ -749,14 +754,14 @@ static void set_service_flags(struct virtual_section *v)
 {
 	struct ipvs_service *s = &v->service;
 
-	if (v->ops && s->key.protocol == IPPROTO_UDP)
+	if (v->one_packet && s->key.protocol == IPPROTO_UDP)
 		s->flags |= IP_VS_SVC_F_ONEPACKET;
-	else if (v->ops)
-		reader_warn(&v->at, "ops has no effect: it needs protocol=udp");
+	else if (v->one_packet)
+		reader_warn(&v->position, "ops has no effect: it needs protocol=udp");
 	if (s->persistence) {
 		s->flags |= IP_VS_SVC_F_PERSISTENT;
 	} else if (s->host_mask) {
-		reader_warn(&v->at, "netmask has no effect without persistent");
+		reader_warn(&v->position, "netmask has no effect without persistent");
 		s->host_mask = 0;
 	}
 }
@@ -775,10 +780,10 @@ static int add_fallback(const struct virtual_section *v, const struct option_val
 	server = reader_add_server(&at, service, true);
 	if (!server)
 		return -ENOMEM;
-	server->server.port = service->service.key.port;
-	r = reader_parse_server(&at, address, service->service.key.protocol, server);
+	server->ipvs.port = service->ipvs.key.port;
+	r = reader_parse_server(&at, address, service->ipvs.key.protocol, server);
 	if (!r)
-		r = reader_parse_forwarding(&at, forward, &server->server);
+		r = reader_parse_forwarding(&at, forward, &server->ipvs);
 	if (r)
 		service->fallback_count--;
 	return r;
@@ -796,17 +801,18 @@ static const char *const *fallback_argv(const struct virtual_section *v, const c
 	char *line, address[INET_TEXT_MAX];
 
 	if (key->fwmark)
-		line = pool_format(v->at.lb_config, "%s %s %u:0 fwm", text, action, key->fwmark);
+		line = pool_format(v->position.lb_config, "%s %s %u:0 fwm", text, action,
+				   key->fwmark);
 	else
-		line = pool_format(v->at.lb_config, "%s %s %s:%u %s", text, action,
+		line = pool_format(v->position.lb_config, "%s %s %s:%u %s", text, action,
 				   ipvs_host_text(&key->address, address), key->port,
 				   is_udp(v) ? "udp" : "tcp");
 	if (!line)
 		return NULL;
 	if (*text == '/' && !strpbrk(text, "|&;<>()$`*?~"))
-		return pool_split_words(v->at.lb_config, line);
+		return pool_split_words(v->position.lb_config, line);
 	shell[2] = line;
-	return pool_memdup(v->at.lb_config, shell, sizeof(shell));
+	return pool_memdup(v->position.lb_config, shell, sizeof(shell));
 }
 
 static int configure_fallback(const struct virtual_section *v, const struct shared_options *global,
@@ -844,17 +850,17 @@ int ldirectord_build_service(struct virtual_section *v, const struct shared_opti
 	if (r)
 		return r;
 	set_service_flags(v);
-	service = reader_add_service(&v->at);
+	service = reader_add_service(&v->position);
 	if (!service)
 		return -ENOMEM;
-	service->service = v->service;
+	service->ipvs = v->service;
 	service->fwmark_keeps_ports = true;
 	r = build_check(v, global, &check);
 	if (r == -EINVAL) /* continue, to report errors in the real= lines too */
 		check = check_with_defaults(CHECK_OFF);
-	r = reader_recover(&v->at, r);
-	for (size_t i = 0; !r && i < v->real_count; i++)
-		r = reader_recover(&v->at, parse_real_server(v, &v->real_servers[i], quiescent,
-							     &check, service));
+	r = reader_recover(&v->position, r);
+	for (size_t i = 0; !r && i < v->real_server_count; i++)
+		r = reader_recover(&v->position, parse_real_server(v, &v->real_servers[i],
+								   quiescent, &check, service));
 	return r ? r : configure_fallback(v, global, service);
 }

@@ -23,16 +23,16 @@ struct shared_options {
 	long checktimeout, negotiatetimeout, checkinterval; /* seconds; 0: not set */
 	long failurecount, checkcount;			    /* 0: not set */
 	int quiescent; /* 0 or 1; in a service also OPTION_UNSET */
-	bool forks;    /* fork=yes; global only */
+	bool fork;     /* fork=yes; global only */
 	struct option_value fallback, fallback6, fallbackcommand;
 };
 
 struct virtual_section {
-	struct reader at; /* position of the virtual= line */
-	char *address;	  /* "192.0.2.1:80", "[2001:db8::1]:http" or a firewall mark */
-	bool ipv6;	  /* the section starts with virtual6= */
-	int protocol;	  /* IPPROTO_*, or OPTION_UNSET */
-	bool ops;
+	struct reader position; /* position of the virtual= line */
+	char *address;		/* "192.0.2.1:80", "[2001:db8::1]:http" or a firewall mark */
+	bool ipv6;		/* the section starts with virtual6= */
+	int protocol;		/* IPPROTO_*, or OPTION_UNSET */
+	bool one_packet;
 	struct ipvs_service service;
 	struct shared_options options;
 	struct option_value checktype, service_name, checkcommand, request, receive;
@@ -40,7 +40,7 @@ struct virtual_section {
 	const char *virtualhost, *httpmethod, *login, *passwd, *database, *secret;
 	uint16_t checkport;
 	struct option_value *real_servers;
-	size_t real_count;
+	size_t real_server_count;
 };
 
 /* Adds the service with its servers and checks to the configuration. */

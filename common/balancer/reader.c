@@ -122,11 +122,11 @@ int reader_parse_port(const struct reader *reader, const char *text, int protoco
 
 int reader_parse_host(const struct reader *reader, const char *text, struct lb_server *server)
 {
-	if (ipvs_parse_address(text, strlen(text), &server->server.address))
+	if (ipvs_parse_address(text, strlen(text), &server->ipvs.address))
 		return 0;
 	if (!host_name_is_valid(text))
 		return reader_error(reader, "'%.60s' must be an address or a host name", text);
-	server->server.address = (struct inet){.family = 0, .prefix = INET_NO_PREFIX};
+	server->ipvs.address = (struct inet){.family = 0, .prefix = INET_NO_PREFIX};
 	server->name = pool_strdup(reader->lb_config, text);
 	server->unresolved = true;
 	return server->name ? 0 : -ENOMEM;
@@ -158,7 +158,7 @@ int reader_parse_server(const struct reader *reader, const char *text, int proto
 	host[length] = '\0';
 	if (reader_parse_host(reader, host, server))
 		return -EINVAL;
-	return colon ? reader_parse_port(reader, colon + 1, protocol, &server->server.port) : 0;
+	return colon ? reader_parse_port(reader, colon + 1, protocol, &server->ipvs.port) : 0;
 }
 
 bool scheduler_is_known(const char *name)
@@ -292,7 +292,7 @@ struct lb_service *reader_add_service(const struct reader *reader)
 struct lb_server *reader_add_server(const struct reader *reader, struct lb_service *service,
 				    bool fallback)
 {
-	const struct lb_server server = {.server.weight = 1};
+	const struct lb_server server = {.ipvs.weight = 1};
 
 	if (fallback)
 		return POOL_PUSH(reader->lb_config, service->fallbacks, service->fallback_count,
@@ -327,7 +327,7 @@ int reader_add_check(const struct reader *reader, struct lb_server *server,
 /* Returns the server's port in the kernel's table. Without NAT, packets keep the service's port. */
 static uint16_t kernel_port(const struct lb_service *service, const struct ipvs_server *server)
 {
-	const struct ipvs_key *key = &service->service.key;
+	const struct ipvs_key *key = &service->ipvs.key;
 	const bool keeps_port = server->forward == IPVS_MASQ ||
 				(key->fwmark && service->fwmark_keeps_ports);
 
@@ -339,18 +339,17 @@ static bool is_same_server(const struct lb_service *service, const struct lb_ser
 			   const struct lb_server *b)
 {
 	if (!a->name != !b->name ||
-	    kernel_port(service, &a->server) != kernel_port(service, &b->server))
+	    kernel_port(service, &a->ipvs) != kernel_port(service, &b->ipvs))
 		return false;
-	return a->name ? !strcmp(a->name, b->name) :
-			 inet_same(&a->server.address, &b->server.address);
+	return a->name ? !strcmp(a->name, b->name) : inet_same(&a->ipvs.address, &b->ipvs.address);
 }
 
 /* Returns a hash that is equal whenever is_same_server() is true. */
 static uint64_t server_hash(const struct lb_service *service, const struct lb_server *server)
 {
-	return server->name ? hash_text(server->name) :
-			      ipvs_server_hash(&server->server.address,
-					       kernel_port(service, &server->server));
+	return server->name ?
+		       hash_text(server->name) :
+		       ipvs_server_hash(&server->ipvs.address, kernel_port(service, &server->ipvs));
 }
 
 /* Empties the index if it is too small for `count` items, or contains more. */
@@ -371,11 +370,11 @@ struct lb_service *lb_config_find_service(struct lb_config *lb_config, size_t co
 
 	index_reserve(table, count);
 	for (; table->count < count; table->count++)
-		hash_index_add(&table->lookup, ipvs_key_hash(&services[table->count].service.key),
+		hash_index_add(&table->lookup, ipvs_key_hash(&services[table->count].ipvs.key),
 			       table->count);
 	for (size_t i = hash_index_first(&table->lookup, ipvs_key_hash(key)); i < count;
 	     i = hash_index_next(&table->lookup, i))
-		if (ipvs_key_same(&services[i].service.key, key))
+		if (ipvs_key_same(&services[i].ipvs.key, key))
 			return &services[i];
 	return NULL;
 }
@@ -415,7 +414,7 @@ static bool check_has_line_break(const struct check *check)
 			return true;
 	return has_line_break(check->host) || has_line_break(check->login) ||
 	       has_line_break(check->password) || has_line_break(check->request) ||
-	       has_line_break(check->method) || has_line_break(check->version);
+	       has_line_break(check->http_method) || has_line_break(check->http_version);
 }
 
 static int finish_check(const struct reader *at, struct check *check)
@@ -456,8 +455,8 @@ static int finish_check(const struct reader *at, struct check *check)
 static int finish_server(const struct reader *at, struct lb_service *service,
 			 struct lb_server *server)
 {
-	const struct ipvs_key *key = &service->service.key;
-	struct ipvs_server *s = &server->server;
+	const struct ipvs_key *key = &service->ipvs.key;
+	struct ipvs_server *s = &server->ipvs;
 	char text[IPVS_KEY_TEXT_MAX];
 
 	server->id = at->lb_config->server_count++;
@@ -468,7 +467,7 @@ static int finish_server(const struct reader *at, struct lb_service *service,
 			at,
 			"server %s: its address family differs from the service's, which requires a tunnel",
 			ipvs_server_text(s, text));
-	if (s->lower > s->upper)
+	if (s->lower_threshold > s->upper_threshold)
 		return reader_error(at,
 				    "server %s: the lower threshold is above the upper threshold",
 				    ipvs_server_text(s, text));
@@ -494,7 +493,7 @@ static int finish_servers(const struct reader *at, struct lb_service *service,
 
 		if (!r && reader_find_server(at, service, list, i, &list[i]))
 			r = reader_error(at, "server %s is listed twice",
-					 name ? name : ipvs_server_text(&list[i].server, text));
+					 name ? name : ipvs_server_text(&list[i].ipvs, text));
 		if (reader_recover(at, r))
 			return r;
 	}
@@ -503,7 +502,7 @@ static int finish_servers(const struct reader *at, struct lb_service *service,
 
 static int finish_service(const struct reader *at, struct lb_service *service)
 {
-	struct ipvs_service *s = &service->service;
+	struct ipvs_service *s = &service->ipvs;
 	char text[IPVS_KEY_TEXT_MAX];
 
 	if (!s->scheduler[0])

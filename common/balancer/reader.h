@@ -21,7 +21,7 @@ struct reader {
 	int line;
 	const char *parameter;
 	struct fault *fault;
-	const char *host; /* host name for keepalived's @ conditions; NULL means this host */
+	const char *host_name; /* host name for keepalived's @ conditions; NULL means this host */
 };
 
 int reader_error(const struct reader *reader, const char *format, ...) PRINTF_LIKE(2, 3);

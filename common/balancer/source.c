@@ -56,7 +56,7 @@ static bool is_keepalived_format(const char *text)
 int source_parse_for_host(const char *host, const char *name, const char *text,
 			  struct lb_config *ret_lb_config, struct fault *fault)
 {
-	struct reader reader = {.lb_config = ret_lb_config, .fault = fault, .host = host};
+	struct reader reader = {.lb_config = ret_lb_config, .fault = fault, .host_name = host};
 	int r;
 
 	*ret_lb_config = LB_CONFIG_INIT;

@@ -26,19 +26,19 @@ void hash_index_open(struct hash_index *lookup, size_t items)
 		return;
 	while (capacity < items)
 		capacity *= 2;
-	lookup->next = calloc(2 * capacity, sizeof(*lookup->next));
-	lookup->capacity = lookup->next ? capacity : 0;
+	lookup->slots = calloc(2 * capacity, sizeof(*lookup->slots));
+	lookup->capacity = lookup->slots ? capacity : 0;
 }
 
 void hash_index_release(struct hash_index *lookup)
 {
-	free(lookup->next);
+	free(lookup->slots);
 	*lookup = HASH_INDEX_INIT;
 }
 
 static uint32_t *hash_index_bucket(const struct hash_index *lookup, uint64_t hash)
 {
-	return &lookup->next[lookup->capacity + ((hash ^ hash >> 32) & (lookup->capacity - 1))];
+	return &lookup->slots[lookup->capacity + ((hash ^ hash >> 32) & (lookup->capacity - 1))];
 }
 
 void hash_index_add(struct hash_index *lookup, uint64_t hash, size_t position)
@@ -48,7 +48,7 @@ void hash_index_add(struct hash_index *lookup, uint64_t hash, size_t position)
 	if (!lookup->capacity)
 		return;
 	head = hash_index_bucket(lookup, hash);
-	lookup->next[position] = *head;
+	lookup->slots[position] = *head;
 	*head = (uint32_t)position + 1;
 }
 
@@ -60,9 +60,9 @@ void hash_index_remove(struct hash_index *lookup, uint64_t hash, size_t position
 		return;
 	at = hash_index_bucket(lookup, hash);
 	while (*at && *at != position + 1)
-		at = &lookup->next[*at - 1];
+		at = &lookup->slots[*at - 1];
 	if (*at)
-		*at = lookup->next[position];
+		*at = lookup->slots[position];
 }
 
 void hash_index_close_gap(struct hash_index *lookup, uint64_t hash, size_t position)
@@ -70,11 +70,11 @@ void hash_index_close_gap(struct hash_index *lookup, uint64_t hash, size_t posit
 	if (!lookup->capacity)
 		return;
 	hash_index_remove(lookup, hash, position);
-	memmove(&lookup->next[position], &lookup->next[position + 1],
-		(lookup->capacity - position - 1) * sizeof(*lookup->next));
-	lookup->next[lookup->capacity - 1] = 0;
+	memmove(&lookup->slots[position], &lookup->slots[position + 1],
+		(lookup->capacity - position - 1) * sizeof(*lookup->slots));
+	lookup->slots[lookup->capacity - 1] = 0;
 	for (size_t i = 0; i < 2 * lookup->capacity; i++)
-		lookup->next[i] -= lookup->next[i] > position + 1;
+		lookup->slots[i] -= lookup->slots[i] > position + 1;
 }
 
 size_t hash_index_first(const struct hash_index *lookup, uint64_t hash)
@@ -84,5 +84,5 @@ size_t hash_index_first(const struct hash_index *lookup, uint64_t hash)
 
 size_t hash_index_next(const struct hash_index *lookup, size_t position)
 {
-	return lookup->capacity ? (size_t)lookup->next[position] - 1 : position + 1;
+	return lookup->capacity ? (size_t)lookup->slots[position] - 1 : position + 1;
 }

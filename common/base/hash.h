@@ -36,11 +36,11 @@ struct hash_index {
 	 * Owned array: `capacity` chain links, followed by `capacity` bucket heads. Each element is an
 	 * array position plus 1, or 0 for none.
 	 */
-	uint32_t *next;
+	uint32_t *slots;
 	size_t capacity; /* capacity and number of buckets: a power of two, or 0 */
 };
 
-#define HASH_INDEX_INIT ((struct hash_index){.next = NULL})
+#define HASH_INDEX_INIT ((struct hash_index){.slots = NULL})
 
 /* Replaces the index with an empty one that can hold at least this many items. */
 void hash_index_open(struct hash_index *lookup, size_t items);

@@ -30,25 +30,26 @@
 
 static int address_not_found_error(const struct cloud *cloud, struct fault *fault)
 {
-	const char *table = cloud->address->unlisted_is_unassigned ? cloud->variables.ip_id : "";
+	const char *table = cloud->address_api->unlisted_is_unassigned ? cloud->variables.ip_id :
+									 "";
 
 	if (*table)
 		return fault_set(fault, FAULT_ARGS, -EADDRNOTAVAIL, "%s: this account has no %s",
-				 cloud->provider->title, table);
+				 cloud->provider->display_name, table);
 	return fault_set(fault, FAULT_ARGS, -EADDRNOTAVAIL,
-			 "%s: this account has no floating address %s", cloud->provider->title,
-			 cloud->variables.ip);
+			 "%s: this account has no floating address %s",
+			 cloud->provider->display_name, cloud->variables.ip);
 }
 
 /* Looks up the provider's ID for the address in all pages of the provider's `find` request. */
 static int address_find_id(struct cloud *cloud, struct fault *fault)
 {
-	const struct cloud_address_api *api = cloud->address;
-	const struct cloud_request *request = &api->find;
+	const struct cloud_address_api *api = cloud->address_api;
+	const struct cloud_request *request = &api->find_id;
 	char id[VARIABLE_MAX];
 	int r = 0;
 
-	(void)variables_set_page(&cloud->variables, api->find_first_page);
+	(void)variables_set_page(&cloud->variables, api->first_page);
 	for (int page = 0; page < ADDRESS_PAGES_MAX; page++) {
 		AUTO_JSON json_t *response = NULL;
 
@@ -58,16 +59,16 @@ static int address_find_id(struct cloud *cloud, struct fault *fault)
 		if (!json_at(response, api->find_required_path))
 			return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 					 "%s: the API's list of addresses lacks the field %s",
-					 cloud->provider->title, api->find_required_path);
+					 cloud->provider->display_name, api->find_required_path);
 		if (cloud_json_text(cloud, response, api->find_id_path, id) && *id)
 			return variables_set(cloud->variables.ip_id, id);
-		r = api->find_next_page ?
-			    page_advance(cloud, response, api->find_next_page, fault) :
+		r = api->next_page_path ?
+			    page_advance(cloud, response, api->next_page_path, fault) :
 			    0;
 		if (r <= 0)
 			break;
-		if (api->find_next_request.method)
-			request = &api->find_next_request;
+		if (api->next_page_request.method)
+			request = &api->next_page_request;
 	}
 	return r < 0 ? r : address_not_found_error(cloud, fault);
 }
@@ -103,18 +104,19 @@ static bool address_next_route_table(struct cloud *cloud, const char **route_tab
 
 int address_resolve_id(struct cloud *cloud, struct fault *fault)
 {
-	const struct cloud_address_api *api = cloud->address;
+	const struct cloud_address_api *api = cloud->address_api;
 	const char *id = cloud->config->ip_id;
 	AUTO_BUF struct buf default_id = BUF_INIT;
 	int r;
 
-	if (!id && api->id && !variables_expand(&cloud->variables, api->id, &default_id))
+	if (!id && api->default_id &&
+	    !variables_expand(&cloud->variables, api->default_id, &default_id))
 		id = default_id.data;
 	if (id &&
 	    variables_set(api->has_route_tables ? cloud->route_tables : cloud->variables.ip_id, id))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "ip_id is too long");
 	r = api->find_nic ? api->find_nic(cloud, fault) : 0;
-	if (r || id || !api->find.method)
+	if (r || id || !api->find_id.method)
 		return r;
 	return address_find_id(cloud, fault);
 }
@@ -130,7 +132,7 @@ static int address_classify_owner(const struct cloud *cloud, struct fault *fault
 	const char *owner = cloud->variables.owner, *missing = NULL;
 	AUTO_BUF struct buf self = BUF_INIT;
 	int r = variables_expand_escaped(&cloud->variables,
-					 cloud->address->local_owner_value ?: "{server}",
+					 cloud->address_api->local_owner_value ?: "{server}",
 					 VARIABLES_ESCAPE_NONE, &self, &missing);
 
 	if (r == -ENODATA) {
@@ -160,25 +162,25 @@ static bool address_field_equals(const struct cloud *cloud, const json_t *respon
 static void address_update_traffic_state(struct cloud *cloud, const json_t *response,
 					 enum address_owner owner)
 {
-	const struct cloud_address_api *api = cloud->address;
-	const char *ip = cloud->variables.ip, *title = cloud->provider->title,
+	const struct cloud_address_api *api = cloud->address_api;
+	const char *ip = cloud->variables.ip, *title = cloud->provider->display_name,
 		   *wanted = cloud->config->private_ip;
 	char target[VARIABLE_MAX];
 
-	if (address_field_equals(cloud, response, api->blocked, "true"))
+	if (address_field_equals(cloud, response, api->blocked_flag_path, "true"))
 		(void)cloud_set_traffic(cloud, TRAFFIC_BLOCKED, "%s has blocked %s", title, ip);
 	else if (owner != ADDRESS_OURS)
 		return;
-	else if (address_field_equals(cloud, response, api->status, api->status_failed))
+	else if (address_field_equals(cloud, response, api->status_path, api->status_failed))
 		(void)cloud_set_traffic(cloud, TRAFFIC_BROKEN,
 					"%s reports the state %s for address %s", title,
 					api->status_failed, ip);
-	else if (wanted && cloud_json_text(cloud, response, api->target, target) && *target &&
-		 strcmp(target, wanted) != 0)
+	else if (wanted && cloud_json_text(cloud, response, api->private_ip_path, target) &&
+		 *target && strcmp(target, wanted) != 0)
 		(void)cloud_set_traffic(cloud, TRAFFIC_BROKEN,
 					"%s is translated to %.50s, not to private_ip %.50s", ip,
 					target, wanted);
-	else if (address_field_equals(cloud, response, api->status, api->status_pending))
+	else if (address_field_equals(cloud, response, api->status_path, api->status_pending))
 		(void)cloud_set_traffic(cloud, TRAFFIC_PENDING,
 					"%s reports the state %s for address %s", title,
 					api->status_pending, ip);
@@ -191,29 +193,30 @@ static void address_update_traffic_state(struct cloud *cloud, const json_t *resp
 static int address_parse_response(struct cloud *cloud, const json_t *response, bool shown,
 				  struct fault *fault, enum address_owner *ret_owner)
 {
-	const struct cloud_address_api *api = cloud->address;
+	const struct cloud_address_api *api = cloud->address_api;
 	struct variables *v = &cloud->variables;
 	char text[VARIABLE_MAX];
-	const char *owner = shown ? cloud_json_text(cloud, response, api->owner, text) : NULL,
+	const char *owner = shown ? cloud_json_text(cloud, response, api->owner_path, text) : NULL,
 		   *after;
 	int r;
 
-	cloud->locked = address_field_equals(cloud, response, api->locked, "true");
-	cloud->traffic = TRAFFIC_OK;
-	cloud->listed = shown;
-	if (!cloud_json_text(cloud, response, api->detach_id, v->action))
+	cloud->address_is_locked =
+		address_field_equals(cloud, response, api->locked_flag_path, "true");
+	cloud->traffic_state = TRAFFIC_OK;
+	cloud->address_is_listed = shown;
+	if (!cloud_json_text(cloud, response, api->detach_id_path, v->action))
 		*v->action = '\0';
-	if (!cloud_json_text(cloud, response, api->detail, v->detail))
+	if (!cloud_json_text(cloud, response, api->detail_path, v->detail))
 		*v->detail = '\0';
 	after = owner && api->owner_prefix ? strstr(owner, api->owner_prefix) : NULL;
 	if (after)
 		owner = after + strlen(api->owner_prefix);
 	r = variables_set(v->owner, owner);
-	if (!r && api->read)
-		r = api->read(cloud, response, fault);
+	if (!r && api->parse_response)
+		r = api->parse_response(cloud, response, fault);
 	if (!r)
 		r = address_classify_owner(cloud, fault, ret_owner);
-	if (!r && cloud->traffic == TRAFFIC_OK)
+	if (!r && cloud->traffic_state == TRAFFIC_OK)
 		address_update_traffic_state(cloud, response, *ret_owner);
 	return r;
 }
@@ -222,7 +225,8 @@ static int address_parse_response(struct cloud *cloud, const json_t *response, b
 static bool address_is_in_response(const struct cloud *cloud, const json_t *response)
 {
 	char text[VARIABLE_MAX];
-	const char *shown = cloud_json_text(cloud, response, cloud->address->address_path, text);
+	const char *shown =
+		cloud_json_text(cloud, response, cloud->address_api->address_path, text);
 	struct inet ours, reported;
 
 	if (!shown || !strcmp(shown, cloud->variables.ip))
@@ -230,9 +234,9 @@ static bool address_is_in_response(const struct cloud *cloud, const json_t *resp
 	if (inet_parse(cloud->variables.ip, &ours) || inet_parse(shown, &reported))
 		return false;
 	if (reported.prefix == INET_NO_PREFIX)
-		reported.prefix = reported.family == AF_INET  ? 32 :
-				  cloud->address->ipv6_prefix ?:
-								128;
+		reported.prefix = reported.family == AF_INET	  ? 32 :
+				  cloud->address_api->ipv6_prefix ?:
+								    128;
 	return inet_in_net(&ours, &reported, reported.prefix);
 }
 
@@ -244,13 +248,13 @@ static bool address_is_in_response(const struct cloud *cloud, const json_t *resp
 static int address_read_owner(struct cloud *cloud, struct fault *fault,
 			      enum address_owner *ret_owner)
 {
-	const struct cloud_address_api *api = cloud->address;
+	const struct cloud_address_api *api = cloud->address_api;
 
 	for (int omissions = 0;;) {
 		char server[VARIABLE_MAX];
 		AUTO_JSON json_t *response = NULL;
-		int r = api->fetch ? api->fetch(cloud, fault, &response) :
-				     api_request(cloud, &api->show, fault, &response);
+		int r = api->fetch_address ? api->fetch_address(cloud, fault, &response) :
+					     api_request(cloud, &api->show, fault, &response);
 
 		if (r > 0)
 			return address_not_found_error(cloud, fault);
@@ -269,8 +273,8 @@ static int address_read_owner(struct cloud *cloud, struct fault *fault,
 		if (omissions > STALE_READ_RETRIES)
 			return address_not_found_error(cloud, fault);
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s: the response does not contain %s",
-				cloud->provider->title, cloud->variables.ip);
-		if (cloud_sleep(cloud, cloud->provider->poll_ms, fault))
+				cloud->provider->display_name, cloud->variables.ip);
+		if (cloud_sleep(cloud, cloud->provider->poll_interval_ms, fault))
 			return -ETIMEDOUT;
 	}
 }
@@ -283,7 +287,8 @@ int address_query_owner(struct cloud *cloud, struct fault *fault, enum address_o
 	do {
 		(void)address_next_route_table(cloud, &route_tables);
 		r = address_read_owner(cloud, fault, ret_owner);
-	} while (!r && *ret_owner == ADDRESS_OURS && cloud->traffic == TRAFFIC_OK && *route_tables);
+	} while (!r && *ret_owner == ADDRESS_OURS && cloud->traffic_state == TRAFFIC_OK &&
+		 *route_tables);
 	return r;
 }
 
@@ -294,9 +299,9 @@ int address_confirm_owner(struct cloud *cloud, bool will_reread, struct fault *f
 		int r = address_query_owner(cloud, fault, ret_owner);
 
 		if (r || *ret_owner == ADDRESS_OURS || polls == STALE_READ_RETRIES ||
-		    (will_reread && deadline_left(cloud->deadline) < 3 * cloud->latency))
+		    (will_reread && deadline_left(cloud->deadline) < 3 * cloud->latency_ms))
 			return r;
-		r = cloud_sleep(cloud, cloud->provider->poll_ms, fault);
+		r = cloud_sleep(cloud, cloud->provider->poll_interval_ms, fault);
 		if (r)
 			return r;
 	}
@@ -305,21 +310,22 @@ int address_confirm_owner(struct cloud *cloud, bool will_reread, struct fault *f
 /* The state of an assign or unassign request that may have to be repeated. */
 struct address_change {
 	long long sent_at; /* CLOCK_MONOTONIC ns when last sent or accepted; 0: send it now */
-	unsigned int refusals;
-	bool aborted; /* the last request was accepted, but its operation failed */
-	struct fault error;
+	unsigned int busy_refusals;
+	bool operation_failed; /* the last request was accepted, but its operation failed */
+	struct fault last_error;
 };
 
 /* Records the result of an unassign request in cloud->release. */
 static void address_record_release(struct cloud *cloud, int result)
 {
-	struct release_progress *release = &cloud->release;
+	struct release_progress *release = &cloud->release_progress;
 
-	release->ineffective = release->ineffective || release->accepted;
+	release->request_had_no_effect = release->request_had_no_effect ||
+					 release->request_accepted;
 	if (result && result != API_UNCONFIRMED)
 		return;
-	release->sent = true;
-	release->accepted = release->accepted || !result;
+	release->request_sent = true;
+	release->request_accepted = release->request_accepted || !result;
 	release->last_response_at = cloud->last_response_at;
 }
 
@@ -330,32 +336,34 @@ static void address_record_release(struct cloud *cloud, int result)
 static int address_send_change(struct cloud *cloud, const struct cloud_request *request,
 			       struct address_change *change, struct fault *fault)
 {
-	const struct cloud_address_api *api = cloud->address;
+	const struct cloud_address_api *api = cloud->address_api;
 	AUTO_JSON json_t *response = NULL;
-	int r = api->change ? api->change(cloud, request != &api->unassign, fault, &response) :
-			      api_request(cloud, request, fault, &response);
+	int r = api->change_assignment ?
+			api->change_assignment(cloud, request != &api->unassign, fault, &response) :
+			api_request(cloud, request, fault, &response);
 
-	change->error = *fault;
+	change->last_error = *fault;
 	if (!r || r == API_UNCONFIRMED)
-		cloud->assigned = cloud->assigned || request != &api->unassign;
+		cloud->assign_request_sent = cloud->assign_request_sent ||
+					     request != &api->unassign;
 	if (request == &api->unassign)
 		address_record_release(cloud, r);
 	if (r == API_NOT_FOUND)
 		return fault_set(fault, FAULT_ARGS, -ENOENT,
 				 "%s: cannot find the floating address, or this node's server %s",
-				 cloud->provider->title, cloud->variables.server);
+				 cloud->provider->display_name, cloud->variables.server);
 	if (r == API_BUSY) {
 		change->sent_at = 0;
-		return cloud_sleep(cloud, cloud_backoff_ms(cloud, change->refusals++), fault);
+		return cloud_sleep(cloud, cloud_backoff_ms(cloud, change->busy_refusals++), fault);
 	}
 	if (r)
 		return r < 0 ? r : 0;
 	change->sent_at = clock_ns(CLOCK_MONOTONIC);
-	r = api_await_operation(cloud, &api->poll, response, fault);
-	change->aborted = r == API_OPERATION_FAILED;
-	if (change->aborted) {
-		change->error = *fault;
-		cloud->release.ineffective = true;
+	r = api_await_operation(cloud, &api->poll_operation, response, fault);
+	change->operation_failed = r == API_OPERATION_FAILED;
+	if (change->operation_failed) {
+		change->last_error = *fault;
+		cloud->release_progress.request_had_no_effect = true;
 	}
 	return r < 0 ? r : 0;
 }
@@ -381,7 +389,7 @@ static int address_timeout_error(const struct cloud *cloud, const char *relation
 				 const struct address_change *change, const struct fault *last,
 				 struct fault *fault)
 {
-	const struct fault *error = change->error.kind ? &change->error : last;
+	const struct fault *error = change->last_error.kind ? &change->last_error : last;
 
 	if (!error->kind)
 		return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT, "%s %s %s", cloud->variables.ip,
@@ -397,7 +405,7 @@ static int address_timeout_error(const struct cloud *cloud, const char *relation
  */
 static int address_test_precondition(struct cloud *cloud, struct fault *fault)
 {
-	const struct cloud_precondition *precondition = &cloud->address->precondition;
+	const struct cloud_precondition *precondition = &cloud->address_api->precondition;
 	struct variables *v = &cloud->variables;
 	AUTO_JSON json_t *response = NULL;
 	AUTO_BUF struct buf expected = BUF_INIT;
@@ -414,7 +422,7 @@ static int address_test_precondition(struct cloud *cloud, struct fault *fault)
 	    !cloud_json_text(cloud, response, precondition->nic_path, v->found))
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
 				 "%s does not show the interface %.40s on this server",
-				 cloud->provider->title, v->nic);
+				 cloud->provider->display_name, v->nic);
 	if (!cloud_json_text(cloud, response, precondition->json_path, v->found))
 		(void)variables_set(v->found, precondition->value_if_omitted);
 	return *v->found && !variables_expand(v, precondition->expected, &expected) &&
@@ -428,7 +436,7 @@ static int address_test_precondition(struct cloud *cloud, struct fault *fault)
  */
 static int address_check_assign(struct cloud *cloud, struct fault *fault)
 {
-	const struct cloud_address_api *api = cloud->address;
+	const struct cloud_address_api *api = cloud->address_api;
 
 	if (api->assign_private_ip.method)
 		metadata_resolve_private_ip(cloud);
@@ -440,11 +448,12 @@ static int address_check_assign(struct cloud *cloud, struct fault *fault)
 		if (r > 0 && polls == STALE_READ_RETRIES) {
 			AUTO_BUF struct buf text = BUF_INIT;
 
-			r = variables_expand(&cloud->variables, api->precondition.text, &text);
+			r = variables_expand(&cloud->variables, api->precondition.error_message,
+					     &text);
 			return r ? r : fault_set(fault, FAULT_ARGS, -EADDRINUSE, "%s", text.data);
 		}
 		if (r > 0)
-			r = cloud_sleep(cloud, cloud->provider->poll_ms, fault);
+			r = cloud_sleep(cloud, cloud->provider->poll_interval_ms, fault);
 		if (r)
 			return r;
 	}
@@ -455,12 +464,12 @@ static int address_check_assign(struct cloud *cloud, struct fault *fault)
 /* Returns the request that assigns the address to this server. */
 static const struct cloud_request *address_assign_request(const struct cloud *cloud)
 {
-	const struct cloud_address_api *api = cloud->address;
+	const struct cloud_address_api *api = cloud->address_api;
 
 	return api->assign_private_ip.method && *cloud->variables.private_ip ?
 		       &api->assign_private_ip :
-	       api->create.method && !cloud->listed ? &api->create :
-						      &api->assign;
+	       api->create_route.method && !cloud->address_is_listed ? &api->create_route :
+								       &api->assign;
 }
 
 /*
@@ -470,16 +479,16 @@ static const struct cloud_request *address_assign_request(const struct cloud *cl
 static int address_poll_move(struct cloud *cloud, bool first, const struct address_change *assign,
 			     struct fault *fault, enum address_owner *owner)
 {
-	const struct cloud_address_api *api = cloud->address;
+	const struct cloud_address_api *api = cloud->address_api;
 	int r = address_read_owner(cloud, fault, owner);
 
 	if (!r && *owner == ADDRESS_OURS)
-		cloud->assigned = true;
-	if (!r && first && cloud->traffic != TRAFFIC_BLOCKED &&
-	    (*owner != ADDRESS_OURS || cloud->traffic == TRAFFIC_BROKEN ||
-	     api->precondition.always))
+		cloud->assign_request_sent = true;
+	if (!r && first && cloud->traffic_state != TRAFFIC_BLOCKED &&
+	    (*owner != ADDRESS_OURS || cloud->traffic_state == TRAFFIC_BROKEN ||
+	     api->precondition.check_if_assigned))
 		r = address_check_assign(cloud, fault);
-	if (!r && cloud->traffic != TRAFFIC_BLOCKED && *owner == ADDRESS_UNASSIGNED &&
+	if (!r && cloud->traffic_state != TRAFFIC_BLOCKED && *owner == ADDRESS_UNASSIGNED &&
 	    api->find_owner) {
 		/* The search may still find this server, if an assignment has just completed. */
 		r = api->find_owner(cloud, fault);
@@ -488,14 +497,14 @@ static int address_poll_move(struct cloud *cloud, bool first, const struct addre
 	}
 	if (r)
 		return r;
-	if (cloud->traffic == TRAFFIC_BLOCKED)
+	if (cloud->traffic_state == TRAFFIC_BLOCKED)
 		return fault_set(fault, FAULT_ARGS, -EADDRINUSE, "%s",
 				 cloud->traffic_problem.reason);
-	if (*owner != ADDRESS_OURS || cloud->traffic != TRAFFIC_OK)
+	if (*owner != ADDRESS_OURS || cloud->traffic_state != TRAFFIC_OK)
 		return 0;
-	if (api->reports_unapplied_changes && assign->aborted)
-		return cloud_set_traffic(cloud, TRAFFIC_BROKEN, "%s", assign->error.reason);
-	return api->verify ? api->verify(cloud, fault) : 0;
+	if (api->reports_unapplied_changes && assign->operation_failed)
+		return cloud_set_traffic(cloud, TRAFFIC_BROKEN, "%s", assign->last_error.reason);
+	return api->verify_assignment ? api->verify_assignment(cloud, fault) : 0;
 }
 
 static int address_move_here(struct cloud *cloud, struct fault *fault)
@@ -514,19 +523,20 @@ static int address_move_here(struct cloud *cloud, struct fault *fault)
 		 */
 		unassigning = unassign.sent_at > assign.sent_at &&
 			      address_change_is_pending(&unassign);
-		if (r || (owner == ADDRESS_OURS && cloud->traffic == TRAFFIC_OK && !unassigning))
+		if (r ||
+		    (owner == ADDRESS_OURS && cloud->traffic_state == TRAFFIC_OK && !unassigning))
 			return r;
-		detach = owner == ADDRESS_ELSEWHERE && cloud->address->detach_first;
+		detach = owner == ADDRESS_ELSEWHERE && cloud->address_api->detach_first;
 		change = detach ? &unassign : &assign;
-		wait = owner == ADDRESS_OURS && cloud->traffic != TRAFFIC_BROKEN;
-		if (wait || !address_change_is_due(change, cloud->locked))
+		wait = owner == ADDRESS_OURS && cloud->traffic_state != TRAFFIC_BROKEN;
+		if (wait || !address_change_is_due(change, cloud->address_is_locked))
 			r = cloud_sleep(cloud, cloud_poll_interval_ms(cloud, polls), &error);
 		else
 			r = address_send_change(cloud,
-						detach ? &cloud->address->unassign :
+						detach ? &cloud->address_api->unassign :
 							 address_assign_request(cloud),
 						change, &error);
-		if (r == -ETIMEDOUT && owner == ADDRESS_OURS && cloud->traffic != TRAFFIC_OK)
+		if (r == -ETIMEDOUT && owner == ADDRESS_OURS && cloud->traffic_state != TRAFFIC_OK)
 			return fault_set(fault, FAULT_TIMEOUT, r, "%s",
 					 cloud->traffic_problem.reason);
 		if (r == -ETIMEDOUT)
@@ -551,7 +561,7 @@ static int address_check_route_tables(struct cloud *cloud, struct fault *fault)
 	(void)address_next_route_table(cloud, &route_tables);
 	while (!r && address_next_route_table(cloud, &route_tables)) {
 		r = address_read_owner(cloud, fault, &owner);
-		if (!r && cloud->traffic == TRAFFIC_BLOCKED)
+		if (!r && cloud->traffic_state == TRAFFIC_BLOCKED)
 			r = fault_set(fault, FAULT_ARGS, -EADDRINUSE, "%s",
 				      cloud->traffic_problem.reason);
 	}
@@ -563,20 +573,20 @@ int address_acquire(struct cloud *cloud, struct fault *fault)
 	const char *route_tables = cloud->route_tables;
 	int r = address_check_route_tables(cloud, fault);
 
-	cloud->acquiring = true;
+	cloud->acquiring_address = true;
 	while (!r) {
 		(void)address_next_route_table(cloud, &route_tables);
 		r = address_move_here(cloud, fault);
 		if (!*route_tables)
 			break;
 	}
-	cloud->acquiring = false;
+	cloud->acquiring_address = false;
 	return r;
 }
 
 bool address_can_release(const struct cloud_address_api *api)
 {
-	return api->unassign.method || api->change;
+	return api->unassign.method || api->change_assignment;
 }
 
 int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
@@ -590,13 +600,13 @@ int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
 		struct fault error = FAULT_INIT;
 		int r = just_read && !polls ? 0 : address_read_owner(cloud, fault, &owner);
 
-		if (!r && owner == ADDRESS_UNASSIGNED && change.aborted &&
-		    cloud->address->reports_unapplied_changes) {
+		if (!r && owner == ADDRESS_UNASSIGNED && change.operation_failed &&
+		    cloud->address_api->reports_unapplied_changes) {
 			owner = ADDRESS_OURS;
 			r = variables_set(cloud->variables.owner, cloud->variables.nic);
 		}
 		/* While the address is locked, the operation in progress may be assigning it to this server. */
-		if (r || (owner != ADDRESS_OURS && !cloud->locked))
+		if (r || (owner != ADDRESS_OURS && !cloud->address_is_locked))
 			return r;
 		/*
 		 * Report a refused unassign request only now that the owner has been read again,
@@ -604,15 +614,15 @@ int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
 		 * have caused the refusal.
 		 */
 		if (refused && !sent) {
-			*fault = change.error;
+			*fault = change.last_error;
 			return refused;
 		}
-		if (address_change_is_due(&change, cloud->locked)) {
-			r = refused = address_send_change(cloud, &cloud->address->unassign, &change,
-							  &error);
+		if (address_change_is_due(&change, cloud->address_is_locked)) {
+			r = refused = address_send_change(cloud, &cloud->address_api->unassign,
+							  &change, &error);
 			sent |= !r && change.sent_at;
 			if (r && r != -ETIMEDOUT)
-				change.error = error;
+				change.last_error = error;
 		} else {
 			r = cloud_sleep(cloud, cloud_poll_interval_ms(cloud, polls), &error);
 		}
@@ -628,7 +638,7 @@ int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
 static enum metadata_listing address_read_metadata(struct cloud *cloud,
 						   const struct metadata_query *query)
 {
-	const struct cloud_address_api *api = cloud->address;
+	const struct cloud_address_api *api = cloud->address_api;
 	const struct cloud_metadata *m = &cloud->provider->metadata;
 	AUTO_BUF struct buf wanted = BUF_INIT;
 	char value[VARIABLE_MAX];
@@ -646,8 +656,8 @@ static enum metadata_listing address_read_metadata(struct cloud *cloud,
 	    (variables_expand(&cloud->variables, api->assigned_value, &wanted) ||
 	     strcmp(value, wanted.data)))
 		return METADATA_LACKS_IP;
-	if (!r && api->active.path) {
-		r = metadata_get(cloud, &api->active, NULL, value);
+	if (!r && api->is_active_query.path) {
+		r = metadata_get(cloud, &api->is_active_query, NULL, value);
 		if (!r && strcmp(value, "true"))
 			return METADATA_LACKS_IP;
 	}
@@ -668,7 +678,7 @@ enum metadata_listing address_query_metadata(struct cloud *cloud,
 
 static enum metadata_listing release_query_metadata(struct cloud *cloud)
 {
-	const struct cloud_address_api *api = cloud->address;
+	const struct cloud_address_api *api = cloud->address_api;
 	const struct deadline *outer = cloud->deadline;
 	const struct deadline limit = {.at = outer->at + RELEASE_METADATA_TIMEOUT_MS * 1000000LL};
 	enum metadata_listing response;
@@ -682,37 +692,38 @@ static enum metadata_listing release_query_metadata(struct cloud *cloud)
 
 bool address_appears_released(const struct cloud *cloud, enum metadata_listing metadata, bool last)
 {
-	const struct release_progress *release = &cloud->release;
+	const struct release_progress *release = &cloud->release_progress;
 	/* After a permanent error, the API counts as silent for the remaining time. */
 	const long long silence = (clock_ns(CLOCK_MONOTONIC) - cloud->last_response_at) / 1000000 -
-				  2 * cloud->latency + (last ? deadline_left(cloud->deadline) : 0);
+				  2 * cloud->latency_ms +
+				  (last ? deadline_left(cloud->deadline) : 0);
 
-	if (!release->sent || metadata == METADATA_LISTS_IP ||
-	    (metadata == METADATA_UNKNOWN && release->still_listed))
+	if (!release->request_sent || metadata == METADATA_LISTS_IP ||
+	    (metadata == METADATA_UNKNOWN && release->still_in_metadata))
 		return false;
 	/* An API that still responds would have confirmed the release. */
 	if (last && cloud->last_response_at != release->last_response_at &&
 	    silence < API_UNREACHABLE_FINAL_TIMEOUT_MS)
 		return false;
 	/* A service that never listed the address may describe another interface. */
-	if (release->was_listed && metadata == METADATA_LACKS_IP)
+	if (release->was_in_metadata && metadata == METADATA_LACKS_IP)
 		return true;
-	return release->accepted && !release->ineffective &&
+	return release->request_accepted && !release->request_had_no_effect &&
 	       silence >= (last ? API_UNREACHABLE_FINAL_TIMEOUT_MS : API_UNREACHABLE_TIMEOUT_MS);
 }
 
 /* Ends the retries as soon as the evidence suffices, because the move waits for this stop. */
 static bool release_can_stop_retrying(struct cloud *cloud)
 {
-	struct release_progress *release = &cloud->release;
+	struct release_progress *release = &cloud->release_progress;
 
-	if (release->sent && !release->appears_released) {
+	if (release->request_sent && !release->appears_released) {
 		const enum metadata_listing metadata = release_query_metadata(cloud);
 
 		if (metadata != METADATA_UNKNOWN)
-			release->still_listed = metadata == METADATA_LISTS_IP;
+			release->still_in_metadata = metadata == METADATA_LISTS_IP;
 		/* The service has shown that it knows the address, so a single failure of it decides nothing. */
-		if (metadata != METADATA_UNKNOWN || !release->was_listed)
+		if (metadata != METADATA_UNKNOWN || !release->was_in_metadata)
 			release->appears_released =
 				address_appears_released(cloud, metadata, false);
 	}
@@ -723,12 +734,12 @@ int address_release_with_fallback(struct cloud *cloud, bool just_read, struct fa
 {
 	int r;
 
-	cloud->release = (struct release_progress){.was_listed = release_query_metadata(cloud) ==
-								 METADATA_LISTS_IP};
+	cloud->release_progress = (struct release_progress){
+		.was_in_metadata = release_query_metadata(cloud) == METADATA_LISTS_IP};
 	cloud->stop_retrying = release_can_stop_retrying;
 	r = address_release(cloud, just_read, fault);
 	cloud->stop_retrying = NULL;
-	if (r && (cloud->release.appears_released ||
+	if (r && (cloud->release_progress.appears_released ||
 		  address_appears_released(cloud, release_query_metadata(cloud), true)))
 		return ADDRESS_RELEASE_UNCONFIRMED;
 	return r;

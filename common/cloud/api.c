@@ -41,12 +41,12 @@ static const struct cloud_error api_default_errors[] = {
 static enum cloud_error_class api_classify_error(const struct cloud *cloud, long status,
 						 const char *code, const char *message)
 {
-	const struct cloud_error *e = cloud->provider->errors;
+	const struct cloud_error *e = cloud->provider->error_classes;
 
 	if (status >= 500 && !code)
 		return CLOUD_TRANSIENT;
-	for (; e->http || e->code; e++) {
-		if (e->http && e->http != status)
+	for (; e->http_status || e->code; e++) {
+		if (e->http_status && e->http_status != status)
 			continue;
 		if (e->code && (*e->code == '*' ? !message || !strstr(message, e->code + 1) :
 						  !code || strcmp(e->code, code)))
@@ -54,7 +54,7 @@ static enum cloud_error_class api_classify_error(const struct cloud *cloud, long
 		return e->class;
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(api_default_errors); i++)
-		if (api_default_errors[i].http == status)
+		if (api_default_errors[i].http_status == status)
 			return api_default_errors[i].class;
 	return CLOUD_TRANSIENT;
 }
@@ -96,7 +96,7 @@ static int api_build_request(struct cloud *cloud, const struct cloud_request *re
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"%s must be given: %s does not provide this value, which an API request needs",
-			missing, cloud->provider->title);
+			missing, cloud->provider->display_name);
 	return r;
 }
 
@@ -117,7 +117,7 @@ static int api_send(struct cloud *cloud, const struct cloud_request *request, st
 	AUTO_BUF struct buf signature = BUF_INIT;
 	const char *headers[5] = {"Accept: application/json", NULL}, *missing;
 	struct http_request http = {
-		.method = request->method, .headers = headers, .changes = api_is_write(request)};
+		.method = request->method, .headers = headers, .is_write = api_is_write(request)};
 	int count = 1, r = api_build_request(cloud, request, &url, &body, fault);
 
 	if (r)
@@ -130,14 +130,14 @@ static int api_send(struct cloud *cloud, const struct cloud_request *request, st
 		headers[count++] = cloud->provider->form_bodies ?
 					   "Content-Type: application/x-www-form-urlencoded" :
 					   "Content-Type: application/json";
-	if (request->header &&
-	    !variables_expand_escaped(&cloud->variables, request->header, VARIABLES_ESCAPE_JSON,
-				      &extra_header, &missing))
+	if (request->extra_header &&
+	    !variables_expand_escaped(&cloud->variables, request->extra_header,
+				      VARIABLES_ESCAPE_JSON, &extra_header, &missing))
 		headers[count++] = extra_header.data;
 	http.url = url.data;
 	http.body = request->body ? body.data : NULL;
 	r = http_send_request(cloud->http, &http, cloud->deadline, fault, response);
-	cloud->latency = http_latency_ms(cloud->http);
+	cloud->latency_ms = http_latency_ms(cloud->http);
 	explicit_bzero(header.data, header.length);
 	return r;
 }
@@ -156,10 +156,10 @@ static int api_parse_response(const struct http_response *response, struct fault
 
 static bool api_status_is_ok(const struct cloud_request *request, long status)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(request->ok); i++)
-		if (request->ok[i] && request->ok[i] == status)
+	for (size_t i = 0; i < ARRAY_SIZE(request->ok_statuses); i++)
+		if (request->ok_statuses[i] && request->ok_statuses[i] == status)
 			return true;
-	return !request->ok[0] && status == 200;
+	return !request->ok_statuses[0] && status == 200;
 }
 
 /* Reacts to an error response. Returns like api_request_once(). */
@@ -174,11 +174,11 @@ static int api_handle_error(struct cloud *cloud, const struct cloud_request *req
 	enum cloud_error_class class;
 
 	(void)api_parse_response(response, NULL, &json);
-	error_code = cloud_json_text(cloud, json, provider->error_code, code);
-	message = cloud_json_text(cloud, json, provider->error_text, text);
+	error_code = cloud_json_text(cloud, json, provider->error_code_path, code);
+	message = cloud_json_text(cloud, json, provider->error_text_path, text);
 	class = api_classify_error(cloud, response->status, error_code, message);
 	(void)fault_set(fault, FAULT_GENERIC, 0, "%s returned HTTP %ld%s%.40s%s%.120s",
-			provider->title, response->status, error_code ? " " : "",
+			provider->display_name, response->status, error_code ? " " : "",
 			error_code ? error_code : "", message ? ": " : "", message ? message : "");
 	/* An HTML error page comes from a gateway and does not prove that the object is gone. */
 	if (class == CLOUD_NOT_FOUND && strcasestr(response->body.data, "<html"))
@@ -198,7 +198,7 @@ static int api_handle_error(struct cloud *cloud, const struct cloud_request *req
 		fault->kind = FAULT_ARGS;
 		return -EINVAL;
 	case CLOUD_LOCKED:
-		*delay_ms = provider->poll_ms;
+		*delay_ms = provider->poll_interval_ms;
 		return api_is_write(request) ? API_BUSY : API_TRY_AGAIN;
 	case CLOUD_RATE_LIMITED:
 		*delay_ms = api_rate_limit_ms(cloud, response);
@@ -299,18 +299,18 @@ enum api_progress api_progress(const struct cloud *cloud, const json_t *response
 	const struct cloud_provider *provider = cloud->provider;
 	char state[VARIABLE_MAX], error[VARIABLE_MAX];
 
-	if (!cloud_json_text(cloud, response, provider->action_state, state))
+	if (!cloud_json_text(cloud, response, provider->action_state_path, state))
 		return API_UNKNOWN;
-	if (!cloud_json_text(cloud, response, provider->action_error, error))
+	if (!cloud_json_text(cloud, response, provider->action_error_path, error))
 		*error = '\0';
-	if (*error || state_is_one_of(provider->action_failed, state)) {
+	if (*error || state_is_one_of(provider->failed_states, state)) {
 		(void)fault_set(fault, FAULT_GENERIC, 0,
 				"%s: the API operation failed (status '%.40s')%s%.120s",
-				provider->title, state, *error ? ": " : "", error);
+				provider->display_name, state, *error ? ": " : "", error);
 		return API_FAILED;
 	}
-	return state_is_one_of(provider->action_done, state)	? API_DONE :
-	       state_is_one_of(provider->action_running, state) ? API_RUNNING :
+	return state_is_one_of(provider->done_states, state)	? API_DONE :
+	       state_is_one_of(provider->running_states, state) ? API_RUNNING :
 								  API_UNKNOWN;
 }
 
@@ -323,10 +323,11 @@ bool api_track_operation(struct cloud *cloud, const json_t *response)
 
 	if (provider->operation_header)
 		return *v->operation != '\0';
-	zone = cloud_json_text(cloud, response, provider->action_zone, url) ? strrchr(url, '/') :
-									      NULL;
+	zone = cloud_json_text(cloud, response, provider->action_zone_path, url) ?
+		       strrchr(url, '/') :
+		       NULL;
 	(void)variables_set(v->action_zone, zone ? zone + 1 : v->zone);
-	return cloud_json_text(cloud, response, provider->action_id, url) && *url &&
+	return cloud_json_text(cloud, response, provider->action_id_path, url) && *url &&
 	       !variables_set(v->action, url);
 }
 

@@ -32,12 +32,12 @@ static uint64_t hash_add_text(uint64_t hash, const char *text)
 /* Hashes the credentials and the endpoint, so that a change of either invalidates the cached login. */
 static void session_fingerprint(const struct cloud *cloud, char fingerprint[17])
 {
-	uint64_t hash = hash_add_text(HASH_INIT, cloud->secret.text);
+	uint64_t hash = hash_add_text(HASH_INIT, cloud->credentials.text);
 
 	hash = hash_add_text(hash, cloud->config->api_url);
 	hash = hash_add_text(hash, cloud->config->region);
-	if (cloud->config->profile)
-		hash = hash_add_text(hash, cloud->config->profile);
+	if (cloud->config->credentials_profile)
+		hash = hash_add_text(hash, cloud->config->credentials_profile);
 	(void)snprintf(fingerprint, 17, "%016" PRIx64, hash);
 }
 
@@ -59,13 +59,13 @@ static bool session_load(struct cloud *cloud)
 	session_fingerprint(cloud, fingerprint);
 	if (strcmp(cached_hash.text, fingerprint) != 0 ||
 	    num_parse(until.text, time(NULL) + SESSION_MIN_LIFETIME_S, INT64_MAX, &end) ||
-	    secret_value(&cached, "token", &cloud->session))
+	    secret_value(&cached, "token", &cloud->session_token))
 		return false;
-	free(cloud->services);
-	cloud->services = strdup(services + 1 + strlen(SESSION_SERVICES_HEADER));
-	if (!cloud->services)
-		secret_wipe(&cloud->session);
-	return cloud->services;
+	free(cloud->service_catalog);
+	cloud->service_catalog = strdup(services + 1 + strlen(SESSION_SERVICES_HEADER));
+	if (!cloud->service_catalog)
+		secret_wipe(&cloud->session_token);
+	return cloud->service_catalog;
 }
 
 void session_save(const struct cloud *cloud, long long until)
@@ -78,8 +78,8 @@ void session_save(const struct cloud *cloud, long long until)
 		return;
 	session_fingerprint(cloud, fingerprint);
 	length = asprintf(&text, "until=%lld\nwith=%s\ntoken=%s\n" SESSION_SERVICES_HEADER "%s",
-			  until, fingerprint, cloud->session.text,
-			  cloud->services ? cloud->services : "");
+			  until, fingerprint, cloud->session_token.text,
+			  cloud->service_catalog ? cloud->service_catalog : "");
 	if (length < 0)
 		return;
 	(void)file_replace(cloud->config->session_file, text, (size_t)length);
@@ -94,10 +94,11 @@ int auth_login_error(const struct cloud *cloud, const struct http_response *resp
 	if (permanent)
 		return fault_set(fault, FAULT_PERM, -EACCES,
 				 "%s refuses the credentials of token_file (HTTP %ld)%s%.150s",
-				 cloud->provider->title, response->status, *message ? ": " : "",
-				 message);
+				 cloud->provider->display_name, response->status,
+				 *message ? ": " : "", message);
 	(void)fault_set(fault, FAULT_GENERIC, 0, "%s: the login failed with HTTP %ld%s%.150s",
-			cloud->provider->title, response->status, *message ? ": " : "", message);
+			cloud->provider->display_name, response->status, *message ? ": " : "",
+			message);
 	return seconds > 0 && cloud_sleep(cloud, seconds * 1000LL, fault) ? -EAGAIN : -EIO;
 }
 
@@ -111,8 +112,8 @@ static int oauth_save_token(struct cloud *cloud, const json_t *json, struct faul
 	if (!token || strcspn(token, " \r\n") != strlen(token) || !*token)
 		return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 				 "%s: the login response contains no token",
-				 cloud->provider->title);
-	r = secret_copy(token, fault, &cloud->session);
+				 cloud->provider->display_name);
+	r = secret_copy(token, fault, &cloud->session_token);
 	if (!r && json_text_at(json, "expires_in", seconds, sizeof(seconds)) &&
 	    !num_parse(seconds, 0, 86400, &lifetime))
 		session_save(cloud, time(NULL) + lifetime);
@@ -197,14 +198,14 @@ static int auth_fetch_iam_role_keys(struct cloud *cloud, struct fault *fault)
 	r = metadata_get_json(cloud, &query, fault, &response);
 	if (r)
 		return auth_metadata_error(r, fault);
-	r = auth_copy_secret(response, "AccessKeyId", fault, &cloud->key_id);
+	r = auth_copy_secret(response, "AccessKeyId", fault, &cloud->aws_key_id);
 	if (!r)
-		r = auth_copy_secret(response, "SecretAccessKey", fault, &cloud->key);
+		r = auth_copy_secret(response, "SecretAccessKey", fault, &cloud->aws_secret_key);
 	if (!r)
-		r = auth_copy_secret(response, "Token", fault, &cloud->session);
+		r = auth_copy_secret(response, "Token", fault, &cloud->session_token);
 	if (r) {
-		secret_wipe(&cloud->key_id);
-		secret_wipe(&cloud->key);
+		secret_wipe(&cloud->aws_key_id);
+		secret_wipe(&cloud->aws_secret_key);
 	}
 	return r;
 }
@@ -259,19 +260,20 @@ int profile_select(struct secret *credentials, const char *name)
 
 static int auth_prepare_aws_keys(struct cloud *cloud, struct fault *fault)
 {
-	if (cloud->key.text)
+	if (cloud->aws_secret_key.text)
 		return 0;
-	if (!cloud->secret.text)
+	if (!cloud->credentials.text)
 		return auth_fetch_iam_role_keys(cloud, fault);
-	if (profile_select(&cloud->secret, cloud->config->profile))
+	if (profile_select(&cloud->credentials, cloud->config->credentials_profile))
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
-				 "token_file contains no profile '%.60s'", cloud->config->profile);
-	if (secret_value(&cloud->secret, "aws_access_key_id", &cloud->key_id) ||
-	    secret_value(&cloud->secret, "aws_secret_access_key", &cloud->key))
+				 "token_file contains no profile '%.60s'",
+				 cloud->config->credentials_profile);
+	if (secret_value(&cloud->credentials, "aws_access_key_id", &cloud->aws_key_id) ||
+	    secret_value(&cloud->credentials, "aws_secret_access_key", &cloud->aws_secret_key))
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"token_file must contain aws_access_key_id and aws_secret_access_key");
-	(void)secret_value(&cloud->secret, "aws_session_token", &cloud->session);
+	(void)secret_value(&cloud->credentials, "aws_session_token", &cloud->session_token);
 	return 0;
 }
 
@@ -282,35 +284,36 @@ int auth_fetch_instance_token(struct cloud *cloud, const struct metadata_query *
 	int r = metadata_get_json(cloud, query, fault, &response);
 
 	return r ? auth_metadata_error(r, fault) :
-		   auth_copy_secret(response, "access_token", fault, &cloud->session);
+		   auth_copy_secret(response, "access_token", fault, &cloud->session_token);
 }
 
 static int auth_prepare_session(struct cloud *cloud, struct fault *fault)
 {
 	int r = LOGIN_NOT_NEEDED;
 
-	if (cloud->session.text || (cloud->secret.text && session_load(cloud)))
+	if (cloud->session_token.text || (cloud->credentials.text && session_load(cloud)))
 		return 0;
-	if (cloud->secret.text)
+	if (cloud->credentials.text)
 		r = cloud->provider->login(cloud, fault);
 	if (r != LOGIN_NOT_NEEDED)
 		return r;
-	return secret_token(&cloud->secret) ?
+	return secret_token(&cloud->credentials) ?
 		       0 :
-		       auth_fetch_instance_token(cloud, &cloud->provider->metadata.identity, fault);
+		       auth_fetch_instance_token(cloud, &cloud->provider->metadata.access_token,
+						 fault);
 }
 
 static int auth_check_token(struct cloud *cloud, struct fault *fault)
 {
-	if (!secret_token(&cloud->secret) && cloud->config->token_file)
+	if (!secret_token(&cloud->credentials) && cloud->config->token_file)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "token_file: %s is empty",
 				 cloud->config->token_file);
-	if (!secret_token(&cloud->secret))
+	if (!secret_token(&cloud->credentials))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "token_file or token must be given: the API token of %s",
-				 cloud->provider->title);
+				 cloud->provider->display_name);
 	/* The API would reject typographic quotes and non-breaking spaces without naming the cause. */
-	if (!auth_is_printable(cloud->secret.text))
+	if (!auth_is_printable(cloud->credentials.text))
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"token_file: the token contains a character that is not printable ASCII: copy it again");
@@ -327,7 +330,7 @@ int auth_prepare(struct cloud *cloud, struct fault *fault)
 	int r;
 
 	cloud->metadata_retry_ms = METADATA_RETRY_UNTIL_DEADLINE;
-	if (cloud->provider->auth == CLOUD_SIGV4)
+	if (cloud->provider->auth_method == CLOUD_SIGV4)
 		r = auth_prepare_aws_keys(cloud, fault);
 	else if (cloud->provider->login)
 		r = auth_prepare_session(cloud, fault);
@@ -339,15 +342,15 @@ int auth_prepare(struct cloud *cloud, struct fault *fault)
 
 bool auth_discard_login(struct cloud *cloud)
 {
-	if (!cloud->session.text || cloud->renewed ||
-	    (cloud->provider->auth == CLOUD_SIGV4 && cloud->secret.text))
+	if (!cloud->session_token.text || cloud->login_renewed ||
+	    (cloud->provider->auth_method == CLOUD_SIGV4 && cloud->credentials.text))
 		return false;
-	secret_wipe(&cloud->key_id);
-	secret_wipe(&cloud->key);
-	secret_wipe(&cloud->session);
+	secret_wipe(&cloud->aws_key_id);
+	secret_wipe(&cloud->aws_secret_key);
+	secret_wipe(&cloud->session_token);
 	if (cloud->config->session_file)
 		file_remove(cloud->config->session_file);
-	cloud->renewed = true;
+	cloud->login_renewed = true;
 	return true;
 }
 
@@ -355,15 +358,16 @@ void auth_add_to_request(const struct cloud *cloud, struct http_request *request
 			 struct buf *header, struct buf *signature)
 {
 	const struct cloud_provider *provider = cloud->provider;
-	const char *token = cloud->session.text ? cloud->session.text : cloud->secret.text;
+	const char *token = cloud->session_token.text ? cloud->session_token.text :
+							cloud->credentials.text;
 
-	if (provider->auth == CLOUD_SIGV4) {
+	if (provider->auth_method == CLOUD_SIGV4) {
 		buf_addf(signature, "%s/ec2", cloud->variables.region);
-		request->sigv4 = signature->data;
-		request->user = cloud->key_id.text;
-		request->password = cloud->key.text;
-		if (cloud->session.text)
-			buf_addf(header, "X-Amz-Security-Token: %s", cloud->session.text);
+		request->sigv4_scope = signature->data;
+		request->user = cloud->aws_key_id.text;
+		request->password = cloud->aws_secret_key.text;
+		if (cloud->session_token.text)
+			buf_addf(header, "X-Amz-Security-Token: %s", cloud->session_token.text);
 	} else if (provider->auth_header) {
 		buf_addf(header, "%s: %s", provider->auth_header, token);
 	} else {
@@ -386,18 +390,18 @@ int auth_base_url(struct cloud *cloud, const char *service, struct fault *fault,
 	const char *missing = NULL;
 	int r;
 
-	if (cloud->provider->endpoint)
-		return cloud->provider->endpoint(cloud, service, fault, url);
+	if (cloud->provider->append_endpoint)
+		return cloud->provider->append_endpoint(cloud, service, fault, url);
 	if (cloud->config->api_url) {
 		buf_adds(url, cloud->config->api_url);
 		url_trim_suffix(url, "/");
 		return buf_error(url);
 	}
-	if (cloud->provider->domain)
+	if (cloud->provider->domain_of_region)
 		(void)variables_set(cloud->variables.domain,
-				    cloud->provider->domain(cloud->variables.region));
-	r = variables_expand_escaped(&cloud->variables, cloud->provider->base, VARIABLES_ESCAPE_URL,
-				     url, &missing);
+				    cloud->provider->domain_of_region(cloud->variables.region));
+	r = variables_expand_escaped(&cloud->variables, cloud->provider->base_url,
+				     VARIABLES_ESCAPE_URL, url, &missing);
 	if (r == -ENODATA)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "%s must be given", missing);
 	return r;

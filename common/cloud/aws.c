@@ -107,10 +107,10 @@ static const struct cloud_address_api aws_private_address = {
 	.unlisted_is_unassigned = true,
 	.primary_ip_owner_path = INTERFACE_LIST_XML_PATH
 	"[privateIpAddress={ip}].networkInterfaceId",
-	.owner = INTERFACE_LIST_XML_PATH "[0].networkInterfaceId",
+	.owner_path = INTERFACE_LIST_XML_PATH "[0].networkInterfaceId",
 	.local_owner_value = "{nic}",
-	.network = {.path = NIC_METADATA_PATH "vpc-id"},
-	.assignment_query = {.path = NIC_METADATA_PATH "local-ipv4s", .line = "{ip}"},
+	.network_query = {.path = NIC_METADATA_PATH "vpc-id"},
+	.assignment_query = {.path = NIC_METADATA_PATH "local-ipv4s", .wanted_line = "{ip}"},
 };
 
 /*
@@ -148,30 +148,31 @@ static const struct cloud_address_api aws_route = {
 	.has_route_tables = true,
 	.show = EC2_REQUEST("DescribeRouteTables", "&RouteTableId.1={ip_id}"),
 	.assign = EC2_REQUEST("ReplaceRoute", ROUTE_ARGS),
-	.create = EC2_REQUEST("CreateRoute", ROUTE_ARGS),
+	.create_route = EC2_REQUEST("CreateRoute", ROUTE_ARGS),
 	.precondition =
 		{
 			.request = EC2_REQUEST("DescribeNetworkInterfaces",
 					       "&NetworkInterfaceId.1={nic}"),
 			.json_path = INTERFACE_LIST_XML_PATH "[0].sourceDestCheck",
 			.expected = "false",
-			.text = "cannot route {ip} to this server: disable the source/destination check of {nic}",
-			.always = true,
+			.error_message =
+				"cannot route {ip} to this server: disable the source/destination check of {nic}",
+			.check_if_assigned = true,
 		},
-	.read = aws_check_specific_routes,
-	.status = ROUTE_XML_PATH ".state",
+	.parse_response = aws_check_specific_routes,
+	.status_path = ROUTE_XML_PATH ".state",
 	.status_failed = "blackhole",
 	.address_path = ROUTE_XML_PATH ".destinationCidrBlock",
 	.show_required_path = ROUTE_TABLE_XML_PATH ".routeTableId",
 	.unlisted_is_unassigned = true,
-	.owner = ROUTE_XML_PATH ".networkInterfaceId",
+	.owner_path = ROUTE_XML_PATH ".networkInterfaceId",
 	.local_owner_value = "{nic}",
-	.interface = "eth0",
+	.default_interface = "eth0",
 	.required_params = "routing_table",
 };
 
 static const struct cloud_address_api aws_address = {
-	.find = EC2_REQUEST("DescribeAddresses", "&PublicIp.1={ip}"),
+	.find_id = EC2_REQUEST("DescribeAddresses", "&PublicIp.1={ip}"),
 	.find_id_path = ADDRESS_XML_PATH ".allocationId",
 	.find_required_path = "DescribeAddressesResponse.requestId",
 	.show = EC2_REQUEST("DescribeAddresses", "&AllocationId.1={ip_id}"),
@@ -184,93 +185,94 @@ static const struct cloud_address_api aws_address = {
 			.json_path = ADDRESS_LIST_XML_PATH
 			"[privateIpAddress={private_ip}].publicIp",
 			.expected = "{ip}",
-			.text = "{ip} would replace {found} on this server; set private_ip to another address",
+			.error_message =
+				"{ip} would replace {found} on this server; set private_ip to another address",
 		},
 	.unassign = EC2_REQUEST("DisassociateAddress", "&AssociationId={action}"),
 	.address_path = ADDRESS_XML_PATH ".publicIp",
-	.owner = ADDRESS_XML_PATH ".networkInterfaceId",
+	.owner_path = ADDRESS_XML_PATH ".networkInterfaceId",
 	.local_owner_value = "{nic}",
-	.target = ADDRESS_XML_PATH ".privateIpAddress",
-	.detach_id = ADDRESS_XML_PATH ".associationId",
+	.private_ip_path = ADDRESS_XML_PATH ".privateIpAddress",
+	.detach_id_path = ADDRESS_XML_PATH ".associationId",
 	.assignment_query = {.path = NIC_METADATA_PATH "ipv4-associations/{ip}"},
 };
 
 static const struct cloud_power_api aws_power = {
-	.id = CLOUD_ID_AWS,
-	.find = EC2_REQUEST("DescribeInstances",
-			    "&Filter.1.Name=tag%3AName"
-			    "&Filter.1.Value.1={name}&Filter.2.Name=instance-state-name"
-			    "&Filter.2.Value.1=pending&Filter.2.Value.2=running"
-			    "&Filter.2.Value.3=stopping&Filter.2.Value.4=stopped"
-			    "&Filter.2.Value.5=shutting-down"),
+	.id_format = CLOUD_ID_AWS,
+	.find_by_name = EC2_REQUEST("DescribeInstances",
+				    "&Filter.1.Name=tag%3AName"
+				    "&Filter.1.Value.1={name}&Filter.2.Name=instance-state-name"
+				    "&Filter.2.Value.1=pending&Filter.2.Value.2=running"
+				    "&Filter.2.Value.3=stopping&Filter.2.Value.4=stopped"
+				    "&Filter.2.Value.5=shutting-down"),
 	.list = EC2_REQUEST("DescribeInstances", "&MaxResults=500"),
-	.list_next_request = EC2_REQUEST("DescribeInstances", "&MaxResults=500&NextToken={page}"),
-	.list_next_page = "DescribeInstancesResponse.nextToken",
-	.list_items = "DescribeInstancesResponse.reservationSet.item[*].instancesSet.item",
-	.list_id = "instanceId",
-	.list_name = "tagSet.item[key=Name].value",
+	.next_page_request = EC2_REQUEST("DescribeInstances", "&MaxResults=500&NextToken={page}"),
+	.next_page_path = "DescribeInstancesResponse.nextToken",
+	.list_items_path = "DescribeInstancesResponse.reservationSet.item[*].instancesSet.item",
+	.id_path = "instanceId",
+	.name_path = "tagSet.item[key=Name].value",
 	.list_required_path = "DescribeInstancesResponse.requestId",
-	.check = EC2_REQUEST("DescribeInstances", "&MaxResults=5"),
+	.check_login = EC2_REQUEST("DescribeInstances", "&MaxResults=5"),
 	.status = EC2_REQUEST("DescribeInstances", "&InstanceId.1={server}"),
 	.on = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
 	.off = EC2_REQUEST("StopInstances", "&Force=true&SkipOsShutdown=true"
 					    "&InstanceId.1={server}"),
 	.server_path = INSTANCE_XML_PATH,
-	.state = "instanceState.name",
-	.off_state = "StopInstancesResponse.instancesSet.item[0].currentState.name",
-	.on_values = CLOUD_STRING_LIST("running"),
-	.off_values = CLOUD_STRING_LIST("stopped", "terminated"),
-	.paused_values = CLOUD_STRING_LIST("Client.UserInitiatedHibernate"),
-	.stop_reason = "stateReason.code",
+	.state_path = "instanceState.name",
+	.off_response_path = "StopInstancesResponse.instancesSet.item[0].currentState.name",
+	.on_states = CLOUD_STRING_LIST("running"),
+	.off_states = CLOUD_STRING_LIST("stopped", "terminated"),
+	.paused_states = CLOUD_STRING_LIST("Client.UserInitiatedHibernate"),
+	.stop_reason_path = "stateReason.code",
 	/* Only a start discards the memory image of a hibernated instance. */
 	.unpause = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
-	.stopping_values = CLOUD_STRING_LIST("stopping", "shutting-down"),
-	.scope = CLOUD_SCOPE_REGION,
-	.own_location = {.path = "/latest/meta-data/placement/region"},
-	.locations = aws_list_regions,
+	.stopping_states = CLOUD_STRING_LIST("stopping", "shutting-down"),
+	.list_scope = CLOUD_SCOPE_REGION,
+	.own_location_query = {.path = "/latest/meta-data/placement/region"},
+	.list_locations = aws_list_regions,
 	.required_params = "region",
 };
 
 const struct cloud_provider cloud_aws = {
 	.name = "aws",
-	.title = "Amazon EC2",
-	.base = "https://ec2.{region}.{domain}",
-	.domain = aws_domain,
-	.auth = CLOUD_SIGV4,
+	.display_name = "Amazon EC2",
+	.base_url = "https://ec2.{region}.{domain}",
+	.domain_of_region = aws_domain,
+	.auth_method = CLOUD_SIGV4,
 	.form_bodies = true,
 	.metadata =
 		{
 			.token_path = "/latest/api/token",
 			.token_ttl_header = "X-aws-ec2-metadata-token-ttl-seconds: 300",
 			.token_header = "X-aws-ec2-metadata-token",
-			.server = {.path = "/latest/meta-data/instance-id"},
+			.server_id = {.path = "/latest/meta-data/instance-id"},
 			.region = {.path = "/latest/meta-data/placement/region"},
 			.mac = {.path = "/latest/meta-data/mac"},
 			.nic = {.path = NIC_METADATA_PATH "interface-id"},
 			.nic_by_mac = {.path = NIC_METADATA_PATH "interface-id"},
 			.private_ip = {.path = NIC_METADATA_PATH "local-ipv4s"},
 		},
-	.address = &aws_address,
-	.private_address = &aws_private_address,
-	.route = &aws_route,
+	.floating_api = &aws_address,
+	.private_api = &aws_private_address,
+	.route_api = &aws_route,
 	.power = &aws_power,
-	.fence =
+	.fence_agent =
 		{
 			.name = "fence_quorate_aws",
-			.url = "https://aws.amazon.com/ec2",
+			.vendor_url = "https://aws.amazon.com/ec2",
 			.example = "token_file=/etc/quorate/aws.keys region=eu-central-1",
-			.text = "The plug is an instance's ID or Name tag. The credentials need "
+			.help = "The plug is an instance's ID or Name tag. The credentials need "
 				"ec2:DescribeInstances, ec2:StopInstances and ec2:StartInstances. "
 				"missing_as_off also needs ec2:DescribeRegions, and ec2:DescribeInstances "
 				"in every enabled region.",
-			.credentials =
+			.token_file_help =
 				"A regular file owned by root, mode 0600, with the lines "
 				"aws_access_key_id=..., aws_secret_access_key=... and optionally "
 				"aws_session_token=... Without a file, the instance's role is used.",
 			.optional_params = "profile",
 		},
-	.poll_ms = 1000,
-	.error_code = "Response.Errors.Error.Code",
-	.error_text = "Response.Errors.Error.Message",
-	.errors = errors,
+	.poll_interval_ms = 1000,
+	.error_code_path = "Response.Errors.Error.Code",
+	.error_text_path = "Response.Errors.Error.Message",
+	.error_classes = errors,
 };

@@ -69,10 +69,10 @@ static bool azure_read_setting(const struct cloud *cloud, const char *variable, 
 			       const char *sdk_member, struct secret *ret_value)
 {
 	AUTO_JSON json_t *json = NULL;
-	const char *text = cloud->secret.text;
+	const char *text = cloud->credentials.text;
 
 	if (json_read(text, strlen(text), NULL, &json))
-		return !secret_value(&cloud->secret, variable, ret_value) && *ret_value->text;
+		return !secret_value(&cloud->credentials, variable, ret_value) && *ret_value->text;
 	text = json_string_value(json_object_get(json, member));
 	if (!text)
 		text = json_string_value(json_object_get(json, sdk_member));
@@ -190,7 +190,7 @@ static int azure_check_access(struct cloud *cloud, struct fault *fault)
 	static const struct cloud_request request = {
 		"GET",
 		.path = "/subscriptions/{project}/providers/Microsoft.Authorization/permissions?api-version=2022-04-01",
-		.ok = {200, 404}};
+		.ok_statuses = {200, 404}};
 	AUTO_JSON json_t *response = NULL;
 	const int r = api_request(cloud, &request, fault, &response);
 	const json_t *roles = json_at(response, "value");
@@ -439,14 +439,14 @@ static int azure_update_interface(struct cloud *cloud, const char *configuration
 	AUTO_FREE char *text = json_dumps(interface, JSON_COMPACT);
 	AUTO_BUF struct buf header = BUF_INIT;
 	struct cloud_request request = {"PUT", .body = text, .literal_body = true,
-					.ok = {200, 201, 202}};
+					.ok_statuses = {200, 201, 202}};
 
 	if (!etag || strpbrk(etag, "\r\n"))
 		return fault_set(fault, FAULT_GENERIC, API_BUSY,
 				 "Azure returned the interface %.80s without an ETag",
 				 configuration);
 	buf_addf(&header, "If-Match: %s", etag);
-	request.header = header.data;
+	request.extra_header = header.data;
 	return text && !buf_error(&header) ?
 		       azure_send_interface_request(cloud, configuration, request, fault, NULL) :
 		       -ENOMEM;
@@ -486,25 +486,25 @@ static int azure_change_assignment(struct cloud *cloud, bool assign, struct faul
 }
 
 static const struct cloud_address_api azure_address = {
-	.find = {"GET", .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION},
-	.find_next_request = {"GET",
+	.find_id = {"GET", .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION},
+	.next_page_request = {"GET",
 			      .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION "&$skiptoken={page}"},
 	.find_id_path = "value[properties.ipAddress={ip}].name",
 	.find_required_path = "value",
-	.find_next_page = "nextLink",
+	.next_page_path = "nextLink",
 	.show = {"GET", .path = PUBLIC_IPS_PATH "/{ip_id}?" NETWORK_API_VERSION},
 	.find_nic = azure_find_nic,
 	.check_assign = azure_check_assign,
-	.change = azure_change_assignment,
+	.change_assignment = azure_change_assignment,
 	.address_path = "properties.ipAddress",
-	.owner = "properties.ipConfiguration.id",
-	.read = azure_shorten_owner_id,
-	.verify = azure_check_provisioning_state,
-	.poll = {"GET", .path = "{operation}", .ok = {200, 202}},
-	.status = "properties.provisioningState",
+	.owner_path = "properties.ipConfiguration.id",
+	.parse_response = azure_shorten_owner_id,
+	.verify_assignment = azure_check_provisioning_state,
+	.poll_operation = {"GET", .path = "{operation}", .ok_statuses = {200, 202}},
+	.status_path = "properties.provisioningState",
 	.status_pending = "Updating",
 	.status_failed = "Failed",
-	.detail = "location",
+	.detail_path = "location",
 	.reports_unapplied_changes = true,
 	.local_owner_value = "{nic}",
 	.release_query =
@@ -516,80 +516,80 @@ static const struct cloud_address_api azure_address = {
 };
 
 static const struct cloud_power_api azure_power = {
-	.id = CLOUD_ID_NAME,
+	.id_format = CLOUD_ID_NAME,
 	.ignore_case = true,
 	.list = {"GET", .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
-	.list_next_request = {"GET",
+	.next_page_request = {"GET",
 			      .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION "&$skiptoken={page}"},
-	.list_items = "value",
-	.list_next_page = "nextLink",
-	.list_id = "name",
-	.list_name = "name",
-	.check = {"GET", .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
+	.list_items_path = "value",
+	.next_page_path = "nextLink",
+	.id_path = "name",
+	.name_path = "name",
+	.check_login = {"GET", .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
 	.status = {"GET", .path = GROUP_VMS_PATH "/{server}/instanceView?" COMPUTE_API_VERSION},
 	.on = {"POST", .path = GROUP_VMS_PATH "/{server}/start?" COMPUTE_API_VERSION,
-	       .ok = {200, 202}},
+	       .ok_statuses = {200, 202}},
 	.off = {"POST",
 		.path = GROUP_VMS_PATH "/{server}/powerOff?skipShutdown=true&" COMPUTE_API_VERSION,
-		.ok = {200, 202}},
-	.state = "statuses[code=PowerState/*].code",
-	.on_values = CLOUD_STRING_LIST("PowerState/running"),
-	.off_values = CLOUD_STRING_LIST("PowerState/stopped", "PowerState/deallocated"),
-	.paused_values = CLOUD_STRING_LIST("HibernationState/Hibernated"),
-	.stop_reason = "statuses[code=HibernationState/*].code",
+		.ok_statuses = {200, 202}},
+	.state_path = "statuses[code=PowerState/*].code",
+	.on_states = CLOUD_STRING_LIST("PowerState/running"),
+	.off_states = CLOUD_STRING_LIST("PowerState/stopped", "PowerState/deallocated"),
+	.paused_states = CLOUD_STRING_LIST("HibernationState/Hibernated"),
+	.stop_reason_path = "statuses[code=HibernationState/*].code",
 	.unpause = {"POST", .path = GROUP_VMS_PATH "/{server}/deallocate?" COMPUTE_API_VERSION,
-		    .ok = {200, 202}},
-	.stopping_values = CLOUD_STRING_LIST("PowerState/stopping", "PowerState/deallocating"),
-	.busy = "statuses[code=ProvisioningState/updating].code",
+		    .ok_statuses = {200, 202}},
+	.stopping_states = CLOUD_STRING_LIST("PowerState/stopping", "PowerState/deallocating"),
+	.busy_path = "statuses[code=ProvisioningState/updating].code",
 	/* Per machine, Azure refills 12 reads and 4 changes a minute. */
 	.read_interval_ms = 6000,
 	.change_interval_ms = 15000,
-	.scope = CLOUD_SCOPE_RESOURCE_GROUP,
-	.own_location = {.path = COMPUTE_METADATA("resourceGroupName")},
-	.own_project = {.path = COMPUTE_METADATA("subscriptionId")},
-	.search = azure_search_vm,
-	.check_access = azure_check_access,
-	.poll = {"GET", .path = "{operation}", .ok = {200, 202}},
+	.list_scope = CLOUD_SCOPE_RESOURCE_GROUP,
+	.own_location_query = {.path = COMPUTE_METADATA("resourceGroupName")},
+	.own_project_query = {.path = COMPUTE_METADATA("subscriptionId")},
+	.search_server = azure_search_vm,
+	.check_sees_all = azure_check_access,
+	.poll_operation = {"GET", .path = "{operation}", .ok_statuses = {200, 202}},
 	.required_params = "project group",
 };
 
 const struct cloud_provider cloud_azure = {
 	.name = "azure",
-	.title = "Azure",
-	.base = API_BASE_URL,
-	.auth = CLOUD_INSTANCE_IDENTITY,
+	.display_name = "Azure",
+	.base_url = API_BASE_URL,
+	.auth_method = CLOUD_INSTANCE_IDENTITY,
 	.login = azure_login,
 	.metadata =
 		{
-			.header = "Metadata: true",
-			.server = {.path = COMPUTE_METADATA("name")},
-			.identity = {.path = IDENTITY_TOKEN_PATH, .retry_not_found = true},
+			.required_header = "Metadata: true",
+			.server_id = {.path = COMPUTE_METADATA("name")},
+			.access_token = {.path = IDENTITY_TOKEN_PATH, .retry_not_found = true},
 		},
-	.address = &azure_address,
+	.floating_api = &azure_address,
 	.power = &azure_power,
-	.fence =
+	.fence_agent =
 		{
 			.name = "fence_quorate_azure",
-			.url = "https://azure.microsoft.com",
+			.vendor_url = "https://azure.microsoft.com",
 			.example = "project=11111111-2222-3333-4444-555555555555 group=web",
-			.text = "The plug is the name of a virtual machine, and project is its subscription ID. "
+			.help = "The plug is the name of a virtual machine, and project is its subscription ID. "
 				"The machine is powered off without a guest shutdown, and is not deallocated. The "
 				"identity needs the role Virtual Machine Contributor in the resource group. "
 				"list-status reports no states.",
-			.credentials =
+			.token_file_help =
 				"A regular file owned by root, mode 0600, with the lines AZURE_TENANT_ID=..., "
 				"AZURE_CLIENT_ID=... and AZURE_CLIENT_SECRET=... of a service principal. "
 				"Without a file, the instance's managed identity is used; a file with only "
 				"AZURE_CLIENT_ID=... selects one of several.",
 		},
 	.operation_header = "Azure-AsyncOperation",
-	.action_state = "status",
-	.action_error = "error.message",
-	.action_running = CLOUD_STRING_LIST("InProgress", "Accepted", "Running"),
-	.action_done = CLOUD_STRING_LIST("Succeeded"),
-	.action_failed = CLOUD_STRING_LIST("Failed", "Canceled"),
-	.poll_ms = 1000,
-	.error_code = "error.code",
-	.error_text = "error.message",
-	.errors = errors,
+	.action_state_path = "status",
+	.action_error_path = "error.message",
+	.running_states = CLOUD_STRING_LIST("InProgress", "Accepted", "Running"),
+	.done_states = CLOUD_STRING_LIST("Succeeded"),
+	.failed_states = CLOUD_STRING_LIST("Failed", "Canceled"),
+	.poll_interval_ms = 1000,
+	.error_code_path = "error.code",
+	.error_text_path = "error.message",
+	.error_classes = errors,
 };

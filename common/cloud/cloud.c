@@ -23,25 +23,25 @@ int cloud_check_config(const struct cloud_provider *provider, const struct cloud
 		const char *name, *value;
 	} params[] = {
 		{"zone", config->zone},		  {"region", config->region},
-		{"project", config->project},	  {"group", config->group},
+		{"project", config->project},	  {"group", config->resource_group},
 		{"routing_table", config->ip_id},
 	};
-	const bool has_identity = provider->auth == CLOUD_SIGV4 ||
-				  provider->auth == CLOUD_INSTANCE_IDENTITY;
+	const bool has_identity = provider->auth_method == CLOUD_SIGV4 ||
+				  provider->auth_method == CLOUD_INSTANCE_IDENTITY;
 
 	for (size_t i = 0; required_params && i < ARRAY_SIZE(params); i++)
 		if (strstr(required_params, params[i].name) && !params[i].value)
 			return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 					 "%s must be given for %s", params[i].name,
-					 provider->title);
-	if (config->http.proxy && strncmp(config->http.proxy, "http://", 7) != 0 &&
-	    strncmp(config->http.proxy, "https://", 8) != 0)
+					 provider->display_name);
+	if (config->http_options.proxy && strncmp(config->http_options.proxy, "http://", 7) != 0 &&
+	    strncmp(config->http_options.proxy, "https://", 8) != 0)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "proxy must begin with http:// or https://");
 	if (!has_identity && !config->token_file && !config->token)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "token_file must be given: the credentials for %s",
-				 provider->title);
+				 provider->display_name);
 	return 0;
 }
 
@@ -51,7 +51,8 @@ int cloud_check_config(const struct cloud_provider *provider, const struct cloud
  */
 static void cloud_set_token_audience(struct cloud *cloud)
 {
-	const char *url = cloud->config->api_url ? cloud->config->api_url : cloud->provider->base;
+	const char *url = cloud->config->api_url ? cloud->config->api_url :
+						   cloud->provider->base_url;
 	char *audience = cloud->variables.audience;
 
 	if (!url || variables_set(audience, url))
@@ -63,8 +64,8 @@ static void cloud_set_token_audience(struct cloud *cloud)
 /* OS_CACERT may name a file on the machine for which the settings were written. */
 static int cloud_read_openrc(struct cloud *cloud, struct fault *fault)
 {
-	const int r =
-		openrc_parse(cloud->secret.text, cloud->config->profile, fault, &cloud->openrc);
+	const int r = openrc_parse(cloud->credentials.text, cloud->config->credentials_profile,
+				   fault, &cloud->openrc);
 	const char *ca_file = openrc_get(cloud->openrc, "OS_CACERT");
 
 	if (!cloud->http_options.ca_file && ca_file && *ca_file == '/' && !access(ca_file, R_OK))
@@ -81,23 +82,23 @@ int cloud_open(struct cloud *cloud, const struct cloud_provider *provider,
 
 	*cloud = (struct cloud){.provider = provider,
 				.config = config,
-				.http_options = config->http,
+				.http_options = config->http_options,
 				.metadata_host = host ? host : "169.254.169.254",
 				.deadline = deadline};
 	if (config->token_file)
-		r = secret_read(config->token_file, fault, &cloud->secret);
+		r = secret_read(config->token_file, fault, &cloud->credentials);
 	else if (config->token)
-		r = secret_copy(config->token, fault, &cloud->secret);
+		r = secret_copy(config->token, fault, &cloud->credentials);
 	if (r)
 		fault_prefix(fault, "token_file: ");
-	if (!r && provider->auth == CLOUD_KEYSTONE && cloud->secret.text)
+	if (!r && provider->auth_method == CLOUD_KEYSTONE && cloud->credentials.text)
 		r = cloud_read_openrc(cloud, fault);
 	if (r)
 		return r;
 	if (variables_set(cloud->variables.zone, config->zone) ||
 	    variables_set(cloud->variables.region, config->region) ||
 	    variables_set(cloud->variables.project, config->project) ||
-	    variables_set(cloud->variables.group, config->group))
+	    variables_set(cloud->variables.group, config->resource_group))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "zone, region, project or group is too long");
 	cloud_set_token_audience(cloud);
@@ -109,24 +110,24 @@ int cloud_open(struct cloud *cloud, const struct cloud_provider *provider,
 void cloud_close(struct cloud *cloud)
 {
 	http_close(&cloud->http);
-	secret_wipe(&cloud->secret);
-	secret_wipe(&cloud->session);
-	secret_wipe(&cloud->key);
-	secret_wipe(&cloud->key_id);
+	secret_wipe(&cloud->credentials);
+	secret_wipe(&cloud->session_token);
+	secret_wipe(&cloud->aws_secret_key);
+	secret_wipe(&cloud->aws_key_id);
 	secret_wipe(&cloud->metadata_token);
 	json_decref(TAKE(cloud->openrc));
-	free(TAKE(cloud->services));
+	free(TAKE(cloud->service_catalog));
 	free(TAKE(cloud->regions));
 }
 
 long long cloud_poll_interval_ms(const struct cloud *cloud, unsigned int polls)
 {
-	return MIN(CLOUD_FIRST_POLL_DELAY_MS << MIN(polls, 8), cloud->provider->poll_ms);
+	return MIN(CLOUD_FIRST_POLL_DELAY_MS << MIN(polls, 8), cloud->provider->poll_interval_ms);
 }
 
 long long cloud_backoff_ms(const struct cloud *cloud, unsigned int refusals)
 {
-	const long long shortest = cloud->provider->poll_ms;
+	const long long shortest = cloud->provider->poll_interval_ms;
 	const long long left = deadline_left(cloud->deadline);
 	const long long wait = MIN(shortest << MIN(refusals, 8), CLOUD_BACKOFF_MAX_MS);
 

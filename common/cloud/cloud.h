@@ -21,21 +21,22 @@ struct deadline;
 
 /* The parameters common to all cloud agents. Strings are borrowed, and NULL if unset. */
 struct cloud_config {
-	const char *token_file;	   /* contains a token, or the provider's credentials format */
-	const char *token;	   /* alternative to token_file, for use with cibsecret */
-	const char *api_url;	   /* overrides the provider's base URL */
-	const char *profile;	   /* the section of an AWS credentials file or clouds.yaml */
-	const char *metadata_host; /* overrides the provider's default */
-	const char *server, *nic;  /* this server's IDs; override the metadata service */
-	const char *mac;	   /* MAC address of the configured interface */
+	const char *token_file; /* contains a token, or the provider's credentials format */
+	const char *token;	/* alternative to token_file, for use with cibsecret */
+	const char *api_url;	/* overrides the provider's base URL */
+	const char *credentials_profile; /* the section of an AWS credentials file or clouds.yaml */
+	const char *metadata_host;	 /* overrides the provider's default */
+	const char *server_id, *nic;	 /* this server's IDs; override the metadata service */
+	const char *mac;		 /* MAC address of the configured interface */
 	const char *network_project;
 	const char *private_ip; /* the private address that the floating one is translated to */
-	const char *zone, *region, *project, *group, *network;
+	const char *zone, *region, *project, *resource_group, *vpc_network;
 	const char *ip_id; /* the address's ID, or a comma-separated list of route tables */
 	/* name of the subnet range that a CLOUD_MODE_PRIVATE address belongs to */
 	const char *subnet_range;
 	const char *session_file; /* caches a login between calls (auth.h), or NULL */
-	struct http_options http; /* for the API; the metadata service never uses the proxy */
+	struct http_options
+		http_options; /* for the API; the metadata service never uses the proxy */
 };
 
 /* Whether traffic for an address reaches the server to which it is assigned. */
@@ -48,44 +49,44 @@ enum cloud_traffic_state {
 
 /* What address_release() has achieved so far. */
 struct release_progress {
-	bool sent;		    /* the provider may have received an unassign request */
-	bool accepted;		    /* it has accepted one */
+	bool request_sent;	    /* the provider may have received an unassign request */
+	bool request_accepted;	    /* it has accepted one */
 	long long last_response_at; /* cloud->last_response_at right after the last one */
-	bool ineffective;	    /* an accepted request has failed, or had to be repeated */
-	bool was_listed;	    /* before, the metadata service listed the address */
-	bool still_listed;	    /* so did its latest response after the request */
+	bool request_had_no_effect; /* an accepted request has failed, or had to be repeated */
+	bool was_in_metadata;	    /* before, the metadata service listed the address */
+	bool still_in_metadata;	    /* so did its latest response after the request */
 	bool appears_released;	    /* address_appears_released() has returned true */
 };
 
 struct cloud {
 	const struct cloud_provider *provider;
-	const struct cloud_address_api *address; /* set by the user of cloud/address.h */
+	const struct cloud_address_api *address_api; /* set by the user of cloud/address.h */
 	const struct cloud_config *config;
 	const struct deadline *deadline;
 	struct variables variables;
 	/* their IDs, for has_route_tables */
 	char route_tables[VARIABLE_MAX];
 	struct http *http; /* opened with the first request to the API */
-	struct secret secret;
-	json_t *openrc;			  /* OpenStack: the settings in `secret`; owned */
+	struct secret credentials;
+	json_t *openrc;			  /* OpenStack: the settings in `credentials`; owned */
 	struct http_options http_options; /* the configured ones, with the CA file of `openrc` */
-	struct secret session;		  /* a login's token, or AWS's session token */
-	struct secret key, key_id;	  /* AWS */
-	char *services;			  /* base URLs by service name, NAME=URL lines; owned */
+	struct secret session_token;	  /* a login's token, or AWS's session token */
+	struct secret aws_secret_key, aws_key_id; /* AWS */
+	char *service_catalog; /* base URLs by service name, NAME=URL lines; owned */
 	char *regions; /* OpenStack regions with a compute service, one per line, after a new login; owned */
 	const char *metadata_host;
 	struct secret metadata_token;
 	int metadata_retry_ms; /* how long a metadata request is retried; 0: it is sent once */
-	enum cloud_traffic_state traffic; /* as of the last read of the address */
-	struct fault traffic_problem;	  /* why traffic does not arrive; unused for TRAFFIC_OK */
-	bool listed;	   /* the last read listed the address, with or without an owner */
-	bool acquiring;	   /* the address is being read in order to move it here */
-	bool assigned;	   /* the provider may have accepted a request to assign the address here */
-	bool renewed;	   /* a rejected login has already been discarded once */
-	long long latency; /* how many milliseconds the API's last response took */
+	enum cloud_traffic_state traffic_state; /* as of the last read of the address */
+	struct fault traffic_problem; /* why traffic does not arrive; unused for TRAFFIC_OK */
+	bool address_is_listed; /* the last read listed the address, with or without an owner */
+	bool acquiring_address; /* the address is being read in order to move it here */
+	bool assign_request_sent; /* the provider may have accepted a request to assign the address here */
+	bool login_renewed;	    /* a rejected login has already been discarded once */
+	long long latency_ms;	    /* how many milliseconds the API's last response took */
 	long long last_response_at; /* CLOCK_MONOTONIC ns of the API's last successful response */
-	bool locked;		    /* the last read showed an operation on the address */
-	struct release_progress release;
+	bool address_is_locked;	    /* the last read showed an operation on the address */
+	struct release_progress release_progress;
 	/* Called before a failed request is retried. If it returns true, the request fails. May be NULL. */
 	bool (*stop_retrying)(struct cloud *cloud);
 };
@@ -110,7 +111,7 @@ void cloud_close(struct cloud *cloud);
 
 /* Records that traffic for the address does not arrive, and why. Returns 0. */
 #define cloud_set_traffic(cloud, state, ...)                                                       \
-	((cloud)->traffic = (state),                                                               \
+	((cloud)->traffic_state = (state),                                                         \
 	 fault_set(&(cloud)->traffic_problem, FAULT_GENERIC, 0, __VA_ARGS__))
 
 /* Sleeps. Returns 0, or -ETIMEDOUT immediately if the deadline would pass first. */

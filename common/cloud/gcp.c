@@ -120,7 +120,7 @@ static int google_login(struct cloud *cloud, struct fault *fault)
 	AUTO_JSON json_t *key = NULL;
 	AUTO_BUF struct buf jwt = BUF_INIT;
 	AUTO_BUF struct buf form = BUF_INIT;
-	const char *text = cloud->secret.text, *email, *pem, *url;
+	const char *text = cloud->credentials.text, *email, *pem, *url;
 	int r;
 
 	if (text[strspn(text, " \t\r\n")] != '{') /* an access token */
@@ -236,7 +236,7 @@ static int gcp_check_list_complete(const json_t *list, struct fault *fault)
 /* Reads all pages of the response to the address's `show` request. */
 static int gcp_fetch_address(struct cloud *cloud, struct fault *fault, json_t **ret_json)
 {
-	const int r = gcp_list(cloud, cloud->address->show.path, fault, ret_json);
+	const int r = gcp_list(cloud, cloud->address_api->show.path, fault, ret_json);
 
 	return r || json_at(*ret_json, "items[0]") ? r : gcp_check_list_complete(*ret_json, fault);
 }
@@ -317,14 +317,14 @@ static int gcp_change_address(struct cloud *cloud, bool assign, struct fault *fa
 	int r;
 
 	if (assign)
-		return api_request(cloud, &cloud->address->assign, fault, ret_json);
+		return api_request(cloud, &cloud->address_api->assign, fault, ret_json);
 	r = gcp_get(cloud, PROJECT_PATH "/zones/{owner}", fault, &holder);
 	if (r < 0)
 		return r;
 	JSON_EACH(nic, json_at(holder, "networkInterfaces"))
 		if (cloud_json_text(cloud, nic, "accessConfigs[natIP={ip}].name", v->action) &&
 		    !variables_set(v->owner_nic, gcp_json_string(nic, "name")))
-			return api_request(cloud, &cloud->address->unassign, fault, ret_json);
+			return api_request(cloud, &cloud->address_api->unassign, fault, ret_json);
 	return fault_set(fault, FAULT_GENERIC, API_BUSY,
 			 "Google Compute Engine does not show %s on %.100s", v->ip, v->owner);
 }
@@ -438,7 +438,7 @@ static int gcp_change_alias(struct cloud *cloud, bool assign, struct fault *faul
 	if (assign)
 		(void)snprintf(v->owner, sizeof(v->owner), "%.100s/instances/%.100s", v->zone,
 			       v->server);
-	if (assign || !cloud->acquiring)
+	if (assign || !cloud->acquiring_address)
 		memcpy(v->owner_nic, v->nic, sizeof(v->owner_nic));
 	r = gcp_get(cloud, PROJECT_PATH "/zones/{owner}", fault, &instance);
 	if (r)
@@ -459,15 +459,15 @@ static int gcp_change_alias(struct cloud *cloud, bool assign, struct fault *faul
 
 static const struct cloud_address_api gcp_private_address = {
 	.show = {"GET", .path = INSTANCE_PATH},
-	.read = gcp_read_nic_subnet,
+	.parse_response = gcp_read_nic_subnet,
 	.find_owner = gcp_find_alias_owner,
-	.change = gcp_change_alias,
-	.poll = {"GET", .path = PROJECT_PATH "/zones/{action_zone}/operations/{action}"},
+	.change_assignment = gcp_change_alias,
+	.poll_operation = {"GET", .path = PROJECT_PATH "/zones/{action_zone}/operations/{action}"},
 	.address_path = NIC_JSON_PATH "." ALIAS_RANGE_JSON_PATH ".ipCidrRange",
-	.detail = NIC_JSON_PATH ".network",
+	.detail_path = NIC_JSON_PATH ".network",
 	.show_required_path = "kind",
 	.unlisted_is_unassigned = true,
-	.owner = "selfLink",
+	.owner_path = "selfLink",
 	.owner_prefix = "/zones/",
 	.local_owner_value = LOCAL_INSTANCE_ID,
 	.detach_first = true,
@@ -572,7 +572,7 @@ static int gcp_read_routes(struct cloud *cloud, const json_t *response, struct f
 
 	gcp_rank_routes(cloud, json_at(response, "items"), &ours, &conflict);
 	removable = *gcp_json_string(conflict, "nextHopInstance");
-	route = removable && (!ours || cloud->acquiring) ? conflict : ours;
+	route = removable && (!ours || cloud->acquiring_address) ? conflict : ours;
 	if (conflict && (ours || !removable))
 		(void)cloud_set_traffic(
 			cloud, removable ? TRAFFIC_BROKEN : TRAFFIC_BLOCKED,
@@ -622,7 +622,7 @@ static int gcp_check_route_name(struct cloud *cloud, struct fault *fault)
 }
 
 static const struct cloud_address_api gcp_route = {
-	.id = "quorate-{label}",
+	.default_id = "quorate-{label}",
 	.show = {"GET", .path = ROUTES_PATH
 			"?filter=(destRange=%22{range}%22)%20AND%20(network=%22" NETWORK_URL
 			"%22)"},
@@ -631,28 +631,29 @@ static const struct cloud_address_api gcp_route = {
 		 .body = "{\"name\":\"{ip_id}\",\"destRange\":\"{range}\",\"network\":\"" NETWORK_URL
 			 "\",\"nextHopInstance\":\"" API_BASE_URL INSTANCE_PATH "\"}"},
 	.unassign = {"DELETE", .path = ROUTES_PATH "/{action}"},
-	.poll = {"GET", .path = "/projects/{network_project}/global/operations/{action}"},
+	.poll_operation = {"GET", .path = "/projects/{network_project}/global/operations/{action}"},
 	.precondition =
 		{
 			.request = {"GET", .path = INSTANCE_PATH},
 			.json_path = "canIpForward",
 			.expected = "true",
 			.value_if_omitted = "false",
-			.text = "cannot route {ip} to this instance: enable IP forwarding (canIpForward)",
-			.always = true,
+			.error_message =
+				"cannot route {ip} to this instance: enable IP forwarding (canIpForward)",
+			.check_if_assigned = true,
 		},
 	.find_nic = gcp_find_network,
 	.check_assign = gcp_check_route_name,
-	.fetch = gcp_fetch_address,
-	.read = gcp_read_routes,
+	.fetch_address = gcp_fetch_address,
+	.parse_response = gcp_read_routes,
 	.address_path = "items[destRange={range}].destRange",
 	.show_required_path = "kind",
 	.unlisted_is_unassigned = true,
 	.local_owner_value = LOCAL_INSTANCE_ID,
 	.detach_first = true,
-	.network = {.path = INSTANCE_METADATA_PATH "/network-interfaces/{slot}/network",
-		    .after = "/networks/"},
-	.interface = "eth0",
+	.network_query = {.path = INSTANCE_METADATA_PATH "/network-interfaces/{slot}/network",
+			  .value_prefix = "/networks/"},
+	.default_interface = "eth0",
 };
 
 static int gcp_search_instance(struct cloud *cloud, struct fault *fault)
@@ -687,19 +688,20 @@ static const struct cloud_address_api gcp_address = {
 			.json_path = NIC_JSON_PATH ".accessConfigs[0].natIP",
 			.expected = "{ip}",
 			.nic_path = NIC_JSON_PATH ".name",
-			.text = "{ip} would replace {found} on this server; remove that address, because an interface can have only one",
+			.error_message =
+				"{ip} would replace {found} on this server; remove that address, because an interface can have only one",
 		},
 	.unassign = {"POST", .path = PROJECT_PATH
 			     "/zones/{owner}/deleteAccessConfig"
 			     "?accessConfig={action}&networkInterface={owner_nic}"},
-	.fetch = gcp_fetch_address,
-	.read = gcp_check_address,
-	.change = gcp_change_address,
-	.detail = ADDRESS_JSON_PATH ".networkTier",
-	.poll = {"GET", .path = PROJECT_PATH "/zones/{action_zone}/operations/{action}"},
+	.fetch_address = gcp_fetch_address,
+	.parse_response = gcp_check_address,
+	.change_assignment = gcp_change_address,
+	.detail_path = ADDRESS_JSON_PATH ".networkTier",
+	.poll_operation = {"GET", .path = PROJECT_PATH "/zones/{action_zone}/operations/{action}"},
 	.address_path = ADDRESS_JSON_PATH ".address",
 	.show_required_path = "kind",
-	.owner = ADDRESS_JSON_PATH ".users[0]",
+	.owner_path = ADDRESS_JSON_PATH ".users[0]",
 	.owner_prefix = "/zones/",
 	.local_owner_value = LOCAL_INSTANCE_ID,
 	.detach_first = true,
@@ -709,75 +711,75 @@ static const struct cloud_address_api gcp_address = {
 };
 
 static const struct cloud_power_api gcp_power = {
-	.id = CLOUD_ID_NAME,
+	.id_format = CLOUD_ID_NAME,
 	.list = {"GET", .path = ZONE_PATH "/instances?maxResults=500"},
-	.list_next_request = {"GET",
+	.next_page_request = {"GET",
 			      .path = ZONE_PATH "/instances?maxResults=500&pageToken={page}"},
 	.list_required_path = "kind",
-	.list_next_page = "nextPageToken",
-	.check = {"GET", .path = ZONE_PATH "/instances?maxResults=1"},
-	.list_items = "items",
-	.list_id = "name",
-	.list_name = "name",
+	.next_page_path = "nextPageToken",
+	.check_login = {"GET", .path = ZONE_PATH "/instances?maxResults=1"},
+	.list_items_path = "items",
+	.id_path = "name",
+	.name_path = "name",
 	.status = {"GET", .path = INSTANCE_PATH},
 	.on = {"POST", .path = INSTANCE_PATH "/start"},
 	.off = {"POST", .path = INSTANCE_PATH "/stop?discardLocalSsd=true"},
 	.reset = {"POST", .path = INSTANCE_PATH "/reset"},
-	.poll = {"GET", .path = ZONE_PATH "/operations/{action}"},
-	.state = "status",
+	.poll_operation = {"GET", .path = ZONE_PATH "/operations/{action}"},
+	.state_path = "status",
 	.off_is_idempotent = true,
-	.on_values = CLOUD_STRING_LIST("RUNNING"),
-	.off_values = CLOUD_STRING_LIST("TERMINATED", "STOPPED"),
-	.paused_values = CLOUD_STRING_LIST("SUSPENDED"),
-	.stopping_values =
+	.on_states = CLOUD_STRING_LIST("RUNNING"),
+	.off_states = CLOUD_STRING_LIST("TERMINATED", "STOPPED"),
+	.paused_states = CLOUD_STRING_LIST("SUSPENDED"),
+	.stopping_states =
 		CLOUD_STRING_LIST("PENDING_STOP", "STOPPING", "SUSPENDING", "DEPROVISIONING"),
-	.scope = CLOUD_SCOPE_ZONE,
-	.own_location = {.path = INSTANCE_METADATA_PATH "/zone", .after = "/zones/"},
-	.own_project = {.path = "/computeMetadata/v1/project/project-id"},
-	.search = gcp_search_instance,
+	.list_scope = CLOUD_SCOPE_ZONE,
+	.own_location_query = {.path = INSTANCE_METADATA_PATH "/zone", .value_prefix = "/zones/"},
+	.own_project_query = {.path = "/computeMetadata/v1/project/project-id"},
+	.search_server = gcp_search_instance,
 	.required_params = "project zone",
 };
 
 const struct cloud_provider cloud_gcp = {
 	.name = "gcp",
-	.title = "Google Compute Engine",
-	.base = "https://compute.googleapis.com/compute/v1",
-	.auth = CLOUD_INSTANCE_IDENTITY,
+	.display_name = "Google Compute Engine",
+	.base_url = "https://compute.googleapis.com/compute/v1",
+	.auth_method = CLOUD_INSTANCE_IDENTITY,
 	.login = google_login,
 	.metadata =
 		{
-			.header = "Metadata-Flavor: Google",
-			.identity = {.path = INSTANCE_METADATA_PATH
-				     "/service-accounts/default/token"},
-			.server = {.path = INSTANCE_METADATA_PATH "/name"},
-			.zone = {.path = INSTANCE_METADATA_PATH "/zone", .after = "/zones/"},
+			.required_header = "Metadata-Flavor: Google",
+			.access_token = {.path = INSTANCE_METADATA_PATH
+					 "/service-accounts/default/token"},
+			.server_id = {.path = INSTANCE_METADATA_PATH "/name"},
+			.zone = {.path = INSTANCE_METADATA_PATH "/zone", .value_prefix = "/zones/"},
 			.project = {.path = "/computeMetadata/v1/project/project-id"},
-			.derive = gcp_derive_variables,
+			.derive_variables = gcp_derive_variables,
 		},
-	.address = &gcp_address,
-	.private_address = &gcp_private_address,
-	.route = &gcp_route,
+	.floating_api = &gcp_address,
+	.private_api = &gcp_private_address,
+	.route_api = &gcp_route,
 	.power = &gcp_power,
-	.fence =
+	.fence_agent =
 		{
 			.name = "fence_quorate_gcp",
-			.url = "https://cloud.google.com/compute",
+			.vendor_url = "https://cloud.google.com/compute",
 			.example = "project=web-1234 zone=europe-west3-a method=cycle",
-			.text = "off shuts the guest down first, and discards the data on local SSDs. "
+			.help = "off shuts the guest down first, and discards the data on local SSDs. "
 				"method=cycle resets the instance immediately and keeps that data. Do not "
 				"enable the graceful shutdown feature on cluster nodes: it delays off.",
-			.credentials =
+			.token_file_help =
 				"A regular file owned by root, mode 0600, with the JSON key of a service account "
 				"or an access token. Without a file, the instance's service account is used.",
 		},
-	.action_id = "name",
-	.action_zone = "zone",
-	.action_state = "status",
-	.action_error = "error.errors[0].code",
-	.action_running = CLOUD_STRING_LIST("PENDING", "RUNNING"),
-	.action_done = CLOUD_STRING_LIST("DONE"),
-	.poll_ms = 1000,
-	.error_code = "error.errors[0].reason",
-	.error_text = "error.message",
-	.errors = errors,
+	.action_id_path = "name",
+	.action_zone_path = "zone",
+	.action_state_path = "status",
+	.action_error_path = "error.errors[0].code",
+	.running_states = CLOUD_STRING_LIST("PENDING", "RUNNING"),
+	.done_states = CLOUD_STRING_LIST("DONE"),
+	.poll_interval_ms = 1000,
+	.error_code_path = "error.errors[0].reason",
+	.error_text_path = "error.message",
+	.error_classes = errors,
 };

@@ -19,7 +19,7 @@ static const struct cloud_error errors[] = {
 static int linode_check_access(struct cloud *cloud, struct fault *fault)
 {
 	static const struct cloud_request request = {"GET", .path = "/profile/grants",
-						     .ok = {200, 204, 404}};
+						     .ok_statuses = {200, 204, 404}};
 	AUTO_JSON json_t *grants = NULL;
 	const int r = api_request(cloud, &request, fault, &grants);
 
@@ -36,54 +36,55 @@ static const struct cloud_address_api linode_address = {
 		   .body = "{\"region\":\"{region}\",\"assignments\":"
 			   "[{\"address\":\"{ip}\",\"linode_id\":{server}}]}"},
 	.address_path = "address",
-	.owner = "linode_id",
+	.owner_path = "linode_id",
 };
 
 static const struct cloud_power_api linode_power = {
-	.id = CLOUD_ID_NUMBER,
-	.find = {"GET", .path = "/linode/instances", .header = "X-Filter: {\"label\":\"{name}\"}"},
+	.id_format = CLOUD_ID_NUMBER,
+	.find_by_name = {"GET", .path = "/linode/instances",
+			 .extra_header = "X-Filter: {\"label\":\"{name}\"}"},
 	.list = {"GET", .path = "/linode/instances?page_size=500&page={page}"},
-	.list_items = "data",
-	.list_id = "id",
-	.list_name = "label",
+	.list_items_path = "data",
+	.id_path = "id",
+	.name_path = "label",
 	.list_first_page = "1",
 	.list_total_path = "results",
-	.check_access = linode_check_access,
-	.check = {"GET", .path = "/linode/instances?page_size=25"},
+	.check_sees_all = linode_check_access,
+	.check_login = {"GET", .path = "/linode/instances?page_size=25"},
 	.status = {"GET", .path = "/linode/instances/{server}"},
 	.on = {"POST", .path = "/linode/instances/{server}/boot"},
 	.off = {"POST", .path = "/linode/instances/{server}/shutdown"},
-	.state = "status",
-	.on_values = CLOUD_STRING_LIST("running"),
+	.state_path = "status",
+	.on_states = CLOUD_STRING_LIST("running"),
 	/* "stopped" is not off: the server restarts after maintenance */
-	.off_values = CLOUD_STRING_LIST("offline"),
-	.stopping_values = CLOUD_STRING_LIST("shutting_down", "rebooting", "deleting"),
+	.off_states = CLOUD_STRING_LIST("offline"),
+	.stopping_states = CLOUD_STRING_LIST("shutting_down", "rebooting", "deleting"),
 };
 
 const struct cloud_provider cloud_linode = {
 	.name = "linode",
-	.title = "Linode (Akamai)",
-	.base = "https://api.linode.com/v4",
+	.display_name = "Linode (Akamai)",
+	.base_url = "https://api.linode.com/v4",
 	.metadata =
 		{
-			.header = "Accept: application/json",
+			.required_header = "Accept: application/json",
 			.token_path = "/v1/token",
 			.token_ttl_header = "Metadata-Token-Expiry-Seconds: 300",
 			.token_header = "Metadata-Token",
-			.server = {.path = "/v1/instance", .json_path = "id"},
+			.server_id = {.path = "/v1/instance", .json_path = "id"},
 			.region = {.path = "/v1/instance", .json_path = "region"},
 		},
-	.address = &linode_address,
+	.floating_api = &linode_address,
 	.power = &linode_power,
-	.fence =
+	.fence_agent =
 		{
 			.name = "fence_linode",
-			.url = "https://www.linode.com",
+			.vendor_url = "https://www.linode.com",
 			.example = "token_file=/etc/quorate/linode.token",
-			.text = "The API has no hard power-off: it shuts the guest down first. Allow for a frozen "
+			.help = "The API has no hard power-off: it shuts the guest down first. Allow for a frozen "
 				"guest by setting pcmk_off_timeout and pcmk_reboot_timeout to 180 s.",
 		},
-	.poll_ms = 1000,
-	.error_text = "errors[0].reason",
-	.errors = errors,
+	.poll_interval_ms = 1000,
+	.error_text_path = "errors[0].reason",
+	.error_classes = errors,
 };

@@ -81,8 +81,8 @@ static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query 
 		buf_addf(&token, "%s: %s", m->token_header, cloud->metadata_token.text);
 		headers[count++] = token.data;
 	}
-	if (m->header)
-		headers[count++] = m->header;
+	if (m->required_header)
+		headers[count++] = m->required_header;
 	request.path = path.data;
 	buf_clear(body);
 	r = plain_http_send_request(&request, cloud->deadline, fault, &status, body);
@@ -164,14 +164,14 @@ int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct
 		r = json_read(body.data, body.length, fault, &json);
 	if (r)
 		return r;
-	found = query->json_path ? cloud_json_text(cloud, json, query->json_path, text) :
-		query->line	 ? metadata_select_line(cloud, query->line, body.data) :
-				   body.data;
+	found = query->json_path   ? cloud_json_text(cloud, json, query->json_path, text) :
+		query->wanted_line ? metadata_select_line(cloud, query->wanted_line, body.data) :
+				     body.data;
 	if (!found)
 		return -ENOENT;
-	after = query->after ? strstr(found, query->after) : NULL;
+	after = query->value_prefix ? strstr(found, query->value_prefix) : NULL;
 	if (after)
-		found = after + strlen(query->after);
+		found = after + strlen(query->value_prefix);
 	if (strcspn(found, "\r\n") >= VARIABLE_MAX)
 		return fault_set(fault, FAULT_GENERIC, -EMSGSIZE,
 				 "the metadata service's %.60s is too long", query->path);
@@ -212,7 +212,7 @@ static int metadata_resolve_nic(struct cloud *cloud, struct fault *fault)
 		*fault = FAULT_INIT;
 		r = 0;
 	}
-	if (m->mac.path && (!c->nic || (cloud->address->network.path && !c->network)))
+	if (m->mac.path && (!c->nic || (cloud->address_api->network_query.path && !c->vpc_network)))
 		r = metadata_get(cloud, &m->mac, fault, v->mac);
 	return r ? r : metadata_resolve_variable(cloud, c->nic, &m->nic, fault, v->nic);
 }
@@ -222,7 +222,7 @@ int metadata_resolve_server_ids(struct cloud *cloud, struct fault *fault)
 	const struct cloud_metadata *m = &cloud->provider->metadata;
 	const struct cloud_config *c = cloud->config;
 	struct variables *v = &cloud->variables;
-	int r = metadata_resolve_variable(cloud, c->server, &m->server, fault, v->server);
+	int r = metadata_resolve_variable(cloud, c->server_id, &m->server_id, fault, v->server);
 
 	if (!r)
 		r = metadata_resolve_nic(cloud, fault);
@@ -232,10 +232,11 @@ int metadata_resolve_server_ids(struct cloud *cloud, struct fault *fault)
 		r = metadata_resolve_variable(cloud, c->region, &m->region, fault, v->region);
 	if (!r)
 		r = metadata_resolve_variable(cloud, c->project, &m->project, fault, v->project);
-	if (!r && m->derive)
-		r = m->derive(cloud, fault);
+	if (!r && m->derive_variables)
+		r = m->derive_variables(cloud, fault);
 	if (!r)
-		r = metadata_resolve_variable(cloud, c->network, &cloud->address->network, fault,
+		r = metadata_resolve_variable(cloud, c->vpc_network,
+					      &cloud->address_api->network_query, fault,
 					      v->network);
 	return r;
 }

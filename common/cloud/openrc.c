@@ -143,11 +143,11 @@ static void openrc_parse_yaml_scalar(const char *at, struct buf *value)
 
 /* The position in clouds.yaml. */
 struct openrc_yaml {
-	const char *wanted;
-	bool inside;	    /* below "clouds:" */
-	size_t indentation; /* of the clouds' names */
-	bool selected;	    /* the current cloud */
-	unsigned int found;
+	const char *wanted_cloud;
+	bool in_clouds_section; /* below "clouds:" */
+	size_t cloud_indent;	/* of the clouds' names */
+	bool in_wanted_cloud;	/* the current cloud */
+	unsigned int match_count;
 };
 
 /* The keys of a cloud, at any depth, are the openrc names in lower case and without "OS_". */
@@ -160,17 +160,18 @@ static void openrc_parse_yaml_line(json_t *settings, struct openrc_yaml *yaml, c
 	if (!colon || *key == '#' || *key == '-')
 		return;
 	if (!indentation)
-		yaml->inside = !strncmp(key, "clouds:", 7);
-	if (!indentation || !yaml->inside)
+		yaml->in_clouds_section = !strncmp(key, "clouds:", 7);
+	if (!indentation || !yaml->in_clouds_section)
 		return;
-	if (!yaml->indentation || indentation <= yaml->indentation) {
+	if (!yaml->cloud_indent || indentation <= yaml->cloud_indent) {
 		AUTO_FREE char *name = strndup(key, (size_t)(colon - key));
 
 		openrc_parse_yaml_scalar(name ? name : "", &value);
-		yaml->indentation = indentation;
-		yaml->selected = !yaml->wanted || !strcmp(value.data, yaml->wanted);
-		yaml->found += yaml->selected;
-	} else if (yaml->selected) {
+		yaml->cloud_indent = indentation;
+		yaml->in_wanted_cloud = !yaml->wanted_cloud ||
+					!strcmp(value.data, yaml->wanted_cloud);
+		yaml->match_count += yaml->in_wanted_cloud;
+	} else if (yaml->in_wanted_cloud) {
 		openrc_parse_yaml_scalar(colon + 1 + strspn(colon + 1, OPENRC_BLANKS), &value);
 		openrc_set(settings, "OS_", key, &value);
 	}
@@ -179,7 +180,7 @@ static void openrc_parse_yaml_line(json_t *settings, struct openrc_yaml *yaml, c
 int openrc_parse(const char *text, const char *cloud, struct fault *fault, json_t **ret_settings)
 {
 	const bool is_yaml = !strncmp(text, "clouds:", 7) || strstr(text, "\nclouds:");
-	struct openrc_yaml yaml = {.wanted = cloud};
+	struct openrc_yaml yaml = {.wanted_cloud = cloud};
 	AUTO_JSON json_t *settings = json_object();
 
 	while (settings && *(text += strspn(text, "\r\n"))) {
@@ -197,10 +198,10 @@ int openrc_parse(const char *text, const char *cloud, struct fault *fault, json_
 	}
 	if (!settings || *text)
 		return fault_no_memory(fault);
-	if (is_yaml && yaml.found > 1)
+	if (is_yaml && yaml.match_count > 1)
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
 				 "token_file lists several clouds: select one with profile");
-	if (is_yaml && cloud && !yaml.found)
+	if (is_yaml && cloud && !yaml.match_count)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "token_file lists no cloud '%.60s'",
 				 cloud);
 	*ret_settings = TAKE(settings);

@@ -149,11 +149,11 @@ static int keystone_save_catalog(struct cloud *cloud, const json_t *response)
 			buf_addf(&services, "%s=%s\n", type, url);
 		}
 	}
-	free(cloud->services);
-	cloud->services = buf_error(&services) ? NULL : strdup(services.data);
+	free(cloud->service_catalog);
+	cloud->service_catalog = buf_error(&services) ? NULL : strdup(services.data);
 	free(cloud->regions);
 	cloud->regions = buf_error(&regions) ? NULL : strdup(regions.data);
-	return cloud->services && cloud->regions ? 0 : -ENOMEM;
+	return cloud->service_catalog && cloud->regions ? 0 : -ENOMEM;
 }
 
 static int keystone_save_login(struct cloud *cloud, const struct http_response *response,
@@ -179,7 +179,7 @@ static int keystone_save_login(struct cloud *cloud, const struct http_response *
 	if (!r)
 		r = keystone_save_catalog(cloud, json);
 	if (!r)
-		r = secret_copy(token, fault, &cloud->session);
+		r = secret_copy(token, fault, &cloud->session_token);
 	if (!r && json_text_at(json, "token.expires_at", until, sizeof(until)) &&
 	    strptime(until, "%Y-%m-%dT%H:%M:%S", &tm))
 		session_save(cloud, timegm(&tm));
@@ -254,7 +254,8 @@ static int keystone_endpoint(const struct cloud *cloud, const char *type, struct
 	const char *service = type ? type : "compute";
 	const size_t length = strlen(service);
 
-	for (const char *line = cloud->services; line && *line; line += strcspn(line, "\n")) {
+	for (const char *line = cloud->service_catalog; line && *line;
+	     line += strcspn(line, "\n")) {
 		line += *line == '\n';
 		if (strncmp(line, service, length) || line[length] != '=')
 			continue;
@@ -279,7 +280,7 @@ static int keystone_endpoint(const struct cloud *cloud, const char *type, struct
  */
 static int openstack_list_regions(struct cloud *cloud, struct fault *fault, struct buf *names)
 {
-	const int r = api_request(cloud, &cloud->provider->power->check, fault, NULL);
+	const int r = api_request(cloud, &cloud->provider->power->check_login, fault, NULL);
 
 	if (!r && cloud->regions)
 		buf_adds(names, cloud->regions);
@@ -287,7 +288,8 @@ static int openstack_list_regions(struct cloud *cloud, struct fault *fault, stru
 }
 
 static const struct cloud_address_api openstack_address = {
-	.find = {"GET", .service = "network", .path = "/v2.0/floatingips?floating_ip_address={ip}"},
+	.find_id = {"GET", .service = "network",
+		    .path = "/v2.0/floatingips?floating_ip_address={ip}"},
 	.find_id_path = "floatingips[floating_ip_address={ip}].id",
 	.find_required_path = "floatingips",
 	.show = {"GET", .service = "network", .path = "/v2.0/floatingips/{ip_id}"},
@@ -298,84 +300,85 @@ static const struct cloud_address_api openstack_address = {
 				      "\"fixed_ip_address\":\"{private_ip}\"}}"},
 	.unassign = {"PUT", .service = "network", .path = "/v2.0/floatingips/{ip_id}",
 		     .body = "{\"floatingip\":{\"port_id\":null}}",
-		     .header = "If-Match: revision_number={action}"},
-	.detach_id = "floatingip.revision_number",
-	.status = "floatingip.status",
+		     .extra_header = "If-Match: revision_number={action}"},
+	.detach_id_path = "floatingip.revision_number",
+	.status_path = "floatingip.status",
 	.status_pending = "DOWN",
 	.status_failed = "ERROR",
-	.target = "floatingip.fixed_ip_address",
+	.private_ip_path = "floatingip.fixed_ip_address",
 	.address_path = "floatingip.floating_ip_address",
-	.owner = "floatingip.port_id",
+	.owner_path = "floatingip.port_id",
 	.local_owner_value = "{nic}",
-	.release_query = {.path = "/latest/meta-data/public-ipv4", .line = "{ip}"},
+	.release_query = {.path = "/latest/meta-data/public-ipv4", .wanted_line = "{ip}"},
 };
 
 static const struct cloud_power_api openstack_power = {
-	.id = CLOUD_ID_UUID,
-	.find = {"GET", .path = "/servers/detail?name=%5E{name}%24"},
+	.id_format = CLOUD_ID_UUID,
+	.find_by_name = {"GET", .path = "/servers/detail?name=%5E{name}%24"},
 	.list = {"GET", .path = "/servers/detail?limit=500"},
-	.list_next_request = {"GET", .path = "/servers/detail?limit=500&marker={page}"},
+	.next_page_request = {"GET", .path = "/servers/detail?limit=500&marker={page}"},
 	/* Only without filters, limit and marker does Nova list the servers of a down cell. */
-	.list_all = {"GET", .path = "/servers/detail",
-		     .header = "OpenStack-API-Version: compute 2.69"},
-	.list_items = "servers",
-	.list_next_page = "servers_links[rel=next].href",
-	.list_id = "id",
-	.list_name = "name",
-	.check = {"GET", .path = "/servers?limit=1"},
+	.list_with_unreachable = {"GET", .path = "/servers/detail",
+				  .extra_header = "OpenStack-API-Version: compute 2.69"},
+	.list_items_path = "servers",
+	.next_page_path = "servers_links[rel=next].href",
+	.id_path = "id",
+	.name_path = "name",
+	.check_login = {"GET", .path = "/servers?limit=1"},
 	.status = {"GET", .path = "/servers/{server}"},
 	.on = {"POST", .path = "/servers/{server}/action", .body = "{\"os-start\":null}",
-	       .ok = {202}},
+	       .ok_statuses = {202}},
 	.off = {"POST", .path = "/servers/{server}/action", .body = "{\"os-stop\":null}",
-		.ok = {202}},
+		.ok_statuses = {202}},
 	/* Nova refuses to stop a paused server. Unlike unpause, this discards its memory. */
 	.unpause = {"POST", .path = "/servers/{server}/action",
-		    .body = "{\"reboot\":{\"type\":\"HARD\"}}", .ok = {202}},
+		    .body = "{\"reboot\":{\"type\":\"HARD\"}}", .ok_statuses = {202}},
 	.server_path = "server",
-	.state = "status",
-	.on_values = CLOUD_STRING_LIST("ACTIVE"),
-	.off_values = CLOUD_STRING_LIST("SHUTOFF", "SHELVED", "SHELVED_OFFLOADED"),
-	.paused_values = CLOUD_STRING_LIST("PAUSED", "SUSPENDED"),
-	.stopping_values = CLOUD_STRING_LIST("powering-off", "deleting", "shelving", "suspending",
+	.state_path = "status",
+	.on_states = CLOUD_STRING_LIST("ACTIVE"),
+	.off_states = CLOUD_STRING_LIST("SHUTOFF", "SHELVED", "SHELVED_OFFLOADED"),
+	.paused_states = CLOUD_STRING_LIST("PAUSED", "SUSPENDED"),
+	.stopping_states = CLOUD_STRING_LIST("powering-off", "deleting", "shelving", "suspending",
 					     "pausing", "rebooting_hard", "reboot_started_hard"),
-	.busy = "OS-EXT-STS:task_state",
-	.scope = CLOUD_SCOPE_REGION,
-	.locations = openstack_list_regions,
+	.busy_path = "OS-EXT-STS:task_state",
+	.list_scope = CLOUD_SCOPE_REGION,
+	.list_locations = openstack_list_regions,
 };
 
 const struct cloud_provider cloud_openstack = {
 	.name = "openstack",
-	.title = "OpenStack",
-	.auth = CLOUD_KEYSTONE,
+	.display_name = "OpenStack",
+	.auth_method = CLOUD_KEYSTONE,
 	.login = keystone_login,
-	.endpoint = keystone_endpoint,
+	.append_endpoint = keystone_endpoint,
 	.auth_header = "X-Auth-Token",
 	.metadata =
 		{
-			.server = {.path = "/openstack/latest/meta_data.json", .json_path = "uuid"},
+			.server_id = {.path = "/openstack/latest/meta_data.json",
+				      .json_path = "uuid"},
 			.nic = {.path = "/openstack/latest/network_data.json",
 				.json_path = "links[0].vif_id"},
 			.nic_by_mac = {.path = "/openstack/latest/network_data.json",
 				       .json_path = "links[ethernet_mac_address={mac}].vif_id"},
 		},
-	.address = &openstack_address,
+	.floating_api = &openstack_address,
 	.power = &openstack_power,
-	.fence =
+	.fence_agent =
 		{
 			.name = "fence_quorate_openstack",
-			.url = "https://www.openstack.org",
+			.vendor_url = "https://www.openstack.org",
 			.example = "token_file=/etc/quorate/openrc",
-			.text = "Nova may give a guest a minute to shut down, so set pcmk_off_timeout and "
+			.help = "Nova may give a guest a minute to shut down, so set pcmk_off_timeout and "
 				"pcmk_reboot_timeout to at least 120 s. api_url is the URL of the identity "
 				"service and overrides OS_AUTH_URL.",
-			.credentials =
+			.token_file_help =
 				"A regular file owned by root, mode 0600, in openrc or clouds.yaml format: "
 				"OS_AUTH_URL, and either OS_APPLICATION_CREDENTIAL_ID with "
 				"OS_APPLICATION_CREDENTIAL_SECRET, or a user, password and project.",
 			.optional_params = "region profile",
 		},
-	.poll_ms = 1000,
-	.error_code = "NeutronError.type",
-	.error_text = "NeutronError.message",
-	.errors = errors,
+	.poll_interval_ms = 1000,
+	.error_code_path = "NeutronError.type",
+	.error_text_path = "NeutronError.message",
+	.error_classes = errors,
 };

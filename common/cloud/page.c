@@ -58,20 +58,20 @@ int page_advance(struct cloud *cloud, const json_t *response, const char *path, 
 	if (json_at(response, path) && !json_text_at(response, path, next, sizeof(next)))
 		return fault_set(fault, FAULT_GENERIC, -EMSGSIZE,
 				 "%s: the list's pagination token is too long",
-				 cloud->provider->title);
+				 cloud->provider->display_name);
 	token = page_extract_token(next);
 	if (!token)
 		return fault_set(
 			fault, FAULT_GENERIC, -EBADMSG,
 			"%s: the link to the list's next page contains no pagination token",
-			cloud->provider->title);
+			cloud->provider->display_name);
 	if (!*token)
 		return 0;
 	if (!strcmp(token, cloud->variables.page))
 		return fault_set(
 			fault, FAULT_GENERIC, -ELOOP,
 			"%s: cannot read the whole list: the API's link to the next page points to the current page",
-			cloud->provider->title);
+			cloud->provider->display_name);
 	return variables_set_page(&cloud->variables, token) ? -EMSGSIZE : 1;
 }
 
@@ -89,7 +89,8 @@ int page_read_valid(struct cloud *cloud, const struct cloud_request *request,
 			*ret_json = TAKE(response);
 			return 0;
 		}
-		(void)fault_set(fault, FAULT_GENERIC, 0, "%s: %s", cloud->provider->title, error);
-	} while (!cloud_sleep(cloud, cloud->provider->poll_ms, fault));
+		(void)fault_set(fault, FAULT_GENERIC, 0, "%s: %s", cloud->provider->display_name,
+				error);
+	} while (!cloud_sleep(cloud, cloud->provider->poll_interval_ms, fault));
 	return -ETIMEDOUT;
 }

@@ -22,11 +22,12 @@
 struct server_scan {
 	const struct cloud_request *request;
 	power_list_fn callback;
-	void *data;
-	const char *missing;	  /* the plug whose absence the list must prove, or NULL */
-	char first[VARIABLE_MAX]; /* ID of the page's first server */
-	long long seen, total;	  /* servers so far, and on all pages according to the API */
-	bool unidentified;	  /* an item could be the missing server */
+	void *callback_data;
+	const char *missing_plug; /* the plug whose absence the list must prove, or NULL */
+	char first_id_on_page[VARIABLE_MAX]; /* ID of the page's first server */
+	long long listed_count,
+		reported_total; /* servers so far, and on all pages according to the API */
+	bool has_unidentified;	/* an item could be the missing server */
 };
 
 static bool state_is_one_of(const char *const *values, const char *status)
@@ -41,21 +42,21 @@ static enum power_state power_parse_state(const struct cloud *cloud, const json_
 {
 	const struct cloud_power_api *api = cloud->provider->power;
 	char texts[3][VARIABLE_MAX];
-	const char *status = cloud_json_text(cloud, server, api->state, texts[0]);
-	const char *task = cloud_json_text(cloud, server, api->busy, texts[1]);
-	const char *stop_reason = cloud_json_text(cloud, server, api->stop_reason, texts[2]);
+	const char *status = cloud_json_text(cloud, server, api->state_path, texts[0]);
+	const char *task = cloud_json_text(cloud, server, api->busy_path, texts[1]);
+	const char *stop_reason = cloud_json_text(cloud, server, api->stop_reason_path, texts[2]);
 	const bool busy = task && *task && strcmp(task, "false") != 0;
 
-	if (state_is_one_of(api->paused_values, status) ||
-	    (state_is_one_of(api->off_values, status) &&
-	     state_is_one_of(api->paused_values, stop_reason)))
+	if (state_is_one_of(api->paused_states, status) ||
+	    (state_is_one_of(api->off_states, status) &&
+	     state_is_one_of(api->paused_states, stop_reason)))
 		return busy ? POWER_IN_TRANSITION : POWER_PAUSED;
-	if (state_is_one_of(api->off_values, status))
+	if (state_is_one_of(api->off_states, status))
 		return busy ? POWER_OFF_BUSY : POWER_OFF;
-	if (state_is_one_of(api->stopping_values, status) ||
-	    state_is_one_of(api->stopping_values, task))
+	if (state_is_one_of(api->stopping_states, status) ||
+	    state_is_one_of(api->stopping_states, task))
 		return POWER_STOPPING;
-	if (state_is_one_of(api->on_values, status))
+	if (state_is_one_of(api->on_states, status))
 		return busy ? POWER_ON_BUSY : POWER_ON;
 	return POWER_IN_TRANSITION;
 }
@@ -64,7 +65,7 @@ bool plug_is_server_id(const struct cloud *cloud, const char *plug)
 {
 	const size_t length = strlen(plug);
 
-	switch (cloud->provider->power->id) {
+	switch (cloud->provider->power->id_format) {
 	case CLOUD_ID_NUMBER:
 		return length && strspn(plug, "0123456789") == length;
 	case CLOUD_ID_UUID:
@@ -82,8 +83,9 @@ bool plug_is_server_id(const struct cloud *cloud, const char *plug)
 /* Returns whether the missing server could be among those that `list_all` shows without a name. */
 static bool scan_needs_server_names(const struct cloud *cloud, const struct server_scan *walk)
 {
-	return walk->missing && walk->request == &cloud->provider->power->list_all &&
-	       !plug_is_server_id(cloud, walk->missing);
+	return walk->missing_plug &&
+	       walk->request == &cloud->provider->power->list_with_unreachable &&
+	       !plug_is_server_id(cloud, walk->missing_plug);
 }
 
 /*
@@ -94,31 +96,31 @@ static size_t power_visit_servers(struct cloud *cloud, const json_t *response,
 				  struct server_scan *walk)
 {
 	const struct cloud_power_api *api = cloud->provider->power;
-	const char *star = strstr(api->list_items, "[*]");
+	const char *star = strstr(api->list_items_path, "[*]");
 	char id[VARIABLE_MAX], name[VARIABLE_MAX], path[VARIABLE_MAX];
 	size_t count = 0;
 	const json_t *outer;
 
-	(void)snprintf(path, sizeof(path), "%.*s", (int)strcspn(api->list_items, "["),
-		       api->list_items);
+	(void)snprintf(path, sizeof(path), "%.*s", (int)strcspn(api->list_items_path, "["),
+		       api->list_items_path);
 	outer = json_at(response, path);
 	for (size_t g = 0; g < (star ? json_array_size(outer) : 1); g++) {
 		const json_t *items = star ? json_at(json_array_get(outer, g), star + 4) : outer;
 
 		for (size_t i = 0; i < json_array_size(items); i++, count++) {
 			const json_t *item = json_array_get(items, i);
-			const char *item_name = cloud_json_text(cloud, item, api->list_name, name);
+			const char *item_name = cloud_json_text(cloud, item, api->name_path, name);
 
-			if (!cloud_json_text(cloud, item, api->list_id, id) || !*id) {
-				walk->unidentified = true;
+			if (!cloud_json_text(cloud, item, api->id_path, id) || !*id) {
+				walk->has_unidentified = true;
 				continue;
 			}
 			if (!item_name && scan_needs_server_names(cloud, walk))
-				walk->unidentified = true;
+				walk->has_unidentified = true;
 			if (!count)
-				(void)snprintf(walk->first, VARIABLE_MAX, "%s", id);
+				(void)snprintf(walk->first_id_on_page, VARIABLE_MAX, "%s", id);
 			walk->callback(id, item_name && *item_name ? item_name : id,
-				       power_parse_state(cloud, item), walk->data);
+				       power_parse_state(cloud, item), walk->callback_data);
 		}
 	}
 	return count;
@@ -131,13 +133,13 @@ static int power_next_page(struct cloud *cloud, struct server_scan *walk, const 
 	const struct cloud_power_api *api = cloud->provider->power;
 	char next[24];
 
-	if (walk->request != &api->find && api->list_next_request.method)
-		walk->request = &api->list_next_request;
+	if (walk->request != &api->find_by_name && api->next_page_request.method)
+		walk->request = &api->next_page_request;
 	if (!strstr(walk->request->path, "{page}") &&
 	    !(walk->request->body && strstr(walk->request->body, "{page}")))
 		return 0;
-	if (api->list_next_page)
-		return page_advance(cloud, response, api->list_next_page, fault);
+	if (api->next_page_path)
+		return page_advance(cloud, response, api->next_page_path, fault);
 	if (!items)
 		return 0;
 	(void)snprintf(next, sizeof(next), "%ld", strtol(cloud->variables.page, NULL, 10) + 1);
@@ -153,40 +155,41 @@ static int power_read_page(struct cloud *cloud, struct server_scan *walk, int pa
 	const bool needs_names = scan_needs_server_names(cloud, walk);
 	size_t items;
 	int r = page_read_valid(cloud, walk->request,
-				api->list_required_path ? api->list_required_path : api->list_items,
+				api->list_required_path ? api->list_required_path :
+							  api->list_items_path,
 				"the response is not a list of servers", fault, &response);
 
 	/* Past the last page. A proof accepts that only if the total shows that no page is missing. */
-	if (r == API_NOT_FOUND && page && !api->list_next_page &&
-	    (!walk->missing || api->list_total_path)) {
+	if (r == API_NOT_FOUND && page && !api->next_page_path &&
+	    (!walk->missing_plug || api->list_total_path)) {
 		*fault = FAULT_INIT;
 		return 0;
 	}
 	if (r)
 		return r < 0 ? r : -EIO;
-	(void)snprintf(previous_first, sizeof(previous_first), "%s", walk->first);
+	(void)snprintf(previous_first, sizeof(previous_first), "%s", walk->first_id_on_page);
 	items = power_visit_servers(cloud, response, walk);
-	walk->seen += (long long)items;
+	walk->listed_count += (long long)items;
 	if (!page && cloud_json_text(cloud, response, api->list_total_path, total))
-		(void)num_parse(total, 0, LLONG_MAX, &walk->total);
-	if (items && !strcmp(previous_first, walk->first))
+		(void)num_parse(total, 0, LLONG_MAX, &walk->reported_total);
+	if (items && !strcmp(previous_first, walk->first_id_on_page))
 		return fault_set(
 			fault, FAULT_GENERIC, -ELOOP,
 			"%s: cannot list all servers: the API returned the same page twice",
-			cloud->provider->title);
+			cloud->provider->display_name);
 	r = power_next_page(cloud, walk, response, items, fault);
 	if (r > 0 && needs_names)
 		return fault_set(
 			fault, FAULT_GENERIC, -E2BIG,
 			"%s lists too many servers to show an unreachable part of the cloud; use the ID as plug",
-			cloud->provider->title);
+			cloud->provider->display_name);
 	return r;
 }
 
 /* Reads all pages for one {kind}. Fails if a list that must prove a server's absence is incomplete. */
 static int scan_servers_of_kind(struct cloud *cloud, struct server_scan walk, struct fault *fault)
 {
-	const char *title = cloud->provider->title;
+	const char *title = cloud->provider->display_name;
 	int r = 1;
 
 	(void)variables_set_page(&cloud->variables, cloud->provider->power->list_first_page);
@@ -197,21 +200,21 @@ static int scan_servers_of_kind(struct cloud *cloud, struct server_scan walk, st
 				 "%s: the list of servers has too many pages", title);
 	if (r)
 		return r;
-	if (walk.missing && walk.unidentified)
+	if (walk.missing_plug && walk.has_unidentified)
 		return fault_set(
 			fault, FAULT_GENERIC, -EIO,
 			"%s lists a server without identifying it; a part of the cloud may be unreachable",
 			title);
-	if (walk.missing && walk.seen < walk.total)
+	if (walk.missing_plug && walk.listed_count < walk.reported_total)
 		return fault_set(fault, FAULT_GENERIC, -EIO, "%s lists only %lld of %lld servers",
-				 title, walk.seen, walk.total);
+				 title, walk.listed_count, walk.reported_total);
 	return 0;
 }
 
 /* Calls `callback` for each server that the request lists, across all server kinds and pages. */
 static int server_scan(struct cloud *cloud, const struct server_scan *walk, struct fault *fault)
 {
-	const char *const *kind = cloud->provider->power->kinds;
+	const char *const *kind = cloud->provider->power->server_kinds;
 	int r;
 
 	do {
@@ -225,9 +228,11 @@ int power_list_servers(struct cloud *cloud, const char *missing, struct fault *f
 		       power_list_fn callback, void *data)
 {
 	const struct cloud_power_api *api = cloud->provider->power;
-	const struct server_scan walk = {missing && api->list_all.method ? &api->list_all :
-									   &api->list,
-					 .callback = callback, .data = data, .missing = missing};
+	const struct server_scan walk = {missing && api->list_with_unreachable.method ?
+						 &api->list_with_unreachable :
+						 &api->list,
+					 .callback = callback, .callback_data = data,
+					 .missing_plug = missing};
 
 	return server_scan(cloud, &walk, fault);
 }
@@ -249,42 +254,43 @@ int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state 
 			*ret_state = POWER_NOT_FOUND;
 			return 0;
 		}
-		if (cloud_json_text(cloud, server, api->state, text) && *text) {
+		if (cloud_json_text(cloud, server, api->state_path, text) && *text) {
 			*ret_state = power_parse_state(cloud, server);
 			/* Google Cloud also accepts an instance's number, but identifies it by name. */
-			if (api->id == CLOUD_ID_NAME &&
-			    cloud_json_text(cloud, server, api->list_id, text))
+			if (api->id_format == CLOUD_ID_NAME &&
+			    cloud_json_text(cloud, server, api->id_path, text))
 				return variables_set(cloud->variables.server, text);
 			return 0;
 		}
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s: the response contains no power state",
-				cloud->provider->title);
-	} while (!cloud_sleep(cloud, cloud->provider->poll_ms, fault));
+				cloud->provider->display_name);
+	} while (!cloud_sleep(cloud, cloud->provider->poll_interval_ms, fault));
 	return -ETIMEDOUT;
 }
 
 struct server_match {
-	const char *name;
+	const char *wanted_name;
 	char id[VARIABLE_MAX];
 	enum power_state state;
-	bool by_id;	  /* the name may also be an ID */
+	bool may_be_id;	  /* the name may also be an ID */
 	bool ignore_case; /* ignore case, unless another server matches exactly */
-	bool found, duplicate, exact;
+	bool found, is_ambiguous, is_exact;
 };
 
 static void match_listed_server(const char *id, const char *name, enum power_state state,
 				void *data)
 {
 	struct server_match *match = data;
-	const bool exact = !strcmp(name, match->name) ||
-			   (match->by_id && !strcasecmp(id, match->name));
+	const bool exact = !strcmp(name, match->wanted_name) ||
+			   (match->may_be_id && !strcasecmp(id, match->wanted_name));
 
-	if (!exact && (match->exact || !match->ignore_case || strcasecmp(name, match->name)))
+	if (!exact &&
+	    (match->is_exact || !match->ignore_case || strcasecmp(name, match->wanted_name)))
 		return;
-	if (exact && !match->exact)
-		match->found = match->duplicate = false;
-	match->exact = exact;
-	match->duplicate = match->duplicate || (match->found && strcmp(id, match->id));
+	if (exact && !match->is_exact)
+		match->found = match->is_ambiguous = false;
+	match->is_exact = exact;
+	match->is_ambiguous = match->is_ambiguous || (match->found && strcmp(id, match->id));
 	match->found = true;
 	match->state = state;
 	(void)snprintf(match->id, sizeof(match->id), "%s", id);
@@ -298,18 +304,19 @@ static int power_find_server(struct cloud *cloud, bool by_id, struct fault *faul
 			     enum power_state *ret_state)
 {
 	const struct cloud_power_api *api = cloud->provider->power;
-	struct server_match match = {
-		.name = cloud->variables.name, .by_id = by_id, .ignore_case = api->ignore_case};
-	const struct server_scan walk = {by_id ? &api->list : &api->find,
-					 .callback = match_listed_server, .data = &match};
+	struct server_match match = {.wanted_name = cloud->variables.name,
+				     .may_be_id = by_id,
+				     .ignore_case = api->ignore_case};
+	const struct server_scan walk = {by_id ? &api->list : &api->find_by_name,
+					 .callback = match_listed_server, .callback_data = &match};
 	int r = server_scan(cloud, &walk, fault);
 
 	if (r)
 		return r;
-	if (match.duplicate)
+	if (match.is_ambiguous)
 		return fault_set(fault, FAULT_ARGS, -EEXIST,
 				 "%s: several servers are named '%.60s'; use the ID as plug",
-				 cloud->provider->title, match.name);
+				 cloud->provider->display_name, match.wanted_name);
 	*ret_state = match.found ? match.state : POWER_NOT_FOUND;
 	if (match.found)
 		(void)variables_set(cloud->variables.server, match.id);
@@ -338,18 +345,18 @@ enum api_progress power_query_progress(struct cloud *cloud, const struct power_a
 {
 	const struct deadline *outer = cloud->deadline;
 	const struct deadline limit =
-		deadline_within(outer, POWER_PROGRESS_TIMEOUT_MS + cloud->latency * 3 / 2);
+		deadline_within(outer, POWER_PROGRESS_TIMEOUT_MS + cloud->latency_ms * 3 / 2);
 	struct variables *v = &cloud->variables;
 	enum api_progress progress = API_UNKNOWN;
 	struct fault ignored = FAULT_INIT;
 	AUTO_JSON json_t *response = NULL;
 
-	if (!action->tracked)
+	if (!action->can_be_polled)
 		return API_UNKNOWN;
 	memcpy(v->action, action->id, sizeof(v->action));
-	memcpy(v->operation, action->operation, sizeof(v->operation));
+	memcpy(v->operation, action->status_url, sizeof(v->operation));
 	cloud->deadline = &limit;
-	if (!api_request(cloud, &cloud->provider->power->poll, &ignored, &response))
+	if (!api_request(cloud, &cloud->provider->power->poll_operation, &ignored, &response))
 		progress = api_progress(cloud, response, fault);
 	cloud->deadline = outer;
 	return progress;
@@ -362,12 +369,13 @@ int power_request_state(struct cloud *cloud, enum power_state wanted,
 	AUTO_JSON json_t *response = NULL;
 	int r = api_request(cloud, wanted == POWER_OFF ? &api->off : &api->on, fault, &response);
 	char text[VARIABLE_MAX];
-	const char *state = cloud_json_text(cloud, response, api->off_state, text);
+	const char *state = cloud_json_text(cloud, response, api->off_response_path, text);
 
-	ret_action->changing = state && !state_is_one_of(api->off_values, state);
-	ret_action->tracked = !r && api->poll.method && api_track_operation(cloud, response);
+	ret_action->server_not_off_yet = state && !state_is_one_of(api->off_states, state);
+	ret_action->can_be_polled = !r && api->poll_operation.method &&
+				    api_track_operation(cloud, response);
 	memcpy(ret_action->id, cloud->variables.action, sizeof(ret_action->id));
-	memcpy(ret_action->operation, cloud->variables.operation, sizeof(ret_action->operation));
+	memcpy(ret_action->status_url, cloud->variables.operation, sizeof(ret_action->status_url));
 	return r == API_NOT_FOUND ? API_UNCONFIRMED : r;
 }
 
@@ -383,7 +391,7 @@ int power_unpause(struct cloud *cloud, struct fault *fault)
 		return r < 0 ? r : API_BUSY;
 	return fault_set(fault, FAULT_GENERIC, API_BUSY,
 			 "%s: the server is paused or hibernated, and must leave that state first",
-			 cloud->provider->title);
+			 cloud->provider->display_name);
 }
 
 int power_cycle(struct cloud *cloud, struct fault *fault)
@@ -392,7 +400,7 @@ int power_cycle(struct cloud *cloud, struct fault *fault)
 	enum power_state state;
 	int r;
 
-	if (!api->reset.method || !api->poll.method)
+	if (!api->reset.method || !api->poll_operation.method)
 		return -ENOTSUP;
 	do {
 		AUTO_JSON json_t *response = NULL;
@@ -405,11 +413,11 @@ int power_cycle(struct cloud *cloud, struct fault *fault)
 			return -ENOTSUP;
 		r = api_request(cloud, &api->reset, fault, &response);
 		if (!r)
-			r = api_await_operation(cloud, &api->poll, response, fault);
+			r = api_await_operation(cloud, &api->poll_operation, response, fault);
 		if (r <= 0)
 			return r;
 		if (r != API_BUSY) /* after a failed or unknown reset, fall back to off and on */
 			return -ENOTSUP;
-	} while (!cloud_sleep(cloud, cloud->provider->poll_ms, fault));
+	} while (!cloud_sleep(cloud, cloud->provider->poll_interval_ms, fault));
 	return -ETIMEDOUT;
 }

@@ -23,9 +23,9 @@ enum power_state {
 
 /* The provider's operation for an accepted request. */
 struct power_action {
-	bool changing; /* the response shows that the server is not off yet */
-	bool tracked;  /* the operation's progress can be polled */
-	char id[VARIABLE_MAX], operation[VARIABLE_URL_MAX];
+	bool server_not_off_yet; /* the response shows that the server is not off yet */
+	bool can_be_polled;	 /* the operation's progress can be polled */
+	char id[VARIABLE_MAX], status_url[VARIABLE_URL_MAX];
 };
 
 /* Returns whether the text has the form of the provider's server IDs. */

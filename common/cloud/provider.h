@@ -27,9 +27,9 @@ struct cloud_request {
 	const char *service; /* service in the catalog ("network"), or NULL for the default */
 	const char *path;
 	const char *body;
-	bool literal_body;  /* send the body without substituting variables */
-	int ok[4];	    /* successful HTTP statuses, ending with 0; default: only 200 */
-	const char *header; /* an extra header, or NULL; variables are JSON-escaped */
+	bool literal_body;	  /* send the body without substituting variables */
+	int ok_statuses[4];	  /* successful HTTP statuses, ending with 0; default: only 200 */
+	const char *extra_header; /* an extra header, or NULL; variables are JSON-escaped */
 };
 
 /* What an error response means for the caller. */
@@ -44,17 +44,17 @@ enum cloud_error_class {
 };
 
 struct cloud_error {
-	int http;	  /* HTTP status; 0 matches any */
+	int http_status;  /* HTTP status; 0 matches any */
 	const char *code; /* error code; "*TEXT": the message contains TEXT; NULL matches any */
 	enum cloud_error_class class;
 };
 
 /* Describes how to read one value from the metadata service. */
 struct metadata_query {
-	const char *path;      /* NULL if the provider does not offer it */
-	const char *json_path; /* JSON path, or NULL: the whole text */
-	const char *after;     /* the value follows this prefix, or NULL */
-	const char *line;      /* selects this line from a multi-line response, or NULL */
+	const char *path;	  /* NULL if the provider does not offer it */
+	const char *json_path;	  /* JSON path, or NULL: the whole text */
+	const char *value_prefix; /* the value follows this prefix, or NULL */
+	const char *wanted_line;  /* selects this line from a multi-line response, or NULL */
 	bool retry_not_found; /* retry a 404, which the service returns while it is being updated */
 };
 
@@ -71,40 +71,43 @@ enum cloud_address_mode {
  */
 struct cloud_precondition {
 	struct cloud_request request; /* reads the value; without this request there is no check */
-	const char *json_path; /* JSON path of the value; if it is absent, the check passes */
-	const char *expected;  /* the value that passes the check */
-	const char *text;      /* the error message; {found} is the value */
+	const char *json_path;	   /* JSON path of the value; if it is absent, the check passes */
+	const char *expected;	   /* the value that passes the check */
+	const char *error_message; /* the error message; {found} is the value */
 	const char *value_if_omitted; /* the value to assume if the response omits it, or NULL */
 	/* JSON path whose absence means that this server has no interface {nic}; or NULL */
 	const char *nic_path;
-	bool always; /* also checked if the address is already assigned here */
+	bool check_if_assigned; /* also checked if the address is already assigned here */
 };
 
 /* How to read the owner of one kind of address, and how to move it. cloud/address.c does both. */
 struct cloud_address_api {
-	struct cloud_request find; /* looks up {ip_id} by {ip}; may be paged */
-	const char *find_id_path;  /* path of the ID in the response: "floating_ips[ip={ip}].id" */
-	const char *find_required_path; /* JSON path that every valid response to `find` contains */
-	const char *find_first_page;	/* initial {page}; NULL means "" */
-	const char *find_next_page;	/* path of the next page's number, cursor or URL, or NULL */
+	struct cloud_request find_id; /* looks up {ip_id} by {ip}; may be paged */
+	const char *find_id_path; /* path of the ID in the response: "floating_ips[ip={ip}].id" */
+	const char
+		*find_required_path; /* JSON path that every valid response to `find_id` contains */
+	const char *first_page;	     /* initial {page}; NULL means "" */
+	const char *next_page_path;  /* path of the next page's number, cursor or URL, or NULL */
 	struct cloud_request
-		find_next_request; /* requests the pages after the first, if `find` cannot */
-	const char *id;		   /* default {ip_id} if there is no `find` request, or NULL */
+		next_page_request; /* requests the pages after the first, if `find_id` cannot */
+	const char *default_id;	   /* default {ip_id} if there is no `find_id` request, or NULL */
 	bool has_route_tables; /* ip_id is a list (of route tables), and each must lead to this server */
 
-	struct cloud_request show, assign, poll;
+	struct cloud_request show, assign, poll_operation;
 	/* Optional. Without it, the address stays assigned until another server takes it. */
 	struct cloud_request unassign;
 	/* optional; replaces assign if {private_ip} is known */
 	struct cloud_request assign_private_ip;
-	struct cloud_request create; /* optional; replaces assign if the route does not exist yet */
+	struct cloud_request
+		create_route; /* optional; replaces assign if the route does not exist yet */
 	struct cloud_precondition precondition;
 
 	/*
 	 * Optional hooks. change() replaces the `assign` and `unassign` requests. check_assign()
 	 * checks preconditions that `precondition` cannot express. find_nic() determines {nic}.
 	 */
-	int (*change)(struct cloud *cloud, bool assign, struct fault *fault, json_t **ret_json);
+	int (*change_assignment)(struct cloud *cloud, bool assign, struct fault *fault,
+				 json_t **ret_json);
 	int (*check_assign)(struct cloud *cloud, struct fault *fault);
 	int (*find_nic)(struct cloud *cloud, struct fault *fault);
 	/*
@@ -113,26 +116,26 @@ struct cloud_address_api {
 	 */
 	int (*find_owner)(struct cloud *cloud, struct fault *fault);
 	/* Optional. Reads the address in place of the `show` request. */
-	int (*fetch)(struct cloud *cloud, struct fault *fault, json_t **ret_json);
+	int (*fetch_address)(struct cloud *cloud, struct fault *fault, json_t **ret_json);
 	/*
 	 * Optional. Applies provider-specific rules to the response to the `show` request. May
 	 * change {owner}, {action} and cloud->traffic.
 	 */
-	int (*read)(struct cloud *cloud, const json_t *response, struct fault *fault);
+	int (*parse_response)(struct cloud *cloud, const json_t *response, struct fault *fault);
 	/*
 	 * Optional. Before a start succeeds, sends another request to check that the assignment has
 	 * taken effect, and updates cloud->traffic.
 	 */
-	int (*verify)(struct cloud *cloud, struct fault *fault);
+	int (*verify_assignment)(struct cloud *cloud, struct fault *fault);
 
-	const char *status;			    /* path of the assignment's state, or NULL */
+	const char *status_path;		    /* path of the assignment's state, or NULL */
 	const char *status_pending, *status_failed; /* states in which traffic does not arrive */
 	/* path of a flag that is set if the provider drops the traffic, or NULL */
-	const char *blocked;
+	const char *blocked_flag_path;
 	/* JSON path of the private address that the floating IP is translated to, or NULL */
-	const char *target;
+	const char *private_ip_path;
 	/* JSON path of the value to store in the variable {detail}, or NULL */
-	const char *detail;
+	const char *detail_path;
 	/* `show` reports a change as soon as it is accepted, even if it fails later */
 	bool reports_unapplied_changes;
 
@@ -148,28 +151,29 @@ struct cloud_address_api {
 	 * moved; or NULL.
 	 */
 	const char *primary_ip_owner_path;
-	const char *owner;	       /* path of the owner; null or "" means unassigned */
+	const char *owner_path;	       /* path of the owner; null or "" means unassigned */
 	const char *local_owner_value; /* the owner if it is this server; NULL: "{server}" */
 	const char *owner_prefix;      /* the owner's name follows this prefix, or NULL */
-	const char *locked;	       /* path of a flag for an operation in progress, or NULL */
+	const char *locked_flag_path;  /* path of a flag for an operation in progress, or NULL */
 	/* JSON path of the ID that the `unassign` request needs as its {action} variable */
-	const char *detach_id;
+	const char *detach_id_path;
 	bool detach_first; /* the `assign` request does not take the address from its owner */
 
 	/* metadata query for this server's {network}, if requests need it */
-	struct metadata_query network;
+	struct metadata_query network_query;
 	/* metadata query for whether this server has the address; its path may use variables */
 	struct metadata_query assignment_query;
 	/* expected result of `assignment_query` ("{ip}"); NULL accepts any value */
 	const char *assigned_value;
-	struct metadata_query active; /* optional second metadata query, which must return "true" */
+	struct metadata_query
+		is_active_query; /* optional second metadata query, which must return "true" */
 	/*
 	 * Replaces `assignment_query` if the metadata service lists only some addresses. It is used only to see
 	 * an address disappear during a release.
 	 */
 	struct metadata_query release_query;
-	const char *interface;	     /* default host interface for the address, or NULL */
-	const char *required_params; /* required parameters, such as "zone region", or NULL */
+	const char *default_interface; /* default host interface for the address, or NULL */
+	const char *required_params;   /* required parameters, such as "zone region", or NULL */
 };
 
 enum cloud_auth {
@@ -180,20 +184,21 @@ enum cloud_auth {
 };
 
 struct cloud_metadata {
-	const char *host;	/* NULL: 169.254.169.254 */
-	const char *header;	/* sent with every query, or NULL */
-	const char *token_path; /* PUT for a session token first (IMDSv2), or NULL */
+	const char *host;	     /* NULL: 169.254.169.254 */
+	const char *required_header; /* sent with every query, or NULL */
+	const char *token_path;	     /* PUT for a session token first (IMDSv2), or NULL */
 	const char *token_header, *token_ttl_header;
-	struct metadata_query server; /* this server's ID */
-	struct metadata_query mac;    /* {mac}, which paths below may need */
-	struct metadata_query nic;    /* this server's port, interface or MAC address */
+	struct metadata_query server_id; /* this server's ID */
+	struct metadata_query mac;	 /* {mac}, which paths below may need */
+	struct metadata_query nic;	 /* this server's port, interface or MAC address */
 	/* `nic`, for the interface whose MAC address is known */
 	struct metadata_query nic_by_mac;
 	struct metadata_query private_ip; /* addresses of {nic}; the first line is used */
 	struct metadata_query zone, region, project;
-	struct metadata_query identity; /* for CLOUD_INSTANCE_IDENTITY: JSON with an access_token */
+	struct metadata_query
+		access_token; /* for CLOUD_INSTANCE_IDENTITY: JSON with an access_token */
 	/* derives further variables; or NULL */
-	int (*derive)(struct cloud *cloud, struct fault *fault);
+	int (*derive_variables)(struct cloud *cloud, struct fault *fault);
 };
 
 #define LOGIN_NOT_NEEDED 1
@@ -215,23 +220,23 @@ enum cloud_list_scope {
 };
 
 struct cloud_power_api {
-	enum cloud_id_format id;
-	struct cloud_request find; /* lists at least the servers named {name} */
-	struct cloud_request list; /* one page of the account's servers */
+	enum cloud_id_format id_format;
+	struct cloud_request find_by_name; /* lists at least the servers named {name} */
+	struct cloud_request list;	   /* one page of the account's servers */
 	struct cloud_request
-		list_next_request; /* requests the pages after the first, if `list` cannot */
-	/* server kinds; `find` and `list` are sent once for each {kind}; or NULL */
-	const char *const *kinds;
-	bool ignore_case; /* the `find` request ignores case in names */
+		next_page_request; /* requests the pages after the first, if `list` cannot */
+	/* server kinds; `find_by_name` and `list` are sent once for each {kind}; or NULL */
+	const char *const *server_kinds;
+	bool ignore_case; /* the `find_by_name` request ignores case in names */
 	/* JSON paths of the array of servers, and of the ID and name within each server */
-	const char *list_items, *list_id, *list_name;
+	const char *list_items_path, *id_path, *name_path;
 	const char *list_required_path; /* path that every valid list contains; NULL: list_items */
 	const char *list_first_page;	/* initial {page}; NULL means "" */
 	/* path of the next page's number, cursor or URL; NULL: pages are counted */
-	const char *list_next_page;
-	struct cloud_request check; /* a cheap request that verifies the credentials */
-	struct cloud_request status, on, off, poll;
-	struct cloud_request reset; /* needs `poll`, which alone can verify it */
+	const char *next_page_path;
+	struct cloud_request check_login; /* a cheap request that verifies the credentials */
+	struct cloud_request status, on, off, poll_operation;
+	struct cloud_request reset; /* needs `poll_operation`, which alone can verify it */
 	bool never_repeat_on; /* a repeated "on" would restart a booting server, so it is sent once */
 	/*
 	 * power-off is accepted even for a server that is off, so "busy" means a pending operation
@@ -239,20 +244,20 @@ struct cloud_power_api {
 	bool off_is_idempotent;
 	const char *
 		server_path; /* of the server in the response to `status`; NULL: the whole response */
-	const char *state;   /* path of the state within a server, there and in a list */
+	const char *state_path; /* path of the state within a server, there and in a list */
 	/* path of the state in the response to the `off` request, or NULL */
-	const char *off_state;
-	const char *const *on_values, *const *off_values; /* any other state counts as changing */
-	/* values at the `state` or `busy` path that indicate a power-off in progress, or NULL */
-	const char *const *stopping_values;
+	const char *off_response_path;
+	const char *const *on_states, *const *off_states; /* any other state counts as changing */
+	/* values at the `state_path` or `busy_path` path that indicate a power-off in progress, or NULL */
+	const char *const *stopping_states;
 	/* path within a server of a flag or state that indicates an operation in progress, or NULL */
-	const char *busy;
+	const char *busy_path;
 	/*
 	 * States in which the server does not run, but keeps its memory. They are compared with the
-	 * state and, for a server that is off, with the reason at `stop_reason`. May be NULL.
+	 * state and, for a server that is off, with the reason at `stop_reason_path`. May be NULL.
 	 */
-	const char *const *paused_values;
-	const char *stop_reason;
+	const char *const *paused_states;
+	const char *stop_reason_path;
 	/* takes a paused server to a state in which `off` works; not needed if it works anyway */
 	struct cloud_request unpause;
 	/*
@@ -261,22 +266,22 @@ struct cloud_power_api {
 	int read_interval_ms, change_interval_ms;
 
 	/* For searching other locations in fence_cloud. Not needed if the provider's lists are global. */
-	enum cloud_list_scope scope;
-	struct metadata_query own_location; /* this instance's zone, region or group */
-	struct metadata_query own_project;  /* its project, if the IDs are names */
+	enum cloud_list_scope list_scope;
+	struct metadata_query own_location_query; /* this instance's zone, region or group */
+	struct metadata_query own_project_query;  /* its project, if the IDs are names */
 	/* one per line */
-	int (*locations)(struct cloud *cloud, struct fault *fault, struct buf *names);
+	int (*list_locations)(struct cloud *cloud, struct fault *fault, struct buf *names);
 	/* Replaces locations(): sets {found} to the location of the server {name}, if it exists. */
-	int (*search)(struct cloud *cloud, struct fault *fault);
+	int (*search_server)(struct cloud *cloud, struct fault *fault);
 	/* path of the number of servers on all pages of a list, or NULL */
 	const char *list_total_path;
 	/*
 	 * Replaces `list` if that omits the servers that the API cannot reach. This request lists them
 	 * without a name, but only if its first page has room for them.
 	 */
-	struct cloud_request list_all;
+	struct cloud_request list_with_unreachable;
 	/* Returns 0 unless the credentials are known to see only some of the servers. May be NULL. */
-	int (*check_access)(struct cloud *cloud, struct fault *fault);
+	int (*check_sees_all)(struct cloud *cloud, struct fault *fault);
 	const char *required_params; /* required parameters, such as "project zone", or NULL */
 };
 
@@ -284,43 +289,46 @@ struct cloud_power_api {
 struct cloud_fence_agent {
 	/* "fence_hetzner"; "fence_quorate_aws" because fence_aws exists upstream */
 	const char *name;
-	const char *url;	     /* the provider's web site */
+	const char *vendor_url;	     /* the provider's web site */
 	const char *example;	     /* example parameters */
-	const char *text;	     /* description: required permissions and special behaviour */
-	const char *credentials;     /* description of token_file; NULL: an API token */
+	const char *help;	     /* description: required permissions and special behaviour */
+	const char *token_file_help; /* description of token_file; NULL: an API token */
 	const char *optional_params; /* optional parameters, or NULL */
 };
 
 struct cloud_provider {
-	const char *name;  /* "digitalocean" */
-	const char *title; /* "DigitalOcean" */
-	const char *base;  /* may contain {region}; NULL: taken from a parameter */
-	const char *(*domain)(const char *region); /* returns {domain} for base; or NULL */
-	enum cloud_auth auth;
+	const char *name;	  /* "digitalocean" */
+	const char *display_name; /* "DigitalOcean" */
+	const char *base_url;	  /* may contain {region}; NULL: taken from a parameter */
+	const char *(*domain_of_region)(
+		const char *region); /* returns {domain} for base; or NULL */
+	enum cloud_auth auth_method;
 	const char *auth_header; /* carries the token; NULL: "Authorization: Bearer" */
 	bool form_bodies;	 /* request bodies are URL-encoded forms instead of JSON */
 	/* Logs in. Returns 0, LOGIN_NOT_NEEDED if the credentials already are a token, or -errno. */
 	int (*login)(struct cloud *cloud, struct fault *fault);
-	/* Appends the URL of a service from the login's catalog. Replaces `base`; may be NULL. */
-	int (*endpoint)(const struct cloud *cloud, const char *service, struct fault *fault,
-			struct buf *url);
+	/* Appends the URL of a service from the login's catalog. Replaces `base_url`; may be NULL. */
+	int (*append_endpoint)(const struct cloud *cloud, const char *service, struct fault *fault,
+			       struct buf *url);
 	struct cloud_metadata metadata;
-	const struct cloud_address_api *address, *private_address,
-		*route; /* by enum cloud_address_mode; or NULL */
+	const struct cloud_address_api *floating_api, *private_api,
+		*route_api; /* by enum cloud_address_mode; or NULL */
 	const struct cloud_power_api *power;
-	struct cloud_fence_agent fence;
-	const char *action_id, *action_state, *action_error; /* paths in the response to a change */
-	const char *action_zone; /* path of the URL of an action's zone, or NULL */
+	struct cloud_fence_agent fence_agent;
+	const char *action_id_path, *action_state_path,
+		*action_error_path;   /* paths in the response to a change */
+	const char *action_zone_path; /* path of the URL of an action's zone, or NULL */
 	/* response header with the URL of an operation's status; used instead of action_id */
 	const char *operation_header;
 	/* States of an operation. With any other state its outcome is unknown. */
-	const char *const *action_running, *const *action_done, *const *action_failed;
-	int poll_ms;
-	const char *error_code, *error_text; /* paths in an error's body */
+	const char *const *running_states, *const *done_states, *const *failed_states;
+	int poll_interval_ms;
+	const char *error_code_path, *error_text_path; /* paths in an error's body */
 	/* They override api_default_errors in cloud/api.c. The last row is {0, NULL, CLOUD_TRANSIENT}. */
-	const struct cloud_error *errors;
-	const char *rate_reset_header;	      /* header with the rate limit's reset time, or NULL */
-	const struct cloud_address_api *ipv6; /* replaces `address` for IPv6; NULL: unsupported */
+	const struct cloud_error *error_classes;
+	const char *rate_reset_header; /* header with the rate limit's reset time, or NULL */
+	const struct cloud_address_api
+		*ipv6_api; /* replaces `floating_api` for IPv6; NULL: unsupported */
 	bool ipv6_needs_id; /* an IPv6 address belongs to a network that can be found only by its ID */
 };
 

@@ -18,14 +18,14 @@ static void attribute_on_updater_exit(int status, bool timed_out, void *data)
 {
 	struct attribute *attribute = data;
 
-	attribute->child = NULL;
+	attribute->updater = NULL;
 	if (timed_out || status) {
 		retry_later(&attribute->retry);
 		return;
 	}
 	retry_reset(&attribute->retry);
-	attribute->known = true;
-	memcpy(attribute->sent, attribute->sending, sizeof(attribute->sent));
+	attribute->sent_is_current = true;
+	memcpy(attribute->sent_value, attribute->pending_value, sizeof(attribute->sent_value));
 	attribute_update(attribute);
 }
 
@@ -39,20 +39,20 @@ static void attribute_update(void *data)
 	struct attribute *attribute = data;
 	const char *argv[NODE_ATTRIBUTE_ARGV_SIZE];
 	const struct child_options options = {
-		.argv = argv, .milliseconds = ATTRIBUTE_TIMEOUT_MS, .ops = &ops, .data = attribute};
+		.argv = argv, .timeout_ms = ATTRIBUTE_TIMEOUT_MS, .ops = &ops, .data = attribute};
 	pid_t attrd_pid;
 
-	if (attribute->child || attribute->retry.timer.set)
+	if (attribute->updater || attribute->retry.timer.set)
 		return;
 	attrd_pid = node_attribute_attrd_pid();
-	if (attribute->known && attrd_pid == attribute->attrd_pid &&
-	    !strcmp(attribute->sent, attribute->wanted))
+	if (attribute->sent_is_current && attrd_pid == attribute->attrd_pid &&
+	    !strcmp(attribute->sent_value, attribute->wanted_value))
 		return;
-	attribute->known = false; /* an update that fails may still take effect */
+	attribute->sent_is_current = false; /* an update that fails may still take effect */
 	attribute->attrd_pid = attrd_pid;
-	memcpy(attribute->sending, attribute->wanted, sizeof(attribute->sending));
-	node_attribute_command(attribute->name, attribute->sending, argv);
-	if (child_start(attribute->loop, &options, &attribute->child, NULL))
+	memcpy(attribute->pending_value, attribute->wanted_value, sizeof(attribute->pending_value));
+	node_attribute_command(attribute->name, attribute->pending_value, argv);
+	if (child_start(attribute->loop, &options, &attribute->updater, NULL))
 		retry_later(&attribute->retry);
 }
 
@@ -66,18 +66,19 @@ void attribute_init(struct attribute *attribute, struct loop *loop, const char *
 
 void attribute_set(struct attribute *attribute, const char *value)
 {
-	(void)snprintf(attribute->wanted, sizeof(attribute->wanted), "%s", value ? value : "");
+	(void)snprintf(attribute->wanted_value, sizeof(attribute->wanted_value), "%s",
+		       value ? value : "");
 	attribute_update(attribute);
 }
 
 void attribute_resend(struct attribute *attribute)
 {
-	attribute->known = false;
+	attribute->sent_is_current = false;
 	attribute_update(attribute);
 }
 
 void attribute_release(struct attribute *attribute)
 {
-	child_kill(&attribute->child);
+	child_kill(&attribute->updater);
 	loop_timer_clear(&attribute->retry.timer);
 }

@@ -25,10 +25,11 @@ struct child;
 struct attribute {
 	struct loop *loop;
 	char name[ATTRIBUTE_NAME_MAX];
-	char wanted[ATTRIBUTE_VALUE_MAX], sent[ATTRIBUTE_VALUE_MAX], sending[ATTRIBUTE_VALUE_MAX];
-	bool known;	 /* Pacemaker is known to hold the value in `sent` */
-	pid_t attrd_pid; /* the pacemaker-attrd that the last value was sent to */
-	struct child *child;
+	char wanted_value[ATTRIBUTE_VALUE_MAX], sent_value[ATTRIBUTE_VALUE_MAX],
+		pending_value[ATTRIBUTE_VALUE_MAX];
+	bool sent_is_current; /* Pacemaker is known to hold the value in `sent_value` */
+	pid_t attrd_pid;      /* the pacemaker-attrd that the last value was sent to */
+	struct child *updater;
 	struct retry retry;
 };
 

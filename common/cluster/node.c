@@ -47,7 +47,7 @@ static bool node_read(cmap_handle_t cmap, unsigned index, struct node *node)
 	for (unsigned int link = 0; link <= NODE_EXTRA_LINKS; link++) {
 		(void)snprintf(key, sizeof(key), "nodelist.node.%u.ring%u_addr", index, link);
 		node_read_cmap_string(cmap, key,
-				      link ? node->extra_links[link - 1] : node->address);
+				      link ? node->extra_addresses[link - 1] : node->address);
 	}
 	return true;
 }
@@ -67,13 +67,13 @@ static cs_error_t node_list_fill(cmap_handle_t cmap, void *data)
 		if (!node_read(cmap, index, node))
 			continue;
 		if (index == local) {
-			list->local = node->id;
+			list->local_id = node->id;
 			if (!node->name[0])
 				(void)gethostname(node->name, sizeof(node->name) - 1);
 		}
 		list->count++;
 	}
-	return list->local ? CS_OK : CS_ERR_NOT_EXIST;
+	return list->local_id ? CS_OK : CS_ERR_NOT_EXIST;
 }
 
 int node_list_read(struct node_list *list, struct fault *fault)

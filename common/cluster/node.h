@@ -20,13 +20,13 @@ struct node {
 	uint32_t id;	   /* never 0 */
 	char name[256];	   /* "" if not configured; the local node falls back to its host name */
 	char address[256]; /* ring0_addr: an address or a host name */
-	char extra_links[NODE_EXTRA_LINKS][256]; /* ring1_addr to ring7_addr, or "" */
+	char extra_addresses[NODE_EXTRA_LINKS][256]; /* ring1_addr to ring7_addr, or "" */
 };
 
 struct node_list {
 	struct node *nodes; /* owned; in the order of the configuration */
 	size_t count;
-	uint32_t local; /* ID of the local node */
+	uint32_t local_id; /* ID of the local node */
 };
 
 #define NODE_LIST_INIT ((struct node_list){.nodes = NULL})

@@ -26,7 +26,7 @@ static bool corosync_query_start(struct quorum_expiry *expiry, const struct bloc
 
 	if (query)
 		query->expiry = expiry;
-	if (query && !blocking_job_start(expiry->end.loop, ops, query, ret_job, NULL))
+	if (query && !blocking_job_start(expiry->expiry_timer.loop, ops, query, ret_job, NULL))
 		return true;
 	free(query);
 	return false;
@@ -37,17 +37,17 @@ static void check_quorum_expired(void *data)
 	struct quorum_expiry *expiry = data;
 	long long wait;
 
-	if (!expiry->running || expiry->has_expired)
+	if (!expiry->timer_running || expiry->has_expired)
 		return;
 	if (!ring_expired(&expiry->timing, &expiry->unconfirmed, clock_ms(CLOCK_MONOTONIC),
 			  &wait)) {
-		loop_timer_set(&expiry->end, wait);
+		loop_timer_set(&expiry->expiry_timer, wait);
 		return;
 	}
 	expiry->has_expired = true;
-	blocking_job_abandon(&expiry->query);
-	loop_timer_clear(&expiry->query_timer);
-	expiry->expired(expiry->data);
+	blocking_job_abandon(&expiry->ping_job);
+	loop_timer_clear(&expiry->ping_timer);
+	expiry->on_expired(expiry->data);
 }
 
 /* Checking that corosync responds ---------------------------------------------------------- */
@@ -62,14 +62,14 @@ static void on_corosync_ping_done(void *data)
 	AUTO_FREE struct corosync_query *query = data;
 	struct quorum_expiry *expiry = query->expiry;
 
-	expiry->query = NULL;
+	expiry->ping_job = NULL;
 	if (query->answered) {
-		expiry->unconfirmed.stalled |= ring_may_have_changed(
+		expiry->unconfirmed.corosync_stalled |= ring_may_have_changed(
 			&expiry->timing,
 			clock_ms(CLOCK_MONOTONIC) - expiry->unconfirmed.queried_at);
 		expiry->unconfirmed.queried_at = 0;
 	}
-	loop_timer_set(&expiry->query_timer, COROSYNC_PING_INTERVAL_MS);
+	loop_timer_set(&expiry->ping_timer, COROSYNC_PING_INTERVAL_MS);
 	check_quorum_expired(expiry);
 }
 
@@ -81,8 +81,8 @@ static void corosync_ping_start(void *data)
 
 	if (!expiry->unconfirmed.queried_at)
 		expiry->unconfirmed.queried_at = clock_ms(CLOCK_MONOTONIC);
-	if (!corosync_query_start(expiry, &ops, &expiry->query))
-		loop_timer_set(&expiry->query_timer, COROSYNC_PING_INTERVAL_MS);
+	if (!corosync_query_start(expiry, &ops, &expiry->ping_job))
+		loop_timer_set(&expiry->ping_timer, COROSYNC_PING_INTERVAL_MS);
 	check_quorum_expired(expiry);
 }
 
@@ -100,14 +100,14 @@ static void on_timing_refresh_done(void *data)
 	AUTO_FREE struct corosync_query *query = data;
 	struct quorum_expiry *expiry = query->expiry;
 
-	expiry->reading = NULL;
+	expiry->timing_job = NULL;
 	if (!query->answered) {
-		retry_later(&expiry->read);
+		retry_later(&expiry->timing_retry);
 	} else {
 		expiry->timing = query->timing;
-		retry_reset(&expiry->read);
-		loop_timer_set(&expiry->read.timer,
-			       expiry->outdated ? 0 : TIMING_REFRESH_INTERVAL_MS);
+		retry_reset(&expiry->timing_retry);
+		loop_timer_set(&expiry->timing_retry.timer,
+			       expiry->timing_outdated ? 0 : TIMING_REFRESH_INTERVAL_MS);
 	}
 	check_quorum_expired(expiry);
 }
@@ -118,9 +118,9 @@ static void timing_refresh_start(void *data)
 						    free};
 	struct quorum_expiry *expiry = data;
 
-	expiry->outdated = expiry->reading != NULL;
-	if (!expiry->outdated && !corosync_query_start(expiry, &ops, &expiry->reading))
-		retry_later(&expiry->read);
+	expiry->timing_outdated = expiry->timing_job != NULL;
+	if (!expiry->timing_outdated && !corosync_query_start(expiry, &ops, &expiry->timing_job))
+		retry_later(&expiry->timing_retry);
 }
 
 void quorum_expiry_refresh_timing(struct quorum_expiry *expiry)
@@ -132,43 +132,44 @@ void quorum_expiry_refresh_timing(struct quorum_expiry *expiry)
 
 void quorum_expiry_begin(struct quorum_expiry *expiry, long long confirmed_at)
 {
-	if (expiry->running)
+	if (expiry->timer_running)
 		return;
-	expiry->running = true;
+	expiry->timer_running = true;
 	expiry->unconfirmed = (struct unconfirmed_quorum){.confirmed_at = confirmed_at};
 	quorum_expiry_refresh_timing(expiry);
 	/* Defer to the event loop, which first reports whether this process was stalled. */
-	loop_timer_set(&expiry->query_timer, 0);
+	loop_timer_set(&expiry->ping_timer, 0);
 }
 
 void quorum_expiry_end(struct quorum_expiry *expiry)
 {
-	expiry->running = expiry->has_expired = false;
-	blocking_job_abandon(&expiry->query);
-	loop_timer_clear(&expiry->query_timer);
-	loop_timer_clear(&expiry->end);
+	expiry->timer_running = expiry->has_expired = false;
+	blocking_job_abandon(&expiry->ping_job);
+	loop_timer_clear(&expiry->ping_timer);
+	loop_timer_clear(&expiry->expiry_timer);
 }
 
 void quorum_expiry_record_stall(struct quorum_expiry *expiry, long long milliseconds)
 {
-	expiry->unconfirmed.resumed = clock_ms(CLOCK_MONOTONIC);
-	expiry->unconfirmed.stalled |= ring_may_have_changed(&expiry->timing, milliseconds);
+	expiry->unconfirmed.resumed_at = clock_ms(CLOCK_MONOTONIC);
+	expiry->unconfirmed.corosync_stalled |=
+		ring_may_have_changed(&expiry->timing, milliseconds);
 }
 
 void quorum_expiry_init(struct quorum_expiry *expiry, struct loop *loop, void (*expired)(void *),
 			void *data)
 {
 	*expiry = (struct quorum_expiry){
-		.expired = expired, .data = data, .timing = RING_TIMING_UNKNOWN};
-	loop_timer_init(&expiry->end, loop, check_quorum_expired, expiry);
-	loop_timer_init(&expiry->query_timer, loop, corosync_ping_start, expiry);
-	retry_init(&expiry->read, loop, EXPIRY_RETRY_DELAY_MS, EXPIRY_RETRY_DELAY_MAX_MS,
+		.on_expired = expired, .data = data, .timing = RING_TIMING_UNKNOWN};
+	loop_timer_init(&expiry->expiry_timer, loop, check_quorum_expired, expiry);
+	loop_timer_init(&expiry->ping_timer, loop, corosync_ping_start, expiry);
+	retry_init(&expiry->timing_retry, loop, EXPIRY_RETRY_DELAY_MS, EXPIRY_RETRY_DELAY_MAX_MS,
 		   timing_refresh_start, expiry);
 }
 
 void quorum_expiry_release(struct quorum_expiry *expiry)
 {
 	quorum_expiry_end(expiry);
-	blocking_job_abandon(&expiry->reading);
-	loop_timer_clear(&expiry->read.timer);
+	blocking_job_abandon(&expiry->timing_job);
+	loop_timer_clear(&expiry->timing_retry.timer);
 }

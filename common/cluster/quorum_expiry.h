@@ -18,16 +18,16 @@
 struct blocking_job;
 
 struct quorum_expiry {
-	void (*expired)(void *data);
+	void (*on_expired)(void *data);
 	void *data;
 	struct ring_timing timing;
 	struct unconfirmed_quorum unconfirmed;
 	/* running: quorum is unconfirmed. over: the time limit for that has passed. */
-	bool running, has_expired;
-	bool outdated; /* corosync's timeouts must be read again after the read in progress */
-	struct blocking_job *query, *reading;
-	struct loop_timer end, query_timer;
-	struct retry read;
+	bool timer_running, has_expired;
+	bool timing_outdated; /* corosync's timeouts must be read again after the read in progress */
+	struct blocking_job *ping_job, *timing_job;
+	struct loop_timer expiry_timer, ping_timer;
+	struct retry timing_retry;
 };
 
 /* expired() is called from the event loop, at most once per quorum_expiry_begin(). */

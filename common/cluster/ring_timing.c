@@ -9,27 +9,29 @@
 
 bool ring_may_have_changed(const struct ring_timing *timing, long long pause)
 {
-	return pause >= timing->ring / 2;
+	return pause >= timing->formation_ms / 2;
 }
 
 /* Returns how long corosync may take to respond. Long ring timeouts allow a longer wait. */
 static long long corosync_response_timeout(const struct ring_timing *timing)
 {
-	return timing->ring / 4 > COROSYNC_RESPONSE_TIMEOUT_MS ? timing->ring / 4 :
-								 COROSYNC_RESPONSE_TIMEOUT_MS;
+	return timing->formation_ms / 4 > COROSYNC_RESPONSE_TIMEOUT_MS ?
+		       timing->formation_ms / 4 :
+		       COROSYNC_RESPONSE_TIMEOUT_MS;
 }
 
 bool ring_expired(const struct ring_timing *timing, const struct unconfirmed_quorum *unconfirmed,
 		  long long now, long long *ret_wait)
 {
 	const long long due = unconfirmed->queried_at + corosync_response_timeout(timing);
-	const bool stalled = unconfirmed->stalled || (unconfirmed->queried_at && now >= due);
-	long long end = unconfirmed->confirmed_at + timing->ring;
+	const bool stalled = unconfirmed->corosync_stalled ||
+			     (unconfirmed->queried_at && now >= due);
+	long long end = unconfirmed->confirmed_at + timing->formation_ms;
 
 	if (!stalled)
-		end += timing->ring + RING_FORMATION_MARGIN_MS + timing->device;
-	if (unconfirmed->resumed && end < unconfirmed->resumed + RING_STALL_GRACE_MS)
-		end = unconfirmed->resumed + RING_STALL_GRACE_MS;
+		end += timing->formation_ms + RING_FORMATION_MARGIN_MS + timing->qdevice_ms;
+	if (unconfirmed->resumed_at && end < unconfirmed->resumed_at + RING_STALL_GRACE_MS)
+		end = unconfirmed->resumed_at + RING_STALL_GRACE_MS;
 	*ret_wait = 0;
 	if (now >= end)
 		return true;
@@ -56,8 +58,8 @@ static cs_error_t ring_timing_read_cmap(cmap_handle_t cmap, void *data)
 		return error;
 	if (!token || !consensus)
 		return CS_ERR_NOT_EXIST;
-	timing->ring = (long long)token + consensus;
-	timing->device = model && *model ? device : 0;
+	timing->formation_ms = (long long)token + consensus;
+	timing->qdevice_ms = model && *model ? device : 0;
 	return CS_OK;
 }
 

@@ -16,18 +16,18 @@
 #include <stdbool.h>
 
 struct ring_timing {
-	long long ring;	  /* ms to form a ring after losing a node: token + consensus */
-	long long device; /* ms that a quorum device may take to vote; 0 without one */
+	long long formation_ms; /* ms to form a ring after losing a node: token + consensus */
+	long long qdevice_ms;	/* ms that a quorum device may take to vote; 0 without one */
 };
 
-#define RING_TIMING_UNKNOWN ((struct ring_timing){.ring = 10000})
+#define RING_TIMING_UNKNOWN ((struct ring_timing){.formation_ms = 10000})
 
 /* Observations while quorum is unconfirmed. All times are milliseconds of the same clock. */
 struct unconfirmed_quorum {
 	long long confirmed_at; /* when quorum was last confirmed */
-	long long queried_at; /* when the pending check of the local corosync started; 0 if none */
-	bool stalled;	      /* corosync stalled long enough for the others to form a ring */
-	long long resumed;    /* when this process resumed after a stall; 0 if it did not stall */
+	long long queried_at;  /* when the pending check of the local corosync started; 0 if none */
+	bool corosync_stalled; /* corosync stalled long enough for the others to form a ring */
+	long long resumed_at;  /* when this process resumed after a stall; 0 if it did not stall */
 };
 
 #define COROSYNC_RESPONSE_TIMEOUT_MS 1000 /* enough for a running corosync, even under load */

@@ -20,12 +20,12 @@ static const struct command_argument *find_last_option(const struct command_line
 	return NULL;
 }
 
-bool command_flag(const struct command_line *line, const char *name)
+bool command_has_option(const struct command_line *line, const char *name)
 {
 	return find_last_option(line, name);
 }
 
-const char *command_value(const struct command_line *line, const char *name)
+const char *command_option_value(const struct command_line *line, const char *name)
 {
 	const struct command_argument *argument = find_last_option(line, name);
 
@@ -34,20 +34,20 @@ const char *command_value(const struct command_line *line, const char *name)
 
 bool command_has_choices(const struct command_option *option)
 {
-	return option->value && strchr(option->value, '|');
+	return option->placeholder && strchr(option->placeholder, '|');
 }
 
 static void synopsis_add_options(const struct command_option *option, struct buf *text)
 {
 	for (; option && option->name; option++) {
-		if (!option->text)
+		if (!option->help)
 			continue;
-		if (option->letter)
-			buf_addf(text, " [-%c", option->letter);
+		if (option->short_option)
+			buf_addf(text, " [-%c", option->short_option);
 		else
 			buf_addf(text, " [--%s", option->name);
-		buf_addf(text, "%s%s]", option->value ? " " : "",
-			 option->value ? option->value : "");
+		buf_addf(text, "%s%s]", option->placeholder ? " " : "",
+			 option->placeholder ? option->placeholder : "");
 	}
 }
 
@@ -118,7 +118,7 @@ int command_print(const struct command_line *line, const struct buf *text)
 int command_watch(const struct command_line *line, long long default_ms, int stop_status,
 		  int (*show)(const struct command_line *line))
 {
-	const char *given = command_value(line, "watch");
+	const char *given = command_option_value(line, "watch");
 	const sigset_t none = {{0}};
 	long long interval = default_ms;
 	struct timespec pause;
@@ -131,11 +131,12 @@ int command_watch(const struct command_line *line, long long default_ms, int sto
 			given);
 	pause = (struct timespec){.tv_sec = interval / 1000, .tv_nsec = interval % 1000 * 1000000};
 	do {
-		if (command_flag(line, "watch") && !command_flag(line, "json"))
+		if (command_has_option(line, "watch") && !command_has_option(line, "json"))
 			(void)fputs("\033[H\033[J", stdout);
 		status = show(line);
-	} while (command_flag(line, "watch") && status != stop_status && status != COMMAND_USAGE &&
-		 !ferror(stdout) && sigtimedwait(&none, NULL, &pause) < 0);
+	} while (command_has_option(line, "watch") && status != stop_status &&
+		 status != COMMAND_USAGE && !ferror(stdout) &&
+		 sigtimedwait(&none, NULL, &pause) < 0);
 	return status;
 }
 

@@ -38,41 +38,41 @@ struct command_option {
 	 * The placeholder of the value, or NULL for a flag. "a|b" accepts only these words. "[X]" is optional:
 	 * it takes the next operand that starts with a digit.
 	 */
-	const char *value;
-	const char *text; /* NULL hides the option */
-	command_completer *complete;
-	char letter; /* of the short form, or 0 */
+	const char *placeholder;
+	const char *help; /* NULL hides the option */
+	command_completer *complete_value;
+	char short_option; /* of the short form, or 0 */
 };
 
 #define COMMAND_OPTIONS(...) ((const struct command_option[]){__VA_ARGS__, {.name = NULL}})
 #define COMMAND_JSON_OPTION                                                                        \
 	{                                                                                          \
-		.name = "json", .text = "print JSON instead of text"                               \
+		.name = "json", .help = "print JSON instead of text"                               \
 	}
 #define COMMAND_WATCH_OPTION                                                                       \
 	{                                                                                          \
-		.name = "watch", .value = "[SECONDS]", .text = "repeat until interrupted"          \
+		.name = "watch", .placeholder = "[SECONDS]", .help = "repeat until interrupted"    \
 	}
 #define OPERANDS_UNLIMITED ((size_t)-1)
 
 struct command {
 	const char *name;
-	const char *operands; /* as shown in the usage line */
-	size_t min, max;      /* number of operands */
-	const char *summary;  /* one line; NULL hides an internal command */
-	const char *details;  /* lines that --help adds after the options */
+	const char *operands;		   /* as shown in the usage line */
+	size_t min_operands, max_operands; /* number of operands */
+	const char *summary;		   /* one line; NULL hides an internal command */
+	const char *details;		   /* lines that --help adds after the options */
 	const struct command_option *options;
-	command_completer *complete;		     /* for operands */
+	command_completer *complete_operand;	     /* for operands */
 	int (*run)(const struct command_line *line); /* returns the exit status */
-	const char
-		*delegate; /* instead of run: a program next to this one that gets all arguments */
+	const char *
+		delegate_program; /* instead of run: a program next to this one that gets all arguments */
 };
 
 struct command_program {
 	const char *name, *summary, *details;
 	const struct command_option *options;  /* accepted before and after any command */
 	const struct command *const *commands; /* ends with NULL */
-	const struct daemon_kind *kind;	       /* the daemons that the program controls, if any */
+	const struct daemon_kind *daemon_kind; /* the daemons that the program controls, if any */
 	void (*print_versions)(const struct command_line *line); /* extends --version */
 	/* If set, reports a command line that cannot be parsed. Returns the exit status. */
 	int (*usage_error)(const struct command_line *line, char **argv, const char *reason);
@@ -95,10 +95,10 @@ struct command_line {
 };
 
 /* Returns whether the option was given. */
-bool command_flag(const struct command_line *line, const char *name);
+bool command_has_option(const struct command_line *line, const char *name);
 
 /* Returns the last value given for the option, or NULL. */
-const char *command_value(const struct command_line *line, const char *name);
+const char *command_option_value(const struct command_line *line, const char *name);
 
 /* Returns whether the option's value is a list of choices such as "pcs|crm". */
 bool command_has_choices(const struct command_option *option);

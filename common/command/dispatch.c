@@ -17,13 +17,13 @@ static void help_print_options(const struct command_option *option, struct buf *
 	for (; option && option->name; option++) {
 		char letter[8] = "", form[64];
 
-		if (!option->text)
+		if (!option->help)
 			continue;
-		if (option->letter)
-			(void)snprintf(letter, sizeof(letter), "-%c, ", option->letter);
+		if (option->short_option)
+			(void)snprintf(letter, sizeof(letter), "-%c, ", option->short_option);
 		(void)snprintf(form, sizeof(form), "%s--%s %s", letter, option->name,
-			       option->value ? option->value : "");
-		buf_addf(text, "  %-24s %s\n", form, option->text);
+			       option->placeholder ? option->placeholder : "");
+		buf_addf(text, "  %-24s %s\n", form, option->help);
 	}
 }
 
@@ -37,25 +37,25 @@ static void help_print_program(const struct command_program *program, struct buf
 	help_print_options(program->options, text);
 	help_print_options(COMMAND_OPTIONS({"help", NULL,
 					    "show this help, or after COMMAND its help", NULL, 'h'},
-					   {.name = "version", .text = "show the version"}),
+					   {.name = "version", .help = "show the version"}),
 			   text);
 }
 
 static void complete_options(const struct command_option *option, struct buf *candidates)
 {
 	for (; option && option->name; option++)
-		if (option->text)
+		if (option->help)
 			buf_addf(candidates, "--%s\n", option->name);
 }
 
 static void complete_value(const struct command_line *line, const struct command_option *option,
 			   struct buf *candidates)
 {
-	if (option->complete)
-		option->complete(line, candidates);
+	if (option->complete_value)
+		option->complete_value(line, candidates);
 	if (!command_has_choices(option))
 		return;
-	for (const char *c = option->value; *c; c++)
+	for (const char *c = option->placeholder; *c; c++)
 		buf_add(candidates, *c == '|' ? "\n" : c, 1);
 	buf_adds(candidates, "\n");
 }
@@ -66,7 +66,7 @@ void complete_word(const struct command_line *line, const char *previous, const 
 	const struct command_option *option = parse_find_option(line, previous);
 	const struct command *command = line->command;
 
-	if (option && option->value && *option->value != '[') {
+	if (option && option->placeholder && *option->placeholder != '[') {
 		complete_value(line, option, candidates);
 	} else if (*word == '-') {
 		complete_options(command ? command->options : NULL, candidates);
@@ -76,8 +76,8 @@ void complete_word(const struct command_line *line, const char *previous, const 
 		for (const struct command *const *c = line->program->commands; *c; c++)
 			if ((*c)->summary)
 				buf_addf(candidates, "%s\n", (*c)->name);
-	} else if (command->complete && line->operand_count < command->max) {
-		command->complete(line, candidates);
+	} else if (command->complete_operand && line->operand_count < command->max_operands) {
+		command->complete_operand(line, candidates);
 	}
 }
 
@@ -90,7 +90,7 @@ static int exec_delegate_program(const struct command_line *line, const char *fi
 {
 	AUTO_FREE const char **argv = calloc(line->operand_count + 4, sizeof(*argv));
 	char path[COMMAND_PATH_MAX];
-	int r = argv ? command_program_path(line->command->delegate, path) : -ENOMEM;
+	int r = argv ? command_program_path(line->command->delegate_program, path) : -ENOMEM;
 	size_t count = 0;
 
 	if (argv && !r) {
@@ -103,7 +103,8 @@ static int exec_delegate_program(const struct command_line *line, const char *fi
 		(void)execv(path, (char *const *)argv);
 		r = -errno;
 	}
-	return command_fail(line, "cannot run %s: %s", line->command->delegate, strerror(-r));
+	return command_fail(line, "cannot run %s: %s", line->command->delegate_program,
+			    strerror(-r));
 }
 
 /* argv[0] is COMPLETION_SUBCOMMAND. An incomplete line is normal here, so parse errors are ignored. */
@@ -114,7 +115,7 @@ static int dispatch_complete(struct command_line *line, int argc, char **argv)
 
 	if (parse_command_line(line, argc - 1, argv, NULL) == -ENOMEM)
 		return COMMAND_FAILED;
-	if (line->command && line->command->delegate)
+	if (line->command && line->command->delegate_program)
 		return exec_delegate_program(line, COMPLETION_SUBCOMMAND, word);
 	complete_word(line, argv[argc - 2], word, &candidates);
 	return command_print(line, &candidates);
@@ -127,7 +128,7 @@ static int dispatch_help(const struct command_line *line)
 	const char *details = command ? command->details : line->program->details;
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (command && command->delegate)
+	if (command && command->delegate_program)
 		return exec_delegate_program(line, "--help", NULL);
 	command_synopsis(line, &text);
 	if (!command) {
@@ -163,8 +164,8 @@ int dispatch_main(const struct command_program *program, int argc, char **argv)
 		return dispatch_complete(&line, argc - 1, argv + 1);
 	switch (parse_command_line(&line, argc, argv, &fault)) {
 	case PARSE_RUN:
-		return line.command->delegate ? exec_delegate_program(&line, NULL, NULL) :
-						line.command->run(&line);
+		return line.command->delegate_program ? exec_delegate_program(&line, NULL, NULL) :
+							line.command->run(&line);
 	case PARSE_HELP:
 		return dispatch_help(&line);
 	case PARSE_VERSION:

@@ -51,25 +51,25 @@ static bool identify_daemon(const struct daemon_kind *kind, const char *rest,
 {
 	(void)LINE_JOIN(daemon->name, rest);
 	if ((!strip_suffix(daemon->name, ".sock") && !strip_suffix(daemon->name, ".daemon")) ||
-	    !strip_suffix(daemon->name, kind->suffix))
+	    !strip_suffix(daemon->name, kind->file_suffix))
 		return false;
-	if (LINE_JOIN(daemon->base, call_run_directory(), "/", kind->prefix, daemon->name,
-		      kind->suffix) >= sizeof(daemon->base))
+	if (LINE_JOIN(daemon->path_prefix, call_run_directory(), "/", kind->file_prefix,
+		      daemon->name, kind->file_suffix) >= sizeof(daemon->path_prefix))
 		return false;
 	decode_resource_name(daemon->name);
-	return !daemon_ctl_init(&daemon->daemon_ctl, daemon->base) &&
+	return !daemon_ctl_init(&daemon->daemon_ctl, daemon->path_prefix) &&
 	       !access(daemon->daemon_ctl.socket, F_OK);
 }
 
 struct daemon_scan {
 	const struct daemon_kind *kind;
-	struct local_daemons *found;
+	struct local_daemons *daemons;
 };
 
 static int on_daemon_found(const char *rest, void *data)
 {
 	struct daemon_scan *scan = data;
-	struct local_daemons *daemons = scan->found;
+	struct local_daemons *daemons = scan->daemons;
 	struct local_daemon daemon;
 	size_t at = 0;
 
@@ -89,7 +89,7 @@ static int on_daemon_found(const char *rest, void *data)
 
 int lookup_all_daemons(const struct daemon_kind *kind, struct local_daemons *ret_daemons)
 {
-	return for_each_instance_file(call_run_directory(), kind->prefix, on_daemon_found,
+	return for_each_instance_file(call_run_directory(), kind->file_prefix, on_daemon_found,
 				      &(struct daemon_scan){kind, ret_daemons});
 }
 
@@ -161,7 +161,7 @@ const char *lookup_error_hint(int error)
 int lookup_matching_daemons(const struct command_line *line, const char *operand,
 			    struct local_daemons *ret_daemons)
 {
-	const char *option = command_value(line, "resource");
+	const char *option = command_option_value(line, "resource");
 	const char *name = operand ? operand : option;
 	int r;
 
@@ -170,7 +170,7 @@ int lookup_matching_daemons(const struct command_line *line, const char *operand
 					   operand);
 	if (name && (!*name || strpbrk(name, "*?[")))
 		return command_usage_error(line, "invalid resource name '%s'", name);
-	r = lookup_all_daemons(line->program->kind, ret_daemons);
+	r = lookup_all_daemons(line->program->daemon_kind, ret_daemons);
 	if (r)
 		return command_fail(line, "cannot read %s: %s%s", call_run_directory(),
 				    strerror(-r), lookup_error_hint(r));
@@ -197,14 +197,14 @@ int lookup_one_daemon(const struct command_line *line, const char *operand,
 	(void)command_fail(line, "several instances are running; name one of them:");
 	for (size_t i = 0; i < daemons.count; i++)
 		(void)fprintf(stderr, "  %s\n", daemons.items[i].name);
-	return line->program->kind->ambiguous_status;
+	return line->program->daemon_kind->exit_if_ambiguous;
 }
 
 void complete_daemon_names(const struct command_line *line, struct buf *candidates)
 {
 	AUTO_DAEMONS struct local_daemons daemons = {NULL, 0};
 
-	(void)lookup_all_daemons(line->program->kind, &daemons);
+	(void)lookup_all_daemons(line->program->daemon_kind, &daemons);
 	for (size_t i = 0; i < daemons.count; i++)
 		buf_addf(candidates, "%s\n", daemons.items[i].name);
 }

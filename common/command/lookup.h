@@ -24,8 +24,9 @@ struct fault;
 	}
 
 struct local_daemon {
-	char name[LOOKUP_NAME_MAX];  /* of the resource */
-	char base[COMMAND_PATH_MAX]; /* path prefix of the daemon's files (daemon/daemon_ctl.h) */
+	char name[LOOKUP_NAME_MAX]; /* of the resource */
+	char path_prefix
+		[COMMAND_PATH_MAX]; /* path prefix of the daemon's files (daemon/daemon_ctl.h) */
 	struct daemon_ctl daemon_ctl;
 };
 
@@ -35,17 +36,17 @@ struct local_daemons {
 };
 
 struct daemon_kind {
-	const char *program;	     /* the daemon's executable */
-	const char *prefix, *suffix; /* of the base name, around the resource's name */
-	int ambiguous_status;	  /* exit status if several daemons match but a command needs one */
+	const char *program;		       /* the daemon's executable */
+	const char *file_prefix, *file_suffix; /* of the base name, around the resource's name */
+	int exit_if_ambiguous;	  /* exit status if several daemons match but a command needs one */
 	const char *json_request; /* the request that returns the status as a JSON object */
 	size_t json_flags;	  /* for json_dumps() */
 	/*
 	 * Replaces the daemon, whose instance is locked, with the installed program. Returns 0, or -errno with the
 	 * fault set. The default is adopt_daemon_context() followed by daemon_ctl_renew().
 	 */
-	int (*replace)(const struct local_daemon *daemon, const struct deadline *deadline,
-		       struct fault *fault);
+	int (*replace_daemon)(const struct local_daemon *daemon, const struct deadline *deadline,
+			      struct fault *fault);
 };
 
 /* Lists all daemons of that kind. Returns 0 or -errno. */

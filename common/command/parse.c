@@ -13,28 +13,28 @@
 #define GETOPT_OPERAND 1	   /* what getopt_long returns for an operand */
 #define PARSE_LONG_OPTION_BASE 256 /* getopt_long returns this plus a long option's index */
 
-static const struct command_option help_option = {.name = "help", .letter = 'h'};
+static const struct command_option help_option = {.name = "help", .short_option = 'h'};
 static const struct command_option version_option = {.name = "version"};
 
 /* The options that are valid at one position of the command line, in getopt's notation. */
 struct option_table {
 	const struct command_option *options[PARSE_OPTIONS_MAX];
 	struct option long_options[PARSE_OPTIONS_MAX + 1];
-	char letters[2 * PARSE_OPTIONS_MAX + 3];
+	char short_options[2 * PARSE_OPTIONS_MAX + 3];
 	int count;
 };
 
 static bool has_optional_value(const struct command_option *option)
 {
-	return option->value && *option->value == '[';
+	return option->placeholder && *option->placeholder == '[';
 }
 
 static void option_table_add(struct option_table *table, const struct command_option *option)
 {
-	const int value = !option->value	     ? no_argument :
+	const int value = !option->placeholder	     ? no_argument :
 			  has_optional_value(option) ? optional_argument :
 						       required_argument;
-	char *letter = table->letters + strlen(table->letters);
+	char *letter = table->short_options + strlen(table->short_options);
 
 	if (table->count == PARSE_OPTIONS_MAX)
 		return;
@@ -42,8 +42,8 @@ static void option_table_add(struct option_table *table, const struct command_op
 	table->long_options[table->count] =
 		(struct option){option->name, value, NULL, PARSE_LONG_OPTION_BASE + table->count};
 	table->count++;
-	letter[0] = option->letter;
-	if (option->letter && value == required_argument)
+	letter[0] = option->short_option;
+	if (option->short_option && value == required_argument)
 		letter[1] = ':';
 }
 
@@ -56,7 +56,7 @@ static void option_table_init(struct option_table *table, const struct command_l
 	const struct command_option *const lists[] = {line->command ? line->command->options : NULL,
 						      line->program->options};
 
-	*table = (struct option_table){.letters = {line->command ? '-' : '+', ':'}};
+	*table = (struct option_table){.short_options = {line->command ? '-' : '+', ':'}};
 	option_table_add(table, &help_option);
 	if (!line->command)
 		option_table_add(table, &version_option);
@@ -68,7 +68,7 @@ static void option_table_init(struct option_table *table, const struct command_l
 static const struct command_option *option_table_find(const struct option_table *table, int code)
 {
 	for (int i = 0; code && i < table->count; i++)
-		if (code == PARSE_LONG_OPTION_BASE + i || code == table->options[i]->letter)
+		if (code == PARSE_LONG_OPTION_BASE + i || code == table->options[i]->short_option)
 			return table->options[i];
 	return NULL;
 }
@@ -121,7 +121,7 @@ static int reject_option(const struct option_table *table, int code, const char 
 
 	if (option && code == ':')
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "option --%s requires a value: %s",
-				 option->name, option->value);
+				 option->name, option->placeholder);
 	if (option)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "option --%s does not take a value",
 				 option->name);
@@ -138,7 +138,8 @@ static int parse_options(struct command_line *line, int argc, char **argv, struc
 	opterr = 0;
 	for (;;) {
 		const char *word = argv[optind ? optind : 1];
-		const int code = getopt_long(argc, argv, table.letters, table.long_options, NULL);
+		const int code =
+			getopt_long(argc, argv, table.short_options, table.long_options, NULL);
 		const struct command_option *option = option_table_find(&table, code);
 
 		if (code < 0)
@@ -152,10 +153,10 @@ static int parse_options(struct command_line *line, int argc, char **argv, struc
 		if (option == &help_option || option == &version_option)
 			return option == &help_option ? PARSE_HELP : PARSE_VERSION;
 		if (optarg && command_has_choices(option) &&
-		    !is_valid_choice(option->value, optarg))
+		    !is_valid_choice(option->placeholder, optarg))
 			return fault_set(fault, FAULT_ARGS, -EINVAL,
 					 "invalid value '%s' for --%s: expected %s", optarg,
-					 option->name, option->value);
+					 option->name, option->placeholder);
 		line->arguments[line->argument_count++] = (struct command_argument){option, optarg};
 	}
 }
@@ -174,20 +175,21 @@ static int select_command(struct command_line *line, const char *name, struct fa
 static int parse_arguments(struct command_line *line, int argc, char **argv, struct fault *fault)
 {
 	const struct command *command = line->command;
-	const int r = command->delegate ? PARSE_RUN : parse_options(line, argc, argv, fault);
+	const int r = command->delegate_program ? PARSE_RUN :
+						  parse_options(line, argc, argv, fault);
 
 	if (r)
 		return r;
-	for (int i = command->delegate ? 1 : optind; i < argc; i++)
+	for (int i = command->delegate_program ? 1 : optind; i < argc; i++)
 		parse_add_operand(line, argv[i]);
-	if (command->delegate)
+	if (command->delegate_program)
 		return PARSE_RUN;
-	if (line->operand_count < command->min)
+	if (line->operand_count < command->min_operands)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "missing argument: %s requires %s",
 				 command->name, command->operands);
-	if (line->operand_count > command->max)
+	if (line->operand_count > command->max_operands)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "unexpected argument '%s'",
-				 line->operands[command->max]);
+				 line->operands[command->max_operands]);
 	return PARSE_RUN;
 }
 

@@ -83,7 +83,7 @@ void query_print_versions(const struct command_line *line)
 {
 	AUTO_DAEMONS struct local_daemons daemons = {NULL, 0};
 
-	(void)lookup_all_daemons(line->program->kind, &daemons);
+	(void)lookup_all_daemons(line->program->daemon_kind, &daemons);
 	for (size_t i = 0; i < daemons.count; i++)
 		query_print_version(line, &daemons.items[i]);
 }
@@ -112,7 +112,7 @@ static int query_print_json(const struct command_line *line, const struct local_
 	if (json_object_update(json, status))
 		return command_fail(line, "cannot parse the status of %s: not a JSON object",
 				    daemon->name);
-	json_print_and_free(TAKE(json), line->program->kind->json_flags, &text);
+	json_print_and_free(TAKE(json), line->program->daemon_kind->json_flags, &text);
 	if (command_print(line, &text))
 		return COMMAND_FAILED;
 	JSON_EACH(node, json_object_get(status, "nodes"))
@@ -123,10 +123,10 @@ static int query_print_json(const struct command_line *line, const struct local_
 
 int query_status(const struct command_line *line, const struct local_daemon *daemon)
 {
-	const bool json = command_flag(line, "json");
+	const bool json = command_has_option(line, "json");
 	AUTO_BUF struct buf text = BUF_INIT;
 	const int status = query_daemon(line, daemon,
-					json ? line->program->kind->json_request : "status",
+					json ? line->program->daemon_kind->json_request : "status",
 					DAEMON_QUERY_TIMEOUT_MS, &text);
 
 	if (status)
@@ -153,7 +153,7 @@ static int query_status_once(const struct command_line *line)
 const struct command_option query_status_options[] = {
 	COMMAND_JSON_OPTION, COMMAND_WATCH_OPTION, {.name = NULL}};
 
-int query_status_run(const struct command_line *line)
+int query_status_command(const struct command_line *line)
 {
 	return command_watch(line, WATCH_INTERVAL_MS, COMMAND_USAGE, query_status_once);
 }

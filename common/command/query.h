@@ -25,7 +25,7 @@ int query_status(const struct command_line *line, const struct local_daemon *dae
 
 /* The command "status [--json] [--watch] [RESOURCE]", for all resources unless one is named. */
 extern const struct command_option query_status_options[];
-int query_status_run(const struct command_line *line);
+int query_status_command(const struct command_line *line);
 
 /* Prints "RESOURCE: version ..." for one daemon, or for all. */
 void query_print_version(const struct command_line *line, const struct local_daemon *daemon);

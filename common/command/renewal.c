@@ -42,7 +42,8 @@ static int replace_daemon(const struct daemon_kind *kind, const struct local_dae
 	int r;
 
 	(void)snprintf(path, sizeof(path), "%.*s.lock",
-		       (int)(strlen(daemon->base) - strlen(kind->suffix)), daemon->base);
+		       (int)(strlen(daemon->path_prefix) - strlen(kind->file_suffix)),
+		       daemon->path_prefix);
 	r = lockfile_take(path, &deadline, &lock);
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "%s",
@@ -51,12 +52,12 @@ static int replace_daemon(const struct daemon_kind *kind, const struct local_dae
 	if (daemon_ctl_pid(&daemon->daemon_ctl) <= 0)
 		return fault_set(fault, FAULT_GENERIC, -ESRCH,
 				 "the resource's daemon is not running");
-	if (kind->replace)
-		return kind->replace(daemon, &deadline, fault);
+	if (kind->replace_daemon)
+		return kind->replace_daemon(daemon, &deadline, fault);
 	r = adopt_daemon_context(daemon, fault);
 	return r ? r :
-		   daemon_ctl_renew(&daemon->daemon_ctl, kind->program, daemon->base, &deadline,
-				    fault);
+		   daemon_ctl_renew(&daemon->daemon_ctl, kind->program, daemon->path_prefix,
+				    &deadline, fault);
 }
 
 static int run_renew_command(const struct command_line *line)
@@ -67,7 +68,7 @@ static int run_renew_command(const struct command_line *line)
 	for (size_t i = 0; i < daemons.count; i++) {
 		struct fault fault = FAULT_INIT;
 
-		if (replace_daemon(line->program->kind, &daemons.items[i], &fault))
+		if (replace_daemon(line->program->daemon_kind, &daemons.items[i], &fault))
 			status = command_fail(line, "cannot renew %s: %s", daemons.items[i].name,
 					      fault.reason);
 		else
@@ -79,10 +80,10 @@ static int run_renew_command(const struct command_line *line)
 const struct command renewal_command = {
 	.name = "renew",
 	.operands = "[RESOURCE]",
-	.max = 1,
+	.max_operands = 1,
 	.summary = "replace the running daemon with the installed version",
 	.details =
 		"Run this after an upgrade. Without RESOURCE, all daemons on this node are renewed.",
-	.complete = complete_daemon_names,
+	.complete_operand = complete_daemon_names,
 	.run = run_renew_command,
 };

@@ -32,7 +32,7 @@ struct blocking_job {
 	const struct blocking_job_ops *ops;
 	void *data;
 	pthread_t thread;
-	int event; /* eventfd that wakes the loop; closed when the job is abandoned */
+	int event_fd; /* eventfd that wakes the loop; closed when the job is abandoned */
 	atomic_int state;
 };
 
@@ -42,7 +42,7 @@ static void *blocking_job_thread_main(void *data)
 
 	job->ops->run(job->data);
 	if (atomic_exchange(&job->state, BLOCKING_JOB_FINISHED) == BLOCKING_JOB_RUNNING) {
-		(void)eventfd_write(job->event, 1);
+		(void)eventfd_write(job->event_fd, 1);
 		return NULL;
 	}
 	job->ops->abandon(job->data);
@@ -89,7 +89,7 @@ int blocking_job_start(struct loop *loop, const struct blocking_job_ops *ops, vo
 
 	if (!r) {
 		*job = (struct blocking_job){
-			.loop = loop, .ops = ops, .data = data, .event = event};
+			.loop = loop, .ops = ops, .data = data, .event_fd = event};
 		r = loop_watch(loop, event, POLLIN, blocking_job_on_finished, job);
 	}
 	if (!r) {
@@ -113,7 +113,7 @@ void blocking_job_abandon(struct blocking_job **job)
 	if (!self)
 		return;
 	thread = self->thread;
-	event = self->event;
+	event = self->event_fd;
 	loop_unwatch(self->loop, event);
 	if (atomic_exchange(&self->state, BLOCKING_JOB_ABANDONED) == BLOCKING_JOB_RUNNING) {
 		(void)pthread_detach(thread);

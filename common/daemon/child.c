@@ -232,8 +232,8 @@ int child_start(struct loop *loop, const struct child_options *options, struct c
 		return fault_set(fault, r == -ENOENT ? FAULT_INSTALLED : FAULT_GENERIC, r,
 				 "cannot start %s: %s", options->argv[0], strerror(-r));
 	}
-	if (options->milliseconds)
-		loop_timer_set(&child->timer, options->milliseconds);
+	if (options->timeout_ms)
+		loop_timer_set(&child->timer, options->timeout_ms);
 	*ret_child = child;
 	return 0;
 }

@@ -53,8 +53,8 @@ struct child_options {
 	bool nosymfollow;  /* as in struct launch (host/launch.h) */
 	const void *input; /* data for its stdin, copied; NULL: /dev/null */
 	size_t input_length;
-	bool deferred_input;	/* stdin is a pipe that child_write_input() fills later */
-	long long milliseconds; /* time limit; 0: none */
+	bool deferred_input;  /* stdin is a pipe that child_write_input() fills later */
+	long long timeout_ms; /* time limit; 0: none */
 	const struct privileges
 		*max_privileges; /* privileges to keep (host/privileges.h); NULL keeps all */
 	const struct child_ops *ops;

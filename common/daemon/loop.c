@@ -45,10 +45,10 @@ struct loop {
 	size_t watch_capacity;
 	struct loop_signal *signals;
 	struct loop_stall_handler
-		listeners[LOOP_STALL_HANDLERS_MAX]; /* `stall` is NULL in unused slots */
-	struct loop_timer *timers;		    /* sorted by due time */
-	int timer_fd;				    /* timerfd for the first timer */
-	struct loop_timer tick;
+		stall_handlers[LOOP_STALL_HANDLERS_MAX]; /* `stall` is NULL in unused slots */
+	struct loop_timer *timers;			 /* sorted by due time */
+	int timer_fd;					 /* timerfd for the first timer */
+	struct loop_timer stall_timer;
 	long long last_run_ms; /* when the loop last ran, in milliseconds of CLOCK_BOOTTIME */
 };
 
@@ -59,7 +59,7 @@ static void loop_detect_stall(struct loop *loop)
 
 	loop->last_run_ms = now;
 	for (size_t i = 0; i < LOOP_STALL_HANDLERS_MAX; i++) {
-		const struct loop_stall_handler *listener = &loop->listeners[i];
+		const struct loop_stall_handler *listener = &loop->stall_handlers[i];
 
 		if (listener->stall && stall >= listener->milliseconds)
 			listener->stall(stall, listener->data);
@@ -72,13 +72,13 @@ static void loop_schedule_tick(void *data)
 	long long shortest = 0;
 
 	for (size_t i = 0; i < LOOP_STALL_HANDLERS_MAX; i++)
-		if (loop->listeners[i].stall &&
-		    (!shortest || loop->listeners[i].milliseconds < shortest))
-			shortest = loop->listeners[i].milliseconds;
+		if (loop->stall_handlers[i].stall &&
+		    (!shortest || loop->stall_handlers[i].milliseconds < shortest))
+			shortest = loop->stall_handlers[i].milliseconds;
 	if (shortest)
-		loop_timer_set(&loop->tick, (shortest + 1) / 2);
+		loop_timer_set(&loop->stall_timer, (shortest + 1) / 2);
 	else
-		loop_timer_clear(&loop->tick);
+		loop_timer_clear(&loop->stall_timer);
 }
 
 /*
@@ -120,7 +120,7 @@ int loop_new(struct loop **ret_loop, struct fault *fault)
 	if (loop) {
 		loop->timer_fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
 		loop->qb = qb_loop_create();
-		loop_timer_init(&loop->tick, loop, loop_schedule_tick, loop);
+		loop_timer_init(&loop->stall_timer, loop, loop_schedule_tick, loop);
 	}
 	if (!loop || !loop->qb || loop->timer_fd < 0 ||
 	    loop_watch(loop, loop->timer_fd, POLLIN, loop_fire_timers, loop))
@@ -137,7 +137,7 @@ void loop_free(struct loop **loop)
 
 	if (!self)
 		return;
-	loop_timer_clear(&self->tick);
+	loop_timer_clear(&self->stall_timer);
 	while (self->signals) {
 		AUTO_FREE struct loop_signal *handler = self->signals;
 
@@ -254,8 +254,9 @@ int loop_on_stall(struct loop *loop, long long milliseconds, void (*stall)(long 
 		  void *data)
 {
 	for (size_t i = 0; i < LOOP_STALL_HANDLERS_MAX; i++)
-		if (!loop->listeners[i].stall) {
-			loop->listeners[i] = (struct loop_stall_handler){milliseconds, stall, data};
+		if (!loop->stall_handlers[i].stall) {
+			loop->stall_handlers[i] =
+				(struct loop_stall_handler){milliseconds, stall, data};
 			loop_schedule_tick(loop);
 			return 0;
 		}
@@ -265,8 +266,8 @@ int loop_on_stall(struct loop *loop, long long milliseconds, void (*stall)(long 
 void loop_remove_stall_handler(struct loop *loop, void *data)
 {
 	for (size_t i = 0; i < LOOP_STALL_HANDLERS_MAX; i++)
-		if (loop->listeners[i].stall && loop->listeners[i].data == data)
-			loop->listeners[i].stall = NULL;
+		if (loop->stall_handlers[i].stall && loop->stall_handlers[i].data == data)
+			loop->stall_handlers[i].stall = NULL;
 	loop_schedule_tick(loop);
 }
 

@@ -161,7 +161,7 @@ int daemon_launch(const char *const argv[], const char *lock, pid_t predecessor,
 	launch.environment = environment;
 	launch.directory = "/";
 	launch.extra_fd = ends[1];
-	launch.session = true;
+	launch.new_session = true;
 	r = launch_start(&launch, &pid, &pidfd);
 	(void)close(ends[1]);
 	if (r)

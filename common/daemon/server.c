@@ -33,7 +33,7 @@ struct server_client {
 	struct server *server;
 	int fd; /* -1 in an unused slot */
 	struct buf in, out;
-	size_t sent;
+	size_t bytes_sent;
 	struct server_request *request; /* set while the request is being handled */
 	struct loop_timer timeout;
 };
@@ -41,13 +41,13 @@ struct server_client {
 struct server {
 	struct loop *loop;
 	char path[CONTROL_PATH_MAX];
-	struct stat identity; /* identity of the socket file */
+	struct stat socket_stat; /* identity of the socket file */
 	int fd;
-	void (*handle)(struct server_request *, const char *, void *);
+	void (*on_request)(struct server_request *, const char *, void *);
 	void *data;
 	struct server_client clients[SERVER_CLIENTS_MAX];
 	struct server_request *requests;
-	struct loop_timer pause;
+	struct loop_timer accept_retry_timer;
 };
 
 static struct server_client *server_find_free_slot(struct server *server)
@@ -80,16 +80,17 @@ static void server_drop_client(void *data)
 	(void)close(TAKE_FD(client->fd));
 	buf_release(&client->in);
 	buf_release(&client->out);
-	client->sent = 0;
-	if (!server->pause.set)
+	client->bytes_sent = 0;
+	if (!server->accept_retry_timer.set)
 		server_update_accepting(server);
 }
 
 static void server_send(struct server_client *client)
 {
-	while (client->sent < client->out.length) {
-		ssize_t n = send(client->fd, client->out.data + client->sent,
-				 client->out.length - client->sent, MSG_NOSIGNAL | MSG_DONTWAIT);
+	while (client->bytes_sent < client->out.length) {
+		ssize_t n = send(client->fd, client->out.data + client->bytes_sent,
+				 client->out.length - client->bytes_sent,
+				 MSG_NOSIGNAL | MSG_DONTWAIT);
 
 		if (n < 0 && errno == EINTR)
 			continue;
@@ -99,7 +100,7 @@ static void server_send(struct server_client *client)
 		}
 		if (n < 0)
 			break;
-		client->sent += (size_t)n;
+		client->bytes_sent += (size_t)n;
 	}
 	server_drop_client(client);
 }
@@ -128,7 +129,7 @@ static void server_dispatch(struct server_client *client, size_t length)
 	} else if (!strcmp(line, "version")) {
 		server_answer(request, 0, version_text);
 	} else {
-		server->handle(request, line, server->data);
+		server->on_request(request, line, server->data);
 	}
 }
 
@@ -196,7 +197,7 @@ static void server_accept(int listener, short events, void *data)
 	} else if (errno != EAGAIN && errno != EINTR && errno != ECONNABORTED) {
 		/* Out of descriptors. The socket stays readable, so the loop would spin without a pause. */
 		(void)loop_modify_watch(server->loop, listener, 0);
-		loop_timer_set(&server->pause, ACCEPT_RETRY_DELAY_MS);
+		loop_timer_set(&server->accept_retry_timer, ACCEPT_RETRY_DELAY_MS);
 	}
 }
 
@@ -233,8 +234,8 @@ int server_open(struct loop *loop, const char *path,
 	AUTO_CLOSE int fd = server ? handover_take_fd("socket") : -1;
 	int r = server ? 0 : -ENOMEM;
 
-	if (!r && (fd < 0 || lstat(path, &server->identity) < 0))
-		r = server_bind(path, &server->identity, &fd);
+	if (!r && (fd < 0 || lstat(path, &server->socket_stat) < 0))
+		r = server_bind(path, &server->socket_stat, &fd);
 	if (!r)
 		r = loop_watch(loop, fd, POLLIN, server_accept, server);
 	if (r)
@@ -242,9 +243,9 @@ int server_open(struct loop *loop, const char *path,
 	server->loop = loop;
 	(void)snprintf(server->path, sizeof(server->path), "%s", path);
 	server->fd = TAKE_FD(fd);
-	server->handle = handle;
+	server->on_request = handle;
 	server->data = data;
-	loop_timer_init(&server->pause, loop, server_update_accepting, server);
+	loop_timer_init(&server->accept_retry_timer, loop, server_update_accepting, server);
 	for (size_t i = 0; i < SERVER_CLIENTS_MAX; i++) {
 		struct server_client *client = &server->clients[i];
 
@@ -258,7 +259,7 @@ int server_open(struct loop *loop, const char *path,
 
 static void server_drop_all_clients(struct server *self)
 {
-	loop_timer_clear(&self->pause);
+	loop_timer_clear(&self->accept_retry_timer);
 	for (size_t i = 0; i < SERVER_CLIENTS_MAX; i++)
 		if (self->clients[i].fd >= 0)
 			server_drop_client(&self->clients[i]);
@@ -281,8 +282,8 @@ void server_close(struct server **server)
 	server_drop_all_clients(self);
 	(void)close(self->fd);
 	/* A new daemon may have replaced the socket file with its own. */
-	if (!lstat(self->path, &now) && now.st_ino == self->identity.st_ino &&
-	    now.st_dev == self->identity.st_dev)
+	if (!lstat(self->path, &now) && now.st_ino == self->socket_stat.st_ino &&
+	    now.st_dev == self->socket_stat.st_dev)
 		(void)unlink(self->path);
 	free(self);
 }

@@ -77,7 +77,7 @@ static int launch_exec(const struct launch *launch, int rules, pid_t parent)
 		return -errno;
 	if (launch->die_with_parent && getppid() != parent)
 		return -ESRCH;
-	if (launch->session)
+	if (launch->new_session)
 		(void)setsid();
 	else
 		(void)setpgid(0, 0);

@@ -19,7 +19,7 @@ struct launch {
 	int input, output, errors;	/* descriptors, -1: /dev/null */
 	int extra_fd;			/* becomes descriptor 3; -1: none */
 	bool nosymfollow;     /* follows no link below its working directory (host/nosymfollow.h) */
-	bool session;	      /* create a new session, not just a process group */
+	bool new_session;     /* create a new session, not just a process group */
 	bool die_with_parent; /* gets SIGKILL when the thread that started it exits */
 	uid_t user;	      /* user to run as; 0: unchanged */
 	gid_t group;	      /* the child's primary group, if `user` is set */

@@ -81,12 +81,12 @@ static int spawn_start_reader(int fd, struct spawn *spawn)
 
 	if (pipe2(gate, O_CLOEXEC) < 0)
 		return -errno;
-	spawn->reader = fork();
-	if (!spawn->reader)
+	spawn->reader_pid = fork();
+	if (!spawn->reader_pid)
 		spawn_discard_output(fd, gate[0]);
-	r = spawn->reader < 0 ? -errno : 0;
+	r = spawn->reader_pid < 0 ? -errno : 0;
 	(void)close(gate[0]);
-	spawn->gate = gate[1];
+	spawn->reader_start_fd = gate[1];
 	return r;
 }
 
@@ -95,9 +95,9 @@ static void spawn_release(struct spawn *spawn)
 {
 	struct pollfd pipe_end = {.fd = spawn->output};
 
-	cleanup_close(&spawn->gate);
-	if (spawn->reader > 0 && poll(&pipe_end, 1, 0) > 0)
-		(void)waitpid(spawn->reader, NULL, 0);
+	cleanup_close(&spawn->reader_start_fd);
+	if (spawn->reader_pid > 0 && poll(&pipe_end, 1, 0) > 0)
+		(void)waitpid(spawn->reader_pid, NULL, 0);
 	(void)close(spawn->output);
 }
 
@@ -107,7 +107,7 @@ static int spawn_start(const struct spawn_options *options, struct spawn *ret_sp
 				.environment = options->environment,
 				.input = options->input,
 				.extra_fd = -1,
-				.session = options->starts_services,
+				.new_session = options->starts_services,
 				.die_with_parent = options->die_with_parent,
 				.user = options->user,
 				.group = options->group,
@@ -115,7 +115,7 @@ static int spawn_start(const struct spawn_options *options, struct spawn *ret_sp
 				.group_count = options->group_count};
 	int ends[2], r;
 
-	*ret_spawn = (struct spawn){.child = -1, .output = -1, .gate = -1};
+	*ret_spawn = (struct spawn){.pidfd = -1, .output = -1, .reader_start_fd = -1};
 	if (pipe2(ends, O_CLOEXEC) < 0)
 		return -errno;
 	ret_spawn->output = ends[0];
@@ -127,7 +127,7 @@ static int spawn_start(const struct spawn_options *options, struct spawn *ret_sp
 	if (!r && options->starts_services)
 		r = spawn_start_reader(ends[0], ret_spawn);
 	if (!r)
-		r = launch_start(&launch, &ret_spawn->pid, &ret_spawn->child);
+		r = launch_start(&launch, &ret_spawn->pid, &ret_spawn->pidfd);
 	(void)close(ends[1]);
 	if (r)
 		spawn_release(ret_spawn);
@@ -144,7 +144,7 @@ int spawn_begin(const char *const argv[], struct spawn *ret_spawn)
 int spawn_finish(struct spawn *spawn, const struct deadline *deadline, struct buf *output,
 		 int *ret_status)
 {
-	AUTO_CLOSE int child = spawn->child;
+	AUTO_CLOSE int child = spawn->pidfd;
 	int r = 0;
 
 	if (!spawn_wait(child, spawn->output, deadline, output)) {

@@ -55,10 +55,10 @@ int spawn_run_with(const struct spawn_options *options, const struct deadline *d
 /* spawn_run() in two steps, to run programs concurrently. */
 struct spawn {
 	pid_t pid;
-	int child;    /* pidfd of the child */
-	int output;   /* read end of the child's output pipe */
-	pid_t reader; /* with starts_services: the process that takes over that pipe; otherwise 0 */
-	int gate;     /* closing it starts the reader; or -1 */
+	int pidfd;	  /* pidfd of the child */
+	int output;	  /* read end of the child's output pipe */
+	pid_t reader_pid; /* with starts_services: the process that takes over that pipe; otherwise 0 */
+	int reader_start_fd; /* closing it starts the reader; or -1 */
 };
 
 /* Starts the program. Returns 0, after which spawn_finish() must be called, or -errno. */

@@ -52,20 +52,20 @@
 
 /* One copy of a request. */
 struct http_transfer {
-	CURL *easy;   /* NULL: this slot is free */
-	uint64_t key; /* the same for all copies of a request */
-	bool changes;
-	bool answered;	/* another copy was answered; this one is only left to finish */
-	bool resolving; /* a name lookup has started that libcurl would wait for */
+	CURL *curl_handle;     /* NULL: this slot is free */
+	uint64_t request_hash; /* the same for all copies of a request */
+	bool is_write;
+	bool other_copy_answered; /* another copy was answered; this one is only left to finish */
+	bool dns_lookup_started;  /* a name lookup has started that libcurl would wait for */
 	bool has_socket;
-	bool done;
-	CURLcode code;		  /* the result, once it is done */
+	bool is_finished;
+	CURLcode curl_result;	  /* the result, once it is done */
 	long long started_at;	  /* clock_ns(CLOCK_MONOTONIC) when it was started */
 	struct deadline deadline; /* of the call that started it */
 	struct curl_slist *headers;
-	struct buf body;
+	struct buf request_body;
 	struct http_response response;
-	char error[CURL_ERROR_SIZE];
+	char error_text[CURL_ERROR_SIZE];
 };
 
 struct http {
@@ -73,13 +73,13 @@ struct http {
 		LIBCURL_FUNCTIONS(LIBCURL_MEMBER)
 	} curl;
 	struct openssl_crypto crypto; /* loaded for signed requests */
-	CURLM *multi;
+	CURLM *curl_multi;
 	struct http_options options;
 	const char *ca_bundle; /* or NULL */
 	struct proxy proxy;
 	struct http_transfer transfers[HTTP_TRANSFERS_MAX];
-	long long latency; /* see http_latency_ms() */
-	bool abandoned;	   /* see http_abandon_transfer() */
+	long long latency_ms;	     /* see http_latency_ms() */
+	bool has_abandoned_transfer; /* see http_abandon_transfer() */
 };
 
 static int http_load_libcurl(struct http *http, struct fault *fault)
@@ -119,8 +119,8 @@ int http_open(const struct http_options *options, struct fault *fault, struct ht
 	if (r)
 		return r;
 	http->options = *options;
-	http->multi = http->curl.multi_init();
-	if (!http->multi)
+	http->curl_multi = http->curl.multi_init();
+	if (!http->curl_multi)
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "cannot initialize libcurl");
 	http->ca_bundle = options->ca_file ? options->ca_file : http_system_ca_bundle(http);
 	*ret_http = TAKE(http);
@@ -137,25 +137,25 @@ static void http_abandon_transfer(struct http *http, CURL *easy)
 	(void)http->curl.easy_setopt(easy, CURLOPT_RESOLVER_START_FUNCTION, NULL);
 	(void)http->curl.easy_setopt(easy, CURLOPT_ERRORBUFFER, NULL);
 	(void)http->curl.easy_setopt(easy, CURLOPT_HTTPHEADER, NULL);
-	http->abandoned = true;
+	http->has_abandoned_transfer = true;
 }
 
 /* Frees a transfer's slot. Its connection is closed unless the response is complete. */
 static void http_drop_transfer(struct http *http, struct http_transfer *t)
 {
-	if (!t->easy)
+	if (!t->curl_handle)
 		return;
-	if (t->resolving && !t->has_socket && !t->done) {
-		http_abandon_transfer(http, t->easy);
+	if (t->dns_lookup_started && !t->has_socket && !t->is_finished) {
+		http_abandon_transfer(http, t->curl_handle);
 	} else {
-		(void)http->curl.multi_remove_handle(http->multi, t->easy);
-		http->curl.easy_cleanup(t->easy);
+		(void)http->curl.multi_remove_handle(http->curl_multi, t->curl_handle);
+		http->curl.easy_cleanup(t->curl_handle);
 	}
 	http->curl.slist_free_all(t->headers);
-	explicit_bzero(t->body.data, t->body.length);
-	buf_release(&t->body);
+	explicit_bzero(t->request_body.data, t->request_body.length);
+	buf_release(&t->request_body);
 	http_response_release(&t->response);
-	*t = (struct http_transfer){.easy = NULL};
+	*t = (struct http_transfer){.curl_handle = NULL};
 }
 
 void http_close(struct http **session)
@@ -166,8 +166,8 @@ void http_close(struct http **session)
 		return;
 	for (size_t i = 0; i < HTTP_TRANSFERS_MAX; i++)
 		http_drop_transfer(http, &http->transfers[i]);
-	if (http->multi && !http->abandoned)
-		(void)http->curl.multi_cleanup(http->multi);
+	if (http->curl_multi && !http->has_abandoned_transfer)
+		(void)http->curl.multi_cleanup(http->curl_multi);
 	proxy_release(&http->proxy);
 	free(http);
 }
@@ -313,7 +313,7 @@ static int sigv4_sign(const struct openssl_crypto *crypto, const struct http_req
 	bool done;
 
 	(void)strftime(date, sizeof(date), "%Y%m%dT%H%M%SZ", gmtime_r(&now, &utc));
-	buf_addf(&scope, "%.8s/%s/aws4_request", date, request->sigv4);
+	buf_addf(&scope, "%.8s/%s/aws4_request", date, request->sigv4_scope);
 	buf_addf(&canonical, "%s\n", request->method);
 	percent_encode(&canonical, host + host_length, "/");
 	buf_adds(&canonical, "\n\n");
@@ -351,7 +351,7 @@ static bool http_add_headers(struct http *http, const struct http_request *reque
 			     struct http_transfer *t)
 {
 	AUTO_BUF struct buf signature = BUF_INIT;
-	bool done = !request->sigv4 || !sigv4_sign(&http->crypto, request, &signature);
+	bool done = !request->sigv4_scope || !sigv4_sign(&http->crypto, request, &signature);
 
 	for (char *rest = signature.data; done && rest && *rest;)
 		done = http_add_header(http, t, strsep(&rest, "\n"));
@@ -374,7 +374,7 @@ static curl_socket_t http_on_open_socket(void *data, curlsocktype purpose,
 
 static int http_on_resolve(void *resolver, void *reserved, void *transfer)
 {
-	((struct http_transfer *)transfer)->resolving = true;
+	((struct http_transfer *)transfer)->dns_lookup_started = true;
 	return 0;
 }
 
@@ -382,11 +382,12 @@ static int http_on_resolve(void *resolver, void *reserved, void *transfer)
 static void http_prepare_resolver(struct http *http, struct http_transfer *t)
 {
 #if LIBCURL_VERSION_NUM >= 0x075700
-	if (http->curl.easy_setopt(t->easy, CURLOPT_QUICK_EXIT, 1L) == CURLE_OK)
+	if (http->curl.easy_setopt(t->curl_handle, CURLOPT_QUICK_EXIT, 1L) == CURLE_OK)
 		return;
 #endif
-	(void)http->curl.easy_setopt(t->easy, CURLOPT_RESOLVER_START_FUNCTION, http_on_resolve);
-	(void)http->curl.easy_setopt(t->easy, CURLOPT_RESOLVER_START_DATA, t);
+	(void)http->curl.easy_setopt(t->curl_handle, CURLOPT_RESOLVER_START_FUNCTION,
+				     http_on_resolve);
+	(void)http->curl.easy_setopt(t->curl_handle, CURLOPT_RESOLVER_START_DATA, t);
 }
 
 static void http_set_curl_options(struct http *http, const struct http_request *request,
@@ -394,10 +395,10 @@ static void http_set_curl_options(struct http *http, const struct http_request *
 {
 	const struct http_options *o = &http->options;
 	__typeof__(curl_easy_setopt) *setopt = http->curl.easy_setopt;
-	CURL *easy = t->easy;
+	CURL *easy = t->curl_handle;
 
 	(void)setopt(easy, CURLOPT_URL, request->url);
-	(void)setopt(easy, CURLOPT_ERRORBUFFER, t->error);
+	(void)setopt(easy, CURLOPT_ERRORBUFFER, t->error_text);
 	(void)setopt(easy, CURLOPT_HTTPHEADER, t->headers);
 	(void)setopt(easy, CURLOPT_NOSIGNAL, 1L);
 	(void)setopt(easy, CURLOPT_OPENSOCKETFUNCTION, http_on_open_socket);
@@ -428,9 +429,9 @@ static void http_set_curl_options(struct http *http, const struct http_request *
 		(void)setopt(easy, CURLOPT_PROXYPASSWORD, http->proxy.password.text);
 	}
 	if (request->body || (strcmp(request->method, "GET") && strcmp(request->method, "DELETE")))
-		(void)setopt(easy, CURLOPT_POSTFIELDS, t->body.data);
+		(void)setopt(easy, CURLOPT_POSTFIELDS, t->request_body.data);
 	(void)setopt(easy, CURLOPT_CUSTOMREQUEST, request->method);
-	if (!request->sigv4) {
+	if (!request->sigv4_scope) {
 		(void)setopt(easy, CURLOPT_USERNAME, request->user);
 		(void)setopt(easy, CURLOPT_PASSWORD, request->password);
 	}
@@ -486,7 +487,7 @@ static uint64_t http_request_hash(const struct http_request *request)
 
 static bool http_is_same_request(const struct http_transfer *t, uint64_t key)
 {
-	return t->easy && t->key == key && !t->answered;
+	return t->curl_handle && t->request_hash == key && !t->other_copy_answered;
 }
 
 /*
@@ -501,7 +502,8 @@ static bool http_drop_stale_transfers(struct http *http, const struct http_reque
 
 	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;
 	     t++) {
-		if (t->changes ? request->changes && t->key != key : t->deadline.at != deadline->at)
+		if (t->is_write ? request->is_write && t->request_hash != key :
+				  t->deadline.at != deadline->at)
 			http_drop_transfer(http, t);
 		repeated = repeated || http_is_same_request(t, key);
 	}
@@ -516,25 +518,26 @@ static struct http_transfer *http_start_transfer(struct http *http,
 	struct http_transfer *t = http->transfers;
 	bool complete;
 
-	for (size_t i = 1; i < HTTP_TRANSFERS_MAX && t->easy; i++)
-		if (!http->transfers[i].easy || http->transfers[i].started_at > t->started_at)
+	for (size_t i = 1; i < HTTP_TRANSFERS_MAX && t->curl_handle; i++)
+		if (!http->transfers[i].curl_handle ||
+		    http->transfers[i].started_at > t->started_at)
 			t = &http->transfers[i];
 	http_drop_transfer(http, t);
-	*t = (struct http_transfer){.easy = http->curl.easy_init(),
-				    .key = http_request_hash(request),
-				    .changes = request->changes,
+	*t = (struct http_transfer){.curl_handle = http->curl.easy_init(),
+				    .request_hash = http_request_hash(request),
+				    .is_write = request->is_write,
 				    .started_at = clock_ns(CLOCK_MONOTONIC),
 				    .deadline = *deadline,
-				    .body = BUF_INIT,
+				    .request_body = BUF_INIT,
 				    .response = HTTP_RESPONSE_INIT};
-	if (!t->easy)
+	if (!t->curl_handle)
 		return NULL;
 	complete = http_add_headers(http, request, t);
-	buf_adds(&t->body, request->body ? request->body : "");
+	buf_adds(&t->request_body, request->body ? request->body : "");
 	http_set_curl_options(http, request, t);
-	(void)http->curl.easy_setopt(t->easy, CURLOPT_FRESH_CONNECT, (long)repeated);
-	if (complete && !buf_error(&t->body) &&
-	    http->curl.multi_add_handle(http->multi, t->easy) == CURLM_OK)
+	(void)http->curl.easy_setopt(t->curl_handle, CURLOPT_FRESH_CONNECT, (long)repeated);
+	if (complete && !buf_error(&t->request_body) &&
+	    http->curl.multi_add_handle(http->curl_multi, t->curl_handle) == CURLM_OK)
 		return t;
 	http_drop_transfer(http, t);
 	return NULL;
@@ -550,22 +553,22 @@ static struct http_transfer *http_poll_transfers(struct http *http, uint64_t key
 	const CURLMsg *message;
 	int count;
 
-	(void)http->curl.multi_perform(http->multi, &count);
-	while ((message = http->curl.multi_info_read(http->multi, &count)))
+	(void)http->curl.multi_perform(http->curl_multi, &count);
+	while ((message = http->curl.multi_info_read(http->curl_multi, &count)))
 		for (struct http_transfer *t = http->transfers;
 		     t < http->transfers + HTTP_TRANSFERS_MAX; t++)
-			if (t->easy == message->easy_handle) {
-				t->done = true;
-				t->code = message->data.result;
+			if (t->curl_handle == message->easy_handle) {
+				t->is_finished = true;
+				t->curl_result = message->data.result;
 			}
 	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;
 	     t++) {
-		if (t->done && t->code == CURLE_OK && http_is_same_request(t, key))
+		if (t->is_finished && t->curl_result == CURLE_OK && http_is_same_request(t, key))
 			return t;
-		if (t->done && t != current)
+		if (t->is_finished && t != current)
 			http_drop_transfer(http, t);
 	}
-	return current && current->done ? current : NULL;
+	return current && current->is_finished ? current : NULL;
 }
 
 /* Returns the time until which to wait for a transfer. It is later once the server is connected. */
@@ -576,11 +579,11 @@ static struct deadline http_transfer_deadline(const struct http *http,
 	long long max_ms = o->request_timeout_ms ? o->request_timeout_ms : HTTP_REQUEST_TIMEOUT_MS;
 	curl_off_t connected = 0;
 
-	(void)http->curl.easy_getinfo(t->easy, CURLINFO_PRETRANSFER_TIME_T, &connected);
+	(void)http->curl.easy_getinfo(t->curl_handle, CURLINFO_PRETRANSFER_TIME_T, &connected);
 	if (!connected)
 		max_ms = MIN(max_ms, o->connect_timeout_ms ? o->connect_timeout_ms :
 							     HTTP_CONNECT_TIMEOUT_MS);
-	max_ms = MAX(max_ms, http->latency * 3 / 2) * (repeated ? 2 : 1);
+	max_ms = MAX(max_ms, http->latency_ms * 3 / 2) * (repeated ? 2 : 1);
 	return (struct deadline){.at = MIN(t->started_at + max_ms * 1000000, t->deadline.at)};
 }
 
@@ -589,12 +592,13 @@ static struct http_transfer *http_wait(struct http *http, struct http_transfer *
 				       bool repeated)
 {
 	for (;;) {
-		struct http_transfer *ended = http_poll_transfers(http, current->key, current);
+		struct http_transfer *ended =
+			http_poll_transfers(http, current->request_hash, current);
 		const struct deadline until = http_transfer_deadline(http, current, repeated);
 
 		if (ended || deadline_passed(&until))
 			return ended;
-		(void)http->curl.multi_poll(http->multi, NULL, 0, deadline_left(&until), NULL);
+		(void)http->curl.multi_poll(http->curl_multi, NULL, 0, deadline_left(&until), NULL);
 	}
 }
 
@@ -605,17 +609,17 @@ static struct http_transfer *http_wait(struct http *http, struct http_transfer *
 static void http_take_response(struct http *http, struct http_transfer *ended,
 			       struct http_response *ret_response)
 {
-	const uint64_t key = ended->key;
+	const uint64_t key = ended->request_hash;
 
-	http->latency = (clock_ns(CLOCK_MONOTONIC) - ended->started_at) / 1000000;
+	http->latency_ms = (clock_ns(CLOCK_MONOTONIC) - ended->started_at) / 1000000;
 	*ret_response = ended->response;
 	ended->response = HTTP_RESPONSE_INIT;
 	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;
 	     t++) {
 		if (!http_is_same_request(t, key))
 			continue;
-		t->answered = true;
-		if (t->done || !t->changes)
+		t->other_copy_answered = true;
+		if (t->is_finished || !t->is_write)
 			http_drop_transfer(http, t);
 	}
 }
@@ -628,7 +632,7 @@ int http_send_request(struct http *http, const struct http_request *request,
 	const bool repeated = http_drop_stale_transfers(http, request, key, deadline);
 	const long long started_at = clock_ns(CLOCK_MONOTONIC);
 	struct http_transfer *t;
-	int r = request->sigv4 ? openssl_load_crypto(fault, &http->crypto) : 0;
+	int r = request->sigv4_scope ? openssl_load_crypto(fault, &http->crypto) : 0;
 
 	if (r)
 		return r;
@@ -650,11 +654,11 @@ int http_send_request(struct http *http, const struct http_request *request,
 		return http_set_fault(http, request, CURLE_OPERATION_TIMEDOUT,
 				      "timed out waiting for a response", fault);
 	}
-	(void)http->curl.easy_getinfo(t->easy, CURLINFO_RESPONSE_CODE, &t->response.status);
+	(void)http->curl.easy_getinfo(t->curl_handle, CURLINFO_RESPONSE_CODE, &t->response.status);
 	http_trace(http, request, t->response.status,
-		   t->code ? http->curl.easy_strerror(t->code) : "", t->started_at);
-	if (t->code)
-		r = http_set_fault(http, request, t->code, t->error, fault);
+		   t->curl_result ? http->curl.easy_strerror(t->curl_result) : "", t->started_at);
+	if (t->curl_result)
+		r = http_set_fault(http, request, t->curl_result, t->error_text, fault);
 	else
 		http_take_response(http, t, ret_response);
 	http_drop_transfer(http, t);
@@ -663,7 +667,7 @@ int http_send_request(struct http *http, const struct http_request *request,
 
 long long http_latency_ms(const struct http *http)
 {
-	return http ? http->latency : 0;
+	return http ? http->latency_ms : 0;
 }
 
 void http_response_release(struct http_response *response)

@@ -49,9 +49,9 @@ struct http_request {
 	const char *const *headers;  /* "Name: value", NULL-terminated, or NULL */
 	const char *body;	     /* or NULL */
 	const char *user, *password; /* basic authentication or AWS key pair, or NULL */
-	const char *sigv4;	     /* "REGION/SERVICE": sign for AWS with user and password */
+	const char *sigv4_scope;     /* "REGION/SERVICE": sign for AWS with user and password */
 	/* The request changes something. It stays open until a different change is sent. */
-	bool changes;
+	bool is_write;
 	bool body_varies; /* a repetition may have another body, such as a newly signed login */
 };
 

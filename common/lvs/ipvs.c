@@ -30,15 +30,15 @@ struct ipvs_service *ipvs_table_add(struct ipvs_table *table, const struct ipvs_
 		return NULL;
 	*added = *service;
 	added->servers = NULL;
-	added->count = 0;
-	added->lookup = HASH_INDEX_INIT;
-	if (table->count <= table->lookup.capacity) {
-		hash_index_add(&table->lookup, ipvs_key_hash(&added->key), table->count - 1);
+	added->server_count = 0;
+	added->server_index = HASH_INDEX_INIT;
+	if (table->count <= table->service_index.capacity) {
+		hash_index_add(&table->service_index, ipvs_key_hash(&added->key), table->count - 1);
 		return added;
 	}
-	hash_index_open(&table->lookup, table->count);
-	for (size_t i = table->count; table->lookup.capacity && i-- > 0;)
-		hash_index_add(&table->lookup, ipvs_key_hash(&table->services[i].key), i);
+	hash_index_open(&table->service_index, table->count);
+	for (size_t i = table->count; table->service_index.capacity && i-- > 0;)
+		hash_index_add(&table->service_index, ipvs_key_hash(&table->services[i].key), i);
 	return added;
 }
 
@@ -49,17 +49,17 @@ static uint64_t server_hash_at(const struct ipvs_service *service, size_t i)
 
 struct ipvs_server *ipvs_service_add(struct ipvs_service *service, const struct ipvs_server *server)
 {
-	struct ipvs_server *added = ARRAY_APPEND(service->servers, service->count);
-	const bool rebuild = service->count > service->lookup.capacity;
+	struct ipvs_server *added = ARRAY_APPEND(service->servers, service->server_count);
+	const bool rebuild = service->server_count > service->server_index.capacity;
 
 	if (!added)
 		return NULL;
 	*added = *server;
 	if (rebuild)
-		hash_index_open(&service->lookup, service->count);
-	for (size_t i = rebuild ? 0 : service->count - 1;
-	     service->lookup.capacity && i < service->count; i++)
-		hash_index_add(&service->lookup, server_hash_at(service, i), i);
+		hash_index_open(&service->server_index, service->server_count);
+	for (size_t i = rebuild ? 0 : service->server_count - 1;
+	     service->server_index.capacity && i < service->server_count; i++)
+		hash_index_add(&service->server_index, server_hash_at(service, i), i);
 	return added;
 }
 
@@ -67,20 +67,20 @@ void ipvs_service_remove(struct ipvs_service *service, struct ipvs_server *serve
 {
 	const size_t position = (size_t)(server - service->servers);
 
-	hash_index_close_gap(&service->lookup, server_hash_at(service, position), position);
-	memmove(server, server + 1, (--service->count - position) * sizeof(*server));
+	hash_index_close_gap(&service->server_index, server_hash_at(service, position), position);
+	memmove(server, server + 1, (--service->server_count - position) * sizeof(*server));
 }
 
 void ipvs_service_clear(struct ipvs_service *service)
 {
 	free(TAKE(service->servers));
-	service->count = 0;
-	hash_index_release(&service->lookup);
+	service->server_count = 0;
+	hash_index_release(&service->server_index);
 }
 
 struct ipvs_service *ipvs_table_find(const struct ipvs_table *table, const struct ipvs_key *key)
 {
-	const struct hash_index *lookup = &table->lookup;
+	const struct hash_index *lookup = &table->service_index;
 
 	for (size_t i = hash_index_first(lookup, ipvs_key_hash(key)); i < table->count;
 	     i = hash_index_next(lookup, i))
@@ -92,10 +92,10 @@ struct ipvs_service *ipvs_table_find(const struct ipvs_table *table, const struc
 struct ipvs_server *ipvs_service_find(const struct ipvs_service *service,
 				      const struct inet *address, uint16_t port)
 {
-	const struct hash_index *lookup = &service->lookup;
+	const struct hash_index *lookup = &service->server_index;
 
 	for (size_t i = hash_index_first(lookup, ipvs_server_hash(address, port));
-	     i < service->count; i = hash_index_next(lookup, i))
+	     i < service->server_count; i = hash_index_next(lookup, i))
 		if (service->servers[i].port == port &&
 		    inet_same(&service->servers[i].address, address))
 			return &service->servers[i];
@@ -107,7 +107,7 @@ void ipvs_table_release(struct ipvs_table *table)
 	for (size_t i = 0; i < table->count; i++)
 		ipvs_service_clear(&table->services[i]);
 	free(table->services);
-	hash_index_release(&table->lookup);
+	hash_index_release(&table->service_index);
 	*table = IPVS_TABLE_INIT;
 }
 

@@ -50,14 +50,14 @@ struct ipvs_server {
 	enum ipvs_forward forward;
 	int weight;
 	/*
-	 * A server with `upper` connections gets no new ones until the number falls below
-	 * `lower`. An `upper` of 0 means no limit.
+	 * A server with `upper_threshold` connections gets no new ones until the number falls below
+	 * `lower_threshold`. An `upper_threshold` of 0 means no limit.
 	 */
-	uint32_t upper, lower;
-	uint8_t tunnel_type;	   /* IP_VS_CONN_F_TUNNEL_TYPE_IPIP, _GUE, _GRE */
-	uint16_t tunnel_port;	   /* GUE: UDP port, host order */
-	uint16_t tunnel_flags;	   /* IP_VS_TUNNEL_ENCAP_FLAG_* */
-	uint32_t active, inactive; /* connections; set by the kernel */
+	uint32_t upper_threshold, lower_threshold;
+	uint8_t tunnel_type;		       /* IP_VS_CONN_F_TUNNEL_TYPE_IPIP, _GUE, _GRE */
+	uint16_t tunnel_port;		       /* GUE: UDP port, host order */
+	uint16_t tunnel_flags;		       /* IP_VS_TUNNEL_ENCAP_FLAG_* */
+	uint32_t active_conns, inactive_conns; /* connections; set by the kernel */
 	struct ipvs_stats stats;
 };
 
@@ -73,14 +73,14 @@ struct ipvs_service {
 	 */
 	uint32_t host_mask;
 	struct ipvs_server *servers; /* owned */
-	size_t count;
-	struct hash_index lookup; /* index of `servers` by address and port */
+	size_t server_count;
+	struct hash_index server_index; /* index of `servers` by address and port */
 };
 
 struct ipvs_table {
 	struct ipvs_service *services; /* owned, with their servers */
 	size_t count;
-	struct hash_index lookup; /* index of `services` by key */
+	struct hash_index service_index; /* index of `services` by key */
 };
 
 #define IPVS_TABLE_INIT ((struct ipvs_table){.services = NULL})
@@ -96,12 +96,12 @@ enum ipvs_sync_role {
 /* A kernel sync daemon. A master sends connections to other directors; a backup receives them. */
 struct ipvs_sync {
 	enum ipvs_sync_role role;
-	char link[IPVS_NAME_MAX];
+	char interface[IPVS_NAME_MAX];
 	uint32_t id; /* 0 to 255; a backup accepts masters with its id, or all if its id is 0 */
-	uint16_t max_length; /* maximum packet size; 0: derived from the MTU */
-	struct inet group;   /* multicast group; family 0 selects the default, 224.0.0.81 */
-	uint16_t port;	     /* 0 selects the default, 8848 */
-	uint8_t ttl;	     /* 0 selects the default, 1 */
+	uint16_t max_length;	 /* maximum packet size; 0: derived from the MTU */
+	struct inet mcast_group; /* multicast group; family 0 selects the default, 224.0.0.81 */
+	uint16_t port;		 /* 0 selects the default, 8848 */
+	uint8_t ttl;		 /* 0 selects the default, 1 */
 };
 
 /* Idle connection timeouts in seconds. ipvs_set_timeouts() leaves a value of 0 unchanged. */

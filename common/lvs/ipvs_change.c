@@ -18,7 +18,7 @@ static void add_change(struct ipvs_changes *changes, int command,
 	if (change)
 		*change = (struct ipvs_change){command, service, server, 0};
 	else
-		changes->incomplete = true;
+		changes->out_of_memory = true;
 }
 
 static bool same_service(const struct ipvs_service *a, const struct ipvs_service *b)
@@ -39,8 +39,9 @@ static bool same_server(const struct ipvs_server *have, const struct ipvs_server
 						       have->tunnel_port == want->tunnel_port &&
 						       have->tunnel_flags == want->tunnel_flags);
 
-	return forward && tunnel && have->weight == want->weight && have->upper == want->upper &&
-	       have->lower == want->lower;
+	return forward && tunnel && have->weight == want->weight &&
+	       have->upper_threshold == want->upper_threshold &&
+	       have->lower_threshold == want->lower_threshold;
 }
 
 /*
@@ -55,7 +56,7 @@ static const struct ipvs_server *find_server_with_hint(const struct ipvs_service
 	const struct ipvs_server *found;
 
 	for (size_t i = 0; i < ARRAY_SIZE(candidates); i++)
-		if (candidates[i] < service->count &&
+		if (candidates[i] < service->server_count &&
 		    service->servers[candidates[i]].port == server->port &&
 		    inet_same(&service->servers[candidates[i]].address, &server->address)) {
 			*at = candidates[i];
@@ -72,7 +73,7 @@ static void diff_servers(const struct ipvs_service *have, const struct ipvs_serv
 {
 	size_t at = 0;
 
-	for (size_t i = 0; i < want->count; i++) {
+	for (size_t i = 0; i < want->server_count; i++) {
 		const struct ipvs_server *server = &want->servers[i];
 		const struct ipvs_server *old = have ? find_server_with_hint(have, server, &at) :
 						       NULL;
@@ -83,7 +84,7 @@ static void diff_servers(const struct ipvs_service *have, const struct ipvs_serv
 			add_change(changes, IPVS_CMD_SET_DEST, want, server);
 	}
 	at = 0;
-	for (size_t i = 0; have && i < have->count; i++)
+	for (size_t i = 0; have && i < have->server_count; i++)
 		if (!find_server_with_hint(want, &have->servers[i], &at))
 			add_change(changes, IPVS_CMD_DEL_DEST, have, &have->servers[i]);
 }
@@ -108,7 +109,7 @@ int ipvs_difference(const struct ipvs_table *have, const struct ipvs_table *want
 		if (!ipvs_table_find(want, &old->key) && ipvs_table_find(owned, &old->key))
 			add_change(ret_changes, IPVS_CMD_DEL_SERVICE, old, NULL);
 	}
-	return ret_changes->incomplete ? -ENOMEM : 0;
+	return ret_changes->out_of_memory ? -ENOMEM : 0;
 }
 
 void ipvs_changes_release(struct ipvs_changes *changes)

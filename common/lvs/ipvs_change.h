@@ -18,7 +18,7 @@ struct ipvs_change {
 struct ipvs_changes {
 	struct ipvs_change *items; /* owned */
 	size_t count;
-	bool incomplete; /* incomplete because an allocation failed */
+	bool out_of_memory; /* incomplete because an allocation failed */
 };
 
 #define IPVS_CHANGES_INIT ((struct ipvs_changes){.items = NULL})

@@ -19,7 +19,7 @@
 static struct nlmsghdr *begin_request(struct ipvs *ipvs, uint8_t command)
 {
 	struct genlmsghdr *header =
-		netlink_begin(&ipvs->netlink, (unsigned int)ipvs->family, 0, sizeof(*header));
+		netlink_begin(&ipvs->netlink, (unsigned int)ipvs->genl_family, 0, sizeof(*header));
 
 	header->cmd = command;
 	header->version = IPVS_GENL_VERSION;
@@ -28,14 +28,16 @@ static struct nlmsghdr *begin_request(struct ipvs *ipvs, uint8_t command)
 
 int ipvs_open(struct ipvs *ipvs, const struct deadline *deadline, struct fault *fault)
 {
-	const struct netlink_reply_handler sink = {.take = ipvs_read_family, .data = &ipvs->family};
+	const struct netlink_reply_handler sink = {.on_message = ipvs_read_family,
+						   .data = &ipvs->genl_family};
 	int r;
 
 	*ipvs = IPVS_INIT;
 	r = netlink_open(&ipvs->netlink, NETLINK_GENERIC, deadline, fault);
 	if (r)
 		return r;
-	ipvs->family = GENL_ID_CTRL; /* until the reply arrives; both families have version 1 */
+	ipvs->genl_family =
+		GENL_ID_CTRL; /* until the reply arrives; both families have version 1 */
 	netlink_put_string(begin_request(ipvs, CTRL_CMD_GETFAMILY), CTRL_ATTR_FAMILY_NAME,
 			   IPVS_GENL_NAME);
 	r = netlink_query(&ipvs->netlink, &sink, fault);
@@ -88,7 +90,7 @@ static void ipvs_clear_service(void *data)
 static int ipvs_dump_servers(struct ipvs *ipvs, struct ipvs_service *service, struct fault *fault)
 {
 	const struct netlink_reply_handler sink = {
-		.take = on_server, .clear = ipvs_clear_service, .data = service};
+		.on_message = on_server, .on_restart = ipvs_clear_service, .data = service};
 	char text[IPVS_KEY_TEXT_MAX];
 	int r;
 
@@ -103,7 +105,7 @@ static int ipvs_dump_servers(struct ipvs *ipvs, struct ipvs_service *service, st
 int ipvs_dump(struct ipvs *ipvs, struct fault *fault, struct ipvs_table *ret_table)
 {
 	const struct netlink_reply_handler sink = {
-		.take = on_service, .clear = ipvs_clear_table, .data = ret_table};
+		.on_message = on_service, .on_restart = ipvs_clear_table, .data = ret_table};
 	int r;
 
 	*ret_table = IPVS_TABLE_INIT;
@@ -148,7 +150,7 @@ static int change_send(struct ipvs *ipvs, struct ipvs_change *changes, size_t co
 	int r = 0;
 
 	for (size_t i = 0; !r && i < count; i++)
-		r = batch_add_change(&batch, ipvs->family, &changes[i]);
+		r = batch_add_change(&batch, ipvs->genl_family, &changes[i]);
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "%s", strerror(-r));
 	r = netlink_batch_send(&batch, fault, errors);
@@ -255,7 +257,7 @@ int ipvs_sync_get(struct ipvs *ipvs, enum ipvs_sync_role role, struct ipvs_sync 
 		  struct fault *fault)
 {
 	const struct netlink_reply_handler sink = {
-		.take = on_sync_daemon, .clear = ipvs_clear_sync, .data = ret_sync};
+		.on_message = on_sync_daemon, .on_restart = ipvs_clear_sync, .data = ret_sync};
 	int r;
 
 	*ret_sync = (struct ipvs_sync){.role = role};
@@ -270,8 +272,8 @@ static struct ipvs_sync ipvs_sync_with_defaults(const struct ipvs_sync *sync)
 {
 	struct ipvs_sync full = *sync;
 
-	if (!full.group.family)
-		(void)inet_parse(SYNC_MULTICAST_GROUP, &full.group);
+	if (!full.mcast_group.family)
+		(void)inet_parse(SYNC_MULTICAST_GROUP, &full.mcast_group);
 	full.port = full.port ? full.port : SYNC_PORT;
 	full.ttl = full.ttl ? full.ttl : 1;
 	return full;
@@ -281,9 +283,9 @@ bool ipvs_sync_same_settings(const struct ipvs_sync *a, const struct ipvs_sync *
 {
 	const struct ipvs_sync one = ipvs_sync_with_defaults(a), two = ipvs_sync_with_defaults(b);
 
-	return !strcmp(one.link, two.link) && one.id == two.id &&
+	return !strcmp(one.interface, two.interface) && one.id == two.id &&
 	       one.max_length == two.max_length && one.port == two.port && one.ttl == two.ttl &&
-	       inet_same(&one.group, &two.group);
+	       inet_same(&one.mcast_group, &two.mcast_group);
 }
 
 bool ipvs_sync_matches(const struct ipvs_sync *running, const struct ipvs_sync *wanted)
@@ -309,14 +311,15 @@ int ipvs_sync_start(struct ipvs *ipvs, const struct ipvs_sync *sync, struct faul
 	ipvs_put_sync(begin_request(ipvs, IPVS_CMD_NEW_DAEMON), sync);
 	r = netlink_request(&ipvs->netlink, fault);
 	if (r == -ENODEV)
-		r = fault_set(fault, FAULT_GENERIC, r, "interface %s does not exist", sync->link);
+		r = fault_set(fault, FAULT_GENERIC, r, "interface %s does not exist",
+			      sync->interface);
 	if (r == -EINVAL)
 		r = fault_set(
 			fault, FAULT_GENERIC, r,
 			"the kernel rejected the request; connection sync does not support services with real servers of another address family");
 	if (r)
 		fault_prefix(fault, "cannot start %s sync on %s: ", ipvs_role_text(sync->role),
-			     sync->link);
+			     sync->interface);
 	return r;
 }
 
@@ -335,7 +338,7 @@ int ipvs_sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fa
 
 int ipvs_get_timeouts(struct ipvs *ipvs, struct ipvs_timeouts *ret_timeouts, struct fault *fault)
 {
-	const struct netlink_reply_handler sink = {.take = ipvs_read_timeouts,
+	const struct netlink_reply_handler sink = {.on_message = ipvs_read_timeouts,
 						   .data = ret_timeouts};
 	int r;
 

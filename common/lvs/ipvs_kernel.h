@@ -15,7 +15,7 @@
 
 struct ipvs {
 	struct netlink netlink;
-	int family; /* generic netlink family id */
+	int genl_family; /* generic netlink family id */
 };
 
 #define IPVS_INIT ((struct ipvs){.netlink = NETLINK_INIT})

@@ -64,8 +64,8 @@ void ipvs_put_server(struct nlmsghdr *message, const struct ipvs_server *server,
 	if (with_settings) {
 		NETLINK_PUT(message, IPVS_DEST_ATTR_FWD_METHOD, uint32_t, server->forward);
 		NETLINK_PUT(message, IPVS_DEST_ATTR_WEIGHT, uint32_t, server->weight);
-		NETLINK_PUT(message, IPVS_DEST_ATTR_U_THRESH, uint32_t, server->upper);
-		NETLINK_PUT(message, IPVS_DEST_ATTR_L_THRESH, uint32_t, server->lower);
+		NETLINK_PUT(message, IPVS_DEST_ATTR_U_THRESH, uint32_t, server->upper_threshold);
+		NETLINK_PUT(message, IPVS_DEST_ATTR_L_THRESH, uint32_t, server->lower_threshold);
 	}
 	/* The kernel treats omitted attributes as zero. */
 	if (with_settings && server->forward == IPVS_TUNNEL) {
@@ -81,14 +81,14 @@ void ipvs_put_sync(struct nlmsghdr *message, const struct ipvs_sync *sync)
 	struct nlattr *nest = netlink_nest(message, IPVS_CMD_ATTR_DAEMON);
 
 	NETLINK_PUT(message, IPVS_DAEMON_ATTR_STATE, uint32_t, sync->role);
-	netlink_put_string(message, IPVS_DAEMON_ATTR_MCAST_IFN, sync->link);
+	netlink_put_string(message, IPVS_DAEMON_ATTR_MCAST_IFN, sync->interface);
 	NETLINK_PUT(message, IPVS_DAEMON_ATTR_SYNC_ID, uint32_t, sync->id);
 	if (sync->max_length)
 		NETLINK_PUT(message, IPVS_DAEMON_ATTR_SYNC_MAXLEN, uint16_t, sync->max_length);
-	if (sync->group.family == AF_INET)
-		netlink_put(message, IPVS_DAEMON_ATTR_MCAST_GROUP, 4, sync->group.bytes);
-	else if (sync->group.family == AF_INET6)
-		netlink_put(message, IPVS_DAEMON_ATTR_MCAST_GROUP6, 16, sync->group.bytes);
+	if (sync->mcast_group.family == AF_INET)
+		netlink_put(message, IPVS_DAEMON_ATTR_MCAST_GROUP, 4, sync->mcast_group.bytes);
+	else if (sync->mcast_group.family == AF_INET6)
+		netlink_put(message, IPVS_DAEMON_ATTR_MCAST_GROUP6, 16, sync->mcast_group.bytes);
 	if (sync->port)
 		NETLINK_PUT(message, IPVS_DAEMON_ATTR_MCAST_PORT, uint16_t, sync->port);
 	if (sync->ttl)
@@ -237,10 +237,10 @@ int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_ser
 	server.port = ntohs(NETLINK_GET(table[IPVS_DEST_ATTR_PORT], uint16_t));
 	server.forward = netlink_u32(table[IPVS_DEST_ATTR_FWD_METHOD], 0) & IP_VS_CONN_F_FWD_MASK;
 	server.weight = (int)netlink_u32(table[IPVS_DEST_ATTR_WEIGHT], 0);
-	server.upper = netlink_u32(table[IPVS_DEST_ATTR_U_THRESH], 0);
-	server.lower = netlink_u32(table[IPVS_DEST_ATTR_L_THRESH], 0);
-	server.active = netlink_u32(table[IPVS_DEST_ATTR_ACTIVE_CONNS], 0);
-	server.inactive = netlink_u32(table[IPVS_DEST_ATTR_INACT_CONNS], 0);
+	server.upper_threshold = netlink_u32(table[IPVS_DEST_ATTR_U_THRESH], 0);
+	server.lower_threshold = netlink_u32(table[IPVS_DEST_ATTR_L_THRESH], 0);
+	server.active_conns = netlink_u32(table[IPVS_DEST_ATTR_ACTIVE_CONNS], 0);
+	server.inactive_conns = netlink_u32(table[IPVS_DEST_ATTR_INACT_CONNS], 0);
 	server.tunnel_type = NETLINK_GET(table[IPVS_DEST_ATTR_TUN_TYPE], uint8_t);
 	server.tunnel_port = ntohs(NETLINK_GET(table[IPVS_DEST_ATTR_TUN_PORT], uint16_t));
 	server.tunnel_flags = NETLINK_GET(table[IPVS_DEST_ATTR_TUN_FLAGS], uint16_t);
@@ -261,16 +261,18 @@ int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync *ret_sync)
 	sync.role = (enum ipvs_sync_role)netlink_u32(table[IPVS_DAEMON_ATTR_STATE], 0);
 	if (sync.role != IPVS_SYNC_MASTER && sync.role != IPVS_SYNC_BACKUP)
 		return -EBADMSG;
-	netlink_string(table[IPVS_DAEMON_ATTR_MCAST_IFN], sizeof(sync.link), sync.link);
+	netlink_string(table[IPVS_DAEMON_ATTR_MCAST_IFN], sizeof(sync.interface), sync.interface);
 	sync.id = netlink_u32(table[IPVS_DAEMON_ATTR_SYNC_ID], 0);
 	sync.max_length = NETLINK_GET(table[IPVS_DAEMON_ATTR_SYNC_MAXLEN], uint16_t);
 	sync.port = NETLINK_GET(table[IPVS_DAEMON_ATTR_MCAST_PORT], uint16_t);
 	sync.ttl = NETLINK_GET(table[IPVS_DAEMON_ATTR_MCAST_TTL], uint8_t);
 	*ret_sync = sync;
 	if (table[IPVS_DAEMON_ATTR_MCAST_GROUP])
-		return read_inet(table[IPVS_DAEMON_ATTR_MCAST_GROUP], AF_INET, &ret_sync->group);
+		return read_inet(table[IPVS_DAEMON_ATTR_MCAST_GROUP], AF_INET,
+				 &ret_sync->mcast_group);
 	if (table[IPVS_DAEMON_ATTR_MCAST_GROUP6])
-		return read_inet(table[IPVS_DAEMON_ATTR_MCAST_GROUP6], AF_INET6, &ret_sync->group);
+		return read_inet(table[IPVS_DAEMON_ATTR_MCAST_GROUP6], AF_INET6,
+				 &ret_sync->mcast_group);
 	return 0;
 }
 

@@ -51,13 +51,13 @@ void ipvs_print(const struct ipvs_table *table, struct buf *text)
 		if (s->host_mask != ipvs_host_mask(k->family, bits))
 			buf_addf(text, HOST_MASK_KEY "%08" PRIx32, s->host_mask);
 		buf_adds(text, "\n");
-		for (size_t n = 0; n < s->count; n++) {
+		for (size_t n = 0; n < s->server_count; n++) {
 			const struct ipvs_server *d = &s->servers[n];
 
 			buf_addf(text, "server %s %u %d %d %" PRIu32 " %" PRIu32 " %u %u %u\n",
 				 inet_host_text(&d->address, address), d->port, d->forward,
-				 d->weight, d->upper, d->lower, d->tunnel_type, d->tunnel_port,
-				 d->tunnel_flags);
+				 d->weight, d->upper_threshold, d->lower_threshold, d->tunnel_type,
+				 d->tunnel_port, d->tunnel_flags);
 		}
 	}
 }
@@ -107,8 +107,8 @@ static int parse_server(const char *line, struct ipvs_table *table)
 	if (sscanf(line,
 		   "server " ADDRESS_SCAN_FORMAT " %" SCNu16 " %d %d %" SCNu32 " %" SCNu32
 		   " %" SCNu8 " %" SCNu16 " %" SCNu16 "%n",
-		   address, &d.port, &forward, &d.weight, &d.upper, &d.lower, &d.tunnel_type,
-		   &d.tunnel_port, &d.tunnel_flags, &end) != 9 ||
+		   address, &d.port, &forward, &d.weight, &d.upper_threshold, &d.lower_threshold,
+		   &d.tunnel_type, &d.tunnel_port, &d.tunnel_flags, &end) != 9 ||
 	    !has_only_named_fields(line + end) || !table->count || forward < IPVS_MASQ ||
 	    forward > IPVS_DIRECT || !ipvs_parse_address(address, strlen(address), &d.address))
 		return -EINVAL;

@@ -39,7 +39,7 @@ int announce_build(const struct link *link, const struct inet *address, enum ann
 		.source = address,
 		.to = &group,
 		.target = address,
-		.option = ND_OPT_TARGET_LINKADDR,
+		.linkaddr_option = ND_OPT_TARGET_LINKADDR,
 	};
 
 	if ((address->family == AF_INET) != (type == ANNOUNCE_REQUEST || type == ANNOUNCE_REPLY))

@@ -46,7 +46,7 @@ void packet_build_arp(const struct link *link, const struct packet_arp *arp,
 	packet_append(ret_packet, arp->sender ? arp->sender->bytes : NULL, header.ar_pln);
 	packet_append(ret_packet, arp->target_is_us ? link->address : NULL, header.ar_hln);
 	packet_append(ret_packet, arp->target->bytes, header.ar_pln);
-	memcpy(ret_packet->to, link->broadcast, sizeof(ret_packet->to));
+	memcpy(ret_packet->destination_mac, link->broadcast, sizeof(ret_packet->destination_mac));
 }
 
 /* Adds bytes to an RFC 1071 checksum, padding an odd length with zero. Returns the new sum. */
@@ -90,22 +90,22 @@ void packet_build_neighbor(const struct link *link, const struct packet_neighbor
 	size_t units = (2 + link->address_length + 7) / 8;
 	size_t pad = 8 * units - 2 - link->address_length;
 	const size_t length =
-		sizeof(struct nd_neighbor_advert) + (neighbor->option ? 8 * units : 0);
+		sizeof(struct nd_neighbor_advert) + (neighbor->linkaddr_option ? 8 * units : 0);
 	const struct ip6_hdrctl ip = {.ip6_un1_flow = htonl(6U << 28), /* the version */
 				      .ip6_un1_plen = htons((uint16_t)length),
 				      .ip6_un1_nxt = IPPROTO_ICMPV6,
 				      .ip6_un1_hlim = 255};
 	struct icmp6_hdr icmp = {.icmp6_type = neighbor->type, .icmp6_data32 = {neighbor->flags}};
-	const struct nd_opt_hdr option = {neighbor->option, (uint8_t)units};
+	const struct nd_opt_hdr option = {neighbor->linkaddr_option, (uint8_t)units};
 	struct packet packet = {.link = link, .target = neighbor->target, .protocol = ETH_P_IPV6};
 
-	packet_multicast_mac(link, neighbor->to, packet.to);
+	packet_multicast_mac(link, neighbor->to, packet.destination_mac);
 	packet_append(&packet, &ip, sizeof(ip));
 	packet_append(&packet, neighbor->source ? neighbor->source->bytes : NULL, 16);
 	packet_append(&packet, neighbor->to->bytes, 16);
 	packet_append(&packet, &icmp, sizeof(icmp));
 	packet_append(&packet, neighbor->target->bytes, 16);
-	if (neighbor->option) {
+	if (neighbor->linkaddr_option) {
 		packet_append(&packet, &option, sizeof(option));
 		packet_append(&packet, NULL, link->type == ARPHRD_INFINIBAND ? pad : 0);
 		packet_append(&packet, link->address, link->address_length);
@@ -155,7 +155,7 @@ int packet_batch_flush(struct packet_batch *batch)
 		to->ll.sll_protocol = htons(packet->protocol);
 		to->ll.sll_ifindex = packet->link->index;
 		to->ll.sll_halen = (unsigned char)packet->link->address_length;
-		memcpy(to->bytes + offsetof(struct sockaddr_ll, sll_addr), packet->to,
+		memcpy(to->bytes + offsetof(struct sockaddr_ll, sll_addr), packet->destination_mac,
 		       to->ll.sll_halen);
 		payloads[i] = (struct iovec){packet->bytes, packet->length};
 		messages[i] = (struct mmsghdr){.msg_hdr = {.msg_name = to,
@@ -227,8 +227,8 @@ static int claim_read_arp(const struct link *link, const struct claim_packet *pa
 	if (claim->is_probe && ntohs(header.ar_op) != ARPOP_REQUEST)
 		return -ENOMSG;
 	claim->inet = inet_from_bytes(AF_INET, claim->is_probe ? target : sender);
-	claim->address_length = length;
-	memcpy(claim->address, bytes + sizeof(header), length);
+	claim->mac_length = length;
+	memcpy(claim->mac, bytes + sizeof(header), length);
 	return 0;
 }
 
@@ -251,12 +251,12 @@ static int claim_read_linkaddr_option(const struct link *link, const struct clai
 		if (packet->bytes[at] == wanted && 2 + pad + link->address_length <= size)
 			address = packet->bytes + at + 2 + pad;
 	}
-	if (!address && packet->from_length == link->address_length)
-		address = packet->from;
+	if (!address && packet->sender_mac_length == link->address_length)
+		address = packet->sender_mac;
 	if (!address)
 		return -ENOMSG;
-	claim->address_length = link->address_length;
-	memcpy(claim->address, address, link->address_length);
+	claim->mac_length = link->address_length;
+	memcpy(claim->mac, address, link->address_length);
 	return 0;
 }
 

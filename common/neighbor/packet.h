@@ -26,7 +26,7 @@ struct packet {
 	unsigned short protocol;   /* ETH_P_ARP or ETH_P_IPV6 */
 	size_t length;		   /* bytes, excluding the link-layer header */
 	unsigned char bytes[PACKET_BYTES_MAX];
-	unsigned char to[LINK_ADDRESS_MAX]; /* destination hardware address */
+	unsigned char destination_mac[LINK_ADDRESS_MAX]; /* destination hardware address */
 };
 
 /* Returns whether the interface uses ARP and neighbor discovery. */
@@ -49,7 +49,8 @@ struct packet_neighbor {
 	const struct inet *source; /* NULL: :: */
 	const struct inet *to;	   /* a multicast address */
 	const struct inet *target;
-	unsigned char option; /* ND_OPT_*_LINKADDR to include our hardware address; 0: none */
+	unsigned char
+		linkaddr_option; /* ND_OPT_*_LINKADDR to include our hardware address; 0: none */
 };
 
 /* Builds an ICMPv6 neighbor discovery packet with hop limit 255. */
@@ -109,9 +110,9 @@ int packet_fault(const struct link *link, struct fault *fault, const char *opera
  */
 struct claim {
 	struct inet inet;
-	bool is_probe;	       /* a probe: the sender does not use the address yet */
-	size_t address_length; /* bytes */
-	unsigned char address[LINK_ADDRESS_MAX]; /* hardware address of the claimant */
+	bool is_probe;			     /* a probe: the sender does not use the address yet */
+	size_t mac_length;		     /* bytes */
+	unsigned char mac[LINK_ADDRESS_MAX]; /* hardware address of the claimant */
 };
 
 /* A packet as an AF_PACKET socket of type SOCK_DGRAM receives it. */
@@ -119,8 +120,8 @@ struct claim_packet {
 	unsigned short protocol; /* ETH_P_ARP, ETH_P_IPV6 */
 	const unsigned char *bytes;
 	size_t length;
-	const unsigned char *from; /* hardware address of the frame's sender */
-	size_t from_length;	   /* 0: unknown */
+	const unsigned char *sender_mac; /* hardware address of the frame's sender */
+	size_t sender_mac_length;	 /* 0: unknown */
 };
 
 /*

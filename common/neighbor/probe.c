@@ -70,7 +70,7 @@ void probe_build(const struct link *link, const struct inet *address, const stru
 		.source = source,
 		.to = &group,
 		.target = address,
-		.option = source ? ND_OPT_SOURCE_LINKADDR : 0,
+		.linkaddr_option = source ? ND_OPT_SOURCE_LINKADDR : 0,
 	};
 
 	if (address->family == AF_INET)
@@ -86,7 +86,7 @@ static uint64_t probe_target_hash(int index, const struct inet *address)
 
 static void probe_build_indexes(struct probe *probe)
 {
-	const struct link_list *own = probe->own;
+	const struct link_list *own = probe->local_links;
 
 	hash_index_open(&probe->by_address, probe->count);
 	for (size_t i = probe->count; i-- > 0;) {
@@ -187,7 +187,7 @@ static int probe_send(struct probe *probe, const struct deadline *deadline)
 	for (size_t i = 0; i < probe->count; i++) {
 		const struct probe_target *target = &probe->items[i];
 
-		if (target->owner.address_length || !packet_link_uses_arp(target->link))
+		if (target->owner.mac_length || !packet_link_uses_arp(target->link))
 			continue;
 		probe_build(target->link, target->address, target->source, &packet);
 		packet_batch_add(&batch, &packet);
@@ -199,13 +199,13 @@ static int probe_send(struct probe *probe, const struct deadline *deadline)
 
 static bool probe_sender_is_local(const struct probe *probe, const struct claim *claim)
 {
-	const struct link_list *own = probe->own;
+	const struct link_list *own = probe->local_links;
 	size_t i = hash_index_first(&probe->local_by_mac,
-				    hash_update(HASH_INIT, claim->address, claim->address_length));
+				    hash_update(HASH_INIT, claim->mac, claim->mac_length));
 
 	for (; i < own->count; i = hash_index_next(&probe->local_by_mac, i))
-		if (claim->address_length == own->items[i].address_length &&
-		    !memcmp(claim->address, own->items[i].address, claim->address_length))
+		if (claim->mac_length == own->items[i].address_length &&
+		    !memcmp(claim->mac, own->items[i].address, claim->mac_length))
 			return true;
 	return false;
 }
@@ -216,13 +216,13 @@ static void probe_record_claim(struct probe *probe, const struct link *link,
 	size_t i =
 		hash_index_first(&probe->by_address, probe_target_hash(link->index, &claim->inet));
 
-	if ((claim->is_probe && probe->held) || probe_sender_is_local(probe, claim))
+	if ((claim->is_probe && probe->addresses_held) || probe_sender_is_local(probe, claim))
 		return;
 	for (; i < probe->count; i = hash_index_next(&probe->by_address, i)) {
 		struct probe_target *target = &probe->items[i];
 
 		if (target->link->index != link->index ||
-		    !inet_same(target->address, &claim->inet) || target->owner.address_length)
+		    !inet_same(target->address, &claim->inet) || target->owner.mac_length)
 			continue;
 		target->owner = *claim;
 		if (!probe->conflict || target < probe->conflict)
@@ -251,12 +251,12 @@ static int probe_receive(struct probe *probe)
 				  &from_size);
 		if (length < 0)
 			return errno == EAGAIN || errno == EINTR ? 0 : -errno;
-		link = link_list_find(probe->own, from.ll.sll_ifindex);
+		link = link_list_find(probe->local_links, from.ll.sll_ifindex);
 		packet.length = (size_t)length;
 		packet.protocol = ntohs(from.ll.sll_protocol);
-		packet.from = from.bytes + offsetof(struct sockaddr_ll, sll_addr);
+		packet.sender_mac = from.bytes + offsetof(struct sockaddr_ll, sll_addr);
 		if (from.ll.sll_halen <= LINK_ADDRESS_MAX)
-			packet.from_length = from.ll.sll_halen;
+			packet.sender_mac_length = from.ll.sll_halen;
 		if (link && !claim_read(link, &packet, &claim))
 			probe_record_claim(probe, link, &claim);
 	}
@@ -298,7 +298,7 @@ int probe_run(struct probe *probe, long long milliseconds, const struct deadline
 	if (!probe->unanswered)
 		return PROBE_SKIPPED;
 	error = probe_bind(probe);
-	if (!error && !probe->held)
+	if (!error && !probe->addresses_held)
 		error = probe_join_groups(probe);
 	half = deadline_within(deadline, milliseconds / 2);
 	end = deadline_within(deadline, milliseconds);

@@ -44,7 +44,7 @@ int addr_read(const struct nlmsghdr *message, struct addr *ret_addr)
 	addr.inet.prefix = peer.prefix = header->ifa_prefixlen;
 	if (peer.family && !inet_same(&addr.inet, &peer))
 		addr.peer = peer;
-	addr.index = (int)header->ifa_index;
+	addr.ifindex = (int)header->ifa_index;
 	addr.scope = header->ifa_scope;
 	addr.flags = netlink_u32(table[IFA_FLAGS], header->ifa_flags);
 	addr.metric = netlink_u32(table[IFA_RT_PRIORITY], ADDR_METRIC_UNSET);
@@ -52,8 +52,8 @@ int addr_read(const struct nlmsghdr *message, struct addr *ret_addr)
 	if (table[IFA_CACHEINFO]) {
 		const struct ifa_cacheinfo *lifetimes = NETLINK_DATA(table[IFA_CACHEINFO]);
 
-		addr.preferred = lifetimes->ifa_prefered;
-		addr.valid = lifetimes->ifa_valid;
+		addr.preferred_lft = lifetimes->ifa_prefered;
+		addr.valid_lft = lifetimes->ifa_valid;
 	}
 	*ret_addr = addr;
 	return 0;
@@ -108,7 +108,7 @@ const struct addr *addr_list_next(const struct addr_list *list, const struct ine
 	for (; i < list->count; i = hash_index_next(lookup, i)) {
 		const struct addr *addr = &list->items[i];
 
-		if (inet_same(&addr->inet, inet) && (!index || addr->index == index))
+		if (inet_same(&addr->inet, inet) && (!index || addr->ifindex == index))
 			return addr;
 	}
 	return NULL;
@@ -122,7 +122,7 @@ static void addr_begin_request(struct netlink *netlink, unsigned int type, unsig
 
 	header->ifa_family = (unsigned char)addr->inet.family;
 	header->ifa_scope = addr->scope;
-	header->ifa_index = (unsigned int)addr->index;
+	header->ifa_index = (unsigned int)addr->ifindex;
 	header->ifa_prefixlen = netlink_put_inet(message, IFA_LOCAL, &addr->inet);
 	netlink_put_inet(message, IFA_ADDRESS, addr->peer.family ? &addr->peer : &addr->inet);
 	if (addr->label[0])
@@ -136,7 +136,7 @@ static int addr_request_error(struct fault *fault, const struct addr *addr, cons
 
 	if (error < 0)
 		fault_prefix(fault, "%s: the kernel refused to %s %s: ",
-			     link_index_text(addr->index, link), operation,
+			     link_index_text(addr->ifindex, link), operation,
 			     inet_text(&addr->inet, text));
 	return error;
 }
@@ -145,8 +145,8 @@ static int addr_send_newaddr(struct netlink *netlink, const struct addr *addr, u
 			     struct fault *fault)
 {
 	const struct ifa_cacheinfo lifetimes = {
-		.ifa_prefered = addr->preferred,
-		.ifa_valid = addr->valid ? addr->valid : ADDR_FOREVER,
+		.ifa_prefered = addr->preferred_lft,
+		.ifa_valid = addr->valid_lft ? addr->valid_lft : ADDR_FOREVER,
 	};
 	static const int exists[] = {EEXIST, 0};
 	struct nlmsghdr *message = netlink_message(netlink);
@@ -164,8 +164,8 @@ static int addr_send_newaddr(struct netlink *netlink, const struct addr *addr, u
 	error = netlink_request_idempotent(netlink, exists, ADDR_EXISTS, fault);
 	/* The kernel only reports EACCES, which would suggest a missing privilege. */
 	if (error == -EACCES && addr->inet.family == AF_INET6)
-		(void)sysctl_link_read(AF_INET6, link_index_text(addr->index, link), "disable_ipv6",
-				       NULL, &disabled);
+		(void)sysctl_link_read(AF_INET6, link_index_text(addr->ifindex, link),
+				       "disable_ipv6", NULL, &disabled);
 	if (disabled)
 		return fault_set(
 			fault, FAULT_GENERIC, error,
@@ -228,7 +228,7 @@ static int addr_label_parse_prefix(const struct nlmsghdr *message, void *data)
 int addr_label_check(struct netlink *netlink, const struct inet *address, struct fault *fault)
 {
 	int prefix = 0, error;
-	const struct netlink_reply_handler sink = {.take = addr_label_parse_prefix,
+	const struct netlink_reply_handler sink = {.on_message = addr_label_parse_prefix,
 						   .data = &prefix};
 	struct ifaddrlblmsg *header = netlink_begin(netlink, RTM_GETADDRLABEL, 0, sizeof(*header));
 

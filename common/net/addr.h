@@ -22,7 +22,7 @@ struct nlmsghdr;
 #define ADDR_METRIC_UNSET 0	 /* the kernel chooses the metric of the prefix route */
 
 struct addr {
-	int index;		    /* interface index */
+	int ifindex;		    /* interface index */
 	struct inet inet;	    /* the local address, with its prefix */
 	struct inet peer;	    /* remote end of a point-to-point address; family 0: none */
 	unsigned char scope;	    /* RT_SCOPE_UNIVERSE, RT_SCOPE_LINK, RT_SCOPE_HOST */
@@ -30,14 +30,14 @@ struct addr {
 	char label[ADDR_LABEL_MAX]; /* IPv4 only; defaults to the interface name; "": none */
 	struct inet broadcast;	    /* IPv4; family 0: none */
 	/* Preferred lifetime in seconds, or ADDR_FOREVER; 0 marks the address as deprecated. */
-	uint32_t preferred;
+	uint32_t preferred_lft;
 	/* Valid lifetime in seconds, or ADDR_FOREVER; 0 in a request also means forever. */
-	uint32_t valid;
+	uint32_t valid_lft;
 	uint32_t metric; /* metric of the prefix route, or ADDR_METRIC_UNSET */
 };
 
 /* Initializer for addr_add(), with infinite lifetimes. */
-#define ADDR_INIT ((struct addr){.preferred = ADDR_FOREVER, .valid = ADDR_FOREVER})
+#define ADDR_INIT ((struct addr){.preferred_lft = ADDR_FOREVER, .valid_lft = ADDR_FOREVER})
 
 struct addr_list {
 	struct addr *items; /* owned */

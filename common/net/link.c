@@ -88,9 +88,9 @@ int link_read(const struct nlmsghdr *message, struct link *ret_link)
 	netlink_string(table[IFLA_IFNAME], sizeof(link.name), link.name);
 	link.mtu = netlink_u32(table[IFLA_MTU], 0);
 	link.master = (int)netlink_u32(table[IFLA_MASTER], 0);
-	link.lower_in_other_netns = table[IFLA_LINK_NETNSID];
-	if (!link.lower_in_other_netns)
-		link.lower = (int)netlink_u32(table[IFLA_LINK], 0);
+	link.parent_in_other_netns = table[IFLA_LINK_NETNSID];
+	if (!link.parent_in_other_netns)
+		link.parent_index = (int)netlink_u32(table[IFLA_LINK], 0);
 	if (link_read_addresses(table, &link) || link_read_vrf(table[IFLA_LINKINFO], &link) ||
 	    link_read_forwarding(table[IFLA_AF_SPEC], &link.ipv6_forwarding))
 		return -EBADMSG;
@@ -124,7 +124,7 @@ static int link_parse(const struct nlmsghdr *message, void *data)
 static int link_query(struct netlink *netlink, struct fault *fault, struct link *ret_link)
 {
 	struct link link = {.index = 0};
-	const struct netlink_reply_handler sink = {.take = link_parse, .data = &link};
+	const struct netlink_reply_handler sink = {.on_message = link_parse, .data = &link};
 	int error = netlink_query(netlink, &sink, fault);
 
 	if (error == -ENODEV || (!error && !link.index))

@@ -25,9 +25,9 @@ struct link {
 	char name[LINK_NAME_MAX]; /* primary name, even if found by an alternative one */
 	unsigned int flags;	  /* IFF_UP, IFF_LOWER_UP (carrier), IFF_LOOPBACK, IFF_NOARP ... */
 	unsigned short type;	  /* ARPHRD_ETHER, ARPHRD_INFINIBAND ... of linux/if_arp.h */
-	int lower;		  /* index of the parent device or veth peer, or 0 */
-	/* The parent or peer is in another network namespace; `lower` is then 0. */
-	bool lower_in_other_netns;
+	int parent_index;	  /* index of the parent device or veth peer, or 0 */
+	/* The parent or peer is in another network namespace; `parent_index` is then 0. */
+	bool parent_in_other_netns;
 	int master;	      /* index of the bridge, bond or VRF that it belongs to, or 0 */
 	int vrf;	      /* index of the VRF that it is or belongs to, or 0 */
 	bool ipv6_forwarding; /* IPv6 forwarding is enabled */

@@ -229,14 +229,14 @@ int netlink_read(const void *bytes, size_t length, uint32_t sequence,
 		case NLMSG_OVERRUN:
 			break;
 		default:
-			error = sink ? sink->take(message, sink->data) : 0;
+			error = sink ? sink->on_message(message, sink->data) : 0;
 			if (error)
 				return netlink_fault(fault, error);
 			if (sink && !(message->nlmsg_flags & NLM_F_MULTI))
 				return NETLINK_DONE;
 		}
 	}
-	return walk.left ? netlink_fault(fault, -EBADMSG) : NETLINK_MORE;
+	return walk.bytes_left ? netlink_fault(fault, -EBADMSG) : NETLINK_MORE;
 }
 
 /* Sends the request and reads the reply. Returns 0, -errno, or for a dump NETLINK_INTERRUPTED. */
@@ -316,8 +316,8 @@ int netlink_dump(struct netlink *netlink, const struct netlink_reply_handler *si
 					 "the kernel's tables kept changing until the timeout");
 		memcpy(message, request, size);
 		message->nlmsg_seq = ++netlink->sequence;
-		if (sink->clear)
-			sink->clear(sink->data);
+		if (sink->on_restart)
+			sink->on_restart(sink->data);
 	}
 	return result;
 }
@@ -353,7 +353,7 @@ int netlink_dump_array(struct netlink *netlink, struct netlink_array *array, str
 
 void netlink_filter_dumps(struct netlink *netlink)
 {
-	netlink_enable_option(netlink, NETLINK_GET_STRICT_CHK, &netlink->strict);
+	netlink_enable_option(netlink, NETLINK_GET_STRICT_CHK, &netlink->strict_check);
 }
 
 /* Takes the next item, whose header states this length. Returns NULL if that length is invalid. */
@@ -361,11 +361,12 @@ static const void *netlink_walk_advance(struct netlink_walk *walk, size_t header
 					size_t length)
 {
 	const char *item = walk->at;
-	const size_t step = NLMSG_ALIGN(length) < walk->left ? NLMSG_ALIGN(length) : walk->left;
+	const size_t step = NLMSG_ALIGN(length) < walk->bytes_left ? NLMSG_ALIGN(length) :
+								     walk->bytes_left;
 
-	if (length < header_size || length > walk->left)
+	if (length < header_size || length > walk->bytes_left)
 		return NULL;
-	*walk = (struct netlink_walk){item + step, walk->left - step};
+	*walk = (struct netlink_walk){item + step, walk->bytes_left - step};
 	return item;
 }
 
@@ -374,7 +375,7 @@ const struct nlmsghdr *netlink_next_message(struct netlink_walk *walk)
 	const struct nlmsghdr *next = walk->at;
 
 	return netlink_walk_advance(walk, sizeof(*next),
-				    walk->left < sizeof(*next) ? 0 : next->nlmsg_len);
+				    walk->bytes_left < sizeof(*next) ? 0 : next->nlmsg_len);
 }
 
 const struct nlattr *netlink_next_attribute(struct netlink_walk *walk)
@@ -382,7 +383,7 @@ const struct nlattr *netlink_next_attribute(struct netlink_walk *walk)
 	const struct nlattr *next = walk->at;
 
 	return netlink_walk_advance(walk, sizeof(*next),
-				    walk->left < sizeof(*next) ? 0 : next->nla_len);
+				    walk->bytes_left < sizeof(*next) ? 0 : next->nla_len);
 }
 
 struct netlink_walk netlink_walk_attributes(const struct nlmsghdr *message, size_t header_size)

@@ -29,7 +29,7 @@ struct netlink {
 	int fd;
 	uint32_t sequence;		 /* sequence number of the most recent request */
 	bool ext_ack;			 /* extended ACKs are enabled */
-	bool strict;			 /* dump filtering is enabled */
+	bool strict_check;		 /* dump filtering is enabled */
 	const struct deadline *deadline; /* borrowed; must stay valid while the socket is used */
 	unsigned char *buffer;		 /* owned */
 };
@@ -39,10 +39,10 @@ struct netlink {
 /* Callbacks that receive the messages of a reply. */
 struct netlink_reply_handler {
 	/* Handles one message. Returns 0, or -errno to abort the request with that error. */
-	int (*take)(const struct nlmsghdr *message, void *data);
+	int (*on_message)(const struct nlmsghdr *message, void *data);
 
 	/* Discards the messages received so far, because the dump restarts. May be NULL. */
-	void (*clear)(void *data);
+	void (*on_restart)(void *data);
 	void *data;
 };
 
@@ -155,7 +155,7 @@ int netlink_read(const void *bytes, size_t length, uint32_t sequence,
 /* An iterator over the messages of a datagram, or the attributes of a message or nested attribute. */
 struct netlink_walk {
 	const void *at;
-	size_t left; /* bytes */
+	size_t bytes_left; /* bytes */
 };
 
 /* Returns an iterator over the attributes. The message must contain its padded protocol header. */

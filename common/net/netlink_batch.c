@@ -16,23 +16,23 @@ struct nlmsghdr *netlink_batch_begin(struct netlink_batch *batch, unsigned int t
 	if (batch->count == NETLINK_BATCH_MAX)
 		return NULL;
 	if (batch->count) {
-		message = (struct nlmsghdr *)(batch->bytes + batch->last);
-		begin = batch->last + NLMSG_ALIGN(message->nlmsg_len);
+		message = (struct nlmsghdr *)(batch->bytes + batch->last_offset);
+		begin = batch->last_offset + NLMSG_ALIGN(message->nlmsg_len);
 	}
-	if (begin + space > batch->room) {
+	if (begin + space > batch->capacity) {
 		size_t room = 2 * (begin + space);
 		unsigned char *grown = realloc(batch->bytes, room);
 
 		if (!grown)
 			return NULL;
 		batch->bytes = grown;
-		batch->room = room;
+		batch->capacity = room;
 	}
 	message = (struct nlmsghdr *)(batch->bytes + begin);
 	(void)netlink_begin_at(batch->netlink, message, type, flags, header_size);
 	if (!batch->count++)
-		batch->first = message->nlmsg_seq;
-	batch->last = begin;
+		batch->first_sequence = message->nlmsg_seq;
+	batch->last_offset = begin;
 	return message;
 }
 
@@ -60,27 +60,27 @@ int netlink_batch_read(const void *bytes, size_t length, uint32_t first, unsigne
 		if (which == count - 1)
 			done = 1;
 	}
-	return walk.left ? -EBADMSG : done;
+	return walk.bytes_left ? -EBADMSG : done;
 }
 
 int netlink_batch_send(struct netlink_batch *batch, struct fault *fault, int *ret_errors)
 {
 	struct netlink *netlink = batch->netlink;
-	struct nlmsghdr *last = (struct nlmsghdr *)(batch->bytes + batch->last);
+	struct nlmsghdr *last = (struct nlmsghdr *)(batch->bytes + batch->last_offset);
 	size_t length;
 	int r;
 
 	memset(ret_errors, 0, batch->count * sizeof(ret_errors[0]));
 	last->nlmsg_flags |= NLM_F_ACK;
-	r = netlink_send(netlink, batch->bytes, batch->last + last->nlmsg_len);
+	r = netlink_send(netlink, batch->bytes, batch->last_offset + last->nlmsg_len);
 	while (!r) {
 		r = netlink_receive(netlink, &length);
 		if (!r)
-			r = netlink_batch_read(netlink->buffer, length, batch->first, batch->count,
-					       ret_errors);
+			r = netlink_batch_read(netlink->buffer, length, batch->first_sequence,
+					       batch->count, ret_errors);
 	}
 	batch->count = 0;
-	batch->last = 0;
+	batch->last_offset = 0;
 	return r < 0 ? netlink_fault(fault, r) : 0;
 }
 

@@ -59,7 +59,7 @@ static int route_read_first_hop(const struct nlattr *attr, int family, struct ro
 
 	if (size < sizeof(*hop) || hop->rtnh_len < sizeof(*hop) || hop->rtnh_len > size)
 		return -EBADMSG;
-	route->index = hop->rtnh_ifindex;
+	route->ifindex = hop->rtnh_ifindex;
 	walk = (struct netlink_walk){hop + 1, hop->rtnh_len - sizeof(*hop)};
 	while (!error && (inner = netlink_next_attribute(&walk)))
 		if (NETLINK_TYPE(inner) == RTA_GATEWAY)
@@ -73,7 +73,7 @@ int route_read(const struct nlmsghdr *message, struct route *ret_route)
 {
 	const struct nlattr *table[RTA_NH_ID + 1];
 	const struct rtmsg *header = NLMSG_DATA(message);
-	struct route route = {.index = 0};
+	struct route route = {.ifindex = 0};
 
 	if (message->nlmsg_type != RTM_NEWROUTE ||
 	    netlink_attributes(message, sizeof(*header), route_attr_min_sizes, RTA_NH_ID, table))
@@ -88,7 +88,7 @@ int route_read(const struct nlmsghdr *message, struct route *ret_route)
 	    route_read_via(table[RTA_VIA], &route.gateway))
 		return -EBADMSG;
 	route.to.prefix = header->rtm_dst_len;
-	route.index = (int)netlink_u32(table[RTA_OIF], 0);
+	route.ifindex = (int)netlink_u32(table[RTA_OIF], 0);
 	route.metric = netlink_u32(table[RTA_PRIORITY], 0);
 	route.table = netlink_u32(table[RTA_TABLE], header->rtm_table);
 	route.nexthop_id = netlink_u32(table[RTA_NH_ID], 0);
@@ -119,11 +119,11 @@ int nexthop_read(const struct nlmsghdr *message, struct nexthop *ret_nexthop)
 			       table))
 		return -EBADMSG;
 	hop.id = netlink_u32(table[NHA_ID], 0);
-	hop.index = (int)netlink_u32(table[NHA_OIF], 0);
+	hop.ifindex = (int)netlink_u32(table[NHA_OIF], 0);
 	gateway = table[NHA_GATEWAY];
 	group = table[NHA_GROUP];
 	if (group && NETLINK_SIZE(group) >= sizeof(struct nexthop_grp))
-		hop.first = ((const struct nexthop_grp *)NETLINK_DATA(group))->id;
+		hop.first_member_id = ((const struct nexthop_grp *)NETLINK_DATA(group))->id;
 	if (gateway && header->nh_family != AF_INET && header->nh_family != AF_INET6)
 		return -EBADMSG;
 	if (netlink_inet(gateway, header->nh_family, &hop.gateway))
@@ -150,7 +150,7 @@ const struct nexthop *nexthop_find(const struct nexthop *hops, size_t count, uin
 {
 	const struct nexthop *hop = nexthop_by_id(hops, count, id);
 
-	return hop && hop->first ? nexthop_by_id(hops, count, hop->first) : hop;
+	return hop && hop->first_member_id ? nexthop_by_id(hops, count, hop->first_member_id) : hop;
 }
 
 static int route_list_parse(const struct nlmsghdr *message, const void *filter, void *ret_item)
@@ -184,7 +184,7 @@ static int route_resolve_nexthops(struct netlink *netlink, struct route_list *li
 		struct route *route = &list->items[i];
 		const struct nexthop *hop;
 
-		if (!route->nexthop_id || route->index)
+		if (!route->nexthop_id || route->ifindex)
 			continue;
 		if (!array.count) {
 			(void)netlink_begin(netlink, RTM_GETNEXTHOP, 0, sizeof(struct nhmsg));
@@ -193,7 +193,7 @@ static int route_resolve_nexthops(struct netlink *netlink, struct route_list *li
 		hop = nexthop_find(array.items, array.count, route->nexthop_id);
 		if (!hop)
 			continue;
-		route->index = hop->index;
+		route->ifindex = hop->ifindex;
 		route->gateway = hop->gateway;
 	}
 	if (error)
@@ -212,8 +212,8 @@ static void route_begin_dump(struct netlink *netlink, const struct route *patter
 		netlink_filter_dumps(netlink);
 		NETLINK_PUT(netlink_message(netlink), RTA_TABLE, uint32_t, pattern->table);
 	}
-	if (pattern->index)
-		NETLINK_PUT(netlink_message(netlink), RTA_OIF, uint32_t, pattern->index);
+	if (pattern->ifindex)
+		NETLINK_PUT(netlink_message(netlink), RTA_OIF, uint32_t, pattern->ifindex);
 }
 
 int route_list_matching(struct netlink *netlink, const struct route *pattern, struct fault *fault,
@@ -263,7 +263,7 @@ int route_lookup_on_link(struct netlink *netlink, const struct inet *to, int ind
 	static const unsigned char anywhere4[] = {255, 255, 255, 254}, anywhere6[16] = {0x40};
 	const bool v4 = to->family == AF_INET;
 	const unsigned char *anywhere = v4 ? anywhere4 : anywhere6;
-	const struct netlink_reply_handler sink = {.take = route_parse, .data = ret_route};
+	const struct netlink_reply_handler sink = {.on_message = route_parse, .data = ret_route};
 	struct rtmsg *header = netlink_begin(netlink, RTM_GETROUTE, 0, sizeof(*header));
 
 	header->rtm_family = (unsigned char)to->family;
@@ -274,7 +274,7 @@ int route_lookup_on_link(struct netlink *netlink, const struct inet *to, int ind
 		    to->prefix ? to->bytes : anywhere);
 	if (index)
 		NETLINK_PUT(netlink_message(netlink), RTA_OIF, uint32_t, index);
-	*ret_route = (struct route){.index = 0};
+	*ret_route = (struct route){.ifindex = 0};
 	return netlink_query(netlink, &sink, NULL);
 }
 
@@ -324,8 +324,8 @@ static int route_change(struct netlink *netlink, const struct route *route, bool
 		header->rtm_dst_len = netlink_put_inet(message, RTA_DST, &route->to);
 	netlink_put_inet(message, RTA_PREFSRC, &route->source);
 	route_put_gateway(message, route);
-	if (route->index)
-		NETLINK_PUT(message, RTA_OIF, uint32_t, route->index);
+	if (route->ifindex)
+		NETLINK_PUT(message, RTA_OIF, uint32_t, route->ifindex);
 	if (route->metric)
 		NETLINK_PUT(message, RTA_PRIORITY, uint32_t, route->metric);
 	if (add && route->mtu) {
@@ -338,8 +338,8 @@ static int route_change(struct netlink *netlink, const struct route *route, bool
 					   add ? ROUTE_EXISTS : ROUTE_ABSENT, fault);
 	if (error < 0)
 		fault_prefix(fault, "%s%sthe kernel refused to %s the route to %s: ",
-			     route->index ? link_index_text(route->index, link) : "",
-			     route->index ? ": " : "", add ? "add" : "delete",
+			     route->ifindex ? link_index_text(route->ifindex, link) : "",
+			     route->ifindex ? ": " : "", add ? "add" : "delete",
 			     inet_text(&route->to, text));
 	return error;
 }
@@ -356,7 +356,7 @@ int route_delete(struct netlink *netlink, const struct route *route, struct faul
 
 static bool route_is_connected(const struct route *route)
 {
-	if (route->type != RTN_UNICAST || !route->index || route->gateway.family ||
+	if (route->type != RTN_UNICAST || !route->ifindex || route->gateway.family ||
 	    route->to.prefix <= 0)
 		return false;
 	if (route->to.family == AF_INET)
@@ -366,7 +366,7 @@ static bool route_is_connected(const struct route *route)
 
 static bool route_matches_filter(const struct route *route, const struct route_filter *filter)
 {
-	return (!filter->index || route->index == filter->index) &&
+	return (!filter->ifindex || route->ifindex == filter->ifindex) &&
 	       (filter->protocol == ROUTE_PROTOCOL_ANY || route->protocol == filter->protocol) &&
 	       (filter->metric == ROUTE_METRIC_ANY || route->metric == filter->metric) &&
 	       (!filter->table || route->table == filter->table);
@@ -375,7 +375,7 @@ static bool route_matches_filter(const struct route *route, const struct route_f
 int route_choose(const struct route_list *list, const struct inet *address,
 		 const struct route_filter *filter, struct route_choice *ret_choice)
 {
-	struct route_choice best = {.bits = -1};
+	struct route_choice best = {.prefix_length = -1};
 
 	for (size_t i = 0; i < list->count; i++) {
 		const struct route *route = &list->items[i];
@@ -384,17 +384,19 @@ int route_choose(const struct route_list *list, const struct inet *address,
 		if (!route_is_connected(route) || !route_matches_filter(route, filter) ||
 		    !inet_in_net(address, &route->to, bits))
 			continue;
-		if (bits > best.bits || (bits == best.bits && route->metric < best.metric))
-			best = (struct route_choice){
-				.index = route->index, .bits = bits, .metric = route->metric};
-		else if (bits == best.bits && route->metric == best.metric &&
-			 route->index != best.index && !best.other)
-			best.other = route->index;
+		if (bits > best.prefix_length ||
+		    (bits == best.prefix_length && route->metric < best.metric))
+			best = (struct route_choice){.ifindex = route->ifindex,
+						     .prefix_length = bits,
+						     .metric = route->metric};
+		else if (bits == best.prefix_length && route->metric == best.metric &&
+			 route->ifindex != best.ifindex && !best.tied_ifindex)
+			best.tied_ifindex = route->ifindex;
 	}
-	if (best.bits < 0)
+	if (best.prefix_length < 0)
 		return ROUTE_NONE;
 	*ret_choice = best;
-	return best.other ? ROUTE_AMBIGUOUS : 0;
+	return best.tied_ifindex ? ROUTE_AMBIGUOUS : 0;
 }
 
 void route_snapshot_release(struct route_snapshot *snapshot)
@@ -405,9 +407,9 @@ void route_snapshot_release(struct route_snapshot *snapshot)
 static bool route_equal(const struct route *a, const struct route *b)
 {
 	/* A struct route may lack the contents of its next hop object, so compare the IDs. */
-	const bool same_hop = a->nexthop_id ?
-				      a->nexthop_id == b->nexthop_id :
-				      a->index == b->index && inet_same(&a->gateway, &b->gateway);
+	const bool same_hop = a->nexthop_id ? a->nexthop_id == b->nexthop_id :
+					      a->ifindex == b->ifindex &&
+						      inet_same(&a->gateway, &b->gateway);
 
 	return same_hop && a->metric == b->metric && a->table == b->table &&
 	       a->protocol == b->protocol && a->scope == b->scope && a->type == b->type &&

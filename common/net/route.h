@@ -31,7 +31,7 @@ struct route {
 	 */
 	struct inet gateway;
 	struct inet source;	/* preferred source address; family 0: none */
-	int index;		/* outgoing interface (of the first next hop), or 0 */
+	int ifindex;		/* outgoing interface (of the first next hop), or 0 */
 	uint32_t metric;	/* 0: unspecified, for which IPv6 uses 1024 */
 	uint32_t table;		/* table ID; 0 in a request means the main table */
 	uint32_t nexthop_id;	/* ID of its next hop object (ip-nexthop(8)), or 0 */
@@ -100,16 +100,16 @@ int route_add(struct netlink *netlink, const struct route *route, struct fault *
 int route_delete(struct netlink *netlink, const struct route *route, struct fault *fault);
 
 struct route_filter {
-	int index;	  /* interface index, or 0 for any */
+	int ifindex;	  /* interface index, or 0 for any */
 	int protocol;	  /* routing protocol, or ROUTE_PROTOCOL_ANY */
 	long long metric; /* route metric, or ROUTE_METRIC_ANY */
 	uint32_t table;	  /* routing table, or 0 for any */
 };
 
 struct route_choice {
-	int index; /* interface index */
-	int other; /* with ROUTE_AMBIGUOUS, the competing interface; otherwise 0 */
-	int bits;  /* prefix length of the route */
+	int ifindex;	   /* interface index */
+	int tied_ifindex;  /* with ROUTE_AMBIGUOUS, the competing interface; otherwise 0 */
+	int prefix_length; /* prefix length of the route */
 	uint32_t metric;
 };
 
@@ -134,9 +134,9 @@ int route_read(const struct nlmsghdr *message, struct route *ret_route);
 /* A next hop object, which routes refer to by its ID (ip-nexthop(8), linux/nexthop.h). */
 struct nexthop {
 	uint32_t id;
-	int index;	     /* outgoing interface; 0 for a group or a blackhole */
-	struct inet gateway; /* family 0: directly connected */
-	uint32_t first;	     /* id of a group's first member, or 0 */
+	int ifindex;		  /* outgoing interface; 0 for a group or a blackhole */
+	struct inet gateway;	  /* family 0: directly connected */
+	uint32_t first_member_id; /* id of a group's first member, or 0 */
 };
 
 /* Returns the object with this ID (for a group, its first member), or NULL. */

@@ -48,18 +48,18 @@ static struct rule_selectors rule_read_selectors(const struct nlattr *const *tab
 		.invert = header->flags & FIB_RULE_INVERT,
 		.tos = header->tos,
 		.mark = netlink_u32(table[FRA_FWMARK], 0),
-		.mask = netlink_u32(table[FRA_FWMASK], 0),
+		.mark_mask = netlink_u32(table[FRA_FWMASK], 0),
 		.has_uid_range = table[FRA_UID_RANGE],
 		.min_prefix = netlink_u32(table[FRA_SUPPRESS_PREFIXLEN], UINT32_MAX) + 1,
 	};
 
-	netlink_string(table[FRA_IIFNAME], sizeof(s.input), s.input);
-	netlink_string(table[FRA_OIFNAME], sizeof(s.output), s.output);
+	netlink_string(table[FRA_IIFNAME], sizeof(s.iif), s.iif);
+	netlink_string(table[FRA_OIFNAME], sizeof(s.oif), s.oif);
 	rule_copy_attribute(table[FRA_IP_PROTO], sizeof(s.ip_protocol), &s.ip_protocol);
 	rule_copy_attribute(table[FRA_SPORT_RANGE], sizeof(s.source_ports), &s.source_ports);
 	rule_copy_attribute(table[FRA_DPORT_RANGE], sizeof(s.destination_ports),
 			    &s.destination_ports);
-	rule_copy_attribute(table[FRA_UID_RANGE], sizeof(s.users), &s.users);
+	rule_copy_attribute(table[FRA_UID_RANGE], sizeof(s.uid_range), &s.uid_range);
 	return s;
 }
 
@@ -82,10 +82,11 @@ int rule_read(const struct nlmsghdr *message, struct rule *ret_rule)
 	rule.protocol = NETLINK_GET(table[FRA_PROTOCOL], uint8_t);
 	rule.selectors = rule_read_selectors(table, header);
 	rule.action = header->action == FR_ACT_TO_TBL ? 0 : header->action;
-	rule.plain = !table[FRA_TUN_ID] && !table[FRA_L3MDEV] &&
-		     netlink_u32(table[FRA_SUPPRESS_IFGROUP], UINT32_MAX) == UINT32_MAX &&
-		     (header->action == FR_ACT_TO_TBL ||
-		      (header->action >= FR_ACT_BLACKHOLE && header->action <= FR_ACT_PROHIBIT));
+	rule.fully_parsed =
+		!table[FRA_TUN_ID] && !table[FRA_L3MDEV] &&
+		netlink_u32(table[FRA_SUPPRESS_IFGROUP], UINT32_MAX) == UINT32_MAX &&
+		(header->action == FR_ACT_TO_TBL ||
+		 (header->action >= FR_ACT_BLACKHOLE && header->action <= FR_ACT_PROHIBIT));
 	*ret_rule = rule;
 	return 0;
 }
@@ -138,12 +139,12 @@ void rule_print(const struct rule *rule, struct buf *text)
 			 rule->to.family ? " " : "");
 	if (rule->to.family)
 		buf_addf(text, "to %s", inet_text(&rule->to, address));
-	if (s->mark || s->mask)
-		buf_addf(text, " fwmark %#x/%#x", s->mark, s->mask);
-	if (*s->input)
-		buf_addf(text, " iif %s", s->input);
-	if (*s->output)
-		buf_addf(text, " oif %s", s->output);
+	if (s->mark || s->mark_mask)
+		buf_addf(text, " fwmark %#x/%#x", s->mark, s->mark_mask);
+	if (*s->iif)
+		buf_addf(text, " iif %s", s->iif);
+	if (*s->oif)
+		buf_addf(text, " oif %s", s->oif);
 	if (s->tos)
 		buf_addf(text, " tos %#x", s->tos);
 	if (s->ip_protocol)
@@ -154,7 +155,7 @@ void rule_print(const struct rule *rule, struct buf *text)
 		buf_addf(text, " dport %u-%u", s->destination_ports.start,
 			 s->destination_ports.end);
 	if (s->has_uid_range)
-		buf_addf(text, " uidrange %u-%u", s->users.start, s->users.end);
+		buf_addf(text, " uidrange %u-%u", s->uid_range.start, s->uid_range.end);
 	if (s->min_prefix)
 		buf_addf(text, " suppress_prefixlength %u", s->min_prefix - 1);
 	if (!rule->action)
@@ -167,14 +168,14 @@ void rule_print(const struct rule *rule, struct buf *text)
 
 static void rule_put_selectors(struct nlmsghdr *message, const struct rule_selectors *s)
 {
-	if (s->mark || s->mask) {
+	if (s->mark || s->mark_mask) {
 		NETLINK_PUT(message, FRA_FWMARK, uint32_t, s->mark);
-		NETLINK_PUT(message, FRA_FWMASK, uint32_t, s->mask);
+		NETLINK_PUT(message, FRA_FWMASK, uint32_t, s->mark_mask);
 	}
-	if (*s->input)
-		netlink_put_string(message, FRA_IIFNAME, s->input);
-	if (*s->output)
-		netlink_put_string(message, FRA_OIFNAME, s->output);
+	if (*s->iif)
+		netlink_put_string(message, FRA_IIFNAME, s->iif);
+	if (*s->oif)
+		netlink_put_string(message, FRA_OIFNAME, s->oif);
 	if (s->ip_protocol)
 		NETLINK_PUT(message, FRA_IP_PROTO, uint8_t, s->ip_protocol);
 	if (s->source_ports.start)
@@ -183,7 +184,7 @@ static void rule_put_selectors(struct nlmsghdr *message, const struct rule_selec
 		netlink_put(message, FRA_DPORT_RANGE, sizeof(s->destination_ports),
 			    &s->destination_ports);
 	if (s->has_uid_range)
-		netlink_put(message, FRA_UID_RANGE, sizeof(s->users), &s->users);
+		netlink_put(message, FRA_UID_RANGE, sizeof(s->uid_range), &s->uid_range);
 	if (s->min_prefix)
 		NETLINK_PUT(message, FRA_SUPPRESS_PREFIXLEN, uint32_t, s->min_prefix - 1);
 }
@@ -248,13 +249,14 @@ static bool rule_same_net(const struct inet *a, const struct inet *b)
 static bool rule_same_selectors(const struct rule_selectors *a, const struct rule_selectors *b)
 {
 	return a->invert == b->invert && a->tos == b->tos && a->ip_protocol == b->ip_protocol &&
-	       a->mark == b->mark && a->mask == b->mask && !strcmp(a->input, b->input) &&
-	       !strcmp(a->output, b->output) &&
+	       a->mark == b->mark && a->mark_mask == b->mark_mask && !strcmp(a->iif, b->iif) &&
+	       !strcmp(a->oif, b->oif) &&
 	       !memcmp(&a->source_ports, &b->source_ports, sizeof(a->source_ports)) &&
 	       !memcmp(&a->destination_ports, &b->destination_ports,
 		       sizeof(a->destination_ports)) &&
 	       a->has_uid_range == b->has_uid_range &&
-	       !memcmp(&a->users, &b->users, sizeof(a->users)) && a->min_prefix == b->min_prefix;
+	       !memcmp(&a->uid_range, &b->uid_range, sizeof(a->uid_range)) &&
+	       a->min_prefix == b->min_prefix;
 }
 
 size_t rule_list_count(const struct rule_list *list, const struct rule *rule)
@@ -264,8 +266,8 @@ size_t rule_list_count(const struct rule_list *list, const struct rule *rule)
 	for (size_t i = 0; i < list->count; i++) {
 		const struct rule *item = &list->items[i];
 
-		if (item->plain && item->family == rule->family && item->action == rule->action &&
-		    item->table == rule_table(rule) &&
+		if (item->fully_parsed && item->family == rule->family &&
+		    item->action == rule->action && item->table == rule_table(rule) &&
 		    rule_same_selectors(&item->selectors, &rule->selectors) &&
 		    rule_same_net(&item->from, &rule->from) &&
 		    rule_same_net(&item->to, &rule->to) &&

@@ -22,11 +22,11 @@ struct nlmsghdr;
 struct rule_selectors {
 	bool invert; /* the rule applies to the packets that do not match */
 	unsigned char tos, ip_protocol;
-	uint32_t mark, mask;
-	char input[RULE_IFNAME_MAX], output[RULE_IFNAME_MAX]; /* interface names */
+	uint32_t mark, mark_mask;
+	char iif[RULE_IFNAME_MAX], oif[RULE_IFNAME_MAX]; /* interface names */
 	struct fib_rule_port_range source_ports, destination_ports;
 	bool has_uid_range;
-	struct fib_rule_uid_range users;
+	struct fib_rule_uid_range uid_range;
 	uint32_t min_prefix; /* ignores routes with a shorter prefix: suppress_prefixlength + 1 */
 };
 
@@ -43,7 +43,7 @@ struct rule {
 	 */
 	uint32_t priority;
 	unsigned char protocol; /* origin, such as RTPROT_STATIC; 0: unknown */
-	bool plain;		/* these fields describe the rule completely */
+	bool fully_parsed;	/* these fields describe the rule completely */
 };
 
 struct rule_list {

@@ -38,24 +38,24 @@ struct action {
 };
 
 struct agent {
-	const char *name;    /* name of the executable: "vip" */
-	const char *brief;   /* shortdesc: a phrase without a full stop */
-	const char *text;    /* longdesc: blank lines separate paragraphs */
-	const char *example; /* parameters of the man page's example: "ip=192.0.2.10" */
+	const char *name;	    /* name of the executable: "vip" */
+	const char *brief;	    /* shortdesc: a phrase without a full stop */
+	const char *help;	    /* longdesc: blank lines separate paragraphs */
+	const char *example_params; /* parameters of the man page's example: "ip=192.0.2.10" */
 	/* clone options of the example ("" if none); NULL for a primitive */
-	const char *example_clone;
+	const char *example_clone_options;
 	const struct param *params; /* PARAM_SUPPORTED rows fill the configuration struct */
 	const struct action *actions;
 	size_t config_size; /* bytes of the agent's configuration struct */
 	/* callbacks for ocf/role.h; NULL if the agent does not use it */
-	const struct role_ops *role;
+	const struct role_ops *role_ops;
 
 	/*
 	 * Validates the combination of parameters, without inspecting the host (OCF_CHECK_LEVEL 0).
 	 * Runs after all parameters are parsed. Returns 0, or -EINVAL with the fault set. May be
 	 * NULL.
 	 */
-	int (*check)(const void *config, struct fault *fault);
+	int (*check_config)(const void *config, struct fault *fault);
 
 	/*
 	 * Validates the configuration files that the parameters refer to. validate-all calls it at
@@ -78,22 +78,22 @@ struct agent {
 	int (*find_defaults)(struct call *call, void *config);
 
 	/* Enters the resource's namespace before other callbacks access the host. May be NULL. */
-	int (*enter)(struct call *call, const void *config);
+	int (*enter_namespace)(struct call *call, const void *config);
 
 	/*
 	 * Set for a fence agent (ocf/fence.h), which defines no actions, role, check_host or enter.
 	 */
-	const struct fence_ops *fence;
-	const char *url; /* website of the device vendor */
+	const struct fence_ops *fence_ops;
+	const char *vendor_url; /* website of the device vendor */
 
 	/*
 	 * For an executable installed under several names: fills in the table of the n-th name,
 	 * counted from 0. Returns false after the last name. NULL if there is only one name.
 	 */
-	bool (*variant)(size_t n, struct agent_variant *ret_variant);
+	bool (*get_variant)(size_t n, struct agent_variant *ret_variant);
 
 	/*
-	 * Like `check`, but also receives the agent table for the name under which the program was
+	 * Like `check_config`, but also receives the agent table for the name under which the program was
 	 * invoked. May be NULL.
 	 */
 	int (*check_variant)(const struct agent *table, const void *config, struct fault *fault);
@@ -108,7 +108,7 @@ struct agent {
 struct agent_variant {
 	struct agent agent;
 	struct param params[AGENT_VARIANT_PARAMS_MAX];
-	char brief[128], text[1536];
+	char brief[128], help[1536];
 };
 
 extern const struct agent agent;
@@ -128,7 +128,7 @@ static inline const struct action *agent_find_action(const struct agent *table, 
 static inline const struct agent *agent_find_variant(const char *name,
 						     struct agent_variant *variant)
 {
-	for (size_t n = 0; agent.variant && agent.variant(n, variant); n++)
+	for (size_t n = 0; agent.get_variant && agent.get_variant(n, variant); n++)
 		if (!strcmp(variant->agent.name, name))
 			return &variant->agent;
 	return NULL;

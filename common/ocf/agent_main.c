@@ -125,8 +125,8 @@ static int main_validate(struct call *call)
 	if (call->check_level < 10)
 		return agent.check_files ? agent.check_files(call, call->config) : OCF_SUCCESS;
 	r = params_check_secrets(&agent, call->config, &call->fault);
-	if (!r && agent.enter)
-		r = agent.enter(call, call->config);
+	if (!r && agent.enter_namespace)
+		r = agent.enter_namespace(call, call->config);
 	if (!r && agent.check_host)
 		r = agent.check_host(call, call->config);
 	return r;

@@ -23,33 +23,33 @@
 
 struct attribute_cache {
 	const char *path;
-	char key[17];
+	char name_hash[17];
 	struct record entries;
-	int lock;
+	int lock_fd;
 };
 
 static void attribute_cache_close(struct attribute_cache *cache)
 {
 	record_release(&cache->entries);
-	cleanup_close(&cache->lock);
+	cleanup_close(&cache->lock_fd);
 }
 
 #define AUTO_CACHE CLEANUP(attribute_cache_close)
 
 static struct attribute_cache attribute_cache_open(const struct call *call, const char *name)
 {
-	struct attribute_cache cache = {.path = call->attributes_path, .lock = -1};
+	struct attribute_cache cache = {.path = call->attributes_path, .lock_fd = -1};
 	const uint64_t hash = hash_text(name);
 
 	for (size_t i = 0; i < 16; i++) /* every monitor gets here; see line_join() */
-		cache.key[i] = "0123456789abcdef"[hash >> (60 - 4 * i) & 15];
+		cache.name_hash[i] = "0123456789abcdef"[hash >> (60 - 4 * i) & 15];
 	(void)record_load(&cache.entries, cache.path);
 	return cache;
 }
 
 static int attribute_cache_lock(struct attribute_cache *cache, const struct deadline *deadline)
 {
-	const int r = lockfile_take(cache->path, deadline, &cache->lock);
+	const int r = lockfile_take(cache->path, deadline, &cache->lock_fd);
 
 	record_release(&cache->entries);
 	(void)record_load(&cache->entries, cache->path);
@@ -65,8 +65,8 @@ static void attribute_cache_store(struct attribute_cache *cache, const char *ent
 	AUTO_BUF struct buf text = BUF_INIT;
 	AUTO_CLOSE int fd = open(cache->path, O_WRONLY | O_CLOEXEC | O_NOFOLLOW);
 
-	if (fd < 0 || record_set(&cache->entries, cache->key, entry) ||
-	    record_print(&cache->entries, &text) || file_write_fd(fd, text.data, text.length) ||
+	if (fd < 0 || record_set(&cache->entries, cache->name_hash, entry) ||
+	    record_format(&cache->entries, &text) || file_write_fd(fd, text.data, text.length) ||
 	    ftruncate(fd, (off_t)text.length) < 0)
 		(void)unlink(cache->path);
 }
@@ -88,7 +88,7 @@ static int cached_attribute_send(struct call *call, struct attribute_cache *cach
 	const struct deadline deadline = attribute_update_deadline(call);
 	struct fault fault = FAULT_INIT;
 	int r = attribute_cache_lock(cache, &deadline);
-	const bool was_set = record_get(&cache->entries, cache->key);
+	const bool was_set = record_get(&cache->entries, cache->name_hash);
 
 	if (r == -ETIMEDOUT) {
 		(void)fault_set(&fault, FAULT_GENERIC, r,
@@ -110,7 +110,7 @@ int cached_attribute_set(struct call *call, const char *name, const char *value)
 {
 	AUTO_CACHE struct attribute_cache cache = attribute_cache_open(call, name);
 	AUTO_BUF struct buf entry = BUF_INIT;
-	const char *cached = record_get(&cache.entries, cache.key);
+	const char *cached = record_get(&cache.entries, cache.name_hash);
 
 	call_leave_namespace(call);
 	if (!value || !*value)
@@ -139,7 +139,7 @@ bool cached_attribute_is_set(const struct call *call, const char *name)
 {
 	AUTO_CACHE struct attribute_cache cache = attribute_cache_open(call, name);
 
-	return record_get(&cache.entries, cache.key);
+	return record_get(&cache.entries, cache.name_hash);
 }
 
 void attribute_cache_remove(const struct call *call)

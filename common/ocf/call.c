@@ -34,7 +34,7 @@ const char *call_run_directory(void)
 	return directory && *directory ? directory : CALL_RUN_DIRECTORY;
 }
 
-const char *call_meta(const char *name)
+const char *call_get_meta(const char *name)
 {
 	char key[64];
 	const char *text;
@@ -46,7 +46,7 @@ const char *call_meta(const char *name)
 
 const char *call_cluster_node(void)
 {
-	return call_meta("on_node");
+	return call_get_meta("on_node");
 }
 
 bool call_tolerates_invalid_params(const struct call *call)
@@ -68,7 +68,7 @@ static int call_report_invalid_variable(struct call *call, const char *name, con
 
 static int call_set_deadline(struct call *call)
 {
-	const char *text = call_meta("timeout");
+	const char *text = call_get_meta("timeout");
 	const struct action *action = agent_find_action(call->agent, call->action);
 	long long timeout = 0;
 
@@ -112,7 +112,7 @@ static void call_build_instance_name(const struct agent *agent, struct buf *name
 	for (const struct param *p = agent->params; p->name; p++) {
 		const char *text;
 
-		if (!p->unique || p->support != PARAM_SUPPORTED)
+		if (!p->unique_group || p->support != PARAM_SUPPORTED)
 			continue;
 		text = params_text(agent, p, params_getenv, NULL);
 		if (text)
@@ -162,20 +162,20 @@ static int call_set_paths(struct call *call, const char *instance)
 int call_init(struct call *call, const struct agent *agent, const char *action)
 {
 	AUTO_BUF struct buf name = BUF_INIT;
-	const char *interval = call_meta("interval"), *promotable = call_meta("promotable");
+	const char *interval = call_get_meta("interval"), *promotable = call_get_meta("promotable");
 	int r;
 
 	*call = (struct call){.agent = agent,
 			      .action = action,
 			      .fault = FAULT_INIT,
-			      .record = RECORD_INIT,
+			      .run_record = RECORD_INIT,
 			      .start_time = clock_ns(CLOCK_MONOTONIC),
-			      .lock = -1,
+			      .lock_fd = -1,
 			      .original_netns = -1};
 	call->probe = !strcmp(action, "monitor") && (!interval || !strcmp(interval, "0"));
 	/* Pacemaker's executor sets promoted_max or master_max; crm_resource --force-* sets only promotable. */
 	call->promotable = (promotable && !strcmp(promotable, "true")) ||
-			   call_meta("promoted_max") || call_meta("master_max");
+			   call_get_meta("promoted_max") || call_get_meta("master_max");
 	call_build_instance_name(agent, &name);
 	if (buf_error(&name))
 		return fault_no_memory(&call->fault);
@@ -191,7 +191,7 @@ int call_init(struct call *call, const struct agent *agent, const char *action)
 /* The param_source for the current parameters; the context is the call. */
 static const char *call_current_param(const char *name, const void *context)
 {
-	const struct record *defaults = &((const struct call *)context)->defaults;
+	const struct record *defaults = &((const struct call *)context)->host_defaults;
 	const char *text = params_getenv(name, NULL);
 
 	if (text && *text)
@@ -207,7 +207,7 @@ bool call_has_param(const struct call *call, const char *name)
 const char *call_set_default(struct call *call, const char *name, const char *value)
 {
 	if (value && !call_has_param(call, name))
-		(void)record_set(&call->defaults, name, value);
+		(void)record_set(&call->host_defaults, name, value);
 	return params_text(call->agent, params_find(call->agent, name), call_current_param, call);
 }
 
@@ -242,7 +242,7 @@ static const struct param *call_find_changed_param(const struct call *call, bool
 		    (skip_reloadable && p->reloadable))
 			continue;
 		now = call_param_value(call, p, call_current_param, call);
-		then = call_param_value(call, p, call_recorded_param, &call->record);
+		then = call_param_value(call, p, call_recorded_param, &call->run_record);
 		if (!now != !then || (now && strcmp(now, then)))
 			return p;
 	}
@@ -251,7 +251,7 @@ static const struct param *call_find_changed_param(const struct call *call, bool
 
 const struct param *call_param_needing_restart(const struct call *call)
 {
-	return call->started ? call_find_changed_param(call, true) : NULL;
+	return call->started_config ? call_find_changed_param(call, true) : NULL;
 }
 
 bool call_params_differ_from_record(const struct call *call)
@@ -261,16 +261,16 @@ bool call_params_differ_from_record(const struct call *call)
 
 static void call_parse_start_config(struct call *call)
 {
-	if (call->record.count)
-		(void)params_read(call->agent, call_recorded_param, &call->record, &call->started,
-				  NULL);
+	if (call->run_record.count)
+		(void)params_read(call->agent, call_recorded_param, &call->run_record,
+				  &call->started_config, NULL);
 }
 
 void call_load_record(struct call *call)
 {
-	params_release(call->agent, TAKE(call->started));
-	record_release(&call->record);
-	(void)record_load(&call->record, call->record_path);
+	params_release(call->agent, TAKE(call->started_config));
+	record_release(&call->run_record);
+	(void)record_load(&call->run_record, call->record_path);
 	call_parse_start_config(call);
 }
 
@@ -283,16 +283,16 @@ static int call_load_defaults(struct call *call)
 	void *config = NULL;
 	int r;
 
-	for (size_t i = 0; i < call->record.count; i++) {
-		const struct record_entry *entry = &call->record.entries[i];
+	for (size_t i = 0; i < call->run_record.count; i++) {
+		const struct record_entry *entry = &call->run_record.entries[i];
 
 		if (!strncmp(entry->key, DEFAULT_KEY_PREFIX, strlen(DEFAULT_KEY_PREFIX)))
-			(void)record_set(&call->defaults, entry->key + strlen(DEFAULT_KEY_PREFIX),
-					 entry->value);
+			(void)record_set(&call->host_defaults,
+					 entry->key + strlen(DEFAULT_KEY_PREFIX), entry->value);
 	}
-	if (record_get(&call->record, "role") && !call_find_changed_param(call, true))
+	if (record_get(&call->run_record, "role") && !call_find_changed_param(call, true))
 		return 0;
-	record_release(&call->defaults);
+	record_release(&call->host_defaults);
 	if (params_read(call->agent, params_getenv, NULL, &config, NULL))
 		return 0; /* the caller reports the invalid parameter */
 	r = call->agent->find_defaults(call, config);
@@ -304,7 +304,7 @@ int call_load(struct call *call)
 {
 	int defaults, r;
 
-	(void)record_load(&call->record, call->record_path);
+	(void)record_load(&call->run_record, call->record_path);
 	defaults = call->agent->find_defaults ? call_load_defaults(call) : 0;
 	r = params_read(call->agent, call_current_param, call, &call->config, &call->fault);
 	/*
@@ -319,23 +319,23 @@ int call_load(struct call *call)
 
 void call_load_valid_params(struct call *call)
 {
-	(void)params_read_valid(call->agent, call_current_param, call, &call->config);
-	if (call->record.count)
-		(void)params_read_valid(call->agent, call_recorded_param, &call->record,
-					&call->started);
+	(void)params_read_valid_subset(call->agent, call_current_param, call, &call->config);
+	if (call->run_record.count)
+		(void)params_read_valid_subset(call->agent, call_recorded_param, &call->run_record,
+					       &call->started_config);
 }
 
 int call_save_record(struct call *call)
 {
-	const int r = record_save(&call->record, call->record_path);
+	const int r = record_save(&call->run_record, call->record_path);
 
 	return fault_errno(&call->fault, r, "cannot write %s", call->record_path);
 }
 
 void call_forget_record(struct call *call)
 {
-	params_release(call->agent, TAKE(call->started));
-	record_release(&call->record);
+	params_release(call->agent, TAKE(call->started_config));
+	record_release(&call->run_record);
 	file_remove(call->record_path);
 }
 
@@ -343,14 +343,14 @@ int call_record_params(struct call *call)
 {
 	int r = 0;
 
-	params_release(call->agent, TAKE(call->started));
-	record_remove_by_prefix(&call->record, PARAM_KEY_PREFIX);
-	record_remove_by_prefix(&call->record, DEFAULT_KEY_PREFIX);
-	for (size_t i = 0; !r && i < call->defaults.count; i++) {
+	params_release(call->agent, TAKE(call->started_config));
+	record_remove_by_prefix(&call->run_record, PARAM_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, DEFAULT_KEY_PREFIX);
+	for (size_t i = 0; !r && i < call->host_defaults.count; i++) {
 		char key[128];
 
-		(void)LINE_JOIN(key, DEFAULT_KEY_PREFIX, call->defaults.entries[i].key);
-		r = record_set(&call->record, key, call->defaults.entries[i].value);
+		(void)LINE_JOIN(key, DEFAULT_KEY_PREFIX, call->host_defaults.entries[i].key);
+		r = record_set(&call->run_record, key, call->host_defaults.entries[i].value);
 	}
 	for (const struct param *p = call->agent->params; !r && p->name; p++) {
 		const char *text = params_text(call->agent, p, call_current_param, call);
@@ -358,20 +358,20 @@ int call_record_params(struct call *call)
 
 		(void)LINE_JOIN(key, PARAM_KEY_PREFIX, p->name);
 		if (p->support == PARAM_SUPPORTED && !p->secret && text)
-			r = record_set(&call->record, key, text);
+			r = record_set(&call->run_record, key, text);
 	}
 	return r;
 }
 
-int call_store(struct call *call, const char *key, const char *value)
+int call_store_in_record(struct call *call, const char *key, const char *value)
 {
 	const struct deadline no_wait = {.at = 0};
 	AUTO_RECORD struct record now = RECORD_INIT;
 	AUTO_CLOSE int lock = -1;
-	struct record *record = &call->record;
-	int r = record_set(&call->record, key, value);
+	struct record *record = &call->run_record;
+	int r = record_set(&call->run_record, key, value);
 
-	if (!r && call->lock < 0) {
+	if (!r && call->lock_fd < 0) {
 		record = &now;
 		r = lockfile_take(call->lock_path, &no_wait, &lock);
 		if (!r)
@@ -410,9 +410,9 @@ void call_release(struct call *call)
 {
 	call_drop_host_cache(call);
 	params_release(call->agent, call->config);
-	params_release(call->agent, call->started);
-	record_release(&call->record);
-	record_release(&call->defaults);
-	cleanup_close(&call->lock);
+	params_release(call->agent, call->started_config);
+	record_release(&call->run_record);
+	record_release(&call->host_defaults);
+	cleanup_close(&call->lock_fd);
 	cleanup_close(&call->original_netns);
 }

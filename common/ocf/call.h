@@ -36,13 +36,14 @@ struct call {
 	 * The parameters with which the instance was started, parsed from the run record. NULL if
 	 * there is no record, and in a monitor whose current parameters are valid.
 	 */
-	void *started;
-	struct record record;
-	struct record defaults; /* by parameter name; they replace those of the agent's table */
+	void *started_config;
+	struct record run_record;
+	struct record
+		host_defaults; /* by parameter name; they replace those of the agent's table */
 	char record_path[512], lock_path[512]; /* derived from the untruncated instance name */
 	char attributes_path[512]; /* cache of published node attributes (ocf/attribute_cache.h) */
 	char recovery_path[520];   /* identifies the recovery process (ocf/recovery.h) */
-	int lock;	    /* descriptor of the instance lock, or -1; closed by call_release() */
+	int lock_fd;	    /* descriptor of the instance lock, or -1; closed by call_release() */
 	int original_netns; /* the namespace that enter() left, or -1; closed by call_release() */
 
 	void *host_cache; /* results of check_host, reused by observe and activate in the same start */
@@ -115,7 +116,7 @@ int call_save_record(struct call *call);
  * Returns 0, -ETIMEDOUT if another operation holds the lock, or another -errno. A value that the
  * next monitor would not store again needs a retry.
  */
-int call_store(struct call *call, const char *key, const char *value);
+int call_store_in_record(struct call *call, const char *key, const char *value);
 
 /*
  * Discards the cached results of check_host. ocf/role.c calls this before it stops the resource or
@@ -135,7 +136,7 @@ void call_hide_secrets(const struct call *call);
 const char *call_run_directory(void);
 
 /* Returns the value of OCF_RESKEY_CRM_meta_NAME, or NULL if it is unset or empty. */
-const char *call_meta(const char *name);
+const char *call_get_meta(const char *name);
 
 /* Returns the node on which Pacemaker runs this action, or NULL if the agent was run by hand. */
 const char *call_cluster_node(void);

@@ -29,7 +29,7 @@ int exit_code(const struct call *call, int result)
 
 	if (code < OCF_ERR_ARGS || code > OCF_ERR_CONFIGURED || validates)
 		return code;
-	return call->probe && !call->record.count ? OCF_NOT_RUNNING : OCF_ERR_GENERIC;
+	return call->probe && !call->run_record.count ? OCF_NOT_RUNNING : OCF_ERR_GENERIC;
 }
 
 void exit_reason_print(const struct log *log, const struct fault *fault, int code)

@@ -48,9 +48,9 @@ enum fence_method {
 
 /* Parameters common to all fence agents; see FENCE_PARAMS in ocf/fence_params.h. */
 struct fence_config {
-	const char *action, *plug, *plug_separator, *separator;
+	const char *action, *plug, *plug_separator, *list_separator;
 	int method; /* enum fence_method */
-	long long delay, power_timeout, power_wait, login_timeout, shell_timeout, status_sleep;
+	long long delay, power_timeout, power_wait, login_timeout, shell_timeout, status_sleep_ms;
 	bool disable_timeout, missing_as_off;
 	bool verbose, quiet;
 	long verbose_level;
@@ -64,15 +64,15 @@ struct fence {
 	struct deadline deadline;
 	struct log log;
 	struct fault fault;
-	void *session;	       /* private to the agent, between open and close */
+	void *agent_session;   /* private to the agent, between open and close */
 	long long min_poll_ms; /* minimum ms between status requests, to respect an API quota */
 	bool operation_may_be_pending; /* set by set_power() if another power operation may still be pending */
-	unsigned int failures_to_log; /* see fence_trace_request() */
-	const struct fence_map *map;  /* the cluster's devices and their nodes, or NULL */
-	const char *node;	      /* the node that the plugs must belong to, or NULL */
+	unsigned int failures_to_log;	    /* see fence_trace_request() */
+	const struct fence_map *device_map; /* the cluster's devices and their nodes, or NULL */
+	const char *target_node;	    /* the node that the plugs must belong to, or NULL */
 	/* The target for fence_publish_error(): "*" for no particular node, NULL to report nothing. */
 	const char *reported_node;
-	struct deadline report_after; /* a request that fails later is reported, once */
+	struct deadline report_failures_after; /* a request that fails later is reported, once */
 };
 
 /* The result of a power request. */
@@ -106,40 +106,41 @@ struct fence_ops {
 	void (*close)(struct fence *fence);
 
 	/* Verifies the address and the credentials with one cheap request, for monitor. */
-	int (*check)(struct fence *fence);
+	int (*check_access)(struct fence *fence);
 
-	int (*status)(struct fence *fence, const char *plug, enum fence_state *ret_state);
+	int (*read_power)(struct fence *fence, const char *plug, enum fence_state *ret_state);
 
 	/* Requests FENCE_ON or FENCE_OFF once. Returns a fence_request_result; may set the fault. */
 	int (*set_power)(struct fence *fence, const char *plug, enum fence_state wanted);
 
 	/* Queries the progress of the last accepted power request for the plug. May be NULL. */
-	enum fence_progress (*progress)(struct fence *fence, const char *plug);
+	enum fence_progress (*query_progress)(struct fence *fence, const char *plug);
 
 	/* Appends a stable ID of the machine, to record a pending power-on. May be NULL. */
-	void (*identify)(struct fence *fence, const char *plug, struct buf *identity);
+	void (*append_machine_id)(struct fence *fence, const char *plug, struct buf *identity);
 
 	/*
 	 * Returns whether two different texts name one machine; false if that is unknown. The status
 	 * of `plug` has been read. May be NULL.
 	 */
-	bool (*same_machine)(struct fence *fence, const char *plug, const char *other);
+	bool (*is_same_machine)(struct fence *fence, const char *plug, const char *other);
 
 	/*
 	 * Returns 1 if the agent runs on the plug's machine, 0 if it does not, or -ENODATA. The status
 	 * of `plug` has been read. May be NULL.
 	 */
-	int (*is_local)(struct fence *fence, const char *plug);
+	int (*is_local_machine)(struct fence *fence, const char *plug);
 
 	/* Searches all zones for an unknown plug. Returns 0 if none has it. May be NULL. */
 	int (*confirm_absent)(struct fence *fence, const char *plug);
 
 	/* Runs a verified power cycle. -ENOTSUP falls back to off, then on. May be NULL. */
-	int (*cycle)(struct fence *fence, const char *plug);
+	int (*power_cycle)(struct fence *fence, const char *plug);
 
 	/* a diagnostic interrupt; may be NULL */
-	int (*diag)(struct fence *fence, const char *plug);
-	int (*list)(struct fence *fence, fence_list_fn callback, void *data); /* may be NULL */
+	int (*send_nmi)(struct fence *fence, const char *plug);
+	int (*list_plugs)(struct fence *fence, fence_list_fn callback,
+			  void *data); /* may be NULL */
 };
 
 /* Returns the name of the n-th action that these callbacks support, or NULL. */

@@ -45,15 +45,15 @@ int fence_input_add(struct fence_input *input, const char *name, const char *val
 	if (r)
 		return r;
 	if (length > FENCE_INPUT_MAX - 2 ||
-	    name_length + length + 2 > FENCE_INPUT_MAX - input->used)
+	    name_length + length + 2 > FENCE_INPUT_MAX - input->length)
 		return -E2BIG;
-	to = input->pairs + input->used;
+	to = input->pairs + input->length;
 	for (size_t i = 0; i < name_length; i++)
 		*to++ = name[i] == '-' ? '_' : name[i];
 	*to++ = '\0';
 	memcpy(to, value, length);
 	to[length] = '\0';
-	input->used += name_length + length + 2;
+	input->length += name_length + length + 2;
 	return 0;
 }
 
@@ -182,7 +182,7 @@ static bool is_known_param_name(const struct agent *agent, const char *name)
 const char *fence_input_find_unknown(const struct fence_input *input, const struct agent *agent,
 				     size_t n)
 {
-	FOR_EACH_PACKED_STRING(key, input->pairs, input->used, 2)
+	FOR_EACH_PACKED_STRING(key, input->pairs, input->length, 2)
 		if (!is_known_param_name(agent, key) && !n--)
 			return key;
 	return NULL;
@@ -195,7 +195,7 @@ const char *fence_input_get(const char *name, const void *context)
 
 	if (strchr(name, '-'))
 		return NULL;
-	FOR_EACH_PACKED_STRING(key, input->pairs, input->used, 2)
+	FOR_EACH_PACKED_STRING(key, input->pairs, input->length, 2)
 		if (!strcmp(key, name))
 			found = skip_packed_strings(key, 1);
 	return found;

@@ -22,7 +22,7 @@ struct fault;
 
 struct fence_input {
 	char *pairs; /* owned; a sequence of NAME NUL VALUE NUL */
-	size_t used;
+	size_t length;
 	int malformed_line; /* number of the first line that is not NAME=VALUE, or 0 */
 };
 

@@ -69,7 +69,7 @@ static bool main_supports_action(const struct fence *fence)
 {
 	const char *name;
 
-	for (size_t n = 0; (name = fence_action_name(fence->agent->fence, n)); n++)
+	for (size_t n = 0; (name = fence_action_name(fence->agent->fence_ops, n)); n++)
 		if (!strcmp(name, fence->action))
 			return true;
 	return false;
@@ -142,7 +142,7 @@ static int main_validate(struct fence *fence, const struct fence_input *input)
 	for (const struct param *p = fence->agent->params; p->name; p++)
 		if (p->support == PARAM_IGNORED && fence_input_get(p->name, input))
 			log_line(&fence->log, LOG_WARNING, "%s has no effect: %s", p->name,
-				 p->instead);
+				 p->alias_or_reason);
 	return params_check_secrets(fence->agent, fence->config, &fence->fault) ?
 		       FENCE_EXIT_FAILED :
 		       FENCE_EXIT_OK;
@@ -198,12 +198,12 @@ static int main_run_action(struct fence *fence, const struct fence_input *input)
 	fence->failures_to_log = main_timeout_is_disabled(fence, input) ? LOGGED_FAILURES_MAX : 0;
 	/* Only a node that the action takes down must be verified. */
 	if (main_is_power_action(fence->action) && strcmp(fence->action, "on") != 0)
-		fence->node = main_param_value(input, "nodename");
-	if (fence->node || !strcmp(fence->action, "monitor"))
+		fence->target_node = main_param_value(input, "nodename");
+	if (fence->target_node || !strcmp(fence->action, "monitor"))
 		fence_map_load(&map, fence, input, main_under_pacemaker());
-	fence->map = &map;
+	fence->device_map = &map;
 	r = fence_run_action(fence);
-	fence->map = NULL;
+	fence->device_map = NULL;
 	return fflush(stdout) ? FENCE_EXIT_FAILED : r;
 }
 
@@ -266,7 +266,7 @@ int main(int argc, char **argv)
 		if (!strcmp(fence.action, "metadata"))
 			return main_print_metadata(fence.agent->name);
 		fence.reported_node = main_reported_node(fence.action, &input);
-		fence.report_after = deadline_in(FAILURE_REPORT_DELAY_MS);
+		fence.report_failures_after = deadline_in(FAILURE_REPORT_DELAY_MS);
 		code = main_run_action(&fence, &input);
 	}
 	main_report_error(&fence, code);

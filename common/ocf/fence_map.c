@@ -37,8 +37,8 @@ struct fencing_constraints {
 	struct buf bans;   /* a sequence of DEVICE NUL NODE NUL */
 	/* Devices with a placement that only the scheduler can evaluate: DEVICE NUL PATTERN NUL */
 	struct buf complex_placements;
-	bool opt_in;	 /* the same applies to all devices */
-	bool no_escapes; /* see HOST_MAP_NO_ESCAPES_VERSION */
+	bool is_opt_in_cluster;	     /* the same applies to all devices */
+	bool host_map_lacks_escapes; /* see HOST_MAP_NO_ESCAPES_VERSION */
 };
 
 /* Returns whether a list that is separated by commas or spaces contains the word. */
@@ -90,7 +90,7 @@ static void map_add_param(struct fence_device *device, const char *name, const c
 	name = device->params.data + start;
 	if (*value && param_is_passed_to_agent(name) &&
 	    !word_list_contains(PLUG_INDEPENDENT_PARAMS, name))
-		device->scope += hash_update(hash_text(name), value, strlen(value));
+		device->plug_scope_hash += hash_update(hash_text(name), value, strlen(value));
 }
 
 static struct fence_device *map_add_device(struct fence_map *map)
@@ -164,7 +164,8 @@ static int map_add_mapping(struct fence_map *map, const struct fence_device *dev
 		if (!name)
 			return -ENOMEM;
 		mapping = &map->mappings[map->mapping_count++];
-		*mapping = (struct plug_mapping){.device = device, .node = name, .listed = listed};
+		*mapping = (struct plug_mapping){
+			.device = device, .node = name, .in_host_list = listed};
 	}
 	if (!mapped)
 		mapped = map_has_node(map, node) ? fence_map_find_node(map, node) : node;
@@ -225,7 +226,8 @@ static int map_parse_host_map(struct fence_map *map, struct fence_device *device
 		const size_t length = host_map_token_length(text, HOST_MAP_SEPARATORS, no_escapes);
 		AUTO_FREE char *entry = strndup(text, length);
 		const char *plugs =
-			entry ? host_map_split_entry(entry, no_escapes, &device->error) : NULL;
+			entry ? host_map_split_entry(entry, no_escapes, &device->host_map_error) :
+				NULL;
 
 		r = !entry ? -ENOMEM : plugs ? map_add_mapping(map, device, entry, plugs, true) : 0;
 		text += length;
@@ -282,7 +284,7 @@ static bool fencing_levels_allow(const struct fencing_constraints *cluster,
 						     mapping->device->id.data);
 
 		if (!*target && !*pattern) {
-			restricted = restricted || (used && !mapping->listed);
+			restricted = restricted || (used && !mapping->in_host_list);
 		} else if (*target ? !strcasecmp(target, mapping->node) :
 				     node_matches_pattern(pattern, mapping->node)) {
 			if (used)
@@ -304,7 +306,7 @@ static bool device_has_complex_placement(const struct fencing_constraints *clust
 			       !strcmp(id, device))
 			return true;
 	}
-	return cluster->opt_in;
+	return cluster->is_opt_in_cluster;
 }
 
 /*
@@ -329,7 +331,7 @@ static bool location_bans_allow(const struct fence_map *map,
 		users += !banned;
 		others++;
 	}
-	if (others == 1 && !mapping->listed &&
+	if (others == 1 && !mapping->in_host_list &&
 	    device_has_complex_placement(cluster, mapping->device->id.data))
 		return false;
 	return users || !others;
@@ -419,7 +421,7 @@ static bool map_read_device(const char *at, struct fence_device *device)
 
 	read_xml_attribute(at, "id", &device->id);
 	read_xml_attribute(at, "type", &device->type);
-	device->scope = hash_text(device->type.data);
+	device->plug_scope_hash = hash_text(device->type.data);
 	while ((at = strchr(at + 1, '<')) && !xml_is_element(at, "/primitive") &&
 	       !xml_is_element(at, "primitive")) {
 		AUTO_BUF struct buf pair = BUF_INIT;
@@ -482,12 +484,13 @@ static void map_read_element(struct fence_map *map, struct fencing_constraints *
 		read_xml_attribute(tag, "rsc", &cluster->bans);
 		read_xml_attribute(tag, "node", &cluster->bans);
 	} else if (nvpair && xml_attribute_equals(tag, "name", "symmetric-cluster")) {
-		cluster->opt_in = nvpair_is_false(tag);
+		cluster->is_opt_in_cluster = nvpair_is_false(tag);
 	} else if (nvpair && xml_attribute_equals(tag, "name", "dc-version")) {
 		AUTO_BUF struct buf version = BUF_INIT;
 
 		read_xml_attribute(tag, "value", &version);
-		cluster->no_escapes = strverscmp(version.data, HOST_MAP_NO_ESCAPES_VERSION) >= 0;
+		cluster->host_map_lacks_escapes =
+			strverscmp(version.data, HOST_MAP_NO_ESCAPES_VERSION) >= 0;
 	}
 }
 
@@ -511,13 +514,13 @@ int fence_map_parse_cib(struct fence_map *map, const char *xml)
 	    buf_error(&cluster.complex_placements))
 		r = -ENOMEM;
 	for (size_t i = 0; !r && i < map->device_count; i++)
-		r = map_add_device_mappings(map, &map->devices[i], cluster.no_escapes);
+		r = map_add_device_mappings(map, &map->devices[i], cluster.host_map_lacks_escapes);
 	for (size_t i = 0; !r && i < map->mapping_count; i++) {
 		struct plug_mapping *mapping = &map->mappings[i];
 
-		mapping->active = map_has_node(map, mapping->node) &&
-				  fencing_levels_allow(&cluster, mapping) &&
-				  location_bans_allow(map, &cluster, mapping);
+		mapping->is_usable = map_has_node(map, mapping->node) &&
+				     fencing_levels_allow(&cluster, mapping) &&
+				     location_bans_allow(map, &cluster, mapping);
 	}
 	buf_release(&cluster.levels);
 	buf_release(&cluster.bans);
@@ -540,7 +543,7 @@ static bool device_matches_input(const struct fence_device *device, const struct
 		    (!passed || (strcmp(value, passed) != 0 && strcmp(value, "lrm://") != 0)))
 			return false;
 	}
-	FOR_EACH_PACKED_STRING(name, input->pairs, input->used, 2)
+	FOR_EACH_PACKED_STRING(name, input->pairs, input->length, 2)
 		if (param_is_passed_to_agent(name) && *skip_packed_strings(name, 1) &&
 		    !fence_device_get(device, name) && (!argument || strcmp(name, argument) != 0))
 			return false;
@@ -550,7 +553,7 @@ static bool device_matches_input(const struct fence_device *device, const struct
 void fence_map_mark_own_devices(struct fence_map *map, const struct fence_input *input)
 {
 	for (size_t i = 0; i < map->device_count; i++)
-		map->devices[i].own = device_matches_input(&map->devices[i], input);
+		map->devices[i].is_own_device = device_matches_input(&map->devices[i], input);
 }
 
 /* Without a CIB, each name is a node, unless it differs from an earlier one only by a domain. */
@@ -562,16 +565,16 @@ static int map_read_input(struct fence_map *map, const struct fence_input *input
 
 	if (!device)
 		return -ENOMEM;
-	device->own = true;
-	FOR_EACH_PACKED_STRING(name, input->pairs, input->used, 2)
+	device->is_own_device = true;
+	FOR_EACH_PACKED_STRING(name, input->pairs, input->length, 2)
 		if (!has_target || strcmp(name, "port") != 0) /* the target's, not a fixed one */
 			map_add_param(device, name, skip_packed_strings(name, 1));
 	r = map_add_device_mappings(map, device, false);
 	for (size_t i = 0; !r && i < map->mapping_count; i++) {
 		struct plug_mapping *mapping = &map->mappings[i];
 
-		mapping->active = !fence_map_find_node(map, mapping->node);
-		if (mapping->active)
+		mapping->is_usable = !fence_map_find_node(map, mapping->node);
+		if (mapping->is_usable)
 			buf_add(&map->nodes, mapping->node, strlen(mapping->node) + 1);
 	}
 	return r;

@@ -29,20 +29,20 @@ struct fence_input;
 /* A fence device that is not disabled. */
 struct fence_device {
 	struct buf id, type;
-	struct buf params;  /* a sequence of NAME NUL VALUE NUL */
-	uint64_t scope;	    /* devices with the same scope interpret a plug in the same way */
-	bool own;	    /* its parameters are the agent's input */
-	struct fault error; /* why Pacemaker misreads its pcmk_host_map */
+	struct buf params;	  /* a sequence of NAME NUL VALUE NUL */
+	uint64_t plug_scope_hash; /* devices with the same scope interpret a plug in the same way */
+	bool is_own_device;	  /* its parameters are the agent's input */
+	struct fault host_map_error; /* why Pacemaker misreads its pcmk_host_map */
 };
 
 /* A node that a device offers to fence. */
 struct plug_mapping {
 	const struct fence_device *device;
 	char *node;
-	char *plug;  /* "" if the agent receives none */
-	bool listed; /* by pcmk_host_map or pcmk_host_list; otherwise Pacemaker queries the device */
+	char *plug;	   /* "" if the agent receives none */
+	bool in_host_list; /* by pcmk_host_map or pcmk_host_list; otherwise Pacemaker queries the device */
 	/* The node exists, and neither fencing levels nor bans keep the device from fencing it. */
-	bool active;
+	bool is_usable;
 };
 
 struct fence_map {

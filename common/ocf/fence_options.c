@@ -28,8 +28,8 @@ struct options {
 };
 
 static const struct param builtin_options[] = {
-	{.name = "help", .type = PARAM_BOOLEAN, .letter = 'h'},
-	{.name = "version", .type = PARAM_BOOLEAN, .letter = 'V'},
+	{.name = "help", .type = PARAM_BOOLEAN, .short_option = 'h'},
+	{.name = "version", .type = PARAM_BOOLEAN, .short_option = 'V'},
 };
 
 static void getopt_add_param(struct options *options, const struct param *param)
@@ -51,9 +51,9 @@ static void getopt_add_param(struct options *options, const struct param *param)
 		.val = LONG_OPTION_BASE + options->count,
 	};
 	options->count++;
-	if (param->letter)
+	if (param->short_option)
 		(void)snprintf(options->short_options + used, sizeof(options->short_options) - used,
-			       "%c%s", param->letter, flag ? "" : ":");
+			       "%c%s", param->short_option, flag ? "" : ":");
 }
 
 static const struct param *getopt_find_param(const struct options *options, int value)
@@ -61,7 +61,7 @@ static const struct param *getopt_find_param(const struct options *options, int 
 	if (value >= LONG_OPTION_BASE)
 		return options->params[value - LONG_OPTION_BASE];
 	for (int i = 0; i < options->count; i++)
-		if (options->params[i]->letter == value)
+		if (options->params[i]->short_option == value)
 			return options->params[i];
 	return NULL;
 }
@@ -125,7 +125,7 @@ void fence_format_option(const struct param *param, char text[128])
 	text[0] = '\0';
 	if (strchr(param->name, '-'))
 		return;
-	used = param->letter ? snprintf(text, 128, "-%c, ", param->letter) : 0;
+	used = param->short_option ? snprintf(text, 128, "-%c, ", param->short_option) : 0;
 	used += snprintf(text + used, 128 - used, "--%.40s", param->name);
 	for (char *c = text; *c; c++)
 		*c = *c == '_' ? '-' : *c;
@@ -143,7 +143,7 @@ void fence_usage_print(const struct agent *agent)
 		     "       (without options: NAME=VALUE lines on standard input)\n\n"
 		     "Actions:",
 		     agent->name, version_text, agent->brief, agent->name);
-	for (size_t n = 0; (action = fence_action_name(agent->fence, n)); n++)
+	for (size_t n = 0; (action = fence_action_name(agent->fence_ops, n)); n++)
 		(void)printf(" %s", action);
 	(void)printf("\n\nOptions:\n");
 	for (const struct param *p = agent->params; p->name; p++) {

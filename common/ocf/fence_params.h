@@ -12,34 +12,34 @@
 #include "ocf/fence.h"
 #include "ocf/param.h"
 
-#define FENCE_FIELD(kind, member) FIELD(kind, struct fence_config, member)
+#define FENCE_FIELD(kind, member) PARAM_FIELD(kind, struct fence_config, member)
 
 #define FENCE_SECONDS_PARAM(row, member_, fallback_, brief_, text_)                                \
 	{                                                                                          \
 		.name = (row), FENCE_FIELD(PARAM_DURATION, member_), .default_value = (fallback_), \
-		.min = 0, .max = 86400000, .brief = (brief_), .text = (text_),                     \
+		.min = 0, .max = 86400000, .brief = (brief_), .help = (text_),                     \
 	}
 
 #define FENCE_FLAG_PARAM(row, letter_, member_, brief_, text_)                                     \
 	{                                                                                          \
-		.name = (row), FENCE_FIELD(PARAM_BOOLEAN, member_), .letter = (letter_),           \
-		.brief = (brief_), .text = (text_),                                                \
+		.name = (row), FENCE_FIELD(PARAM_BOOLEAN, member_), .short_option = (letter_),     \
+		.brief = (brief_), .help = (text_),                                                \
 	}
 
 #define FENCE_STRING_PARAM(row, letter_, member_, fallback_, brief_, text_)                        \
 	{                                                                                          \
-		.name = (row), FENCE_FIELD(PARAM_STRING, member_), .letter = (letter_),            \
-		.default_value = (fallback_), .brief = (brief_), .text = (text_),                  \
+		.name = (row), FENCE_FIELD(PARAM_STRING, member_), .short_option = (letter_),      \
+		.default_value = (fallback_), .brief = (brief_), .help = (text_),                  \
 	}
 
 #define FENCE_ALIAS_PARAM(row, of)                                                                 \
 	{                                                                                          \
-		.name = (row), .support = PARAM_ALIAS, .instead = (of)                             \
+		.name = (row), .support = PARAM_ALIAS, .alias_or_reason = (of)                     \
 	}
 
 #define FENCE_IGNORED_PARAM(row, kind, why)                                                        \
 	{                                                                                          \
-		.name = (row), .type = (kind), .support = PARAM_IGNORED, .instead = (why)          \
+		.name = (row), .type = (kind), .support = PARAM_IGNORED, .alias_or_reason = (why)  \
 	}
 
 #define FENCE_PARAMS(power_timeout_, login_timeout_, shell_timeout_)                                                     \
@@ -55,15 +55,16 @@
 		FENCE_STRING_PARAM("plug_separator", '\0', plug_separator, ",",                                          \
 				   "separator between plugs",                                                            \
 				   "The character that separates several values in plug."),                              \
-		FENCE_STRING_PARAM("separator", 'C', separator, ",", "column separator of list",                         \
+		FENCE_STRING_PARAM("separator", 'C', list_separator, ",",                                                \
+				   "column separator of list",                                                           \
 				   "The character between the columns of list and list-status."),                        \
 		{.name = "method",                                                                                       \
 		 FENCE_FIELD(PARAM_CHOICE, method),                                                                      \
-		 .letter = 'm',                                                                                          \
+		 .short_option = 'm',                                                                                    \
 		 .default_value = "onoff",                                                                               \
 		 .choices = (const char *const[]){"onoff", "cycle", NULL},                                               \
 		 .brief = "reboot method",                                                                               \
-		 .text = "onoff powers off, verifies that, and powers on. cycle uses the "                               \
+		 .help = "onoff powers off, verifies that, and powers on. cycle uses the "                               \
 			 "device's reset if its completion can be verified, otherwise onoff."},                          \
 		FENCE_SECONDS_PARAM(                                                                                     \
 			"delay", delay, "0", "delay before off and reboot",                                              \
@@ -86,7 +87,7 @@
 			"shell_timeout", shell_timeout, shell_timeout_,                                                  \
 			"time until a request is repeated",                                                              \
 			"The first request stays open, and the first response counts, so a slower device still works."), \
-		FENCE_SECONDS_PARAM("stonith_status_sleep", status_sleep, "1",                                           \
+		FENCE_SECONDS_PARAM("stonith_status_sleep", status_sleep_ms, "1",                                        \
 				    "interval between status polls",                                                     \
 				    "The first polls are more frequent. A provider's quota may "                         \
 				    "lengthen the interval."),                                                           \
@@ -102,14 +103,14 @@
 		 FENCE_FIELD(PARAM_INTEGER, verbose_level),                                                              \
 		 .max = 100,                                                                                             \
 		 .brief = "the same as verbose for any value above 0",                                                   \
-		 .text = "Accepted for compatibility with other fence agents."},                                         \
+		 .help = "Accepted for compatibility with other fence agents."},                                         \
 		FENCE_FLAG_PARAM("quiet", 'q', quiet, "no errors on stderr",                                             \
 				 "Errors are still logged."),                                                            \
 		{.name = "debug_file",                                                                                   \
 		 FENCE_FIELD(PARAM_PATH, debug_file),                                                                    \
-		 .letter = 'D',                                                                                          \
+		 .short_option = 'D',                                                                                    \
 		 .brief = "append each request to this file",                                                            \
-		 .text = "The output of verbose, with timestamps."},                                                     \
+		 .help = "The output of verbose, with timestamps."},                                                     \
 		FENCE_ALIAS_PARAM("debug", "debug_file")
 
 #define FENCE_MISSING_AS_OFF                                                                       \

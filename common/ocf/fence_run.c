@@ -69,30 +69,30 @@ enum power_goal {
 
 struct plug_progress {
 	char name[PLUG_NAME_MAX];
-	bool reached, missing;
-	bool verified;			  /* see fence_target_verify() */
-	bool requested;			  /* a request was attempted */
-	bool sent_while_off;		  /* an off request was sent although the machine was off */
-	enum fence_request_result result; /* answer to the last request */
-	enum fence_state state_at_request; /* state when the last request was sent */
-	long long sent_at;		   /* clock_ns(CLOCK_MONOTONIC) of the last request */
-	long long resend_ms;		   /* ms after sent_at until the request may be repeated */
+	bool goal_reached, machine_missing;
+	bool target_verified;	 /* see fence_target_verify() */
+	bool power_requested;	 /* a request was attempted */
+	bool off_sent_while_off; /* an off request was sent although the machine was off */
+	enum fence_request_result request_result; /* answer to the last request */
+	enum fence_state state_at_request;	  /* state when the last request was sent */
+	long long sent_at;   /* clock_ns(CLOCK_MONOTONIC) of the last request */
+	long long resend_ms; /* ms after sent_at until the request may be repeated */
 	/*
 	 * Numbers of accepted requests, failed requests and progress queries, for exponential
 	 * back-off.
 	 */
-	unsigned int accepted, failed, queries;
-	struct deadline next_query;	/* time of the next progress query */
-	struct deadline stay_off_until; /* see POWER_OFF_CONFIRM_DELAY_MS */
+	unsigned int accepted_count, failed_count, progress_queries;
+	struct deadline next_progress_query; /* time of the next progress query */
+	struct deadline stay_off_until;	     /* see POWER_OFF_CONFIRM_DELAY_MS */
 };
 
 struct run {
 	struct fence *fence;
 	const struct fence_ops *ops;
 	struct plug_progress plugs[PLUGS_MAX];
-	size_t count;
+	size_t plug_count;
 	struct fault last_error; /* the device's last reason for not accepting a change */
-	long long latency;	 /* how many milliseconds the last status query took */
+	long long latency_ms;	 /* how many milliseconds the last status query took */
 };
 
 /*
@@ -108,9 +108,9 @@ static bool pending_power_on_path(struct fence *fence, const char *plug, char pa
 {
 	AUTO_BUF struct buf identity = BUF_INIT;
 
-	if (!fence->agent->fence->identify)
+	if (!fence->agent->fence_ops->append_machine_id)
 		return false;
-	fence->agent->fence->identify(fence, plug, &identity);
+	fence->agent->fence_ops->append_machine_id(fence, plug, &identity);
 	return identity.length &&
 	       snprintf(path, PATH_MAX, "%s/fence-%016" PRIx64 ".power-on", call_run_directory(),
 			hash_text(identity.data)) < PATH_MAX;
@@ -158,7 +158,7 @@ static bool pending_power_on_exists(struct fence *fence, const char *plug)
 /* Returns whether the plug selects the machine, in the agent's configuration. */
 static bool plug_selects_machine(const struct fence *fence)
 {
-	const struct fence_ops *ops = fence->agent->fence;
+	const struct fence_ops *ops = fence->agent->fence_ops;
 
 	return ops->uses_plug ? ops->uses_plug(fence) : ops->needs_plug;
 }
@@ -167,7 +167,8 @@ static bool plug_selects_machine(const struct fence *fence)
 static bool device_shares_own_scope(const struct fence_map *map, const struct fence_device *device)
 {
 	for (size_t i = 0; i < map->device_count; i++)
-		if (map->devices[i].own && map->devices[i].scope == device->scope)
+		if (map->devices[i].is_own_device &&
+		    map->devices[i].plug_scope_hash == device->plug_scope_hash)
 			return true;
 	return false;
 }
@@ -186,7 +187,7 @@ static bool host_argument_selects_machine(const struct fence *fence,
 static bool mapping_uses_same_machine(struct fence *fence, const char *plug,
 				      const struct plug_mapping *mapping)
 {
-	const struct fence_ops *ops = fence->agent->fence;
+	const struct fence_ops *ops = fence->agent->fence_ops;
 	const char *separator = fence_config(fence)->plug_separator;
 	AUTO_FREE char *plugs = strdup(mapping->plug);
 	char *rest = plugs, *other;
@@ -195,18 +196,18 @@ static bool mapping_uses_same_machine(struct fence *fence, const char *plug,
 		return !host_argument_selects_machine(fence, mapping->device);
 	while ((other = strsep(&rest, separator ? separator : ",")))
 		if (*other && (!strcmp(plug, other) ||
-			       (ops->same_machine && ops->same_machine(fence, plug, other))))
+			       (ops->is_same_machine && ops->is_same_machine(fence, plug, other))))
 			return true;
 	return false;
 }
 
 static int target_verify_exclusive(struct fence *fence, const char *node, const char *plug)
 {
-	for (size_t i = 0; i < fence->map->mapping_count; i++) {
-		const struct plug_mapping *mapping = &fence->map->mappings[i];
+	for (size_t i = 0; i < fence->device_map->mapping_count; i++) {
+		const struct plug_mapping *mapping = &fence->device_map->mappings[i];
 
-		if (!mapping->active || !strcasecmp(mapping->node, node) ||
-		    !device_shares_own_scope(fence->map, mapping->device) ||
+		if (!mapping->is_usable || !strcasecmp(mapping->node, node) ||
+		    !device_shares_own_scope(fence->device_map, mapping->device) ||
 		    !mapping_uses_same_machine(fence, plug, mapping))
 			continue;
 		if (!plug_selects_machine(fence))
@@ -226,10 +227,12 @@ static int target_verify_exclusive(struct fence *fence, const char *node, const 
 static int target_verify_local(struct fence *fence, const char *node, const char *plug,
 			       bool only_plug)
 {
-	const struct fence_ops *ops = fence->agent->fence;
+	const struct fence_ops *ops = fence->agent->fence_ops;
 	struct utsname host;
-	const char *local = uname(&host) ? NULL : fence_map_find_node(fence->map, host.nodename);
-	const int is_local = local && ops->is_local ? ops->is_local(fence, plug) : -ENODATA;
+	const char *local = uname(&host) ? NULL :
+					   fence_map_find_node(fence->device_map, host.nodename);
+	const int is_local = local && ops->is_local_machine ? ops->is_local_machine(fence, plug) :
+							      -ENODATA;
 
 	if (is_local > 0 && strcasecmp(node, local) != 0)
 		return fault_set(
@@ -254,7 +257,8 @@ static int target_verify_local(struct fence *fence, const char *node, const char
  */
 static int fence_target_verify(struct fence *fence, const char *plug, bool only_plug)
 {
-	const char *node = fence_map_find_node(fence->map, fence->node) ?: fence->node;
+	const char *node = fence_map_find_node(fence->device_map, fence->target_node) ?:
+				   fence->target_node;
 	const int r = target_verify_exclusive(fence, node, plug);
 
 	return r ? r : target_verify_local(fence, node, plug, only_plug);
@@ -277,32 +281,32 @@ static int parse_plug_list(struct run *run, const char *text)
 {
 	const char *separators = fence_config(run->fence)->plug_separator ?: ",";
 
-	run->count = 0;
+	run->plug_count = 0;
 	while (text && *text) {
 		const char *name = text + strspn(text, " \t"),
 			   *end = text + strcspn(text, separators);
-		struct plug_progress *plug = &run->plugs[run->count];
+		struct plug_progress *plug = &run->plugs[run->plug_count];
 
 		text = end + (*end != '\0');
 		while (end > name && strchr(" \t", end[-1]))
 			end--;
 		if (end <= name)
 			continue;
-		if (run->count == PLUGS_MAX || end - name >= PLUG_NAME_MAX)
+		if (run->plug_count == PLUGS_MAX || end - name >= PLUG_NAME_MAX)
 			return fault_set(
 				&run->fence->fault, FAULT_ARGS, -EINVAL,
 				"plug lists too many machines, or one of its names is too long");
-		*plug = (struct plug_progress){.verified = false};
+		*plug = (struct plug_progress){.target_verified = false};
 		(void)snprintf(plug->name, PLUG_NAME_MAX, "%.*s", (int)(end - name), name);
-		run->count++;
+		run->plug_count++;
 	}
-	if (run->count)
+	if (run->plug_count)
 		return 0;
 	if (run->ops->needs_plug)
 		return fault_set(&run->fence->fault, FAULT_ARGS, -EINVAL,
 				 "plug must be given: the name or ID of the machine to fence");
-	run->plugs[0] = (struct plug_progress){.verified = false};
-	run->count = 1;
+	run->plugs[0] = (struct plug_progress){.target_verified = false};
+	run->plug_count = 1;
 	return 0;
 }
 
@@ -320,20 +324,20 @@ static int plug_read_state(struct run *run, struct plug_progress *plug, enum fen
 {
 	struct fence *fence = run->fence;
 	const long long started_at = clock_ns(CLOCK_MONOTONIC);
-	int r = run->ops->status(fence, plug->name, ret_state);
+	int r = run->ops->read_power(fence, plug->name, ret_state);
 
-	run->latency = (clock_ns(CLOCK_MONOTONIC) - started_at) / 1000000;
-	if (!r && fence->node && !plug->verified)
-		r = fence_target_verify(fence, plug->name, run->count == 1);
+	run->latency_ms = (clock_ns(CLOCK_MONOTONIC) - started_at) / 1000000;
+	if (!r && fence->target_node && !plug->target_verified)
+		r = fence_target_verify(fence, plug->name, run->plug_count == 1);
 	if (r)
 		return r;
-	plug->verified = true;
+	plug->target_verified = true;
 	fence_trace(fence, "%s is %s", *plug->name ? plug->name : "the machine",
 		    power_state_names[*ret_state]);
 	if (*ret_state == FENCE_ON)
 		pending_power_on_clear(fence, plug->name);
-	plug->missing = *ret_state == FENCE_NOT_FOUND;
-	if (!plug->missing)
+	plug->machine_missing = *ret_state == FENCE_NOT_FOUND;
+	if (!plug->machine_missing)
 		return 0;
 	if (!fence_config(fence)->missing_as_off || !strcmp(fence->action, "monitor"))
 		return plug_not_found_error(run, plug);
@@ -369,13 +373,14 @@ static void save_last_error(struct run *run)
 static void plug_schedule_resend(const struct run *run, struct plug_progress *plug,
 				 enum fence_request_result result)
 {
-	plug->result = result;
-	plug->queries = 0;
-	plug->next_query = deadline_in(PROGRESS_POLL_INTERVAL_MS);
+	plug->request_result = result;
+	plug->progress_queries = 0;
+	plug->next_progress_query = deadline_in(PROGRESS_POLL_INTERVAL_MS);
 	if (result == FENCE_ACCEPTED)
-		plug->resend_ms = resend_delay_ms(run, plug->accepted++);
+		plug->resend_ms = resend_delay_ms(run, plug->accepted_count++);
 	else if (result == FENCE_UNCONFIRMED)
-		plug->resend_ms = backoff_ms(RETRY_DELAY_MS, plug->failed++, RETRY_DELAY_MAX_MS);
+		plug->resend_ms =
+			backoff_ms(RETRY_DELAY_MS, plug->failed_count++, RETRY_DELAY_MAX_MS);
 	else
 		plug->resend_ms = 0;
 }
@@ -385,13 +390,13 @@ static int plug_request_power(struct run *run, struct plug_progress *plug, enum 
 {
 	struct fence *fence = run->fence;
 	const bool was_pending = wanted == FENCE_ON && pending_power_on_exists(fence, plug->name);
-	const bool repeats = plug->requested && plug->result == FENCE_ACCEPTED &&
-			     !plug->sent_while_off;
+	const bool repeats = plug->power_requested && plug->request_result == FENCE_ACCEPTED &&
+			     !plug->off_sent_while_off;
 	int r;
 
 	if (wanted == FENCE_ON)
 		pending_power_on_set(fence, plug->name);
-	plug->requested = true;
+	plug->power_requested = true;
 	plug->state_at_request = state;
 	r = run->ops->set_power(fence, plug->name, wanted);
 	if (wanted == FENCE_ON && !was_pending && (r < 0 || r == FENCE_BUSY))
@@ -418,23 +423,25 @@ static bool power_request_is_due(struct run *run, struct plug_progress *plug,
 	const bool in_transition = state == FENCE_IN_TRANSITION &&
 				   plug->state_at_request != FENCE_IN_TRANSITION;
 
-	if (!plug->requested)
+	if (!plug->power_requested)
 		return true;
 	/* The request arrived; only its response was lost. */
-	if (plug->result == FENCE_UNCONFIRMED && in_transition)
+	if (plug->request_result == FENCE_UNCONFIRMED && in_transition)
 		plug_schedule_resend(run, plug, FENCE_ACCEPTED);
-	if (plug->result == FENCE_ACCEPTED && run->ops->progress &&
-	    deadline_passed(&plug->next_query)) {
-		const enum fence_progress progress = run->ops->progress(run->fence, plug->name);
+	if (plug->request_result == FENCE_ACCEPTED && run->ops->query_progress &&
+	    deadline_passed(&plug->next_progress_query)) {
+		const enum fence_progress progress =
+			run->ops->query_progress(run->fence, plug->name);
 
 		save_last_error(run);
-		plug->next_query = deadline_in(backoff_ms(
-			PROGRESS_POLL_INTERVAL_MS, ++plug->queries, PROGRESS_POLL_INTERVAL_MAX_MS));
+		plug->next_progress_query =
+			deadline_in(backoff_ms(PROGRESS_POLL_INTERVAL_MS, ++plug->progress_queries,
+					       PROGRESS_POLL_INTERVAL_MAX_MS));
 		if (progress == FENCE_IN_PROGRESS)
 			plug->sent_at = clock_ns(CLOCK_MONOTONIC);
 		if (progress == FENCE_REQUEST_FAILED) {
 			plug->state_at_request = FENCE_IN_TRANSITION;
-			plug->accepted--;
+			plug->accepted_count--;
 			plug_schedule_resend(run, plug, FENCE_UNCONFIRMED);
 		}
 	}
@@ -453,24 +460,25 @@ static bool plug_stays_off(struct run *run, struct plug_progress *plug)
 	struct fence *fence = run->fence;
 	const struct deadline outer = fence->deadline;
 
-	if (plug->missing)
+	if (plug->machine_missing)
 		return true;
 	if (pending_power_on_exists(fence, plug->name)) {
 		(void)fault_set(&run->last_error, FAULT_GENERIC, 0,
 				"an earlier power-on request may still take effect");
 		return false;
 	}
-	if (plug->sent_while_off) { /* our power-off request may be queued after a power-on */
-		const bool queued = plug->result == FENCE_ACCEPTED && run->ops->progress &&
-				    run->ops->progress(fence, plug->name) == FENCE_IN_PROGRESS;
+	if (plug->off_sent_while_off) { /* our power-off request may be queued after a power-on */
+		const bool queued =
+			plug->request_result == FENCE_ACCEPTED && run->ops->query_progress &&
+			run->ops->query_progress(fence, plug->name) == FENCE_IN_PROGRESS;
 
 		save_last_error(run);
 		return !queued && deadline_passed(&plug->stay_off_until);
 	}
-	if (plug->requested && plug->result != FENCE_BUSY)
+	if (plug->power_requested && plug->request_result != FENCE_BUSY)
 		return true;
-	fence->deadline = deadline_within(&outer, CANCEL_POWER_ON_TIMEOUT_MS + 3 * run->latency);
-	plug->sent_while_off = true;
+	fence->deadline = deadline_within(&outer, CANCEL_POWER_ON_TIMEOUT_MS + 3 * run->latency_ms);
+	plug->off_sent_while_off = true;
 	fence->operation_may_be_pending = false;
 	/* Ignore an error: many devices reject a power-off request for a machine that is off. */
 	if (plug_request_power(run, plug, FENCE_OFF, FENCE_OFF))
@@ -495,25 +503,25 @@ static enum fence_state power_goal_state(enum power_goal goal)
 static int plug_poll(struct run *run, struct plug_progress *plug, enum power_goal goal)
 {
 	/* A reboot has just seen the machine off, and a slow device leaves no time to read that again. */
-	const bool known = goal == GOAL_ON_AFTER_REBOOT && !plug->requested;
+	const bool known = goal == GOAL_ON_AFTER_REBOOT && !plug->power_requested;
 	enum fence_state state = FENCE_OFF;
 	int r = known ? 0 : plug_read_state(run, plug, &state);
 
 	if (r)
 		return r;
 	if (state == power_goal_state(goal)) {
-		plug->reached = goal != GOAL_POWER_OFF || plug_stays_off(run, plug);
+		plug->goal_reached = goal != GOAL_POWER_OFF || plug_stays_off(run, plug);
 		return 0;
 	}
-	if (plug->missing)
+	if (plug->machine_missing)
 		return plug_not_found_error(run, plug);
 	if (goal == GOAL_ON_AFTER_REBOOT && state == FENCE_IN_TRANSITION &&
-	    plug->state_at_request == FENCE_OFF && plug->result != FENCE_BUSY) {
-		plug->reached = true;
+	    plug->state_at_request == FENCE_OFF && plug->request_result != FENCE_BUSY) {
+		plug->goal_reached = true;
 		return 0;
 	}
 	if (goal == GOAL_POWER_OFF && state == FENCE_ON && plug->state_at_request == FENCE_OFF)
-		plug->requested = false; /* it powered on after reporting off */
+		plug->power_requested = false; /* it powered on after reporting off */
 	if (!power_request_is_due(run, plug, state))
 		return 0;
 	r = plug_request_power(run, plug, power_goal_state(goal), state);
@@ -526,13 +534,13 @@ static int poll_all_plugs(struct run *run, enum power_goal goal, bool *ret_sent)
 	int left = 0;
 
 	*ret_sent = false;
-	for (struct plug_progress *p = run->plugs; p < run->plugs + run->count; p++) {
-		const int r = p->reached ? 0 : plug_poll(run, p, goal);
+	for (struct plug_progress *p = run->plugs; p < run->plugs + run->plug_count; p++) {
+		const int r = p->goal_reached ? 0 : plug_poll(run, p, goal);
 
 		if (r < 0)
 			return r;
 		*ret_sent = *ret_sent || r;
-		left += !p->reached;
+		left += !p->goal_reached;
 	}
 	return left;
 }
@@ -541,8 +549,8 @@ static int power_timeout_error(struct run *run, enum fence_state wanted)
 {
 	const char *name = "the machine";
 
-	for (size_t i = run->count; i-- > 0;) /* the first plug that is left */
-		if (!run->plugs[i].reached && *run->plugs[i].name)
+	for (size_t i = run->plug_count; i-- > 0;) /* the first plug that is left */
+		if (!run->plugs[i].goal_reached && *run->plugs[i].name)
 			name = run->plugs[i].name;
 	return fault_set(&run->fence->fault, FAULT_TIMEOUT, -ETIMEDOUT,
 			 "timed out waiting for %.60s to go %s%s%.150s", name,
@@ -555,7 +563,7 @@ static long long poll_interval_ms(const struct run *run, unsigned int polls, boo
 {
 	const struct fence_config *c = fence_config(run->fence);
 	const long long last = deadline_left(&run->fence->deadline) - LAST_POLL_MARGIN_MS;
-	long long interval = backoff_ms(FIRST_POLL_DELAY_MS, polls, c->status_sleep);
+	long long interval = backoff_ms(FIRST_POLL_DELAY_MS, polls, c->status_sleep_ms);
 
 	if (polls && interval < run->fence->min_poll_ms && interval < last)
 		interval = MIN(run->fence->min_poll_ms, last);
@@ -568,10 +576,10 @@ static long long poll_interval_ms(const struct run *run, unsigned int polls, boo
 static int poll_until_goal(struct run *run, enum power_goal goal)
 {
 	run->last_error = FAULT_INIT;
-	for (struct plug_progress *p = run->plugs; p < run->plugs + run->count; p++) {
-		p->reached = p->requested = p->sent_while_off = false;
-		p->accepted = p->failed = 0;
-		p->result = FENCE_BUSY;
+	for (struct plug_progress *p = run->plugs; p < run->plugs + run->plug_count; p++) {
+		p->goal_reached = p->power_requested = p->off_sent_while_off = false;
+		p->accepted_count = p->failed_count = 0;
+		p->request_result = FENCE_BUSY;
 	}
 	for (unsigned int polls = 0;; polls++) {
 		bool sent;
@@ -583,7 +591,7 @@ static int poll_until_goal(struct run *run, enum power_goal goal)
 			return left;
 		/* a poll that cannot finish would only delay recovery */
 		if (goal == GOAL_ON_AFTER_REBOOT &&
-		    deadline_left(&run->fence->deadline) < run->latency)
+		    deadline_left(&run->fence->deadline) < run->latency_ms)
 			return power_timeout_error(run, FENCE_ON);
 		/* poll again immediately: recovery waits for this action */
 		if (goal == GOAL_ON_AFTER_REBOOT && !polls)
@@ -611,8 +619,8 @@ static int request_for_each_plug(struct run *run,
 	enum fence_state state;
 	int r = 0;
 
-	for (size_t i = 0; !r && i < run->count; i++) {
-		if (run->fence->node)
+	for (size_t i = 0; !r && i < run->plug_count; i++) {
+		if (run->fence->target_node)
 			r = plug_read_state(run, &run->plugs[i], &state);
 		if (!r)
 			r = request(run->fence, run->plugs[i].name);
@@ -630,7 +638,7 @@ static void power_back_on(struct run *run)
 	const struct deadline earliest = deadline_in(POWER_ON_TIMEOUT_MIN_MS);
 
 	fence->deadline = deadline_within(&fence->deadline,
-					  MAX(POWER_ON_TIMEOUT_MAX_MS, run->latency * 3 / 2));
+					  MAX(POWER_ON_TIMEOUT_MAX_MS, run->latency_ms * 3 / 2));
 	if (fence->deadline.at < earliest.at)
 		fence->deadline = earliest;
 	if (poll_until_goal(run, GOAL_ON_AFTER_REBOOT)) {
@@ -641,8 +649,8 @@ static void power_back_on(struct run *run)
 
 static int action_reboot(struct run *run)
 {
-	const bool cycle = fence_config(run->fence)->method == FENCE_CYCLE && run->ops->cycle;
-	int r = cycle ? request_for_each_plug(run, run->ops->cycle) : -ENOTSUP;
+	const bool cycle = fence_config(run->fence)->method == FENCE_CYCLE && run->ops->power_cycle;
+	int r = cycle ? request_for_each_plug(run, run->ops->power_cycle) : -ENOTSUP;
 
 	if (r == -ENOTSUP) {
 		run->fence->fault = FAULT_INIT;
@@ -660,7 +668,7 @@ static int action_status(struct run *run)
 {
 	bool any_on = false;
 
-	for (struct plug_progress *p = run->plugs; p < run->plugs + run->count; p++) {
+	for (struct plug_progress *p = run->plugs; p < run->plugs + run->plug_count; p++) {
 		enum fence_state state;
 		const int r = plug_read_state(run, p, &state);
 
@@ -681,7 +689,7 @@ static int verify_plugs_exist(struct run *run, const char *text)
 	enum fence_state state;
 	int r = parse_plug_list(run, text);
 
-	for (size_t i = 0; !r && i < run->count; i++)
+	for (size_t i = 0; !r && i < run->plug_count; i++)
 		r = plug_read_state(run, &run->plugs[i], &state);
 	return r;
 }
@@ -694,7 +702,7 @@ static int verify_plug_mapping(struct run *run, const struct plug_mapping *mappi
 {
 	struct fence *fence = run->fence;
 	const bool selects = plug_selects_machine(fence);
-	const bool optional = !mapping->listed && selects && !fence_config(fence)->plug;
+	const bool optional = !mapping->in_host_list && selects && !fence_config(fence)->plug;
 	int r;
 
 	if (selects && !*mapping->plug)
@@ -702,12 +710,12 @@ static int verify_plug_mapping(struct run *run, const struct plug_mapping *mappi
 			&fence->fault, FAULT_CONFIGURED, -EINVAL,
 			"cannot fence %.60s: Pacemaker would pass no plug; remove pcmk_host_argument",
 			mapping->node);
-	if (optional && !run->ops->list)
+	if (optional && !run->ops->list_plugs)
 		return 0;
-	fence->node = mapping->active ? mapping->node : NULL;
+	fence->target_node = mapping->is_usable ? mapping->node : NULL;
 	r = verify_plugs_exist(run, mapping->plug);
-	fence->node = NULL;
-	if (!r || !optional || !run->plugs[0].missing)
+	fence->target_node = NULL;
+	if (!r || !optional || !run->plugs[0].machine_missing)
 		return r;
 	fence->fault = FAULT_INIT;
 	return 0;
@@ -717,39 +725,40 @@ static int verify_plug_mapping(struct run *run, const struct plug_mapping *mappi
 static int action_monitor(struct run *run)
 {
 	struct fence *fence = run->fence;
-	const struct fence_map *map = fence->map;
+	const struct fence_map *map = fence->device_map;
 	bool queried = false;
 	int r = 0;
 
 	for (size_t i = 0; map && i < map->device_count; i++)
-		if (map->devices[i].own && map->devices[i].error.kind) {
-			fence->fault = map->devices[i].error;
+		if (map->devices[i].is_own_device && map->devices[i].host_map_error.kind) {
+			fence->fault = map->devices[i].host_map_error;
 			return -EINVAL;
 		}
 	for (size_t i = 0; !r && map && i < map->mapping_count; i++) {
 		const struct plug_mapping *mapping = &map->mappings[i];
 
-		if (!mapping->device->own || (!mapping->listed && !mapping->active))
+		if (!mapping->device->is_own_device ||
+		    (!mapping->in_host_list && !mapping->is_usable))
 			continue;
 		r = verify_plug_mapping(run, mapping);
-		queried = queried || run->count;
+		queried = queried || run->plug_count;
 	}
 	if (r || queried)
 		return r;
 	return fence_config(fence)->plug ? verify_plugs_exist(run, fence_config(fence)->plug) :
-					   run->ops->check(fence);
+					   run->ops->check_access(fence);
 }
 
 static int action_diag(struct run *run)
 {
-	return request_for_each_plug(run, run->ops->diag);
+	return request_for_each_plug(run, run->ops->send_nmi);
 }
 
 static void print_listed_plug(const char *plug, const char *alias, enum fence_state state,
 			      void *data)
 {
 	const struct run *run = data;
-	const char *separator = fence_config(run->fence)->separator ?: ",";
+	const char *separator = fence_config(run->fence)->list_separator ?: ",";
 	char left[256], right[256];
 
 	(void)snprintf(left, sizeof(left), "%s", plug);
@@ -767,7 +776,7 @@ static void print_listed_plug(const char *plug, const char *alias, enum fence_st
 
 static int action_list(struct run *run)
 {
-	return run->ops->list(run->fence, print_listed_plug, run);
+	return run->ops->list_plugs(run->fence, print_listed_plug, run);
 }
 
 static const struct fence_action {
@@ -785,8 +794,8 @@ const char *fence_action_name(const struct fence_ops *ops, size_t n)
 	for (size_t i = 0; i < ARRAY_SIZE(fence_actions); i++) {
 		const struct fence_action *action = &fence_actions[i];
 
-		if ((action->run == action_list && !ops->list) ||
-		    (action->run == action_diag && !ops->diag))
+		if ((action->run == action_list && !ops->list_plugs) ||
+		    (action->run == action_diag && !ops->send_nmi))
 			continue;
 		if (!n--)
 			return action->name;
@@ -796,7 +805,7 @@ const char *fence_action_name(const struct fence_ops *ops, size_t n)
 
 int fence_run_action(struct fence *fence)
 {
-	const struct fence_ops *ops = fence->agent->fence;
+	const struct fence_ops *ops = fence->agent->fence_ops;
 	struct run run = {.fence = fence, .ops = ops};
 	int r = ops->open ? ops->open(fence) : 0;
 

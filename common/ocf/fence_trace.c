@@ -70,8 +70,8 @@ void fence_trace_request(const char *line, bool failed, void *data)
 		fence->failures_to_log--;
 		log_quiet_line(&fence->log, LOG_WARNING, "%s", line);
 	}
-	if (failed && deadline_passed(&fence->report_after)) {
-		fence->report_after = deadline_in(LLONG_MAX);
+	if (failed && deadline_passed(&fence->report_failures_after)) {
+		fence->report_failures_after = deadline_in(LLONG_MAX);
 		fence_publish_error(fence, line);
 	}
 }

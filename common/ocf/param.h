@@ -6,7 +6,7 @@
  * metadata, man page, usage text, validation and the typed value in the agent's configuration
  * struct are all derived from it.
  *
- * A row names its field with a FIELD macro, which fails to compile if the field's C type does not
+ * A row names its field with a PARAM_FIELD macro, which fails to compile if the field's C type does not
  * match the parameter type:
  *
  *	PARAM_STRING      const char *      NULL when unset
@@ -60,19 +60,19 @@ struct param {
 	const char *name; /* NULL ends the table */
 	enum param_type type;
 	/* Offset of the field in the configuration struct; used only for PARAM_SUPPORTED. */
-	size_t offset;
+	size_t field_offset;
 	const char *default_value;  /* the default, as a user would write it; NULL: unset */
 	long min, max;		    /* valid range of a PARAM_INTEGER or PARAM_DURATION */
 	const char *const *choices; /* valid values of a PARAM_CHOICE; ends with NULL */
-	const char *unique;	    /* name of the unique group, or NULL */
+	const char *unique_group;   /* name of the unique group, or NULL */
 	bool required;
-	bool reloadable; /* can be changed without a restart */
-	bool secret;	 /* a credential: never recorded, logged or shown */
-	char letter;	 /* fence agents: the short option, or '\0' */
+	bool reloadable;   /* can be changed without a restart */
+	bool secret;	   /* a credential: never recorded, logged or shown */
+	char short_option; /* fence agents: the short option, or '\0' */
 	enum param_support support;
-	const char *instead;
+	const char *alias_or_reason;
 	const char *brief; /* shortdesc: a phrase without a full stop */
-	const char *text;  /* longdesc: blank lines separate paragraphs */
+	const char *help;  /* longdesc: blank lines separate paragraphs */
 };
 
 #define PARAM_STRING_FIELD const char *
@@ -86,8 +86,9 @@ struct param {
 #define PARAM_PATH_FIELD const char *
 #define PARAM_SECRET_FILE_FIELD const char *
 
-#define FIELD(kind, structure, member)                                                             \
+#define PARAM_FIELD(kind, structure, member)                                                       \
 	.type = (kind),                                                                            \
-	.offset = offsetof(structure, member) +                                                    \
-		  0 * sizeof(char[_Generic(((structure *)0)->member, kind##_FIELD : 1, default     \
-					   : -1)])
+	.field_offset =                                                                            \
+		offsetof(structure, member) +                                                      \
+		0 * sizeof(char[_Generic(((structure *)0)->member, kind##_FIELD : 1, default       \
+					 : -1)])

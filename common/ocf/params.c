@@ -49,7 +49,7 @@ const char *params_text(const struct agent *agent, const struct param *param, pa
 	const char *text = param_supplied_value(param->name, source, context);
 
 	for (const struct param *p = agent->params; !text && p->name; p++)
-		if (p->support == PARAM_ALIAS && !strcmp(p->instead, param->name))
+		if (p->support == PARAM_ALIAS && !strcmp(p->alias_or_reason, param->name))
 			text = param_supplied_value(p->name, source, context);
 	return text ? text : param->default_value;
 }
@@ -184,22 +184,23 @@ static int param_read(const struct agent *agent, const struct param *p, param_so
 	const char *text;
 
 	if (p->support == PARAM_REFUSED && param_supplied_value(p->name, source, context))
-		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s: %s", p->name, p->instead);
+		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s: %s", p->name,
+				 p->alias_or_reason);
 	if (p->support != PARAM_SUPPORTED)
 		return 0;
 	text = params_text(agent, p, source, context);
 	if (text)
-		return param_parse_value(p, text, config + p->offset, fault);
+		return param_parse_value(p, text, config + p->field_offset, fault);
 	if (p->required)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s must be given: %s", p->name,
 				 p->brief);
 	/* The other types are unset if they are zero. */
 	if (p->type == PARAM_INTEGER)
-		*(long *)(config + p->offset) = PARAM_UNSET;
+		*(long *)(config + p->field_offset) = PARAM_UNSET;
 	else if (p->type == PARAM_DURATION)
-		*(long long *)(config + p->offset) = PARAM_UNSET;
+		*(long long *)(config + p->field_offset) = PARAM_UNSET;
 	else if (p->type == PARAM_CHOICE)
-		*(int *)(config + p->offset) = PARAM_UNSET_CHOICE;
+		*(int *)(config + p->field_offset) = PARAM_UNSET_CHOICE;
 	return 0;
 }
 
@@ -213,8 +214,8 @@ int params_read(const struct agent *agent, param_source source, const void *cont
 		return fault_no_memory(fault);
 	for (const struct param *p = agent->params; !r && p->name; p++)
 		r = param_read(agent, p, source, context, config, fault);
-	if (!r && agent->check)
-		r = agent->check(config, fault);
+	if (!r && agent->check_config)
+		r = agent->check_config(config, fault);
 	if (!r && agent->check_variant)
 		r = agent->check_variant(agent, config, fault);
 	if (r) {
@@ -231,7 +232,7 @@ void params_release(const struct agent *agent, void *config)
 		return;
 	for (const struct param *p = agent->params; p->name; p++)
 		if (p->support == PARAM_SUPPORTED && p->type == PARAM_ADDRESSES)
-			inet_list_release((struct inet_list *)((char *)config + p->offset));
+			inet_list_release((struct inet_list *)((char *)config + p->field_offset));
 	free(config);
 }
 
@@ -245,9 +246,10 @@ const char *params_warning(const struct agent *agent, param_source source, const
 			continue;
 		if (p->support == PARAM_ALIAS)
 			(void)snprintf(text, 256, "%s is a deprecated name: use %s", p->name,
-				       p->instead);
+				       p->alias_or_reason);
 		else
-			(void)snprintf(text, 256, "%s has no effect: %s", p->name, p->instead);
+			(void)snprintf(text, 256, "%s has no effect: %s", p->name,
+				       p->alias_or_reason);
 		return text;
 	}
 	return NULL;
@@ -261,7 +263,7 @@ int params_check_secrets(const struct agent *agent, const void *config, struct f
 
 		if (p->type != PARAM_SECRET_FILE || p->support != PARAM_SUPPORTED)
 			continue;
-		path = *(const char *const *)((const char *)config + p->offset);
+		path = *(const char *const *)((const char *)config + p->field_offset);
 		r = path ? secret_check_permissions(path, fault) : 0;
 		if (r) {
 			fault_prefix(fault, "%s: ", p->name);
@@ -274,8 +276,8 @@ int params_check_secrets(const struct agent *agent, const void *config, struct f
 struct param_subset {
 	const struct agent *agent;
 	param_source source;
-	const void *context;
-	bool *included; /* for each row of the agent's table: whether its value is used */
+	const void *source_context;
+	bool *param_is_included; /* for each row of the agent's table: whether its value is used */
 };
 
 static const char *param_subset_get(const char *name, const void *context)
@@ -283,21 +285,21 @@ static const char *param_subset_get(const char *name, const void *context)
 	const struct param_subset *param_subset = context;
 	const struct param *row = params_find(param_subset->agent, name);
 
-	if (!row || !param_subset->included[row - param_subset->agent->params])
+	if (!row || !param_subset->param_is_included[row - param_subset->agent->params])
 		return NULL;
-	return param_subset->source(name, param_subset->context);
+	return param_subset->source(name, param_subset->source_context);
 }
 
 /* Whether the parameter, or the one that an alias stands for, identifies the resource. */
 static bool param_identifies_resource(const struct agent *agent, const struct param *row)
 {
 	if (row->support == PARAM_ALIAS)
-		row = params_find(agent, row->instead);
-	return row && row->support == PARAM_SUPPORTED && (row->required || row->unique);
+		row = params_find(agent, row->alias_or_reason);
+	return row && row->support == PARAM_SUPPORTED && (row->required || row->unique_group);
 }
 
-int params_read_valid(const struct agent *agent, param_source source, const void *context,
-		      void **ret_config)
+int params_read_valid_subset(const struct agent *agent, param_source source, const void *context,
+			     void **ret_config)
 {
 	struct param_subset param_subset = {agent, source, context, NULL};
 	AUTO_FREE bool *included = NULL;
@@ -307,7 +309,7 @@ int params_read_valid(const struct agent *agent, param_source source, const void
 
 	while (agent->params[count].name)
 		count++;
-	param_subset.included = included = calloc(count + 1, sizeof(*included));
+	param_subset.param_is_included = included = calloc(count + 1, sizeof(*included));
 	if (!included)
 		return -ENOMEM;
 	for (size_t i = 0; i < count; i++)

@@ -51,5 +51,5 @@ const char *params_getenv(const char *name, const void *context);
  *
  * Returns 0 and *ret_config, which the caller frees with params_release(); -EINVAL; or -ENOMEM.
  */
-int params_read_valid(const struct agent *agent, param_source source, const void *context,
-		      void **ret_config);
+int params_read_valid_subset(const struct agent *agent, param_source source, const void *context,
+			     void **ret_config);

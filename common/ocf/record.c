@@ -22,11 +22,11 @@ struct parsed_text {
 
 static struct record_entry *record_find(const struct record *record, const char *key, uint64_t hash)
 {
-	const struct hash_index *lookup = &record->lookup;
+	const struct hash_index *lookup = &record->key_index;
 
 	for (size_t i = hash_index_first(lookup, hash); i < record->count;
 	     i = hash_index_next(lookup, i))
-		if (record->entries[i].hash == hash && !strcmp(record->entries[i].key, key))
+		if (record->entries[i].key_hash == hash && !strcmp(record->entries[i].key, key))
 			return &record->entries[i];
 	return NULL;
 }
@@ -66,11 +66,11 @@ static void record_remove_entry(struct record *record, struct record_entry *entr
 	const struct record_entry *last = &record->entries[--record->count];
 	const size_t position = (size_t)(entry - record->entries);
 
-	if (record->lookup.capacity) {
-		hash_index_remove(&record->lookup, entry->hash, position);
+	if (record->key_index.capacity) {
+		hash_index_remove(&record->key_index, entry->key_hash, position);
 		if (entry != last) {
-			hash_index_remove(&record->lookup, last->hash, record->count);
-			hash_index_add(&record->lookup, last->hash, position);
+			hash_index_remove(&record->key_index, last->key_hash, record->count);
+			hash_index_add(&record->key_index, last->key_hash, position);
 		}
 	}
 	free(entry->storage);
@@ -82,19 +82,19 @@ static void record_index_last_entry(struct record *record)
 {
 	size_t i = record->count - 1;
 
-	if (record->count > (record->lookup.capacity ?: RECORD_LINEAR_SEARCH_MAX)) {
-		hash_index_open(&record->lookup, 2 * record->count);
+	if (record->count > (record->key_index.capacity ?: RECORD_LINEAR_SEARCH_MAX)) {
+		hash_index_open(&record->key_index, 2 * record->count);
 		i = 0;
 	}
 	for (; i < record->count; i++)
-		hash_index_add(&record->lookup, record->entries[i].hash, i);
+		hash_index_add(&record->key_index, record->entries[i].key_hash, i);
 }
 
 /* Adds or replaces an entry without copying its strings. Takes `storage`, also on failure. */
 static int record_put(struct record *record, const char *key, const char *value, char *storage)
 {
 	const struct record_entry entry = {key, value, hash_text(key), storage};
-	struct record_entry *old = record_find(record, key, entry.hash), *entries;
+	struct record_entry *old = record_find(record, key, entry.key_hash), *entries;
 
 	if (old) {
 		free(old->storage);
@@ -162,12 +162,12 @@ void record_release(struct record *record)
 {
 	for (size_t i = 0; i < record->count; i++)
 		free(record->entries[i].storage);
-	for (struct parsed_text *text = record->texts, *next; text; text = next) {
+	for (struct parsed_text *text = record->parsed_texts, *next; text; text = next) {
 		next = text->next;
 		free(text);
 	}
 	free(record->entries);
-	hash_index_release(&record->lookup);
+	hash_index_release(&record->key_index);
 	*record = RECORD_INIT;
 }
 
@@ -205,8 +205,8 @@ int record_parse(struct record *record, const char *text, size_t length)
 
 	if (!copy)
 		return -ENOMEM;
-	copy->next = record->texts;
-	record->texts = copy;
+	copy->next = record->parsed_texts;
+	record->parsed_texts = copy;
 	line = memcpy(copy->bytes, text, length);
 	for (; !r && (end = memchr(line, '\n', length)); line = end + 1) {
 		*end = '\0';
@@ -217,7 +217,7 @@ int record_parse(struct record *record, const char *text, size_t length)
 	return r;
 }
 
-int record_print(const struct record *record, struct buf *text)
+int record_format(const struct record *record, struct buf *text)
 {
 	for (size_t i = 0; i < record->count; i++) {
 		buf_adds(text, record->entries[i].key);
@@ -245,7 +245,7 @@ int record_load(struct record *record, const char *path)
 int record_save(const struct record *record, const char *path)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	int r = record_print(record, &text);
+	int r = record_format(record, &text);
 
 	if (r)
 		return r;

@@ -22,22 +22,22 @@
 
 struct record_entry {
 	const char *key, *value;
-	uint64_t hash; /* of the key */
+	uint64_t key_hash; /* of the key */
 	char *storage; /* owned, and holds both strings; NULL if they are part of a parsed text */
 };
 
 struct record {
 	struct record_entry *entries; /* owned */
 	size_t count;
-	struct parsed_text *texts; /* owned list of the parsed texts */
-	struct hash_index lookup;  /* index by key */
+	struct parsed_text *parsed_texts; /* owned list of the parsed texts */
+	struct hash_index key_index;	  /* index by key */
 };
 
 #define RECORD_INIT ((struct record){.entries = NULL})
 
 /* Adds the entries in text; the last line for a key wins. Returns 0 or -ENOMEM. */
 int record_parse(struct record *record, const char *text, size_t length);
-int record_print(const struct record *record, struct buf *text);
+int record_format(const struct record *record, struct buf *text);
 
 /*
  * Returns the value, or NULL. It stays valid until the key is set again or the record is released.

@@ -44,19 +44,19 @@
 struct recovery {
 	struct call *call;
 	const char *node;
-	int file;    /* a successful start adds a line */
-	pid_t attrd; /* fail counts do not outlive this process */
+	int file_fd;	 /* a successful start adds a line */
+	pid_t attrd_pid; /* fail counts do not outlive this process */
 	struct deadline fail_count_deadline, next_query;
-	struct deadline yield_until, yield_limit;
-	struct deadline retry; /* before it, only the end of an outage clears the failure */
-	bool hard; /* the action exited with 2 to 6, so a retry is unlikely to succeed */
+	struct deadline yield_to_peer_until, yield_to_peer_limit;
+	struct deadline next_retry; /* before it, only the end of an outage clears the failure */
+	bool is_hard_error; /* the action exited with 2 to 6, so a retry is unlikely to succeed */
 	unsigned long long peer_failures; /* the previous result of recovery_peer_failures() */
 	unsigned long long
-		recoveries; /* the previous sum of the other nodes' RECOVERED_ATTRIBUTE_SUFFIX */
-	bool last_resort;   /* the node may serve although it is impaired */
-	bool announced;	    /* the other nodes know that this node is ready again */
-	bool outage;	    /* the node has not been ready at some time since the last cleanup */
-	bool was_stopped;   /* the previous query found the resource on no node */
+		peer_recoveries; /* the previous sum of the other nodes' RECOVERED_ATTRIBUTE_SUFFIX */
+	bool is_last_resort;	 /* the node may serve although it is impaired */
+	bool ready_announced;	 /* the other nodes know that this node is ready again */
+	bool had_outage; /* the node has not been ready at some time since the last cleanup */
+	bool resource_was_stopped; /* the previous query found the resource on no node */
 };
 
 /* Creates a file in the run directory, in place of an existing one. */
@@ -100,7 +100,7 @@ static bool recovery_has_fail_count(const struct call *call)
 	char name[sizeof(call->instance) + 64];
 
 	(void)snprintf(name, sizeof(name), "fail-count-%s#%s_%s", call->instance, call->action,
-		       call_meta("interval") ?: "0");
+		       call_get_meta("interval") ?: "0");
 	return node_attribute_get(name, &call->deadline, NULL, &count) || count.length;
 }
 
@@ -128,7 +128,7 @@ static unsigned long long sum_peer_attribute(const struct recovery *recovery, co
 static unsigned long long recovery_peer_failures(const struct recovery *recovery)
 {
 	/* Only a failed start bans a resource immediately, and the instances of a clone do not move. */
-	if (strcmp(recovery->call->action, "start") != 0 || call_meta("clone_max"))
+	if (strcmp(recovery->call->action, "start") != 0 || call_get_meta("clone_max"))
 		return 0;
 	return sum_peer_attribute(recovery, "last-failure-", "#start_0");
 }
@@ -139,26 +139,26 @@ static void recovery_announce_ready(struct recovery *recovery)
 	const struct call *call = recovery->call;
 	char name[sizeof(call->instance) + 64], text[24];
 
-	if (recovery->announced || !call->agent->role->last_resort)
+	if (recovery->ready_announced || !call->agent->role_ops->allow_last_resort)
 		return;
 	(void)LINE_JOIN(name, call->instance, RECOVERED_ATTRIBUTE_SUFFIX);
 	(void)num_text((unsigned long long)clock_sec(CLOCK_REALTIME), text);
-	recovery->announced = !node_attribute_set_private(name, text, &call->deadline);
+	recovery->ready_announced = !node_attribute_set_private(name, text, &call->deadline);
 }
 
 /* Returns whether another node has announced its recovery since the previous call. */
 static bool recovery_peer_has_recovered(struct recovery *recovery)
 {
-	const unsigned long long previous = recovery->recoveries;
+	const unsigned long long previous = recovery->peer_recoveries;
 
-	recovery->recoveries = sum_peer_attribute(recovery, "", RECOVERED_ATTRIBUTE_SUFFIX);
-	return recovery->recoveries > previous;
+	recovery->peer_recoveries = sum_peer_attribute(recovery, "", RECOVERED_ATTRIBUTE_SUFFIX);
+	return recovery->peer_recoveries > previous;
 }
 
 static void recovery_set_last_resort(struct recovery *recovery, bool allowed)
 {
-	recovery->last_resort = allowed;
-	recovery->call->agent->role->last_resort(recovery->call, allowed);
+	recovery->is_last_resort = allowed;
+	recovery->call->agent->role_ops->allow_last_resort(recovery->call, allowed);
 }
 
 /*
@@ -170,9 +170,10 @@ static bool recovery_yields_to_peer(struct recovery *recovery)
 	const unsigned long long peer_failures = recovery_peer_failures(recovery);
 
 	if (peer_failures != recovery->peer_failures)
-		recovery->yield_until = deadline_in(YIELD_TO_PEER_DELAY_MS);
+		recovery->yield_to_peer_until = deadline_in(YIELD_TO_PEER_DELAY_MS);
 	recovery->peer_failures = peer_failures;
-	return !deadline_passed(&recovery->yield_until) && !deadline_passed(&recovery->yield_limit);
+	return !deadline_passed(&recovery->yield_to_peer_until) &&
+	       !deadline_passed(&recovery->yield_to_peer_limit);
 }
 
 static void recovery_clear_failures(struct recovery *recovery, const char *reason)
@@ -186,8 +187,8 @@ static void recovery_clear_failures(struct recovery *recovery, const char *reaso
 			 output.data ?: "no output");
 		return;
 	}
-	recovery->outage = false;
-	recovery->was_stopped = false;
+	recovery->had_outage = false;
+	recovery->resource_was_stopped = false;
 	recovery->fail_count_deadline = deadline_in(0);
 }
 
@@ -204,25 +205,25 @@ static bool recovery_poll_pacemaker(struct recovery *recovery, int readiness)
 {
 	struct call *call = recovery->call;
 	AUTO_BUF struct buf located = BUF_INIT;
-	const bool was_stopped = recovery->was_stopped;
+	const bool was_stopped = recovery->resource_was_stopped;
 	char path[RECOVERY_PATH_MAX];
 	int r;
 
-	recovery->was_stopped = false;
+	recovery->resource_was_stopped = false;
 	recovery->next_query =
 		deadline_in(readiness < 0 ? UNREADY_QUERY_INTERVAL_MS : RECOVERY_QUERY_INTERVAL_MS);
-	if (node_attribute_attrd_pid() != recovery->attrd)
+	if (node_attribute_attrd_pid() != recovery->attrd_pid)
 		return false;
-	if (recovery->last_resort &&
-	    (readiness ? recovery_peer_has_recovered(recovery) : recovery->outage))
+	if (recovery->is_last_resort &&
+	    (readiness ? recovery_peer_has_recovered(recovery) : recovery->had_outage))
 		recovery_set_last_resort(recovery, false);
 	if (!readiness && !recovery_has_fail_count(call)) {
-		if (recovery->outage)
+		if (recovery->had_outage)
 			recovery_announce_ready(recovery);
 		recovery->next_query = deadline_in(RECOVERY_CONFIRM_DELAY_MS);
 		return !deadline_passed(&recovery->fail_count_deadline);
 	}
-	if (!readiness && recovery->outage) {
+	if (!readiness && recovery->had_outage) {
 		recovery_clear_failures(recovery, "the fault has ended");
 		recovery_announce_ready(recovery);
 		return true;
@@ -230,21 +231,21 @@ static bool recovery_poll_pacemaker(struct recovery *recovery, int readiness)
 	if (!readiness && recovery_yields_to_peer(recovery))
 		return true;
 	r = recovery_run_crm_resource(recovery, false, &located);
-	if (r || readiness < 0 || !deadline_passed(&recovery->retry) ||
+	if (r || readiness < 0 || !deadline_passed(&recovery->next_retry) ||
 	    resource_has_active_instance(call, located.data ?: "") ||
 	    (readiness && !recovery_has_fail_count(call)))
 		return r != CRM_RESOURCE_EXIT_NOT_FOUND;
 	/* A resource that is moving also runs on no node for a moment. */
 	if (!was_stopped) {
-		recovery->was_stopped = true;
+		recovery->resource_was_stopped = true;
 		recovery->next_query = deadline_in(RECOVERY_CONFIRM_DELAY_MS);
 		return true;
 	}
-	if (readiness && call->agent->role->last_resort) {
+	if (readiness && call->agent->role_ops->allow_last_resort) {
 		(void)recovery_peer_has_recovered(recovery);
 		recovery_set_last_resort(recovery, true);
 	}
-	if (recovery->hard)
+	if (recovery->is_hard_error)
 		recovery_create_file(recovery_marker_path(call, call->action, "-retried", path));
 	recovery_clear_failures(recovery, "no other node provides the service");
 	return true;
@@ -258,9 +259,9 @@ static int recovery_check_readiness(struct call *call)
 	call->deadline = deadline_in(RECOVERY_TIMEOUT_MS);
 	call->fault = FAULT_INIT;
 	call_load_record(call);
-	r = call->agent->enter ? call->agent->enter(call, call->config) : 0;
+	r = call->agent->enter_namespace ? call->agent->enter_namespace(call, call->config) : 0;
 	if (!r)
-		r = call->agent->role->ready(call, call->config);
+		r = call->agent->role_ops->check_ready(call, call->config);
 	call_leave_namespace(call);
 	return r;
 }
@@ -270,7 +271,7 @@ static void recovery_loop(struct recovery *recovery)
 	struct stat st;
 	int previous = 0;
 
-	while (!fstat(recovery->file, &st) && st.st_nlink) {
+	while (!fstat(recovery->file_fd, &st) && st.st_nlink) {
 		const bool started = (size_t)st.st_size > strlen(RECOVERY_FILE_HEADER);
 		const long long start_time = clock_ns(CLOCK_MONOTONIC);
 		const int readiness = recovery_check_readiness(recovery->call);
@@ -285,15 +286,15 @@ static void recovery_loop(struct recovery *recovery)
 			recovery->next_query = deadline_in(readiness ? RECOVERY_QUERY_INTERVAL_MS :
 								       RECOVERY_POLL_INTERVAL_MS);
 		previous = readiness;
-		recovery->outage = recovery->outage || readiness;
-		recovery->announced = recovery->announced && !readiness;
-		if ((started && !recovery->outage) ||
+		recovery->had_outage = recovery->had_outage || readiness;
+		recovery->ready_announced = recovery->ready_announced && !readiness;
+		if ((started && !recovery->had_outage) ||
 		    (deadline_passed(&recovery->next_query) &&
 		     !recovery_poll_pacemaker(recovery, readiness)))
 			break;
 		(void)poll(NULL, 0, (int)MIN(pause, RECOVERY_POLL_INTERVAL_MAX_MS));
 	}
-	if (!fstat(recovery->file, &st) && st.st_nlink)
+	if (!fstat(recovery->file_fd, &st) && st.st_nlink)
 		(void)unlink(recovery->call->recovery_path);
 }
 
@@ -307,30 +308,31 @@ static void recovery_start_process(struct call *call, const char *action, bool h
 				    .node = call_cluster_node(),
 				    .fail_count_deadline = deadline_in(RECOVERY_TIMEOUT_MS),
 				    .next_query = deadline_in(RECOVERY_QUERY_INTERVAL_MS),
-				    .yield_until = deadline_in(0),
-				    .yield_limit = deadline_in(YIELD_TO_PEER_TIMEOUT_MS),
-				    .retry = deadline_in(retried ? RECOVERY_RETRY_INTERVAL_MS : 0),
-				    .hard = hard};
+				    .yield_to_peer_until = deadline_in(0),
+				    .yield_to_peer_limit = deadline_in(YIELD_TO_PEER_TIMEOUT_MS),
+				    .next_retry =
+					    deadline_in(retried ? RECOVERY_RETRY_INTERVAL_MS : 0),
+				    .is_hard_error = hard};
 	pid_t child;
 
 	call_leave_namespace(call);
 	recovery_create_file(call->recovery_path);
-	recovery.file = open(call->recovery_path, O_RDONLY | O_CLOEXEC);
-	child = recovery.file < 0 ? -1 : fork();
+	recovery.file_fd = open(call->recovery_path, O_RDONLY | O_CLOEXEC);
+	child = recovery.file_fd < 0 ? -1 : fork();
 	if (child < 0)
 		log_line(
 			&call->log, LOG_WARNING,
 			"cannot start the process that clears this failure when the fault ends: %s",
 			strerror(errno));
 	if (child) {
-		cleanup_close(&recovery.file);
+		cleanup_close(&recovery.file_fd);
 		return;
 	}
 	call->action = action;
 	call_drop_host_cache(call);
 	call_hide_secrets(call);
-	detach_child("quorate-recover", recovery.file, call->original_netns);
-	recovery.attrd = node_attribute_attrd_pid();
+	detach_child("quorate-recover", recovery.file_fd, call->original_netns);
+	recovery.attrd_pid = node_attribute_attrd_pid();
 	call->deadline = deadline_in(RECOVERY_TIMEOUT_MS);
 	recovery.peer_failures = recovery_peer_failures(&recovery);
 	recovery_loop(&recovery);
@@ -340,7 +342,8 @@ static void recovery_start_process(struct call *call, const char *action, bool h
 /* Returns whether Pacemaker runs this action, and the agent can recover. */
 static bool recovery_applies(const struct call *call)
 {
-	return call->agent->role && call->agent->role->ready && call->config && call_cluster_node();
+	return call->agent->role_ops && call->agent->role_ops->check_ready && call->config &&
+	       call_cluster_node();
 }
 
 void recovery_note_start_action(const struct call *call)
@@ -348,7 +351,7 @@ void recovery_note_start_action(const struct call *call)
 	char path[RECOVERY_PATH_MAX];
 
 	if (!strcmp(call->action, "start") && recovery_applies(call) &&
-	    !recovery_is_manual(call_meta("on_fail")))
+	    !recovery_is_manual(call_get_meta("on_fail")))
 		recovery_create_file(recovery_marker_path(call, "start", "", path));
 }
 
@@ -375,7 +378,7 @@ void recovery_on_action_exit(struct call *call, int code)
 		(void)unlink(recovery_marker_path(call, call->action, "-retried", path));
 	if ((hard || code == OCF_ERR_GENERIC || code == OCF_NOT_RUNNING ||
 	     code == OCF_FAILED_PROMOTED) &&
-	    !recovery_is_manual(call_meta("on_fail")))
+	    !recovery_is_manual(call_get_meta("on_fail")))
 		recovery_start_process(call, call->action, hard);
 }
 

@@ -39,8 +39,8 @@ struct role_assessment {
 
 static void role_assessment_release(struct role_assessment *check)
 {
-	if (check->observation && check->ops->release)
-		check->ops->release(check->observation);
+	if (check->observation && check->ops->release_observation)
+		check->ops->release_observation(check->observation);
 	free(check->observation);
 	record_release(&check->record_before_lock);
 }
@@ -49,14 +49,14 @@ static void role_assessment_release(struct role_assessment *check)
 
 static int role_take_lock(struct call *call, const struct deadline *deadline)
 {
-	int r = lockfile_take(call->lock_path, deadline, &call->lock);
+	int r = lockfile_take(call->lock_path, deadline, &call->lock_fd);
 
 	if (r == -ENOENT) {
 		r = file_ensure_directory(call_run_directory());
 		if (r)
 			return fault_errno(&call->fault, r, "cannot create directory %s",
 					   call_run_directory());
-		r = lockfile_take(call->lock_path, deadline, &call->lock);
+		r = lockfile_take(call->lock_path, deadline, &call->lock_fd);
 	}
 	if (r == -ETIMEDOUT)
 		return fault_set(&call->fault, FAULT_TIMEOUT, r,
@@ -76,7 +76,7 @@ int role_lock(struct call *call)
 
 static int role_enter_namespace(struct call *call, const void *config)
 {
-	return call->agent->enter ? call->agent->enter(call, config) : 0;
+	return call->agent->enter_namespace ? call->agent->enter_namespace(call, config) : 0;
 }
 
 static int role_observe(struct call *call, const void *config, struct role_assessment *check)
@@ -99,7 +99,7 @@ static int role_observe(struct call *call, const void *config, struct role_asses
 
 static int role_get_state(struct call *call, const void *config, enum role_state *ret_state)
 {
-	AUTO_ROLE_ASSESSMENT struct role_assessment check = {.ops = call->agent->role};
+	AUTO_ROLE_ASSESSMENT struct role_assessment check = {.ops = call->agent->role_ops};
 	const int r = role_observe(call, config, &check);
 
 	*ret_state = check.decision.state;
@@ -120,23 +120,23 @@ static int role_reconcile(struct call *call, const void *config, struct role_ass
 		call->fault = observed;
 		return 0;
 	}
-	check->record_before_lock = call->record;
-	call->record = RECORD_INIT;
-	(void)record_load(&call->record, call->record_path);
+	check->record_before_lock = call->run_record;
+	call->run_record = RECORD_INIT;
+	(void)record_load(&call->run_record, call->record_path);
 	r = role_observe(call, config, check);
-	if (r || !check->decision.repair)
+	if (r || !check->decision.needs_repair)
 		return r;
 	call->fault = FAULT_INIT;
 	if (!check->ops->reconcile(call, config, check->observation))
 		return role_observe(call, config, check);
-	check->decision = (struct role_decision){.state = ROLE_BROKEN};
+	check->decision = (struct role_decision){.state = ROLE_FAILED};
 	return 0;
 }
 
 /* Returns the recorded role: ROLE_ACTIVE, ROLE_STANDBY, or ROLE_ABSENT without a run record. */
 static enum role_state recorded_role(const struct call *call)
 {
-	const char *role = record_get(&call->record, "role");
+	const char *role = record_get(&call->run_record, "role");
 
 	if (!role)
 		return ROLE_ABSENT;
@@ -148,11 +148,12 @@ static int role_save_in_record(struct call *call, enum role_state role)
 	int r = call_record_params(call);
 
 	if (!r)
-		r = record_set(&call->record, "role", role == ROLE_ACTIVE ? "active" : "standby");
+		r = record_set(&call->run_record, "role",
+			       role == ROLE_ACTIVE ? "active" : "standby");
 	if (role == ROLE_ACTIVE)
-		(void)record_set(&call->record, RECORD_KEY_DEMOTED, NULL);
+		(void)record_set(&call->run_record, RECORD_KEY_DEMOTED, NULL);
 	if (!r)
-		r = record_set(&call->record, "promotable", call->promotable ? "yes" : NULL);
+		r = record_set(&call->run_record, "promotable", call->promotable ? "yes" : NULL);
 	if (r)
 		return fault_set(&call->fault, FAULT_GENERIC, r, "%s", strerror(-r));
 	return call_save_record(call);
@@ -167,9 +168,9 @@ static bool role_publish_warning(struct call *call, const char *reason)
 	char name[ROLE_ATTRIBUTE_NAME_MAX];
 
 	(void)LINE_JOIN(name, call->instance, "-degraded");
-	if (record_get(&call->record, RECORD_KEY_LEGACY_WARNING)) {
+	if (record_get(&call->run_record, RECORD_KEY_LEGACY_WARNING)) {
 		cached_attribute_invalidate(call, name);
-		call_store(call, RECORD_KEY_LEGACY_WARNING, NULL);
+		call_store_in_record(call, RECORD_KEY_LEGACY_WARNING, NULL);
 	}
 	return cached_attribute_set(call, name, reason) != 0;
 }
@@ -181,7 +182,7 @@ static bool role_publish_warning(struct call *call, const char *reason)
  */
 static void role_publish_score(struct call *call, const void *config, enum role_state state)
 {
-	const struct role_ops *ops = call->agent->role;
+	const struct role_ops *ops = call->agent->role_ops;
 	char name[ROLE_ATTRIBUTE_NAME_MAX], text[16] = "";
 	const char *last;
 	int r;
@@ -190,16 +191,16 @@ static void role_publish_score(struct call *call, const void *config, enum role_
 		return;
 	if (state != ROLE_ABSENT)
 		(void)snprintf(text, sizeof(text), "%d",
-			       ops->score ? ops->score(call, config, state) :
+			       ops->promotion_score ? ops->promotion_score(call, config, state) :
 			       state == ROLE_ACTIVE || state == ROLE_DEGRADED ? ROLE_SCORE_ACTIVE :
 										ROLE_SCORE_STANDBY);
 	(void)snprintf(name, sizeof(name), "master-%s", call->instance);
-	last = record_get(&call->record, "score");
+	last = record_get(&call->run_record, "score");
 	if (last && strcmp(last, text) != 0)
 		cached_attribute_invalidate(call, name);
 	r = cached_attribute_set(call, name, text);
 	if (r && state != ROLE_ABSENT)
-		call_store(call, "score", r < 0 ? NULL : text);
+		call_store_in_record(call, "score", r < 0 ? NULL : text);
 }
 
 /*
@@ -213,13 +214,13 @@ static int role_stop_and_verify(struct call *call, const void *config)
 	int r = role_enter_namespace(call, config);
 
 	call_drop_host_cache(call);
-	(void)record_set(&call->record, "role", NULL);
+	(void)record_set(&call->run_record, "role", NULL);
 	if (r == -ENOENT) { /* its network namespace no longer exists */
 		call->fault = FAULT_INIT;
 		return 0;
 	}
 	if (!r)
-		r = call->agent->role->halt(call, config);
+		r = call->agent->role_ops->halt(call, config);
 	if (!r)
 		r = role_get_state(call, config, &state);
 	if (r)
@@ -244,7 +245,7 @@ static int role_halt(struct call *call, const void *config)
 	const bool promotable = call->promotable;
 	int r;
 
-	call->promotable = promotable || record_get(&call->record, "promotable");
+	call->promotable = promotable || record_get(&call->run_record, "promotable");
 	r = role_stop_and_verify(call, config);
 	call->promotable = promotable;
 	return r;
@@ -253,7 +254,7 @@ static int role_halt(struct call *call, const void *config)
 /* Returns whether the instance was started with different non-reloadable parameters. */
 static bool role_params_changed(const struct call *call)
 {
-	return call->started && (!call->config || call_param_needing_restart(call));
+	return call->started_config && (!call->config || call_param_needing_restart(call));
 }
 
 /* Stops an instance that was started with other parameters and never stopped. */
@@ -266,7 +267,7 @@ static int role_stop_if_params_changed(struct call *call)
 	log_line(
 		&call->log, LOG_WARNING,
 		"the instance was started with other parameters and never stopped; stopping it first");
-	r = role_halt(call, call->started);
+	r = role_halt(call, call->started_config);
 	if (!r)
 		call_forget_record(call);
 	return r;
@@ -279,7 +280,7 @@ static void role_roll_back(struct call *call, enum role_state before)
 
 	if (before == ROLE_ABSENT && !role_halt(call, call->config))
 		call_forget_record(call);
-	if (before == ROLE_STANDBY && !call->agent->role->make_standby(call, call->config))
+	if (before == ROLE_STANDBY && !call->agent->role_ops->make_standby(call, call->config))
 		(void)role_save_in_record(call, ROLE_STANDBY);
 	call->fault = fault;
 }
@@ -295,7 +296,7 @@ static int role_activate(struct call *call, enum role_state before)
 	r = role_save_in_record(call, ROLE_ACTIVE);
 	if (r || state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		return r;
-	r = call->agent->role->activate(call, call->config);
+	r = call->agent->role_ops->activate(call, call->config);
 	if (r)
 		role_roll_back(call, before);
 	return r;
@@ -321,7 +322,7 @@ int role_start(struct call *call)
 	if (r)
 		return r;
 	call_drop_host_cache(call);
-	r = call->agent->role->make_standby(call, call->config);
+	r = call->agent->role_ops->make_standby(call, call->config);
 	if (r)
 		role_roll_back(call, ROLE_ABSENT);
 	else
@@ -339,7 +340,7 @@ int role_promote(struct call *call)
 		r = role_enter_namespace(call, call->config);
 	if (!r)
 		r = role_activate(call, ROLE_STANDBY);
-	if (!r && !call->agent->role->defers_score)
+	if (!r && !call->agent->role_ops->defers_score)
 		role_publish_score(call, call->config, ROLE_ACTIVE);
 	return r;
 }
@@ -351,7 +352,7 @@ int role_promote(struct call *call)
  */
 static int role_switch_to_new_params(struct call *call)
 {
-	int r = role_halt(call, call->started);
+	int r = role_halt(call, call->started_config);
 
 	if (!r)
 		r = role_save_in_record(call, ROLE_STANDBY);
@@ -364,7 +365,7 @@ int role_demote(struct call *call)
 	const void *config;
 	int r = role_lock(call);
 
-	config = role_params_changed(call) ? call->started : call->config;
+	config = role_params_changed(call) ? call->started_config : call->config;
 	if (!r && !config)
 		r = recorded_role(call) == ROLE_ABSENT ? OCF_NOT_RUNNING : -EINVAL;
 	if (!r)
@@ -381,7 +382,7 @@ int role_demote(struct call *call)
 		r = role_switch_to_new_params(call);
 	}
 	if (!r)
-		r = call->agent->role->make_standby(call, config);
+		r = call->agent->role_ops->make_standby(call, config);
 	if (!r)
 		r = role_get_state(call, config, &state);
 	if (!r && state != ROLE_ABSENT && state != ROLE_STANDBY && state != ROLE_STANDBY_DEGRADED) {
@@ -394,12 +395,12 @@ int role_demote(struct call *call)
 	if (r)
 		return r;
 	call->fault = FAULT_INIT;
-	(void)record_set(&call->record, RECORD_KEY_DEMOTED, "yes");
+	(void)record_set(&call->run_record, RECORD_KEY_DEMOTED, "yes");
 	/* An instance that a probe discovered has no recorded parameters yet. */
 	if (recorded_role(call) == ROLE_ABSENT) {
 		r = role_save_in_record(call, ROLE_STANDBY);
 	} else {
-		(void)record_set(&call->record, "role", "standby");
+		(void)record_set(&call->run_record, "role", "standby");
 		r = call_save_record(call);
 	}
 	if (!r)
@@ -415,7 +416,7 @@ int role_demote(struct call *call)
 static int role_load_params_for_stop(struct call *call)
 {
 	call_load_valid_params(call);
-	if (call->config || call->started) {
+	if (call->config || call->started_config) {
 		log_line(&call->log, LOG_WARNING, "stopping with only the valid parameters: %s",
 			 call->fault.reason);
 		return 0;
@@ -441,12 +442,12 @@ int role_stop(struct call *call)
 	if (r) /* a full or read-only run directory must not prevent a stop */
 		log_line(&call->log, LOG_WARNING, "stopping without lock: %s", call->fault.reason);
 	call->fault = params_fault;
-	r = call->config || call->started ? 0 : role_load_params_for_stop(call);
+	r = call->config || call->started_config ? 0 : role_load_params_for_stop(call);
 	if (r)
 		return r;
 	call->fault = FAULT_INIT;
 	if (role_params_changed(call))
-		other = role_halt(call, call->started);
+		other = role_halt(call, call->started_config);
 	if (call->config) {
 		struct fault fault = call->fault;
 
@@ -483,7 +484,7 @@ static int role_exit_code(struct call *call, enum role_state state)
 		return call->promotable ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
 	case ROLE_DEGRADED:
 		return call->promotable ? OCF_DEGRADED_PROMOTED : OCF_DEGRADED;
-	case ROLE_BROKEN:
+	case ROLE_FAILED:
 		break;
 	}
 	return promoted ? OCF_FAILED_PROMOTED : OCF_ERR_GENERIC;
@@ -498,9 +499,9 @@ static const void *role_monitored_config(struct call *call)
 {
 	if (call->config)
 		return call->config;
-	if (!call->started && recorded_role(call) != ROLE_ABSENT)
+	if (!call->started_config && recorded_role(call) != ROLE_ABSENT)
 		call_load_valid_params(call);
-	return call->started ? call->started : call->config;
+	return call->started_config ? call->started_config : call->config;
 }
 
 /*
@@ -544,18 +545,18 @@ static int role_apply_param_change(struct call *call)
 {
 	int r;
 
-	if (!record_get(&call->record, RECORD_KEY_DEMOTED) || !call->config || call->probe ||
+	if (!record_get(&call->run_record, RECORD_KEY_DEMOTED) || !call->config || call->probe ||
 	    strcmp(call->action, "monitor") != 0 || !call_params_differ_from_record(call))
 		return 0;
 	r = role_reload(call);
-	cleanup_close(&call->lock);
-	call->lock = -1;
+	cleanup_close(&call->lock_fd);
+	call->lock_fd = -1;
 	return r;
 }
 
 int role_monitor(struct call *call)
 {
-	AUTO_ROLE_ASSESSMENT struct role_assessment check = {.ops = call->agent->role};
+	AUTO_ROLE_ASSESSMENT struct role_assessment check = {.ops = call->agent->role_ops};
 	const void *config = role_monitored_config(call);
 	int r;
 
@@ -572,7 +573,7 @@ int role_monitor(struct call *call)
 	}
 	if (!r)
 		r = role_observe(call, config, &check);
-	if (!r && check.decision.repair && check.ops->reconcile)
+	if (!r && check.decision.needs_repair && check.ops->reconcile)
 		r = role_reconcile(call, config, &check);
 	if (r)
 		return r;
@@ -601,7 +602,7 @@ int role_reload(struct call *call)
 	call->fault = FAULT_INIT;
 	if (recorded_role(call) != ROLE_ABSENT)
 		r = role_save_in_record(call, recorded_role(call));
-	if (!r && call->agent->role->reload && state != ROLE_ABSENT && state != ROLE_BROKEN)
-		r = call->agent->role->reload(call, call->config, state);
+	if (!r && call->agent->role_ops->reload && state != ROLE_ABSENT && state != ROLE_FAILED)
+		r = call->agent->role_ops->reload(call, call->config, state);
 	return r;
 }

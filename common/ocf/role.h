@@ -31,13 +31,13 @@ enum role_state {
 	ROLE_STANDBY,	       /* ready to be promoted */
 	ROLE_ACTIVE,	       /* serving */
 	ROLE_DEGRADED,	       /* serving, but the fault names a problem */
-	ROLE_BROKEN,	       /* present but not serving; the fault gives the reason */
+	ROLE_FAILED,	       /* present but not serving; the fault gives the reason */
 	ROLE_STANDBY_DEGRADED, /* standby, but the fault names a problem */
 };
 
 struct role_decision {
 	enum role_state state; /* also what the monitor reports if the repair is skipped */
-	bool repair;	       /* call `reconcile`; this is possible in any state */
+	bool needs_repair;     /* call `reconcile`; this is possible in any state */
 
 	/*
 	 * If set, a DEGRADED state is reported only in the node attribute
@@ -52,11 +52,11 @@ struct role_ops {
 	/*
 	 * Size of the agent's observation, the struct that `observe` fills in. It is zeroed once,
 	 * and the same memory is passed to `observe`, `decide`, `reconcile` and `publish`, so it
-	 * can carry a connection or the outcome of `reconcile` into the next `observe`. `release`,
+	 * can carry a connection or the outcome of `reconcile` into the next `observe`. `release_observation`,
 	 * which may be NULL, is called at the end, also after an error.
 	 */
 	size_t observation_size;
-	void (*release)(void *observation);
+	void (*release_observation)(void *observation);
 
 	/*
 	 * Inspects the resource and fills in the observation. Changes nothing about the service; it
@@ -79,7 +79,7 @@ struct role_ops {
 
 	/*
 	 * Repairs what was observed, at most once per monitor and under the instance lock. Returns 0, or
-	 * -errno with the call's fault set, which fails the monitor as ROLE_BROKEN does. To tolerate a
+	 * -errno with the call's fault set, which fails the monitor as ROLE_FAILED does. To tolerate a
 	 * failed repair, note it in the observation and return 0. May be NULL.
 	 */
 	int (*reconcile)(struct call *call, const void *config, void *observation);
@@ -110,7 +110,7 @@ struct role_ops {
 	bool standby_has_process;
 
 	/* Returns the promotion score in any state but ABSENT. If NULL: 10 when active, else 5. */
-	int (*score)(struct call *call, const void *config, enum role_state state);
+	int (*promotion_score)(struct call *call, const void *config, enum role_state state);
 
 	/*
 	 * If set, promote does not update the promotion score, because clients are waiting for it
@@ -122,13 +122,13 @@ struct role_ops {
 	 * Checks whether this node could serve now, and changes nothing. Returns 0, ROLE_IMPAIRED or
 	 * -errno. If set, transient failures are cleared automatically (ocf/recovery.h).
 	 */
-	int (*ready)(struct call *call, const void *config);
+	int (*check_ready)(struct call *call, const void *config);
 
 	/*
 	 * Allows an impaired node to serve, because no other node does, or withdraws that permission, so
-	 * that its next monitor fails. `ready` reports the impairment in both cases. May be NULL.
+	 * that its next monitor fails. `check_ready` reports the impairment in both cases. May be NULL.
 	 */
-	void (*last_resort)(struct call *call, bool allowed);
+	void (*allow_last_resort)(struct call *call, bool allowed);
 };
 
 int role_start(struct call *call);

@@ -28,28 +28,28 @@ int for_each_instance_file(const char *directory, const char *prefix,
 }
 
 struct siblings_scan {
-	const char *own, *own_rest; /* the caller's path, and RESOURCE.SUFFIX in it */
-	struct siblings *found;
+	const char *own_path, *own_name; /* the caller's path, and RESOURCE.SUFFIX in it */
+	struct siblings *siblings;
 };
 
 static int siblings_add(const char *rest, void *data)
 {
 	struct siblings_scan *scan = data;
-	const char *suffix = strrchr(scan->own_rest, '.'), *end = strrchr(rest, '.');
+	const char *suffix = strrchr(scan->own_name, '.'), *end = strrchr(rest, '.');
 	struct sibling *item;
 
-	if (!suffix || !end || strcmp(end, suffix) != 0 || !strcmp(rest, scan->own_rest))
+	if (!suffix || !end || strcmp(end, suffix) != 0 || !strcmp(rest, scan->own_name))
 		return 0;
-	item = ARRAY_APPEND(scan->found->items, scan->found->count);
+	item = ARRAY_APPEND(scan->siblings->items, scan->siblings->count);
 	if (!item)
 		return -ENOMEM;
-	(void)snprintf(item->path, sizeof(item->path), "%.*s%s", (int)(scan->own_rest - scan->own),
-		       scan->own, rest);
+	(void)snprintf(item->path, sizeof(item->path), "%.*s%s",
+		       (int)(scan->own_name - scan->own_path), scan->own_path, rest);
 	(void)snprintf(item->name, sizeof(item->name), "%.*s", (int)(end - rest), rest);
 	return 0;
 }
 
-int siblings_list(const char *own, struct siblings *ret_siblings, struct fault *fault)
+int sibling_files_list(const char *own, struct siblings *ret_siblings, struct fault *fault)
 {
 	const char *slash = strrchr(own, '/'), *file = slash ? slash + 1 : own;
 	const char *dash = strchr(file, '-');
@@ -58,7 +58,7 @@ int siblings_list(const char *own, struct siblings *ret_siblings, struct fault *
 
 	*ret_siblings = SIBLINGS_INIT;
 	(void)snprintf(directory, sizeof(directory), "%.*s.", (int)(file - own), own);
-	(void)snprintf(prefix, sizeof(prefix), "%.*s", (int)(scan.own_rest - file), file);
+	(void)snprintf(prefix, sizeof(prefix), "%.*s", (int)(scan.own_name - file), file);
 	return fault_errno(fault, for_each_instance_file(directory, prefix, siblings_add, &scan),
 			   "cannot list %s", directory);
 }

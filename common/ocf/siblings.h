@@ -34,6 +34,6 @@ struct siblings {
  * Lists the files that have the same directory, agent and suffix as the path `own`, except for that
  * file itself. Returns 0, also if the directory does not exist, or -errno. fault may be NULL.
  */
-int siblings_list(const char *own, struct siblings *ret_siblings, struct fault *fault);
+int sibling_files_list(const char *own, struct siblings *ret_siblings, struct fault *fault);
 
 void siblings_release(struct siblings *siblings);

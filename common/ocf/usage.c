@@ -42,7 +42,7 @@ static void usage_add_param(struct buf *text, const struct param *p)
 	for (int i = 0; p->choices && p->choices[i]; i++)
 		buf_addf(text, "%s %s", i ? "" : " one of", p->choices[i]);
 	buf_adds(text, "\n");
-	usage_wrap(text, p->text, 6, USAGE_WIDTH);
+	usage_wrap(text, p->help, 6, USAGE_WIDTH);
 	buf_adds(text, "\n");
 }
 
@@ -56,7 +56,7 @@ void usage_print(const struct agent *agent, FILE *to)
 		"Usage: %s ACTION [PARAMETER=VALUE ...]\n"
 		"       (Pacemaker gives parameters as OCF_RESKEY_PARAMETER in the environment)\n\n",
 		agent->name, version_text, agent->brief, agent->name);
-	usage_wrap(&text, agent->text, 0, USAGE_WIDTH);
+	usage_wrap(&text, agent->help, 0, USAGE_WIDTH);
 	buf_adds(&text, "\n\nActions:");
 	for (const struct action *a = agent->actions; a->name; a++)
 		if (agent_find_action(agent, a->name) == a)
@@ -66,5 +66,5 @@ void usage_print(const struct agent *agent, FILE *to)
 		if (p->support == PARAM_SUPPORTED)
 			usage_add_param(&text, p);
 	(void)fprintf(to, "%s\nExample: %s start %s\nManual: man 7 ocf_%s_%s\n", text.data,
-		      agent->name, agent->example, QUORATE_PROVIDER, agent->name);
+		      agent->name, agent->example_params, QUORATE_PROVIDER, agent->name);
 }

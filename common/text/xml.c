@@ -31,14 +31,14 @@
 
 /* An element whose end tag has not been read. The bottom of the stack holds the root. */
 struct xml_element {
-	json_t *object; /* the element's children; NULL until the first one is read */
+	json_t *children; /* the element's children; NULL until the first one is read */
 	struct buf text;
 };
 
 struct xml_reader {
 	EXPAT_FUNCTIONS(EXPAT_MEMBER)
 	XML_Parser parser;
-	struct xml_element open[XML_DEPTH_MAX + 2];
+	struct xml_element open_elements[XML_DEPTH_MAX + 2];
 	size_t depth;
 	bool failed;
 };
@@ -65,36 +65,37 @@ static bool xml_add_child(json_t *object, const char *name, json_t *value)
 static void xml_on_start_element(void *data, const XML_Char *name, const XML_Char **attributes)
 {
 	struct xml_reader *reader = data;
-	struct xml_element *parent = &reader->open[reader->depth];
+	struct xml_element *parent = &reader->open_elements[reader->depth];
 
-	if (!parent->object)
-		parent->object = json_object();
-	if (!parent->object || reader->depth > XML_DEPTH_MAX)
+	if (!parent->children)
+		parent->children = json_object();
+	if (!parent->children || reader->depth > XML_DEPTH_MAX)
 		xml_fail(reader);
 	else
-		reader->open[++reader->depth] = (struct xml_element){.text = BUF_INIT};
+		reader->open_elements[++reader->depth] = (struct xml_element){.text = BUF_INIT};
 }
 
 static void xml_on_end_element(void *data, const XML_Char *name)
 {
 	struct xml_reader *reader = data;
-	struct xml_element *element = &reader->open[reader->depth];
+	struct xml_element *element = &reader->open_elements[reader->depth];
 	const char *colon = strrchr(name, ':');
-	json_t *value = element->object;
+	json_t *value = element->children;
 
 	if (reader->failed)
 		return;
 	if (!value && !buf_error(&element->text))
 		value = json_stringn(element->text.data, element->text.length);
 	buf_release(&element->text);
-	if (!xml_add_child(reader->open[--reader->depth].object, colon ? colon + 1 : name, value))
+	if (!xml_add_child(reader->open_elements[--reader->depth].children,
+			   colon ? colon + 1 : name, value))
 		xml_fail(reader);
 }
 
 static void xml_on_text(void *data, const XML_Char *bytes, int length)
 {
 	struct xml_reader *reader = data;
-	struct xml_element *element = &reader->open[reader->depth];
+	struct xml_element *element = &reader->open_elements[reader->depth];
 
 	if (element->text.length + (size_t)length > XML_TEXT_MAX)
 		xml_fail(reader);
@@ -112,8 +113,8 @@ static void xml_on_doctype(void *data, const XML_Char *name, const XML_Char *sys
 static void xml_release(struct xml_reader *reader)
 {
 	for (size_t i = 0; i <= reader->depth; i++) {
-		json_decref(reader->open[i].object);
-		buf_release(&reader->open[i].text);
+		json_decref(reader->open_elements[i].children);
+		buf_release(&reader->open_elements[i].text);
 	}
 	if (reader->parser)
 		reader->XML_ParserFree(reader->parser);
@@ -122,7 +123,7 @@ static void xml_release(struct xml_reader *reader)
 int xml_read(const char *bytes, size_t length, struct fault *fault, json_t **ret_json)
 {
 	CLEANUP(xml_release)
-	struct xml_reader reader = {.open[0].text = BUF_INIT};
+	struct xml_reader reader = {.open_elements[0].text = BUF_INIT};
 	const struct library_symbol symbols[] = {EXPAT_FUNCTIONS(EXPAT_SYMBOL)};
 	const int r = library_load(XML_SONAME, symbols, ARRAY_SIZE(symbols), fault);
 
@@ -140,6 +141,6 @@ int xml_read(const char *bytes, size_t length, struct fault *fault, json_t **ret
 	    reader.failed)
 		return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 				 "the response is malformed or unsupported XML");
-	*ret_json = TAKE(reader.open[0].object);
+	*ret_json = TAKE(reader.open_elements[0].children);
 	return 0;
 }

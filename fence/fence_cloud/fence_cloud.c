@@ -36,37 +36,37 @@
 struct local_instance {
 	char id[VARIABLE_MAX]; /* "" if unknown */
 	/* The rest is read only if the provider's IDs are names. */
-	char own_location[VARIABLE_MAX], project[VARIABLE_MAX];
-	bool other_project; /* it is in another project than the configured one */
-	bool elsewhere;	    /* it is in another project, zone or resource group */
+	char location[VARIABLE_MAX], project[VARIABLE_MAX];
+	bool in_other_project;	/* it is in another project than the configured one */
+	bool in_other_location; /* it is in another project, zone or resource group */
 };
 
 /* A plug whose server has been found. */
 struct session_plug {
-	char name[VARIABLE_MAX], server[VARIABLE_MAX];
+	char name[VARIABLE_MAX], server_id[VARIABLE_MAX];
 	struct power_action action;
-	enum fence_state requested; /* the power state that was last requested */
-	bool done;		    /* the operation has completed */
-	bool paused;		    /* as of the last read */
-	bool accepted;		    /* an earlier request for the same state was accepted */
-	unsigned int reads;
-	unsigned int refusals;	  /* consecutive busy responses */
-	struct deadline retry_at; /* earliest time of the next request */
+	enum fence_state requested_state; /* the power state that was last requested */
+	bool operation_done;		  /* the operation has completed */
+	bool is_paused;			  /* as of the last read */
+	bool request_accepted;		  /* an earlier request for the same state was accepted */
+	unsigned int status_reads;
+	unsigned int busy_refusals; /* consecutive busy responses */
+	struct deadline retry_at;   /* earliest time of the next request */
 };
 
 struct session {
 	struct cloud cloud;
 	struct cloud_config config;
 	struct session_plug plugs[SESSION_PLUGS_MAX];
-	size_t count;
-	char login[512];	     /* path of the cached login */
+	size_t plug_count;
+	char login_cache_path[512];  /* path of the cached login */
 	bool local_instance_queried; /* the metadata service was queried */
-	struct local_instance self;
+	struct local_instance local_instance;
 	/* end of the ALIAS_LOOKUP_TIMEOUT_MS; 0 if they have not started */
-	struct deadline aliases_deadline;
-	struct deadline regions_deadline; /* the same for REGION_SEARCH_TIMEOUT_MS */
+	struct deadline alias_lookup_deadline;
+	struct deadline region_search_deadline; /* the same for REGION_SEARCH_TIMEOUT_MS */
 	/* end of the LOCAL_BUSY_FENCE_DELAY_MS delay; 0 if it has not started */
-	struct deadline self_busy_until;
+	struct deadline local_busy_until;
 };
 
 /*
@@ -82,14 +82,14 @@ static int connect_to_location(const struct cloud *cloud, const char *location,
 			       struct cloud_config *config, struct cloud *other,
 			       struct fault *fault)
 {
-	const enum cloud_list_scope scope = cloud->provider->power->scope;
+	const enum cloud_list_scope scope = cloud->provider->power->list_scope;
 
 	*config = *cloud->config;
 	config->session_file = NULL;
 	if (location)
 		*(scope == CLOUD_SCOPE_ZONE   ? &config->zone :
 		  scope == CLOUD_SCOPE_REGION ? &config->region :
-						&config->group) = location;
+						&config->resource_group) = location;
 	return cloud_open(other, cloud->provider, config, cloud->deadline, fault);
 }
 
@@ -107,15 +107,16 @@ static int local_instance_read_location(struct cloud *cloud, struct fault *fault
 	const struct cloud_config *c = cloud->config;
 	/* Google Cloud also accepts a project's number, which cannot be compared with its ID. */
 	const bool is_number = c->project && !c->project[strspn(c->project, "0123456789")];
-	int r = metadata_get(cloud, &api->own_location, fault, self->own_location);
+	int r = metadata_get(cloud, &api->own_location_query, fault, self->location);
 
 	if ((!r || r == -ENOENT) && !is_number)
-		r = metadata_get(cloud, &api->own_project, fault, self->project);
-	self->other_project = differs_from_configured(self->project, c->project);
-	self->elsewhere =
-		self->other_project ||
-		differs_from_configured(self->own_location,
-					api->scope == CLOUD_SCOPE_ZONE ? c->zone : c->group);
+		r = metadata_get(cloud, &api->own_project_query, fault, self->project);
+	self->in_other_project = differs_from_configured(self->project, c->project);
+	self->in_other_location =
+		self->in_other_project ||
+		differs_from_configured(self->location, api->list_scope == CLOUD_SCOPE_ZONE ?
+								c->zone :
+								c->resource_group);
 	return r == -ENOENT ? 0 : r;
 }
 
@@ -126,15 +127,15 @@ static int local_instance_read_location(struct cloud *cloud, struct fault *fault
 static int local_instance_read(struct cloud *cloud, struct fault *fault,
 			       struct local_instance *ret_self)
 {
-	struct local_instance self = {.elsewhere = false};
+	struct local_instance self = {.in_other_location = false};
 	int r;
 
 	cloud->metadata_retry_ms = METADATA_SHORT_TIMEOUT_MS;
-	r = metadata_get(cloud, &cloud->provider->metadata.server, fault, self.id);
+	r = metadata_get(cloud, &cloud->provider->metadata.server_id, fault, self.id);
 	if (!r && (!*self.id || !plug_is_server_id(cloud, self.id)))
 		r = fault_set(fault, FAULT_GENERIC, -EBADMSG,
 			      "the metadata service returned an invalid server ID");
-	if (!r && cloud->provider->power->id == CLOUD_ID_NAME)
+	if (!r && cloud->provider->power->id_format == CLOUD_ID_NAME)
 		r = local_instance_read_location(cloud, fault, &self);
 	if (!r)
 		*ret_self = self;
@@ -144,7 +145,7 @@ static int local_instance_read(struct cloud *cloud, struct fault *fault,
 /* Returns whether a server of the configured location is this instance. */
 static bool local_instance_matches(const struct local_instance *self, const char *server)
 {
-	return !self->elsewhere && !strcasecmp(self->id, server);
+	return !self->in_other_location && !strcasecmp(self->id, server);
 }
 
 /* Reads the state of this instance, even outside the configured location. Returns 0 or -errno. */
@@ -156,26 +157,28 @@ static int local_instance_power_state(struct cloud *cloud, const struct local_in
 	struct cloud_config config;
 	int r;
 
-	memcpy(own_location, self->own_location, sizeof(own_location));
-	if (!self->elsewhere) {
+	memcpy(own_location, self->location, sizeof(own_location));
+	if (!self->in_other_location) {
 		memcpy(target, cloud->variables.server, sizeof(target));
 		(void)variables_set(cloud->variables.server, self->id);
 		r = power_read_state(cloud, fault, ret_state);
 		memcpy(cloud->variables.server, target, sizeof(target));
 		if ((r && r != -EACCES) || (!r && *ret_state != POWER_NOT_FOUND) || *own_location ||
-		    metadata_get(cloud, &cloud->provider->power->own_location, NULL, own_location))
+		    metadata_get(cloud, &cloud->provider->power->own_location_query, NULL,
+				 own_location))
 			return r;
 	}
 	r = connect_to_location(cloud, *own_location ? own_location : NULL, &config, &other, fault);
 	(void)variables_set(other.variables.server, self->id);
-	if (self->other_project)
+	if (self->in_other_project)
 		(void)variables_set(other.variables.project, self->project);
 	return r ? r : power_read_state(&other, fault, ret_state);
 }
 
 struct instance_search {
 	const char *plug;
-	const char *except; /* a server's ID; NULL if the search must prove that there is none */
+	const char
+		*ignored_id; /* a server's ID; NULL if the search must prove that there is none */
 	bool found;
 };
 
@@ -184,7 +187,7 @@ static void match_listed_instance(const char *id, const char *name, enum power_s
 {
 	struct instance_search *match = data;
 
-	if (match->except && !strcasecmp(id, match->except))
+	if (match->ignored_id && !strcasecmp(id, match->ignored_id))
 		return;
 	if (state != POWER_OFF && (!strcasecmp(id, match->plug) || !strcasecmp(name, match->plug)))
 		match->found = true;
@@ -202,8 +205,9 @@ static int instance_search_location(struct cloud *cloud, struct instance_search 
 	int r = location ? connect_to_location(cloud, location, &config, &other, fault) : 0;
 
 	if (!r)
-		r = power_list_servers(location ? &other : cloud, match.except ? NULL : match.plug,
-				       fault, match_listed_instance, &match);
+		r = power_list_servers(location ? &other : cloud,
+				       match.ignored_id ? NULL : match.plug, fault,
+				       match_listed_instance, &match);
 	if (r && location)
 		fault_prefix(fault, "%.40s: ", location);
 	if (match.found)
@@ -223,7 +227,7 @@ static int instance_search_all_locations(struct cloud *cloud, struct instance_se
 	int r = connect_to_location(cloud, NULL, &config, &fresh, fault);
 
 	if (!r)
-		r = cloud->provider->power->locations(&fresh, fault, &names);
+		r = cloud->provider->power->list_locations(&fresh, fault, &names);
 	if (r || buf_error(&names))
 		return r ? r : -ENOMEM;
 	if (!names.length)
@@ -237,8 +241,8 @@ static int instance_search_all_locations(struct cloud *cloud, struct instance_se
 static int instance_check_account(struct cloud *cloud, const struct local_instance *self,
 				  struct fault *fault)
 {
-	enum power_state state = self->other_project ? POWER_NOT_FOUND : POWER_ON;
-	int r = *self->id && !self->other_project ?
+	enum power_state state = self->in_other_project ? POWER_NOT_FOUND : POWER_ON;
+	int r = *self->id && !self->in_other_project ?
 			local_instance_power_state(cloud, self, fault, &state) :
 			0;
 
@@ -257,20 +261,21 @@ static int instance_check_account(struct cloud *cloud, const struct local_instan
  */
 static int instance_require_unique_name(struct fence *fence, const char *plug)
 {
-	struct session *session = fence->session;
+	struct session *session = fence->agent_session;
 	struct cloud *cloud = &session->cloud;
-	const struct instance_search match = {.plug = plug, .except = cloud->variables.server};
-	const char *first = cloud->services ? strstr(cloud->services, "compute=") : NULL;
+	const struct instance_search match = {.plug = plug, .ignored_id = cloud->variables.server};
+	const char *first = cloud->service_catalog ? strstr(cloud->service_catalog, "compute=") :
+						     NULL;
 	struct fault ignored = FAULT_INIT;
 
 	/* monitor searches for all of its nodes within one time limit. */
-	if (!session->regions_deadline.at || strcmp(fence->action, "monitor") != 0)
-		session->regions_deadline =
+	if (!session->region_search_deadline.at || strcmp(fence->action, "monitor") != 0)
+		session->region_search_deadline =
 			deadline_within(&fence->deadline, REGION_SEARCH_TIMEOUT_MS);
 	if (!first || !strstr(first, "\ncompute=") || plug_is_server_id(cloud, plug))
 		return 0;
 	*cloud->variables.found = '\0';
-	cloud->deadline = &session->regions_deadline;
+	cloud->deadline = &session->region_search_deadline;
 	(void)instance_search_all_locations(cloud, match, &ignored);
 	cloud->deadline = &fence->deadline;
 	if (!*cloud->variables.found)
@@ -294,9 +299,9 @@ static void session_cache_login(struct session *session, const struct fence *fen
 	(void)LINE_JOIN(key, c->token_file ?: "", " ", c->api_url ?: "", " ", c->region ?: "");
 	(void)num_text(hash_text(key), hash);
 	if (!file_ensure_directory(directory) &&
-	    LINE_JOIN(session->login, directory, "/", fence->agent->name, "-", hash, ".login") <
-		    sizeof(session->login))
-		session->config.session_file = session->login;
+	    LINE_JOIN(session->login_cache_path, directory, "/", fence->agent->name, "-", hash,
+		      ".login") < sizeof(session->login_cache_path))
+		session->config.session_file = session->login_cache_path;
 }
 
 static int session_open(struct fence *fence)
@@ -306,12 +311,12 @@ static int session_open(struct fence *fence)
 
 	if (!session)
 		return fault_no_memory(&fence->fault);
-	fence->session = session;
+	fence->agent_session = session;
 	session->config = c->cloud;
-	session->config.http.connect_timeout_ms = (int)c->fence.login_timeout;
-	session->config.http.request_timeout_ms = (int)c->fence.shell_timeout;
-	session->config.http.trace = fence_trace_request;
-	session->config.http.trace_data = fence;
+	session->config.http_options.connect_timeout_ms = (int)c->fence.login_timeout;
+	session->config.http_options.request_timeout_ms = (int)c->fence.shell_timeout;
+	session->config.http_options.trace = fence_trace_request;
+	session->config.http_options.trace_data = fence;
 	session_cache_login(session, fence);
 	return cloud_open(&session->cloud, fence_cloud_provider(fence->agent, c), &session->config,
 			  &fence->deadline, &fence->fault);
@@ -319,13 +324,13 @@ static int session_open(struct fence *fence)
 
 static void session_close(struct fence *fence)
 {
-	struct session *session = fence->session;
+	struct session *session = fence->agent_session;
 
 	if (!session)
 		return;
 	cloud_close(&session->cloud);
 	free(session);
-	fence->session = NULL;
+	fence->agent_session = NULL;
 }
 
 static const enum fence_state fence_state_by_power_state[] = {
@@ -341,7 +346,7 @@ static const enum fence_state fence_state_by_power_state[] = {
 
 static struct session_plug *session_find(struct session *session, const char *name)
 {
-	for (size_t i = 0; i < session->count; i++)
+	for (size_t i = 0; i < session->plug_count; i++)
 		if (!strcmp(session->plugs[i].name, name))
 			return &session->plugs[i];
 	return NULL;
@@ -349,26 +354,26 @@ static struct session_plug *session_find(struct session *session, const char *na
 
 static void session_add_plug(struct session *session, const char *name)
 {
-	struct session_plug *plug = &session->plugs[session->count];
+	struct session_plug *plug = &session->plugs[session->plug_count];
 
-	if (session->count == SESSION_PLUGS_MAX || variables_set(plug->name, name))
+	if (session->plug_count == SESSION_PLUGS_MAX || variables_set(plug->name, name))
 		return;
-	(void)variables_set(plug->server, session->cloud.variables.server);
-	session->count++;
+	(void)variables_set(plug->server_id, session->cloud.variables.server);
+	session->plug_count++;
 }
 
 static int session_read_power(struct fence *fence, const char *name, enum fence_state *ret_state)
 {
-	struct session *session = fence->session;
+	struct session *session = fence->agent_session;
 	struct session_plug *plug = session_find(session, name);
 	enum power_state state = POWER_NOT_FOUND;
 	int r = 0;
 
 	if (plug) {
-		(void)variables_set(session->cloud.variables.server, plug->server);
+		(void)variables_set(session->cloud.variables.server, plug->server_id);
 		r = power_read_state(&session->cloud, &fence->fault, &state);
-		plug->reads++;
-		fence->min_poll_ms = MIN((long long)plug->reads * POLL_INTERVAL_STEP_MS,
+		plug->status_reads++;
+		fence->min_poll_ms = MIN((long long)plug->status_reads * POLL_INTERVAL_STEP_MS,
 					 session->cloud.provider->power->read_interval_ms);
 	}
 	if (!r && state == POWER_NOT_FOUND)
@@ -378,13 +383,15 @@ static int session_read_power(struct fence *fence, const char *name, enum fence_
 	if (!r && state != POWER_NOT_FOUND && !plug)
 		session_add_plug(session, name);
 	else if (!r && state != POWER_NOT_FOUND)
-		(void)variables_set(plug->server, session->cloud.variables.server);
+		(void)variables_set(plug->server_id, session->cloud.variables.server);
 	if (session_find(session, name))
-		session_find(session, name)->paused = state == POWER_PAUSED;
-	if (state == POWER_OFF_BUSY && plug && plug->requested == FENCE_OFF && plug->done)
+		session_find(session, name)->is_paused = state == POWER_PAUSED;
+	if (state == POWER_OFF_BUSY && plug && plug->requested_state == FENCE_OFF &&
+	    plug->operation_done)
 		state = POWER_OFF; /* our power-off ran after any earlier power-on */
-	else if (state == POWER_OFF && plug && plug->requested == FENCE_OFF && plug->refusals &&
-		 !plug->accepted && session->cloud.provider->power->off_is_idempotent)
+	else if (state == POWER_OFF && plug && plug->requested_state == FENCE_OFF &&
+		 plug->busy_refusals && !plug->request_accepted &&
+		 session->cloud.provider->power->off_is_idempotent)
 		state = POWER_OFF_BUSY;
 	*ret_state = fence_state_by_power_state[state];
 	return r;
@@ -392,14 +399,14 @@ static int session_read_power(struct fence *fence, const char *name, enum fence_
 
 static const struct local_instance *session_local_instance(struct fence *fence)
 {
-	struct session *session = fence->session;
+	struct session *session = fence->agent_session;
 	struct fault fault = FAULT_INIT;
 
 	if (!session->local_instance_queried &&
-	    local_instance_read(&session->cloud, &fault, &session->self))
+	    local_instance_read(&session->cloud, &fault, &session->local_instance))
 		fence_trace(fence, "this node's own server is unknown: %s", fault.reason);
 	session->local_instance_queried = true;
-	return &session->self;
+	return &session->local_instance;
 }
 
 /*
@@ -409,11 +416,11 @@ static const struct local_instance *session_local_instance(struct fence *fence)
  */
 static bool local_node_may_fence(struct fence *fence)
 {
-	struct session *session = fence->session;
+	struct session *session = fence->agent_session;
 	struct cloud *cloud = &session->cloud;
 	const struct local_instance *self = session_local_instance(fence);
-	const struct deadline limit =
-		deadline_within(&fence->deadline, LOCAL_STATE_TIMEOUT_MS + cloud->latency * 3 / 2);
+	const struct deadline limit = deadline_within(
+		&fence->deadline, LOCAL_STATE_TIMEOUT_MS + cloud->latency_ms * 3 / 2);
 	struct fault fault = FAULT_INIT;
 	enum power_state state = POWER_NOT_FOUND;
 	int r;
@@ -429,9 +436,9 @@ static bool local_node_may_fence(struct fence *fence)
 	if (r || state == POWER_ON || state == POWER_NOT_FOUND)
 		return true;
 	if (state == POWER_ON_BUSY || state == POWER_IN_TRANSITION) {
-		if (!session->self_busy_until.at)
-			session->self_busy_until = deadline_in(LOCAL_BUSY_FENCE_DELAY_MS);
-		if (deadline_passed(&session->self_busy_until))
+		if (!session->local_busy_until.at)
+			session->local_busy_until = deadline_in(LOCAL_BUSY_FENCE_DELAY_MS);
+		if (deadline_passed(&session->local_busy_until))
 			return true;
 	}
 	(void)fault_set(
@@ -443,62 +450,63 @@ static bool local_node_may_fence(struct fence *fence)
 
 static int session_set_power(struct fence *fence, const char *name, enum fence_state wanted)
 {
-	struct session *session = fence->session;
+	struct session *session = fence->agent_session;
 	struct session_plug *plug = session_find(session, name);
 	int r = API_BUSY;
 
 	if (!plug)
 		return fault_set(&fence->fault, FAULT_GENERIC, -ENOENT, "unknown plug '%.60s'",
 				 name);
-	if (plug->requested != wanted) {
-		plug->refusals = 0;
-		plug->accepted = false;
+	if (plug->requested_state != wanted) {
+		plug->busy_refusals = 0;
+		plug->request_accepted = false;
 	}
-	if (plug->refusals && !deadline_passed(&plug->retry_at))
+	if (plug->busy_refusals && !deadline_passed(&plug->retry_at))
 		return FENCE_BUSY;
-	plug->requested = wanted;
-	plug->done = false;
-	(void)variables_set(session->cloud.variables.server, plug->server);
+	plug->requested_state = wanted;
+	plug->operation_done = false;
+	(void)variables_set(session->cloud.variables.server, plug->server_id);
 	if (wanted == FENCE_ON || local_node_may_fence(fence))
-		r = wanted == FENCE_OFF && plug->paused ?
+		r = wanted == FENCE_OFF && plug->is_paused ?
 			    power_unpause(&session->cloud, &fence->fault) :
 			    0;
 	if (!r)
 		r = power_request_state(&session->cloud, wanted == FENCE_OFF ? POWER_OFF : POWER_ON,
 					&plug->action, &fence->fault);
-	plug->accepted = plug->accepted || !r;
+	plug->request_accepted = plug->request_accepted || !r;
 	/*
 	 * Record whether another operation may be pending on the server. A "busy" refusal counts
 	 * only if the provider's status does not show pending operations. If it does show them, a
 	 * refusal without a pending operation means that the server is already off.
 	 */
-	fence->operation_may_be_pending = r == API_UNCONFIRMED || r == -ETIMEDOUT ||
-					  (!r && plug->action.changing) ||
-					  (r == API_BUSY && !session->cloud.provider->power->busy);
+	fence->operation_may_be_pending =
+		r == API_UNCONFIRMED || r == -ETIMEDOUT ||
+		(!r && plug->action.server_not_off_yet) ||
+		(r == API_BUSY && !session->cloud.provider->power->busy_path);
 	if (r == API_BUSY) {
 		const long long gap = session->cloud.provider->power->change_interval_ms;
-		const long long wait = cloud_backoff_ms(&session->cloud, plug->refusals++);
+		const long long wait = cloud_backoff_ms(&session->cloud, plug->busy_refusals++);
 
-		plug->retry_at =
-			deadline_in(plug->refusals > FAST_BUSY_RETRIES_MAX ? MAX(gap, wait) : wait);
+		plug->retry_at = deadline_in(
+			plug->busy_refusals > FAST_BUSY_RETRIES_MAX ? MAX(gap, wait) : wait);
 	} else {
-		plug->refusals = 0;
+		plug->busy_refusals = 0;
 	}
 	return r < 0 ? r : r == API_BUSY ? FENCE_BUSY : r ? FENCE_UNCONFIRMED : FENCE_ACCEPTED;
 }
 
 static enum fence_progress session_query_progress(struct fence *fence, const char *name)
 {
-	struct session *session = fence->session;
+	struct session *session = fence->agent_session;
 	struct session_plug *plug = session_find(session, name);
 	enum api_progress progress;
 
-	if (!plug || plug->done)
+	if (!plug || plug->operation_done)
 		return FENCE_PROGRESS_UNKNOWN;
-	if (plug->requested == FENCE_ON && session->cloud.provider->power->never_repeat_on)
+	if (plug->requested_state == FENCE_ON && session->cloud.provider->power->never_repeat_on)
 		return FENCE_IN_PROGRESS;
 	progress = power_query_progress(&session->cloud, &plug->action, &fence->fault);
-	plug->done = progress == API_DONE;
+	plug->operation_done = progress == API_DONE;
 	return progress == API_RUNNING ? FENCE_IN_PROGRESS :
 	       progress == API_FAILED  ? FENCE_REQUEST_FAILED :
 					 FENCE_PROGRESS_UNKNOWN;
@@ -506,13 +514,13 @@ static enum fence_progress session_query_progress(struct fence *fence, const cha
 
 static void session_append_machine_id(struct fence *fence, const char *name, struct buf *identity)
 {
-	struct session *session = fence->session;
+	struct session *session = fence->agent_session;
 	const struct session_plug *plug = session_find(session, name);
 	const struct variables *v = &session->cloud.variables;
 
 	if (plug)
 		buf_addf(identity, "%s %s %s %s %s %s", session->cloud.provider->name, v->audience,
-			 v->project, v->group, v->zone, plug->server);
+			 v->project, v->group, v->zone, plug->server_id);
 	for (size_t i = 0; i < identity->length; i++)
 		identity->data[i] = (char)tolower((unsigned char)identity->data[i]);
 }
@@ -520,7 +528,7 @@ static void session_append_machine_id(struct fence *fence, const char *name, str
 /* Sends a request only if the other plug is a name that may stand for the plug's server. */
 static bool session_same_machine(struct fence *fence, const char *name, const char *other)
 {
-	struct session *session = fence->session;
+	struct session *session = fence->agent_session;
 	struct cloud *cloud = &session->cloud;
 	const struct session_plug *plug = session_find(session, name);
 	const struct session_plug *known = session_find(session, other);
@@ -531,27 +539,27 @@ static bool session_same_machine(struct fence *fence, const char *name, const ch
 	if (!plug)
 		return false;
 	if (known || plug_is_server_id(cloud, other))
-		return !strcasecmp(plug->server, known ? known->server : other);
+		return !strcasecmp(plug->server_id, known ? known->server_id : other);
 	if (!plug_is_server_id(cloud, name) && strcasecmp(name, other) != 0)
 		return false;
-	if (!session->aliases_deadline.at)
-		session->aliases_deadline = deadline_within(
-			&fence->deadline, ALIAS_LOOKUP_TIMEOUT_MS + cloud->latency * 3 / 2);
-	cloud->deadline = &session->aliases_deadline;
+	if (!session->alias_lookup_deadline.at)
+		session->alias_lookup_deadline = deadline_within(
+			&fence->deadline, ALIAS_LOOKUP_TIMEOUT_MS + cloud->latency_ms * 3 / 2);
+	cloud->deadline = &session->alias_lookup_deadline;
 	same_machine = !power_select_server(cloud, other, &ignored, &state) &&
 		       state != POWER_NOT_FOUND &&
-		       !strcasecmp(plug->server, cloud->variables.server);
+		       !strcasecmp(plug->server_id, cloud->variables.server);
 	cloud->deadline = &fence->deadline;
 	return same_machine;
 }
 
 static int session_is_local(struct fence *fence, const char *name)
 {
-	const struct session_plug *plug = session_find(fence->session, name);
+	const struct session_plug *plug = session_find(fence->agent_session, name);
 
 	if (!plug || !*session_local_instance(fence)->id)
 		return -ENODATA;
-	return local_instance_matches(session_local_instance(fence), plug->server);
+	return local_instance_matches(session_local_instance(fence), plug->server_id);
 }
 
 /*
@@ -561,7 +569,7 @@ static int session_is_local(struct fence *fence, const char *name)
  */
 static int session_confirm_absent(struct fence *fence, const char *plug)
 {
-	struct cloud *cloud = &((struct session *)fence->session)->cloud;
+	struct cloud *cloud = &((struct session *)fence->agent_session)->cloud;
 	struct fault *fault = &fence->fault;
 	const struct cloud_power_api *api = cloud->provider->power;
 	const struct instance_search match = {.plug = plug};
@@ -571,16 +579,16 @@ static int session_confirm_absent(struct fence *fence, const char *plug)
 	*v->found = '\0';
 	(void)variables_set(v->name, plug);
 	if (!r)
-		r = api->search	   ? api->search(cloud, fault) :
-		    api->locations ? instance_search_all_locations(cloud, match, fault) :
-				     instance_search_location(cloud, match, NULL, fault);
+		r = api->search_server	? api->search_server(cloud, fault) :
+		    api->list_locations ? instance_search_all_locations(cloud, match, fault) :
+					  instance_search_location(cloud, match, NULL, fault);
 	if (*v->found)
 		return fault_set(
 			fault, FAULT_ARGS, -EEXIST,
 			"missing_as_off does not apply: '%.60s' exists in %.80s; correct the device's parameters",
 			plug, v->found);
-	if (!r && api->check_access)
-		r = api->check_access(cloud, fault);
+	if (!r && api->check_sees_all)
+		r = api->check_sees_all(cloud, fault);
 	if (r)
 		fault_prefix(fault, "cannot confirm that '%.60s' does not exist: ", plug);
 	return r > 0 ? -EIO : r;
@@ -588,7 +596,7 @@ static int session_confirm_absent(struct fence *fence, const char *plug)
 
 static int session_power_cycle(struct fence *fence, const char *name)
 {
-	struct session *session = fence->session;
+	struct session *session = fence->agent_session;
 	enum fence_state state;
 	int r = session_read_power(fence, name, &state);
 
@@ -602,8 +610,8 @@ static int session_power_cycle(struct fence *fence, const char *name)
 
 static int session_check_access(struct fence *fence)
 {
-	struct session *session = fence->session;
-	const int r = api_request(&session->cloud, &session->cloud.provider->power->check,
+	struct session *session = fence->agent_session;
+	const int r = api_request(&session->cloud, &session->cloud.provider->power->check_login,
 				  &fence->fault, NULL);
 
 	return r > 0 ? -EIO : r;
@@ -624,7 +632,7 @@ static void forward_listed_server(const char *id, const char *name, enum power_s
 
 static int session_list(struct fence *fence, fence_list_fn callback, void *data)
 {
-	struct session *session = fence->session;
+	struct session *session = fence->agent_session;
 	struct session_list list = {callback, data};
 
 	return power_list_servers(&session->cloud, NULL, &fence->fault, forward_listed_server,
@@ -635,27 +643,27 @@ static const struct fence_ops fence_cloud_ops = {
 	.needs_plug = true,
 	.open = session_open,
 	.close = session_close,
-	.check = session_check_access,
-	.status = session_read_power,
+	.check_access = session_check_access,
+	.read_power = session_read_power,
 	.set_power = session_set_power,
-	.progress = session_query_progress,
-	.identify = session_append_machine_id,
-	.same_machine = session_same_machine,
-	.is_local = session_is_local,
+	.query_progress = session_query_progress,
+	.append_machine_id = session_append_machine_id,
+	.is_same_machine = session_same_machine,
+	.is_local_machine = session_is_local,
 	.confirm_absent = session_confirm_absent,
-	.cycle = session_power_cycle,
-	.list = session_list,
+	.power_cycle = session_power_cycle,
+	.list_plugs = session_list,
 };
 
 const struct agent agent = {
 	.name = "fence_cloud",
 	.brief = "power fencing through a cloud provider's API",
-	.text = FENCE_CLOUD_LONGDESC("clouds"),
-	.url = "https://github.com/ClusterLabs",
-	.example = "provider=hetzner token_file=/etc/quorate/hetzner.token",
+	.help = FENCE_CLOUD_LONGDESC("clouds"),
+	.vendor_url = "https://github.com/ClusterLabs",
+	.example_params = "provider=hetzner token_file=/etc/quorate/hetzner.token",
 	.params = fence_cloud_params,
 	.config_size = sizeof(struct fence_cloud_config),
-	.fence = &fence_cloud_ops,
-	.variant = fence_cloud_variant,
+	.fence_ops = &fence_cloud_ops,
+	.get_variant = fence_cloud_variant,
 	.check_variant = fence_cloud_check_config,
 };

@@ -11,7 +11,7 @@
 #include "ocf/fence_params.h"
 #include "ocf/params.h"
 
-#define CONFIG_FIELD(kind, member) FIELD(kind, struct fence_cloud_config, member)
+#define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct fence_cloud_config, member)
 #define TOKEN_FILE_TEXT                                                                            \
 	"A regular file owned by root, mode 0600, with the API token on its first line."
 
@@ -25,13 +25,13 @@ const struct param fence_cloud_params[] = {
 		.choices = cloud_provider_names,
 		.required = true,
 		.brief = "cloud provider",
-		.text = "Each provider also has its own agent, which does not need this parameter.",
+		.help = "Each provider also has its own agent, which does not need this parameter.",
 	},
 	{
 		.name = "token_file",
 		CONFIG_FIELD(PARAM_SECRET_FILE, cloud.token_file),
 		.brief = "file with the credentials",
-		.text = "A regular file owned by root, mode 0600. It contains the API token on its first "
+		.help = "A regular file owned by root, mode 0600. It contains the API token on its first "
 			"line; for AWS, the lines aws_access_key_id=... and aws_secret_access_key=...; for "
 			"OpenStack, an openrc file; for Azure, a service principal; for Google Cloud, "
 			"the JSON key of a service account. Without a file, AWS, Azure and Google Cloud "
@@ -42,75 +42,75 @@ const struct param fence_cloud_params[] = {
 		CONFIG_FIELD(PARAM_STRING, cloud.token),
 		.secret = true,
 		.brief = "the credentials themselves",
-		.text = "An alternative to token_file, for a value that Pacemaker keeps out of the CIB "
+		.help = "An alternative to token_file, for a value that Pacemaker keeps out of the CIB "
 			"(cibsecret set DEVICE token ...).",
 	},
 	{
 		.name = "profile",
-		CONFIG_FIELD(PARAM_STRING, cloud.profile),
+		CONFIG_FIELD(PARAM_STRING, cloud.credentials_profile),
 		.brief = "AWS profile, or cloud in clouds.yaml",
-		.text = "The section to use if token_file contains several. At AWS the default is "
+		.help = "The section to use if token_file contains several. At AWS the default is "
 			"[default], or else the first one.",
 	},
 	{
 		.name = "zone",
 		CONFIG_FIELD(PARAM_STRING, cloud.zone),
-		.letter = 'z',
+		.short_option = 'z',
 		.brief = "zone of the servers",
-		.text = "The zone's name in the provider's API. Use one device per zone.",
+		.help = "The zone's name in the provider's API. Use one device per zone.",
 	},
 	{
 		.name = "region",
 		CONFIG_FIELD(PARAM_STRING, cloud.region),
-		.letter = 'r',
+		.short_option = 'r',
 		.brief = "region of the servers",
-		.text = "The region's name in the provider's API.",
+		.help = "The region's name in the provider's API.",
 	},
 	{
 		.name = "project",
 		CONFIG_FIELD(PARAM_STRING, cloud.project),
 		.brief = "project of the servers",
-		.text = "The Google Cloud project ID, or the Azure subscription ID.",
+		.help = "The Google Cloud project ID, or the Azure subscription ID.",
 	},
 	{
 		.name = "group",
-		CONFIG_FIELD(PARAM_STRING, cloud.group),
+		CONFIG_FIELD(PARAM_STRING, cloud.resource_group),
 		.brief = "resource group of the servers",
-		.text = "The name of the Azure resource group.",
+		.help = "The name of the Azure resource group.",
 	},
 	{
 		.name = "api_url",
 		CONFIG_FIELD(PARAM_STRING, cloud.api_url),
 		.brief = "base URL of the API",
-		.text = "Overrides the provider's endpoint, for example in a sovereign cloud. Plain HTTP "
+		.help = "Overrides the provider's endpoint, for example in a sovereign cloud. Plain HTTP "
 			"is accepted only for the local host.",
 	},
 	{
 		.name = "ca_file",
-		CONFIG_FIELD(PARAM_PATH, cloud.http.ca_file),
+		CONFIG_FIELD(PARAM_PATH, cloud.http_options.ca_file),
 		.brief = "CA certificates for verifying the API",
-		.text = "A PEM file. The default is the host's trust store (/etc/ssl/certs).",
+		.help = "A PEM file. The default is the host's trust store (/etc/ssl/certs).",
 	},
 	{
 		.name = "proxy",
-		CONFIG_FIELD(PARAM_STRING, cloud.http.proxy),
+		CONFIG_FIELD(PARAM_STRING, cloud.http_options.proxy),
 		.secret = true,
 		.brief = "proxy for the API",
-		.text = "A URL such as http://proxy.example.com:3128. The default is https_proxy from the "
+		.help = "A URL such as http://proxy.example.com:3128. The default is https_proxy from the "
 			"environment. The metadata service is always queried directly.",
 	},
 	{
 		.name = "proxy_password_file",
-		CONFIG_FIELD(PARAM_SECRET_FILE, cloud.http.proxy_password_file),
+		CONFIG_FIELD(PARAM_SECRET_FILE, cloud.http_options.proxy_password_file),
 		.brief = "file with the proxy's password",
-		.text = "A regular file owned by root, mode 0600, with the password on its first line. "
+		.help = "A regular file owned by root, mode 0600, with the password on its first line. "
 			"Put the user name into the proxy's URL: http://USER@proxy.example.com:3128.",
 	},
 	{
 		.name = "metadata_host",
 		CONFIG_FIELD(PARAM_STRING, cloud.metadata_host),
 		.brief = "address of the metadata service",
-		.text = "Overrides the provider's IP address, with an optional :port. The service supplies "
+		.help = "Overrides the provider's IP address, with an optional :port. The service supplies "
 			"this node's own server ID and the instance's credentials.",
 	},
 	{.name = NULL},
@@ -164,12 +164,12 @@ static struct param *variant_add_params(struct param *rows, const char *names, b
 /* Builds a provider's parameter table: common parameters, credentials, its variables, and the API's URL. */
 static void variant_fill_params(const struct cloud_provider *provider, struct param *rows)
 {
-	const struct cloud_fence_agent *description = &provider->fence;
+	const struct cloud_fence_agent *description = &provider->fence_agent;
 
 	for (const struct param *p = fence_cloud_params; strcmp(p->name, "provider") != 0; p++)
 		*rows++ = *p;
 	rows = variant_add_params(rows, "token_file", false);
-	rows[-1].text = description->credentials ?: TOKEN_FILE_TEXT;
+	rows[-1].help = description->token_file_help ?: TOKEN_FILE_TEXT;
 	rows = variant_add_params(rows, "token", false);
 	rows = variant_add_params(rows, provider->power->required_params, true);
 	rows = variant_add_params(rows, description->optional_params, false);
@@ -188,18 +188,18 @@ bool fence_cloud_variant(size_t n, struct agent_variant *ret_variant)
 	if (!provider)
 		return false;
 	(void)snprintf(v->brief, sizeof(v->brief), "power fencing through the %s API",
-		       provider->title);
-	(void)snprintf(v->text, sizeof(v->text), FENCE_CLOUD_LONGDESC("%s") "\n\n%s",
-		       provider->title, provider->fence.text);
+		       provider->display_name);
+	(void)snprintf(v->help, sizeof(v->help), FENCE_CLOUD_LONGDESC("%s") "\n\n%s",
+		       provider->display_name, provider->fence_agent.help);
 	variant_fill_params(provider, v->params);
 	v->agent = agent;
-	v->agent.name = provider->fence.name;
+	v->agent.name = provider->fence_agent.name;
 	v->agent.brief = v->brief;
-	v->agent.text = v->text;
-	v->agent.url = provider->fence.url;
-	v->agent.example = provider->fence.example;
+	v->agent.help = v->help;
+	v->agent.vendor_url = provider->fence_agent.vendor_url;
+	v->agent.example_params = provider->fence_agent.example;
 	v->agent.params = v->params;
-	v->agent.variant = NULL;
+	v->agent.get_variant = NULL;
 	return true;
 }
 
@@ -207,7 +207,7 @@ const struct cloud_provider *fence_cloud_provider(const struct agent *table,
 						  const struct fence_cloud_config *config)
 {
 	for (const struct cloud_provider *const *p = cloud_providers; *p; p++)
-		if (!strcmp((*p)->fence.name, table->name))
+		if (!strcmp((*p)->fence_agent.name, table->name))
 			return *p;
 	return cloud_providers[config->provider];
 }

@@ -56,7 +56,7 @@ int bmc_open(struct bmc *bmc, struct fence *fence, const char *host, const char 
 	if (!bmc_parse_host(bmc, bmc->host, name, &port))
 		return fault_set(&fence->fault, FAULT_ARGS, -EINVAL,
 				 "ip: '%.60s' is not a valid host", host);
-	if (snprintf(connection->base, CONNECTION_BASE_URL_MAX,
+	if (snprintf(connection->base_url, CONNECTION_BASE_URL_MAX,
 		     strchr(name, ':') ? "https://[%s]:%d" : "https://%s:%d", name,
 		     port) >= CONNECTION_BASE_URL_MAX)
 		return fault_set(&fence->fault, FAULT_ARGS, -EINVAL, "ip is too long");
@@ -84,7 +84,8 @@ static bool hosts_share_address(const char *one, const char *other, int flags)
 
 bool bmc_has_host_address(const struct bmc *bmc, const char *host, const struct bmc *known)
 {
-	const bool resolve = known && known->ready && !strcasecmp(known->uuid, bmc->uuid);
+	const bool resolve = known && known->is_prepared &&
+			     !strcasecmp(known->system_uuid, bmc->system_uuid);
 	char one[CONNECTION_BASE_URL_MAX], other[CONNECTION_BASE_URL_MAX];
 	int port, other_port;
 
@@ -121,10 +122,10 @@ static int bmc_save_session(struct bmc *bmc, const struct http_response *respons
 
 	session_uri_from_login(response, sessions, bmc->session.uri);
 	if (!http_header(response, "x-auth-token", token, sizeof(token)) || !*token) {
-		bmc->connection.basic = true;
+		bmc->connection.uses_basic_auth = true;
 		return 0;
 	}
-	r = secret_copy(token, fault, &bmc->connection.token);
+	r = secret_copy(token, fault, &bmc->connection.session_token);
 	explicit_bzero(token, sizeof(token));
 	session_file_save(&bmc->session, &bmc->connection);
 	return r;
@@ -171,7 +172,7 @@ static int bmc_login(struct bmc *bmc, const char *sessions, struct fault *fault)
 				 warning ? ": " : "", warning ? warning : "");
 	if (response.status == 200 || response.status == 201)
 		return bmc_save_session(bmc, &response, sessions, fault);
-	bmc->connection.basic = true;
+	bmc->connection.uses_basic_auth = true;
 	bmc->login_postponed = response.status == 409 || connection_is_not_ready(&response) ||
 			       (response.status >= 500 && response.status != 501);
 	return 0;
@@ -196,7 +197,7 @@ static int bmc_find_system(struct bmc *bmc, const char *systems, struct fault *f
 	if (!json_array_size(members))
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
 				 "this BMC lists no computer system");
-	return bmc_read_odata_uri(bmc, json_array_get(members, 0), fault, bmc->system);
+	return bmc_read_odata_uri(bmc, json_array_get(members, 0), fault, bmc->system_uri);
 }
 
 static int bmc_login_and_find_system(struct bmc *bmc, struct fault *fault)
@@ -205,23 +206,23 @@ static int bmc_login_and_find_system(struct bmc *bmc, struct fault *fault)
 	char systems[CONNECTION_URI_MAX], sessions[CONNECTION_URI_MAX];
 	int r;
 
-	if (bmc->ready)
+	if (bmc->is_prepared)
 		return 0;
 	if (bmc->config->systems_uri &&
-	    connection_parse_uri(&bmc->connection, bmc->config->systems_uri, bmc->system))
+	    connection_parse_uri(&bmc->connection, bmc->config->systems_uri, bmc->system_uri))
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "systems_uri must begin with a slash");
 	r = connection_get(&bmc->connection, bmc->config->redfish_uri, fault, &root);
 	if (r)
 		return r;
 	if (bmc_read_odata_uri(bmc, json_at(root, "Links.Sessions"), NULL, sessions))
-		bmc->connection.basic = true;
+		bmc->connection.uses_basic_auth = true;
 	else
 		r = bmc_login(bmc, sessions, fault);
-	if (!r && !*bmc->system)
+	if (!r && !*bmc->system_uri)
 		r = bmc_read_odata_uri(bmc, json_object_get(root, "Systems"), fault, systems);
-	if (!r && !*bmc->system)
+	if (!r && !*bmc->system_uri)
 		r = bmc_find_system(bmc, systems, fault);
-	bmc->ready = !r;
+	bmc->is_prepared = !r;
 	return r;
 }
 
@@ -229,14 +230,14 @@ static void bmc_save_reset_types(struct bmc *bmc, const json_t *types)
 {
 	size_t used = 0;
 
-	bmc->types[0] = '\0';
+	bmc->reset_types[0] = '\0';
 	JSON_EACH(item, types) {
 		const char *type = json_string_value(item);
 
-		if (!type || used + strlen(type) + 3 > sizeof(bmc->types))
+		if (!type || used + strlen(type) + 3 > sizeof(bmc->reset_types))
 			continue;
-		used += (size_t)snprintf(bmc->types + used, sizeof(bmc->types) - used, "%s%s ",
-					 used ? "" : " ", type);
+		used += (size_t)snprintf(bmc->reset_types + used, sizeof(bmc->reset_types) - used,
+					 "%s%s ", used ? "" : " ", type);
 	}
 }
 
@@ -251,11 +252,11 @@ static int bmc_read_reset_action(struct bmc *bmc, const json_t *system, struct f
 	char uri[CONNECTION_URI_MAX];
 	int r;
 
-	if (*bmc->target)
+	if (*bmc->reset_uri)
 		return 0;
-	if (!json_text_at(system, "UUID", bmc->uuid, sizeof(bmc->uuid)))
-		bmc->uuid[0] = '\0';
-	if (!target || connection_parse_uri(&bmc->connection, target, bmc->target))
+	if (!json_text_at(system, "UUID", bmc->system_uuid, sizeof(bmc->system_uuid)))
+		bmc->system_uuid[0] = '\0';
+	if (!target || connection_parse_uri(&bmc->connection, target, bmc->reset_uri))
 		return 0;
 	bmc_save_reset_types(bmc, types);
 	if (types || !info || connection_parse_uri(&bmc->connection, info, uri))
@@ -271,7 +272,7 @@ static int bmc_read_reset_action(struct bmc *bmc, const json_t *system, struct f
 static void bmc_forget_session(struct bmc *bmc)
 {
 	redfish_logout(&bmc->session, &bmc->connection);
-	bmc->ready = bmc->login_postponed = bmc->connection.basic = false;
+	bmc->is_prepared = bmc->login_postponed = bmc->connection.uses_basic_auth = false;
 }
 
 int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_VALUE_MAX])
@@ -281,7 +282,7 @@ int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_VALUE_M
 		int r = bmc_login_and_find_system(bmc, fault);
 
 		if (!r)
-			r = connection_get(&bmc->connection, bmc->system, fault, &json);
+			r = connection_get(&bmc->connection, bmc->system_uri, fault, &json);
 		if (r == -EKEYEXPIRED && !renewed) {
 			renewed = true;
 			bmc_forget_session(bmc);
@@ -310,15 +311,15 @@ static int bmc_parse_reset_response(struct bmc *bmc, const struct http_response 
 				    response->status;
 	const long seconds = http_retry_after(response, time(NULL));
 
-	bmc->accepted = bmc->accepted || (status >= 200 && status < 300);
-	bmc->overloaded = !bmc->accepted && status == 503;
-	bmc->queued = status == 202;
+	bmc->reset_accepted = bmc->reset_accepted || (status >= 200 && status < 300);
+	bmc->refused_as_not_ready = !bmc->reset_accepted && status == 503;
+	bmc->reset_is_queued = status == 202;
 	if (status >= 200 && status < 300)
 		return 0;
 	connection_set_error(response, fault);
 	switch (status) {
 	case 401: /* the session has expired */
-		if (!bmc->connection.token.text)
+		if (!bmc->connection.session_token.text)
 			return -EACCES;
 		bmc_forget_session(bmc);
 		return FENCE_BUSY;
@@ -329,7 +330,7 @@ static int bmc_parse_reset_response(struct bmc *bmc, const struct http_response 
 		/* Obey Retry-After, unless that would leave no time for another attempt. */
 		if (seconds > 0 && seconds < deadline_left(bmc->connection.deadline) / 1000) {
 			bmc->retry_at = deadline_in(seconds * 1000LL);
-			bmc->refusal = *fault;
+			bmc->last_refusal = *fault;
 		}
 		return FENCE_BUSY;
 	case 404:
@@ -344,7 +345,7 @@ static int bmc_parse_reset_response(struct bmc *bmc, const struct http_response 
 int bmc_choose_reset_type(const struct bmc *bmc, const char *types, struct fault *fault,
 			  char type[BMC_VALUE_MAX])
 {
-	if (!*bmc->target)
+	if (!*bmc->reset_uri)
 		return fault_set(
 			fault, FAULT_GENERIC, -ENOTSUP,
 			"cannot change the power state: the BMC offers no usable ComputerSystem.Reset action for this system");
@@ -354,13 +355,13 @@ int bmc_choose_reset_type(const struct bmc *bmc, const char *types, struct fault
 		(void)snprintf(type, BMC_VALUE_MAX, "%.*s", (int)strcspn(next, " "), next);
 		(void)snprintf(padded, sizeof(padded), " %s ", type);
 		/* If the BMC does not list its types, every type counts as supported. */
-		if (!*bmc->types || strstr(bmc->types, padded))
+		if (!*bmc->reset_types || strstr(bmc->reset_types, padded))
 			return 0;
 		next += strlen(type);
 	}
 	return fault_set(fault, FAULT_GENERIC, -ENOTSUP,
 			 "the system does not support the reset type %s, only:%.120s", types,
-			 bmc->types);
+			 bmc->reset_types);
 }
 
 int bmc_reset(struct bmc *bmc, const char *types, struct fault *fault)
@@ -372,11 +373,11 @@ int bmc_reset(struct bmc *bmc, const char *types, struct fault *fault)
 	if (r)
 		return r;
 	if (!deadline_passed(&bmc->retry_at)) {
-		*fault = bmc->refusal;
+		*fault = bmc->last_refusal;
 		return FENCE_BUSY;
 	}
 	(void)snprintf(body, sizeof(body), "{\"ResetType\":\"%s\"}", type);
-	r = connection_send(&bmc->connection, "POST", bmc->target, body, fault, &response);
+	r = connection_send(&bmc->connection, "POST", bmc->reset_uri, body, fault, &response);
 	if (r == -ECONNREFUSED || r == -EHOSTUNREACH)
 		return FENCE_BUSY;
 	if (r)

@@ -23,22 +23,22 @@ struct bmc {
 	/* a name or an address, optionally with ":port"; brackets around IPv6 are optional */
 	char host[CONNECTION_BASE_URL_MAX];
 	struct connection connection;
-	bool ready;	      /* logged in, and the system is found */
+	bool is_prepared; /* logged in, and the system is found */
 	bool login_postponed; /* basic authentication is used only because the login failed temporarily */
-	bool queued;	      /* the last reset was accepted as a task */
+	bool reset_is_queued; /* the last reset was accepted as a task */
 	/*
 	 * The last reset was refused as not ready, and none was accepted before. HTTP 409
 	 * does not count, because it may mean "already off".
 	 */
-	bool overloaded;
-	bool accepted; /* an earlier reset was accepted, which explains a later refusal */
-	struct deadline retry_at; /* no reset is sent before this time */
-	struct fault refusal;	  /* the response that set retry_at */
+	bool refused_as_not_ready;
+	bool reset_accepted; /* an earlier reset was accepted, which explains a later refusal */
+	struct deadline retry_at;  /* no reset is sent before this time */
+	struct fault last_refusal; /* the response that set retry_at */
 	struct logout session;
-	char system[CONNECTION_URI_MAX];
-	char uuid[40];			  /* of the system; "" if unknown */
-	char target[CONNECTION_URI_MAX];  /* URI of the reset action */
-	char types[BMC_RESET_TYPES_SIZE]; /* supported: " On ForceOff "; "" if unknown */
+	char system_uri[CONNECTION_URI_MAX];
+	char system_uuid[40];			/* of the system; "" if unknown */
+	char reset_uri[CONNECTION_URI_MAX];	/* URI of the reset action */
+	char reset_types[BMC_RESET_TYPES_SIZE]; /* supported: " On ForceOff "; "" if unknown */
 };
 
 /* Prepares the connection without sending a request. The password is borrowed. Returns 0 or -errno. */

@@ -52,7 +52,7 @@ static int connection_check_signals(const struct connection *connection, struct 
 {
 	sigset_t set;
 
-	if (connection->closing || sigpending(&set))
+	if (connection->is_logging_out || sigpending(&set))
 		return 0;
 	for (size_t i = 0; i < ARRAY_SIZE(termination_signals); i++)
 		if (sigismember(&set, termination_signals[i]) == 1)
@@ -84,12 +84,12 @@ int connection_parse_uri(const struct connection *connection, const char *text,
 			 char uri[CONNECTION_URI_MAX])
 {
 	static const char default_port[] = ":443"; /* the default port, which a URL may omit */
-	size_t base = strlen(connection->base);
+	size_t base = strlen(connection->base_url);
 
-	if (strncmp(text, connection->base, base) && base > strlen(default_port) &&
-	    !strcmp(connection->base + base - strlen(default_port), default_port))
+	if (strncmp(text, connection->base_url, base) && base > strlen(default_port) &&
+	    !strcmp(connection->base_url + base - strlen(default_port), default_port))
 		base -= strlen(default_port);
-	if (!strncmp(text, connection->base, base) && text[base] == '/')
+	if (!strncmp(text, connection->base_url, base) && text[base] == '/')
 		text += base;
 	if (text[0] != '/' || text[1] == '/' || strlen(text) >= CONNECTION_URI_MAX)
 		return -EBADMSG;
@@ -110,18 +110,19 @@ static int connection_send_once(struct connection *connection, const char *metho
 				       .url = url,
 				       .headers = headers,
 				       .body = body,
-				       .changes = strcmp(method, "GET") != 0};
+				       .is_write = strcmp(method, "GET") != 0};
 	int count = 2, r = connection_check_signals(connection, fault);
 
 	if (r)
 		return r;
-	(void)snprintf(url, sizeof(url), "%s%s", connection->base, uri);
+	(void)snprintf(url, sizeof(url), "%s%s", connection->base_url, uri);
 	if (body)
 		headers[count++] = "Content-Type: application/json";
-	if (connection->token.text) {
-		(void)snprintf(header, sizeof(header), "X-Auth-Token: %s", connection->token.text);
+	if (connection->session_token.text) {
+		(void)snprintf(header, sizeof(header), "X-Auth-Token: %s",
+			       connection->session_token.text);
 		headers[count++] = header;
-	} else if (connection->basic) {
+	} else if (connection->uses_basic_auth) {
 		request.user = connection->user;
 		request.password = connection->password;
 	}
@@ -219,7 +220,7 @@ static long long connection_retry_ms(struct connection *connection,
 		return wait;
 	if (response->status == 401) {
 		fault->kind = FAULT_PERM;
-		return connection->token.text ? -EKEYEXPIRED : -EACCES;
+		return connection->session_token.text ? -EKEYEXPIRED : -EACCES;
 	}
 	if (response->status == 403)
 		return -EACCES;
@@ -269,7 +270,7 @@ int connection_get(struct connection *connection, const char *uri, struct fault 
  */
 static bool url_extract_path(const char *text, char uri[CONNECTION_URI_MAX])
 {
-	static const struct connection any_host = {.base = ""};
+	static const struct connection any_host = {.base_url = ""};
 	const char *host = text && *text != '/' ? strstr(text, "://") : NULL;
 
 	if (host)
@@ -299,7 +300,7 @@ static bool session_file_path(const struct connection *connection, const char *n
 			      char path[PATH_MAX])
 {
 	return snprintf(path, PATH_MAX, "%s/redfish-%016" PRIx64 "-%s.session",
-			call_run_directory(), hash_text(connection->base), name) < PATH_MAX;
+			call_run_directory(), hash_text(connection->base_url), name) < PATH_MAX;
 }
 
 void session_file_save(struct logout *logout, const struct connection *connection)
@@ -308,17 +309,18 @@ void session_file_save(struct logout *logout, const struct connection *connectio
 	char name[48];
 
 	(void)snprintf(name, sizeof(name), "%d-%lld", (int)getpid(), clock_ns(CLOCK_MONOTONIC));
-	if (*logout->uri && connection->token.text &&
+	if (*logout->uri && connection->session_token.text &&
 	    !file_ensure_directory(call_run_directory()) &&
-	    session_file_path(connection, name, logout->path))
-		fd = open(logout->path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	    session_file_path(connection, name, logout->file_path))
+		fd = open(logout->file_path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (fd < 0) {
-		*logout->path = '\0';
+		*logout->file_path = '\0';
 		return;
 	}
 	if (!flock(fd, LOCK_EX)) /* lock first: other calls skip the file while it is empty */
-		(void)dprintf(fd, "uri=%s\ntoken=%s\n", logout->uri, connection->token.text);
-	logout->lock = TAKE_FD(fd);
+		(void)dprintf(fd, "uri=%s\ntoken=%s\n", logout->uri,
+			      connection->session_token.text);
+	logout->lock_fd = TAKE_FD(fd);
 }
 
 /* Returns whether the BMC gave a final response. 401 and 404 mean that the session has expired. */
@@ -328,7 +330,7 @@ static bool logout_send(const struct connection *connection, const char *uri,
 	struct connection closing = *connection;
 
 	closing.deadline = deadline;
-	closing.closing = true;
+	closing.is_logging_out = true;
 	for (;;) {
 		AUTO_HTTP_RESPONSE struct http_response response = HTTP_RESPONSE_INIT;
 
@@ -349,12 +351,12 @@ void redfish_logout(struct logout *logout, struct connection *connection)
 	const bool closed = !*logout->uri ||
 			    logout_send(connection, logout->uri, &deadline, LOGOUT_TRIES) || slow;
 
-	if (*logout->path && closed)
-		(void)unlink(logout->path);
-	if (*logout->path)
-		(void)close(logout->lock);
-	*logout->uri = *logout->path = '\0';
-	secret_wipe(&connection->token);
+	if (*logout->file_path && closed)
+		(void)unlink(logout->file_path);
+	if (*logout->file_path)
+		(void)close(logout->lock_fd);
+	*logout->uri = *logout->file_path = '\0';
+	secret_wipe(&connection->session_token);
 }
 
 /*
@@ -373,7 +375,7 @@ static void logout_saved_session(const struct connection *connection, const char
 	if (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) || secret_read(path, NULL, &contents) ||
 	    secret_value(&contents, "uri", &uri) || secret_value(&contents, "token", &token))
 		return;
-	old.token = token;
+	old.session_token = token;
 	if (connection_parse_uri(connection, uri.text, checked) ||
 	    logout_send(&old, checked, deadline, 1))
 		(void)unlink(path);

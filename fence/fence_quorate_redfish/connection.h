@@ -23,10 +23,10 @@ struct connection {
 	const char *user, *password; /* borrowed */
 	const struct deadline *deadline;
 	struct http *http;
-	char base[CONNECTION_BASE_URL_MAX]; /* "https://host:port" */
-	struct secret token;		    /* the session's token, if logged in */
-	bool basic;			    /* without a session: send user and password */
-	bool closing; /* logging out, which a termination signal does not interrupt */
+	char base_url[CONNECTION_BASE_URL_MAX]; /* "https://host:port" */
+	struct secret session_token;		/* the session's token, if logged in */
+	bool uses_basic_auth;			/* without a session: send user and password */
+	bool is_logging_out; /* logging out, which a termination signal does not interrupt */
 };
 
 /*
@@ -76,8 +76,8 @@ int connection_sleep(const struct connection *connection, long long milliseconds
 
 struct logout {
 	char uri[CONNECTION_URI_MAX]; /* URI of the open session, or "" */
-	char path[PATH_MAX];	      /* path of the file that records the session, or "" */
-	int lock;
+	char file_path[PATH_MAX];     /* path of the file that records the session, or "" */
+	int lock_fd;
 };
 
 /* Extracts the URI of a new session from the login response: Location, @odata.id, or Id. Pure. */

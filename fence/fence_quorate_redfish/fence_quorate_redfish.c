@@ -17,7 +17,7 @@
 struct session {
 	struct secret password;
 	struct bmc bmcs[SESSION_BMCS_MAX];
-	size_t count;
+	size_t bmc_count;
 };
 
 static int session_open(struct fence *fence)
@@ -28,7 +28,7 @@ static int session_open(struct fence *fence)
 
 	if (!session)
 		return fault_no_memory(&fence->fault);
-	fence->session = session;
+	fence->agent_session = session;
 	connection_defer_signals(true);
 	if (!c->password_file)
 		return secret_copy(c->password, &fence->fault, &session->password);
@@ -40,21 +40,21 @@ static int session_open(struct fence *fence)
 
 static void session_close(struct fence *fence)
 {
-	struct session *session = fence->session;
+	struct session *session = fence->agent_session;
 
 	if (!session)
 		return;
-	for (size_t i = 0; i < session->count; i++)
+	for (size_t i = 0; i < session->bmc_count; i++)
 		bmc_close(&session->bmcs[i]);
 	secret_wipe(&session->password);
 	free(session);
-	fence->session = NULL;
+	fence->agent_session = NULL;
 	connection_defer_signals(false);
 }
 
 static struct bmc *session_find(struct session *session, const char *host)
 {
-	for (size_t i = 0; i < session->count; i++)
+	for (size_t i = 0; i < session->bmc_count; i++)
 		if (!strcmp(session->bmcs[i].host, host))
 			return &session->bmcs[i];
 	return NULL;
@@ -64,7 +64,7 @@ static int session_get_bmc(struct fence *fence, const char *plug, struct bmc **r
 {
 	const struct redfish_config *c = fence->config;
 	const char *host = c->port_as_ip ? plug : c->ip;
-	struct session *session = fence->session;
+	struct session *session = fence->agent_session;
 
 	*ret_bmc = session_find(session, host);
 	if (*ret_bmc)
@@ -72,9 +72,9 @@ static int session_get_bmc(struct fence *fence, const char *plug, struct bmc **r
 	if (!*host)
 		return fault_set(&fence->fault, FAULT_ARGS, -EINVAL,
 				 "plug must be given: the address of the BMC");
-	if (session->count == SESSION_BMCS_MAX)
+	if (session->bmc_count == SESSION_BMCS_MAX)
 		return fault_set(&fence->fault, FAULT_ARGS, -E2BIG, "plug lists too many BMCs");
-	*ret_bmc = &session->bmcs[session->count++];
+	*ret_bmc = &session->bmcs[session->bmc_count++];
 	return bmc_open(*ret_bmc, fence, host, session->password.text);
 }
 
@@ -95,7 +95,7 @@ static int session_read_power(struct fence *fence, const char *plug, enum fence_
 	 * Do not trust "Off" from a BMC that refused ForceOff as too busy: it may be powering the
 	 * system on.
 	 */
-	if (bmc->overloaded && !strcmp(fence->action, "off") && !strcmp(power, "Off"))
+	if (bmc->refused_as_not_ready && !strcmp(fence->action, "off") && !strcmp(power, "Off"))
 		*power = '\0';
 	*ret_state = !strcmp(power, "On")     ? FENCE_ON :
 		     !strcmp(power, "Off")    ? FENCE_OFF :
@@ -112,7 +112,7 @@ static int session_reset(struct fence *fence, const char *plug, const char *type
 	if (r)
 		return r;
 	r = bmc_reset(bmc, types, &fence->fault);
-	fence->operation_may_be_pending = r > 0 || bmc->queued;
+	fence->operation_may_be_pending = r > 0 || bmc->reset_is_queued;
 	return r;
 }
 
@@ -151,42 +151,42 @@ static void session_append_machine_id(struct fence *fence, const char *plug, str
 	struct bmc *bmc = NULL;
 
 	if (!session_get_bmc(fence, plug, &bmc) && bmc)
-		buf_addf(identity, "%s%s", bmc->connection.base, bmc->system);
+		buf_addf(identity, "%s%s", bmc->connection.base_url, bmc->system_uri);
 }
 
 static bool session_same_machine(struct fence *fence, const char *plug, const char *other)
 {
-	const struct bmc *bmc = session_find(fence->session, plug);
+	const struct bmc *bmc = session_find(fence->agent_session, plug);
 
-	return bmc && bmc_has_host_address(bmc, other, session_find(fence->session, other));
+	return bmc && bmc_has_host_address(bmc, other, session_find(fence->agent_session, other));
 }
 
 static const struct fence_ops redfish_ops = {
-	.same_machine = session_same_machine,
+	.is_same_machine = session_same_machine,
 	.uses_plug = session_uses_plug,
-	.identify = session_append_machine_id,
+	.append_machine_id = session_append_machine_id,
 	.open = session_open,
 	.close = session_close,
-	.check = session_check_access,
-	.status = session_read_power,
+	.check_access = session_check_access,
+	.read_power = session_read_power,
 	.set_power = session_set_power,
-	.diag = session_send_nmi,
+	.send_nmi = session_send_nmi,
 };
 
 const struct agent agent = {
 	.name = "fence_quorate_redfish",
 	.brief = "power fencing through a Redfish BMC",
-	.text = "Powers a machine off through its baseboard management controller (BMC), and reports "
+	.help = "Powers a machine off through its baseboard management controller (BMC), and reports "
 		"success only after the BMC shows the state Off. PoweringOff does not count.\n\n"
 		"The parameters are those of fence_redfish, so a configuration can be migrated by "
 		"changing the agent's name. This agent logs in with a session and closes it, repeats "
 		"a request after shell_timeout, refuses to choose among several systems, and checks "
 		"which reset types the system supports. plug is ignored unless port_as_ip is set, so "
 		"a device with ip must name its one node in pcmk_host_list.",
-	.url = "https://www.dmtf.org/standards/redfish",
-	.example = "ip=192.0.2.10 username=fence password_file=/etc/quorate/bmc.password",
+	.vendor_url = "https://www.dmtf.org/standards/redfish",
+	.example_params = "ip=192.0.2.10 username=fence password_file=/etc/quorate/bmc.password",
 	.params = redfish_params,
 	.config_size = sizeof(struct redfish_config),
-	.check = redfish_check_config,
-	.fence = &redfish_ops,
+	.check_config = redfish_check_config,
+	.fence_ops = &redfish_ops,
 };

@@ -7,12 +7,12 @@
 #include "base/fault.h"
 #include "ocf/fence_params.h"
 
-#define CONFIG_FIELD(kind, member) FIELD(kind, struct redfish_config, member)
+#define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct redfish_config, member)
 
 #define SCRIPT_PARAM(row, letter_)                                                                 \
 	{                                                                                          \
-		.name = (row), .letter = (letter_), .support = PARAM_REFUSED,                      \
-		.instead = "scripts are not supported; use password_file",                         \
+		.name = (row), .short_option = (letter_), .support = PARAM_REFUSED,                \
+		.alias_or_reason = "scripts are not supported; use password_file",                 \
 	}
 
 const struct param redfish_params[] = {
@@ -20,42 +20,42 @@ const struct param redfish_params[] = {
 	{
 		.name = "ip",
 		CONFIG_FIELD(PARAM_STRING, ip),
-		.letter = 'a',
+		.short_option = 'a',
 		.brief = "address of the BMC",
-		.text = "The BMC's host name or IP address, optionally followed by :port.",
+		.help = "The BMC's host name or IP address, optionally followed by :port.",
 	},
 	FENCE_ALIAS_PARAM("ipaddr", "ip"),
 	{
 		.name = "ipport",
 		CONFIG_FIELD(PARAM_PORT, ipport),
-		.letter = 'u',
+		.short_option = 'u',
 		.default_value = "443",
 		.brief = "the BMC's port",
-		.text = "The TCP port for HTTPS.",
+		.help = "The TCP port for HTTPS.",
 	},
 	{
 		.name = "username",
 		CONFIG_FIELD(PARAM_STRING, username),
-		.letter = 'l',
+		.short_option = 'l',
 		.required = true,
 		.brief = "user on the BMC",
-		.text = "It needs the privileges Login, ConfigureSelf and ConfigureComponents.",
+		.help = "It needs the privileges Login, ConfigureSelf and ConfigureComponents.",
 	},
 	FENCE_ALIAS_PARAM("login", "username"),
 	{
 		.name = "password",
 		CONFIG_FIELD(PARAM_STRING, password),
-		.letter = 'p',
+		.short_option = 'p',
 		.secret = true,
 		.brief = "the user's password",
-		.text = "Prefer password_file, or keep the value out of the CIB with cibsecret.",
+		.help = "Prefer password_file, or keep the value out of the CIB with cibsecret.",
 	},
 	FENCE_ALIAS_PARAM("passwd", "password"),
 	{
 		.name = "password_file",
 		CONFIG_FIELD(PARAM_SECRET_FILE, password_file),
 		.brief = "file with the password",
-		.text = "A regular file owned by root, mode 0600, with the password on its first "
+		.help = "A regular file owned by root, mode 0600, with the password on its first "
 			"line. Quotes and spaces are part of the password; line endings and a "
 			"byte-order mark are not.",
 	},
@@ -65,7 +65,7 @@ const struct param redfish_params[] = {
 		.name = "systems_uri",
 		CONFIG_FIELD(PARAM_STRING, systems_uri),
 		.brief = "URI of the system to fence",
-		.text = "For example /redfish/v1/Systems/System.Embedded.1. Required if the BMC "
+		.help = "For example /redfish/v1/Systems/System.Embedded.1. Required if the BMC "
 			"manages several systems.",
 	},
 	FENCE_ALIAS_PARAM("systems-uri", "systems_uri"),
@@ -74,7 +74,7 @@ const struct param redfish_params[] = {
 		CONFIG_FIELD(PARAM_STRING, redfish_uri),
 		.default_value = "/redfish/v1/",
 		.brief = "URI of the service root",
-		.text = "The resource that links to the systems and sessions.",
+		.help = "The resource that links to the systems and sessions.",
 	},
 	FENCE_ALIAS_PARAM("redfish-uri", "redfish_uri"),
 	FENCE_IGNORED_PARAM("ssl", PARAM_BOOLEAN, "the connection is always encrypted"),
@@ -84,20 +84,20 @@ const struct param redfish_params[] = {
 		.name = "ssl_insecure",
 		CONFIG_FIELD(PARAM_BOOLEAN, ssl_insecure),
 		.brief = "don't verify the BMC's certificate",
-		.text = "An attacker on the network can then read the password. Prefer ca_file.",
+		.help = "An attacker on the network can then read the password. Prefer ca_file.",
 	},
 	{
 		.name = "ca_file",
 		CONFIG_FIELD(PARAM_PATH, ca_file),
 		.brief = "CA certificates for verifying the BMC",
-		.text = "A PEM file, which may contain the BMC's self-signed certificate. The default is "
+		.help = "A PEM file, which may contain the BMC's self-signed certificate. The default is "
 			"the host's trust store (/etc/ssl/certs).",
 	},
 	{
 		.name = "port_as_ip",
 		CONFIG_FIELD(PARAM_BOOLEAN, port_as_ip),
 		.brief = "plug is the address of the BMC",
-		.text = "Lets one device fence several nodes: map each node to the address of its "
+		.help = "Lets one device fence several nodes: map each node to the address of its "
 			"BMC in pcmk_host_map.",
 	},
 	{.name = NULL},

@@ -221,7 +221,7 @@ static int print_nodes(void)
 		if (node_by_id(&list, node->id) != node)
 			return 1;
 		printf("%u %s %s%s\n", node->id, node->name, node->address,
-		       node->id == list.local ? " *" : "");
+		       node->id == list.local_id ? " *" : "");
 	}
 	return 0;
 }

@@ -20,7 +20,7 @@ int main(void)
 		for (int kind = FAULT_GENERIC; kind <= FAULT_TIMEOUT; kind++) {
 			struct call call = {.action = actions[i],
 					    .fault = {.kind = (enum fault_kind)kind},
-					    .record = RECORD_INIT,
+					    .run_record = RECORD_INIT,
 					    .probe = !strcmp(actions[i], "probe")};
 
 			(void)printf("%s %d\n", actions[i], exit_code(&call, -EIO));

@@ -19,8 +19,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 static const struct command copy = {
 	.name = "copy",
 	.operands = "FROM [TO]",
-	.min = 1,
-	.max = 2,
+	.min_operands = 1,
+	.max_operands = 2,
 	.options = COMMAND_OPTIONS(COMMAND_JSON_OPTION, COMMAND_WATCH_OPTION,
 				   {"tool", "a|b", "", NULL, 't'}),
 };
@@ -46,12 +46,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (!argc)
 		return 0;
 	r = parse_command_line(&line, argc, argv, &fault);
-	tool = command_value(&line, "tool");
+	tool = command_option_value(&line, "tool");
 	if ((r == -EINVAL) != (fault.kind != FAULT_NONE) ||
 	    (tool && strcmp(tool, "a") != 0 && strcmp(tool, "b") != 0))
 		abort();
-	if (r == PARSE_RUN && (line.command != &copy || line.operand_count < copy.min ||
-			       line.operand_count > copy.max || line.operands[line.operand_count]))
+	if (r == PARSE_RUN &&
+	    (line.command != &copy || line.operand_count < copy.min_operands ||
+	     line.operand_count > copy.max_operands || line.operands[line.operand_count]))
 		abort();
 	complete_word(&line, argv[argc - 1], "", &candidates);
 	return 0;

@@ -44,7 +44,7 @@ static int fuzz_status(struct fence *fence, const char *plug, enum fence_state *
 	return 0;
 }
 
-static const struct fence_ops fuzz_ops = {.needs_plug = true, .status = fuzz_status};
+static const struct fence_ops fuzz_ops = {.needs_plug = true, .read_power = fuzz_status};
 
 static const struct param fuzz_params[] = {
 	FENCE_PARAMS("50", "5", "5"),
@@ -56,7 +56,7 @@ static const struct agent fuzz_agent = {
 	.name = "fence_fuzz",
 	.params = fuzz_params,
 	.config_size = sizeof(struct fence_config),
-	.fence = &fuzz_ops,
+	.fence_ops = &fuzz_ops,
 };
 
 static void fuzz_params_of(const struct fence_input *input)
@@ -78,7 +78,7 @@ static void fuzz_stdin(const char *text, size_t length)
 	AUTO_FENCE_INPUT struct fence_input input = FENCE_INPUT_INIT;
 
 	(void)fence_input_parse(&input, text, length);
-	if (input.used > FENCE_INPUT_MAX)
+	if (input.length > FENCE_INPUT_MAX)
 		abort();
 	if (input.pairs)
 		fuzz_params_of(&input);
@@ -115,7 +115,7 @@ static void fuzz_plug(const char *text)
 
 static void fuzz_uri(const char *text)
 {
-	struct connection connection = {.base = "https://192.0.2.1:443"};
+	struct connection connection = {.base_url = "https://192.0.2.1:443"};
 	char uri[CONNECTION_URI_MAX];
 
 	if (!connection_parse_uri(&connection, text, uri) && (uri[0] != '/' || uri[1] == '/'))
@@ -135,7 +135,7 @@ static void fuzz_map(const char *text, bool is_xml)
 	    !fence_input_add(&input, "pcmk_host_list", text, length / 2))
 		fence_map_load(&map, &fence, &input, false);
 	for (size_t i = 0; i < map.mapping_count; i++)
-		if (!*map.mappings[i].node || (map.mappings[i].active && !map.nodes.length))
+		if (!*map.mappings[i].node || (map.mappings[i].is_usable && !map.nodes.length))
 			abort();
 }
 

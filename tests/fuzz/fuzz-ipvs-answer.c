@@ -18,7 +18,7 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static const struct check_url fuzz_digest = {
-	.path = "/", .digest = "5d41402abc4b2a76b9719d911017c592", .status = "200-299,302"};
+	.path = "/", .digest = "5d41402abc4b2a76b9719d911017c592", .status_codes = "200-299,302"};
 static const struct check_url fuzz_match = {.path = "/", .receive = "h(el)+lo$"};
 
 static const struct {
@@ -27,7 +27,7 @@ static const struct {
 } fuzz_checks[] = {
 	{{.kind = CHECK_HTTP}, NULL},
 	{{.kind = CHECK_HTTP}, &fuzz_digest},
-	{{.kind = CHECK_HTTP, .version = "1.1"}, &fuzz_match},
+	{{.kind = CHECK_HTTP, .http_version = "1.1"}, &fuzz_match},
 	{{.kind = CHECK_SMTP}, NULL},
 	{{.kind = CHECK_FTP, .login = "a", .password = "b"}, NULL},
 	{{.kind = CHECK_POP, .login = "a", .password = "b"}, NULL},
@@ -36,7 +36,7 @@ static const struct {
 	{{.kind = CHECK_TEXT, .request = "x", .receive = "hello"}, NULL},
 	{{.kind = CHECK_AGENT}, NULL},
 	{{.kind = CHECK_DNS, .request = "a.b", .receive = "192"}, NULL},
-	{{.kind = CHECK_UDP, .hex = true, .receive = "4? 0?"}, NULL},
+	{{.kind = CHECK_UDP, .hex_payload = true, .receive = "4? 0?"}, NULL},
 	{{.kind = CHECK_PING}, NULL},
 	{{.kind = CHECK_MYSQL, .read_only = -1, .lag_limit = -1}, NULL},
 	{{.kind = CHECK_MYSQL,
@@ -56,7 +56,7 @@ static const struct {
 	{{.kind = CHECK_NNTP}, NULL},
 	{{.kind = CHECK_SIP, .use_tcp = true}, NULL},
 	{{.kind = CHECK_SIP}, NULL},
-	{{.kind = CHECK_RADIUS, .login = "a", .password = "b", .secret = "c"}, NULL},
+	{{.kind = CHECK_RADIUS, .login = "a", .password = "b", .radius_secret = "c"}, NULL},
 	{{.kind = CHECK_PGSQL, .login = "a", .password = "b", .request = "c", .receive = "d"},
 	 NULL},
 	{{.kind = CHECK_PGSQL, .login = "a", .password = "b", .request = "c", .tls = true}, NULL},
@@ -114,7 +114,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	target.url = fuzz_checks[choice].url;
 	demand(!inet_parse("192.0.2.7", &target.address));
 	receive = target.url ? target.url->receive : target.check->receive;
-	if (receive && !target.check->hex)
+	if (receive && !target.check->hex_payload)
 		demand(!pattern_compile(receive, &fault, &pattern));
 	target.pattern = pattern;
 	progress = fuzz_carry(&exchange,

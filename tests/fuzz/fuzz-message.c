@@ -37,7 +37,7 @@ static void write_again(const struct message *received, struct changes *changes)
 		demand(d.generation == received->generation && d.sequence == received->sequence);
 		message_get_changes(&d, &again);
 	} while (from < changes->count);
-	demand(again.full == changes->full && again.count == changes->count);
+	demand(again.needs_full_sync == changes->needs_full_sync && again.count == changes->count);
 	for (size_t i = 0; i < changes->count; i++) {
 		const struct change *c = changes_find(&again, changes->items[i].path);
 
@@ -54,7 +54,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		return 0;
 	if (received.kind != MESSAGE_CHANGES) {
 		demand(received.kind == MESSAGE_STATE || received.kind == MESSAGE_HISTORY);
-		demand(received.lineage.count <= LINEAGE_PARENTS_MAX);
+		demand(received.lineage.parent_count <= LINEAGE_PARENTS_MAX);
 		demand(strlen(received.state.error) < sizeof(received.state.error));
 		demand(received.state.role == MESSAGE_ROLE_TARGET ||
 		       received.state.role == MESSAGE_ROLE_SOURCE);

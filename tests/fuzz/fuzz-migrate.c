@@ -55,7 +55,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	const struct agent_catalog catalog = AGENT_CATALOG_INIT;
 	AUTO_BUF struct buf text = BUF_INIT, commands = BUF_INIT;
-	CLEANUP(plan_release) struct plan plan = {.strings = NULL};
+	CLEANUP(plan_release) struct plan plan = {.interned_strings = NULL};
 
 	buf_add(&text, data, size);
 	plan_init(&plan);

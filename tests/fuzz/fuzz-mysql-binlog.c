@@ -82,14 +82,14 @@ static void read_sequence(int fd, size_t offset)
 static void read_as_binary_log(int fd, size_t size)
 {
 	AUTO_GTID struct gtid_set known = GTID_SET_INIT(GTID_MYSQL);
-	struct binlog_search search = {.names = {"app"}, .count = 1};
+	struct binlog_search search = {.databases = {"app"}, .count = 1};
 	struct mysql_binlog_tail tail;
 
 	(void)binlog_search_file(&search, fd);
 	demand(!gtid_parse(&known, "00000000-0000-0000-0000-000000000001:1"));
 	if (!mysql_binlog_tail_find(fd, &known, false, &tail) && tail.count)
-		demand(tail.head >= 4 && tail.head <= tail.begin && tail.begin < size &&
-		       tail.end == size);
+		demand(tail.header_size >= 4 && tail.header_size <= tail.start_offset &&
+		       tail.start_offset < size && tail.file_size == size);
 }
 
 static void compare_with_itself(int fd)

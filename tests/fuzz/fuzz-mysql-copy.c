@@ -32,8 +32,9 @@ static void try_line(const char *text)
 	if (copy_process_parse_status(text, &line))
 		return;
 	demand(strlen(line.peer) < sizeof(line.peer) && strlen(line.phase) < sizeof(line.phase));
-	progress = (struct progress){.started = clock_ns(CLOCK_MONOTONIC), .total = line.total};
-	progress.done = line.done;
+	progress = (struct progress){.started_at = clock_ns(CLOCK_MONOTONIC),
+				     .bytes_total = line.bytes_total};
+	progress.bytes_done = line.bytes_done;
 	progress_print(&progress, clock_ns(CLOCK_MONOTONIC), &said);
 	demand(!buf_error(&said) && said.length);
 }

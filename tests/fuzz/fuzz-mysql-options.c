@@ -34,9 +34,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		return 0;
 	(void)settings_add_options(&settings, text);
 	scope.flavour = data[0] & 1 ? GTID_MYSQL : GTID_MARIADB;
-	scope.running = data[0] & 2;
+	scope.server_running = data[0] & 2;
 	scope.replicates = data[0] & 4;
-	scope.remote = data[0] & 8;
+	scope.over_network = data[0] & 8;
 	judge(&settings, &scope);
 	return 0;
 }

@@ -35,7 +35,7 @@ static void try_report(const uint8_t *data, size_t size, enum gtid_flavour flavo
 	demand(!peer_report_parse(&again, text.data, text.length));
 	peer_report_print(&again, &second);
 	demand(!strcmp(text.data, second.data));
-	demand(!(report.vote.frozen && report.state == STATE_FOLLOWING));
+	demand(!(report.vote.is_final && report.state == STATE_FOLLOWING));
 }
 
 static void try_question(const uint8_t *data, size_t size)
@@ -102,7 +102,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (!node_state_parse(&state, text)) {
 		node_state_print(&state, &printed);
 		demand(!node_state_parse(&again, printed.data));
-		demand(again.state == state.state && again.partial == state.partial);
+		demand(again.state == state.state &&
+		       again.may_lack_commits == state.may_lack_commits);
 	}
 	return 0;
 }

@@ -58,7 +58,7 @@ static int fuzz_take(const struct nlmsghdr *message, void *data)
 static void fuzz_datagram(const uint8_t *bytes, size_t size)
 {
 	int read = 0;
-	const struct netlink_reply_handler sink = {.take = fuzz_take, .data = &read};
+	const struct netlink_reply_handler sink = {.on_message = fuzz_take, .data = &read};
 	struct fault fault = FAULT_INIT;
 	bool interrupted = false;
 	struct nlmsghdr first = {.nlmsg_seq = 0};
@@ -97,14 +97,14 @@ static void fuzz_packet(uint8_t *bytes, size_t size, unsigned int protocol, bool
 		.protocol = (unsigned short)protocol,
 		.bytes = bytes,
 		.length = size,
-		.from = from,
-		.from_length = link.address_length,
+		.sender_mac = from,
+		.sender_mac_length = link.address_length,
 	};
 	struct claim claim;
 
 	if (protocol == ETH_P_IPV6 && size >= IPV6_HEADER)
 		fuzz_mend(bytes, size);
-	if (!claim_read(&link, &packet, &claim) && claim.address_length != link.address_length)
+	if (!claim_read(&link, &packet, &claim) && claim.mac_length != link.address_length)
 		abort();
 }
 

@@ -36,7 +36,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	size_t count;
 
 	demand(!record_parse(&record, (const char *)data, size));
-	demand(!record_print(&record, &text));
+	demand(!record_format(&record, &text));
 	demand(!record_parse(&again, text.data, text.length));
 	demand_same(&record, &again);
 	count = record.count;

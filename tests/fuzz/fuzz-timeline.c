@@ -35,8 +35,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	events_sort(&events);
 	failovers_find(&events, &failovers);
 	for (size_t i = 0; i < failovers.count; i++)
-		for (size_t n = 0; n < failovers.items[i].count; n++)
-			demand(failovers.items[i].steps[n].at >= failovers.items[i].start.at);
+		for (size_t n = 0; n < failovers.items[i].step_count; n++)
+			demand(failovers.items[i].steps[n].time_ms >=
+			       failovers.items[i].first_event.time_ms);
 	demand(!chart_draw(&failovers, 5, &svg));
 	demand(!xml_parse("the picture", svg.data, svg.length, NULL, &document));
 	return 0;

@@ -49,23 +49,23 @@ static bool set_text(struct asked *asked, const char *name, const char *value)
 	} texts[] = {
 		{"path", &asked->url.path},
 		{"digest", &asked->url.digest},
-		{"status", &asked->url.status},
+		{"status", &asked->url.status_codes},
 		{"match", &asked->url.receive},
-		{"method", &asked->check.method},
-		{"version", &asked->check.version},
+		{"method", &asked->check.http_method},
+		{"version", &asked->check.http_version},
 		{"host", &asked->check.host},
 		{"request", &asked->check.request},
 		{"receive", &asked->check.receive},
-		{"type", &asked->check.type},
+		{"type", &asked->check.dns_type},
 		{"login", &asked->check.login},
 		{"password", &asked->check.password},
 		{"database", &asked->check.database},
 		{"ca", &asked->check.ca_file},
 		{"name", &asked->check.tls_name},
-		{"secret", &asked->check.secret},
-		{"cert", &asked->check.client.file},
-		{"key", &asked->check.client.key_file},
-		{"key_password", &asked->check.client.password},
+		{"secret", &asked->check.radius_secret},
+		{"cert", &asked->check.client_cert.file},
+		{"key", &asked->check.client_cert.key_file},
+		{"key_password", &asked->check.client_cert.password},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
@@ -83,12 +83,12 @@ static bool set_flag(struct asked *asked, const char *name)
 		bool *field;
 	} flags[] = {
 		{"tls", &asked->check.tls},
-		{"verify", &asked->check.verify},
+		{"verify", &asked->check.verify_tls},
 		{"sni", &asked->check.sni},
-		{"hex", &asked->check.hex},
+		{"hex", &asked->check.hex_payload},
 		{"reply", &asked->check.require_reply},
 		{"lag_weight", &asked->check.lag_weight},
-		{"no_match", &asked->url.no_match},
+		{"no_match", &asked->url.must_not_match},
 		{"follow", &asked->check.follow_redirects},
 		{"stream", &asked->check.use_tcp},
 	};
@@ -145,7 +145,7 @@ static int equip(struct asked *asked, struct pattern **pattern, struct tls **tls
 
 	asked->target.check = &asked->check;
 	asked->target.url = asked->url.path ? &asked->url : NULL;
-	if (receive && !asked->check.hex)
+	if (receive && !asked->check.hex_payload)
 		r = pattern_compile(receive, &fault, pattern);
 	if (!r && asked->check.tls)
 		r = tls_new(&asked->check, &fault, &fault, tls);
@@ -175,7 +175,7 @@ static int ask(const struct asked *asked)
 		(void)printf("%s", outcome_text(answered.last.code));
 		if (answered.last.weight != OUTCOME_NO_WEIGHT)
 			(void)printf(" %d%s", answered.last.weight,
-				     answered.last.percent ? "%" : "");
+				     answered.last.is_percent ? "%" : "");
 		(void)printf("%s%s\n", *answered.last.reason ? " " : "", answered.last.reason);
 		return 0;
 	}

@@ -87,7 +87,7 @@ static int call_link(struct scene *scene)
 	if (!r)
 		printf("%s index %d up %d carrier %d lower %d elsewhere %d master %d mtu %u %s\n",
 		       link.name, link.index, link_is_up(&link), link_has_carrier(&link),
-		       link.lower, link.lower_in_other_netns, link.master, link.mtu,
+		       link.parent_index, link.parent_in_other_netns, link.master, link.mtu,
 		       link_address_text(link.address, link.address_length, text));
 	return r;
 }
@@ -122,10 +122,10 @@ static int call_addresses(struct scene *scene)
 	for (size_t i = 0; i < list.count; i++) {
 		const struct addr *a = &list.items[i];
 
-		printf("%d %s label %s brd %s preferred %d%s%s\n", a->index,
+		printf("%d %s label %s brd %s preferred %d%s%s\n", a->ifindex,
 		       inet_text(&a->inet, text), a->label[0] ? a->label : "-",
 		       a->broadcast.family ? inet_text(&a->broadcast, broadcast) : "-",
-		       (int)a->preferred, a->flags & IFA_F_NODAD ? " nodad" : "",
+		       (int)a->preferred_lft, a->flags & IFA_F_NODAD ? " nodad" : "",
 		       a->flags & IFA_F_NOPREFIXROUTE ? " noprefixroute" : "");
 	}
 	return r;
@@ -175,12 +175,12 @@ static int call_addr(struct scene *scene, bool add)
 
 	if (r)
 		return r;
-	addr.index = link.index;
+	addr.ifindex = link.index;
 	addr.inet = scene_inet(scene, 1);
 	if (scene->argc > 2)
 		(void)snprintf(addr.label, sizeof(addr.label), "%s", scene->argv[2]);
 	addr.broadcast = scene_inet(scene, 3);
-	addr.preferred = (uint32_t)scene_number(scene, 4, ADDR_FOREVER);
+	addr.preferred_lft = (uint32_t)scene_number(scene, 4, ADDR_FOREVER);
 	addr.metric = (uint32_t)scene_number(scene, 5, 0);
 	addr.flags = addr.inet.family == AF_INET6 ? IFA_F_NODAD : 0;
 	return add ? addr_add(&scene->netlink, &addr, &scene->fault) :
@@ -204,7 +204,7 @@ static int call_choose(struct scene *scene)
 	const struct route_filter filter = {.protocol = ROUTE_PROTOCOL_ANY,
 					    .metric = ROUTE_METRIC_ANY};
 	const struct inet address = scene_inet(scene, 1);
-	struct route_choice choice = {.index = 0};
+	struct route_choice choice = {.ifindex = 0};
 	char text[LINK_NAME_MAX + 8];
 	int r = route_list(&scene->netlink, address.family, (uint32_t)scene_number(scene, 0, 0),
 			   &scene->fault, &list);
@@ -212,9 +212,10 @@ static int call_choose(struct scene *scene)
 	if (r)
 		return r;
 	r = route_choose(&list, &address, &filter, &choice);
-	if (choice.index)
-		printf("%s bits %d metric %u of %zu routes\n", link_index_text(choice.index, text),
-		       choice.bits, choice.metric, list.count);
+	if (choice.ifindex)
+		printf("%s bits %d metric %u of %zu routes\n",
+		       link_index_text(choice.ifindex, text), choice.prefix_length, choice.metric,
+		       list.count);
 	else
 		printf("none of %zu routes\n", list.count);
 	return r;
@@ -229,7 +230,7 @@ static int call_route(struct scene *scene)
 
 	if (r)
 		return r;
-	route.index = link.index;
+	route.ifindex = link.index;
 	route.to = scene_inet(scene, 2);
 	route.gateway = scene_inet(scene, 3);
 	route.source = scene_inet(scene, 4);
@@ -328,7 +329,7 @@ static int scene_questions(struct scene *scene, const struct link_list *links,
 static int call_probe(struct scene *scene, bool held)
 {
 	AUTO_LINK_LIST struct link_list own = LINK_LIST_INIT;
-	AUTO_PROBE struct probe probe = {.fd = -1, .own = &own, .held = held};
+	AUTO_PROBE struct probe probe = {.fd = -1, .local_links = &own, .addresses_held = held};
 	const struct inet source = scene_inet(scene, 2);
 	char address[INET_TEXT_MAX], text[LINK_ADDRESS_TEXT_MAX];
 	const bool several = strchr(scene->argv[0], ',');
@@ -347,10 +348,10 @@ static int call_probe(struct scene *scene, bool held)
 	for (size_t i = 0; !r && i < probe.count; i++) {
 		const struct claim *claim = &probe.items[i].owner;
 
-		if (!claim->address_length)
+		if (!claim->mac_length)
 			continue;
 		printf("%s is at %s%s%s%s\n", inet_text(&claim->inet, address),
-		       link_address_text(claim->address, claim->address_length, text),
+		       link_address_text(claim->mac, claim->mac_length, text),
 		       several ? " on " : "", several ? probe.items[i].link->name : "",
 		       claim->is_probe ? " (asking)" : "");
 	}

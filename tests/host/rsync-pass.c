@@ -97,8 +97,8 @@ static bool tell_ring(const struct changes *changes, void *data)
 {
 	const size_t gone = changes_count_kind(changes, CHANGE_DELETED);
 
-	(void)printf("changes full=%d there=%zu gone=%zu\n", changes->full, changes->count - gone,
-		     gone);
+	(void)printf("changes full=%d there=%zu gone=%zu\n", changes->needs_full_sync,
+		     changes->count - gone, gone);
 	(void)fflush(stdout);
 	return true;
 }
@@ -143,7 +143,7 @@ static int watch(struct here *here, struct fault *fault)
 					      .serving = say_ready,
 					      .failing = say_fault,
 					      .refilling = tell_refilling,
-					      .lost = tell_lost};
+					      .directory_lost = tell_lost};
 	static const struct lineage lineage = {.position = {.generation = 7, .id = 1}};
 	int r = guard_set_generation(here->config->directory, 7, fault);
 
@@ -223,9 +223,9 @@ static int pass(struct here *here, const char *kind, struct fault *fault)
 	int r;
 
 	here->options = (struct pass_options){
-		.full = !prewarmed && strcmp(kind, "batch") != 0,
+		.full_pass = !prewarmed && strcmp(kind, "batch") != 0,
 		.force = !strcmp(kind, "allowed"),
-		.conflicts = !strcmp(kind, "conflicts"),
+		.may_have_conflicts = !strcmp(kind, "conflicts"),
 		.generation = (uint64_t)here->generation,
 		.local_generation = (uint64_t)here->known,
 		.path_count = (uint64_t)here->files,

@@ -46,7 +46,7 @@ static void passed(const struct target_status *facts, bool full, void *data)
 {
 	const struct here *here = data;
 
-	if (full && facts->complete)
+	if (full && facts->copy_complete)
 		(void)guard_write_token(here->config->directory, GENERATION, NULL);
 }
 
@@ -57,7 +57,7 @@ static void tell(const struct here *here)
 	trash_enforce_limits(&here->ctx);
 	facts = target_get_status(here->target);
 	(void)printf("in_step=%d whole=%d failing=%d pending=%zu sequence=%llu: %s\n",
-		     facts.in_sync, facts.complete, facts.failing, facts.pending,
+		     facts.in_sync, facts.copy_complete, facts.failing, facts.pending,
 		     (unsigned long long)facts.sequence, facts.error);
 	(void)fflush(stdout);
 }

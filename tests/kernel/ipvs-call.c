@@ -107,7 +107,7 @@ static int call_stats(struct call *call)
 	int r = ipvs_dump(&call->ipvs, &call->fault, &table);
 
 	for (size_t i = 0; i < table.count; i++)
-		for (size_t n = 0; n < table.services[i].count; n++) {
+		for (size_t n = 0; n < table.services[i].server_count; n++) {
 			const struct ipvs_server *d = &table.services[i].servers[n];
 
 			printf("%s %s %llu %llu %llu %u %u\n",
@@ -115,7 +115,8 @@ static int call_stats(struct call *call)
 			       ipvs_server_text(d, server),
 			       (unsigned long long)d->stats.connections,
 			       (unsigned long long)d->stats.bytes_in,
-			       (unsigned long long)d->stats.bytes_out, d->active, d->inactive);
+			       (unsigned long long)d->stats.bytes_out, d->active_conns,
+			       d->inactive_conns);
 		}
 	return r;
 }
@@ -127,9 +128,9 @@ static int call_sync(struct call *call)
 
 	if (!strcmp(call->argv[1], "unsync"))
 		return ipvs_sync_stop(&call->ipvs, sync.role, &call->fault);
-	(void)snprintf(sync.link, sizeof(sync.link), "%s", call_argument(call, 3));
+	(void)snprintf(sync.interface, sizeof(sync.interface), "%s", call_argument(call, 3));
 	sync.id = (uint32_t)call_number(call, 4);
-	(void)inet_parse(call_argument(call, 5), &sync.group);
+	(void)inet_parse(call_argument(call, 5), &sync.mcast_group);
 	sync.port = (uint16_t)call_number(call, 6);
 	sync.ttl = (uint8_t)call_number(call, 7);
 	return ipvs_sync_start(&call->ipvs, &sync, &call->fault);
@@ -144,9 +145,9 @@ static int call_syncs(struct call *call)
 
 	for (size_t i = 0; !r && i < ARRAY_SIZE(roles); i++) {
 		r = ipvs_sync_get(&call->ipvs, roles[i], &sync, &call->fault);
-		if (!r && sync.link[0])
-			printf("%s %s %u %s %u %u\n", ipvs_role_text(sync.role), sync.link, sync.id,
-			       inet_text(&sync.group, group), sync.port, sync.ttl);
+		if (!r && sync.interface[0])
+			printf("%s %s %u %s %u %u\n", ipvs_role_text(sync.role), sync.interface,
+			       sync.id, inet_text(&sync.mcast_group, group), sync.port, sync.ttl);
 	}
 	return r;
 }
@@ -167,7 +168,7 @@ static bool call_has(const struct ipvs_table *table, const char *server)
 	char text[IPVS_KEY_TEXT_MAX];
 
 	for (size_t i = 0; i < table->count; i++)
-		for (size_t n = 0; n < table->services[i].count; n++)
+		for (size_t n = 0; n < table->services[i].server_count; n++)
 			if (!strcmp(ipvs_server_text(&table->services[i].servers[n], text), server))
 				return true;
 	return false;
@@ -223,7 +224,7 @@ static int call_single(struct call *call, struct ipvs_service *service)
 {
 	struct ipvs_change change = {.command = IPVS_CMD_SET_DEST, .service = service};
 	struct ipvs_changes changes = {.items = &change, .count = 1};
-	const size_t turns = 2 * service->count;
+	const size_t turns = 2 * service->server_count;
 	const long long before = call_spent();
 	int r = 0;
 
@@ -273,7 +274,7 @@ static int call_cost(struct call *call)
 	r = ipvs_dump(&call->ipvs, &call->fault, &none);
 	printf("dump %zu %lld %d\n", none.count, call_spent() - before, r);
 	call_weigh(call, "one", &none, &table);
-	if (!r && is && is->count)
+	if (!r && is && is->server_count)
 		r = call_single(call, is);
 	return r;
 }

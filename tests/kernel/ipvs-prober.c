@@ -116,10 +116,10 @@ static int make_servers(struct bench *bench, const char *first, size_t count, ui
 		const uint32_t address = htonl(ntohl(word) + (uint32_t)i);
 
 		bench->servers[i] = (struct lb_server){.id = i,
-						       .server = {.port = port, .weight = 1},
+						       .ipvs = {.port = port, .weight = 1},
 						       .checks = bench->checks,
 						       .check_count = 1};
-		bench->servers[i].server.address = inet_from_bytes(AF_INET, &address);
+		bench->servers[i].ipvs.address = inet_from_bytes(AF_INET, &address);
 	}
 	bench->service.servers = bench->servers;
 	bench->service.server_count = count;
@@ -133,14 +133,14 @@ static void tell(struct bench *bench)
 {
 	char text[INET_TEXT_MAX];
 
-	for (size_t i = 0; i < bench->plan.count; i++) {
+	for (size_t i = 0; i < bench->plan.check_count; i++) {
 		struct check_result result;
 
-		if (!results_read(&bench->prober.results->cells[i], &result) || !result.known ||
-		    result.alive == bench->alive[i])
+		if (!results_read(&bench->prober.results->items[i], &result) ||
+		    !result.state_known || result.alive == bench->alive[i])
 			continue;
 		bench->alive[i] = result.alive;
-		(void)printf("%lld %s %s %s\n", (result.since - bench->since) / 1000000,
+		(void)printf("%lld %s %s %s\n", (result.changed_at - bench->since) / 1000000,
 			     inet_host_text(&bench->plan.checks[i].target.address, text),
 			     result.alive ? "alive" : "dead", outcome_text(result.code));
 		(void)fflush(stdout);
@@ -169,13 +169,13 @@ static void sum_up(const struct bench *bench)
 	char path[64];
 	long long ns;
 
-	for (size_t i = 0; i < bench->plan.count; i++) {
+	for (size_t i = 0; i < bench->plan.check_count; i++) {
 		struct check_result result;
 
-		if (!results_read(&bench->prober.results->cells[i], &result))
+		if (!results_read(&bench->prober.results->items[i], &result))
 			continue;
-		probes += result.probes;
-		failures += result.failures;
+		probes += result.probe_count;
+		failures += result.failure_count;
 	}
 	(void)snprintf(path, sizeof(path), "/proc/%d/schedstat", bench->prober.pid);
 	ns = number_in(path, "");
@@ -196,7 +196,7 @@ static int run(struct bench *bench, long long seconds)
 		(void)fprintf(stderr, "%s\n", fault.reason);
 		return 1;
 	}
-	polled.fd = bench->prober.changes;
+	polled.fd = bench->prober.change_eventfd;
 	while (!deadline_passed(&end)) {
 		eventfd_t count;
 

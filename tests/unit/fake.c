@@ -78,7 +78,7 @@ static int fake_observe(struct call *call, const void *config, void *observation
 	if (r)
 		return r;
 	seen->state = fake_state(fake_of(call), name);
-	seen->repair = fake_of(call)->damaged-- > 0;
+	seen->needs_repair = fake_of(call)->damaged-- > 0;
 	seen->warning_only = fake_of(call)->warning_only;
 	if (*words[seen->state])
 		(void)fault_set(&call->fault, FAULT_GENERIC, 0, "%s %s", name, words[seen->state]);
@@ -95,7 +95,7 @@ static int fake_reconcile(struct call *call, const void *config, void *observati
 {
 	struct fake *fake = fake_of(call);
 
-	assert_true(call->lock >= 0);
+	assert_true(call->lock_fd >= 0);
 	fake->damaged = 0;
 	fake_put(fake, fake_name(config), ROLE_ACTIVE);
 	return fake_fail(call, "reconcile", config, &fake->reconcile);
@@ -147,17 +147,17 @@ static int fake_score(struct call *call, const void *config, enum role_state sta
 
 static const struct param fake_params[] = {
 	{.name = "name",
-	 FIELD(PARAM_STRING, struct fake_config, name),
+	 PARAM_FIELD(PARAM_STRING, struct fake_config, name),
 	 .required = true,
-	 .unique = "name",
+	 .unique_group = "name",
 	 .brief = "what the thing is called"},
 	{.name = "size",
-	 FIELD(PARAM_INTEGER, struct fake_config, size),
+	 PARAM_FIELD(PARAM_INTEGER, struct fake_config, size),
 	 .default_value = "1",
 	 .max = 100,
 	 .reloadable = true},
-	{.name = "secret", FIELD(PARAM_SECRET_FILE, struct fake_config, secret)},
-	{.name = "title", .support = PARAM_ALIAS, .instead = "name"},
+	{.name = "secret", PARAM_FIELD(PARAM_SECRET_FILE, struct fake_config, secret)},
+	{.name = "title", .support = PARAM_ALIAS, .alias_or_reason = "name"},
 	{.name = NULL},
 };
 
@@ -194,9 +194,9 @@ int fake_setup(void **state)
 		.params = fake_params,
 		.actions = fake_actions,
 		.config_size = sizeof(struct fake_config),
-		.role = &fake->role,
+		.role_ops = &fake->role,
 		.check_host = fake_check_host,
-		.enter = fake_enter,
+		.enter_namespace = fake_enter,
 	};
 	fake_let("OCF_RESOURCE_INSTANCE", "web");
 	fake_let("CRM_meta_timeout", "20000");
@@ -290,7 +290,7 @@ const char *fake_recorded(struct fake *fake, const char *key, char value[64])
 
 void fake_score_itself(struct fake *fake)
 {
-	fake->role.score = fake_score;
+	fake->role.promotion_score = fake_score;
 }
 
 const char *fake_scores(struct fake *fake, char text[256])

@@ -23,7 +23,7 @@ static bool agent_answers(const struct node *asking, const struct node *n)
 
 static struct repl_state agent_read_repl_state(struct world *w, struct node *n)
 {
-	struct repl_state_copies copies = {.option = w->option,
+	struct repl_state_copies copies = {.cib_option = w->option,
 					   .datadir = n->data.known,
 					   .configured = w->names,
 					   .no_local_copy = !n->stored.epoch};
@@ -92,7 +92,7 @@ static struct data_facts agent_facts(const struct world *w, const struct node *n
 				   .same_datadir = !n->mark.files || n->mark.files == n->data.files,
 				   .reaches_watermark =
 					   status_contains_text(&status, n->mark.position),
-				   .errant = status.errant > 0};
+				   .errant = status.errant_count > 0};
 }
 
 static bool agent_is_verified(const struct world *w, const struct node *n,
@@ -321,7 +321,7 @@ void event_promote(struct world *w, struct node *n)
 		node_status(w, o, &status);
 		memcpy(vote->node, o->name, sizeof(o->name));
 		vote->epoch = repl.epoch;
-		vote->frozen = o == n || (o->may_vote && state_may_vote(o->state));
+		vote->is_final = o == n || (o->may_vote && state_may_vote(o->state));
 		assert_int_equal(gtid_merge(&vote->received, &status.received), 0);
 		voting[voters.count] = o;
 		(void)node_names_add(&voters, o->name);
@@ -373,7 +373,7 @@ static void agent_observe_replica(struct world *w, const struct node *primary, c
 	else if (o->state == STATE_DOWN && world_random(w, 2))
 		(void)node_names_add(world_random(w, 4) ? &facts->stopped : &facts->starting,
 				     o->name);
-	if (facts->stalled || !agent_answers(primary, o))
+	if (facts->commits_stalled || !agent_answers(primary, o))
 		return;
 	(void)node_names_add(&facts->running, o->name);
 	if (agent_has_errant(w, o, primary))
@@ -398,8 +398,8 @@ void event_reconcile(struct world *w, struct node *n)
 	if (repl.epoch != n->data.known.epoch || strcmp(repl.primary, n->name) ||
 	    !agent_confirms(w, n, &repl))
 		return;
-	facts.stalled = n->data.unacked_from < n->data.applied && !world_random(w, 6);
-	facts.overdue = !world_random(w, 8);
+	facts.commits_stalled = n->data.unacked_from < n->data.applied && !world_random(w, 6);
+	facts.replica_overdue = !world_random(w, 8);
 	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++)
 		if (o != n)
 			agent_observe_replica(w, n, o, &facts);
@@ -409,7 +409,7 @@ void event_reconcile(struct world *w, struct node *n)
 	agent_write_repl_state(w, n, &plan.repl);
 	if (!world_random(w, 10))
 		return;
-	w->counts.releases += facts.stalled && !plan.requires_ack;
+	w->counts.releases += facts.commits_stalled && !plan.requires_ack;
 	n->requires_ack = plan.requires_ack;
 	if (!n->requires_ack)
 		node_acknowledge(w, n, n->data.applied);

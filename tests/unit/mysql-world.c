@@ -101,7 +101,7 @@ void node_status(const struct world *w, const struct node *n, struct server_stat
 			&(struct binlog_state_entry){0, (uint32_t)d->received.commits[i].server,
 						     (uint64_t)i + 1});
 	assert_int_equal(gtid_merge(&status->received, &status->executed), 0);
-	status->conflict = gtid_merge(&status->received, &status->relayed) != 0;
+	status->gtid_conflict = gtid_merge(&status->received, &status->relayed) != 0;
 	assert_int_equal(status_exclude_errant(status), 0);
 }
 

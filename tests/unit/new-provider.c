@@ -5,34 +5,34 @@
 #include <string.h>
 
 static const struct cloud_address_api private_address = {
-	.show = {"GET", .path = "/private_ips/{ip}", .ok = {200}},
-	.interface = "net0",
+	.show = {"GET", .path = "/private_ips/{ip}", .ok_statuses = {200}},
+	.default_interface = "net0",
 };
 
 static const struct cloud_address_api address = {
-	.show = {"GET", .path = "/ips/{ip}", .ok = {200}},
+	.show = {"GET", .path = "/ips/{ip}", .ok_statuses = {200}},
 	.required_params = "project",
 };
 
 static const struct cloud_power_api power = {
-	.status = {"GET", .path = "/servers/{server}", .ok = {200}},
+	.status = {"GET", .path = "/servers/{server}", .ok_statuses = {200}},
 	.required_params = "zone",
 };
 
 const struct cloud_provider new_provider = {
 	.name = "newcloud",
-	.title = "New Cloud",
-	.base = "https://api.newcloud.example",
-	.auth = CLOUD_API_TOKEN,
-	.address = &address,
-	.private_address = &private_address,
+	.display_name = "New Cloud",
+	.base_url = "https://api.newcloud.example",
+	.auth_method = CLOUD_API_TOKEN,
+	.floating_api = &address,
+	.private_api = &private_address,
 	.power = &power,
-	.fence =
+	.fence_agent =
 		{
 			.name = "fence_newcloud",
-			.url = "https://newcloud.example",
+			.vendor_url = "https://newcloud.example",
 			.example = "token_file=/etc/quorate/newcloud.token zone=a",
-			.text = "The token needs all rights.",
+			.help = "The token needs all rights.",
 			.optional_params = "region",
 		},
 };

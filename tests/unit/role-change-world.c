@@ -173,9 +173,9 @@ int world_setup(void **state)
 	log_init(&w->daemon.instance.log, "test", NULL);
 	w->daemon.instance.config = &w->config;
 	w->daemon.instance.ctx.config = &w->config;
-	w->daemon.instance.nodes.local = WORLD_OWN;
+	w->daemon.instance.nodes.local_id = WORLD_OWN;
 	w->daemon.target = &w->target;
-	w->daemon.cluster.membership_changed = 900;
+	w->daemon.cluster.membership_changed_at = 900;
 	(void)snprintf(w->daemon.copy.state_path, sizeof(w->daemon.copy.state_path), "%s",
 		       scratch_path(scratch, "ledger"));
 	world_now = 1000;

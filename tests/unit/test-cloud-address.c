@@ -105,7 +105,7 @@ static struct cloud with(const struct cloud_provider *provider,
 {
 	static const struct deadline later = {.at = INT64_MAX};
 	struct cloud cloud = {
-		.provider = provider, .address = address, .config = config, .deadline = &later};
+		.provider = provider, .address_api = address, .config = config, .deadline = &later};
 	struct fault fault = FAULT_INIT;
 	struct inet inet;
 
@@ -140,7 +140,7 @@ static void takes(struct cloud *cloud, int result, const char *reason)
 static void test_assigns_and_releases_aws_private_address(void **state)
 {
 	const struct cloud_config config = {.ip_id = NULL};
-	struct cloud cloud = with(&cloud_aws, cloud_aws.private_address, &config, "10.0.0.7");
+	struct cloud cloud = with(&cloud_aws, cloud_aws.private_api, &config, "10.0.0.7");
 	struct fault fault = FAULT_INIT;
 	enum address_owner owner;
 
@@ -178,11 +178,11 @@ static void test_assigns_and_releases_aws_private_address(void **state)
 static void test_aws_route_is_created_or_replaced(void **state)
 {
 	const struct cloud_config config = {.ip_id = "rtb-1, rtb-2"};
-	struct cloud cloud = with(&cloud_aws, cloud_aws.route, &config, "10.9.0.7");
+	struct cloud cloud = with(&cloud_aws, cloud_aws.route_api, &config, "10.9.0.7");
 	struct fault fault = FAULT_INIT;
 	enum address_owner owner;
 
-	assert_false(address_can_release(cloud.address));
+	assert_false(address_can_release(cloud.address_api));
 	SCRIPT({"RouteTableId.1=rtb-1", ROUTE_TO("eni-1")}, {"RouteTableId.1=rtb-2", TABLE("")});
 	assert_int_equal(address_query_owner(&cloud, &fault, &owner), 0);
 	assert_int_equal(owner, ADDRESS_UNASSIGNED);
@@ -217,7 +217,7 @@ static void test_aws_route_is_created_or_replaced(void **state)
 static void test_moves_gcp_route_to_this_instance(void **state)
 {
 	const struct cloud_config config = {.network_project = "p"};
-	struct cloud cloud = with(&cloud_gcp, cloud_gcp.route, &config, "10.9.0.7");
+	struct cloud cloud = with(&cloud_gcp, cloud_gcp.route_api, &config, "10.9.0.7");
 
 	SCRIPT({"/global/routes?filter=(destRange=%2210.9.0.7%2F32%22)%20AND%20(network=%22" URL
 		"/global/networks/net%22)",
@@ -264,7 +264,7 @@ static void test_finds_owner_among_competing_gcp_routes(void **state)
 		 ADDRESS_ELSEWHERE, TRAFFIC_OK},
 	};
 	const struct cloud_config config = {.network_project = "p"};
-	struct cloud cloud = with(&cloud_gcp, cloud_gcp.route, &config, "10.9.0.7");
+	struct cloud cloud = with(&cloud_gcp, cloud_gcp.route_api, &config, "10.9.0.7");
 	struct fault fault = FAULT_INIT;
 	enum address_owner owner;
 
@@ -273,7 +273,7 @@ static void test_finds_owner_among_competing_gcp_routes(void **state)
 		       {"&pageToken=2", cases[i].routes});
 		assert_int_equal(address_query_owner(&cloud, &fault, &owner), 0);
 		assert_int_equal(owner, cases[i].owner);
-		assert_int_equal(cloud.traffic, cases[i].traffic);
+		assert_int_equal(cloud.traffic_state, cases[i].traffic);
 	}
 }
 
@@ -288,8 +288,9 @@ static void test_finds_owner_among_competing_gcp_routes(void **state)
 static void test_detects_owner_of_azure_address(void **state)
 {
 	const struct cloud_config config = {.ip_id = "web"};
-	struct cloud cloud = {
-		.provider = &cloud_azure, .address = cloud_azure.address, .config = &config};
+	struct cloud cloud = {.provider = &cloud_azure,
+			      .address_api = cloud_azure.floating_api,
+			      .config = &config};
 	struct fault fault = FAULT_INIT;
 	enum address_owner owner;
 
@@ -327,7 +328,7 @@ static void test_detects_owner_of_azure_address(void **state)
 static void test_releases_gcp_alias_address(void **state)
 {
 	const struct cloud_config config = {.subnet_range = "web"};
-	struct cloud cloud = with(&cloud_gcp, cloud_gcp.private_address, &config, "10.0.0.7/24");
+	struct cloud cloud = with(&cloud_gcp, cloud_gcp.private_api, &config, "10.0.0.7/24");
 	struct fault fault = FAULT_INIT;
 
 	SCRIPT({"GET /projects/p/zones/z/instances/n1", INSTANCE("n1", POD)},
@@ -357,9 +358,9 @@ static void test_releases_gcp_alias_address(void **state)
 static void test_linode_address_can_be_assigned_but_not_released(void **state)
 {
 	const struct cloud_config config = {.ip_id = NULL};
-	struct cloud cloud = with(&cloud_linode, cloud_linode.address, &config, "203.0.113.7");
+	struct cloud cloud = with(&cloud_linode, cloud_linode.floating_api, &config, "203.0.113.7");
 
-	assert_false(address_can_release(cloud.address));
+	assert_false(address_can_release(cloud.address_api));
 	(void)variables_set(cloud.variables.server, "42");
 	SCRIPT({"GET /networking/ips/203.0.113.7",
 		"{\"address\":\"203.0.113.7\",\"linode_id\":41}"},
@@ -389,7 +390,7 @@ static void test_detects_more_specific_aws_route(void **state)
 		{AWS_TABLE(AWS_ROUTE("10.9.1.0/25", "eni-2")), TRAFFIC_OK},
 	};
 	const struct cloud_config config = {.ip_id = "rtb-1"};
-	struct cloud cloud = with(&cloud_aws, cloud_aws.route, &config, "10.9.0.0/24");
+	struct cloud cloud = with(&cloud_aws, cloud_aws.route_api, &config, "10.9.0.0/24");
 	struct fault fault = FAULT_INIT;
 	enum address_owner owner;
 
@@ -397,7 +398,7 @@ static void test_detects_more_specific_aws_route(void **state)
 		SCRIPT({"DescribeRouteTables", cases[i].table});
 		assert_int_equal(address_query_owner(&cloud, &fault, &owner), 0);
 		assert_int_equal(owner, ADDRESS_OURS);
-		assert_int_equal(cloud.traffic, cases[i].traffic);
+		assert_int_equal(cloud.traffic_state, cases[i].traffic);
 	}
 }
 

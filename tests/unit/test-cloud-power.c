@@ -182,7 +182,7 @@ static void test_selects_server_by_name(void **state)
 /*
  * A list contains one type of server. All types must be listed, or a running one would seem absent.
  */
-static void test_all_server_kinds_are_searched(void **state)
+static void test_name_lookup_searches_every_server_type(void **state)
 {
 	struct cloud cloud = with(&cloud_digitalocean);
 	enum power_state is;
@@ -244,7 +244,7 @@ static void test_rejects_ambiguous_server_name(void **state)
 }
 
 /* An ID is absent only if the list lacks it too. A failed query does not mean absent. */
-static void test_server_is_absent_only_if_also_unlisted(void **state)
+static void test_unknown_server_id_is_absent_only_if_server_list_lacks_it(void **state)
 {
 	struct cloud cloud = with(&cloud_digitalocean);
 	enum power_state is = POWER_ON;
@@ -510,31 +510,31 @@ static void test_every_provider_sets_required_table_fields(void **state)
 		assert_non_null(api->status.method);
 		assert_non_null(api->on.method);
 		assert_non_null(api->off.method);
-		assert_non_null(api->check.method);
+		assert_non_null(api->check_login.method);
 		assert_non_null(api->list.method);
-		assert_non_null(api->state);
-		assert_non_null(api->on_values[0]);
-		assert_non_null(api->off_values[0]);
-		assert_non_null(api->list_id);
-		assert_true(api->find.method || api->id == CLOUD_ID_NAME);
-		assert_true(!api->poll.method || (*p)->action_running);
+		assert_non_null(api->state_path);
+		assert_non_null(api->on_states[0]);
+		assert_non_null(api->off_states[0]);
+		assert_non_null(api->id_path);
+		assert_true(api->find_by_name.method || api->id_format == CLOUD_ID_NAME);
+		assert_true(!api->poll_operation.method || (*p)->running_states);
 		assert_ptr_equal(cloud_provider_find((*p)->name), *p);
 		assert_string_equal(cloud_provider_names[p - cloud_providers], (*p)->name);
-		assert_non_null((*p)->fence.name);
-		assert_non_null((*p)->fence.url);
-		assert_non_null((*p)->fence.example);
-		assert_non_null((*p)->fence.text);
+		assert_non_null((*p)->fence_agent.name);
+		assert_non_null((*p)->fence_agent.vendor_url);
+		assert_non_null((*p)->fence_agent.example);
+		assert_non_null((*p)->fence_agent.help);
 	}
 	assert_null(cloud_provider_find("nosuch"));
 }
 
 /* ADDRESSES() must mark exactly the providers that define address requests. */
-static void test_registry_marks_address_providers(void **state)
+static void test_address_provider_list_matches_provider_tables(void **state)
 {
 	const char *const *name = floatip_provider_names;
 
 	for (const struct cloud_provider *const *p = cloud_providers; *p; p++)
-		if ((*p)->address && (*p)->address->show.method)
+		if ((*p)->floating_api && (*p)->floating_api->show.method)
 			assert_string_equal(*name++, (*p)->name);
 	assert_null(*name);
 }
@@ -542,21 +542,21 @@ static void test_registry_marks_address_providers(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_all_server_kinds_are_searched),
+		cmocka_unit_test(test_name_lookup_searches_every_server_type),
 		cmocka_unit_test(test_server_name_with_exact_case_takes_precedence),
 		cmocka_unit_test(test_long_page_token_is_never_truncated),
 		cmocka_unit_test(test_classifies_transitional_power_states),
 		cmocka_unit_test(test_selects_server_by_id),
 		cmocka_unit_test(test_selects_server_by_name),
 		cmocka_unit_test(test_rejects_ambiguous_server_name),
-		cmocka_unit_test(test_server_is_absent_only_if_also_unlisted),
+		cmocka_unit_test(test_unknown_server_id_is_absent_only_if_server_list_lacks_it),
 		cmocka_unit_test(test_server_list_follows_pagination),
 		cmocka_unit_test(test_lists_instances_of_all_aws_reservations),
 		cmocka_unit_test(test_tracks_progress_of_power_request),
 		cmocka_unit_test(test_power_cycle_is_refused_where_unsupported),
 		cmocka_unit_test(test_recognizes_server_id_formats),
 		cmocka_unit_test(test_every_provider_sets_required_table_fields),
-		cmocka_unit_test(test_registry_marks_address_providers),
+		cmocka_unit_test(test_address_provider_list_matches_provider_tables),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

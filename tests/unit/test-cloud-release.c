@@ -21,19 +21,20 @@ static struct cloud accepted(void)
 {
 	const long long then = clock_ns(CLOCK_MONOTONIC) - MINUTE;
 
-	return (struct cloud){
-		.deadline = &passed,
-		.last_response_at = then,
-		.release = {.sent = true, .accepted = true, .last_response_at = then}};
+	return (struct cloud){.deadline = &passed,
+			      .last_response_at = then,
+			      .release_progress = {.request_sent = true,
+						   .request_accepted = true,
+						   .last_response_at = then}};
 }
 
-static void test_accepted_release_counts_unless_contradicted(void **state)
+static void test_accepted_release_counts_as_done_unless_address_is_still_held(void **state)
 {
 	struct cloud cloud = accepted();
 
 	assert_true(address_appears_released(&cloud, METADATA_UNKNOWN, false));
 	assert_false(address_appears_released(&cloud, METADATA_LISTS_IP, true));
-	cloud.release.ineffective = true;
+	cloud.release_progress.request_had_no_effect = true;
 	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, true));
 }
 
@@ -42,10 +43,10 @@ static void test_slow_api_is_not_evidence_of_release(void **state)
 {
 	struct cloud cloud = accepted();
 
-	cloud.latency = 600000;
+	cloud.latency_ms = 600000;
 	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, false));
 	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, true));
-	cloud.release.was_listed = true;
+	cloud.release_progress.was_in_metadata = true;
 	assert_true(address_appears_released(&cloud, METADATA_LACKS_IP, true));
 	cloud.last_response_at++; /* it has responded since, and has not confirmed the release */
 	assert_false(address_appears_released(&cloud, METADATA_LACKS_IP, true));
@@ -59,20 +60,22 @@ static void test_api_refusal_after_accepted_release_counts_as_released(void **st
 	struct cloud cloud = accepted();
 
 	cloud.deadline = &later;
-	cloud.last_response_at = cloud.release.last_response_at = clock_ns(CLOCK_MONOTONIC);
+	cloud.last_response_at = cloud.release_progress.last_response_at =
+		clock_ns(CLOCK_MONOTONIC);
 	assert_true(address_appears_released(&cloud, METADATA_UNKNOWN, true));
 }
 
 static void test_release_with_lost_response_needs_confirmation(void **state)
 {
-	struct cloud cloud = {.deadline = &passed, .release = {.sent = true, .was_listed = true}};
+	struct cloud cloud = {.deadline = &passed,
+			      .release_progress = {.request_sent = true, .was_in_metadata = true}};
 
 	assert_true(address_appears_released(&cloud, METADATA_LACKS_IP, false));
 	assert_false(address_appears_released(&cloud, METADATA_LISTS_IP, true));
 	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, true));
-	cloud.release = (struct release_progress){.sent = true};
+	cloud.release_progress = (struct release_progress){.request_sent = true};
 	assert_false(address_appears_released(&cloud, METADATA_LACKS_IP, true));
-	cloud.release = (struct release_progress){.was_listed = true};
+	cloud.release_progress = (struct release_progress){.was_in_metadata = true};
 	assert_false(address_appears_released(&cloud, METADATA_LACKS_IP, true));
 }
 
@@ -80,7 +83,7 @@ static void test_metadata_timeout_does_not_override_a_listed_address(void **stat
 {
 	struct cloud cloud = accepted();
 
-	cloud.release.was_listed = cloud.release.still_listed = true;
+	cloud.release_progress.was_in_metadata = cloud.release_progress.still_in_metadata = true;
 	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, true));
 	assert_true(address_appears_released(&cloud, METADATA_LACKS_IP, true));
 }
@@ -89,7 +92,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_metadata_timeout_does_not_override_a_listed_address),
-		cmocka_unit_test(test_accepted_release_counts_unless_contradicted),
+		cmocka_unit_test(test_accepted_release_counts_as_done_unless_address_is_still_held),
 		cmocka_unit_test(test_slow_api_is_not_evidence_of_release),
 		cmocka_unit_test(test_api_refusal_after_accepted_release_counts_as_released),
 		cmocka_unit_test(test_release_with_lost_response_needs_confirmation),

@@ -50,7 +50,7 @@ static void read_metadata(struct agent_catalog *catalog)
 static void check(const struct planted *mistake, struct findings *findings)
 {
 	CLEANUP(check_input_release)
-	struct check_input input = {.now = NOW, .deadline = deadline_in(TIME_MS)};
+	struct check_input input = {.cib_time = NOW, .deadline = deadline_in(TIME_MS)};
 	struct buf texts[ARRAY_SIZE(sound)] = {BUF_INIT, BUF_INIT, BUF_INIT};
 	struct fault fault = FAULT_INIT;
 
@@ -61,7 +61,7 @@ static void check(const struct planted *mistake, struct findings *findings)
 	(void)cib_parse(texts[0].data, texts[0].length, &fault, &input.cib);
 	assert_string_equal(fault.reason, "");
 	assert_int_equal(corosync_parse_conf(texts[1].data, &input.corosync), 0);
-	assert_int_equal(record_parse(&input.host, texts[2].data, texts[2].length), 0);
+	assert_int_equal(record_parse(&input.host_facts, texts[2].data, texts[2].length), 0);
 	read_metadata(&input.catalog);
 	check_input_run_tools(&input);
 	rules_run(&input, findings);
@@ -93,7 +93,7 @@ static void expect(const struct planted *mistake)
 			 findings.count ? findings.items[findings.count - 1].text.data : "none");
 	assert_string_equal(findings.items[0].rule, mistake->rule);
 	assert_string_equal(findings.items[0].text.data, mistake->text.data);
-	planted_expect_remedy(mistake, &findings.items[0].remedy);
+	planted_expect_remedy(mistake, &findings.items[0].fixes);
 }
 
 static void test_each_rule_reports_its_mistake(void **state)
@@ -127,7 +127,7 @@ static void expect_level(const char *level, const char *timeout, const char *fin
 		 timeout, level);
 	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
 	assert_int_equal(agent_catalog_add(&catalog, "ocf:other:proxy", DEEP, strlen(DEEP)), 0);
-	rules_run(&(const struct check_input){.cib = cib, .catalog = catalog, .now = NOW},
+	rules_run(&(const struct check_input){.cib = cib, .catalog = catalog, .cib_time = NOW},
 		  &findings);
 	for (size_t i = 0; i < findings.count; i++)
 		if (!strcmp(findings.items[i].rule, "timeout-short"))
@@ -168,7 +168,7 @@ static void expect_network(const char *parameters, const char *facts, const char
 		parameters);
 	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
 	assert_int_equal(record_parse(&host, facts, strlen(facts)), 0);
-	rules_run_table(host_rules, &(const struct check_input){.cib = cib, .host = host},
+	rules_run_table(host_rules, &(const struct check_input){.cib = cib, .host_facts = host},
 			&findings);
 	for (size_t i = 0; i < findings.count; i++)
 		buf_adds(&found, findings.items[i].rule);
@@ -277,7 +277,7 @@ static void expect_ring(const char *settings, long long token, long long consens
 	timeouts = corosync_effective_timeouts(&corosync);
 	assert_int_equal(timeouts.token, token);
 	assert_int_equal(timeouts.consensus, consensus);
-	assert_int_equal(timeouts.device, device);
+	assert_int_equal(timeouts.qdevice_sync, device);
 }
 
 #define THREE                                                                                      \

@@ -138,7 +138,7 @@ static void test_parses_failed_list_action_of_fence_device(void **state)
 }
 
 /* The last attempt no longer used the level with ipmi. An attempt without a device supersedes nothing. */
-static void test_earlier_fencing_attempt_is_ignored(void **state)
+static void test_reports_errors_of_only_the_latest_fencing_attempt(void **state)
 {
 	AUTO_STAGE struct stage timeout_reason =
 		stage_read("fencing/timeout.xml", "fencing/n1.log");
@@ -196,23 +196,23 @@ static void test_status_metrics_and_why_show_failed_fencing(void **state)
 	findings_add(&findings, "n3 is unclean");
 	append_fencing_advice(&(const struct evidence){.cib = &cib,
 						       .state = stage.state,
-						       .fencing = stage.failures},
+						       .fencing_failures = stage.failures},
 			      "n3", &findings);
 	expect(findings.items[0].text.data, REJECTED);
-	fixes = &findings.items[0].remedy;
+	fixes = &findings.items[0].fixes;
 	expect(fixes->items[fixes->count - 2].command, "stonith_admin --reboot n3");
 	expect(fixes->items[fixes->count - 1].command, "stonith_admin --confirm n3");
 	assert_non_null(fix_warning(&fixes->items[fixes->count - 1]));
 }
 
-static void test_minority_does_not_fence(void **state)
+static void test_explains_that_partition_without_quorum_does_not_fence(void **state)
 {
 	AUTO_STAGE struct stage stage = stage_read("fencing/levels.xml", NULL);
 	AUTO_BUF struct buf xml = BUF_INIT;
 	AUTO_FINDINGS struct findings findings = FINDINGS_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
 	const struct evidence evidence = {
-		.cib = &cib, .state = stage.state, .fencing = stage.failures};
+		.cib = &cib, .state = stage.state, .fencing_failures = stage.failures};
 
 	planted_read("sound.xml", NULL, &xml);
 	assert_int_equal(cib_parse(xml.data, xml.length, NULL, &cib), 0);
@@ -220,9 +220,9 @@ static void test_minority_does_not_fence(void **state)
 	findings_add(&findings, "n3 is unclean");
 	append_fencing_advice(&evidence, "n3", &findings);
 	expect(findings.items[0].text.data, "does not have quorum");
-	for (size_t i = 0; i < findings.items[0].remedy.count; i++) {
-		assert_null(strstr(findings.items[0].remedy.items[i].command, "--reboot"));
-		assert_null(strstr(findings.items[0].remedy.items[i].command, "--confirm"));
+	for (size_t i = 0; i < findings.items[0].fixes.count; i++) {
+		assert_null(strstr(findings.items[0].fixes.items[i].command, "--reboot"));
+		assert_null(strstr(findings.items[0].fixes.items[i].command, "--confirm"));
 	}
 }
 
@@ -268,10 +268,10 @@ int main(void)
 		cmocka_unit_test(test_reports_why_fencing_failed),
 		cmocka_unit_test(test_successful_fencing_supersedes_earlier_failure),
 		cmocka_unit_test(test_parses_failed_list_action_of_fence_device),
-		cmocka_unit_test(test_earlier_fencing_attempt_is_ignored),
+		cmocka_unit_test(test_reports_errors_of_only_the_latest_fencing_attempt),
 		cmocka_unit_test(test_finds_error_on_fence_agent_stdout),
 		cmocka_unit_test(test_status_metrics_and_why_show_failed_fencing),
-		cmocka_unit_test(test_minority_does_not_fence),
+		cmocka_unit_test(test_explains_that_partition_without_quorum_does_not_fence),
 		cmocka_unit_test(test_timeline_shows_failed_fence_devices),
 	};
 

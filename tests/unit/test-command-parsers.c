@@ -21,7 +21,7 @@
 static const struct command copy = {
 	.name = "copy",
 	.operands = "[FILE]...",
-	.max = OPERANDS_UNLIMITED,
+	.max_operands = OPERANDS_UNLIMITED,
 	.options = COMMAND_OPTIONS(COMMAND_JSON_OPTION, {"to", "NODE", "", NULL, 't'}),
 };
 
@@ -83,10 +83,10 @@ static void test_parses_options_and_operands(void **state)
 		assert_int_equal(line.operand_count, g.count);
 		for (size_t i = 0; i < g.count; i++)
 			assert_string_equal(line.operands[i], g.operands[i]);
-		assert_int_equal(command_flag(&line, "json"), g.json);
-		assert_int_equal(command_flag(&line, "to"), g.to != NULL);
+		assert_int_equal(command_has_option(&line, "json"), g.json);
+		assert_int_equal(command_has_option(&line, "to"), g.to != NULL);
 		if (g.to)
-			assert_string_equal(command_value(&line, "to"), g.to);
+			assert_string_equal(command_option_value(&line, "to"), g.to);
 		buf_release(&g.words);
 	}
 }

@@ -156,8 +156,8 @@ static void expect_nagios(const struct nagios_case *c)
 	assert_int_equal(state_parse(monitor.data, monitor.length, NULL, &state), 0);
 	assert_int_equal(cib_parse(configuration.data, configuration.length, NULL, &cib), 0);
 	assert_int_equal(json_read(daemons.data, daemons.length, NULL, &json), 0);
-	state.stale = c->from ? NULL : "Corosync hangs";
-	input.daemons = json;
+	state.stale_reason = c->from ? NULL : "Corosync hangs";
+	input.daemon_statuses = json;
 	summary = summary_make(&input);
 	if ((int)nagios_print(&input, summary, &line) != c->status || !strstr(line.data, c->text))
 		fail_msg("expected %d and '%s': %s", c->status, c->text, line.data);

@@ -59,10 +59,10 @@ static void expect_step(const struct failover *failover, size_t index, long long
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	assert_true(index < failover->count);
+	assert_true(index < failover->step_count);
 	failover_describe(&failover->steps[index], &text);
 	assert_string_equal(text.data, description);
-	assert_int_equal(failover->steps[index].at - failover->start.at, after);
+	assert_int_equal(failover->steps[index].time_ms - failover->first_event.time_ms, after);
 }
 
 /* Most steps appear in both logs, and some in only one. */
@@ -76,10 +76,10 @@ static void test_merges_two_logs_into_one_failover(void **state)
 	read_log(&events, "n2");
 	find(&events, &failovers);
 	assert_int_equal(failovers.count, 1);
-	assert_string_equal(failovers.items[0].start.subject, "n1");
-	assert_string_equal(timestamp_format(&failovers.items[0].start.stamp, date),
+	assert_string_equal(failovers.items[0].first_event.subject, "n1");
+	assert_string_equal(timestamp_format(&failovers.items[0].first_event.timestamp, date),
 			    "Dec 20 10:22:04");
-	assert_int_equal(failovers.items[0].count, 4);
+	assert_int_equal(failovers.items[0].step_count, 4);
 	expect_step(&failovers.items[0], 0, 3236, "n1 fenced by n2");
 	expect_step(&failovers.items[0], 1, 3580, "web-ip started on n2");
 	expect_step(&failovers.items[0], 2, 3704, "web-ip answered");
@@ -253,15 +253,16 @@ static void summarize(const struct failovers *failovers, struct buf *text)
 		const struct failover *failover = &failovers->items[i];
 
 		buf_adds(text, failover->node_lost ? " lost" : " member");
-		for (size_t n = 0; n < failover->count; n++) {
+		for (size_t n = 0; n < failover->step_count; n++) {
 			buf_addf(text, " [%lld ",
-				 (failover->steps[n].at - failover->start.at) / 1000);
+				 (failover->steps[n].time_ms - failover->first_event.time_ms) /
+					 1000);
 			failover_describe(&failover->steps[n], text);
 			buf_adds(text, "]");
 		}
 		buf_adds(text, failover_closing_remark(failover) ? " !" : "");
 	}
-	for (size_t i = 0; i < failovers->shutdowns; i++)
+	for (size_t i = 0; i < failovers->planned_shutdowns; i++)
 		buf_adds(text, " planned");
 }
 
@@ -321,7 +322,7 @@ static size_t count_rotated(size_t wanted)
 	assert_int_equal(logs_read_rotated("pacemaker.log", wanted, &events, NULL), 0);
 	find(&events, &failovers);
 	for (size_t i = 0; i < failovers.count; i++)
-		assert_int_equal(failovers.items[failovers.count - 1 - i].start.at,
+		assert_int_equal(failovers.items[failovers.count - 1 - i].first_event.time_ms,
 				 (NOW - (long long)i * 200 * 86400) * 1000);
 	return failovers.count;
 }
@@ -366,7 +367,7 @@ static void test_unrelated_lines_are_ignored(void **state)
 
 	read_text(&events, text);
 	assert_int_equal(events.count, 0);
-	assert_int_equal(events.lines, 3);
+	assert_int_equal(events.message_count, 3);
 }
 
 static void test_draws_failover_as_svg_chart(void **state)

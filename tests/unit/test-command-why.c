@@ -39,10 +39,10 @@ static void test_healthy_cluster_has_no_findings(void **state)
 	CLEANUP(explanation_release) struct explanation explanation = EXPLANATION_INIT;
 
 	assert_int_equal(run(NULL, NULL, NULL, &explanation), 0);
-	assert_int_equal(explanation.findings.count + explanation.stopping.count, 0);
-	assert_int_equal(explanation.instances.count, 0);
+	assert_int_equal(explanation.findings.count + explanation.stop_findings.count, 0);
+	assert_int_equal(explanation.instance_findings.count, 0);
 	assert_string_equal(
-		explanation.active.data,
+		explanation.active_notes.data,
 		"fence is running on n1.\ndb is promoted on n2.\nwww is promoted on n1.\n"
 		"web is promoted on n1.\ndb-ip is running on n2.\nweb-ip is running on n1.\n");
 }
@@ -76,15 +76,16 @@ static void expect(const struct planted *planted)
 
 	(void)run(planted, planted->subject, &fault, &explanation);
 	assert_string_equal(fault.reason, "");
-	findings = explanation.stopping.count ? &explanation.stopping : &explanation.findings;
+	findings = explanation.stop_findings.count ? &explanation.stop_findings :
+						     &explanation.findings;
 	if (!findings->count)
-		findings = &explanation.instances;
+		findings = &explanation.instance_findings;
 	if (!findings->count)
 		fail_msg("no finding instead of: %s", planted->text.data);
 	expect_text(findings->items[0].text.data, planted->text.data);
 	assert_string_equal(findings->items[0].rule, planted->rule);
-	assert_string_equal(findings->items[0].resource.data, planted->subject);
-	planted_expect_remedy(planted, &findings->items[0].remedy);
+	assert_string_equal(findings->items[0].resource_id.data, planted->subject);
+	planted_expect_remedy(planted, &findings->items[0].fixes);
 }
 
 static void test_explains_why_resource_is_inactive(void **state)
@@ -97,19 +98,19 @@ static void expect_of_instances(const struct planted *planted)
 {
 	CLEANUP(explanation_release) struct explanation explanation = EXPLANATION_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
-	const struct findings *findings = &explanation.instances;
+	const struct findings *findings = &explanation.instance_findings;
 
 	assert_int_equal(run(planted, planted->subject, NULL, &explanation), 0);
 	if (!strcmp(planted->rule, "none")) {
 		assert_int_equal(findings->count + explanation.findings.count, 0);
 		buf_addf(&text, "%s\n", planted->text.data);
-		assert_string_equal(strchr(explanation.active.data, '\n') + 1, text.data);
+		assert_string_equal(strchr(explanation.active_notes.data, '\n') + 1, text.data);
 		return;
 	}
 	for (size_t i = 0; i < findings->count; i++) {
 		buf_addf(&text, "%s%s", i ? "\n" : "", findings->items[i].text.data);
 		assert_string_equal(findings->items[i].rule, planted->rule);
-		planted_expect_remedy(planted, &findings->items[i].remedy);
+		planted_expect_remedy(planted, &findings->items[i].fixes);
 	}
 	assert_string_equal(text.data, planted->text.data);
 }
@@ -123,7 +124,7 @@ static void test_explains_state_of_clone_instances(void **state)
 static void expect_of_daemon(const struct planted *planted)
 {
 	const struct deadline deadline = deadline_in(TIME_MS);
-	AUTO_DAEMON_REPORTS struct daemon_reports daemons = {.node = "elsewhere"};
+	AUTO_DAEMON_REPORTS struct daemon_reports daemons = {.local_node = "elsewhere"};
 	CLEANUP(explanation_release) struct explanation explanation = EXPLANATION_INIT;
 	AUTO_BUF struct buf text = BUF_INIT, reports = BUF_INIT;
 	const struct findings *findings = &explanation.findings;
@@ -132,18 +133,18 @@ static void expect_of_daemon(const struct planted *planted)
 	planted_read("sound.xml", NULL, &text);
 	planted_read("status.json", planted, &reports);
 	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
-	assert_int_equal(json_read(reports.data, reports.length, NULL, &daemons.by_id), 0);
+	assert_int_equal(json_read(reports.data, reports.length, NULL, &daemons.by_instance_id), 0);
 	assert_int_equal(explain_resources(&cib, planted->subject, &daemons, &deadline, NULL,
 					   &explanation),
 			 0);
 	assert_int_equal(findings->count, strcmp(planted->rule, "none") != 0);
 	if (!findings->count) {
-		assert_non_null(strstr(explanation.active.data, planted->text.data));
+		assert_non_null(strstr(explanation.active_notes.data, planted->text.data));
 		return;
 	}
 	assert_string_equal(findings->items[0].text.data, planted->text.data);
 	assert_string_equal(findings->items[0].rule, planted->rule);
-	planted_expect_remedy(planted, &findings->items[0].remedy);
+	planted_expect_remedy(planted, &findings->items[0].fixes);
 }
 
 static void test_reports_daemon_problems(void **state)

@@ -47,26 +47,26 @@ static void test_new_provider_is_selectable(void **state)
 		"zone must be given for New Cloud");
 }
 
-static void test_new_provider_gets_an_agent(void **state)
+static void test_new_provider_table_defines_its_own_fence_agent(void **state)
 {
 	struct agent_variant variant;
 
-	assert_true(agent.variant(0, &variant));
+	assert_true(agent.get_variant(0, &variant));
 	assert_string_equal(variant.agent.name, "fence_hetzner");
-	assert_true(agent.variant(1, &variant));
+	assert_true(agent.get_variant(1, &variant));
 	assert_string_equal(variant.agent.name, "fence_newcloud");
 	assert_string_equal(variant.agent.brief, "power fencing through the New Cloud API");
-	assert_non_null(strstr(variant.agent.text, "Fences servers of New Cloud "));
-	assert_non_null(strstr(variant.agent.text, "\n\nThe token needs all rights."));
-	assert_string_equal(variant.agent.url, "https://newcloud.example");
+	assert_non_null(strstr(variant.agent.help, "Fences servers of New Cloud "));
+	assert_non_null(strstr(variant.agent.help, "\n\nThe token needs all rights."));
+	assert_string_equal(variant.agent.vendor_url, "https://newcloud.example");
 	accepted(&variant.agent, VALUES("token", "t", "zone", "z"));
 	refused(&variant.agent, VALUES("zone", "z"),
 		"token_file must be given: the credentials for New Cloud");
-	assert_false(agent.variant(2, &variant));
+	assert_false(agent.get_variant(2, &variant));
 }
 
 /* Its parameters are those that its table requires. */
-static void test_agent_parameters_follow_table(void **state)
+static void test_agent_parameters_are_derived_from_provider_table(void **state)
 {
 	static const char *const last[] = {"missing_as_off", "token_file", "token",
 					   "zone",	     "region",	   "api_url",
@@ -75,7 +75,7 @@ static void test_agent_parameters_follow_table(void **state)
 	struct agent_variant variant;
 	const struct param *p;
 
-	assert_true(agent.variant(1, &variant));
+	assert_true(agent.get_variant(1, &variant));
 	assert_null(params_find(&variant.agent, "provider"));
 	assert_null(params_find(&variant.agent, "project"));
 	p = params_find(&variant.agent, last[0]);
@@ -91,8 +91,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_new_provider_is_selectable),
-		cmocka_unit_test(test_new_provider_gets_an_agent),
-		cmocka_unit_test(test_agent_parameters_follow_table),
+		cmocka_unit_test(test_new_provider_table_defines_its_own_fence_agent),
+		cmocka_unit_test(test_agent_parameters_are_derived_from_provider_table),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

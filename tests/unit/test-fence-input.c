@@ -20,7 +20,10 @@
 
 static const struct param table_params[] = {
 	FENCE_PARAMS("50", "5", "5"),
-	{.name = "password", FENCE_FIELD(PARAM_STRING, debug_file), .letter = 'p', .secret = true},
+	{.name = "password",
+	 FENCE_FIELD(PARAM_STRING, debug_file),
+	 .short_option = 'p',
+	 .secret = true},
 	FENCE_ALIAS_PARAM("pass-word", "password"),
 	{.name = NULL},
 };

@@ -41,10 +41,10 @@ static void has_claims(const char *xml, const char *given, const char *wanted)
 		fence_map_mark_own_devices(&map, &input);
 	}
 	for (size_t i = 0; i < map.mapping_count; i++)
-		if (!given || map.mappings[i].device->own)
-			buf_addf(&text, map.mappings[i].active ? "%s>%s|" : "[%s>%s]",
+		if (!given || map.mappings[i].device->is_own_device)
+			buf_addf(&text, map.mappings[i].is_usable ? "%s>%s|" : "[%s>%s]",
 				 map.mappings[i].node, map.mappings[i].plug);
-	if (map.device_count && map.devices[0].error.kind)
+	if (map.device_count && map.devices[0].host_map_error.kind)
 		buf_adds(&text, "!");
 	assert_string_equal(text.data, wanted);
 }
@@ -153,7 +153,7 @@ static void test_finds_own_fence_device_in_cib(void **state)
 	has_claims(xml.data, "action=monitor\nzone=c\n", "");
 }
 
-static void test_distinguishes_scopes_of_fence_devices(void **state)
+static void test_devices_with_the_same_ip_share_plug_names(void **state)
 {
 	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
 	AUTO_BUF struct buf xml = BUF_INIT;
@@ -163,8 +163,8 @@ static void test_distinguishes_scopes_of_fence_devices(void **state)
 		   "");
 	add_device(&xml, PAIR("ip", "b") PAIR("password_file", "one") LIST("n2"), "");
 	assert_int_equal(fence_map_parse_cib(&map, xml.data), 0);
-	assert_int_equal(map.devices[0].scope, map.devices[1].scope);
-	assert_int_not_equal(map.devices[0].scope, map.devices[2].scope);
+	assert_int_equal(map.devices[0].plug_scope_hash, map.devices[1].plug_scope_hash);
+	assert_int_not_equal(map.devices[0].plug_scope_hash, map.devices[2].plug_scope_hash);
 }
 
 int main(void)
@@ -176,7 +176,7 @@ int main(void)
 		cmocka_unit_test(test_infers_targets_of_device_without_host_list),
 		cmocka_unit_test(test_detects_rule_based_placement_of_fence_device),
 		cmocka_unit_test(test_finds_own_fence_device_in_cib),
-		cmocka_unit_test(test_distinguishes_scopes_of_fence_devices),
+		cmocka_unit_test(test_devices_with_the_same_ip_share_plug_names),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -20,7 +20,7 @@ static bool overloaded;
 
 int bmc_open(struct bmc *bmc, struct fence *fence, const char *host, const char *password)
 {
-	*bmc = (struct bmc){.config = fence->config, .overloaded = overloaded};
+	*bmc = (struct bmc){.config = fence->config, .refused_as_not_ready = overloaded};
 	return 0;
 }
 
@@ -57,9 +57,9 @@ static enum fence_state read_state(const char *action, const char *reported)
 	enum fence_state state = FENCE_NOT_FOUND;
 
 	power_state = reported;
-	assert_int_equal(agent.fence->open(&fence), 0);
-	assert_int_equal(agent.fence->status(&fence, "", &state), 0);
-	agent.fence->close(&fence);
+	assert_int_equal(agent.fence_ops->open(&fence), 0);
+	assert_int_equal(agent.fence_ops->read_power(&fence, "", &state), 0);
+	agent.fence_ops->close(&fence);
 	return state;
 }
 

@@ -124,14 +124,14 @@ static int setup(void **state)
 	device = (struct device){
 		.ops = {.needs_plug = true,
 			.close = device_close,
-			.check = device_check,
-			.status = device_status,
+			.check_access = device_check,
+			.read_power = device_status,
 			.set_power = device_set_power,
-			.list = device_list},
-		.config = {.plug_separator = ",", .separator = ",", .status_sleep = 10},
+			.list_plugs = device_list},
+		.config = {.plug_separator = ",", .list_separator = ",", .status_sleep_ms = 10},
 		.plugs = {{.left = -1, .switches_after = 2}, {.left = -1, .switches_after = 3}},
 	};
-	device.agent = (struct agent){.name = "fence_test", .fence = &device.ops};
+	device.agent = (struct agent){.name = "fence_test", .fence_ops = &device.ops};
 	device.fence = (struct fence){.agent = &device.agent, .config = &device.config};
 	return 0;
 }
@@ -257,7 +257,7 @@ static int refuse_ambiguously(struct fence *fence, const char *name, enum fence_
 }
 
 /* The device shows nothing of a power-on from elsewhere, but is too busy for the off request. */
-static void test_off_succeeds_during_unreported_power_on(void **state)
+static void test_off_succeeds_while_device_is_busy_with_a_power_on(void **state)
 {
 	device.plugs[0] = (struct plug){
 		.state = FENCE_OFF, .wanted = FENCE_ON, .left = 5, .switches_after = 2};
@@ -274,10 +274,10 @@ static void device_identify(struct fence *fence, const char *name, struct buf *i
 }
 
 /* The device has accepted a power-on from this node, but shows no effect yet. */
-static void test_off_waits_for_own_power_on(void **state)
+static void test_off_waits_for_pending_power_on_from_this_node(void **state)
 {
 	setup(state);
-	device.ops.identify = device_identify;
+	device.ops.append_machine_id = device_identify;
 	device.plugs[0] = (struct plug){.state = FENCE_OFF, .switches_after = -1};
 	assert_int_equal(act("on", "a", 1000), FENCE_EXIT_FAILED);
 	assert_int_equal(act("off", "a", FENCE_PENDING_ON_TIMEOUT_MS / 2), FENCE_EXIT_FAILED);
@@ -291,7 +291,7 @@ static void test_reboot_uses_power_cycle_only_if_supported(void **state)
 	assert_true(device.was_off[0]);
 	device.was_off[0] = false;
 	device.plugs[0].state = FENCE_ON;
-	device.ops.cycle = device_cycle;
+	device.ops.power_cycle = device_cycle;
 	assert_int_equal(act("reboot", "a", 2000), FENCE_EXIT_OK);
 	assert_false(device.was_off[0]);
 	device.cycle_result = -EIO;
@@ -336,10 +336,10 @@ static int act_mapped(const char *action, const char *node, const char *plug, co
 
 	assert_int_equal(fence_input_add(&input, "pcmk_host_map", host_map, strlen(host_map)), 0);
 	fence_map_load(&map, &device.fence, &input, false);
-	device.fence.map = &map;
-	device.fence.node = node;
+	device.fence.device_map = &map;
+	device.fence.target_node = node;
 	code = act(action, plug, 60000);
-	device.fence.map = NULL;
+	device.fence.device_map = NULL;
 	return code;
 }
 
@@ -364,7 +364,7 @@ static void test_refuses_to_fence_machine_mapped_to_two_nodes(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(actions); i++)
 		assert_int_equal(act_mapped(actions[i], "x", "a", "x:a;y:a,b"), FENCE_EXIT_FAILED);
 	device.config.method = FENCE_CYCLE;
-	device.ops.cycle = device_cycle;
+	device.ops.power_cycle = device_cycle;
 	assert_int_equal(act_mapped("reboot", "x", "a", "x:a;y:a"), FENCE_EXIT_FAILED);
 	device.plugs[0].state = FENCE_OFF;
 	assert_int_equal(act_mapped("off", "x", "a", "x:a;y:a"), FENCE_EXIT_FAILED);
@@ -386,7 +386,7 @@ static enum fence_progress abort_first(struct fence *fence, const char *name)
 static void test_aborted_power_request_is_repeated(void **state)
 {
 	device.plugs[0].switches_after = -1;
-	device.ops.progress = abort_first;
+	device.ops.query_progress = abort_first;
 	assert_int_equal(act("off", "a", 9000), FENCE_EXIT_OK);
 	assert_int_equal(device.plugs[0].asked, 2);
 }
@@ -395,7 +395,7 @@ static void test_list_prints_plugs_and_power_states(void **state)
 {
 	assert_int_equal(act("list", NULL, 100), FENCE_EXIT_OK);
 	assert_string_equal(device.said, "1,a\n2,b c\n3,d\n");
-	device.config.separator = "|";
+	device.config.list_separator = "|";
 	assert_int_equal(act("list-status", NULL, 100), FENCE_EXIT_OK);
 	assert_string_equal(device.said, "1|a|on\n2|b c|off\n3|d|unknown\n");
 }
@@ -422,7 +422,7 @@ static void test_advertises_only_supported_actions(void **state)
 	for (const char *name; (name = fence_action_name(&device.ops, n)); n++)
 		assert_string_not_equal(name, "diag");
 	assert_int_equal(n, 10);
-	device.ops.list = NULL;
+	device.ops.list_plugs = NULL;
 	for (n = 0; fence_action_name(&device.ops, n); n++)
 		assert_null(strstr(fence_action_name(&device.ops, n), "list"));
 	assert_int_equal(n, 8);
@@ -439,9 +439,10 @@ int main(void)
 		cmocka_unit_test_setup(test_aborted_power_request_is_repeated, setup),
 		cmocka_unit_test_setup(test_reboot_powers_off_then_on, setup),
 		cmocka_unit_test_setup(test_reboot_succeeds_even_if_power_on_fails, setup),
-		cmocka_unit_test_setup(test_off_succeeds_during_unreported_power_on, setup),
-		cmocka_unit_test_setup_teardown(test_off_waits_for_own_power_on, scratch_setup,
-						scratch_teardown),
+		cmocka_unit_test_setup(test_off_succeeds_while_device_is_busy_with_a_power_on,
+				       setup),
+		cmocka_unit_test_setup_teardown(test_off_waits_for_pending_power_on_from_this_node,
+						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup(test_reboot_uses_power_cycle_only_if_supported, setup),
 		cmocka_unit_test_setup(test_status_reports_power_state, setup),
 		cmocka_unit_test_setup(test_missing_machine_fails_unless_missing_as_off, setup),

@@ -64,27 +64,27 @@ static void test_derives_resource_state_from_api_and_metadata(void **state)
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		const struct health_observation view = {
-			.metadata = rows[i].metadata,
-			.api = rows[i].api,
+			.metadata_result = rows[i].metadata,
+			.api_result = rows[i].api,
 			.was_assigned_here = rows[i].was_assigned_here,
 			.last_response_age_ms = rows[i].last_response_age_ms,
-			.grace = GRACE,
+			.api_grace_ms = GRACE,
 		};
-		enum role_state reached = ROLE_BROKEN;
+		enum role_state reached = ROLE_FAILED;
 
 		assert_int_equal(health_state(&view, &reached), rows[i].result);
-		assert_int_equal(reached, rows[i].result ? ROLE_BROKEN : rows[i].wanted);
+		assert_int_equal(reached, rows[i].result ? ROLE_FAILED : rows[i].wanted);
 	}
 }
 
 /* With a grace period of 0, no API failure is tolerated. */
 static void test_zero_api_grace_tolerates_no_api_failure(void **state)
 {
-	const struct health_observation view = {.api = HEALTH_API_FAILED,
-						.metadata = METADATA_UNKNOWN,
+	const struct health_observation view = {.api_result = HEALTH_API_FAILED,
+						.metadata_result = METADATA_UNKNOWN,
 						.was_assigned_here = true,
 						.last_response_age_ms = 0};
-	enum role_state reached = ROLE_BROKEN;
+	enum role_state reached = ROLE_FAILED;
 
 	assert_int_equal(health_state(&view, &reached), HEALTH_UNKNOWN);
 }
@@ -115,7 +115,7 @@ static void test_monitor_queries_api_only_when_needed(void **state)
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		const struct health_observation view = {
-			.metadata = rows[i].metadata,
+			.metadata_result = rows[i].metadata,
 			.was_assigned_here = rows[i].was_assigned_here,
 			.last_response_age_ms = rows[i].last_response_age_ms};
 

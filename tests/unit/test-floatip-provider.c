@@ -20,7 +20,7 @@ static const struct agent table = {
 	.name = "floatip",
 	.params = floatip_params,
 	.config_size = sizeof(struct floatip_config),
-	.check = floatip_check_config,
+	.check_config = floatip_check_config,
 };
 
 static void refused(const char *const *values, const char *reason)

@@ -59,7 +59,7 @@ static void test_first_health_check_sets_server_state(void **state)
 	check_state_probe_started(&tested, AT(0));
 	assert_int_equal(hear(&tested, 1, 1, OUTCOME_REFUSED), CHECK_STATE_CHANGED);
 	assert_false(tested.result.alive);
-	assert_true(tested.result.known);
+	assert_true(tested.result.state_known);
 	assert_int_equal(check_state_next_probe_time(&tested), AT(5000));
 	begin_alive(&tested, &seed);
 }
@@ -76,17 +76,17 @@ static void test_alpha_mode_needs_rise_successes_at_startup(void **state)
 	tested = initial_state(&alpha);
 	check_state_probe_started(&tested, AT(0));
 	assert_int_equal(hear(&tested, 1, 1, OUTCOME_OK), CHECK_STATE_SAME);
-	assert_false(tested.result.known);
+	assert_false(tested.result.state_known);
 	assert_int_equal(check_state_next_probe_time(&tested), AT(501));
 	check_state_probe_started(&tested, AT(501));
 	assert_int_equal(hear(&tested, 502, 1, OUTCOME_OK), CHECK_STATE_CHANGED);
-	assert_true(tested.result.known && tested.result.alive);
+	assert_true(tested.result.state_known && tested.result.alive);
 	tested = initial_state(&alpha);
 	check_state_probe_started(&tested, AT(0));
 	assert_int_equal(hear(&tested, 1, 1, OUTCOME_OK), CHECK_STATE_SAME);
 	check_state_probe_started(&tested, AT(501));
 	assert_int_equal(hear(&tested, 502, 1, OUTCOME_REFUSED), CHECK_STATE_CHANGED);
-	assert_true(tested.result.known && !tested.result.alive);
+	assert_true(tested.result.state_known && !tested.result.alive);
 }
 
 /* As many confirmations as keepalived's four, in at most half of its time. */
@@ -108,7 +108,7 @@ static void test_refused_connection_is_rechecked(void **state)
 	assert_int_equal(check_state_next_probe_time(&tested), AT(6500 + 5000));
 }
 
-static void test_unanswered_probes_overlap(void **state)
+static void test_retries_start_before_unanswered_check_times_out(void **state)
 {
 	static const long long begins[] = {5000, 5750, 6500, 7250};
 	struct check_state tested;
@@ -124,10 +124,10 @@ static void test_unanswered_probes_overlap(void **state)
 				 i < 3 ? CHECK_STATE_SAME : CHECK_STATE_CHANGED);
 	/* dead 5250 ms after the first silent probe began: mean 7.75 s against 20.5 s */
 	assert_false(tested.result.alive);
-	assert_int_equal(tested.in_flight, 0);
+	assert_int_equal(tested.running_probes, 0);
 }
 
-static void test_slow_server_is_not_silent(void **state)
+static void test_usually_slow_server_gets_no_early_retry(void **state)
 {
 	struct check_state tested;
 
@@ -145,7 +145,7 @@ static void test_slow_server_is_not_silent(void **state)
 	assert_true(check_state_next_probe_time(&tested) <= AT(5000 + 5000));
 }
 
-static void test_success_ends_all_probes(void **state)
+static void test_successful_check_cancels_pending_retries(void **state)
 {
 	struct check_state tested;
 
@@ -153,8 +153,8 @@ static void test_success_ends_all_probes(void **state)
 	check_state_probe_started(&tested, AT(5000));
 	check_state_probe_started(&tested, AT(5750));
 	assert_int_equal(hear(&tested, 5800, 50, OUTCOME_OK), CHECK_STATE_SAME);
-	assert_int_equal(tested.in_flight, 0);
-	assert_int_equal(tested.streak, 0);
+	assert_int_equal(tested.running_probes, 0);
+	assert_int_equal(tested.contrary_results, 0);
 	assert_int_equal(check_state_next_probe_time(&tested), AT(5750 + 5000));
 }
 
@@ -208,14 +208,14 @@ static void test_stores_weight_reported_by_health_check(void **state)
 
 	begin_alive(&tested, &seed);
 	outcome.weight = 50;
-	outcome.percent = true;
+	outcome.is_percent = true;
 	check_state_probe_started(&tested, AT(5000));
 	assert_int_equal(check_state_update(&tested, AT(5001), MS, &outcome),
 			 CHECK_STATE_WEIGHT_CHANGED);
 	check_state_probe_started(&tested, AT(9000));
 	assert_int_equal(check_state_update(&tested, AT(9001), MS, &outcome), CHECK_STATE_SAME);
 	assert_int_equal(tested.result.weight, 50);
-	assert_true(tested.result.percent);
+	assert_true(tested.result.is_percent);
 	/* A failure below the threshold does not change the weight. */
 	check_state_probe_started(&tested, AT(9100));
 	assert_int_equal(hear(&tested, 9101, 1, OUTCOME_REFUSED), CHECK_STATE_SAME);
@@ -223,7 +223,7 @@ static void test_stores_weight_reported_by_health_check(void **state)
 }
 
 /* With 1000 checks per second, no 10 ms slot gets more than twice its share. */
-static void test_probes_are_spread(void **state)
+static void test_health_checks_are_spread_over_the_interval(void **state)
 {
 	const struct check check = {.interval = 1000};
 	int slots[100] = {0};
@@ -257,9 +257,9 @@ static void test_timer_heap_returns_earliest_timer_first(void **state)
 		timer_heap_clear(&timers, &timer_heap_of[i]);
 	timer_heap_clear(&timers, &timer_heap_of[0]);
 	for (struct timer_heap_entry *first; (first = timer_heap_first(&timers)); rung++) {
-		assert_true(first->at >= last);
+		assert_true(first->due_at >= last);
 		assert_int_not_equal((first - timer_heap_of) % 3, 0);
-		last = first->at;
+		last = first->due_at;
 		timer_heap_clear(&timers, first);
 	}
 	assert_int_equal(rung, 200 - 67);
@@ -306,16 +306,16 @@ int main(void)
 		cmocka_unit_test(test_first_health_check_sets_server_state),
 		cmocka_unit_test(test_alpha_mode_needs_rise_successes_at_startup),
 		cmocka_unit_test(test_refused_connection_is_rechecked),
-		cmocka_unit_test(test_unanswered_probes_overlap),
-		cmocka_unit_test(test_slow_server_is_not_silent),
-		cmocka_unit_test(test_success_ends_all_probes),
+		cmocka_unit_test(test_retries_start_before_unanswered_check_times_out),
+		cmocka_unit_test(test_usually_slow_server_gets_no_early_retry),
+		cmocka_unit_test(test_successful_check_cancels_pending_retries),
 		cmocka_unit_test(test_server_recovers_after_rise_successes),
 		cmocka_unit_test(test_long_interval_does_not_delay_recovery),
 		cmocka_unit_test(test_long_timeout_does_not_delay_recovery),
 		cmocka_unit_test(test_single_failure_can_mark_server_down),
 		cmocka_unit_test(test_successful_check_resets_failure_count),
 		cmocka_unit_test(test_stores_weight_reported_by_health_check),
-		cmocka_unit_test(test_probes_are_spread),
+		cmocka_unit_test(test_health_checks_are_spread_over_the_interval),
 		cmocka_unit_test(test_timer_heap_returns_earliest_timer_first),
 	};
 

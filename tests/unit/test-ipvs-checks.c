@@ -255,9 +255,9 @@ static void answer_bytes(const struct check *check, const void *bytes, size_t le
 
 static void test_udp_check_sends_payload_and_accepts_reply(void **state)
 {
-	const struct check any = {.kind = CHECK_UDP, .hex = true, .request = "48 656C"};
+	const struct check any = {.kind = CHECK_UDP, .hex_payload = true, .request = "48 656C"};
 	const struct check strict = {
-		.kind = CHECK_UDP, .hex = true, .request = "", .receive = "0? ff ?1"};
+		.kind = CHECK_UDP, .hex_payload = true, .request = "", .receive = "0? ff ?1"};
 	const struct check_target silent = {.check = &any}, loud = {.check = &strict};
 	struct scripted scripted;
 

@@ -14,87 +14,96 @@
 #include "ipvs/health.h"
 #include "lvs/ipvs_text.h"
 
-#define ANSWERS .daemon = DAEMON_RESPONSIVE
-#define NEVER .restarted_ago = HEALTH_NEVER_RESTARTED
+#define ANSWERS .daemon_state = DAEMON_RESPONSIVE
+#define NEVER .seconds_since_restart = HEALTH_NEVER_RESTARTED
 
 static const struct {
 	struct health_facts facts;
 	enum role_state reached;
 	const char *reason;
 } health_rows[] = {
-	{{.daemon = DAEMON_NOT_RUNNING}, ROLE_ABSENT, ""},
-	{{.daemon = DAEMON_NOT_RUNNING, .daemon_reason = "it died", .present = 1, NEVER},
-	 ROLE_BROKEN,
-	 "it died; the services run without health checks"},
-	{{.daemon = DAEMON_NOT_RUNNING,
+	{{.daemon_state = DAEMON_NOT_RUNNING}, ROLE_ABSENT, ""},
+	{{.daemon_state = DAEMON_NOT_RUNNING,
 	  .daemon_reason = "it died",
-	  .present = 1,
-	  .restarted_ago = 299},
-	 ROLE_BROKEN,
+	  .services_in_kernel = 1,
+	  NEVER},
+	 ROLE_FAILED,
+	 "it died; the services run without health checks"},
+	{{.daemon_state = DAEMON_NOT_RUNNING,
+	  .daemon_reason = "it died",
+	  .services_in_kernel = 1,
+	  .seconds_since_restart = 299},
+	 ROLE_FAILED,
 	 "it died, and was restarted recently; the services run without health checks"},
-	{{.daemon = DAEMON_UNRESPONSIVE, .daemon_reason = "it is stopped", NEVER},
-	 ROLE_BROKEN,
+	{{.daemon_state = DAEMON_UNRESPONSIVE, .daemon_reason = "it is stopped", NEVER},
+	 ROLE_FAILED,
 	 "it is stopped; no virtual service is in the kernel"},
-	{{ANSWERS, .daemon_reason = "it died", .restarted = true, .active = true},
+	{{ANSWERS, .daemon_reason = "it died", .daemon_restarted = true, .active = true},
 	 ROLE_DEGRADED,
 	 "it died; restarted it without interrupting the virtual services"},
-	{{ANSWERS, .daemon_reason = "it died", .restarted = true},
+	{{ANSWERS, .daemon_reason = "it died", .daemon_restarted = true},
 	 ROLE_STANDBY_DEGRADED,
 	 "it died; restarted it without interrupting the virtual services"},
 	{{ANSWERS, .active = true}, ROLE_ACTIVE, ""},
 	{{ANSWERS}, ROLE_STANDBY, ""},
-	{{ANSWERS, .active = true, .differences = 1, .first_difference = "x"}, ROLE_DEGRADED, "x"},
-	{{ANSWERS, .differences = 1, .first_difference = "x", .repair_failed = true},
-	 ROLE_BROKEN,
+	{{ANSWERS, .active = true, .difference_count = 1, .first_difference = "x"},
+	 ROLE_DEGRADED,
 	 "x"},
-	{{ANSWERS, .active = true, .differences = 1, .first_difference = "x", .repaired = true},
+	{{ANSWERS, .difference_count = 1, .first_difference = "x", .repair_failed = true},
+	 ROLE_FAILED,
+	 "x"},
+	{{ANSWERS, .active = true, .difference_count = 1, .first_difference = "x",
+	  .table_repaired = true},
 	 ROLE_DEGRADED,
 	 "repaired: x"},
-	{{ANSWERS, .active = true, .differences = 2, .first_difference = "x", .repaired = true},
+	{{ANSWERS, .active = true, .difference_count = 2, .first_difference = "x",
+	  .table_repaired = true},
 	 ROLE_DEGRADED,
 	 "repaired: x, and more"},
-	{{ANSWERS, .active = true, .sync_reason = "no sync"}, ROLE_DEGRADED, "no sync"},
-	{{ANSWERS, .active = true, .sync_reason = "no sync", .sync_restarted = true},
+	{{ANSWERS, .active = true, .sync_problem = "no sync"}, ROLE_DEGRADED, "no sync"},
+	{{ANSWERS, .active = true, .sync_problem = "no sync", .sync_restarted = true},
 	 ROLE_DEGRADED,
 	 "no sync; repaired"},
-	{{ANSWERS, .sync_reason = "no sync", .sync_failure = "no eth1"},
+	{{ANSWERS, .sync_problem = "no sync", .sync_failure = "no eth1"},
 	 ROLE_STANDBY_DEGRADED,
 	 "no sync: no eth1"},
 	{{ANSWERS, .active = true, .down_service = "tcp x"},
 	 ROLE_DEGRADED,
 	 "tcp x: too few real servers are up"},
 	{{ANSWERS, .down_service = "tcp x"}, ROLE_STANDBY, ""},
-	{{ANSWERS, .active = true, .fallback = "tcp x", .dead = 2, .servers = 2},
+	{{ANSWERS, .active = true, .service_on_fallback = "tcp x", .dead_servers = 2,
+	  .server_count = 2},
 	 ROLE_DEGRADED,
 	 "tcp x: only the fallback is serving"},
-	{{ANSWERS, .active = true, .below_quorum = "tcp x", .dead = 1, .servers = 2},
+	{{ANSWERS, .active = true, .service_below_quorum = "tcp x", .dead_servers = 1,
+	  .server_count = 2},
 	 ROLE_DEGRADED,
 	 "tcp x: the total weight of healthy real servers is below quorum"},
-	{{ANSWERS, .active = true, .fallback = "tcp x", .down_service = "tcp y"},
+	{{ANSWERS, .active = true, .service_on_fallback = "tcp x", .down_service = "tcp y"},
 	 ROLE_DEGRADED,
 	 "tcp y: too few real servers are up"},
-	{{ANSWERS, .fallback = "tcp x", .dead = 2, .servers = 2},
+	{{ANSWERS, .service_on_fallback = "tcp x", .dead_servers = 2, .server_count = 2},
 	 ROLE_STANDBY,
 	 "tcp x: only the fallback is serving"},
-	{{ANSWERS, .active = true, .quorum_loss = "quorate=0", .sync_reason = "no sync"},
-	 ROLE_BROKEN,
+	{{ANSWERS, .active = true, .quorum_loss = "quorate=0", .sync_problem = "no sync"},
+	 ROLE_FAILED,
 	 "no cluster quorum, virtual services withdrawn: quorate=0"},
-	{{ANSWERS, .active = true, .dead = 1, .servers = 2,
+	{{ANSWERS, .active = true, .dead_servers = 1, .server_count = 2,
 	  .unresponsive_service = "tcp x: L4TOUT"},
 	 ROLE_DEGRADED,
 	 "test request failed for tcp x: L4TOUT"},
 	{{ANSWERS, .quorum_loss = "quorate=0"},
 	 ROLE_STANDBY_DEGRADED,
 	 "no cluster quorum, virtual services withdrawn: quorate=0"},
-	{{ANSWERS, .active = true, .certificate = "no key", .down_service = "tcp x"},
+	{{ANSWERS, .active = true, .certificate_error = "no key", .down_service = "tcp x"},
 	 ROLE_DEGRADED,
 	 "no key"},
-	{{ANSWERS, .certificate = "no key"}, ROLE_STANDBY_DEGRADED, "no key"},
-	{{ANSWERS, .active = true, .unresolved = "www", .dead = 1, .servers = 2},
+	{{ANSWERS, .certificate_error = "no key"}, ROLE_STANDBY_DEGRADED, "no key"},
+	{{ANSWERS, .active = true, .unresolved_name = "www", .dead_servers = 1, .server_count = 2},
 	 ROLE_DEGRADED,
 	 "cannot resolve real server name www"},
-	{{ANSWERS, .active = true, .setting_reason = "set"}, ROLE_DEGRADED, "set"},
-	{{ANSWERS, .active = true, .dead = 1, .servers = 3},
+	{{ANSWERS, .active = true, .setting_problem = "set"}, ROLE_DEGRADED, "set"},
+	{{ANSWERS, .active = true, .dead_servers = 1, .server_count = 3},
 	 ROLE_DEGRADED,
 	 "1 of 3 real servers are down"},
 };
@@ -116,18 +125,18 @@ static void test_monitor_restarts_dead_daemon(void **state)
 		struct health_facts facts;
 		bool revives;
 	} rows[] = {
-		{{.daemon = DAEMON_NOT_RUNNING, .present = 1, NEVER}, true},
-		{{.daemon = DAEMON_UNRESPONSIVE, .present = 1, NEVER}, true},
-		{{.daemon = DAEMON_NOT_RUNNING, NEVER}, false},
-		{{.daemon = DAEMON_NOT_RUNNING,
-		  .present = 1,
-		  .restarted_ago = HEALTH_RESTART_WINDOW_S - 1},
+		{{.daemon_state = DAEMON_NOT_RUNNING, .services_in_kernel = 1, NEVER}, true},
+		{{.daemon_state = DAEMON_UNRESPONSIVE, .services_in_kernel = 1, NEVER}, true},
+		{{.daemon_state = DAEMON_NOT_RUNNING, NEVER}, false},
+		{{.daemon_state = DAEMON_NOT_RUNNING,
+		  .services_in_kernel = 1,
+		  .seconds_since_restart = HEALTH_RESTART_WINDOW_S - 1},
 		 false},
-		{{.daemon = DAEMON_NOT_RUNNING,
-		  .present = 1,
-		  .restarted_ago = HEALTH_RESTART_WINDOW_S},
+		{{.daemon_state = DAEMON_NOT_RUNNING,
+		  .services_in_kernel = 1,
+		  .seconds_since_restart = HEALTH_RESTART_WINDOW_S},
 		 true},
-		{{ANSWERS, .present = 1, NEVER}, false},
+		{{ANSWERS, .services_in_kernel = 1, NEVER}, false},
 	};
 	struct fault fault = FAULT_INIT;
 
@@ -142,13 +151,13 @@ static void test_monitor_restarts_dead_daemon(void **state)
 	}
 
 	/* The monitor has tried to start the daemon, without success. */
-	assert_int_equal(health_decide(&(struct health_facts){.daemon = DAEMON_NOT_RUNNING,
+	assert_int_equal(health_decide(&(struct health_facts){.daemon_state = DAEMON_NOT_RUNNING,
 							      .daemon_reason = "it died",
 							      .restart_failure = "no memory",
-							      .present = 1,
+							      .services_in_kernel = 1,
 							      NEVER},
 				       &fault),
-			 ROLE_BROKEN);
+			 ROLE_FAILED);
 	assert_string_equal(fault.reason, "it died, and restarting it failed: no memory");
 }
 
@@ -162,7 +171,7 @@ static const char *want(struct lb_service *service, const struct availability *a
 	buf_clear(text);
 	for (size_t i = 0; i < table.count; i++) {
 		buf_adds(text, "service");
-		for (size_t n = 0; n < table.services[i].count; n++)
+		for (size_t n = 0; n < table.services[i].server_count; n++)
 			buf_addf(text, " %u:%d", table.services[i].servers[n].port,
 				 table.services[i].servers[n].weight);
 	}
@@ -171,7 +180,7 @@ static const char *want(struct lb_service *service, const struct availability *a
 
 #define SERVER(port_, weight_)                                                                     \
 	{                                                                                          \
-		.id = (port_)-1, .server = {.port = (port_), .weight = (weight_)},                 \
+		.id = (port_)-1, .ipvs = {.port = (port_), .weight = (weight_)},                   \
 	}
 #define ALIVE                                                                                      \
 	{                                                                                          \
@@ -191,7 +200,7 @@ static void test_ipvs_table_follows_server_states(void **state)
 	struct availability all[] = {ALIVE, ALIVE, ALIVE}, one[] = {ALIVE, DEAD, ALIVE},
 			    none[] = {DEAD, DEAD, ALIVE},
 			    drained[] = {ALIVE, {.alive = true, .weight = 0}, ALIVE},
-			    out[] = {ALIVE, {.alive = true, .absent = true, .weight = -1}, ALIVE};
+			    out[] = {ALIVE, {.alive = true, .removed = true, .weight = -1}, ALIVE};
 	AUTO_BUF struct buf text = BUF_INIT;
 	bool quorum = true;
 
@@ -221,7 +230,7 @@ static void test_classifies_service_as_up_degraded_or_down(void **state)
 	struct lb_service service = {
 		.servers = servers, .server_count = 2, .fallbacks = &fallback, .quorum = 2};
 	struct availability one[] = {ALIVE, DEAD, ALIVE}, none[] = {DEAD, DEAD, ALIVE},
-			    out[] = {ALIVE, DEAD, {.alive = true, .absent = true, .weight = -1}};
+			    out[] = {ALIVE, DEAD, {.alive = true, .removed = true, .weight = -1}};
 
 	assert_int_equal(service_level(&service, one, true), SERVICE_UP);
 	assert_int_equal(service_level(&service, one, false), SERVICE_BELOW_QUORUM);

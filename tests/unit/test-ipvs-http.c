@@ -20,7 +20,7 @@ static const size_t pieces[] = {0, 1, 2, 7};
 static void check_answer(const struct check_url *url, const char *method, const char *answer,
 			 bool ends, enum outcome_code want)
 {
-	const struct check check = {.kind = CHECK_HTTP, .method = method};
+	const struct check check = {.kind = CHECK_HTTP, .http_method = method};
 
 	for (size_t i = 0; i < ARRAY_SIZE(pieces); i++) {
 		struct scripted scripted;
@@ -60,7 +60,7 @@ static void test_http_check_evaluates_status_code(void **state)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		const struct check_url url = {.path = "/", .status = cases[i].status};
+		const struct check_url url = {.path = "/", .status_codes = cases[i].status};
 
 		check_answer(&url, NULL, cases[i].answer, true, cases[i].want);
 	}
@@ -107,7 +107,7 @@ static void test_http_check_compares_body_digest(void **state)
 	}
 }
 
-static void test_head_has_no_body(void **state)
+static void test_head_check_expects_no_response_body(void **state)
 {
 	const struct check_url url = {.path = "/", .digest = EMPTY};
 
@@ -136,8 +136,9 @@ static void test_http_check_matches_pattern_only_in_body(void **state)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		const struct check_url url = {
-			.path = "/", .receive = cases[i].receive, .no_match = cases[i].no_match};
+		const struct check_url url = {.path = "/",
+					      .receive = cases[i].receive,
+					      .must_not_match = cases[i].no_match};
 		const struct check check = {.kind = CHECK_HTTP};
 		struct scripted scripted;
 
@@ -153,7 +154,8 @@ static void test_http_check_matches_pattern_only_in_body(void **state)
 static void test_builds_http_request_line_and_headers(void **state)
 {
 	const struct check_url url = {.path = "/health?a=b", .host = "www.example.com"};
-	const struct check check = {.kind = CHECK_HTTP, .version = "1.1", .method = "HEAD"};
+	const struct check check = {
+		.kind = CHECK_HTTP, .http_version = "1.1", .http_method = "HEAD"};
 	const struct check bare = {.kind = CHECK_HTTP, .request = "index.html"};
 	struct scripted scripted;
 
@@ -223,7 +225,7 @@ static void test_rejects_oversized_http_body(void **state)
 static bool accepts_status(int status, const char *list)
 {
 	const struct check check = {.kind = CHECK_HTTP};
-	const struct check_url url = {.path = "/", .status = list};
+	const struct check_url url = {.path = "/", .status_codes = list};
 	AUTO_BUF struct buf response = BUF_INIT;
 	struct scripted scripted;
 
@@ -253,7 +255,7 @@ int main(void)
 		cmocka_unit_test(test_http_check_evaluates_status_code),
 		cmocka_unit_test(test_http_check_compares_body_digest),
 		cmocka_unit_test(test_http_check_matches_pattern_only_in_body),
-		cmocka_unit_test(test_head_has_no_body),
+		cmocka_unit_test(test_head_check_expects_no_response_body),
 		cmocka_unit_test(test_builds_http_request_line_and_headers),
 		cmocka_unit_test(test_rejects_endless_http_headers),
 		cmocka_unit_test(test_rejects_oversized_http_body),

@@ -36,17 +36,17 @@ static void print_table(struct buf *out, const struct lb_config *lb_config)
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		const struct lb_service *s = &lb_config->services[i];
 
-		buf_addf(out, "%s%s %s", i ? "\n" : "", ipvs_key_text(&s->service.key, text),
-			 s->service.scheduler);
-		if (s->service.persistence)
-			buf_addf(out, " %u/%d", s->service.persistence,
-				 ipvs_persistence_prefix_length(&s->service));
+		buf_addf(out, "%s%s %s", i ? "\n" : "", ipvs_key_text(&s->ipvs.key, text),
+			 s->ipvs.scheduler);
+		if (s->ipvs.persistence)
+			buf_addf(out, " %u/%d", s->ipvs.persistence,
+				 ipvs_persistence_prefix_length(&s->ipvs));
 		buf_adds(out, " >");
 		for (size_t n = 0; n < s->server_count; n++)
-			buf_addf(out, " %s*%d", ipvs_server_text(&s->servers[n].server, text),
-				 s->servers[n].server.weight);
+			buf_addf(out, " %s*%d", ipvs_server_text(&s->servers[n].ipvs, text),
+				 s->servers[n].ipvs.weight);
 		for (size_t n = 0; n < s->fallback_count; n++)
-			buf_addf(out, " or %s", ipvs_server_text(&s->fallbacks[n].server, text));
+			buf_addf(out, " or %s", ipvs_server_text(&s->fallbacks[n].ipvs, text));
 	}
 }
 
@@ -58,12 +58,12 @@ static void print_check(struct buf *out, const struct check *c)
 		 c->timeout, c->retry_interval, c->fall);
 	for (size_t i = 0; i < c->url_count; i++)
 		buf_addf(out, " %s %s %s%s", c->urls[i].path,
-			 c->urls[i].status ? c->urls[i].status : "-",
-			 c->urls[i].no_match ? "!" : "",
+			 c->urls[i].status_codes ? c->urls[i].status_codes : "-",
+			 c->urls[i].must_not_match ? "!" : "",
 			 c->urls[i].receive ? c->urls[i].receive : "-");
-	if (c->request || c->receive || c->type)
-		buf_addf(out, " %s %s %s", c->type ? c->type : "-", c->request ? c->request : "-",
-			 c->receive ? c->receive : "-");
+	if (c->request || c->receive || c->dns_type)
+		buf_addf(out, " %s %s %s", c->dns_type ? c->dns_type : "-",
+			 c->request ? c->request : "-", c->receive ? c->receive : "-");
 	for (size_t i = 0; c->command && c->command[i]; i++)
 		buf_addf(out, " <%s>", c->command[i]);
 }
@@ -515,7 +515,7 @@ static void visit_keyword(const struct keyword *keyword, void *data)
 
 	keywords->count++;
 	assert_non_null(keyword->name);
-	assert_true(keyword->use == KEYWORD_SUPPORTED || keyword->note);
+	assert_true(keyword->support == KEYWORD_SUPPORTED || keyword->note);
 	if (keyword->block && !strcmp(keyword->block, "virtual_server") &&
 	    !strcmp(keyword->name, "lb_algo"))
 		keywords->found = !strcmp(keyword->default_text, "wlc");
@@ -540,12 +540,12 @@ static void test_ssl_block_applies_to_tls_checks(void **state)
 
 	assert_int_equal(source_parse_for_host(NULL, "f", text, &lb_config, &fault), 0);
 	checks = lb_config.services[0].servers[0].checks;
-	assert_string_equal(checks[0]->client.file, "/cert");
-	assert_string_equal(checks[0]->client.key_file, "/key");
-	assert_string_equal(checks[0]->client.password, "open");
+	assert_string_equal(checks[0]->client_cert.file, "/cert");
+	assert_string_equal(checks[0]->client_cert.key_file, "/key");
+	assert_string_equal(checks[0]->client_cert.password, "open");
 	assert_string_equal(checks[0]->ca_file, "/ca");
-	assert_false(checks[0]->verify);
-	assert_null(checks[1]->client.file);
+	assert_false(checks[0]->verify_tls);
+	assert_null(checks[1]->client_cert.file);
 	assert_int_equal(lb_config.warning_count, 1);
 	assert_null(strstr(lb_config.warnings[0], "sesame"));
 }

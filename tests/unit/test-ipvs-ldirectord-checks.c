@@ -127,7 +127,7 @@ static void test_radius_check_validates_response(void **state)
 					    .login = status ? NULL : "joe",
 					    .password = status ? "shared" :
 								 "a password of two blocks",
-					    .secret = status ? NULL : "shared"};
+					    .radius_secret = status ? NULL : "shared"};
 		struct check_target target = {.check = &check};
 		AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;
 		uint8_t answer[20];
@@ -204,8 +204,10 @@ static void test_pgsql_check_negotiates_tls_first(void **state)
 		    {false, "E", false, OUTCOME_MALFORMED}};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		const struct check check = {
-			.kind = CHECK_PGSQL, .tls = true, .verify = rows[i].verify, .login = "joe"};
+		const struct check check = {.kind = CHECK_PGSQL,
+					    .tls = true,
+					    .verify_tls = rows[i].verify,
+					    .login = "joe"};
 		struct scripted scripted;
 
 		scripted_run(&check, NULL, rows[i].answer, strlen(rows[i].answer),

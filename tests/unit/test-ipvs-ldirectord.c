@@ -45,12 +45,12 @@ static void print_server(struct buf *out, const struct lb_server *s)
 	char text[IPVS_KEY_TEXT_MAX];
 
 	if (s->name)
-		buf_addf(out, " %s:%u", s->name, s->server.port);
+		buf_addf(out, " %s:%u", s->name, s->ipvs.port);
 	else
-		buf_addf(out, " %s", ipvs_server_text(&s->server, text));
-	buf_addf(out, " %s %d", ways[s->server.forward], s->server.weight);
-	if (s->server.lower || s->server.upper)
-		buf_addf(out, " l%u u%u", s->server.lower, s->server.upper);
+		buf_addf(out, " %s", ipvs_server_text(&s->ipvs, text));
+	buf_addf(out, " %s %d", ways[s->ipvs.forward], s->ipvs.weight);
+	if (s->ipvs.lower_threshold || s->ipvs.upper_threshold)
+		buf_addf(out, " l%u u%u", s->ipvs.lower_threshold, s->ipvs.upper_threshold);
 	buf_adds(out, s->quiescent ? " quiescent" : "");
 	for (size_t i = 0; i < s->check_count; i++)
 		print_check(out, s->checks[i]);
@@ -64,10 +64,10 @@ static void print_lb_config(struct buf *out, const struct lb_config *lb_config)
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		const struct lb_service *s = &lb_config->services[i];
 
-		buf_addf(out, "%s %s", ipvs_key_text(&s->service.key, text), s->service.scheduler);
-		if (s->service.persistence)
-			buf_addf(out, " %u/%d", s->service.persistence,
-				 ipvs_persistence_prefix_length(&s->service));
+		buf_addf(out, "%s %s", ipvs_key_text(&s->ipvs.key, text), s->ipvs.scheduler);
+		if (s->ipvs.persistence)
+			buf_addf(out, " %u/%d", s->ipvs.persistence,
+				 ipvs_persistence_prefix_length(&s->ipvs));
 		buf_adds(out, "\n");
 		for (size_t n = 0; n < s->server_count; n++)
 			print_server(out, &s->servers[n]);
@@ -162,7 +162,7 @@ static void test_port_selects_default_health_check(void **state)
 		print_lb_config(&out, &lb_config);
 		if (!strstr(out.data, want))
 			fail_msg("%s instead of %s", out.data, rows[i].check);
-		assert_int_equal(lb_config.services[0].service.key.protocol,
+		assert_int_equal(lb_config.services[0].ipvs.key.protocol,
 				 strcmp(rows[i].port, "53") ? IPPROTO_TCP : IPPROTO_UDP);
 	}
 }
@@ -446,7 +446,7 @@ static void visit_keyword(const struct keyword *keyword, void *data)
 		       keyword->name);
 	for (size_t i = 0; i + 1 < seen->count; i++)
 		assert_string_not_equal(seen->names[i], name);
-	assert_true(keyword->use == KEYWORD_SUPPORTED || keyword->note);
+	assert_true(keyword->support == KEYWORD_SUPPORTED || keyword->note);
 }
 
 /* Every listed keyword is parsed, and belongs to a block. */

@@ -60,12 +60,12 @@ static void test_file_in_maintenancedir_disables_server(void **state)
 static void test_maintenancedir_keeps_quiescent_server_at_weight_0(void **state)
 {
 	for (int i = 0; i < 4; i++) {
-		const struct lb_server server = {.quiescent = i % 2, .server = {.weight = 3}};
+		const struct lb_server server = {.quiescent = i % 2, .ipvs = {.weight = 3}};
 		const struct lb_service service = {.slow_start = 0};
 		const struct plan_server planned = {.config = &server, .service = &service};
 		const struct override override = {.mode = OVERRIDE_MAINT,
 						  .from_maintenance_file = i / 2};
-		struct server_state state_of = {.known = false};
+		struct server_state state_of = {.state_known = false};
 
 		(void)server_state_update(&planned, NULL, &override, 1, &state_of);
 		assert_int_equal(state_of.weight, 0);

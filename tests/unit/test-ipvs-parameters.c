@@ -43,7 +43,7 @@ static void expect_url(const struct lb_config *lb_config, size_t server, const c
 
 	assert_int_equal(check->url_count, 1);
 	assert_string_equal(check->urls[0].path, path);
-	assert_string_equal(check->urls[0].status, "401");
+	assert_string_equal(check->urls[0].status_codes, "401");
 }
 
 static void test_per_server_request_inherits_expected_status(void **state)

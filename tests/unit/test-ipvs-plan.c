@@ -34,13 +34,13 @@ static void scene_set(struct scene *scene, struct check check)
 
 		*server = (struct lb_server){.id = i, .checks = scene->checks, .check_count = 1};
 		assert_int_equal(
-			inet_parse(i % 2 ? "192.0.2.2" : "192.0.2.1", &server->server.address), 0);
-		server->server.port = 80;
+			inet_parse(i % 2 ? "192.0.2.2" : "192.0.2.1", &server->ipvs.address), 0);
+		server->ipvs.port = 80;
 	}
 	for (size_t i = 0; i < 2; i++) {
 		scene->services[i].servers = scene->servers[i];
 		scene->services[i].server_count = 2;
-		scene->services[i].service.key.fwmark = (uint32_t)i + 1;
+		scene->services[i].ipvs.key.fwmark = (uint32_t)i + 1;
 	}
 	scene->lb_config = (struct lb_config){
 		.services = scene->services, .service_count = 2, .server_count = 4};
@@ -52,10 +52,10 @@ static size_t planned(struct scene *scene)
 	struct fault fault = FAULT_INIT;
 
 	assert_int_equal(plan_make(&scene->lb_config, &fault, &plan), 0);
-	for (size_t i = 0; i < plan.count; i++)
+	for (size_t i = 0; i < plan.check_count; i++)
 		assert_ptr_equal(plan_find(&plan, plan.checks[i].key), &plan.checks[i]);
 	assert_null(plan_find(&plan, "no such check"));
-	return plan.count;
+	return plan.check_count;
 }
 
 static void test_identical_health_checks_run_once(void **state)
@@ -64,14 +64,14 @@ static void test_identical_health_checks_run_once(void **state)
 
 	scene_set(&scene, (struct check){.kind = CHECK_CONNECT});
 	assert_int_equal(planned(&scene), 2);
-	scene.servers[1][0].server.port = 81;
+	scene.servers[1][0].ipvs.port = 81;
 	assert_int_equal(planned(&scene), 3);
 	/* an explicit port makes the checks identical again */
 	scene.check.port = 8080;
 	assert_int_equal(planned(&scene), 2);
 }
 
-static void test_each_url_is_a_check(void **state)
+static void test_each_distinct_url_gets_its_own_health_check(void **state)
 {
 	struct check_url urls[] = {{.path = "/a"}, {.path = "/b"}};
 	struct scene scene;
@@ -92,7 +92,7 @@ static void test_ldirectord_external_checks_run_once_per_service(void **state)
 	scene_set(&scene, (struct check){.kind = CHECK_EXTERNAL, .command = command});
 	/* ldirectord's programs get the service as arguments, keepalived's do not */
 	assert_int_equal(planned(&scene), 4);
-	scene.check.style = EXTERNAL_MISC_CHECK;
+	scene.check.command_style = EXTERNAL_MISC_CHECK;
 	assert_int_equal(planned(&scene), 2);
 }
 
@@ -112,7 +112,7 @@ static struct check_target target_of(struct check *check)
 	struct check_target target = {.check = check, .port = 8080};
 
 	assert_int_equal(inet_parse("192.0.2.1", &target.service.address), 0);
-	assert_int_equal(inet_parse("2001:db8::7", &target.server), 0);
+	assert_int_equal(inet_parse("2001:db8::7", &target.server_address), 0);
 	target.service.port = 80;
 	return target;
 }
@@ -131,7 +131,7 @@ static void test_builds_command_line_of_external_check(void **state)
 		assert_string_equal(argv[i], want[i]);
 	assert_null(argv[ARRAY_SIZE(want)]);
 	free(argv);
-	check.style = EXTERNAL_MISC_DYNAMIC;
+	check.command_style = EXTERNAL_MISC_DYNAMIC;
 	check.user = "root";
 	assert_int_equal(program_build_argv(&target, &argv), 0);
 	assert_string_equal(argv[0], "/usr/bin/setpriv");
@@ -165,7 +165,7 @@ static void test_external_check_exit_status_sets_state_and_weight(void **state)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct check check = {.kind = CHECK_EXTERNAL, .style = cases[i].style};
+		struct check check = {.kind = CHECK_EXTERNAL, .command_style = cases[i].style};
 		struct check_target target = {.check = &check};
 		struct outcome outcome;
 
@@ -176,9 +176,9 @@ static void test_external_check_exit_status_sets_state_and_weight(void **state)
 }
 
 /* The director may read the results before the new process has run. */
-static void test_new_prober_shows_previous_results(void **state)
+static void test_restarted_prober_keeps_previous_check_results(void **state)
 {
-	const struct check_result before[2] = {{.known = true, .alive = true}};
+	const struct check_result before[2] = {{.state_known = true, .alive = true}};
 	AUTO_PLAN struct plan plan = PLAN_INIT;
 	struct fault fault = FAULT_INIT;
 	struct check_result result = before[0];
@@ -188,20 +188,20 @@ static void test_new_prober_shows_previous_results(void **state)
 	scene_set(&scene, (struct check){.kind = CHECK_ON, .interval = 60000});
 	assert_int_equal(plan_make(&scene.lb_config, &fault, &plan), 0);
 	assert_int_equal(prober_start(&plan, before, &prober, &fault), 0);
-	(void)results_read(&prober.results->cells[0], &result);
+	(void)results_read(&prober.results->items[0], &result);
 	prober_stop(&prober);
-	assert_true(result.known && result.alive);
+	assert_true(result.state_known && result.alive);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_identical_health_checks_run_once),
-		cmocka_unit_test(test_each_url_is_a_check),
+		cmocka_unit_test(test_each_distinct_url_gets_its_own_health_check),
 		cmocka_unit_test(test_ldirectord_external_checks_run_once_per_service),
 		cmocka_unit_test(test_rejects_invalid_regular_expression),
 		cmocka_unit_test(test_builds_command_line_of_external_check),
-		cmocka_unit_test(test_new_prober_shows_previous_results),
+		cmocka_unit_test(test_restarted_prober_keeps_previous_check_results),
 		cmocka_unit_test(test_external_check_exit_status_sets_state_and_weight),
 	};
 

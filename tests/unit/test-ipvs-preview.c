@@ -64,7 +64,7 @@ static void test_prints_table_in_ipvsadm_syntax(void **state)
 		assert_int_equal(ipvs_parse(rows[i].table, &table), 0);
 		ipvsadm_print_service(&table.services[0], &text);
 		buf_adds(&text, "\n");
-		for (size_t n = 0; n < table.services[0].count; n++) {
+		for (size_t n = 0; n < table.services[0].server_count; n++) {
 			ipvsadm_print_server(&table.services[0].key, &table.services[0].servers[n],
 					     NULL, &text);
 			buf_adds(&text, "\n");

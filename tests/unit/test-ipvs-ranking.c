@@ -35,13 +35,13 @@ static void report(const char *view, int quorum, struct buf *text)
 	struct check *checks[] = {&check};
 	struct lb_server servers[SERVERS];
 	struct lb_service services[] = {
-		{.service.key = {.family = AF_INET, .fwmark = 80},
+		{.ipvs.key = {.family = AF_INET, .fwmark = 80},
 		 .servers = servers,
 		 .server_count = 2,
 		 .fallbacks = &servers[2],
 		 .fallback_count = 1,
 		 .quorum = quorum},
-		{.service.key = {.family = AF_INET, .fwmark = 25},
+		{.ipvs.key = {.family = AF_INET, .fwmark = 25},
 		 .servers = &servers[3],
 		 .server_count = 1,
 		 .quorum = 1},
@@ -53,8 +53,8 @@ static void report(const char *view, int quorum, struct buf *text)
 	const struct generation generation = {.lb_config = {.services = services,
 							    .service_count = ARRAY_SIZE(services)},
 					      .plan = {.servers = planned, .server_count = SERVERS},
-					      .states = states,
-					      .available = available,
+					      .server_states = states,
+					      .availability = available,
 					      .has_quorum = met};
 
 	*text = BUF_INIT;
@@ -66,15 +66,15 @@ static void report(const char *view, int quorum, struct buf *text)
 
 		servers[i] = (struct lb_server){
 			.id = i,
-			.server = {.address = {.family = AF_INET, .bytes = {10, 0, 0, (uint8_t)i}},
-				   .weight = 1},
+			.ipvs = {.address = {.family = AF_INET, .bytes = {10, 0, 0, (uint8_t)i}},
+				 .weight = 1},
 			.checks = checks,
 			.check_count = 1};
 		planned[i] = (struct plan_server){.config = &servers[i], .fallback = i == 2};
 		states[i] = (struct server_state){
-			.known = true,
+			.state_known = true,
 			.alive = strchr("UuM", letter),
-			.since = NOW - (strchr("ud", letter) ? CYCLE - 1 : CYCLE) * SECOND,
+			.changed_at = NOW - (strchr("ud", letter) ? CYCLE - 1 : CYCLE) * SECOND,
 			.override = drained ? OVERRIDE_DRAIN : OVERRIDE_NONE,
 			.weight = drained ? 0 : -1};
 		available[i] =

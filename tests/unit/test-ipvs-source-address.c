@@ -43,14 +43,14 @@ static void test_selects_source_address_for_health_checks(void **state)
 	assert_int_equal(inet_parse(VIRTUAL, &virtual), 0);
 	for (size_t i = 0; i < ARRAY_SIZE(source_rows); i++) {
 		const struct source_row *row = &source_rows[i];
-		struct addr items[ARRAY_SIZE(row->addresses)] = {{.index = 0}};
+		struct addr items[ARRAY_SIZE(row->addresses)] = {{.ifindex = 0}};
 		struct addr_list list = {.items = items};
 		const struct inet *source;
 		char text[INET_TEXT_MAX];
 
 		for (size_t n = 0; n < ARRAY_SIZE(items) && row->addresses[n].text; n++) {
 			assert_int_equal(inet_parse(row->addresses[n].text, &items[n].inet), 0);
-			items[n].index = row->addresses[n].link;
+			items[n].ifindex = row->addresses[n].link;
 			items[n].flags = row->addresses[n].flags;
 			list.count++;
 		}

@@ -27,7 +27,7 @@ static void print_check(struct buf *out, const struct check *c)
 	for (size_t i = 0; i < c->url_count; i++)
 		buf_addf(out, " url %s digest %.6s status %s", c->urls[i].path,
 			 c->urls[i].digest ? c->urls[i].digest : "-",
-			 c->urls[i].status ? c->urls[i].status : "-");
+			 c->urls[i].status_codes ? c->urls[i].status_codes : "-");
 	if (c->request)
 		buf_addf(out, " request '%s'", c->request);
 	if (c->receive)
@@ -46,9 +46,9 @@ static void print_server(struct buf *out, const char *what, const struct lb_serv
 	char text[IPVS_KEY_TEXT_MAX];
 
 	buf_addf(out, "  %s %s way %d/%u/%u weight %d thresholds %u %u%s\n", what,
-		 ipvs_server_text(&s->server, text), s->server.forward, s->server.tunnel_type,
-		 s->server.tunnel_port, s->server.weight, s->server.upper, s->server.lower,
-		 s->quiescent ? " quiescent" : "");
+		 ipvs_server_text(&s->ipvs, text), s->ipvs.forward, s->ipvs.tunnel_type,
+		 s->ipvs.tunnel_port, s->ipvs.weight, s->ipvs.upper_threshold,
+		 s->ipvs.lower_threshold, s->quiescent ? " quiescent" : "");
 	for (size_t i = 0; i < s->check_count; i++)
 		print_check(out, s->checks[i]);
 }
@@ -62,9 +62,9 @@ static void print_lb_config(struct buf *out, const struct lb_config *lb_config)
 		const struct lb_service *s = &lb_config->services[i];
 
 		buf_addf(out, "%s %s flags %x persistence %u/%d quorum %d/%d\n",
-			 ipvs_key_text(&s->service.key, text), s->service.scheduler,
-			 s->service.flags, s->service.persistence,
-			 ipvs_persistence_prefix_length(&s->service), s->quorum, s->hysteresis);
+			 ipvs_key_text(&s->ipvs.key, text), s->ipvs.scheduler, s->ipvs.flags,
+			 s->ipvs.persistence, ipvs_persistence_prefix_length(&s->ipvs), s->quorum,
+			 s->hysteresis);
 		for (size_t n = 0; n < s->server_count; n++)
 			print_server(out, "server", &s->servers[n]);
 		for (size_t n = 0; n < s->fallback_count; n++)
@@ -228,9 +228,9 @@ static void test_accepts_servers_given_by_name(void **state)
 		sorry = &lb_config.services[0].fallbacks[0];
 		assert_string_equal(server->name, "web1.example.org");
 		assert_true(server->unresolved);
-		assert_int_equal(server->server.port, 8080);
-		assert_int_equal(server->server.address.family, AF_INET);
-		assert_int_equal(server->server.weight, 2);
+		assert_int_equal(server->ipvs.port, 8080);
+		assert_int_equal(server->ipvs.address.family, AF_INET);
+		assert_int_equal(server->ipvs.weight, 2);
 		assert_string_equal(sorry->name, "sorry");
 	}
 }
@@ -299,7 +299,7 @@ static void test_accepts_common_encodings_and_line_endings(void **state)
 		if (source_read_file(path, &lb_config, &fault))
 			fail_msg("%s", fault.reason);
 		assert_int_equal(lb_config.service_count, 1);
-		assert_string_equal(ipvs_key_text(&lb_config.services[0].service.key, text),
+		assert_string_equal(ipvs_key_text(&lb_config.services[0].ipvs.key, text),
 				    "tcp 10.0.0.1:80");
 		assert_int_equal(lb_config.services[0].server_count, 1);
 	}

@@ -150,7 +150,7 @@ static void end(struct table *table)
 	ipvs_table_release(&kernel.has);
 }
 
-static void test_only_own_services_change(void **state)
+static void test_update_leaves_foreign_services_unchanged(void **state)
 {
 	struct table table;
 	size_t changes;
@@ -241,8 +241,8 @@ static void test_leftover_services_are_removed(void **state)
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(test_only_own_services_change, scratch_setup,
-						scratch_teardown),
+		cmocka_unit_test_setup_teardown(test_update_leaves_foreign_services_unchanged,
+						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_updates_single_real_server_in_table,
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_kernel_error_forces_reread, scratch_setup,

@@ -19,10 +19,10 @@
 
 static struct check_result result_of(bool known, bool alive, int weight, bool percent)
 {
-	return (struct check_result){.known = known,
+	return (struct check_result){.state_known = known,
 				     .alive = alive,
 				     .weight = weight,
-				     .percent = percent,
+				     .is_percent = percent,
 				     .code = alive ? OUTCOME_OK : OUTCOME_REFUSED};
 }
 
@@ -38,10 +38,10 @@ struct scene {
 static void scene_set(struct scene *scene, size_t checks)
 {
 	*scene = (struct scene){.checks = {0, 1}};
-	scene->server.server.weight = 10;
+	scene->server.ipvs.weight = 10;
 	scene->planned = (struct plan_server){.config = &scene->server,
 					      .service = &scene->service,
-					      .checks = scene->checks,
+					      .check_indices = scene->checks,
 					      .check_count = checks};
 	for (size_t i = 0; i < 2; i++)
 		scene->results[i] = result_of(true, true, OUTCOME_NO_WEIGHT, false);
@@ -61,16 +61,16 @@ static void test_new_failure_reason_keeps_time_of_failure(void **state)
 	scene_set(&scene, 1);
 	scene.results[0] = result_of(true, false, OUTCOME_NO_WEIGHT, false);
 	(void)look(&scene, NULL, false, MS);
-	assert_int_equal(scene.state.code, OUTCOME_REFUSED);
+	assert_int_equal(scene.state.outcome, OUTCOME_REFUSED);
 	/* The server is now down for another reason; the time at which it went down is kept. */
 	scene.results[0].code = OUTCOME_CONNECT_TIMEOUT;
 	server_state_update_reason(&scene.planned, scene.results, &scene.state);
-	assert_int_equal(scene.state.code, OUTCOME_CONNECT_TIMEOUT);
-	assert_int_equal(scene.state.since, MS);
+	assert_int_equal(scene.state.outcome, OUTCOME_CONNECT_TIMEOUT);
+	assert_int_equal(scene.state.changed_at, MS);
 	/* A change of state is reported by server_state_update() first. */
 	scene.results[0] = result_of(true, true, OUTCOME_NO_WEIGHT, false);
 	server_state_update_reason(&scene.planned, scene.results, &scene.state);
-	assert_int_equal(scene.state.code, OUTCOME_CONNECT_TIMEOUT);
+	assert_int_equal(scene.state.outcome, OUTCOME_CONNECT_TIMEOUT);
 	assert_false(scene.state.alive);
 }
 
@@ -87,11 +87,11 @@ static void test_all_checks_must_succeed(void **state)
 	scene.results[1].code = OUTCOME_TIMEOUT;
 	assert_int_equal(look(&scene, NULL, false, 3), SERVER_STATE_CHANGED);
 	assert_false(scene.state.alive);
-	assert_int_equal(scene.state.code, OUTCOME_TIMEOUT);
-	assert_int_equal(scene.state.since, 3);
-	scene.results[0].known = false;
+	assert_int_equal(scene.state.outcome, OUTCOME_TIMEOUT);
+	assert_int_equal(scene.state.changed_at, 3);
+	scene.results[0].state_known = false;
 	assert_int_equal(look(&scene, NULL, false, 4), SERVER_STATE_CHANGED);
-	assert_false(scene.state.known);
+	assert_false(scene.state.state_known);
 }
 
 static void test_server_without_health_checks_is_up(void **state)
@@ -100,7 +100,7 @@ static void test_server_without_health_checks_is_up(void **state)
 
 	scene_set(&scene, 0);
 	(void)look(&scene, NULL, false, 1);
-	assert_true(scene.state.known && scene.state.alive);
+	assert_true(scene.state.state_known && scene.state.alive);
 	assert_int_equal(scene.state.weight, -1);
 }
 
@@ -113,8 +113,8 @@ static void test_server_without_node_or_address_is_down(void **state)
 	(void)look(&scene, NULL, false, 1);
 	scene.state.missing_node = "web1";
 	assert_int_equal(look(&scene, NULL, false, 2), SERVER_STATE_CHANGED);
-	assert_true(scene.state.known && !scene.state.alive);
-	assert_int_equal(scene.state.code, OUTCOME_NODE_LEFT);
+	assert_true(scene.state.state_known && !scene.state.alive);
+	assert_int_equal(scene.state.outcome, OUTCOME_NODE_LEFT);
 	assert_string_equal(scene.state.reason, "web1 is not a cluster member");
 	/* when its node returns, its checks decide again */
 	scene.state.missing_node = NULL;
@@ -125,7 +125,7 @@ static void test_server_without_node_or_address_is_down(void **state)
 	scene.server.name = "www.example.org";
 	scene.server.unresolved = true;
 	assert_int_equal(look(&scene, NULL, false, 5), SERVER_STATE_CHANGED);
-	assert_int_equal(scene.state.code, OUTCOME_UNRESOLVED);
+	assert_int_equal(scene.state.outcome, OUTCOME_UNRESOLVED);
 	assert_string_equal(scene.state.reason, "www.example.org cannot be resolved");
 }
 
@@ -136,15 +136,15 @@ static void test_derives_server_weight_from_check_results(void **state)
 		int traffic_weight, want;
 	} cases[] = {
 		{{.weight = -1}, {.weight = -1}, 0, -1},
-		{{.weight = 50, .percent = true}, {.weight = -1}, 0, 5},
-		{{.weight = 50, .percent = true}, {.weight = 10, .percent = true}, 0, 1},
-		{{.weight = 1, .percent = true}, {.weight = -1}, 0, 1},
-		{{.weight = 0, .percent = true}, {.weight = -1}, 0, 0},
+		{{.weight = 50, .is_percent = true}, {.weight = -1}, 0, 5},
+		{{.weight = 50, .is_percent = true}, {.weight = 10, .is_percent = true}, 0, 1},
+		{{.weight = 1, .is_percent = true}, {.weight = -1}, 0, 1},
+		{{.weight = 0, .is_percent = true}, {.weight = -1}, 0, 0},
 		{{.weight = 7}, {.weight = -1}, 0, 7},
-		{{.weight = 0}, {.weight = 100, .percent = true}, 0, 0},
-		{{.weight = 8}, {.weight = 50, .percent = true}, 0, 4},
+		{{.weight = 0}, {.weight = 100, .is_percent = true}, 0, 0},
+		{{.weight = 8}, {.weight = 50, .is_percent = true}, 0, 4},
 		{{.weight = -1}, {.weight = -1}, 1234, 1234},
-		{{.weight = 50, .percent = true}, {.weight = -1}, 1234, 617},
+		{{.weight = 50, .is_percent = true}, {.weight = -1}, 1234, 617},
 		{{.weight = 7}, {.weight = -1}, 1234, 863},
 	};
 
@@ -152,8 +152,8 @@ static void test_derives_server_weight_from_check_results(void **state)
 		struct scene scene;
 
 		scene_set(&scene, 2);
-		scene.results[0] = result_of(true, true, cases[i].a.weight, cases[i].a.percent);
-		scene.results[1] = result_of(true, true, cases[i].b.weight, cases[i].b.percent);
+		scene.results[0] = result_of(true, true, cases[i].a.weight, cases[i].a.is_percent);
+		scene.results[1] = result_of(true, true, cases[i].b.weight, cases[i].b.is_percent);
 		scene.state.traffic_weight = cases[i].traffic_weight;
 		(void)look(&scene, NULL, false, 1);
 		assert_int_equal(scene.state.weight, cases[i].want);
@@ -174,12 +174,12 @@ static void test_slow_start_ramps_up_recovered_server_weight(void **state)
 	scene.results[0].alive = true;
 	(void)look(&scene, NULL, false, 1000 * MS);
 	assert_int_equal(scene.state.weight, 1);
-	assert_true(scene.state.slow_start);
+	assert_true(scene.state.in_slow_start);
 	(void)look(&scene, NULL, false, 6000 * MS);
 	assert_int_equal(scene.state.weight, 5);
 	(void)look(&scene, NULL, false, 11000 * MS);
 	assert_int_equal(scene.state.weight, -1);
-	assert_false(scene.state.slow_start);
+	assert_false(scene.state.in_slow_start);
 }
 
 static void test_manual_override_takes_precedence_over_checks(void **state)
@@ -204,7 +204,7 @@ static void test_manual_override_takes_precedence_over_checks(void **state)
 
 static void add(struct overrides *list, enum override_mode mode, const char *server)
 {
-	struct override override = {.mode = mode, .since = 5, .limit = 60};
+	struct override override = {.mode = mode, .created_at = 5, .drain_limit_s = 60};
 
 	assert_int_equal(override_parse_server(server, &override.address, &override.port), 0);
 	assert_int_equal(overrides_set(list, &override), 0);
@@ -300,8 +300,8 @@ static void test_traffic_converges_to_configured_ratio(void **state)
 			counters[i] += 1000.0 * weights[i] / (weights[0] + weights[1]) * carries[i];
 			servers[i] = (struct balance_server){.balance = &balances[i],
 							     .weight = configured[i],
-							     .serves = true,
-							     .counter = (uint64_t)counters[i]};
+							     .in_service = true,
+							     .byte_counter = (uint64_t)counters[i]};
 		}
 		if (step == 20)
 			memcpy(last, counters, sizeof(last));
@@ -330,8 +330,8 @@ static void test_traffic_based_weights_are_stable(void **state)
 		for (int i = 0; i < 3; i++)
 			servers[i] = (struct balance_server){.balance = &balances[i],
 							     .weight = i == 2 ? 0 : 10,
-							     .serves = i != 1,
-							     .counter = i ? 0 : counter};
+							     .in_service = i != 1,
+							     .byte_counter = i ? 0 : counter};
 		balance_update_weights(servers, 3);
 		assert_int_equal(servers[0].traffic_weight, 20);
 		assert_int_equal(servers[1].traffic_weight, 20);

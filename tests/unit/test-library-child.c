@@ -77,7 +77,7 @@ static void begin(struct scene *scene, const char *script, long long millisecond
 	const struct child_options plan = {.argv = argv,
 					   .ops = &ops,
 					   .data = scene,
-					   .milliseconds = milliseconds,
+					   .timeout_ms = milliseconds,
 					   .input = input,
 					   .input_length = input ? strlen(input) : 0};
 	struct fault fault = FAULT_INIT;
@@ -112,7 +112,7 @@ static void test_accepts_input_after_start(void **state)
 	const struct child_options plan = {.argv = argv,
 					   .ops = &ops,
 					   .data = &scene,
-					   .milliseconds = LIMIT_MS,
+					   .timeout_ms = LIMIT_MS,
 					   .deferred_input = true};
 	struct fault fault = FAULT_INIT;
 

@@ -55,7 +55,7 @@ static void start_loose(const struct daemon_ctl *daemon_ctl)
 
 	(void)setenv(DAEMON_LOCK_VARIABLE, daemon_ctl->lock, 1);
 	launch.argv = argv;
-	launch.session = true;
+	launch.new_session = true;
 	if (launch_start(&launch, &pid, &pidfd))
 		_exit(4);
 }

@@ -105,7 +105,7 @@ static void test_remove_also_deletes_temporary_file(void **state)
 	file_remove(scratch_path(*state, "file"));
 }
 
-static void test_poke_writes_only_existing_files(void **state)
+static void test_write_existing_does_not_create_missing_file(void **state)
 {
 	AUTO_BUF struct buf buf = BUF_INIT;
 
@@ -139,7 +139,7 @@ int main(void)
 		TEST(test_replace_overwrites_contents),
 		TEST(test_failed_replace_leaves_no_file),
 		TEST(test_remove_also_deletes_temporary_file),
-		TEST(test_poke_writes_only_existing_files),
+		TEST(test_write_existing_does_not_create_missing_file),
 		TEST(test_directory_creation_is_idempotent),
 	};
 

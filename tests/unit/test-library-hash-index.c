@@ -73,7 +73,7 @@ static void test_removal_keeps_collision_order(void **state)
 }
 
 /* Positions shift as in an array from which an item is removed. */
-static void test_closing_a_gap_renumbers_entries(void **state)
+static void test_removing_an_array_item_shifts_later_positions(void **state)
 {
 	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;
 
@@ -96,7 +96,7 @@ int main(void)
 		cmocka_unit_test(test_small_index_scans_without_allocating),
 		cmocka_unit_test(test_large_index_needs_few_probes),
 		cmocka_unit_test(test_removal_keeps_collision_order),
-		cmocka_unit_test(test_closing_a_gap_renumbers_entries),
+		cmocka_unit_test(test_removing_an_array_item_shifts_later_positions),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -68,7 +68,7 @@ static void test_write_does_not_follow_symlinks(void **state)
 	assert_string_equal(buf.data, "kept");
 }
 
-static void test_enter_rejects_symlinks_and_parent(void **state)
+static void test_opening_subdirectory_rejects_symlinks_and_dot_dot(void **state)
 {
 	AUTO_CLOSE int dir = open_scratch(*state);
 	AUTO_CLOSE int made = -1;
@@ -88,7 +88,7 @@ static void test_enter_rejects_symlinks_and_parent(void **state)
 	assert_int_equal(owned_dir_enter(dir, "none", &entered), -ENOENT);
 }
 
-static void test_sweep_keeps_only_directories(void **state)
+static void test_remove_files_keeps_subdirectories(void **state)
 {
 	AUTO_CLOSE int dir = open_scratch(*state);
 
@@ -190,10 +190,11 @@ int main(void)
 						scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_write_does_not_follow_symlinks, scratch_setup,
 						scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_enter_rejects_symlinks_and_parent,
+		cmocka_unit_test_setup_teardown(
+			test_opening_subdirectory_rejects_symlinks_and_dot_dot, scratch_setup,
+			scratch_teardown),
+		cmocka_unit_test_setup_teardown(test_remove_files_keeps_subdirectories,
 						scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_sweep_keeps_only_directories, scratch_setup,
-						scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_remove_does_not_follow_symlinks, scratch_setup,
 						scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_removes_deeply_nested_directories,

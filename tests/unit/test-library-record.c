@@ -107,7 +107,7 @@ static void test_escaped_values_round_trip(void **state)
 	assert_int_equal(record_set(&record, "plain", "value"), 0);
 	assert_int_equal(record_set(&record, "awkward", awkward), 0);
 	assert_int_equal(record_set(&record, "empty", ""), 0);
-	assert_int_equal(record_print(&record, &text), 0);
+	assert_int_equal(record_format(&record, &text), 0);
 	assert_string_equal(text.data, "plain=value\n"
 				       "awkward=a=b\\\\n\\n\\r \\\\\\\\ é\x01 end\\\\\n"
 				       "empty=\n");

@@ -17,9 +17,9 @@
 #define PROOF 100000
 
 /* token 3000 and three nodes: 3650 + 4380 */
-static const struct ring_timing usual = {.ring = 8030};
-static const struct ring_timing quick = {.ring = 2530};
-static const struct ring_timing with_device = {.ring = 8030, .device = 30000};
+static const struct ring_timing usual = {.formation_ms = 8030};
+static const struct ring_timing quick = {.formation_ms = 2530};
+static const struct ring_timing with_device = {.formation_ms = 8030, .qdevice_ms = 30000};
 
 static const struct row {
 	const char *what;
@@ -68,19 +68,19 @@ static const struct row {
 	{"but no more", &quick, {.confirmed_at = PROOF, .queried_at = PROOF + 2000}, 3000, -1},
 	{"it answers again, after too long",
 	 &usual,
-	 {.confirmed_at = PROOF, .stalled = true},
+	 {.confirmed_at = PROOF, .corosync_stalled = true},
 	 8029,
 	 1},
-	{"which is over", &usual, {.confirmed_at = PROOF, .stalled = true}, 8030, -1},
+	{"which is over", &usual, {.confirmed_at = PROOF, .corosync_stalled = true}, 8030, -1},
 
 	{"a machine that was paused",
 	 &usual,
-	 {.confirmed_at = PROOF, .stalled = true, .resumed = PROOF + 60000},
+	 {.confirmed_at = PROOF, .corosync_stalled = true, .resumed_at = PROOF + 60000},
 	 60000,
 	 1000},
 	{"nothing came back",
 	 &usual,
-	 {.confirmed_at = PROOF, .stalled = true, .resumed = PROOF + 60000},
+	 {.confirmed_at = PROOF, .corosync_stalled = true, .resumed_at = PROOF + 60000},
 	 61000,
 	 -1},
 };
@@ -112,7 +112,7 @@ static void test_quorum_expiry_needs_at_most_three_wakeups(void **state)
 	}
 }
 
-static void test_only_long_stall_outlasts_membership(void **state)
+static void test_only_a_long_stall_may_hide_a_membership_change(void **state)
 {
 	assert_false(ring_may_have_changed(&usual, 1500)); /* a busy machine */
 	assert_true(ring_may_have_changed(&usual, 5000));
@@ -123,7 +123,7 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_computes_time_until_expiry),
 		cmocka_unit_test(test_quorum_expiry_needs_at_most_three_wakeups),
-		cmocka_unit_test(test_only_long_stall_outlasts_membership),
+		cmocka_unit_test(test_only_a_long_stall_may_hide_a_membership_change),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

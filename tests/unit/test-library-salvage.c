@@ -21,15 +21,15 @@ struct thing {
 	long size, least;
 };
 
-#define IN(kind, member) FIELD(kind, struct thing, member)
+#define IN(kind, member) PARAM_FIELD(kind, struct thing, member)
 
 static const struct param params[] = {
 	{.name = "size", IN(PARAM_INTEGER, size), .default_value = "7", .max = 100},
-	{.name = "which", IN(PARAM_ADDRESSES, which), .unique = "which"},
-	{.name = "what", .support = PARAM_ALIAS, .instead = "which"},
+	{.name = "which", IN(PARAM_ADDRESSES, which), .unique_group = "which"},
+	{.name = "what", .support = PARAM_ALIAS, .alias_or_reason = "which"},
 	{.name = "where", IN(PARAM_STRING, where)},
 	{.name = "least", IN(PARAM_INTEGER, least), .default_value = "0", .max = 100},
-	{.name = "refused", .support = PARAM_REFUSED, .instead = "it is no more"},
+	{.name = "refused", .support = PARAM_REFUSED, .alias_or_reason = "it is no more"},
 	{.name = NULL},
 };
 
@@ -46,7 +46,7 @@ static const struct agent agent_of_things = {
 	.name = "things",
 	.params = params,
 	.config_size = sizeof(struct thing),
-	.check = check,
+	.check_config = check,
 };
 
 static void expect(const char *const *values, const char *where, long size, long least)
@@ -54,7 +54,8 @@ static void expect(const char *const *values, const char *where, long size, long
 	struct thing *thing;
 	void *config = NULL;
 
-	assert_int_equal(params_read_valid(&agent_of_things, values_source, values, &config), 0);
+	assert_int_equal(params_read_valid_subset(&agent_of_things, values_source, values, &config),
+			 0);
 	thing = config;
 	assert_int_equal(thing->which.count, 1);
 	assert_string_equal(thing->where ? thing->where : "", where);
@@ -92,8 +93,8 @@ static void test_fails_without_valid_required_parameter(void **state)
 	void *config = NULL;
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
-		assert_int_equal(params_read_valid(&agent_of_things, values_source, cases[i],
-						   &config),
+		assert_int_equal(params_read_valid_subset(&agent_of_things, values_source, cases[i],
+							  &config),
 				 -EINVAL);
 	assert_null(config);
 }

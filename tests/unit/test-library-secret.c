@@ -182,7 +182,7 @@ static void test_password_file_is_decoded_and_validated(void **state)
 	}
 }
 
-static void test_plain_check_rejects_byte_order_marks(void **state)
+static void test_key_file_with_byte_order_mark_is_rejected(void **state)
 {
 	static const struct saved cases[] = {
 		SAVED("-----BEGIN", "", NULL),
@@ -227,7 +227,7 @@ int main(void)
 						scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_password_file_is_decoded_and_validated,
 						scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_plain_check_rejects_byte_order_marks,
+		cmocka_unit_test_setup_teardown(test_key_file_with_byte_order_mark_is_rejected,
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_rejects_oversized_file, scratch_setup,
 						scratch_teardown),

@@ -13,7 +13,7 @@
 #include "ocf/siblings.h"
 #include "scratch.h"
 
-static void test_selects_by_agent_and_suffix(void **state)
+static void test_lists_state_files_of_other_resources_of_same_agent(void **state)
 {
 	static const char *const files[] = {"vip-web.state", "vip-web.prod.state", "vip-db-1.state",
 					    "vip-db-1.lock", "vip-a.state.daemon", "ipvs-lb.state",
@@ -22,7 +22,8 @@ static void test_selects_by_agent_and_suffix(void **state)
 
 	for (size_t i = 0; i < ARRAY_SIZE(files); i++)
 		scratch_write(*state, files[i], "");
-	assert_int_equal(siblings_list(scratch_path(*state, "vip-web.state"), &found, NULL), 0);
+	assert_int_equal(sibling_files_list(scratch_path(*state, "vip-web.state"), &found, NULL),
+			 0);
 	assert_int_equal(found.count, 2);
 	assert_string_equal(found.items[0].name, "db-1");
 	assert_string_equal(found.items[1].name, "web.prod");
@@ -34,10 +35,12 @@ static void test_only_a_missing_directory_counts_as_empty(void **state)
 	AUTO_SIBLINGS struct siblings found = SIBLINGS_INIT;
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(siblings_list(scratch_path(*state, "run/vip-a.state"), &found, &fault), 0);
+	assert_int_equal(
+		sibling_files_list(scratch_path(*state, "run/vip-a.state"), &found, &fault), 0);
 	assert_int_equal(found.count, 0);
 	scratch_write(*state, "run", "");
-	assert_int_equal(siblings_list(scratch_path(*state, "run/vip-a.state"), &found, &fault),
+	assert_int_equal(sibling_files_list(scratch_path(*state, "run/vip-a.state"), &found,
+					    &fault),
 			 -ENOTDIR);
 	assert_non_null(strstr(fault.reason, "cannot list"));
 }
@@ -47,7 +50,7 @@ static void test_only_a_missing_directory_counts_as_empty(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_selects_by_agent_and_suffix),
+		TEST(test_lists_state_files_of_other_resources_of_same_agent),
 		TEST(test_only_a_missing_directory_counts_as_empty),
 	};
 

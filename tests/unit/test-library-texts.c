@@ -169,7 +169,7 @@ static void test_records_preserve_special_characters(void **state)
 
 		assert_int_equal(record_set(&record, "a", awkward[i]), 0);
 		assert_int_equal(record_set(&record, "b", "next"), 0);
-		assert_int_equal(record_print(&record, &text), 0);
+		assert_int_equal(record_format(&record, &text), 0);
 		assert_int_equal(record_parse(&again, text.data, text.length), 0);
 		assert_int_equal(again.count, 2);
 		assert_string_equal(record_get(&again, "a"), awkward[i]);
@@ -251,12 +251,12 @@ static bool is_taken(const struct check *check)
 	struct lb_server *server = reader_add_server(&reading, service, false);
 	int r;
 
-	assert_int_equal(reader_parse_address(&reading, "192.0.2.1", &service->service.key.address),
+	assert_int_equal(reader_parse_address(&reading, "192.0.2.1", &service->ipvs.key.address),
 			 0);
-	service->service.key.port = 80;
-	service->service.key.family = AF_INET;
-	service->service.key.protocol = IPPROTO_TCP;
-	assert_int_equal(reader_parse_scheduler(&reading, "wrr", &service->service), 0);
+	service->ipvs.key.port = 80;
+	service->ipvs.key.family = AF_INET;
+	service->ipvs.key.protocol = IPPROTO_TCP;
+	assert_int_equal(reader_parse_scheduler(&reading, "wrr", &service->ipvs), 0);
 	assert_int_equal(reader_parse_server(&reading, "192.0.2.2", IPPROTO_TCP, server), 0);
 	assert_int_equal(reader_add_check(&reading, server, check), 0);
 	r = reader_finish(&reading);
@@ -326,9 +326,9 @@ static void test_callback_gets_file_name_as_one_argument(void **state)
 						       "  real=192.0.2.2:80 masq\n  checktype=on\n",
 						       &lb_config, &fault),
 				 0);
-		assert_string_equal(lb_config.on_reload[1], "it");
-		assert_string_equal(lb_config.on_reload[2], awkward[i]);
-		assert_null(lb_config.on_reload[3]);
+		assert_string_equal(lb_config.reload_command[1], "it");
+		assert_string_equal(lb_config.reload_command[2], awkward[i]);
+		assert_null(lb_config.reload_command[3]);
 		lb_config_release(&lb_config);
 	}
 }

@@ -20,15 +20,15 @@
 static const char *const choices[] = {"low", "high", NULL};
 
 static const struct param params[] = {
-	{.name = "given", .required = true, .text = "Has to be given."},
+	{.name = "given", .required = true, .help = "Has to be given."},
 	{.name = "kept",
 	 .default_value = "7",
 	 .choices = choices,
-	 .text = TEN_WORDS TEN_WORDS TEN_WORDS},
-	{.name = "free", .text = "First.\n\nSecond.\nStill second."},
-	{.name = "older", .support = PARAM_ALIAS, .instead = "free", .text = "An alias."},
-	{.name = "gone", .support = PARAM_IGNORED, .instead = "it is", .text = "Ignored."},
-	{.name = "never", .support = PARAM_REFUSED, .instead = "no", .text = "Refused."},
+	 .help = TEN_WORDS TEN_WORDS TEN_WORDS},
+	{.name = "free", .help = "First.\n\nSecond.\nStill second."},
+	{.name = "older", .support = PARAM_ALIAS, .alias_or_reason = "free", .help = "An alias."},
+	{.name = "gone", .support = PARAM_IGNORED, .alias_or_reason = "it is", .help = "Ignored."},
+	{.name = "never", .support = PARAM_REFUSED, .alias_or_reason = "no", .help = "Refused."},
 	{.name = NULL},
 };
 
@@ -43,8 +43,8 @@ static const struct action actions[] = {
 static const struct agent fake = {
 	.name = "fake",
 	.brief = "stands for one",
-	.text = "Does nothing.",
-	.example = "given=1",
+	.help = "Does nothing.",
+	.example_params = "given=1",
 	.params = params,
 	.actions = actions,
 };

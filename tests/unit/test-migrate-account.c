@@ -162,14 +162,14 @@ static bool is_reported(const struct plan *plan, size_t file, size_t index)
 /* Returns how many lines were carried over. */
 static int check_sample(const struct sample *sample, unsigned seed)
 {
-	CLEANUP(plan_release) struct plan plan = {.strings = NULL};
+	CLEANUP(plan_release) struct plan plan = {.interned_strings = NULL};
 	AUTO_BUF struct buf commands = BUF_INIT;
 	int carried = 0;
 
 	convert(sample, 0, SIZE_MAX, &plan, &commands);
 	for (size_t f = 0; f < sample->files; f++)
 		for (size_t i = 0; i < ARRAY_SIZE(lines); i++) {
-			CLEANUP(plan_release) struct plan other = {.strings = NULL};
+			CLEANUP(plan_release) struct plan other = {.interned_strings = NULL};
 			AUTO_BUF struct buf changed = BUF_INIT;
 
 			if (!lines[i].changed || !sample->present[f][i] || is_reported(&plan, f, i))
@@ -208,7 +208,7 @@ static void test_unknown_formats_are_refused(void **state)
 		"[mysqld]\nport = 3306\n", "192.0.2.1 n1\n"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
-		CLEANUP(plan_release) struct plan plan = {.strings = NULL};
+		CLEANUP(plan_release) struct plan plan = {.interned_strings = NULL};
 
 		plan_init(&plan);
 		assert_true(files_read(&plan, &(struct input_file){"f", texts[i], "/f", NULL},

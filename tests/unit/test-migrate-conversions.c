@@ -86,7 +86,7 @@ static void expect(const char *folder)
 {
 	CLEANUP(agent_catalog_release) struct agent_catalog catalog = AGENT_CATALOG_INIT;
 	AUTO_BUF struct buf output = BUF_INIT, expected = BUF_INIT;
-	CLEANUP(plan_release) struct plan plan = {.strings = NULL};
+	CLEANUP(plan_release) struct plan plan = {.interned_strings = NULL};
 	AUTO_FREE char *top = getcwd(NULL, 0);
 	char path[128];
 	bool crm;

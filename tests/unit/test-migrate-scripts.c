@@ -38,20 +38,20 @@ static const char *convert(struct plan *plan, const char *name, const char *comm
 	for (size_t i = 0; !check && i < plan->resource_count; i++)
 		if (!strcmp(plan->resources[i].agent, "ocf:quorate:track"))
 			check = &plan->resources[i];
-	for (size_t i = 0; check && i < check->count; i++)
-		if (!strcmp(check->values[i].name, parameter))
-			return check->values[i].value;
+	for (size_t i = 0; check && i < check->param_count; i++)
+		if (!strcmp(check->params[i].name, parameter))
+			return check->params[i].value;
 	return "";
 }
 
 static void expect(const char *name, const char *command, const char *parameter, const char *value)
 {
-	CLEANUP(plan_release) struct plan plan = {.strings = NULL};
+	CLEANUP(plan_release) struct plan plan = {.interned_strings = NULL};
 
 	assert_string_equal(convert(&plan, name, command, parameter), value);
 }
 
-static void test_attribute_is_not_one_of_pacemakers(void **state)
+static void test_script_attribute_avoids_names_reserved_by_pacemaker(void **state)
 {
 	expect("maintenance", "true", "attribute", "check-maintenance");
 	expect("terminate", "true", "attribute", "check-terminate");
@@ -78,7 +78,7 @@ static void test_migrated_script_gets_same_arguments_as_in_keepalived(void **sta
 
 	for (unsigned seed = 1; seed <= SEEDS; seed++) {
 		AUTO_BUF struct buf command = BUF_INIT, wanted = BUF_INIT, seen = BUF_INIT;
-		CLEANUP(plan_release) struct plan plan = {.strings = NULL};
+		CLEANUP(plan_release) struct plan plan = {.interned_strings = NULL};
 		const struct deadline deadline = deadline_in(60000);
 		const char *argv[] = {"/bin/sh", "-c", NULL, NULL};
 		unsigned random = seed;
@@ -117,7 +117,7 @@ static void test_broken_commands_are_dropped(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_attribute_is_not_one_of_pacemakers),
+		cmocka_unit_test(test_script_attribute_avoids_names_reserved_by_pacemaker),
 		cmocka_unit_test(test_migrated_script_gets_same_arguments_as_in_keepalived),
 		cmocka_unit_test(test_shell_commands_are_unchanged),
 		cmocka_unit_test(test_broken_commands_are_dropped),

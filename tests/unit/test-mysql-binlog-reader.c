@@ -55,7 +55,7 @@ static int read_log(const struct buf *log)
 	return read_to_end(&reader);
 }
 
-static void events_cross_buffer_boundaries(void **state)
+static void reads_events_across_buffer_boundaries(void **state)
 {
 	AUTO_CLOSE int fd = open_large_log();
 	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
@@ -84,7 +84,7 @@ static void truncation_while_reading_is_an_error(void **state)
 	assert_int_equal(read_to_end(&reader), -EIO);
 }
 
-static void empty_short_and_encrypted_files(void **state)
+static void accepts_empty_log_but_rejects_short_or_encrypted_one(void **state)
 {
 	AUTO_BUF struct buf log = BUF_INIT;
 
@@ -101,9 +101,9 @@ static void empty_short_and_encrypted_files(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(events_cross_buffer_boundaries),
+		cmocka_unit_test(reads_events_across_buffer_boundaries),
 		cmocka_unit_test(truncation_while_reading_is_an_error),
-		cmocka_unit_test(empty_short_and_encrypted_files),
+		cmocka_unit_test(accepts_empty_log_but_rejects_short_or_encrypted_one),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -28,7 +28,7 @@ static int scan(struct binlog_search *search, const struct buf *log)
 
 static void finds_create_database(void **state)
 {
-	struct binlog_search search = {.names = {"shop", "news"}, .count = 2};
+	struct binlog_search search = {.databases = {"shop", "news"}, .count = 2};
 	AUTO_BUF struct buf log = BUF_INIT;
 
 	begin(&log, 0);
@@ -36,8 +36,8 @@ static void finds_create_database(void **state)
 	binlog_file_add_query(&log, "news", "CREATE TABLE t (a INT)");
 	binlog_file_add_query(&log, "news2", "CREATE DATABASE news2");
 	assert_int_equal(scan(&search, &log), 0);
-	assert_true(search.created[0]);
-	assert_false(search.created[1]);
+	assert_true(search.has_create[0]);
+	assert_false(search.has_create[1]);
 	assert_false(binlog_has_all_databases(&search));
 	assert_int_equal(search.created_at, BINLOG_FILE_TIME);
 	assert_false(search.purged);
@@ -61,7 +61,7 @@ static void detects_purged_files(void **state)
 
 static void tolerates_arbitrary_bytes(void **state)
 {
-	struct binlog_search search = {.names = {"shop"}, .count = 1};
+	struct binlog_search search = {.databases = {"shop"}, .count = 1};
 	AUTO_BUF struct buf log = BUF_INIT;
 
 	buf_adds(&log, "text");

@@ -14,7 +14,7 @@
 #include "base/fault.h"
 #include "mysql/config.h"
 
-static void matches_whole_names(void **state)
+static void node_list_matches_only_whole_names(void **state)
 {
 	assert_true(name_list_contains("db", "db"));
 	assert_true(name_list_contains("db2 db", "db"));
@@ -25,7 +25,7 @@ static void matches_whole_names(void **state)
 	assert_false(name_list_contains("db.example.com", "db"));
 }
 
-static void empty_list_matches_nothing(void **state)
+static void empty_node_list_matches_no_name(void **state)
 {
 	assert_false(name_list_contains(NULL, "db"));
 	assert_false(name_list_contains("", "db"));
@@ -56,8 +56,8 @@ static void rejects_too_many_nodes(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(matches_whole_names),
-		cmocka_unit_test(empty_list_matches_nothing),
+		cmocka_unit_test(node_list_matches_only_whole_names),
+		cmocka_unit_test(empty_node_list_matches_no_name),
 		cmocka_unit_test(rejects_too_many_nodes),
 	};
 

@@ -93,7 +93,7 @@ static uint64_t find(struct pair *pair)
 	return conflicts_find(&pair->search, &pair->relay.set, &pair->binary.set, &deadline);
 }
 
-static void test_reports_a_replaced_row_once(void **state)
+static void test_reports_row_overwritten_by_other_primary_once(void **state)
 {
 	struct pair p;
 
@@ -112,7 +112,7 @@ static void test_reports_a_replaced_row_once(void **state)
 	assert_int_equal(find(&p), 0);
 }
 
-static void test_ignores_the_division_into_events_and_files(void **state)
+static void test_compares_rows_split_across_events_and_log_files(void **state)
 {
 	struct pair p;
 
@@ -130,7 +130,7 @@ static void test_ignores_the_division_into_events_and_files(void **state)
 	}
 }
 
-static void test_ignores_different_row_images(void **state)
+static void test_different_row_image_formats_are_not_a_conflict(void **state)
 {
 	struct pair p;
 
@@ -163,9 +163,9 @@ static void test_reads_a_replaced_relay_log_from_its_start(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_reports_a_replaced_row_once),
-		cmocka_unit_test(test_ignores_the_division_into_events_and_files),
-		cmocka_unit_test(test_ignores_different_row_images),
+		cmocka_unit_test(test_reports_row_overwritten_by_other_primary_once),
+		cmocka_unit_test(test_compares_rows_split_across_events_and_log_files),
+		cmocka_unit_test(test_different_row_image_formats_are_not_a_conflict),
 		cmocka_unit_test(test_reads_a_replaced_relay_log_from_its_start),
 	};
 

@@ -72,9 +72,10 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 					.rejoin = REJOIN_AUTO,
 					.resync = facts & NO_RESYNC ? RESYNC_NONE : RESYNC_BACKUP};
 	*call = (struct call){.action = "monitor", .promotable = true};
-	assert_int_equal(record_set(&call->record, "role", was_primary ? "active" : "standby"), 0);
+	assert_int_equal(record_set(&call->run_record, "role", was_primary ? "active" : "standby"),
+			 0);
 	if (row->flag)
-		assert_int_equal(record_set(&call->record, row->flag,
+		assert_int_equal(record_set(&call->run_record, row->flag,
 					    strcmp(row->flag, RECORD_CATCH_UP_POSITION) ? "3" :
 											  "0-2-10"),
 				 0);
@@ -83,7 +84,7 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 					  .self = "n1",
 					  .nodes = {{{"n1", "n1", 0}, {"n2", "n2", 0}}, 2}},
 				  .trigger = row->trigger,
-				  .server = 1,
+				  .server_pid = 1,
 				  .error = facts & NO_ANSWER ? -ECONNREFUSED : 0,
 				  .storage = facts & STORAGE_BAD  ? STORAGE_FAILING :
 					     facts & STORAGE_BACK ? STORAGE_RECOVERED :
@@ -106,7 +107,7 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 
 static void check_row(const struct row *row)
 {
-	AUTO_OBSERVATION struct observation o = {.server = 0};
+	AUTO_OBSERVATION struct observation o = {.server_pid = 0};
 	struct mysql_config config;
 	struct call call;
 
@@ -121,13 +122,13 @@ static void check_row(const struct row *row)
 		if (d.action == ACTION_NONE)
 			break;
 		assert_true(*d.reason);
-		o.done |= 1U << d.action;
+		o.actions_run |= 1U << d.action;
 		if (d.action == ACTION_FOLLOW)
-			o.follow = row->follow;
+			o.follow_result = row->follow;
 		if (d.action == ACTION_STOP_WRITES)
 			o.ctx.status.read_only = true;
 	}
-	record_release(&call.record);
+	record_release(&call.run_record);
 }
 
 #define CHECK_ROWS(rows)                                                                           \
@@ -141,7 +142,7 @@ static const struct row monitors[] = {
 	{"no answer", TRIGGER_MONITOR, NO_ANSWER, ROLE_ABSENT, .actions = {ACTION_NONE}},
 	{"dead watcher", TRIGGER_MONITOR, UNWATCHED, ROLE_STANDBY,
 	 .actions = {ACTION_START_WATCHER}},
-	{"writable replica", TRIGGER_MONITOR, WRITABLE, ROLE_BROKEN,
+	{"writable replica", TRIGGER_MONITOR, WRITABLE, ROLE_FAILED,
 	 .actions = {ACTION_STOP_WRITES, ACTION_READ_REPL_STATE, ACTION_ALLOW_CANDIDACY}},
 	{"stopped receiver", TRIGGER_MONITOR, DISCONNECTED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_ALLOW_CANDIDACY}, .follow = FOLLOW_OK},
@@ -175,7 +176,7 @@ static const struct row probes[] = {
 	 .actions = {ACTION_READ_REPL_STATE}},
 	{"stopped receiver", TRIGGER_REFRESH, DISCONNECTED, ROLE_STANDBY_DEGRADED,
 	 .actions = {ACTION_READ_REPL_STATE}},
-	{"writable replica", TRIGGER_REFRESH, WRITABLE, ROLE_BROKEN,
+	{"writable replica", TRIGGER_REFRESH, WRITABLE, ROLE_FAILED,
 	 .actions = {ACTION_READ_REPL_STATE}},
 	{"primary", TRIGGER_REFRESH, PRIMARY, ROLE_ACTIVE, .actions = {ACTION_MAINTAIN_PRIMARY}},
 	{"reinit", TRIGGER_REFRESH, 0, ROLE_STANDBY_DEGRADED, {ACTION_READ_REPL_STATE, ACTION_REQUEST_COPY},
@@ -249,7 +250,7 @@ static const struct row storage_faults[] = {
 	 .actions = {ACTION_NONE}},
 	{"stopped applier", TRIGGER_MONITOR, DATA_ERROR | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_SUSPEND_SERVER}},
 	{"working replica", TRIGGER_MONITOR, STORAGE_BAD, ROLE_STANDBY, .actions = {ACTION_NONE}},
-	{"writable replica", TRIGGER_MONITOR, WRITABLE | STORAGE_BAD, ROLE_BROKEN,
+	{"writable replica", TRIGGER_MONITOR, WRITABLE | STORAGE_BAD, ROLE_FAILED,
 	 .actions = {ACTION_STOP_WRITES, ACTION_READ_REPL_STATE, ACTION_ALLOW_CANDIDACY}},
 	{"suspended", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BAD, ROLE_STANDBY_DEGRADED, {ACTION_NONE}, .flag = RECORD_REPAIR},
 	{"suspended, and the space is back", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BACK, ROLE_STANDBY_DEGRADED,
@@ -267,7 +268,7 @@ static void test_probe_and_refresh_leave_replication_alone(void **state)
 	CHECK_ROWS(probes);
 }
 
-static void test_start_follows_or_prepares_an_election(void **state)
+static void test_start_replicates_from_primary_or_prepares_election(void **state)
 {
 	CHECK_ROWS(starts);
 }
@@ -277,12 +278,12 @@ static void test_clone_notifications_select_expected_action(void **state)
 	CHECK_ROWS(notifications);
 }
 
-static void test_long_work_is_left_running(void **state)
+static void test_monitor_does_not_interrupt_long_catch_up(void **state)
 {
 	CHECK_ROWS(catch_ups);
 }
 
-static void test_storage_fault_is_no_failure(void **state)
+static void test_storage_fault_degrades_instead_of_failing(void **state)
 {
 	CHECK_ROWS(storage_faults);
 }
@@ -290,29 +291,29 @@ static void test_storage_fault_is_no_failure(void **state)
 /* Overload can delay both the server's answer and a test write. */
 static void test_silent_primary_keeps_its_role_until_the_timeout(void **state)
 {
-	AUTO_OBSERVATION struct observation o = {.server = 0};
+	AUTO_OBSERVATION struct observation o = {.server_pid = 0};
 	struct fault problem = FAULT_INIT;
 	struct mysql_config config;
 	struct call call;
 
 	describe(&o, &call, &config, &(struct row){.trigger = TRIGGER_MONITOR, .facts = PRIMARY});
 	o.error = -ETIMEDOUT;
-	o.within_timeout = true;
+	o.silence_tolerated = true;
 	for (o.storage = STORAGE_OK; o.storage <= STORAGE_RECOVERED; o.storage++) {
 		assert_int_equal(decide(&o, &problem).state, ROLE_DEGRADED);
 		assert_int_equal(decide_score(&o, ROLE_DEGRADED), SCORE_PRIMARY);
 	}
-	o.within_timeout = false;
+	o.silence_tolerated = false;
 	assert_int_equal(decide(&o, &problem).state, ROLE_DEGRADED);
 	assert_int_equal(decide_score(&o, ROLE_DEGRADED), SCORE_UNPROMOTABLE);
 	o.storage = STORAGE_OK;
-	assert_int_equal(decide(&o, &problem).state, ROLE_BROKEN);
-	record_release(&call.record);
+	assert_int_equal(decide(&o, &problem).state, ROLE_FAILED);
+	record_release(&call.run_record);
 }
 
-static void test_one_of_two_primaries_can_lag(void **state)
+static void test_lag_on_one_of_two_primaries_is_only_a_warning(void **state)
 {
-	AUTO_OBSERVATION struct observation o = {.server = 0};
+	AUTO_OBSERVATION struct observation o = {.server_pid = 0};
 	struct fault problem = FAULT_INIT;
 	struct server_status *v = &o.ctx.status;
 	struct mysql_config config;
@@ -321,14 +322,14 @@ static void test_one_of_two_primaries_can_lag(void **state)
 	describe(&o, &call, &config, &(struct row){.trigger = TRIGGER_MONITOR, .facts = PRIMARY});
 	v->has_source = true;
 	assert_int_equal(decide_readable(&o, ROLE_ACTIVE), READABLE_YES);
-	v->blocked = true;
+	v->applier_blocked = true;
 	assert_int_equal(decide_readable(&o, ROLE_ACTIVE), READABLE_DURING_GRACE);
-	v->blocked = false;
+	v->applier_blocked = false;
 	v->lag = config.max_slave_lag + 1;
 	assert_int_equal(decide_readable(&o, ROLE_ACTIVE), READABLE_DURING_GRACE);
 	assert_true(decide(&o, &problem).warning_only);
 	assert_string_equal(problem.reason, "replication lag exceeds max_slave_lag");
-	record_release(&call.record);
+	record_release(&call.run_record);
 }
 
 int main(void)
@@ -336,12 +337,12 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_monitor_selects_repair_for_server_state),
 		cmocka_unit_test(test_probe_and_refresh_leave_replication_alone),
-		cmocka_unit_test(test_start_follows_or_prepares_an_election),
+		cmocka_unit_test(test_start_replicates_from_primary_or_prepares_election),
 		cmocka_unit_test(test_clone_notifications_select_expected_action),
-		cmocka_unit_test(test_long_work_is_left_running),
-		cmocka_unit_test(test_storage_fault_is_no_failure),
+		cmocka_unit_test(test_monitor_does_not_interrupt_long_catch_up),
+		cmocka_unit_test(test_storage_fault_degrades_instead_of_failing),
 		cmocka_unit_test(test_silent_primary_keeps_its_role_until_the_timeout),
-		cmocka_unit_test(test_one_of_two_primaries_can_lag),
+		cmocka_unit_test(test_lag_on_one_of_two_primaries_is_only_a_warning),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -65,7 +65,8 @@ static void test_replication_state_is_flushed_to_disk(void **state)
 
 static void test_watermark_is_flushed_to_disk(void **state)
 {
-	const struct watermark mark = {.files = "", .position = "0-1-5", .durable = "0-1-5"};
+	const struct watermark mark = {
+		.datadir_id = "", .position = "0-1-5", .durable_position = "0-1-5"};
 	const struct deadline deadline = deadline_in(60000);
 	const struct scratch *scratch = *state;
 
@@ -83,7 +84,7 @@ static void test_full_copy_is_flushed_before_marked_complete(void **state)
 	const struct mysql_config config = {.datadir = datadir};
 	AUTO_STAGING struct staging staging = STAGING_INIT;
 	AUTO_RECORD struct record copied = RECORD_INIT;
-	struct call call = {.lock = -1};
+	struct call call = {.lock_fd = -1};
 
 	(void)snprintf(datadir, sizeof(datadir), "%s", scratch_path(scratch, "db"));
 	assert_int_equal(mkdir(datadir, 0700), 0);
@@ -108,7 +109,7 @@ static void test_cross_filesystem_move_flushes_before_deleting(void **state)
 	const struct mysql_config configs[] = {{.datadir = datadirs[0]}, {.datadir = datadirs[1]}};
 	AUTO_STAGING struct staging from = STAGING_INIT, to = STAGING_INIT;
 	struct scratch *scratch = *state;
-	struct call call = {.lock = -1};
+	struct call call = {.lock_fd = -1};
 
 	for (int i = 0; i < 2; i++) {
 		(void)snprintf(datadirs[i], sizeof(datadirs[i]), "%s",

@@ -23,8 +23,8 @@ static void vote(struct election_vote *vote, const char *text)
 
 	assert_true(sscanf(text, "%15s %63s %7s", node, position, flags) >= 2);
 	*vote = (struct election_vote){.epoch = strchr(flags, '^') ? 6 : 7,
-				       .frozen = !strchr(flags, '!'),
-				       .partial = strchr(flags, '?')};
+				       .is_final = !strchr(flags, '!'),
+				       .may_lack_commits = strchr(flags, '?')};
 	(void)snprintf(vote->node, sizeof(vote->node), "%s", node);
 	assert_int_equal(gtid_parse(&vote->received, strcmp(position, "-") ? position : ""), 0);
 }
@@ -203,8 +203,8 @@ static void test_cold_start_needs_every_member(void **state)
 	struct fault fault = FAULT_INIT;
 	struct repl_state repl;
 
-	assert_int_equal(repl_state_parse(&copies.option, full), 0);
-	repl = copies.option;
+	assert_int_equal(repl_state_parse(&copies.cib_option, full), 0);
+	repl = copies.cib_option;
 	repl.revision = 3;
 	repl_state_copies_add_stored(&copies, "b", &repl);
 	repl_state_copies_add_stored(&copies, "c", &repl);
@@ -219,13 +219,14 @@ static void test_cold_start_needs_every_member(void **state)
 }
 
 /* A primary that has lost its announcement was out of the cluster, and may have been replaced. */
-static void test_returning_primary_respects_later_option(void **state)
+static void test_returning_primary_yields_to_newer_epoch_in_cib(void **state)
 {
 	struct repl_state_copies copies = {.primary = "a"};
 	struct repl_state own;
 
 	assert_int_equal(repl_state_parse(&own, full), 0);
-	assert_int_equal(repl_state_parse(&copies.option, "epoch=8 writer=b sync=b acks=b,c"), 0);
+	assert_int_equal(repl_state_parse(&copies.cib_option, "epoch=8 writer=b sync=b acks=b,c"),
+			 0);
 	own.revision = 3;
 	copies.configured = own.acks;
 	repl_state_copies_add_stored(&copies, "a", &own);
@@ -241,21 +242,22 @@ static void test_cib_state_from_older_release_needs_local_confirmation(void **st
 	struct repl_state previous;
 
 	assert_int_equal(repl_state_parse(&previous, full), 0);
-	assert_int_equal(repl_state_parse(&copies.option, "epoch=8 writer=b sync=b,c acks=b,c"), 0);
+	assert_int_equal(repl_state_parse(&copies.cib_option, "epoch=8 writer=b sync=b,c acks=b,c"),
+			 0);
 	previous.revision = 3;
 	copies.configured = previous.acks;
 	repl_state_copies_add_announced(&copies, "a", &previous);
 	assert_int_equal(repl_state_resolve(&copies).trust, TRUST_CIB_ONLY);
 
 	/* "c" replicated from it before its own upgrade. */
-	copies.datadir = copies.option;
+	copies.datadir = copies.cib_option;
 	assert_int_equal(repl_state_resolve(&copies).trust, TRUST_CURRENT);
 
 	/* After the upgrade, only its stored copy proves that it has replicated in that epoch. */
 	copies.no_local_copy = false;
 	repl_state_copies_add_stored(&copies, "c", &previous);
 	assert_int_equal(repl_state_resolve(&copies).trust, TRUST_CIB_ONLY);
-	repl_state_copies_add_stored(&copies, "c", &copies.option);
+	repl_state_copies_add_stored(&copies, "c", &copies.cib_option);
 	assert_int_equal(repl_state_resolve(&copies).trust, TRUST_CURRENT);
 	assert_int_equal(repl_state_resolve(&copies).epoch, 8);
 }
@@ -274,7 +276,7 @@ static void long_position(struct gtid_set *set, int last)
 
 static void test_election_enforces_long_minimum_gtid_position(void **state)
 {
-	struct election_vote own = {.node = "a", .epoch = 7, .frozen = true};
+	struct election_vote own = {.node = "a", .epoch = 7, .is_final = true};
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(GTID_MYSQL);
 	AUTO_BUF struct buf text = BUF_INIT;
 	const struct election_vote *best = NULL;
@@ -300,7 +302,7 @@ int main(void)
 		cmocka_unit_test(test_election_picks_most_advanced_voter_or_refuses),
 		cmocka_unit_test(test_first_election_tolerates_one_missing_node),
 		cmocka_unit_test(test_cold_start_needs_every_member),
-		cmocka_unit_test(test_returning_primary_respects_later_option),
+		cmocka_unit_test(test_returning_primary_yields_to_newer_epoch_in_cib),
 		cmocka_unit_test(test_cib_state_from_older_release_needs_local_confirmation),
 		cmocka_unit_test(test_validates_changes_to_in_sync_set),
 		cmocka_unit_test(test_parses_only_consistent_replication_state),

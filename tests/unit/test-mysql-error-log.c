@@ -44,7 +44,7 @@ static void skips_follow_up_errors(void **state)
 	       "InnoDB: Unable to lock ./ibdata1 error: 11");
 }
 
-static void appends_default_extension(void **state)
+static void log_name_without_extension_gets_err_suffix(void **state)
 {
 	char path[PATH_MAX];
 
@@ -59,7 +59,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(reports_last_error),
 		cmocka_unit_test(falls_back_to_shutdown_notice),
-		cmocka_unit_test(appends_default_extension),
+		cmocka_unit_test(log_name_without_extension_gets_err_suffix),
 		cmocka_unit_test(skips_follow_up_errors),
 	};
 

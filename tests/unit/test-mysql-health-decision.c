@@ -37,15 +37,16 @@ static void set_up(struct scene *s, const char *nodes)
 	for (size_t i = 0; i < s->reports.count; i++) {
 		struct peer_entry *entry = &s->reports.entries[i];
 
-		entry->time = NOW - 500;
+		entry->received_at = NOW - 500;
 		entry->report.may_vote = true;
-		entry->report.health = (struct peer_health){.ready = i, .reached = names(nodes)};
+		entry->report.health =
+			(struct peer_health){.can_take_over = i, .reached_nodes = names(nodes)};
 		(void)snprintf(entry->report.vote.node, NODE_NAME_MAX, "%c", (int)('a' + i));
 	}
 	s->facts = (struct health_facts){.self = "a",
 					 .repl = &s->repl,
 					 .reports = &s->reports,
-					 .nodes = s->reports.count,
+					 .node_count = s->reports.count,
 					 .now = NOW,
 					 .timeout = TIMEOUT,
 					 .has_committed = true};
@@ -58,14 +59,14 @@ static struct peer_report *report(struct scene *s, char node)
 
 static void block(struct scene *s, char from, const char *to)
 {
-	node_names_remove(&report(s, from)->health.reached, to);
-	assert_int_equal(node_names_add(&report(s, from)->health.unreached, to), 0);
+	node_names_remove(&report(s, from)->health.reached_nodes, to);
+	assert_int_equal(node_names_add(&report(s, from)->health.unreached_nodes, to), 0);
 }
 
 static void hang_storage(struct scene *s, const char *nodes)
 {
 	set_up(s, nodes);
-	s->facts.idle = 30000;
+	s->facts.idle_ms = 30000;
 	s->facts.probe = PROBE_PENDING;
 	s->facts.storage_failed = true;
 }
@@ -73,7 +74,7 @@ static void hang_storage(struct scene *s, const char *nodes)
 static void close_port(struct scene *s, const char *nodes)
 {
 	set_up(s, nodes);
-	s->facts.idle = s->facts.stalled = 30000;
+	s->facts.idle_ms = s->facts.stalled_ms = 30000;
 	for (size_t i = 1; i < s->reports.count; i++)
 		block(s, (char)('a' + i), "a");
 }
@@ -84,7 +85,7 @@ static void close_port(struct scene *s, const char *nodes)
 		const struct health_decision d = health_decide(&(s)->facts, NOW - (age));          \
                                                                                                    \
 		assert_int_equal(d.problem, wanted_problem);                                       \
-		assert_int_equal(d.hold, wanted_hold);                                             \
+		assert_int_equal(d.hold_sync_set, wanted_hold);                                    \
 		assert_int_equal(d.step_down, wanted_step_down);                                   \
 	} while (0)
 
@@ -93,9 +94,9 @@ static void test_commits_outweigh_a_failed_storage_test(void **state)
 	struct scene s;
 
 	hang_storage(&s, "a,b,c");
-	s.facts.idle = NO_COMMIT_TIMEOUT_MS - 1;
+	s.facts.idle_ms = NO_COMMIT_TIMEOUT_MS - 1;
 	expect(&s, TIMEOUT, PROBLEM_NONE, false, false);
-	assert_int_equal(health_decide(&s.facts, NOW - TIMEOUT).since, 0);
+	assert_int_equal(health_decide(&s.facts, NOW - TIMEOUT).problem_since, 0);
 }
 
 static void test_failed_storage_causes_failover_after_timeout(void **state)
@@ -103,7 +104,7 @@ static void test_failed_storage_causes_failover_after_timeout(void **state)
 	struct scene s;
 
 	hang_storage(&s, "a,b,c");
-	assert_int_equal(health_decide(&s.facts, 0).since, NOW);
+	assert_int_equal(health_decide(&s.facts, 0).problem_since, NOW);
 	expect(&s, TIMEOUT - 1, PROBLEM_STORAGE, true, false);
 	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, true);
 	s.facts.storage_failed = false;
@@ -119,7 +120,7 @@ static void test_failed_storage_demotes_one_of_two_primaries(void **state)
 
 	hang_storage(&s, "a,b");
 	s.facts.has_committed = false;
-	report(&s, 'b')->health.ready = false;
+	report(&s, 'b')->health.can_take_over = false;
 	report(&s, 'b')->state = STATE_PRIMARY;
 	report(&s, 'b')->sync = names("a,b");
 	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, false);
@@ -146,25 +147,25 @@ static void test_locks_and_overload_are_only_reported(void **state)
 	expect(&s, 10 * TIMEOUT, PROBLEM_NONE, false, false);
 }
 
-static void test_a_stall_is_released_if_any_node_reaches_the_primary(void **state)
+static void test_stalled_primary_may_drop_replicas_if_any_node_reaches_it(void **state)
 {
 	struct scene s;
 
 	set_up(&s, "a,b,c");
 	block(&s, 'b', "a");
 	s.facts.probe = PROBE_PENDING;
-	s.facts.idle = s.facts.stalled = 1000;
+	s.facts.idle_ms = s.facts.stalled_ms = 1000;
 	expect(&s, 0, PROBLEM_NONE, true, false);
-	s.facts.idle = s.facts.stalled = 6000;
+	s.facts.idle_ms = s.facts.stalled_ms = 6000;
 	expect(&s, 0, PROBLEM_NONE, false, false);
 }
 
-static void test_a_stall_is_not_released_on_doubtful_storage(void **state)
+static void test_stalled_primary_keeps_replicas_if_its_storage_is_suspect(void **state)
 {
 	struct scene s;
 
 	set_up(&s, "a,b,c");
-	s.facts.idle = s.facts.stalled = NO_COMMIT_TIMEOUT_MS - 1;
+	s.facts.idle_ms = s.facts.stalled_ms = NO_COMMIT_TIMEOUT_MS - 1;
 	s.facts.storage_untested = true;
 	expect(&s, 0, PROBLEM_NONE, true, false);
 	s.facts.storage_untested = false;
@@ -189,7 +190,7 @@ static void test_a_cut_off_primary_keeps_its_replicas_in_sync(void **state)
 	expect(&s, 10 * TIMEOUT, PROBLEM_UNREACHABLE, true, false);
 }
 
-static void test_clients_keep_an_unreachable_primary(void **state)
+static void test_unreachable_primary_stays_while_it_serves_clients(void **state)
 {
 	struct scene s;
 
@@ -199,7 +200,7 @@ static void test_clients_keep_an_unreachable_primary(void **state)
 	s.facts.timeout = 0;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
 	s.facts.timeout = TIMEOUT;
-	s.facts.idle = s.facts.stalled = 0;
+	s.facts.idle_ms = s.facts.stalled_ms = 0;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
 
 	close_port(&s, "a,b");
@@ -208,14 +209,14 @@ static void test_clients_keep_an_unreachable_primary(void **state)
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
 }
 
-static void test_a_shared_fault_causes_no_failover(void **state)
+static void test_fault_on_all_nodes_causes_no_failover(void **state)
 {
 	struct scene s;
 
 	hang_storage(&s, "a,b,c");
-	report(&s, 'b')->health.ready = false;
+	report(&s, 'b')->health.can_take_over = false;
 	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, true);
-	report(&s, 'c')->health.ready = false;
+	report(&s, 'c')->health.can_take_over = false;
 	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, false);
 
 	close_port(&s, "a,b,c");
@@ -245,18 +246,18 @@ static void test_a_failover_needs_a_complete_election(void **state)
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
 
 	close_port(&s, "a,b,c");
-	s.reports.entries[2].time = NOW - 10000;
+	s.reports.entries[2].received_at = NOW - 10000;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
 	s.repl.sync = s.repl.acks = names("a,b");
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, true, true);
 }
 
-static void test_an_earlier_release_causes_no_failover(void **state)
+static void test_peer_without_health_report_causes_no_failover(void **state)
 {
 	struct scene s;
 
 	close_port(&s, "a,b,c");
-	report(&s, 'c')->health = (struct peer_health){.ready = false};
+	report(&s, 'c')->health = (struct peer_health){.can_take_over = false};
 	expect(&s, TIMEOUT, PROBLEM_NONE, false, false);
 }
 
@@ -274,9 +275,9 @@ static void test_reports_carry_health_only_when_needed(void **state)
 	assert_non_null(strstr(text.data, " health=1:locked:1:c:a,d"));
 	assert_int_equal(peer_report_parse(&read, text.data, text.length), 0);
 	assert_int_equal(read.health.problem, PROBLEM_LOCK_WAIT);
-	assert_true(read.health.ready);
-	assert_true(node_names_equal(&read.health.reached, &sent.health.reached));
-	assert_true(node_names_equal(&read.health.unreached, &sent.health.unreached));
+	assert_true(read.health.can_take_over);
+	assert_true(node_names_equal(&read.health.reached_nodes, &sent.health.reached_nodes));
+	assert_true(node_names_equal(&read.health.unreached_nodes, &sent.health.unreached_nodes));
 }
 
 int main(void)
@@ -286,13 +287,13 @@ int main(void)
 		cmocka_unit_test(test_failed_storage_causes_failover_after_timeout),
 		cmocka_unit_test(test_failed_storage_demotes_one_of_two_primaries),
 		cmocka_unit_test(test_locks_and_overload_are_only_reported),
-		cmocka_unit_test(test_a_stall_is_released_if_any_node_reaches_the_primary),
-		cmocka_unit_test(test_a_stall_is_not_released_on_doubtful_storage),
+		cmocka_unit_test(test_stalled_primary_may_drop_replicas_if_any_node_reaches_it),
+		cmocka_unit_test(test_stalled_primary_keeps_replicas_if_its_storage_is_suspect),
 		cmocka_unit_test(test_a_cut_off_primary_keeps_its_replicas_in_sync),
-		cmocka_unit_test(test_clients_keep_an_unreachable_primary),
-		cmocka_unit_test(test_a_shared_fault_causes_no_failover),
+		cmocka_unit_test(test_unreachable_primary_stays_while_it_serves_clients),
+		cmocka_unit_test(test_fault_on_all_nodes_causes_no_failover),
 		cmocka_unit_test(test_a_failover_needs_a_complete_election),
-		cmocka_unit_test(test_an_earlier_release_causes_no_failover),
+		cmocka_unit_test(test_peer_without_health_report_causes_no_failover),
 		cmocka_unit_test(test_reports_carry_health_only_when_needed),
 	};
 

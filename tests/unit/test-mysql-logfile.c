@@ -42,7 +42,7 @@ static void make_index(struct scratch *scratch, const char *lines, struct logfil
 	assert_int_equal(chmod(logs->index, 0644), 0);
 }
 
-static void names_are_relative_to_index(void **state)
+static void log_names_are_resolved_relative_to_index_file(void **state)
 {
 	const struct logfile_set logs = {.index = "/srv/logs/relay.index"},
 				 bare = {.index = "relay.index"};
@@ -106,7 +106,7 @@ static void missing_index_means_empty_log(void **state)
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test(names_are_relative_to_index),
+		cmocka_unit_test(log_names_are_resolved_relative_to_index_file),
 		cmocka_unit_test_setup_teardown(rejects_another_users_file, setup,
 						scratch_teardown),
 		cmocka_unit_test_setup_teardown(relay_log_scan_terminates, setup, scratch_teardown),

@@ -30,15 +30,15 @@ static void test_report_round_trip(void **state)
 	assert_int_equal(peer_report_parse(&report, REPORT, strlen(REPORT)), 0);
 	assert_string_equal(report.vote.node, "db2");
 	assert_int_equal(report.state, STATE_RECEIVER_STOPPED);
-	assert_true(report.vote.frozen);
-	assert_true(report.vote.partial);
+	assert_true(report.vote.is_final);
+	assert_true(report.vote.may_lack_commits);
 	assert_int_equal(report.vote.epoch, 7);
 	assert_int_equal(report.ring_node, 1);
 	assert_int_equal(report.ring_seq, 1234);
 	assert_int_equal(report.reply_to.node, 3);
 	assert_int_equal(report.reply_to.number, 9);
 	assert_int_equal(report.semisync, SEMISYNC_REPLICA);
-	assert_string_equal(report.promotion, "7@1763790000:ledger=12,votes=3");
+	assert_string_equal(report.promotion_timing, "7@1763790000:ledger=12,votes=3");
 	assert_int_equal(report.lag, PEER_REPORT_LAG_UNKNOWN);
 	peer_report_print(&report, &text);
 	assert_string_equal(text.data, REPORT);
@@ -127,14 +127,14 @@ static void test_rejects_invalid_peer_reports(void **state)
 }
 
 /* Unread relay logs may hold more than the node reports. */
-static void test_unverified_node_has_no_vote(void **state)
+static void test_node_with_unread_relay_logs_cannot_vote(void **state)
 {
 	AUTO_PEER_REPORT struct peer_report report = {.lag = 0};
 	char text[600];
 
 	replaced(text, "settled=1", "settled=0");
 	assert_int_equal(peer_report_parse(&report, text, strlen(text)), 0);
-	assert_false(report.vote.frozen);
+	assert_false(report.vote.is_final);
 }
 
 static void test_query_round_trip(void **state)
@@ -156,7 +156,7 @@ static void test_query_round_trip(void **state)
 
 static void test_saves_and_loads_node_state_file(void **state)
 {
-	struct node_state kept = {.state = STATE_PRIMARY, .partial = true}, read;
+	struct node_state kept = {.state = STATE_PRIMARY, .may_lack_commits = true}, read;
 	AUTO_CLOSE int dir = -1;
 	char damaged[] = "epoch=1 writer=a sync=a acks=a\nstate=writer partial=0";
 
@@ -166,7 +166,7 @@ static void test_saves_and_loads_node_state_file(void **state)
 	assert_int_equal(node_state_save(&kept, dir), 0);
 	assert_int_equal(node_state_load(&read, dir), 0);
 	assert_int_equal(read.state, STATE_PRIMARY);
-	assert_true(read.partial);
+	assert_true(read.may_lack_commits);
 	assert_int_equal(read.repl.epoch, 3);
 	assert_string_equal(read.repl.acks.names[1], "b");
 	assert_int_equal(node_state_parse(&read, damaged), -EINVAL);
@@ -174,7 +174,7 @@ static void test_saves_and_loads_node_state_file(void **state)
 }
 
 /* The administrator may move the data while an action runs. */
-static void test_state_stays_with_its_directory(void **state)
+static void test_state_file_follows_renamed_data_directory(void **state)
 {
 	const struct node_state kept = {.state = STATE_PRIMARY};
 	struct scratch *scratch = *state;
@@ -207,12 +207,12 @@ int main(void)
 		cmocka_unit_test(test_peer_report_carries_backlog_and_long_write),
 		cmocka_unit_test(test_detects_mariadb_or_mysql_from_reported_gtid),
 		cmocka_unit_test(test_rejects_invalid_peer_reports),
-		cmocka_unit_test(test_unverified_node_has_no_vote),
+		cmocka_unit_test(test_node_with_unread_relay_logs_cannot_vote),
 		cmocka_unit_test(test_query_round_trip),
 		cmocka_unit_test_setup_teardown(test_saves_and_loads_node_state_file, scratch_setup,
 						scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_state_stays_with_its_directory, scratch_setup,
-						scratch_teardown),
+		cmocka_unit_test_setup_teardown(test_state_file_follows_renamed_data_directory,
+						scratch_setup, scratch_teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

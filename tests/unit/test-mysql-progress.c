@@ -17,9 +17,10 @@ static void test_formats_progress_with_size_and_rate(void **state)
 		struct progress progress;
 		const char *words;
 	} rows[] = {
-		{{.done = 1200000000, .total = 3400000000LL}, "1.2 of 3.4 GB (35 %), 600.0 MB/s"},
-		{{.done = 900, .total = 0}, "900.0 B, 450.0 B/s"},
-		{{.done = 5000, .total = 4000}, "5.0 of 4.0 kB (100 %), 2.5 kB/s"},
+		{{.bytes_done = 1200000000, .bytes_total = 3400000000LL},
+		 "1.2 of 3.4 GB (35 %), 600.0 MB/s"},
+		{{.bytes_done = 900, .bytes_total = 0}, "900.0 B, 450.0 B/s"},
+		{{.bytes_done = 5000, .bytes_total = 4000}, "5.0 of 4.0 kB (100 %), 2.5 kB/s"},
 	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
@@ -32,14 +33,14 @@ static void test_formats_progress_with_size_and_rate(void **state)
 
 static void test_progress_logging_is_rate_limited(void **state)
 {
-	struct progress progress = {.total = 100};
+	struct progress progress = {.bytes_total = 100};
 
 	assert_false(progress_log_is_due(&progress, SECOND));
-	progress.done = 10;
+	progress.bytes_done = 10;
 	assert_true(progress_log_is_due(&progress, SECOND));
 	assert_false(progress_log_is_due(&progress, 2 * SECOND));
 	assert_true(progress_log_is_due(&progress, 11 * SECOND));
-	progress.done = 25;
+	progress.bytes_done = 25;
 	assert_true(progress_log_is_due(&progress, 12 * SECOND));
 }
 

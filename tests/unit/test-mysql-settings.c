@@ -62,17 +62,17 @@ static void gtid_default_depends_on_version(void **state)
 {
 	struct settings_scope later = mysql;
 
-	later.release = 8;
+	later.major_version = 8;
 	expect(&later, "", "gtid_mode is OFF|enforce_gtid_consistency is OFF");
-	later.release = 9;
+	later.major_version = 9;
 	expect(&later, "", "");
 	expect(&later, "--gtid-mode=OFF", "gtid_mode is OFF");
-	later.running = true;
+	later.server_running = true;
 	expect(&later,
 	       "--gtid_mode=OFF --log_bin=ON --log_replica_updates=ON --server_id=2 "
 	       "--rpl_semi_sync_source_enabled=OFF --innodb_doublewrite=ON --sync_binlog=0",
 	       "gtid_mode is OFF|rpl_semi_sync_replica_enabled is missing|sync_binlog is 0");
-	later.needed = true;
+	later.required_only = true;
 	expect(&later,
 	       "--log_bin=ON --log_replica_updates=ON --server_id=2 --sync_binlog=0 "
 	       "--rpl_semi_sync_source_enabled=OFF --rpl_semi_sync_replica_enabled=OFF",
@@ -86,11 +86,11 @@ static void standalone_server_skips_replication_rules(void **state)
 	expect(&alone, "--replicate-do-db=x", "sync_binlog is 0");
 }
 
-static void a_running_server_has_no_defaults(void **state)
+static void missing_variable_of_running_server_gets_no_default(void **state)
 {
 	struct settings_scope running = mysql;
 
-	running.running = true;
+	running.server_running = true;
 	expect(&running,
 	       "--log_bin=ON --log_replica_updates=ON --server_id=2 --gtid_mode=ON "
 	       "--rpl_semi_sync_master_enabled=OFF --innodb_doublewrite=ON",
@@ -102,7 +102,7 @@ static void rejects_loopback_bind_address(void **state)
 	struct settings_scope remote = maria;
 
 	expect(&remote, GOOD "--bind-address=127.0.0.1", "");
-	remote.remote = true;
+	remote.over_network = true;
 	expect(&remote, GOOD "--bind-address=127.0.0.1", "bind_address is 127.0.0.1");
 	expect(&remote, GOOD "--bind-address=0.0.0.0", "");
 }
@@ -114,7 +114,7 @@ int main(void)
 		cmocka_unit_test(defaults_apply_to_unset_options),
 		cmocka_unit_test(gtid_default_depends_on_version),
 		cmocka_unit_test(standalone_server_skips_replication_rules),
-		cmocka_unit_test(a_running_server_has_no_defaults),
+		cmocka_unit_test(missing_variable_of_running_server_gets_no_default),
 		cmocka_unit_test(rejects_loopback_bind_address),
 	};
 

@@ -40,7 +40,7 @@ static void escapes_table_names(void **state)
 	expect(sql_quote_table, " app . t ", "`app`.`t`");
 }
 
-static void names_may_be_quoted_already(void **state)
+static void quoted_table_names_are_not_quoted_twice(void **state)
 {
 	expect(sql_quote_table, "`my-app`.t", "`my-app`.`t`");
 	expect(sql_quote_table, "`my.app`.`a``b`", "`my.app`.`a``b`");
@@ -54,7 +54,7 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(escapes_strings),
 		cmocka_unit_test(escapes_table_names),
-		cmocka_unit_test(names_may_be_quoted_already),
+		cmocka_unit_test(quoted_table_names_are_not_quoted_twice),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

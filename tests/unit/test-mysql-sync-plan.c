@@ -37,7 +37,8 @@ static void assert_plan(const char *before, const struct sync_facts *facts, cons
 /* The peer may have quorum too, and would then be promoted without the later commits. */
 static void test_keeps_waiting_for_unfenced_peer(void **state)
 {
-	struct sync_facts facts = {.requires_ack = true, .stalled = true, .unfenced = nodes("b")};
+	struct sync_facts facts = {
+		.requires_ack = true, .commits_stalled = true, .unfenced = nodes("b")};
 
 	assert_plan(PAIR, &facts, "a,b", true);
 	facts.majority = true;
@@ -62,7 +63,7 @@ static void test_remaining_replica_must_have_caught_up(void **state)
 	assert_plan(THREE, &facts, "a,b", true);
 }
 
-static void test_replica_joins_only_after_commits_wait(void **state)
+static void test_replica_joins_sync_set_only_once_commits_require_acks(void **state)
 {
 	static const char alone[] = "epoch=7 writer=a sync=a acks=a,b";
 	struct sync_facts facts = {.connected = nodes("b"), .caught_up = nodes("b")};
@@ -80,7 +81,7 @@ int main(void)
 		TEST(test_keeps_waiting_for_unfenced_peer),
 		TEST(test_commits_alone_after_peer_has_stopped),
 		TEST(test_remaining_replica_must_have_caught_up),
-		TEST(test_replica_joins_only_after_commits_wait),
+		TEST(test_replica_joins_sync_set_only_once_commits_require_acks),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -54,7 +54,7 @@ static int find(const struct buf *log, const char *known, struct mysql_binlog_ta
 	return mysql_binlog_tail_find(fd, &set, false, tail);
 }
 
-static void tail_starts_after_known_transactions(void **state)
+static void finds_binlog_transactions_that_another_server_lacks(void **state)
 {
 	AUTO_BUF struct buf log = BUF_INIT;
 	struct mysql_binlog_tail tail;
@@ -69,19 +69,19 @@ static void tail_starts_after_known_transactions(void **state)
 	assert_int_equal(tail.count, 0);
 	assert_int_equal(find(&log, UUID ":1-2", &tail), 0);
 	assert_int_equal(tail.count, 2);
-	assert_int_equal(tail.head, head);
-	assert_int_equal(tail.begin, third);
+	assert_int_equal(tail.header_size, head);
+	assert_int_equal(tail.start_offset, third);
 	assert_false(tail.irreversible);
-	assert_string_equal(tail.from, UUID ":3");
-	assert_string_equal(tail.to, UUID ":4");
+	assert_string_equal(tail.first_gtid, UUID ":3");
+	assert_string_equal(tail.last_gtid, UUID ":4");
 	assert_int_equal(find(&log, "", &tail), 0);
-	assert_int_equal(tail.begin, head);
+	assert_int_equal(tail.start_offset, head);
 	/* a transaction that the other has follows one that it lacks, so nothing can be cut off */
 	assert_int_equal(find(&log, UUID ":1:4", &tail), 0);
 	assert_int_equal(tail.count, 0);
 }
 
-static void reports_irreversible_changes(void **state)
+static void flags_ddl_and_myisam_changes_as_irreversible(void **state)
 {
 	AUTO_BUF struct buf log = BUF_INIT;
 	struct mysql_binlog_tail tail;
@@ -134,8 +134,8 @@ static void damaged_and_foreign_logs_are_refused(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(tail_starts_after_known_transactions),
-		cmocka_unit_test(reports_irreversible_changes),
+		cmocka_unit_test(finds_binlog_transactions_that_another_server_lacks),
+		cmocka_unit_test(flags_ddl_and_myisam_changes_as_irreversible),
 		cmocka_unit_test(damaged_and_foreign_logs_are_refused),
 	};
 

@@ -33,7 +33,7 @@ static void test_write_fence_spares_healthy_or_read_only_server(void **state)
 	struct write_fence_facts v = healthy;
 
 	expect(&v, WRITE_FENCE_WAIT);
-	v.quorum_lost = v.replaced = v.expired = true;
+	v.quorum_lost = v.primary_replaced = v.quorum_expired = true;
 	v.writable = false;
 	expect(&v, WRITE_FENCE_WAIT);
 	v.writable = true;
@@ -48,10 +48,10 @@ static void test_write_fence_stops_writes(void **state)
 	v.quorum_lost = true;
 	expect(&v, WRITE_FENCE_STOP_WRITES);
 	v = healthy;
-	v.replaced = true; /* also with quorum */
+	v.primary_replaced = true; /* also with quorum */
 	expect(&v, WRITE_FENCE_STOP_WRITES);
 	v = healthy;
-	v.expired = true;
+	v.quorum_expired = true;
 	expect(&v, WRITE_FENCE_STOP_WRITES);
 }
 
@@ -120,7 +120,7 @@ static void test_watcher_keeps_latest_report_of_each_node(void **state)
 }
 
 /* A later report does not undo an answer, even if it answers another node's question. */
-static void test_later_report_keeps_answered_query(void **state)
+static void test_later_peer_report_does_not_erase_answer_to_our_query(void **state)
 {
 	struct peer_reports reports = {.count = 0};
 
@@ -131,21 +131,24 @@ static void test_later_report_keeps_answered_query(void **state)
 	take(&reports, 1, 11,
 	     "node=db1 state=writer epoch=7 partial=0 settled=1 ring=1:8 asked=3:9 "
 	     "lag=-1 semi=off waiting=0 sync= office=- received=");
-	assert_int_equal(reports.entries[0].answered, 5);
+	assert_int_equal(reports.entries[0].answered_query, 5);
 	peer_reports_release(&reports);
 }
 
-static void test_node_that_awaits_a_copy_is_detached(void **state)
+static void test_status_shows_node_awaiting_full_copy_as_detached(void **state)
 {
 	struct peer_reports reports = {.count = 1};
-	const struct cluster_status status = {
-		.resource = "db", .self = "", .reports = &reports, .error = "", .copy = ""};
+	const struct cluster_status status = {.resource = "db",
+					      .self = "",
+					      .reports = &reports,
+					      .error = "",
+					      .copy_progress = ""};
 
 	for (int copying = 0; copying <= 1; copying++) {
 		AUTO_BUF struct buf text = BUF_INIT;
 
-		reports.entries[0].report =
-			(struct peer_report){.state = STATE_RECEIVER_STOPPED, .copying = copying};
+		reports.entries[0].report = (struct peer_report){.state = STATE_RECEIVER_STOPPED,
+								 .awaits_copy = copying};
 		cluster_status_print(&status, &text);
 		assert_non_null(strstr(text.data, copying ? " detached " : " frozen "));
 		cluster_status_print_json(&status, &text);
@@ -164,12 +167,12 @@ static void test_status_table_shows_primary_and_gtid_positions(void **state)
 					.clustered = true,
 					.quorate = true,
 					.error = "",
-					.copy = ""};
+					.copy_progress = ""};
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	fill(&reports);
 	for (uint32_t node = 1; node <= 3; node++)
-		reports.entries[node - 1].answered = 60;
+		reports.entries[node - 1].answered_query = 60;
 	peer_reports_save_baseline(&reports);
 	cluster_status_print(&status, &text);
 	print_message("%s", text.data);
@@ -217,24 +220,24 @@ static void test_status_shows_stale_peer_as_not_responding(void **state)
 					      .first_query = 50,
 					      .last_query = 60,
 					      .error = "",
-					      .copy = ""};
+					      .copy_progress = ""};
 
 	fill(&reports);
-	assert_int_equal(gtid_parse(&reports.entries[1].baseline, "0-1-101"), 0);
-	reports.entries[0].answered = 50;
-	reports.entries[1].answered = 49;
-	reports.entries[2].answered = 60;
+	assert_int_equal(gtid_parse(&reports.entries[1].earlier_position, "0-1-101"), 0);
+	reports.entries[0].answered_query = 50;
+	reports.entries[1].answered_query = 49;
+	reports.entries[2].answered_query = 60;
 	assert_true(shows(&status, "db2              unknown "));
 	assert_true(shows(&status, "0-1-99, not responding (last role: following)\n"));
 	assert_true(shows(&status, "\"transactions\":99,\"stale\":true"));
 	assert_false(shows(&status, "\"lag\":0,"));
 	/* The primary's position is older than the baseline. */
 	assert_false(shows(&status, "errant: "));
-	reports.entries[0].answered = 60;
+	reports.entries[0].answered_query = 60;
 	assert_true(shows(&status, "errant: 0-1-101"));
 
 	/* An answer to another node's question does not hide the answer to ours. */
-	reports.entries[1].answered = 60;
+	reports.entries[1].answered_query = 60;
 	take(&reports, 2, 22,
 	     "node=db2 state=following epoch=7 partial=0 settled=1 ring=1:8 asked=1:7 "
 	     "lag=-1 semi=replica waiting=0 sync=db2 office=- received=0-1-99");
@@ -263,7 +266,7 @@ static void test_server_status_round_trip(void **state)
 	assert_int_equal(status_print(&status, 4711, &text), 0);
 	assert_int_equal(status_parse(&read, text.data, &server), 0);
 	assert_int_equal(server, 4711);
-	assert_true(read.read_only && read.receiving && !read.applying && !read.conflict);
+	assert_true(read.read_only && read.receiving && !read.applying && !read.gtid_conflict);
 	assert_int_equal(read.waiting_commits, 3);
 	assert_int_equal(read.lag, STATUS_LAG_UNKNOWN);
 	assert_string_equal(read.error, status.error);
@@ -279,7 +282,7 @@ static long long headroom_step(struct headroom *headroom, long long limit, long 
 {
 	const struct server_status status = {.max_connections = limit,
 					     .connections = connections,
-					     .saturated = connections >= limit};
+					     .connections_full = connections >= limit};
 	const long long next = adjust_max_connections(headroom, &status);
 
 	return next ? next : limit;
@@ -310,9 +313,9 @@ int main(void)
 		cmocka_unit_test(test_write_fence_stops_writes),
 		cmocka_unit_test(test_write_fence_kills_after_timeout),
 		cmocka_unit_test(test_watcher_keeps_latest_report_of_each_node),
-		cmocka_unit_test(test_later_report_keeps_answered_query),
+		cmocka_unit_test(test_later_peer_report_does_not_erase_answer_to_our_query),
 		cmocka_unit_test(test_status_table_shows_primary_and_gtid_positions),
-		cmocka_unit_test(test_node_that_awaits_a_copy_is_detached),
+		cmocka_unit_test(test_status_shows_node_awaiting_full_copy_as_detached),
 		cmocka_unit_test(test_status_shows_stale_peer_as_not_responding),
 		cmocka_unit_test(test_server_status_round_trip),
 	};

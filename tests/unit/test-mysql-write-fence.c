@@ -141,14 +141,14 @@ static int setup(void **state)
 	w->quorum = &world.quorum;
 	w->clustered = w->server.has_status = true;
 	w->server.state.repl.epoch = EPOCH;
-	w->call = (struct call){.agent = &mysql, .record = RECORD_INIT, .lock = -1};
+	w->call = (struct call){.agent = &mysql, .run_record = RECORD_INIT, .lock_fd = -1};
 	(void)snprintf(w->self, sizeof(w->self), "a");
 	(void)snprintf(w->call.lock_path, sizeof(w->call.lock_path), "%s",
 		       scratch_path(*state, "lock"));
 	(void)snprintf(w->call.record_path, sizeof(w->call.record_path), "%s",
 		       scratch_path(*state, "record"));
-	assert_int_equal(record_set(&w->call.record, "role", "active"), 0);
-	assert_int_equal(record_save(&w->call.record, w->call.record_path), 0);
+	assert_int_equal(record_set(&w->call.run_record, "role", "active"), 0);
+	assert_int_equal(record_save(&w->call.run_record, w->call.record_path), 0);
 	log_init(&w->log, "test", NULL);
 	loop_timer_init(&w->defer_timer, NULL, ignore_deferred_tasks, NULL);
 	start_server();
@@ -174,7 +174,7 @@ static void assert_stops_writes(long score)
 	assert_non_null(simulated_job());
 	assert_int_equal(world.score, score);
 	call_load_record(&w->call);
-	assert_non_null(record_get(&w->call.record, RECORD_WRITE_FENCED));
+	assert_non_null(record_get(&w->call.run_record, RECORD_WRITE_FENCED));
 }
 
 static void lose_quorum(void)
@@ -218,7 +218,7 @@ static void test_kills_server_after_retire_timeout(void **state)
 	assert_true(server_was_killed());
 }
 
-static void test_kills_server_without_a_thread(void **state)
+static void test_kills_server_if_no_worker_thread_can_start(void **state)
 {
 	simulated_refuse_jobs(true);
 	world.quorum.status.quorate = false;
@@ -322,7 +322,7 @@ int main(void)
 		TEST(test_read_only_server_survives),
 		TEST(test_kills_server_that_stays_writable),
 		TEST(test_kills_server_after_retire_timeout),
-		TEST(test_kills_server_without_a_thread),
+		TEST(test_kills_server_if_no_worker_thread_can_start),
 		TEST(test_spares_server_that_started_meanwhile),
 		TEST(test_expired_quorum_stops_writes),
 		TEST(test_exit_of_corosync_stops_writes),

@@ -62,10 +62,10 @@ static void test_parses_captured_address_dump(void **state)
 	assert_string_equal(addr->label, "eth0:web");
 	assert_true(inet_same(&addr->broadcast, &broadcast));
 	assert_int_equal(addr->peer.family, 0);
-	assert_int_equal(addr->preferred, ADDR_FOREVER);
+	assert_int_equal(addr->preferred_lft, ADDR_FOREVER);
 	assert_null(addr_list_next(&list, &wanted, 0, addr));
-	assert_null(addr_list_next(&list, &wanted, addr->index + 77, NULL));
-	assert_ptr_equal(addr_list_next(&list, &wanted, addr->index, NULL), addr);
+	assert_null(addr_list_next(&list, &wanted, addr->ifindex + 77, NULL));
+	assert_ptr_equal(addr_list_next(&list, &wanted, addr->ifindex, NULL), addr);
 
 	addr = addr_list_next(&list, &peered, 0, NULL);
 	assert_non_null(addr);
@@ -83,9 +83,9 @@ static void test_parses_captured_address_dump(void **state)
 static void test_finds_every_copy_of_an_address(void **state)
 {
 	struct addr items[] = {
-		{.index = 2, .inet = inet_of("192.0.2.1/24")},
-		{.index = 3, .inet = inet_of("192.0.2.1/32")},
-		{.index = 2, .inet = inet_of("192.0.2.1/32")},
+		{.ifindex = 2, .inet = inet_of("192.0.2.1/24")},
+		{.ifindex = 3, .inet = inet_of("192.0.2.1/32")},
+		{.ifindex = 2, .inet = inet_of("192.0.2.1/32")},
 	};
 	const struct addr_list list = {.items = items, .count = 3};
 	const struct inet wanted = inet_of("192.0.2.1/24");
@@ -117,7 +117,7 @@ static void test_parses_address_flags_and_lifetimes(void **state)
 	mnl_attr_put(message, IFA_LOCAL, 4, "\300\0\2\1");
 	assert_int_equal(addr_read(message, &addr), 0);
 	assert_int_equal(addr.flags, IFA_F_PERMANENT);
-	assert_int_equal(addr.valid, ADDR_FOREVER);
+	assert_int_equal(addr.valid_lft, ADDR_FOREVER);
 	/* The header holds only 8 of the flags; IFA_FLAGS holds all. */
 	mnl_attr_put_u32(message, IFA_FLAGS, IFA_F_NOPREFIXROUTE);
 	mnl_attr_put(message, IFA_CACHEINFO, sizeof(life), &life);
@@ -126,15 +126,15 @@ static void test_parses_address_flags_and_lifetimes(void **state)
 	message->nlmsg_type = RTM_DELADDR;
 	assert_int_equal(addr_read(message, &addr), 0);
 	assert_int_equal(addr.flags, IFA_F_NOPREFIXROUTE);
-	assert_int_equal(addr.preferred, 0);
-	assert_int_equal(addr.valid, 50);
+	assert_int_equal(addr.preferred_lft, 0);
+	assert_int_equal(addr.valid_lft, 50);
 	assert_int_equal(addr.metric, 77);
 }
 
 static void test_rejects_malformed_address_messages(void **state)
 {
 	struct ifaddrmsg odd = header;
-	struct addr addr = {.index = 99};
+	struct addr addr = {.ifindex = 99};
 	struct netlink_bytes bytes;
 	struct nlmsghdr *message = bytes_begin(&bytes, RTM_NEWADDR, &header, sizeof(header));
 
@@ -162,7 +162,7 @@ static void test_rejects_malformed_address_messages(void **state)
 	message = bytes_begin(&bytes, RTM_NEWLINK, &header, sizeof(header));
 	mnl_attr_put(message, IFA_LOCAL, 4, "\300\0\2\1");
 	assert_int_equal(addr_read(message, &addr), -EBADMSG);
-	assert_int_equal(addr.index, 99);
+	assert_int_equal(addr.ifindex, 99);
 }
 
 int main(void)

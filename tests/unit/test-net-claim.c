@@ -46,8 +46,8 @@ static int read_packet(const struct link *link, const struct packet *packet, siz
 		.protocol = packet->protocol,
 		.bytes = copy,
 		.length = length,
-		.from = from,
-		.from_length = link == &ethernet ? 6 : 0,
+		.sender_mac = from,
+		.sender_mac_length = link == &ethernet ? 6 : 0,
 	};
 	int r;
 
@@ -67,8 +67,8 @@ static void assert_claim(const struct link *link, const struct packet *packet, c
 	assert_int_equal(read_packet(link, packet, packet->length, &claim), 0);
 	assert_true(inet_same(&claim.inet, &wanted));
 	assert_int_equal(claim.is_probe, is_probe);
-	assert_int_equal(claim.address_length, link->address_length);
-	assert_memory_equal(claim.address, hardware, link->address_length);
+	assert_int_equal(claim.mac_length, link->address_length);
+	assert_memory_equal(claim.mac, hardware, link->address_length);
 	for (size_t length = 0; length < packet->length; length++)
 		assert_int_equal(read_packet(link, packet, length, &claim), -ENOMSG);
 }

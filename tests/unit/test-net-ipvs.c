@@ -111,20 +111,20 @@ static void test_parses_captured_sync_daemon_list(void **state)
 	assert_int_equal(recorded("ipvs-syncs", read_sync, take_sync, syncs), 2);
 	assert_int_equal(syncs[0].role, IPVS_SYNC_MASTER);
 	assert_int_equal(syncs[0].id, 7);
-	assert_string_equal(syncs[0].link, "d0");
+	assert_string_equal(syncs[0].interface, "d0");
 	assert_int_equal(syncs[1].role, IPVS_SYNC_BACKUP);
-	assert_int_equal(syncs[1].group.family, AF_INET6);
+	assert_int_equal(syncs[1].mcast_group.family, AF_INET6);
 }
 
 static void test_compares_sync_daemon_settings(void **state)
 {
-	const struct ipvs_sync wanted = {.role = IPVS_SYNC_MASTER, .link = "d0", .id = 7};
+	const struct ipvs_sync wanted = {.role = IPVS_SYNC_MASTER, .interface = "d0", .id = 7};
 	struct ipvs_sync runs = wanted;
 
 	runs.max_length = 1472;
 	runs.port = 8848;
 	runs.ttl = 1;
-	assert_int_equal(inet_parse("224.0.0.81", &runs.group), 0);
+	assert_int_equal(inet_parse("224.0.0.81", &runs.mcast_group), 0);
 	assert_true(ipvs_sync_matches(&runs, &wanted));
 	runs.id = 8;
 	assert_false(ipvs_sync_matches(&runs, &wanted));

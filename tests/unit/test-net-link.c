@@ -46,8 +46,8 @@ static void test_parses_captured_link_message(void **state)
 	assert_true(link_is_up(&link));
 	assert_true(link_has_carrier(&link));
 	/* Its peer, in the same namespace. */
-	assert_true(link.lower > 0);
-	assert_false(link.lower_in_other_netns);
+	assert_true(link.parent_index > 0);
+	assert_false(link.parent_in_other_netns);
 	assert_int_equal(link.master, 0);
 	bytes_shorten(&bytes.message, read_link);
 }
@@ -62,7 +62,7 @@ static void test_finds_parent_device_of_macvlan(void **state)
 	bytes_recorded(&bytes, "link-macvlan");
 	assert_int_equal(link_read(&bytes.message, &macvlan), 0);
 	assert_string_equal(macvlan.name, "eth0.5");
-	assert_int_equal(macvlan.lower, eth0.index);
+	assert_int_equal(macvlan.parent_index, eth0.index);
 	assert_false(link_is_up(&macvlan));
 	assert_false(link_has_carrier(&macvlan));
 }
@@ -76,8 +76,8 @@ static void test_ignores_parent_device_in_other_netns(void **state)
 	mnl_attr_put_u32(message, IFLA_LINK, 7);
 	mnl_attr_put_u32(message, IFLA_LINK_NETNSID, 0);
 	assert_int_equal(link_read(message, &link), 0);
-	assert_true(link.lower_in_other_netns);
-	assert_int_equal(link.lower, 0);
+	assert_true(link.parent_in_other_netns);
+	assert_int_equal(link.parent_index, 0);
 }
 
 static void test_parses_infiniband_hardware_address(void **state)

@@ -32,7 +32,7 @@ static int take(const struct nlmsghdr *message, void *data)
 static int read_all(const struct netlink_bytes *bytes, uint32_t sequence, struct tally *tally,
 		    bool *interrupted, struct fault *fault)
 {
-	const struct netlink_reply_handler sink = {.take = take, .data = tally};
+	const struct netlink_reply_handler sink = {.on_message = take, .data = tally};
 	/* An allocation of the exact size lets a sanitizer detect an overrun. */
 	unsigned char *copy = malloc(bytes->length);
 	int r;

@@ -42,8 +42,8 @@ static void test_parses_nexthop_gateway(void **state)
 	mnl_attr_put(message, NHA_GATEWAY, 4, wanted.bytes);
 	assert_int_equal(nexthop_read(message, &hop), 0);
 	assert_int_equal(hop.id, 7);
-	assert_int_equal(hop.index, 2);
-	assert_int_equal(hop.first, 0);
+	assert_int_equal(hop.ifindex, 2);
+	assert_int_equal(hop.first_member_id, 0);
 	assert_true(inet_same(&hop.gateway, &wanted));
 	bytes_shorten(message, read_nexthop);
 	message = begin(&bytes, AF_INET6, 7);
@@ -56,13 +56,13 @@ static void test_parses_nexthop_gateway(void **state)
 static void test_nexthop_group_resolves_to_first_member(void **state)
 {
 	const struct nexthop_grp members[] = {{.id = 8}, {.id = 7}};
-	struct nexthop items[] = {{.id = 7, .index = 2}, {.id = 8, .index = 3}, {.id = 0}};
+	struct nexthop items[] = {{.id = 7, .ifindex = 2}, {.id = 8, .ifindex = 3}, {.id = 0}};
 	struct netlink_bytes bytes;
 	struct nlmsghdr *message = begin(&bytes, AF_UNSPEC, 9);
 
 	mnl_attr_put(message, NHA_GROUP, sizeof(members), members);
 	assert_int_equal(nexthop_read(message, &items[2]), 0);
-	assert_int_equal(items[2].first, 8);
+	assert_int_equal(items[2].first_member_id, 8);
 	bytes_shorten(message, read_nexthop);
 	assert_ptr_equal(nexthop_find(items, 3, 7), &items[0]);
 	assert_ptr_equal(nexthop_find(items, 3, 9), &items[1]);

@@ -66,7 +66,7 @@ static void assert_announced(const struct link *link, const char *address, enum 
 	assert_int_equal(announce_build(link, &inet, form, &packet), 0);
 	assert_int_equal(packet.protocol, inet.family == AF_INET ? ETH_P_ARP : ETH_P_IPV6);
 	assert_hex(packet.bytes, packet.length, hex);
-	assert_hex(packet.to, link->address_length, to);
+	assert_hex(packet.destination_mac, link->address_length, to);
 	if (inet.family == AF_INET6)
 		assert_int_equal(packet_icmp6_checksum(packet.bytes, packet.length), 0);
 }
@@ -175,7 +175,7 @@ static void test_builds_arp_probe(void **state)
 		   "00000000"
 		   "000000000000"
 		   "c000020a");
-	assert_hex(packet.to, 6, "ffffffffffff");
+	assert_hex(packet.destination_mac, 6, "ffffffffffff");
 }
 
 static void test_builds_neighbor_solicitation(void **state)
@@ -191,7 +191,7 @@ static void test_builds_neighbor_solicitation(void **state)
 		   "ff0200000000000000000001ff000010"
 		   "87004ccf00000000"
 		   "20010db8000000000000000000000010");
-	assert_hex(packet.to, 6, "3333ff000010");
+	assert_hex(packet.destination_mac, 6, "3333ff000010");
 	probe_build(&ethernet, &address, &source, &packet);
 	assert_hex(packet.bytes, packet.length,
 		   "6000000000203aff"

@@ -182,7 +182,7 @@ static struct route route_of(const struct row *row)
 	route.to = inet_of(row->to);
 	if (row->gateway)
 		route.gateway = inet_of(row->gateway);
-	route.index = row->index;
+	route.ifindex = row->index;
 	route.metric = row->metric;
 	route.table = row->table;
 	if (row->type)
@@ -199,18 +199,18 @@ static void check_case(const struct choice_case *wanted)
 {
 	struct route items[ARRAY_SIZE(wanted->rows)];
 	struct route_list list = {.items = items};
-	struct route_choice choice = {.index = 0};
+	struct route_choice choice = {.ifindex = 0};
 	const struct inet address = inet_of(wanted->address);
 	int r;
 
 	for (; list.count < ARRAY_SIZE(items) && wanted->rows[list.count].to; list.count++)
 		items[list.count] = route_of(&wanted->rows[list.count]);
 	r = route_choose(&list, &address, &wanted->filter, &choice);
-	if (r != wanted->want.result || choice.index != wanted->want.index ||
-	    choice.other != wanted->want.other || choice.bits != wanted->want.bits ||
-	    choice.metric != wanted->want.metric)
-		fail_msg("%s: %d, link %d or %d, %d bits, metric %u", wanted->name, r, choice.index,
-			 choice.other, choice.bits, choice.metric);
+	if (r != wanted->want.result || choice.ifindex != wanted->want.index ||
+	    choice.tied_ifindex != wanted->want.other ||
+	    choice.prefix_length != wanted->want.bits || choice.metric != wanted->want.metric)
+		fail_msg("%s: %d, link %d or %d, %d bits, metric %u", wanted->name, r,
+			 choice.ifindex, choice.tied_ifindex, choice.prefix_length, choice.metric);
 }
 
 static void test_selects_interface_from_routing_table(void **state)
@@ -264,7 +264,7 @@ static void test_parses_captured_ipv4_routes(void **state)
 	size_t count = recorded("routes-4", routes);
 	const struct inet gateway = inet_of("192.0.2.9"), six = inet_of("2001:db8::9");
 	const struct route *route = find(routes, count, "192.0.2.0/24");
-	int eth0 = route->index;
+	int eth0 = route->ifindex;
 
 	assert_true(eth0 > 0);
 	assert_int_equal(route->gateway.family, 0);
@@ -281,7 +281,7 @@ static void test_parses_captured_ipv4_routes(void **state)
 	assert_int_equal(route->metric, 7);
 	/* The first of two next hops. */
 	route = find(routes, count, "198.51.101.0/24");
-	assert_int_equal(route->index, eth0);
+	assert_int_equal(route->ifindex, eth0);
 	assert_true(inet_same(&route->gateway, &gateway));
 	/* A gateway of the other family, in a table whose ID is passed as an attribute. */
 	route = find(routes, count, "198.51.102.0/24");

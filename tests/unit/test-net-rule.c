@@ -101,8 +101,10 @@ static void test_routing_rule_defaults_to_main_table(void **state)
 
 static void test_rule_address_without_prefix_matches_host_prefix(void **state)
 {
-	struct rule item = {
-		.family = AF_INET, .from = inet_of("192.0.2.1/32"), .table = 77, .plain = true};
+	struct rule item = {.family = AF_INET,
+			    .from = inet_of("192.0.2.1/32"),
+			    .table = 77,
+			    .fully_parsed = true};
 	const struct rule_list list = {.items = &item, .count = 1};
 	const struct rule wanted = {.family = AF_INET, .from = inet_of("192.0.2.1"), .table = 77};
 

@@ -22,7 +22,7 @@ static void expect(const char *entry, bool passing, bool fault, int priority)
 
 	assert_int_equal(notify_tracker_next(&entry, &tracker), 1);
 	notify_health_add(&health, &tracker, passing);
-	assert_int_equal(health.fault, fault);
+	assert_int_equal(health.in_fault_state, fault);
 	assert_int_equal(notify_health_priority(&health), priority);
 }
 
@@ -54,7 +54,7 @@ static void test_parses_per_node_priorities_and_node_lists(void **state)
 }
 
 /* Any printed entry is read back unchanged, and rejected exactly if its weight is out of range. */
-static void test_entries_round_trip(void **state)
+static void test_parses_track_entries_and_rejects_weights_out_of_range(void **state)
 {
 	unsigned seed = 1;
 
@@ -82,7 +82,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_track_weights_adjust_priority),
 		cmocka_unit_test(test_parses_per_node_priorities_and_node_lists),
-		cmocka_unit_test(test_entries_round_trip),
+		cmocka_unit_test(test_parses_track_entries_and_rejects_weights_out_of_range),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -191,7 +191,7 @@ static void test_detects_probe_and_promotable_clone(void **state)
 
 	assert_true(call.probe);
 	assert_false(call.promotable);
-	assert_int_equal(call.lock, -1);
+	assert_int_equal(call.lock_fd, -1);
 	assert_int_equal(call.original_netns, -1);
 	call = begin(fake, "start");
 	assert_false(call.probe);
@@ -220,7 +220,7 @@ static void test_load_parses_and_validates_parameters(void **state)
 	config = call.config;
 	assert_string_equal(config->name, "a");
 	assert_int_equal(config->size, 1);
-	assert_null(call.started);
+	assert_null(call.started_config);
 	assert_null(call_param_needing_restart(&call));
 	call_release(&call);
 	fake_let("size", "many");
@@ -241,19 +241,19 @@ static void test_record_stores_start_parameters(void **state)
 	fake_let("title", "a\nb");
 	assert_int_equal(call_load(&call), 0);
 	assert_int_equal(call_record_params(&call), 0);
-	assert_string_equal(record_get(&call.record, "param.name"), "a\nb");
-	assert_string_equal(record_get(&call.record, "param.size"), "1");
-	assert_null(record_get(&call.record, "param.secret"));
-	assert_null(record_get(&call.record, "param.title"));
-	assert_int_equal(record_save(&call.record, call.record_path), 0);
-	assert_null(call.started);
+	assert_string_equal(record_get(&call.run_record, "param.name"), "a\nb");
+	assert_string_equal(record_get(&call.run_record, "param.size"), "1");
+	assert_null(record_get(&call.run_record, "param.secret"));
+	assert_null(record_get(&call.run_record, "param.title"));
+	assert_int_equal(record_save(&call.run_record, call.record_path), 0);
+	assert_null(call.started_config);
 	call_load_record(&call);
-	started = call.started;
+	started = call.started_config;
 	assert_string_equal(started->name, "a\nb");
 	assert_null(call_param_needing_restart(&call));
 	call_forget_record(&call);
-	assert_null(call.started);
-	assert_int_equal(call.record.count, 0);
+	assert_null(call.started_config);
+	assert_int_equal(call.run_record.count, 0);
 	assert_int_equal(scratch_count(fake->scratch, ""), 0);
 	call_release(&call);
 }
@@ -284,13 +284,13 @@ static void test_detects_non_reloadable_changes(void **state)
 		      "param.name=b\nparam.size=1\nparam.secret=/x\n");
 	fake_let("secret", NULL);
 	call_load_record(&call);
-	assert_non_null(call.started);
+	assert_non_null(call.started_config);
 	expect_change(&call, "secret");
 	scratch_write(fake->scratch, "fake-web.state", "role=active\n");
 	call_load_record(&call);
-	assert_null(call.started);
+	assert_null(call.started_config);
 	expect_change(&call, "");
-	assert_string_equal(record_get(&call.record, "role"), "active");
+	assert_string_equal(record_get(&call.run_record, "role"), "active");
 	call_release(&call);
 }
 

@@ -38,7 +38,7 @@ static void test_maps_fault_kinds_to_exit_codes(void **state)
 	static const int codes[] = {OCF_ERR_GENERIC,	OCF_ERR_GENERIC, OCF_ERR_ARGS,
 				    OCF_ERR_CONFIGURED, OCF_ERR_PERM,	 OCF_ERR_INSTALLED,
 				    OCF_ERR_GENERIC};
-	struct call call = {.fault = FAULT_INIT, .record = RECORD_INIT};
+	struct call call = {.fault = FAULT_INIT, .run_record = RECORD_INIT};
 
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
 		assert_int_equal(end_of(&call, "start", kinds[i]), codes[i]);
@@ -51,7 +51,7 @@ static void test_actions_after_start_return_only_soft_errors(void **state)
 {
 	static const char *const actions[] = {"stop", "demote", "monitor", "reload-agent",
 					      "notify"};
-	struct call call = {.fault = FAULT_INIT, .record = RECORD_INIT};
+	struct call call = {.fault = FAULT_INIT, .run_record = RECORD_INIT};
 
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
 		for (size_t k = 0; k < ARRAY_SIZE(actions); k++)
@@ -66,7 +66,7 @@ static void test_actions_after_start_return_only_soft_errors(void **state)
  */
 static void test_probe_maps_setup_errors_to_not_running(void **state)
 {
-	struct call call = {.fault = FAULT_INIT, .record = RECORD_INIT, .probe = true};
+	struct call call = {.fault = FAULT_INIT, .run_record = RECORD_INIT, .probe = true};
 
 	assert_int_equal(end_of(&call, "monitor", FAULT_NONE), OCF_ERR_GENERIC);
 	assert_int_equal(end_of(&call, "monitor", FAULT_GENERIC), OCF_ERR_GENERIC);
@@ -74,10 +74,10 @@ static void test_probe_maps_setup_errors_to_not_running(void **state)
 	for (int kind = FAULT_ARGS; kind <= FAULT_INSTALLED; kind++)
 		assert_int_equal(end_of(&call, "monitor", (enum fault_kind)kind), OCF_NOT_RUNNING);
 	assert_int_equal(exit_code(&call, OCF_ERR_GENERIC), OCF_ERR_GENERIC);
-	assert_int_equal(record_set(&call.record, "role", "active"), 0);
+	assert_int_equal(record_set(&call.run_record, "role", "active"), 0);
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
 		assert_int_equal(end_of(&call, "monitor", kinds[i]), OCF_ERR_GENERIC);
-	record_release(&call.record);
+	record_release(&call.run_record);
 }
 
 /* Captures what the end of an action prints on stderr, excluding the log. */

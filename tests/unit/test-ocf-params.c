@@ -34,7 +34,7 @@ struct every {
 
 static const char *const every_choices[] = {"low", "high", NULL};
 
-#define IN(kind, member) FIELD(kind, struct every, member)
+#define IN(kind, member) PARAM_FIELD(kind, struct every, member)
 
 static const struct param every_params[] = {
 	{.name = "string", IN(PARAM_STRING, string), .required = true, .brief = "a word"},
@@ -47,10 +47,10 @@ static const struct param every_params[] = {
 	{.name = "port", IN(PARAM_PORT, port)},
 	{.name = "path", IN(PARAM_PATH, path)},
 	{.name = "secret", IN(PARAM_SECRET_FILE, secret)},
-	{.name = "word", .support = PARAM_ALIAS, .instead = "string"},
-	{.name = "cord", .support = PARAM_ALIAS, .instead = "string"},
-	{.name = "useless", .support = PARAM_IGNORED, .instead = "nobody needs it"},
-	{.name = "refused", .support = PARAM_REFUSED, .instead = "write string instead"},
+	{.name = "word", .support = PARAM_ALIAS, .alias_or_reason = "string"},
+	{.name = "cord", .support = PARAM_ALIAS, .alias_or_reason = "string"},
+	{.name = "useless", .support = PARAM_IGNORED, .alias_or_reason = "nobody needs it"},
+	{.name = "refused", .support = PARAM_REFUSED, .alias_or_reason = "write string instead"},
 	{.name = NULL},
 };
 
@@ -68,7 +68,7 @@ static const struct agent every_agent = {
 	.name = "every",
 	.params = every_params,
 	.config_size = sizeof(struct every),
-	.check = every_check,
+	.check_config = every_check,
 };
 
 static const struct param default_params[] = {

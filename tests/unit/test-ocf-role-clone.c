@@ -129,17 +129,17 @@ static void test_monitor_maps_role_and_state_to_exit_code(void **state)
 		{NULL, ROLE_STANDBY, OCF_SUCCESS},
 		{NULL, ROLE_ACTIVE, OCF_RUNNING_PROMOTED},
 		{NULL, ROLE_DEGRADED, OCF_DEGRADED_PROMOTED},
-		{NULL, ROLE_BROKEN, OCF_ERR_GENERIC},
+		{NULL, ROLE_FAILED, OCF_ERR_GENERIC},
 		{"standby", ROLE_ABSENT, OCF_SUCCESS},
 		{"standby", ROLE_STANDBY, OCF_SUCCESS},
 		{"standby", ROLE_ACTIVE, OCF_RUNNING_PROMOTED},
 		{"standby", ROLE_DEGRADED, OCF_DEGRADED_PROMOTED},
-		{"standby", ROLE_BROKEN, OCF_ERR_GENERIC},
+		{"standby", ROLE_FAILED, OCF_ERR_GENERIC},
 		{"active", ROLE_ABSENT, OCF_NOT_RUNNING},
 		{"active", ROLE_STANDBY, OCF_SUCCESS},
 		{"active", ROLE_ACTIVE, OCF_RUNNING_PROMOTED},
 		{"active", ROLE_DEGRADED, OCF_DEGRADED_PROMOTED},
-		{"active", ROLE_BROKEN, OCF_FAILED_PROMOTED},
+		{"active", ROLE_FAILED, OCF_FAILED_PROMOTED},
 	};
 	struct fake *fake = *state;
 	char record[128];
@@ -226,7 +226,7 @@ static void test_monitor_repairs_broken_instance(void **state)
 	bring(fake, true);
 	for (size_t i = 0; i < ARRAY_SIZE(intervals); i++) {
 		fake_let("CRM_meta_interval", intervals[i]);
-		fake_put(fake, "a", ROLE_BROKEN);
+		fake_put(fake, "a", ROLE_FAILED);
 		fake->damaged = 9;
 		expect(fake, "monitor", OCF_RUNNING_PROMOTED, NULL);
 		assert_string_equal(fake->doings, "enter(a) look(a) look(a) reconcile(a) look(a) ");
@@ -268,7 +268,7 @@ static void test_actions_succeed_from_every_state(void **state)
 	struct fake *fake = *state;
 
 	fake->traced = true;
-	for (int is = ROLE_ABSENT; is <= ROLE_BROKEN; is++) {
+	for (int is = ROLE_ABSENT; is <= ROLE_FAILED; is++) {
 		fake_put(fake, "a", (enum role_state)is);
 		expect(fake, "start", OCF_SUCCESS, NULL);
 		assert_int_equal(fake_state(fake, "a"), ROLE_STANDBY);
@@ -296,7 +296,7 @@ static void test_score_is_sent_only_on_change_or_probe(void **state)
 	expect_told(fake, "web=120 ");
 	expect(fake, "monitor", OCF_RUNNING_PROMOTED, NULL);
 	expect_told(fake, "");
-	fake_put(fake, "a", ROLE_BROKEN);
+	fake_put(fake, "a", ROLE_FAILED);
 	expect(fake, "monitor", OCF_FAILED_PROMOTED, "a is broken");
 	expect_told(fake, "web=140 ");
 	fake->score = -1000;
@@ -373,7 +373,7 @@ static void test_failed_promote_returns_to_standby(void **state)
 
 	bring(fake, false);
 	fake->activate = generic;
-	fake->half = ROLE_BROKEN;
+	fake->half = ROLE_FAILED;
 	expect(fake, "promote", OCF_ERR_GENERIC, "reason:activate of a fails\n");
 	assert_string_equal(fake->doings, "enter(a) look(a) activate(a) stand_by(a) ");
 	expect_recorded(fake, "role", "standby");
@@ -398,7 +398,7 @@ static void test_failed_demote_keeps_active_role(void **state)
 	fake->stays = "a";
 	expect(fake, "demote", OCF_ERR_GENERIC,
 	       "reason:the resource is still active after demote\n");
-	fake_put(fake, "a", ROLE_BROKEN);
+	fake_put(fake, "a", ROLE_FAILED);
 	expect(fake, "demote", OCF_ERR_GENERIC, "reason:still active after demote: a is broken\n");
 	expect_recorded(fake, "role", "active");
 	expect_told(fake, "");

@@ -42,7 +42,7 @@ static size_t records(struct fake *fake)
 
 static void test_failed_activation_is_rolled_back(void **state)
 {
-	static const enum role_state halves[] = {ROLE_ABSENT, ROLE_BROKEN, ROLE_ACTIVE};
+	static const enum role_state halves[] = {ROLE_ABSENT, ROLE_FAILED, ROLE_ACTIVE};
 	struct fake *fake = *state;
 
 	fake->activate = generic;
@@ -66,7 +66,7 @@ static void test_failed_rollback_keeps_record_for_stop(void **state)
 	char text[64];
 
 	fake->activate = fake->halt = generic;
-	fake->half = ROLE_BROKEN;
+	fake->half = ROLE_FAILED;
 	expect(fake, "start", OCF_ERR_GENERIC, "ocf-exit-reason:activate of a fails\n");
 	assert_string_equal(fake_recorded(fake, "param.name", text), "a");
 	fake->halt = works;
@@ -111,7 +111,7 @@ static void test_stop_fails_if_resource_still_runs(void **state)
 	expect(fake, "start", OCF_SUCCESS, NULL);
 	fake->stays = "a";
 	expect(fake, "stop", OCF_ERR_GENERIC, "reason:the resource is still running after stop\n");
-	fake_put(fake, "a", ROLE_BROKEN);
+	fake_put(fake, "a", ROLE_FAILED);
 	expect(fake, "stop", OCF_ERR_GENERIC, "reason:still running after stop: a is broken\n");
 	fake_put(fake, "a", ROLE_DEGRADED);
 	expect(fake, "stop", OCF_ERR_GENERIC, "reason:still running after stop: a is worn\n");

@@ -120,7 +120,7 @@ static void test_stop_uses_only_valid_parameters(void **state)
 	struct fake *fake = *state;
 
 	fake_let("size", "many");
-	fake_put(fake, "a", ROLE_BROKEN);
+	fake_put(fake, "a", ROLE_FAILED);
 	expect(fake, "stop", OCF_SUCCESS, said);
 	assert_string_equal(fake->doings, "enter(a) halt(a) look(a) ");
 	scratch_write(fake->scratch, "fake-web.state",

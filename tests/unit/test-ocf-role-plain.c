@@ -19,7 +19,7 @@
 FAKE_CLUSTER
 
 static const enum role_state every_state[] = {ROLE_ABSENT, ROLE_STANDBY, ROLE_ACTIVE, ROLE_DEGRADED,
-					      ROLE_BROKEN};
+					      ROLE_FAILED};
 
 static void recurring(bool is)
 {
@@ -83,7 +83,7 @@ static void test_monitor_maps_state_to_exit_code(void **state)
 		[ROLE_STANDBY] = {OCF_SUCCESS, NULL},
 		[ROLE_ACTIVE] = {OCF_SUCCESS, NULL},
 		[ROLE_DEGRADED] = {OCF_DEGRADED, "a is worn"},
-		[ROLE_BROKEN] = {OCF_ERR_GENERIC, "a is broken"},
+		[ROLE_FAILED] = {OCF_ERR_GENERIC, "a is broken"},
 	};
 	struct fake *fake = *state;
 
@@ -153,7 +153,7 @@ static void test_reload_applies_and_records_parameters(void **state)
 	assert_non_null(strstr(fake->said, "ocf-exit-reason:reload of a fails"));
 	fake->role.reload = NULL;
 	assert_int_equal(fake_act(fake, "reload-agent"), OCF_SUCCESS);
-	fake_put(fake, "a", ROLE_BROKEN);
+	fake_put(fake, "a", ROLE_FAILED);
 	assert_int_equal(fake_act(fake, "reload-agent"), OCF_SUCCESS);
 }
 
@@ -192,7 +192,7 @@ static void test_optional_callbacks_may_be_null(void **state)
 	static const char *const actions[] = {"start", "monitor", "reload-agent", "stop"};
 	struct fake *fake = *state;
 
-	fake->agent.enter = NULL;
+	fake->agent.enter_namespace = NULL;
 	fake->agent.check_host = NULL;
 	fake->role.reload = NULL;
 	for (size_t i = 0; i < ARRAY_SIZE(actions); i++)

@@ -36,7 +36,7 @@ cs_error_t cmap_session(cs_error_t (*read)(cmap_handle_t, void *), void *data)
 	if (world.corosync == COROSYNC_REFUSES)
 		return CS_ERR_LIBRARY;
 	if (read)
-		*(struct ring_timing *)data = (struct ring_timing){.ring = RING_MS};
+		*(struct ring_timing *)data = (struct ring_timing){.formation_ms = RING_MS};
 	return CS_OK;
 }
 
@@ -100,7 +100,7 @@ static void test_refused_connection_is_no_response(void **state)
 	assert_expires_at(RING_MS);
 }
 
-static void test_query_without_thread_is_no_response(void **state)
+static void test_failure_to_start_query_thread_counts_as_no_response(void **state)
 {
 	simulated_refuse_jobs(true);
 	assert_expires_at(RING_MS);
@@ -115,7 +115,7 @@ static void test_late_response_does_not_undo_a_freeze(void **state)
 	assert_expires_at(RING_MS);
 }
 
-static void test_second_begin_does_not_extend_the_limit(void **state)
+static void test_restarting_running_timer_does_not_delay_expiry(void **state)
 {
 	run_until(RING_MS);
 	quorum_expiry_begin(&world.expiry, simulated_now());
@@ -154,9 +154,9 @@ int main(void)
 		TEST(test_quorum_lasts_two_ring_timeouts_if_corosync_responds),
 		TEST(test_quorum_expires_after_one_ring_timeout_if_corosync_hangs),
 		TEST(test_refused_connection_is_no_response),
-		TEST(test_query_without_thread_is_no_response),
+		TEST(test_failure_to_start_query_thread_counts_as_no_response),
 		TEST(test_late_response_does_not_undo_a_freeze),
-		TEST(test_second_begin_does_not_extend_the_limit),
+		TEST(test_restarting_running_timer_does_not_delay_expiry),
 		TEST(test_long_stall_leaves_only_the_grace_period),
 		TEST(test_short_stall_changes_nothing),
 		TEST(test_confirmation_resets_the_timer),

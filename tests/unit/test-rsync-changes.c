@@ -51,7 +51,7 @@ static void test_change_list_accepts_only_valid_paths(void **state)
 	assert_false(changes_is_valid_path(path));
 }
 
-static void test_path_is_listed_once_with_newest_kind(void **state)
+static void test_repeated_path_keeps_only_its_latest_change(void **state)
 {
 	AUTO_CHANGES struct changes c = CHANGES_INIT(10);
 
@@ -79,12 +79,12 @@ static void test_change_list_overflow_requests_full_sync(void **state)
 	changes_add(&c, CHANGE_FILE, "b");
 	changes_add(&c, CHANGE_FILE, "c");
 	changes_add(&c, CHANGE_DELETED, "a");
-	assert_false(c.full);
+	assert_false(c.needs_full_sync);
 	changes_add(&c, CHANGE_FILE, "d");
-	assert_true(c.full);
+	assert_true(c.needs_full_sync);
 	assert_int_equal(c.count, 0);
 	changes_add(&c, CHANGE_FILE, "e");
-	assert_true(c.full && !c.count && changes_any(&c));
+	assert_true(c.needs_full_sync && !c.count && changes_any(&c));
 }
 
 static void test_change_list_holds_20000_paths(void **state)
@@ -109,14 +109,14 @@ static void test_change_list_holds_20000_paths(void **state)
 	assert_int_equal(d.count, 20001);
 	changes_require_full_sync(&c);
 	changes_add_all(&d, &c);
-	assert_true(d.full);
+	assert_true(d.needs_full_sync);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_change_list_accepts_only_valid_paths),
-		cmocka_unit_test(test_path_is_listed_once_with_newest_kind),
+		cmocka_unit_test(test_repeated_path_keeps_only_its_latest_change),
 		cmocka_unit_test(test_change_list_overflow_requests_full_sync),
 		cmocka_unit_test(test_change_list_holds_20000_paths),
 	};

@@ -120,9 +120,9 @@ static void on_introduced(void *data)
 
 static int setup(void **state)
 {
-	static const struct cluster_ops ops = {.state = on_state,
-					       .members = on_members,
-					       .connection = on_connection,
+	static const struct cluster_ops ops = {.on_node_state = on_state,
+					       .on_membership = on_members,
+					       .on_connection = on_connection,
 					       .all_states_received = on_introduced};
 	struct world *w = calloc(1, sizeof(*w));
 
@@ -130,7 +130,7 @@ static int setup(void **state)
 	the_world = w;
 	w->now = 1000;
 	(void)snprintf(w->instance.resource, sizeof(w->instance.resource), "web");
-	w->instance.nodes.local = OWN;
+	w->instance.nodes.local_id = OWN;
 	assert_int_equal(cluster_open(&w->cluster, &w->instance, &ops, w, NULL), 0);
 	*state = w;
 	return 0;
@@ -170,7 +170,7 @@ static void connection(struct world *w, enum peers_state state)
 	w->ops->state(state, &w->cluster);
 }
 
-static void test_node_table_is_complete_with_all_states(void **state)
+static void test_node_table_is_complete_once_every_member_has_reported(void **state)
 {
 	struct world *w = *state;
 
@@ -229,8 +229,9 @@ static void test_silent_member_delays_member_list_only_temporarily(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(test_node_table_is_complete_with_all_states, setup,
-						teardown),
+		cmocka_unit_test_setup_teardown(
+			test_node_table_is_complete_once_every_member_has_reported, setup,
+			teardown),
 		cmocka_unit_test_setup_teardown(test_lost_corosync_connection_clears_member_list,
 						setup, teardown),
 		cmocka_unit_test_setup_teardown(

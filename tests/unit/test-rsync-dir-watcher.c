@@ -81,7 +81,7 @@ static void watch_open(struct watch *w, const char *exclude)
 	assert_int_equal(r, 0);
 	watch_settle(w);
 	/* Changes during the scan could be missed, so a full comparison is announced. */
-	assert_true(w->changes.full);
+	assert_true(w->changes.needs_full_sync);
 	facts = dir_watcher_get_status(w->tree);
 	assert_false(facts.scanning);
 	changes_clear(&w->changes);
@@ -108,7 +108,7 @@ static void expect(struct watch *w, const char *wanted)
 	size_t count = 0;
 
 	watch_settle(w);
-	assert_false(w->changes.full);
+	assert_false(w->changes.needs_full_sync);
 	(void)snprintf(text, sizeof(text), "%s", wanted);
 	while ((word = strsep(&rest, " "))) {
 		const struct change *c = *word ? changes_find(&w->changes, word + 1) : NULL;
@@ -276,7 +276,7 @@ static void test_watches_all_of_600_directories(void **state)
 	assert_watches(w, 601);
 	facts = dir_watcher_get_status(w->tree);
 	if (!w->fanotify)
-		assert_in_range(facts.memory, 601 * 40, 601 * 80); /* bytes per directory */
+		assert_in_range(facts.memory_bytes, 601 * 40, 601 * 80); /* bytes per directory */
 	for (int i = 0; i < 600; i++) {
 		(void)snprintf(name, sizeof(name), "d%d/f", i);
 		scratch_write(scratch, name, "");
@@ -315,7 +315,7 @@ static void test_event_queue_overflow_requests_full_sync(void **state)
 	if (!facts.overflows) {
 		skip(); /* fs.inotify.max_queued_events is larger here */
 	}
-	assert_true(w->changes.full);
+	assert_true(w->changes.needs_full_sync);
 	assert_int_equal(facts.watches, 3);
 	changes_clear(&w->changes);
 	scratch_write(scratch, "late/x", "");
@@ -385,7 +385,7 @@ static void assert_replaced(struct watch *w, bool replaced)
 
 	watch_settle(w);
 	facts = dir_watcher_get_status(w->tree);
-	assert_int_equal(facts.replaced, replaced);
+	assert_int_equal(facts.content_replaced, replaced);
 }
 
 static void remove_file(struct watch *w, const char *name)
@@ -440,7 +440,7 @@ static void test_too_many_top_level_entries_disable_replacement_detection(void *
 		(void)snprintf(name, sizeof(name), "%d", i);
 		top_level_entry_remove(&tree, name, false);
 		facts = dir_watcher_get_status(&tree);
-		assert_false(facts.replaced);
+		assert_false(facts.content_replaced);
 	}
 	path_times_release(&tree.top_level_entries.names);
 }
@@ -459,7 +459,7 @@ static void test_queued_events_use_new_path_of_renamed_directory(void **state)
 	scratch_write(w->scratch, "a/g", "1");
 	move(w, "a", "b");
 	watch_settle(w);
-	assert_false(w->changes.full);
+	assert_false(w->changes.needs_full_sync);
 	assert_told(w, "b/f", CHANGE_FILE);
 	assert_told(w, "b/g", CHANGE_FILE);
 	assert_told(w, "a", CHANGE_DELETED);

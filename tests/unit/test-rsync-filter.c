@@ -102,7 +102,7 @@ static void test_applies_rules_from_filter_file(void **state)
 	assert_string_equal(filter.rules[3].pattern, "*.log");
 	for (size_t i = 0; i < filter.count; i++) {
 		assert_int_equal(filter.rules[i].include, i == 1);
-		assert_int_equal(filter.rules[i].directory, i == 2);
+		assert_int_equal(filter.rules[i].directories_only, i == 2);
 	}
 	scratch_write(scratch, "rules", "keep.log\n");
 	filter_release(&filter);

@@ -16,23 +16,23 @@
 
 static void test_status_round_trip(void **state)
 {
-	const struct status printed = {.source = true,
+	const struct status printed = {.is_source = true,
 				       .quorate = true,
 				       .generation = 1ULL << 40,
 				       .sequence = 2,
 				       .lag = 3,
-				       .pending = 4,
+				       .pending_paths = 4,
 				       .score = -5,
 				       .deletions_held = true,
-				       .conflicts = true,
+				       .has_conflicts = true,
 				       .text = "a sentence"};
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct status read;
 
 	assert_int_equal(status_print(&printed, &text), 0);
 	assert_int_equal(status_read(text.data, &read), 0);
-	assert_true(read.source && read.quorate && read.deletions_held && read.conflicts);
-	assert_false(read.serving || read.rejected || read.failing);
+	assert_true(read.is_source && read.quorate && read.deletions_held && read.has_conflicts);
+	assert_false(read.serving || read.dir_rejected || read.failing);
 	assert_int_equal(read.generation, 1ULL << 40);
 	assert_int_equal(read.lag, 3);
 	assert_int_equal(read.score, -5);
@@ -41,7 +41,7 @@ static void test_status_round_trip(void **state)
 	assert_int_equal(status_read("source=1 quorate=x", &read), -EPROTO);
 }
 
-static void test_state_follows_from_status(void **state)
+static void test_daemon_status_maps_to_resource_state(void **state)
 {
 	const struct rsync_config config = {.lag_degraded = 300000, .lag_fail = 600000};
 	static const struct {
@@ -49,19 +49,27 @@ static void test_state_follows_from_status(void **state)
 		enum role_state wanted;
 		bool explained;
 	} rows[] = {
-		{{.source = true, .quorate = true, .serving = true}, ROLE_ACTIVE, false},
-		{{.source = true, .serving = true, .conflicts = true, .text = "x"},
+		{{.is_source = true, .quorate = true, .serving = true}, ROLE_ACTIVE, false},
+		{{.is_source = true, .serving = true, .has_conflicts = true, .text = "x"},
 		 ROLE_ACTIVE,
 		 true},
-		{{.source = true, .serving = true, .text = "a deployment"}, ROLE_ACTIVE, false},
-		{{.source = true, .quorate = true}, ROLE_DEGRADED, true},
-		{{.source = true, .serving = true},
+		{{.is_source = true, .serving = true, .text = "a deployment"}, ROLE_ACTIVE, false},
+		{{.is_source = true, .quorate = true}, ROLE_DEGRADED, true},
+		{{.is_source = true, .serving = true},
 		 ROLE_ACTIVE,
 		 false}, /* the source keeps serving while quorum is uncertain */
-		{{.source = true, .quorate = true, .serving = true, .rejected = true, .text = "x"},
-		 ROLE_BROKEN,
+		{{.is_source = true,
+		  .quorate = true,
+		  .serving = true,
+		  .dir_rejected = true,
+		  .text = "x"},
+		 ROLE_FAILED,
 		 true},
-		{{.source = true, .quorate = true, .serving = true, .failing = true, .text = "x"},
+		{{.is_source = true,
+		  .quorate = true,
+		  .serving = true,
+		  .failing = true,
+		  .text = "x"},
 		 ROLE_DEGRADED,
 		 true},
 		{{.quorate = true}, ROLE_STANDBY, false},
@@ -71,11 +79,11 @@ static void test_state_follows_from_status(void **state)
 		 true},
 		{{.quorate = true, .failing = true, .text = "x"}, ROLE_STANDBY_DEGRADED, true},
 		{{.quorate = true, .lag = 301}, ROLE_STANDBY_DEGRADED, true},
-		{{.quorate = true, .lag = 601}, ROLE_BROKEN, true},
+		{{.quorate = true, .lag = 601}, ROLE_FAILED, true},
 		{{.quorate = true, .deletions_held = true, .text = "x"},
 		 ROLE_STANDBY_DEGRADED,
 		 true},
-		{{.quorate = true, .rejected = true, .text = "x"}, ROLE_STANDBY_DEGRADED, true},
+		{{.quorate = true, .dir_rejected = true, .text = "x"}, ROLE_STANDBY_DEGRADED, true},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
@@ -91,7 +99,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_status_round_trip),
-		cmocka_unit_test(test_state_follows_from_status),
+		cmocka_unit_test(test_daemon_status_maps_to_resource_state),
 	};
 
 	return cmocka_run_group_tests_name("rsync-health", tests, NULL, NULL);

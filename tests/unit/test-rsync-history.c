@@ -44,7 +44,7 @@ static void test_stores_and_expires_timestamps_per_path(void **state)
 
 static void test_tracks_recently_received_files(void **state)
 {
-	struct pass_history history = {.source_until = 0};
+	struct pass_history history = {.was_source_until = 0};
 
 	assert_false(history_is_new_path(&history, "a"));
 	history_record_new_path(&history, "a");
@@ -60,7 +60,7 @@ static void test_tracks_recently_received_files(void **state)
 /* The limit uses the directory's size before the deletions were held, not later additions. */
 static void test_shrinkage_is_measured_from_size_before_deletions(void **state)
 {
-	struct pass_history history = {.source_until = 0};
+	struct pass_history history = {.was_source_until = 0};
 
 	assert_int_equal(history_net_shrinkage(&history, 100, 3), 97);
 	assert_int_equal(history_net_shrinkage(&history, 190, 95), 5);

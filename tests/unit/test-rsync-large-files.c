@@ -71,7 +71,7 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 {
 	struct pass *pass = &passes[passes[0].runs];
 
-	assert_false(pass->runs || options->full || !options->slot.name);
+	assert_false(pass->runs || options->full_pass || !options->slot.name);
 	*pass = (struct pass){.options = *options, .done = done, .data = data, .runs = true};
 	*ret_pass = pass;
 	return 0;
@@ -175,7 +175,8 @@ static void begin_pass(const struct world *w, uint64_t sequence, const char *gon
 
 	changes_add(&paths, CHANGE_DELETED, gone);
 	large_files_begin_pass(w->large_files,
-			       &(struct pass_options){.full = true, .paths = &paths}, sequence);
+			       &(struct pass_options){.full_pass = true, .paths = &paths},
+			       sequence);
 }
 
 struct measured {
@@ -284,7 +285,7 @@ static void test_space_is_reserved_for_running_transfer(void **state)
  * The reported sequence precedes the first outstanding file. A file that is added again gets a
  * later one.
  */
-static void test_pending_file_holds_back_sequence(void **state)
+static void test_reported_sync_position_waits_for_pending_large_file(void **state)
 {
 	static const struct measured film = {"film", 700 * MB};
 	struct world *w = *state;
@@ -380,7 +381,7 @@ int main(void)
 		WITH_WORLD(test_smallest_queued_file_is_transferred_first),
 		WITH_WORLD(test_large_file_waits_for_free_space),
 		WITH_WORLD(test_space_is_reserved_for_running_transfer),
-		WITH_WORLD(test_pending_file_holds_back_sequence),
+		WITH_WORLD(test_reported_sync_position_waits_for_pending_large_file),
 		WITH_WORLD(test_deleted_file_leaves_queue),
 		WITH_WORLD(test_large_file_queue_overflow_requests_another_sync),
 		WITH_WORLD(test_computes_large_file_size_threshold),

@@ -74,7 +74,7 @@ static void test_rejects_malformed_history(void **state)
 		assert_int_equal(lineage_parse(texts[i], strlen(texts[i]), &lineage), -EBADMSG);
 }
 
-static void test_forgotten_ancestor_is_diverged(void **state)
+static void test_copy_older_than_retained_history_counts_as_diverged(void **state)
 {
 	const struct lineage first = parse("0:0:0 1:11:5");
 	struct lineage later = first;
@@ -181,7 +181,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_classifies_copies_as_older_newer_or_diverged),
 		cmocka_unit_test(test_rejects_malformed_history),
-		cmocka_unit_test(test_forgotten_ancestor_is_diverged),
+		cmocka_unit_test(test_copy_older_than_retained_history_counts_as_diverged),
 		cmocka_unit_test(test_random_histories_order_copies_by_their_writes),
 		cmocka_unit_test_setup_teardown(test_record_of_received_file_survives_promotions,
 						scratch_setup, scratch_teardown),

@@ -31,8 +31,8 @@ static void test_changes_round_trip(void **state)
 	assert_int_equal(d.kind, MESSAGE_CHANGES);
 	assert_int_equal(d.generation, 7);
 	assert_int_equal(d.sequence, 1ULL << 40);
-	assert_false(d.full);
-	assert_int_equal(d.count, 3);
+	assert_false(d.needs_full_sync);
+	assert_int_equal(d.path_count, 3);
 	message_get_changes(&d, &received);
 	assert_int_equal(received.count, 3);
 	assert_int_equal(changes_find(&received, "a/b")->kind, CHANGE_FILE);
@@ -50,9 +50,9 @@ static void test_full_sync_announcement_round_trips(void **state)
 	changes_require_full_sync(&sent);
 	assert_int_equal(message_print_changes(1, 2, &sent, &from, &bytes), 0);
 	assert_int_equal(message_read(bytes.data, bytes.length, &d), 0);
-	assert_true(d.full);
+	assert_true(d.needs_full_sync);
 	message_get_changes(&d, &received);
-	assert_true(received.full);
+	assert_true(received.needs_full_sync);
 }
 
 static void test_large_change_list_is_split_into_messages(void **state)
@@ -83,7 +83,7 @@ static void test_state_round_trip(void **state)
 	AUTO_BUF struct buf bytes = BUF_INIT;
 	struct message_state sent = {.role = MESSAGE_ROLE_SOURCE,
 				     .flags = MESSAGE_DELETIONS_HELD,
-				     .pending = 3,
+				     .pending_paths = 3,
 				     .lag = 4,
 				     .port = 1873,
 				     .error = "no \x01 way"};
@@ -97,7 +97,7 @@ static void test_state_round_trip(void **state)
 	assert_int_equal(d.sequence, 6);
 	assert_int_equal(d.state.role, MESSAGE_ROLE_SOURCE);
 	assert_int_equal(d.state.flags, MESSAGE_DELETIONS_HELD);
-	assert_int_equal(d.state.pending, 3);
+	assert_int_equal(d.state.pending_paths, 3);
 	assert_int_equal(d.state.lag, 4);
 	assert_int_equal(d.state.port, 1873);
 	assert_true(inet_same(&d.state.address, &sent.address));
@@ -107,7 +107,7 @@ static void test_state_round_trip(void **state)
 static void test_history_round_trip(void **state)
 {
 	const struct message_state sent = {.role = MESSAGE_ROLE_SOURCE, .error = "text"};
-	struct lineage lineage = {.count = 0};
+	struct lineage lineage = {.parent_count = 0};
 	AUTO_BUF struct buf bytes = BUF_INIT;
 	struct message d;
 
@@ -120,7 +120,7 @@ static void test_history_round_trip(void **state)
 	assert_int_equal(d.kind, MESSAGE_HISTORY);
 	assert_int_equal(d.state.role, MESSAGE_ROLE_SOURCE);
 	assert_string_equal(d.state.error, "text");
-	assert_int_equal(d.lineage.count, LINEAGE_PARENTS_MAX);
+	assert_int_equal(d.lineage.parent_count, LINEAGE_PARENTS_MAX);
 	assert_int_equal(lineage_compare(&d.lineage, &lineage), LINEAGE_EQUAL);
 }
 

@@ -171,7 +171,7 @@ static void test_member_that_misses_a_query_is_stale(void **state)
 	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 1, 5, MESSAGE_SUPPORTS_QUERY);
 	send_state(&node_table, 2, MESSAGE_ROLE_TARGET, 1, 5, 0); /* an earlier release */
 	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 1, 5, MESSAGE_SUPPORTS_QUERY);
-	queried = node_table.updates;
+	queried = node_table.update_count;
 	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 1, 5, MESSAGE_SUPPORTS_QUERY);
 	assert_false(node_table_is_stale(node_table_find(&node_table, 1), queried));
 	assert_false(node_table_is_stale(node_table_find(&node_table, 2), queried));

@@ -23,7 +23,7 @@ static int parse(struct replaced_record *replaced, const char *text)
 	return replaced_parse(replaced, bytes, length);
 }
 
-static void test_paths_cover_their_contents(void **state)
+static void test_replacement_time_of_directory_applies_to_its_files(void **state)
 {
 	struct replaced_record r = {.all_replaced_at = 0};
 
@@ -47,7 +47,7 @@ static void test_malformed_records_are_rejected(void **state)
 	assert_true(r.scanning);
 }
 
-static void test_old_paths_merge_into_whole_directory(void **state)
+static void test_overflow_still_reports_oldest_paths_as_replaced(void **state)
 {
 	const int count = 3 * REPLACED_PATHS_MAX;
 	struct replaced_record r = {.all_replaced_at = 0};
@@ -68,9 +68,9 @@ static void test_old_paths_merge_into_whole_directory(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_paths_cover_their_contents),
+		cmocka_unit_test(test_replacement_time_of_directory_applies_to_its_files),
 		cmocka_unit_test(test_malformed_records_are_rejected),
-		cmocka_unit_test(test_old_paths_merge_into_whole_directory),
+		cmocka_unit_test(test_overflow_still_reports_oldest_paths_as_replaced),
 	};
 
 	return cmocka_run_group_tests_name("rsync-replaced-record", tests, NULL, NULL);

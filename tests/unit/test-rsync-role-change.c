@@ -167,27 +167,27 @@ static void test_unfit_copy_is_not_promoted(void **state)
 	struct world *w = *state;
 
 	world_own(w, 5, 40);
-	w->daemon.copy.rejected = true;
+	w->daemon.copy.dir_rejected = true;
 	(void)snprintf(w->daemon.copy.problem, sizeof(w->daemon.copy.problem),
 		       "nothing is mounted");
 	promote(w);
 	assert_refused(w, -ESTALE, "nothing is mounted");
-	w->daemon.copy.rejected = false;
-	w->daemon.copy.empty = true;
+	w->daemon.copy.dir_rejected = false;
+	w->daemon.copy.never_had_content = true;
 	promote(w);
 	assert_refused(w, -ESTALE, "is empty");
-	w->daemon.copy.empty = false;
+	w->daemon.copy.never_had_content = false;
 	w->daemon.copy.state = (struct state_file){.highest_generation = 5};
 	promote(w);
 	assert_refused(w, -ESTALE, "quorate-rsync accept");
 	world_own(w, 5, 40);
 	world_other(w, MESSAGE_ROLE_TARGET, 5, 41);
-	w->daemon.cluster.membership_changed = 990;
+	w->daemon.cluster.membership_changed_at = 990;
 	promote(w);
 	assert_refused(w, -ESTALE, "newer copy");
 	assert_int_equal(token(w), 0);
 	/* Pacemaker has had time to see the new scores, and still promotes this node. */
-	w->daemon.cluster.membership_changed = 985;
+	w->daemon.cluster.membership_changed_at = 985;
 	promote(w);
 	assert_int_equal(w->daemon.role, ROLE_SOURCE);
 }
@@ -200,7 +200,7 @@ static void test_promotion_records_parent_generation(void **state)
 	world_own(w, 5, 40);
 	be_source(w);
 	lineage = kept(w).lineage;
-	assert_true(lineage.position.id && lineage.count == 1);
+	assert_true(lineage.position.id && lineage.parent_count == 1);
 	assert_true(lineage.parents[0].generation == 5 && lineage.parents[0].sequence == 40);
 }
 
@@ -219,7 +219,7 @@ static void test_outdated_copy_is_refused(void **state)
 	struct world *w = *state;
 
 	world_own(w, 5, 40);
-	w->daemon.copy.state.missed = (struct position){5, 0, 41};
+	w->daemon.copy.state.missed_change = (struct position){5, 0, 41};
 	w->daemon.copy.state.missed_node = WORLD_OTHER;
 	promote(w);
 	assert_refused(w, -ESTALE, "waiting for other");
@@ -291,11 +291,11 @@ static void test_demotion_waits_for_targets_to_catch_up(void **state)
 	be_source(w);
 	w->daemon.copy.state.lineage.position.sequence = 12;
 	world_other(w, MESSAGE_ROLE_TARGET, 6, 11);
-	w->source.facts.pending = 1;
+	w->source.facts.pending_paths = 1;
 	demote(w);
 	assert_int_equal(w->daemon.role, ROLE_DEMOTING);
 	assert_non_null(w->daemon.source);
-	w->source.facts.pending = 0;
+	w->source.facts.pending_paths = 0;
 	role_change_step(&w->daemon);
 	assert_false(w->demote.answered);
 	world_other(w, MESSAGE_ROLE_TARGET, 6, 12);
@@ -310,7 +310,7 @@ static void test_demotion_waits_for_targets_to_catch_up(void **state)
 	assert_true(w->demote.answered && !w->demote.result);
 	assert_null(w->daemon.source);
 	assert_non_null(w->daemon.target);
-	assert_false(kept(w).conflicts || kept(w).was_source);
+	assert_false(kept(w).may_have_conflicts || kept(w).was_source);
 	demote(w);
 	assert_true(w->demote.answered && !w->demote.result);
 }
@@ -332,7 +332,7 @@ static void test_demotion_times_out(void **state)
 	world_now = 1040;
 	role_change_step(&w->daemon);
 	assert_true(w->demote.answered && !w->demote.result);
-	assert_true(kept(w).conflicts);
+	assert_true(kept(w).may_have_conflicts);
 	assert_null(w->daemon.source);
 }
 
@@ -358,7 +358,7 @@ static void test_demotion_with_lagging_target_enables_conflict_saving(void **sta
 	world_now = 1040;
 	role_change_step(&w->daemon);
 	assert_true(w->demote.answered && !w->demote.result);
-	assert_true(kept(w).conflicts);
+	assert_true(kept(w).may_have_conflicts);
 }
 
 static void test_demotion_without_quorum_enables_conflict_saving(void **state)
@@ -372,7 +372,7 @@ static void test_demotion_without_quorum_enables_conflict_saving(void **state)
 	world_other(w, MESSAGE_ROLE_TARGET, 6, 0);
 	demote(w);
 	assert_true(w->demote.answered && !w->demote.result);
-	assert_true(kept(w).conflicts);
+	assert_true(kept(w).may_have_conflicts);
 }
 
 /* Without a target no other node has the last changes. */
@@ -384,7 +384,7 @@ static void test_demotion_without_targets_enables_conflict_saving(void **state)
 	be_source(w);
 	demote(w);
 	assert_true(w->demote.answered && !w->demote.result);
-	assert_true(kept(w).conflicts);
+	assert_true(kept(w).may_have_conflicts);
 }
 
 static void test_demotion_cancels_pending_promotion(void **state)
@@ -415,7 +415,7 @@ static void test_source_steps_down_for_newer_generation(void **state)
 	assert_int_equal(w->daemon.role, ROLE_TARGET);
 	assert_null(w->daemon.source);
 	assert_non_null(w->daemon.target);
-	assert_true(kept(w).conflicts && !kept(w).was_source);
+	assert_true(kept(w).may_have_conflicts && !kept(w).was_source);
 }
 
 static void test_quorum_loss_suspends_source(void **state)
@@ -448,8 +448,9 @@ static void test_lost_directory_stops_source(void **state)
 	world_own(w, 5, 40);
 	be_source(w);
 	(void)fault_set(&fault, FAULT_GENERIC, -ESTALE, "the tree was unmounted");
-	w->source.ops->lost(&fault, w->source.data);
-	assert_true(w->daemon.copy.rejected && w->daemon.failing && w->daemon.step_timer.set);
+	w->source.ops->directory_lost(&fault, w->source.data);
+	assert_true(w->daemon.copy.dir_rejected && w->daemon.source_failing &&
+		    w->daemon.step_timer.set);
 	assert_string_equal(w->daemon.copy.problem, "the tree was unmounted");
 	role_change_step(&w->daemon);
 	assert_null(w->daemon.source);

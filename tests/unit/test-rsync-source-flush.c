@@ -69,7 +69,7 @@ static bool announce(const struct changes *changes, void *data)
 {
 	announced.mapped |= changes_find(changes, "mapped") != NULL;
 	announced.closed |= changes_find(changes, "closed") != NULL;
-	announced.full |= changes->full;
+	announced.full |= changes->needs_full_sync;
 	return true;
 }
 

@@ -164,7 +164,8 @@ static void announce(struct world *w, const char *path)
 static void follow(struct world *w)
 {
 	const struct target_source source = {.generation = GENERATION, .sequence = w->sequence};
-	const struct target_local_state basis = {.local_generation = GENERATION, .complete = false};
+	const struct target_local_state basis = {.local_generation = GENERATION,
+						 .copy_complete = false};
 
 	target_follow(w->target, &source, &basis);
 }
@@ -181,7 +182,7 @@ static unsigned whole_copies;
 
 static void passed(const struct target_status *facts, bool full, void *data)
 {
-	whole_copies += full && facts->complete;
+	whole_copies += full && facts->copy_complete;
 }
 
 /* A complete, in-sync target that is idle until the interval expires. */
@@ -197,7 +198,7 @@ static int world_setup(void **state)
 	retry = verify = NULL;
 	assert_int_equal(target_start(&w->ctx, passed, NULL, &w->target, &fault), 0);
 	follow(w);
-	assert_true(the_pass.options.full);
+	assert_true(the_pass.options.full_pass);
 	ends_with(OUTCOME_DONE);
 	assert_waits(verify, INTERVAL);
 	assert_false(retry->set);
@@ -217,7 +218,7 @@ static int world_teardown(void **state)
 static void assert_brings(const char *path, const char *other)
 {
 	assert_true(the_pass.runs);
-	assert_false(the_pass.options.full);
+	assert_false(the_pass.options.full_pass);
 	assert_int_equal(the_pass.options.paths->count, other ? 2 : 1);
 	assert_non_null(changes_find(the_pass.options.paths, path));
 	if (other)
@@ -251,14 +252,14 @@ static void test_full_sync_runs_in_every_interval(void **state)
 	assert_waits(verify, 5);
 	announce(w, "two");
 	fire(verify);
-	assert_false(the_pass.options.full);
+	assert_false(the_pass.options.full_pass);
 	ends_with(OUTCOME_DONE);
-	assert_true(the_pass.runs && the_pass.options.full);
+	assert_true(the_pass.runs && the_pass.options.full_pass);
 	ends_with(OUTCOME_NETWORK);
 	assert_waits(retry, 1000);
 	assert_false(verify->set);
 	fire(retry);
-	assert_true(the_pass.options.full);
+	assert_true(the_pass.options.full_pass);
 	ends_with(OUTCOME_DONE);
 	assert_waits(verify, INTERVAL);
 	announce(w, "one");
@@ -266,7 +267,7 @@ static void test_full_sync_runs_in_every_interval(void **state)
 	fire(verify);
 	assert_waits(retry, 1000);
 	fire(retry);
-	assert_true(the_pass.options.full);
+	assert_true(the_pass.options.full_pass);
 	ends_with(OUTCOME_DONE);
 	w->config.interval = 10;
 	target_reload(w->target);
@@ -274,7 +275,7 @@ static void test_full_sync_runs_in_every_interval(void **state)
 }
 
 /* After a loss of quorum the source is the same, but changes may have been missed. */
-static void test_same_source_is_compared_again(void **state)
+static void test_reconnecting_to_same_source_starts_full_sync(void **state)
 {
 	struct world *w = *state;
 
@@ -283,7 +284,7 @@ static void test_same_source_is_compared_again(void **state)
 	target_follow(w->target, NULL, NULL);
 	assert_false(verify->set);
 	follow(w);
-	assert_true(the_pass.runs && the_pass.options.full);
+	assert_true(the_pass.runs && the_pass.options.full_pass);
 	assert_true(facts(w).in_sync);
 	ends_with(OUTCOME_DONE);
 	assert_waits(verify, INTERVAL);
@@ -335,17 +336,17 @@ static void test_three_failures_cause_full_pass(void **state)
 
 	announce(w, "one");
 	for (int i = 0; i < 3; i++) {
-		assert_false(the_pass.options.full);
+		assert_false(the_pass.options.full_pass);
 		ends_with(OUTCOME_FAILED);
 		fire(retry);
 	}
-	assert_true(the_pass.options.full);
+	assert_true(the_pass.options.full_pass);
 	ends_with(OUTCOME_DONE);
 	assert_true(facts(w).in_sync);
 }
 
 /* A busy source must not turn the retries into continuous full passes. */
-static void test_announcements_keep_retry_delay(void **state)
+static void test_new_changes_do_not_reset_retry_backoff(void **state)
 {
 	struct world *w = *state;
 
@@ -365,7 +366,7 @@ static void test_missed_announcement_causes_full_sync(void **state)
 
 	w->sequence++;
 	announce(w, "two");
-	assert_true(the_pass.options.full);
+	assert_true(the_pass.options.full_pass);
 	assert_false(facts(w).in_sync);
 	ends_with(OUTCOME_DONE);
 	assert_true(facts(w).in_sync);
@@ -377,14 +378,14 @@ static void test_unmounted_target_reports_error_and_recovers(void **state)
 
 	guard_refuses = true;
 	announce(w, "one");
-	assert_true(facts(w).rejected);
+	assert_true(facts(w).dir_rejected);
 	assert_string_equal(facts(w).error, "the tree is not mounted");
 	target_follow(w->target, NULL, NULL);
-	assert_false(facts(w).rejected);
+	assert_false(facts(w).dir_rejected);
 	assert_string_equal(facts(w).error, "");
 	guard_refuses = false;
 	follow(w);
-	assert_true(the_pass.options.full);
+	assert_true(the_pass.options.full_pass);
 	ends_with(OUTCOME_DONE);
 	assert_true(facts(w).in_sync);
 }
@@ -401,14 +402,14 @@ static void test_pending_large_file_keeps_target_out_of_sync(void **state)
 	announce(w, "small");
 	assert_brings("small", NULL);
 	ends_with(OUTCOME_DONE);
-	assert_false(facts(w).in_sync || facts(w).complete || facts(w).failing);
+	assert_false(facts(w).in_sync || facts(w).copy_complete || facts(w).failing);
 	assert_int_equal(facts(w).sequence, 0);
 	assert_int_equal(facts(w).pending, 1);
 	assert_string_equal(facts(w).error, "transferring image");
 	announce_kind(w, CHANGE_DELETED, "image");
 	scripted_large_files.facts.pending = 0;
 	ends_with(OUTCOME_DONE);
-	assert_true(facts(w).in_sync && facts(w).complete);
+	assert_true(facts(w).in_sync && facts(w).copy_complete);
 	assert_int_equal(facts(w).sequence, 3);
 }
 
@@ -430,7 +431,7 @@ static void test_copy_is_complete_after_large_files_arrive(void **state)
 	assert_int_equal(whole_copies, 1);
 	assert_false(the_pass.runs);
 	scripted_large_files.changed(true, scripted_large_files.data); /* the queue is full */
-	assert_true(the_pass.runs && the_pass.options.full);
+	assert_true(the_pass.runs && the_pass.options.full_pass);
 	ends_with(OUTCOME_DONE);
 }
 
@@ -447,17 +448,17 @@ static void test_sync_request_waits_for_large_files(void **state)
 	int result = 1;
 
 	assert_int_equal(target_sync(w->target, true, answered, &result, &fault), 0);
-	assert_true(the_pass.options.full && the_pass.options.force);
+	assert_true(the_pass.options.full_pass && the_pass.options.force);
 	scripted_large_files.facts.pending = 1;
 	ends_with(OUTCOME_DONE);
 	announce(w, "small");
-	assert_false(the_pass.options.full || the_pass.options.force);
+	assert_false(the_pass.options.full_pass || the_pass.options.force);
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, 1);
 	scripted_large_files.facts.pending = 0;
 	scripted_large_files.changed(false, scripted_large_files.data);
 	/* A message has overtaken the comparison, which is repeated with the limits in force. */
-	assert_true(the_pass.options.full && !the_pass.options.force);
+	assert_true(the_pass.options.full_pass && !the_pass.options.force);
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, 0);
 	assert_int_equal(target_sync(w->target, false, answered, &result, &fault), 0);
@@ -470,14 +471,14 @@ static void test_sync_request_waits_for_large_files(void **state)
 /* A repair that never lasts is reported instead of "in sync". */
 static void test_sync_that_never_converges_reports_failure(void **state)
 {
-	const struct pass_result repaired = {.repaired = 1};
+	const struct pass_result repaired = {.repaired_entries = 1};
 	struct world *w = *state;
 	struct fault fault = FAULT_INIT;
 	int result = 1;
 
 	assert_int_equal(target_sync(w->target, false, answered, &result, &fault), 0);
 	for (int i = 0; i < 4; i++) {
-		assert_true(the_pass.runs && the_pass.options.full && result == 1);
+		assert_true(the_pass.runs && the_pass.options.full_pass && result == 1);
 		the_pass.runs = false;
 		the_pass.done(&repaired, the_pass.data);
 		assert_false(facts(w).in_sync);
@@ -496,7 +497,7 @@ static void ends_blocked(enum outcome outcome, const char *path)
 	const struct pass_result result = {.outcome = outcome,
 					   .blocked = &blocked,
 					   .incomplete = !path,
-					   .compared = the_pass.options.full,
+					   .was_full_pass = the_pass.options.full_pass,
 					   .reason = "blocked"};
 
 	if (path)
@@ -558,7 +559,7 @@ static void test_unreadable_paths_are_retried_once_per_interval(void **state)
 	for (int i = 0; i < 3; i++) {
 		ends_blocked(OUTCOME_PARTIAL, NULL);
 		fire(retry);
-		assert_true(the_pass.options.full);
+		assert_true(the_pass.options.full_pass);
 	}
 	ends_blocked(OUTCOME_PARTIAL, NULL);
 	assert_false(retry->set);
@@ -572,7 +573,7 @@ static void test_unreadable_paths_are_retried_once_per_interval(void **state)
 }
 
 /* Only a full pass that succeeds ends the doubt in size and time, and a periodic one has none. */
-static void test_missed_changes_are_still_compared(void **state)
+static void test_missed_changes_are_rechecked_until_full_sync_succeeds(void **state)
 {
 	struct world *w = *state;
 	long long since;
@@ -596,7 +597,7 @@ static void test_missed_changes_are_still_compared(void **state)
 static void deletes(size_t losses, size_t pruned)
 {
 	const struct pass_result result = {
-		.outcome = OUTCOME_DONE, .losses = losses, .pruned = pruned};
+		.outcome = OUTCOME_DONE, .losses = losses, .old_release_entries = pruned};
 
 	assert_true(the_pass.runs);
 	the_pass.runs = false;
@@ -607,11 +608,11 @@ static void assert_recent_deletions(size_t losses, size_t pruned)
 {
 	assert_true(the_pass.runs);
 	assert_int_equal(the_pass.options.recent_losses, losses);
-	assert_int_equal(the_pass.options.recent_pruned, pruned);
+	assert_int_equal(the_pass.options.recent_old_releases, pruned);
 }
 
 /* Otherwise a slow wipe would stay below the deletion guard's limits in every pass. */
-static void test_pass_knows_deletions_of_the_last_minute(void **state)
+static void test_deletion_limit_counts_syncs_of_the_last_minute(void **state)
 {
 	struct world *w = *state;
 
@@ -636,7 +637,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		WITH_WORLD(test_target_transfers_announced_changes_in_batches),
 		WITH_WORLD(test_full_sync_runs_in_every_interval),
-		WITH_WORLD(test_same_source_is_compared_again),
+		WITH_WORLD(test_reconnecting_to_same_source_starts_full_sync),
 		WITH_WORLD(test_file_renamed_during_sync_is_not_a_failure),
 		WITH_WORLD(test_failed_pass_waits_for_retry),
 		WITH_WORLD(test_three_failures_cause_full_pass),
@@ -649,9 +650,9 @@ int main(void)
 		WITH_WORLD(test_blocked_path_blocks_only_itself),
 		WITH_WORLD(test_deletion_retries_full_disk),
 		WITH_WORLD(test_unreadable_paths_are_retried_once_per_interval),
-		WITH_WORLD(test_missed_changes_are_still_compared),
-		WITH_WORLD(test_announcements_keep_retry_delay),
-		WITH_WORLD(test_pass_knows_deletions_of_the_last_minute),
+		WITH_WORLD(test_missed_changes_are_rechecked_until_full_sync_succeeds),
+		WITH_WORLD(test_new_changes_do_not_reset_retry_backoff),
+		WITH_WORLD(test_deletion_limit_counts_syncs_of_the_last_minute),
 	};
 
 	return cmocka_run_group_tests_name("rsync-target", tests, NULL, NULL);

@@ -16,7 +16,7 @@
 /* Each character is one result, and the state after it. */
 static void expect(const struct track_config *config, const char *results, const char *states)
 {
-	struct track_health health = {.known = false};
+	struct track_health health = {.has_result = false};
 	char seen[32] = "";
 
 	for (size_t i = 0; results[i]; i++) {

@@ -23,7 +23,7 @@ static const struct agent table = {
 	.name = "vip",
 	.params = vip_params,
 	.config_size = sizeof(struct vip_config),
-	.check = vip_check_params,
+	.check_config = vip_check_params,
 };
 
 static struct vip_config *good(const char *const *values)

@@ -34,7 +34,7 @@ static void scene_make(struct scene *scene)
 		.addrs = {scene->addr_items, 0},
 		.view = {.addrs = &scene->addrs, .links = &scene->links},
 	};
-	scene->link_items[3].lower = 2;
+	scene->link_items[3].parent_index = 2;
 }
 
 static struct addr *scene_add(struct scene *scene, struct addr addr)
@@ -75,9 +75,9 @@ static void test_monitor_fails_if_some_addresses_are_missing(void **state)
 	scene_make(&scene);
 	expect(&scene, config, ROLE_ABSENT, "3 of 3 addresses are missing: 192.0.2.10 ...");
 	scene_add(&scene, vip_addr(2, "192.0.2.10/24", "eth0"));
-	expect(&scene, config, ROLE_BROKEN, "2 of 3 addresses are missing: 2001:db8::10 ...");
+	expect(&scene, config, ROLE_FAILED, "2 of 3 addresses are missing: 2001:db8::10 ...");
 	scene_add(&scene, vip_addr(3, "2001:db8::10/64", ""));
-	expect(&scene, config, ROLE_BROKEN, "1 of 3 addresses are missing: 192.0.2.11");
+	expect(&scene, config, ROLE_FAILED, "1 of 3 addresses are missing: 192.0.2.11");
 	scene_add(&scene, vip_addr(2, "192.0.2.11/24", "eth0"));
 	expect(&scene, config, ROLE_ACTIVE, "");
 }
@@ -89,20 +89,20 @@ static void test_monitor_fails_for_address_on_wrong_interface(void **state)
 
 	scene_make(&scene);
 	scene_add(&scene, vip_addr(3, "192.0.2.10/24", "eth1"));
-	scene.view.nic = 2;
-	expect(&scene, config, ROLE_BROKEN, "192.0.2.10 is on eth1, not on eth0");
-	scene.view.nic = -1;
-	expect(&scene, config, ROLE_BROKEN,
+	scene.view.nic_index = 2;
+	expect(&scene, config, ROLE_FAILED, "192.0.2.10 is on eth1, not on eth0");
+	scene.view.nic_index = -1;
+	expect(&scene, config, ROLE_FAILED,
 	       "192.0.2.10 is on eth1, not on the interface that is configured or was selected at start");
 	scene_add(&scene, vip_addr(2, "192.0.2.10/24", "eth0"));
-	scene.view.nic = 2;
-	expect(&scene, config, ROLE_BROKEN, "192.0.2.10 is also on eth1");
+	scene.view.nic_index = 2;
+	expect(&scene, config, ROLE_FAILED, "192.0.2.10 is also on eth1");
 	scene.addr_items[0] = vip_addr(9, "192.0.2.10/24", "gone");
-	expect(&scene, config, ROLE_BROKEN, "192.0.2.10 is also on link 9");
+	expect(&scene, config, ROLE_FAILED, "192.0.2.10 is also on link 9");
 	scene.addr_items[0] = vip_addr(2, "192.0.2.10/32", "eth0");
-	expect(&scene, config, ROLE_BROKEN, "192.0.2.10 is assigned twice, as /24 and as /32");
+	expect(&scene, config, ROLE_FAILED, "192.0.2.10 is assigned twice, as /24 and as /32");
 	scene.addr_items[0] = vip_addr(1, "192.0.2.10/32", "lo");
-	expect(&scene, config, ROLE_BROKEN, "192.0.2.10 is also on lo");
+	expect(&scene, config, ROLE_FAILED, "192.0.2.10 is also on lo");
 }
 
 /* Without the parameter nic, each address is expected where start added it. */
@@ -121,12 +121,12 @@ static void test_monitor_expects_interface_chosen_at_start(void **state)
 	scene.placements[1] = (struct placement){"eth1", 24};
 	expect(&scene, config, ROLE_ACTIVE, "");
 	scene.placements[1] = (struct placement){"eth0", 24};
-	expect(&scene, config, ROLE_BROKEN, "192.0.2.11 is on eth1, not on eth0");
+	expect(&scene, config, ROLE_FAILED, "192.0.2.11 is on eth1, not on eth0");
 	scene.placements[1] = (struct placement){"eth9", 24};
-	expect(&scene, config, ROLE_BROKEN,
+	expect(&scene, config, ROLE_FAILED,
 	       "192.0.2.11 is on eth1, not on the interface that is configured or was selected at start");
-	scene.view.nic = 3;
-	expect(&scene, config, ROLE_BROKEN, "192.0.2.10 is on eth0, not on eth1");
+	scene.view.nic_index = 3;
+	expect(&scene, config, ROLE_FAILED, "192.0.2.10 is on eth0, not on eth1");
 }
 
 /* Without a prefix length in the parameters, the one that start chose is expected. */
@@ -140,29 +140,29 @@ static void test_monitor_expects_prefix_chosen_at_start(void **state)
 	scene_add(&scene, vip_addr(2, "192.0.2.10/32", "eth0"));
 	scene.placements[0] = (struct placement){"eth0", 24};
 	scene.view.placements = scene.placements;
-	expect(&scene, config, ROLE_BROKEN, "192.0.2.10 has prefix length /32 instead of /24");
+	expect(&scene, config, ROLE_FAILED, "192.0.2.10 has prefix length /32 instead of /24");
 	expect(&scene, given, ROLE_ACTIVE, "");
 }
 
 /* The kernel removes IPv6 addresses when the link goes down, so the error names the link first. */
-static void test_missing_address_names_link(void **state)
+static void test_missing_address_error_names_down_or_deleted_interface(void **state)
 {
 	AUTO_VIP struct vip_config *config = vip_given(VALUES("ip", "192.0.2.10 2001:db8::10"));
 	struct scene scene;
 
 	scene_make(&scene);
 	scene_add(&scene, vip_addr(2, "192.0.2.10/24", "eth0"));
-	scene.view.nic = 2;
+	scene.view.nic_index = 2;
 	scene.link_items[1].flags = 0;
-	expect(&scene, config, ROLE_BROKEN,
+	expect(&scene, config, ROLE_FAILED,
 	       "eth0 is down, and 1 of 2 addresses are missing: 2001:db8::10");
 	scene.addrs.count = 0;
-	scene.view.nic = 0;
+	scene.view.nic_index = 0;
 	scene.view.placements = scene.placements;
 	scene.placements[0] = scene.placements[1] = (struct placement){"eth0.83", 24};
 	expect(&scene, config, ROLE_ABSENT,
 	       "eth0.83 no longer exists, and 2 of 2 addresses are missing: 192.0.2.10 ...");
-	scene.placements[0].link[4] = '\0';
+	scene.placements[0].link_name[4] = '\0';
 	expect(&scene, config, ROLE_ABSENT,
 	       "eth0 is down, and 2 of 2 addresses are missing: 192.0.2.10 ...");
 }
@@ -175,7 +175,7 @@ static void test_address_left_on_loopback_is_not_active(void **state)
 
 	scene_make(&scene);
 	scene_add(&scene, vip_addr(1, "192.0.2.10/32", "lo"));
-	scene.view.loopback_standby = true;
+	scene.view.lo_holds_standby = true;
 	expect(&scene, config, ROLE_ABSENT, "192.0.2.10 is missing from this node");
 	scene.view.promotable = true;
 	expect(&scene, config, ROLE_STANDBY, "");
@@ -191,20 +191,20 @@ static void test_monitor_fails_for_wrong_prefix_or_label(void **state)
 
 	scene_make(&scene);
 	addr = scene_add(&scene, vip_addr(2, "192.0.2.10/25", "eth0:web"));
-	expect(&scene, config, ROLE_BROKEN, "192.0.2.10 has prefix length /25 instead of /24");
+	expect(&scene, config, ROLE_FAILED, "192.0.2.10 has prefix length /25 instead of /24");
 	addr->inet.prefix = 24;
 	expect(&scene, config, ROLE_ACTIVE, "");
 	*addr = vip_addr(2, "192.0.2.10/24", "eth0");
-	expect(&scene, config, ROLE_BROKEN, "192.0.2.10 lacks the label eth0:web");
+	expect(&scene, config, ROLE_FAILED, "192.0.2.10 lacks the label eth0:web");
 	*addr = vip_addr(2, "2001:db8::10/64", "");
 	expect(&scene, six, ROLE_ACTIVE, "");
 	addr->flags = IFA_F_TENTATIVE | IFA_F_OPTIMISTIC;
 	expect(&scene, six, ROLE_ACTIVE, "");
 	addr->flags = IFA_F_TENTATIVE;
-	expect(&scene, six, ROLE_BROKEN,
+	expect(&scene, six, ROLE_FAILED,
 	       "2001:db8::10 is tentative: duplicate address detection has not finished");
 	addr->flags |= IFA_F_DADFAILED;
-	expect(&scene, six, ROLE_BROKEN,
+	expect(&scene, six, ROLE_FAILED,
 	       "2001:db8::10 failed duplicate address detection: another host uses it");
 }
 
@@ -222,13 +222,13 @@ static void test_unexpectedly_deprecated_address_is_degraded(void **state)
 	scene_add(&scene, vip_addr(2, "2001:db8::10/64", ""))->flags = IFA_F_DEPRECATED;
 	expect(&scene, asked, ROLE_ACTIVE, "");
 	expect(&scene, not, ROLE_DEGRADED, reason);
-	scene.addr_items[0].valid = 60;
+	scene.addr_items[0].valid_lft = 60;
 	expect(&scene, asked, ROLE_DEGRADED,
 	       "2001:db8::10 expires in 60 s: its lifetime was changed outside the cluster");
-	scene.addr_items[0].valid = ADDR_FOREVER;
+	scene.addr_items[0].valid_lft = ADDR_FOREVER;
 	/* A more serious finding replaces the message. */
 	scene.link_items[1].flags &= ~(unsigned int)IFF_UP;
-	expect(&scene, not, ROLE_BROKEN, "eth0 is down");
+	expect(&scene, not, ROLE_FAILED, "eth0 is down");
 }
 
 static void test_monitor_fails_without_carrier(void **state)
@@ -241,20 +241,20 @@ static void test_monitor_fails_without_carrier(void **state)
 	scene_make(&scene);
 	scene_add(&scene, vip_addr(4, "192.0.2.10/24", "eth0.7"));
 	scene.link_items[1].flags &= ~(unsigned int)(IFF_LOWER_UP | IFF_RUNNING);
-	expect(&scene, config, ROLE_BROKEN,
+	expect(&scene, config, ROLE_FAILED,
 	       "eth0.7 has no carrier: its parent device eth0 has no carrier");
 	scene.link_items[1].flags &= ~(unsigned int)IFF_UP;
-	expect(&scene, config, ROLE_BROKEN,
+	expect(&scene, config, ROLE_FAILED,
 	       "eth0.7 has no carrier: its parent device eth0 is down");
 	expect(&scene, any, ROLE_ACTIVE, "");
 	scene.link_items[1] = vip_link(2, "eth0");
 	scene.link_items[3].flags &= ~(unsigned int)(IFF_LOWER_UP | IFF_RUNNING);
-	expect(&scene, config, ROLE_BROKEN, "eth0.7 has no carrier");
+	expect(&scene, config, ROLE_FAILED, "eth0.7 has no carrier");
 	expect(&scene, any, ROLE_ACTIVE, "");
 	scene.link_items[3].flags &= ~(unsigned int)IFF_UP;
-	expect(&scene, config, ROLE_BROKEN, "eth0.7 is down");
-	expect(&scene, any, ROLE_BROKEN, "eth0.7 is down");
-	scene.link_items[3].lower = 77;
+	expect(&scene, config, ROLE_FAILED, "eth0.7 is down");
+	expect(&scene, any, ROLE_FAILED, "eth0.7 is down");
+	scene.link_items[3].parent_index = 77;
 	scene.link_items[3].flags |= IFF_UP | IFF_LOWER_UP | IFF_RUNNING;
 	expect(&scene, config, ROLE_ACTIVE, "");
 	/* A link that has since been removed is not evaluated. */
@@ -269,8 +269,8 @@ static void test_loopback_never_has_carrier(void **state)
 
 	scene_make(&scene);
 	scene_add(&scene, vip_addr(1, "192.0.2.10/32", "lo"));
-	scene.view.nic = 1;
-	scene.view.loopback_standby = true;
+	scene.view.nic_index = 1;
+	scene.view.lo_holds_standby = true;
 	scene.link_items[0].flags = IFF_UP | IFF_LOOPBACK;
 	expect(&scene, config, ROLE_ACTIVE, "");
 }
@@ -283,20 +283,20 @@ static void test_lvs_standby_must_hold_addresses_on_loopback(void **state)
 	struct scene scene;
 
 	scene_make(&scene);
-	scene.view.loopback_standby = true;
+	scene.view.lo_holds_standby = true;
 	scene_add(&scene, vip_addr(1, "192.0.2.10/32", "lo"));
 	expect(&scene, config, ROLE_ABSENT, "2 of 2 addresses are missing: 192.0.2.10 ...");
-	scene.view.standby = true;
-	expect(&scene, config, ROLE_BROKEN,
+	scene.view.recorded_standby = true;
+	expect(&scene, config, ROLE_FAILED,
 	       "192.0.2.11 is missing from lo, where an unpromoted instance with lvs_support must hold it");
 	scene_add(&scene, vip_addr(1, "192.0.2.11/32", "lo"));
 	expect(&scene, config, ROLE_STANDBY, "");
 	scene_add(&scene, vip_addr(2, "192.0.2.10/24", "eth0"));
-	expect(&scene, config, ROLE_BROKEN, "1 of 2 addresses are missing: 192.0.2.11");
+	expect(&scene, config, ROLE_FAILED, "1 of 2 addresses are missing: 192.0.2.11");
 	scene_add(&scene, vip_addr(2, "192.0.2.11/24", "eth0"));
 	expect(&scene, config, ROLE_ACTIVE, "");
-	scene.view.loopback_standby = false;
-	expect(&scene, config, ROLE_BROKEN, "192.0.2.10 is also on eth0");
+	scene.view.lo_holds_standby = false;
+	expect(&scene, config, ROLE_FAILED, "192.0.2.10 is also on eth0");
 }
 
 int main(void)
@@ -312,7 +312,7 @@ int main(void)
 		cmocka_unit_test(test_loopback_never_has_carrier),
 		cmocka_unit_test(test_lvs_standby_must_hold_addresses_on_loopback),
 		cmocka_unit_test(test_monitor_expects_prefix_chosen_at_start),
-		cmocka_unit_test(test_missing_address_names_link),
+		cmocka_unit_test(test_missing_address_error_names_down_or_deleted_interface),
 		cmocka_unit_test(test_address_left_on_loopback_is_not_active),
 	};
 

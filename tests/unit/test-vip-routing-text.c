@@ -47,7 +47,7 @@ static void test_parses_route_with_options(void **state)
 	assert_int_equal(r.route.scope, RT_SCOPE_UNIVERSE);
 	assert_int_equal(r.route.type, RTN_UNICAST);
 	assert_int_equal(r.route.protocol, RTPROT_STATIC);
-	assert_int_equal(r.route.index, 0);
+	assert_int_equal(r.route.ifindex, 0);
 }
 
 static void test_bare_address_becomes_host_route(void **state)
@@ -204,7 +204,7 @@ static void test_parses_routing_rule(void **state)
 	assert_int_equal(rule.table, 100);
 	assert_int_equal(rule.priority, 1000);
 	assert_int_equal(rule.protocol, RTPROT_STATIC);
-	assert_true(rule.plain);
+	assert_true(rule.fully_parsed);
 	assert_int_equal(read_rule(" to 2001:db8::/32\nlookup main pref 7 from ::/0", &rule), 0);
 	assert_int_equal(rule.family, AF_INET6);
 	assert_string_equal(inet_text(&rule.to, text), "2001:db8::/32");

@@ -31,10 +31,10 @@ static struct route *scene_route(struct scene *scene, const char *net, int index
 	struct route_list *list;
 
 	assert_int_equal(inet_parse(net, &to), 0);
-	list = to.family == AF_INET ? &scene->snapshot.v4 : &scene->snapshot.v6;
+	list = to.family == AF_INET ? &scene->snapshot.routes4 : &scene->snapshot.routes6;
 	list->items[list->count] = (struct route){
 		.to = to,
-		.index = index,
+		.ifindex = index,
 		.metric = metric,
 		.table = RT_TABLE_MAIN,
 		.protocol = RTPROT_KERNEL,
@@ -52,8 +52,8 @@ static void scene_make(struct scene *scene)
 	};
 	scene->snapshot.links = (struct link_list){.items = scene->link_items, .count = 3};
 	scene->snapshot.addrs = (struct addr_list){.items = scene->addr_items};
-	scene->snapshot.v4.items = scene->route_items;
-	scene->snapshot.v6.items = scene->route_items + 4;
+	scene->snapshot.routes4.items = scene->route_items;
+	scene->snapshot.routes6.items = scene->route_items + 4;
 	(void)scene_route(scene, "192.0.2.0/24", 2, 0);
 	(void)scene_route(scene, "198.51.100.0/25", 3, 0);
 	(void)scene_route(scene, "2001:db8::/64", 2, 256);
@@ -104,15 +104,15 @@ static void test_selects_interface_from_route(void **state)
 
 	scene_make(&scene);
 	wanted = choose(&scene, four);
-	assert_int_equal(wanted.index, 2);
+	assert_int_equal(wanted.ifindex, 2);
 	assert_int_equal(wanted.inet.prefix, 24);
 	assert_string_equal(wanted.label, "eth0");
 	assert_int_equal(wanted.flags, 0);
 	assert_int_equal(wanted.scope, RT_SCOPE_UNIVERSE);
-	assert_true(wanted.valid == ADDR_FOREVER && wanted.preferred == ADDR_FOREVER);
+	assert_true(wanted.valid_lft == ADDR_FOREVER && wanted.preferred_lft == ADDR_FOREVER);
 	expect_broadcast(&wanted, "192.0.2.255");
 	wanted = choose(&scene, six);
-	assert_int_equal(wanted.index, 2);
+	assert_int_equal(wanted.ifindex, 2);
 	assert_int_equal(wanted.inet.prefix, 64);
 	assert_string_equal(wanted.label, "");
 	assert_int_equal(wanted.flags, IFA_F_NODAD);
@@ -140,15 +140,15 @@ static void test_ambiguous_routes_require_nic_parameter(void **state)
 	assert_memory_equal(fault.reason, "nic must be given: the routes to 192.0.2.10 through ",
 			    52);
 	other->metric = 100;
-	assert_int_equal(choose(&scene, config).index, 2);
-	assert_int_equal(choose(&scene, metric).index, 3);
+	assert_int_equal(choose(&scene, config).ifindex, 2);
+	assert_int_equal(choose(&scene, metric).ifindex, 3);
 	other->protocol = RTPROT_STATIC;
-	assert_int_equal(choose(&scene, proto).index, 3);
+	assert_int_equal(choose(&scene, proto).ifindex, 3);
 	other->metric = 0;
 	other->to.prefix = 28;
-	assert_int_equal(choose(&scene, config).index, 3);
+	assert_int_equal(choose(&scene, config).ifindex, 3);
 	assert_int_equal(choose(&scene, config).inet.prefix, 28);
-	scene.snapshot.nic = 3;
+	scene.snapshot.nic_index = 3;
 	assert_int_equal(choose(&scene, named).inet.prefix, 28);
 }
 
@@ -163,20 +163,20 @@ static void test_nic_parameter_selects_interface(void **state)
 	struct addr wanted;
 
 	scene_make(&scene);
-	scene.snapshot.nic = 3;
+	scene.snapshot.nic_index = 3;
 	wanted = choose(&scene, config);
-	assert_int_equal(wanted.index, 3);
+	assert_int_equal(wanted.ifindex, 3);
 	assert_int_equal(wanted.inet.prefix, 29);
 	expect_broadcast(&wanted, "203.0.113.7");
 	assert_int_equal(choose(&scene, mask).inet.prefix, 24);
 	/* A link that is down has no routes, but still has the addresses that they derive from. */
 	scene.addr_items[scene.snapshot.addrs.count++] = vip_addr(3, "203.0.113.200/24", "eth1");
 	assert_int_equal(choose(&scene, bare).inet.prefix, 24);
-	scene.addr_items[0].index = 2;
+	scene.addr_items[0].ifindex = 2;
 	assert_int_equal(wanted_addr_choose(bare, &scene.snapshot, NULL,
 					    &(struct wanted_addr_list){.items = NULL}),
 			 -ENETUNREACH);
-	scene.snapshot.nic = -1;
+	scene.snapshot.nic_index = -1;
 	refuse(&scene, config, -ENODEV,
 	       "nic: network interface 'eth1' does not exist on this node");
 }
@@ -198,7 +198,7 @@ static void test_applies_broadcast_and_noprefixroute(void **state)
 	struct addr wanted;
 
 	scene_make(&scene);
-	scene.snapshot.nic = 2;
+	scene.snapshot.nic_index = 2;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		AUTO_VIP struct vip_config *config =
 			vip_given(VALUES("ip", cases[i].ip, "nic", "eth0", "broadcast",
@@ -218,7 +218,7 @@ static void test_address_on_lo_has_host_scope_and_no_broadcast(void **state)
 	struct addr wanted;
 
 	scene_make(&scene);
-	scene.snapshot.nic = 1;
+	scene.snapshot.nic_index = 1;
 	wanted = choose(&scene, config);
 	assert_int_equal(wanted.scope, RT_SCOPE_HOST);
 	expect_broadcast(&wanted, "");
@@ -233,11 +233,11 @@ static void test_loopback_address_selects_lo_without_a_route(void **state)
 	struct scene scene;
 
 	scene_make(&scene);
-	assert_int_equal(choose(&scene, four).index, 1);
+	assert_int_equal(choose(&scene, four).ifindex, 1);
 	assert_int_equal(choose(&scene, four).inet.prefix, 8);
 	assert_int_equal(choose(&scene, four).scope, RT_SCOPE_HOST);
 	assert_int_equal(choose(&scene, host).inet.prefix, 32);
-	assert_int_equal(choose(&scene, six).index, 1);
+	assert_int_equal(choose(&scene, six).ifindex, 1);
 	assert_int_equal(choose(&scene, six).inet.prefix, 128);
 }
 
@@ -264,8 +264,8 @@ static void test_compares_address_lifetime_with_preferred_lft(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct addr addr = vip_addr(2, "2001:db8::10/64", "");
 
-		addr.preferred = cases[i].preferred;
-		addr.valid = cases[i].valid;
+		addr.preferred_lft = cases[i].preferred;
+		addr.valid_lft = cases[i].valid;
 		assert_int_equal(wanted_addr_lifetime_ok(config, &addr), cases[i].config);
 		assert_int_equal(wanted_addr_lifetime_ok(hour, &addr), cases[i].hour);
 		assert_int_equal(wanted_addr_lifetime_ok(never, &addr), cases[i].never);
@@ -288,8 +288,8 @@ static void test_only_ipv4_address_gets_a_label(void **state)
 	       "iflabel: 'eth0:abcdefghijk' is longer than 15 characters");
 	wanted = choose(&scene, six);
 	assert_string_equal(wanted.label, "");
-	assert_int_equal(wanted.preferred, 0);
-	scene.snapshot.nic = 2;
+	assert_int_equal(wanted.preferred_lft, 0);
+	scene.snapshot.nic_index = 2;
 	assert_string_equal(choose(&scene, config).label, "eth0:web");
 }
 
@@ -299,7 +299,7 @@ static void test_existing_address_must_match_all_attributes(void **state)
 	struct addr there = wanted;
 
 	assert_true(wanted_addr_matches(&wanted, &there));
-	there.index = 3;
+	there.ifindex = 3;
 	assert_false(wanted_addr_matches(&wanted, &there));
 	there = vip_addr(2, "192.0.2.10/25", "eth0:web");
 	assert_false(wanted_addr_matches(&wanted, &there));
@@ -325,10 +325,10 @@ static void test_selects_interface_for_each_address(void **state)
 	scene_make(&scene);
 	assert_int_equal(wanted_addr_choose(config, &scene.snapshot, NULL, &list), 0);
 	assert_int_equal(list.count, 3);
-	assert_int_equal(list.items[0].index, 2);
-	assert_int_equal(list.items[1].index, 3);
+	assert_int_equal(list.items[0].ifindex, 2);
+	assert_int_equal(list.items[1].ifindex, 3);
 	assert_int_equal(list.items[1].inet.prefix, 25);
-	assert_int_equal(list.items[2].index, 2);
+	assert_int_equal(list.items[2].ifindex, 2);
 	refuse(&scene, half, -ENETUNREACH,
 	       "nic must be given: no connected route contains 203.0.113.1");
 }

@@ -21,7 +21,7 @@ static const struct agent vip_table = {
 	.name = "vip",
 	.params = vip_params,
 	.config_size = sizeof(struct vip_config),
-	.check = vip_check_params,
+	.check_config = vip_check_params,
 };
 
 struct vip_config *vip_given(const char *const *values)
@@ -45,7 +45,7 @@ struct addr vip_addr(int index, const char *text, const char *label)
 {
 	struct addr addr = ADDR_INIT;
 
-	addr.index = index;
+	addr.ifindex = index;
 	assert_int_equal(inet_parse(text, &addr.inet), 0);
 	(void)snprintf(addr.label, sizeof(addr.label), "%s", label);
 	addr.flags = IFA_F_PERMANENT;

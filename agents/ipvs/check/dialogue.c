@@ -190,8 +190,8 @@ const struct kind kind_imap = {.name = "imap",
  */
 
 struct ftp_state {
-	bool complete;	/* the whole file has arrived */
-	bool confirmed; /* the server has confirmed the transfer */
+	bool file_received;	 /* the whole file has arrived */
+	bool transfer_confirmed; /* the server has confirmed the transfer */
 };
 
 /*
@@ -236,8 +236,8 @@ static enum exchange_progress ftp_on_transfer_complete(struct exchange *exchange
 {
 	struct ftp_state *state = exchange->state;
 
-	state->confirmed = true;
-	return state->complete ? ftp_match_content(exchange, false) : EXCHANGE_IN_PROGRESS;
+	state->transfer_confirmed = true;
+	return state->file_received ? ftp_match_content(exchange, false) : EXCHANGE_IN_PROGRESS;
 }
 
 static enum exchange_progress ftp_receive(struct exchange *exchange, bool end)
@@ -267,7 +267,7 @@ static enum exchange_progress ftp_receive_data_conn(struct exchange *exchange, c
 	if (error)
 		return exchange_finish(exchange, OUTCOME_CLOSED, "the FTP file transfer failed: %s",
 				       strerror(error));
-	state->complete = !length;
+	state->file_received = !length;
 	if (length) {
 		exchange_add_content(exchange, bytes, length);
 		return ftp_match_content(exchange, exchange->target->pattern != NULL);
@@ -276,8 +276,9 @@ static enum exchange_progress ftp_receive_data_conn(struct exchange *exchange, c
 	 * If no data arrived, the file is empty or the server refused it: wait for its reply on the
 	 * control connection to tell which.
 	 */
-	return exchange->content.length || state->confirmed ? ftp_match_content(exchange, false) :
-							      EXCHANGE_IN_PROGRESS;
+	return exchange->content.length || state->transfer_confirmed ?
+		       ftp_match_content(exchange, false) :
+		       EXCHANGE_IN_PROGRESS;
 }
 
 const struct kind kind_ftp = {

@@ -68,13 +68,13 @@ static enum exchange_progress dns_begin(struct exchange *exchange)
 	const struct check *check = exchange->target->check;
 	const char *name = check->request ? check->request : ".";
 	struct __res_state resolver = {.options = RES_RECURSE};
-	ns_type type = dns_parse_type(check->type);
+	ns_type type = dns_parse_type(check->dns_type);
 	uint8_t query[NS_PACKETSZ];
 	char reverse[NS_MAXDNAME];
 	int length;
 
 	name += *name == '/'; /* ldirectord allows a leading slash */
-	if (!check->type && dns_make_reverse_name(name, reverse)) {
+	if (!check->dns_type && dns_make_reverse_name(name, reverse)) {
 		name = reverse;
 		type = ns_t_ptr;
 	}

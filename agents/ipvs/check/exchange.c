@@ -119,7 +119,7 @@ enum exchange_progress exchange_match_pattern(struct exchange *exchange, const c
 					      size_t length, bool more)
 {
 	const struct check_target *target = exchange->target;
-	const bool unwanted = target->url && target->url->no_match;
+	const bool unwanted = target->url && target->url->must_not_match;
 	int r;
 
 	if (!target->pattern)
@@ -146,9 +146,9 @@ enum exchange_progress exchange_match_content(struct exchange *exchange, bool mo
 	if (buf_error(content))
 		return exchange_finish(exchange, OUTCOME_NONE, "out of memory");
 	/* Match again only when the data has doubled, to avoid quadratic work on slow input. */
-	if (more && (!content->length || content->length < 2 * exchange->matched))
+	if (more && (!content->length || content->length < 2 * exchange->last_match_length))
 		return EXCHANGE_IN_PROGRESS;
-	exchange->matched = content->length;
+	exchange->last_match_length = content->length;
 	return exchange_match_pattern(exchange, content->data, content->length,
 				      more && content->length < EXCHANGE_CONTENT_MAX);
 }

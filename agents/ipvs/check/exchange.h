@@ -32,21 +32,21 @@ struct check_target {
 	const struct pattern *pattern; /* compiled pattern that the response must match, or NULL */
 	struct inet address;	       /* address to connect to */
 	uint16_t port;		       /* host byte order; 0 if the check type uses no port */
-	bool direct; /* the server holds the virtual address: direct routing or a tunnel */
+	bool server_has_vip; /* the server holds the virtual address: direct routing or a tunnel */
 	/* Arguments of an external program, with `port`. */
 	struct ipvs_key service;
-	struct inet server;
+	struct inet server_address;
 };
 
 struct exchange {
 	const struct kind *kind;
 	const struct check_target *target;
-	struct buf in;	    /* received and not consumed */
-	struct buf out;	    /* data to send; the caller empties it */
-	struct buf content; /* the page, file or rows received so far, for the pattern */
-	size_t matched;	    /* length of the data at the last match attempt */
-	int stage;	    /* private to the check type: its protocol state */
-	bool reconnect;	    /* the check type asks to restart on a new TCP connection */
+	struct buf in;		  /* received and not consumed */
+	struct buf out;		  /* data to send; the caller empties it */
+	struct buf content;	  /* the page, file or rows received so far, for the pattern */
+	size_t last_match_length; /* length of the data at the last match attempt */
+	int stage;		  /* private to the check type: its protocol state */
+	bool reconnect;		  /* the check type asks to restart on a new TCP connection */
 	/*
 	 * Set by the check type to start TLS once `out` has been sent. After the handshake, its
 	 * receive() is called without data.

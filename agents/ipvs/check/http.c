@@ -43,8 +43,8 @@ enum chunk_stage {
 struct http_framing {
 	bool no_body; /* the response has no body: HEAD request, status 204 or 304 */
 	bool chunked;
-	bool until_close; /* no chunks or length: the body ends with the connection */
-	int status;	  /* 100 to 599; 0 until the status line is complete */
+	bool ends_at_close; /* no chunks or length: the body ends with the connection */
+	int status;	    /* 100 to 599; 0 until the status line is complete */
 	enum chunk_stage stage;
 	long long bytes_left; /* bytes remaining in the body or the current chunk */
 };
@@ -52,9 +52,9 @@ struct http_framing {
 struct http_state {
 	struct http_framing framing;
 	MD5_CTX md5;
-	size_t body;		  /* bytes of the body received */
-	char redirect_path[1024]; /* of the current redirect, if `redirects` is not 0 */
-	int redirects;
+	size_t body_bytes;	  /* bytes of the body received */
+	char redirect_path[1024]; /* of the current redirect, if `redirect_count` is not 0 */
+	int redirect_count;
 };
 
 static const char *http_expected_digest(const struct check_target *target)
@@ -129,11 +129,11 @@ static int http_parse_header(struct http_framing *framing, const char *line, siz
 		if (n < 7 || strncasecmp(value + n - 7, "chunked", 7))
 			return -EBADMSG;
 		framing->chunked = true;
-		framing->until_close = false;
+		framing->ends_at_close = false;
 		framing->bytes_left = 0;
 	} else if (!framing->chunked &&
 		   http_header_value(line, length, "content-length", &value, &n)) {
-		framing->until_close = false;
+		framing->ends_at_close = false;
 		return n && http_parse_number(value, n, 10, &framing->bytes_left) == n ? 0 :
 											 -EBADMSG;
 	}
@@ -193,11 +193,11 @@ static size_t http_store_body(struct exchange *exchange, size_t at)
 	const char *bytes = exchange->in.data + at;
 	size_t length = exchange->in.length - at;
 
-	if (!state->framing.until_close) {
+	if (!state->framing.ends_at_close) {
 		length = (size_t)MIN((long long)length, state->framing.bytes_left);
 		state->framing.bytes_left -= (long long)length;
 	}
-	state->body += length;
+	state->body_bytes += length;
 	if (http_expected_digest(exchange->target))
 		MD5Update(&state->md5, (const uint8_t *)bytes, length);
 	exchange_add_content(exchange, bytes, length);
@@ -214,7 +214,8 @@ static int http_parse_body(struct exchange *exchange, struct http_framing *frami
 		return PARSE_COMPLETE;
 	if (!framing->chunked) {
 		exchange_consume(exchange, http_store_body(exchange, 0));
-		return framing->until_close || framing->bytes_left ? PARSE_PARTIAL : PARSE_COMPLETE;
+		return framing->ends_at_close || framing->bytes_left ? PARSE_PARTIAL :
+								       PARSE_COMPLETE;
 	}
 	while (r == PARSE_PARTIAL && at < exchange->in.length) {
 		if (framing->stage == CHUNK_DATA) {
@@ -283,23 +284,23 @@ static enum exchange_progress http_begin(struct exchange *exchange)
 	const struct check *check = target->check;
 	struct http_state *state = exchange->state;
 	const char *configured = target->url ? target->url->path : check->request;
-	const char *path = state->redirects ? state->redirect_path : configured ?: "";
+	const char *path = state->redirect_count ? state->redirect_path : configured ?: "";
 	struct buf *out = &exchange->out;
 	char text[INET_TEXT_MAX];
 
 	exchange->stage = HTTP_STAGE_HEADERS;
 	if (http_expected_digest(target))
 		MD5Init(&state->md5);
-	state->framing = (struct http_framing){.no_body = check->method &&
-							  !strcasecmp(check->method, "HEAD"),
-					       .until_close = true};
+	state->framing = (struct http_framing){.no_body = check->http_method &&
+							  !strcasecmp(check->http_method, "HEAD"),
+					       .ends_at_close = true};
 	/* Append pieces, because printf formatting would cost more than the rest of the request. */
-	buf_adds(out, check->method ? check->method : "GET");
+	buf_adds(out, check->http_method ? check->http_method : "GET");
 	/* A request to a proxy contains a full URL. */
 	buf_adds(out, *path == '/' || strstr(path, "://") ? " " : " /");
 	http_add_path(out, path);
 	buf_adds(out, " HTTP/");
-	buf_adds(out, check->version ? check->version : "1.0");
+	buf_adds(out, check->http_version ? check->http_version : "1.0");
 	buf_adds(out, "\r\nHost: ");
 	buf_adds(out, http_host_header(target, text));
 	buf_adds(out, "\r\nUser-Agent: quorate\r\nAccept: */*\r\nConnection: close\r\n\r\n");
@@ -362,7 +363,7 @@ static enum exchange_progress http_follow_redirect(struct exchange *exchange, si
 	path = http_redirect_path(exchange->target, location);
 	if (!path)
 		return exchange_finish(exchange, OUTCOME_OK, "redirected to %s", location);
-	if (++state->redirects > HTTP_REDIRECTS_MAX)
+	if (++state->redirect_count > HTTP_REDIRECTS_MAX)
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS,
 				       "too many redirects, last to %s", location);
 	memcpy(state->redirect_path, path, strlen(path) + 1);
@@ -374,7 +375,8 @@ static enum exchange_progress http_follow_redirect(struct exchange *exchange, si
 static enum exchange_progress http_check_status(struct exchange *exchange, int status, size_t head)
 {
 	const struct check_target *target = exchange->target;
-	const char *accepted = target->url && target->url->status ? target->url->status : "200-299";
+	const char *accepted =
+		target->url && target->url->status_codes ? target->url->status_codes : "200-299";
 	const bool needs_body = target->pattern || http_expected_digest(target);
 	const bool redirect = (status >= 301 && status <= 303) || status == 307 || status == 308;
 
@@ -430,10 +432,10 @@ static enum exchange_progress http_receive_body(struct exchange *exchange, bool 
 
 	if (r < 0)
 		return exchange_finish(exchange, OUTCOME_MALFORMED, "malformed chunked encoding");
-	if (state->body > HTTP_BODY_MAX)
+	if (state->body_bytes > HTTP_BODY_MAX)
 		return exchange_finish(exchange, OUTCOME_MALFORMED,
 				       "the body is longer than %u bytes", HTTP_BODY_MAX);
-	if (r != PARSE_COMPLETE && !(end && state->framing.until_close))
+	if (r != PARSE_COMPLETE && !(end && state->framing.ends_at_close))
 		return matching ? exchange_match_content(exchange, true) : EXCHANGE_IN_PROGRESS;
 	if (wanted && strcasecmp(MD5End(&state->md5, digest), wanted))
 		return exchange_finish(exchange, OUTCOME_MISMATCH,

@@ -35,7 +35,7 @@ enum ldap_stage {
 struct ldap_element {
 	uint8_t tag;
 	const char *value;
-	size_t length, total;
+	size_t length, total_length;
 };
 
 static void ldap_append_element(struct buf *buf, uint8_t tag, const void *value, size_t length)
@@ -161,7 +161,7 @@ static enum exchange_progress ldap_receive(struct exchange *exchange, bool end)
 {
 	struct ldap_element message, id, answer;
 
-	for (size_t at = 0;; at += message.total) {
+	for (size_t at = 0;; at += message.total_length) {
 		const int parsed = ldap_parse_element(exchange->in.data + at,
 						      exchange->in.length - at, &message);
 
@@ -172,8 +172,8 @@ static enum exchange_progress ldap_receive(struct exchange *exchange, bool end)
 		if (parsed < 0 || message.tag != LDAP_SEQUENCE ||
 		    ldap_parse_element(message.value, message.length, &id) != PARSE_COMPLETE ||
 		    id.tag != LDAP_INTEGER ||
-		    ldap_parse_element(message.value + id.total, message.length - id.total,
-				       &answer) != PARSE_COMPLETE)
+		    ldap_parse_element(message.value + id.total_length,
+				       message.length - id.total_length, &answer) != PARSE_COMPLETE)
 			return exchange_finish(exchange, OUTCOME_MALFORMED,
 					       "the response is not LDAP");
 		if (ldap_on_response(exchange, &answer) == EXCHANGE_DONE)

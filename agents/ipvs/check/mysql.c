@@ -43,23 +43,23 @@ struct mysql_packet {
 struct mysql_greeting {
 	uint32_t capabilities;
 	uint8_t scramble[MYSQL_SCRAMBLE_SIZE];
-	char plugin[MYSQL_PLUGIN_NAME_MAX];
-	bool mariadb;
+	char auth_plugin[MYSQL_PLUGIN_NAME_MAX];
+	bool is_mariadb;
 	unsigned int version; /* 80022 for 8.0.22 */
 };
 
 /* A cursor over a packet's fields. The read functions return false or NULL if it is malformed. */
 struct mysql_reader {
 	const uint8_t *bytes;
-	size_t left;
+	size_t bytes_left;
 };
 
 static const uint8_t *mysql_read_bytes(struct mysql_reader *reader, uint64_t count)
 {
-	if (reader->left < count)
+	if (reader->bytes_left < count)
 		return NULL;
 	reader->bytes += count;
-	reader->left -= (size_t)count;
+	reader->bytes_left -= (size_t)count;
 	return reader->bytes - count;
 }
 
@@ -89,7 +89,7 @@ static bool mysql_read_lenenc_string(struct mysql_reader *reader, const char **r
 
 	*ret_text = NULL;
 	*ret_length = 0;
-	if (reader->left && *reader->bytes == 0xfb)
+	if (reader->bytes_left && *reader->bytes == 0xfb)
 		return mysql_read_bytes(reader, 1) != NULL;
 	if (!mysql_read_lenenc_int(reader, &length))
 		return false;
@@ -100,7 +100,7 @@ static bool mysql_read_lenenc_string(struct mysql_reader *reader, const char **r
 
 static const char *mysql_read_nul_string(struct mysql_reader *reader)
 {
-	const size_t length = strnlen((const char *)reader->bytes, reader->left);
+	const size_t length = strnlen((const char *)reader->bytes, reader->bytes_left);
 
 	return (const char *)mysql_read_bytes(reader, length + 1);
 }
@@ -110,8 +110,8 @@ static void mysql_parse_version(const char *text, struct mysql_greeting *greetin
 {
 	unsigned int part[3] = {0, 0, 0};
 
-	greeting->mariadb = strstr(text, "MariaDB") != NULL;
-	if (greeting->mariadb && !strncmp(text, "5.5.5-", 6))
+	greeting->is_mariadb = strstr(text, "MariaDB") != NULL;
+	if (greeting->is_mariadb && !strncmp(text, "5.5.5-", 6))
 		text += 6;
 	(void)sscanf(text, "%3u.%2u.%2u", &part[0], &part[1], &part[2]);
 	greeting->version = part[0] * 10000 + part[1] * 100 + part[2];
@@ -139,7 +139,7 @@ static bool mysql_greeting_read(const struct mysql_packet *packet, struct mysql_
 	memcpy(greeting->scramble + 8, bytes, MYSQL_SCRAMBLE_SIZE - 8);
 	plugin = mysql_read_nul_string(&reader);
 	if (plugin)
-		(void)snprintf(greeting->plugin, sizeof(greeting->plugin), "%s", plugin);
+		(void)snprintf(greeting->auth_plugin, sizeof(greeting->auth_plugin), "%s", plugin);
 	return true;
 }
 
@@ -165,12 +165,12 @@ enum mysql_result_stage {
 /* Its parsers return PARSE_COMPLETE after the last packet, PARSE_PARTIAL, -EBADMSG or -ENOMEM. */
 struct mysql_result {
 	enum mysql_result_stage stage;
-	size_t columns, definitions_seen; /* number of columns, and of definitions received */
-	size_t lag_column;		  /* index of the lag column; columns + 1 if none */
-	size_t rows;
+	size_t column_count, definition_count; /* number of columns, and of definitions received */
+	size_t lag_column;		       /* index of the lag column; columns + 1 if none */
+	size_t row_count;
 	/* highest replication lag of all rows in seconds; -1 if absent, or NULL in any row */
-	long long lag;
-	bool lag_null;
+	long long lag_s;
+	bool lag_is_null;
 	bool read_only; /* the first column of the first row is neither 0 nor OFF */
 };
 
@@ -187,10 +187,11 @@ static int mysql_parse_column_count(struct mysql_result *result, const struct my
 
 	if (packet->bytes[0] == 0x00)
 		return PARSE_COMPLETE;
-	if (!mysql_read_lenenc_int(&reader, &columns) || reader.left || columns > MYSQL_COLUMNS_MAX)
+	if (!mysql_read_lenenc_int(&reader, &columns) || reader.bytes_left ||
+	    columns > MYSQL_COLUMNS_MAX)
 		return -EBADMSG;
-	result->columns = (size_t)columns;
-	result->lag_column = result->columns + 1;
+	result->column_count = (size_t)columns;
+	result->lag_column = result->column_count + 1;
 	result->stage = MYSQL_COLUMN_DEFINITIONS;
 	return PARSE_PARTIAL;
 }
@@ -202,7 +203,7 @@ static int mysql_parse_column_definition(struct mysql_result *result,
 	const char *text = NULL;
 	size_t length = 0;
 
-	if (result->definitions_seen == result->columns) {
+	if (result->definition_count == result->column_count) {
 		result->stage = MYSQL_ROWS;
 		return mysql_is_eof(packet) ? PARSE_PARTIAL : -EBADMSG;
 	}
@@ -213,8 +214,8 @@ static int mysql_parse_column_definition(struct mysql_result *result,
 	if (text && length == 21 &&
 	    (!memcmp(text, "Seconds_Behind_Master", 21) ||
 	     !memcmp(text, "Seconds_Behind_Source", 21)))
-		result->lag_column = result->definitions_seen;
-	result->definitions_seen++;
+		result->lag_column = result->definition_count;
+	result->definition_count++;
 	return PARSE_PARTIAL;
 }
 
@@ -225,8 +226,8 @@ static void mysql_update_lag(struct mysql_result *result, const char *text, size
 
 	(void)snprintf(digits, sizeof(digits), "%.*s", (int)length, text ? text : "");
 	if (!text || num_parse(digits, 0, 1LL << 40, &lag))
-		result->lag_null = true;
-	result->lag = result->lag_null ? -1 : MAX(lag, result->lag);
+		result->lag_is_null = true;
+	result->lag_s = result->lag_is_null ? -1 : MAX(lag, result->lag_s);
 }
 
 /* Parses a row, and appends it to `rows` as a line of tab-separated columns. */
@@ -237,7 +238,7 @@ static int mysql_parse_row(struct mysql_result *result, const struct mysql_packe
 
 	if (mysql_is_eof(packet))
 		return PARSE_COMPLETE;
-	for (size_t i = 0; i < result->columns; i++) {
+	for (size_t i = 0; i < result->column_count; i++) {
 		const char *text;
 		size_t length;
 
@@ -245,15 +246,15 @@ static int mysql_parse_row(struct mysql_result *result, const struct mysql_packe
 			return -EBADMSG;
 		if (i == result->lag_column)
 			mysql_update_lag(result, text, length);
-		if (!i && !result->rows)
+		if (!i && !result->row_count)
 			result->read_only = text && !(length == 1 && *text == '0') &&
 					    !(length == 3 && !memcmp(text, "OFF", 3));
 		if (rows->length + length < MYSQL_ROW_TEXT_MAX) {
 			buf_add(rows, text, length);
-			buf_adds(rows, i + 1 < result->columns ? "\t" : "\n");
+			buf_adds(rows, i + 1 < result->column_count ? "\t" : "\n");
 		}
 	}
-	result->rows++;
+	result->row_count++;
 	return buf_error(rows) ? -ENOMEM : PARSE_PARTIAL;
 }
 
@@ -271,7 +272,7 @@ enum mysql_stage {
 struct mysql_state {
 	struct mysql_greeting greeting;
 	struct mysql_result result;
-	long long lag; /* seconds; -1 if not queried */
+	long long lag_s; /* seconds; -1 if not queried */
 };
 
 /* Appends the fields that start both the TLS request and the login packet. */
@@ -292,7 +293,7 @@ static void mysql_login(struct exchange *exchange, uint8_t sequence)
 {
 	const struct check *check = exchange->target->check;
 	const struct mysql_state *state = exchange->state;
-	const char *plugin = state->greeting.plugin;
+	const char *plugin = state->greeting.auth_plugin;
 	AUTO_BUF struct buf payload = BUF_INIT, auth = BUF_INIT;
 
 	/* If the account uses another plugin, the server asks to switch. */
@@ -322,7 +323,7 @@ static enum exchange_progress mysql_on_greeting(struct exchange *exchange,
 				       "the greeting is not from a MySQL server");
 	if (!exchange->target->check->login)
 		return exchange_succeed(exchange);
-	state->lag = -1;
+	state->lag_s = -1;
 	if (!exchange->target->check->tls) {
 		mysql_login(exchange, 1);
 		return EXCHANGE_IN_PROGRESS;
@@ -342,7 +343,7 @@ static void mysql_send_query(struct exchange *exchange, enum mysql_stage stage, 
 	struct mysql_state *state = exchange->state;
 	AUTO_BUF struct buf payload = BUF_INIT;
 
-	state->result = (struct mysql_result){.lag = -1};
+	state->result = (struct mysql_result){.lag_s = -1};
 	buf_clear(&exchange->content);
 	buf_addf(&payload, "%c%s", COM_QUERY, query);
 	mysql_packet_add(&exchange->out, 0, &payload);
@@ -354,14 +355,14 @@ static enum exchange_progress mysql_finish(struct exchange *exchange)
 	const struct check *check = exchange->target->check;
 	const struct mysql_state *state = exchange->state;
 
-	if (state->lag < 0)
+	if (state->lag_s < 0)
 		return exchange_succeed(exchange);
 	if (check->lag_weight && check->lag_limit > 0) {
 		exchange->outcome.weight =
-			(int)MAX(100 - 100 * (state->lag * 1000) / check->lag_limit, 1);
-		exchange->outcome.percent = true;
+			(int)MAX(100 - 100 * (state->lag_s * 1000) / check->lag_limit, 1);
+		exchange->outcome.is_percent = true;
 	}
-	return exchange_finish(exchange, OUTCOME_OK, "lag %lld s", state->lag);
+	return exchange_finish(exchange, OUTCOME_OK, "lag %lld s", state->lag_s);
 }
 
 /* Sends the next query after the completed stage `done`, or finishes the check. */
@@ -369,7 +370,7 @@ static enum exchange_progress mysql_next_query(struct exchange *exchange, enum m
 {
 	const struct check *check = exchange->target->check;
 	const struct mysql_state *state = exchange->state;
-	const bool old_syntax = state->greeting.mariadb || state->greeting.version < 80022;
+	const bool old_syntax = state->greeting.is_mariadb || state->greeting.version < 80022;
 
 	if (done < MYSQL_READ_ONLY_QUERY && check->read_only >= 0)
 		mysql_send_query(exchange, MYSQL_READ_ONLY_QUERY, "SELECT @@global.read_only");
@@ -402,7 +403,7 @@ static enum exchange_progress mysql_on_auth_switch(struct exchange *exchange,
 	AUTO_BUF struct buf auth = BUF_INIT;
 	const char *plugin = mysql_read_nul_string(&reader);
 
-	if (!plugin || reader.left < MYSQL_SCRAMBLE_SIZE)
+	if (!plugin || reader.bytes_left < MYSQL_SCRAMBLE_SIZE)
 		return exchange_finish(exchange, OUTCOME_MALFORMED,
 				       "malformed authentication response");
 	memcpy(state->greeting.scramble, reader.bytes, MYSQL_SCRAMBLE_SIZE);
@@ -452,16 +453,16 @@ static enum exchange_progress mysql_evaluate_result(struct exchange *exchange)
 					       result->read_only ? "" : "not ");
 		break;
 	case MYSQL_LAG_QUERY:
-		if (result->rows && result->lag < 0)
+		if (result->row_count && result->lag_s < 0)
 			return exchange_finish(exchange, OUTCOME_MISMATCH,
 					       "replication is not running");
-		state->lag = result->lag < 0 ? 0 : result->lag;
-		if (check->lag_limit >= 0 && state->lag * 1000 > check->lag_limit)
+		state->lag_s = result->lag_s < 0 ? 0 : result->lag_s;
+		if (check->lag_limit >= 0 && state->lag_s * 1000 > check->lag_limit)
 			return exchange_finish(exchange, OUTCOME_MISMATCH, "lag %lld s",
-					       state->lag);
+					       state->lag_s);
 		break;
 	default:
-		if (!result->rows)
+		if (!result->row_count)
 			return exchange_finish(exchange, OUTCOME_MISMATCH,
 					       "the query returned no row");
 		if (exchange_match_content(exchange, false) == EXCHANGE_DONE &&

@@ -32,9 +32,9 @@ struct pattern {
 	struct {
 		PCRE_FUNCTIONS(PCRE_MEMBER)
 	} pcre;
-	pcre2_code_8 *code;
-	pcre2_match_data_8 *data;
-	pcre2_match_context_8 *context;
+	pcre2_code_8 *compiled;
+	pcre2_match_data_8 *match_data;
+	pcre2_match_context_8 *match_context;
 };
 
 static int pattern_load_library(struct pattern *pattern, struct fault *fault)
@@ -53,20 +53,20 @@ int pattern_compile(const char *text, struct fault *fault, struct pattern **ret_
 
 	if (r)
 		return r;
-	pattern->code = pattern->pcre.compile((PCRE2_SPTR8)text, PCRE2_ZERO_TERMINATED, 0, &error,
-					      &at, NULL);
-	if (!pattern->code) {
+	pattern->compiled = pattern->pcre.compile((PCRE2_SPTR8)text, PCRE2_ZERO_TERMINATED, 0,
+						  &error, &at, NULL);
+	if (!pattern->compiled) {
 		(void)pattern->pcre.get_error_message(error, message, sizeof(message));
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "invalid regular expression \"%.60s\": %s at character %zu", text,
 				 (const char *)message, (size_t)at + 1);
 	}
-	pattern->data = pattern->pcre.match_data_create(1, NULL);
-	pattern->context = pattern->pcre.match_context_create(NULL);
-	if (!pattern->data || !pattern->context)
+	pattern->match_data = pattern->pcre.match_data_create(1, NULL);
+	pattern->match_context = pattern->pcre.match_context_create(NULL);
+	if (!pattern->match_data || !pattern->match_context)
 		return fault_no_memory(fault);
-	(void)pattern->pcre.set_match_limit(pattern->context, PATTERN_MATCH_LIMIT);
-	(void)pattern->pcre.set_heap_limit(pattern->context, PATTERN_HEAP_KIB);
+	(void)pattern->pcre.set_match_limit(pattern->match_context, PATTERN_MATCH_LIMIT);
+	(void)pattern->pcre.set_heap_limit(pattern->match_context, PATTERN_HEAP_KIB);
 	*ret_pattern = TAKE(pattern);
 	return 0;
 }
@@ -75,20 +75,20 @@ void pattern_release(struct pattern **pattern)
 {
 	struct pattern *p = *pattern;
 
-	if (p && p->code)
-		p->pcre.code_free(p->code);
-	if (p && p->data)
-		p->pcre.match_data_free(p->data);
-	if (p && p->context)
-		p->pcre.match_context_free(p->context);
+	if (p && p->compiled)
+		p->pcre.code_free(p->compiled);
+	if (p && p->match_data)
+		p->pcre.match_data_free(p->match_data);
+	if (p && p->match_context)
+		p->pcre.match_context_free(p->match_context);
 	free(p);
 	*pattern = NULL;
 }
 
 int pattern_match(const struct pattern *pattern, const char *bytes, size_t length)
 {
-	int r = pattern->pcre.match(pattern->code, (PCRE2_SPTR8)bytes, length, 0, 0, pattern->data,
-				    pattern->context);
+	int r = pattern->pcre.match(pattern->compiled, (PCRE2_SPTR8)bytes, length, 0, 0,
+				    pattern->match_data, pattern->match_context);
 
 	return r >= 0 ? 1 : r == PCRE2_ERROR_NOMATCH ? 0 : -E2BIG;
 }

@@ -42,8 +42,8 @@ struct pgsql_state {
 	char nonce[PGSQL_NONCE_SIZE + 1];
 	bool tls_active;
 	size_t bytes_to_skip; /* bytes of the current message still to discard */
-	size_t received;      /* bytes of the result */
-	size_t rows;
+	size_t result_bytes;  /* bytes of the result */
+	size_t row_count;
 };
 
 struct pgsql_message {
@@ -120,7 +120,7 @@ static enum exchange_progress pgsql_on_tls_reply(struct exchange *exchange)
 	if (answer != 'N')
 		return exchange_finish(exchange, OUTCOME_MALFORMED,
 				       "the response is not from a PostgreSQL server");
-	if (exchange->target->check->verify)
+	if (exchange->target->check->verify_tls)
 		return exchange_finish(exchange, OUTCOME_TLS_FAILED,
 				       "the server does not offer TLS");
 	return pgsql_begin_login(exchange);
@@ -240,7 +240,7 @@ static enum exchange_progress pgsql_on_ready(struct exchange *exchange)
 	const char *request = exchange->target->check->request;
 	AUTO_BUF struct buf payload = BUF_INIT;
 
-	if (exchange->stage == PGSQL_QUERY && !state->rows)
+	if (exchange->stage == PGSQL_QUERY && !state->row_count)
 		return exchange_finish(exchange, OUTCOME_MISMATCH, "the query returned no row");
 	if (exchange->stage == PGSQL_QUERY)
 		return exchange_match_content(exchange, false);
@@ -269,7 +269,7 @@ static enum exchange_progress pgsql_on_message(struct exchange *exchange,
 	case 'Z':
 		return pgsql_on_ready(exchange);
 	case 'D':
-		state->rows++;
+		state->row_count++;
 		if (exchange->target->pattern &&
 		    exchange->content.length < EXCHANGE_INPUT_BYTES_MAX)
 			pgsql_add_row(&exchange->content, message);
@@ -289,7 +289,7 @@ static size_t pgsql_skip_message(struct exchange *exchange, size_t at)
 	const size_t skipped = MIN(state->bytes_to_skip, exchange->in.length - at);
 
 	state->bytes_to_skip -= skipped;
-	state->received += skipped;
+	state->result_bytes += skipped;
 	return at + skipped;
 }
 
@@ -326,16 +326,17 @@ static enum exchange_progress pgsql_parse_messages(struct exchange *exchange)
 		if (pgsql_on_message(exchange, &message) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
 		at += PGSQL_HEADER_SIZE + message.length;
-		state->received += PGSQL_HEADER_SIZE + message.length;
+		state->result_bytes += PGSQL_HEADER_SIZE + message.length;
 	}
 	if (!state->bytes_to_skip && exchange->in.length - at >= PGSQL_HEADER_SIZE &&
 	    message.type == 'D' && !exchange->target->pattern) {
-		state->rows++;
+		state->row_count++;
 		state->bytes_to_skip = PGSQL_HEADER_SIZE + message.length;
 		at = pgsql_skip_message(exchange, at);
 	}
 	exchange_consume(exchange, at);
-	if (state->rows && !exchange->target->pattern && state->received > PGSQL_RESULT_BYTES_MAX)
+	if (state->row_count && !exchange->target->pattern &&
+	    state->result_bytes > PGSQL_RESULT_BYTES_MAX)
 		return exchange_succeed(exchange);
 	return EXCHANGE_IN_PROGRESS;
 }

@@ -34,7 +34,7 @@ enum radius_attribute {
 
 static const char *radius_secret(const struct check *check)
 {
-	return check->secret ? check->secret : check_password(check);
+	return check->radius_secret ? check->radius_secret : check_password(check);
 }
 
 static void radius_md5(const void *a, size_t a_length, const void *b, size_t b_length,
@@ -111,11 +111,11 @@ static enum exchange_progress radius_begin(struct exchange *exchange)
 
 	if (getrandom(header, RADIUS_HEADER_SIZE, 0) != RADIUS_HEADER_SIZE)
 		return exchange_finish(exchange, OUTCOME_NONE, "cannot get random bytes");
-	header[0] = check->secret ? RADIUS_REQUEST : RADIUS_STATUS_SERVER;
+	header[0] = check->radius_secret ? RADIUS_REQUEST : RADIUS_STATUS_SERVER;
 	buf_add(out, header, RADIUS_HEADER_SIZE);
 	radius_add_attribute(out, RADIUS_MESSAGE_AUTH, placeholder, sizeof(placeholder));
 	radius_add_attribute(out, RADIUS_NAS_IDENTIFIER, "quorate", strlen("quorate"));
-	if (check->secret) {
+	if (check->radius_secret) {
 		radius_add_attribute(out, RADIUS_USER, login, strnlen(login, 253));
 		radius_add_password(out, check, header + 4);
 	}

@@ -41,9 +41,9 @@ static enum exchange_progress text_receive(struct exchange *exchange, bool end)
 		return EXCHANGE_IN_PROGRESS;
 	/* Match long data again only when it has doubled, to avoid quadratic work on slow input. */
 	if (!end && exchange->in.length > TEXT_REMATCH_BYTES_MAX &&
-	    exchange->in.length < 2 * exchange->matched)
+	    exchange->in.length < 2 * exchange->last_match_length)
 		return EXCHANGE_IN_PROGRESS;
-	exchange->matched = exchange->in.length;
+	exchange->last_match_length = exchange->in.length;
 	return exchange_match_pattern(exchange, exchange->in.data, exchange->in.length, !end);
 }
 

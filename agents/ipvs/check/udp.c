@@ -49,7 +49,7 @@ static enum exchange_progress udp_begin(struct exchange *exchange)
 	const struct check *check = exchange->target->check;
 	const char *request = check->request ? check->request : "";
 
-	if (check->hex)
+	if (check->hex_payload)
 		udp_decode_hex(&exchange->out, request);
 	else
 		buf_adds(&exchange->out, request);
@@ -62,7 +62,7 @@ static enum exchange_progress udp_receive(struct exchange *exchange, bool end)
 {
 	const struct check *check = exchange->target->check;
 
-	if (!check->hex)
+	if (!check->hex_payload)
 		return exchange_match_pattern(exchange, exchange->in.data, exchange->in.length,
 					      false);
 	if (check->receive &&

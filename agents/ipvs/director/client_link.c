@@ -23,7 +23,7 @@ struct host_network {
 	struct netlink netlink;
 	struct link_list links;
 	struct addr_list addresses;
-	bool *virtual; /* indexed like `addresses`: it belongs to a virtual service */
+	bool *is_virtual; /* indexed like `addresses`: it belongs to a virtual service */
 };
 
 static void host_network_release(struct host_network *network)
@@ -31,14 +31,14 @@ static void host_network_release(struct host_network *network)
 	netlink_close(&network->netlink);
 	link_list_release(&network->links);
 	addr_list_release(&network->addresses);
-	free(network->virtual);
+	free(network->is_virtual);
 }
 
 /* Returns the address of the i-th service, or NULL if it has none or repeats the previous one. */
 static const struct inet *distinct_service_address(const struct lb_config *lb_config, size_t i)
 {
-	const struct ipvs_key *key = &lb_config->services[i].service.key;
-	const struct ipvs_key *previous = i ? &lb_config->services[i - 1].service.key : NULL;
+	const struct ipvs_key *key = &lb_config->services[i].ipvs.key;
+	const struct ipvs_key *previous = i ? &lb_config->services[i - 1].ipvs.key : NULL;
 
 	if (key->fwmark ||
 	    (previous && !previous->fwmark && inet_same(&previous->address, &key->address)))
@@ -59,15 +59,15 @@ static int host_network_load(struct host_network *network, const struct lb_confi
 	if (r)
 		return r;
 	addr_list_index(&network->addresses);
-	network->virtual = calloc(network->addresses.count + 1, sizeof(*network->virtual));
-	if (!network->virtual)
+	network->is_virtual = calloc(network->addresses.count + 1, sizeof(*network->is_virtual));
+	if (!network->is_virtual)
 		return -ENOMEM;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		const struct inet *address = distinct_service_address(lb_config, i);
 		const struct addr *copy = NULL;
 
 		while (address && (copy = addr_list_next(&network->addresses, address, 0, copy)))
-			network->virtual[copy - network->addresses.items] = true;
+			network->is_virtual[copy - network->addresses.items] = true;
 	}
 	return 0;
 }
@@ -86,11 +86,11 @@ static const struct link *client_link_by_subnet(const struct host_network *netwo
 		const struct addr *host = &network->addresses.items[i];
 		const struct link *link;
 
-		if (network->virtual[i] || host->inet.family != address->family ||
+		if (network->is_virtual[i] || host->inet.family != address->family ||
 		    host->inet.prefix < bits ||
 		    !inet_in_net(address, &host->inet, host->inet.prefix))
 			continue;
-		link = link_list_find(&network->links, host->index);
+		link = link_list_find(&network->links, host->ifindex);
 		if (!link || (link->flags & IFF_LOOPBACK))
 			continue;
 		if (!best || host->inet.prefix > bits || link_has_carrier(link))
@@ -109,7 +109,7 @@ static const struct link *client_link_by_address(const struct host_network *netw
 
 	while ((!link || (link->flags & IFF_LOOPBACK)) &&
 	       (copy = addr_list_next(&network->addresses, address, 0, copy)))
-		link = link_list_find(&network->links, copy->index);
+		link = link_list_find(&network->links, copy->ifindex);
 	return link;
 }
 
@@ -144,7 +144,7 @@ static bool client_link_is_routed(struct host_network *network, struct inet addr
 	address.prefix = inet_bits(address.family);
 	if (route_lookup(&network->netlink, &address, &route))
 		return false;
-	link = link_list_find(&network->links, route.index);
+	link = link_list_find(&network->links, route.ifindex);
 	return link && link_has_carrier(link);
 }
 

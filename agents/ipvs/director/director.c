@@ -34,7 +34,7 @@
 
 bool director_lacks_quorum(const struct director *d)
 {
-	return d->cluster.state == QUORUM_STATE_LOST &&
+	return d->membership.quorum_state == QUORUM_STATE_LOST &&
 	       !(d->generation && d->generation->lb_config.ignores_quorum);
 }
 
@@ -42,28 +42,28 @@ static void director_update_server(struct director *d, size_t id, long long now)
 {
 	struct generation *g = d->generation;
 	const struct plan_server *server = &g->plan.servers[id];
-	struct server_state *state = &g->states[id];
-	const struct ipvs_server *real = &server->config->server;
+	struct server_state *state = &g->server_states[id];
+	const struct ipvs_server *real = &server->config->ipvs;
 	const struct override *override =
 		overrides_find(&d->overrides, &real->address, real->port) ?:
-			overrides_find(&d->maintenance, &real->address, real->port);
-	const bool first = !state->since;
+			overrides_find(&d->maintenance_files, &real->address, real->port);
+	const bool first = !state->changed_at;
 	unsigned int changes;
 
 	state->missing_node = NULL;
 	if (!g->lb_config.ignores_membership && !server->fallback)
 		state->missing_node =
-			membership_missing_node(&d->cluster, &g->lb_config, &real->address);
+			membership_missing_node(&d->membership, &g->lb_config, &real->address);
 	changes = server_state_update(server, g->results, override, now, state);
 	if ((changes & SERVER_STATE_CHANGED) && (!first || !state->alive))
 		events_report_server_state(&d->notifier, g, server, state);
 	else if ((changes & SERVER_WEIGHT_CHANGED) && !first)
 		events_report_server_weight(&d->notifier, server, state);
-	g->available[id] = (struct availability){
+	g->availability[id] = (struct availability){
 		.alive = state->alive,
-		.absent = state->removed ||
-			  (!state->alive && local_host_removes_failed_servers(
-						    &d->host, &g->lb_config, server->service)),
+		.removed = state->removed ||
+			   (!state->alive && local_host_removes_failed_servers(
+						     &d->host, &g->lb_config, server->service)),
 		.weight = state->weight};
 }
 
@@ -83,7 +83,7 @@ int director_apply_table(struct director *d, struct fault *fault, size_t *ret_ch
 	for (size_t i = 0; i < g->plan.server_count; i++)
 		director_update_server(d, i, now);
 	memcpy(before, g->has_quorum, services * sizeof(*before));
-	r = wanted_table_build(&g->lb_config, g->available, g->has_quorum, &want);
+	r = wanted_table_build(&g->lb_config, g->availability, g->has_quorum, &want);
 	if (!r)
 		r = local_host_make_sole_server(&d->host, &g->lb_config, &want);
 	if (r)
@@ -112,10 +112,10 @@ static bool director_apply_server(struct director *d, size_t id)
 	    local_host_is_standby_server(&d->host, service))
 		return false;
 	director_update_server(d, id, clock_ns(CLOCK_MONOTONIC));
-	if (!service_has_quorum(service, g->available, true))
+	if (!service_has_quorum(service, g->availability, true))
 		return false;
-	serves = wanted_server_entry(server->config, &g->available[id], &wanted);
-	return table_apply_server(&d->table, &service->service.key, &server->config->server,
+	serves = wanted_server_entry(server->config, &g->availability[id], &wanted);
+	return table_apply_server(&d->table, &service->ipvs.key, &server->config->ipvs,
 				  serves ? &wanted : NULL);
 }
 
@@ -140,7 +140,7 @@ int director_repair_table(struct director *d, struct fault *fault, size_t *ret_c
 /* Reads the kernel's counters while a server is draining or a service uses balance=bytraffic. */
 static void director_read_traffic(struct director *d)
 {
-	const bool rebalance = d->ticks % (BALANCE_STEP_INTERVAL_MS / 1000) == 0 &&
+	const bool rebalance = d->tick_count % (BALANCE_STEP_INTERVAL_MS / 1000) == 0 &&
 			       traffic_balancing_enabled(d->generation);
 	AUTO_IPVS_TABLE struct ipvs_table kernel = IPVS_TABLE_INIT;
 	struct fault fault = FAULT_INIT;
@@ -171,12 +171,12 @@ static bool director_resolve_name(const char *name, struct inet *ret_address, vo
 static bool director_read_maintenance(struct director *d)
 {
 	const char *directory = d->generation->lb_config.maintenance_directory;
-	AUTO_OVERRIDES struct overrides before = d->maintenance;
+	AUTO_OVERRIDES struct overrides before = d->maintenance_files;
 
-	d->maintenance = OVERRIDES_INIT;
+	d->maintenance_files = OVERRIDES_INIT;
 	if (directory)
-		(void)maintenance_read(directory, director_resolve_name, d, &d->maintenance);
-	return !overrides_same(&before, &d->maintenance);
+		(void)maintenance_read(directory, director_resolve_name, d, &d->maintenance_files);
+	return !overrides_same(&before, &d->maintenance_files);
 }
 
 /* Generations: start, reload, names, the cluster ----------------------------------------------- */
@@ -192,7 +192,7 @@ static void director_report_config_load(struct director *d, const struct fault *
 	if (!notify_ready(fault) && fault)
 		(void)fprintf(stderr, "%s\n", fault->reason);
 	d->ready = !fault;
-	d->failed |= fault != NULL;
+	d->start_failed |= fault != NULL;
 	if (fault && d->loop)
 		loop_stop(d->loop);
 }
@@ -212,7 +212,8 @@ static void director_on_config_error(struct director *d, const struct fault *fau
 static void director_update_sync(struct director *d)
 {
 	struct call *call = &d->call;
-	const struct ipvs_config *config = call->started ? call->started : call->config;
+	const struct ipvs_config *config = call->started_config ? call->started_config :
+								  call->config;
 	AUTO_IPVS struct ipvs ipvs = IPVS_INIT;
 	struct fault fault = FAULT_INIT;
 
@@ -233,10 +234,11 @@ static int director_replace_old_daemon(struct director *d, struct fault *fault)
 {
 	int r = 0;
 
-	if (d->lock < 0) {
-		r = server_open(d->loop, d->daemon_ctl.socket, d->handler, d, &d->server, fault);
+	if (d->lock_fd < 0) {
+		r = server_open(d->loop, d->daemon_ctl.socket, d->handler, d, &d->control_server,
+				fault);
 		if (!r)
-			r = daemon_ctl_take_over(&d->daemon_ctl, &d->lock, fault);
+			r = daemon_ctl_take_over(&d->daemon_ctl, &d->lock_fd, fault);
 		d->notifier.muted = !r;
 	}
 	if (!r)
@@ -257,13 +259,13 @@ static void director_activate_next_config(struct director *d)
 	if (!reloaded)
 		r = director_replace_old_daemon(d, &fault);
 	if (!r)
-		r = table_reserve_services(&d->table, &d->next->lb_config, &fault);
+		r = table_reserve_services(&d->table, &d->next_generation->lb_config, &fault);
 	if (r) {
-		generation_free(&d->next);
+		generation_free(&d->next_generation);
 		director_on_config_error(d, &fault);
 		return;
 	}
-	generation_replace(&d->generation, TAKE(d->next));
+	generation_replace(&d->generation, TAKE(d->next_generation));
 	(void)director_read_maintenance(d);
 	if (!reloaded)
 		r = table_read(&d->table, &kernel, &fault);
@@ -281,8 +283,8 @@ static void director_activate_next_config(struct director *d)
 			d->generation->lb_config.service_count, d->generation->plan.server_count,
 			changes);
 	director_report_config_load(d, r ? &fault : NULL);
-	if (!r && d->generation->lb_config.on_reload && reloaded)
-		notify_run(&d->notifier, d->generation->lb_config.on_reload, NULL);
+	if (!r && d->generation->lb_config.reload_command && reloaded)
+		notify_run(&d->notifier, d->generation->lb_config.reload_command, NULL);
 }
 
 static void director_on_check_changed(void *data)
@@ -291,7 +293,7 @@ static void director_on_check_changed(void *data)
 	struct fault fault = FAULT_INIT;
 	size_t server;
 
-	if (d->next && generation_read_results(d->next))
+	if (d->next_generation && generation_read_results(d->next_generation))
 		director_activate_next_config(d);
 	else if (d->generation && !(generation_read_changes(d->generation, &server) &&
 				    director_apply_server(d, server)))
@@ -317,8 +319,8 @@ static int director_prepare_next_config(struct director *d, bool wait, struct fa
 	lb_config_release(&d->pending_config);
 	if (r)
 		return r;
-	generation_free(&d->next);
-	d->next = next;
+	generation_free(&d->next_generation);
+	d->next_generation = next;
 	loop_timer_set(&d->initial_checks_timer,
 		       generation_read_results(next) ? 0 :
 						       generation_initial_checks_timeout_ms(next) +
@@ -331,7 +333,7 @@ static void director_on_initial_checks_timeout(void *data)
 	struct director *d = data;
 	struct fault fault = FAULT_INIT;
 
-	if (d->next)
+	if (d->next_generation)
 		director_activate_next_config(d);
 	else if (d->has_pending_config && director_prepare_next_config(d, false, &fault))
 		director_on_config_error(d, &fault);
@@ -362,11 +364,11 @@ int director_reload(struct director *d, struct fault *fault)
 	const struct ipvs_config *config = d->call.config;
 	int r;
 
-	if (d->reads_record) {
+	if (d->params_from_record) {
 		call_load_record(&d->call);
-		config = d->call.started ?: config;
+		config = d->call.started_config ?: config;
 	}
-	d->reads_record = true;
+	d->params_from_record = true;
 	r = configuration_read(config, &pending_config, fault);
 	if (r) {
 		lb_config_release(&pending_config);
@@ -387,7 +389,7 @@ static void director_autoreload(struct director *d)
 	const uint64_t before = d->files_hash;
 	struct fault fault = FAULT_INIT;
 
-	if (!lb_config->autoreload || d->next || d->has_pending_config)
+	if (!lb_config->autoreload || d->next_generation || d->has_pending_config)
 		return;
 	d->files_hash = director_hash_files(lb_config->files);
 	if (d->files_hash == before)
@@ -401,7 +403,7 @@ static void director_autoreload(struct director *d)
 static bool director_has_slow_start(const struct generation *generation)
 {
 	for (size_t i = 0; i < generation->plan.server_count; i++)
-		if (generation->states[i].slow_start)
+		if (generation->server_states[i].in_slow_start)
 			return true;
 	return false;
 }
@@ -410,11 +412,11 @@ void director_publish_report(struct director *d, struct buf *report)
 {
 	size_t others;
 
-	(void)membership_reports(&d->cluster, &others);
+	(void)membership_reports(&d->membership, &others);
 	if (others)
-		ranking_build_report(d->generation, !d->host.standby, &d->links,
+		ranking_build_report(d->generation, !d->host.standby, &d->client_links,
 				     clock_ns(CLOCK_MONOTONIC), report);
-	membership_publish(&d->cluster, report);
+	membership_publish(&d->membership, report);
 }
 
 static void director_on_tick(void *data)
@@ -423,10 +425,10 @@ static void director_on_tick(void *data)
 	AUTO_BUF struct buf report = BUF_INIT;
 	struct fault fault = FAULT_INIT;
 
-	d->ticks++;
-	loop_timer_set(&d->tick, DIRECTOR_TICK_INTERVAL_MS);
-	if (d->next)
-		generation_restart_hung_prober(d->next);
+	d->tick_count++;
+	loop_timer_set(&d->tick_timer, DIRECTOR_TICK_INTERVAL_MS);
+	if (d->next_generation)
+		generation_restart_hung_prober(d->next_generation);
 	if (!d->generation)
 		return;
 	generation_restart_hung_prober(d->generation);
@@ -501,7 +503,7 @@ static void director_stop(int signal_number, void *data)
 	if (d->generation)
 		events_report_shutdown(&d->notifier, d->generation);
 	d->notifier.stopping = true;
-	if (!d->notifier.running)
+	if (!d->notifier.running_count)
 		loop_stop(d->loop);
 }
 
@@ -520,23 +522,25 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r,
 				 "cannot start quorate-ipvsd: the path %s is too long", base);
-	r = daemon_ctl_lock(&d->daemon_ctl, &d->lock, fault);
-	d->reads_record = d->lock < 0;
+	r = daemon_ctl_lock(&d->daemon_ctl, &d->lock_fd, fault);
+	d->params_from_record = d->lock_fd < 0;
 	if (!r)
 		r = loop_new(&d->loop, fault);
 	if (r)
 		return r;
 	d->notifier = (struct notifier){.loop = d->loop, .log = &d->log};
 	d->resolver = (struct resolver){d->loop, &d->log, director_on_name_resolved, .data = d};
-	d->cluster = (struct membership){d->loop, &d->log, director_on_cluster_changed, .data = d};
+	d->membership =
+		(struct membership){d->loop, &d->log, director_on_cluster_changed, .data = d};
 	loop_timer_init(&d->initial_checks_timer, d->loop, director_on_initial_checks_timeout, d);
-	loop_timer_init(&d->tick, d->loop, director_on_tick, d);
-	r = membership_open(&d->cluster, d->call.instance, fault);
+	loop_timer_init(&d->tick_timer, d->loop, director_on_tick, d);
+	r = membership_open(&d->membership, d->call.instance, fault);
 	if (!r)
 		r = director_reload(d, fault);
-	loop_timer_set(&d->tick, DIRECTOR_TICK_INTERVAL_MS);
-	if (!r && d->lock >= 0)
-		r = server_open(d->loop, d->daemon_ctl.socket, d->handler, d, &d->server, fault);
+	loop_timer_set(&d->tick_timer, DIRECTOR_TICK_INTERVAL_MS);
+	if (!r && d->lock_fd >= 0)
+		r = server_open(d->loop, d->daemon_ctl.socket, d->handler, d, &d->control_server,
+				fault);
 	if (!r)
 		r = loop_on_signal(d->loop, SIGTERM, director_stop, d);
 	return r ? r : loop_on_signal(d->loop, SIGINT, director_stop, d);
@@ -544,20 +548,20 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 
 static void director_release(struct director *d)
 {
-	server_close(&d->server);
+	server_close(&d->control_server);
 	loop_timer_clear(&d->initial_checks_timer);
-	loop_timer_clear(&d->tick);
+	loop_timer_clear(&d->tick_timer);
 	generation_free(&d->generation);
-	generation_free(&d->next);
+	generation_free(&d->next_generation);
 	lb_config_release(&d->pending_config);
 	service_probe_end(&d->service_probe);
 	resolver_release(&d->resolver);
-	membership_close(&d->cluster);
+	membership_close(&d->membership);
 	overrides_release(&d->overrides);
-	overrides_release(&d->maintenance);
+	overrides_release(&d->maintenance_files);
 	table_close(&d->table);
 	addr_list_release(&d->host.addresses);
-	buf_release(&d->links);
+	buf_release(&d->client_links);
 	loop_free(&d->loop);
 	call_release(&d->call);
 }
@@ -576,5 +580,5 @@ int director_run(const char *base, request_handler *handler)
 		loop_run(d.loop);
 	}
 	director_release(&d);
-	return d.failed;
+	return d.start_failed;
 }

@@ -35,34 +35,34 @@ struct director {
 	struct log log;
 	struct loop *loop;
 	struct daemon_ctl daemon_ctl;
-	int lock; /* -1 while the daemon that this one will replace holds the lock */
-	struct server *server;
+	int lock_fd; /* -1 while the daemon that this one will replace holds the lock */
+	struct server *control_server;
 	request_handler *handler;
 	char overrides_path[DIRECTOR_PATH_MAX], table_path[DIRECTOR_PATH_MAX];
-	bool reads_record;  /* take parameters from the run record, which reload-agent updates */
-	bool ready, failed; /* the result of the start */
+	bool params_from_record; /* take parameters from the run record, which reload-agent updates */
+	bool ready, start_failed; /* the result of the start */
 
-	/* A configuration moves from `pending_config` through `next` to `generation`. */
+	/* A configuration moves from `pending_config` through `next_generation` to `generation`. */
 	struct lb_config pending_config; /* if `has_pending_config`: waits for name resolution */
 	bool has_pending_config;
-	struct generation *next;	       /* waits for its first health checks; or NULL */
+	struct generation *next_generation;    /* waits for its first health checks; or NULL */
 	struct generation *generation;	       /* in effect; NULL during the start */
-	struct server_request *reload_request; /* answered when `next` takes effect */
+	struct server_request *reload_request; /* answered when `next_generation` takes effect */
 	uint64_t files_hash;		       /* of the configuration files, for autoreload */
-	struct loop_timer initial_checks_timer, tick;
-	unsigned int ticks;
+	struct loop_timer initial_checks_timer, tick_timer;
+	unsigned int tick_count;
 
 	struct resolver resolver;
-	struct membership cluster;
+	struct membership membership;
 	struct notifier notifier;
 	struct overrides overrides;
-	struct overrides maintenance; /* overrides from ldirectord's maintenancedir */
+	struct overrides maintenance_files; /* overrides from ldirectord's maintenancedir */
 	struct table table;
 	struct local_host host;
 	struct service_probe service_probe;
-	struct buf links; /* the client-side interfaces in this director's report */
-	bool sync_paused; /* because cluster quorum is lost */
-	bool preferred;	  /* the last answer to the request "preferred" */
+	struct buf client_links; /* the client-side interfaces in this director's report */
+	bool sync_paused;	 /* because cluster quorum is lost */
+	bool was_preferred;	 /* the last answer to the request "preferred" */
 };
 
 /* Runs the daemon whose files in the run directory start with `base`. Returns its exit status. */

@@ -37,14 +37,14 @@ static void notify_on_exit(int status, bool timed_out, void *data)
 			 "notification program %s failed with status %d", notify->name,
 			 spawn_exit_code(status));
 	free(notify);
-	if (!--notifier->running && notifier->stopping)
+	if (!--notifier->running_count && notifier->stopping)
 		loop_stop(notifier->loop);
 }
 
 void notify_run(struct notifier *notifier, const char *const *argv, const char *const *extra_args)
 {
 	static const struct child_ops ops = {.done = notify_on_exit};
-	struct child_options plan = {.milliseconds = NOTIFY_TIMEOUT_MS, .ops = &ops};
+	struct child_options plan = {.timeout_ms = NOTIFY_TIMEOUT_MS, .ops = &ops};
 	AUTO_FREE const char **all = NULL;
 	struct fault fault = FAULT_INIT;
 	struct notify_program *notify;
@@ -66,7 +66,7 @@ void notify_run(struct notifier *notifier, const char *const *argv, const char *
 	plan.argv = all;
 	plan.data = notify;
 	if (!child_start(notifier->loop, &plan, &notify->child, &fault)) {
-		notifier->running++;
+		notifier->running_count++;
 		return;
 	}
 	log_line(notifier->log, LOG_WARNING, "%s", fault.reason);
@@ -81,9 +81,8 @@ static const char *events_server_text(const struct plan_server *server, char *te
 	const char *name = server->config->name;
 	char address[IPVS_KEY_TEXT_MAX];
 
-	(void)snprintf(text, size, "%s%s%.250s%s",
-		       ipvs_server_text(&server->config->server, address), name ? " (" : "",
-		       name ? name : "", name ? ")" : "");
+	(void)snprintf(text, size, "%s%s%.250s%s", ipvs_server_text(&server->config->ipvs, address),
+		       name ? " (" : "", name ? name : "", name ? ")" : "");
 	return text;
 }
 
@@ -94,15 +93,15 @@ static void events_notify(struct notifier *notifier, const struct generation *g,
 {
 	char key[IPVS_KEY_TEXT_MAX], address[IPVS_KEY_TEXT_MAX];
 	const char *const words[NOTIFY_EXTRA_ARG_COUNT] = {
-		ipvs_key_text(&service->service.key, key),
-		server ? ipvs_server_text(&server->server, address) : "quorum", up ? "up" : "down",
+		ipvs_key_text(&service->ipvs.key, key),
+		server ? ipvs_server_text(&server->ipvs, address) : "quorum", up ? "up" : "down",
 		reason};
 
 	if (server)
 		notify_run(notifier, up ? server->notify_up : server->notify_down, NULL);
 	else
 		notify_run(notifier, up ? service->quorum_up : service->quorum_down, NULL);
-	notify_run(notifier, g->lb_config.notify, words);
+	notify_run(notifier, g->lb_config.notify_command, words);
 }
 
 void events_report_server_state(struct notifier *notifier, const struct generation *g,
@@ -110,10 +109,10 @@ void events_report_server_state(struct notifier *notifier, const struct generati
 {
 	char service[IPVS_KEY_TEXT_MAX], text[IPVS_KEY_TEXT_MAX + 256], reason[EVENTS_REASON_MAX];
 
-	(void)snprintf(reason, sizeof(reason), "%s%s%s", outcome_text(state->code),
+	(void)snprintf(reason, sizeof(reason), "%s%s%s", outcome_text(state->outcome),
 		       *state->reason ? " " : "", state->reason);
 	log_line(notifier->log, state->alive ? LOG_INFO : LOG_WARNING, "%s: %s %s is %s: %s",
-		 ipvs_key_text(&server->service->service.key, service),
+		 ipvs_key_text(&server->service->ipvs.key, service),
 		 server->fallback ? "fallback" : "server",
 		 events_server_text(server, text, sizeof(text)), state->alive ? "alive" : "dead",
 		 reason);
@@ -126,13 +125,13 @@ void events_report_server_weight(const struct notifier *notifier, const struct p
 	char service[IPVS_KEY_TEXT_MAX], text[IPVS_KEY_TEXT_MAX + 256];
 
 	/* Slow start and balance=bytraffic change the weight too often to log it. */
-	if (!state->alive || state->slow_start || state->traffic_weight)
+	if (!state->alive || state->in_slow_start || state->traffic_weight)
 		return;
 	log_line(notifier->log, LOG_INFO, "%s: server %s %s %d%s%s",
-		 ipvs_key_text(&server->service->service.key, service),
+		 ipvs_key_text(&server->service->ipvs.key, service),
 		 events_server_text(server, text, sizeof(text)),
 		 state->removed ? "was removed from the table at weight" : "now has weight",
-		 state->weight < 0 ? server->config->server.weight : state->weight,
+		 state->weight < 0 ? server->config->ipvs.weight : state->weight,
 		 state->override ? ": " : "", override_mode_text(state->override));
 }
 
@@ -147,7 +146,7 @@ void events_report_quorum(struct notifier *notifier, const struct generation *g,
 			continue;
 		log_line(notifier->log, g->has_quorum[i] ? LOG_INFO : LOG_WARNING,
 			 "%s: %s its quorum of real servers%s",
-			 ipvs_key_text(&service->service.key, text),
+			 ipvs_key_text(&service->ipvs.key, text),
 			 g->has_quorum[i] ? "reached" : "lost",
 			 !g->has_quorum[i] && service->fallback_count ? "; using the fallback" :
 									"");
@@ -166,7 +165,7 @@ void events_report_shutdown(struct notifier *notifier, const struct generation *
 		const struct lb_service *service = &g->lb_config.services[i];
 
 		for (size_t n = 0; service->omega && n < service->server_count; n++)
-			if (g->states[service->servers[n].id].alive)
+			if (g->server_states[service->servers[n].id].alive)
 				events_notify(notifier, g, service, &service->servers[n], false,
 					      reason);
 		if (service->omega && g->has_quorum[i])

@@ -23,13 +23,13 @@ static void on_prober_results(int fd, short events, void *data)
 	eventfd_t count;
 
 	(void)eventfd_read(fd, &count);
-	generation->owner.changed(generation->owner.data);
+	generation->owner.on_result_change(generation->owner.data);
 }
 
 static void generation_unwatch_prober(struct generation *generation)
 {
 	loop_unwatch(generation->owner.loop, generation->prober.pidfd);
-	loop_unwatch(generation->owner.loop, generation->prober.changes);
+	loop_unwatch(generation->owner.loop, generation->prober.change_eventfd);
 }
 
 /*
@@ -54,7 +54,7 @@ static void generation_watch_prober(struct generation *generation)
 {
 	(void)loop_watch(generation->owner.loop, generation->prober.pidfd, POLLIN, on_prober_exit,
 			 generation);
-	(void)loop_watch(generation->owner.loop, generation->prober.changes, POLLIN,
+	(void)loop_watch(generation->owner.loop, generation->prober.change_eventfd, POLLIN,
 			 on_prober_results, generation);
 }
 
@@ -67,8 +67,8 @@ static void generation_start_prober(void *data)
 		generation_replace_prober(generation, fault.reason);
 		return;
 	}
-	memset(generation->seen_changes, 0,
-	       generation->plan.count * sizeof(*generation->seen_changes));
+	memset(generation->read_change_counts, 0,
+	       generation->plan.check_count * sizeof(*generation->read_change_counts));
 	generation_watch_prober(generation);
 }
 
@@ -81,8 +81,8 @@ void generation_restart_hung_prober(struct generation *generation)
 
 static uint64_t generation_server_hash(const struct plan_server *server)
 {
-	const struct ipvs_server *s = &server->config->server;
-	const uint64_t hashes[] = {ipvs_key_hash(&server->service->service.key),
+	const struct ipvs_server *s = &server->config->ipvs;
+	const uint64_t hashes[] = {ipvs_key_hash(&server->service->ipvs.key),
 				   ipvs_server_hash(&s->address, s->port)};
 
 	return hash_update(HASH_INIT, hashes, sizeof(hashes));
@@ -90,11 +90,11 @@ static uint64_t generation_server_hash(const struct plan_server *server)
 
 static bool generation_same_server(const struct plan_server *a, const struct plan_server *b)
 {
-	const struct ipvs_server *one = &a->config->server, *two = &b->config->server;
+	const struct ipvs_server *one = &a->config->ipvs, *two = &b->config->ipvs;
 
 	return a->fallback == b->fallback && one->port == two->port &&
 	       inet_same(&one->address, &two->address) &&
-	       ipvs_key_same(&a->service->service.key, &b->service->service.key);
+	       ipvs_key_same(&a->service->ipvs.key, &b->service->ipvs.key);
 }
 
 static void generation_inherit_servers(struct generation *generation,
@@ -113,14 +113,14 @@ static void generation_inherit_servers(struct generation *generation,
 		while (k < old->server_count && !generation_same_server(server, &old->servers[k]))
 			k = hash_index_next(&lookup, k);
 		if (k < old->server_count)
-			generation->states[i] = before->states[k];
+			generation->server_states[i] = before->server_states[k];
 	}
 }
 
 /* Copies the state of unchanged checks, servers and services from the previous generation. */
 static void generation_inherit_state(struct generation *generation, struct generation *before)
 {
-	for (size_t i = 0; i < generation->plan.count; i++) {
+	for (size_t i = 0; i < generation->plan.check_count; i++) {
 		const struct plan_check *old =
 			plan_find(&before->plan, generation->plan.checks[i].key);
 
@@ -131,7 +131,7 @@ static void generation_inherit_state(struct generation *generation, struct gener
 	for (size_t i = 0; i < generation->lb_config.service_count; i++) {
 		const struct lb_service *old =
 			lb_config_find_service(&before->lb_config, before->lb_config.service_count,
-					       &generation->lb_config.services[i].service.key);
+					       &generation->lb_config.services[i].ipvs.key);
 
 		generation->has_quorum[i] = old &&
 					    before->has_quorum[old - before->lb_config.services];
@@ -142,14 +142,16 @@ static int generation_allocate(struct generation *g)
 {
 	struct lb_config *pool = &g->lb_config;
 
-	g->results = pool_alloc(pool, g->plan.count * sizeof(*g->results));
-	g->seen_changes = pool_alloc(pool, g->plan.count * sizeof(*g->seen_changes));
-	g->states = pool_alloc(pool, g->plan.server_count * sizeof(*g->states));
-	g->available = pool_alloc(pool, g->plan.server_count * sizeof(*g->available));
+	g->results = pool_alloc(pool, g->plan.check_count * sizeof(*g->results));
+	g->read_change_counts =
+		pool_alloc(pool, g->plan.check_count * sizeof(*g->read_change_counts));
+	g->server_states = pool_alloc(pool, g->plan.server_count * sizeof(*g->server_states));
+	g->availability = pool_alloc(pool, g->plan.server_count * sizeof(*g->availability));
 	g->has_quorum = pool_alloc(pool, g->lb_config.service_count * sizeof(*g->has_quorum));
-	if (!g->results || !g->seen_changes || !g->states || !g->available || !g->has_quorum)
+	if (!g->results || !g->read_change_counts || !g->server_states || !g->availability ||
+	    !g->has_quorum)
 		return -ENOMEM;
-	for (size_t i = 0; i < g->plan.count; i++)
+	for (size_t i = 0; i < g->plan.check_count; i++)
 		g->results[i].weight = OUTCOME_NO_WEIGHT;
 	return 0;
 }
@@ -163,15 +165,15 @@ static bool generation_same_checks(const struct generation *generation,
 {
 	const struct plan *old = &before->plan, *plan = &generation->plan;
 
-	for (size_t i = 0; old->count == plan->count && i < plan->count; i++) {
+	for (size_t i = 0; old->check_count == plan->check_count && i < plan->check_count; i++) {
 		const struct plan_check *a = &old->checks[i], *b = &plan->checks[i];
 
-		if (!before->results[i].known || b->tls || strcmp(a->key, b->key) != 0 ||
-		    a->target.direct != b->target.direct ||
+		if (!before->results[i].state_known || b->tls || strcmp(a->key, b->key) != 0 ||
+		    a->target.server_has_vip != b->target.server_has_vip ||
 		    !ipvs_key_same(&a->target.service, &b->target.service))
 			return false;
 	}
-	return old->count == plan->count;
+	return old->check_count == plan->check_count;
 }
 
 /* Fails if a reload would lose a working client certificate, which could mark every server down. */
@@ -180,8 +182,8 @@ static int generation_check_certificate(const struct plan *plan, const struct pl
 {
 	if (!plan->certificate_fault.kind || old->certificate_fault.kind)
 		return 0;
-	for (size_t i = 0; i < old->count; i++)
-		if (old->checks[i].target.check->client.file)
+	for (size_t i = 0; i < old->check_count; i++)
+		if (old->checks[i].target.check->client_cert.file)
 			return fault_set(fault, FAULT_ARGS, -EINVAL, "%s",
 					 plan->certificate_fault.reason);
 	return 0;
@@ -235,7 +237,8 @@ int generation_new(const struct generation_owner *owner, struct lb_config *lb_co
 			return r;
 		generation_watch_prober(generation);
 	}
-	generation->programs = (struct programs){owner->loop, owner->changed, .data = owner->data};
+	generation->programs =
+		(struct programs){owner->loop, owner->on_result_change, .data = owner->data};
 	if (programs_start(&generation->programs, &generation->plan, generation->results))
 		return fault_no_memory(fault);
 	*ret_generation = TAKE(generation);
@@ -259,7 +262,8 @@ void generation_free(struct generation **generation)
 
 static uint32_t generation_change_count(const struct generation *generation, size_t check)
 {
-	return __atomic_load_n(&generation->prober.results->cells[check].changes, __ATOMIC_SEQ_CST);
+	return __atomic_load_n(&generation->prober.results->items[check].change_count,
+			       __ATOMIC_SEQ_CST);
 }
 
 static void generation_read_result(struct generation *generation, size_t check)
@@ -267,18 +271,18 @@ static void generation_read_result(struct generation *generation, size_t check)
 	const uint32_t changes = generation_change_count(generation, check);
 
 	/* A result that is being written right now will be reported as changed again. */
-	if (results_read(&generation->prober.results->cells[check], &generation->results[check]))
-		generation->seen_changes[check] = changes;
+	if (results_read(&generation->prober.results->items[check], &generation->results[check]))
+		generation->read_change_counts[check] = changes;
 }
 
 bool generation_read_results(struct generation *generation)
 {
 	bool known = true;
 
-	for (size_t i = 0; i < generation->plan.count; i++) {
+	for (size_t i = 0; i < generation->plan.check_count; i++) {
 		if (generation->prober.results && !generation->plan.checks[i].external)
 			generation_read_result(generation, i);
-		known &= generation->results[i].known;
+		known &= generation->results[i].state_known;
 	}
 	return known;
 }
@@ -288,14 +292,14 @@ bool generation_read_changes(struct generation *generation, size_t *ret_server)
 	const struct plan *plan = &generation->plan;
 	size_t servers = 0;
 
-	for (size_t i = 0; generation->prober.results && i < plan->count; i++) {
-		if (generation_change_count(generation, i) == generation->seen_changes[i])
+	for (size_t i = 0; generation->prober.results && i < plan->check_count; i++) {
+		if (generation_change_count(generation, i) == generation->read_change_counts[i])
 			continue;
 		generation_read_result(generation, i);
 		/* Beyond one, the exact number of servers does not matter. */
 		for (size_t id = 0; servers < 2 && id < plan->server_count; id++)
 			for (size_t k = 0; k < plan->servers[id].check_count; k++)
-				if (plan->servers[id].checks[k] == i) {
+				if (plan->servers[id].check_indices[k] == i) {
 					*ret_server = id;
 					servers++;
 				}
@@ -307,7 +311,7 @@ long long generation_initial_checks_timeout_ms(const struct generation *generati
 {
 	long long longest = 0;
 
-	for (size_t i = 0; i < generation->plan.count; i++) {
+	for (size_t i = 0; i < generation->plan.check_count; i++) {
 		const struct check *check = generation->plan.checks[i].target.check;
 		const long long time =
 			check->timeout + (check->alpha ? check->rise - 1 : 0) *
@@ -315,7 +319,7 @@ long long generation_initial_checks_timeout_ms(const struct generation *generati
 
 		longest = MAX(longest, time);
 	}
-	longest += check_state_first_delay((unsigned int)generation->plan.count);
+	longest += check_state_first_delay((unsigned int)generation->plan.check_count);
 	return MIN(longest, INITIAL_CHECKS_TIMEOUT_MS);
 }
 
@@ -325,8 +329,8 @@ bool generation_has_server(const struct generation *generation, const struct ine
 	for (size_t i = 0; i < generation->plan.server_count; i++) {
 		const struct lb_server *server = generation->plan.servers[i].config;
 
-		if (inet_same(&server->server.address, address) &&
-		    (!port || server->server.port == port))
+		if (inet_same(&server->ipvs.address, address) &&
+		    (!port || server->ipvs.port == port))
 			return true;
 	}
 	return false;
@@ -344,7 +348,7 @@ bool generation_find_server_by_name(const struct generation *generation, const c
 		    strncmp(server->name, name, length) != 0 ||
 		    (server->name[length] && !(short_name && server->name[length] == '.')))
 			continue;
-		*ret_address = server->server.address;
+		*ret_address = server->ipvs.address;
 		return true;
 	}
 	return false;

@@ -20,7 +20,7 @@ static bool local_host_has_direct_servers(const struct lb_config *lb_config)
 
 	for (size_t i = 0; i < lb_config->service_count; i++)
 		for (size_t n = 0; (server = service_server_at(&lb_config->services[i], n)); n++)
-			if (server->server.forward != IPVS_MASQ)
+			if (server->ipvs.forward != IPVS_MASQ)
 				return true;
 	return false;
 }
@@ -37,12 +37,12 @@ bool local_host_update(struct local_host *host, const struct lb_config *lb_confi
 {
 	const struct deadline deadline = deadline_in(LOCAL_HOST_NETLINK_TIMEOUT_MS);
 	const bool expires = kernel_setting_enabled("expire_quiescent_template");
-	bool changed = standby != host->standby || expires != host->expires_templates;
+	bool changed = standby != host->standby || expires != host->expire_quiescent_template;
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	AUTO_ADDR_LIST struct addr_list addresses = ADDR_LIST_INIT;
 
 	host->standby = standby;
-	host->expires_templates = expires;
+	host->expire_quiescent_template = expires;
 	if (standby && local_host_has_direct_servers(lb_config) &&
 	    (netlink_open(&netlink, NETLINK_ROUTE, &deadline, NULL) ||
 	     addr_list(&netlink, AF_UNSPEC, NULL, &addresses)))
@@ -64,9 +64,9 @@ static bool is_local_server(const struct local_host *host, const struct lb_servi
 {
 	const struct lb_server *server = service_server_at(service, n);
 
-	return server && !server->unresolved && server->server.forward != IPVS_MASQ &&
-	       !(n >= service->server_count && inet_is_loopback(&server->server.address)) &&
-	       addr_list_next(&host->addresses, &server->server.address, 0, NULL);
+	return server && !server->unresolved && server->ipvs.forward != IPVS_MASQ &&
+	       !(n >= service->server_count && inet_is_loopback(&server->ipvs.address)) &&
+	       addr_list_next(&host->addresses, &server->ipvs.address, 0, NULL);
 }
 
 bool local_host_is_standby_server(const struct local_host *host, const struct lb_service *service)
@@ -95,24 +95,24 @@ static int local_host_make_sole_server_of(const struct local_host *host,
 					  const struct lb_service *service,
 					  struct ipvs_table *table)
 {
-	struct ipvs_service *entry = ipvs_table_find(table, &service->service.key);
+	struct ipvs_service *entry = ipvs_table_find(table, &service->ipvs.key);
 	const struct lb_server *server;
 
 	if (!entry)
 		return 0;
-	for (size_t i = 0; i < entry->count; i++)
+	for (size_t i = 0; i < entry->server_count; i++)
 		entry->servers[i].weight = 0;
 	for (size_t n = 0; (server = service_server_at(service, n)); n++) {
 		struct ipvs_server *local;
 
 		if (!is_local_server(host, service, n))
 			continue;
-		local = ipvs_service_find(entry, &server->server.address, server->server.port) ?:
-				ipvs_service_add(entry, &server->server);
+		local = ipvs_service_find(entry, &server->ipvs.address, server->ipvs.port) ?:
+				ipvs_service_add(entry, &server->ipvs);
 		if (!local)
 			return -ENOMEM;
 		local->weight = 1;
-		local->upper = local->lower = 0;
+		local->upper_threshold = local->lower_threshold = 0;
 	}
 	/* The hashing schedulers would drop a connection that maps to a server of weight 0. */
 	(void)LINE_JOIN(entry->scheduler, "rr");
@@ -133,6 +133,6 @@ bool local_host_removes_failed_servers(const struct local_host *host,
 				       const struct lb_config *lb_config,
 				       const struct lb_service *service)
 {
-	return (service->service.flags & IP_VS_SVC_F_PERSISTENT) && !host->expires_templates &&
+	return (service->ipvs.flags & IP_VS_SVC_F_PERSISTENT) && !host->expire_quiescent_template &&
 	       !lb_config->has_expire_quiescent_template;
 }

@@ -16,7 +16,7 @@
 
 struct local_host {
 	bool standby;
-	bool expires_templates; /* net.ipv4.vs.expire_quiescent_template is set */
+	bool expire_quiescent_template; /* net.ipv4.vs.expire_quiescent_template is set */
 	/*
 	 * this node's addresses; filled only on a standby, if a server uses direct routing or a
 	 * tunnel

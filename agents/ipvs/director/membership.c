@@ -79,7 +79,7 @@ static int node_addresses_read(struct node_addresses *addresses, struct fault *f
 			(void)snprintf(to->name, sizeof(to->name), "node %u", from->id);
 		r = node_addresses_add(to, from->address);
 		for (size_t n = 0; !r && n < NODE_EXTRA_LINKS; n++)
-			r = node_addresses_add(to, from->extra_links[n]);
+			r = node_addresses_add(to, from->extra_addresses[n]);
 	}
 	return r ? fault_no_memory(fault) : 0;
 }
@@ -133,7 +133,7 @@ static void membership_job_done(void *data)
 	struct membership_job *job = data;
 	struct membership *membership = job->membership;
 
-	membership->job = NULL;
+	membership->node_list_job = NULL;
 	if (job->result) {
 		log_line(membership->log, LOG_DEBUG, "%s", job->fault.reason);
 		loop_timer_set(&membership->retry_timer, MEMBERSHIP_RETRY_DELAY_MS);
@@ -143,7 +143,7 @@ static void membership_job_done(void *data)
 		job->addresses = NODE_ADDRESSES_INIT;
 	}
 	membership_job_free(job);
-	membership->changed(membership->data);
+	membership->on_change(membership->data);
 }
 
 static void membership_read_nodes(void *data)
@@ -153,12 +153,13 @@ static void membership_read_nodes(void *data)
 	struct membership *membership = data;
 	struct membership_job *job;
 
-	if (membership->job)
+	if (membership->node_list_job)
 		return;
 	job = calloc(1, sizeof(*job));
 	if (job)
 		job->membership = membership;
-	if (!job || blocking_job_start(membership->loop, &ops, job, &membership->job, NULL)) {
+	if (!job ||
+	    blocking_job_start(membership->loop, &ops, job, &membership->node_list_job, NULL)) {
 		free(job);
 		loop_timer_set(&membership->retry_timer, MEMBERSHIP_RETRY_DELAY_MS);
 	}
@@ -189,10 +190,10 @@ enum quorum_state quorum_state_next(enum quorum_state before, const struct quoru
 							   QUORUM_STATE_LOST;
 	if (!view->quorate)
 		return QUORUM_STATE_LOST;
-	if (view->holds)
+	if (view->quorum_confirmed)
 		return QUORUM_STATE_HELD;
-	return before == QUORUM_STATE_LOST || view->expired ? QUORUM_STATE_LOST :
-							      QUORUM_STATE_UNCONFIRMED;
+	return before == QUORUM_STATE_LOST || view->confirmation_expired ? QUORUM_STATE_LOST :
+									   QUORUM_STATE_UNCONFIRMED;
 }
 
 static void membership_update(struct membership *membership)
@@ -203,18 +204,19 @@ static void membership_update(struct membership *membership)
 	const struct quorum_facts now = {view->connected, view->quorate,
 					 quorum_is_confirmed(membership->quorum),
 					 quorum_expired(membership->quorum)};
-	const enum quorum_state before = membership->state;
+	const enum quorum_state before = membership->quorum_state;
 
-	membership->state = quorum_state_next(before, &now);
-	if (membership->state == before)
+	membership->quorum_state = quorum_state_next(before, &now);
+	if (membership->quorum_state == before)
 		return;
-	if (membership->state == QUORUM_STATE_LOST) {
-		(void)quorum_events_text(membership->events & ~harmless, membership->reason);
+	if (membership->quorum_state == QUORUM_STATE_LOST) {
+		(void)quorum_events_text(membership->quorum_events & ~harmless,
+					 membership->quorum_loss_reason);
 		log_line(membership->log, LOG_WARNING, "this node lost cluster quorum: %s",
-			 membership->reason);
+			 membership->quorum_loss_reason);
 	}
 	/* QUORUM_STATE_UNCONFIRMED is not logged, so neither is the recovery from it. */
-	if (membership->state == QUORUM_STATE_HELD && before != QUORUM_STATE_UNCONFIRMED)
+	if (membership->quorum_state == QUORUM_STATE_HELD && before != QUORUM_STATE_UNCONFIRMED)
 		log_line(membership->log, LOG_INFO, "this node has cluster quorum");
 }
 
@@ -224,19 +226,19 @@ static void membership_on_quorum_change(unsigned int events, const struct quorum
 	struct membership *membership = data;
 
 	if (events & QUORUM_CONFIRMED)
-		membership->events = 0;
-	membership->events |= events;
+		membership->quorum_events = 0;
+	membership->quorum_events |= events;
 	membership_update(membership);
 	if (events & (QUORUM_CONFIRMED | QUORUM_MEMBERS_JOINED))
 		membership_read_nodes(membership);
-	membership->changed(membership->data);
+	membership->on_change(membership->data);
 }
 
 static void membership_on_corosync_timeout(void *data)
 {
 	const struct membership *membership = data;
 
-	if (membership->state == QUORUM_STATE_STANDALONE)
+	if (membership->quorum_state == QUORUM_STATE_STANDALONE)
 		log_line(membership->log, LOG_INFO,
 			 "corosync is not running; ignoring cluster quorum and membership");
 }
@@ -245,7 +247,7 @@ static void membership_on_corosync_timeout(void *data)
 
 void membership_publish(struct membership *membership, const struct buf *report)
 {
-	struct buf *published = &membership->published;
+	struct buf *published = &membership->sent_report;
 
 	if (buf_error(report) || (report->length == published->length &&
 				  !memcmp(report->data, published->data, report->length)))
@@ -259,8 +261,8 @@ void membership_publish(struct membership *membership, const struct buf *report)
 
 const struct buf *membership_reports(const struct membership *membership, size_t *ret_count)
 {
-	*ret_count = peers_state(membership->peers) == PEERS_DISCONNECTED ? 0 :
-									    membership->other_count;
+	*ret_count =
+		peers_state(membership->peers) == PEERS_DISCONNECTED ? 0 : membership->remote_count;
 	return membership->reports;
 }
 
@@ -268,9 +270,9 @@ static void membership_on_message(struct peer from, const void *bytes, size_t le
 {
 	struct membership *membership = data;
 
-	for (size_t i = 0; i < membership->other_count; i++) {
-		if (membership->others[i].node != from.node ||
-		    membership->others[i].pid != from.pid)
+	for (size_t i = 0; i < membership->remote_count; i++) {
+		if (membership->remote_directors[i].node != from.node ||
+		    membership->remote_directors[i].pid != from.pid)
 			continue;
 		buf_clear(&membership->reports[i]);
 		buf_add(&membership->reports[i], bytes, length);
@@ -279,8 +281,8 @@ static void membership_on_message(struct peer from, const void *bytes, size_t le
 
 static void membership_forget_reports(struct membership *membership)
 {
-	while (membership->other_count)
-		buf_release(&membership->reports[--membership->other_count]);
+	while (membership->remote_count)
+		buf_release(&membership->reports[--membership->remote_count]);
 }
 
 /* Whenever the group changes, every director discards all reports and sends its own again. */
@@ -288,18 +290,18 @@ static void membership_on_group_changed(const struct peers_change *changes, size
 					void *data)
 {
 	struct membership *membership = data;
-	AUTO_BUF struct buf own = membership->published;
+	AUTO_BUF struct buf own = membership->sent_report;
 	size_t count;
 	const struct peer *members = peers_members(membership->peers, &count);
 
 	membership_forget_reports(membership);
-	for (size_t i = 0; i < count && membership->other_count < NODE_MAX; i++) {
+	for (size_t i = 0; i < count && membership->remote_count < NODE_MAX; i++) {
 		if (members[i].node == peers_self(membership->peers).node)
 			continue;
-		membership->others[membership->other_count] = members[i];
-		membership->reports[membership->other_count++] = BUF_INIT;
+		membership->remote_directors[membership->remote_count] = members[i];
+		membership->reports[membership->remote_count++] = BUF_INIT;
 	}
-	membership->published = BUF_INIT;
+	membership->sent_report = BUF_INIT;
 	membership_publish(membership, &own);
 }
 
@@ -311,7 +313,7 @@ int membership_open(struct membership *membership, const char *instance, struct 
 	char group[GROUP_NAME_MAX];
 	int r;
 
-	membership->published = BUF_INIT;
+	membership->sent_report = BUF_INIT;
 	loop_timer_init(&membership->retry_timer, membership->loop, membership_read_nodes,
 			membership);
 	loop_timer_init(&membership->corosync_timeout, membership->loop,
@@ -330,10 +332,10 @@ void membership_close(struct membership *membership)
 {
 	loop_timer_clear(&membership->retry_timer);
 	loop_timer_clear(&membership->corosync_timeout);
-	blocking_job_abandon(&membership->job);
+	blocking_job_abandon(&membership->node_list_job);
 	quorum_close(&membership->quorum);
 	peers_close(&membership->peers);
 	membership_forget_reports(membership);
-	buf_release(&membership->published);
+	buf_release(&membership->sent_report);
 	node_addresses_release(&membership->addresses);
 }

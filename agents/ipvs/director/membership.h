@@ -43,8 +43,8 @@ enum quorum_state {
 /* What corosync reports (cluster/quorum.h). */
 struct quorum_facts {
 	bool connected, quorate;
-	bool holds;   /* quorate, and message delivery works */
-	bool expired; /* delivery has been unconfirmed for too long */
+	bool quorum_confirmed;	   /* quorate, and message delivery works */
+	bool confirmation_expired; /* delivery has been unconfirmed for too long */
 };
 
 enum quorum_state quorum_state_next(enum quorum_state before, const struct quorum_facts *view);
@@ -74,20 +74,21 @@ const struct cluster_node *node_addresses_find(const struct node_addresses *addr
 struct membership {
 	struct loop *loop;
 	const struct log *log;
-	void (*changed)(void *data); /* called when quorum or membership changes */
+	void (*on_change)(void *data); /* called when quorum or membership changes */
 	void *data;
-	enum quorum_state state;
-	char reason[128]; /* why quorum was lost */
+	enum quorum_state quorum_state;
+	char quorum_loss_reason[128]; /* why quorum was lost */
 	struct peers *peers;
 	struct quorum *quorum;
 	struct node_addresses addresses;
-	struct blocking_job *job;
+	struct blocking_job *node_list_job;
 	struct loop_timer retry_timer, corosync_timeout;
-	unsigned int events;
-	struct buf published; /* the report that the other directors have received; may be empty */
-	struct peer others[NODE_MAX];
-	struct buf reports[NODE_MAX]; /* indexed like `others` */
-	size_t other_count;
+	unsigned int quorum_events;
+	struct buf
+		sent_report; /* the report that the other directors have received; may be empty */
+	struct peer remote_directors[NODE_MAX];
+	struct buf reports[NODE_MAX]; /* indexed like `remote_directors` */
+	size_t remote_count;
 };
 
 /* Joins the resource's Corosync group in the background. Returns 0, or -errno with the fault set. */

@@ -114,8 +114,8 @@ static int override_parse_line(char *line, struct override *ret_override)
 	override.mode = override_mode_parse(words[0]);
 	if (!override.mode || !ipvs_parse_address(words[1], strlen(words[1]), &override.address) ||
 	    num_parse(words[2], 0, 65535, &port) ||
-	    num_parse(words[3], 0, 1LL << 40, &override.since) ||
-	    num_parse(words[4], 0, OVERRIDE_DURATION_MAX_S, &override.limit))
+	    num_parse(words[3], 0, 1LL << 40, &override.created_at) ||
+	    num_parse(words[4], 0, OVERRIDE_DURATION_MAX_S, &override.drain_limit_s))
 		return -EINVAL;
 	override.port = (uint16_t)port;
 	*ret_override = override;
@@ -152,8 +152,8 @@ void overrides_print(const struct overrides *list, struct buf *text)
 		const struct override *item = &list->items[i];
 
 		buf_addf(text, "%s %s %u %lld %lld\n", override_mode_text(item->mode),
-			 inet_host_text(&item->address, address), item->port, item->since,
-			 item->limit);
+			 inet_host_text(&item->address, address), item->port, item->created_at,
+			 item->drain_limit_s);
 	}
 }
 

@@ -31,9 +31,9 @@ enum override_mode {
 struct override {
 	enum override_mode mode;
 	struct inet address;
-	uint16_t port;	 /* 0: all ports */
-	long long since; /* Unix time */
-	long long limit; /* seconds; 0: none */
+	uint16_t port;		 /* 0: all ports */
+	long long created_at;	 /* Unix time */
+	long long drain_limit_s; /* seconds; 0: none */
 	/*
 	 * set by a file in maintenancedir; a quiescent server then stays in the table at weight 0
 	 */

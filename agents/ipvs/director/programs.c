@@ -21,7 +21,7 @@ struct program {
 	const struct check_target *target;
 	struct check_state state;
 	struct check_result *result;
-	unsigned int index;
+	unsigned int check_index;
 	struct loop_timer timer;
 	struct child *child; /* the running program, or NULL; only one runs at a time */
 };
@@ -40,7 +40,7 @@ void program_exit_to_outcome(const struct check_target *target, int status, bool
 			    WTERMSIG(status));
 	else if (!code)
 		outcome_set(ret_outcome, OUTCOME_OK, "%s", "");
-	else if (code == 1 || target->check->style != EXTERNAL_MISC_DYNAMIC)
+	else if (code == 1 || target->check->command_style != EXTERNAL_MISC_DYNAMIC)
 		outcome_set(ret_outcome, OUTCOME_PROGRAM_FAILED, "exit status %d", code);
 	else
 		outcome_set(ret_outcome, OUTCOME_OK, "exit status %d", code);
@@ -56,7 +56,7 @@ static void format_ldirectord_arguments(const struct check_target *target,
 	else
 		(void)ipvs_host_text(&target->service.address, words[0]);
 	(void)snprintf(words[1], INET_TEXT_MAX, "%u", target->service.port);
-	(void)ipvs_host_text(&target->server, words[2]);
+	(void)ipvs_host_text(&target->server_address, words[2]);
 	(void)snprintf(words[3], INET_TEXT_MAX, "%u", target->port);
 }
 
@@ -67,7 +67,7 @@ int program_build_argv(const struct check_target *target, const char ***ret_argv
 	const char *setpriv[] = {SETPRIV_PATH, "--init-groups", "--regid", NULL,
 				 "--reuid",    check->user,	"--"};
 	const size_t before = check->user ? ARRAY_SIZE(setpriv) : 0;
-	const size_t after = check->style == EXTERNAL_LDIRECTORD ? 4 : 0;
+	const size_t after = check->command_style == EXTERNAL_LDIRECTORD ? 4 : 0;
 	size_t count = 0;
 	char(*words)[INET_TEXT_MAX];
 	const char **argv;
@@ -98,7 +98,7 @@ static void program_stagger_next_run(struct program *program, long long now)
 {
 	const struct check *check = program->target->check;
 
-	program->state.started_at = now + check_state_stagger_delay(check, program->index) -
+	program->state.started_at = now + check_state_stagger_delay(check, program->check_index) -
 				    check->interval * NS_PER_MS;
 }
 
@@ -113,16 +113,16 @@ static void program_schedule(struct program *program)
 static void program_record_outcome(struct program *program, const struct outcome *outcome)
 {
 	struct check_state *state = &program->state;
-	const bool first = !state->result.known;
+	const bool first = !state->result.state_known;
 	const long long now = clock_ns(CLOCK_MONOTONIC), duration = now - state->started_at;
 	enum check_state_change changed = check_state_update(state, now, duration, outcome);
 
-	if (first && state->result.known)
+	if (first && state->result.state_known)
 		program_stagger_next_run(program, now);
 	*program->result = state->result;
 	program_schedule(program);
 	if (changed != CHECK_STATE_SAME)
-		program->programs->changed(program->programs->data);
+		program->programs->on_result_change(program->programs->data);
 }
 
 static void program_on_exit(int status, bool timed_out, void *data)
@@ -143,7 +143,7 @@ static void program_start(void *data)
 	struct fault fault = FAULT_INIT;
 	struct outcome outcome = OUTCOME_INIT;
 	struct child_options plan = {
-		.milliseconds = program->state.check->timeout, .ops = &ops, .data = program};
+		.timeout_ms = program->state.check->timeout, .ops = &ops, .data = program};
 	int r = program_build_argv(program->target, &argv);
 
 	check_state_probe_started(&program->state, clock_ns(CLOCK_MONOTONIC));
@@ -166,10 +166,10 @@ static void program_prepare(struct programs *programs, const struct plan *plan, 
 	*program = (struct program){.programs = programs,
 				    .target = target,
 				    .result = result,
-				    .index = (unsigned int)index};
+				    .check_index = (unsigned int)index};
 	loop_timer_init(&program->timer, programs->loop, program_start, program);
 	program->state = (struct check_state){.check = target->check, .result = *result};
-	if (result->known)
+	if (result->state_known)
 		program_stagger_next_run(program, clock_ns(CLOCK_MONOTONIC));
 	program_schedule(program);
 }
@@ -178,12 +178,12 @@ int programs_start(struct programs *programs, const struct plan *plan, struct ch
 {
 	size_t count = 0;
 
-	for (size_t i = 0; i < plan->count; i++)
+	for (size_t i = 0; i < plan->check_count; i++)
 		count += plan->checks[i].external;
 	programs->items = calloc(count + 1, sizeof(*programs->items));
 	if (!programs->items)
 		return -ENOMEM;
-	for (size_t i = 0; i < plan->count; i++)
+	for (size_t i = 0; i < plan->check_count; i++)
 		if (plan->checks[i].external)
 			program_prepare(programs, plan, i, &results[i]);
 	return 0;

@@ -15,7 +15,7 @@ struct check_target;
 /* The owner sets the first three members, and zeroes the others. */
 struct programs {
 	struct loop *loop;
-	void (*changed)(void *data); /* called when a state or weight changes */
+	void (*on_result_change)(void *data); /* called when a state or weight changes */
 	void *data;
 	struct program *items; /* owned */
 	size_t count;

@@ -16,7 +16,7 @@ struct ranking_header {
 };
 
 struct __attribute__((packed)) ranking_entry {
-	uint64_t service, server; /* hashes, big-endian */
+	uint64_t service_hash, server_hash; /* hashes, big-endian */
 	uint8_t state; /* enum service_level for a service, enum ranking_health for a server */
 };
 
@@ -56,20 +56,20 @@ static long long ranking_check_cycle_time(const struct lb_server *server)
 static enum ranking_health ranking_server_health(const struct lb_server *server,
 						 const struct server_state *state, long long now)
 {
-	if (!state->known || state->override ||
-	    (now - state->since) / NS_PER_MS < ranking_check_cycle_time(server))
+	if (!state->state_known || state->override ||
+	    (now - state->changed_at) / NS_PER_MS < ranking_check_cycle_time(server))
 		return RANKING_UNDECIDED;
 	if (!state->alive)
 		return RANKING_DOWN;
-	return state->weight && server->server.weight ? RANKING_UP : RANKING_UNDECIDED;
+	return state->weight && server->ipvs.weight ? RANKING_UP : RANKING_UNDECIDED;
 }
 
 /* A server with a name is identified by it, because the name may not resolve on every node. */
 static uint64_t ranking_server_hash(const struct plan_server *planned)
 {
 	const struct lb_server *server = planned->config;
-	const struct inet *address = &server->server.address;
-	const uint8_t rest[] = {(uint8_t)(server->server.port >> 8), (uint8_t)server->server.port,
+	const struct inet *address = &server->ipvs.address;
+	const uint8_t rest[] = {(uint8_t)(server->ipvs.port >> 8), (uint8_t)server->ipvs.port,
 				planned->fallback};
 
 	return hash_update(server->name ? hash_text(server->name) :
@@ -91,13 +91,13 @@ static void ranking_add_service(const struct generation *g, size_t index, long l
 	const struct lb_service *service = &g->lb_config.services[index];
 	const struct lb_server *server;
 	char name[IPVS_KEY_TEXT_MAX];
-	const uint64_t hash = hash_text(ipvs_key_text(&service->service.key, name));
+	const uint64_t hash = hash_text(ipvs_key_text(&service->ipvs.key, name));
 
 	ranking_add_entry(report, hash, 0,
-			  (uint8_t)service_level(service, g->available, g->has_quorum[index]));
+			  (uint8_t)service_level(service, g->availability, g->has_quorum[index]));
 	for (size_t n = 0; (server = service_server_at(service, n)); n++) {
 		const enum ranking_health health =
-			ranking_server_health(server, &g->states[server->id], now);
+			ranking_server_health(server, &g->server_states[server->id], now);
 
 		if (health != RANKING_UNDECIDED)
 			ranking_add_entry(report, hash,
@@ -189,9 +189,9 @@ static bool ranking_serves_better(const struct buf *a, const struct buf *b)
 {
 	for (size_t i = 0; i < ranking_count_entries(a); i++) {
 		const struct ranking_entry *entry = &ranking_entries(a)[i];
-		const struct ranking_entry service = {.service = entry->service};
+		const struct ranking_entry service = {.service_hash = entry->service_hash};
 
-		if (entry->server && entry->state == RANKING_UP &&
+		if (entry->server_hash && entry->state == RANKING_UP &&
 		    ranking_lookup_state(b, entry) == RANKING_DOWN &&
 		    ranking_lookup_state(a, &service) > ranking_lookup_state(b, &service))
 			return true;
@@ -204,7 +204,7 @@ static bool ranking_outranks(const struct buf *a, const struct buf *b)
 	for (size_t i = 0; i < ranking_count_entries(b); i++) {
 		const struct ranking_entry *entry = &ranking_entries(b)[i];
 
-		if (!entry->server && entry->state > ranking_lookup_state(a, entry))
+		if (!entry->server_hash && entry->state > ranking_lookup_state(a, entry))
 			return false;
 	}
 	return ranking_serves_better(a, b);

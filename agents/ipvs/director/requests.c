@@ -31,7 +31,7 @@ static const char *status_state_name(bool known, bool alive)
 
 static int status_weight(const struct plan_server *server, const struct server_state *state)
 {
-	return state->weight < 0 ? server->config->server.weight : state->weight;
+	return state->weight < 0 ? server->config->ipvs.weight : state->weight;
 }
 
 /* Formats the time elapsed as "04:05:06" or "3d 04:05:06". */
@@ -51,24 +51,25 @@ static void status_print_server(const struct generation *generation, size_t id,
 				const struct ipvs_table *kernel, struct buf *text)
 {
 	const struct plan_server *server = &generation->plan.servers[id];
-	const struct server_state *state = &generation->states[id];
+	const struct server_state *state = &generation->server_states[id];
 	const struct ipvs_server *entry = plan_server_entry(kernel, server);
 	char name[IPVS_KEY_TEXT_MAX], age[32];
 
 	buf_addf(text, "  %c %-28s %-7s %-12s weight %-5d", server->fallback ? '~' : '-',
-		 ipvs_server_text(&server->config->server, name),
+		 ipvs_server_text(&server->config->ipvs, name),
 		 state->override ? override_mode_text(state->override) :
-				   status_state_name(state->known, state->alive),
-		 status_format_age(state->since, age), status_weight(server, state));
+				   status_state_name(state->state_known, state->alive),
+		 status_format_age(state->changed_at, age), status_weight(server, state));
 	if (entry)
-		buf_addf(text, " active %-6u inactive %-6u %llu conn/s %llu kB/s", entry->active,
-			 entry->inactive, (unsigned long long)entry->stats.connections_rate,
+		buf_addf(text, " active %-6u inactive %-6u %llu conn/s %llu kB/s",
+			 entry->active_conns, entry->inactive_conns,
+			 (unsigned long long)entry->stats.connections_rate,
 			 (unsigned long long)(entry->stats.bytes_in_rate +
 					      entry->stats.bytes_out_rate) /
 				 1000);
 	else
 		buf_adds(text, " not in the table");
-	buf_addf(text, "  %s%s%s%s%s\n", outcome_text(state->code), *state->reason ? " " : "",
+	buf_addf(text, "  %s%s%s%s%s\n", outcome_text(state->outcome), *state->reason ? " " : "",
 		 state->reason, server->config->name ? "  " : "",
 		 server->config->name ? server->config->name : "");
 }
@@ -81,9 +82,8 @@ static void status_print_text(const struct generation *generation, const struct 
 		const struct lb_service *service = &generation->lb_config.services[i];
 		char name[IPVS_KEY_TEXT_MAX];
 
-		buf_addf(text, "%s %s%s\n", ipvs_key_text(&service->service.key, name),
-			 service->service.scheduler,
-			 generation->has_quorum[i] ? "" : "  no quorum");
+		buf_addf(text, "%s %s%s\n", ipvs_key_text(&service->ipvs.key, name),
+			 service->ipvs.scheduler, generation->has_quorum[i] ? "" : "  no quorum");
 		for (size_t n = 0; service_server_at(service, n); n++)
 			status_print_server(generation, service_server_at(service, n)->id, kernel,
 					    text);
@@ -106,17 +106,17 @@ static void answer_monitor(const struct director *d, struct server_request *requ
 	for (size_t i = 0; i < generation->lb_config.service_count; i++) {
 		const struct lb_service *service = &generation->lb_config.services[i];
 		enum service_level level =
-			service_level(service, generation->available, generation->has_quorum[i]);
+			service_level(service, generation->availability, generation->has_quorum[i]);
 
 		if (level != SERVICE_UP)
 			buf_addf(&text, "%s %s\n", words[level],
-				 ipvs_key_text(&service->service.key, name));
+				 ipvs_key_text(&service->ipvs.key, name));
 	}
 	for (size_t i = 0; i < generation->plan.server_count; i++) {
 		if (generation->plan.servers[i].fallback)
 			continue;
 		all++;
-		dead += !generation->states[i].alive;
+		dead += !generation->server_states[i].alive;
 		if (generation->plan.servers[i].config->unresolved)
 			buf_addf(&text, "nameless %s\n", generation->plan.servers[i].config->name);
 	}
@@ -124,7 +124,7 @@ static void answer_monitor(const struct director *d, struct server_request *requ
 		buf_addf(&text, "certificate %s\n", generation->plan.certificate_fault.reason);
 	buf_addf(&text, "dead %zu %zu\n", dead, all);
 	if (director_lacks_quorum(d))
-		buf_addf(&text, "cut %s\n", d->cluster.reason);
+		buf_addf(&text, "cut %s\n", d->membership.quorum_loss_reason);
 	server_answer(request, buf_error(&text), text.data);
 }
 
@@ -137,17 +137,17 @@ static json_t *status_json_check(const struct plan_check *check, const struct ch
 			 kind_for_check(target->check)->name, "address",
 			 inet_host_text(&target->address, address), "port", (int)target->port,
 			 "path", json_sanitized_string(target->url ? target->url->path : NULL),
-			 "state", status_state_name(result->known, result->alive), "code",
+			 "state", status_state_name(result->state_known, result->alive), "code",
 			 outcome_text(result->code), "reason", result->reason, "took_ms",
-			 (double)result->duration / 1e6, "probes", (json_int_t)result->probes,
-			 "failures", (json_int_t)result->failures);
+			 (double)result->duration / 1e6, "probes", (json_int_t)result->probe_count,
+			 "failures", (json_int_t)result->failure_count);
 }
 
 static json_t *status_json_server(const struct generation *generation, size_t id,
 				  const struct ipvs_table *kernel)
 {
 	const struct plan_server *server = &generation->plan.servers[id];
-	const struct server_state *state = &generation->states[id];
+	const struct server_state *state = &generation->server_states[id];
 	const struct ipvs_server *entry = plan_server_entry(kernel, server);
 	char name[IPVS_KEY_TEXT_MAX];
 	const uint64_t rate = entry ? entry->stats.bytes_in_rate + entry->stats.bytes_out_rate : 0;
@@ -155,22 +155,24 @@ static json_t *status_json_server(const struct generation *generation, size_t id
 
 	for (size_t i = 0; i < server->check_count; i++)
 		(void)json_array_append_new(
-			checks, status_json_check(&generation->plan.checks[server->checks[i]],
-						  &generation->results[server->checks[i]]));
+			checks,
+			status_json_check(&generation->plan.checks[server->check_indices[i]],
+					  &generation->results[server->check_indices[i]]));
 	return json_pack(
 		"{s:s, s:s*, s:b, s:s, s:I, s:s, s:s, s:s, s:b, s:i, s:o*, s:o}", "server",
-		ipvs_server_text(&server->config->server, name), "name", server->config->name,
+		ipvs_server_text(&server->config->ipvs, name), "name", server->config->name,
 		"fallback", server->fallback, "state",
-		status_state_name(state->known, state->alive), "since",
-		(json_int_t)((clock_ns(CLOCK_MONOTONIC) - state->since) / STATUS_NS_PER_SEC),
-		"code", outcome_text(state->code), "reason", state->reason, "manual",
+		status_state_name(state->state_known, state->alive), "since",
+		(json_int_t)((clock_ns(CLOCK_MONOTONIC) - state->changed_at) / STATUS_NS_PER_SEC),
+		"code", outcome_text(state->outcome), "reason", state->reason, "manual",
 		override_mode_text(state->override), "in_table", entry != NULL, "weight",
 		status_weight(server, state), "connections",
-		!entry ? NULL :
-			 json_pack("{s:I, s:I, s:I, s:I}", "active", (json_int_t)entry->active,
-				   "inactive", (json_int_t)entry->inactive, "per_second",
-				   (json_int_t)entry->stats.connections_rate, "bytes_per_second",
-				   (json_int_t)rate),
+		!entry ?
+			NULL :
+			json_pack("{s:I, s:I, s:I, s:I}", "active", (json_int_t)entry->active_conns,
+				  "inactive", (json_int_t)entry->inactive_conns, "per_second",
+				  (json_int_t)entry->stats.connections_rate, "bytes_per_second",
+				  (json_int_t)rate),
 		"checks", checks);
 }
 
@@ -185,10 +187,9 @@ static json_t *status_json_service(const struct generation *generation, size_t i
 	for (size_t n = 0; (server = service_server_at(service, n)); n++)
 		(void)json_array_append_new(servers,
 					    status_json_server(generation, server->id, kernel));
-	return json_pack("{s:s, s:s, s:b, s:o}", "service",
-			 ipvs_key_text(&service->service.key, name), "scheduler",
-			 service->service.scheduler, "quorum", generation->has_quorum[index],
-			 "servers", servers);
+	return json_pack("{s:s, s:s, s:b, s:o}", "service", ipvs_key_text(&service->ipvs.key, name),
+			 "scheduler", service->ipvs.scheduler, "quorum",
+			 generation->has_quorum[index], "servers", servers);
 }
 
 /*
@@ -226,10 +227,10 @@ static void answer_status(struct director *d, struct server_request *request, bo
 	/* The reason why a server is down may have changed since the last update. */
 	for (size_t i = 0; i < d->generation->plan.server_count; i++)
 		server_state_update_reason(&d->generation->plan.servers[i], d->generation->results,
-					   &d->generation->states[i]);
+					   &d->generation->server_states[i]);
 	if (!json && director_lacks_quorum(d))
 		buf_addf(&text, "no cluster quorum, virtual services withdrawn: %s\n",
-			 d->cluster.reason);
+			 d->membership.quorum_loss_reason);
 	if (!json && local_host_is_any_standby_server(&d->host, &d->generation->lb_config))
 		buf_adds(
 			&text,
@@ -248,7 +249,7 @@ static void answer_table(struct director *d, struct server_request *request)
 
 	if (director_update_host(d))
 		(void)director_apply_table(d, &fault, NULL);
-	ipvs_print(&d->table.want, &text);
+	ipvs_print(&d->table.desired, &text);
 	server_answer(request, buf_error(&text), text.data);
 }
 
@@ -256,19 +257,19 @@ static void answer_is_preferred_director(struct director *d, struct server_reque
 {
 	AUTO_BUF struct buf own = BUF_INIT;
 	size_t count;
-	const struct buf *others = membership_reports(&d->cluster, &count);
+	const struct buf *others = membership_reports(&d->membership, &count);
 	bool preferred;
 
 	if (count && !d->host.standby)
-		client_link_update_report(&d->generation->lb_config, &d->links);
+		client_link_update_report(&d->generation->lb_config, &d->client_links);
 	director_publish_report(d, &own);
 	preferred = ranking_prefers_local_node(&own, others, count) &&
 		    client_link_is_up(&d->generation->lb_config, !d->host.standby, others, count);
-	if (preferred && !d->preferred)
+	if (preferred && !d->was_preferred)
 		log_line(
 			&d->log, LOG_NOTICE,
 			"this node reaches real servers that another director cannot reach; raising its promotion score");
-	d->preferred = preferred;
+	d->was_preferred = preferred;
 	server_answer(request, 0, preferred ? "yes" : "no");
 }
 
@@ -301,8 +302,8 @@ static void answer_reload(struct director *d, struct server_request *request)
 static int set_override(struct director *d, char *const *words, struct fault *fault)
 {
 	struct override override = {.mode = override_mode_parse(words[0]),
-				    .since = time(NULL),
-				    .limit = d->generation->lb_config.drain_limit};
+				    .created_at = time(NULL),
+				    .drain_limit_s = d->generation->lb_config.drain_limit};
 	int r;
 
 	if (!words[1] ||
@@ -314,7 +315,7 @@ static int set_override(struct director *d, char *const *words, struct fault *fa
 	if (!generation_has_server(d->generation, &override.address, override.port))
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
 				 "no such real server in this resource");
-	if (words[2] && num_parse(words[2], 0, OVERRIDE_DURATION_MAX_S, &override.limit))
+	if (words[2] && num_parse(words[2], 0, OVERRIDE_DURATION_MAX_S, &override.drain_limit_s))
 		return fault_set(fault, FAULT_GENERIC, -EINVAL,
 				 "invalid drain time limit: expected a number of seconds");
 	r = fault_errno(fault, overrides_set(&d->overrides, &override),

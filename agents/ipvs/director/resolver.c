@@ -16,10 +16,10 @@
 
 /* One lookup. It runs in a thread, because it may hang. */
 struct name_query {
-	struct resolver_name *item;
+	struct resolver_name *name;
 	char host[HOST_NAME_LENGTH_MAX];
 	int family;
-	struct inet_list found;
+	struct inet_list addresses;
 	int result;
 };
 
@@ -27,10 +27,11 @@ struct resolver_name {
 	struct resolver *resolver;
 	struct resolver_name *next;
 	char host[HOST_NAME_LENGTH_MAX];
-	struct inet address;   /* all zeros, with the family set, while unknown */
-	bool attempted, known; /* attempted: a lookup has completed; known: one has succeeded */
-	bool wanted;	       /* used by the current configuration */
-	bool lookup_only;      /* requested only through resolver_lookup() */
+	struct inet address; /* all zeros, with the family set, while unknown */
+	bool lookup_done,
+		resolved;      /* attempted: a lookup has completed; known: one has succeeded */
+	bool in_config;	       /* used by the current configuration */
+	bool maintenance_only; /* requested only through resolver_lookup() */
 	struct blocking_job *job;
 	struct loop_timer refresh_timer;
 };
@@ -39,32 +40,32 @@ static void name_query_run(void *data)
 {
 	struct name_query *query = data;
 
-	query->result = host_name_resolve(query->host, query->family, &query->found);
+	query->result = host_name_resolve(query->host, query->family, &query->addresses);
 }
 
 static void name_query_free(void *data)
 {
 	struct name_query *query = data;
 
-	inet_list_release(&query->found);
+	inet_list_release(&query->addresses);
 	free(query);
 }
 
 static void name_query_done(void *data)
 {
 	struct name_query *query = data;
-	struct resolver_name *item = query->item;
+	struct resolver_name *item = query->name;
 	const struct resolver *resolver = item->resolver;
-	const bool first = !item->attempted;
+	const bool first = !item->lookup_done;
 	const bool changed = !query->result &&
-			     !(item->known && inet_list_find(&query->found, &item->address));
+			     !(item->resolved && inet_list_find(&query->addresses, &item->address));
 	char text[INET_TEXT_MAX];
 
 	item->job = NULL;
-	item->attempted = true;
+	item->lookup_done = true;
 	if (changed) {
-		item->address = query->found.items[0];
-		item->known = true;
+		item->address = query->addresses.items[0];
+		item->resolved = true;
 		log_line(resolver->log, LOG_INFO, "real server name %s resolves to %s", item->host,
 			 inet_host_text(&item->address, text));
 	} else if (query->result && first) {
@@ -75,8 +76,8 @@ static void name_query_done(void *data)
 	loop_timer_set(&item->refresh_timer,
 		       query->result ? RESOLVER_RETRY_DELAY_MS : RESOLVER_REFRESH_INTERVAL_MS);
 	name_query_free(query);
-	if ((changed || first) && !item->lookup_only)
-		resolver->changed(resolver->data);
+	if ((changed || first) && !item->maintenance_only)
+		resolver->on_change(resolver->data);
 }
 
 static void resolver_start_query(void *data)
@@ -90,7 +91,7 @@ static void resolver_start_query(void *data)
 		return;
 	query = calloc(1, sizeof(*query));
 	if (query) {
-		query->item = item;
+		query->name = item;
 		query->family = item->address.family;
 		memcpy(query->host, item->host, sizeof(query->host));
 	}
@@ -105,7 +106,7 @@ static struct resolver_name *resolver_find_or_add(struct resolver *resolver, con
 {
 	struct resolver_name *item;
 
-	for (item = resolver->items; item; item = item->next)
+	for (item = resolver->names; item; item = item->next)
 		if (item->address.family == family && !strcmp(item->host, host))
 			return item;
 	item = calloc(1, sizeof(*item));
@@ -115,8 +116,8 @@ static struct resolver_name *resolver_find_or_add(struct resolver *resolver, con
 	(void)snprintf(item->host, sizeof(item->host), "%s", host);
 	item->address = (struct inet){.family = family, .prefix = INET_NO_PREFIX};
 	loop_timer_init(&item->refresh_timer, resolver->loop, resolver_start_query, item);
-	item->next = resolver->items;
-	resolver->items = item;
+	item->next = resolver->names;
+	resolver->names = item;
 	resolver_start_query(item);
 	return item;
 }
@@ -125,9 +126,8 @@ static bool resolver_is_duplicate(const struct lb_server *servers, size_t index,
 				  const struct inet *address)
 {
 	for (size_t i = 0; i < index; i++)
-		if (!servers[i].unresolved &&
-		    servers[i].server.port == servers[index].server.port &&
-		    inet_same(&servers[i].server.address, address))
+		if (!servers[i].unresolved && servers[i].ipvs.port == servers[index].ipvs.port &&
+		    inet_same(&servers[i].ipvs.address, address))
 			return true;
 	return false;
 }
@@ -144,15 +144,15 @@ static bool resolver_fill_servers(struct resolver *resolver, struct lb_server *s
 		if (!server->name)
 			continue;
 		server->unresolved = true;
-		item = resolver_find_or_add(resolver, server->name, server->server.address.family);
+		item = resolver_find_or_add(resolver, server->name, server->ipvs.address.family);
 		if (!item)
 			continue;
-		item->wanted = true;
-		item->lookup_only = false;
-		complete &= item->attempted;
-		if (!item->known || resolver_is_duplicate(servers, i, &item->address))
+		item->in_config = true;
+		item->maintenance_only = false;
+		complete &= item->lookup_done;
+		if (!item->resolved || resolver_is_duplicate(servers, i, &item->address))
 			continue;
-		server->server.address = item->address;
+		server->ipvs.address = item->address;
 		server->unresolved = false;
 	}
 	return complete;
@@ -172,8 +172,8 @@ bool resolver_fill_addresses(struct resolver *resolver, struct lb_config *lb_con
 {
 	bool complete = true;
 
-	for (struct resolver_name *item = resolver->items; item; item = item->next)
-		item->wanted = false;
+	for (struct resolver_name *item = resolver->names; item; item = item->next)
+		item->in_config = false;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		struct lb_service *service = &lb_config->services[i];
 
@@ -182,8 +182,8 @@ bool resolver_fill_addresses(struct resolver *resolver, struct lb_config *lb_con
 		complete &= resolver_fill_servers(resolver, service->fallbacks,
 						  service->fallback_count);
 	}
-	for (struct resolver_name **link = &resolver->items; *link;) {
-		if ((*link)->wanted || (*link)->lookup_only)
+	for (struct resolver_name **link = &resolver->names; *link;) {
+		if ((*link)->in_config || (*link)->maintenance_only)
 			link = &(*link)->next;
 		else
 			resolver_remove_name(link);
@@ -198,13 +198,13 @@ bool resolver_lookup(struct resolver *resolver, const char *host, int family,
 
 	if (!item)
 		return false;
-	item->lookup_only |= !item->wanted;
+	item->maintenance_only |= !item->in_config;
 	*ret_address = item->address;
-	return item->known;
+	return item->resolved;
 }
 
 void resolver_release(struct resolver *resolver)
 {
-	while (resolver->items)
-		resolver_remove_name(&resolver->items);
+	while (resolver->names)
+		resolver_remove_name(&resolver->names);
 }

@@ -19,14 +19,14 @@ struct loop;
 #define RESOLVER_RETRY_DELAY_MS 2000	   /* after a failed lookup */
 #define RESOLVER_START_TIMEOUT_MS 5000	   /* how long a start waits for the first answers */
 
-/* The owner sets all members except `items`. */
+/* The owner sets all members except `names`. */
 struct resolver {
 	struct loop *loop;
 	const struct log *log;
 	/* called when a name's first lookup ends, and when its address changes */
-	void (*changed)(void *data);
+	void (*on_change)(void *data);
 	void *data;
-	struct resolver_name *items; /* owned */
+	struct resolver_name *names; /* owned */
 };
 
 void resolver_release(struct resolver *resolver);

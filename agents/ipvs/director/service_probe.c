@@ -30,12 +30,12 @@ static bool address_is_local(const struct inet *address)
 
 static bool service_is_testable(const struct lb_service *service)
 {
-	const struct ipvs_key *key = &service->service.key;
+	const struct ipvs_key *key = &service->ipvs.key;
 
 	if (key->fwmark || !key->port || !service->server_count)
 		return false;
 	for (size_t n = 0; service_server_at(service, n); n++)
-		if (service_server_at(service, n)->server.forward != IPVS_MASQ)
+		if (service_server_at(service, n)->ipvs.forward != IPVS_MASQ)
 			return false;
 	return address_is_local(&key->address);
 }
@@ -46,9 +46,9 @@ static bool service_probe_choose_check(const struct lb_service *service, struct 
 	static const struct check plain = {.kind = CHECK_OFF, .timeout = 5000};
 	const struct lb_server *first = &service->servers[0];
 	const struct check *check = first->check_count ? first->checks[0] : &plain;
-	const int protocol = service->service.key.protocol;
+	const int protocol = service->ipvs.key.protocol;
 	const enum transport transport = kind_for_check(check)->transport;
-	const bool same_endpoint = check->port == first->server.port && !check->address.family;
+	const bool same_endpoint = check->port == first->ipvs.port && !check->address.family;
 
 	*ret_check = *check;
 	if (protocol == IPPROTO_TCP && (transport != TRANSPORT_TCP || !same_endpoint ||
@@ -58,10 +58,10 @@ static bool service_probe_choose_check(const struct lb_service *service, struct 
 		*ret_check = (struct check){.kind = CHECK_SCTP, .timeout = check->timeout};
 	else if (protocol == IPPROTO_UDP && (transport != TRANSPORT_UDP || !same_endpoint))
 		return false;
-	ret_check->address = ret_check->bind = (struct inet){.family = 0};
+	ret_check->address = ret_check->bind_address = (struct inet){.family = 0};
 	ret_check->bind_port = 0;
 	ret_check->bind_interface = NULL;
-	ret_check->port = service->service.key.port;
+	ret_check->port = service->ipvs.key.port;
 	ret_check->interval = ret_check->retry_interval = 3600000;
 	ret_check->fall = ret_check->rise = 1;
 	ret_check->alpha = false;
@@ -82,9 +82,9 @@ static int service_probe_add(struct service_probe *test, const struct lb_service
 	server = service ? reader_add_server(&reader, service, false) : NULL;
 	if (!server)
 		return -ENOMEM;
-	service->service = tested->service;
+	service->ipvs = tested->ipvs;
 	server->id = test->lb_config.server_count++;
-	server->server.address = tested->service.key.address;
+	server->ipvs.address = tested->ipvs.key.address;
 	return reader_add_check(&reader, server, &check);
 }
 
@@ -93,7 +93,7 @@ void service_probe_end(struct service_probe *test)
 	if (!TAKE(test->request))
 		return;
 	loop_timer_clear(&test->timeout);
-	loop_unwatch(test->loop, test->prober.changes);
+	loop_unwatch(test->loop, test->prober.change_eventfd);
 	prober_stop(&test->prober);
 	plan_release(&test->plan);
 	lb_config_release(&test->lb_config);
@@ -110,12 +110,12 @@ static void service_probe_finish(void *data)
 		struct check_result result = {.code = OUTCOME_CONNECT_TIMEOUT};
 
 		for (size_t n = 0; n < server->check_count; n++) {
-			if (results_read(&test->prober.results->cells[server->checks[n]],
+			if (results_read(&test->prober.results->items[server->check_indices[n]],
 					 &result) &&
-			    result.known && result.alive)
+			    result.state_known && result.alive)
 				continue;
 			buf_addf(&text, "through %s: %s %s\n",
-				 ipvs_key_text(&server->service->service.key, name),
+				 ipvs_key_text(&server->service->ipvs.key, name),
 				 outcome_text(result.code), result.reason);
 			break;
 		}
@@ -132,8 +132,8 @@ static void service_probe_on_results(int fd, short events, void *data)
 	eventfd_t count;
 
 	(void)eventfd_read(fd, &count);
-	for (size_t i = 0; i < test->plan.count; i++)
-		if (!results_read(&test->prober.results->cells[i], &result) || !result.known)
+	for (size_t i = 0; i < test->plan.check_count; i++)
+		if (!results_read(&test->prober.results->items[i], &result) || !result.state_known)
 			return;
 	service_probe_finish(test);
 }
@@ -143,17 +143,18 @@ static int service_probe_start(struct service_probe *test, struct fault *fault)
 	long long longest = 0;
 	int r = plan_make(&test->lb_config, fault, &test->plan);
 
-	for (size_t i = 0; i < test->plan.count; i++)
+	for (size_t i = 0; i < test->plan.check_count; i++)
 		longest = MAX(longest, test->plan.checks[i].target.check->timeout);
 	if (!r)
 		r = prober_start(&test->plan, NULL, &test->prober, fault);
 	if (!r)
-		r = loop_watch(test->loop, test->prober.changes, POLLIN, service_probe_on_results,
-			       test);
+		r = loop_watch(test->loop, test->prober.change_eventfd, POLLIN,
+			       service_probe_on_results, test);
 	if (!r)
-		loop_timer_set(&test->timeout,
-			       longest + SERVICE_PROBE_TIMEOUT_MARGIN_MS +
-				       check_state_first_delay((unsigned int)test->plan.count));
+		loop_timer_set(
+			&test->timeout,
+			longest + SERVICE_PROBE_TIMEOUT_MARGIN_MS +
+				check_state_first_delay((unsigned int)test->plan.check_count));
 	return r;
 }
 

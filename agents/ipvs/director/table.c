@@ -22,9 +22,9 @@ int table_open(struct table *table, const char *path, const struct log *log, str
 	int r;
 
 	*table = (struct table){.path = path, .log = log, .kernel = IPVS_INIT};
-	r = ipvs_load(path, &table->owned);
+	r = ipvs_load(path, &table->owned_services);
 	if (r == -EINVAL) {
-		ipvs_table_release(&table->owned);
+		ipvs_table_release(&table->owned_services);
 		log_line(
 			log, LOG_WARNING,
 			"ignoring %s, the list of this resource's virtual services, because it is damaged",
@@ -37,16 +37,16 @@ int table_open(struct table *table, const char *path, const struct log *log, str
 void table_close(struct table *table)
 {
 	ipvs_close(&table->kernel);
-	ipvs_table_release(&table->want);
-	ipvs_table_release(&table->reserved);
-	ipvs_table_release(&table->owned);
+	ipvs_table_release(&table->desired);
+	ipvs_table_release(&table->configured_services);
+	ipvs_table_release(&table->owned_services);
 }
 
 static int table_save_owned_services(const struct table *table)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	ipvs_print(&table->owned, &text);
+	ipvs_print(&table->owned_services, &text);
 	return buf_error(&text) ? -ENOMEM : file_replace(table->path, text.data, text.length);
 }
 
@@ -70,7 +70,7 @@ static int table_claim_services(struct table *table, const struct ipvs_table *se
 	const struct deadline deadline = deadline_in(TABLE_KERNEL_TIMEOUT_MS);
 	AUTO_IPVS_TABLE struct ipvs_table added = IPVS_TABLE_INIT;
 	AUTO_CLOSE int lock = -1;
-	int r = table_add_missing(&added, services, &table->owned);
+	int r = table_add_missing(&added, services, &table->owned_services);
 
 	if (!r && added.count) {
 		r = claims_lock(table->path, &deadline, &lock, fault);
@@ -78,7 +78,7 @@ static int table_claim_services(struct table *table, const struct ipvs_table *se
 			r = claims_read_services(table->path, &added, NULL, fault);
 		if (r)
 			return r;
-		r = table_add_missing(&table->owned, &added, &table->owned);
+		r = table_add_missing(&table->owned_services, &added, &table->owned_services);
 		if (!r)
 			r = table_save_owned_services(table);
 	}
@@ -89,7 +89,7 @@ static int table_from_lb_config(const struct lb_config *lb_config, struct ipvs_t
 				struct fault *fault)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++)
-		if (!ipvs_table_add(services, &lb_config->services[i].service))
+		if (!ipvs_table_add(services, &lb_config->services[i].ipvs))
 			return fault_no_memory(fault);
 	return 0;
 }
@@ -112,8 +112,8 @@ int table_reserve_services(struct table *table, const struct lb_config *lb_confi
 		r = table_claim_services(table, &services, fault);
 	if (r)
 		return r;
-	ipvs_table_release(&table->reserved);
-	table->reserved = services;
+	ipvs_table_release(&table->configured_services);
+	table->configured_services = services;
 	services = IPVS_TABLE_INIT;
 	return 0;
 }
@@ -124,13 +124,14 @@ int table_reserve_services(struct table *table, const struct lb_config *lb_confi
  */
 static int table_release_claims(struct table *table)
 {
-	const struct ipvs_table *kept = table->reserved.count ? &table->reserved : &table->want;
+	const struct ipvs_table *kept =
+		table->configured_services.count ? &table->configured_services : &table->desired;
 	int r;
 
-	if (table->owned.count == kept->count)
+	if (table->owned_services.count == kept->count)
 		return 0;
-	ipvs_table_release(&table->owned);
-	r = table_add_missing(&table->owned, kept, &table->owned);
+	ipvs_table_release(&table->owned_services);
+	r = table_add_missing(&table->owned_services, kept, &table->owned_services);
 	return r ? r : table_save_owned_services(table);
 }
 
@@ -165,7 +166,7 @@ static int table_apply_differences(struct table *table, const struct ipvs_table 
 				   size_t *ret_changes, struct fault *fault)
 {
 	AUTO_IPVS_CHANGES struct ipvs_changes changes = IPVS_CHANGES_INIT;
-	int r = ipvs_difference(have, &table->want, &table->owned, &changes);
+	int r = ipvs_difference(have, &table->desired, &table->owned_services, &changes);
 
 	if (r)
 		return fault_no_memory(fault);
@@ -189,8 +190,8 @@ int table_apply(struct table *table, struct ipvs_table *want, size_t *ret_change
 		ipvs_table_release(want);
 		return r;
 	}
-	have = table->want;
-	table->want = *want;
+	have = table->desired;
+	table->desired = *want;
 	*want = IPVS_TABLE_INIT;
 	table->in_sync = false;
 	if (!in_sync) {
@@ -208,7 +209,7 @@ int table_apply(struct table *table, struct ipvs_table *want, size_t *ret_change
 bool table_apply_server(struct table *table, const struct ipvs_key *key,
 			const struct ipvs_server *server, const struct ipvs_server *wanted)
 {
-	struct ipvs_service *service = ipvs_table_find(&table->want, key);
+	struct ipvs_service *service = ipvs_table_find(&table->desired, key);
 	struct ipvs_change change = {.service = service};
 	struct ipvs_changes changes = {.items = &change, .count = 1};
 	struct ipvs_server *current;

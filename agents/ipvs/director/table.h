@@ -25,12 +25,12 @@ struct table {
 	const struct log *log;
 	struct ipvs kernel; /* connected when it is first needed */
 	struct deadline deadline;
-	struct ipvs_table want, owned;
+	struct ipvs_table desired, owned_services;
 	/*
 	 * all configured services, which stay owned even while they are withdrawn from the kernel
 	 */
-	struct ipvs_table reserved;
-	/* the last update succeeded, so the kernel should match `want` */
+	struct ipvs_table configured_services;
+	/* the last update succeeded, so the kernel should match `desired` */
 	bool in_sync;
 };
 

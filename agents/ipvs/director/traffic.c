@@ -22,22 +22,23 @@ static double clamp(double value, double min, double max)
 static double balance_update_totals(struct balance_server *server)
 {
 	struct balance_state *b = server->balance;
-	const uint64_t delta = server->counter >= b->counter ? server->counter - b->counter :
-							       server->counter;
-	const double bytes = b->seen ? (double)delta : 0;
+	const uint64_t delta = server->byte_counter >= b->last_byte_counter ?
+				       server->byte_counter - b->last_byte_counter :
+				       server->byte_counter;
+	const double bytes = b->has_counter ? (double)delta : 0;
 
-	b->bytes = b->bytes * BALANCE_DECAY + bytes;
-	b->expected *= BALANCE_DECAY;
-	b->counter = server->counter;
-	b->seen = true;
-	if (b->factor < 1 / BALANCE_FACTOR_MAX / BALANCE_FACTOR_MAX)
-		b->factor = 1;
+	b->recent_bytes = b->recent_bytes * BALANCE_DECAY + bytes;
+	b->expected_bytes *= BALANCE_DECAY;
+	b->last_byte_counter = server->byte_counter;
+	b->has_counter = true;
+	if (b->weight_factor < 1 / BALANCE_FACTOR_MAX / BALANCE_FACTOR_MAX)
+		b->weight_factor = 1;
 	return bytes;
 }
 
 static bool balance_server_is_active(const struct balance_server *server)
 {
-	return server->serves && server->weight > 0;
+	return server->in_service && server->weight > 0;
 }
 
 /*
@@ -46,17 +47,18 @@ static bool balance_server_is_active(const struct balance_server *server)
  */
 static void balance_adjust_factor(struct balance_state *b)
 {
-	const double load_ratio = b->expected > 0 ? b->bytes / b->expected : 1;
+	const double load_ratio = b->expected_bytes > 0 ? b->recent_bytes / b->expected_bytes : 1;
 
-	b->factor +=
-		(1 / clamp(load_ratio, 1 / BALANCE_FACTOR_MAX, BALANCE_FACTOR_MAX) - b->factor) / 2;
+	b->weight_factor += (1 / clamp(load_ratio, 1 / BALANCE_FACTOR_MAX, BALANCE_FACTOR_MAX) -
+			     b->weight_factor) /
+			    2;
 }
 
 /* Returns an integer weight whose average over successive steps is the exact weight. */
 static int balance_round_weight(struct balance_server *server, double scale)
 {
 	struct balance_state *b = server->balance;
-	const double exact = b->factor * server->weight * scale + b->rounding_remainder;
+	const double exact = b->weight_factor * server->weight * scale + b->rounding_remainder;
 	const int weight = (int)clamp(exact + 0.5, 1, BALANCE_WEIGHT_MAX);
 
 	if (server->weight <= 0)
@@ -80,19 +82,20 @@ void balance_update_weights(struct balance_server *servers, size_t count)
 		if (!balance_server_is_active(&servers[i]))
 			continue;
 		bytes += delta;
-		recent_bytes += servers[i].balance->bytes;
+		recent_bytes += servers[i].balance->recent_bytes;
 		weights += servers[i].weight;
-		adjusted_weights += servers[i].balance->factor * servers[i].weight;
+		adjusted_weights += servers[i].balance->weight_factor * servers[i].weight;
 	}
 	for (size_t i = 0; i < count; i++) {
 		struct balance_state *b = servers[i].balance;
 
 		if (!balance_server_is_active(&servers[i]))
 			continue;
-		b->expected += bytes * b->factor * servers[i].weight / adjusted_weights;
+		b->expected_bytes +=
+			bytes * b->weight_factor * servers[i].weight / adjusted_weights;
 		if (recent_bytes >= BALANCE_MIN_BYTES)
 			balance_adjust_factor(b);
-		mean += b->factor * servers[i].weight / weights;
+		mean += b->weight_factor * servers[i].weight / weights;
 	}
 	/*
 	 * Only ratios matter. Normalize the mean to 1, so that the factors cannot drift to a limit.
@@ -101,7 +104,7 @@ void balance_update_weights(struct balance_server *servers, size_t count)
 		struct balance_server *s = &servers[i];
 
 		if (balance_server_is_active(s))
-			s->balance->factor /= mean;
+			s->balance->weight_factor /= mean;
 		s->traffic_weight = balance_round_weight(s, scale / total_weight);
 	}
 }
@@ -110,7 +113,8 @@ void balance_update_weights(struct balance_server *servers, size_t count)
 
 static bool traffic_is_draining(const struct generation *g, size_t server)
 {
-	return g->states[server].override == OVERRIDE_DRAIN && !g->states[server].drained;
+	return g->server_states[server].override == OVERRIDE_DRAIN &&
+	       !g->server_states[server].drained;
 }
 
 bool traffic_any_draining(const struct generation *g)
@@ -126,7 +130,7 @@ void traffic_end_drains(struct generation *g, const struct overrides *overrides,
 {
 	for (size_t i = 0; i < g->plan.server_count; i++) {
 		const struct plan_server *server = &g->plan.servers[i];
-		const struct ipvs_server *real = &server->config->server, *entry;
+		const struct ipvs_server *real = &server->config->ipvs, *entry;
 		const struct override *override =
 			traffic_is_draining(g, i) ?
 				overrides_find(overrides, &real->address, real->port) :
@@ -135,16 +139,17 @@ void traffic_end_drains(struct generation *g, const struct overrides *overrides,
 		if (!override)
 			continue;
 		entry = plan_server_entry(kernel, server);
-		g->states[i].drained =
-			!entry || (!entry->active && !entry->inactive) ||
-			(override->limit && time(NULL) >= override->since + override->limit);
+		g->server_states[i].drained =
+			!entry || (!entry->active_conns && !entry->inactive_conns) ||
+			(override->drain_limit_s &&
+			 time(NULL) >= override->created_at + override->drain_limit_s);
 	}
 }
 
 void traffic_restore_drains(struct generation *g, const struct ipvs_table *kernel)
 {
 	for (size_t i = 0; i < g->plan.server_count; i++)
-		g->states[i].drained = !plan_server_entry(kernel, &g->plan.servers[i]);
+		g->server_states[i].drained = !plan_server_entry(kernel, &g->plan.servers[i]);
 }
 
 bool traffic_balancing_enabled(const struct generation *g)
@@ -168,14 +173,14 @@ static void rebalance_service(struct generation *g, const struct lb_service *ser
 		const struct ipvs_server *entry = plan_server_entry(kernel, &g->plan.servers[id]);
 
 		servers[i] = (struct balance_server){
-			.balance = &g->states[id].balance,
-			.weight = service->servers[i].server.weight,
-			.serves = g->states[id].alive && !g->states[id].override,
-			.counter = entry ? entry->stats.bytes_in + entry->stats.bytes_out : 0};
+			.balance = &g->server_states[id].balance,
+			.weight = service->servers[i].ipvs.weight,
+			.in_service = g->server_states[id].alive && !g->server_states[id].override,
+			.byte_counter = entry ? entry->stats.bytes_in + entry->stats.bytes_out : 0};
 	}
 	balance_update_weights(servers, service->server_count);
 	for (size_t i = 0; i < service->server_count; i++)
-		g->states[service->servers[i].id].traffic_weight = servers[i].traffic_weight;
+		g->server_states[service->servers[i].id].traffic_weight = servers[i].traffic_weight;
 }
 
 void traffic_rebalance(struct generation *g, const struct ipvs_table *kernel)

@@ -16,20 +16,20 @@ struct overrides;
 
 /* Controller state of one real server. Starts zeroed and persists between steps. */
 struct balance_state {
-	uint64_t counter; /* the kernel's byte counter at the previous step */
-	double bytes;	  /* bytes transferred recently, with exponential decay */
-	double expected;  /* what `bytes` would be if all connections carried equal traffic */
-	double factor;	  /* multiplier of the configured weight; 0 before the first step */
+	uint64_t last_byte_counter; /* the kernel's byte counter at the previous step */
+	double recent_bytes;	    /* bytes transferred recently, with exponential decay */
+	double expected_bytes; /* what `recent_bytes` would be if all connections carried equal traffic */
+	double weight_factor; /* multiplier of the configured weight; 0 before the first step */
 	double rounding_remainder; /* rounding remainder, added in the next step */
-	bool seen;
+	bool has_counter;
 };
 
 struct balance_server {
 	struct balance_state *balance;
-	int weight;	    /* the configured weight */
-	bool serves;	    /* up, and not being drained */
-	uint64_t counter;   /* current byte counter; a decrease means that it was reset */
-	int traffic_weight; /* output: the weight to set in the kernel */
+	int weight;	       /* the configured weight */
+	bool in_service;       /* up, and not being drained */
+	uint64_t byte_counter; /* current byte counter; a decrease means that it was reset */
+	int traffic_weight;    /* output: the weight to set in the kernel */
 };
 
 /*

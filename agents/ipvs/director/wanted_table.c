@@ -18,8 +18,8 @@ static long healthy_weight(const struct lb_service *service, const struct availa
 		 * Use configured weights, so that slow start and balance=bytraffic cannot affect
 		 * quorum.
 		 */
-		if (availability->alive && !availability->absent && availability->weight)
-			sum += server->server.weight;
+		if (availability->alive && !availability->removed && availability->weight)
+			sum += server->ipvs.weight;
 	}
 	return sum;
 }
@@ -42,7 +42,7 @@ enum service_level service_level(const struct lb_service *service,
 	for (size_t i = 0; i < service->fallback_count; i++) {
 		const struct availability *availability = &available[service->fallbacks[i].id];
 
-		if (availability->alive && !availability->absent)
+		if (availability->alive && !availability->removed)
 			return SERVICE_ON_FALLBACK;
 	}
 	return !service->withdraw && healthy_weight(service, available) ? SERVICE_BELOW_QUORUM :
@@ -52,11 +52,11 @@ enum service_level service_level(const struct lb_service *service,
 bool wanted_server_entry(const struct lb_server *server, const struct availability *availability,
 			 struct ipvs_server *ret_server)
 {
-	const bool serves = availability->alive && !availability->absent;
+	const bool serves = availability->alive && !availability->removed;
 
-	if (server->unresolved || (!serves && (availability->absent || !server->quiescent)))
+	if (server->unresolved || (!serves && (availability->removed || !server->quiescent)))
 		return false;
-	*ret_server = server->server;
+	*ret_server = server->ipvs;
 	if (!serves)
 		ret_server->weight = 0;
 	else if (availability->weight >= 0)
@@ -86,7 +86,7 @@ static int wanted_table_add_service(const struct lb_service *service,
 	fallback = service_level(service, available, *quorum) == SERVICE_ON_FALLBACK;
 	if (!*quorum && !fallback && service->withdraw)
 		return 0;
-	to = ipvs_table_add(table, &service->service);
+	to = ipvs_table_add(table, &service->ipvs);
 	if (!to)
 		return -ENOMEM;
 	for (size_t i = 0; !r && i < service->server_count; i++) {
@@ -101,8 +101,8 @@ static int wanted_table_add_service(const struct lb_service *service,
 		r = wanted_table_add_server(to, server, &availability);
 	}
 	for (size_t i = 0; !r && fallback && i < service->fallback_count; i++)
-		if (!ipvs_service_find(to, &service->fallbacks[i].server.address,
-				       service->fallbacks[i].server.port))
+		if (!ipvs_service_find(to, &service->fallbacks[i].ipvs.address,
+				       service->fallbacks[i].ipvs.port))
 			r = wanted_table_add_server(to, &service->fallbacks[i],
 						    &available[service->fallbacks[i].id]);
 	return r;

@@ -18,25 +18,25 @@ static void combine_results(const struct plan_server *server, const struct check
 	const struct lb_server *s = server->config;
 	const struct check_result *deciding = NULL;
 
-	state->known = true;
+	state->state_known = true;
 	state->alive = !s->unresolved && !state->missing_node;
 	if (!state->alive) {
-		state->code = s->unresolved ? OUTCOME_UNRESOLVED : OUTCOME_NODE_LEFT;
+		state->outcome = s->unresolved ? OUTCOME_UNRESOLVED : OUTCOME_NODE_LEFT;
 		(void)snprintf(state->reason, sizeof(state->reason), "%.60s %s",
 			       s->unresolved ? s->name : state->missing_node,
 			       s->unresolved ? "cannot be resolved" : "is not a cluster member");
 		return;
 	}
 	for (size_t i = 0; i < server->check_count; i++) {
-		const struct check_result *result = &results[server->checks[i]];
+		const struct check_result *result = &results[server->check_indices[i]];
 
-		state->known &= result->known;
-		state->alive &= result->known && result->alive;
+		state->state_known &= result->state_known;
+		state->alive &= result->state_known && result->alive;
 		if (!deciding ||
 		    (deciding->alive && (!result->alive || deciding->code == OUTCOME_OK)))
 			deciding = result;
 	}
-	state->code = deciding ? deciding->code : OUTCOME_OK;
+	state->outcome = deciding ? deciding->code : OUTCOME_OK;
 	memcpy(state->reason, deciding ? deciding->reason : "",
 	       deciding ? sizeof(state->reason) : 1);
 }
@@ -47,7 +47,7 @@ void server_state_update_reason(const struct plan_server *server,
 	struct server_state now = *state;
 
 	combine_results(server, results, &now);
-	if (now.known == state->known && now.alive == state->alive)
+	if (now.state_known == state->state_known && now.alive == state->alive)
 		*state = now;
 }
 
@@ -55,15 +55,15 @@ void server_state_update_reason(const struct plan_server *server,
 static int reported_weight(const struct plan_server *server, const struct check_result *results,
 			   int traffic_weight)
 {
-	const int configured = server->config->server.weight;
+	const int configured = server->config->ipvs.weight;
 	int weight = traffic_weight ?: configured, percent = 100;
 
 	for (size_t i = 0; i < server->check_count; i++) {
-		const struct check_result *result = &results[server->checks[i]];
+		const struct check_result *result = &results[server->check_indices[i]];
 
 		if (result->weight == OUTCOME_NO_WEIGHT)
 			continue;
-		if (result->percent)
+		if (result->is_percent)
 			percent = MIN(percent, result->weight);
 		else if (traffic_weight && configured > 0) /* scale it as balance=bytraffic does */
 			weight = (int)((long long)result->weight * traffic_weight / configured);
@@ -80,11 +80,11 @@ static int apply_slow_start(const struct plan_server *server, long long now, int
 {
 	const long long slow = server->service->slow_start * NS_PER_MS;
 
-	state->slow_start = state->alive && slow && state->recovered &&
-			    now - state->recovered < slow;
-	if (!state->slow_start || weight <= 1)
+	state->in_slow_start = state->alive && slow && state->recovered_at &&
+			       now - state->recovered_at < slow;
+	if (!state->in_slow_start || weight <= 1)
 		return weight;
-	return (int)((double)weight * (double)(now - state->recovered) / (double)slow) ?: 1;
+	return (int)((double)weight * (double)(now - state->recovered_at) / (double)slow) ?: 1;
 }
 
 unsigned int server_state_update(const struct plan_server *server,
@@ -97,10 +97,10 @@ unsigned int server_state_update(const struct plan_server *server,
 	int weight;
 
 	combine_results(server, results, state);
-	if (state->alive && before.known && !before.alive)
-		state->recovered = now;
-	if (!before.since || !before.known || state->alive != before.alive)
-		state->since = now;
+	if (state->alive && before.state_known && !before.alive)
+		state->recovered_at = now;
+	if (!before.changed_at || !before.state_known || state->alive != before.alive)
+		state->changed_at = now;
 	weight = reported_weight(server, results, state->traffic_weight);
 	weight = apply_slow_start(server, now, weight, state);
 	state->override = override ? override->mode : OVERRIDE_NONE;
@@ -110,10 +110,10 @@ unsigned int server_state_update(const struct plan_server *server,
 			  !(override->from_maintenance_file && server->config->quiescent));
 	if (state->override)
 		weight = 0;
-	state->weight = weight == server->config->server.weight ? -1 : weight;
+	state->weight = weight == server->config->ipvs.weight ? -1 : weight;
 	if (state->weight != before.weight || state->removed != before.removed)
 		changes |= SERVER_WEIGHT_CHANGED;
-	if (state->alive != before.alive || state->known != before.known)
+	if (state->alive != before.alive || state->state_known != before.state_known)
 		changes |= SERVER_STATE_CHANGED;
 	return changes;
 }

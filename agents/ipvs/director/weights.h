@@ -15,11 +15,11 @@ struct plan_server;
 
 /* The state of one server. Starts zeroed and survives reloads. */
 struct server_state {
-	bool known, alive;
-	long long since;     /* time of the last up/down change, in CLOCK_MONOTONIC nanoseconds */
-	long long recovered; /* time of the last recovery; 0 if it was never down */
+	bool state_known, alive;
+	long long changed_at; /* time of the last up/down change, in CLOCK_MONOTONIC nanoseconds */
+	long long recovered_at; /* time of the last recovery; 0 if it was never down */
 	/* outcome of the first failed check; if none failed, of the last check */
-	enum outcome_code code;
+	enum outcome_code outcome;
 	char reason[OUTCOME_REASON_MAX];
 	enum override_mode override;
 	bool drained; /* set by the caller when the drain is complete */
@@ -29,7 +29,7 @@ struct server_state {
 	int traffic_weight; /* weight from balance=bytraffic, or 0 */
 	/* set by the caller: name of the server's cluster node if that has left, or NULL */
 	const char *missing_node;
-	bool slow_start; /* slow start is under way */
+	bool in_slow_start; /* slow start is under way */
 };
 
 enum server_change {

@@ -13,14 +13,14 @@
 void check_state_probe_started(struct check_state *state, long long now)
 {
 	state->started_at = now;
-	state->in_flight++;
+	state->running_probes++;
 }
 
 static int check_state_rise_or_fall(const struct check_state *state)
 {
 	const int needed = state->result.alive ? state->check->fall : state->check->rise;
 
-	return (state->result.known || state->check->alpha) && needed > 1 ? needed : 1;
+	return (state->result.state_known || state->check->alpha) && needed > 1 ? needed : 1;
 }
 
 enum check_state_change check_state_update(struct check_state *state, long long now,
@@ -28,35 +28,36 @@ enum check_state_change check_state_update(struct check_state *state, long long 
 {
 	struct check_result *result = &state->result;
 	const bool alive = outcome->code == OUTCOME_OK;
-	const bool weight_changed =
-		alive && (outcome->weight != result->weight || outcome->percent != result->percent);
+	const bool weight_changed = alive && (outcome->weight != result->weight ||
+					      outcome->is_percent != result->is_percent);
 
 	result->code = outcome->code;
 	memcpy(result->reason, outcome->reason, sizeof(result->reason));
-	result->ended = now;
+	result->ended_at = now;
 	result->duration = duration;
-	result->probes++;
-	result->failures += !alive;
-	state->in_flight = alive ? 0 : state->in_flight - 1;
+	result->probe_count++;
+	result->failure_count += !alive;
+	state->running_probes = alive ? 0 : state->running_probes - 1;
 	if (outcome->code == OUTCOME_NONE)
 		return CHECK_STATE_SAME;
 	if (alive) {
 		state->mean_duration +=
 			(duration - state->mean_duration) / (state->mean_duration ? 8 : 1);
 		result->weight = outcome->weight;
-		result->percent = outcome->percent;
+		result->is_percent = outcome->is_percent;
 	}
-	if (result->known && alive == result->alive) {
-		state->streak = 0;
+	if (result->state_known && alive == result->alive) {
+		state->contrary_results = 0;
 		return weight_changed ? CHECK_STATE_WEIGHT_CHANGED : CHECK_STATE_SAME;
 	}
 	/* A server in an unknown state is marked down by its first failure. */
-	if (++state->streak < (result->known || alive ? check_state_rise_or_fall(state) : 1))
+	if (++state->contrary_results <
+	    (result->state_known || alive ? check_state_rise_or_fall(state) : 1))
 		return CHECK_STATE_SAME;
-	state->streak = 0;
-	result->known = true;
+	state->contrary_results = 0;
+	result->state_known = true;
 	result->alive = alive;
-	result->since = now;
+	result->changed_at = now;
 	return CHECK_STATE_CHANGED;
 }
 
@@ -82,16 +83,17 @@ long long check_state_next_probe_time(const struct check_state *state)
 
 	if (!state->started_at)
 		return 0;
-	if (state->in_flight && !state->result.alive)
-		return state->in_flight < check_state_probes_while_down(state->check) ?
+	if (state->running_probes && !state->result.alive)
+		return state->running_probes < check_state_probes_while_down(state->check) ?
 			       state->started_at + DOWN_PROBE_INTERVAL_MS * NS_PER_MS :
 			       PROBE_TIME_NEVER;
-	if (state->in_flight && state->in_flight + state->streak >= check_state_rise_or_fall(state))
+	if (state->running_probes &&
+	    state->running_probes + state->contrary_results >= check_state_rise_or_fall(state))
 		return PROBE_TIME_NEVER;
-	if (state->in_flight)
+	if (state->running_probes)
 		return MIN(interval, state->started_at + overdue);
-	if (state->streak)
-		return MIN(interval, state->result.ended + recheck_ms * NS_PER_MS);
+	if (state->contrary_results)
+		return MIN(interval, state->result.ended_at + recheck_ms * NS_PER_MS);
 	return interval;
 }
 

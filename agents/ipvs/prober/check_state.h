@@ -36,14 +36,14 @@ struct check_result {
 	 * Whether the server's state has been determined. Until then, the first outcome decides;
 	 * with check->alpha, it takes one failure or check->rise consecutive successes.
 	 */
-	bool known;
+	bool state_known;
 	bool alive;
-	bool percent;
-	int weight;		   /* reported by the last successful probe (see struct outcome) */
-	enum outcome_code code;	   /* outcome of the last probe */
-	long long since;	   /* time of the last state change */
-	long long ended, duration; /* end and duration of the last probe */
-	uint64_t probes, failures;
+	bool is_percent;
+	int weight;		/* reported by the last successful probe (see struct outcome) */
+	enum outcome_code code; /* outcome of the last probe */
+	long long changed_at;	/* time of the last state change */
+	long long ended_at, duration; /* end and duration of the last probe */
+	uint64_t probe_count, failure_count;
 	char reason[OUTCOME_REASON_MAX];
 };
 
@@ -51,8 +51,8 @@ struct check_result {
 struct check_state {
 	const struct check *check;
 	struct check_result result;
-	int streak; /* number of consecutive outcomes that contradict result.alive */
-	int in_flight;
+	int contrary_results; /* number of consecutive outcomes that contradict result.alive */
+	int running_probes;
 	long long started_at;	 /* start of the last probe */
 	long long mean_duration; /* smoothed duration of a successful probe */
 };

@@ -72,10 +72,10 @@ static void plan_key_add_program(struct buf *key, const struct check_target *tar
 	for (const char *const *word = check->command; word && *word; word++)
 		plan_key_add_text(key, *word);
 	plan_key_add_text(key, check->user);
-	if (check->style != EXTERNAL_LDIRECTORD)
+	if (check->command_style != EXTERNAL_LDIRECTORD)
 		return;
 	plan_key_add_text(key, ipvs_key_text(&target->service, service));
-	plan_key_add_address(key, &target->server, target->port);
+	plan_key_add_address(key, &target->server_address, target->port);
 }
 
 static void plan_build_check_key(struct buf *key, const struct check_target *target)
@@ -90,31 +90,43 @@ static void plan_build_check_key(struct buf *key, const struct check_target *tar
 				     check->fall,
 				     check->rise,
 				     check->tls,
-				     check->verify,
+				     check->verify_tls,
 				     check->sni,
-				     check->hex,
+				     check->hex_payload,
 				     check->require_reply,
 				     check->alpha,
 				     check->lag_limit,
 				     check->read_only,
 				     check->lag_weight,
-				     check->style,
+				     check->command_style,
 				     check->no_line_ending,
 				     check->use_tcp,
 				     check->follow_redirects,
 				     check->allow_empty_answer,
-				     url->no_match};
-	const char *const texts[] = {check->ca_file,  check->client.file, check->client.key_file,
-				     check->tls_name, check->method,	  check->version,
-				     check->host,     check->request,	  check->receive,
-				     check->type,     check->login,	  check->password,
-				     check->database, check->secret,	  url->path,
-				     url->host,	      url->digest,	  url->status,
+				     url->must_not_match};
+	const char *const texts[] = {check->ca_file,
+				     check->client_cert.file,
+				     check->client_cert.key_file,
+				     check->tls_name,
+				     check->http_method,
+				     check->http_version,
+				     check->host,
+				     check->request,
+				     check->receive,
+				     check->dns_type,
+				     check->login,
+				     check->password,
+				     check->database,
+				     check->radius_secret,
+				     url->path,
+				     url->host,
+				     url->digest,
+				     url->status_codes,
 				     url->receive};
 
 	plan_key_add_text(key, kind_for_check(check)->name);
 	plan_key_add_address(key, &target->address, target->port);
-	plan_key_add_address(key, &check->bind, check->bind_port);
+	plan_key_add_address(key, &check->bind_address, check->bind_port);
 	plan_key_add_text(key, check->bind_interface);
 	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
 		plan_key_add_number(key, numbers[i]);
@@ -139,13 +151,13 @@ static int plan_add_check(struct unmerged_checks *uses, const struct plan_server
 	use->target = (struct check_target){.check = check,
 					    .url = url,
 					    .address = check->address.family ? check->address :
-									       s->server.address,
-					    .port = check->port		   ?:
-							    s->server.port ?:
-									     default_port,
-					    .direct = s->server.forward != IPVS_MASQ,
-					    .service = server->service->service.key,
-					    .server = s->server.address};
+									       s->ipvs.address,
+					    .port = check->port		 ?:
+							    s->ipvs.port ?:
+									   default_port,
+					    .server_has_vip = s->ipvs.forward != IPVS_MASQ,
+					    .service = server->service->ipvs.key,
+					    .server_address = s->ipvs.address};
 	plan_build_check_key(&key, &use->target);
 	use->key = buf_error(&key) ? NULL : strdup(key.data);
 	return use->key ? 0 : -ENOMEM;
@@ -191,7 +203,7 @@ static int plan_prepare_check(struct plan *plan, struct plan_check *check, struc
 	const char *receive = target->url ? target->url->receive : target->check->receive;
 	int r = 0;
 
-	if (receive && *receive && !target->check->hex)
+	if (receive && *receive && !target->check->hex_payload)
 		r = pattern_compile(receive, fault, &check->pattern);
 	if (!r && target->check->tls)
 		r = tls_new(target->check, &plan->certificate_fault, fault, &check->tls);
@@ -215,19 +227,19 @@ static int plan_merge_equal_checks(struct plan *plan, struct unmerged_checks *us
 	for (size_t i = 0; !r && i < uses->count; i++) {
 		struct unmerged_check *use = &uses->items[i];
 		struct plan_server *server = &plan->servers[use->server];
-		size_t *index = ARRAY_APPEND(server->checks, server->check_count);
+		size_t *index = ARRAY_APPEND(server->check_indices, server->check_count);
 
 		if (!index)
 			return fault_no_memory(fault);
 		if (strcmp(last, use->key)) {
-			struct plan_check *check = &plan->checks[plan->count++];
+			struct plan_check *check = &plan->checks[plan->check_count++];
 
 			check->target = use->target;
 			last = check->key = TAKE(use->key);
 			r = plan_prepare_check(plan, check, fault);
 		}
-		*index = plan->count - 1;
-		plan->checks[*index].target.direct |= use->target.direct;
+		*index = plan->check_count - 1;
+		plan->checks[*index].target.server_has_vip |= use->target.server_has_vip;
 	}
 	return r;
 }
@@ -250,13 +262,13 @@ int plan_make(const struct lb_config *lb_config, struct fault *fault, struct pla
 
 void plan_release(struct plan *plan)
 {
-	for (size_t i = 0; i < plan->count; i++) {
+	for (size_t i = 0; i < plan->check_count; i++) {
 		free(plan->checks[i].key);
 		pattern_release(&plan->checks[i].pattern);
 		tls_free(&plan->checks[i].tls);
 	}
 	for (size_t i = 0; plan->servers && i < plan->server_count; i++)
-		free(plan->servers[i].checks);
+		free(plan->servers[i].check_indices);
 	free(plan->checks);
 	free(plan->servers);
 	*plan = PLAN_INIT;
@@ -269,7 +281,8 @@ static int plan_compare_key(const void *key, const void *check)
 
 const struct plan_check *plan_find(const struct plan *plan, const char *key)
 {
-	return bsearch(key, plan->checks, plan->count, sizeof(*plan->checks), plan_compare_key);
+	return bsearch(key, plan->checks, plan->check_count, sizeof(*plan->checks),
+		       plan_compare_key);
 }
 
 const struct lb_server *service_server_at(const struct lb_service *service, size_t n)
@@ -283,8 +296,8 @@ const struct lb_server *service_server_at(const struct lb_service *service, size
 const struct ipvs_server *plan_server_entry(const struct ipvs_table *table,
 					    const struct plan_server *server)
 {
-	const struct ipvs_service *service = ipvs_table_find(table, &server->service->service.key);
-	const struct ipvs_server *s = &server->config->server;
+	const struct ipvs_service *service = ipvs_table_find(table, &server->service->ipvs.key);
+	const struct ipvs_server *s = &server->config->ipvs;
 
 	return service ? ipvs_service_find(service, &s->address, s->port) : NULL;
 }

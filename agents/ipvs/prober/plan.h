@@ -28,13 +28,13 @@ struct plan_server {
 	const struct lb_server *config; /* borrowed */
 	const struct lb_service *service;
 	bool fallback;
-	size_t *checks; /* owned: indices of plan.checks */
+	size_t *check_indices; /* owned: indices of plan.checks */
 	size_t check_count;
 };
 
 struct plan {
 	struct plan_check *checks; /* owned */
-	size_t count;
+	size_t check_count;
 	struct plan_server *servers; /* owned, by lb_server.id */
 	size_t server_count;
 	struct fault certificate_fault; /* set if a file of the client certificate is unusable */

@@ -32,21 +32,22 @@ enum probe_stage {
 struct probe {
 	struct timer_heap_entry deadline; /* must be the first member */
 	struct probe_loop *loop;
-	struct probe *next, **link; /* in loop->probes; once removed, `next` links loop->removed */
-	struct probe *next_queued;  /* next in the queue of probes that need another turn */
-	bool queued;		    /* it is in that queue */
-	bool ended_at_start;	    /* the outcome is reported in the next turn */
+	struct probe *next,
+		**prev_next;	   /* in loop->probes; once removed, `next` links loop->removed */
+	struct probe *next_queued; /* next in the queue of probes that need another turn */
+	bool queued;		   /* it is in that queue */
+	bool ended_at_start;	   /* the outcome is reported in the next turn */
 	bool removed;
 	/* start time, and the latest time to which the deadline may be extended */
 	long long started_at, max_deadline;
-	probe_done_fn *done;
+	probe_done_fn *on_done;
 	void *data;
 	const struct check_target *target;
 	const struct kind *kind;
 	enum transport transport; /* the check type's transport, or TCP if it replaces UDP */
 	enum probe_stage stage;
 	int fd, data_conn_fd; /* the connection and FTP's data connection, or -1 */
-	size_t sent;
+	size_t bytes_sent;
 	struct tls_session tls;
 	struct exchange exchange; /* holds the probe's outcome */
 };
@@ -106,8 +107,8 @@ static bool probe_socket_picks_source(const struct check_target *target)
 {
 	const struct check *check = target->check;
 
-	return target->direct && target->address.family == AF_INET6 &&
-	       check->bind.family != AF_INET6 && !check->bind_interface && !check->fwmark;
+	return target->server_has_vip && target->address.family == AF_INET6 &&
+	       check->bind_address.family != AF_INET6 && !check->bind_interface && !check->fwmark;
 }
 
 static int probe_socket_bind(struct probe_loop *loop, int fd, const struct check_target *target)
@@ -126,8 +127,8 @@ static int probe_socket_bind(struct probe_loop *loop, int fd, const struct check
 	    setsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, check->bind_interface,
 		       (socklen_t)strlen(check->bind_interface)) < 0)
 		return -errno;
-	if (check->bind.family == target->address.family)
-		source = &check->bind;
+	if (check->bind_address.family == target->address.family)
+		source = &check->bind_address;
 	else if (probe_socket_picks_source(target))
 		source = source_address_find(&loop->sources, &target->address,
 					     &target->service.address);
@@ -148,10 +149,10 @@ static struct socket_pool *probe_socket_pool(const struct probe *probe)
 	const struct check *check = target->check;
 
 	if (probe->transport != TRANSPORT_TCP || target->tls || check->tls || check->fwmark ||
-	    check->bind_interface || check->bind.family || check->bind_port ||
+	    check->bind_interface || check->bind_address.family || check->bind_port ||
 	    probe_socket_picks_source(target))
 		return NULL;
-	return &probe->loop->pools[target->address.family == AF_INET6];
+	return &probe->loop->socket_pools[target->address.family == AF_INET6];
 }
 
 /* Starts connecting, and watches *ret_fd. Returns 0 if connected, 1 if not yet, or -errno. */
@@ -261,9 +262,9 @@ static enum exchange_progress probe_send(struct probe *probe)
 {
 	struct buf *out = &probe->exchange.out;
 
-	while (probe->sent < out->length) {
-		const char *bytes = out->data + probe->sent;
-		const size_t length = out->length - probe->sent;
+	while (probe->bytes_sent < out->length) {
+		const char *bytes = out->data + probe->bytes_sent;
+		const size_t length = out->length - probe->bytes_sent;
 		ssize_t n = probe->tls.ssl ? tls_send(&probe->tls, bytes, length) :
 					     send(probe->fd, bytes, length, MSG_NOSIGNAL);
 
@@ -271,10 +272,10 @@ static enum exchange_progress probe_send(struct probe *probe)
 			return EXCHANGE_IN_PROGRESS;
 		if (n <= 0)
 			return probe_fail(probe, n ? errno : EPIPE, true);
-		probe->sent += (size_t)n;
+		probe->bytes_sent += (size_t)n;
 	}
 	buf_clear(out);
-	probe->sent = 0;
+	probe->bytes_sent = 0;
 	return probe->exchange.start_tls ? probe_start_tls(probe) : EXCHANGE_IN_PROGRESS;
 }
 
@@ -287,7 +288,7 @@ static enum exchange_progress probe_retry_over_tcp(struct probe *probe)
 	probe->exchange.reconnect = false;
 	probe->transport = TRANSPORT_TCP;
 	probe->stage = PROBE_CONNECTING;
-	probe->sent = 0;
+	probe->bytes_sent = 0;
 	return probe_connect(probe);
 }
 
@@ -430,7 +431,8 @@ static enum exchange_progress probe_continue(struct probe *probe, uint32_t event
 
 int probe_loop_open(struct probe_loop *loop)
 {
-	*loop = (struct probe_loop){.now = clock_ns(CLOCK_MONOTONIC), .queue_tail = &loop->queue};
+	*loop = (struct probe_loop){.now = clock_ns(CLOCK_MONOTONIC),
+				    .queue_tail = &loop->ready_queue};
 	loop->epoll = epoll_create1(EPOLL_CLOEXEC);
 	return loop->epoll < 0 ? -errno : 0;
 }
@@ -463,11 +465,11 @@ void probe_loop_cancel(struct probe *probe)
 	exchange_release(&probe->exchange);
 	timer_heap_clear(&loop->timers, &probe->deadline);
 	probe->removed = true;
-	*probe->link = probe->next;
+	*probe->prev_next = probe->next;
 	if (probe->next)
-		probe->next->link = probe->link;
-	probe->next = loop->removed;
-	loop->removed = probe;
+		probe->next->prev_next = probe->prev_next;
+	probe->next = loop->removed_probes;
+	loop->removed_probes = probe;
 }
 
 static void probe_loop_finish(struct probe *probe)
@@ -475,7 +477,7 @@ static void probe_loop_finish(struct probe *probe)
 	const struct outcome outcome = probe->exchange.outcome;
 
 	probe_loop_cancel(probe);
-	probe->done(probe, &outcome, probe->loop->now - probe->started_at, probe->data);
+	probe->on_done(probe, &outcome, probe->loop->now - probe->started_at, probe->data);
 }
 
 static void probe_on_timeout(struct timer_heap_entry *timer)
@@ -516,7 +518,7 @@ int probe_loop_start(struct probe_loop *loop, const struct check_target *target,
 	if (!probe)
 		return -ENOMEM;
 	probe->loop = loop;
-	probe->done = done;
+	probe->on_done = done;
 	probe->data = data;
 	probe->target = target;
 	probe->kind = kind_for_check(target->check);
@@ -534,8 +536,8 @@ int probe_loop_start(struct probe_loop *loop, const struct check_target *target,
 	}
 	probe->next = loop->probes;
 	if (probe->next)
-		probe->next->link = &probe->next;
-	probe->link = &loop->probes;
+		probe->next->prev_next = &probe->next;
+	probe->prev_next = &loop->probes;
 	loop->probes = probe;
 	probe->ended_at_start = probe_connect(probe) == EXCHANGE_DONE;
 	if (probe->ended_at_start)
@@ -547,9 +549,9 @@ int probe_loop_start(struct probe_loop *loop, const struct check_target *target,
 /* Runs the probes that were queued before this turn. */
 static void probe_loop_run_queue(struct probe_loop *loop)
 {
-	struct probe *next = TAKE(loop->queue), *probe;
+	struct probe *next = TAKE(loop->ready_queue), *probe;
 
-	loop->queue_tail = &loop->queue;
+	loop->queue_tail = &loop->ready_queue;
 	while ((probe = next)) {
 		next = probe->next_queued;
 		probe->queued = false;
@@ -559,7 +561,7 @@ static void probe_loop_run_queue(struct probe_loop *loop)
 
 static void probe_loop_free_removed(struct probe_loop *loop)
 {
-	struct probe **link = &loop->removed;
+	struct probe **link = &loop->removed_probes;
 
 	while (*link) {
 		struct probe *probe = *link;
@@ -578,11 +580,11 @@ static int probe_loop_wait_ms(const struct probe_loop *loop, int milliseconds)
 	const struct timer_heap_entry *first = timer_heap_first(&loop->timers);
 	long long left;
 
-	if (loop->queue)
+	if (loop->ready_queue)
 		return 0;
 	if (!first)
 		return milliseconds;
-	left = (first->at - loop->now + NS_PER_MS - 1) / NS_PER_MS;
+	left = (first->due_at - loop->now + NS_PER_MS - 1) / NS_PER_MS;
 	return (int)MIN(MAX(left, 0), milliseconds < 0 ? INT_MAX : milliseconds);
 }
 
@@ -598,15 +600,16 @@ int probe_loop_step(struct probe_loop *loop, int milliseconds)
 	if (count < 0 && errno != EINTR)
 		return -errno;
 	first = timer_heap_first(&loop->timers);
-	stall = first ? now - first->at : 0;
+	stall = first ? now - first->due_at : 0;
 	if (stall > PROBE_LOOP_STALL_THRESHOLD_NS)
 		for (struct probe *probe = loop->probes; probe; probe = probe->next)
 			(void)timer_heap_set(&loop->timers, &probe->deadline,
-					     MIN(probe->deadline.at + stall, probe->max_deadline));
+					     MIN(probe->deadline.due_at + stall,
+						 probe->max_deadline));
 	for (int i = 0; i < count; i++)
 		probe_loop_continue(events[i].data.ptr, events[i].events);
 	probe_loop_run_queue(loop);
-	while ((first = timer_heap_first(&loop->timers)) && first->at <= now) {
+	while ((first = timer_heap_first(&loop->timers)) && first->due_at <= now) {
 		timer_heap_clear(&loop->timers, first);
 		first->fire(first);
 	}

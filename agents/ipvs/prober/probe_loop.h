@@ -32,9 +32,9 @@ struct probe_loop {
 	struct timer_heap timers; /* the caller may add its own */
 	long long now; /* when the last wait ended; steps are too short to reread the clock */
 	struct probe *probes;
-	struct probe *queue, **queue_tail;
-	struct probe *removed;	     /* ended probes that pending events may still refer to */
-	struct socket_pool pools[2]; /* IPv4 and IPv6 */
+	struct probe *ready_queue, **queue_tail;
+	struct probe *removed_probes; /* ended probes that pending events may still refer to */
+	struct socket_pool socket_pools[2]; /* IPv4 and IPv6 */
 	struct source_addresses sources;
 };
 

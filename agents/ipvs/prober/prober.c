@@ -33,9 +33,9 @@ static size_t results_size(size_t count)
 
 static void results_write(struct shared_result *cell, const struct check_result *result)
 {
-	__atomic_add_fetch(&cell->sequence, 1, __ATOMIC_SEQ_CST);
+	__atomic_add_fetch(&cell->seqlock, 1, __ATOMIC_SEQ_CST);
 	memcpy(&cell->result, result, sizeof(*result));
-	__atomic_add_fetch(&cell->sequence, 1, __ATOMIC_SEQ_CST);
+	__atomic_add_fetch(&cell->seqlock, 1, __ATOMIC_SEQ_CST);
 }
 
 void results_sanitize(struct check_result *result)
@@ -43,16 +43,16 @@ void results_sanitize(struct check_result *result)
 	unsigned char bits[3];
 
 	/* A bool that is neither 0 nor 1 is undefined behaviour when it is read as one. */
-	memcpy(&bits[0], &result->known, 1);
+	memcpy(&bits[0], &result->state_known, 1);
 	memcpy(&bits[1], &result->alive, 1);
-	memcpy(&bits[2], &result->percent, 1);
-	result->known = bits[0] == 1;
+	memcpy(&bits[2], &result->is_percent, 1);
+	result->state_known = bits[0] == 1;
 	result->alive = bits[1] == 1;
-	result->percent = bits[2] == 1;
+	result->is_percent = bits[2] == 1;
 	if ((unsigned int)result->code >= OUTCOME_COUNT)
 		result->code = OUTCOME_NONE;
 	result->weight = MAX(result->weight, OUTCOME_NO_WEIGHT);
-	result->weight = MIN(result->weight, result->percent ? 100 : OUTCOME_WEIGHT_MAX);
+	result->weight = MIN(result->weight, result->is_percent ? 100 : OUTCOME_WEIGHT_MAX);
 	result->reason[sizeof(result->reason) - 1] = '\0';
 	line_sanitize(result->reason);
 }
@@ -60,11 +60,11 @@ void results_sanitize(struct check_result *result)
 bool results_read(const struct shared_result *cell, struct check_result *ret_result)
 {
 	for (int i = 0; i < RESULT_READ_ATTEMPTS_MAX; i++) {
-		const uint32_t before = __atomic_load_n(&cell->sequence, __ATOMIC_SEQ_CST);
+		const uint32_t before = __atomic_load_n(&cell->seqlock, __ATOMIC_SEQ_CST);
 		struct check_result result;
 
 		memcpy(&result, &cell->result, sizeof(result));
-		if (before % 2 || __atomic_load_n(&cell->sequence, __ATOMIC_SEQ_CST) != before)
+		if (before % 2 || __atomic_load_n(&cell->seqlock, __ATOMIC_SEQ_CST) != before)
 			continue;
 		results_sanitize(&result);
 		*ret_result = result;
@@ -89,7 +89,7 @@ struct prober_check {
 	struct check_state state;
 	struct probe_loop *loop;
 	const struct check_target *target;
-	struct shared_result *cell;
+	struct shared_result *shared_result;
 	unsigned int index;
 	bool staggered;	       /* its first probe has been scheduled */
 	struct probe **probes; /* owned: running probes; NULL in free slots */
@@ -116,7 +116,7 @@ static void prober_on_probe_done(struct probe *probe, const struct outcome *outc
 				 long long duration, void *data)
 {
 	struct prober_check *c = data;
-	const bool first = !c->state.result.known;
+	const bool first = !c->state.result.state_known;
 	const long long now = c->loop->now;
 	enum check_state_change changes = check_state_update(&c->state, now, duration, outcome);
 
@@ -127,11 +127,11 @@ static void prober_on_probe_done(struct probe *probe, const struct outcome *outc
 			probe_loop_cancel(TAKE(c->probes[i]));
 	}
 	/* The first probes start almost together; later ones are spread over the interval. */
-	if (first && c->state.result.known)
+	if (first && c->state.result.state_known)
 		prober_stagger_next_probe(c, now);
-	results_write(c->cell, &c->state.result);
+	results_write(c->shared_result, &c->state.result);
 	if (changes != CHECK_STATE_SAME) {
-		__atomic_add_fetch(&c->cell->changes, 1, __ATOMIC_SEQ_CST);
+		__atomic_add_fetch(&c->shared_result->change_count, 1, __ATOMIC_SEQ_CST);
 		(void)eventfd_write(PROBER_EVENTFD, 1);
 	}
 	prober_schedule(c);
@@ -164,7 +164,7 @@ static void prober_schedule(struct prober_check *c)
 		 */
 		check_state_probe_started(&c->state, now - next < PROBER_JITTER_NS ? next : now);
 		if (!prober_start_probe(c))
-			c->state.in_flight--; /* out of memory: wait for the next probe */
+			c->state.running_probes--; /* out of memory: wait for the next probe */
 		next = check_state_next_probe_time(&c->state);
 	}
 	if (next == PROBE_TIME_NEVER)
@@ -181,29 +181,29 @@ static void prober_on_timer(struct timer_heap_entry *timer)
 /* Runs the checks, continuing from their current results. Returns only on an error. */
 static void prober_run(struct shared_results *results, const struct plan *plan)
 {
-	struct prober_check *checks = calloc(plan->count + 1, sizeof(*checks));
+	struct prober_check *checks = calloc(plan->check_count + 1, sizeof(*checks));
 	struct probe_loop loop;
 
 	if (!checks || probe_loop_open(&loop))
 		return;
-	for (size_t i = 0; i < plan->count; i++) {
+	for (size_t i = 0; i < plan->check_count; i++) {
 		struct prober_check *c = &checks[i];
 		const struct check *check = plan->checks[i].target.check;
 
 		*c = (struct prober_check){.timer.fire = prober_on_timer,
 					   .loop = &loop,
 					   .target = &plan->checks[i].target,
-					   .cell = &results->cells[i],
+					   .shared_result = &results->items[i],
 					   .index = (unsigned int)i,
 					   .max_probes = (size_t)check_state_max_probes(check)};
 		c->probes = calloc(c->max_probes, sizeof(struct probe *));
 		if (!c->probes)
 			return;
-		c->state = (struct check_state){.check = check, .result = c->cell->result};
-		if (c->state.result.known)
+		c->state = (struct check_state){.check = check, .result = c->shared_result->result};
+		if (c->state.result.state_known)
 			prober_stagger_next_probe(c, loop.now);
 	}
-	for (size_t i = 0; i < plan->count; i++)
+	for (size_t i = 0; i < plan->check_count; i++)
 		if (!plan->checks[i].external)
 			prober_schedule(&checks[i]);
 	do
@@ -214,7 +214,7 @@ static void prober_run(struct shared_results *results, const struct plan *plan)
 /* Returns whether any check needs CAP_NET_RAW. */
 static bool prober_needs_raw_socket(const struct plan *plan)
 {
-	for (size_t i = 0; i < plan->count; i++) {
+	for (size_t i = 0; i < plan->check_count; i++) {
 		const struct check *check = plan->checks[i].target.check;
 
 		if (check->fwmark || kind_for_check(check)->transport == TRANSPORT_ICMP)
@@ -238,7 +238,7 @@ static void prober_main(const struct prober *prober, const struct plan *plan, pi
 	(void)sigemptyset(&none);
 	(void)sigprocmask(SIG_SETMASK, &none, NULL);
 	/* Keep only the eventfd open. */
-	if (dup2(prober->changes, PROBER_EVENTFD) < 0 ||
+	if (dup2(prober->change_eventfd, PROBER_EVENTFD) < 0 ||
 	    syscall(SYS_close_range, PROBER_EVENTFD + 1, ~0U, 0) < 0)
 		_exit(1);
 	if (privileges_switch_user(PROBER_USER, PROBER_FALLBACK_USER, &privileges, NULL))
@@ -253,7 +253,7 @@ static void prober_main(const struct prober *prober, const struct plan *plan, pi
 static int prober_fork(struct prober *prober, const struct plan *plan,
 		       const struct check_result *before)
 {
-	struct shared_results *results = mmap(NULL, results_size(plan->count),
+	struct shared_results *results = mmap(NULL, results_size(plan->check_count),
 					      PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
 					      -1, 0);
 	const pid_t parent = getpid();
@@ -263,13 +263,13 @@ static int prober_fork(struct prober *prober, const struct plan *plan,
 		return -ENOMEM;
 	results->heartbeat = clock_ns(CLOCK_MONOTONIC);
 	/* Fill them before the fork, or the director could find every state unknown. */
-	for (size_t i = 0; i < plan->count; i++)
-		results->cells[i].result =
+	for (size_t i = 0; i < plan->check_count; i++)
+		results->items[i].result =
 			before ? before[i] : (struct check_result){.weight = OUTCOME_NO_WEIGHT};
 	prober->results = results;
-	prober->count = plan->count;
-	prober->changes = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	if (prober->changes < 0)
+	prober->check_count = plan->check_count;
+	prober->change_eventfd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+	if (prober->change_eventfd < 0)
 		return -ENOMEM;
 	prober->pid = fork();
 	if (prober->pid < 0)
@@ -298,9 +298,9 @@ void prober_stop(struct prober *prober)
 			;
 	}
 	cleanup_close(&prober->pidfd);
-	cleanup_close(&prober->changes);
+	cleanup_close(&prober->change_eventfd);
 	if (prober->results)
-		(void)munmap(prober->results, results_size(prober->count));
+		(void)munmap(prober->results, results_size(prober->check_count));
 	*prober = PROBER_INIT;
 }
 

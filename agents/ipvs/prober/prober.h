@@ -28,15 +28,15 @@ struct plan;
  */
 
 struct shared_result {
-	uint32_t sequence; /* odd during a write */
-	uint32_t changes;  /* incremented when result.known, .alive or .weight changes */
+	uint32_t seqlock;      /* odd during a write */
+	uint32_t change_count; /* incremented when result.known, .alive or .weight changes */
 	struct check_result result;
 };
 
 struct shared_results {
 	long long heartbeat; /* time of the prober's last loop iteration */
 	/* their number is stored elsewhere, so that the prober cannot alter it */
-	struct shared_result cells[];
+	struct shared_result items[];
 };
 
 /*
@@ -50,13 +50,13 @@ void results_sanitize(struct check_result *result);
 
 struct prober {
 	pid_t pid;
-	int pidfd;   /* pidfd: readable once it has exited */
-	int changes; /* eventfd: readable when a result has changed */
+	int pidfd;	    /* pidfd: readable once it has exited */
+	int change_eventfd; /* eventfd: readable when a result has changed */
 	struct shared_results *results;
-	size_t count;
+	size_t check_count;
 };
 
-#define PROBER_INIT ((struct prober){.pidfd = -1, .changes = -1})
+#define PROBER_INIT ((struct prober){.pidfd = -1, .change_eventfd = -1})
 
 /*
  * Forks the prober. `before` is NULL or holds a previous prober's results, in plan order. Checks

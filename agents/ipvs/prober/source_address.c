@@ -27,7 +27,7 @@ const struct inet *source_address_choose(const struct addr_list *list, const str
 	for (size_t i = list->count; current && i-- > 0;) {
 		const struct addr *addr = &list->items[i];
 
-		if (addr->index != current->index || addr->scope != current->scope ||
+		if (addr->ifindex != current->ifindex || addr->scope != current->scope ||
 		    (addr->flags & UNUSABLE_ADDRESS_FLAGS) || inet_same(&addr->inet, virtual))
 			continue;
 		if (inet_in_net(chosen, &addr->inet, addr->inet.prefix))

@@ -23,13 +23,14 @@ static void timer_heap_sift(struct timer_heap *timers, struct timer_heap_entry *
 {
 	size_t position = entry->position, child;
 
-	for (; position > 1 && timer_heap_at(timers, position / 2)->at > entry->at; position /= 2)
+	for (; position > 1 && timer_heap_at(timers, position / 2)->due_at > entry->due_at;
+	     position /= 2)
 		timer_heap_put(timers, position, timer_heap_at(timers, position / 2));
 	for (; (child = position * 2) <= timers->count; position = child) {
 		if (child < timers->count &&
-		    timer_heap_at(timers, child + 1)->at < timer_heap_at(timers, child)->at)
+		    timer_heap_at(timers, child + 1)->due_at < timer_heap_at(timers, child)->due_at)
 			child++;
-		if (timer_heap_at(timers, child)->at >= entry->at)
+		if (timer_heap_at(timers, child)->due_at >= entry->due_at)
 			break;
 		timer_heap_put(timers, position, timer_heap_at(timers, child));
 	}
@@ -43,7 +44,7 @@ int timer_heap_set(struct timer_heap *timers, struct timer_heap_entry *entry, lo
 			return -ENOMEM;
 		entry->position = timers->count;
 	}
-	entry->at = at;
+	entry->due_at = at;
 	timer_heap_sift(timers, entry);
 	return 0;
 }

@@ -5,7 +5,7 @@
 #include <stddef.h>
 
 struct timer_heap_entry {
-	long long at;				      /* nanoseconds of CLOCK_MONOTONIC */
+	long long due_at;			      /* nanoseconds of CLOCK_MONOTONIC */
 	size_t position;			      /* 1-based heap index; 0 if not set */
 	void (*fire)(struct timer_heap_entry *timer); /* for the heap's owner to call */
 };

@@ -36,7 +36,7 @@ static int tls_load_ca(const struct tls *tls, struct fault *fault)
 /* OpenSSL sends no certificate unless both the certificate and its key were loaded. */
 static int tls_load_client_cert(const struct tls *tls, struct fault *fault)
 {
-	const struct check_certificate *client = &tls->check->client;
+	const struct check_certificate *client = &tls->check->client_cert;
 	const char *key_file = client->key_file ? client->key_file : client->file;
 
 	/* Without a password, OpenSSL would prompt for one on the terminal. */
@@ -75,15 +75,15 @@ int tls_new(const struct check *check, struct fault *warning, struct fault *faul
 				    NULL);
 	(void)tls->ssl.SSL_CTX_ctrl(tls->context, SSL_CTRL_SET_SESS_CACHE_MODE, SSL_SESS_CACHE_OFF,
 				    NULL);
-	if (check->verify) {
+	if (check->verify_tls) {
 		r = tls_load_ca(tls, fault);
 		if (r)
 			return r;
 		tls->ssl.SSL_CTX_set_verify(tls->context, SSL_VERIFY_PEER, NULL);
-	} else if (check->client.file && check->ca_file) {
+	} else if (check->client_cert.file && check->ca_file) {
 		(void)tls_load_ca(tls, warning);
 	}
-	if (check->client.file)
+	if (check->client_cert.file)
 		(void)tls_load_client_cert(tls, warning);
 	*ret_tls = TAKE(tls);
 	return 0;
@@ -107,7 +107,7 @@ static bool tls_set_server_name(const struct tls *tls, SSL *ssl, const struct ch
 	    tls->ssl.SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
 			      (void *)(uintptr_t)name) != 1)
 		return false;
-	if (!check->verify)
+	if (!check->verify_tls)
 		return true;
 	if (name)
 		return tls->ssl.SSL_set1_host(ssl, name) == 1;
@@ -166,7 +166,7 @@ int tls_handshake(struct tls_session *session, char reason[TLS_REASON_MAX])
 	if (r == -EAGAIN)
 		return r;
 	verified = tls->ssl.SSL_get_verify_result(session->ssl);
-	if (tls->check->verify && verified != X509_V_OK)
+	if (tls->check->verify_tls && verified != X509_V_OK)
 		cause = tls->crypto.X509_verify_cert_error_string(verified);
 	else if (r == -EPROTO)
 		cause = tls->crypto.ERR_reason_error_string(tls->crypto.ERR_get_error());

@@ -130,7 +130,8 @@ void copy_process_report_progress(struct copy_process *process, bool force, cons
 	if (!force && now - process->reported_at < PROGRESS_REPORT_INTERVAL_NS)
 		return;
 	process->reported_at = now;
-	(void)printf("at %s %s %lld %lld\n", process->peer, phase, process->done, process->total);
+	(void)printf("at %s %s %lld %lld\n", process->peer, phase, process->bytes_done,
+		     process->bytes_total);
 }
 
 int copy_process_check_layout(struct copy_process *process)
@@ -146,8 +147,8 @@ int copy_process_parse_status(const char *line, struct copy_status *ret_status)
 	int end = 0;
 
 	if (sscanf(line, "at %63s %31s %18lld %18lld%n", ret_status->peer, ret_status->phase,
-		   &ret_status->done, &ret_status->total, &end) != 4 ||
-	    line[end] || ret_status->done < 0 || ret_status->total < 0)
+		   &ret_status->bytes_done, &ret_status->bytes_total, &end) != 4 ||
+	    line[end] || ret_status->bytes_done < 0 || ret_status->bytes_total < 0)
 		return -EINVAL;
 	return 0;
 }
@@ -204,15 +205,15 @@ int repair_replica(struct copy_process *process)
 	if (restart)
 		context_set_flag(ctx, RECORD_RESYNC, false);
 	context_set_flag(ctx, RECORD_REPAIR_ERROR, false);
-	cleanup_close(&call->lock);
-	call->lock = -1;
+	cleanup_close(&call->lock_fd);
+	call->lock_fd = -1;
 	r = restart ? process_stop(ctx->config, false, &stop, ctx->fault) : 0;
 	if (!r)
-		r = agent.role->make_standby(call, ctx->config);
+		r = agent.role_ops->make_standby(call, ctx->config);
 	/* The record is not reloaded: it holds changes that could not be saved without the lock. */
 	call->deadline = deadline_in(REPAIR_TIMEOUT_MS);
-	if (!lockfile_take(call->lock_path, &call->deadline, &call->lock))
-		(void)call_store(call, RECORD_REPAIR, r ? "failed" : NULL);
+	if (!lockfile_take(call->lock_path, &call->deadline, &call->lock_fd))
+		(void)call_store_in_record(call, RECORD_REPAIR, r ? "failed" : NULL);
 	return r;
 }
 
@@ -225,17 +226,17 @@ int worker_start(struct worker *worker, const char *const argv[], enum worker_st
 	int pipe_fds[2] = {-1, -1}, pidfd = -1, r = 0;
 
 	worker->name = argv[0];
-	worker->errors = memfd_create("errors", MFD_CLOEXEC);
-	if (worker->errors < 0 || (stream != WORKER_NO_PIPE && pipe2(pipe_fds, O_CLOEXEC) < 0))
+	worker->stderr_fd = memfd_create("errors", MFD_CLOEXEC);
+	if (worker->stderr_fd < 0 || (stream != WORKER_NO_PIPE && pipe2(pipe_fds, O_CLOEXEC) < 0))
 		r = -errno;
 	launch.argv = argv;
 	launch.input = stream == WORKER_PIPE_STDIN ? pipe_fds[0] : -1;
 	launch.output = stream == WORKER_PIPE_STDOUT ? pipe_fds[1] : -1;
-	launch.errors = worker->errors;
+	launch.errors = worker->stderr_fd;
 	launch.die_with_parent = true;
 	launch.user = user ? user->pw_uid : 0;
 	launch.group = user ? user->pw_gid : 0;
-	worker->stream = stream == WORKER_PIPE_STDIN ? pipe_fds[1] : pipe_fds[0];
+	worker->pipe_fd = stream == WORKER_PIPE_STDIN ? pipe_fds[1] : pipe_fds[0];
 	if (!r)
 		r = launch_start(&launch, &worker->pid, &pidfd);
 	cleanup_close(&pidfd);
@@ -253,7 +254,7 @@ static const char *worker_error_line(const struct worker *w,
 	const char *found = "failed without an error message";
 	char *rest = tail, *line;
 
-	read_file_tail(w->errors, 0, tail, WORKER_STDERR_TAIL_BYTES + 1);
+	read_file_tail(w->stderr_fd, 0, tail, WORKER_STDERR_TAIL_BYTES + 1);
 	while ((line = strsep(&rest, "\n"))) {
 		if (strcasestr(line, "error") || strstr(line, "No space"))
 			return line;
@@ -269,8 +270,8 @@ int worker_finish(struct worker *worker, struct fault *fault)
 	int status = 0;
 	pid_t ended;
 
-	cleanup_close(&worker->stream);
-	worker->stream = -1;
+	cleanup_close(&worker->pipe_fd);
+	worker->pipe_fd = -1;
 	ended = (pid_t)TEMP_FAILURE_RETRY(waitpid(worker->pid, &status, 0));
 	worker->pid = 0;
 	if (ended > 0 && WIFEXITED(status) && !WEXITSTATUS(status))
@@ -288,6 +289,6 @@ void worker_release(struct worker *worker)
 		(void)kill(-worker->pid, SIGKILL);
 		(void)waitpid(worker->pid, NULL, 0);
 	}
-	cleanup_close(&worker->stream);
-	cleanup_close(&worker->errors);
+	cleanup_close(&worker->pipe_fd);
+	cleanup_close(&worker->stderr_fd);
 }

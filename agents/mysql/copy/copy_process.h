@@ -28,14 +28,14 @@ struct passwd;
 
 struct copy_status {
 	char peer[NODE_NAME_MAX], phase[32];
-	long long done, total; /* bytes; the total is an estimate */
+	long long bytes_done, bytes_total; /* bytes; the total is an estimate */
 };
 
 struct copy_process {
 	struct call call;
 	struct context ctx;
 	const char *peer; /* the progress, as in struct copy_status */
-	long long done, total;
+	long long bytes_done, bytes_total;
 	long long reported_at; /* time of the last progress line */
 };
 
@@ -93,11 +93,11 @@ int copy_process_parse_request(const char *text, struct copy_request *ret_reques
 struct worker {
 	const char *name;
 	pid_t pid;
-	int stream; /* the parent's end of the pipe; -1 if there is none */
-	int errors; /* memfd that captures stderr */
+	int pipe_fd;   /* the parent's end of the pipe; -1 if there is none */
+	int stderr_fd; /* memfd that captures stderr */
 };
 
-#define WORKER_INIT ((struct worker){.stream = -1, .errors = -1})
+#define WORKER_INIT ((struct worker){.pipe_fd = -1, .stderr_fd = -1})
 
 enum worker_stream {
 	WORKER_NO_PIPE,

@@ -50,7 +50,7 @@ int donor_estimate_size(const struct mysql_config *config, struct fault *fault, 
 /* Forwards the backup stream, with keepalives while it is idle. There is no overall timeout. */
 static int donor_send_stream(struct copy_process *p, struct tls_psk *tls, struct worker *backup)
 {
-	struct pollfd polled = {.fd = backup->stream, .events = POLLIN};
+	struct pollfd polled = {.fd = backup->pipe_fd, .events = POLLIN};
 	struct fault *fault = p->ctx.fault;
 	char bytes[TLS_PSK_MESSAGE_MAX];
 	ssize_t n = 1;
@@ -61,10 +61,10 @@ static int donor_send_stream(struct copy_process *p, struct tls_psk *tls, struct
 			r = tls_psk_send(tls, TLS_PSK_KEEPALIVE, NULL, 0, fault);
 			continue;
 		}
-		n = read(backup->stream, bytes, sizeof(bytes));
+		n = read(backup->pipe_fd, bytes, sizeof(bytes));
 		if (n > 0)
 			r = tls_psk_send(tls, TLS_PSK_STREAM_DATA, bytes, (size_t)n, fault);
-		p->done += n > 0 ? n : 0;
+		p->bytes_done += n > 0 ? n : 0;
 		copy_process_report_progress(p, false, "give");
 	}
 	return r;
@@ -108,7 +108,8 @@ static int donor_backup_as(struct copy_process *p, struct tls_psk *tls, const st
 	AUTO_WORKER struct worker backup = WORKER_INIT;
 	int r = donor_make_target_dir(p, user, target);
 
-	LINE_JOIN(options, "--defaults-file=", c->sql_option_file ? c->sql_option_file : c->config);
+	LINE_JOIN(options,
+		  "--defaults-file=", c->sql_option_file ? c->sql_option_file : c->option_file);
 	LINE_JOIN(socket, "--socket=", c->socket);
 	LINE_JOIN(data, "--datadir=", c->datadir);
 	LINE_JOIN(directory, "--target-dir=", target);
@@ -132,15 +133,15 @@ static int donor_backup(struct copy_process *p, struct tls_psk *tls)
 	char size[24];
 	int r;
 
-	p->done = p->total = 0;
-	r = donor_estimate_size(c, p->ctx.fault, &p->total);
-	(void)num_text((uint64_t)p->total, size);
+	p->bytes_done = p->bytes_total = 0;
+	r = donor_estimate_size(c, p->ctx.fault, &p->bytes_total);
+	(void)num_text((uint64_t)p->bytes_total, size);
 	if (!r)
 		r = tls_psk_send(tls, TLS_PSK_STREAM_SIZE, size, strlen(size), p->ctx.fault);
 	if (r)
 		return r;
 	r = user && user->pw_uid ? donor_backup_as(p, tls, user) : -EACCES;
-	if (r && !p->done) {
+	if (r && !p->bytes_done) {
 		p->call.fault = FAULT_INIT;
 		r = donor_backup_as(p, tls, NULL);
 	}

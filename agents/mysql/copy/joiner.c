@@ -30,11 +30,11 @@ struct joiner {
 	struct copy_process *process;
 	struct context *ctx; /* of the process */
 	struct staging staging;
-	char data[PATH_MAX + 64]; /* the path of the copy */
+	char copy_path[PATH_MAX + 64]; /* the path of the copy */
 	const struct config_node *donor;
 	int socket; /* connected to the donor; -1 for CLONE, where the servers connect directly */
-	struct server_status donor_status; /* the donor before the copy started */
-	struct server_status primary;	   /* the primary after local replication stopped */
+	struct server_status donor_status;   /* the donor before the copy started */
+	struct server_status primary_status; /* the primary after local replication stopped */
 };
 
 static void joiner_release(struct joiner *j)
@@ -42,7 +42,7 @@ static void joiner_release(struct joiner *j)
 	staging_close(&j->staging);
 	cleanup_close(&j->socket);
 	status_release(&j->donor_status);
-	status_release(&j->primary);
+	status_release(&j->primary_status);
 }
 
 #define JOINER_INIT(owner)                                                                         \
@@ -60,7 +60,7 @@ static int joiner_prepare(struct joiner *j, bool check_only)
 	const struct config_node *primary;
 	int r = staging_open(&j->staging, ctx->call, ctx->config);
 
-	(void)snprintf(j->data, sizeof(j->data), "%s/data", j->staging.root);
+	(void)snprintf(j->copy_path, sizeof(j->copy_path), "%s/data", j->staging.copy_dir);
 	if (!r)
 		r = copy_process_connect(j->process);
 	if (!r && !check_only &&
@@ -77,8 +77,8 @@ static int joiner_prepare(struct joiner *j, bool check_only)
 	if (!primary)
 		return context_fail(ctx, -ENOENT,
 				    "cannot make a full copy: no other node is the primary");
-	r = context_peer_status(ctx, primary, DONOR_CATCH_UP_TIMEOUT_MS, &j->primary);
-	if (r || !j->primary.read_only)
+	r = context_peer_status(ctx, primary, DONOR_CATCH_UP_TIMEOUT_MS, &j->primary_status);
+	if (r || !j->primary_status.read_only)
 		return r;
 	return context_fail(ctx, -EAGAIN, "cannot make a full copy: primary %s is read-only",
 			    primary->name);
@@ -94,13 +94,14 @@ static int joiner_check_donor(struct joiner *j, const struct config_node *node)
 	if (r || node == context_other_primary(ctx))
 		return r;
 	if (status->receiving && status->applying) {
-		r = context_await_position(ctx, node, &j->primary.executed,
+		r = context_await_position(ctx, node, &j->primary_status.executed,
 					   DONOR_CATCH_UP_TIMEOUT_MS);
 		if (!r)
 			r = context_peer_status(ctx, node, DONOR_CATCH_UP_TIMEOUT_MS, status);
 	}
-	if (!r && (!status->receiving || !status->applying || status->conflict || status->errant ||
-		   !status->may_vote || !node_names_has(&ctx->repl.sync, node->name)))
+	if (!r && (!status->receiving || !status->applying || status->gtid_conflict ||
+		   status->errant_count || !status->may_vote ||
+		   !node_names_has(&ctx->repl.sync, node->name)))
 		r = context_fail(ctx, -EAGAIN, "%s is not a working in-sync replica", node->name);
 	return r;
 }
@@ -169,13 +170,13 @@ static int joiner_receive_message(struct joiner *j, struct tls_psk *tls, struct 
 		return r;
 	switch (kind) {
 	case TLS_PSK_STREAM_SIZE:
-		return num_parse(message, 0, LLONG_MAX / 2, &j->process->total) ?
+		return num_parse(message, 0, LLONG_MAX / 2, &j->process->bytes_total) ?
 			       -EPROTO :
-			       staging_check_space(&j->staging, j->process->total);
+			       staging_check_space(&j->staging, j->process->bytes_total);
 	case TLS_PSK_STREAM_DATA:
-		j->process->done += (long long)length;
+		j->process->bytes_done += (long long)length;
 		copy_process_report_progress(j->process, false, "receive");
-		r = file_write_fd(unpack->stream, message, length);
+		r = file_write_fd(unpack->pipe_fd, message, length);
 		if (r && worker_finish(unpack, fault)) /* mbstream's own message says more */
 			return -EIO;
 		return fault_errno(j->ctx->fault, r, "%s", unpack->name);
@@ -198,13 +199,13 @@ static int joiner_receive_message(struct joiner *j, struct tls_psk *tls, struct 
 /* The backup's own option file names the donor's page size and encryption plugin. */
 static int joiner_prepare_backup(struct joiner *j)
 {
-	char options[sizeof(j->data) + 40], target[sizeof(j->data) + 40];
+	char options[sizeof(j->copy_path) + 40], target[sizeof(j->copy_path) + 40];
 	const char *const argv[] = {MARIADB_BACKUP_PATH, options, "--prepare", target, NULL};
 	AUTO_WORKER struct worker prepare = WORKER_INIT;
 	int r;
 
-	(void)snprintf(options, sizeof(options), "--defaults-file=%s/backup-my.cnf", j->data);
-	(void)snprintf(target, sizeof(target), "--target-dir=%s", j->data);
+	(void)snprintf(options, sizeof(options), "--defaults-file=%s/backup-my.cnf", j->copy_path);
+	(void)snprintf(target, sizeof(target), "--target-dir=%s", j->copy_path);
 	copy_process_report_progress(j->process, true, "prepare");
 	r = worker_start(&prepare, argv, WORKER_NO_PIPE, NULL, j->ctx->fault);
 	return r ? r : worker_finish(&prepare, j->ctx->fault);
@@ -212,7 +213,7 @@ static int joiner_prepare_backup(struct joiner *j)
 
 static int joiner_fetch_backup(struct joiner *j)
 {
-	const char *const argv[] = {MBSTREAM_PATH, "-x", "-C", j->data, NULL};
+	const char *const argv[] = {MBSTREAM_PATH, "-x", "-C", j->copy_path, NULL};
 	AUTO_TLS_PSK struct tls_psk *tls = NULL;
 	AUTO_WORKER struct worker unpack = WORKER_INIT;
 	struct fault *fault = j->ctx->fault;
@@ -243,12 +244,12 @@ static int joiner_read_position(struct joiner *j, struct buf *text)
 {
 	static const char *const names[] = {"mariadb_backup_binlog_info", "xtrabackup_binlog_info"};
 	AUTO_GTID struct gtid_set set = GTID_SET_INIT(GTID_MARIADB);
-	char path[sizeof(j->data) + 64];
+	char path[sizeof(j->copy_path) + 64];
 	char *gtid;
 	int r = -ENOENT;
 
 	for (size_t i = 0; r == -ENOENT && i < ARRAY_SIZE(names); i++) {
-		(void)snprintf(path, sizeof(path), "%s/%s", j->data, names[i]);
+		(void)snprintf(path, sizeof(path), "%s/%s", j->copy_path, names[i]);
 		r = file_read(path, BACKUP_INFO_BYTES_MAX, text);
 	}
 	gtid = r ? NULL : strchr(text->data, '\t');
@@ -259,7 +260,7 @@ static int joiner_read_position(struct joiner *j, struct buf *text)
 	gtid++;
 	gtid[strcspn(gtid, "\n")] = '\0';
 	if (gtid_parse(&set, gtid) || gtid_merge(&set, &j->donor_status.executed) ||
-	    !gtid_contains(&set, &j->primary.executed))
+	    !gtid_contains(&set, &j->primary_status.executed))
 		return context_fail(
 			j->ctx, -EINVAL,
 			"the copy is outdated: its position %.80s lacks transactions of the primary",
@@ -296,7 +297,8 @@ static int joiner_finish(struct joiner *j)
 		r = record_set(&copied, "position", position.data);
 	if (!r)
 		r = record_set(&copied, "lineage", binlog_state.data);
-	return r ? fault_errno(ctx->fault, r, "%s", j->data) : staging_finish(&j->staging, &copied);
+	return r ? fault_errno(ctx->fault, r, "%s", j->copy_path) :
+		   staging_finish(&j->staging, &copied);
 }
 
 struct clone {
@@ -332,8 +334,8 @@ static int clone_run(struct copy_process *process, const char *statement)
 			(void)context_query(&observer, &rows,
 					    "SELECT SUM(DATA) AS done, SUM(ESTIMATE) AS total "
 					    "FROM performance_schema.clone_progress");
-			process->done = rows_number(&rows, 0, "done", 0);
-			process->total = rows_number(&rows, 0, "total", 0);
+			process->bytes_done = rows_number(&rows, 0, "done", 0);
+			process->bytes_total = rows_number(&rows, 0, "total", 0);
 			copy_process_report_progress(process, false, "clone");
 		}
 		(void)clock_gettime(CLOCK_REALTIME, &until);
@@ -383,14 +385,14 @@ static int joiner_clone(struct joiner *j)
 {
 	AUTO_STAGING struct staging sibling = STAGING_SIBLING_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
-	char path[sizeof(j->data)];
+	char path[sizeof(j->copy_path)];
 	int r = staging_open(&sibling, j->staging.call, j->staging.config);
 
 	if (!r && j->staging.is_mount_point)
 		r = staging_begin(&sibling);
 	if (r)
 		return r;
-	(void)snprintf(path, sizeof(path), "%s/data", sibling.root);
+	(void)snprintf(path, sizeof(path), "%s/data", sibling.copy_dir);
 	if (!staging_open_copy_dirs(&sibling, &root, &data))
 		(void)unlinkat(root, "data", AT_REMOVEDIR); /* CLONE creates it */
 	r = clone_into_directory(j->process, j->donor, path);
@@ -444,5 +446,5 @@ int joiner_request_copy(struct copy_process *process)
 		r = staging_check_space(&sibling, size);
 	if (!r)
 		r = role_lock(call);
-	return r ? r : call_store(call, RECORD_REINIT, "yes");
+	return r ? r : call_store_in_record(call, RECORD_REINIT, "yes");
 }

@@ -61,14 +61,14 @@ static const struct staging_option {
 
 /* Where the server keeps its files. It is read from the options, which only root controls. */
 struct staging_layout {
-	const struct staging *s;
+	const struct staging *staging;
 	struct staging_location {
 		int dir; /* -1 if the files of this option are in the data directory */
 		char stem[NAME_MAX + 1];
 	} locations[ARRAY_SIZE(staging_options)];
-	struct buf kept; /* more entries that stay in place, as "/NAME/NAME/" */
-	long long time;	 /* when the installation began */
-	char suffix[32]; /* ".before-TIME" */
+	struct buf kept_entries; /* more entries that stay in place, as "/NAME/NAME/" */
+	long long started_at;	 /* when the installation began */
+	char suffix[32];	 /* ".before-TIME" */
 };
 
 static int staging_set_fault(const struct staging *s, const char *path, int error)
@@ -136,19 +136,20 @@ static int staging_locate(struct staging *s, const struct mysql_config *config)
 							-errno;
 
 	s->config = config;
-	if (r || fstat(s->datadir_fd, &s->owner) < 0)
+	if (r || fstat(s->datadir_fd, &s->datadir_stat) < 0)
 		return r ? r : -errno;
-	s->parent = openat(s->datadir_fd, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (s->parent < 0)
+	s->parent_fd = openat(s->datadir_fd, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (s->parent_fd < 0)
 		return -errno;
-	s->is_mount_point = !s->sibling && staging_is_mount(s->parent, basename(s->datadir));
-	(void)snprintf(s->name, sizeof(s->name), "%s",
+	s->is_mount_point = !s->beside_datadir &&
+			    staging_is_mount(s->parent_fd, basename(s->datadir));
+	(void)snprintf(s->base_name, sizeof(s->base_name), "%s",
 		       s->is_mount_point ? "data" : basename(s->datadir));
-	(void)snprintf(s->root, sizeof(s->root), "%s%s.copy", s->datadir,
+	(void)snprintf(s->copy_dir, sizeof(s->copy_dir), "%s%s.copy", s->datadir,
 		       s->is_mount_point ? "/" STAGING_HIDDEN_DIR "/data" : "");
 	if (s->is_mount_point) {
-		cleanup_close(&s->parent);
-		(void)owned_dir_enter(s->datadir_fd, STAGING_HIDDEN_DIR, &s->parent);
+		cleanup_close(&s->parent_fd);
+		(void)owned_dir_enter(s->datadir_fd, STAGING_HIDDEN_DIR, &s->parent_fd);
 	}
 	return 0;
 }
@@ -162,12 +163,12 @@ int staging_open(struct staging *s, struct call *call, const struct mysql_config
 void staging_close(struct staging *s)
 {
 	cleanup_close(&s->datadir_fd);
-	cleanup_close(&s->parent);
+	cleanup_close(&s->parent_fd);
 }
 
 int staging_open_copy_dirs(const struct staging *s, int *ret_root, int *ret_data)
 {
-	const int r = owned_dir_enter(s->parent, basename(s->root), ret_root);
+	const int r = owned_dir_enter(s->parent_fd, basename(s->copy_dir), ret_root);
 
 	return r ? r : owned_dir_enter(*ret_root, "data", ret_data);
 }
@@ -198,8 +199,8 @@ bool staging_is_complete(const struct mysql_config *config)
 
 void staging_discard(const struct staging *s)
 {
-	if (s->parent >= 0 && !staging_install_is_pending(s))
-		(void)owned_dir_remove(s->parent, basename(s->root));
+	if (s->parent_fd >= 0 && !staging_install_is_pending(s))
+		(void)owned_dir_remove(s->parent_fd, basename(s->copy_dir));
 }
 
 void staging_invalidate(const struct mysql_config *config)
@@ -221,40 +222,40 @@ int staging_check_space(const struct staging *s, long long size)
 	const long long needed = size + STAGING_SPARE_BYTES(size);
 	long long available = 0;
 
-	if (!fstatvfs(s->is_mount_point ? s->datadir_fd : s->parent, &disk))
+	if (!fstatvfs(s->is_mount_point ? s->datadir_fd : s->parent_fd, &disk))
 		available = (long long)(disk.f_bavail * disk.f_frsize);
 	if (available >= needed)
 		return 0;
 	return fault_set(
 		&s->call->fault, FAULT_GENERIC, -ENOSPC,
 		"a full copy needs %lld MB on the file system of %s, but only %lld MB are free",
-		needed >> 20, s->root, available >> 20);
+		needed >> 20, s->copy_dir, available >> 20);
 }
 
 /* The top directory changes its owner last, so that only root can modify it until then. */
 int staging_begin(struct staging *s)
 {
 	AUTO_CLOSE int root = -1, data = -1, wanted = -1;
-	int r = s->parent < 0 ? staging_make_directory(s->datadir_fd, STAGING_HIDDEN_DIR, &s->owner,
-						       &s->parent) :
-				0;
+	int r = s->parent_fd < 0 ? staging_make_directory(s->datadir_fd, STAGING_HIDDEN_DIR,
+							  &s->datadir_stat, &s->parent_fd) :
+				   0;
 
 	staging_discard(s);
-	if (!r && mkdirat(s->parent, basename(s->root), 0700) < 0)
+	if (!r && mkdirat(s->parent_fd, basename(s->copy_dir), 0700) < 0)
 		r = -errno;
 	if (!r)
-		r = owned_dir_enter(s->parent, basename(s->root), &root);
+		r = owned_dir_enter(s->parent_fd, basename(s->copy_dir), &root);
 	if (!r) {
 		selinux_copy_label(root, s->datadir_fd, NULL); /* the copy's files inherit it */
 		r = owned_dir_create(root, "wanted", &wanted);
 	}
 	if (!r)
-		r = staging_set_owner(wanted, &s->owner);
+		r = staging_set_owner(wanted, &s->datadir_stat);
 	if (!r)
-		r = staging_make_directory(root, "data", &s->owner, &data);
+		r = staging_make_directory(root, "data", &s->datadir_stat, &data);
 	if (!r)
-		r = staging_set_owner(root, &s->owner);
-	return staging_set_fault(s, s->root, r);
+		r = staging_set_owner(root, &s->datadir_stat);
+	return staging_set_fault(s, s->copy_dir, r);
 }
 
 /* The server's user may have replaced the marker file with a link or a pipe. */
@@ -275,7 +276,7 @@ int staging_finish(const struct staging *s, const struct record *copied)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
-	int r = record_print(copied, &text);
+	int r = record_format(copied, &text);
 
 	if (!r)
 		r = staging_open_copy_dirs(s, &root, &data);
@@ -287,16 +288,16 @@ int staging_finish(const struct staging *s, const struct record *copied)
 	if (r == -ENOENT)
 		return fault_set(&s->call->fault, FAULT_GENERIC, -ECANCELED,
 				 "full copy canceled: this node has resumed replication");
-	return staging_set_fault(s, s->root, r);
+	return staging_set_fault(s, s->copy_dir, r);
 }
 
 /* The layout ------------------------------------------------------------------------------------ */
 
 static void staging_layout_release(struct staging_layout *layout)
 {
-	for (size_t i = 0; layout->s && i < ARRAY_SIZE(layout->locations); i++)
+	for (size_t i = 0; layout->staging && i < ARRAY_SIZE(layout->locations); i++)
 		cleanup_close(&layout->locations[i].dir);
-	buf_release(&layout->kept);
+	buf_release(&layout->kept_entries);
 }
 
 #define AUTO_STAGING_LAYOUT CLEANUP(staging_layout_release)
@@ -304,7 +305,7 @@ static void staging_layout_release(struct staging_layout *layout)
 /* Keeps the entry of the data directory through which the path leads, if there is one. */
 static void staging_keep_in_place(struct staging_layout *layout, const char *path)
 {
-	const char *const datadirs[] = {layout->s->datadir, layout->s->config->datadir};
+	const char *const datadirs[] = {layout->staging->datadir, layout->staging->config->datadir};
 
 	for (size_t i = 0; *path == '/' && i < ARRAY_SIZE(datadirs); i++) {
 		size_t length = strlen(datadirs[i]);
@@ -315,7 +316,7 @@ static void staging_keep_in_place(struct staging_layout *layout, const char *pat
 	}
 	if (!strncmp(path, "./", 2))
 		path += 2;
-	buf_addf(&layout->kept, "%.*s/", (int)strcspn(path, "/"), path);
+	buf_addf(&layout->kept_entries, "%.*s/", (int)strcspn(path, "/"), path);
 }
 
 static bool staging_is_kept(const struct staging_layout *layout, const char *name)
@@ -326,7 +327,7 @@ static bool staging_is_kept(const struct staging_layout *layout, const char *nam
 		if (!fnmatch(staging_kept_patterns[i], name, 0))
 			return true;
 	(void)snprintf(entry, sizeof(entry), "/%s/", name);
-	return strstr(layout->kept.data, entry);
+	return strstr(layout->kept_entries.data, entry);
 }
 
 /* Returns whether the file is one of those that option number `i` places outside the data directory. */
@@ -347,7 +348,7 @@ static bool staging_is_outside_datadir(const struct staging_layout *layout, size
 /* Root moves files there, and the server's user may control the path, so that user must own it. */
 static int staging_open_location(struct staging_layout *layout, size_t i, const char *value)
 {
-	const struct staging *s = layout->s;
+	const struct staging *s = layout->staging;
 	struct staging_location *location = &layout->locations[i];
 	const char *stem = staging_options[i].value == STAGING_FILE_PREFIX ? basename(value) :
 									     value + strlen(value);
@@ -360,12 +361,12 @@ static int staging_open_location(struct staging_layout *layout, size_t i, const 
 		       stem);
 	(void)snprintf(path, sizeof(path), "%.*s", (int)(stem - value), value);
 	dir = openat(s->datadir_fd, *path ? path : ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (dir < 0 || fstat(dir, &st) < 0 || st.st_uid != s->owner.st_uid)
+	if (dir < 0 || fstat(dir, &st) < 0 || st.st_uid != s->datadir_stat.st_uid)
 		return fault_set(
 			&s->call->fault, FAULT_ARGS, -EPERM,
 			"a full copy cannot be installed: %s requires that the owner of datadir also owns directory %.100s",
 			staging_options[i].name, path);
-	if (st.st_dev == s->owner.st_dev && st.st_ino == s->owner.st_ino)
+	if (st.st_dev == s->datadir_stat.st_dev && st.st_ino == s->datadir_stat.st_ino)
 		return 0;
 	location->dir = TAKE_FD(dir);
 	staging_keep_in_place(layout, path);
@@ -375,8 +376,8 @@ static int staging_open_location(struct staging_layout *layout, size_t i, const 
 /* Keeps key files, certificates and anything else that is configured to be in the data directory. */
 static void staging_keep_configured_paths(struct staging_layout *layout, struct rows *options)
 {
-	const struct mysql_config *c = layout->s->config;
-	const char *const own[] = {c->config,	       c->log,
+	const struct mysql_config *c = layout->staging->config;
+	const char *const own[] = {c->option_file,     c->error_log,
 				   c->sql_option_file, c->replication_passwd_file,
 				   c->ssl_ca,	       c->ssl_cert,
 				   c->ssl_key};
@@ -414,8 +415,9 @@ static int staging_check_entry_movable(int dir, const char *name, void *data)
 			    staging_for_each(fd, staging_is_table_file, NULL) <= 0 :
 		   !staging_is_mount(dir, name))
 		return 0;
-	return fault_set(&layout->s->call->fault, FAULT_ARGS, -EXDEV,
-			 "a full copy cannot be installed: %.100s/%s %s", layout->s->datadir, name,
+	return fault_set(&layout->staging->call->fault, FAULT_ARGS, -EXDEV,
+			 "a full copy cannot be installed: %.100s/%s %s", layout->staging->datadir,
+			 name,
 			 kept ? "holds tables as well as logs or keys; separate them" :
 				"is a mount point; mount the data directory as a whole");
 }
@@ -426,8 +428,8 @@ static int staging_read_layout(struct staging_layout *layout, const struct stagi
 	int r = settings_read(&options, s->config, &s->call->deadline, &s->call->fault);
 	const char *files = settings_get(&options, "innodb_data_file_path");
 
-	*layout = (struct staging_layout){.s = s, .kept = BUF_INIT};
-	buf_adds(&layout->kept, "/");
+	*layout = (struct staging_layout){.staging = s, .kept_entries = BUF_INIT};
+	buf_adds(&layout->kept_entries, "/");
 	staging_keep_configured_paths(layout, &options);
 	for (size_t i = 0; i < ARRAY_SIZE(staging_options); i++) {
 		const char *value = settings_get(&options, staging_options[i].name);
@@ -436,7 +438,7 @@ static int staging_read_layout(struct staging_layout *layout, const struct stagi
 		if (!r && value)
 			r = staging_open_location(layout, i, value);
 	}
-	if (r || buf_error(&layout->kept))
+	if (r || buf_error(&layout->kept_entries))
 		return staging_set_fault(s, s->datadir, r ? r : -ENOMEM);
 	if (files && (strchr(files, '/') || (settings_get(&options, "innodb_data_home_dir") &&
 					     strncmp(files, "ibdata", 6) != 0)))
@@ -504,7 +506,7 @@ int staging_move_from(const struct staging *s, const struct staging *sibling)
 		r = staging_open_copy_dirs(sibling, &other_root, &other_data);
 	if (!r)
 		r = staging_for_each(other_data, staging_move, &data);
-	return staging_set_fault(s, s->root, r);
+	return staging_set_fault(s, s->copy_dir, r);
 }
 
 /* One directory whose previous files are moved aside. */
@@ -526,7 +528,7 @@ static int staging_save_entry(int dir, const char *name, void *data)
 		return 0;
 	/* The name exists twice if somebody has started a server on the incomplete directory. */
 	r = staging_exists(save->dir, name) ? -EEXIST : staging_move(dir, name, &save->dir);
-	return staging_set_fault(save->layout->s, name, r);
+	return staging_set_fault(save->layout->staging, name, r);
 }
 
 static int staging_prune_old_backup(int dir, const char *name, void *data)
@@ -536,7 +538,7 @@ static int staging_prune_old_backup(int dir, const char *name, void *data)
 
 	if (strncmp(name, save->name, length + 1) != 0 || !strcmp(name, save->name))
 		return 0;
-	log_line(&save->layout->s->call->log, LOG_WARNING,
+	log_line(&save->layout->staging->call->log, LOG_WARNING,
 		 "removing the data directory saved by an earlier full copy: %s", name);
 	(void)owned_dir_remove(dir, name);
 	return 0;
@@ -545,15 +547,16 @@ static int staging_prune_old_backup(int dir, const char *name, void *data)
 /* Moves the previous files of one place aside or, with `prune`, removes those of earlier copies. */
 static int staging_save_location(const struct staging_layout *layout, size_t location, bool prune)
 {
-	const struct staging *s = layout->s;
+	const struct staging *s = layout->staging;
 	const bool is_datadir = location == SIZE_MAX;
 	const int dir = is_datadir ? s->datadir_fd : layout->locations[location].dir;
-	const char *owner = is_datadir ? s->name : s->call->instance;
+	const char *owner = is_datadir ? s->base_name : s->call->instance;
 	AUTO_CLOSE int hidden = -1, saved = -1;
 	struct staging_save_old_data save = {.layout = layout, .location = location};
-	int r = is_datadir ? 0 :
-			     staging_make_directory(dir, STAGING_HIDDEN_DIR, &s->owner, &hidden);
-	const int parent = is_datadir ? s->parent : hidden;
+	int r = is_datadir ?
+			0 :
+			staging_make_directory(dir, STAGING_HIDDEN_DIR, &s->datadir_stat, &hidden);
+	const int parent = is_datadir ? s->parent_fd : hidden;
 
 	if (r)
 		return r;
@@ -561,7 +564,7 @@ static int staging_save_location(const struct staging_layout *layout, size_t loc
 		       is_datadir ? NAME_MAX : resource_name_length(owner), owner, layout->suffix);
 	if (prune)
 		return staging_for_each(parent, staging_prune_old_backup, &save);
-	r = staging_make_directory(parent, save.name, &s->owner, &saved);
+	r = staging_make_directory(parent, save.name, &s->datadir_stat, &saved);
 	save.dir = saved;
 	if (!r)
 		r = staging_for_each(dir, staging_save_entry, &save);
@@ -584,7 +587,7 @@ static int staging_destination(const struct staging_layout *layout, const char *
 	for (size_t i = 0; i < ARRAY_SIZE(layout->locations); i++)
 		if (staging_is_outside_datadir(layout, i, name))
 			return layout->locations[i].dir;
-	return layout->s->datadir_fd;
+	return layout->staging->datadir_fd;
 }
 
 /* Checks that a file of the copy fits into its place, which may be on another file system. */
@@ -600,14 +603,14 @@ static int staging_check_file_fits(int dir, const char *name, void *data)
 	    file.st_size <= (off_t)(disk.f_bavail * disk.f_frsize))
 		return 0;
 	return fault_set(
-		&layout->s->call->fault, FAULT_GENERIC, -ENOSPC,
+		&layout->staging->call->fault, FAULT_GENERIC, -ENOSPC,
 		"a full copy cannot be installed: no space for %s (%lld MB) in its directory", name,
 		(long long)file.st_size >> 20);
 }
 
 int staging_check_installable(const struct staging *s)
 {
-	AUTO_STAGING_LAYOUT struct staging_layout layout = {.s = NULL};
+	AUTO_STAGING_LAYOUT struct staging_layout layout = {.staging = NULL};
 	AUTO_CLOSE int root = -1, data = -1;
 	const int r = staging_read_layout(&layout, s);
 
@@ -625,9 +628,9 @@ static int staging_install_entry(int dir, const char *name, void *data)
 	if (!strcmp(name, STAGING_COPY_INFO_FILE) || staging_is_kept(layout, name))
 		return 0;
 	r = staging_move(dir, name, &to);
-	if (!r && to != layout->s->datadir_fd && fsync(to) < 0)
+	if (!r && to != layout->staging->datadir_fd && fsync(to) < 0)
 		r = -errno;
-	return staging_set_fault(layout->s, name, r);
+	return staging_set_fault(layout->staging, name, r);
 }
 
 /* Durably records the phase that begins: "save" or "install". */
@@ -635,8 +638,10 @@ static int staging_write_phase(const struct staging_layout *layout, const char *
 {
 	char text[80];
 
-	(void)snprintf(text, sizeof(text), "version=1\ntime=%lld\nphase=%s\n", layout->time, phase);
-	return owned_dir_replace(layout->s->datadir_fd, STAGING_PROGRESS_FILE, text, strlen(text));
+	(void)snprintf(text, sizeof(text), "version=1\ntime=%lld\nphase=%s\n", layout->started_at,
+		       phase);
+	return owned_dir_replace(layout->staging->datadir_fd, STAGING_PROGRESS_FILE, text,
+				 strlen(text));
 }
 
 /* Reads or starts the installation's record. Returns 1 if the previous files are saved, 0 or -errno. */
@@ -644,37 +649,38 @@ static int staging_read_phase(struct staging_layout *layout)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
-	int r = owned_dir_read(layout->s->datadir_fd, STAGING_PROGRESS_FILE, RECORD_FILE_SIZE_MAX,
-			       &text);
+	int r = owned_dir_read(layout->staging->datadir_fd, STAGING_PROGRESS_FILE,
+			       RECORD_FILE_SIZE_MAX, &text);
 	const char *phase;
 	struct tm tm;
 
-	layout->time = time(NULL);
+	layout->started_at = time(NULL);
 	if (!r)
 		r = record_parse(&record, text.data, text.length);
 	phase = record_get(&record, "phase");
 	if (!r && (!record_has_version(&record, "1") || !phase ||
-		   record_get_number(&record, "time", 0, UINT32_MAX, &layout->time)))
+		   record_get_number(&record, "time", 0, UINT32_MAX, &layout->started_at)))
 		r = -EINVAL;
 	(void)strftime(layout->suffix, sizeof(layout->suffix), ".before-%Y%m%dT%H%M%SZ",
-		       gmtime_r(&(time_t){(time_t)layout->time}, &tm));
+		       gmtime_r(&(time_t){(time_t)layout->started_at}, &tm));
 	if (r)
-		return r == -ENOENT ? 0 : staging_set_fault(layout->s, STAGING_PROGRESS_FILE, r);
+		return r == -ENOENT ? 0 :
+				      staging_set_fault(layout->staging, STAGING_PROGRESS_FILE, r);
 	return !strcmp(phase, "install");
 }
 
 /* quorate.copied moves last, so its place shows whether any part of the copy has been lost. */
 static int staging_replace_data(struct staging_layout *layout, int root, int data)
 {
-	const struct staging *s = layout->s;
+	const struct staging *s = layout->staging;
 	const int saved = staging_read_phase(layout);
 	char name[STAGING_NAME_MAX];
 	int r = saved < 0 ? saved : 0;
 
-	(void)snprintf(name, sizeof(name), "%s%s", s->name, layout->suffix);
+	(void)snprintf(name, sizeof(name), "%s%s", s->base_name, layout->suffix);
 	if (!r && !staging_exists(s->datadir_fd, STAGING_PROGRESS_FILE) &&
 	    staging_dirs_were_swapped(root, data))
-		return renameat(root, "data", s->parent, name) < 0 ? -errno : 0;
+		return renameat(root, "data", s->parent_fd, name) < 0 ? -errno : 0;
 	if (!r && !staging_exists(data, STAGING_COPY_INFO_FILE) &&
 	    !(saved && staging_exists(s->datadir_fd, STAGING_COPY_INFO_FILE)))
 		return fault_set(
@@ -705,7 +711,7 @@ static int staging_replace_data(struct staging_layout *layout, int root, int dat
 int staging_install(struct call *call, const struct mysql_config *config)
 {
 	AUTO_STAGING struct staging s = STAGING_INIT;
-	AUTO_STAGING_LAYOUT struct staging_layout layout = {.s = NULL};
+	AUTO_STAGING_LAYOUT struct staging_layout layout = {.staging = NULL};
 	AUTO_CLOSE int root = -1, data = -1;
 	int r = staging_open(&s, call, config);
 
@@ -730,7 +736,7 @@ int staging_install(struct call *call, const struct mysql_config *config)
 	}
 	log_line(&call->log, LOG_WARNING,
 		 "installed a full copy; the previous data directory is saved as %.*s%s",
-		 (int)(strlen(s.root) - strlen(".copy")), s.root, layout.suffix);
+		 (int)(strlen(s.copy_dir) - strlen(".copy")), s.copy_dir, layout.suffix);
 	staging_discard(&s);
 	(void)staging_save_old_data(&layout, true);
 	return 1;

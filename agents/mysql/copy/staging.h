@@ -37,17 +37,19 @@ struct record;
 struct staging {
 	struct call *call;
 	const struct mysql_config *config;
-	int datadir_fd, parent;	  /* the data directory, and the directory of BASE; -1 if missing */
-	struct stat owner;	  /* of the data directory */
+	int datadir_fd,
+		parent_fd;	  /* the data directory, and the directory of BASE; -1 if missing */
+	struct stat datadir_stat; /* of the data directory */
 	bool is_mount_point;	  /* the data directory is a mount point */
-	bool sibling;		  /* use DATADIR.copy even then, as a temporary place for a copy */
+	bool beside_datadir;	  /* use DATADIR.copy even then, as a temporary place for a copy */
 	char datadir[PATH_MAX];	  /* without symbolic links */
-	char name[NAME_MAX + 1];  /* the last component of BASE */
-	char root[PATH_MAX + 32]; /* BASE.copy */
+	char base_name[NAME_MAX + 1]; /* the last component of BASE */
+	char copy_dir[PATH_MAX + 32]; /* BASE.copy */
 };
 
-#define STAGING_INIT ((struct staging){.datadir_fd = -1, .parent = -1})
-#define STAGING_SIBLING_INIT ((struct staging){.datadir_fd = -1, .parent = -1, .sibling = true})
+#define STAGING_INIT ((struct staging){.datadir_fd = -1, .parent_fd = -1})
+#define STAGING_SIBLING_INIT                                                                       \
+	((struct staging){.datadir_fd = -1, .parent_fd = -1, .beside_datadir = true})
 #define AUTO_STAGING CLEANUP(staging_close)
 
 int staging_open(struct staging *staging, struct call *call, const struct mysql_config *config);

@@ -335,7 +335,7 @@ static int bootstrap_log_is_complete(struct context *ctx, const struct logfile_s
 		return r;
 	search.count = MIN(rows_count(&rows), BINLOG_SEARCH_DATABASES_MAX);
 	for (size_t i = 0; i < search.count; i++)
-		search.names[i] = rows_get(&rows, i, "name");
+		search.databases[i] = rows_get(&rows, i, "name");
 	r = binlog_search(&search, logs, ctx->fault);
 	if (r || search.purged || !search.count)
 		return r ? r : 1;

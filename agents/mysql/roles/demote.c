@@ -81,7 +81,7 @@ static int demote_await_replica(struct context *ctx)
 	}
 	*ctx->fault = FAULT_INIT;
 	if (position && !context_is_dual_primary(ctx))
-		call_store(ctx->call, RECORD_FINAL_POSITION, position);
+		call_store_in_record(ctx->call, RECORD_FINAL_POSITION, position);
 	return 0;
 }
 

@@ -104,7 +104,7 @@ int dual_primary_join(struct context *ctx)
 	int r;
 
 	if (theirs.read_only && dual_primary_is_promoted_second(ctx) &&
-	    name_list_contains(call_meta("notify_promote_uname"), other))
+	    name_list_contains(call_get_meta("notify_promote_uname"), other))
 		return context_fail(
 			ctx, -EBUSY,
 			"%s is being promoted first; this node can be promoted once it is in sync",

@@ -18,9 +18,9 @@ long long eligibility_errant_count(const struct context *ctx)
 
 	if (!ctx->watermark.position || !status->has_source ||
 	    ctx->state.state != STATE_FOLLOWING || context_is_dual_primary(ctx) ||
-	    status->local_count <= ctx->watermark.local_count)
-		return status->errant;
-	return status->local_count - ctx->watermark.local_count;
+	    status->own_gtid_count <= ctx->watermark.own_gtid_count)
+		return status->errant_count;
+	return status->own_gtid_count - ctx->watermark.own_gtid_count;
 }
 
 struct data_facts eligibility_facts(const struct context *ctx)
@@ -39,7 +39,7 @@ struct data_facts eligibility_facts(const struct context *ctx)
 	datadir_identity(ctx->config->datadir, files);
 	facts.has_watermark = true;
 	facts.watermark_epoch = mark->epoch;
-	facts.same_datadir = !*mark->files || !strcmp(mark->files, files);
+	facts.same_datadir = !*mark->datadir_id || !strcmp(mark->datadir_id, files);
 	facts.reaches_watermark = status_contains_text(&ctx->status, mark->position);
 	return facts;
 }
@@ -56,7 +56,7 @@ bool eligibility_may_vote(const struct context *ctx)
 	const struct data_facts facts = eligibility_facts(ctx);
 
 	/* Crash recovery may have cut commits off that no election has collected yet. */
-	if (ctx->state.partial && ctx->repl.epoch <= ctx->state.repl.epoch)
+	if (ctx->state.may_lack_commits && ctx->repl.epoch <= ctx->state.repl.epoch)
 		return false;
 	/*
 	 * No election needs the vote of a returning second primary. Without one it keeps its relay
@@ -91,15 +91,15 @@ static int watermark_save_position(const struct context *ctx, struct watermark m
 	AUTO_FREE char *position_text = gtid_text(position);
 	AUTO_FREE char *durable_text =
 		durable ? gtid_text(durable) :
-			  strdup(ctx->watermark.position ? ctx->watermark.durable : "");
+			  strdup(ctx->watermark.position ? ctx->watermark.durable_position : "");
 	char files[DATADIR_IDENTITY_SIZE];
 
 	if (!position_text || !durable_text)
 		return -ENOMEM;
 	datadir_identity(ctx->config->datadir, files);
-	mark.files = mark.files ? mark.files : files;
+	mark.datadir_id = mark.datadir_id ? mark.datadir_id : files;
 	mark.position = position_text;
-	mark.durable = durable_text;
+	mark.durable_position = durable_text;
 	return watermark_save(&mark, previous, ctx->call->instance, &ctx->deadline);
 }
 
@@ -109,10 +109,10 @@ static void watermark_save_if_verified(const struct context *ctx, bool exact,
 				       const struct gtid_set *durable)
 {
 	const struct watermark mark = {.epoch = ctx->state.repl.epoch,
-				       .local_count = ctx->watermark.position ?
-							      ctx->watermark.local_count :
-							      ctx->status.local_count,
-				       .files = exact ? "" : NULL};
+				       .own_gtid_count = ctx->watermark.position ?
+								 ctx->watermark.own_gtid_count :
+								 ctx->status.own_gtid_count,
+				       .datadir_id = exact ? "" : NULL};
 
 	if (context_is_clustered(ctx) && mark.epoch && ctx->status.may_vote &&
 	    eligibility_verdict(ctx) == DATA_VERIFIED)
@@ -132,7 +132,7 @@ void watermark_advance(const struct context *ctx)
 				context_is_primary(ctx) && !disk_is_full(ctx->config->datadir, 0))
 		watermark_save_if_verified(
 			ctx, false, status->read_only ? &status->received : &status->executed,
-			status->durable ? &status->executed : NULL);
+			status->durable_commits ? &status->executed : NULL);
 }
 
 void watermark_save_exact(const struct context *ctx)
@@ -153,10 +153,10 @@ static int watermark_replace(struct context *ctx, struct watermark mark,
 
 int watermark_mark_incomplete(struct context *ctx)
 {
-	const struct watermark mark = {.epoch = ctx->state.repl.epoch, .files = "incomplete"};
+	const struct watermark mark = {.epoch = ctx->state.repl.epoch, .datadir_id = "incomplete"};
 
 	if (ctx->watermark.position &&
-	    (!*ctx->watermark.files || !strcmp(ctx->watermark.files, mark.files)))
+	    (!*ctx->watermark.datadir_id || !strcmp(ctx->watermark.datadir_id, mark.datadir_id)))
 		return 0;
 	return watermark_replace(ctx, mark, &ctx->status.executed);
 }
@@ -164,9 +164,9 @@ int watermark_mark_incomplete(struct context *ctx)
 int watermark_reset(struct context *ctx, const struct server_status *required,
 		    const struct server_status *primary)
 {
-	const struct watermark mark = {.epoch = ctx->repl.epoch,
-				       .local_count = status_count_from_uuid(primary,
-									     ctx->status.identity)};
+	const struct watermark mark = {
+		.epoch = ctx->repl.epoch,
+		.own_gtid_count = status_count_from_uuid(primary, ctx->status.identity)};
 
 	return watermark_replace(ctx, mark, &required->executed);
 }

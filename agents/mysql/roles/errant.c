@@ -47,17 +47,17 @@
 /* The data directory, whose owner can replace any file in it, and the binary logs. */
 struct errant_job {
 	struct context *ctx;
-	int dir;
+	int datadir_fd;
 	gid_t group;
 	struct logfile_set logs;
 	struct logfile_list files;
 	struct log_scan tail; /* MariaDB's errant transactions */
-	char saved[64];	      /* the name from the last errant_create_file() */
+	char saved_file[64];  /* the name from the last errant_create_file() */
 };
 
 static void errant_close(struct errant_job *e)
 {
-	cleanup_close(&e->dir);
+	cleanup_close(&e->datadir_fd);
 	logfile_list_release(&e->files);
 }
 
@@ -77,9 +77,9 @@ static int errant_open_binlogs(struct errant_job *e, bool running)
 	struct context *ctx = e->ctx;
 	AUTO_BUF struct buf index = BUF_INIT;
 	struct stat st;
-	int r = owned_dir_open(ctx->config->datadir, &e->dir);
+	int r = owned_dir_open(ctx->config->datadir, &e->datadir_fd);
 
-	if (r || fstat(e->dir, &st) < 0)
+	if (r || fstat(e->datadir_fd, &st) < 0)
 		return fault_errno(ctx->fault, r ? r : -errno, "%s", ctx->config->datadir);
 	e->group = st.st_gid;
 	if (running) {
@@ -87,7 +87,7 @@ static int errant_open_binlogs(struct errant_job *e, bool running)
 		return r || !*e->logs.index ? r :
 					      logfile_list_read(&e->files, &e->logs, ctx->fault);
 	}
-	r = owned_dir_read(e->dir, BINLOG_INDEX_PATH_FILE, PATH_MAX, &index);
+	r = owned_dir_read(e->datadir_fd, BINLOG_INDEX_PATH_FILE, PATH_MAX, &index);
 	if (r)
 		return r == -ENOENT ? 0 : fault_errno(ctx->fault, r, BINLOG_INDEX_PATH_FILE);
 	(void)snprintf(e->logs.index, sizeof(e->logs.index), "%s", index.data);
@@ -125,11 +125,11 @@ static int errant_create_file(struct errant_job *e, const char *suffix, int *ret
 
 	(void)strftime(timestamp, sizeof(timestamp), "%Y%m%dT%H%M%SZ", gmtime_r(&now, &tm));
 	for (int n = 1; r == -EEXIST && n <= FILE_NAME_COUNTER_MAX; n++) {
-		(void)snprintf(e->saved, sizeof(e->saved), "quorate.errant-%s-%d.%s", timestamp, n,
-			       suffix);
-		r = owned_dir_create(e->dir, e->saved, ret_fd);
+		(void)snprintf(e->saved_file, sizeof(e->saved_file), "quorate.errant-%s-%d.%s",
+			       timestamp, n, suffix);
+		r = owned_dir_create(e->datadir_fd, e->saved_file, ret_fd);
 	}
-	return fault_errno(e->ctx->fault, r, "%s", e->saved);
+	return fault_errno(e->ctx->fault, r, "%s", e->saved_file);
 }
 
 /* Syncs the file and logs that it holds `what`, or removes it if writing it failed with `error`. */
@@ -140,11 +140,12 @@ static int errant_finish_file(struct errant_job *e, int file, int error, const c
 	if (!error && fsync(file) < 0)
 		error = -errno;
 	if (!error) {
-		context_log(ctx, LOG_WARNING, "%s in %s/%s", what, ctx->config->datadir, e->saved);
+		context_log(ctx, LOG_WARNING, "%s in %s/%s", what, ctx->config->datadir,
+			    e->saved_file);
 		return 0;
 	}
-	(void)unlinkat(e->dir, e->saved, 0);
-	return ctx->fault->kind ? error : fault_errno(ctx->fault, error, "%s", e->saved);
+	(void)unlinkat(e->datadir_fd, e->saved_file, 0);
+	return ctx->fault->kind ? error : fault_errno(ctx->fault, error, "%s", e->saved_file);
 }
 
 static int errant_finish_transaction_file(struct errant_job *e, int file, int error, uint64_t count,
@@ -281,7 +282,7 @@ static int errant_save(struct errant_job *e)
 	AUTO_CLOSE int file = -1;
 	int r;
 
-	if (tail->unprintable || tail->encrypted)
+	if (tail->has_unsafe_name || tail->encrypted)
 		return errant_copy_files(e, logfile_list_find(&e->files, tail->file), "binlog",
 					 tail->encrypted ? ENCRYPTED_BINLOG_MESSAGE :
 							   UNPRINTABLE_TABLE_MESSAGE);
@@ -289,7 +290,7 @@ static int errant_save(struct errant_job *e)
 	/* --verbose adds the changed rows as comments */
 	return r ? r :
 		   errant_finish_transaction_file(e, file, errant_dump_sql(e, "--verbose", file),
-						  tail->count, tail->from, tail->to);
+						  tail->count, tail->first_gtid, tail->last_gtid);
 }
 
 static int errant_is_crash_copy(const struct dirent *entry)
@@ -304,11 +305,12 @@ static int errant_is_crash_copy(const struct dirent *entry)
 static int errant_copy_last_binlog(struct errant_job *e, const char *why)
 {
 	struct dirent **entries = NULL;
-	const int count = scandirat(e->dir, ".", &entries, errant_is_crash_copy, versionsort);
+	const int count =
+		scandirat(e->datadir_fd, ".", &entries, errant_is_crash_copy, versionsort);
 
 	for (int i = 0; i < count; i++) {
 		if (i <= count - CRASH_BINLOG_COPIES_MAX)
-			(void)owned_dir_remove(e->dir, entries[i]->d_name);
+			(void)owned_dir_remove(e->datadir_fd, entries[i]->d_name);
 		free(entries[i]);
 	}
 	free(entries);
@@ -317,7 +319,7 @@ static int errant_copy_last_binlog(struct errant_job *e, const char *why)
 
 int errant_save_offline(struct context *ctx, const struct binlog_state *theirs)
 {
-	AUTO_ERRANT struct errant_job e = {.ctx = ctx, .dir = -1};
+	AUTO_ERRANT struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
 	int r = errant_open_binlogs(&e, false);
 
 	if (r || !e.files.count)
@@ -438,11 +440,11 @@ static const char *errant_flashback_obstacle(const struct log_scan *tail, const 
 {
 	if (tail->interleaved)
 		return "replicated transactions were applied after the errant ones";
-	if (tail->unprintable)
+	if (tail->has_unsafe_name)
 		return UNPRINTABLE_TABLE_MESSAGE;
-	if (tail->statements)
+	if (tail->has_statements)
 		return "the transactions contain statements other than row changes";
-	if (tail->maintenance < tail->count && strcasecmp(image, "FULL") != 0)
+	if (tail->maintenance_count < tail->count && strcasecmp(image, "FULL") != 0)
 		return "binlog_row_image is not FULL";
 	return NULL;
 }
@@ -460,7 +462,7 @@ static int errant_save_online(struct errant_job *e)
 		return errant_save(e);
 	return context_fail(ctx, monitor ? -ESTALE : -EAGAIN,
 			    "errant transactions have changed data on this replica: %s to %s",
-			    e->tail.from, e->tail.to);
+			    e->tail.first_gtid, e->tail.last_gtid);
 }
 
 static int errant_save_and_undo(struct errant_job *e)
@@ -471,7 +473,7 @@ static int errant_save_and_undo(struct errant_job *e)
 	int r = context_query(ctx, &rows, "SELECT @@global.binlog_row_image AS image");
 	const char *obstacle = errant_flashback_obstacle(tail, rows_text(&rows, 0, "image"));
 
-	if (r || (!obstacle && tail->maintenance == tail->count))
+	if (r || (!obstacle && tail->maintenance_count == tail->count))
 		return r;
 	if (!obstacle && ctx->config->rejoin != REJOIN_AUTO)
 		obstacle = "they change data, which requires rejoin=auto";
@@ -492,10 +494,10 @@ static int errant_find(struct errant_job *e, const struct server_status *primary
 
 int errant_export(struct context *ctx, const struct server_status *primary)
 {
-	AUTO_ERRANT struct errant_job e = {.ctx = ctx, .dir = -1};
+	AUTO_ERRANT struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
 	const int r = errant_find(&e, primary);
 
-	return r || e.tail.maintenance == e.tail.count ? r : errant_save_online(&e);
+	return r || e.tail.maintenance_count == e.tail.count ? r : errant_save_online(&e);
 }
 
 static int errant_rollback_mariadb(struct errant_job *e, const struct server_status *primary)
@@ -506,7 +508,7 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
 	int r = 0;
 
 	/* Find the last position that this server shares with the primary. */
-	if (status->errant && status_contains(primary, &status->applied))
+	if (status->errant_count && status_contains(primary, &status->applied))
 		r = gtid_merge(&common, &status->applied) ? fault_no_memory(ctx->fault) : 0;
 	else if (binlog_state_common_position(&status->binlog_state, &primary->binlog_state,
 					      &common))
@@ -514,7 +516,7 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
 			ctx, "the history of the primary does not go back far enough");
 	if (!r)
 		r = errant_find(e, primary);
-	if (!r && (!e->tail.count || e->tail.count < (uint64_t)ctx->status.errant))
+	if (!r && (!e->tail.count || e->tail.count < (uint64_t)ctx->status.errant_count))
 		r = errant_refuse_rollback(ctx, "the transactions were purged from the binary log");
 	if (!r)
 		r = errant_save_and_undo(e);
@@ -524,8 +526,8 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
 		r = context_set_tainted(ctx, false);
 	if (!r)
 		context_log(ctx, LOG_WARNING,
-			    "rolled back errant transactions %s to %s on this node", e->tail.from,
-			    e->tail.to);
+			    "rolled back errant transactions %s to %s on this node",
+			    e->tail.first_gtid, e->tail.last_gtid);
 	return r;
 }
 
@@ -550,12 +552,12 @@ static int errant_truncate_log(struct errant_job *e, int log, uint64_t length)
 	fd = open(fd_path, O_WRONLY | O_CLOEXEC);
 	if (fd < 0 || ftruncate(fd, (off_t)length) < 0 || fsync(fd) < 0)
 		return -errno;
-	return unlinkat(e->dir, MYSQL_UUID_FILE, 0) < 0 && errno != ENOENT ? -errno : 0;
+	return unlinkat(e->datadir_fd, MYSQL_UUID_FILE, 0) < 0 && errno != ENOENT ? -errno : 0;
 }
 
 int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 {
-	AUTO_ERRANT struct errant_job e = {.ctx = ctx, .dir = -1};
+	AUTO_ERRANT struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
 	AUTO_CLOSE int log = -1, file = -1;
 	struct mysql_binlog_tail tail = {.count = 0};
 	const char *name;
@@ -581,17 +583,19 @@ int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 			ctx, -ESTALE,
 			"%" PRIu64
 			" errant transactions (%s to %s) cannot be rolled back: they include DDL or changes to non-InnoDB tables",
-			tail.count, tail.from, tail.to);
+			tail.count, tail.first_gtid, tail.last_gtid);
 	/* The file header and the errant transactions are saved as a self-contained binary log. */
 	r = errant_create_file(&e, "binlog", &file);
 	if (r)
 		return r;
-	r = errant_copy_range(file, log, 0, tail.head);
+	r = errant_copy_range(file, log, 0, tail.header_size);
 	if (!r)
-		r = errant_copy_range(file, log, tail.begin, tail.end);
-	r = errant_finish_transaction_file(&e, file, r, tail.count, tail.from, tail.to);
+		r = errant_copy_range(file, log, tail.start_offset, tail.file_size);
+	r = errant_finish_transaction_file(&e, file, r, tail.count, tail.first_gtid,
+					   tail.last_gtid);
 	return r ? r :
-		   fault_errno(ctx->fault, errant_truncate_log(&e, log, tail.begin), "%s", name);
+		   fault_errno(ctx->fault, errant_truncate_log(&e, log, tail.start_offset), "%s",
+			       name);
 }
 
 /* Counts the maintenance statements that are not in `known`, newest first and up to `wanted`. */
@@ -608,7 +612,7 @@ static uint64_t errant_count_maintenance(struct errant_job *e, const struct gtid
 		if (logfile_open(&e->logs, e->files.names[e->files.count - i], &fd) ||
 		    mysql_binlog_tail_find(fd, known, false, &tail))
 			break;
-		count += tail.maintenance;
+		count += tail.maintenance_count;
 	}
 	return count;
 }
@@ -650,7 +654,7 @@ static int errant_rollback_mysql(struct errant_job *e, const struct server_statu
 
 int errant_rollback(struct context *ctx, const struct server_status *primary)
 {
-	AUTO_ERRANT struct errant_job e = {.ctx = ctx, .dir = -1};
+	AUTO_ERRANT struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
 	int r;
 
 	if (ctx->config->rejoin == REJOIN_MANUAL)
@@ -664,7 +668,8 @@ int errant_rollback(struct context *ctx, const struct server_status *primary)
 	 * Crash recovery has discarded every commit that was still waiting. One that remains had been
 	 * completed, so something other than a node of the cluster has acknowledged or released it.
 	 */
-	if (ctx->state.partial && (r == -ESTALE || e.tail.maintenance < e.tail.count))
+	if (ctx->state.may_lack_commits &&
+	    (r == -ESTALE || e.tail.maintenance_count < e.tail.count))
 		context_raise_alert(
 			ctx,
 			"commits of this former primary were lost in the failover, although they may have been acknowledged: see quorate.errant-* and its previous data");

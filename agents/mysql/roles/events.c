@@ -43,7 +43,7 @@ static int events_read(struct context *ctx, struct rows *events)
 
 	if (r || context_is_dual_primary(ctx))
 		return r;
-	return context_query(ctx, events, "%s", ctx->dialect->events);
+	return context_query(ctx, events, "%s", ctx->dialect->events_query);
 }
 
 int events_list_disabled(struct context *ctx, struct repl_state *next)
@@ -59,9 +59,9 @@ int events_list_disabled(struct context *ctx, struct repl_state *next)
 	for (size_t i = 0; i < rows_count(&events); i++)
 		if (!events_has_status(&events, i, "ENABLED"))
 			buf_adds(&list, event_name_hash(&events, i, hash));
-	*next->events = '\0';
-	if (!buf_error(&list) && list.length < sizeof(next->events))
-		memcpy(next->events, list.data, list.length + 1);
+	*next->disabled_events = '\0';
+	if (!buf_error(&list) && list.length < sizeof(next->disabled_events))
+		memcpy(next->disabled_events, list.data, list.length + 1);
 	return 0;
 }
 
@@ -129,12 +129,12 @@ int events_enable(struct context *ctx)
 		if (events_has_status(&events, i, "ENABLED") ||
 		    events_has_status(&events, i, "DISABLED"))
 			continue;
-		if (!*ctx->repl.events)
+		if (!*ctx->repl.disabled_events)
 			context_log(
 				ctx, LOG_WARNING,
 				"event %s stays disabled: its status on the previous primary is unknown; use ALTER EVENT to enable it",
 				rows_text(&events, i, "name"));
-		else if (!strstr(ctx->repl.events, event_name_hash(&events, i, hash)))
+		else if (!strstr(ctx->repl.disabled_events, event_name_hash(&events, i, hash)))
 			r = events_alter(ctx, &events, i, "ENABLE");
 	}
 	if (!r && process_has_events_off(sql_server_pid(ctx->sql)))

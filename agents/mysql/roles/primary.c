@@ -123,9 +123,9 @@ static bool primary_has_replica_row(const struct rows *replicas, const char *col
 
 /* One round of queries to the replicas. */
 struct replica_snapshot {
-	struct gtid_set position;  /* the primary's, taken first */
-	struct rows replicas;	   /* the server's list of connected replicas */
-	struct node_names clients; /* nodes that may be among its semi-synchronous clients */
+	struct gtid_set position;	  /* the primary's, taken first */
+	struct rows replicas;		  /* the server's list of connected replicas */
+	struct node_names semisync_nodes; /* nodes that may be among its semi-synchronous clients */
 };
 
 static void replica_snapshot_release(struct replica_snapshot *survey)
@@ -147,7 +147,7 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 				     down ? DOWN_REPLICA_TIMEOUT_MS : timeout_ms, &theirs);
 
 	if (r == -EACCES)
-		(void)node_names_add(&ctx->refused, node->name);
+		(void)node_names_add(&ctx->login_denied_by, node->name);
 	if (!r || r == -EUSERS || r == -EACCES || (r == -ETIMEDOUT && member))
 		(void)node_names_add(&facts->running, node->name);
 	else if (!member && !node_names_has(&facts->unfenced, node->name))
@@ -158,14 +158,14 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 	if (r)
 		return r;
 	if (theirs.receiving && !theirs.semisync_replica)
-		node_names_remove(&survey->clients, node->name);
+		node_names_remove(&survey->semisync_nodes, node->name);
 	if (primary_is_unfit_replica(ctx, node->name, &theirs))
 		(void)node_names_add(&facts->unfit, node->name);
 	if (!primary_is_semisync_client(ctx, &theirs))
 		return 0;
 	(void)node_names_add(&facts->connected, node->name);
 	/* A promotion would have ended its replication from this node. */
-	(void)node_names_add(&ctx->answered, node->name);
+	(void)node_names_add(&ctx->confirming_nodes, node->name);
 	if (!replica_has_position(ctx, &theirs, position))
 		return 0;
 	(void)node_names_add(&facts->caught_up, node->name);
@@ -174,7 +174,7 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 	 * less, because a client with the same ID takes over its connection.
 	 */
 	if (primary_has_replica_row(&survey->replicas, identity, theirs.identity))
-		(void)node_names_add(&survey->clients, node->name);
+		(void)node_names_add(&survey->semisync_nodes, node->name);
 	return 0;
 }
 
@@ -194,7 +194,7 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 	if (!r && gtid_copy(&survey->position, &ctx->status.executed))
 		r = fault_no_memory(ctx->fault);
 	if (!r && clients)
-		r = context_query(ctx, &survey->replicas, "%s", ctx->dialect->replicas);
+		r = context_query(ctx, &survey->replicas, "%s", ctx->dialect->replicas_query);
 	/* If sql_user lacks the privilege for that list, every node is assumed to be connected. */
 	denied = r == -EREMOTEIO;
 	if (denied) {
@@ -207,16 +207,17 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 		if (!strcmp(node->name, ctx->self))
 			continue;
 		if (denied || primary_has_replica_row(&survey->replicas, "Host", node->name))
-			(void)node_names_add(&survey->clients, node->name);
+			(void)node_names_add(&survey->semisync_nodes, node->name);
 		if (!node_names_has(&facts->stopped, node->name) &&
 		    !node_names_has(&facts->starting, node->name) &&
 		    (node_names_has(&ctx->members, node->name) ||
 		     node_names_has(&ctx->repl.acks, node->name)))
 			r = primary_observe_replica(ctx, node, survey, timeout_ms, facts);
 	}
-	if (MAX(clients, ctx->status.semisync_clients) <= (long long)survey->clients.count) {
+	if (MAX(clients, ctx->status.semisync_clients) <= (long long)survey->semisync_nodes.count) {
 		(void)node_names_add(&facts->stopped, EXTERNAL_REPLICA_NAME);
-	} else if (MIN(clients, ctx->status.semisync_clients) > (long long)survey->clients.count) {
+	} else if (MIN(clients, ctx->status.semisync_clients) >
+		   (long long)survey->semisync_nodes.count) {
 		(void)node_names_add(&facts->running, EXTERNAL_REPLICA_NAME);
 		if (context_is_dual_primary(ctx)) /* the other node could not take over safely */
 			(void)node_names_add(&facts->unfit, dual_primary_peer(ctx)->name);
@@ -250,7 +251,7 @@ static int primary_observe_membership(struct context *ctx, struct sync_facts *fa
  */
 static void primary_observe_watchers(struct context *ctx, struct sync_facts *facts)
 {
-	struct peer_report reports[NODE_NAMES_MAX] = {{.copying = false}};
+	struct peer_report reports[NODE_NAMES_MAX] = {{.awaits_copy = false}};
 	const size_t count = watcher_client_query_votes(ctx->call, &ctx->deadline,
 							ctx->dialect->flavour, reports);
 	struct node_names unlisted = ctx->repl.acks;
@@ -262,8 +263,8 @@ static void primary_observe_watchers(struct context *ctx, struct sync_facts *fac
 		node_names_remove(&unlisted, reports[i].vote.node);
 		if (reports[i].state == STATE_DOWN)
 			(void)node_names_add(&facts->down, reports[i].vote.node);
-		if (reports[i].copying || (reports[i].state == STATE_DOWN &&
-					   reports[i].health.problem == PROBLEM_STORAGE))
+		if (reports[i].awaits_copy || (reports[i].state == STATE_DOWN &&
+					       reports[i].health.problem == PROBLEM_STORAGE))
 			(void)node_names_add(&facts->stopped, reports[i].vote.node);
 		peer_report_release(&reports[i]);
 	}
@@ -299,14 +300,14 @@ static int primary_apply_sync_plan(struct context *ctx, struct sync_facts facts,
 				   long long timeout_ms)
 {
 	CLEANUP(replica_snapshot_release)
-	struct replica_snapshot survey = {.clients.count = 0};
+	struct replica_snapshot survey = {.semisync_nodes.count = 0};
 	const struct node_names before = ctx->repl.sync;
 	AUTO_BUF struct buf names = BUF_INIT;
 	struct sync_plan plan;
 	int r = 0;
 
 	facts.requires_ack = ctx->status.semisync_source;
-	if (!facts.stalled)
+	if (!facts.commits_stalled)
 		r = primary_observe_replicas(ctx, timeout_ms, &facts, &survey);
 	if (r)
 		return r;
@@ -337,7 +338,7 @@ static int primary_take_over_sync_set(struct context *ctx, struct sync_facts *fa
 	struct repl_state next;
 	int r;
 
-	if (!facts->stalled && !node_names_has(&facts->stopped, first) &&
+	if (!facts->commits_stalled && !node_names_has(&facts->stopped, first) &&
 	    !node_names_has(&facts->starting, first) && !node_names_has(&facts->unfit, first))
 		return 0;
 	r = primary_observe_membership(ctx, facts);
@@ -365,7 +366,7 @@ static int primary_update_sync_set(struct context *ctx, const struct sync_facts 
 		context_log(
 			ctx, LOG_WARNING,
 			"restoring the replication state in the CIB: its cluster option was rolled back, edited or deleted");
-	if (!facts.stalled)
+	if (!facts.commits_stalled)
 		primary_observe_watchers(ctx, &facts);
 	r = primary_observe_membership(ctx, &facts);
 	if (!r)
@@ -452,16 +453,16 @@ static bool primary_update_timers(struct context *ctx, struct sync_facts *facts)
 	char acked[48];
 
 	if (stalled < 0) {
-		(void)record_set(&ctx->call->record, RECORD_ACK_COUNT,
+		(void)record_set(&ctx->call->run_record, RECORD_ACK_COUNT,
 				 primary_format_ack_count(ctx, acked));
 		timer_restart(ctx->call, RECORD_COMMITS_WAITING_SINCE,
 			      ctx->status.waiting_commits > 0);
 	}
-	facts->stalled = primary_ack_is_overdue(ctx, stalled);
-	facts->overdue = primary_ack_is_overdue(
+	facts->commits_stalled = primary_ack_is_overdue(ctx, stalled);
+	facts->replica_overdue = primary_ack_is_overdue(
 		ctx, timer_track_condition(ctx->call, RECORD_REPLICA_MISSING_SINCE, missing));
 	facts->joins_blocked = primary_timer_is_recent(ctx, RECORD_REJOIN_BLOCKED_SINCE);
-	return stalled >= 0 && !facts->stalled && ctx->config->ack_timeout;
+	return stalled >= 0 && !facts->commits_stalled && ctx->config->ack_timeout;
 }
 
 /*
@@ -493,7 +494,7 @@ static int primary_log_gtid_gap(struct context *ctx)
 static int primary_recover_from_gtid_reset(struct context *ctx)
 {
 	struct repl_state next;
-	int r = primary_update_sync_set(ctx, &(struct sync_facts){.stalled = true}, 0);
+	int r = primary_update_sync_set(ctx, &(struct sync_facts){.commits_stalled = true}, 0);
 
 	context_log(ctx, LOG_ERR,
 		    "the GTID history of the primary was reset: every replica needs a full copy");
@@ -522,7 +523,7 @@ int primary_publish_events(struct context *ctx)
 	ctx->deadline = deadline_within(&action_deadline, PRIMARY_CONNECT_TIMEOUT_MS);
 	r = events_list_disabled(ctx, &listed);
 	ctx->deadline = action_deadline;
-	if (r || !strcmp(listed.events, ctx->repl.events))
+	if (r || !strcmp(listed.disabled_events, ctx->repl.disabled_events))
 		return r;
 	r = context_read_repl_state(ctx);
 	if (!r)
@@ -532,7 +533,7 @@ int primary_publish_events(struct context *ctx)
 	if (r || ctx->status.read_only || !context_is_primary(ctx) || context_other_primary(ctx))
 		return r;
 	next = ctx->repl;
-	memcpy(next.events, listed.events, sizeof(next.events));
+	memcpy(next.disabled_events, listed.disabled_events, sizeof(next.disabled_events));
 	return context_write_repl_state(ctx, &next);
 }
 
@@ -558,20 +559,20 @@ static int primary_connect(struct context *ctx)
 int primary_reconcile(struct context *ctx, bool thorough)
 {
 	const bool reset = eligibility_verdict(ctx) == DATA_BEHIND && !context_is_dual_primary(ctx);
-	struct sync_facts facts = {.stalled = false};
+	struct sync_facts facts = {.commits_stalled = false};
 	int r;
 
 	/*
 	 * Commits are stalled, but not yet for too long. Querying a hung replica now would only
 	 * delay their release. If this node is at fault, the replicas stay in sync to take over.
 	 */
-	if ((primary_update_timers(ctx, &facts) || ctx->status.hold) && !reset)
+	if ((primary_update_timers(ctx, &facts) || ctx->status.hold_sync_set) && !reset)
 		return 0;
-	if (!thorough && !reset && !facts.stalled && primary_has_all_replicas(ctx) &&
+	if (!thorough && !reset && !facts.commits_stalled && primary_has_all_replicas(ctx) &&
 	    !context_recorded_value(ctx, RECORD_REPAIR_ERROR))
 		return 0;
 	r = primary_connect(ctx);
-	if (facts.stalled) {
+	if (facts.commits_stalled) {
 		context_log_fault(ctx, LOG_INFO);
 		r = primary_update_sync_set(ctx, &facts, 0);
 		if (r || ctx->repl.sync.count > 1)
@@ -597,7 +598,7 @@ int primary_reconcile(struct context *ctx, bool thorough)
 		r = primary_publish_events(ctx);
 	if (!r && ctx->nodes.count > 1 && node_names_has(&ctx->repl.acks, EXTERNAL_REPLICA_NAME))
 		return context_fail(ctx, -EPERM, EXTERNAL_REPLICA_MESSAGE);
-	if (r || !ctx->refused.count)
+	if (r || !ctx->login_denied_by.count)
 		return r;
 	/*
 	 * Report a refused login: established replication connections survive a change of the
@@ -606,5 +607,5 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	return context_fail(
 		ctx, -EACCES,
 		"%s denies access to replication_user, which a failover needs; check the account and the password file",
-		ctx->refused.names[0]);
+		ctx->login_denied_by.names[0]);
 }

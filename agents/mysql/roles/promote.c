@@ -29,11 +29,11 @@
 struct votes {
 	struct election_vote list[NODE_NAMES_MAX];
 	size_t count;
-	struct node_names quiesced;		    /* see voter_is_quiesced() */
+	struct node_names quiesced_nodes;	    /* see voter_is_quiesced() */
 	struct peer_report reports[NODE_NAMES_MAX]; /* from the watchers */
 	size_t report_count;
-	struct node_names errant; /* voters that cannot be promoted */
-	bool timed_out;		  /* a live node's server timed out; a retry may get its vote */
+	struct node_names errant_nodes; /* voters that cannot be promoted */
+	bool timed_out; /* a live node's server timed out; a retry may get its vote */
 };
 
 #define AUTO_VOTES CLEANUP(votes_release)
@@ -66,7 +66,7 @@ static struct election_vote *votes_add(const struct context *ctx, struct votes *
 	gtid_release(&vote->received);
 	*vote = (struct election_vote){.epoch = ctx->repl.epoch};
 	(void)snprintf(vote->node, sizeof(vote->node), "%s", node);
-	vote->frozen = !gtid_copy(&vote->received, received) && frozen;
+	vote->is_final = !gtid_copy(&vote->received, received) && frozen;
 	return vote;
 }
 
@@ -94,11 +94,11 @@ static bool voter_is_quiesced(const struct server_status *status)
 static bool vote_is_final(const struct context *ctx, const struct votes *votes,
 			  const struct server_status *status)
 {
-	if (!status->read_only || !status->may_vote || status->conflict)
+	if (!status->read_only || !status->may_vote || status->gtid_conflict)
 		return false;
-	for (size_t i = 0; status->receiving && i < votes->quiesced.count; i++)
+	for (size_t i = 0; status->receiving && i < votes->quiesced_nodes.count; i++)
 		if (replicates_from(status,
-				    config_find_node(&ctx->nodes, votes->quiesced.names[i])))
+				    config_find_node(&ctx->nodes, votes->quiesced_nodes.names[i])))
 			return true;
 	return !status->receiving;
 }
@@ -145,10 +145,10 @@ static void votes_query_server(struct context *ctx, const struct config_node *no
 		*ctx->fault = FAULT_INIT;
 		return;
 	}
-	if (status.errant)
-		(void)node_names_add(&votes->errant, node->name);
+	if (status.errant_count)
+		(void)node_names_add(&votes->errant_nodes, node->name);
 	if (voter_is_quiesced(&status))
-		(void)node_names_add(&votes->quiesced, node->name);
+		(void)node_names_add(&votes->quiesced_nodes, node->name);
 	/*
 	 * The watcher's report is newer than relay_log_purge, which shows the agent's last check of
 	 * the data, so a negative report takes precedence.
@@ -159,13 +159,13 @@ static void votes_query_server(struct context *ctx, const struct config_node *no
 	}
 	frozen = vote_is_final(ctx, votes, &status);
 	if (!frozen)
-		context_log(ctx, LOG_INFO,
-			    "the vote of %s does not count in the election%s%s%s%s%s", node->name,
-			    status.read_only ? "" : "; its server is not read-only",
-			    status.may_vote ? "" : "; its data is not verified yet",
-			    status.conflict ? "; its GTID positions contradict each other" : "",
-			    status.receiving ? "; it still replicates from " : "",
-			    status.receiving ? status.source_host : "");
+		context_log(
+			ctx, LOG_INFO, "the vote of %s does not count in the election%s%s%s%s%s",
+			node->name, status.read_only ? "" : "; its server is not read-only",
+			status.may_vote ? "" : "; its data is not verified yet",
+			status.gtid_conflict ? "; its GTID positions contradict each other" : "",
+			status.receiving ? "; it still replicates from " : "",
+			status.receiving ? status.source_host : "");
 	(void)votes_add(ctx, votes, node->name, frozen, &status.received);
 }
 
@@ -190,13 +190,13 @@ static bool votes_should_query(const struct context *ctx, const struct config_no
 {
 	/* A node that was just fenced is not waited for. The watcher's variable is from an old action. */
 	const char *available =
-		context_is_action(ctx, "daemon") ? NULL : call_meta("notify_available_uname");
+		context_is_action(ctx, "daemon") ? NULL : call_get_meta("notify_available_uname");
 	const struct election_vote *vote = votes_find(votes, node->name);
 	const struct peer_report *report = votes_find_report(votes, node->name);
 
 	return strcmp(node->name, ctx->self) &&
 	       (!available || name_list_contains(available, node->name)) &&
-	       (!vote || !vote->frozen) &&
+	       (!vote || !vote->is_final) &&
 	       (!votes->report_count || (report && report->state != STATE_DOWN) ||
 		!votes_would_elect(ctx, votes, ctx->self, NULL));
 }
@@ -211,7 +211,7 @@ static void votes_query_servers(struct context *ctx, struct votes *votes)
 	const struct config_node *last = config_find_node(&ctx->nodes, ctx->repl.primary);
 
 	if (voter_is_quiesced(&ctx->status))
-		(void)node_names_add(&votes->quiesced, ctx->self);
+		(void)node_names_add(&votes->quiesced_nodes, ctx->self);
 	if (last && votes_should_query(ctx, last, votes))
 		votes_query_server(ctx, last, votes);
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
@@ -236,19 +236,21 @@ static void votes_collect(struct context *ctx, struct votes *votes)
 	votes->report_count = watcher_client_query_votes(ctx->call, &ctx->deadline,
 							 ctx->dialect->flavour, votes->reports);
 	votes->timed_out = false;
-	votes_add(ctx, votes, ctx->self, !ctx->status.conflict, &ctx->status.received)->partial =
-		ctx->state.partial && ctx->state.repl.epoch >= ctx->repl.epoch;
+	votes_add(ctx, votes, ctx->self, !ctx->status.gtid_conflict, &ctx->status.received)
+		->may_lack_commits = ctx->state.may_lack_commits &&
+				     ctx->state.repl.epoch >= ctx->repl.epoch;
 	/* A report of a frozen position without errant transactions saves a query to that server. */
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		const char *node = ctx->nodes.nodes[i].name;
 		const struct peer_report *report = votes_find_report(votes, node);
 
-		if (!report || !report->vote.frozen || report->errant || !strcmp(node, ctx->self))
+		if (!report || !report->vote.is_final || report->errant_count ||
+		    !strcmp(node, ctx->self))
 			continue;
-		votes_add(ctx, votes, node, true, &report->vote.received)->partial =
-			report->vote.partial && report->vote.epoch >= ctx->repl.epoch;
+		votes_add(ctx, votes, node, true, &report->vote.received)->may_lack_commits =
+			report->vote.may_lack_commits && report->vote.epoch >= ctx->repl.epoch;
 		if (report->semisync != SEMISYNC_SOURCE)
-			(void)node_names_add(&votes->quiesced, node);
+			(void)node_names_add(&votes->quiesced_nodes, node);
 	}
 	votes_query_servers(ctx, votes);
 }
@@ -261,7 +263,7 @@ bool peers_can_elect_primary(struct context *ctx)
 	for (size_t i = 0; i < ctx->repl.sync.count; i++) {
 		const char *node = ctx->repl.sync.names[i];
 
-		if (strcmp(node, ctx->self) != 0 && !node_names_has(&votes.errant, node) &&
+		if (strcmp(node, ctx->self) != 0 && !node_names_has(&votes.errant_nodes, node) &&
 		    votes_would_elect(ctx, &votes, node, NULL))
 			return true;
 	}
@@ -278,7 +280,7 @@ static int promote_require_peer_vote(struct context *ctx, const struct votes *vo
 
 	if (!dual_primary_needs_peer_vote(ctx) ||
 	    (votes->count > 1 &&
-	     (theirs->frozen || gtid_contains(&ctx->status.received, &theirs->received))))
+	     (theirs->is_final || gtid_contains(&ctx->status.received, &theirs->received))))
 		return 0;
 	return context_fail(ctx, -EAGAIN, ELECTION_NOT_VOTED_MESSAGE, dual_primary_peer(ctx)->name);
 }
@@ -297,7 +299,7 @@ bool promote_is_possible(struct context *ctx)
 		if (promote_require_peer_vote(ctx, &votes))
 			return false;
 		gtid_release(&other->received);
-		if (dual_primary_is_promoted_second(ctx) && other->frozen &&
+		if (dual_primary_is_promoted_second(ctx) && other->is_final &&
 		    node_names_has(&ctx->repl.sync, other->node)) {
 			(void)context_fail(ctx, -EAGAIN, "%s must be promoted first", other->node);
 			return false;
@@ -310,7 +312,8 @@ bool promote_is_possible(struct context *ctx)
 
 /* The milliseconds of each phase so far, for quorate-mysql status: ",look=4,ledger=11". */
 struct promotion_timing {
-	long long last; /* when the previous phase ended, from clock_ns(CLOCK_MONOTONIC) */
+	long long
+		phase_started_at; /* when the previous phase ended, from clock_ns(CLOCK_MONOTONIC) */
 	char phases[PROMOTION_TIMING_TEXT_MAX];
 };
 
@@ -320,8 +323,9 @@ static void promote_end_phase(struct promotion_timing *timing, const char *name)
 	const size_t length = strlen(timing->phases);
 
 	(void)snprintf(timing->phases + length, sizeof(timing->phases) - length, ",%s=%lld", name,
-		       (now - timing->last + PROMOTE_NS_PER_MS / 2) / PROMOTE_NS_PER_MS);
-	timing->last = now;
+		       (now - timing->phase_started_at + PROMOTE_NS_PER_MS / 2) /
+			       PROMOTE_NS_PER_MS);
+	timing->phase_started_at = now;
 }
 
 /*
@@ -348,7 +352,7 @@ static int promote_fetch_other_domain(struct context *ctx, struct votes *votes)
 
 	if (!r)
 		r = promote_require_peer_vote(ctx, votes);
-	if (r || votes->count < 2 || !theirs->frozen)
+	if (r || votes->count < 2 || !theirs->is_final)
 		return r;
 	if (!node_names_has(&ctx->repl.sync, theirs->node))
 		gtid_release(&theirs->received);
@@ -403,7 +407,7 @@ static int promote_await_voter(struct context *ctx, const struct config_node *vo
 		AUTO_STATUS struct server_status theirs = {.lag = 0};
 		int r = votes_peer_status(ctx, voter, INT_MAX, &theirs);
 
-		if (!r && theirs.errant)
+		if (!r && theirs.errant_count)
 			return context_fail(
 				ctx, -EAGAIN,
 				"cannot fetch the last commits from %s: it has errant transactions",
@@ -438,8 +442,8 @@ static int promote_catch_up(struct context *ctx, const struct election_vote *ahe
 	}
 	if (!r)
 		r = context_update_status(ctx);
-	if (r ||
-	    (!ctx->status.errant && gtid_contains(&ctx->status.executed, &ctx->status.received)))
+	if (r || (!ctx->status.errant_count &&
+		  gtid_contains(&ctx->status.executed, &ctx->status.received)))
 		return r;
 	return context_fail(
 		ctx, -EAGAIN,
@@ -453,13 +457,13 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 	struct repl_state next;
 	int r = errant_save_index_path(ctx);
 
-	ctx->answered.count = 0;
+	ctx->confirming_nodes.count = 0;
 	for (size_t i = 0; i < votes->count; i++)
-		(void)node_names_add(&ctx->answered, votes->list[i].node);
-	next = repl_state_next_epoch(&ctx->repl, ctx->self, &ctx->answered);
+		(void)node_names_add(&ctx->confirming_nodes, votes->list[i].node);
+	next = repl_state_next_epoch(&ctx->repl, ctx->self, &ctx->confirming_nodes);
 	repl_state_set_min_position(&next, &ctx->status.executed);
 	staging_invalidate(ctx->config);
-	ctx->state.partial = false;
+	ctx->state.may_lack_commits = false;
 	if (!r && ctx->status.has_source) {
 		/* A crash during the purge leaves an index of missing files, which were all applied. */
 		if (ctx->dialect->flavour == GTID_MARIADB)
@@ -511,13 +515,13 @@ static int promote_by_election(struct context *ctx, struct promotion_timing *tim
 	/* "EPOCH@TIME:look=4,...", with the time in seconds since 1970. */
 	(void)snprintf(text, sizeof(text), "%lld@%lld:%s", ctx->repl.epoch, (long long)time(NULL),
 		       timing->phases + 1);
-	call_store(ctx->call, "office", text);
+	call_store_in_record(ctx->call, "office", text);
 	return 0;
 }
 
 int promote_server(struct context *ctx)
 {
-	struct promotion_timing timing = {.last = ctx->call->start_time};
+	struct promotion_timing timing = {.phase_started_at = ctx->call->start_time};
 	int r;
 
 	promote_end_phase(&timing, "look");

@@ -152,9 +152,10 @@ static void recovery_mark_discarded_commits(struct context *ctx, bool partial)
 {
 	AUTO_CLOSE int dir = -1;
 
-	if (!ctx->watermark.position || !*ctx->watermark.files || ctx->state.repl.sync.count < 2)
+	if (!ctx->watermark.position || !*ctx->watermark.datadir_id ||
+	    ctx->state.repl.sync.count < 2)
 		return;
-	ctx->state.partial = partial;
+	ctx->state.may_lack_commits = partial;
 	if (!owned_dir_open(ctx->config->datadir, &dir))
 		(void)node_state_save(&ctx->state, dir);
 }
@@ -166,7 +167,8 @@ static int recovery_spawn_server(struct context *ctx, struct process_options *pl
 	int r;
 
 	if (context_is_clustered(ctx)) /* only an action holds the lock, and the watcher has time */
-		plan->wait_ms = ctx->call->lock < 0 ? half : MIN(half, RECOVERY_START_TIMEOUT_MS);
+		plan->wait_ms = ctx->call->lock_fd < 0 ? half :
+							 MIN(half, RECOVERY_START_TIMEOUT_MS);
 	r = process_start(ctx->config, plan, &ctx->deadline, ctx->fault);
 	if (r == -EINPROGRESS) {
 		context_log(
@@ -279,7 +281,7 @@ bool recovery_defer_to_watcher(struct context *ctx, bool starts)
 	*ctx->fault = FAULT_INIT;
 	if (!deferred)
 		return false;
-	call_store(ctx->call, RECORD_UNPROMOTABLE, "yes");
+	call_store_in_record(ctx->call, RECORD_UNPROMOTABLE, "yes");
 	context_log(ctx, LOG_INFO,
 		    "deferring the server start until another node has been elected");
 	return true;
@@ -297,7 +299,7 @@ int recovery_suspend_server(struct context *ctx)
 		return r;
 	context_set_flag(ctx, RECORD_UNPROMOTABLE, true);
 	context_set_flag(ctx, RECORD_STARTING, false);
-	return call_store(ctx->call, RECORD_REPAIR, "yes");
+	return call_store_in_record(ctx->call, RECORD_REPAIR, "yes");
 }
 
 bool recovery_waits_for_start(struct context *ctx)

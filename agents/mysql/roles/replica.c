@@ -156,7 +156,7 @@ int replica_stop_other_channels(struct context *ctx)
 {
 	const bool mariadb = ctx->dialect->flavour == GTID_MARIADB;
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	int r = context_query(ctx, &rows, "%s", ctx->dialect->all_channels);
+	int r = context_query(ctx, &rows, "%s", ctx->dialect->all_channels_query);
 
 	for (size_t i = 0; !r && i < rows_count(&rows); i++) {
 		const char *name =
@@ -255,7 +255,7 @@ static void replica_record_target_position(struct context *ctx, const struct gti
 	AUTO_FREE char *text = gtid_text(position);
 
 	if (text)
-		call_store(ctx->call, RECORD_CATCH_UP_POSITION, text);
+		call_store_in_record(ctx->call, RECORD_CATCH_UP_POSITION, text);
 }
 
 /* Locates MariaDB's relay logs, and reads the number of parallel appliers into `settings`. */
@@ -304,7 +304,7 @@ int replica_taint_if_unlogged(struct context *ctx)
 	uint64_t appliers;
 	int r = 0;
 
-	if (ctx->status.errant && !ctx->tainted && ctx->dialect->flavour == GTID_MARIADB)
+	if (ctx->status.errant_count && !ctx->tainted && ctx->dialect->flavour == GTID_MARIADB)
 		r = replica_may_have_restarted(ctx);
 	if (r <= 0)
 		return r;
@@ -315,7 +315,8 @@ int replica_taint_if_unlogged(struct context *ctx)
 	appliers = (uint64_t)rows_number(&rows, 0, "appliers", 0);
 	if (log_scan_tail(&pending, &logs, &ctx->status.binlog_state, ctx->fault))
 		context_log_fault(ctx, LOG_WARNING);
-	else if (!pending.irreversible || pending.irreversible > (appliers ? appliers : 1))
+	else if (!pending.first_irreversible ||
+		 pending.first_irreversible > (appliers ? appliers : 1))
 		return 0;
 	context_log(
 		ctx, LOG_WARNING,
@@ -325,7 +326,7 @@ int replica_taint_if_unlogged(struct context *ctx)
 
 int replica_enforce_commit_order(struct context *ctx, const struct gtid_set *position)
 {
-	if (!ctx->status.unordered || position->count < 2)
+	if (!ctx->status.unordered_domains || position->count < 2)
 		return 0;
 	context_log(ctx, LOG_NOTICE,
 		    "setting slave_parallel_mode=minimal: the source has several GTID domains");
@@ -419,8 +420,8 @@ static int replica_restore_durability(struct context *ctx)
 		r = context_execute(ctx, "FLUSH LOCAL ENGINE LOGS");
 	if (r)
 		return r;
-	call_store(ctx->call, RECORD_SAVED_SYNC_BINLOG, NULL);
-	call_store(ctx->call, RECORD_SAVED_FLUSH_LOG, NULL);
+	call_store_in_record(ctx->call, RECORD_SAVED_SYNC_BINLOG, NULL);
+	call_store_in_record(ctx->call, RECORD_SAVED_FLUSH_LOG, NULL);
 	return 0;
 }
 
@@ -449,7 +450,7 @@ long long replica_backlog(const struct context *ctx)
 bool replica_has_data_error(const struct server_status *status, enum data_verdict verdict)
 {
 	return status->has_source && !status->applying && status_has_data_error(status) &&
-	       !status->errant && verdict != DATA_ERRANT && verdict != DATA_TAINTED;
+	       !status->errant_count && verdict != DATA_ERRANT && verdict != DATA_TAINTED;
 }
 
 int replica_stop_applier(struct context *ctx)
@@ -594,7 +595,7 @@ int replica_apply_relay_log(struct context *ctx)
 		r = replica_cancel_apply_delay(ctx);
 	if (r)
 		return r;
-	if (ctx->status.errant && !ctx->status.applying)
+	if (ctx->status.errant_count && !ctx->status.applying)
 		return context_fail(
 			ctx, -ESTALE,
 			"cannot apply the relay log: errant transactions were written on this replica");

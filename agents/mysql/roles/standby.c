@@ -103,7 +103,7 @@ int standby_start(struct context *ctx)
 		r = standby_read_repl_state(ctx);
 	if (!r && context_is_dual_primary(ctx)) /* a clean stop saves an exact watermark */
 		context_set_flag(ctx, RECORD_CRASHED,
-				 ctx->watermark.position && *ctx->watermark.files);
+				 ctx->watermark.position && *ctx->watermark.datadir_id);
 	if (!r && clustered && recovery_defer_to_watcher(ctx, true))
 		return 0; /* the watcher starts the server after another node is elected */
 	if (!r)
@@ -137,7 +137,7 @@ void standby_update_copy_job(struct context *ctx)
 	const bool follows = ctx->status.receiving;
 
 	if (follows)
-		call_store(ctx->call, RECORD_RESYNC, NULL);
+		call_store_in_record(ctx->call, RECORD_RESYNC, NULL);
 	if (watcher_client_request(ctx->call, &ctx->deadline,
 				   follows ? WATCHER_CANCEL_COPY : WATCHER_START_COPY))
 		context_log(ctx, LOG_WARNING,
@@ -248,7 +248,7 @@ static int follow_stop_replication(struct context *ctx)
 		r = follow_await_applier(ctx);
 	if (r)
 		return r;
-	if (ctx->status.delayed || ctx->status.errant ||
+	if (ctx->status.delayed || ctx->status.errant_count ||
 	    !repl_state_needs_relay_log(&ctx->repl, ctx->self, &ctx->state.repl))
 		return ctx->status.has_source ? replica_stop_applier(ctx) :
 						context_update_status(ctx);
@@ -364,7 +364,7 @@ static int follow_configure_source(struct context *ctx, const struct config_node
 		return r;
 	/* Discard a pending full copy: it may lack commits that this node acknowledges next. */
 	staging_invalidate(ctx->config);
-	ctx->state.partial = false;
+	ctx->state.may_lack_commits = false;
 	r = replica_change_source(ctx, primary, NULL);
 	/*
 	 * Save the new epoch before the receiver starts, so that after a crash the relay log is
@@ -375,7 +375,7 @@ static int follow_configure_source(struct context *ctx, const struct config_node
 	/* The relay log is purged. */
 	if (gtid_copy(&ctx->status.received, &ctx->status.executed) && !r)
 		r = fault_no_memory(ctx->fault);
-	ctx->status.errant = 0;
+	ctx->status.errant_count = 0;
 	return r ? r : replica_publish_may_vote(ctx);
 }
 
@@ -477,7 +477,7 @@ static int follow_await_first_event(struct context *ctx)
 		AUTO_ROWS struct rows rows = ROWS_INIT;
 		const char *log;
 
-		r = context_query(ctx, &rows, "%s", ctx->dialect->channels);
+		r = context_query(ctx, &rows, "%s", ctx->dialect->channel_query);
 		log = rows_get(&rows, 0, "Master_Log_File");
 		/* MySQL lacks Master_Log_File; its next monitor notices a replication error. */
 		if (r || !log || *log)

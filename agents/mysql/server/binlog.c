@@ -256,7 +256,7 @@ int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_ev
 		*ret_event = (struct binlog_event){.position = reader->position,
 						   .time = binlog_read_le32(header),
 						   .type = header[4],
-						   .server = binlog_read_le32(header + 5),
+						   .server_id = binlog_read_le32(header + 5),
 						   .body = header + BINLOG_HEADER_SIZE,
 						   .length = length};
 	reader->encrypted |= ret_event->type == BINLOG_MARIADB_START_ENCRYPTION;
@@ -297,7 +297,7 @@ bool binlog_gtid_parse(const struct binlog_event *event, struct binlog_gtid *ret
 	}
 	*ret_gtid =
 		(struct binlog_gtid){.domain = binlog_read_le32(event->body + 8),
-				     .server = event->server,
+				     .server = event->server_id,
 				     .sequence = binlog_read_le64(event->body),
 				     .standalone = event->body[12] & BINLOG_GTID_STANDALONE,
 				     .ddl = event->body[12] & BINLOG_GTID_DDL,
@@ -424,7 +424,7 @@ bool binlog_query_is_maintenance(const struct binlog_event *event)
 bool binlog_has_all_databases(const struct binlog_search *search)
 {
 	for (size_t i = 0; i < search->count; i++)
-		if (!search->created[i])
+		if (!search->has_create[i])
 			return false;
 	return true;
 }
@@ -441,9 +441,9 @@ static void binlog_mark_created_database(struct binlog_search *search, struct bi
 	if (!binlog_query_consume(query, "DATABASE") && !binlog_query_consume(query, "SCHEMA"))
 		return;
 	for (size_t i = 0; i < search->count; i++)
-		if (strlen(search->names[i]) == size &&
-		    !memcmp(search->names[i], query->database, size))
-			search->created[i] = true;
+		if (strlen(search->databases[i]) == size &&
+		    !memcmp(search->databases[i], query->database, size))
+			search->has_create[i] = true;
 }
 
 int binlog_search_file(struct binlog_search *search, int fd)
@@ -457,7 +457,8 @@ int binlog_search_file(struct binlog_search *search, int fd)
 
 		if (!search->created_at)
 			search->created_at = event.time;
-		if (event.type == BINLOG_MARIADB_GTID_LIST && !search->files && event.length >= 4)
+		if (event.type == BINLOG_MARIADB_GTID_LIST && !search->files_read &&
+		    event.length >= 4)
 			search->purged |=
 				(binlog_read_le32(event.body) & BINLOG_GTID_LIST_COUNT_MASK) != 0;
 		if (binlog_query_parse(&event, &query))
@@ -465,7 +466,7 @@ int binlog_search_file(struct binlog_search *search, int fd)
 	}
 	if (r && r != -EOPNOTSUPP)
 		return r;
-	search->files += reader.size > 0;
+	search->files_read += reader.size > 0;
 	return 0;
 }
 
@@ -475,7 +476,8 @@ int binlog_search(struct binlog_search *search, const struct logfile_set *logs, 
 	int r = logfile_list_read(&files, logs, fault);
 
 	for (size_t i = 0;
-	     !r && i < files.count && (!search->files || !binlog_has_all_databases(search)); i++) {
+	     !r && i < files.count && (!search->files_read || !binlog_has_all_databases(search));
+	     i++) {
 		AUTO_CLOSE int fd = -1;
 
 		r = logfile_open(logs, files.names[i], &fd);

@@ -96,9 +96,9 @@ enum binlog_event_type {
 };
 
 struct binlog_event {
-	uint64_t position; /* offset of the event's header in the file */
-	uint32_t time;	   /* seconds since 1970 */
-	uint32_t server;   /* server_id of its origin */
+	uint64_t position;  /* offset of the event's header in the file */
+	uint32_t time;	    /* seconds since 1970 */
+	uint32_t server_id; /* server_id of its origin */
 	unsigned type;
 	const uint8_t *body; /* valid until the next call of the reader; may end in a checksum */
 	size_t length;	     /* length of `body`, at most BINLOG_BODY_MAX */
@@ -190,10 +190,10 @@ uint64_t binlog_read_le64(const uint8_t *bytes);
 #define BINLOG_SEARCH_DATABASES_MAX 1024
 
 struct binlog_search {
-	const char *names[BINLOG_SEARCH_DATABASES_MAX]; /* database names, borrowed */
-	bool created[BINLOG_SEARCH_DATABASES_MAX];	/* the log contains its CREATE DATABASE */
+	const char *databases[BINLOG_SEARCH_DATABASES_MAX]; /* database names, borrowed */
+	bool has_create[BINLOG_SEARCH_DATABASES_MAX]; /* the log contains its CREATE DATABASE */
 	size_t count;
-	size_t files;	     /* number of files read */
+	size_t files_read;   /* number of files read */
 	uint32_t created_at; /* creation time of the first file, in seconds since 1970 */
 	bool purged; /* earlier files were purged: the server refuses replicas that need them */
 };

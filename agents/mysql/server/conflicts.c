@@ -47,19 +47,19 @@ static void conflict_log_open_file(struct conflict_log *log)
 	if (binlog_reader_open(&log->reader, log->logs, log->files.names[log->index]) ||
 	    binlog_reader_next(&log->reader, &first) <= 0 || fstat(log->reader.fd, &st) < 0)
 		return;
-	log->server_id = first.server;
+	log->server_id = first.server_id;
 	identity = hash_update(hash_text(log->reader.name) ^ st.st_ino, &first.time,
 			       sizeof(first.time));
-	if (identity == cursor->identity && cursor->offset) {
+	if (identity == cursor->file_hash && cursor->offset) {
 		binlog_reader_skip_to(&log->reader, cursor->offset);
 		return;
 	}
-	if (identity != cursor->identity &&
+	if (identity != cursor->file_hash &&
 	    (log->index == 0 ||
 	     strcmp(cursor->file, basename(log->files.names[log->index - 1])) != 0))
-		cursor->transaction.source = 0; /* its remainder was in a file that is gone */
+		cursor->transaction.source_hash = 0; /* its remainder was in a file that is gone */
 	(void)snprintf(cursor->file, sizeof(cursor->file), "%s", basename(log->reader.name));
-	cursor->identity = identity;
+	cursor->file_hash = identity;
 	cursor->offset = 0;
 	log->reader.position = first.position;
 }
@@ -81,7 +81,7 @@ static void conflict_hash_rows(struct conflict_cursor *cursor, const struct binl
 {
 	const size_t images =
 		event->type == EVENT_UPDATE_ROWS_V1 || event->type == EVENT_UPDATE_ROWS ? 2 : 1;
-	const size_t trailer = cursor->checksums ? CHECKSUM_SIZE : 0;
+	const size_t trailer = cursor->has_checksums ? CHECKSUM_SIZE : 0;
 	const uint8_t *body = event->body;
 	size_t layout = ROWS_HEADER_SIZE, rows;
 
@@ -94,10 +94,10 @@ static void conflict_hash_rows(struct conflict_cursor *cursor, const struct binl
 		       1 + (body[layout] + 7U) / 8 * images;
 	if (event->length < layout + rows + trailer)
 		return;
-	cursor->transaction.layouts |= 1ULL << hash_update(HASH_INIT, body + layout, rows) % 61;
+	cursor->transaction.layout_bits |= 1ULL << hash_update(HASH_INIT, body + layout, rows) % 61;
 	rows += layout;
-	cursor->transaction.rows =
-		hash_update(cursor->transaction.rows, body + rows, event->length - rows - trailer);
+	cursor->transaction.rows_hash = hash_update(cursor->transaction.rows_hash, body + rows,
+						    event->length - rows - trailer);
 }
 
 static void conflict_add_event(struct conflict_cursor *cursor, const struct binlog_event *event,
@@ -107,17 +107,18 @@ static void conflict_add_event(struct conflict_cursor *cursor, const struct binl
 	struct binlog_gtid gtid;
 
 	if (event->type == EVENT_FORMAT_DESCRIPTION && event->length > CHECKSUM_SIZE)
-		cursor->checksums = event->body[event->length - CHECKSUM_SIZE - 1] == 1;
+		cursor->has_checksums = event->body[event->length - CHECKSUM_SIZE - 1] == 1;
 	else if (binlog_gtid_parse(event, &gtid))
-		*t = (struct conflict_transaction){.source = is_local ? 0 : gtid.domain + 1ULL,
+		*t = (struct conflict_transaction){.source_hash = is_local ? 0 : gtid.domain + 1ULL,
 						   .sequence = gtid.sequence};
 	else if (event->type == BINLOG_MYSQL_GTID && event->length >= 1 + UUID_SIZE + 8)
 		*t = (struct conflict_transaction){
-			.source = is_local ? 0 : hash_update(HASH_INIT, event->body + 1, UUID_SIZE),
+			.source_hash =
+				is_local ? 0 : hash_update(HASH_INIT, event->body + 1, UUID_SIZE),
 			.sequence = binlog_read_le64(event->body + 1 + UUID_SIZE)};
 	else if (event->type == BINLOG_XID)
 		t->complete = true;
-	else if (t->source &&
+	else if (t->source_hash &&
 		 (event->type == EVENT_UPDATE_ROWS_V1 || event->type == EVENT_DELETE_ROWS_V1 ||
 		  event->type == EVENT_UPDATE_ROWS || event->type == EVENT_DELETE_ROWS))
 		conflict_hash_rows(cursor, event);
@@ -129,13 +130,13 @@ static bool conflict_log_read_transaction(struct conflict_log *log, const struct
 	struct conflict_cursor *cursor = log->cursor;
 	struct binlog_event event;
 
-	while (!cursor->transaction.source || !cursor->transaction.complete) {
+	while (!cursor->transaction.source_hash || !cursor->transaction.complete) {
 		if (deadline_passed(deadline))
 			return false;
 		if (log->reader.position && binlog_reader_next(&log->reader, &event) > 0 &&
 		    !log->reader.encrypted) {
 			cursor->offset = log->reader.position;
-			conflict_add_event(cursor, &event, event.server == log->server_id);
+			conflict_add_event(cursor, &event, event.server_id == log->server_id);
 		} else if (++log->index < log->files.count) {
 			conflict_log_open_file(log);
 		} else {
@@ -158,18 +159,19 @@ uint64_t conflicts_find(struct conflicts *search, const struct logfile_set *rela
 		return 0;
 	while (conflict_log_read_transaction(&applied, deadline) &&
 	       conflict_log_read_transaction(&received, deadline)) {
-		const bool same_source = ours->source == theirs->source;
+		const bool same_source = ours->source_hash == theirs->source_hash;
 
 		/* The applier does not log a transaction that changes nothing. */
 		if (same_source && theirs->sequence < ours->sequence) {
-			theirs->source = 0;
+			theirs->source_hash = 0;
 			continue;
 		}
-		ours->source = 0;
+		ours->source_hash = 0;
 		if (!same_source || theirs->sequence > ours->sequence)
 			continue;
-		theirs->source = 0;
-		if (ours->layouts == theirs->layouts && ours->rows != theirs->rows)
+		theirs->source_hash = 0;
+		if (ours->layout_bits == theirs->layout_bits &&
+		    ours->rows_hash != theirs->rows_hash)
 			return ours->sequence;
 	}
 	return 0;

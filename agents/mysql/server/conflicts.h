@@ -19,17 +19,18 @@ struct logfile_set;
 
 /* A transaction of another server. */
 struct conflict_transaction {
-	uint64_t source, sequence; /* its GTID; the source is a hash, and 0 between transactions */
-	uint64_t rows;		   /* hash of the updated and deleted rows */
-	uint64_t layouts;	   /* one bit per hash of a row layout; only equal sets compare */
+	uint64_t source_hash,
+		sequence;     /* its GTID; the source is a hash, and 0 between transactions */
+	uint64_t rows_hash;   /* hash of the updated and deleted rows */
+	uint64_t layout_bits; /* one bit per hash of a row layout; only equal sets compare */
 	bool complete;
 };
 
 struct conflict_cursor {
 	char file[NAME_MAX + 1];
-	uint64_t identity; /* tells the file from a later one with the same name */
+	uint64_t file_hash; /* tells the file from a later one with the same name */
 	uint64_t offset;
-	bool checksums; /* events end in one */
+	bool has_checksums; /* events end in one */
 	struct conflict_transaction transaction;
 };
 

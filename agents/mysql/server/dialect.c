@@ -39,23 +39,23 @@ const struct dialect dialect_mariadb = {
 	.flavour = GTID_MARIADB,
 	.options = dialect_mariadb_options,
 	.auth_plugins = AUTH_PLUGINS_CHALLENGE,
-	.positions =
+	.position_query =
 		"SELECT @@global.gtid_binlog_pos AS executed, @@global.gtid_slave_pos AS applied, "
 		"@@global.gtid_binlog_state AS lineage, @@global.server_id AS identity, "
 		"@@global.slave_parallel_threads > 0 AND "
 		"@@global.slave_parallel_mode NOT IN ('none', 'minimal') AS unordered",
-	.events = "SELECT db, name, definer, status, character_set_client AS charset, "
-		  "collation_connection AS collation_name FROM mysql.event ORDER BY db, name",
-	.channels = "SHOW SLAVE STATUS",
-	.all_channels = "SHOW ALL SLAVES STATUS",
-	.replicas = "SHOW SLAVE HOSTS",
+	.events_query = "SELECT db, name, definer, status, character_set_client AS charset, "
+			"collation_connection AS collation_name FROM mysql.event ORDER BY db, name",
+	.channel_query = "SHOW SLAVE STATUS",
+	.all_channels_query = "SHOW ALL SLAVES STATUS",
+	.replicas_query = "SHOW SLAVE HOSTS",
 	.start = "START SLAVE",
 	.start_sql = "START SLAVE SQL_THREAD",
 	.start_io = "START SLAVE IO_THREAD",
 	.stop_io = "STOP SLAVE IO_THREAD",
 	.stop_all = "STOP SLAVE",
 	.reset = "RESET SLAVE ALL",
-	.wait = "MASTER_GTID_WAIT",
+	.wait_function = "MASTER_GTID_WAIT",
 	.disable_writes = "SET GLOBAL read_only=1",
 	.enable_writes = "SET GLOBAL read_only=0",
 	.semisync_source = "rpl_semi_sync_master",
@@ -68,34 +68,36 @@ const struct dialect dialect_mariadb = {
 	.source_port = "Master_Port",
 	.io_running = "Slave_IO_Running",
 	.sql_running = "Slave_SQL_Running",
-	.lag = "Seconds_Behind_Master",
-	.received = "Gtid_IO_Pos",
+	.lag_column = "Seconds_Behind_Master",
+	.received_column = "Gtid_IO_Pos",
 };
 
 #define DIALECT_MYSQL                                                                                         \
 	.flavour = GTID_MYSQL, .auth_plugins = AUTH_PLUGINS_CHALLENGE AUTH_PLUGINS_RSA,                       \
-	.positions =                                                                                          \
+	.position_query =                                                                                     \
 		"SELECT @@global.gtid_executed AS executed, '' AS applied, @@global.server_uuid AS identity", \
-	.events = "SELECT event_schema AS db, event_name AS name, definer, status, "                          \
-		  "character_set_client AS charset, collation_connection AS collation_name "                  \
-		  "FROM information_schema.events ORDER BY 1, 2",                                             \
-	.channels = "SHOW REPLICA STATUS" DEFAULT_CHANNEL, .all_channels = "SHOW REPLICA STATUS",             \
-	.replicas = "SHOW REPLICAS", .start = "START REPLICA" DEFAULT_CHANNEL,                                \
+	.events_query = "SELECT event_schema AS db, event_name AS name, definer, status, "                    \
+			"character_set_client AS charset, collation_connection AS collation_name "            \
+			"FROM information_schema.events ORDER BY 1, 2",                                       \
+	.channel_query = "SHOW REPLICA STATUS" DEFAULT_CHANNEL,                                               \
+	.all_channels_query = "SHOW REPLICA STATUS", .replicas_query = "SHOW REPLICAS",                       \
+	.start = "START REPLICA" DEFAULT_CHANNEL,                                                             \
 	.start_sql = "START REPLICA SQL_THREAD" DEFAULT_CHANNEL,                                              \
 	.start_io = "START REPLICA IO_THREAD" DEFAULT_CHANNEL,                                                \
 	.stop_io = "STOP REPLICA IO_THREAD" DEFAULT_CHANNEL,                                                  \
 	.stop_all = "STOP REPLICA" DEFAULT_CHANNEL, .reset = "RESET REPLICA ALL" DEFAULT_CHANNEL,             \
-	.wait = "WAIT_FOR_EXECUTED_GTID_SET", .disable_writes = "SET GLOBAL super_read_only=1",               \
+	.wait_function = "WAIT_FOR_EXECUTED_GTID_SET",                                                        \
+	.disable_writes = "SET GLOBAL super_read_only=1",                                                     \
 	.enable_writes = "SET GLOBAL read_only=0",                                                            \
 	.probe_insert = "mysql.time_zone_leap_second (Correction, Transition_time) SELECT 0",                 \
 	.probe_delete = "mysql.time_zone_leap_second WHERE Transition_time",                                  \
 	.max_timeout = "4294967295", .source_host = "Source_Host", .source_port = "Source_Port",              \
 	.io_running = "Replica_IO_Running", .sql_running = "Replica_SQL_Running",                             \
-	.lag = "Seconds_Behind_Source", .received = "Retrieved_Gtid_Set"
+	.lag_column = "Seconds_Behind_Source", .received_column = "Retrieved_Gtid_Set"
 
 const struct dialect dialect_mysql = {
 	DIALECT_MYSQL,
-	.release = 9,
+	.major_version = 9,
 	.options = dialect_mysql_options + 1,
 	.semisync_source = "rpl_semi_sync_source",
 	.semisync_replica = "rpl_semi_sync_replica",

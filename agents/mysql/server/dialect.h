@@ -21,25 +21,26 @@ struct fault;
 
 struct dialect {
 	enum gtid_flavour flavour;
-	int release; /* 9 for MySQL 9 and later, whose defaults differ; otherwise 0 */
+	int major_version; /* 9 for MySQL 9 and later, whose defaults differ; otherwise 0 */
 	const char *const *options; /* server options for every start; ends with NULL */
 	/* Authentication plugins that are allowed when logging in to another node. */
 	const char *auth_plugins;
-	const char *positions; /* query with the columns executed, applied, lineage and identity */
+	const char *
+		position_query; /* query with the columns executed, applied, lineage and identity */
 	/*
 	 * Query for the scheduled events, with the columns db, name, definer, status, charset and
 	 * collation_name.
 	 */
-	const char *events;
-	const char *channels;	  /* status of the default channel; no row without a source */
-	const char *all_channels; /* the same, with one row per channel */
-	const char *replicas;	  /* the connected replicas, with the column Host */
+	const char *events_query;
+	const char *channel_query;	/* status of the default channel; no row without a source */
+	const char *all_channels_query; /* the same, with one row per channel */
+	const char *replicas_query;	/* the connected replicas, with the column Host */
 	const char *start, *start_sql, *start_io, *stop_io, *stop_all, *reset;
 	/*
 	 * Name of the SQL function (position, seconds) that waits for a position and returns 0 once
 	 * it is applied.
 	 */
-	const char *wait;
+	const char *wait_function;
 	const char *disable_writes, *enable_writes; /* statements that disable and enable writes */
 	const char *semisync_source, *semisync_replica; /* prefixes of variable names */
 	/*
@@ -48,8 +49,9 @@ struct dialect {
 	 */
 	const char *probe_insert, *probe_delete;
 	const char *max_timeout; /* the largest timeout of semi-synchronous replication */
-	/* Names of columns in the result of the `channels` statement. */
-	const char *source_host, *source_port, *io_running, *sql_running, *lag, *received;
+	/* Names of columns in the result of the `channel_query` statement. */
+	const char *source_host, *source_port, *io_running, *sql_running, *lag_column,
+		*received_column;
 };
 
 extern const struct dialect dialect_mariadb, dialect_mysql, dialect_mysql_8,

@@ -41,15 +41,15 @@ static void scan_add_to_tail(struct log_scan *scan, const char *text)
 	const struct scan_transaction *transaction = &scan->transaction;
 
 	scan->count++;
-	scan->maintenance += transaction->maintenance;
-	scan->statements |= transaction->statement && !transaction->maintenance;
-	scan->unprintable |= transaction->unprintable;
-	if (transaction->irreversible && !transaction->maintenance && !scan->irreversible)
-		scan->irreversible = scan->count;
-	(void)snprintf(scan->to, sizeof(scan->to), "%s", text);
+	scan->maintenance_count += transaction->maintenance;
+	scan->has_statements |= transaction->has_statement && !transaction->maintenance;
+	scan->has_unsafe_name |= transaction->has_unsafe_name;
+	if (transaction->irreversible && !transaction->maintenance && !scan->first_irreversible)
+		scan->first_irreversible = scan->count;
+	(void)snprintf(scan->last_gtid, sizeof(scan->last_gtid), "%s", text);
 	if (scan->count > 1)
 		return;
-	(void)snprintf(scan->from, sizeof(scan->from), "%s", text);
+	(void)snprintf(scan->first_gtid, sizeof(scan->first_gtid), "%s", text);
 	(void)snprintf(scan->file, sizeof(scan->file), "%s", transaction->file);
 	scan->position = transaction->position;
 }
@@ -67,11 +67,11 @@ static int scan_finish_transaction(struct log_scan *scan)
 	char text[64];
 	int r;
 
-	transaction->open = false;
+	transaction->in_progress = false;
 	(void)snprintf(text, sizeof(text), "%u-%u-%llu", transaction->gtid.domain,
 		       transaction->gtid.server, (unsigned long long)transaction->gtid.sequence);
-	if (scan->known) {
-		if (!history_contains(scan->known, &transaction->gtid))
+	if (scan->known_history) {
+		if (!history_contains(scan->known_history, &transaction->gtid))
 			scan_add_to_tail(scan, text);
 		else if (scan->count)
 			scan->interleaved = true;
@@ -94,7 +94,7 @@ static int scan_finish_transaction(struct log_scan *scan)
 	 */
 	if (!scan->executed || scan->count || history_contains(scan->executed, &transaction->gtid))
 		return 0;
-	(void)snprintf(scan->from, sizeof(scan->from), "%s", text);
+	(void)snprintf(scan->first_gtid, sizeof(scan->first_gtid), "%s", text);
 	return -ESTALE;
 }
 
@@ -105,13 +105,13 @@ static int scan_add_event(struct log_scan *scan, const struct binlog_event *even
 	if (event->type == BINLOG_MARIADB_GTID) {
 		*transaction = (struct scan_transaction){.position = event->position};
 		(void)snprintf(transaction->file, sizeof(transaction->file), "%s", name);
-		transaction->open = binlog_gtid_parse(event, &transaction->gtid);
-		transaction->statement = transaction->gtid.standalone || transaction->gtid.ddl;
+		transaction->in_progress = binlog_gtid_parse(event, &transaction->gtid);
+		transaction->has_statement = transaction->gtid.standalone || transaction->gtid.ddl;
 		transaction->irreversible = transaction->gtid.ddl ||
 					    !transaction->gtid.transactional;
 		return 0;
 	}
-	if (!transaction->open)
+	if (!transaction->in_progress)
 		return 0;
 	transaction->maintenance = transaction->gtid.standalone &&
 				   binlog_query_is_maintenance(event);
@@ -120,9 +120,9 @@ static int scan_add_event(struct log_scan *scan, const struct binlog_event *even
 	scan->encrypted |= event->info != NULL;
 	if (event_ends_transaction(transaction, event))
 		return scan_finish_transaction(scan);
-	transaction->unprintable |= binlog_table_name_is_unprintable(event);
-	transaction->statement |= event->type == BINLOG_QUERY ||
-				  event->type == BINLOG_MARIADB_QUERY_COMPRESSED;
+	transaction->has_unsafe_name |= binlog_table_name_is_unprintable(event);
+	transaction->has_statement |= event->type == BINLOG_QUERY ||
+				      event->type == BINLOG_MARIADB_QUERY_COMPRESSED;
 	return 0;
 }
 
@@ -148,7 +148,7 @@ static int scan_read_file(struct log_scan *scan, const struct logfile_set *logs,
 		return fault_set(
 			fault, FAULT_GENERIC, r,
 			"cannot apply transaction %s from the relay log: an errant transaction has taken its sequence number",
-			scan->from);
+			scan->first_gtid);
 	return binlog_reader_set_fault(&reader, r, fault);
 }
 
@@ -185,9 +185,9 @@ int log_scan_tail(struct log_scan *scan, const struct logfile_set *logs,
 	int r = logfile_list_read(&files, logs, fault);
 	size_t first = files.count;
 
-	*scan = (struct log_scan){.received = GTID_SET_INIT(GTID_MARIADB), .known = known};
+	*scan = (struct log_scan){.received = GTID_SET_INIT(GTID_MARIADB), .known_history = known};
 	while (!r && first) {
-		struct log_scan single = {.known = known};
+		struct log_scan single = {.known_history = known};
 
 		r = scan_read_file(&single, logs, files.names[--first], fault);
 		if (single.follows_known)
@@ -231,8 +231,8 @@ static void tail_begin_transaction(struct mysql_binlog_tail *tail,
 	struct gtid_range id = {.from = number, .to = number};
 
 	tail_end_transaction(tail, transaction, false);
-	if (!tail->head)
-		tail->head = offset;
+	if (!tail->header_size)
+		tail->header_size = offset;
 	(void)snprintf(id.source, sizeof(id.source), "%08x-%04x-%04x-%04x-%012" PRIx64,
 		       (uint32_t)(high >> 32), (uint16_t)(high >> 16), (uint16_t)high,
 		       (uint16_t)(low >> 48), low & 0xffffffffffffU);
@@ -243,11 +243,12 @@ static void tail_begin_transaction(struct mysql_binlog_tail *tail,
 		return;
 	}
 	transaction->errant = true;
-	(void)snprintf(tail->to, sizeof(tail->to), "%.36s:%" PRIu64, id.source, number);
+	(void)snprintf(tail->last_gtid, sizeof(tail->last_gtid), "%.36s:%" PRIu64, id.source,
+		       number);
 	if (tail->count++)
 		return;
-	tail->begin = offset;
-	memcpy(tail->from, tail->to, sizeof(tail->from));
+	tail->start_offset = offset;
+	memcpy(tail->first_gtid, tail->last_gtid, sizeof(tail->first_gtid));
 }
 
 /* Processes one event. Returns 0, or -errno if it is malformed or unsupported. */
@@ -268,7 +269,8 @@ static int tail_add_event(struct mysql_binlog_tail *tail, struct tail_transactio
 		transaction->committed = true;
 		break;
 	case BINLOG_QUERY:
-		tail->maintenance += transaction->errant && binlog_query_is_maintenance(event);
+		tail->maintenance_count += transaction->errant &&
+					   binlog_query_is_maintenance(event);
 		transaction->statement |= !binlog_query_starts_with(event, "BEGIN");
 		break;
 	}
@@ -286,7 +288,7 @@ int mysql_binlog_tail_find(int fd, const struct gtid_set *known, bool include_kn
 	*ret_tail = (struct mysql_binlog_tail){.include_known = include_known};
 	while (!r && (r = binlog_reader_next(&reader, &event)) > 0)
 		r = tail_add_event(ret_tail, &transaction, &event, known);
-	ret_tail->end = reader.size;
+	ret_tail->file_size = reader.size;
 	tail_end_transaction(ret_tail, &transaction, true);
 	return r;
 }

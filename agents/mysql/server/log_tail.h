@@ -25,7 +25,7 @@
 
 /* A transaction that is being read; it may continue in the next file. */
 struct scan_transaction {
-	bool open, statement, maintenance, unprintable, irreversible;
+	bool in_progress, has_statement, maintenance, has_unsafe_name, irreversible;
 	struct binlog_gtid gtid;
 	uint64_t position;
 	char file[LOG_SCAN_FILE_NAME_MAX];
@@ -50,16 +50,16 @@ struct log_scan {
 	 * unapplied ones in a relay log. They form the "tail" that the fields below describe.
 	 * `received` stays empty.
 	 */
-	const struct binlog_state *known;
-	uint64_t maintenance; /* number of transactions that change no data */
+	const struct binlog_state *known_history;
+	uint64_t maintenance_count; /* number of transactions that change no data */
 	/* The first one that a rollback would not undo (DDL, MyISAM), counted from 1; or 0. */
-	uint64_t irreversible;
-	bool interleaved;   /* a transaction in `known` follows an errant one */
-	bool statements;    /* the tail contains statements, which flashback cannot undo */
-	bool unprintable;   /* control characters in a table name could inject SQL */
-	bool follows_known; /* a transaction in `known` precedes the first errant one */
-	bool encrypted;	    /* the server has described some of the events */
-	char from[64], to[64];
+	uint64_t first_irreversible;
+	bool interleaved;     /* a transaction in `known_history` follows an errant one */
+	bool has_statements;  /* the tail contains statements, which flashback cannot undo */
+	bool has_unsafe_name; /* control characters in a table name could inject SQL */
+	bool follows_known;   /* a transaction in `known_history` precedes the first errant one */
+	bool encrypted;	      /* the server has described some of the events */
+	char first_gtid[64], last_gtid[64];
 };
 
 void log_scan_release(struct log_scan *scan);
@@ -103,14 +103,15 @@ int log_scan_tail(struct log_scan *scan, const struct logfile_set *logs,
 #define MYSQL_GTID_TEXT_MAX 64 /* "UUID:NUMBER" */
 
 struct mysql_binlog_tail {
-	uint64_t head;	      /* length of the file header, up to the first transaction */
-	uint64_t begin;	      /* offset of the tail */
-	uint64_t end;	      /* size of the file */
-	uint64_t count;	      /* number of transactions in the tail */
-	uint64_t maintenance; /* errant transactions anywhere in the file that change no data */
-	bool include_known;   /* the tail may include transactions in `known` */
+	uint64_t header_size;  /* length of the file header, up to the first transaction */
+	uint64_t start_offset; /* offset of the tail */
+	uint64_t file_size;    /* size of the file */
+	uint64_t count;	       /* number of transactions in the tail */
+	uint64_t
+		maintenance_count; /* errant transactions anywhere in the file that change no data */
+	bool include_known;	   /* the tail may include transactions in `known` */
 	bool irreversible; /* the tail has changes that crash recovery cannot roll back, such as DDL */
-	char from[MYSQL_GTID_TEXT_MAX], to[MYSQL_GTID_TEXT_MAX];
+	char first_gtid[MYSQL_GTID_TEXT_MAX], last_gtid[MYSQL_GTID_TEXT_MAX];
 };
 
 /*

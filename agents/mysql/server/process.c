@@ -142,8 +142,8 @@ static int directories_make(const struct mysql_config *config, const struct pass
 	const struct {
 		const char *parameter, *file, *type;
 	} files[] = {{"socket", config->socket, SELINUX_RUN_TYPE},
-		     {"pid", config->pid, SELINUX_RUN_TYPE},
-		     {"log", config->log, SELINUX_LOG_TYPE}};
+		     {"pid", config->pid_file, SELINUX_RUN_TYPE},
+		     {"log", config->error_log, SELINUX_LOG_TYPE}};
 
 	for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
 		const char *slash = strrchr(files[i].file, '/');
@@ -262,7 +262,7 @@ static int error_log_prepare(const struct mysql_config *config, struct fault *fa
 	r = directories_make(config, user, fault);
 	if (r)
 		return r;
-	error_log_name(config->log, path);
+	error_log_name(config->error_log, path);
 	*ret_log =
 		open(path, O_WRONLY | O_APPEND | O_CLOEXEC | O_CREAT | O_EXCL | O_NOFOLLOW, 0640);
 	if (*ret_log >= 0 && geteuid() == 0 && fchown(*ret_log, user->pw_uid, user->pw_gid) < 0)
@@ -541,7 +541,7 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 	if (!copy)
 		return -ENOMEM;
 	process_add_argument(args, "%s", c->binary);
-	process_add_argument(args, "--defaults-file=%s", c->config);
+	process_add_argument(args, "--defaults-file=%s", c->option_file);
 	if (is_mariadb && !settings_get(plan->options, "slave_parallel_threads") &&
 	    !settings_get(plan->options, "slave_parallel_workers"))
 		process_add_argument(args, "--slave-parallel-threads=%d", DEFAULT_APPLIER_THREADS);
@@ -553,8 +553,8 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 		process_add_argument(args, "%s", option);
 	process_add_argument(args, "--datadir=%s", c->datadir);
 	process_add_argument(args, "--socket=%s", c->socket);
-	process_add_argument(args, "--pid-file=%s", c->pid);
-	process_add_argument(args, "--log-error=%s", c->log);
+	process_add_argument(args, "--pid-file=%s", c->pid_file);
+	process_add_argument(args, "--log-error=%s", c->error_log);
 	if (geteuid() == 0)
 		process_add_argument(args, "--user=%s", c->user);
 	process_add_argument(args, "--report-host=%s", plan->node);
@@ -649,7 +649,7 @@ static int process_spawn(const struct buf *arguments, const char *notify,
 				    .group = account->group,
 				    .groups = account->groups,
 				    .group_count = account->group_count,
-				    .session = true};
+				    .new_session = true};
 
 	argz_extract(arguments->data, arguments->length, argv);
 	(void)snprintf(variable, sizeof(variable), "NOTIFY_SOCKET=%s", notify);
@@ -793,7 +793,7 @@ static int process_start_as(const struct mysql_config *config, const struct proc
 			fault, -errno,
 			"cannot create the socket for the server's readiness notification");
 	process_raise_file_limit();
-	(void)unlink(config->pid); /* see process_has_started() */
+	(void)unlink(config->pid_file); /* see process_has_started() */
 	r = process_spawn(&arguments, address, account, &launch);
 	if (r)
 		return fault_set(fault, process_fault_kind(r), r, "%s: %s", config->binary,
@@ -855,7 +855,7 @@ static int process_remove_files(const struct mysql_config *config)
 
 	if (fd < 0 && !process_find_foreign(config, owner)) {
 		process_remove_file(config, config->socket);
-		process_remove_file(config, config->pid);
+		process_remove_file(config, config->pid_file);
 	}
 	return 0;
 }
@@ -869,7 +869,7 @@ static bool process_has_started(const struct mysql_config *config)
 {
 	const pid_t server = process_find_lock_holder(config);
 	const bool lacks_pid_file = server && process_started_by_agent(server) &&
-				    access(config->pid, F_OK) < 0;
+				    access(config->pid_file, F_OK) < 0;
 	AUTO_CLOSE int fd = lacks_pid_file ? process_connect(config) : -1;
 
 	return lacks_pid_file ? fd >= 0 : server > 0;

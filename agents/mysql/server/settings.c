@@ -36,81 +36,86 @@ static bool setting_matches(const char *value, const char *pattern)
 
 static const struct setting_rule setting_rules[] = {
 	{"log_bin", "replication requires the binary log; set log_bin=binlog",
-	 .accepted = SETTING_ON_PATTERN, .must_exist = true, .needed = true, .mariadb = "OFF",
-	 .mysql = "ON"},
+	 .accepted = SETTING_ON_PATTERN, .must_exist = true, .required = true,
+	 .mariadb_default = "OFF", .mysql_default = "ON"},
 	{"log_slave_updates", "other nodes cannot catch up from a promoted replica; set it to ON",
-	 .accepted = SETTING_ON_PATTERN, .must_exist = true, .needed = true, .mariadb = "OFF",
-	 .mysql = "ON", .alias = "log_replica_updates"},
+	 .accepted = SETTING_ON_PATTERN, .must_exist = true, .required = true,
+	 .mariadb_default = "OFF", .mysql_default = "ON", .alias = "log_replica_updates"},
 	{"server_id", "replication requires a unique, non-zero server_id",
-	 .accepted = SETTING_ON_PATTERN, .must_exist = true, .needed = true, .mariadb = "1",
-	 .mysql = "1"},
+	 .accepted = SETTING_ON_PATTERN, .must_exist = true, .required = true,
+	 .mariadb_default = "1", .mysql_default = "1"},
 	{"skip_networking", "the other nodes cannot connect to this server; remove this option",
-	 .accepted = SETTING_OFF_PATTERN, .needed = true, .mariadb = "OFF", .mysql = "OFF"},
+	 .accepted = SETTING_OFF_PATTERN, .required = true, .mariadb_default = "OFF",
+	 .mysql_default = "OFF"},
 	{"bind_address",
 	 "the other nodes cannot connect to this server; bind to its address in node_list",
-	 .accepted = "!(127.*|::1|localhost)", .needed = true,
+	 .accepted = "!(127.*|::1|localhost)", .required = true,
 	 .applies_to = APPLIES_TO_REMOTE_REPLICATION},
 	{"gtid_mode", "positions are compared by GTID; set gtid_mode=ON", .accepted = "ON",
-	 .needed = true, .applies_to = APPLIES_TO_GTID_REPLICATION, .mysql = "OFF"},
+	 .required = true, .applies_to = APPLIES_TO_GTID_REPLICATION, .mysql_default = "OFF"},
 	{"enforce_gtid_consistency", "gtid_mode=ON requires this option; set it to ON",
-	 .accepted = "ON", .needed = true, .applies_to = APPLIES_TO_GTID_REPLICATION,
-	 .mysql = "OFF"},
+	 .accepted = "ON", .required = true, .applies_to = APPLIES_TO_GTID_REPLICATION,
+	 .mysql_default = "OFF"},
 	{"rpl_semi_sync_source_enabled",
 	 "the semi-synchronous source plugin is required; set plugin_load_add=semisync_source.so",
-	 .must_exist = true, .needed = true, .applies_to = APPLIES_TO_MYSQL_REPLICATION,
+	 .must_exist = true, .required = true, .applies_to = APPLIES_TO_MYSQL_REPLICATION,
 	 .alias = "rpl_semi_sync_master_enabled"},
 	{"rpl_semi_sync_replica_enabled",
 	 "the semi-synchronous replica plugin is required; set plugin_load_add=semisync_replica.so",
-	 .must_exist = true, .needed = true, .applies_to = APPLIES_TO_MYSQL_REPLICATION,
+	 .must_exist = true, .required = true, .applies_to = APPLIES_TO_MYSQL_REPLICATION,
 	 .alias = "rpl_semi_sync_slave_enabled"},
 	{"clone_ddl_timeout",
 	 "resync=clone requires the clone plugin on every node; set plugin_load_add=mysql_clone.so",
 	 .must_exist = true, .applies_to = APPLIES_TO_CLONE_RESYNC},
 	{"innodb_force_recovery",
 	 "this mode is for data recovery and can block writes; remove this option",
-	 .accepted = SETTING_OFF_PATTERN, .needed = true, .applies_to = APPLIES_TO_ALL_SERVERS,
-	 .mariadb = "0", .mysql = "0"},
-	{"replicate_do_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN, .needed = true},
+	 .accepted = SETTING_OFF_PATTERN, .required = true, .applies_to = APPLIES_TO_ALL_SERVERS,
+	 .mariadb_default = "0", .mysql_default = "0"},
+	{"replicate_do_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
+	 .required = true},
 	{"replicate_do_table", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
-	 .needed = true},
+	 .required = true},
 	{"replicate_ignore_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
-	 .needed = true},
+	 .required = true},
 	{"replicate_ignore_table", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
-	 .needed = true},
+	 .required = true},
 	{"replicate_wild_do_table", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
-	 .needed = true},
+	 .required = true},
 	{"replicate_wild_ignore_table", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
-	 .needed = true},
-	{"binlog_do_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN, .needed = true},
+	 .required = true},
+	{"binlog_do_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN, .required = true},
 	{"binlog_ignore_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
-	 .needed = true},
+	 .required = true},
 	{"slave_skip_errors", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
-	 .needed = true, .mariadb = "OFF", .mysql = "OFF", .alias = "replica_skip_errors"},
+	 .required = true, .mariadb_default = "OFF", .mysql_default = "OFF",
+	 .alias = "replica_skip_errors"},
 	{"slave_exec_mode", "a replica can diverge without an error; set it to STRICT",
-	 .accepted = "!(IDEMPOTENT)", .mariadb = "STRICT", .mysql = "STRICT",
+	 .accepted = "!(IDEMPOTENT)", .mariadb_default = "STRICT", .mysql_default = "STRICT",
 	 .alias = "replica_exec_mode"},
 	{"slave_parallel_mode",
 	 "a replica can diverge when a second GTID domain appears; set it to minimal",
 	 .accepted = "@(minimal|none)"},
 	{"sync_binlog", "this server can lose acknowledged commits in a power failure; set it to 1",
-	 .accepted = "1", .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb = "0", .mysql = "1"},
+	 .accepted = "1", .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb_default = "0",
+	 .mysql_default = "1"},
 	{"innodb_flush_log_at_trx_commit",
 	 "this server can lose acknowledged commits in a power failure; set it to 1",
-	 .accepted = "1", .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb = "1", .mysql = "1"},
+	 .accepted = "1", .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb_default = "1",
+	 .mysql_default = "1"},
 	{"innodb_doublewrite",
 	 "a power failure can leave torn pages that prevent recovery; set it to ON",
 	 .accepted = SETTING_ON_PATTERN, .must_exist = true, .applies_to = APPLIES_TO_ALL_SERVERS,
-	 .mariadb = "ON", .mysql = "ON"},
+	 .mariadb_default = "ON", .mysql_default = "ON"},
 	{"binlog_format", "statements can produce different results on a replica; set it to ROW",
-	 .accepted = "ROW", .mariadb = "MIXED", .mysql = "ROW"},
+	 .accepted = "ROW", .mariadb_default = "MIXED", .mysql_default = "ROW"},
 	{"binlog_row_image", "errant transactions cannot be rolled back; set it to FULL",
-	 .accepted = "!(MINIMAL)", .mariadb = "FULL", .mysql = "FULL"},
+	 .accepted = "!(MINIMAL)", .mariadb_default = "FULL", .mysql_default = "FULL"},
 	{"binlog_expire_logs_seconds",
 	 "a node that is offline for longer cannot catch up; set it to at least 86400 (one day)",
-	 .minimum = BINLOG_RETENTION_MIN_S, .mariadb = "0", .mysql = "2592000"},
+	 .minimum = BINLOG_RETENTION_MIN_S, .mariadb_default = "0", .mysql_default = "2592000"},
 	{"binlog_encryption",
 	 "a crashed primary with unacknowledged commits needs a full copy; set resync=clone",
-	 .accepted = SETTING_OFF_PATTERN, .mysql = "OFF"},
+	 .accepted = SETTING_OFF_PATTERN, .mysql_default = "OFF"},
 	{"init_slave",
 	 "its writes become errant transactions, because this statement runs on replicas; remove this option",
 	 .accepted = SETTING_OFF_PATTERN, .alias = "init_replica"},
@@ -119,8 +124,8 @@ static const struct setting_rule setting_rules[] = {
 	 .accepted = SETTING_OFF_PATTERN},
 	{"default_storage_engine",
 	 "tables of this engine can lose commits in a crash; set it to InnoDB",
-	 .accepted = "!(MyISAM|Aria)", .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb = "InnoDB",
-	 .mysql = "InnoDB"},
+	 .accepted = "!(MyISAM|Aria)", .applies_to = APPLIES_TO_ALL_SERVERS,
+	 .mariadb_default = "InnoDB", .mysql_default = "InnoDB"},
 };
 
 /* Adds one option of the form "--name=value", "--name" or "--skip-name". */
@@ -229,7 +234,7 @@ static int settings_read_as(struct rows *options, const struct mysql_config *con
 	const char *const argv[] = {config->binary, file, "--print-defaults", NULL};
 	int code, r;
 
-	(void)snprintf(file, sizeof(file), "--defaults-file=%s", config->config);
+	(void)snprintf(file, sizeof(file), "--defaults-file=%s", config->option_file);
 	code = settings_run_program(argv, account, deadline, &output);
 	r = code < 0 ? code : settings_add_options(options, output.data);
 	if (!r && config->additional_parameters)
@@ -303,10 +308,10 @@ static const char *settings_find(const struct setting_rule *rule, const struct r
 		    settings_name_matches(name, rule->alias))
 			return rows_get(settings, i, "Value");
 	}
-	if (scope->running || (rule->applies_to == APPLIES_TO_GTID_REPLICATION &&
-			       scope->release >= MYSQL_GTID_BY_DEFAULT_SINCE))
+	if (scope->server_running || (rule->applies_to == APPLIES_TO_GTID_REPLICATION &&
+				      scope->major_version >= MYSQL_GTID_BY_DEFAULT_SINCE))
 		return NULL;
-	return scope->flavour == GTID_MARIADB ? rule->mariadb : rule->mysql;
+	return scope->flavour == GTID_MARIADB ? rule->mariadb_default : rule->mysql_default;
 }
 
 static bool setting_rule_applies(const struct setting_rule *rule,
@@ -316,18 +321,18 @@ static bool setting_rule_applies(const struct setting_rule *rule,
 	 * The clone plugin is checked even if only required settings are: the earlier check of the
 	 * option file cannot detect that it is missing.
 	 */
-	if (scope->needed && !rule->needed && rule->applies_to != APPLIES_TO_CLONE_RESYNC)
+	if (scope->required_only && !rule->required && rule->applies_to != APPLIES_TO_CLONE_RESYNC)
 		return false;
 	if (rule->applies_to == APPLIES_TO_ALL_SERVERS)
 		return true;
 	if ((rule->applies_to == APPLIES_TO_MYSQL_REPLICATION ||
 	     rule->applies_to == APPLIES_TO_CLONE_RESYNC) &&
-	    (!scope->running || scope->flavour != GTID_MYSQL))
+	    (!scope->server_running || scope->flavour != GTID_MYSQL))
 		return false;
 	if (rule->applies_to == APPLIES_TO_CLONE_RESYNC)
-		return scope->clones;
+		return scope->uses_clone;
 	return scope->replicates &&
-	       (rule->applies_to != APPLIES_TO_REMOTE_REPLICATION || scope->remote);
+	       (rule->applies_to != APPLIES_TO_REMOTE_REPLICATION || scope->over_network);
 }
 
 static bool setting_is_valid(const struct setting_rule *rule, const char *value)
@@ -364,7 +369,7 @@ void settings_explain_violation(const struct setting_rule *rule, const struct ro
 const char *settings_get(const struct rows *settings, const char *name)
 {
 	return settings_find(&(struct setting_rule){.name = name}, settings,
-			     &(struct settings_scope){.running = true});
+			     &(struct settings_scope){.server_running = true});
 }
 
 bool settings_enable_events(const struct rows *options)

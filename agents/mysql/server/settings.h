@@ -22,21 +22,21 @@ struct mysql_config;
 
 struct settings_scope {
 	enum gtid_flavour flavour;
-	bool running;	 /* variables of a running server; otherwise options, with defaults */
-	bool needed;	 /* check only required settings and plugins */
-	bool replicates; /* the resource has more than one node */
-	bool clones;	 /* resync=clone */
-	int release;	 /* MySQL's major version, which determines option defaults */
-	bool remote;	 /* this node's address in node_list is not a loopback address */
+	bool server_running; /* variables of a running server; otherwise options, with defaults */
+	bool required_only;  /* check only required settings and plugins */
+	bool replicates;     /* the resource has more than one node */
+	bool uses_clone;     /* resync=clone */
+	int major_version;   /* MySQL's major version, which determines option defaults */
+	bool over_network;   /* this node's address in node_list is not a loopback address */
 };
 
 struct setting_rule {
 	const char *name;
-	const char *explanation;     /* follows "NAME is VALUE: " */
-	const char *alias;	     /* the variable's alias, or NULL */
-	const char *mariadb, *mysql; /* its defaults; NULL: unknown */
-	const char *accepted;	     /* an extended pattern of fnmatch(3); NULL: any value */
-	long long minimum;	     /* for a number other than 0, which means "unlimited" */
+	const char *explanation;		     /* follows "NAME is VALUE: " */
+	const char *alias;			     /* the variable's alias, or NULL */
+	const char *mariadb_default, *mysql_default; /* its defaults; NULL: unknown */
+	const char *accepted; /* an extended pattern of fnmatch(3); NULL: any value */
+	long long minimum;    /* for a number other than 0, which means "unlimited" */
 	enum {
 		APPLIES_TO_REPLICATION, /* servers that replicate */
 		APPLIES_TO_ALL_SERVERS, /* all servers */
@@ -46,7 +46,7 @@ struct setting_rule {
 		APPLIES_TO_REMOTE_REPLICATION, /* servers that replicate over a network */
 	} applies_to;
 	bool must_exist; /* otherwise a missing or unknown value meets the rule */
-	bool needed;	 /* a violation is an error rather than a warning */
+	bool required;	 /* a violation is an error rather than a warning */
 };
 
 /* Returns the next violated rule after `last` (NULL: from the start), or NULL if there is none. */

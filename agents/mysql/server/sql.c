@@ -25,7 +25,7 @@
 
 void rows_release(struct rows *rows)
 {
-	for (size_t i = 0; i < rows->filled; i++)
+	for (size_t i = 0; i < rows->cell_count; i++)
 		free(rows->cells[i]);
 	free(rows->cells);
 	*rows = ROWS_INIT;
@@ -44,19 +44,19 @@ int rows_add_cell(struct rows *rows, const char *text, size_t length)
 {
 	AUTO_FREE char *copy = NULL;
 
-	if (rows->filled >= ROWS_CELLS_MAX || rows->bytes + length > ROWS_BYTES_MAX)
+	if (rows->cell_count >= ROWS_CELLS_MAX || rows->bytes + length > ROWS_BYTES_MAX)
 		return -E2BIG;
 	copy = text ? strndup(text, length) : NULL;
-	if ((text && !copy) || !ARRAY_APPEND(rows->cells, rows->filled))
+	if ((text && !copy) || !ARRAY_APPEND(rows->cells, rows->cell_count))
 		return -ENOMEM;
 	rows->bytes += text ? length : 0;
-	rows->cells[rows->filled - 1] = TAKE(copy);
+	rows->cells[rows->cell_count - 1] = TAKE(copy);
 	return 0;
 }
 
 size_t rows_count(const struct rows *rows)
 {
-	return rows->filled > rows->columns ? rows->filled / rows->columns - 1 : 0;
+	return rows->cell_count > rows->columns ? rows->cell_count / rows->columns - 1 : 0;
 }
 
 const char *rows_get(const struct rows *rows, size_t row, const char *column)

@@ -44,7 +44,7 @@ static int status_add_position(struct server_status *status, struct gtid_set *se
 	if (!r)
 		r = gtid_merge(set, &added);
 	if (r == -ESTALE)
-		status->conflict = true;
+		status->gtid_conflict = true;
 	return r == -ESTALE ? 0 : r;
 }
 
@@ -78,7 +78,7 @@ static void status_read_channel(struct server_status *status, const struct diale
 	status->applying = rows_is_true(rows, 0, d->sql_running);
 	status->filtered = status_has_filter(rows);
 	status->delayed = rows_number(rows, 0, "SQL_Delay", 0) > 0;
-	status->lag = rows_number(rows, 0, d->lag, STATUS_LAG_UNKNOWN);
+	status->lag = rows_number(rows, 0, d->lag_column, STATUS_LAG_UNKNOWN);
 	status->io_error = rows_number(rows, 0, "Last_IO_Errno", 0);
 	if (status->io_error == IO_ERROR_FATAL_MYSQL)
 		status->io_error = IO_ERROR_FATAL;
@@ -124,8 +124,8 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 		       rows_text(positions, 0, "identity"));
 	status->read_only = rows_is_true(positions, 0, "read_only");
 	status->may_vote = rows_is_true(positions, 0, "settled");
-	status->durable = rows_is_true(positions, 0, "durable");
-	status->unordered = rows_is_true(positions, 0, "unordered");
+	status->durable_commits = rows_is_true(positions, 0, "durable");
+	status->unordered_domains = rows_is_true(positions, 0, "unordered");
 	status->max_connections = rows_number(positions, 0, "max_connections", 0);
 	status_read_channel(status, dialect, channels);
 	status->semisync_source = rows_is_true(semisync, source_row, "Value");
@@ -151,13 +151,13 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 		r = binlog_state_add_text(&status->binlog_state,
 					  rows_text(positions, 0, histories[i]));
 	for (size_t i = 0; !r && i < rows_count(channels); i++) {
-		const char *received = rows_text(channels, i, dialect->received);
+		const char *received = rows_text(channels, i, dialect->received_column);
 
 		r = status_add_position(status, &status->received, received);
 		if (!r)
 			r = status_add_position(status, &status->relayed, received);
 	}
-	status->local_count = status_count_from_uuid(status, status->identity);
+	status->own_gtid_count = status_count_from_uuid(status, status->identity);
 	return r == -E2BIG ? -EINVAL : r;
 }
 
@@ -170,11 +170,11 @@ int status_query(struct server_status *status, const struct dialect *dialect, st
 		"%s, @@global.read_only AS read_only, @@global.relay_log_purge AS settled, "
 		"@@global.max_connections AS max_connections, @@global.sync_binlog = 1 AND "
 		"@@global.innodb_flush_log_at_trx_commit = 1 AS durable",
-		dialect->positions);
+		dialect->position_query);
 
 	status_release(status);
 	if (!r)
-		r = sql_query(sql, deadline, fault, &channels, "%s", dialect->channels);
+		r = sql_query(sql, deadline, fault, &channels, "%s", dialect->channel_query);
 	if (!r)
 		r = sql_query(sql, deadline, fault, &semisync, SHOW_STATUS_LIKE, "rpl_semi_sync%");
 	if (r)
@@ -196,11 +196,11 @@ int status_exclude_errant(struct server_status *status)
 		const uint64_t applied = gtid_last_in_domain(&status->applied, last->domain).to;
 
 		if (last->server == self && last->to > applied)
-			status->errant += (long long)((last->to - applied) & UINT32_MAX);
+			status->errant_count += (long long)((last->to - applied) & UINT32_MAX);
 	}
-	if (!status->errant)
+	if (!status->errant_count)
 		return 0;
-	status->conflict = false;
+	status->gtid_conflict = false;
 	return gtid_copy(&status->received, &status->relayed);
 }
 
@@ -224,7 +224,7 @@ int status_exclude_errant_mysql(struct server_status *status, const struct gtid_
 		return 0;
 	r = gtid_subtract(&status->executed, known, &local);
 	status_filter_by_uuid(&local, status->identity, true);
-	status->errant = (long long)gtid_count_transactions(&local);
+	status->errant_count = (long long)gtid_count_transactions(&local);
 	return r ? r : gtid_subtract(&status->received, &local, &status->received);
 }
 
@@ -270,7 +270,7 @@ bool status_has_errant(const struct server_status *replica, const struct server_
 	 * A restored former primary reuses GTIDs with its own server ID, so comparing the histories
 	 * can miss its local writes; replica->errant reveals them.
 	 */
-	return (replica->errant && !replica->applying) ||
+	return (replica->errant_count && !replica->applying) ||
 	       !status_contains(primary, &replica->executed) ||
 	       binlog_state_has_errant(&replica->binlog_state, &primary->binlog_state);
 }
@@ -313,13 +313,13 @@ bool status_has_unlogged_statement(const struct server_status *status)
 	static const char executed[] = "Error '";
 
 	return (status->sql_error == SQL_GTID_OUT_OF_ORDER ||
-		(status->sql_error == SQL_PRIOR_COMMIT_FAILED && status->errant)) &&
+		(status->sql_error == SQL_PRIOR_COMMIT_FAILED && status->errant_count)) &&
 	       !strncmp(status->error, executed, sizeof(executed) - 1);
 }
 
 bool status_may_reorder_commits(const struct server_status *status)
 {
-	return status->unordered && status->applying && status->received.count > 1;
+	return status->unordered_domains && status->applying && status->received.count > 1;
 }
 
 bool status_is_reconnecting(const struct server_status *status)
@@ -366,8 +366,8 @@ static const struct {
 	STATUS_FIELD_AS(STATUS_BOOL, semisync_source, "semi_writer"),
 	STATUS_FIELD_AS(STATUS_BOOL, semisync_replica, "semi_replica"),
 	STATUS_FIELD_AS(STATUS_BOOL, legacy_plugins, "semi_old"),
-	STATUS_FIELD_AS(STATUS_BOOL, conflict, "conflict"),
-	STATUS_FIELD_AS(STATUS_BOOL, outdated, "outdated"),
+	STATUS_FIELD_AS(STATUS_BOOL, gtid_conflict, "conflict"),
+	STATUS_FIELD_AS(STATUS_BOOL, repl_outdated, "outdated"),
 	STATUS_FIELD_AS(STATUS_NUMBER, semisync_clients, "semi_clients"),
 	STATUS_FIELD_AS(STATUS_NUMBER, waiting_commits, "semi_waiting"),
 	STATUS_FIELD(STATUS_NUMBER, lag),
@@ -379,21 +379,21 @@ static const struct {
 	STATUS_FIELD(STATUS_POSITION, executed),
 	STATUS_FIELD(STATUS_POSITION, received),
 	STATUS_FIELD(STATUS_BINLOG_STATE, binlog_state),
-	STATUS_FIELD_AS(STATUS_BOOL, durable, "durable"),
-	STATUS_FIELD_AS(STATUS_BOOL, saturated, "saturated"),
+	STATUS_FIELD_AS(STATUS_BOOL, durable_commits, "durable"),
+	STATUS_FIELD_AS(STATUS_BOOL, connections_full, "saturated"),
 	STATUS_FIELD(STATUS_BOOL, no_primary),
-	STATUS_FIELD_AS(STATUS_BOOL, blocked, "blocked"),
+	STATUS_FIELD_AS(STATUS_BOOL, applier_blocked, "blocked"),
 	STATUS_FIELD_AS(STATUS_NUMBER, acked_commits, "semi_acked"),
-	STATUS_FIELD_AS(STATUS_NUMBER, local_count, "own"),
-	STATUS_FIELD_AS(STATUS_NUMBER, errant, "errant"),
-	STATUS_FIELD_AS(STATUS_TEXT, copy, "copy"),
+	STATUS_FIELD_AS(STATUS_NUMBER, own_gtid_count, "own"),
+	STATUS_FIELD_AS(STATUS_NUMBER, errant_count, "errant"),
+	STATUS_FIELD_AS(STATUS_TEXT, copy_error, "copy"),
 	STATUS_FIELD(STATUS_NUMBER, peers_hash),
 	STATUS_FIELD(STATUS_BOOL, filtered),
 	STATUS_FIELD(STATUS_BOOL, delayed),
-	STATUS_FIELD_AS(STATUS_NUMBER, problem, "problem"),
-	STATUS_FIELD_AS(STATUS_BOOL, hold, "hold"),
+	STATUS_FIELD_AS(STATUS_NUMBER, primary_problem, "problem"),
+	STATUS_FIELD_AS(STATUS_BOOL, hold_sync_set, "hold"),
 	STATUS_FIELD(STATUS_BOOL, step_down),
-	STATUS_FIELD_AS(STATUS_BOOL, unordered, "unordered"),
+	STATUS_FIELD_AS(STATUS_BOOL, unordered_domains, "unordered"),
 	STATUS_FIELD(STATUS_BOOL, live_primary),
 };
 
@@ -432,7 +432,7 @@ int status_print(const struct server_status *status, pid_t server, struct buf *t
 		r = buf_error(&value) ? -ENOMEM :
 					record_set(&record, status_fields[i].name, value.data);
 	}
-	return r ? r : record_print(&record, text);
+	return r ? r : record_format(&record, text);
 }
 
 static int status_parse_field(enum status_field_type kind, void *member, size_t size,

@@ -30,30 +30,30 @@ struct server_status {
 	char identity[GTID_SOURCE_TEXT_MAX]; /* server_id (MariaDB) or server_uuid (MySQL) */
 	bool read_only;
 	bool may_vote;
-	bool saturated;	 /* max_connections is reached */
-	bool durable;	 /* commits survive a power failure */
-	bool has_source; /* replication is configured */
+	bool connections_full; /* max_connections is reached */
+	bool durable_commits;  /* commits survive a power failure */
+	bool has_source;       /* replication is configured */
 	/*
 	 * The receiver (I/O thread) is connected or is connecting; the applier (SQL thread) is
 	 * running.
 	 */
 	bool receiving, connecting, applying;
-	bool filtered;	       /* replication skips some transactions */
-	bool delayed;	       /* a replication delay (MASTER_DELAY) is configured */
-	bool unordered;	       /* MariaDB: the appliers keep the order only within a GTID domain */
-	bool legacy_plugins;   /* MySQL: the plugins with the old names are loaded */
-	bool semisync_source;  /* commits require an acknowledgement */
-	bool semisync_replica; /* the receiver acknowledges */
+	bool filtered;		/* replication skips some transactions */
+	bool delayed;		/* a replication delay (MASTER_DELAY) is configured */
+	bool unordered_domains; /* MariaDB: the appliers keep the order only within a GTID domain */
+	bool legacy_plugins;	/* MySQL: the plugins with the old names are loaded */
+	bool semisync_source;	/* commits require an acknowledgement */
+	bool semisync_replica;	/* the receiver acknowledges */
 	long long semisync_clients; /* connected replicas that acknowledge */
 	long long waiting_commits;  /* commits that are waiting */
 	long long acked_commits;    /* commits acknowledged so far */
 	long long lag;		    /* seconds, or STATUS_LAG_UNKNOWN */
 	long long io_error, sql_error;
 	long long connections, max_connections;
-	long long event_changes; /* CREATE, ALTER and DROP EVENT statements so far */
-	long long local_count;	 /* MySQL: executed transactions that originated on this server */
+	long long event_changes;  /* CREATE, ALTER and DROP EVENT statements so far */
+	long long own_gtid_count; /* MySQL: executed transactions that originated on this server */
 	/* Number of transactions written on this replica (status_exclude_errant()). */
-	long long errant;
+	long long errant_count;
 	char source_host[256];
 	long long source_port;
 	char error[256];		  /* the last replication error */
@@ -62,19 +62,19 @@ struct server_status {
 	struct gtid_set applied;	  /* MariaDB: committed by the applier */
 	struct gtid_set relayed;	  /* applied, or in the relay log */
 	struct binlog_state binlog_state; /* MariaDB: the last GTID of each server ID */
-	bool conflict;			  /* the server's positions contradict each other */
+	bool gtid_conflict;		  /* the server's positions contradict each other */
 
 	/* Known only to the watcher. */
 	long long peers_hash; /* config_replication_hash() of the watcher's parameters */
-	bool outdated;	      /* another node reports a different replication state */
+	bool repl_outdated;   /* another node reports a different replication state */
 	bool no_primary;      /* the primary in the replication state accepts no writes */
 	bool live_primary;    /* it reports that it does; both are false without its report */
-	bool blocked;	      /* the applier has a backlog and makes no progress */
+	bool applier_blocked; /* the applier has a backlog and makes no progress */
 	/* The next three are from health_decide(). */
-	long long problem; /* an enum primary_problem */
-	bool hold;	   /* leave the in-sync set and waiting commits as they are */
-	bool step_down;	   /* this node must not be the primary */
-	char copy[256];	   /* why the last attempt at a full copy failed */
+	long long primary_problem; /* an enum primary_problem */
+	bool hold_sync_set;	   /* leave the in-sync set and waiting commits as they are */
+	bool step_down;		   /* this node must not be the primary */
+	char copy_error[256];	   /* why the last attempt at a full copy failed */
 };
 
 /*

@@ -9,7 +9,7 @@
 static bool election_is_valid_vote(const struct repl_state *repl, const struct election_vote *votes,
 				   size_t i)
 {
-	if (!votes[i].frozen || votes[i].epoch != repl->epoch ||
+	if (!votes[i].is_final || votes[i].epoch != repl->epoch ||
 	    !node_names_has(&repl->acks, votes[i].node))
 		return false;
 	for (size_t k = 0; k < i; k++)
@@ -37,7 +37,7 @@ static const char *election_missing_voter(const struct repl_state *repl,
 	const char *missing = NULL;
 	size_t synced = 0, silent = 0;
 
-	if (last && !last->partial)
+	if (last && !last->may_lack_commits)
 		return NULL;
 	for (size_t i = 0; i < repl->acks.count; i++) {
 		const char *node = repl->acks.names[i];

@@ -30,12 +30,12 @@ struct fault;
 struct election_vote {
 	char node[NODE_NAME_MAX];
 	long long epoch; /* the latest epoch that the voter knows */
-	bool frozen;	 /* the voter cannot receive any more transactions */
+	bool is_final;	 /* the voter cannot receive any more transactions */
 	/*
 	 * The voter was the last primary, but crash recovery may have discarded some of its
 	 * commits, so its vote alone does not complete an election.
 	 */
-	bool partial;
+	bool may_lack_commits;
 	struct gtid_set received; /* owned */
 };
 

@@ -35,7 +35,8 @@ bool state_may_vote(enum server_state state)
 void node_state_print(const struct node_state *state, struct buf *text)
 {
 	repl_state_print(&state->repl, text);
-	buf_addf(text, "\nstate=%s partial=%d\n", state_names[state->state], state->partial);
+	buf_addf(text, "\nstate=%s partial=%d\n", state_names[state->state],
+		 state->may_lack_commits);
 }
 
 /* Later releases may append further complete lines. */
@@ -50,7 +51,7 @@ int node_state_parse(struct node_state *state, const char *text)
 	if (!rest || text[strlen(text) - 1] != '\n' || repl_state_parse(&read.repl, first))
 		return copy ? -EINVAL : -ENOMEM;
 	read.state = fields_next_choice(&f, "state=", state_names);
-	read.partial = fields_next_number(&f, "partial=", 0, 1);
+	read.may_lack_commits = fields_next_number(&f, "partial=", 0, 1);
 	if (f.invalid || !line_is_key_value_list(f.rest))
 		return -EINVAL;
 	*state = read;
@@ -184,29 +185,29 @@ static void watermark_read_boot_id(struct buf *boot)
 
 void watermark_release(struct watermark *mark)
 {
-	record_release(&mark->loaded);
+	record_release(&mark->record);
 	*mark = (struct watermark){.position = NULL};
 }
 
 void watermark_load(struct watermark *mark, const char *instance)
 {
 	AUTO_BUF struct buf text = BUF_INIT, boot = BUF_INIT;
-	struct record *record = &mark->loaded;
+	struct record *record = &mark->record;
 	const char *written;
 
 	watermark_release(mark);
 	if (node_files_read(instance, "watermark", &text) ||
 	    record_parse(record, text.data, text.length))
 		return;
-	mark->files = record_get(record, "files");
-	mark->durable = record_get(record, "durable");
+	mark->datadir_id = record_get(record, "files");
+	mark->durable_position = record_get(record, "durable");
 	written = record_get(record, "boot");
-	if (!mark->files || !mark->durable || !written ||
+	if (!mark->datadir_id || !mark->durable_position || !written ||
 	    record_get_number(record, "epoch", 0, LLONG_MAX, &mark->epoch) ||
-	    record_get_number(record, "own", 0, LLONG_MAX, &mark->local_count))
+	    record_get_number(record, "own", 0, LLONG_MAX, &mark->own_gtid_count))
 		return;
 	watermark_read_boot_id(&boot);
-	mark->position = strcmp(written, boot.data) ? mark->durable :
+	mark->position = strcmp(written, boot.data) ? mark->durable_position :
 						      record_get(record, "position");
 }
 
@@ -214,9 +215,9 @@ static bool watermark_equal(const struct watermark *a, const struct watermark *b
 {
 	if (!a->position || !b->position)
 		return !a->position && !b->position;
-	return a->epoch == b->epoch && a->local_count == b->local_count &&
-	       !strcmp(a->files, b->files) && !strcmp(a->position, b->position) &&
-	       !strcmp(a->durable, b->durable);
+	return a->epoch == b->epoch && a->own_gtid_count == b->own_gtid_count &&
+	       !strcmp(a->datadir_id, b->datadir_id) && !strcmp(a->position, b->position) &&
+	       !strcmp(a->durable_position, b->durable_position);
 }
 
 int watermark_save(const struct watermark *mark, const struct watermark *previous,
@@ -241,8 +242,8 @@ int watermark_save(const struct watermark *mark, const struct watermark *previou
 		return 0;
 	watermark_read_boot_id(&boot);
 	buf_addf(&text, "epoch=%lld\nown=%lld\nfiles=%s\nboot=%s\nposition=%s\ndurable=%s\n",
-		 mark->epoch, mark->local_count, mark->files, boot.data, mark->position,
-		 mark->durable);
+		 mark->epoch, mark->own_gtid_count, mark->datadir_id, boot.data, mark->position,
+		 mark->durable_position);
 	return node_files_write(instance, "watermark", &text, !previous);
 }
 

@@ -38,7 +38,7 @@ struct node_state {
 	 * Crash recovery may have discarded acknowledged commits (see election.h); cleared when the
 	 * node next follows a primary or is promoted.
 	 */
-	bool partial;
+	bool may_lack_commits;
 };
 
 void node_state_print(const struct node_state *state, struct buf *text);
@@ -73,12 +73,12 @@ int repl_state_save(const char *instance, const struct repl_state *repl);
 struct watermark {
 	long long epoch; /* the epoch in which the node last replicated or was the primary */
 	/* MySQL: number of transactions that originated on this server, excluding errant ones. */
-	long long local_count;
+	long long own_gtid_count;
 	/* The result of datadir_identity(); "" if exact, or "incomplete" if a relay log is missing. */
-	const char *files;
-	const char *position; /* NULL if there is no watermark */
-	const char *durable;  /* the part of `position` that survives a power failure */
-	struct record loaded; /* owns the strings of a loaded watermark */
+	const char *datadir_id;
+	const char *position;	      /* NULL if there is no watermark */
+	const char *durable_position; /* the part of `position` that survives a power failure */
+	struct record record;	      /* owns the strings of a loaded watermark */
 };
 
 /*

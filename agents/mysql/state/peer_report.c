@@ -62,26 +62,29 @@ void peer_report_print(const struct peer_report *report, struct buf *text)
 		 PEER_REPORT_HEADER
 		 "node=%s state=%s epoch=%lld partial=%d settled=%d ring=%" PRIu32 ":%" PRIu64
 		 " asked=%" PRIu32 ":%lld lag=%lld semi=%s waiting=%lld sync=",
-		 vote->node, state_names[report->state], vote->epoch, vote->partial,
+		 vote->node, state_names[report->state], vote->epoch, vote->may_lack_commits,
 		 report->may_vote, report->ring_node, report->ring_seq, report->reply_to.node,
 		 report->reply_to.number, report->lag, semisync_role_names[report->semisync],
-		 report->waiting);
+		 report->waiting_commits);
 	node_names_print(&report->sync, text);
-	buf_addf(text, " office=%s received=", *report->promotion ? report->promotion : "-");
+	buf_addf(text, " office=%s received=",
+		 *report->promotion_timing ? report->promotion_timing : "-");
 	gtid_print(&vote->received, text);
 	/* Omitted in normal operation, because the first release rejects additional fields. */
-	if (report->errant || report->copying || report->backlog || report->longest_write)
-		buf_addf(text, " errant=%lld copying=%d", report->errant, report->copying);
+	if (report->errant_count || report->awaits_copy || report->backlog || report->longest_write)
+		buf_addf(text, " errant=%lld copying=%d", report->errant_count,
+			 report->awaits_copy);
 	if (report->backlog || report->longest_write)
 		buf_addf(text, " backlog=%lld longest_write=%lld", report->backlog,
 			 report->longest_write);
-	if (!health->problem && !health->ready && !health->reached.count &&
-	    !health->unreached.count)
+	if (!health->problem && !health->can_take_over && !health->reached_nodes.count &&
+	    !health->unreached_nodes.count)
 		return;
-	buf_addf(text, " health=1:%s:%d:", primary_problems[health->problem].name, health->ready);
-	node_names_print(&health->reached, text);
+	buf_addf(text, " health=1:%s:%d:", primary_problems[health->problem].name,
+		 health->can_take_over);
+	node_names_print(&health->reached_nodes, text);
 	buf_adds(text, ":");
-	node_names_print(&health->unreached, text);
+	node_names_print(&health->unreached_nodes, text);
 }
 
 /* Returns a copy of a message without its head, or NULL if it is invalid or of another version. */
@@ -128,9 +131,9 @@ static void peer_report_parse_health(struct peer_report *report, char *text)
 	for (int i = 0; i < PROBLEM_COUNT; i++)
 		if (!strcmp(parts[1], primary_problems[i].name))
 			health.problem = (enum primary_problem)i;
-	health.ready = !strcmp(parts[2], "1");
-	if (!strcmp(parts[0], "1") && !node_names_parse(&health.reached, parts[3]) &&
-	    !node_names_parse(&health.unreached, parts[4]))
+	health.can_take_over = !strcmp(parts[2], "1");
+	if (!strcmp(parts[0], "1") && !node_names_parse(&health.reached_nodes, parts[3]) &&
+	    !node_names_parse(&health.unreached_nodes, parts[4]))
 		report->health = health;
 }
 
@@ -146,23 +149,23 @@ int peer_report_parse(struct peer_report *report, const char *text, size_t lengt
 	fields_next_copy(&f, "node=", vote->node, sizeof(vote->node));
 	report->state = fields_next_choice(&f, "state=", state_names);
 	vote->epoch = fields_next_number(&f, "epoch=", 0, LLONG_MAX);
-	vote->partial = fields_next_number(&f, "partial=", 0, 1);
+	vote->may_lack_commits = fields_next_number(&f, "partial=", 0, 1);
 	report->may_vote = fields_next_number(&f, "settled=", 0, 1);
-	vote->frozen = report->may_vote && state_may_vote(report->state);
+	vote->is_final = report->may_vote && state_may_vote(report->state);
 	report->ring_seq = (uint64_t)parse_node_and_number(&f, "ring=", &report->ring_node);
 	report->reply_to.number = parse_node_and_number(&f, "asked=", &report->reply_to.node);
 	report->lag = fields_next_number(&f, "lag=", PEER_REPORT_LAG_UNKNOWN, LLONG_MAX);
 	report->semisync = fields_next_choice(&f, "semi=", semisync_role_names);
-	report->waiting = fields_next_number(&f, "waiting=", 0, LLONG_MAX);
+	report->waiting_commits = fields_next_number(&f, "waiting=", 0, LLONG_MAX);
 	if (node_names_parse(&report->sync, fields_next_text(&f, "sync=")))
 		return -EINVAL;
-	fields_next_copy(&f, "office=", report->promotion, sizeof(report->promotion));
+	fields_next_copy(&f, "office=", report->promotion_timing, sizeof(report->promotion_timing));
 	position = fields_next_text(&f, "received=");
 	if (f.invalid || !line_is_key_value_list(f.rest) || !node_name_is_valid(vote->node) ||
-	    !promotion_timing_is_valid(report->promotion))
+	    !promotion_timing_is_valid(report->promotion_timing))
 		return -EINVAL;
-	report->errant = fields_next_number(&f, "errant=", 0, LLONG_MAX);
-	report->copying = fields_next_number(&f, "copying=", 0, 1);
+	report->errant_count = fields_next_number(&f, "errant=", 0, LLONG_MAX);
+	report->awaits_copy = fields_next_number(&f, "copying=", 0, 1);
 	report->backlog = fields_next_number(&f, "backlog=", 0, LLONG_MAX);
 	report->longest_write = fields_next_number(&f, "longest_write=", 0, LLONG_MAX);
 	peer_report_parse_health(report, fields_next_text(&f, "health="));
@@ -223,11 +226,12 @@ int peer_reports_update(struct peer_reports *reports, uint32_t node, uint32_t pi
 	if (i == reports->count)
 		reports->entries[reports->count++] = (struct peer_entry){.node = node};
 	peer_report_release(&entry->report);
-	if (report->reply_to.node == reports->self && report->reply_to.number > entry->answered)
-		entry->answered = report->reply_to.number;
+	if (report->reply_to.node == reports->self &&
+	    report->reply_to.number > entry->answered_query)
+		entry->answered_query = report->reply_to.number;
 	entry->pid = pid;
 	entry->report = *report;
-	entry->time = clock_ms(CLOCK_MONOTONIC);
+	entry->received_at = clock_ms(CLOCK_MONOTONIC);
 	report->vote.received = GTID_SET_INIT(GTID_MARIADB);
 	return 0;
 }
@@ -235,7 +239,7 @@ int peer_reports_update(struct peer_reports *reports, uint32_t node, uint32_t pi
 void peer_reports_save_baseline(struct peer_reports *reports)
 {
 	for (struct peer_entry *e = reports->entries; e < reports->entries + reports->count; e++)
-		(void)gtid_copy(&e->baseline, &e->report.vote.received);
+		(void)gtid_copy(&e->earlier_position, &e->report.vote.received);
 }
 
 void peer_reports_remove(struct peer_reports *reports, uint32_t node, uint32_t pid)
@@ -245,7 +249,7 @@ void peer_reports_remove(struct peer_reports *reports, uint32_t node, uint32_t p
 	if (i == reports->count || reports->entries[i].pid != pid)
 		return;
 	peer_report_release(&reports->entries[i].report);
-	gtid_release(&reports->entries[i].baseline);
+	gtid_release(&reports->entries[i].earlier_position);
 	reports->count--;
 	memmove(&reports->entries[i], &reports->entries[i + 1],
 		(reports->count - i) * sizeof(reports->entries[0]));

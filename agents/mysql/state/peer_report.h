@@ -54,8 +54,8 @@ const char *primary_problem_describe(long long problem, const struct config_node
 /* Sent as "health=1:PROBLEM:READY:REACHED:UNREACHED", and only while something is wrong. */
 struct peer_health {
 	enum primary_problem problem;
-	bool ready;			      /* its storage and its applier work */
-	struct node_names reached, unreached; /* by a new connection from this node */
+	bool can_take_over;				  /* its storage and its applier work */
+	struct node_names reached_nodes, unreached_nodes; /* by a new connection from this node */
 };
 
 struct peer_query {
@@ -72,19 +72,19 @@ struct peer_report {
 	uint32_t ring_node;
 	uint64_t ring_seq;
 	struct peer_query reply_to;
-	long long lag;	  /* seconds, or PEER_REPORT_LAG_UNKNOWN */
-	long long errant; /* number of transactions that were written on this replica */
-	bool copying; /* waits for a full copy, and acknowledges nothing before its next start */
+	long long lag;		/* seconds, or PEER_REPORT_LAG_UNKNOWN */
+	long long errant_count; /* number of transactions that were written on this replica */
+	bool awaits_copy; /* waits for a full copy, and acknowledges nothing before its next start */
 	long long
 		backlog; /* unapplied transactions, if the receiver stops or the applier is slow */
 	long long longest_write; /* the primary's sessions_longest_write() */
 	struct peer_health health;
 	enum semisync_role semisync;
-	long long waiting; /* number of commits that wait for an acknowledgement */
+	long long waiting_commits; /* number of commits that wait for an acknowledgement */
 	/* The in-sync set as this node knows it; the primary's report is authoritative. */
 	struct node_names sync;
 	/* The timing of this node's promotion (roles/promote.c), or "-". */
-	char promotion[PROMOTION_TIMING_TEXT_MAX];
+	char promotion_timing[PROMOTION_TIMING_TEXT_MAX];
 };
 
 void peer_report_release(struct peer_report *report);
@@ -110,9 +110,9 @@ struct peer_entry {
 	uint32_t node, pid; /* Corosync's identifiers for the watcher */
 	struct peer_report report;
 	/* Identifies this node's latest request for a report that the peer has answered, or 0. */
-	long long answered;
-	struct gtid_set baseline; /* owned; see peer_reports_save_baseline() */
-	long long time;		  /* when the report arrived, in milliseconds of CLOCK_MONOTONIC */
+	long long answered_query;
+	struct gtid_set earlier_position; /* owned; see peer_reports_save_baseline() */
+	long long received_at; /* when the report arrived, in milliseconds of CLOCK_MONOTONIC */
 };
 
 /* The latest report of every node's watcher, this node's included. */

@@ -96,9 +96,9 @@ int repl_state_parse_full(struct repl_state *repl, const char *text)
 	if (!strncmp(f.rest, "superseded=", 11)) /* obsolete, but stored files may contain it */
 		(void)fields_next_text(&f, "superseded=");
 	fields_next_copy(&f, "floor=", read.min_position, sizeof(read.min_position));
-	fields_next_copy(&f, "events=", read.events, sizeof(read.events));
+	fields_next_copy(&f, "events=", read.disabled_events, sizeof(read.disabled_events));
 	/* The values are passed to Pacemaker's tools, and read back from their quoted output. */
-	if (f.invalid || strchr(read.min_position, '"') || strchr(read.events, '"'))
+	if (f.invalid || strchr(read.min_position, '"') || strchr(read.disabled_events, '"'))
 		return -EINVAL;
 	read.min_transactions = fields_next_number(&f, "floor_size=", 0, LLONG_MAX);
 	*repl = read;
@@ -109,7 +109,7 @@ void repl_state_print_full(const struct repl_state *repl, struct buf *text)
 {
 	repl_state_print(repl, text);
 	buf_addf(text, " revision=%lld forced=%d floor=%s events=%s", repl->revision, repl->forced,
-		 repl->min_position, repl->events);
+		 repl->min_position, repl->disabled_events);
 	if (repl->min_transactions)
 		buf_addf(text, " floor_size=%lld", repl->min_transactions);
 }
@@ -162,7 +162,7 @@ struct repl_state repl_state_next_epoch(const struct repl_state *repl, const cha
 	struct repl_state next = {.epoch = repl->epoch + 1, .acks = *voters};
 
 	(void)snprintf(next.primary, sizeof(next.primary), "%s", node);
-	memcpy(next.events, repl->events, sizeof(next.events));
+	memcpy(next.disabled_events, repl->disabled_events, sizeof(next.disabled_events));
 	(void)node_names_add(&next.sync, node);
 	(void)node_names_add(&next.acks, node);
 	return next;
@@ -238,7 +238,7 @@ void repl_state_copies_add_stored(struct repl_state_copies *copies, const char *
 static bool cib_option_is_contradicted(const struct repl_state_copies *copies,
 				       const struct repl_state *latest)
 {
-	const char *claimed = copies->option.primary;
+	const char *claimed = copies->cib_option.primary;
 
 	return node_names_has(&copies->storing_nodes, claimed) ||
 	       !node_names_has(&copies->configured, claimed) ||
@@ -260,15 +260,16 @@ static struct repl_state resolve_unversioned(const struct repl_state_copies *cop
 	const struct repl_state *known =
 		copies->datadir.epoch > copies->stored.epoch ? &copies->datadir : &copies->stored;
 
-	if (copies->option.epoch < known->epoch)
+	if (copies->cib_option.epoch < known->epoch)
 		return repl_state_with_trust(known, TRUST_MAY_BE_STALE);
-	return copies->option.epoch ? repl_state_with_trust(&copies->option, TRUST_CURRENT) :
-				      repl_state_initial(&copies->configured);
+	return copies->cib_option.epoch ?
+		       repl_state_with_trust(&copies->cib_option, TRUST_CURRENT) :
+		       repl_state_initial(&copies->configured);
 }
 
 struct repl_state repl_state_resolve(const struct repl_state_copies *copies)
 {
-	const struct repl_state *option = &copies->option;
+	const struct repl_state *option = &copies->cib_option;
 	const bool announced = copies->announced.epoch &&
 			       !repl_state_is_newer(&copies->stored, &copies->announced);
 	const struct repl_state *latest = announced ? &copies->announced : &copies->stored;

@@ -68,7 +68,8 @@ struct repl_state {
 	bool forced;
 	char min_position[REPL_STATE_FIELD_MAX]; /* the next primary must contain it; may be "" */
 	long long min_transactions;		 /* its size, if only a part of it fits; or 0 */
-	char events[REPL_STATE_FIELD_MAX]; /* the disabled events (roles/events.c); "" if unknown */
+	char disabled_events
+		[REPL_STATE_FIELD_MAX]; /* the disabled events (roles/events.c); "" if unknown */
 	enum repl_state_trust trust;
 };
 
@@ -135,7 +136,7 @@ bool repl_state_needs_relay_log(const struct repl_state *repl, const char *node,
 struct repl_state_copies {
 	struct repl_state announced; /* the latest copy in pacemaker-attrd's memory */
 	struct repl_state stored; /* the latest copy on the disk of a node that runs the resource */
-	struct repl_state option; /* the CIB option */
+	struct repl_state cib_option;	   /* the CIB option */
 	struct repl_state datadir;	   /* from this node's quorate.state */
 	struct node_names version_holders; /* nodes that hold the announced version */
 	struct node_names storing_nodes;   /* nodes that store a versioned copy */

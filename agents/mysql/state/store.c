@@ -162,9 +162,9 @@ int store_read(const struct repl_store *store, struct repl_state_copies *copies)
 	r = tools_run(&tools, store->deadline, store->fault);
 	if (r)
 		return r;
-	(void)repl_state_parse(&copies->option, tools.list[0].output.data);
+	(void)repl_state_parse(&copies->cib_option, tools.list[0].output.data);
 	store_parse_attributes(tools.list[1].output.data, copies, repl_state_copies_add_announced);
-	if (copies->announced.epoch && copies->option.epoch <= copies->announced.epoch &&
+	if (copies->announced.epoch && copies->cib_option.epoch <= copies->announced.epoch &&
 	    !repl_state_is_newer(&copies->stored, &copies->announced))
 		return 0;
 	return store_read_attribute(store, "stored", copies, repl_state_copies_add_stored);

@@ -42,13 +42,15 @@ struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync
 
 	for (size_t i = 0; i < next->acks.count; i++) {
 		const char *node = next->acks.names[i];
-		const bool usable = !facts->stalled && !node_names_has(&facts->unfit, node) &&
+		const bool usable = !facts->commits_stalled &&
+				    !node_names_has(&facts->unfit, node) &&
 				    !node_names_has(&facts->starting, node);
 		const bool caught_up = node_names_has(&facts->caught_up, node);
 
 		if (!strcmp(node, next->primary))
 			continue;
-		if (!usable || !facts->requires_ack || ((left || facts->overdue) && !caught_up))
+		if (!usable || !facts->requires_ack ||
+		    ((left || facts->replica_overdue) && !caught_up))
 			node_names_remove(&next->sync, node);
 		if (!usable || facts->joins_blocked)
 			continue;

@@ -14,10 +14,10 @@
 
 struct sync_facts {
 	bool requires_ack; /* commits required an acknowledgement before the replicas were queried */
-	bool stalled;	   /* commits have waited for too long */
-	bool overdue;	   /* an in-sync replica has been disconnected for too long */
-	bool joins_blocked; /* commits stalled repeatedly, so no replica may join yet */
-	bool majority;	    /* no other partition can have quorum */
+	bool commits_stalled; /* commits have waited for too long */
+	bool replica_overdue; /* an in-sync replica has been disconnected for too long */
+	bool joins_blocked;   /* commits stalled repeatedly, so no replica may join yet */
+	bool majority;	      /* no other partition can have quorum */
 
 	struct node_names stopped;   /* cannot acknowledge before its next start */
 	struct node_names starting;  /* about to be started by Pacemaker */

@@ -59,11 +59,11 @@ static void copy_job_read_line(struct copy_job *job, const char *text)
 	if (copy_process_parse_status(text, &status))
 		return;
 	if (!job->active || strcmp(status.phase, job->status.phase) != 0)
-		job->progress = (struct progress){.started = now, .logged = now};
+		job->progress = (struct progress){.started_at = now, .logged_at = now};
 	job->active = true;
 	job->status = status;
-	job->progress.done = status.done;
-	job->progress.total = status.total;
+	job->progress.bytes_done = status.bytes_done;
+	job->progress.bytes_total = status.bytes_total;
 	if (!progress_log_is_due(&job->progress, now))
 		return;
 	copy_job_print(job, &message);
@@ -145,7 +145,7 @@ static int copy_job_start(struct copy_job *job)
 		return 0;
 	r = context_read_password(&ctx);
 	if (!r) {
-		job->password = hash_text(ctx.password);
+		job->password_hash = hash_text(ctx.password);
 		*job->error = '\0';
 		buf_clear(&job->line);
 		r = watcher_spawn(w, plan, &job->child, &fault);
@@ -220,7 +220,7 @@ int copy_jobs_start_repair(struct watcher *w)
 void copy_jobs_update_password(struct copy_jobs *jobs, const char *password)
 {
 	if (*password && jobs->donor.child && !jobs->donor.active &&
-	    jobs->donor.password != hash_text(password))
+	    jobs->donor.password_hash != hash_text(password))
 		copy_job_cancel(&jobs->donor);
 }
 
@@ -251,7 +251,7 @@ static int reinit_start(struct watcher *w, struct fault *fault)
 
 	if (!w->clustered || w->config->resync == RESYNC_NONE)
 		refusal = "set resync=backup (MariaDB) or resync=clone (MySQL) first";
-	else if (!s->has_status || s->result)
+	else if (!s->has_status || s->poll_result)
 		refusal = "the local server does not answer";
 	else if (watcher_is_writable(w))
 		refusal = "this node is the primary";
@@ -275,8 +275,8 @@ static const char *reinit_stage(struct watcher *w, const struct buf *copy)
 		return copy->data;
 	if (copy_jobs_is_requested(&w->copies) || context_is_repairing(&w->call) || !s->has_status)
 		return "installing the copy";
-	if (record_get(&w->call.record, RECORD_REINIT) ||
-	    record_get(&w->call.record, RECORD_RESYNC))
+	if (record_get(&w->call.run_record, RECORD_REINIT) ||
+	    record_get(&w->call.run_record, RECORD_RESYNC))
 		return "stopping replication";
 	if (s->results.verdict == DATA_VERIFIED && node_names_has(&s->repl.sync, w->self))
 		return REINIT_IN_SYNC;
@@ -305,6 +305,6 @@ void reinit_handle_request(struct watcher *w, struct server_request *request, bo
 		return;
 	}
 	copy_jobs_print(&w->copies, &copy);
-	buf_addf(&text, "%s %s", w->server.results.files, reinit_stage(w, &copy));
+	buf_addf(&text, "%s %s", w->server.results.datadir_id, reinit_stage(w, &copy));
 	server_answer(request, buf_error(&text), text.data);
 }

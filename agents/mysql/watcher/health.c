@@ -168,8 +168,8 @@ void health_start_commit_probe(struct watcher *w)
 
 	/* A probe that races with the write fence would become an errant transaction. */
 	if (w->config->commit_probe && idle && !write_fence_may_act(w) && health_is_primary(w) &&
-	    !w->server.result && w->server.results.verdict == DATA_VERIFIED && !w->server.stalled &&
-	    health_check_is_due(&h->probe))
+	    !w->server.poll_result && w->server.results.verdict == DATA_VERIFIED &&
+	    !w->server.commits_stalled && health_check_is_due(&h->probe))
 		health_check_begin(&h->probe,
 				   server_job_start(w, &plan, HEALTH_JOB_TIMEOUT_MS, NULL));
 }
@@ -346,7 +346,7 @@ static bool health_primary_is_suspect(const struct watcher *w)
 		if (report->health.problem == PROBLEM_STORAGE)
 			return true;
 		for (size_t k = 0; k < w->reports.count; k++)
-			if (node_names_has(&w->reports.entries[k].report.health.unreached,
+			if (node_names_has(&w->reports.entries[k].report.health.unreached_nodes,
 					   report->vote.node))
 				return true;
 	}
@@ -369,19 +369,20 @@ void health_add_to_report(const struct watcher *w, struct peer_health *report)
 
 	if (health_is_primary(w))
 		report->problem = h->decision.problem;
-	else if (s->result == -ESRCH && health_storage_is_failing(h))
+	else if (s->poll_result == -ESRCH && health_storage_is_failing(h))
 		report->problem = PROBLEM_STORAGE;
 	for (size_t i = 0; i < h->nodes.count; i++) {
 		const char *node = h->nodes.nodes[i].name;
 		const int result = health_check_result(&h->logins[i]);
 
 		if (result == CHECK_FAILED)
-			(void)node_names_add(&report->unreached, node);
+			(void)node_names_add(&report->unreached_nodes, node);
 		else if (result != CHECK_UNKNOWN && suspect)
-			(void)node_names_add(&report->reached, node);
+			(void)node_names_add(&report->reached_nodes, node);
 	}
-	report->ready = suspect && !health_check_result(&h->storage) && !report->problem &&
-			s->has_status && s->results.verdict == DATA_VERIFIED && s->status.applying;
+	report->can_take_over = suspect && !health_check_result(&h->storage) && !report->problem &&
+				s->has_status && s->results.verdict == DATA_VERIFIED &&
+				s->status.applying;
 }
 
 static void health_evaluate(struct watcher *w)
@@ -393,11 +394,11 @@ static void health_evaluate(struct watcher *w)
 		.self = w->self,
 		.repl = &w->server.repl,
 		.reports = &w->reports,
-		.nodes = h->nodes.count,
+		.node_count = h->nodes.count,
 		.now = now,
 		.timeout = w->config->health_timeout,
-		.idle = now - h->committed_at,
-		.stalled = w->server.stalled ? now - w->server.acked_at : 0,
+		.idle_ms = now - h->committed_at,
+		.stalled_ms = w->server.commits_stalled ? now - w->server.acked_at : 0,
 		.probe = probe == CHECK_PENDING ? PROBE_PENDING :
 			 probe == CHECK_UNKNOWN ? PROBE_NONE :
 						  (enum probe_outcome)probe,
@@ -407,7 +408,7 @@ static void health_evaluate(struct watcher *w)
 		.has_clients = h->baseline_client_id >= 0 &&
 			       w->server.results.last_client_id > h->baseline_client_id,
 	};
-	const struct health_decision next = health_decide(&facts, h->decision.since);
+	const struct health_decision next = health_decide(&facts, h->decision.problem_since);
 	const struct config_node *self = config_find_node(&h->nodes, w->self);
 	char text[PROBLEM_TEXT_MAX];
 
@@ -424,10 +425,10 @@ static void health_evaluate(struct watcher *w)
 		h->baseline_client_id = -1;
 	else if (h->baseline_client_id < 0)
 		h->baseline_client_id = w->server.results.last_client_id;
-	if (!next.since || next.successor || h->failed_at)
-		h->failed_at = next.since ? facts.now : 0;
-	if (facts.stalled ||
-	    (facts.idle >= STORAGE_TEST_DELAY_MS && facts.probe != PROBE_LOCK_TIMEOUT &&
+	if (!next.problem_since || next.has_successor || h->failed_at)
+		h->failed_at = next.problem_since ? facts.now : 0;
+	if (facts.stalled_ms ||
+	    (facts.idle_ms >= STORAGE_TEST_DELAY_MS && facts.probe != PROBE_LOCK_TIMEOUT &&
 	     (h->probe.running || facts.probe)))
 		health_start_storage_test(w);
 }
@@ -479,7 +480,7 @@ void health_tick(struct watcher *w)
 		h->committed_at = clock_ms(CLOCK_MONOTONIC);
 		h->no_commit_yet |= w->server.has_status;
 	}
-	if (watcher_server_hangs(w) || (w->server.result && health_storage_failed_recently(h)))
+	if (watcher_server_hangs(w) || (w->server.poll_result && health_storage_failed_recently(h)))
 		health_start_storage_test(w);
 	health_report_crash_if_due(w);
 }
@@ -492,7 +493,7 @@ void health_add_to_status(struct watcher *w, struct server_status *status)
 	/* A monitor would release a stall that this status shows, but the last tick did not see. */
 	if (primary)
 		health_evaluate(w);
-	status->problem = primary ? d->problem : PROBLEM_NONE;
-	status->hold = primary && d->hold;
+	status->primary_problem = primary ? d->problem : PROBLEM_NONE;
+	status->hold_sync_set = primary && d->hold_sync_set;
 	status->step_down = primary ? d->step_down : health_awaits_successor(w);
 }

@@ -51,7 +51,7 @@ static void server_job_free(void *data)
 	struct server_job *job = data;
 
 	context_close(&job->ctx);
-	record_release(&job->call.record);
+	record_release(&job->call.run_record);
 	cleanup_close(&job->pidfd);
 	job->watcher->jobs--;
 	free(job);
@@ -62,7 +62,7 @@ static void server_job_run(void *data)
 	struct server_job *job = data;
 	struct sql *kept = TAKE(job->ctx.sql);
 
-	(void)record_load(&job->call.record, job->call.record_path);
+	(void)record_load(&job->call.run_record, job->call.record_path);
 	job->result = context_open(&job->ctx, &job->call, job->call.config);
 	job->ctx.deadline = job->call.deadline;
 	job->ctx.sql = kept;
@@ -95,10 +95,10 @@ int server_job_start(struct watcher *w, const struct server_job *plan, long long
 	job->watcher = w;
 	job->server = w->server.pid;
 	job->call = w->call;
-	job->call.record = RECORD_INIT;
-	job->call.started = NULL;
+	job->call.run_record = RECORD_INIT;
+	job->call.started_config = NULL;
 	job->call.fault = FAULT_INIT;
-	job->call.lock = job->pidfd = -1;
+	job->call.lock_fd = job->pidfd = -1;
 	job->call.deadline = deadline_in(milliseconds);
 	w->jobs++;
 	r = blocking_job_start(w->loop, &ops, job, ret_job ? ret_job : &unused, NULL);

@@ -20,7 +20,7 @@ static bool report_is_stale(const struct cluster_status *s, const struct peer_en
 {
 	if (s->clustered && !s->last_query) /* the other nodes could not be queried */
 		return strcmp(entry->report.vote.node, s->self) != 0;
-	return entry->answered < (entry->report.may_vote ? s->first_query : s->last_query);
+	return entry->answered_query < (entry->report.may_vote ? s->first_query : s->last_query);
 }
 
 /* What the table and the JSON object show about a node in addition to its report. */
@@ -45,17 +45,18 @@ static struct output_row output_row(const struct cluster_status *s, const struct
 	const struct peer_entry *sync_source = primary ? primary :
 							 peer_reports_find(s->reports, s->self);
 	const struct peer_report *r = &entry->report;
-	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(entry->baseline.flavour);
+	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(entry->earlier_position.flavour);
 	struct output_row row = {.stale = report_is_stale(s, entry),
 				 .in_sync = sync_source &&
 					    node_names_has(&sync_source->report.sync, r->vote.node),
-				 .errant = (uint64_t)r->errant,
+				 .errant = (uint64_t)r->errant_count,
 				 .position = BUF_INIT,
 				 .errant_position = BUF_INIT};
 
 	/* The applier of a node that waits for a full copy still runs, but not for an election. */
-	row.role = state_names[r->copying && r->state == STATE_RECEIVER_STOPPED ? STATE_DETACHED :
-										  r->state];
+	row.role =
+		state_names[r->awaits_copy && r->state == STATE_RECEIVER_STOPPED ? STATE_DETACHED :
+										   r->state];
 	row.lag = row.stale ? PEER_REPORT_LAG_UNKNOWN : r->lag;
 	gtid_print(&r->vote.received, &row.position);
 	/*
@@ -63,8 +64,8 @@ static struct output_row output_row(const struct cluster_status *s, const struct
 	 * ordinary transactions that replicas have received.
 	 */
 	if (!primary || primary == entry || !primary->report.may_vote ||
-	    primary->answered < s->last_query ||
-	    gtid_subtract(&entry->baseline, &primary->report.vote.received, &errant))
+	    primary->answered_query < s->last_query ||
+	    gtid_subtract(&entry->earlier_position, &primary->report.vote.received, &errant))
 		return row;
 	gtid_print(&errant, &row.errant_position);
 	row.errant = MAX(row.errant, gtid_count_transactions(&errant));
@@ -84,8 +85,8 @@ static bool output_read_failover(const struct cluster_status *s, struct output_f
 	const struct peer_entry *primary = peer_reports_primary(s->reports);
 
 	failover->node = primary ? primary->report.vote.node : NULL;
-	return primary && sscanf(primary->report.promotion, "%lld@%lld:%199s", &failover->epoch,
-				 &failover->when, failover->phases) == 3;
+	return primary && sscanf(primary->report.promotion_timing, "%lld@%lld:%199s",
+				 &failover->epoch, &failover->when, failover->phases) == 3;
 }
 
 static const char *output_time(time_t when, char text[40])
@@ -125,15 +126,15 @@ static void output_print_node(const struct cluster_status *s, const struct peer_
 		buf_adds(text, ", replication is interrupted");
 	if (r->health.problem)
 		buf_addf(text, ", %s", output_problem(s, r, problem));
-	if (r->waiting)
-		buf_addf(text, ", %lld commit(s) waiting for acknowledgement", r->waiting);
+	if (r->waiting_commits)
+		buf_addf(text, ", %lld commit(s) waiting for acknowledgement", r->waiting_commits);
 	if (r->backlog)
 		buf_addf(text, ", %lld transaction(s) left to apply", r->backlog);
 	if (r->longest_write)
 		buf_addf(text, ", a write has been running for %lld s", r->longest_write);
-	if (r->vote.partial)
+	if (r->vote.may_lack_commits)
 		buf_adds(text, ", crash recovery may have discarded commits");
-	if (r->copying)
+	if (r->awaits_copy)
 		buf_adds(text, ", waiting for a full copy");
 	if (row.errant_position.length)
 		buf_addf(text, ", errant: %s", row.errant_position.data);
@@ -150,7 +151,7 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 		 primary ? "the primary is " : "there is no primary",
 		 primary ? primary->report.vote.node : "", peer_reports_max_epoch(s->reports),
 		 s->clustered && !s->quorate ? ", no quorum here" : "",
-		 s->fenced ? ", writes were stopped on this node after quorum loss" : "");
+		 s->write_fenced ? ", writes were stopped on this node after quorum loss" : "");
 	if (*s->error)
 		buf_addf(text, "  %s\n", s->error);
 	buf_addf(text, "  %-16s %-10s %5s %-7s %7s %-12s %6s  %s\n", "NODE", "ROLE", "EPOCH",
@@ -168,8 +169,8 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 	if (s->exited_at > 0)
 		buf_addf(text, "the local server last exited at %s\n",
 			 output_time((time_t)s->exited_at, when));
-	if (*s->copy)
-		buf_addf(text, "%s\n", s->copy);
+	if (*s->copy_progress)
+		buf_addf(text, "%s\n", s->copy_progress);
 }
 
 static json_t *output_json_failover(const struct cluster_status *s)
@@ -206,11 +207,12 @@ static json_t *output_json_node(const struct cluster_status *s, const struct pee
 		semisync_role_names[r->semisync], "lag",
 		row.lag == PEER_REPORT_LAG_UNKNOWN ? json_null() : json_integer(r->lag), "epoch",
 		(json_int_t)r->vote.epoch, "in_sync", row.in_sync, "waiting",
-		(json_int_t)r->waiting, "errant", (json_int_t)row.errant, "partial",
-		r->vote.partial, "settled", r->may_vote, "copying", r->copying, "transactions",
-		(json_int_t)gtid_count_transactions(&r->vote.received), "stale", row.stale,
-		"backlog", (json_int_t)r->backlog, "longest_write", (json_int_t)r->longest_write,
-		"problem", output_problem(s, r, problem), "may_vote", r->may_vote);
+		(json_int_t)r->waiting_commits, "errant", (json_int_t)row.errant, "partial",
+		r->vote.may_lack_commits, "settled", r->may_vote, "copying", r->awaits_copy,
+		"transactions", (json_int_t)gtid_count_transactions(&r->vote.received), "stale",
+		row.stale, "backlog", (json_int_t)r->backlog, "longest_write",
+		(json_int_t)r->longest_write, "problem", output_problem(s, r, problem), "may_vote",
+		r->may_vote);
 }
 
 static json_t *output_json_copy(const struct copy_status *copy)
@@ -218,8 +220,8 @@ static json_t *output_json_copy(const struct copy_status *copy)
 	if (!copy)
 		return json_null();
 	return json_pack("{s:o, s:o, s:I, s:I}", "peer", json_sanitized_string(copy->peer), "phase",
-			 json_sanitized_string(copy->phase), "done", (json_int_t)copy->done,
-			 "total", (json_int_t)copy->total);
+			 json_sanitized_string(copy->phase), "done", (json_int_t)copy->bytes_done,
+			 "total", (json_int_t)copy->bytes_total);
 }
 
 void cluster_status_print_json(const struct cluster_status *s, struct buf *text)
@@ -236,10 +238,11 @@ void cluster_status_print_json(const struct cluster_status *s, struct buf *text)
 			  "resource", json_sanitized_string(s->resource), "node",
 			  json_sanitized_string(s->self), "writer", json_sanitized_string(name),
 			  "error", json_sanitized_string(s->error), "copy",
-			  json_sanitized_string(s->copy), "copy_progress",
-			  output_json_copy(s->receiving), "last_failover", output_json_failover(s),
-			  "epoch", (json_int_t)peer_reports_max_epoch(s->reports), "quorate",
-			  s->quorate, "fenced", s->fenced, "died", s->exited_at, "nodes", nodes,
+			  json_sanitized_string(s->copy_progress), "copy_progress",
+			  output_json_copy(s->incoming_copy), "last_failover",
+			  output_json_failover(s), "epoch",
+			  (json_int_t)peer_reports_max_epoch(s->reports), "quorate", s->quorate,
+			  "fenced", s->write_fenced, "died", s->exited_at, "nodes", nodes,
 			  "primary", json_sanitized_string(name)),
 		JSON_COMPACT, text);
 }
@@ -255,9 +258,11 @@ static const char *const progress_units[] = {"B", "kB", "MB", "GB", "TB"};
 /* Returns 0 to 100, or -1 while the total is unknown. */
 static int progress_percent(const struct progress *p)
 {
-	if (p->total <= 0)
+	if (p->bytes_total <= 0)
 		return -1;
-	return p->done >= p->total ? 100 : (int)((double)p->done * 100 / (double)p->total);
+	return p->bytes_done >= p->bytes_total ?
+		       100 :
+		       (int)((double)p->bytes_done * 100 / (double)p->bytes_total);
 }
 
 /* Returns the unit in which to display a byte count; *ret_unit_bytes is that unit's size in bytes. */
@@ -273,15 +278,16 @@ static const char *progress_choose_unit(double number, double *ret_unit_bytes)
 
 void progress_print(const struct progress *p, long long now, struct buf *text)
 {
-	const double seconds = (double)(now - p->started) / (double)PROGRESS_NS_PER_S;
-	const double rate = (double)p->done / MAX(seconds, 1);
+	const double seconds = (double)(now - p->started_at) / (double)PROGRESS_NS_PER_S;
+	const double rate = (double)p->bytes_done / MAX(seconds, 1);
 	double unit_bytes, rate_unit_bytes;
-	const char *size = progress_choose_unit((double)MAX(p->total, p->done), &unit_bytes),
+	const char *size = progress_choose_unit((double)MAX(p->bytes_total, p->bytes_done),
+						&unit_bytes),
 		   *rate_unit = progress_choose_unit(rate, &rate_unit_bytes);
 
-	buf_addf(text, "%.1f", (double)p->done / unit_bytes);
-	if (p->total > 0)
-		buf_addf(text, " of %.1f %s (%d %%)", (double)p->total / unit_bytes, size,
+	buf_addf(text, "%.1f", (double)p->bytes_done / unit_bytes);
+	if (p->bytes_total > 0)
+		buf_addf(text, " of %.1f %s (%d %%)", (double)p->bytes_total / unit_bytes, size,
 			 progress_percent(p));
 	else
 		buf_addf(text, " %s", size);
@@ -292,10 +298,10 @@ bool progress_log_is_due(struct progress *p, long long now)
 {
 	const int percent = progress_percent(p);
 
-	if (now - p->logged < PROGRESS_LOG_INTERVAL_NS &&
+	if (now - p->logged_at < PROGRESS_LOG_INTERVAL_NS &&
 	    percent < p->logged_percent + PROGRESS_LOG_STEP_PERCENT)
 		return false;
-	p->logged = now;
+	p->logged_at = now;
 	p->logged_percent = percent;
 	return true;
 }

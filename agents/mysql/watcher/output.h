@@ -11,20 +11,21 @@ struct cluster_status {
 	const struct peer_reports *reports;
 	/* The queries that were sent for the baseline and after it; 0 without a cluster. */
 	long long first_query, last_query;
-	bool clustered, quorate, fenced;
+	bool clustered, quorate, write_fenced;
 	double exited_at;  /* when the local server last died, in seconds since 1970; 0: never */
 	const char *error; /* error of the last local poll, or "" */
-	const char *copy;  /* the progress of a full copy from or to this node; "" */
-	const struct copy_status *receiving; /* the full copy that this node receives, or NULL */
+	const char *copy_progress; /* the progress of a full copy from or to this node; "" */
+	const struct copy_status
+		*incoming_copy; /* the full copy that this node receives, or NULL */
 };
 
 void cluster_status_print(const struct cluster_status *status, struct buf *text);
 void cluster_status_print_json(const struct cluster_status *status, struct buf *text);
 
 struct progress {
-	long long started;     /* start time, from clock_ns(CLOCK_MONOTONIC) */
-	long long done, total; /* total: 0 while it is unknown */
-	long long logged;      /* when progress_log_is_due() last returned true */
+	long long started_at;		   /* start time, from clock_ns(CLOCK_MONOTONIC) */
+	long long bytes_done, bytes_total; /* total: 0 while it is unknown */
+	long long logged_at;		   /* when progress_log_is_due() last returned true */
 	int logged_percent;
 };
 

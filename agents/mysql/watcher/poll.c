@@ -59,9 +59,9 @@ static int skipped_gtid_check_read(struct context *ctx, struct skipped_gtid_chec
 			ctx, &variables,
 			"SELECT @@global.gtid_binlog_pos AS position, @@global.binlog_format = 'ROW' AS row_format");
 	if (!r)
-		r = poll_sum_counters(ctx, "Com_start%slave%", &now->starts);
+		r = poll_sum_counters(ctx, "Com_start%slave%", &now->start_slave_count);
 	if (!r)
-		r = poll_sum_counters(ctx, "Com_reset", &now->resets);
+		r = poll_sum_counters(ctx, "Com_reset", &now->reset_count);
 	position = rows_get(&variables, 0, "position");
 	if (r || !file || !position || strlen(position) >= sizeof(now->position) ||
 	    !rows_is_true(&variables, 0, "row_format"))
@@ -90,7 +90,7 @@ static int skipped_gtid_check_scan(const struct skipped_gtid_check *last,
 	r = binlog_check_gaps(&sequence, &logs, last->file, (uint64_t)last->offset, ctx->fault);
 	if (r)
 		return r;
-	now->pending = now->starts != last->starts || !sequence.advanced;
+	now->scan_pending = now->start_slave_count != last->start_slave_count || !sequence.advanced;
 	/* The applier logs a transaction before it updates gtid_slave_pos, so that is ahead only after a skip. */
 	for (size_t i = 0; i < position.count; i++)
 		sequence.gap |=
@@ -99,7 +99,7 @@ static int skipped_gtid_check_scan(const struct skipped_gtid_check *last,
 	if (!sequence.gap)
 		return 0;
 	r = poll_sum_counters(ctx, "Com_reset", &resets);
-	if (r || resets != now->resets) /* the log was replaced while it was read */
+	if (r || resets != now->reset_count) /* the log was replaced while it was read */
 		return r;
 	context_log(ctx, LOG_ERR, "this replica has skipped transactions of the primary after %s",
 		    last->position);
@@ -133,10 +133,10 @@ static int skipped_gtid_check_run(struct skipped_gtid_check *skipped_gtids, stru
 	 * status.may_vote is false. An offset and a position from that time may belong to different
 	 * files.
 	 */
-	if (!ctx->status.may_vote || last.resets != skipped_gtids->resets)
+	if (!ctx->status.may_vote || last.reset_count != skipped_gtids->reset_count)
 		*skipped_gtids->file = '\0';
 	if (!*last.file || !*skipped_gtids->file || last.server != server ||
-	    (last.starts == skipped_gtids->starts && !last.pending))
+	    (last.start_slave_count == skipped_gtids->start_slave_count && !last.scan_pending))
 		return 0;
 	return skipped_gtid_check_scan(&last, skipped_gtids, ctx);
 }
@@ -217,10 +217,10 @@ static int inspect_replication(struct server_job *job)
 	if (skipped_gtid_check_run(&results->skipped_gtids, ctx, job->server) ||
 	    (!job->options.query_count && inspect_conflicts(ctx, &results->conflicts)))
 		context_log_fault(ctx, LOG_WARNING);
-	datadir_identity(ctx->config->datadir, results->files);
+	datadir_identity(ctx->config->datadir, results->datadir_id);
 	results->verdict = eligibility_verdict(ctx);
 	results->may_vote = eligibility_may_vote(ctx);
-	results->errant = eligibility_errant_count(ctx);
+	results->errant_count = eligibility_errant_count(ctx);
 	results->backlog = replica_backlog(ctx);
 	results->caught_up = !results->backlog && replica_is_catching_up(ctx);
 	results->longest_write = job->options.query_count && !ctx->status.read_only ?
@@ -233,7 +233,7 @@ static int inspect_replication(struct server_job *job)
 		context_log(
 			ctx, LOG_WARNING,
 			"setting max_connections to %lld (configured: %lld); the limit is raised temporarily while the cluster needs connections",
-			limit, results->headroom.configured);
+			limit, results->headroom.configured_limit);
 		if (context_execute(ctx, "SET GLOBAL max_connections=%lld", limit))
 			context_log_fault(ctx, LOG_WARNING);
 	}
@@ -277,8 +277,8 @@ static int inspect_server(struct server_job *job)
 		r = poll_sum_counters(ctx, "Threads_connected", &status->connections);
 	if (!r && !status->read_only)
 		r = poll_sum_counters(ctx, "Com%event", &status->event_changes);
-	status->saturated = status->max_connections &&
-			    status->connections >= status->max_connections;
+	status->connections_full = status->max_connections &&
+				   status->connections >= status->max_connections;
 	if (!r)
 		r = inspect_replication(job);
 	if (!*job->results.log_prefixes &&
@@ -306,7 +306,7 @@ static enum server_state poll_server_state(const struct watcher *w)
 		return STATE_DEMOTING;
 	if (!status->read_only)
 		return STATE_PRIMARY;
-	if (status->conflict)
+	if (status->gtid_conflict)
 		return STATE_DIVERGED;
 	if (status->has_source && (status->receiving || status->connecting))
 		return STATE_FOLLOWING;
@@ -320,30 +320,31 @@ int poll_build_report(struct watcher *w, struct peer_report *report)
 
 	*report = (struct peer_report){
 		.vote = {.epoch = s->state.repl.epoch,
-			 .partial = s->state.partial,
+			 .may_lack_commits = s->state.may_lack_commits,
 			 .received.flavour = status->received.flavour},
 		.state = poll_server_state(w),
 		.lag = PEER_REPORT_LAG_UNKNOWN,
-		.copying = copy_jobs_is_requested(&w->copies) && !status->semisync_replica,
+		.awaits_copy = copy_jobs_is_requested(&w->copies) && !status->semisync_replica,
 		.sync = s->repl.sync,
 	};
 	(void)snprintf(report->vote.node, sizeof(report->vote.node), "%s", w->self);
-	(void)snprintf(report->promotion, sizeof(report->promotion), "%s", s->promotion);
+	(void)snprintf(report->promotion_timing, sizeof(report->promotion_timing), "%s",
+		       s->promotion_timing);
 	if (w->peers)
 		peers_ring(w->peers, &report->ring_node, &report->ring_seq);
 	health_add_to_report(w, &report->health);
 	if (!s->has_status)
 		return 0;
 	/* A server that no longer answers must not vote with its last known position. */
-	report->may_vote = !s->result && s->results.may_vote && status->may_vote;
-	report->errant = s->results.errant;
-	report->lag = !s->result && status->has_source ? status->lag : PEER_REPORT_LAG_UNKNOWN;
+	report->may_vote = !s->poll_result && s->results.may_vote && status->may_vote;
+	report->errant_count = s->results.errant_count;
+	report->lag = !s->poll_result && status->has_source ? status->lag : PEER_REPORT_LAG_UNKNOWN;
 	report->semisync = status->semisync_source  ? SEMISYNC_SOURCE :
 			   status->semisync_replica ? SEMISYNC_REPLICA :
 						      SEMISYNC_OFF;
-	report->backlog = status->blocked || !status->receiving ? s->results.backlog : 0;
+	report->backlog = status->applier_blocked || !status->receiving ? s->results.backlog : 0;
 	report->longest_write = s->results.longest_write;
-	report->waiting = status->waiting_commits;
+	report->waiting_commits = status->waiting_commits;
 	return gtid_merge(&report->vote.received, &status->received);
 }
 
@@ -382,7 +383,7 @@ static void poll_on_server_exit(int fd, short events, void *data)
 	(void)waitpid(w->server.pid, NULL, WNOHANG); /* reap the server if the watcher started it */
 	poll_forget_server(w);
 	poll_broadcast_report(w, NULL);
-	if (w->fence.killed)
+	if (w->fence.server_killed)
 		write_fence_restart_server(w);
 	else
 		health_on_server_exit(w);
@@ -403,18 +404,19 @@ static void poll_track_progress(struct local_server *s, struct server_status *ne
 	if (!s->has_status || gtid_contains(&last->executed, &last->received) ||
 	    gtid_compare(&next->executed, &last->executed) != GTID_EQUAL)
 		s->applied_at = now;
-	s->stalled = now - s->acked_at >= ACK_STALL_THRESHOLD_MS;
-	next->blocked = now - s->applied_at >= APPLIER_BLOCKED_THRESHOLD_MS;
+	s->commits_stalled = now - s->acked_at >= ACK_STALL_THRESHOLD_MS;
+	next->applier_blocked = now - s->applied_at >= APPLIER_BLOCKED_THRESHOLD_MS;
 }
 
 static void poll_store_results(struct watcher *w, struct server_job *job)
 {
 	struct local_server *s = &w->server;
 	struct context *ctx = &job->ctx;
-	const char *promotion = record_get(&job->call.record, "office");
+	const char *promotion = record_get(&job->call.run_record, "office");
 
-	(void)snprintf(s->promotion, sizeof(s->promotion), "%s", promotion ? promotion : "");
-	s->result = job->result;
+	(void)snprintf(s->promotion_timing, sizeof(s->promotion_timing), "%s",
+		       promotion ? promotion : "");
+	s->poll_result = job->result;
 	if (job->result != -ETIMEDOUT)
 		s->answered_at = clock_ms(CLOCK_MONOTONIC);
 	s->fault = job->call.fault;
@@ -447,7 +449,7 @@ static bool poll_expects_connections(const struct watcher *w)
 	const struct peer_entry *primary = peer_reports_primary(&w->reports);
 	const struct local_server *s = &w->server;
 
-	if (!primary || s->stalled || s->repl.acks.count > s->repl.sync.count)
+	if (!primary || s->commits_stalled || s->repl.acks.count > s->repl.sync.count)
 		return true;
 	return primary->report.sync.count != w->reports.count ||
 	       (watcher_is_writable(w) &&
@@ -461,13 +463,14 @@ static void poll_add_to_status(struct watcher *w)
 
 	s->status.no_primary = stored_primary && stored_primary->report.state != STATE_PRIMARY;
 	s->status.live_primary = stored_primary && !s->status.no_primary;
-	s->status.outdated =
+	s->status.repl_outdated =
 		peer_reports_max_epoch(&w->reports) > s->state.repl.epoch ||
 		(stored_primary && !node_names_equal(&stored_primary->report.sync, &s->repl.sync));
 	health_add_to_status(w, &s->status);
 	s->status.peers_hash = config_replication_hash(w->config);
 	s->results.headroom.wanted = poll_expects_connections(w);
-	(void)snprintf(s->status.copy, sizeof(s->status.copy), "%s", copy_jobs_error(&w->copies));
+	(void)snprintf(s->status.copy_error, sizeof(s->status.copy_error), "%s",
+		       copy_jobs_error(&w->copies));
 }
 
 /*
@@ -479,12 +482,12 @@ static void poll_reply_all(struct watcher *w)
 	struct poll_queue *q = &w->polls;
 	const struct local_server *s = &w->server;
 	AUTO_BUF struct buf text = BUF_INIT;
-	const int r = s->result || !q->request_count ? s->result :
-						       status_print(&s->status, s->pid, &text);
+	const int r = s->poll_result || !q->request_count ? s->poll_result :
+							    status_print(&s->status, s->pid, &text);
 	size_t kept = 0;
 
 	for (size_t i = 0; i < q->request_count; i++)
-		if ((w->server.result == -ETIMEDOUT || i >= q->served_count) &&
+		if ((w->server.poll_result == -ETIMEDOUT || i >= q->served_count) &&
 		    !deadline_passed(&q->requests[i].deadline))
 			q->requests[kept++] = q->requests[i];
 		else if (r)

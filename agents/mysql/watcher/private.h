@@ -41,9 +41,9 @@ struct skipped_gtid_check {
 	pid_t server;
 	char file[NAME_MAX + 1]; /* empty: unknown */
 	long long offset;
-	char position[1024];	  /* gtid_binlog_pos, read after the offset */
-	long long starts, resets; /* START SLAVE and RESET statements so far */
-	bool pending;		  /* no transaction was logged since the last START SLAVE */
+	char position[1024];			  /* gtid_binlog_pos, read after the offset */
+	long long start_slave_count, reset_count; /* START SLAVE and RESET statements so far */
+	bool scan_pending; /* no transaction was logged since the last START SLAVE */
 };
 
 /* What a poll derives from the server's status, and passes on to the next poll. */
@@ -53,13 +53,13 @@ struct poll_results {
 	struct conflicts conflicts;
 	enum data_verdict verdict; /* like the next two, from roles/eligibility.c */
 	bool may_vote;
-	long long errant;
-	char files[DATADIR_IDENTITY_SIZE]; /* datadir_identity() */
-	long long last_client_id;	   /* highest ID of a remote session; -1 unless requested */
-	char log_prefixes[2048];	   /* one path per line, of files that a commit may write */
-	long long backlog;		   /* replica_backlog() */
-	long long longest_write;	   /* only queried to answer a query */
-	bool caught_up; /* the applier has finished the work that an action left to it */
+	long long errant_count;
+	char datadir_id[DATADIR_IDENTITY_SIZE]; /* datadir_identity() */
+	long long last_client_id; /* highest ID of a remote session; -1 unless requested */
+	char log_prefixes[2048];  /* one path per line, of files that a commit may write */
+	long long backlog;	  /* replica_backlog() */
+	long long longest_write;  /* only queried to answer a query */
+	bool caught_up;		  /* the applier has finished the work that an action left to it */
 };
 
 /* An operation on the local server, run in a thread so that a hung server cannot block the loop. */
@@ -84,16 +84,16 @@ struct local_server {
 	pid_t pid;	 /* 0: no server */
 	int pidfd;
 	double exited_at;      /* when the server last exited, in seconds since 1970; 0: never */
-	int result;	       /* of the last poll */
+	int poll_result;       /* of the last poll */
 	long long answered_at; /* when a poll last ended without a timeout */
 	struct fault fault;
 	struct node_state state;
-	struct repl_state repl;			   /* this node's copy of the replication state */
-	char promotion[PROMOTION_TIMING_TEXT_MAX]; /* as in struct peer_report */
+	struct repl_state repl; /* this node's copy of the replication state */
+	char promotion_timing[PROMOTION_TIMING_TEXT_MAX]; /* as in struct peer_report */
 	bool has_status; /* the remaining fields describe the current server process */
 	struct server_status status;
 	struct poll_results results;
-	bool stalled; /* commits are waiting, and none was acknowledged for a while */
+	bool commits_stalled; /* commits are waiting, and none was acknowledged for a while */
 	/* When a commit was last acknowledged, and when the applier last advanced or was idle. */
 	long long acked_at, applied_at;
 };
@@ -114,8 +114,8 @@ struct poll_queue {
 struct write_fence {
 	bool armed;		  /* Pacemaker started this watcher, or the node has had quorum */
 	bool corosync_gone;	  /* Corosync is gone */
-	bool replaced;		  /* another node is the primary of a later epoch */
-	bool killed;		  /* SIGKILL was sent; the server has not been restarted yet */
+	bool primary_replaced;	  /* another node is the primary of a later epoch */
+	bool server_killed;	  /* SIGKILL was sent; the server has not been restarted yet */
 	bool fenced;		  /* writes were stopped, and quorum has not returned */
 	bool record_pending;	  /* the run record does not show the fence yet */
 	long long stopping_since; /* when stopping writes started; -1: not in progress */
@@ -149,9 +149,10 @@ struct refresh {
 	struct child *child;
 	uint64_t hash_at_tick, hash_at_run; /* the last hash_cluster_state() at those times */
 	long long started;
-	const char *failure; /* the reason of a failure report that waits for `child` to end */
-	struct child *report;
-	struct child *query; /* reads the fail count from before the report */
+	const char
+		*pending_failure; /* the reason of a failure report that waits for `child` to end */
+	struct child *report_child;
+	struct child *fail_count_child; /* reads the fail count from before the report */
 	long long fail_count;
 };
 
@@ -167,7 +168,7 @@ struct copy_jobs {
 		struct buf line; /* incomplete input line */
 		char error[256];
 		struct retry retry;
-		uint64_t password; /* hash of the password that the child was given */
+		uint64_t password_hash; /* hash of the password that the child was given */
 	} donor, joiner, reinit, repair;
 	bool wanted;   /* a full copy has been requested */
 	bool complete; /* it has been received, and is not installed yet */
@@ -182,8 +183,8 @@ struct report_round {
 			REPLY_WITH_STATUS,
 			REPLY_WITH_JSON
 		} answer;
-		bool queried;	 /* the outstanding query was sent after this request arrived */
-		long long first; /* the first query that was completed for it, or 0 */
+		bool queried; /* the outstanding query was sent after this request arrived */
+		long long first_query; /* the first query that was completed for it, or 0 */
 	} waiting[WATCHER_QUEUE_MAX];
 	size_t count;
 	long long query;	 /* identifies the outstanding query; 0: none */

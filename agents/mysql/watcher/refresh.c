@@ -42,7 +42,7 @@ static uint64_t hash_cluster_state(const struct watcher *w)
 {
 	const struct local_server *s = &w->server;
 	const struct server_status *status = &s->status;
-	const int result = watcher_server_hangs(w) ? -ETIMEDOUT : s->result;
+	const int result = watcher_server_hangs(w) ? -ETIMEDOUT : s->poll_result;
 	const bool step_down = status->step_down || w->health.decision.step_down;
 	const long long own[] = {s->pid,
 				 result,
@@ -51,24 +51,29 @@ static uint64_t hash_cluster_state(const struct watcher *w)
 				 status->read_only,
 				 status->receiving,
 				 status->applying,
-				 status->blocked,
-				 status->saturated,
+				 status->applier_blocked,
+				 status->connections_full,
 				 status->semisync_source,
 				 status->semisync_clients,
 				 status->event_changes,
-				 status->problem,
-				 status->hold,
+				 status->primary_problem,
+				 status->hold_sync_set,
 				 step_down,
-				 status->outdated,
-				 s->stalled,
+				 status->repl_outdated,
+				 s->commits_stalled,
 				 s->results.caught_up};
-	uint64_t hash = hash_update(hash_text(status->copy), own, sizeof(own));
+	uint64_t hash = hash_update(hash_text(status->copy_error), own, sizeof(own));
 
 	for (size_t i = 0; i < w->reports.count; i++) {
 		const struct peer_report *r = &w->reports.entries[i].report;
-		const long long peer[] = {
-			w->reports.entries[i].node, r->state,	 r->vote.epoch, r->semisync,
-			(long long)r->sync.count,   r->may_vote, r->errant > 0, r->copying};
+		const long long peer[] = {w->reports.entries[i].node,
+					  r->state,
+					  r->vote.epoch,
+					  r->semisync,
+					  (long long)r->sync.count,
+					  r->may_vote,
+					  r->errant_count > 0,
+					  r->awaits_copy};
 
 		hash = hash_update(hash, peer, sizeof(peer));
 	}
@@ -81,10 +86,10 @@ static long long refresh_interval(const struct watcher *w)
 	const long long replicas = (long long)s->repl.sync.count - 1;
 
 	if (!watcher_is_writable(w))
-		return s->status.outdated && s->repl.epoch == s->state.repl.epoch ?
+		return s->status.repl_outdated && s->repl.epoch == s->state.repl.epoch ?
 			       REFRESH_JOINING_INTERVAL_MS :
 			       REFRESH_REPLICA_INTERVAL_MS;
-	if (s->stalled || s->status.semisync_clients < replicas ||
+	if (s->commits_stalled || s->status.semisync_clients < replicas ||
 	    (replicas && !s->status.semisync_source))
 		return REFRESH_URGENT_INTERVAL_MS;
 	return s->status.semisync_clients > replicas ? REFRESH_JOINING_INTERVAL_MS :
@@ -99,8 +104,8 @@ static void refresh_on_exit(int status, bool timed_out, void *data)
 	if (status)
 		refresh_schedule(w);
 	watcher_defer(w, TASK_WRITE_FENCE); /* the instance lock is free */
-	if (w->refresh.failure)
-		refresh_report_failure(w, TAKE(w->refresh.failure));
+	if (w->refresh.pending_failure)
+		refresh_report_failure(w, TAKE(w->refresh.pending_failure));
 }
 
 /* A change counts once it has lasted for one tick, which keeps a refresh out of a failover's way. */
@@ -110,7 +115,7 @@ void refresh_tick(struct watcher *w)
 	/* A pipe keeps the password out of /proc/PID/environ. */
 	const struct child_options plan = {.argv = (const char *const[]){REFRESH_ACTION_NAME, NULL},
 					   .input = w->config->replication_passwd,
-					   .milliseconds = REFRESH_TIMEOUT_MS,
+					   .timeout_ms = REFRESH_TIMEOUT_MS,
 					   .ops = &ops,
 					   .data = w};
 	struct fault fault = FAULT_INIT;
@@ -158,8 +163,8 @@ int refresh_run(const struct command_line *line)
 	 * Skip the refresh after the write fence has stopped this primary: the probe that may make
 	 * it writable again needs the instance lock.
 	 */
-	if (!r && record_get(&call.record, "role") &&
-	    !record_get(&call.record, RECORD_WRITE_FENCED))
+	if (!r && record_get(&call.run_record, "role") &&
+	    !record_get(&call.run_record, RECORD_WRITE_FENCED))
 		r = role_monitor(&call);
 	call_release(&call);
 	return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
@@ -171,7 +176,7 @@ static void on_failure_reported(int status, bool timed_out, void *data)
 {
 	struct watcher *w = data;
 
-	w->refresh.report = NULL;
+	w->refresh.report_child = NULL;
 	if (timed_out || status)
 		log_line(
 			&w->log, LOG_WARNING,
@@ -194,7 +199,7 @@ static void refresh_record_fail_count(int status, bool timed_out, void *data)
 {
 	struct watcher *w = data;
 
-	w->refresh.query = NULL;
+	w->refresh.fail_count_child = NULL;
 	if (!timed_out && w->refresh.fail_count >= 0)
 		context_record_number(&w->call, RECORD_FAIL_COUNT, w->refresh.fail_count);
 }
@@ -210,13 +215,13 @@ static void refresh_query_fail_count(struct watcher *w)
 	char name[sizeof(w->resource) + 32];
 	const char *const argv[] = {NODE_ATTRIBUTE_PROGRAM, "-n", name, "-Q", "-N", w->self, NULL};
 	const struct child_options plan = {
-		.argv = argv, .milliseconds = FAILURE_REPORT_TIMEOUT_MS, .ops = &ops, .data = w};
+		.argv = argv, .timeout_ms = FAILURE_REPORT_TIMEOUT_MS, .ops = &ops, .data = w};
 
 	(void)snprintf(name, sizeof(name), FAIL_COUNT_ATTRIBUTE_FORMAT, (int)strlen(w->resource),
 		       w->resource);
 	w->refresh.fail_count = 0; /* a missing attribute prints nothing */
-	if (!w->refresh.query)
-		(void)child_start(w->loop, &plan, &w->refresh.query, NULL);
+	if (!w->refresh.fail_count_child)
+		(void)child_start(w->loop, &plan, &w->refresh.fail_count_child, NULL);
 }
 
 void refresh_report_failure(struct watcher *w, const char *why)
@@ -225,18 +230,18 @@ void refresh_report_failure(struct watcher *w, const char *why)
 	const char *const argv[] = {CRM_RESOURCE_PATH, "--fail", "--resource", w->resource,
 				    "--node",	       w->self,	 NULL};
 	const struct child_options plan = {
-		.argv = argv, .milliseconds = FAILURE_REPORT_TIMEOUT_MS, .ops = &ops, .data = w};
+		.argv = argv, .timeout_ms = FAILURE_REPORT_TIMEOUT_MS, .ops = &ops, .data = w};
 	const struct deadline now = {.at = 0};
 	AUTO_CLOSE int lock = -1;
 	struct fault fault = FAULT_INIT;
 
 	refresh_cancel(w);
 	if (w->refresh.child) {
-		w->refresh.failure = why;
+		w->refresh.pending_failure = why;
 		return;
 	}
 	call_load_record(&w->call);
-	if (w->refresh.report || !record_get(&w->call.record, "role") ||
+	if (w->refresh.report_child || !record_get(&w->call.run_record, "role") ||
 	    context_is_repairing(&w->call) || lockfile_take(w->call.lock_path, &now, &lock))
 		return;
 	/* crm_resource cannot pass an exit reason, so explain what crm_mon will show. */
@@ -244,6 +249,6 @@ void refresh_report_failure(struct watcher *w, const char *why)
 		 "%s: notifying Pacemaker, which shows it as %s_asyncmon_0, \"Simulated failure\"",
 		 why, w->resource);
 	refresh_query_fail_count(w);
-	if (child_start(w->loop, &plan, &w->refresh.report, &fault))
+	if (child_start(w->loop, &plan, &w->refresh.report_child, &fault))
 		log_line(&w->log, LOG_WARNING, "%s", fault.reason);
 }

@@ -33,18 +33,18 @@ static void requests_answer_status(struct watcher *w, const struct report_reques
 		.self = w->self,
 		.nodes = &w->health.nodes,
 		.reports = &w->reports,
-		.first_query = waiting->first,
-		.last_query = waiting->first ? w->round.query : 0,
+		.first_query = waiting->first_query,
+		.last_query = waiting->first_query ? w->round.query : 0,
 		.clustered = w->clustered,
 		.quorate = requests_is_quorate(w),
-		.fenced = w->fence.fenced,
+		.write_fenced = w->fence.fenced,
 		.exited_at = w->server.exited_at,
-		.error = w->server.result ? w->server.fault.reason : "",
-		.receiving = w->copies.joiner.active ? &w->copies.joiner.status : NULL,
+		.error = w->server.poll_result ? w->server.fault.reason : "",
+		.incoming_copy = w->copies.joiner.active ? &w->copies.joiner.status : NULL,
 	};
 
 	copy_jobs_print(&w->copies, &copy);
-	status.copy = copy.data;
+	status.copy_progress = copy.data;
 	if (waiting->answer == REPLY_WITH_STATUS)
 		cluster_status_print(&status, &text);
 	else
@@ -63,7 +63,7 @@ static void requests_answer_votes(struct watcher *w, struct server_request *requ
 	for (size_t i = 0; i < w->reports.count; i++) {
 		const struct peer_report *report = &w->reports.entries[i].report;
 
-		if (w->reports.entries[i].answered != w->round.query ||
+		if (w->reports.entries[i].answered_query != w->round.query ||
 		    report->ring_node != ring_node || report->ring_seq != ring_seq)
 			continue;
 		peer_report_print(report, &text);
@@ -103,8 +103,9 @@ static void end_report_round(void *data)
 	for (size_t i = 0; i < r->count; i++) {
 		struct report_request *waiting = &r->waiting[i];
 
-		if (!waiting->queried || (waiting->answer != REPLY_WITH_VOTES && !waiting->first)) {
-			waiting->first = waiting->queried ? r->query : 0;
+		if (!waiting->queried ||
+		    (waiting->answer != REPLY_WITH_VOTES && !waiting->first_query)) {
+			waiting->first_query = waiting->queried ? r->query : 0;
 			r->waiting[kept++] = *waiting;
 		} else if (waiting->answer == REPLY_WITH_VOTES) {
 			requests_answer_votes(w, waiting->request);
@@ -127,7 +128,7 @@ void end_report_round_if_complete(struct watcher *w)
 		return;
 	(void)peers_members(w->peers, &members);
 	for (size_t i = 0; i < w->reports.count; i++)
-		answers += w->reports.entries[i].answered == w->round.query;
+		answers += w->reports.entries[i].answered_query == w->round.query;
 	if (answers >= members)
 		end_report_round(w);
 }

@@ -23,7 +23,8 @@ enum write_fence_decision write_fence_decide(const struct write_fence_facts *f)
 {
 	if (f->stopping_ms >= 0)
 		return f->stopping_ms >= f->timeout ? WRITE_FENCE_KILL : WRITE_FENCE_WAIT;
-	return f->writable && f->enabled && (f->quorum_lost || f->expired || f->replaced) ?
+	return f->writable && f->enabled &&
+			       (f->quorum_lost || f->quorum_expired || f->primary_replaced) ?
 		       WRITE_FENCE_STOP_WRITES :
 		       WRITE_FENCE_WAIT;
 }
@@ -34,7 +35,8 @@ static const struct peer_report *health_recent_report(const struct health_facts 
 {
 	const struct peer_entry *entry = peer_reports_find(f->reports, node);
 
-	return entry && f->now - entry->time < HEALTH_REPORT_MAX_AGE_MS ? &entry->report : NULL;
+	return entry && f->now - entry->received_at < HEALTH_REPORT_MAX_AGE_MS ? &entry->report :
+										 NULL;
 }
 
 /* Returns whether other nodes report, and all of them have failed to connect to this one. */
@@ -48,7 +50,7 @@ static bool primary_is_unreachable(const struct health_facts *f)
 
 		if (!report || !strcmp(node, f->self))
 			continue;
-		if (!node_names_has(&report->health.unreached, f->self))
+		if (!node_names_has(&report->health.unreached_nodes, f->self))
 			return false;
 		failed = true;
 	}
@@ -65,7 +67,7 @@ static bool health_can_take_over(const struct health_facts *f, const char *node)
 	const struct peer_report *candidate = health_recent_report(f, node);
 	const struct node_names *acks = &f->repl->acks;
 
-	if (!strcmp(node, f->self) || !candidate || !candidate->health.ready ||
+	if (!strcmp(node, f->self) || !candidate || !candidate->health.can_take_over ||
 	    !candidate->may_vote)
 		return false;
 	for (size_t i = 0; i < acks->count; i++) {
@@ -74,7 +76,7 @@ static bool health_can_take_over(const struct health_facts *f, const char *node)
 
 		if (!strcmp(name, node) || (!strcmp(name, f->self) && acks->count > 2))
 			continue;
-		if (!voter || !node_names_has(&voter->health.reached, node) ||
+		if (!voter || !node_names_has(&voter->health.reached_nodes, node) ||
 		    (!voter->may_vote && strcmp(name, f->self) != 0))
 			return false;
 	}
@@ -100,7 +102,7 @@ static bool primary_was_replaced(const struct health_facts *f)
  */
 static enum primary_problem diagnose_primary_problem(const struct health_facts *f)
 {
-	const bool overdue = f->idle >= NO_COMMIT_TIMEOUT_MS;
+	const bool overdue = f->idle_ms >= NO_COMMIT_TIMEOUT_MS;
 
 	/* A snapshot backup freezes the filesystem while it holds a read lock. */
 	if (overdue && f->probe != PROBE_LOCK_TIMEOUT &&
@@ -108,7 +110,7 @@ static enum primary_problem diagnose_primary_problem(const struct health_facts *
 		return PROBLEM_STORAGE;
 	if (primary_is_unreachable(f))
 		return PROBLEM_UNREACHABLE;
-	if (!overdue || f->stalled || f->probe == PROBE_NONE) /* ack_timeout covers a stall */
+	if (!overdue || f->stalled_ms || f->probe == PROBE_NONE) /* ack_timeout covers a stall */
 		return PROBLEM_NONE;
 	return f->probe == PROBE_LOCK_TIMEOUT ? PROBLEM_LOCK_WAIT :
 	       f->probe == PROBE_FAILED	      ? PROBLEM_COMMIT_PROBE_FAILED :
@@ -121,54 +123,54 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 	bool overdue, keeps_role;
 
 	/* A change of the in-sync set would block on failed storage, with the instance lock. */
-	d.hold = d.problem == PROBLEM_STORAGE ||
-		 (f->stalled && (f->stalled < STALL_DIAGNOSIS_TIMEOUT_MS || f->storage_untested ||
-				 f->storage_failed));
+	d.hold_sync_set = d.problem == PROBLEM_STORAGE ||
+			  (f->stalled_ms && (f->stalled_ms < STALL_DIAGNOSIS_TIMEOUT_MS ||
+					     f->storage_untested || f->storage_failed));
 	if (d.problem != PROBLEM_STORAGE && d.problem != PROBLEM_UNREACHABLE)
 		return d;
-	d.since = since ? since : f->now;
+	d.problem_since = since ? since : f->now;
 	for (size_t i = 0; i < f->repl->sync.count; i++)
-		d.successor |= health_can_take_over(f, f->repl->sync.names[i]);
+		d.has_successor |= health_can_take_over(f, f->repl->sync.names[i]);
 	/*
 	 * An unreachable primary that clients do reach stays if it still commits. It also stays if there
 	 * is only one other node, which may be the one at fault.
 	 */
 	keeps_role = d.problem == PROBLEM_UNREACHABLE && f->has_clients &&
-		     (f->idle < NO_COMMIT_TIMEOUT_MS || f->nodes == 2 || !f->timeout);
+		     (f->idle_ms < NO_COMMIT_TIMEOUT_MS || f->node_count == 2 || !f->timeout);
 	/* If the previous failover has not helped, neither would the next. */
-	keeps_role |= !d.successor || !f->has_committed;
+	keeps_role |= !d.has_successor || !f->has_committed;
 	/* On failed storage, this node may be unable to store that, and no monitor would notice. */
 	if (d.problem == PROBLEM_STORAGE && primary_was_replaced(f)) {
-		d.successor = true;
+		d.has_successor = true;
 		keeps_role = false;
 	}
-	overdue = f->timeout && f->now - d.since >= f->timeout + DEMOTION_TIMEOUT_MS;
-	d.step_down = !keeps_role && f->timeout && f->now - d.since >= f->timeout;
-	d.hold |= !keeps_role && !overdue;
+	overdue = f->timeout && f->now - d.problem_since >= f->timeout + DEMOTION_TIMEOUT_MS;
+	d.step_down = !keeps_role && f->timeout && f->now - d.problem_since >= f->timeout;
+	d.hold_sync_set |= !keeps_role && !overdue;
 	return d;
 }
 
 long long adjust_max_connections(struct headroom *h, const struct server_status *status)
 {
 	/* The limit was not raised, or the administrator has changed it. */
-	if (h->raised != status->max_connections) {
-		h->configured = status->max_connections;
-		h->raised = 0;
+	if (h->raised_limit != status->max_connections) {
+		h->configured_limit = status->max_connections;
+		h->raised_limit = 0;
 	}
 	if (!h->wanted) {
 		/* A limit below the open connections would also lock out the administrator. */
-		const long long lowest = MAX(status->connections, h->configured);
+		const long long lowest = MAX(status->connections, h->configured_limit);
 
-		if (lowest >= h->raised)
+		if (lowest >= h->raised_limit)
 			return 0;
-		h->raised = lowest;
+		h->raised_limit = lowest;
 		return lowest;
 	}
-	if (!status->saturated ||
-	    status->connections + EXTRA_CONNECTIONS_STEP > h->configured + EXTRA_CONNECTIONS_MAX)
+	if (!status->connections_full || status->connections + EXTRA_CONNECTIONS_STEP >
+						 h->configured_limit + EXTRA_CONNECTIONS_MAX)
 		return 0;
-	h->raised = status->connections + EXTRA_CONNECTIONS_STEP;
-	return h->raised;
+	h->raised_limit = status->connections + EXTRA_CONNECTIONS_STEP;
+	return h->raised_limit;
 }
 
 /*
@@ -191,11 +193,11 @@ static int force_election_check_necessary(const struct repl_state *repl,
 					 reports[i].vote.node);
 		if (reports[i].state == STATE_DOWN)
 			continue;
-		if (reports[i].errant)
+		if (reports[i].errant_count)
 			(void)node_names_add(&errant, reports[i].vote.node);
 		votes[running] = reports[i].vote;
 		votes[running].epoch = repl->epoch;
-		votes[running++].frozen = reports[i].may_vote;
+		votes[running++].is_final = reports[i].may_vote;
 	}
 	for (size_t i = 0; i < count; i++) {
 		const char *node = reports[i].vote.node;
@@ -227,7 +229,7 @@ int force_election_plan(const struct repl_state *repl, const struct peer_report 
 
 		if (reports[i].state == STATE_DOWN || reports[i].state == STATE_DIVERGED)
 			continue;
-		if (reports[i].errant)
+		if (reports[i].errant_count)
 			return fault_set(
 				fault, FAULT_GENERIC, -ESTALE,
 				"%s has errant transactions: stop its instance to elect another node, or run STOP REPLICA; RESET REPLICA ALL on it to keep them and discard its relay log",

@@ -10,8 +10,8 @@ struct write_fence_facts {
 	bool writable;	       /* the server accepts writes */
 	bool enabled;	       /* write_fence is set, and this node is part of a cluster */
 	bool quorum_lost;      /* Corosync reports quorate=0, or is gone */
-	bool expired;	       /* quorum has been unconfirmed for too long */
-	bool replaced;	       /* another node is the primary of a later epoch */
+	bool quorum_expired;   /* quorum has been unconfirmed for too long */
+	bool primary_replaced; /* another node is the primary of a later epoch */
 	long long stopping_ms; /* ms since the fence started to stop writes; -1: not started */
 	long long timeout;     /* ms after which the server is killed (retire_timeout) */
 };
@@ -38,11 +38,11 @@ struct health_facts {
 	const char *self;
 	const struct repl_state *repl;
 	const struct peer_reports *reports;
-	size_t nodes;	   /* in node_list */
-	long long now;	   /* comparable with the times of the reports */
-	long long timeout; /* health_timeout; 0: only report */
-	long long idle;	   /* since the last commit */
-	long long stalled; /* how long commits have waited for an acknowledgement, or 0 */
+	size_t node_count;    /* in node_list */
+	long long now;	      /* comparable with the times of the reports */
+	long long timeout;    /* health_timeout; 0: only report */
+	long long idle_ms;    /* since the last commit */
+	long long stalled_ms; /* how long commits have waited for an acknowledgement, or 0 */
 	enum probe_outcome probe;
 	bool storage_failed;   /* a test write fails or hangs */
 	bool storage_untested; /* the first test write is in progress */
@@ -52,9 +52,10 @@ struct health_facts {
 
 struct health_decision {
 	enum primary_problem problem;
-	long long since; /* when a problem that a failover would fix started; 0: there is none */
-	bool successor;	 /* another node can take over without loss, and is free of the problem */
-	bool hold; /* the in-sync set must not change, and stalled commits must keep waiting */
+	long long
+		problem_since; /* when a problem that a failover would fix started; 0: there is none */
+	bool has_successor; /* another node can take over without loss, and is free of the problem */
+	bool hold_sync_set; /* the in-sync set must not change, and stalled commits must keep waiting */
 	bool step_down;
 };
 
@@ -64,9 +65,9 @@ struct health_decision {
 struct health_decision health_decide(const struct health_facts *facts, long long since);
 
 struct headroom {
-	bool wanted;	      /* a replica or an agent may need a new connection */
-	long long configured; /* the administrator's limit, while it is raised */
-	long long raised;     /* the limit that was set; 0: none */
+	bool wanted;		    /* a replica or an agent may need a new connection */
+	long long configured_limit; /* the administrator's limit, while it is raised */
+	long long raised_limit;	    /* the limit that was set; 0: none */
 };
 
 /*

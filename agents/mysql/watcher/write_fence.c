@@ -32,16 +32,16 @@
 static void write_fence_mark_stopped(struct watcher *w)
 {
 	w->fence.stopping_since = -1;
-	w->fence.killed = w->fence.replaced = false;
+	w->fence.server_killed = w->fence.primary_replaced = false;
 	w->fence.fenced = true;
 }
 
 static void write_fence_kill_server(struct watcher *w, const char *why)
 {
-	if (w->fence.killed || w->server.pidfd < 0)
+	if (w->fence.server_killed || w->server.pidfd < 0)
 		return;
 	log_line(&w->log, LOG_WARNING, "killing the server: %s", why);
-	w->fence.killed = true;
+	w->fence.server_killed = true;
 	if (syscall(SYS_pidfd_send_signal, w->server.pidfd, SIGKILL, NULL, 0) < 0)
 		log_line(&w->log, LOG_ERR, "cannot send SIGKILL to the database server: %s",
 			 strerror(errno));
@@ -64,7 +64,7 @@ static int write_fence_make_read_only(struct server_job *job)
 static void write_fence_on_writes_stopped(struct watcher *w, struct server_job *job)
 {
 	w->change_job = NULL;
-	if (w->fence.killed)
+	if (w->fence.server_killed)
 		return; /* write_fence_restart_server() follows */
 	if (job->result == -ESRCH || job->server != w->server.pid) {
 		write_fence_mark_stopped(w);
@@ -100,12 +100,12 @@ static void write_fence_save_state(struct watcher *w)
 {
 	const char *role;
 
-	if (call_store(&w->call, "score", w->fence.low_score) == -ETIMEDOUT)
+	if (call_store_in_record(&w->call, "score", w->fence.low_score) == -ETIMEDOUT)
 		return;
 	call_load_record(&w->call);
-	role = record_get(&w->call.record, "role");
+	role = record_get(&w->call.run_record, "role");
 	if (role && !strcmp(role, "active") &&
-	    call_store(&w->call, RECORD_WRITE_FENCED, "yes") == -ETIMEDOUT)
+	    call_store_in_record(&w->call, RECORD_WRITE_FENCED, "yes") == -ETIMEDOUT)
 		return;
 	w->fence.record_pending = false;
 	if (role)
@@ -118,14 +118,14 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 				  .done = write_fence_on_writes_stopped};
 
 	log_line(&w->log, LOG_WARNING, "refusing writes: %s",
-		 facts->replaced    ? "another node is the primary" :
-		 facts->quorum_lost ? "quorum is lost" :
-				      "quorum was not confirmed in time");
+		 facts->primary_replaced ? "another node is the primary" :
+		 facts->quorum_lost	 ? "quorum is lost" :
+					   "quorum was not confirmed in time");
 	w->fence.stopping_since = clock_ms(CLOCK_MONOTONIC);
 	loop_timer_set(&w->fence.timer, facts->timeout);
 	/* With two primaries, any positive score would have a replaced one promoted again. */
 	(void)snprintf(w->fence.low_score, sizeof(w->fence.low_score), "%d",
-		       facts->replaced ? SCORE_UNPROMOTABLE : SCORE_LAST_RESORT);
+		       facts->primary_replaced ? SCORE_UNPROMOTABLE : SCORE_LAST_RESORT);
 	write_fence_lower_score(w);
 	plan.ctx.sql = TAKE(w->server.sql);
 	if (server_job_start(w, &plan, facts->timeout, &w->change_job))
@@ -155,8 +155,8 @@ void write_fence_evaluate(struct watcher *w)
 		.enabled = write_fence_is_enabled(w),
 		.quorum_lost = f->corosync_gone ||
 			       (quorum && quorum->connected && !quorum->quorate),
-		.expired = w->quorum && quorum_expired(w->quorum),
-		.replaced = f->replaced,
+		.quorum_expired = w->quorum && quorum_expired(w->quorum),
+		.primary_replaced = f->primary_replaced,
 		.stopping_ms =
 			f->stopping_since < 0 ? -1 : clock_ms(CLOCK_MONOTONIC) - f->stopping_since,
 		.timeout = w->config->retire_timeout,
@@ -186,9 +186,9 @@ void write_fence_on_poll_done(struct watcher *w)
 	const struct repl_state *repl = &w->server.repl;
 	const long long epoch = w->server.state.repl.epoch;
 
-	w->fence.replaced = watcher_is_writable(w) &&
-			    (peer_reports_max_epoch(&w->reports) > epoch ||
-			     (repl->epoch > epoch && strcmp(repl->primary, w->self) != 0));
+	w->fence.primary_replaced = watcher_is_writable(w) &&
+				    (peer_reports_max_epoch(&w->reports) > epoch ||
+				     (repl->epoch > epoch && strcmp(repl->primary, w->self) != 0));
 	write_fence_evaluate(w);
 }
 
@@ -217,7 +217,7 @@ void write_fence_restart_server(struct watcher *w)
 {
 	call_load_record(&w->call);
 	blocking_job_abandon(&w->change_job);
-	if (!record_get(&w->call.record, "role") ||
+	if (!record_get(&w->call.run_record, "role") ||
 	    server_job_recover(w, SERVER_RESTART_TIMEOUT_MS, write_fence_on_server_restarted))
 		write_fence_mark_stopped(w);
 }

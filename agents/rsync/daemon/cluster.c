@@ -29,7 +29,7 @@ static bool cluster_has_all_states(const struct cluster *c)
 void cluster_check_states_received(struct cluster *c)
 {
 	const bool timed_out = peers_state(c->peers) != PEERS_DISCONNECTED &&
-			       clock_sec(CLOCK_MONOTONIC) - c->membership_changed >=
+			       clock_sec(CLOCK_MONOTONIC) - c->membership_changed_at >=
 				       NODE_STATES_TIMEOUT_S;
 
 	if (c->all_states_received || (!timed_out && !cluster_has_all_states(c)))
@@ -53,15 +53,15 @@ static void cluster_on_message(struct peer from, const void *bytes, size_t lengt
 	if (message.kind == MESSAGE_CHANGES) {
 		entry = node_table_find_source(&c->node_table);
 		if (entry && entry->node == from.node)
-			c->ops->changes(&message, c->data);
+			c->ops->on_changes(&message, c->data);
 		return;
 	}
 	/* This node's state was recorded when it was sent. */
-	if (from.node != c->instance->nodes.local &&
+	if (from.node != c->instance->nodes.local_id &&
 	    !(message.state.flags & MESSAGE_DUPLICATE_STATE)) {
 		node_table_update(&c->node_table, from.node, from.pid, &message);
 		if ((entry = node_table_find(&c->node_table, from.node)))
-			c->ops->state(entry, c->data);
+			c->ops->on_node_state(entry, c->data);
 	}
 	cluster_check_states_received(c);
 }
@@ -73,15 +73,15 @@ static void cluster_on_membership(const struct peers_change *changes, size_t cou
 	const uint32_t source_node = source ? source->node : 0;
 	bool source_left = false;
 
-	c->membership_changed = clock_sec(CLOCK_MONOTONIC);
+	c->membership_changed_at = clock_sec(CLOCK_MONOTONIC);
 	for (size_t i = 0; i < count; i++) {
 		if (changes[i].reason == PEERS_JOIN ||
-		    changes[i].peer.node == c->instance->nodes.local)
+		    changes[i].peer.node == c->instance->nodes.local_id)
 			continue;
 		source_left |= changes[i].peer.node == source_node;
 		node_table_remove(&c->node_table, changes[i].peer.node, changes[i].peer.pid);
 	}
-	c->ops->members(source_left, c->data);
+	c->ops->on_membership(source_left, c->data);
 }
 
 static void cluster_on_connection(enum peers_state state, void *data)
@@ -92,7 +92,7 @@ static void cluster_on_connection(enum peers_state state, void *data)
 		c->all_states_received = false;
 		c->node_table.count = 0;
 	}
-	c->ops->connection(state, c->data);
+	c->ops->on_connection(state, c->data);
 }
 
 static void cluster_on_quorum(unsigned events, const struct quorum_status *view, void *data)
@@ -101,7 +101,7 @@ static void cluster_on_quorum(unsigned events, const struct quorum_status *view,
 	char text[128];
 
 	log_line(&c->instance->log, LOG_INFO, "cluster: %s", quorum_events_text(events, text));
-	c->ops->quorum(events, c->data);
+	c->ops->on_quorum(events, c->data);
 }
 
 int cluster_open(struct cluster *c, struct instance *instance, const struct cluster_ops *ops,
@@ -128,7 +128,8 @@ int cluster_send_state(struct cluster *c, const struct lineage *lineage,
 	struct message_state repeated = *state;
 	int r = message_print_history(lineage, state, &history);
 
-	node_table_update(&c->node_table, c->instance->nodes.local, peers_self(c->peers).pid, &own);
+	node_table_update(&c->node_table, c->instance->nodes.local_id, peers_self(c->peers).pid,
+			  &own);
 	repeated.flags |= MESSAGE_DUPLICATE_STATE;
 	if (!r)
 		r = message_print_state(lineage->position.generation, lineage->position.sequence,

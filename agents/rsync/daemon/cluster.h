@@ -15,16 +15,17 @@ struct fault;
 
 struct cluster_ops {
 	/* Called when another node's state has arrived and is in the node table. */
-	void (*state)(const struct node_table_entry *entry, void *data);
+	void (*on_node_state)(const struct node_table_entry *entry, void *data);
 
 	/* Called for each change message from the source. */
-	void (*changes)(const struct message *changes, void *data);
+	void (*on_changes)(const struct message *changes, void *data);
 
 	/* Called when daemons have joined or left; `source_left` if the source was among them. */
-	void (*members)(bool source_left, void *data);
+	void (*on_membership)(bool source_left, void *data);
 
-	void (*connection)(enum peers_state state, void *data); /* to Corosync */
-	void (*quorum)(unsigned events, void *data); /* `events` is a mask of enum quorum_event */
+	void (*on_connection)(enum peers_state state, void *data); /* to Corosync */
+	void (*on_quorum)(unsigned events,
+			  void *data); /* `events` is a mask of enum quorum_event */
 
 	/* Called when `all_states_received` is set, so a promotion score can be calculated. */
 	void (*all_states_received)(void *data);
@@ -37,7 +38,7 @@ struct cluster {
 	struct peers *peers;
 	struct quorum *quorum;
 	struct node_table node_table;
-	long long membership_changed; /* monotonic second of the last membership change */
+	long long membership_changed_at; /* monotonic second of the last membership change */
 	bool all_states_received; /* since this daemon joined, every member has sent its state once */
 };
 

@@ -74,10 +74,10 @@ static uint64_t displayed_sequence(const struct node_table_entry *e)
 
 static void requests_print_unreplicated(const struct unreplicated_scan *scan, struct buf *text)
 {
-	if (scan->omitted.length)
-		buf_addf(text, "  %s\n", scan->omitted.data);
-	if (scan->database.length)
-		buf_addf(text, "  %s\n", scan->database.data);
+	if (scan->omitted_text.length)
+		buf_addf(text, "  %s\n", scan->omitted_text.data);
+	if (scan->database_warning.length)
+		buf_addf(text, "  %s\n", scan->database_warning.data);
 }
 
 static void requests_print_status(struct daemon *d, uint64_t updates, struct buf *text)
@@ -86,14 +86,15 @@ static void requests_print_status(struct daemon *d, uint64_t updates, struct buf
 	const struct status status = daemon_status(d);
 
 	buf_addf(text, "%s: %s of %s%s\n", d->instance.resource,
-		 status.source ? "source" : "target", d->instance.config->directory,
+		 status.is_source ? "source" : "target", d->instance.config->directory,
 		 status.quorate ? "" : ", no quorum");
 	if (status.text[0])
 		buf_addf(text, "  %s\n", status.text);
 	requests_print_unreplicated(&d->instance.unreplicated_scan, text);
 	if (d->source)
 		buf_addf(text, "  watches %zu directories with %zu KiB%s\n", source.watcher.watches,
-			 source.watcher.memory / 1024, source.watcher.scanning ? ", scanning" : "");
+			 source.watcher.memory_bytes / 1024,
+			 source.watcher.scanning ? ", scanning" : "");
 	buf_addf(text, "  %-16s %-7s %10s %10s %8s %8s\n", "NODE", "ROLE", "GENERATION", "SEQUENCE",
 		 "LAG", "PENDING");
 	for (size_t i = 0; i < d->cluster.node_table.count; i++) {
@@ -103,9 +104,10 @@ static void requests_print_status(struct daemon *d, uint64_t updates, struct buf
 		const struct position *at = &e->lineage.position;
 
 		buf_addf(text, "%c %-16s %-7s %10" PRIu64 " %10" PRIu64 " %7us %8u",
-			 e->node == d->instance.nodes.local ? '*' : ' ',
+			 e->node == d->instance.nodes.local_id ? '*' : ' ',
 			 instance_node_name(&d->instance, e->node), stale ? "unknown" : role,
-			 at->generation, displayed_sequence(e), e->state.lag, e->state.pending);
+			 at->generation, displayed_sequence(e), e->state.lag,
+			 e->state.pending_paths);
 		if (stale)
 			buf_addf(text, NOT_RESPONDING_TEXT "%s)", role);
 		if (!at->generation && at->sequence)
@@ -131,8 +133,8 @@ static json_t *requests_build_node_json(const struct daemon *d, const struct nod
 		"{s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:o, s:s, s:o, s:b, s:o, s:b, s:b}",
 		"id", (json_int_t)e->node, "generation", (json_int_t)e->lineage.position.generation,
 		"sequence", (json_int_t)displayed_sequence(e), "lag", (json_int_t)e->state.lag,
-		"pending", (json_int_t)e->state.pending, "whole", !!(flags & MESSAGE_COPY_COMPLETE),
-		"dirty", !!(flags & MESSAGE_OUT_OF_SYNC), "held",
+		"pending", (json_int_t)e->state.pending_paths, "whole",
+		!!(flags & MESSAGE_COPY_COMPLETE), "dirty", !!(flags & MESSAGE_OUT_OF_SYNC), "held",
 		!!(flags & MESSAGE_DELETIONS_HELD), "sick", !!(flags & MESSAGE_DIR_REJECTED),
 		"node", json_sanitized_string(instance_node_name(&d->instance, e->node)), "role",
 		requests_role_name(e->state.role), "error", json_sanitized_string(e->state.error),
@@ -159,23 +161,23 @@ static void requests_print_status_json(struct daemon *d, uint64_t updates, struc
 				 (json_int_t)target.paths_total);
 	status = json_pack(
 		"{s:b, s:b, s:b, s:b, s:b, s:i, s:I, s:I, s:b, s:o, s:o, s:o, s:s, s:o, s:o, s:o, s:o, s:o}",
-		"quorate", s.quorate, "serving", s.serving, "sick", s.rejected, "rejected",
-		s.rejected, "held", s.deletions_held, "score", s.score, "watches",
-		(json_int_t)watcher.watches, "watch_bytes", (json_int_t)watcher.memory, "scanning",
-		watcher.scanning, "resource", json_sanitized_string(in->resource), "node",
-		json_sanitized_string(instance_node_name(in, in->nodes.local)), "directory",
-		json_sanitized_string(in->config->directory), "role",
-		s.source ? "source" : "target", "error", json_sanitized_string(s.text), "pass",
-		pass, "omitted", json_sanitized_string(in->unreplicated_scan.omitted.data),
-		"warning", json_sanitized_string(in->unreplicated_scan.database.data), "nodes",
-		nodes);
+		"quorate", s.quorate, "serving", s.serving, "sick", s.dir_rejected, "rejected",
+		s.dir_rejected, "held", s.deletions_held, "score", s.score, "watches",
+		(json_int_t)watcher.watches, "watch_bytes", (json_int_t)watcher.memory_bytes,
+		"scanning", watcher.scanning, "resource", json_sanitized_string(in->resource),
+		"node", json_sanitized_string(instance_node_name(in, in->nodes.local_id)),
+		"directory", json_sanitized_string(in->config->directory), "role",
+		s.is_source ? "source" : "target", "error", json_sanitized_string(s.text), "pass",
+		pass, "omitted", json_sanitized_string(in->unreplicated_scan.omitted_text.data),
+		"warning", json_sanitized_string(in->unreplicated_scan.database_warning.data),
+		"nodes", nodes);
 	json_print_and_free(status, JSON_COMPACT, text);
 }
 
 static bool status_request_must_wait(const struct daemon *d, const struct status_request *waiting)
 {
 	for (size_t i = 0; i < d->cluster.node_table.count; i++)
-		if (node_table_is_stale(&d->cluster.node_table.entries[i], waiting->updates))
+		if (node_table_is_stale(&d->cluster.node_table.entries[i], waiting->table_updates))
 			return !deadline_passed(&waiting->deadline);
 	return false;
 }
@@ -186,32 +188,33 @@ static void requests_answer_waiting(void *data)
 	struct daemon *d = data;
 
 	loop_timer_clear(&d->status_timeout);
-	while (d->waiting_count && !status_request_must_wait(d, d->waiting)) {
-		const struct status_request oldest = *d->waiting;
+	while (d->status_request_count && !status_request_must_wait(d, d->status_requests)) {
+		const struct status_request oldest = *d->status_requests;
 		AUTO_BUF struct buf text = BUF_INIT;
 
-		memmove(d->waiting, d->waiting + 1, --d->waiting_count * sizeof(*d->waiting));
+		memmove(d->status_requests, d->status_requests + 1,
+			--d->status_request_count * sizeof(*d->status_requests));
 		if (oldest.json)
-			requests_print_status_json(d, oldest.updates, &text);
+			requests_print_status_json(d, oldest.table_updates, &text);
 		else
-			requests_print_status(d, oldest.updates, &text);
+			requests_print_status(d, oldest.table_updates, &text);
 		requests_answer_text(oldest.request, &text);
 	}
-	if (d->waiting_count)
-		loop_timer_set(&d->status_timeout, deadline_left(&d->waiting->deadline));
+	if (d->status_request_count)
+		loop_timer_set(&d->status_timeout, deadline_left(&d->status_requests->deadline));
 }
 
 static void requests_handle_status(struct server_request *request, const char *line,
 				   struct daemon *d)
 {
-	if (d->waiting_count == ARRAY_SIZE(d->waiting)) {
+	if (d->status_request_count == ARRAY_SIZE(d->status_requests)) {
 		server_answer(request, -EBUSY, "too many concurrent requests");
 		return;
 	}
-	d->waiting[d->waiting_count++] = (struct status_request){
+	d->status_requests[d->status_request_count++] = (struct status_request){
 		.request = request,
 		.json = strstr(line, "--json"),
-		.updates = d->cluster.node_table.updates,
+		.table_updates = d->cluster.node_table.update_count,
 		.deadline = deadline_in(STATUS_QUERY_TIMEOUT_MS),
 	};
 	unreplicated_scan_refresh(&d->instance.unreplicated_scan);
@@ -231,7 +234,7 @@ static void requests_on_sync_done(int result, const struct fault *fault, void *d
 	if (source && !strncmp(source->state.error, UNREPLICATED_MESSAGE_PREFIX,
 			       strlen(UNREPLICATED_MESSAGE_PREFIX)))
 		buf_addf(&text, "  on the source, %s\n", source->state.error);
-	server_answer(TAKE(d->sync), result, result ? fault->reason : text.data);
+	server_answer(TAKE(d->sync_request), result, result ? fault->reason : text.data);
 }
 
 static void requests_handle_sync(struct server_request *request, const char *line, struct daemon *d)
@@ -244,11 +247,11 @@ static void requests_handle_sync(struct server_request *request, const char *lin
 			      "this node is the source; run the command on a target");
 		return;
 	}
-	if (d->sync) {
+	if (d->sync_request) {
 		server_answer(request, -EBUSY, "another sync request is already running");
 		return;
 	}
-	d->sync = request;
+	d->sync_request = request;
 	publish_state_query(d); /* for the paths that the source omits */
 	r = target_sync(d->target, !strcmp(line, "allow"), requests_on_sync_done, d, &fault);
 	if (r)
@@ -282,14 +285,14 @@ static bool accept_promotes_node(const struct daemon *d)
 {
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
 
-	return !d->copy.damaged && !d->copy.state.lineage.position.generation && source &&
-	       source->node != d->instance.nodes.local;
+	return !d->copy.state_file_damaged && !d->copy.state.lineage.position.generation &&
+	       source && source->node != d->instance.nodes.local_id;
 }
 
 static void requests_handle_accept(struct server_request *request, struct daemon *d)
 {
 	/* A source that had lost its directory serves other content from now on. */
-	const bool resumes = d->role == ROLE_SOURCE && d->copy.rejected;
+	const bool resumes = d->role == ROLE_SOURCE && d->copy.dir_rejected;
 	struct fault fault = FAULT_INIT;
 	const int r = local_copy_accept(&d->copy, resumes || accept_promotes_node(d), &fault);
 
@@ -325,13 +328,13 @@ static void requests_handle_renew(struct server_request *request, const char *li
 	} else if (!program || access(program + 1, X_OK) < 0) {
 		server_answer(request, -ENOENT,
 			      "cannot renew: the new program is missing or not executable");
-	} else if (d->sync) {
+	} else if (d->sync_request) {
 		server_answer(request, -EBUSY, "cannot renew while a sync request is running");
 	} else if (d->role != ROLE_TARGET && d->role != ROLE_SOURCE) {
 		server_answer(request, -EBUSY, "cannot renew during a role change");
 	} else {
 		/* The request is not answered. The client repeats it, and the new program answers. */
-		(void)snprintf(d->program, sizeof(d->program), "%s", program + 1);
+		(void)snprintf(d->new_program, sizeof(d->new_program), "%s", program + 1);
 		d->renew_id = number;
 		loop_timer_set(&d->renewal_timer, 0);
 	}
@@ -490,7 +493,7 @@ static void daemon_finish_renewal(struct daemon *d)
 			    d->cluster.all_states_received;
 	const bool resumed = d->role == ROLE_SOURCE ? source_get_status(d->source).serving : ranked;
 
-	if (!resumed && d->resume_polls++ < DAEMON_RENEWAL_POLLS_MAX) {
+	if (!resumed && d->renewal_polls++ < DAEMON_RENEWAL_POLLS_MAX) {
 		loop_timer_set(&d->renewal_timer, DAEMON_RENEWAL_POLL_INTERVAL_MS);
 		return;
 	}
@@ -511,29 +514,29 @@ static void daemon_on_renewal_timer(void *data)
 {
 	struct daemon *d = data;
 
-	if (!*d->program) {
+	if (!*d->new_program) {
 		daemon_finish_renewal(d);
 		return;
 	}
 	if (!d->server) {
-		d->reexec = true;
+		d->reexec_due = true;
 		loop_stop(d->instance.loop);
 		return;
 	}
 	d->handover = HANDOVER_INIT;
-	d->waiting_count = 0;
+	d->status_request_count = 0;
 	server_hand_over(&d->server, &d->handover);
 	/*
 	 * The source first announces that there is no source, because the others would treat its
 	 * disappearance as a failure and save their files as conflicts.
 	 */
-	d->paused = d->role == ROLE_SOURCE;
-	if (d->paused) {
+	d->source_paused = d->role == ROLE_SOURCE;
+	if (d->source_paused) {
 		d->role = ROLE_TARGET;
 		publish_state(d);
 	}
 	publish_close(d); /* keeps the score in Pacemaker unchanged */
-	loop_timer_set(&d->renewal_timer, d->paused ? DAEMON_REEXEC_DELAY_MS : 0);
+	loop_timer_set(&d->renewal_timer, d->source_paused ? DAEMON_REEXEC_DELAY_MS : 0);
 }
 
 /* Startup and shutdown ------------------------------------------------------------------------- */
@@ -546,11 +549,11 @@ static void daemon_on_term(int number, void *data)
 /* Joins the cluster as a target, and starts answering requests. */
 static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 {
-	static const struct cluster_ops cluster_ops = {.state = daemon_on_node_state,
-						       .changes = follower_on_changes,
-						       .members = daemon_on_membership,
-						       .connection = daemon_on_connection,
-						       .quorum = daemon_on_quorum,
+	static const struct cluster_ops cluster_ops = {.on_node_state = daemon_on_node_state,
+						       .on_changes = follower_on_changes,
+						       .on_membership = daemon_on_membership,
+						       .on_connection = daemon_on_connection,
+						       .on_quorum = daemon_on_quorum,
 						       .all_states_received = daemon_on_all_states};
 	struct loop *loop = d->instance.loop;
 	int r;
@@ -601,7 +604,7 @@ static void daemon_reexec(struct daemon *d)
 	const char *record = d->instance.record_path;
 	int r;
 
-	if (d->paused) {
+	if (d->source_paused) {
 		handover_add(&d->handover, "sequence",
 			     (long long)d->copy.state.lineage.position.sequence);
 		source_hand_over(&d->source, &d->handover);
@@ -609,8 +612,9 @@ static void daemon_reexec(struct daemon *d)
 	handover_add_fd(&d->handover, "lock", d->instance.lock);
 	handover_add(&d->handover, "number", d->renew_id);
 	daemon_shut_down(d);
-	r = handover_exec(&d->handover, d->program, record);
-	log_line(&log, LOG_ERR, "cannot execute the new daemon %s: %s", d->program, strerror(-r));
+	r = handover_exec(&d->handover, d->new_program, record);
+	log_line(&log, LOG_ERR, "cannot execute the new daemon %s: %s", d->new_program,
+		 strerror(-r));
 }
 
 int daemon_run(const char *record)
@@ -638,9 +642,9 @@ int daemon_run(const char *record)
 		daemon_on_tick(d);
 		loop_run(d->instance.loop);
 	}
-	if (d->reexec)
+	if (d->reexec_due)
 		daemon_reexec(d);
 	else
 		daemon_shut_down(d);
-	return r || d->reexec ? EXIT_FAILURE : EXIT_SUCCESS;
+	return r || d->reexec_due ? EXIT_FAILURE : EXIT_SUCCESS;
 }

@@ -39,7 +39,7 @@ enum daemon_attribute {
 struct status_request {
 	struct server_request *request;
 	bool json;
-	uint64_t updates; /* see node_table_is_stale() */
+	uint64_t table_updates; /* see node_table_is_stale() */
 	struct deadline deadline;
 };
 
@@ -52,42 +52,42 @@ struct daemon {
 
 	/* Requests. */
 	struct server *server;
-	struct server_request *sync;			   /* the pending sync request */
-	struct status_request waiting[SERVER_CLIENTS_MAX]; /* oldest first */
-	size_t waiting_count;
+	struct server_request *sync_request;			   /* the pending sync request */
+	struct status_request status_requests[SERVER_CLIENTS_MAX]; /* oldest first */
+	size_t status_request_count;
 	struct loop_timer status_timeout;
 
 	/* State for replacing this executable, or for resuming after a replacement. */
 	struct loop_timer renewal_timer;
 	struct handover handover;
-	char program[512];  /* the new executable, or "" if no renewal was requested */
-	long long renew_id; /* identifies the "renew" request */
+	char new_program[512]; /* the new executable, or "" if no renewal was requested */
+	long long renew_id;    /* identifies the "renew" request */
 	/* the number of the request that started this program, or -1 */
 	long long completed_renew_id;
-	bool paused; /* the source announces itself as a target meanwhile */
-	bool reexec;
-	int resume_polls;
+	bool source_paused; /* the source announces itself as a target meanwhile */
+	bool reexec_due;
+	int renewal_polls;
 
 	/* role_change.c */
 	enum node_role role;
 	struct source *source;	    /* while the node is the source and there is quorum */
 	uint32_t certificate_flags; /* from certificate_read() */
 	bool checkpoint_due;	    /* at the next change, because the membership has changed */
-	bool failing;		    /* the source has a problem, described in local_copy.problem */
+	bool source_failing;	    /* the source has a problem, described in local_copy.problem */
 	struct loop_timer step_timer;
 	long long step_deadline; /* timeout of the pending role change, in monotonic seconds */
 	/* extended demotion timeout for targets that are still catching up, in monotonic seconds */
 	long long demote_deadline;
 	/* the sequence number that covers all writes before the demotion; 0: none yet */
 	uint64_t flushed_sequence;
-	struct server_request *promote, *demote; /* pending requests */
+	struct server_request *promote_request, *demote_request; /* pending requests */
 
 	/* follower.c */
 	struct target *target; /* NULL while the node is the source */
 	bool following;
 	/* Sequence numbers that this copy had reached at least one and two announcement delays ago. */
 	uint64_t recent_sequence, confirmed_sequence;
-	long long recent_since;	       /* in monotonic seconds */
+	long long recent_sequence_at;  /* in monotonic seconds */
 	struct loop_timer hooks_timer; /* runs the hooks when a burst of passes has ended */
 	/* deadline for running the hooks, in monotonic seconds; 0 if none is due */
 	long long hooks_deadline;
@@ -95,16 +95,16 @@ struct daemon {
 
 	/* election.c */
 	struct blocking_job *content_size_job;
-	uint64_t content_size; /* the directory's content size plus 1; 0: not known yet */
-	struct child *query;   /* of the attributes */
+	uint64_t content_size;	       /* the directory's content size plus 1; 0: not known yet */
+	struct child *attribute_query; /* of the attributes */
 	struct buf query_output;
-	long long queried_membership; /* cluster.membership_changed when the last query ended */
+	long long membership_at_query; /* cluster.membership_changed when the last query ended */
 
 	/* publish.c */
 	struct loop_timer state_timer, score_timer;
 	struct attribute attributes[DAEMON_ATTRIBUTE_COUNT];
 	unsigned int lagging_ticks; /* consecutive ticks with a lasting replication lag */
-	bool querying;		    /* the next state message carries MESSAGE_STATE_QUERY */
+	bool state_query_due;	    /* the next state message carries MESSAGE_STATE_QUERY */
 };
 
 /*

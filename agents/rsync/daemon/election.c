@@ -79,7 +79,7 @@ static void election_measure_content(struct daemon *d)
 
 static bool election_may_have_missed_changes(const struct daemon *d)
 {
-	return !d->copy.up_to_date && !d->copy.accepted &&
+	return !d->copy.up_to_date && !d->copy.accepted_by_admin &&
 	       d->copy.state.lineage.position.generation;
 }
 
@@ -89,9 +89,10 @@ static void election_record_missed_change(struct local_copy *copy, uint32_t node
 	struct state_file *state = &copy->state;
 
 	/* The first one is enough, and the state file is not rewritten for each change of a busy source. */
-	if (state->missed.generation || !position_is_after(changed, &state->lineage.position))
+	if (state->missed_change.generation ||
+	    !position_is_after(changed, &state->lineage.position))
 		return;
-	state->missed = *changed;
+	state->missed_change = *changed;
 	state->missed_node = node;
 	state->highest_generation = MAX(state->highest_generation, changed->generation);
 	local_copy_save(copy);
@@ -113,8 +114,8 @@ static void election_on_query_done(int status, bool timed_out, void *data)
 	const char *name, *value;
 	struct position changed;
 
-	d->query = NULL;
-	d->queried_membership = d->cluster.membership_changed;
+	d->attribute_query = NULL;
+	d->membership_at_query = d->cluster.membership_changed_at;
 	while (election_may_have_missed_changes(d) && node_attribute_next(&output, &name, &value))
 		for (const struct node *n = nodes->nodes; n < nodes->nodes + nodes->count; n++)
 			if (!strcmp(n->name, name) &&
@@ -130,10 +131,10 @@ static void election_query_attributes(struct daemon *d)
 					     .done = election_on_query_done};
 	const char *const argv[] = NODE_ATTRIBUTE_QUERY_ALL(basename(d->copy.state_path));
 	const struct child_options plan = {
-		.argv = argv, .milliseconds = ELECTION_QUERY_TIMEOUT_MS, .ops = &ops, .data = d};
+		.argv = argv, .timeout_ms = ELECTION_QUERY_TIMEOUT_MS, .ops = &ops, .data = d};
 
 	buf_clear(&d->query_output);
-	(void)child_start(d->instance.loop, &plan, &d->query, NULL);
+	(void)child_start(d->instance.loop, &plan, &d->attribute_query, NULL);
 }
 
 /* Starts measuring the directory or querying the attributes, if either is still of interest. */
@@ -141,9 +142,9 @@ void election_gather_inputs(struct daemon *d)
 {
 	if (score_is_first_election(d) && !d->content_size_job)
 		election_measure_content(d);
-	if (election_may_have_missed_changes(d) && !d->copy.state.missed.generation && !d->query &&
-	    d->cluster.all_states_received && !node_table_find_source(&d->cluster.node_table) &&
-	    node_attribute_attrd_pid())
+	if (election_may_have_missed_changes(d) && !d->copy.state.missed_change.generation &&
+	    !d->attribute_query && d->cluster.all_states_received &&
+	    !node_table_find_source(&d->cluster.node_table) && node_attribute_attrd_pid())
 		election_query_attributes(d);
 }
 
@@ -154,9 +155,9 @@ void election_on_node_state(struct daemon *d, const struct node_table_entry *ent
 	struct state_file *state = &d->copy.state;
 
 	/* Waiting is useless if that node has returned without the change. */
-	if (state->missed.generation && state->missed_node == entry->node &&
-	    (rejected || position_is_after(&state->missed, &entry->lineage.position))) {
-		state->missed.generation = 0;
+	if (state->missed_change.generation && state->missed_node == entry->node &&
+	    (rejected || position_is_after(&state->missed_change, &entry->lineage.position))) {
+		state->missed_change.generation = 0;
 		local_copy_save(&d->copy);
 	}
 	if (election_may_have_missed_changes(d) && !rejected)
@@ -166,6 +167,6 @@ void election_on_node_state(struct daemon *d, const struct node_table_entry *ent
 void election_close(struct daemon *d)
 {
 	blocking_job_abandon(&d->content_size_job);
-	child_kill(&d->query);
+	child_kill(&d->attribute_query);
 	buf_release(&d->query_output);
 }

@@ -25,7 +25,7 @@
 /* Logs each error once, since the target retries continuously. */
 static void follower_log_error(struct daemon *d, const struct target_status *status)
 {
-	const bool has_error = status->failing || status->deletions_held || status->rejected;
+	const bool has_error = status->failing || status->deletions_held || status->dir_rejected;
 	const char *text = has_error ? status->error : "";
 
 	if ((!has_error && !status->in_sync) || !strcmp(text, d->logged_error))
@@ -42,10 +42,10 @@ static void follower_log_error(struct daemon *d, const struct target_status *sta
 static void follower_record_complete_copy(struct daemon *d, uint64_t sequence)
 {
 	struct local_copy *copy = &d->copy;
-	struct lineage lineage = copy->basis.source;
+	struct lineage lineage = copy->receipts_basis.source_lineage;
 	const bool changed =
 		!position_same_generation(&copy->state.lineage.position, &lineage.position);
-	const bool urgent = changed || copy->state.missed.generation;
+	const bool urgent = changed || copy->state.missed_change.generation;
 	struct fault fault = FAULT_INIT;
 
 	if (guard_write_token(d->instance.config->directory, lineage.position.generation, &fault)) {
@@ -67,14 +67,14 @@ static void follower_set_sequence(struct daemon *d, uint64_t sequence)
 	const long long settle =
 		FOLLOWER_ANNOUNCE_DELAY_MAX_S + d->instance.config->debounce / 1000;
 
-	if (clock_sec(CLOCK_MONOTONIC) - d->recent_since >= settle) {
+	if (clock_sec(CLOCK_MONOTONIC) - d->recent_sequence_at >= settle) {
 		d->confirmed_sequence = d->recent_sequence;
 		d->recent_sequence = own->position.sequence;
-		d->recent_since = clock_sec(CLOCK_MONOTONIC);
+		d->recent_sequence_at = clock_sec(CLOCK_MONOTONIC);
 	}
-	own->last_change = d->copy.basis.source.last_change;
+	own->last_change = d->copy.receipts_basis.source_lineage.last_change;
 	lineage_set_sequence(own, sequence);
-	if (position_is_after(&own->position, &d->copy.flushed.position))
+	if (position_is_after(&own->position, &d->copy.flushed_lineage.position))
 		local_copy_checkpoint_soon(&d->copy, false);
 }
 
@@ -85,12 +85,14 @@ static void follower_set_sequence(struct daemon *d, uint64_t sequence)
 static void follower_record_pass(struct daemon *d, const struct target_status *status)
 {
 	struct local_copy *copy = &d->copy;
-	struct position *own = &copy->state.lineage.position, *missed = &copy->state.missed;
-	const bool same = position_same_generation(own, &copy->basis.source.position);
+	struct position *own = &copy->state.lineage.position, *missed = &copy->state.missed_change;
+	const bool same =
+		position_same_generation(own, &copy->receipts_basis.source_lineage.position);
 
 	if (same)
 		follower_set_sequence(d, status->sequence);
-	if (!status->blocked && !(missed->generation && same && !position_is_after(missed, own)))
+	if (!status->only_blocked_paths &&
+	    !(missed->generation && same && !position_is_after(missed, own)))
 		return;
 	if (missed->generation)
 		local_copy_checkpoint_soon(copy, true);
@@ -110,7 +112,7 @@ static void follower_on_pass_done(const struct target_status *status, bool compl
 	}
 	follower_log_error(d, status);
 	if (d->following) { /* a pass that was stopped says nothing about the next source */
-		if (completed && status->complete)
+		if (completed && status->copy_complete)
 			follower_record_complete_copy(d, status->sequence);
 		follower_record_pass(d, status);
 	}
@@ -154,7 +156,7 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 	const struct state_file *state = &d->copy.state;
 	const struct position *own = &state->lineage.position, *position = &entry->lineage.position;
 	const enum lineage_relation relation =
-		lineage_compare(&state->lineage, &d->copy.basis.source);
+		lineage_compare(&state->lineage, &d->copy.receipts_basis.source_lineage);
 	const struct target_source source = {.generation = position->generation,
 					     .sequence = position->sequence,
 					     .address = entry->state.address,
@@ -163,10 +165,11 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 	const struct target_local_state basis = {
 		.local_generation = own->generation,
 		.sequence = same ? own->sequence : 0,
-		.complete = same,
+		.copy_complete = same,
 		/* A directory that was never in sync contains local content. */
-		.conflicts = state->conflicts || state->was_source || !own->generation ||
-			     relation == LINEAGE_DESCENDANT || relation == LINEAGE_DIVERGED,
+		.may_have_conflicts = state->may_have_conflicts || state->was_source ||
+				      !own->generation || relation == LINEAGE_DESCENDANT ||
+				      relation == LINEAGE_DIVERGED,
 		.last_in_sync = state->last_in_sync};
 
 	log_line(&d->instance.log, LOG_INFO,
@@ -175,7 +178,7 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 		 (unsigned long long)position->generation, relations[relation]);
 	d->following = true;
 	d->recent_sequence = d->confirmed_sequence = basis.sequence;
-	d->copy.basis.unconfirmed_after = state->unconfirmed_after;
+	d->copy.receipts_basis.unconfirmed_after = state->unconfirmed_after;
 	target_follow(d->target, &source, &basis);
 }
 
@@ -183,13 +186,13 @@ static bool follower_accepts_source(const struct daemon *d, const struct node_ta
 {
 	const struct local_copy *copy = &d->copy;
 
-	if (copy->damaged || !quorum_is_confirmed(d->cluster.quorum) || !source ||
-	    source->node == d->instance.nodes.local || !source->state.address.family)
+	if (copy->state_file_damaged || !quorum_is_confirmed(d->cluster.quorum) || !source ||
+	    source->node == d->instance.nodes.local_id || !source->state.address.family)
 		return false;
 	if (source->lineage.position.generation >= copy->state.lineage.position.generation)
 		return true;
-	return !copy->accepted &&
-	       (d->following || clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed >=
+	return !copy->accepted_by_admin &&
+	       (d->following || clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at >=
 					FOLLOWER_TAKEOVER_TIMEOUT_S);
 }
 
@@ -200,7 +203,7 @@ static bool follower_accepts_source(const struct daemon *d, const struct node_ta
 void follower_update_source(struct daemon *d)
 {
 	const struct node_table_entry *entry = node_table_find_source(&d->cluster.node_table);
-	struct lineage *source = &d->copy.basis.source;
+	struct lineage *source = &d->copy.receipts_basis.source_lineage;
 	struct state_file *state = &d->copy.state;
 	bool same;
 
@@ -229,7 +232,7 @@ void follower_update_source(struct daemon *d)
 	/* Change messages may have overtaken the source's last state. */
 	if (!same || entry->lineage.position.sequence >= source->position.sequence)
 		*source = entry->lineage;
-	source->ancestry_assumed = source->ancestry_assumed && !state->conflicts &&
+	source->ancestry_assumed = source->ancestry_assumed && !state->may_have_conflicts &&
 				   !state->was_source;
 	if (d->following && same)
 		target_notify_sequence(d->target, source->position.sequence);
@@ -250,11 +253,11 @@ void follower_on_source_lost(struct daemon *d)
 {
 	struct state_file *state = &d->copy.state;
 
-	if (!d->target || !d->copy.basis.source.position.generation)
+	if (!d->target || !d->copy.receipts_basis.source_lineage.position.generation)
 		return;
-	state->conflicts = true;
+	state->may_have_conflicts = true;
 	if (!state->unconfirmed_after.generation) {
-		state->unconfirmed_after = d->copy.basis.source.position;
+		state->unconfirmed_after = d->copy.receipts_basis.source_lineage.position;
 		state->unconfirmed_after.sequence = d->confirmed_sequence;
 	}
 	local_copy_save(&d->copy);
@@ -263,12 +266,12 @@ void follower_on_source_lost(struct daemon *d)
 void follower_on_changes(const struct message *changes, void *data)
 {
 	struct daemon *d = data;
-	struct lineage *source = &d->copy.basis.source;
+	struct lineage *source = &d->copy.receipts_basis.source_lineage;
 
 	if (!d->target || !d->following || changes->generation != source->position.generation)
 		return;
 	source->position.sequence = changes->sequence;
-	if (changes->count)
+	if (changes->path_count)
 		source->last_change = source->position;
 	target_notify_changes(d->target, changes);
 }

@@ -75,7 +75,7 @@ static int instance_rate_address(const struct node *own, const struct ifaddrs *a
 	struct inet other;
 
 	for (size_t link = 0; link <= NODE_EXTRA_LINKS; link++)
-		if (!inet_parse(link ? own->extra_links[link - 1] : own->address, &other) &&
+		if (!inet_parse(link ? own->extra_addresses[link - 1] : own->address, &other) &&
 		    inet_in_net(address, &other, inet_bits(other.family)))
 			return 4;
 	if (a->ifa_flags & IFF_LOOPBACK)
@@ -112,7 +112,7 @@ static bool instance_address_in_network(const struct node *own, const struct ine
 
 static int instance_find_address(struct instance *i, struct fault *fault)
 {
-	const struct node *own = node_by_id(&i->nodes, i->nodes.local);
+	const struct node *own = node_by_id(&i->nodes, i->nodes.local_id);
 	struct addrinfo *found;
 	char text[INET_TEXT_MAX];
 	bool known = false;

@@ -49,12 +49,12 @@ int local_copy_load(struct local_copy *copy, struct instance *instance, struct f
 	if (r == -EBADMSG) { /* the daemon still runs, so that the administrator can use "accept" */
 		log_line(&instance->log, LOG_ERR, "%s", fault->reason);
 		*fault = FAULT_INIT;
-		copy->damaged = true;
+		copy->state_file_damaged = true;
 		r = 0;
 	}
-	copy->flushed = copy->state.lineage;
-	copy->basis.flushed = copy->flushed.position;
-	copy->basis.unclean = copy->state.unclean;
+	copy->flushed_lineage = copy->state.lineage;
+	copy->receipts_basis.flushed_position = copy->flushed_lineage.position;
+	copy->receipts_basis.unclean_shutdown = copy->state.unclean_shutdown;
 	return r;
 }
 
@@ -64,9 +64,9 @@ static int local_copy_write(const struct local_copy *copy, struct fault *fault)
 	int r;
 
 	/* A corrupt state file is left in place for the administrator to inspect. */
-	if (copy->damaged)
+	if (copy->state_file_damaged)
 		return 0;
-	stored.lineage = copy->flushed;
+	stored.lineage = copy->flushed_lineage;
 	r = state_file_save(copy->state_path, &stored);
 	return fault_errno(fault, r, "cannot write state file %s", copy->state_path);
 }
@@ -102,7 +102,7 @@ static int checkpoint_job_save_state(const struct checkpoint_job *flush, struct 
 	if (flush->error)
 		return fault_errno(fault, flush->error, "cannot flush %s to disk",
 				   flush->copy->instance->config->directory);
-	flush->copy->flushed = flush->lineage;
+	flush->copy->flushed_lineage = flush->lineage;
 	return local_copy_write(flush->copy, fault);
 }
 
@@ -111,7 +111,7 @@ static void checkpoint_job_done(void *data)
 	AUTO_FREE struct checkpoint_job *flush = data;
 	struct fault fault = FAULT_INIT;
 
-	flush->copy->checkpoint = NULL;
+	flush->copy->checkpoint_job = NULL;
 	if (!checkpoint_job_save_state(flush, &fault))
 		return;
 	log_line(&flush->copy->instance->log, LOG_ERR, "%s", fault.reason);
@@ -122,11 +122,12 @@ static void checkpoint_job_start(void *data)
 {
 	static const struct blocking_job_ops ops = {checkpoint_job_sync, checkpoint_job_done, free};
 	struct local_copy *copy = data;
-	struct checkpoint_job *flush = copy->checkpoint ? NULL : malloc(sizeof(*flush));
+	struct checkpoint_job *flush = copy->checkpoint_job ? NULL : malloc(sizeof(*flush));
 
 	if (flush) {
 		*flush = checkpoint_job_init(copy);
-		if (!blocking_job_start(copy->instance->loop, &ops, flush, &copy->checkpoint, NULL))
+		if (!blocking_job_start(copy->instance->loop, &ops, flush, &copy->checkpoint_job,
+					NULL))
 			return;
 		cleanup_close(&flush->directory);
 		free(flush);
@@ -138,7 +139,7 @@ int local_copy_checkpoint(struct local_copy *copy, struct fault *fault)
 {
 	struct checkpoint_job flush = checkpoint_job_init(copy);
 
-	blocking_job_abandon(&copy->checkpoint);
+	blocking_job_abandon(&copy->checkpoint_job);
 	loop_timer_clear(&copy->checkpoint_timer);
 	checkpoint_job_sync(&flush);
 	return checkpoint_job_save_state(&flush, fault);
@@ -154,10 +155,10 @@ void local_copy_open(struct local_copy *copy)
 {
 	loop_timer_init(&copy->checkpoint_timer, copy->instance->loop, checkpoint_job_start, copy);
 	copy->instance->ctx.history = &copy->history;
-	copy->instance->ctx.receipts_basis = &copy->basis;
+	copy->instance->ctx.receipts_basis = &copy->receipts_basis;
 	copy->instance->ctx.lineage = &copy->state.lineage;
-	copy->history.source_until = copy->state.source_until;
-	copy->state.unclean = true;
+	copy->history.was_source_until = copy->state.was_source_until;
+	copy->state.unclean_shutdown = true;
 	local_copy_save(copy);
 }
 
@@ -168,7 +169,7 @@ void local_copy_close(struct local_copy *copy)
 	history_release(&copy->history);
 	if (!copy->instance || !copy->instance->ctx.receipts_basis)
 		return;
-	copy->state.unclean = copy->basis.unclean;
+	copy->state.unclean_shutdown = copy->receipts_basis.unclean_shutdown;
 	if (local_copy_checkpoint(copy, &fault))
 		log_line(&copy->instance->log, LOG_ERR, "%s", fault.reason);
 }
@@ -178,8 +179,9 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 	struct state_file *state = &copy->state;
 
 	state->lineage = *lineage;
-	state->unconfirmed_after = state->missed = (struct position){.generation = 0};
-	state->was_source = state->conflicts = copy->basis.unclean = copy->accepted = false;
+	state->unconfirmed_after = state->missed_change = (struct position){.generation = 0};
+	state->was_source = state->may_have_conflicts = copy->receipts_basis.unclean_shutdown =
+		copy->accepted_by_admin = false;
 	copy->up_to_date = true;
 	state->highest_generation = MAX(state->highest_generation, lineage->position.generation);
 }
@@ -190,7 +192,8 @@ static uint64_t local_copy_generation(const struct local_copy *copy)
 	const uint64_t generation = copy->state.lineage.position.generation;
 	struct directory_state dir = {.has_token = false};
 
-	if (copy->damaged && !guard_inspect_directory(copy->instance->config, NULL, &dir, NULL))
+	if (copy->state_file_damaged &&
+	    !guard_inspect_directory(copy->instance->config, NULL, &dir, NULL))
 		return dir.generation;
 	return generation ? generation : copy->state.highest_generation;
 }
@@ -211,19 +214,19 @@ int local_copy_accept(struct local_copy *copy, bool raise, struct fault *fault)
 	 * Nothing is known about the content of a rejected or new directory, so it starts a history of
 	 * its own. The sequence number only preserves its rank.
 	 */
-	if (generation && (raise || copy->rejected || !state->lineage.position.generation)) {
+	if (generation && (raise || copy->dir_rejected || !state->lineage.position.generation)) {
 		const uint64_t sequence = state->lineage.position.sequence;
 		AUTO_CLOSE int receipts = receipts_open(directory, true);
 
-		state->lineage = (struct lineage){.count = 0};
+		state->lineage = (struct lineage){.parent_count = 0};
 		lineage_branch(&state->lineage, generation);
 		lineage_set_sequence(&state->lineage, sequence);
 		receipts_set_position(receipts, &state->lineage.position);
 	}
 	state->highest_generation = MAX(state->highest_generation, generation);
-	state->missed.generation = 0;
-	copy->damaged = false;
-	copy->accepted = true;
+	state->missed_change.generation = 0;
+	copy->state_file_damaged = false;
+	copy->accepted_by_admin = true;
 	return local_copy_checkpoint(copy, fault);
 }
 
@@ -253,13 +256,13 @@ static bool local_copy_rewind_if_restored(struct local_copy *copy)
 bool local_copy_check_promotable(struct local_copy *copy)
 {
 	const struct rsync_config *config = copy->instance->config;
-	const bool was_rejected = copy->rejected, was_empty = copy->empty;
+	const bool was_rejected = copy->dir_rejected, was_empty = copy->never_had_content;
 	struct fault fault = FAULT_INIT;
 	struct directory_state dir;
 	int r = guard_inspect_directory(config, NULL, &dir, &fault);
 
 	dir.empty = guard_is_empty(config->directory, &copy->instance->filter);
-	if (copy->damaged)
+	if (copy->state_file_damaged)
 		r = fault_set(
 			&fault, FAULT_GENERIC, -ESTALE,
 			"the state file is damaged: if the replicated directory is valid, run quorate-rsync accept (file: %s)",
@@ -267,12 +270,13 @@ bool local_copy_check_promotable(struct local_copy *copy)
 	else if (!r && !(config->mode == CONFIG_MODE_SNAPSHOT && !dir.exists))
 		r = guard_check_source(config, &dir, copy->state.lineage.position.generation,
 				       &fault);
-	copy->rejected = r != 0;
-	copy->empty = !r && !copy->state.lineage.position.generation && (!dir.exists || dir.empty);
-	if (copy->rejected)
+	copy->dir_rejected = r != 0;
+	copy->never_had_content = !r && !copy->state.lineage.position.generation &&
+				  (!dir.exists || dir.empty);
+	if (copy->dir_rejected)
 		(void)snprintf(copy->problem, sizeof(copy->problem), "%.150s", fault.reason);
 	else if (was_rejected)
 		copy->problem[0] = '\0';
-	return (!r && local_copy_rewind_if_restored(copy)) || was_rejected != copy->rejected ||
-	       was_empty != copy->empty;
+	return (!r && local_copy_rewind_if_restored(copy)) || was_rejected != copy->dir_rejected ||
+	       was_empty != copy->never_had_content;
 }

@@ -20,18 +20,18 @@ struct local_copy {
 	struct instance *instance;
 	struct state_file state;
 	char state_path[STATE_FILE_PATH_MAX];
-	struct lineage flushed; /* the history as of the last checkpoint */
+	struct lineage flushed_lineage; /* the history as of the last checkpoint */
 	struct loop_timer checkpoint_timer;
-	struct blocking_job *checkpoint;
-	struct receipts_basis basis;
+	struct blocking_job *checkpoint_job;
+	struct receipts_basis receipts_basis;
 	/* it has been in sync or the source since the daemon last started, lost quorum or stalled */
 	bool up_to_date;
-	bool accepted;		     /* the administrator has declared it valid */
+	bool accepted_by_admin;	     /* the administrator has declared it valid */
 	struct pass_history history; /* used while this node is a target */
-	bool rejected;		     /* the directory cannot be the source */
+	bool dir_rejected;	     /* the directory cannot be the source */
 	/* the directory has never had content, so this node cannot be the source yet */
-	bool empty;
-	bool damaged; /* the state file is unreadable, so the directory is left alone */
+	bool never_had_content;
+	bool state_file_damaged; /* the state file is unreadable, so the directory is left alone */
 	/* why the directory cannot be the source, or why serving it fails */
 	char problem[160];
 };

@@ -21,8 +21,8 @@
 /* While there is a source, an outdated node simply catches up. */
 static bool daemon_waits_for_node(const struct daemon *d, struct fault *fault)
 {
-	return d->copy.state.missed.generation && !node_table_find_source(&d->cluster.node_table) &&
-	       score_check_promotable(d, fault);
+	return d->copy.state.missed_change.generation &&
+	       !node_table_find_source(&d->cluster.node_table) && score_check_promotable(d, fault);
 }
 
 /* Selects the most urgent message for a status. */
@@ -36,13 +36,13 @@ static void select_status_text(const struct daemon *d, const char *error, struct
 
 	if (daemon_waits_for_node(d, &fault))
 		(void)snprintf(s->text, sizeof(s->text), "%.150s", fault.reason);
-	else if (!s->source && source && !strncmp(error, prefix, strlen(prefix)))
+	else if (!s->is_source && source && !strncmp(error, prefix, strlen(prefix)))
 		(void)snprintf(s->text, sizeof(s->text), "%.40s %.110s",
 			       instance_node_name(&d->instance, source->node),
 			       error + strlen(prefix));
-	else if (!s->source && (*error || (*hook && !copy->rejected)))
+	else if (!s->is_source && (*error || (*hook && !copy->dir_rejected)))
 		(void)snprintf(s->text, sizeof(s->text), "%.150s", *error ? error : hook);
-	else if (s->conflicts && !copy->rejected && !(s->source && s->failing))
+	else if (s->has_conflicts && !copy->dir_rejected && !(s->is_source && s->failing))
 		(void)snprintf(s->text, sizeof(s->text),
 			       "local files were saved as conflicts in %.120s",
 			       copy->history.newest_conflicts);
@@ -61,20 +61,20 @@ struct status daemon_status(const struct daemon *d)
 	const struct target_status target = target_get_status(d->target);
 	const struct source_status source = source_get_status(d->source);
 	struct status status = {
-		.source = serves,
+		.is_source = serves,
 		.quorate = quorum_is_confirmed(d->cluster.quorum),
 		.serving = source.serving,
-		.rejected = target.rejected || copy->rejected,
+		.dir_rejected = target.dir_rejected || copy->dir_rejected,
 		.deletions_held = target.deletions_held && !refilling,
-		.failing = serves ? d->failing :
+		.failing = serves ? d->source_failing :
 				    (target.failing && !refilling) || *d->instance.hooks.error ||
 					    *copy->history.newest_conflicts ||
 					    daemon_waits_for_node(d, NULL),
-		.conflicts = *copy->history.newest_conflicts,
+		.has_conflicts = *copy->history.newest_conflicts,
 		.generation = copy->state.lineage.position.generation,
 		.sequence = copy->state.lineage.position.sequence,
 		.lag = d->following ? target.lag : 0,
-		.pending = serves ? source.pending : target.pending,
+		.pending_paths = serves ? source.pending_paths : target.pending,
 		.score = score_calculate(d),
 	};
 
@@ -119,7 +119,7 @@ void publish_attributes(struct daemon *d)
 	if (!lasting || d->lagging_ticks % PUBLISH_LAG_AFTER_TICKS == 1) {
 		publish_numeric_attribute(d, ATTRIBUTE_LAG, lasting ? status.lag : 0);
 		publish_numeric_attribute(d, ATTRIBUTE_PENDING,
-					  lasting ? (long long)status.pending : 0);
+					  lasting ? (long long)status.pending_paths : 0);
 	}
 	publish_numeric_attribute(d, ATTRIBUTE_GENERATION, (long long)status.generation);
 	publish_score(d);
@@ -129,26 +129,26 @@ static uint32_t build_state_flags(const struct daemon *d, const struct status *s
 {
 	const struct source_status source = source_get_status(d->source);
 
-	return MESSAGE_SUPPORTS_QUERY | (d->querying ? MESSAGE_STATE_QUERY : 0) |
+	return MESSAGE_SUPPORTS_QUERY | (d->state_query_due ? MESSAGE_STATE_QUERY : 0) |
 	       (status->generation ? MESSAGE_COPY_COMPLETE : 0) |
-	       (status->pending || status->lag ? MESSAGE_OUT_OF_SYNC : 0) |
+	       (status->pending_paths || status->lag ? MESSAGE_OUT_OF_SYNC : 0) |
 	       (status->deletions_held ? MESSAGE_DELETIONS_HELD : 0) |
-	       (status->rejected ? MESSAGE_DIR_REJECTED : 0) |
+	       (status->dir_rejected ? MESSAGE_DIR_REJECTED : 0) |
 	       (target_get_status(d->target).failing ? MESSAGE_SYNC_STALLED : 0) |
 	       (d->copy.history.hidden_by_mount ? MESSAGE_HIDDEN_BY_MOUNT : 0) |
 	       (source.refilling ? MESSAGE_DIR_REFILLING : 0) |
 	       (source.refilled ? MESSAGE_DIR_REFILLED : 0) |
-	       (status->source ? d->certificate_flags : 0);
+	       (status->is_source ? d->certificate_flags : 0);
 }
 
 void publish_state(void *data)
 {
 	struct daemon *d = data;
 	const struct status status = daemon_status(d);
-	const enum message_role role = status.source ? MESSAGE_ROLE_SOURCE : MESSAGE_ROLE_TARGET;
+	const enum message_role role = status.is_source ? MESSAGE_ROLE_SOURCE : MESSAGE_ROLE_TARGET;
 	struct message_state state = {.role = role,
 				      .flags = build_state_flags(d, &status),
-				      .pending = (uint32_t)status.pending,
+				      .pending_paths = (uint32_t)status.pending_paths,
 				      .lag = (uint32_t)status.lag};
 	const struct unreplicated_scan *scan = &d->instance.unreplicated_scan;
 	struct lineage lineage = d->copy.state.lineage;
@@ -160,14 +160,14 @@ void publish_state(void *data)
 		state.port = (uint16_t)d->instance.config->port;
 	}
 	(void)snprintf(state.error, sizeof(state.error), "%.120s",
-		       *status.text	    ? status.text :
-		       scan->omitted.length ? scan->omitted.data :
-					      scan->database.data);
+		       *status.text		 ? status.text :
+		       scan->omitted_text.length ? scan->omitted_text.data :
+						   scan->database_warning.data);
 	loop_timer_clear(&d->state_timer);
 	if (cluster_send_state(&d->cluster, &lineage, &state) == -ENOBUFS)
 		loop_timer_set(&d->state_timer, PUBLISH_SCORE_DELAY_MS);
 	else
-		d->querying = false;
+		d->state_query_due = false;
 	publish_score_soon(d);
 }
 
@@ -180,7 +180,7 @@ void publish_state_soon(struct daemon *d)
 /* Publishes the state now, and requests that of every other node. */
 void publish_state_query(struct daemon *d)
 {
-	d->querying = true;
+	d->state_query_due = true;
 	publish_state(d);
 }
 
@@ -197,7 +197,8 @@ void publish_ready(void *data)
 /* Reports readiness once the promotion score is known, since the agent's start queries it next. */
 void publish_ready_if_ranked(struct daemon *d)
 {
-	if (quorum_is_confirmed(d->cluster.quorum) && d->cluster.all_states_received && !d->query)
+	if (quorum_is_confirmed(d->cluster.quorum) && d->cluster.all_states_received &&
+	    !d->attribute_query)
 		publish_ready(d);
 }
 

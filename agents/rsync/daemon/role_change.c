@@ -72,12 +72,12 @@ static bool role_change_announce_changes(const struct changes *changes, void *da
 			return false;
 		at->sequence++;
 		state->last_in_sync = time(NULL);
-	} while (from < changes->count && !changes->full);
-	if (!changes->full)
+	} while (from < changes->count && !changes->needs_full_sync);
+	if (!changes->needs_full_sync)
 		state->lineage.last_change = *at;
 	/* After a power failure, the state file must show that a node which had left is outdated. */
 	local_copy_checkpoint_soon(&d->copy, d->checkpoint_due);
-	d->checkpoint_due = d->checkpoint_due && changes->full;
+	d->checkpoint_due = d->checkpoint_due && changes->needs_full_sync;
 	publish_state_soon(d);
 	return true;
 }
@@ -96,7 +96,7 @@ static void on_source_found_changes(void *data)
 static void role_change_read_certificate(struct daemon *d)
 {
 	struct instance *i = &d->instance;
-	const char *name = instance_node_name(i, i->nodes.local);
+	const char *name = instance_node_name(i, i->nodes.local_id);
 	char address[INET_TEXT_MAX];
 
 	if (i->config->transport != CONFIG_TRANSPORT_TLS)
@@ -115,24 +115,24 @@ static void on_source_serving(void *data)
 	struct daemon *d = data;
 
 	role_change_read_certificate(d);
-	d->failing = false;
+	d->source_failing = false;
 	d->copy.problem[0] = '\0';
 	log_line(&d->instance.log, LOG_INFO, "serving %s, generation %llu",
 		 d->instance.config->directory,
 		 (unsigned long long)d->copy.state.lineage.position.generation);
 	publish_state(d);
-	answer_request(&d->promote, 0, NULL);
+	answer_request(&d->promote_request, 0, NULL);
 }
 
 static void on_source_failing(const struct fault *fault, void *data)
 {
 	struct daemon *d = data;
 
-	d->failing = true;
+	d->source_failing = true;
 	(void)snprintf(d->copy.problem, sizeof(d->copy.problem), "%.150s", fault->reason);
 	log_line(&d->instance.log, LOG_WARNING, "%s", fault->reason);
 	publish_state(d);
-	if (d->promote)
+	if (d->promote_request)
 		loop_timer_set(&d->step_timer, 0);
 }
 
@@ -168,7 +168,7 @@ static void on_source_directory_lost(const struct fault *fault, void *data)
 	struct daemon *d = data;
 
 	on_source_failing(fault, d);
-	d->copy.rejected = true;
+	d->copy.dir_rejected = true;
 	loop_timer_set(&d->step_timer, 0);
 }
 
@@ -179,7 +179,7 @@ static int role_change_open_source(struct daemon *d, struct fault *fault)
 					      .serving = on_source_serving,
 					      .failing = on_source_failing,
 					      .refilling = on_source_refilling,
-					      .lost = on_source_directory_lost};
+					      .directory_lost = on_source_directory_lost};
 	struct instance *i = &d->instance;
 	int r = i->config->mode == CONFIG_MODE_SNAPSHOT ?
 			snapshot_prepare(i->config->directory, fault) :
@@ -213,18 +213,18 @@ static int role_change_become_source(struct daemon *d, struct fault *fault)
 	follower_stop(d);
 	/* This copy lacks the paths that a mount covers, so it does not continue the history. */
 	if (d->copy.history.hidden_by_mount)
-		lineage = (struct lineage){.count = 0};
+		lineage = (struct lineage){.parent_count = 0};
 	lineage_branch(&lineage, generation);
 	local_copy_mark_complete(&d->copy, &lineage);
 	state->was_source = true;
-	state->source_until = 0;
+	state->was_source_until = 0;
 	r = local_copy_checkpoint(&d->copy, fault);
 	if (!r)
 		r = role_change_open_source(d, fault);
 	if (r)
 		return r;
 	d->role = ROLE_SOURCE;
-	d->failing = false;
+	d->source_failing = false;
 	log_line(
 		&d->instance.log, LOG_INFO,
 		"promoted to source, generation %llu; the local copy was generation %llu, sequence %llu",
@@ -239,7 +239,7 @@ static int role_change_check_promotion(struct daemon *d, struct fault *fault)
 {
 	const struct node_table *node_table = &d->cluster.node_table;
 	const struct node_table_entry *source = node_table_find_source(node_table);
-	const uint32_t own = d->instance.nodes.local;
+	const uint32_t own = d->instance.nodes.local_id;
 
 	if (!quorum_is_confirmed(d->cluster.quorum))
 		return fault_set(fault, FAULT_GENERIC, -EAGAIN, "this node has no quorum");
@@ -249,7 +249,7 @@ static int role_change_check_promotion(struct daemon *d, struct fault *fault)
 	if (score_check_promotable(d, fault))
 		return -ESTALE;
 	if (node_table_count_better_copies(node_table, own) &&
-	    clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed <
+	    clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at <
 		    PROMOTE_SCORE_SETTLE_DELAY_S)
 		return fault_set(
 			fault, FAULT_GENERIC, -ESTALE,
@@ -266,9 +266,9 @@ static void role_change_abort_promotion(struct daemon *d, int result, const char
 {
 	source_stop(&d->source);
 	d->role = ROLE_TARGET;
-	d->failing = false;
+	d->source_failing = false;
 	log_line(&d->instance.log, LOG_ERR, "cannot become the source: %s", reason);
-	answer_request(&d->promote, result, reason);
+	answer_request(&d->promote_request, result, reason);
 	role_change_start_target(d);
 }
 
@@ -306,17 +306,17 @@ static void role_change_await_server(struct daemon *d)
 /* Answers the request when the promotion has completed or failed. */
 void role_change_promote(struct daemon *d, struct server_request *request)
 {
-	if (d->promote || d->demote) {
+	if (d->promote_request || d->demote_request) {
 		server_answer(request, -EBUSY, "another role change is in progress");
 		return;
 	}
-	d->promote = request;
+	d->promote_request = request;
 	d->step_deadline = clock_sec(CLOCK_MONOTONIC) + PROMOTE_TIMEOUT_S;
 	if (d->role != ROLE_SOURCE) {
 		d->role = ROLE_PROMOTING;
 		role_change_try_to_promote(d);
 	} else if (source_get_status(d->source).serving) {
-		answer_request(&d->promote, 0, NULL);
+		answer_request(&d->promote_request, 0, NULL);
 	} else {
 		loop_timer_set(&d->step_timer, 0);
 	}
@@ -333,15 +333,15 @@ static void role_change_become_target(struct daemon *d, bool conflicts)
 	source_stop(&d->source);
 	rsyncd_kill_inherited(d->instance.loop);
 	d->role = ROLE_TARGET;
-	d->copy.state.conflicts = conflicts;
+	d->copy.state.may_have_conflicts = conflicts;
 	d->copy.state.was_source = false;
 	local_copy_checkpoint_soon(&d->copy, true);
 }
 
 struct demote_target_counts {
 	size_t count;
-	size_t flushed;	    /* targets that have everything written before the demotion */
-	size_t caught_up;   /* targets that also have all later changes */
+	size_t have_flushed_writes; /* targets that have everything written before the demotion */
+	size_t caught_up;	    /* targets that also have all later changes */
 	size_t catching_up; /* targets that still lack earlier writes, but report no error */
 };
 
@@ -357,10 +357,10 @@ static struct demote_target_counts role_change_count_targets(const struct daemon
 			position_same_generation(at, &d->copy.state.lineage.position) &&
 			d->flushed_sequence && at->sequence >= d->flushed_sequence;
 
-		if (entry->node == d->instance.nodes.local)
+		if (entry->node == d->instance.nodes.local_id)
 			continue;
 		targets.count++;
-		targets.flushed += flushed;
+		targets.have_flushed_writes += flushed;
 		targets.caught_up += flushed &&
 				     at->sequence >= d->copy.state.lineage.position.sequence;
 		targets.catching_up +=
@@ -380,23 +380,24 @@ static void role_change_try_to_demote(struct daemon *d)
 		d->flushed_sequence = d->copy.state.lineage.position.sequence;
 	targets = role_change_count_targets(d);
 	if (clock_sec(CLOCK_MONOTONIC) < d->step_deadline)
-		waits = targets.count && (status.pending || targets.caught_up < targets.count);
+		waits = targets.count &&
+			(status.pending_paths || targets.caught_up < targets.count);
 	else
 		waits = targets.catching_up && (status.flushing || status.flushed) &&
 			clock_sec(CLOCK_MONOTONIC) < d->demote_deadline;
-	shared = d->source && targets.count && targets.flushed == targets.count;
+	shared = d->source && targets.count && targets.have_flushed_writes == targets.count;
 	if (waits && d->source && quorum_is_confirmed(d->cluster.quorum)) {
 		loop_timer_set(&d->step_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
 		return;
 	}
 	role_change_become_target(d, !shared);
-	d->failing = false;
+	d->source_failing = false;
 	log_line(&d->instance.log, shared || !targets.count ? LOG_INFO : LOG_WARNING,
-		 "demoted: %zu of %zu targets have confirmed all earlier writes%s", targets.flushed,
-		 targets.count,
+		 "demoted: %zu of %zu targets have confirmed all earlier writes%s",
+		 targets.have_flushed_writes, targets.count,
 		 shared ? "" : "; files that the next source lacks will be saved as conflicts");
 	role_change_start_target(d);
-	answer_request(&d->demote, 0, NULL);
+	answer_request(&d->demote_request, 0, NULL);
 }
 
 /*
@@ -405,15 +406,15 @@ static void role_change_try_to_demote(struct daemon *d)
  */
 void role_change_demote(struct daemon *d, struct server_request *request, long long seconds)
 {
-	if (d->promote)
+	if (d->promote_request)
 		role_change_abort_promotion(d, -ECANCELED, "promotion cancelled by a demotion");
-	if (d->demote) {
+	if (d->demote_request) {
 		server_answer(request, -EBUSY, "another role change is in progress");
 		return;
 	}
-	d->demote = request;
+	d->demote_request = request;
 	if (d->role == ROLE_TARGET) {
-		answer_request(&d->demote, 0, NULL);
+		answer_request(&d->demote_request, 0, NULL);
 		return;
 	}
 	d->role = ROLE_DEMOTING;
@@ -431,8 +432,8 @@ static void role_change_step_down(struct daemon *d)
 	log_line(&d->instance.log, LOG_WARNING,
 		 "stepping down: another node is the source of a newer generation");
 	role_change_become_target(d, true);
-	answer_request(&d->promote, -ECANCELED, "another node is the source");
-	answer_request(&d->demote, 0, NULL);
+	answer_request(&d->promote_request, -ECANCELED, "another node is the source");
+	answer_request(&d->demote_request, 0, NULL);
 	role_change_start_target(d);
 }
 
@@ -448,12 +449,12 @@ void role_change_step(void *data)
 		return;
 	if (d->role == ROLE_PROMOTING)
 		role_change_try_to_promote(d);
-	else if (source && source->node != d->instance.nodes.local &&
+	else if (source && source->node != d->instance.nodes.local_id &&
 		 source->lineage.position.generation > d->copy.state.lineage.position.generation)
 		role_change_step_down(d);
-	else if (d->promote && d->failing)
+	else if (d->promote_request && d->source_failing)
 		role_change_await_server(d);
-	else if (d->copy.rejected && d->source)
+	else if (d->copy.dir_rejected && d->source)
 		source_stop(&d->source);
 	else if (d->role == ROLE_DEMOTING)
 		role_change_try_to_demote(d);
@@ -496,7 +497,7 @@ void role_change_resume(struct daemon *d)
 	struct fault fault = FAULT_INIT;
 
 	role_change_step(d);
-	if (d->role == ROLE_SOURCE && !d->source && !d->copy.rejected &&
+	if (d->role == ROLE_SOURCE && !d->source && !d->copy.dir_rejected &&
 	    role_change_open_source(d, &fault))
 		on_source_failing(&fault, d);
 }

@@ -23,9 +23,9 @@ int score_check_promotable(const struct daemon *d, struct fault *fault)
 	const char *directory = d->instance.config->directory;
 	const struct local_copy *copy = &d->copy;
 
-	if (copy->rejected)
+	if (copy->dir_rejected)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s", copy->problem);
-	if (copy->empty)
+	if (copy->never_had_content)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
 				 "%s is empty: add content before promoting this node", directory);
 	if (copy->state.highest_generation && !copy->state.lineage.position.generation)
@@ -33,7 +33,7 @@ int score_check_promotable(const struct daemon *d, struct fault *fault)
 			fault, FAULT_GENERIC, -ESTALE,
 			"%s has never been a complete copy: if its content is valid, run quorate-rsync accept",
 			directory);
-	if (copy->state.missed.generation)
+	if (copy->state.missed_change.generation)
 		return fault_set(
 			fault, FAULT_GENERIC, -ESTALE,
 			"this copy is outdated: waiting for %.40s; to promote this node anyway, run quorate-rsync accept",
@@ -44,23 +44,23 @@ int score_check_promotable(const struct daemon *d, struct fault *fault)
 /* Returns whether no node is known to have been the source yet. */
 bool score_is_first_election(const struct daemon *d)
 {
-	return !d->copy.state.highest_generation && !d->copy.damaged;
+	return !d->copy.state.highest_generation && !d->copy.state_file_damaged;
 }
 
 /* Returns whether another node may still turn out to be the better source. */
 static bool score_is_undecided(const struct daemon *d)
 {
 	const struct node_list *nodes = &d->instance.nodes;
-	const long long since = clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed;
+	const long long since = clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at;
 
-	if (d->query && d->queried_membership != d->cluster.membership_changed)
+	if (d->attribute_query && d->membership_at_query != d->cluster.membership_changed_at)
 		return true;
 	if (!score_is_first_election(d) || since >= PREFERRED_SOURCE_TIMEOUT_S)
 		return false;
 	if (since < ELECTION_CONTENT_SIZE_TIMEOUT_S &&
 	    !node_table_has_content_sizes(&d->cluster.node_table, nodes->count))
 		return true;
-	return !node_table_is_first_source(&d->cluster.node_table, nodes->local);
+	return !node_table_is_first_source(&d->cluster.node_table, nodes->local_id);
 }
 
 int score_calculate(const struct daemon *d)
@@ -69,5 +69,5 @@ int score_calculate(const struct daemon *d)
 		return SCORE_NEVER_PROMOTE;
 	if (!d->cluster.all_states_received && d->role != ROLE_SOURCE)
 		return SCORE_NEVER_PROMOTE;
-	return node_table_promotion_score(&d->cluster.node_table, d->instance.nodes.local);
+	return node_table_promotion_score(&d->cluster.node_table, d->instance.nodes.local_id);
 }

@@ -30,8 +30,8 @@ static bool dir_watcher_open_root(struct dir_watcher *watcher)
 
 	return watcher->top_fd >= 0 ||
 	       (!trusted_path_open(watcher->directory, &watcher->top_fd, NULL) &&
-		!fstat(watcher->top_fd, &st) && st.st_dev == watcher->identity.st_dev &&
-		st.st_ino == watcher->identity.st_ino);
+		!fstat(watcher->top_fd, &st) && st.st_dev == watcher->root_stat.st_dev &&
+		st.st_ino == watcher->root_stat.st_ino);
 }
 
 /* Marks the changes as full after a queue overflow, and has the backend scan again. */
@@ -67,7 +67,7 @@ void top_level_entry_add(struct dir_watcher *watcher, const char *path)
 
 	if (strchr(path, '/') || e->overflowed || path_times_get(&e->names, path))
 		return;
-	path_times_set(&e->names, path, e->baselines + 1, 1);
+	path_times_set(&e->names, path, e->baseline_count + 1, 1);
 	e->overflowed = !path_times_get(&e->names, path);
 	e->count += !e->overflowed;
 }
@@ -81,10 +81,10 @@ void top_level_entry_remove(struct dir_watcher *watcher, const char *path, bool 
 		return;
 	path_times_drop(&e->names, path);
 	e->count--;
-	if (appeared > e->baselines)
+	if (appeared > e->baseline_count)
 		return;
-	e->remaining--;
-	e->deleted += directory ? 2 : 1;
+	e->baseline_remaining--;
+	e->baseline_deleted += directory ? 2 : 1;
 }
 
 /* inotify -------------------------------------------------------------------------------------- */
@@ -97,7 +97,7 @@ void top_level_entry_remove(struct dir_watcher *watcher, const char *path, bool 
 /* A watched directory. It refers to others by their watch descriptors; 0 means none. */
 struct watched_dir {
 	char *name; /* owned; NULL after it was dropped */
-	int wd, parent, child, next, previous;
+	int wd, parent, first_child, next_sibling, previous_sibling;
 	bool queued;	     /* waiting to be listed */
 	bool report_entries; /* when it is listed, its entries are reported as changes */
 };
@@ -105,7 +105,7 @@ struct watched_dir {
 /* Returns the index that the watch has, or would have. */
 static size_t inotify_index(const struct dir_watcher *watcher, int wd)
 {
-	size_t low = 0, high = watcher->count;
+	size_t low = 0, high = watcher->dir_count;
 
 	while (low < high) {
 		const size_t middle = low + (high - low) / 2;
@@ -123,7 +123,7 @@ static struct watched_dir *inotify_find(const struct dir_watcher *watcher, int w
 {
 	const size_t at = inotify_index(watcher, wd);
 
-	return at < watcher->count && watcher->dirs[at].wd == wd && watcher->dirs[at].name ?
+	return at < watcher->dir_count && watcher->dirs[at].wd == wd && watcher->dirs[at].name ?
 		       &watcher->dirs[at] :
 		       NULL;
 }
@@ -144,18 +144,18 @@ static void inotify_drop_watch(struct dir_watcher *watcher, struct watched_dir *
 {
 	struct watched_dir *other;
 
-	while ((other = inotify_find(watcher, w->child)))
+	while ((other = inotify_find(watcher, w->first_child)))
 		inotify_drop_watch(watcher, other, watched);
-	if ((other = inotify_find(watcher, w->previous)))
-		other->next = w->next;
+	if ((other = inotify_find(watcher, w->previous_sibling)))
+		other->next_sibling = w->next_sibling;
 	else if ((other = inotify_find(watcher, w->parent)))
-		other->child = w->next;
-	if ((other = inotify_find(watcher, w->next)))
-		other->previous = w->previous;
+		other->first_child = w->next_sibling;
+	if ((other = inotify_find(watcher, w->next_sibling)))
+		other->previous_sibling = w->previous_sibling;
 	if (watched)
 		(void)inotify_rm_watch(watcher->fd, w->wd);
 	watcher->status.watches--;
-	watcher->status.memory -= strlen(w->name) + 1;
+	watcher->status.memory_bytes -= strlen(w->name) + 1;
 	free(w->name);
 	*w = (struct watched_dir){.wd = w->wd};
 }
@@ -163,19 +163,19 @@ static void inotify_drop_watch(struct dir_watcher *watcher, struct watched_dir *
 /* Removes the dropped directories from the array, and resizes it to hold half as many again. */
 static int inotify_resize(struct dir_watcher *watcher)
 {
-	const size_t capacity = watcher->status.watches * 3 / 2 + 64, count = watcher->count;
+	const size_t capacity = watcher->status.watches * 3 / 2 + 64, count = watcher->dir_count;
 	struct watched_dir *dirs;
 
-	watcher->count = watcher->first_queued = 0;
+	watcher->dir_count = watcher->first_queued = 0;
 	for (size_t i = 0; i < count; i++)
 		if (watcher->dirs[i].name)
-			watcher->dirs[watcher->count++] = watcher->dirs[i];
+			watcher->dirs[watcher->dir_count++] = watcher->dirs[i];
 	dirs = reallocarray(watcher->dirs, capacity, sizeof(*dirs));
 	if (!dirs)
 		return -ENOMEM;
 	watcher->dirs = dirs;
-	watcher->status.memory += (capacity - watcher->capacity) * sizeof(*dirs);
-	watcher->capacity = capacity;
+	watcher->status.memory_bytes += (capacity - watcher->dir_capacity) * sizeof(*dirs);
+	watcher->dir_capacity = capacity;
 	return 0;
 }
 
@@ -186,21 +186,21 @@ static struct watched_dir *inotify_insert(struct dir_watcher *watcher, int paren
 	struct watched_dir *w, *above, *next;
 	size_t at;
 
-	if (!copy || (watcher->count == watcher->capacity && inotify_resize(watcher)))
+	if (!copy || (watcher->dir_count == watcher->dir_capacity && inotify_resize(watcher)))
 		return NULL;
 	at = inotify_index(watcher, wd);
 	w = &watcher->dirs[at];
-	if (at == watcher->count || w->wd != wd)
-		memmove(w + 1, w, (watcher->count++ - at) * sizeof(*w));
+	if (at == watcher->dir_count || w->wd != wd)
+		memmove(w + 1, w, (watcher->dir_count++ - at) * sizeof(*w));
 	*w = (struct watched_dir){.name = TAKE(copy), .wd = wd, .parent = parent};
 	if ((above = inotify_find(watcher, parent))) {
-		w->next = above->child;
-		above->child = wd;
+		w->next_sibling = above->first_child;
+		above->first_child = wd;
 	}
-	if ((next = inotify_find(watcher, w->next)))
-		next->previous = wd;
+	if ((next = inotify_find(watcher, w->next_sibling)))
+		next->previous_sibling = wd;
 	watcher->status.watches++;
-	watcher->status.memory += strlen(name) + 1;
+	watcher->status.memory_bytes += strlen(name) + 1;
 	return w;
 }
 
@@ -251,11 +251,11 @@ static void inotify_watch(struct dir_watcher *watcher, int parent, const char *p
 
 static void inotify_free(struct dir_watcher *watcher)
 {
-	for (size_t i = 0; i < watcher->count; i++)
+	for (size_t i = 0; i < watcher->dir_count; i++)
 		free(watcher->dirs[i].name);
 	free(TAKE(watcher->dirs));
-	watcher->count = watcher->capacity = watcher->first_queued = 0;
-	watcher->status.watches = watcher->status.memory = 0;
+	watcher->dir_count = watcher->dir_capacity = watcher->first_queued = 0;
+	watcher->status.watches = watcher->status.memory_bytes = 0;
 }
 
 /* Starts the scan by watching the top directory. Subdirectories follow step by step. */
@@ -284,7 +284,7 @@ static int inotify_open(struct dir_watcher *watcher, struct fault *fault)
 static void inotify_restart(struct dir_watcher *watcher, struct changes *changes)
 {
 	dir_watcher_on_overflow(watcher, changes);
-	for (size_t i = 0; i < watcher->count; i++)
+	for (size_t i = 0; i < watcher->dir_count; i++)
 		if (watcher->dirs[i].name)
 			(void)inotify_rm_watch(watcher->fd, watcher->dirs[i].wd);
 	inotify_free(watcher);
@@ -332,8 +332,8 @@ static void inotify_on_entry_event(struct dir_watcher *watcher, const struct ino
 	if (!(event->mask & IN_MOVED_FROM))
 		return;
 	/* A directory that was moved away would keep its watch under the old name. */
-	for (struct watched_dir *w = inotify_find(watcher, parent->child); directory && w;
-	     w = inotify_find(watcher, w->next))
+	for (struct watched_dir *w = inotify_find(watcher, parent->first_child); directory && w;
+	     w = inotify_find(watcher, w->next_sibling))
 		if (!strcmp(w->name, event->name)) {
 			inotify_drop_watch(watcher, w, true);
 			break;
@@ -368,7 +368,7 @@ static int inotify_read_events(struct dir_watcher *watcher, struct changes *chan
 static int inotify_list_queued(struct dir_watcher *watcher, struct changes *changes)
 {
 	for (size_t done = 0;
-	     done < DIR_WATCHER_DIRS_PER_STEP && watcher->first_queued < watcher->count;) {
+	     done < DIR_WATCHER_DIRS_PER_STEP && watcher->first_queued < watcher->dir_count;) {
 		struct watched_dir *w = &watcher->dirs[watcher->first_queued++];
 		AUTO_BUF struct buf path = BUF_INIT;
 		int r;
@@ -388,7 +388,7 @@ static int inotify_list_queued(struct dir_watcher *watcher, struct changes *chan
 		if (r == -EXDEV && w->parent) /* another filesystem, which is not replicated */
 			inotify_drop_watch(watcher, w, true);
 	}
-	return watcher->first_queued < watcher->count ? DIR_WATCHER_MORE_WORK : 0;
+	return watcher->first_queued < watcher->dir_count ? DIR_WATCHER_MORE_WORK : 0;
 }
 
 /* fanotify ------------------------------------------------------------------------------------- */
@@ -544,7 +544,7 @@ int dir_watcher_list_directory(struct dir_watcher *watcher, const char *path, in
 	if (r)
 		return r;
 	/* Another filesystem is not replicated, but a bind mount of the same one is. */
-	if (fstat(directory, &st) < 0 || st.st_dev != watcher->identity.st_dev)
+	if (fstat(directory, &st) < 0 || st.st_dev != watcher->root_stat.st_dev)
 		return -EXDEV;
 	walk_start_listing(&walk, TAKE_FD(directory), path, watcher->filter);
 	for (; walk_next(&walk); walk.descend = false) {
@@ -580,7 +580,7 @@ int dir_watcher_open(const char *directory, const struct filter *filter, bool fa
 	r = trusted_path_open(directory, &watcher->top_fd, fault);
 	if (r)
 		return r;
-	if (!watcher->directory || fstat(watcher->top_fd, &watcher->identity) < 0)
+	if (!watcher->directory || fstat(watcher->top_fd, &watcher->root_stat) < 0)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "cannot resolve %s", directory);
 	r = fanotify ? fanotify_open(watcher, fault) : inotify_open(watcher, fault);
 	cleanup_close(&watcher->top_fd);
@@ -632,13 +632,14 @@ struct dir_watcher_status dir_watcher_get_status(const struct dir_watcher *watch
 	struct dir_watcher_status status = watcher->status;
 
 	/* A single file does not count, because editors replace files that way. */
-	status.replaced = !e->overflowed && !e->remaining && e->deleted > 1;
+	status.content_replaced = !e->overflowed && !e->baseline_remaining &&
+				  e->baseline_deleted > 1;
 	return status;
 }
 
 void dir_watcher_set_baseline(struct dir_watcher *watcher)
 {
-	watcher->top_level_entries.baselines++;
-	watcher->top_level_entries.remaining = watcher->top_level_entries.count;
-	watcher->top_level_entries.deleted = 0;
+	watcher->top_level_entries.baseline_count++;
+	watcher->top_level_entries.baseline_remaining = watcher->top_level_entries.count;
+	watcher->top_level_entries.baseline_deleted = 0;
 }

@@ -22,12 +22,12 @@ struct changes;
 struct fault;
 
 struct dir_watcher_status {
-	size_t watches;	  /* directories watched */
-	size_t memory;	  /* approximate memory used for the watches, in bytes */
-	size_t overflows; /* overflows of the kernel's event queue; each restarts the scan */
-	bool scanning;	  /* not everything is watched yet */
-	bool replaced;	  /* all top-level entries were deleted since dir_watcher_set_baseline() */
-	int watch_error;  /* errno of a failed watch, which leaves a part unwatched; or 0 */
+	size_t watches;	     /* directories watched */
+	size_t memory_bytes; /* approximate memory used for the watches, in bytes */
+	size_t overflows;    /* overflows of the kernel's event queue; each restarts the scan */
+	bool scanning;	     /* not everything is watched yet */
+	bool content_replaced; /* all top-level entries were deleted since dir_watcher_set_baseline() */
+	int watch_error;       /* errno of a failed watch, which leaves a part unwatched; or 0 */
 };
 
 /*
@@ -37,17 +37,18 @@ struct dir_watcher_status {
 struct top_level_entries {
 	/* maps each name to 1 + the number of baselines before it appeared */
 	struct path_times names;
-	int64_t baselines;
-	size_t count, remaining; /* all names, and those of the last baseline that still exist */
-	size_t deleted;	 /* names of that baseline that were deleted; a directory counts twice */
-	bool overflowed; /* `names` has overflowed */
+	int64_t baseline_count;
+	size_t count,
+		baseline_remaining; /* all names, and those of the last baseline that still exist */
+	size_t baseline_deleted; /* names of that baseline that were deleted; a directory counts twice */
+	bool overflowed;	 /* `names` has overflowed */
 };
 
 struct dir_watcher {
 	bool fanotify;
 	const struct filter *filter;
 	char *directory; /* absolute, symbolic links resolved */
-	struct stat identity;
+	struct stat root_stat;
 	int top_fd; /* the watched directory; -1 outside dir_watcher_step(), so that it can be unmounted */
 	int fd; /* call dir_watcher_step() when it is readable */
 	struct dir_watcher_status status;
@@ -55,7 +56,7 @@ struct dir_watcher {
 
 	/* inotify: sorted by wd; the kernel assigns them in increasing order */
 	struct watched_dir *dirs;
-	size_t count, capacity;
+	size_t dir_count, dir_capacity;
 	size_t first_queued;	 /* no directory before this index is queued */
 	struct buf pending_dirs; /* fanotify: moved-in directories to list, each after a NUL */
 };

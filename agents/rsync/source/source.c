@@ -63,7 +63,7 @@
 struct inventory {
 	const struct daemon_context *ctx;
 	/* a scan has issued receipts, so some file has changed */
-	void (*found_changes)(void *data);
+	void (*on_changes_found)(void *data);
 	void *data;
 	int top_fd; /* the watched directory; -1 if there is none */
 	/* Files that are open for writing get no receipt: a write through a mapping would not invalidate it. */
@@ -71,16 +71,16 @@ struct inventory {
 
 	struct replaced_record replaced;
 	bool replaced_unsaved;
-	struct path_times directories; /* when directories have appeared */
+	struct path_times new_directories; /* when directories have appeared */
 
 	struct loop_timer step_timer; /* set during a scan */
 	struct walk walk;
 	int receipts;	      /* open during a scan */
 	int64_t announced_at; /* ENTRY_CLOCK at the last full announcement */
-	bool rescan, expires_receipts;
+	bool rescan_due, expires_receipts;
 	bool finds_replaced;	/* the scan completes `replaced` */
 	bool issued_in_scan;	/* the scan has issued a receipt */
-	size_t entries;		/* counted by the last scan */
+	size_t entry_count;	/* counted by the last scan */
 	size_t receipts_issued; /* receipts since the last expiry */
 };
 
@@ -93,10 +93,10 @@ struct source {
 	struct rsyncd *rsyncd;
 	struct changes changes;
 	struct inventory inventory;
-	struct directory_state served;	  /* the directory that is served */
-	uint64_t generation;		  /* in the first directory's token */
-	struct loop_timer step_timer;	  /* set while the directory watcher has more work */
-	struct loop_timer announce_timer; /* the end of the debounce */
+	struct directory_state served_dir; /* the directory that is served */
+	uint64_t generation;		   /* in the first directory's token */
+	struct loop_timer step_timer;	   /* set while the directory watcher has more work */
+	struct loop_timer announce_timer;  /* the end of the debounce */
 	/*
 	 * Fires when a deployment's new content counts as complete, and again when the targets have
 	 * had time to compare it.
@@ -116,7 +116,7 @@ struct source {
 	long long listing_since;       /* since when an announcement has waited for a listing */
 	bool refilling;
 	bool comparison_requested; /* the targets were told to compare everything */
-	size_t deletions;	   /* number of unannounced deletions at the last check */
+	size_t pending_deletions;  /* number of unannounced deletions at the last check */
 	int watch_error;	   /* the last reported value of dir_watcher_status.watch_error */
 };
 
@@ -151,7 +151,7 @@ static void inventory_add_backdated(struct inventory *i, const char *path, long 
 		length += strcspn(path + length + 1, "/") + 1;
 		(void)snprintf(part, sizeof(part), "%.*s", (int)length, path);
 	} while (path[length] &&
-		 path_times_get(&i->directories, part) < now - NEW_DIRECTORY_AGE_MAX_S);
+		 path_times_get(&i->new_directories, part) < now - NEW_DIRECTORY_AGE_MAX_S);
 	inventory_add_replaced(i, part, now);
 }
 
@@ -164,13 +164,13 @@ static void inventory_record_events(struct inventory *i, const struct changes *c
 		const struct change *c = &changes->items[n];
 
 		if (c->kind == CHANGE_DIRECTORY)
-			path_times_set(&i->directories, c->path, now,
+			path_times_set(&i->new_directories, c->path, now,
 				       now - NEW_DIRECTORY_AGE_MAX_S);
 		else if (c->kind == CHANGE_FILE && !entry_open(i->top_fd, c->path, &e) &&
 			 inventory_is_backdated(&e, now))
 			inventory_add_backdated(i, c->path, now);
 	}
-	if (changes->full) {
+	if (changes->needs_full_sync) {
 		i->replaced_unsaved = i->replaced.scanning = true;
 		i->finds_replaced = false;
 	}
@@ -178,7 +178,7 @@ static void inventory_record_events(struct inventory *i, const struct changes *c
 
 static bool inventory_needs_expiry(const struct inventory *i)
 {
-	return i->receipts_issued > i->entries + OBSOLETE_RECEIPTS_TOLERATED;
+	return i->receipts_issued > i->entry_count + OBSOLETE_RECEIPTS_TOLERATED;
 }
 
 static void inventory_end_scan(struct inventory *i)
@@ -188,8 +188,8 @@ static void inventory_end_scan(struct inventory *i)
 	cleanup_close(&i->receipts);
 	i->receipts = -1;
 	if (i->issued_in_scan)
-		i->found_changes(i->data);
-	i->rescan = i->issued_in_scan = false;
+		i->on_changes_found(i->data);
+	i->rescan_due = i->issued_in_scan = false;
 }
 
 static void inventory_start_scan(struct inventory *i)
@@ -210,7 +210,7 @@ static void inventory_start_scan(struct inventory *i)
 		receipts_begin_expiry(i->receipts);
 		i->receipts_issued = 0;
 	}
-	i->entries = 0;
+	i->entry_count = 0;
 	i->finds_replaced = i->replaced.scanning;
 	walk_start(&i->walk, i->top_fd, "", i->ctx->filter);
 	loop_timer_set(&i->step_timer, 0);
@@ -220,7 +220,7 @@ static void inventory_scan_entry(struct inventory *i, const struct entry *e)
 {
 	struct position stamp;
 
-	i->entries++;
+	i->entry_count++;
 	/* Renaming a directory changes its ctime, but neither its modification time nor its files. */
 	if (i->finds_replaced &&
 	    (entry_is_directory(e) ?
@@ -259,7 +259,7 @@ static void inventory_scan_step(void *data)
 		i->replaced.scanning = false;
 		inventory_save_replaced(i);
 	}
-	if (i->rescan)
+	if (i->rescan_due)
 		inventory_start_scan(i);
 	else
 		inventory_end_scan(i);
@@ -268,7 +268,7 @@ static void inventory_scan_step(void *data)
 static void inventory_issue_receipts(struct inventory *i, const struct changes *changes)
 {
 	AUTO_CLOSE int receipts = receipts_open(i->ctx->config->directory, false);
-	const bool scan = changes->full || receipts < 0;
+	const bool scan = changes->needs_full_sync || receipts < 0;
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
 
 	receipts_set_position(receipts, &i->ctx->lineage->position);
@@ -285,7 +285,7 @@ static void inventory_issue_receipts(struct inventory *i, const struct changes *
 		i->receipts_issued++;
 	}
 	if (i->step_timer.set)
-		i->rescan = i->rescan || scan;
+		i->rescan_due = i->rescan_due || scan;
 	else if (scan || inventory_needs_expiry(i))
 		inventory_start_scan(i);
 }
@@ -348,7 +348,7 @@ static int source_check_directory(const struct source *s, struct fault *fault)
 {
 	const struct rsync_config *config = s->ctx->config;
 	struct directory_state dir;
-	int r = guard_inspect_directory(config, &s->served, &dir, fault);
+	int r = guard_inspect_directory(config, &s->served_dir, &dir, fault);
 
 	if (r)
 		return r;
@@ -414,7 +414,7 @@ static bool source_can_announce(struct source *s)
 			      s->ctx->config->directory, SOURCE_REFILL_TIMEOUT_S);
 	if (r < 0) {
 		source_close(s);
-		s->ops->lost(&fault, s->data);
+		s->ops->directory_lost(&fault, s->data);
 	}
 	if (r == GUARD_DIR_EMPTIED) {
 		if (!s->emptied_at) {
@@ -450,19 +450,20 @@ void source_verify_directory(struct source *s)
 static bool source_expects_deletions(struct source *s)
 {
 	const size_t deletions = changes_count_kind(&s->changes, CHANGE_DELETED);
-	const bool more = deletions > SOURCE_IMMEDIATE_DELETIONS_MAX && deletions != s->deletions;
+	const bool more = deletions > SOURCE_IMMEDIATE_DELETIONS_MAX &&
+			  deletions != s->pending_deletions;
 
 	if (!s->deleting_since)
 		s->deleting_since = clock_sec(CLOCK_MONOTONIC);
-	s->deletions = deletions;
+	s->pending_deletions = deletions;
 	if (more && clock_sec(CLOCK_MONOTONIC) - s->deleting_since < SOURCE_DELETION_DELAY_MAX_S)
 		return true;
-	s->deletions = 0;
+	s->pending_deletions = 0;
 	s->deleting_since = 0;
 	return false;
 }
 
-static const struct changes full_sync_request = {.full = true};
+static const struct changes full_sync_request = {.needs_full_sync = true};
 
 static bool source_send_changes(struct source *s, const struct changes *changes)
 {
@@ -512,8 +513,9 @@ static void source_announce_existing_paths(struct source *s)
 	 * A new directory may be a renamed one, which targets recognize only if the deletion of its
 	 * old name is announced at the same time.
 	 */
-	if (present.count && !changes_count_kind(&present, CHANGE_DIRECTORY) && !present.full &&
-	    !gone.full && source_announce_changes(s, &present))
+	if (present.count && !changes_count_kind(&present, CHANGE_DIRECTORY) &&
+	    !present.needs_full_sync && !gone.needs_full_sync &&
+	    source_announce_changes(s, &present))
 		changes_move(&s->changes, &gone);
 	loop_timer_set(&s->announce_timer, SOURCE_DELETION_DELAY_MS);
 }
@@ -586,7 +588,8 @@ static void source_check_watcher(struct source *s)
 		s->ops->failing(&fault, s->data);
 	}
 	s->watch_error = status.watch_error;
-	if (status.replaced && !s->emptied_at && !guard_is_empty(directory, s->ctx->filter)) {
+	if (status.content_replaced && !s->emptied_at &&
+	    !guard_is_empty(directory, s->ctx->filter)) {
 		dir_watcher_set_baseline(s->watcher);
 		source_begin_refilling(s);
 	}
@@ -639,7 +642,7 @@ static void source_flush_step(void *data)
 		source_end_flush(s);
 		return;
 	}
-	if (!s->changes.full)
+	if (!s->changes.needs_full_sync)
 		changes_add_all(&s->open_files, &s->changes);
 	if ((s->open_files.count && !source_send_changes(s, &s->open_files)) ||
 	    !source_send_changes(s, &full_sync_request)) {
@@ -683,11 +686,11 @@ static int source_open(struct source *s, struct fault *fault)
 	if (!r)
 		r = trusted_path_open(config->directory, &s->inventory.top_fd, fault);
 	if (!r)
-		r = guard_inspect_directory(config, NULL, &s->served, fault);
+		r = guard_inspect_directory(config, NULL, &s->served_dir, fault);
 	if (r)
 		return r;
 	if (!s->refilling)
-		s->generation = s->served.generation;
+		s->generation = s->served_dir.generation;
 	inventory_open_directory(&s->inventory, !s->refilling);
 	r = dir_watcher_open(config->directory, s->ctx->filter, config->fanotify, &s->watcher,
 			     fault);
@@ -730,7 +733,7 @@ int source_start(const struct daemon_context *ctx, const struct inet *address,
 			     .ops = ops,
 			     .data = data,
 			     .inventory = {.ctx = ctx,
-					   .found_changes = ops->found_changes,
+					   .on_changes_found = ops->found_changes,
 					   .data = data,
 					   .top_fd = -1,
 					   .receipts = -1},
@@ -757,7 +760,7 @@ void source_stop(struct source **source)
 	source_close(s);
 	changes_clear(&s->changes);
 	unreplicated_scan_set_role(s->ctx->unreplicated_scan, false);
-	path_times_release(&s->inventory.directories);
+	path_times_release(&s->inventory.new_directories);
 	changes_clear(&s->inventory.replaced.paths);
 	free(s);
 }
@@ -776,13 +779,13 @@ struct source_status source_get_status(const struct source *s)
 
 	if (!s)
 		return (struct source_status){.serving = false};
-	return (struct source_status){.serving = rsyncd_is_serving(s->rsyncd),
-				      .emptied = s->emptied_at != 0,
-				      .refilling = s->refilling,
-				      .refilled = s->refilling && s->comparison_requested,
-				      .flushing = s->flushing,
-				      .flushed = s->flushed,
-				      .pending = s->changes.count + s->changes.full,
-				      .watcher = s->watcher ? dir_watcher_get_status(s->watcher) :
-							      unwatched};
+	return (struct source_status){
+		.serving = rsyncd_is_serving(s->rsyncd),
+		.emptied = s->emptied_at != 0,
+		.refilling = s->refilling,
+		.refilled = s->refilling && s->comparison_requested,
+		.flushing = s->flushing,
+		.flushed = s->flushed,
+		.pending_paths = s->changes.count + s->changes.needs_full_sync,
+		.watcher = s->watcher ? dir_watcher_get_status(s->watcher) : unwatched};
 }

@@ -47,7 +47,7 @@ struct source_ops {
 	void (*refilling)(void *data);
 
 	/* The directory was removed, unmounted or replaced. The source has stopped; call source_stop(). */
-	void (*lost)(const struct fault *fault, void *data);
+	void (*directory_lost)(const struct fault *fault, void *data);
 };
 
 struct source_status {
@@ -58,10 +58,10 @@ struct source_status {
 	 * targets have had time to fetch the new content
 	 */
 	bool refilling;
-	bool refilled;	/* the new content is complete, and the targets are comparing it */
-	bool flushing;	/* source_flush() is scanning */
-	bool flushed;	/* all that was written before source_flush() has been announced */
-	size_t pending; /* paths that are not announced yet */
+	bool refilled;	      /* the new content is complete, and the targets are comparing it */
+	bool flushing;	      /* source_flush() is scanning */
+	bool flushed;	      /* all that was written before source_flush() has been announced */
+	size_t pending_paths; /* paths that are not announced yet */
 	struct dir_watcher_status watcher;
 };
 

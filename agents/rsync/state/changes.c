@@ -51,7 +51,7 @@ void changes_add(struct changes *changes, enum change_kind kind, const char *pat
 
 	if (found)
 		changes->items[found - changes->items].kind = kind;
-	if (found || changes->full || !changes_is_valid_path(path))
+	if (found || changes->needs_full_sync || !changes_is_valid_path(path))
 		return;
 	copy = strdup(path);
 	if (!copy || (changes->limit && changes->count >= changes->limit) ||
@@ -65,7 +65,7 @@ void changes_add(struct changes *changes, enum change_kind kind, const char *pat
 
 void changes_add_all(struct changes *changes, const struct changes *more)
 {
-	if (more->full)
+	if (more->needs_full_sync)
 		changes_require_full_sync(changes);
 	for (size_t i = 0; i < more->count; i++)
 		changes_add(changes, more->items[i].kind, more->items[i].path);
@@ -74,7 +74,7 @@ void changes_add_all(struct changes *changes, const struct changes *more)
 void changes_require_full_sync(struct changes *changes)
 {
 	changes_clear(changes);
-	changes->full = true;
+	changes->needs_full_sync = true;
 }
 
 const struct change *changes_find(const struct changes *changes, const char *path)
@@ -126,7 +126,7 @@ const struct change *changes_find_removed_parent(const struct changes *changes, 
 
 bool changes_any(const struct changes *changes)
 {
-	return changes->full || changes->count;
+	return changes->needs_full_sync || changes->count;
 }
 
 size_t changes_count_kind(const struct changes *changes, enum change_kind kind)

@@ -31,7 +31,7 @@ struct changes {
 	size_t count, capacity;
 	struct hash_index index;
 	size_t limit; /* maximum number of paths; 0: none, so a zeroed set is valid */
-	bool full;
+	bool needs_full_sync;
 };
 
 #define CHANGES_INIT(maximum) ((struct changes){.items = NULL, .limit = (maximum)})

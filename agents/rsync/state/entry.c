@@ -300,14 +300,14 @@ static bool walk_read(struct walk *w)
 		w->entry.st = (struct statx){.stx_mode = S_IFREG};
 	else if (!r)
 		r = entry_stat(&w->entry);
-	w->mounted = r == -EXDEV || r == -EBUSY;
-	if (r && !w->mounted) {
+	w->is_mount = r == -EXDEV || r == -EBUSY;
+	if (r && !w->is_mount) {
 		walk_fail(w, r);
 		return false;
 	}
 	w->excluded = w->filter &&
 		      filter_excludes_entry(w->filter, w->path.data, entry_is_directory(&w->entry));
-	w->descend = entry_is_directory(&w->entry) && !w->mounted && !w->excluded;
+	w->descend = entry_is_directory(&w->entry) && !w->is_mount && !w->excluded;
 	return true;
 }
 
@@ -346,7 +346,7 @@ bool walk_next(struct walk *w)
 bool walk_next_replicated(struct walk *w)
 {
 	while (walk_next(w))
-		if (!w->mounted && !w->excluded)
+		if (!w->is_mount && !w->excluded)
 			return true;
 	return false;
 }

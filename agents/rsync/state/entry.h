@@ -84,7 +84,7 @@ bool entry_is_within(const char *path, const char *above);
 
 struct walk {
 	struct entry entry; /* the current entry; valid until the next walk_next() */
-	bool mounted, excluded;
+	bool is_mount, excluded;
 	bool descend;	 /* enter the current entry; the caller may clear it */
 	bool types_only; /* set after walk_start(): for a regular file, entry.st has only the type */
 	int error;	 /* the first -errno; if set, part of the directory was skipped */

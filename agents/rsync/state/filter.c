@@ -107,7 +107,7 @@ static bool filter_pattern_matches(const char *pattern, const char *path)
 bool filter_excludes_entry(const struct filter *filter, const char *path, bool directory)
 {
 	for (size_t i = 0; i < filter->count; i++)
-		if ((directory || !filter->rules[i].directory) &&
+		if ((directory || !filter->rules[i].directories_only) &&
 		    filter_pattern_matches(filter->rules[i].pattern, path))
 			return !filter->rules[i].include;
 	return false;
@@ -130,7 +130,7 @@ bool filter_matches(const char *pattern, const char *path)
 	const size_t length = strlen(pattern);
 	AUTO_FREE char *name =
 		length > 1 && pattern[length - 1] == '/' ? strndup(pattern, length - 1) : NULL;
-	struct filter_rule rule = {.pattern = name, .directory = true};
+	struct filter_rule rule = {.pattern = name, .directories_only = true};
 
 	return name ? filter_excludes_path(&(struct filter){&rule, 1}, path, false) :
 		      filter_pattern_matches(pattern, path);
@@ -154,7 +154,7 @@ static int filter_add(struct filter *filter, bool include, const char *text, siz
 	if (!rule)
 		return -ENOMEM;
 	*rule = (struct filter_rule){
-		.pattern = TAKE(pattern), .include = include, .directory = directory};
+		.pattern = TAKE(pattern), .include = include, .directories_only = directory};
 	return 0;
 }
 

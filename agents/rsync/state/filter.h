@@ -21,7 +21,7 @@ struct rsync_config;
 
 struct filter_rule {
 	char *pattern; /* as written, without a trailing '/' */
-	bool include, directory;
+	bool include, directories_only;
 };
 
 struct filter {

@@ -96,7 +96,8 @@ int guard_inspect_directory(const struct rsync_config *config,
 	ret_dir->is_mountpoint = !r && ret_dir->device != parent.st_dev;
 	ret_dir->remounted = previous && (ret_dir->device != previous->device ||
 					  ret_dir->mount_id != previous->mount_id);
-	ret_dir->moved = previous && (r || ret_dir->remounted || ret_dir->inode != previous->inode);
+	ret_dir->replaced = previous &&
+			    (r || ret_dir->remounted || ret_dir->inode != previous->inode);
 	return r ? 0 : guard_read_token(config->directory, fd, ret_dir, fault);
 }
 
@@ -107,7 +108,7 @@ int guard_check_target(const struct rsync_config *config, const struct directory
 
 	if (!dir->exists)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "directory %s does not exist", d);
-	if (dir->moved)
+	if (dir->replaced)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s was unmounted or replaced", d);
 	if (config->mountpoint && !dir->is_mountpoint)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
@@ -144,14 +145,14 @@ int guard_check_served_dir(const struct rsync_config *config, const struct direc
 	struct directory_state now = *dir;
 	int r;
 
-	if (!dir->exists && dir->moved && !dir->remounted)
+	if (!dir->exists && dir->replaced && !dir->remounted)
 		return GUARD_DIR_EMPTIED;
 	/*
 	 * A missing generation token is not an error on the same mount: a new directory has none
 	 * yet, and the administrator may have deleted it.
 	 */
 	if (!dir->remounted) {
-		now.moved = false;
+		now.replaced = false;
 		now.has_token = true;
 		now.generation = dir->has_token ? dir->generation : generation;
 	}
@@ -161,7 +162,7 @@ int guard_check_served_dir(const struct rsync_config *config, const struct direc
 		return r;
 	if (dir->empty)
 		return GUARD_DIR_EMPTIED;
-	if (dir->moved)
+	if (dir->replaced)
 		return GUARD_DIR_REPLACED;
 	return dir->has_token ? GUARD_DIR_UNCHANGED : GUARD_TOKEN_MISSING;
 }

@@ -26,7 +26,7 @@ struct directory_state {
 	/* needed because bind mounts share a device number; 0 before Linux 5.8 */
 	uint64_t mount_id;
 	bool exists;	    /* the directory can be opened */
-	bool moved;	    /* it is not the previous directory */
+	bool replaced;	    /* it is not the previous directory */
 	bool remounted;	    /* it is on another mount than before */
 	bool is_mountpoint; /* it is a mount point */
 	bool empty;	    /* it contains no replicated entry */

@@ -14,10 +14,10 @@
 void history_release(struct pass_history *history)
 {
 	path_times_release(&history->new_paths);
-	path_times_release(&history->grace_starts);
+	path_times_release(&history->grace_period_starts);
 	changes_clear(&history->deletions_held);
-	changes_clear(&history->approved);
-	changes_clear(&history->unverified);
+	changes_clear(&history->approved_deletions);
+	changes_clear(&history->unverified_files);
 	blocking_job_abandon(&history->trash.job);
 }
 
@@ -59,18 +59,18 @@ size_t history_net_shrinkage(struct pass_history *history, size_t before, size_t
 
 void recent_deletions_add(struct recent_deletions *r, long long now, size_t count)
 {
-	for (long long s = MAX(r->last, now - DELETION_WINDOW_S) + 1; s <= now; s++)
+	for (long long s = MAX(r->newest_second, now - DELETION_WINDOW_S) + 1; s <= now; s++)
 		r->count[s % DELETION_WINDOW_S] = 0;
-	r->last = now;
+	r->newest_second = now;
 	r->count[now % DELETION_WINDOW_S] += count;
 }
 
 size_t recent_deletions_sum(const struct recent_deletions *r, long long now)
 {
-	const long long last_expired = MAX(now, r->last) - DELETION_WINDOW_S;
+	const long long last_expired = MAX(now, r->newest_second) - DELETION_WINDOW_S;
 	size_t sum = 0;
 
-	for (long long s = r->last; s >= 0 && s > last_expired; s--)
+	for (long long s = r->newest_second; s >= 0 && s > last_expired; s--)
 		sum += r->count[s % DELETION_WINDOW_S];
 	return sum;
 }

@@ -29,7 +29,7 @@ bool lineage_contains(const struct lineage *l, const struct position *position)
 	if (!position->generation)
 		return true;
 	for (size_t i = 0; !position_same_generation(step, position); step = &l->parents[i++])
-		if (i == l->count)
+		if (i == l->parent_count)
 			return l->ancestry_assumed && position->generation < step->generation;
 	return position->sequence <= step->sequence;
 }
@@ -49,14 +49,14 @@ struct lineage lineage_from_legacy(uint64_t generation, uint64_t sequence)
 
 static bool lineage_has_assumed_ancestry(const struct lineage *l)
 {
-	return !(l->count ? l->parents[l->count - 1].id : l->position.id);
+	return !(l->parent_count ? l->parents[l->parent_count - 1].id : l->position.id);
 }
 
 void lineage_extend(struct lineage *l, uint64_t generation, uint32_t id)
 {
 	if (l->position.generation) {
-		l->count += l->count < LINEAGE_PARENTS_MAX;
-		memmove(l->parents + 1, l->parents, (l->count - 1) * sizeof(*l->parents));
+		l->parent_count += l->parent_count < LINEAGE_PARENTS_MAX;
+		memmove(l->parents + 1, l->parents, (l->parent_count - 1) * sizeof(*l->parents));
 		l->parents[0] = l->position;
 	}
 	l->position = (struct position){.generation = generation, .id = id};
@@ -106,7 +106,7 @@ int position_parse(const char *text, size_t length, struct position *ret_positio
 void lineage_print(const struct lineage *l, struct buf *text)
 {
 	position_print(&l->last_change, text);
-	for (size_t i = 0; i <= l->count; i++) {
+	for (size_t i = 0; i <= l->parent_count; i++) {
 		buf_adds(text, " ");
 		position_print(i ? &l->parents[i - 1] : &l->position, text);
 	}
@@ -128,8 +128,8 @@ int lineage_parse(const char *text, size_t length, struct lineage *ret_lineage)
 	}
 	if (count < 2)
 		return -EBADMSG;
-	*ret_lineage =
-		(struct lineage){.last_change = words[0], .position = words[1], .count = count - 2};
+	*ret_lineage = (struct lineage){
+		.last_change = words[0], .position = words[1], .parent_count = count - 2};
 	memcpy(ret_lineage->parents, words + 2, (count - 2) * sizeof(*words));
 	ret_lineage->ancestry_assumed = lineage_has_assumed_ancestry(ret_lineage);
 	return 0;

@@ -29,7 +29,7 @@ struct lineage {
 	struct position last_change;
 	/* where earlier generations ended, newest first */
 	struct position parents[LINEAGE_PARENTS_MAX];
-	size_t count;
+	size_t parent_count;
 	/* the oldest generation has no ID, and is assumed to descend from all lower numbers */
 	bool ancestry_assumed;
 };

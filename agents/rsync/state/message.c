@@ -45,7 +45,7 @@ int message_print_changes(uint64_t generation, uint64_t sequence, const struct c
 	struct message_header head = message_header(MESSAGE_CHANGES, generation, sequence);
 	size_t length = sizeof(head), to = *from;
 
-	head.flags = changes->full ? MESSAGE_FULL_SYNC : 0;
+	head.flags = changes->needs_full_sync ? MESSAGE_FULL_SYNC : 0;
 	while (to < changes->count &&
 	       length + strlen(changes->items[to].path) + 2 <= MESSAGE_SIZE_MAX)
 		length += strlen(changes->items[to++].path) + 2;
@@ -73,7 +73,7 @@ static int message_print_body(struct message_header head, const struct message_s
 							      0,
 		.port = htobe16(state->port),
 		.flags = htobe32(state->flags),
-		.pending = htobe32(state->pending),
+		.pending = htobe32(state->pending_paths),
 		.lag = htobe32(state->lag),
 	};
 
@@ -114,7 +114,7 @@ static int message_read_state(const char *bytes, size_t length, struct message_s
 		return -EBADMSG;
 	state->role = body.role;
 	state->flags = be32toh(body.flags);
-	state->pending = be32toh(body.pending);
+	state->pending_paths = be32toh(body.pending);
 	state->lag = be32toh(body.lag);
 	state->port = be16toh(body.port);
 	if (body.family)
@@ -170,16 +170,18 @@ int message_read(const void *bytes, size_t length, struct message *ret_message)
 	m.generation = be64toh(head.generation);
 	m.sequence = be64toh(head.sequence);
 	m.paths = (const char *)bytes + sizeof(head);
-	m.length = length - sizeof(head);
-	m.count = be32toh(head.count);
-	m.more = head.flags & MESSAGE_MORE_FOLLOWS;
-	m.full = head.flags & MESSAGE_FULL_SYNC;
+	m.paths_length = length - sizeof(head);
+	m.path_count = be32toh(head.count);
+	m.more_follows = head.flags & MESSAGE_MORE_FOLLOWS;
+	m.needs_full_sync = head.flags & MESSAGE_FULL_SYNC;
 	if (m.kind == MESSAGE_CHANGES)
-		r = m.full && m.count ? -EBADMSG : message_check_paths(m.paths, m.length, m.count);
-	else if (m.kind == MESSAGE_STATE && !m.count && !m.full)
-		r = message_read_state(m.paths, m.length, &m.state);
-	else if (m.kind == MESSAGE_HISTORY && !m.count && !m.full)
-		r = message_read_history(m.paths, m.length, &m);
+		r = m.needs_full_sync && m.path_count ?
+			    -EBADMSG :
+			    message_check_paths(m.paths, m.paths_length, m.path_count);
+	else if (m.kind == MESSAGE_STATE && !m.path_count && !m.needs_full_sync)
+		r = message_read_state(m.paths, m.paths_length, &m.state);
+	else if (m.kind == MESSAGE_HISTORY && !m.path_count && !m.needs_full_sync)
+		r = message_read_history(m.paths, m.paths_length, &m);
 	if (!r)
 		*ret_message = m;
 	return r;
@@ -187,8 +189,8 @@ int message_read(const void *bytes, size_t length, struct message *ret_message)
 
 void message_get_changes(const struct message *message, struct changes *changes)
 {
-	if (message->full)
+	if (message->needs_full_sync)
 		changes_require_full_sync(changes);
-	for (size_t at = 0; at < message->length; at += strlen(message->paths + at) + 1)
+	for (size_t at = 0; at < message->paths_length; at += strlen(message->paths + at) + 1)
 		changes_add(changes, (enum change_kind)message->paths[at], message->paths + at + 1);
 }

@@ -53,9 +53,9 @@ enum message_role {
 struct message_state {
 	enum message_role role;
 	uint32_t flags;
-	uint32_t pending;    /* number of pending paths */
-	uint32_t lag;	     /* seconds since the node was last in sync */
-	struct inet address; /* where the node serves the directory; family 0 if it does not */
+	uint32_t pending_paths; /* number of pending paths */
+	uint32_t lag;		/* seconds since the node was last in sync */
+	struct inet address;	/* where the node serves the directory; family 0 if it does not */
 	uint16_t port;
 	char error[128]; /* the last error, or "" */
 };
@@ -64,10 +64,10 @@ struct message {
 	enum message_kind kind;
 	uint64_t generation, sequence;
 	/* In a changes message: */
-	bool full;	      /* anything may have changed */
-	bool more;	      /* the announcement continues in the next message */
-	const char *paths;    /* borrowed from the input; see message_get_changes() */
-	size_t length, count; /* size of `paths` in bytes, and their number */
+	bool needs_full_sync;		 /* anything may have changed */
+	bool more_follows;		 /* the announcement continues in the next message */
+	const char *paths;		 /* borrowed from the input; see message_get_changes() */
+	size_t paths_length, path_count; /* size of `paths` in bytes, and their number */
 
 	struct message_state state; /* in a state or history message */
 	struct lineage lineage;	    /* in a history message */

@@ -40,12 +40,12 @@ void node_table_update(struct node_table *table, uint32_t node, uint32_t pid,
 							  .pid = pid,
 							  .lineage = lineage,
 							  .state = message->state,
-							  .update = ++table->updates};
+							  .update_number = ++table->update_count};
 }
 
 bool node_table_is_stale(const struct node_table_entry *entry, uint64_t updates)
 {
-	return entry->state.flags & MESSAGE_SUPPORTS_QUERY && entry->update <= updates;
+	return entry->state.flags & MESSAGE_SUPPORTS_QUERY && entry->update_number <= updates;
 }
 
 void node_table_remove(struct node_table *table, uint32_t node, uint32_t pid)

@@ -18,13 +18,13 @@ struct node_table_entry {
 	uint32_t node, pid; /* identify the daemon */
 	struct lineage lineage;
 	struct message_state state;
-	uint64_t update; /* the value of node_table.updates when this state was stored */
+	uint64_t update_number; /* the value of node_table.updates when this state was stored */
 };
 
 struct node_table {
 	struct node_table_entry entries[NODE_TABLE_ENTRIES_MAX];
 	size_t count;
-	uint64_t updates;
+	uint64_t update_count;
 };
 
 /* Stores a node's latest state. Nodes beyond NODE_TABLE_ENTRIES_MAX are ignored. */

@@ -30,7 +30,7 @@ static int other_resource_each(const char *own_record, const struct rsync_config
 	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
 	int r = 0;
 
-	(void)siblings_list(own_record, &records, NULL);
+	(void)sibling_files_list(own_record, &records, NULL);
 	for (size_t i = 0; !r && i < records.count; i++) {
 		const struct sibling *other = &records.items[i];
 		AUTO_RECORD struct record record = RECORD_INIT;

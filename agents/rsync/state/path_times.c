@@ -44,7 +44,7 @@ static int path_times_rebuild(struct path_times *times, int64_t oldest)
 	for (size_t i = 0; i < times->slot_count; i++)
 		if (times->slots[i].time >= oldest && times->slots[i].time) {
 			*path_times_slot(&renewed, times->slots[i].hash) = times->slots[i];
-			renewed.used++;
+			renewed.used_slots++;
 		}
 	free(times->slots);
 	*times = renewed;
@@ -57,11 +57,12 @@ void path_times_set(struct path_times *times, const char *path, int64_t time, in
 	struct path_time *slot;
 
 	/* If nothing expires, rebuilding a full table at every call would be slow. */
-	if (times->used * 2 >= times->slot_count &&
-	    (times->refused++ % PATH_TIMES_PURGE_INTERVAL || path_times_rebuild(times, oldest)))
+	if (times->used_slots * 2 >= times->slot_count &&
+	    (times->refused_inserts++ % PATH_TIMES_PURGE_INTERVAL ||
+	     path_times_rebuild(times, oldest)))
 		return;
 	slot = path_times_slot(times, hash);
-	times->used += !slot->hash;
+	times->used_slots += !slot->hash;
 	*slot = (struct path_time){.hash = hash, .time = time};
 }
 

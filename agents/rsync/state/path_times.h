@@ -19,8 +19,8 @@ struct path_time {
 
 struct path_times {
 	struct path_time *slots; /* owned */
-	size_t slot_count, used;
-	size_t refused; /* insertions refused since the table became full */
+	size_t slot_count, used_slots;
+	size_t refused_inserts; /* insertions refused since the table became full */
 };
 
 /* Sets a path's time, which must be above 0. Entries before `oldest` may be dropped. */

@@ -21,8 +21,8 @@
 
 struct receipts_slot {
 	uint64_t key : 56;
-	uint64_t round : 8;
-	uint32_t generation, id;
+	uint64_t expiry_round : 8;
+	uint32_t generation, generation_id;
 	uint64_t sequence;
 };
 
@@ -31,14 +31,14 @@ struct receipts_header {
 	/* inode of this file; differs after a restore from backup, when no receipt is valid */
 	uint64_t inode;
 	uint64_t generation;
-	struct receipts_slot next; /* the stamp and round of new receipts */
-	uint64_t oldest;	   /* equals next.round, except during a round */
+	struct receipts_slot next_slot; /* the stamp and round of new receipts */
+	uint64_t oldest_round;		/* equals next.round, except during a round */
 };
 
 struct receipts_bucket {
 	struct receipts_header header;
 	struct receipts_slot slots[RECEIPTS_SLOTS_PER_BUCKET];
-	uint64_t count; /* number of buckets in the file */
+	uint64_t bucket_count; /* number of buckets in the file */
 	off_t offset;
 };
 
@@ -58,13 +58,13 @@ static bool receipts_set_header(int fd, const struct receipts_header *header)
 
 static struct position receipts_slot_position(const struct receipts_slot *slot)
 {
-	return (struct position){slot->generation, slot->id, slot->sequence};
+	return (struct position){slot->generation, slot->generation_id, slot->sequence};
 }
 
 static void receipts_set_slot_position(struct receipts_slot *slot, const struct position *stamp)
 {
 	slot->generation = (uint32_t)stamp->generation;
-	slot->id = stamp->id;
+	slot->generation_id = stamp->id;
 	slot->sequence = stamp->sequence;
 }
 
@@ -87,8 +87,8 @@ static uint64_t receipts_count_buckets(int fd, off_t block)
 static bool receipts_read_bucket(int fd, uint64_t key, struct receipts_bucket *b)
 {
 	b->header = receipts_header(fd);
-	b->count = receipts_count_buckets(fd, RECEIPTS_BUCKET_SIZE);
-	b->offset = (off_t)(receipts_bucket_index(key, b->count) + 1) * RECEIPTS_BUCKET_SIZE;
+	b->bucket_count = receipts_count_buckets(fd, RECEIPTS_BUCKET_SIZE);
+	b->offset = (off_t)(receipts_bucket_index(key, b->bucket_count) + 1) * RECEIPTS_BUCKET_SIZE;
 	return pread(fd, b->slots, sizeof(b->slots), b->offset) == RECEIPTS_BUCKET_SIZE;
 }
 
@@ -102,9 +102,11 @@ static void receipts_write_slot(int fd, const struct receipts_bucket *b, size_t 
 static bool receipts_is_live(const struct receipts_bucket *b, const struct receipts_slot *slot)
 {
 	return slot->key &&
-	       (off_t)(receipts_bucket_index(slot->key, b->count) + 1) * RECEIPTS_BUCKET_SIZE ==
+	       (off_t)(receipts_bucket_index(slot->key, b->bucket_count) + 1) *
+			       RECEIPTS_BUCKET_SIZE ==
 		       b->offset &&
-	       (slot->round == b->header.next.round || slot->round == b->header.oldest);
+	       (slot->expiry_round == b->header.next_slot.expiry_round ||
+		slot->expiry_round == b->header.oldest_round);
 }
 
 /*
@@ -157,14 +159,14 @@ static void receipts_insert(int fd, uint64_t key, const struct position *stamp)
 			     i < RECEIPTS_SLOTS_PER_BUCKET && receipts_is_live(&b, &b.slots[i]);)
 				i++;
 		if (i < RECEIPTS_SLOTS_PER_BUCKET) {
-			b.slots[i] = b.header.next;
+			b.slots[i] = b.header.next_slot;
 			b.slots[i].key = key & RECEIPTS_KEY_MASK;
 			if (stamp)
 				receipts_set_slot_position(&b.slots[i], stamp);
 			receipts_write_slot(fd, &b, i);
 			return;
 		}
-		if (!receipts_grow(fd, b.count))
+		if (!receipts_grow(fd, b.bucket_count))
 			return;
 	}
 }
@@ -248,14 +250,14 @@ struct position receipts_position(int fd)
 {
 	const struct receipts_header header = receipts_header(fd);
 
-	return receipts_slot_position(&header.next);
+	return receipts_slot_position(&header.next_slot);
 }
 
 void receipts_set_position(int fd, const struct position *position)
 {
 	struct receipts_header header = receipts_header(fd);
 
-	receipts_set_slot_position(&header.next, position);
+	receipts_set_slot_position(&header.next_slot, position);
 	(void)receipts_set_header(fd, &header);
 }
 
@@ -263,7 +265,7 @@ void receipts_begin_expiry(int fd)
 {
 	struct receipts_header header = receipts_header(fd);
 
-	header.next.round = (uint8_t)(header.oldest + 1);
+	header.next_slot.expiry_round = (uint8_t)(header.oldest_round + 1);
 	(void)receipts_set_header(fd, &header);
 }
 
@@ -271,7 +273,7 @@ void receipts_end_expiry(int fd)
 {
 	struct receipts_header header = receipts_header(fd);
 
-	header.oldest = header.next.round;
+	header.oldest_round = header.next_slot.expiry_round;
 	(void)receipts_set_header(fd, &header);
 }
 
@@ -309,7 +311,7 @@ void receipts_renew(int fd, const struct entry *e, const struct position *stamp,
 		    const struct lineage *lineage)
 {
 	const size_t middle = LINEAGE_PARENTS_MAX / 2;
-	const bool old = lineage->count > middle &&
+	const bool old = lineage->parent_count > middle &&
 			 !position_is_after(stamp, &lineage->parents[middle]);
 
 	receipts_insert(fd, receipts_key(e), old ? &lineage->parents[0] : stamp);

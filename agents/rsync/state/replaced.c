@@ -88,7 +88,7 @@ int replaced_parse(struct replaced_record *r, const char *bytes, size_t length)
 			return -EBADMSG;
 		replaced_add(r, at, time);
 	}
-	return r->paths.full ? -ENOMEM : 0;
+	return r->paths.needs_full_sync ? -ENOMEM : 0;
 }
 
 int replaced_load(struct replaced_record *r, int top_fd)
@@ -114,7 +114,7 @@ bool replaced_save(const struct replaced_record *r, int top_fd)
 
 	buf_addf(&bytes, "%s%c%lld%c",
 		 r->scanning ? REPLACED_HEADER_SCANNING : REPLACED_HEADER_COMPLETE, 0,
-		 r->paths.full ? (long long)time(NULL) : r->all_replaced_at, 0);
+		 r->paths.needs_full_sync ? (long long)time(NULL) : r->all_replaced_at, 0);
 	for (size_t i = 0; i < r->paths.count; i++)
 		buf_addf(&bytes, "%lld%c%s%c", r->times[i], 0, r->paths.items[i].path, 0);
 	(void)entry_open(top_fd, REPLACED_RECORD_PATH FILE_TEMP_SUFFIX, &file);

@@ -31,12 +31,12 @@ static int state_file_parse_history(const struct record *record, struct state_fi
 
 	if (!history || lineage_parse(history, strlen(history), &state->lineage) ||
 	    state_file_position(record, "doubt", &state->unconfirmed_after) ||
-	    state_file_position(record, "missed", &state->missed) ||
+	    state_file_position(record, "missed", &state->missed_change) ||
 	    record_get_number(record, "missed_node", 0, INT64_MAX, &node) ||
 	    record_get_number(record, "unclean", 0, INT64_MAX, &unclean))
 		return -EBADMSG;
 	state->missed_node = (uint32_t)node;
-	state->unclean = unclean;
+	state->unclean_shutdown = unclean;
 	return 0;
 }
 
@@ -60,9 +60,9 @@ int state_file_parse(const char *text, size_t length, struct state_file *ret_sta
 		.lineage = lineage_from_legacy((uint64_t)values[0], (uint64_t)values[1]),
 		.highest_generation = (uint64_t)values[2],
 		.was_source = values[3],
-		.conflicts = values[5],
+		.may_have_conflicts = values[5],
 		.last_in_sync = values[6],
-		.source_until = source_until,
+		.was_source_until = source_until,
 	};
 	if ((record_get(&record, "version") && state_file_parse_history(&record, &state)) ||
 	    state.lineage.position.generation > state.highest_generation)
@@ -79,13 +79,13 @@ int state_file_print(const struct state_file *state, struct buf *text)
 		 (unsigned long long)state->lineage.position.generation,
 		 (unsigned long long)state->lineage.position.sequence,
 		 (unsigned long long)state->highest_generation, state->was_source,
-		 state->lineage.position.generation != 0, state->conflicts, state->last_in_sync,
-		 state->source_until, state->unclean);
+		 state->lineage.position.generation != 0, state->may_have_conflicts,
+		 state->last_in_sync, state->was_source_until, state->unclean_shutdown);
 	lineage_print(&state->lineage, text);
 	buf_adds(text, "\ndoubt=");
 	position_print(&state->unconfirmed_after, text);
 	buf_adds(text, "\nmissed=");
-	position_print(&state->missed, text);
+	position_print(&state->missed_change, text);
 	buf_addf(text, "\nmissed_node=%u\nend=1\n", state->missed_node);
 	return buf_error(text);
 }

@@ -26,11 +26,11 @@ struct state_file {
 	uint64_t highest_generation; /* the highest generation that any node has had */
 	bool was_source;	     /* this node was the source of its current generation */
 	/* the directory may contain files that no other node has, whatever the history says */
-	bool conflicts;
+	bool may_have_conflicts;
 	struct position unconfirmed_after; /* see struct receipts_basis */
-	bool unclean;			   /* files may have been written that are not on disk */
+	bool unclean_shutdown;		   /* files may have been written that are not on disk */
 	/* a change that this copy has missed, and the node that has it (rsync/daemon/election.c) */
-	struct position missed;
+	struct position missed_change;
 	uint32_t missed_node;
 	/* when the copy was last in sync, in seconds since the epoch; 0: never */
 	long long last_in_sync;
@@ -38,7 +38,7 @@ struct state_file {
 	 * When this node stopped being the source under an earlier Quorate release that kept no
 	 * receipts (rsync/state/receipts.h), in nanoseconds since the epoch; 0 if unknown.
 	 */
-	long long source_until;
+	long long was_source_until;
 };
 
 /* Returns 0 or -EBADMSG. Unknown keys are ignored. */

@@ -42,9 +42,9 @@ struct trash_disk_space {
 /* The cost of the entries at or below one path, in the sets that a sweep has visited. */
 struct trash_path_counter {
 	uint64_t hash;
-	uint64_t cost, newer_cost; /* `newer_cost` excludes the set with the number `set` */
-	int set;
-	unsigned sets; /* the number of sets in `newer_cost`, up to TRASH_COUNTED_SETS_MAX */
+	uint64_t cost, newer_cost; /* `newer_cost` excludes the set with the number `current_set` */
+	int current_set;
+	unsigned newer_sets; /* the number of sets in `newer_cost`, up to TRASH_COUNTED_SETS_MAX */
 };
 
 struct trash_sweep { /* until the blocking job is done, only its thread uses this */
@@ -52,8 +52,8 @@ struct trash_sweep { /* until the blocking job is done, only its thread uses thi
 	int store;
 	time_t expire_before;
 	uint64_t limit, bytes_needed;
-	struct trash_usage before, usage;
-	uint64_t evicted; /* entries discarded because the disk was short */
+	struct trash_usage usage_before, usage;
+	uint64_t evicted_entries; /* entries discarded because the disk was short */
 	struct trash_path_counter counters[TRASH_PATH_COUNTER_SLOTS];
 	uint64_t cost_by_rank[TRASH_EVICTION_RANKS]; /* see trash_eviction_rank() */
 };
@@ -119,7 +119,7 @@ static uint64_t trash_entry_bytes(const struct entry *e)
 static uint64_t trash_cost_over_limit(const struct trash_usage *u, const struct trash_disk_space *d,
 				      uint64_t limit)
 {
-	const uint64_t rest = u->cost - u->largest;
+	const uint64_t rest = u->cost - u->largest_set_cost;
 	uint64_t allowed = ((uint64_t)MAX(d->spare_bytes, 0) + rest) / 2, excess;
 
 	if (!limit && d->size)
@@ -183,14 +183,14 @@ static uint64_t trash_add_path_cost(struct trash_sweep *s, const char *path, int
 			continue;
 		}
 		if (c->hash != hash)
-			*c = (struct trash_path_counter){.hash = hash, .set = set};
-		if (c->set != set && c->newer_cost != c->cost) {
+			*c = (struct trash_path_counter){.hash = hash, .current_set = set};
+		if (c->current_set != set && c->newer_cost != c->cost) {
 			c->newer_cost = c->cost;
-			c->sets += c->sets < TRASH_COUNTED_SETS_MAX;
+			c->newer_sets += c->newer_sets < TRASH_COUNTED_SETS_MAX;
 		}
-		c->set = set;
+		c->current_set = set;
 		c->cost += cost;
-		newer_cost += c->newer_cost * c->sets;
+		newer_cost += c->newer_cost * c->newer_sets;
 	}
 	return newer_cost;
 }
@@ -242,7 +242,8 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflicts_s
 			s->usage.bytes += trash_entry_bytes(e);
 			s->usage.cost += cost;
 		}
-		s->usage.largest = MAX(s->usage.largest, s->usage.cost - newer_cost);
+		s->usage.largest_set_cost =
+			MAX(s->usage.largest_set_cost, s->usage.cost - newer_cost);
 	}
 	return discarded;
 }
@@ -274,7 +275,8 @@ static void trash_sweep_run(void *data)
 {
 	struct trash_sweep *s = data;
 
-	s->evicted = trash_discard_oldest(s->store, s->expire_before, s->bytes_needed, NULL);
+	s->evicted_entries =
+		trash_discard_oldest(s->store, s->expire_before, s->bytes_needed, NULL);
 	while (trash_shrink(s))
 		continue;
 }
@@ -305,10 +307,10 @@ static void trash_sweep_done(void *data)
 
 	t->job = NULL;
 	t->measured_at = time(NULL);
-	t->usage.bytes += s->usage.bytes - s->before.bytes;
-	t->usage.cost += s->usage.cost - s->before.cost;
-	t->usage.largest = s->usage.largest;
-	trash_log_evicted(s->ctx, s->evicted);
+	t->usage.bytes += s->usage.bytes - s->usage_before.bytes;
+	t->usage.cost += s->usage.cost - s->usage_before.cost;
+	t->usage.largest_set_cost = s->usage.largest_set_cost;
+	trash_log_evicted(s->ctx, s->evicted_entries);
 	trash_sweep_free(s);
 }
 
@@ -338,7 +340,7 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 	s->expire_before = now - age;
 	s->limit = limit;
 	s->bytes_needed = t->bytes_needed;
-	s->before = t->usage;
+	s->usage_before = t->usage;
 	t->bytes_needed = 0;
 	if (blocking_job_start(ctx->loop, &ops, s, &t->job, NULL))
 		trash_sweep_free(s);

@@ -27,9 +27,9 @@ struct fault;
 struct rsync_config;
 
 struct trash_usage {
-	uint64_t bytes;	  /* disk space */
-	uint64_t cost;	  /* what counts against the size limit; small files are rounded up */
-	uint64_t largest; /* the cost of the largest set */
+	uint64_t bytes; /* disk space */
+	uint64_t cost;	/* what counts against the size limit; small files are rounded up */
+	uint64_t largest_set_cost; /* the cost of the largest set */
 };
 
 /* The state of expiry. Zero is the initial value. */

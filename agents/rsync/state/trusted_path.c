@@ -23,7 +23,7 @@
 struct path_resolution {
 	int directory;		    /* the directory reached so far */
 	bool replaceable_by_others; /* another user can replace one of the components so far */
-	unsigned links;
+	unsigned links_followed;
 	char refused_name[NAME_MAX + 1];
 };
 
@@ -70,7 +70,7 @@ static int trusted_path_follow(struct path_resolution *at, const char *name, int
 
 	if (readlinkat(link, "", text, PATH_MAX) < 0)
 		return -errno;
-	if (++at->links > TRUSTED_PATH_SYMLINKS_MAX)
+	if (++at->links_followed > TRUSTED_PATH_SYMLINKS_MAX)
 		return -ELOOP;
 	trusted = !at->replaceable_by_others || trusted_path_is_snapshot(name, text);
 	if (trusted || is_privileged_user(st->stx_uid)) {

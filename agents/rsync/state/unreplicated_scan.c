@@ -46,18 +46,19 @@ static void unreplicated_scan_report(const struct unreplicated_scan *s, struct b
 
 void unreplicated_scan_detect_database(struct unreplicated_scan *s, const char *path)
 {
-	const char *suffix = s && s->source ? strrchr(path, '-') : NULL;
+	const char *suffix = s && s->is_source ? strrchr(path, '-') : NULL;
 	const bool journal = suffix && (!strcmp(suffix, "-wal") || !strcmp(suffix, "-journal"));
 	AUTO_FREE char *database = journal ? strndup(path, (size_t)(suffix - path)) : NULL;
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (!database || (s->database.length && !strstr(s->database.data, database)) ||
+	if (!database ||
+	    (s->database_warning.length && !strstr(s->database_warning.data, database)) ||
 	    !is_sqlite_database(s->ctx, database))
 		return;
 	s->database_expiry = deadline_in(DATABASE_IDLE_TIMEOUT_MS);
 	buf_addf(&text, "%s is a live SQLite database, whose copies can be corrupt: exclude it",
 		 database);
-	unreplicated_scan_report(s, &s->database, &text);
+	unreplicated_scan_report(s, &s->database_warning, &text);
 }
 
 /* Returns why the walk's current entry is not replicated, or NULL if it is. */
@@ -66,12 +67,12 @@ static const char *unreplicated_reason(const struct unreplicated_scan *s)
 	const struct entry *e = &s->walk.entry;
 	struct stat parent;
 
-	if (!s->walk.mounted)
+	if (!s->walk.is_mount)
 		return S_ISSOCK(e->st.stx_mode) ? "socket" : NULL;
 	if (!(e->st.stx_attributes & STATX_ATTR_MOUNT_ROOT))
 		return "subvolume";
 	/* The source's rsync enters a bind mount of the same filesystem. */
-	if (s->source && !fstat(e->parent, &parent) &&
+	if (s->is_source && !fstat(e->parent, &parent) &&
 	    parent.st_dev == makedev(e->st.stx_dev_major, e->st.stx_dev_minor))
 		return NULL;
 	return "mount";
@@ -83,7 +84,7 @@ static void unreplicated_scan_end(struct unreplicated_scan *s)
 	cleanup_close(&s->top_fd);
 	s->top_fd = -1;
 	buf_clear(&s->omitted_so_far);
-	s->count = 0;
+	s->omitted_count = 0;
 }
 
 static void unreplicated_scan_step(void *data)
@@ -102,7 +103,7 @@ static void unreplicated_scan_step(void *data)
 		const char *reason = s->walk.excluded ? NULL : unreplicated_reason(s);
 
 		unreplicated_scan_detect_database(s, s->walk.entry.path);
-		if (reason && s->count++ < REPORTED_PATHS_MAX)
+		if (reason && s->omitted_count++ < REPORTED_PATHS_MAX)
 			buf_addf(&s->omitted_so_far, "%s%s (%s)",
 				 s->omitted_so_far.length ? ", " : UNREPLICATED_MESSAGE_PREFIX,
 				 s->walk.entry.path, reason);
@@ -112,19 +113,20 @@ static void unreplicated_scan_step(void *data)
 		loop_timer_set(&s->step_timer, WALK_TIME_SLICE_MS);
 		return;
 	}
-	if (s->count > REPORTED_PATHS_MAX)
-		buf_addf(&s->omitted_so_far, " and %zu more", s->count - REPORTED_PATHS_MAX);
-	unreplicated_scan_report(s, &s->omitted, &s->omitted_so_far);
+	if (s->omitted_count > REPORTED_PATHS_MAX)
+		buf_addf(&s->omitted_so_far, " and %zu more",
+			 s->omitted_count - REPORTED_PATHS_MAX);
+	unreplicated_scan_report(s, &s->omitted_text, &s->omitted_so_far);
 	if (deadline_passed(&s->database_expiry))
-		buf_clear(&s->database);
+		buf_clear(&s->database_warning);
 	unreplicated_scan_end(s);
 	/* Nanoseconds to milliseconds, times a thousand. */
-	s->due = deadline_in(MIN(s->elapsed_ns / 1000, SCAN_INTERVAL_MAX_MS));
+	s->next_scan = deadline_in(MIN(s->elapsed_ns / 1000, SCAN_INTERVAL_MAX_MS));
 }
 
 void unreplicated_scan_run_if_due(struct unreplicated_scan *s)
 {
-	if (s->top_fd < 0 && deadline_passed(&s->due))
+	if (s->top_fd < 0 && deadline_passed(&s->next_scan))
 		unreplicated_scan_step(s);
 }
 
@@ -138,17 +140,17 @@ void unreplicated_scan_set_role(struct unreplicated_scan *s, bool source)
 {
 	if (!s)
 		return;
-	s->source = source;
-	buf_clear(&s->database);
+	s->is_source = source;
+	buf_clear(&s->database_warning);
 	unreplicated_scan_end(s);
 	loop_timer_clear(&s->step_timer);
-	s->due = deadline_in(0);
+	s->next_scan = deadline_in(0);
 }
 
 void unreplicated_scan_open(struct unreplicated_scan *s, const struct daemon_context *ctx)
 {
-	*s = (struct unreplicated_scan){.omitted = BUF_INIT,
-					.database = BUF_INIT,
+	*s = (struct unreplicated_scan){.omitted_text = BUF_INIT,
+					.database_warning = BUF_INIT,
 					.ctx = ctx,
 					.top_fd = -1,
 					.omitted_so_far = BUF_INIT};
@@ -162,6 +164,6 @@ void unreplicated_scan_close(struct unreplicated_scan *s)
 	loop_timer_clear(&s->step_timer);
 	unreplicated_scan_end(s);
 	buf_release(&s->omitted_so_far);
-	buf_release(&s->omitted);
-	buf_release(&s->database);
+	buf_release(&s->omitted_text);
+	buf_release(&s->database_warning);
 }

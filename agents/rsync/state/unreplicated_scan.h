@@ -19,19 +19,19 @@
 #define UNREPLICATED_MESSAGE_PREFIX "not replicated: " /* the start of unreplicated_scan.omitted */
 
 struct unreplicated_scan {
-	struct buf omitted;  /* a line that names the first omitted paths, or empty */
-	struct buf database; /* a warning about a database, or empty */
+	struct buf omitted_text;     /* a line that names the first omitted paths, or empty */
+	struct buf database_warning; /* a warning about a database, or empty */
 
 	const struct daemon_context *ctx;
-	bool source;
+	bool is_source;
 	struct loop_timer step_timer;
-	struct deadline due; /* of the next scan */
-	int top_fd;	     /* -1 between two scans */
+	struct deadline next_scan; /* of the next scan */
+	int top_fd;		   /* -1 between two scans */
 	struct walk walk;
 	struct buf omitted_so_far;
-	size_t count;
+	size_t omitted_count;
 	long long elapsed_ns;		 /* spent in the scan */
-	struct deadline database_expiry; /* until then, `database` counts as live */
+	struct deadline database_expiry; /* until then, `database_warning` counts as live */
 };
 
 void unreplicated_scan_open(struct unreplicated_scan *scan, const struct daemon_context *ctx);

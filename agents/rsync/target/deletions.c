@@ -34,7 +34,7 @@ void deletions_release(struct deletions *d)
 {
 	changes_clear(&d->entries);
 	buf_release(&d->classes);
-	filter_release(&d->exempt);
+	filter_release(&d->exempt_filter);
 	walk_release(&d->walk);
 }
 
@@ -42,12 +42,13 @@ static enum deletion_class deletions_classify(const struct deletions *d, const s
 {
 	const struct pass_history *history = d->install->ctx->history;
 
-	if (changes_find(d->moved, e->path) || changes_find(&history->approved, e->path))
+	if (changes_find(d->moved_files, e->path) ||
+	    changes_find(&history->approved_deletions, e->path))
 		return DELETION_UNCOUNTED;
 	if (changes_find(&history->deletions_held, e->path))
 		return DELETION_HELD;
 	if (history_is_new_path(history, e->path) ||
-	    (!d->count_local && !receipts_has(d->install->receipts, e)))
+	    (!d->count_local_files && !receipts_has(d->install->receipts, e)))
 		return DELETION_UNCOUNTED;
 	return DELETION_DATA_LOSS;
 }
@@ -61,12 +62,12 @@ static void deletions_add(struct deletions *d, const struct entry *e)
 	changes_add(&d->entries, entry_is_directory(e) ? CHANGE_DIRECTORY : CHANGE_FILE, e->path);
 	if (d->entries.count > d->classes.length)
 		buf_add(&d->classes, &class, 1);
-	if (d->entries.full || buf_error(&d->classes)) {
+	if (d->entries.needs_full_sync || buf_error(&d->classes)) {
 		changes_require_full_sync(&d->entries);
 		(void)install_fail(d->install, "delete", e->path, -ENOMEM);
 	}
-	d->files += entry_is_file(e);
-	d->renamed += changes_find(d->moved, e->path) != NULL;
+	d->files_in_root += entry_is_file(e);
+	d->renamed_in_root += changes_find(d->moved_files, e->path) != NULL;
 }
 
 /*
@@ -76,7 +77,7 @@ static void deletions_add(struct deletions *d, const struct entry *e)
 static bool deletions_dir_resembles_sibling(const struct deletions *d, const char *root,
 					    const char *sibling)
 {
-	const size_t stride = d->files / RELEASE_SAMPLE_FILES_MAX + 1;
+	const size_t stride = d->files_in_root / RELEASE_SAMPLE_FILES_MAX + 1;
 	size_t files = 0, tried = 0, found = 0;
 
 	for (size_t i = d->root_start; i < d->entries.count; i++) {
@@ -155,20 +156,23 @@ static bool deletions_is_exempt(struct deletions *d, const char *root)
 	AUTO_FREE char *parent = entry_parent_path(root);
 
 	return parent && *parent &&
-	       (d->exempt.count || !filter_add_patterns(&d->exempt, patterns, NULL)) &&
-	       filter_excludes_path(&d->exempt, parent, true);
+	       (d->exempt_filter.count ||
+		!filter_add_patterns(&d->exempt_filter, patterns, NULL)) &&
+	       filter_excludes_path(&d->exempt_filter, parent, true);
 }
 
 static void deletions_finish_subtree(struct deletions *d, const char *root)
 {
 	/* If all files of a directory were renamed, so were its subdirectories and links. */
-	const bool uncounted = (d->files && d->renamed == d->files) || deletions_is_exempt(d, root);
+	const bool uncounted = (d->files_in_root && d->renamed_in_root == d->files_in_root) ||
+			       deletions_is_exempt(d, root);
 	const enum deletion_class class = uncounted ? DELETION_UNCOUNTED :
 						      deletions_classify_release(d, root);
 
 	d->walking = false;
 	for (size_t i = d->root_start;
-	     !d->entries.full && class != DELETION_DATA_LOSS && i < d->entries.count; i++)
+	     !d->entries.needs_full_sync && class != DELETION_DATA_LOSS && i < d->entries.count;
+	     i++)
 		if (d->classes.data[i] != DELETION_UNCOUNTED)
 			d->classes.data[i] = (char)class;
 }
@@ -196,7 +200,7 @@ bool deletions_expand_step(struct deletions *d)
 	if (entry_open(d->install->top_fd, root->path, &e))
 		return true;
 	d->root_start = d->entries.count;
-	d->files = d->renamed = 0;
+	d->files_in_root = d->renamed_in_root = 0;
 	if (root->kind == CHANGE_DELETED)
 		deletions_add(d, &e);
 	d->walking = entry_is_directory(&e);
@@ -232,21 +236,22 @@ static bool deletions_exceed_limits(const struct deletions *d, size_t losses, si
 				    struct fault *fault)
 {
 	struct rsync_config limits = *d->install->ctx->config;
-	const size_t earlier = d->options->recent_losses + d->options->recent_pruned;
+	const size_t earlier = d->options->recent_losses + d->options->recent_old_releases;
 
 	if (losses && guard_check_deletions(&limits, losses + d->options->recent_losses,
 					    paths ? paths + d->options->recent_losses : 0, fault))
 		return true;
 	limits.max_delete = INT32_MAX;
-	return d->pruned &&
-	       guard_check_deletions(&limits, losses + d->pruned + earlier, paths + earlier, fault);
+	return d->old_release_entries &&
+	       guard_check_deletions(&limits, losses + d->old_release_entries + earlier,
+				     paths + earlier, fault);
 }
 
 /* Returns true if a batch's deletions are approved, or false if that needs a full comparison. */
 bool deletions_evaluate_batch(struct deletions *d)
 {
 	d->losses = deletions_count(d, DELETION_DATA_LOSS);
-	d->pruned = deletions_count(d, DELETION_OLD_RELEASE);
+	d->old_release_entries = deletions_count(d, DELETION_OLD_RELEASE);
 	/*
 	 * More than a few deletions that the source has not announced must be confirmed by a full
 	 * comparison.
@@ -262,7 +267,7 @@ bool deletions_evaluate_batch(struct deletions *d)
 	 * Pruned releases are checked as a percentage of the directory's current size, which only a
 	 * full comparison provides.
 	 */
-	return !d->pruned && !deletions_count(d, DELETION_HELD) &&
+	return !d->old_release_entries && !deletions_count(d, DELETION_HELD) &&
 	       !deletions_exceed_limits(d, d->losses, (size_t)d->options->path_count, NULL);
 }
 
@@ -276,7 +281,8 @@ static bool deletions_is_deployment(const struct deletions *d, size_t local_path
 {
 	const struct rsync_config *config = d->install->ctx->config;
 	struct pass_history *history = d->install->ctx->history;
-	const size_t before = local_paths + d->options->recent_losses + d->options->recent_pruned;
+	const size_t before =
+		local_paths + d->options->recent_losses + d->options->recent_old_releases;
 	const size_t new_paths = history_count_new_paths(history);
 	const size_t shrinkage = history_net_shrinkage(
 		history, before > new_paths ? before - new_paths : 0, source_paths);
@@ -302,7 +308,7 @@ static void deletions_hold_new(struct deletions *d)
 {
 	deletions_reclassify(d, DELETION_DATA_LOSS, DELETION_HELD);
 	deletions_reclassify(d, DELETION_OLD_RELEASE, DELETION_HELD);
-	d->losses = d->pruned = 0;
+	d->losses = d->old_release_entries = 0;
 }
 
 /* Paths that were held before stay held; the new deletions are evaluated without them. */
@@ -314,7 +320,7 @@ static void deletions_hold(struct deletions *d, size_t remaining, const char *re
 	 * A small number of new deletions is held only for this pass. They are not added to
 	 * history.deletions_held, so the next full pass evaluates them again.
 	 */
-	if (exceeded && d->losses + d->pruned > MASS_DELETION_THRESHOLD)
+	if (exceeded && d->losses + d->old_release_entries > MASS_DELETION_THRESHOLD)
 		deletions_hold_new(d);
 	deletions_record_held(d);
 	if (exceeded)
@@ -330,7 +336,7 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 	struct fault fault = FAULT_INIT;
 
 	d->losses = deletions_count(d, DELETION_DATA_LOSS);
-	d->pruned = deletions_count(d, DELETION_OLD_RELEASE);
+	d->old_release_entries = deletions_count(d, DELETION_OLD_RELEASE);
 	if (!d->options->force && !source_paths && d->entries.count) {
 		/* This only records the number of paths before the source was emptied. */
 		(void)deletions_is_deployment(d, local_paths, source_paths);
@@ -343,8 +349,8 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 	}
 	if (!d->options->force &&
 	    deletions_exceed_limits(d, d->losses + deletions_held, local_paths, &fault)) {
-		d->replaced = deletions_is_deployment(d, local_paths, source_paths);
-		if (!d->replaced) {
+		d->content_replaced = deletions_is_deployment(d, local_paths, source_paths);
+		if (!d->content_replaced) {
 			deletions_hold(
 				d, local_paths > deletions_held ? local_paths - deletions_held : 1,
 				fault.reason);
@@ -352,8 +358,8 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 		}
 	}
 	d->losses += deletions_held;
-	if (d->replaced)
-		d->losses = d->pruned = 0;
+	if (d->content_replaced)
+		d->losses = d->old_release_entries = 0;
 	deletions_reclassify(d, DELETION_HELD, DELETION_DATA_LOSS);
 	deletions_record_held(d);
 	d->install->ctx->history->paths_before_hold = 0;

@@ -27,14 +27,15 @@ void hooks_release(struct hooks *hooks)
 void hooks_match_path(struct hooks *hooks, const char *path)
 {
 	for (size_t i = 0; i < hooks->list.count; i++)
-		if (!hooks->list.items[i].due && filter_matches(hooks->list.items[i].pattern, path))
-			hooks->list.items[i].due = true;
+		if (!hooks->list.items[i].run_due &&
+		    filter_matches(hooks->list.items[i].pattern, path))
+			hooks->list.items[i].run_due = true;
 }
 
 bool hooks_due(const struct hooks *hooks)
 {
 	for (size_t i = 0; i < hooks->list.count; i++)
-		if (hooks->list.items[i].due)
+		if (hooks->list.items[i].run_due)
 			return true;
 	return hooks->child != NULL;
 }
@@ -102,7 +103,7 @@ static void hooks_start(struct hooks *hooks)
 	char directory[32];
 	const struct child_options plan = {.argv = argv,
 					   .directory = directory,
-					   .milliseconds = hooks->ctx->config->hook_timeout,
+					   .timeout_ms = hooks->ctx->config->hook_timeout,
 					   .ops = &ops,
 					   .data = hooks};
 	struct fault fault = FAULT_INIT;
@@ -123,8 +124,8 @@ static void hooks_run_next(struct hooks *hooks)
 {
 	for (size_t i = 0; i < hooks->list.count && !hooks->child; i++) {
 		hooks->running_index %= hooks->list.count;
-		if (hooks->list.items[hooks->running_index].due) {
-			hooks->list.items[hooks->running_index].due = false;
+		if (hooks->list.items[hooks->running_index].run_due) {
+			hooks->list.items[hooks->running_index].run_due = false;
 			hooks_start(hooks);
 		}
 		hooks->running_index += !hooks->child;

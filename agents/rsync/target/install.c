@@ -44,7 +44,7 @@ enum install_phase {
 
 struct install_xattrs {
 	char names[XATTR_LIST_MAX];
-	char wanted[XATTR_SIZE_MAX], present[XATTR_SIZE_MAX];
+	char source_value[XATTR_SIZE_MAX], target_value[XATTR_SIZE_MAX];
 };
 
 /* An empty directory that holds the space for STAGE_TEMP_DIR, so that a full disk can be cleaned. */
@@ -208,7 +208,7 @@ int install_open(struct install *in, const struct daemon_context *ctx, const cha
 			       .conflict_store = -1,
 			       .trash = -1,
 			       .receipts = receipts_open(directory, true),
-			       .set = {.generation = generation},
+			       .conflict_set = {.generation = generation},
 			       .conflict_bytes = UINT64_MAX,
 			       .fault = FAULT_INIT};
 	r = trusted_path_open(directory, &in->top_fd, fault);
@@ -216,7 +216,7 @@ int install_open(struct install *in, const struct daemon_context *ctx, const cha
 		return r;
 	trash_make_room(ctx, 0);
 	if (ctx->receipts_basis)
-		receipts_set_position(in->receipts, &ctx->receipts_basis->source.position);
+		receipts_set_position(in->receipts, &ctx->receipts_basis->source_lineage.position);
 	return stage_open(directory, slot, &in->stage, fault);
 }
 
@@ -246,9 +246,9 @@ void install_close(struct install *in)
 /* Everything that one pass displaces is in one set, dated by its first entry. */
 static const struct conflicts_set *install_get_conflict_set(struct install *in)
 {
-	if (!in->set.time)
-		in->set.time = time(NULL);
-	return &in->set;
+	if (!in->conflict_set.time)
+		in->conflict_set.time = time(NULL);
+	return &in->conflict_set;
 }
 
 /* Returns 0, -ENOBUFS if the quota is used up, or another -errno. */
@@ -266,7 +266,7 @@ static int install_save_conflict(struct install *in, const struct entry *e,
 	}
 	if (in->conflict_bytes == UINT64_MAX)
 		in->conflict_bytes = conflicts_usage(in->conflict_store);
-	if (limit && !in->unlimited && in->conflict_bytes >= limit)
+	if (limit && !in->ignore_conflict_limit && in->conflict_bytes >= limit)
 		return -ENOBUFS;
 	r = conflicts_save(in->conflict_store, install_get_conflict_set(in), in->top_fd, e, false);
 	if (r <= 0)
@@ -374,7 +374,7 @@ static int install_displace_contents(struct install *in, const char *path, enum 
 	walk_start(&walk, phase == INSTALL_PHASE_RECHECK ? in->stage : in->top_fd, path,
 		   in->ctx->filter);
 	while (r >= 0 && walk_next(&walk)) {
-		if (walk.mounted || walk.excluded)
+		if (walk.is_mount || walk.excluded)
 			return -EBUSY;
 		if (phase == INSTALL_PHASE_CHECK)
 			r = install_save_if_local(in, &walk.entry, NULL, INSTALL_QUOTA_OVERWRITE);
@@ -541,14 +541,14 @@ static bool install_replicates_xattr(const struct rsync_config *config, const ch
 
 static int install_copy_xattr(struct install_xattrs *a, const char *name, int from, int to)
 {
-	const ssize_t present = fgetxattr(to, name, a->present, sizeof(a->present));
-	const ssize_t wanted = fgetxattr(from, name, a->wanted, sizeof(a->wanted));
+	const ssize_t present = fgetxattr(to, name, a->target_value, sizeof(a->target_value));
+	const ssize_t wanted = fgetxattr(from, name, a->source_value, sizeof(a->source_value));
 
 	if (wanted < 0)
 		return errno != ENODATA || fremovexattr(to, name) < 0 ? -errno : 1;
-	if (wanted == present && !memcmp(a->wanted, a->present, (size_t)wanted))
+	if (wanted == present && !memcmp(a->source_value, a->target_value, (size_t)wanted))
 		return 0;
-	return fsetxattr(to, name, a->wanted, (size_t)wanted, 0) < 0 ? -errno : 1;
+	return fsetxattr(to, name, a->source_value, (size_t)wanted, 0) < 0 ? -errno : 1;
 }
 
 static int install_copy_xattrs(const struct rsync_config *config, int from, int to)

@@ -48,12 +48,12 @@ struct stage_seed {
 struct install {
 	const struct daemon_context *ctx; /* NULL while the installer is closed */
 	int top_fd, stage, receipts, conflict_store, trash;
-	struct conflicts_set set;
+	struct conflicts_set conflict_set;
 	uint64_t conflict_bytes; /* bytes in the conflict store; UINT64_MAX: not measured */
 
 	/* Set by the caller. */
-	bool unlimited;		/* the administrator has lifted conflict_limit for this pass */
-	bool initial_sync_done; /* the initial synchronization is complete */
+	bool ignore_conflict_limit; /* the administrator has lifted conflict_limit for this pass */
+	bool initial_sync_done;	    /* the initial synchronization is complete */
 
 	/* Results. */
 	size_t conflicts_saved; /* number of files saved as conflicts */

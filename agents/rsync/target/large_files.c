@@ -25,7 +25,7 @@
 #define LARGE_FILES_SLOT_COUNT 2 /* for files up to and above LARGE_FILES_HUGE_THRESHOLD */
 
 struct large_file {
-	char *path, *origin;
+	char *path, *renamed_from;
 	enum large_files_cause cause;
 	/* The size only orders the queue and reserves space; the file's pass decides what to do. */
 	enum {
@@ -34,14 +34,14 @@ struct large_file {
 		LARGE_FILE_MEASURED
 	} stage;
 	uint64_t size;
-	bool differs;	   /* in size or time, so that its content must be transferred */
-	bool listed;	   /* added since the latest pass started */
-	uint64_t sequence; /* large_files.sequence when it was first added */
+	bool differs;	    /* in size or time, so that its content must be transferred */
+	bool added_in_pass; /* added since the latest pass started */
+	uint64_t sequence;  /* large_files.sequence when it was first added */
 	/* and when it was added during its transfer; otherwise UINT64_MAX */
 	uint64_t requeued_sequence;
 	unsigned failures;
-	bool refused; /* `error` says why its transfer could not start */
-	struct deadline retry;
+	bool start_refused; /* `error` says why its transfer could not start */
+	struct deadline retry_at;
 	char error[160];
 };
 
@@ -55,7 +55,7 @@ struct large_files_slot {
 
 struct large_files {
 	const struct daemon_context *ctx;
-	void (*changed)(bool overflowed, void *data);
+	void (*on_change)(bool overflowed, void *data);
 	void *data;
 	struct pass_options options; /* of the latest pass */
 	uint64_t sequence;	     /* the last fully applied change message when it started */
@@ -63,8 +63,8 @@ struct large_files {
 	struct large_file *items[LARGE_FILES_QUEUED_MAX];
 	size_t count;
 	struct large_files_slot slots[LARGE_FILES_SLOT_COUNT];
-	struct pull *query; /* for the sizes of the `queried` files */
-	struct changes queried;
+	struct pull *size_query; /* for the sizes of the `queried_paths` files */
+	struct changes queried_paths;
 	struct loop_timer timer;
 	struct deadline next_report; /* the progress is not reported again before this */
 };
@@ -102,7 +102,7 @@ static void large_files_free(struct large_files *queue, size_t index)
 		}
 	queue->items[index] = queue->items[--queue->count];
 	free(file->path);
-	free(file->origin);
+	free(file->renamed_from);
 	free(file);
 }
 
@@ -130,8 +130,8 @@ static void large_files_on_query_done(const struct pull_result *result, void *da
 {
 	struct large_files *queue = data;
 
-	queue->query = NULL;
-	changes_clear(&queue->queried);
+	queue->size_query = NULL;
+	changes_clear(&queue->queried_paths);
 	for (size_t i = 0; i < queue->count; i++)
 		if (queue->items[i]->stage == LARGE_FILE_QUERIED)
 			queue->items[i]->stage = LARGE_FILE_MEASURED;
@@ -145,29 +145,29 @@ static void large_files_query_sizes(struct large_files *queue)
 	const struct pull_options options = {.kind = PULL_MEASURE_SIZES,
 					     .pass = &queue->options,
 					     .directory = queue->ctx->config->directory,
-					     .paths = &queue->queried};
+					     .paths = &queue->queried_paths};
 
-	if (queue->query)
+	if (queue->size_query)
 		return;
 	for (size_t i = 0; i < queue->count; i++) {
 		struct large_file *file = queue->items[i];
 
-		if (file->stage != LARGE_FILE_NEW || !deadline_passed(&file->retry))
+		if (file->stage != LARGE_FILE_NEW || !deadline_passed(&file->retry_at))
 			continue;
 		file->stage = LARGE_FILE_QUERIED;
 		file->size = large_files_local_size(queue, file->path);
 		file->differs = false;
-		changes_add(&queue->queried, CHANGE_FILE, file->path);
+		changes_add(&queue->queried_paths, CHANGE_FILE, file->path);
 	}
-	if (changes_any(&queue->queried) &&
-	    pull_start(queue->ctx, &options, &ops, queue, &queue->query, NULL))
+	if (changes_any(&queue->queried_paths) &&
+	    pull_start(queue->ctx, &options, &ops, queue, &queue->size_query, NULL))
 		large_files_on_query_done(NULL, queue);
 }
 
 static void large_files_postpone(struct large_file *file, const char *error, bool report)
 {
 	file->stage = LARGE_FILE_NEW;
-	file->retry = deadline_in(retry_delay_ms(++file->failures));
+	file->retry_at = deadline_in(retry_delay_ms(++file->failures));
 	if (report)
 		(void)snprintf(file->error, sizeof(file->error), "%.150s", error);
 }
@@ -180,7 +180,7 @@ static void large_files_on_pass_done(const struct pass_result *result, void *dat
 
 	slot->pass = NULL;
 	if (outcome_is_usable(result->outcome))
-		free(TAKE(file->origin));
+		free(TAKE(file->renamed_from));
 	/* The first failure is not reported: a file that changed while it was read arrives next time. */
 	if (result->outcome != OUTCOME_DONE)
 		large_files_postpone(file, result->reason, file->failures);
@@ -189,10 +189,10 @@ static void large_files_on_pass_done(const struct pass_result *result, void *dat
 	else
 		*file = (struct large_file){.path = file->path,
 					    .cause = file->cause,
-					    .listed = file->listed,
+					    .added_in_pass = file->added_in_pass,
 					    .sequence = file->requeued_sequence};
 	loop_timer_set(&queue->timer, 0);
-	queue->changed(false, queue->data);
+	queue->on_change(false, queue->data);
 }
 
 static uint64_t large_files_bytes_received(const struct large_files_slot *slot)
@@ -216,7 +216,7 @@ static int large_files_ensure_space(const struct large_files_slot *slot,
 	uint64_t free_bytes = disk_free(directory);
 
 	if (!file->differs || free_bytes >= file->size + reserved ||
-	    (file->origin && large_files_local_size(queue, file->origin) == file->size))
+	    (file->renamed_from && large_files_local_size(queue, file->renamed_from) == file->size))
 		return 0;
 	/* rsync copies a partial file when it resumes it, so both would take space. */
 	disk_remove_partial_files(directory, slot->name);
@@ -234,16 +234,16 @@ static void large_files_start(struct large_files_slot *slot, struct large_file *
 	struct pass_options options = slot->queue->options;
 	struct fault fault = FAULT_INIT;
 
-	options.full = options.force = options.break_hard_links = false;
+	options.full_pass = options.force = options.break_hard_links = false;
 	options.idle_rsync = NULL;
 	options.large_files = NULL;
 	options.paths = &slot->paths;
-	options.slot =
-		(struct pass_large_file_slot){.name = slot->name,
-					      .origin = file->origin,
-					      .size = file->size,
-					      .checksum = file->cause != LARGE_FILES_CAUSE_DIFFERS,
-					      .suspect = file->cause == LARGE_FILES_CAUSE_VERIFY};
+	options.slot = (struct pass_large_file_slot){
+		.name = slot->name,
+		.renamed_from = file->renamed_from,
+		.size = file->size,
+		.checksum = file->cause != LARGE_FILES_CAUSE_DIFFERS,
+		.unannounced = file->cause == LARGE_FILES_CAUSE_VERIFY};
 	changes_clear(&slot->paths);
 	changes_add(&slot->paths, CHANGE_FILE, file->path);
 	file->requeued_sequence = UINT64_MAX;
@@ -251,12 +251,12 @@ static void large_files_start(struct large_files_slot *slot, struct large_file *
 	    pass_start(slot->queue->ctx, &options, large_files_on_pass_done, slot, &slot->pass,
 		       &fault)) {
 		large_files_postpone(file, fault.reason, true);
-		file->refused = true;
+		file->start_refused = true;
 		return;
 	}
-	if (file->refused)
+	if (file->start_refused)
 		*file->error = '\0';
-	file->refused = false;
+	file->start_refused = false;
 	slot->file = file;
 }
 
@@ -284,7 +284,7 @@ static void large_files_run_queue(void *data)
 
 	if (queue->overflowed && !queue->count) {
 		queue->overflowed = false;
-		queue->changed(true, queue->data);
+		queue->on_change(true, queue->data);
 	}
 	if (queue->paused || !queue->count)
 		return;
@@ -295,15 +295,15 @@ static void large_files_run_queue(void *data)
 			queue->next_report.at = 0;
 		}
 	large_files_query_sizes(queue);
-	for (size_t i = 0; !queue->query && i < queue->count; i++)
+	for (size_t i = 0; !queue->size_query && i < queue->count; i++)
 		if (queue->items[i]->stage == LARGE_FILE_NEW)
-			delay = MIN(delay, deadline_left(&queue->items[i]->retry));
+			delay = MIN(delay, deadline_left(&queue->items[i]->retry_at));
 	if (!queue->timer.set)
 		loop_timer_set(&queue->timer, delay);
 	if (!deadline_passed(&queue->next_report))
 		return;
 	queue->next_report = deadline_in(LARGE_FILES_TICK_INTERVAL_MS / 2);
-	queue->changed(false, queue->data);
+	queue->on_change(false, queue->data);
 }
 
 int large_files_open(const struct daemon_context *ctx, void (*changed)(bool overflowed, void *data),
@@ -314,7 +314,7 @@ int large_files_open(const struct daemon_context *ctx, void (*changed)(bool over
 	if (!queue)
 		return -ENOMEM;
 	*queue = (struct large_files){.ctx = ctx,
-				      .changed = changed,
+				      .on_change = changed,
 				      .data = data,
 				      .slots = {{.queue = queue, .name = "big0"},
 						{.queue = queue, .name = "big1"}}};
@@ -328,8 +328,8 @@ void large_files_clear(struct large_files *queue)
 	if (!queue)
 		return;
 	loop_timer_clear(&queue->timer);
-	pull_kill(&queue->query);
-	changes_clear(&queue->queried);
+	pull_kill(&queue->size_query);
+	changes_clear(&queue->queried_paths);
 	while (queue->count)
 		large_files_free(queue, 0);
 	for (size_t i = 0; i < LARGE_FILES_SLOT_COUNT; i++)
@@ -371,7 +371,7 @@ void large_files_add(struct large_files *queue, const char *path, enum large_fil
 		if (!file)
 			return;
 		*file = (struct large_file){.path = TAKE(copy),
-					    .origin = origin ? strdup(origin) : NULL,
+					    .renamed_from = origin ? strdup(origin) : NULL,
 					    .cause = cause,
 					    .sequence = queue->sequence};
 		queue->items[queue->count++] = file;
@@ -382,8 +382,8 @@ void large_files_add(struct large_files *queue, const char *path, enum large_fil
 	    file != queue->slots[1].file)
 		file->stage = LARGE_FILE_NEW;
 	file->requeued_sequence = queue->sequence;
-	file->listed = true;
-	file->retry.at = 0;
+	file->added_in_pass = true;
+	file->retry_at.at = 0;
 	loop_timer_set(&queue->timer, 0);
 }
 
@@ -413,7 +413,7 @@ void large_files_begin_pass(struct large_files *queue, const struct pass_options
 	queue->options = *options;
 	queue->sequence = sequence;
 	for (size_t i = queue->count; i--;) {
-		queue->items[i]->listed = false;
+		queue->items[i]->added_in_pass = false;
 		if (changes_has(options->paths, CHANGE_DELETED, queue->items[i]->path) ||
 		    changes_find_removed_parent(options->paths, queue->items[i]->path))
 			large_files_remove(queue, i);
@@ -426,7 +426,7 @@ void large_files_end_pass(struct large_files *queue, bool compared)
 	if (!queue)
 		return;
 	for (size_t i = queue->count; compared && i--;)
-		if (!queue->items[i]->listed && queue->items[i]->differs)
+		if (!queue->items[i]->added_in_pass && queue->items[i]->differs)
 			large_files_remove(queue, i);
 	large_files_pause(queue, false);
 }
@@ -474,7 +474,8 @@ struct large_files_status large_files_get_status(const struct large_files *queue
 	for (size_t i = 0; queue && i < queue->count; i++)
 		if (*queue->items[i]->error) {
 			status.failing = true;
-			status.refused = status.refused || queue->items[i]->refused;
+			status.start_refused = status.start_refused ||
+					       queue->items[i]->start_refused;
 			memcpy(status.text, queue->items[i]->error, sizeof(status.text));
 		}
 	return status;

@@ -29,11 +29,11 @@ struct pass_options;
 #define LARGE_FILES_QUEUED_MAX 1000 /* after an overflow, a full pass finds the rest */
 
 struct large_files_status {
-	size_t pending;	   /* outstanding files */
-	uint64_t sequence; /* if there are any: the last change message that is fully applied */
-	bool failing;	   /* a file cannot be transferred; see `text` */
-	bool refused;	   /* its transfer could not start, typically for lack of space */
-	char text[160];	   /* the progress or the error, or "" */
+	size_t pending;	    /* outstanding files */
+	uint64_t sequence;  /* if there are any: the last change message that is fully applied */
+	bool failing;	    /* a file cannot be transferred; see `text` */
+	bool start_refused; /* its transfer could not start, typically for lack of space */
+	char text[160];	    /* the progress or the error, or "" */
 };
 
 /*

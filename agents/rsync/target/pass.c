@@ -93,8 +93,8 @@ static void pass_on_pull_done(const struct pull_result *result, void *data)
 	struct pass *p = data;
 
 	p->pull = NULL;
-	p->transfer.complete = outcome_is_usable(result->outcome);
-	p->transfer.errors = result->outcome != OUTCOME_DONE;
+	p->transfer.pull_complete = outcome_is_usable(result->outcome);
+	p->transfer.pull_had_errors = result->outcome != OUTCOME_DONE;
 	pass_set_outcome(p, result->outcome, result->reason);
 	pass_run(p);
 }
@@ -137,7 +137,7 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
 static int64_t adoption_replicated_before(const struct daemon_context *ctx,
 					  const struct entry *token)
 {
-	const int64_t served = ctx->history->source_until - 2 * ctx->config->interval * 1000000;
+	const int64_t served = ctx->history->was_source_until - 2 * ctx->config->interval * 1000000;
 
 	return MAX(served, entry_time_ns(token->st.stx_mtime));
 }
@@ -151,10 +151,11 @@ static bool adoption_start(struct pass *p)
 	const uint64_t generation = receipts_generation(p->install.receipts);
 	static const struct receipts_basis none;
 
-	p->basis = p->ctx->receipts_basis ? p->ctx->receipts_basis : &none;
-	if (generation == p->options.generation && !p->options.conflicts && !p->basis->unclean)
+	p->receipts_basis = p->ctx->receipts_basis ? p->ctx->receipts_basis : &none;
+	if (generation == p->options.generation && !p->options.may_have_conflicts &&
+	    !p->receipts_basis->unclean_shutdown)
 		return false;
-	if (generation == RECEIPTS_NO_GENERATION && has_token && !p->options.conflicts)
+	if (generation == RECEIPTS_NO_GENERATION && has_token && !p->options.may_have_conflicts)
 		p->replicated_before = adoption_replicated_before(p->ctx, &token);
 	walk_start(&p->walk, p->install.top_fd, "", p->ctx->filter);
 	return true;
@@ -179,15 +180,15 @@ static bool adoption_was_verified(const struct pass *p, const struct entry *e)
 /* Returns whether the source's history includes the version that a receipt was issued for. */
 static bool source_history_has_version(const struct pass *p, const struct position *stamp)
 {
-	const struct receipts_basis *basis = p->basis;
+	const struct receipts_basis *basis = p->receipts_basis;
 
 	if (!stamp->generation) /* it stands for the position of the whole copy */
-		return !p->options.conflicts;
-	if (stamp->generation != basis->source.position.generation &&
+		return !p->options.may_have_conflicts;
+	if (stamp->generation != basis->source_lineage.position.generation &&
 	    basis->unconfirmed_after.generation &&
 	    position_is_after(stamp, &basis->unconfirmed_after))
 		return false;
-	return lineage_contains(&basis->source, stamp);
+	return lineage_contains(&basis->source_lineage, stamp);
 }
 
 static void adoption_keep_file(struct pass *p, const struct position *stamp, bool equal)
@@ -195,12 +196,12 @@ static void adoption_keep_file(struct pass *p, const struct position *stamp, boo
 	const struct entry *e = &p->walk.entry;
 
 	if (stamp->generation)
-		receipts_renew(p->install.receipts, e, stamp, &p->basis->source);
+		receipts_renew(p->install.receipts, e, stamp, &p->receipts_basis->source_lineage);
 	else if (equal)
 		receipts_add(p->install.receipts, e);
-	if (equal && entry_is_file(e) && p->basis->unclean &&
-	    !position_is_after(&p->basis->flushed, stamp)) {
-		changes_add(&p->ctx->history->unverified, CHANGE_FILE, e->path);
+	if (equal && entry_is_file(e) && p->receipts_basis->unclean_shutdown &&
+	    !position_is_after(&p->receipts_basis->flushed_position, stamp)) {
+		changes_add(&p->ctx->history->unverified_files, CHANGE_FILE, e->path);
 		changes_add(&p->differences, CHANGE_FILE, e->path);
 	}
 }
@@ -210,7 +211,7 @@ static enum pass_step pass_adopt_local_files(struct pass *p)
 	const struct entry *e = &p->walk.entry;
 	const int receipts = p->install.receipts;
 	const bool suspect = p->options.local_generation &&
-			     (p->options.conflicts || p->basis->unclean);
+			     (p->options.may_have_conflicts || p->receipts_basis->unclean_shutdown);
 	struct position stamp;
 	bool equal, proven;
 
@@ -234,7 +235,7 @@ static enum pass_step pass_adopt_local_files(struct pass *p)
 	if ((proven || adoption_was_verified(p, e)) && !entry_has_writer(e))
 		receipts_add(receipts, e);
 	else if (entry_is_file(e))
-		changes_add(&p->ctx->history->unverified, CHANGE_FILE, e->path);
+		changes_add(&p->ctx->history->unverified_files, CHANGE_FILE, e->path);
 	return PASS_ADOPT_LOCAL_FILES;
 }
 
@@ -248,7 +249,7 @@ static void adoption_request_unverified(struct pass *p)
 	AUTO_CHANGES struct changes files = CHANGES_INIT(0);
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
 
-	changes_move(&files, &history->unverified);
+	changes_move(&files, &history->unverified_files);
 	for (size_t i = 0; i < files.count; i++) {
 		const char *path = files.items[i].path;
 		const bool equal = pass_path_matches_source(p, path);
@@ -256,7 +257,7 @@ static void adoption_request_unverified(struct pass *p)
 		if (equal && (entry_open(p->install.top_fd, path, &e) || !entry_is_file(&e) ||
 			      receipts_has(p->install.receipts, &e)))
 			continue;
-		changes_add(&history->unverified, CHANGE_FILE, path);
+		changes_add(&history->unverified_files, CHANGE_FILE, path);
 		if (equal && !entry_has_writer(&e))
 			changes_add(&p->differences, CHANGE_FILE, path);
 	}
@@ -291,7 +292,7 @@ static void pass_check_first_copy(struct pass *p, size_t extra)
 {
 	char reason[192];
 
-	if (!p->options.conflicts || p->options.local_generation || p->options.force ||
+	if (!p->options.may_have_conflicts || p->options.local_generation || p->options.force ||
 	    !guard_check_deletions(p->ctx->config, extra, p->local_paths, NULL))
 		return;
 	(void)snprintf(
@@ -307,7 +308,7 @@ static void pass_on_scan_done(const struct pull_result *result, void *data)
 {
 	struct pass *p = data;
 	const size_t extra = p->local_paths;
-	const bool complete = outcome_is_usable(result->outcome) && !p->differences.full;
+	const bool complete = outcome_is_usable(result->outcome) && !p->differences.needs_full_sync;
 
 	p->paths_done = 0;
 	p->result.incomplete = result->outcome != OUTCOME_DONE;
@@ -341,15 +342,16 @@ static void pass_on_fetch_done(const struct pull_result *result, void *data)
 	if (!outcome_is_usable(result->outcome))
 		pass_set_outcome(p, result->outcome, result->reason);
 	if (result->outcome != OUTCOME_DONE || replaced_load(replaced, p->install.stage) ||
-	    (replaced->scanning && ++p->polls == PASS_POLLS_MAX)) {
+	    (replaced->scanning && ++p->replaced_polls == PASS_POLLS_MAX)) {
 		replaced->all_replaced_at = LLONG_MAX;
 		replaced->scanning = false;
 	}
 	(void)unlinkat(p->install.stage, REPLACED_RECORD_PATH, 0);
 	if (replaced->scanning)
 		p->step = PASS_FETCH_REPLACED_LIST;
-	loop_timer_set(&p->timer,
-		       replaced->scanning ? (long long)p->polls * PASS_POLL_INTERVAL_MS : 0);
+	loop_timer_set(&p->timer, replaced->scanning ?
+					  (long long)p->replaced_polls * PASS_POLL_INTERVAL_MS :
+					  0);
 }
 
 static enum pass_step pass_fetch_replaced_list(struct pass *p)
@@ -360,7 +362,7 @@ static enum pass_step pass_fetch_replaced_list(struct pass *p)
 		walk_start(&p->walk, p->install.top_fd, "", p->ctx->filter);
 	p->replaced.scanning = false;
 	if (p->options.missed_since)
-		pass_pull(p, PULL_PATHS, &p->sample, &ops);
+		pass_pull(p, PULL_PATHS, &p->checksum_files, &ops);
 	return PASS_CHOOSE_CHECKSUM_FILES;
 }
 
@@ -373,7 +375,7 @@ static enum pass_checksum_reason pass_checksum_reason(const struct pass *p,
 
 	/* Pre-existing content never came from the source. */
 	if (since && replaced_time(&p->replaced, file->path) >= since)
-		return p->options.conflicts && !p->options.local_generation ?
+		return p->options.may_have_conflicts && !p->options.local_generation ?
 			       CHECKSUM_MAYBE_CONFLICT :
 			       CHECKSUM_MAYBE_OUTDATED;
 	/* It may have been written twice within one tick of the kernel's clock, and pulled in between. */
@@ -396,7 +398,7 @@ static enum pass_step pass_choose_checksum_files(struct pass *p)
 	if (reason == CHECKSUM_NOT_NEEDED || !pass_path_matches_source(p, e->path) ||
 	    changes_find(p->options.paths, e->path))
 		return PASS_CHOOSE_CHECKSUM_FILES;
-	changes_add(&p->sample, CHANGE_FILE, e->path);
+	changes_add(&p->checksum_files, CHANGE_FILE, e->path);
 	if (reason == CHECKSUM_MAYBE_CONFLICT)
 		changes_add(&p->transfer.checksum_mismatches, CHANGE_FILE, e->path);
 	return PASS_CHOOSE_CHECKSUM_FILES;
@@ -426,10 +428,10 @@ static enum pass_step pass_compare_checksums(struct pass *p)
 					    .failed = transfer_on_failed,
 					    .done = pass_on_pull_done};
 
-	if (p->sample.full)
+	if (p->checksum_files.needs_full_sync)
 		pass_set_outcome(p, OUTCOME_FAILED, "out of memory");
-	if (p->sample.count)
-		pass_pull(p, PULL_COMPARE_CHECKSUMS, &p->sample, &ops);
+	if (p->checksum_files.count)
+		pass_pull(p, PULL_COMPARE_CHECKSUMS, &p->checksum_files, &ops);
 	return PASS_MERGE_ANNOUNCED_PATHS;
 }
 
@@ -450,13 +452,13 @@ static enum pass_step pass_merge_announced_paths(struct pass *p)
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
 	const char *path;
 
-	if (p->merged == p->options.paths->count) {
+	if (p->merge_index == p->options.paths->count) {
 		adoption_request_unverified(p);
 		if (p->top_dir_differs)
 			pass_request_root_attributes(p);
 		return PASS_SELECT_PATHS;
 	}
-	path = p->options.paths->items[p->merged++].path;
+	path = p->options.paths->items[p->merge_index++].path;
 	if (pass_path_matches_source(p, path) &&
 	    !filter_excludes_path(p->ctx->filter, path, false) &&
 	    !entry_open(p->install.top_fd, path, &live) && entry_is_file(&live))
@@ -505,8 +507,8 @@ static int pass_open_install(struct pass *p, struct fault *fault)
 	if (!r)
 		r = install_open(&p->install, p->ctx, p->directory.data, p->options.slot.name,
 				 p->options.generation, fault);
-	p->install.unlimited = p->options.force;
-	p->install.initial_sync_done = p->options.local_generation || !p->options.full;
+	p->install.ignore_conflict_limit = p->options.force;
+	p->install.initial_sync_done = p->options.local_generation || !p->options.full_pass;
 	return r;
 }
 
@@ -554,7 +556,7 @@ static enum pass_step pass_switch_snapshot(struct pass *p)
 	if (!pass_may_switch_snapshot(p) ||
 	    (p->install.error && p->result.outcome == OUTCOME_DISK_FULL))
 		return PASS_END;
-	p->published = p->result.outcome == OUTCOME_PARTIAL;
+	p->published_partial = p->result.outcome == OUTCOME_PARTIAL;
 	if (!p->in_new_snapshot)
 		return PASS_END;
 	p->install.error = 0; /* from here on, an error stops the pruning */
@@ -565,7 +567,8 @@ static enum pass_step pass_switch_snapshot(struct pass *p)
 		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
 	else if (previous)
 		snapshot_rescue_start(&p->snapshot, &p->install, previous, false);
-	p->snapshots_to_keep = p->result.outcome == OUTCOME_DISK_FULL ? 0 : config->keep;
+	p->snapshots_to_keep = p->result.outcome == OUTCOME_DISK_FULL ? 0 :
+									config->snapshots_to_keep;
 	return PASS_SAVE_SNAPSHOT_CONFLICTS;
 }
 
@@ -596,9 +599,9 @@ static void pass_on_files_delivered(void *data)
 {
 	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
 	struct pass *p = data;
-	bool more = !p->stopping && !p->transfer.skipped.count;
+	bool more = !p->stopping && !p->transfer.skipped_large.count;
 
-	p->transfer.complete = p->transfer.errors = false;
+	p->transfer.pull_complete = p->transfer.pull_had_errors = false;
 	while (more && !deadline_passed(&slice))
 		more = transfer_install(p) == PASS_INSTALL;
 }
@@ -618,11 +621,13 @@ static enum pass_step pass_confirm_deletions(struct pass *p)
 {
 	const struct transfer *t = &p->transfer;
 
-	if (t->changes->full || t->requested.full || t->chunk.full || t->listed.full ||
-	    t->skipped.full || t->checksum_mismatches.full || t->staged_replacements.full ||
-	    t->deleted.full || t->blocked.full)
+	if (t->changes->needs_full_sync || t->requested.needs_full_sync ||
+	    t->chunk.needs_full_sync || t->listed.needs_full_sync ||
+	    t->skipped_large.needs_full_sync || t->checksum_mismatches.needs_full_sync ||
+	    t->staged_replacements.needs_full_sync || t->deleted.needs_full_sync ||
+	    t->blocked.needs_full_sync)
 		pass_set_outcome(p, OUTCOME_FAILED, "out of memory");
-	if (p->options.slot.name && (t->retry.count || t->staged_replacements.count))
+	if (p->options.slot.name && (t->retry_paths.count || t->staged_replacements.count))
 		(void)install_fail(&p->install, "install", p->options.paths->items[0].path,
 				   -EAGAIN);
 	if (p->options.slot.name || (p->in_new_snapshot && !pass_may_switch_snapshot(p)))
@@ -637,16 +642,16 @@ static enum pass_step pass_confirm_deletions(struct pass *p)
 static enum pass_step pass_upgrade_to_full(struct pass *p)
 {
 	struct fault fault = FAULT_INIT;
-	const long long started = p->transfer.started;
+	const long long started = p->transfer.started_ns;
 	struct changes moved = CHANGES_INIT(0);
 
-	changes_move(&moved, &p->transfer.moved);
-	p->result.repaired = 0; /* only what the comparison finds counts */
-	p->options.full = true;
+	changes_move(&moved, &p->transfer.moved_files);
+	p->result.repaired_entries = 0; /* only what the comparison finds counts */
+	p->options.full_pass = true;
 	transfer_release(&p->transfer);
 	transfer_init(p);
-	p->transfer.started = started;
-	changes_move(&p->transfer.moved, &moved);
+	p->transfer.started_ns = started;
+	changes_move(&p->transfer.moved_files, &moved);
 	if (pass_open_install(p, &fault))
 		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
 	return PASS_SCAN_DIFFERENCES;
@@ -656,13 +661,13 @@ static enum pass_step pass_check_deletion_limits(struct pass *p)
 {
 	if (deletions_expand_step(&p->transfer.deletions))
 		return PASS_CHECK_DELETION_LIMITS;
-	if (p->options.full)
+	if (p->options.full_pass)
 		deletions_evaluate_full_pass(&p->transfer.deletions, p->local_paths,
 					     (size_t)p->result.path_count);
 	else if (!deletions_evaluate_batch(&p->transfer.deletions))
 		return pass_upgrade_to_full(p);
 	p->result.losses = p->transfer.deletions.losses;
-	p->result.pruned = p->transfer.deletions.pruned;
+	p->result.old_release_entries = p->transfer.deletions.old_release_entries;
 	transfer_start_cutover(&p->transfer, p->directory.data);
 	return PASS_CUTOVER;
 }
@@ -723,7 +728,7 @@ void pass_kill(struct pass **pass)
 	transfer_release(&p->transfer);
 	install_close(&p->install);
 	changes_clear(&p->differences);
-	changes_clear(&p->sample);
+	changes_clear(&p->checksum_files);
 	walk_release(&p->walk);
 	changes_clear(&p->replaced.paths);
 	buf_release(&p->pruned_snapshot);
@@ -762,7 +767,7 @@ static void pass_report_blocked_paths(struct pass *p)
 	if (!outcome_is_usable(result->outcome) ||
 	    (snapshots && result->outcome == OUTCOME_DISK_FULL))
 		return;
-	result->blocked = snapshots && !p->published ? NULL : blocked;
+	result->blocked = snapshots && !p->published_partial ? NULL : blocked;
 	result->incomplete = result->incomplete ||
 			     (result->outcome != OUTCOME_DONE && !blocked->count);
 	if (!blocked->count || !strcmp(result->reason, p->install.fault.reason))
@@ -785,7 +790,7 @@ static void pass_finish(void *data)
 	if (p->stopping)
 		pass_set_outcome(p, OUTCOME_STOPPED, outcome_text(OUTCOME_STOPPED));
 	pass_report_install_error(p);
-	if (p->options.full && result->outcome == OUTCOME_DONE) {
+	if (p->options.full_pass && result->outcome == OUTCOME_DONE) {
 		if (p->transfer.hidden_by_mount && !p->ctx->history->hidden_by_mount)
 			log_line(
 				p->ctx->log, LOG_WARNING,
@@ -796,14 +801,14 @@ static void pass_finish(void *data)
 	install_close(&p->install); /* done() may start the next pass */
 	/* Partial files may be obsolete or fill the disk, and some rsync releases cannot resume them. */
 	if (result->outcome == OUTCOME_DISK_FULL || result->outcome == OUTCOME_PARTIAL ||
-	    (p->options.full && !result->found_differences && result->outcome == OUTCOME_DONE))
+	    (p->options.full_pass && !result->found_differences && result->outcome == OUTCOME_DONE))
 		disk_remove_partial_files(p->directory.data,
 					  p->options.slot.name ? p->options.slot.name : ".");
 	result->freed_space = result->outcome == OUTCOME_DISK_FULL && trash_evict_quarter(p->ctx);
 	transfer_queue_large_files(p);
 	pass_report_held_deletions(p);
 	pass_report_blocked_paths(p);
-	result->compared = p->options.full;
+	result->was_full_pass = p->options.full_pass;
 	result->deleted = p->install.deleted;
 	result->deferred = &p->transfer.deferred;
 	p->done(result, p->data);
@@ -824,7 +829,7 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 			   .options = *options,
 			   .done = done,
 			   .data = data,
-			   .step = options->full ? PASS_SCAN_DIFFERENCES : PASS_SELECT_PATHS,
+			   .step = options->full_pass ? PASS_SCAN_DIFFERENCES : PASS_SELECT_PATHS,
 			   .directory = BUF_INIT,
 			   .pruned_snapshot = BUF_INIT,
 			   .snapshot = SNAPSHOT_WALK_INIT};

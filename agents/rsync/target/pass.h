@@ -22,15 +22,15 @@ struct pull;
 
 /* A batch of one large file, which runs in parallel with other passes and only installs that file. */
 struct pass_large_file_slot {
-	const char *name;   /* as for install_open(); NULL for any other pass */
-	const char *origin; /* the deleted file that it was probably renamed from, or NULL */
+	const char *name;	  /* as for install_open(); NULL for any other pass */
+	const char *renamed_from; /* the deleted file that it was probably renamed from, or NULL */
 	uint64_t size;
-	bool checksum; /* compare by checksum if size and time are equal */
-	bool suspect;  /* no change was announced; see install_revoke_receipt() */
+	bool checksum;	  /* compare by checksum if size and time are equal */
+	bool unannounced; /* no change was announced; see install_revoke_receipt() */
 };
 
 struct pass_options {
-	bool full;
+	bool full_pass;
 	bool force; /* the administrator has allowed deletions over the limit, once */
 	/* links and deletions may wait for further announcements (rsync/target/transfer.c) */
 	bool may_defer;
@@ -39,8 +39,8 @@ struct pass_options {
 	bool publish_partial; /* single paths have failed before, so they no longer hold back a snapshot */
 	bool low_space; /* the previous pass ran out of disk space */
 	/* totals of pass_result.losses and .pruned over the last minute */
-	size_t recent_losses, recent_pruned;
-	bool conflicts; /* this node may have the only copy of files that it once received */
+	size_t recent_losses, recent_old_releases;
+	bool may_have_conflicts; /* this node may have the only copy of files that it once received */
 	/* the source's generation; used to name the conflicts and the snapshot */
 	uint64_t generation;
 	uint64_t local_generation; /* the generation in the state file, for guard_check_target() */
@@ -64,11 +64,11 @@ struct pass_options {
 struct pass_result {
 	enum outcome outcome; /* the first failure of the pass, or OUTCOME_DONE */
 	bool deletions_held;  /* deletions over the limit wait for the administrator */
-	bool compared;	      /* it was a full pass, or became one */
+	bool was_full_pass;   /* it was a full pass, or became one */
 	bool freed_space;     /* the disk was full, and the trash has given way */
 	size_t transferred, deleted;
-	size_t losses, pruned; /* deletions that count against the limits */
-	size_t repaired; /* entries replaced although they had not changed recently on the source */
+	size_t losses, old_release_entries; /* deletions that count against the limits */
+	size_t repaired_entries; /* entries replaced although they had not changed recently on the source */
 	const struct changes *deferred; /* paths deferred to a later pass; may be NULL */
 	/*
 	 * The paths that have failed, if the pass has applied all others. NULL if it has failed as a

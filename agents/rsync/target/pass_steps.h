@@ -28,13 +28,13 @@ struct rename_origin {
 
 struct renames {
 	struct rename_origin *items;
-	size_t count, indexed;
+	size_t count, indexed_count;
 	struct hash_index lookup;
 };
 
 struct transfer_item {
 	struct stage_seed seed;
-	bool sent; /* rsync has started to transfer its content */
+	bool content_sent; /* rsync has started to transfer its content */
 	/* the renamed file used as the seed; NULL if the seed has the same path */
 	const struct rename_origin *origin;
 };
@@ -54,22 +54,23 @@ struct deletions {
 	 * only the contents are listed.
 	 */
 	const struct changes *roots;
-	const struct changes *moved;
+	const struct changes *moved_files;
 	/* receipts were only just issued, so a missing one does not prove that a file is local */
-	bool count_local;
+	bool count_local_files;
 
 	struct changes entries; /* parents before their children */
 	struct buf classes;	/* one enum deletion_class per entry */
-	size_t losses, pruned;	/* approved DELETION_DATA_LOSS and DELETION_OLD_RELEASE entries */
+	size_t losses,
+		old_release_entries; /* approved DELETION_DATA_LOSS and DELETION_OLD_RELEASE entries */
 	size_t withheld_deletions;
-	bool replaced;	  /* approved because a deployment has replaced the content */
-	char reason[256]; /* why entries are withheld */
+	bool content_replaced; /* approved because a deployment has replaced the content */
+	char reason[256];      /* why entries are withheld */
 
-	struct filter exempt; /* max_delete_exempt; read when it is first needed */
+	struct filter exempt_filter; /* max_delete_exempt; read when it is first needed */
 	struct walk walk;
 	bool walking;
 	size_t next_root, root_start; /* `root_start` is the current root's position in `entries` */
-	size_t files, renamed;	      /* below the current root */
+	size_t files_in_root, renamed_in_root; /* below the current root */
 };
 
 struct transfer {
@@ -84,30 +85,31 @@ struct transfer {
 	struct transfer_item *items; /* one for each element of `requested` */
 	struct changes chunk;	     /* the part of `requested` for the next pull */
 	struct changes listed;	     /* the paths that the pulls have listed */
-	struct changes updated;	     /* listed, and rsync changed only their attributes */
-	struct changes skipped;	     /* listed, but too large for a pass */
+	struct changes attributes_updated;  /* listed, and rsync changed only their attributes */
+	struct changes skipped_large;	    /* listed, but too large for a pass */
 	struct changes checksum_mismatches; /* files that differ from the source only in checksum */
 	bool hard_links; /* the comparison has found names that must share an inode */
 	bool top_dir_listed;
-	bool complete; /* the last pull has handled every path that is not in `blocked` */
-	bool errors;   /* the last pull has reported errors */
+	bool pull_complete;   /* the last pull has handled every path that is not in `blocked` */
+	bool pull_had_errors; /* the last pull has reported errors */
 
 	/* Results. */
 	struct changes staged_replacements; /* staged symbolic links and changes of type */
-	struct changes deleted; /* confirmed deletions, and directories that a file replaces */
-	struct changes moved;	/* local files that also exist under a new name now */
-	struct changes retry;	/* paths to request again */
-	struct changes blocked; /* paths that have failed */
-	size_t hidden_by_mount; /* paths of the source that a local mount covers */
-	bool outdated;		/* a requested path has vanished: more changes are on their way */
+	struct changes deleted;	    /* confirmed deletions, and directories that a file replaces */
+	struct changes moved_files; /* local files that also exist under a new name now */
+	struct changes retry_paths; /* paths to request again */
+	struct changes blocked;	    /* paths that have failed */
+	size_t hidden_by_mount;	    /* paths of the source that a local mount covers */
+	bool path_vanished; /* a requested path has vanished: more changes are on their way */
 
 	struct deletions deletions; /* of `deleted` */
 	struct changes deferred;    /* links and deletions that are left to a later pass */
 
-	long long started;	   /* from clock_ns(CLOCK_MONOTONIC) */
-	char *real_path;	   /* of the directory; owned */
-	struct changes incomplete; /* paths that have not arrived yet, and their parents */
-	struct changes in_use;	   /* current destinations of links that are still to be switched */
+	long long started_ns;		 /* from clock_ns(CLOCK_MONOTONIC) */
+	char *real_path;		 /* of the directory; owned */
+	struct changes incomplete_paths; /* paths that have not arrived yet, and their parents */
+	struct changes
+		link_targets_in_use; /* current destinations of links that are still to be switched */
 	struct changes switched_paths; /* the part of `staged_replacements` that has been handled */
 	/* such deletions (CHANGE_DELETED) and their parents (CHANGE_DIRECTORY) */
 	struct changes unannounced_paths;
@@ -121,8 +123,9 @@ struct transfer {
 	struct walk walk;
 	const char *root; /* the path below which `walk` runs; NULL if it is not running */
 	bool adds_files;
-	size_t selected, expanded, matched, seeded, confirmed, switched, removed;
-	size_t added, overwritten; /* positions in `listed` */
+	size_t select_index, expand_index, match_index, seed_index, confirm_index, switch_index,
+		remove_index;
+	size_t add_index, overwrite_index; /* positions in `listed` */
 };
 
 /* A full pass starts at PASS_SCAN_DIFFERENCES, and a batch of announced paths at PASS_SELECT_PATHS. */
@@ -156,19 +159,19 @@ struct pass {
 	enum pass_step step;
 	bool stopping;
 	bool in_new_snapshot; /* the pass works on a new snapshot */
-	bool published; /* some paths have failed, but the current snapshot contains all others */
+	bool published_partial; /* some paths have failed, but the current snapshot contains all others */
 	bool adopts_local_files;
-	const struct receipts_basis *basis; /* set if it does */
+	const struct receipts_basis *receipts_basis; /* set if it does */
 	/* files older than this were replicated by an earlier Quorate release; 0 if unknown */
 	int64_t replicated_before;
 	struct buf directory; /* path of the directory that it works on */
 
 	struct changes differences;	 /* found by a comparison */
-	struct changes sample;		 /* files to compare by content */
+	struct changes checksum_files;	 /* files to compare by content */
 	struct walk walk;		 /* for adoption, and then to find the sample */
 	struct replaced_record replaced; /* only if options.missed_since is set */
-	unsigned polls;
-	size_t merged;	     /* position in options.paths */
+	unsigned replaced_polls;
+	size_t merge_index;  /* position in options.paths */
 	size_t local_paths;  /* number of local paths, according to the comparison */
 	int64_t compared_at; /* ENTRY_CLOCK before the comparison */
 	bool top_dir_differs;

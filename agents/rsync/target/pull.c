@@ -72,14 +72,14 @@ struct pull {
 	enum outcome outcome; /* of the runs so far */
 	struct child *child;
 	struct buf argv, environment;
-	const char *warning; /* a likely mistake in secrets_file, or NULL */
-	int work_dir;	     /* rsync's working directory, outside which it cannot write */
+	const char *secret_warning; /* a likely mistake in secrets_file, or NULL */
+	int work_dir;		    /* rsync's working directory, outside which it cannot write */
 	struct buf input;
 	struct rsync_output output;
-	uint8_t *progress; /* one enum pull_progress for each path of the list */
-	size_t next;	   /* index of the next path to compare by checksum */
-	bool comparing;	   /* a file waits for its checksum */
-	uint64_t bytes;	   /* space that a snapshot will need */
+	uint8_t *progress;	    /* one enum pull_progress for each path of the list */
+	size_t next_checksum_index; /* index of the next path to compare by checksum */
+	bool checksums_pending;	    /* a file waits for its checksum */
+	uint64_t bytes_needed;	    /* space that a snapshot will need */
 
 	bool prewarmed;	   /* the running rsync was started before its list was known */
 	bool unresponsive; /* it is being ended because it has not responded to the list */
@@ -169,7 +169,7 @@ static int pull_add_secret(struct pull *pull, const char *path, struct fault *fa
 	}
 	for (char *rest = file.text, *line; (line = strsep(&rest, "\n"));)
 		if (!strncmp(line, user, strlen(user))) {
-			pull->warning = secret_warning(line + strlen(user));
+			pull->secret_warning = secret_warning(line + strlen(user));
 			ARGV_ADDF(&pull->environment, "RSYNC_PASSWORD=%s", line + strlen(user));
 			return buf_error(&pull->environment);
 		}
@@ -278,7 +278,7 @@ static int pull_build_argv(struct pull *pull, uint64_t bytes)
 		const struct filter_rule *rule = &ctx->filter->rules[i];
 
 		ARGV_ADDF(argv, "--filter=%s %s%s", rule->include ? "+" : "-", rule->pattern,
-			  rule->directory ? "/" : "");
+			  rule->directories_only ? "/" : "");
 	}
 	pull_add_source_args(pull, bytes, argv);
 	/* rsync before 3.5 would prefix a relative destination with its working directory's path. */
@@ -304,14 +304,14 @@ static void pull_on_item(const struct rsync_output_item *item, void *data)
 			     item->kind == CHANGE_FILE && !item->needs_transfer && !item->skipped;
 
 	if (pull->run == PULL_RUN_SUM_SIZES) {
-		pull->bytes += item->needs_transfer ? item->size : 0;
+		pull->bytes_needed += item->needs_transfer ? item->size : 0;
 		return;
 	}
 	/* Any other run deletes only what is in the way in the staging directory. */
 	if (requested && (item->kind != CHANGE_DELETED || pull->run == PULL_RUN_LIST_MISSING))
 		pull->progress[requested - paths->items] = compare ? PULL_PATH_LOOKS_EQUAL :
 								     PULL_PATH_HANDLED;
-	pull->comparing = pull->comparing || compare;
+	pull->checksums_pending = pull->checksums_pending || compare;
 	if (pull->ops->on_item && pull->run != PULL_RUN_LIST_MISSING)
 		pull->ops->on_item(item, pull->data);
 }
@@ -323,7 +323,7 @@ static void pull_on_output(bool errors, const char *bytes, size_t length, void *
 	loop_timer_clear(&pull->response_timer);
 	rsync_output_feed(&pull->output, errors, bytes, length);
 	if (pull->output.summary_seen && pull->ops->delivered && pull->run == PULL_RUN_BY_MTIME &&
-	    !pull->comparing && !*pull->output.error)
+	    !pull->checksums_pending && !*pull->output.error)
 		pull->ops->delivered(pull->data);
 }
 
@@ -400,13 +400,14 @@ static uint64_t pull_request_chunk(struct pull *pull)
 	const int top_fd = pull->options.kind == PULL_PATHS ? pull->options.stage : pull->work_dir;
 	uint64_t bytes = 0;
 
-	for (; pull->comparing && pull->next < pull->options.paths->count; pull->next++) {
-		const char *path = pull->options.paths->items[pull->next].path;
+	for (; pull->checksums_pending && pull->next_checksum_index < pull->options.paths->count;
+	     pull->next_checksum_index++) {
+		const char *path = pull->options.paths->items[pull->next_checksum_index].path;
 
-		if (pull->progress[pull->next] != PULL_PATH_LOOKS_EQUAL)
+		if (pull->progress[pull->next_checksum_index] != PULL_PATH_LOOKS_EQUAL)
 			continue;
 		if (entry_open(top_fd, path, &e) || !entry_is_file(&e) || !e.st.stx_size) {
-			pull->progress[pull->next] = PULL_PATH_HANDLED;
+			pull->progress[pull->next_checksum_index] = PULL_PATH_HANDLED;
 		} else if (pull->options.max_size && e.st.stx_size > pull->options.max_size) {
 			pull_on_item(&(struct rsync_output_item){.kind = CHANGE_FILE,
 								 .path = path,
@@ -428,14 +429,15 @@ static bool pull_fits_on_disk(struct pull *pull)
 	uint64_t free_bytes;
 	char needed[DISK_SIZE_TEXT_MAX], free[DISK_SIZE_TEXT_MAX];
 
-	trash_make_room(pull->ctx, pull->bytes);
+	trash_make_room(pull->ctx, pull->bytes_needed);
 	free_bytes = disk_free(pull->options.directory);
-	if (pull->bytes <= free_bytes)
+	if (pull->bytes_needed <= free_bytes)
 		return true;
 	pull->outcome = OUTCOME_DISK_FULL;
 	(void)snprintf(pull->output.error, sizeof(pull->output.error),
 		       "the changes need %s, but only %s is free",
-		       disk_size_text(pull->bytes, needed), disk_size_text(free_bytes, free));
+		       disk_size_text(pull->bytes_needed, needed),
+		       disk_size_text(free_bytes, free));
 	return false;
 }
 
@@ -484,8 +486,9 @@ static void pull_finish(struct pull *pull)
 	struct pull_result result = {.outcome = pull->outcome,
 				     .files = pull->output.files,
 				     .created = pull->output.created};
-	const char *cause = result.outcome == OUTCOME_AUTH && pull->warning ? pull->warning :
-									      pull->output.error;
+	const char *cause = result.outcome == OUTCOME_AUTH && pull->secret_warning ?
+				    pull->secret_warning :
+				    pull->output.error;
 	const char *refusal = strstr(cause, "failed to connect to ");
 	char port[32] = "";
 
@@ -647,7 +650,7 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 int pull_start(const struct daemon_context *ctx, const struct pull_options *options,
 	       const struct pull_ops *ops, void *data, struct pull **ret_pull, struct fault *fault)
 {
-	const bool batch = options->kind == PULL_PATHS && !options->pass->full;
+	const bool batch = options->kind == PULL_PATHS && !options->pass->full_pass;
 	CLEANUP(pull_kill)
 	struct pull *idle = batch && options->pass->idle_rsync ? TAKE(*options->pass->idle_rsync) :
 								 NULL;

@@ -192,7 +192,7 @@ void snapshot_walk_release(struct snapshot_walk *s)
 {
 	walk_release(&s->walk);
 	cleanup_close(&s->top_fd);
-	cleanup_close(&s->next);
+	cleanup_close(&s->successor_fd);
 	*s = SNAPSHOT_WALK_INIT;
 }
 
@@ -204,7 +204,7 @@ static int snapshot_copy_attributes(const struct snapshot_walk *s, const char *p
 	int r = entry_open_directory(s->top_fd, path, &from);
 
 	if (!r)
-		r = entry_open_directory(s->next, path, &to);
+		r = entry_open_directory(s->successor_fd, path, &to);
 	if (!r)
 		r = install_copy_attributes(&all, from, to);
 	if (r >= 0 && !fstat(from, &st))
@@ -217,11 +217,11 @@ static int snapshot_copy_entry(const struct snapshot_walk *s, const struct entry
 	AUTO_CLOSE int to = -1;
 	int r;
 
-	if (s->walk.mounted)
+	if (s->walk.is_mount)
 		return -EXDEV;
-	if (s->linked)
+	if (s->entries_linked)
 		return entry_is_directory(e) ? snapshot_copy_attributes(s, e->path) : 0;
-	r = entry_open_directory(s->next, s->walk.parent.data, &to);
+	r = entry_open_directory(s->successor_fd, s->walk.parent.data, &to);
 	if (!r && (entry_is_directory(e) ? mkdirat(to, e->name, 0700) :
 					   linkat(e->parent, e->name, to, e->name, 0)) < 0)
 		r = -errno;
@@ -239,7 +239,7 @@ static int snapshot_copy_open(struct snapshot_walk *s, const char *directory, st
 		return r;
 	walk_start(&s->walk, s->top_fd, "", NULL);
 	s->walk.types_only = true;
-	r = private_dir_enter(store, SNAPSHOT_NEW_NAME, &s->next);
+	r = private_dir_enter(store, SNAPSHOT_NEW_NAME, &s->successor_fd);
 	return r ? fault_errno(fault, r, "cannot create a snapshot of %s", directory) : 1;
 }
 
@@ -255,8 +255,8 @@ int snapshot_copy_step(struct snapshot_walk *s, const char *directory, struct fa
 		r = snapshot_copy_entry(s, &s->walk.entry);
 	} else if (s->walk.error) {
 		r = s->walk.error;
-	} else if (!s->linked) {
-		s->linked = true;
+	} else if (!s->entries_linked) {
+		s->entries_linked = true;
 		walk_start(&s->walk, s->top_fd, "", NULL);
 		s->walk.types_only = true;
 	} else if (!(r = snapshot_copy_attributes(s, ""))) { /* only now can other users enter */
@@ -284,7 +284,7 @@ static int64_t snapshot_rescue_cutoff(const struct snapshot_walk *s, const char 
 		(void)utimensat(s->top_fd, CONFIG_PRIVATE_DIR, NULL, AT_SYMLINK_NOFOLLOW);
 		return 0;
 	}
-	if (strtoull(strrchr(snapshot, '/') + 1, NULL, 10) == s->install->set.generation ||
+	if (strtoull(strrchr(snapshot, '/') + 1, NULL, 10) == s->install->conflict_set.generation ||
 	    entry_open(s->top_fd, CONFIG_PRIVATE_DIR, &private_dir) ||
 	    !(private_dir.st.stx_mask & STATX_BTIME))
 		return 0;
@@ -299,7 +299,7 @@ static void snapshot_rescue_open_next(struct snapshot_walk *s, const char *snaps
 		return;
 	for (int i = 1; i < all.count; i++)
 		if (!strcmp(all.entries[i - 1]->d_name, strrchr(snapshot, '/') + 1))
-			(void)owned_dir_enter(all.store, all.entries[i]->d_name, &s->next);
+			(void)owned_dir_enter(all.store, all.entries[i]->d_name, &s->successor_fd);
 }
 
 void snapshot_rescue_start(struct snapshot_walk *s, struct install *in, const char *snapshot,
@@ -365,7 +365,8 @@ static void snapshot_rescue_file(const struct snapshot_walk *s, struct entry *ol
 	 * Delete the file before its receipt. Otherwise, a pruning that is interrupted and repeated
 	 * would find the file without a receipt and save it as a conflict.
 	 */
-	if (s->pruning && !in->error && !entry_stat(old) && !snapshot_contains(s->next, old) &&
+	if (s->pruning && !in->error && !entry_stat(old) &&
+	    !snapshot_contains(s->successor_fd, old) &&
 	    !install_prune_snapshot_file(in, s->top_fd, old))
 		receipts_remove(in->receipts, old);
 }
@@ -380,7 +381,7 @@ bool snapshot_rescue_step(struct snapshot_walk *s)
 		snapshot_walk_release(s);
 		return false;
 	}
-	if (s->walk.mounted)
+	if (s->walk.is_mount)
 		(void)install_fail(s->install, "prune an old snapshot that contains", old->path,
 				   -EBUSY);
 	else if (!strcmp(old->path, CONFIG_PRIVATE_DIR))

@@ -42,15 +42,15 @@ int snapshot_roll_back(const char *directory, struct fault *fault);
 
 /* A walk through a snapshot, either to copy it or to rescue files from it. */
 struct snapshot_walk {
-	int top_fd, next; /* the snapshot, -1 if no walk is running, and its successor */
+	int top_fd, successor_fd; /* the snapshot, -1 if no walk is running, and its successor */
 	struct walk walk;
-	bool linked; /* the copy has all entries, and its directories now get their attributes */
+	bool entries_linked; /* the copy has all entries, and its directories now get their attributes */
 	struct install *install; /* the installer of the current snapshot; receives the errors */
 	bool pruning;
 	int64_t created_since; /* files created before this time (ns) are skipped; 0 skips none */
 };
 
-#define SNAPSHOT_WALK_INIT ((struct snapshot_walk){.top_fd = -1, .next = -1})
+#define SNAPSHOT_WALK_INIT ((struct snapshot_walk){.top_fd = -1, .successor_fd = -1})
 
 /*
  * Copies one more entry of the current snapshot to SNAPSHOT_NEW_NAME, which must not exist before the first

@@ -74,18 +74,18 @@ struct target {
 	struct target_source source;
 	struct target_local_state local;
 	enum target_state state;
-	enum target_copy_state copy;
-	unsigned due; /* bits of enum target_due_work */
+	enum target_copy_state copy_state;
+	unsigned due_work; /* bits of enum target_due_work */
 	struct target_sync sync;
 
-	struct changes pending;	   /* announced, but not yet part of a pass */
-	struct changes running;	   /* the paths of the running pass */
-	struct changes deferred;   /* links and deletions that wait (rsync/target/transfer.c) */
-	struct changes blocked;	   /* paths that could not be replicated */
-	bool missed;		   /* paths that `pending` does not list may have changed too */
-	long long missed_since;	   /* pass_options.missed_since for the next full pass */
-	uint64_t latest_sequence;  /* sequence number of the latest change message */
-	uint64_t applied_sequence; /* sequence number of the last fully applied one */
+	struct changes pending;	      /* announced, but not yet part of a pass */
+	struct changes running_paths; /* the paths of the running pass */
+	struct changes deferred;      /* links and deletions that wait (rsync/target/transfer.c) */
+	struct changes blocked;	      /* paths that could not be replicated */
+	bool missed_announcements;    /* paths that `pending` does not list may have changed too */
+	long long missed_since;	      /* pass_options.missed_since for the next full pass */
+	uint64_t latest_sequence;     /* sequence number of the latest change message */
+	uint64_t applied_sequence;    /* sequence number of the last fully applied one */
 	/* the value that `applied_sequence` gets if the running pass succeeds */
 	uint64_t running_sequence;
 
@@ -93,13 +93,13 @@ struct target {
 	struct pass_options options;	/* of the running or last pass */
 	struct pass_result last_result; /* its result, without the sets */
 	bool deletions_held;		/* deletions wait for the administrator */
-	bool low_space;	 /* paths are blocked, or the pass has failed, for lack of space */
-	bool incomplete; /* the last comparison has missed some paths */
+	bool low_space; /* paths are blocked, or the pass has failed, for lack of space */
+	bool comparison_incomplete; /* the last comparison has missed some paths */
 	/* Consecutive passes that failed, left the same paths blocked, deferred, or repaired. */
-	unsigned failures, blocked_passes, deferrals, repairs;
+	unsigned failures, blocked_passes, deferrals, repair_passes;
 	uint64_t path_count;
 	unsigned sample_round;
-	struct recent_deletions recent_losses, recent_pruned;
+	struct recent_deletions recent_losses, recent_old_releases;
 
 	struct pull *idle_rsync;	 /* an idle rsync for the next batch */
 	struct large_files *large_files; /* NULL with mode=snapshot */
@@ -119,11 +119,12 @@ static bool target_has_postponed_paths(const struct target *t)
 
 static bool target_in_sync(const struct target *t)
 {
-	return t->copy != TARGET_COPY_UNCOMPARED && t->applied_sequence == t->latest_sequence &&
-	       !changes_any(&t->pending) && !target_has_postponed_paths(t) &&
-	       !large_files_pending(t->large_files) && !(t->due & TARGET_DUE_FULL_PASS) &&
-	       !t->repairs && !t->failures && !t->deletions_held &&
-	       t->state != TARGET_DIR_REJECTED && (!t->pass || t->options.full);
+	return t->copy_state != TARGET_COPY_UNCOMPARED &&
+	       t->applied_sequence == t->latest_sequence && !changes_any(&t->pending) &&
+	       !target_has_postponed_paths(t) && !large_files_pending(t->large_files) &&
+	       !(t->due_work & TARGET_DUE_FULL_PASS) && !t->repair_passes && !t->failures &&
+	       !t->deletions_held && t->state != TARGET_DIR_REJECTED &&
+	       (!t->pass || t->options.full_pass);
 }
 
 static void target_update_lag(struct target *t)
@@ -139,8 +140,8 @@ static void target_update_lag(struct target *t)
 /* Schedules a full pass that does not rely on size and time for changes since the last sync. */
 static void target_schedule_comparison(struct target *t, enum target_due_work due)
 {
-	t->due |= due;
-	t->missed = t->missed || due == TARGET_DUE_FULL_PASS;
+	t->due_work |= due;
+	t->missed_announcements = t->missed_announcements || due == TARGET_DUE_FULL_PASS;
 	if (!t->missed_since)
 		t->missed_since = t->last_in_sync - CLOCK_SKEW_MARGIN_S;
 }
@@ -171,8 +172,8 @@ static void target_update_sync(struct target *t, const struct target_status *sta
 		target_answer_sync(t, -EIO, status->error);
 	} else if (t->deletions_held) {
 		target_answer_sync(t, -EDQUOT, t->hold_reason);
-	} else if (t->repairs || (!outstanding && t->sync.sequence != t->latest_sequence &&
-				  t->sync.repeats++ < TARGET_SYNC_REPEATS_MAX)) {
+	} else if (t->repair_passes || (!outstanding && t->sync.sequence != t->latest_sequence &&
+					t->sync.repeats++ < TARGET_SYNC_REPEATS_MAX)) {
 		t->sync.stage = TARGET_SYNC_WAITING;
 		t->sync.force = false;
 	} else if (!outstanding) {
@@ -188,9 +189,9 @@ static void target_report_status(struct target *t)
 	target_update_lag(t);
 	status = target_get_status(t);
 	/* The daemon writes the generation token now. Only from then on may the guard require it. */
-	completed = t->copy == TARGET_COPY_COMPARED && status.complete;
+	completed = t->copy_state == TARGET_COPY_COMPARED && status.copy_complete;
 	if (completed) {
-		t->copy = TARGET_COPY_COMPLETE;
+		t->copy_state = TARGET_COPY_COMPLETE;
 		t->local.local_generation = t->source.generation;
 	}
 	t->on_pass(&status, completed, t->data);
@@ -209,21 +210,25 @@ struct target_status target_get_status(const struct target *t)
 	const struct large_files_status large = large_files_get_status(t->large_files);
 	struct target_status status = {
 		.busy = t->pass != NULL,
-		.complete = !large.pending &&
-			    (t->copy == TARGET_COPY_COMPLETE ||
-			     (t->copy == TARGET_COPY_COMPARED && !target_has_postponed_paths(t))),
+		.copy_complete = !large.pending && (t->copy_state == TARGET_COPY_COMPLETE ||
+						    (t->copy_state == TARGET_COPY_COMPARED &&
+						     !target_has_postponed_paths(t))),
 		.in_sync = target_in_sync(t),
 		.deletions_held = t->deletions_held,
-		.rejected = rejected,
+		.dir_rejected = rejected,
 		.failing = failing || large.failing,
-		.stalled = t->failures > 1 || (t->blocked_passes && t->low_space) || large.refused,
-		.blocked = t->blocked_passes > 1 && !t->failures && !t->low_space && !large.pending,
+		.stalled = t->failures > 1 || (t->blocked_passes && t->low_space) ||
+			   large.start_refused,
+		.only_blocked_paths = t->blocked_passes > 1 && !t->failures && !t->low_space &&
+				      !large.pending,
 		.sequence = large.pending && large.sequence < t->applied_sequence ?
 				    large.sequence :
 				    t->applied_sequence,
-		.pending = t->pending.count + (t->pass ? t->running.count : t->deferred.count) +
+		.pending = t->pending.count +
+			   (t->pass ? t->running_paths.count : t->deferred.count) +
 			   t->blocked.count + large.pending +
-			   (t->due & TARGET_DUE_FULL_PASS || t->pending.full || t->incomplete),
+			   (t->due_work & TARGET_DUE_FULL_PASS || t->pending.needs_full_sync ||
+			    t->comparison_incomplete),
 		.lag = t->out_of_sync_since ? clock_sec(CLOCK_MONOTONIC) - t->out_of_sync_since : 0,
 	};
 
@@ -242,10 +247,10 @@ struct target_status target_get_status(const struct target *t)
 /* Makes the work of the pass due again. Later messages about its paths take precedence. */
 static void target_requeue_paths(struct target *t)
 {
-	changes_add_all(&t->running, &t->pending);
-	changes_move(&t->pending, &t->running);
-	if (t->options.full)
-		t->due |= TARGET_DUE_FULL_PASS;
+	changes_add_all(&t->running_paths, &t->pending);
+	changes_move(&t->pending, &t->running_paths);
+	if (t->options.full_pass)
+		t->due_work |= TARGET_DUE_FULL_PASS;
 	if (t->options.missed_since)
 		t->missed_since = t->options.missed_since;
 }
@@ -257,7 +262,7 @@ static void target_on_pass_failed(struct target *t)
 	target_requeue_paths(t);
 	(void)snprintf(t->failure_reason, sizeof(t->failure_reason), "%s", t->last_result.reason);
 	if (++t->failures >= TARGET_FAILURES_MAX)
-		t->due |= TARGET_DUE_FULL_PASS;
+		t->due_work |= TARGET_DUE_FULL_PASS;
 	/* A file that was renamed during the pass fails under its old name, and is pending under its new one. */
 	if (t->last_result.outcome == OUTCOME_PARTIAL && t->failures == 1 && changed)
 		return;
@@ -269,18 +274,18 @@ static void target_on_pass_failed(struct target *t)
 static void target_update_blocked(struct target *t, const struct pass_result *result)
 {
 	struct changes blocked = CHANGES_INIT(0);
-	bool again = t->incomplete && result->incomplete;
+	bool again = t->comparison_incomplete && result->incomplete;
 
-	for (size_t i = 0; !t->options.full && i < t->blocked.count; i++) {
+	for (size_t i = 0; !t->options.full_pass && i < t->blocked.count; i++) {
 		const struct change *c = &t->blocked.items[i];
 
-		if (!changes_find(&t->running, c->path) &&
-		    !changes_find_removed_parent(&t->running, c->path))
+		if (!changes_find(&t->running_paths, c->path) &&
+		    !changes_find_removed_parent(&t->running_paths, c->path))
 			changes_add(&blocked, c->kind, c->path);
 	}
-	if (t->options.full || result->compared || result->incomplete)
-		t->incomplete = result->incomplete;
-	if (!blocked.count && !t->incomplete)
+	if (t->options.full_pass || result->was_full_pass || result->incomplete)
+		t->comparison_incomplete = result->incomplete;
+	if (!blocked.count && !t->comparison_incomplete)
 		*t->blocked_reason = '\0';
 	for (size_t i = 0; result->blocked && i < result->blocked->count; i++) {
 		const struct change *c = &result->blocked->items[i];
@@ -291,7 +296,7 @@ static void target_update_blocked(struct target *t, const struct pass_result *re
 	changes_move(&t->blocked, &blocked);
 	if (result->outcome != OUTCOME_DONE)
 		(void)snprintf(t->blocked_reason, sizeof(t->blocked_reason), "%s", result->reason);
-	t->blocked_passes = changes_any(&t->blocked) || t->incomplete ?
+	t->blocked_passes = changes_any(&t->blocked) || t->comparison_incomplete ?
 				    t->blocked_passes + (again || !t->blocked_passes) :
 				    0;
 	/* Repeating a comparison that keeps missing some paths is left to `interval`. */
@@ -300,14 +305,14 @@ static void target_update_blocked(struct target *t, const struct pass_result *re
 		loop_timer_set(&t->retry_timer, retry_delay_ms(t->blocked_passes));
 	/* The deletions or the trash may have made room. */
 	if (t->blocked_passes && (result->deleted || result->freed_space) && t->low_space)
-		t->due |= TARGET_DUE_BLOCKED_PATHS;
+		t->due_work |= TARGET_DUE_BLOCKED_PATHS;
 }
 
 static void target_on_pass_succeeded(struct target *t, const struct pass_result *result)
 {
 	t->failures = 0;
 	target_update_blocked(t, result);
-	changes_clear(&t->running);
+	changes_clear(&t->running_paths);
 	changes_clear(&t->deferred);
 	if (result->deferred)
 		changes_add_all(&t->deferred, result->deferred);
@@ -316,17 +321,17 @@ static void target_on_pass_succeeded(struct target *t, const struct pass_result 
 			       0;
 	if (!target_has_postponed_paths(t))
 		t->applied_sequence = t->running_sequence;
-	if (result->compared)
+	if (result->was_full_pass)
 		t->path_count = result->path_count;
 	/* A batch does not examine the deletions that an earlier pass has held. */
 	t->deletions_held = result->deletions_held ||
-			    (t->deletions_held && !t->options.full && !result->compared);
+			    (t->deletions_held && !t->options.full_pass && !result->was_full_pass);
 	if (result->deletions_held)
 		(void)snprintf(t->hold_reason, sizeof(t->hold_reason), "%s", result->hold_reason);
-	if (!t->options.full)
+	if (!t->options.full_pass)
 		return;
-	t->copy = TARGET_COPY_COMPARED;
-	t->local.conflicts = false;
+	t->copy_state = TARGET_COPY_COMPARED;
+	t->local.may_have_conflicts = false;
 	t->sample_round++;
 	loop_timer_set(&t->verify_timer, t->ctx->config->interval);
 }
@@ -337,21 +342,22 @@ static void target_on_pass_succeeded(struct target *t, const struct pass_result 
  */
 static bool target_check_convergence(struct target *t)
 {
-	if (!t->options.full)
+	if (!t->options.full_pass)
 		return true;
-	t->repairs = t->last_result.repaired && t->latest_sequence == t->running_sequence &&
-				     !changes_any(&t->running) ?
-			     t->repairs + 1 :
-			     0;
-	if (t->repairs)
-		t->due |= TARGET_DUE_VERIFY;
-	if (t->repairs < TARGET_REPAIR_PASSES_MAX)
+	t->repair_passes = t->last_result.repaired_entries &&
+					   t->latest_sequence == t->running_sequence &&
+					   !changes_any(&t->running_paths) ?
+				   t->repair_passes + 1 :
+				   0;
+	if (t->repair_passes)
+		t->due_work |= TARGET_DUE_VERIFY;
+	if (t->repair_passes < TARGET_REPAIR_PASSES_MAX)
 		return true;
 	t->last_result.outcome = OUTCOME_FAILED;
 	(void)snprintf(
 		t->last_result.reason, sizeof(t->last_result.reason),
 		"replication does not converge: %zu paths differ again after every pass; check for local writers",
-		t->last_result.repaired);
+		t->last_result.repaired_entries);
 	return false;
 }
 
@@ -366,11 +372,12 @@ static void target_on_pass_done(const struct pass_result *result, void *data)
 	t->last_result = *result;
 	t->low_space = result->outcome == OUTCOME_DISK_FULL || (t->low_space && t->blocked_passes);
 	t->last_result.deferred = t->last_result.blocked = NULL;
-	large_files_end_pass(t->large_files, t->options.full && applied);
+	large_files_end_pass(t->large_files, t->options.full_pass && applied);
 	recent_deletions_add(&t->recent_losses, clock_sec(CLOCK_MONOTONIC), result->losses);
-	recent_deletions_add(&t->recent_pruned, clock_sec(CLOCK_MONOTONIC), result->pruned);
+	recent_deletions_add(&t->recent_old_releases, clock_sec(CLOCK_MONOTONIC),
+			     result->old_release_entries);
 	if (t->options.force)
-		t->recent_losses = t->recent_pruned = RECENT_DELETIONS_INIT;
+		t->recent_losses = t->recent_old_releases = RECENT_DELETIONS_INIT;
 	if (t->sync.stage == TARGET_SYNC_RUNNING)
 		t->sync.stage = TARGET_SYNC_FINISHING;
 	if (t->state != TARGET_RUNNING) { /* another node is the source now, or none is */
@@ -393,25 +400,25 @@ static void target_set_options(struct target *t, bool full)
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 
 	t->options = (struct pass_options){
-		.full = full,
+		.full_pass = full,
 		.force = t->sync.stage == TARGET_SYNC_WAITING && t->sync.force,
 		.may_defer = t->failures < TARGET_FAILURES_MAX &&
 			     t->deferrals < TARGET_DEFERRALS_MAX,
-		.break_hard_links = t->repairs != 0,
+		.break_hard_links = t->repair_passes != 0,
 		.publish_partial = t->blocked_passes ||
 				   (t->failures && t->last_result.outcome == OUTCOME_PARTIAL),
 		.low_space = t->low_space,
 		.recent_losses = recent_deletions_sum(&t->recent_losses, now),
-		.recent_pruned = recent_deletions_sum(&t->recent_pruned, now),
-		.conflicts = t->local.conflicts,
+		.recent_old_releases = recent_deletions_sum(&t->recent_old_releases, now),
+		.may_have_conflicts = t->local.may_have_conflicts,
 		.generation = t->source.generation,
 		.local_generation = t->local.local_generation,
 		.path_count = t->path_count,
 		.source = t->source.address,
 		.port = t->source.port,
-		.paths = &t->running,
+		.paths = &t->running_paths,
 		.newer_paths = &t->pending,
-		.newer_incomplete = &t->missed,
+		.newer_incomplete = &t->missed_announcements,
 		.blocked = &t->blocked,
 		.missed_since = full ? t->missed_since : 0,
 		.idle_rsync = &t->idle_rsync,
@@ -425,22 +432,22 @@ static void target_start_pass(struct target *t, bool full)
 	struct fault fault = FAULT_INIT;
 
 	/* Later messages take precedence. A first failure is often explained by one of them. */
-	if (full || t->due & TARGET_DUE_BLOCKED_PATHS || t->blocked_passes == 1)
-		changes_add_all(&t->running, &t->blocked);
-	changes_add_all(&t->running, &t->deferred);
-	changes_add_all(&t->running, &t->pending);
+	if (full || t->due_work & TARGET_DUE_BLOCKED_PATHS || t->blocked_passes == 1)
+		changes_add_all(&t->running_paths, &t->blocked);
+	changes_add_all(&t->running_paths, &t->deferred);
+	changes_add_all(&t->running_paths, &t->pending);
 	changes_clear(&t->pending);
-	if (t->running.full)
+	if (t->running_paths.needs_full_sync)
 		target_schedule_comparison(t, TARGET_DUE_FULL_PASS);
-	target_set_options(t, full || t->running.full);
-	if (t->options.full)
+	target_set_options(t, full || t->running_paths.needs_full_sync);
+	if (t->options.full_pass)
 		t->missed_since = 0;
 	if (t->sync.stage == TARGET_SYNC_WAITING) {
 		t->sync.stage = TARGET_SYNC_RUNNING;
 		t->sync.sequence = t->latest_sequence;
 	}
-	t->due = 0;
-	t->missed = false;
+	t->due_work = 0;
+	t->missed_announcements = false;
 	t->running_sequence = t->latest_sequence;
 	t->state = TARGET_RUNNING;
 	loop_timer_clear(&t->defer_timer);
@@ -450,7 +457,7 @@ static void target_start_pass(struct target *t, bool full)
 	large_files_end_pass(t->large_files, false);
 	target_requeue_paths(t);
 	t->state = TARGET_DIR_REJECTED;
-	t->due |= TARGET_DUE_FULL_PASS;
+	t->due_work |= TARGET_DUE_FULL_PASS;
 	(void)snprintf(t->failure_reason, sizeof(t->failure_reason), "%.250s", fault.reason);
 	loop_timer_set(&t->retry_timer, TARGET_REJECTED_RETRY_DELAY_MS);
 	target_answer_sync(t, -EIO, fault.reason);
@@ -460,19 +467,20 @@ static void target_start_pass(struct target *t, bool full)
 /* Starts the next pass if the state allows it and there is work. Every event ends here. */
 static void target_start_next_pass(struct target *t)
 {
-	const bool full = t->due & (TARGET_DUE_FULL_PASS | TARGET_DUE_VERIFY) ||
-			  t->copy == TARGET_COPY_UNCOMPARED || t->sync.stage == TARGET_SYNC_WAITING;
+	const bool full = t->due_work & (TARGET_DUE_FULL_PASS | TARGET_DUE_VERIFY) ||
+			  t->copy_state == TARGET_COPY_UNCOMPARED ||
+			  t->sync.stage == TARGET_SYNC_WAITING;
 
 	if (t->state != TARGET_READY || t->pass) {
 		target_update_lag(t);
 		return;
 	}
 	if (full || changes_any(&t->pending) ||
-	    (t->due & TARGET_DUE_BLOCKED_PATHS && t->blocked.count) ||
-	    (t->due & TARGET_DUE_DEFERRED_PATHS && t->deferred.count)) {
+	    (t->due_work & TARGET_DUE_BLOCKED_PATHS && t->blocked.count) ||
+	    (t->due_work & TARGET_DUE_DEFERRED_PATHS && t->deferred.count)) {
 		target_start_pass(t, full);
 	} else {
-		t->due = 0;
+		t->due_work = 0;
 		/* After TARGET_DEFERRALS_MAX, paths that wait for a file are retried when that file is. */
 		if (t->deferred.count && !t->defer_timer.set &&
 		    (t->deferrals || t->last_result.in_grace_period ||
@@ -499,9 +507,9 @@ static void target_on_retry_timer(void *data)
 	struct target *t = data;
 
 	target_end_backoff(t);
-	t->due |= TARGET_DUE_BLOCKED_PATHS;
-	if (t->incomplete && t->blocked_passes <= TARGET_FAILURES_MAX)
-		t->due |= TARGET_DUE_VERIFY;
+	t->due_work |= TARGET_DUE_BLOCKED_PATHS;
+	if (t->comparison_incomplete && t->blocked_passes <= TARGET_FAILURES_MAX)
+		t->due_work |= TARGET_DUE_VERIFY;
 	target_start_next_pass(t);
 }
 
@@ -509,7 +517,7 @@ static void target_on_verify_timer(void *data)
 {
 	struct target *t = data;
 
-	t->due |= TARGET_DUE_VERIFY;
+	t->due_work |= TARGET_DUE_VERIFY;
 	target_start_next_pass(t);
 }
 
@@ -517,7 +525,7 @@ static void target_resume_deferred(void *data)
 {
 	struct target *t = data;
 
-	t->due |= TARGET_DUE_DEFERRED_PATHS;
+	t->due_work |= TARGET_DUE_DEFERRED_PATHS;
 	target_start_next_pass(t);
 }
 
@@ -543,7 +551,7 @@ int target_start(const struct daemon_context *ctx, target_callback *on_pass, voi
 			     .on_pass = on_pass,
 			     .data = data,
 			     .pending = CHANGES_INIT(limit),
-			     .running = CHANGES_INIT(limit)};
+			     .running_paths = CHANGES_INIT(limit)};
 	loop_timer_init(&t->retry_timer, ctx->loop, target_on_retry_timer, t);
 	loop_timer_init(&t->verify_timer, ctx->loop, target_on_verify_timer, t);
 	loop_timer_init(&t->defer_timer, ctx->loop, target_resume_deferred, t);
@@ -560,8 +568,8 @@ static void target_unfollow(struct target *t)
 
 	/* The queue of large files is dropped, so first record that this copy still lacks them. */
 	t->applied_sequence = status.sequence;
-	if (!status.complete)
-		t->copy = TARGET_COPY_UNCOMPARED;
+	if (!status.copy_complete)
+		t->copy_state = TARGET_COPY_UNCOMPARED;
 	t->state = TARGET_NO_SOURCE;
 	loop_timer_clear(&t->retry_timer);
 	loop_timer_clear(&t->verify_timer);
@@ -586,7 +594,7 @@ void target_stop(struct target **target)
 	target_unfollow(t);
 	large_files_close(&t->large_files);
 	changes_clear(&t->pending);
-	changes_clear(&t->running);
+	changes_clear(&t->running_paths);
 	changes_clear(&t->deferred);
 	changes_clear(&t->blocked);
 	free(t);
@@ -611,10 +619,11 @@ void target_follow(struct target *t, const struct target_source *source,
 		changes_clear(&t->deferred);
 		changes_clear(&t->blocked);
 		t->local = *local;
-		t->copy = local->complete ? TARGET_COPY_COMPLETE : TARGET_COPY_UNCOMPARED;
+		t->copy_state = local->copy_complete ? TARGET_COPY_COMPLETE :
+						       TARGET_COPY_UNCOMPARED;
 		t->latest_sequence = t->applied_sequence = local->sequence;
-		t->failures = t->blocked_passes = t->repairs = 0;
-		t->incomplete = false;
+		t->failures = t->blocked_passes = t->repair_passes = 0;
+		t->comparison_incomplete = false;
 		*t->blocked_reason = '\0';
 	}
 	t->source = *source;
@@ -628,14 +637,14 @@ void target_notify_changes(struct target *t, const struct message *changes)
 	if (t->state == TARGET_NO_SOURCE || changes->generation != t->source.generation ||
 	    changes->sequence <= t->latest_sequence)
 		return;
-	if (changes->full || changes->sequence != t->latest_sequence + 1)
+	if (changes->needs_full_sync || changes->sequence != t->latest_sequence + 1)
 		target_schedule_comparison(t, TARGET_DUE_FULL_PASS);
 	t->latest_sequence = changes->sequence;
 	/* Pending paths are kept even for a full pass, which compares them by content. */
-	if (!changes->full)
+	if (!changes->needs_full_sync)
 		message_get_changes(changes, &t->pending);
 	/* The old and the new name of a renamed file may be in different messages. */
-	if (changes->more)
+	if (changes->more_follows)
 		loop_timer_set(&t->defer_timer, TARGET_DEFER_DELAY_MS);
 	else
 		target_start_next_pass(t);
@@ -649,7 +658,7 @@ void target_notify_sequence(struct target *target, uint64_t sequence)
 		target->latest_sequence = sequence;
 		target_schedule_comparison(target, TARGET_DUE_FULL_PASS);
 	}
-	if (target->due)
+	if (target->due_work)
 		target_start_next_pass(target);
 }
 

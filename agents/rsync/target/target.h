@@ -32,17 +32,17 @@ struct target_source {
 };
 
 struct target_status {
-	bool busy;     /* a pass is running */
-	bool complete; /* a full pass of this generation has succeeded */
+	bool busy;	    /* a pass is running */
+	bool copy_complete; /* a full pass of this generation has succeeded */
 	bool in_sync;
 	bool deletions_held; /* deletions wait for the administrator */
-	bool rejected;	     /* the checks of rsync/state/guard.h have rejected the directory */
-	bool failing;	   /* the last pass failed, and not because files had vanished meanwhile */
-	bool stalled;	   /* passes fail as a whole, or the disk is full; not just single paths */
-	bool blocked;	   /* the last pass has applied everything except paths that keep failing */
-	uint64_t sequence; /* sequence number of the last fully applied change message */
-	size_t pending;	   /* pending paths; a full pass that is due counts as one */
-	long long lag;	   /* seconds since it was last in sync; 0: in sync */
+	bool dir_rejected;   /* the checks of rsync/state/guard.h have rejected the directory */
+	bool failing; /* the last pass failed, and not because files had vanished meanwhile */
+	bool stalled; /* passes fail as a whole, or the disk is full; not just single paths */
+	bool only_blocked_paths; /* the last pass has applied everything except paths that keep failing */
+	uint64_t sequence;	 /* sequence number of the last fully applied change message */
+	size_t pending;		 /* pending paths; a full pass that is due counts as one */
+	long long lag;		 /* seconds since it was last in sync; 0: in sync */
 	/* progress of the running pass: paths listed so far, and their total */
 	size_t paths_done, paths_total;
 	char error[256]; /* the current error, or "" */
@@ -61,13 +61,13 @@ void target_stop(struct target **target); /* kills a running pass */
 
 /*
  * The local state with which target_follow() starts following a source. `local_generation` is the generation
- * in the state file. `complete` means that the copy is complete up to `sequence`, so only later
- * changes are due. With `conflicts`, the next full pass saves the files that it overwrites or
+ * in the state file. `copy_complete` means that the copy is complete up to `sequence`, so only later
+ * changes are due. With `may_have_conflicts`, the next full pass saves the files that it overwrites or
  * deletes.
  */
 struct target_local_state {
 	uint64_t local_generation, sequence;
-	bool complete, conflicts;
+	bool copy_complete, may_have_conflicts;
 	/* when the copy was last in sync, in seconds since the epoch; 0: never */
 	long long last_in_sync;
 };

@@ -49,12 +49,12 @@ void transfer_init(struct pass *p)
 			       .install = &p->install,
 			       .options = &p->options,
 			       .result = &p->result,
-			       .changes = p->options.full ? &p->differences : p->options.paths,
-			       .started = clock_ns(CLOCK_MONOTONIC)};
+			       .changes = p->options.full_pass ? &p->differences : p->options.paths,
+			       .started_ns = clock_ns(CLOCK_MONOTONIC)};
 	t->deletions = (struct deletions){.install = &p->install,
 					  .options = &p->options,
 					  .roots = &t->deleted,
-					  .moved = &t->moved,
+					  .moved_files = &t->moved_files,
 					  .classes = BUF_INIT};
 }
 
@@ -63,17 +63,17 @@ void transfer_release(struct transfer *t)
 	changes_clear(&t->requested);
 	changes_clear(&t->chunk);
 	changes_clear(&t->listed);
-	changes_clear(&t->updated);
-	changes_clear(&t->skipped);
+	changes_clear(&t->attributes_updated);
+	changes_clear(&t->skipped_large);
 	changes_clear(&t->staged_replacements);
 	changes_clear(&t->deleted);
-	changes_clear(&t->moved);
-	changes_clear(&t->retry);
+	changes_clear(&t->moved_files);
+	changes_clear(&t->retry_paths);
 	changes_clear(&t->checksum_mismatches);
 	changes_clear(&t->blocked);
 	changes_clear(&t->deferred);
-	changes_clear(&t->incomplete);
-	changes_clear(&t->in_use);
+	changes_clear(&t->incomplete_paths);
+	changes_clear(&t->link_targets_in_use);
 	changes_clear(&t->switched_paths);
 	changes_clear(&t->unannounced_paths);
 	changes_clear(&t->link_destinations);
@@ -165,11 +165,11 @@ static const struct rename_origin *renames_take_origin_by_key(struct renames *r,
 static const struct rename_origin *renames_take_origin(struct renames *r, const char *path,
 						       bool in_place)
 {
-	if (r->indexed != r->count) {
+	if (r->indexed_count != r->count) {
 		hash_index_open(&r->lookup, r->count);
 		for (size_t i = r->count; i--;)
 			hash_index_add(&r->lookup, hash_text(r->items[i].key), i);
-		r->indexed = r->count;
+		r->indexed_count = r->count;
 	}
 	for (const char *key = path;; key += *key == '/') {
 		const struct rename_origin *origin =
@@ -208,9 +208,9 @@ static void transfer_select_path(struct transfer *t, const struct change *c)
 		return;
 	t->adds_files = t->adds_files || (r == -ENOENT && c->kind == CHANGE_FILE);
 	changes_add(&t->requested, c->kind, c->path);
-	if (t->options->slot.origin &&
-	    !entry_open(t->install->top_fd, t->options->slot.origin, &live))
-		renames_add_candidate(&t->renames, t->options->slot.origin, &live);
+	if (t->options->slot.renamed_from &&
+	    !entry_open(t->install->top_fd, t->options->slot.renamed_from, &live))
+		renames_add_candidate(&t->renames, t->options->slot.renamed_from, &live);
 }
 
 /*
@@ -223,7 +223,7 @@ static void transfer_expand_path(struct transfer *t, const struct change *c)
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
 	const bool renamed = c->kind == CHANGE_DELETED && t->adds_files &&
 			     changes_find(t->changes, c->path);
-	const bool replaced = c->kind == CHANGE_DIRECTORY && !t->options->full;
+	const bool replaced = c->kind == CHANGE_DIRECTORY && !t->options->full_pass;
 
 	if ((!renamed && !replaced) || entry_open(t->install->top_fd, c->path, &live))
 		return;
@@ -239,7 +239,7 @@ static void transfer_expand_subtree(struct transfer *t)
 {
 	if (!walk_next_replicated(&t->walk)) {
 		t->root = NULL;
-	} else if (t->requested.items[t->expanded - 1].kind == CHANGE_DELETED) {
+	} else if (t->requested.items[t->expand_index - 1].kind == CHANGE_DELETED) {
 		renames_add_candidate(&t->renames, t->root, &t->walk.entry);
 	} else {
 		t->walk.descend = false;
@@ -253,28 +253,28 @@ enum pass_step transfer_select_paths(struct pass *p)
 	struct transfer *t = &p->transfer;
 	const size_t count = t->changes->count;
 
-	if (t->requested.full)
+	if (t->requested.needs_full_sync)
 		return PASS_CONFIRM_DELETIONS;
-	if (count && t->selected < 2 * count) {
-		const struct change *c = &t->changes->items[t->selected % count];
+	if (count && t->select_index < 2 * count) {
+		const struct change *c = &t->changes->items[t->select_index % count];
 
-		if ((c->kind == CHANGE_DELETED) == (t->selected++ < count))
+		if ((c->kind == CHANGE_DELETED) == (t->select_index++ < count))
 			transfer_select_path(t, c);
 	} else if (t->root) {
 		transfer_expand_subtree(t);
-	} else if (t->expanded < t->requested.count) {
-		transfer_expand_path(t, &t->requested.items[t->expanded++]);
+	} else if (t->expand_index < t->requested.count) {
+		transfer_expand_path(t, &t->requested.items[t->expand_index++]);
 	} else if (!t->items) {
 		t->items = calloc(t->requested.count + 1, sizeof(*t->items));
 		if (!t->items)
 			changes_require_full_sync(&t->requested);
-	} else if (t->renames.count && t->matched < t->requested.count) {
-		const struct change *c = &t->requested.items[t->matched++];
+	} else if (t->renames.count && t->match_index < t->requested.count) {
+		const struct change *c = &t->requested.items[t->match_index++];
 		AUTO_ENTRY struct entry live = ENTRY_INIT;
 
 		if (c->kind == CHANGE_FILE &&
 		    entry_open(t->install->top_fd, c->path, &live) == -ENOENT)
-			t->items[t->matched - 1].origin =
+			t->items[t->match_index - 1].origin =
 				renames_take_origin(&t->renames, c->path, true);
 	} else if (!t->requested.count) {
 		return PASS_CONFIRM_DELETIONS;
@@ -323,14 +323,14 @@ enum pass_step transfer_seed_staging_dir(struct pass *p)
 	 * With hard_links=yes all paths form one chunk, because rsync recognizes hard links only
 	 * within one run.
 	 */
-	if (t->seeded >= t->requested.count ||
+	if (t->seed_index >= t->requested.count ||
 	    (t->chunk.count == TRANSFER_CHUNK_PATHS && !t->ctx->config->hard_links))
 		return t->chunk.count ? PASS_PULL : PASS_CONFIRM_DELETIONS;
-	c = &t->requested.items[t->seeded];
+	c = &t->requested.items[t->seed_index];
 	/* A queued large file would otherwise be transferred twice. */
 	if (c->kind == CHANGE_FILE && t->hard_links && !transfer_max_file_size(t))
 		large_files_forget(t->options->large_files, c->path);
-	transfer_seed_path(t, c, &t->items[t->seeded++]);
+	transfer_seed_path(t, c, &t->items[t->seed_index++]);
 	changes_add(&t->chunk, c->kind, c->path);
 	return PASS_SEED_STAGING_DIR;
 }
@@ -350,11 +350,11 @@ void transfer_on_listed(const struct rsync_output_item *item, void *data)
 	changes_add(&t->listed, item->kind, item->path);
 	p->paths_done = t->listed.count;
 	if (item->skipped)
-		changes_add(&t->skipped, item->kind, item->path);
+		changes_add(&t->skipped_large, item->kind, item->path);
 	if (item->attributes_only)
-		changes_add(&t->updated, item->kind, item->path);
+		changes_add(&t->attributes_updated, item->kind, item->path);
 	if (wanted && item->needs_transfer)
-		t->items[wanted - t->requested.items].sent = true;
+		t->items[wanted - t->requested.items].content_sent = true;
 }
 
 void transfer_on_failed(const struct change *c, void *data)
@@ -395,7 +395,8 @@ static const char *transfer_rename_origin(const struct transfer *t, const char *
 	 * If the old name still exists on the source, the file was not renamed, and the two names
 	 * must not share an inode.
 	 */
-	return origin && t->complete && transfer_is_missing(t, origin->root) ? origin->path : NULL;
+	return origin && t->pull_complete && transfer_is_missing(t, origin->root) ? origin->path :
+										    NULL;
 }
 
 static void transfer_record_result(struct transfer *t, enum change_kind kind,
@@ -406,7 +407,7 @@ static void transfer_record_result(struct transfer *t, enum change_kind kind,
 	if (result <= 0)
 		return;
 	t->result->transferred++;
-	if (!live->st.stx_mode && !t->options->full && !t->options->slot.name)
+	if (!live->st.stx_mode && !t->options->full_pass && !t->options->slot.name)
 		history_record_new_path(t->history, live->path);
 }
 
@@ -424,7 +425,7 @@ static void transfer_install_directory(struct transfer *t, const struct entry *l
 		return;
 	}
 	r = install_directory(t->install, live->path);
-	t->result->repaired += r > 0 && entry_is_directory(live);
+	t->result->repaired_entries += r > 0 && entry_is_directory(live);
 	transfer_record_result(t, CHANGE_DIRECTORY, live, r);
 }
 
@@ -433,7 +434,7 @@ static void transfer_add_large_file(struct transfer *t, const struct entry *live
 	const char *origin = transfer_rename_origin(t, live->path);
 
 	if (origin)
-		changes_add(&t->moved, CHANGE_FILE, origin);
+		changes_add(&t->moved_files, CHANGE_FILE, origin);
 	if (entry_is_directory(live))
 		changes_add(&t->deleted, CHANGE_DELETED, live->path);
 }
@@ -446,28 +447,28 @@ static void transfer_install_kept_seed(struct transfer *t, const struct entry *s
 				       const struct entry *live)
 {
 	const struct transfer_item *item = transfer_item(t, live->path);
-	const bool intact = t->complete && stage_is_intact(&item->seed, staged);
+	const bool intact = t->pull_complete && stage_is_intact(&item->seed, staged);
 	const char *origin = transfer_rename_origin(t, live->path);
 	int r;
 
-	if (t->errors && item->sent) {
+	if (t->pull_had_errors && item->content_sent) {
 		changes_add(&t->blocked, CHANGE_FILE, live->path);
 	} else if (!item->origin) {
-		const bool updated = changes_find(&t->updated, live->path);
+		const bool updated = changes_find(&t->attributes_updated, live->path);
 
-		if (t->complete || item->seed.had_receipt)
+		if (t->pull_complete || item->seed.had_receipt)
 			install_keep_existing_file(t->install, &item->seed, staged, updated);
 		t->result->transferred += updated;
-		t->result->repaired += updated;
+		t->result->repaired_entries += updated;
 		(void)unlinkat(staged->parent, staged->name, 0);
 	} else if (origin && intact) {
 		r = install_entry(t->install, live->path);
 		t->result->transferred += r > 0;
 		if (r)
-			changes_add(r > 0 ? &t->moved : &t->blocked, CHANGE_FILE,
+			changes_add(r > 0 ? &t->moved_files : &t->blocked, CHANGE_FILE,
 				    r > 0 ? origin : live->path);
 	} else {
-		changes_add(&t->retry, CHANGE_FILE, live->path);
+		changes_add(&t->retry_paths, CHANGE_FILE, live->path);
 	}
 }
 
@@ -477,7 +478,7 @@ static bool transfer_is_unchanged(const struct transfer *t, const struct entry *
 {
 	const struct statx *a = &staged->st, *b = &live->st;
 
-	return !t->options->full && !entry_is_file(staged) && a->stx_mode == b->stx_mode &&
+	return !t->options->full_pass && !entry_is_file(staged) && a->stx_mode == b->stx_mode &&
 	       a->stx_uid == b->stx_uid && a->stx_gid == b->stx_gid &&
 	       a->stx_rdev_major == b->stx_rdev_major && a->stx_rdev_minor == b->stx_rdev_minor &&
 	       entry_time_ns(a->stx_mtime) == entry_time_ns(b->stx_mtime) &&
@@ -491,17 +492,18 @@ static void transfer_install_file(struct transfer *t, const struct entry *staged
 	if (staged->st.stx_ino == transfer_item(t, live->path)->seed.inode) {
 		transfer_install_kept_seed(t, staged, live);
 	} else if (transfer_is_unchanged(t, staged, live)) {
-		path_times_drop(&t->history->grace_starts, live->path);
+		path_times_drop(&t->history->grace_period_starts, live->path);
 	} else if (entry_is_link(staged) || entry_is_directory(live)) {
 		changes_add(&t->staged_replacements, CHANGE_FILE, live->path);
 		if (entry_is_directory(live))
 			changes_add(&t->deleted, CHANGE_FILE, live->path);
 	} else {
-		if (t->options->slot.suspect || changes_find(&t->checksum_mismatches, live->path))
+		if (t->options->slot.unannounced ||
+		    changes_find(&t->checksum_mismatches, live->path))
 			install_revoke_receipt(t->install, staged, live);
-		t->result->repaired += live->st.stx_mode &&
-				       entry_time_ns(staged->st.stx_mtime) <
-					       clock_ns(ENTRY_CLOCK) - RECENT_MTIME_WINDOW_NS;
+		t->result->repaired_entries +=
+			live->st.stx_mode && entry_time_ns(staged->st.stx_mtime) <
+						     clock_ns(ENTRY_CLOCK) - RECENT_MTIME_WINDOW_NS;
 		transfer_record_result(t, CHANGE_FILE, live, install_entry(t->install, live->path));
 	}
 }
@@ -521,10 +523,10 @@ static void transfer_install_path(struct transfer *t, const struct change *c, bo
 		return;
 	r = entry_open(in->stage, c->path, &staged);
 	found = entry_open(in->top_fd, c->path, &live);
-	if (changes_find(&t->skipped, c->path))
+	if (changes_find(&t->skipped_large, c->path))
 		transfer_add_large_file(t, &live);
-	else if ((r && t->complete) || (found == -ENOTDIR && t->options->slot.name))
-		changes_add(t->errors ? &t->blocked : &t->retry, c->kind, c->path);
+	else if ((r && t->pull_complete) || (found == -ENOTDIR && t->options->slot.name))
+		changes_add(t->pull_had_errors ? &t->blocked : &t->retry_paths, c->kind, c->path);
 	else if (r)
 		return;
 	/* its parent is not yet a directory here; it is installed together with that parent */
@@ -540,12 +542,12 @@ enum pass_step transfer_install(struct pass *p)
 {
 	struct transfer *t = &p->transfer;
 
-	if (t->added < t->listed.count) {
-		transfer_install_path(t, &t->listed.items[t->added++], false);
-	} else if (t->overwritten < t->listed.count) {
-		transfer_install_path(t, &t->listed.items[t->overwritten++], true);
+	if (t->add_index < t->listed.count) {
+		transfer_install_path(t, &t->listed.items[t->add_index++], false);
+	} else if (t->overwrite_index < t->listed.count) {
+		transfer_install_path(t, &t->listed.items[t->overwrite_index++], true);
 	} else {
-		if (t->top_dir_listed && t->complete)
+		if (t->top_dir_listed && t->pull_complete)
 			t->result->transferred += install_directory(t->install, "") > 0;
 		if (!p->pull) /* which borrows it */
 			changes_clear(&t->chunk);
@@ -562,15 +564,15 @@ enum pass_step transfer_confirm_deletions(struct pass *p)
 	AUTO_FREE char *parent = NULL;
 	const struct change *c;
 
-	t->deletions.count_local = p->adopts_local_files && !p->options.conflicts;
-	if (t->confirmed >= t->requested.count)
+	t->deletions.count_local_files = p->adopts_local_files && !p->options.may_have_conflicts;
+	if (t->confirm_index >= t->requested.count)
 		return PASS_CHECK_DELETION_LIMITS;
-	c = &t->requested.items[t->confirmed++];
+	c = &t->requested.items[t->confirm_index++];
 	if (!transfer_is_missing(t, c->path))
 		return PASS_CONFIRM_DELETIONS;
 	/* The source has changes that it has not announced yet. */
 	if (c->kind != CHANGE_DELETED || !changes_find(t->changes, c->path))
-		t->outdated = true;
+		t->path_vanished = true;
 	/*
 	 * A requested path that the source lacks is deleted even without an announcement, since
 	 * none is sent for the contents of a replaced directory. The exception is a source that has
@@ -635,8 +637,8 @@ static void cutover_mark_incomplete(struct transfer *t, const char *path)
 
 	if (!entry_open(t->install->top_fd, path, &live))
 		return;
-	changes_add(&t->incomplete, CHANGE_FILE, path);
-	cutover_add_parents(&t->incomplete, path);
+	changes_add(&t->incomplete_paths, CHANGE_FILE, path);
+	cutover_add_parents(&t->incomplete_paths, path);
 }
 
 static void cutover_mark_all_incomplete(struct transfer *t, const struct changes *changes)
@@ -709,7 +711,7 @@ static void cutover_keep_destination(struct transfer *t, const struct entry *liv
 	AUTO_FREE char *needed = cutover_path_needed_by_link(t, live);
 
 	if (needed)
-		changes_add(&t->in_use, CHANGE_DIRECTORY, needed);
+		changes_add(&t->link_targets_in_use, CHANGE_DIRECTORY, needed);
 }
 
 /*
@@ -721,7 +723,7 @@ static void cutover_find_unannounced(struct transfer *t)
 {
 	const struct changes *roots = &t->deleted;
 
-	if (!t->options->newer_paths || t->options->force || t->deletions.replaced)
+	if (!t->options->newer_paths || t->options->force || t->deletions.content_replaced)
 		return;
 	for (size_t i = 0; i < roots->count; i++) {
 		const char *path = roots->items[i].path;
@@ -729,13 +731,13 @@ static void cutover_find_unannounced(struct transfer *t)
 		if (roots->items[i].kind != CHANGE_DELETED ||
 		    changes_has(t->options->paths, CHANGE_DELETED, path) ||
 		    changes_has(t->options->newer_paths, CHANGE_DELETED, path) ||
-		    changes_find(&t->history->approved, path) ||
+		    changes_find(&t->history->approved_deletions, path) ||
 		    !changes_find(&t->deletions.entries, path))
 			continue;
 		changes_add(&t->unannounced_paths, CHANGE_DELETED, path);
 		cutover_add_parents(&t->unannounced_paths, path);
 	}
-	t->searching_links = t->options->full && t->unannounced_paths.count;
+	t->searching_links = t->options->full_pass && t->unannounced_paths.count;
 	if (t->searching_links)
 		walk_start(&t->walk, t->install->top_fd, "", t->ctx->filter);
 }
@@ -749,8 +751,8 @@ void transfer_start_cutover(struct transfer *t, const char *directory)
 	const char *path;
 
 	cutover_find_unannounced(t);
-	changes_clear(&t->history->approved);
-	changes_add_all(&t->deferred, &t->retry);
+	changes_clear(&t->history->approved_deletions);
+	changes_add_all(&t->deferred, &t->retry_paths);
 	if (!t->staged_replacements.count && !t->deletions.entries.count)
 		return;
 	t->real_path = trusted_path_resolve(directory);
@@ -760,12 +762,12 @@ void transfer_start_cutover(struct transfer *t, const char *directory)
 			cutover_keep_destination(t, &live);
 	if (options->may_defer && options->newer_paths)
 		cutover_mark_all_incomplete(t, options->newer_paths);
-	cutover_mark_all_incomplete(t, &t->retry);
-	t->expects_more_files = options->may_defer && !t->deletions.replaced &&
-				(t->outdated || t->incomplete.count ||
-				 (options->newer_paths &&
-				  (options->newer_paths->full || *options->newer_incomplete)));
-	cutover_mark_all_incomplete(t, &t->skipped);
+	cutover_mark_all_incomplete(t, &t->retry_paths);
+	t->expects_more_files = options->may_defer && !t->deletions.content_replaced &&
+				(t->path_vanished || t->incomplete_paths.count ||
+				 (options->newer_paths && (options->newer_paths->needs_full_sync ||
+							   *options->newer_incomplete)));
+	cutover_mark_all_incomplete(t, &t->skipped_large);
 	cutover_mark_all_incomplete(t, &t->blocked);
 	if (options->blocked)
 		cutover_mark_all_incomplete(t, options->blocked);
@@ -773,7 +775,7 @@ void transfer_start_cutover(struct transfer *t, const char *directory)
 		cutover_mark_incomplete(t, path);
 	large = large_files_get_status(options->large_files);
 	/* Do not defer deletions for a failing transfer: it may need the space that they free. */
-	t->large_files_outstanding = (large.pending || t->skipped.count) && !large.failing;
+	t->large_files_outstanding = (large.pending || t->skipped_large.count) && !large.failing;
 }
 
 /* Starts a path's grace period, unless an earlier pass has started it and deferred the path. */
@@ -781,9 +783,9 @@ static void cutover_start_grace_period(const struct transfer *t, const char *pat
 {
 	const struct changes *paths = t->options->paths;
 
-	if (!path_times_get(&t->history->grace_starts, path) ||
-	    !(paths->full || changes_find(paths, path)))
-		path_times_set(&t->history->grace_starts, path, clock_ns(CLOCK_MONOTONIC),
+	if (!path_times_get(&t->history->grace_period_starts, path) ||
+	    !(paths->needs_full_sync || changes_find(paths, path)))
+		path_times_set(&t->history->grace_period_starts, path, clock_ns(CLOCK_MONOTONIC),
 			       clock_ns(CLOCK_MONOTONIC) -
 				       DEPLOYMENT_REFILL_TIMEOUT_S * 1000000000LL);
 }
@@ -791,8 +793,8 @@ static void cutover_start_grace_period(const struct transfer *t, const char *pat
 /* Returns whether the path's grace period had not ended when the pass started, and reports that. */
 static bool cutover_grace_period_lasts(const struct transfer *t, const char *path)
 {
-	const long long start = path_times_get(&t->history->grace_starts, path);
-	const bool lasts = start && t->started < start + CUTOVER_GRACE_PERIOD_MS * 1000000LL;
+	const long long start = path_times_get(&t->history->grace_period_starts, path);
+	const bool lasts = start && t->started_ns < start + CUTOVER_GRACE_PERIOD_MS * 1000000LL;
 
 	t->result->in_grace_period = t->result->in_grace_period || lasts;
 	return lasts;
@@ -811,7 +813,7 @@ static bool cutover_in_grace_period(const struct transfer *t, const struct entry
 
 	if (!options->newer_paths || !current || dangling || !strcmp(current, destination))
 		return false;
-	if (options->full || !options->may_defer)
+	if (options->full_pass || !options->may_defer)
 		cutover_start_grace_period(t, live->path);
 	return cutover_grace_period_lasts(t, live->path);
 }
@@ -833,9 +835,9 @@ static bool cutover_must_wait(struct transfer *t, const struct entry *staged,
 	 * A full comparison may see the link to a newly deployed directory although it has listed
 	 * only part of that directory.
 	 */
-	return changes_find(&t->incomplete, destination) ||
+	return changes_find(&t->incomplete_paths, destination) ||
 	       (options->may_defer && live->st.stx_mode &&
-		(dangling || options->full || t->expects_more_files));
+		(dangling || options->full_pass || t->expects_more_files));
 }
 
 static void cutover_switch_path(struct transfer *t, const struct change *change,
@@ -867,7 +869,7 @@ static void cutover_switch_path(struct transfer *t, const struct change *change,
 		cutover_mark_incomplete(t, change->path);
 		cutover_keep_destination(t, &live);
 	} else if (r) {
-		path_times_drop(&t->history->grace_starts, change->path);
+		path_times_drop(&t->history->grace_period_starts, change->path);
 	}
 }
 
@@ -893,14 +895,15 @@ static void cutover_defer_broken_link(struct transfer *t, const struct entry *li
 static bool cutover_may_break_link(const struct transfer *t, const char *root)
 {
 	return changes_has(&t->unannounced_paths, CHANGE_DELETED, root) &&
-	       (!t->options->full || changes_find_topmost_ancestor(&t->link_destinations, root));
+	       (!t->options->full_pass ||
+		changes_find_topmost_ancestor(&t->link_destinations, root));
 }
 
 static bool cutover_awaits_new_name(const struct transfer *t, const char *root)
 {
 	/* A large file that replaces a directory has not vanished. */
-	if (!t->options->newer_paths || t->options->force || t->deletions.replaced ||
-	    changes_find(&t->skipped, root))
+	if (!t->options->newer_paths || t->options->force || t->deletions.content_replaced ||
+	    changes_find(&t->skipped_large, root))
 		return false;
 	if (!changes_has(&t->requested, CHANGE_DELETED, root))
 		cutover_start_grace_period(t, root);
@@ -925,18 +928,18 @@ static void cutover_remove(struct transfer *t, const char *path)
 		return;
 	if (root->kind == CHANGE_DELETED) {
 		if (cutover_awaits_new_name(t, root->path) || t->expects_more_files ||
-		    changes_find_topmost_ancestor(&t->in_use, path) ||
+		    changes_find_topmost_ancestor(&t->link_targets_in_use, path) ||
 		    cutover_may_break_link(t, root->path) ||
-		    (t->large_files_outstanding && !changes_find(&t->skipped, root->path) &&
+		    (t->large_files_outstanding && !changes_find(&t->skipped_large, root->path) &&
 		     cutover_is_large_file(t, path)))
 			changes_add(&t->deferred, CHANGE_DELETED, root->path);
-		else if ((r = install_remove(in, path, changes_find(&t->moved, path))) > 0)
+		else if ((r = install_remove(in, path, changes_find(&t->moved_files, path))) > 0)
 			path_times_drop(&t->history->new_paths, path);
 		else if (r)
 			changes_add(&t->blocked, CHANGE_DELETED, root->path);
 	}
 	if (changes_find(&t->deferred, root->path))
-		changes_add(&t->history->approved, CHANGE_DELETED, path);
+		changes_add(&t->history->approved_deletions, CHANGE_DELETED, path);
 }
 
 enum pass_step transfer_cutover(struct pass *p)
@@ -945,16 +948,16 @@ enum pass_step transfer_cutover(struct pass *p)
 	const size_t count = t->staged_replacements.count;
 	const struct deletions *d = &t->deletions;
 
-	if (count && t->switched < CUTOVER_ROUND_COUNT * count) {
-		cutover_switch_path(t, &t->staged_replacements.items[t->switched % count],
-				    (enum cutover_round)(t->switched / count));
-		t->switched++;
+	if (count && t->switch_index < CUTOVER_ROUND_COUNT * count) {
+		cutover_switch_path(t, &t->staged_replacements.items[t->switch_index % count],
+				    (enum cutover_round)(t->switch_index / count));
+		t->switch_index++;
 	} else if (t->searching_links) {
 		t->searching_links = walk_next_replicated(&t->walk);
 		if (t->searching_links)
 			cutover_defer_broken_link(t, &t->walk.entry);
-	} else if (t->removed < d->entries.count) {
-		const size_t i = d->entries.count - ++t->removed;
+	} else if (t->remove_index < d->entries.count) {
+		const size_t i = d->entries.count - ++t->remove_index;
 
 		if (d->classes.data[i] != DELETION_HELD)
 			cutover_remove(t, d->entries.items[i].path);
@@ -969,11 +972,11 @@ void transfer_queue_large_files(const struct pass *p)
 {
 	const struct transfer *t = &p->transfer;
 
-	for (size_t i = 0; !p->stopping && i < t->skipped.count; i++) {
-		const char *path = t->skipped.items[i].path;
+	for (size_t i = 0; !p->stopping && i < t->skipped_large.count; i++) {
+		const char *path = t->skipped_large.items[i].path;
 		const char *origin = transfer_rename_origin(t, path);
 		const bool by_content = origin || changes_find(p->options.paths, path) ||
-					changes_find(&p->ctx->history->unverified, path);
+					changes_find(&p->ctx->history->unverified_files, path);
 
 		large_files_add(p->options.large_files, path,
 				by_content ? LARGE_FILES_CAUSE_CHANGED : LARGE_FILES_CAUSE_DIFFERS,
