@@ -124,7 +124,7 @@ rest()
 findings()
 {
 	on n1 "$BUILD/libexec/quorate" check --json |
-		jq -r '.findings[] | select(.rule | test("^clock|^module-missing$") | not) | .rule + ": " + .text'
+		jq -nr 'input.findings[] | select(.rule | test("^clock|^module-missing$") | not) | .rule + ": " + .text' 2>&1
 }
 
 # A prerequisite: if it fails, the test cannot continue.

@@ -96,7 +96,7 @@ no_core()
 	local node
 
 	for node in n1 n2 n3; do
-		[[ -z $(lab exec "$node" -- find /var/lib/pacemaker/cores -type f) ]] || return 1
+		[[ -z $(lab exec "$node" -- find /var/lib/pacemaker/cores -type f 2>&1) ]] || return 1
 	done
 }
 

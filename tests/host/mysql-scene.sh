@@ -299,6 +299,11 @@ has() {
 	[[ $(sql "$1" "SELECT COUNT(*) FROM app.t WHERE id = $2") == 1 ]]
 }
 
+# lacks N ID: the server answers, and does not have the row.
+lacks() {
+	[[ $(sql "$1" "SELECT COUNT(*) FROM app.t WHERE id = $2") == 0 ]]
+}
+
 # start_manually N OPTION...: starts the node's server in the background, without the agent.
 start_manually() {
 	local n=$1

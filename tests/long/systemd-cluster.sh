@@ -123,5 +123,6 @@ replace_ipvs_agent()
 # The nodes share this machine's clock and kernel, which they cannot change.
 host_rules()
 {
-	on "$1" quorate check --json | jq -r '[.findings[].rule | select(test("^clock|^module-missing$") | not)] | unique | join(" ")'
+	on "$1" quorate check --json |
+		jq -nr '[input.findings[].rule | select(test("^clock|^module-missing$") | not)] | unique | join(" ")' 2>&1
 }
