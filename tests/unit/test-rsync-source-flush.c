@@ -46,7 +46,7 @@ int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 		 const struct rsyncd_ops *ops, void *data, struct rsyncd **ret_module,
 		 struct fault *fault)
 {
-	*ret_module = data; /* any pointer other than NULL */
+	*ret_module = (struct rsyncd *)&announced; /* any pointer other than NULL */
 	return 0;
 }
 
