@@ -19,7 +19,7 @@ struct call;
 struct snapshot;
 
 struct other_resources {
-	/* Owned; only the members `instance`, `record`, `record_path` and `started` are loaded. */
+	/* Owned; only `instance`, `run_record`, `record_path` and `started_config` are loaded. */
 	struct call *items;
 	size_t count;
 };

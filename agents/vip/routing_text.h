@@ -17,7 +17,7 @@ struct vip_config;
 #define ROUTING_TABLE_NAME_MAX 64 /* bytes of a table name, with its NUL */
 
 struct configured_route {
-	struct route route;		      /* index is 0 until the device has been resolved */
+	struct route route;		      /* ifindex is 0 until the device has been resolved */
 	char device[ROUTING_DEVICE_NAME_MAX]; /* "" if not specified */
 };
 
@@ -38,7 +38,7 @@ struct routing_context {
 
 /*
  * Parses one route, such as "198.51.100.0/24 via 192.0.2.1 table 100". Returns 0, -EINVAL, -EDOM if an
- * IPv4 destination has host bits set, or the error of context->table().
+ * IPv4 destination has host bits set, or the error of context->resolve_table().
  */
 int routing_parse_route(const char *text, size_t length, const struct routing_context *context,
 			struct configured_route *ret_route);

@@ -29,7 +29,7 @@ struct snapshot {
 	struct addr_list foreign_addrs;
 	struct link_list links;		    /* only the interfaces queried so far */
 	struct route_list routes4, routes6; /* read only by a start */
-	int nic_index; /* interface index of the `nic_index` parameter; 0: not set; -1: does not exist */
+	int nic_index; /* interface index of the `nic` parameter; 0: not set; -1: does not exist */
 };
 
 #define SNAPSHOT_INIT ((struct snapshot){.netlink = NETLINK_INIT})

@@ -30,7 +30,7 @@ static void attribute_on_updater_exit(int status, bool timed_out, void *data)
 }
 
 /*
- * Starts attrd_updater for the value in `wanted`, unless one is running. An empty value deletes the
+ * Starts attrd_updater for the value in `wanted_value`, unless one is running. An empty value deletes the
  * attribute.
  */
 static void attribute_update(void *data)

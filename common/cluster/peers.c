@@ -60,7 +60,7 @@ struct peers {
 	uint64_t ring_seq;
 
 	struct queued_message *queue, **queue_end;
-	size_t queued_bytes; /* bytes */
+	size_t queued_bytes;
 	struct loop_timer flush_timer;
 	struct loop_timer ping_timer;
 	uint64_t ping_sent, ping_returned;

@@ -22,8 +22,8 @@ struct quorum_expiry {
 	void *data;
 	struct ring_timing timing;
 	struct unconfirmed_quorum unconfirmed;
-	/* running: quorum is unconfirmed. over: the time limit for that has passed. */
-	bool timer_running, has_expired;
+	bool timer_running;   /* quorum is unconfirmed */
+	bool has_expired;     /* the time limit for that has passed */
 	bool timing_outdated; /* corosync's timeouts must be read again after the read in progress */
 	struct blocking_job *ping_job, *timing_job;
 	struct loop_timer expiry_timer, ping_timer;

@@ -55,7 +55,7 @@ int spawn_run_with(const struct spawn_options *options, const struct deadline *d
 /* spawn_run() in two steps, to run programs concurrently. */
 struct spawn {
 	pid_t pid;
-	int pidfd;	  /* pidfd of the child */
+	int pidfd;
 	int output;	  /* read end of the child's output pipe */
 	pid_t reader_pid; /* with starts_services: the process that takes over that pipe; otherwise 0 */
 	int reader_start_fd; /* closing it starts the reader; or -1 */

@@ -26,7 +26,7 @@ struct packet {
 	unsigned short protocol;   /* ETH_P_ARP or ETH_P_IPV6 */
 	size_t length;		   /* bytes, excluding the link-layer header */
 	unsigned char bytes[PACKET_BYTES_MAX];
-	unsigned char destination_mac[LINK_ADDRESS_MAX]; /* destination hardware address */
+	unsigned char destination_mac[LINK_ADDRESS_MAX];
 };
 
 /* Returns whether the interface uses ARP and neighbor discovery. */

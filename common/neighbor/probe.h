@@ -36,9 +36,8 @@ struct probe_target {
 
 /* One conflict check. The caller sets `local_links` and `addresses_held`. */
 struct probe {
-	const struct link_list
-		*local_links; /* borrowed; local interfaces, whose frames are ignored */
-	bool addresses_held;  /* this host already holds the addresses */
+	const struct link_list *local_links; /* borrowed; frames from these are ignored */
+	bool addresses_held;		     /* this host already holds the addresses */
 
 	int fd;			    /* closing it waits for an RCU grace period (see announce.h) */
 	struct probe_target *items; /* may use different interfaces */

@@ -22,7 +22,7 @@ struct nlmsghdr;
 #define ADDR_METRIC_UNSET 0	 /* the kernel chooses the metric of the prefix route */
 
 struct addr {
-	int ifindex;		    /* interface index */
+	int ifindex;
 	struct inet inet;	    /* the local address, with its prefix */
 	struct inet peer;	    /* remote end of a point-to-point address; family 0: none */
 	unsigned char scope;	    /* RT_SCOPE_UNIVERSE, RT_SCOPE_LINK, RT_SCOPE_HOST */

@@ -155,7 +155,7 @@ int netlink_read(const void *bytes, size_t length, uint32_t sequence,
 /* An iterator over the messages of a datagram, or the attributes of a message or nested attribute. */
 struct netlink_walk {
 	const void *at;
-	size_t bytes_left; /* bytes */
+	size_t bytes_left;
 };
 
 /* Returns an iterator over the attributes. The message must contain its padded protocol header. */

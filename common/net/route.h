@@ -107,9 +107,9 @@ struct route_filter {
 };
 
 struct route_choice {
-	int ifindex;	   /* interface index */
-	int tied_ifindex;  /* with ROUTE_AMBIGUOUS, the competing interface; otherwise 0 */
-	int prefix_length; /* prefix length of the route */
+	int ifindex;
+	int tied_ifindex; /* with ROUTE_AMBIGUOUS, the competing interface; otherwise 0 */
+	int prefix_length;
 	uint32_t metric;
 };
 

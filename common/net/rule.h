@@ -68,7 +68,7 @@ int rule_add(struct netlink *netlink, const struct rule *rule, struct fault *fau
 /* Deletes the first matching rule; priority 0 matches any. Returns 0, RULE_ABSENT or -errno. */
 int rule_delete(struct netlink *netlink, const struct rule *rule, struct fault *fault);
 
-/* Counts the rules that are equal and `plain`. A priority or protocol of 0 matches any. */
+/* Counts the rules that are equal and fully parsed. A priority or protocol of 0 matches any. */
 size_t rule_list_count(const struct rule_list *list, const struct rule *rule);
 
 /* Appends the selectors and the action in the syntax of ip-rule(8). */
