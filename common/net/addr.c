@@ -114,11 +114,32 @@ const struct addr *addr_list_next(const struct addr_list *list, const struct ine
 	return NULL;
 }
 
-static void addr_begin_request(struct netlink *netlink, unsigned int type, unsigned int flags,
-			       const struct addr *addr)
+/* Appends the attributes that do not identify the address, which a deletion therefore omits. */
+static void addr_put_settings(struct nlmsghdr *message, const struct addr *addr)
 {
+	const struct ifa_cacheinfo lifetimes = {
+		.ifa_prefered = addr->preferred_lft,
+		.ifa_valid = addr->valid_lft ? addr->valid_lft : ADDR_FOREVER,
+	};
+
+	netlink_put_inet(message, IFA_BROADCAST, &addr->broadcast);
+	if (addr->flags)
+		NETLINK_PUT(message, IFA_FLAGS, uint32_t, addr->flags);
+	if (lifetimes.ifa_prefered != ADDR_FOREVER || lifetimes.ifa_valid != ADDR_FOREVER)
+		netlink_put(message, IFA_CACHEINFO, sizeof(lifetimes), &lifetimes);
+	if (addr->metric != ADDR_METRIC_UNSET)
+		NETLINK_PUT(message, IFA_RT_PRIORITY, uint32_t, addr->metric);
+}
+
+static int addr_change(struct netlink *netlink, unsigned int type, unsigned int flags,
+		       const struct addr *addr, struct fault *fault)
+{
+	static const int exists[] = {EEXIST, 0}, absent[] = {EADDRNOTAVAIL, ENODEV, ENXIO, 0};
+	const bool add = type == RTM_NEWADDR;
 	struct ifaddrmsg *header = netlink_begin(netlink, type, flags, sizeof(*header));
 	struct nlmsghdr *message = netlink_message(netlink);
+	char link[LINK_NAME_MAX + 8], text[INET_TEXT_MAX];
+	int error, disabled = 0;
 
 	header->ifa_family = (unsigned char)addr->inet.family;
 	header->ifa_scope = addr->scope;
@@ -127,71 +148,39 @@ static void addr_begin_request(struct netlink *netlink, unsigned int type, unsig
 	netlink_put_inet(message, IFA_ADDRESS, addr->peer.family ? &addr->peer : &addr->inet);
 	if (addr->label[0])
 		netlink_put_string(message, IFA_LABEL, addr->label);
-}
-
-static int addr_request_error(struct fault *fault, const struct addr *addr, const char *operation,
-			      int error)
-{
-	char link[LINK_NAME_MAX + 8], text[INET_TEXT_MAX];
-
-	if (error < 0)
-		fault_prefix(fault, "%s: the kernel refused to %s %s: ",
-			     link_index_text(addr->ifindex, link), operation,
-			     inet_text(&addr->inet, text));
-	return error;
-}
-
-static int addr_send_newaddr(struct netlink *netlink, const struct addr *addr, unsigned int flags,
-			     struct fault *fault)
-{
-	const struct ifa_cacheinfo lifetimes = {
-		.ifa_prefered = addr->preferred_lft,
-		.ifa_valid = addr->valid_lft ? addr->valid_lft : ADDR_FOREVER,
-	};
-	static const int exists[] = {EEXIST, 0};
-	struct nlmsghdr *message = netlink_message(netlink);
-	char link[LINK_NAME_MAX + 8], text[INET_TEXT_MAX];
-	int error, disabled = 0;
-
-	addr_begin_request(netlink, RTM_NEWADDR, NLM_F_CREATE | flags, addr);
-	netlink_put_inet(message, IFA_BROADCAST, &addr->broadcast);
-	if (addr->flags)
-		NETLINK_PUT(message, IFA_FLAGS, uint32_t, addr->flags);
-	if (lifetimes.ifa_prefered != ADDR_FOREVER || lifetimes.ifa_valid != ADDR_FOREVER)
-		netlink_put(message, IFA_CACHEINFO, sizeof(lifetimes), &lifetimes);
-	if (addr->metric != ADDR_METRIC_UNSET)
-		NETLINK_PUT(message, IFA_RT_PRIORITY, uint32_t, addr->metric);
-	error = netlink_request_idempotent(netlink, exists, ADDR_EXISTS, fault);
+	if (add)
+		addr_put_settings(message, addr);
+	error = netlink_request_idempotent(netlink, add ? exists : absent,
+					   add ? ADDR_EXISTS : ADDR_ABSENT, fault);
+	if (error >= 0)
+		return error;
+	(void)link_index_text(addr->ifindex, link);
 	/* The kernel only reports EACCES, which would suggest a missing privilege. */
-	if (error == -EACCES && addr->inet.family == AF_INET6)
-		(void)sysctl_link_read(AF_INET6, link_index_text(addr->ifindex, link),
-				       "disable_ipv6", NULL, &disabled);
+	if (add && error == -EACCES && addr->inet.family == AF_INET6)
+		(void)sysctl_link_read(AF_INET6, link, "disable_ipv6", NULL, &disabled);
 	if (disabled)
 		return fault_set(
 			fault, FAULT_GENERIC, error,
 			"cannot add %s: IPv6 is disabled, net.ipv6.conf.%s.disable_ipv6 is %d",
 			inet_text(&addr->inet, text), link, disabled);
-	return addr_request_error(fault, addr, "add", error);
+	fault_prefix(fault, "%s: the kernel refused to %s %s: ", link, add ? "add" : "delete",
+		     inet_text(&addr->inet, text));
+	return error;
 }
 
 int addr_add(struct netlink *netlink, const struct addr *addr, struct fault *fault)
 {
-	return addr_send_newaddr(netlink, addr, NLM_F_EXCL, fault);
+	return addr_change(netlink, RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, addr, fault);
 }
 
 int addr_renew(struct netlink *netlink, const struct addr *addr, struct fault *fault)
 {
-	return addr_send_newaddr(netlink, addr, NLM_F_REPLACE, fault);
+	return addr_change(netlink, RTM_NEWADDR, NLM_F_CREATE | NLM_F_REPLACE, addr, fault);
 }
 
 int addr_delete(struct netlink *netlink, const struct addr *addr, struct fault *fault)
 {
-	static const int absent[] = {EADDRNOTAVAIL, ENODEV, ENXIO, 0};
-	int error;
-
-	addr_begin_request(netlink, RTM_DELADDR, 0, addr);
-	error = netlink_request_idempotent(netlink, absent, ADDR_ABSENT, fault);
-	return addr_request_error(fault, addr, "delete", error);
+	return addr_change(netlink, RTM_DELADDR, 0, addr, fault);
 }
 
 int addr_label_set(struct netlink *netlink, const struct inet *network, uint32_t label, bool add,

@@ -169,50 +169,42 @@ int link_by_index(struct netlink *netlink, int index, struct fault *fault, struc
 	return error;
 }
 
+static void link_list_index(struct link_list *list)
+{
+	hash_index_open(&list->lookup, list->count);
+	for (size_t i = list->count; i-- > 0;)
+		hash_index_add(&list->lookup, (uint64_t)list->items[i].index, i);
+}
+
 int link_list_add(struct link_list *list, const struct link *link)
 {
-	size_t unindexed = list->count;
-
 	if (!ARRAY_APPEND(list->items, list->count))
 		return -ENOMEM;
-	list->items[unindexed] = *link;
-	if (list->count > list->lookup.capacity) {
-		hash_index_open(&list->lookup, list->count);
-		unindexed = 0;
-	}
-	for (size_t i = list->count; i-- > unindexed;)
-		hash_index_add(&list->lookup, (uint64_t)list->items[i].index, i);
+	list->items[list->count - 1] = *link;
+	if (list->count > list->lookup.capacity)
+		link_list_index(list);
+	else
+		hash_index_add(&list->lookup, (uint64_t)link->index, list->count - 1);
 	return 0;
 }
 
-static int link_list_parse(const struct nlmsghdr *message, void *data)
+static int link_list_parse(const struct nlmsghdr *message, const void *filter, void *ret_item)
 {
-	struct link link;
-	const int error = link_read(message, &link);
-
-	return error ? error : link_list_add(data, &link);
-}
-
-static void link_list_clear(void *data)
-{
-	link_list_release(data);
+	return link_read(message, ret_item);
 }
 
 int link_list(struct netlink *netlink, struct fault *fault, struct link_list *ret_list)
 {
-	AUTO_LINK_LIST struct link_list list = LINK_LIST_INIT;
-	const struct netlink_reply_handler sink = {link_list_parse, link_list_clear, &list};
+	struct netlink_array array = {.item_size = sizeof(struct link), .parse = link_list_parse};
 	int error;
 
 	link_begin_request(netlink, 0);
-	error = netlink_dump(netlink, &sink, fault);
-	if (error) {
+	error = netlink_dump_array(netlink, &array, fault);
+	if (error)
 		fault_prefix(fault, "cannot list the network interfaces: ");
-		return error;
-	}
-	*ret_list = list;
-	list = LINK_LIST_INIT;
-	return 0;
+	*ret_list = (struct link_list){.items = array.items, .count = array.count};
+	link_list_index(ret_list);
+	return error;
 }
 
 const struct link *link_list_find(const struct link_list *list, int index)

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 
 #include "base/buf.h"
@@ -112,12 +113,10 @@ void netlink_nest_end(struct nlmsghdr *message, struct nlattr *nest)
 int netlink_send(const struct netlink *netlink, const void *bytes, size_t length)
 {
 	struct sockaddr_nl kernel = {.nl_family = AF_NETLINK};
+	const ssize_t sent = TEMP_FAILURE_RETRY(
+		sendto(netlink->fd, bytes, length, 0, (struct sockaddr *)&kernel, sizeof(kernel)));
 
-	while (sendto(netlink->fd, bytes, length, 0, (struct sockaddr *)&kernel, sizeof(kernel)) <
-	       0)
-		if (errno != EINTR)
-			return -errno;
-	return 0;
+	return sent < 0 ? -errno : 0;
 }
 
 int netlink_receive(struct netlink *netlink, size_t *ret_length)
@@ -132,8 +131,8 @@ int netlink_receive(struct netlink *netlink, size_t *ret_length)
 				  MSG_DONTWAIT | MSG_TRUNC, (struct sockaddr *)&from, &from_size);
 		if (length > NETLINK_BUFFER_SIZE)
 			return -EMSGSIZE;
-		if (length >= 0 &&
-		    from.nl_pid == 0) { /* other processes can also send to our port */
+		/* Other processes can also send to our port. */
+		if (length >= 0 && from.nl_pid == 0) {
 			*ret_length = (size_t)length;
 			return 0;
 		}
@@ -146,39 +145,27 @@ int netlink_receive(struct netlink *netlink, size_t *ret_length)
 	}
 }
 
-/*
- * Returns the extended ACK message of an NLMSG_ERROR or NLMSG_DONE, or NULL. The text is not
- * NUL-terminated.
- */
-static const char *netlink_ext_ack_text(const struct nlmsghdr *message, int *ret_length)
+/* Returns the attribute with the extended ACK message of an NLMSG_ERROR or NLMSG_DONE, or NULL. */
+static const struct nlattr *netlink_find_ext_ack(const struct nlmsghdr *message)
 {
-	size_t skip = sizeof(struct nlmsgerr);
-	size_t size = NLMSG_PAYLOAD(message, 0);
-	struct netlink_walk walk;
-	const struct nlattr *attr;
+	const struct nlattr *table[NLMSGERR_ATTR_MSG + 1];
+	const struct nlmsgerr *answer = NLMSG_DATA(message);
+	size_t skip = sizeof(*answer);
 
 	if (!(message->nlmsg_flags & NLM_F_ACK_TLVS))
 		return NULL;
 	if (message->nlmsg_type == NLMSG_DONE) {
 		skip = sizeof(int);
 	} else if (!(message->nlmsg_flags & NLM_F_CAPPED)) {
-		const struct nlmsgerr *answer = NLMSG_DATA(message);
-
 		/* A copy of the failed request precedes the attributes. */
-		if (answer->msg.nlmsg_len < sizeof(answer->msg) || answer->msg.nlmsg_len > size)
+		if (answer->msg.nlmsg_len < sizeof(answer->msg) ||
+		    answer->msg.nlmsg_len > NLMSG_PAYLOAD(message, 0))
 			return NULL;
 		skip += answer->msg.nlmsg_len - sizeof(answer->msg);
 	}
-	if (NLMSG_ALIGN(skip) > size)
+	if (netlink_attributes(message, skip, NULL, NLMSGERR_ATTR_MSG, table))
 		return NULL;
-	walk = netlink_walk_attributes(message, skip);
-	while ((attr = netlink_next_attribute(&walk))) {
-		if (NETLINK_TYPE(attr) != NLMSGERR_ATTR_MSG)
-			continue;
-		*ret_length = (int)strnlen(NETLINK_DATA(attr), NETLINK_SIZE(attr));
-		return *ret_length ? NETLINK_DATA(attr) : NULL;
-	}
-	return NULL;
+	return table[NLMSGERR_ATTR_MSG];
 }
 
 /* NLMSG_ERROR and NLMSG_DONE both start with an error number. NLMSG_ERROR with 0 is an ACK. */
@@ -186,8 +173,8 @@ static int netlink_read_status(const struct nlmsghdr *message, struct fault *fau
 {
 	size_t min_size = message->nlmsg_type == NLMSG_ERROR ? sizeof(struct nlmsgerr) :
 							       sizeof(int);
-	const char *text;
-	int error, length = 0;
+	char text[FAULT_REASON_MAX];
+	int error;
 
 	if (NLMSG_PAYLOAD(message, 0) < min_size)
 		return message->nlmsg_type == NLMSG_DONE ? 0 : netlink_fault(fault, -EBADMSG);
@@ -197,10 +184,9 @@ static int netlink_read_status(const struct nlmsghdr *message, struct fault *fau
 	if (error < -4095)
 		return netlink_fault(fault, -EBADMSG);
 	(void)netlink_fault(fault, error);
-	text = netlink_ext_ack_text(message, &length);
-	if (text && fault)
-		(void)fault_set(fault, fault->kind, error, "%.*s (%s)", length, text,
-				strerror(-error));
+	netlink_string(netlink_find_ext_ack(message), sizeof(text), text);
+	if (*text && fault)
+		(void)fault_set(fault, fault->kind, error, "%s (%s)", text, strerror(-error));
 	return error;
 }
 
@@ -361,8 +347,7 @@ static const void *netlink_walk_advance(struct netlink_walk *walk, size_t header
 					size_t length)
 {
 	const char *item = walk->at;
-	const size_t step = NLMSG_ALIGN(length) < walk->bytes_left ? NLMSG_ALIGN(length) :
-								     walk->bytes_left;
+	const size_t step = MIN(NLMSG_ALIGN(length), walk->bytes_left);
 
 	if (length < header_size || length > walk->bytes_left)
 		return NULL;
@@ -433,10 +418,8 @@ int netlink_nested(const struct nlattr *attr, const unsigned short *min_sizes, u
 void netlink_string(const struct nlattr *attr, size_t size, char *ret_text)
 {
 	const char *text = attr ? NETLINK_DATA(attr) : "";
-	size_t length = attr ? strnlen(text, NETLINK_SIZE(attr)) : 0;
+	const size_t length = attr ? strnlen(text, MIN(NETLINK_SIZE(attr), size - 1)) : 0;
 
-	if (length >= size)
-		length = size - 1;
 	memcpy(ret_text, text, length);
 	ret_text[length] = '\0';
 }
