@@ -27,19 +27,12 @@ int announce_build(const struct link *link, const struct inet *address, enum ann
 {
 	const bool to_routers = type == ANNOUNCE_NA_TO_ROUTERS;
 	const struct inet group = to_routers ? PACKET_ALL_ROUTERS : PACKET_ALL_NODES;
-	const struct packet_arp arp = {
-		.operation = type == ANNOUNCE_REQUEST ? ARPOP_REQUEST : ARPOP_REPLY,
-		.sender = address,
-		.target = address,
-		.target_is_us = type == ANNOUNCE_REPLY,
-	};
 	struct packet_neighbor advert = {
 		.type = ND_NEIGHBOR_ADVERT,
 		.flags = to_routers ? 0 : ND_NA_FLAG_OVERRIDE,
 		.source = address,
 		.to = &group,
 		.target = address,
-		.linkaddr_option = ND_OPT_TARGET_LINKADDR,
 	};
 
 	if ((address->family == AF_INET) != (type == ANNOUNCE_REQUEST || type == ANNOUNCE_REPLY))
@@ -47,7 +40,8 @@ int announce_build(const struct link *link, const struct inet *address, enum ann
 	if (type == ANNOUNCE_NA_ROUTER || (to_routers && link->ipv6_forwarding))
 		advert.flags |= ND_NA_FLAG_ROUTER;
 	if (address->family == AF_INET)
-		packet_build_arp(link, &arp, ret_packet);
+		packet_build_arp(link, type == ANNOUNCE_REQUEST ? ARPOP_REQUEST : ARPOP_REPLY,
+				 address, address, ret_packet);
 	else
 		packet_build_neighbor(link, &advert, ret_packet);
 	return 0;

@@ -31,21 +31,21 @@ static void packet_append(struct packet *packet, const void *bytes, size_t lengt
 	packet->length += length;
 }
 
-void packet_build_arp(const struct link *link, const struct packet_arp *arp,
-		      struct packet *ret_packet)
+void packet_build_arp(const struct link *link, unsigned short operation, const struct inet *sender,
+		      const struct inet *target, struct packet *ret_packet)
 {
 	const struct arphdr header = {.ar_hrd = htons(link->type),
 				      .ar_pro = htons(ETH_P_IP),
 				      .ar_hln = (unsigned char)link->address_length,
 				      .ar_pln = 4,
-				      .ar_op = htons(arp->operation)};
+				      .ar_op = htons(operation)};
 
-	*ret_packet = (struct packet){.link = link, .target = arp->target, .protocol = ETH_P_ARP};
+	*ret_packet = (struct packet){.link = link, .target = target, .protocol = ETH_P_ARP};
 	packet_append(ret_packet, &header, sizeof(header));
 	packet_append(ret_packet, link->address, header.ar_hln);
-	packet_append(ret_packet, arp->sender ? arp->sender->bytes : NULL, header.ar_pln);
-	packet_append(ret_packet, arp->target_is_us ? link->address : NULL, header.ar_hln);
-	packet_append(ret_packet, arp->target->bytes, header.ar_pln);
+	packet_append(ret_packet, sender ? sender->bytes : NULL, header.ar_pln);
+	packet_append(ret_packet, operation == ARPOP_REPLY ? link->address : NULL, header.ar_hln);
+	packet_append(ret_packet, target->bytes, header.ar_pln);
 	memcpy(ret_packet->destination_mac, link->broadcast, sizeof(ret_packet->destination_mac));
 }
 
@@ -90,13 +90,15 @@ void packet_build_neighbor(const struct link *link, const struct packet_neighbor
 	size_t units = (2 + link->address_length + 7) / 8;
 	size_t pad = 8 * units - 2 - link->address_length;
 	const size_t length =
-		sizeof(struct nd_neighbor_advert) + (neighbor->linkaddr_option ? 8 * units : 0);
+		sizeof(struct nd_neighbor_advert) + (neighbor->source ? 8 * units : 0);
 	const struct ip6_hdrctl ip = {.ip6_un1_flow = htonl(6U << 28), /* the version */
 				      .ip6_un1_plen = htons((uint16_t)length),
 				      .ip6_un1_nxt = IPPROTO_ICMPV6,
 				      .ip6_un1_hlim = 255};
 	struct icmp6_hdr icmp = {.icmp6_type = neighbor->type, .icmp6_data32 = {neighbor->flags}};
-	const struct nd_opt_hdr option = {neighbor->linkaddr_option, (uint8_t)units};
+	const bool advert = neighbor->type == ND_NEIGHBOR_ADVERT;
+	const struct nd_opt_hdr option = {advert ? ND_OPT_TARGET_LINKADDR : ND_OPT_SOURCE_LINKADDR,
+					  (uint8_t)units};
 	struct packet packet = {.link = link, .target = neighbor->target, .protocol = ETH_P_IPV6};
 
 	packet_multicast_mac(link, neighbor->to, packet.destination_mac);
@@ -105,7 +107,7 @@ void packet_build_neighbor(const struct link *link, const struct packet_neighbor
 	packet_append(&packet, neighbor->to->bytes, 16);
 	packet_append(&packet, &icmp, sizeof(icmp));
 	packet_append(&packet, neighbor->target->bytes, 16);
-	if (neighbor->linkaddr_option) {
+	if (neighbor->source) {
 		packet_append(&packet, &option, sizeof(option));
 		packet_append(&packet, NULL, link->type == ARPHRD_INFINIBAND ? pad : 0);
 		packet_append(&packet, link->address, link->address_length);

@@ -32,25 +32,19 @@ struct packet {
 /* Returns whether the interface uses ARP and neighbor discovery. */
 bool packet_link_uses_arp(const struct link *link);
 
-struct packet_arp {
-	unsigned short operation;  /* ARPOP_REQUEST, ARPOP_REPLY */
-	const struct inet *sender; /* NULL: 0.0.0.0 */
-	const struct inet *target;
-	bool target_is_us; /* set the target hardware address to ours instead of zero */
-};
-
-/* Builds a broadcast ARP packet with the interface's hardware address as the sender. */
-void packet_build_arp(const struct link *link, const struct packet_arp *arp,
-		      struct packet *ret_packet);
+/*
+ * Builds a broadcast ARPOP_REQUEST or ARPOP_REPLY from the interface's hardware address, which is also
+ * the target of a reply. A NULL sender means 0.0.0.0.
+ */
+void packet_build_arp(const struct link *link, unsigned short operation, const struct inet *sender,
+		      const struct inet *target, struct packet *ret_packet);
 
 struct packet_neighbor {
 	unsigned char type;	   /* ND_NEIGHBOR_SOLICIT, ND_NEIGHBOR_ADVERT of netinet/icmp6.h */
 	uint32_t flags;		   /* ND_NA_FLAG_*, network order */
-	const struct inet *source; /* NULL: :: */
+	const struct inet *source; /* NULL: ::, and the hardware address is omitted too */
 	const struct inet *to;	   /* a multicast address */
 	const struct inet *target;
-	unsigned char
-		linkaddr_option; /* ND_OPT_*_LINKADDR to include our hardware address; 0: none */
 };
 
 /* Builds an ICMPv6 neighbor discovery packet with hop limit 255. */

@@ -63,18 +63,12 @@ static int probe_open(struct probe *probe, struct fault *fault)
 void probe_build(const struct link *link, const struct inet *address, const struct inet *source,
 		 struct packet *ret_packet)
 {
-	const struct packet_arp arp = {.operation = ARPOP_REQUEST, .target = address};
 	const struct inet group = packet_solicited_node(address);
 	const struct packet_neighbor solicitation = {
-		.type = ND_NEIGHBOR_SOLICIT,
-		.source = source,
-		.to = &group,
-		.target = address,
-		.linkaddr_option = source ? ND_OPT_SOURCE_LINKADDR : 0,
-	};
+		.type = ND_NEIGHBOR_SOLICIT, .source = source, .to = &group, .target = address};
 
 	if (address->family == AF_INET)
-		packet_build_arp(link, &arp, ret_packet);
+		packet_build_arp(link, ARPOP_REQUEST, NULL, address, ret_packet);
 	else
 		packet_build_neighbor(link, &solicitation, ret_packet);
 }
@@ -127,18 +121,20 @@ static int probe_bind(struct probe *probe)
 	return bind(probe->fd, (const struct sockaddr *)&local, sizeof(local)) < 0 ? -errno : 0;
 }
 
-static int probe_add_membership(struct probe *probe, const struct link *link, int type,
+/* Joins a multicast group, or all of them if it is NULL. */
+static int probe_add_membership(struct probe *probe, const struct link *link,
 				const struct inet *group)
 {
 	struct {
 		struct packet_mreq request;
 		/* The kernel accepts addresses longer than the struct's 8 bytes. */
 		unsigned char rest[LINK_ADDRESS_MAX];
-	} join = {.request = {.mr_ifindex = link->index, .mr_type = (unsigned short)type}};
+	} join = {.request = {.mr_ifindex = link->index, .mr_type = PACKET_MR_ALLMULTI}};
 	unsigned char address[LINK_ADDRESS_MAX];
 
 	if (group) {
 		packet_multicast_mac(link, group, address);
+		join.request.mr_type = PACKET_MR_MULTICAST;
 		join.request.mr_alen = (unsigned short)link->address_length;
 		memcpy((unsigned char *)&join + offsetof(struct packet_mreq, mr_address), address,
 		       link->address_length);
@@ -168,12 +164,9 @@ static int probe_join_groups(struct probe *probe)
 			continue;
 		if (target->link->index != previous)
 			error = probe_add_membership(probe, target->link,
-						     allmulti ? PACKET_MR_ALLMULTI :
-								PACKET_MR_MULTICAST,
 						     allmulti ? NULL : &all_nodes);
 		if (!error && !allmulti)
-			error = probe_add_membership(probe, target->link, PACKET_MR_MULTICAST,
-						     &group);
+			error = probe_add_membership(probe, target->link, &group);
 		previous = target->link->index;
 	}
 	return error;
