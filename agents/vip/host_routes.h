@@ -20,9 +20,7 @@ struct snapshot;
 struct vip_config;
 struct wanted_addr_list;
 
-enum host_routes_outcome {
-	HOST_ROUTES_LOST = 1, /* the call's fault names the route */
-};
+#define HOST_ROUTES_LOST 1 /* the call's fault names the route */
 
 /* Stores the routes in the in-memory run record, and forgets the lost ones. Call it before a start. */
 void host_routes_record(struct call *call, struct snapshot *snapshot,

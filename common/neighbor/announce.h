@@ -29,9 +29,7 @@ enum announce_type {
 	ANNOUNCE_NA_TO_ROUTERS, /* neighbor advertisement to all routers, without Override */
 };
 
-enum announce_outcome {
-	ANNOUNCE_SKIPPED = 1, /* the interface is loopback, NOARP or lacks an address */
-};
+#define ANNOUNCE_SKIPPED 1 /* the interface is loopback, NOARP or lacks an address */
 
 /* Opens a send-only socket for all interfaces. Returns it, or -errno with the fault set. */
 int announce_open(struct fault *fault);

@@ -51,9 +51,7 @@ struct probe {
 
 #define PROBE_INIT ((struct probe){.fd = -1})
 
-enum probe_outcome {
-	PROBE_SKIPPED = 1, /* nothing sent: all interfaces are loopback, NOARP or lack an address */
-};
+#define PROBE_SKIPPED 1 /* all interfaces are loopback, NOARP or lack an address */
 
 /* Adds an address to the check, unless link is NULL. Returns 0, or -ENOMEM with the fault set. */
 int probe_add(struct probe *probe, const struct link *link, const struct inet *address,

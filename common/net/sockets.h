@@ -16,9 +16,7 @@ struct fault;
 struct netlink;
 struct nlmsghdr;
 
-enum sockets_outcome {
-	SOCKETS_UNSUPPORTED = 1, /* the kernel lacks CONFIG_INET_DIAG_DESTROY or INET_DIAG */
-};
+#define SOCKETS_UNSUPPORTED 1 /* the kernel lacks CONFIG_INET_DIAG_DESTROY or INET_DIAG */
 
 /*
  * Closes the connected UDP sockets of an address, and its TCP sockets in every state except LISTEN and
