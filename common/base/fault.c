@@ -47,17 +47,14 @@ int fault_join(struct fault *fault, enum fault_kind kind, int error, const char 
 
 void fault_prefix(struct fault *fault, const char *format, ...)
 {
-	char old[FAULT_REASON_MAX];
+	char prefix[FAULT_REASON_MAX], old[FAULT_REASON_MAX];
 	va_list args;
-	size_t used;
 
 	if (!fault || fault->kind == FAULT_NONE)
 		return;
 	memcpy(old, fault->reason, sizeof(old));
 	va_start(args, format);
-	(void)vsnprintf(fault->reason, sizeof(fault->reason), format, args);
+	(void)vsnprintf(prefix, sizeof(prefix), format, args);
 	va_end(args);
-	used = strlen(fault->reason);
-	(void)snprintf(fault->reason + used, sizeof(fault->reason) - used, "%s", old);
-	line_sanitize(fault->reason);
+	(void)fault_set(fault, fault->kind, 0, "%s%s", prefix, old);
 }

@@ -163,23 +163,18 @@ bool inet_is_loopback(const struct inet *inet)
 }
 
 /* Formats an IPv4 address without inet_ntop(3), which calls sprintf(3); see line_join(). */
-static const char *inet_format_ipv4(const struct inet *inet, char text[INET_TEXT_MAX])
-{
-	char n[4][24];
-
-	for (size_t i = 0; i < ARRAY_SIZE(n); i++)
-		(void)num_text(inet->bytes[i], n[i]);
-	(void)line_join(text, INET_TEXT_MAX,
-			(const char *const[]){n[0], ".", n[1], ".", n[2], ".", n[3], NULL});
-	return text;
-}
-
 const char *inet_host_text(const struct inet *inet, char text[INET_TEXT_MAX])
 {
-	if (inet->family == AF_INET)
-		return inet_format_ipv4(inet, text);
-	if (!inet_ntop(inet->family, inet->bytes, text, INET_TEXT_MAX))
+	char n[4][24];
+	const char *const ipv4[] = {n[0], ".", n[1], ".", n[2], ".", n[3], NULL};
+
+	if (inet->family == AF_INET) {
+		for (size_t i = 0; i < ARRAY_SIZE(n); i++)
+			(void)num_text(inet->bytes[i], n[i]);
+		(void)line_join(text, INET_TEXT_MAX, ipv4);
+	} else if (!inet_ntop(inet->family, inet->bytes, text, INET_TEXT_MAX)) {
 		text[0] = '\0';
+	}
 	return text;
 }
 

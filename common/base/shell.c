@@ -6,19 +6,14 @@
 #include <errno.h>
 #include <string.h>
 
+#define SHELL_SAFE_CHARACTERS                                                                      \
+	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789@%_+=:,./-"
+
 bool shell_can_quote(const char *text)
 {
 	while (*text && !iscntrl((unsigned char)*text))
 		text++;
 	return !*text;
-}
-
-static bool shell_is_safe_unquoted(const char *text)
-{
-	for (const char *c = text; *c; c++)
-		if (!isascii(*c) || (!isalnum(*c) && !strchr("@%_+=:,./-", *c)))
-			return false;
-	return *text;
 }
 
 /* Appends text between single quotes that the caller supplies. */
@@ -33,7 +28,7 @@ static void shell_escape(struct buf *command, const char *text)
 
 void shell_quote(struct buf *command, const char *text)
 {
-	const char *quote = shell_is_safe_unquoted(text) ? "" : "'";
+	const char *quote = *text && !text[strspn(text, SHELL_SAFE_CHARACTERS)] ? "" : "'";
 
 	buf_adds(command, quote);
 	shell_escape(command, text);

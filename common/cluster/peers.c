@@ -7,6 +7,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/queue.h>
 #include <unistd.h>
 
 #include "base/attr.h"
@@ -36,7 +37,7 @@ static const char peers_extension_header[PEERS_HEADER_SIZE] = {'Q', '1', 'x', 0}
 static const char peers_ping_header[PEERS_HEADER_SIZE] = {'Q', '1', 'p', 0};
 
 struct queued_message {
-	struct queued_message *next;
+	STAILQ_ENTRY(queued_message) next;
 	size_t length;
 	char bytes[];
 };
@@ -59,7 +60,7 @@ struct peers {
 	uint32_t ring_node;
 	uint64_t ring_seq;
 
-	struct queued_message *queue, **queue_end;
+	STAILQ_HEAD(, queued_message) queue;
 	size_t queued_bytes;
 	struct loop_timer flush_timer;
 	struct loop_timer ping_timer;
@@ -89,16 +90,18 @@ static void peers_set_state(struct peers *peers, enum peers_state state)
 
 /* Sending ---------------------------------------------------------------------------------- */
 
+static void peers_dequeue(struct peers *peers)
+{
+	AUTO_FREE struct queued_message *first = STAILQ_FIRST(&peers->queue);
+
+	STAILQ_REMOVE_HEAD(&peers->queue, next);
+	peers->queued_bytes -= first->length;
+}
+
 static void peers_drop_queue(struct peers *peers)
 {
-	while (peers->queue) {
-		struct queued_message *next = peers->queue->next;
-
-		free(peers->queue);
-		peers->queue = next;
-	}
-	peers->queue_end = &peers->queue;
-	peers->queued_bytes = 0;
+	while (!STAILQ_EMPTY(&peers->queue))
+		peers_dequeue(peers);
 	loop_timer_clear(&peers->flush_timer);
 }
 
@@ -106,8 +109,8 @@ static void peers_flush_queue(void *data)
 {
 	struct peers *peers = data;
 
-	while (peers->queue && !peers->send_failed) {
-		struct queued_message *first = peers->queue;
+	while (!STAILQ_EMPTY(&peers->queue) && !peers->send_failed) {
+		struct queued_message *first = STAILQ_FIRST(&peers->queue);
 		const struct iovec vector = {first->bytes, first->length};
 		cs_error_t error = cpg_mcast_joined(peers->handle, CPG_TYPE_AGREED, &vector, 1);
 
@@ -120,11 +123,7 @@ static void peers_flush_queue(void *data)
 			peers->send_failed = true;
 			return;
 		}
-		peers->queued_bytes -= first->length;
-		peers->queue = first->next;
-		if (!peers->queue)
-			peers->queue_end = &peers->queue;
-		free(first);
+		peers_dequeue(peers);
 	}
 }
 
@@ -134,12 +133,10 @@ static int peers_enqueue(struct peers *peers, const char *header, const void *by
 
 	if (!message)
 		return -ENOMEM;
-	message->next = NULL;
 	message->length = PEERS_HEADER_SIZE + length;
 	memcpy(message->bytes, header, PEERS_HEADER_SIZE);
 	memcpy(message->bytes + PEERS_HEADER_SIZE, bytes, length);
-	*peers->queue_end = message;
-	peers->queue_end = &message->next;
+	STAILQ_INSERT_TAIL(&peers->queue, message, next);
 	peers->queued_bytes += message->length;
 	if (!peers->flush_timer.set)
 		peers_flush_queue(peers);
@@ -239,27 +236,19 @@ static void peers_on_cpg_deliver(cpg_handle_t handle, const struct cpg_name *gro
 				    peers->data);
 }
 
-static enum peers_reason peers_reason(uint32_t reason)
+static void peers_copy_changes(struct peers_change *changes, const struct cpg_address *list,
+			       size_t count)
 {
-	switch (reason) {
-	case CPG_REASON_LEAVE:
-		return PEERS_LEAVE;
-	case CPG_REASON_NODEDOWN:
-		return PEERS_NODEDOWN;
-	case CPG_REASON_PROCDOWN:
-		return PEERS_PROCDOWN;
-	default: /* includes CPG_REASON_NODEUP: two partitions have merged */
-		return PEERS_JOIN;
-	}
-}
+	/* Any other reason is PEERS_JOIN, including CPG_REASON_NODEUP: two partitions have merged. */
+	static const enum peers_reason reasons[] = {[CPG_REASON_LEAVE] = PEERS_LEAVE,
+						    [CPG_REASON_NODEDOWN] = PEERS_NODEDOWN,
+						    [CPG_REASON_PROCDOWN] = PEERS_PROCDOWN};
 
-static size_t peers_copy_changes(struct peers_change *changes, const struct cpg_address *list,
-				 size_t count)
-{
 	for (size_t i = 0; i < count; i++)
 		changes[i] = (struct peers_change){{list[i].nodeid, list[i].pid},
-						   peers_reason(list[i].reason)};
-	return count;
+						   list[i].reason < ARRAY_SIZE(reasons) ?
+							   reasons[list[i].reason] :
+							   PEERS_JOIN};
 }
 
 static void peers_on_cpg_confchg(cpg_handle_t handle, const struct cpg_name *group,
@@ -270,7 +259,6 @@ static void peers_on_cpg_confchg(cpg_handle_t handle, const struct cpg_name *gro
 	struct peers_change changes[2 * CPG_MEMBERS_MAX];
 	struct peers *peers = peers_from_handle(handle);
 	bool member = false;
-	size_t count;
 
 	if (!peers || member_count > CPG_MEMBERS_MAX || left_count > CPG_MEMBERS_MAX ||
 	    joined_count > CPG_MEMBERS_MAX)
@@ -281,10 +269,10 @@ static void peers_on_cpg_confchg(cpg_handle_t handle, const struct cpg_name *gro
 			  members[i].nodeid == peers->self.node;
 	}
 	peers->member_count = member_count;
-	count = peers_copy_changes(changes, left, left_count);
-	count += peers_copy_changes(changes + count, joined, joined_count);
+	peers_copy_changes(changes, left, left_count);
+	peers_copy_changes(changes + left_count, joined, joined_count);
 	if (peers->ops->changed)
-		peers->ops->changed(changes, count, peers->data);
+		peers->ops->changed(changes, left_count + joined_count, peers->data);
 	if (member && peers->state == PEERS_DISCONNECTED &&
 	    peers->ping_sent == peers->ping_returned)
 		peers_send_ping(peers);
@@ -445,7 +433,7 @@ int peers_open(struct loop *loop, const char *group, const struct peers_ops *ops
 		return fault_errno(fault, -ENOMEM, "cannot join the cpg group");
 	}
 	*peers = (struct peers){.loop = loop, .ops = ops, .data = data, .fd = -1};
-	peers->queue_end = &peers->queue;
+	STAILQ_INIT(&peers->queue);
 	peers->group.length = (uint32_t)LINE_JOIN(peers->group.value, group);
 	retry_init(&peers->retry, loop, PEERS_RETRY_DELAY_MS, PEERS_RETRY_DELAY_MAX_MS,
 		   peers_try_join, peers);

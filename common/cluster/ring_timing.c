@@ -2,6 +2,8 @@
 
 #include "cluster/ring_timing.h"
 
+#include <sys/param.h>
+
 #include "base/attr.h"
 #include "cluster/cmap_session.h"
 
@@ -12,18 +14,12 @@ bool ring_may_have_changed(const struct ring_timing *timing, long long pause)
 	return pause >= timing->formation_ms / 2;
 }
 
-/* Returns how long corosync may take to respond. Long ring timeouts allow a longer wait. */
-static long long corosync_response_timeout(const struct ring_timing *timing)
-{
-	return timing->formation_ms / 4 > COROSYNC_RESPONSE_TIMEOUT_MS ?
-		       timing->formation_ms / 4 :
-		       COROSYNC_RESPONSE_TIMEOUT_MS;
-}
-
 bool ring_expired(const struct ring_timing *timing, const struct unconfirmed_quorum *unconfirmed,
 		  long long now, long long *ret_wait)
 {
-	const long long due = unconfirmed->queried_at + corosync_response_timeout(timing);
+	/* Long ring timeouts allow corosync more time to respond. */
+	const long long due = unconfirmed->queried_at +
+			      MAX(timing->formation_ms / 4, COROSYNC_RESPONSE_TIMEOUT_MS);
 	const bool stalled = unconfirmed->corosync_stalled ||
 			     (unconfirmed->queried_at && now >= due);
 	long long end = unconfirmed->confirmed_at + timing->formation_ms;

@@ -8,6 +8,7 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -26,11 +27,8 @@ static bool spawn_read_output(int fd, struct buf *output)
 
 	if (n < 0)
 		return errno == EAGAIN || errno == EINTR;
-	if (n > 0 && output && output->length < SPAWN_OUTPUT_MAX) {
-		size_t available = SPAWN_OUTPUT_MAX - output->length;
-
-		buf_add(output, bytes, (size_t)n < available ? (size_t)n : available);
-	}
+	if (output && output->length < SPAWN_OUTPUT_MAX)
+		buf_add(output, bytes, MIN((size_t)n, SPAWN_OUTPUT_MAX - output->length));
 	return n > 0;
 }
 
