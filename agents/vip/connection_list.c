@@ -45,26 +45,6 @@ void connection_list_encode(const struct connection_list *list, struct buf *mess
 	}
 }
 
-/* Reads one entry from a non-empty buffer. Returns its length, or 0 if it is malformed. */
-static size_t connection_list_read_entry(const unsigned char *bytes, size_t length,
-					 struct socket_endpoints *ret_connection)
-{
-	const int family = bytes[0] == 4 ? AF_INET : AF_INET6;
-	const size_t size = inet_size(family);
-	uint16_t ports[2];
-
-	if ((bytes[0] != 4 && bytes[0] != 6) || length < 1 + 2 * size + sizeof(ports))
-		return 0;
-	memcpy(ports, bytes + 1 + 2 * size, sizeof(ports));
-	*ret_connection = (struct socket_endpoints){
-		.local = inet_from_bytes(family, bytes + 1),
-		.remote = inet_from_bytes(family, bytes + 1 + size),
-		.local_port = ntohs(ports[0]),
-		.remote_port = ntohs(ports[1]),
-	};
-	return 1 + 2 * size + sizeof(ports);
-}
-
 int connection_list_decode(const void *bytes, size_t length, struct connection_list *list)
 {
 	AUTO_CONNECTION_LIST struct connection_list decoded = CONNECTION_LIST_INIT;
@@ -73,15 +53,23 @@ int connection_list_decode(const void *bytes, size_t length, struct connection_l
 	if (!length || message[0] != CONNECTION_LIST_VERSION)
 		return -EBADMSG;
 	for (size_t at = 1; at < length;) {
+		const unsigned char ip_version = message[at], *addresses = message + at + 1;
+		const int family = ip_version == 4 ? AF_INET : AF_INET6;
+		const size_t size = inet_size(family);
 		struct socket_endpoints connection;
-		const size_t used =
-			connection_list_read_entry(message + at, length - at, &connection);
+		uint16_t ports[2];
 
-		if (!used || decoded.count == CONNECTION_LIST_MAX)
+		at += 1 + 2 * size + sizeof(ports);
+		if ((ip_version != 4 && ip_version != 6) || at > length ||
+		    decoded.count == CONNECTION_LIST_MAX)
 			return -EBADMSG;
+		memcpy(ports, addresses + 2 * size, sizeof(ports));
+		connection.local = inet_from_bytes(family, addresses);
+		connection.remote = inet_from_bytes(family, addresses + size);
+		connection.local_port = ntohs(ports[0]);
+		connection.remote_port = ntohs(ports[1]);
 		if (connection_list_add(&decoded, &connection))
 			return -ENOMEM;
-		at += used;
 	}
 	connection_list_release(list);
 	*list = decoded;

@@ -146,16 +146,16 @@ bool placement_held_by_other(const struct call *call, const struct vip_config *c
 			     const struct inet *address, const struct link *link)
 {
 	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
-	bool taken = false;
 
 	(void)sibling_files_list(call->record_path, &records, NULL);
-	for (size_t i = 0; !taken && i < records.count; i++) {
+	for (size_t i = 0; i < records.count; i++) {
 		AUTO_RECORD struct record other = RECORD_INIT;
 
-		taken = placement_load_sibling(records.items[i].path, config, &other) &&
-			placement_is_on_link(&other, address, link);
+		if (placement_load_sibling(records.items[i].path, config, &other) &&
+		    placement_is_on_link(&other, address, link))
+			return true;
 	}
-	return taken;
+	return false;
 }
 
 /* Returns whether a run record places one of our addresses on `nic`, or anywhere if that is NULL. */

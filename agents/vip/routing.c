@@ -243,7 +243,7 @@ static int routing_save_original_route(struct call *call, size_t n,
 enum original_route {
 	ORIGINAL_ROUTE_UNKNOWN,
 	ORIGINAL_ROUTE_VALID,
-	ORIGINAL_ROUTE_EXPIRED, /* expired: the router no longer advertises it */
+	ORIGINAL_ROUTE_EXPIRED, /* the router no longer advertises it */
 };
 
 /*
@@ -280,8 +280,7 @@ static int routing_set_source(struct call *call, struct snapshot *snapshot, size
 	if (r || routing_find_route(&list, &wanted->route))
 		return r;
 	any.source.family = 0;
-	existing = routing_find_route(&list,
-				      &any); /* NULL if it was deleted with its source address */
+	existing = routing_find_route(&list, &any); /* NULL: deleted with its source address */
 	if (existing) {
 		r = route_snapshot_take(&snapshot->netlink, existing, &call->fault, &image);
 		if (!r)
@@ -583,20 +582,6 @@ int routing_remove(struct call *call, struct snapshot *snapshot)
 	return r < 0 ? r : 0;
 }
 
-static int routing_verify_rule(struct call *call, struct snapshot *snapshot,
-			       const struct rule *wanted)
-{
-	AUTO_RULE_LIST struct rule_list list = RULE_LIST_INIT;
-	AUTO_BUF struct buf text = BUF_INIT;
-	int r = rule_list(&snapshot->netlink, wanted->family, &call->fault, &list);
-
-	if (r || rule_list_count(&list, wanted))
-		return r;
-	rule_print(wanted, &text);
-	return fault_set(&call->fault, FAULT_GENERIC, ROUTING_MISSING,
-			 "rules: the rule %s is missing", text.data);
-}
-
 int routing_verify(struct call *call, struct snapshot *snapshot)
 {
 	const struct vip_config *config = snapshot->config;
@@ -616,8 +601,16 @@ int routing_verify(struct call *call, struct snapshot *snapshot)
 					 "routes: the route %s is missing", text.data);
 		}
 	}
-	for (size_t i = 0; !r && i < list.rule_count; i++)
-		r = routing_verify_rule(call, snapshot, &list.rules[i]);
+	for (size_t i = 0; !r && i < list.rule_count; i++) {
+		AUTO_RULE_LIST struct rule_list kernel = RULE_LIST_INIT;
+
+		r = rule_list(&snapshot->netlink, list.rules[i].family, &call->fault, &kernel);
+		if (!r && !rule_list_count(&kernel, &list.rules[i])) {
+			rule_print(&list.rules[i], &text);
+			return fault_set(&call->fault, FAULT_GENERIC, ROUTING_MISSING,
+					 "rules: the rule %s is missing", text.data);
+		}
+	}
 	for (size_t n = 0; !r && !routing_parse_src(config, n, &source); n++) {
 		r = routing_verify_route(call, snapshot, &source.route);
 		if (r == ROUTING_MISSING)

@@ -87,8 +87,7 @@ static int snapshot_read_addrs(struct snapshot *snapshot, struct call *call, int
 			r = -ENOMEM;
 	}
 	addrs->count = kept;
-	if (kept >= HASH_INDEX_MIN_ITEMS)
-		addr_list_index(addrs);
+	addr_list_index(addrs);
 	return r;
 }
 
