@@ -19,9 +19,13 @@ static bool encoding_starts_with(const char *bytes, size_t length, const char *m
 	return length >= strlen(mark) && !memcmp(bytes, mark, strlen(mark));
 }
 
-static uint32_t utf16_unit(const uint8_t *bytes, bool big_endian)
+/* Returns the code unit at an offset, or 0 if the text ends before it is complete. */
+static uint32_t utf16_unit(const uint8_t *bytes, size_t length, size_t at, bool big_endian)
 {
-	return big_endian ? (uint32_t)bytes[0] << 8 | bytes[1] : (uint32_t)bytes[1] << 8 | bytes[0];
+	if (at + 2 > length)
+		return 0;
+	return big_endian ? (uint32_t)bytes[at] << 8 | bytes[at + 1] :
+			    (uint32_t)bytes[at + 1] << 8 | bytes[at];
 }
 
 static char *utf8_encode(char *to, uint32_t code)
@@ -35,35 +39,19 @@ static char *utf8_encode(char *to, uint32_t code)
 	return to;
 }
 
-/* Decodes one UTF-16 character. Returns 0 if it is malformed or NUL. */
-static uint32_t utf16_character(const uint8_t *bytes, size_t length, bool big_endian,
-				size_t *ret_used)
-{
-	uint32_t first = length < 2 ? 0 : utf16_unit(bytes, big_endian), second;
-
-	*ret_used = 2;
-	if (first < 0xd800 || first > 0xdfff)
-		return first;
-	if (first > 0xdbff || length < 4)
-		return 0;
-	second = utf16_unit(bytes + 2, big_endian);
-	*ret_used = 4;
-	if (second < 0xdc00 || second > 0xdfff)
-		return 0;
-	return 0x10000 + ((first - 0xd800) << 10) + (second - 0xdc00);
-}
-
 static int utf16_decode(const uint8_t *bytes, size_t length, bool big_endian, char *text)
 {
-	while (length) {
-		size_t used;
-		uint32_t code = utf16_character(bytes, length, big_endian, &used);
+	for (size_t at = 0; at < length; at += 2) {
+		uint32_t code = utf16_unit(bytes, length, at, big_endian);
+		const uint32_t next = utf16_unit(bytes, length, at + 2, big_endian);
 
-		if (!code)
-			return -EILSEQ;
+		if (code >= 0xd800 && code <= 0xdbff && next >= 0xdc00 && next <= 0xdfff) {
+			code = 0x10000 + ((code - 0xd800) << 10) + (next - 0xdc00);
+			at += 2;
+		} else if (!code || (code >= 0xd800 && code <= 0xdfff)) {
+			return -EILSEQ; /* NUL, an odd byte or an unpaired surrogate */
+		}
 		text = utf8_encode(text, code);
-		bytes += used;
-		length -= used;
 	}
 	*text = '\0';
 	return 0;

@@ -42,11 +42,8 @@ static const char *const log_level_names[LOG_DEBUG + 1] = {
 
 static int log_facility(const char *name)
 {
-	static const int local[] = {LOG_LOCAL0, LOG_LOCAL1, LOG_LOCAL2, LOG_LOCAL3,
-				    LOG_LOCAL4, LOG_LOCAL5, LOG_LOCAL6, LOG_LOCAL7};
-
 	if (!strncmp(name, "local", 5) && name[5] >= '0' && name[5] <= '7' && !name[6])
-		return local[name[5] - '0'];
+		return LOG_LOCAL0 + (name[5] - '0') * (LOG_LOCAL1 - LOG_LOCAL0);
 	return strcmp(name, "user") ? LOG_DAEMON : LOG_USER;
 }
 

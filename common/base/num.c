@@ -26,16 +26,13 @@ static int num_parse_prefix(const char *text, long long *ret_value, const char *
 
 const char *num_text(unsigned long long number, char text[24])
 {
-	char digits[24];
-	size_t n = 0, at = 0;
+	char digits[24] = "";
+	size_t first = sizeof(digits) - 1;
 
 	do
-		digits[n++] = (char)('0' + number % 10);
+		digits[--first] = (char)('0' + number % 10);
 	while (number /= 10);
-	while (n)
-		text[at++] = digits[--n];
-	text[at] = '\0';
-	return text;
+	return memcpy(text, digits + first, sizeof(digits) - first);
 }
 
 int num_parse(const char *text, long long min, long long max, long long *ret_value)

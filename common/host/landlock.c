@@ -36,9 +36,9 @@ static int landlock_allow(int rules, const char *path, uint64_t file)
 	if (fstat(fd, &st) < 0)
 		return -errno;
 	beneath.allowed_access = S_ISDIR(st.st_mode) ? file | LANDLOCK_DIRECTORY_RIGHTS : file;
-	return syscall(SYS_landlock_add_rule, rules, LANDLOCK_RULE_PATH_BENEATH, &beneath, 0) < 0 ?
-		       -errno :
-		       0;
+	if (syscall(SYS_landlock_add_rule, rules, LANDLOCK_RULE_PATH_BENEATH, &beneath, 0) < 0)
+		return -errno;
+	return 0;
 }
 
 int landlock_open(const char *const *writable_paths, int *ret_rules)
