@@ -16,23 +16,26 @@
 
 #define PLACEMENT_KEY_PREFIX "home."
 #define PLACEMENT_LINK_KEY_PREFIX "link."
-#define PLACEMENT_KEY_MAX (INET_TEXT_MAX + 8)
 #define PLACEMENT_VALUE_MAX (LINK_ADDRESS_TEXT_MAX + 24)
 
-static const char *placement_key(const char *prefix, const char *name, char key[PLACEMENT_KEY_MAX])
+const char *address_key(const char *prefix, const struct inet *address,
+			char key[VIP_RECORD_KEY_MAX])
 {
-	(void)line_join(key, PLACEMENT_KEY_MAX, (const char *const[]){prefix, name, NULL});
+	char text[INET_TEXT_MAX];
+
+	(void)line_join(key, VIP_RECORD_KEY_MAX,
+			(const char *const[]){prefix, inet_host_text(address, text), NULL});
 	return key;
 }
 
 /* Returns the recorded index, VRF and hardware address of an interface, or NULL. */
 static const char *placement_get_link_entry(const struct record *record, const char *name)
 {
-	char key[PLACEMENT_KEY_MAX];
+	char key[VIP_RECORD_KEY_MAX];
 
-	if (!record_has_version(record, PLACEMENT_FORMAT_VERSION))
-		return NULL;
-	return record_get(record, placement_key(PLACEMENT_LINK_KEY_PREFIX, name, key));
+	(void)LINE_JOIN(key, PLACEMENT_LINK_KEY_PREFIX, name);
+	return record_has_version(record, PLACEMENT_FORMAT_VERSION) ? record_get(record, key) :
+								      NULL;
 }
 
 void placement_clear(struct call *call)
@@ -44,13 +47,10 @@ void placement_clear(struct call *call)
 static const char *placement_format_link(const struct link *link, char value[PLACEMENT_VALUE_MAX])
 {
 	char index[24], vrf[24], hardware[LINK_ADDRESS_TEXT_MAX];
-	const char *const pieces[] = {num_text((unsigned int)link->index, index),
-				      " ",
-				      num_text((unsigned int)link->vrf, vrf),
-				      " ",
-				      hardware,
-				      NULL};
+	const char *const pieces[] = {index, " ", vrf, " ", hardware, NULL};
 
+	(void)num_text((unsigned int)link->index, index);
+	(void)num_text((unsigned int)link->vrf, vrf);
 	(void)link_address_text(link->address, link->address_length, hardware);
 	(void)line_join(value, PLACEMENT_VALUE_MAX, pieces);
 	return value;
@@ -58,22 +58,21 @@ static const char *placement_format_link(const struct link *link, char value[PLA
 
 int placement_record(struct call *call, const struct addr *addr, const struct link *link)
 {
-	char key[PLACEMENT_KEY_MAX], value[PLACEMENT_VALUE_MAX], text[INET_TEXT_MAX];
+	char key[VIP_RECORD_KEY_MAX], value[PLACEMENT_VALUE_MAX], text[INET_TEXT_MAX];
 	int r;
 
 	if (!link)
 		return 0;
-	(void)placement_key(PLACEMENT_KEY_PREFIX, inet_host_text(&addr->inet, text), key);
 	(void)LINE_JOIN(value, link->name, "/", num_text((unsigned int)addr->inet.prefix, text));
-	r = record_set(&call->run_record, key, value);
+	r = record_set(&call->run_record, address_key(PLACEMENT_KEY_PREFIX, &addr->inet, key),
+		       value);
 	if (!r)
 		r = record_set(&call->run_record, RECORD_VERSION_KEY, PLACEMENT_FORMAT_VERSION);
 	if (r)
 		return fault_set(&call->fault, FAULT_GENERIC, r, "out of memory");
 	/* A name that is not a valid key stays unrecorded, as in a record of an earlier release. */
-	(void)record_set(&call->run_record,
-			 placement_key(PLACEMENT_LINK_KEY_PREFIX, link->name, key),
-			 placement_format_link(link, value));
+	(void)LINE_JOIN(key, PLACEMENT_LINK_KEY_PREFIX, link->name);
+	(void)record_set(&call->run_record, key, placement_format_link(link, value));
 	return 0;
 }
 
@@ -87,10 +86,10 @@ bool placement_link_changed(const struct record *record, const struct link *link
 
 void placement_link_update(struct call *call, const struct link *link)
 {
-	char key[PLACEMENT_KEY_MAX], value[PLACEMENT_VALUE_MAX];
+	char key[VIP_RECORD_KEY_MAX], value[PLACEMENT_VALUE_MAX];
 
-	(void)call_store_in_record(call, placement_key(PLACEMENT_LINK_KEY_PREFIX, link->name, key),
-				   placement_format_link(link, value));
+	(void)LINE_JOIN(key, PLACEMENT_LINK_KEY_PREFIX, link->name);
+	(void)call_store_in_record(call, key, placement_format_link(link, value));
 }
 
 bool placement_read_link(const struct record *record, const char *name, struct link *ret_link)
@@ -108,9 +107,8 @@ bool placement_read_link(const struct record *record, const char *name, struct l
 
 struct placement placement_of_address(const struct record *record, const struct inet *address)
 {
-	char key[PLACEMENT_KEY_MAX], text[INET_TEXT_MAX];
-	const char *value = record_get(record, placement_key(PLACEMENT_KEY_PREFIX,
-							     inet_host_text(address, text), key));
+	char key[VIP_RECORD_KEY_MAX];
+	const char *value = record_get(record, address_key(PLACEMENT_KEY_PREFIX, address, key));
 	const char *slash = value ? strrchr(value, '/') : NULL;
 	struct placement placement = {.prefix = 0};
 	long long prefix;

@@ -20,6 +20,11 @@ struct vip_config;
 
 /* Version of the keys link.* and route.* in the run record. Those of any other version are ignored. */
 #define PLACEMENT_FORMAT_VERSION "1"
+#define VIP_RECORD_KEY_MAX 128
+
+/* Builds the run record key of an address, such as "home.192.0.2.10". Returns key. */
+const char *address_key(const char *prefix, const struct inet *address,
+			char key[VIP_RECORD_KEY_MAX]);
 
 /*
  * Stores the placement of an address in the in-memory run record, unless link is NULL. Returns 0, or -errno

@@ -21,7 +21,6 @@
 #include "vip/snapshot.h"
 #include "vip/wanted_addr.h"
 
-#define REALSERVER_KEY_MAX 128
 #define LOOPBACK_KEY_PREFIX "loopback."		    /* loopback.192.0.2.10=32 */
 #define LOOPBACK_SCOPE_KEY_PREFIX "loopback-scope." /* loopback-scope.192.0.2.10=0 */
 
@@ -65,7 +64,7 @@ static void arp_settings_load(const struct vip_config *config, char path[ARP_SET
  */
 static int arp_settings_apply(struct call *call, const struct vip_config *config, const char *link)
 {
-	char path[ARP_SETTINGS_PATH_MAX], key[REALSERVER_KEY_MAX];
+	char path[ARP_SETTINGS_PATH_MAX], key[VIP_RECORD_KEY_MAX];
 	int r = 0;
 
 	for (size_t i = 0; !r && i < ARRAY_SIZE(arp_settings); i++) {
@@ -119,7 +118,7 @@ static void arp_settings_restore(const struct record_entry *entry)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(arp_settings); i++) {
 		const struct arp_setting *setting = &arp_settings[i];
-		char prefix[REALSERVER_KEY_MAX];
+		char prefix[VIP_RECORD_KEY_MAX];
 		const size_t length = (size_t)snprintf(prefix, sizeof(prefix),
 						       ARP_SETTINGS_PREFIX "%s:", setting->name);
 		long long original;
@@ -187,20 +186,11 @@ static int arp_settings_verify(struct call *call, const char *link)
 	return 0;
 }
 
-static const char *realserver_record_key(const char *kind, const struct inet *address,
-					 char key[REALSERVER_KEY_MAX])
-{
-	char text[INET_TEXT_MAX];
-
-	(void)snprintf(key, REALSERVER_KEY_MAX, "%s%s", kind, inet_host_text(address, text));
-	return key;
-}
-
 int realserver_leave_loopback(struct call *call, struct snapshot *snapshot)
 {
 	const struct vip_config *config = snapshot->config;
 	AUTO_FREE bool *selected = NULL;
-	char key[REALSERVER_KEY_MAX];
+	char key[VIP_RECORD_KEY_MAX];
 	bool recorded = false;
 	int r;
 
@@ -218,11 +208,11 @@ int realserver_leave_loopback(struct call *call, struct snapshot *snapshot)
 		if (!a || call->promotable)
 			continue;
 		(void)record_set_number(&call->run_record,
-					realserver_record_key(LOOPBACK_KEY_PREFIX, &a->inet, key),
+					address_key(LOOPBACK_KEY_PREFIX, &a->inet, key),
 					a->inet.prefix);
-		(void)record_set_number(
-			&call->run_record,
-			realserver_record_key(LOOPBACK_SCOPE_KEY_PREFIX, &a->inet, key), a->scope);
+		(void)record_set_number(&call->run_record,
+					address_key(LOOPBACK_SCOPE_KEY_PREFIX, &a->inet, key),
+					a->scope);
 		recorded = true;
 	}
 	r = recorded ? record_save(&call->run_record, call->record_path) : 0;
@@ -244,7 +234,7 @@ static struct addr realserver_standby_addr(const struct inet *address)
 
 int realserver_return_to_loopback(struct call *call, struct snapshot *snapshot)
 {
-	char key[REALSERVER_KEY_MAX];
+	char key[VIP_RECORD_KEY_MAX];
 	long long number;
 
 	for (size_t i = 0; i < snapshot->config->ip.count; i++) {
@@ -253,20 +243,19 @@ int realserver_return_to_loopback(struct call *call, struct snapshot *snapshot)
 		int r;
 
 		if (record_get_number(&call->run_record,
-				      realserver_record_key(LOOPBACK_KEY_PREFIX, address, key), 0,
+				      address_key(LOOPBACK_KEY_PREFIX, address, key), 0,
 				      inet_bits(address->family), &number))
 			continue;
 		addr.inet.prefix = (int)number;
 		if (!record_get_number(&call->run_record,
-				       realserver_record_key(LOOPBACK_SCOPE_KEY_PREFIX, address,
-							     key),
-				       0, RT_SCOPE_HOST, &number))
+				       address_key(LOOPBACK_SCOPE_KEY_PREFIX, address, key), 0,
+				       RT_SCOPE_HOST, &number))
 			addr.scope = (unsigned char)number;
 		r = addr_add(&snapshot->netlink, &addr, &call->fault);
 		if (r < 0)
 			return r;
-		(void)record_set(&call->run_record,
-				 realserver_record_key(LOOPBACK_KEY_PREFIX, address, key), NULL);
+		(void)record_set(&call->run_record, address_key(LOOPBACK_KEY_PREFIX, address, key),
+				 NULL);
 	}
 	return 0;
 }
@@ -316,13 +305,12 @@ int realserver_verify(struct call *call, struct snapshot *snapshot,
 static bool source_label_is_ours(const struct call *call, const struct vip_config *config,
 				 const struct inet *address)
 {
-	char key[REALSERVER_KEY_MAX];
+	char key[VIP_RECORD_KEY_MAX];
 
 	return address->family == AF_INET6 &&
 	       (config->lvs_ipv6_addrlabel ||
 		(config->lvs_support &&
-		 record_get(&call->run_record,
-			    realserver_record_key(SOURCE_LABEL_PREFIX, address, key))));
+		 record_get(&call->run_record, address_key(SOURCE_LABEL_PREFIX, address, key))));
 }
 
 static int source_label_set(struct call *call, struct snapshot *snapshot, struct inet address,
@@ -342,7 +330,7 @@ int source_label_add(struct call *call, struct snapshot *snapshot, const struct 
 {
 	const struct vip_config *config = snapshot->config;
 	const bool implied = config->lvs_support && !call_has_param(call, "lvs_ipv6_addrlabel");
-	char key[REALSERVER_KEY_MAX];
+	char key[VIP_RECORD_KEY_MAX];
 	int r;
 
 	if (address->family != AF_INET6 || !(config->lvs_ipv6_addrlabel || implied))
@@ -350,8 +338,7 @@ int source_label_add(struct call *call, struct snapshot *snapshot, const struct 
 	r = source_label_set(call, snapshot, *address, true);
 	if (r || config->lvs_ipv6_addrlabel)
 		return r < 0 ? r : 0;
-	r = record_set(&call->run_record, realserver_record_key(SOURCE_LABEL_PREFIX, address, key),
-		       "yes");
+	r = record_set(&call->run_record, address_key(SOURCE_LABEL_PREFIX, address, key), "yes");
 	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") : 0;
 }
 
