@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/num.h"
 
@@ -87,7 +88,5 @@ void notify_health_add(struct notify_health *health, const struct notify_tracker
 
 int notify_health_priority(const struct notify_health *health)
 {
-	if (health->priority < 1)
-		return 1;
-	return health->priority > NOTIFY_PRIORITY_MAX ? NOTIFY_PRIORITY_MAX : health->priority;
+	return MAX(1, MIN(health->priority, NOTIFY_PRIORITY_MAX));
 }

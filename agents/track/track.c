@@ -74,12 +74,9 @@ static void track_update_health(struct call *call, const struct track_config *co
 		track_health_next(config, before, !track_run_script(call, config, &fault));
 	char streak[24];
 
+	(void)num_text((unsigned long long)now.contrary_results, streak);
 	if (now.contrary_results != before.contrary_results)
-		call_store_in_record(call, TRACK_STREAK_KEY,
-				     now.contrary_results ?
-					     num_text((unsigned long long)now.contrary_results,
-						      streak) :
-					     NULL);
+		call_store_in_record(call, TRACK_STREAK_KEY, now.contrary_results ? streak : NULL);
 	if (before.has_result && now.passing == before.passing)
 		return;
 	call_store_in_record(call, TRACK_PASSING_KEY, now.passing ? "1" : "0");

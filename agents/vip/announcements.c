@@ -31,14 +31,13 @@
 #define ROUTER_ANNOUNCE_INTERVAL_MS 1000
 
 struct announcements {
-	const struct vip_config *config;
+	struct snapshot *snapshot;
 	const struct wanted_addr_list *wanted;
-	struct link_list *links; /* of the snapshot */
-	int fd, watch;		 /* the packet socket, and the kernel's address events */
-	bool *deleted;		 /* parallel to `wanted` */
-	size_t remaining;	 /* addresses that have not been deleted */
-	struct inet *addresses;	 /* space for the addresses of one interface */
-	int sent_to_routers;	 /* advertisements sent to the all-routers group so far */
+	int fd, watch;		/* the packet socket, and the kernel's address events */
+	bool *deleted;		/* parallel to `wanted` */
+	size_t remaining;	/* addresses that have not been deleted */
+	struct inet *addresses; /* space for the addresses of one interface */
+	int sent_to_routers;	/* advertisements sent to the all-routers group so far */
 	struct deadline next_router_announcement; /* not before this time */
 };
 
@@ -62,7 +61,7 @@ static int announcements_send_once(struct announcements *announcements, struct n
 {
 	const struct wanted_addr_list *wanted = announcements->wanted;
 	const bool to_routers = router_announcement_is_due(announcements);
-	struct link_list *links = announcements->links;
+	struct link_list *links = &announcements->snapshot->links;
 	struct inet *addresses = announcements->addresses;
 	int r = 0;
 
@@ -100,7 +99,7 @@ long long announcement_delay_ms(const struct vip_config *config, long n)
 static void announcements_drop_deleted(const struct addr *addr, void *data)
 {
 	struct announcements *announcements = data;
-	const struct inet_list *ip = &announcements->config->ip;
+	const struct inet_list *ip = &announcements->snapshot->config->ip;
 	const struct inet *ours = inet_list_find(ip, &addr->inet);
 
 	if (!ours || announcements->wanted->items[ours - ip->items].ifindex != addr->ifindex)
@@ -144,7 +143,7 @@ static long announcements_count(const struct call *call, const struct vip_config
 
 static void announcements_send_repeats(struct announcements *announcements, long count)
 {
-	const struct vip_config *config = announcements->config;
+	const struct vip_config *config = announcements->snapshot->config;
 	const long long first = clock_ns(CLOCK_MONOTONIC);
 
 	for (long n = 1; n < count; n++) {
@@ -164,7 +163,7 @@ static void announcements_send_repeats(struct announcements *announcements, long
 
 static int announcements_start_repeats(struct announcements *announcements, struct call *call)
 {
-	const struct vip_config *config = announcements->config;
+	const struct vip_config *config = announcements->snapshot->config;
 	const bool fits_timeout = announcement_delay_ms(config, config->arp_count - 1) <
 				  deadline_left(&call->deadline);
 	static const struct privileges no_privileges = {.seccomp = true};
@@ -200,9 +199,8 @@ int announcements_send(struct call *call, struct snapshot *snapshot,
 {
 	AUTO_FREE bool *deleted = calloc(wanted->count, sizeof(*deleted));
 	AUTO_FREE struct inet *addresses = calloc(wanted->count, sizeof(*addresses));
-	struct announcements announcements = {.config = snapshot->config,
+	struct announcements announcements = {.snapshot = snapshot,
 					      .wanted = wanted,
-					      .links = &snapshot->links,
 					      .watch = -1,
 					      .deleted = deleted,
 					      .remaining = wanted->count,

@@ -362,21 +362,18 @@ const char *vip_label(const struct vip_config *config)
 
 int vip_prefix(const struct vip_config *config, const struct inet *address)
 {
-	int bits;
+	int bits = address->prefix;
 
-	if (address->prefix != INET_NO_PREFIX || !config->cidr_netmask)
-		return address->prefix;
-	if (inet_prefix_parse(config->cidr_netmask, address->family, &bits))
-		return INET_NO_PREFIX;
+	if (bits == INET_NO_PREFIX && config->cidr_netmask)
+		(void)inet_prefix_parse(config->cidr_netmask, address->family, &bits);
 	return bits;
 }
 
 uint32_t vip_preferred_lft(const struct vip_config *config)
 {
-	long long seconds;
+	long long seconds = ADDR_FOREVER;
 
-	if (num_parse(config->preferred_lft, 0, UINT32_MAX - 1, &seconds))
-		return ADDR_FOREVER;
+	(void)num_parse(config->preferred_lft, 0, UINT32_MAX - 1, &seconds);
 	return (uint32_t)seconds;
 }
 

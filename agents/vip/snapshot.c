@@ -22,16 +22,12 @@ static int snapshot_find_nic(struct snapshot *snapshot, struct call *call)
 	if (!vip_nic_name(snapshot->config, name))
 		return 0;
 	r = link_by_name(&snapshot->netlink, name, &fault, &link);
-	if (r == -ENODEV) {
-		snapshot->nic_index = -1;
-		return 0;
-	}
-	if (r) {
+	if (r && r != -ENODEV) {
 		call->fault = fault;
 		return r;
 	}
-	snapshot->nic_index = link.index;
-	return link_list_add(&snapshot->links, &link);
+	snapshot->nic_index = r ? -1 : link.index;
+	return r ? 0 : link_list_add(&snapshot->links, &link);
 }
 
 bool snapshot_expected_link(struct snapshot *snapshot, const struct call *call,
