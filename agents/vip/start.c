@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "vip/start.h"
+#include "vip/addresses.h"
 
 #include <errno.h>
 #include <limits.h>

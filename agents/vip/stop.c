@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "vip/stop.h"
+#include "vip/addresses.h"
 
 #include "base/fault.h"
 #include "base/file.h"

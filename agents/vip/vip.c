@@ -26,6 +26,7 @@
 #include "ocf/call.h"
 #include "ocf/recovery.h"
 #include "ocf/role.h"
+#include "vip/addresses.h"
 #include "vip/config.h"
 #include "vip/health.h"
 #include "vip/host_routes.h"
@@ -33,8 +34,6 @@
 #include "vip/realserver.h"
 #include "vip/routing.h"
 #include "vip/snapshot.h"
-#include "vip/start.h"
-#include "vip/stop.h"
 #include "vip/wanted_addr.h"
 
 /*

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Adds the addresses to their interfaces and announces them.
+ * Adds the addresses to their interfaces and announces them (start.c), and removes them (stop.c).
  *
- * All functions return 0, or -errno with the call's fault set. After an error some addresses may
- * already be present, and ocf/role.c rolls back by stopping the resource.
+ * All functions return 0, or -errno with the call's fault set. After a failed start some addresses
+ * may already be present, and ocf/role.c rolls back by stopping the resource.
  */
 #pragma once
 
@@ -30,3 +30,9 @@ int start_check_network_ready(struct call *call, const void *config);
 
 /* Remembers the default routes that a later start on this node needs. Call it only in a cluster's probe. */
 void start_require_current_routes(struct call *call, const struct vip_config *config);
+
+/*
+ * Deletes every copy of the addresses, whatever its prefix, interface or label, together with the routes,
+ * rules and address labels that start added. ocf/role.c then verifies that the addresses are gone.
+ */
+int stop_addresses(struct call *call, const struct vip_config *config);
