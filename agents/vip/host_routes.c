@@ -166,7 +166,7 @@ static bool host_routes_record_route(struct call *call, struct snapshot *snapsho
 				     const struct addr *addr, int bits)
 {
 	const struct inet network = inet_subnet(&addr->inet, bits);
-	char key[INET_TEXT_MAX + sizeof(ROUTE_KEY_PREFIX)], text[INET_TEXT_MAX];
+	char key[VIP_RECORD_KEY_MAX], text[INET_TEXT_MAX];
 	const struct link *link = snapshot_link(snapshot, addr->ifindex);
 	struct route route;
 
@@ -207,8 +207,7 @@ static void host_routes_record_ipv6(struct call *call, struct snapshot *snapshot
 	const struct route route = {.to = inet_subnet(&host->inet, host->inet.prefix),
 				    .source = host->inet};
 	const struct link *link = snapshot_link(snapshot, host->ifindex);
-	char key[INET_TEXT_MAX + sizeof(UNMONITORED_KEY_PREFIX ROUTE_KEY_PREFIX)],
-		text[INET_TEXT_MAX];
+	char key[VIP_RECORD_KEY_MAX], text[INET_TEXT_MAX];
 
 	(void)LINE_JOIN(key, UNMONITORED_KEY_PREFIX ROUTE_KEY_PREFIX, inet_text(&route.to, text));
 	if (link && route_is_in_main_table(snapshot, &route.to, link) &&

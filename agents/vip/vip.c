@@ -154,11 +154,10 @@ static const struct inet **list_link_local_addrs(const struct snapshot *snapshot
 
 	for (size_t i = 0; locals && i < snapshot->addrs.count; i++) {
 		const struct addr *addr = &snapshot->addrs.items[i];
-		const struct link *link = inet_is_link_local(&addr->inet) ?
-						  link_list_find(&snapshot->links, addr->ifindex) :
-						  NULL;
+		const struct link *link = link_list_find(&snapshot->links, addr->ifindex);
 
-		if (link && !locals[link - snapshot->links.items])
+		if (link && inet_is_link_local(&addr->inet) &&
+		    !locals[link - snapshot->links.items])
 			locals[link - snapshot->links.items] = &addr->inet;
 	}
 	return locals;

@@ -57,23 +57,14 @@ static int utf16_decode(const uint8_t *bytes, size_t length, bool big_endian, ch
 	return 0;
 }
 
-static void encoding_convert_crlf(char *text)
-{
-	char *to = text;
-
-	for (const char *from = text; *from; from++)
-		if (from[0] != '\r' || from[1] != '\n')
-			*to++ = *from;
-	*to = '\0';
-}
-
 int encoding_decode(const void *bytes, size_t length, char *text)
 {
 	const bool big_endian = encoding_starts_with(bytes, length, UTF16_BE_BOM);
-	int r = 0;
+	char *to = text;
 
 	if (big_endian || encoding_starts_with(bytes, length, UTF16_LE_BOM)) {
-		r = utf16_decode((const uint8_t *)bytes + 2, length - 2, big_endian, text);
+		if (utf16_decode((const uint8_t *)bytes + 2, length - 2, big_endian, text))
+			return -EILSEQ;
 	} else {
 		size_t mark = encoding_starts_with(bytes, length, UTF8_BOM) ? strlen(UTF8_BOM) : 0;
 
@@ -82,9 +73,11 @@ int encoding_decode(const void *bytes, size_t length, char *text)
 		memcpy(text, (const char *)bytes + mark, length - mark);
 		text[length - mark] = '\0';
 	}
-	if (!r)
-		encoding_convert_crlf(text);
-	return r;
+	for (const char *from = text; *from; from++)
+		if (from[0] != '\r' || from[1] != '\n')
+			*to++ = *from;
+	*to = '\0';
+	return 0;
 }
 
 static const char *const base64_digits[] = {

@@ -80,7 +80,6 @@ int netlink_batch_send(struct netlink_batch *batch, struct fault *fault, int *re
 					       batch->count, ret_errors);
 	}
 	batch->count = 0;
-	batch->last_offset = 0;
 	return r < 0 ? netlink_fault(fault, r) : 0;
 }
 
