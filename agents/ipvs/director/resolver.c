@@ -122,11 +122,13 @@ static struct resolver_name *resolver_find_or_add(struct resolver *resolver, con
 	return item;
 }
 
-static bool resolver_is_duplicate(const struct lb_server *servers, size_t index,
+/* A server configured by address takes precedence wherever it is listed; of two names, the first. */
+static bool resolver_is_duplicate(const struct lb_server *servers, size_t count, size_t index,
 				  const struct inet *address)
 {
-	for (size_t i = 0; i < index; i++)
-		if (!servers[i].unresolved && servers[i].ipvs.port == servers[index].ipvs.port &&
+	for (size_t i = 0; i < count; i++)
+		if ((!servers[i].name || (i < index && !servers[i].unresolved)) &&
+		    servers[i].ipvs.port == servers[index].ipvs.port &&
 		    inet_same(&servers[i].ipvs.address, address))
 			return true;
 	return false;
@@ -150,7 +152,7 @@ static bool resolver_fill_servers(struct resolver *resolver, struct lb_server *s
 		item->in_config = true;
 		item->maintenance_only = false;
 		complete &= item->lookup_done;
-		if (!item->resolved || resolver_is_duplicate(servers, i, &item->address))
+		if (!item->resolved || resolver_is_duplicate(servers, count, i, &item->address))
 			continue;
 		server->ipvs.address = item->address;
 		server->unresolved = false;
