@@ -173,6 +173,8 @@ static int parse_server_entry(const struct reader *at, const struct ipvs_config 
 	if (!server)
 		return -ENOMEM;
 	server->ipvs.port = service->ipvs.key.port;
+	server->quiescent = c->quiescent && !fallback;
+	server->alpha = c->alpha && !fallback;
 	r = reader_parse_server(at, words[0], service->ipvs.key.protocol, server);
 	for (words++; !r && *words; words++)
 		r = parse_server_argument(at, *words, server, &server_check);
@@ -260,13 +262,7 @@ static int service_add(struct reader *at, const struct ipvs_config *c, uint16_t 
 	service->balance = (enum lb_balance)c->balance;
 	service->slow_start = c->slow_start;
 	r = parse_server_list(at, c, false, service, check);
-	if (!r)
-		r = parse_server_list(at, c, true, service, check);
-	for (size_t i = 0; !r && i < service->server_count; i++) {
-		service->servers[i].quiescent = c->quiescent;
-		service->servers[i].alpha = c->alpha;
-	}
-	return r;
+	return r ? r : parse_server_list(at, c, true, service, check);
 }
 
 /*
@@ -278,9 +274,8 @@ static int parameters_read(struct reader *reader, const struct ipvs_config *c)
 	struct ipvs_service kernel = {.servers = NULL};
 	const char *ports = c->port;
 	struct check check;
-	int r;
+	int r = service_from_params(reader, c, &kernel);
 
-	r = service_from_params(reader, c, &kernel);
 	reader->parameter = "check";
 	if (!r)
 		r = check_from_params(reader, c, &check);

@@ -18,12 +18,14 @@ static const char *const balance_modes[] = {"weight", "bytraffic", NULL};
 static const char *const no_quorum_actions[] = {"withdraw", "ignore", NULL};
 static const char *const read_only[] = {"any", "yes", "no", NULL};
 
-/* A reloadable parameter that is named after its member of struct ipvs_config. */
-#define RELOADABLE_PARAM(kind, member, default_, brief_, text_, ...)                               \
+/* A parameter that is named after its member of struct ipvs_config. */
+#define MEMBER_PARAM(kind, member, default_, brief_, text_, ...)                                   \
 	{                                                                                          \
 		.name = #member, CONFIG_FIELD(kind, member), .default_value = (default_),          \
-		.reloadable = true, .brief = (brief_), .help = (text_), __VA_ARGS__                \
+		.brief = (brief_), .help = (text_), __VA_ARGS__                                    \
 	}
+#define SERVICE_KEY_PARAM(...) MEMBER_PARAM(__VA_ARGS__, .unique_group = "service")
+#define RELOADABLE_PARAM(...) MEMBER_PARAM(__VA_ARGS__, .reloadable = true)
 #define TEXT_PARAM(...) RELOADABLE_PARAM(PARAM_STRING, __VA_ARGS__)
 #define BOOLEAN_PARAM(...) RELOADABLE_PARAM(PARAM_BOOLEAN, __VA_ARGS__)
 #define DURATION_PARAM(...) RELOADABLE_PARAM(PARAM_DURATION, __VA_ARGS__, .max = ONE_DAY_MS)
@@ -33,53 +35,28 @@ static const char *const read_only[] = {"any", "yes", "no", NULL};
 	RELOADABLE_PARAM(PARAM_INTEGER, member, default_, __VA_ARGS__, .min = (min_), .max = (max_))
 
 const struct param ipvs_params[] = {
-	{
-		.name = "vip",
-		CONFIG_FIELD(PARAM_ADDRESS, vip),
-		.unique_group = "service",
-		.brief = "virtual IP address",
-		.help = "The address that clients connect to. This agent does not assign it to an "
-			"interface; use ocf:quorate:vip for that. A prefix length is ignored. Set exactly "
-			"one of vip, fwmark and config.",
-	},
-	{
-		.name = "fwmark",
-		CONFIG_FIELD(PARAM_INTEGER, fwmark),
-		.min = 1,
-		.max = 4294967295,
-		.unique_group = "service",
-		.brief = "firewall mark",
-		.help = "Selects the service's packets by an nftables or iptables mark, instead of by "
-			"vip, port and protocol.",
-	},
-	{
-		.name = "port",
-		CONFIG_FIELD(PARAM_STRING, port),
-		.unique_group = "service",
-		.brief = "service ports",
-		.help = "Comma-separated port numbers or names, for example \"80,443\". Each port becomes a "
-			"virtual service with the same real servers. Port 0 matches all ports and "
-			"requires persistence.",
-	},
-	{
-		.name = "protocol",
-		CONFIG_FIELD(PARAM_CHOICE, protocol),
-		.choices = protocols,
-		.default_value = "tcp",
-		.unique_group = "service",
-		.brief = "transport protocol",
-		.help = "The protocol of the virtual service.",
-	},
-	{
-		.name = "family",
-		CONFIG_FIELD(PARAM_CHOICE, family),
-		.choices = families,
-		.default_value = "ipv4",
-		.unique_group = "service",
-		.brief = "address family of a fwmark service",
-		.help = "IPv4 and IPv6 packets with the same mark belong to separate virtual services. "
-			"Ignored with vip.",
-	},
+	SERVICE_KEY_PARAM(
+		PARAM_ADDRESS, vip, NULL, "virtual IP address",
+		"The address that clients connect to. This agent does not assign it to an "
+		"interface; use ocf:quorate:vip for that. A prefix length is ignored. Set exactly "
+		"one of vip, fwmark and config."),
+	SERVICE_KEY_PARAM(
+		PARAM_INTEGER, fwmark, NULL, "firewall mark",
+		"Selects the service's packets by an nftables or iptables mark, instead of by "
+		"vip, port and protocol.",
+		.min = 1, .max = 4294967295),
+	SERVICE_KEY_PARAM(
+		PARAM_STRING, port, NULL, "service ports",
+		"Comma-separated port numbers or names, for example \"80,443\". Each port becomes a "
+		"virtual service with the same real servers. Port 0 matches all ports and "
+		"requires persistence."),
+	SERVICE_KEY_PARAM(PARAM_CHOICE, protocol, "tcp", "transport protocol",
+			  "The protocol of the virtual service.", .choices = protocols),
+	SERVICE_KEY_PARAM(
+		PARAM_CHOICE, family, "ipv4", "address family of a fwmark service",
+		"IPv4 and IPv6 packets with the same mark belong to separate virtual services. "
+		"Ignored with vip.",
+		.choices = families),
 	{
 		.name = "config",
 		CONFIG_FIELD(PARAM_PATH, file),
