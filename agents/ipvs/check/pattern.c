@@ -73,16 +73,14 @@ int pattern_compile(const char *text, struct fault *fault, struct pattern **ret_
 
 void pattern_release(struct pattern **pattern)
 {
-	struct pattern *p = *pattern;
+	struct pattern *p = TAKE(*pattern);
 
-	if (p && p->compiled)
+	if (p && p->compiled) {
 		p->pcre.code_free(p->compiled);
-	if (p && p->match_data)
 		p->pcre.match_data_free(p->match_data);
-	if (p && p->match_context)
 		p->pcre.match_context_free(p->match_context);
+	}
 	free(p);
-	*pattern = NULL;
 }
 
 int pattern_match(const struct pattern *pattern, const char *bytes, size_t length)

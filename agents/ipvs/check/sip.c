@@ -61,38 +61,27 @@ static enum exchange_progress sip_on_status_line(struct exchange *exchange, cons
 }
 
 /* Processes the complete lines, skipping the headers between a status line and a blank line. */
-static enum exchange_progress sip_parse_lines(struct exchange *exchange, size_t *ret_read)
-{
-	size_t length, total;
-
-	for (*ret_read = 0; exchange_find_line(exchange, *ret_read, &length, &total);) {
-		const char *line = exchange->in.data + *ret_read;
-
-		*ret_read += total;
-		if (length && exchange->stage == SIP_FIRST_LINE &&
-		    sip_on_status_line(exchange, line, length) == EXCHANGE_DONE)
-			return EXCHANGE_DONE;
-		exchange->stage = length ? SIP_HEADERS : SIP_FIRST_LINE;
-	}
-	return EXCHANGE_IN_PROGRESS;
-}
-
 static enum exchange_progress sip_receive(struct exchange *exchange, bool end)
 {
 	const char *call_id = exchange->state;
 	const bool stream = exchange->target->check->use_tcp;
-	size_t read = 0;
-
 	/* Any host can send a datagram, so ignore those without the request's Call-ID. */
-	if ((stream || memmem(exchange->in.data, exchange->in.length, call_id, strlen(call_id))) &&
-	    sip_parse_lines(exchange, &read) == EXCHANGE_DONE)
-		return EXCHANGE_DONE;
+	const bool is_response =
+		stream || memmem(exchange->in.data, exchange->in.length, call_id, strlen(call_id));
+	size_t at = 0, length, total;
+
+	for (; is_response && exchange_find_line(exchange, at, &length, &total); at += total) {
+		if (length && exchange->stage == SIP_FIRST_LINE &&
+		    sip_on_status_line(exchange, exchange->in.data + at, length) == EXCHANGE_DONE)
+			return EXCHANGE_DONE;
+		exchange->stage = length ? SIP_HEADERS : SIP_FIRST_LINE;
+	}
 	if (!stream) {
 		buf_clear(&exchange->in);
 		exchange->stage = SIP_FIRST_LINE;
 		return EXCHANGE_IN_PROGRESS;
 	}
-	exchange_consume(exchange, read);
+	exchange_consume(exchange, at);
 	if (exchange->in.length > SIP_LINE_MAX)
 		return exchange_finish(exchange, OUTCOME_MALFORMED,
 				       "a response line is longer than %d bytes", SIP_LINE_MAX);

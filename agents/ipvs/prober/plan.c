@@ -10,25 +10,6 @@
 #include "ipvs/check/pattern.h"
 #include "ipvs/prober/tls.h"
 
-/* A check of a server, before equal ones are merged. */
-struct unmerged_check {
-	char *key; /* owned until it moves to the plan_check */
-	size_t server;
-	struct check_target target;
-};
-
-struct unmerged_checks {
-	struct unmerged_check *items;
-	size_t count;
-};
-
-static void unmerged_checks_release(struct unmerged_checks *uses)
-{
-	for (size_t i = 0; i < uses->count; i++)
-		free(uses->items[i].key);
-	free(uses->items);
-}
-
 /*
  * Appends a number as hexadecimal digits in reverse order. The order does not matter because keys
  * are only compared, and printf() would take most of a reload's time.
@@ -136,36 +117,35 @@ static void plan_build_check_key(struct buf *key, const struct check_target *tar
 		plan_key_add_program(key, target);
 }
 
-static int plan_add_check(struct unmerged_checks *uses, const struct plan_server *server,
+static int plan_add_check(struct plan *plan, const struct plan_server *server,
 			  const struct check *check, const struct check_url *url)
 {
 	const struct lb_server *s = server->config;
 	const struct kind *kind = kind_for_check(check);
 	const uint16_t default_port = check->tls && kind->tls_port ? kind->tls_port : kind->port;
-	struct unmerged_check *use = ARRAY_APPEND(uses->items, uses->count);
+	const uint16_t server_port = s->ipvs.port ?: default_port;
+	struct plan_check *added = ARRAY_APPEND(plan->checks, plan->check_count);
 	AUTO_BUF struct buf key = BUF_INIT;
 
-	if (!use)
+	if (!added)
 		return -ENOMEM;
-	use->server = s->id;
-	use->target = (struct check_target){.check = check,
-					    .url = url,
-					    .address = check->address.family ? check->address :
-									       s->ipvs.address,
-					    .port = check->port		 ?:
-							    s->ipvs.port ?:
-									   default_port,
-					    .server_has_vip = s->ipvs.forward != IPVS_MASQ,
-					    .service = server->service->ipvs.key,
-					    .server_address = s->ipvs.address};
-	plan_build_check_key(&key, &use->target);
-	use->key = buf_error(&key) ? NULL : strdup(key.data);
-	return use->key ? 0 : -ENOMEM;
+	added->server_id = s->id;
+	added->target = (struct check_target){
+		.check = check,
+		.url = url,
+		.address = check->address.family ? check->address : s->ipvs.address,
+		.port = check->port ?: server_port,
+		.server_has_vip = s->ipvs.forward != IPVS_MASQ,
+		.service = server->service->ipvs.key,
+		.server_address = s->ipvs.address,
+	};
+	plan_build_check_key(&key, &added->target);
+	added->key = buf_error(&key) ? NULL : strdup(key.data);
+	return added->key ? 0 : -ENOMEM;
 }
 
 /* Enters the service's servers in the plan, and lists their checks. Returns 0 or -ENOMEM. */
-static int plan_collect_checks(struct plan *plan, const struct lb_service *service,
-			       struct unmerged_checks *uses)
+static int plan_collect_checks(struct plan *plan, const struct lb_service *service)
 {
 	const struct lb_server *server;
 	int r = 0;
@@ -183,18 +163,17 @@ static int plan_collect_checks(struct plan *plan, const struct lb_service *servi
 						    0;
 
 			if (!urls)
-				r = plan_add_check(uses, planned, check, NULL);
+				r = plan_add_check(plan, planned, check, NULL);
 			for (size_t u = 0; !r && u < urls; u++)
-				r = plan_add_check(uses, planned, check, &check->urls[u]);
+				r = plan_add_check(plan, planned, check, &check->urls[u]);
 		}
 	}
 	return r;
 }
 
-static int compare_unmerged_checks(const void *a, const void *b)
+static int plan_compare_checks(const void *a, const void *b)
 {
-	return strcmp(((const struct unmerged_check *)a)->key,
-		      ((const struct unmerged_check *)b)->key);
+	return strcmp(((const struct plan_check *)a)->key, ((const struct plan_check *)b)->key);
 }
 
 static int plan_prepare_check(struct plan *plan, struct plan_check *check, struct fault *fault)
@@ -213,48 +192,45 @@ static int plan_prepare_check(struct plan *plan, struct plan_check *check, struc
 	return r;
 }
 
-static int plan_merge_equal_checks(struct plan *plan, struct unmerged_checks *uses,
-				   struct fault *fault)
+/* Sorts the checks, keeps one of each key, and links the servers to them. Returns 0 or -ENOMEM. */
+static int plan_merge_equal_checks(struct plan *plan)
 {
-	const char *last = "";
-	int r = 0;
+	size_t kept = 0;
 
-	if (uses->count)
-		qsort(uses->items, uses->count, sizeof(*uses->items), compare_unmerged_checks);
-	plan->checks = calloc(uses->count + 1, sizeof(*plan->checks));
-	if (!plan->checks)
-		return fault_no_memory(fault);
-	for (size_t i = 0; !r && i < uses->count; i++) {
-		struct unmerged_check *use = &uses->items[i];
-		struct plan_server *server = &plan->servers[use->server];
+	if (plan->check_count)
+		qsort(plan->checks, plan->check_count, sizeof(*plan->checks), plan_compare_checks);
+	for (size_t i = 0; i < plan->check_count; i++) {
+		struct plan_check check = plan->checks[i];
+		struct plan_server *server = &plan->servers[check.server_id];
 		size_t *index = ARRAY_APPEND(server->check_indices, server->check_count);
 
 		if (!index)
-			return fault_no_memory(fault);
-		if (strcmp(last, use->key)) {
-			struct plan_check *check = &plan->checks[plan->check_count++];
-
-			check->target = use->target;
-			last = check->key = TAKE(use->key);
-			r = plan_prepare_check(plan, check, fault);
-		}
-		*index = plan->check_count - 1;
-		plan->checks[*index].target.server_has_vip |= use->target.server_has_vip;
+			return -ENOMEM;
+		plan->checks[i].key = NULL;
+		if (kept && !strcmp(plan->checks[kept - 1].key, check.key))
+			free(check.key);
+		else
+			plan->checks[kept++] = check;
+		*index = kept - 1;
+		plan->checks[*index].target.server_has_vip |= check.target.server_has_vip;
 	}
-	return r;
+	plan->check_count = kept;
+	return 0;
 }
 
 int plan_make(const struct lb_config *lb_config, struct fault *fault, struct plan *ret_plan)
 {
-	CLEANUP(unmerged_checks_release) struct unmerged_checks uses = {.items = NULL};
 	int r;
 
 	*ret_plan = (struct plan){.server_count = lb_config->server_count};
 	ret_plan->servers = calloc(lb_config->server_count + 1, sizeof(*ret_plan->servers));
 	r = ret_plan->servers ? 0 : -ENOMEM;
 	for (size_t i = 0; !r && i < lb_config->service_count; i++)
-		r = plan_collect_checks(ret_plan, &lb_config->services[i], &uses);
-	r = r ? fault_no_memory(fault) : plan_merge_equal_checks(ret_plan, &uses, fault);
+		r = plan_collect_checks(ret_plan, &lb_config->services[i]);
+	if (r || plan_merge_equal_checks(ret_plan))
+		r = fault_no_memory(fault);
+	for (size_t i = 0; !r && i < ret_plan->check_count; i++)
+		r = plan_prepare_check(ret_plan, &ret_plan->checks[i], fault);
 	if (r)
 		plan_release(ret_plan);
 	return r;
@@ -274,15 +250,12 @@ void plan_release(struct plan *plan)
 	*plan = PLAN_INIT;
 }
 
-static int plan_compare_key(const void *key, const void *check)
-{
-	return strcmp(key, ((const struct plan_check *)check)->key);
-}
-
 const struct plan_check *plan_find(const struct plan *plan, const char *key)
 {
-	return bsearch(key, plan->checks, plan->check_count, sizeof(*plan->checks),
-		       plan_compare_key);
+	if (!plan->check_count)
+		return NULL;
+	return bsearch(&(struct plan_check){.key = (char *)(uintptr_t)key}, plan->checks,
+		       plan->check_count, sizeof(*plan->checks), plan_compare_checks);
 }
 
 const struct lb_server *service_server_at(const struct lb_service *service, size_t n)

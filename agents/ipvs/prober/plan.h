@@ -18,6 +18,7 @@
 
 struct plan_check {
 	struct check_target target;
+	size_t server_id;	 /* one of the servers that use it */
 	char *key;		 /* owned; identifies the check, also across plans */
 	struct pattern *pattern; /* owned, as is `tls`; `target` points to both */
 	struct tls *tls;

@@ -9,7 +9,6 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/param.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
@@ -20,8 +19,7 @@
 #define PROBE_READ_SIZE 16384  /* bytes read at a time */
 #define PROBE_READS_PER_TURN 4 /* maximum reads before other probes get a turn */
 #define PROBE_LOOP_EVENTS_MAX 128
-#define PROBE_LOOP_STALL_THRESHOLD_NS                                                              \
-	500000000LL /* a timer this late means that the process stalled */
+#define PROBE_LOOP_STALL_THRESHOLD_NS 500000000LL /* a timer this late indicates a stall */
 
 enum probe_stage {
 	PROBE_CONNECTING,
@@ -32,11 +30,11 @@ enum probe_stage {
 struct probe {
 	struct timer_heap_entry deadline; /* must be the first member */
 	struct probe_loop *loop;
-	struct probe *next,
-		**prev_next;	   /* in loop->probes; once removed, `next` links loop->removed */
-	struct probe *next_queued; /* next in the queue of probes that need another turn */
-	bool queued;		   /* it is in that queue */
-	bool ended_at_start;	   /* the outcome is reported in the next turn */
+	LIST_ENTRY(probe) link;	    /* in loop->probes, until it is removed */
+	struct probe *next_removed; /* next in loop->removed_probes */
+	struct probe *next_queued;  /* next in the queue of probes that need another turn */
+	bool queued;		    /* it is in that queue */
+	bool ended_at_start;	    /* the outcome is reported in the next turn */
 	bool removed;
 	/* start time, and the latest time to which the deadline may be extended */
 	long long started_at, max_deadline;
@@ -465,10 +463,8 @@ void probe_loop_cancel(struct probe *probe)
 	exchange_release(&probe->exchange);
 	timer_heap_clear(&loop->timers, &probe->deadline);
 	probe->removed = true;
-	*probe->prev_next = probe->next;
-	if (probe->next)
-		probe->next->prev_next = probe->prev_next;
-	probe->next = loop->removed_probes;
+	LIST_REMOVE(probe, link);
+	probe->next_removed = loop->removed_probes;
 	loop->removed_probes = probe;
 }
 
@@ -534,11 +530,7 @@ int probe_loop_start(struct probe_loop *loop, const struct check_target *target,
 		free(probe);
 		return -ENOMEM;
 	}
-	probe->next = loop->probes;
-	if (probe->next)
-		probe->next->prev_next = &probe->next;
-	probe->prev_next = &loop->probes;
-	loop->probes = probe;
+	LIST_INSERT_HEAD(&loop->probes, probe, link);
 	probe->ended_at_start = probe_connect(probe) == EXCHANGE_DONE;
 	if (probe->ended_at_start)
 		probe_loop_queue(loop, probe);
@@ -567,10 +559,10 @@ static void probe_loop_free_removed(struct probe_loop *loop)
 		struct probe *probe = *link;
 
 		if (probe->queued) {
-			link = &probe->next;
+			link = &probe->next_removed;
 			continue;
 		}
-		*link = probe->next;
+		*link = probe->next_removed;
 		free(probe);
 	}
 }
@@ -602,7 +594,8 @@ int probe_loop_step(struct probe_loop *loop, int milliseconds)
 	first = timer_heap_first(&loop->timers);
 	stall = first ? now - first->due_at : 0;
 	if (stall > PROBE_LOOP_STALL_THRESHOLD_NS)
-		for (struct probe *probe = loop->probes; probe; probe = probe->next)
+		for (struct probe *probe = LIST_FIRST(&loop->probes); probe;
+		     probe = LIST_NEXT(probe, link))
 			(void)timer_heap_set(&loop->timers, &probe->deadline,
 					     MIN(probe->deadline.due_at + stall,
 						 probe->max_deadline));

@@ -12,6 +12,7 @@
 #pragma once
 
 #include <stddef.h>
+#include <sys/queue.h>
 #include <sys/socket.h>
 
 #include "ipvs/check/outcome.h"
@@ -31,7 +32,7 @@ struct probe_loop {
 	int epoll;
 	struct timer_heap timers; /* the caller may add its own */
 	long long now; /* when the last wait ended; steps are too short to reread the clock */
-	struct probe *probes;
+	LIST_HEAD(, probe) probes;
 	struct probe *ready_queue, **queue_tail;
 	struct probe *removed_probes; /* ended probes that pending events may still refer to */
 	struct socket_pool socket_pools[2]; /* IPv4 and IPv6 */

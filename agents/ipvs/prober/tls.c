@@ -93,8 +93,7 @@ void tls_free(struct tls **tls)
 {
 	if (*tls && (*tls)->context)
 		(*tls)->ssl.SSL_CTX_free((*tls)->context);
-	free(*tls);
-	*tls = NULL;
+	free(TAKE(*tls));
 }
 
 static bool tls_set_server_name(const struct tls *tls, SSL *ssl, const struct check_target *target)
