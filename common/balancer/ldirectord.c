@@ -139,11 +139,6 @@ static int set_count(struct parser *p, const struct option_def *option, char *va
 
 static int set_string(struct parser *p, const struct option_def *option, char *value)
 {
-	return parse_quoted(p->at, option->name, value, option_field(p, option));
-}
-
-static int set_string_and_line(struct parser *p, const struct option_def *option, char *value)
-{
 	struct option_value *field = option_field(p, option);
 
 	field->line = p->at->line;
@@ -159,14 +154,9 @@ static int set_word(struct parser *p, const struct option_def *option, char *val
 	return 0;
 }
 
-static int set_quiescent(struct parser *p, const struct option_def *option, char *value)
+static int set_boolean(struct parser *p, const struct option_def *option, char *value)
 {
-	bool yes = false;
-	int r = parse_boolean(p->at, option->name, value, &yes);
-
-	if (!r)
-		*(int *)option_field(p, option) = yes;
-	return r;
+	return parse_boolean(p->at, option->name, value, option_field(p, option));
 }
 
 static int set_autoreload(struct parser *p, const struct option_def *option, char *value)
@@ -315,11 +305,6 @@ static int set_protocol(struct parser *p, const struct option_def *option, char 
 	return 0;
 }
 
-static int set_one_packet_scheduling(struct parser *p, const struct option_def *option, char *value)
-{
-	return parse_boolean(p->at, option->name, value, &p->virtual.one_packet);
-}
-
 static int set_httpmethod(struct parser *p, const struct option_def *option, char *value)
 {
 	const char *word = first_word(p->at, option->name, value);
@@ -345,11 +330,10 @@ static const struct option_def option_table[] = {
 	{"checkinterval", SCOPE_BOTH, set_seconds, OPTIONS_OFFSET(checkinterval), "10", "seconds"},
 	{"checkcount", SCOPE_BOTH, set_count, OPTIONS_OFFSET(checkcount), "1", "pings per check"},
 	{"failurecount", SCOPE_BOTH, set_count, OPTIONS_OFFSET(failurecount), "1", NULL},
-	{"quiescent", SCOPE_BOTH, set_quiescent, OPTIONS_OFFSET(quiescent), "no", NULL},
-	{"fallback", SCOPE_BOTH, set_string_and_line, OPTIONS_OFFSET(fallback), NULL, NULL},
-	{"fallback6", SCOPE_BOTH, set_string_and_line, OPTIONS_OFFSET(fallback6), NULL, NULL},
-	{"fallbackcommand", SCOPE_BOTH, set_string_and_line, OPTIONS_OFFSET(fallbackcommand), NULL,
-	 NULL},
+	{"quiescent", SCOPE_BOTH, set_boolean, OPTIONS_OFFSET(quiescent), "no", NULL},
+	{"fallback", SCOPE_BOTH, set_string, OPTIONS_OFFSET(fallback), NULL, NULL},
+	{"fallback6", SCOPE_BOTH, set_string, OPTIONS_OFFSET(fallback6), NULL, NULL},
+	{"fallbackcommand", SCOPE_BOTH, set_string, OPTIONS_OFFSET(fallbackcommand), NULL, NULL},
 	{"autoreload", SCOPE_GLOBAL, set_autoreload, 0, "no", NULL},
 	{"callback", SCOPE_GLOBAL, set_callback, 0, NULL, NULL},
 	{"maintenancedir", SCOPE_GLOBAL, set_maintenancedir, 0, NULL, NULL},
@@ -377,11 +361,11 @@ static const struct option_def option_table[] = {
 	{"checktype", SCOPE_SERVICE, set_word, VIRTUAL_OFFSET(checktype), "negotiate", NULL},
 	{"service", SCOPE_SERVICE, set_word, VIRTUAL_OFFSET(service_name), "derived from the port",
 	 NULL},
-	{"checkcommand", SCOPE_SERVICE, set_string_and_line, VIRTUAL_OFFSET(checkcommand),
-	 "/bin/true", NULL},
+	{"checkcommand", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(checkcommand), "/bin/true",
+	 NULL},
 	{"checkport", SCOPE_SERVICE, set_checkport, 0, "the real server's port", NULL},
-	{"request", SCOPE_SERVICE, set_string_and_line, VIRTUAL_OFFSET(request), "/", NULL},
-	{"receive", SCOPE_SERVICE, set_string_and_line, VIRTUAL_OFFSET(receive), NULL,
+	{"request", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(request), "/", NULL},
+	{"receive", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(receive), NULL,
 	 "a regular expression"},
 	{"virtualhost", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(virtualhost),
 	 "the server's address", NULL},
@@ -395,7 +379,7 @@ static const struct option_def option_table[] = {
 	{"persistent", SCOPE_SERVICE, set_persistent, 0, NULL, "seconds"},
 	{"netmask", SCOPE_SERVICE, set_netmask, 0, "a single address", NULL},
 	{"protocol", SCOPE_SERVICE, set_protocol, 0, "tcp, and udp for port 53", "tcp, udp or fwm"},
-	{"ops", SCOPE_SERVICE, set_one_packet_scheduling, 0, "no", "UDP only"},
+	{"ops", SCOPE_SERVICE, set_boolean, VIRTUAL_OFFSET(one_packet), "no", "UDP only"},
 };
 
 static const struct option_def *find_option(const char *name)
@@ -522,7 +506,8 @@ static int assign_option(struct parser *p, enum parser_pass pass, const char *na
 							      .ipv6 = ipv6,
 							      .protocol = OPTION_UNSET,
 							      .service.scheduler = "wrr",
-							      .options.quiescent = OPTION_UNSET};
+							      .options.quiescent =
+								      p->global_options.quiescent};
 		p->in_virtual = pass == PASS_SERVICES;
 		return 0;
 	}

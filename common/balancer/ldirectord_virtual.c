@@ -369,12 +369,12 @@ static int build_check(const struct virtual_section *v, const struct shared_opti
 	if (r)
 		return r;
 	set_timing(v, global, check);
-	check->login = v->login;
-	check->password = v->passwd;
-	check->database = v->database;
-	check->radius_secret = v->secret ? v->secret : "";
-	check->host = v->virtualhost;
-	check->tls_name = v->virtualhost;
+	check->login = v->login.text;
+	check->password = v->passwd.text;
+	check->database = v->database.text;
+	check->radius_secret = v->secret.text ?: "";
+	check->host = v->virtualhost.text;
+	check->tls_name = v->virtualhost.text;
 	check->http_method = v->httpmethod;
 	if (check->kind == CHECK_SIP && !check->login) {
 		char host[128] = "";
@@ -383,7 +383,7 @@ static int build_check(const struct virtual_section *v, const struct shared_opti
 		(void)gethostname(host, sizeof(host) - 1);
 		check->login = pool_format(at.lb_config, "ldirectord@%s", host);
 	}
-	if (check->kind == CHECK_RADIUS && !v->secret)
+	if (check->kind == CHECK_RADIUS && !v->secret.text)
 		reader_warn(&v->position,
 			    "secret= is not set: a RADIUS server will not answer the health check");
 	return set_request(v, &at, v->request.text, v->receive.text, check);
@@ -679,13 +679,14 @@ static int add_servers(struct real_server_line *real, char *text)
  * -errno.
  */
 static int parse_real_server(const struct virtual_section *virtual, const struct option_value *line,
-			     bool quiescent, const struct check *check, struct lb_service *service)
+			     const struct check *check, struct lb_service *service)
 {
 	const size_t length = strcspn(line->text, BLANKS);
 	struct real_server_line real = {.virtual = virtual,
 					.position = option_position(virtual, line),
 					.service = service,
-					.config = {.quiescent = quiescent, .ipvs = {.weight = 1}},
+					.config.quiescent = virtual->options.quiescent,
+					.config.ipvs.weight = 1,
 					.check = *check};
 	char *address = pool_strndup(virtual->position.lb_config, line->text, length);
 	int r;
@@ -840,8 +841,6 @@ static int configure_fallback(const struct virtual_section *v, const struct shar
 
 int ldirectord_build_service(struct virtual_section *v, const struct shared_options *global)
 {
-	const bool quiescent = v->options.quiescent == OPTION_UNSET ? global->quiescent :
-								      v->options.quiescent;
 	struct lb_service *service;
 	struct check check = check_with_defaults(CHECK_CONNECT);
 	const bool fwmark = *v->address && !v->address[strspn(v->address, DIGITS)];
@@ -860,7 +859,7 @@ int ldirectord_build_service(struct virtual_section *v, const struct shared_opti
 		check = check_with_defaults(CHECK_OFF);
 	r = reader_recover(&v->position, r);
 	for (size_t i = 0; !r && i < v->real_server_count; i++)
-		r = reader_recover(&v->position, parse_real_server(v, &v->real_servers[i],
-								   quiescent, &check, service));
+		r = reader_recover(&v->position,
+				   parse_real_server(v, &v->real_servers[i], &check, service));
 	return r ? r : configure_fallback(v, global, service);
 }

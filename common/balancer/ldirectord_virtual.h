@@ -22,8 +22,8 @@ struct option_value {
 struct shared_options {
 	long checktimeout, negotiatetimeout, checkinterval; /* seconds; 0: not set */
 	long failurecount, checkcount;			    /* 0: not set */
-	int quiescent; /* 0 or 1; in a service also OPTION_UNSET */
-	bool fork;     /* fork=yes; global only */
+	bool quiescent; /* a service starts with the global value */
+	bool fork;	/* fork=yes; global only */
 	struct option_value fallback, fallback6, fallbackcommand;
 };
 
@@ -36,8 +36,8 @@ struct virtual_section {
 	struct ipvs_service service;
 	struct shared_options options;
 	struct option_value checktype, service_name, checkcommand, request, receive;
-	/* each is NULL if not set */
-	const char *virtualhost, *httpmethod, *login, *passwd, *database, *secret;
+	struct option_value virtualhost, login, passwd, database, secret;
+	const char *httpmethod; /* NULL if not set */
 	uint16_t checkport;
 	struct option_value *real_servers;
 	size_t real_server_count;
