@@ -73,8 +73,7 @@ static int build_file_check(const struct check_block *from, int weight, struct c
 	return base_weight && check->command ? 0 : -ENOMEM;
 }
 
-static void apply_connect_options(const struct connect_options *connection,
-				  const struct real_server *server,
+static void apply_connect_options(const struct check *connection, const struct real_server *server,
 				  const struct virtual_server *virtual, struct check *check)
 {
 	check->address = connection->address;
@@ -104,7 +103,7 @@ static int build_check(const struct check_block *from, const struct real_server 
 	check->warmup = inherited_value(c->warmup, s->warmup, v->warmup, check->interval);
 	check->fall = 1 + (int)MIN(retry, 1000000);
 	check->receive = padded_reply(from);
-	apply_connect_options(&from->connection, server, virtual, check);
+	apply_connect_options(&from->config, server, virtual, check);
 	if (check_kind_has_trait(check->kind, TRAIT_MULTIPLE_URLS)) {
 		check->host = c->virtualhost ?: s->virtualhost ?: v->virtualhost;
 		check->tls_name = check->tls_name ?: check->host;
@@ -130,7 +129,7 @@ static int build_check(const struct check_block *from, const struct real_server 
  */
 static bool targets_real_server(const struct check_block *from)
 {
-	const struct connect_options *connection = &from->connection;
+	const struct check *connection = &from->config;
 
 	return !from->smtp_host_count || connection->address.family || connection->port ||
 	       connection->bind_address.family || connection->bind_port ||

@@ -254,16 +254,16 @@ static const struct keyword_def http_keys[] = {
  */
 static int read_smtp_host(struct parser *p, const struct keepalived_line *line)
 {
+	const struct check host = {.timeout = VALUE_UNSET};
 	struct check_block *check = p->check;
 	int r;
 
-	if (pool_grow(p->at->lb_config, &check->smtp_hosts, check->smtp_host_count,
-		      sizeof(*check->smtp_hosts)))
+	p->connection =
+		POOL_PUSH(p->at->lb_config, check->smtp_hosts, check->smtp_host_count, host);
+	if (!p->connection)
 		return -ENOMEM;
-	p->connection = &check->smtp_hosts[check->smtp_host_count++];
-	*p->connection = CONNECT_OPTIONS_INIT;
 	r = parse_block(p, &smtp_host_block_type, line);
-	p->connection = &check->connection;
+	p->connection = &check->config;
 	return r;
 }
 
@@ -451,12 +451,12 @@ static int read_check_block(struct parser *p, const struct keepalived_line *line
 		.position = at,
 		.config = check_with_defaults(defaults->kind),
 		.inherited = INHERITED_OPTIONS_INIT,
-		.connection = CONNECT_OPTIONS_INIT,
 		.retry_default = defaults->retry,
 		.delay_default = defaults->retry_delay,
 	};
-	p->connection = &p->check->connection;
+	p->connection = &p->check->config;
 	p->inherited = &p->check->inherited;
+	p->check->config.timeout = VALUE_UNSET;
 	p->check->config.tls = type == BLOCK_SSL_GET;
 	if (type == BLOCK_FILE_CHECK)
 		p->check->inherited.alpha = 0;

@@ -72,18 +72,17 @@ static struct variable *find_definition(const struct lexer *lexer, const char *n
 /* Defines `name`, replacing any previous value. Either may be a failed allocation. */
 static int define_variable(struct lexer *lexer, const char *name, const char *value)
 {
+	struct lb_config *lb_config = lexer->reader->lb_config;
 	const struct variable defined = {.name = name, .value = value};
 	struct variable *definition;
 
 	if (!name || !value)
 		return -ENOMEM;
 	definition = find_definition(lexer, name, strlen(name));
-	if (!definition)
-		return POOL_PUSH(lexer->reader->lb_config, lexer->definitions,
-				 lexer->definition_count, defined) ?
-			       0 :
-			       -ENOMEM;
-	*definition = defined;
+	if (definition)
+		*definition = defined;
+	else if (!POOL_PUSH(lb_config, lexer->definitions, lexer->definition_count, defined))
+		return -ENOMEM;
 	return 0;
 }
 
@@ -761,8 +760,7 @@ int keepalived_lines_read(struct reader *reader, const char *text,
 
 	*ret_lines = (struct keepalived_lines){.count = 0};
 	/* If the text does not come from a file, no include can refer back to it. */
-	if (stat(reader->file, &lexer.include_stack[0]))
-		lexer.include_stack[0] = (struct stat){.st_ino = 0};
+	(void)stat(reader->file, &lexer.include_stack[0]);
 	if (reader->host_name)
 		(void)snprintf(host, sizeof(host), "%s", reader->host_name);
 	else

@@ -384,22 +384,19 @@ static int parse_line(struct parser *p, const struct keepalived_line *line)
 
 int parse_block_body(struct parser *p, const struct block_type *type)
 {
-	struct open_block *level = pool_alloc(p->at->lb_config, sizeof(*level));
+	const struct open_block level = {.type = type, .parent = p->open_block};
 	const struct reader begin = *p->at;
 	const struct keepalived_line *line;
 	int r = 0;
 
-	if (!level)
-		return -ENOMEM;
-	*level = (struct open_block){.type = type, .parent = p->open_block};
-	p->open_block = level;
+	p->open_block = &level;
 	/* Mark the opening brace as consumed, even if no line of the block is read. */
-	if (level->parent)
+	if (level.parent)
 		p->lines.items[p->next_line - 1].opens_block = false;
 	while (!r && (line = parser_next_line(p))) {
 		const size_t next = p->next_line;
 
-		if (line->closes_block && level->parent)
+		if (line->closes_block && level.parent)
 			break;
 		if (line->closes_block) {
 			reader_warn(p->at, "ignoring an unmatched }");
@@ -423,10 +420,10 @@ int parse_block_body(struct parser *p, const struct block_type *type)
 		}
 		r = reader_recover(p->at, r);
 	}
-	if (!r && !line && level->parent)
+	if (!r && !line && level.parent)
 		reader_warn(&begin,
 			    "a } is missing: assuming that the block ends at the end of the file");
-	p->open_block = level->parent;
+	p->open_block = level.parent;
 	return r;
 }
 

@@ -81,23 +81,12 @@ struct inherited_options {
 	((struct inherited_options){VALUE_UNSET, VALUE_UNSET, VALUE_UNSET, VALUE_UNSET,            \
 				    VALUE_UNSET, NULL, VALUE_UNSET, VALUE_UNSET})
 
-/* Connection settings of a check. Unset values are inherited from the real server. */
-struct connect_options {
-	struct inet address, bind_address;
-	uint16_t port, bind_port;
-	const char *bind_interface;
-	uint32_t fwmark;
-	long long timeout; /* ms or VALUE_UNSET */
-};
-
-#define CONNECT_OPTIONS_INIT ((struct connect_options){.timeout = VALUE_UNSET})
-
 struct check_block {
 	struct reader position;
-	struct check config;
+	struct check config; /* its timeout may be VALUE_UNSET */
 	struct inherited_options inherited;
-	/* the check's own settings, and those of SMTP_CHECK's host blocks */
-	struct connect_options connection, *smtp_hosts;
+	struct check
+		*smtp_hosts; /* SMTP_CHECK's host blocks; only the connection fields are used */
 	size_t smtp_host_count;
 	long long retry_default;
 	long long delay_default; /* ms before a retry; 0: delay_loop */
@@ -172,7 +161,7 @@ struct parser {
 	size_t virtual_count;
 	struct real_server *server;
 	struct check_block *check;
-	struct connect_options *connection;
+	struct check *connection; /* the check itself, or one of its host blocks */
 	struct check_url *url;
 	struct url_regex *regex;
 	struct inherited_options *inherited; /* of the innermost open block */

@@ -443,20 +443,16 @@ static bool parse_range_end(const char *text, const struct inet *first, struct i
  */
 static bool network_last_address(const char *text, const struct inet *first, struct inet *ret_last)
 {
+	struct inet network;
 	int bits;
 
 	if (inet_prefix_parse(text, first->family, &bits) || !bits)
 		return false;
+	network = inet_subnet(first, bits);
 	*ret_last = *first;
-	for (size_t i = 0; i < inet_size(first->family); i++) {
-		const int left = bits - (int)i * 8;
-		const unsigned char host = left >= 8 ? 0 : left <= 0 ? 0xff : 0xff >> left;
-
-		if (first->bytes[i] & host)
-			return false;
-		ret_last->bytes[i] |= host;
-	}
-	return true;
+	for (int bit = bits; bit < inet_bits(first->family); bit++)
+		ret_last->bytes[bit / 8] |= (unsigned char)(0x80U >> (bit % 8));
+	return inet_same(&network, first);
 }
 
 /* Parses "ADDRESS PORT", "ADDRESS-END PORT", "NET/LENGTH PORT" or "fwmark N inet6". */
