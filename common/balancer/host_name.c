@@ -28,13 +28,12 @@ bool host_name_is_valid(const char *text)
 	       !strstr(text, "..");
 }
 
-int host_name_resolve(const char *name, int family, struct inet_list *ret_list)
+int host_name_resolve(const char *name, int family, struct inet_list *list)
 {
 	const struct addrinfo hints = {.ai_family = family, .ai_socktype = SOCK_STREAM};
 	struct addrinfo *found = NULL;
 	int r = getaddrinfo(name, NULL, &hints, &found);
 
-	*ret_list = INET_LIST_INIT;
 	if (r)
 		return r == EAI_AGAIN ? -EAGAIN : r == EAI_MEMORY ? -ENOMEM : -ENOENT;
 	for (const struct addrinfo *info = found; !r && info; info = info->ai_next) {
@@ -44,7 +43,7 @@ int host_name_resolve(const char *name, int family, struct inet_list *ret_list)
 
 		if (info->ai_family != AF_INET && info->ai_family != AF_INET6)
 			continue;
-		address = ARRAY_APPEND(ret_list->items, ret_list->count);
+		address = ARRAY_APPEND(list->items, list->count);
 		if (address)
 			*address = inet_from_bytes(info->ai_family,
 						   info->ai_family == AF_INET ? ipv4 : ipv6);
@@ -52,7 +51,7 @@ int host_name_resolve(const char *name, int family, struct inet_list *ret_list)
 			r = -ENOMEM;
 	}
 	freeaddrinfo(found);
-	return r || ret_list->count ? r : -ENOENT;
+	return r || list->count ? r : -ENOENT;
 }
 
 #define HOSTS_FILE "/etc/hosts"

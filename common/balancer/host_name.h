@@ -16,10 +16,10 @@ struct inet_list;
 bool host_name_is_valid(const char *text);
 
 /*
- * Resolves name with the system resolver, which may block. family may be AF_UNSPEC. Returns 0,
- * -ENOENT if there is no address, -EAGAIN if no name server answers, or -ENOMEM.
+ * Appends the addresses that the system resolver finds for name, which may block. family may be
+ * AF_UNSPEC. Returns 0, -ENOENT if there is none, -EAGAIN if no name server answers, or -ENOMEM.
  */
-int host_name_resolve(const char *name, int family, struct inet_list *ret_list);
+int host_name_resolve(const char *name, int family, struct inet_list *list);
 
 /*
  * Finds the first address of that family for `name` in /etc/hosts only, which is immediate and

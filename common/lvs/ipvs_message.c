@@ -245,9 +245,7 @@ int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_ser
 	server.tunnel_port = ntohs(NETLINK_GET(table[IPVS_DEST_ATTR_TUN_PORT], uint16_t));
 	server.tunnel_flags = NETLINK_GET(table[IPVS_DEST_ATTR_TUN_FLAGS], uint16_t);
 	*ret_server = server;
-	return table[IPVS_DEST_ATTR_STATS64] ?
-		       read_statistics(table[IPVS_DEST_ATTR_STATS64], &ret_server->stats) :
-		       0;
+	return read_statistics(table[IPVS_DEST_ATTR_STATS64], &ret_server->stats);
 }
 
 int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync *ret_sync)

@@ -32,19 +32,10 @@ struct membership_job {
 
 static int node_addresses_add(struct cluster_node *node, const char *text)
 {
-	AUTO_INET_LIST struct inet_list found = INET_LIST_INIT;
+	const int r = *text ? host_name_resolve(text, AF_UNSPEC, &node->addresses) : 0;
 
 	/* A name may resolve only on its own node. The list is reread when a node joins. */
-	if (!*text || host_name_resolve(text, AF_UNSPEC, &found))
-		return 0;
-	for (size_t i = 0; i < found.count; i++) {
-		struct inet *address = ARRAY_APPEND(node->addresses.items, node->addresses.count);
-
-		if (!address)
-			return -ENOMEM;
-		*address = found.items[i];
-	}
-	return 0;
+	return r == -ENOMEM ? r : 0;
 }
 
 static void node_addresses_release(struct node_addresses *addresses)

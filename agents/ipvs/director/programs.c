@@ -157,23 +157,6 @@ static void program_start(void *data)
 	program_record_outcome(program, &outcome);
 }
 
-static void program_prepare(struct programs *programs, const struct plan *plan, size_t index,
-			    struct check_result *result)
-{
-	struct program *program = &programs->items[programs->count++];
-	const struct check_target *target = &plan->checks[index].target;
-
-	*program = (struct program){.programs = programs,
-				    .target = target,
-				    .result = result,
-				    .check_index = (unsigned int)index};
-	loop_timer_init(&program->timer, programs->loop, program_start, program);
-	program->state = (struct check_state){.check = target->check, .result = *result};
-	if (result->state_known)
-		program_stagger_next_run(program, clock_ns(CLOCK_MONOTONIC));
-	program_schedule(program);
-}
-
 int programs_start(struct programs *programs, const struct plan *plan, struct check_result *results)
 {
 	size_t count = 0;
@@ -183,9 +166,23 @@ int programs_start(struct programs *programs, const struct plan *plan, struct ch
 	programs->items = calloc(count + 1, sizeof(*programs->items));
 	if (!programs->items)
 		return -ENOMEM;
-	for (size_t i = 0; i < plan->check_count; i++)
-		if (plan->checks[i].external)
-			program_prepare(programs, plan, i, &results[i]);
+	for (size_t i = 0; i < plan->check_count; i++) {
+		const struct check_target *target = &plan->checks[i].target;
+		struct program *program = &programs->items[programs->count];
+
+		if (!plan->checks[i].external)
+			continue;
+		programs->count++;
+		*program = (struct program){.programs = programs,
+					    .target = target,
+					    .state = {.check = target->check, .result = results[i]},
+					    .result = &results[i],
+					    .check_index = (unsigned int)i};
+		loop_timer_init(&program->timer, programs->loop, program_start, program);
+		if (results[i].state_known)
+			program_stagger_next_run(program, clock_ns(CLOCK_MONOTONIC));
+		program_schedule(program);
+	}
 	return 0;
 }
 
