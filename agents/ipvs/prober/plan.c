@@ -250,12 +250,17 @@ void plan_release(struct plan *plan)
 	*plan = PLAN_INIT;
 }
 
+static int plan_compare_key(const void *key, const void *check)
+{
+	return strcmp(key, ((const struct plan_check *)check)->key);
+}
+
 const struct plan_check *plan_find(const struct plan *plan, const char *key)
 {
 	if (!plan->check_count)
 		return NULL;
-	return bsearch(&(struct plan_check){.key = (char *)(uintptr_t)key}, plan->checks,
-		       plan->check_count, sizeof(*plan->checks), plan_compare_checks);
+	return bsearch(key, plan->checks, plan->check_count, sizeof(*plan->checks),
+		       plan_compare_key);
 }
 
 const struct lb_server *service_server_at(const struct lb_service *service, size_t n)
