@@ -52,7 +52,7 @@ struct claim {
 	bool ignores_quorum;
 	/* required values; CLAIM_UNSET if the resource accepts any value */
 	long settings[CLAIM_SETTING_COUNT];
-	/* the sync daemon that the role needs; sync.link is empty if connection sync is off */
+	/* the sync daemon that the role needs; its interface is empty if connection sync is off */
 	struct ipvs_sync sync;
 };
 

@@ -13,8 +13,7 @@
 struct fault;
 
 #define HEALTH_NEVER_RESTARTED (-1LL)
-#define HEALTH_RESTART_WINDOW_S                                                                    \
-	300 /* a second daemon failure within this time fails the resource */
+#define HEALTH_RESTART_WINDOW_S 300 /* a second daemon failure within it fails the resource */
 
 struct health_facts {
 	enum daemon_ctl_state daemon_state;
@@ -22,8 +21,7 @@ struct health_facts {
 	const char *daemon_reason;
 	const char *restart_failure; /* why this monitor could not restart the daemon, or NULL */
 	bool daemon_restarted;	     /* this monitor has restarted the daemon */
-	long long
-		seconds_since_restart; /* seconds since the previous restart, or HEALTH_NEVER_RESTARTED */
+	long long seconds_since_restart; /* or HEALTH_NEVER_RESTARTED */
 	size_t services_in_kernel; /* number of this resource's virtual services in the kernel */
 	/* number of differences between the kernel's table and the desired table */
 	size_t difference_count;
@@ -39,13 +37,11 @@ struct health_facts {
 	const char *down_service;
 	/* a service that still has healthy servers, but less weight than its `quorum`; or NULL */
 	const char *service_below_quorum;
-	const char *service_on_fallback; /* a service that uses its fallback servers, or NULL */
-	const char *quorum_loss;	 /* why the node has lost cluster quorum, or NULL */
-	const char *
-		unresponsive_service; /* a service that does not answer a request from this host, or NULL */
-	const char *unresolved_name; /* a real server name that does not resolve, or NULL */
-	const char
-		*certificate_error; /* why a file of the client certificate is unusable, or NULL */
+	const char *service_on_fallback;  /* a service that uses its fallback servers, or NULL */
+	const char *quorum_loss;	  /* why the node has lost cluster quorum, or NULL */
+	const char *unresponsive_service; /* a service that failed the test request, or NULL */
+	const char *unresolved_name;	  /* a real server name that does not resolve, or NULL */
+	const char *certificate_error;	  /* why the client certificate is unusable, or NULL */
 	long dead_servers, server_count;
 	bool probe;   /* the action is a Pacemaker probe, which must not start a daemon */
 	bool started; /* the resource's run record shows that it was started */

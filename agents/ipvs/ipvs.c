@@ -36,8 +36,7 @@
 
 #define IPVS_DAEMON "quorate-ipvsd"
 #define IPVS_PATH_MAX 600
-#define IPVS_SERVICE_PROBE_CHECK_LEVEL                                                             \
-	10 /* OCF_CHECK_LEVEL that sends a request through the services */
+#define IPVS_SERVICE_PROBE_CHECK_LEVEL 10 /* OCF_CHECK_LEVEL that sends test requests */
 
 /*
  * Promotion scores. The bonus of a preferred director exceeds any usual stickiness or location

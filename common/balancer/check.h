@@ -63,8 +63,7 @@ struct check {
 	bool alpha;
 
 	bool tls, verify_tls, sni;
-	const char
-		*ca_file; /* CAs for `verify_tls`, and for completing the chain of `client_cert` */
+	const char *ca_file;  /* CAs for `verify_tls`, and for the chain of `client_cert` */
 	const char *tls_name; /* name for SNI and verification */
 	struct check_certificate client_cert;
 	const char *http_method, *http_version; /* HTTP: GET or HEAD; "1.0", "1.1" */

@@ -38,9 +38,8 @@ struct lexer {
 	struct reader *reader;
 	struct keepalived_lines *lines;
 	int include_depth, expansion_depth;
-	struct stat include_stack[INCLUDE_DEPTH_MAX +
-				  1]; /* the file that is being read at each depth */
-	size_t total_bytes;	      /* bytes counted towards EXPANDED_SIZE_MAX */
+	struct stat include_stack[INCLUDE_DEPTH_MAX + 1]; /* the open file at each depth */
+	size_t total_bytes; /* bytes counted towards EXPANDED_SIZE_MAX */
 	struct variable *definitions;
 	size_t definition_count;
 	const char *host;	      /* short host name, which @ conditions are compared with */

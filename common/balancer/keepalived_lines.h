@@ -32,8 +32,7 @@ struct keepalived_lines {
 	size_t count;
 	const char **files; /* files read, NULL-terminated */
 	size_t file_count;
-	const char **
-		missing_include_warnings; /* the warnings about included files that could not be found */
+	const char **missing_include_warnings;
 	size_t missing_count;
 };
 

@@ -44,9 +44,8 @@ struct keyword_def {
 #define DURATION_FIELD(pointer, member) .set = store_duration, FIELD_OF(pointer, member)
 
 struct block_type {
-	const char *name; /* NULL: the top level of the file */
-	const struct keyword_def
-		*keyword_tables[4]; /* NULL-terminated; each table ends with an empty row */
+	const char *name;			     /* NULL: the top level of the file */
+	const struct keyword_def *keyword_tables[4]; /* NULL-terminated, as is each table */
 };
 
 /* A block that is being parsed, linked to the block that encloses it. */
@@ -92,9 +91,8 @@ struct check_block {
 	long long delay_default; /* ms before a retry; 0: delay_loop */
 	long long misc_timeout;	 /* seconds; 0: the service's delay_loop */
 	bool misc_dynamic;
-	long long min_reply_length; /* UDP_CHECK, in bytes */
-	const char *tracked_path,
-		*weight_factor; /* FILE_CHECK: the file, and the multiplier for its value */
+	long long min_reply_length;		  /* UDP_CHECK, in bytes */
+	const char *tracked_path, *weight_factor; /* of a FILE_CHECK */
 };
 
 struct real_server {
@@ -137,10 +135,8 @@ struct track_file {
 /* The regex of a url block. Its options may come before or after it. */
 struct url_regex {
 	const char *pattern;
-	char pcre_verbs[80],
-		flag_letters[16]; /* regex_options in PCRE2 syntax, such as "(*UTF)" and "im" */
-	/* regex_min_offset and regex_max_offset; `max_offset` may be VALUE_UNSET */
-	long long min_offset, max_offset;
+	char pcre_verbs[80], flag_letters[16]; /* regex_options, such as "(*UTF)" and "im" */
+	long long min_offset, max_offset;      /* `max_offset` may be VALUE_UNSET */
 };
 
 struct global_options {
@@ -213,7 +209,7 @@ int parse_block_body(struct parser *p, const struct block_type *type);
 /* Advances to the next line. Returns NULL at the end of the input. */
 const struct keepalived_line *parser_next_line(struct parser *p);
 
-/* Handlers that skip a keyword that has no effect: warn_and_skip with a warning, skip_silently silently. */
+/* Handlers that skip a keyword that has no effect, and its block. */
 line_handler warn_and_skip, skip_silently;
 
 /* Returns the line's single value, or NULL with the fault set if it is missing. */

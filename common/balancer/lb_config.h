@@ -103,12 +103,11 @@ struct lb_config {
 	size_t warning_count;
 	const char **problems; /* "FILE:LINE: ..." for each error in a file */
 	size_t problem_count;
-	struct lb_config_position *problem_positions; /* position of each problem */
-	struct lb_config_index service_index,
-		server_index;			 /* built on demand (balancer/reader.h) */
-	const struct lb_server *indexed_servers; /* the list that server_index covers */
-	struct pool_chunk *pool;		 /* allocation pool (balancer/pool.h) */
-	bool out_of_memory;			 /* an allocation from the pool has failed */
+	struct lb_config_position *problem_positions;	    /* position of each problem */
+	struct lb_config_index service_index, server_index; /* built on demand */
+	const struct lb_server *indexed_servers;	    /* the list that server_index covers */
+	struct pool_chunk *pool;			    /* allocation pool (balancer/pool.h) */
+	bool out_of_memory; /* an allocation from the pool has failed */
 	/* ldirectord's maintenancedir, whose files name the servers to disable; or NULL */
 	const char *maintenance_directory;
 };

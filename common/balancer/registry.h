@@ -24,8 +24,7 @@ enum check_trait {
 	 * anonymous
 	 */
 	TRAIT_REQUESTS_FILE = 1 << 5,
-	TRAIT_SEPARATE_AGENT =
-		1 << 6, /* queries a separate agent program, not the service itself */
+	TRAIT_SEPARATE_AGENT = 1 << 6, /* queries an agent program, not the service itself */
 };
 
 #define FOR_EACH_CHECK_KIND(ROW)                                                                   \

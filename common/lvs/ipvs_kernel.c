@@ -36,8 +36,7 @@ int ipvs_open(struct ipvs *ipvs, const struct deadline *deadline, struct fault *
 	r = netlink_open(&ipvs->netlink, NETLINK_GENERIC, deadline, fault);
 	if (r)
 		return r;
-	ipvs->genl_family =
-		GENL_ID_CTRL; /* until the reply arrives; both families have version 1 */
+	ipvs->genl_family = GENL_ID_CTRL; /* until the reply; both families have version 1 */
 	netlink_put_string(begin_request(ipvs, CTRL_CMD_GETFAMILY), CTRL_ATTR_FAMILY_NAME,
 			   IPVS_GENL_NAME);
 	r = netlink_query(&ipvs->netlink, &sink, fault);

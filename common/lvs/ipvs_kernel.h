@@ -33,7 +33,7 @@ int ipvs_dump(struct ipvs *ipvs, struct fault *fault, struct ipvs_table *ret_tab
  */
 int ipvs_apply(struct ipvs *ipvs, struct ipvs_changes *changes, struct fault *fault);
 
-/* Reads the settings of the sync daemon of that role. ret_sync->link is empty if none runs. */
+/* Reads the settings of the sync daemon of that role. Its interface is empty if none runs. */
 int ipvs_sync_get(struct ipvs *ipvs, enum ipvs_sync_role role, struct ipvs_sync *ret_sync,
 		  struct fault *fault);
 

@@ -166,7 +166,7 @@ enum mysql_result_stage {
 struct mysql_result {
 	enum mysql_result_stage stage;
 	size_t column_count, definition_count; /* number of columns, and of definitions received */
-	size_t lag_column;		       /* index of the lag column; columns + 1 if none */
+	size_t lag_column; /* index of the lag column; column_count + 1 if none */
 	size_t row_count;
 	/* highest replication lag of all rows in seconds; -1 if absent, or NULL in any row */
 	long long lag_s;

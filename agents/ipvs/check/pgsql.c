@@ -15,11 +15,10 @@
 #include "ipvs/check/kind.h"
 #include "ipvs/check/sql_auth.h"
 
-#define PGSQL_HEADER_SIZE 5 /* bytes: the type and the length field */
-#define PGSQL_RESULT_BYTES_MAX                                                                     \
-	(1U << 20)		      /* stop reading after this many bytes if there was a row */
-#define PGSQL_DEFAULT_USER "quorate"  /* user name sent if no login is configured */
-#define PGSQL_SQLSTATE_BAD_LOGIN "28" /* SQLSTATE class */
+#define PGSQL_HEADER_SIZE 5		  /* bytes: the type and the length field */
+#define PGSQL_RESULT_BYTES_MAX (1U << 20) /* reading stops here if there was a row */
+#define PGSQL_DEFAULT_USER "quorate"	  /* user name sent if no login is configured */
+#define PGSQL_SQLSTATE_BAD_LOGIN "28"	  /* SQLSTATE class */
 #define PGSQL_SQLSTATE_BAD_DATABASE "3D"
 
 enum pgsql_stage {

@@ -246,7 +246,7 @@ static int director_replace_old_daemon(struct director *d, struct fault *fault)
 	return r ? r : table_open(&d->table, d->table_path, &d->log, fault);
 }
 
-/* Activates the new configuration (d->next) once its first health checks have ended or timed out. */
+/* Activates d->next_generation once its first health checks have ended or timed out. */
 static void director_activate_next_config(struct director *d)
 {
 	struct fault fault = FAULT_INIT;
@@ -301,8 +301,8 @@ static void director_on_check_changed(void *data)
 }
 
 /*
- * Builds the runtime state (d->next) for the newly read configuration (d->pending_config). If `wait` is set
- * and some server names are still being resolved, only sets a timer to try again.
+ * Builds d->next_generation from d->pending_config. If `wait` is set and some server names are still
+ * being resolved, only sets a timer to try again.
  */
 static int director_prepare_next_config(struct director *d, bool wait, struct fault *fault)
 {

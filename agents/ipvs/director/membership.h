@@ -77,15 +77,14 @@ struct membership {
 	void (*on_change)(void *data); /* called when quorum or membership changes */
 	void *data;
 	enum quorum_state quorum_state;
-	char quorum_loss_reason[128]; /* why quorum was lost */
+	char quorum_loss_reason[128];
 	struct peers *peers;
 	struct quorum *quorum;
 	struct node_addresses addresses;
 	struct blocking_job *node_list_job;
 	struct loop_timer retry_timer, corosync_timeout;
 	unsigned int quorum_events;
-	struct buf
-		sent_report; /* the report that the other directors have received; may be empty */
+	struct buf sent_report; /* what the other directors have received; may be empty */
 	struct peer remote_directors[NODE_MAX];
 	struct buf reports[NODE_MAX]; /* indexed like `remote_directors` */
 	size_t remote_count;

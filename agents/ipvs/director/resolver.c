@@ -27,11 +27,10 @@ struct resolver_name {
 	struct resolver *resolver;
 	struct resolver_name *next;
 	char host[HOST_NAME_LENGTH_MAX];
-	struct inet address; /* all zeros, with the family set, while unknown */
-	bool lookup_done,
-		resolved;      /* attempted: a lookup has completed; known: one has succeeded */
-	bool in_config;	       /* used by the current configuration */
-	bool maintenance_only; /* requested only through resolver_lookup() */
+	struct inet address;	    /* all zeros, with the family set, while unknown */
+	bool lookup_done, resolved; /* a lookup has completed; one has succeeded */
+	bool in_config;		    /* used by the current configuration */
+	bool maintenance_only;	    /* requested only through resolver_lookup() */
 	struct blocking_job *job;
 	struct loop_timer refresh_timer;
 };

@@ -18,8 +18,7 @@
 struct service_probe {
 	struct server_request *request; /* NULL while no test is running */
 	struct loop *loop;
-	struct lb_config
-		lb_config; /* for each request, a service whose server is its own address */
+	struct lb_config lb_config; /* one service per request, with itself as the server */
 	struct plan plan;
 	struct prober prober;
 	struct loop_timer timeout;

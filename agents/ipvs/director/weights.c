@@ -9,7 +9,7 @@
 #include "ipvs/prober/plan.h"
 
 /*
- * Sets the state's known, alive, code and reason. The server is up if its name resolves, its node is
+ * Sets state_known, alive, outcome and reason. The server is up if its name resolves, its node is
  * in the cluster, and all its checks succeed. The first failure supplies the reason.
  */
 static void combine_results(const struct plan_server *server, const struct check_result *results,

@@ -29,7 +29,7 @@ struct server_state {
 	int traffic_weight; /* weight from balance=bytraffic, or 0 */
 	/* set by the caller: name of the server's cluster node if that has left, or NULL */
 	const char *missing_node;
-	bool in_slow_start; /* slow start is under way */
+	bool in_slow_start;
 };
 
 enum server_change {
@@ -39,7 +39,7 @@ enum server_change {
 };
 
 /*
- * Updates state->code and state->reason from the latest results. Changes nothing if those results
+ * Updates state->outcome and state->reason from the latest results. Changes nothing if those results
  * would also mark the server up or down.
  */
 void server_state_update_reason(const struct plan_server *server,

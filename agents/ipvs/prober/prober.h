@@ -29,7 +29,7 @@ struct plan;
 
 struct shared_result {
 	uint32_t seqlock;      /* odd during a write */
-	uint32_t change_count; /* incremented when result.known, .alive or .weight changes */
+	uint32_t change_count; /* counts changes of result.state_known, .alive and .weight */
 	struct check_result result;
 };
 
@@ -50,8 +50,8 @@ void results_sanitize(struct check_result *result);
 
 struct prober {
 	pid_t pid;
-	int pidfd;	    /* pidfd: readable once it has exited */
-	int change_eventfd; /* eventfd: readable when a result has changed */
+	int pidfd;	    /* readable once it has exited */
+	int change_eventfd; /* readable when a result has changed */
 	struct shared_results *results;
 	size_t check_count;
 };
