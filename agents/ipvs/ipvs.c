@@ -86,7 +86,6 @@ static int ipvs_make_paths(struct call *call, struct ipvs_paths *ret_paths)
 	char *suffix;
 	int r;
 
-	*ret_paths = (struct ipvs_paths){.base = ""};
 	(void)snprintf(ret_paths->base, sizeof(ret_paths->base), "%s", call->record_path);
 	suffix = strrchr(ret_paths->base, '.');
 	if (suffix)
@@ -95,14 +94,6 @@ static int ipvs_make_paths(struct call *call, struct ipvs_paths *ret_paths)
 	r = daemon_ctl_init(&ret_paths->daemon_ctl, ret_paths->base);
 	return fault_errno(&call->fault, r, "cannot use %s for the daemon's files",
 			   ret_paths->base);
-}
-
-static int add_service_except(struct ipvs_table *table, const struct ipvs_service *service,
-			      const struct ipvs_table *except)
-{
-	if (ipvs_table_find(table, &service->key) || ipvs_table_find(except, &service->key))
-		return 0;
-	return ipvs_table_add(table, service) ? 0 : -ENOMEM;
 }
 
 /*
@@ -131,10 +122,10 @@ static int ipvs_plan_removal(struct call *call, struct ipvs *ipvs, const struct 
 			path);
 	if (configuration_read(config, &lb_config, &fault))
 		log_line(&call->log, LOG_DEBUG, "%s", fault.reason);
-	for (size_t i = 0; !r && i < listed.count; i++)
-		r = add_service_except(&owned, &listed.services[i], &foreign);
 	for (size_t i = 0; !r && i < lb_config.service_count; i++)
-		r = add_service_except(&owned, &lb_config.services[i].ipvs, &foreign);
+		r = ipvs_table_add(&listed, &lb_config.services[i].ipvs) ? 0 : -ENOMEM;
+	if (!r)
+		r = ipvs_table_add_missing(&owned, &listed, &foreign);
 	if (!r)
 		r = ipvs_dump(ipvs, &call->fault, have);
 	if (!r)

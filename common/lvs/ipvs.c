@@ -2,6 +2,7 @@
 
 #include "lvs/ipvs.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -40,6 +41,16 @@ struct ipvs_service *ipvs_table_add(struct ipvs_table *table, const struct ipvs_
 	for (size_t i = table->count; table->service_index.capacity && i-- > 0;)
 		hash_index_add(&table->service_index, ipvs_key_hash(&table->services[i].key), i);
 	return added;
+}
+
+int ipvs_table_add_missing(struct ipvs_table *to, const struct ipvs_table *from,
+			   const struct ipvs_table *known)
+{
+	for (size_t i = 0; i < from->count; i++)
+		if (!ipvs_table_find(known, &from->services[i].key) &&
+		    !ipvs_table_add(to, &from->services[i]))
+			return -ENOMEM;
+	return 0;
 }
 
 static uint64_t server_hash_at(const struct ipvs_service *service, size_t i)

@@ -116,6 +116,9 @@ struct ipvs_timeouts {
 struct ipvs_service *ipvs_table_add(struct ipvs_table *table, const struct ipvs_service *service);
 struct ipvs_server *ipvs_service_add(struct ipvs_service *service,
 				     const struct ipvs_server *server);
+/* Appends the services of `from` that are not in `known`. Returns 0 or -ENOMEM. */
+int ipvs_table_add_missing(struct ipvs_table *to, const struct ipvs_table *from,
+			   const struct ipvs_table *known);
 /*
  * ipvs_service_remove() removes one server and keeps the order of the others; ipvs_service_clear()
  * removes all.

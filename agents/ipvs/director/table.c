@@ -50,16 +50,6 @@ static int table_save_owned_services(const struct table *table)
 	return buf_error(&text) ? -ENOMEM : file_replace(table->path, text.data, text.length);
 }
 
-static int table_add_missing(struct ipvs_table *to, const struct ipvs_table *from,
-			     const struct ipvs_table *known)
-{
-	for (size_t i = 0; i < from->count; i++)
-		if (!ipvs_table_find(known, &from->services[i].key) &&
-		    !ipvs_table_add(to, &from->services[i]))
-			return -ENOMEM;
-	return 0;
-}
-
 /*
  * Adds the services to the file that lists this resource's services, unless another resource owns
  * one of them.
@@ -70,7 +60,7 @@ static int table_claim_services(struct table *table, const struct ipvs_table *se
 	const struct deadline deadline = deadline_in(TABLE_KERNEL_TIMEOUT_MS);
 	AUTO_IPVS_TABLE struct ipvs_table added = IPVS_TABLE_INIT;
 	AUTO_CLOSE int lock = -1;
-	int r = table_add_missing(&added, services, &table->owned_services);
+	int r = ipvs_table_add_missing(&added, services, &table->owned_services);
 
 	if (!r && added.count) {
 		r = claims_lock(table->path, &deadline, &lock, fault);
@@ -78,7 +68,7 @@ static int table_claim_services(struct table *table, const struct ipvs_table *se
 			r = claims_read_services(table->path, &added, NULL, fault);
 		if (r)
 			return r;
-		r = table_add_missing(&table->owned_services, &added, &table->owned_services);
+		r = ipvs_table_add_missing(&table->owned_services, &added, &table->owned_services);
 		if (!r)
 			r = table_save_owned_services(table);
 	}
@@ -131,7 +121,7 @@ static int table_release_claims(struct table *table)
 	if (table->owned_services.count == kept->count)
 		return 0;
 	ipvs_table_release(&table->owned_services);
-	r = table_add_missing(&table->owned_services, kept, &table->owned_services);
+	r = ipvs_table_add_missing(&table->owned_services, kept, &table->owned_services);
 	return r ? r : table_save_owned_services(table);
 }
 
