@@ -472,13 +472,12 @@ static void director_on_cluster_changed(void *data)
 static void director_set_paths(struct director *d, const char *base)
 {
 	const char *state = getenv("QUORATE_STATEDIR");
-	const char *name = strrchr(base, '/');
 
 	if (!state || !*state)
 		state = DIRECTOR_STATE_DIRECTORY;
 	(void)file_ensure_directory(state);
 	(void)snprintf(d->overrides_path, sizeof(d->overrides_path), "%.200s/%.300s.manual", state,
-		       name ? name + 1 : base);
+		       basename(base));
 	(void)snprintf(d->table_path, sizeof(d->table_path), DIRECTOR_TABLE_PATH_FORMAT, base);
 }
 

@@ -100,9 +100,8 @@ bool overrides_same(const struct overrides *a, const struct overrides *b)
 	return true;
 }
 
-static int override_parse_line(char *line, struct override *ret_override)
+static int override_parse_line(char *line, struct override *override)
 {
-	struct override override = {.mode = OVERRIDE_NONE};
 	char *words[5] = {NULL}, *next = NULL;
 	long long port;
 
@@ -111,14 +110,14 @@ static int override_parse_line(char *line, struct override *ret_override)
 	/* A later release may add fields. */
 	if (!words[4] || (next && !line_is_key_value_list(next)))
 		return -EINVAL;
-	override.mode = override_mode_parse(words[0]);
-	if (!override.mode || !ipvs_parse_address(words[1], strlen(words[1]), &override.address) ||
+	*override = (struct override){.mode = override_mode_parse(words[0])};
+	if (!override->mode ||
+	    !ipvs_parse_address(words[1], strlen(words[1]), &override->address) ||
 	    num_parse(words[2], 0, 65535, &port) ||
-	    num_parse(words[3], 0, 1LL << 40, &override.created_at) ||
-	    num_parse(words[4], 0, OVERRIDE_DURATION_MAX_S, &override.drain_limit_s))
+	    num_parse(words[3], 0, 1LL << 40, &override->created_at) ||
+	    num_parse(words[4], 0, OVERRIDE_DURATION_MAX_S, &override->drain_limit_s))
 		return -EINVAL;
-	override.port = (uint16_t)port;
-	*ret_override = override;
+	override->port = (uint16_t)port;
 	return 0;
 }
 

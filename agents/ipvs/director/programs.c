@@ -159,11 +159,7 @@ static void program_start(void *data)
 
 int programs_start(struct programs *programs, const struct plan *plan, struct check_result *results)
 {
-	size_t count = 0;
-
-	for (size_t i = 0; i < plan->check_count; i++)
-		count += plan->checks[i].external;
-	programs->items = calloc(count + 1, sizeof(*programs->items));
+	programs->items = calloc(plan->check_count + 1, sizeof(*programs->items));
 	if (!programs->items)
 		return -ENOMEM;
 	for (size_t i = 0; i < plan->check_count; i++) {
