@@ -643,8 +643,7 @@ static void drop_empty_services(const struct reader *at)
 
 int ldirectord_read(struct reader *reader, const char *text)
 {
-	struct reader at = *reader;
-	const int r = parse_file(&at, text);
+	const int r = parse_file(reader, text);
 
 	if (!r)
 		drop_empty_services(reader);

@@ -125,9 +125,7 @@ const char *const *pool_split_words(struct lb_config *lb_config, const char *tex
 
 void lb_config_release(struct lb_config *lb_config)
 {
-	struct pool_chunk *chunk, *next;
-
-	for (chunk = lb_config->pool; chunk; chunk = next) {
+	for (struct pool_chunk *chunk = lb_config->pool, *next; chunk; chunk = next) {
 		next = chunk->next;
 		free(chunk);
 	}
