@@ -92,17 +92,13 @@ static struct settings_scope make_settings_scope(const struct context *ctx,
 	};
 }
 
-/*
- * Reads the local server's variables and checks them. If `needed` is set, checks only the required
- * settings and plugins.
- */
-static int check_server_variables(struct context *ctx, bool needed, struct rows *variables)
+static int check_server_variables(struct context *ctx, bool required_only, struct rows *variables)
 {
 	struct settings_scope scope = make_settings_scope(ctx, ctx->dialect);
 	int r = context_query(ctx, variables, "SHOW GLOBAL VARIABLES");
 
 	scope.server_running = true;
-	scope.required_only = needed;
+	scope.required_only = required_only;
 	return r ? r : report_setting_violations(ctx->call, variables, &scope);
 }
 

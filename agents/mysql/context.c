@@ -358,7 +358,7 @@ int context_read_repl_state(struct context *ctx)
 			       store_publish_local_copy(CONTEXT_REPL_STORE(ctx), &copies.stored) :
 			       0;
 	/*
-	 * The offered copy decides only without an announcement, and starts and probes renew it then.
+	 * The published copy decides only without an announcement, and starts and probes renew it then.
 	 * A notification therefore skips the update: the new primary's commits wait for this replica.
 	 */
 	if ((context_save_local_repl_state(ctx) && !context_is_action(ctx, "notify")) ||

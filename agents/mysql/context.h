@@ -35,13 +35,11 @@ struct context {
 	struct watermark watermark;
 	/* The replication state: the local copy, or the cluster's after context_read_repl_state(). */
 	struct repl_state repl;
-	struct node_names
-		version_holders; /* nodes whose node attribute holds this version of `repl` */
-	struct node_names
-		confirming_nodes; /* nodes that are known to have written no later version */
-	bool cib_option_stale;	  /* the cluster option in the CIB differs from `repl` */
-	struct node_names login_denied_by; /* replicas that denied the login of the primary */
-	struct node_names members;	   /* cluster members, from context_require_quorum() */
+	struct node_names version_holders;  /* their node attribute holds this version of `repl` */
+	struct node_names confirming_nodes; /* known to have written no later version */
+	bool cib_option_stale;		    /* the cluster option in the CIB differs from `repl` */
+	struct node_names login_denied_by;  /* replicas that denied the login of the primary */
+	struct node_names members;	    /* cluster members, from context_require_quorum() */
 };
 
 /* Keys of the resource's run record (ocf/record.h) that more than one file uses. */
@@ -156,7 +154,7 @@ int context_execute_quoted(struct context *ctx, const char *statement, const cha
  */
 int context_read_repl_state(struct context *ctx);
 
-/* Returns -EAGAIN if a node outside ctx->answered may have written a later state than ctx->repl. */
+/* Returns -EAGAIN if a node outside ctx->confirming_nodes may have written a later state. */
 int context_confirm_repl_state(struct context *ctx);
 
 /* Reads ctx->members. Returns -EPERM if this partition has no quorum. */

@@ -46,8 +46,8 @@ struct observation {
 	int error;
 	bool recovering;	/* the server is starting, or the watcher is about to start it */
 	bool silence_tolerated; /* the server has not answered, but not yet for a whole monitor timeout */
-	bool started_by_agent; /* the agent has started the server */
-	bool watcher_answered; /* the watcher answered */
+	bool started_by_agent;
+	bool watcher_answered;
 	/*
 	 * The watcher runs with outdated parameters, because Pacemaker does not reload an instance
 	 * that it found by a probe.
@@ -63,9 +63,8 @@ struct observation {
 	char alert[FAULT_REASON_MAX]; /* see alert_save(); empty if there is none */
 	bool no_primary;   /* according to the watchers, the recorded primary accepts no writes */
 	bool live_primary; /* according to them it does, whether or not this node can connect to it */
-	struct sync_facts
-		member_changes;	      /* notifications: the instances that start or have stopped */
-	struct node_names candidates; /* notifications: the nodes that are being promoted */
+	struct sync_facts member_changes; /* notifications: instances that start or have stopped */
+	struct node_names candidates;	  /* notifications: the nodes that are being promoted */
 
 	/* Set by monitor.c. */
 	unsigned actions_run; /* the actions of this run so far; see action_was_run() */

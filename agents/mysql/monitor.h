@@ -4,7 +4,7 @@
 
 #include "mysql/decide.h"
 
-/* The role_ops.observe and role_ops.release callbacks; `observation` is a struct observation. */
+/* The role_ops.observe and role_ops.release_observation callbacks; `observation` is a struct observation. */
 int observe_instance(struct call *call, const void *config, void *observation);
 void observe_release(void *observation);
 
@@ -22,7 +22,7 @@ int decide_and_act(struct observation *observation);
  */
 int act_reconcile(struct call *call, const void *config, void *observation);
 
-/* The role_ops.publish and role_ops.score callbacks. */
+/* The role_ops.publish and role_ops.promotion_score callbacks. */
 int publish_result(struct call *call, const void *config, const void *observation,
 		   enum role_state state);
 int promotion_score(struct call *call, const void *config, enum role_state state);

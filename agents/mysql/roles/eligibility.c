@@ -32,14 +32,14 @@ struct data_facts eligibility_facts(const struct context *ctx)
 				   .errant = eligibility_errant_count(ctx) > 0,
 				   .tainted = ctx->tainted || ctx->status.filtered ||
 					      status_has_unlogged_statement(&ctx->status)};
-	char files[DATADIR_IDENTITY_SIZE];
+	char id[DATADIR_IDENTITY_SIZE];
 
 	if (!mark->position)
 		return facts;
-	datadir_identity(ctx->config->datadir, files);
+	datadir_identity(ctx->config->datadir, id);
 	facts.has_watermark = true;
 	facts.watermark_epoch = mark->epoch;
-	facts.same_datadir = !*mark->datadir_id || !strcmp(mark->datadir_id, files);
+	facts.same_datadir = !*mark->datadir_id || !strcmp(mark->datadir_id, id);
 	facts.reaches_watermark = status_contains_text(&ctx->status, mark->position);
 	return facts;
 }
@@ -92,18 +92,18 @@ static int watermark_save_position(const struct context *ctx, struct watermark m
 	AUTO_FREE char *durable_text =
 		durable ? gtid_text(durable) :
 			  strdup(ctx->watermark.position ? ctx->watermark.durable_position : "");
-	char files[DATADIR_IDENTITY_SIZE];
+	char id[DATADIR_IDENTITY_SIZE];
 
 	if (!position_text || !durable_text)
 		return -ENOMEM;
-	datadir_identity(ctx->config->datadir, files);
-	mark.datadir_id = mark.datadir_id ? mark.datadir_id : files;
+	datadir_identity(ctx->config->datadir, id);
+	mark.datadir_id = mark.datadir_id ? mark.datadir_id : id;
 	mark.position = position_text;
 	mark.durable_position = durable_text;
 	return watermark_save(&mark, previous, ctx->call->instance, &ctx->deadline);
 }
 
-/* Stores positions in the current watermark, if the data is verified. An exact one names no files. */
+/* Stores positions in the current watermark, if the data is verified. An exact one has no datadir_id. */
 static void watermark_save_if_verified(const struct context *ctx, bool exact,
 				       const struct gtid_set *position,
 				       const struct gtid_set *durable)

@@ -128,18 +128,18 @@ struct replica_snapshot {
 	struct node_names semisync_nodes; /* nodes that may be among its semi-synchronous clients */
 };
 
-static void replica_snapshot_release(struct replica_snapshot *survey)
+static void replica_snapshot_release(struct replica_snapshot *snapshot)
 {
-	gtid_release(&survey->position);
-	rows_release(&survey->replicas);
+	gtid_release(&snapshot->position);
+	rows_release(&snapshot->replicas);
 }
 
 static int primary_observe_replica(struct context *ctx, const struct config_node *node,
-				   struct replica_snapshot *survey, long long timeout_ms,
+				   struct replica_snapshot *snapshot, long long timeout_ms,
 				   struct sync_facts *facts)
 {
 	const char *identity = ctx->dialect->flavour == GTID_MARIADB ? "Server_id" : "Replica_UUID";
-	const struct gtid_set *position = &survey->position;
+	const struct gtid_set *position = &snapshot->position;
 	const bool member = node_names_has(&ctx->members, node->name);
 	AUTO_STATUS struct server_status theirs = {.lag = 0};
 	const bool down = node_names_has(&facts->down, node->name);
@@ -158,7 +158,7 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 	if (r)
 		return r;
 	if (theirs.receiving && !theirs.semisync_replica)
-		node_names_remove(&survey->semisync_nodes, node->name);
+		node_names_remove(&snapshot->semisync_nodes, node->name);
 	if (primary_is_unfit_replica(ctx, node->name, &theirs))
 		(void)node_names_add(&facts->unfit, node->name);
 	if (!primary_is_semisync_client(ctx, &theirs))
@@ -173,28 +173,28 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 	 * A server that the agent did not start is not listed under its node's name. Its ID proves
 	 * less, because a client with the same ID takes over its connection.
 	 */
-	if (primary_has_replica_row(&survey->replicas, identity, theirs.identity))
-		(void)node_names_add(&survey->semisync_nodes, node->name);
+	if (primary_has_replica_row(&snapshot->replicas, identity, theirs.identity))
+		(void)node_names_add(&snapshot->semisync_nodes, node->name);
 	return 0;
 }
 
 /*
  * Fills in the facts about the replicas. The server counts its semi-synchronous clients but does not
  * name them, so those that no node accounts for are outside the cluster. A count that changes during
- * the survey may prove nothing.
+ * the queries may prove nothing.
  */
 static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
-				    struct sync_facts *facts, struct replica_snapshot *survey)
+				    struct sync_facts *facts, struct replica_snapshot *snapshot)
 {
 	int r = context_update_status(ctx);
 	const long long clients = ctx->status.semisync_clients;
 	bool denied;
 
 	facts->requires_ack = ctx->status.semisync_source;
-	if (!r && gtid_copy(&survey->position, &ctx->status.executed))
+	if (!r && gtid_copy(&snapshot->position, &ctx->status.executed))
 		r = fault_no_memory(ctx->fault);
 	if (!r && clients)
-		r = context_query(ctx, &survey->replicas, "%s", ctx->dialect->replicas_query);
+		r = context_query(ctx, &snapshot->replicas, "%s", ctx->dialect->replicas_query);
 	/* If sql_user lacks the privilege for that list, every node is assumed to be connected. */
 	denied = r == -EREMOTEIO;
 	if (denied) {
@@ -206,18 +206,19 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 
 		if (!strcmp(node->name, ctx->self))
 			continue;
-		if (denied || primary_has_replica_row(&survey->replicas, "Host", node->name))
-			(void)node_names_add(&survey->semisync_nodes, node->name);
+		if (denied || primary_has_replica_row(&snapshot->replicas, "Host", node->name))
+			(void)node_names_add(&snapshot->semisync_nodes, node->name);
 		if (!node_names_has(&facts->stopped, node->name) &&
 		    !node_names_has(&facts->starting, node->name) &&
 		    (node_names_has(&ctx->members, node->name) ||
 		     node_names_has(&ctx->repl.acks, node->name)))
-			r = primary_observe_replica(ctx, node, survey, timeout_ms, facts);
+			r = primary_observe_replica(ctx, node, snapshot, timeout_ms, facts);
 	}
-	if (MAX(clients, ctx->status.semisync_clients) <= (long long)survey->semisync_nodes.count) {
+	if (MAX(clients, ctx->status.semisync_clients) <=
+	    (long long)snapshot->semisync_nodes.count) {
 		(void)node_names_add(&facts->stopped, EXTERNAL_REPLICA_NAME);
 	} else if (MIN(clients, ctx->status.semisync_clients) >
-		   (long long)survey->semisync_nodes.count) {
+		   (long long)snapshot->semisync_nodes.count) {
 		(void)node_names_add(&facts->running, EXTERNAL_REPLICA_NAME);
 		if (context_is_dual_primary(ctx)) /* the other node could not take over safely */
 			(void)node_names_add(&facts->unfit, dual_primary_peer(ctx)->name);
@@ -300,7 +301,7 @@ static int primary_apply_sync_plan(struct context *ctx, struct sync_facts facts,
 				   long long timeout_ms)
 {
 	CLEANUP(replica_snapshot_release)
-	struct replica_snapshot survey = {.semisync_nodes.count = 0};
+	struct replica_snapshot snapshot = {.semisync_nodes.count = 0};
 	const struct node_names before = ctx->repl.sync;
 	AUTO_BUF struct buf names = BUF_INIT;
 	struct sync_plan plan;
@@ -308,12 +309,12 @@ static int primary_apply_sync_plan(struct context *ctx, struct sync_facts facts,
 
 	facts.requires_ack = ctx->status.semisync_source;
 	if (!facts.commits_stalled)
-		r = primary_observe_replicas(ctx, timeout_ms, &facts, &survey);
+		r = primary_observe_replicas(ctx, timeout_ms, &facts, &snapshot);
 	if (r)
 		return r;
 	plan = sync_plan_make(&ctx->repl, &facts);
 	if (!node_names_has_all(&before, &plan.repl.sync))
-		repl_state_set_min_position(&plan.repl, &survey.position);
+		repl_state_set_min_position(&plan.repl, &snapshot.position);
 	r = context_write_repl_state(ctx, &plan.repl);
 	node_names_print(&ctx->repl.sync, &names);
 	if (!node_names_equal(&before, &ctx->repl.sync))

@@ -56,7 +56,7 @@ static struct election_vote *votes_find(struct votes *votes, const char *node)
 
 /* Adds or replaces the node's vote. One whose position cannot be stored does not count. */
 static struct election_vote *votes_add(const struct context *ctx, struct votes *votes,
-				       const char *node, bool frozen,
+				       const char *node, bool is_final,
 				       const struct gtid_set *received)
 {
 	struct election_vote *vote = votes_find(votes, node);
@@ -66,7 +66,7 @@ static struct election_vote *votes_add(const struct context *ctx, struct votes *
 	gtid_release(&vote->received);
 	*vote = (struct election_vote){.epoch = ctx->repl.epoch};
 	(void)snprintf(vote->node, sizeof(vote->node), "%s", node);
-	vote->is_final = !gtid_copy(&vote->received, received) && frozen;
+	vote->is_final = !gtid_copy(&vote->received, received) && is_final;
 	return vote;
 }
 
@@ -136,7 +136,7 @@ static void votes_query_server(struct context *ctx, const struct config_node *no
 	AUTO_STATUS struct server_status status = {.lag = 0};
 	const struct peer_report *report = votes_find_report(votes, node->name);
 	int r = votes_peer_status(ctx, node, PEER_QUERY_TIMEOUT_MS, &status);
-	bool frozen;
+	bool is_final;
 
 	if (r) {
 		votes->timed_out |= r == -ETIMEDOUT && report;
@@ -157,8 +157,8 @@ static void votes_query_server(struct context *ctx, const struct config_node *no
 		status.may_vote = false;
 		votes->timed_out = true;
 	}
-	frozen = vote_is_final(ctx, votes, &status);
-	if (!frozen)
+	is_final = vote_is_final(ctx, votes, &status);
+	if (!is_final)
 		context_log(
 			ctx, LOG_INFO, "the vote of %s does not count in the election%s%s%s%s%s",
 			node->name, status.read_only ? "" : "; its server is not read-only",
@@ -166,7 +166,7 @@ static void votes_query_server(struct context *ctx, const struct config_node *no
 			status.gtid_conflict ? "; its GTID positions contradict each other" : "",
 			status.receiving ? "; it still replicates from " : "",
 			status.receiving ? status.source_host : "");
-	(void)votes_add(ctx, votes, node->name, frozen, &status.received);
+	(void)votes_add(ctx, votes, node->name, is_final, &status.received);
 }
 
 /* Returns whether the votes elect the node. If not, the fault says why. */
@@ -239,7 +239,7 @@ static void votes_collect(struct context *ctx, struct votes *votes)
 	votes_add(ctx, votes, ctx->self, !ctx->status.gtid_conflict, &ctx->status.received)
 		->may_lack_commits = ctx->state.may_lack_commits &&
 				     ctx->state.repl.epoch >= ctx->repl.epoch;
-	/* A report of a frozen position without errant transactions saves a query to that server. */
+	/* A report of a final position without errant transactions saves a query to that server. */
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		const char *node = ctx->nodes.nodes[i].name;
 		const struct peer_report *report = votes_find_report(votes, node);
@@ -312,8 +312,7 @@ bool promote_is_possible(struct context *ctx)
 
 /* The milliseconds of each phase so far, for quorate-mysql status: ",look=4,ledger=11". */
 struct promotion_timing {
-	long long
-		phase_started_at; /* when the previous phase ended, from clock_ns(CLOCK_MONOTONIC) */
+	long long phase_started_at; /* from clock_ns(CLOCK_MONOTONIC) */
 	char phases[PROMOTION_TIMING_TEXT_MAX];
 };
 

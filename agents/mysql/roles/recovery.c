@@ -148,14 +148,14 @@ static int recovery_drop_errant(struct context *ctx)
  * Records whether the recovery discards the waiting commits of a crashed primary that had a replica in
  * sync. That only adds evidence, so a failure does not prevent the start.
  */
-static void recovery_mark_discarded_commits(struct context *ctx, bool partial)
+static void recovery_mark_discarded_commits(struct context *ctx, bool discards)
 {
 	AUTO_CLOSE int dir = -1;
 
 	if (!ctx->watermark.position || !*ctx->watermark.datadir_id ||
 	    ctx->state.repl.sync.count < 2)
 		return;
-	ctx->state.may_lack_commits = partial;
+	ctx->state.may_lack_commits = discards;
 	if (!owned_dir_open(ctx->config->datadir, &dir))
 		(void)node_state_save(&ctx->state, dir);
 }

@@ -80,10 +80,7 @@ bool primary_needs_repair(const struct context *ctx);
  */
 int primary_reconcile(struct context *ctx, bool thorough);
 
-/*
- * Updates the in-sync set after a notification, which gives the fields stopped, starting and unfit
- * of `members`.
- */
+/* Updates the in-sync set after a notification, which names the stopped, starting and unfit nodes. */
 int primary_update_members(struct context *ctx, const struct sync_facts *members);
 
 /* Stores the list of disabled events if it has changed. */
@@ -395,7 +392,7 @@ int bootstrap_archive_logs(struct context *ctx);
 
 /* events.c ------------------------------------------------------------------------------------- */
 
-/* Sets next->events from the local server, which must be the primary. */
+/* Sets next->disabled_events from the local server, which must be the primary. */
 int events_list_disabled(struct context *ctx, struct repl_state *next);
 
 /*

@@ -247,7 +247,7 @@ int watermark_save(const struct watermark *mark, const struct watermark *previou
 	return node_files_write(instance, "watermark", &text, !previous);
 }
 
-void datadir_identity(const char *datadir, char files[DATADIR_IDENTITY_SIZE])
+void datadir_identity(const char *datadir, char id[DATADIR_IDENTITY_SIZE])
 {
 	const unsigned wanted = STATX_INO | STATX_BTIME;
 	struct statx st = {.stx_ino = 0};
@@ -257,6 +257,6 @@ void datadir_identity(const char *datadir, char files[DATADIR_IDENTITY_SIZE])
 	if (!owned_dir_open(datadir, &dir) &&
 	    statx(dir, "ibdata1", AT_SYMLINK_NOFOLLOW, wanted, &st) < 0)
 		(void)statx(dir, "mysql", AT_SYMLINK_NOFOLLOW, wanted, &st);
-	(void)snprintf(files, DATADIR_IDENTITY_SIZE, "%llu:%lld.%u", (unsigned long long)st.stx_ino,
+	(void)snprintf(id, DATADIR_IDENTITY_SIZE, "%llu:%lld.%u", (unsigned long long)st.stx_ino,
 		       (long long)st.stx_btime.tv_sec, st.stx_btime.tv_nsec);
 }

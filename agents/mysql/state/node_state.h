@@ -68,7 +68,7 @@ int repl_state_save(const char *instance, const struct repl_state *repl);
  * contains the position is then accepted. Otherwise it is a lower bound, and the directory must also
  * consist of the same files.
  *
- * Its file consists of key=value lines, with these members as keys, and "boot".
+ * Its file consists of key=value lines, with the keys epoch, own, files, boot, position and durable.
  */
 struct watermark {
 	long long epoch; /* the epoch in which the node last replicated or was the primary */
@@ -82,7 +82,7 @@ struct watermark {
 };
 
 /*
- * Loads the watermark; after a reboot, `position` is set to `durable`. A damaged file counts as
+ * Loads the watermark; after a reboot, `position` is set to `durable_position`. A damaged file counts as
  * missing.
  */
 void watermark_load(struct watermark *mark, const char *instance);
@@ -99,7 +99,7 @@ int watermark_save(const struct watermark *mark, const struct watermark *previou
  * Builds an identifier for the data files from an inode number and birth time, which no copy
  * preserves.
  */
-void datadir_identity(const char *datadir, char files[DATADIR_IDENTITY_SIZE]);
+void datadir_identity(const char *datadir, char id[DATADIR_IDENTITY_SIZE]);
 
 /*
  * An alert is a sign of lost or differing data. It is stored as a record with the keys version (1) and message. Monitors

@@ -64,7 +64,7 @@ struct peer_query {
 };
 
 struct peer_report {
-	/* vote.frozen is not sent, but derived from `state` and `may_vote`. */
+	/* vote.is_final is not sent, but derived from `state` and `may_vote`. */
 	struct election_vote vote;
 	enum server_state state;
 	/* The position includes every commit that the node acknowledged (server/status.h). */
@@ -75,8 +75,8 @@ struct peer_report {
 	long long lag;		/* seconds, or PEER_REPORT_LAG_UNKNOWN */
 	long long errant_count; /* number of transactions that were written on this replica */
 	bool awaits_copy; /* waits for a full copy, and acknowledges nothing before its next start */
-	long long
-		backlog; /* unapplied transactions, if the receiver stops or the applier is slow */
+	/* Unapplied transactions, if the receiver stops or the applier is slow. */
+	long long backlog;
 	long long longest_write; /* the primary's sessions_longest_write() */
 	struct peer_health health;
 	enum semisync_role semisync;

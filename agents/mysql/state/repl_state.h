@@ -68,8 +68,7 @@ struct repl_state {
 	bool forced;
 	char min_position[REPL_STATE_FIELD_MAX]; /* the next primary must contain it; may be "" */
 	long long min_transactions;		 /* its size, if only a part of it fits; or 0 */
-	char disabled_events
-		[REPL_STATE_FIELD_MAX]; /* the disabled events (roles/events.c); "" if unknown */
+	char disabled_events[REPL_STATE_FIELD_MAX]; /* see roles/events.c; "" if unknown */
 	enum repl_state_trust trust;
 };
 
