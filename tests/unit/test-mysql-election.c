@@ -113,7 +113,7 @@ static void test_first_election_tolerates_one_missing_node(void **state)
 	struct repl_state repl;
 
 	assert_int_equal(node_names_parse(&nodes, "a,b,c"), 0);
-	repl = repl_state_initial(&nodes);
+	repl = repl_state_resolve(&(struct repl_state_copies){.configured = nodes});
 	vote(&votes[0], "a -");
 	vote(&votes[1], "b 0-1-1");
 	votes[0].epoch = votes[1].epoch = 0;

@@ -6,26 +6,17 @@
 
 #include "base/fault.h"
 
-static bool election_is_valid_vote(const struct repl_state *repl, const struct election_vote *votes,
-				   size_t i)
-{
-	if (!votes[i].is_final || votes[i].epoch != repl->epoch ||
-	    !node_names_has(&repl->acks, votes[i].node))
-		return false;
-	for (size_t k = 0; k < i; k++)
-		if (!strcmp(votes[k].node, votes[i].node))
-			return false;
-	return true;
-}
-
+/* Returns the node's first vote, or NULL if that is missing or does not count. */
 static const struct election_vote *election_find_vote(const struct repl_state *repl,
 						      const char *node,
 						      const struct election_vote *votes,
 						      size_t count)
 {
-	for (size_t i = 0; i < count; i++)
-		if (election_is_valid_vote(repl, votes, i) && !strcmp(votes[i].node, node))
-			return &votes[i];
+	if (!node_names_has(&repl->acks, node))
+		return NULL;
+	for (const struct election_vote *vote = votes; vote < votes + count; vote++)
+		if (!strcmp(vote->node, node))
+			return vote->is_final && vote->epoch == repl->epoch ? vote : NULL;
 	return NULL;
 }
 
@@ -82,10 +73,10 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 		return fault_set(fault, FAULT_GENERIC, ELECTION_INCOMPLETE,
 				 ELECTION_NOT_VOTED_MESSAGE, missing ? missing : candidate);
 	for (size_t i = 0; i < count; i++) {
+		const bool counts = election_find_vote(repl, votes[i].node, votes, count) ==
+				    &votes[i];
 		const enum gtid_order order =
-			election_is_valid_vote(repl, votes, i) ?
-				gtid_compare(&votes[i].received, &best->received) :
-				GTID_SUBSET;
+			counts ? gtid_compare(&votes[i].received, &best->received) : GTID_SUBSET;
 
 		if (order == GTID_DIVERGED)
 			return fault_set(

@@ -151,11 +151,6 @@ bool repl_state_equal(const struct repl_state *a, const struct repl_state *b)
 	       node_names_equal(&a->sync, &b->sync) && node_names_equal(&a->acks, &b->acks);
 }
 
-struct repl_state repl_state_initial(const struct node_names *configured)
-{
-	return (struct repl_state){.epoch = 0, .sync = *configured, .acks = *configured};
-}
-
 struct repl_state repl_state_next_epoch(const struct repl_state *repl, const char *node,
 					const struct node_names *voters)
 {
@@ -262,9 +257,9 @@ static struct repl_state resolve_unversioned(const struct repl_state_copies *cop
 
 	if (copies->cib_option.epoch < known->epoch)
 		return repl_state_with_trust(known, TRUST_MAY_BE_STALE);
-	return copies->cib_option.epoch ?
-		       repl_state_with_trust(&copies->cib_option, TRUST_CURRENT) :
-		       repl_state_initial(&copies->configured);
+	if (copies->cib_option.epoch)
+		return repl_state_with_trust(&copies->cib_option, TRUST_CURRENT);
+	return (struct repl_state){.sync = copies->configured, .acks = copies->configured};
 }
 
 struct repl_state repl_state_resolve(const struct repl_state_copies *copies)

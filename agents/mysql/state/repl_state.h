@@ -103,9 +103,6 @@ void repl_state_set_min_position(struct repl_state *repl, const struct gtid_set 
 bool repl_state_min_position_reached(const struct repl_state *repl,
 				     const struct gtid_set *position);
 
-/* Returns the replication state before the first promotion (epoch 0). */
-struct repl_state repl_state_initial(const struct node_names *configured);
-
 /*
  * Returns the replication state after the promotion of `node`: the next epoch, with `node` as the
  * primary and only member of `sync`, and with it and the voters in `acks`.

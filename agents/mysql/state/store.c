@@ -112,9 +112,7 @@ static struct tool attribute_query_tool(const char *name)
 			     .query = true};
 }
 
-void store_parse_attributes(char *output, struct repl_state_copies *copies,
-			    void (*add)(struct repl_state_copies *, const char *,
-					const struct repl_state *))
+void store_parse_attributes(char *output, struct repl_state_copies *copies, store_add_copy *add)
 {
 	const char *node, *value;
 	struct repl_state repl;
@@ -125,9 +123,7 @@ void store_parse_attributes(char *output, struct repl_state_copies *copies,
 }
 
 static int store_read_attribute(const struct repl_store *store, const char *kind,
-				struct repl_state_copies *copies,
-				void (*add)(struct repl_state_copies *, const char *,
-					    const struct repl_state *))
+				struct repl_state_copies *copies, store_add_copy *add)
 {
 	char name[STORE_ATTRIBUTE_NAME_MAX];
 	AUTO_TOOLS struct tools tools = {
