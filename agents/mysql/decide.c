@@ -56,14 +56,12 @@ static bool is_unexpectedly_writable(const struct observation *o)
 
 static enum role_state decide_unresponsive_state(const struct observation *o, struct fault *fault)
 {
-	if (o->recovering) {
-		(void)REPORT_FAULT(fault, "the server is being recovered after a crash");
-		return ROLE_STANDBY_DEGRADED;
-	}
-	if (!o->server_pid) {
-		(void)REPORT_FAULT(fault, "no server is running on the data directory");
-		return ROLE_ABSENT;
-	}
+	if (o->recovering)
+		return fault_set(fault, FAULT_GENERIC, ROLE_STANDBY_DEGRADED,
+				 "the server is being recovered after a crash");
+	if (!o->server_pid)
+		return fault_set(fault, FAULT_GENERIC, ROLE_ABSENT,
+				 "no server is running on the data directory");
 	if (o->error == -ECONNREFUSED && o->trigger != TRIGGER_OTHER_ACTION)
 		return ROLE_ABSENT; /* starting or shutting down */
 	/* A server without a free connection is overloaded, not down. */

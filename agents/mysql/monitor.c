@@ -99,20 +99,17 @@ static int observe_server(struct observation *o)
 	return context_reconnect_within(ctx, o->server_pid, deadline_left(&wait));
 }
 
-static int observe_test_table(struct observation *o)
+static bool test_table_is_unreadable(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
 	AUTO_BUF struct buf table = BUF_INIT;
-	int r;
 
 	if (o->trigger != TRIGGER_MONITOR || ctx->call->check_level < 10 ||
 	    !ctx->config->test_table)
-		return 0;
-	r = ctx->sql ? 0 : context_connect(ctx, o->server_pid);
+		return false;
 	sql_quote_table(&table, ctx->config->test_table);
-	if (!r)
-		r = buf_error(&table);
-	return r ? r : context_execute(ctx, "SELECT 1 FROM %s LIMIT 1", table.data);
+	return (!ctx->sql && context_connect(ctx, o->server_pid)) || buf_error(&table) ||
+	       context_execute(ctx, "SELECT 1 FROM %s LIMIT 1", table.data);
 }
 
 /*
@@ -224,7 +221,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	o->data_verdict = eligibility_verdict(ctx);
 	o->may_vote = eligibility_may_vote(ctx);
 	alert_load(call->instance, o->alert, sizeof(o->alert));
-	o->test_table_failed = observe_test_table(o) != 0;
+	o->test_table_failed = test_table_is_unreadable(o);
 	return 0;
 }
 
@@ -446,14 +443,11 @@ static int act_prepare_election(struct context *ctx)
 static int act_request_copy(struct observation *o, const char *reason)
 {
 	struct context *ctx = &o->ctx;
-	struct fault cause;
+	const struct fault cause = *ctx->fault;
+	const char *why = o->follow_result ? cause.reason : reason; /* the fault is more exact */
 	int r;
 
-	if (!o->follow_result) /* otherwise the fault gives the exact reason */
-		(void)context_fail(ctx, 0, "%s", reason);
-	cause = *ctx->fault;
-	context_log(ctx, LOG_WARNING, "%s: a full copy of another node is needed",
-		    ctx->fault->reason);
+	context_log(ctx, LOG_WARNING, "%s: a full copy of another node is needed", why);
 	*ctx->fault = FAULT_INIT;
 	/*
 	 * Stop acknowledging first: once this node reports that it waits for a copy, elections no
@@ -465,7 +459,7 @@ static int act_request_copy(struct observation *o, const char *reason)
 	if (r)
 		return r;
 	context_set_flag(ctx, RECORD_UNPROMOTABLE, true);
-	call_store_in_record(ctx->call, RECORD_RESYNC, cause.reason);
+	call_store_in_record(ctx->call, RECORD_RESYNC, why);
 	context_set_flag(ctx, RECORD_REINIT, false);
 	if (o->trigger != TRIGGER_START) /* a start has not launched the watcher yet */
 		standby_update_copy_job(ctx);
@@ -566,7 +560,7 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 	case ACTION_MAINTAIN_PRIMARY:
 		return primary_reconcile(ctx, o->trigger != TRIGGER_MONITOR);
 	case ACTION_UPDATE_SYNC_SET:
-		return primary_update_members(ctx, &o->member_changes);
+		return primary_update_members(ctx, o->member_changes);
 	case ACTION_FINISH_PROMOTION:
 		return promote_begin(ctx);
 	case ACTION_RESUME_PRIMARY:

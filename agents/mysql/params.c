@@ -408,14 +408,6 @@ int config_check(const void *config, struct fault *fault)
 	return c->node_list ? config_read_nodes(c, &nodes, fault) : 0;
 }
 
-static int config_reject_node(struct fault *fault, const char *entry)
-{
-	return config_reject(
-		fault,
-		"node_list: '%.60s' must have the form NAME, NAME=ADDRESS or NAME=ADDRESS:PORT, with a unique name",
-		entry);
-}
-
 /* Parses "NAME=ADDRESS:PORT". An IPv6 address with a port must be in brackets. */
 static int config_read_node(const struct mysql_config *config, struct config_node *node,
 			    char *entry)
@@ -453,24 +445,27 @@ int config_read_nodes(const struct mysql_config *config, struct config_nodes *no
 		      struct fault *fault)
 {
 	AUTO_FREE char *copy = strdup(config->node_list ? config->node_list : "");
-	char *rest = copy, *entry;
+	char *rest = copy, *entry, entry_text[64] = "";
 
 	nodes->count = nodes->names.count = 0;
 	if (!copy)
 		return fault_no_memory(fault);
 	while ((entry = strtok_r(rest, " \t\n,", &rest))) {
-		char entry_text[64];
-
 		(void)snprintf(entry_text, sizeof(entry_text), "%s", entry);
 		if (nodes->count == NODE_NAMES_MAX)
 			return config_reject(fault, "node_list has more than %d nodes",
 					     NODE_NAMES_MAX);
 		if (config_read_node(config, &nodes->nodes[nodes->count], entry) ||
 		    node_names_add(&nodes->names, nodes->nodes[nodes->count].name))
-			return config_reject_node(fault, entry_text);
+			break;
 		nodes->count++;
 	}
-	return nodes->count ? 0 : config_reject_node(fault, "");
+	if (!entry && nodes->count)
+		return 0;
+	return config_reject(
+		fault,
+		"node_list: '%.60s' must have the form NAME, NAME=ADDRESS or NAME=ADDRESS:PORT, with a unique name",
+		entry_text);
 }
 
 const struct config_node *config_find_node(const struct config_nodes *nodes, const char *name)

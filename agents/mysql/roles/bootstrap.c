@@ -252,12 +252,12 @@ static enum bootstrap_rank bootstrap_compare_with_peer(struct context *ctx,
 	if (r && empty) {
 		const struct fault cause = *ctx->fault;
 
-		(void)context_fail(ctx, -EAGAIN,
-				   "this server is empty and %s may have data: %s (%s)", node->name,
-				   r == -EACCES ? "create the replication_user account there" :
-						  "start it or remove it from node_list",
-				   cause.reason);
-		return BOOTSTRAP_BEHIND;
+		return context_fail(ctx, BOOTSTRAP_BEHIND,
+				    "this server is empty and %s may have data: %s (%s)",
+				    node->name,
+				    r == -EACCES ? "create the replication_user account there" :
+						   "start it or remove it from node_list",
+				    cause.reason);
 	}
 	if (r)
 		return BOOTSTRAP_MOST_ADVANCED;
@@ -266,13 +266,11 @@ static enum bootstrap_rank bootstrap_compare_with_peer(struct context *ctx,
 		return BOOTSTRAP_DIVERGED;
 	}
 	if (context_is_dual_primary(ctx) && !dual_primary_is_promoted_second(ctx) && empty &&
-	    theirs.executed.count) {
-		(void)fault_set(
-			ctx->fault, FAULT_ARGS, -EEXIST,
+	    theirs.executed.count)
+		return fault_set(
+			ctx->fault, FAULT_ARGS, BOOTSTRAP_DIVERGED,
 			"%s has data and this server is empty; with two primaries, list %s first in node_list",
 			node->name, node->name);
-		return BOOTSTRAP_DIVERGED;
-	}
 	if (context_is_dual_primary(ctx) || gtid_contains(&ctx->status.executed, &theirs.executed))
 		return BOOTSTRAP_MOST_ADVANCED;
 	context_log(ctx, LOG_INFO,

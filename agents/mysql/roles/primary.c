@@ -353,10 +353,9 @@ static int primary_take_over_sync_set(struct context *ctx, struct sync_facts *fa
  * Updates the in-sync set, and then turns semi-synchronous replication on or off. Stalled commits are
  * released even without ctx->sql, through the watcher.
  */
-static int primary_update_sync_set(struct context *ctx, const struct sync_facts *known,
+static int primary_update_sync_set(struct context *ctx, struct sync_facts facts,
 				   long long timeout_ms)
 {
-	struct sync_facts facts = *known;
 	int r = context_read_repl_state(ctx);
 
 	if (!r && context_is_primary(ctx) && context_other_primary(ctx))
@@ -377,9 +376,8 @@ static int primary_update_sync_set(struct context *ctx, const struct sync_facts 
 	return r < 0 ? r : 0;
 }
 
-int primary_update_members(struct context *ctx, const struct sync_facts *members)
+int primary_update_members(struct context *ctx, struct sync_facts facts)
 {
-	struct sync_facts facts = *members;
 	int r = 0;
 
 	/*
@@ -391,7 +389,7 @@ int primary_update_members(struct context *ctx, const struct sync_facts *members
 	if (!facts.starting.count && !facts.stopped.count && !facts.unfit.count)
 		r = dual_primary_follow(ctx);
 	return r ? r :
-		   primary_update_sync_set(ctx, &facts,
+		   primary_update_sync_set(ctx, facts,
 					   facts.stopped.count ? NOTIFY_CATCH_UP_TIMEOUT_MS :
 								 MONITOR_CATCH_UP_TIMEOUT_MS);
 }
@@ -495,7 +493,7 @@ static int primary_log_gtid_gap(struct context *ctx)
 static int primary_recover_from_gtid_reset(struct context *ctx)
 {
 	struct repl_state next;
-	int r = primary_update_sync_set(ctx, &(struct sync_facts){.commits_stalled = true}, 0);
+	int r = primary_update_sync_set(ctx, (struct sync_facts){.commits_stalled = true}, 0);
 
 	context_log(ctx, LOG_ERR,
 		    "the GTID history of the primary was reset: every replica needs a full copy");
@@ -575,7 +573,7 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	r = primary_connect(ctx);
 	if (facts.commits_stalled) {
 		context_log_fault(ctx, LOG_INFO);
-		r = primary_update_sync_set(ctx, &facts, 0);
+		r = primary_update_sync_set(ctx, facts, 0);
 		if (r || ctx->repl.sync.count > 1)
 			return r;
 		timer_restart(ctx->call, RECORD_REJOIN_BLOCKED_SINCE,
@@ -589,7 +587,7 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	if (!r)
 		r = dual_primary_follow(ctx);
 	if (!r)
-		r = primary_update_sync_set(ctx, &facts, MONITOR_CATCH_UP_TIMEOUT_MS);
+		r = primary_update_sync_set(ctx, facts, MONITOR_CATCH_UP_TIMEOUT_MS);
 	/* An administrator may have changed the settings. A second primary always waits. */
 	if (!r && context_other_primary(ctx))
 		r = sessions_set_semisync(ctx, true);

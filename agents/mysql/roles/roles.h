@@ -81,7 +81,7 @@ bool primary_needs_repair(const struct context *ctx);
 int primary_reconcile(struct context *ctx, bool thorough);
 
 /* Updates the in-sync set after a notification, which names the stopped, starting and unfit nodes. */
-int primary_update_members(struct context *ctx, const struct sync_facts *members);
+int primary_update_members(struct context *ctx, struct sync_facts facts);
 
 /* Stores the list of disabled events if it has changed. */
 int primary_publish_events(struct context *ctx);
