@@ -185,11 +185,7 @@ static int check_resync_port_is_unique(struct call *call, const struct mysql_con
 	return 0;
 }
 
-/*
- * Logs a warning for each setting that risks data loss. validate-all also checks the variables of a
- * running server and the server_id of the other nodes. Returns -EINVAL with the fault set if a
- * required setting is wrong.
- */
+/* validate-all also checks the variables of a running server and the server_id of the other nodes. */
 static int check_host_settings(struct call *call, const struct mysql_config *config)
 {
 	AUTO_CONTEXT struct context ctx = {.sql = NULL};

@@ -19,7 +19,6 @@ bool action_was_run(const struct observation *o, enum decide_action action)
 	return o->actions_run & 1U << action;
 }
 
-/* Returns whether this is a monitor of any kind, and not a role change or a notification. */
 static bool trigger_is_monitor(const struct observation *o)
 {
 	return o->trigger == TRIGGER_PROBE || o->trigger == TRIGGER_MONITOR ||

@@ -399,7 +399,6 @@ static void save_repair_error(struct context *ctx)
 	*ctx->fault = FAULT_INIT;
 }
 
-/* Returns whether a promotion would succeed and, in epoch 0, no other node is ahead. */
 static bool is_promotion_candidate(struct context *ctx)
 {
 	return (ctx->repl.epoch || bootstrap_rank(ctx) == BOOTSTRAP_MOST_ADVANCED) &&

@@ -229,8 +229,6 @@ static int mysql_reload(struct call *call, const void *config, enum role_state s
 /* Notifications -------------------------------------------------------------------------------- */
 
 /*
- * Handles Pacemaker's notifications before and after actions on other nodes.
- *
  * Survivors receive pre-demote while a dead primary is still being fenced, so they stop receiving
  * and apply their relay logs during that time. Safety never depends on a notification: promote
  * repeats these steps, or fails.

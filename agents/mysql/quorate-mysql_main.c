@@ -88,8 +88,6 @@ static int reinit_run(const struct command_line *line)
 /* force-election ------------------------------------------------------------------------------- */
 
 /*
- * Forces an election despite missing votes.
- *
  * The only node that holds an acknowledged commit may be permanently lost. The agent never accepts
  * that loss automatically: there is no primary until the node returns or the administrator forces
  * the election.
@@ -178,7 +176,6 @@ static int force_election_write(const struct repl_store *store, const struct rep
 	return r ? r : store_write_cib_option(store, next);
 }
 
-/* "force-election RESOURCE": prints what may be lost, and asks before it writes the new state. */
 static int force_election_run(const struct command_line *line)
 {
 	struct local_daemon daemon;

@@ -166,10 +166,7 @@ static bool bootstrap_history_contains(const struct binlog_state *binlog_state,
 	return true;
 }
 
-/*
- * Returns whether the histories have diverged. In dual-primary mode, each node may be ahead in its
- * own domain.
- */
+/* In dual-primary mode, each node may be ahead in its own domain. */
 static bool bootstrap_has_diverged(const struct context *ctx, const struct server_status *theirs)
 {
 	if (!ctx->status.executed.count || !theirs->executed.count || context_is_dual_primary(ctx))

@@ -80,10 +80,7 @@ int eligibility_require_verified(struct context *ctx)
 		ctx->self, data_verdict_message(verdict));
 }
 
-/*
- * Stores the watermark with the given positions. If `durable` is NULL, the previous durable
- * position is kept.
- */
+/* If `durable` is NULL, the previous durable position is kept. */
 static int watermark_save_position(const struct context *ctx, struct watermark mark,
 				   const struct gtid_set *position, const struct gtid_set *durable,
 				   const struct watermark *previous)

@@ -425,7 +425,6 @@ static int promote_await_voter(struct context *ctx, const struct config_node *vo
 	}
 }
 
-/* Applies the relay logs, and then catches up with the voter that is ahead, if any. */
 static int promote_catch_up(struct context *ctx, const struct election_vote *ahead)
 {
 	int r = replica_apply_relay_log(ctx);

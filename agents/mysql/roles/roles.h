@@ -223,7 +223,6 @@ int follow_primary(struct context *ctx, const struct config_node *primary);
 /* Returns whether the other node is promoted first when both are unpromoted. */
 bool dual_primary_is_promoted_second(const struct context *ctx);
 
-/* Returns the other of the two nodes. */
 const struct config_node *dual_primary_peer(const struct context *ctx);
 
 /* Returns whether this primary replicates from a cluster member that accepts writes. */
