@@ -428,7 +428,7 @@ int cib_parse(const char *text, size_t length, struct fault *fault, struct cib *
 
 	if (r)
 		return r;
-	cib.root = cib.root;
+	cib.root = xmlDocGetRootElement(cib.document);
 	cib.configuration = xml_is(cib.root, "cib") ? xml_first(cib.root, "configuration") : NULL;
 	cib.status = xml_first(cib.root, "status");
 	if (!cib.configuration)
