@@ -13,7 +13,6 @@
 #include "cli/memory.h"
 #include "command/query.h"
 #include "daemon/control.h"
-#include "text/json.h"
 
 #define HEALTH_QUERY_TIMEOUT_MS 5000 /* a hung daemon must not hide the rest of the output */
 

@@ -1,18 +1,13 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Access to the members of JSON objects and arrays. An object may be NULL.
+ * Extends text/json.h with access to the members of objects and arrays. An object may be NULL.
  */
 #pragma once
 
-#include <jansson.h>
 #include <stdbool.h>
 
 #include "cli/memory.h"
-
-/* Iterates over the elements of an array, which may be NULL. */
-#define JSON_EACH(item, array)                                                                     \
-	for (const json_t *(item) = json_array_get(array, 0); item; (item) = NULL)                 \
-		for (size_t item##_index = 0; item; (item) = json_array_get(array, ++item##_index))
+#include "text/json.h"
 
 /* Returns a member's value, or NULL if it is not a string. */
 static inline const char *json_get_string(const json_t *object, const char *key)

@@ -13,7 +13,6 @@
 #include "cli/json_members.h"
 #include "cli/memory.h"
 #include "cli/text.h"
-#include "text/json.h"
 
 const char *fix_warning(const struct fix *fix)
 {

@@ -8,7 +8,6 @@
 #include "cli/check/rules.h"
 #include "cli/json_members.h"
 #include "cli/text.h"
-#include "text/json.h"
 
 /* The rule is named after the option. */
 static void rule_cluster_option(const struct check_input *input, struct findings *findings)

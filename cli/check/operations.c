@@ -13,7 +13,6 @@
 #include "cli/json_members.h"
 #include "cli/text.h"
 #include "ocf/recovery.h"
-#include "text/json.h"
 
 /* Returns "Promoted" for an operation of that role, otherwise NULL. */
 static const char *promoted_role_of(const xmlNode *op)

@@ -12,7 +12,6 @@
 #include "cli/json_members.h"
 #include "cli/memory.h"
 #include "cli/text.h"
-#include "text/json.h"
 
 #define RSYNC_DEFAULT_PORT 1873 /* its agent's default */
 #define TCP_PORT_COUNT 65536

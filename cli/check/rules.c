@@ -8,7 +8,6 @@
 #include "cli/cluster/program.h"
 #include "cli/cluster/saved.h"
 #include "cli/json_members.h"
-#include "text/json.h"
 
 /*
  * Selects the contents of the CIB's status section. They are omitted so that crm_verify reports

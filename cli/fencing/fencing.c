@@ -6,7 +6,6 @@
 
 #include "cli/json_members.h"
 #include "cli/timeline/logs.h"
-#include "text/json.h"
 
 /* An error that was logged this long before the last failure belongs to an earlier incident. */
 #define FENCING_ERROR_AGE_MAX_MS 3600000

@@ -19,7 +19,6 @@
 #include "cli/json_members.h"
 #include "cli/metrics/samples.h"
 #include "cli/subcommands.h"
-#include "text/json.h"
 
 /* for each source, so that one that hangs does not hide the others */
 #define COLLECT_TIMEOUT_MS 10000

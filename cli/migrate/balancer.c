@@ -14,7 +14,6 @@
 #include "cli/migrate/plan.h"
 #include "net/addr.h"
 #include "net/netlink.h"
-#include "text/json.h"
 
 #define BALANCER_AGENT "ocf:quorate:ipvs"
 #define LOOPBACK_INDEX 1 /* interface index */

@@ -13,7 +13,6 @@
 #include "cli/json_members.h"
 #include "cli/memory.h"
 #include "cli/text.h"
-#include "text/json.h"
 
 #define DEFAULT_VRRP_PRIORITY 100
 #define BLOCK_DEPTH_MAX 16 /* deeper blocks are flattened into their parent */

@@ -15,7 +15,6 @@
 #include "cli/migrate/text_lines.h"
 #include "cli/migrate/vrrp.h"
 #include "cli/text.h"
-#include "text/json.h"
 
 /* Limits for one file. A load balancer's blocks do not count, because its parser has its own limits. */
 #define BLOCK_LINES_MAX 2000 /* top-level lines, and lines within one top-level block */

@@ -10,7 +10,6 @@
 #include "base/shell.h"
 #include "cli/json_members.h"
 #include "cli/memory.h"
-#include "text/json.h"
 
 void plan_init(struct plan *plan)
 {

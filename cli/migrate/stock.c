@@ -7,7 +7,6 @@
  */
 
 #include <errno.h>
-#include <jansson.h>
 #include <string.h>
 #include <strings.h>
 
@@ -18,7 +17,6 @@
 #include "cli/migrate/convert.h"
 #include "cli/migrate/validate.h"
 #include "cli/text.h"
-#include "text/json.h"
 
 /* The change to one resource, as a patch for `cibadmin --modify`. */
 struct agent_conversion {

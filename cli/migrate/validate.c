@@ -15,7 +15,6 @@
 #include "command/command.h"
 #include "host/spawn.h"
 #include "ocf/exit.h"
-#include "text/json.h"
 
 #define VALIDATE_TIMEOUT_MS 30000
 #define EXIT_REASON_PREFIX "ocf-exit-reason:"

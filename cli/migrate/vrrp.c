@@ -9,7 +9,6 @@
 #include "cli/memory.h"
 #include "cli/migrate/balancer.h"
 #include "cli/migrate/block.h"
-#include "text/json.h"
 
 /* Appends a line to the list that the file's index holds for that kind of key. */
 static void vrrp_index_add(struct plan *plan, json_t *index, const char *kind, const char *name,

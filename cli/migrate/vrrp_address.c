@@ -13,7 +13,6 @@
 #include "cli/migrate/plan.h"
 #include "cli/migrate/vrrp.h"
 #include "cli/text.h"
-#include "text/json.h"
 
 /* The options of an address that ocf:quorate:vip supports, and those that have no value. */
 #define ADDRESS_OPTIONS "dev brd broadcast label preferred_lft noprefixroute"

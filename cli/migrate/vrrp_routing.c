@@ -16,7 +16,6 @@
 #include "cli/migrate/plan.h"
 #include "cli/migrate/vrrp.h"
 #include "cli/text.h"
-#include "text/json.h"
 
 #define FIRST_RULE_PRIORITY 16384 /* of a rule; keepalived counts down for each family */
 

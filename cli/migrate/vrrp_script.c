@@ -8,7 +8,6 @@
  */
 
 #include <ctype.h>
-#include <jansson.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,7 +20,6 @@
 #include "cli/migrate/plan.h"
 #include "cli/migrate/vrrp.h"
 #include "cluster/node_attribute.h"
-#include "text/json.h"
 
 /* How /bin/sh would treat a command, compared with keepalived 2, which only splits it into words. */
 enum script_syntax {

@@ -6,7 +6,6 @@
 
 #include "base/buf.h"
 #include "cli/json_members.h"
-#include "text/json.h"
 
 #define SCREEN_COLUMNS 80
 #define NAME_COLUMN 12 /* column of a resource's name */

@@ -20,7 +20,6 @@
 #include "cli/status/screen.h"
 #include "cli/status/summary.h"
 #include "cli/subcommands.h"
-#include "text/json.h"
 
 #define STATUS_TIMEOUT_MS 30000
 #define NAGIOS_TIMEOUT_S 40 /* also limits the queries of daemons, which have their own timeouts */

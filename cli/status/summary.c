@@ -13,7 +13,6 @@
 #include "cli/fencing/fencing.h"
 #include "cli/json_members.h"
 #include "cli/text.h"
-#include "text/json.h"
 
 /* The summary while it is being built. */
 struct summary {

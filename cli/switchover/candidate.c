@@ -12,7 +12,6 @@
 #include "cli/daemons.h"
 #include "cli/json_members.h"
 #include "cli/memory.h"
-#include "text/json.h"
 
 /* most constraints to test as the cause of a refusal, at two simulations each */
 #define TESTED_CONSTRAINTS_MAX 12

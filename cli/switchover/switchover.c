@@ -5,7 +5,6 @@
  */
 
 #include <errno.h>
-#include <jansson.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -20,7 +19,6 @@
 #include "cli/switchover/candidate.h"
 #include "cli/switchover/constraint.h"
 #include "cli/switchover/move.h"
-#include "text/json.h"
 
 #define PROGRESS_POLL_INTERVAL_MS 250
 #define VERIFY_TIMEOUT_MS 30000

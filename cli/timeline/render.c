@@ -10,7 +10,6 @@
 #include "base/buf.h"
 #include "cli/cluster/xml.h"
 #include "cli/json_members.h"
-#include "text/json.h"
 
 #define CHART_WIDTH 800
 #define CHART_ROW_HEIGHT 22 /* all sizes are in pixels */

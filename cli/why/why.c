@@ -15,7 +15,6 @@
 #include "cli/subcommands.h"
 #include "cli/why/causes.h"
 #include "cli/why/nodes.h"
-#include "text/json.h"
 
 /* Each verification runs the scheduler, and an entire cluster may be stopped. */
 #define VERIFIED_FIXES_MAX 16
