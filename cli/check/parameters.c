@@ -96,7 +96,7 @@ static void parameter_check_unique(const struct check_input *input,
 				   const struct cib_resource *resource, json_t *owners,
 				   struct findings *findings)
 {
-	const xmlNode *metadata = agent_metadata_of(&input->catalog, resource);
+	const xmlNode *metadata = agent_catalog_find(&input->catalog, resource->agent);
 	const char *checked = NULL;
 
 	XML_EACH(parameter, xml_first(metadata, "parameters"), "parameter") {
@@ -320,13 +320,11 @@ static void rule_cib_checksum_mismatch(const struct check_input *input, struct f
 static void rule_agent_name_invalid(const struct resource_check *check)
 {
 	const struct cib_resource *resource = check->resource;
-	AUTO_BUF struct buf agent = BUF_INIT;
 
-	buf_addf(&agent, "ocf:%s:%s", resource->provider, resource->type);
-	if (strcmp(resource->class, "ocf") || agent_name_is_valid(agent.data))
+	if (strcmp(resource->class, "ocf") || agent_name_is_valid(resource->agent))
 		return;
 	findings_add(check->findings, "cannot check %s: %s is not a valid agent name", resource->id,
-		     agent.data);
+		     resource->agent);
 	findings_add_fix(check->findings, "crm_resource --list-agents ocf");
 }
 

@@ -106,7 +106,7 @@ void rules_run_table(const struct rule *rule, const struct check_input *input,
 			rule->check_cluster(input, findings);
 		for (size_t i = 0; rule->check_resource && i < input->cib.resource_count; i++) {
 			check.resource = &input->cib.resources[i];
-			check.metadata = agent_metadata_of(&input->catalog, check.resource);
+			check.metadata = agent_catalog_find(&input->catalog, check.resource->agent);
 			rule->check_resource(&check);
 		}
 	}

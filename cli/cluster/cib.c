@@ -340,39 +340,39 @@ bool cib_parse_bool(const char *text, bool fallback)
 
 bool cib_has_agent(const struct cib_resource *resource, const char *agent)
 {
-	char name[256];
-
-	(void)snprintf(name, sizeof(name), "%s:%s:%s", resource->class, resource->provider,
-		       resource->type);
-	return !strcmp(name, agent);
+	return !strcmp(resource->agent, agent);
 }
 
-static void cib_resource_init(const struct cib *cib, const xmlNode *node,
-			      struct cib_resource *resource)
+static int cib_add_primitive(struct cib *cib, const xmlNode *node)
 {
 	const xmlNode *template = cib_element(cib, xml_get(node, "template"));
 	const xmlNode *agent = template ? template : node;
+	struct cib_resource resource = {
+		.id = xml_attr(node, "id"),
+		.class = xml_attr(agent, "class"),
+		.provider = xml_attr(agent, "provider"),
+		.type = xml_attr(agent, "type"),
+		.element = node,
+		.template = template,
+		.group = xml_enclosing(node, "group"),
+		.clone = xml_enclosing(node, "clone") ?: xml_enclosing(node, "master"),
+		.is_fence_device = xml_attr_equals(agent, "class", "stonith"),
+	};
 
-	*resource = (struct cib_resource){.element = node, .template = template};
-	resource->id = xml_attr(node, "id");
-	resource->class = xml_attr(agent, "class");
-	resource->is_fence_device = !strcmp(resource->class, "stonith");
-	resource->provider = xml_attr(agent, "provider");
-	resource->type = xml_attr(agent, "type");
-	for (const xmlNode *up = node->parent; up; up = up->parent) {
-		if (xml_is(up, "group"))
-			resource->group = up;
-		if (xml_is(up, "clone") || xml_is(up, "master"))
-			resource->clone = up;
-	}
-	resource->promotable = xml_is(resource->clone, "master") ||
-			       cib_parse_bool(cib_nvpair_value(cib, resource->clone,
-							       "meta_attributes", "promotable"),
-					      false);
+	resource.promotable = xml_is(resource.clone, "master") ||
+			      cib_parse_bool(cib_nvpair_value(cib, resource.clone,
+							      "meta_attributes", "promotable"),
+					     false);
 	XML_EACH(container, xml_enclosing(node, "bundle"), NULL)
 		if (cib_parse_score(
 			    xml_get_or(container, "promoted-max", xml_get(container, "masters"))))
-			resource->promotable = true;
+			resource.promotable = true;
+	if (asprintf(&resource.agent, "%s:%s:%s", resource.class, resource.provider,
+		     resource.type) < 0)
+		return -ENOMEM;
+	hash_index_add(&cib->resources_by_id, hash_text(resource.id), cib->resource_count);
+	cib->resources[cib->resource_count++] = resource;
+	return 0;
 }
 
 /*
@@ -411,13 +411,9 @@ static int cib_build_index(struct cib *cib)
 			((xmlNode *)target)->_private = cib->document;
 	}
 	hash_index_open(&cib->resources_by_id, primitives);
-	XML_EACH_IN_TREE(node, top) {
-		if (!xml_is(node, "primitive"))
-			continue;
-		cib_resource_init(cib, node, &cib->resources[cib->resource_count]);
-		hash_index_add(&cib->resources_by_id, hash_text(xml_attr(node, "id")),
-			       cib->resource_count++);
-	}
+	XML_EACH_IN_TREE(node, top)
+		if (xml_is(node, "primitive") && cib_add_primitive(cib, node))
+			return -ENOMEM;
 	return 0;
 }
 
@@ -444,6 +440,8 @@ int cib_parse(const char *text, size_t length, struct fault *fault, struct cib *
 
 void cib_release(struct cib *cib)
 {
+	CIB_EACH_PRIMITIVE(primitive, cib)
+		free(primitive->agent);
 	free(cib->resources);
 	free(cib->elements);
 	hash_index_release(&cib->elements_by_id);

@@ -21,6 +21,7 @@
 struct cib_resource {
 	const char *id;
 	const char *class, *provider, *type; /* "ocf", "heartbeat", "IPaddr2"; provider may be "" */
+	char *agent;			     /* these three, joined by colons; owned */
 	const xmlNode *element, *template;   /* template may be NULL */
 	const xmlNode *group, *clone;	     /* the enclosing group and clone, or NULL */
 	bool promotable, is_fence_device;

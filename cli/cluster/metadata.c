@@ -31,15 +31,6 @@ const xmlNode *agent_catalog_find(const struct agent_catalog *catalog, const cha
 	return NULL;
 }
 
-const xmlNode *agent_metadata_of(const struct agent_catalog *catalog,
-				 const struct cib_resource *resource)
-{
-	for (size_t i = 0; i < catalog->count; i++)
-		if (cib_has_agent(resource, catalog->items[i].agent))
-			return xmlDocGetRootElement(catalog->items[i].document);
-	return NULL;
-}
-
 bool agent_name_is_valid(const char *agent)
 {
 	int parts = 0;
@@ -70,13 +61,9 @@ void agent_catalog_load(struct agent_catalog *catalog, const char *agent,
 void agent_catalog_read(struct agent_catalog *catalog, const struct cib *cib,
 			const struct deadline *deadline)
 {
-	CIB_EACH_PRIMITIVE(resource, cib) {
-		AUTO_BUF struct buf agent = BUF_INIT;
-
-		buf_addf(&agent, "ocf:%s:%s", resource->provider, resource->type);
+	CIB_EACH_PRIMITIVE(resource, cib)
 		if (!strcmp(resource->class, "ocf"))
-			agent_catalog_load(catalog, agent.data, deadline);
-	}
+			agent_catalog_load(catalog, resource->agent, deadline);
 }
 
 void agent_catalog_release(struct agent_catalog *catalog)

@@ -33,10 +33,8 @@ void agent_catalog_read(struct agent_catalog *catalog, const struct cib *cib,
 			const struct deadline *deadline);
 void agent_catalog_release(struct agent_catalog *catalog);
 
-/* Return the <resource-agent> of an agent, or of the resource's agent; or NULL. */
+/* Returns the <resource-agent> of an agent, or NULL. */
 const xmlNode *agent_catalog_find(const struct agent_catalog *catalog, const char *agent);
-const xmlNode *agent_metadata_of(const struct agent_catalog *catalog,
-				 const struct cib_resource *resource);
 
 /*
  * Returns the <action> with that name, or NULL. A non-NULL `role` selects the action for the

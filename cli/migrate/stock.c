@@ -30,7 +30,7 @@ struct agent_conversion {
 };
 
 struct stock_agent {
-	const char *old_type, *new_type;
+	const char *old_agent, *new_type;
 	const char *kept_parameters; /* those with the same name and meaning, separated by spaces */
 
 	/*
@@ -434,23 +434,21 @@ static void adjust_mysql_parameters(struct agent_conversion *change)
 }
 
 static const struct stock_agent stock_agents[] = {
-	{"IPaddr2", "vip", ipaddr2_kept_params, ipaddr2_dropped_params, vip_conversion_blocker,
-	 adjust_vip_parameters, false, NULL},
-	{"ldirectord", "ipvs", "", ldirectord_dropped_params, ipvs_conversion_blocker,
+	{"ocf:heartbeat:IPaddr2", "vip", ipaddr2_kept_params, ipaddr2_dropped_params,
+	 vip_conversion_blocker, adjust_vip_parameters, false, NULL},
+	{"ocf:heartbeat:ldirectord", "ipvs", "", ldirectord_dropped_params, ipvs_conversion_blocker,
 	 adjust_ipvs_parameters, true, NULL},
-	{"mysql", "mysql", mysql_kept_params, mysql_dropped_params, mysql_conversion_blocker,
-	 adjust_mysql_parameters, true, mysql_manual_steps},
-	{"mariadb", "mysql", mysql_kept_params, mysql_dropped_params, mysql_conversion_blocker,
-	 adjust_mysql_parameters, true, mysql_manual_steps},
+	{"ocf:heartbeat:mysql", "mysql", mysql_kept_params, mysql_dropped_params,
+	 mysql_conversion_blocker, adjust_mysql_parameters, true, mysql_manual_steps},
+	{"ocf:heartbeat:mariadb", "mysql", mysql_kept_params, mysql_dropped_params,
+	 mysql_conversion_blocker, adjust_mysql_parameters, true, mysql_manual_steps},
 };
 
 /* Returns the entry for the resource's agent, or NULL. */
 static const struct stock_agent *stock_agent_of(const struct cib_resource *resource)
 {
-	if (strcmp(resource->class, "ocf") || strcmp(resource->provider, "heartbeat"))
-		return NULL;
 	for (size_t i = 0; i < ARRAY_SIZE(stock_agents); i++)
-		if (!strcmp(resource->type, stock_agents[i].old_type))
+		if (cib_has_agent(resource, stock_agents[i].old_agent))
 			return &stock_agents[i];
 	return NULL;
 }
@@ -740,8 +738,7 @@ int stock_convert(struct plan *plan, const struct cib *cib, const struct deadlin
 			continue;
 		agent_catalog_load(catalog, plan_sprintf(plan, "ocf:quorate:%s", agent->new_type),
 				   deadline);
-		agent_catalog_load(catalog, plan_sprintf(plan, "ocf:heartbeat:%s", agent->old_type),
-				   deadline);
+		agent_catalog_load(catalog, primitive->agent, deadline);
 		count++;
 	}
 	if (count > PLAN_RESOURCES_MAX) {
@@ -755,7 +752,7 @@ int stock_convert(struct plan *plan, const struct cib *cib, const struct deadlin
 
 		if (!agent)
 			continue;
-		change.old_metadata = agent_metadata_of(catalog, primitive);
+		change.old_metadata = agent_catalog_find(catalog, primitive->agent);
 		change.new_metadata = agent_catalog_find(
 			catalog, plan_sprintf(plan, "ocf:quorate:%s", agent->new_type));
 		convert_resource(&change, agent, &procedure);
