@@ -25,7 +25,7 @@ static void rule_cluster_option(const struct check_input *input, struct findings
 
 static bool node_mode_is_permanent(const struct cib *cib, const xmlNode *node, const char *mode)
 {
-	return cib_parse_bool(cib_nvpair_value(cib, node, "instance_attributes", mode), false);
+	return cib_parse_bool(cib_own_attribute(cib, node, mode), false);
 }
 
 static void report_node_mode(const struct cib *cib, const char *node, const char *mode,

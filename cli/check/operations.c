@@ -31,10 +31,9 @@ static bool operation_is_enabled(const struct cib *cib, const xmlNode *op)
 {
 	const char *enabled = xml_get(op, "enabled");
 
-	if (!enabled && cib_value_has_rule(cib, op, "meta_attributes", "enabled"))
+	if (!enabled && cib_meta_has_rule(cib, op, "enabled"))
 		return true;
-	return cib_parse_bool(
-		enabled ? enabled : cib_nvpair_value(cib, op, "meta_attributes", "enabled"), true);
+	return cib_parse_bool(enabled ? enabled : cib_own_meta(cib, op, "enabled"), true);
 }
 
 /* A monitor with role=Stopped does not check a running resource. */
@@ -189,8 +188,7 @@ static long operation_depth(const xmlNode *recommended)
 static bool matches_check_level(const struct resource_check *check, const xmlNode *op,
 				const xmlNode *recommended)
 {
-	const char *text =
-		cib_nvpair_value(check->cib, op, "instance_attributes", "OCF_CHECK_LEVEL");
+	const char *text = cib_own_attribute(check->cib, op, "OCF_CHECK_LEVEL");
 	const long level = text ? strtol(text, NULL, 10) : 0, depth = operation_depth(recommended);
 
 	XML_EACH(other, xml_first(check->metadata, "actions"), "action")
@@ -221,9 +219,9 @@ static const char *operation_timeout(const struct cib *cib, const xmlNode *op)
 	const char *timeout = xml_get(op, "timeout");
 
 	for (size_t i = 0; !timeout && i < ARRAY_SIZE(owners); i++) {
-		if (cib_value_has_rule(cib, owners[i], "meta_attributes", "timeout"))
+		if (cib_meta_has_rule(cib, owners[i], "timeout"))
 			return NULL;
-		timeout = cib_nvpair_value(cib, owners[i], "meta_attributes", "timeout");
+		timeout = cib_own_meta(cib, owners[i], "timeout");
 	}
 	return timeout ? timeout : DEFAULT_OP_TIMEOUT;
 }
@@ -294,8 +292,7 @@ static void check_inherited_on_fail(const struct resource_check *check, const ch
 					"timeout", DEFAULT_OP_TIMEOUT);
 
 	if (!recovery_is_manual(on_fail) ||
-	    cib_value_has_rule(check->cib, cib_section(check->cib, "op_defaults"),
-			       "meta_attributes", "on-fail"))
+	    cib_meta_has_rule(check->cib, cib_section(check->cib, "op_defaults"), "on-fail"))
 		return;
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
 		if (xml_attr_equals(op, "name", name))

@@ -109,16 +109,19 @@ const xmlNode *cib_find_nvpair(const struct cib *cib, const xmlNode *node, const
 	return best;
 }
 
-const char *cib_nvpair_value(const struct cib *cib, const xmlNode *node, const char *set,
-			     const char *name)
+const char *cib_own_meta(const struct cib *cib, const xmlNode *node, const char *name)
 {
-	return xml_get(cib_find_nvpair(cib, node, set, name), "value");
+	return xml_get(cib_find_nvpair(cib, node, "meta_attributes", name), "value");
 }
 
-bool cib_value_has_rule(const struct cib *cib, const xmlNode *node, const char *set,
-			const char *name)
+const char *cib_own_attribute(const struct cib *cib, const xmlNode *node, const char *name)
 {
-	XML_EACH(reference, node, set) {
+	return xml_get(cib_find_nvpair(cib, node, "instance_attributes", name), "value");
+}
+
+bool cib_meta_has_rule(const struct cib *cib, const xmlNode *node, const char *name)
+{
+	XML_EACH(reference, node, "meta_attributes") {
 		const xmlNode *one = cib_resolve_id_ref(cib, reference);
 
 		if (xml_first(one, "rule") && cib_nvpair_in_set(cib, one, name))
@@ -359,10 +362,9 @@ static int cib_add_primitive(struct cib *cib, const xmlNode *node)
 		.is_fence_device = xml_attr_equals(agent, "class", "stonith"),
 	};
 
-	resource.promotable = xml_is(resource.clone, "master") ||
-			      cib_parse_bool(cib_nvpair_value(cib, resource.clone,
-							      "meta_attributes", "promotable"),
-					     false);
+	resource.promotable =
+		xml_is(resource.clone, "master") ||
+		cib_parse_bool(cib_own_meta(cib, resource.clone, "promotable"), false);
 	XML_EACH(container, xml_enclosing(node, "bundle"), NULL)
 		if (cib_parse_score(
 			    xml_get_or(container, "promoted-max", xml_get(container, "masters"))))

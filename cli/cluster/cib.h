@@ -89,20 +89,14 @@ const xmlNode *cib_unmanaged_nvpair(const struct cib *cib, const xmlNode *resour
 /* Returns the id of the resource that holds an <nvpair>, or a section's name such as "rsc_defaults". */
 const char *cib_nvpair_owner(const xmlNode *pair);
 
-/*
- * Return the <nvpair>, or its value, from the element's own sets ("instance_attributes"), or NULL.
- */
+/* Return the <nvpair> in the element's own sets, or its meta or instance attribute's value; or NULL. */
 const xmlNode *cib_find_nvpair(const struct cib *cib, const xmlNode *node, const char *set,
 			       const char *name);
-const char *cib_nvpair_value(const struct cib *cib, const xmlNode *node, const char *set,
-			     const char *name);
+const char *cib_own_meta(const struct cib *cib, const xmlNode *node, const char *name);
+const char *cib_own_attribute(const struct cib *cib, const xmlNode *node, const char *name);
 
-/*
- * Returns whether a rule restricts one of the element's sets that contain the name, so that its
- * value is unknown.
- */
-bool cib_value_has_rule(const struct cib *cib, const xmlNode *node, const char *set,
-			const char *name);
+/* Returns whether a rule restricts the element's meta attribute, so that its value is unknown. */
+bool cib_meta_has_rule(const struct cib *cib, const xmlNode *node, const char *name);
 
 /* Returns the <nvpair> that sets a node's boolean attribute to true, preferring a transient one; or NULL. */
 const xmlNode *cib_node_flag_nvpair(const struct cib *cib, const char *node, const char *name);

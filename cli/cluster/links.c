@@ -157,10 +157,8 @@ void links_read(const struct cib *cib, struct resource_links *links)
 		const xmlNode *group = member->group;
 
 		if (group && group == member[-1].group &&
-		    (cib_parse_bool(cib_nvpair_value(cib, group, "meta_attributes", "ordered"),
-				    true) ||
-		     cib_parse_bool(cib_nvpair_value(cib, group, "meta_attributes", "collocated"),
-				    true)))
+		    (cib_parse_bool(cib_own_meta(cib, group, "ordered"), true) ||
+		     cib_parse_bool(cib_own_meta(cib, group, "collocated"), true)))
 			links_add(cib, links, group, NULL,
 				  (struct constraint_side){member->id, NULL},
 				  (struct constraint_side){member[-1].id, NULL});

@@ -190,14 +190,13 @@ static void adjust_operation(struct agent_conversion *change, const char *name, 
 	const xmlNode *action = agent_metadata_action(change->new_metadata, name, role);
 	const char *advised = xml_get(action, "timeout"), *interval = xml_get(action, "interval");
 	const char *fallback =
-		cib_nvpair_value(change->cib, cib_section(change->cib, "op_defaults"), "meta_attributes", "timeout") ?:
+		cib_own_meta(change->cib, cib_section(change->cib, "op_defaults"), "timeout") ?:
 			DEFAULT_OP_TIMEOUT;
 	bool found = false, too_short;
 	xmlNode *added;
 
 	XML_EACH(op, xml_first(change->resource->element, "operations"), "op") {
-		const char *timeout =
-			cib_nvpair_value(change->cib, op, "meta_attributes", "timeout") ?: fallback;
+		const char *timeout = cib_own_meta(change->cib, op, "timeout") ?: fallback;
 
 		if (!xml_attr_equals(op, "name", name) ||
 		    role_is_promoted(xml_get(op, "role")) != !!role)
@@ -369,8 +368,7 @@ static const char *format_node_list_entry(const struct agent_conversion *change,
 		plan_sprintf(change->plan, "%s_mysql_master_IP", change->resource->id);
 
 	XML_EACH(node, cib_section(change->cib, "nodes"), "node") {
-		const char *address =
-			cib_nvpair_value(change->cib, node, "instance_attributes", attribute);
+		const char *address = cib_own_attribute(change->cib, node, attribute);
 
 		if (address && xml_attr_equals(node, "uname", name))
 			return plan_sprintf(change->plan, "%s=%s", name, address);
@@ -503,9 +501,7 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 	    cib_parse_bool(cib_option(change->cib, "maintenance-mode"), false))
 		return "it is unmanaged or in maintenance mode, so the old agent would not stop it";
 	XML_EACH(node, cib_section(change->cib, "nodes"), "node")
-		if (cib_parse_bool(cib_nvpair_value(change->cib, node, "instance_attributes",
-						    "maintenance"),
-				   false))
+		if (cib_parse_bool(cib_own_attribute(change->cib, node, "maintenance"), false))
 			return "a node is in maintenance mode, so the old agent would not stop it there";
 	XML_EACH(set, resource->element, NULL) {
 		if (!agent->needs_stop || xml_is(set, "meta_attributes"))
