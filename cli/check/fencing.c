@@ -62,12 +62,11 @@ static void rule_fence_device_failed(const struct resource_check *check)
 	const struct cluster_state *state = &check->input->state;
 	const xmlNode *failure =
 		device->is_fence_device ? state_last_failure(state, device->id, NULL) : NULL;
-	AUTO_BUF struct buf reason = BUF_INIT;
 
 	if (!failure || state_is_serving(state_resource(state, device->id)))
 		return;
 	findings_add(check->findings, "fence device %s failed on %s: %s", device->id,
-		     xml_attr(failure, "node"), state_failure_reason(failure, &reason));
+		     xml_attr(failure, "node"), state_failure_reason(failure));
 	findings_add_fix(check->findings, "crm_resource --cleanup --resource %s", device->id);
 }
 

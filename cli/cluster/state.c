@@ -190,18 +190,15 @@ static const char *state_failure_result(const xmlNode *failure)
 	return xml_get_or(failure, "exitstatus", "failed");
 }
 
-const char *state_failure_reason(const xmlNode *failure, struct buf *reason)
+const char *state_failure_reason(const xmlNode *failure)
 {
 	const char *own = xml_attr(failure, "exitreason");
 	const char *status = xml_get_or(failure, "status", "complete");
 
-	/* The exit code means nothing unless the agent ran to completion. */
 	if (*own && strcmp(own, "none") != 0)
-		return state_unescape(own, reason);
-	buf_adds(reason, word_is_in_nocase(status, "complete done") ?
-				 state_failure_result(failure) :
-				 status);
-	return reason->data;
+		return own;
+	/* The exit code means nothing unless the agent ran to completion. */
+	return word_is_in_nocase(status, "complete done") ? state_failure_result(failure) : status;
 }
 
 static struct state_instance instance_from_xml(const struct cluster_state *state,
@@ -290,6 +287,12 @@ int state_parse(const char *text, size_t length, struct fault *fault,
 	dc = xml_first(summary, "current_dc");
 	state.dc = xml_get(dc, "name");
 	state.has_quorum = xml_is_true(dc, "with_quorum");
+	XML_EACH(failure, state_section(&state, "failures"), "failure") {
+		AUTO_BUF struct buf reason = BUF_INIT;
+
+		xml_set_attr(failure, "exitreason",
+			     state_unescape(xml_attr(failure, "exitreason"), &reason));
+	}
 	if (state_build_index(&state))
 		return fault_no_memory(fault);
 	*ret_state = state;

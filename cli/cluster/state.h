@@ -126,8 +126,8 @@ const xmlNode *state_last_failure(const struct cluster_state *state, const char 
 /* Returns whether a <failure> is a "degraded" result, from which Pacemaker does not recover. */
 bool state_failure_is_degraded(const xmlNode *failure);
 
-/* Appends the agent's exit reason, or else a description of the result. Returns the buffer's text. */
-const char *state_failure_reason(const xmlNode *failure, struct buf *reason);
+/* Returns the agent's exit reason, or else a description of the result. */
+const char *state_failure_reason(const xmlNode *failure);
 
 /* Appends an XML attribute's value, decoding the entities that Pacemaker 2.1 escapes twice. Returns the text. */
 const char *state_unescape(const char *value, struct buf *plain);

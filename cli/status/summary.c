@@ -515,13 +515,12 @@ static void summary_add_failures(const struct cluster_state *state, struct summa
 {
 	XML_EACH(failure, state_section(state, "failures"), "failure") {
 		const bool degraded = state_failure_is_degraded(failure);
-		AUTO_BUF struct buf reason = BUF_INIT;
 
 		summary_add(summary, "failures", degraded,
 			    failure_to_json(state_failure_key(failure),
 					    state_failure_id_length(failure),
 					    xml_attr(failure, "node"), xml_attr(failure, "task"),
-					    state_failure_reason(failure, &reason), degraded));
+					    state_failure_reason(failure), degraded));
 	}
 }
 

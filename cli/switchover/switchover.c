@@ -188,12 +188,9 @@ static int explain_failed_move(struct switchover *s)
 		if (!failure)
 			failure = state_last_failure(&s->last_poll.state, cib->resources[i].id,
 						     move->from);
-		if (failure && move_includes(move, &cib->resources[i])) {
-			buf_addf(&reason, " (%s on %s: ", xml_attr(failure, "op_key"),
-				 xml_attr(failure, "node"));
-			state_failure_reason(failure, &reason);
-			buf_adds(&reason, ")");
-		}
+		if (failure && move_includes(move, &cib->resources[i]))
+			buf_addf(&reason, " (%s on %s: %s)", xml_attr(failure, "op_key"),
+				 xml_attr(failure, "node"), state_failure_reason(failure));
 	}
 	return fault_set(&s->fault, FAULT_GENERIC, -ECANCELED,
 			 "Pacemaker no longer places it on %s%s; see quorate status", move->to,

@@ -24,13 +24,12 @@ static void append_failed_devices(const struct evidence *evidence, struct findin
 		const xmlNode *failure = primitive->is_fence_device ?
 						 state_last_failure(&evidence->state, id, NULL) :
 						 NULL;
-		AUTO_BUF struct buf reason = BUF_INIT;
 
 		if (!failure)
 			continue;
 		findings_append(findings, "; fence device %s failed on %s (%s: %s)", id,
 				xml_attr(failure, "node"), xml_attr(failure, "task"),
-				state_failure_reason(failure, &reason));
+				state_failure_reason(failure));
 		findings_add_fix(
 			findings,
 			"crm_resource --cleanup --resource %s   # after repairing the device", id);
@@ -156,7 +155,6 @@ static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 
 	STATE_EACH_INSTANCE(instance, diagnosis->resource) {
 		const xmlNode *failure;
-		AUTO_BUF struct buf reason = BUF_INIT;
 
 		if (!instance->failed || !instance->node ||
 		    (diagnosis->about_promotion && !role_is_promoted(instance->role)))
@@ -165,7 +163,7 @@ static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 		findings_add(diagnosis->findings, "%s failed on %s", diagnosis->id, instance->node);
 		if (failure)
 			findings_append(diagnosis->findings, " (%s: %s)", xml_attr(failure, "task"),
-					state_failure_reason(failure, &reason));
+					state_failure_reason(failure));
 		if (xml_is_true(instance->element, "blocked") || !instance->managed)
 			findings_append(diagnosis->findings,
 					"; recovery is blocked until the failure is cleaned up");

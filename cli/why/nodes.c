@@ -109,7 +109,6 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis,
 	const long count = cib_parse_score(xml_get(history, "fail-count"));
 	const long threshold = cib_parse_score(xml_get(history, "migration-threshold"));
 	const bool hard = code >= OCF_ERR_ARGS && code <= OCF_ERR_INSTALLED;
-	AUTO_BUF struct buf reason = BUF_INIT;
 
 	if (!hard && (threshold <= 0 || count < threshold))
 		return false;
@@ -122,7 +121,7 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis,
 	else
 		buf_adds(&exclusion->text, "fail count is INFINITY");
 	if (failure)
-		buf_addf(&exclusion->text, " (%s)", state_failure_reason(failure, &reason));
+		buf_addf(&exclusion->text, " (%s)", state_failure_reason(failure));
 	fixes_add(&exclusion->fixes, FIX_CLEANUP,
 		  "crm_resource --cleanup --resource %s   # after fixing the cause", diagnosis->id);
 	return true;
@@ -312,15 +311,13 @@ bool diagnose_not_configured(const struct diagnosis *diagnosis)
 	XML_EACH(node, state_section(diagnosis->state, "nodes"), "node") {
 		const char *name = xml_attr(node, "name");
 		const xmlNode *failure = state_last_failure(diagnosis->state, diagnosis->id, name);
-		AUTO_BUF struct buf reason = BUF_INIT;
 
 		if (cib_parse_score(xml_get(failure, "exitcode")) != OCF_ERR_CONFIGURED)
 			continue;
 		findings_add(
 			diagnosis->findings,
 			"%s cannot %s on any node: its agent reported an invalid configuration on %s (%s)",
-			diagnosis->id, diagnosis->goal_verb, name,
-			state_failure_reason(failure, &reason));
+			diagnosis->id, diagnosis->goal_verb, name, state_failure_reason(failure));
 		findings_suggest(diagnosis->findings, FIX_CLEANUP,
 				 "crm_resource --cleanup --resource %s   # after fixing the cause",
 				 diagnosis->id);
@@ -348,11 +345,10 @@ static void append_latest_failures(const struct diagnosis *diagnosis, struct buf
 	XML_EACH(node, state_section(state, "nodes"), "node") {
 		const char *name = xml_attr(node, "name");
 		const xmlNode *failure = state_last_failure(state, diagnosis->id, name);
-		AUTO_BUF struct buf reason = BUF_INIT;
 
 		if (failure)
 			buf_addf(reasons, "%s %s: %s failed (%s)", reasons->length ? ";" : "", name,
-				 xml_attr(failure, "task"), state_failure_reason(failure, &reason));
+				 xml_attr(failure, "task"), state_failure_reason(failure));
 	}
 }
 

@@ -437,7 +437,7 @@ static void describe_failure(const struct diagnosis *diagnosis, const xmlNode *e
 	buf_addf(&to->text, "%s failed on %s", id.data, node);
 	if (failure)
 		buf_addf(&to->text, " (%s: %s)", xml_get_or(failure, "task", "operation"),
-			 state_failure_reason(failure, &reason));
+			 state_failure_reason(failure));
 	else if (probe)
 		buf_addf(&to->text, " (probe: %s)", describe_probe_failure(probe, &reason));
 	fixes_add(&to->fixes, FIX_CLEANUP,
