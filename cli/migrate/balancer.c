@@ -122,7 +122,7 @@ static void add_parser_warnings(struct plan *plan, const json_t *lines,
 		const char *remark = plan_sanitize(plan, lb_config->warnings[i]);
 
 		if (!message_matches_position(plan, foreign, remark))
-			plan_warn(plan, NULL, "%s", remark);
+			plan_record_warning(plan, NULL, remark);
 	}
 }
 
@@ -155,7 +155,7 @@ void balancer_read(struct plan *plan, const struct lb_config *lb_config, const j
 
 	add_parser_warnings(plan, lines, lb_config);
 	for (size_t i = 0; i < lb_config->problem_count; i++)
-		plan_add_problem(plan, "%s", plan_sanitize(plan, lb_config->problems[i]));
+		plan_record_problem(plan, plan_sanitize(plan, lb_config->problems[i]));
 	if (lb_config->problem_count || !lb_config->service_count)
 		return;
 	balancer = balancer_add(plan, path);

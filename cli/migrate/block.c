@@ -3,7 +3,6 @@
 #include "cli/migrate/block.h"
 
 #include <fnmatch.h>
-#include <stdarg.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -207,13 +206,9 @@ void mark_block_converted(const json_t *line)
 	set_mark(line, MARK_BLOCK_CONVERTED);
 }
 
-void report_line(struct plan *plan, const json_t *line, const char *format, ...)
+void warn_about_line(struct plan *plan, const json_t *line, const char *text)
 {
-	va_list arguments;
-
-	va_start(arguments, format);
-	plan_warn(plan, block_position(line), "%s", plan_vsprintf(plan, format, arguments));
-	va_end(arguments);
+	plan_record_warning(plan, block_position(line), text);
 	set_mark(line, MARK_REPORTED);
 }
 

@@ -11,7 +11,6 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-#include "base/attr.h"
 #include "cli/migrate/plan.h"
 
 struct lb_config;
@@ -62,7 +61,8 @@ void mark_block_converted(const json_t *line);
 /*
  * Reports a line as "FILE:LINE: message". The lines in its block are then not reported separately.
  */
-void report_line(struct plan *plan, const json_t *line, const char *format, ...) PRINTF_LIKE(3, 4);
+void warn_about_line(struct plan *plan, const json_t *line, const char *text);
+#define report_line(plan, line, ...) warn_about_line(plan, line, plan_sprintf(plan, __VA_ARGS__))
 void report_invalid_value(struct plan *plan, const json_t *line);
 
 /* Returns whether the line has been marked or reported. */

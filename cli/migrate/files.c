@@ -81,8 +81,7 @@ static void files_check_includes(struct plan *plan, const struct input_file *inp
 				 const struct keepalived_lines *lines)
 {
 	for (size_t i = 0; i < lines->missing_count; i++)
-		plan_add_problem(plan, "%s",
-				 plan_sanitize(plan, lines->missing_include_warnings[i]));
+		plan_record_problem(plan, plan_sanitize(plan, lines->missing_include_warnings[i]));
 	for (size_t i = 0; input->source_node && i < lines->file_count; i++) {
 		const char *path = plan_sanitize(plan, lines->files[i]);
 		const char *below = plan_sprintf(plan, "%s/", path);
@@ -164,7 +163,7 @@ static int files_read_balancer(struct plan *plan, const struct input_file *input
 	if (!keepalived)
 		return plan->error;
 	for (size_t i = 0; i < syntax.warning_count; i++)
-		plan_warn(plan, NULL, "%s", plan_sanitize(plan, syntax.warnings[i]));
+		plan_record_warning(plan, NULL, plan_sanitize(plan, syntax.warnings[i]));
 	JSON_EACH(line, blocks)
 		if (block_keyword_is(line, "global_defs"))
 			mark_converted(line);

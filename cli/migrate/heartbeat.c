@@ -237,8 +237,8 @@ static void haresource_report_skipped(const struct haresource *resource, const c
 static struct plan_resource *haresource_add_to_plan(const struct haresource *resource,
 						    const char *name, const char *agent)
 {
-	struct plan_resource *added = plan_add_resource(
-		resource->plan, plan_unique_id(resource->plan, "%s", name), agent);
+	struct plan_resource *added =
+		plan_add_resource(resource->plan, plan_reserve_id(resource->plan, name), agent);
 
 	added->group = resource->group;
 	return added;

@@ -4,6 +4,7 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <stdarg.h>
 #include <string.h>
 
 #include "base/line.h"
@@ -50,22 +51,15 @@ const char *plan_intern(struct plan *plan, const char *text)
 	return json_object_iter_key(json_object_iter_at(plan->interned_strings, text));
 }
 
-const char *plan_vsprintf(struct plan *plan, const char *format, va_list arguments)
-{
-	AUTO_FREE char *text = xvasprintf(format, arguments);
-
-	return plan_intern(plan, text);
-}
-
 const char *plan_sprintf(struct plan *plan, const char *format, ...)
 {
+	AUTO_FREE char *text = NULL;
 	va_list arguments;
-	const char *text;
 
 	va_start(arguments, format);
-	text = plan_vsprintf(plan, format, arguments);
+	text = xvasprintf(format, arguments);
 	va_end(arguments);
-	return text;
+	return plan_intern(plan, text);
 }
 
 const char *plan_sanitize(struct plan *plan, const char *text)
@@ -86,16 +80,12 @@ bool plan_first_occurrence(struct plan *plan, const char *list, const char *text
 	return json_add_key(plan->dedup_keys, plan_sprintf(plan, "%s %s", list, text));
 }
 
-const char *plan_unique_id(struct plan *plan, const char *format, ...)
+const char *plan_reserve_id(struct plan *plan, const char *name)
 {
-	AUTO_FREE char *wanted = NULL;
+	AUTO_FREE char *wanted = xstrdup(name);
 	const char *base, *id;
 	json_int_t number;
-	va_list arguments;
 
-	va_start(arguments, format);
-	wanted = xvasprintf(format, arguments);
-	va_end(arguments);
 	/* Replace the characters that are invalid in a Pacemaker id. */
 	for (char *c = wanted; *c; c++)
 		if (!isascii(*c) || (!isalnum(*c) && !strchr("._-", *c)))
@@ -235,28 +225,16 @@ bool plan_constrain(struct plan *plan, const char *rsc, enum constraint_kind kin
 							plan_intern(plan, target), .score = score});
 }
 
-void plan_warn(struct plan *plan, const char *position, const char *format, ...)
+void plan_record_warning(struct plan *plan, const char *position, const char *text)
 {
-	va_list arguments;
-	const char *text;
-
-	va_start(arguments, format);
-	text = plan_vsprintf(plan, format, arguments);
-	va_end(arguments);
 	if (position)
 		text = plan_sprintf(plan, "%s: %s", position, text);
 	if (plan_first_occurrence(plan, "message", text))
 		ARRAY_PUSH(plan->warnings, plan->warning_count, text);
 }
 
-void plan_add_problem(struct plan *plan, const char *format, ...)
+void plan_record_problem(struct plan *plan, const char *message)
 {
-	va_list arguments;
-	const char *message;
-
-	va_start(arguments, format);
-	message = plan_vsprintf(plan, format, arguments);
-	va_end(arguments);
 	/* A later warning with the same text is dropped, but an earlier one must not hide a problem. */
 	(void)plan_first_occurrence(plan, "message", message);
 	if (plan_first_occurrence(plan, "problem", message))

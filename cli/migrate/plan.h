@@ -9,7 +9,6 @@
 #pragma once
 
 #include <jansson.h>
-#include <stdarg.h>
 #include <stdbool.h>
 
 #include "base/buf.h"
@@ -105,14 +104,13 @@ bool plan_first_occurrence(struct plan *plan, const char *list, const char *text
 
 /* These return a string that the plan owns. */
 const char *plan_sprintf(struct plan *plan, const char *format, ...) PRINTF_LIKE(2, 3);
-const char *plan_vsprintf(struct plan *plan, const char *format, va_list arguments)
-	PRINTF_LIKE(2, 0);
 const char *plan_intern(struct plan *plan, const char *text);
 const char *plan_sanitize(struct plan *plan, const char *text); /* see line_sanitize() */
-const char *plan_join_words(struct plan *plan, const char *list,
-			    const char *word); /* with a space */
-const char *plan_unique_id(struct plan *plan, const char *format, ...)
-	PRINTF_LIKE(2, 3); /* unique */
+const char *plan_join_words(struct plan *plan, const char *list, const char *word);
+
+/* These derive a valid, unused id from the name. */
+const char *plan_reserve_id(struct plan *plan, const char *name);
+#define plan_unique_id(plan, ...) plan_reserve_id(plan, plan_sprintf(plan, __VA_ARGS__))
 
 /* Adds a resource. The result is valid until the next one is added. */
 struct plan_resource *plan_add_resource(struct plan *plan, const char *id, const char *agent);
@@ -137,9 +135,11 @@ bool plan_add_constraint(struct plan *plan, const struct constraint *constraint)
 bool plan_constrain(struct plan *plan, const char *rsc, enum constraint_kind kind,
 		    const char *target, int score);
 
-/* These add a message, unless it is a duplicate. A non-NULL `position` becomes its prefix. */
-void plan_warn(struct plan *plan, const char *position, const char *format, ...) PRINTF_LIKE(3, 4);
-void plan_add_problem(struct plan *plan, const char *format, ...) PRINTF_LIKE(2, 3);
-void plan_report_duplicate_ips(
-	struct plan *plan);		    /* reports IP addresses that two resources manage */
-void plan_sort_messages(struct plan *plan); /* sorts the messages by file and line */
+/* These add a message that the plan owns, unless it is a duplicate. A non-NULL `position` is its prefix. */
+void plan_record_warning(struct plan *plan, const char *position, const char *text);
+void plan_record_problem(struct plan *plan, const char *message);
+#define plan_warn(plan, at, ...) plan_record_warning(plan, at, plan_sprintf(plan, __VA_ARGS__))
+#define plan_add_problem(plan, ...) plan_record_problem(plan, plan_sprintf(plan, __VA_ARGS__))
+
+void plan_report_duplicate_ips(struct plan *plan);
+void plan_sort_messages(struct plan *plan); /* by file and line */

@@ -229,7 +229,7 @@ static void convert_addresses(struct vrrp_failover_unit *unit)
 	const json_t *named = first->sync_group ? first->sync_group : first->instances[0];
 
 	if (first->sync_group)
-		unit->rsc = plan_unique_id(unit->plan, "%s", block_word(named, 1));
+		unit->rsc = plan_reserve_id(unit->plan, block_word(named, 1));
 	for (size_t member = 0; member < unit->instance_count; member++) {
 		const size_t position = unit->plan->resource_count;
 

@@ -270,7 +270,7 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 	while (json_array_size(lines) && !plan->error) {
 		resource = address_add_resource(plan, instance, interface, lines, pending);
 		if (!group && json_array_size(lines))
-			group = plan_unique_id(plan, "%s", block_word(instance, 1));
+			group = plan_reserve_id(plan, block_word(instance, 1));
 		resource->group = group;
 	}
 	if (plan->error)

@@ -332,7 +332,7 @@ static const char *find_or_add_track_resource(struct track_conversion *track, co
 		if (plan_same_resource(&track->resource, &plan->resources[i]) &&
 		    !used_by_other_weighted_check(track, plan->resources[i].id))
 			return plan->resources[i].id;
-	track->resource.id = plan_unique_id(plan, "%s", name);
+	track->resource.id = plan_reserve_id(plan, name);
 	if (node_attribute_is_reserved(track->resource.id))
 		track->resource.id = plan_unique_id(plan, "check-%s", name);
 	resource = plan_add_resource(plan, track->resource.id, TRACK_AGENT);
