@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
-#include "cli/migrate/commands.h"
+/* Prints a plan as shell commands. Manual steps are printed as comments. */
 
 #include <string.h>
 
 #include "base/buf.h"
 #include "base/shell.h"
-#include "cli/cluster/metadata.h"
-#include "cli/migrate/plan.h"
+#include "cli/migrate/convert.h"
 
 /* Appends " name=value" for each parameter. */
 static void print_parameters(struct buf *text, const struct plan_resource *resource)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The converters: each reads one kind of input into a plan.
+ * The stages of `quorate migrate`: each converter reads one kind of input into a plan, which is then
+ * validated and printed.
  */
 #pragma once
 
@@ -46,3 +47,24 @@ void ha_cf_apply_to_groups(struct plan *plan);
  */
 int stock_convert(struct plan *plan, const struct cib *cib, const struct deadline *deadline,
 		  struct agent_catalog *catalog, bool crm, struct buf *text);
+
+/*
+ * validate.c: returns whether ocf:quorate:TYPE accepts the parameters. Otherwise adds a problem to the plan.
+ * `config_from_copy` means that the file that `config` names was already parsed, from a copy.
+ */
+bool validate_parameters(struct plan *plan, const char *id, const char *type, json_t *params,
+			 bool config_from_copy);
+
+/* Validates every resource of the plan. `catalog` contains the metadata of the other agents. */
+void validate_plan(struct plan *plan, const struct agent_catalog *catalog);
+
+/* generous, because a stop that times out gets the node fenced */
+#define FALLBACK_OP_TIMEOUT "240s"
+
+/*
+ * commands.c appends the commands for pcs or crm. For crm, which does not add operations automatically as
+ * pcs does, they are taken from the agents' metadata in `catalog`. An agent that is not in the catalog
+ * gets generic operations with FALLBACK_OP_TIMEOUT. Returns 0 or -ENOMEM.
+ */
+int commands_print(const struct plan *plan, const struct agent_catalog *catalog, bool crm,
+		   struct buf *text);

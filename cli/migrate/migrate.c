@@ -15,9 +15,7 @@
 #include "base/file.h"
 #include "base/shell.h"
 #include "cli/cluster/cib_load.h"
-#include "cli/migrate/commands.h"
 #include "cli/migrate/convert.h"
-#include "cli/migrate/validate.h"
 #include "cli/subcommands.h"
 #include "cli/text.h"
 

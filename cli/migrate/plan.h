@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The result of `quorate migrate`: resources and constraints, and warnings about what is not carried
- * over. The readers fill it and commands.h prints it.
+ * over. The readers fill it and commands.c prints it.
  *
  * The plan owns all strings. More than PLAN_RESOURCES_MAX resources set plan->error; further ones
  * are discarded. A position is the text "FILE:LINE".

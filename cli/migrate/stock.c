@@ -15,7 +15,6 @@
 #include "cli/json_members.h"
 #include "cli/memory.h"
 #include "cli/migrate/convert.h"
-#include "cli/migrate/validate.h"
 #include "cli/text.h"
 
 /* The change to one resource, as a patch for `cibadmin --modify`. */
@@ -653,9 +652,8 @@ static void convert_resource(struct agent_conversion *change, const struct stock
 					"the parameters that it inherits from %s are neither converted nor validated",
 					xml_attr(up, "id"));
 	agent->adjust_params(change);
-	if (!validate_parameters(change->plan,
-				 &(struct validation){change->resource->id, agent->new_type,
-						      change->new_params, false}))
+	if (!validate_parameters(change->plan, change->resource->id, agent->new_type,
+				 change->new_params, false))
 		return;
 	adjust_operations(change);
 	if (agent->manual_steps && !strstr(procedure->prepare_step.data, agent->manual_steps))

@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
-#include "cli/migrate/validate.h"
+/*
+ * Enforces that no conversion succeeds with parameters that an agent rejects.
+ *
+ * Quorate's agents run validate-all at check level 0, which does not inspect interfaces, accounts or the
+ * kernel, so this host need not be a node. Other agents have no such mode: their metadata decides.
+ */
 
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "cli/cluster/metadata.h"
-#include "cli/cluster/xml.h"
 #include "cli/json_members.h"
 #include "cli/memory.h"
-#include "cli/migrate/plan.h"
+#include "cli/migrate/convert.h"
 #include "cli/text.h"
 #include "command/command.h"
 #include "host/spawn.h"
@@ -53,39 +55,39 @@ static int run_validate_all(struct plan *plan, json_t *values, const char *progr
 }
 
 /* Returns whether the agent has refused only a configuration file that is not the node's. */
-static bool only_config_is_unavailable(struct plan *plan, const struct validation *validation,
-				       int status)
+static bool only_config_is_unavailable(struct plan *plan, const char *id, const json_t *params,
+				       bool config_from_copy, int status)
 {
-	const char *file = json_get_string(validation->params, "config");
+	const char *file = json_get_string(params, "config");
 
 	if (!file || !WIFEXITED(status) || WEXITSTATUS(status) != OCF_ERR_ARGS)
 		return false;
-	if (validation->config_from_copy)
+	if (config_from_copy)
 		return true;
 	if (!access(file, R_OK))
 		return false;
-	plan_warn(plan, NULL, "%s: %s is not validated, because it cannot be read on this host",
-		  validation->resource_id, file);
+	plan_warn(plan, NULL, "%s: %s is not validated, because it cannot be read on this host", id,
+		  file);
 	return true;
 }
 
-bool validate_parameters(struct plan *plan, const struct validation *validation)
+bool validate_parameters(struct plan *plan, const char *id, const char *type, json_t *params,
+			 bool config_from_copy)
 {
-	const char *program = agent_path(plan, validation->agent_type), *reason;
+	const char *program = agent_path(plan, type), *reason;
 	AUTO_BUF struct buf output = BUF_INIT;
 	int status = 0;
-	const int r = run_validate_all(plan, validation->params, program, &output, &status);
+	const int r = run_validate_all(plan, params, program, &output, &status);
 
 	if (r) {
 		plan_add_problem(plan, "cannot validate parameters: cannot run %s: %s", program,
 				 strerror(-r));
 		return false;
 	}
-	if (!status || only_config_is_unavailable(plan, validation, status))
+	if (!status || only_config_is_unavailable(plan, id, params, config_from_copy, status))
 		return true;
 	reason = text_after(output.data, EXIT_REASON_PREFIX) ?: "it reported no reason";
-	plan_add_problem(plan, "%s: ocf:quorate:%s rejects the parameters: %.*s",
-			 validation->resource_id, validation->agent_type,
+	plan_add_problem(plan, "%s: ocf:quorate:%s rejects the parameters: %.*s", id, type,
 			 (int)strcspn(reason, "\n"), reason);
 	return false;
 }
@@ -108,15 +110,14 @@ void validate_plan(struct plan *plan, const struct agent_catalog *catalog)
 	for (size_t i = 0; i < plan->resource_count; i++) {
 		const struct plan_resource *resource = &plan->resources[i];
 		AUTO_JSON json_t *values = json_object();
-		const struct validation validation = {resource->id,
-						      skip_prefix(resource->agent, "ocf:quorate:"),
-						      values, resource->config_from_copy};
+		const char *type = skip_prefix(resource->agent, "ocf:quorate:");
 
 		for (size_t n = 0; n < resource->param_count; n++)
 			json_object_set_new(values, resource->params[n].name,
 					    json_string_nocheck(resource->params[n].value));
-		if (validation.agent_type)
-			(void)validate_parameters(plan, &validation);
+		if (type)
+			(void)validate_parameters(plan, resource->id, type, values,
+						  resource->config_from_copy);
 		else
 			check_required_params(plan, resource, values,
 					      agent_catalog_find(catalog, resource->agent));

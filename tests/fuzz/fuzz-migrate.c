@@ -12,7 +12,6 @@
 
 #include "base/buf.h"
 #include "cli/cluster/metadata.h"
-#include "cli/migrate/commands.h"
 #include "cli/migrate/convert.h"
 #include "cli/migrate/plan.h"
 

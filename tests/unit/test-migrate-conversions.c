@@ -17,7 +17,6 @@
 #include "base/file.h"
 #include "base/shell.h"
 #include "cli/cluster/metadata.h"
-#include "cli/migrate/commands.h"
 #include "cli/migrate/convert.h"
 #include "cli/migrate/plan.h"
 
