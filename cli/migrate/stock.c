@@ -34,7 +34,7 @@ struct stock_agent {
 
 	/*
 	 * The other known parameters, with the reason why they are dropped; ends with NULL
-	 * names. A NULL reason means that adjust() translates the parameter.
+	 * names. A NULL reason means that adjust_params() translates the parameter.
 	 */
 	const struct stock_parameter {
 		const char *names, *drop_reason;
@@ -616,12 +616,12 @@ static void add_restart_commands(const struct agent_conversion *change,
 	shell_format(&procedure->verify_step, "stopped %s\n", id);
 	if (role && !strcasecmp(role, "Stopped"))
 		return;
-	buf_adds(&procedure->stop_step,
-		 procedure->use_crmsh ? "crm resource stop" : "pcs resource disable");
-	shell_format(&procedure->stop_step, " %s\n", id);
-	buf_adds(&procedure->start_step,
-		 procedure->use_crmsh ? "crm resource start" : "pcs resource enable");
-	shell_format(&procedure->start_step, " %s\n", id);
+	shell_format(&procedure->stop_step,
+		     procedure->use_crmsh ? "crm resource stop %s\n" : "pcs resource disable %s\n",
+		     id);
+	shell_format(&procedure->start_step,
+		     procedure->use_crmsh ? "crm resource start %s\n" : "pcs resource enable %s\n",
+		     id);
 }
 
 static void convert_resource(struct agent_conversion *change, const struct stock_agent *agent,

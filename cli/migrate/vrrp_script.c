@@ -192,6 +192,8 @@ static void track_set_command(struct track_conversion *track, const char *comman
 
 	plan_set_parameter(plan, &track->resource, "script", command);
 	plan_set_parameter(plan, &track->resource, "timeout", format_duration(plan, timeout));
+	track->resource.agent = TRACK_AGENT;
+	track->resource.clone_kind = PLAN_CLONE;
 	track->resource.monitor_interval = format_duration(plan, interval);
 	track->resource.monitor_timeout = format_duration(plan, timeout + TRACK_TIMEOUT_MARGIN_MS);
 }
@@ -412,11 +414,9 @@ static void convert_track_blocks(struct plan *plan, struct vrrp_peer *peer, cons
 		AUTO_JSON json_t *lines = collect_block_lines(owner, track_kinds[i].block_keyword);
 
 		JSON_EACH(line, lines)
-			convert_track_line(
-				&(struct track_conversion){plan, peer, owner, line,
-							   .resource = {.agent = TRACK_AGENT,
-									.clone_kind = PLAN_CLONE}},
-				&track_kinds[i]);
+			convert_track_line(&(struct track_conversion){plan, peer, owner,
+								      .line = line},
+					   &track_kinds[i]);
 	}
 }
 
@@ -456,9 +456,7 @@ static void track_implied_interfaces(const struct vrrp_failover_unit *unit, stru
 	for (size_t i = 0; i < unit->instance_count; i++) {
 		const json_t *owner = peer->instances[i], *own = block_setting(owner, "interface");
 		const json_t *untracked = block_setting(owner, "dont_track_primary");
-		const struct track_conversion track = {plan, peer, owner,
-						       .resource = {.agent = TRACK_AGENT,
-								    .clone_kind = PLAN_CLONE}};
+		const struct track_conversion track = {plan, peer, .vrrp_block = owner};
 		AUTO_JSON json_t *routes = collect_block_lines(owner, "virtual_routes");
 		AUTO_JSON json_t *rules = collect_block_lines(owner, "virtual_rules");
 

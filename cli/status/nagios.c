@@ -117,24 +117,28 @@ static enum nagios_state nagios_state_of_resource(struct nagios_report *n, const
 	return state;
 }
 
-static void nagios_add_summary_row(const struct screen_item *row, void *data)
+static void nagios_add_list(struct nagios_report *n, const json_t *summary,
+			    const struct screen_list *list)
 {
-	const bool healthy = json_get_bool(row->json, "healthy");
-	enum nagios_state state = NAGIOS_OK;
-	struct nagios_report *n = data;
+	JSON_EACH(item, json_at(summary, list->json_path)) {
+		const char *name = json_get_text(item, list->name_key);
+		const bool healthy = json_get_bool(item, "healthy");
+		enum nagios_state state = NAGIOS_OK;
+		AUTO_BUF struct buf text = BUF_INIT;
 
-	if (!strcmp(row->list_path, "nodes")) {
-		n->online_nodes += json_member_equals(row->json, "state", "online");
-		/* A guest node is offline, and healthy, while its resource is disabled. */
-		if (!word_is_in(json_get_text(row->json, "state"), "online offline"))
-			state = NAGIOS_WARNING;
-	} else if (!strcmp(row->list_path, "failures")) {
-		n->failure_count += !healthy;
-	} else if (!word_is_in(row->list_path, "notices fencing.devices")) {
-		state = nagios_state_of_resource(n, row->name, row->json);
+		if (!strcmp(list->json_path, "nodes")) {
+			n->online_nodes += json_member_equals(item, "state", "online");
+			/* A guest node is offline, and healthy, while its resource is disabled. */
+			if (!word_is_in(json_get_text(item, "state"), "online offline"))
+				state = NAGIOS_WARNING;
+		} else if (!strcmp(list->json_path, "failures")) {
+			n->failure_count += !healthy;
+		} else if (!word_is_in(list->json_path, "notices fencing.devices")) {
+			state = nagios_state_of_resource(n, name, item);
+		}
+		nagios_add_problem(n, state == NAGIOS_OK && !healthy ? NAGIOS_WARNING : state, name,
+				   screen_item_text(summary, list, item, &text));
 	}
-	nagios_add_problem(n, state == NAGIOS_OK && !healthy ? NAGIOS_WARNING : state, row->name,
-			   row->text);
 }
 
 /* Appends text that can neither end the line nor start the performance data. */
@@ -193,7 +197,8 @@ enum nagios_state nagios_print(const struct status_input *input, const json_t *s
 		return nagios_print_error("no DC has been elected", line);
 	if (!input->state->has_quorum)
 		nagios_add_problem(&n, NAGIOS_CRITICAL, "cluster", "no quorum");
-	screen_each_item(summary, nagios_add_summary_row, &n);
+	for (const struct screen_list *list = screen_lists; list->heading; list++)
+		nagios_add_list(&n, summary, list);
 	if (!n.resource_count)
 		nagios_add_problem(&n, NAGIOS_WARNING, "cluster", "no service is configured");
 	state = nagios_join_problems(&n, &text);

@@ -169,13 +169,9 @@ static void print_failure(const json_t *item, struct buf *text)
 		 json_get_text(item, "reason"));
 }
 
-static const struct screen_list {
-	const char *heading, *json_path, *name_key;
-	void (*print)(const json_t *item, struct buf *text);
-	const char *text_key; /* without a function, the member to print */
-} screen_lists[] = {
+const struct screen_list screen_lists[] = {
 	{"Nodes", "nodes", "name", .text_key = "state"},
-	{NULL, "fencing.devices", "resource", .print = print_other_resource},
+	{"Fencing", "fencing.devices", "resource", .print = print_other_resource},
 	{"Addresses", "addresses", "resource", .print = print_address},
 	{"Balancers", "balancers", "resource", .print = print_balancer},
 	{"Directories", "directories", "resource", .print = print_directory},
@@ -183,41 +179,24 @@ static const struct screen_list {
 	{"Others", "others", "resource", .print = print_other_resource},
 	{"Failures", "failures", "resource", .print = print_failure},
 	{"Notices", "notices", "subject", .text_key = "text"},
+	{.heading = NULL},
 };
 
-static void screen_visit_list(const json_t *summary, const struct screen_list *kind,
-			      screen_visitor *visit, void *data)
+const char *screen_item_text(const json_t *summary, const struct screen_list *list,
+			     const json_t *item, struct buf *text)
 {
-	const json_t *list = json_at(summary, kind->json_path);
+	const json_t *conditions = json_object_get(item, "conditions");
 
-	JSON_EACH(item, list) {
-		const json_t *conditions = json_object_get(item, "conditions");
-		AUTO_BUF struct buf text = BUF_INIT;
-
-		if (kind->print)
-			kind->print(item, &text);
-		else
-			buf_adds(&text, json_get_text(item, kind->text_key));
-		if (!strcmp(kind->json_path, "nodes") &&
-		    json_member_equals(item, "name", json_get_text(summary, "dc")))
-			buf_adds(&text, ", DC");
-		json_join(conditions, " (", "; ", &text);
-		buf_adds(&text, json_array_size(conditions) ? ")" : "");
-		visit(&(struct screen_item){kind->json_path, item,
-					    json_get_text(item, kind->name_key), text.data},
-		      data);
-	}
-}
-
-void screen_each_item(const json_t *summary, screen_visitor *visit, void *data)
-{
-	for (size_t i = 0; i < ARRAY_SIZE(screen_lists); i++)
-		screen_visit_list(summary, &screen_lists[i], visit, data);
-}
-
-static void screen_print_item(const struct screen_item *row, void *screen)
-{
-	print_row(screen, row->name, row->text, !json_get_bool(row->json, "healthy"));
+	if (list->print)
+		list->print(item, text);
+	else
+		buf_adds(text, json_get_text(item, list->text_key));
+	if (!strcmp(list->json_path, "nodes") &&
+	    json_member_equals(item, "name", json_get_text(summary, "dc")))
+		buf_adds(text, ", DC");
+	json_join(conditions, " (", "; ", text);
+	buf_adds(text, json_array_size(conditions) ? ")" : "");
+	return text->data;
 }
 
 void screen_print(const json_t *summary, bool colours, struct buf *text)
@@ -226,16 +205,21 @@ void screen_print(const json_t *summary, bool colours, struct buf *text)
 	struct screen screen = {text, colours, "Quorum"};
 
 	print_row(&screen, quorum ? "yes" : "no", json_get_text(summary, "time"), !quorum);
-	screen.heading = screen_lists[0].heading;
-	screen_visit_list(summary, &screen_lists[0], screen_print_item, &screen);
-	screen.heading = "Fencing";
-	if (!json_is_true(json_at(summary, "fencing.enabled")))
-		print_row(&screen, "off", "", true);
-	else if (!json_array_size(json_at(summary, "fencing.devices")))
-		print_row(&screen, "on", "without a device", true);
-	for (size_t i = 1; i < ARRAY_SIZE(screen_lists); i++) {
-		if (screen_lists[i].heading)
-			screen.heading = screen_lists[i].heading;
-		screen_visit_list(summary, &screen_lists[i], screen_print_item, &screen);
+	for (const struct screen_list *list = screen_lists; list->heading; list++) {
+		const json_t *items = json_at(summary, list->json_path);
+		const bool fencing = !strcmp(list->heading, "Fencing");
+
+		screen.heading = list->heading;
+		if (fencing && !json_is_true(json_at(summary, "fencing.enabled")))
+			print_row(&screen, "off", "", true);
+		else if (fencing && !json_array_size(items))
+			print_row(&screen, "on", "without a device", true);
+		JSON_EACH(item, items) {
+			AUTO_BUF struct buf row = BUF_INIT;
+
+			print_row(&screen, json_get_text(item, list->name_key),
+				  screen_item_text(summary, list, item, &row),
+				  !json_get_bool(item, "healthy"));
+		}
 	}
 }

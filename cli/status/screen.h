@@ -9,17 +9,18 @@
 
 struct buf;
 
-/* One row, not yet wrapped. It is valid only during the callback. */
-struct screen_item {
-	const char *list_path; /* the path of its list in the summary */
-	const json_t *json;
-	const char *name, *text;
+/* A list in the summary. Each of its items is one row. */
+struct screen_list {
+	const char *heading, *json_path, *name_key;
+	void (*print)(const json_t *item, struct buf *text);
+	const char *text_key; /* without a function, the member to print */
 };
 
-typedef void screen_visitor(const struct screen_item *row, void *data);
+extern const struct screen_list screen_lists[]; /* ends with a NULL heading */
 
-/* Visits the rows of all nodes, resources, failures and notices. */
-void screen_each_item(const json_t *summary, screen_visitor *visit, void *data);
+/* Appends the text that follows an item's name, not yet wrapped. Returns the buffer's text. */
+const char *screen_item_text(const json_t *summary, const struct screen_list *list,
+			     const json_t *item, struct buf *text);
 
 /* With colours, problems are printed in red. */
 void screen_print(const json_t *summary, bool colours, struct buf *text);
