@@ -317,29 +317,6 @@ void failover_title(const struct failover *failover, struct buf *text)
 		 failover->node_lost ? "was lost" : "had to be fenced");
 }
 
-void failover_describe(const struct event *step, struct buf *text)
-{
-	static const char *const phrases[] = {
-		[EVENT_NO_QUORUM] = " lost quorum",
-		[EVENT_UNCLEAN] = " scheduled for fencing: ",
-		[EVENT_FENCE_FAILED] = " could not be fenced: ",
-		[EVENT_FENCED] = " fenced by ",
-		[EVENT_START_FAILED] = " failed to start on ",
-		[EVENT_STARTED] = " started on ",
-		[EVENT_PROMOTE_FAILED] = " could not be promoted on ",
-		[EVENT_PROMOTED] = " promoted on ",
-		[EVENT_MONITOR_OK] = " answered",
-	};
-	const bool detailed = step->kind != EVENT_NO_QUORUM && step->kind != EVENT_MONITOR_OK;
-
-	if (step->kind == EVENT_FENCE_DEVICE_ERROR)
-		buf_addf(text, "%s on %s failed to fence %s: %s", event_fence_device(step),
-			 step->source.node, step->subject, step->detail);
-	else
-		buf_addf(text, "%s%s%s", step->subject, phrases[step->kind],
-			 detailed ? step->detail : "");
-}
-
 /* Returns whether an agent has failed, and no step tells why. */
 static bool failover_lacks_fence_error(const struct failover *failover)
 {

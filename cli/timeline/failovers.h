@@ -45,8 +45,5 @@ void failovers_release(struct failovers *failovers);
 /* Appends a heading such as "Dec 20 10:22:04: n1 was lost". */
 void failover_title(const struct failover *failover, struct buf *text);
 
-/* Appends a description such as "web-ip started on n2". */
-void failover_describe(const struct event *step, struct buf *text);
-
 /* Returns a remark if the steps do not show a complete recovery, otherwise NULL. */
 const char *failover_closing_remark(const struct failover *failover);

@@ -28,9 +28,7 @@
 static const struct {
 	const char *magic, *format, *filter;
 } unsupported_formats[] = {
-	{"\xfd"
-	 "7zXZ",
-	 "compressed with xz", "xzcat"},
+	{"\3757zXZ", "compressed with xz", "xzcat"},
 	{"\x28\xb5\x2f\xfd", "compressed with zstd", "zstdcat"},
 	{"BZh", "compressed with bzip2", "bzcat"},
 	{"\xff\xfe", "encoded in UTF-16", "iconv -f UTF-16 -t UTF-8"},

@@ -17,28 +17,43 @@
 #define CHART_BARS_X 320
 #define CHART_BARS_WIDTH 380
 
-/* For each kind of step: its name, the JSON keys of its subject and detail, and its colour unless black. */
+/* How each kind of step is presented. */
 static const struct {
-	const char *name, *subject, *detail, *colour;
+	const char *json_name, *subject_key, *detail_key;
+	const char *phrase; /* between the subject and the detail */
+	const char *colour; /* NULL: black */
 } step_formats[] = {
-	[EVENT_NO_QUORUM] = {"quorum-lost", "node", NULL, NULL},
-	[EVENT_UNCLEAN] = {"fencing-scheduled", "node", "reason", NULL},
-	[EVENT_FENCE_DEVICE_ERROR] = {"fence-device-failed", "node", "reason", NULL},
-	[EVENT_FENCE_FAILED] = {"fencing-failed", "node", "reason", NULL},
-	[EVENT_FENCED] = {"fenced", "node", "by", "#c0392b"},
-	[EVENT_START_FAILED] = {"start-failed", "resource", "node", NULL},
-	[EVENT_STARTED] = {"started", "resource", "node", "#2980b9"},
-	[EVENT_PROMOTE_FAILED] = {"promote-failed", "resource", "node", NULL},
-	[EVENT_PROMOTED] = {"promoted", "resource", "node", "#8e44ad"},
-	[EVENT_MONITOR_OK] = {"answered", "resource", "node", "#27ae60"},
+	[EVENT_NO_QUORUM] = {"quorum-lost", "node", NULL, " lost quorum", NULL},
+	[EVENT_UNCLEAN] = {"fencing-scheduled", "node", "reason", " scheduled for fencing: ", NULL},
+	[EVENT_FENCE_DEVICE_ERROR] = {"fence-device-failed", "node", "reason", NULL, NULL},
+	[EVENT_FENCE_FAILED] = {"fencing-failed", "node", "reason", " could not be fenced: ", NULL},
+	[EVENT_FENCED] = {"fenced", "node", "by", " fenced by ", "#c0392b"},
+	[EVENT_START_FAILED] = {"start-failed", "resource", "node", " failed to start on ", NULL},
+	[EVENT_STARTED] = {"started", "resource", "node", " started on ", "#2980b9"},
+	[EVENT_PROMOTE_FAILED] = {"promote-failed", "resource", "node",
+				  " could not be promoted on ", NULL},
+	[EVENT_PROMOTED] = {"promoted", "resource", "node", " promoted on ", "#8e44ad"},
+	[EVENT_MONITOR_OK] = {"answered", "resource", "node", " answered", "#27ae60"},
 };
+
+void failover_describe(const struct event *step, struct buf *text)
+{
+	const bool detailed = step->kind != EVENT_NO_QUORUM && step->kind != EVENT_MONITOR_OK;
+
+	if (step->kind == EVENT_FENCE_DEVICE_ERROR)
+		buf_addf(text, "%s on %s failed to fence %s: %s", event_fence_device(step),
+			 step->source.node, step->subject, step->detail);
+	else
+		buf_addf(text, "%s%s%s", step->subject, step_formats[step->kind].phrase,
+			 detailed ? step->detail : "");
+}
 
 static json_t *step_to_json(const struct event *step, long long start)
 {
-	const char *detail = step_formats[step->kind].detail;
+	const char *detail = step_formats[step->kind].detail_key;
 	json_t *json = json_pack("{s:I, s:s, s:o}", "after_ms", (json_int_t)(step->time_ms - start),
-				 "event", step_formats[step->kind].name,
-				 step_formats[step->kind].subject,
+				 "event", step_formats[step->kind].json_name,
+				 step_formats[step->kind].subject_key,
 				 json_sanitized_string(step->subject));
 
 	if (detail)

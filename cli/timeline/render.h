@@ -10,6 +10,9 @@
 
 #include "cli/timeline/failovers.h"
 
+/* Appends a description such as "web-ip started on n2". */
+void failover_describe(const struct event *step, struct buf *text);
+
 /* Returns a new object with the failovers from index `first` on. */
 json_t *timeline_to_json(const struct events *events, const struct failovers *failovers,
 			 size_t first);
