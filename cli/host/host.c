@@ -19,7 +19,7 @@
 #include "base/owned_dir.h"
 #include "cli/cluster/cib.h"
 #include "cli/host/unit_file.h"
-#include "cli/memory.h"
+#include "cli/json_members.h"
 #include "cli/text.h"
 #include "daemon/ready.h"
 #include "host/proc.h"
@@ -251,56 +251,47 @@ const char *const secret_file_parameters[] = {
 	NULL,
 };
 
-static void stat_secret_file(const char *path, struct record *facts)
+static void stat_secret_file(const char *path, size_t index, struct record *facts)
 {
-	char name[32], value[512];
-	const char *other;
+	char number[24], value[512];
 	struct stat st;
 
-	for (size_t n = 0;; n++) {
-		(void)snprintf(name, sizeof(name), "file.%zu", n);
-		other = record_get(facts, name);
-		if (!other)
-			break;
-		if (!strcmp(strchr(strchr(other, ' ') + 1, ' ') + 1, path))
-			return;
-	}
 	if (stat(path, &st))
 		(void)snprintf(value, sizeof(value), "missing 0 %s", path);
 	else
 		(void)snprintf(value, sizeof(value), "%o %u %s", (unsigned)st.st_mode & 07777U,
 			       (unsigned)st.st_uid, path);
-	fact_set(facts, name, "", value);
+	fact_set(facts, "file.", num_text(index, number), value);
 }
 
 static void stat_secret_files(const struct cib *cib, struct record *facts)
 {
+	AUTO_JSON json_t *paths = json_object();
+
 	CIB_EACH_PRIMITIVE(primitive, cib)
 		for (size_t j = 0; secret_file_parameters[j]; j++) {
 			const char *path = cib_parameter(cib, primitive, secret_file_parameters[j]);
 
-			if (path && *path == '/')
-				stat_secret_file(path, facts);
+			if (path && *path == '/' && json_add_key(paths, path))
+				stat_secret_file(path, json_object_size(paths) - 1, facts);
 		}
 }
 
-/* Returns whether the module is loaded, built in, or can be loaded on demand. */
-static bool host_has_module(const char *name)
+/* Returns whether ip_vs is loaded, built in, or can be loaded on demand. */
+static bool host_has_ipvs_module(void)
 {
 	static const char *const lists[] = {"modules.dep", "modules.builtin"};
 	struct utsname host;
-	char path[512], part[128];
+	char path[512];
 
-	(void)snprintf(path, sizeof(path), "/sys/module/%s", name);
-	if (!access(path, F_OK))
+	if (!access("/sys/module/ip_vs", F_OK))
 		return true;
-	(void)snprintf(part, sizeof(part), "/%s.ko", name);
 	(void)uname(&host);
 	for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		(void)snprintf(path, sizeof(path), "/lib/modules/%s/%s", host.release, lists[i]);
-		if (!file_read(path, MODULE_LIST_SIZE_MAX, &text) && strstr(text.data, part))
+		if (!file_read(path, MODULE_LIST_SIZE_MAX, &text) && strstr(text.data, "/ip_vs.ko"))
 			return true;
 	}
 	return false;
@@ -362,7 +353,7 @@ void host_read_facts(const struct cib *cib, const char *node, struct record *fac
 
 	fact_set(facts, "name", "", node);
 	stat_secret_files(cib, facts);
-	fact_set(facts, "module.", "ip_vs", host_has_module("ip_vs") ? "there" : "missing");
+	fact_set(facts, "module.", "ip_vs", host_has_ipvs_module() ? "there" : "missing");
 	host_read_sysctl("net.ipv4.ip_forward", facts);
 	host_read_sysctl("net.ipv6.conf.all.forwarding", facts);
 	host_read_sysctl("net.ipv6.conf.all.disable_ipv6", facts);
