@@ -511,13 +511,6 @@ static bool diagnose_dependency(const struct diagnosis *diagnosis)
 	return false;
 }
 
-/* The cluster after the fixes that have been suggested so far. */
-struct cluster_after_fix {
-	struct cib cib;
-	struct evidence evidence;
-	struct blocking_settings settings;
-};
-
 void diagnosis_explain(const struct diagnosis *diagnosis)
 {
 	const xmlNode *blocked = schedule_find_blocked_action(diagnosis->schedule, diagnosis->id);
@@ -546,74 +539,55 @@ void diagnosis_explain(const struct diagnosis *diagnosis)
 }
 
 /*
- * Simulates the suggested fix. Returns 0 if it activates the resource; 1 if it does not, with
- * `outcome` filled in for finding the next cause; or -errno with the fault set.
+ * Simulates the suggested fix. While the resource stays inactive, appends the next cause and its fix to the
+ * last finding, and simulates that too. Returns 0, or -errno with the fault set.
  */
-static int simulate_fix(const struct diagnosis *diagnosis, struct fault *fault,
-			struct cluster_after_fix *outcome)
+static int append_remaining_causes(const struct diagnosis *diagnosis, int simulations_left,
+				   struct fault *fault)
 {
-	struct evidence *evidence = &outcome->evidence;
+	AUTO_CIB struct cib cib = CIB_INIT;
+	CLEANUP(evidence_release)
+	struct evidence evidence = {.cib = &cib, .deadline = diagnosis->evidence->deadline};
+	AUTO_FINDINGS struct findings next = {.use_crmsh = diagnosis->findings->use_crmsh};
 	AUTO_BUF struct buf text = BUF_INIT;
+	struct blocking_settings blockers = {.count = 0};
+	struct diagnosis after_fix;
 	int r;
 
-	*evidence =
-		(struct evidence){.cib = &outcome->cib, .deadline = diagnosis->evidence->deadline};
+	if (!simulations_left)
+		return fault_set(fault, FAULT_GENERIC, -E2BIG,
+				 "too many separate causes keep the resource inactive");
 	print_cib_after_fix(diagnosis, &text);
-	r = schedule_run(&text, evidence->deadline, fault, &evidence->schedule);
+	r = schedule_run(&text, evidence.deadline, fault, &evidence.schedule);
+	if (r || (schedule_find_activation(&evidence.schedule, diagnosis->id,
+					   diagnosis->about_promotion) &&
+		  !schedule_is_deadlocked(&evidence.schedule, diagnosis->id)))
+		return r;
+	r = cib_parse(text.data, text.length, fault, &cib);
+	if (!r)
+		r = evidence_read(&evidence, fault);
 	if (r)
 		return r;
-	if (schedule_find_activation(&evidence->schedule, diagnosis->id,
-				     diagnosis->about_promotion) &&
-	    !schedule_is_deadlocked(&evidence->schedule, diagnosis->id))
-		return 0;
-	r = cib_parse(text.data, text.length, fault, &outcome->cib);
-	if (!r)
-		r = evidence_read(evidence, fault);
-	if (!r && !state_resource(&evidence->state, diagnosis->id))
-		r = fault_set(fault, FAULT_GENERIC, -ENOENT,
-			      "Pacemaker would create no instance of it");
-	return r ? r : 1;
-}
+	if (!state_resource(&evidence.state, diagnosis->id))
+		return fault_set(fault, FAULT_GENERIC, -ENOENT,
+				 "Pacemaker would create no instance of it");
 
-/* Appends the first cause in the outcome to the last finding. Returns the diagnosis that found it. */
-static struct diagnosis append_remaining_cause(const char *id, struct cluster_after_fix *outcome,
-					       struct findings *findings)
-{
-	AUTO_FINDINGS struct findings next = {.use_crmsh = findings->use_crmsh};
-	struct diagnosis diagnosis = diagnosis_of(
-		&outcome->evidence, state_resource(&outcome->evidence.state, id), &next);
-
-	diagnosis.blockers = &outcome->settings;
-	diagnosis_explain(&diagnosis);
-	diagnosis.findings = findings;
-	findings_append(findings, ". After that is fixed, %s", next.items->text.data);
-	fixes_merge(last_finding_fixes(findings), &next.items->fixes);
-	return diagnosis;
+	after_fix = diagnosis_of(&evidence, state_resource(&evidence.state, diagnosis->id), &next);
+	after_fix.blockers = &blockers;
+	diagnosis_explain(&after_fix);
+	findings_append(diagnosis->findings, ". After that is fixed, %s", next.items->text.data);
+	fixes_merge(last_finding_fixes(diagnosis->findings), &next.items->fixes);
+	after_fix.findings = diagnosis->findings;
+	return blockers.count ? append_remaining_causes(&after_fix, simulations_left - 1, fault) :
+				0;
 }
 
 void verify_fix(const struct diagnosis *diagnosis)
 {
-	struct cluster_after_fix outcomes[FIX_SIMULATIONS_MAX] = {0};
-	struct diagnosis current = *diagnosis;
 	struct fault fault = FAULT_INIT;
-	size_t used = 0;
-	int r = 1;
 
-	while (r > 0 && current.blockers->count) {
-		r = used < FIX_SIMULATIONS_MAX ?
-			    simulate_fix(&current, &fault, &outcomes[used++]) :
-			    fault_set(&fault, FAULT_GENERIC, -E2BIG,
-				      "too many separate causes keep the resource inactive");
-		if (r > 0)
-			current = append_remaining_cause(diagnosis->id, &outcomes[used - 1],
-							 diagnosis->findings);
-	}
-	if (r < 0)
+	if (append_remaining_causes(diagnosis, FIX_SIMULATIONS_MAX, &fault))
 		findings_append(diagnosis->findings,
 				"; cannot determine whether this fix is sufficient: %s",
 				fault.reason);
-	while (used--) {
-		evidence_release(&outcomes[used].evidence);
-		cib_release(&outcomes[used].cib);
-	}
 }
