@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
-#include "cli/migrate/balancer.h"
+/*
+ * Converts the virtual servers of a keepalived.conf or ldirectord.cf. ocf:quorate:ipvs reads the file
+ * itself, and the addresses run where it is promoted.
+ */
 
 #include <linux/if_addr.h>
 #include <string.h>
@@ -11,7 +13,7 @@
 #include "cli/json_members.h"
 #include "cli/memory.h"
 #include "cli/migrate/block.h"
-#include "cli/migrate/plan.h"
+#include "cli/migrate/convert.h"
 #include "net/addr.h"
 #include "net/netlink.h"
 

@@ -8,6 +8,8 @@
 #include "cli/cluster/metadata.h"
 #include "cli/migrate/plan.h"
 
+struct lb_config;
+
 /* files.c reads files of keepalived, ldirectord and Heartbeat, and detects the format from the text. */
 struct input_file {
 	const char *name; /* for messages and relative includes */
@@ -68,3 +70,30 @@ void validate_plan(struct plan *plan, const struct agent_catalog *catalog);
  */
 int commands_print(const struct plan *plan, const struct agent_catalog *catalog, bool crm,
 		   struct buf *text);
+
+/* balancer.c: returns the resource that reads a file of that name, adding it if necessary. */
+struct plan_resource *balancer_add(struct plan *plan, const char *path);
+
+/*
+ * Adds an ocf:quorate:ipvs resource for the virtual servers of a file, given as its configuration and
+ * its top-level lines. `path` is the file's location on the cluster nodes; `config_from_copy` means that
+ * the file on this host may differ.
+ */
+void balancer_read(struct plan *plan, const struct lb_config *lb_config, const json_t *lines,
+		   const char *path, bool config_from_copy);
+
+/*
+ * Colocates the addresses with their balancer, and adds a vip resource for service addresses that
+ * no resource holds. Call it after the last file.
+ */
+void balancer_colocate_addresses(struct plan *plan);
+
+/* Returns whether ocf:quorate:ipvs reads this top-level block of keepalived.conf. */
+bool is_balancer_block(const json_t *line);
+
+/*
+ * Scales the location scores of the addresses that follow a balancer, starting at constraint `first`. Pacemaker adds
+ * them to the promotion scores, in which the active director leads by 5, whereas a priority difference of 1 moves an
+ * address in keepalived.
+ */
+void balancer_scale_scores(struct plan *plan, size_t first);

@@ -9,7 +9,6 @@
 #include "base/fault.h"
 #include "cli/json_members.h"
 #include "cli/memory.h"
-#include "cli/migrate/balancer.h"
 #include "cli/migrate/block.h"
 #include "cli/migrate/convert.h"
 #include "cli/migrate/text_lines.h"

@@ -12,7 +12,6 @@
 #include "base/num.h"
 #include "cli/json_members.h"
 #include "cli/memory.h"
-#include "cli/migrate/balancer.h"
 #include "cli/migrate/convert.h"
 #include "cli/migrate/text_lines.h"
 #include "cli/text.h"

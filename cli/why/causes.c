@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
-#include "cli/why/causes.h"
+/*
+ * The causes of an inactive resource, in order. Several may coincide, and the first one hides the others
+ * until its fix is simulated.
+ */
 
 #include <errno.h>
 #include <string.h>
@@ -12,6 +14,7 @@
 #include "cli/json_members.h"
 #include "cli/memory.h"
 #include "cli/text.h"
+#include "cli/why/diagnosis.h"
 #include "cli/why/nodes.h"
 
 #define FIX_SIMULATIONS_MAX 8

@@ -13,7 +13,7 @@
 #include "cli/fencing/fencing.h"
 #include "cli/json_members.h"
 #include "cli/subcommands.h"
-#include "cli/why/causes.h"
+#include "cli/why/diagnosis.h"
 #include "cli/why/nodes.h"
 
 /* Each verification runs the scheduler, and an entire cluster may be stopped. */

@@ -22,7 +22,7 @@
 #include "cli/status/screen.h"
 #include "cli/status/summary.h"
 #include "cli/timeline/render.h"
-#include "cli/why/causes.h"
+#include "cli/why/diagnosis.h"
 #include "planted.h"
 #include "text/json.h"
 
