@@ -3,11 +3,11 @@
 #include "cli/daemons.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "base/num.h"
 #include "cli/cluster/cib_load.h"
 #include "cli/json_members.h"
 #include "cli/memory.h"
@@ -218,10 +218,9 @@ const json_t *find_node_status(const json_t *status, const xmlNode *node)
 {
 	JSON_EACH(report, json_object_get(status, "nodes")) {
 		const json_t *id = json_object_get(report, "id");
-		char text[32];
+		char text[24];
 
-		(void)snprintf(text, sizeof(text), "%lld", (long long)json_integer_value(id));
-		if (id && xml_attr_equals(node, "id", text))
+		if (id && xml_attr_equals(node, "id", num_text(json_integer_value(id), text)))
 			return report;
 	}
 	return daemon_status_node(status, xml_attr(node, "name"));

@@ -283,7 +283,7 @@ bool prefers_crm_shell(const char *tool)
 {
 	if (tool)
 		return !strcmp(tool, "crm");
-	return program_find("pcs", NULL, 0) && !program_find("crm", NULL, 0);
+	return !program_is_installed("pcs") && program_is_installed("crm");
 }
 
 struct findings *findings_add_empty(struct findings *findings)
@@ -312,11 +312,6 @@ void findings_append(struct findings *findings, const char *format, ...)
 struct fixes *last_finding_fixes(struct findings *findings)
 {
 	return &findings->items[findings->count - 1].fixes;
-}
-
-void findings_suggest_deletion(struct findings *findings, const xmlNode *element)
-{
-	fixes_add_deletion(last_finding_fixes(findings), element);
 }
 
 void findings_release(struct findings *findings)

@@ -98,7 +98,8 @@ void findings_append(struct findings *findings, const char *format, ...) PRINTF_
 struct fixes *last_finding_fixes(struct findings *findings);
 
 /* Adds the deletion of a constraint or an <nvpair> to the last finding's remedy. */
-void findings_suggest_deletion(struct findings *findings, const xmlNode *element);
+#define findings_suggest_deletion(findings, ...)                                                   \
+	fixes_add_deletion(last_finding_fixes(findings), __VA_ARGS__)
 
 /* Adds the command that changes the value of an <nvpair>. */
 void findings_suggest_update(struct findings *findings, const xmlNode *pair, const char *value);

@@ -81,17 +81,15 @@ static long long clone_max(const struct cib_size *size, const xmlNode *clone)
 static void size_add_resources(struct cib_size *size)
 {
 	XML_EACH(top, cib_section(size->cib, "resources"), NULL) {
-		long long primitives =
-			xml_is(top, "primitive") + (long long)xml_count(top, "primitive");
+		long long count = xml_is(top, "primitive") + (long long)xml_count(top, "primitive");
 
 		if (xml_is(top, "bundle"))
-			primitives = bundle_replicas(top) * RESOURCES_PER_BUNDLE_REPLICA;
+			count = bundle_replicas(top);
 		else if (xml_is(top, "clone") || xml_is(top, "master"))
-			primitives *= clone_max(size, top);
-		size->instances += primitives;
-		size->largest_resource = MAX(size->largest_resource, xml_is(top, "bundle") ?
-									     bundle_replicas(top) :
-									     primitives);
+			count *= clone_max(size, top);
+		size->instances +=
+			count * (xml_is(top, "bundle") ? RESOURCES_PER_BUNDLE_REPLICA : 1);
+		size->largest_resource = MAX(size->largest_resource, count);
 	}
 }
 
@@ -136,38 +134,6 @@ static long long count_constraint_pairs(const struct cib_size *size, const xmlNo
 			return EXPANDED_CONSTRAINTS_MAX + 1;
 	}
 	return pairs;
-}
-
-static void measure_cib(struct cib_size *size)
-{
-	const struct cib *cib = size->cib;
-	long long remote = 0;
-
-	XML_EACH_IN_TREE(element, cib->configuration) {
-		size->elements++;
-		if (xml_is(element, "obj_ref"))
-			size->tagged_counts[cib_element_index(cib,
-							      xml_get(element->parent, "id"))]++;
-		if (xml_get(element, "template"))
-			size->tagged_counts[cib_element_index(cib, xml_get(element, "template"))]++;
-		if (xml_is(element, "bundle"))
-			remote += bundle_replicas(element);
-		else if (xml_attr_equals(element, "name", "remote-node") ||
-			 (xml_is(element, "primitive") &&
-			  xml_attr_equals(element, "type", "remote")))
-			remote++;
-	}
-	size->tagged_counts[cib->element_count] = 0;
-	XML_EACH(node, cib_section(cib, "nodes"), "node")
-		size->nodes += !xml_attr_equals(node, "type", "remote");
-	size->nodes = MAX(MAX(size->nodes + remote,
-			      (long long)xml_count(cib_section(cib, "nodes"), "node")),
-			  (long long)xml_count(cib->status, "node_state"));
-	size_add_resources(size);
-	size_add_history(size);
-	XML_EACH(constraint, cib_section(cib, "constraints"), NULL)
-		if (size->constraint_pairs <= EXPANDED_CONSTRAINTS_MAX)
-			size->constraint_pairs += count_constraint_pairs(size, constraint);
 }
 
 static int limits_enforce(const struct size_limit *limits, size_t count, struct fault *fault)
@@ -243,12 +209,36 @@ static int check_cib_size(const struct cib_size *size, struct fault *fault)
 /* Returns 0, or -E2BIG or -ENOMEM with the fault set. */
 static int check_cib_limits(const struct cib *cib, struct fault *fault)
 {
-	AUTO_FREE long long *members = calloc(cib->element_count + 1, sizeof(*members));
-	struct cib_size size = {.cib = cib, .tagged_counts = members};
+	AUTO_FREE long long *tagged_counts = calloc(cib->element_count + 1, sizeof(long long));
+	struct cib_size size = {.cib = cib, .tagged_counts = tagged_counts};
+	long long remote = 0;
 
-	if (!members)
+	if (!tagged_counts)
 		return fault_no_memory(fault);
-	measure_cib(&size);
+	XML_EACH_IN_TREE(element, cib->configuration) {
+		size.elements++;
+		if (xml_is(element, "obj_ref"))
+			tagged_counts[cib_element_index(cib, xml_get(element->parent, "id"))]++;
+		if (xml_get(element, "template"))
+			tagged_counts[cib_element_index(cib, xml_get(element, "template"))]++;
+		if (xml_is(element, "bundle"))
+			remote += bundle_replicas(element);
+		else if (xml_attr_equals(element, "name", "remote-node") ||
+			 (xml_is(element, "primitive") &&
+			  xml_attr_equals(element, "type", "remote")))
+			remote++;
+	}
+	tagged_counts[cib->element_count] = 0;
+	XML_EACH(node, cib_section(cib, "nodes"), "node")
+		size.nodes += !xml_attr_equals(node, "type", "remote");
+	size.nodes = MAX(MAX(size.nodes + remote,
+			     (long long)xml_count(cib_section(cib, "nodes"), "node")),
+			 (long long)xml_count(cib->status, "node_state"));
+	size_add_resources(&size);
+	size_add_history(&size);
+	XML_EACH(constraint, cib_section(cib, "constraints"), NULL)
+		if (size.constraint_pairs <= EXPANDED_CONSTRAINTS_MAX)
+			size.constraint_pairs += count_constraint_pairs(&size, constraint);
 	return check_cib_size(&size, fault);
 }
 

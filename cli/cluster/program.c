@@ -17,6 +17,7 @@
 
 #define PROGRAM_OUTPUT_MAX (256U << 20) /* bytes */
 #define PROGRAM_ARGS_MAX 16
+#define PROGRAM_PATH_MAX 512
 
 /* Pacemaker's exit codes; see crm_error --exit --list. */
 enum {
@@ -64,35 +65,33 @@ static int explain_connection_error(int exit_status, struct fault *fault)
 static const char default_search_path[] =
 	"/usr/local/sbin:/usr/sbin:/sbin:/usr/local/bin:/usr/bin:/bin";
 
-static int program_find_in(const char *directories, const char *name, char *path, size_t size)
+static bool program_find_in(const char *directories, const char *name, char path[PROGRAM_PATH_MAX])
 {
 	while (*directories) {
 		const size_t length = strcspn(directories, ":");
 
-		(void)snprintf(path, size, "%.*s/%s", (int)length, directories, name);
+		(void)snprintf(path, PROGRAM_PATH_MAX, "%.*s/%s", (int)length, directories, name);
 		if (*path == '/' && !access(path, X_OK))
-			return 0;
+			return true;
 		directories += length + (directories[length] == ':');
 	}
-	return -ENOENT;
+	return false;
 }
 
-int program_find(const char *name, char *path, size_t size)
+static bool program_find(const char *name, char path[PROGRAM_PATH_MAX])
 {
-	const char *own = getenv("PATH");
-	char found[512];
+	if (*name != '/')
+		return program_find_in(getenv("PATH") ?: "", name, path) ||
+		       program_find_in(default_search_path, name, path);
+	(void)snprintf(path, PROGRAM_PATH_MAX, "%s", name);
+	return !access(name, X_OK);
+}
 
-	if (!path) {
-		path = found;
-		size = sizeof(found);
-	}
-	if (*name == '/') {
-		(void)snprintf(path, size, "%s", name);
-		return access(name, X_OK) ? -ENOENT : 0;
-	}
-	if (own && !program_find_in(own, name, path, size))
-		return 0;
-	return program_find_in(default_search_path, name, path, size);
+bool program_is_installed(const char *name)
+{
+	char path[PROGRAM_PATH_MAX];
+
+	return program_find(name, path);
 }
 
 int temp_file_create(const struct buf *content, struct fault *fault, char path[TEMP_FILE_PATH_MAX])
@@ -149,10 +148,10 @@ int program_run(const struct program_call *call, const struct deadline *deadline
 	struct buf *errors = call->stderr_text ? call->stderr_text : &own_errors;
 	const char *full[PROGRAM_ARGS_MAX] = {"/usr/bin/env"}, *name = call->argv[0];
 	size_t count = 0;
-	char path[512];
+	char path[PROGRAM_PATH_MAX];
 	int status = 0, r;
 
-	if (program_find(name, path, sizeof(path)))
+	if (!program_find(name, path))
 		return fault_set(fault, FAULT_INSTALLED, -ENOENT, "%s is not installed", name);
 	if (call->cib_file) {
 		buf_addf(&variable, "CIB_file=%s", call->cib_file);

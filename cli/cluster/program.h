@@ -34,8 +34,7 @@ int program_run(const struct program_call *call, const struct deadline *deadline
 int program_read_output(const char *const argv[], const struct deadline *deadline,
 			struct fault *fault, struct buf *output);
 
-/* Returns 0 if the program is installed, otherwise -ENOENT. path receives its location; it may be NULL. */
-int program_find(const char *name, char *path, size_t size);
+bool program_is_installed(const char *name);
 
 #define TEMP_FILE_PATH_MAX 48
 

@@ -59,8 +59,8 @@ void saved_cib_adapt(struct cib *cib, const struct deadline *deadline)
 	cib_set_option(cib, "stonith-watchdog-timeout",
 		       cib_option(cib, "fencing-watchdog-timeout"));
 	cib->tool_support = CIB_NO_TOOLS;
-	if (program_find("crm_mon", NULL, 0) || program_find("crm_simulate", NULL, 0) ||
-	    program_find("crm_verify", NULL, 0))
+	if (!program_is_installed("crm_mon") || !program_is_installed("crm_simulate") ||
+	    !program_is_installed("crm_verify"))
 		return;
 	if (cib_version_is_supported(cib->root, deadline)) {
 		cib->tool_support = CIB_SUPPORTED;

@@ -206,12 +206,9 @@ void xml_escape(struct buf *text, const char *value)
 
 static void xml_print_start_tag(const xmlNode *node, struct buf *text)
 {
-	buf_adds(text, "<");
-	buf_adds(text, (const char *)node->name);
+	buf_addf(text, "<%s", node->name);
 	for (const xmlAttr *a = node->properties; a; a = a->next) {
-		buf_adds(text, " ");
-		buf_adds(text, (const char *)a->name);
-		buf_adds(text, "=\"");
+		buf_addf(text, " %s=\"", a->name);
 		xml_escape(text, xml_attr(node, (const char *)a->name));
 		buf_adds(text, "\"");
 	}

@@ -23,9 +23,8 @@ void unit_file_value(const char *text, const char *section, const char *key,
 		const bool starts_entry = !continued;
 		size_t length;
 
-		line = text_trim(line + (starts_with(line, UNIT_FILE_BOM) ? strlen(UNIT_FILE_BOM) :
-									    0),
-				 SPACES);
+		line += starts_with(line, UNIT_FILE_BOM) ? strlen(UNIT_FILE_BOM) : 0;
+		line = text_trim(line, SPACES);
 		if (*line == '#' || *line == ';')
 			continue;
 		length = strlen(line);

@@ -321,11 +321,10 @@ void vrrp_address_compare(struct plan *plan, const json_t *instance, const json_
 					block_word(line, 0), address_blocks[i],
 					block_position(instance));
 		}
-		JSON_EACH(line, ours) {
+		JSON_EACH(line, ours)
 			if (!json_object_get(their_index, config_line_key(plan, line)))
 				plan_warn(plan, block_position(line),
 					  "this line now also applies to node %s", node);
-		}
 	}
 }
 

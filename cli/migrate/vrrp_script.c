@@ -159,14 +159,12 @@ static long long read_duration(const struct track_conversion *track, const char 
 	char *end;
 	const double seconds = strtod(block_word(line, 1), &end);
 
-	if (!line)
-		return fallback;
-	if (*end || !(seconds >= 0.001 && seconds <= TRACK_DURATION_MAX_S)) {
-		report_invalid_value(track->plan, line);
-		return fallback;
-	}
 	mark_converted(line);
-	return (long long)(seconds * 1000 + 0.5);
+	if (!*end && seconds >= 0.001 && seconds <= TRACK_DURATION_MAX_S)
+		return (long long)(seconds * 1000 + 0.5);
+	if (line)
+		report_invalid_value(track->plan, line);
+	return fallback;
 }
 
 static void convert_rise_or_fall(struct track_conversion *track, const char *keyword)
@@ -174,15 +172,12 @@ static void convert_rise_or_fall(struct track_conversion *track, const char *key
 	const json_t *line = block_setting(track->definition, keyword);
 	long long count;
 
-	if (!line)
-		return;
-	if (num_parse(block_word(line, 1), 1, INT_MAX, &count)) {
-		report_invalid_value(track->plan, line);
-		return;
-	}
-	plan_set_parameter(track->plan, &track->resource, keyword,
-			   plan_sprintf(track->plan, "%lld", count));
 	mark_converted(line);
+	if (!num_parse(block_word(line, 1), 1, INT_MAX, &count))
+		plan_set_parameter(track->plan, &track->resource, keyword,
+				   plan_sprintf(track->plan, "%lld", count));
+	else if (line)
+		report_invalid_value(track->plan, line);
 }
 
 static void track_set_command(struct track_conversion *track, const char *command,

@@ -181,13 +181,12 @@ static int explain_failed_move(struct switchover *s)
 	AUTO_BUF struct buf reason = BUF_INIT;
 
 	for (size_t i = 0; !reason.length && i < cib->resource_count; i++) {
-		const xmlNode *failure =
-			state_last_failure(&s->last_poll.state, cib->resources[i].id, move->to);
-
+		const char *id = cib->resources[i].id;
 		/* A failed stop or demotion on the old node also blocks the move. */
-		if (!failure)
-			failure = state_last_failure(&s->last_poll.state, cib->resources[i].id,
-						     move->from);
+		const xmlNode *failure =
+			state_last_failure(&s->last_poll.state, id, move->to) ?:
+				state_last_failure(&s->last_poll.state, id, move->from);
+
 		if (failure && move_includes(move, &cib->resources[i]))
 			buf_addf(&reason, " (%s on %s: %s)", xml_attr(failure, "op_key"),
 				 xml_attr(failure, "node"), state_failure_reason(failure));
@@ -440,9 +439,9 @@ static json_t *report_json(const struct switchover *s, const char *error)
 }
 
 /* The exit status tells where the resource is, even if the output cannot be written. */
-static int switchover_finish(const struct command_line *line, const struct switchover *s,
-			     const char *error)
+static int switchover_finish(const struct command_line *line, const struct switchover *s, int r)
 {
+	const char *error = !r ? NULL : s->fault.kind ? s->fault.reason : strerror(-r);
 	const struct move *move = &s->move;
 	const char *to = move->to, *state = move->promotable ? "promoted" : "running";
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -494,10 +493,7 @@ static int switchover_run(const struct command_line *line)
 	}
 	s.move.snapshot = &s.snapshot;
 	(void)on_exit(switchover_on_exit, NULL);
-	r = switchover_perform(&s, line);
-	if (!r)
-		return switchover_finish(line, &s, NULL);
-	return switchover_finish(line, &s, s.fault.kind ? s.fault.reason : strerror(-r));
+	return switchover_finish(line, &s, switchover_perform(&s, line));
 }
 
 const struct command switchover_command = {

@@ -36,7 +36,7 @@ static int timeline_read(const struct command_line *line, struct events *events,
 	if (!journal && !line->operand_count)
 		r = logs_read_rotated(PACEMAKER_LOG_PATH, TIMELINE_FAILOVERS_MAX, events, fault);
 	if (!r && (journal || (!line->operand_count && !events->message_count &&
-			       !program_find("journalctl", NULL, 0))))
+			       program_is_installed("journalctl"))))
 		r = logs_read_journal(events, fault);
 	if (!r && !events->message_count)
 		r = fault_set(
