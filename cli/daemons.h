@@ -76,7 +76,7 @@ void daemon_reports_release(struct daemon_reports *reports);
 const json_t *find_node_status(const json_t *status, const xmlNode *node);
 
 /*
- * Returns a new array with one string for each problem that a value of by_id (which may be NULL) reveals
+ * Returns a new array with one string for each problem that a value of by_instance_id (which may be NULL) reveals
  * about the resource's instances with that id.
  */
 json_t *daemon_health_problems(const struct state_resource *resource, const char *id,

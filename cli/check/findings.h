@@ -94,10 +94,10 @@ void findings_append(struct findings *findings, const char *format, ...) PRINTF_
 	fixes_add(last_finding_fixes(findings), kind, __VA_ARGS__)
 #define findings_add_fix(findings, ...) findings_suggest(findings, FIX_OTHER, __VA_ARGS__)
 
-/* Returns the last finding's remedy, for the fixes_*() functions. */
+/* Returns the last finding's fixes, for the fixes_*() functions. */
 struct fixes *last_finding_fixes(struct findings *findings);
 
-/* Adds the deletion of a constraint or an <nvpair> to the last finding's remedy. */
+/* Adds the deletion of a constraint or an <nvpair> to the last finding's fixes. */
 #define findings_suggest_deletion(findings, ...)                                                   \
 	fixes_add_deletion(last_finding_fixes(findings), __VA_ARGS__)
 
@@ -115,7 +115,7 @@ void findings_release(struct findings *findings);
 
 #define AUTO_FINDINGS CLEANUP(findings_release)
 
-/* Append each finding with its remedy, and the closing lines. not_examined may be NULL. */
+/* Append each finding with its fixes, and the closing lines. not_examined may be NULL. */
 void report_findings(const struct findings *findings, struct buf *text);
 void report_finding_count(size_t count, const char *not_examined, struct buf *text);
 

@@ -21,7 +21,7 @@
 struct cib_resource {
 	const char *id;
 	const char *class, *provider, *type; /* "ocf", "heartbeat", "IPaddr2"; provider may be "" */
-	char *agent;			     /* these three, joined by colons; owned */
+	char *agent;			     /* these three, as in "ocf:quorate:rsync"; owned */
 	const xmlNode *element, *template;   /* template may be NULL */
 	const xmlNode *group, *clone;	     /* the enclosing group and clone, or NULL */
 	bool promotable, is_fence_device;
@@ -146,8 +146,7 @@ bool role_is_promoted(const char *role);
 /* Returns the first fence device, or NULL. */
 const struct cib_resource *cib_fence_device(const struct cib *cib);
 
-bool cib_has_agent(const struct cib_resource *resource,
-		   const char *agent); /* "ocf:quorate:rsync" */
+bool cib_has_agent(const struct cib_resource *resource, const char *agent);
 
 /* Parses "90s", "2min" or "PT1M30S". Returns milliseconds, or -1 if the text is NULL or invalid. */
 long long duration_parse(const char *text);

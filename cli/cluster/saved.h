@@ -7,7 +7,7 @@
 #include "cli/cluster/state.h"
 
 /*
- * Rewrites newer syntax in the CIB so that the installed tools understand it, and sets cib->support.
+ * Rewrites newer syntax in the CIB so that the installed tools understand it, and sets cib->tool_support.
  * The ids of all existing elements are kept, so suggested commands still apply to the original.
  */
 void saved_cib_adapt(struct cib *cib, const struct deadline *deadline);

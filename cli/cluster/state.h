@@ -35,11 +35,10 @@ struct state_resource {
 
 struct cluster_state {
 	xmlDoc *document;
-	const xmlNode *root;	/* <pacemaker-result>; NULL until the state has been read */
-	const xmlNode *options; /* <cluster_options> */
-	const char *dc;		/* NULL if there is none */
-	const char *
-		stale_reason; /* why this state may be out of date, or NULL; see state_check_stale() */
+	const xmlNode *root;	  /* <pacemaker-result>; NULL until the state has been read */
+	const xmlNode *options;	  /* <cluster_options> */
+	const char *dc;		  /* NULL if there is none */
+	const char *stale_reason; /* NULL unless state_check_stale() finds it out of date */
 	bool has_quorum;
 	struct state_instance *instances; /* owned, in crm_mon's order */
 	size_t instance_count;
@@ -63,7 +62,7 @@ void state_release(struct cluster_state *state);
 #define AUTO_CLUSTER_STATE CLEANUP(state_release)
 
 /*
- * Sets `stale` in a state of the running cluster if a daemon that keeps it current hangs. crm_mon
+ * Sets `stale_reason` in a state of the running cluster if a daemon that keeps it current hangs. crm_mon
  * reads only the local copy of the CIB, which then still reports quorum and online nodes.
  */
 void state_check_stale(struct cluster_state *state, const struct deadline *deadline);

@@ -25,7 +25,7 @@
 
 struct metrics {
 	const struct command_line *command_line;
-	json_t *exposition; /* the exposition */
+	json_t *exposition;
 	struct cluster_state state;
 	char local_node[256];
 };

@@ -29,10 +29,9 @@ struct plan_resource {
 	const char *id, *agent;
 	const char *group; /* or NULL */
 	enum plan_clone_kind clone_kind;
-	const char *clone_meta; /* meta attributes of the clone, or NULL */
-	const char *monitor_interval,
-		*monitor_timeout; /* monitor settings; NULL: as the agent advises */
-	bool starts_disabled;	  /* must not start before its constraints exist */
+	const char *clone_meta;				/* meta attributes of the clone, or NULL */
+	const char *monitor_interval, *monitor_timeout; /* NULL: as the agent advises */
+	bool starts_disabled; /* must not start before its constraints exist */
 	bool config_from_copy; /* its configuration file was read from a copy, not from the configured path */
 	struct plan_parameter {
 		const char *name, *value;
@@ -62,9 +61,8 @@ struct constraint {
 	enum constraint_kind kind;
 	const char *rsc, *target;
 	int score;
-	bool expects_failure; /* LOCATION_TRACK_RULE: the attribute must be 0 */
-	const char *
-		only_node; /* LOCATION_TRACK_RULE: the only node that the rule applies to, or NULL */
+	bool expects_failure;  /* LOCATION_TRACK_RULE: the attribute must be 0 */
+	const char *only_node; /* LOCATION_TRACK_RULE: NULL if the rule applies to all nodes */
 };
 
 /* A virtual server. The address is NULL for a firewall mark. */

@@ -441,7 +441,6 @@ static const struct stock_agent stock_agents[] = {
 	 mysql_conversion_blocker, adjust_mysql_parameters, true, mysql_manual_steps},
 };
 
-/* Returns the entry for the resource's agent, or NULL. */
 static const struct stock_agent *stock_agent_of(const struct cib_resource *resource)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(stock_agents); i++)

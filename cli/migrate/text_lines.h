@@ -13,7 +13,7 @@
 
 struct text_lines {
 	const char *unread_text;
-	struct buf word_storage; /* storage for the words */
+	struct buf word_storage;
 	char *words[TEXT_WORDS_MAX + 1];
 	size_t word_count;
 	int line_number;      /* number of the physical line on which the current line starts */

@@ -45,7 +45,7 @@ struct vrrp_failover_unit {
 	struct vrrp_peer peers[VRRP_PEERS_MAX];
 };
 
-/* Converts plan->files, with the steps below. Call it once, after the last file has been read. */
+/* Converts plan->keepalived_files, with the steps below. Call it once, after the last file has been read. */
 void vrrp_convert(struct plan *plan);
 
 /*

@@ -26,7 +26,7 @@ static const char *const address_blocks[] = {"virtual_ipaddress", "virtual_ipadd
 struct address_settings {
 	const char *interface, *broadcast;
 	const char *label;	   /* from its colon on, or "" */
-	const char *preferred_lft; /* preferred_lft; NULL for IPv4, which ignores it */
+	const char *preferred_lft; /* NULL for IPv4, which ignores it */
 	bool noprefixroute;
 };
 

@@ -14,7 +14,6 @@
 #include "cli/json_members.h"
 #include "cli/text.h"
 
-/* The summary while it is being built. */
 struct summary {
 	const struct status_input *input;
 	json_t *json;

@@ -54,8 +54,8 @@ struct move {
 	const struct placement *snapshot; /* the cluster before the move; owns the strings */
 	const char *resource;		  /* id of the top-level resource */
 	bool promotable;
-	const char *from, *to;		  /* nodes; to is NULL until one is chosen */
-	long long timeout_ms, max_lag_ms; /* milliseconds */
+	const char *from, *to; /* nodes; to is NULL until one is chosen */
+	long long timeout_ms, max_lag_ms;
 };
 
 /*
@@ -97,8 +97,8 @@ int move_predict_arrival(const struct move *move, const struct placement *now, c
 			 struct fault *fault);
 
 struct move_watch {
-	struct deadline next_simulation; /* simulation */
-	int rejection_count;		 /* consecutive simulations that rejected the destination */
+	struct deadline next_simulation;
+	int rejection_count; /* consecutive simulations that rejected the destination */
 };
 
 #define MOVE_SIMULATION_INTERVAL_MS 3000

@@ -41,7 +41,7 @@ enum switchover_result {
 struct switchover {
 	struct move move;
 	struct constraint constraint;
-	struct placement snapshot, prediction, last_poll; /* before, simulated, last poll */
+	struct placement snapshot, prediction, last_poll; /* the snapshot precedes the move */
 	struct fault fault;
 	sigset_t interrupt_signals;
 	struct deadline deadline;
@@ -147,7 +147,7 @@ static void report_role_changes(const struct switchover *s, const struct placeme
 }
 
 /*
- * Pauses, then reads the cluster state into s->seen. Returns 0; -EINTR after a signal;
+ * Pauses, then reads the cluster state into s->last_poll. Returns 0; -EINTR after a signal;
  * -ETIMEDOUT with `timeout_reason` in the message after the deadline; or another -errno.
  */
 static int poll_cluster(struct switchover *s, const char *timeout_reason)

@@ -13,9 +13,8 @@
 
 /* The start of a log line, in the formats of pacemaker.log, syslog and journalctl. */
 struct timestamp {
-	long long
-		wall_clock_ms; /* the date and time as written, in milliseconds since 1970-01-01 00:00 */
-	int utc_offset_s;      /* seconds east of UTC, if zoned */
+	long long wall_clock_ms; /* the date and time as written, since 1970-01-01 00:00 */
+	int utc_offset_s;	 /* seconds east of UTC, if has_zone */
 	bool has_zone;
 };
 

@@ -42,7 +42,6 @@ struct failover_search {
 	size_t member_count;
 };
 
-/* Returns the node's entry, which is added on first use. */
 static struct cluster_member *find_or_add_member(struct failover_search *search, const char *name)
 {
 	for (size_t i = 0; i < search->member_count; i++)

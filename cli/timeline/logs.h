@@ -3,7 +3,7 @@
  * Reads Pacemaker's messages from log files, standard input and the journal.
  *
  * Each function with a result returns 0, or -errno with the fault set. Input without Pacemaker messages is not an error
- * here; the caller checks events->lines.
+ * here; the caller checks events->message_count.
  */
 #pragma once
 

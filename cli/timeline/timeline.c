@@ -15,7 +15,7 @@
 #include "cli/timeline/render.h"
 #include "text/json.h"
 
-#define TIMELINE_FAILOVERS_MAX 5 /* failovers */
+#define TIMELINE_FAILOVERS_MAX 5
 
 static int timeline_read(const struct command_line *line, struct events *events,
 			 struct fault *fault)

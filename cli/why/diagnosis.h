@@ -90,7 +90,7 @@ struct diagnosis diagnosis_of(const struct evidence *evidence,
 /* Applies if simulations find configuration elements without which the resource would start. */
 bool diagnose_by_simulation(const struct diagnosis *diagnosis);
 
-/* Prints the CIB without diagnosis->settings, and without the parts that cannot affect the resource. */
+/* Prints the CIB without diagnosis->blockers, and without the parts that cannot affect the resource. */
 void print_cib_after_fix(const struct diagnosis *diagnosis, struct buf *text);
 
 /* Appends " NODE: REASON; ..." for each node with the attribute RESOURCE-degraded. */
@@ -103,7 +103,7 @@ bool suggest_status_command(const struct diagnosis *diagnosis);
 void diagnosis_explain(const struct diagnosis *diagnosis);
 
 /*
- * Runs the scheduler without diagnosis->settings. As long as the resource stays inactive, it appends the next
+ * Runs the scheduler without diagnosis->blockers. As long as the resource stays inactive, it appends the next
  * cause and its fix to the last finding, and repeats. If a simulation fails, the finding says so.
  */
 void verify_fix(const struct diagnosis *diagnosis);

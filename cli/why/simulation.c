@@ -149,7 +149,7 @@ struct simulation_trial {
 	const xmlNode **candidates; /* owned */
 	size_t candidate_count;
 	struct hash_index candidate_index; /* over the candidates */
-	size_t omitted_count; /* this many leading candidates are omitted, in addition to those found */
+	size_t omitted_count; /* this many leading candidates are omitted, in addition to the obstacles */
 	/* constraints, <nvpair> elements, and <lrm_resource> elements that record a failure */
 	struct blocking_settings obstacles;
 	/* the resource waits for an ordering loop; success requires that no loop remains */
@@ -355,7 +355,7 @@ static void trial_release(struct simulation_trial *trial)
 }
 
 /*
- * Stores in trial->found a set of elements without which the scheduler activates the resource. It
+ * Stores in trial->obstacles a set of elements without which the scheduler activates the resource. It
  * returns false if there is no such set, or if the deadline passes.
  */
 static bool trial_find_obstacles(struct simulation_trial *trial)
