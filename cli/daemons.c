@@ -208,11 +208,6 @@ void daemon_reports_add(struct daemon_reports *reports, const struct state_resou
 	}
 }
 
-void daemon_reports_release(struct daemon_reports *reports)
-{
-	json_release(&reports->by_instance_id);
-}
-
 /* rsync takes node names from corosync.conf, which need not contain any. It also reports node IDs. */
 const json_t *find_node_status(const json_t *status, const xmlNode *node)
 {

@@ -58,19 +58,14 @@ bool real_server_is_drained(const json_t *server);
 bool real_server_is_available(const json_t *server);
 
 struct daemon_reports {
-	/* By instance id: the local daemon's status, or a string with the reason why it is unavailable. */
+	/* By instance id: the local daemon's status, or a string with the reason why it is unavailable. Borrowed. */
 	json_t *by_instance_id;
 	char local_node[256]; /* the local node; "" until it is needed */
 };
 
-#define DAEMON_REPORTS_INIT ((struct daemon_reports){.by_instance_id = json_object()})
-
 /* Queries the resource's daemons on this node, if it has any, unless they are already listed. */
 void daemon_reports_add(struct daemon_reports *reports, const struct state_resource *resource,
 			const struct deadline *deadline);
-void daemon_reports_release(struct daemon_reports *reports);
-
-#define AUTO_DAEMON_REPORTS CLEANUP(daemon_reports_release)
 
 /* Returns what a status reports about the node that a <node> of crm_mon names, or NULL. */
 const json_t *find_node_status(const json_t *status, const xmlNode *node);

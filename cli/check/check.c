@@ -88,7 +88,9 @@ static int check_read_input(const struct command_line *line, struct check_input 
 		return r;
 	if (file)
 		saved_cib_adapt(&input->cib, &input->deadline);
-	agent_catalog_read(&input->catalog, &input->cib, &input->deadline);
+	CIB_EACH_PRIMITIVE(resource, &input->cib)
+		if (!strcmp(resource->class, "ocf"))
+			agent_catalog_load(&input->catalog, resource->agent, &input->deadline);
 	check_input_run_tools(input);
 	return 0;
 }

@@ -206,8 +206,7 @@ static void rule_future_timestamps(const struct check_input *input, struct findi
 
 static void rule_clock_offset(const struct check_input *input, struct findings *findings)
 {
-	const char *text = record_get(&input->host_facts, "ahead");
-	const long long ahead = text ? strtoll(text, NULL, 10) : 0;
+	const long long ahead = strtoll(record_get(&input->host_facts, "ahead") ?: "0", NULL, 10);
 
 	if (llabs(ahead) <= CLOCK_SKEW_MAX_S * 1000LL)
 		return;
@@ -327,8 +326,8 @@ static bool report_replaced_daemons(const struct check_input *input, const char 
 		const struct record_entry *fact = &input->host_facts.entries[i];
 		const char *pid = skip_prefix(fact->key, "old.");
 
-		if (pid &&
-		    (starts_with(fact->value, prefix) || starts_with(fact->value, other_prefix)))
+		if (pid && (starts_with(fact->value, prefix) ||
+			    (other_prefix && starts_with(fact->value, other_prefix))))
 			buf_addf(&list, "%s%s (%s)", list.length ? ", " : "", fact->value, pid);
 	}
 	if (list.length)
@@ -341,13 +340,6 @@ static bool report_replaced_daemons(const struct check_input *input, const char 
 /* Advises the least disruptive step that replaces each kind of daemon. */
 static void rule_daemon_binary_replaced(const struct check_input *input, struct findings *findings)
 {
-	static const struct {
-		const char *command, *child;
-	} renewable[] = {
-		{"quorate-ipvs", "ipvs-prober"},
-		{"quorate-mysql", "quorate-mysql"},
-		{"quorate-rsync", "quorate-rsync"},
-	};
 	const char *node = host_node_name(input);
 
 	if (report_replaced_daemons(input, "corosync", "pacemaker", findings))
@@ -363,10 +355,12 @@ static void rule_daemon_binary_replaced(const struct check_input *input, struct 
 					 "crm --wait node standby %s && crm node online %s" :
 					 "pcs node standby %s --wait && pcs node unstandby %s",
 				 node, node);
-	for (size_t i = 0; i < ARRAY_SIZE(renewable); i++)
-		if (report_replaced_daemons(input, renewable[i].command, renewable[i].child,
-					    findings))
-			findings_add_fix(findings, "%s renew", renewable[i].command);
+	if (report_replaced_daemons(input, "quorate-ipvs", "ipvs-prober", findings))
+		findings_add_fix(findings, "quorate-ipvs renew");
+	if (report_replaced_daemons(input, "quorate-mysql", NULL, findings))
+		findings_add_fix(findings, "quorate-mysql renew");
+	if (report_replaced_daemons(input, "quorate-rsync", NULL, findings))
+		findings_add_fix(findings, "quorate-rsync renew");
 }
 
 /* Returns a number that orders release series: 10011 for "10.11.6", and 0 for text that is not a version. */

@@ -186,13 +186,11 @@ const xmlNode *cib_placement_strategy(const struct cib *cib)
 
 const xmlNode *cib_fencing_nvpair(const struct cib *cib, const char *name)
 {
-	char full[64];
-	const xmlNode *pair;
+	char fencing[64], stonith[64];
 
-	(void)snprintf(full, sizeof(full), "fencing-%s", name);
-	pair = cib_option_nvpair(cib, full);
-	(void)snprintf(full, sizeof(full), "stonith-%s", name);
-	return pair ? pair : cib_option_nvpair(cib, full);
+	(void)snprintf(fencing, sizeof(fencing), "fencing-%s", name);
+	(void)snprintf(stonith, sizeof(stonith), "stonith-%s", name);
+	return cib_option_nvpair(cib, fencing) ?: cib_option_nvpair(cib, stonith);
 }
 
 const char *cib_fencing_option(const struct cib *cib, const char *name)
@@ -211,10 +209,9 @@ static const xmlNode *cib_inherited_nvpair(const struct cib *cib, const xmlNode 
 					   const char *set, const char *name)
 {
 	const xmlNode *template = cib_element(cib, xml_get(resource, "template"));
-	const xmlNode *pair = cib_find_nvpair(cib, resource, set, name);
+	const xmlNode *pair = cib_find_nvpair(cib, resource, set, name) ?:
+				      cib_find_nvpair(cib, template, set, name);
 
-	if (!pair)
-		pair = cib_find_nvpair(cib, template, set, name);
 	while (!pair && resource && cib_is_resource(resource->parent)) {
 		resource = resource->parent;
 		pair = cib_find_nvpair(cib, resource, set, name);
@@ -241,10 +238,9 @@ const xmlNode *cib_unmanaged_nvpair(const struct cib *cib, const xmlNode *resour
 
 	if (cib_parse_bool(xml_get(maintenance, "value"), false))
 		return maintenance;
-	return cib_parse_bool(xml_get(managed, "value"), true) ||
-			       xml_attr_equals(managed, "value", "default") ?
-		       NULL :
-		       managed;
+	if (xml_attr_equals(managed, "value", "default"))
+		return NULL;
+	return cib_parse_bool(xml_get(managed, "value"), true) ? NULL : managed;
 }
 
 const char *cib_parameter(const struct cib *cib, const struct cib_resource *resource,

@@ -58,14 +58,6 @@ void agent_catalog_load(struct agent_catalog *catalog, const char *agent,
 		(void)agent_catalog_add(catalog, agent, text.data, text.length);
 }
 
-void agent_catalog_read(struct agent_catalog *catalog, const struct cib *cib,
-			const struct deadline *deadline)
-{
-	CIB_EACH_PRIMITIVE(resource, cib)
-		if (!strcmp(resource->class, "ocf"))
-			agent_catalog_load(catalog, resource->agent, deadline);
-}
-
 void agent_catalog_release(struct agent_catalog *catalog)
 {
 	for (size_t i = 0; i < catalog->count; i++)

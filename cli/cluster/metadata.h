@@ -28,9 +28,6 @@ struct agent_catalog {
 int agent_catalog_add(struct agent_catalog *catalog, const char *agent, const char *text,
 		      size_t length);
 
-/* Loads the metadata of all configured OCF agents that are installed on this host. */
-void agent_catalog_read(struct agent_catalog *catalog, const struct cib *cib,
-			const struct deadline *deadline);
 void agent_catalog_release(struct agent_catalog *catalog);
 
 /* Returns the <resource-agent> of an agent, or NULL. */

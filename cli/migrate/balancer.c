@@ -161,8 +161,7 @@ void balancer_read(struct plan *plan, const struct lb_config *lb_config, const j
 	if (lb_config->problem_count || !lb_config->service_count)
 		return;
 	balancer = balancer_add(plan, path);
-	if (config_from_copy || strcmp(balancer->params[0].value, path))
-		balancer->config_from_copy = true;
+	balancer->config_from_copy |= config_from_copy || strcmp(balancer->params[0].value, path);
 	mark_balancer_lines(plan, lines, balancer);
 	if (!json_object_get(plan->nat_servers, balancer->id))
 		json_object_set_new(plan->nat_servers, balancer->id, json_object());

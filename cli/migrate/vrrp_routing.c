@@ -270,8 +270,9 @@ static const char *routing_translate(struct routing_parser *r)
 	return r->is_rule ? format_rule(r) : format_route(r);
 }
 
-static const char *translate_block(struct plan *plan, const json_t *instance,
-				   const struct inet_list *addresses, bool rules)
+static void translate_block(struct plan *plan, const json_t *instance,
+			    const struct inet_list *addresses, bool rules,
+			    struct plan_resource *resource)
 {
 	AUTO_JSON json_t *lines =
 		collect_block_lines(instance, rules ? "virtual_rules" : "virtual_routes");
@@ -291,16 +292,14 @@ static const char *translate_block(struct plan *plan, const json_t *instance,
 		if (item)
 			buf_addf(&list, "%s%s", list.length ? ", " : "", item);
 	}
-	return plan_intern(plan, checked_text(&list));
+	plan_set_parameter(plan, resource, rules ? "rules" : "routes", checked_text(&list));
 }
 
 void vrrp_routing_convert(struct plan *plan, const json_t *instance,
 			  const struct inet_list *addresses, struct plan_resource *resource)
 {
-	plan_set_parameter(plan, resource, "routes",
-			   translate_block(plan, instance, addresses, false));
-	plan_set_parameter(plan, resource, "rules",
-			   translate_block(plan, instance, addresses, true));
+	translate_block(plan, instance, addresses, false, resource);
+	translate_block(plan, instance, addresses, true, resource);
 }
 
 static void assign_priorities(const json_t *block, int priorities[2])

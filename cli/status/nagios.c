@@ -80,9 +80,9 @@ static enum nagios_state nagios_state_of_database(struct nagios_report *n,
 	return state;
 }
 
-static bool nagios_has_outdated_copy(const json_t *copies)
+static bool nagios_has_outdated_copy(const json_t *item)
 {
-	JSON_EACH(copy, copies)
+	JSON_EACH(copy, json_object_get(item, "replicas") ?: json_object_get(item, "copies"))
 		if (json_is_false(json_object_get(copy, "in_sync")))
 			return true;
 	return false;
@@ -109,8 +109,7 @@ static enum nagios_state nagios_state_of_resource(struct nagios_report *n, const
 		state = nagios_state_of_database(n, resource, status);
 	else if (daemon_agent_of(resource->instances->agent) == DAEMON_IPVS)
 		state = nagios_state_of_balancer(n, id, status);
-	if (state == NAGIOS_OK && (nagios_has_outdated_copy(json_object_get(item, "replicas")) ||
-				   nagios_has_outdated_copy(json_object_get(item, "copies"))))
+	if (state == NAGIOS_OK && nagios_has_outdated_copy(item))
 		state = NAGIOS_WARNING;
 	n->serving_count += state <= NAGIOS_WARNING;
 	n->down_count += state == NAGIOS_CRITICAL;

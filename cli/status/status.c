@@ -74,7 +74,8 @@ static int status_query_and_print(const struct command_line *line)
 	const struct deadline deadline = deadline_in(STATUS_TIMEOUT_MS);
 	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
-	AUTO_DAEMON_REPORTS struct daemon_reports daemons = DAEMON_REPORTS_INIT;
+	AUTO_JSON json_t *statuses = json_object();
+	struct daemon_reports daemons = {.by_instance_id = statuses};
 	AUTO_JSON json_t *fencing = NULL;
 	struct fault fault = FAULT_INIT;
 	int r = cib_load(NULL, &deadline, &fault, &cib, NULL);
@@ -89,8 +90,7 @@ static int status_query_and_print(const struct command_line *line)
 	fencing = fencing_read_failures(&state, &deadline);
 	for (size_t i = 0; i < state.resource_count; i++)
 		daemon_reports_add(&daemons, &state.resources[i], &deadline);
-	return status_print(line, &(const struct status_input){&state, &cib, daemons.by_instance_id,
-							       fencing});
+	return status_print(line, &(const struct status_input){&state, &cib, statuses, fencing});
 }
 
 static void on_nagios_timeout(int number)

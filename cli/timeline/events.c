@@ -19,8 +19,6 @@
 #define FUTURE_TIMESTAMP_TOLERANCE_S (2 * 24 * 3600)
 #define TIMESTAMP_UNIX_DIGITS 10
 
-static const char digits[] = "0123456789";
-
 #define FENCE_OUTPUT_AGE_MAX_MS 60000
 #define AGENT_RESULT_PREFIX "the agent " /* precedes the result of an agent that printed no error */
 
@@ -85,7 +83,7 @@ const char *timestamp_parse(const char *line, long long log_mtime, struct timest
 	const char *rest, *weekday = NULL;
 
 	*ret_stamp = (struct timestamp){.wall_clock_ms = 0};
-	if (strspn(line, digits) == TIMESTAMP_UNIX_DIGITS)
+	if (strspn(line, "0123456789") == TIMESTAMP_UNIX_DIGITS)
 		return timestamp_parse_unix(line, ret_stamp);
 	rest = timestamp_parse_syslog(line, log_mtime, &tm);
 	if (!rest)

@@ -262,11 +262,9 @@ static bool trial_omits_element(const xmlNode *element, const void *context)
 
 void print_cib_after_fix(const struct diagnosis *diagnosis, struct buf *text)
 {
-	struct simulation_trial trial = {.diagnosis = diagnosis,
-					 .scope = scope_of_resource(diagnosis->cib,
-								    diagnosis->element),
-					 .obstacles = *diagnosis->blockers};
+	struct simulation_trial trial = {.diagnosis = diagnosis, .obstacles = *diagnosis->blockers};
 
+	trial.scope = scope_of_resource(diagnosis->cib, diagnosis->element);
 	/* Without a scope, everything is printed. */
 	if (scope_needs_capacity(&trial.scope))
 		scope_release(&trial.scope);

@@ -342,7 +342,8 @@ static int why_run(const struct command_line *line)
 	const struct deadline deadline = deadline_in(WHY_TIMEOUT_MS);
 	CLEANUP(explanation_release) struct explanation explanation = EXPLANATION_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
-	AUTO_DAEMON_REPORTS struct daemon_reports daemons = DAEMON_REPORTS_INIT;
+	AUTO_JSON json_t *statuses = json_object();
+	struct daemon_reports daemons = {.by_instance_id = statuses};
 	const char *file = command_option_value(line, "cib");
 	struct fault fault = FAULT_INIT;
 	int r = cib_load(file, &deadline, &fault, &cib, NULL);
