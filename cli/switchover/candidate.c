@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
-
-#include "cli/switchover/candidate.h"
+/*
+ * Decides whether a node is a safe destination, without changing the cluster.
+ *
+ * The node must be online. A simulation must show that the resource moves there, that it stays there without
+ * the temporary constraint, and that no other resource is left stopped. Every promoted role that would move,
+ * including those that only follow through a colocation, must have an in-sync replica to move to.
+ */
 
 #include <errno.h>
 #include <poll.h>
@@ -12,6 +17,7 @@
 #include "cli/daemons.h"
 #include "cli/json_members.h"
 #include "cli/memory.h"
+#include "cli/switchover/constraint.h"
 
 /* most constraints to test as the cause of a refusal, at two simulations each */
 #define TESTED_CONSTRAINTS_MAX 12

@@ -9,6 +9,8 @@
 #include "base/deadline.h"
 #include "cli/cluster/state.h"
 
+struct constraint;
+
 /* A CIB and the state that Pacemaker derives from it. */
 struct placement {
 	struct cib cib;
@@ -110,3 +112,13 @@ struct move_watch {
  */
 int move_has_failed(const struct move *move, const struct placement *now, struct move_watch *watch,
 		    struct fault *fault);
+
+/*
+ * candidate.c checks move->to. Returns 0 with the constraint built and the predicted placement, -EPERM with the reason
+ * in the fault if the node is unsuitable, or another -errno with the fault set.
+ */
+int candidate_check(const struct move *move, struct constraint *constraint, struct fault *fault,
+		    struct placement *ret_predicted);
+
+/* Returns the other nodes by descending promotion score, followed by NULL. The caller frees the array. */
+const char **candidate_list(const struct move *move);

@@ -16,7 +16,6 @@
 #include "cli/daemons.h"
 #include "cli/json_members.h"
 #include "cli/subcommands.h"
-#include "cli/switchover/candidate.h"
 #include "cli/switchover/constraint.h"
 #include "cli/switchover/move.h"
 
