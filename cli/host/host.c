@@ -94,11 +94,21 @@ static bool systemd_read_setting(const char *file, const char *key, const struct
 	return true;
 }
 
+void host_list_networks(const struct addr_list *addresses, int ifindex, struct buf *list)
+{
+	char text[INET_TEXT_MAX];
+
+	for (size_t i = 0; i < addresses->count; i++)
+		if (addresses->items[i].ifindex == ifindex)
+			buf_addf(list, "%s%s", list->length ? " " : "",
+				 inet_text(&addresses->items[i].inet, text));
+}
+
 static void systemd_read_link(const struct if_nameindex *link, const struct addr_list *addresses,
 			      const struct deadline *deadline, struct record *facts)
 {
 	AUTO_BUF struct buf state = BUF_INIT, networks = BUF_INIT;
-	char path[320], keep[UNIT_FILE_VALUE_MAX], text[INET_TEXT_MAX], *file;
+	char path[320], keep[UNIT_FILE_VALUE_MAX], *file;
 
 	(void)snprintf(path, sizeof(path), "/run/systemd/netif/links/%u", link->if_index);
 	if (file_read(path, NETWORKD_LINK_FILE_MAX, &state) ||
@@ -113,15 +123,9 @@ static void systemd_read_link(const struct if_nameindex *link, const struct addr
 	if (!systemd_read_setting(path, "KeepConfiguration", deadline, keep) ||
 	    !strcmp(keep, "static") || unit_file_bool_equals(keep, true))
 		return;
-	for (size_t i = 0; i < addresses->count; i++) {
-		const struct addr *addr = &addresses->items[i];
-
-		if (addr->ifindex == (int)link->if_index &&
-		    (!*addr->label || !strcmp(addr->label, link->if_name)))
-			buf_addf(&networks, " %s", inet_text(&addr->inet, text));
-	}
+	host_list_networks(addresses, (int)link->if_index, &networks);
 	fact_set(facts, "networkd-drops.", link->if_name, file);
-	fact_set(facts, "networks.", link->if_name, networks.data + (networks.length > 0));
+	fact_set(facts, "networks.", link->if_name, networks.data);
 }
 
 static void systemd_read_networkd(const struct deadline *deadline, struct record *facts)

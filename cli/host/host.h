@@ -24,6 +24,7 @@
 
 #include "ocf/record.h"
 
+struct addr_list;
 struct cib;
 
 /* the default of the mysql agent and of the packaged server */
@@ -31,6 +32,9 @@ struct cib;
 
 /* Reads the facts of this host that concern the configured resources. */
 void host_read_facts(const struct cib *cib, const char *node, struct record *facts);
+
+/* Lists the addresses of an interface, whatever their labels, for networks.IFNAME. */
+void host_list_networks(const struct addr_list *addresses, int ifindex, struct buf *list);
 
 /* The agent parameters that name a file which only root may read, terminated by NULL. */
 extern const char *const secret_file_parameters[];

@@ -18,6 +18,7 @@
 #include "cli/check/rules.h"
 #include "cli/cluster/corosync_conf.h"
 #include "cli/host/host.h"
+#include "net/addr.h"
 #include "planted.h"
 #include "text/json.h"
 
@@ -194,6 +195,21 @@ static void test_warns_if_networkd_would_drop_virtual_ip(void **state)
 	expect_network(PARAMETER("rules", "from 192.0.2.10 table 100"), "", "");
 }
 
+static void test_lists_addresses_with_alias_labels(void **state)
+{
+	struct addr items[] = {{.ifindex = 2, .label = "eth0"},
+			       {.ifindex = 2, .label = "eth0:1"},
+			       {.ifindex = 3, .label = "eth1"}};
+	const struct addr_list addresses = {.items = items, .count = ARRAY_SIZE(items)};
+	AUTO_BUF struct buf list = BUF_INIT;
+
+	assert_int_equal(inet_parse("192.0.2.1/24", &items[0].inet), 0);
+	assert_int_equal(inet_parse("198.51.100.1/24", &items[1].inet), 0);
+	assert_int_equal(inet_parse("203.0.113.1/24", &items[2].inet), 0);
+	host_list_networks(&addresses, 2, &list);
+	assert_string_equal(list.data, "192.0.2.1/24 198.51.100.1/24");
+}
+
 static bool is_secret(const char *parameter)
 {
 	for (size_t i = 0; secret_file_parameters[i]; i++)
@@ -333,6 +349,7 @@ int main(void)
 		cmocka_unit_test(test_rejects_input_that_is_not_a_cib),
 		cmocka_unit_test(test_recommended_monitor_timeout_depends_on_depth),
 		cmocka_unit_test(test_warns_if_networkd_would_drop_virtual_ip),
+		cmocka_unit_test(test_lists_addresses_with_alias_labels),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
