@@ -234,11 +234,9 @@ static void probe_mysql_resync(const struct cib *cib, const struct cib_resource 
 	export_mysql_parameters(cib, database);
 	r = spawn_run(argv, deadline, &output, &status);
 	export_mysql_parameters(cib, NULL);
-	text = r || !output.length ? NULL : strstr(output.data, FULL_COPY_ERROR_PREFIX);
-	if (!text)
-		return;
-	text += strlen(FULL_COPY_ERROR_PREFIX);
-	fact_set(facts, "copy-obstacle.", database->id, strsep(&text, "\n"));
+	text = r ? NULL : (char *)text_after(output.data, FULL_COPY_ERROR_PREFIX);
+	if (text)
+		fact_set(facts, "copy-obstacle.", database->id, strsep(&text, "\n"));
 }
 
 const char *const secret_file_parameters[] = {

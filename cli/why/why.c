@@ -128,20 +128,6 @@ static void explain_resource(const struct diagnosis *diagnosis, struct explanati
 		findings_add_fix(diagnosis->findings, "quorate status");
 }
 
-static void explain_daemon(const struct diagnosis *diagnosis, const char *id, const json_t *status)
-{
-	AUTO_JSON json_t *problems = daemon_health_problems(diagnosis->resource, id, status);
-	struct findings *findings = diagnosis->findings;
-	AUTO_BUF struct buf text = BUF_INIT;
-
-	if (!json_array_size(problems))
-		return;
-	findings->rule = json_is_string(status) ? "cannot-determine" : "unhealthy";
-	json_join(problems, ": ", "; ", &text);
-	findings_add(findings, "%s%s", id, text.data);
-	(void)suggest_status_command(diagnosis);
-}
-
 /* Pacemaker regards a hung instance as running until its monitor fails. */
 static void explain_daemons(const struct diagnosis *diagnosis, struct daemon_reports *daemons,
 			    struct buf *notes)
@@ -154,12 +140,21 @@ static void explain_daemons(const struct diagnosis *diagnosis, struct daemon_rep
 	daemon_reports_add(daemons, resource, diagnosis->evidence->deadline);
 	STATE_EACH_INSTANCE(instance, resource) {
 		const json_t *status = json_object_get(daemons->by_instance_id, instance->id);
+		AUTO_JSON json_t *problems = NULL;
+		AUTO_BUF struct buf text = BUF_INIT;
 
 		/* The instances of an anonymous clone share one id. */
 		if (!status || status == last)
 			continue;
-		explain_daemon(diagnosis, instance->id, status);
 		last = status;
+		problems = daemon_health_problems(resource, instance->id, status);
+		if (!json_array_size(problems))
+			continue;
+		json_join(problems, ": ", "; ", &text);
+		diagnosis->findings->rule = json_is_string(status) ? "cannot-determine" :
+								     "unhealthy";
+		findings_add(diagnosis->findings, "%s%s", instance->id, text.data);
+		(void)suggest_status_command(diagnosis);
 	}
 	if (!last)
 		buf_addf(

@@ -124,7 +124,7 @@ static void test_explains_state_of_clone_instances(void **state)
 static void expect_of_daemon(const struct planted *planted)
 {
 	const struct deadline deadline = deadline_in(TIME_MS);
-	AUTO_DAEMON_REPORTS struct daemon_reports daemons = {.local_node = "elsewhere"};
+	struct daemon_reports daemons = {.local_node = "elsewhere"};
 	CLEANUP(explanation_release) struct explanation explanation = EXPLANATION_INIT;
 	AUTO_BUF struct buf text = BUF_INIT, reports = BUF_INIT;
 	const struct findings *findings = &explanation.findings;
