@@ -16,7 +16,7 @@
 
 #define HEALTH_QUERY_TIMEOUT_MS 5000 /* a hung daemon must not hide the rest of the output */
 
-static const struct {
+static const struct daemon_agent_info {
 	const char *agent, *file_prefix, *file_suffix, *status_request;
 } daemon_agents[DAEMON_NONE] = {
 	[DAEMON_MYSQL] = {"ocf:quorate:mysql", "mysql-", ".state", "status --json"},

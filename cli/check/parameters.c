@@ -238,7 +238,7 @@ static const char *parameter_or_default(const struct cib *cib, const struct cib_
 static void compare_mysql_settings(const struct cib *cib, const struct cib_resource *first,
 				   const struct cib_resource *second, struct findings *findings)
 {
-	static const struct {
+	static const struct mysql_setting {
 		const char *name, *fallback, *effect;
 		bool backup; /* only with resync=backup */
 	} own[] = {{"reader_attribute", "readable", "each overwrites the other's value", false},

@@ -263,7 +263,7 @@ static int query_cib(const char *file, const struct deadline *deadline, struct f
 /* Returns the program that decompresses the bytes, or NULL if they are not compressed. */
 static const char *find_decompressor(const struct buf *bytes)
 {
-	static const struct {
+	static const struct decompressor {
 		const char *magic, *program;
 	} formats[] = {{"BZh", "bzip2"}, {"\037\213", "gzip"}, {"\3757zXZ", "xz"}};
 

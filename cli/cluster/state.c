@@ -144,7 +144,7 @@ const xmlNode *state_last_failure(const struct cluster_state *state, const char 
 
 const char *state_unescape(const char *value, struct buf *plain)
 {
-	static const struct {
+	static const struct xml_entity {
 		const char *name, *text;
 	} entities[] = {
 		{"&apos;", "'"}, {"&quot;", "\""}, {"&lt;", "<"}, {"&gt;", ">"}, {"&amp;", "&"},

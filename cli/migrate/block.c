@@ -154,7 +154,7 @@ enum line_mark {
  * Why a keyword of keepalived.conf is not carried over. The first pattern that matches the keyword
  * applies.
  */
-static const struct {
+static const struct skipped_keyword {
 	const char *patterns[10], *reason; /* the patterns end with NULL */
 } skip_reasons[] = {
 	{{"state"}, "Pacemaker selects the node"},

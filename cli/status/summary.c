@@ -240,7 +240,7 @@ static json_t *summarize_other_resource(struct resource_entry *entry)
 }
 
 /* The first prefix that matches the agent's name applies. */
-static const struct {
+static const struct resource_kind {
 	const char *agent, *list;
 	json_t *(*summarize)(struct resource_entry *entry);
 } entry_kinds[] = {
@@ -444,7 +444,7 @@ static void add_node_notices(const struct cluster_state *state, struct summary *
 
 static void summary_add_nodes(const struct cluster_state *state, struct summary *summary)
 {
-	static const struct {
+	static const struct node_condition {
 		const char *attribute, *value, *condition;
 		bool healthy;
 	} conditions[] = {

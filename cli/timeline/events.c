@@ -319,7 +319,7 @@ static bool pop_untargeted_fence_error(struct fence_outputs *outputs, const stru
 }
 
 /* Log messages about a node. Each has the form `before` NODE `after`. */
-static const struct {
+static const struct node_message {
 	const char *before, *after;
 	enum event_kind kind;
 } node_messages[] = {
@@ -333,7 +333,7 @@ static const struct {
 };
 
 /* Messages about the node that logged them. */
-static const struct {
+static const struct local_message {
 	const char *text;
 	enum event_kind kind;
 } local_messages[] = {

@@ -25,7 +25,7 @@
 #define LOG_TAIL_BYTES (8 << 20)
 #define JOURNAL_TAIL_TIMEOUT_MS 5000
 
-static const struct {
+static const struct unsupported_format {
 	const char *magic, *format, *filter;
 } unsupported_formats[] = {
 	{"\3757zXZ", "compressed with xz", "xzcat"},

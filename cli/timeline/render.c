@@ -18,7 +18,7 @@
 #define CHART_BARS_WIDTH 380
 
 /* How each kind of step is presented. */
-static const struct {
+static const struct step_format {
 	const char *json_name, *subject_key, *detail_key;
 	const char *phrase; /* between the subject and the detail */
 	const char *colour; /* NULL: black */

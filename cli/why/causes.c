@@ -326,7 +326,7 @@ static bool diagnose_unmanaged(const struct diagnosis *diagnosis)
 	return pair && report_blocking_option(diagnosis, "is unmanaged", pair);
 }
 
-static const struct {
+static const struct direct_cause {
 	const char *rule;
 	bool (*explains)(const struct diagnosis *diagnosis);
 } direct_causes[] = {
