@@ -77,7 +77,7 @@ struct rsync_config {
 
 extern const struct param rsync_params[];
 
-/* Validates the combination of parameters. Implements agent.check. */
+/* Validates the combination of parameters. Implements agent.check_config. */
 int rsync_check_config(const void *config, struct fault *fault);
 
 /* Checks each file that ssh or openssl reads, up to the first error. `path` is NULL if it is not set. */

@@ -43,8 +43,7 @@ struct cli_conflicts_context {
 	const char *since, *to_directory; /* the options, or NULL */
 	const char *name; /* SET[/PATH] to restore, or with `since` a PATH or "."; NULL: list all */
 	int destination_fd;
-	struct changes
-		restored_paths; /* the original paths that were restored, oldest version first */
+	struct changes restored_paths; /* original paths, oldest version first */
 	struct fault *fault;
 	int error;
 };
@@ -73,7 +72,7 @@ static int cli_restart(const struct local_daemon *daemon, const struct deadline 
 		   daemon_ctl_start(daemon_ctl, CLI_PROGRAM, daemon->path_prefix, deadline, fault);
 }
 
-/* Implements daemon_kind.replace, for "quorate-rsync renew". */
+/* Implements daemon_kind.replace_daemon, for "quorate-rsync renew". */
 static int cli_renew(const struct local_daemon *daemon, const struct deadline *deadline,
 		     struct fault *fault)
 {

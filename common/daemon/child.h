@@ -3,7 +3,7 @@
  * A child process that runs in parallel with the event loop.
  *
  *	static const struct child_ops ops = {.output = on_output, .done = on_exit};
- *	struct child_options plan = {.argv = argv, .ops = &ops, .data = me, .milliseconds = 30000,
+ *	struct child_options plan = {.argv = argv, .ops = &ops, .data = me, .timeout_ms = 30000,
  *				  .input = paths.data, .input_length = paths.length};
  *	child_start(loop, &plan, &me->child, &fault);
  *
@@ -55,8 +55,7 @@ struct child_options {
 	size_t input_length;
 	bool deferred_input;  /* stdin is a pipe that child_write_input() fills later */
 	long long timeout_ms; /* time limit; 0: none */
-	const struct privileges
-		*max_privileges; /* privileges to keep (host/privileges.h); NULL keeps all */
+	const struct privileges *max_privileges; /* see host/privileges.h; NULL: all */
 	const struct child_ops *ops;
 	void *data;
 };

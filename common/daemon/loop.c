@@ -45,14 +45,14 @@ struct loop {
 	size_t watch_capacity;
 	struct loop_signal *signals;
 	struct loop_stall_handler
-		stall_handlers[LOOP_STALL_HANDLERS_MAX]; /* `stall` is NULL in unused slots */
+		stall_handlers[LOOP_STALL_HANDLERS_MAX]; /* unused: `stall` NULL */
 	struct loop_timer *timers;			 /* sorted by due time */
 	int timer_fd;					 /* timerfd for the first timer */
 	struct loop_timer stall_timer;
 	long long last_run_ms; /* when the loop last ran, in milliseconds of CLOCK_BOOTTIME */
 };
 
-/* Reports a stall of this process to the listeners. Called before any event is handled. */
+/* Reports a stall of this process to the stall handlers. Called before any event is handled. */
 static void loop_detect_stall(struct loop *loop)
 {
 	const long long now = clock_ms(CLOCK_BOOTTIME), stall = now - loop->last_run_ms;

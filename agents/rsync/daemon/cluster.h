@@ -24,8 +24,7 @@ struct cluster_ops {
 	void (*on_membership)(bool source_left, void *data);
 
 	void (*on_connection)(enum peers_state state, void *data); /* to Corosync */
-	void (*on_quorum)(unsigned events,
-			  void *data); /* `events` is a mask of enum quorum_event */
+	void (*on_quorum)(unsigned events, void *data);		   /* a mask of enum quorum_event */
 
 	/* Called when `all_states_received` is set, so a promotion score can be calculated. */
 	void (*all_states_received)(void *data);

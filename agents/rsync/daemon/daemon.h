@@ -98,7 +98,7 @@ struct daemon {
 	uint64_t content_size;	       /* the directory's content size plus 1; 0: not known yet */
 	struct child *attribute_query; /* of the attributes */
 	struct buf query_output;
-	long long membership_at_query; /* cluster.membership_changed when the last query ended */
+	long long membership_at_query; /* cluster.membership_changed_at when the last query ended */
 
 	/* publish.c */
 	struct loop_timer state_timer, score_timer;

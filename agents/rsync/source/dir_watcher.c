@@ -34,7 +34,7 @@ static bool dir_watcher_open_root(struct dir_watcher *watcher)
 		st.st_ino == watcher->root_stat.st_ino);
 }
 
-/* Marks the changes as full after a queue overflow, and has the backend scan again. */
+/* Requires a full sync after a queue overflow, and has the backend scan again. */
 static void dir_watcher_on_overflow(struct dir_watcher *watcher, struct changes *changes)
 {
 	watcher->status.overflows++;

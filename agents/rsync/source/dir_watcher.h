@@ -38,8 +38,7 @@ struct top_level_entries {
 	/* maps each name to 1 + the number of baselines before it appeared */
 	struct path_times names;
 	int64_t baseline_count;
-	size_t count,
-		baseline_remaining; /* all names, and those of the last baseline that still exist */
+	size_t count, baseline_remaining; /* of all names, and of the last baseline's */
 	size_t baseline_deleted; /* names of that baseline that were deleted; a directory counts twice */
 	bool overflowed;	 /* `names` has overflowed */
 };
@@ -82,7 +81,7 @@ enum dir_watcher_outcome {
 int dir_watcher_step(struct dir_watcher *watcher, struct changes *changes);
 /*
  * Call when no changes are pending. Makes the current top-level entries the baseline for
- * dir_watcher_status.replaced.
+ * dir_watcher_status.content_replaced.
  */
 void dir_watcher_set_baseline(struct dir_watcher *watcher);
 

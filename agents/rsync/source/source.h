@@ -74,7 +74,7 @@ int source_start(const struct daemon_context *ctx, const struct inet *address,
 		 struct fault *fault);
 
 /*
- * Checks the directory now, and calls lost() if it is gone. A lazy unmount causes no event while an rsync
+ * Checks the directory now, and calls directory_lost() if it is gone. A lazy unmount causes no event while an rsync
  * still uses it. Accepts NULL.
  */
 void source_verify_directory(struct source *source);

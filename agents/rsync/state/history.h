@@ -21,10 +21,9 @@
 #define DEPLOYMENT_REFILL_TIMEOUT_S 600
 
 struct pass_history {
-	struct path_times new_paths; /* when new paths arrived, in monotonic seconds */
-	struct path_times
-		grace_period_starts;   /* of links and deletions, in monotonic nanoseconds */
-	struct changes deletions_held; /* deletions that wait for the administrator */
+	struct path_times new_paths;	       /* when new paths arrived, in monotonic seconds */
+	struct path_times grace_period_starts; /* of links and deletions, in monotonic ns */
+	struct changes deletions_held;	       /* deletions that wait for the administrator */
 	/* deletions that passed the deletion guard but were deferred */
 	struct changes approved_deletions;
 	/* existing files not yet proven to be copies (rsync/target/pass.c) */
@@ -32,7 +31,7 @@ struct pass_history {
 	/* number of local paths before deletions were held; 0 if none are held */
 	size_t paths_before_hold;
 	long long held_since;	    /* when deletions were first held, in monotonic seconds */
-	long long was_source_until; /* copy of state_file.source_until (rsync/state/state_file.h) */
+	long long was_source_until; /* copy of state_file.was_source_until */
 	bool source_refilled;	    /* the source was emptied and has new content */
 	/* number of the source's paths that a local mount covers */
 	size_t hidden_by_mount;

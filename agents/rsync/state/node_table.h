@@ -18,7 +18,7 @@ struct node_table_entry {
 	uint32_t node, pid; /* identify the daemon */
 	struct lineage lineage;
 	struct message_state state;
-	uint64_t update_number; /* the value of node_table.updates when this state was stored */
+	uint64_t update_number; /* node_table.update_count when this state was stored */
 };
 
 struct node_table {

@@ -25,8 +25,7 @@ struct entry;
 
 /* What the daemon knows about the receipts of a target (rsync/target/pass.c). */
 struct receipts_basis {
-	struct lineage
-		source_lineage; /* `position` is its latest announcement, and stamps new receipts */
+	struct lineage source_lineage; /* its latest announcement stamps new receipts */
 	/* later versions may have been pulled before their source, now lost, could announce them */
 	struct position unconfirmed_after;
 	bool unclean_shutdown; /* files from this position on may have been lost from the page cache */

@@ -16,7 +16,7 @@
 #include "daemon/loop.h"
 #include "rsync/state/entry.h"
 
-#define UNREPLICATED_MESSAGE_PREFIX "not replicated: " /* the start of unreplicated_scan.omitted */
+#define UNREPLICATED_MESSAGE_PREFIX "not replicated: " /* starts `omitted_text` */
 
 struct unreplicated_scan {
 	struct buf omitted_text;     /* a line that names the first omitted paths, or empty */
@@ -25,13 +25,13 @@ struct unreplicated_scan {
 	const struct daemon_context *ctx;
 	bool is_source;
 	struct loop_timer step_timer;
-	struct deadline next_scan; /* of the next scan */
-	int top_fd;		   /* -1 between two scans */
+	struct deadline next_scan;
+	int top_fd; /* -1 between two scans */
 	struct walk walk;
 	struct buf omitted_so_far;
 	size_t omitted_count;
 	long long elapsed_ns;		 /* spent in the scan */
-	struct deadline database_expiry; /* until then, `database_warning` counts as live */
+	struct deadline database_expiry; /* until then, the database counts as live */
 };
 
 void unreplicated_scan_open(struct unreplicated_scan *scan, const struct daemon_context *ctx);

@@ -58,10 +58,9 @@ struct deletions {
 	/* receipts were only just issued, so a missing one does not prove that a file is local */
 	bool count_local_files;
 
-	struct changes entries; /* parents before their children */
-	struct buf classes;	/* one enum deletion_class per entry */
-	size_t losses,
-		old_release_entries; /* approved DELETION_DATA_LOSS and DELETION_OLD_RELEASE entries */
+	struct changes entries;		    /* parents before their children */
+	struct buf classes;		    /* one enum deletion_class per entry */
+	size_t losses, old_release_entries; /* approved entries of these two classes */
 	size_t withheld_deletions;
 	bool content_replaced; /* approved because a deployment has replaced the content */
 	char reason[256];      /* why entries are withheld */
@@ -70,7 +69,7 @@ struct deletions {
 	struct walk walk;
 	bool walking;
 	size_t next_root, root_start; /* `root_start` is the current root's position in `entries` */
-	size_t files_in_root, renamed_in_root; /* below the current root */
+	size_t files_in_root, renamed_in_root;
 };
 
 struct transfer {
@@ -105,13 +104,12 @@ struct transfer {
 	struct deletions deletions; /* of `deleted` */
 	struct changes deferred;    /* links and deletions that are left to a later pass */
 
-	long long started_ns;		 /* from clock_ns(CLOCK_MONOTONIC) */
-	char *real_path;		 /* of the directory; owned */
-	struct changes incomplete_paths; /* paths that have not arrived yet, and their parents */
-	struct changes
-		link_targets_in_use; /* current destinations of links that are still to be switched */
+	long long started_ns;		    /* from clock_ns(CLOCK_MONOTONIC) */
+	char *real_path;		    /* of the directory; owned */
+	struct changes incomplete_paths;    /* paths that have not arrived yet, and their parents */
+	struct changes link_targets_in_use; /* by links that are still to be switched */
 	struct changes switched_paths; /* the part of `staged_replacements` that has been handled */
-	/* such deletions (CHANGE_DELETED) and their parents (CHANGE_DIRECTORY) */
+	/* deletions (CHANGE_DELETED) and their parents (CHANGE_DIRECTORY) */
 	struct changes unannounced_paths;
 	/* destinations of links that unannounced deletions would break */
 	struct changes link_destinations;

@@ -742,7 +742,7 @@ static void cutover_find_unannounced(struct transfer *t)
 		walk_start(&t->walk, t->install->top_fd, "", t->ctx->filter);
 }
 
-/* The cutover replaces history.approved with the deletions that it defers. */
+/* The cutover replaces history.approved_deletions with the deletions that it defers. */
 void transfer_start_cutover(struct transfer *t, const char *directory)
 {
 	const struct pass_options *options = t->options;
