@@ -7,6 +7,7 @@
 #include <pthread.h>
 #include <signal.h>
 #include <stdatomic.h>
+#include <stdbool.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
@@ -17,23 +18,14 @@
 
 #define BLOCKING_JOB_STACK_SIZE (256U * 1024)
 
-enum blocking_job_state {
-	BLOCKING_JOB_RUNNING,
-	BLOCKING_JOB_FINISHED,
-	BLOCKING_JOB_ABANDONED
-};
-
-/*
- * The job's thread and the event loop both exchange `state` atomically. The one that does so last
- * frees the job.
- */
 struct blocking_job {
 	struct loop *loop;
 	const struct blocking_job_ops *ops;
 	void *data;
 	pthread_t thread;
 	int event_fd; /* eventfd that wakes the loop; closed when the job is abandoned */
-	atomic_int state;
+	/* Set by the thread when it ends, and by blocking_job_abandon(). The second frees the job. */
+	atomic_bool finished_or_abandoned;
 };
 
 static void *blocking_job_thread_main(void *data)
@@ -41,7 +33,7 @@ static void *blocking_job_thread_main(void *data)
 	struct blocking_job *job = data;
 
 	job->ops->run(job->data);
-	if (atomic_exchange(&job->state, BLOCKING_JOB_FINISHED) == BLOCKING_JOB_RUNNING) {
+	if (!atomic_exchange(&job->finished_or_abandoned, true)) {
 		(void)eventfd_write(job->event_fd, 1);
 		return NULL;
 	}
@@ -52,15 +44,12 @@ static void *blocking_job_thread_main(void *data)
 
 static void blocking_job_on_finished(int fd, short events, void *data)
 {
-	struct blocking_job *job = data;
-	const struct blocking_job_ops *ops = job->ops;
-	void *result = job->data;
+	AUTO_FREE struct blocking_job *job = data;
 
 	(void)pthread_join(job->thread, NULL);
 	loop_unwatch(job->loop, fd);
 	(void)close(fd);
-	free(job);
-	ops->done(result);
+	job->ops->done(job->data);
 }
 
 /* Starts the thread with all signals blocked, because the event loop handles them. */
@@ -92,13 +81,12 @@ int blocking_job_start(struct loop *loop, const struct blocking_job_ops *ops, vo
 			.loop = loop, .ops = ops, .data = data, .event_fd = event};
 		r = loop_watch(loop, event, POLLIN, blocking_job_on_finished, job);
 	}
-	if (!r) {
+	if (!r)
 		r = blocking_job_create_thread(job);
-		if (r)
-			loop_unwatch(loop, event);
-	}
-	if (r)
+	if (r) {
+		loop_unwatch(loop, event);
 		return fault_errno(fault, r, "cannot start a thread");
+	}
 	(void)TAKE_FD(event);
 	*ret_job = TAKE(job);
 	return 0;
@@ -115,7 +103,7 @@ void blocking_job_abandon(struct blocking_job **job)
 	thread = self->thread;
 	event = self->event_fd;
 	loop_unwatch(self->loop, event);
-	if (atomic_exchange(&self->state, BLOCKING_JOB_ABANDONED) == BLOCKING_JOB_RUNNING) {
+	if (!atomic_exchange(&self->finished_or_abandoned, true)) {
 		(void)pthread_detach(thread);
 		(void)close(event);
 		return;

@@ -13,7 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/attr.h"
+#include "base/buf.h"
 #include "base/fault.h"
 #include "daemon/handover.h"
 #include "daemon/loop.h"
@@ -36,8 +36,8 @@ struct child {
 	pid_t pid;
 	int pidfd;
 	int streams[CHILD_STREAM_COUNT]; /* the parent's pipe ends; -1 if absent or closed */
-	char *input;
-	size_t input_length, input_sent;
+	struct buf input;
+	size_t input_sent;
 	/* expires at the time limit, and again after CHILD_TERM_GRACE_MS */
 	struct loop_timer timer;
 	bool timed_out;
@@ -57,21 +57,21 @@ static void child_release(struct child *child)
 	for (enum child_stream s = CHILD_STDIN; s < CHILD_STREAM_COUNT; s++)
 		child_close_fd(child, &child->streams[s]);
 	child_close_fd(child, &child->pidfd);
-	free(child->input);
+	buf_release(&child->input);
 	free(child);
 }
 
 static void child_on_stdin_writable(int fd, short events, void *data)
 {
 	struct child *child = data;
-	ssize_t n = write(fd, child->input + child->input_sent,
-			  child->input_length - child->input_sent);
+	ssize_t n = write(fd, child->input.data + child->input_sent,
+			  child->input.length - child->input_sent);
 
 	if (n < 0 && (errno == EAGAIN || errno == EINTR))
 		return;
 	if (n > 0)
 		child->input_sent += (size_t)n;
-	if (n < 0 || child->input_sent == child->input_length)
+	if (n < 0 || child->input_sent == child->input.length)
 		child_close_fd(child, &child->streams[CHILD_STDIN]);
 }
 
@@ -174,18 +174,10 @@ static int child_launch(struct child *child, const struct child_options *options
 	return r;
 }
 
-static int child_watch_input(struct child *child)
-{
-	return loop_watch(child->loop, child->streams[CHILD_STDIN], POLLOUT,
-			  child_on_stdin_writable, child);
-}
-
 static int child_watch(struct child *child)
 {
 	int r = loop_watch(child->loop, child->pidfd, POLLIN, child_on_exit, child);
 
-	if (!r && child->input)
-		r = child_watch_input(child);
 	for (enum child_stream s = CHILD_STDOUT; !r && s < CHILD_STREAM_COUNT; s++)
 		if (child->streams[s] >= 0)
 			r = loop_watch(child->loop, child->streams[s], POLLIN, child_on_output,
@@ -193,14 +185,15 @@ static int child_watch(struct child *child)
 	return r;
 }
 
-static int child_copy_input(struct child *child, const void *bytes, size_t length)
+/* Copies the input, which is written as the child reads it. */
+static int child_queue_input(struct child *child, const void *bytes, size_t length)
 {
-	child->input = malloc(length + 1);
-	if (!child->input)
+	child->input = BUF_INIT;
+	buf_add(&child->input, bytes, length);
+	if (buf_error(&child->input))
 		return -ENOMEM;
-	memcpy(child->input, bytes, length);
-	child->input_length = length;
-	return 0;
+	return loop_watch(child->loop, child->streams[CHILD_STDIN], POLLOUT,
+			  child_on_stdin_writable, child);
 }
 
 static struct child *child_new(struct loop *loop, const struct child_ops *ops, void *data)
@@ -219,12 +212,10 @@ int child_start(struct loop *loop, const struct child_options *options, struct c
 		struct fault *fault)
 {
 	struct child *child = child_new(loop, options->ops, options->data);
-	int r = child ? 0 : -ENOMEM;
+	int r = child ? child_launch(child, options) : -ENOMEM;
 
 	if (!r && options->input)
-		r = child_copy_input(child, options->input, options->input_length);
-	if (!r)
-		r = child_launch(child, options);
+		r = child_queue_input(child, options->input, options->input_length);
 	if (!r)
 		r = child_watch(child);
 	if (r) {
@@ -240,10 +231,8 @@ int child_start(struct loop *loop, const struct child_options *options, struct c
 
 int child_write_input(struct child *child, const void *bytes, size_t length)
 {
-	int r = child_copy_input(child, bytes, length);
+	const int r = child_queue_input(child, bytes, length);
 
-	if (!r)
-		r = child_watch_input(child);
 	if (!r)
 		child_on_stdin_writable(child->streams[CHILD_STDIN], POLLOUT, child);
 	return r;

@@ -89,11 +89,19 @@ static int control_set_send_timeout(int fd, const struct deadline *deadline)
 	return setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &time, sizeof(time)) < 0 ? -errno : 0;
 }
 
+int control_check_peer(int fd)
+{
+	struct ucred peer = {.uid = (uid_t)-1};
+	socklen_t length = sizeof(peer);
+
+	if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &length) < 0)
+		return -errno;
+	return peer.uid && peer.uid != geteuid() ? -EPERM : 0;
+}
+
 static int control_connect(int fd, const char *path, const struct deadline *deadline)
 {
 	struct sockaddr_un name = {.sun_family = AF_UNIX};
-	struct ucred peer = {.uid = (uid_t)-1};
-	socklen_t length = sizeof(peer);
 	int r = control_set_send_timeout(fd, deadline);
 
 	if (r)
@@ -101,14 +109,11 @@ static int control_connect(int fd, const char *path, const struct deadline *dead
 	if (strlen(path) >= sizeof(name.sun_path))
 		return -ENAMETOOLONG;
 	memcpy(name.sun_path, path, strlen(path) + 1);
-	if (connect(fd, (struct sockaddr *)&name, sizeof(name)) < 0) {
-		if (errno == ENOENT || errno == ECONNREFUSED)
-			return -ESRCH;
-		return errno == EAGAIN || errno == EINTR ? -ETIMEDOUT : -errno;
-	}
-	if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &length) < 0)
-		return -errno;
-	return peer.uid && peer.uid != geteuid() ? -EPERM : 0;
+	if (!connect(fd, (struct sockaddr *)&name, sizeof(name)))
+		return control_check_peer(fd);
+	if (errno == ENOENT || errno == ECONNREFUSED)
+		return -ESRCH;
+	return errno == EAGAIN || errno == EINTR ? -ETIMEDOUT : -errno;
 }
 
 static int control_send(int fd, const char *request, const struct deadline *deadline)

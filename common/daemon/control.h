@@ -53,5 +53,7 @@ int control_query(const char *path, const char *request, const struct deadline *
 int control_parse_answer(const char *bytes, size_t length, int *ret_code, size_t *ret_offset);
 int control_parse_request(const char *bytes, size_t length, size_t *ret_length);
 
+int control_check_peer(int fd); /* 0 for root or the same user, else -EPERM or another -errno */
+
 /* Appends the "CODE LENGTH" line that precedes the text of an answer. */
 void control_print_header(struct buf *buf, int code, size_t length);

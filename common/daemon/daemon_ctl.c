@@ -46,18 +46,10 @@ int daemon_ctl_init(struct daemon_ctl *ctl, const char *base)
 	return -ENAMETOOLONG;
 }
 
-/* Returns whether fd is still the lock file. A lock on a deleted file blocks no other process. */
-static bool daemon_ctl_is_lock_file(const struct daemon_ctl *ctl, int fd)
-{
-	struct stat opened, current;
-
-	return !fstat(fd, &opened) && !stat(ctl->lock, &current) &&
-	       opened.st_ino == current.st_ino && opened.st_dev == current.st_dev;
-}
-
 static int daemon_ctl_try_lock(const struct daemon_ctl *ctl, int *ret_fd)
 {
 	struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
+	struct stat opened, current;
 
 	for (;;) {
 		AUTO_CLOSE int fd =
@@ -67,7 +59,9 @@ static int daemon_ctl_try_lock(const struct daemon_ctl *ctl, int *ret_fd)
 			return -errno;
 		if (fcntl(fd, F_SETLK, &lock) < 0)
 			return errno == EACCES || errno == EAGAIN ? -EBUSY : -errno;
-		if (daemon_ctl_is_lock_file(ctl, fd)) {
+		/* A lock on a file that was deleted meanwhile blocks no other process. */
+		if (!fstat(fd, &opened) && !stat(ctl->lock, &current) &&
+		    opened.st_ino == current.st_ino && opened.st_dev == current.st_dev) {
 			*ret_fd = TAKE_FD(fd);
 			return 0;
 		}

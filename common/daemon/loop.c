@@ -14,7 +14,6 @@
 
 #include <qb/qbloop.h>
 
-#include "base/attr.h"
 #include "base/deadline.h"
 #include "base/fault.h"
 

@@ -18,6 +18,4 @@ void retry_init(struct retry *retry, struct loop *loop, long long first_delay, l
 		void (*fire)(void *), void *data);
 
 void retry_later(struct retry *retry);
-
-/* Resets the back-off after a success. */
-void retry_reset(struct retry *retry);
+void retry_reset(struct retry *retry); /* call after a success */

@@ -4,7 +4,6 @@
 
 #include <errno.h>
 #include <poll.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,7 +20,7 @@
 #include "daemon/handover.h"
 #include "daemon/loop.h"
 
-#define ACCEPT_RETRY_DELAY_MS 200 /* delay after a failed accept(2) */
+#define ACCEPT_RETRY_DELAY_MS 200
 
 struct server_request {
 	struct server_request *next;
@@ -41,7 +40,7 @@ struct server_client {
 struct server {
 	struct loop *loop;
 	char path[CONTROL_PATH_MAX];
-	struct stat socket_stat; /* identity of the socket file */
+	struct stat socket_stat;
 	int fd;
 	void (*on_request)(struct server_request *, const char *, void *);
 	void *data;
@@ -87,22 +86,16 @@ static void server_drop_client(void *data)
 
 static void server_send(struct server_client *client)
 {
-	while (client->bytes_sent < client->out.length) {
-		ssize_t n = send(client->fd, client->out.data + client->bytes_sent,
-				 client->out.length - client->bytes_sent,
-				 MSG_NOSIGNAL | MSG_DONTWAIT);
+	const size_t left = client->out.length - client->bytes_sent;
+	const ssize_t n = send(client->fd, client->out.data + client->bytes_sent, left,
+			       MSG_NOSIGNAL | MSG_DONTWAIT);
 
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n < 0 && errno == EAGAIN) {
-			(void)loop_modify_watch(client->server->loop, client->fd, POLLOUT);
-			return;
-		}
-		if (n < 0)
-			break;
+	if (n > 0)
 		client->bytes_sent += (size_t)n;
-	}
-	server_drop_client(client);
+	if (n == (ssize_t)left || (n < 0 && errno != EAGAIN && errno != EINTR))
+		server_drop_client(client);
+	else
+		(void)loop_modify_watch(client->server->loop, client->fd, POLLOUT);
 }
 
 static void server_dispatch(struct server_client *client, size_t length)
@@ -164,20 +157,11 @@ static void server_on_client_ready(int fd, short events, void *data)
 		server_receive(client);
 }
 
-static bool server_is_peer_allowed(int fd)
-{
-	struct ucred peer = {.uid = (uid_t)-1};
-	socklen_t length = sizeof(peer);
-
-	return !getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &length) &&
-	       (!peer.uid || peer.uid == geteuid());
-}
-
 static void server_add_client(struct server *server, int fd)
 {
 	struct server_client *client = server_find_free_slot(server);
 
-	if (!client || !server_is_peer_allowed(fd) ||
+	if (!client || control_check_peer(fd) ||
 	    loop_watch(server->loop, fd, POLLIN, server_on_client_ready, client)) {
 		(void)close(fd);
 		return;
