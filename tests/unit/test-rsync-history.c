@@ -12,7 +12,7 @@
 
 static void test_stores_and_expires_timestamps_per_path(void **state)
 {
-	AUTO_PATH_TIMES struct path_times times = {.slots = NULL};
+	CLEANUP(path_times_release) struct path_times times = {.slots = NULL};
 	char path[32];
 
 	assert_int_equal(path_times_get(&times, "a"), 0);

@@ -137,7 +137,6 @@ void follower_run_hooks(void *data)
 
 int follower_start(struct daemon *d, struct fault *fault)
 {
-	d->following = false;
 	return target_start(&d->instance.ctx, follower_on_pass_done, d, &d->target, fault);
 }
 

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/hash.h"
 #include "rsync/config.h"
 #include "rsync/state/entry.h"
 

@@ -8,8 +8,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/attr.h"
-
 #define PATH_TIMES_ENTRIES_MAX 65536 /* maximum number of paths; further ones are refused */
 
 struct path_time {
@@ -30,5 +28,3 @@ void path_times_drop(struct path_times *times, const char *path);
 /* Counts the entries with at least that time. */
 size_t path_times_count(const struct path_times *times, int64_t oldest);
 void path_times_release(struct path_times *times); /* resets it to the initial state */
-
-#define AUTO_PATH_TIMES CLEANUP(path_times_release)

@@ -137,7 +137,8 @@ static bool receipts_lookup(int fd, uint64_t key, struct position *ret_stamp)
 		return false;
 	for (size_t i = 0; i < RECEIPTS_SLOTS_PER_BUCKET; i++)
 		if (b.slots[i].key == key && receipts_is_live(&b, &b.slots[i])) {
-			*ret_stamp = receipts_slot_position(&b.slots[i]);
+			if (ret_stamp)
+				*ret_stamp = receipts_slot_position(&b.slots[i]);
 			return true;
 		}
 	return false;
@@ -297,9 +298,7 @@ bool receipts_find(int fd, const struct entry *e, struct position *ret_stamp)
 
 bool receipts_has(int fd, const struct entry *e)
 {
-	struct position stamp;
-
-	return receipts_find(fd, e, &stamp);
+	return receipts_find(fd, e, NULL);
 }
 
 void receipts_add(int fd, const struct entry *e)
@@ -331,7 +330,5 @@ void receipts_mark_new_directory(int fd, const char *path)
 
 bool receipts_is_new_directory(int fd, const char *path)
 {
-	struct position stamp;
-
-	return receipts_lookup(fd, hash_text(path), &stamp);
+	return receipts_lookup(fd, hash_text(path), NULL);
 }

@@ -30,14 +30,6 @@
 #define SIBLINGS_SCANNED_MAX 256
 #define MASS_DELETION_THRESHOLD 10 /* up to this many paths do not count as a mass deletion */
 
-void deletions_release(struct deletions *d)
-{
-	changes_clear(&d->entries);
-	buf_release(&d->classes);
-	filter_release(&d->exempt_filter);
-	walk_release(&d->walk);
-}
-
 static enum deletion_class deletions_classify(const struct deletions *d, const struct entry *e)
 {
 	const struct pass_history *history = d->install->ctx->history;

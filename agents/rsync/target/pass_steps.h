@@ -202,7 +202,6 @@ enum pass_step transfer_cutover(struct pass *p);
 void transfer_queue_large_files(const struct pass *p);
 
 /* The deletion guard, in deletions.c. */
-void deletions_release(struct deletions *d);
 bool deletions_expand_step(struct deletions *d);
 bool deletions_evaluate_batch(struct deletions *d);
 void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_t source_paths);

@@ -33,7 +33,6 @@
 #define PULL_MIN_DISK_SPEED (2ULL << 20) /* lowest assumed disk speed, in bytes per second */
 #define PULL_ASSUMED_SIZE (1ULL << 30)	 /* assumed size, in bytes, if the real one is unknown */
 #define PULL_CHUNK_BYTES (256ULL << 20)	 /* bytes checksummed per run; a larger file gets its own */
-#define PULL_HOST_MAX (INET_TEXT_MAX + 2)
 #define PULL_CONNECT_TIMEOUT_S 10
 #define PULL_IO_TIMEOUT_S 60 /* I/O timeout for both ends */
 /* before the source closes an idle connection */
@@ -71,12 +70,12 @@ struct pull {
 	enum pull_run run;
 	enum outcome outcome; /* of the runs so far */
 	struct child *child;
+	char host[INET_TEXT_MAX + 2]; /* the source; an IPv6 address is in brackets */
 	struct buf argv, environment;
 	const char *secret_warning; /* a likely mistake in secrets_file, or NULL */
 	int work_dir;		    /* rsync's working directory, outside which it cannot write */
 	struct buf input;
 	struct rsync_output output;
-	uint8_t *progress;	    /* one enum pull_progress for each path of the list */
 	size_t next_checksum_index; /* index of the next path to compare by checksum */
 	bool checksums_pending;	    /* a file waits for its checksum */
 	uint64_t bytes_needed;	    /* space that a snapshot will need */
@@ -84,6 +83,7 @@ struct pull {
 	bool prewarmed;	   /* the running rsync was started before its list was known */
 	bool unresponsive; /* it is being ended because it has not responded to the list */
 	struct loop_timer renew_timer, response_timer;
+	uint8_t progress[]; /* one enum pull_progress for each path of the list */
 };
 
 /* The command line ----------------------------------------------------------------------------- */
@@ -109,17 +109,6 @@ static const char **argv_split(const struct buf *argv)
 	return (void *)words;
 }
 
-/* An IPv6 address needs brackets in a URL and before a port. */
-static const char *pull_host(const struct pull *pull, char host[PULL_HOST_MAX])
-{
-	char text[INET_TEXT_MAX];
-
-	(void)snprintf(host, PULL_HOST_MAX,
-		       pull->options.pass->source.family == AF_INET6 ? "[%s]" : "%s",
-		       inet_host_text(&pull->options.pass->source, text));
-	return host;
-}
-
 /* Appends the transport's options and the source. The timeout allows for checksumming `bytes` in silence. */
 static void pull_add_source_args(const struct pull *pull, uint64_t bytes, struct buf *argv)
 {
@@ -127,7 +116,6 @@ static void pull_add_source_args(const struct pull *pull, uint64_t bytes, struct
 	const struct rsync_config *config = pull->ctx->config;
 	const char *key = config->ssh_key_file;
 	long long timeout = PULL_IO_TIMEOUT_S;
-	char host[PULL_HOST_MAX];
 
 	if (shortened)
 		(void)num_parse(shortened, 1, PULL_IO_TIMEOUT_S, &timeout);
@@ -138,7 +126,7 @@ static void pull_add_source_args(const struct pull *pull, uint64_t bytes, struct
 		/* Without TCP_NODELAY, Nagle's algorithm and delayed acknowledgements add 80 ms to each pull. */
 		ARGV_ADD(argv, "--sockopts=TCP_NODELAY", "--");
 		ARGV_ADDF(argv, "rsync://%s%s:%d/" RSYNC_MODULE_NAME "/",
-			  config->secrets_file ? RSYNC_AUTH_USER "@" : "", pull_host(pull, host),
+			  config->secrets_file ? RSYNC_AUTH_USER "@" : "", pull->host,
 			  pull->options.pass->port);
 		return;
 	}
@@ -153,7 +141,7 @@ static void pull_add_source_args(const struct pull *pull, uint64_t bytes, struct
 	ARGV_ADDF(argv, "--rsync-path=" RSYNC_PROGRAM " --config=%s" RSYNCD_CONF_SUFFIX,
 		  pull->ctx->run_prefix);
 	ARGV_ADD(argv, "--");
-	ARGV_ADDF(argv, "%s::" RSYNC_MODULE_NAME "/", pull_host(pull, host));
+	ARGV_ADDF(argv, "%s::" RSYNC_MODULE_NAME "/", pull->host);
 }
 
 /* Adds the secret from the line "quorate:SECRET" to the environment; other users can read arguments. */
@@ -181,7 +169,6 @@ static int pull_add_secret(struct pull *pull, const char *path, struct fault *fa
 static int pull_build_environment(struct pull *pull, struct fault *fault)
 {
 	const struct rsync_config *config = pull->ctx->config;
-	char host[PULL_HOST_MAX];
 
 	for (char **e = environ; *e; e++)
 		if (strncmp(*e, "RSYNC_", 6) && strncmp(*e, "LC_", 3) && strncmp(*e, "LANG", 4))
@@ -193,7 +180,7 @@ static int pull_build_environment(struct pull *pull, struct fault *fault)
 			  "-verify_return_error -noservername -CAfile %s -cert %s -key %s "
 			  "-connect %s:%d %s",
 			  config->tls_ca_file, config->tls_certificate_file, config->tls_key_file,
-			  pull_host(pull, host), pull->options.pass->port,
+			  pull->host, pull->options.pass->port,
 			  pull->ctx->tls_verify_option ? pull->ctx->tls_verify_option : "");
 	return config->secrets_file ? pull_add_secret(pull, config->secrets_file, fault) :
 				      buf_error(&pull->environment);
@@ -612,19 +599,22 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 			      ctx->config->mode == CONFIG_MODE_SNAPSHOT;
 	const size_t path_count = options->paths ? options->paths->count : 0;
 	const uint64_t size = options->pass->slot.size;
-	struct pull *pull = calloc(1, sizeof(*pull));
+	struct pull *pull = calloc(1, sizeof(*pull) + path_count);
+	char address[INET_TEXT_MAX];
 	int r = 0;
 
 	if (!pull)
-		return -ENOMEM;
+		return fault_no_memory(fault);
 	*ret_pull = pull;
 	*pull = (struct pull){.ctx = ctx,
 			      .options = *options,
 			      .run = snapshot ? PULL_RUN_SUM_SIZES : PULL_RUN_BY_MTIME,
 			      .work_dir = -1,
 			      .environment = BUF_INIT,
-			      .input = BUF_INIT,
-			      .progress = calloc(path_count + 1, 1)};
+			      .input = BUF_INIT};
+	(void)snprintf(pull->host, sizeof(pull->host),
+		       options->pass->source.family == AF_INET6 ? "[%s]" : "%s",
+		       inet_host_text(&options->pass->source, address));
 	loop_timer_init(&pull->renew_timer, ctx->loop, pull_restart_idle_rsync, pull);
 	loop_timer_init(&pull->response_timer, ctx->loop, pull_reconnect, pull);
 	pull_reset_output(pull);
@@ -638,10 +628,9 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 		return r;
 	if (options->fetch_replaced)
 		pull_request_path(pull, REPLACED_RECORD_PATH);
-	if (pull->progress)
-		pull_request_remaining(pull);
+	pull_request_remaining(pull);
 	/* The sender may compare a whole large file before it sends anything. */
-	if (!pull->progress || buf_error(&pull->input) ||
+	if (buf_error(&pull->input) ||
 	    pull_build_argv(pull, stages && !options->max_size && !size ? PULL_ASSUMED_SIZE : size))
 		return fault_no_memory(fault);
 	return pull_build_environment(pull, fault);
@@ -713,6 +702,5 @@ void pull_kill(struct pull **pull)
 	cleanup_close(&p->work_dir);
 	buf_release(&p->input);
 	rsync_output_release(&p->output);
-	free(p->progress);
 	free(p);
 }

@@ -22,10 +22,8 @@
 #include <string.h>
 
 #include "base/deadline.h"
-#include "base/hash.h"
 #include "rsync/config.h"
 #include "rsync/state/daemon_context.h"
-#include "rsync/state/filter.h"
 #include "rsync/state/history.h"
 #include "rsync/state/receipts.h"
 #include "rsync/state/trusted_path.h"
@@ -77,7 +75,10 @@ void transfer_release(struct transfer *t)
 	changes_clear(&t->switched_paths);
 	changes_clear(&t->unannounced_paths);
 	changes_clear(&t->link_destinations);
-	deletions_release(&t->deletions);
+	changes_clear(&t->deletions.entries);
+	buf_release(&t->deletions.classes);
+	filter_release(&t->deletions.exempt_filter);
+	walk_release(&t->deletions.walk);
 	free(TAKE(t->real_path));
 	free(TAKE(t->items));
 	for (size_t i = 0; i < t->renames.count; i++)
