@@ -25,11 +25,9 @@ struct loop_watch {
 };
 
 struct loop_signal {
-	struct loop_signal *next;
-	struct loop *loop;
 	void (*on_signal)(int, void *);
 	void *data;
-	qb_loop_signal_handle handle;
+	qb_loop_signal_handle handle; /* NULL if the signal is not handled */
 };
 
 struct loop_stall_handler {
@@ -42,7 +40,7 @@ struct loop {
 	qb_loop_t *qb;
 	struct loop_watch *watches; /* indexed by descriptor */
 	size_t watch_capacity;
-	struct loop_signal *signals;
+	struct loop_signal signals[NSIG]; /* indexed by signal number */
 	struct loop_stall_handler
 		stall_handlers[LOOP_STALL_HANDLERS_MAX]; /* unused: `stall` NULL */
 	struct loop_timer *timers;			 /* sorted by due time */
@@ -137,12 +135,9 @@ void loop_free(struct loop **loop)
 	if (!self)
 		return;
 	loop_timer_clear(&self->stall_timer);
-	while (self->signals) {
-		AUTO_FREE struct loop_signal *handler = self->signals;
-
-		self->signals = handler->next;
-		(void)qb_loop_signal_del(self->qb, handler->handle);
-	}
+	for (int number = 0; number < NSIG; number++)
+		if (self->signals[number].handle)
+			(void)qb_loop_signal_del(self->qb, self->signals[number].handle);
 	for (size_t fd = 0; fd < self->watch_capacity; fd++)
 		loop_unwatch(self, (int)fd);
 	if (self->qb)
@@ -226,27 +221,20 @@ void loop_unwatch(struct loop *loop, int fd)
 
 static int loop_dispatch_signal(int number, void *data)
 {
-	struct loop_signal *handler = data;
+	struct loop *loop = data;
 
-	loop_detect_stall(handler->loop);
-	handler->on_signal(number, handler->data);
+	loop_detect_stall(loop);
+	loop->signals[number].on_signal(number, loop->signals[number].data);
 	return 0;
 }
 
 int loop_on_signal(struct loop *loop, int number, void (*on_signal)(int, void *), void *data)
 {
-	AUTO_FREE struct loop_signal *handler = malloc(sizeof(*handler));
-	int r;
+	struct loop_signal *handler = &loop->signals[number];
 
-	if (!handler)
-		return -ENOMEM;
-	*handler = (struct loop_signal){
-		.next = loop->signals, .loop = loop, .on_signal = on_signal, .data = data};
-	r = qb_loop_signal_add(loop->qb, QB_LOOP_MED, number, handler, loop_dispatch_signal,
-			       &handler->handle);
-	if (!r)
-		loop->signals = TAKE(handler);
-	return r;
+	*handler = (struct loop_signal){.on_signal = on_signal, .data = data};
+	return qb_loop_signal_add(loop->qb, QB_LOOP_MED, number, loop, loop_dispatch_signal,
+				  &handler->handle);
 }
 
 int loop_on_stall(struct loop *loop, long long milliseconds, void (*stall)(long long, void *),

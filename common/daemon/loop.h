@@ -38,7 +38,7 @@ int loop_watch(struct loop *loop, int fd, short events, void (*ready)(int, short
 int loop_modify_watch(struct loop *loop, int fd, short events);
 void loop_unwatch(struct loop *loop, int fd);
 
-/* Handles the signal on the loop instead of by its default action. Returns 0 or -errno. */
+/* Handles the signal on the loop. Call it at most once per signal. Returns 0 or -errno. */
 int loop_on_signal(struct loop *loop, int number, void (*on_signal)(int, void *), void *data);
 
 /*

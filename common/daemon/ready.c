@@ -130,16 +130,6 @@ static int parse_startup_status(char *line, pid_t pid, const char *program, stru
 			 message + 1);
 }
 
-/* Kills the child and all processes that it has started. */
-static void kill_started_processes(pid_t pid, const char *mark)
-{
-	struct deadline deadline = deadline_in(KILL_WAIT_TIMEOUT_MS);
-
-	(void)kill(pid, SIGKILL);
-	(void)TEMP_FAILURE_RETRY(waitpid(pid, NULL, 0));
-	(void)proc_kill_by_env(mark, &deadline);
-}
-
 int daemon_launch(const char *const argv[], const char *lock, pid_t predecessor,
 		  const struct deadline *deadline, struct fault *fault)
 {
@@ -173,8 +163,13 @@ int daemon_launch(const char *const argv[], const char *lock, pid_t predecessor,
 				argv[0]);
 	else
 		r = parse_startup_status(line, pid, argv[0], fault);
-	if (r)
-		kill_started_processes(pid, predecessor ? successor_mark : lock_mark);
+	if (r) {
+		const struct deadline limit = deadline_in(KILL_WAIT_TIMEOUT_MS);
+
+		(void)kill(pid, SIGKILL);
+		(void)TEMP_FAILURE_RETRY(waitpid(pid, NULL, 0));
+		(void)proc_kill_by_env(predecessor ? successor_mark : lock_mark, &limit);
+	}
 	return r;
 }
 
