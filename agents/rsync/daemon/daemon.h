@@ -52,7 +52,7 @@ struct daemon {
 
 	/* Requests. */
 	struct server *server;
-	struct server_request *sync_request;			   /* the pending sync request */
+	struct server_request *sync_request;			   /* pending */
 	struct status_request status_requests[SERVER_CLIENTS_MAX]; /* oldest first */
 	size_t status_request_count;
 	struct loop_timer status_timeout;
@@ -95,8 +95,8 @@ struct daemon {
 
 	/* election.c */
 	struct blocking_job *content_size_job;
-	uint64_t content_size;	       /* the directory's content size plus 1; 0: not known yet */
-	struct child *attribute_query; /* of the attributes */
+	uint64_t content_size; /* the directory's content size plus 1; 0: not known yet */
+	struct child *attribute_query;
 	struct buf query_output;
 	long long membership_at_query; /* cluster.membership_changed_at when the last query ended */
 

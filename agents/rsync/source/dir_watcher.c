@@ -20,8 +20,8 @@
 #include "rsync/state/filter.h"
 #include "rsync/state/trusted_path.h"
 
-#define DIR_WATCHER_READ_BYTES 16384  /* bytes read per step: at least 50 events */
-#define DIR_WATCHER_DIRS_PER_STEP 256 /* directories listed per step */
+#define DIR_WATCHER_READ_BYTES 16384 /* bytes read per step: at least 50 events */
+#define DIR_WATCHER_DIRS_PER_STEP 256
 
 /* Opens the watched directory. Returns false if its path now leads elsewhere. */
 static bool dir_watcher_open_root(struct dir_watcher *watcher)
@@ -583,8 +583,7 @@ int dir_watcher_open(const char *directory, const struct filter *filter, bool fa
 	if (!watcher->directory || fstat(watcher->top_fd, &watcher->root_stat) < 0)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "cannot resolve %s", directory);
 	r = fanotify ? fanotify_open(watcher, fault) : inotify_open(watcher, fault);
-	cleanup_close(&watcher->top_fd);
-	watcher->top_fd = -1;
+	(void)close(TAKE_FD(watcher->top_fd));
 	if (!r)
 		*ret_watcher = TAKE(watcher);
 	return r;

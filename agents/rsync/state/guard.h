@@ -25,11 +25,11 @@ struct directory_state {
 	ino_t inode;
 	/* needed because bind mounts share a device number; 0 before Linux 5.8 */
 	uint64_t mount_id;
-	bool exists;	    /* the directory can be opened */
-	bool replaced;	    /* it is not the previous directory */
-	bool remounted;	    /* it is on another mount than before */
-	bool is_mountpoint; /* it is a mount point */
-	bool empty;	    /* it contains no replicated entry */
+	bool exists;	/* the directory can be opened */
+	bool replaced;	/* it is not the previous directory */
+	bool remounted; /* it is on another mount than before */
+	bool is_mountpoint;
+	bool empty; /* it contains no replicated entry */
 	bool has_token;
 	uint64_t generation; /* read from the generation token */
 };
@@ -60,7 +60,7 @@ int guard_check_target(const struct rsync_config *config, const struct directory
  * there. An unmounted directory, or an older copy in its place, is an error instead.
  */
 enum guard_dir_status {
-	GUARD_DIR_UNCHANGED, /* it is unchanged */
+	GUARD_DIR_UNCHANGED,
 	GUARD_TOKEN_MISSING, /* its generation token is missing, perhaps because `rm -r` is running */
 	GUARD_DIR_EMPTIED,   /* it is empty; a deployment may be running */
 	GUARD_DIR_REPLACED, /* a new directory with content, but no token yet, has replaced it */

@@ -53,9 +53,9 @@ enum message_role {
 struct message_state {
 	enum message_role role;
 	uint32_t flags;
-	uint32_t pending_paths; /* number of pending paths */
-	uint32_t lag;		/* seconds since the node was last in sync */
-	struct inet address;	/* where the node serves the directory; family 0 if it does not */
+	uint32_t pending_paths;
+	uint32_t lag;	     /* seconds since the node was last in sync */
+	struct inet address; /* where the node serves the directory; family 0 if it does not */
 	uint16_t port;
 	char error[128]; /* the last error, or "" */
 };

@@ -7,7 +7,7 @@
 
 #include "base/hash.h"
 
-#define PATH_TIMES_INITIAL_SLOTS 1024 /* initial size */
+#define PATH_TIMES_INITIAL_SLOTS 1024
 /* refused insertions before expired entries are purged again */
 #define PATH_TIMES_PURGE_INTERVAL 4096
 

@@ -38,7 +38,7 @@ struct receipts_header {
 struct receipts_bucket {
 	struct receipts_header header;
 	struct receipts_slot slots[RECEIPTS_SLOTS_PER_BUCKET];
-	uint64_t bucket_count; /* number of buckets in the file */
+	uint64_t bucket_count; /* in the file */
 	off_t offset;
 };
 

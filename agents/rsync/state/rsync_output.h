@@ -67,8 +67,8 @@ enum outcome {
 	 * directory that was never a copy
 	 */
 	OUTCOME_SAFETY_LIMIT,
-	OUTCOME_STOPPED,   /* this daemon terminated rsync */
-	OUTCOME_DISK_FULL, /* the disk is full */
+	OUTCOME_STOPPED, /* this daemon terminated rsync */
+	OUTCOME_DISK_FULL,
 	/* anything else: rsync crashed, was killed by another process, or is misconfigured */
 	OUTCOME_FAILED,
 };

@@ -29,7 +29,7 @@ struct rsync_config;
 struct trash_usage {
 	uint64_t bytes; /* disk space */
 	uint64_t cost;	/* what counts against the size limit; small files are rounded up */
-	uint64_t largest_set_cost; /* the cost of the largest set */
+	uint64_t largest_set_cost;
 };
 
 /* The state of expiry. Zero is the initial value. */

@@ -108,12 +108,10 @@ static void hooks_start(struct hooks *hooks)
 					   .data = hooks};
 	struct fault fault = FAULT_INIT;
 	AUTO_CLOSE int top_fd = -1;
-	int r = trusted_path_open(hooks->ctx->config->directory, &top_fd, &fault);
+	const int r = trusted_path_open(hooks->ctx->config->directory, &top_fd, &fault);
 
 	(void)snprintf(directory, sizeof(directory), "/proc/self/fd/%d", top_fd);
-	if (!r)
-		r = child_start(hooks->ctx->loop, &plan, &hooks->child, &fault);
-	if (r) {
+	if (r || child_start(hooks->ctx->loop, &plan, &hooks->child, &fault)) {
 		(void)snprintf(hooks->error, sizeof(hooks->error), "hook: %s", fault.reason);
 		log_line(hooks->ctx->log, LOG_WARNING, "%s", hooks->error);
 	}

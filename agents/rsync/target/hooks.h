@@ -18,7 +18,7 @@
 /* Zero is the initial value. The owner fills `list`. */
 struct hooks {
 	struct hook_list list;
-	size_t running_index; /* index of the running hook */
+	size_t running_index; /* in `list` */
 	struct child *child;
 	struct buf output;
 	const struct daemon_context *ctx;

@@ -53,11 +53,11 @@ struct install {
 
 	/* Set by the caller. */
 	bool ignore_conflict_limit; /* the administrator has lifted conflict_limit for this pass */
-	bool initial_sync_done;	    /* the initial synchronization is complete */
+	bool initial_sync_done;
 
 	/* Results. */
-	size_t conflicts_saved; /* number of files saved as conflicts */
-	size_t deleted;		/* number of entries deleted */
+	size_t conflicts_saved;
+	size_t deleted;
 	size_t left_in_place; /* local files that stay in place because the conflict store is full */
 	int error;
 	struct fault fault;

@@ -89,8 +89,8 @@ struct transfer {
 	struct changes checksum_mismatches; /* files that differ from the source only in checksum */
 	bool hard_links; /* the comparison has found names that must share an inode */
 	bool top_dir_listed;
-	bool pull_complete;   /* the last pull has handled every path that is not in `blocked` */
-	bool pull_had_errors; /* the last pull has reported errors */
+	bool pull_complete; /* the last pull has handled every path that is not in `blocked` */
+	bool pull_had_errors;
 
 	/* Results. */
 	struct changes staged_replacements; /* staged symbolic links and changes of type */
@@ -156,7 +156,7 @@ struct pass {
 	void *data;
 	enum pass_step step;
 	bool stopping;
-	bool in_new_snapshot; /* the pass works on a new snapshot */
+	bool in_new_snapshot;
 	bool published_partial; /* some paths have failed, but the current snapshot contains all others */
 	bool adopts_local_files;
 	const struct receipts_basis *receipts_basis; /* set if it does */
