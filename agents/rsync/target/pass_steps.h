@@ -60,7 +60,7 @@ struct deletions {
 
 	struct changes entries;		    /* parents before their children */
 	struct buf classes;		    /* one enum deletion_class per entry */
-	size_t losses, old_release_entries; /* approved entries of these two classes */
+	size_t losses, old_release_entries; /* approved DATA_LOSS and OLD_RELEASE entries */
 	size_t withheld_deletions;
 	bool content_replaced; /* approved because a deployment has replaced the content */
 	char reason[256];      /* why entries are withheld */
