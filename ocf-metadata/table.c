@@ -39,11 +39,11 @@ static bool is_valid_name(const char *name, bool allow_hyphens)
 static const char *current_param_error(const struct agent *agent, const struct param *p)
 {
 	if (p->alias_or_reason)
-		return ".instead is only for deprecated parameters";
+		return ".alias_or_reason is only for deprecated parameters";
 	if (!is_phrase(p->brief))
 		return ".brief must be a phrase without a full stop";
 	if (!is_sentence(p->help))
-		return ".text must consist of complete sentences";
+		return ".help must consist of complete sentences";
 	if (p->required && p->default_value)
 		return "a required parameter cannot have a default";
 	if (p->type == PARAM_CHOICE && (!p->choices || !p->choices[0]))
@@ -60,12 +60,12 @@ static const char *deprecated_param_error(const struct agent *agent, const struc
 	const struct param *target;
 
 	if (!p->alias_or_reason || !*p->alias_or_reason)
-		return ".instead is missing";
+		return ".alias_or_reason is missing";
 	if (p->required || p->default_value)
 		return "a deprecated parameter cannot be required or have a default";
 	target = resolve_alias(agent, p);
 	if (p->support == PARAM_ALIAS && (!target || target->support != PARAM_SUPPORTED))
-		return ".instead is not the name of a current parameter";
+		return ".alias_or_reason is not the name of a current parameter";
 	return NULL;
 }
 
@@ -187,7 +187,7 @@ static int table_check_example(const struct agent *agent, struct fault *fault)
 	int r;
 
 	if (!agent->example_params)
-		return table_error(fault, "agent", agent->name, ".example is missing");
+		return table_error(fault, "agent", agent->name, ".example_params is missing");
 	if (wordexp(agent->example_params, &words, WRDE_NOCMD | WRDE_UNDEF))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "example: expected NAME=VALUE words");
@@ -218,10 +218,10 @@ int table_check(const struct agent *agent, struct fault *fault)
 				   ".brief must be a phrase without a full stop");
 	if (!is_sentence(agent->help))
 		return table_error(fault, "agent", agent->name,
-				   ".text must consist of complete sentences");
+				   ".help must consist of complete sentences");
 	r = table_check_params(agent, fault);
 	if (!r && agent->fence_ops && !agent->vendor_url)
-		r = table_error(fault, "agent", agent->name, ".url is missing");
+		r = table_error(fault, "agent", agent->name, ".vendor_url is missing");
 	if (!r && !agent->fence_ops)
 		r = table_check_actions(agent, fault);
 	if (!r)
