@@ -41,7 +41,7 @@ static int address_not_found_error(const struct cloud *cloud, struct fault *faul
 			 cloud->provider->display_name, cloud->variables.ip);
 }
 
-/* Looks up the provider's ID for the address in all pages of the provider's `find` request. */
+/* Looks up the provider's ID for the address in all pages of the provider's `find_id` request. */
 static int address_find_id(struct cloud *cloud, struct fault *fault)
 {
 	const struct cloud_address_api *api = cloud->address_api;
@@ -158,7 +158,7 @@ static bool address_field_equals(const struct cloud *cloud, const json_t *respon
 	return value && cloud_json_text(cloud, response, path, text) && !strcasecmp(text, value);
 }
 
-/* Sets cloud->traffic from the status fields that the provider's table names. */
+/* Sets cloud->traffic_state from the status fields that the provider's table names. */
 static void address_update_traffic_state(struct cloud *cloud, const json_t *response,
 					 enum address_owner owner)
 {
@@ -315,7 +315,7 @@ struct address_change {
 	struct fault last_error;
 };
 
-/* Records the result of an unassign request in cloud->release. */
+/* Records the result of an unassign request in cloud->release_progress. */
 static void address_record_release(struct cloud *cloud, int result)
 {
 	struct release_progress *release = &cloud->release_progress;

@@ -31,7 +31,7 @@ void address_set_variables(struct cloud *cloud, const struct inet *ip);
 int address_resolve_id(struct cloud *cloud, struct fault *fault);
 
 /*
- * Reads the owner and sets cloud->traffic. Call metadata_resolve_server_ids() and address_resolve_id() first. Returns
+ * Reads the owner and sets cloud->traffic_state. Call metadata_resolve_server_ids() and address_resolve_id() first. Returns
  * like address_resolve_id().
  */
 int address_query_owner(struct cloud *cloud, struct fault *fault, enum address_owner *ret_owner);
@@ -81,7 +81,7 @@ enum metadata_listing address_query_metadata(struct cloud *cloud,
 int address_release_with_fallback(struct cloud *cloud, bool just_read, struct fault *fault);
 
 /*
- * Returns whether cloud->release and the metadata service's current response show that the address is
+ * Returns whether cloud->release_progress and the metadata service's current response show that the address is
  * released. `last` is set if the API will not be tried again. No I/O.
  */
 bool address_appears_released(const struct cloud *cloud, enum metadata_listing metadata, bool last);

@@ -41,7 +41,7 @@ static void session_fingerprint(const struct cloud *cloud, char fingerprint[17])
 	(void)snprintf(fingerprint, 17, "%016" PRIx64, hash);
 }
 
-/* Loads the cached login into the cloud's session and services. Returns false if there is no usable one. */
+/* Loads the cached login into session_token and service_catalog. Returns false if there is no usable one. */
 static bool session_load(struct cloud *cloud)
 {
 	AUTO_SECRET struct secret cached = SECRET_INIT, until = SECRET_INIT,

@@ -228,7 +228,7 @@ static int keystone_request_token(struct cloud *cloud, struct fault *fault)
 }
 
 /*
- * Sets the cloud's session and services. Returns 0, -EACCES if the login is refused, or -errno. No
+ * Sets session_token and service_catalog. Returns 0, -EACCES if the login is refused, or -errno. No
  * shell runs the file, so a secret may have been written without the escapes that a shell needs.
  */
 static int keystone_login(struct cloud *cloud, struct fault *fault)

@@ -80,7 +80,7 @@ bool plug_is_server_id(const struct cloud *cloud, const char *plug)
 	return true;
 }
 
-/* Returns whether the missing server could be among those that `list_all` shows without a name. */
+/* Returns whether the missing server could be among those that `list_with_unreachable` shows without a name. */
 static bool scan_needs_server_names(const struct cloud *cloud, const struct server_scan *walk)
 {
 	return walk->missing_plug &&
@@ -90,7 +90,7 @@ static bool scan_needs_server_names(const struct cloud *cloud, const struct serv
 
 /*
  * Calls `callback` for each server on a page, and returns the number of items. "[*]" in the provider's
- * list_items path matches every element of an array.
+ * list_items_path matches every element of an array.
  */
 static size_t power_visit_servers(struct cloud *cloud, const json_t *response,
 				  struct server_scan *walk)

@@ -33,7 +33,7 @@ bool plug_is_server_id(const struct cloud *cloud, const char *plug);
 
 /*
  * Finds the server for a plug, sets {server} and reads its power state. A name is resolved by the
- * provider's `find` request. An ID is reported as absent only if the list of servers lacks it too.
+ * provider's `find_by_name` request. An ID is reported as absent only if the list of servers lacks it too.
  * Returns 0; -EEXIST if two servers have that name; or -errno.
  */
 int power_select_server(struct cloud *cloud, const char *plug, struct fault *fault,

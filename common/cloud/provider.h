@@ -2,7 +2,7 @@
 /*
  * A provider is one const table that describes its API.
  *
- * Paths, bodies and expected values contain variables in braces (cloud/variables.h). The `auth`
+ * Paths, bodies and expected values contain variables in braces (cloud/variables.h). The `auth_method`
  * member selects how requests are authenticated. Each table is based on the provider's public API
  * reference, which its file names.
  *
@@ -103,7 +103,7 @@ struct cloud_address_api {
 	struct cloud_precondition precondition;
 
 	/*
-	 * Optional hooks. change() replaces the `assign` and `unassign` requests. check_assign()
+	 * Optional hooks. change_assignment() replaces `assign` and `unassign`. check_assign()
 	 * checks preconditions that `precondition` cannot express. find_nic() determines {nic}.
 	 */
 	int (*change_assignment)(struct cloud *cloud, bool assign, struct fault *fault,
@@ -119,12 +119,12 @@ struct cloud_address_api {
 	int (*fetch_address)(struct cloud *cloud, struct fault *fault, json_t **ret_json);
 	/*
 	 * Optional. Applies provider-specific rules to the response to the `show` request. May
-	 * change {owner}, {action} and cloud->traffic.
+	 * change {owner}, {action} and cloud->traffic_state.
 	 */
 	int (*parse_response)(struct cloud *cloud, const json_t *response, struct fault *fault);
 	/*
 	 * Optional. Before a start succeeds, sends another request to check that the assignment has
-	 * taken effect, and updates cloud->traffic.
+	 * taken effect, and updates cloud->traffic_state.
 	 */
 	int (*verify_assignment)(struct cloud *cloud, struct fault *fault);
 
@@ -203,7 +203,7 @@ struct cloud_metadata {
 
 #define LOGIN_NOT_NEEDED 1
 
-/* The format of a server ID. Any other plug is a name, which the find request resolves. */
+/* The format of a server ID. Any other plug is a name, which find_by_name resolves. */
 enum cloud_id_format {
 	CLOUD_ID_NUMBER,
 	CLOUD_ID_UUID,
@@ -230,8 +230,9 @@ struct cloud_power_api {
 	bool ignore_case; /* the `find_by_name` request ignores case in names */
 	/* JSON paths of the array of servers, and of the ID and name within each server */
 	const char *list_items_path, *id_path, *name_path;
-	const char *list_required_path; /* path that every valid list contains; NULL: list_items */
-	const char *list_first_page;	/* initial {page}; NULL means "" */
+	const char *
+		list_required_path; /* path that every valid list contains; NULL: list_items_path */
+	const char *list_first_page; /* initial {page}; NULL means "" */
 	/* path of the next page's number, cursor or URL; NULL: pages are counted */
 	const char *next_page_path;
 	struct cloud_request check_login; /* a cheap request that verifies the credentials */
@@ -248,7 +249,7 @@ struct cloud_power_api {
 	/* path of the state in the response to the `off` request, or NULL */
 	const char *off_response_path;
 	const char *const *on_states, *const *off_states; /* any other state counts as changing */
-	/* values at the `state_path` or `busy_path` path that indicate a power-off in progress, or NULL */
+	/* values at `state_path` or `busy_path` that indicate a power-off in progress, or NULL */
 	const char *const *stopping_states;
 	/* path within a server of a flag or state that indicates an operation in progress, or NULL */
 	const char *busy_path;
@@ -271,7 +272,7 @@ struct cloud_power_api {
 	struct metadata_query own_project_query;  /* its project, if the IDs are names */
 	/* one per line */
 	int (*list_locations)(struct cloud *cloud, struct fault *fault, struct buf *names);
-	/* Replaces locations(): sets {found} to the location of the server {name}, if it exists. */
+	/* Replaces list_locations(): sets {found} to the location of the server {name}, if it exists. */
 	int (*search_server)(struct cloud *cloud, struct fault *fault);
 	/* path of the number of servers on all pages of a list, or NULL */
 	const char *list_total_path;
@@ -318,7 +319,7 @@ struct cloud_provider {
 	const char *action_id_path, *action_state_path,
 		*action_error_path;   /* paths in the response to a change */
 	const char *action_zone_path; /* path of the URL of an action's zone, or NULL */
-	/* response header with the URL of an operation's status; used instead of action_id */
+	/* response header with the URL of an operation's status; used instead of action_id_path */
 	const char *operation_header;
 	/* States of an operation. With any other state its outcome is unknown. */
 	const char *const *running_states, *const *done_states, *const *failed_states;

@@ -6,7 +6,7 @@
  * (command/dispatch.h), so a command only reads its arguments:
  *
  *	const struct command why_command = {
- *		.name = "why", .operands = "[RESOURCE]", .max = 1, .summary = "explain ...", .run = why_run,
+ *		.name = "why", .operands = "[RESOURCE]", .max_operands = 1, .summary = "explain ...", .run = why_run,
  *		.options = COMMAND_OPTIONS(COMMAND_JSON_OPTION, {"cib", "FILE", "read a saved CIB", command_complete_files, 0}),
  *	};
  */

@@ -346,7 +346,7 @@ static bool http_add_header(struct http *http, struct http_transfer *t, const ch
 	return list;
 }
 
-/* Each copy is signed separately, so that the time of the signature is not part of its key. */
+/* Each copy is signed separately, so that the time of the signature is not part of request_hash. */
 static bool http_add_headers(struct http *http, const struct http_request *request,
 			     struct http_transfer *t)
 {

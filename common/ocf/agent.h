@@ -81,7 +81,8 @@ struct agent {
 	int (*enter_namespace)(struct call *call, const void *config);
 
 	/*
-	 * Set for a fence agent (ocf/fence.h), which defines no actions, role, check_host or enter.
+	 * Set for a fence agent (ocf/fence.h), which defines no actions, role_ops, check_host or
+	 * enter_namespace.
 	 */
 	const struct fence_ops *fence_ops;
 	const char *vendor_url; /* website of the device vendor */

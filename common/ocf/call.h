@@ -44,15 +44,15 @@ struct call {
 	char attributes_path[512]; /* cache of published node attributes (ocf/attribute_cache.h) */
 	char recovery_path[520];   /* identifies the recovery process (ocf/recovery.h) */
 	int lock_fd;	    /* descriptor of the instance lock, or -1; closed by call_release() */
-	int original_netns; /* the namespace that enter() left, or -1; closed by call_release() */
+	int original_netns; /* the namespace before enter_namespace(), or -1; closed likewise */
 
 	void *host_cache; /* results of check_host, reused by observe and activate in the same start */
 	void (*release_host_cache)(void *host_cache); /* may be NULL */
 };
 
 /*
- * Initializes the call from the environment, except for the members `config`, `started` and
- * `record`. Returns 0, -ENOMEM, or -EINVAL with the fault set for an invalid OCF_CHECK_LEVEL or
+ * Initializes the call from the environment, except for the members `config`, `started_config` and
+ * `run_record`. Returns 0, -ENOMEM, or -EINVAL with the fault set for an invalid OCF_CHECK_LEVEL or
  * timeout (which stop, demote and monitor tolerate).
  */
 int call_init(struct call *call, const struct agent *agent, const char *action);
@@ -79,14 +79,14 @@ bool call_has_param(const struct call *call, const char *name);
 const char *call_set_default(struct call *call, const char *name, const char *value);
 
 /*
- * Rereads the run record into `record` and `started`. Another operation may have changed it before
- * the instance lock was taken.
+ * Rereads the run record into `run_record` and `started_config`. Another operation may have changed
+ * it before the instance lock was taken.
  */
 void call_load_record(struct call *call);
 
 /*
- * Fills `config` and `started` from the valid subset of the current and the recorded parameters
- * (ocf/params.h). Used when neither can be parsed completely.
+ * Fills `config` and `started_config` from the valid subset of the current and the recorded
+ * parameters (ocf/params.h). Used when neither can be parsed completely.
  */
 void call_load_valid_params(struct call *call);
 
@@ -102,7 +102,7 @@ bool call_params_differ_from_record(const struct call *call);
 /*
  * call_record_params() copies the current parameters, except secrets, into the run record and
  * returns 0 or -errno. call_forget_record() clears the record and removes its file. Both free
- * call->started.
+ * call->started_config.
  */
 int call_record_params(struct call *call);
 void call_forget_record(struct call *call);
@@ -126,7 +126,7 @@ void call_drop_host_cache(struct call *call);
 
 void call_release(struct call *call);
 
-/* Returns to the original network namespace, if the agent's enter() has left it. */
+/* Returns to the original network namespace, if the agent's enter_namespace() has left it. */
 void call_leave_namespace(const struct call *call);
 
 /* Removes secret parameters from the environment, so that child processes do not inherit them. */

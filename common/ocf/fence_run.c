@@ -248,8 +248,8 @@ static int target_verify_local(struct fence *fence, const char *node, const char
 }
 
 /*
- * Verifies that a plug, whose status has been read, is the machine of fence->node. `only_plug` means
- * that the node has no other plug. Returns 0, or -EINVAL with the fault set.
+ * Verifies that a plug, whose status has been read, is the machine of fence->target_node. `only_plug`
+ * means that the node has no other plug. Returns 0, or -EINVAL with the fault set.
  *
  * monitor applies this to every node of the device, and a power action to its target before it
  * trusts the state or sends a request. Only a contradiction is an error: what cannot be determined

@@ -51,9 +51,9 @@ enum param_type {
 
 enum param_support {
 	PARAM_SUPPORTED,
-	PARAM_ALIAS,   /* an older name; .instead names the parameter that receives the value */
-	PARAM_IGNORED, /* accepted for compatibility, without effect; .instead explains why */
-	PARAM_REFUSED, /* always an error; .instead is the message that names the alternative */
+	PARAM_ALIAS,   /* an older name; .alias_or_reason is the current one */
+	PARAM_IGNORED, /* accepted for compatibility, without effect; .alias_or_reason explains why */
+	PARAM_REFUSED, /* always an error; .alias_or_reason names the alternative */
 };
 
 struct param {

@@ -13,7 +13,7 @@ struct fault;
 typedef const char *(*param_source)(const char *name, const void *context);
 
 /*
- * Parses all parameters into a new configuration and runs the agent's check(). Ignored parameters
+ * Parses all parameters into a new configuration and runs the agent's check_config(). Ignored parameters
  * and aliases are not reported here; see params_warning().
  *
  * Returns 0 and *ret_config, which the caller frees with params_release(); -EINVAL with the fault

@@ -30,7 +30,7 @@
 #define RECOVERY_PATH_MAX 540
 #define RECOVERED_ATTRIBUTE_SUFFIX "-recovered-v1" /* follows the resource; when a fault ended */
 
-#define RECOVERY_POLL_INTERVAL_MS 250	   /* between calls of role_ops.ready */
+#define RECOVERY_POLL_INTERVAL_MS 250	   /* between calls of role_ops.check_ready */
 #define RECOVERY_POLL_INTERVAL_MAX_MS 2000 /* the limit of that pause, if the calls are expensive */
 #define POLL_DELAY_TO_RUNTIME_RATIO 50	   /* the pause is this many times as long as the call */
 #define RECOVERY_CONFIRM_DELAY_MS 1000	   /* before a query that confirms the previous one */
@@ -251,7 +251,7 @@ static bool recovery_poll_pacemaker(struct recovery *recovery, int readiness)
 	return true;
 }
 
-/* Calls role_ops.ready with the current run record, in the resource's network namespace. */
+/* Calls role_ops.check_ready with the current run record, in the resource's network namespace. */
 static int recovery_check_readiness(struct call *call)
 {
 	int r;

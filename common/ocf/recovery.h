@@ -3,7 +3,7 @@
  * Makes a node eligible again after a transient failure.
  *
  * Pacemaker bans a resource from a node after a failed start or at the migration-threshold, and then runs
- * nothing there that could notice the end of the fault. A failed action of an agent with role_ops.ready
+ * nothing there that could notice the end of the fault. A failed action of an agent with role_ops.check_ready
  * therefore leaves a process that polls that callback, and clears the resource's failures on this node:
  *
  *	- as soon as the node is ready, if it was not ready before;

@@ -32,7 +32,7 @@ struct role_assessment {
 	struct role_decision decision;
 	/*
 	 * The run record as it was read before the instance lock was taken; kept because
-	 * call->started points into it.
+	 * call->started_config points into it.
 	 */
 	struct record record_before_lock;
 };

@@ -67,7 +67,7 @@ struct role_ops {
 
 	/*
 	 * Derives the resource's state from the observation, without I/O. On entry the fault is as
-	 * `observe` left it. On return it must be set for the DEGRADED states and BROKEN, and may be
+	 * `observe` left it. On return it must be set for the DEGRADED states and FAILED, and may be
 	 * set for ABSENT. Return ABSENT for a standby that leaves no trace on the host; ocf/role.c
 	 * recognizes it by the run record.
 	 *
@@ -100,7 +100,7 @@ struct role_ops {
 	/* Stops the instance in any state; ocf/role.c then verifies that it is ABSENT. */
 	int (*halt)(struct call *call, const void *config);
 
-	/* Applies reloadable parameters. `state` is never ABSENT or BROKEN. May be NULL. */
+	/* Applies reloadable parameters. `state` is never ABSENT or FAILED. May be NULL. */
 	int (*reload)(struct call *call, const void *config, enum role_state state);
 
 	/*

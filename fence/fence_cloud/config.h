@@ -35,7 +35,7 @@ int fence_cloud_check_config(const struct agent *table, const void *config, stru
 	"stopped does not fence another one. monitor fails if a node of pcmk_host_map or "         \
 	"pcmk_host_list cannot be found. A server that also stands for another node is refused."
 
-/* Implements agent.variant. */
+/* Implements agent.get_variant. */
 bool fence_cloud_variant(size_t n, struct agent_variant *ret_variant);
 
 /* Returns the provider that the agent is named after, or for fence_cloud the configured one. */
