@@ -86,7 +86,6 @@ static void roff_start_paragraph(struct buf *page)
 		buf_adds(page, ".PP\n");
 }
 
-/* Starts a paragraph with the text, wrapped. */
 static void roff_paragraph(struct buf *page, const char *text)
 {
 	roff_start_paragraph(page);
@@ -161,7 +160,6 @@ static const char *find_action_text(const struct action_text *row, const char *n
 	return row->text;
 }
 
-/* Appends SUPPORTED ACTIONS: each action with its timeout, interval and role. */
 static void print_actions(const struct agent *agent, struct buf *page)
 {
 	roff_section(page, "SUPPORTED ACTIONS");
@@ -248,7 +246,6 @@ static void print_pcs_example(const struct agent *agent, const char *options, st
 	buf_adds(lines, "\n");
 }
 
-/* Appends EXAMPLE: pcs and crmsh commands with the table's example parameters. */
 static void print_examples(const struct agent *agent, struct buf *page)
 {
 	const char *options = agent->example_clone_options;
@@ -264,7 +261,6 @@ static void print_examples(const struct agent *agent, struct buf *page)
 	roff_example(page, lines.data);
 }
 
-/* Appends EXIT CODES: the codes that this agent can return. */
 static void print_exit_codes(const struct agent *agent, struct buf *page)
 {
 	static const struct {

@@ -461,7 +461,6 @@ static int address_check_assign(struct cloud *cloud, struct fault *fault)
 	return api->check_assign ? api->check_assign(cloud, fault) : 0;
 }
 
-/* Returns the request that assigns the address to this server. */
 static const struct cloud_request *address_assign_request(const struct cloud *cloud)
 {
 	const struct cloud_address_api *api = cloud->address_api;
@@ -634,7 +633,6 @@ int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
 	}
 }
 
-/* Queries the metadata service for whether this server has the address. */
 static enum metadata_listing address_read_metadata(struct cloud *cloud,
 						   const struct metadata_query *query)
 {

@@ -16,8 +16,7 @@
 #include "text/json.h"
 #include "text/xml.h"
 
-#define API_TRY_AGAIN                                                                              \
-	(API_OPERATION_FAILED + 1) /* the outcome of an attempt that is to be repeated */
+#define API_TRY_AGAIN (API_OPERATION_FAILED + 1) /* extends enum api_outcome */
 #define API_BACKOFF_MS 250
 #define API_BACKOFF_MAX_MS 5000
 #define API_RATE_LIMIT_DELAY_MS 1000 /* wait after a rate limit that states no duration */

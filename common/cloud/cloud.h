@@ -34,9 +34,8 @@ struct cloud_config {
 	const char *ip_id; /* the address's ID, or a comma-separated list of route tables */
 	/* name of the subnet range that a CLOUD_MODE_PRIVATE address belongs to */
 	const char *subnet_range;
-	const char *session_file; /* caches a login between calls (auth.h), or NULL */
-	struct http_options
-		http_options; /* for the API; the metadata service never uses the proxy */
+	const char *session_file;	  /* caches a login between calls (auth.h), or NULL */
+	struct http_options http_options; /* for the API, never for the metadata service */
 };
 
 /* Whether traffic for an address reaches the server to which it is assigned. */
@@ -64,9 +63,8 @@ struct cloud {
 	const struct cloud_config *config;
 	const struct deadline *deadline;
 	struct variables variables;
-	/* their IDs, for has_route_tables */
-	char route_tables[VARIABLE_MAX];
-	struct http *http; /* opened with the first request to the API */
+	char route_tables[VARIABLE_MAX]; /* their IDs, for has_route_tables */
+	struct http *http;		 /* opened with the first request to the API */
 	struct secret credentials;
 	json_t *openrc;			  /* OpenStack: the settings in `credentials`; owned */
 	struct http_options http_options; /* the configured ones, with the CA file of `openrc` */

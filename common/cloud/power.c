@@ -24,10 +24,9 @@ struct server_scan {
 	power_list_fn callback;
 	void *callback_data;
 	const char *missing_plug; /* the plug whose absence the list must prove, or NULL */
-	char first_id_on_page[VARIABLE_MAX]; /* ID of the page's first server */
-	long long listed_count,
-		reported_total; /* servers so far, and on all pages according to the API */
-	bool has_unidentified;	/* an item could be the missing server */
+	char first_id_on_page[VARIABLE_MAX];	/* ID of the page's first server */
+	long long listed_count, reported_total; /* so far; on all pages, according to the API */
+	bool has_unidentified;			/* an item could be the missing server */
 };
 
 static bool state_is_one_of(const char *const *values, const char *status)

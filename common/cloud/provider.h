@@ -84,13 +84,11 @@ struct cloud_precondition {
 struct cloud_address_api {
 	struct cloud_request find_id; /* looks up {ip_id} by {ip}; may be paged */
 	const char *find_id_path; /* path of the ID in the response: "floating_ips[ip={ip}].id" */
-	const char
-		*find_required_path; /* JSON path that every valid response to `find_id` contains */
-	const char *first_page;	     /* initial {page}; NULL means "" */
-	const char *next_page_path;  /* path of the next page's number, cursor or URL, or NULL */
-	struct cloud_request
-		next_page_request; /* requests the pages after the first, if `find_id` cannot */
-	const char *default_id;	   /* default {ip_id} if there is no `find_id` request, or NULL */
+	const char *find_required_path; /* JSON path that every valid response contains */
+	const char *first_page;		/* initial {page}; NULL means "" */
+	const char *next_page_path;	/* path of the next page's number, cursor or URL, or NULL */
+	struct cloud_request next_page_request; /* if `find_id` cannot request later pages */
+	const char *default_id; /* default {ip_id} if there is no `find_id` request, or NULL */
 	bool has_route_tables; /* ip_id is a list (of route tables), and each must lead to this server */
 
 	struct cloud_request show, assign, poll_operation;
@@ -98,8 +96,7 @@ struct cloud_address_api {
 	struct cloud_request unassign;
 	/* optional; replaces assign if {private_ip} is known */
 	struct cloud_request assign_private_ip;
-	struct cloud_request
-		create_route; /* optional; replaces assign if the route does not exist yet */
+	struct cloud_request create_route; /* optional; replaces assign if there is no route yet */
 	struct cloud_precondition precondition;
 
 	/*
@@ -134,8 +131,7 @@ struct cloud_address_api {
 	const char *blocked_flag_path;
 	/* JSON path of the private address that the floating IP is translated to, or NULL */
 	const char *private_ip_path;
-	/* JSON path of the value to store in the variable {detail}, or NULL */
-	const char *detail_path;
+	const char *detail_path; /* of the value for {detail}, or NULL */
 	/* `show` reports a change as soon as it is accepted, even if it fails later */
 	bool reports_unapplied_changes;
 
@@ -159,14 +155,12 @@ struct cloud_address_api {
 	const char *detach_id_path;
 	bool detach_first; /* the `assign` request does not take the address from its owner */
 
-	/* metadata query for this server's {network}, if requests need it */
-	struct metadata_query network_query;
+	struct metadata_query network_query; /* this server's {network}, if requests need it */
 	/* metadata query for whether this server has the address; its path may use variables */
 	struct metadata_query assignment_query;
 	/* expected result of `assignment_query` ("{ip}"); NULL accepts any value */
 	const char *assigned_value;
-	struct metadata_query
-		is_active_query; /* optional second metadata query, which must return "true" */
+	struct metadata_query is_active_query; /* optional; must also return "true" */
 	/*
 	 * Replaces `assignment_query` if the metadata service lists only some addresses. It is used only to see
 	 * an address disappear during a release.
@@ -188,17 +182,14 @@ struct cloud_metadata {
 	const char *required_header; /* sent with every query, or NULL */
 	const char *token_path;	     /* PUT for a session token first (IMDSv2), or NULL */
 	const char *token_header, *token_ttl_header;
-	struct metadata_query server_id; /* this server's ID */
-	struct metadata_query mac;	 /* {mac}, which paths below may need */
-	struct metadata_query nic;	 /* this server's port, interface or MAC address */
-	/* `nic`, for the interface whose MAC address is known */
-	struct metadata_query nic_by_mac;
+	struct metadata_query server_id;  /* this server's ID */
+	struct metadata_query mac;	  /* {mac}, which paths below may need */
+	struct metadata_query nic;	  /* this server's port, interface or MAC address */
+	struct metadata_query nic_by_mac; /* `nic`, if its {mac} is known */
 	struct metadata_query private_ip; /* addresses of {nic}; the first line is used */
 	struct metadata_query zone, region, project;
-	struct metadata_query
-		access_token; /* for CLOUD_INSTANCE_IDENTITY: JSON with an access_token */
-	/* derives further variables; or NULL */
-	int (*derive_variables)(struct cloud *cloud, struct fault *fault);
+	struct metadata_query access_token; /* as JSON, for CLOUD_INSTANCE_IDENTITY */
+	int (*derive_variables)(struct cloud *cloud, struct fault *fault); /* or NULL */
 };
 
 #define LOGIN_NOT_NEEDED 1
@@ -221,10 +212,9 @@ enum cloud_list_scope {
 
 struct cloud_power_api {
 	enum cloud_id_format id_format;
-	struct cloud_request find_by_name; /* lists at least the servers named {name} */
-	struct cloud_request list;	   /* one page of the account's servers */
-	struct cloud_request
-		next_page_request; /* requests the pages after the first, if `list` cannot */
+	struct cloud_request find_by_name;	/* lists at least the servers named {name} */
+	struct cloud_request list;		/* one page of the account's servers */
+	struct cloud_request next_page_request; /* if `list` cannot request later pages */
 	/* server kinds; `find_by_name` and `list` are sent once for each {kind}; or NULL */
 	const char *const *server_kinds;
 	bool ignore_case; /* the `find_by_name` request ignores case in names */
@@ -243,9 +233,8 @@ struct cloud_power_api {
 	 * power-off is accepted even for a server that is off, so "busy" means a pending operation
 	 */
 	bool off_is_idempotent;
-	const char *
-		server_path; /* of the server in the response to `status`; NULL: the whole response */
-	const char *state_path; /* path of the state within a server, there and in a list */
+	const char *server_path; /* within the response to `status`; NULL: the whole response */
+	const char *state_path;	 /* path of the state within a server, there and in a list */
 	/* path of the state in the response to the `off` request, or NULL */
 	const char *off_response_path;
 	const char *const *on_states, *const *off_states; /* any other state counts as changing */
@@ -270,7 +259,7 @@ struct cloud_power_api {
 	enum cloud_list_scope list_scope;
 	struct metadata_query own_location_query; /* this instance's zone, region or group */
 	struct metadata_query own_project_query;  /* its project, if the IDs are names */
-	/* one per line */
+	/* Appends the names of all zones or regions, one per line. */
 	int (*list_locations)(struct cloud *cloud, struct fault *fault, struct buf *names);
 	/* Replaces list_locations(): sets {found} to the location of the server {name}, if it exists. */
 	int (*search_server)(struct cloud *cloud, struct fault *fault);
@@ -301,8 +290,7 @@ struct cloud_provider {
 	const char *name;	  /* "digitalocean" */
 	const char *display_name; /* "DigitalOcean" */
 	const char *base_url;	  /* may contain {region}; NULL: taken from a parameter */
-	const char *(*domain_of_region)(
-		const char *region); /* returns {domain} for base; or NULL */
+	const char *(*domain_of_region)(const char *region); /* {domain} in base_url; or NULL */
 	enum cloud_auth auth_method;
 	const char *auth_header; /* carries the token; NULL: "Authorization: Bearer" */
 	bool form_bodies;	 /* request bodies are URL-encoded forms instead of JSON */
@@ -312,12 +300,10 @@ struct cloud_provider {
 	int (*append_endpoint)(const struct cloud *cloud, const char *service, struct fault *fault,
 			       struct buf *url);
 	struct cloud_metadata metadata;
-	const struct cloud_address_api *floating_api, *private_api,
-		*route_api; /* by enum cloud_address_mode; or NULL */
+	const struct cloud_address_api *floating_api, *private_api, *route_api; /* or NULL */
 	const struct cloud_power_api *power;
 	struct cloud_fence_agent fence_agent;
-	const char *action_id_path, *action_state_path,
-		*action_error_path;   /* paths in the response to a change */
+	const char *action_id_path, *action_state_path, *action_error_path; /* in a response */
 	const char *action_zone_path; /* path of the URL of an action's zone, or NULL */
 	/* response header with the URL of an operation's status; used instead of action_id_path */
 	const char *operation_header;
@@ -328,8 +314,7 @@ struct cloud_provider {
 	/* They override api_default_errors in cloud/api.c. The last row is {0, NULL, CLOUD_TRANSIENT}. */
 	const struct cloud_error *error_classes;
 	const char *rate_reset_header; /* header with the rate limit's reset time, or NULL */
-	const struct cloud_address_api
-		*ipv6_api; /* replaces `floating_api` for IPv6; NULL: unsupported */
+	const struct cloud_address_api *ipv6_api; /* replaces `floating_api`; NULL: no IPv6 */
 	bool ipv6_needs_id; /* an IPv6 address belongs to a network that can be found only by its ID */
 };
 

@@ -64,8 +64,7 @@ struct command {
 	const struct command_option *options;
 	command_completer *complete_operand;	     /* for operands */
 	int (*run)(const struct command_line *line); /* returns the exit status */
-	const char *
-		delegate_program; /* instead of run: a program next to this one that gets all arguments */
+	const char *delegate_program; /* in the same directory; gets all arguments, replaces run */
 };
 
 struct command_program {

@@ -24,9 +24,8 @@ struct fault;
 	}
 
 struct local_daemon {
-	char name[LOOKUP_NAME_MAX]; /* of the resource */
-	char path_prefix
-		[COMMAND_PATH_MAX]; /* path prefix of the daemon's files (daemon/daemon_ctl.h) */
+	char name[LOOKUP_NAME_MAX];	    /* of the resource */
+	char path_prefix[COMMAND_PATH_MAX]; /* of the daemon's files (daemon/daemon_ctl.h) */
 	struct daemon_ctl daemon_ctl;
 };
 

@@ -38,8 +38,7 @@ struct call {
 	 */
 	void *started_config;
 	struct record run_record;
-	struct record
-		host_defaults; /* by parameter name; they replace those of the agent's table */
+	struct record host_defaults; /* by parameter name; they override the agent's table */
 	char record_path[512], lock_path[512]; /* derived from the untruncated instance name */
 	char attributes_path[512]; /* cache of published node attributes (ocf/attribute_cache.h) */
 	char recovery_path[520];   /* identifies the recovery process (ocf/recovery.h) */

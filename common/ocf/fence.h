@@ -137,10 +137,9 @@ struct fence_ops {
 	/* Runs a verified power cycle. -ENOTSUP falls back to off, then on. May be NULL. */
 	int (*power_cycle)(struct fence *fence, const char *plug);
 
-	/* a diagnostic interrupt; may be NULL */
+	/* For the actions diag and list. Either may be NULL. */
 	int (*send_nmi)(struct fence *fence, const char *plug);
-	int (*list_plugs)(struct fence *fence, fence_list_fn callback,
-			  void *data); /* may be NULL */
+	int (*list_plugs)(struct fence *fence, fence_list_fn callback, void *data);
 };
 
 /* Returns the name of the n-th action that these callbacks support, or NULL. */

@@ -50,11 +50,10 @@ struct recovery {
 	struct deadline yield_to_peer_until, yield_to_peer_limit;
 	struct deadline next_retry; /* before it, only the end of an outage clears the failure */
 	bool is_hard_error; /* the action exited with 2 to 6, so a retry is unlikely to succeed */
-	unsigned long long peer_failures; /* the previous result of recovery_peer_failures() */
-	unsigned long long
-		peer_recoveries; /* the previous sum of the other nodes' RECOVERED_ATTRIBUTE_SUFFIX */
-	bool is_last_resort;	 /* the node may serve although it is impaired */
-	bool ready_announced;	 /* the other nodes know that this node is ready again */
+	unsigned long long peer_failures;   /* the previous result of recovery_peer_failures() */
+	unsigned long long peer_recoveries; /* the previous sum of the other nodes' announcements */
+	bool is_last_resort;		    /* the node may serve although it is impaired */
+	bool ready_announced;		    /* the other nodes know that this node is ready again */
 	bool had_outage; /* the node has not been ready at some time since the last cleanup */
 	bool resource_was_stopped; /* the previous query found the resource on no node */
 };

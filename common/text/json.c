@@ -49,7 +49,7 @@ static const char *json_scalar_text(const json_t *json, char *text, size_t size)
 	return length >= 0 && (size_t)length < size ? text : NULL;
 }
 
-/* Compares `text` with the pattern `pattern`, in which a trailing * matches any suffix. */
+/* A trailing * in the pattern matches any suffix. */
 static bool json_pattern_matches(const char *text, const char *pattern)
 {
 	const size_t length = strlen(pattern);

@@ -177,8 +177,7 @@ static int local_instance_power_state(struct cloud *cloud, const struct local_in
 
 struct instance_search {
 	const char *plug;
-	const char
-		*ignored_id; /* a server's ID; NULL if the search must prove that there is none */
+	const char *ignored_id; /* NULL if the search must prove that there is no server */
 	bool found;
 };
 
