@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
 #include <ctype.h>
-#include <limits.h>
 #include <string.h>
 
 #include "base/secret.h"
@@ -85,60 +84,32 @@ static void describe_limit(const struct param *param, const char *prefix, long v
 		buf_addf(text, "%s%ld", prefix, value);
 }
 
-static void describe_range(const struct param *param, struct buf *text)
-{
-	if (param->min == LONG_MIN && param->max == LONG_MAX)
-		return;
-	if (param->min == LONG_MIN) {
-		describe_limit(param, "At most ", param->max, text);
-	} else if (param->max == LONG_MAX) {
-		describe_limit(param, "At least ", param->min, text);
-	} else {
-		describe_limit(param, "Range: ", param->min, text);
-		describe_limit(param, " to ", param->max, text);
-	}
-	buf_adds(text, ".");
-}
-
 /* Appends the syntax of the value, unless the type makes it obvious. */
 static void describe_syntax(const struct param *param, struct buf *text)
 {
-	switch (param->type) {
-	case PARAM_INTEGER:
-		describe_range(param, text);
-		break;
-	case PARAM_CHOICE:
-		buf_adds(text, "One of");
-		for (const char *const *choice = param->choices; *choice; choice++)
-			buf_addf(text, "%s %s", choice == param->choices ? ":" : ",", *choice);
+	static const char *const hints[ARRAY_SIZE(type_names)] = {
+		[PARAM_CHOICE] = "One of:",
+		[PARAM_DURATION] = "Units: ms, s (the default), min, h. ",
+		[PARAM_ADDRESS] = "An IPv4 or IPv6 address, optionally with /PREFIX.",
+		[PARAM_ADDRESSES] =
+			"IPv4 and IPv6 addresses, separated by spaces or commas, each optionally with /PREFIX.",
+		[PARAM_PORT] = "Range: 1 to 65535.",
+		[PARAM_PATH] = "An absolute path.",
+	};
+
+	buf_adds(text, hints[param->type] ?: "");
+	if (param->type == PARAM_INTEGER || param->type == PARAM_DURATION) {
+		describe_limit(param, "Range: ", param->min, text);
+		describe_limit(param, " to ", param->max, text);
 		buf_adds(text, ".");
-		break;
-	case PARAM_DURATION:
-		buf_adds(text, "Units: ms, s (the default), min, h. ");
-		describe_range(param, text);
-		break;
-	case PARAM_ADDRESS:
-		buf_adds(text, "An IPv4 or IPv6 address, optionally with /PREFIX.");
-		break;
-	case PARAM_ADDRESSES:
-		buf_adds(text,
-			 "IPv4 and IPv6 addresses, separated by spaces or commas, each optionally "
-			 "with /PREFIX.");
-		break;
-	case PARAM_PORT:
-		buf_adds(text, "Range: 1 to 65535.");
-		break;
-	case PARAM_PATH:
-		buf_adds(text, "An absolute path.");
-		break;
-	case PARAM_SECRET_FILE:
+	} else if (param->type == PARAM_CHOICE) {
+		for (const char *const *choice = param->choices; *choice; choice++)
+			buf_addf(text, " %s%s", *choice, choice[1] ? "," : ".");
+	} else if (param->type == PARAM_SECRET_FILE) {
 		buf_addf(text,
 			 "An absolute path. The file must be a regular file of at most %d KiB, "
 			 "owned and readable only by root.",
 			 SECRET_MAX / 1024);
-		break;
-	default:
-		break;
 	}
 }
 
@@ -169,6 +140,6 @@ void describe_manual_entry(const struct agent *agent, const struct param *param,
 		describe_longdesc(agent, param, text);
 	} else {
 		describe_deprecation(param, text);
-		buf_addf(text, " %s", param->help ? param->help : "");
+		buf_addf(text, " %s", param->help ?: "");
 	}
 }

@@ -10,6 +10,7 @@
 #include <libxml/xmlstring.h>
 #include <string.h>
 
+#include "base/num.h"
 #include "ocf/agent.h"
 #include "ocf/exit.h"
 #include "ocf/fence.h"
@@ -144,9 +145,6 @@ static const struct action_text {
 	{"demote", "Returns the promoted instance to the unpromoted role."},
 	{"notify", "Receives notifications about the other instances of a clone."},
 	{"reload-agent", "Applies changes of reloadable parameters without a restart."},
-	{"reload", "Makes the service reread its configuration."},
-	{"migrate_to", "Runs on the old node during a live migration."},
-	{"migrate_from", "Runs on the new node during a live migration."},
 	{"validate-all", "Checks the parameters. With OCF_CHECK_LEVEL=10, also checks that this "
 			 "host meets their requirements."},
 	{"meta-data", "Prints the agent's metadata as XML."},
@@ -198,21 +196,6 @@ static bool example_needs_operation(const struct action *action, bool clone)
 	return false;
 }
 
-/* Appends one "op" per action. Unlike pcs, crmsh does not take them from the metadata. */
-static void print_crmsh_operations(const struct agent *agent, bool clone, struct buf *lines)
-{
-	for (const struct action *a = agent->actions; a->name; a++) {
-		if (!example_needs_operation(a, clone))
-			continue;
-		buf_addf(lines, " \\\n    op %s timeout=%s", a->name, a->timeout);
-		if (a->interval)
-			buf_addf(lines, " interval=%s", a->interval);
-		if (a->role)
-			buf_addf(lines, " role=%s", a->role);
-	}
-	buf_adds(lines, "\n");
-}
-
 static void print_crmsh_example(const struct agent *agent, const char *options, struct buf *lines)
 {
 	const char *name = agent->name;
@@ -221,7 +204,17 @@ static void print_crmsh_example(const struct agent *agent, const char *options, 
 	buf_adds(lines, options ? "crm configure <<END\n" : "crm configure ");
 	buf_addf(lines, "primitive %s ocf:" QUORATE_PROVIDER ":%s \\\n    params %s", name, name,
 		 agent->example_params);
-	print_crmsh_operations(agent, options != NULL, lines);
+	/* Unlike pcs, crmsh does not take the operations from the metadata. */
+	for (const struct action *a = agent->actions; a->name; a++) {
+		if (!example_needs_operation(a, options != NULL))
+			continue;
+		buf_addf(lines, " \\\n    op %s timeout=%s", a->name, a->timeout);
+		if (a->interval)
+			buf_addf(lines, " interval=%s", a->interval);
+		if (a->role)
+			buf_addf(lines, " role=%s", a->role);
+	}
+	buf_adds(lines, "\n");
 	if (options)
 		buf_addf(lines, "clone %s-clone %s meta promotable=true%s%s\nEND\n", name, name,
 			 *options ? " " : "", options);
@@ -265,7 +258,7 @@ static void print_exit_codes(const struct agent *agent, struct buf *page)
 {
 	static const struct {
 		int code;
-		bool roles;
+		bool promotable_only;
 		const char *text;
 	} rows[] = {
 		{OCF_SUCCESS, false, "Success. For monitor: running, and not promoted."},
@@ -281,19 +274,14 @@ static void print_exit_codes(const struct agent *agent, struct buf *page)
 		{OCF_DEGRADED, false, "monitor: running, but degraded."},
 		{OCF_DEGRADED_PROMOTED, true, "monitor: running and promoted, but degraded."},
 	};
-	bool roles = agent_find_action(agent, "promote");
+	char code[24];
 
 	roff_section(page, "EXIT CODES");
 	roff_paragraph(page, "On failure, the agent prints one line on standard error, which "
 			     "Pacemaker shows as the exit reason.");
-	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		AUTO_BUF struct buf code = BUF_INIT;
-
-		if (rows[i].roles && !roles)
-			continue;
-		buf_addf(&code, "%d", rows[i].code);
-		roff_entry(page, code.data, "", rows[i].text);
-	}
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		if (!rows[i].promotable_only || agent_find_action(agent, "promote"))
+			roff_entry(page, num_text(rows[i].code, code), "", rows[i].text);
 }
 
 /* Appends the title line and NAME. The page is named after the agent, with a prefix. */
@@ -316,16 +304,15 @@ static void print_title(const struct agent *agent, const char *prefix, int secti
 /* Appends a subsection that lists the deprecated parameters, if there are any. */
 static void print_deprecated_parameters(const struct agent *agent, struct buf *page)
 {
-	bool first = true;
+	const char *heading = ".SS \"" DEPRECATED_HEADING "\"\n";
 
 	for (const struct param *p = agent->params; p->name; p++) {
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		if (p->support == PARAM_SUPPORTED)
 			continue;
-		if (first)
-			buf_adds(page, ".SS \"" DEPRECATED_HEADING "\"\n");
-		first = false;
+		buf_adds(page, heading);
+		heading = "";
 		describe_manual_entry(agent, p, &text);
 		roff_entry(page, p->name, "", text.data);
 	}

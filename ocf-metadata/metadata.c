@@ -261,15 +261,13 @@ int metadata_render(const struct agent *agent, struct buf *xml, struct fault *fa
 {
 	struct document document = {.agent = agent, .fault = fault};
 	xmlDocPtr tree = xmlNewDoc((const xmlChar *)"1.0");
-	xmlNodePtr root = xmlNewDocNode(tree, NULL, (const xmlChar *)"resource-agent", NULL);
+	xmlNodePtr root =
+		tree ? xmlNewDocNode(tree, NULL, (const xmlChar *)"resource-agent", NULL) : NULL;
 
-	if (!tree || !root) {
-		xmlFreeNode(root);
-		xmlFreeDoc(tree);
-		return -ENOMEM;
-	}
 	xmlDocSetRootElement(tree, root);
-	if (agent->fence_ops)
+	if (!root)
+		document.error = -ENOMEM;
+	else if (agent->fence_ops)
 		add_fence_agent(&document, root);
 	else
 		add_resource_agent(&document, root);

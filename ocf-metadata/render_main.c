@@ -13,20 +13,6 @@
 
 #define EXIT_USAGE 2
 
-static int render(const struct agent *table, const char *format, struct buf *text,
-		  struct fault *fault)
-{
-	int r = table_check(table, fault);
-
-	if (r)
-		return r;
-	if (!strcmp(format, "xml"))
-		return metadata_render(table, text, fault);
-	if (!strcmp(format, "markdown"))
-		return markdown_render(table, text);
-	return manual_render(table, text);
-}
-
 int main(int argc, char **argv)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -43,9 +29,13 @@ int main(int argc, char **argv)
 		(void)fprintf(stderr, "usage: %s xml|man|markdown [NAME]\n", argv[0]);
 		return EXIT_USAGE;
 	}
-	r = render(table, argv[1], &text, &fault);
+	r = table_check(table, &fault);
+	if (!r)
+		r = !strcmp(argv[1], "xml") ? metadata_render(table, &text, &fault) :
+		    !strcmp(argv[1], "man") ? manual_render(table, &text) :
+					      markdown_render(table, &text);
 	if (r) {
-		(void)fprintf(stderr, "%s: %s\n", table->name ? table->name : "agent",
+		(void)fprintf(stderr, "%s: %s\n", table->name ?: "agent",
 			      fault.kind == FAULT_NONE ? strerror(-r) : fault.reason);
 		return 1;
 	}

@@ -79,9 +79,9 @@ static bool short_option_is_taken(const struct agent *agent, const struct param 
 
 static int table_check_params(const struct agent *agent, struct fault *fault)
 {
-	const struct param *p;
-
-	for (p = agent->params; p->name; p++) {
+	if (!agent->params->name)
+		return table_error(fault, "agent", agent->name, "no parameters are defined");
+	for (const struct param *p = agent->params; p->name; p++) {
 		const char *why = p->support == PARAM_SUPPORTED ? current_param_error(agent, p) :
 								  deprecated_param_error(agent, p);
 
@@ -94,9 +94,7 @@ static int table_check_params(const struct agent *agent, struct fault *fault)
 		if (why)
 			return table_error(fault, "parameter", p->name, why);
 	}
-	return p == agent->params ?
-		       table_error(fault, "agent", agent->name, "no parameters are defined") :
-		       0;
+	return 0;
 }
 
 static const char *action_error(const struct action *action)
