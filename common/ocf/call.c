@@ -37,11 +37,9 @@ const char *call_run_directory(void)
 const char *call_get_meta(const char *name)
 {
 	char key[64];
-	const char *text;
 
 	(void)LINE_JOIN(key, "CRM_meta_", name);
-	text = params_getenv(key, NULL);
-	return text && *text ? text : NULL;
+	return param_supplied_value(key, params_getenv, NULL);
 }
 
 const char *call_cluster_node(void)
@@ -192,11 +190,9 @@ int call_init(struct call *call, const struct agent *agent, const char *action)
 static const char *call_current_param(const char *name, const void *context)
 {
 	const struct record *defaults = &((const struct call *)context)->host_defaults;
-	const char *text = params_getenv(name, NULL);
+	const char *text = param_supplied_value(name, params_getenv, NULL);
 
-	if (text && *text)
-		return text;
-	return defaults->count ? record_get(defaults, name) : NULL;
+	return text || !defaults->count ? text : record_get(defaults, name);
 }
 
 bool call_has_param(const struct call *call, const char *name)
@@ -341,20 +337,18 @@ void call_forget_record(struct call *call)
 
 int call_record_params(struct call *call)
 {
+	char key[128];
 	int r = 0;
 
 	params_release(call->agent, TAKE(call->started_config));
 	record_remove_by_prefix(&call->run_record, PARAM_KEY_PREFIX);
 	record_remove_by_prefix(&call->run_record, DEFAULT_KEY_PREFIX);
 	for (size_t i = 0; !r && i < call->host_defaults.count; i++) {
-		char key[128];
-
 		(void)LINE_JOIN(key, DEFAULT_KEY_PREFIX, call->host_defaults.entries[i].key);
 		r = record_set(&call->run_record, key, call->host_defaults.entries[i].value);
 	}
 	for (const struct param *p = call->agent->params; !r && p->name; p++) {
 		const char *text = params_text(call->agent, p, call_current_param, call);
-		char key[128];
 
 		(void)LINE_JOIN(key, PARAM_KEY_PREFIX, p->name);
 		if (p->support == PARAM_SUPPORTED && !p->secret && text)

@@ -33,15 +33,10 @@ extern const char fence_metadata[];
 
 static int main_print_metadata(const char *name)
 {
-	for (const char *at = fence_metadata; *at;) {
-		const char *document = at + strlen(at) + 1;
-
-		if (!strcmp(at, name))
-			return fputs(document, stdout) == EOF || fflush(stdout) ?
-				       FENCE_EXIT_FAILED :
-				       FENCE_EXIT_OK;
-		at = document + strlen(document) + 1;
-	}
+	for (const char *at = fence_metadata; *at; at = skip_packed_strings(at, 2))
+		if (!strcmp(at, name) && fputs(skip_packed_strings(at, 1), stdout) != EOF &&
+		    !fflush(stdout))
+			return FENCE_EXIT_OK;
 	return FENCE_EXIT_FAILED;
 }
 
@@ -55,12 +50,9 @@ static bool main_supports_action(const struct fence *fence)
 	return false;
 }
 
-/* Returns a value of the input, or NULL if it is unset or empty. */
 static const char *main_param_value(const struct fence_input *input, const char *name)
 {
-	const char *value = fence_input_get(name, input);
-
-	return value && *value ? value : NULL;
+	return param_supplied_value(name, fence_input_get, input);
 }
 
 /* Returns the requested action (the `action` parameter or its alias `option`), or NULL. */
@@ -123,9 +115,9 @@ static int main_validate(struct fence *fence, const struct fence_input *input)
 		if (p->support == PARAM_IGNORED && fence_input_get(p->name, input))
 			log_line(&fence->log, LOG_WARNING, "%s has no effect: %s", p->name,
 				 p->alias_or_reason);
-	return params_check_secrets(fence->agent, fence->config, &fence->fault) ?
-		       FENCE_EXIT_FAILED :
-		       FENCE_EXIT_OK;
+	if (params_check_secrets(fence->agent, fence->config, &fence->fault))
+		return FENCE_EXIT_FAILED;
+	return FENCE_EXIT_OK;
 }
 
 /*

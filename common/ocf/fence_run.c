@@ -7,7 +7,6 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -188,13 +187,13 @@ static bool mapping_uses_same_machine(struct fence *fence, const char *plug,
 				      const struct plug_mapping *mapping)
 {
 	const struct fence_ops *ops = fence->agent->fence_ops;
-	const char *separator = fence_config(fence)->plug_separator;
+	const char *separators = fence_config(fence)->plug_separator ?: ",";
 	AUTO_FREE char *plugs = strdup(mapping->plug);
 	char *rest = plugs, *other;
 
 	if (!plug_selects_machine(fence))
 		return !host_argument_selects_machine(fence, mapping->device);
-	while ((other = strsep(&rest, separator ? separator : ",")))
+	while ((other = strsep(&rest, separators)))
 		if (*other && (!strcmp(plug, other) ||
 			       (ops->is_same_machine && ops->is_same_machine(fence, plug, other))))
 			return true;
@@ -271,8 +270,7 @@ static bool fence_sleep(const struct fence *fence, long long milliseconds)
 
 	if (deadline_left(&fence->deadline) <= milliseconds)
 		return false;
-	while (!deadline_passed(&until))
-		(void)poll(NULL, 0, deadline_left(&until));
+	(void)deadline_poll(&until, -1, 0);
 	return true;
 }
 
@@ -528,23 +526,6 @@ static int plug_poll(struct run *run, struct plug_progress *plug, enum power_goa
 	return r ? r : 1;
 }
 
-/* Returns the number of plugs that have not reached the goal, or -errno. */
-static int poll_all_plugs(struct run *run, enum power_goal goal, bool *ret_sent)
-{
-	int left = 0;
-
-	*ret_sent = false;
-	for (struct plug_progress *p = run->plugs; p < run->plugs + run->plug_count; p++) {
-		const int r = p->goal_reached ? 0 : plug_poll(run, p, goal);
-
-		if (r < 0)
-			return r;
-		*ret_sent = *ret_sent || r;
-		left += !p->goal_reached;
-	}
-	return left;
-}
-
 static int power_timeout_error(struct run *run, enum fence_state wanted)
 {
 	const char *name = "the machine";
@@ -582,13 +563,20 @@ static int poll_until_goal(struct run *run, enum power_goal goal)
 		p->request_result = FENCE_BUSY;
 	}
 	for (unsigned int polls = 0;; polls++) {
-		bool sent;
-		int left = poll_all_plugs(run, goal, &sent);
+		bool sent = false, all_reached = true;
 
-		if (left == -ETIMEDOUT && run->last_error.kind)
-			return power_timeout_error(run, power_goal_state(goal));
-		if (left <= 0)
-			return left;
+		for (struct plug_progress *p = run->plugs; p < run->plugs + run->plug_count; p++) {
+			const int r = p->goal_reached ? 0 : plug_poll(run, p, goal);
+
+			if (r == -ETIMEDOUT && run->last_error.kind)
+				return power_timeout_error(run, power_goal_state(goal));
+			if (r < 0)
+				return r;
+			sent = sent || r;
+			all_reached = all_reached && p->goal_reached;
+		}
+		if (all_reached)
+			return 0;
 		/* a poll that cannot finish would only delay recovery */
 		if (goal == GOAL_ON_AFTER_REBOOT &&
 		    deadline_left(&run->fence->deadline) < run->latency_ms)

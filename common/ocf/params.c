@@ -36,7 +36,7 @@ const struct param *params_find(const struct agent *agent, const char *name)
 	return NULL;
 }
 
-static const char *param_supplied_value(const char *name, param_source source, const void *context)
+const char *param_supplied_value(const char *name, param_source source, const void *context)
 {
 	const char *text = source(name, context);
 

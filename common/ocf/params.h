@@ -31,6 +31,9 @@ void params_release(const struct agent *agent, void *config);
 const char *params_warning(const struct agent *agent, param_source source, const void *context,
 			   size_t n, char text[256]);
 
+/* Returns the source's value for a name, or NULL if it is unset or empty. */
+const char *param_supplied_value(const char *name, param_source source, const void *context);
+
 /* Returns a parameter's value, else that of an alias, else the default; NULL if it is unset. */
 const char *params_text(const struct agent *agent, const struct param *param, param_source source,
 			const void *context);

@@ -11,7 +11,6 @@
 #include "base/num.h"
 
 #define ATOMIC_WRITE_SIZE_MAX 4096  /* a write up to this size is not interrupted by signals */
-#define RECORD_INITIAL_CAPACITY 32  /* initial capacity in entries; doubles when full */
 #define RECORD_LINEAR_SEARCH_MAX 64 /* up to this many entries are searched without a hash index */
 
 /* Parsed entries point into one copy of their text, which saves every monitor dozens of allocations. */
@@ -94,25 +93,18 @@ static void record_index_last_entry(struct record *record)
 static int record_put(struct record *record, const char *key, const char *value, char *storage)
 {
 	const struct record_entry entry = {key, value, hash_text(key), storage};
-	struct record_entry *old = record_find(record, key, entry.key_hash), *entries;
+	struct record_entry *old = record_find(record, key, entry.key_hash);
 
 	if (old) {
 		free(old->storage);
 		*old = entry;
 		return 0;
 	}
-	if (!record->count ||
-	    (record->count >= RECORD_INITIAL_CAPACITY && !(record->count & (record->count - 1)))) {
-		entries = reallocarray(record->entries,
-				       record->count ? 2 * record->count : RECORD_INITIAL_CAPACITY,
-				       sizeof(*entries));
-		if (!entries) {
-			free(storage);
-			return -ENOMEM;
-		}
-		record->entries = entries;
+	if (!ARRAY_APPEND(record->entries, record->count)) {
+		free(storage);
+		return -ENOMEM;
 	}
-	record->entries[record->count++] = entry;
+	record->entries[record->count - 1] = entry;
 	record_index_last_entry(record);
 	return 0;
 }

@@ -231,7 +231,7 @@ static bool recovery_poll_pacemaker(struct recovery *recovery, int readiness)
 		return true;
 	r = recovery_run_crm_resource(recovery, false, &located);
 	if (r || readiness < 0 || !deadline_passed(&recovery->next_retry) ||
-	    resource_has_active_instance(call, located.data ?: "") ||
+	    resource_has_active_instance(call, located.data) ||
 	    (readiness && !recovery_has_fail_count(call)))
 		return r != CRM_RESOURCE_EXIT_NOT_FOUND;
 	/* A resource that is moving also runs on no node for a moment. */
@@ -307,7 +307,6 @@ static void recovery_start_process(struct call *call, const char *action, bool h
 				    .node = call_cluster_node(),
 				    .fail_count_deadline = deadline_in(RECOVERY_TIMEOUT_MS),
 				    .next_query = deadline_in(RECOVERY_QUERY_INTERVAL_MS),
-				    .yield_to_peer_until = deadline_in(0),
 				    .yield_to_peer_limit = deadline_in(YIELD_TO_PEER_TIMEOUT_MS),
 				    .next_retry =
 					    deadline_in(retried ? RECOVERY_RETRY_INTERVAL_MS : 0),
