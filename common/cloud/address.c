@@ -30,12 +30,9 @@
 
 static int address_not_found_error(const struct cloud *cloud, struct fault *fault)
 {
-	const char *table = cloud->address_api->unlisted_is_unassigned ? cloud->variables.ip_id :
-									 "";
-
-	if (*table)
+	if (cloud->address_api->unlisted_is_unassigned && *cloud->variables.ip_id)
 		return fault_set(fault, FAULT_ARGS, -EADDRNOTAVAIL, "%s: this account has no %s",
-				 cloud->provider->display_name, table);
+				 cloud->provider->display_name, cloud->variables.ip_id);
 	return fault_set(fault, FAULT_ARGS, -EADDRNOTAVAIL,
 			 "%s: this account has no floating address %s",
 			 cloud->provider->display_name, cloud->variables.ip);
@@ -224,9 +221,9 @@ static int address_parse_response(struct cloud *cloud, const json_t *response, b
 /* Returns whether the response describes our address, possibly in another notation or as its network. */
 static bool address_is_in_response(const struct cloud *cloud, const json_t *response)
 {
+	const struct cloud_address_api *api = cloud->address_api;
 	char text[VARIABLE_MAX];
-	const char *shown =
-		cloud_json_text(cloud, response, cloud->address_api->address_path, text);
+	const char *shown = cloud_json_text(cloud, response, api->address_path, text);
 	struct inet ours, reported;
 
 	if (!shown || !strcmp(shown, cloud->variables.ip))
@@ -234,9 +231,7 @@ static bool address_is_in_response(const struct cloud *cloud, const json_t *resp
 	if (inet_parse(cloud->variables.ip, &ours) || inet_parse(shown, &reported))
 		return false;
 	if (reported.prefix == INET_NO_PREFIX)
-		reported.prefix = reported.family == AF_INET	  ? 32 :
-				  cloud->address_api->ipv6_prefix ?:
-								    128;
+		reported.prefix = reported.family == AF_INET ? 32 : (api->ipv6_prefix ?: 128);
 	return inet_in_net(&ours, &reported, reported.prefix);
 }
 
@@ -320,12 +315,11 @@ static void address_record_release(struct cloud *cloud, int result)
 {
 	struct release_progress *release = &cloud->release_progress;
 
-	release->request_had_no_effect = release->request_had_no_effect ||
-					 release->request_accepted;
+	release->request_had_no_effect |= release->request_accepted;
 	if (result && result != API_UNCONFIRMED)
 		return;
 	release->request_sent = true;
-	release->request_accepted = release->request_accepted || !result;
+	release->request_accepted |= !result;
 	release->last_response_at = cloud->last_response_at;
 }
 
@@ -343,11 +337,10 @@ static int address_send_change(struct cloud *cloud, const struct cloud_request *
 			api_request(cloud, request, fault, &response);
 
 	change->last_error = *fault;
-	if (!r || r == API_UNCONFIRMED)
-		cloud->assign_request_sent = cloud->assign_request_sent ||
-					     request != &api->unassign;
 	if (request == &api->unassign)
 		address_record_release(cloud, r);
+	else if (!r || r == API_UNCONFIRMED)
+		cloud->assign_request_sent = true;
 	if (r == API_NOT_FOUND)
 		return fault_set(fault, FAULT_ARGS, -ENOENT,
 				 "%s: cannot find the floating address, or this node's server %s",

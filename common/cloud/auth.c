@@ -26,7 +26,7 @@
 /* Includes the terminating NUL, so that ("ab", "c") and ("a", "bc") hash differently. */
 static uint64_t hash_add_text(uint64_t hash, const char *text)
 {
-	return hash_update(hash, text ? text : "", strlen(text ? text : "") + 1);
+	return hash_update(hash, text ?: "", strlen(text ?: "") + 1);
 }
 
 /* Hashes the credentials and the endpoint, so that a change of either invalidates the cached login. */
@@ -79,7 +79,7 @@ void session_save(const struct cloud *cloud, long long until)
 	session_fingerprint(cloud, fingerprint);
 	length = asprintf(&text, "until=%lld\nwith=%s\ntoken=%s\n" SESSION_SERVICES_HEADER "%s",
 			  until, fingerprint, cloud->session_token.text,
-			  cloud->service_catalog ? cloud->service_catalog : "");
+			  cloud->service_catalog ?: "");
 	if (length < 0)
 		return;
 	(void)file_replace(cloud->config->session_file, text, (size_t)length);
@@ -358,8 +358,7 @@ void auth_add_to_request(const struct cloud *cloud, struct http_request *request
 			 struct buf *header, struct buf *signature)
 {
 	const struct cloud_provider *provider = cloud->provider;
-	const char *token = cloud->session_token.text ? cloud->session_token.text :
-							cloud->credentials.text;
+	const char *token = cloud->session_token.text ?: cloud->credentials.text;
 
 	if (provider->auth_method == CLOUD_SIGV4) {
 		buf_addf(signature, "%s/ec2", cloud->variables.region);

@@ -73,9 +73,7 @@ static bool azure_read_setting(const struct cloud *cloud, const char *variable, 
 
 	if (json_read(text, strlen(text), NULL, &json))
 		return !secret_value(&cloud->credentials, variable, ret_value) && *ret_value->text;
-	text = json_string_value(json_object_get(json, member));
-	if (!text)
-		text = json_string_value(json_object_get(json, sdk_member));
+	text = json_string_value(json_object_get(json, member)) ?: json_string_at(json, sdk_member);
 	return text && !secret_copy(text, NULL, ret_value);
 }
 

@@ -3,7 +3,6 @@
 #include "cloud/cloud.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -51,8 +50,7 @@ int cloud_check_config(const struct cloud_provider *provider, const struct cloud
  */
 static void cloud_set_token_audience(struct cloud *cloud)
 {
-	const char *url = cloud->config->api_url ? cloud->config->api_url :
-						   cloud->provider->base_url;
+	const char *url = cloud->config->api_url ?: cloud->provider->base_url;
 	char *audience = cloud->variables.audience;
 
 	if (!url || variables_set(audience, url))
@@ -143,8 +141,7 @@ int cloud_sleep(const struct cloud *cloud, long long milliseconds, struct fault 
 			(void)fault_set(fault, FAULT_TIMEOUT, 0, "no response before the timeout");
 		return -ETIMEDOUT;
 	}
-	while (!deadline_passed(&until))
-		(void)poll(NULL, 0, deadline_left(&until));
+	(void)deadline_poll(&until, -1, 0);
 	return 0;
 }
 

@@ -154,8 +154,7 @@ static int power_read_page(struct cloud *cloud, struct server_scan *walk, int pa
 	const bool needs_names = scan_needs_server_names(cloud, walk);
 	size_t items;
 	int r = page_read_valid(cloud, walk->request,
-				api->list_required_path ? api->list_required_path :
-							  api->list_items_path,
+				api->list_required_path ?: api->list_items_path,
 				"the response is not a list of servers", fault, &response);
 
 	/* Past the last page. A proof accepts that only if the total shows that no page is missing. */

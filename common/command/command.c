@@ -46,8 +46,7 @@ static void synopsis_add_options(const struct command_option *option, struct buf
 			buf_addf(text, " [-%c", option->short_option);
 		else
 			buf_addf(text, " [--%s", option->name);
-		buf_addf(text, "%s%s]", option->placeholder ? " " : "",
-			 option->placeholder ? option->placeholder : "");
+		buf_addf(text, "%s%s]", option->placeholder ? " " : "", option->placeholder ?: "");
 	}
 }
 

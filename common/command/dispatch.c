@@ -22,7 +22,7 @@ static void help_print_options(const struct command_option *option, struct buf *
 		if (option->short_option)
 			(void)snprintf(letter, sizeof(letter), "-%c, ", option->short_option);
 		(void)snprintf(form, sizeof(form), "%s--%s %s", letter, option->name,
-			       option->placeholder ? option->placeholder : "");
+			       option->placeholder ?: "");
 		buf_addf(text, "  %-24s %s\n", form, option->help);
 	}
 }

@@ -576,13 +576,12 @@ static struct deadline http_transfer_deadline(const struct http *http,
 					      const struct http_transfer *t, bool repeated)
 {
 	const struct http_options *o = &http->options;
-	long long max_ms = o->request_timeout_ms ? o->request_timeout_ms : HTTP_REQUEST_TIMEOUT_MS;
+	long long max_ms = o->request_timeout_ms ?: HTTP_REQUEST_TIMEOUT_MS;
 	curl_off_t connected = 0;
 
 	(void)http->curl.easy_getinfo(t->curl_handle, CURLINFO_PRETRANSFER_TIME_T, &connected);
 	if (!connected)
-		max_ms = MIN(max_ms, o->connect_timeout_ms ? o->connect_timeout_ms :
-							     HTTP_CONNECT_TIMEOUT_MS);
+		max_ms = MIN(max_ms, o->connect_timeout_ms ?: HTTP_CONNECT_TIMEOUT_MS);
 	max_ms = MAX(max_ms, http->latency_ms * 3 / 2) * (repeated ? 2 : 1);
 	return (struct deadline){.at = MIN(t->started_at + max_ms * 1000000, t->deadline.at)};
 }

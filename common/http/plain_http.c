@@ -82,7 +82,7 @@ static int plain_http_send(int fd, const struct plain_http_request *request,
 			   const struct deadline *deadline)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	size_t sent = 0;
+	int r;
 
 	buf_addf(&text, "%s %s HTTP/1.0\r\nHost: %s\r\nConnection: close\r\n", request->method,
 		 request->path, request->host);
@@ -91,11 +91,9 @@ static int plain_http_send(int fd, const struct plain_http_request *request,
 	if (strcmp(request->method, "GET"))
 		buf_adds(&text, "Content-Length: 0\r\n");
 	buf_adds(&text, "\r\n");
-	if (buf_error(&text))
-		return -ENOMEM;
-	while (sent < text.length) {
-		ssize_t n = send(fd, text.data + sent, text.length - sent, MSG_NOSIGNAL);
-		int r = 0;
+	r = buf_error(&text);
+	for (size_t sent = 0; !r && sent < text.length;) {
+		const ssize_t n = send(fd, text.data + sent, text.length - sent, MSG_NOSIGNAL);
 
 		if (n > 0)
 			sent += (size_t)n;
@@ -103,10 +101,8 @@ static int plain_http_send(int fd, const struct plain_http_request *request,
 			r = deadline_poll(deadline, fd, POLLOUT);
 		else if (errno != EINTR)
 			r = -errno;
-		if (r)
-			return r;
 	}
-	return 0;
+	return r;
 }
 
 static int plain_http_receive(int fd, const struct deadline *deadline, struct buf *response)
@@ -188,8 +184,8 @@ int plain_http_send_request(const struct plain_http_request *request,
 			    const struct deadline *deadline, struct fault *fault, int *ret_status,
 			    struct buf *body)
 {
-	struct deadline limit = deadline_within(
-		deadline, request->timeout_ms ? request->timeout_ms : PLAIN_HTTP_TIMEOUT_MS);
+	struct deadline limit =
+		deadline_within(deadline, request->timeout_ms ?: PLAIN_HTTP_TIMEOUT_MS);
 	AUTO_BUF struct buf response = BUF_INIT;
 	size_t begin = 0;
 	int r = plain_http_exchange(request, &limit, &response);

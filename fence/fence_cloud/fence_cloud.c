@@ -211,8 +211,7 @@ static int instance_search_location(struct cloud *cloud, struct instance_search 
 		fault_prefix(fault, "%.40s: ", location);
 	if (match.found)
 		(void)variables_set(cloud->variables.found,
-				    location ? location :
-					       "this account, with a different spelling");
+				    location ?: "this account, with a different spelling");
 	return r;
 }
 
