@@ -59,9 +59,8 @@ static int address_find_id(struct cloud *cloud, struct fault *fault)
 					 cloud->provider->display_name, api->find_required_path);
 		if (cloud_json_text(cloud, response, api->find_id_path, id) && *id)
 			return variables_set(cloud->variables.ip_id, id);
-		r = api->next_page_path ?
-			    page_advance(cloud, response, api->next_page_path, fault) :
-			    0;
+		if (api->next_page_path)
+			r = page_advance(cloud, response, api->next_page_path, fault);
 		if (r <= 0)
 			break;
 		if (api->next_page_request.method)

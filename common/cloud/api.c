@@ -215,16 +215,15 @@ static int api_handle_error(struct cloud *cloud, const struct cloud_request *req
 static void api_save_operation_url(struct cloud *cloud, const struct http_response *response)
 {
 	char *url = cloud->variables.operation;
-	const char *base = cloud->variables.audience, *path = NULL;
+	const char *base = cloud->variables.audience, *path = "";
 	const size_t length = strlen(base);
 
 	if (http_header(response, cloud->provider->operation_header, url, VARIABLE_URL_MAX)) {
 		if (!strncmp(url, base, length) && url[length] == '/')
 			path = url + length;
 		else if (!strncmp(url, "https://", 8))
-			path = strchr(url + 8, '/');
+			path = strchr(url + 8, '/') ?: "";
 	}
-	path = path ? path : "";
 	memmove(url, path, strlen(path) + 1);
 }
 

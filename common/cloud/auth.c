@@ -289,18 +289,16 @@ int auth_fetch_instance_token(struct cloud *cloud, const struct metadata_query *
 
 static int auth_prepare_session(struct cloud *cloud, struct fault *fault)
 {
-	int r = LOGIN_NOT_NEEDED;
+	int r;
 
 	if (cloud->session_token.text || (cloud->credentials.text && session_load(cloud)))
 		return 0;
-	if (cloud->credentials.text)
-		r = cloud->provider->login(cloud, fault);
+	r = cloud->credentials.text ? cloud->provider->login(cloud, fault) : LOGIN_NOT_NEEDED;
 	if (r != LOGIN_NOT_NEEDED)
 		return r;
-	return secret_token(&cloud->credentials) ?
-		       0 :
-		       auth_fetch_instance_token(cloud, &cloud->provider->metadata.access_token,
-						 fault);
+	if (secret_token(&cloud->credentials))
+		return 0;
+	return auth_fetch_instance_token(cloud, &cloud->provider->metadata.access_token, fault);
 }
 
 static int auth_check_token(struct cloud *cloud, struct fault *fault)

@@ -74,14 +74,13 @@ static int aws_list_regions(struct cloud *cloud, struct fault *fault, struct buf
 	static const struct cloud_request request = EC2_REQUEST("DescribeRegions", "");
 	AUTO_JSON json_t *response = NULL;
 	const int r = api_request(cloud, &request, fault, &response);
-	const json_t *regions = json_at(response, "DescribeRegionsResponse.regionInfo.item");
 	char name[VARIABLE_MAX];
 
 	if (r) {
 		fault_prefix(fault, "ec2:DescribeRegions: ");
 		return r > 0 ? -EIO : r;
 	}
-	JSON_EACH(region, regions)
+	JSON_EACH(region, json_at(response, "DescribeRegionsResponse.regionInfo.item"))
 		if (json_text_at(region, "regionName", name, sizeof(name)))
 			buf_addf(names, "%s\n", name);
 	return names->length ? 0 :

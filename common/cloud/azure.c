@@ -244,8 +244,7 @@ static int azure_send_interface_request(struct cloud *cloud, const char *configu
 		 configuration, NETWORK_API_VERSION);
 	request.path = path.data;
 	if (*configuration != '/')
-		r = buf_error(&path) ? buf_error(&path) :
-				       api_request(cloud, &request, fault, ret_interface);
+		r = buf_error(&path) ?: api_request(cloud, &request, fault, ret_interface);
 	if (r == API_NOT_FOUND)
 		return fault_set(fault, FAULT_ARGS, -ENOENT,
 				 "Azure: this resource group has no network interface %.160s",

@@ -60,7 +60,8 @@ static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query 
 			       int timeout_ms, struct fault *fault, struct buf *body)
 {
 	const struct cloud_metadata *m = &cloud->provider->metadata;
-	const bool has_url_query = strstr(query->path, "={");
+	const enum variables_escaping escaping = strstr(query->path, "={") ? VARIABLES_ESCAPE_URL :
+									     VARIABLES_ESCAPE_NONE;
 	AUTO_BUF struct buf path = BUF_INIT;
 	AUTO_BUF struct buf token = BUF_INIT;
 	const char *headers[3] = {NULL}, *missing = NULL;
@@ -71,10 +72,8 @@ static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query 
 	int count = 0, status = 0, r = metadata_login(cloud, timeout_ms, fault);
 
 	if (!r)
-		r = variables_expand_escaped(&cloud->variables, query->path,
-					     has_url_query ? VARIABLES_ESCAPE_URL :
-							     VARIABLES_ESCAPE_NONE,
-					     &path, &missing);
+		r = variables_expand_escaped(&cloud->variables, query->path, escaping, &path,
+					     &missing);
 	if (r)
 		return r;
 	if (cloud->metadata_token.text) {

@@ -134,9 +134,8 @@ static int keystone_save_catalog(struct cloud *cloud, const json_t *response)
 		JSON_EACH(e, json_object_get(service, "endpoints")) {
 			if (!json_text_at(service, "type", type, sizeof(type)) ||
 			    !json_text_at(e, "interface", interface, sizeof(interface)) ||
-			    !json_text_at(e, "url", url, sizeof(url)))
-				continue;
-			if (strchr(type, '\n') || strchr(url, '\n'))
+			    !json_text_at(e, "url", url, sizeof(url)) || strchr(type, '\n') ||
+			    strchr(url, '\n'))
 				continue;
 			if (!json_text_at(e, "region", id, sizeof(id)))
 				*id = '\0';

@@ -268,11 +268,11 @@ int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state 
 
 struct server_match {
 	const char *wanted_name;
-	char id[VARIABLE_MAX];
+	char id[VARIABLE_MAX]; /* "" until a server matches */
 	enum power_state state;
 	bool may_be_id;	  /* the name may also be an ID */
 	bool ignore_case; /* ignore case, unless another server matches exactly */
-	bool found, is_ambiguous, is_exact;
+	bool is_ambiguous, is_exact;
 };
 
 static void match_listed_server(const char *id, const char *name, enum power_state state,
@@ -285,11 +285,11 @@ static void match_listed_server(const char *id, const char *name, enum power_sta
 	if (!exact &&
 	    (match->is_exact || !match->ignore_case || strcasecmp(name, match->wanted_name)))
 		return;
-	if (exact && !match->is_exact)
-		match->found = match->is_ambiguous = false;
+	if (exact && !match->is_exact) /* it supersedes the matches that ignored case */
+		match->is_ambiguous = false;
+	else if (*match->id && strcmp(id, match->id))
+		match->is_ambiguous = true;
 	match->is_exact = exact;
-	match->is_ambiguous = match->is_ambiguous || (match->found && strcmp(id, match->id));
-	match->found = true;
 	match->state = state;
 	(void)snprintf(match->id, sizeof(match->id), "%s", id);
 }
@@ -315,8 +315,8 @@ static int power_find_server(struct cloud *cloud, bool by_id, struct fault *faul
 		return fault_set(fault, FAULT_ARGS, -EEXIST,
 				 "%s: several servers are named '%.60s'; use the ID as plug",
 				 cloud->provider->display_name, match.wanted_name);
-	*ret_state = match.found ? match.state : POWER_NOT_FOUND;
-	if (match.found)
+	*ret_state = *match.id ? match.state : POWER_NOT_FOUND;
+	if (*match.id)
 		(void)variables_set(cloud->variables.server, match.id);
 	return 0;
 }

@@ -220,9 +220,8 @@ struct cloud_power_api {
 	bool ignore_case; /* the `find_by_name` request ignores case in names */
 	/* JSON paths of the array of servers, and of the ID and name within each server */
 	const char *list_items_path, *id_path, *name_path;
-	const char *
-		list_required_path; /* path that every valid list contains; NULL: list_items_path */
-	const char *list_first_page; /* initial {page}; NULL means "" */
+	const char *list_required_path; /* in every valid list; NULL: list_items_path */
+	const char *list_first_page;	/* initial {page}; NULL means "" */
 	/* path of the next page's number, cursor or URL; NULL: pages are counted */
 	const char *next_page_path;
 	struct cloud_request check_login; /* a cheap request that verifies the credentials */

@@ -47,13 +47,11 @@ static int plain_http_parse_host(const char *host, struct sockaddr_storage *ret_
 	if (inet_parse(address, &inet) || inet.prefix != INET_NO_PREFIX ||
 	    (*end && (*end != ':' || num_parse(end + 1, 1, 65535, &port))))
 		return -EINVAL;
-	memset(ret_name, 0, sizeof(*ret_name));
+	*ret_name = (struct sockaddr_storage){.ss_family = (sa_family_t)inet.family};
 	if (inet.family == AF_INET) {
-		in4->sin_family = AF_INET;
 		in4->sin_port = htons((uint16_t)port);
 		memcpy(&in4->sin_addr, inet.bytes, sizeof(in4->sin_addr));
 	} else {
-		in6->sin6_family = AF_INET6;
 		in6->sin6_port = htons((uint16_t)port);
 		memcpy(&in6->sin6_addr, inet.bytes, sizeof(in6->sin6_addr));
 	}
