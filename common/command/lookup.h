@@ -11,9 +11,6 @@
 #include "command/command.h"
 #include "daemon/daemon_ctl.h"
 
-struct deadline;
-struct fault;
-
 #define LOOKUP_NAME_MAX 256
 
 /* The option with which any command of such a program can name the resource. */

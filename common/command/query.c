@@ -48,10 +48,9 @@ static void query_version(const struct local_daemon *daemon, char version[VERSIO
 	struct fault fault = FAULT_INIT;
 	const int r =
 		control_query(daemon->daemon_ctl.socket, "version", &deadline, &answer, &fault);
-	const bool earlier = r == -EINVAL || r == -EAGAIN;
+	const char *fallback = r == -EINVAL || r == -EAGAIN ? "an earlier release" : "";
 
-	(void)snprintf(version, VERSION_TEXT_MAX, "%s",
-		       !r ? answer.data : (earlier ? "an earlier release" : ""));
+	(void)snprintf(version, VERSION_TEXT_MAX, "%s", r ? fallback : answer.data);
 }
 
 static void query_describe_version(const struct command_line *line,

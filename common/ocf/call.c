@@ -6,7 +6,6 @@
 #include <inttypes.h>
 #include <sched.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/param.h>
 
 #include "base/buf.h"

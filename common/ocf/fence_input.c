@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdbool.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -112,8 +111,8 @@ int fence_input_parse(struct fence_input *input, const char *text, size_t length
 	return r;
 }
 
-static int input_read_all(char *text, int fd, const struct deadline *deadline, struct fault *fault,
-			  size_t *ret_length)
+/* Returns the length, or -errno. */
+static int input_read_all(char *text, int fd, const struct deadline *deadline, struct fault *fault)
 {
 	struct pollfd pollfd = {.fd = fd, .events = POLLIN};
 	size_t used = 0;
@@ -130,10 +129,8 @@ static int input_read_all(char *text, int fd, const struct deadline *deadline, s
 		if (n < 0)
 			return fault_set(fault, FAULT_GENERIC, -errno,
 					 "cannot read standard input: %s", strerror(errno));
-		if (!n) {
-			*ret_length = used;
-			return 0;
-		}
+		if (!n)
+			return (int)used;
 		used += (size_t)n;
 	}
 	return fault_set(fault, FAULT_ARGS, -E2BIG, "the input is longer than %d bytes",
@@ -144,15 +141,14 @@ int fence_input_read(struct fence_input *input, int fd, const struct deadline *d
 		     struct fault *fault)
 {
 	AUTO_FENCE_INPUT struct fence_input raw = FENCE_INPUT_INIT, text = FENCE_INPUT_INIT;
-	size_t length = 0;
-	int r;
+	int length;
 
 	if (input_allocate(&raw) || input_allocate(&text))
 		return fault_no_memory(fault);
-	r = input_read_all(raw.pairs, fd, deadline, fault, &length);
-	if (r)
-		return r;
-	if (encoding_decode(raw.pairs, length, text.pairs))
+	length = input_read_all(raw.pairs, fd, deadline, fault);
+	if (length < 0)
+		return length;
+	if (encoding_decode(raw.pairs, (size_t)length, text.pairs))
 		return fault_set(fault, FAULT_ARGS, -EILSEQ,
 				 "the input is not valid text: save it as UTF-8");
 	if (fence_input_parse(input, text.pairs, strlen(text.pairs)))

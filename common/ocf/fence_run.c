@@ -107,9 +107,8 @@ static bool pending_power_on_path(struct fence *fence, const char *plug, char pa
 {
 	AUTO_BUF struct buf identity = BUF_INIT;
 
-	if (!fence->agent->fence_ops->append_machine_id)
-		return false;
-	fence->agent->fence_ops->append_machine_id(fence, plug, &identity);
+	if (fence->agent->fence_ops->append_machine_id)
+		fence->agent->fence_ops->append_machine_id(fence, plug, &identity);
 	return identity.length &&
 	       snprintf(path, PATH_MAX, "%s/fence-%016" PRIx64 ".power-on", call_run_directory(),
 			hash_text(identity.data)) < PATH_MAX;

@@ -244,12 +244,10 @@ const char *params_warning(const struct agent *agent, param_source source, const
 			continue;
 		if (!param_supplied_value(p->name, source, context) || n--)
 			continue;
-		if (p->support == PARAM_ALIAS)
-			(void)snprintf(text, 256, "%s is a deprecated name: use %s", p->name,
-				       p->alias_or_reason);
-		else
-			(void)snprintf(text, 256, "%s has no effect: %s", p->name,
-				       p->alias_or_reason);
+		(void)snprintf(text, 256,
+			       p->support == PARAM_ALIAS ? "%s is a deprecated name: use %s" :
+							   "%s has no effect: %s",
+			       p->name, p->alias_or_reason);
 		return text;
 	}
 	return NULL;

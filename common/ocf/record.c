@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "base/file.h"
-#include "base/hash.h"
 #include "base/num.h"
 
 #define ATOMIC_WRITE_SIZE_MAX 4096  /* a write up to this size is not interrupted by signals */
