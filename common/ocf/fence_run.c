@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -269,7 +270,8 @@ static bool fence_sleep(const struct fence *fence, long long milliseconds)
 
 	if (deadline_left(&fence->deadline) <= milliseconds)
 		return false;
-	(void)deadline_poll(&until, -1, 0);
+	while (!deadline_passed(&until))
+		(void)poll(NULL, 0, deadline_left(&until));
 	return true;
 }
 
