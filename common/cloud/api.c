@@ -317,13 +317,12 @@ bool api_track_operation(struct cloud *cloud, const json_t *response)
 	const struct cloud_provider *provider = cloud->provider;
 	struct variables *v = &cloud->variables;
 	char url[VARIABLE_MAX];
-	const char *zone;
+	const char *zone = NULL;
 
 	if (provider->operation_header)
 		return *v->operation != '\0';
-	zone = cloud_json_text(cloud, response, provider->action_zone_path, url) ?
-		       strrchr(url, '/') :
-		       NULL;
+	if (cloud_json_text(cloud, response, provider->action_zone_path, url))
+		zone = strrchr(url, '/');
 	(void)variables_set(v->action_zone, zone ? zone + 1 : v->zone);
 	return cloud_json_text(cloud, response, provider->action_id_path, url) && *url &&
 	       !variables_set(v->action, url);

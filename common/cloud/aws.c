@@ -119,12 +119,11 @@ static const struct cloud_address_api aws_private_address = {
 static int aws_check_specific_routes(struct cloud *cloud, const json_t *response,
 				     struct fault *fault)
 {
-	const json_t *routes = json_at(response, ROUTE_TABLE_XML_PATH ".routeSet.item");
 	struct inet range, part;
 
 	if (inet_parse(cloud->variables.range, &range))
 		return 0;
-	JSON_EACH(route, routes) {
+	JSON_EACH(route, json_at(response, ROUTE_TABLE_XML_PATH ".routeSet.item")) {
 		const char *destination = json_string_at(route, "destinationCidrBlock");
 		const char *target = json_string_at(route, "networkInterfaceId");
 
