@@ -210,6 +210,9 @@ int context_connect(struct context *ctx, pid_t server)
 	r = sql_open(&target, &ctx->deadline, ctx->fault, &ctx->sql);
 	if (!r)
 		r = dialect_choose(sql_version(ctx->sql), ctx->fault, &ctx->dialect);
+	if (!r) /* the status may be the watcher's, and need not be queried again */
+		ctx->dialect =
+			dialect_for_semisync_plugins(ctx->dialect, ctx->status.legacy_plugins);
 	if (!r && sql_server_pid(ctx->sql) != server)
 		r = context_fail(
 			ctx, -EBUSY,
