@@ -32,9 +32,10 @@
 #define REPAIR_STOP_TIMEOUT_MS 60000
 #define WORKER_STDERR_TAIL_BYTES 4096 /* searched for an error message */
 
-/* The replication password is the first line of stdin. */
+/* The replication password is the first line of stdin. A stdio buffer would keep a copy of it. */
 static int copy_process_read_password(struct context *ctx)
 {
+	(void)setvbuf(stdin, NULL, _IONBF, 0);
 	if (!fgets(ctx->password, sizeof(ctx->password), stdin))
 		*ctx->password = '\0';
 	ctx->password[strcspn(ctx->password, "\r\n")] = '\0';
