@@ -72,7 +72,8 @@ const struct dialect dialect_mariadb = {
 	.received_column = "Gtid_IO_Pos",
 };
 
-#define DIALECT_MYSQL                                                                                         \
+#define DIALECT_MYSQL(source, replica)                                                                        \
+	.semisync_source = "rpl_semi_sync_" source, .semisync_replica = "rpl_semi_sync_" replica,             \
 	.flavour = GTID_MYSQL, .auth_plugins = AUTH_PLUGINS_CHALLENGE AUTH_PLUGINS_RSA,                       \
 	.position_query =                                                                                     \
 		"SELECT @@global.gtid_executed AS executed, '' AS applied, @@global.server_uuid AS identity", \
@@ -95,27 +96,12 @@ const struct dialect dialect_mariadb = {
 	.io_running = "Replica_IO_Running", .sql_running = "Replica_SQL_Running",                             \
 	.lag_column = "Seconds_Behind_Source", .received_column = "Retrieved_Gtid_Set"
 
-const struct dialect dialect_mysql = {
-	DIALECT_MYSQL,
-	.major_version = 9,
-	.options = dialect_mysql_options + 1,
-	.semisync_source = "rpl_semi_sync_source",
-	.semisync_replica = "rpl_semi_sync_replica",
-};
-
-const struct dialect dialect_mysql_8 = {
-	DIALECT_MYSQL,
-	.options = dialect_mysql_options,
-	.semisync_source = "rpl_semi_sync_source",
-	.semisync_replica = "rpl_semi_sync_replica",
-};
-
-const struct dialect dialect_mysql_legacy_plugins = {
-	DIALECT_MYSQL,
-	.options = dialect_mysql_options,
-	.semisync_source = "rpl_semi_sync_master",
-	.semisync_replica = "rpl_semi_sync_slave",
-};
+const struct dialect dialect_mysql = {DIALECT_MYSQL("source", "replica"), .major_version = 9,
+				      .options = dialect_mysql_options + 1};
+const struct dialect dialect_mysql_8 = {DIALECT_MYSQL("source", "replica"),
+					.options = dialect_mysql_options};
+const struct dialect dialect_mysql_legacy_plugins = {DIALECT_MYSQL("master", "slave"),
+						     .options = dialect_mysql_options};
 
 int dialect_choose(const char *version, struct fault *fault, const struct dialect **ret_dialect)
 {

@@ -25,23 +25,14 @@ struct dialect {
 	const char *const *options; /* server options for every start; ends with NULL */
 	/* Authentication plugins that are allowed when logging in to another node. */
 	const char *auth_plugins;
-	const char *
-		position_query; /* query with the columns executed, applied, lineage and identity */
-	/*
-	 * Query for the scheduled events, with the columns db, name, definer, status, charset and
-	 * collation_name.
-	 */
-	const char *events_query;
-	const char *channel_query;	/* status of the default channel; no row without a source */
+	const char *position_query; /* columns: executed, applied, lineage, identity */
+	const char *events_query;  /* columns: db, name, definer, status, charset, collation_name */
+	const char *channel_query; /* status of the default channel; no row without a source */
 	const char *all_channels_query; /* the same, with one row per channel */
 	const char *replicas_query;	/* the connected replicas, with the column Host */
 	const char *start, *start_sql, *start_io, *stop_io, *stop_all, *reset;
-	/*
-	 * Name of the SQL function (position, seconds) that waits for a position and returns 0 once
-	 * it is applied.
-	 */
-	const char *wait_function;
-	const char *disable_writes, *enable_writes; /* statements that disable and enable writes */
+	const char *wait_function; /* (position, seconds); returns 0 once the position is applied */
+	const char *disable_writes, *enable_writes;
 	const char *semisync_source, *semisync_replica; /* prefixes of variable names */
 	/*
 	 * For the commit probe: the starts of an INSERT ... SELECT and of a DELETE on an InnoDB system

@@ -31,8 +31,9 @@ static bool setting_matches(const char *value, const char *pattern)
 	return !value || !fnmatch(pattern, value, FNM_EXTMATCH | FNM_CASEFOLD);
 }
 
-#define SETTING_FILTER_ADVICE                                                                      \
-	"filtered or skipped transactions are lost when a replica is promoted; remove this option"
+#define SETTING_FILTER_RULE                                                                         \
+	"filtered or skipped transactions are lost when a replica is promoted; remove this option", \
+		.accepted = SETTING_OFF_PATTERN, .required = true
 
 static const struct setting_rule setting_rules[] = {
 	{"log_bin", "replication requires the binary log; set log_bin=binlog",
@@ -71,23 +72,15 @@ static const struct setting_rule setting_rules[] = {
 	 "this mode is for data recovery and can block writes; remove this option",
 	 .accepted = SETTING_OFF_PATTERN, .required = true, .applies_to = APPLIES_TO_ALL_SERVERS,
 	 .mariadb_default = "0", .mysql_default = "0"},
-	{"replicate_do_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
-	 .required = true},
-	{"replicate_do_table", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
-	 .required = true},
-	{"replicate_ignore_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
-	 .required = true},
-	{"replicate_ignore_table", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
-	 .required = true},
-	{"replicate_wild_do_table", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
-	 .required = true},
-	{"replicate_wild_ignore_table", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
-	 .required = true},
-	{"binlog_do_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN, .required = true},
-	{"binlog_ignore_db", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
-	 .required = true},
-	{"slave_skip_errors", SETTING_FILTER_ADVICE, .accepted = SETTING_OFF_PATTERN,
-	 .required = true, .mariadb_default = "OFF", .mysql_default = "OFF",
+	{"replicate_do_db", SETTING_FILTER_RULE},
+	{"replicate_do_table", SETTING_FILTER_RULE},
+	{"replicate_ignore_db", SETTING_FILTER_RULE},
+	{"replicate_ignore_table", SETTING_FILTER_RULE},
+	{"replicate_wild_do_table", SETTING_FILTER_RULE},
+	{"replicate_wild_ignore_table", SETTING_FILTER_RULE},
+	{"binlog_do_db", SETTING_FILTER_RULE},
+	{"binlog_ignore_db", SETTING_FILTER_RULE},
+	{"slave_skip_errors", SETTING_FILTER_RULE, .mariadb_default = "OFF", .mysql_default = "OFF",
 	 .alias = "replica_skip_errors"},
 	{"slave_exec_mode", "a replica can diverge without an error; set it to STRICT",
 	 .accepted = "!(IDEMPOTENT)", .mariadb_default = "STRICT", .mysql_default = "STRICT",
@@ -289,8 +282,6 @@ const char *settings_need_root(const struct rows *options, const struct mysql_co
 
 bool settings_name_matches(const char *name, const char *wanted)
 {
-	if (!wanted)
-		return false;
 	for (; *name && *wanted; name++, wanted++)
 		if (strncasecmp(*name == '-' ? "_" : name, wanted, 1) != 0)
 			return false;
@@ -305,7 +296,7 @@ static const char *settings_find(const struct setting_rule *rule, const struct r
 		const char *name = rows_text(settings, i, "Variable_name");
 
 		if (settings_name_matches(name, rule->name) ||
-		    settings_name_matches(name, rule->alias))
+		    (rule->alias && settings_name_matches(name, rule->alias)))
 			return rows_get(settings, i, "Value");
 	}
 	if (scope->server_running || (rule->applies_to == APPLIES_TO_GTID_REPLICATION &&

@@ -99,7 +99,7 @@ int settings_read(struct rows *options, const struct mysql_config *config,
 /* Returns the effective value, or NULL if it is not set. */
 const char *settings_get(const struct rows *settings, const char *name);
 
-/* Returns whether `name` is a spelling of `wanted`, which may be NULL. */
+/* Returns whether `name` is a spelling of `wanted`. */
 bool settings_name_matches(const char *name, const char *wanted);
 
 /* Returns whether the options turn the event scheduler on. */
