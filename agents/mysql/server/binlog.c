@@ -488,17 +488,16 @@ int binlog_search(struct binlog_search *search, const struct logfile_set *logs, 
 	return r;
 }
 
-static void binlog_gap_check_advance(struct binlog_gap_check *sequence, uint32_t domain,
-				     uint64_t number)
+static void binlog_gap_check_advance(struct binlog_gap_check *check, const struct binlog_gtid *gtid)
 {
-	for (size_t i = 0; i < sequence->position->count; i++) {
-		struct gtid_range *last = &sequence->position->ranges[i];
+	for (size_t i = 0; i < check->position->count; i++) {
+		struct gtid_range *last = &check->position->ranges[i];
 
-		if (last->domain != domain || number <= last->to)
+		if (last->domain != gtid->domain || gtid->sequence <= last->to)
 			continue;
-		sequence->advanced = true;
-		sequence->gap |= number != last->to + 1;
-		last->to = number;
+		check->advanced = true;
+		check->gap |= gtid->sequence != last->to + 1;
+		last->to = gtid->sequence;
 	}
 }
 
@@ -511,7 +510,7 @@ int binlog_check_file_gaps(struct binlog_gap_check *sequence, struct binlog_read
 
 	for (bool first = true; (r = binlog_reader_next(reader, &event)) > 0; first = false) {
 		if (event.position >= offset && binlog_gtid_parse(&event, &gtid))
-			binlog_gap_check_advance(sequence, gtid.domain, gtid.sequence);
+			binlog_gap_check_advance(sequence, &gtid);
 		if (!first)
 			binlog_reader_skip_to(reader, offset);
 	}

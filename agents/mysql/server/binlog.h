@@ -193,7 +193,7 @@ struct binlog_search {
 	const char *databases[BINLOG_SEARCH_DATABASES_MAX]; /* database names, borrowed */
 	bool has_create[BINLOG_SEARCH_DATABASES_MAX]; /* the log contains its CREATE DATABASE */
 	size_t count;
-	size_t files_read;   /* number of files read */
+	size_t files_read;
 	uint32_t created_at; /* creation time of the first file, in seconds since 1970 */
 	bool purged; /* earlier files were purged: the server refuses replicas that need them */
 };

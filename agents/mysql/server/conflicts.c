@@ -66,7 +66,6 @@ static void conflict_log_open_file(struct conflict_log *log)
 
 static bool conflict_log_open(struct conflict_log *log)
 {
-	log->reader = BINLOG_READER_INIT(-1);
 	if (logfile_list_read(&log->files, log->logs, NULL) || !log->files.count)
 		return false;
 	log->index = logfile_list_find(&log->files, log->cursor->file);

@@ -19,8 +19,8 @@ struct logfile_set;
 
 /* A transaction of another server. */
 struct conflict_transaction {
-	uint64_t source_hash,
-		sequence;     /* its GTID; the source is a hash, and 0 between transactions */
+	uint64_t source_hash; /* of its GTID's source; 0 between transactions */
+	uint64_t sequence;
 	uint64_t rows_hash;   /* hash of the updated and deleted rows */
 	uint64_t layout_bits; /* one bit per hash of a row layout; only equal sets compare */
 	bool complete;

@@ -247,25 +247,22 @@ char *gtid_text(const struct gtid_set *set)
 	return buf_error(&text) ? NULL : strdup(text.data);
 }
 
-/*
- * Returns the range of the set that has the same source as `source_range` and contains `number`, or NULL.
- */
-static const struct gtid_range *gtid_find(const struct gtid_set *set,
-					  const struct gtid_range *source_range, uint64_t number)
+/* Returns the range that contains transaction `number` of the key's source, or NULL. */
+static const struct gtid_range *gtid_find(const struct gtid_set *set, struct gtid_range key,
+					  uint64_t number)
 {
 	size_t low = 0, high = set->count;
 
+	key.from = number;
 	while (low < high) {
 		const size_t middle = low + (high - low) / 2;
-		struct gtid_range key = *source_range;
 
-		key.from = number;
 		if (gtid_compare_ranges(&set->ranges[middle], &key) <= 0)
 			low = middle + 1;
 		else
 			high = middle;
 	}
-	if (!low || !gtid_same_source(&set->ranges[low - 1], source_range) ||
+	if (!low || !gtid_same_source(&set->ranges[low - 1], &key) ||
 	    set->ranges[low - 1].to < number)
 		return NULL;
 	return &set->ranges[low - 1];
@@ -281,7 +278,7 @@ bool gtid_contains(const struct gtid_set *a, const struct gtid_set *b)
 {
 	for (size_t i = 0; i < b->count; i++) {
 		const struct gtid_range *r = &b->ranges[i];
-		const struct gtid_range *found = gtid_find(a, r, r->from);
+		const struct gtid_range *found = gtid_find(a, *r, r->from);
 
 		if (!found || found->to < r->to || gtid_conflicts(found, r))
 			return false;
@@ -305,7 +302,7 @@ int gtid_merge(struct gtid_set *set, const struct gtid_set *other)
 
 	for (size_t i = 0; i < set->count; i++) {
 		const struct gtid_range *found =
-			gtid_find(other, &set->ranges[i], set->ranges[i].to);
+			gtid_find(other, set->ranges[i], set->ranges[i].to);
 
 		if (found && gtid_conflicts(found, &set->ranges[i]))
 			return -ESTALE;
@@ -382,13 +379,9 @@ uint64_t gtid_count_transactions(const struct gtid_set *set)
 {
 	uint64_t size = 0;
 
-	for (size_t i = 0; i < set->count; i++) {
-		const uint64_t more = set->ranges[i].to - set->ranges[i].from + 1;
-
-		if (more > (uint64_t)GTID_NUMBER_MAX - size)
-			return GTID_NUMBER_MAX;
-		size += more;
-	}
+	/* Neither term exceeds GTID_NUMBER_MAX, so the sum cannot wrap. */
+	for (size_t i = 0; i < set->count; i++)
+		size = MIN(size + (set->ranges[i].to - set->ranges[i].from + 1), GTID_NUMBER_MAX);
 	return size;
 }
 

@@ -68,8 +68,8 @@ static int scan_finish_transaction(struct log_scan *scan)
 	int r;
 
 	transaction->in_progress = false;
-	(void)snprintf(text, sizeof(text), "%u-%u-%llu", transaction->gtid.domain,
-		       transaction->gtid.server, (unsigned long long)transaction->gtid.sequence);
+	(void)snprintf(text, sizeof(text), "%u-%u-%" PRIu64, transaction->gtid.domain,
+		       transaction->gtid.server, transaction->gtid.sequence);
 	if (scan->known_history) {
 		if (!history_contains(scan->known_history, &transaction->gtid))
 			scan_add_to_tail(scan, text);
@@ -206,33 +206,19 @@ struct tail_transaction {
 };
 
 /*
- * Ends the current transaction. The last one in the file may be incomplete, in which case crash
- * recovery truncates it.
+ * Starts a transaction, and returns whether it is errant. If it is in `known`, the errant transactions
+ * found so far are forgotten, because the log must not be truncated before it.
  */
-static void tail_end_transaction(struct mysql_binlog_tail *tail,
-				 struct tail_transaction *transaction, bool last)
+static bool tail_begin_transaction(struct mysql_binlog_tail *tail, const struct binlog_event *event,
+				   const struct gtid_set *known)
 {
-	tail->irreversible |= transaction->errant && !transaction->committed &&
-			      (transaction->statement || !last);
-	*transaction = (struct tail_transaction){.errant = false};
-}
-
-/*
- * Starts a transaction. If it is in `known`, the errant transactions found so far are forgotten,
- * because the log must not be truncated before it.
- */
-static void tail_begin_transaction(struct mysql_binlog_tail *tail,
-				   struct tail_transaction *transaction, const uint8_t *body,
-				   uint64_t offset, const struct gtid_set *known)
-{
-	const uint64_t high = bswap_64(binlog_read_le64(body + 1)),
-		       low = bswap_64(binlog_read_le64(body + 9));
-	const uint64_t number = binlog_read_le64(body + 1 + UUID_SIZE);
+	const uint64_t high = bswap_64(binlog_read_le64(event->body + 1));
+	const uint64_t low = bswap_64(binlog_read_le64(event->body + 9));
+	const uint64_t number = binlog_read_le64(event->body + 1 + UUID_SIZE);
 	struct gtid_range id = {.from = number, .to = number};
 
-	tail_end_transaction(tail, transaction, false);
 	if (!tail->header_size)
-		tail->header_size = offset;
+		tail->header_size = event->position;
 	(void)snprintf(id.source, sizeof(id.source), "%08x-%04x-%04x-%04x-%012" PRIx64,
 		       (uint32_t)(high >> 32), (uint16_t)(high >> 16), (uint16_t)high,
 		       (uint16_t)(low >> 48), low & 0xffffffffffffU);
@@ -240,19 +226,19 @@ static void tail_begin_transaction(struct mysql_binlog_tail *tail,
 	    gtid_contains(known, &(struct gtid_set){GTID_MYSQL, &id, 1})) {
 		tail->count = 0;
 		tail->irreversible = false;
-		return;
+		return false;
 	}
-	transaction->errant = true;
 	(void)snprintf(tail->last_gtid, sizeof(tail->last_gtid), "%.36s:%" PRIu64, id.source,
 		       number);
-	if (tail->count++)
-		return;
-	tail->start_offset = offset;
-	memcpy(tail->first_gtid, tail->last_gtid, sizeof(tail->first_gtid));
+	if (!tail->count++) {
+		tail->start_offset = event->position;
+		memcpy(tail->first_gtid, tail->last_gtid, sizeof(tail->first_gtid));
+	}
+	return true;
 }
 
 /* Processes one event. Returns 0, or -errno if it is malformed or unsupported. */
-static int tail_add_event(struct mysql_binlog_tail *tail, struct tail_transaction *transaction,
+static int tail_add_event(struct mysql_binlog_tail *tail, struct tail_transaction *current,
 			  const struct binlog_event *event, const struct gtid_set *known)
 {
 	switch (event->type) {
@@ -262,16 +248,17 @@ static int tail_add_event(struct mysql_binlog_tail *tail, struct tail_transactio
 	case BINLOG_MYSQL_GTID:
 		if (event->length < MYSQL_GTID_BODY_SIZE)
 			return -EINVAL;
-		tail_begin_transaction(tail, transaction, event->body, event->position, known);
+		tail->irreversible |= current->errant && !current->committed;
+		current->errant = tail_begin_transaction(tail, event, known);
+		current->committed = current->statement = false;
 		break;
 	case BINLOG_XID:
 	case BINLOG_MYSQL_PAYLOAD:
-		transaction->committed = true;
+		current->committed = true;
 		break;
 	case BINLOG_QUERY:
-		tail->maintenance_count += transaction->errant &&
-					   binlog_query_is_maintenance(event);
-		transaction->statement |= !binlog_query_starts_with(event, "BEGIN");
+		tail->maintenance_count += current->errant && binlog_query_is_maintenance(event);
+		current->statement |= !binlog_query_starts_with(event, "BEGIN");
 		break;
 	}
 	return 0;
@@ -280,15 +267,16 @@ static int tail_add_event(struct mysql_binlog_tail *tail, struct tail_transactio
 int mysql_binlog_tail_find(int fd, const struct gtid_set *known, bool include_known,
 			   struct mysql_binlog_tail *ret_tail)
 {
-	struct tail_transaction transaction = {.errant = false};
+	struct tail_transaction current = {.errant = false};
 	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
 	struct binlog_event event;
 	int r = 0;
 
 	*ret_tail = (struct mysql_binlog_tail){.include_known = include_known};
 	while (!r && (r = binlog_reader_next(&reader, &event)) > 0)
-		r = tail_add_event(ret_tail, &transaction, &event, known);
+		r = tail_add_event(ret_tail, &current, &event, known);
 	ret_tail->file_size = reader.size;
-	tail_end_transaction(ret_tail, &transaction, true);
+	/* The last transaction may be incomplete, in which case crash recovery truncates it. */
+	ret_tail->irreversible |= current.errant && !current.committed && current.statement;
 	return r;
 }

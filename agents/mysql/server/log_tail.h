@@ -65,7 +65,7 @@ struct log_scan {
 void log_scan_release(struct log_scan *scan);
 
 /*
- * Scans one open file; `name` is its entry in the index. relay->received must start as a copy of
+ * Scans one open file; `name` is its entry in the index. scan->received must start as a copy of
  * the server's executed position. Returns 0, -ESTALE (see `executed`), or an error of
  * binlog_reader_next(). A damaged last event ends the file without an error.
  */
@@ -103,13 +103,12 @@ int log_scan_tail(struct log_scan *scan, const struct logfile_set *logs,
 #define MYSQL_GTID_TEXT_MAX 64 /* "UUID:NUMBER" */
 
 struct mysql_binlog_tail {
-	uint64_t header_size;  /* length of the file header, up to the first transaction */
-	uint64_t start_offset; /* offset of the tail */
-	uint64_t file_size;    /* size of the file */
-	uint64_t count;	       /* number of transactions in the tail */
-	uint64_t
-		maintenance_count; /* errant transactions anywhere in the file that change no data */
-	bool include_known;	   /* the tail may include transactions in `known` */
+	uint64_t header_size;	    /* length of the file header, up to the first transaction */
+	uint64_t start_offset;	    /* offset of the tail */
+	uint64_t file_size;	    /* size of the file */
+	uint64_t count;		    /* number of transactions in the tail */
+	uint64_t maintenance_count; /* errant ones in the whole file that change no data */
+	bool include_known;	    /* the tail may include transactions in `known` */
 	bool irreversible; /* the tail has changes that crash recovery cannot roll back, such as DDL */
 	char first_gtid[MYSQL_GTID_TEXT_MAX], last_gtid[MYSQL_GTID_TEXT_MAX];
 };
