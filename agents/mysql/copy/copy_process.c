@@ -158,11 +158,8 @@ int copy_process_parse_request(const char *text, struct copy_request *ret_reques
 {
 	int end = 0;
 
-	if (sscanf(text, "backup %199s %63s%n", ret_request->resource, ret_request->node, &end) !=
-		    2 ||
-	    text[end])
-		return -EINVAL;
-	return 0;
+	(void)sscanf(text, "backup %199s %63s%n", ret_request->resource, ret_request->node, &end);
+	return end && !text[end] ? 0 : -EINVAL;
 }
 
 /* Repair --------------------------------------------------------------------------------------- */

@@ -30,7 +30,7 @@ struct joiner {
 	struct copy_process *process;
 	struct context *ctx; /* of the process */
 	struct staging staging;
-	char copy_path[PATH_MAX + 64]; /* the path of the copy */
+	char copy_path[PATH_MAX + 64];
 	const struct config_node *donor;
 	int socket; /* connected to the donor; -1 for CLONE, where the servers connect directly */
 	struct server_status donor_status;   /* the donor before the copy started */
@@ -184,16 +184,14 @@ static int joiner_receive_message(struct joiner *j, struct tls_psk *tls, struct 
 		copy_process_report_progress(j->process, true, "receive");
 		return 1;
 	case TLS_PSK_FAILED:
-		return fault_set(fault, FAULT_GENERIC, -EREMOTEIO, "%s: %s", j->donor->name,
-				 message);
+		return context_fail(j->ctx, -EREMOTEIO, "%s: %s", j->donor->name, message);
 	case TLS_PSK_KEEPALIVE:
 		copy_process_report_progress(j->process, false, "receive");
 		return 0;
-	case TLS_PSK_REQUEST:
-		break;
+	default:
+		return context_fail(j->ctx, -EPROTO, "unexpected message from donor %s",
+				    j->donor->name);
 	}
-	return fault_set(fault, FAULT_GENERIC, -EPROTO, "unexpected message from donor %s",
-			 j->donor->name);
 }
 
 /* The backup's own option file names the donor's page size and encryption plugin. */
@@ -291,12 +289,10 @@ static int joiner_finish(struct joiner *j)
 		r = staging_open_copy_dirs(&j->staging, &root, &data);
 	if (!r)
 		r = node_state_save(&state, data);
-	if (!r)
-		r = record_set(&copied, "from", j->donor->name);
-	if (!r)
-		r = record_set(&copied, "position", position.data);
-	if (!r)
-		r = record_set(&copied, "lineage", binlog_state.data);
+	if (!r && (record_set(&copied, "from", j->donor->name) ||
+		   record_set(&copied, "position", position.data) ||
+		   record_set(&copied, "lineage", binlog_state.data)))
+		r = -ENOMEM;
 	return r ? fault_errno(ctx->fault, r, "%s", j->copy_path) :
 		   staging_finish(&j->staging, &copied);
 }

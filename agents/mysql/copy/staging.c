@@ -25,8 +25,7 @@
 #define STAGING_HIDDEN_DIR ".quorate" /* MySQL does not search hidden directories for tablespaces */
 #define STAGING_PROGRESS_FILE "quorate.installing"
 #define STAGING_PARTIAL_FILE "quorate.part" /* a file that is being copied to another file system */
-#define STAGING_SWAP_MARKER_FILE                                                                   \
-	"swapping" /* an earlier release has begun to exchange the directories */
+#define STAGING_SWAP_MARKER_FILE "swapping" /* an earlier release was exchanging the directories */
 #define STAGING_NAME_MAX (NAME_MAX + 64)
 /* Spare space for crash recovery, and in case the estimate is low. */
 #define STAGING_SPARE_BYTES(size) ((size) / 20 + (64LL << 20))
@@ -40,23 +39,20 @@ static const char *const staging_kept_patterns[] = {STAGING_HIDDEN_DIR, "quorate
 /* The options that move files out of the data directory, and patterns for those files. */
 static const struct staging_option {
 	const char *name;
-	enum {
-		STAGING_DIRECTORY,
-		STAGING_FILE_PREFIX
-	} value; /* a stem precedes the patterns */
+	bool names_file; /* the value is not a directory, and its stem precedes the patterns */
 	const char *files[3];
 } staging_options[] = {
-	{"log_bin", STAGING_FILE_PREFIX, {".[0-9][0-9][0-9]*", ".index", ".state"}},
-	{"relay_log", STAGING_FILE_PREFIX, {".[0-9][0-9][0-9]*", ".index"}},
-	{"log_bin_index", STAGING_FILE_PREFIX, {".index", ".idx"}},
-	{"relay_log_index", STAGING_FILE_PREFIX, {".index", ".idx"}},
-	{"master_info_file", STAGING_FILE_PREFIX, {".info"}},
-	{"relay_log_info_file", STAGING_FILE_PREFIX, {".info"}},
-	{"innodb_doublewrite_dir", STAGING_DIRECTORY, {"#ib_*"}},
-	{"innodb_data_home_dir", STAGING_DIRECTORY, {"ibdata*", "ib_buffer_pool", "#ib_*"}},
-	{"innodb_log_group_home_dir", STAGING_DIRECTORY, {"ib_logfile*", "#innodb_redo"}},
-	{"innodb_undo_directory", STAGING_DIRECTORY, {"undo[0-9_]*", "*.ibu"}},
-	{"aria_log_dir_path", STAGING_DIRECTORY, {"aria_log*"}},
+	{"log_bin", .names_file = true, .files = {".[0-9][0-9][0-9]*", ".index", ".state"}},
+	{"relay_log", .names_file = true, .files = {".[0-9][0-9][0-9]*", ".index"}},
+	{"log_bin_index", .names_file = true, .files = {".index", ".idx"}},
+	{"relay_log_index", .names_file = true, .files = {".index", ".idx"}},
+	{"master_info_file", .names_file = true, .files = {".info"}},
+	{"relay_log_info_file", .names_file = true, .files = {".info"}},
+	{"innodb_doublewrite_dir", .files = {"#ib_*"}},
+	{"innodb_data_home_dir", .files = {"ibdata*", "ib_buffer_pool", "#ib_*"}},
+	{"innodb_log_group_home_dir", .files = {"ib_logfile*", "#innodb_redo"}},
+	{"innodb_undo_directory", .files = {"undo[0-9_]*", "*.ibu"}},
+	{"aria_log_dir_path", .files = {"aria_log*"}},
 };
 
 /* Where the server keeps its files. It is read from the options, which only root controls. */
@@ -350,8 +346,7 @@ static int staging_open_location(struct staging_layout *layout, size_t i, const 
 {
 	const struct staging *s = layout->staging;
 	struct staging_location *location = &layout->locations[i];
-	const char *stem = staging_options[i].value == STAGING_FILE_PREFIX ? basename(value) :
-									     value + strlen(value);
+	const char *stem = staging_options[i].names_file ? basename(value) : value + strlen(value);
 	const char *extension = strchrnul(stem, '.');
 	AUTO_CLOSE int dir = -1;
 	char path[PATH_MAX];

@@ -37,12 +37,12 @@ struct record;
 struct staging {
 	struct call *call;
 	const struct mysql_config *config;
-	int datadir_fd,
-		parent_fd;	  /* the data directory, and the directory of BASE; -1 if missing */
-	struct stat datadir_stat; /* of the data directory */
-	bool is_mount_point;	  /* the data directory is a mount point */
-	bool beside_datadir;	  /* use DATADIR.copy even then, as a temporary place for a copy */
-	char datadir[PATH_MAX];	  /* without symbolic links */
+	int datadir_fd;
+	int parent_fd; /* the directory of BASE; -1 if missing */
+	struct stat datadir_stat;
+	bool is_mount_point;	/* the data directory is a mount point */
+	bool beside_datadir;	/* use DATADIR.copy even then, as a temporary place for a copy */
+	char datadir[PATH_MAX]; /* without symbolic links */
 	char base_name[NAME_MAX + 1]; /* the last component of BASE */
 	char copy_dir[PATH_MAX + 32]; /* BASE.copy */
 };

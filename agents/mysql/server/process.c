@@ -51,7 +51,7 @@
 #define KILLED_EXIT_TIMEOUT_MS 2000 /* time for a killed server to finish its I/O */
 #define PROCESS_POLL_INTERVAL_MS 500
 #define SERVER_GREETING_TIMEOUT_MS 100
-#define NOTIFY_SOCKET_NAME_MAX 112
+#define NOTIFY_VARIABLE_MAX 128
 #define SERVER_OPEN_FILES_LIMIT 32768 /* LimitNOFILE of mariadb.service */
 #define SD_NOTIFY_STATUS_PREFIX "STATUS=Server "
 #define PROCESS_ACCESS_DENIED (-EBADE) /* distinct from the errors of the system calls in a start */
@@ -444,7 +444,6 @@ static const char *process_status_field(pid_t pid, const char *name, const char 
 static bool process_cannot_exit(const struct mysql_config *config, pid_t pid)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	bool blocked = false;
 	char path[320];
 	AUTO_DIR DIR *threads = NULL;
 
@@ -454,12 +453,13 @@ static bool process_cannot_exit(const struct mysql_config *config, pid_t pid)
 		return false;
 	(void)snprintf(path, sizeof(path), "/proc/%d/task", pid);
 	threads = opendir(path);
-	for (struct dirent *entry; threads && !blocked && (entry = readdir(threads));) {
+	for (struct dirent *entry; threads && (entry = readdir(threads));) {
 		(void)snprintf(path, sizeof(path), "task/%s/status", entry->d_name);
 		buf_clear(&text);
-		blocked = *process_status_field(pid, path, "\nState:\t", &text) == 'D';
+		if (*process_status_field(pid, path, "\nState:\t", &text) == 'D')
+			return true;
 	}
-	return blocked;
+	return false;
 }
 
 bool process_is_stuck(const struct mysql_config *config)
@@ -599,7 +599,7 @@ struct process_launch {
  * socket, so that the address exists for as long as the server: MySQL logs an error for each
  * message that it cannot send. The kernel chooses an abstract address, which needs no file.
  */
-static int process_open_notify_socket(char name[NOTIFY_SOCKET_NAME_MAX])
+static int process_open_notify_socket(char variable[NOTIFY_VARIABLE_MAX])
 {
 	/*
 	 * Passes only two messages, each of which a server sends once: "READY=1...", and MySQL's
@@ -622,7 +622,7 @@ static int process_open_notify_socket(char name[NOTIFY_SOCKET_NAME_MAX])
 	    bind(fd, (struct sockaddr *)&address, sizeof(address.sun_family)) < 0 ||
 	    getsockname(fd, (struct sockaddr *)&address, &length) < 0)
 		return -1;
-	(void)snprintf(name, NOTIFY_SOCKET_NAME_MAX, "@%.*s",
+	(void)snprintf(variable, NOTIFY_VARIABLE_MAX, "NOTIFY_SOCKET=@%.*s",
 		       (int)(length - offsetof(struct sockaddr_un, sun_path) - 1),
 		       address.sun_path + 1);
 	return TAKE_FD(fd);
@@ -632,13 +632,14 @@ static int process_open_notify_socket(char name[NOTIFY_SOCKET_NAME_MAX])
  * Starts the server in a session of its own, without the agent's descriptors and without secrets in
  * its environment.
  */
-static int process_spawn(const struct buf *arguments, const char *notify,
+static int process_spawn(const struct buf *arguments, const char *notify_variable,
 			 const struct server_account *account, struct process_launch *launch)
 {
-	char *argv[PROCESS_ARGUMENTS_MAX + 1], variable[NOTIFY_SOCKET_NAME_MAX + 16];
+	char *argv[PROCESS_ARGUMENTS_MAX + 1];
 	char resource_variable[sizeof(RESOURCE_ENV_VARIABLE) + PROCESS_RESOURCE_NAME_MAX] =
 		RESOURCE_ENV_VARIABLE "=";
-	const char *const environment[] = {SERVER_ENV_PATH, variable, resource_variable, NULL};
+	const char *const environment[] = {SERVER_ENV_PATH, notify_variable, resource_variable,
+					   NULL};
 	const struct launch plan = {.argv = (const char *const *)argv,
 				    .environment = environment,
 				    .input = -1,
@@ -652,7 +653,6 @@ static int process_spawn(const struct buf *arguments, const char *notify,
 				    .new_session = true};
 
 	argz_extract(arguments->data, arguments->length, argv);
-	(void)snprintf(variable, sizeof(variable), "NOTIFY_SOCKET=%s", notify);
 	process_resource_name(resource_variable + strlen(resource_variable));
 	return launch_start(&plan, &launch->pid, &launch->pidfd);
 }
@@ -774,7 +774,7 @@ static int process_start_as(const struct mysql_config *config, const struct proc
 	CLEANUP(process_launch_release)
 	struct process_launch launch = {.pidfd = -1, .notify = -1, .log = -1};
 	const struct dialect *dialect = &dialect_mariadb;
-	char address[NOTIFY_SOCKET_NAME_MAX];
+	char notify_variable[NOTIFY_VARIABLE_MAX];
 	struct deadline wait;
 	int r = error_log_prepare(config, fault, &launch.log, &launch.log_offset);
 
@@ -787,14 +787,14 @@ static int process_start_as(const struct mysql_config *config, const struct proc
 		return fault_set(fault, r == -E2BIG ? FAULT_CONFIGURED : FAULT_GENERIC, r,
 				 "additional_parameters: %s",
 				 r == -E2BIG ? "too many options" : strerror(-r));
-	launch.notify = process_open_notify_socket(address);
+	launch.notify = process_open_notify_socket(notify_variable);
 	if (launch.notify < 0)
 		return fault_errno(
 			fault, -errno,
 			"cannot create the socket for the server's readiness notification");
 	process_raise_file_limit();
 	(void)unlink(config->pid_file); /* see process_has_started() */
-	r = process_spawn(&arguments, address, account, &launch);
+	r = process_spawn(&arguments, notify_variable, account, &launch);
 	if (r)
 		return fault_set(fault, process_fault_kind(r), r, "%s: %s", config->binary,
 				 strerror(-r));

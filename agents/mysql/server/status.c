@@ -43,8 +43,7 @@ static int status_add_position(struct server_status *status, struct gtid_set *se
 
 	if (!r)
 		r = gtid_merge(set, &added);
-	if (r == -ESTALE)
-		status->gtid_conflict = true;
+	status->gtid_conflict |= r == -ESTALE;
 	return r == -ESTALE ? 0 : r;
 }
 
@@ -268,7 +267,7 @@ bool status_has_errant(const struct server_status *replica, const struct server_
 		return status_find_errant(replica, primary, &errant) || errant.count;
 	/*
 	 * A restored former primary reuses GTIDs with its own server ID, so comparing the histories
-	 * can miss its local writes; replica->errant reveals them.
+	 * can miss its local writes; replica->errant_count reveals them.
 	 */
 	return (replica->errant_count && !replica->applying) ||
 	       !status_contains(primary, &replica->executed) ||
@@ -352,7 +351,7 @@ enum status_field_type {
 	}
 #define STATUS_FIELD(kind, member) STATUS_FIELD_AS(kind, member, #member)
 
-static const struct {
+static const struct status_field {
 	const char *name;
 	enum status_field_type kind;
 	size_t offset, size;
@@ -435,12 +434,11 @@ int status_print(const struct server_status *status, pid_t server, struct buf *t
 	return r ? r : record_format(&record, text);
 }
 
-static int status_parse_field(enum status_field_type kind, void *member, size_t size,
-			      const char *value)
+static int status_parse_field(const struct status_field *field, void *member, const char *value)
 {
 	long long flag = 0;
 
-	switch (kind) {
+	switch (field->kind) {
 	case STATUS_BOOL:
 		if (num_parse(value, 0, 1, &flag))
 			return -EINVAL;
@@ -449,7 +447,8 @@ static int status_parse_field(enum status_field_type kind, void *member, size_t 
 	case STATUS_NUMBER:
 		return num_parse(value, LLONG_MIN, LLONG_MAX, member);
 	case STATUS_TEXT:
-		return (size_t)snprintf(member, size, "%s", value) < size ? 0 : -EINVAL;
+		return (size_t)snprintf(member, field->size, "%s", value) < field->size ? 0 :
+											  -EINVAL;
 	case STATUS_POSITION:
 		return gtid_parse(member, value);
 	case STATUS_BINLOG_STATE:
@@ -471,12 +470,11 @@ int status_parse(struct server_status *status, const char *text, pid_t *ret_serv
 		return -EINVAL;
 	status->executed.flavour = status->received.flavour = mysql ? GTID_MYSQL : GTID_MARIADB;
 	for (size_t i = 0; !r && i < ARRAY_SIZE(status_fields); i++) {
-		const char *value = record_get(&record, status_fields[i].name);
+		const struct status_field *field = &status_fields[i];
+		const char *value = record_get(&record, field->name);
 
 		if (value)
-			r = status_parse_field(status_fields[i].kind,
-					       (char *)status + status_fields[i].offset,
-					       status_fields[i].size, value);
+			r = status_parse_field(field, (char *)status + field->offset, value);
 		else if (i < STATUS_REQUIRED_FIELDS)
 			r = -EINVAL;
 	}

@@ -251,7 +251,7 @@ void cluster_status_print_json(const struct cluster_status *s, struct buf *text)
 
 #define PROGRESS_NS_PER_S 1000000000LL
 #define PROGRESS_LOG_INTERVAL_NS (10 * PROGRESS_NS_PER_S)
-#define PROGRESS_LOG_STEP_PERCENT 10 /* percent */
+#define PROGRESS_LOG_STEP_PERCENT 10
 
 static const char *const progress_units[] = {"B", "kB", "MB", "GB", "TB"};
 

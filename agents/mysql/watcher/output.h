@@ -15,8 +15,7 @@ struct cluster_status {
 	double exited_at;  /* when the local server last died, in seconds since 1970; 0: never */
 	const char *error; /* error of the last local poll, or "" */
 	const char *copy_progress; /* the progress of a full copy from or to this node; "" */
-	const struct copy_status
-		*incoming_copy; /* the full copy that this node receives, or NULL */
+	const struct copy_status *incoming_copy; /* may be NULL */
 };
 
 void cluster_status_print(const struct cluster_status *status, struct buf *text);

@@ -72,7 +72,7 @@ static int skipped_gtid_check_read(struct context *ctx, struct skipped_gtid_chec
 	return 0;
 }
 
-/* Reads the log from where the previous check ended, and updates now->pending. */
+/* Reads the log from where the previous check ended, and updates now->scan_pending. */
 static int skipped_gtid_check_scan(const struct skipped_gtid_check *last,
 				   struct skipped_gtid_check *now, struct context *ctx)
 {

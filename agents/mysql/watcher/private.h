@@ -113,7 +113,7 @@ struct poll_queue {
 
 struct write_fence {
 	bool armed;		  /* Pacemaker started this watcher, or the node has had quorum */
-	bool corosync_gone;	  /* Corosync is gone */
+	bool corosync_gone;	  /* the connection to it is lost */
 	bool primary_replaced;	  /* another node is the primary of a later epoch */
 	bool server_killed;	  /* SIGKILL was sent; the server has not been restarted yet */
 	bool fenced;		  /* writes were stopped, and quorum has not returned */
@@ -149,8 +149,7 @@ struct refresh {
 	struct child *child;
 	uint64_t hash_at_tick, hash_at_run; /* the last hash_cluster_state() at those times */
 	long long started;
-	const char
-		*pending_failure; /* the reason of a failure report that waits for `child` to end */
+	const char *pending_failure; /* is reported when `child` has ended */
 	struct child *report_child;
 	struct child *fail_count_child; /* reads the fail count from before the report */
 	long long fail_count;

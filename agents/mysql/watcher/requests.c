@@ -139,8 +139,8 @@ static void requests_await_reports(struct watcher *w, struct server_request *req
 	const struct report_request waiting = {request, .answer = answer};
 	const bool joined = w->peers && peers_state(w->peers) == PEERS_JOINED;
 
-	if (!joined && waiting.answer == REPLY_WITH_VOTES) {
-		server_answer(waiting.request, -ENOTCONN, "not connected to the cluster");
+	if (!joined && answer == REPLY_WITH_VOTES) {
+		server_answer(request, -ENOTCONN, "not connected to the cluster");
 	} else if (!joined) {
 		/* Without a cluster to deliver it, the local report is added for the duration of the answer. */
 		AUTO_PEER_REPORT struct peer_report own;
@@ -150,7 +150,7 @@ static void requests_await_reports(struct watcher *w, struct server_request *req
 		requests_answer_status(w, &waiting);
 		peer_reports_remove(&w->reports, 0, 0);
 	} else if (w->round.count == WATCHER_QUEUE_MAX) {
-		server_answer(waiting.request, -EBUSY, "too many concurrent requests");
+		server_answer(request, -EBUSY, "too many concurrent requests");
 	} else {
 		w->round.waiting[w->round.count++] = waiting;
 		if (!w->round.query)

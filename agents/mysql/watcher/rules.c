@@ -204,13 +204,12 @@ static int force_election_check_necessary(const struct repl_state *repl,
 		const enum election_outcome outcome =
 			election_decide(repl, node, votes, running, &best, NULL);
 
-		if ((outcome != ELECTION_WON && outcome != ELECTION_BEHIND) ||
-		    node_names_has(&errant, node) || node_names_has(&errant, best->node))
-			continue;
-		return fault_set(
-			fault, FAULT_GENERIC, -EALREADY,
-			"%s can be elected without force; Pacemaker promotes it if constraints and fail counts allow",
-			node);
+		if ((outcome == ELECTION_WON || outcome == ELECTION_BEHIND) &&
+		    !node_names_has(&errant, node) && !node_names_has(&errant, best->node))
+			return fault_set(
+				fault, FAULT_GENERIC, -EALREADY,
+				"%s can be elected without force; Pacemaker promotes it if constraints and fail counts allow",
+				node);
 	}
 	return 0;
 }

@@ -52,8 +52,7 @@ struct health_facts {
 
 struct health_decision {
 	enum primary_problem problem;
-	long long
-		problem_since; /* when a problem that a failover would fix started; 0: there is none */
+	long long problem_since; /* 0 without a problem that a failover would fix */
 	bool has_successor; /* another node can take over without loss, and is free of the problem */
 	bool hold_sync_set; /* the in-sync set must not change, and stalled commits must keep waiting */
 	bool step_down;
