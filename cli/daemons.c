@@ -98,12 +98,12 @@ static const json_t *find_node_report(const json_t *status, const char *key, con
 	return NULL;
 }
 
-const json_t *daemon_status_node(const json_t *status, const char *node)
+const json_t *daemon_node_report(const json_t *status, const char *node)
 {
 	return find_node_report(status, "node", node);
 }
 
-const json_t *daemon_status_primary(enum daemon_agent agent, const json_t *status)
+const json_t *daemon_primary_report(enum daemon_agent agent, const json_t *status)
 {
 	return find_node_report(status, "role", agent == DAEMON_MYSQL ? "writer" : "source");
 }
@@ -114,14 +114,14 @@ bool daemon_status_is_replicating(enum daemon_agent agent, const json_t *status,
 	const char *role = json_get_text(node, "role");
 
 	if (agent == DAEMON_MYSQL)
-		return daemon_status_primary(agent, status) &&
+		return daemon_primary_report(agent, status) &&
 		       (!strcmp(role, "following") || !strcmp(role, "writer")) &&
 		       json_is_number(json_object_get(node, "lag"));
-	return daemon_status_primary(DAEMON_RSYNC, status) && !strcmp(role, "target") &&
+	return daemon_primary_report(DAEMON_RSYNC, status) && !strcmp(role, "target") &&
 	       !json_get_bool(node, "held") && !json_get_bool(node, "sick");
 }
 
-static const char *daemon_status_mysql_problem(const json_t *status, const json_t *node)
+static const char *mysql_replica_problem(const json_t *status, const json_t *node)
 {
 	if (json_get_bool(node, "stale"))
 		return "its server or daemon is not responding";
@@ -131,14 +131,14 @@ static const char *daemon_status_mysql_problem(const json_t *status, const json_
 		return "it has errant transactions";
 	/* A switchover is the way to leave a primary that its replicas cannot reach. */
 	if (!daemon_status_is_replicating(DAEMON_MYSQL, status, node) &&
-	    !*json_get_text(daemon_status_primary(DAEMON_MYSQL, status), "problem"))
+	    !*json_get_text(daemon_primary_report(DAEMON_MYSQL, status), "problem"))
 		return "it is not replicating from the primary";
 	return json_get_bool(node, "in_sync") ? NULL : "it is not in the in-sync set";
 }
 
-static const char *daemon_status_rsync_problem(const json_t *status, const json_t *node)
+static const char *rsync_target_problem(const json_t *status, const json_t *node)
 {
-	const json_t *source = daemon_status_primary(DAEMON_RSYNC, status);
+	const json_t *source = daemon_primary_report(DAEMON_RSYNC, status);
 
 	if (json_get_bool(node, "stale"))
 		return "its daemon is not responding";
@@ -157,8 +157,8 @@ const char *daemon_status_replica_problem(enum daemon_agent agent, const json_t 
 {
 	if (!node)
 		return "its daemon does not report its state";
-	return agent == DAEMON_MYSQL ? daemon_status_mysql_problem(status, node) :
-				       daemon_status_rsync_problem(status, node);
+	return agent == DAEMON_MYSQL ? mysql_replica_problem(status, node) :
+				       rsync_target_problem(status, node);
 }
 
 bool real_server_is_drained(const json_t *server)
@@ -218,7 +218,7 @@ const json_t *find_node_status(const json_t *status, const xmlNode *node)
 		if (id && xml_attr_equals(node, "id", num_text(json_integer_value(id), text)))
 			return report;
 	}
-	return daemon_status_node(status, xml_attr(node, "name"));
+	return daemon_node_report(status, xml_attr(node, "name"));
 }
 
 #define add_problem(problems, ...) json_append(problems, json_sprintf(__VA_ARGS__))
@@ -231,7 +231,7 @@ static void add_node_problems(const struct state_resource *resource, const char 
 			      enum daemon_agent agent, const json_t *status, json_t *problems)
 {
 	const json_t *reports = json_object_get(status, "nodes");
-	const json_t *primary = daemon_status_primary(agent, status);
+	const json_t *primary = daemon_primary_report(agent, status);
 
 	/* A daemon notices a lost node seconds before Corosync has formed a new membership. */
 	if (json_array_size(reports) > 1 && json_is_false(json_object_get(status, "quorate")))

@@ -35,10 +35,10 @@ int daemon_status_read(enum daemon_agent agent, const char *resource, struct fau
 		       json_t **ret_status);
 
 /* Returns the first element of the status's "nodes" with that name, or NULL. */
-const json_t *daemon_status_node(const json_t *status, const char *node);
+const json_t *daemon_node_report(const json_t *status, const char *node);
 
 /* Returns the report of the mysql primary or the rsync source, or NULL if there is none. */
-const json_t *daemon_status_primary(enum daemon_agent agent, const json_t *status);
+const json_t *daemon_primary_report(enum daemon_agent agent, const json_t *status);
 
 /*
  * Returns why an element of "nodes" (NULL: the node does not report) is not a working, in-sync replica of the

@@ -37,7 +37,8 @@ const char *describe_shortdesc(const struct param *param)
 }
 
 /* Names the other parameters of the unique group: "unique together with nic". */
-static void describe_unique(const struct agent *agent, const struct param *param, struct buf *text)
+static void describe_unique_group(const struct agent *agent, const struct param *param,
+				  struct buf *text)
 {
 	const char *before = " together with ";
 
@@ -61,7 +62,7 @@ void describe_properties(const struct agent *agent, const struct param *param, s
 	else
 		buf_adds(text, ", no default");
 	if (param->unique_group)
-		describe_unique(agent, param, text);
+		describe_unique_group(agent, param, text);
 	if (param->reloadable)
 		buf_adds(text, ", reloadable");
 }

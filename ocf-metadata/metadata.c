@@ -75,7 +75,7 @@ static void add_description(struct document *document, xmlNodePtr parent, const 
 		    ATTRIBUTES("lang", document->agent->fence_ops ? NULL : "en"));
 }
 
-static int serialize(xmlNodePtr root, const char *prolog, struct buf *xml)
+static int serialize_xml(xmlNodePtr root, const char *prolog, struct buf *xml)
 {
 	xmlBufferPtr bytes = xmlBufferCreate();
 	xmlSaveCtxtPtr save = NULL;
@@ -272,7 +272,7 @@ int metadata_render(const struct agent *agent, struct buf *xml, struct fault *fa
 	else
 		add_resource_agent(&document, root);
 	if (!document.error)
-		document.error = serialize(root, agent->fence_ops ? "" : doctype, xml);
+		document.error = serialize_xml(root, agent->fence_ops ? "" : doctype, xml);
 	xmlFreeDoc(tree);
 	return document.error;
 }

@@ -36,7 +36,7 @@ static bool is_valid_name(const char *name, bool allow_hyphens)
 	       strspn(name, "0123456789_-") == 0 && (allow_hyphens || !strchr(name, '-'));
 }
 
-static const char *current_param_error(const struct agent *agent, const struct param *p)
+static const char *supported_param_error(const struct agent *agent, const struct param *p)
 {
 	if (p->alias_or_reason)
 		return ".alias_or_reason is only for deprecated parameters";
@@ -82,7 +82,7 @@ static int table_check_params(const struct agent *agent, struct fault *fault)
 	if (!agent->params->name)
 		return table_error(fault, "agent", agent->name, "no parameters are defined");
 	for (const struct param *p = agent->params; p->name; p++) {
-		const char *why = p->support == PARAM_SUPPORTED ? current_param_error(agent, p) :
+		const char *why = p->support == PARAM_SUPPORTED ? supported_param_error(agent, p) :
 								  deprecated_param_error(agent, p);
 
 		if (short_option_is_taken(agent, p))
@@ -97,7 +97,7 @@ static int table_check_params(const struct agent *agent, struct fault *fault)
 	return 0;
 }
 
-static const char *action_error(const struct action *action)
+static const char *action_row_error(const struct action *action)
 {
 	long long timeout, interval = 0;
 
@@ -152,7 +152,7 @@ static int table_check_actions(const struct agent *agent, struct fault *fault)
 					     "validate-all"};
 
 	for (const struct action *a = agent->actions; a->name; a++) {
-		const char *why = action_error(a);
+		const char *why = action_row_error(a);
 
 		for (const struct action *b = agent->actions; !why && b != a; b++)
 			if (same_interval(a, b))
@@ -167,7 +167,7 @@ static int table_check_actions(const struct agent *agent, struct fault *fault)
 }
 
 /* A param_source whose context is the words of an example, each with its "=" replaced by a NUL. */
-static const char *example_value(const char *name, const void *context)
+static const char *example_param_value(const char *name, const void *context)
 {
 	const wordexp_t *words = context;
 
@@ -199,7 +199,7 @@ static int table_check_example(const struct agent *agent, struct fault *fault)
 		if (!params_find(agent, name))
 			return table_error(fault, "example", name, "no such parameter");
 	}
-	r = params_read(agent, example_value, &words, &config, fault);
+	r = params_read(agent, example_param_value, &words, &config, fault);
 	params_release(agent, config);
 	return r;
 }

@@ -297,7 +297,7 @@ static int floatip_open(struct floatip *f, struct call *call, const struct float
 {
 	int r;
 
-	f->deadline.at = call->deadline.at - DEADLINE_MARGIN_MS * 1000000LL;
+	f->deadline.at_ns = call->deadline.at_ns - DEADLINE_MARGIN_MS * 1000000LL;
 	f->cloud_config = floatip_cloud_config(config);
 	if (!config->cloud.nic && !record_get(&call->run_record, "server"))
 		f->cloud_config.mac = local_interface_mac(call, config, f->mac);
@@ -385,7 +385,7 @@ static bool floatip_accept_deleted_address(struct call *call, int result)
  * Returns true if this node is certain that it has not assigned the address to itself since the
  * address was last seen elsewhere.
  */
-static bool floatip_is_unassigned(const struct call *call, const struct floatip_config *config)
+static bool floatip_known_not_here(const struct call *call, const struct floatip_config *config)
 {
 	const char *last = floatip_record_get(call, config, RECORD_KEY_OWNER);
 
@@ -427,7 +427,7 @@ static int floatip_read_owner(struct floatip *f, struct call *call,
 	const bool stopped = unassigned_marker_applies(call, config);
 	const struct metadata_query *query = &f->cloud.address_api->assignment_query;
 	const struct deadline outer = f->deadline;
-	bool unassigned = stopped || (stopping && floatip_is_unassigned(call, config));
+	bool unassigned = stopped || (stopping && floatip_known_not_here(call, config));
 	int r = open_result;
 
 	if (unassigned && address_query_metadata(&f->cloud, query) != METADATA_LISTS_IP)
@@ -548,7 +548,7 @@ static int floatip_observe_cloud(struct call *call, const struct floatip_config 
 }
 
 /* Returns whether stop leaves the address assigned until another server takes it over. */
-static bool floatip_stays_assigned(const struct floatip_config *config)
+static bool stop_leaves_assigned(const struct floatip_config *config)
 {
 	return config->stop_mode == FLOATIP_STOP_LEAVE_ASSIGNED ||
 	       !address_can_release(floatip_address_api(config));
@@ -564,7 +564,7 @@ static bool floatip_counts_as_stopped(const struct call *call, const struct floa
 {
 	const char *role = record_get(&call->run_record, "role");
 
-	return floatip_stays_assigned(config) &&
+	return stop_leaves_assigned(config) &&
 	       (action_is_either(call, "stop", "demote") ||
 		(role ? !strcmp(role, "standby") : !(floatip_interface(config) && present)));
 }
@@ -633,7 +633,7 @@ static int floatip_activate(struct call *call, const void *config)
 {
 	AUTO_FLOATIP struct floatip f = {.cloud = {.provider = NULL}};
 	const struct floatip_config *c = config;
-	const bool unassigned = !floatip_stays_assigned(c) && floatip_is_unassigned(call, c);
+	const bool unassigned = !stop_leaves_assigned(c) && floatip_known_not_here(call, c);
 	const char *known = floatip_record_get(call, c, RECORD_KEY_OWNER);
 	AUTO_FREE char *before = known ? strdup(known) : NULL;
 	char ip[INET_TEXT_MAX], key[RECORD_KEY_SIZE];
@@ -691,15 +691,15 @@ static int floatip_halt(struct call *call, const void *config)
 	enum address_owner owner = ADDRESS_OURS;
 	int r = local_address_remove(call, c);
 
-	if (r || floatip_stays_assigned(c))
+	if (r || stop_leaves_assigned(c))
 		return r;
 	floatip_load_owner(call, c, &observed);
 	r = floatip_read_owner(&f, call, c, floatip_open(&f, call, c),
 			       health_expects_assigned_here(&observed), &owner);
 	if (r)
 		return r < 0 ? r : 0;
-	if (owner == ADDRESS_OURS || !floatip_is_unassigned(call, c)) {
-		if (floatip_is_unassigned(call, c))
+	if (owner == ADDRESS_OURS || !floatip_known_not_here(call, c)) {
+		if (floatip_known_not_here(call, c))
 			floatip_save_owner(call, c, "ours");
 		r = floatip_release(&f, call, c, owner == ADDRESS_OURS);
 	} else {
@@ -732,7 +732,7 @@ static int floatip_make_standby(struct call *call, const void *config)
 	if (r)
 		return r;
 	floatip_save_owner(call, c, owner == ADDRESS_OURS ? "ours" : "other");
-	return owner == ADDRESS_OURS && !floatip_stays_assigned(c) ?
+	return owner == ADDRESS_OURS && !stop_leaves_assigned(c) ?
 		       floatip_release(&f, call, c, true) :
 		       0;
 }
@@ -742,7 +742,7 @@ static int floatip_check_host(struct call *call, const void *config)
 	AUTO_FLOATIP struct floatip f = {.cloud = {.provider = NULL}};
 	int r = local_interface_check_up(call, config);
 
-	if (!strcmp(call->action, "start") && !floatip_stays_assigned(config) &&
+	if (!strcmp(call->action, "start") && !stop_leaves_assigned(config) &&
 	    !floatip_record_get(call, config, RECORD_KEY_OWNER))
 		unassigned_marker_create(call, config);
 	if (!r)

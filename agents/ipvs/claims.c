@@ -51,7 +51,7 @@ struct claim claim_make(const struct ipvs_config *config, const struct record *r
 	const long sysctls[] = {config->ip_forward, config->expire_nodest_conn,
 				config->expire_quiescent_template, config->conn_reuse_mode};
 	struct claim claim = {
-		.active = active,
+		.role_is_active = active,
 		.ignores_quorum = config->no_quorum != 0,
 		.sync = {.role = active ? IPVS_SYNC_MASTER : IPVS_SYNC_BACKUP,
 			 .id = (uint32_t)config->sync_id,
@@ -71,7 +71,7 @@ struct claim claim_make(const struct ipvs_config *config, const struct record *r
 
 int claim_store(const struct claim *claim, struct record *record)
 {
-	const char *role = !claim ? NULL : claim->active ? "active" : "standby";
+	const char *role = !claim ? NULL : claim->role_is_active ? "active" : "standby";
 	char timeouts[72];
 	int r = record_set(record, CLAIM_KEY_ROLE, role);
 
@@ -104,7 +104,7 @@ int claims_lock(const char *path, const struct deadline *deadline, int *ret_fd, 
 	return fault_errno(fault, r, "cannot lock %s", lock);
 }
 
-static const char *recorded_param(const char *name, const void *record)
+static const char *lookup_recorded_param(const char *name, const void *record)
 {
 	char key[128];
 
@@ -122,8 +122,8 @@ static void claims_add(struct claims *claims, const struct agent *agent,
 	struct claim *claim = &claims->items[claims->count];
 	void *config = NULL;
 
-	if (!role || (params_read(agent, recorded_param, &record, &config, NULL) &&
-		      params_read_valid_subset(agent, recorded_param, &record, &config)))
+	if (!role || (params_read(agent, lookup_recorded_param, &record, &config, NULL) &&
+		      params_read_valid_subset(agent, lookup_recorded_param, &record, &config)))
 		return;
 	*claim = claim_make(config, &record, !strcmp(role, "active"));
 	(void)LINE_JOIN(claim->name, sibling->name);

@@ -48,7 +48,7 @@ enum claim_setting {
 
 struct claim {
 	char name[CLAIM_NAME_MAX]; /* the resource's name, for messages */
-	bool active;
+	bool role_is_active;
 	bool ignores_quorum;
 	/* required values; CLAIM_UNSET if the resource accepts any value */
 	long settings[CLAIM_SETTING_COUNT];

@@ -16,7 +16,7 @@
 
 /* Services, servers and checks from parameters ------------------------------------------------- */
 
-static long long value_or(long long value, long long unset)
+static long long value_or_default(long long value, long long unset)
 {
 	return value == PARAM_UNSET ? unset : value;
 }
@@ -35,7 +35,7 @@ static int read_password(const struct reader *at, const char *path, const char *
 		fault_prefix(at->fault, "check_password_file: ");
 		return r;
 	}
-	warning = secret_warning(password.text);
+	warning = secret_password_warning(password.text);
 	reader.parameter = "check_password_file";
 	if (warning)
 		reader_warn(&reader, "%s", warning);
@@ -89,11 +89,11 @@ static int check_from_params(const struct reader *at, const struct ipvs_config *
 	check.port = (uint16_t)c->check_port;
 	check.interval = c->check_interval;
 	check.timeout = c->check_timeout;
-	check.retry_interval = value_or(c->check_retry_interval, c->check_interval);
-	check.warmup = value_or(c->check_warmup, c->check_interval);
+	check.retry_interval = value_or_default(c->check_retry_interval, c->check_interval);
+	check.warmup = value_or_default(c->check_warmup, c->check_interval);
 	check.fall = 1 + (int)c->check_retries;
 	check.rise = (int)c->check_rise;
-	check.lag_limit = value_or(c->check_lag, -1);
+	check.lag_limit = value_or_default(c->check_lag, -1);
 	check.lag_weight = c->check_lag_weight;
 	check.read_only = c->check_read_only == 0 ? -1 : c->check_read_only == 1;
 	check.command_style = EXTERNAL_MISC_DYNAMIC;
@@ -239,7 +239,8 @@ static int service_from_params(struct reader *at, const struct ipvs_config *c,
 		service->flags |= IP_VS_SVC_F_PERSISTENT;
 	}
 	if (c->engine)
-		(void)snprintf(service->engine, sizeof(service->engine), "%s", c->engine);
+		(void)snprintf(service->persistence_engine, sizeof(service->persistence_engine),
+			       "%s", c->engine);
 	at->parameter = "netmask";
 	if (c->netmask && reader_parse_netmask(at, c->netmask, service))
 		return -EINVAL;
@@ -258,7 +259,7 @@ static int service_add(struct reader *at, const struct ipvs_config *c, uint16_t 
 	service->ipvs.key.port = port;
 	service->quorum = (int)c->quorum;
 	service->hysteresis = (int)c->hysteresis;
-	service->withdraw = c->withdraw;
+	service->withdraw_below_quorum = c->withdraw;
 	service->balance = (enum lb_balance)c->balance;
 	service->slow_start = c->slow_start;
 	r = parse_server_list(at, c, false, service, check);

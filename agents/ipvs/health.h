@@ -42,10 +42,10 @@ struct health_facts {
 	const char *unresponsive_service; /* a service that failed the test request, or NULL */
 	const char *unresolved_name;	  /* a real server name that does not resolve, or NULL */
 	const char *certificate_error;	  /* why the client certificate is unusable, or NULL */
-	long dead_servers, server_count;
-	bool probe;   /* the action is a Pacemaker probe, which must not start a daemon */
-	bool started; /* the resource's run record shows that it was started */
-	bool active;  /* the role in the run record is active, not standby */
+	long down_server_count, server_count;
+	bool is_probe_action; /* the action is a Pacemaker probe, which must not start a daemon */
+	bool was_started;     /* the resource's run record shows that it was started */
+	bool role_is_active;  /* the role in the run record is active, not standby */
 };
 
 /*

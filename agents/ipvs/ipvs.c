@@ -51,13 +51,13 @@
 
 struct ipvs_paths {
 	struct daemon_ctl daemon_ctl;
-	char base[IPVS_PATH_MAX];  /* the run record's path without its suffix */
-	char table[IPVS_PATH_MAX]; /* the file that lists the resource's virtual services */
+	char path_prefix[IPVS_PATH_MAX]; /* the run record's path without its suffix */
+	char table_file[IPVS_PATH_MAX];	 /* the file that lists the resource's virtual services */
 };
 
 /* The repairs made by this monitor. They are reported even though their cause is gone. */
 struct ipvs_repairs {
-	bool attempted, daemon_restarted, table_repaired, sync_restarted;
+	bool repair_attempted, daemon_restarted, table_repaired, sync_restarted;
 	size_t difference_count;
 	char first_difference[IPVS_CHANGE_TEXT_MAX], sync_problem[IPVS_CHANGE_TEXT_MAX];
 	struct fault daemon_failure, sync_failure;
@@ -86,14 +86,16 @@ static int ipvs_make_paths(struct call *call, struct ipvs_paths *ret_paths)
 	char *suffix;
 	int r;
 
-	(void)snprintf(ret_paths->base, sizeof(ret_paths->base), "%s", call->record_path);
-	suffix = strrchr(ret_paths->base, '.');
+	(void)snprintf(ret_paths->path_prefix, sizeof(ret_paths->path_prefix), "%s",
+		       call->record_path);
+	suffix = strrchr(ret_paths->path_prefix, '.');
 	if (suffix)
 		*suffix = '\0';
-	(void)snprintf(ret_paths->table, sizeof(ret_paths->table), "%.590s.table", ret_paths->base);
-	r = daemon_ctl_init(&ret_paths->daemon_ctl, ret_paths->base);
+	(void)snprintf(ret_paths->table_file, sizeof(ret_paths->table_file), "%.590s.table",
+		       ret_paths->path_prefix);
+	r = daemon_ctl_init(&ret_paths->daemon_ctl, ret_paths->path_prefix);
 	return fault_errno(&call->fault, r, "cannot use %s for the daemon's files",
-			   ret_paths->base);
+			   ret_paths->path_prefix);
 }
 
 /*
@@ -147,7 +149,7 @@ static int ipvs_query_servers(struct call *call, const struct ipvs_paths *paths,
 			  &call->fault);
 	next = answer->data;
 	while (!r && (line = strsep(&next, "\n"))) {
-		(void)sscanf(line, "dead %ld %ld", &facts->dead_servers, &facts->server_count);
+		(void)sscanf(line, "dead %ld %ld", &facts->down_server_count, &facts->server_count);
 		if (!strncmp(line, "below ", 6))
 			facts->down_service = facts->down_service ? facts->down_service : line + 6;
 		else if (!strncmp(line, "few ", 4))
@@ -273,9 +275,9 @@ static int ipvs_observe_running(struct call *call, const void *config, struct ip
 	 * If a repair is pending, postpone the test requests: they could fail because of the
 	 * problem that is about to be repaired. A service without servers is reported anyway.
 	 */
-	if (facts->active && !facts->down_service &&
+	if (facts->role_is_active && !facts->down_service &&
 	    call->check_level >= IPVS_SERVICE_PROBE_CHECK_LEVEL &&
-	    (findings->repairs.attempted || !health_needs_repair(facts)))
+	    (findings->repairs.repair_attempted || !health_needs_repair(facts)))
 		r = ipvs_probe_services(call, paths, facts, &findings->unresponsive_service);
 	return r;
 }
@@ -331,9 +333,9 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 					       daemon_ctl_ping(&paths.daemon_ctl, &timeout, &fault),
 				       .daemon_reason = findings->daemon_fault.reason,
 				       .seconds_since_restart = HEALTH_NEVER_RESTARTED,
-				       .probe = call->probe,
-				       .started = record_get(&call->run_record, "role"),
-				       .active = shared_state_is_active(call)};
+				       .is_probe_action = call->probe,
+				       .was_started = record_get(&call->run_record, "role"),
+				       .role_is_active = shared_state_is_active(call)};
 	if (!record_get_number(&call->run_record, IPVS_KEY_RESTARTED_AT, 0, now, &restarted_at))
 		facts->seconds_since_restart = now - restarted_at;
 	if (!findings->daemon_fault.kind)
@@ -348,7 +350,7 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 		AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT;
 		AUTO_IPVS_CHANGES struct ipvs_changes removals = IPVS_CHANGES_INIT;
 
-		r = ipvs_plan_removal(call, &ipvs, config, paths.table, &have, &removals);
+		r = ipvs_plan_removal(call, &ipvs, config, paths.table_file, &have, &removals);
 		facts->services_in_kernel = removals.count;
 	} else if (!r) {
 		r = ipvs_observe_running(call, config, &ipvs, &paths, findings);
@@ -367,7 +369,7 @@ static struct role_decision ipvs_decide(const void *config, const void *observat
 }
 
 /* A daemon that does not answer, or is of an earlier release, earns no bonus. */
-static int ipvs_score(struct call *call, const void *config, enum role_state state)
+static int ipvs_promotion_score(struct call *call, const void *config, enum role_state state)
 {
 	const struct deadline limit =
 		deadline_within(&call->deadline, deadline_left(&call->deadline) / 4);
@@ -389,7 +391,7 @@ static int ipvs_restart_daemon(struct call *call, const void *config,
 	struct fault fault = FAULT_INIT;
 	char now[24];
 
-	if (daemon_ctl_start(&paths->daemon_ctl, IPVS_DAEMON, paths->base, &call->deadline,
+	if (daemon_ctl_start(&paths->daemon_ctl, IPVS_DAEMON, paths->path_prefix, &call->deadline,
 			     &fault)) {
 		findings->repairs.daemon_failure = fault;
 		return 0;
@@ -447,7 +449,7 @@ static int ipvs_reconcile(struct call *call, const void *config, void *observati
 	}
 	if (!r && (health_should_restart_sync(facts) || health_should_restore_setting(facts)))
 		r = ipvs_repair_shared_state(call, config, &paths, findings);
-	repairs->attempted = true;
+	repairs->repair_attempted = true;
 	return r;
 }
 
@@ -487,8 +489,8 @@ static int ipvs_set_role(struct call *call, const struct ipvs_config *config, bo
 	if (!r)
 		r = shared_state_claim(call, &ipvs, config, active);
 	if (!r) /* the kernel keeps its table while the daemon is replaced */
-		r = daemon_ctl_start(&paths.daemon_ctl, IPVS_DAEMON, paths.base, &call->deadline,
-				     &call->fault);
+		r = daemon_ctl_start(&paths.daemon_ctl, IPVS_DAEMON, paths.path_prefix,
+				     &call->deadline, &call->fault);
 	if (r)
 		return r;
 	/*
@@ -534,8 +536,8 @@ static int ipvs_reload(struct call *call, const void *config, enum role_state st
  * Continues even if the claims lock cannot be taken, because a failed stop would get the node
  * fenced.
  */
-static int ipvs_release_kernel(struct call *call, struct ipvs *ipvs,
-			       const struct ipvs_config *config, const struct ipvs_paths *paths)
+static int ipvs_clean_up_kernel(struct call *call, struct ipvs *ipvs,
+				const struct ipvs_config *config, const struct ipvs_paths *paths)
 {
 	const struct deadline timeout =
 		deadline_within(&call->deadline, deadline_left(&call->deadline) / 2);
@@ -545,18 +547,18 @@ static int ipvs_release_kernel(struct call *call, struct ipvs *ipvs,
 	AUTO_CLOSE int lock = -1;
 	int r;
 
-	if (claims_lock(paths->table, &timeout, &lock, &fault))
+	if (claims_lock(paths->table_file, &timeout, &lock, &fault))
 		log_line(
 			&call->log, LOG_WARNING,
 			"removing the virtual services without the lock that ipvs resources share: %s",
 			fault.reason);
-	r = ipvs_plan_removal(call, ipvs, config, paths->table, &have, &removals);
+	r = ipvs_plan_removal(call, ipvs, config, paths->table_file, &have, &removals);
 	if (!r)
 		r = ipvs_apply(ipvs, &removals, &call->fault);
 	if (!r)
 		r = shared_state_release(call, ipvs, config);
 	if (!r)
-		file_remove(paths->table);
+		file_remove(paths->table_file);
 	return r;
 }
 
@@ -574,10 +576,10 @@ static int ipvs_halt(struct call *call, const void *config)
 	r = ipvs_open(&ipvs, &call->deadline, &call->fault);
 	if (r == -ENOENT) {
 		call->fault = fault;
-		file_remove(paths.table);
+		file_remove(paths.table_file);
 		return 0;
 	}
-	return r ? r : ipvs_release_kernel(call, &ipvs, config, &paths);
+	return r ? r : ipvs_clean_up_kernel(call, &ipvs, config, &paths);
 }
 
 /* Validation ----------------------------------------------------------------------------------- */
@@ -662,7 +664,7 @@ static int ipvs_check_prerequisites(struct call *call, const void *config)
 	AUTO_IPVS struct ipvs ipvs = IPVS_INIT;
 	char program[DAEMON_PROGRAM_PATH_MAX];
 	struct ipvs_paths paths;
-	const char *const argv[] = {program, "check", paths.base, NULL};
+	const char *const argv[] = {program, "check", paths.path_prefix, NULL};
 	int status = 0,
 	    r = ipvs_require_quorum(call, call->started_config ? call->started_config : config);
 
@@ -691,7 +693,7 @@ static const struct role_ops ipvs_role = {
 	.make_standby = ipvs_make_standby,
 	.halt = ipvs_halt,
 	.reload = ipvs_reload,
-	.promotion_score = ipvs_score,
+	.promotion_score = ipvs_promotion_score,
 	.check_ready = ipvs_check_prerequisites,
 };
 

@@ -293,7 +293,7 @@ const struct param ipvs_params[] = {
 };
 
 /* Returns why the parameters do not describe one kind of service, or NULL. */
-static const char *service_error(const struct ipvs_config *c)
+static const char *service_params_error(const struct ipvs_config *c)
 {
 	const int selectors = (c->vip.family != 0) + (c->fwmark != PARAM_UNSET) + (c->file != NULL);
 
@@ -314,7 +314,7 @@ static const char *service_error(const struct ipvs_config *c)
 int ipvs_validate_params(const void *config, struct fault *fault)
 {
 	const struct ipvs_config *c = config;
-	const char *error = service_error(c);
+	const char *error = service_params_error(c);
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct ipvs_config without_files = *c;
 

@@ -71,8 +71,8 @@ void ipvsadm_print_service(const struct ipvs_service *service, struct buf *text)
 			buf_addf(text, " -M %u", 128 - service->host_mask);
 		else if (service->host_mask)
 			buf_addf(text, " -M %s", inet_ntop(AF_INET, &mask, name, sizeof(name)));
-		if (service->engine[0])
-			buf_addf(text, " --pe %s", service->engine);
+		if (service->persistence_engine[0])
+			buf_addf(text, " --pe %s", service->persistence_engine);
 	}
 	if (service->flags & IP_VS_SVC_F_ONEPACKET)
 		buf_adds(text, " -o");
@@ -199,11 +199,11 @@ static void status_read_server(const char *service, struct lb_server *server,
 		    !status_resolve_name(line, address, server))
 			continue;
 		available->alive = !strcmp(state, "alive");
-		available->removed = !strcmp(state, "maint");
+		available->omit_from_table = !strcmp(state, "maint");
 		if (!strcmp(state, "drain"))
 			*available = (struct availability){
 				.alive = true,
-				.removed = line_contains(line, " not in the table"),
+				.omit_from_table = line_contains(line, " not in the table"),
 				.weight = 0};
 		return;
 	}
@@ -320,8 +320,8 @@ static void preview_print_change(const struct ipvs_change *change, const struct 
 }
 
 /* The daemon removes failed servers from a persistent service, and a reload does not add them back. */
-static void keep_failed_servers_out(const struct lb_config *lb_config,
-				    const struct ipvs_table *have, struct availability *available)
+static void omit_failed_servers(const struct lb_config *lb_config, const struct ipvs_table *have,
+				struct availability *available)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		const struct lb_service *service = &lb_config->services[i];
@@ -332,7 +332,7 @@ static void keep_failed_servers_out(const struct lb_config *lb_config,
 		for (size_t n = 0; n < service->server_count; n++) {
 			const struct lb_server *s = &service->servers[n];
 
-			available[s->id].removed |=
+			available[s->id].omit_from_table |=
 				!available[s->id].alive &&
 				!ipvs_service_find(entry, &s->ipvs.address, s->ipvs.port);
 		}
@@ -352,7 +352,7 @@ int preview_difference(struct lb_config *lb_config, const struct ipvs_table *hav
 	if (!available || !quorum)
 		return -ENOMEM;
 	status_read(status, lb_config, available, quorum);
-	keep_failed_servers_out(lb_config, have, available);
+	omit_failed_servers(lb_config, have, available);
 	r = wanted_table_build(lb_config, available, quorum, &want);
 	if (!r)
 		r = ipvs_difference(have, &want, owned, &changes);

@@ -31,7 +31,7 @@ static int daemon_check_config(const char *base)
 
 	(void)snprintf(table, sizeof(table), DIRECTOR_TABLE_PATH_FORMAT, base);
 	if (!r)
-		r = call_load(&call);
+		r = call_load_config(&call);
 	if (!r)
 		r = configuration_read(call.config, &lb_config, &call.fault);
 	if (!r)

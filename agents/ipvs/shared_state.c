@@ -261,7 +261,7 @@ static int sync_start(struct ipvs *ipvs, const struct ipvs_sync *sync, struct fa
 	return r;
 }
 
-static bool sync_satisfies(const struct ipvs_sync *running, const struct claim *claim)
+static bool sync_satisfies_claim(const struct ipvs_sync *running, const struct claim *claim)
 {
 	return claim->sync.interface[0] && ipvs_sync_matches(running, &claim->sync);
 }
@@ -271,7 +271,7 @@ static const struct claim *sync_find_claim(const struct ipvs_sync *running,
 					   const struct claims *claims)
 {
 	for (size_t i = 0; i < claims->count; i++)
-		if (sync_satisfies(running, &claims->items[i]))
+		if (sync_satisfies_claim(running, &claims->items[i]))
 			return &claims->items[i];
 	return NULL;
 }
@@ -305,13 +305,13 @@ static int sync_respect_backup_only(struct ipvs *ipvs, const struct claim *own,
 
 	if (!kernel_setting_enabled("backup_only"))
 		return 0;
-	for (size_t i = 0; !own->active && own->sync.interface[0] && i < others->count; i++)
-		if (others->items[i].active)
+	for (size_t i = 0; !own->role_is_active && own->sync.interface[0] && i < others->count; i++)
+		if (others->items[i].role_is_active)
 			return fault_set(
 				fault, FAULT_GENERIC, -EBUSY,
 				"with net.ipv4.vs.backup_only=1 a backup sync daemon would disable the active resource %s; set it to 0",
 				others->items[i].name);
-	if (!own->active)
+	if (!own->role_is_active)
 		return 0;
 	r = ipvs_sync_get(ipvs, IPVS_SYNC_BACKUP, &backup, fault);
 	if (r || !backup.interface[0])
@@ -328,8 +328,8 @@ static int sync_respect_backup_only(struct ipvs *ipvs, const struct claim *own,
  * resource. For an active resource it also stops a backup daemon that disables IPVS
  * (net.ipv4.vs.backup_only).
  */
-static int sync_acquire(struct ipvs *ipvs, const struct claim *own, const struct claims *others,
-			struct fault *fault)
+static int sync_ensure_running(struct ipvs *ipvs, const struct claim *own,
+			       const struct claims *others, struct fault *fault)
 {
 	const struct claim *user;
 	struct ipvs_sync running;
@@ -340,7 +340,7 @@ static int sync_acquire(struct ipvs *ipvs, const struct claim *own, const struct
 	r = ipvs_sync_get(ipvs, own->sync.role, &running, fault);
 	if (r)
 		return r;
-	if (sync_satisfies(&running, own))
+	if (sync_satisfies_claim(&running, own))
 		return sync_is_stale(&running) ? sync_start(ipvs, &own->sync, fault) : 0;
 	user = sync_find_claim(&running, others);
 	return user ? sync_conflict_error(user, fault) : sync_start(ipvs, &own->sync, fault);
@@ -364,7 +364,7 @@ static int sync_release(struct ipvs *ipvs, const struct claim *own, enum ipvs_sy
 	r = ipvs_sync_get(ipvs, role, &running, fault);
 	if (r || !running.interface[0] || sync_find_claim(&running, others))
 		return r;
-	return used || sync_satisfies(&running, &in_role) ? sync_stop(ipvs, role, fault) : 0;
+	return used || sync_satisfies_claim(&running, &in_role) ? sync_stop(ipvs, role, fault) : 0;
 }
 
 /* Stops the master daemon after a loss of quorum, unless a resource with no_quorum=ignore needs it. */
@@ -374,10 +374,11 @@ static int sync_pause(struct ipvs *ipvs, const struct claim *own, const struct c
 	struct ipvs_sync master;
 	const int r = ipvs_sync_get(ipvs, IPVS_SYNC_MASTER, &master, fault);
 
-	if (r || !sync_satisfies(&master, own))
+	if (r || !sync_satisfies_claim(&master, own))
 		return r;
 	for (size_t i = 0; i < others->count; i++)
-		if (others->items[i].ignores_quorum && sync_satisfies(&master, &others->items[i]))
+		if (others->items[i].ignores_quorum &&
+		    sync_satisfies_claim(&master, &others->items[i]))
 			return 0;
 	return sync_stop(ipvs, IPVS_SYNC_MASTER, fault);
 }
@@ -393,7 +394,7 @@ static int sync_check(struct ipvs *ipvs, const struct claim *own, char text[IPVS
 	int r = 0;
 
 	text[0] = '\0';
-	if (own->active && kernel_setting_enabled("backup_only"))
+	if (own->role_is_active && kernel_setting_enabled("backup_only"))
 		r = ipvs_sync_get(ipvs, IPVS_SYNC_BACKUP, &running, fault);
 	if (running.interface[0])
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
@@ -401,7 +402,7 @@ static int sync_check(struct ipvs *ipvs, const struct claim *own, char text[IPVS
 	if (r || text[0] || !own->sync.interface[0])
 		return r;
 	r = ipvs_sync_get(ipvs, own->sync.role, &running, fault);
-	if (!r && !sync_satisfies(&running, own))
+	if (!r && !sync_satisfies_claim(&running, own))
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
 			       "no %s sync daemon is running on %s with id %u",
 			       ipvs_role_text(own->sync.role), own->sync.interface, own->sync.id);
@@ -510,7 +511,7 @@ int shared_state_update_sync(struct call *call, struct ipvs *ipvs, const struct 
 	own = claim_make(config, &record,
 			 role ? !strcmp(role, "active") : shared_state_is_active(call));
 	return paused ? sync_pause(ipvs, &own, &others, fault) :
-			sync_acquire(ipvs, &own, &others, fault);
+			sync_ensure_running(ipvs, &own, &others, fault);
 }
 
 int shared_state_release(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config)

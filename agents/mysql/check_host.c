@@ -68,7 +68,7 @@ static int check_server_id_is_unique(struct context *ctx, const struct config_no
 		own, node->name);
 }
 
-static int warn_for_each_row(struct context *ctx, const char *query, const char *warning)
+static int log_warning_per_row(struct context *ctx, const char *query, const char *warning)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	const int r = context_query(ctx, &rows, "%s", query);
@@ -118,7 +118,7 @@ static int check_running_server(struct context *ctx, pid_t server)
 	if (!r)
 		r = check_server_variables(ctx, false, &variables);
 	if (!r && ctx->dialect->flavour == GTID_MARIADB)
-		r = warn_for_each_row(
+		r = log_warning_per_row(
 			ctx,
 			"SELECT DISTINCT grantee AS name FROM information_schema.user_privileges "
 			"WHERE privilege_type IN ('READ_ONLY ADMIN', 'READ ONLY ADMIN') AND grantee "
@@ -126,7 +126,7 @@ static int check_running_server(struct context *ctx, pid_t server)
 			"'''mariadb.sys''@''localhost''')",
 			"can bypass read_only (READ_ONLY ADMIN): its writes to a replica become errant transactions");
 	if (!r && ctx->nodes.count > 1)
-		r = warn_for_each_row(
+		r = log_warning_per_row(
 			ctx,
 			"SELECT CONCAT(table_schema, '.', table_name) AS name FROM information_schema.tables "
 			"WHERE engine = 'MEMORY' AND table_type = 'BASE TABLE' LIMIT 10",
@@ -148,7 +148,7 @@ static int check_node_is_listed(struct context *ctx)
 
 	if (!context_is_clustered(ctx) || config_find_node(&ctx->nodes, ctx->self))
 		return 0;
-	if (known->epoch && !node_names_has(&known->acks, ctx->self)) {
+	if (known->epoch && !node_names_has(&known->ack_nodes, ctx->self)) {
 		context_log(ctx, LOG_WARNING,
 			    "node_list does not include this node, '%s': it will never be promoted",
 			    ctx->self);
@@ -195,9 +195,9 @@ static int check_host_settings(struct call *call, const struct mysql_config *con
 	pid_t server;
 	int r = context_open(&ctx, call, config);
 
-	if (!r && config->replication_user && secret_warning(ctx.password))
+	if (!r && config->replication_user && secret_password_warning(ctx.password))
 		context_log(&ctx, LOG_WARNING, "replication password: %s",
-			    secret_warning(ctx.password));
+			    secret_password_warning(ctx.password));
 	if (!r && config->sql_option_file)
 		r = secret_check_no_bom(config->sql_option_file, ctx.fault);
 	if (!r)

@@ -53,7 +53,7 @@ void context_load_state(struct context *ctx)
 		ctx->state = (struct node_state){.state = STATE_DOWN};
 	if (!context_is_clustered(ctx))
 		return;
-	ctx->tainted = dir >= 0 && !fstatat(dir, CONTEXT_TAINT_FILE, &st, AT_SYMLINK_NOFOLLOW);
+	ctx->data_tainted = dir >= 0 && !fstatat(dir, CONTEXT_TAINT_FILE, &st, AT_SYMLINK_NOFOLLOW);
 	watermark_load(&ctx->watermark, ctx->call->instance);
 	if (repl_state_load(ctx->call->instance, &ctx->repl) ||
 	    ctx->repl.epoch < ctx->state.repl.epoch)
@@ -125,7 +125,7 @@ const struct config_node *context_other_primary(const struct context *ctx)
 
 bool context_is_in_sync(const struct context *ctx)
 {
-	return node_names_has(&ctx->repl.sync, ctx->self);
+	return node_names_has(&ctx->repl.sync_set, ctx->self);
 }
 
 bool context_is_primary(const struct context *ctx)
@@ -152,7 +152,7 @@ int context_open(struct context *ctx, struct call *call, const struct mysql_conf
 	int r;
 
 	*ctx = (struct context){.config = config, .call = call, .fault = &call->fault};
-	ctx->deadline.at = call->deadline.at - CONTEXT_DEADLINE_MARGIN_MS * 1000000LL;
+	ctx->deadline.at_ns = call->deadline.at_ns - CONTEXT_DEADLINE_MARGIN_MS * 1000000LL;
 	ctx->apply_timeout_ms = DEFAULT_APPLY_TIMEOUT_MS;
 	config_local_node_name(ctx->self);
 	r = config->node_list ? config_read_nodes(config, &ctx->nodes, ctx->fault) : 0;
@@ -211,8 +211,8 @@ int context_connect(struct context *ctx, pid_t server)
 	if (!r)
 		r = dialect_choose(sql_version(ctx->sql), ctx->fault, &ctx->dialect);
 	if (!r) /* the status may be the watcher's, and need not be queried again */
-		ctx->dialect =
-			dialect_for_semisync_plugins(ctx->dialect, ctx->status.legacy_plugins);
+		ctx->dialect = dialect_for_semisync_plugins(ctx->dialect,
+							    ctx->status.legacy_semisync_plugins);
 	if (!r && sql_server_pid(ctx->sql) != server)
 		r = context_fail(
 			ctx, -EBUSY,
@@ -245,7 +245,7 @@ int context_set_tainted(struct context *ctx, bool tainted)
 		r = tainted ? owned_dir_replace(dir, CONTEXT_TAINT_FILE, "", 0) :
 			      owned_dir_remove(dir, CONTEXT_TAINT_FILE);
 	if (!r)
-		ctx->tainted = tainted;
+		ctx->data_tainted = tainted;
 	return fault_errno(ctx->fault, r,
 			   "cannot create or remove quorate.tainted in data directory %s",
 			   ctx->config->datadir);
@@ -266,11 +266,11 @@ int context_update_status(struct context *ctx)
 
 	if (r)
 		return r;
-	ctx->dialect = dialect_for_semisync_plugins(ctx->dialect, status->legacy_plugins);
+	ctx->dialect = dialect_for_semisync_plugins(ctx->dialect, status->legacy_semisync_plugins);
 	/* A restart erases the applier's error and removes the filter, but not their effect. */
 	if ((status_has_unlogged_statement(status) ||
 	     (status->filtered && (status->applying || status->receiving))) &&
-	    !ctx->tainted && context_is_clustered(ctx) && context_set_tainted(ctx, true))
+	    !ctx->data_tainted && context_is_clustered(ctx) && context_set_tainted(ctx, true))
 		context_log_fault(ctx, LOG_ERR);
 	return 0;
 }
@@ -288,7 +288,7 @@ int context_find_logs(struct context *ctx, enum logfile_kind kind, struct logfil
 		return r;
 	if (stat(ctx->config->datadir, &home) < 0)
 		return fault_errno(ctx->fault, -errno, "%s", ctx->config->datadir);
-	(void)snprintf(logs->index, sizeof(logs->index), "%s", path);
+	(void)snprintf(logs->index_path, sizeof(logs->index_path), "%s", path);
 	logs->user = home.st_uid;
 	return 0;
 }
@@ -340,10 +340,10 @@ int context_read_repl_state(struct context *ctx)
 {
 	const bool writes = ctx->status.may_vote && !ctx->status.read_only &&
 			    context_is_primary(ctx);
-	struct repl_state_copies copies = {.datadir = ctx->state.repl,
-					   .configured = ctx->nodes.names,
+	struct repl_state_copies copies = {.datadir_copy = ctx->state.repl,
+					   .configured_nodes = ctx->nodes.names,
 					   .primary = writes ? ctx->self : NULL};
-	const int r = store_read(CONTEXT_REPL_STORE(ctx), &copies);
+	const int r = store_read_copies(CONTEXT_REPL_STORE(ctx), &copies);
 
 	if (r)
 		return r;
@@ -351,21 +351,21 @@ int context_read_repl_state(struct context *ctx)
 	ctx->cib_option_stale = !repl_state_equal(&ctx->repl, &copies.cib_option);
 	ctx->confirming_nodes = copies.storing_nodes;
 	(void)node_names_add(&ctx->confirming_nodes, ctx->self);
-	ctx->version_holders = copies.version_holders;
-	if (repl_state_is_newer(&ctx->repl, &copies.announced))
-		ctx->version_holders.count = 0;
+	ctx->up_to_date_nodes = copies.up_to_date_nodes;
+	if (repl_state_is_newer(&ctx->repl, &copies.attrd_copy))
+		ctx->up_to_date_nodes.count = 0;
 	if (ctx->call->lock_fd < 0)
 		return 0;
 	if (!repl_state_is_storable(&ctx->repl))
-		return copies.stored.epoch ?
-			       store_publish_local_copy(CONTEXT_REPL_STORE(ctx), &copies.stored) :
-			       0;
+		return copies.disk_copy.epoch ? store_publish_local_copy(CONTEXT_REPL_STORE(ctx),
+									 &copies.disk_copy) :
+						0;
 	/*
 	 * The published copy decides only without an announcement, and starts and probes renew it then.
 	 * A notification therefore skips the update: the new primary's commits wait for this replica.
 	 */
 	if ((context_save_local_repl_state(ctx) && !context_is_action(ctx, "notify")) ||
-	    !ctx->version_holders.count || ctx->call->probe || context_is_action(ctx, "start"))
+	    !ctx->up_to_date_nodes.count || ctx->call->probe || context_is_action(ctx, "start"))
 		return store_publish_local_copy(CONTEXT_REPL_STORE(ctx), &ctx->repl);
 	return 0;
 }
@@ -400,8 +400,8 @@ int context_save_state(struct context *ctx, enum server_state state)
 	int r = owned_dir_open(ctx->config->datadir, &dir);
 
 	/* The node has found the option's primary writable, and takes part in its epoch from now on. */
-	if (ctx->repl.trust == TRUST_CIB_ONLY) {
-		ctx->repl.trust = TRUST_CURRENT;
+	if (ctx->repl.freshness == TRUST_CIB_ONLY) {
+		ctx->repl.freshness = TRUST_CURRENT;
 		(void)context_save_local_repl_state(ctx);
 	}
 	ctx->state.repl = ctx->repl;
@@ -423,7 +423,7 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 	    strcmp(next->min_position, ctx->repl.min_position) ||
 	    next->min_transactions != ctx->repl.min_transactions ||
 	    strcmp(next->disabled_events, ctx->repl.disabled_events) ||
-	    !node_names_has_all(&ctx->version_holders, &ctx->members)) {
+	    !node_names_has_all(&ctx->up_to_date_nodes, &ctx->members)) {
 		struct repl_state announced = *next;
 
 		r = store_announce_repl_state(CONTEXT_REPL_STORE(ctx), &ctx->members, &announced);
@@ -431,7 +431,7 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 			return r;
 		ctx->cib_option_stale |= !repl_state_equal(&announced, &ctx->repl);
 		ctx->repl = announced;
-		ctx->version_holders = ctx->members;
+		ctx->up_to_date_nodes = ctx->members;
 		(void)context_save_local_repl_state(ctx);
 		if (first)
 			r = store_publish_local_copy(CONTEXT_REPL_STORE(ctx), &ctx->repl);
@@ -465,7 +465,7 @@ static int context_connect_peer(struct context *ctx, const struct config_node *n
 		.key = ctx->config->ssl_key,
 	};
 	const int r = sql_open(&target, deadline, ctx->fault, ret_sql);
-	const char *warning = r == -EACCES ? secret_warning(ctx->password) : NULL;
+	const char *warning = r == -EACCES ? secret_password_warning(ctx->password) : NULL;
 	const struct fault refusal = *ctx->fault;
 
 	if (r == -EACCES)
@@ -476,8 +476,8 @@ static int context_connect_peer(struct context *ctx, const struct config_node *n
 	return r ? r : dialect_choose(sql_version(*ret_sql), ctx->fault, ret_dialect);
 }
 
-int context_peer_status(struct context *ctx, const struct config_node *node, long long ms,
-			struct server_status *ret_status)
+int context_query_peer_status(struct context *ctx, const struct config_node *node, long long ms,
+			      struct server_status *ret_status)
 {
 	const struct deadline deadline = deadline_within(&ctx->deadline, ms);
 	const struct dialect *dialect;
@@ -496,8 +496,9 @@ int context_peer_status(struct context *ctx, const struct config_node *node, lon
 bool context_peer_answers(struct context *ctx, const struct config_node *node,
 			  struct server_status *ret_status)
 {
-	const bool answered = strcmp(node->name, ctx->self) != 0 &&
-			      !context_peer_status(ctx, node, PEER_QUERY_TIMEOUT_MS, ret_status);
+	const bool answered =
+		strcmp(node->name, ctx->self) != 0 &&
+		!context_query_peer_status(ctx, node, PEER_QUERY_TIMEOUT_MS, ret_status);
 
 	*ctx->fault = FAULT_INIT;
 	return answered;
@@ -513,8 +514,9 @@ bool context_primary_answers(struct context *ctx)
 {
 	const struct config_node *primary = context_other_primary(ctx);
 	AUTO_STATUS struct server_status theirs = {.lag = 0};
-	const int r = primary ? context_peer_status(ctx, primary, PEER_QUERY_TIMEOUT_MS, &theirs) :
-				-ENOENT;
+	const int r =
+		primary ? context_query_peer_status(ctx, primary, PEER_QUERY_TIMEOUT_MS, &theirs) :
+			  -ENOENT;
 
 	if (r) /* a server that refuses the login is running */
 		return r == -EACCES || r == -EPERM || r == -EUSERS;
@@ -547,7 +549,7 @@ int context_await_position(struct context *ctx, const struct config_node *node,
 	int r;
 
 	gtid_print(position, &text);
-	buf_addf(&query, "SELECT %s(", ctx->dialect->wait_function);
+	buf_addf(&query, "SELECT %s(", ctx->dialect->gtid_wait_function);
 	sql_quote(&query, text.data);
 	buf_addf(&query, ", %d.%03d) AS late", left / 1000, left % 1000);
 	r = buf_error(&query);

@@ -30,12 +30,12 @@ struct context {
 	const struct dialect *dialect;
 	struct server_status status; /* from context_update_status() */
 	struct node_state state;     /* read from the state file */
-	bool tainted;		     /* see context_set_tainted() */
+	bool data_tainted;	     /* see context_set_tainted() */
 	/* The position that the data must contain; loaded before `status`, so never newer. */
 	struct watermark watermark;
 	/* The replication state: the local copy, or the cluster's after context_read_repl_state(). */
 	struct repl_state repl;
-	struct node_names version_holders;  /* their node attribute holds this version of `repl` */
+	struct node_names up_to_date_nodes; /* their node attribute holds this version of `repl` */
 	struct node_names confirming_nodes; /* known to have written no later version */
 	bool cib_option_stale;		    /* the cluster option in the CIB differs from `repl` */
 	struct node_names login_denied_by;  /* replicas that denied the login of the primary */
@@ -49,10 +49,10 @@ struct context {
 #define RECORD_REPAIR "repair"		  /* "yes" during repair_replica(), or "failed" */
 #define RECORD_FAIL_COUNT "fail_count"	  /* its value before the watcher reported a failure */
 #define RECORD_WRITE_FENCED "fenced"	  /* the write fence has made the primary read-only */
-#define RECORD_CRASHED "crashed"	  /* see dual_primary_needs_peer_vote() */
+#define RECORD_PRIMARY_CRASHED "crashed"  /* see dual_primary_needs_peer_vote() */
 #define RECORD_REPAIR_ERROR "problem"	  /* why the last repair failed */
 #define RECORD_UNRESPONSIVE_SINCE "silent_since" /* a timer: the server does not answer */
-#define RECORD_STARTING "starting"		 /* a start has left the server in crash recovery */
+#define RECORD_IN_CRASH_RECOVERY "starting"	 /* a start has left the server in crash recovery */
 #define RECORD_CATCH_UP_POSITION "catch_up"	 /* the applier must reach it before a promotion */
 #define RECORD_PROMOTING "promoting" /* the epoch in which a promotion waits for the applier */
 
@@ -179,11 +179,11 @@ int context_save_state(struct context *ctx, enum server_state state);
  * Queries another node's server as the replication user, within `ms`. Replaces *ret_status, which is
  * zeroed or an earlier snapshot, and which the caller releases. Returns 0, or -errno with the fault set.
  */
-int context_peer_status(struct context *ctx, const struct config_node *node, long long ms,
-			struct server_status *ret_status);
+int context_query_peer_status(struct context *ctx, const struct config_node *node, long long ms,
+			      struct server_status *ret_status);
 
 /*
- * Like context_peer_status() within PEER_QUERY_TIMEOUT_MS, where no answer is not an error. Clears the fault,
+ * Like context_query_peer_status() within PEER_QUERY_TIMEOUT_MS, where no answer is not an error. Clears the fault,
  * and returns whether the node answered; false for this node.
  */
 bool context_peer_answers(struct context *ctx, const struct config_node *node,

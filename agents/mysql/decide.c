@@ -61,11 +61,11 @@ static enum role_state decide_unresponsive_state(const struct observation *o, st
 	if (!o->server_pid)
 		return fault_set(fault, FAULT_GENERIC, ROLE_ABSENT,
 				 "no server is running on the data directory");
-	if (o->error == -ECONNREFUSED && o->trigger != TRIGGER_OTHER_ACTION)
+	if (o->query_error == -ECONNREFUSED && o->trigger != TRIGGER_OTHER_ACTION)
 		return ROLE_ABSENT; /* starting or shutting down */
 	/* A server without a free connection is overloaded, not down. */
-	if (!o->silence_tolerated &&
-	    !(o->error == -EUSERS && context_recorded_value(&o->ctx, "role")))
+	if (!o->timeout_tolerated &&
+	    !(o->query_error == -EUSERS && context_recorded_value(&o->ctx, "role")))
 		return ROLE_FAILED;
 	return context_has_role(&o->ctx, "active") ? ROLE_DEGRADED : ROLE_STANDBY_DEGRADED;
 }
@@ -144,10 +144,10 @@ static bool decide_primary_warning(const struct observation *o, struct fault *fa
 		return REPORT_FAULT(fault, "commits are stalled: no replica acknowledges them");
 	if (problem)
 		return REPORT_FAULT(fault, "%s", problem);
-	if (ctx->nodes.count > 1 && (ctx->repl.sync.count == 1 || !ctx->status.semisync_source))
+	if (ctx->nodes.count > 1 && (ctx->repl.sync_set.count == 1 || !ctx->status.semisync_source))
 		return REPORT_FAULT(fault, "no replica is in sync: failover is not possible");
 	for (size_t i = 0; i < ctx->nodes.count; i++)
-		if (!node_names_has(&ctx->repl.sync, ctx->nodes.nodes[i].name))
+		if (!node_names_has(&ctx->repl.sync_set, ctx->nodes.nodes[i].name))
 			return REPORT_FAULT(fault, "node %s is not in sync",
 					    ctx->nodes.nodes[i].name);
 	if (lag_exceeds_limit(ctx))
@@ -238,7 +238,7 @@ static bool decide_replica_failed(const struct observation *o, struct fault *fau
  * Detects replica problems that monitor.c tries to repair. The messages contain no counters,
  * because they become a node attribute, and every change of it starts a Pacemaker transition.
  */
-static bool decide_replica_unready(const struct observation *o, struct fault *fault)
+static bool replica_needs_repair(const struct observation *o, struct fault *fault)
 {
 	const struct context *ctx = &o->ctx;
 	const char *problem = context_recorded_value(ctx, RECORD_REPAIR_ERROR);
@@ -312,7 +312,7 @@ static struct role_decision decide_replica_state(const struct observation *o, st
 		return (struct role_decision){ROLE_DEGRADED, .needs_repair = true,
 					      .warning_only = true};
 	}
-	decision.needs_repair = decide_replica_unready(o, fault);
+	decision.needs_repair = replica_needs_repair(o, fault);
 	if (decision.needs_repair || decide_replica_warning(o, fault))
 		decision.state = ROLE_STANDBY_DEGRADED;
 	decision.needs_repair |= ctx->status.repl_outdated || ctx->status.may_vote != o->may_vote ||
@@ -323,10 +323,10 @@ static struct role_decision decide_replica_state(const struct observation *o, st
 
 /* The action ----------------------------------------------------------------------------------- */
 
-static struct decision decide_for_primary(const struct observation *o, enum role_state state)
+static struct decision decide_primary_action(const struct observation *o, enum role_state state)
 {
-	if (o->trigger == TRIGGER_POST_PROMOTE || o->member_changes.starting.count ||
-	    o->member_changes.stopped.count || o->member_changes.unfit.count)
+	if (o->trigger == TRIGGER_POST_PROMOTE || o->member_changes.starting_nodes.count ||
+	    o->member_changes.stopped_nodes.count || o->member_changes.broken_replicas.count)
 		return DECISION(UPDATE_SYNC_SET,
 				"an instance starts, has stopped or has changed its role");
 	if (!trigger_is_monitor(o) || action_was_run(o, ACTION_READ_REPL_STATE) ||
@@ -441,7 +441,7 @@ static struct decision decide_candidacy(const struct observation *o)
 	if (replica_is_catching_up(ctx) && !ctx->status.receiving && !applied &&
 	    (ctx->status.applying ? !replica_backlog(ctx) : o->trigger == TRIGGER_MONITOR))
 		return DECISION(APPLY_RELAY_LOG, "the applier has finished or stopped");
-	if (replicates && ctx->repl.trust == TRUST_CURRENT && context_is_in_sync(ctx) &&
+	if (replicates && ctx->repl.freshness == TRUST_CURRENT && context_is_in_sync(ctx) &&
 	    o->data_verdict == DATA_VERIFIED)
 		return DECISION(ALLOW_CANDIDACY, "the replica is in sync");
 	if (o->trigger != TRIGGER_MONITOR && !applied && !action_was_run(o, ACTION_FINISH_START))
@@ -485,7 +485,7 @@ static struct decision decide_after_follow(const struct observation *o)
  * Only Pacemaker's recurring monitor reconfigures replication. Probes and refreshes also run in
  * maintenance mode, where the administrator is in charge of the server.
  */
-static struct decision decide_for_replica(const struct observation *o)
+static struct decision decide_replica_action(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
 	const bool promoted = context_has_role(ctx, "active");
@@ -496,7 +496,8 @@ static struct decision decide_for_replica(const struct observation *o)
 		return decide_at_notification(o);
 	if (o->follow_result)
 		return decide_after_follow(o);
-	if (context_recorded_value(ctx, RECORD_STARTING) && !action_was_run(o, ACTION_FINISH_START))
+	if (context_recorded_value(ctx, RECORD_IN_CRASH_RECOVERY) &&
+	    !action_was_run(o, ACTION_FINISH_START))
 		return DECISION(FINISH_START, "crash recovery has finished");
 	if (!action_was_run(o, ACTION_READ_REPL_STATE))
 		return DECISION(READ_REPL_STATE, "the local replication state may be outdated");
@@ -513,7 +514,7 @@ static struct decision decide_for_replica(const struct observation *o)
 	if (context_recorded_value(ctx, RECORD_REINIT))
 		return DECISION(REQUEST_COPY, "the administrator ran quorate-mysql reinit");
 	if (o->copy_complete && !*ctx->status.copy_error && o->trigger == TRIGGER_MONITOR &&
-	    !o->no_primary && !ctx->repl.forced)
+	    !o->no_primary && !ctx->repl.election_forced)
 		return decide_repair(o, "a full copy is ready to be installed");
 	if (standby_waits_for_copy(ctx))
 		return DECISION(AWAIT_COPY, "a full copy was requested");
@@ -552,8 +553,8 @@ static struct decision decide_next_action(const struct observation *o,
 		if (!health->needs_repair)
 			return NO_ACTION;
 	}
-	return o->ctx.status.read_only ? decide_for_replica(o) :
-					 decide_for_primary(o, health->state);
+	return o->ctx.status.read_only ? decide_replica_action(o) :
+					 decide_primary_action(o, health->state);
 }
 
 /*
@@ -566,7 +567,7 @@ static struct decision decide_on_failed_storage(const struct observation *o, str
 {
 	const struct server_status *status = &o->ctx.status;
 	const bool promoted = context_has_role(&o->ctx, "active");
-	const bool answers = o->server_pid && !o->error;
+	const bool answers = o->server_pid && !o->query_error;
 	const bool repairing = context_is_repairing(o->ctx.call);
 	const bool needs_restart =
 		normal.state == ROLE_ABSENT || normal.state == ROLE_FAILED ||
@@ -601,14 +602,15 @@ struct decision decide(const struct observation *o, struct fault *problem)
 						.warning_only = true};
 		if (o->trigger == TRIGGER_MONITOR && !o->recovering && !o->actions_run)
 			decision = DECISION(REPAIR, "the repair was postponed or interrupted");
-	} else if (!o->server_pid || o->error) {
+	} else if (!o->server_pid || o->query_error) {
 		health.state = decide_unresponsive_state(o, problem);
 		health.warning_only = true;
 	} else if (!decide_instance_failed(o, problem)) {
 		health = o->ctx.status.read_only ? decide_replica_state(o, problem) :
 						   decide_primary_state(o, problem);
-		if (*o->alert && (health.state == ROLE_ACTIVE || health.state == ROLE_STANDBY)) {
-			(void)REPORT_FAULT(problem, "%s", o->alert);
+		if (*o->alert_message &&
+		    (health.state == ROLE_ACTIVE || health.state == ROLE_STANDBY)) {
+			(void)REPORT_FAULT(problem, "%s", o->alert_message);
 			health.state = health.state == ROLE_ACTIVE ? ROLE_DEGRADED :
 								     ROLE_STANDBY_DEGRADED;
 		}
@@ -627,13 +629,13 @@ enum decide_score decide_score(const struct observation *o, enum role_state stat
 	const struct server_status *status = &ctx->status;
 
 	if (status->step_down ||
-	    (o->storage && (!o->server_pid || o->error) && !o->silence_tolerated))
+	    (o->storage && (!o->server_pid || o->query_error) && !o->timeout_tolerated))
 		return SCORE_UNPROMOTABLE;
 	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		return SCORE_PRIMARY;
 	if (o->storage >= STORAGE_FAILING) /* a promotion would fail */
 		return SCORE_UNPROMOTABLE;
-	if (!o->server_pid || o->error)
+	if (!o->server_pid || o->query_error)
 		return SCORE_LAST_RESORT;
 	if (o->data_verdict != DATA_VERIFIED || (ctx->repl.epoch && !context_is_in_sync(ctx)) ||
 	    replica_has_data_error(status, o->data_verdict))
@@ -657,17 +659,17 @@ enum decide_readable decide_readable(const struct observation *o, enum role_stat
 	const struct context *ctx = &o->ctx;
 	const struct server_status *status = &ctx->status;
 
-	if (o->error == -ETIMEDOUT && state == ROLE_DEGRADED)
+	if (o->query_error == -ETIMEDOUT && state == ROLE_DEGRADED)
 		return READABLE_DURING_GRACE;
 	/* One of two primaries can lag behind the other. */
 	if ((state == ROLE_ACTIVE || state == ROLE_DEGRADED) && !observed_pending_promotion(o) &&
-	    o->server_pid && o->error != -ECONNREFUSED)
+	    o->server_pid && o->query_error != -ECONNREFUSED)
 		return lag_exceeds_limit(ctx) || (status->has_source && status->applier_blocked) ?
 			       READABLE_DURING_GRACE :
 			       READABLE_YES;
-	if (o->error == -EUSERS)
+	if (o->query_error == -EUSERS)
 		return READABLE_DURING_GRACE;
-	if (state == ROLE_FAILED || !o->server_pid || o->error ||
+	if (state == ROLE_FAILED || !o->server_pid || o->query_error ||
 	    o->data_verdict != DATA_VERIFIED || standby_waits_for_copy(ctx) ||
 	    lag_exceeds_limit(ctx) || (status->has_source && !status->applying))
 		return READABLE_NO;

@@ -43,9 +43,9 @@ struct observation {
 	enum observe_trigger trigger;
 	pid_t server_pid; /* PID of the database server; 0 if none is running */
 	/* The error from querying the server, as from sql_open(). If set, ctx.status is invalid. */
-	int error;
+	int query_error;
 	bool recovering;	/* the server is starting, or the watcher is about to start it */
-	bool silence_tolerated; /* the server has not answered, but not yet for a whole monitor timeout */
+	bool timeout_tolerated; /* the server has not answered, but not yet for a whole monitor timeout */
 	bool started_by_agent;
 	bool watcher_answered;
 	/*
@@ -60,11 +60,11 @@ struct observation {
 	bool commits_stalled; /* commits have been waiting for a replica since an earlier monitor */
 	enum data_verdict data_verdict;
 	bool may_vote;
-	char alert[FAULT_REASON_MAX]; /* see alert_save(); empty if there is none */
+	char alert_message[FAULT_REASON_MAX]; /* see alert_save(); empty if there is none */
 	bool no_primary;   /* according to the watchers, the recorded primary accepts no writes */
 	bool live_primary; /* according to them it does, whether or not this node can connect to it */
 	struct sync_facts member_changes; /* notifications: instances that start or have stopped */
-	struct node_names candidates;	  /* notifications: the nodes that are being promoted */
+	struct node_names nodes_to_promote; /* notifications: the nodes that are being promoted */
 
 	/* Set by monitor.c. */
 	unsigned actions_run; /* the actions of this run so far; see action_was_run() */

@@ -4,7 +4,7 @@
  *
  * 1. observe_instance() collects the facts. It does not change the server, but may mark the data as
  *    tainted (see context_update_status()) and keeps its timers in the run record.
- * 2. If decide() asks for an action, act_reconcile() executes one after the other under the instance
+ * 2. If decide() asks for an action, reconcile_instance() executes one after the other under the instance
  *    lock. Starts and notifications use the same loop, decide_and_act().
  * 3. publish_result() sets the reader attribute, the promotion score and the watermark.
  */
@@ -55,7 +55,7 @@
 #define RECORD_STARTUP_IDLE_SINCE "idle_since" /* a timer: a starting server does no I/O */
 #define STARTUP_IDLE_TIMEOUT_MS 300000
 
-void observe_release(void *observation)
+void observation_release(void *observation)
 {
 	context_close(&((struct observation *)observation)->ctx);
 }
@@ -124,11 +124,11 @@ static bool startup_makes_progress(struct call *call, pid_t server)
 	if (proc_read(server, "io", &io))
 		return true;
 	(void)num_text(hash_text(io.data), text);
-	if (!strcmp(text, record_get(&call->run_record, RECORD_STARTING)))
+	if (!strcmp(text, record_get(&call->run_record, RECORD_IN_CRASH_RECOVERY)))
 		return timer_track_condition(call, RECORD_STARTUP_IDLE_SINCE, true) <
 		       STARTUP_IDLE_TIMEOUT_MS;
 	timer_restart(call, RECORD_STARTUP_IDLE_SINCE, false);
-	call_store_in_record(call, RECORD_STARTING, text);
+	call_store_in_record(call, RECORD_IN_CRASH_RECOVERY, text);
 	return true;
 }
 
@@ -148,26 +148,26 @@ static void observe_unresponsive(struct observation *o)
 	const struct context *ctx = &o->ctx;
 	struct call *call = ctx->call;
 
-	if (o->server_pid && record_get(&call->run_record, RECORD_STARTING))
-		o->recovering = (o->error == -ECONNREFUSED || o->error == -ETIMEDOUT) &&
+	if (o->server_pid && record_get(&call->run_record, RECORD_IN_CRASH_RECOVERY))
+		o->recovering = (o->query_error == -ECONNREFUSED || o->query_error == -ETIMEDOUT) &&
 				(o->trigger == TRIGGER_OTHER_ACTION ||
 				 startup_makes_progress(call, o->server_pid));
-	else if (!o->server_pid || o->error == -ECONNREFUSED)
+	else if (!o->server_pid || o->query_error == -ECONNREFUSED)
 		o->recovering = watcher_client_query_bool(call, WATCHER_IS_RECOVERING);
-	if (o->error != -EUSERS)
+	if (o->query_error != -EUSERS)
 		o->storage = observe_storage(o);
-	if (o->error != -ETIMEDOUT || o->trigger == TRIGGER_OTHER_ACTION ||
+	if (o->query_error != -ETIMEDOUT || o->trigger == TRIGGER_OTHER_ACTION ||
 	    !context_is_clustered(ctx))
 		return;
 	if (o->storage == STORAGE_FAILING_NO_SUCCESSOR)
 		timer_restart(call, RECORD_UNRESPONSIVE_SINCE, true);
 	if (context_has_role(ctx, "standby"))
-		o->silence_tolerated = !deadline_passed(&ctx->deadline) &&
+		o->timeout_tolerated = !deadline_passed(&ctx->deadline) &&
 				       timer_elapsed(call, RECORD_UNRESPONSIVE_SINCE) +
 						       UNRESPONSIVE_QUERY_TIMEOUT_MS <
 					       deadline_left(&ctx->deadline);
 	else if (context_has_role(ctx, "active") && o->storage != STORAGE_FAILING)
-		o->silence_tolerated = o->storage == STORAGE_FAILING_NO_SUCCESSOR ||
+		o->timeout_tolerated = o->storage == STORAGE_FAILING_NO_SUCCESSOR ||
 				       deadline_left(&ctx->deadline) >
 					       UNRESPONSIVE_QUERY_TIMEOUT_MS;
 }
@@ -194,16 +194,16 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	}
 	if (o->server_pid) {
 		(void)signal(SIGPIPE, SIG_IGN);
-		o->error = context_open(ctx, call, config);
-		if (!o->error)
-			o->error = observe_server(o);
+		o->query_error = context_open(ctx, call, config);
+		if (!o->query_error)
+			o->query_error = observe_server(o);
 		/* A KILL by the administrator or a concurrent refresh is no failure of the server. */
-		if (o->error == -ECONNRESET) {
+		if (o->query_error == -ECONNRESET) {
 			*ctx->fault = FAULT_INIT;
-			o->error = observe_server(o);
+			o->query_error = observe_server(o);
 		}
 	}
-	if (!o->server_pid || o->error) {
+	if (!o->server_pid || o->query_error) {
 		observe_unresponsive(o);
 		return o->storage && !o->server_pid ? context_open(ctx, call, config) : 0;
 	}
@@ -220,7 +220,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	o->commits_stalled = primary_stalled_for(ctx) >= COMMIT_STALL_THRESHOLD_MS;
 	o->data_verdict = eligibility_verdict(ctx);
 	o->may_vote = eligibility_may_vote(ctx);
-	alert_load(call->instance, o->alert, sizeof(o->alert));
+	alert_load(call->instance, o->alert_message, sizeof(o->alert_message));
 	o->test_table_failed = test_table_is_unreadable(o);
 	return 0;
 }
@@ -262,7 +262,7 @@ static int act_finish_start(struct context *ctx)
 
 	if (!r)
 		r = standby_finish_start(ctx);
-	context_set_flag(ctx, RECORD_STARTING, r != 0);
+	context_set_flag(ctx, RECORD_IN_CRASH_RECOVERY, r != 0);
 	return r;
 }
 
@@ -276,7 +276,8 @@ static int act_read_repl_state(struct observation *o)
 	if (r || !status->read_only || o->trigger == TRIGGER_POST_PROMOTE)
 		return r;
 	r = context_reconnect_within(ctx, o->server_pid, PEER_QUERY_TIMEOUT_MS);
-	if (!r && (status->may_vote || status->applying || !status->has_source || ctx->repl.forced))
+	if (!r && (status->may_vote || status->applying || !status->has_source ||
+		   ctx->repl.election_forced))
 		r = replica_publish_may_vote(ctx);
 	return r;
 }
@@ -340,16 +341,16 @@ static int act_resume_primary(struct context *ctx)
 static bool candidate_needs_relay_log(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
-	bool needed = node_names_has(&o->candidates, ctx->self);
+	bool needed = node_names_has(&o->nodes_to_promote, ctx->self);
 
 	if (gtid_contains(&ctx->status.executed, &ctx->status.received))
 		return false;
-	for (size_t i = 0; !needed && i < o->candidates.count; i++) {
+	for (size_t i = 0; !needed && i < o->nodes_to_promote.count; i++) {
 		AUTO_STATUS struct server_status theirs = {.lag = 0};
 
-		needed = !context_peer_status(ctx,
-					      config_find_node(&ctx->nodes, o->candidates.names[i]),
-					      PEER_QUERY_TIMEOUT_MS, &theirs) &&
+		needed = !context_query_peer_status(
+				 ctx, config_find_node(&ctx->nodes, o->nodes_to_promote.names[i]),
+				 PEER_QUERY_TIMEOUT_MS, &theirs) &&
 			 !gtid_contains(&theirs.received, &ctx->status.received);
 	}
 	*ctx->fault = FAULT_INIT;
@@ -369,7 +370,7 @@ static int act_prepare_vote(struct observation *o)
 		return r;
 	r = sessions_unblock_applier(ctx);
 	if (r || !ctx->status.applying || ctx->status.delayed ||
-	    !node_names_has(&o->candidates, ctx->self))
+	    !node_names_has(&o->nodes_to_promote, ctx->self))
 		return r;
 	/* The promote action would wait for the applier anyway, but could no longer decline. */
 	ctx->promoting = true;
@@ -473,7 +474,7 @@ static int act_await_copy(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
 
-	if (ctx->repl.forced ||
+	if (ctx->repl.election_forced ||
 	    (!decide_may_discard_data(o) && (o->no_primary || !context_primary_answers(ctx)))) {
 		context_set_flag(ctx, RECORD_RESYNC, false);
 		(void)watcher_client_request(ctx->call, &ctx->deadline, WATCHER_CANCEL_COPY);
@@ -606,7 +607,7 @@ int decide_and_act(struct observation *o)
 	return r;
 }
 
-int act_reconcile(struct call *call, const void *config, void *observation)
+int reconcile_instance(struct call *call, const void *config, void *observation)
 {
 	struct observation *o = observation;
 	struct context *ctx = &o->ctx;
@@ -678,8 +679,8 @@ static void hold_warning_in_failover(struct call *call)
  */
 static bool refresh_may_set_attributes(const struct observation *o, enum role_state state)
 {
-	if (o->ctx.call->lock_fd < 0 && !o->silence_tolerated &&
-	    (!o->storage || (o->server_pid && !o->error)))
+	if (o->ctx.call->lock_fd < 0 && !o->timeout_tolerated &&
+	    (!o->storage || (o->server_pid && !o->query_error)))
 		return false;
 	return context_has_role(
 		&o->ctx, state == ROLE_ACTIVE || state == ROLE_DEGRADED ? "active" : "standby");
@@ -708,8 +709,8 @@ int publish_result(struct call *call, const void *config, const void *observatio
 		if (o->ctx.config->reader_attribute)
 			cached_attribute_invalidate(call, o->ctx.config->reader_attribute);
 	}
-	(void)timer_track_condition(call, RECORD_UNRESPONSIVE_SINCE, o->error == -ETIMEDOUT);
-	if (o->server_pid && !o->error && !o->watcher_answered)
+	(void)timer_track_condition(call, RECORD_UNRESPONSIVE_SINCE, o->query_error == -ETIMEDOUT);
+	if (o->server_pid && !o->query_error && !o->watcher_answered)
 		watermark_advance(&o->ctx);
 	publish_reader_attribute(call, config, should_serve_reads(call, decide_readable(o, state)));
 	if (o->ctx.repl.epoch)

@@ -6,9 +6,9 @@
 
 /* The role_ops.observe and role_ops.release_observation callbacks; `observation` is a struct observation. */
 int observe_instance(struct call *call, const void *config, void *observation);
-void observe_release(void *observation);
+void observation_release(void *observation);
 
-#define AUTO_OBSERVATION CLEANUP(observe_release)
+#define AUTO_OBSERVATION CLEANUP(observation_release)
 
 /*
  * Decides and acts until no action is left; needs the instance lock. Returns 0, or -errno with the
@@ -20,7 +20,7 @@ int decide_and_act(struct observation *observation);
  * The role_ops.reconcile callback. The reason for a failed repair is saved in the run record. An
  * error is returned only if restarting the instance would help.
  */
-int act_reconcile(struct call *call, const void *config, void *observation);
+int reconcile_instance(struct call *call, const void *config, void *observation);
 
 /* The role_ops.publish and role_ops.promotion_score callbacks. */
 int publish_result(struct call *call, const void *config, const void *observation,

@@ -83,7 +83,7 @@ static int mysql_become_replica(struct observation *o, struct call *call,
 	 * one, possibly without discarding the unacknowledged commits.
 	 */
 	if (demote && r == -ECONNREFUSED &&
-	    (record_get(&call->run_record, RECORD_STARTING) ||
+	    (record_get(&call->run_record, RECORD_IN_CRASH_RECOVERY) ||
 	     watcher_client_query_bool(call, WATCHER_IS_RECOVERING)))
 		return 0;
 	if (demote) /* a hung server is demoted too: it is killed after retire_timeout */
@@ -256,7 +256,7 @@ static bool notification_matches(const char *type, const char *operation)
  * Returns whether the node no longer runs an instance. Pacemaker drops the notification of a stop when
  * the transition is aborted, but every later notification lists the active instances.
  */
-static bool notify_is_stopped(const struct context *ctx, const char *node)
+static bool notify_node_is_stopped(const struct context *ctx, const char *node)
 {
 	if (notify_list_contains("notify_stop_uname", node))
 		return notification_matches("post", "stop");
@@ -273,7 +273,7 @@ static bool notify_concerns_primary(void)
 	       notification_matches("post", "stop");
 }
 
-static enum observe_trigger notify_trigger(void)
+static enum observe_trigger notify_to_trigger(void)
 {
 	return notification_matches("post", "promote") ? TRIGGER_POST_PROMOTE :
 	       notification_matches("pre", "promote")  ? TRIGGER_PRE_PROMOTE :
@@ -281,7 +281,7 @@ static enum observe_trigger notify_trigger(void)
 							 TRIGGER_MEMBERS_CHANGED;
 }
 
-static void notify_observe(struct observation *o)
+static void notify_read_node_lists(struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
 
@@ -289,18 +289,18 @@ static void notify_observe(struct observation *o)
 		const char *node = ctx->nodes.nodes[i].name;
 
 		if (notify_list_contains("notify_promote_uname", node))
-			(void)node_names_add(&o->candidates, node);
+			(void)node_names_add(&o->nodes_to_promote, node);
 		if (!strcmp(node, ctx->self) || !notify_concerns_primary())
 			continue;
 		if (notification_matches("pre", "start") &&
 		    notify_list_contains("notify_start_uname", node))
-			(void)node_names_add(&o->member_changes.starting, node);
-		else if (notify_is_stopped(ctx, node))
-			(void)node_names_add(&o->member_changes.stopped, node);
+			(void)node_names_add(&o->member_changes.starting_nodes, node);
+		else if (notify_node_is_stopped(ctx, node))
+			(void)node_names_add(&o->member_changes.stopped_nodes, node);
 		else if (notification_matches("post", "demote") &&
 			 notify_list_contains("notify_demote_uname", node) &&
 			 context_is_dual_primary(ctx))
-			(void)node_names_add(&o->member_changes.unfit, node);
+			(void)node_names_add(&o->member_changes.broken_replicas, node);
 	}
 }
 
@@ -352,9 +352,9 @@ static int notify_connect(struct context *ctx, pid_t server)
 	return r;
 }
 
-static int notify_run(struct call *call)
+static int mysql_notify(struct call *call)
 {
-	AUTO_OBSERVATION struct observation o = {.ctx.call = call, .trigger = notify_trigger()};
+	AUTO_OBSERVATION struct observation o = {.ctx.call = call, .trigger = notify_to_trigger()};
 	struct context *ctx = &o.ctx;
 	int r;
 
@@ -373,15 +373,15 @@ static int notify_run(struct call *call)
 	if (r || !context_is_clustered(ctx) || !notify_await_recovery(ctx))
 		return r;
 	o.server_pid = process_find(call->config);
-	if (!o.server_pid || record_get(&call->run_record, RECORD_STARTING))
+	if (!o.server_pid || record_get(&call->run_record, RECORD_IN_CRASH_RECOVERY))
 		return 0;
 	r = role_lock(call);
 	context_load_state(ctx);
 	if (!r)
 		r = notify_connect(ctx, o.server_pid);
-	notify_observe(&o);
+	notify_read_node_lists(&o);
 	if (!r && o.trigger == TRIGGER_POST_PROMOTE && context_has_role(ctx, "active") &&
-	    node_names_has(&o.candidates, ctx->self))
+	    node_names_has(&o.nodes_to_promote, ctx->self))
 		(void)set_promotion_score(call, SCORE_PRIMARY);
 	if (!r)
 		r = decide_and_act(&o);
@@ -409,17 +409,17 @@ static struct role_decision mysql_decide(const void *config, const void *observa
 
 static const struct role_ops mysql_role = {
 	.observation_size = sizeof(struct observation),
-	.release_observation = observe_release,
+	.release_observation = observation_release,
 	.observe = observe_instance,
 	.decide = mysql_decide,
-	.reconcile = act_reconcile,
+	.reconcile = reconcile_instance,
 	.publish = publish_result,
 	.activate = mysql_activate,
 	.make_standby = mysql_make_standby,
 	.halt = mysql_halt,
 	.reload = mysql_reload,
 	.promotion_score = promotion_score,
-	.defers_score = true,
+	.promote_skips_score = true,
 	.standby_has_process = true,
 };
 
@@ -431,7 +431,7 @@ static const struct action mysql_actions[] = {
 	 .depth = "0"},
 	{"promote", role_promote, .timeout = "120s"},
 	{"demote", role_demote, .timeout = "120s"},
-	{"notify", notify_run, .timeout = "60s"},
+	{"notify", mysql_notify, .timeout = "60s"},
 	{"reload-agent", role_reload, .timeout = "30s"},
 	{"validate-all", .timeout = "20s"},
 	{"meta-data", .timeout = "5s"},

@@ -11,8 +11,8 @@
 #include "mysql/config.h"
 #include "ocf/call.h"
 
-#define IN(kind, member) PARAM_FIELD(kind, struct mysql_config, member)
-#define IGNORED(parameter, summary, why)                                                           \
+#define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct mysql_config, member)
+#define IGNORED_PARAM(parameter, summary, why)                                                     \
 	.name = (parameter), .type = PARAM_STRING, .support = PARAM_IGNORED,                       \
 	.alias_or_reason = (why), .brief = (summary),                                              \
 	.help = "Accepted for compatibility with ocf:heartbeat:mysql."
@@ -35,7 +35,7 @@ static const char *const boolean_choices[] = {"false", "true", NULL};
 const struct param mysql_params[] = {
 	{
 		.name = "binary",
-		IN(PARAM_PATH, binary),
+		CONFIG_FIELD(PARAM_PATH, binary),
 		.default_value = "/usr/sbin/mariadbd",
 		.brief = "server executable",
 		.help = "Path of mariadbd or mysqld. mysqld_safe is rejected because it would "
@@ -44,7 +44,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "config",
-		IN(PARAM_PATH, option_file),
+		CONFIG_FIELD(PARAM_PATH, option_file),
 		.default_value = "/etc/mysql/my.cnf",
 		.brief = "server option file",
 		.help = "The server reads this file first; options passed by the agent override it. "
@@ -52,7 +52,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "datadir",
-		IN(PARAM_PATH, datadir),
+		CONFIG_FIELD(PARAM_PATH, datadir),
 		.default_value = "/var/lib/mysql",
 		.unique_group = "datadir",
 		.brief = "data directory",
@@ -63,23 +63,23 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "user",
-		IN(PARAM_STRING, user),
+		CONFIG_FIELD(PARAM_STRING, user),
 		.default_value = "mysql",
 		.brief = "system user of the server",
 		.help = "The server is started as this user, with the user's groups.",
 	},
-	{IGNORED("group", "system group of the server",
-		 "the server runs with the groups of its user")},
+	{IGNORED_PARAM("group", "system group of the server",
+		       "the server runs with the groups of its user")},
 	{
 		.name = "log",
-		IN(PARAM_PATH, error_log),
+		CONFIG_FIELD(PARAM_PATH, error_log),
 		.default_value = "/var/log/mysql/error.log",
 		.brief = "server error log",
 		.help = "The server appends to this file. Its directory is created if missing." DEFAULT_PATH_NOTE,
 	},
 	{
 		.name = "pid",
-		IN(PARAM_PATH, pid_file),
+		CONFIG_FIELD(PARAM_PATH, pid_file),
 		.default_value = "/run/mysqld/mysqld.pid",
 		.brief = "server PID file",
 		.help = "Written for administrators and scripts; the agent identifies the server by"
@@ -88,7 +88,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "socket",
-		IN(PARAM_PATH, socket),
+		CONFIG_FIELD(PARAM_PATH, socket),
 		.default_value = "/run/mysqld/mysqld.sock",
 		.unique_group = "socket",
 		.brief = "server UNIX socket",
@@ -96,14 +96,14 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "additional_parameters",
-		IN(PARAM_STRING, additional_parameters),
+		CONFIG_FIELD(PARAM_STRING, additional_parameters),
 		.brief = "additional server options",
 		.help = "Space-separated options, without quotes. Options that the agent sets "
 			"(--read-only, --skip-slave-start and others) override them.",
 	},
 	{
 		.name = "sql_user",
-		IN(PARAM_STRING, sql_user),
+		CONFIG_FIELD(PARAM_STRING, sql_user),
 		.default_value = "root",
 		.brief = "database user of the agent",
 		.help = "The agent runs as root and logs in with UNIX socket authentication, which "
@@ -111,7 +111,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "sql_option_file",
-		IN(PARAM_SECRET_FILE, sql_option_file),
+		CONFIG_FIELD(PARAM_SECRET_FILE, sql_option_file),
 		.brief = "option file with the agent's credentials",
 		.help = "Use this if socket authentication is unavailable. The file must be owned "
 			"by root, have mode 0600, and set user and password in its [client] "
@@ -119,14 +119,14 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "test_table",
-		IN(PARAM_STRING, test_table),
+		CONFIG_FIELD(PARAM_STRING, test_table),
 		.reloadable = true,
 		.brief = "table for the deep health check",
 		.help = "DATABASE.TABLE. A monitor with OCF_CHECK_LEVEL=10 reads one row from it.",
 	},
 	{
 		.name = "node_list",
-		IN(PARAM_STRING, node_list),
+		CONFIG_FIELD(PARAM_STRING, node_list),
 		.reloadable = true,
 		.brief = "database nodes",
 		.help = "Space-separated entries of the form NAME[=ADDRESS[:PORT]], such as "
@@ -139,7 +139,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "replication_user",
-		IN(PARAM_STRING, replication_user),
+		CONFIG_FIELD(PARAM_STRING, replication_user),
 		.reloadable = true,
 		.brief = "replication user",
 		.help = "Must exist on all nodes with the privileges REPLICATION SLAVE and SLAVE "
@@ -148,7 +148,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "replication_passwd",
-		IN(PARAM_STRING, replication_passwd),
+		CONFIG_FIELD(PARAM_STRING, replication_passwd),
 		.reloadable = true,
 		.secret = true,
 		.brief = "replication password",
@@ -157,7 +157,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "replication_passwd_file",
-		IN(PARAM_SECRET_FILE, replication_passwd_file),
+		CONFIG_FIELD(PARAM_SECRET_FILE, replication_passwd_file),
 		.reloadable = true,
 		.brief = "file containing the replication password",
 		.help = "Must be owned by root and have mode 0600. The first line is the password, "
@@ -166,14 +166,14 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "replication_port",
-		IN(PARAM_PORT, replication_port),
+		CONFIG_FIELD(PARAM_PORT, replication_port),
 		.default_value = "3306",
 		.brief = "default server port",
 		.help = "Used for node_list entries that specify no port.",
 	},
 	{
 		.name = "replication_require_ssl",
-		IN(PARAM_BOOLEAN, replication_require_ssl),
+		CONFIG_FIELD(PARAM_BOOLEAN, replication_require_ssl),
 		.default_value = "false",
 		.brief = "replicate over TLS",
 		.help = "Use TLS for replication and for the agent's connections to other nodes. "
@@ -182,14 +182,14 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "replication_master_ssl_ca",
-		IN(PARAM_PATH, ssl_ca),
+		CONFIG_FIELD(PARAM_PATH, ssl_ca),
 		.brief = "CA for server certificates",
 		.help = "A PEM file. Replicas and the agent reject certificates that this CA has "
 			"not signed.",
 	},
 	{
 		.name = "replication_master_ssl_verify_server_cert",
-		IN(PARAM_CHOICE, ssl_verify),
+		CONFIG_FIELD(PARAM_CHOICE, ssl_verify),
 		.choices = boolean_choices,
 		.brief = "verify server host names",
 		.help = "If true, each certificate must match its server's address in node_list. "
@@ -199,19 +199,19 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "replication_master_ssl_cert",
-		IN(PARAM_PATH, ssl_cert),
+		CONFIG_FIELD(PARAM_PATH, ssl_cert),
 		.brief = "client certificate for replication",
 		.help = "A PEM file.",
 	},
 	{
 		.name = "replication_master_ssl_key",
-		IN(PARAM_PATH, ssl_key),
+		CONFIG_FIELD(PARAM_PATH, ssl_key),
 		.brief = "client key for replication",
 		.help = "A PEM file.",
 	},
 	{
 		.name = "max_slave_lag",
-		IN(PARAM_INTEGER, max_slave_lag),
+		CONFIG_FIELD(PARAM_INTEGER, max_slave_lag),
 		.default_value = "3600",
 		.max = TEN_YEARS_S,
 		.reloadable = true,
@@ -220,7 +220,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "evict_outdated_slaves",
-		IN(PARAM_BOOLEAN, evict_outdated_slaves),
+		CONFIG_FIELD(PARAM_BOOLEAN, evict_outdated_slaves),
 		.default_value = "false",
 		.reloadable = true,
 		.brief = "restart lagging replicas",
@@ -229,7 +229,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "reader_attribute",
-		IN(PARAM_STRING, reader_attribute),
+		CONFIG_FIELD(PARAM_STRING, reader_attribute),
 		.default_value = "readable",
 		.brief = "node attribute that marks readable servers",
 		.help = "A transient node attribute for the location constraints of reader "
@@ -241,7 +241,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "rejoin",
-		IN(PARAM_CHOICE, rejoin),
+		CONFIG_FIELD(PARAM_CHOICE, rejoin),
 		.choices = rejoin_choices,
 		.default_value = "safe",
 		.reloadable = true,
@@ -256,7 +256,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "resync",
-		IN(PARAM_CHOICE, resync),
+		CONFIG_FIELD(PARAM_CHOICE, resync),
 		.choices = resync_choices,
 		.default_value = "none",
 		.reloadable = true,
@@ -272,7 +272,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "resync_port",
-		IN(PARAM_PORT, resync_port),
+		CONFIG_FIELD(PARAM_PORT, resync_port),
 		.default_value = "4444",
 		.reloadable = true,
 		.brief = "TCP port for full copies",
@@ -281,7 +281,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "retire_timeout",
-		IN(PARAM_DURATION, retire_timeout),
+		CONFIG_FIELD(PARAM_DURATION, retire_timeout),
 		.default_value = "10s",
 		.max = ONE_HOUR_MS,
 		.reloadable = true,
@@ -292,7 +292,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "ack_timeout",
-		IN(PARAM_DURATION, ack_timeout),
+		CONFIG_FIELD(PARAM_DURATION, ack_timeout),
 		.default_value = "10s",
 		.max = ONE_HOUR_MS,
 		.reloadable = true,
@@ -304,7 +304,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "health_timeout",
-		IN(PARAM_DURATION, health_timeout),
+		CONFIG_FIELD(PARAM_DURATION, health_timeout),
 		.default_value = "20s",
 		.max = ONE_HOUR_MS,
 		.reloadable = true,
@@ -316,7 +316,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "commit_probe",
-		IN(PARAM_BOOLEAN, commit_probe),
+		CONFIG_FIELD(PARAM_BOOLEAN, commit_probe),
 		.default_value = "true",
 		.reloadable = true,
 		.brief = "test commits on an idle primary",
@@ -326,7 +326,7 @@ const struct param mysql_params[] = {
 	},
 	{
 		.name = "write_fence",
-		IN(PARAM_BOOLEAN, write_fence),
+		CONFIG_FIELD(PARAM_BOOLEAN, write_fence),
 		.default_value = "true",
 		.reloadable = true,
 		.brief = "stop writes when quorum is lost",
@@ -337,14 +337,15 @@ const struct param mysql_params[] = {
 			"node was promoted. To keep accepting writes while the stack is stopped in "
 			"maintenance mode, set this to false first.",
 	},
-	{IGNORED("client_binary", "client executable",
-		 "the agent connects without a client program")},
-	{IGNORED("test_user", "database user for monitoring", "sql_user logs in over the socket")},
-	{IGNORED("test_passwd", "password of test_user",
-		 "use sql_option_file if credentials are required"),
+	{IGNORED_PARAM("client_binary", "client executable",
+		       "the agent connects without a client program")},
+	{IGNORED_PARAM("test_user", "database user for monitoring",
+		       "sql_user logs in over the socket")},
+	{IGNORED_PARAM("test_passwd", "password of test_user",
+		       "use sql_option_file if credentials are required"),
 	 .secret = true},
-	{IGNORED("enable_creation", "create a database at start",
-		 "the agent never creates a database; run mariadb-install-db")},
+	{IGNORED_PARAM("enable_creation", "create a database at start",
+		       "the agent never creates a database; run mariadb-install-db")},
 	{.name = NULL},
 };
 

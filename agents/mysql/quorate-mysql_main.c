@@ -102,7 +102,7 @@ static int force_election_confirm(const char *instance, const struct repl_state 
 				  const struct repl_state *next, const struct peer_report *reports,
 				  size_t count, struct fault *fault)
 {
-	struct node_names missing = repl->acks;
+	struct node_names missing = repl->ack_nodes;
 	char answer[64] = "";
 
 	for (size_t i = 0; i < count; i++)
@@ -117,7 +117,7 @@ static int force_election_confirm(const char *instance, const struct repl_state 
 	for (size_t i = 0; i < count; i++) {
 		AUTO_BUF struct buf text = BUF_INIT;
 
-		gtid_print(&reports[i].vote.received, &text);
+		gtid_print(&reports[i].vote.received_gtids, &text);
 		if (reports[i].state != STATE_DOWN)
 			printf("  %-16s %s\n", reports[i].vote.node, text.data);
 	}
@@ -139,12 +139,12 @@ static int force_election_confirm(const char *instance, const struct repl_state 
  * Reads the replication state. This command has no access to node_list, so it uses the nodes in the
  * CIB option instead.
  */
-static int force_election_read(const struct repl_store *store, struct repl_state *ret_repl)
+static int force_election_read_state(const struct repl_store *store, struct repl_state *ret_repl)
 {
 	struct repl_state_copies copies = {.primary = NULL};
-	const int r = store_read(store, &copies);
+	const int r = store_read_copies(store, &copies);
 
-	copies.configured = copies.cib_option.acks;
+	copies.configured_nodes = copies.cib_option.ack_nodes;
 	*ret_repl = repl_state_resolve(&copies);
 	return r;
 }
@@ -153,15 +153,15 @@ static int force_election_read(const struct repl_store *store, struct repl_state
  * Writes the new replication state, unless the current one has changed. Reads that again first,
  * because the administrator may have taken a long time to confirm.
  */
-static int force_election_write(const struct repl_store *store, const struct repl_state *before,
-				struct repl_state *next)
+static int force_election_write_state(const struct repl_store *store,
+				      const struct repl_state *before, struct repl_state *next)
 {
 	struct node_names members;
 	struct repl_state now;
-	int r = store_read_members(store, &next->acks, &members);
+	int r = store_read_members(store, &next->ack_nodes, &members);
 
 	if (!r)
-		r = force_election_read(store, &now);
+		r = force_election_read_state(store, &now);
 	if (!r && !repl_state_equal(before, &now))
 		r = fault_set(store->fault, FAULT_GENERIC, -ESTALE,
 			      "another node was promoted in the meantime: nothing was changed");
@@ -169,7 +169,7 @@ static int force_election_write(const struct repl_store *store, const struct rep
 	 * The missing nodes may have stored a later epoch. Skip far ahead, so that the new one is
 	 * later still.
 	 */
-	if (before->trust != TRUST_CURRENT)
+	if (before->freshness != TRUST_CURRENT)
 		next->epoch += FORCE_ELECTION_EPOCH_GAP;
 	if (!r)
 		r = store_announce_repl_state(store, &members, next);
@@ -191,7 +191,7 @@ static int force_election_run(const struct command_line *line)
 
 	if (status)
 		return status;
-	r = force_election_read(&store, &repl);
+	r = force_election_read_state(&store, &repl);
 	if (!r)
 		r = control_query(daemon.daemon_ctl.socket, "votes", &deadline, &answer, &fault);
 	if (!r) {
@@ -204,7 +204,7 @@ static int force_election_run(const struct command_line *line)
 		peer_report_release(&reports[--count]);
 	deadline = deadline_in(FORCE_ELECTION_TIMEOUT_MS);
 	if (!r)
-		r = force_election_write(&store, &repl, &next);
+		r = force_election_write_state(&store, &repl, &next);
 	if (r) {
 		(void)fprintf(stderr, "quorate-mysql: %s\n", fault.reason);
 		return 1;
@@ -275,7 +275,7 @@ static const struct command *const commands[] = {
 	NULL,
 };
 
-static const struct daemon_kind kind = {
+static const struct daemon_kind mysql_daemon_kind = {
 	.program = "quorate-mysql",
 	.file_prefix = "mysql-",
 	.file_suffix = ".state",
@@ -289,7 +289,7 @@ static const struct command_program program = {
 	.summary = "Inspect and repair the replication of an ocf:quorate:mysql resource.",
 	.options = COMMAND_OPTIONS(RESOURCE_NAME_OPTION),
 	.commands = commands,
-	.daemon_kind = &kind,
+	.daemon_kind = &mysql_daemon_kind,
 	.print_versions = query_print_versions,
 };
 

@@ -77,8 +77,8 @@ bool notify_runs_on_node(const char *list, const char *node)
 	return false;
 }
 
-void notify_health_add(struct notify_health *health, const struct notify_tracker *tracker,
-		       bool passing)
+void notify_health_add_result(struct notify_health *health, const struct notify_tracker *tracker,
+			      bool passing)
 {
 	if (!tracker->weight)
 		health->in_fault_state |= passing == tracker->reverse;

@@ -38,8 +38,8 @@ int notify_base_priority(const char *list, const char *node);
 bool notify_runs_on_node(const char *list, const char *node);
 
 /* Updates the FAULT state or the priority in `health` with the result of one health check. */
-void notify_health_add(struct notify_health *health, const struct notify_tracker *tracker,
-		       bool passing);
+void notify_health_add_result(struct notify_health *health, const struct notify_tracker *tracker,
+			      bool passing);
 
 /* Returns the priority limited to 1..254, which is what keepalived reports. */
 int notify_health_priority(const struct notify_health *health);

@@ -22,7 +22,7 @@
 /* Part of the operation's timeout that is reserved for the steps after a script. */
 #define NOTIFY_DEADLINE_MARGIN_MS 2000
 #define ATTRIBUTE_QUERY_TIMEOUT_MS 3000
-#define NOTIFY_OWNER_PRIORITY 255 /* this priority is not adjusted by weights */
+#define VRRP_OWNER_PRIORITY 255 /* this priority is not adjusted by weights */
 
 static const char *const notify_states[NOTIFY_STATE_COUNT] = {"STOP", "BACKUP", "FAULT", "MASTER"};
 
@@ -65,7 +65,7 @@ static bool notify_query_health(struct call *call, const struct notify_config *c
 		struct fault fault = FAULT_INIT;
 
 		if (!node_attribute_get(tracker.attribute, &deadline, &fault, &value)) {
-			notify_health_add(ret_health, &tracker, !strcmp(value.data, "1"));
+			notify_health_add_result(ret_health, &tracker, !strcmp(value.data, "1"));
 			continue;
 		}
 		log_line(&call->log, LOG_WARNING, "cannot query node attribute %s: %s",
@@ -79,11 +79,11 @@ static bool notify_query_health(struct call *call, const struct notify_config *c
  * Starts a script and waits up to `wait` milliseconds for it. The script gets its own session and
  * no output pipe, so that it, and any daemon that it starts, can outlive the agent.
  */
-static int notify_launch(const struct call *call, const char *command, const char *user,
-			 long long wait, struct fault *fault)
+static int notify_launch_script(const struct call *call, const char *command, const char *user,
+				long long wait, struct fault *fault)
 {
-	const struct deadline end = {.at = call->deadline.at -
-					   NOTIFY_DEADLINE_MARGIN_MS * 1000000LL};
+	const struct deadline end = {.at_ns = call->deadline.at_ns -
+					      NOTIFY_DEADLINE_MARGIN_MS * 1000000LL};
 	const struct deadline deadline = deadline_within(&end, wait);
 	struct launch launch = LAUNCH_INIT;
 	struct script_command script;
@@ -115,20 +115,19 @@ static void notify_run_script(struct call *call, const struct notify_config *con
 {
 	struct fault fault = FAULT_INIT;
 
-	if (command && notify_launch(call, command, user, config->wait, &fault))
+	if (command && notify_launch_script(call, command, user, config->wait, &fault))
 		log_line(&call->log, LOG_WARNING, "notification script '%s' failed: %s", command,
 			 fault.reason);
 }
 
-static int notify_priority(struct call *call, const struct notify_config *config)
+static int notify_effective_priority(struct call *call, const struct notify_config *config)
 {
 	struct notify_health health;
 
 	if (config->type == NOTIFY_TYPE_GROUP)
 		return 0;
-	if (notify_base_priority(config->priority, notify_local_node_name()) ==
-	    NOTIFY_OWNER_PRIORITY)
-		return NOTIFY_OWNER_PRIORITY;
+	if (notify_base_priority(config->priority, notify_local_node_name()) == VRRP_OWNER_PRIORITY)
+		return VRRP_OWNER_PRIORITY;
 	(void)notify_query_health(call, config, &health);
 	return notify_health_priority(&health);
 }
@@ -150,7 +149,7 @@ static void notify_enter_state(struct call *call, const struct notify_config *co
 			buf_adds(&command, config->on_any_state.command);
 			shell_format(&command, " %s %s %s %d",
 				     notify_types[config->type == NOTIFY_TYPE_GROUP], config->name,
-				     notify_states[state], notify_priority(call, config));
+				     notify_states[state], notify_effective_priority(call, config));
 		}
 		notify_run_script(call, config, config->on_state[state].command,
 				  config->on_state[state].user);
@@ -229,7 +228,7 @@ static int notify_halt(struct call *call, const void *config)
  * The promotion score is the same on all nodes, so that only the colocation constraint decides
  * which instance is promoted.
  */
-static int notify_score(struct call *call, const void *config, enum role_state state)
+static int notify_promotion_score(struct call *call, const void *config, enum role_state state)
 {
 	return 1;
 }
@@ -242,7 +241,7 @@ static const struct role_ops notify_role = {
 	.activate = notify_activate,
 	.make_standby = notify_make_standby,
 	.halt = notify_halt,
-	.promotion_score = notify_score,
+	.promotion_score = notify_promotion_score,
 };
 
 static const struct action notify_actions[] = {

@@ -7,21 +7,21 @@
 #include "notify/config.h"
 #include "notify/health.h"
 
-#define IN(kind, member) PARAM_FIELD(kind, struct notify_config, member)
+#define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct notify_config, member)
 
 #define ONE_HOUR_MS 3600000
 
 #define SCRIPT_PARAMS(parameter, command_field, user_field, when, arguments)                       \
 	{                                                                                          \
 		.name = #parameter,                                                                \
-		IN(PARAM_STRING, command_field),                                                   \
+		CONFIG_FIELD(PARAM_STRING, command_field),                                         \
 		.reloadable = true,                                                                \
 		.brief = "command to run " when,                                                   \
 		.help = "A command for /bin/sh. " arguments,                                       \
 	},                                                                                         \
 	{                                                                                          \
-		.name = #parameter "_user", IN(PARAM_STRING, user_field), .reloadable = true,      \
-		.brief = "account that runs " #parameter,                                          \
+		.name = #parameter "_user", CONFIG_FIELD(PARAM_STRING, user_field),                \
+		.reloadable = true, .brief = "account that runs " #parameter,                      \
 		.help = "A user name, optionally followed by a space and a group name. If unset, " \
 			"the script runs as " SCRIPT_ACCOUNT_DEFAULT                               \
 			" where that account exists, and otherwise as root.",                      \
@@ -35,14 +35,14 @@ const char *const notify_types[] = {"INSTANCE", "GROUP", NULL};
 const struct param notify_params[] = {
 	{
 		.name = "name",
-		IN(PARAM_STRING, name),
+		CONFIG_FIELD(PARAM_STRING, name),
 		.required = true,
 		.brief = "name of the VRRP instance or sync group",
 		.help = "The second argument of the notify script.",
 	},
 	{
 		.name = "type",
-		IN(PARAM_CHOICE, type),
+		CONFIG_FIELD(PARAM_CHOICE, type),
 		.choices = notify_types,
 		.default_value = "INSTANCE",
 		.brief = "whether name is an instance or a sync group",
@@ -59,7 +59,7 @@ const struct param notify_params[] = {
 	STATE_SCRIPT_PARAMS(notify_stop, NOTIFY_STOP, "when the resource stops"),
 	{
 		.name = "track",
-		IN(PARAM_STRING, track),
+		CONFIG_FIELD(PARAM_STRING, track),
 		.reloadable = true,
 		.brief = "node attributes of health checks",
 		.help = "Space-separated entries of the form ATTRIBUTE[:WEIGHT[:reverse]]. A check "
@@ -70,7 +70,7 @@ const struct param notify_params[] = {
 	},
 	{
 		.name = "priority",
-		IN(PARAM_STRING, priority),
+		CONFIG_FIELD(PARAM_STRING, priority),
 		.default_value = "100",
 		.reloadable = true,
 		.brief = "base priority for the notify script",
@@ -79,7 +79,7 @@ const struct param notify_params[] = {
 	},
 	{
 		.name = "nodes",
-		IN(PARAM_STRING, nodes),
+		CONFIG_FIELD(PARAM_STRING, nodes),
 		.reloadable = true,
 		.brief = "nodes that run the scripts",
 		.help = "Space-separated node names. If unset, all nodes run the scripts. Use this "
@@ -88,7 +88,7 @@ const struct param notify_params[] = {
 	},
 	{
 		.name = "wait",
-		IN(PARAM_DURATION, wait),
+		CONFIG_FIELD(PARAM_DURATION, wait),
 		.default_value = "5s",
 		.max = ONE_HOUR_MS,
 		.reloadable = true,

@@ -32,13 +32,13 @@ struct rsync_config {
 	struct inet network;
 	int port;
 	const char *exclude, *filter_file;
-	long long interval, debounce; /* milliseconds */
-	long list_max;
+	long long full_sync_interval, debounce; /* milliseconds */
+	long max_queued_paths;
 	int mode;
 	long snapshots_to_keep; /* snapshots to keep in addition to the current one */
 	long max_delete, max_delete_percent;
 	const char *max_delete_exempt;
-	bool mountpoint;
+	bool require_mountpoint;
 	const char *conflict_dir; /* NULL: .quorate/conflicts */
 	long conflict_limit;	  /* MiB; 0: unlimited */
 	long long trash_age;	  /* milliseconds; 0: no trash */
@@ -50,10 +50,10 @@ struct rsync_config {
 	const char *ssh_key_file;
 	const char *tls_certificate_file, *tls_key_file, *tls_ca_file;
 	long bwlimit; /* KiB per second; 0: unlimited */
-	bool partial;
-	bool owner, acls, xattrs, hard_links;
+	bool keep_partial_files;
+	bool preserve_owner, acls, xattrs, hard_links;
 	bool fanotify;
-	long checksum_slice; /* percentage of files checksummed in each periodic pass */
+	long checksum_percent; /* percentage of files checksummed in each periodic pass */
 	long long lag_degraded, lag_fail;
 };
 

@@ -19,7 +19,8 @@ int status_print(const struct status *s, struct buf *text)
 		 "sequence=%llu lag=%lld pending=%llu score=%d conflicts=%d\n%s\n",
 		 s->is_source, s->quorate, s->serving, s->dir_rejected, s->deletions_held,
 		 s->failing, (unsigned long long)s->generation, (unsigned long long)s->sequence,
-		 s->lag, (unsigned long long)s->pending_paths, s->score, s->has_conflicts, s->text);
+		 s->lag, (unsigned long long)s->pending_paths, s->score, s->has_conflicts,
+		 s->message);
 	return buf_error(text);
 }
 
@@ -59,26 +60,26 @@ int status_read(const char *text, struct status *ret_status)
 				      .pending_paths = (uint64_t)values[9],
 				      .score = (int)values[10]};
 	if (text[length])
-		(void)snprintf(ret_status->text, sizeof(ret_status->text), "%.*s",
+		(void)snprintf(ret_status->message, sizeof(ret_status->message), "%.*s",
 			       (int)strcspn(text + length + 1, "\n"), text + length + 1);
-	line_sanitize(ret_status->text);
+	line_sanitize(ret_status->message);
 	return 0;
 }
 
 static enum role_state health_evaluate_source(const struct status *s, struct fault *fault)
 {
 	if (s->dir_rejected) {
-		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->text);
+		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->message);
 		return ROLE_FAILED;
 	}
 	/* The source keeps serving while a loss of quorum is unconfirmed. */
 	if (s->serving && !s->failing) {
 		if (s->has_conflicts)
-			(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->text);
+			(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->message);
 		return ROLE_ACTIVE;
 	}
 	(void)fault_set(fault, FAULT_GENERIC, 0, "%s",
-			*s->text    ? s->text :
+			*s->message ? s->message :
 			!s->quorate ? "the directory is not served without quorum" :
 				      "the directory is not served yet");
 	return ROLE_DEGRADED;
@@ -93,9 +94,9 @@ enum role_state health_evaluate(const struct rsync_config *config, const struct 
 		return health_evaluate_source(s, fault);
 	if (lag > config->lag_degraded) /* lag_fail is never shorter */
 		(void)fault_set(fault, FAULT_GENERIC, 0, "out of sync for %lld s%s%s", s->lag,
-				*s->text ? ": " : "", s->text);
+				*s->message ? ": " : "", s->message);
 	else if (s->deletions_held || s->dir_rejected || s->failing)
-		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->text);
+		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->message);
 	else
 		return ROLE_STANDBY;
 	return config->lag_fail && lag > config->lag_fail ? ROLE_FAILED : ROLE_STANDBY_DEGRADED;

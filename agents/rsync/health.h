@@ -22,13 +22,13 @@ struct status {
 	bool serving;	     /* the source's rsync server accepts connections */
 	bool dir_rejected;   /* the checks of rsync/state/guard.h have rejected the directory */
 	bool deletions_held; /* deletions over the limit wait for the administrator */
-	bool failing;	     /* the last pass, the watcher or a hook failed; see `text` */
+	bool failing;	     /* the last pass, the watcher or a hook failed; see `message` */
 	bool has_conflicts;  /* the conflict store is not empty; earlier releases omit this key */
 	uint64_t generation, sequence;
 	long long lag;		/* seconds since this node was last in sync; 0: in sync */
 	uint64_t pending_paths; /* changed paths that are not here yet */
 	int score;		/* promotion score */
-	char text[160];
+	char message[160];
 };
 
 int status_print(const struct status *status, struct buf *text);

@@ -124,7 +124,7 @@ const struct param rsync_params[] = {
 	},
 	{
 		.name = "interval",
-		CONFIG_FIELD(PARAM_DURATION, interval),
+		CONFIG_FIELD(PARAM_DURATION, full_sync_interval),
 		.default_value = "60s",
 		.min = 1000,
 		.max = ONE_DAY_MS,
@@ -136,7 +136,7 @@ const struct param rsync_params[] = {
 	},
 	{
 		.name = "checksum_slice",
-		CONFIG_FIELD(PARAM_INTEGER, checksum_slice),
+		CONFIG_FIELD(PARAM_INTEGER, checksum_percent),
 		.default_value = "0",
 		.max = 100,
 		.reloadable = true,
@@ -156,7 +156,7 @@ const struct param rsync_params[] = {
 	},
 	{
 		.name = "list_max",
-		CONFIG_FIELD(PARAM_INTEGER, list_max),
+		CONFIG_FIELD(PARAM_INTEGER, max_queued_paths),
 		.default_value = "20000",
 		.min = 100,
 		.max = 1000000,
@@ -199,7 +199,7 @@ const struct param rsync_params[] = {
 	},
 	{
 		.name = "mountpoint",
-		CONFIG_FIELD(PARAM_BOOLEAN, mountpoint),
+		CONFIG_FIELD(PARAM_BOOLEAN, require_mountpoint),
 		.default_value = "no",
 		.brief = "require a mount point",
 		.help = "If yes, the directory is neither served nor written to unless a filesystem"
@@ -301,7 +301,7 @@ const struct param rsync_params[] = {
 	},
 	{
 		.name = "partial",
-		CONFIG_FIELD(PARAM_BOOLEAN, partial),
+		CONFIG_FIELD(PARAM_BOOLEAN, keep_partial_files),
 		.default_value = "yes",
 		.reloadable = true,
 		.brief = "resume interrupted transfers",
@@ -310,7 +310,7 @@ const struct param rsync_params[] = {
 	},
 	{
 		.name = "owner",
-		CONFIG_FIELD(PARAM_BOOLEAN, owner),
+		CONFIG_FIELD(PARAM_BOOLEAN, preserve_owner),
 		.default_value = "yes",
 		.brief = "replicate owner and group",
 		.help = "They are replicated numerically, so users must have the same IDs on all "
@@ -513,7 +513,7 @@ static const char *config_combination_error(const struct rsync_config *c)
 		return "lag_fail must not be shorter than lag_degraded";
 	if (c->mode == CONFIG_MODE_SNAPSHOT && c->conflict_dir == NULL)
 		return "mode=snapshot needs conflict_dir: a path outside the replicated directory";
-	if (c->mode == CONFIG_MODE_SNAPSHOT && c->mountpoint)
+	if (c->mode == CONFIG_MODE_SNAPSHOT && c->require_mountpoint)
 		return "mountpoint=yes cannot be combined with mode=snapshot, which makes the directory a symbolic link";
 	return NULL;
 }

@@ -41,7 +41,8 @@
 struct cli_conflicts_context {
 	bool use_trash;
 	const char *since, *to_directory; /* the options, or NULL */
-	const char *name; /* SET[/PATH] to restore, or with `since` a PATH or "."; NULL: list all */
+	const char *
+		restore_path; /* SET[/PATH] to restore, or with `since` a PATH or "."; NULL: list all */
 	int destination_fd;
 	struct changes restored_paths; /* original paths, oldest version first */
 	struct fault *fault;
@@ -120,7 +121,7 @@ static void cli_show_progress(const char *socket)
 }
 
 /* Sends the command's name as a request. On a terminal a child waits for the result, and this process shows the progress. */
-static int cli_request(const struct command_line *line)
+static int cli_send_request(const struct command_line *line)
 {
 	const char *request = line->command->name;
 	struct pollfd child = {.events = POLLIN};
@@ -192,7 +193,7 @@ static int cli_conflicts_restore_entry(int store, const struct entry *saved, int
 	 * file with other names is copied, or writes to it would change them too.
 	 */
 	moved = saved->st.stx_nlink == 1 &&
-		!renameat2(saved->parent, saved->name, to.parent, to.name, RENAME_NOREPLACE);
+		!renameat2(saved->parent_fd, saved->name, to.parent_fd, to.name, RENAME_NOREPLACE);
 	r = moved ? 0 : entry_copy(saved, &to, true);
 	if (!r)
 		r = conflicts_remove(store, saved);
@@ -226,16 +227,17 @@ static void cli_conflicts_visit_entry(struct cli_conflicts_context *v, int store
 	char size[32];
 	int r;
 
-	if (v->name && !(v->since && !strcmp(v->name, ".")) &&
-	    !cli_conflicts_matches(v->since ? path : e->path, v->name))
+	if (v->restore_path && !(v->since && !strcmp(v->restore_path, ".")) &&
+	    !cli_conflicts_matches(v->since ? path : e->path, v->restore_path))
 		return;
-	if ((directory && !(v->use_trash && v->name)) || changes_find(&v->restored_paths, path))
+	if ((directory && !(v->use_trash && v->restore_path)) ||
+	    changes_find(&v->restored_paths, path))
 		return;
 	if (v->use_trash && !directory && cli_conflicts_was_modified(e))
 		cli_conflicts_print(
 			stderr,
 			"warning: modified through a hard link while in the trash:", e->path);
-	if (!v->name) {
+	if (!v->restore_path) {
 		(void)snprintf(size, sizeof(size), "%12llu", (unsigned long long)e->st.stx_size);
 		cli_conflicts_print(stdout, size, e->path);
 		return;
@@ -248,7 +250,7 @@ static void cli_conflicts_visit_entry(struct cli_conflicts_context *v, int store
 				     r == -EEXIST ? "; restore it elsewhere with --to" : "");
 }
 
-/* Visits either the CONFLICTS_REPLACED_SUFFIX sets or the others, oldest first. */
+/* Visits either the CONFLICTS_LEGACY_SET_SUFFIX sets or the others, oldest first. */
 static void cli_conflicts_visit_store(struct cli_conflicts_context *v, int store, bool replaced)
 {
 	AUTO_CONFLICTS_SETS struct conflicts_sets sets = conflicts_list_sets(store);
@@ -258,7 +260,7 @@ static void cli_conflicts_visit_store(struct cli_conflicts_context *v, int store
 	for (int i = 0; i < sets.count; i++) {
 		const char *set = sets.items[i]->d_name;
 
-		if (conflicts_set_is_replaced(set) != replaced ||
+		if (conflicts_set_is_legacy(set) != replaced ||
 		    (v->since && strcmp(set, v->since) < 0))
 			continue;
 		for (walk_start(&walk, store, set, NULL); walk_next_replicated(&walk);)
@@ -281,9 +283,10 @@ static int cli_conflicts_list_or_restore(const struct rsync_config *config,
 	if (r && r != -ENOENT)
 		return r;
 	*v->fault = FAULT_INIT;
-	r = v->name ? trusted_path_open(v->to_directory ? v->to_directory : config->directory,
-					&top_fd, v->fault) :
-		      0;
+	r = v->restore_path ?
+		    trusted_path_open(v->to_directory ? v->to_directory : config->directory,
+				      &top_fd, v->fault) :
+		    0;
 	if (r)
 		return r;
 	v->destination_fd = top_fd;
@@ -291,14 +294,14 @@ static int cli_conflicts_list_or_restore(const struct rsync_config *config,
 		cli_conflicts_visit_store(v, store, v->use_trash);
 	if (trash >= 0)
 		cli_conflicts_visit_store(v, trash, false);
-	if (!v->name || v->restored_paths.count || v->error)
+	if (!v->restore_path || v->restored_paths.count || v->error)
 		return v->error;
 	return fault_set(
 		v->fault, FAULT_GENERIC, -ENOENT,
 		v->use_trash ?
 			"the trash does not contain %s; see quorate-rsync conflicts --trash" :
 			"no conflict is named %s; see quorate-rsync conflicts",
-		v->name);
+		v->restore_path);
 }
 
 static int cli_require_source(const struct local_daemon *daemon, struct fault *fault)
@@ -336,7 +339,7 @@ static int cli_conflicts(const struct command_line *line)
 	struct cli_conflicts_context v = {.use_trash = command_has_option(line, "trash"),
 					  .since = command_option_value(line, "since"),
 					  .to_directory = command_option_value(line, "to"),
-					  .name = name ? name : conflict,
+					  .restore_path = name ? name : conflict,
 					  .fault = &fault};
 	struct local_daemon daemon;
 	int r;
@@ -347,7 +350,7 @@ static int cli_conflicts(const struct command_line *line)
 	if (name && *name && name[strlen(name) - 1] == '/')
 		name[strlen(name) - 1] = '\0';
 	if (name && !strncmp(name, "./", 2))
-		v.name += 2;
+		v.restore_path += 2;
 	r = lookup_one_daemon(line, line->operands[restores], &daemon);
 	if (r)
 		return r;
@@ -408,14 +411,15 @@ static const struct command *const commands[] = {
 	RESOURCE_COMMAND("status", query_status_command,
 			 "show the role, generation, lag, pending paths and error of each node",
 			 query_status_options),
-	RESOURCE_COMMAND("sync", cli_request, "run a full pass and wait for it", request_options),
-	RESOURCE_COMMAND("allow", cli_request,
+	RESOURCE_COMMAND("sync", cli_send_request, "run a full pass and wait for it",
+			 request_options),
+	RESOURCE_COMMAND("allow", cli_send_request,
 			 "run one full pass without the deletion and conflict limits",
 			 request_options),
-	RESOURCE_COMMAND("accept", cli_request,
+	RESOURCE_COMMAND("accept", cli_send_request,
 			 "declare the local directory valid although the guard rejects it",
 			 request_options),
-	RESOURCE_COMMAND("rollback", cli_request,
+	RESOURCE_COMMAND("rollback", cli_send_request,
 			 "return to the previous snapshot (mode=snapshot, on the source)",
 			 request_options),
 	RESOURCE_COMMAND("conflicts", cli_conflicts,
@@ -430,7 +434,7 @@ static const struct command *const commands[] = {
 	NULL,
 };
 
-static const struct daemon_kind kind = {
+static const struct daemon_kind rsync_daemon_kind = {
 	.program = CLI_PROGRAM,
 	.file_prefix = "rsync-",
 	.file_suffix = ".state",
@@ -445,7 +449,7 @@ static const struct command_program program = {
 	.summary = "Inspect and control ocf:quorate:rsync resources.",
 	.options = COMMAND_OPTIONS(RESOURCE_NAME_OPTION),
 	.commands = commands,
-	.daemon_kind = &kind,
+	.daemon_kind = &rsync_daemon_kind,
 	.print_versions = query_print_versions,
 };
 

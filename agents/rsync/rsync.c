@@ -34,7 +34,7 @@
 #define RSYNC_ATTRIBUTE_TIMEOUT_MS 5000
 
 /* The daemon's lock and socket are named after the instance's run record. */
-static int rsync_daemon_ctl(struct call *call, struct daemon_ctl *ret_ctl)
+static int rsync_init_daemon_ctl(struct call *call, struct daemon_ctl *ret_ctl)
 {
 	int r = daemon_ctl_init(ret_ctl, call->record_path);
 
@@ -105,7 +105,7 @@ static int rsync_observe(struct call *call, const void *config, void *observatio
 {
 	enum role_state *ret_state = observation;
 	struct daemon_ctl ctl;
-	int r = rsync_daemon_ctl(call, &ctl);
+	int r = rsync_init_daemon_ctl(call, &ctl);
 
 	if (r)
 		return r;
@@ -134,11 +134,11 @@ static struct role_decision rsync_decide(const void *config, const void *observa
 	return (struct role_decision){.state = state};
 }
 
-static int rsync_request(struct call *call, const char *request)
+static int rsync_send_request(struct call *call, const char *request)
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct daemon_ctl ctl;
-	int r = rsync_daemon_ctl(call, &ctl);
+	int r = rsync_init_daemon_ctl(call, &ctl);
 
 	if (!r)
 		r = daemon_ctl_start(&ctl, RSYNC_DAEMON, call->record_path, &call->deadline,
@@ -148,7 +148,7 @@ static int rsync_request(struct call *call, const char *request)
 
 static int rsync_activate(struct call *call, const void *config)
 {
-	return rsync_request(call, "promote");
+	return rsync_send_request(call, "promote");
 }
 
 static int rsync_make_standby(struct call *call, const void *config)
@@ -159,19 +159,19 @@ static int rsync_make_standby(struct call *call, const void *config)
 	/* The daemon may wait for the targets for three quarters of the remaining time. */
 	(void)snprintf(request, sizeof(request), "demote %d",
 		       deadline_left(&call->deadline) / 1000 * 3 / 4);
-	r = rsync_request(call, request);
+	r = rsync_send_request(call, request);
 	/* Two resources that start concurrently find each other only once their daemons run. */
 	if (!r && !strcmp(call->action, "start"))
 		return other_resource_check_directory(call->record_path, config, &call->fault);
 	if (r != -EINVAL)
 		return r;
 	call->fault = FAULT_INIT; /* an earlier release accepts "demote" only without an argument */
-	return rsync_request(call, "demote");
+	return rsync_send_request(call, "demote");
 }
 
 static int rsync_reload(struct call *call, const void *config, enum role_state state)
 {
-	return rsync_request(call, "reload");
+	return rsync_send_request(call, "reload");
 }
 
 /*
@@ -237,9 +237,9 @@ static int rsync_halt(struct call *call, const void *config)
 						RSYNCD_SECRETS_SUFFIX, ".rules"};
 	char path[sizeof(call->record_path) + 32];
 	struct daemon_ctl ctl;
-	int r = rsync_daemon_ctl(call, &ctl);
+	int r = rsync_init_daemon_ctl(call, &ctl);
 	/* The lock file of a daemon does not survive a reboot. */
-	const bool same_boot = !r && !access(ctl.lock, F_OK);
+	const bool same_boot = !r && !access(ctl.lock_path, F_OK);
 
 	if (!r)
 		r = daemon_ctl_stop(&ctl, &call->deadline, &call->fault);
@@ -259,7 +259,7 @@ static int rsync_score(struct call *call, const void *config, enum role_state st
 	struct status status = {.score = 1};
 	struct daemon_ctl ctl;
 
-	if (!rsync_daemon_ctl(call, &ctl))
+	if (!rsync_init_daemon_ctl(call, &ctl))
 		(void)rsync_query_status(call, &ctl, &status);
 	call->fault = fault;
 	return status.score;

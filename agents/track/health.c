@@ -4,8 +4,8 @@
 
 #include "track/config.h"
 
-struct track_health track_health_next(const struct track_config *config, struct track_health health,
-				      bool success)
+struct track_health track_health_add_result(const struct track_config *config,
+					    struct track_health health, bool success)
 {
 	if (!health.has_result)
 		health = (struct track_health){true, success && !config->init_fail, 0};

@@ -17,5 +17,5 @@ struct track_health {
 };
 
 /* Returns the state of the health check after one more run of the script. */
-struct track_health track_health_next(const struct track_config *config, struct track_health health,
-				      bool success);
+struct track_health track_health_add_result(const struct track_config *config,
+					    struct track_health health, bool success);

@@ -3,14 +3,14 @@
 #include "host/script.h"
 #include "track/config.h"
 
-#define IN(kind, member) PARAM_FIELD(kind, struct track_config, member)
+#define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct track_config, member)
 
 #define ONE_DAY_MS 86400000
 
 const struct param track_params[] = {
 	{
 		.name = "script",
-		IN(PARAM_STRING, script),
+		CONFIG_FIELD(PARAM_STRING, script),
 		.required = true,
 		.reloadable = true,
 		.brief = "health check command",
@@ -20,7 +20,7 @@ const struct param track_params[] = {
 	},
 	{
 		.name = "attribute",
-		IN(PARAM_STRING, attribute),
+		CONFIG_FIELD(PARAM_STRING, attribute),
 		.required = true,
 		.unique_group = "attribute",
 		.brief = "node attribute for the result",
@@ -30,7 +30,7 @@ const struct param track_params[] = {
 	},
 	{
 		.name = "timeout",
-		IN(PARAM_DURATION, timeout),
+		CONFIG_FIELD(PARAM_DURATION, timeout),
 		.default_value = "10s",
 		.min = 1,
 		.max = ONE_DAY_MS,
@@ -43,7 +43,7 @@ const struct param track_params[] = {
 	},
 	{
 		.name = "rise",
-		IN(PARAM_INTEGER, rise),
+		CONFIG_FIELD(PARAM_INTEGER, rise),
 		.default_value = "1",
 		.min = 1,
 		.max = INT_MAX,
@@ -53,7 +53,7 @@ const struct param track_params[] = {
 	},
 	{
 		.name = "fall",
-		IN(PARAM_INTEGER, fall),
+		CONFIG_FIELD(PARAM_INTEGER, fall),
 		.default_value = "1",
 		.min = 1,
 		.max = INT_MAX,
@@ -63,7 +63,7 @@ const struct param track_params[] = {
 	},
 	{
 		.name = "user",
-		IN(PARAM_STRING, user),
+		CONFIG_FIELD(PARAM_STRING, user),
 		.reloadable = true,
 		.brief = "account that runs the script",
 		.help = "A user name, optionally followed by a space and a group name. If unset, the "
@@ -72,7 +72,7 @@ const struct param track_params[] = {
 	},
 	{
 		.name = "init_fail",
-		IN(PARAM_BOOLEAN, init_fail),
+		CONFIG_FIELD(PARAM_BOOLEAN, init_fail),
 		.default_value = "false",
 		.reloadable = true,
 		.brief = "start in the failed state",

@@ -22,8 +22,9 @@
 #define TRACK_PASSING_KEY "passing"
 #define TRACK_STREAK_KEY "streak"
 
-#define TRACK_NAME_MAX 200
-#define TRACK_NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
+#define ATTRIBUTE_NAME_LENGTH_MAX 200
+#define ATTRIBUTE_NAME_CHARACTERS                                                                  \
+	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 /* Part of the operation's timeout that is reserved for ending the script and publishing the result. */
 #define TRACK_DEADLINE_MARGIN_MS 2000
 
@@ -40,10 +41,10 @@ static struct track_health track_recorded_health(const struct call *call)
 static int track_run_script(const struct call *call, const struct track_config *config,
 			    struct fault *fault)
 {
-	const struct deadline end = {.at = call->deadline.at -
-					   TRACK_DEADLINE_MARGIN_MS * 1000000LL};
+	const struct deadline end = {.at_ns = call->deadline.at_ns -
+					      TRACK_DEADLINE_MARGIN_MS * 1000000LL};
 	const struct deadline deadline = deadline_within(&end, config->timeout);
-	struct spawn_options options = {.input = -1, .output = -1, .starts_services = true};
+	struct spawn_options options = {.stdin_fd = -1, .stdout_fd = -1, .may_daemonize = true};
 	AUTO_BUF struct buf output = BUF_INIT;
 	struct script_command script;
 	int status = 0, r = script_prepare(config->script, config->user, &script, fault);
@@ -71,7 +72,7 @@ static void track_update_health(struct call *call, const struct track_config *co
 	struct fault fault = FAULT_INIT;
 	const struct track_health before = track_recorded_health(call);
 	const struct track_health now =
-		track_health_next(config, before, !track_run_script(call, config, &fault));
+		track_health_add_result(config, before, !track_run_script(call, config, &fault));
 	char streak[24];
 
 	(void)num_text((unsigned long long)now.contrary_results, streak);
@@ -141,12 +142,13 @@ static int track_check_params(const void *config, struct fault *fault)
 			fault, FAULT_CONFIGURED, -EINVAL,
 			"attribute '%s' is reserved: Pacemaker would act on its value; choose another name",
 			name);
-	if (strlen(name) <= TRACK_NAME_MAX && !name[strspn(name, TRACK_NAME_CHARACTERS)])
+	if (strlen(name) <= ATTRIBUTE_NAME_LENGTH_MAX &&
+	    !name[strspn(name, ATTRIBUTE_NAME_CHARACTERS)])
 		return 0;
 	return fault_set(
 		fault, FAULT_CONFIGURED, -EINVAL,
 		"attribute must consist of at most %d letters, digits, dots, hyphens and underscores",
-		TRACK_NAME_MAX);
+		ATTRIBUTE_NAME_LENGTH_MAX);
 }
 
 static int track_check_host(struct call *call, const void *config)

@@ -32,12 +32,12 @@
 
 struct announcements {
 	struct snapshot *snapshot;
-	const struct wanted_addr_list *wanted;
-	int fd, watch;		/* the packet socket, and the kernel's address events */
-	bool *deleted;		/* parallel to `wanted` */
-	size_t remaining;	/* addresses that have not been deleted */
-	struct inet *addresses; /* space for the addresses of one interface */
-	int sent_to_routers;	/* advertisements sent to the all-routers group so far */
+	const struct wanted_addr_list *wanted_addrs;
+	int packet_fd, addr_event_fd; /* the packet socket, and the kernel's address events */
+	bool *addr_deleted;	      /* parallel to `wanted_addrs` */
+	size_t remaining_addrs;	      /* addresses that have not been deleted */
+	struct inet *addresses;	      /* space for the addresses of one interface */
+	int sent_to_routers;	      /* advertisements sent to the all-routers group so far */
 	struct deadline next_router_announcement; /* not before this time */
 };
 
@@ -59,7 +59,7 @@ static bool router_announcement_is_due(struct announcements *announcements)
 static int announcements_send_once(struct announcements *announcements, struct netlink *netlink,
 				   const struct deadline *deadline, struct fault *fault)
 {
-	const struct wanted_addr_list *wanted = announcements->wanted;
+	const struct wanted_addr_list *wanted = announcements->wanted_addrs;
 	const bool to_routers = router_announcement_is_due(announcements);
 	struct link_list *links = &announcements->snapshot->links;
 	struct inet *addresses = announcements->addresses;
@@ -72,15 +72,16 @@ static int announcements_send_once(struct announcements *announcements, struct n
 		if (!link || wanted_addr_first_on_link(wanted, i) != i)
 			continue;
 		for (size_t k = i; k < wanted->count; k = wanted_addr_next_on_link(wanted, k))
-			if (!announcements->deleted[k])
+			if (!announcements->addr_deleted[k])
 				addresses[count++] = wanted->items[k].inet;
 		if (netlink)
 			(void)link_by_index(netlink, link->index, NULL,
 					    &links->items[link - links->items]);
-		r = announce_send(announcements->fd, link, addresses, count, deadline, fault);
+		r = announce_send(announcements->packet_fd, link, addresses, count, deadline,
+				  fault);
 		if (!r && to_routers)
-			r = announce_send_to_routers(announcements->fd, link, addresses, count,
-						     deadline, fault);
+			r = announce_send_to_routers(announcements->packet_fd, link, addresses,
+						     count, deadline, fault);
 	}
 	return r < 0 ? r : 0;
 }
@@ -102,10 +103,10 @@ static void announcements_drop_deleted(const struct addr *addr, void *data)
 	const struct inet_list *ip = &announcements->snapshot->config->ip;
 	const struct inet *ours = inet_list_find(ip, &addr->inet);
 
-	if (!ours || announcements->wanted->items[ours - ip->items].ifindex != addr->ifindex)
+	if (!ours || announcements->wanted_addrs->items[ours - ip->items].ifindex != addr->ifindex)
 		return;
-	announcements->remaining -= !announcements->deleted[ours - ip->items];
-	announcements->deleted[ours - ip->items] = true;
+	announcements->remaining_addrs -= !announcements->addr_deleted[ours - ip->items];
+	announcements->addr_deleted[ours - ip->items] = true;
 }
 
 /*
@@ -119,11 +120,11 @@ static bool announcements_wait(struct announcements *announcements, const struct
 
 	do {
 		passed = deadline_passed(due);
-		if (!deadline_poll(due, announcements->watch, POLLIN) &&
-		    addr_watch_read(announcements->watch, announcements_drop_deleted,
+		if (!deadline_poll(due, announcements->addr_event_fd, POLLIN) &&
+		    addr_watch_read(announcements->addr_event_fd, announcements_drop_deleted,
 				    announcements))
 			return false;
-		if (!announcements->remaining)
+		if (!announcements->remaining_addrs)
 			return false;
 	} while (!passed);
 	return true;
@@ -133,7 +134,7 @@ static bool announcements_wait(struct announcements *announcements, const struct
  * Returns the length of the schedule in the background. A switch port that has just regained its carrier may not
  * forward yet, and a router that misses every announcement keeps the previous node's hardware address.
  */
-static long announcements_count(const struct call *call, const struct vip_config *config)
+static long announcements_planned_count(const struct call *call, const struct vip_config *config)
 {
 	if (call_has_param(call, "arp_count") || config->arp_interval != PARAM_UNSET ||
 	    !recovery_is_pending(call))
@@ -147,7 +148,8 @@ static void announcements_send_repeats(struct announcements *announcements, long
 	const long long first = clock_ns(CLOCK_MONOTONIC);
 
 	for (long n = 1; n < count; n++) {
-		struct deadline due = {.at = first + announcement_delay_ms(config, n) * 1000000LL};
+		struct deadline due = {.at_ns = first +
+						announcement_delay_ms(config, n) * 1000000LL};
 		AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 		struct deadline send_deadline;
 		int r;
@@ -167,12 +169,12 @@ static int announcements_start_repeats(struct announcements *announcements, stru
 	const bool fits_timeout = announcement_delay_ms(config, config->arp_count - 1) <
 				  deadline_left(&call->deadline);
 	static const struct privileges no_privileges = {.seccomp = true};
-	const long count = announcements_count(call, config);
+	const long count = announcements_planned_count(call, config);
 	pid_t child;
 
-	announcements->watch = addr_watch_open(0, &call->fault);
-	if (announcements->watch < 0)
-		return announcements->watch;
+	announcements->addr_event_fd = addr_watch_open(0, &call->fault);
+	if (announcements->addr_event_fd < 0)
+		return announcements->addr_event_fd;
 	if (!config->arp_bg && fits_timeout) {
 		announcements_send_repeats(announcements, config->arp_count);
 		return 0;
@@ -188,7 +190,7 @@ static int announcements_start_repeats(struct announcements *announcements, stru
 			"cannot fork the process that repeats the address announcements");
 	if (child)
 		return 0;
-	detach_child("vip-announce", announcements->fd, announcements->watch);
+	detach_child("vip-announce", announcements->packet_fd, announcements->addr_event_fd);
 	(void)privileges_limit(&no_privileges); /* the sockets are already open */
 	announcements_send_repeats(announcements, count);
 	_exit(0);
@@ -200,22 +202,22 @@ int announcements_send(struct call *call, struct snapshot *snapshot,
 	AUTO_FREE bool *deleted = calloc(wanted->count, sizeof(*deleted));
 	AUTO_FREE struct inet *addresses = calloc(wanted->count, sizeof(*addresses));
 	struct announcements announcements = {.snapshot = snapshot,
-					      .wanted = wanted,
-					      .watch = -1,
-					      .deleted = deleted,
-					      .remaining = wanted->count,
+					      .wanted_addrs = wanted,
+					      .addr_event_fd = -1,
+					      .addr_deleted = deleted,
+					      .remaining_addrs = wanted->count,
 					      .addresses = addresses};
 	int r;
 
 	if (!deleted || !addresses)
 		return fault_set(&call->fault, FAULT_GENERIC, -ENOMEM, "%s", strerror(ENOMEM));
-	announcements.fd = announce_open(&call->fault);
-	if (announcements.fd < 0)
-		return announcements.fd;
+	announcements.packet_fd = announce_open(&call->fault);
+	if (announcements.packet_fd < 0)
+		return announcements.packet_fd;
 	r = announcements_send_once(&announcements, NULL, &call->deadline, &call->fault);
 	if (!r && snapshot->config->arp_count > 1)
 		r = announcements_start_repeats(&announcements, call);
-	cleanup_close(&announcements.fd);
-	cleanup_close(&announcements.watch);
+	cleanup_close(&announcements.packet_fd);
+	cleanup_close(&announcements.addr_event_fd);
 	return r;
 }

@@ -72,7 +72,7 @@ static const struct addr *health_find_addr(const struct health_input *input,
 	return found;
 }
 
-#define REPORT_BROKEN(...) (fault_set(fault, FAULT_GENERIC, 0, __VA_ARGS__), ROLE_FAILED)
+#define REPORT_FAILED(...) (fault_set(fault, FAULT_GENERIC, 0, __VA_ARGS__), ROLE_FAILED)
 
 static enum role_state health_of_placement(const struct health_input *input,
 					   const struct addr *addr, int expected,
@@ -82,20 +82,20 @@ static enum role_state health_of_placement(const struct health_input *input,
 	const char *name = inet_host_text(&addr->inet, text);
 
 	if (expected < 0)
-		return REPORT_BROKEN(
+		return REPORT_FAILED(
 			"%s is on %s, not on the interface that is configured or was selected at start",
 			name, health_link_name(input, addr->ifindex, link_name));
 	if (expected && addr->ifindex != expected)
-		return REPORT_BROKEN("%s is on %s, not on %s", name,
+		return REPORT_FAILED("%s is on %s, not on %s", name,
 				     health_link_name(input, addr->ifindex, link_name),
 				     health_link_name(input, expected, other_name));
 	for (const struct addr *a = NULL; (a = addr_list_next(input->addrs, &addr->inet, 0, a));) {
 		if (health_is_standby_addr(input, a) || a == addr)
 			continue;
 		if (a->ifindex != addr->ifindex)
-			return REPORT_BROKEN("%s is also on %s", name,
+			return REPORT_FAILED("%s is also on %s", name,
 					     health_link_name(input, a->ifindex, other_name));
-		return REPORT_BROKEN("%s is assigned twice, as /%d and as /%d", name,
+		return REPORT_FAILED("%s is assigned twice, as /%d and as /%d", name,
 				     addr->inet.prefix, a->inet.prefix);
 	}
 	return ROLE_ACTIVE;
@@ -110,18 +110,18 @@ static enum role_state health_of_attributes(const struct vip_config *config,
 	const char *name = inet_host_text(&addr->inet, text);
 
 	if (prefix != INET_NO_PREFIX && addr->inet.prefix != prefix)
-		return REPORT_BROKEN("%s has prefix length /%d instead of /%d", name,
+		return REPORT_FAILED("%s has prefix length /%d instead of /%d", name,
 				     addr->inet.prefix, prefix);
 	if (addr->flags & IFA_F_DADFAILED)
-		return REPORT_BROKEN("%s failed duplicate address detection: another host uses it",
+		return REPORT_FAILED("%s failed duplicate address detection: another host uses it",
 				     name);
 	if ((addr->flags & IFA_F_TENTATIVE) && !(addr->flags & IFA_F_OPTIMISTIC))
-		return REPORT_BROKEN(
+		return REPORT_FAILED(
 			"%s is tentative: duplicate address detection has not finished", name);
 	if (label && link && addr->inet.family == AF_INET) {
 		(void)LINE_JOIN(wanted, link->name, ":", label);
 		if (strcmp(addr->label, wanted))
-			return REPORT_BROKEN("%s lacks the label %s", name, wanted);
+			return REPORT_FAILED("%s lacks the label %s", name, wanted);
 	}
 	if (addr->valid_lft != ADDR_FOREVER)
 		return fault_set(fault, FAULT_GENERIC, ROLE_DEGRADED,
@@ -141,18 +141,18 @@ enum role_state health_of_link(const struct vip_config *config, const struct lin
 	if (!link)
 		return ROLE_ACTIVE;
 	if (!link_is_up(link))
-		return REPORT_BROKEN("%s is down", link->name);
+		return REPORT_FAILED("%s is down", link->name);
 	if (!config->check_link_status || (link->flags & IFF_LOOPBACK))
 		return ROLE_ACTIVE;
 	vrf = link->vrf ? link_list_find(links, link->vrf) : NULL;
 	if (vrf && !link_is_up(vrf))
-		return REPORT_BROKEN("%s is unusable: its VRF %s is down", link->name, vrf->name);
+		return REPORT_FAILED("%s is unusable: its VRF %s is down", link->name, vrf->name);
 	lower = link->parent_index ? link_list_find(links, link->parent_index) : NULL;
 	if (lower && (!link_is_up(lower) || !link_has_carrier(lower)))
-		return REPORT_BROKEN("%s has no carrier: its parent device %s %s", link->name,
+		return REPORT_FAILED("%s has no carrier: its parent device %s %s", link->name,
 				     lower->name, link_is_up(lower) ? "has no carrier" : "is down");
 	if (!link_has_carrier(link))
-		return REPORT_BROKEN("%s has no carrier", link->name);
+		return REPORT_FAILED("%s has no carrier", link->name);
 	return ROLE_ACTIVE;
 }
 
@@ -196,7 +196,7 @@ static enum role_state health_of_standby(const struct vip_config *config,
 		if (addr_list_next(input->addrs, &config->ip.items[i], LOOPBACK_LINK_INDEX, NULL))
 			state = ROLE_STANDBY;
 		else if (input->recorded_standby)
-			return REPORT_BROKEN(
+			return REPORT_FAILED(
 				"%s is missing from lo, where an unpromoted instance with lvs_support must hold it",
 				inet_host_text(&config->ip.items[i], text));
 	return state;

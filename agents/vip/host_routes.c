@@ -181,8 +181,8 @@ static bool host_routes_record_route(struct call *call, struct snapshot *snapsho
 }
 
 /* Returns the address that provides the connected route. A /32 or /128 relies on another one, if there is any. */
-static const struct addr *host_routes_find_provider(const struct snapshot *snapshot,
-						    const struct addr *addr)
+static const struct addr *host_routes_find_subnet_addr(const struct snapshot *snapshot,
+						       const struct addr *addr)
 {
 	const int full = inet_bits(addr->inet.family);
 
@@ -234,7 +234,7 @@ void host_routes_collect(struct call *call, struct snapshot *snapshot,
 		count += host_routes_record_route(call, snapshot, addr, 0);
 		if (snapshot->config->noprefixroute)
 			continue;
-		provider = host_routes_find_provider(snapshot, addr);
+		provider = host_routes_find_subnet_addr(snapshot, addr);
 		if (addr->inet.family == AF_INET)
 			count += host_routes_record_route(call, snapshot, addr,
 							  provider->inet.prefix);

@@ -16,9 +16,9 @@
 #include "vip/routing_text.h"
 #include "vip/snapshot.h"
 
-#define IN(kind, member) PARAM_FIELD(kind, struct vip_config, member)
+#define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct vip_config, member)
 
-#define IGNORED(parameter, reason)                                                                 \
+#define IGNORED_PARAM(parameter, reason)                                                           \
 	{                                                                                          \
 		.name = (parameter), .type = PARAM_STRING, .support = PARAM_IGNORED,               \
 		.alias_or_reason = (reason), .brief = "ignored",                                   \
@@ -31,7 +31,7 @@
 const struct param vip_params[] = {
 	{
 		.name = "ip",
-		IN(PARAM_ADDRESSES, ip),
+		CONFIG_FIELD(PARAM_ADDRESSES, ip),
 		.unique_group = "address",
 		.required = true,
 		.brief = "virtual IP addresses",
@@ -41,7 +41,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "nic",
-		IN(PARAM_STRING, nic),
+		CONFIG_FIELD(PARAM_STRING, nic),
 		.brief = "network interface",
 		.help = "Name or alternative name of the interface to add the addresses to. By "
 			"default, the interface of the connected route that contains the address is "
@@ -51,7 +51,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "cidr_netmask",
-		IN(PARAM_STRING, cidr_netmask),
+		CONFIG_FIELD(PARAM_STRING, cidr_netmask),
 		.brief = "prefix length",
 		.help = "Prefix length (24) or IPv4 netmask (255.255.255.0) for addresses that do not "
 			"specify one. By default, the prefix length of the connected route is used.",
@@ -66,14 +66,14 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "broadcast",
-		IN(PARAM_STRING, broadcast),
+		CONFIG_FIELD(PARAM_STRING, broadcast),
 		.brief = "IPv4 broadcast address",
 		.help = "A broadcast address, \"+\" for the highest address of the subnet, or \"-\" "
 			"for none. The default is \"+\", which sets none for /31 and /32.",
 	},
 	{
 		.name = "iflabel",
-		IN(PARAM_STRING, iflabel),
+		CONFIG_FIELD(PARAM_STRING, iflabel),
 		.brief = "label for IPv4 addresses",
 		.help = "Label to append to the interface name: iflabel=web on eth0 gives eth0:web. "
 			"The result must not exceed 15 characters. The monitor fails if the label is "
@@ -81,7 +81,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "lvs_support",
-		IN(PARAM_BOOLEAN, lvs_support),
+		CONFIG_FIELD(PARAM_BOOLEAN, lvs_support),
 		.default_value = "false",
 		.brief = "the node is also an LVS-DR real server",
 		.help = "Keep the addresses on the loopback interface while they are not active on "
@@ -93,7 +93,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "lvs_ipv6_addrlabel",
-		IN(PARAM_BOOLEAN, lvs_ipv6_addrlabel),
+		CONFIG_FIELD(PARAM_BOOLEAN, lvs_ipv6_addrlabel),
 		.brief = "do not use the IPv6 addresses as source addresses",
 		.help = "Assign a separate address label (see ip-addrlabel(8)) to the IPv6 addresses, "
 			"so that the kernel does not select them as the source of outgoing "
@@ -101,7 +101,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "lvs_ipv6_addrlabel_value",
-		IN(PARAM_INTEGER, lvs_ipv6_addrlabel_value),
+		CONFIG_FIELD(PARAM_INTEGER, lvs_ipv6_addrlabel_value),
 		.default_value = "99",
 		.max = 2147483646,
 		.brief = "IPv6 address label",
@@ -110,7 +110,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "arp_interval",
-		IN(PARAM_INTEGER, arp_interval),
+		CONFIG_FIELD(PARAM_INTEGER, arp_interval),
 		.min = 10,
 		.max = 60000,
 		.reloadable = true,
@@ -121,7 +121,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "arp_count",
-		IN(PARAM_INTEGER, arp_count),
+		CONFIG_FIELD(PARAM_INTEGER, arp_count),
 		.default_value = "5",
 		.max = 1000,
 		.reloadable = true,
@@ -133,7 +133,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "arp_count_refresh",
-		IN(PARAM_INTEGER, arp_count_refresh),
+		CONFIG_FIELD(PARAM_INTEGER, arp_count_refresh),
 		.default_value = "0",
 		.max = 10,
 		.reloadable = true,
@@ -142,7 +142,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "arp_bg",
-		IN(PARAM_BOOLEAN, arp_bg),
+		CONFIG_FIELD(PARAM_BOOLEAN, arp_bg),
 		.default_value = "true",
 		.reloadable = true,
 		.brief = "repeat announcements in the background",
@@ -150,11 +150,11 @@ const struct param vip_params[] = {
 			"background process. That process exits after the last announcement, or when "
 			"the addresses are removed.",
 	},
-	IGNORED("arp_sender", "the agent sends its own announcements"),
-	IGNORED("send_arp_opts", "the agent sends its own announcements"),
+	IGNORED_PARAM("arp_sender", "the agent sends its own announcements"),
+	IGNORED_PARAM("send_arp_opts", "the agent sends its own announcements"),
 	{
 		.name = "run_arping",
-		IN(PARAM_BOOLEAN, run_arping),
+		CONFIG_FIELD(PARAM_BOOLEAN, run_arping),
 		.default_value = "true",
 		.reloadable = true,
 		.brief = "check for IPv4 address conflicts",
@@ -163,7 +163,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "nodad",
-		IN(PARAM_BOOLEAN, nodad),
+		CONFIG_FIELD(PARAM_BOOLEAN, nodad),
 		.default_value = "false",
 		.reloadable = true,
 		.brief = "skip the check for IPv6 address conflicts",
@@ -173,7 +173,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "conflict_wait",
-		IN(PARAM_DURATION, conflict_wait),
+		CONFIG_FIELD(PARAM_DURATION, conflict_wait),
 		.default_value = "150ms",
 		.max = 10000,
 		.reloadable = true,
@@ -184,7 +184,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "network_wait",
-		IN(PARAM_DURATION, network_wait),
+		CONFIG_FIELD(PARAM_DURATION, network_wait),
 		.default_value = "5s",
 		.max = 60000,
 		.reloadable = true,
@@ -197,7 +197,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "noprefixroute",
-		IN(PARAM_BOOLEAN, noprefixroute),
+		CONFIG_FIELD(PARAM_BOOLEAN, noprefixroute),
 		.default_value = "false",
 		.brief = "do not add a prefix route",
 		.help = "Prevent the kernel from adding a connected route for the subnet of each "
@@ -205,7 +205,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "preferred_lft",
-		IN(PARAM_STRING, preferred_lft),
+		CONFIG_FIELD(PARAM_STRING, preferred_lft),
 		.default_value = "forever",
 		.brief = "preferred lifetime of IPv6 addresses",
 		.help = "A number of seconds, or \"forever\". 0 marks the addresses as deprecated: "
@@ -213,7 +213,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "flush_routes",
-		IN(PARAM_BOOLEAN, flush_routes),
+		CONFIG_FIELD(PARAM_BOOLEAN, flush_routes),
 		.default_value = "false",
 		.reloadable = true,
 		.brief = "flush the route cache at stop",
@@ -221,14 +221,14 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "network_namespace",
-		IN(PARAM_STRING, network_namespace),
+		CONFIG_FIELD(PARAM_STRING, network_namespace),
 		.brief = "network namespace",
 		.help = "Name of the network namespace (see ip-netns(8)) in which to manage the "
 			"addresses.",
 	},
 	{
 		.name = "check_link_status",
-		IN(PARAM_BOOLEAN, check_link_status),
+		CONFIG_FIELD(PARAM_BOOLEAN, check_link_status),
 		.default_value = "true",
 		.reloadable = true,
 		.brief = "fail if the interface has no carrier",
@@ -237,14 +237,14 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "proto",
-		IN(PARAM_STRING, proto),
+		CONFIG_FIELD(PARAM_STRING, proto),
 		.brief = "routing protocol for interface selection",
 		.help = "When deriving the interface or prefix length from the routes, consider only "
 			"routes of this protocol: kernel, boot, static, dhcp, ra or a number.",
 	},
 	{
 		.name = "table",
-		IN(PARAM_INTEGER, table),
+		CONFIG_FIELD(PARAM_INTEGER, table),
 		.min = 1,
 		.max = 4294967295,
 		.brief = "routing table for interface selection",
@@ -253,7 +253,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "metric",
-		IN(PARAM_INTEGER, metric),
+		CONFIG_FIELD(PARAM_INTEGER, metric),
 		.max = 4294967295,
 		.brief = "route metric for interface selection",
 		.help = "When deriving the interface or prefix length from the routes, consider only "
@@ -261,7 +261,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "routes",
-		IN(PARAM_STRING, routes),
+		CONFIG_FIELD(PARAM_STRING, routes),
 		.brief = "routes to add with the addresses",
 		.help = "Comma-separated routes in ip-route(8) syntax, such as \"198.51.100.0/24 via "
 			"192.0.2.1 table 100, default via 192.0.2.1 table 100\". Supported keywords: "
@@ -273,7 +273,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "rules",
-		IN(PARAM_STRING, rules),
+		CONFIG_FIELD(PARAM_STRING, rules),
 		.brief = "policy routing rules to add with the addresses",
 		.help = "Comma-separated rules in ip-rule(8) syntax, such as \"from 192.0.2.10 table "
 			"100 priority 1000\". Supported keywords: not, from, to, fwmark, iif, oif, "
@@ -284,7 +284,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "src",
-		IN(PARAM_STRING, src),
+		CONFIG_FIELD(PARAM_STRING, src),
 		.brief = "routes that use the address as their source",
 		.help = "Destinations of existing routes in the main table, such as \"default\" or "
 			"\"198.51.100.0/24\", separated by spaces or commas. Start sets the preferred "
@@ -294,7 +294,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "kill_connections",
-		IN(PARAM_BOOLEAN, kill_connections),
+		CONFIG_FIELD(PARAM_BOOLEAN, kill_connections),
 		.default_value = "false",
 		.reloadable = true,
 		.brief = "close connections at stop",
@@ -305,7 +305,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "tickle_ack",
-		IN(PARAM_BOOLEAN, tickle_ack),
+		CONFIG_FIELD(PARAM_BOOLEAN, tickle_ack),
 		.default_value = "false",
 		.brief = "release waiting clients after a failover",
 		.help = "Send TCP tickle ACKs after taking over the addresses, so that clients that are "
@@ -316,7 +316,7 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "tickle_interval",
-		IN(PARAM_DURATION, tickle_interval),
+		CONFIG_FIELD(PARAM_DURATION, tickle_interval),
 		.default_value = "500ms",
 		.min = 100,
 		.max = 60000,
@@ -327,18 +327,18 @@ const struct param vip_params[] = {
 	},
 	{
 		.name = "unique_clone_address",
-		IN(PARAM_BOOLEAN, unique_clone_address),
+		CONFIG_FIELD(PARAM_BOOLEAN, unique_clone_address),
 		.default_value = "false",
 		.brief = "not supported",
 		.help = "Must be false. List all addresses in the ip parameter instead.",
 	},
-	IGNORED("mac", NO_CLUSTERIP_MESSAGE),
-	IGNORED("clusterip_hash", NO_CLUSTERIP_MESSAGE),
-	IGNORED("clusterip_firewall", NO_CLUSTERIP_MESSAGE),
-	IGNORED("clusterip_hash_seed", NO_CLUSTERIP_MESSAGE),
-	IGNORED("clusterip_table", NO_CLUSTERIP_MESSAGE),
-	IGNORED("clusterip_chain", NO_CLUSTERIP_MESSAGE),
-	IGNORED("clusterip_mac_mangle", NO_CLUSTERIP_MESSAGE),
+	IGNORED_PARAM("mac", NO_CLUSTERIP_MESSAGE),
+	IGNORED_PARAM("clusterip_hash", NO_CLUSTERIP_MESSAGE),
+	IGNORED_PARAM("clusterip_firewall", NO_CLUSTERIP_MESSAGE),
+	IGNORED_PARAM("clusterip_hash_seed", NO_CLUSTERIP_MESSAGE),
+	IGNORED_PARAM("clusterip_table", NO_CLUSTERIP_MESSAGE),
+	IGNORED_PARAM("clusterip_chain", NO_CLUSTERIP_MESSAGE),
+	IGNORED_PARAM("clusterip_mac_mangle", NO_CLUSTERIP_MESSAGE),
 	{.name = NULL},
 };
 

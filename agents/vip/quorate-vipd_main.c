@@ -49,17 +49,18 @@
 struct tracker {
 	struct call call;
 	struct loop *loop;
-	struct server *server;
+	struct server *control_server;
 	struct peers *peers;
-	struct loop_timer join_timeout, poll_timer, tickle_timer;
+	struct loop_timer cpg_join_timer, poll_timer, tickle_timer;
 	int lock_fd;
 	bool reported_ready; /* the agent has been told that the start has succeeded */
 	bool has_addresses;  /* the addresses were on this node at the last poll */
 	/* Those of the addresses' previous owner; dropped after the last round of tickle ACKs. */
 	struct connection_list inherited_connections;
-	size_t tickle_round;	 /* rounds of tickle ACKs sent since the takeover */
-	struct buf sent_list;	 /* the last connection list sent; empty if it must be sent again */
-	struct fault poll_fault; /* the error of the last poll, if any */
+	size_t tickle_round; /* rounds of tickle ACKs sent since the takeover */
+	struct buf
+		sent_connections; /* the last connection list sent; empty if it must be sent again */
+	struct fault poll_fault;  /* the error of the last poll, if any */
 };
 
 /*
@@ -194,7 +195,7 @@ static void tracker_publish_connections(struct tracker *tracker)
 	    sockets_each_tcp(&netlink, &config->ip, tracker_add_connection, &list,
 			     &tracker->poll_fault))
 		return;
-	if (list.dropped)
+	if (list.dropped_count)
 		(void)fault_set(&tracker->poll_fault, FAULT_GENERIC, 0,
 				"only the first %d TCP connections are tracked",
 				CONNECTION_LIST_MAX);
@@ -203,17 +204,17 @@ static void tracker_publish_connections(struct tracker *tracker)
 	connection_list_encode(&list, &message);
 	if (!r)
 		r = buf_error(&message);
-	if (!r && message.length == tracker->sent_list.length &&
-	    !memcmp(message.data, tracker->sent_list.data, message.length))
+	if (!r && message.length == tracker->sent_connections.length &&
+	    !memcmp(message.data, tracker->sent_connections.data, message.length))
 		return;
 	if (!r)
 		r = peers_send(tracker->peers, message.data, message.length);
-	buf_release(&tracker->sent_list);
+	buf_release(&tracker->sent_connections);
 	if (r)
 		(void)fault_errno(&tracker->poll_fault, r,
 				  "cannot send the connection list to the other nodes");
 	else
-		buf_add(&tracker->sent_list, message.data, message.length);
+		buf_add(&tracker->sent_connections, message.data, message.length);
 }
 
 static void tracker_send_tickle_acks(void *data)
@@ -232,7 +233,7 @@ static void tracker_send_tickle_acks(void *data)
 }
 
 /* Runs every tickle_interval, and when the agent has added or removed the addresses. */
-static void tracker_poll(void *data)
+static void tracker_poll_addresses(void *data)
 {
 	struct tracker *tracker = data;
 	const struct vip_config *config = tracker->call.config;
@@ -247,7 +248,7 @@ static void tracker_poll(void *data)
 	}
 	tracker->has_addresses = vip_is_active(config, &snapshot.addrs);
 	if (tracker->has_addresses && !was_active)
-		buf_release(&tracker->sent_list);
+		buf_release(&tracker->sent_connections);
 	if (tracker->has_addresses && !was_active && tracker->inherited_connections.count) {
 		log_line(
 			&tracker->call.log, LOG_INFO,
@@ -270,7 +271,7 @@ static void tracker_on_message(struct peer from, const void *bytes, size_t lengt
 
 	if (tracker->has_addresses && from.node != peers_self(tracker->peers).node)
 		/* Resend our list: the other nodes have replaced it with this delayed one. */
-		buf_release(&tracker->sent_list);
+		buf_release(&tracker->sent_connections);
 	else if (!tracker->has_addresses &&
 		 connection_list_decode(bytes, length, &tracker->inherited_connections))
 		log_line(&tracker->call.log, LOG_WARNING,
@@ -281,7 +282,7 @@ static void tracker_on_message(struct peer from, const void *bytes, size_t lengt
 /* A node that joins the group lacks the connection list, so make the next poll send it again. */
 static void tracker_on_members_changed(const struct peers_change *changes, size_t count, void *data)
 {
-	buf_release(&((struct tracker *)data)->sent_list);
+	buf_release(&((struct tracker *)data)->sent_connections);
 }
 
 static void tracker_report_ready(void *data)
@@ -297,7 +298,7 @@ static void tracker_on_group_changed(enum peers_state state, void *data)
 {
 	if (state != PEERS_JOINED)
 		return;
-	tracker_poll(data);
+	tracker_poll_addresses(data);
 	tracker_report_ready(data);
 }
 
@@ -311,7 +312,7 @@ static void tracker_handle_request(struct server_request *request, const char *l
 	char text[48];
 
 	if (!strcmp(line, "poll")) {
-		tracker_poll(tracker);
+		tracker_poll_addresses(tracker);
 	} else if (strcmp(line, "status") != 0) {
 		server_answer(request, -EINVAL, "unknown request");
 		return;
@@ -331,21 +332,21 @@ static void tracker_on_sigterm(int number, void *data)
 }
 
 /* Returns 0, or -errno with the call's fault set. */
-static int tracker_open(struct tracker *tracker, const char *base)
+static int tracker_init(struct tracker *tracker, const char *base)
 {
 	static const struct privileges needed = {.capabilities = PRIVILEGE(CAP_NET_RAW) |
 								 PRIVILEGE(CAP_NET_ADMIN),
 						 .no_new_privs = true};
 	struct fault *fault = &tracker->call.fault;
-	static const struct peers_ops ops = {.message = tracker_on_message,
-					     .changed = tracker_on_members_changed,
-					     .state = tracker_on_group_changed};
+	static const struct peers_ops ops = {.on_message = tracker_on_message,
+					     .on_members_changed = tracker_on_members_changed,
+					     .on_state_changed = tracker_on_group_changed};
 	char group[GROUP_NAME_MAX];
 	struct daemon_ctl daemon_ctl;
 	int r = call_init(&tracker->call, &agent, "daemon");
 
 	if (!r)
-		r = call_load(&tracker->call);
+		r = call_load_config(&tracker->call);
 	if (r)
 		return r;
 	r = daemon_ctl_init(&daemon_ctl, base);
@@ -358,26 +359,26 @@ static int tracker_open(struct tracker *tracker, const char *base)
 		r = loop_new(&tracker->loop, fault);
 	if (r)
 		return r;
-	loop_timer_init(&tracker->poll_timer, tracker->loop, tracker_poll, tracker);
+	loop_timer_init(&tracker->poll_timer, tracker->loop, tracker_poll_addresses, tracker);
 	loop_timer_init(&tracker->tickle_timer, tracker->loop, tracker_send_tickle_acks, tracker);
 	group_name("vip", tracker->call.instance, group);
 	r = peers_open(tracker->loop, group, &ops, tracker, &tracker->peers, fault);
 	if (r)
 		return r;
-	tracker_poll(tracker);
+	tracker_poll_addresses(tracker);
 	r = server_open(tracker->loop, daemon_ctl.socket, tracker_handle_request, tracker,
-			&tracker->server, fault);
+			&tracker->control_server, fault);
 	if (r)
 		return r;
-	loop_timer_init(&tracker->join_timeout, tracker->loop, tracker_report_ready, tracker);
-	loop_timer_set(&tracker->join_timeout, COROSYNC_JOIN_TIMEOUT_MS);
+	loop_timer_init(&tracker->cpg_join_timer, tracker->loop, tracker_report_ready, tracker);
+	loop_timer_set(&tracker->cpg_join_timer, COROSYNC_JOIN_TIMEOUT_MS);
 	r = loop_on_signal(tracker->loop, SIGTERM, tracker_on_sigterm, tracker->loop);
 	return fault_errno(fault, r, "cannot set up the event loop");
 }
 
 int main(int argc, char **argv)
 {
-	struct tracker tracker = {.sent_list = BUF_INIT};
+	struct tracker tracker = {.sent_connections = BUF_INIT};
 	int r;
 
 	if (argc == 2 && !strcmp(argv[1], "--version"))
@@ -387,19 +388,19 @@ int main(int argc, char **argv)
 			    stderr);
 		return 2;
 	}
-	r = tracker_open(&tracker, argv[2]);
+	r = tracker_init(&tracker, argv[2]);
 	if (!r)
 		loop_run(tracker.loop);
 	else if (!notify_ready(&tracker.call.fault))
 		(void)fprintf(stderr, "quorate-vipd: %s\n", tracker.call.fault.reason);
-	server_close(&tracker.server);
+	server_close(&tracker.control_server);
 	if (tracker.peers) {
 		loop_timer_clear(&tracker.poll_timer);
 		loop_timer_clear(&tracker.tickle_timer);
 		peers_close(&tracker.peers);
 	}
 	connection_list_release(&tracker.inherited_connections);
-	buf_release(&tracker.sent_list);
+	buf_release(&tracker.sent_connections);
 	loop_free(&tracker.loop);
 	call_release(&tracker.call);
 	return r ? 1 : 0;

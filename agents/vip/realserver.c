@@ -24,10 +24,10 @@
 #define LOOPBACK_KEY_PREFIX "loopback."		    /* loopback.192.0.2.10=32 */
 #define LOOPBACK_SCOPE_KEY_PREFIX "loopback-scope." /* loopback-scope.192.0.2.10=0 */
 
-#define ARP_SETTINGS_PREFIX "arp." /* entries have the form arp.arp_ignore:eth0=0 */
+#define ARP_KEY_PREFIX "arp." /* entries have the form arp.arp_ignore:eth0=0 */
 #define ARP_SETTINGS_PATH_MAX 512
 
-#define SOURCE_LABEL_PREFIX "label." /* label.2001:db8::10=yes */
+#define ADDRLABEL_KEY_PREFIX "label." /* label.2001:db8::10=yes */
 
 /*
  * The sysctls arp_ignore and arp_announce, which keep an LVS-DR real server from answering ARP requests
@@ -76,7 +76,7 @@ static int arp_settings_apply(struct call *call, const struct vip_config *config
 		if (r || current >= setting->value)
 			continue;
 		arp_settings_load(config, path, &originals);
-		(void)snprintf(key, sizeof(key), ARP_SETTINGS_PREFIX "%s:%s", setting->name, link);
+		(void)snprintf(key, sizeof(key), ARP_KEY_PREFIX "%s:%s", setting->name, link);
 		r = record_set_number(&originals, key, current);
 		if (!r)
 			r = record_save(&originals, path);
@@ -120,7 +120,7 @@ static void arp_settings_restore(const struct record_entry *entry)
 		const struct arp_setting *setting = &arp_settings[i];
 		char prefix[VIP_RECORD_KEY_MAX];
 		const size_t length = (size_t)snprintf(prefix, sizeof(prefix),
-						       ARP_SETTINGS_PREFIX "%s:", setting->name);
+						       ARP_KEY_PREFIX "%s:", setting->name);
 		long long original;
 		int current;
 
@@ -134,7 +134,7 @@ static void arp_settings_restore(const struct record_entry *entry)
 	}
 }
 
-void arp_settings_release(struct call *call, struct snapshot *snapshot)
+void arp_settings_restore_if_unused(struct call *call, struct snapshot *snapshot)
 {
 	AUTO_RECORD struct record originals = RECORD_INIT;
 	char path[ARP_SETTINGS_PATH_MAX];
@@ -145,11 +145,11 @@ void arp_settings_release(struct call *call, struct snapshot *snapshot)
 	for (size_t i = 0; i < call->run_record.count; i++) {
 		const struct record_entry *entry = &call->run_record.entries[i];
 
-		if (!strncmp(entry->key, ARP_SETTINGS_PREFIX, strlen(ARP_SETTINGS_PREFIX)) &&
+		if (!strncmp(entry->key, ARP_KEY_PREFIX, strlen(ARP_KEY_PREFIX)) &&
 		    !record_get(&originals, entry->key))
 			(void)record_set(&originals, entry->key, entry->value);
 	}
-	record_remove_by_prefix(&call->run_record, ARP_SETTINGS_PREFIX);
+	record_remove_by_prefix(&call->run_record, ARP_KEY_PREFIX);
 	if (!originals.count)
 		return;
 	if (arp_settings_in_use(call, snapshot)) {
@@ -186,7 +186,7 @@ static int arp_settings_verify(struct call *call, const char *link)
 	return 0;
 }
 
-int realserver_leave_loopback(struct call *call, struct snapshot *snapshot)
+int realserver_remove_from_lo(struct call *call, struct snapshot *snapshot)
 {
 	const struct vip_config *config = snapshot->config;
 	AUTO_FREE bool *selected = NULL;
@@ -232,7 +232,7 @@ static struct addr realserver_standby_addr(const struct inet *address)
 	return addr;
 }
 
-int realserver_return_to_loopback(struct call *call, struct snapshot *snapshot)
+int realserver_restore_on_lo(struct call *call, struct snapshot *snapshot)
 {
 	char key[VIP_RECORD_KEY_MAX];
 	long long number;
@@ -283,8 +283,8 @@ int realserver_make_standby(struct call *call, struct snapshot *snapshot,
 	return r < 0 ? r : 0;
 }
 
-int realserver_verify(struct call *call, struct snapshot *snapshot,
-		      const struct placement *placements)
+int realserver_verify_arp(struct call *call, struct snapshot *snapshot,
+			  const struct placement *placements)
 {
 	const struct vip_config *config = snapshot->config;
 	const struct link *nic = snapshot_link(snapshot, snapshot->nic_index);
@@ -302,19 +302,19 @@ int realserver_verify(struct call *call, struct snapshot *snapshot,
 	return 0;
 }
 
-static bool source_label_is_ours(const struct call *call, const struct vip_config *config,
-				 const struct inet *address)
+static bool ipv6_addrlabel_is_ours(const struct call *call, const struct vip_config *config,
+				   const struct inet *address)
 {
 	char key[VIP_RECORD_KEY_MAX];
 
 	return address->family == AF_INET6 &&
 	       (config->lvs_ipv6_addrlabel ||
 		(config->lvs_support &&
-		 record_get(&call->run_record, address_key(SOURCE_LABEL_PREFIX, address, key))));
+		 record_get(&call->run_record, address_key(ADDRLABEL_KEY_PREFIX, address, key))));
 }
 
-static int source_label_set(struct call *call, struct snapshot *snapshot, struct inet address,
-			    bool add)
+static int ipv6_addrlabel_set(struct call *call, struct snapshot *snapshot, struct inet address,
+			      bool add)
 {
 	address.prefix = inet_bits(AF_INET6);
 	return addr_label_set(&snapshot->netlink, &address,
@@ -326,7 +326,7 @@ static int source_label_set(struct call *call, struct snapshot *snapshot, struct
  * lvs_support enables labels by default. An LVS director must not use the virtual address as its
  * source: every real server also holds that address, and would deliver its reply to itself.
  */
-int source_label_add(struct call *call, struct snapshot *snapshot, const struct inet *address)
+int ipv6_addrlabel_add(struct call *call, struct snapshot *snapshot, const struct inet *address)
 {
 	const struct vip_config *config = snapshot->config;
 	const bool implied = config->lvs_support && !call_has_param(call, "lvs_ipv6_addrlabel");
@@ -335,26 +335,26 @@ int source_label_add(struct call *call, struct snapshot *snapshot, const struct 
 
 	if (address->family != AF_INET6 || !(config->lvs_ipv6_addrlabel || implied))
 		return 0;
-	r = source_label_set(call, snapshot, *address, true);
+	r = ipv6_addrlabel_set(call, snapshot, *address, true);
 	if (r || config->lvs_ipv6_addrlabel)
 		return r < 0 ? r : 0;
-	r = record_set(&call->run_record, address_key(SOURCE_LABEL_PREFIX, address, key), "yes");
+	r = record_set(&call->run_record, address_key(ADDRLABEL_KEY_PREFIX, address, key), "yes");
 	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") : 0;
 }
 
-void source_label_remove(struct call *call, struct snapshot *snapshot)
+void ipv6_addrlabel_remove(struct call *call, struct snapshot *snapshot)
 {
 	const struct vip_config *config = snapshot->config;
 
 	for (size_t i = 0; i < config->ip.count; i++)
-		if (source_label_is_ours(call, config, &config->ip.items[i]) &&
-		    source_label_set(call, snapshot, config->ip.items[i], false) < 0)
+		if (ipv6_addrlabel_is_ours(call, config, &config->ip.items[i]) &&
+		    ipv6_addrlabel_set(call, snapshot, config->ip.items[i], false) < 0)
 			log_line(&call->log, LOG_WARNING, "lvs_ipv6_addrlabel: %s",
 				 call->fault.reason);
-	record_remove_by_prefix(&call->run_record, SOURCE_LABEL_PREFIX);
+	record_remove_by_prefix(&call->run_record, ADDRLABEL_KEY_PREFIX);
 }
 
-int source_label_verify(struct call *call, struct snapshot *snapshot)
+int ipv6_addrlabel_verify(struct call *call, struct snapshot *snapshot)
 {
 	char text[INET_TEXT_MAX];
 	int r = 0;
@@ -362,7 +362,7 @@ int source_label_verify(struct call *call, struct snapshot *snapshot)
 	for (size_t i = 0; !r && i < snapshot->config->ip.count; i++) {
 		const struct inet *address = &snapshot->config->ip.items[i];
 
-		if (source_label_is_ours(call, snapshot->config, address))
+		if (ipv6_addrlabel_is_ours(call, snapshot->config, address))
 			r = addr_label_check(&snapshot->netlink, address, &call->fault);
 		if (r == ADDR_ABSENT)
 			return fault_set(&call->fault, FAULT_GENERIC, 1,

@@ -26,7 +26,7 @@
 
 #define IPV6_DEFAULT_METRIC 1024 /* what the kernel assigns to an IPv6 route without a metric */
 
-#define ROUTING_TABLE_PREFIX "table." /* table.isp1=100 */
+#define TABLE_KEY_PREFIX "table." /* table.isp1=100 */
 #define RT_TABLES_BYTES_MAX (1U << 20)
 
 /* The administrator's files precede the distribution's. */
@@ -35,7 +35,7 @@
 /* Run record key suffix for the route's expiry time, in seconds of the monotonic clock. */
 #define EXPIRY_KEY_SUFFIX ".end"
 
-static int routing_table_search(const char *name, uint32_t *ret_table)
+static int rt_tables_find_name(const char *name, uint32_t *ret_table)
 {
 	glob_t files;
 	int r = -ENOENT;
@@ -59,16 +59,16 @@ static int routing_table_search(const char *name, uint32_t *ret_table)
  */
 static int routing_resolve_table(void *data, const char *name, uint32_t *ret_table)
 {
-	char key[sizeof(ROUTING_TABLE_PREFIX) + ROUTING_TABLE_NAME_MAX];
+	char key[sizeof(TABLE_KEY_PREFIX) + ROUTING_TABLE_NAME_MAX];
 	struct call *call = data;
 	long long number;
 
-	(void)LINE_JOIN(key, ROUTING_TABLE_PREFIX, name);
+	(void)LINE_JOIN(key, TABLE_KEY_PREFIX, name);
 	if (!record_get_number(&call->run_record, key, 0, UINT32_MAX, &number)) {
 		*ret_table = (uint32_t)number;
 		return 0;
 	}
-	if (routing_table_search(name, ret_table))
+	if (rt_tables_find_name(name, ret_table))
 		return fault_set(
 			&call->fault, FAULT_INSTALLED, -ENOENT,
 			"routing table %s is not defined on this host: add it to /etc/iproute2/rt_tables, or use its number",
@@ -78,11 +78,11 @@ static int routing_resolve_table(void *data, const char *name, uint32_t *ret_tab
 }
 
 /* Parses `routes` and `rules` with the table numbers of the call's resource. */
-static int routing_load_list(struct call *call, const struct vip_config *config,
-			     struct routing_list *list)
+static int routing_parse_params(struct call *call, const struct vip_config *config,
+				struct routing_list *list)
 {
-	const struct routing_context context = {config->ip.items[0].family, routing_resolve_table,
-						call};
+	const struct route_parse_context context = {config->ip.items[0].family,
+						    routing_resolve_table, call};
 
 	return routing_parse(config, &context, list, &call->fault);
 }
@@ -177,7 +177,7 @@ static uint32_t route_effective_metric(const struct route *route)
 }
 
 /* Returns whether two routes have the same destination, table and metric: only one of them can exist. */
-static bool routing_same_key(const struct route *a, const struct route *b)
+static bool routes_collide(const struct route *a, const struct route *b)
 {
 	/* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): a list with entries is allocated */
 	return inet_same(&a->to, &b->to) && a->to.prefix == b->to.prefix &&
@@ -189,13 +189,13 @@ int routing_check_tables(struct call *call, const void *config)
 {
 	struct routing_list list;
 	char text[INET_TEXT_MAX];
-	const int r = routing_load_list(call, config, &list);
+	const int r = routing_parse_params(call, config, &list);
 
 	for (size_t i = 0; !r && i < list.route_count; i++)
 		for (size_t k = 0; k < i; k++) {
 			const struct route *a = &list.routes[i].route, *b = &list.routes[k].route;
 
-			if (routing_same_key(a, b) && a->gateway.family &&
+			if (routes_collide(a, b) && a->gateway.family &&
 			    !inet_same(&a->gateway, &b->gateway))
 				return fault_set(
 					&call->fault, FAULT_CONFIGURED, -EINVAL,
@@ -314,7 +314,7 @@ int routing_claim_source_address(struct call *call, struct snapshot *snapshot, s
 	for (size_t i = 0; !r && i < others.count; i++)
 		for (size_t k = 0;
 		     !r && !routing_parse_src(others.items[i].started_config, k, &theirs); k++)
-			if (routing_same_key(&wanted.route, &theirs.route) &&
+			if (routes_collide(&wanted.route, &theirs.route) &&
 			    !routing_verify_route(call, snapshot, &theirs.route))
 				r = fault_set(
 					&call->fault, FAULT_GENERIC, -EBUSY,
@@ -353,7 +353,7 @@ int routing_add(struct call *call, struct snapshot *snapshot)
 {
 	const size_t recorded = call->run_record.count;
 	struct routing_list list;
-	int r = routing_load_list(call, snapshot->config, &list);
+	int r = routing_parse_params(call, snapshot->config, &list);
 
 	if (!r && call->run_record.count != recorded)
 		r = call_save_record(call);
@@ -395,7 +395,7 @@ static int routing_restore_source(struct call *call, struct snapshot *snapshot, 
 			   route_snapshot_restore(&snapshot->netlink, &image, &none, &call->fault);
 	}
 	for (size_t i = 0; !existing && i < list.count; i++)
-		if (routing_same_key(&list.items[i], &image.route))
+		if (routes_collide(&list.items[i], &image.route))
 			return 0;
 	if (existing && existing->lifetime)
 		image.route.lifetime = existing->lifetime;
@@ -417,11 +417,12 @@ static bool routing_rule_is_needed(const struct other_resources *others, struct 
 	struct routing_list theirs;
 
 	for (size_t k = 0; k < others->count; k++) {
-		if (routing_load_list(&others->items[k], others->items[k].started_config, &theirs))
+		if (routing_parse_params(&others->items[k], others->items[k].started_config,
+					 &theirs))
 			continue;
 		for (size_t n = 0; n < theirs.rule_count; n++)
-			if (rule_list_count(&only, &theirs.rules[n]) &&
-			    rule_list_count(kernel, &theirs.rules[n]) == 1)
+			if (rule_count_matches(&only, &theirs.rules[n]) &&
+			    rule_count_matches(kernel, &theirs.rules[n]) == 1)
 				return true;
 	}
 	return false;
@@ -440,7 +441,7 @@ static int routing_remove_rule(struct call *call, struct snapshot *snapshot,
 	for (size_t i = 0; !r && i < kernel.count; i++) {
 		const struct rule_list only = {.items = &kernel.items[i], .count = 1};
 
-		if (rule_list_count(&only, ours) && !routing_rule_is_needed(others, &kernel, i))
+		if (rule_count_matches(&only, ours) && !routing_rule_is_needed(others, &kernel, i))
 			return rule_delete(&snapshot->netlink, &kernel.items[i], &call->fault);
 	}
 	return r;
@@ -459,10 +460,10 @@ static bool routing_find_shared_route(const struct other_resources *others,
 	for (size_t k = 0; k < others->count; k++) {
 		struct call *other = &others->items[k];
 
-		if (routing_load_list(other, other->started_config, &theirs))
+		if (routing_parse_params(other, other->started_config, &theirs))
 			continue;
 		for (size_t n = 0; n < theirs.route_count; n++)
-			if (routing_same_key(ours, &theirs.routes[n].route) &&
+			if (routes_collide(ours, &theirs.routes[n].route) &&
 			    !routing_resolve_link(other, other->started_config, snapshot,
 						  &theirs.routes[n])) {
 				*ret_theirs = theirs.routes[n].route;
@@ -568,7 +569,7 @@ int routing_remove(struct call *call, struct snapshot *snapshot)
 		(void)record_set(&call->run_record,
 				 routing_src_record_key(sources, EXPIRY_KEY_SUFFIX, key), NULL);
 	}
-	r = routing_load_list(call, config, &list);
+	r = routing_parse_params(call, config, &list);
 	if (r == -ENOENT) /* nothing was added to a table that has no number */
 		call->fault = FAULT_INIT;
 	if (!r || r == -ENOENT)
@@ -578,7 +579,7 @@ int routing_remove(struct call *call, struct snapshot *snapshot)
 	for (size_t i = list.route_count; r >= 0 && i-- > 0;)
 		r = routing_remove_from_links(call, snapshot, &others, &list.routes[i]);
 	if (r >= 0)
-		record_remove_by_prefix(&call->run_record, ROUTING_TABLE_PREFIX);
+		record_remove_by_prefix(&call->run_record, TABLE_KEY_PREFIX);
 	return r < 0 ? r : 0;
 }
 
@@ -589,7 +590,7 @@ int routing_verify(struct call *call, struct snapshot *snapshot)
 	struct configured_route source;
 	AUTO_BUF struct buf text = BUF_INIT;
 	char to[INET_TEXT_MAX], from[INET_TEXT_MAX];
-	int r = routing_load_list(call, config, &list);
+	int r = routing_parse_params(call, config, &list);
 
 	for (size_t i = 0; !r && i < list.route_count; i++) {
 		r = routing_resolve_link(call, config, snapshot, &list.routes[i]);
@@ -605,7 +606,7 @@ int routing_verify(struct call *call, struct snapshot *snapshot)
 		AUTO_RULE_LIST struct rule_list kernel = RULE_LIST_INIT;
 
 		r = rule_list(&snapshot->netlink, list.rules[i].family, &call->fault, &kernel);
-		if (!r && !rule_list_count(&kernel, &list.rules[i])) {
+		if (!r && !rule_count_matches(&kernel, &list.rules[i])) {
 			rule_print(&list.rules[i], &text);
 			return fault_set(&call->fault, FAULT_GENERIC, ROUTING_MISSING,
 					 "rules: the rule %s is missing", text.data);

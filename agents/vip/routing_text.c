@@ -22,24 +22,24 @@ struct routing_keyword {
 	unsigned char value;
 };
 
-static const struct routing_keyword routing_tables[] = {{"main", RT_TABLE_MAIN},
+static const struct routing_keyword table_keywords[] = {{"main", RT_TABLE_MAIN},
 							{"default", RT_TABLE_DEFAULT},
 							{"local", RT_TABLE_LOCAL},
 							{NULL, 0}};
-static const struct routing_keyword routing_scopes[] = {{"global", RT_SCOPE_UNIVERSE},
+static const struct routing_keyword scope_keywords[] = {{"global", RT_SCOPE_UNIVERSE},
 							{"site", RT_SCOPE_SITE},
 							{"link", RT_SCOPE_LINK},
 							{"host", RT_SCOPE_HOST},
 							{NULL, 0}};
-static const struct routing_keyword routing_types[] = {
+static const struct routing_keyword route_type_keywords[] = {
 	{"blackhole", RTN_BLACKHOLE}, {"unreachable", RTN_UNREACHABLE},
 	{"prohibit", RTN_PROHIBIT},   {"throw", RTN_THROW},
 	{"local", RTN_LOCAL},	      {NULL, 0}};
-static const struct routing_keyword routing_actions[] = {{"blackhole", FR_ACT_BLACKHOLE},
-							 {"unreachable", FR_ACT_UNREACHABLE},
-							 {"prohibit", FR_ACT_PROHIBIT},
-							 {NULL, 0}};
-static const struct routing_keyword routing_protocols[] = {
+static const struct routing_keyword rule_action_keywords[] = {{"blackhole", FR_ACT_BLACKHOLE},
+							      {"unreachable", FR_ACT_UNREACHABLE},
+							      {"prohibit", FR_ACT_PROHIBIT},
+							      {NULL, 0}};
+static const struct routing_keyword ipproto_keywords[] = {
 	{"tcp", IPPROTO_TCP},	{"udp", IPPROTO_UDP},	       {"sctp", IPPROTO_SCTP},
 	{"icmp", IPPROTO_ICMP}, {"ipv6-icmp", IPPROTO_ICMPV6}, {NULL, 0}};
 
@@ -104,11 +104,12 @@ static int parse_byte(const char *word, const struct routing_keyword *keywords,
 	return 0;
 }
 
-static int parse_table(const struct routing_context *context, const char *word, uint32_t *ret_table)
+static int parse_table(const struct route_parse_context *context, const char *word,
+		       uint32_t *ret_table)
 {
 	unsigned char known;
 
-	if (routing_keyword(routing_tables, word, &known)) {
+	if (routing_keyword(table_keywords, word, &known)) {
 		*ret_table = known;
 		return 0;
 	}
@@ -158,7 +159,7 @@ static int parse_host(const char *word, struct inet *ret_host)
 	return inet_parse(word, ret_host) || ret_host->prefix != INET_NO_PREFIX ? -EINVAL : 0;
 }
 
-static int parse_route_option(const struct routing_context *context, struct configured_route *r,
+static int parse_route_option(const struct route_parse_context *context, struct configured_route *r,
 			      const char *key, const char *value)
 {
 	if (!value)
@@ -176,7 +177,7 @@ static int parse_route_option(const struct routing_context *context, struct conf
 	if (!strcmp(key, "dev"))
 		return parse_link_name(value, sizeof(r->device), r->device);
 	if (!strcmp(key, "scope"))
-		return routing_keyword(routing_scopes, value, &r->route.scope) ? 0 : -EINVAL;
+		return routing_keyword(scope_keywords, value, &r->route.scope) ? 0 : -EINVAL;
 	if (!strcmp(key, "proto"))
 		return parse_byte(value, NULL, &r->route.protocol);
 	return -EINVAL;
@@ -225,7 +226,7 @@ bool route_needs_link(const struct route *route)
 	return route->type == RTN_UNICAST || route->type == RTN_LOCAL;
 }
 
-int routing_parse_route(const char *text, size_t length, const struct routing_context *context,
+int routing_parse_route(const char *text, size_t length, const struct route_parse_context *context,
 			struct configured_route *ret_route)
 {
 	struct configured_route route = {.route = ROUTE_INIT};
@@ -235,7 +236,7 @@ int routing_parse_route(const char *text, size_t length, const struct routing_co
 	if (copy_text(text, length, copy))
 		return -EINVAL;
 	key = next_word(&rest);
-	if (key && routing_keyword(routing_types, key, &route.route.type))
+	if (key && routing_keyword(route_type_keywords, key, &route.route.type))
 		key = next_word(&rest);
 	if (!key || (strcmp(key, "default") && parse_network(key, &route.route.to)))
 		return -EINVAL;
@@ -267,7 +268,7 @@ void routing_print_route(const struct configured_route *r, struct buf *text)
 	const bool plain = !r->route.to.prefix && r->route.gateway.family == r->route.to.family;
 	char address[INET_TEXT_MAX];
 
-	routing_print_keyword(text, "", routing_types, r->route.type, " ");
+	routing_print_keyword(text, "", route_type_keywords, r->route.type, " ");
 	buf_adds(text, plain ? "default" : inet_text(&r->route.to, address));
 	if (r->route.gateway.family)
 		buf_addf(text, " via %s", inet_host_text(&r->route.gateway, address));
@@ -280,7 +281,7 @@ void routing_print_route(const struct configured_route *r, struct buf *text)
 	if (r->route.source.family)
 		buf_addf(text, " src %s", inet_host_text(&r->route.source, address));
 	if (r->route.scope != routing_default_scope(&r->route))
-		routing_print_keyword(text, " scope ", routing_scopes, r->route.scope, "");
+		routing_print_keyword(text, " scope ", scope_keywords, r->route.scope, "");
 	if (r->route.mtu)
 		buf_addf(text, " mtu %u", r->route.mtu);
 	buf_adds(text, r->route.onlink ? " onlink" : "");
@@ -334,7 +335,7 @@ static int parse_selector(struct rule *rule, const char *key, char *value)
 	if (!strcmp(key, "tos"))
 		return parse_byte(value, NULL, &s->tos);
 	if (!strcmp(key, "ipproto"))
-		return parse_byte(value, routing_protocols, &s->ip_protocol);
+		return parse_byte(value, ipproto_keywords, &s->ip_protocol);
 	if (!strcmp(key, "sport"))
 		return parse_ports(value, &s->source_ports);
 	if (!strcmp(key, "dport"))
@@ -350,7 +351,7 @@ static int parse_selector(struct rule *rule, const char *key, char *value)
 }
 
 /* Returns 0, 1 for a selector, or -errno. */
-static int parse_rule_option(const struct routing_context *context, struct rule *rule,
+static int parse_rule_option(const struct route_parse_context *context, struct rule *rule,
 			     const char *key, char *value)
 {
 	if (!value)
@@ -363,7 +364,7 @@ static int parse_rule_option(const struct routing_context *context, struct rule 
 }
 
 /* A rule for all packets must say "from all", so that a forgotten selector does not divert them. */
-int routing_parse_rule(const char *text, size_t length, const struct routing_context *context,
+int routing_parse_rule(const char *text, size_t length, const struct route_parse_context *context,
 		       struct rule *ret_rule)
 {
 	struct rule rule = {.protocol = RTPROT_STATIC, .fully_parsed = true};
@@ -374,7 +375,7 @@ int routing_parse_rule(const char *text, size_t length, const struct routing_con
 	while (r >= 0 && (key = next_word(&rest))) {
 		if (!strcmp(key, "not"))
 			rule.selectors.invert = true;
-		else if (!routing_keyword(routing_actions, key, &rule.action))
+		else if (!routing_keyword(rule_action_keywords, key, &rule.action))
 			r = parse_rule_option(context, &rule, key, next_word(&rest));
 		selects = selects || r > 0;
 	}
@@ -409,7 +410,7 @@ static const char *routing_next_item(const char *text, const char *separators, s
 	return *length ? text : NULL;
 }
 
-int routing_parse(const struct vip_config *config, const struct routing_context *context,
+int routing_parse(const struct vip_config *config, const struct route_parse_context *context,
 		  struct routing_list *list, struct fault *fault)
 {
 	const char *at;
@@ -449,7 +450,7 @@ int routing_parse(const struct vip_config *config, const struct routing_context 
 
 int routing_parse_src(const struct vip_config *config, size_t n, struct configured_route *ret_route)
 {
-	const struct routing_context context = {.default_family = config->ip.items[0].family};
+	const struct route_parse_context context = {.default_family = config->ip.items[0].family};
 	const char *at = config->src;
 	size_t length = 0;
 
@@ -470,7 +471,7 @@ int routing_parse_src(const struct vip_config *config, size_t n, struct configur
 
 int routing_check_syntax(const struct vip_config *config, struct fault *fault)
 {
-	const struct routing_context context = {.default_family = config->ip.items[0].family};
+	const struct route_parse_context context = {.default_family = config->ip.items[0].family};
 	struct routing_list list;
 	struct configured_route route;
 	int r = routing_parse(config, &context, &list, fault);

@@ -28,7 +28,7 @@ struct routing_list {
 	size_t rule_count;
 };
 
-struct routing_context {
+struct route_parse_context {
 	int default_family; /* for a route or rule that contains no address */
 
 	/* Translates a table's name, and returns 0 or -errno. NULL: only the syntax matters. */
@@ -40,11 +40,11 @@ struct routing_context {
  * Parses one route, such as "198.51.100.0/24 via 192.0.2.1 table 100". Returns 0, -EINVAL, -EDOM if an
  * IPv4 destination has host bits set, or the error of context->resolve_table().
  */
-int routing_parse_route(const char *text, size_t length, const struct routing_context *context,
+int routing_parse_route(const char *text, size_t length, const struct route_parse_context *context,
 			struct configured_route *ret_route);
 
 /* Parses one rule, such as "from 192.0.2.10 table 100". Returns like routing_parse_route(). */
-int routing_parse_rule(const char *text, size_t length, const struct routing_context *context,
+int routing_parse_rule(const char *text, size_t length, const struct route_parse_context *context,
 		       struct rule *ret_rule);
 
 /* Returns whether the route leads to an interface, unlike a blackhole route, for example. */
@@ -60,7 +60,7 @@ int routing_find_table(const char *text, const char *name, uint32_t *ret_table);
  * Parses `routes` and `rules`. An item with an undefined table is left out of the list. Returns 0, -EINVAL,
  * or -ENOENT if there is such an item.
  */
-int routing_parse(const struct vip_config *config, const struct routing_context *context,
+int routing_parse(const struct vip_config *config, const struct route_parse_context *context,
 		  struct routing_list *list, struct fault *fault);
 
 /*

@@ -202,7 +202,7 @@ int snapshot_delete_addrs(struct snapshot *snapshot, const bool *selected, struc
 	AUTO_HASH_INDEX struct hash_index subnets = HASH_INDEX_INIT; /* of those that remain */
 	int r = 0;
 
-	hash_index_open(&subnets, addrs->count);
+	hash_index_allocate(&subnets, addrs->count);
 	for (size_t i = 0; i < addrs->count; i++)
 		if (!selected[i] && addrs->items[i].inet.family == AF_INET)
 			hash_index_add(&subnets, subnet_hash(&addrs->items[i]), i);

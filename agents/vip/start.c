@@ -35,19 +35,20 @@ struct start {
 	const struct vip_config *config;
 	struct snapshot snapshot;
 	struct wanted_addr_list wanted;
-	struct probe probe;  /* closing it takes 16 ms, so that follows the announcement */
-	size_t src_position; /* the current destination in `src` */
+	struct probe conflict_probe; /* closing it takes 16 ms, so that follows the announcement */
+	size_t src_route_index;	     /* the current destination in `src` */
 };
 
 static void start_release(struct start *start)
 {
 	snapshot_release(&start->snapshot);
 	wanted_addr_list_release(&start->wanted);
-	probe_close(&start->probe);
+	probe_close(&start->conflict_probe);
 }
 
 #define AUTO_START CLEANUP(start_release)
-#define START_INIT(call, config) ((struct start){call, config, SNAPSHOT_INIT, .probe = PROBE_INIT})
+#define START_INIT(call, config)                                                                   \
+	((struct start){call, config, SNAPSHOT_INIT, .conflict_probe = PROBE_INIT})
 
 /*
  * Joins the wait of the node's other starts, or starts a new one. Returns how many of the `limit`
@@ -138,7 +139,7 @@ static int start_select_links(struct start *start)
 		r = route_list(&snapshot->netlink, AF_INET, table, fault, &snapshot->routes4);
 	if (!r && needs_routes)
 		r = route_list(&snapshot->netlink, AF_INET6, table, fault, &snapshot->routes6);
-	return r ? r : wanted_addr_choose(config, snapshot, fault, &start->wanted);
+	return r ? r : wanted_addr_list_build(config, snapshot, fault, &start->wanted);
 }
 
 static int start_prepare(struct start *start, struct call *call, const struct vip_config *config)
@@ -223,7 +224,7 @@ static int start_check_conflicts(struct start *start)
 	const struct vip_config *config = start->config;
 	struct link_list *links = &start->snapshot.links;
 	struct fault *fault = &start->call->fault;
-	struct probe *probe = &start->probe;
+	struct probe *probe = &start->conflict_probe;
 	char address[INET_TEXT_MAX], hardware[LINK_ADDRESS_TEXT_MAX];
 	const struct claim *owner;
 	int r = 0;
@@ -252,7 +253,7 @@ static int start_check_conflicts(struct start *start)
 		return r < 0 ? r : 0;
 	owner = &probe->conflict->owner;
 	return fault_set(fault, FAULT_GENERIC, -EADDRINUSE, "%s is in use on %s: %s answers for it",
-			 inet_host_text(&owner->inet, address), probe->conflict->link->name,
+			 inet_host_text(&owner->claimed_ip, address), probe->conflict->link->name,
 			 link_address_text(owner->mac, owner->mac_length, hardware));
 }
 
@@ -294,11 +295,12 @@ static int start_add_addrs(struct start *start)
 		const struct addr *wanted = &start->wanted.items[i];
 		const struct addr *existing = start_find_addr(start, wanted);
 
-		r = source_label_add(start->call, &start->snapshot, &wanted->inet);
+		r = ipv6_addrlabel_add(start->call, &start->snapshot, &wanted->inet);
 		if (r >= 0 && !(existing && wanted_addr_matches(wanted, existing)))
 			r = addr_add(&start->snapshot.netlink, wanted, &start->call->fault);
 		else if (r >= 0 && !wanted_addr_lifetime_ok(start->config, existing))
-			r = addr_renew(&start->snapshot.netlink, wanted, &start->call->fault);
+			r = addr_update_lifetimes(&start->snapshot.netlink, wanted,
+						  &start->call->fault);
 	}
 	return r < 0 ? r : 0;
 }
@@ -336,7 +338,7 @@ static int start_add_addrs_and_routes(struct start *start)
 	if (!r)
 		r = start_recheck_owner(start);
 	if (!r)
-		r = realserver_leave_loopback(call, &start->snapshot);
+		r = realserver_remove_from_lo(call, &start->snapshot);
 	if (!r)
 		r = start_delete_mismatched_addrs(start);
 	if (!r)
@@ -349,7 +351,7 @@ static int start_add_addrs_and_routes(struct start *start)
 
 static int start_set_route_source(struct start *start)
 {
-	return routing_claim_source_address(start->call, &start->snapshot, start->src_position);
+	return routing_claim_source_address(start->call, &start->snapshot, start->src_route_index);
 }
 
 static int start_announce(struct start *start)
@@ -394,7 +396,7 @@ int start_addresses(struct call *call, const struct vip_config *config)
 	r = call_save_record(call);
 	if (!r)
 		r = start_add_addrs_and_routes(&start);
-	for (; !r; start.src_position++)
+	for (; !r; start.src_route_index++)
 		r = start_wait_for_network(&start, start_set_route_source);
 	if (r == ROUTING_NO_MORE_DESTINATIONS)
 		r = start_announce(&start);

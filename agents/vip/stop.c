@@ -101,9 +101,9 @@ static int stop_delete_addrs_and_routes(struct call *call, const struct vip_conf
 		r = stop_delete_addrs(call, &snapshot, count);
 	if (r)
 		return r;
-	source_label_remove(call, &snapshot);
-	r = realserver_return_to_loopback(call, &snapshot);
-	arp_settings_release(call, &snapshot);
+	ipv6_addrlabel_remove(call, &snapshot);
+	r = realserver_restore_on_lo(call, &snapshot);
+	arp_settings_restore_if_unused(call, &snapshot);
 	if (config->flush_routes) {
 		(void)file_write_existing("/proc/sys/net/ipv4/route/flush", "1");
 		(void)file_write_existing("/proc/sys/net/ipv6/route/flush", "1");

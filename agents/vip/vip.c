@@ -40,7 +40,7 @@
  * Timeout for telling quorate-vipd about a change. It is short so that a hung daemon delays a
  * failover only briefly; the daemon also detects changes by polling.
  */
-#define TRACKER_NOTIFY_TIMEOUT_MS 500
+#define VIPD_NOTIFY_TIMEOUT_MS 500
 
 #define CONFLICT_PROBE_CHECK_LEVEL 10 /* OCF_CHECK_LEVEL that enables the conflict probe */
 
@@ -49,14 +49,14 @@
 #define PROMOTION_SCORE_LAST_RESORT 1
 #define PROMOTION_SCORE_NEVER (-1000000) /* -INFINITY */
 
-enum tracker_health {
-	TRACKER_HEALTHY,
-	TRACKER_IMPAIRED, /* running, but a failover might leave some clients hanging */
-	TRACKER_DOWN,	  /* not running or not responding */
+enum vipd_health {
+	VIPD_HEALTHY,
+	VIPD_IMPAIRED, /* running, but a failover might leave some clients hanging */
+	VIPD_DOWN,     /* not running or not responding */
 };
 
-static int tracker_client_init(const struct call *call, struct daemon_ctl *daemon_ctl,
-			       struct fault *fault)
+static int vipd_client_init(const struct call *call, struct daemon_ctl *daemon_ctl,
+			    struct fault *fault)
 {
 	const int r = daemon_ctl_init(daemon_ctl, call->record_path);
 
@@ -65,17 +65,17 @@ static int tracker_client_init(const struct call *call, struct daemon_ctl *daemo
 }
 
 /* Returns a deadline that leaves the operation time for its other steps. */
-static struct deadline tracker_client_deadline(const struct call *call, int fraction)
+static struct deadline vipd_request_deadline(const struct call *call, int fraction)
 {
 	return deadline_within(&call->deadline, deadline_left(&call->deadline) / fraction);
 }
 
 /* Starts the daemon unless it is running and responsive. Returns 0, or -errno with the fault set. */
-static int tracker_client_start(const struct call *call, struct fault *fault)
+static int vipd_start(const struct call *call, struct fault *fault)
 {
-	const struct deadline deadline = tracker_client_deadline(call, 2);
+	const struct deadline deadline = vipd_request_deadline(call, 2);
 	struct daemon_ctl daemon_ctl;
-	int r = tracker_client_init(call, &daemon_ctl, fault);
+	int r = vipd_client_init(call, &daemon_ctl, fault);
 
 	if (!r)
 		r = daemon_ctl_start(&daemon_ctl, "quorate-vipd", call->record_path, &deadline,
@@ -85,12 +85,12 @@ static int tracker_client_start(const struct call *call, struct fault *fault)
 	return r;
 }
 
-static int tracker_client_request(const struct call *call, const char *request,
-				  const struct deadline *deadline, struct fault *fault)
+static int vipd_send_request(const struct call *call, const char *request,
+			     const struct deadline *deadline, struct fault *fault)
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct daemon_ctl daemon_ctl;
-	int r = tracker_client_init(call, &daemon_ctl, fault);
+	int r = vipd_client_init(call, &daemon_ctl, fault);
 
 	if (!r)
 		r = control_query(daemon_ctl.socket, request, deadline, &answer, fault);
@@ -100,26 +100,25 @@ static int tracker_client_request(const struct call *call, const char *request,
 }
 
 /* Tells the daemon that the addresses were added or removed. Errors are only logged. */
-static void tracker_client_notify(const struct call *call)
+static void vipd_notify_addr_change(const struct call *call)
 {
-	const struct deadline deadline =
-		deadline_within(&call->deadline, TRACKER_NOTIFY_TIMEOUT_MS);
+	const struct deadline deadline = deadline_within(&call->deadline, VIPD_NOTIFY_TIMEOUT_MS);
 	struct fault fault = FAULT_INIT;
-	const int r = tracker_client_request(call, "poll", &deadline, &fault);
+	const int r = vipd_send_request(call, "poll", &deadline, &fault);
 
 	if (r && r != -ESRCH)
 		log_line(&call->log, LOG_WARNING, "%s", fault.reason);
 }
 
-/* Queries the daemon. Returns its health, and sets the fault unless it is TRACKER_HEALTHY. */
-static enum tracker_health tracker_client_health(const struct call *call, struct fault *fault)
+/* Queries the daemon. Returns its health, and sets the fault unless it is VIPD_HEALTHY. */
+static enum vipd_health vipd_query_health(const struct call *call, struct fault *fault)
 {
-	const struct deadline deadline = tracker_client_deadline(call, 8);
-	const int r = tracker_client_request(call, "status", &deadline, fault);
+	const struct deadline deadline = vipd_request_deadline(call, 8);
+	const int r = vipd_send_request(call, "status", &deadline, fault);
 
 	if (r == -ENOTCONN || r == -EIO)
-		return TRACKER_IMPAIRED;
-	return r ? TRACKER_DOWN : TRACKER_HEALTHY;
+		return VIPD_IMPAIRED;
+	return r ? VIPD_DOWN : VIPD_HEALTHY;
 }
 
 /*
@@ -168,7 +167,7 @@ static int monitor_check_conflicts(struct call *call, const struct vip_config *c
 				   const struct snapshot *snapshot)
 {
 	AUTO_PROBE struct probe probe = {
-		.local_links = &snapshot->links, .addresses_held = true, .fd = -1};
+		.local_links = &snapshot->links, .addrs_are_local = true, .fd = -1};
 	AUTO_FREE const struct inet **locals = list_link_local_addrs(snapshot);
 	char text[INET_TEXT_MAX], hardware[LINK_ADDRESS_TEXT_MAX];
 	const struct claim *owner;
@@ -195,7 +194,7 @@ static int monitor_check_conflicts(struct call *call, const struct vip_config *c
 	owner = &probe.conflict->owner;
 	return fault_set(&call->fault, FAULT_GENERIC, 1,
 			 "%s is also in use on another host: %s answers for it on %s (split-brain)",
-			 inet_host_text(&owner->inet, text),
+			 inet_host_text(&owner->claimed_ip, text),
 			 link_address_text(owner->mac, owner->mac_length, hardware),
 			 probe.conflict->link->name);
 }
@@ -252,12 +251,12 @@ static int monitor_observe(struct call *call, const struct vip_config *config,
 	if ((!strcmp(call->action, "start") || !strcmp(call->action, "promote")) &&
 	    (state == ROLE_ACTIVE || state == ROLE_DEGRADED) && monitor_needs_start(config, &input))
 		state = ROLE_FAILED;
-	if (state == ROLE_STANDBY && realserver_verify(call, snapshot, placements))
+	if (state == ROLE_STANDBY && realserver_verify_arp(call, snapshot, placements))
 		state = ROLE_FAILED;
 	if (state == ROLE_ACTIVE && vip_has_routing(config))
 		r = routing_verify(call, snapshot);
 	if (!r && state == ROLE_ACTIVE)
-		r = source_label_verify(call, snapshot);
+		r = ipv6_addrlabel_verify(call, snapshot);
 	if (!r && state == ROLE_ACTIVE)
 		r = host_routes_verify(call, snapshot);
 	if (!r && state == ROLE_ACTIVE && host_routes_verify_required(call, config, snapshot))
@@ -275,14 +274,14 @@ static int monitor_observe(struct call *call, const struct vip_config *config,
 struct vip_observation {
 	enum role_state state;
 	struct link_list changed_links;
-	enum tracker_health tracker; /* checked only by a monitor, and only with tickle_ack */
-	struct fault tracker_fault;
-	bool restart_failed; /* tracker_fault explains why the daemon could not be restarted */
+	enum vipd_health vipd_state; /* checked only by a monitor, and only with tickle_ack */
+	struct fault vipd_fault;
+	bool vipd_restart_failed; /* tracker_fault explains why the daemon could not be restarted */
 };
 
 /* Returns whether this is a monitor of a working instance that should have a connection tracker. */
-static bool vip_needs_tracker(const struct call *call, const struct vip_config *config,
-			      enum role_state state)
+static bool vip_needs_vipd(const struct call *call, const struct vip_config *config,
+			   enum role_state state)
 {
 	/* A restarted daemon would inherit this monitor's parameters, so they must be valid. */
 	if (!config->tickle_ack || config != call->config || strcmp(call->action, "monitor") != 0)
@@ -308,10 +307,10 @@ static int vip_observe(struct call *call, const void *config, void *observation)
 		call->fault = FAULT_INIT;
 		observed->state = ROLE_ABSENT;
 	}
-	if (!vip_needs_tracker(call, config, observed->state))
-		observed->tracker = TRACKER_HEALTHY;
-	else if (!observed->restart_failed)
-		observed->tracker = tracker_client_health(call, &observed->tracker_fault);
+	if (!vip_needs_vipd(call, config, observed->state))
+		observed->vipd_state = VIPD_HEALTHY;
+	else if (!observed->vipd_restart_failed)
+		observed->vipd_state = vipd_query_health(call, &observed->vipd_fault);
 	return 0;
 }
 
@@ -321,11 +320,11 @@ static struct role_decision vip_decide(const void *config, const void *observati
 {
 	const struct vip_observation *observed = observation;
 	struct role_decision decision = {.state = observed->state,
-					 .needs_repair = observed->tracker == TRACKER_DOWN};
+					 .needs_repair = observed->vipd_state == VIPD_DOWN};
 
-	if (observed->tracker == TRACKER_HEALTHY || observed->state == ROLE_DEGRADED)
+	if (observed->vipd_state == VIPD_HEALTHY || observed->state == ROLE_DEGRADED)
 		return decision;
-	*fault = observed->tracker_fault;
+	*fault = observed->vipd_fault;
 	decision.state = observed->state == ROLE_ACTIVE ? ROLE_DEGRADED : ROLE_STANDBY_DEGRADED;
 	decision.warning_only = true;
 	return decision;
@@ -336,8 +335,8 @@ static int vip_reconcile(struct call *call, const void *config, void *observatio
 	struct vip_observation *observed = observation;
 
 	log_line(&call->log, LOG_WARNING, "restarting quorate-vipd (%s)",
-		 observed->tracker_fault.reason);
-	observed->restart_failed = tracker_client_start(call, &observed->tracker_fault) != 0;
+		 observed->vipd_fault.reason);
+	observed->vipd_restart_failed = vipd_start(call, &observed->vipd_fault) != 0;
 	return 0;
 }
 
@@ -421,7 +420,7 @@ static bool monitor_links_usable(struct call *call, const struct vip_config *con
  * gets -INFINITY until a promotion can succeed, so that no constraint makes Pacemaker retry it. An instance
  * that lacks a waived route (vip/host_routes.h) gets at most 1, also while it is active.
  */
-static int vip_score(struct call *call, const void *config, enum role_state state)
+static int vip_promotion_score(struct call *call, const void *config, enum role_state state)
 {
 	const struct fault fault = call->fault;
 	const bool impaired = host_routes_waived_are_missing(call, config);
@@ -445,7 +444,7 @@ static int vip_score(struct call *call, const void *config, enum role_state stat
  * the addresses are stored in our own run record, which would mark them as ours. Returns 0, or
  * -EADDRINUSE with `fault` set.
  */
-static int vip_check_owner(struct call *call, const void *config, struct fault *fault)
+static int vip_check_addr_owner(struct call *call, const void *config, struct fault *fault)
 {
 	enum role_state state = ROLE_ABSENT;
 	struct fault conflict = FAULT_INIT;
@@ -459,22 +458,22 @@ static int vip_check_owner(struct call *call, const void *config, struct fault *
 static int vip_activate(struct call *call, const void *config)
 {
 	const struct vip_config *c = config;
-	int r = vip_check_owner(call, c, &call->fault);
+	int r = vip_check_addr_owner(call, c, &call->fault);
 
 	if (!r)
 		r = start_addresses(call, c);
 	if (!r && c->tickle_ack)
-		tracker_client_notify(call);
+		vipd_notify_addr_change(call);
 	return r;
 }
 
 /* Removes the addresses, unless they belong to another resource. Returns 0 or -errno. */
 static int vip_remove_addresses(struct call *call, const struct vip_config *config)
 {
-	const int r = vip_check_owner(call, config, NULL) ? 0 : stop_addresses(call, config);
+	const int r = vip_check_addr_owner(call, config, NULL) ? 0 : stop_addresses(call, config);
 
 	if (config->tickle_ack)
-		tracker_client_notify(call);
+		vipd_notify_addr_change(call);
 	return r;
 }
 
@@ -482,11 +481,11 @@ static int vip_halt(struct call *call, const void *config)
 {
 	const struct vip_config *c = config;
 	const int r = vip_remove_addresses(call, c);
-	const struct deadline deadline = tracker_client_deadline(call, 2);
+	const struct deadline deadline = vipd_request_deadline(call, 2);
 	struct fault fault = FAULT_INIT;
 	struct daemon_ctl daemon_ctl;
 
-	if (c->tickle_ack && (tracker_client_init(call, &daemon_ctl, &fault) ||
+	if (c->tickle_ack && (vipd_client_init(call, &daemon_ctl, &fault) ||
 			      daemon_ctl_stop(&daemon_ctl, &deadline, &fault)))
 		log_line(&call->log, LOG_WARNING, "tickle_ack: cannot stop quorate-vipd: %s",
 			 fault.reason);
@@ -502,7 +501,7 @@ static int vip_make_standby(struct call *call, const void *config)
 		r = start_standby(call, c);
 	/* A demotion must not wait for the daemon. If it is missing, the next monitor starts it. */
 	if (!r && c->tickle_ack && !strcmp(call->action, "start"))
-		r = tracker_client_start(call, &call->fault);
+		r = vipd_start(call, &call->fault);
 	return r;
 }
 
@@ -551,7 +550,7 @@ static int vip_check_host(struct call *call, const void *config)
 			"tickle_ack requires a promotable clone, so that the other nodes receive the connection list; make the resource promotable, or use kill_connections");
 	r = routing_check_tables(call, c);
 	if (!r && starting)
-		r = vip_check_owner(call, c, &call->fault);
+		r = vip_check_addr_owner(call, c, &call->fault);
 	return r ? r : start_check_link_selection(call, c);
 }
 
@@ -566,7 +565,7 @@ static const struct role_ops vip_role = {
 	.make_standby = vip_make_standby,
 	.halt = vip_halt,
 	.reload = vip_reload,
-	.promotion_score = vip_score,
+	.promotion_score = vip_promotion_score,
 	.check_ready = start_check_network_ready,
 	.allow_last_resort = host_routes_set_waived,
 };

@@ -58,9 +58,9 @@ static int wanted_addr_place_by_route(const struct vip_config *config, struct sn
 	};
 	struct route_choice choice;
 	char name[INET_TEXT_MAX], link_name[LINK_NAME_MAX + 8], other_name[LINK_NAME_MAX + 8];
-	int r = route_choose(routes, &wanted->inet, &filter, &choice);
+	int r = route_choose_link(routes, &wanted->inet, &filter, &choice);
 
-	if (r == ROUTE_NONE && snapshot->nic_index) {
+	if (r == ROUTE_NO_MATCH && snapshot->nic_index) {
 		wanted->inet.prefix = wanted_addr_infer_prefix(snapshot, wanted);
 		if (wanted->inet.prefix != INET_NO_PREFIX)
 			return 0;
@@ -72,11 +72,11 @@ static int wanted_addr_place_by_route(const struct vip_config *config, struct sn
 			"nic must be given: the routes to %s through %s and %s match equally well",
 			name, link_index_text(choice.ifindex, link_name),
 			link_index_text(choice.tied_ifindex, other_name));
-	if (r == ROUTE_NONE && snapshot->nic_index)
+	if (r == ROUTE_NO_MATCH && snapshot->nic_index)
 		return fault_set(fault, FAULT_GENERIC, -ENETUNREACH,
 				 "cidr_netmask must be given: no connected route of %s contains %s",
 				 link_index_text(snapshot->nic_index, link_name), name);
-	if (r == ROUTE_NONE)
+	if (r == ROUTE_NO_MATCH)
 		return fault_set(fault, FAULT_GENERIC, -ENETUNREACH,
 				 "nic must be given: no connected route contains %s", name);
 	wanted->ifindex = choice.ifindex;
@@ -144,8 +144,8 @@ bool wanted_addr_needs_routes(const struct vip_config *config)
 	return !config->nic;
 }
 
-int wanted_addr_choose(const struct vip_config *config, struct snapshot *snapshot,
-		       struct fault *fault, struct wanted_addr_list *ret_list)
+int wanted_addr_list_build(const struct vip_config *config, struct snapshot *snapshot,
+			   struct fault *fault, struct wanted_addr_list *ret_list)
 {
 	AUTO_WANTED_ADDR_LIST struct wanted_addr_list list = {
 		.items = calloc(config->ip.count, sizeof(*list.items))};
@@ -162,7 +162,7 @@ int wanted_addr_choose(const struct vip_config *config, struct snapshot *snapsho
 				      &list.items[list.count], fault);
 	if (r)
 		return r;
-	hash_index_open(&list.by_link, list.count);
+	hash_index_allocate(&list.by_link, list.count);
 	for (size_t i = list.count; i-- > 0;)
 		hash_index_add(&list.by_link, (uint64_t)list.items[i].ifindex, i);
 	*ret_list = list;

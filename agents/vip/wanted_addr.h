@@ -27,8 +27,8 @@ bool wanted_addr_needs_routes(const struct vip_config *config);
  * too long; -ENODEV (no such interface) or -ENETUNREACH (no connected route), which may be temporary;
  * or -ENOMEM. Errors set the fault.
  */
-int wanted_addr_choose(const struct vip_config *config, struct snapshot *snapshot,
-		       struct fault *fault, struct wanted_addr_list *ret_list);
+int wanted_addr_list_build(const struct vip_config *config, struct snapshot *snapshot,
+			   struct fault *fault, struct wanted_addr_list *ret_list);
 void wanted_addr_list_release(struct wanted_addr_list *list);
 
 /* Returns the position of the first address on the same interface as the i-th. */

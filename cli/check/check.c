@@ -30,7 +30,7 @@ static int check_read_cib(const char *file, struct check_input *input, struct fi
 	if (r != -ENOTCONN || file ||
 	    cib_load(ON_DISK_CIB_PATH, &input->deadline, NULL, &input->cib, &input->cib_time))
 		return r;
-	findings->rule = "cluster-stopped";
+	findings->current_rule = "cluster-stopped";
 	findings_add(
 		findings,
 		"Pacemaker is not running on this node; checking its last saved configuration");
@@ -87,10 +87,10 @@ static int check_read_input(const struct command_line *line, struct check_input 
 	if (r || command_has_option(line, "facts"))
 		return r;
 	if (file)
-		saved_cib_adapt(&input->cib, &input->deadline);
+		saved_cib_adapt_to_tools(&input->cib, &input->deadline);
 	CIB_EACH_PRIMITIVE(resource, &input->cib)
 		if (!strcmp(resource->class, "ocf"))
-			agent_catalog_load(&input->catalog, resource->agent, &input->deadline);
+			agent_catalog_load(&input->agents, resource->agent, &input->deadline);
 	check_input_run_tools(input);
 	return 0;
 }

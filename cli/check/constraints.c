@@ -77,8 +77,8 @@ static void cold_start_print_order(const struct new_order *order, size_t number,
  * Prints a CIB for simulating a cold start: idle nodes, the configured resources and constraints,
  * and those new ordering constraints that are marked NEW_ORDER_SAFE.
  */
-static void cold_start_print(const struct cib *cib, const struct new_order *orders, size_t count,
-			     struct buf *text)
+static void cold_start_print_cib(const struct cib *cib, const struct new_order *orders,
+				 size_t count, struct buf *text)
 {
 	static const char *const sections[] = {"resources", "tags", "rsc_defaults", "op_defaults"};
 
@@ -112,7 +112,7 @@ static long cold_start_count_blocked(const struct cib *cib, const struct new_ord
 	AUTO_BUF struct buf text = BUF_INIT;
 	long blocked = 0;
 
-	cold_start_print(cib, orders, count, &text);
+	cold_start_print_cib(cib, orders, count, &text);
 	if (schedule_run(&text, deadline, NULL, &schedule))
 		return -1;
 	for (size_t i = 0; i < schedule.actions.count; i++)
@@ -152,9 +152,9 @@ static void new_orders_simulate(const struct cib *cib, struct new_order *orders,
 struct order_graph {
 	const struct cib *cib;
 	struct order_vertex {
-		size_t first_edge;  /* 0 ends the list */
-		size_t last_search; /* number of the last search that reached this vertex */
-		size_t stack_next;  /* the vertex below this one on that search's stack */
+		size_t first_edge;	  /* 0 ends the list */
+		size_t visited_by_search; /* number of the last search that reached this vertex */
+		size_t stack_next;	  /* the vertex below this one on that search's stack */
 	} * vertices;
 	struct order_edge {
 		size_t to_vertex, next_edge;
@@ -181,23 +181,23 @@ static bool order_graph_has_path(struct order_graph *graph, const char *first, c
 	const size_t goal = order_graph_vertex(graph, then);
 	size_t top = order_graph_vertex(graph, first);
 
-	graph->vertices[top].last_search = ++graph->search_number;
+	graph->vertices[top].visited_by_search = ++graph->search_number;
 	graph->vertices[top].stack_next = SIZE_MAX;
-	while (top != SIZE_MAX && graph->vertices[goal].last_search != graph->search_number) {
+	while (top != SIZE_MAX && graph->vertices[goal].visited_by_search != graph->search_number) {
 		const struct order_vertex *from = &graph->vertices[top];
 
 		top = from->stack_next;
 		for (size_t e = from->first_edge; e; e = graph->edges[e].next_edge) {
 			struct order_vertex *to = &graph->vertices[graph->edges[e].to_vertex];
 
-			if (to->last_search == graph->search_number)
+			if (to->visited_by_search == graph->search_number)
 				continue;
-			to->last_search = graph->search_number;
+			to->visited_by_search = graph->search_number;
 			to->stack_next = top;
 			top = graph->edges[e].to_vertex;
 		}
 	}
-	return graph->vertices[goal].last_search == graph->search_number;
+	return graph->vertices[goal].visited_by_search == graph->search_number;
 }
 
 /* Two resources of one agent, such as two addresses, do not depend on each other. */
@@ -303,8 +303,8 @@ static void constraint_suggest_order(const struct cib *cib, const struct new_ord
 static void constraint_report_order(const struct cib *cib, const struct new_order *order,
 				    struct findings *findings)
 {
-	findings->rule = order->replaced_order ? "order-before-promotion" :
-						 "colocation-without-order";
+	findings->current_rule = order->replaced_order ? "order-before-promotion" :
+							 "colocation-without-order";
 	if (order->replaced_order)
 		findings_add(
 			findings,

@@ -32,7 +32,7 @@ static void rule_watchdog_missing(const struct check_input *input, struct findin
 
 static void rule_fence_device_missing(const struct check_input *input, struct findings *findings)
 {
-	if (cib_fence_device(&input->cib) || uses_watchdog_fencing(&input->cib))
+	if (cib_any_fence_device(&input->cib) || uses_watchdog_fencing(&input->cib))
 		return;
 	findings_add(
 		findings,
@@ -172,7 +172,7 @@ static bool device_can_fence(const struct cib *cib, const struct cib_resource *d
 static void rule_node_without_fencing(const struct check_input *input, struct findings *findings)
 {
 	const struct cib *cib = &input->cib;
-	const struct cib_resource *example = cib_fence_device(cib);
+	const struct cib_resource *example = cib_any_fence_device(cib);
 
 	XML_EACH(node, cib_section(cib, "nodes"), "node") {
 		const char *name = xml_attr(node, "uname");
@@ -204,10 +204,10 @@ static void read_host_maps(const struct cib *cib, struct fence_map *map)
 {
 	AUTO_BUF struct buf xml = BUF_INIT;
 
-	if (!cib_fence_device(cib))
+	if (!cib_any_fence_device(cib))
 		return;
 	xml_print(cib->configuration, NULL, NULL, &xml);
-	if (fence_map_parse_cib(map, checked_text(&xml)))
+	if (fence_map_parse_cib(map, buf_text_or_exit(&xml)))
 		memory_exhausted();
 }
 

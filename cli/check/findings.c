@@ -68,7 +68,7 @@ void fixes_add(struct fixes *fixes, enum fix_kind kind, const char *format, ...)
 	va_start(arguments, format);
 	shell_vformat(&command, format, arguments);
 	va_end(arguments);
-	fixes_insert(fixes, kind, checked_text(&command));
+	fixes_insert(fixes, kind, buf_text_or_exit(&command));
 }
 
 void fixes_merge(struct fixes *fixes, const struct fixes *more)
@@ -248,7 +248,7 @@ void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 	else if (!pair || !format_nvpair_command(element, NULL, &command))
 		shell_format(&command, "cibadmin --delete --xml-text '<%s id=\"%s\"/>'",
 			     (const char *)element->name, id);
-	fixes_insert(fixes, fix_kind_of(element), checked_text(&command));
+	fixes_insert(fixes, fix_kind_of(element), buf_text_or_exit(&command));
 }
 
 void findings_suggest_update(struct findings *findings, const xmlNode *pair, const char *value)
@@ -260,7 +260,7 @@ void findings_suggest_update(struct findings *findings, const xmlNode *pair, con
 		shell_format(&command,
 			     "cibadmin --modify --xml-text '<nvpair id=\"%s\" value=\"%s\"/>'",
 			     xml_attr(pair, "id"), escaped.data);
-	fixes_insert(last_finding_fixes(findings), fix_kind_of(pair), checked_text(&command));
+	fixes_insert(last_finding_fixes(findings), fix_kind_of(pair), buf_text_or_exit(&command));
 }
 
 void findings_suggest_setting(struct findings *findings, bool meta, const xmlNode *resource,
@@ -288,9 +288,9 @@ bool prefers_crm_shell(const char *tool)
 
 struct findings *findings_add_empty(struct findings *findings)
 {
-	struct finding finding = {findings->rule, BUF_INIT, FIXES_INIT, BUF_INIT};
+	struct finding finding = {findings->current_rule, BUF_INIT, FIXES_INIT, BUF_INIT};
 
-	buf_adds(&finding.resource_id, findings->resource ?: "");
+	buf_adds(&finding.resource_id, findings->current_resource ?: "");
 	ARRAY_PUSH(findings->items, findings->count, finding);
 	return findings;
 }

@@ -73,7 +73,8 @@ struct finding {
 struct findings {
 	struct finding *items; /* owned */
 	size_t count;
-	const char *rule, *resource;   /* stored in the findings added next; resource may be NULL */
+	const char *current_rule,
+		*current_resource;     /* stored in the findings added next; resource may be NULL */
 	const char *not_examined_note; /* the limits of the examination, or NULL */
 	bool use_crmsh;		       /* suggest crm commands instead of pcs commands */
 };
@@ -90,9 +91,9 @@ struct findings *findings_add_empty(struct findings *findings); /* returns its a
 void findings_append(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /* These add one command, quoted by shell_format(), to the last finding. The default kind is FIX_OTHER. */
-#define findings_suggest(findings, kind, ...)                                                      \
+#define findings_suggest_fix(findings, kind, ...)                                                  \
 	fixes_add(last_finding_fixes(findings), kind, __VA_ARGS__)
-#define findings_add_fix(findings, ...) findings_suggest(findings, FIX_OTHER, __VA_ARGS__)
+#define findings_add_fix(findings, ...) findings_suggest_fix(findings, FIX_OTHER, __VA_ARGS__)
 
 /* Returns the last finding's fixes, for the fixes_*() functions. */
 struct fixes *last_finding_fixes(struct findings *findings);

@@ -240,8 +240,8 @@ static bool networks_contain_address(const char *networks, const char *addresses
 }
 
 /* Returns whether the resource would put an address on the interface, if it ran on this node. */
-static bool uses_interface(const struct check_input *input, const struct cib_resource *resource,
-			   const char *interface)
+static bool resource_uses_interface(const struct check_input *input,
+				    const struct cib_resource *resource, const char *interface)
 {
 	const struct cib *cib = &input->cib;
 	const bool floating = cib_has_agent(resource, "ocf:quorate:floatip");
@@ -268,7 +268,7 @@ static void rule_networkd_removes_addresses(const struct check_input *input,
 		AUTO_BUF struct buf resources = BUF_INIT;
 
 		for (size_t j = 0; interface && j < input->cib.resource_count; j++)
-			if (uses_interface(input, &input->cib.resources[j], interface))
+			if (resource_uses_interface(input, &input->cib.resources[j], interface))
 				buf_addf(&resources, "%s%s", resources.length ? ", " : "",
 					 input->cib.resources[j].id);
 		if (!resources.length)
@@ -395,8 +395,8 @@ static void rule_mariadb_upgrade_pending(const struct resource_check *check)
 }
 
 /* A resource with its own data directory and configuration can coexist with the packaged service. */
-static bool conflicts_with_unit(const struct cib *cib, const struct cib_resource *resource,
-				const char *service)
+static bool conflicts_with_service(const struct cib *cib, const struct cib_resource *resource,
+				   const char *service)
 {
 	const char *datadir = cib_parameter(cib, resource, "datadir");
 	const char *config = cib_parameter(cib, resource, "config");
@@ -418,7 +418,7 @@ static void rule_systemd_unit_enabled(const struct check_input *input, struct fi
 		for (size_t j = 0; service && j < input->cib.resource_count; j++) {
 			const struct cib_resource *resource = &input->cib.resources[j];
 
-			if (!conflicts_with_unit(&input->cib, resource, service))
+			if (!conflicts_with_service(&input->cib, resource, service))
 				continue;
 			findings_add(
 				findings,

@@ -10,9 +10,9 @@
 #include "cli/text.h"
 
 /* The rule is named after the option. */
-static void rule_cluster_option(const struct check_input *input, struct findings *findings)
+static void rule_option_left_enabled(const struct check_input *input, struct findings *findings)
 {
-	const char *name = findings->rule;
+	const char *name = findings->current_rule;
 
 	if (!cib_parse_bool(cib_option(&input->cib, name), false))
 		return;
@@ -44,7 +44,7 @@ static void report_node_mode(const struct cib *cib, const char *node, const char
 /* crm_mon shows the mode only for nodes that have joined; the configuration covers the others. */
 static void rule_standby_or_maintenance(const struct check_input *input, struct findings *findings)
 {
-	const char *mode = skip_prefix(findings->rule, "node-in-");
+	const char *mode = skip_prefix(findings->current_rule, "node-in-");
 	const struct cib *cib = &input->cib;
 
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
@@ -62,7 +62,8 @@ static void rule_standby_or_maintenance(const struct check_input *input, struct 
 		}
 		findings_add(findings, "node %s is in standby after a failure (on-fail=standby)",
 			     name);
-		findings_suggest(findings, FIX_CLEANUP, "crm_resource --cleanup --node %s", name);
+		findings_suggest_fix(findings, FIX_CLEANUP, "crm_resource --cleanup --node %s",
+				     name);
 	}
 }
 
@@ -137,8 +138,8 @@ static void rule_location_node_unknown(const struct check_input *input, struct f
 }
 
 const struct rule leftover_rules[] = {
-	{"maintenance-mode", .check_cluster = rule_cluster_option},
-	{"stop-all-resources", .check_cluster = rule_cluster_option},
+	{"maintenance-mode", .check_cluster = rule_option_left_enabled},
+	{"stop-all-resources", .check_cluster = rule_option_left_enabled},
 	{"node-in-standby", .check_cluster = rule_standby_or_maintenance},
 	{"node-in-maintenance", .check_cluster = rule_standby_or_maintenance},
 	{"resource-unmanaged", .check_cluster = rule_resource_unmanaged},

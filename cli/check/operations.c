@@ -143,14 +143,14 @@ static void rule_monitor_operations(const struct resource_check *check)
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
 		if (is_recurring_monitor(op))
 			(void)reserve_interval(intervals, duration_parse(xml_get(op, "interval")));
-	check->findings->rule = "monitor-missing";
+	check->findings->current_rule = "monitor-missing";
 	if (!find_monitor(check, NULL, true)) {
 		findings_add(check->findings,
 			     "%s has no recurring monitor: failures will go undetected",
 			     check->resource->id);
 		suggest_monitor(check, intervals, NULL);
 	}
-	check->findings->rule = "promoted-monitor-missing";
+	check->findings->current_rule = "promoted-monitor-missing";
 	if (check->resource->promotable && !find_monitor(check, "Promoted", true)) {
 		findings_add(
 			check->findings,
@@ -158,7 +158,7 @@ static void rule_monitor_operations(const struct resource_check *check)
 			check->resource->id);
 		suggest_monitor(check, intervals, "Promoted");
 	}
-	check->findings->rule = "monitor-interval-twice";
+	check->findings->current_rule = "monitor-interval-twice";
 	CIB_EACH_OPERATION(op, check->cib, check->resource) {
 		const long long interval = duration_parse(xml_get(op, "interval"));
 		AUTO_BUF struct buf unused = BUF_INIT;

@@ -92,11 +92,11 @@ static const char *build_unique_key(const struct cib *cib, const struct cib_reso
  * Reports parameter values that must be unique but that another resource also uses. `owners` maps
  * each key from build_unique_key() to the first resource that has it.
  */
-static void parameter_check_unique(const struct check_input *input,
-				   const struct cib_resource *resource, json_t *owners,
-				   struct findings *findings)
+static void report_duplicate_values(const struct check_input *input,
+				    const struct cib_resource *resource, json_t *owners,
+				    struct findings *findings)
 {
-	const xmlNode *metadata = agent_catalog_find(&input->catalog, resource->agent);
+	const xmlNode *metadata = agent_catalog_find(&input->agents, resource->agent);
 	const char *checked = NULL;
 
 	XML_EACH(parameter, xml_first(metadata, "parameters"), "parameter") {
@@ -123,7 +123,7 @@ static void rule_parameter_not_unique(const struct check_input *input, struct fi
 	AUTO_JSON json_t *owners = json_object();
 
 	CIB_EACH_PRIMITIVE(primitive, &input->cib)
-		parameter_check_unique(input, primitive, owners, findings);
+		report_duplicate_values(input, primitive, owners, findings);
 }
 
 /* Returns the port on which an rsync resource listens; 0 for other resources and for transport=ssh. */
@@ -239,8 +239,8 @@ static void compare_mysql_settings(const struct cib *cib, const struct cib_resou
 				   const struct cib_resource *second, struct findings *findings)
 {
 	static const struct mysql_setting {
-		const char *name, *fallback, *effect;
-		bool backup; /* only with resync=backup */
+		const char *name, *fallback, *conflict_effect;
+		bool only_with_backup; /* only with resync=backup */
 	} own[] = {{"reader_attribute", "readable", "each overwrites the other's value", false},
 		   {"pid", "/run/mysqld/mysqld.pid", "each overwrites the other's file", false},
 		   {"resync_port", "4444", "only one of them can send full copies", true}};
@@ -251,7 +251,7 @@ static void compare_mysql_settings(const struct cib *cib, const struct cib_resou
 	for (size_t i = 0; i < ARRAY_SIZE(own); i++) {
 		const char *value = parameter_or_default(cib, first, own[i].name, own[i].fallback);
 
-		if ((own[i].backup && !backups) ||
+		if ((own[i].only_with_backup && !backups) ||
 		    strcmp(value,
 			   parameter_or_default(cib, second, own[i].name, own[i].fallback)) != 0)
 			continue;
@@ -264,7 +264,7 @@ static void compare_mysql_settings(const struct cib *cib, const struct cib_resou
 				first->id, second->id);
 		else
 			findings_add(findings, "databases %s and %s both use %s=%s: %s", first->id,
-				     second->id, own[i].name, value, own[i].effect);
+				     second->id, own[i].name, value, own[i].conflict_effect);
 		findings_suggest_parameter(findings, second->element, own[i].name, "VALUE");
 	}
 }

@@ -31,12 +31,12 @@ static void suggest_quorum_option(struct findings *findings, const char *option,
 									  FIX_OTHER;
 
 	if (findings->use_crmsh)
-		findings_suggest(
+		findings_suggest_fix(
 			findings, kind,
 			"crm corosync set quorum.%s %d && crm corosync push && crm corosync reload",
 			option, value);
 	else
-		findings_suggest(
+		findings_suggest_fix(
 			findings, kind,
 			"sed -i -e '/^[[:space:]]*%s:/d' -e '/^quorum/a %s: %d' " COROSYNC_CONF_PATH
 			" && pcs cluster sync corosync && pcs cluster reload corosync",

@@ -23,7 +23,7 @@ static void run_crm_verify(struct check_input *input)
 	AUTO_BUF struct buf text = BUF_INIT;
 	char path[TEMP_FILE_PATH_MAX];
 	const char *const argv[] = {"crm_verify", "--verbose", "--xml-file", path, NULL};
-	const struct program_call call = {.argv = argv, .stderr_text = &input->verify_messages};
+	const struct program_call call = {.argv = argv, .stderr_text = &input->crm_verify_output};
 	struct fault fault = FAULT_INIT;
 	AUTO_CLOSE int file = -1;
 	int r;
@@ -37,7 +37,7 @@ static void run_crm_verify(struct check_input *input)
 
 void check_input_run_tools(struct check_input *input)
 {
-	input->verify_messages = BUF_INIT;
+	input->crm_verify_output = BUF_INIT;
 	if (input->cib.tool_support == CIB_NO_TOOLS)
 		(void)state_from_saved_cib(&input->cib, &input->tool_fault, &input->state);
 	else
@@ -70,7 +70,7 @@ static void rule_tools_unavailable(const struct check_input *input, struct findi
 
 static void rule_configuration_invalid(const struct check_input *input, struct findings *findings)
 {
-	AUTO_FREE char *copy = xstrdup(input->verify_messages.data ?: "");
+	AUTO_FREE char *copy = xstrdup(input->crm_verify_output.data ?: "");
 	AUTO_JSON json_t *reported = json_object();
 	char *rest = copy, *line;
 
@@ -101,12 +101,12 @@ void rules_run_table(const struct rule *rule, const struct check_input *input,
 	struct resource_check check = {.input = input, .cib = &input->cib, .findings = findings};
 
 	for (; rule->name; rule++) {
-		findings->rule = rule->name;
+		findings->current_rule = rule->name;
 		if (rule->check_cluster)
 			rule->check_cluster(input, findings);
 		for (size_t i = 0; rule->check_resource && i < input->cib.resource_count; i++) {
 			check.resource = &input->cib.resources[i];
-			check.metadata = agent_catalog_find(&input->catalog, check.resource->agent);
+			check.metadata = agent_catalog_find(&input->agents, check.resource->agent);
 			rule->check_resource(&check);
 		}
 	}
@@ -126,10 +126,10 @@ void rules_run(const struct check_input *input, struct findings *findings)
 void check_input_release(struct check_input *input)
 {
 	cib_release(&input->cib);
-	agent_catalog_release(&input->catalog);
+	agent_catalog_release(&input->agents);
 	record_release(&input->corosync);
 	record_release(&input->host_facts);
 	links_release(&input->links);
 	state_release(&input->state);
-	buf_release(&input->verify_messages);
+	buf_release(&input->crm_verify_output);
 }

@@ -302,7 +302,7 @@ const struct cib_resource *cib_find_primitive(const struct cib *cib, const char 
 	return NULL;
 }
 
-const struct cib_resource *cib_fence_device(const struct cib *cib)
+const struct cib_resource *cib_any_fence_device(const struct cib *cib)
 {
 	CIB_EACH_PRIMITIVE(primitive, cib)
 		if (primitive->is_fence_device)
@@ -393,7 +393,7 @@ static int cib_build_index(struct cib *cib)
 	cib->resources = calloc(primitives + 1, sizeof(*cib->resources));
 	if (!cib->elements || !cib->resources)
 		return -ENOMEM;
-	hash_index_open(&cib->elements_by_id, count);
+	hash_index_allocate(&cib->elements_by_id, count);
 	XML_EACH_IN_TREE(node, cib->configuration) {
 		if (!cib_defines_id(node))
 			continue;
@@ -408,7 +408,7 @@ static int cib_build_index(struct cib *cib)
 		if (target)
 			((xmlNode *)target)->_private = cib->document;
 	}
-	hash_index_open(&cib->resources_by_id, primitives);
+	hash_index_allocate(&cib->resources_by_id, primitives);
 	XML_EACH_IN_TREE(node, top)
 		if (xml_is(node, "primitive") && cib_add_primitive(cib, node))
 			return -ENOMEM;

@@ -27,7 +27,7 @@ struct cib_resource {
 	bool promotable, is_fence_device;
 };
 
-/* How well the installed Pacemaker understands a CIB; see saved_cib_adapt(). */
+/* How well the installed Pacemaker understands a CIB; see saved_cib_adapt_to_tools(). */
 enum cib_tool_support {
 	CIB_SUPPORTED,
 	CIB_NEWER_THAN_TOOLS, /* its tools read the CIB, but only without validation */
@@ -144,7 +144,7 @@ long cib_parse_score(const char *text);
 bool role_is_promoted(const char *role);
 
 /* Returns the first fence device, or NULL. */
-const struct cib_resource *cib_fence_device(const struct cib *cib);
+const struct cib_resource *cib_any_fence_device(const struct cib *cib);
 
 bool cib_has_agent(const struct cib_resource *resource, const char *agent);
 

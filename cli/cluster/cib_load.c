@@ -47,8 +47,10 @@ struct size_limit {
 
 struct cib_size {
 	const struct cib *cib;
-	long long *tagged_counts; /* by cib_element_index(): the resources of a tag or template */
-	long long elements, nodes, instances, largest_resource, constraint_pairs, status_entries;
+	long long
+		*tag_member_counts; /* by cib_element_index(): the resources of a tag or template */
+	long long elements, nodes, instances, max_instances_per_resource, constraint_pairs,
+		status_entries;
 };
 
 static long long bundle_replicas(const xmlNode *bundle)
@@ -78,7 +80,7 @@ static long long clone_max(const struct cib_size *size, const xmlNode *clone)
 	return MAX(copies, 1);
 }
 
-static void size_add_resources(struct cib_size *size)
+static void count_instances(struct cib_size *size)
 {
 	XML_EACH(top, cib_section(size->cib, "resources"), NULL) {
 		long long count = xml_is(top, "primitive") + (long long)xml_count(top, "primitive");
@@ -89,12 +91,12 @@ static void size_add_resources(struct cib_size *size)
 			count *= clone_max(size, top);
 		size->instances +=
 			count * (xml_is(top, "bundle") ? RESOURCES_PER_BUNDLE_REPLICA : 1);
-		size->largest_resource = MAX(size->largest_resource, count);
+		size->max_instances_per_resource = MAX(size->max_instances_per_resource, count);
 	}
 }
 
 /* Pacemaker also creates an instance for each deleted resource that is left in a node's history. */
-static void size_add_history(struct cib_size *size)
+static void count_status_entries(struct cib_size *size)
 {
 	XML_EACH(node, size->cib->status, "node_state") {
 		size->status_entries +=
@@ -103,9 +105,9 @@ static void size_add_history(struct cib_size *size)
 	}
 }
 
-static long long count_tagged(const struct cib_size *size, const char *id)
+static long long tag_size(const struct cib_size *size, const char *id)
 {
-	return MAX(size->tagged_counts[cib_element_index(size->cib, id)], 1);
+	return MAX(size->tag_member_counts[cib_element_index(size->cib, id)], 1);
 }
 
 /* Returns an upper bound for the pairs into which Pacemaker expands a constraint. */
@@ -113,7 +115,7 @@ static long long count_constraint_pairs(const struct cib_size *size, const xmlNo
 {
 	const char *dependent = xml_get_or(constraint, "rsc", xml_get(constraint, "then"));
 	const char *primary = xml_get_or(constraint, "with-rsc", xml_get(constraint, "first"));
-	long long pairs = count_tagged(size, dependent) * count_tagged(size, primary), previous = 0;
+	long long pairs = tag_size(size, dependent) * tag_size(size, primary), previous = 0;
 
 	if (xml_get(constraint, "rsc-pattern"))
 		pairs = size->instances;
@@ -122,7 +124,7 @@ static long long count_constraint_pairs(const struct cib_size *size, const xmlNo
 		long long members = 0;
 
 		XML_EACH(member, set, "resource_ref")
-			members += count_tagged(size, xml_get(member, "id"));
+			members += tag_size(size, xml_get(member, "id"));
 		pairs += members * MAX(previous, 1);
 		/* These relate every member to every other one. */
 		if (xml_attr_equals(constraint, "kind", "Serialize") ||
@@ -193,7 +195,7 @@ static int check_cib_size(const struct cib_size *size, struct fault *fault)
 	const struct size_limit limits[] = {
 		{size->nodes, NODES_MAX, "nodes"},
 		{size->instances, INSTANCES_MAX, "resource instances"},
-		{size->largest_resource, INSTANCES_PER_RESOURCE_MAX,
+		{size->max_instances_per_resource, INSTANCES_PER_RESOURCE_MAX,
 		 "instances in one group, clone or bundle"},
 		{size->instances > INSTANCES_MAX ? 0 : size->instances * size->nodes,
 		 INSTANCE_NODE_PAIRS_MAX, "combinations of an instance and a node"},
@@ -210,7 +212,7 @@ static int check_cib_size(const struct cib_size *size, struct fault *fault)
 static int check_cib_limits(const struct cib *cib, struct fault *fault)
 {
 	AUTO_FREE long long *tagged_counts = calloc(cib->element_count + 1, sizeof(long long));
-	struct cib_size size = {.cib = cib, .tagged_counts = tagged_counts};
+	struct cib_size size = {.cib = cib, .tag_member_counts = tagged_counts};
 	long long remote = 0;
 
 	if (!tagged_counts)
@@ -234,8 +236,8 @@ static int check_cib_limits(const struct cib *cib, struct fault *fault)
 	size.nodes = MAX(MAX(size.nodes + remote,
 			     (long long)xml_count(cib_section(cib, "nodes"), "node")),
 			 (long long)xml_count(cib->status, "node_state"));
-	size_add_resources(&size);
-	size_add_history(&size);
+	count_instances(&size);
+	count_status_entries(&size);
 	XML_EACH(constraint, cib_section(cib, "constraints"), NULL)
 		if (size.constraint_pairs <= EXPANDED_CONSTRAINTS_MAX)
 			size.constraint_pairs += count_constraint_pairs(&size, constraint);

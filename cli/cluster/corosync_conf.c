@@ -18,7 +18,7 @@
 #define DEFAULT_TOKEN_COEFFICIENT_MS 650 /* for each node after the second */
 #define RECOMMENDED_TOKEN_MS 1000
 #define DEFAULT_QDEVICE_TIMEOUT_MS 30000 /* quorum.device.sync_timeout */
-#define SPACES " \t\n\v\f\r"
+#define WHITESPACE " \t\n\v\f\r"
 #define COROSYNC_NAME_MAX 256
 #define COROSYNC_CONF_SIZE_MAX (1U << 20)
 
@@ -68,14 +68,14 @@ static int corosync_parse_line(struct section_path *sections, char *line, struct
 		return 0;
 	if (length && line[length - 1] == '{') {
 		line[length - 1] = '\0';
-		section_enter(sections, text_trim(line, SPACES));
+		section_enter(sections, text_trim(line, WHITESPACE));
 	} else if (*line == '}') {
 		section_leave(sections);
 	} else if (colon) {
 		*colon = '\0';
 		(void)snprintf(name, sizeof(name), "%s%.200s", sections->path,
-			       text_trim(line, SPACES));
-		return corosync_set(settings, name, text_trim(colon + 1, SPACES));
+			       text_trim(line, WHITESPACE));
+		return corosync_set(settings, name, text_trim(colon + 1, WHITESPACE));
 	}
 	return 0;
 }
@@ -88,7 +88,7 @@ int corosync_parse_conf(const char *text, struct record *settings)
 	int r = 0;
 
 	while (!r && (line = strsep(&rest, "\n")))
-		r = corosync_parse_line(&sections, text_trim(line, SPACES), settings);
+		r = corosync_parse_line(&sections, text_trim(line, WHITESPACE), settings);
 	return r;
 }
 
@@ -104,7 +104,7 @@ int corosync_parse_cmap(const char *text, struct record *settings)
 		if (!type || !value)
 			continue;
 		*type = '\0';
-		r = corosync_set(settings, line, text_trim(value + 4, SPACES));
+		r = corosync_set(settings, line, text_trim(value + 4, WHITESPACE));
 	}
 	return r;
 }

@@ -165,7 +165,7 @@ void links_read(const struct cib *cib, struct resource_links *links)
 	}
 	XML_EACH(constraint, cib_section(cib, "constraints"), NULL)
 		links_add_constraint(cib, links, constraint);
-	hash_index_open(&links->by_dependent, links->count);
+	hash_index_allocate(&links->by_dependent, links->count);
 	for (size_t i = links->count; i--;)
 		hash_index_add(&links->by_dependent, hash_text(links->items[i].dependent), i);
 }

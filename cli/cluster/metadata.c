@@ -51,9 +51,9 @@ void agent_catalog_load(struct agent_catalog *catalog, const char *agent,
 	const char *const argv[] = {"crm_resource", "--show-metadata", agent, NULL};
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (!agent_name_is_valid(agent) || record_get(&catalog->loaded_names, agent))
+	if (!agent_name_is_valid(agent) || record_get(&catalog->queried_agents, agent))
 		return;
-	(void)record_set(&catalog->loaded_names, agent, "");
+	(void)record_set(&catalog->queried_agents, agent, "");
 	if (!program_read_output(argv, deadline, NULL, &text))
 		(void)agent_catalog_add(catalog, agent, text.data, text.length);
 }
@@ -63,7 +63,7 @@ void agent_catalog_release(struct agent_catalog *catalog)
 	for (size_t i = 0; i < catalog->count; i++)
 		xml_release(&catalog->items[i].document);
 	free(catalog->items);
-	record_release(&catalog->loaded_names);
+	record_release(&catalog->queried_agents);
 	*catalog = AGENT_CATALOG_INIT;
 }
 

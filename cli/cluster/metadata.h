@@ -19,7 +19,7 @@ struct agent_metadata {
 struct agent_catalog {
 	struct agent_metadata *items; /* owned */
 	size_t count;
-	struct record loaded_names; /* as keys; includes the agents that failed to run */
+	struct record queried_agents; /* as keys; includes the agents that failed to run */
 };
 
 #define AGENT_CATALOG_INIT ((struct agent_catalog){.items = NULL})

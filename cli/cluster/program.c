@@ -118,12 +118,12 @@ int temp_file_read(int file, struct buf *content)
 }
 
 /* Runs the program, and appends its output. A limit makes its writes fail, so it cannot fill the memory. */
-static int program_capture(const char *const argv[], size_t limit, const struct deadline *deadline,
-			   struct buf *output, struct buf *errors, int *ret_status)
+static int capture_output(const char *const argv[], size_t limit, const struct deadline *deadline,
+			  struct buf *output, struct buf *errors, int *ret_status)
 {
 	AUTO_CLOSE int file = memfd_create("output", MFD_CLOEXEC | MFD_ALLOW_SEALING);
 	const struct spawn_options plan = {
-		.argv = argv, .input = -1, .output = file, .die_with_parent = true};
+		.argv = argv, .stdin_fd = -1, .stdout_fd = file, .die_with_parent = true};
 	int r;
 
 	if (file < 0 || (limit && (ftruncate(file, (off_t)limit) < 0 ||
@@ -163,7 +163,7 @@ int program_run(const struct program_call *call, const struct deadline *deadline
 		full[count++] = call->argv[i];
 	r = buf_error(&variable);
 	if (!r)
-		r = program_capture(full, call->output_max, deadline, output, errors, &status);
+		r = capture_output(full, call->output_max, deadline, output, errors, &status);
 	if (!r && call->is_pacemaker_tool && !call->cib_file) {
 		r = explain_connection_error(spawn_exit_code(status), fault);
 		if (r)

@@ -46,7 +46,7 @@ static bool cib_version_is_supported(const xmlNode *root, const struct deadline 
 	return !schedule_run(&text, deadline, NULL, &schedule);
 }
 
-void saved_cib_adapt(struct cib *cib, const struct deadline *deadline)
+void saved_cib_adapt_to_tools(struct cib *cib, const struct deadline *deadline)
 {
 	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
 

@@ -110,13 +110,13 @@ int schedule_run(const struct buf *cib, const struct deadline *deadline, struct 
 	if (r)
 		return fault_errno(fault, r, "cannot read the transition graph");
 	r = xml_parse("the output of crm_simulate", output.data, output.length, fault,
-		      &schedule.document);
+		      &schedule.simulate_output);
 	if (!r)
 		r = xml_parse("the transition graph", graph.data, graph.length, fault,
 			      &schedule.transition_graph);
 	if (r)
 		return r;
-	root = xmlDocGetRootElement(schedule.document);
+	root = xmlDocGetRootElement(schedule.simulate_output);
 	xml_index_build(xml_first(root, "actions"), "rsc_action", "resource", &schedule.actions);
 	xml_index_build(xml_first(root, "allocations"), "node_weight", "id", &schedule.scores);
 	schedule_find_deadlocked(&schedule);
@@ -130,7 +130,7 @@ void schedule_release(struct schedule *schedule)
 	free(schedule->deadlocked_ids);
 	xml_index_release(&schedule->actions);
 	xml_index_release(&schedule->scores);
-	xml_release(&schedule->document);
+	xml_release(&schedule->simulate_output);
 	xml_release(&schedule->transition_graph);
 	*schedule = SCHEDULE_INIT;
 }

@@ -13,13 +13,13 @@
 struct deadline;
 
 struct schedule {
-	xmlDoc *document, *transition_graph;
+	xmlDoc *simulate_output, *transition_graph;
 	struct xml_index actions, scores; /* <rsc_action> and <node_weight> */
 	const char **deadlocked_ids; /* resources whose start or promotion can never run; owned */
 	size_t deadlocked_count;
 };
 
-#define SCHEDULE_INIT ((struct schedule){.document = NULL})
+#define SCHEDULE_INIT ((struct schedule){.simulate_output = NULL})
 
 /* Runs the scheduler on the text of a CIB. Returns 0, or -errno with the fault set. */
 int schedule_run(const struct buf *cib, const struct deadline *deadline, struct fault *fault,

@@ -99,14 +99,14 @@ bool state_is_multiply_active(const struct cluster_state *state, const struct ci
 	return count > 1 && count > cib_parse_score(limit);
 }
 
-const char *state_failure_key(const xmlNode *failure)
+const char *state_failure_op_key(const xmlNode *failure)
 {
 	return xml_get_or(failure, "op_key", xml_attr(failure, "id"));
 }
 
-size_t state_failure_id_length(const xmlNode *failure)
+size_t failed_resource_id_length(const xmlNode *failure)
 {
-	const char *key = state_failure_key(failure);
+	const char *key = state_failure_op_key(failure);
 	/* The name of an action may contain an underscore, as in migrate_to. */
 	int suffixes = strchr(xml_attr(failure, "task"), '_') ? 3 : 2;
 	size_t length = strlen(key);
@@ -129,10 +129,10 @@ const xmlNode *state_last_failure(const struct cluster_state *state, const char 
 	const xmlNode *latest = NULL;
 
 	XML_EACH(failure, state_section(state, "failures"), "failure") {
-		const char *key = state_failure_key(failure);
+		const char *key = state_failure_op_key(failure);
 
 		if (strncmp(key, resource, length) != 0 || state_failure_is_degraded(failure) ||
-		    (key[length] != ':' && state_failure_id_length(failure) != length) ||
+		    (key[length] != ':' && failed_resource_id_length(failure) != length) ||
 		    (node && !xml_attr_equals(failure, "node", node)))
 			continue;
 		if (!latest || strcmp(xml_attr(failure, "last-rc-change"),
@@ -161,10 +161,10 @@ const char *state_unescape(const char *value, struct buf *plain)
 	return plain->data;
 }
 
-static bool state_failure_is_promotable(const xmlNode *failure)
+static bool failed_resource_is_promotable(const xmlNode *failure)
 {
-	const char *key = state_failure_key(failure);
-	const size_t length = state_failure_id_length(failure);
+	const char *key = state_failure_op_key(failure);
+	const size_t length = failed_resource_id_length(failure);
 
 	XML_EACH_IN_TREE(element, xml_first(xmlDocGetRootElement(failure->doc), "resources")) {
 		const char *id = xml_attr(element, "id");
@@ -177,14 +177,14 @@ static bool state_failure_is_promotable(const xmlNode *failure)
 }
 
 /* A monitor also fails if it finds a healthy instance in the wrong role: exit code 0 or 8. */
-static const char *state_failure_result(const xmlNode *failure)
+static const char *describe_exit_status(const xmlNode *failure)
 {
 	if (xml_attr_equals(failure, "task", "monitor") &&
 	    xml_attr_equals(failure, "exitcode", "8"))
 		return "was unexpectedly running promoted";
 	if (xml_attr_equals(failure, "task", "monitor") &&
 	    xml_attr_equals(failure, "exitcode", "0"))
-		return state_failure_is_promotable(failure) ?
+		return failed_resource_is_promotable(failure) ?
 			       "was unexpectedly running unpromoted" :
 			       "was unexpectedly running";
 	return xml_get_or(failure, "exitstatus", "failed");
@@ -198,7 +198,7 @@ const char *state_failure_reason(const xmlNode *failure)
 	if (*own && strcmp(own, "none") != 0)
 		return own;
 	/* The exit code means nothing unless the agent ran to completion. */
-	return word_is_in_nocase(status, "complete done") ? state_failure_result(failure) : status;
+	return word_is_in_nocase(status, "complete done") ? describe_exit_status(failure) : status;
 }
 
 static struct state_instance instance_from_xml(const struct cluster_state *state,
@@ -240,7 +240,7 @@ static int state_build_index(struct cluster_state *state)
 	state->resources = calloc(count + 1, sizeof(*state->resources));
 	if (!state->instances || !state->resources)
 		return -ENOMEM;
-	hash_index_open(&state->resources_by_id, count);
+	hash_index_allocate(&state->resources_by_id, count);
 	XML_EACH_IN_TREE(element, top) {
 		const char *id = xml_attr(element, "id");
 

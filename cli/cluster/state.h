@@ -115,8 +115,8 @@ bool xml_is_true(const xmlNode *element, const char *name);
 const char *state_attribute(const struct cluster_state *state, const char *node, const char *name);
 
 /* Return a <failure>'s key ("db_monitor_10000"), and the length of the resource id at its start. */
-const char *state_failure_key(const xmlNode *failure);
-size_t state_failure_id_length(const xmlNode *failure);
+const char *state_failure_op_key(const xmlNode *failure);
+size_t failed_resource_id_length(const xmlNode *failure);
 
 /* Returns the resource's latest <failure> on that node (NULL: on any node), or NULL. */
 const xmlNode *state_last_failure(const struct cluster_state *state, const char *resource,

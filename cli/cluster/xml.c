@@ -165,7 +165,7 @@ void xml_index_build(const xmlNode *top, const char *name, const char *attribute
 	XML_EACH_IN_TREE(element, top)
 		if (xml_is(element, name))
 			ARRAY_PUSH(index.elements, index.count, element);
-	hash_index_open(&index.by_resource, index.count);
+	hash_index_allocate(&index.by_resource, index.count);
 	for (size_t i = index.count; i--;)
 		hash_index_add(&index.by_resource,
 			       hash_resource_id(xml_attr(index.elements[i], attribute)), i);

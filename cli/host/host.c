@@ -38,7 +38,7 @@
 #define HOST_QUERY_TIMEOUT_MS 30000	 /* for all programs that are queried */
 
 /* needrestart's configuration is a Perl program, so only Perl can evaluate it. Prints the units that would be restarted. */
-static const char systemd_needrestart_query[] =
+static const char needrestart_perl_script[] =
 	"our %nrconf = (verbosity => 0, blacklist_rc => [], override_rc => {});"
 	"do '/etc/needrestart/needrestart.conf'; exit 1 if $@;"
 	"exit if ($nrconf{restart} // '') eq 'l';"
@@ -104,8 +104,8 @@ void host_list_networks(const struct addr_list *addresses, int ifindex, struct b
 				 inet_text(&addresses->items[i].inet, text));
 }
 
-static void systemd_read_link(const struct if_nameindex *link, const struct addr_list *addresses,
-			      const struct deadline *deadline, struct record *facts)
+static void networkd_read_link(const struct if_nameindex *link, const struct addr_list *addresses,
+			       const struct deadline *deadline, struct record *facts)
 {
 	AUTO_BUF struct buf state = BUF_INIT, networks = BUF_INIT;
 	char path[320], keep[UNIT_FILE_VALUE_MAX], *file;
@@ -142,7 +142,7 @@ static void systemd_read_networkd(const struct deadline *deadline, struct record
 		return;
 	links = if_nameindex();
 	for (const struct if_nameindex *link = links; link && link->if_index; link++)
-		systemd_read_link(link, &addresses, deadline, facts);
+		networkd_read_link(link, &addresses, deadline, facts);
 	if (links)
 		if_freenameindex(links);
 	if (systemd_read_setting("systemd/networkd.conf", "ManageForeignRoutingPolicyRules",
@@ -151,9 +151,9 @@ static void systemd_read_networkd(const struct deadline *deadline, struct record
 		fact_set(facts, "networkd-rules", "", "drops");
 }
 
-static void systemd_read_needrestart(const struct deadline *deadline, struct record *facts)
+static void read_needrestart_units(const struct deadline *deadline, struct record *facts)
 {
-	const char *const argv[] = {"/usr/bin/perl", "-e", systemd_needrestart_query, NULL};
+	const char *const argv[] = {"/usr/bin/perl", "-e", needrestart_perl_script, NULL};
 	AUTO_BUF struct buf output = BUF_INIT;
 	const char *units;
 
@@ -314,7 +314,7 @@ static void host_read_sysctl(const char *name, struct record *facts)
 }
 
 /* Processes in containers do not belong to this node's cluster. */
-static bool host_shares_namespace(pid_t pid)
+static bool is_in_own_pid_namespace(pid_t pid)
 {
 	struct stat own, other;
 	char path[300];
@@ -341,7 +341,7 @@ static int record_replaced_daemon(pid_t pid, void *facts)
 	program[length] = '\0';
 	name = strrchr(program, '/');
 	for (size_t i = 0; name && i < ARRAY_SIZE(prefixes); i++)
-		if (starts_with(name + 1, prefixes[i]) && host_shares_namespace(pid))
+		if (starts_with(name + 1, prefixes[i]) && is_in_own_pid_namespace(pid))
 			fact_set(facts, "old.", num_text(pid, number), name + 1);
 	return 0;
 }
@@ -366,7 +366,7 @@ void host_read_facts(const struct cib *cib, const char *node, struct record *fac
 	if (systemd_scope_available()) {
 		systemd_read_services(&deadline, facts);
 		systemd_read_networkd(&deadline, facts);
-		systemd_read_needrestart(&deadline, facts);
+		read_needrestart_units(&deadline, facts);
 	}
 	CIB_EACH_PRIMITIVE(primitive, cib) {
 		if (!cib_has_agent(primitive, "ocf:quorate:mysql"))

@@ -9,7 +9,7 @@
 #include "cli/text.h"
 
 #define UNIT_FILE_BOM "\xef\xbb\xbf"
-#define SPACES " \t\r"
+#define WHITESPACE " \t\r"
 
 void unit_file_value(const char *text, const char *section, const char *key,
 		     char value[UNIT_FILE_VALUE_MAX])
@@ -24,7 +24,7 @@ void unit_file_value(const char *text, const char *section, const char *key,
 		size_t length;
 
 		line += starts_with(line, UNIT_FILE_BOM) ? strlen(UNIT_FILE_BOM) : 0;
-		line = text_trim(line, SPACES);
+		line = text_trim(line, WHITESPACE);
 		if (*line == '#' || *line == ';')
 			continue;
 		length = strlen(line);
@@ -35,9 +35,9 @@ void unit_file_value(const char *text, const char *section, const char *key,
 				 !strcmp(line + 1 + strlen(section), "]");
 		} else if (starts_entry && inside && equals) {
 			*equals = '\0';
-			if (!strcmp(text_trim(line, SPACES), key))
+			if (!strcmp(text_trim(line, WHITESPACE), key))
 				(void)snprintf(value, UNIT_FILE_VALUE_MAX, "%s",
-					       text_trim(equals + 1, SPACES));
+					       text_trim(equals + 1, WHITESPACE));
 		}
 	}
 }

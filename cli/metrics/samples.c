@@ -37,9 +37,9 @@ void exposition_add(json_t *exposition, const char *name, const char *const labe
 	}
 	if (labels)
 		exposition_add_labels(labels, &series);
-	buf_addf(&line, "quorate_%s%s %.15g\n", name, checked_text(&series), value);
+	buf_addf(&line, "quorate_%s%s %.15g\n", name, buf_text_or_exit(&series), value);
 	if (!json_object_get(family, series.data))
-		json_put(family, series.data, json_string_nocheck(checked_text(&line)));
+		json_put(family, series.data, json_string_nocheck(buf_text_or_exit(&line)));
 }
 
 void exposition_print(json_t *exposition, struct buf *text)
@@ -159,7 +159,7 @@ static void samples_add_from_json(const struct daemon_sampler *s, const char *na
 /* Returns whether the primary or source has stopped reporting, so that nothing can be compared with it. */
 static bool samples_primary_is_stale(const struct daemon_sampler *s)
 {
-	return json_get_bool(daemon_status_primary(s->agent, s->status), "stale");
+	return json_get_bool(daemon_primary_report(s->agent, s->status), "stale");
 }
 
 static bool node_is_in_sync(const struct daemon_sampler *s, const json_t *node)
@@ -248,7 +248,7 @@ static void add_rsync_samples(const struct daemon_sampler *s, const json_t *loca
 		return;
 	samples_add(s, "rsync_in_sync", node_is_in_sync(s, local),
 		    "Whether this target follows the source and has a complete copy.");
-	if (daemon_status_primary(DAEMON_RSYNC, s->status) && !samples_primary_is_stale(s))
+	if (daemon_primary_report(DAEMON_RSYNC, s->status) && !samples_primary_is_stale(s))
 		samples_add_from_json(s, "rsync_replication_lag_seconds", local, "lag",
 				      "Time since this target last matched the source.");
 	samples_add_from_json(s, "rsync_pass_done_paths", pass, "done",
@@ -299,7 +299,7 @@ void samples_add_daemon(json_t *out, enum daemon_agent agent, const char *resour
 			const json_t *status)
 {
 	const struct daemon_sampler s = {out, agent, resource, status};
-	const json_t *local = daemon_status_node(status, json_get_text(status, "node"));
+	const json_t *local = daemon_node_report(status, json_get_text(status, "node"));
 
 	if (agent == DAEMON_MYSQL)
 		add_mysql_samples(&s, local);

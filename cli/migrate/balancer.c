@@ -194,7 +194,7 @@ static void colocate_with_balancer(struct plan *plan, const char *rsc, const cha
 			first = find_top_resource(plan, plan->constraints[i].rsc);
 	if (first && own && first != own)
 		plan_warn(
-			plan, own->position,
+			plan, own->file_position,
 			"%s now runs on the same node as %s, because only one node balances; their priorities and weights add up, so a weighted check of only one of them may no longer move it",
 			own->original_name, first->original_name);
 }
@@ -289,12 +289,13 @@ static void add_vip_for_services(struct plan *plan, const struct plan_service *f
 	if (!addresses.length)
 		return;
 	vip = plan_add_resource(plan, plan_unique_id(plan, "%s-ip", balancer), "ocf:quorate:vip");
-	plan_set_parameter(plan, vip, "ip", checked_text(&addresses));
+	plan_set_parameter(plan, vip, "ip", buf_text_or_exit(&addresses));
 	plan_warn(
 		plan, NULL,
 		"%s takes over the service addresses that the given files do not manage, and deletes them from every node except the active one; remove any that belongs to a host (its own address, or one on lo) or to another resource: %s",
 		vip->id, addresses.data);
-	plan_add_top_resource(plan, vip->id, vip->id, plan_sprintf(plan, "%s:1", first->config));
+	plan_add_top_resource(plan, vip->id, vip->id,
+			      plan_sprintf(plan, "%s:1", first->config_path));
 	index_address_owners(vip, owners);
 }
 
@@ -337,7 +338,7 @@ static void colocate_nat_gateways(struct plan *plan, const char *balancer, json_
 	for (size_t i = 0; i < plan->top_resource_count; i++)
 		if (!runs_with_balancer(plan, plan->top_resources[i].id))
 			plan_warn(
-				plan, plan->top_resources[i].position,
+				plan, plan->top_resources[i].file_position,
 				"%s may run on another node than the load balancer; if it is the gateway of NAT real servers, colocate it with the promoted instance of %s-clone",
 				plan->top_resources[i].id, balancer);
 }

@@ -64,7 +64,7 @@ const char *block_word(const json_t *line, size_t index)
 	return json_string_value(json_array_get(json_object_get(line, "words"), index)) ?: "";
 }
 
-const char *block_argument(const json_t *line, size_t index)
+const char *block_script_arg(const json_t *line, size_t index)
 {
 	return json_string_value(json_array_get(json_object_get(line, "arguments"), index)) ?: "";
 }

@@ -23,7 +23,7 @@ json_t *block_build_tree(struct lb_config *pool, const struct keepalived_lines *
 const char *block_word(const json_t *line, size_t index);
 
 /* Like block_word(), with the quoting rules that keepalived applies to lines that name a script. */
-const char *block_argument(const json_t *line, size_t index);
+const char *block_script_arg(const json_t *line, size_t index);
 
 bool block_keyword_is(const json_t *line, const char *keywords); /* any of these words */
 const char *block_position(const json_t *line);			 /* "FILE:LINE" */

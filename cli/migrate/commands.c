@@ -25,7 +25,7 @@ static void print_location_rule(struct buf *text, const struct constraint *const
 				const char *uname)
 {
 	shell_format(text, "%s %s %d", constraint->target, constraint->score ? "eq" : "ne",
-		     !constraint->expects_failure);
+		     !constraint->reverse_check);
 	if (constraint->only_node) {
 		buf_addf(text, " and %s eq ", uname);
 		shell_quote(text, constraint->only_node);
@@ -92,7 +92,7 @@ static void print_pcs_constraint(const struct constraint *constraint, struct buf
 	case LOCATION_AVOIDS:
 		shell_format(text, "pcs constraint location %s avoids %s\n", rsc, target);
 		break;
-	case ORDER_NOTIFY_CLONE:
+	case NOTIFY_CLONE_FOLLOWS:
 		buf_addf(
 			text,
 			"pcs constraint colocation add Promoted %2$s-clone with %1$s\n"
@@ -246,7 +246,7 @@ static void print_crm_constraint(const struct constraint *constraint, size_t num
 	else if (constraint->kind == ORDER_AFTER_CLONE)
 		buf_addf(text, "order %2$s-before-%1$s Optional: %2$s-clone:start %1$s:start\n",
 			 rsc, target);
-	else if (constraint->kind == ORDER_NOTIFY_CLONE)
+	else if (constraint->kind == NOTIFY_CLONE_FOLLOWS)
 		buf_addf(
 			text,
 			"colocation %2$s-with-%1$s inf: %2$s-clone:Promoted %1$s\n"

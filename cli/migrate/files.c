@@ -79,7 +79,7 @@ static bool is_in_directory_of(const char *path, const char *sibling)
 static void files_check_includes(struct plan *plan, const struct input_file *input,
 				 const struct keepalived_lines *lines)
 {
-	for (size_t i = 0; i < lines->missing_count; i++)
+	for (size_t i = 0; i < lines->missing_include_count; i++)
 		plan_record_problem(plan, plan_sanitize(plan, lines->missing_include_warnings[i]));
 	for (size_t i = 0; input->source_node && i < lines->file_count; i++) {
 		const char *path = plan_sanitize(plan, lines->files[i]);

@@ -23,7 +23,7 @@ static bool line_is_repeated(struct plan *plan, char *const *words)
 
 	for (; *words; words++)
 		buf_addf(&line, " %s", *words);
-	return !plan_first_occurrence(plan, "line", checked_text(&line));
+	return !plan_first_occurrence(plan, "line", buf_text_or_exit(&line));
 }
 
 /* ha.cf: the nodes, the failure timeout, ping hosts and automatic failback --------------------- */
@@ -34,14 +34,14 @@ static bool line_is_repeated(struct plan *plan, char *const *words)
 struct ha_line {
 	struct plan *plan;
 	const char *position;
-	const struct text_lines *split_line;
+	const struct text_lines *tokens;
 	const char *value; /* the first argument, or "" */
 };
 
 static void convert_node(const struct ha_line *line)
 {
-	for (size_t i = 1; i < line->split_line->word_count; i++)
-		json_add_key(line->plan->ha_cf_nodes, line->split_line->words[i]);
+	for (size_t i = 1; i < line->tokens->word_count; i++)
+		json_add_key(line->plan->ha_cf_nodes, line->tokens->words[i]);
 }
 
 /*
@@ -74,24 +74,24 @@ static void convert_ping(const struct ha_line *line)
 {
 	struct plan *plan = line->plan;
 	/* The first argument of ping_group is its name. */
-	const size_t first = strcmp(line->split_line->words[0], "ping_group") ? 1 : 2;
+	const size_t first = strcmp(line->tokens->words[0], "ping_group") ? 1 : 2;
 	AUTO_BUF struct buf hosts = BUF_INIT;
 
-	if (line_is_repeated(plan, line->split_line->words))
+	if (line_is_repeated(plan, line->tokens->words))
 		return;
-	for (size_t i = first; i < line->split_line->word_count; i++)
-		buf_addf(&hosts, "%s%s", hosts.length ? " " : "", line->split_line->words[i]);
+	for (size_t i = first; i < line->tokens->word_count; i++)
+		buf_addf(&hosts, "%s%s", hosts.length ? " " : "", line->tokens->words[i]);
 	buf_addf(&hosts, "%s%s", plan->ping_hosts.length && hosts.length ? " " : "",
 		 plan->ping_hosts.data);
 	buf_clear(&plan->ping_hosts);
-	buf_adds(&plan->ping_hosts, checked_text(&hosts));
-	(void)checked_text(&plan->ping_hosts);
+	buf_adds(&plan->ping_hosts, buf_text_or_exit(&hosts));
+	(void)buf_text_or_exit(&plan->ping_hosts);
 	plan->ping_position = line->position;
 }
 
 static void convert_respawn(const struct ha_line *line)
 {
-	const char *program = line->split_line->word_count > 2 ? line->split_line->words[2] : "";
+	const char *program = line->tokens->word_count > 2 ? line->tokens->words[2] : "";
 
 	if (strstr(program, "ipfail"))
 		line->plan->uses_ipfail = true;

@@ -207,7 +207,7 @@ void plan_set_stickiness(struct plan *plan, const char *rsc, int stickiness)
 bool plan_add_constraint(struct plan *plan, const struct constraint *constraint)
 {
 	const char *key = plan_sprintf(plan, "%d %d %d %s %s %s", (int)constraint->kind,
-				       constraint->score, constraint->expects_failure,
+				       constraint->score, constraint->reverse_check,
 				       constraint->rsc, constraint->target,
 				       constraint->only_node ?: "");
 

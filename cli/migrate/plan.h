@@ -42,7 +42,7 @@ struct plan_resource {
 /* A top resource is what constraints refer to: a group, or a primitive outside any group. */
 struct plan_top_resource {
 	const char *id, *original_name; /* its id in the cluster, and its name in the input file */
-	const char *position;
+	const char *file_position;
 	int stickiness;
 };
 
@@ -54,20 +54,20 @@ enum constraint_kind {
 	LOCATION_SCORE_ATTRIBUTE, /* prefers the node with the highest value of the attribute `target` */
 	LOCATION_PREFERS,	  /* prefers the node `target` */
 	LOCATION_AVOIDS,	  /* is banned from the node `target` */
-	ORDER_NOTIFY_CLONE, /* the clone `target` is promoted and demoted after the resource starts and stops */
+	NOTIFY_CLONE_FOLLOWS, /* the clone `target` is promoted and demoted after the resource starts and stops */
 };
 
 struct constraint {
 	enum constraint_kind kind;
 	const char *rsc, *target;
 	int score;
-	bool expects_failure;  /* LOCATION_TRACK_RULE: the attribute must be 0 */
+	bool reverse_check;    /* LOCATION_TRACK_RULE: the attribute must be 0 */
 	const char *only_node; /* LOCATION_TRACK_RULE: NULL if the rule applies to all nodes */
 };
 
 /* A virtual server. The address is NULL for a firewall mark. */
 struct plan_service {
-	const char *balancer, *config, *address; /* config: the file that the balancer reads */
+	const char *balancer, *config_path, *address; /* config: the file that the balancer reads */
 };
 
 struct plan {

@@ -133,7 +133,7 @@ static void set_parameter(struct agent_conversion *change, const char *name, con
 	json_object_set_new(change->new_params, name, json_string(value));
 }
 
-static long long duration_ms(const char *text)
+static long long parse_ms(const char *text)
 {
 	long long milliseconds = 0;
 
@@ -151,7 +151,7 @@ static bool timeout_is_too_short(const struct agent_conversion *change, const ch
 	long long milliseconds;
 
 	if (!num_parse_duration(timeout, &milliseconds))
-		return milliseconds < duration_ms(advised);
+		return milliseconds < parse_ms(advised);
 	if (advised)
 		stock_warn(change,
 			   "cannot interpret the timeout of %s; check that it is at least %s", name,
@@ -162,13 +162,13 @@ static bool timeout_is_too_short(const struct agent_conversion *change, const ch
 /* Pacemaker identifies a monitor by its interval, so a new one needs an unused interval. */
 static const char *unused_interval(const struct agent_conversion *change, const char *advised)
 {
-	long long seconds = duration_ms(advised) / 1000;
+	long long seconds = parse_ms(advised) / 1000;
 	bool used = seconds;
 
 	while (used) {
 		used = false;
 		XML_EACH(op, xml_first(change->resource->element, "operations"), "op")
-			used = used || duration_ms(xml_get(op, "interval")) == seconds * 1000;
+			used = used || parse_ms(xml_get(op, "interval")) == seconds * 1000;
 		seconds += used ? 2 : 0; /* the advised intervals of the two roles differ by 1 */
 	}
 	return plan_sprintf(change->plan, "%llds", seconds);
@@ -456,7 +456,7 @@ static const struct stock_agent *stock_agent_of(const struct cib_resource *resou
  * steps.
  */
 struct migration_procedure {
-	struct buf prepare_step, validate_step, stop_step, verify_step, change_step, start_step;
+	struct buf prepare_step, validate_step, stop_step, assert_stopped, change_step, start_step;
 	json_t *referenced_ids; /* see referenced_primitives() */
 	bool use_crmsh;
 };
@@ -466,7 +466,7 @@ static void procedure_release(struct migration_procedure *procedure)
 	buf_release(&procedure->prepare_step);
 	buf_release(&procedure->validate_step);
 	buf_release(&procedure->stop_step);
-	buf_release(&procedure->verify_step);
+	buf_release(&procedure->assert_stopped);
 	buf_release(&procedure->change_step);
 	buf_release(&procedure->start_step);
 	json_release(&procedure->referenced_ids);
@@ -568,8 +568,8 @@ static const char *options_without_secrets(struct plan *plan, const char *option
 	return kept;
 }
 
-static void print_validation(const struct agent_conversion *change, const struct stock_agent *agent,
-			     struct buf *text)
+static void print_validate_cmd(const struct agent_conversion *change,
+			       const struct stock_agent *agent, struct buf *text)
 {
 	const char *name;
 	json_t *value;
@@ -612,7 +612,7 @@ static void add_restart_commands(const struct agent_conversion *change,
 	const char *id = resource->clone ? xml_attr(resource->clone, "id") : resource->id;
 	const char *role = cib_meta(change->cib, resource, "target-role");
 
-	shell_format(&procedure->verify_step, "stopped %s\n", id);
+	shell_format(&procedure->assert_stopped, "stopped %s\n", id);
 	if (role && !strcasecmp(role, "Stopped"))
 		return;
 	shell_format(&procedure->stop_step,
@@ -657,7 +657,7 @@ static void convert_resource(struct agent_conversion *change, const struct stock
 	adjust_operations(change);
 	if (agent->manual_steps && !strstr(procedure->prepare_step.data, agent->manual_steps))
 		buf_adds(&procedure->prepare_step, agent->manual_steps);
-	print_validation(change, agent, &procedure->validate_step);
+	print_validate_cmd(change, agent, &procedure->validate_step);
 	print_cibadmin_changes(change, &procedure->change_step);
 	if (agent->needs_stop)
 		add_restart_commands(change, procedure);
@@ -688,7 +688,7 @@ static void print_procedure(const struct migration_procedure *procedure, struct 
 	buf_adds(
 		text,
 		"saved=$(mktemp /var/lib/pacemaker/before-quorate.XXXXXX)\ncibadmin --query >\"$saved\"\necho \"saved the CIB as $saved\"\n");
-	if (procedure->verify_step.length) {
+	if (procedure->assert_stopped.length) {
 		print_step(
 			text, &number,
 			"Stop with the old agents. The outage starts here, also for dependent resources.",
@@ -696,7 +696,7 @@ static void print_procedure(const struct migration_procedure *procedure, struct 
 		buf_addf(
 			text,
 			"crm_resource --wait\nstopped() {\n\tnodes=$(crm_resource --locate --quiet --resource \"$1\")\n\t[ -z \"$nodes\" ] || { echo \"$1 is still active on: $nodes\" >&2; false; }\n}\n%s",
-			procedure->verify_step.data);
+			procedure->assert_stopped.data);
 	}
 	print_step(
 		text, &number,
@@ -716,7 +716,7 @@ int stock_convert(struct plan *plan, const struct cib *cib, const struct deadlin
 	struct migration_procedure procedure = {.prepare_step = BUF_INIT,
 						.validate_step = BUF_INIT,
 						.stop_step = BUF_INIT,
-						.verify_step = BUF_INIT,
+						.assert_stopped = BUF_INIT,
 						.change_step = BUF_INIT,
 						.start_step = BUF_INIT,
 						.referenced_ids = referenced_primitives(cib),
@@ -750,7 +750,7 @@ int stock_convert(struct plan *plan, const struct cib *cib, const struct deadlin
 			catalog, plan_sprintf(plan, "ocf:quorate:%s", agent->new_type));
 		convert_resource(&change, agent, &procedure);
 	}
-	if (buf_error(&procedure.prepare_step) || buf_error(&procedure.verify_step) ||
+	if (buf_error(&procedure.prepare_step) || buf_error(&procedure.assert_stopped) ||
 	    buf_error(&procedure.change_step) || buf_error(&procedure.start_step))
 		return -ENOMEM;
 	if (procedure.change_step.length)

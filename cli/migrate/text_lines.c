@@ -34,7 +34,7 @@ bool text_lines_next(struct text_lines *lines)
 		lines->word_count = 0;
 		while (append_physical_line(lines))
 			;
-		rest = checked_text(&lines->word_storage);
+		rest = buf_text_or_exit(&lines->word_storage);
 		while (lines->word_count < TEXT_WORDS_MAX && (word = strsep(&rest, " \t\r")))
 			if (*word)
 				lines->words[lines->word_count++] = word;

@@ -73,7 +73,7 @@ static const json_t *vrrp_group_of(struct plan *plan, const struct vrrp_peer *pe
 				   const json_t *instance)
 {
 	return json_array_get(
-		vrrp_index_get(plan, peer->file_index, "group", block_word(instance, 1)), 0);
+		vrrp_index_get(plan, peer->lines_by_key, "group", block_word(instance, 1)), 0);
 }
 
 static bool is_unconverted_instance(const json_t *line)
@@ -86,11 +86,11 @@ static const json_t *find_peer_instance(struct plan *plan, const json_t *instanc
 					const struct vrrp_peer *peer)
 {
 	const json_t *named = json_array_get(
-		vrrp_index_get(plan, peer->file_index, "name", block_word(instance, 1)), 0);
+		vrrp_index_get(plan, peer->lines_by_key, "name", block_word(instance, 1)), 0);
 	AUTO_JSON json_t *addresses = vrrp_address_keys(plan, instance);
 
 	JSON_EACH(address, addresses)
-		JSON_EACH(line, vrrp_index_get(plan, peer->file_index, "address",
+		JSON_EACH(line, vrrp_index_get(plan, peer->lines_by_key, "address",
 					       json_string_value(address)))
 			if (is_unconverted_instance(line))
 				return line;
@@ -106,7 +106,7 @@ static struct vrrp_peer peer_of_file(struct plan *plan, const json_t *file)
 
 	return (struct vrrp_peer){.node = json_get_string(file, "node"),
 				  .file_lines = vrrp_index_get(plan, index, "all", ""),
-				  .file_index = index};
+				  .lines_by_key = index};
 }
 
 static void add_first_peer(struct vrrp_failover_unit *unit, const json_t *file,

@@ -26,10 +26,10 @@ struct vrrp_tracker {
 
 /* The unit's definition in one node's keepalived.conf. */
 struct vrrp_peer {
-	const char *node;	  /* NULL if the file was given without --node */
-	const json_t *file_lines; /* top-level lines of the file, except the load balancer's */
-	const json_t *file_index; /* of the file; private to vrrp.c */
-	const json_t *sync_group; /* NULL without a sync group */
+	const char *node;	    /* NULL if the file was given without --node */
+	const json_t *file_lines;   /* top-level lines of the file, except the load balancer's */
+	const json_t *lines_by_key; /* of the file; private to vrrp.c */
+	const json_t *sync_group;   /* NULL without a sync group */
 	/* the vrrp_instance blocks, in the first node's order; NULL if this file lacks one */
 	const json_t *instances[VRRP_INSTANCES_MAX];
 	struct vrrp_tracker trackers[VRRP_TRACKERS_MAX];

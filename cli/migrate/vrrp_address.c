@@ -19,7 +19,7 @@
 #define ADDRESS_FLAGS "noprefixroute home -nodad mngtmpaddr autojoin no_track use_vmac"
 
 #define ADDRESS_BLOCK_COUNT 2 /* the first blocks of this list contain addresses */
-static const char *const address_blocks[] = {"virtual_ipaddress", "virtual_ipaddress_excluded",
+static const char *const block_keywords[] = {"virtual_ipaddress", "virtual_ipaddress_excluded",
 					     "virtual_routes", "virtual_rules"};
 
 /* Addresses that differ in these settings need separate resources. */
@@ -65,7 +65,7 @@ static struct address_settings settings_of_address(const char *interface, const 
 }
 
 /* Returns whether an address fits into a resource of this kind, and if so adds its settings to the kind. */
-static bool merge_settings(struct address_settings *kind, const struct address_settings *own)
+static bool merge_if_compatible(struct address_settings *kind, const struct address_settings *own)
 {
 	if (strcmp(kind->interface, own->interface) || strcmp(kind->broadcast, own->broadcast) ||
 	    strcmp(kind->label, own->label) || kind->noprefixroute != own->noprefixroute ||
@@ -125,7 +125,7 @@ void vrrp_collect_interfaces(struct plan *plan, const json_t *instance, json_t *
 }
 
 /* Marks a line as carried over, and reports its unsupported options. */
-static void address_check_options(struct plan *plan, const json_t *line)
+static void report_unsupported_options(struct plan *plan, const json_t *line)
 {
 	const char *word;
 
@@ -148,13 +148,13 @@ static json_t *collect_valid_addresses(struct plan *plan, const json_t *instance
 	json_t *valid = json_array();
 
 	for (size_t i = 0; i < ADDRESS_BLOCK_COUNT; i++) {
-		AUTO_JSON json_t *lines = collect_block_lines(instance, address_blocks[i]);
+		AUTO_JSON json_t *lines = collect_block_lines(instance, block_keywords[i]);
 
 		JSON_EACH(line, lines) {
 			const char *label = block_option(line, "label");
 
 			if (address_of_line(line).family) {
-				address_check_options(plan, line);
+				report_unsupported_options(plan, line);
 				json_array_append(valid, (json_t *)line);
 			} else {
 				report_line(plan, line, "%s is not carried over: invalid address",
@@ -171,7 +171,7 @@ static json_t *collect_valid_addresses(struct plan *plan, const json_t *instance
 }
 
 /* keepalived accepts any label, while ocf:quorate:vip derives its first part from the interface. */
-static void address_check_label(struct plan *plan, const json_t *line, const char *device,
+static void report_label_change(struct plan *plan, const json_t *line, const char *device,
 				const char *suffix)
 {
 	const char *label = block_option(line, "label");
@@ -184,7 +184,7 @@ static void address_check_label(struct plan *plan, const json_t *line, const cha
 			label, new_label);
 }
 
-static void address_check_scope(struct plan *plan, const json_t *line, const char *device)
+static void report_scope_change(struct plan *plan, const json_t *line, const char *device)
 {
 	if (!strcmp(device, "lo") && address_of_line(line).family == AF_INET &&
 	    strcmp(block_option(line, "scope") ?: "", "host"))
@@ -230,13 +230,13 @@ static struct plan_resource *address_add_resource(struct plan *plan, const json_
 		const char *subnet = address_subnet(plan, line, own.interface);
 		const json_t *first = subnet ? json_object_get(pending, subnet) : NULL;
 		const bool joins = (!json_is_object(first) || first == line) &&
-				   merge_settings(&kind, &own);
+				   merge_if_compatible(&kind, &own);
 
 		if (subnet && (joins || !first))
 			json_object_set(pending, subnet, joins ? json_null() : (json_t *)line);
 		if (joins) {
-			address_check_label(plan, line, device, own.label);
-			address_check_scope(plan, line, device);
+			report_label_change(plan, line, device, own.label);
+			report_scope_change(plan, line, device);
 			buf_addf(&addresses, "%s%s", addresses.length ? " " : "",
 				 inet_text(&address, text));
 			(void)json_array_remove(lines, i);
@@ -244,7 +244,7 @@ static struct plan_resource *address_add_resource(struct plan *plan, const json_
 			i++;
 		}
 	}
-	plan_set_parameter(plan, resource, "ip", checked_text(&addresses));
+	plan_set_parameter(plan, resource, "ip", buf_text_or_exit(&addresses));
 	if (*device)
 		plan_set_parameter(plan, resource, "nic",
 				   plan_sprintf(plan, "%s%s", device, kind.label));
@@ -302,9 +302,9 @@ static json_t *index_config_lines(struct plan *plan, const json_t *lines)
 void vrrp_address_compare(struct plan *plan, const json_t *instance, const json_t *other,
 			  const char *node)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(address_blocks); i++) {
-		AUTO_JSON json_t *ours = collect_block_lines(instance, address_blocks[i]);
-		AUTO_JSON json_t *theirs = collect_block_lines(other, address_blocks[i]);
+	for (size_t i = 0; i < ARRAY_SIZE(block_keywords); i++) {
+		AUTO_JSON json_t *ours = collect_block_lines(instance, block_keywords[i]);
+		AUTO_JSON json_t *theirs = collect_block_lines(other, block_keywords[i]);
 		AUTO_JSON json_t *our_index = index_config_lines(plan, ours);
 		AUTO_JSON json_t *their_index = index_config_lines(plan, theirs);
 
@@ -318,7 +318,7 @@ void vrrp_address_compare(struct plan *plan, const json_t *instance, const json_
 				report_line(
 					plan, line,
 					"%s is not carried over as written: all nodes use the %s of %s",
-					block_word(line, 0), address_blocks[i],
+					block_word(line, 0), block_keywords[i],
 					block_position(instance));
 		}
 		JSON_EACH(line, ours)

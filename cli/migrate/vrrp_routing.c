@@ -270,9 +270,9 @@ static const char *routing_translate(struct routing_parser *r)
 	return r->is_rule ? format_rule(r) : format_route(r);
 }
 
-static void translate_block(struct plan *plan, const json_t *instance,
-			    const struct inet_list *addresses, bool rules,
-			    struct plan_resource *resource)
+static void convert_routes_or_rules(struct plan *plan, const json_t *instance,
+				    const struct inet_list *addresses, bool rules,
+				    struct plan_resource *resource)
 {
 	AUTO_JSON json_t *lines =
 		collect_block_lines(instance, rules ? "virtual_rules" : "virtual_routes");
@@ -292,17 +292,17 @@ static void translate_block(struct plan *plan, const json_t *instance,
 		if (item)
 			buf_addf(&list, "%s%s", list.length ? ", " : "", item);
 	}
-	plan_set_parameter(plan, resource, rules ? "rules" : "routes", checked_text(&list));
+	plan_set_parameter(plan, resource, rules ? "rules" : "routes", buf_text_or_exit(&list));
 }
 
 void vrrp_routing_convert(struct plan *plan, const json_t *instance,
 			  const struct inet_list *addresses, struct plan_resource *resource)
 {
-	translate_block(plan, instance, addresses, false, resource);
-	translate_block(plan, instance, addresses, true, resource);
+	convert_routes_or_rules(plan, instance, addresses, false, resource);
+	convert_routes_or_rules(plan, instance, addresses, true, resource);
 }
 
-static void assign_priorities(const json_t *block, int priorities[2])
+static void assign_rule_priorities(const json_t *block, int priorities[2])
 {
 	JSON_EACH(line, block_lines(block))
 		if (!block_option(line, "priority") && !block_option(line, "preference") &&
@@ -317,9 +317,9 @@ void vrrp_assign_rule_priorities(const json_t *lines)
 
 	JSON_EACH(line, lines) {
 		if (block_keyword_is(line, "static_rules"))
-			assign_priorities(line, priorities);
+			assign_rule_priorities(line, priorities);
 		JSON_EACH(block, block_keyword_is(line, "vrrp_instance") ? block_lines(line) : NULL)
 			if (block_keyword_is(block, "virtual_rules"))
-				assign_priorities(block, priorities);
+				assign_rule_priorities(block, priorities);
 	}
 }

@@ -31,7 +31,7 @@ enum script_syntax {
 };
 
 /* Classifies the character at c, which is not a delimiting quote. */
-static enum script_syntax classify_character(const char *command, const char *c, char quote)
+static enum script_syntax classify_shell_char(const char *command, const char *c, char quote)
 {
 	if (*c == '\\' && !c[1])
 		return SCRIPT_MALFORMED;
@@ -69,13 +69,13 @@ static enum script_syntax script_split(const char *command, struct buf *quoted)
 				quote = *c;
 				continue;
 			}
-			found = classify_character(command, c, quote);
+			found = classify_shell_char(command, c, quote);
 			syntax = found > syntax ? found : syntax;
 			c += *c == '\\' && c[1];
 			buf_add(&word, c, 1);
 		}
 		buf_adds(quoted, quoted->length ? " " : "");
-		shell_quote(quoted, checked_text(&word));
+		shell_quote(quoted, buf_text_or_exit(&word));
 	}
 	return quote ? SCRIPT_MALFORMED : syntax;
 }
@@ -96,7 +96,7 @@ static const char *vrrp_script_command(struct plan *plan, const json_t *line)
 		[SCRIPT_UNPRINTABLE] =
 			"is not carried over: the command contains a control character; move it into a script file",
 	};
-	const char *command = block_argument(line, 1);
+	const char *command = block_script_arg(line, 1);
 	AUTO_BUF struct buf quoted = BUF_INIT;
 	const enum script_syntax syntax =
 		shell_can_quote(command) ? script_split(command, &quoted) : SCRIPT_UNPRINTABLE;
@@ -106,7 +106,8 @@ static const char *vrrp_script_command(struct plan *plan, const json_t *line)
 	if (syntax >= SCRIPT_MALFORMED || !*command)
 		return "";
 	mark_converted(line);
-	return syntax == SCRIPT_NEEDS_QUOTING ? plan_intern(plan, checked_text(&quoted)) : command;
+	return syntax == SCRIPT_NEEDS_QUOTING ? plan_intern(plan, buf_text_or_exit(&quoted)) :
+						command;
 }
 
 /*
@@ -116,14 +117,14 @@ static const char *vrrp_script_command(struct plan *plan, const json_t *line)
 static const char *vrrp_script_user(struct plan *plan, const json_t *line, size_t index,
 				    const json_t *lines)
 {
-	if (!*block_argument(line, index)) {
+	if (!*block_script_arg(line, index)) {
 		line = block_global_setting(lines, "script_user");
 		index = 1;
 	}
 	mark_converted(line);
-	return plan_sprintf(plan, "%s%s%s", block_argument(line, index),
-			    *block_argument(line, index + 1) ? " " : "",
-			    block_argument(line, index + 1));
+	return plan_sprintf(plan, "%s%s%s", block_script_arg(line, index),
+			    *block_script_arg(line, index + 1) ? " " : "",
+			    block_script_arg(line, index + 1));
 }
 
 /* Checks --------------------------------------------------------------------------------------- */
@@ -203,7 +204,7 @@ static const char *convert_track_script(struct track_conversion *track)
 
 	if (!*command)
 		return NULL;
-	if (*block_argument(script, 2))
+	if (*block_script_arg(script, 2))
 		report_line(
 			plan, script,
 			"the arguments of script are not carried over: keepalived ignores them unless the whole command is quoted");
@@ -227,7 +228,8 @@ static void track_set_poll_command(struct track_conversion *track, const char *f
 
 	buf_adds(&command, format);
 	shell_quote(&command, argument);
-	track_set_command(track, checked_text(&command), TRACK_INTERVAL_MS, 10 * TRACK_INTERVAL_MS);
+	track_set_command(track, buf_text_or_exit(&command), TRACK_INTERVAL_MS,
+			  10 * TRACK_INTERVAL_MS);
 }
 
 static const char *set_link_check(struct track_conversion *track, const char *name)
@@ -416,8 +418,8 @@ static void convert_track_blocks(struct plan *plan, struct vrrp_peer *peer, cons
 }
 
 /* Requires the link that the line names after `option`, unless it is a key of `covered`. */
-static void track_link_of_line(const struct track_conversion *instance, const json_t *line,
-			       const char *option, json_t *covered)
+static void track_named_interface(const struct track_conversion *instance, const json_t *line,
+				  const char *option, json_t *covered)
 {
 	struct track_conversion track = *instance;
 	const char *name = block_option(line, option);
@@ -456,15 +458,15 @@ static void track_implied_interfaces(const struct vrrp_failover_unit *unit, stru
 		AUTO_JSON json_t *rules = collect_block_lines(owner, "virtual_rules");
 
 		JSON_EACH(line, routes) {
-			track_link_of_line(&track, line, "dev", covered);
-			track_link_of_line(&track, line, "oif", covered);
+			track_named_interface(&track, line, "dev", covered);
+			track_named_interface(&track, line, "oif", covered);
 		}
 		JSON_EACH(line, rules) {
-			track_link_of_line(&track, line, "dev", covered);
-			track_link_of_line(&track, line, "iif", covered);
+			track_named_interface(&track, line, "dev", covered);
+			track_named_interface(&track, line, "iif", covered);
 		}
 		if (!untracked)
-			track_link_of_line(&track, own, "interface", covered);
+			track_named_interface(&track, own, "interface", covered);
 		else if (!json_object_get(covered, block_word(own, 1)))
 			mark_converted(untracked);
 	}
@@ -488,7 +490,7 @@ static void add_tracker_constraints(const struct vrrp_failover_unit *unit, struc
 						 .rsc = unit->rsc,
 						 .target = tracker->id,
 						 .score = abs(tracker->weight),
-						 .expects_failure = tracker->reverse,
+						 .reverse_check = tracker->reverse,
 						 .only_node = everywhere ? NULL : peer->node});
 	plan_constrain(unit->plan, unit->rsc, ORDER_AFTER_CLONE, tracker->id, 0);
 }
@@ -591,11 +593,11 @@ static struct plan_resource build_notify_resource(struct plan *plan, const struc
 		plan_set_parameter(plan, &resource,
 				   plan_sprintf(plan, "%s_user", notify_keywords[i]),
 				   vrrp_script_user(plan, line, 2, peer->file_lines));
-		if (*block_argument(line, 2))
+		if (*block_script_arg(line, 2))
 			report_line(
 				plan, line,
 				"%s runs as user '%s', as with keepalived; to pass arguments, quote the whole command",
-				notify_keywords[i], block_argument(line, 2));
+				notify_keywords[i], block_script_arg(line, 2));
 	}
 	if (!resource.param_count)
 		return resource;
@@ -610,8 +612,8 @@ static struct plan_resource build_notify_resource(struct plan *plan, const struc
  * Adds the notify resource for the node with index `first`. All later nodes with the same scripts
  * share it.
  */
-static void notify_add(const struct vrrp_failover_unit *unit, size_t index,
-		       struct plan_resource *wanted, size_t first)
+static void add_notify_resource(const struct vrrp_failover_unit *unit, size_t index,
+				struct plan_resource *wanted, size_t first)
 {
 	struct plan *plan = unit->plan;
 	struct plan_resource resource = wanted[first];
@@ -640,7 +642,7 @@ static void notify_add(const struct vrrp_failover_unit *unit, size_t index,
 	plan_set_parameter(plan, &resource, "nodes", count < named ? nodes : NULL);
 	resource.id = plan_unique_id(plan, "%s-notify", block_word(owner, 1));
 	*plan_add_resource(plan, resource.id, NOTIFY_AGENT) = resource;
-	plan_constrain(plan, unit->rsc, ORDER_NOTIFY_CLONE, resource.id, 0);
+	plan_constrain(plan, unit->rsc, NOTIFY_CLONE_FOLLOWS, resource.id, 0);
 	for (size_t i = 0; i < unit->peers[first].tracker_count; i++)
 		plan_constrain(plan, plan_sprintf(plan, "%s-clone", resource.id), ORDER_AFTER_CLONE,
 			       unit->peers[first].trackers[i].id, 0);
@@ -656,6 +658,6 @@ void vrrp_notify_convert(const struct vrrp_failover_unit *unit)
 							  find_notify_block(unit, i, index));
 		for (size_t i = 0; i < unit->peer_count; i++)
 			if (wanted[i].param_count)
-				notify_add(unit, index, wanted, i);
+				add_notify_resource(unit, index, wanted, i);
 	}
 }

@@ -67,7 +67,7 @@ static bool role_is_unpromoted(const char *role)
 }
 
 /* Returns the nodes on which the entry is active in a role that passes the test (NULL: any). */
-static json_t *entry_nodes(const struct resource_entry *entry, bool (*test)(const char *role))
+static json_t *active_nodes(const struct resource_entry *entry, bool (*test)(const char *role))
 {
 	json_t *list = json_array();
 
@@ -85,10 +85,10 @@ static bool entry_is_promotable(const struct resource_entry *entry)
 }
 
 /* Returns the node on which the resource is active, or promoted if it is promotable; or null. */
-static json_t *entry_node(const struct resource_entry *entry)
+static json_t *serving_node(const struct resource_entry *entry)
 {
 	AUTO_JSON json_t *nodes =
-		entry_nodes(entry, entry_is_promotable(entry) ? role_is_promoted : NULL);
+		active_nodes(entry, entry_is_promotable(entry) ? role_is_promoted : NULL);
 
 	return json_incref(json_array_get(nodes, 0)) ?: json_null();
 }
@@ -119,7 +119,7 @@ static json_t *entry_attribute_number(const struct resource_entry *entry, const 
 static json_t *summarize_address(struct resource_entry *entry)
 {
 	return json_pack("{s:s, s:s, s:o}", "resource", entry->id, "ip",
-			 entry_parameter(entry, "ip"), "node", entry_node(entry));
+			 entry_parameter(entry, "ip"), "node", serving_node(entry));
 }
 
 /* Counts a service's real servers and lists those that are down. */
@@ -151,8 +151,8 @@ static json_t *summarize_balancer(struct resource_entry *entry)
 
 	JSON_EACH(service, json_object_get(entry->daemon_status, "services"))
 		json_append(list, summarize_service(service));
-	return json_pack("{s:s, s:o, s:o, s:o}", "resource", entry->id, "node", entry_node(entry),
-			 "standbys", entry_nodes(entry, role_is_unpromoted), "services", list);
+	return json_pack("{s:s, s:o, s:o, s:o}", "resource", entry->id, "node", serving_node(entry),
+			 "standbys", active_nodes(entry, role_is_unpromoted), "services", list);
 }
 
 /*
@@ -195,13 +195,13 @@ static json_t *entry_unreplicated_paths(const struct resource_entry *entry)
 
 static json_t *summarize_directory(struct resource_entry *entry)
 {
-	AUTO_JSON json_t *nodes = entry_nodes(entry, role_is_unpromoted);
+	AUTO_JSON json_t *nodes = active_nodes(entry, role_is_unpromoted);
 	json_t *copies = json_array();
 
 	JSON_EACH(node, nodes)
 		json_append(copies, summarize_rsync_target(entry, json_string_value(node)));
 	return json_pack("{s:s, s:s, s:o, s:o, s:o*}", "resource", entry->id, "directory",
-			 entry_parameter(entry, "directory"), "node", entry_node(entry), "copies",
+			 entry_parameter(entry, "directory"), "node", serving_node(entry), "copies",
 			 copies, "omitted", entry_unreplicated_paths(entry));
 }
 
@@ -209,12 +209,12 @@ static json_t *summarize_directory(struct resource_entry *entry)
 static json_t *summarize_database(struct resource_entry *entry)
 {
 	const char *copy = json_get_text(entry->daemon_status, "copy");
-	AUTO_JSON json_t *nodes = entry_nodes(entry, role_is_unpromoted);
+	AUTO_JSON json_t *nodes = active_nodes(entry, role_is_unpromoted);
 	json_t *replicas = json_array();
 
 	JSON_EACH(name, nodes) {
 		const char *node = json_string_value(name);
-		const json_t *report = daemon_status_node(entry->daemon_status, node);
+		const json_t *report = daemon_node_report(entry->daemon_status, node);
 
 		if (json_get_bool(report, "stale"))
 			report = NULL;
@@ -224,14 +224,14 @@ static json_t *summarize_database(struct resource_entry *entry)
 	}
 	if (*copy)
 		entry_add_condition(entry, true, "copy: %s", copy);
-	return json_pack("{s:s, s:o, s:o}", "resource", entry->id, "node", entry_node(entry),
+	return json_pack("{s:s, s:o, s:o}", "resource", entry->id, "node", serving_node(entry),
 			 "replicas", replicas);
 }
 
 static json_t *summarize_fence_device(struct resource_entry *entry)
 {
 	return json_pack("{s:s, s:s, s:o}", "resource", entry->id, "agent", entry->agent, "node",
-			 entry_node(entry));
+			 serving_node(entry));
 }
 
 static json_t *summarize_other_resource(struct resource_entry *entry)
@@ -241,9 +241,9 @@ static json_t *summarize_other_resource(struct resource_entry *entry)
 
 /* The first prefix that matches the agent's name applies. */
 static const struct resource_kind {
-	const char *agent, *list;
+	const char *agent_prefix, *json_path;
 	json_t *(*summarize)(struct resource_entry *entry);
-} entry_kinds[] = {
+} resource_kinds[] = {
 	{"ocf:quorate:vip", "addresses", summarize_address},
 	{"ocf:quorate:floatip", "addresses", summarize_address},
 	{"ocf:heartbeat:IPaddr", "addresses", summarize_address},
@@ -348,15 +348,16 @@ static void summary_add_entry(struct summary *summary, const struct state_instan
 	size_t kind = 0;
 	json_t *item;
 
-	while (!starts_with(entry.agent, entry_kinds[kind].agent))
+	while (!starts_with(entry.agent, resource_kinds[kind].agent_prefix))
 		kind++;
-	item = entry_kinds[kind].summarize(&entry);
-	json_put(item, "nodes", entry_nodes(&entry, NULL));
+	item = resource_kinds[kind].summarize(&entry);
+	json_put(item, "nodes", active_nodes(&entry, NULL));
 	json_put(item, "promoted",
-		 entry_is_promotable(&entry) ? entry_nodes(&entry, role_is_promoted) : json_null());
+		 entry_is_promotable(&entry) ? active_nodes(&entry, role_is_promoted) :
+					       json_null());
 	json_put(item, "disabled", json_boolean(disabled));
 	json_put(item, "conditions", entry.conditions);
-	summary_add(summary, entry_kinds[kind].list, entry.healthy, item);
+	summary_add(summary, resource_kinds[kind].json_path, entry.healthy, item);
 }
 
 /* Notices are abnormal states that crm_mon shows outside its lists of nodes, resources and failures. */
@@ -445,7 +446,7 @@ static void add_node_notices(const struct cluster_state *state, struct summary *
 static void summary_add_nodes(const struct cluster_state *state, struct summary *summary)
 {
 	static const struct node_condition {
-		const char *attribute, *value, *condition;
+		const char *attribute, *value, *label;
 		bool healthy;
 	} conditions[] = {
 		{"standby", "true", "standby", true},
@@ -464,10 +465,10 @@ static void summary_add_nodes(const struct cluster_state *state, struct summary 
 
 		for (size_t i = 0; i < ARRAY_SIZE(conditions); i++) {
 			if (!xml_attr_equals(node, conditions[i].attribute, conditions[i].value) ||
-			    !strcmp(conditions[i].condition, status))
+			    !strcmp(conditions[i].label, status))
 				continue;
 			healthy &= conditions[i].healthy;
-			json_append(texts, json_string(conditions[i].condition));
+			json_append(texts, json_string(conditions[i].label));
 		}
 		summary_add(summary, "nodes", healthy,
 			    json_pack("{s:s, s:s, s:o}", "name", xml_attr(node, "name"), "state",
@@ -516,8 +517,8 @@ static void summary_add_failures(const struct cluster_state *state, struct summa
 		const bool degraded = state_failure_is_degraded(failure);
 
 		summary_add(summary, "failures", degraded,
-			    failure_to_json(state_failure_key(failure),
-					    state_failure_id_length(failure),
+			    failure_to_json(state_failure_op_key(failure),
+					    failed_resource_id_length(failure),
 					    xml_attr(failure, "node"), xml_attr(failure, "task"),
 					    state_failure_reason(failure), degraded));
 	}

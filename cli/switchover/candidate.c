@@ -43,8 +43,8 @@ static int await_rsync_target(const struct move *move, const char *id, const cha
 {
 	const struct deadline deadline = deadline_in(move->max_lag_ms + PROGRESS_REPORT_TIMEOUT_MS);
 	const double wanted =
-		json_get_number(daemon_status_primary(DAEMON_RSYNC, status), "sequence");
-	double reached = json_get_number(daemon_status_node(status, node), "sequence");
+		json_get_number(daemon_primary_report(DAEMON_RSYNC, status), "sequence");
+	double reached = json_get_number(daemon_node_report(status, node), "sequence");
 
 	while (reached < wanted) {
 		AUTO_JSON json_t *later = NULL;
@@ -56,7 +56,7 @@ static int await_rsync_target(const struct move *move, const char *id, const cha
 				id, node);
 		(void)poll(NULL, 0, CANDIDATE_POLL_INTERVAL_MS);
 		if (!daemon_status_read(DAEMON_RSYNC, id, NULL, &later))
-			reached = json_get_number(daemon_status_node(later, node), "sequence");
+			reached = json_get_number(daemon_node_report(later, node), "sequence");
 	}
 	return 0;
 }
@@ -75,12 +75,12 @@ static int candidate_check_replica(const struct move *move, enum daemon_agent ag
 			fault,
 			"cannot verify that %s is in sync: %s; run this command as root on %s", id,
 			query.reason, node);
-	if (json_get_bool(daemon_status_primary(agent, status), "stale"))
+	if (json_get_bool(daemon_primary_report(agent, status), "stale"))
 		return candidate_reject(
 			fault,
 			"%s is not responding on its current primary, which therefore cannot hand over; see quorate why %s",
 			id, id);
-	replica = daemon_status_node(status, node);
+	replica = daemon_node_report(status, node);
 	problem = daemon_status_replica_problem(agent, status, replica);
 	if (problem)
 		return candidate_reject(fault, "%s is not in sync on %s: %s", id, node, problem);
@@ -102,7 +102,7 @@ static int candidate_check_promotion(const struct move *move, const char *id, co
 				     struct fault *fault)
 {
 	const struct cluster_state *state = &move->snapshot->state;
-	const char *from = placement_node(state, id), *score = placement_score(state, id, node);
+	const char *from = placement_node(state, id), *score = promotion_score_on(state, id, node);
 	const struct state_instance *standby = NULL;
 	enum daemon_agent agent;
 	char degraded[300];
@@ -120,7 +120,7 @@ static int candidate_check_promotion(const struct move *move, const char *id, co
 	else if (state_attribute(state, node, degraded) && !state_attribute(state, from, degraded))
 		r = candidate_reject(fault, "%s is degraded on %s: %s", id, node,
 				     state_attribute(state, node, degraded));
-	if (!r && (score || placement_score(state, id, from)) && cib_parse_score(score) <= 0)
+	if (!r && (score || promotion_score_on(state, id, from)) && cib_parse_score(score) <= 0)
 		r = candidate_reject(
 			fault,
 			"the agent of %s does not allow a promotion on %s (promotion score: %s)",
@@ -132,7 +132,7 @@ static int check_dependent_promotions(const struct move *move,
 				      const struct cluster_state *predicted, struct fault *fault)
 {
 	const struct cib *cib = &move->snapshot->cib;
-	const char *stopped = move_find_stopped(move, predicted);
+	const char *stopped = find_stopped_resource(move, predicted);
 	int r = 0;
 
 	if (stopped)
@@ -144,7 +144,7 @@ static int check_dependent_promotions(const struct move *move,
 
 		if (cib->resources[i].promotable && !move_includes(move, &cib->resources[i]) &&
 		    to && placement_node(&move->snapshot->state, id) &&
-		    !placement_is_on(&move->snapshot->state, id, to))
+		    !is_serving_on(&move->snapshot->state, id, to))
 			r = candidate_check_promotion(move, id, to, fault);
 	}
 	return r;
@@ -258,7 +258,7 @@ static long candidate_score(const struct move *move, const char *node)
 	CIB_EACH_PRIMITIVE(primitive, &move->snapshot->cib)
 		if (move_includes(move, primitive))
 			score += cib_parse_score(
-				placement_score(&move->snapshot->state, primitive->id, node));
+				promotion_score_on(&move->snapshot->state, primitive->id, node));
 	return score;
 }
 

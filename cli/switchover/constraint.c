@@ -21,7 +21,7 @@
 #define DATE_TEXT_MAX 32
 
 #define MOVE_POLL_INTERVAL_MS 500
-#define EXIT_POLL_INTERVAL_NS 50000000L
+#define GUARD_EXIT_POLL_NS 50000000L
 /* A request of the dead command to create the constraint may still take effect for this long. */
 #define CONSTRAINT_CREATION_TIMEOUT_MS 6000
 #define EXPIRY_EXTENSION_MAX_MS 3600000 /* how long an unfinished move may postpone the expiry */
@@ -181,7 +181,7 @@ static bool constraint_is_needed(const struct move *move, struct constraint *con
 		return true;
 	if (!constraint_exists(constraint, &now.cib))
 		return !deadline_passed(creation);
-	if (move_is_committed(move, &now.state))
+	if (move_started_on_target(move, &now.state))
 		return move_predict_arrival(move, &now, CONSTRAINT_ID, NULL) != 1;
 	if (!deadline_passed(renewal))
 		constraint_renew(constraint);
@@ -207,8 +207,7 @@ static int remove_constraint_after_move(const struct move *move, struct constrai
 }
 
 /* Leaves the terminal, reports that to the command, and waits. One byte from the command dismisses it. */
-static int constraint_guard_main(const struct move *move, struct constraint *constraint,
-				 int command)
+static int cleanup_guard_main(const struct move *move, struct constraint *constraint, int command)
 {
 	const int null = open("/dev/null", O_RDWR | O_CLOEXEC);
 	char byte;
@@ -220,8 +219,8 @@ static int constraint_guard_main(const struct move *move, struct constraint *con
 	return read(command, &byte, 1) == 1 ? 0 : remove_constraint_after_move(move, constraint);
 }
 
-static int constraint_guard_fork(struct constraint_guard *guard, const struct move *move,
-				 struct constraint *constraint)
+static int cleanup_guard_fork(struct cleanup_guard *guard, const struct move *move,
+			      struct constraint *constraint)
 {
 	int ends[2], r;
 	char byte;
@@ -233,41 +232,41 @@ static int constraint_guard_fork(struct constraint_guard *guard, const struct mo
 	r = guard->pid < 0 ? -errno : 0;
 	if (!guard->pid) {
 		(void)close(ends[0]);
-		_exit(constraint_guard_main(move, constraint, ends[1]) != 0);
+		_exit(cleanup_guard_main(move, constraint, ends[1]) != 0);
 	}
 	(void)close(ends[1]);
 	/* Until it answers, a SIGKILL for this process group would end the guard as well. */
 	return r ? r : read(guard->socket, &byte, 1) == 1 ? 0 : -ECHILD;
 }
 
-int constraint_guard_start(struct constraint_guard *guard, const struct move *move,
-			   struct constraint *constraint, struct fault *fault)
+int cleanup_guard_start(struct cleanup_guard *guard, const struct move *move,
+			struct constraint *constraint, struct fault *fault)
 {
 	return fault_errno(
-		fault, constraint_guard_fork(guard, move, constraint),
+		fault, cleanup_guard_fork(guard, move, constraint),
 		"cannot start the process that removes the temporary constraint if this command is killed");
 }
 
-void constraint_guard_dismiss(struct constraint_guard *guard)
+void cleanup_guard_cancel(struct cleanup_guard *guard)
 {
 	if (send(guard->socket, "", 1, MSG_NOSIGNAL) == 1)
 		(void)waitpid(guard->pid, NULL, 0);
 }
 
-bool constraint_guard_await(struct constraint_guard *guard, const sigset_t *interrupts,
-			    const struct deadline *deadline)
+bool cleanup_guard_await(struct cleanup_guard *guard, const sigset_t *interrupts,
+			 const struct deadline *deadline)
 {
-	const struct timespec pause = {.tv_nsec = EXIT_POLL_INTERVAL_NS};
+	const struct timespec pause = {.tv_nsec = GUARD_EXIT_POLL_NS};
 	int status = -1;
 
-	constraint_guard_release(guard);
+	cleanup_guard_release(guard);
 	while (!waitpid(guard->pid, &status, WNOHANG))
 		if (deadline_passed(deadline) || sigtimedwait(interrupts, NULL, &pause) > 0)
 			return false;
 	return status == 0;
 }
 
-void constraint_guard_release(struct constraint_guard *guard)
+void cleanup_guard_release(struct cleanup_guard *guard)
 {
 	cleanup_close(&guard->socket);
 	guard->socket = -1;

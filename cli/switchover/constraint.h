@@ -44,28 +44,28 @@ int constraint_create(const struct constraint *constraint, const struct move *mo
 int constraint_remove(const char *rule, struct fault *fault);
 void constraint_release(struct constraint *constraint);
 
-struct constraint_guard {
+struct cleanup_guard {
 	pid_t pid;
 	int socket; /* the guard takes over when this is closed */
 };
 
-#define CONSTRAINT_GUARD_INIT ((struct constraint_guard){0, -1})
+#define CLEANUP_GUARD_INIT ((struct cleanup_guard){0, -1})
 
 /* Starts the guard, before the constraint is created. Returns 0, or -errno with the fault set. */
-int constraint_guard_start(struct constraint_guard *guard, const struct move *move,
-			   struct constraint *constraint, struct fault *fault);
+int cleanup_guard_start(struct cleanup_guard *guard, const struct move *move,
+			struct constraint *constraint, struct fault *fault);
 
 /* Ends the guard, because the command has removed the constraint. */
-void constraint_guard_dismiss(struct constraint_guard *guard);
+void cleanup_guard_cancel(struct cleanup_guard *guard);
 
 /*
  * Lets the guard take over, and waits for it until the deadline or one of the blocked signals. Returns
  * whether it has removed the constraint.
  */
-bool constraint_guard_await(struct constraint_guard *guard, const sigset_t *interrupts,
-			    const struct deadline *deadline);
+bool cleanup_guard_await(struct cleanup_guard *guard, const sigset_t *interrupts,
+			 const struct deadline *deadline);
 
 /* A guard that has not been dismissed takes over. */
-void constraint_guard_release(struct constraint_guard *guard);
+void cleanup_guard_release(struct cleanup_guard *guard);
 
-#define AUTO_CONSTRAINT_GUARD CLEANUP(constraint_guard_release)
+#define AUTO_CLEANUP_GUARD CLEANUP(cleanup_guard_release)

@@ -14,7 +14,7 @@
 #define SCORE_ATTRIBUTE_NAME_MAX 300
 
 /* Promotion scores can be low for a moment while roles change, so one simulation proves nothing. */
-#define MOVE_REJECTIONS_MAX 3
+#define FAILED_SIMULATIONS_MAX 3
 
 static bool instance_is_serving(const struct state_instance *instance)
 {
@@ -38,7 +38,7 @@ size_t placement_instance_count(const struct cluster_state *state, const char *p
 	return count;
 }
 
-bool placement_is_on(const struct cluster_state *state, const char *primitive, const char *node)
+bool is_serving_on(const struct cluster_state *state, const char *primitive, const char *node)
 {
 	STATE_EACH_INSTANCE(instance, state_resource(state, primitive))
 		if (instance_is_serving(instance) && !strcmp(instance->node, node) &&
@@ -47,8 +47,8 @@ bool placement_is_on(const struct cluster_state *state, const char *primitive, c
 	return false;
 }
 
-const char *placement_score(const struct cluster_state *state, const char *primitive,
-			    const char *node)
+const char *promotion_score_on(const struct cluster_state *state, const char *primitive,
+			       const char *node)
 {
 	char name[SCORE_ATTRIBUTE_NAME_MAX];
 
@@ -89,8 +89,8 @@ static void placement_swap_scores(const struct cluster_state *before, struct pla
 		const char *id = before->resources[i].id;
 		const char *from = placement_node(before, id);
 		const char *to = placement_node(&after->state, id);
-		const char *high = from ? placement_score(before, id, from) : NULL;
-		const char *low = to ? placement_score(before, id, to) : NULL;
+		const char *high = from ? promotion_score_on(before, id, from) : NULL;
+		const char *low = to ? promotion_score_on(before, id, to) : NULL;
 
 		if (!high || !low || cib_parse_score(high) <= cib_parse_score(low))
 			continue;
@@ -176,12 +176,12 @@ bool move_has_arrived(const struct move *move, const struct cluster_state *state
 {
 	CIB_EACH_PRIMITIVE(primitive, &move->snapshot->cib)
 		if (move_includes(move, primitive) &&
-		    !placement_is_on(state, primitive->id, move->to))
+		    !is_serving_on(state, primitive->id, move->to))
 			return false;
 	return true;
 }
 
-const char *move_find_stopped(const struct move *move, const struct cluster_state *state)
+const char *find_stopped_resource(const struct move *move, const struct cluster_state *state)
 {
 	const struct cluster_state *start = &move->snapshot->state;
 
@@ -194,9 +194,9 @@ const char *move_find_stopped(const struct move *move, const struct cluster_stat
 	return NULL;
 }
 
-/* Unlike placement_is_on(), this accepts a start or promotion that has not finished. */
-static bool move_is_assigned(const struct move *move, const struct cluster_state *state,
-			     const char *id)
+/* Unlike is_serving_on(), this accepts a start or promotion that has not finished. */
+static bool is_assigned_to_target(const struct move *move, const struct cluster_state *state,
+				  const char *id)
 {
 	STATE_EACH_INSTANCE(instance, state_resource(state, id))
 		if (instance->node && !instance->failed && !strcmp(instance->node, move->to) &&
@@ -206,7 +206,7 @@ static bool move_is_assigned(const struct move *move, const struct cluster_state
 	return false;
 }
 
-bool move_is_committed(const struct move *move, const struct cluster_state *state)
+bool move_started_on_target(const struct move *move, const struct cluster_state *state)
 {
 	bool begun = false;
 
@@ -216,7 +216,7 @@ bool move_is_committed(const struct move *move, const struct cluster_state *stat
 			    placement_instance_count(&move->snapshot->state, primitive->id))
 			return false;
 		begun |= move_includes(move, primitive) &&
-			 move_is_assigned(move, state, primitive->id);
+			 is_assigned_to_target(move, state, primitive->id);
 	}
 	return begun;
 }
@@ -232,7 +232,7 @@ int move_predict_arrival(const struct move *move, const struct placement *now, c
 		return r;
 	CIB_EACH_PRIMITIVE(primitive, &move->snapshot->cib)
 		if (move_includes(move, primitive) &&
-		    !move_is_assigned(move, &next.state, primitive->id))
+		    !is_assigned_to_target(move, &next.state, primitive->id))
 			return 0;
 	return 1;
 }
@@ -247,9 +247,9 @@ int move_has_failed(const struct move *move, const struct placement *now, struct
 	r = move_predict_arrival(move, now, NULL, fault);
 	if (r < 0)
 		return r;
-	watch->rejection_count = r ? 0 : watch->rejection_count + 1;
+	watch->failed_simulations = r ? 0 : watch->failed_simulations + 1;
 	watch->next_simulation = deadline_in(MOVE_SIMULATION_INTERVAL_MS);
-	return watch->rejection_count >= MOVE_REJECTIONS_MAX;
+	return watch->failed_simulations >= FAILED_SIMULATIONS_MAX;
 }
 
 static int move_check_cluster(const struct cluster_state *state, struct fault *fault)

@@ -46,11 +46,11 @@ const char *placement_node(const struct cluster_state *state, const char *primit
 size_t placement_instance_count(const struct cluster_state *state, const char *primitive);
 
 /* Returns whether the primitive serves on the node, with no operation in progress there. */
-bool placement_is_on(const struct cluster_state *state, const char *primitive, const char *node);
+bool is_serving_on(const struct cluster_state *state, const char *primitive, const char *node);
 
 /* Returns the node attribute with the primitive's promotion score, or NULL. */
-const char *placement_score(const struct cluster_state *state, const char *primitive,
-			    const char *node);
+const char *promotion_score_on(const struct cluster_state *state, const char *primitive,
+			       const char *node);
 
 struct move {
 	const struct placement *snapshot; /* the cluster before the move; owns the strings */
@@ -83,13 +83,13 @@ bool move_has_arrived(const struct move *move, const struct cluster_state *state
  * Returns a primitive that is running (if promotable: promoted) on fewer nodes than before the
  * move, or NULL.
  */
-const char *move_find_stopped(const struct move *move, const struct cluster_state *state);
+const char *find_stopped_resource(const struct move *move, const struct cluster_state *state);
 
 /*
  * Returns whether the resource has begun to start on the destination, and every promoted role, including its
  * own, has been taken up again. A promotion that is still running does not count, since it changes scores.
  */
-bool move_is_committed(const struct move *move, const struct cluster_state *state);
+bool move_started_on_target(const struct move *move, const struct cluster_state *state);
 
 /*
  * Returns 1 if Pacemaker, without the constraint of that id (may be NULL), would place the resource on the
@@ -100,7 +100,7 @@ int move_predict_arrival(const struct move *move, const struct placement *now, c
 
 struct move_watch {
 	struct deadline next_simulation;
-	int rejection_count; /* consecutive simulations that rejected the destination */
+	int failed_simulations; /* consecutive simulations that rejected the destination */
 };
 
 #define MOVE_SIMULATION_INTERVAL_MS 3000

@@ -216,10 +216,10 @@ static int await_arrival(struct switchover *s)
  * and the resource would stay there without the constraint. The last condition can take time,
  * because an agent may update the promotion scores only in the monitor that follows the promotion.
  */
-static int await_stable(struct switchover *s)
+static int await_stable_placement(struct switchover *s)
 {
 	for (;;) {
-		const char *stopped = move_find_stopped(&s->move, &s->last_poll.state);
+		const char *stopped = find_stopped_resource(&s->move, &s->last_poll.state);
 		AUTO_BUF struct buf timeout_reason = BUF_INIT;
 		int r = 0;
 
@@ -261,8 +261,8 @@ static void block_signals(struct switchover *s)
 }
 
 /* Leaves a move of unknown outcome to the guard. A short one still ends before the command does. */
-static void hand_over_to_guard(const struct switchover *s, struct constraint_guard *guard,
-			       int error)
+static void await_background_move(const struct switchover *s, struct cleanup_guard *guard,
+				  int error)
 {
 	const struct deadline deadline =
 		deadline_in(error == -EINTR ? SIGNAL_CLEANUP_TIMEOUT_MS : ERROR_CLEANUP_TIMEOUT_MS);
@@ -272,7 +272,7 @@ static void hand_over_to_guard(const struct switchover *s, struct constraint_gua
 		stderr,
 		"Finishing the move to %s, so that no other node is chosen. Press Ctrl-C to stop waiting.\n",
 		to);
-	if (!constraint_guard_await(guard, &s->interrupt_signals, &deadline))
+	if (!cleanup_guard_await(guard, &s->interrupt_signals, &deadline))
 		(void)fprintf(
 			stderr,
 			"The move to %s continues in the background. Constraint %s will be removed when it ends.\n",
@@ -286,26 +286,26 @@ static void hand_over_to_guard(const struct switchover *s, struct constraint_gua
  */
 static int move_resource(struct switchover *s)
 {
-	AUTO_CONSTRAINT_GUARD struct constraint_guard guard = CONSTRAINT_GUARD_INIT;
+	AUTO_CLEANUP_GUARD struct cleanup_guard guard = CLEANUP_GUARD_INIT;
 	struct fault removal = FAULT_INIT;
 	int r, removed;
 
 	s->deadline = deadline_in(s->move.timeout_ms);
 	s->start_time_ms = clock_ms(CLOCK_MONOTONIC);
 	block_signals(s);
-	r = constraint_guard_start(&guard, &s->move, &s->constraint, &s->fault);
+	r = cleanup_guard_start(&guard, &s->move, &s->constraint, &s->fault);
 	if (r)
 		return r;
 	r = constraint_create(&s->constraint, &s->move, &s->fault);
 	if (r == -EBUSY)
-		constraint_guard_dismiss(&guard);
+		cleanup_guard_cancel(&guard);
 	if (r)
 		return r;
 	r = await_arrival(s);
 	if (!r)
-		r = await_stable(s);
+		r = await_stable_placement(s);
 	if (r && r != -ECANCELED) {
-		hand_over_to_guard(s, &guard, r);
+		await_background_move(s, &guard, r);
 		return r;
 	}
 	removed = constraint_remove(s->constraint.rule_id.data, &removal);
@@ -316,11 +316,11 @@ static int move_resource(struct switchover *s)
 				 "cannot remove constraint %s, which will expire: %s",
 				 CONSTRAINT_ID, removal.reason);
 	}
-	constraint_guard_dismiss(&guard);
+	cleanup_guard_cancel(&guard);
 	s->deadline = deadline_in(VERIFY_TIMEOUT_MS);
 	if (!r)
 		r = poll_cluster(s, "cannot verify the result");
-	return r ? r : await_stable(s);
+	return r ? r : await_stable_placement(s);
 }
 
 static int parse_duration_option(const struct command_line *line, const char *option, long long min,
@@ -371,10 +371,10 @@ static void warn_about_long_writes(struct switchover *s)
 		double seconds;
 
 		if (!start->resources[i].promotable || !from ||
-		    placement_is_on(&s->prediction.state, id, from) ||
+		    is_serving_on(&s->prediction.state, id, from) ||
 		    daemon_status_read(DAEMON_MYSQL, id, NULL, &status))
 			continue;
-		seconds = json_get_number(daemon_status_node(status, from), "longest_write");
+		seconds = json_get_number(daemon_node_report(status, from), "longest_write");
 		if (seconds <= 0)
 			continue;
 		buf_addf(

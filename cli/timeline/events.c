@@ -213,7 +213,7 @@ static bool parse_error_attribute(struct fence_outputs *outputs, const char *lin
 	if (strcmp(event->subject, "*") != 0)
 		event->kind = EVENT_FENCE_DEVICE_ERROR;
 	*fence_output_find_or_add(outputs, event) = (struct fence_output){
-		.error = *event, .reported = event->kind == EVENT_FENCE_DEVICE_ERROR};
+		.error = *event, .is_in_events = event->kind == EVENT_FENCE_DEVICE_ERROR};
 	return true;
 }
 
@@ -237,7 +237,7 @@ static bool parse_agent_result(struct fence_outputs *outputs, const char *line, 
 	rest += start;
 	output = *source->pid ? fence_output_find(outputs, source) : NULL;
 	if (output) {
-		output->reported = true;
+		output->is_in_events = true;
 		memcpy(source->agent, output->error.source.agent, sizeof(source->agent));
 		memcpy(event->detail, output->error.detail, sizeof(event->detail));
 	}
@@ -304,11 +304,11 @@ static bool pop_untargeted_fence_error(struct fence_outputs *outputs, const stru
 	for (size_t i = 0; i < ARRAY_SIZE(outputs->items); i++) {
 		struct fence_output *output = &outputs->items[i];
 
-		if (output->reported || !*output->error.detail ||
+		if (output->is_in_events || !*output->error.detail ||
 		    llabs(failure->timestamp.wall_clock_ms -
 			  output->error.timestamp.wall_clock_ms) > FENCE_OUTPUT_AGE_MAX_MS)
 			continue;
-		output->reported = true;
+		output->is_in_events = true;
 		*ret_error = output->error;
 		ret_error->kind = EVENT_FENCE_DEVICE_ERROR;
 		ret_error->timestamp = failure->timestamp;
@@ -318,9 +318,9 @@ static bool pop_untargeted_fence_error(struct fence_outputs *outputs, const stru
 	return false;
 }
 
-/* Log messages about a node. Each has the form `before` NODE `after`. */
+/* Log messages about a node. Each has the form `prefix` NODE `suffix`. */
 static const struct node_message {
-	const char *before, *after;
+	const char *prefix, *suffix;
 	enum event_kind kind;
 } node_messages[] = {
 	{"Node ", " state is now lost", EVENT_NODE_LOST},
@@ -468,13 +468,13 @@ static bool parse_shutdown_attribute(const char *line, struct event *event)
 static bool parse_node_message(const char *line, struct event *event)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(node_messages); i++) {
-		const char *rest = text_after(line, node_messages[i].before);
-		const size_t length = strlen(node_messages[i].after);
+		const char *rest = text_after(line, node_messages[i].prefix);
+		const size_t length = strlen(node_messages[i].suffix);
 
 		if (!rest)
 			continue;
 		rest = copy_until(rest, " \t\r\n", event->subject);
-		if (strncmp(rest, node_messages[i].after, length))
+		if (strncmp(rest, node_messages[i].suffix, length))
 			continue;
 		event->kind = node_messages[i].kind;
 		(void)copy_until(rest + length, "|", event->detail);

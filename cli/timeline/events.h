@@ -75,7 +75,7 @@ struct event {
 struct fence_outputs {
 	struct fence_output {
 		struct event error;
-		bool has_error_marker, reported;
+		bool has_error_marker, is_in_events;
 	} items[8];
 	size_t next_slot;
 };

@@ -118,7 +118,7 @@ static void failover_add_step(struct failover *failover, const struct event *eve
 		return;
 	failover->last_step_ms = event->time_ms;
 	failover->controller_idle = false;
-	failover->other_failure_at = 0;
+	failover->unrelated_failure_ms = 0;
 }
 
 /* Records an event that is not a step, but helps to determine the end of the recovery. */
@@ -126,10 +126,10 @@ static void failover_track_recovery(struct failover *failover, const struct even
 {
 	failover->controller_idle |= event->kind == EVENT_CONTROLLER_IDLE;
 	failover->has_dc_log |= event->kind == EVENT_TRANSITION;
-	if (event->kind == EVENT_MONITOR_FAILED && !failover->other_failure_at &&
+	if (event->kind == EVENT_MONITOR_FAILED && !failover->unrelated_failure_ms &&
 	    (failover_has_recovered(failover, NULL) ||
 	     event->time_ms - failover->last_step_ms >= RELATED_FAILURE_WINDOW_MS))
-		failover->other_failure_at = event->time_ms;
+		failover->unrelated_failure_ms = event->time_ms;
 }
 
 /* Returns when an operation began, or the time of its result if that is not logged since the failure. */
@@ -156,7 +156,7 @@ static bool failover_has_ended(const struct failover *failover, const struct eve
 	if (failover->controller_idle || failover->has_dc_log)
 		return failover->controller_idle;
 	began = failover_operation_start(failover, events, result);
-	return (failover->other_failure_at && began >= failover->other_failure_at) ||
+	return (failover->unrelated_failure_ms && began >= failover->unrelated_failure_ms) ||
 	       (failover->step_count && began - failover->last_step_ms >= RECOVERY_IDLE_TIMEOUT_MS);
 }
 

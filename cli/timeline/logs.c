@@ -26,7 +26,7 @@
 #define JOURNAL_TAIL_TIMEOUT_MS 5000
 
 static const struct unsupported_format {
-	const char *magic, *format, *filter;
+	const char *magic, *format, *converter;
 } unsupported_formats[] = {
 	{"\3757zXZ", "compressed with xz", "xzcat"},
 	{"\x28\xb5\x2f\xfd", "compressed with zstd", "zstdcat"},
@@ -43,7 +43,8 @@ static int logs_check_format(const char *name, const char *start, struct fault *
 			return fault_set(
 				fault, FAULT_ARGS, -EILSEQ,
 				"cannot read %s: it is %s; use `%s FILE | quorate timeline -`",
-				name, unsupported_formats[i].format, unsupported_formats[i].filter);
+				name, unsupported_formats[i].format,
+				unsupported_formats[i].converter);
 	return 0;
 }
 

@@ -50,11 +50,11 @@ static void suggest_manual_confirmation(const struct evidence *evidence, const c
 			findings,
 			"; this partition does not have quorum, so it cannot fence, and %s may be running resources in another one",
 			node);
-		findings_suggest(
+		findings_suggest_fix(
 			findings, FIX_RETURN_TO_SERVICE,
 			"corosync-quorumtool -s   # start more nodes or restore the network between them");
 	} else {
-		findings_suggest(
+		findings_suggest_fix(
 			findings, FIX_CONFIRM_FENCED,
 			"stonith_admin --confirm %s   # only if you are certain that it is powered off",
 			node);
@@ -76,7 +76,7 @@ void append_fencing_advice(const struct evidence *evidence, const char *node,
 			node);
 	}
 	append_failed_devices(evidence, findings);
-	if (!cib_fence_device(evidence->cib) &&
+	if (!cib_any_fence_device(evidence->cib) &&
 	    !cib_parse_bool(cib_option(evidence->cib, "have-watchdog"), false)) {
 		findings_append(findings, "; no fence device is configured");
 		findings_add_fix(findings, "quorate check");
@@ -115,7 +115,7 @@ static bool diagnose_unclean_node(const struct diagnosis *diagnosis)
 
 		if (!xml_is_true(node, "unclean") || !xml_attr_equals(node, "type", "member"))
 			continue;
-		diagnosis->findings->rule = "fencing-pending";
+		diagnosis->findings->current_rule = "fencing-pending";
 		findings_add(
 			diagnosis->findings,
 			"%s cannot %s until %s is fenced: that node is unclean and may still be running it",
@@ -173,9 +173,10 @@ static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 		else if (action)
 			findings_append(diagnosis->findings, "; Pacemaker is recovering it on %s",
 					schedule_action_node(action));
-		findings_suggest(diagnosis->findings, FIX_CLEANUP,
-				 "crm_resource --cleanup --resource %s   # after fixing the cause",
-				 diagnosis->id);
+		findings_suggest_fix(
+			diagnosis->findings, FIX_CLEANUP,
+			"crm_resource --cleanup --resource %s   # after fixing the cause",
+			diagnosis->id);
 		return true;
 	}
 	return false;
@@ -183,10 +184,10 @@ static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 
 bool diagnose_lost_instance(const struct diagnosis *diagnosis)
 {
-	diagnosis->findings->rule = "fencing-pending";
+	diagnosis->findings->current_rule = "fencing-pending";
 	if (diagnose_on_unclean_node(diagnosis))
 		return true;
-	diagnosis->findings->rule = "failed";
+	diagnosis->findings->current_rule = "failed";
 	return diagnose_failed_instance(diagnosis);
 }
 
@@ -199,7 +200,7 @@ bool diagnose_multiply_active(const struct diagnosis *diagnosis)
 
 	if (!state_is_multiply_active(&evidence->state, evidence->cib, diagnosis->resource))
 		return false;
-	findings->rule = "multiple-active";
+	findings->current_rule = "multiple-active";
 	findings_add(findings, "%s is %s on", diagnosis->id, promotable ? "promoted" : "active");
 	STATE_EACH_INSTANCE(instance, diagnosis->resource)
 		XML_EACH(node, !promotable || instance->promoted ? instance->element : NULL, "node")
@@ -249,7 +250,7 @@ static bool diagnose_starting(const struct diagnosis *diagnosis)
 /* Applies if the cluster option after which the current rule is named is true. */
 static bool diagnose_cluster_option(const struct diagnosis *diagnosis)
 {
-	const char *option = diagnosis->findings->rule;
+	const char *option = diagnosis->findings->current_rule;
 	const xmlNode *pair = cib_option_nvpair(diagnosis->cib, option);
 
 	if (!pair || !xml_is_true(diagnosis->state->options, option))
@@ -278,7 +279,7 @@ static bool diagnose_no_fence_device(const struct diagnosis *diagnosis)
 	const struct cib *cib = diagnosis->cib;
 
 	if (!state_has_fencing(diagnosis->state) ||
-	    cib_parse_bool(cib_option(cib, "have-watchdog"), false) || cib_fence_device(cib))
+	    cib_parse_bool(cib_option(cib, "have-watchdog"), false) || cib_any_fence_device(cib))
 		return false;
 	findings_add(diagnosis->findings,
 		     "%s cannot %s: fencing is enabled, but no fence device is configured",
@@ -328,7 +329,7 @@ static bool diagnose_unmanaged(const struct diagnosis *diagnosis)
 
 static const struct direct_cause {
 	const char *rule;
-	bool (*explains)(const struct diagnosis *diagnosis);
+	bool (*diagnose)(const struct diagnosis *diagnosis);
 } direct_causes[] = {
 	{"fencing-pending", diagnose_on_unclean_node},
 	{"fencing-pending", diagnose_pending_fencing},
@@ -351,8 +352,8 @@ static const struct direct_cause {
 static bool diagnose_direct_cause(const struct diagnosis *diagnosis)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(direct_causes); i++) {
-		diagnosis->findings->rule = direct_causes[i].rule;
-		if (direct_causes[i].explains(diagnosis))
+		diagnosis->findings->current_rule = direct_causes[i].rule;
+		if (direct_causes[i].diagnose(diagnosis))
 			return true;
 	}
 	return false;
@@ -423,7 +424,7 @@ static bool queue_dependency(struct dependency_search *search, const struct depe
 }
 
 /* The parts of a replica start in this order: address, container, connection, primitive. */
-static int replica_start_order(const struct cib *cib, const xmlNode *instance)
+static int bundle_start_order(const struct cib *cib, const xmlNode *instance)
 {
 	const char *agent = xml_attr(instance, "resource_agent");
 
@@ -444,8 +445,8 @@ static bool queue_dependencies(struct dependency_search *search, const struct de
 	XML_EACH(part,
 		 xml_is(own->parent, "replica") && !diagnosis.about_promotion ? own->parent : NULL,
 		 "resource")
-		if (replica_start_order(evidence->cib, part) <
-		    replica_start_order(evidence->cib, own))
+		if (bundle_start_order(evidence->cib, part) <
+		    bundle_start_order(evidence->cib, own))
 			waits |= queue_dependency(search, from, xml_attr(part, "id"), NULL);
 	for (const xmlNode *up = diagnosis.element; cib_is_resource(up); up = up->parent) {
 		const struct resource_link *link = NULL;
@@ -472,7 +473,7 @@ static void report_dependency(const struct diagnosis *diagnosis, const struct de
 	const bool colocation = xml_is(source, "rsc_colocation");
 	struct findings *findings = diagnosis->findings;
 
-	findings->rule = colocation ? "colocation" : "order";
+	findings->current_rule = colocation ? "colocation" : "order";
 	findings_add(findings, "%s cannot %s: ", diagnosis->id, diagnosis->goal_verb);
 	if (!source)
 		findings_append(findings, "its bundle requires");
@@ -523,12 +524,12 @@ void diagnosis_explain(const struct diagnosis *diagnosis)
 	    diagnose_by_simulation(diagnosis) || diagnose_unclean_node(diagnosis))
 		return;
 	if (xml_get(blocked, "reason")) {
-		findings->rule = "blocked";
+		findings->current_rule = "blocked";
 		findings_add(findings, "%s cannot %s: Pacemaker blocks its %s on %s (%s)",
 			     diagnosis->id, diagnosis->goal_verb, xml_attr(blocked, "action"),
 			     schedule_action_node(blocked), xml_get(blocked, "reason"));
 	} else {
-		findings->rule = "unexplained";
+		findings->current_rule = "unexplained";
 		findings_add(findings, "%s is not %s; cannot determine why%s", diagnosis->id,
 			     diagnosis->about_promotion ? "promoted" : "running",
 			     diagnosis->cib->tool_support == CIB_NO_TOOLS ?

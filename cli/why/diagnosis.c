@@ -17,7 +17,7 @@ int evidence_read(struct evidence *evidence, struct fault *fault)
 	int r = tools ? state_read(cib, evidence->deadline, fault, &evidence->state) :
 			state_from_saved_cib(cib, fault, &evidence->state);
 
-	if (!r && tools && !evidence->schedule.document) {
+	if (!r && tools && !evidence->schedule.simulate_output) {
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		xml_print(cib->root, NULL, NULL, &text);

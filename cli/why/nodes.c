@@ -7,8 +7,8 @@
 #include "cli/text.h"
 #include "ocf/exit.h"
 
-static bool excluded_by_state(const struct diagnosis *diagnosis, const xmlNode *node,
-			      struct inactive_reason *exclusion)
+static bool excluded_by_node_state(const struct diagnosis *diagnosis, const xmlNode *node,
+				   struct inactive_reason *exclusion)
 {
 	const char *status = state_node_status(node), *name = exclusion->node;
 
@@ -190,8 +190,8 @@ static bool is_candidate_node(const struct diagnosis *diagnosis, const xmlNode *
 }
 
 /* Collects the reasons of all excluded nodes. Returns whether there are candidates, and all are excluded. */
-static bool exclusions_find(const struct diagnosis *diagnosis, struct inactive_reason *all,
-			    struct blocking_settings *settings)
+static bool collect_exclusions(const struct diagnosis *diagnosis, struct inactive_reason *all,
+			       struct blocking_settings *settings)
 {
 	size_t candidates = 0, excluded = 0;
 
@@ -202,7 +202,7 @@ static bool exclusions_find(const struct diagnosis *diagnosis, struct inactive_r
 		if (!is_candidate_node(diagnosis, node))
 			continue;
 		candidates++;
-		if (!excluded_by_state(diagnosis, node, &reason) &&
+		if (!excluded_by_node_state(diagnosis, node, &reason) &&
 		    !excluded_by_ban(diagnosis, &reason) &&
 		    !excluded_by_failure(diagnosis, &reason) &&
 		    !excluded_by_probe(diagnosis, &reason))
@@ -220,7 +220,7 @@ void append_excluded_nodes(const struct diagnosis *diagnosis)
 {
 	CLEANUP(reason_release) struct inactive_reason all = {.text = BUF_INIT};
 
-	(void)exclusions_find(diagnosis, &all, NULL);
+	(void)collect_exclusions(diagnosis, &all, NULL);
 	if (!all.text.length)
 		return;
 	findings_append(diagnosis->findings, ". Excluded nodes:%s", all.text.data);
@@ -248,7 +248,7 @@ static bool find_instance_exclusion(const struct diagnosis *diagnosis, const xml
 	/* Failures come first: they persist when a standby or a ban ends. */
 	return excluded_by_failure(diagnosis, exclusion) ||
 	       excluded_by_probe(diagnosis, exclusion) ||
-	       excluded_by_state(diagnosis, node, exclusion) ||
+	       excluded_by_node_state(diagnosis, node, exclusion) ||
 	       excluded_by_ban(diagnosis, exclusion);
 }
 
@@ -273,7 +273,7 @@ void diagnose_stopped_instances(const struct diagnosis *diagnosis, const char *r
 		if (strstr(reported, text.data))
 			continue;
 		if (reason.rule) {
-			diagnosis->findings->rule = reason.rule;
+			diagnosis->findings->current_rule = reason.rule;
 			findings_add(diagnosis->findings, "%s is stopped on%s", diagnosis->id,
 				     text.data);
 			fixes_merge(last_finding_fixes(diagnosis->findings), &reason.fixes);
@@ -295,9 +295,9 @@ bool diagnose_no_eligible_node(const struct diagnosis *diagnosis)
 
 	if (!xml_first(state_section(diagnosis->state, "nodes"), "node"))
 		buf_adds(&all.text, " The cluster has no nodes");
-	else if (!exclusions_find(diagnosis, &all, &settings))
+	else if (!collect_exclusions(diagnosis, &all, &settings))
 		return false;
-	diagnosis->findings->rule = all.rule;
+	diagnosis->findings->current_rule = all.rule;
 	findings_add(diagnosis->findings, "%s cannot %s on any node.%s", diagnosis->id,
 		     diagnosis->goal_verb, all.text.data);
 	fixes_merge(last_finding_fixes(diagnosis->findings), &all.fixes);
@@ -318,9 +318,10 @@ bool diagnose_not_configured(const struct diagnosis *diagnosis)
 			diagnosis->findings,
 			"%s cannot %s on any node: its agent reported an invalid configuration on %s (%s)",
 			diagnosis->id, diagnosis->goal_verb, name, state_failure_reason(failure));
-		findings_suggest(diagnosis->findings, FIX_CLEANUP,
-				 "crm_resource --cleanup --resource %s   # after fixing the cause",
-				 diagnosis->id);
+		findings_suggest_fix(
+			diagnosis->findings, FIX_CLEANUP,
+			"crm_resource --cleanup --resource %s   # after fixing the cause",
+			diagnosis->id);
 		return true;
 	}
 	return false;

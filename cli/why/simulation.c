@@ -21,7 +21,7 @@
 
 struct simulation_scope {
 	const struct cib *cib;
-	size_t *set_parents; /* a disjoint-set forest over the CIB's elements; owned; NULL includes everything */
+	size_t *union_find; /* a disjoint-set forest over the CIB's elements; owned; NULL includes everything */
 };
 
 /* Resources, templates, constraints and tags are included or excluded as a whole. */
@@ -42,19 +42,19 @@ static size_t scope_find_root(const struct simulation_scope *scope, const xmlNod
 	while (element && !is_top_level_object(element))
 		element = element->parent;
 	set = cib_element_index(scope->cib, xml_get(element, "id"));
-	while (scope->set_parents[set] != set) {
-		scope->set_parents[set] = scope->set_parents[scope->set_parents[set]];
-		set = scope->set_parents[set];
+	while (scope->union_find[set] != set) {
+		scope->union_find[set] = scope->union_find[scope->union_find[set]];
+		set = scope->union_find[set];
 	}
 	return set;
 }
 
-static void scope_join(const struct simulation_scope *scope, const xmlNode *element,
-		       const xmlNode *other)
+static void scope_connect(const struct simulation_scope *scope, const xmlNode *element,
+			  const xmlNode *other)
 {
 	const size_t set = scope_find_root(scope, element);
 
-	scope->set_parents[set] = scope_find_root(scope, other);
+	scope->union_find[set] = scope_find_root(scope, other);
 }
 
 static bool scope_is_always_included(const xmlNode *element)
@@ -69,36 +69,36 @@ static struct simulation_scope scope_of_resource(const struct cib *cib, const xm
 	static const char *const references[] = {"rsc",	 "with-rsc", "first",
 						 "then", "template", "id-ref"};
 	const struct simulation_scope scope = {cib, xcalloc(cib->element_count + 1,
-							    sizeof(*scope.set_parents))};
+							    sizeof(*scope.union_find))};
 
 	for (size_t i = 0; i <= cib->element_count; i++)
-		scope.set_parents[i] = i;
-	scope_join(&scope, resource, NULL);
+		scope.union_find[i] = i;
+	scope_connect(&scope, resource, NULL);
 	XML_EACH_IN_TREE(element, cib->configuration) {
 		for (size_t i = 0; i < ARRAY_SIZE(references); i++)
 			if (xml_get(element, references[i]))
-				scope_join(&scope, element,
-					   cib_element(cib, xml_get(element, references[i])));
+				scope_connect(&scope, element,
+					      cib_element(cib, xml_get(element, references[i])));
 		if (xml_is(element, "resource_ref") || xml_is(element, "obj_ref"))
-			scope_join(&scope, element, cib_element(cib, xml_get(element, "id")));
+			scope_connect(&scope, element, cib_element(cib, xml_get(element, "id")));
 		else if (xml_attr_equals(element, "name", "container"))
-			scope_join(&scope, element, cib_element(cib, xml_get(element, "value")));
+			scope_connect(&scope, element, cib_element(cib, xml_get(element, "value")));
 		else if (scope_is_always_included(element))
-			scope_join(&scope, element, NULL);
+			scope_connect(&scope, element, NULL);
 	}
 	return scope;
 }
 
 static void scope_release(struct simulation_scope *scope)
 {
-	free(scope->set_parents);
-	scope->set_parents = NULL;
+	free(scope->union_find);
+	scope->union_find = NULL;
 }
 
 /* Returns whether an element is the top of a subtree that lies outside the scope. */
 static bool scope_excludes(const struct simulation_scope *scope, const xmlNode *element)
 {
-	if (!scope->set_parents)
+	if (!scope->union_find)
 		return false;
 	/* ACLs may refer to any element, and do not affect the scheduler. */
 	if (xml_is(element, "acls"))
@@ -137,7 +137,7 @@ static bool scope_needs_capacity(const struct simulation_scope *scope)
  */
 enum candidate_rank {
 	RANK_OWN_CONSTRAINT = FIX_OTHER + 1,
-	RANK_LIMIT,
+	RANK_LIMIT_OPTION,
 	RANK_OTHER_CONSTRAINT,
 	RANK_LOCATION,
 	RANK_NONE,
@@ -148,8 +148,8 @@ struct simulation_trial {
 	struct simulation_scope scope;
 	const xmlNode **candidates; /* owned */
 	size_t candidate_count;
-	struct hash_index candidate_index; /* over the candidates */
-	size_t omitted_count; /* this many leading candidates are omitted, in addition to the obstacles */
+	struct hash_index candidate_lookup; /* over the candidates */
+	size_t omitted_candidates; /* this many leading candidates are omitted, in addition to the obstacles */
 	/* constraints, <nvpair> elements, and <lrm_resource> elements that record a failure */
 	struct blocking_settings obstacles;
 	/* the resource waits for an ordering loop; success requires that no loop remains */
@@ -178,7 +178,7 @@ static int rank_nvpair(const xmlNode *pair)
 	if (word_is_in(name, "placement-strategy symmetric-cluster node-health-strategy"))
 		return FIX_OTHER;
 	return kind == FIX_RETURN_TO_SERVICE ? FIX_RETURN_TO_SERVICE :
-	       kind == FIX_REMOVE_LIMIT	     ? RANK_LIMIT :
+	       kind == FIX_REMOVE_LIMIT	     ? RANK_LIMIT_OPTION :
 					       RANK_NONE;
 }
 
@@ -239,9 +239,9 @@ static void trial_collect_candidates(struct simulation_trial *trial)
 		for (size_t i = 0; i < count; i++)
 			if (rank_candidate(trial, unsorted[i]) == rank)
 				ARRAY_PUSH(trial->candidates, trial->candidate_count, unsorted[i]);
-	hash_index_open(&trial->candidate_index, trial->candidate_count);
+	hash_index_allocate(&trial->candidate_lookup, trial->candidate_count);
 	for (size_t i = 0; i < trial->candidate_count; i++)
-		hash_index_add(&trial->candidate_index, hash_element(trial->candidates[i]), i);
+		hash_index_add(&trial->candidate_lookup, hash_element(trial->candidates[i]), i);
 }
 
 static bool trial_omits_element(const xmlNode *element, const void *context)
@@ -253,10 +253,10 @@ static bool trial_omits_element(const xmlNode *element, const void *context)
 	for (size_t i = 0; i < trial->obstacles.count; i++)
 		if (target == trial->obstacles.items[i])
 			return true;
-	for (size_t i = hash_index_first(&trial->candidate_index, hash_element(target));
-	     i < trial->candidate_count; i = hash_index_next(&trial->candidate_index, i))
+	for (size_t i = hash_index_first(&trial->candidate_lookup, hash_element(target));
+	     i < trial->candidate_count; i = hash_index_next(&trial->candidate_lookup, i))
 		if (target == trial->candidates[i])
-			return i < trial->omitted_count;
+			return i < trial->omitted_candidates;
 	return scope_excludes(&trial->scope, element);
 }
 
@@ -289,7 +289,7 @@ static bool trial_simulate(struct simulation_trial *trial, size_t omitted,
 
 	if (deadline_passed(evidence->deadline))
 		return false;
-	trial->omitted_count = omitted;
+	trial->omitted_candidates = omitted;
 	xml_print(evidence->cib->root, trial_omits_element, trial, &text);
 	return !schedule_run(&text, evidence->deadline, NULL, schedule) &&
 	       trial_succeeded(trial, schedule);
@@ -348,7 +348,7 @@ static size_t count_candidates_to_omit(struct simulation_trial *trial, size_t li
 static void trial_release(struct simulation_trial *trial)
 {
 	scope_release(&trial->scope);
-	hash_index_release(&trial->candidate_index);
+	hash_index_release(&trial->candidate_lookup);
 	free(trial->candidates);
 }
 
@@ -546,7 +546,7 @@ bool diagnose_by_simulation(const struct diagnosis *diagnosis)
 		if (strstr(described.data, reason.text.data))
 			continue;
 		if (!described.length) {
-			diagnosis->findings->rule = reason.rule;
+			diagnosis->findings->current_rule = reason.rule;
 			findings_add(diagnosis->findings, "%s cannot %s", diagnosis->id,
 				     diagnosis->goal_verb);
 		}
@@ -555,7 +555,7 @@ bool diagnose_by_simulation(const struct diagnosis *diagnosis)
 		fixes_merge(last_finding_fixes(diagnosis->findings), &reason.fixes);
 		buf_adds(&described, reason.text.data);
 	}
-	if (word_is_in(diagnosis->findings->rule, "failed no-node"))
+	if (word_is_in(diagnosis->findings->current_rule, "failed no-node"))
 		describe_colocations(diagnosis);
 	append_excluded_nodes(diagnosis);
 	return true;

@@ -60,11 +60,11 @@ static void explain_active(const struct diagnosis *diagnosis, struct explanation
 					 xml_attr(node, "name"),
 					 instance->managed ? "" : " (unmanaged)");
 	if (!stop) {
-		buf_addf(&explanation->active_notes, "%s.\n", where.data);
+		buf_addf(&explanation->location_text, "%s.\n", where.data);
 		return;
 	}
-	explanation->stop_findings.rule = "stopping";
-	explanation->stop_findings.resource = diagnosis->findings->resource;
+	explanation->stop_findings.current_rule = "stopping";
+	explanation->stop_findings.current_resource = diagnosis->findings->current_resource;
 	findings_add(&explanation->stop_findings, "%s, but Pacemaker is about to %s it", where.data,
 		     xml_attr_equals(stop, "action", "stop") ? "stop" : "demote");
 	if (xml_get(stop, "reason"))
@@ -83,15 +83,15 @@ static void explain_instances(struct diagnosis diagnosis, struct explanation *ex
 	diagnosis.about_promotion = false;
 	diagnosis.goal_verb = "start";
 	diagnosis.findings = findings;
-	findings->resource = diagnosis.id;
+	findings->current_resource = diagnosis.id;
 	(void)diagnose_multiply_active(&diagnosis);
 	if (serving)
 		(void)diagnose_lost_instance(&diagnosis);
 	diagnose_stopped_instances(
 		&diagnosis,
 		serving || !earlier->count ? "" : earlier->items[earlier->count - 1].text.data,
-		&explanation->active_notes);
-	findings->resource = NULL;
+		&explanation->location_text);
+	findings->current_resource = NULL;
 }
 
 static void explain_inactive(struct diagnosis diagnosis, struct explanation *explanation)
@@ -102,7 +102,7 @@ static void explain_inactive(struct diagnosis diagnosis, struct explanation *exp
 	diagnosis_explain(&diagnosis);
 	if (!settings.count || diagnosis.evidence->cib->tool_support == CIB_NO_TOOLS)
 		return;
-	if (explanation->verified_fixes++ < VERIFIED_FIXES_MAX)
+	if (explanation->verified_fix_count++ < VERIFIED_FIXES_MAX)
 		verify_fix(&diagnosis);
 	else
 		findings_add_fix(diagnosis.findings, "quorate why %s   # checks for further causes",
@@ -113,7 +113,7 @@ static void explain_resource(const struct diagnosis *diagnosis, struct explanati
 {
 	AUTO_BUF struct buf reasons = BUF_INIT;
 
-	diagnosis->findings->resource = diagnosis->id;
+	diagnosis->findings->current_resource = diagnosis->id;
 	if (state_is_serving(diagnosis->resource))
 		explain_active(diagnosis, explanation);
 	else
@@ -122,7 +122,7 @@ static void explain_resource(const struct diagnosis *diagnosis, struct explanati
 	append_degraded_reasons(diagnosis, &reasons);
 	if (!reasons.length)
 		return;
-	diagnosis->findings->rule = "degraded";
+	diagnosis->findings->current_rule = "degraded";
 	findings_add(diagnosis->findings, "%s is degraded on%s", diagnosis->id, reasons.data);
 	if (!suggest_status_command(diagnosis))
 		findings_add_fix(diagnosis->findings, "quorate status");
@@ -151,8 +151,8 @@ static void explain_daemons(const struct diagnosis *diagnosis, struct daemon_rep
 		if (!json_array_size(problems))
 			continue;
 		json_join(problems, ": ", "; ", &text);
-		diagnosis->findings->rule = json_is_string(status) ? "cannot-determine" :
-								     "unhealthy";
+		diagnosis->findings->current_rule = json_is_string(status) ? "cannot-determine" :
+									     "unhealthy";
 		findings_add(diagnosis->findings, "%s%s", instance->id, text.data);
 		(void)suggest_status_command(diagnosis);
 	}
@@ -174,8 +174,8 @@ static size_t explain_ignored_resources(const struct evidence *evidence, const c
 		    (name && !cib_is_in_resource(resource->element, name)))
 			continue;
 		count++;
-		findings->resource = resource->id;
-		findings->rule = "no-instance";
+		findings->current_resource = resource->id;
+		findings->current_rule = "no-instance";
 		findings_add(findings, "%s is not running: Pacemaker has created no instance of it",
 			     resource->id);
 		findings_add_fix(findings, "quorate check");
@@ -205,7 +205,7 @@ static bool findings_mention(const struct findings *findings, const char *text)
 static void explain_unclean(const struct evidence *evidence, const char *node,
 			    struct findings *findings)
 {
-	findings->rule = "fencing-pending";
+	findings->current_rule = "fencing-pending";
 	findings_add(findings,
 		     "%s is unclean, and resources cannot be recovered until it is fenced", node);
 	append_fencing_advice(evidence, node, findings);
@@ -234,7 +234,7 @@ static void explain_blocked_recovery(const struct evidence *evidence, struct fin
 			explain_unclean(evidence, xml_attr(node, "name"), findings);
 	if (findings->count || !evidence->state.dc || !evidence_lacks_quorum(evidence))
 		return;
-	findings->rule = "no-quorum";
+	findings->current_rule = "no-quorum";
 	findings_add(findings,
 		     "this partition does not have quorum, so resources cannot be recovered");
 	findings_add_fix(findings, "corosync-quorumtool -s");
@@ -245,7 +245,7 @@ static void explain_stale_state(struct evidence *evidence, struct findings *find
 	state_check_stale(&evidence->state, evidence->deadline);
 	if (!evidence->state.stale_reason)
 		return;
-	findings->rule = "cannot-determine";
+	findings->current_rule = "cannot-determine";
 	findings_add(findings, "%s", evidence->state.stale_reason);
 	findings_add_fix(findings, "quorate status   # on another node");
 }
@@ -285,16 +285,16 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_rep
 		count++;
 		explain_resource(&diagnosis, explanation);
 		if (daemons)
-			explain_daemons(&diagnosis, daemons, &explanation->active_notes);
+			explain_daemons(&diagnosis, daemons, &explanation->location_text);
 	}
 	count += explain_ignored_resources(&evidence, name, findings);
-	findings->resource = explanation->stop_findings.resource = NULL;
+	findings->current_resource = explanation->stop_findings.current_resource = NULL;
 	explain_fencing(&evidence, explanation);
 	if (!name && count && !findings->count && !explanation->instance_findings.count)
 		explain_blocked_recovery(&evidence, findings);
 	if (name && !count)
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "no such resource: %s", name);
-	return buf_error(&explanation->active_notes) ? fault_no_memory(fault) : 0;
+	return buf_error(&explanation->location_text) ? fault_no_memory(fault) : 0;
 }
 
 void explanation_release(struct explanation *explanation)
@@ -302,7 +302,7 @@ void explanation_release(struct explanation *explanation)
 	findings_release(&explanation->findings);
 	findings_release(&explanation->stop_findings);
 	findings_release(&explanation->instance_findings);
-	buf_release(&explanation->active_notes);
+	buf_release(&explanation->location_text);
 }
 
 static int why_print(const struct command_line *line, const struct explanation *explanation)
@@ -321,7 +321,7 @@ static int why_print(const struct command_line *line, const struct explanation *
 		json_print_and_free(json, JSON_INDENT(2), &text);
 	} else {
 		if (line->operands[0])
-			buf_adds(&text, explanation->active_notes.data);
+			buf_adds(&text, explanation->location_text.data);
 		report_findings(&explanation->findings, &text);
 		report_findings(&explanation->stop_findings, &text);
 		report_findings(&explanation->instance_findings, &text);
@@ -344,7 +344,7 @@ static int why_run(const struct command_line *line)
 	int r = cib_load(file, &deadline, &fault, &cib, NULL);
 
 	if (!r && file)
-		saved_cib_adapt(&cib, &deadline);
+		saved_cib_adapt_to_tools(&cib, &deadline);
 	if (!r)
 		skip_probes_if_too_many(&cib);
 	explanation.findings.use_crmsh = prefers_crm_shell(command_option_value(line, "tool"));

@@ -93,7 +93,7 @@ struct check {
 	const char *user;	    /* user that runs the external program, or NULL */
 };
 
-static inline const char *check_password(const struct check *check)
+static inline const char *check_password_or_empty(const struct check *check)
 {
 	return check->password ? check->password : "";
 }

@@ -12,9 +12,9 @@
 /* Parses any subset of "tcp 900 tcpfin 120 udp 300". */
 static int read_lvs_timeouts(struct parser *p, const struct keepalived_line *line)
 {
-	struct lb_config *lb_config = p->at->lb_config;
+	struct lb_config *lb_config = p->reader->lb_config;
 
-	for (size_t i = 1; i < line->count; i += 2) {
+	for (size_t i = 1; i < line->word_count; i += 2) {
 		const struct keyword_def word = {.name = line->words[i]};
 		const char *value = line->words[i + 1];
 		long *to = !strcmp(word.name, "tcp")	? &lb_config->timeout_tcp :
@@ -24,7 +24,7 @@ static int read_lvs_timeouts(struct parser *p, const struct keepalived_line *lin
 		long long seconds;
 
 		if (!to || !value)
-			reader_warn(p->at,
+			reader_warn(p->reader,
 				    "lvs_timeouts: '%.40s' is ignored: write tcp N tcpfin N udp N",
 				    word.name);
 		else if (parse_lenient_number(p, &word, value, 1, 31 * 86400LL, &seconds))
@@ -48,19 +48,20 @@ static int read_optional_value(struct parser *p, const struct keepalived_line *l
 #define NOTE_GROUPS "each address of a group becomes a separate service"
 #define SKIPPED_KEYWORD(name, reason)                                                              \
 	{                                                                                          \
-		name, .read = skip_silently, .note = (reason)                                      \
+		name, .read_line = skip_silently, .note = (reason)                                 \
 	}
 
 static const struct keyword_def global_keys[] = {
-	{"lvs_timeouts", "the kernel's defaults", .read = read_lvs_timeouts},
-	{"script_user", "root", .read = read_optional_value, FIELD_OF(globals, script_user)},
-	{"lvs_flush", .read = warn_and_skip, .note = NOTE_FLUSH},
-	{"lvs_flush_on_stop", .read = warn_and_skip, .note = NOTE_FLUSH},
-	{"lvs_flush_onstop", .read = warn_and_skip, .note = NOTE_FLUSH},
-	{"lvs_sync_daemon", .read = warn_and_skip, .note = "use the resource's sync_* parameters"},
-	{"lvs_notify_fifo", .read = warn_and_skip, .note = NOTE_NOTIFY},
-	{"lvs_notify_fifo_script", .read = warn_and_skip, .note = NOTE_NOTIFY},
-	{"rs_init_notifies", .read = warn_and_skip, .note = NOTE_NOTIFY},
+	{"lvs_timeouts", "the kernel's defaults", .read_line = read_lvs_timeouts},
+	{"script_user", "root", .read_line = read_optional_value, FIELD_OF(globals, script_user)},
+	{"lvs_flush", .read_line = warn_and_skip, .note = NOTE_FLUSH},
+	{"lvs_flush_on_stop", .read_line = warn_and_skip, .note = NOTE_FLUSH},
+	{"lvs_flush_onstop", .read_line = warn_and_skip, .note = NOTE_FLUSH},
+	{"lvs_sync_daemon", .read_line = warn_and_skip,
+	 .note = "use the resource's sync_* parameters"},
+	{"lvs_notify_fifo", .read_line = warn_and_skip, .note = NOTE_NOTIFY},
+	{"lvs_notify_fifo_script", .read_line = warn_and_skip, .note = NOTE_NOTIFY},
+	{"rs_init_notifies", .read_line = warn_and_skip, .note = NOTE_NOTIFY},
 	SKIPPED_KEYWORD("checker_log_all_failures", "quorate-ipvs status shows failed checks"),
 	SKIPPED_KEYWORD("nftables_ipvs", NOTE_GROUPS),
 	SKIPPED_KEYWORD("nftables_ipvs_priority", NOTE_GROUPS),
@@ -205,9 +206,9 @@ static const struct block_type global_defs_block_type = {
 	"global_defs", {global_keys, global_process_keys, global_vrrp_keys}};
 
 static const struct keyword_def track_file_keys[] = {
-	{"file", .read = read_optional_value, FIELD_OF(track_file, path)},
-	{"weight", "1", .read = read_weight_factor, FIELD_OF(track_file, weight_factor)},
-	{"init_file", .read = warn_and_skip,
+	{"file", .read_line = read_optional_value, FIELD_OF(track_file, path)},
+	{"weight", "1", .read_line = read_weight_factor, FIELD_OF(track_file, weight_factor)},
+	{"init_file", .read_line = warn_and_skip,
 	 .note = "the file is not created; a missing file counts as 0"},
 	{.name = NULL},
 };
@@ -221,7 +222,7 @@ static int read_track_file(struct parser *p, const struct keepalived_line *line)
 
 	if (!file.name)
 		return -EINVAL;
-	p->track_file = POOL_PUSH(p->at->lb_config, p->track_files, p->track_file_count, file);
+	p->track_file = POOL_PUSH(p->reader->lb_config, p->track_files, p->track_file_count, file);
 	if (!p->track_file)
 		return -ENOMEM;
 	r = parse_block(p, &track_file_block_type, line);
@@ -233,18 +234,18 @@ static int read_track_file(struct parser *p, const struct keepalived_line *line)
 /* Does not use line_single_value(), whose warning about surplus words would log part of the password. */
 static int read_ssl_password(struct parser *p, const struct keepalived_line *line)
 {
-	if (line->count != 2)
-		reader_warn(p->at, "password takes one value: quote it if it contains spaces");
+	if (line->word_count != 2)
+		reader_warn(p->reader, "password takes one value: quote it if it contains spaces");
 	p->globals->client_cert.password = line->words[1];
 	return 0;
 }
 
 static const struct keyword_def ssl_keys[] = {
-	{"ca", .read = read_optional_value, FIELD_OF(globals, ca_file)},
-	{"certificate", .read = read_optional_value, FIELD_OF(globals, client_cert.file)},
-	{"key", "the certificate's file", .read = read_optional_value,
+	{"ca", .read_line = read_optional_value, FIELD_OF(globals, ca_file)},
+	{"certificate", .read_line = read_optional_value, FIELD_OF(globals, client_cert.file)},
+	{"key", "the certificate's file", .read_line = read_optional_value,
 	 FIELD_OF(globals, client_cert.key_file)},
-	{"password", .read = read_ssl_password},
+	{"password", .read_line = read_ssl_password},
 	{.name = NULL},
 };
 
@@ -252,32 +253,32 @@ static const struct block_type ssl_block_type = {"SSL", {ssl_keys}};
 
 static const struct keyword_def top_level_keys[] = {
 	{"global_defs", .block = &global_defs_block_type},
-	{"virtual_server", .read = read_virtual_server},
-	{"virtual_server_group", .read = read_server_group},
-	{"track_file", .read = read_track_file},
-	{"vrrp_track_file", .read = read_track_file},
+	{"virtual_server", .read_line = read_virtual_server},
+	{"virtual_server_group", .read_line = read_server_group},
+	{"track_file", .read_line = read_track_file},
+	{"vrrp_track_file", .read_line = read_track_file},
 	{"SSL", .block = &ssl_block_type},
-	{"net_namespace", .read = warn_and_skip,
+	{"net_namespace", .read_line = warn_and_skip,
 	 .note = "the resource uses the network namespace in which it runs"},
-	{"net_namespace_ipvs", .read = warn_and_skip,
+	{"net_namespace_ipvs", .read_line = warn_and_skip,
 	 .note = "the resource uses the network namespace in which it runs"},
 	SKIPPED_KEYWORD("namespace_with_ipsets", NOTE_PROCESS),
 	SKIPPED_KEYWORD("instance", NOTE_PROCESS),
 	SKIPPED_KEYWORD("use_pid_dir", NOTE_PROCESS),
 	SKIPPED_KEYWORD("child_wait_time", NOTE_PROCESS),
-	{"vrrp_instance", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"vrrp_sync_group", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"vrrp_script", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"vrrp_track_process", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"track_group", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"garp_group", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"static_ipaddress", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"static_routes", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"static_rules", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"linkbeat_interfaces", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"linkbeat_use_polling", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"interface_up_down_delays", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
-	{"bfd_instance", .read = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"vrrp_instance", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"vrrp_sync_group", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"vrrp_script", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"vrrp_track_process", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"track_group", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"garp_group", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"static_ipaddress", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"static_routes", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"static_rules", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"linkbeat_interfaces", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"linkbeat_use_polling", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"interface_up_down_delays", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
+	{"bfd_instance", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
 	{.name = NULL},
 };
 
@@ -305,7 +306,7 @@ const struct block_type *const all_block_types[] = {&top_level_type,
 int keepalived_read(struct reader *reader, const char *text)
 {
 	struct global_options globals = {.script_user = NULL};
-	struct parser p = {.at = reader, .globals = &globals};
+	struct parser p = {.reader = reader, .globals = &globals};
 	int r = keepalived_lines_read(reader, text, &p.lines);
 
 	reader->lb_config->files = p.lines.files;

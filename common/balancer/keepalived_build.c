@@ -14,7 +14,7 @@
 
 /* Checks, with the settings that they inherit from their server and service -------------------- */
 
-#define CHECK_INTERVAL_MIN 10	 /* minimum check interval in ms */
+#define CHECK_INTERVAL_MIN_MS 10 /* minimum check interval in ms */
 #define TRACK_FILE_INTERVAL 1000 /* ms between reads of a tracked file; keepalived uses inotify */
 
 /* Returns the first argument that is not VALUE_UNSET. */
@@ -29,7 +29,7 @@ static long long inherited_value(long long check, long long server, long long se
 }
 
 /* Returns the reply pattern, padded with wildcards to min_reply_length. */
-static const char *padded_reply(const struct check_block *from)
+static const char *pad_reply_pattern(const struct check_block *from)
 {
 	const char *reply = from->config.receive;
 	const size_t length = reply ? strlen(reply) : 0;
@@ -91,18 +91,19 @@ static int build_check(const struct check_block *from, const struct real_server 
 {
 	const struct inherited_options *c = &from->inherited, *s = &server->inherited,
 				       *v = &virtual->inherited;
-	const long long retry = inherited_value(c->retry, s->retry, v->retry, from->retry_default);
+	const long long retry =
+		inherited_value(c->retry, s->retry, v->retry, from->default_retries);
 	const long long interval =
 		inherited_value(c->delay_loop, s->delay_loop, v->delay_loop, 60000);
 
 	*check = from->config;
-	check->interval = MAX(interval, CHECK_INTERVAL_MIN);
+	check->interval = MAX(interval, CHECK_INTERVAL_MIN_MS);
 	check->retry_interval = inherited_value(c->delay_before_retry, s->delay_before_retry,
 						v->delay_before_retry,
-						from->delay_default ?: check->interval);
+						from->default_retry_delay ?: check->interval);
 	check->warmup = inherited_value(c->warmup, s->warmup, v->warmup, check->interval);
 	check->fall = 1 + (int)MIN(retry, 1000000);
-	check->receive = padded_reply(from);
+	check->receive = pad_reply_pattern(from);
 	apply_connect_options(&from->config, server, virtual, check);
 	if (check_kind_has_trait(check->kind, TRAIT_MULTIPLE_URLS)) {
 		check->host = c->virtualhost ?: s->virtualhost ?: v->virtualhost;
@@ -163,7 +164,7 @@ static int add_checks(const struct check_block *from, const struct real_server *
 
 /* One service of a virtual_server; a group yields several. */
 struct service_build {
-	const struct virtual_server *virtual;
+	const struct virtual_server *virtual_server;
 	struct lb_service *service;
 	bool first_of_group; /* warn about the servers only for the first service */
 };
@@ -194,7 +195,7 @@ static bool family_matches(const struct service_build *build, const struct reade
 
 static int add_real_server(const struct service_build *build, const struct real_server *from)
 {
-	const struct virtual_server *virtual = build->virtual;
+	const struct virtual_server *virtual = build->virtual_server;
 	struct lb_server server = from->config, *to;
 	struct ipvs_server *s = &server.ipvs;
 	int r = 0;
@@ -233,7 +234,7 @@ static int add_real_server(const struct service_build *build, const struct real_
 
 static int add_sorry_server(const struct service_build *build)
 {
-	const struct virtual_server *virtual = build->virtual;
+	const struct virtual_server *virtual = build->virtual_server;
 	struct lb_server sorry = virtual->sorry_server, *to;
 
 	if ((!sorry.ipvs.address.family && !sorry.name) || build->service->fallback_count)
@@ -252,7 +253,7 @@ static int add_sorry_server(const struct service_build *build)
 
 static int add_service(struct service_build *build, const struct ipvs_key *key)
 {
-	const struct virtual_server *virtual = build->virtual;
+	const struct virtual_server *virtual = build->virtual_server;
 	struct lb_config *lb_config = virtual->position.lb_config;
 	char text[IPVS_KEY_TEXT_MAX];
 	int r = 0;
@@ -366,7 +367,7 @@ static const struct address_group *find_group(const struct parser *p,
 static int build_virtual_server(struct parser *p, struct virtual_server *virtual)
 {
 	struct ipvs_service *s = &virtual->config.ipvs;
-	struct service_build build = {.virtual = virtual, .first_of_group = true};
+	struct service_build build = {.virtual_server = virtual, .first_of_group = true};
 	const struct address_group *group = virtual->group ? find_group(p, virtual) : NULL;
 	const struct ipvs_key own = s->key, *keys = group ? group->keys : &own;
 	const size_t count = group ? group->key_count : virtual->group ? 0 : 1;
@@ -404,11 +405,12 @@ static int build_virtual_server(struct parser *p, struct virtual_server *virtual
 
 int keepalived_build_services(struct parser *p)
 {
-	const struct lb_config *lb_config = p->at->lb_config;
+	const struct lb_config *lb_config = p->reader->lb_config;
 	int r = 0;
 
-	for (size_t i = 0; !r && i < p->virtual_count; i++)
-		r = reader_recover(p->at, build_virtual_server(p, &p->virtual_servers[i]));
+	for (size_t i = 0; !r && i < p->virtual_server_count; i++)
+		r = reader_continue_after_error(p->reader,
+						build_virtual_server(p, &p->virtual_servers[i]));
 	if (!r && !lb_config->service_count && !lb_config->problem_count && p->ignored_reason[0])
 		return reader_error(&p->ignored_position, "%s", p->ignored_reason);
 	return r;

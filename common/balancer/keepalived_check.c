@@ -24,12 +24,12 @@ static int set_digest(struct parser *p, const char *value)
 		lower[i] = (char)tolower((unsigned char)value[i]);
 	if (!lower[31] || value[32]) {
 		reader_warn(
-			p->at,
+			p->reader,
 			"digest is ignored: '%.40s' is not an MD5 digest of 32 hexadecimal digits",
 			value);
 		return 0;
 	}
-	p->url->digest = pool_strndup(p->at->lb_config, lower, 32);
+	p->url->digest = pool_strndup(p->reader->lb_config, lower, 32);
 	return p->url->digest ? 0 : -ENOMEM;
 }
 
@@ -39,7 +39,7 @@ static int read_status_code(struct parser *p, const struct keepalived_line *line
 	AUTO_BUF struct buf list = BUF_INIT;
 
 	buf_adds(&list, p->url->status_codes ?: "");
-	for (size_t i = 1; i < line->count; i++) {
+	for (size_t i = 1; i < line->word_count; i++) {
 		unsigned int from = 0, to = 0;
 		int end = 0, parsed = 0;
 
@@ -48,19 +48,20 @@ static int read_status_code(struct parser *p, const struct keepalived_line *line
 			parsed = end;
 		}
 		if (!parsed || line->words[i][parsed] || from < 100 || from > to || to > 599)
-			reader_warn(p->at, "ignoring invalid HTTP status '%.40s'", line->words[i]);
+			reader_warn(p->reader, "ignoring invalid HTTP status '%.40s'",
+				    line->words[i]);
 		else
 			buf_addf(&list, "%s%u-%u", list.length ? "," : "", from, to);
 	}
 	if (!list.length)
 		return 0;
-	p->url->status_codes = pool_strndup(p->at->lb_config, list.data, list.length);
+	p->url->status_codes = pool_strndup(p->reader->lb_config, list.data, list.length);
 	return p->url->status_codes ? 0 : -ENOMEM;
 }
 
 static int read_regex(struct parser *p, const struct keepalived_line *line)
 {
-	const char *const *words = keepalived_split_quoted(p->at->lb_config, line->text);
+	const char *const *words = keepalived_split_quoted(p->reader->lb_config, line->text);
 
 	if (!words)
 		return -ENOMEM;
@@ -68,7 +69,7 @@ static int read_regex(struct parser *p, const struct keepalived_line *line)
 		p->regex->pattern = words[1];
 	else
 		reader_warn(
-			p->at,
+			p->reader,
 			"regex is ignored: it takes one pattern, which must be quoted if it contains spaces");
 	return 0;
 }
@@ -94,13 +95,14 @@ static int read_regex_options(struct parser *p, const struct keepalived_line *li
 	};
 	struct url_regex *regex = p->regex;
 
-	for (size_t i = 1; i < line->count; i++) {
+	for (size_t i = 1; i < line->word_count; i++) {
 		size_t n = 0;
 
 		while (n < ARRAY_SIZE(options) && strcmp(options[n].name, line->words[i]) != 0)
 			n++;
 		if (n == ARRAY_SIZE(options)) {
-			reader_warn(p->at, "regex_options: %.40s has no effect", line->words[i]);
+			reader_warn(p->reader, "regex_options: %.40s has no effect",
+				    line->words[i]);
 		} else if (!strstr(regex->flag_letters, options[n].letter) ||
 			   !strstr(regex->pcre_verbs, options[n].verb)) {
 			strncat(regex->flag_letters, options[n].letter,
@@ -113,17 +115,18 @@ static int read_regex_options(struct parser *p, const struct keepalived_line *li
 }
 
 static const struct keyword_def url_keys[] = {
-	{"path", .set = store_string, FIELD_OF(url, path)},
-	{"digest", "none", .set = set_digest},
-	{"status_code", "200-299", .read = read_status_code},
-	{"virtualhost", "inherited from the check", .read = read_string_value, FIELD_OF(url, host)},
-	{"regex", "none", .read = read_regex},
-	{"regex_no_match", "off", .read = read_flag, FIELD_OF(url, must_not_match)},
-	{"regex_options", "none", .read = read_regex_options},
+	{"path", .set_value = store_string, FIELD_OF(url, path)},
+	{"digest", "none", .set_value = set_digest},
+	{"status_code", "200-299", .read_line = read_status_code},
+	{"virtualhost", "inherited from the check", .read_line = read_string_value,
+	 FIELD_OF(url, host)},
+	{"regex", "none", .read_line = read_regex},
+	{"regex_no_match", "off", .read_line = read_flag, FIELD_OF(url, must_not_match)},
+	{"regex_options", "none", .read_line = read_regex_options},
 	{"regex_min_offset", "0", NUMBER_FIELD(regex, min_offset, 0, REGEX_OFFSET_MAX)},
 	{"regex_max_offset", "any", NUMBER_FIELD(regex, max_offset, 0, REGEX_OFFSET_MAX)},
-	{"regex_stack", .read = skip_silently, .note = "the stack is sized automatically"},
-	{"tls_compliant", .read = skip_silently,
+	{"regex_stack", .read_line = skip_silently, .note = "the stack is sized automatically"},
+	{"tls_compliant", .read_line = skip_silently,
 	 .note = "closing the connection without a TLS shutdown is accepted"},
 	{.name = NULL},
 };
@@ -153,7 +156,7 @@ static int build_url_pattern(struct parser *p)
 	buf_adds(&text, regex->pattern);
 	if (has_max_offset || has_min_offset)
 		buf_adds(&text, ")");
-	p->url->receive = pool_strndup(p->at->lb_config, text.data, text.length);
+	p->url->receive = pool_strndup(p->reader->lb_config, text.data, text.length);
 	return p->url->receive && !buf_error(&text) ? 0 : -ENOMEM;
 }
 
@@ -162,7 +165,7 @@ static int read_url_block(struct parser *p, const struct keepalived_line *line)
 {
 	struct check *check = &p->check->config;
 	struct url_regex regex = {.max_offset = VALUE_UNSET};
-	const struct reader at = *p->at;
+	const struct reader at = *p->reader;
 	int r;
 
 	if (pool_grow(at.lb_config, &check->urls, check->url_count, sizeof(*check->urls)))
@@ -190,7 +193,7 @@ static int set_address(struct parser *p, const char *value)
 	if (parse_lenient_address(value, &address))
 		*(struct inet *)keyword_field(p) = address;
 	else
-		reader_warn(p->at, "%s is ignored: '%.40s' is not a valid address",
+		reader_warn(p->reader, "%s is ignored: '%.40s' is not a valid address",
 			    p->keyword->name, value);
 	return 0;
 }
@@ -202,48 +205,52 @@ static const struct keyword_def common_keys[] = {
 	{"delay_before_retry", DEFAULT_INHERITED, DURATION_FIELD(inherited, delay_before_retry)},
 	{"warmup", DEFAULT_INHERITED, DURATION_FIELD(inherited, warmup)},
 	{"delay_loop", DEFAULT_INHERITED, DURATION_FIELD(inherited, delay_loop), .min = 1},
-	{"alpha", DEFAULT_INHERITED, .read = read_boolean, FIELD_OF(inherited, alpha)},
-	{"log_all_failures", .read = skip_silently,
+	{"alpha", DEFAULT_INHERITED, .read_line = read_boolean, FIELD_OF(inherited, alpha)},
+	{"log_all_failures", .read_line = skip_silently,
 	 .note = "quorate-ipvs status shows failed checks"},
 	{.name = NULL},
 };
 
 static const struct keyword_def connection_keys[] = {
-	{"connect_ip", "the real server", .set = set_address, FIELD_OF(connection, address)},
-	{"connect_port", "the real server's port", NUMBER_FIELD(connection, port, 1, UINT16_MAX)},
-	{"bindto", "any", .set = set_address, FIELD_OF(connection, bind_address)},
-	{"bind_port", "any", NUMBER_FIELD(connection, bind_port, 1, UINT16_MAX)},
-	{"bind_if", "any", .set = store_string, FIELD_OF(connection, bind_interface)},
-	{"connect_timeout", DEFAULT_INHERITED, DURATION_FIELD(connection, timeout), .min = 1},
-	{"fwmark", "0: none", NUMBER_FIELD(connection, fwmark, 0, UINT32_MAX)},
+	{"connect_ip", "the real server", .set_value = set_address,
+	 FIELD_OF(connect_options, address)},
+	{"connect_port", "the real server's port",
+	 NUMBER_FIELD(connect_options, port, 1, UINT16_MAX)},
+	{"bindto", "any", .set_value = set_address, FIELD_OF(connect_options, bind_address)},
+	{"bind_port", "any", NUMBER_FIELD(connect_options, bind_port, 1, UINT16_MAX)},
+	{"bind_if", "any", .set_value = store_string, FIELD_OF(connect_options, bind_interface)},
+	{"connect_timeout", DEFAULT_INHERITED, DURATION_FIELD(connect_options, timeout), .min = 1},
+	{"fwmark", "0: none", NUMBER_FIELD(connect_options, fwmark, 0, UINT32_MAX)},
 	{.name = NULL},
 };
 
 static int read_http_protocol(struct parser *p, const struct keepalived_line *line)
 {
-	const char *value = line->count > 1 ? line_single_value(p, line) : NULL;
+	const char *value = line->word_count > 1 ? line_single_value(p, line) : NULL;
 
 	if (!value)
-		reader_warn(p->at, "%s is ignored: it has no value", p->keyword->name);
+		reader_warn(p->reader, "%s is ignored: it has no value", p->keyword->name);
 	else if (!strcmp(value, "1.1"))
 		p->check->config.http_version = "1.1";
 	else if (!strcasecmp(value, "1.0") || !strcasecmp(value, "1.0C"))
 		p->check->config.http_version = "1.0";
 	else
-		reader_warn(p->at, "http_protocol must be 1.0, 1.0C or 1.1, not '%.20s'", value);
+		reader_warn(p->reader, "http_protocol must be 1.0, 1.0C or 1.1, not '%.20s'",
+			    value);
 	return 0;
 }
 
 static const struct keyword_def http_keys[] = {
-	{"url", .read = read_url_block},
+	{"url", .read_line = read_url_block},
 	{"nb_get_retry", DEFAULT_INHERITED, NUMBER_FIELD(inherited, retry, 0, UINT32_MAX)},
-	{"virtualhost", DEFAULT_INHERITED, .read = read_string_value,
+	{"virtualhost", DEFAULT_INHERITED, .read_line = read_string_value,
 	 FIELD_OF(inherited, virtualhost)},
-	{"http_protocol", "1.0", .read = read_http_protocol},
-	{"enable_sni", "off", .read = read_boolean, FIELD_OF(check, config.sni)},
-	{"sni_name", "virtualhost", .read = read_string_value, FIELD_OF(check, config.tls_name)},
-	{"fast_recovery", .read = skip_silently, .note = "all URLs are checked concurrently"},
-	{"tls_compliant", .read = skip_silently,
+	{"http_protocol", "1.0", .read_line = read_http_protocol},
+	{"enable_sni", "off", .read_line = read_boolean, FIELD_OF(check, config.sni)},
+	{"sni_name", "virtualhost", .read_line = read_string_value,
+	 FIELD_OF(check, config.tls_name)},
+	{"fast_recovery", .read_line = skip_silently, .note = "all URLs are checked concurrently"},
+	{"tls_compliant", .read_line = skip_silently,
 	 .note = "closing the connection without a TLS shutdown is accepted"},
 	{.name = NULL},
 };
@@ -258,18 +265,18 @@ static int read_smtp_host(struct parser *p, const struct keepalived_line *line)
 	struct check_block *check = p->check;
 	int r;
 
-	p->connection =
-		POOL_PUSH(p->at->lb_config, check->smtp_hosts, check->smtp_host_count, host);
-	if (!p->connection)
+	p->connect_options =
+		POOL_PUSH(p->reader->lb_config, check->smtp_hosts, check->smtp_host_count, host);
+	if (!p->connect_options)
 		return -ENOMEM;
 	r = parse_block(p, &smtp_host_block_type, line);
-	p->connection = &check->config;
+	p->connect_options = &check->config;
 	return r;
 }
 
 static const struct keyword_def smtp_keys[] = {
-	{"helo_name", "quorate", .read = read_string_value, FIELD_OF(check, config.host)},
-	{"host", "the real server", .read = read_smtp_host},
+	{"helo_name", "quorate", .read_line = read_string_value, FIELD_OF(check, config.host)},
+	{"host", "the real server", .read_line = read_smtp_host},
 	{.name = NULL},
 };
 
@@ -282,14 +289,14 @@ static int set_dns_type(struct parser *p, const char *value)
 			p->check->config.dns_type = known[i];
 			return 0;
 		}
-	reader_warn(p->at, "type '%.20s' is ignored: it must be A NS CNAME SOA MX TXT or AAAA",
+	reader_warn(p->reader, "type '%.20s' is ignored: it must be A NS CNAME SOA MX TXT or AAAA",
 		    value);
 	return 0;
 }
 
 static const struct keyword_def dns_keys[] = {
-	{"type", "SOA", .set = set_dns_type},
-	{"name", "the root zone", .read = read_string_value, FIELD_OF(check, config.request)},
+	{"type", "SOA", .set_value = set_dns_type},
+	{"name", "the root zone", .read_line = read_string_value, FIELD_OF(check, config.request)},
 	{.name = NULL},
 };
 
@@ -323,24 +330,24 @@ static int read_hex_bytes(struct parser *p, const struct keepalived_line *line)
 	const char *copy;
 
 	p->check->config.require_reply |= reply;
-	for (size_t i = 1; i < line->count; i++)
+	for (size_t i = 1; i < line->word_count; i++)
 		buf_addf(&text, "%s ", line->words[i]);
 	if (!text.length && reply)
 		return 0;
 	if (!normalize_hex(text.data, reply, &bytes)) {
-		reader_warn(p->at, "%s is ignored: '%.40s' is not hexadecimal", p->keyword->name,
-			    text.data);
+		reader_warn(p->reader, "%s is ignored: '%.40s' is not hexadecimal",
+			    p->keyword->name, text.data);
 		return 0;
 	}
-	copy = pool_strndup(p->at->lb_config, bytes.data, bytes.length);
+	copy = pool_strndup(p->reader->lb_config, bytes.data, bytes.length);
 	return copy ? store_string(p, copy) : -ENOMEM;
 }
 
 static const struct keyword_def udp_keys[] = {
-	{"payload", "one zero byte", .read = read_hex_bytes, FIELD_OF(check, config.request)},
-	{"require_reply", "off", .read = read_hex_bytes, FIELD_OF(check, config.receive)},
+	{"payload", "one zero byte", .read_line = read_hex_bytes, FIELD_OF(check, config.request)},
+	{"require_reply", "off", .read_line = read_hex_bytes, FIELD_OF(check, config.receive)},
 	{"min_reply_length", "0", NUMBER_FIELD(check, min_reply_length, 0, UINT16_MAX)},
-	{"max_reply_length", "255", .read = warn_and_skip,
+	{"max_reply_length", "255", .read_line = warn_and_skip,
 	 .note = "longer replies are accepted too"},
 	{.name = NULL},
 };
@@ -353,12 +360,12 @@ static int read_misc_path(struct parser *p, const struct keepalived_line *line)
 
 	if (program && access(program, X_OK))
 		reader_warn(
-			p->at,
+			p->reader,
 			"%.80s is missing or not executable: its real server stays down until that is fixed (keepalived ignores such a check)",
 			program);
 	if (!r && rest)
 		reader_warn(
-			p->at,
+			p->reader,
 			"'%.40s' and the rest of the line are ignored, as in keepalived: to pass arguments, write misc_path \"PROGRAM ARGUMENT ...\"",
 			rest);
 	return r;
@@ -367,19 +374,19 @@ static int read_misc_path(struct parser *p, const struct keepalived_line *line)
 /* Parses "user USER" or "user USER GROUP". */
 static int read_user(struct parser *p, const struct keepalived_line *line)
 {
-	if (line->count > 2)
-		reader_warn(p->at, "group %.40s is ignored: the user's primary group is used",
+	if (line->word_count > 2)
+		reader_warn(p->reader, "group %.40s is ignored: the user's primary group is used",
 			    line->words[2]);
 	p->check->config.user = line->words[1];
 	return 0;
 }
 
 static const struct keyword_def misc_keys[] = {
-	{"misc_path", .read = read_misc_path},
+	{"misc_path", .read_line = read_misc_path},
 	{"misc_timeout", "virtual_server's delay_loop",
 	 NUMBER_FIELD(check, misc_timeout, 0, 86400)},
-	{"misc_dynamic", "off", .read = read_flag, FIELD_OF(check, misc_dynamic)},
-	{"user", "script_user, or root", .read = read_user},
+	{"misc_dynamic", "off", .read_line = read_flag, FIELD_OF(check, misc_dynamic)},
+	{"user", "script_user, or root", .read_line = read_user},
 	{.name = NULL},
 };
 
@@ -392,13 +399,13 @@ static int set_track_file(struct parser *p, const char *value)
 							  p->track_files[i].weight_factor;
 		}
 	if (!p->check->tracked_path)
-		reader_warn(p->at, "track_file %.40s is not defined before this line", value);
+		reader_warn(p->reader, "track_file %.40s is not defined before this line", value);
 	return 0;
 }
 
 static const struct keyword_def file_keys[] = {
-	{"track_file", .set = set_track_file},
-	{"weight", "inherited from track_file", .read = read_weight_factor,
+	{"track_file", .set_value = set_track_file},
+	{"weight", "inherited from track_file", .read_line = read_weight_factor,
 	 FIELD_OF(check, weight_factor)},
 	{.name = NULL},
 };
@@ -420,7 +427,7 @@ const struct block_type smtp_host_block_type = {"SMTP_CHECK host", {connection_k
 /* The defaults of each block in check_block_types. */
 static const struct check_defaults {
 	enum check_kind kind;
-	long long retry, retry_delay; /* number of retries; ms between them (0: delay_loop) */
+	long long retries, retry_delay; /* number of retries; ms between them (0: delay_loop) */
 } check_defaults[CHECK_BLOCK_TYPE_COUNT] = {
 	[BLOCK_HTTP_GET] = {CHECK_HTTP, 1, 3000},
 	[BLOCK_SSL_GET] = {CHECK_HTTP, 1, 3000},
@@ -439,11 +446,11 @@ static int read_check_block(struct parser *p, const struct keepalived_line *line
 		(enum check_block_type)(p->keyword - check_block_keywords);
 	const struct check_defaults *defaults = &check_defaults[type];
 	struct real_server *server = p->server;
-	const struct reader at = *p->at;
+	const struct reader at = *p->reader;
 	const char *missing = NULL;
 	int r;
 
-	if (pool_grow(p->at->lb_config, &server->checks, server->check_count,
+	if (pool_grow(p->reader->lb_config, &server->checks, server->check_count,
 		      sizeof(*server->checks)))
 		return -ENOMEM;
 	p->check = &server->checks[server->check_count];
@@ -451,10 +458,10 @@ static int read_check_block(struct parser *p, const struct keepalived_line *line
 		.position = at,
 		.config = check_with_defaults(defaults->kind),
 		.inherited = INHERITED_OPTIONS_INIT,
-		.retry_default = defaults->retry,
-		.delay_default = defaults->retry_delay,
+		.default_retries = defaults->retries,
+		.default_retry_delay = defaults->retry_delay,
 	};
-	p->connection = &p->check->config;
+	p->connect_options = &p->check->config;
 	p->inherited = &p->check->inherited;
 	p->check->config.timeout = VALUE_UNSET;
 	p->check->config.tls = type == BLOCK_SSL_GET;
@@ -481,16 +488,16 @@ static int read_check_block(struct parser *p, const struct keepalived_line *line
 }
 
 const struct keyword_def check_block_keywords[] = {
-	[BLOCK_HTTP_GET] = {"HTTP_GET", .read = read_check_block},
-	[BLOCK_SSL_GET] = {"SSL_GET", .read = read_check_block},
-	[BLOCK_TCP_CHECK] = {"TCP_CHECK", .read = read_check_block},
-	[BLOCK_SMTP_CHECK] = {"SMTP_CHECK", .read = read_check_block},
-	[BLOCK_DNS_CHECK] = {"DNS_CHECK", .read = read_check_block},
-	[BLOCK_UDP_CHECK] = {"UDP_CHECK", .read = read_check_block},
-	[BLOCK_PING_CHECK] = {"PING_CHECK", .read = read_check_block},
-	[BLOCK_MISC_CHECK] = {"MISC_CHECK", .read = read_check_block},
-	[BLOCK_FILE_CHECK] = {"FILE_CHECK", .read = read_check_block},
-	{"BFD_CHECK", .read = warn_and_skip,
+	[BLOCK_HTTP_GET] = {"HTTP_GET", .read_line = read_check_block},
+	[BLOCK_SSL_GET] = {"SSL_GET", .read_line = read_check_block},
+	[BLOCK_TCP_CHECK] = {"TCP_CHECK", .read_line = read_check_block},
+	[BLOCK_SMTP_CHECK] = {"SMTP_CHECK", .read_line = read_check_block},
+	[BLOCK_DNS_CHECK] = {"DNS_CHECK", .read_line = read_check_block},
+	[BLOCK_UDP_CHECK] = {"UDP_CHECK", .read_line = read_check_block},
+	[BLOCK_PING_CHECK] = {"PING_CHECK", .read_line = read_check_block},
+	[BLOCK_MISC_CHECK] = {"MISC_CHECK", .read_line = read_check_block},
+	[BLOCK_FILE_CHECK] = {"FILE_CHECK", .read_line = read_check_block},
+	{"BFD_CHECK", .read_line = warn_and_skip,
 	 .note = "BFD is not supported; use PING_CHECK or TCP_CHECK"},
 	{.name = NULL},
 };

@@ -30,8 +30,8 @@
 
 struct variable {
 	const char *name;
-	const char *value; /* may contain several lines */
-	bool continues;	   /* its last line ended with a backslash */
+	const char *value;     /* may contain several lines */
+	bool has_continuation; /* its last line ended with a backslash */
 };
 
 struct lexer {
@@ -42,13 +42,13 @@ struct lexer {
 	size_t total_bytes; /* bytes counted towards EXPANDED_SIZE_MAX */
 	struct variable *definitions;
 	size_t definition_count;
-	const char *host;	      /* short host name, which @ conditions are compared with */
+	const char *local_host_name;  /* short host name, which @ conditions are compared with */
 	bool warned_about_conditions; /* the one-time warning about @ conditions has been issued */
 };
 
 /* Definitions ($NAME=TEXT), references ($NAME, ${NAME}) and conditions (@HOST TEXT) ------------ */
 
-static size_t name_length(const char *text)
+static size_t variable_name_length(const char *text)
 {
 	size_t length = 0;
 
@@ -89,7 +89,7 @@ static int define_variable(struct lexer *lexer, const char *name, const char *va
 static int extend_definition(struct lexer *lexer, struct variable *definition, const char *line,
 			     bool continues)
 {
-	definition->continues = continues;
+	definition->has_continuation = continues;
 	definition->value = pool_format(lexer->reader->lb_config, "%s%s%s", definition->value,
 					*definition->value && *line ? "\n" : "", line);
 	return definition->value ? 1 : -ENOMEM;
@@ -102,11 +102,11 @@ static int parse_definition(struct lexer *lexer, const char *line, bool continue
 	size_t length;
 
 	for (size_t i = 0; i < lexer->definition_count; i++)
-		if (lexer->definitions[i].continues)
+		if (lexer->definitions[i].has_continuation)
 			return extend_definition(lexer, &lexer->definitions[i], line, continues);
 	if (line[0] != '$')
 		return 0;
-	length = name_length(++line);
+	length = variable_name_length(++line);
 	if (!length || line[length] != '=')
 		return 0;
 	if (lexer->definition_count >= DEFINITIONS_MAX && !find_definition(lexer, line, length))
@@ -125,13 +125,14 @@ static void evaluate_condition(struct lexer *lexer, const char **line)
 	const bool reverse = (*line)[1] == '^';
 	const char *host = *line + 1 + reverse;
 	const size_t length = strcspn(host, " \t");
-	const bool same = strlen(lexer->host) == length && !strncmp(host, lexer->host, length);
+	const bool same = strlen(lexer->local_host_name) == length &&
+			  !strncmp(host, lexer->local_host_name, length);
 
 	if (!lexer->warned_about_conditions)
 		reader_warn(
 			lexer->reader,
 			"@ conditions are compared with this host's name, '%.60s', as keepalived does without --config-id",
-			lexer->host);
+			lexer->local_host_name);
 	lexer->warned_about_conditions = true;
 	host += length;
 	*line = *host && same != reverse ? host + strspn(host, " \t") : NULL;
@@ -148,7 +149,7 @@ static bool parse_reference(const struct lexer *lexer, const char *text,
 {
 	const bool braces = text[1] == '{';
 	const char *name = text + 1 + braces;
-	const size_t length = name_length(name);
+	const size_t length = variable_name_length(name);
 	const struct variable *found = length ? find_definition(lexer, name, length) : NULL;
 	const char *end = name + length;
 
@@ -178,7 +179,7 @@ static void warn_unexpanded(const struct lexer *lexer, const char *line)
 {
 	while ((line = strchr(line, '$'))) {
 		const char *name = line + 1 + (line[1] == '{');
-		const int length = (int)name_length(name);
+		const int length = (int)variable_name_length(name);
 
 		line++;
 		if (!length || length > 60)
@@ -235,8 +236,8 @@ struct word_list {
 	size_t count;
 };
 
-static int add_trimmed(const struct reader *at, struct word_list *words, const char *text,
-		       size_t length)
+static int add_trimmed_word(const struct reader *at, struct word_list *words, const char *text,
+			    size_t length)
 {
 	while (length && strchr(" \t", text[length - 1]))
 		length--;
@@ -255,7 +256,7 @@ static int parse_value_set(const struct reader *at, const char **text, struct wo
 	do {
 		*text += strspn(*text, " \t");
 		length = strcspn(*text, set ? ",}" : ",)");
-		r = add_trimmed(at, words, *text, length);
+		r = add_trimmed_word(at, words, *text, length);
 		*text += length;
 	} while (!r && set && **text == ',' && *(++*text));
 	if (!r && set && **text != '}')
@@ -308,7 +309,7 @@ static int parse_value_list(const struct reader *at, const char **text, size_t n
 		if (!r && values->count > end)
 			return reader_error(at, "~LST has more values than names");
 		while (!r && values->count < end)
-			r = add_trimmed(at, values, "", 0);
+			r = add_trimmed_word(at, values, "", 0);
 	}
 	return r;
 }
@@ -349,8 +350,8 @@ static int warn_missing(struct lexer *lexer, const char *path, const char *reaso
 	reader_warn(lexer->reader, "cannot include '%.160s': %s", path, reason);
 	if (lb_config->warning_count == warning)
 		return -ENOMEM;
-	return pool_append(lb_config, &lines->missing_include_warnings, &lines->missing_count,
-			   lb_config->warnings[warning]);
+	return pool_append(lb_config, &lines->missing_include_warnings,
+			   &lines->missing_include_count, lb_config->warnings[warning]);
 }
 
 /* Sets $_PWD to the absolute path of the current file's directory. */
@@ -472,7 +473,8 @@ static int include_pattern(struct lexer *lexer, const char *pattern, bool strict
 	}
 	lexer->include_depth++;
 	for (size_t i = 0; !r && i < found.gl_pathc; i++)
-		r = reader_recover(lexer->reader, include_file(lexer, found.gl_pathv[i]));
+		r = reader_continue_after_error(lexer->reader,
+						include_file(lexer, found.gl_pathv[i]));
 	lexer->include_depth--;
 	globfree(&found);
 	return r;
@@ -507,12 +509,12 @@ static int split_words(struct lexer *lexer, const char *text, size_t length)
 			break;
 		}
 		at = begin + size + (*at == '"');
-		if (pool_append(lb_config, &words, &line.count,
+		if (pool_append(lb_config, &words, &line.word_count,
 				pool_strndup(lb_config, begin, size)))
 			return -ENOMEM;
 	}
 	line.words = words;
-	return line.count ? add_line(lexer, line) : 0;
+	return line.word_count ? add_line(lexer, line) : 0;
 }
 
 static int add_brace(struct lexer *lexer, char brace)
@@ -742,7 +744,7 @@ static int process_text(struct lexer *lexer, const char *text)
 
 		if (!line)
 			return -ENOMEM;
-		r = reader_recover(lexer->reader, process_raw_line(lexer, line));
+		r = reader_continue_after_error(lexer->reader, process_raw_line(lexer, line));
 		text += length;
 		text += text[0] == '\r' && text[1] == '\n' ? 2 : *text != '\0';
 	}
@@ -764,8 +766,8 @@ int keepalived_lines_read(struct reader *reader, const char *text,
 		(void)snprintf(host, sizeof(host), "%s", reader->host_name);
 	else
 		(void)gethostname(host, sizeof(host) - 1);
-	lexer.host = pool_strndup(reader->lb_config, host, strcspn(host, "."));
-	if (define_variable(&lexer, "_INSTANCE", lexer.host) ||
+	lexer.local_host_name = pool_strndup(reader->lb_config, host, strcspn(host, "."));
+	if (define_variable(&lexer, "_INSTANCE", lexer.local_host_name) ||
 	    define_variable(&lexer, "_HASH", "#") || define_variable(&lexer, "_BANG", "!"))
 		return -ENOMEM;
 	r = watch_path(&lexer, reader->file);

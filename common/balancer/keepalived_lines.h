@@ -19,7 +19,7 @@
 
 struct keepalived_line {
 	const char *const *words; /* NULL-terminated; at least one, unless `closes_block` is set */
-	size_t count;
+	size_t word_count;
 	const char *text;  /* the whole line, for keywords with their own quoting rules */
 	bool opens_block;  /* followed by a { */
 	bool closes_block; /* the line is just a } */
@@ -33,7 +33,7 @@ struct keepalived_lines {
 	const char **files; /* files read, NULL-terminated */
 	size_t file_count;
 	const char **missing_include_warnings;
-	size_t missing_count;
+	size_t missing_include_count;
 };
 
 /* Parses `text`, the contents of reader->file, and its includes. Returns 0, -EINVAL or -ENOMEM. */

@@ -43,12 +43,12 @@ static void store_integer(const struct parser *p, long long number)
 
 const char *line_single_value(struct parser *p, const struct keepalived_line *line)
 {
-	if (line->count < 2) {
-		(void)reader_error(p->at, "%.40s needs a value", line->words[0]);
+	if (line->word_count < 2) {
+		(void)reader_error(p->reader, "%.40s needs a value", line->words[0]);
 		return NULL;
 	}
-	if (line->count > 2)
-		reader_warn(p->at, "'%.60s' is ignored: %s takes one value", line->words[2],
+	if (line->word_count > 2)
+		reader_warn(p->reader, "'%.60s' is ignored: %s takes one value", line->words[2],
 			    line->words[0]);
 	return line->words[1];
 }
@@ -61,9 +61,9 @@ int store_string(struct parser *p, const char *value)
 
 int read_string_value(struct parser *p, const struct keepalived_line *line)
 {
-	if (line->count > 1)
+	if (line->word_count > 1)
 		return store_string(p, line_single_value(p, line));
-	reader_warn(p->at, "%s is ignored: it has no value", p->keyword->name);
+	reader_warn(p->reader, "%s is ignored: it has no value", p->keyword->name);
 	return 0;
 }
 
@@ -71,11 +71,12 @@ static void warn_invalid(struct parser *p, const struct keyword_def *key, const 
 			 const char *text)
 {
 	if (key->default_text)
-		reader_warn(p->at, "%s must be %s, not '%.40s': the value is ignored (default: %s)",
+		reader_warn(p->reader,
+			    "%s must be %s, not '%.40s': the value is ignored (default: %s)",
 			    key->name, expected, text, key->default_text);
 	else
-		reader_warn(p->at, "%s must be %s, not '%.40s': the value is ignored", key->name,
-			    expected, text);
+		reader_warn(p->reader, "%s must be %s, not '%.40s': the value is ignored",
+			    key->name, expected, text);
 }
 
 bool parse_lenient_number(struct parser *p, const struct keyword_def *key, const char *text,
@@ -88,7 +89,7 @@ bool parse_lenient_number(struct parser *p, const struct keyword_def *key, const
 	if (number >= min && number <= max && (digits || !min)) {
 		/* keepalived uses the leading digits, or 0 if there are none. */
 		if (text[digits] || !digits)
-			reader_warn(p->at, "%s: '%.40s' is not a number and is read as %lld",
+			reader_warn(p->reader, "%s: '%.40s' is not a number and is read as %lld",
 				    key->name, text, number);
 		*ret_number = number;
 		return true;
@@ -131,7 +132,7 @@ int store_duration(struct parser *p, const char *value)
 	long long time = parse_seconds(value);
 
 	if (time < 0 && !num_parse_duration(value, &time) && time >= key->min)
-		reader_warn(p->at,
+		reader_warn(p->reader,
 			    "%s: '%.40s' is read as %lld ms; keepalived does not accept units",
 			    key->name, value, time);
 	/* keepalived counts microseconds, so a value below 1 ms is valid. */
@@ -142,7 +143,7 @@ int store_duration(struct parser *p, const char *value)
 		return 0;
 	}
 	if (time > DURATION_MAX_MS)
-		reader_warn(p->at, "%s is reduced to the maximum of one day", key->name);
+		reader_warn(p->reader, "%s is reduced to the maximum of one day", key->name);
 	store_integer(p, time > DURATION_MAX_MS ? DURATION_MAX_MS : time);
 	return 0;
 }
@@ -150,7 +151,7 @@ int store_duration(struct parser *p, const char *value)
 int read_boolean(struct parser *p, const struct keepalived_line *line)
 {
 	static const char *const words[] = {"false", "true", "off", "on", "no", "yes"};
-	const char *text = line->count > 1 ? line->words[1] : "true";
+	const char *text = line->word_count > 1 ? line->words[1] : "true";
 
 	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
 		if (!strcmp(text, words[i])) {
@@ -184,7 +185,7 @@ bool parse_lenient_port(struct parser *p, const char *text, uint16_t *ret_port)
 	port = strtoul(text, &end, 10);
 	if (isdigit((unsigned char)*text) && port <= UINT16_MAX) {
 		if (*end)
-			reader_warn(p->at, "port '%.40s' is read as %lu", text, port);
+			reader_warn(p->reader, "port '%.40s' is read as %lu", text, port);
 		*ret_port = (uint16_t)port;
 		return true;
 	}
@@ -192,8 +193,8 @@ bool parse_lenient_port(struct parser *p, const char *text, uint16_t *ret_port)
 	if (!found)
 		return false;
 	*ret_port = ntohs((uint16_t)found->s_port);
-	reader_warn(p->at, "port %.40s is read as %u; keepalived accepts only port numbers", text,
-		    *ret_port);
+	reader_warn(p->reader, "port %.40s is read as %u; keepalived accepts only port numbers",
+		    text, *ret_port);
 	return true;
 }
 
@@ -208,14 +209,14 @@ static const char *find_program(struct parser *p, const char *name)
 		if (snprintf(path, sizeof(path), "%s/%s", directories[i], name) <
 			    (int)sizeof(path) &&
 		    !access(path, X_OK))
-			return pool_strdup(p->at->lb_config, path);
+			return pool_strdup(p->reader->lb_config, path);
 	return NULL;
 }
 
 int parse_script_command(struct parser *p, const struct keepalived_line *line,
 			 const char *const **ret_command, const char **ret_user)
 {
-	const char *const *words = keepalived_split_quoted(p->at->lb_config, line->text);
+	const char *const *words = keepalived_split_quoted(p->reader->lb_config, line->text);
 	const char **command;
 	const char *path = NULL;
 
@@ -223,15 +224,15 @@ int parse_script_command(struct parser *p, const struct keepalived_line *line,
 	if (!words)
 		return -ENOMEM;
 	if (!words[0] || !words[1])
-		return reader_error(p->at, "%s needs a program", line->words[0]);
-	command = keepalived_split_quoted(p->at->lb_config, words[1]);
+		return reader_error(p->reader, "%s needs a program", line->words[0]);
+	command = keepalived_split_quoted(p->reader->lb_config, words[1]);
 	if (!command)
 		return -ENOMEM;
 	*ret_user = words[2];
 	if (command[0] && command[0][0])
 		path = command[0][0] == '/' ? command[0] : find_program(p, command[0]);
 	if (!path) {
-		reader_warn(p->at, "%s is ignored: cannot find program '%.80s'", line->words[0],
+		reader_warn(p->reader, "%s is ignored: cannot find program '%.80s'", line->words[0],
 			    words[1]);
 		return 0;
 	}
@@ -242,16 +243,16 @@ int parse_script_command(struct parser *p, const struct keepalived_line *line,
 
 int read_weight_factor(struct parser *p, const struct keepalived_line *line)
 {
-	const char *value = line->count > 1 ? line->words[1] : line_single_value(p, line);
+	const char *value = line->word_count > 1 ? line->words[1] : line_single_value(p, line);
 	const bool minus = value && value[0] == '-';
-	const bool reverse = line->count > 2 && !strcmp(line->words[2], "reverse");
+	const bool reverse = line->word_count > 2 && !strcmp(line->words[2], "reverse");
 	long long weight;
 
 	if (!value)
 		return -EINVAL;
 	if (!parse_lenient_number(p, p->keyword, value + minus, 0, INT32_MAX, &weight))
 		return 0;
-	value = pool_format(p->at->lb_config, "%s%lld", minus != reverse ? "-" : "", weight);
+	value = pool_format(p->reader->lb_config, "%s%lld", minus != reverse ? "-" : "", weight);
 	return value ? store_string(p, value) : -ENOMEM;
 }
 
@@ -266,8 +267,8 @@ const struct keepalived_line *parser_next_line(struct parser *p)
 	if (p->next_line == p->lines.count)
 		return NULL;
 	line = &p->lines.items[p->next_line++];
-	p->at->file = line->file;
-	p->at->line = line->line;
+	p->reader->file = line->file;
+	p->reader->line = line->line;
 	return line;
 }
 
@@ -345,13 +346,13 @@ static int skip_unknown_keyword(struct parser *p, const struct keepalived_line *
 	while (*type && !find_keyword(*type, word))
 		type++;
 	if (similar)
-		reader_warn(p->at, "ignoring unknown keyword '%.60s': did you mean %s?", word,
+		reader_warn(p->reader, "ignoring unknown keyword '%.60s': did you mean %s?", word,
 			    similar);
 	else if (*type && (*type)->name)
-		reader_warn(p->at, "ignoring misplaced keyword '%.60s': it belongs in %s", word,
+		reader_warn(p->reader, "ignoring misplaced keyword '%.60s': it belongs in %s", word,
 			    (*type)->name);
 	else
-		reader_warn(p->at, "ignoring unknown keyword '%.60s'", word);
+		reader_warn(p->reader, "ignoring unknown keyword '%.60s'", word);
 	return skip_silently(p, line);
 }
 
@@ -376,16 +377,16 @@ static int parse_line(struct parser *p, const struct keepalived_line *line)
 	p->keyword = key;
 	if (key->block)
 		return parse_block(p, key->block, line);
-	if (key->read)
-		return key->read(p, line);
+	if (key->read_line)
+		return key->read_line(p, line);
 	value = line_single_value(p, line);
-	return value ? key->set(p, value) : -EINVAL;
+	return value ? key->set_value(p, value) : -EINVAL;
 }
 
 int parse_block_body(struct parser *p, const struct block_type *type)
 {
 	const struct open_block level = {.type = type, .parent = p->open_block};
-	const struct reader begin = *p->at;
+	const struct reader begin = *p->reader;
 	const struct keepalived_line *line;
 	int r = 0;
 
@@ -399,12 +400,12 @@ int parse_block_body(struct parser *p, const struct block_type *type)
 		if (line->closes_block && level.parent)
 			break;
 		if (line->closes_block) {
-			reader_warn(p->at, "ignoring an unmatched }");
+			reader_warn(p->reader, "ignoring an unmatched }");
 			continue;
 		}
 		if (opens_outer_block(p, line)) {
 			reader_warn(
-				p->at,
+				p->reader,
 				"a } is missing before this line: assuming that %s from line %d ends here",
 				type->name, begin.line);
 			p->next_line--;
@@ -413,12 +414,12 @@ int parse_block_body(struct parser *p, const struct block_type *type)
 		r = parse_line(p, line);
 		if (line->opens_block && p->next_line == next) {
 			if (!r)
-				reader_warn(p->at,
+				reader_warn(p->reader,
 					    "ignoring the block after %s, which does not take one",
 					    line->words[0]);
 			skip_block(p);
 		}
-		r = reader_recover(p->at, r);
+		r = reader_continue_after_error(p->reader, r);
 	}
 	if (!r && !line && level.parent)
 		reader_warn(&begin,
@@ -436,16 +437,16 @@ int parse_block(struct parser *p, const struct block_type *type, const struct ke
 		return parse_block_body(p, type);
 	if (next && !next->closes_block && find_keyword(type, next->words[0]) &&
 	    !find_keyword(p->open_block->type, next->words[0])) {
-		reader_warn(p->at, "a { is missing after %s", line->words[0]);
+		reader_warn(p->reader, "a { is missing after %s", line->words[0]);
 		return parse_block_body(p, type);
 	}
-	reader_warn(p->at, "%s is not followed by a block", line->words[0]);
+	reader_warn(p->reader, "%s is not followed by a block", line->words[0]);
 	return 0;
 }
 
 int warn_and_skip(struct parser *p, const struct keepalived_line *line)
 {
-	reader_warn(p->at, "%s has no effect: %s", line->words[0], p->keyword->note);
+	reader_warn(p->reader, "%s has no effect: %s", line->words[0], p->keyword->note);
 	return skip_silently(p, line);
 }
 
@@ -461,8 +462,8 @@ void keepalived_keywords(keyword_visitor visit, void *data)
 	for (const struct block_type *const *type = all_block_types; *type; type++)
 		for (const struct keyword_def *const *keys = (*type)->keyword_tables; *keys; keys++)
 			for (const struct keyword_def *key = *keys; key->name; key++) {
-				const bool ignored = key->read == warn_and_skip ||
-						     key->read == skip_silently;
+				const bool ignored = key->read_line == warn_and_skip ||
+						     key->read_line == skip_silently;
 				const struct keyword keyword = {
 					.block = (*type)->name,
 					.name = key->name,

@@ -26,8 +26,8 @@ typedef int line_handler(struct parser *p, const struct keepalived_line *line);
 struct keyword_def {
 	const char *name;
 	const char *default_text; /* description of the default, or NULL */
-	value_handler *set;
-	line_handler *read;
+	value_handler *set_value;
+	line_handler *read_line;
 	const struct block_type *block; /* instead of a handler: the block that it opens */
 	size_t object_offset, field_offset, field_size; /* the field to set; see FIELD_OF */
 	long long min, max; /* of a number; a duration has only a minimum, in ms */
@@ -40,8 +40,8 @@ struct keyword_def {
 	.field_offset = offsetof(__typeof__(*((struct parser *)NULL)->pointer), member),           \
 	.field_size = sizeof(((struct parser *)NULL)->pointer->member)
 #define NUMBER_FIELD(pointer, member, lowest, highest)                                             \
-	.set = store_number, FIELD_OF(pointer, member), .min = (lowest), .max = (highest)
-#define DURATION_FIELD(pointer, member) .set = store_duration, FIELD_OF(pointer, member)
+	.set_value = store_number, FIELD_OF(pointer, member), .min = (lowest), .max = (highest)
+#define DURATION_FIELD(pointer, member) .set_value = store_duration, FIELD_OF(pointer, member)
 
 struct block_type {
 	const char *name;			     /* NULL: the top level of the file */
@@ -87,9 +87,9 @@ struct check_block {
 	struct check
 		*smtp_hosts; /* SMTP_CHECK's host blocks; only the connection fields are used */
 	size_t smtp_host_count;
-	long long retry_default;
-	long long delay_default; /* ms before a retry; 0: delay_loop */
-	long long misc_timeout;	 /* seconds; 0: the service's delay_loop */
+	long long default_retries;
+	long long default_retry_delay; /* ms before a retry; 0: delay_loop */
+	long long misc_timeout;	       /* seconds; 0: the service's delay_loop */
 	bool misc_dynamic;
 	long long min_reply_length;		  /* UDP_CHECK, in bytes */
 	const char *tracked_path, *weight_factor; /* of a FILE_CHECK */
@@ -146,18 +146,18 @@ struct global_options {
 	const char *ca_file;
 };
 
-/* virtual, server, check and the like point to the blocks that are open. */
+/* virtual_server, server, check and the like point to the blocks that are open. */
 struct parser {
-	struct reader *at; /* the current file and line */
+	struct reader *reader; /* the current file and line */
 	struct keepalived_lines lines;
 	size_t next_line;
 	const struct keyword_def *keyword; /* of the current line */
 	const struct open_block *open_block;
-	struct virtual_server *virtual_servers, *virtual;
-	size_t virtual_count;
+	struct virtual_server *virtual_servers, *virtual_server;
+	size_t virtual_server_count;
 	struct real_server *server;
 	struct check_block *check;
-	struct check *connection; /* the check itself, or one of its host blocks */
+	struct check *connect_options; /* the check itself, or one of its host blocks */
 	struct check_url *url;
 	struct url_regex *regex;
 	struct inherited_options *inherited; /* of the innermost open block */

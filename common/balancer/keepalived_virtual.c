@@ -23,7 +23,7 @@ static void parse_tunnel_options(struct parser *p, const struct keepalived_line 
 		long long port;
 
 		if (!strcmp(type, "ipip") || !strcmp(type, "gue") || !strcmp(type, "gre")) {
-			(void)reader_parse_forwarding(p->at, line->words[++i], to);
+			(void)reader_parse_forwarding(p->reader, line->words[++i], to);
 		} else if (!strcmp(word, "port") && value) {
 			if (parse_lenient_number(p, &port_key, line->words[++i], 1, UINT16_MAX,
 						 &port))
@@ -35,7 +35,7 @@ static void parse_tunnel_options(struct parser *p, const struct keepalived_line 
 		} else if (!strcmp(word, "nocsum")) {
 			to->tunnel_flags = 0;
 		} else {
-			reader_warn(p->at, "ignoring unknown tunnel option '%.40s'", word);
+			reader_warn(p->reader, "ignoring unknown tunnel option '%.40s'", word);
 		}
 	}
 }
@@ -43,14 +43,15 @@ static void parse_tunnel_options(struct parser *p, const struct keepalived_line 
 /* Parses NAT, DR or TUN, which must be uppercase, for a service, a server or the sorry server. */
 static int read_forwarding_method(struct parser *p, const struct keepalived_line *line)
 {
-	const char *value = line->count > 1 ? line->words[1] : line_single_value(p, line);
+	const char *value = line->word_count > 1 ? line->words[1] : line_single_value(p, line);
 	struct ipvs_server *to = keyword_field(p);
-	const bool sorry = to == &p->virtual->sorry_server.ipvs;
+	const bool sorry = to == &p->virtual_server->sorry_server.ipvs;
 
 	if (!value)
 		return -EINVAL;
-	if (sorry && !to->address.family && !p->virtual->sorry_server.name) {
-		reader_warn(p->at, "%s is ignored: it must follow sorry_server", p->keyword->name);
+	if (sorry && !to->address.family && !p->virtual_server->sorry_server.name) {
+		reader_warn(p->reader, "%s is ignored: it must follow sorry_server",
+			    p->keyword->name);
 		return 0;
 	}
 	if (!strcmp(value, "NAT")) {
@@ -62,13 +63,13 @@ static int read_forwarding_method(struct parser *p, const struct keepalived_line
 		parse_tunnel_options(p, line, to);
 	} else {
 		reader_warn(
-			p->at,
+			p->reader,
 			"%s must be NAT, DR or TUN, in capitals, not '%.40s': the line is ignored (the default is NAT)",
 			p->keyword->name, value);
 		return 0;
 	}
 	if (sorry)
-		p->virtual->has_sorry_method = true;
+		p->virtual_server->has_sorry_method = true;
 	else if (p->server)
 		p->server->has_lvs_method = true;
 	return 0;
@@ -82,12 +83,12 @@ static int read_notify(struct parser *p, const struct keepalived_line *line)
 	int r;
 
 	if (*to) {
-		reader_warn(p->at, "ignoring duplicate %s", p->keyword->name);
+		reader_warn(p->reader, "ignoring duplicate %s", p->keyword->name);
 		return 0;
 	}
 	r = parse_script_command(p, line, to, &user);
 	if (!r && user)
-		reader_warn(p->at, "%s runs as root, not as %.40s", p->keyword->name, user);
+		reader_warn(p->reader, "%s runs as root, not as %.40s", p->keyword->name, user);
 	return r;
 }
 
@@ -97,25 +98,25 @@ static int read_notify(struct parser *p, const struct keepalived_line *line)
 static const struct keyword_def real_server_keys[] = {
 	{"weight", "inherited from virtual_server, or 1",
 	 NUMBER_FIELD(server, config.ipvs.weight, 0, INT32_MAX)},
-	{"lvs_method", DEFAULT_INHERITED, .read = read_forwarding_method,
+	{"lvs_method", DEFAULT_INHERITED, .read_line = read_forwarding_method,
 	 FIELD_OF(server, config.ipvs)},
 	{"uthreshold", "0: none", NUMBER_FIELD(server, config.ipvs.upper_threshold, 0, UINT32_MAX)},
 	{"lthreshold", "0: none", NUMBER_FIELD(server, config.ipvs.lower_threshold, 0, UINT32_MAX)},
-	{"inhibit_on_failure", DEFAULT_INHERITED, .read = read_boolean,
+	{"inhibit_on_failure", DEFAULT_INHERITED, .read_line = read_boolean,
 	 FIELD_OF(inherited, inhibit_on_failure)},
-	{"notify_up", .read = read_notify, FIELD_OF(server, config.notify_up)},
-	{"notify_down", .read = read_notify, FIELD_OF(server, config.notify_down)},
-	{"alpha", DEFAULT_INHERITED, .read = read_boolean, FIELD_OF(inherited, alpha)},
+	{"notify_up", .read_line = read_notify, FIELD_OF(server, config.notify_up)},
+	{"notify_down", .read_line = read_notify, FIELD_OF(server, config.notify_down)},
+	{"alpha", DEFAULT_INHERITED, .read_line = read_boolean, FIELD_OF(inherited, alpha)},
 	{"retry", DEFAULT_INHERITED, NUMBER_FIELD(inherited, retry, 1, UINT32_MAX)},
 	{"delay_before_retry", DEFAULT_INHERITED, DURATION_FIELD(inherited, delay_before_retry)},
 	{"warmup", DEFAULT_INHERITED, DURATION_FIELD(inherited, warmup)},
 	{"connect_timeout", DEFAULT_INHERITED, DURATION_FIELD(inherited, connect_timeout),
 	 .min = 1},
 	{"delay_loop", DEFAULT_INHERITED, DURATION_FIELD(inherited, delay_loop), .min = 1},
-	{"smtp_alert", .read = warn_and_skip, .note = NOTE_NOTIFY},
-	{"virtualhost", DEFAULT_INHERITED, .read = read_string_value,
+	{"smtp_alert", .read_line = warn_and_skip, .note = NOTE_NOTIFY},
+	{"virtualhost", DEFAULT_INHERITED, .read_line = read_string_value,
 	 FIELD_OF(inherited, virtualhost)},
-	{"snmp_name", .read = warn_and_skip, .note = NOTE_NO_SNMP},
+	{"snmp_name", .read_line = warn_and_skip, .note = NOTE_NO_SNMP},
 	{.name = NULL},
 };
 
@@ -129,35 +130,36 @@ static bool parse_server_address(struct parser *p, const struct keepalived_line 
 	const char *text = line->words[1];
 
 	if (!parse_lenient_port(p, line->words[2], &server->ipvs.port)) {
-		reader_warn(p->at, "%s is ignored: '%.40s' is not a valid port", line->words[0],
+		reader_warn(p->reader, "%s is ignored: '%.40s' is not a valid port", line->words[0],
 			    line->words[2]);
 		return false;
 	}
 	if (parse_lenient_address(text, &server->ipvs.address))
 		return true;
 	if (!host_name_is_valid(text)) {
-		reader_warn(p->at, "%s is ignored: '%.60s' is not a valid address", line->words[0],
-			    text);
+		reader_warn(p->reader, "%s is ignored: '%.60s' is not a valid address",
+			    line->words[0], text);
 		return false;
 	}
 	reader_warn(
-		p->at,
+		p->reader,
 		"%s: host name %.60s will be resolved; keepalived ignores servers given by name",
 		line->words[0], text);
-	return !reader_parse_host(p->at, text, server);
+	return !reader_parse_host(p->reader, text, server);
 }
 
 static int read_real_server(struct parser *p, const struct keepalived_line *line)
 {
-	struct virtual_server *v = p->virtual;
+	struct virtual_server *v = p->virtual_server;
 	int r;
 
-	if (line->count < 2)
-		return reader_error(p->at, "real_server needs an address and a port");
-	if (pool_grow(p->at->lb_config, &v->servers, v->server_count, sizeof(*v->servers)))
+	if (line->word_count < 2)
+		return reader_error(p->reader, "real_server needs an address and a port");
+	if (pool_grow(p->reader->lb_config, &v->servers, v->server_count, sizeof(*v->servers)))
 		return -ENOMEM;
 	p->server = &v->servers[v->server_count];
-	*p->server = (struct real_server){.inherited = INHERITED_OPTIONS_INIT, .position = *p->at};
+	*p->server =
+		(struct real_server){.inherited = INHERITED_OPTIONS_INIT, .position = *p->reader};
 	p->server->config.ipvs.weight = VALUE_UNSET;
 	if (parse_server_address(p, line, &p->server->config)) {
 		v->server_count++;
@@ -175,23 +177,23 @@ static int read_sorry_server(struct parser *p, const struct keepalived_line *lin
 {
 	struct lb_server sorry = {.id = 0};
 
-	if (line->count < 2)
-		return reader_error(p->at, "sorry_server needs an address and a port");
+	if (line->word_count < 2)
+		return reader_error(p->reader, "sorry_server needs an address and a port");
 	if (!parse_server_address(p, line, &sorry))
 		return 0;
-	p->virtual->sorry_server = sorry;
-	p->virtual->has_sorry_method = false;
+	p->virtual_server->sorry_server = sorry;
+	p->virtual_server->has_sorry_method = false;
 	return 0;
 }
 
 static int set_scheduler(struct parser *p, const char *value)
 {
-	struct ipvs_service *service = &p->virtual->config.ipvs;
+	struct ipvs_service *service = &p->virtual_server->config.ipvs;
 
 	if (scheduler_is_known(value))
-		return reader_parse_scheduler(p->at, value, service);
+		return reader_parse_scheduler(p->reader, value, service);
 	reader_warn(
-		p->at,
+		p->reader,
 		"%s: unknown scheduler '%.40s', using %s (valid: rr wrr lc wlc lblc lblcr sh mh dh fo ovf sed nq twos)",
 		p->keyword->name, value, service->scheduler);
 	return 0;
@@ -199,13 +201,13 @@ static int set_scheduler(struct parser *p, const char *value)
 
 static int read_service_flag(struct parser *p, const struct keepalived_line *line)
 {
-	struct ipvs_service *service = &p->virtual->config.ipvs;
+	struct ipvs_service *service = &p->virtual_server->config.ipvs;
 	const char *flag = line->words[0];
 	const bool needs_scheduler = !strncmp(flag, "sh-", 3) || !strncmp(flag, "mh-", 3);
 
 	if (!needs_scheduler || (!strncmp(service->scheduler, flag, 2) && !service->scheduler[2]))
-		return reader_parse_flag(p->at, flag, service);
-	reader_warn(p->at, "%s has no effect: it must follow lb_algo %.2s", flag, flag);
+		return reader_parse_flag(p->reader, flag, service);
+	reader_warn(p->reader, "%s has no effect: it must follow lb_algo %.2s", flag, flag);
 	return 0;
 }
 
@@ -214,9 +216,9 @@ static int set_protocol(struct parser *p, const char *value)
 	const int protocol = protocol_from_name(value);
 
 	if (protocol)
-		p->virtual->config.ipvs.key.protocol = protocol;
+		p->virtual_server->config.ipvs.key.protocol = protocol;
 	else
-		reader_warn(p->at, "protocol must be TCP, UDP or SCTP, not '%.40s'", value);
+		reader_warn(p->reader, "protocol must be TCP, UDP or SCTP, not '%.40s'", value);
 	return 0;
 }
 
@@ -226,19 +228,19 @@ static int set_ip_family(struct parser *p, const char *value)
 			   !strcmp(value, "inet6") ? AF_INET6 :
 						     0;
 
-	if (!family || (p->virtual->family && p->virtual->family != family))
+	if (!family || (p->virtual_server->family && p->virtual_server->family != family))
 		reader_warn(
-			p->at,
+			p->reader,
 			"ip_family '%.40s' is ignored: it must be inet or inet6, and match the address",
 			value);
 	else
-		p->virtual->family = family;
+		p->virtual_server->family = family;
 	return 0;
 }
 
 static int read_persistence(struct parser *p, const struct keepalived_line *line)
 {
-	struct ipvs_service *service = &p->virtual->config.ipvs;
+	struct ipvs_service *service = &p->virtual_server->config.ipvs;
 	const char *value = line->words[1];
 	long long seconds = 360;
 
@@ -252,19 +254,19 @@ static int read_persistence(struct parser *p, const struct keepalived_line *line
 
 static int set_persistence_granularity(struct parser *p, const char *value)
 {
-	struct virtual_server *v = p->virtual;
+	struct virtual_server *v = p->virtual_server;
 	int family = v->family;
 
 	if (!family)
 		family = strchr(value, '.') ? AF_INET : AF_INET6;
 	if (host_mask_parse(value, family, &v->config.ipvs.host_mask)) {
-		reader_warn(p->at, "persistence_granularity '%.40s' is ignored: it must be %s",
+		reader_warn(p->reader, "persistence_granularity '%.40s' is ignored: it must be %s",
 			    value, family == AF_INET ? "a netmask" : "a prefix length");
 		return 0;
 	}
 	if (family == AF_INET && !strchr(value, '.'))
 		reader_warn(
-			p->at,
+			p->reader,
 			"persistence_granularity %s is read as a prefix length; keepalived reads it as the netmask 0.0.0.%s",
 			value, value);
 	v->family = family;
@@ -275,12 +277,12 @@ static int set_persistence_granularity(struct parser *p, const char *value)
 
 static int set_persistence_engine(struct parser *p, const char *value)
 {
-	struct ipvs_service *service = &p->virtual->config.ipvs;
+	struct ipvs_service *service = &p->virtual_server->config.ipvs;
 
-	if (snprintf(service->engine, sizeof(service->engine), "%s", value) >=
-	    (int)sizeof(service->engine))
-		reader_warn(p->at, "persistence_engine is too long and was truncated to %s",
-			    service->engine);
+	if (snprintf(service->persistence_engine, sizeof(service->persistence_engine), "%s",
+		     value) >= (int)sizeof(service->persistence_engine))
+		reader_warn(p->reader, "persistence_engine is too long and was truncated to %s",
+			    service->persistence_engine);
 	return 0;
 }
 
@@ -296,49 +298,52 @@ static int set_quorum(struct parser *p, const char *value)
 #define DEFAULT_PER_CHECK_TYPE "depends on the check type"
 
 static const struct keyword_def virtual_server_keys[] = {
-	{"real_server", .read = read_real_server},
-	{"ip_family", "derived from the addresses", .set = set_ip_family},
+	{"real_server", .read_line = read_real_server},
+	{"ip_family", "derived from the addresses", .set_value = set_ip_family},
 	{"retry", DEFAULT_PER_CHECK_TYPE, NUMBER_FIELD(inherited, retry, 1, UINT32_MAX)},
 	{"delay_before_retry", DEFAULT_PER_CHECK_TYPE,
 	 DURATION_FIELD(inherited, delay_before_retry)},
 	{"warmup", "delay_loop", DURATION_FIELD(inherited, warmup)},
 	{"connect_timeout", "5 s", DURATION_FIELD(inherited, connect_timeout), .min = 1},
 	{"delay_loop", "60 s", DURATION_FIELD(inherited, delay_loop), .min = 1},
-	{"inhibit_on_failure", "off", .read = read_flag, FIELD_OF(inherited, inhibit_on_failure)},
-	{"lb_algo", "wlc", .set = set_scheduler},
-	{"lvs_sched", "wlc", .set = set_scheduler},
-	{"hashed", .read = warn_and_skip, .note = "the kernel sets it automatically"},
-	{"ops", "off", .read = read_service_flag},
-	{"flag-1", "off", .read = read_service_flag},
-	{"flag-2", "off", .read = read_service_flag},
-	{"flag-3", "off", .read = read_service_flag},
-	{"sh-port", "off", .read = read_service_flag},
-	{"sh-fallback", "off", .read = read_service_flag},
-	{"mh-port", "off", .read = read_service_flag},
-	{"mh-fallback", "off", .read = read_service_flag},
-	{"lb_kind", "NAT", .read = read_forwarding_method, FIELD_OF(virtual, lvs_method)},
-	{"lvs_method", "NAT", .read = read_forwarding_method, FIELD_OF(virtual, lvs_method)},
-	{"persistence_engine", "none", .set = set_persistence_engine},
-	{"persistence_timeout", "0: none; without a value 360 s", .read = read_persistence},
-	{"persistence_granularity", "a single address", .set = set_persistence_granularity},
-	{"protocol", "UDP", .set = set_protocol},
-	{"ha_suspend", .read = warn_and_skip,
+	{"inhibit_on_failure", "off", .read_line = read_flag,
+	 FIELD_OF(inherited, inhibit_on_failure)},
+	{"lb_algo", "wlc", .set_value = set_scheduler},
+	{"lvs_sched", "wlc", .set_value = set_scheduler},
+	{"hashed", .read_line = warn_and_skip, .note = "the kernel sets it automatically"},
+	{"ops", "off", .read_line = read_service_flag},
+	{"flag-1", "off", .read_line = read_service_flag},
+	{"flag-2", "off", .read_line = read_service_flag},
+	{"flag-3", "off", .read_line = read_service_flag},
+	{"sh-port", "off", .read_line = read_service_flag},
+	{"sh-fallback", "off", .read_line = read_service_flag},
+	{"mh-port", "off", .read_line = read_service_flag},
+	{"mh-fallback", "off", .read_line = read_service_flag},
+	{"lb_kind", "NAT", .read_line = read_forwarding_method,
+	 FIELD_OF(virtual_server, lvs_method)},
+	{"lvs_method", "NAT", .read_line = read_forwarding_method,
+	 FIELD_OF(virtual_server, lvs_method)},
+	{"persistence_engine", "none", .set_value = set_persistence_engine},
+	{"persistence_timeout", "0: none; without a value 360 s", .read_line = read_persistence},
+	{"persistence_granularity", "a single address", .set_value = set_persistence_granularity},
+	{"protocol", "UDP", .set_value = set_protocol},
+	{"ha_suspend", .read_line = warn_and_skip,
 	 .note = "standby nodes keep running health checks, to be ready for a failover"},
-	{"smtp_alert", .read = warn_and_skip, .note = NOTE_NOTIFY},
-	{"virtualhost", .read = read_string_value, FIELD_OF(inherited, virtualhost)},
-	{"snmp_name", .read = warn_and_skip, .note = NOTE_NO_SNMP},
-	{"alpha", "off", .read = read_flag, FIELD_OF(inherited, alpha)},
-	{"omega", "off", .read = read_flag, FIELD_OF(virtual, config.omega)},
-	{"quorum_up", .read = read_notify, FIELD_OF(virtual, config.quorum_up)},
-	{"quorum_down", .read = read_notify, FIELD_OF(virtual, config.quorum_down)},
-	{"quorum", "1", .set = set_quorum, FIELD_OF(virtual, config.quorum), .min = 1},
-	{"hysteresis", "0", .set = set_quorum, FIELD_OF(virtual, config.hysteresis)},
-	{"weight", "1", NUMBER_FIELD(virtual, default_weight, 1, INT32_MAX)},
-	{"sorry_server", "none", .read = read_sorry_server},
-	{"sorry_server_inhibit", .read = warn_and_skip,
+	{"smtp_alert", .read_line = warn_and_skip, .note = NOTE_NOTIFY},
+	{"virtualhost", .read_line = read_string_value, FIELD_OF(inherited, virtualhost)},
+	{"snmp_name", .read_line = warn_and_skip, .note = NOTE_NO_SNMP},
+	{"alpha", "off", .read_line = read_flag, FIELD_OF(inherited, alpha)},
+	{"omega", "off", .read_line = read_flag, FIELD_OF(virtual_server, config.omega)},
+	{"quorum_up", .read_line = read_notify, FIELD_OF(virtual_server, config.quorum_up)},
+	{"quorum_down", .read_line = read_notify, FIELD_OF(virtual_server, config.quorum_down)},
+	{"quorum", "1", .set_value = set_quorum, FIELD_OF(virtual_server, config.quorum), .min = 1},
+	{"hysteresis", "0", .set_value = set_quorum, FIELD_OF(virtual_server, config.hysteresis)},
+	{"weight", "1", NUMBER_FIELD(virtual_server, default_weight, 1, INT32_MAX)},
+	{"sorry_server", "none", .read_line = read_sorry_server},
+	{"sorry_server_inhibit", .read_line = warn_and_skip,
 	 .note = "the sorry server is in the table only while it is in use"},
-	{"sorry_server_lvs_method", "lb_kind", .read = read_forwarding_method,
-	 FIELD_OF(virtual, sorry_server.ipvs)},
+	{"sorry_server_lvs_method", "lb_kind", .read_line = read_forwarding_method,
+	 FIELD_OF(virtual_server, sorry_server.ipvs)},
 	{.name = NULL},
 };
 
@@ -358,11 +363,11 @@ static bool parse_fwmark(struct parser *p, const char *text, struct ipvs_key *ke
 /* Parses "ADDRESS PORT", "fwmark N" or "group NAME". Returns whether it is valid. */
 static bool parse_service_key(struct parser *p, const struct keepalived_line *line)
 {
-	struct ipvs_key *key = &p->virtual->config.ipvs.key;
-	const char *first = line->words[1], *value = line->count > 2 ? line->words[2] : "";
+	struct ipvs_key *key = &p->virtual_server->config.ipvs.key;
+	const char *first = line->words[1], *value = line->word_count > 2 ? line->words[2] : "";
 
 	if (!strcmp(first, "group")) {
-		p->virtual->group = value;
+		p->virtual_server->group = value;
 		return true;
 	}
 	if (!strcmp(first, "fwmark"))
@@ -373,35 +378,35 @@ static bool parse_service_key(struct parser *p, const struct keepalived_line *li
 			p->ignored_reason, sizeof(p->ignored_reason),
 			"virtual_server is ignored: '%.60s%s%.20s' is not a valid address and port",
 			first, *value ? " " : "", value);
-		p->ignored_position = *p->at;
-		reader_warn(p->at, "%s", p->ignored_reason);
+		p->ignored_position = *p->reader;
+		reader_warn(p->reader, "%s", p->ignored_reason);
 		return false;
 	}
-	key->family = p->virtual->family = key->address.family;
+	key->family = p->virtual_server->family = key->address.family;
 	return true;
 }
 
 int read_virtual_server(struct parser *p, const struct keepalived_line *line)
 {
-	if (line->count < 2 || (line->count < 3 && (!strcmp(line->words[1], "group") ||
-						    !strcmp(line->words[1], "fwmark"))))
+	if (line->word_count < 2 || (line->word_count < 3 && (!strcmp(line->words[1], "group") ||
+							      !strcmp(line->words[1], "fwmark"))))
 		return reader_error(
-			p->at,
+			p->reader,
 			"virtual_server needs an address and a port, fwmark and a number, or group and a name");
-	if (pool_grow(p->at->lb_config, &p->virtual_servers, p->virtual_count,
+	if (pool_grow(p->reader->lb_config, &p->virtual_servers, p->virtual_server_count,
 		      sizeof(*p->virtual_servers)))
 		return -ENOMEM;
-	p->virtual = &p->virtual_servers[p->virtual_count];
-	*p->virtual = (struct virtual_server){.position = *p->at,
-					      .inherited = INHERITED_OPTIONS_INIT,
-					      .globals = p->globals,
-					      .default_weight = 1};
-	p->virtual->config = (struct lb_service){
+	p->virtual_server = &p->virtual_servers[p->virtual_server_count];
+	*p->virtual_server = (struct virtual_server){.position = *p->reader,
+						     .inherited = INHERITED_OPTIONS_INIT,
+						     .globals = p->globals,
+						     .default_weight = 1};
+	p->virtual_server->config = (struct lb_service){
 		.ipvs.scheduler = "wlc", .quorum = 1, .file = line->file, .line = line->line};
-	p->inherited = &p->virtual->inherited;
+	p->inherited = &p->virtual_server->inherited;
 	if (!parse_service_key(p, line))
 		return skip_silently(p, line);
-	p->virtual_count++;
+	p->virtual_server_count++;
 	return parse_block(p, &virtual_server_block_type, line);
 }
 
@@ -413,10 +418,10 @@ static int group_add(struct parser *p, struct address_group *group, const struct
 {
 	if (group->key_count == GROUP_ADDRESSES_MAX)
 		return reader_error(
-			p->at,
+			p->reader,
 			"a group of more than %d addresses is not supported: use one fwmark service for all of them",
 			GROUP_ADDRESSES_MAX);
-	return POOL_PUSH(p->at->lb_config, group->keys, group->key_count, *key) ? 0 : -ENOMEM;
+	return POOL_PUSH(p->reader->lb_config, group->keys, group->key_count, *key) ? 0 : -ENOMEM;
 }
 
 /* Parses the end of a range: a full address, or only its last component. */
@@ -466,7 +471,7 @@ static int parse_group_entry(struct parser *p, struct address_group *group,
 	bool valid;
 
 	if (!strcmp(text, "fwmark")) {
-		if (line->count > 2 && *line->words[2])
+		if (line->word_count > 2 && *line->words[2])
 			key.family = strcmp(line->words[2], "inet6") ? AF_INET : AF_INET6;
 		return parse_fwmark(p, line->words[1], &key) ? group_add(p, group, &key) : 0;
 	}
@@ -478,9 +483,10 @@ static int parse_group_entry(struct parser *p, struct address_group *group,
 					 network_last_address(suffix + 1, &key.address, &last);
 	if (!valid || memcmp(key.address.bytes, last.bytes, sizeof(last.bytes)) > 0) {
 		reader_warn(
-			p->at,
+			p->reader,
 			"'%.60s%s%.10s' is ignored: it must be ADDRESS PORT, ADDRESS-END PORT, NET/LENGTH PORT or fwmark N",
-			text, line->count > 1 ? " " : "", line->count > 1 ? line->words[1] : "");
+			text, line->word_count > 1 ? " " : "",
+			line->word_count > 1 ? line->words[1] : "");
 		return 0;
 	}
 	key.family = key.address.family;
@@ -502,18 +508,19 @@ int read_server_group(struct parser *p, const struct keepalived_line *line)
 
 	if (!name)
 		return -EINVAL;
-	if (pool_grow(p->at->lb_config, &p->groups, p->group_count, sizeof(*group)))
+	if (pool_grow(p->reader->lb_config, &p->groups, p->group_count, sizeof(*group)))
 		return -ENOMEM;
 	group = &p->groups[p->group_count++];
 	*group = (struct address_group){.name = name};
 	if (!line->opens_block)
-		reader_warn(p->at, "virtual_server_group %.40s is not followed by a block", name);
+		reader_warn(p->reader, "virtual_server_group %.40s is not followed by a block",
+			    name);
 	while (!r && line->opens_block) {
 		const struct keepalived_line *entry = parser_next_line(p);
 
 		if (!entry || entry->closes_block)
 			break;
-		r = reader_recover(p->at, parse_group_entry(p, group, entry));
+		r = reader_continue_after_error(p->reader, parse_group_entry(p, group, entry));
 	}
 	return r;
 }

@@ -57,7 +57,7 @@ struct lb_service {
 	 */
 	int hysteresis;
 	/* remove the service from the kernel while it is below `quorum` and has no fallback */
-	bool withdraw;
+	bool withdraw_below_quorum;
 	bool omega;		 /* also run notify_down and quorum_down at shutdown */
 	bool fwmark_keeps_ports; /* in a firewall mark service, servers keep their configured ports */
 	enum lb_balance balance;

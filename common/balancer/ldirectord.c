@@ -30,10 +30,10 @@ enum option_scope {
 };
 
 struct parser {
-	struct reader *at;
+	struct reader *reader;
 	struct shared_options global_options;
-	struct virtual_section virtual;
-	bool in_virtual;
+	struct virtual_section section;
+	bool in_virtual_section;
 	struct option_value *execute_files; /* files named by execute= */
 	size_t execute_file_count;
 };
@@ -110,11 +110,11 @@ static int parse_boolean(const struct reader *at, const char *name, char *text, 
 struct option_def {
 	const char *name;
 	enum option_scope scope;
-	int (*read)(struct parser *p, const struct option_def *option, char *value);
+	int (*set_value)(struct parser *p, const struct option_def *option, char *value);
 	/*
 	 * field offset: in struct virtual_section for SCOPE_SERVICE options, otherwise in struct shared_options
 	 */
-	size_t offset;
+	size_t field_offset;
 	const char *default_text; /* description of the default, or NULL */
 	/* why the option is ignored or refused, or else the format of its value; may be NULL */
 	const char *note;
@@ -123,61 +123,62 @@ struct option_def {
 static void *option_field(struct parser *p, const struct option_def *option)
 {
 	if (option->scope == SCOPE_SERVICE)
-		return (char *)&p->virtual + option->offset;
-	return (char *)(p->in_virtual ? &p->virtual.options : &p->global_options) + option->offset;
+		return (char *)&p->section + option->field_offset;
+	return (char *)(p->in_virtual_section ? &p->section.options : &p->global_options) +
+	       option->field_offset;
 }
 
 static int set_seconds(struct parser *p, const struct option_def *option, char *value)
 {
-	return parse_number(p->at, option->name, value, 1, 86400, option_field(p, option));
+	return parse_number(p->reader, option->name, value, 1, 86400, option_field(p, option));
 }
 
 static int set_count(struct parser *p, const struct option_def *option, char *value)
 {
-	return parse_number(p->at, option->name, value, 1, 1000, option_field(p, option));
+	return parse_number(p->reader, option->name, value, 1, 1000, option_field(p, option));
 }
 
 static int set_string(struct parser *p, const struct option_def *option, char *value)
 {
 	struct option_value *field = option_field(p, option);
 
-	field->line = p->at->line;
-	return parse_quoted(p->at, option->name, value, &field->text);
+	field->line = p->reader->line;
+	return parse_quoted(p->reader, option->name, value, &field->text);
 }
 
 static int set_word(struct parser *p, const struct option_def *option, char *value)
 {
 	struct option_value *field = option_field(p, option);
 
-	field->line = p->at->line;
-	field->text = *first_word(p->at, option->name, value) ? value : NULL;
+	field->line = p->reader->line;
+	field->text = *first_word(p->reader, option->name, value) ? value : NULL;
 	return 0;
 }
 
 static int set_boolean(struct parser *p, const struct option_def *option, char *value)
 {
-	return parse_boolean(p->at, option->name, value, option_field(p, option));
+	return parse_boolean(p->reader, option->name, value, option_field(p, option));
 }
 
 static int set_autoreload(struct parser *p, const struct option_def *option, char *value)
 {
-	return parse_boolean(p->at, option->name, value, &p->at->lb_config->autoreload);
+	return parse_boolean(p->reader, option->name, value, &p->reader->lb_config->autoreload);
 }
 
 static int set_callback(struct parser *p, const struct option_def *option, char *value)
 {
-	struct lb_config *lb_config = p->at->lb_config;
+	struct lb_config *lb_config = p->reader->lb_config;
 	const char *const *command;
 	const char **words = NULL, *text = NULL;
 	size_t count = 0;
 
-	if (parse_quoted(p->at, option->name, value, &text) ||
-	    reader_parse_command(p->at, text ? text : "", &command))
+	if (parse_quoted(p->reader, option->name, value, &text) ||
+	    reader_parse_command(p->reader, text ? text : "", &command))
 		return -EINVAL;
 	for (; *command; command++)
 		if (pool_append(lb_config, &words, &count, *command))
 			return -ENOMEM;
-	if (pool_append(lb_config, &words, &count, p->at->file))
+	if (pool_append(lb_config, &words, &count, p->reader->file))
 		return -ENOMEM;
 	lb_config->reload_command = words;
 	return 0;
@@ -185,78 +186,79 @@ static int set_callback(struct parser *p, const struct option_def *option, char 
 
 static int set_maintenancedir(struct parser *p, const struct option_def *option, char *value)
 {
-	const char **directory = &p->at->lb_config->maintenance_directory;
-	int r = parse_quoted(p->at, option->name, value, directory);
+	const char **directory = &p->reader->lb_config->maintenance_directory;
+	int r = parse_quoted(p->reader, option->name, value, directory);
 
 	if (!r && *directory && access(*directory, F_OK))
-		reader_warn(p->at, "%s: directory %.200s does not exist yet", option->name,
+		reader_warn(p->reader, "%s: directory %.200s does not exist yet", option->name,
 			    *directory);
 	return r;
 }
 
 static int add_execute_file(struct parser *p, const struct option_def *option, char *value)
 {
-	const struct option_value file = {.line = p->at->line};
+	const struct option_value file = {.line = p->reader->line};
 	struct option_value *executed =
-		POOL_PUSH(p->at->lb_config, p->execute_files, p->execute_file_count, file);
+		POOL_PUSH(p->reader->lb_config, p->execute_files, p->execute_file_count, file);
 
 	if (!executed)
 		return -ENOMEM;
-	return parse_quoted(p->at, option->name, value, &executed->text);
+	return parse_quoted(p->reader, option->name, value, &executed->text);
 }
 
 static int set_fork(struct parser *p, const struct option_def *option, char *value)
 {
-	reader_warn(p->at, "%s has no effect: %s", option->name, option->note);
-	return parse_boolean(p->at, option->name, value, &p->global_options.fork);
+	reader_warn(p->reader, "%s has no effect: %s", option->name, option->note);
+	return parse_boolean(p->reader, option->name, value, &p->global_options.fork);
 }
 
 static int ignore_option(struct parser *p, const struct option_def *option, char *value)
 {
-	reader_warn(p->at, "%s has no effect: %s", option->name, option->note);
+	reader_warn(p->reader, "%s has no effect: %s", option->name, option->note);
 	return 0;
 }
 
-static int reject(struct parser *p, const struct option_def *option, char *value)
+static int reject_option(struct parser *p, const struct option_def *option, char *value)
 {
-	return reader_error(p->at, "%s is not supported: %s", option->name, option->note);
+	return reader_error(p->reader, "%s is not supported: %s", option->name, option->note);
 }
 
 static int add_real_server(struct parser *p, const struct option_def *option, char *value)
 {
-	struct virtual_section *v = &p->virtual;
-	const struct option_value line = {value, p->at->line};
+	struct virtual_section *v = &p->section;
+	const struct option_value line = {value, p->reader->line};
 
-	return POOL_PUSH(p->at->lb_config, v->real_servers, v->real_server_count, line) ? 0 :
-											  -ENOMEM;
+	return POOL_PUSH(p->reader->lb_config, v->real_servers, v->real_server_count, line) ?
+		       0 :
+		       -ENOMEM;
 }
 
 static int set_checkport(struct parser *p, const struct option_def *option, char *value)
 {
 	long port = 0;
-	int r = parse_number(p->at, option->name, value, 1, 65535, &port);
+	int r = parse_number(p->reader, option->name, value, 1, 65535, &port);
 
-	p->virtual.checkport = (uint16_t)port;
+	p->section.checkport = (uint16_t)port;
 	return r;
 }
 
 /* Accepts only known schedulers, so that a typing error shows before the service is created. */
 static int set_scheduler(struct parser *p, const struct option_def *option, char *value)
 {
-	struct ipvs_service *service = &p->virtual.service;
-	const char *const *words = pool_split_words(p->at->lb_config, value);
+	struct ipvs_service *service = &p->section.service;
+	const char *const *words = pool_split_words(p->reader->lb_config, value);
 
 	if (!words || !scheduler_is_known(words[0]))
 		return reader_error(
-			p->at,
+			p->reader,
 			"unknown scheduler '%.40s': use an IPVS scheduler such as wrr or wlc",
 			words ? words[0] : value);
-	if (reader_parse_scheduler(p->at, words[0], service))
+	if (reader_parse_scheduler(p->reader, words[0], service))
 		return -EINVAL;
 	/* Administrators append ipvsadm options here: "mh -b mh-port". */
 	if (words[1] && !strcmp(words[1], "-b") && words[2])
-		return reader_parse_flag(p->at, words[2], service);
-	warn_ignored(p->at, option->name, value + strcspn(value, BLANKS));
+		return reader_parse_flag(p->reader, words[2], service);
+	warn_ignored(p->reader, option->name, value + strcspn(value, BLANKS));
 	return 0;
 }
 
@@ -265,53 +267,53 @@ static int set_schedflags(struct parser *p, const struct option_def *option, cha
 	const char *flag;
 
 	while ((flag = strsep(&value, ", \t")))
-		if (*flag && reader_parse_flag(p->at, flag, &p->virtual.service))
+		if (*flag && reader_parse_flag(p->reader, flag, &p->section.service))
 			return -EINVAL;
 	return 0;
 }
 
 static int set_persistent(struct parser *p, const struct option_def *option, char *value)
 {
-	const char *word = first_word(p->at, option->name, value);
+	const char *word = first_word(p->reader, option->name, value);
 	long seconds = 0;
 
-	if (reader_parse_number(p->at, "persistence", word, 0, 2678400, &seconds))
+	if (reader_parse_number(p->reader, "persistence", word, 0, 2678400, &seconds))
 		return -EINVAL;
-	p->virtual.service.persistence = (uint32_t)seconds;
+	p->section.service.persistence = (uint32_t)seconds;
 	return 0;
 }
 
 static int set_netmask(struct parser *p, const struct option_def *option, char *value)
 {
-	const char *word = first_word(p->at, option->name, value);
-	struct ipvs_service *service = &p->virtual.service;
+	const char *word = first_word(p->reader, option->name, value);
+	struct ipvs_service *service = &p->section.service;
 
 	/*
 	 * A valid mask depends on the family, and the address is parsed only at the end of the
 	 * section.
 	 */
-	service->key.family = p->virtual.ipv6 ? AF_INET6 : AF_INET;
-	return reader_parse_netmask(p->at, word, service);
+	service->key.family = p->section.ipv6 ? AF_INET6 : AF_INET;
+	return reader_parse_netmask(p->reader, word, service);
 }
 
 static int set_protocol(struct parser *p, const struct option_def *option, char *value)
 {
-	const char *word = first_word(p->at, option->name, value);
+	const char *word = first_word(p->reader, option->name, value);
 	const int protocol = protocol_from_name(word);
 
 	if (!protocol && strcmp(word, "fwm") != 0)
-		return reader_error(p->at, "'%.40s' must be tcp, udp or sctp", word);
-	p->virtual.protocol = protocol;
+		return reader_error(p->reader, "'%.40s' must be tcp, udp or sctp", word);
+	p->section.protocol = protocol;
 	return 0;
 }
 
 static int set_httpmethod(struct parser *p, const struct option_def *option, char *value)
 {
-	const char *word = first_word(p->at, option->name, value);
+	const char *word = first_word(p->reader, option->name, value);
 
 	if (strcasecmp(word, "GET") != 0 && strcasecmp(word, "HEAD") != 0)
-		return reader_error(p->at, "httpmethod must be GET or HEAD, not '%.40s'", word);
-	p->virtual.httpmethod = strcasecmp(word, "GET") ? "HEAD" : "GET";
+		return reader_error(p->reader, "httpmethod must be GET or HEAD, not '%.40s'", word);
+	p->section.httpmethod = strcasecmp(word, "GET") ? "HEAD" : "GET";
 	return 0;
 }
 
@@ -350,8 +352,8 @@ static const struct option_def option_table[] = {
 	{"emailalertstatus", SCOPE_BOTH, ignore_option, 0, "all", NOTE_NOTIFY},
 	{"emailalertfrom", SCOPE_GLOBAL, ignore_option, 0, NULL, NOTE_NOTIFY},
 	{"smtp", SCOPE_BOTH, ignore_option, 0, NULL, NOTE_NOTIFY},
-	{"timeout", SCOPE_GLOBAL, reject, 0, NULL, NOTE_TIMEOUTS},
-	{"connecttimeout", SCOPE_BOTH, reject, 0, NULL, NOTE_TIMEOUTS},
+	{"timeout", SCOPE_GLOBAL, reject_option, 0, NULL, NOTE_TIMEOUTS},
+	{"connecttimeout", SCOPE_BOTH, reject_option, 0, NULL, NOTE_TIMEOUTS},
 	{"monitorfile", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_NOTIFY},
 	{"servicename", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_COMMENT},
 	{"comment", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_COMMENT},
@@ -393,13 +395,13 @@ static const struct option_def *find_option(const char *name)
 static void visit_option(const struct option_def *option, const char *block, keyword_visitor visit,
 			 void *data)
 {
-	const bool ignored = option->read == ignore_option || option->read == set_fork;
+	const bool ignored = option->set_value == ignore_option || option->set_value == set_fork;
 	struct keyword keyword = {
 		.block = block,
 		.name = option->name,
-		.support = option->read == reject ? KEYWORD_REJECTED :
-			   ignored		  ? KEYWORD_IGNORED :
-						    KEYWORD_SUPPORTED,
+		.support = option->set_value == reject_option ? KEYWORD_REJECTED :
+			   ignored			      ? KEYWORD_IGNORED :
+								KEYWORD_SUPPORTED,
 		.default_text = option->default_text,
 		.note = option->note,
 	};
@@ -466,11 +468,12 @@ static char *strip_line(char *line)
 
 static int finish_virtual_service(struct parser *p)
 {
-	if (!p->in_virtual)
+	if (!p->in_virtual_section)
 		return 0;
-	p->in_virtual = false;
-	p->virtual.address = first_word(&p->virtual.position, "virtual", p->virtual.address);
-	return reader_recover(p->at, ldirectord_build_service(&p->virtual, &p->global_options));
+	p->in_virtual_section = false;
+	p->section.address = first_word(&p->section.position, "virtual", p->section.address);
+	return reader_continue_after_error(p->reader, ldirectord_build_service(&p->section,
+									       &p->global_options));
 }
 
 /* Reports an option that is unknown or in the wrong section, with the fix. */
@@ -478,18 +481,19 @@ static int reject_misplaced(const struct parser *p, const char *name, int scope,
 {
 	if (!indented && scope)
 		return reader_error(
-			p->at,
+			p->reader,
 			"%s belongs to a virtual service: indent the lines below virtual=", name);
 	if (!indented)
-		return reader_error(p->at, "unknown global option '%.60s'", name);
-	if (!p->in_virtual)
-		return reader_error(p->at, "%s is indented but belongs to no virtual service: %s",
-				    name,
+		return reader_error(p->reader, "unknown global option '%.60s'", name);
+	if (!p->in_virtual_section)
+		return reader_error(p->reader,
+				    "%s is indented but belongs to no virtual service: %s", name,
 				    scope & SCOPE_GLOBAL ? "remove the indentation" :
 							   "write virtual= above it");
 	if (scope)
-		return reader_error(p->at, "%s is a global option: remove the indentation", name);
-	return reader_error(p->at, "unknown option '%.60s' in a virtual service", name);
+		return reader_error(p->reader, "%s is a global option: remove the indentation",
+				    name);
+	return reader_error(p->reader, "unknown option '%.60s' in a virtual service", name);
 }
 
 static int assign_option(struct parser *p, enum parser_pass pass, const char *name, char *value,
@@ -501,21 +505,22 @@ static int assign_option(struct parser *p, enum parser_pass pass, const char *na
 
 	if (!indented && (ipv6 || !strcmp(name, "virtual"))) {
 		if (pass == PASS_SERVICES)
-			p->virtual = (struct virtual_section){.position = *p->at,
+			p->section = (struct virtual_section){.position = *p->reader,
 							      .address = value,
 							      .ipv6 = ipv6,
 							      .protocol = OPTION_UNSET,
 							      .service.scheduler = "wrr",
 							      .options.quiescent =
 								      p->global_options.quiescent};
-		p->in_virtual = pass == PASS_SERVICES;
+		p->in_virtual_section = pass == PASS_SERVICES;
 		return 0;
 	}
 	if (indented != (pass == PASS_SERVICES))
 		return 0;
-	if (!(scope & (indented ? SCOPE_SERVICE : SCOPE_GLOBAL)) || indented != p->in_virtual)
+	if (!(scope & (indented ? SCOPE_SERVICE : SCOPE_GLOBAL)) ||
+	    indented != p->in_virtual_section)
 		return reject_misplaced(p, name, scope, indented);
-	return option->read(p, option, value);
+	return option->set_value(p, option, value);
 }
 
 /* Parses "name = value". Only "supervised" needs no value. */
@@ -535,7 +540,7 @@ static int parse_line(struct parser *p, enum parser_pass pass, char *line)
 	if (*value == '=')
 		value += 1 + strspn(value + 1, " \t");
 	else if ((*value || strcmp(name, "supervised") != 0) && indented == (pass == PASS_SERVICES))
-		return reader_error(p->at, "'%.60s' is not NAME = VALUE", name);
+		return reader_error(p->reader, "'%.60s' is not NAME = VALUE", name);
 	*end = '\0';
 	return assign_option(p, pass, name, value, indented);
 }
@@ -546,13 +551,13 @@ static int run_parser_pass(struct parser *p, enum parser_pass pass, const char *
 	const char *const ends = strchr(text, '\n') ? "\n" : "\r";
 	int r = 0;
 
-	for (p->at->line = 1; !r && *text; p->at->line++) {
+	for (p->reader->line = 1; !r && *text; p->reader->line++) {
 		const size_t length = strcspn(text, ends);
-		char *line = pool_strndup(p->at->lb_config, text, length);
+		char *line = pool_strndup(p->reader->lb_config, text, length);
 
 		if (!line)
 			return -ENOMEM;
-		r = reader_recover(p->at, parse_line(p, pass, line));
+		r = reader_continue_after_error(p->reader, parse_line(p, pass, line));
 		text += length + (text[length] != '\0');
 	}
 	return r ? r : finish_virtual_service(p);
@@ -592,7 +597,7 @@ static int read_execute_file(struct reader *at, const struct option_value *execu
 
 static int parse_file(struct reader *at, const char *text)
 {
-	struct parser p = {.at = at};
+	struct parser p = {.reader = at};
 	int r = watch_file(at->lb_config, at->file);
 
 	if (r)
@@ -606,7 +611,7 @@ static int parse_file(struct reader *at, const char *text)
 		struct reader file = *at;
 
 		r = read_execute_file(&file, &p.execute_files[i], &contents);
-		r = reader_recover(at, r ? r : parse_file(&file, contents.data));
+		r = reader_continue_after_error(at, r ? r : parse_file(&file, contents.data));
 	}
 	return r;
 }

@@ -30,7 +30,7 @@ static const struct check_protocol {
 	uint16_t port;
 	enum check_kind kind;
 	bool tls;
-	bool proxy; /* sends a full URL to a proxy */
+	bool is_http_proxy; /* sends a full URL to a proxy */
 } protocols[] = {
 	{"dns", 53, CHECK_DNS, false, false},
 	{"ftp", 21, CHECK_FTP, false, false},
@@ -131,7 +131,7 @@ static int use_external_check(const struct virtual_section *v, bool perl, struct
 	int r = 0;
 
 	if (!words || !words[0])
-		return reader_error(&at, INVALID_COMMAND, command);
+		return reader_error(&at, INVALID_COMMAND_FORMAT, command);
 	if (perl || !strchr(words[0], '/')) /* env searches PATH */
 		r = pool_append(at.lb_config, &argv, &count, perl ? PERL_PATH : "/usr/bin/env");
 	for (; !r && *words; words++)
@@ -253,7 +253,7 @@ static int set_check_url(const struct reader *at, const char *url, struct check 
 }
 
 /* Returns the request with a leading slash, which ldirectord adds to paths. */
-static const char *absolute_path(struct lb_config *lb_config, const char *request)
+static const char *add_leading_slash(struct lb_config *lb_config, const char *request)
 {
 	return *request == '/' ? request : pool_format(lb_config, "/%s", request);
 }
@@ -263,7 +263,7 @@ static int set_http_request(const struct virtual_section *v, const struct reader
 {
 	check->follow_redirects = true;
 	check->http_version = "1.1";
-	if (find_protocol(v)->proxy) {
+	if (find_protocol(v)->is_http_proxy) {
 		if (!request || strncmp(request, HTTP_PREFIX, strlen(HTTP_PREFIX)) != 0)
 			return 0;
 		check->request = request;
@@ -273,7 +273,7 @@ static int set_http_request(const struct virtual_section *v, const struct reader
 	}
 	if (request && at->line != v->request.line && strstr(request, "://"))
 		return set_check_url(at, request, check);
-	check->request = request ? absolute_path(at->lb_config, request) : "/";
+	check->request = request ? add_leading_slash(at->lb_config, request) : "/";
 	return 0;
 }
 
@@ -292,7 +292,7 @@ static int set_request(const struct virtual_section *v, const struct reader *at,
 	case CHECK_HTTP:
 		return set_http_request(v, at, request, check);
 	case CHECK_FTP:
-		check->request = request ? absolute_path(at->lb_config, request) : NULL;
+		check->request = request ? add_leading_slash(at->lb_config, request) : NULL;
 		return 0;
 	case CHECK_MYSQL:
 	case CHECK_PGSQL:
@@ -392,7 +392,7 @@ static int build_check(const struct virtual_section *v, const struct shared_opti
 /* Real servers: ADDRESS[->LAST][:PORT] METHOD [OPTIONS] ---------------------------------------- */
 
 struct real_server_line {
-	const struct virtual_section *virtual;
+	const struct virtual_section *section;
 	struct reader position; /* position of the line in the file */
 	struct lb_service *service;
 	struct lb_server config;
@@ -422,7 +422,7 @@ static int parse_request_and_answer(struct real_server_line *real, const char *t
 			&real->position,
 			"this server's request and answer are used, although ldirectord ignores them if the request starts with /");
 	return set_request(
-		real->virtual, &real->position,
+		real->section, &real->position,
 		first - text > 1 ? pool_strndup(lb_config, text + 1, (size_t)(first - text - 1)) :
 				   NULL,
 		end - second > 1 ? pool_strndup(lb_config, second + 1, (size_t)(end - second - 1)) :
@@ -648,7 +648,7 @@ static int split_host_port(struct real_server_line *real, char **host)
 		reader_warn(&real->position, "'::' is read as ':'");
 		colon++;
 	}
-	return parse_port(&real->position, colon, real->virtual->service.key.protocol, &real->port);
+	return parse_port(&real->position, colon, real->section->service.key.protocol, &real->port);
 }
 
 static int add_servers(struct real_server_line *real, char *text)
@@ -665,7 +665,7 @@ static int add_servers(struct real_server_line *real, char *text)
 	if (r)
 		return r;
 	real->config.ipvs.port = real->port ? real->port : real->service->ipvs.key.port;
-	set_check_port(real->virtual, &real->position, real->port, &real->check);
+	set_check_port(real->section, &real->position, real->port, &real->check);
 	if (last && lookup_ipv4(text, &from) && lookup_ipv4(last, &to))
 		return add_address_range(real, &from, &to);
 	if (last)
@@ -682,7 +682,7 @@ static int parse_real_server(const struct virtual_section *virtual, const struct
 			     const struct check *check, struct lb_service *service)
 {
 	const size_t length = strcspn(line->text, BLANKS);
-	struct real_server_line real = {.virtual = virtual,
+	struct real_server_line real = {.section = virtual,
 					.position = option_position(virtual, line),
 					.service = service,
 					.config.quiescent = virtual->options.quiescent,
@@ -828,7 +828,9 @@ static int configure_fallback(const struct virtual_section *v, const struct shar
 						     &v->options.fallbackcommand :
 						     &global->fallbackcommand;
 	const struct reader at = option_position(v, command);
-	const int r = fallback->text ? reader_recover(&at, add_fallback(v, fallback, service)) : 0;
+	const int r = fallback->text ?
+			      reader_continue_after_error(&at, add_fallback(v, fallback, service)) :
+			      0;
 
 	if (r || !command->text)
 		return r;
@@ -836,7 +838,7 @@ static int configure_fallback(const struct virtual_section *v, const struct shar
 	service->quorum_down = fallback_argv(v, command->text, "start");
 	if (service->quorum_up && service->quorum_down)
 		return 0;
-	return reader_error(&at, INVALID_COMMAND, command->text);
+	return reader_error(&at, INVALID_COMMAND_FORMAT, command->text);
 }
 
 int ldirectord_build_service(struct virtual_section *v, const struct shared_options *global)
@@ -857,9 +859,9 @@ int ldirectord_build_service(struct virtual_section *v, const struct shared_opti
 	r = build_check(v, global, &check);
 	if (r == -EINVAL) /* continue, to report errors in the real= lines too */
 		check = check_with_defaults(CHECK_OFF);
-	r = reader_recover(&v->position, r);
+	r = reader_continue_after_error(&v->position, r);
 	for (size_t i = 0; !r && i < v->real_server_count; i++)
-		r = reader_recover(&v->position,
-				   parse_real_server(v, &v->real_servers[i], &check, service));
+		r = reader_continue_after_error(
+			&v->position, parse_real_server(v, &v->real_servers[i], &check, service));
 	return r ? r : configure_fallback(v, global, service);
 }

@@ -71,7 +71,7 @@ void reader_warn(const struct reader *reader, const char *format, ...)
 	add_message(reader, text, &reader->lb_config->warnings, &reader->lb_config->warning_count);
 }
 
-int reader_recover(const struct reader *reader, int r)
+int reader_continue_after_error(const struct reader *reader, int r)
 {
 	const size_t problems = reader->lb_config->problem_count;
 
@@ -271,7 +271,7 @@ int reader_parse_command(const struct reader *reader, const char *text,
 	const char *const *words = pool_split_words(reader->lb_config, text);
 
 	if (!words)
-		return reader_error(reader, INVALID_COMMAND, text);
+		return reader_error(reader, INVALID_COMMAND_FORMAT, text);
 	if (words[0][0] != '/')
 		return reader_error(reader, "'%.80s' must be the absolute path of a program",
 				    words[0]);
@@ -325,7 +325,8 @@ int reader_add_check(const struct reader *reader, struct lb_server *server,
 }
 
 /* Returns the server's port in the kernel's table. Without NAT, packets keep the service's port. */
-static uint16_t kernel_port(const struct lb_service *service, const struct ipvs_server *server)
+static uint16_t effective_server_port(const struct lb_service *service,
+				      const struct ipvs_server *server)
 {
 	const struct ipvs_key *key = &service->ipvs.key;
 	const bool keeps_port = server->forward == IPVS_MASQ ||
@@ -339,7 +340,7 @@ static bool is_same_server(const struct lb_service *service, const struct lb_ser
 			   const struct lb_server *b)
 {
 	if (!a->name != !b->name ||
-	    kernel_port(service, &a->ipvs) != kernel_port(service, &b->ipvs))
+	    effective_server_port(service, &a->ipvs) != effective_server_port(service, &b->ipvs))
 		return false;
 	return a->name ? !strcmp(a->name, b->name) : inet_same(&a->ipvs.address, &b->ipvs.address);
 }
@@ -347,9 +348,9 @@ static bool is_same_server(const struct lb_service *service, const struct lb_ser
 /* Returns a hash that is equal whenever is_same_server() is true. */
 static uint64_t server_hash(const struct lb_service *service, const struct lb_server *server)
 {
-	return server->name ?
-		       hash_text(server->name) :
-		       ipvs_server_hash(&server->ipvs.address, kernel_port(service, &server->ipvs));
+	return server->name ? hash_text(server->name) :
+			      ipvs_server_hash(&server->ipvs.address,
+					       effective_server_port(service, &server->ipvs));
 }
 
 /* Empties the index if it is too small for `count` items, or contains more. */
@@ -359,7 +360,7 @@ static void index_reserve(struct lb_config_index *table, size_t count)
 		return;
 	table->capacity = 2 * count;
 	table->count = 0;
-	hash_index_open(&table->lookup, table->capacity);
+	hash_index_allocate(&table->lookup, table->capacity);
 }
 
 struct lb_service *lb_config_find_service(struct lb_config *lb_config, size_t count,
@@ -478,7 +479,7 @@ static int finish_server(const struct reader *at, struct lb_service *service,
 		if (finish_check(at, server->checks[i]))
 			return -EINVAL;
 	}
-	s->port = kernel_port(service, s);
+	s->port = effective_server_port(service, s);
 	return 0;
 }
 
@@ -494,7 +495,7 @@ static int finish_servers(const struct reader *at, struct lb_service *service,
 		if (!r && reader_find_server(at, service, list, i, &list[i]))
 			r = reader_error(at, "server %s is listed twice",
 					 name ? name : ipvs_server_text(&list[i].ipvs, text));
-		if (reader_recover(at, r))
+		if (reader_continue_after_error(at, r))
 			return r;
 	}
 	return 0;
@@ -559,7 +560,7 @@ int reader_finish(const struct reader *reader)
 		at.line = service->line;
 		if (!service_has_error(lb_config, service, problems))
 			r = finish_service(&at, service);
-		if (reader_recover(&at, r))
+		if (reader_continue_after_error(&at, r))
 			return r;
 	}
 	hash_index_release(&lb_config->service_index.lookup);

@@ -13,7 +13,8 @@
 
 struct fault;
 
-#define INVALID_COMMAND "'%.80s' is not a valid command: it is empty or has an unclosed quote"
+#define INVALID_COMMAND_FORMAT                                                                     \
+	"'%.80s' is not a valid command: it is empty or has an unclosed quote"
 
 struct reader {
 	struct lb_config *lb_config;
@@ -32,7 +33,7 @@ int reader_error(const struct reader *reader, const char *format, ...) PRINTF_LI
  * each line or block through this function: it returns 0 for a recorded error, and `r` unchanged
  * otherwise. reader_finish() then rejects the file.
  */
-int reader_recover(const struct reader *reader, int r);
+int reader_continue_after_error(const struct reader *reader, int r);
 
 /* Adds a warning to the configuration: a setting has no effect, or perhaps not the intended one. */
 void reader_warn(const struct reader *reader, const char *format, ...) PRINTF_LIKE(2, 3);

@@ -65,7 +65,7 @@ int source_parse_for_host(const char *host, const char *name, const char *text,
 		return -ENOMEM;
 	r = is_keepalived_format(text) ? keepalived_read(&reader, text) :
 					 ldirectord_read(&reader, text);
-	r = reader_recover(&reader, r);
+	r = reader_continue_after_error(&reader, r);
 	if (!r)
 		r = reader_finish(&reader);
 	if (!r && !ret_lb_config->service_count)

@@ -32,24 +32,24 @@ struct deadline deadline_in(long long milliseconds)
 	if (__builtin_mul_overflow(milliseconds, 1000000LL, &length) ||
 	    __builtin_add_overflow(now, length, &at))
 		at = milliseconds < 0 ? now : LLONG_MAX;
-	return (struct deadline){.at = at};
+	return (struct deadline){.at_ns = at};
 }
 
 struct deadline deadline_within(const struct deadline *deadline, long long milliseconds)
 {
 	struct deadline near = deadline_in(milliseconds);
 
-	return deadline->at < near.at ? *deadline : near;
+	return deadline->at_ns < near.at_ns ? *deadline : near;
 }
 
 bool deadline_passed(const struct deadline *deadline)
 {
-	return clock_ns(CLOCK_MONOTONIC) >= deadline->at;
+	return clock_ns(CLOCK_MONOTONIC) >= deadline->at_ns;
 }
 
 int deadline_left(const struct deadline *deadline)
 {
-	long long left = deadline->at - clock_ns(CLOCK_MONOTONIC);
+	long long left = deadline->at_ns - clock_ns(CLOCK_MONOTONIC);
 
 	if (left <= 0)
 		return 0;

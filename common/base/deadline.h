@@ -12,7 +12,7 @@
 #include <time.h>
 
 struct deadline {
-	long long at; /* nanoseconds of CLOCK_MONOTONIC */
+	long long at_ns; /* nanoseconds of CLOCK_MONOTONIC */
 };
 
 /* Read a clock of clock_gettime(2) in nanoseconds, milliseconds or seconds. */

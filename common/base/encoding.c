@@ -81,7 +81,7 @@ int encoding_decode(const void *bytes, size_t length, char *text)
 }
 
 static const char *const base64_digits[] = {
-	[BASE64_PLAIN] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/",
+	[BASE64_STANDARD] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/",
 	[BASE64_URL] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_",
 };
 
@@ -98,7 +98,7 @@ void base64_encode(struct buf *text, const void *bytes, size_t length,
 
 		for (size_t i = 0; i <= count; i++)
 			buf_add(text, &base64_digits[alphabet][group >> (18 - 6 * i) & 63], 1);
-		if (alphabet == BASE64_PLAIN)
+		if (alphabet == BASE64_STANDARD)
 			buf_add(text, "==", 3 - count);
 		byte += count;
 		length -= count;
@@ -107,7 +107,7 @@ void base64_encode(struct buf *text, const void *bytes, size_t length,
 
 size_t base64_decode(const char *text, void *ret_bytes, size_t size)
 {
-	const char *digits = base64_digits[BASE64_PLAIN];
+	const char *digits = base64_digits[BASE64_STANDARD];
 	size_t length = strlen(text), count = 0;
 	uint8_t *bytes = ret_bytes;
 	unsigned int bits = 0;

@@ -17,7 +17,7 @@ uint64_t hash_text(const char *text)
 	return hash_update(HASH_INIT, text, strlen(text));
 }
 
-void hash_index_open(struct hash_index *lookup, size_t items)
+void hash_index_allocate(struct hash_index *lookup, size_t items)
 {
 	size_t capacity = HASH_INDEX_MIN_ITEMS - 1;
 
@@ -65,7 +65,7 @@ void hash_index_remove(struct hash_index *lookup, uint64_t hash, size_t position
 		*at = lookup->slots[position];
 }
 
-void hash_index_close_gap(struct hash_index *lookup, uint64_t hash, size_t position)
+void hash_index_remove_and_shift(struct hash_index *lookup, uint64_t hash, size_t position)
 {
 	if (!lookup->capacity)
 		return;

@@ -43,7 +43,7 @@ struct hash_index {
 #define HASH_INDEX_INIT ((struct hash_index){.slots = NULL})
 
 /* Replaces the index with an empty one that can hold at least this many items. */
-void hash_index_open(struct hash_index *lookup, size_t items);
+void hash_index_allocate(struct hash_index *lookup, size_t items);
 void hash_index_release(struct hash_index *lookup);
 
 /*
@@ -54,7 +54,7 @@ void hash_index_add(struct hash_index *lookup, uint64_t hash, size_t position);
 void hash_index_remove(struct hash_index *lookup, uint64_t hash, size_t position);
 
 /* Removes a position and decrements all higher ones, to match a deletion from the array. */
-void hash_index_close_gap(struct hash_index *lookup, uint64_t hash, size_t position);
+void hash_index_remove_and_shift(struct hash_index *lookup, uint64_t hash, size_t position);
 
 /* Return the first and the next candidate position for a hash; SIZE_MAX after the last one. */
 size_t hash_index_first(const struct hash_index *lookup, uint64_t hash);

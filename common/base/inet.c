@@ -81,9 +81,9 @@ int inet_list_parse(const char *text, struct inet_list *ret_list, const char **r
 			return -EINVAL;
 		}
 	}
-	hash_index_open(&list.lookup, list.count);
+	hash_index_allocate(&list.by_address, list.count);
 	for (size_t i = list.count; i-- > 0;)
-		hash_index_add(&list.lookup, inet_hash(&list.items[i]), i);
+		hash_index_add(&list.by_address, inet_hash(&list.items[i]), i);
 	*ret_list = list;
 	list = INET_LIST_INIT;
 	return 0;
@@ -92,13 +92,13 @@ int inet_list_parse(const char *text, struct inet_list *ret_list, const char **r
 void inet_list_release(struct inet_list *list)
 {
 	free(list->items);
-	hash_index_release(&list->lookup);
+	hash_index_release(&list->by_address);
 	*list = INET_LIST_INIT;
 }
 
 const struct inet *inet_list_find(const struct inet_list *list, const struct inet *inet)
 {
-	const struct hash_index *lookup = &list->lookup;
+	const struct hash_index *lookup = &list->by_address;
 
 	for (size_t i = hash_index_first(lookup, inet_hash(inet)); i < list->count;
 	     i = hash_index_next(lookup, i))

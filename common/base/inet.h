@@ -27,7 +27,7 @@ struct inet {
 struct inet_list {
 	struct inet *items; /* owned */
 	size_t count;
-	struct hash_index lookup;
+	struct hash_index by_address;
 };
 
 #define INET_LIST_INIT ((struct inet_list){.items = NULL})

@@ -30,7 +30,7 @@ static bool utf8_second_byte_is_valid(unsigned char first, unsigned char second)
 }
 
 /* Returns whether a valid character is a C1 control, or U+FFFE or U+FFFF, which XML forbids. */
-static bool utf8_is_unwanted(const unsigned char *bytes)
+static bool utf8_is_c1_or_noncharacter(const unsigned char *bytes)
 {
 	return (bytes[0] == 0xc2 && bytes[1] < 0xa0) ||
 	       (bytes[0] == 0xef && bytes[1] == 0xbf && bytes[2] >= 0xbe);
@@ -70,7 +70,7 @@ void line_sanitize(char *text)
 
 		if (truncated)
 			*at = '\0';
-		else if (!length || utf8_is_unwanted((unsigned char *)at))
+		else if (!length || utf8_is_c1_or_noncharacter((unsigned char *)at))
 			*at++ = '?';
 		else if ((unsigned char)*at < ' ' || *at == 0x7f)
 			*at++ = ' ';

@@ -105,7 +105,7 @@ void log_line(const struct log *log, int level, const char *format, ...)
 	va_end(args);
 }
 
-void log_quiet_line(const struct log *log, int level, const char *format, ...)
+void log_line_no_stderr(const struct log *log, int level, const char *format, ...)
 {
 	va_list args;
 

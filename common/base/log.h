@@ -25,4 +25,5 @@ void log_init(struct log *log, const char *program, const char *instance);
 void log_line(const struct log *log, int level, const char *format, ...) PRINTF_LIKE(3, 4);
 
 /* Like log_line(), but never writes to stderr. For messages that were already printed there. */
-void log_quiet_line(const struct log *log, int level, const char *format, ...) PRINTF_LIKE(3, 4);
+void log_line_no_stderr(const struct log *log, int level, const char *format, ...)
+	PRINTF_LIKE(3, 4);

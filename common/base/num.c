@@ -9,7 +9,7 @@
 #include "base/attr.h"
 
 /* Every monitor parses numbers, and strtoll(3) would fault in the locale tables. */
-static int num_parse_prefix(const char *text, long long *ret_value, const char **ret_rest)
+static int num_parse_leading(const char *text, long long *ret_value, const char **ret_rest)
 {
 	const int sign = *text == '-' ? -1 : 1;
 	const char *const digits = text + (*text == '-' || *text == '+');
@@ -39,7 +39,7 @@ int num_parse(const char *text, long long min, long long max, long long *ret_val
 {
 	const char *rest = text;
 	long long value = 0;
-	int r = num_parse_prefix(text, &value, &rest);
+	int r = num_parse_leading(text, &value, &rest);
 
 	if (r == -EINVAL || *rest)
 		return -EINVAL;
@@ -61,7 +61,7 @@ int num_parse_duration(const char *text, long long *ret_milliseconds)
 	};
 	const char *rest = text;
 	long long value = 0, scaled;
-	int r = num_parse_prefix(text, &value, &rest);
+	int r = num_parse_leading(text, &value, &rest);
 
 	if (r == -EINVAL)
 		return r;

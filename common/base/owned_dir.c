@@ -27,7 +27,7 @@ int owned_dir_open(const char *path, int *ret_dir)
 	return *ret_dir < 0 ? -errno : 0;
 }
 
-int owned_dir_enter(int dir, const char *path, int *ret_dir)
+int owned_dir_open_subdir(int dir, const char *path, int *ret_dir)
 {
 	const struct open_how how = {.flags = O_RDONLY | O_DIRECTORY | O_CLOEXEC,
 				     .resolve = RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS};
@@ -36,12 +36,12 @@ int owned_dir_enter(int dir, const char *path, int *ret_dir)
 	return *ret_dir < 0 ? -errno : 0;
 }
 
-int owned_dir_make(int dir, const char *name, int *ret_dir)
+int owned_dir_make_subdir(int dir, const char *name, int *ret_dir)
 {
 	*ret_dir = -1;
 	if (mkdirat(dir, name, 0700) < 0 && errno != EEXIST)
 		return -errno;
-	return owned_dir_enter(dir, name, ret_dir);
+	return owned_dir_open_subdir(dir, name, ret_dir);
 }
 
 /* Without O_NONBLOCK, opening a FIFO that has no writer would block forever. */
@@ -137,7 +137,7 @@ static int owned_dir_remove_at(struct owned_dir_removal *removal, int dir, const
 	if (!unlinkat(dir, name, AT_REMOVEDIR))
 		return 0;
 	/* Empty the directory even if it cannot be removed itself. */
-	if (owned_dir_enter(dir, name, &fd))
+	if (owned_dir_open_subdir(dir, name, &fd))
 		return r;
 	if (fstat(fd, &st) < 0 || st.st_dev != removal->device)
 		return -EXDEV;
@@ -196,7 +196,7 @@ int owned_dir_remove(int dir, const char *name)
 struct user_credentials {
 	uid_t user;
 	gid_t group, groups[USER_GROUPS_MAX];
-	int count;
+	int group_count;
 };
 
 /* setfsuid() and setfsgid() report no errors; an invalid ID queries the current one. */
@@ -204,7 +204,7 @@ static int switch_credentials(const struct user_credentials *to)
 {
 	(void)setfsgid(to->group);
 	(void)setfsuid(to->user);
-	if (syscall(SETGROUPS_SYSCALL, to->count, to->groups) < 0 ||
+	if (syscall(SETGROUPS_SYSCALL, to->group_count, to->groups) < 0 ||
 	    (gid_t)setfsgid((gid_t)-1) != to->group || (uid_t)setfsuid((uid_t)-1) != to->user)
 		return -EPERM;
 	return 0;
@@ -219,8 +219,8 @@ static int open_with_credentials(const struct user_credentials *other, const cha
 	const int dumpable = prctl(PR_GET_DUMPABLE);
 	int death_signal = 0, r;
 
-	own.count = getgroups(USER_GROUPS_MAX, own.groups);
-	if (own.count < 0 || prctl(PR_GET_PDEATHSIG, &death_signal) < 0)
+	own.group_count = getgroups(USER_GROUPS_MAX, own.groups);
+	if (own.group_count < 0 || prctl(PR_GET_PDEATHSIG, &death_signal) < 0)
 		return -errno;
 	r = switch_credentials(other);
 	if (!r) {
@@ -261,13 +261,13 @@ static int open_as_user(uid_t user, const char *path, int flags, int *ret_fd)
 	 * Retry with the user's supplementary groups. They are looked up only now, because that may
 	 * query a directory server.
 	 */
-	other.count = USER_GROUPS_MAX;
-	if (getgrouplist(found->pw_name, other.group, other.groups, &other.count) < 0)
+	other.group_count = USER_GROUPS_MAX;
+	if (getgrouplist(found->pw_name, other.group, other.groups, &other.group_count) < 0)
 		return r;
 	return open_with_credentials(&other, path, flags, ret_fd);
 }
 
-int owned_file_open(const char *path, uid_t user, int *ret_fd)
+int file_open_as_user(const char *path, uid_t user, int *ret_fd)
 {
 	AUTO_CLOSE int fd = -1;
 	struct stat st = {.st_mode = 0};

@@ -18,10 +18,10 @@
 int owned_dir_open(const char *path, int *ret_dir);
 
 /* Opens a directory below dir, rejecting symbolic links anywhere in path. */
-int owned_dir_enter(int dir, const char *path, int *ret_dir);
+int owned_dir_open_subdir(int dir, const char *path, int *ret_dir);
 
 /* Opens a subdirectory, creating it with mode 0700 if necessary. */
-int owned_dir_make(int dir, const char *name, int *ret_dir);
+int owned_dir_make_subdir(int dir, const char *name, int *ret_dir);
 
 /* Appends the contents of a regular file; -EFBIG if they exceed limit. */
 int owned_dir_read(int dir, const char *name, size_t limit, struct buf *buf);
@@ -42,4 +42,4 @@ int owned_dir_remove(int dir, const char *name);
  * Opens a regular file for reading, at a path that `user` controls. Returns -EPERM unless the user
  * can open that path, and the file is the user's own or world-readable.
  */
-int owned_file_open(const char *path, uid_t user, int *ret_fd);
+int file_open_as_user(const char *path, uid_t user, int *ret_fd);

@@ -144,7 +144,7 @@ static bool secret_is_quoted(const char *text, size_t length)
 	return length > 1 && (*text == '"' || *text == '\'') && text[length - 1] == *text;
 }
 
-const char *secret_warning(const char *password)
+const char *secret_password_warning(const char *password)
 {
 	const size_t length = password ? strlen(password) : 0;
 
@@ -173,7 +173,7 @@ int secret_check_no_bom(const char *path, struct fault *fault)
 			 utf16 ? "is saved as UTF-16" : "begins with a byte-order mark");
 }
 
-const char *secret_token(struct secret *secret)
+const char *secret_first_word(struct secret *secret)
 {
 	const char *begin = secret->text ? secret->text + strspn(secret->text, " \t\r\n") : NULL;
 	size_t length;
@@ -190,7 +190,7 @@ const char *secret_token(struct secret *secret)
 	return secret->text;
 }
 
-int secret_value(const struct secret *secret, const char *name, struct secret *ret_value)
+int secret_find_value(const struct secret *secret, const char *name, struct secret *ret_value)
 {
 	const size_t length = strlen(name);
 

@@ -35,12 +35,12 @@ int secret_read(const char *path, struct fault *fault, struct secret *ret_secret
 
 /*
  * Like secret_read(), but keeps only the first line. Surrounding quotes and whitespace are kept,
- * because they may be part of the password; see secret_warning().
+ * because they may be part of the password; see secret_password_warning().
  */
 int secret_read_password(const char *path, struct fault *fault, struct secret *ret_password);
 
 /* Returns a warning if the password appears to contain unintended characters, otherwise NULL. */
-const char *secret_warning(const char *password);
+const char *secret_password_warning(const char *password);
 
 /*
  * Checks that a file for another program has no byte-order mark. Returns 0, or -errno with a fault
@@ -52,12 +52,12 @@ int secret_copy(const char *text, struct fault *fault, struct secret *ret_secret
 void secret_wipe(struct secret *secret);
 
 /* Reduces the text, in place, to its first word without quotes. Returns it, or NULL if empty. */
-const char *secret_token(struct secret *secret);
+const char *secret_first_word(struct secret *secret);
 
 /*
  * Copies the value of a NAME=VALUE line. The name is case-insensitive, and "export " and quotes are
  * ignored, so both shell and INI files work. Returns 0, -ENOENT or -ENOMEM.
  */
-int secret_value(const struct secret *secret, const char *name, struct secret *ret_value);
+int secret_find_value(const struct secret *secret, const char *name, struct secret *ret_value);
 
 #define AUTO_SECRET CLEANUP(secret_wipe)

@@ -202,7 +202,7 @@ static int address_parse_response(struct cloud *cloud, const json_t *response, b
 	cloud->address_is_listed = shown;
 	if (!cloud_json_text(cloud, response, api->detach_id_path, v->action))
 		*v->action = '\0';
-	if (!cloud_json_text(cloud, response, api->detail_path, v->detail))
+	if (!cloud_json_text(cloud, response, api->assign_detail_path, v->detail))
 		*v->detail = '\0';
 	after = owner && api->owner_prefix ? strstr(owner, api->owner_prefix) : NULL;
 	if (after)
@@ -247,8 +247,9 @@ static int address_read_owner(struct cloud *cloud, struct fault *fault,
 	for (int omissions = 0;;) {
 		char server[VARIABLE_MAX];
 		AUTO_JSON json_t *response = NULL;
-		int r = api->fetch_address ? api->fetch_address(cloud, fault, &response) :
-					     api_request(cloud, &api->show, fault, &response);
+		int r = api->fetch_address ?
+				api->fetch_address(cloud, fault, &response) :
+				api_request(cloud, &api->read_address, fault, &response);
 
 		if (r > 0)
 			return address_not_found_error(cloud, fault);
@@ -395,7 +396,7 @@ static int address_timeout_error(const struct cloud *cloud, const char *relation
  * with the offending value in {found} if it is violated, 0 if it is met or cannot be read, or
  * -errno.
  */
-static int address_test_precondition(struct cloud *cloud, struct fault *fault)
+static int precondition_is_violated(struct cloud *cloud, struct fault *fault)
 {
 	const struct cloud_precondition *precondition = &cloud->address_api->precondition;
 	struct variables *v = &cloud->variables;
@@ -426,14 +427,14 @@ static int address_test_precondition(struct cloud *cloud, struct fault *fault)
  * precondition is read again before it is reported, because another address may just be leaving
  * this server. Returns 0, -EADDRINUSE if the precondition stays violated, or -errno.
  */
-static int address_check_assign(struct cloud *cloud, struct fault *fault)
+static int address_check_assignable(struct cloud *cloud, struct fault *fault)
 {
 	const struct cloud_address_api *api = cloud->address_api;
 
 	if (api->assign_private_ip.method)
 		metadata_resolve_private_ip(cloud);
 	for (int polls = 0; api->precondition.request.method; polls++) {
-		int r = address_test_precondition(cloud, fault);
+		int r = precondition_is_violated(cloud, fault);
 
 		if (!r)
 			break;
@@ -453,7 +454,7 @@ static int address_check_assign(struct cloud *cloud, struct fault *fault)
 	return api->check_assign ? api->check_assign(cloud, fault) : 0;
 }
 
-static const struct cloud_request *address_assign_request(const struct cloud *cloud)
+static const struct cloud_request *choose_assign_request(const struct cloud *cloud)
 {
 	const struct cloud_address_api *api = cloud->address_api;
 
@@ -467,8 +468,9 @@ static const struct cloud_request *address_assign_request(const struct cloud *cl
  * Reads the owner and the traffic state during a move. Fails if no assignment could make the
  * address's traffic reach this server.
  */
-static int address_poll_move(struct cloud *cloud, bool first, const struct address_change *assign,
-			     struct fault *fault, enum address_owner *owner)
+static int address_poll_during_move(struct cloud *cloud, bool first,
+				    const struct address_change *assign, struct fault *fault,
+				    enum address_owner *owner)
 {
 	const struct cloud_address_api *api = cloud->address_api;
 	int r = address_read_owner(cloud, fault, owner);
@@ -477,8 +479,8 @@ static int address_poll_move(struct cloud *cloud, bool first, const struct addre
 		cloud->assign_request_sent = true;
 	if (!r && first && cloud->traffic_state != TRAFFIC_BLOCKED &&
 	    (*owner != ADDRESS_OURS || cloud->traffic_state == TRAFFIC_BROKEN ||
-	     api->precondition.check_if_assigned))
-		r = address_check_assign(cloud, fault);
+	     api->precondition.check_even_if_assigned))
+		r = address_check_assignable(cloud, fault);
 	if (!r && cloud->traffic_state != TRAFFIC_BLOCKED && *owner == ADDRESS_UNASSIGNED &&
 	    api->find_owner) {
 		/* The search may still find this server, if an assignment has just completed. */
@@ -506,7 +508,7 @@ static int address_move_here(struct cloud *cloud, struct fault *fault)
 
 	for (unsigned int polls = 0;; polls++) {
 		struct fault error = FAULT_INIT;
-		int r = address_poll_move(cloud, !polls, &assign, fault, &owner);
+		int r = address_poll_during_move(cloud, !polls, &assign, fault, &owner);
 
 		/*
 		 * An unassign that was based on a stale response may still remove the address from this
@@ -525,7 +527,7 @@ static int address_move_here(struct cloud *cloud, struct fault *fault)
 		else
 			r = address_send_change(cloud,
 						detach ? &cloud->address_api->unassign :
-							 address_assign_request(cloud),
+							 choose_assign_request(cloud),
 						change, &error);
 		if (r == -ETIMEDOUT && owner == ADDRESS_OURS && cloud->traffic_state != TRAFFIC_OK)
 			return fault_set(fault, FAULT_TIMEOUT, r, "%s",
@@ -642,8 +644,8 @@ static enum metadata_listing address_read_metadata(struct cloud *cloud,
 	    metadata_get(cloud, &m->mac, NULL, cloud->variables.mac))
 		return METADATA_UNKNOWN;
 	r = metadata_get(cloud, query, NULL, value);
-	if (!r && api->assigned_value &&
-	    (variables_expand(&cloud->variables, api->assigned_value, &wanted) ||
+	if (!r && api->expected_query_result &&
+	    (variables_expand(&cloud->variables, api->expected_query_result, &wanted) ||
 	     strcmp(value, wanted.data)))
 		return METADATA_LACKS_IP;
 	if (!r && api->is_active_query.path) {
@@ -666,16 +668,18 @@ enum metadata_listing address_query_metadata(struct cloud *cloud,
 	return response;
 }
 
-static enum metadata_listing release_query_metadata(struct cloud *cloud)
+static enum metadata_listing query_release_metadata(struct cloud *cloud)
 {
 	const struct cloud_address_api *api = cloud->address_api;
 	const struct deadline *outer = cloud->deadline;
-	const struct deadline limit = {.at = outer->at + RELEASE_METADATA_TIMEOUT_MS * 1000000LL};
+	const struct deadline limit = {.at_ns = outer->at_ns +
+						RELEASE_METADATA_TIMEOUT_MS * 1000000LL};
 	enum metadata_listing response;
 
 	cloud->deadline = &limit;
-	response = address_query_metadata(cloud, api->release_query.path ? &api->release_query :
-									   &api->assignment_query);
+	response = address_query_metadata(cloud, api->release_check_query.path ?
+							 &api->release_check_query :
+							 &api->assignment_query);
 	cloud->deadline = outer;
 	return response;
 }
@@ -708,7 +712,7 @@ static bool release_can_stop_retrying(struct cloud *cloud)
 	struct release_progress *release = &cloud->release_progress;
 
 	if (release->request_sent && !release->appears_released) {
-		const enum metadata_listing metadata = release_query_metadata(cloud);
+		const enum metadata_listing metadata = query_release_metadata(cloud);
 
 		if (metadata != METADATA_UNKNOWN)
 			release->still_in_metadata = metadata == METADATA_LISTS_IP;
@@ -725,12 +729,12 @@ int address_release_with_fallback(struct cloud *cloud, bool just_read, struct fa
 	int r;
 
 	cloud->release_progress = (struct release_progress){
-		.was_in_metadata = release_query_metadata(cloud) == METADATA_LISTS_IP};
-	cloud->stop_retrying = release_can_stop_retrying;
+		.was_in_metadata = query_release_metadata(cloud) == METADATA_LISTS_IP};
+	cloud->should_give_up = release_can_stop_retrying;
 	r = address_release(cloud, just_read, fault);
-	cloud->stop_retrying = NULL;
+	cloud->should_give_up = NULL;
 	if (r && (cloud->release_progress.appears_released ||
-		  address_appears_released(cloud, release_query_metadata(cloud), true)))
+		  address_appears_released(cloud, query_release_metadata(cloud), true)))
 		return ADDRESS_RELEASE_UNCONFIRMED;
 	return r;
 }

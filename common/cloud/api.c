@@ -78,7 +78,7 @@ static long long api_rate_limit_ms(const struct cloud *cloud, const struct http_
 static int api_build_request(struct cloud *cloud, const struct cloud_request *request,
 			     struct buf *url, struct buf *body, struct fault *fault)
 {
-	const bool form = cloud->provider->form_bodies;
+	const bool form = cloud->provider->uses_form_encoding;
 	const char *missing = NULL;
 	int r = auth_base_url(cloud, request->service, fault, url);
 
@@ -126,7 +126,7 @@ static int api_send(struct cloud *cloud, const struct cloud_request *request, st
 		headers[count++] = header.data;
 	/* Even without a body, for which libcurl would send a form's type. */
 	if (strcmp(request->method, "GET") != 0)
-		headers[count++] = cloud->provider->form_bodies ?
+		headers[count++] = cloud->provider->uses_form_encoding ?
 					   "Content-Type: application/x-www-form-urlencoded" :
 					   "Content-Type: application/json";
 	if (request->extra_header &&
@@ -238,7 +238,7 @@ static int api_request_once(struct cloud *cloud, const struct cloud_request *req
 	bool changes;
 
 	if (!r)
-		r = auth_prepare(cloud, fault);
+		r = auth_ensure_credentials(cloud, fault);
 	changes = !r && api_is_write(request); /* after a failure so far, nothing was sent */
 	if (!r)
 		r = api_send(cloud, request, fault, &response);
@@ -277,7 +277,7 @@ int api_request(struct cloud *cloud, const struct cloud_request *request, struct
 
 		if (r != API_TRY_AGAIN)
 			return r;
-		if ((cloud->stop_retrying && cloud->stop_retrying(cloud)) ||
+		if ((cloud->should_give_up && cloud->should_give_up(cloud)) ||
 		    cloud_sleep(cloud, delay_ms < 0 ? api_backoff_ms(tries) : delay_ms, fault))
 			return -ETIMEDOUT;
 	}
@@ -298,7 +298,7 @@ enum api_progress api_progress(const struct cloud *cloud, const json_t *response
 	char state[VARIABLE_MAX], error[VARIABLE_MAX];
 
 	if (!cloud_json_text(cloud, response, provider->action_state_path, state))
-		return API_UNKNOWN;
+		return API_PROGRESS_UNKNOWN;
 	if (!cloud_json_text(cloud, response, provider->action_error_path, error))
 		*error = '\0';
 	if (*error || state_is_one_of(provider->failed_states, state)) {
@@ -309,10 +309,10 @@ enum api_progress api_progress(const struct cloud *cloud, const json_t *response
 	}
 	return state_is_one_of(provider->done_states, state)	? API_DONE :
 	       state_is_one_of(provider->running_states, state) ? API_RUNNING :
-								  API_UNKNOWN;
+								  API_PROGRESS_UNKNOWN;
 }
 
-bool api_track_operation(struct cloud *cloud, const json_t *response)
+bool api_save_operation_id(struct cloud *cloud, const json_t *response)
 {
 	const struct cloud_provider *provider = cloud->provider;
 	struct variables *v = &cloud->variables;
@@ -334,7 +334,7 @@ int api_await_operation(struct cloud *cloud, const struct cloud_request *poll_re
 	AUTO_JSON json_t *latest = NULL;
 	enum api_progress progress;
 
-	if (!poll_request->method || !api_track_operation(cloud, response))
+	if (!poll_request->method || !api_save_operation_id(cloud, response))
 		return API_UNCONFIRMED;
 	progress = cloud->provider->operation_header ? API_RUNNING :
 						       api_progress(cloud, response, fault);

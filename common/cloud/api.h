@@ -32,7 +32,7 @@ int api_request(struct cloud *cloud, const struct cloud_request *request, struct
 		json_t **ret_json);
 
 /* Sets the variables for polling the operation in this response. Returns false if it names none. */
-bool api_track_operation(struct cloud *cloud, const json_t *response);
+bool api_save_operation_id(struct cloud *cloud, const json_t *response);
 
 /*
  * Waits for the operation in this response, if there is one. Returns 0 when it has completed, API_OPERATION_FAILED if
@@ -45,7 +45,7 @@ enum api_progress {
 	API_RUNNING,
 	API_DONE,
 	API_FAILED, /* with the fault set */
-	API_UNKNOWN,
+	API_PROGRESS_UNKNOWN,
 };
 
 /* Returns the progress of the operation in a response. No I/O. */

@@ -19,7 +19,7 @@
 #include "text/json.h"
 
 #define IAM_ROLE_METADATA_PATH "/latest/meta-data/iam/security-credentials/"
-#define SESSION_SERVICES_HEADER "services:\n"
+#define SESSION_CATALOG_HEADING "services:\n"
 #define SESSION_MIN_LIFETIME_S 60 /* minimum remaining lifetime of a cached login, in seconds */
 #define PROFILE_BLANKS " \t"
 
@@ -52,17 +52,17 @@ static bool session_load(struct cloud *cloud)
 
 	if (!cloud->config->session_file || secret_read(cloud->config->session_file, NULL, &cached))
 		return false;
-	services = strstr(cached.text, "\n" SESSION_SERVICES_HEADER);
-	if (!services || secret_value(&cached, "until", &until) ||
-	    secret_value(&cached, "with", &cached_hash))
+	services = strstr(cached.text, "\n" SESSION_CATALOG_HEADING);
+	if (!services || secret_find_value(&cached, "until", &until) ||
+	    secret_find_value(&cached, "with", &cached_hash))
 		return false;
 	session_fingerprint(cloud, fingerprint);
 	if (strcmp(cached_hash.text, fingerprint) != 0 ||
 	    num_parse(until.text, time(NULL) + SESSION_MIN_LIFETIME_S, INT64_MAX, &end) ||
-	    secret_value(&cached, "token", &cloud->session_token))
+	    secret_find_value(&cached, "token", &cloud->session_token))
 		return false;
 	free(cloud->service_catalog);
-	cloud->service_catalog = strdup(services + 1 + strlen(SESSION_SERVICES_HEADER));
+	cloud->service_catalog = strdup(services + 1 + strlen(SESSION_CATALOG_HEADING));
 	if (!cloud->service_catalog)
 		secret_wipe(&cloud->session_token);
 	return cloud->service_catalog;
@@ -77,7 +77,7 @@ void session_save(const struct cloud *cloud, long long until)
 	if (!cloud->config->session_file)
 		return;
 	session_fingerprint(cloud, fingerprint);
-	length = asprintf(&text, "until=%lld\nwith=%s\ntoken=%s\n" SESSION_SERVICES_HEADER "%s",
+	length = asprintf(&text, "until=%lld\nwith=%s\ntoken=%s\n" SESSION_CATALOG_HEADING "%s",
 			  until, fingerprint, cloud->session_token.text,
 			  cloud->service_catalog ?: "");
 	if (length < 0)
@@ -268,12 +268,12 @@ static int auth_prepare_aws_keys(struct cloud *cloud, struct fault *fault)
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
 				 "token_file contains no profile '%.60s'",
 				 cloud->config->credentials_profile);
-	if (secret_value(&cloud->credentials, "aws_access_key_id", &cloud->aws_key_id) ||
-	    secret_value(&cloud->credentials, "aws_secret_access_key", &cloud->aws_secret_key))
+	if (secret_find_value(&cloud->credentials, "aws_access_key_id", &cloud->aws_key_id) ||
+	    secret_find_value(&cloud->credentials, "aws_secret_access_key", &cloud->aws_secret_key))
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"token_file must contain aws_access_key_id and aws_secret_access_key");
-	(void)secret_value(&cloud->credentials, "aws_session_token", &cloud->session_token);
+	(void)secret_find_value(&cloud->credentials, "aws_session_token", &cloud->session_token);
 	return 0;
 }
 
@@ -296,17 +296,17 @@ static int auth_prepare_session(struct cloud *cloud, struct fault *fault)
 	r = cloud->credentials.text ? cloud->provider->login(cloud, fault) : LOGIN_NOT_NEEDED;
 	if (r != LOGIN_NOT_NEEDED)
 		return r;
-	if (secret_token(&cloud->credentials))
+	if (secret_first_word(&cloud->credentials))
 		return 0;
 	return auth_fetch_instance_token(cloud, &cloud->provider->metadata.access_token, fault);
 }
 
 static int auth_check_token(struct cloud *cloud, struct fault *fault)
 {
-	if (!secret_token(&cloud->credentials) && cloud->config->token_file)
+	if (!secret_first_word(&cloud->credentials) && cloud->config->token_file)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "token_file: %s is empty",
 				 cloud->config->token_file);
-	if (!secret_token(&cloud->credentials))
+	if (!secret_first_word(&cloud->credentials))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "token_file or token must be given: the API token of %s",
 				 cloud->provider->display_name);
@@ -322,7 +322,7 @@ static int auth_check_token(struct cloud *cloud, struct fault *fault)
  * No request works without credentials, so the metadata service is retried for them until the
  * action's deadline.
  */
-int auth_prepare(struct cloud *cloud, struct fault *fault)
+int auth_ensure_credentials(struct cloud *cloud, struct fault *fault)
 {
 	const int saved_retry_ms = cloud->metadata_retry_ms;
 	int r;

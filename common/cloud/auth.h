@@ -15,7 +15,7 @@
 #include "cloud/cloud.h"
 
 /* Obtains the credentials (a token, a key pair or a login) unless they are present. Returns 0 or -errno. */
-int auth_prepare(struct cloud *cloud, struct fault *fault);
+int auth_ensure_credentials(struct cloud *cloud, struct fault *fault);
 
 /* Obtains the access token of an identity from the metadata service. Returns 0 or -errno. */
 int auth_fetch_instance_token(struct cloud *cloud, const struct metadata_query *query,

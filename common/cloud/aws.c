@@ -89,12 +89,12 @@ static int aws_list_regions(struct cloud *cloud, struct fault *fault, struct buf
 }
 
 /* A secondary address of a network interface. It is unique only within its VPC. */
-static const struct cloud_address_api aws_private_address = {
-	.show = EC2_REQUEST("DescribeNetworkInterfaces",
-			    "&Filter.1.Name=addresses.private-ip-address"
-			    "&Filter.1.Value.1={ip}"
-			    "&Filter.2.Name=vpc-id"
-			    "&Filter.2.Value.1={network}"),
+static const struct cloud_address_api aws_private_ip_api = {
+	.read_address = EC2_REQUEST("DescribeNetworkInterfaces",
+				    "&Filter.1.Name=addresses.private-ip-address"
+				    "&Filter.1.Value.1={ip}"
+				    "&Filter.2.Name=vpc-id"
+				    "&Filter.2.Value.1={network}"),
 	.assign = EC2_REQUEST("AssignPrivateIpAddresses", "&NetworkInterfaceId={nic}"
 							  "&PrivateIpAddress.1={ip}"
 							  "&AllowReassignment=true"),
@@ -142,9 +142,9 @@ static int aws_check_specific_routes(struct cloud *cloud, const json_t *response
  * There is no unassign request. The permission to delete routes covers a whole table and is often withheld,
  * and a stop that failed for that reason would get the node fenced. The next owner replaces the route.
  */
-static const struct cloud_address_api aws_route = {
+static const struct cloud_address_api aws_route_api = {
 	.has_route_tables = true,
-	.show = EC2_REQUEST("DescribeRouteTables", "&RouteTableId.1={ip_id}"),
+	.read_address = EC2_REQUEST("DescribeRouteTables", "&RouteTableId.1={ip_id}"),
 	.assign = EC2_REQUEST("ReplaceRoute", ROUTE_ARGS),
 	.create_route = EC2_REQUEST("CreateRoute", ROUTE_ARGS),
 	.precondition =
@@ -155,7 +155,7 @@ static const struct cloud_address_api aws_route = {
 			.expected = "false",
 			.error_message =
 				"cannot route {ip} to this server: disable the source/destination check of {nic}",
-			.check_if_assigned = true,
+			.check_even_if_assigned = true,
 		},
 	.parse_response = aws_check_specific_routes,
 	.status_path = ROUTE_XML_PATH ".state",
@@ -169,11 +169,11 @@ static const struct cloud_address_api aws_route = {
 	.required_params = "routing_table",
 };
 
-static const struct cloud_address_api aws_address = {
+static const struct cloud_address_api aws_floating_api = {
 	.find_id = EC2_REQUEST("DescribeAddresses", "&PublicIp.1={ip}"),
 	.find_id_path = ADDRESS_XML_PATH ".allocationId",
 	.find_required_path = "DescribeAddressesResponse.requestId",
-	.show = EC2_REQUEST("DescribeAddresses", "&AllocationId.1={ip_id}"),
+	.read_address = EC2_REQUEST("DescribeAddresses", "&AllocationId.1={ip_id}"),
 	.assign = EC2_REQUEST("AssociateAddress", ASSOCIATE_ARGS),
 	.assign_private_ip =
 		EC2_REQUEST("AssociateAddress", ASSOCIATE_ARGS "&PrivateIpAddress={private_ip}"),
@@ -195,7 +195,7 @@ static const struct cloud_address_api aws_address = {
 	.assignment_query = {.path = NIC_METADATA_PATH "ipv4-associations/{ip}"},
 };
 
-static const struct cloud_power_api aws_power = {
+static const struct cloud_power_api aws_power_api = {
 	.id_format = CLOUD_ID_AWS,
 	.find_by_name = EC2_REQUEST("DescribeInstances",
 				    "&Filter.1.Name=tag%3AName"
@@ -237,7 +237,7 @@ const struct cloud_provider cloud_aws = {
 	.base_url = "https://ec2.{region}.{domain}",
 	.domain_of_region = aws_domain,
 	.auth_method = CLOUD_SIGV4,
-	.form_bodies = true,
+	.uses_form_encoding = true,
 	.metadata =
 		{
 			.token_path = "/latest/api/token",
@@ -250,10 +250,10 @@ const struct cloud_provider cloud_aws = {
 			.nic_by_mac = {.path = NIC_METADATA_PATH "interface-id"},
 			.private_ip = {.path = NIC_METADATA_PATH "local-ipv4s"},
 		},
-	.floating_api = &aws_address,
-	.private_api = &aws_private_address,
-	.route_api = &aws_route,
-	.power = &aws_power,
+	.floating_api = &aws_floating_api,
+	.private_api = &aws_private_ip_api,
+	.route_api = &aws_route_api,
+	.power = &aws_power_api,
 	.fence_agent =
 		{
 			.name = "fence_quorate_aws",

@@ -72,7 +72,8 @@ static bool azure_read_setting(const struct cloud *cloud, const char *variable, 
 	const char *text = cloud->credentials.text;
 
 	if (json_read(text, strlen(text), NULL, &json))
-		return !secret_value(&cloud->credentials, variable, ret_value) && *ret_value->text;
+		return !secret_find_value(&cloud->credentials, variable, ret_value) &&
+		       *ret_value->text;
 	text = json_string_value(json_object_get(json, member)) ?: json_string_at(json, sdk_member);
 	return text && !secret_copy(text, NULL, ret_value);
 }
@@ -482,14 +483,14 @@ static int azure_change_assignment(struct cloud *cloud, bool assign, struct faul
 	return r ? r : azure_update_interface(cloud, configuration, interface, fault);
 }
 
-static const struct cloud_address_api azure_address = {
+static const struct cloud_address_api azure_floating_api = {
 	.find_id = {"GET", .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION},
 	.next_page_request = {"GET",
 			      .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION "&$skiptoken={page}"},
 	.find_id_path = "value[properties.ipAddress={ip}].name",
 	.find_required_path = "value",
 	.next_page_path = "nextLink",
-	.show = {"GET", .path = PUBLIC_IPS_PATH "/{ip_id}?" NETWORK_API_VERSION},
+	.read_address = {"GET", .path = PUBLIC_IPS_PATH "/{ip_id}?" NETWORK_API_VERSION},
 	.find_nic = azure_find_nic,
 	.check_assign = azure_check_assign,
 	.change_assignment = azure_change_assignment,
@@ -501,10 +502,10 @@ static const struct cloud_address_api azure_address = {
 	.status_path = "properties.provisioningState",
 	.status_pending = "Updating",
 	.status_failed = "Failed",
-	.detail_path = "location",
+	.assign_detail_path = "location",
 	.reports_unapplied_changes = true,
 	.local_owner_value = "{nic}",
-	.release_query =
+	.release_check_query =
 		{.path = "/metadata/loadbalancer?api-version=2020-10-01",
 		 .json_path =
 			 "loadbalancer.publicIpAddresses[frontendIpAddress={ip}].frontendIpAddress"},
@@ -512,7 +513,7 @@ static const struct cloud_address_api azure_address = {
 	.required_params = "project group",
 };
 
-static const struct cloud_power_api azure_power = {
+static const struct cloud_power_api azure_power_api = {
 	.id_format = CLOUD_ID_NAME,
 	.ignore_case = true,
 	.list = {"GET", .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
@@ -545,7 +546,7 @@ static const struct cloud_power_api azure_power = {
 	.own_location_query = {.path = COMPUTE_METADATA("resourceGroupName")},
 	.own_project_query = {.path = COMPUTE_METADATA("subscriptionId")},
 	.search_server = azure_search_vm,
-	.check_sees_all = azure_check_access,
+	.check_lists_all_servers = azure_check_access,
 	.poll_operation = {"GET", .path = "{operation}", .ok_statuses = {200, 202}},
 	.required_params = "project group",
 };
@@ -562,8 +563,8 @@ const struct cloud_provider cloud_azure = {
 			.server_id = {.path = COMPUTE_METADATA("name")},
 			.access_token = {.path = IDENTITY_TOKEN_PATH, .retry_not_found = true},
 		},
-	.floating_api = &azure_address,
-	.power = &azure_power,
+	.floating_api = &azure_floating_api,
+	.power = &azure_power_api,
 	.fence_agent =
 		{
 			.name = "fence_quorate_azure",

@@ -115,7 +115,7 @@ void cloud_close(struct cloud *cloud)
 	secret_wipe(&cloud->metadata_token);
 	json_decref(TAKE(cloud->openrc));
 	free(TAKE(cloud->service_catalog));
-	free(TAKE(cloud->regions));
+	free(TAKE(cloud->openstack_regions));
 }
 
 long long cloud_poll_interval_ms(const struct cloud *cloud, unsigned int polls)

@@ -71,7 +71,7 @@ struct cloud {
 	struct secret session_token;	  /* a login's token, or AWS's session token */
 	struct secret aws_secret_key, aws_key_id; /* AWS */
 	char *service_catalog; /* base URLs by service name, NAME=URL lines; owned */
-	char *regions; /* OpenStack regions with a compute service, one per line, after a new login; owned */
+	char *openstack_regions; /* OpenStack regions with a compute service, one per line, after a new login; owned */
 	const char *metadata_host;
 	struct secret metadata_token;
 	int metadata_retry_ms; /* how long a metadata request is retried; 0: it is sent once */
@@ -86,7 +86,7 @@ struct cloud {
 	bool address_is_locked;	    /* the last read showed an operation on the address */
 	struct release_progress release_progress;
 	/* Called before a failed request is retried. If it returns true, the request fails. May be NULL. */
-	bool (*stop_retrying)(struct cloud *cloud);
+	bool (*should_give_up)(struct cloud *cloud);
 };
 
 /*

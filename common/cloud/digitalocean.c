@@ -10,8 +10,8 @@ static const struct cloud_error errors[] = {
 };
 
 /* IPv6 addresses use separate requests, and their actions cannot be polled. */
-static const struct cloud_address_api digitalocean_ipv6 = {
-	.show = {"GET", .path = "/v2/reserved_ipv6/{ip}"},
+static const struct cloud_address_api digitalocean_ipv6_api = {
+	.read_address = {"GET", .path = "/v2/reserved_ipv6/{ip}"},
 	.assign = {"POST", .path = "/v2/reserved_ipv6/{ip}/actions",
 		   .body = "{\"type\":\"assign\",\"droplet_id\":{server}}", .ok_statuses = {201}},
 	.unassign = {"POST", .path = "/v2/reserved_ipv6/{ip}/actions",
@@ -19,12 +19,12 @@ static const struct cloud_address_api digitalocean_ipv6 = {
 	.address_path = "reserved_ipv6.ip",
 	.owner_path = "reserved_ipv6.droplet.id",
 	.assignment_query = {.path = "/metadata/v1/reserved_ip/ipv6/ip_address"},
-	.assigned_value = "{ip}",
+	.expected_query_result = "{ip}",
 	.is_active_query = {.path = "/metadata/v1/reserved_ip/ipv6/active"},
 };
 
-static const struct cloud_address_api digitalocean_address = {
-	.show = {"GET", .path = "/v2/reserved_ips/{ip}"},
+static const struct cloud_address_api digitalocean_floating_api = {
+	.read_address = {"GET", .path = "/v2/reserved_ips/{ip}"},
 	.assign = {"POST", .path = "/v2/reserved_ips/{ip}/actions",
 		   .body = "{\"type\":\"assign\",\"droplet_id\":{server}}", .ok_statuses = {201}},
 	.unassign = {"POST", .path = "/v2/reserved_ips/{ip}/actions",
@@ -34,11 +34,11 @@ static const struct cloud_address_api digitalocean_address = {
 	.owner_path = "reserved_ip.droplet.id",
 	.locked_flag_path = "reserved_ip.locked",
 	.assignment_query = {.path = "/metadata/v1/reserved_ip/ipv4/ip_address"},
-	.assigned_value = "{ip}",
+	.expected_query_result = "{ip}",
 	.is_active_query = {.path = "/metadata/v1/reserved_ip/ipv4/active"},
 };
 
-static const struct cloud_power_api digitalocean_power = {
+static const struct cloud_power_api digitalocean_power_api = {
 	.id_format = CLOUD_ID_NUMBER,
 	.find_by_name = {"GET",
 			 .path = "/v2/droplets?type={kind}&name={name}&per_page=200&page={page}"},
@@ -77,8 +77,8 @@ const struct cloud_provider cloud_digitalocean = {
 			.server_id = {.path = "/metadata/v1/id"},
 			.region = {.path = "/metadata/v1/region"},
 		},
-	.floating_api = &digitalocean_address,
-	.power = &digitalocean_power,
+	.floating_api = &digitalocean_floating_api,
+	.power = &digitalocean_power_api,
 	.fence_agent =
 		{
 			.name = "fence_digitalocean",
@@ -96,5 +96,5 @@ const struct cloud_provider cloud_digitalocean = {
 	.error_text_path = "message",
 	.error_classes = errors,
 	.rate_reset_header = "ratelimit-reset",
-	.ipv6_api = &digitalocean_ipv6,
+	.ipv6_api = &digitalocean_ipv6_api,
 };

@@ -153,9 +153,10 @@ static int gcp_get(struct cloud *cloud, const char *path, struct fault *fault, j
 {
 	const struct cloud_request request = {"GET", .path = path};
 
-	return page_read_valid(cloud, &request, "kind",
-			       "the response is not a valid API resource (it has no 'kind' field)",
-			       fault, ret_json);
+	return page_get_until_valid(
+		cloud, &request, "kind",
+		"the response is not a valid API resource (it has no 'kind' field)", fault,
+		ret_json);
 }
 
 /* Returns whether a list, or a zone's part of one, has a warning that it is incomplete. */
@@ -236,7 +237,7 @@ static int gcp_check_list_complete(const json_t *list, struct fault *fault)
 /* Reads all pages of the response to the address's `show` request. */
 static int gcp_fetch_address(struct cloud *cloud, struct fault *fault, json_t **ret_json)
 {
-	const int r = gcp_list(cloud, cloud->address_api->show.path, fault, ret_json);
+	const int r = gcp_list(cloud, cloud->address_api->read_address.path, fault, ret_json);
 
 	return r || json_at(*ret_json, "items[0]") ? r : gcp_check_list_complete(*ret_json, fault);
 }
@@ -457,14 +458,14 @@ static int gcp_change_alias(struct cloud *cloud, bool assign, struct fault *faul
 	return text ? api_request(cloud, &update, fault, ret_json) : -ENOMEM;
 }
 
-static const struct cloud_address_api gcp_private_address = {
-	.show = {"GET", .path = INSTANCE_PATH},
+static const struct cloud_address_api gcp_alias_ip_api = {
+	.read_address = {"GET", .path = INSTANCE_PATH},
 	.parse_response = gcp_read_nic_subnet,
 	.find_owner = gcp_find_alias_owner,
 	.change_assignment = gcp_change_alias,
 	.poll_operation = {"GET", .path = PROJECT_PATH "/zones/{action_zone}/operations/{action}"},
 	.address_path = NIC_JSON_PATH "." ALIAS_RANGE_JSON_PATH ".ipCidrRange",
-	.detail_path = NIC_JSON_PATH ".network",
+	.assign_detail_path = NIC_JSON_PATH ".network",
 	.show_required_path = "kind",
 	.unlisted_is_unassigned = true,
 	.owner_path = "selfLink",
@@ -621,11 +622,11 @@ static int gcp_check_route_name(struct cloud *cloud, struct fault *fault)
 	return 0;
 }
 
-static const struct cloud_address_api gcp_route = {
+static const struct cloud_address_api gcp_route_api = {
 	.default_id = "quorate-{label}",
-	.show = {"GET", .path = ROUTES_PATH
-			"?filter=(destRange=%22{range}%22)%20AND%20(network=%22" NETWORK_URL
-			"%22)"},
+	.read_address = {"GET", .path = ROUTES_PATH
+				"?filter=(destRange=%22{range}%22)%20AND%20(network=%22" NETWORK_URL
+				"%22)"},
 	.assign =
 		{"POST", .path = ROUTES_PATH,
 		 .body = "{\"name\":\"{ip_id}\",\"destRange\":\"{range}\",\"network\":\"" NETWORK_URL
@@ -640,7 +641,7 @@ static const struct cloud_address_api gcp_route = {
 			.value_if_omitted = "false",
 			.error_message =
 				"cannot route {ip} to this instance: enable IP forwarding (canIpForward)",
-			.check_if_assigned = true,
+			.check_even_if_assigned = true,
 		},
 	.find_nic = gcp_find_network,
 	.check_assign = gcp_check_route_name,
@@ -677,8 +678,9 @@ static int gcp_search_instance(struct cloud *cloud, struct fault *fault)
 	return r ? r : gcp_check_list_complete(all, fault);
 }
 
-static const struct cloud_address_api gcp_address = {
-	.show = {"GET", .path = PROJECT_PATH "/regions/{region}/addresses?filter=address%3D{ip}"},
+static const struct cloud_address_api gcp_floating_api = {
+	.read_address = {"GET",
+			 .path = PROJECT_PATH "/regions/{region}/addresses?filter=address%3D{ip}"},
 	.assign = {"POST", .path = INSTANCE_PATH "/addAccessConfig?networkInterface={nic}",
 		   .body = "{\"name\":\"External NAT\",\"type\":\"ONE_TO_ONE_NAT\","
 			   "\"natIP\":\"{ip}\",\"networkTier\":\"{detail}\"}"},
@@ -697,7 +699,7 @@ static const struct cloud_address_api gcp_address = {
 	.fetch_address = gcp_fetch_address,
 	.parse_response = gcp_check_address,
 	.change_assignment = gcp_change_address,
-	.detail_path = ADDRESS_JSON_PATH ".networkTier",
+	.assign_detail_path = ADDRESS_JSON_PATH ".networkTier",
 	.poll_operation = {"GET", .path = PROJECT_PATH "/zones/{action_zone}/operations/{action}"},
 	.address_path = ADDRESS_JSON_PATH ".address",
 	.show_required_path = "kind",
@@ -707,10 +709,10 @@ static const struct cloud_address_api gcp_address = {
 	.detach_first = true,
 	.assignment_query = {.path = INSTANCE_METADATA_PATH
 			     "/network-interfaces/{slot}/access-configs/0/external-ip"},
-	.assigned_value = "{ip}",
+	.expected_query_result = "{ip}",
 };
 
-static const struct cloud_power_api gcp_power = {
+static const struct cloud_power_api gcp_power_api = {
 	.id_format = CLOUD_ID_NAME,
 	.list = {"GET", .path = ZONE_PATH "/instances?maxResults=500"},
 	.next_page_request = {"GET",
@@ -756,10 +758,10 @@ const struct cloud_provider cloud_gcp = {
 			.project = {.path = "/computeMetadata/v1/project/project-id"},
 			.derive_variables = gcp_derive_variables,
 		},
-	.floating_api = &gcp_address,
-	.private_api = &gcp_private_address,
-	.route_api = &gcp_route,
-	.power = &gcp_power,
+	.floating_api = &gcp_floating_api,
+	.private_api = &gcp_alias_ip_api,
+	.route_api = &gcp_route_api,
+	.power = &gcp_power_api,
 	.fence_agent =
 		{
 			.name = "fence_quorate_gcp",

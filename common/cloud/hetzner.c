@@ -19,13 +19,13 @@ static const struct cloud_error errors[] = {
 	{0, NULL, CLOUD_TRANSIENT},
 };
 
-static const struct cloud_address_api hetzner_address = {
+static const struct cloud_address_api hetzner_floating_api = {
 	.find_id = {"GET", .path = "/floating_ips?per_page=50&page={page}"},
 	.find_id_path = "floating_ips[ip={ip}].id",
 	.find_required_path = "floating_ips",
 	.first_page = "1",
 	.next_page_path = "meta.pagination.next_page",
-	.show = {"GET", .path = "/floating_ips/{ip_id}"},
+	.read_address = {"GET", .path = "/floating_ips/{ip_id}"},
 	.assign = {"POST", .path = "/floating_ips/{ip_id}/actions/assign",
 		   .body = "{\"server\":{server}}", .ok_statuses = {201}},
 	.unassign = {"POST", .path = "/floating_ips/{ip_id}/actions/unassign",
@@ -36,7 +36,7 @@ static const struct cloud_address_api hetzner_address = {
 	.owner_path = "floating_ip.server",
 };
 
-static const struct cloud_power_api hetzner_power = {
+static const struct cloud_power_api hetzner_power_api = {
 	.id_format = CLOUD_ID_NUMBER,
 	.find_by_name = {"GET", .path = "/servers?name={name}"},
 	.list = {"GET", .path = "/servers?per_page=50&page={page}"},
@@ -69,8 +69,8 @@ const struct cloud_provider cloud_hetzner = {
 			.server_id = {.path = "/hetzner/v1/metadata/instance-id"},
 			.region = {.path = "/hetzner/v1/metadata/region"},
 		},
-	.floating_api = &hetzner_address,
-	.power = &hetzner_power,
+	.floating_api = &hetzner_floating_api,
+	.power = &hetzner_power_api,
 	.fence_agent =
 		{
 			.name = "fence_hetzner",
@@ -88,6 +88,6 @@ const struct cloud_provider cloud_hetzner = {
 	.error_code_path = "error.code",
 	.error_text_path = "error.message",
 	.error_classes = errors,
-	.ipv6_api = &hetzner_address, /* the provider assigns a whole /64 */
+	.ipv6_api = &hetzner_floating_api, /* the provider assigns a whole /64 */
 	.ipv6_needs_id = true,
 };

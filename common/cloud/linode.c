@@ -30,8 +30,8 @@ static int linode_check_access(struct cloud *cloud, struct fault *fault)
 		"Linode: the token belongs to a restricted user, who may not see all servers");
 }
 
-static const struct cloud_address_api linode_address = {
-	.show = {"GET", .path = "/networking/ips/{ip}"},
+static const struct cloud_address_api linode_floating_api = {
+	.read_address = {"GET", .path = "/networking/ips/{ip}"},
 	.assign = {"POST", .path = "/networking/ips/assign",
 		   .body = "{\"region\":\"{region}\",\"assignments\":"
 			   "[{\"address\":\"{ip}\",\"linode_id\":{server}}]}"},
@@ -39,7 +39,7 @@ static const struct cloud_address_api linode_address = {
 	.owner_path = "linode_id",
 };
 
-static const struct cloud_power_api linode_power = {
+static const struct cloud_power_api linode_power_api = {
 	.id_format = CLOUD_ID_NUMBER,
 	.find_by_name = {"GET", .path = "/linode/instances",
 			 .extra_header = "X-Filter: {\"label\":\"{name}\"}"},
@@ -49,7 +49,7 @@ static const struct cloud_power_api linode_power = {
 	.name_path = "label",
 	.list_first_page = "1",
 	.list_total_path = "results",
-	.check_sees_all = linode_check_access,
+	.check_lists_all_servers = linode_check_access,
 	.check_login = {"GET", .path = "/linode/instances?page_size=25"},
 	.status = {"GET", .path = "/linode/instances/{server}"},
 	.on = {"POST", .path = "/linode/instances/{server}/boot"},
@@ -74,8 +74,8 @@ const struct cloud_provider cloud_linode = {
 			.server_id = {.path = "/v1/instance", .json_path = "id"},
 			.region = {.path = "/v1/instance", .json_path = "region"},
 		},
-	.floating_api = &linode_address,
-	.power = &linode_power,
+	.floating_api = &linode_floating_api,
+	.power = &linode_power_api,
 	.fence_agent =
 		{
 			.name = "fence_linode",

@@ -50,10 +50,10 @@ static int metadata_login(struct cloud *cloud, int timeout_ms, struct fault *fau
 		return metadata_http_error(m->token_path, status, fault) == -EAGAIN ? -EAGAIN :
 										      -EIO;
 	r = secret_copy(body.data, fault, &response);
-	if (!r && !secret_token(&response))
+	if (!r && !secret_first_word(&response))
 		return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 				 "the metadata service returned an empty session token");
-	return r ? r : secret_copy(secret_token(&response), fault, &cloud->metadata_token);
+	return r ? r : secret_copy(secret_first_word(&response), fault, &cloud->metadata_token);
 }
 
 static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query *query,

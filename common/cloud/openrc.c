@@ -88,7 +88,7 @@ static bool openrc_parse_shell_word(const json_t *settings, const char *at, stru
 }
 
 /* Returns whether the value is only a reference to a variable that the script prompts for. */
-static bool openrc_is_prompted(const char *value)
+static bool is_prompt_placeholder(const char *value)
 {
 	return !strncmp(value, "$OS_", 4) || !strncmp(value, "${OS_", 5);
 }
@@ -116,9 +116,9 @@ static void openrc_parse_assignment(json_t *settings, const char *line)
 		buf_clear(&value);
 		buf_adds(&value, literal.data);
 	}
-	if (!openrc_is_prompted(literal.data))
+	if (!is_prompt_placeholder(literal.data))
 		openrc_set(settings, OPENRC_LITERAL_PREFIX, name, &literal);
-	if (!openrc_is_prompted(value.data))
+	if (!is_prompt_placeholder(value.data))
 		openrc_set(settings, "", name, &value);
 }
 

@@ -150,9 +150,9 @@ static int keystone_save_catalog(struct cloud *cloud, const json_t *response)
 	}
 	free(cloud->service_catalog);
 	cloud->service_catalog = buf_error(&services) ? NULL : strdup(services.data);
-	free(cloud->regions);
-	cloud->regions = buf_error(&regions) ? NULL : strdup(regions.data);
-	return cloud->service_catalog && cloud->regions ? 0 : -ENOMEM;
+	free(cloud->openstack_regions);
+	cloud->openstack_regions = buf_error(&regions) ? NULL : strdup(regions.data);
+	return cloud->service_catalog && cloud->openstack_regions ? 0 : -ENOMEM;
 }
 
 static int keystone_save_login(struct cloud *cloud, const struct http_response *response,
@@ -281,17 +281,17 @@ static int openstack_list_regions(struct cloud *cloud, struct fault *fault, stru
 {
 	const int r = api_request(cloud, &cloud->provider->power->check_login, fault, NULL);
 
-	if (!r && cloud->regions)
-		buf_adds(names, cloud->regions);
+	if (!r && cloud->openstack_regions)
+		buf_adds(names, cloud->openstack_regions);
 	return r > 0 ? -EIO : r;
 }
 
-static const struct cloud_address_api openstack_address = {
+static const struct cloud_address_api openstack_floating_api = {
 	.find_id = {"GET", .service = "network",
 		    .path = "/v2.0/floatingips?floating_ip_address={ip}"},
 	.find_id_path = "floatingips[floating_ip_address={ip}].id",
 	.find_required_path = "floatingips",
-	.show = {"GET", .service = "network", .path = "/v2.0/floatingips/{ip_id}"},
+	.read_address = {"GET", .service = "network", .path = "/v2.0/floatingips/{ip_id}"},
 	.assign = {"PUT", .service = "network", .path = "/v2.0/floatingips/{ip_id}",
 		   .body = "{\"floatingip\":{\"port_id\":\"{nic}\"}}"},
 	.assign_private_ip = {"PUT", .service = "network", .path = "/v2.0/floatingips/{ip_id}",
@@ -308,10 +308,10 @@ static const struct cloud_address_api openstack_address = {
 	.address_path = "floatingip.floating_ip_address",
 	.owner_path = "floatingip.port_id",
 	.local_owner_value = "{nic}",
-	.release_query = {.path = "/latest/meta-data/public-ipv4", .wanted_line = "{ip}"},
+	.release_check_query = {.path = "/latest/meta-data/public-ipv4", .wanted_line = "{ip}"},
 };
 
-static const struct cloud_power_api openstack_power = {
+static const struct cloud_power_api openstack_power_api = {
 	.id_format = CLOUD_ID_UUID,
 	.find_by_name = {"GET", .path = "/servers/detail?name=%5E{name}%24"},
 	.list = {"GET", .path = "/servers/detail?limit=500"},
@@ -360,8 +360,8 @@ const struct cloud_provider cloud_openstack = {
 			.nic_by_mac = {.path = "/openstack/latest/network_data.json",
 				       .json_path = "links[ethernet_mac_address={mac}].vif_id"},
 		},
-	.floating_api = &openstack_address,
-	.power = &openstack_power,
+	.floating_api = &openstack_floating_api,
+	.power = &openstack_power_api,
 	.fence_agent =
 		{
 			.name = "fence_quorate_openstack",

@@ -75,9 +75,9 @@ int page_advance(struct cloud *cloud, const json_t *response, const char *path, 
 	return variables_set_page(&cloud->variables, token) ? -EMSGSIZE : 1;
 }
 
-int page_read_valid(struct cloud *cloud, const struct cloud_request *request,
-		    const char *required_path, const char *error, struct fault *fault,
-		    json_t **ret_json)
+int page_get_until_valid(struct cloud *cloud, const struct cloud_request *request,
+			 const char *required_path, const char *error, struct fault *fault,
+			 json_t **ret_json)
 {
 	do {
 		AUTO_JSON json_t *response = NULL;

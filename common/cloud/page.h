@@ -16,6 +16,6 @@ int page_advance(struct cloud *cloud, const json_t *response, const char *path,
 		 struct fault *fault);
 
 /* Like api_request(), but retries with this error while the response lacks `required_path`. */
-int page_read_valid(struct cloud *cloud, const struct cloud_request *request,
-		    const char *required_path, const char *error, struct fault *fault,
-		    json_t **ret_json);
+int page_get_until_valid(struct cloud *cloud, const struct cloud_request *request,
+			 const char *required_path, const char *error, struct fault *fault,
+			 json_t **ret_json);

@@ -26,7 +26,7 @@ struct server_scan {
 	const char *missing_plug; /* the plug whose absence the list must prove, or NULL */
 	char first_id_on_page[VARIABLE_MAX];	/* ID of the page's first server */
 	long long listed_count, reported_total; /* so far; on all pages, according to the API */
-	bool has_unidentified;			/* an item could be the missing server */
+	bool has_unidentified_server;		/* an item could be the missing server */
 };
 
 static bool state_is_one_of(const char *const *values, const char *status)
@@ -111,11 +111,11 @@ static size_t power_visit_servers(struct cloud *cloud, const json_t *response,
 			const char *item_name = cloud_json_text(cloud, item, api->name_path, name);
 
 			if (!cloud_json_text(cloud, item, api->id_path, id) || !*id) {
-				walk->has_unidentified = true;
+				walk->has_unidentified_server = true;
 				continue;
 			}
 			if (!item_name && scan_needs_server_names(cloud, walk))
-				walk->has_unidentified = true;
+				walk->has_unidentified_server = true;
 			if (!count)
 				(void)snprintf(walk->first_id_on_page, VARIABLE_MAX, "%s", id);
 			walk->callback(id, item_name && *item_name ? item_name : id,
@@ -153,9 +153,9 @@ static int power_read_page(struct cloud *cloud, struct server_scan *walk, int pa
 	char previous_first[VARIABLE_MAX], total[VARIABLE_MAX];
 	const bool needs_names = scan_needs_server_names(cloud, walk);
 	size_t items;
-	int r = page_read_valid(cloud, walk->request,
-				api->list_required_path ?: api->list_items_path,
-				"the response is not a list of servers", fault, &response);
+	int r = page_get_until_valid(cloud, walk->request,
+				     api->list_required_path ?: api->list_items_path,
+				     "the response is not a list of servers", fault, &response);
 
 	/* Past the last page. A proof accepts that only if the total shows that no page is missing. */
 	if (r == API_NOT_FOUND && page && !api->next_page_path &&
@@ -198,7 +198,7 @@ static int scan_servers_of_kind(struct cloud *cloud, struct server_scan walk, st
 				 "%s: the list of servers has too many pages", title);
 	if (r)
 		return r;
-	if (walk.missing_plug && walk.has_unidentified)
+	if (walk.missing_plug && walk.has_unidentified_server)
 		return fault_set(
 			fault, FAULT_GENERIC, -EIO,
 			"%s lists a server without identifying it; a part of the cloud may be unreachable",
@@ -270,8 +270,8 @@ struct server_match {
 	const char *wanted_name;
 	char id[VARIABLE_MAX]; /* "" until a server matches */
 	enum power_state state;
-	bool may_be_id;	  /* the name may also be an ID */
-	bool ignore_case; /* ignore case, unless another server matches exactly */
+	bool name_may_be_id; /* the name may also be an ID */
+	bool ignore_case;    /* ignore case, unless another server matches exactly */
 	bool is_ambiguous, is_exact;
 };
 
@@ -280,7 +280,7 @@ static void match_listed_server(const char *id, const char *name, enum power_sta
 {
 	struct server_match *match = data;
 	const bool exact = !strcmp(name, match->wanted_name) ||
-			   (match->may_be_id && !strcasecmp(id, match->wanted_name));
+			   (match->name_may_be_id && !strcasecmp(id, match->wanted_name));
 
 	if (!exact &&
 	    (match->is_exact || !match->ignore_case || strcasecmp(name, match->wanted_name)))
@@ -303,7 +303,7 @@ static int power_find_server(struct cloud *cloud, bool by_id, struct fault *faul
 {
 	const struct cloud_power_api *api = cloud->provider->power;
 	struct server_match match = {.wanted_name = cloud->variables.name,
-				     .may_be_id = by_id,
+				     .name_may_be_id = by_id,
 				     .ignore_case = api->ignore_case};
 	const struct server_scan walk = {by_id ? &api->list : &api->find_by_name,
 					 .callback = match_listed_server, .callback_data = &match};
@@ -345,12 +345,12 @@ enum api_progress power_query_progress(struct cloud *cloud, const struct power_a
 	const struct deadline limit =
 		deadline_within(outer, POWER_PROGRESS_TIMEOUT_MS + cloud->latency_ms * 3 / 2);
 	struct variables *v = &cloud->variables;
-	enum api_progress progress = API_UNKNOWN;
+	enum api_progress progress = API_PROGRESS_UNKNOWN;
 	struct fault ignored = FAULT_INIT;
 	AUTO_JSON json_t *response = NULL;
 
 	if (!action->can_be_polled)
-		return API_UNKNOWN;
+		return API_PROGRESS_UNKNOWN;
 	memcpy(v->action, action->id, sizeof(v->action));
 	memcpy(v->operation, action->status_url, sizeof(v->operation));
 	cloud->deadline = &limit;
@@ -371,7 +371,7 @@ int power_request_state(struct cloud *cloud, enum power_state wanted,
 
 	ret_action->server_not_off_yet = state && !state_is_one_of(api->off_states, state);
 	ret_action->can_be_polled = !r && api->poll_operation.method &&
-				    api_track_operation(cloud, response);
+				    api_save_operation_id(cloud, response);
 	memcpy(ret_action->id, cloud->variables.action, sizeof(ret_action->id));
 	memcpy(ret_action->status_url, cloud->variables.operation, sizeof(ret_action->status_url));
 	return r == API_NOT_FOUND ? API_UNCONFIRMED : r;

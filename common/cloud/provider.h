@@ -77,7 +77,7 @@ struct cloud_precondition {
 	const char *value_if_omitted; /* the value to assume if the response omits it, or NULL */
 	/* JSON path whose absence means that this server has no interface {nic}; or NULL */
 	const char *nic_path;
-	bool check_if_assigned; /* also checked if the address is already assigned here */
+	bool check_even_if_assigned; /* also checked if the address is already assigned here */
 };
 
 /* How to read the owner of one kind of address, and how to move it. cloud/address.c does both. */
@@ -91,7 +91,7 @@ struct cloud_address_api {
 	const char *default_id; /* default {ip_id} if there is no `find_id` request, or NULL */
 	bool has_route_tables; /* ip_id is a list (of route tables), and each must lead to this server */
 
-	struct cloud_request show, assign, poll_operation;
+	struct cloud_request read_address, assign, poll_operation;
 	/* Optional. Without it, the address stays assigned until another server takes it. */
 	struct cloud_request unassign;
 	/* optional; replaces assign if {private_ip} is known */
@@ -108,14 +108,14 @@ struct cloud_address_api {
 	int (*check_assign)(struct cloud *cloud, struct fault *fault);
 	int (*find_nic)(struct cloud *cloud, struct fault *fault);
 	/*
-	 * Optional, for APIs whose `show` request covers only this server. Searches the other
+	 * Optional, for APIs whose `read_address` request covers only this server. Searches the other
 	 * servers and sets {owner}, which is "" if none has the address.
 	 */
 	int (*find_owner)(struct cloud *cloud, struct fault *fault);
-	/* Optional. Reads the address in place of the `show` request. */
+	/* Optional. Reads the address in place of the `read_address` request. */
 	int (*fetch_address)(struct cloud *cloud, struct fault *fault, json_t **ret_json);
 	/*
-	 * Optional. Applies provider-specific rules to the response to the `show` request. May
+	 * Optional. Applies provider-specific rules to the response to the `read_address` request. May
 	 * change {owner}, {action} and cloud->traffic_state.
 	 */
 	int (*parse_response)(struct cloud *cloud, const json_t *response, struct fault *fault);
@@ -131,16 +131,16 @@ struct cloud_address_api {
 	const char *blocked_flag_path;
 	/* JSON path of the private address that the floating IP is translated to, or NULL */
 	const char *private_ip_path;
-	const char *detail_path; /* of the value for {detail}, or NULL */
-	/* `show` reports a change as soon as it is accepted, even if it fails later */
+	const char *assign_detail_path; /* of the value for {detail}, or NULL */
+	/* `read_address` reports a change as soon as it is accepted, even if it fails later */
 	bool reports_unapplied_changes;
 
-	/* JSON path of the address itself in the response to the `show` request */
+	/* JSON path of the address itself in the response to the `read_address` request */
 	const char *address_path;
 	int ipv6_prefix; /* implied prefix length of an IPv6 network; 0 if none */
-	/* JSON path that identifies a response to `show` as a valid list, or NULL */
+	/* JSON path that identifies a response to `read_address` as a valid list, or NULL */
 	const char *show_required_path;
-	/* an address that `show` does not list is unassigned, not missing from the account */
+	/* an address that `read_address` does not list is unassigned, not missing from the account */
 	bool unlisted_is_unassigned;
 	/*
 	 * JSON path that names a server if the address is that server's primary one and cannot be
@@ -159,13 +159,13 @@ struct cloud_address_api {
 	/* metadata query for whether this server has the address; its path may use variables */
 	struct metadata_query assignment_query;
 	/* expected result of `assignment_query` ("{ip}"); NULL accepts any value */
-	const char *assigned_value;
+	const char *expected_query_result;
 	struct metadata_query is_active_query; /* optional; must also return "true" */
 	/*
 	 * Replaces `assignment_query` if the metadata service lists only some addresses. It is used only to see
 	 * an address disappear during a release.
 	 */
-	struct metadata_query release_query;
+	struct metadata_query release_check_query;
 	const char *default_interface; /* default host interface for the address, or NULL */
 	const char *required_params;   /* required parameters, such as "zone region", or NULL */
 };
@@ -227,7 +227,7 @@ struct cloud_power_api {
 	struct cloud_request check_login; /* a cheap request that verifies the credentials */
 	struct cloud_request status, on, off, poll_operation;
 	struct cloud_request reset; /* needs `poll_operation`, which alone can verify it */
-	bool never_repeat_on; /* a repeated "on" would restart a booting server, so it is sent once */
+	bool send_power_on_once; /* a repeated "on" would restart a booting server, so it is sent once */
 	/*
 	 * power-off is accepted even for a server that is off, so "busy" means a pending operation
 	 */
@@ -270,7 +270,7 @@ struct cloud_power_api {
 	 */
 	struct cloud_request list_with_unreachable;
 	/* Returns 0 unless the credentials are known to see only some of the servers. May be NULL. */
-	int (*check_sees_all)(struct cloud *cloud, struct fault *fault);
+	int (*check_lists_all_servers)(struct cloud *cloud, struct fault *fault);
 	const char *required_params; /* required parameters, such as "project zone", or NULL */
 };
 
@@ -292,7 +292,7 @@ struct cloud_provider {
 	const char *(*domain_of_region)(const char *region); /* {domain} in base_url; or NULL */
 	enum cloud_auth auth_method;
 	const char *auth_header; /* carries the token; NULL: "Authorization: Bearer" */
-	bool form_bodies;	 /* request bodies are URL-encoded forms instead of JSON */
+	bool uses_form_encoding; /* request bodies are URL-encoded forms instead of JSON */
 	/* Logs in. Returns 0, LOGIN_NOT_NEEDED if the credentials already are a token, or -errno. */
 	int (*login)(struct cloud *cloud, struct fault *fault);
 	/* Appends the URL of a service from the login's catalog. Replaces `base_url`; may be NULL. */

@@ -32,8 +32,8 @@ static int scaleway_list_zones(struct cloud *cloud, struct fault *fault, struct 
 }
 
 /* An IPv6 address belongs to a network, which the API identifies only by its ID. */
-static const struct cloud_address_api scaleway_ipv6 = {
-	.show = {"GET", .path = ZONE_PATH "/ips/{ip_id}"},
+static const struct cloud_address_api scaleway_ipv6_api = {
+	.read_address = {"GET", .path = ZONE_PATH "/ips/{ip_id}"},
 	.assign = {"PATCH", .path = ZONE_PATH "/ips/{ip_id}", .body = "{\"server\":\"{server}\"}"},
 	.unassign = {"PATCH", .path = ZONE_PATH "/ips/{ip_id}", .body = "{\"server\":null}"},
 	.address_path = "ip.prefix",
@@ -43,8 +43,8 @@ static const struct cloud_address_api scaleway_ipv6 = {
 	.owner_path = "ip.server.id",
 };
 
-static const struct cloud_address_api scaleway_address = {
-	.show = {"GET", .path = ZONE_PATH "/ips/{ip}"},
+static const struct cloud_address_api scaleway_floating_api = {
+	.read_address = {"GET", .path = ZONE_PATH "/ips/{ip}"},
 	.assign = {"PATCH", .path = ZONE_PATH "/ips/{ip}", .body = "{\"server\":\"{server}\"}"},
 	.unassign = {"PATCH", .path = ZONE_PATH "/ips/{ip}", .body = "{\"server\":null}"},
 	.address_path = "ip.address",
@@ -54,10 +54,10 @@ static const struct cloud_address_api scaleway_address = {
 	.owner_path = "ip.server.id",
 	.assignment_query = {.path = "/conf?format=json",
 			     .json_path = "public_ips_v4[address={ip}].address"},
-	.assigned_value = "{ip}",
+	.expected_query_result = "{ip}",
 };
 
-static const struct cloud_power_api scaleway_power = {
+static const struct cloud_power_api scaleway_power_api = {
 	.id_format = CLOUD_ID_UUID,
 	.find_by_name = {"GET", .path = ZONE_PATH "/servers?name={name}&per_page=100&page={page}"},
 	.list = {"GET", .path = ZONE_PATH "/servers?per_page=100&page={page}"},
@@ -93,8 +93,8 @@ const struct cloud_provider cloud_scaleway = {
 			.server_id = {.path = "/conf?format=json", .json_path = "id"},
 			.zone = {.path = "/conf?format=json", .json_path = "location.zone_id"},
 		},
-	.floating_api = &scaleway_address,
-	.power = &scaleway_power,
+	.floating_api = &scaleway_floating_api,
+	.power = &scaleway_power_api,
 	.fence_agent =
 		{
 			.name = "fence_scaleway",
@@ -107,6 +107,6 @@ const struct cloud_provider cloud_scaleway = {
 	.error_code_path = "type",
 	.error_text_path = "message",
 	.error_classes = errors,
-	.ipv6_api = &scaleway_ipv6,
+	.ipv6_api = &scaleway_ipv6_api,
 	.ipv6_needs_id = true,
 };

@@ -10,8 +10,8 @@ static const struct cloud_error errors[] = {
 	{0, NULL, CLOUD_TRANSIENT},
 };
 
-static const struct cloud_address_api upcloud_address = {
-	.show = {"GET", .path = "/ip_address/{ip}"},
+static const struct cloud_address_api upcloud_floating_api = {
+	.read_address = {"GET", .path = "/ip_address/{ip}"},
 	.assign = {"PATCH", .path = "/ip_address/{ip}",
 		   .body = "{\"ip_address\":{\"mac\":\"{nic}\"}}", .ok_statuses = {200, 202}},
 	.unassign = {"PATCH", .path = "/ip_address/{ip}", .body = "{\"ip_address\":{\"mac\":null}}",
@@ -21,7 +21,7 @@ static const struct cloud_address_api upcloud_address = {
 	.local_owner_value = "{nic}",
 };
 
-static const struct cloud_power_api upcloud_power = {
+static const struct cloud_power_api upcloud_power_api = {
 	.id_format = CLOUD_ID_UUID,
 	.find_by_name = {"GET", .path = "/server"},
 	.list = {"GET", .path = "/server"},
@@ -52,8 +52,8 @@ const struct cloud_provider cloud_upcloud = {
 			.nic_by_mac = {.path = "/metadata/v1.json",
 				       .json_path = "network.interfaces[mac={mac}].mac"},
 		},
-	.floating_api = &upcloud_address,
-	.power = &upcloud_power,
+	.floating_api = &upcloud_floating_api,
+	.power = &upcloud_power_api,
 	.fence_agent =
 		{
 			.name = "fence_upcloud",

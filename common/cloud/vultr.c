@@ -11,12 +11,12 @@ static const struct cloud_error errors[] = {
 	{0, NULL, CLOUD_TRANSIENT},
 };
 
-static const struct cloud_address_api vultr_address = {
+static const struct cloud_address_api vultr_floating_api = {
 	.find_id = {"GET", .path = "/v2/reserved-ips?per_page=500&cursor={page}"},
 	.find_id_path = "reserved_ips[subnet={ip}].id",
 	.find_required_path = "reserved_ips",
 	.next_page_path = "meta.links.next",
-	.show = {"GET", .path = "/v2/reserved-ips/{ip_id}"},
+	.read_address = {"GET", .path = "/v2/reserved-ips/{ip_id}"},
 	.assign = {"POST", .path = "/v2/reserved-ips/{ip_id}/attach",
 		   .body = "{\"instance_id\":\"{server}\"}", .ok_statuses = {204}},
 	.unassign = {"POST", .path = "/v2/reserved-ips/{ip_id}/detach", .ok_statuses = {204}},
@@ -28,14 +28,14 @@ static const struct cloud_address_api vultr_address = {
 			.error_message =
 				"cannot attach {ip}: it is reserved in {detail}, and this server is in {found}",
 		},
-	.detail_path = "reserved_ip.region",
+	.assign_detail_path = "reserved_ip.region",
 	.address_path = "reserved_ip.subnet",
 	.owner_path = "reserved_ip.instance_id",
 	.ipv6_prefix = 64,
 	.detach_first = true,
 };
 
-static const struct cloud_power_api vultr_power = {
+static const struct cloud_power_api vultr_power_api = {
 	.id_format = CLOUD_ID_UUID,
 	.find_by_name = {"GET", .path = "/v2/instances?label={name}&per_page=500"},
 	.list = {"GET", .path = "/v2/instances?per_page=500"},
@@ -48,7 +48,7 @@ static const struct cloud_power_api vultr_power = {
 	.check_login = {"GET", .path = "/v2/instances?per_page=1"},
 	.status = {"GET", .path = "/v2/instances/{server}"},
 	.on = {"POST", .path = "/v2/instances/{server}/start", .ok_statuses = {204}},
-	.never_repeat_on = true,
+	.send_power_on_once = true,
 	.off = {"POST", .path = "/v2/instances/{server}/halt", .ok_statuses = {204}},
 	.server_path = "instance",
 	.state_path = "power_status",
@@ -66,8 +66,8 @@ const struct cloud_provider cloud_vultr = {
 			.server_id = {.path = "/v1/instance-v2-id"},
 			.region = {.path = "/v1/region/regioncode"},
 		},
-	.floating_api = &vultr_address,
-	.power = &vultr_power,
+	.floating_api = &vultr_floating_api,
+	.power = &vultr_power_api,
 	.fence_agent =
 		{
 			.name = "fence_vultr",
@@ -78,6 +78,6 @@ const struct cloud_provider cloud_vultr = {
 	.poll_interval_ms = 1000,
 	.error_text_path = "error",
 	.error_classes = errors,
-	.ipv6_api = &vultr_address,
+	.ipv6_api = &vultr_floating_api,
 	.ipv6_needs_id = true,
 };

@@ -46,25 +46,25 @@ struct peers {
 	struct loop *loop;
 	const struct peers_ops *ops;
 	void *data;
-	void (*listener)(void *);
+	void (*quorum_listener)(void *);
 	void *listener_data;
 	struct cpg_name group;
 
 	struct blocking_job *join_job; /* set while joining */
 	struct retry retry;
-	cpg_handle_t handle;
+	cpg_handle_t cpg_handle;
 	int fd; /* -1 while disconnected */
 	enum peers_state state;
-	struct peer self, members[CPG_MEMBERS_MAX];
+	struct peer local_peer, members[CPG_MEMBERS_MAX];
 	size_t member_count;
-	uint32_t ring_node;
+	uint32_t ring_nodeid;
 	uint64_t ring_seq;
 
 	STAILQ_HEAD(, queued_message) queue;
 	size_t queued_bytes;
 	struct loop_timer flush_timer;
 	struct loop_timer ping_timer;
-	uint64_t ping_sent, ping_returned;
+	uint64_t sent_ping_seq, echoed_ping_seq;
 	struct deadline ping_deadline; /* timeout of the oldest outstanding ping */
 	long long ping_sent_at;	       /* send time of the last ping */
 	long long confirmed_at;	       /* send time of the last ping that returned */
@@ -74,8 +74,8 @@ struct peers {
 
 static void peers_notify_listener(struct peers *peers)
 {
-	if (peers->listener)
-		peers->listener(peers->listener_data);
+	if (peers->quorum_listener)
+		peers->quorum_listener(peers->listener_data);
 }
 
 static void peers_set_state(struct peers *peers, enum peers_state state)
@@ -83,8 +83,8 @@ static void peers_set_state(struct peers *peers, enum peers_state state)
 	if (peers->state == state)
 		return;
 	peers->state = state;
-	if (peers->ops->state)
-		peers->ops->state(state, peers->data);
+	if (peers->ops->on_state_changed)
+		peers->ops->on_state_changed(state, peers->data);
 	peers_notify_listener(peers);
 }
 
@@ -112,7 +112,7 @@ static void peers_flush_queue(void *data)
 	while (!STAILQ_EMPTY(&peers->queue) && !peers->send_failed) {
 		struct queued_message *first = STAILQ_FIRST(&peers->queue);
 		const struct iovec vector = {first->bytes, first->length};
-		cs_error_t error = cpg_mcast_joined(peers->handle, CPG_TYPE_AGREED, &vector, 1);
+		cs_error_t error = cpg_mcast_joined(peers->cpg_handle, CPG_TYPE_AGREED, &vector, 1);
 
 		if (error == CS_ERR_TRY_AGAIN || error == CS_ERR_QUEUE_FULL) {
 			loop_timer_set(&peers->flush_timer, PEERS_SEND_RETRY_DELAY_MS);
@@ -145,13 +145,13 @@ static int peers_enqueue(struct peers *peers, const char *header, const void *by
 
 static void peers_send_ping(struct peers *peers)
 {
-	const uint64_t number = peers->ping_sent + 1;
+	const uint64_t number = peers->sent_ping_seq + 1;
 
-	if (peers->ping_returned == peers->ping_sent)
+	if (peers->echoed_ping_seq == peers->sent_ping_seq)
 		peers->ping_deadline = deadline_in(PEERS_PING_TIMEOUT_MS);
 	peers->ping_sent_at = clock_ms(CLOCK_MONOTONIC);
 	if (!peers_enqueue(peers, peers_ping_header, &number, sizeof(number)))
-		peers->ping_sent = number;
+		peers->sent_ping_seq = number;
 }
 
 static void peers_set_ping_overdue(struct peers *peers, bool ping_overdue)
@@ -168,7 +168,7 @@ static void peers_on_ping_timer(void *data)
 	struct peers *peers = data;
 
 	loop_timer_set(&peers->ping_timer, PEERS_PING_INTERVAL_MS);
-	if (peers->ping_returned == peers->ping_sent) {
+	if (peers->echoed_ping_seq == peers->sent_ping_seq) {
 		peers_send_ping(peers);
 		return;
 	}
@@ -185,7 +185,7 @@ static void peers_on_stall(long long milliseconds, void *data)
 {
 	struct peers *peers = data;
 
-	if (peers->fd < 0 || !peers->self.node)
+	if (peers->fd < 0 || !peers->local_peer.node)
 		return;
 	peers_send_ping(peers);
 	if (peers->state == PEERS_JOINED)
@@ -206,12 +206,12 @@ static void peers_receive_ping(struct peers *peers, struct peer from, const char
 {
 	uint64_t number;
 
-	if (length != sizeof(number) || from.node != peers->self.node ||
-	    from.pid != peers->self.pid)
+	if (length != sizeof(number) || from.node != peers->local_peer.node ||
+	    from.pid != peers->local_peer.pid)
 		return;
 	memcpy(&number, bytes, sizeof(number));
-	peers->ping_returned = number;
-	if (number != peers->ping_sent)
+	peers->echoed_ping_seq = number;
+	if (number != peers->sent_ping_seq)
 		return;
 	peers->confirmed_at = peers->ping_sent_at;
 	peers_set_state(peers, PEERS_JOINED);
@@ -232,8 +232,8 @@ static void peers_on_cpg_deliver(cpg_handle_t handle, const struct cpg_name *gro
 				   length - PEERS_HEADER_SIZE);
 	else if (!memcmp(bytes, peers_data_header, PEERS_HEADER_SIZE) ||
 		 !memcmp(bytes, peers_extension_header, PEERS_HEADER_SIZE))
-		peers->ops->message(from, bytes + PEERS_HEADER_SIZE, length - PEERS_HEADER_SIZE,
-				    peers->data);
+		peers->ops->on_message(from, bytes + PEERS_HEADER_SIZE, length - PEERS_HEADER_SIZE,
+				       peers->data);
 }
 
 static void peers_copy_changes(struct peers_change *changes, const struct cpg_address *list,
@@ -266,15 +266,15 @@ static void peers_on_cpg_confchg(cpg_handle_t handle, const struct cpg_name *gro
 	for (size_t i = 0; i < member_count; i++) {
 		peers->members[i] = (struct peer){members[i].nodeid, members[i].pid};
 		member |= members[i].pid == (uint32_t)getpid() &&
-			  members[i].nodeid == peers->self.node;
+			  members[i].nodeid == peers->local_peer.node;
 	}
 	peers->member_count = member_count;
 	peers_copy_changes(changes, left, left_count);
 	peers_copy_changes(changes + left_count, joined, joined_count);
-	if (peers->ops->changed)
-		peers->ops->changed(changes, left_count + joined_count, peers->data);
+	if (peers->ops->on_members_changed)
+		peers->ops->on_members_changed(changes, left_count + joined_count, peers->data);
 	if (member && peers->state == PEERS_DISCONNECTED &&
-	    peers->ping_sent == peers->ping_returned)
+	    peers->sent_ping_seq == peers->echoed_ping_seq)
 		peers_send_ping(peers);
 }
 
@@ -285,7 +285,7 @@ static void peers_on_new_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint
 
 	if (!peers)
 		return;
-	peers->ring_node = ring.nodeid;
+	peers->ring_nodeid = ring.nodeid;
 	peers->ring_seq = ring.seq;
 	peers_notify_listener(peers);
 }
@@ -300,7 +300,7 @@ struct peers_join {
 	bool connected; /* the handle must be finalized, even after an error */
 	cpg_handle_t handle;
 	int fd;
-	unsigned int node;
+	unsigned int local_nodeid;
 };
 
 static void peers_close_cpg_handle(void *data)
@@ -331,11 +331,11 @@ static void peers_disconnect(struct peers *peers)
 	peers->fd = -1;
 	peers_drop_queue(peers);
 	loop_timer_clear(&peers->ping_timer);
-	peers_leave(peers->loop, peers->handle);
-	peers->self = (struct peer){0};
+	peers_leave(peers->loop, peers->cpg_handle);
+	peers->local_peer = (struct peer){0};
 	peers->member_count = 0;
 	peers->send_failed = false;
-	peers->ping_sent = peers->ping_returned = 0;
+	peers->sent_ping_seq = peers->echoed_ping_seq = 0;
 	peers->ping_overdue = false;
 	retry_reset(&peers->retry);
 	retry_later(&peers->retry);
@@ -345,7 +345,7 @@ static void peers_disconnect(struct peers *peers)
 static void peers_dispatch(int fd, short events, void *data)
 {
 	struct peers *peers = data;
-	cs_error_t error = cpg_dispatch(peers->handle, CS_DISPATCH_ALL);
+	cs_error_t error = cpg_dispatch(peers->cpg_handle, CS_DISPATCH_ALL);
 
 	if (peers->send_failed || (error != CS_OK && error != CS_ERR_TRY_AGAIN))
 		peers_disconnect(peers);
@@ -367,7 +367,7 @@ static void peers_join_run(void *data)
 	if (join->error == CS_OK)
 		join->error = cpg_fd_get(join->handle, &join->fd);
 	if (join->error == CS_OK)
-		join->error = cpg_local_get(join->handle, &join->node);
+		join->error = cpg_local_get(join->handle, &join->local_nodeid);
 	if (join->error != CS_OK)
 		return;
 	while ((join->error = cpg_join(join->handle, &join->group)) == CS_ERR_TRY_AGAIN &&
@@ -397,10 +397,10 @@ static void peers_join_done(void *data)
 		retry_later(&peers->retry);
 		return;
 	}
-	peers->handle = join->handle;
+	peers->cpg_handle = join->handle;
 	peers->fd = join->fd;
-	peers->self = (struct peer){join->node, (uint32_t)getpid()};
-	(void)cpg_context_set(peers->handle, peers);
+	peers->local_peer = (struct peer){join->local_nodeid, (uint32_t)getpid()};
+	(void)cpg_context_set(peers->cpg_handle, peers);
 	loop_timer_set(&peers->ping_timer, PEERS_PING_INTERVAL_MS);
 }
 
@@ -457,12 +457,13 @@ void peers_close(struct peers **peers)
 	peers_drop_queue(self);
 	if (self->fd >= 0) {
 		loop_unwatch(self->loop, self->fd);
-		peers_leave(self->loop, self->handle);
+		peers_leave(self->loop, self->cpg_handle);
 	}
 	free(self);
 }
 
-static int peers_submit(struct peers *peers, const char *header, const void *bytes, size_t length)
+static int peers_send_with_header(struct peers *peers, const char *header, const void *bytes,
+				  size_t length)
 {
 	if (length > PEERS_MESSAGE_MAX)
 		return -EMSGSIZE;
@@ -475,12 +476,12 @@ static int peers_submit(struct peers *peers, const char *header, const void *byt
 
 int peers_send(struct peers *peers, const void *bytes, size_t length)
 {
-	return peers_submit(peers, peers_data_header, bytes, length);
+	return peers_send_with_header(peers, peers_data_header, bytes, length);
 }
 
 int peers_send_extension(struct peers *peers, const void *bytes, size_t length)
 {
-	return peers_submit(peers, peers_extension_header, bytes, length);
+	return peers_send_with_header(peers, peers_extension_header, bytes, length);
 }
 
 enum peers_state peers_state(const struct peers *peers)
@@ -502,17 +503,17 @@ const struct peer *peers_members(const struct peers *peers, size_t *ret_count)
 
 struct peer peers_self(const struct peers *peers)
 {
-	return peers->self;
+	return peers->local_peer;
 }
 
-void peers_ring(const struct peers *peers, uint32_t *ret_node, uint64_t *ret_seq)
+void peers_get_ring_id(const struct peers *peers, uint32_t *ret_node, uint64_t *ret_seq)
 {
-	*ret_node = peers->ring_node;
+	*ret_node = peers->ring_nodeid;
 	*ret_seq = peers->ring_seq;
 }
 
 void peers_set_listener(struct peers *peers, void (*changed)(void *data), void *data)
 {
-	peers->listener = changed;
+	peers->quorum_listener = changed;
 	peers->listener_data = data;
 }

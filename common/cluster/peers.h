@@ -51,12 +51,12 @@ struct peers_change {
 };
 
 struct peers_ops {
-	void (*message)(struct peer from, const void *bytes, size_t length, void *data);
+	void (*on_message)(struct peer from, const void *bytes, size_t length, void *data);
 
 	/* Reports changes of the member list (peers_members()). May be NULL. */
-	void (*changed)(const struct peers_change *changes, size_t count, void *data);
+	void (*on_members_changed)(const struct peers_change *changes, size_t count, void *data);
 
-	void (*state)(enum peers_state state, void *data); /* may be NULL */
+	void (*on_state_changed)(enum peers_state state, void *data); /* may be NULL */
 };
 
 #define PEERS_MESSAGE_MAX (256U * 1024)
@@ -91,7 +91,7 @@ const struct peer *peers_members(const struct peers *peers, size_t *ret_count);
 struct peer peers_self(const struct peers *peers);
 
 /* Gets the ring ID of the latest messages, for comparison with that of cluster/quorum.h. */
-void peers_ring(const struct peers *peers, uint32_t *ret_node, uint64_t *ret_seq);
+void peers_get_ring_id(const struct peers *peers, uint32_t *ret_node, uint64_t *ret_seq);
 
 /*
  * Returns false if a ping has been outstanding for at least PEERS_PING_INTERVAL_MS. *ret_confirmed_at is the send

@@ -56,9 +56,9 @@ static bool quorum_holds_in_current_ring(const struct quorum *quorum)
 
 	if (!quorum->status.connected || !quorum->status.quorate)
 		return false;
-	peers_ring(quorum->peers, &node, &seq);
+	peers_get_ring_id(quorum->peers, &node, &seq);
 #ifndef LIBQUORUM_V0
-	if (node != quorum->status.ring_node)
+	if (node != quorum->status.ring_nodeid)
 		return false;
 #endif
 	return peers_state(quorum->peers) == PEERS_JOINED && seq == quorum->status.ring_seq;
@@ -106,10 +106,10 @@ static void quorum_update_expiry(struct quorum *quorum)
 
 	if (peers_ping_delivered(quorum->peers, &confirmed_at) &&
 	    quorum_holds_in_current_ring(quorum))
-		quorum_expiry_end(&quorum->expiry);
+		quorum_expiry_stop_timer(&quorum->expiry);
 	else
-		quorum_expiry_begin(&quorum->expiry,
-				    confirmed_at ? confirmed_at : clock_ms(CLOCK_MONOTONIC));
+		quorum_expiry_start_timer(&quorum->expiry,
+					  confirmed_at ? confirmed_at : clock_ms(CLOCK_MONOTONIC));
 }
 
 static void quorum_report_events(struct quorum *quorum)
@@ -126,7 +126,7 @@ static void quorum_report_events(struct quorum *quorum)
 	quorum->unreported_events = 0;
 	quorum->was_confirmed = confirmed;
 	if (quorum_events)
-		quorum->ops->changed(quorum_events, &quorum->status, quorum->data);
+		quorum->ops->on_changed(quorum_events, &quorum->status, quorum->data);
 }
 
 /* Corosync's events ------------------------------------------------------------------------ */
@@ -196,7 +196,7 @@ static void quorum_set_ring(struct quorum *quorum, struct quorum_ring_id ring)
 
 	if (status->connected && ring.seq > status->ring_seq + RING_SEQ_INCREMENT)
 		quorum->unreported_events |= QUORUM_MEMBERS_LEFT;
-	status->ring_node = ring.nodeid;
+	status->ring_nodeid = ring.nodeid;
 	status->ring_seq = ring.seq;
 }
 

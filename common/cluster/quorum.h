@@ -54,7 +54,7 @@ enum quorum_event {
 struct quorum_status {
 	bool connected, quorate;
 	/* ring_node and ring_seq form the ring ID, which identifies a membership */
-	uint32_t ring_node; /* 0 before corosync 3.1 */
+	uint32_t ring_nodeid; /* 0 before corosync 3.1 */
 	uint64_t ring_seq;
 	uint32_t members[NODE_MAX]; /* node ids */
 	size_t member_count;
@@ -65,7 +65,7 @@ struct quorum_ops {
 	 * `quorum_events` is a bit mask of enum quorum_event. `status` is the current quorum and membership
 	 * state, valid until the next change.
 	 */
-	void (*changed)(unsigned quorum_events, const struct quorum_status *status, void *data);
+	void (*on_changed)(unsigned quorum_events, const struct quorum_status *status, void *data);
 };
 
 #define QUORUM_STALL_THRESHOLD_MS 1000 /* shortest stall that is reported as QUORUM_STALLED */

@@ -39,8 +39,8 @@ static void check_quorum_expired(void *data)
 
 	if (!expiry->timer_running || expiry->has_expired)
 		return;
-	if (!ring_expired(&expiry->timing, &expiry->unconfirmed, clock_ms(CLOCK_MONOTONIC),
-			  &wait)) {
+	if (!quorum_grace_expired(&expiry->timing, &expiry->unconfirmed, clock_ms(CLOCK_MONOTONIC),
+				  &wait)) {
 		loop_timer_set(&expiry->expiry_timer, wait);
 		return;
 	}
@@ -66,8 +66,8 @@ static void on_corosync_ping_done(void *data)
 	if (query->answered) {
 		expiry->unconfirmed.corosync_stalled |= ring_may_have_changed(
 			&expiry->timing,
-			clock_ms(CLOCK_MONOTONIC) - expiry->unconfirmed.queried_at);
-		expiry->unconfirmed.queried_at = 0;
+			clock_ms(CLOCK_MONOTONIC) - expiry->unconfirmed.ping_sent_at);
+		expiry->unconfirmed.ping_sent_at = 0;
 	}
 	loop_timer_set(&expiry->ping_timer, COROSYNC_PING_INTERVAL_MS);
 	check_quorum_expired(expiry);
@@ -79,8 +79,8 @@ static void corosync_ping_start(void *data)
 	static const struct blocking_job_ops ops = {corosync_ping_run, on_corosync_ping_done, free};
 	struct quorum_expiry *expiry = data;
 
-	if (!expiry->unconfirmed.queried_at)
-		expiry->unconfirmed.queried_at = clock_ms(CLOCK_MONOTONIC);
+	if (!expiry->unconfirmed.ping_sent_at)
+		expiry->unconfirmed.ping_sent_at = clock_ms(CLOCK_MONOTONIC);
 	if (!corosync_query_start(expiry, &ops, &expiry->ping_job))
 		loop_timer_set(&expiry->ping_timer, COROSYNC_PING_INTERVAL_MS);
 	check_quorum_expired(expiry);
@@ -130,7 +130,7 @@ void quorum_expiry_refresh_timing(struct quorum_expiry *expiry)
 
 /* Starting and stopping the timer ---------------------------------------------------------- */
 
-void quorum_expiry_begin(struct quorum_expiry *expiry, long long confirmed_at)
+void quorum_expiry_start_timer(struct quorum_expiry *expiry, long long confirmed_at)
 {
 	if (expiry->timer_running)
 		return;
@@ -141,7 +141,7 @@ void quorum_expiry_begin(struct quorum_expiry *expiry, long long confirmed_at)
 	loop_timer_set(&expiry->ping_timer, 0);
 }
 
-void quorum_expiry_end(struct quorum_expiry *expiry)
+void quorum_expiry_stop_timer(struct quorum_expiry *expiry)
 {
 	expiry->timer_running = expiry->has_expired = false;
 	blocking_job_abandon(&expiry->ping_job);
@@ -169,7 +169,7 @@ void quorum_expiry_init(struct quorum_expiry *expiry, struct loop *loop, void (*
 
 void quorum_expiry_release(struct quorum_expiry *expiry)
 {
-	quorum_expiry_end(expiry);
+	quorum_expiry_stop_timer(expiry);
 	blocking_job_abandon(&expiry->timing_job);
 	loop_timer_clear(&expiry->timing_retry.timer);
 }

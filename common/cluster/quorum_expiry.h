@@ -30,7 +30,7 @@ struct quorum_expiry {
 	struct retry timing_retry;
 };
 
-/* expired() is called from the event loop, at most once per quorum_expiry_begin(). */
+/* expired() is called from the event loop, at most once per quorum_expiry_start_timer(). */
 void quorum_expiry_init(struct quorum_expiry *expiry, struct loop *loop, void (*expired)(void *),
 			void *data);
 void quorum_expiry_release(struct quorum_expiry *expiry);
@@ -39,8 +39,8 @@ void quorum_expiry_release(struct quorum_expiry *expiry);
  * Starts the timer, unless it is running. `confirmed_at` is the time at which quorum was last confirmed,
  * in milliseconds of CLOCK_MONOTONIC.
  */
-void quorum_expiry_begin(struct quorum_expiry *expiry, long long confirmed_at);
-void quorum_expiry_end(struct quorum_expiry *expiry);
+void quorum_expiry_start_timer(struct quorum_expiry *expiry, long long confirmed_at);
+void quorum_expiry_stop_timer(struct quorum_expiry *expiry);
 
 /* Records that this process was stalled for the given time. */
 void quorum_expiry_record_stall(struct quorum_expiry *expiry, long long milliseconds);

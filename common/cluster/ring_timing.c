@@ -14,14 +14,15 @@ bool ring_may_have_changed(const struct ring_timing *timing, long long pause)
 	return pause >= timing->formation_ms / 2;
 }
 
-bool ring_expired(const struct ring_timing *timing, const struct unconfirmed_quorum *unconfirmed,
-		  long long now, long long *ret_wait)
+bool quorum_grace_expired(const struct ring_timing *timing,
+			  const struct unconfirmed_quorum *unconfirmed, long long now,
+			  long long *ret_wait)
 {
 	/* Long ring timeouts allow corosync more time to respond. */
-	const long long due = unconfirmed->queried_at +
+	const long long due = unconfirmed->ping_sent_at +
 			      MAX(timing->formation_ms / 4, COROSYNC_RESPONSE_TIMEOUT_MS);
 	const bool stalled = unconfirmed->corosync_stalled ||
-			     (unconfirmed->queried_at && now >= due);
+			     (unconfirmed->ping_sent_at && now >= due);
 	long long end = unconfirmed->confirmed_at + timing->formation_ms;
 
 	if (!stalled)
@@ -31,7 +32,7 @@ bool ring_expired(const struct ring_timing *timing, const struct unconfirmed_quo
 	*ret_wait = 0;
 	if (now >= end)
 		return true;
-	if (unconfirmed->queried_at && now < due && due < end)
+	if (unconfirmed->ping_sent_at && now < due && due < end)
 		end = due;
 	*ret_wait = end - now;
 	return false;

@@ -25,7 +25,8 @@ struct ring_timing {
 /* Observations while quorum is unconfirmed. All times are milliseconds of the same clock. */
 struct unconfirmed_quorum {
 	long long confirmed_at; /* when quorum was last confirmed */
-	long long queried_at;  /* when the pending check of the local corosync started; 0 if none */
+	long long
+		ping_sent_at;  /* when the pending check of the local corosync started; 0 if none */
 	bool corosync_stalled; /* corosync stalled long enough for the others to form a ring */
 	long long resumed_at;  /* when this process resumed after a stall; 0 if it did not stall */
 };
@@ -42,8 +43,9 @@ bool ring_may_have_changed(const struct ring_timing *timing, long long pause);
  * Returns true if quorum has been unconfirmed for too long. Otherwise sets *ret_wait to the
  * milliseconds after which to call it again, unless its input changes earlier.
  */
-bool ring_expired(const struct ring_timing *timing, const struct unconfirmed_quorum *unconfirmed,
-		  long long now, long long *ret_wait);
+bool quorum_grace_expired(const struct ring_timing *timing,
+			  const struct unconfirmed_quorum *unconfirmed, long long now,
+			  long long *ret_wait);
 
 /*
  * Reads the current timeouts. libcmap blocks while corosync is frozen, so call this only in a

@@ -39,7 +39,7 @@ struct child {
 	struct buf input;
 	size_t input_sent;
 	/* expires at the time limit, and again after CHILD_TERM_GRACE_MS */
-	struct loop_timer timer;
+	struct loop_timer timeout_timer;
 	bool timed_out;
 };
 
@@ -53,7 +53,7 @@ static void child_close_fd(struct child *child, int *fd)
 
 static void child_release(struct child *child)
 {
-	loop_timer_clear(&child->timer);
+	loop_timer_clear(&child->timeout_timer);
 	for (enum child_stream s = CHILD_STDIN; s < CHILD_STREAM_COUNT; s++)
 		child_close_fd(child, &child->streams[s]);
 	child_close_fd(child, &child->pidfd);
@@ -129,7 +129,8 @@ static void child_on_timeout(void *data)
 /* Creates the pipes for the child's standard streams, and stores the child's ends in `launch`. */
 static int child_open_streams(struct child *child, struct launch *launch, bool input)
 {
-	int *child_ends[CHILD_STREAM_COUNT] = {&launch->input, &launch->output, &launch->errors};
+	int *child_ends[CHILD_STREAM_COUNT] = {&launch->stdin_fd, &launch->stdout_fd,
+					       &launch->stderr_fd};
 
 	for (enum child_stream s = input ? CHILD_STDIN : CHILD_STDOUT; s < CHILD_STREAM_COUNT;
 	     s++) {
@@ -168,9 +169,9 @@ static int child_launch(struct child *child, const struct child_options *options
 	launch.max_privileges = options->max_privileges;
 	if (!r)
 		r = launch_start(&launch, &child->pid, &child->pidfd);
-	cleanup_close(&launch.input);
-	cleanup_close(&launch.output);
-	cleanup_close(&launch.errors);
+	cleanup_close(&launch.stdin_fd);
+	cleanup_close(&launch.stdout_fd);
+	cleanup_close(&launch.stderr_fd);
 	return r;
 }
 
@@ -204,7 +205,7 @@ static struct child *child_new(struct loop *loop, const struct child_ops *ops, v
 		return NULL;
 	*child = (struct child){
 		.loop = loop, .ops = ops, .data = data, .pidfd = -1, .streams = {-1, -1, -1}};
-	loop_timer_init(&child->timer, loop, child_on_timeout, child);
+	loop_timer_init(&child->timeout_timer, loop, child_on_timeout, child);
 	return child;
 }
 
@@ -224,7 +225,7 @@ int child_start(struct loop *loop, const struct child_options *options, struct c
 				 "cannot start %s: %s", options->argv[0], strerror(-r));
 	}
 	if (options->timeout_ms)
-		loop_timer_set(&child->timer, options->timeout_ms);
+		loop_timer_set(&child->timeout_timer, options->timeout_ms);
 	*ret_child = child;
 	return 0;
 }
@@ -285,7 +286,7 @@ void child_terminate(struct child *child)
 {
 	child->timed_out = true;
 	(void)kill(-child->pid, SIGTERM);
-	loop_timer_set(&child->timer, CHILD_TERM_GRACE_MS);
+	loop_timer_set(&child->timeout_timer, CHILD_TERM_GRACE_MS);
 }
 
 void child_kill(struct child **child)

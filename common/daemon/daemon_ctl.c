@@ -35,9 +35,9 @@ int daemon_ctl_init(struct daemon_ctl *ctl, const char *base)
 	const char *slash = strrchr(base, '/');
 	const size_t size = sizeof(ctl->socket);
 
-	if (!slash || strlen(base) + sizeof(".daemon") > sizeof(ctl->lock))
+	if (!slash || strlen(base) + sizeof(".daemon") > sizeof(ctl->lock_path))
 		return -ENAMETOOLONG;
-	(void)snprintf(ctl->lock, sizeof(ctl->lock), "%s.daemon", base);
+	(void)snprintf(ctl->lock_path, sizeof(ctl->lock_path), "%s.daemon", base);
 	if ((size_t)snprintf(ctl->socket, size, "%s.sock", base) < size)
 		return 0;
 	if ((size_t)snprintf(ctl->socket, size, "%.*s/%016" PRIx64 ".sock", (int)(slash - base),
@@ -53,14 +53,14 @@ static int daemon_ctl_try_lock(const struct daemon_ctl *ctl, int *ret_fd)
 
 	for (;;) {
 		AUTO_CLOSE int fd =
-			open(ctl->lock, O_RDWR | O_CLOEXEC | O_NOFOLLOW | O_CREAT, 0600);
+			open(ctl->lock_path, O_RDWR | O_CLOEXEC | O_NOFOLLOW | O_CREAT, 0600);
 
 		if (fd < 0)
 			return -errno;
 		if (fcntl(fd, F_SETLK, &lock) < 0)
 			return errno == EACCES || errno == EAGAIN ? -EBUSY : -errno;
 		/* A lock on a file that was deleted meanwhile blocks no other process. */
-		if (!fstat(fd, &opened) && !stat(ctl->lock, &current) &&
+		if (!fstat(fd, &opened) && !stat(ctl->lock_path, &current) &&
 		    opened.st_ino == current.st_ino && opened.st_dev == current.st_dev) {
 			*ret_fd = TAKE_FD(fd);
 			return 0;
@@ -76,7 +76,7 @@ static int daemon_ctl_take_lock(const struct daemon_ctl *ctl, int *ret_fd, struc
 		return fault_set(fault, FAULT_GENERIC, r,
 				 "the daemon is already running as process %d",
 				 (int)daemon_ctl_pid(ctl));
-	return fault_errno(fault, r, "cannot lock %s", ctl->lock);
+	return fault_errno(fault, r, "cannot lock %s", ctl->lock_path);
 }
 
 int daemon_ctl_lock(const struct daemon_ctl *ctl, int *ret_fd, struct fault *fault)
@@ -96,7 +96,7 @@ int daemon_ctl_lock(const struct daemon_ctl *ctl, int *ret_fd, struct fault *fau
 pid_t daemon_ctl_pid(const struct daemon_ctl *ctl)
 {
 	struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
-	AUTO_CLOSE int fd = open(ctl->lock, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
+	AUTO_CLOSE int fd = open(ctl->lock_path, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
 
 	if (fd < 0)
 		return errno == ENOENT ? 0 : -errno;
@@ -185,7 +185,7 @@ static int daemon_ctl_clean_up(const struct daemon_ctl *ctl, const struct deadli
 	char mark[600], temporary[CONTROL_PATH_MAX];
 	int r;
 
-	(void)snprintf(mark, sizeof(mark), DAEMON_LOCK_VARIABLE "=%s", ctl->lock);
+	(void)snprintf(mark, sizeof(mark), DAEMON_LOCK_VARIABLE "=%s", ctl->lock_path);
 	r = proc_kill_by_env(mark, deadline);
 	if (!r)
 		r = daemon_ctl_try_lock(ctl, &lock);
@@ -194,7 +194,7 @@ static int daemon_ctl_clean_up(const struct daemon_ctl *ctl, const struct deadli
 	if (!control_temporary_path(ctl->socket, temporary))
 		(void)unlink(temporary);
 	(void)unlink(ctl->socket);
-	(void)unlink(ctl->lock);
+	(void)unlink(ctl->lock_path);
 	return 0;
 }
 
@@ -242,7 +242,7 @@ int daemon_ctl_renew(const struct daemon_ctl *ctl, const char *name, const char 
 	if (pid <= 0)
 		return daemon_ctl_start(ctl, name, base, deadline, fault);
 	r = daemon_find_program(name, program, fault);
-	return r ? r : daemon_launch(argv, ctl->lock, pid, deadline, fault);
+	return r ? r : daemon_launch(argv, ctl->lock_path, pid, deadline, fault);
 }
 
 int daemon_ctl_start(const struct daemon_ctl *ctl, const char *name, const char *base,
@@ -259,7 +259,7 @@ int daemon_ctl_start(const struct daemon_ctl *ctl, const char *name, const char 
 	r = daemon_ctl_stop(ctl, deadline, fault);
 	if (!r)
 		r = daemon_find_program(name, program, fault);
-	return r ? r : daemon_launch(argv, ctl->lock, 0, deadline, fault);
+	return r ? r : daemon_launch(argv, ctl->lock_path, 0, deadline, fault);
 }
 
 int restart_lock_take(const char *base, const struct deadline *deadline, int *ret_fd)

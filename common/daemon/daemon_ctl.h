@@ -30,7 +30,7 @@ struct deadline;
 struct fault;
 
 struct daemon_ctl {
-	char lock[512];
+	char lock_path[512];
 	char socket[CONTROL_PATH_MAX];
 };
 

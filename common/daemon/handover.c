@@ -14,7 +14,7 @@
 
 #include "base/num.h"
 
-#define HANDOVER_CLOEXEC (1U << 2) /* CLOSE_RANGE_CLOEXEC */
+#define HANDOVER_CLOSE_RANGE_CLOEXEC (1U << 2) /* CLOSE_RANGE_CLOEXEC */
 
 void handover_add(struct handover *handover, const char *key, long long value)
 {
@@ -40,7 +40,7 @@ int handover_exec(struct handover *handover, const char *program, const char *ba
 	buf_release(&handover->values);
 	if (r)
 		return r;
-	(void)syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, HANDOVER_CLOEXEC);
+	(void)syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, HANDOVER_CLOSE_RANGE_CLOEXEC);
 	for (size_t i = 0; i < handover->fd_count; i++)
 		(void)fcntl(handover->fds[i], F_SETFD, 0);
 	(void)sigemptyset(&none);

@@ -31,8 +31,8 @@ struct loop_signal {
 };
 
 struct loop_stall_handler {
-	long long milliseconds;
-	void (*stall)(long long, void *);
+	long long threshold_ms;
+	void (*on_stall)(long long, void *);
 	void *data;
 };
 
@@ -58,20 +58,20 @@ static void loop_detect_stall(struct loop *loop)
 	for (size_t i = 0; i < LOOP_STALL_HANDLERS_MAX; i++) {
 		const struct loop_stall_handler *listener = &loop->stall_handlers[i];
 
-		if (listener->stall && stall >= listener->milliseconds)
-			listener->stall(stall, listener->data);
+		if (listener->on_stall && stall >= listener->threshold_ms)
+			listener->on_stall(stall, listener->data);
 	}
 }
 
-static void loop_schedule_tick(void *data)
+static void loop_schedule_stall_check(void *data)
 {
 	struct loop *loop = data;
 	long long shortest = 0;
 
 	for (size_t i = 0; i < LOOP_STALL_HANDLERS_MAX; i++)
-		if (loop->stall_handlers[i].stall &&
-		    (!shortest || loop->stall_handlers[i].milliseconds < shortest))
-			shortest = loop->stall_handlers[i].milliseconds;
+		if (loop->stall_handlers[i].on_stall &&
+		    (!shortest || loop->stall_handlers[i].threshold_ms < shortest))
+			shortest = loop->stall_handlers[i].threshold_ms;
 	if (shortest)
 		loop_timer_set(&loop->stall_timer, (shortest + 1) / 2);
 	else
@@ -117,7 +117,7 @@ int loop_new(struct loop **ret_loop, struct fault *fault)
 	if (loop) {
 		loop->timer_fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
 		loop->qb = qb_loop_create();
-		loop_timer_init(&loop->stall_timer, loop, loop_schedule_tick, loop);
+		loop_timer_init(&loop->stall_timer, loop, loop_schedule_stall_check, loop);
 	}
 	if (!loop || !loop->qb || loop->timer_fd < 0 ||
 	    loop_watch(loop, loop->timer_fd, POLLIN, loop_fire_timers, loop))
@@ -241,10 +241,10 @@ int loop_on_stall(struct loop *loop, long long milliseconds, void (*stall)(long 
 		  void *data)
 {
 	for (size_t i = 0; i < LOOP_STALL_HANDLERS_MAX; i++)
-		if (!loop->stall_handlers[i].stall) {
+		if (!loop->stall_handlers[i].on_stall) {
 			loop->stall_handlers[i] =
 				(struct loop_stall_handler){milliseconds, stall, data};
-			loop_schedule_tick(loop);
+			loop_schedule_stall_check(loop);
 			return 0;
 		}
 	return -ENOSPC;
@@ -253,9 +253,9 @@ int loop_on_stall(struct loop *loop, long long milliseconds, void (*stall)(long 
 void loop_remove_stall_handler(struct loop *loop, void *data)
 {
 	for (size_t i = 0; i < LOOP_STALL_HANDLERS_MAX; i++)
-		if (loop->stall_handlers[i].stall && loop->stall_handlers[i].data == data)
-			loop->stall_handlers[i].stall = NULL;
-	loop_schedule_tick(loop);
+		if (loop->stall_handlers[i].on_stall && loop->stall_handlers[i].data == data)
+			loop->stall_handlers[i].on_stall = NULL;
+	loop_schedule_stall_check(loop);
 }
 
 void loop_timer_init(struct loop_timer *timer, struct loop *loop, void (*fire)(void *), void *data)
@@ -269,7 +269,7 @@ void loop_timer_set(struct loop_timer *timer, long long milliseconds)
 	struct loop_timer **at = &loop->timers;
 
 	loop_timer_clear(timer);
-	timer->due = deadline_in(milliseconds < 0 ? 0 : milliseconds).at;
+	timer->due = deadline_in(milliseconds < 0 ? 0 : milliseconds).at_ns;
 	timer->set = true;
 	while (*at && (*at)->due <= timer->due)
 		at = &(*at)->next;

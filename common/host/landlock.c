@@ -41,7 +41,7 @@ static int landlock_allow(int rules, const char *path, uint64_t file)
 	return 0;
 }
 
-int landlock_open(const char *const *writable_paths, int *ret_rules)
+int landlock_build_ruleset(const char *const *writable_paths, int *ret_rules)
 {
 	const long version =
 		syscall(SYS_landlock_create_ruleset, NULL, 0, LANDLOCK_CREATE_RULESET_VERSION);
@@ -66,7 +66,7 @@ int landlock_open(const char *const *writable_paths, int *ret_rules)
 	return r;
 }
 
-int landlock_enter(int rules)
+int landlock_apply_ruleset(int rules)
 {
 	if (!syscall(SYS_landlock_restrict_self, rules, 0))
 		return 0;

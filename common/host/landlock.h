@@ -13,7 +13,7 @@
  * Creates a ruleset for a NULL-terminated list of paths, skipping those that do not exist.
  * *ret_rules is its descriptor, or -1 if the kernel lacks support. Returns 0 or -errno.
  */
-int landlock_open(const char *const *writable_paths, int *ret_rules);
+int landlock_build_ruleset(const char *const *writable_paths, int *ret_rules);
 
 /* Permanently confines the calling process. Async-signal-safe. Returns 0 or -errno. */
-int landlock_enter(int rules);
+int landlock_apply_ruleset(int rules);

@@ -37,7 +37,7 @@ static void launch_reset_signals(void)
  */
 static int launch_redirect_streams(const struct launch *launch)
 {
-	int sources[REDIRECTED_FD_COUNT] = {launch->input, launch->output, launch->errors,
+	int sources[REDIRECTED_FD_COUNT] = {launch->stdin_fd, launch->stdout_fd, launch->stderr_fd,
 					    launch->extra_fd};
 	const int targets = launch->extra_fd < 0 ? REDIRECTED_FD_COUNT - 1 : REDIRECTED_FD_COUNT;
 
@@ -87,7 +87,7 @@ static int launch_exec(const struct launch *launch, int rules, pid_t parent)
 	if (launch->nosymfollow)
 		nosymfollow_enter();
 	if (rules >= 0)
-		r = landlock_enter(rules);
+		r = landlock_apply_ruleset(rules);
 	if (!r)
 		r = launch_redirect_streams(launch);
 	if (!r && launch->max_privileges)
@@ -107,7 +107,7 @@ int launch_start(const struct launch *launch, pid_t *ret_pid, int *ret_pidfd)
 	int ends[2], r, pidfd;
 	pid_t pid;
 
-	r = launch->writable_paths ? landlock_open(launch->writable_paths, &rules) : 0;
+	r = launch->writable_paths ? landlock_build_ruleset(launch->writable_paths, &rules) : 0;
 	if (r)
 		return r;
 	if (pipe2(ends, O_CLOEXEC) < 0)

@@ -13,11 +13,11 @@
 struct privileges;
 
 struct launch {
-	const char *const *argv;	/* argv[0] must be an absolute path */
-	const char *const *environment; /* NULL: inherited */
-	const char *directory;		/* NULL: inherited */
-	int input, output, errors;	/* descriptors, -1: /dev/null */
-	int extra_fd;			/* becomes descriptor 3; -1: none */
+	const char *const *argv;	    /* argv[0] must be an absolute path */
+	const char *const *environment;	    /* NULL: inherited */
+	const char *directory;		    /* NULL: inherited */
+	int stdin_fd, stdout_fd, stderr_fd; /* descriptors, -1: /dev/null */
+	int extra_fd;			    /* becomes descriptor 3; -1: none */
 	bool nosymfollow;     /* follows no link below its working directory (host/nosymfollow.h) */
 	bool new_session;     /* create a new session, not just a process group */
 	bool die_with_parent; /* gets SIGKILL when the thread that started it exits */
@@ -29,7 +29,8 @@ struct launch {
 	const struct privileges *max_privileges; /* privileges to keep; NULL: all */
 };
 
-#define LAUNCH_INIT ((struct launch){.input = -1, .output = -1, .errors = -1, .extra_fd = -1})
+#define LAUNCH_INIT                                                                                \
+	((struct launch){.stdin_fd = -1, .stdout_fd = -1, .stderr_fd = -1, .extra_fd = -1})
 
 /*
  * Starts the child. Returns 0 with its PID and a pidfd that the caller owns, or -errno, which

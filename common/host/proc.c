@@ -27,7 +27,7 @@ int proc_read(pid_t pid, const char *file, struct buf *text)
 	return file_read(path, PROC_FILE_SIZE_MAX, text);
 }
 
-bool proc_has_entry(pid_t pid, const char *file, const char *entry)
+bool proc_file_has_entry(pid_t pid, const char *file, const char *entry)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 
@@ -53,9 +53,9 @@ int proc_each(int (*visit)(pid_t pid, void *data), void *data)
 }
 
 struct env_marker_scan {
-	const char *mark;
+	const char *env_entry;
 	const struct deadline *deadline;
-	bool found;
+	bool found_process;
 };
 
 static int proc_kill_if_env_matches(pid_t pid, void *data)
@@ -63,13 +63,13 @@ static int proc_kill_if_env_matches(pid_t pid, void *data)
 	struct env_marker_scan *scan = data;
 	AUTO_CLOSE int pidfd = -1;
 
-	if (pid == 1 || !proc_has_entry(pid, "environ", scan->mark))
+	if (pid == 1 || !proc_file_has_entry(pid, "environ", scan->env_entry))
 		return 0;
-	scan->found = true;
+	scan->found_process = true;
 	pidfd = (int)syscall(SYS_pidfd_open, pid, 0);
 	if (pidfd < 0)
 		return errno == ESRCH ? 0 : -errno;
-	if (!proc_has_entry(pid, "environ", scan->mark)) /* the PID has been reused */
+	if (!proc_file_has_entry(pid, "environ", scan->env_entry)) /* the PID has been reused */
 		return 0;
 	if (syscall(SYS_pidfd_send_signal, pidfd, SIGKILL, NULL, 0) < 0 && errno != ESRCH)
 		return -errno;
@@ -83,7 +83,7 @@ int proc_kill_by_env(const char *mark, const struct deadline *deadline)
 		struct env_marker_scan scan = {mark, deadline, false};
 		const int r = proc_each(proc_kill_if_env_matches, &scan);
 
-		if (r || !scan.found)
+		if (r || !scan.found_process)
 			return r;
 	}
 }

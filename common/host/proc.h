@@ -12,7 +12,7 @@ struct deadline;
 int proc_read(pid_t pid, const char *file, struct buf *text);
 
 /* Returns whether a NUL-separated file, "cmdline" or "environ", contains exactly this entry. */
-bool proc_has_entry(pid_t pid, const char *file, const char *entry);
+bool proc_file_has_entry(pid_t pid, const char *file, const char *entry);
 
 /* Visits every process but the caller. Returns the first result other than 0, else 0 or -errno. */
 int proc_each(int (*visit)(pid_t pid, void *data), void *data);

@@ -73,39 +73,39 @@ static void spawn_discard_output(int fd, int gate)
 	_exit(0);
 }
 
-static int spawn_start_reader(int fd, struct spawn *spawn)
+static int spawn_start_pipe_drainer(int fd, struct spawn *spawn)
 {
 	int gate[2], r;
 
 	if (pipe2(gate, O_CLOEXEC) < 0)
 		return -errno;
-	spawn->reader_pid = fork();
-	if (!spawn->reader_pid)
+	spawn->pipe_drainer_pid = fork();
+	if (!spawn->pipe_drainer_pid)
 		spawn_discard_output(fd, gate[0]);
-	r = spawn->reader_pid < 0 ? -errno : 0;
+	r = spawn->pipe_drainer_pid < 0 ? -errno : 0;
 	(void)close(gate[0]);
-	spawn->reader_start_fd = gate[1];
+	spawn->drainer_start_fd = gate[1];
 	return r;
 }
 
 /* Hands the pipe over to the reader. Reaps the reader if nothing can write to the pipe any more. */
 static void spawn_release(struct spawn *spawn)
 {
-	struct pollfd pipe_end = {.fd = spawn->output};
+	struct pollfd pipe_end = {.fd = spawn->output_fd};
 
-	cleanup_close(&spawn->reader_start_fd);
-	if (spawn->reader_pid > 0 && poll(&pipe_end, 1, 0) > 0)
-		(void)waitpid(spawn->reader_pid, NULL, 0);
-	(void)close(spawn->output);
+	cleanup_close(&spawn->drainer_start_fd);
+	if (spawn->pipe_drainer_pid > 0 && poll(&pipe_end, 1, 0) > 0)
+		(void)waitpid(spawn->pipe_drainer_pid, NULL, 0);
+	(void)close(spawn->output_fd);
 }
 
 static int spawn_start(const struct spawn_options *options, struct spawn *ret_spawn)
 {
 	struct launch launch = {.argv = options->argv,
 				.environment = options->environment,
-				.input = options->input,
+				.stdin_fd = options->stdin_fd,
 				.extra_fd = -1,
-				.new_session = options->starts_services,
+				.new_session = options->may_daemonize,
 				.die_with_parent = options->die_with_parent,
 				.user = options->user,
 				.group = options->group,
@@ -113,17 +113,17 @@ static int spawn_start(const struct spawn_options *options, struct spawn *ret_sp
 				.group_count = options->group_count};
 	int ends[2], r;
 
-	*ret_spawn = (struct spawn){.pidfd = -1, .output = -1, .reader_start_fd = -1};
+	*ret_spawn = (struct spawn){.pidfd = -1, .output_fd = -1, .drainer_start_fd = -1};
 	if (pipe2(ends, O_CLOEXEC) < 0)
 		return -errno;
-	ret_spawn->output = ends[0];
-	launch.output = options->output < 0 ? ends[1] : options->output;
-	launch.errors = ends[1];
+	ret_spawn->output_fd = ends[0];
+	launch.stdout_fd = options->stdout_fd < 0 ? ends[1] : options->stdout_fd;
+	launch.stderr_fd = ends[1];
 	if (options->user) /* only the pipe's owner can open it as /dev/stdout */
 		(void)!fchown(ends[1], options->user, options->group);
 	r = fcntl(ends[0], F_SETFL, O_NONBLOCK) < 0 ? -errno : 0;
-	if (!r && options->starts_services)
-		r = spawn_start_reader(ends[0], ret_spawn);
+	if (!r && options->may_daemonize)
+		r = spawn_start_pipe_drainer(ends[0], ret_spawn);
 	if (!r)
 		r = launch_start(&launch, &ret_spawn->pid, &ret_spawn->pidfd);
 	(void)close(ends[1]);
@@ -134,7 +134,7 @@ static int spawn_start(const struct spawn_options *options, struct spawn *ret_sp
 
 int spawn_begin(const char *const argv[], struct spawn *ret_spawn)
 {
-	const struct spawn_options options = {.argv = argv, .input = -1, .output = -1};
+	const struct spawn_options options = {.argv = argv, .stdin_fd = -1, .stdout_fd = -1};
 
 	return spawn_start(&options, ret_spawn);
 }
@@ -145,11 +145,11 @@ int spawn_finish(struct spawn *spawn, const struct deadline *deadline, struct bu
 	AUTO_CLOSE int child = spawn->pidfd;
 	int r = 0;
 
-	if (!spawn_wait(child, spawn->output, deadline, output)) {
+	if (!spawn_wait(child, spawn->output_fd, deadline, output)) {
 		const struct deadline grace = deadline_in(SPAWN_TERM_GRACE_MS);
 
 		(void)kill(-spawn->pid, SIGTERM);
-		(void)spawn_wait(child, spawn->output, &grace, NULL);
+		(void)spawn_wait(child, spawn->output_fd, &grace, NULL);
 		(void)kill(-spawn->pid, SIGKILL);
 		r = -ETIMEDOUT;
 	}
@@ -171,7 +171,7 @@ int spawn_run_with(const struct spawn_options *options, const struct deadline *d
 int spawn_run(const char *const argv[], const struct deadline *deadline, struct buf *output,
 	      int *ret_status)
 {
-	const struct spawn_options options = {.argv = argv, .input = -1, .output = -1};
+	const struct spawn_options options = {.argv = argv, .stdin_fd = -1, .stdout_fd = -1};
 
 	return spawn_run_with(&options, deadline, output, ret_status);
 }

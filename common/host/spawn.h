@@ -34,8 +34,8 @@ int spawn_run(const char *const argv[], const struct deadline *deadline, struct 
 /* A program with redirected streams, or that runs as another user. */
 struct spawn_options {
 	const char *const *argv;
-	int input;	     /* descriptor for stdin, or -1 for /dev/null */
-	int output;	     /* descriptor for stdout, or -1 to capture it with stderr */
+	int stdin_fd;	     /* descriptor for stdin, or -1 for /dev/null */
+	int stdout_fd;	     /* descriptor for stdout, or -1 to capture it with stderr */
 	uid_t user;	     /* user to run as, or 0 to keep the current one */
 	gid_t group;	     /* group to run as, if `user` is set */
 	const gid_t *groups; /* all of its groups; NULL: only `group` */
@@ -46,7 +46,7 @@ struct spawn_options {
 	 * The program may start a service that outlives it and the caller. It gets its own session, and
 	 * output after its exit is discarded instead of raising SIGPIPE.
 	 */
-	bool starts_services;
+	bool may_daemonize;
 };
 
 int spawn_run_with(const struct spawn_options *options, const struct deadline *deadline,
@@ -56,9 +56,9 @@ int spawn_run_with(const struct spawn_options *options, const struct deadline *d
 struct spawn {
 	pid_t pid;
 	int pidfd;
-	int output;	  /* read end of the child's output pipe */
-	pid_t reader_pid; /* with starts_services: the process that takes over that pipe; otherwise 0 */
-	int reader_start_fd; /* closing it starts the reader; or -1 */
+	int output_fd; /* read end of the child's output pipe */
+	pid_t pipe_drainer_pid; /* with starts_services: the process that takes over that pipe; otherwise 0 */
+	int drainer_start_fd; /* closing it starts the reader; or -1 */
 };
 
 /* Starts the program. Returns 0, after which spawn_finish() must be called, or -errno. */

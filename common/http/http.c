@@ -503,7 +503,7 @@ static bool http_drop_stale_transfers(struct http *http, const struct http_reque
 	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;
 	     t++) {
 		if (t->is_write ? request->is_write && t->request_hash != key :
-				  t->deadline.at != deadline->at)
+				  t->deadline.at_ns != deadline->at_ns)
 			http_drop_transfer(http, t);
 		repeated = repeated || http_is_same_request(t, key);
 	}
@@ -583,7 +583,7 @@ static struct deadline http_transfer_deadline(const struct http *http,
 	if (!connected)
 		max_ms = MIN(max_ms, o->connect_timeout_ms ?: HTTP_CONNECT_TIMEOUT_MS);
 	max_ms = MAX(max_ms, http->latency_ms * 3 / 2) * (repeated ? 2 : 1);
-	return (struct deadline){.at = MIN(t->started_at + max_ms * 1000000, t->deadline.at)};
+	return (struct deadline){.at_ns = MIN(t->started_at + max_ms * 1000000, t->deadline.at_ns)};
 }
 
 /* Waits for a result as http_poll_transfers() defines it. Returns NULL after the timeout. */
@@ -605,8 +605,8 @@ static struct http_transfer *http_wait(struct http *http, struct http_transfer *
  * Takes the response. The other copies of a read are dropped. Those of a change stay open, because a
  * server may abandon its work when the client disconnects.
  */
-static void http_take_response(struct http *http, struct http_transfer *ended,
-			       struct http_response *ret_response)
+static void http_accept_response(struct http *http, struct http_transfer *ended,
+				 struct http_response *ret_response)
 {
 	const uint64_t key = ended->request_hash;
 
@@ -659,7 +659,7 @@ int http_send_request(struct http *http, const struct http_request *request,
 	if (t->curl_result)
 		r = http_set_fault(http, request, t->curl_result, t->error_text, fault);
 	else
-		http_take_response(http, t, ret_response);
+		http_accept_response(http, t, ret_response);
 	http_drop_transfer(http, t);
 	return r;
 }

@@ -133,7 +133,7 @@ static int plain_http_exchange(const struct plain_http_request *request,
 			       const struct deadline *deadline, struct buf *response)
 {
 	CLEANUP(plain_http_close) struct plain_http_connections connections = {.count = 0};
-	struct deadline next = {.at = 0};
+	struct deadline next = {.at_ns = 0};
 	int r = 0;
 
 	while (!r && !deadline_passed(deadline)) {

@@ -37,7 +37,7 @@ struct ipvs_service *ipvs_table_add(struct ipvs_table *table, const struct ipvs_
 		hash_index_add(&table->service_index, ipvs_key_hash(&added->key), table->count - 1);
 		return added;
 	}
-	hash_index_open(&table->service_index, table->count);
+	hash_index_allocate(&table->service_index, table->count);
 	for (size_t i = table->count; table->service_index.capacity && i-- > 0;)
 		hash_index_add(&table->service_index, ipvs_key_hash(&table->services[i].key), i);
 	return added;
@@ -67,7 +67,7 @@ struct ipvs_server *ipvs_service_add(struct ipvs_service *service, const struct 
 		return NULL;
 	*added = *server;
 	if (rebuild)
-		hash_index_open(&service->server_index, service->server_count);
+		hash_index_allocate(&service->server_index, service->server_count);
 	for (size_t i = rebuild ? 0 : service->server_count - 1;
 	     service->server_index.capacity && i < service->server_count; i++)
 		hash_index_add(&service->server_index, server_hash_at(service, i), i);
@@ -78,7 +78,8 @@ void ipvs_service_remove(struct ipvs_service *service, struct ipvs_server *serve
 {
 	const size_t position = (size_t)(server - service->servers);
 
-	hash_index_close_gap(&service->server_index, server_hash_at(service, position), position);
+	hash_index_remove_and_shift(&service->server_index, server_hash_at(service, position),
+				    position);
 	memmove(server, server + 1, (--service->server_count - position) * sizeof(*server));
 }
 

@@ -64,9 +64,9 @@ struct ipvs_server {
 struct ipvs_service {
 	struct ipvs_key key;
 	char scheduler[IPVS_NAME_MAX];
-	char engine[IPVS_NAME_MAX]; /* persistence engine: "sip" or "" */
-	uint32_t flags;		    /* IP_VS_SVC_F_PERSISTENT, _ONEPACKET, _SCHED1 to 3 */
-	uint32_t persistence;	    /* persistence timeout in seconds; 0 if not persistent */
+	char persistence_engine[IPVS_NAME_MAX]; /* persistence engine: "sip" or "" */
+	uint32_t flags;	      /* IP_VS_SVC_F_PERSISTENT, _ONEPACKET, _SCHED1 to 3 */
+	uint32_t persistence; /* persistence timeout in seconds; 0 if not persistent */
 	/*
 	 * The part of a client's address that persistence ignores. IPv4: the host mask in host byte
 	 * order. IPv6: the number of trailing bits. With 0, each address is a separate client.

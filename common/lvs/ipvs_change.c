@@ -26,7 +26,8 @@ static bool same_service(const struct ipvs_service *a, const struct ipvs_service
 	bool persistent = b->flags & IP_VS_SVC_F_PERSISTENT;
 
 	/* The kernel manages the HASHED flag, and the netmask matters only with persistence. */
-	return !strcmp(a->scheduler, b->scheduler) && !strcmp(a->engine, b->engine) &&
+	return !strcmp(a->scheduler, b->scheduler) &&
+	       !strcmp(a->persistence_engine, b->persistence_engine) &&
 	       !((a->flags ^ b->flags) & IPVS_SERVICE_FLAGS_MASK) &&
 	       (!persistent || (a->persistence == b->persistence && a->host_mask == b->host_mask));
 }

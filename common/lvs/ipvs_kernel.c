@@ -169,8 +169,9 @@ static int explain_change_error(const struct ipvs_change *change, struct fault *
 		return fault_set(fault, FAULT_INSTALLED, change->error,
 				 "%s: the kernel lacks the IPVS scheduler '%s'%s%s", text,
 				 service->scheduler,
-				 service->engine[0] ? " or the persistence engine " : "",
-				 service->engine);
+				 service->persistence_engine[0] ? " or the persistence engine " :
+								  "",
+				 service->persistence_engine);
 	(void)netlink_fault(fault, change->error);
 	if (change->error == -EINVAL && change->server &&
 	    change->server->address.family != service->key.family)

@@ -46,8 +46,8 @@ void ipvs_put_service(struct nlmsghdr *message, const struct ipvs_service *servi
 
 	put_key(message, &service->key);
 	netlink_put_string(message, IPVS_SVC_ATTR_SCHED_NAME, service->scheduler);
-	if (service->engine[0])
-		netlink_put_string(message, IPVS_SVC_ATTR_PE_NAME, service->engine);
+	if (service->persistence_engine[0])
+		netlink_put_string(message, IPVS_SVC_ATTR_PE_NAME, service->persistence_engine);
 	netlink_put(message, IPVS_SVC_ATTR_FLAGS, sizeof(flags), &flags);
 	NETLINK_PUT(message, IPVS_SVC_ATTR_TIMEOUT, uint32_t, service->persistence);
 	NETLINK_PUT(message, IPVS_SVC_ATTR_NETMASK, uint32_t, netmask);
@@ -209,7 +209,8 @@ int ipvs_read_service(const struct nlmsghdr *message, struct ipvs_service *ret_s
 		return -EBADMSG;
 	netlink_string(table[IPVS_SVC_ATTR_SCHED_NAME], sizeof(service.scheduler),
 		       service.scheduler);
-	netlink_string(table[IPVS_SVC_ATTR_PE_NAME], sizeof(service.engine), service.engine);
+	netlink_string(table[IPVS_SVC_ATTR_PE_NAME], sizeof(service.persistence_engine),
+		       service.persistence_engine);
 	service.flags = NETLINK_GET(table[IPVS_SVC_ATTR_FLAGS], uint32_t) & IPVS_SERVICE_FLAGS_MASK;
 	service.persistence = netlink_u32(table[IPVS_SVC_ATTR_TIMEOUT], 0);
 	/* The kernel uses one attribute for an IPv4 netmask and for an IPv6 prefix length. */

@@ -46,8 +46,8 @@ void ipvs_print(const struct ipvs_table *table, struct buf *text)
 		buf_addf(text, "service %d %" PRIu32 " %d %s %u %s %s %" PRIx32 " %" PRIu32 " %d",
 			 k->family == AF_INET6 ? 6 : 4, k->fwmark, k->protocol,
 			 k->fwmark ? "-" : inet_host_text(&k->address, address), k->port,
-			 s->scheduler, s->engine[0] ? s->engine : "-", s->flags, s->persistence,
-			 bits);
+			 s->scheduler, s->persistence_engine[0] ? s->persistence_engine : "-",
+			 s->flags, s->persistence, bits);
 		if (s->host_mask != ipvs_host_mask(k->family, bits))
 			buf_addf(text, HOST_MASK_KEY "%08" PRIx32, s->host_mask);
 		buf_adds(text, "\n");
@@ -79,7 +79,7 @@ static int parse_service(const char *line, struct ipvs_table *table)
 		   "service %d %" SCNu32 " %d " ADDRESS_SCAN_FORMAT " %" SCNu16
 		   " %15s %15s %" SCNx32 " %" SCNu32 " %d%n",
 		   &family, &s.key.fwmark, &s.key.protocol, address, &s.key.port, s.scheduler,
-		   s.engine, &s.flags, &s.persistence, &bits, &end) != 10 ||
+		   s.persistence_engine, &s.flags, &s.persistence, &bits, &end) != 10 ||
 	    !has_only_named_fields(line + end) || (family != 4 && family != 6))
 		return -EINVAL;
 	s.key.family = family == 6 ? AF_INET6 : AF_INET;
@@ -93,8 +93,8 @@ static int parse_service(const char *line, struct ipvs_table *table)
 	if (!s.key.fwmark && (!ipvs_parse_address(address, strlen(address), &s.key.address) ||
 			      s.key.address.family != s.key.family))
 		return -EINVAL;
-	if (!strcmp(s.engine, "-"))
-		s.engine[0] = '\0';
+	if (!strcmp(s.persistence_engine, "-"))
+		s.persistence_engine[0] = '\0';
 	return ipvs_table_add(table, &s) ? 0 : -ENOMEM;
 }
 

@@ -27,7 +27,7 @@ int announce_build(const struct link *link, const struct inet *address, enum ann
 {
 	const bool to_routers = type == ANNOUNCE_NA_TO_ROUTERS;
 	const struct inet group = to_routers ? PACKET_ALL_ROUTERS : PACKET_ALL_NODES;
-	struct packet_neighbor advert = {
+	struct ndp_message advert = {
 		.type = ND_NEIGHBOR_ADVERT,
 		.flags = to_routers ? 0 : ND_NA_FLAG_OVERRIDE,
 		.source = address,
@@ -35,22 +35,23 @@ int announce_build(const struct link *link, const struct inet *address, enum ann
 		.target = address,
 	};
 
-	if ((address->family == AF_INET) != (type == ANNOUNCE_REQUEST || type == ANNOUNCE_REPLY))
+	if ((address->family == AF_INET) !=
+	    (type == ANNOUNCE_ARP_REQUEST || type == ANNOUNCE_ARP_REPLY))
 		return -EAFNOSUPPORT;
 	if (type == ANNOUNCE_NA_ROUTER || (to_routers && link->ipv6_forwarding))
 		advert.flags |= ND_NA_FLAG_ROUTER;
 	if (address->family == AF_INET)
-		packet_build_arp(link, type == ANNOUNCE_REQUEST ? ARPOP_REQUEST : ARPOP_REPLY,
+		packet_build_arp(link, type == ANNOUNCE_ARP_REQUEST ? ARPOP_REQUEST : ARPOP_REPLY,
 				 address, address, ret_packet);
 	else
-		packet_build_neighbor(link, &advert, ret_packet);
+		packet_build_ndp(link, &advert, ret_packet);
 	return 0;
 }
 
 static int announce_flush(struct packet_batch *batch, struct fault *fault)
 {
 	const int error = packet_batch_flush(batch);
-	const struct packet *failed = &batch->packets[batch->sent];
+	const struct packet *failed = &batch->packets[batch->sent_count];
 	char text[INET_TEXT_MAX];
 
 	if (!error)
@@ -82,9 +83,10 @@ int announce_send(int fd, const struct link *link, const struct inet *addresses,
 	/* Send all requests before any reply, which halves the delay for the last address. */
 	for (size_t i = 0; i < count; i++)
 		announce_add(link, &addresses[i],
-			     addresses[i].family == AF_INET ? ANNOUNCE_REQUEST : advert, &batch);
+			     addresses[i].family == AF_INET ? ANNOUNCE_ARP_REQUEST : advert,
+			     &batch);
 	for (size_t i = 0; i < count; i++)
-		announce_add(link, &addresses[i], ANNOUNCE_REPLY, &batch);
+		announce_add(link, &addresses[i], ANNOUNCE_ARP_REPLY, &batch);
 	return announce_flush(&batch, fault);
 }
 

@@ -83,8 +83,8 @@ uint16_t packet_icmp6_checksum(const unsigned char *packet, size_t length)
 				       length - sizeof(struct ip6_hdr));
 }
 
-void packet_build_neighbor(const struct link *link, const struct packet_neighbor *neighbor,
-			   struct packet *ret_packet)
+void packet_build_ndp(const struct link *link, const struct ndp_message *neighbor,
+		      struct packet *ret_packet)
 {
 	/* Options are multiples of 8 bytes. RFC 4391 pads before the address, RFC 4861 after it. */
 	size_t units = (2 + link->address_length + 7) / 8;
@@ -165,13 +165,14 @@ int packet_batch_flush(struct packet_batch *batch)
 							   .msg_iov = &payloads[i],
 							   .msg_iovlen = 1}};
 	}
-	while (!batch->error && batch->sent < batch->count) {
-		const int sent = sendmmsg(batch->fd, messages + batch->sent,
-					  (unsigned int)(batch->count - batch->sent), MSG_DONTWAIT);
+	while (!batch->error && batch->sent_count < batch->count) {
+		const int sent = sendmmsg(batch->fd, messages + batch->sent_count,
+					  (unsigned int)(batch->count - batch->sent_count),
+					  MSG_DONTWAIT);
 		const int error = errno;
 
 		if (sent >= 0)
-			batch->sent += (size_t)sent;
+			batch->sent_count += (size_t)sent;
 		else if (error != EINTR && error != EAGAIN && error != ENOBUFS)
 			batch->error = -error;
 		else if (deadline_passed(batch->deadline))
@@ -190,7 +191,7 @@ void packet_batch_add(struct packet_batch *batch, const struct packet *packet)
 		return;
 	batch->packets[batch->count++] = *packet;
 	if (batch->count == PACKET_BATCH_MAX && !packet_batch_flush(batch))
-		batch->count = batch->sent = 0;
+		batch->count = batch->sent_count = 0;
 }
 
 int packet_fault(const struct link *link, struct fault *fault, const char *operation, int error)
@@ -207,8 +208,8 @@ int packet_fault(const struct link *link, struct fault *fault, const char *opera
 			 link ? ": " : "", operation, strerror(-error));
 }
 
-static int claim_read_arp(const struct link *link, const struct claim_packet *packet,
-			  struct claim *claim)
+static int address_claim_parse_arp(const struct link *link, const struct received_packet *packet,
+				   struct claim *claim)
 {
 	static const unsigned char unknown[4];
 	const unsigned char *bytes = packet->bytes;
@@ -228,7 +229,7 @@ static int claim_read_arp(const struct link *link, const struct claim_packet *pa
 	claim->is_probe = !memcmp(sender, unknown, 4);
 	if (claim->is_probe && ntohs(header.ar_op) != ARPOP_REQUEST)
 		return -ENOMSG;
-	claim->inet = inet_from_bytes(AF_INET, claim->is_probe ? target : sender);
+	claim->claimed_ip = inet_from_bytes(AF_INET, claim->is_probe ? target : sender);
 	claim->mac_length = length;
 	memcpy(claim->mac, bytes + sizeof(header), length);
 	return 0;
@@ -238,8 +239,8 @@ static int claim_read_arp(const struct link *link, const struct claim_packet *pa
  * Sets the claim's hardware address from the option of the wanted type, or else from the frame's
  * sender. Returns 0 or -ENOMSG.
  */
-static int claim_read_linkaddr_option(const struct link *link, const struct claim_packet *packet,
-				      unsigned int wanted, size_t end, struct claim *claim)
+static int ndp_parse_linkaddr_option(const struct link *link, const struct received_packet *packet,
+				     unsigned int wanted, size_t end, struct claim *claim)
 {
 	size_t at = sizeof(struct ip6_hdr) + sizeof(struct nd_neighbor_advert);
 	size_t pad = link->type == ARPHRD_INFINIBAND ? 2 : 0;
@@ -262,8 +263,8 @@ static int claim_read_linkaddr_option(const struct link *link, const struct clai
 	return 0;
 }
 
-static int claim_read_neighbor(const struct link *link, const struct claim_packet *packet,
-			       struct claim *claim)
+static int address_claim_parse_ndp(const struct link *link, const struct received_packet *packet,
+				   struct claim *claim)
 {
 	const unsigned char *bytes = packet->bytes;
 	const unsigned char *icmp = bytes + sizeof(struct ip6_hdr);
@@ -282,18 +283,19 @@ static int claim_read_neighbor(const struct link *link, const struct claim_packe
 		return -ENOMSG;
 	if (icmp[0] == ND_NEIGHBOR_ADVERT) {
 		option = ND_OPT_TARGET_LINKADDR;
-		claim->inet = inet_from_bytes(AF_INET6, target);
+		claim->claimed_ip = inet_from_bytes(AF_INET6, target);
 	} else if (icmp[0] == ND_NEIGHBOR_SOLICIT) {
 		claim->is_probe = IN6_IS_ADDR_UNSPECIFIED(&ip.ip6_src);
-		claim->inet =
+		claim->claimed_ip =
 			inet_from_bytes(AF_INET6, claim->is_probe ? target : ip.ip6_src.s6_addr);
 	} else {
 		return -ENOMSG;
 	}
-	return claim_read_linkaddr_option(link, packet, option, end, claim);
+	return ndp_parse_linkaddr_option(link, packet, option, end, claim);
 }
 
-int claim_read(const struct link *link, const struct claim_packet *packet, struct claim *ret_claim)
+int address_claim_parse(const struct link *link, const struct received_packet *packet,
+			struct claim *ret_claim)
 {
 	struct claim claim = {.is_probe = false};
 	int error = -ENOMSG;
@@ -301,9 +303,9 @@ int claim_read(const struct link *link, const struct claim_packet *packet, struc
 	if (link->address_length > LINK_ADDRESS_MAX)
 		return -ENOMSG;
 	if (packet->protocol == ETH_P_ARP)
-		error = claim_read_arp(link, packet, &claim);
+		error = address_claim_parse_arp(link, packet, &claim);
 	else if (packet->protocol == ETH_P_IPV6)
-		error = claim_read_neighbor(link, packet, &claim);
+		error = address_claim_parse_ndp(link, packet, &claim);
 	if (!error)
 		*ret_claim = claim;
 	return error;

@@ -39,7 +39,7 @@ bool packet_link_uses_arp(const struct link *link);
 void packet_build_arp(const struct link *link, unsigned short operation, const struct inet *sender,
 		      const struct inet *target, struct packet *ret_packet);
 
-struct packet_neighbor {
+struct ndp_message {
 	unsigned char type;	   /* ND_NEIGHBOR_SOLICIT, ND_NEIGHBOR_ADVERT of netinet/icmp6.h */
 	uint32_t flags;		   /* ND_NA_FLAG_*, network order */
 	const struct inet *source; /* NULL: ::, and the hardware address is omitted too */
@@ -48,8 +48,8 @@ struct packet_neighbor {
 };
 
 /* Builds an ICMPv6 neighbor discovery packet with hop limit 255. */
-void packet_build_neighbor(const struct link *link, const struct packet_neighbor *neighbor,
-			   struct packet *ret_packet);
+void packet_build_ndp(const struct link *link, const struct ndp_message *neighbor,
+		      struct packet *ret_packet);
 
 /* The multicast groups ff02::1, ff02::2 and ff02::1:ffXX:XXXX (RFC 4291, section 2.7.1). */
 #define PACKET_ALL_NODES ((struct inet){AF_INET6, {0xff, 0x02, [15] = 1}, INET_NO_PREFIX})
@@ -81,7 +81,7 @@ struct packet_batch {
 	int fd;
 	const struct deadline *deadline;
 	struct packet packets[PACKET_BATCH_MAX];
-	size_t count, sent;
+	size_t count, sent_count;
 	int error; /* why packets[sent] could not be sent; later packets are dropped */
 };
 
@@ -103,14 +103,14 @@ int packet_fault(const struct link *link, struct fault *fault, const char *opera
  * ::).
  */
 struct claim {
-	struct inet inet;
+	struct inet claimed_ip;
 	bool is_probe;			     /* a probe: the sender does not use the address yet */
 	size_t mac_length;		     /* bytes */
 	unsigned char mac[LINK_ADDRESS_MAX]; /* hardware address of the claimant */
 };
 
 /* A packet as an AF_PACKET socket of type SOCK_DGRAM receives it. */
-struct claim_packet {
+struct received_packet {
 	unsigned short protocol; /* ETH_P_ARP, ETH_P_IPV6 */
 	const unsigned char *bytes;
 	size_t length;
@@ -122,4 +122,5 @@ struct claim_packet {
  * Extracts the claim from a packet, without I/O. Returns 0, or -ENOMSG if the packet contains none, is
  * malformed (RFC 4861, section 7.1) or is for another hardware type.
  */
-int claim_read(const struct link *link, const struct claim_packet *packet, struct claim *ret_claim);
+int address_claim_parse(const struct link *link, const struct received_packet *packet,
+			struct claim *ret_claim);

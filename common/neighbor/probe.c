@@ -25,7 +25,7 @@
  * VLAN-tagged frames, which the socket sees before the VLAN interface does. Offsets are relative to the
  * network header.
  */
-static const struct sock_filter probe_filter[] = {
+static const struct sock_filter probe_bpf_filter[] = {
 	BPF_STMT(BPF_LD | BPF_W | BPF_ABS, SKF_AD_OFF + SKF_AD_PKTTYPE),
 	BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, PACKET_MULTICAST, 13, 0),
 	BPF_STMT(BPF_LD | BPF_W | BPF_ABS, SKF_AD_OFF + SKF_AD_VLAN_TAG_PRESENT),
@@ -47,9 +47,9 @@ static const struct sock_filter probe_filter[] = {
 static int probe_open(struct probe *probe, struct fault *fault)
 {
 	const struct sock_fprog program = {
-		.len = ARRAY_SIZE(probe_filter),
+		.len = ARRAY_SIZE(probe_bpf_filter),
 		/* The cast is safe: the kernel does not write to the program. */
-		.filter = (struct sock_filter *)(uintptr_t)probe_filter,
+		.filter = (struct sock_filter *)(uintptr_t)probe_bpf_filter,
 	};
 
 	/* With protocol 0, nothing is received until the filter is attached and the socket is bound. */
@@ -64,13 +64,13 @@ void probe_build(const struct link *link, const struct inet *address, const stru
 		 struct packet *ret_packet)
 {
 	const struct inet group = packet_solicited_node(address);
-	const struct packet_neighbor solicitation = {
+	const struct ndp_message solicitation = {
 		.type = ND_NEIGHBOR_SOLICIT, .source = source, .to = &group, .target = address};
 
 	if (address->family == AF_INET)
 		packet_build_arp(link, ARPOP_REQUEST, NULL, address, ret_packet);
 	else
-		packet_build_neighbor(link, &solicitation, ret_packet);
+		packet_build_ndp(link, &solicitation, ret_packet);
 }
 
 static uint64_t probe_target_hash(int index, const struct inet *address)
@@ -82,15 +82,15 @@ static void probe_build_indexes(struct probe *probe)
 {
 	const struct link_list *own = probe->local_links;
 
-	hash_index_open(&probe->by_address, probe->count);
+	hash_index_allocate(&probe->by_address, probe->count);
 	for (size_t i = probe->count; i-- > 0;) {
-		const struct probe_target *target = &probe->items[i];
+		const struct probe_target *target = &probe->targets[i];
 
-		probe->unanswered += packet_link_uses_arp(target->link);
+		probe->unanswered_count += packet_link_uses_arp(target->link);
 		hash_index_add(&probe->by_address,
 			       probe_target_hash(target->link->index, target->address), i);
 	}
-	hash_index_open(&probe->local_by_mac, own->count);
+	hash_index_allocate(&probe->local_by_mac, own->count);
 	for (size_t i = 0; i < own->count; i++)
 		hash_index_add(&probe->local_by_mac,
 			       hash_update(HASH_INIT, own->items[i].address,
@@ -105,7 +105,7 @@ static void probe_build_indexes(struct probe *probe)
  */
 static int probe_bind(struct probe *probe)
 {
-	const struct probe_target *first = probe->items;
+	const struct probe_target *first = probe->targets;
 	struct sockaddr_ll local = {
 		.sll_family = AF_PACKET,
 		.sll_protocol = htons(ETH_P_ALL),
@@ -128,7 +128,7 @@ static int probe_add_membership(struct probe *probe, const struct link *link,
 	struct {
 		struct packet_mreq request;
 		/* The kernel accepts addresses longer than the struct's 8 bytes. */
-		unsigned char rest[LINK_ADDRESS_MAX];
+		unsigned char address_tail[LINK_ADDRESS_MAX];
 	} join = {.request = {.mr_ifindex = link->index, .mr_type = PACKET_MR_ALLMULTI}};
 	unsigned char address[LINK_ADDRESS_MAX];
 
@@ -154,9 +154,9 @@ static int probe_join_groups(struct probe *probe)
 	int error = 0;
 
 	for (size_t i = 0; i < probe->count; i++)
-		groups += probe->items[i].address->family == AF_INET6;
+		groups += probe->targets[i].address->family == AF_INET6;
 	for (size_t i = 0; i < probe->count && !error; i++) {
-		const struct probe_target *target = &probe->items[i];
+		const struct probe_target *target = &probe->targets[i];
 		const struct inet group = packet_solicited_node(target->address);
 		const bool allmulti = groups > MULTICAST_GROUPS_MAX;
 
@@ -178,7 +178,7 @@ static int probe_send(struct probe *probe, const struct deadline *deadline)
 	struct packet packet;
 
 	for (size_t i = 0; i < probe->count; i++) {
-		const struct probe_target *target = &probe->items[i];
+		const struct probe_target *target = &probe->targets[i];
 
 		if (target->owner.mac_length || !packet_link_uses_arp(target->link))
 			continue;
@@ -186,7 +186,7 @@ static int probe_send(struct probe *probe, const struct deadline *deadline)
 		packet_batch_add(&batch, &packet);
 	}
 	if (packet_batch_flush(&batch))
-		probe->failed_link = batch.packets[batch.sent].link;
+		probe->failed_link = batch.packets[batch.sent_count].link;
 	return batch.error;
 }
 
@@ -206,21 +206,21 @@ static bool probe_sender_is_local(const struct probe *probe, const struct claim 
 static void probe_record_claim(struct probe *probe, const struct link *link,
 			       const struct claim *claim)
 {
-	size_t i =
-		hash_index_first(&probe->by_address, probe_target_hash(link->index, &claim->inet));
+	size_t i = hash_index_first(&probe->by_address,
+				    probe_target_hash(link->index, &claim->claimed_ip));
 
-	if ((claim->is_probe && probe->addresses_held) || probe_sender_is_local(probe, claim))
+	if ((claim->is_probe && probe->addrs_are_local) || probe_sender_is_local(probe, claim))
 		return;
 	for (; i < probe->count; i = hash_index_next(&probe->by_address, i)) {
-		struct probe_target *target = &probe->items[i];
+		struct probe_target *target = &probe->targets[i];
 
 		if (target->link->index != link->index ||
-		    !inet_same(target->address, &claim->inet) || target->owner.mac_length)
+		    !inet_same(target->address, &claim->claimed_ip) || target->owner.mac_length)
 			continue;
 		target->owner = *claim;
 		if (!probe->conflict || target < probe->conflict)
 			probe->conflict = target;
-		probe->unanswered--;
+		probe->unanswered_count--;
 	}
 }
 
@@ -233,9 +233,9 @@ static int probe_receive(struct probe *probe)
 	union packet_sockaddr from = {.ll = {.sll_family = AF_PACKET}};
 	unsigned char bytes[2048];
 
-	for (int left = PACKETS_PER_READ_MAX; left && probe->unanswered; left--) {
+	for (int left = PACKETS_PER_READ_MAX; left && probe->unanswered_count; left--) {
 		socklen_t from_size = sizeof(from);
-		struct claim_packet packet = {.bytes = bytes};
+		struct received_packet packet = {.bytes = bytes};
 		const struct link *link;
 		struct claim claim;
 		ssize_t length;
@@ -250,7 +250,7 @@ static int probe_receive(struct probe *probe)
 		packet.sender_mac = from.bytes + offsetof(struct sockaddr_ll, sll_addr);
 		if (from.ll.sll_halen <= LINK_ADDRESS_MAX)
 			packet.sender_mac_length = from.ll.sll_halen;
-		if (link && !claim_read(link, &packet, &claim))
+		if (link && !address_claim_parse(link, &packet, &claim))
 			probe_record_claim(probe, link, &claim);
 	}
 	return 0;
@@ -262,7 +262,7 @@ static int probe_run_round(struct probe *probe, const struct deadline *end,
 {
 	int error = probe_send(probe, deadline);
 
-	while (!error && !(error = probe_receive(probe)) && probe->unanswered &&
+	while (!error && !(error = probe_receive(probe)) && probe->unanswered_count &&
 	       !deadline_passed(end))
 		(void)deadline_poll(end, probe->fd, POLLIN);
 	return error;
@@ -273,9 +273,9 @@ int probe_add(struct probe *probe, const struct link *link, const struct inet *a
 {
 	if (!link)
 		return 0;
-	if (!ARRAY_APPEND(probe->items, probe->count))
+	if (!ARRAY_APPEND(probe->targets, probe->count))
 		return fault_no_memory(fault);
-	probe->items[probe->count - 1] = (struct probe_target){link, address, .source = source};
+	probe->targets[probe->count - 1] = (struct probe_target){link, address, .source = source};
 	return 0;
 }
 
@@ -288,16 +288,16 @@ int probe_run(struct probe *probe, long long milliseconds, const struct deadline
 	if (error)
 		return error;
 	probe_build_indexes(probe);
-	if (!probe->unanswered)
+	if (!probe->unanswered_count)
 		return PROBE_SKIPPED;
 	error = probe_bind(probe);
-	if (!error && !probe->addresses_held)
+	if (!error && !probe->addrs_are_local)
 		error = probe_join_groups(probe);
 	half = deadline_within(deadline, milliseconds / 2);
 	end = deadline_within(deadline, milliseconds);
 	if (!error)
 		error = probe_run_round(probe, &half, deadline);
-	if (!error && probe->unanswered)
+	if (!error && probe->unanswered_count)
 		error = probe_run_round(probe, &end, deadline);
 	return error ? packet_fault(probe->failed_link, fault, "probe addresses", error) : 0;
 }
@@ -305,7 +305,7 @@ int probe_run(struct probe *probe, long long milliseconds, const struct deadline
 void probe_close(struct probe *probe)
 {
 	cleanup_close(&probe->fd);
-	free(probe->items);
+	free(probe->targets);
 	hash_index_release(&probe->by_address);
 	hash_index_release(&probe->local_by_mac);
 	*probe = PROBE_INIT;

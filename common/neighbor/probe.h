@@ -34,16 +34,16 @@ struct probe_target {
 	struct claim owner;	    /* the first claim received; zeroed if there was none */
 };
 
-/* One conflict check. The caller sets `local_links` and `addresses_held`. */
+/* One conflict check. The caller sets `local_links` and `addrs_are_local`. */
 struct probe {
 	const struct link_list *local_links; /* borrowed; frames from these are ignored */
-	bool addresses_held;		     /* this host already holds the addresses */
+	bool addrs_are_local;		     /* this host already holds the addresses */
 
-	int fd;			    /* closing it waits for an RCU grace period (see announce.h) */
-	struct probe_target *items; /* may use different interfaces */
+	int fd; /* closing it waits for an RCU grace period (see announce.h) */
+	struct probe_target *targets; /* may use different interfaces */
 	size_t count;
 	const struct probe_target *conflict; /* the first of them that has an owner, or NULL */
-	size_t unanswered; /* addresses without an owner, except on interfaces without ARP */
+	size_t unanswered_count; /* addresses without an owner, except on interfaces without ARP */
 	struct hash_index by_address; /* indexes them by interface and address */
 	struct hash_index local_by_mac;
 	const struct link *failed_link; /* the interface that caused an error, if known */

@@ -13,7 +13,7 @@
 #include "net/netlink.h"
 #include "net/sysctl.h"
 
-#define WATCH_BUFFER_SIZE 8192
+#define ADDR_EVENT_BUFFER_SIZE 8192
 
 static const unsigned short addr_attr_min_sizes[IFA_RT_PRIORITY + 1] = {
 	[IFA_CACHEINFO] = sizeof(struct ifa_cacheinfo),
@@ -87,21 +87,21 @@ int addr_list(struct netlink *netlink, int family, struct fault *fault, struct a
 void addr_list_release(struct addr_list *list)
 {
 	free(list->items);
-	hash_index_release(&list->lookup);
+	hash_index_release(&list->by_address);
 	*list = ADDR_LIST_INIT;
 }
 
 void addr_list_index(struct addr_list *list)
 {
-	hash_index_open(&list->lookup, list->count);
+	hash_index_allocate(&list->by_address, list->count);
 	for (size_t i = list->count; i-- > 0;)
-		hash_index_add(&list->lookup, inet_hash(&list->items[i].inet), i);
+		hash_index_add(&list->by_address, inet_hash(&list->items[i].inet), i);
 }
 
 const struct addr *addr_list_next(const struct addr_list *list, const struct inet *inet, int index,
 				  const struct addr *previous)
 {
-	const struct hash_index *lookup = &list->lookup;
+	const struct hash_index *lookup = &list->by_address;
 	size_t i = previous ? hash_index_next(lookup, (size_t)(previous - list->items)) :
 			      hash_index_first(lookup, inet_hash(inet));
 
@@ -173,7 +173,7 @@ int addr_add(struct netlink *netlink, const struct addr *addr, struct fault *fau
 	return addr_change(netlink, RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, addr, fault);
 }
 
-int addr_renew(struct netlink *netlink, const struct addr *addr, struct fault *fault)
+int addr_update_lifetimes(struct netlink *netlink, const struct addr *addr, struct fault *fault)
 {
 	return addr_change(netlink, RTM_NEWADDR, NLM_F_CREATE | NLM_F_REPLACE, addr, fault);
 }
@@ -246,7 +246,7 @@ int addr_watch_open(unsigned int groups, struct fault *fault)
 
 int addr_watch_read(int fd, void (*deleted)(const struct addr *, void *), void *data)
 {
-	unsigned char bytes[WATCH_BUFFER_SIZE] __attribute__((aligned(NLMSG_ALIGNTO)));
+	unsigned char bytes[ADDR_EVENT_BUFFER_SIZE] __attribute__((aligned(NLMSG_ALIGNTO)));
 
 	for (;;) {
 		struct sockaddr_nl from = {.nl_family = AF_UNSPEC};

@@ -42,7 +42,7 @@ struct addr {
 struct addr_list {
 	struct addr *items; /* owned */
 	size_t count;
-	struct hash_index lookup; /* built by addr_list_index() */
+	struct hash_index by_address; /* built by addr_list_index() */
 };
 
 #define ADDR_LIST_INIT ((struct addr_list){.items = NULL})
@@ -76,7 +76,7 @@ const struct addr *addr_list_next(const struct addr_list *list, const struct ine
 int addr_add(struct netlink *netlink, const struct addr *addr, struct fault *fault);
 
 /* Updates the lifetimes of an address, or adds it if it is missing. Returns 0 or -errno. */
-int addr_renew(struct netlink *netlink, const struct addr *addr, struct fault *fault);
+int addr_update_lifetimes(struct netlink *netlink, const struct addr *addr, struct fault *fault);
 
 /*
  * Deletes the copy whose interface, address, prefix length, peer and label match. Returns 0,

@@ -171,9 +171,9 @@ int link_by_index(struct netlink *netlink, int index, struct fault *fault, struc
 
 static void link_list_index(struct link_list *list)
 {
-	hash_index_open(&list->lookup, list->count);
+	hash_index_allocate(&list->by_ifindex, list->count);
 	for (size_t i = list->count; i-- > 0;)
-		hash_index_add(&list->lookup, (uint64_t)list->items[i].index, i);
+		hash_index_add(&list->by_ifindex, (uint64_t)list->items[i].index, i);
 }
 
 int link_list_add(struct link_list *list, const struct link *link)
@@ -181,10 +181,10 @@ int link_list_add(struct link_list *list, const struct link *link)
 	if (!ARRAY_APPEND(list->items, list->count))
 		return -ENOMEM;
 	list->items[list->count - 1] = *link;
-	if (list->count > list->lookup.capacity)
+	if (list->count > list->by_ifindex.capacity)
 		link_list_index(list);
 	else
-		hash_index_add(&list->lookup, (uint64_t)link->index, list->count - 1);
+		hash_index_add(&list->by_ifindex, (uint64_t)link->index, list->count - 1);
 	return 0;
 }
 
@@ -209,7 +209,7 @@ int link_list(struct netlink *netlink, struct fault *fault, struct link_list *re
 
 const struct link *link_list_find(const struct link_list *list, int index)
 {
-	const struct hash_index *lookup = &list->lookup;
+	const struct hash_index *lookup = &list->by_ifindex;
 
 	for (size_t i = hash_index_first(lookup, (uint64_t)index); i < list->count;
 	     i = hash_index_next(lookup, i))
@@ -221,7 +221,7 @@ const struct link *link_list_find(const struct link_list *list, int index)
 void link_list_release(struct link_list *list)
 {
 	free(list->items);
-	hash_index_release(&list->lookup);
+	hash_index_release(&list->by_ifindex);
 	*list = LINK_LIST_INIT;
 }
 

@@ -41,7 +41,7 @@ struct link {
 struct link_list {
 	struct link *items; /* owned */
 	size_t count;
-	struct hash_index lookup; /* by interface index; maintained by link_list_add() */
+	struct hash_index by_ifindex; /* by interface index; maintained by link_list_add() */
 };
 
 #define LINK_LIST_INIT ((struct link_list){.items = NULL})

@@ -54,8 +54,8 @@ void netlink_close(struct netlink *netlink)
 	*netlink = NETLINK_INIT;
 }
 
-void *netlink_begin_at(struct netlink *netlink, struct nlmsghdr *message, unsigned int type,
-		       unsigned int flags, size_t header_size)
+void *netlink_begin_in_buffer(struct netlink *netlink, struct nlmsghdr *message, unsigned int type,
+			      unsigned int flags, size_t header_size)
 {
 	*message = (struct nlmsghdr){.nlmsg_len = NLMSG_SPACE(header_size),
 				     .nlmsg_type = (uint16_t)type,
@@ -67,7 +67,7 @@ void *netlink_begin_at(struct netlink *netlink, struct nlmsghdr *message, unsign
 void *netlink_begin(struct netlink *netlink, unsigned int type, unsigned int flags,
 		    size_t header_size)
 {
-	return netlink_begin_at(netlink, netlink_message(netlink), type, flags, header_size);
+	return netlink_begin_in_buffer(netlink, netlink_message(netlink), type, flags, header_size);
 }
 
 struct nlmsghdr *netlink_message(const struct netlink *netlink)
@@ -346,7 +346,7 @@ void netlink_filter_dumps(struct netlink *netlink)
 static const void *netlink_walk_advance(struct netlink_walk *walk, size_t header_size,
 					size_t length)
 {
-	const char *item = walk->at;
+	const char *item = walk->next_item;
 	const size_t step = MIN(NLMSG_ALIGN(length), walk->bytes_left);
 
 	if (length < header_size || length > walk->bytes_left)
@@ -357,7 +357,7 @@ static const void *netlink_walk_advance(struct netlink_walk *walk, size_t header
 
 const struct nlmsghdr *netlink_next_message(struct netlink_walk *walk)
 {
-	const struct nlmsghdr *next = walk->at;
+	const struct nlmsghdr *next = walk->next_item;
 
 	return netlink_walk_advance(walk, sizeof(*next),
 				    walk->bytes_left < sizeof(*next) ? 0 : next->nlmsg_len);
@@ -365,7 +365,7 @@ const struct nlmsghdr *netlink_next_message(struct netlink_walk *walk)
 
 const struct nlattr *netlink_next_attribute(struct netlink_walk *walk)
 {
-	const struct nlattr *next = walk->at;
+	const struct nlattr *next = walk->next_item;
 
 	return netlink_walk_advance(walk, sizeof(*next),
 				    walk->bytes_left < sizeof(*next) ? 0 : next->nla_len);

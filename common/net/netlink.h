@@ -59,8 +59,8 @@ void *netlink_begin(struct netlink *netlink, unsigned int type, unsigned int fla
 		    size_t header_size);
 
 /* Like netlink_begin(), in the caller's buffer. */
-void *netlink_begin_at(struct netlink *netlink, struct nlmsghdr *message, unsigned int type,
-		       unsigned int flags, size_t header_size);
+void *netlink_begin_in_buffer(struct netlink *netlink, struct nlmsghdr *message, unsigned int type,
+			      unsigned int flags, size_t header_size);
 
 /* Returns the current request, for adding attributes. */
 struct nlmsghdr *netlink_message(const struct netlink *netlink);
@@ -154,7 +154,7 @@ int netlink_read(const void *bytes, size_t length, uint32_t sequence,
 
 /* An iterator over the messages of a datagram, or the attributes of a message or nested attribute. */
 struct netlink_walk {
-	const void *at;
+	const void *next_item;
 	size_t bytes_left;
 };
 

@@ -29,7 +29,7 @@ struct nlmsghdr *netlink_batch_begin(struct netlink_batch *batch, unsigned int t
 		batch->capacity = room;
 	}
 	message = (struct nlmsghdr *)(batch->bytes + begin);
-	(void)netlink_begin_at(batch->netlink, message, type, flags, header_size);
+	(void)netlink_begin_in_buffer(batch->netlink, message, type, flags, header_size);
 	if (!batch->count++)
 		batch->first_sequence = message->nlmsg_seq;
 	batch->last_offset = begin;

@@ -372,8 +372,8 @@ static bool route_matches_filter(const struct route *route, const struct route_f
 	       (!filter->table || route->table == filter->table);
 }
 
-int route_choose(const struct route_list *list, const struct inet *address,
-		 const struct route_filter *filter, struct route_choice *ret_choice)
+int route_choose_link(const struct route_list *list, const struct inet *address,
+		      const struct route_filter *filter, struct route_choice *ret_choice)
 {
 	struct route_choice best = {.prefix_length = -1};
 
@@ -394,7 +394,7 @@ int route_choose(const struct route_list *list, const struct inet *address,
 			best.tied_ifindex = route->ifindex;
 	}
 	if (best.prefix_length < 0)
-		return ROUTE_NONE;
+		return ROUTE_NO_MATCH;
 	*ret_choice = best;
 	return best.tied_ifindex ? ROUTE_AMBIGUOUS : 0;
 }
@@ -467,7 +467,7 @@ int route_snapshot_take(struct netlink *netlink, const struct route *route, stru
  * Returns whether an attribute must be omitted from the request. For a route with a next hop object,
  * the kernel reports the object's contents but accepts only its ID.
  */
-static bool route_snapshot_omits(uint16_t type, bool has_nexthop_id, const struct inet *source)
+static bool route_restore_omits_attr(uint16_t type, bool has_nexthop_id, const struct inet *source)
 {
 	switch (type) {
 	case RTA_CACHEINFO:
@@ -488,7 +488,7 @@ static bool route_snapshot_omits(uint16_t type, bool has_nexthop_id, const struc
 }
 
 /* Clears the next hop flags that the kernel rejects in a request, such as dead and linkdown. */
-static void route_snapshot_clean_hops(unsigned char *bytes, size_t size)
+static void clear_kernel_nexthop_flags(unsigned char *bytes, size_t size)
 {
 	for (size_t at = 0; at + sizeof(struct rtnexthop) <= size;) {
 		struct rtnexthop *hop = (struct rtnexthop *)(bytes + at);
@@ -516,11 +516,12 @@ int route_snapshot_restore(struct netlink *netlink, const struct route_snapshot 
 	while ((attr = netlink_next_attribute(&walk))) {
 		struct nlattr *copy;
 
-		if (route_snapshot_omits(NETLINK_TYPE(attr), snapshot->route.nexthop_id, source))
+		if (route_restore_omits_attr(NETLINK_TYPE(attr), snapshot->route.nexthop_id,
+					     source))
 			continue;
 		copy = netlink_put(message, attr->nla_type, NETLINK_SIZE(attr), NETLINK_DATA(attr));
 		if (NETLINK_TYPE(copy) == RTA_MULTIPATH)
-			route_snapshot_clean_hops(NETLINK_DATA(copy), NETLINK_SIZE(copy));
+			clear_kernel_nexthop_flags(NETLINK_DATA(copy), NETLINK_SIZE(copy));
 	}
 	if (source)
 		netlink_put_inet(message, RTA_PREFSRC, source);

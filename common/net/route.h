@@ -86,8 +86,8 @@ int route_lookup_on_link(struct netlink *netlink, const struct inet *to, int ind
 enum route_outcome {
 	ROUTE_EXISTS = 1,    /* route_add(): one with this destination, table and metric exists */
 	ROUTE_ABSENT = 2,    /* route_delete(): not present */
-	ROUTE_NONE = 3,	     /* route_choose(): no connected route contains the address */
-	ROUTE_AMBIGUOUS = 4, /* route_choose(): two interfaces match equally well */
+	ROUTE_NO_MATCH = 3,  /* route_choose_link(): no connected route contains the address */
+	ROUTE_AMBIGUOUS = 4, /* route_choose_link(): two interfaces match equally well */
 };
 
 /* Adds a route. Returns 0, ROUTE_EXISTS, or -errno with the kernel's reason in the fault. */
@@ -121,10 +121,10 @@ struct route_choice {
  * object. Default routes are ignored, as is the /128 route that the kernel creates for an existing IPv6
  * address.
  *
- * Returns 0, ROUTE_NONE, or ROUTE_AMBIGUOUS with *ret_choice filled in.
+ * Returns 0, ROUTE_NO_MATCH, or ROUTE_AMBIGUOUS with *ret_choice filled in.
  */
-int route_choose(const struct route_list *list, const struct inet *address,
-		 const struct route_filter *filter, struct route_choice *ret_choice);
+int route_choose_link(const struct route_list *list, const struct inet *address,
+		      const struct route_filter *filter, struct route_choice *ret_choice);
 
 /* Parses one RTM_NEWROUTE message, without I/O. Returns 0 or -EBADMSG. */
 int route_read(const struct nlmsghdr *message, struct route *ret_route);

@@ -259,7 +259,7 @@ static bool rule_same_selectors(const struct rule_selectors *a, const struct rul
 	       a->min_prefix == b->min_prefix;
 }
 
-size_t rule_list_count(const struct rule_list *list, const struct rule *rule)
+size_t rule_count_matches(const struct rule_list *list, const struct rule *rule)
 {
 	size_t count = 0;
 

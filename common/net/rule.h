@@ -69,7 +69,7 @@ int rule_add(struct netlink *netlink, const struct rule *rule, struct fault *fau
 int rule_delete(struct netlink *netlink, const struct rule *rule, struct fault *fault);
 
 /* Counts the rules that are equal and fully parsed. A priority or protocol of 0 matches any. */
-size_t rule_list_count(const struct rule_list *list, const struct rule *rule);
+size_t rule_count_matches(const struct rule_list *list, const struct rule *rule);
 
 /* Appends the selectors and the action in the syntax of ip-rule(8). */
 void rule_print(const struct rule *rule, struct buf *text);

@@ -12,8 +12,8 @@
 #include "net/netlink.h"
 
 /* The states of the sockets to close. An unconnected UDP socket is in TCP_CLOSE. */
-#define TCP_STATE_MASK (~(1U << TCP_LISTEN | 1U << TCP_TIME_WAIT))
-#define UDP_STATE_MASK (1U << TCP_ESTABLISHED)
+#define TCP_DESTROY_STATES (~(1U << TCP_LISTEN | 1U << TCP_TIME_WAIT))
+#define UDP_DESTROY_STATES (1U << TCP_ESTABLISHED)
 
 /* The states in which the remote end may be waiting for data. */
 #define TCP_OPEN_STATE_MASK (1U << TCP_ESTABLISHED | 1U << TCP_CLOSE_WAIT | 1U << TCP_FIN_WAIT1)
@@ -93,8 +93,9 @@ static int sockets_find(struct netlink *netlink, const struct inet_diag_req_v2 *
 }
 
 /* Closes the sockets of one family and protocol. Returns 0, SOCKETS_UNSUPPORTED or -errno. */
-static int sockets_destroy_kind(struct netlink *netlink, const struct inet_diag_req_v2 *kind,
-				struct inet local, int device, struct fault *fault, size_t *count)
+static int sockets_destroy_protocol(struct netlink *netlink, const struct inet_diag_req_v2 *kind,
+				    struct inet local, int device, struct fault *fault,
+				    size_t *count)
 {
 	const struct inet_list locals = {.items = &local, .count = 1};
 	struct netlink_array list;
@@ -131,10 +132,10 @@ int sockets_destroy(struct netlink *netlink, const struct inet *local, int devic
 		    struct fault *fault, size_t *ret_count)
 {
 	static const struct inet_diag_req_v2 kinds[] = {
-		{AF_INET, IPPROTO_TCP, .idiag_states = TCP_STATE_MASK},
-		{AF_INET6, IPPROTO_TCP, .idiag_states = TCP_STATE_MASK},
-		{AF_INET, IPPROTO_UDP, .idiag_states = UDP_STATE_MASK},
-		{AF_INET6, IPPROTO_UDP, .idiag_states = UDP_STATE_MASK},
+		{AF_INET, IPPROTO_TCP, .idiag_states = TCP_DESTROY_STATES},
+		{AF_INET6, IPPROTO_TCP, .idiag_states = TCP_DESTROY_STATES},
+		{AF_INET, IPPROTO_UDP, .idiag_states = UDP_DESTROY_STATES},
+		{AF_INET6, IPPROTO_UDP, .idiag_states = UDP_DESTROY_STATES},
 	};
 	char text[INET_TEXT_MAX];
 	struct fault local_fault = FAULT_INIT;
@@ -146,8 +147,8 @@ int sockets_destroy(struct netlink *netlink, const struct inet *local, int devic
 		/* An IPv6 socket can use an IPv4 address, but not the reverse. */
 		if (local->family == AF_INET6 && kinds[i].sdiag_family == AF_INET)
 			continue;
-		error = sockets_destroy_kind(netlink, &kinds[i], *local, device, &local_fault,
-					     ret_count);
+		error = sockets_destroy_protocol(netlink, &kinds[i], *local, device, &local_fault,
+						 ret_count);
 		if (error < 0) {
 			fault_prefix(&local_fault, "cannot close the connections of %s: ",
 				     inet_host_text(local, text));

@@ -115,12 +115,12 @@ static int main_run_action(struct call *call, const struct action *action)
 	exit_set_alarm(deadline_left(&call->deadline) + DEADLINE_ALARM_DELAY_MS,
 		       prefix && *prefix ? prefix : "ocf-exit-reason:", call->action,
 		       " timed out in a blocked system call\n");
-	r = call_load(call);
+	r = call_load_config(call);
 	if (r && !call_tolerates_invalid_params(call))
 		return r;
 	if (!strcmp(action->name, "validate-all"))
 		return main_validate(call);
-	recovery_note_start_action(call);
+	recovery_create_start_marker(call);
 	return action->run(call);
 }
 

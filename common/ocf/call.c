@@ -295,7 +295,7 @@ static int call_load_defaults(struct call *call)
 	return r;
 }
 
-int call_load(struct call *call)
+int call_load_config(struct call *call)
 {
 	int defaults, r;
 
@@ -327,14 +327,14 @@ int call_save_record(struct call *call)
 	return fault_errno(&call->fault, r, "cannot write %s", call->record_path);
 }
 
-void call_forget_record(struct call *call)
+void call_delete_record(struct call *call)
 {
 	params_release(call->agent, TAKE(call->started_config));
 	record_release(&call->run_record);
 	file_remove(call->record_path);
 }
 
-int call_record_params(struct call *call)
+int call_copy_params_to_record(struct call *call)
 {
 	char key[128];
 	int r = 0;
@@ -358,7 +358,7 @@ int call_record_params(struct call *call)
 
 int call_store_in_record(struct call *call, const char *key, const char *value)
 {
-	const struct deadline no_wait = {.at = 0};
+	const struct deadline no_wait = {.at_ns = 0};
 	AUTO_RECORD struct record now = RECORD_INIT;
 	AUTO_CLOSE int lock = -1;
 	struct record *record = &call->run_record;

@@ -60,7 +60,7 @@ int call_init(struct call *call, const struct agent *agent, const char *action);
  * Reads the parameters and the run record. Returns 0, or -errno with the fault set. `config` is then
  * NULL, unless only the agent's find_defaults() has failed.
  */
-int call_load(struct call *call);
+int call_load_config(struct call *call);
 
 /*
  * Returns whether the action must run despite an invalid parameter or variable. A failed stop would
@@ -99,12 +99,12 @@ const struct param *call_param_needing_restart(const struct call *call);
 bool call_params_differ_from_record(const struct call *call);
 
 /*
- * call_record_params() copies the current parameters, except secrets, into the run record and
- * returns 0 or -errno. call_forget_record() clears the record and removes its file. Both free
+ * call_copy_params_to_record() copies the current parameters, except secrets, into the run record and
+ * returns 0 or -errno. call_delete_record() clears the record and removes its file. Both free
  * call->started_config.
  */
-int call_record_params(struct call *call);
-void call_forget_record(struct call *call);
+int call_copy_params_to_record(struct call *call);
+void call_delete_record(struct call *call);
 
 /* Writes the run record to its file. Returns 0, or -errno with the fault set. */
 int call_save_record(struct call *call);

@@ -55,7 +55,7 @@ void exit_reason_print(const struct log *log, const struct fault *fault, int cod
 	}
 	(void)fprintf(stderr, "%s%.*s\n", prefix,
 		      (int)line_truncated_length(reason, OCF_REASON_MAX), reason);
-	log_quiet_line(log, level, "%s", fault->reason);
+	log_line_no_stderr(log, level, "%s", fault->reason);
 }
 
 static char alarm_exit_reason[256];

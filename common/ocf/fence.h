@@ -24,7 +24,7 @@ struct buf;
 struct fence_map;
 struct param;
 
-#define FENCE_PENDING_ON_TIMEOUT_MS 45000 /* then a power-on is assumed to have been dropped */
+#define PENDING_POWER_ON_TIMEOUT_MS 45000 /* then a power-on is assumed to have been dropped */
 #define FENCE_DEADLINE_GRACE_MS 10000 /* time allowed after the deadline for power-on and logout */
 
 enum fence_exit_code {
@@ -71,7 +71,7 @@ struct fence {
 	const struct fence_map *device_map; /* the cluster's devices and their nodes, or NULL */
 	const char *target_node;	    /* the node that the plugs must belong to, or NULL */
 	/* The target for fence_publish_error(): "*" for no particular node, NULL to report nothing. */
-	const char *reported_node;
+	const char *error_report_node;
 	struct deadline report_failures_after; /* a request that fails later is reported, once */
 };
 

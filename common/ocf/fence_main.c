@@ -190,14 +190,14 @@ static void main_report_error(struct fence *fence, int code)
 		fault_prefix(&fence->fault, "timed out: ");
 	if (!fence->config || !fence_config(fence)->quiet)
 		(void)fprintf(stderr, "%s\n", fence->fault.reason);
-	log_quiet_line(&fence->log, code == FENCE_EXIT_FAILED ? LOG_ERR : LOG_WARNING, "%s",
-		       fence->fault.reason);
+	log_line_no_stderr(&fence->log, code == FENCE_EXIT_FAILED ? LOG_ERR : LOG_WARNING, "%s",
+			   fence->fault.reason);
 	if (code == FENCE_EXIT_FAILED)
 		fence_publish_error(fence, fence->fault.reason);
 }
 
 /* Pacemaker runs list and status to find a device for a node, so their errors prevent fencing too. */
-static const char *main_reported_node(const char *action, const struct fence_input *input)
+static const char *error_report_target(const char *action, const struct fence_input *input)
 {
 	if (!main_under_pacemaker())
 		return NULL;
@@ -239,7 +239,7 @@ int main(int argc, char **argv)
 		main_set_action(&fence, &input, action);
 		if (!strcmp(fence.action, "metadata"))
 			return main_print_metadata(fence.agent->name);
-		fence.reported_node = main_reported_node(fence.action, &input);
+		fence.error_report_node = error_report_target(fence.action, &input);
 		fence.report_failures_after = deadline_in(FAILURE_REPORT_DELAY_MS);
 		code = main_run_action(&fence, &input);
 	}

@@ -611,7 +611,7 @@ void fence_map_load(struct fence_map *map, struct fence *fence, const struct fen
 	if (!r)
 		return;
 	fence_map_release(map);
-	log_quiet_line(
+	log_line_no_stderr(
 		&fence->log, LOG_WARNING,
 		"cannot query the CIB with cibadmin: the nodes in pcmk_host_map and pcmk_host_list were not verified");
 }

@@ -128,9 +128,9 @@ static void pending_power_on_set(struct fence *fence, const char *plug)
 	if (!r)
 		r = file_replace(path, text, strlen(text));
 	if (r)
-		log_quiet_line(&fence->log, LOG_WARNING,
-			       "cannot record the pending power-on request in %s: %s", path,
-			       strerror(-r));
+		log_line_no_stderr(&fence->log, LOG_WARNING,
+				   "cannot record the pending power-on request in %s: %s", path,
+				   strerror(-r));
 }
 
 static void pending_power_on_clear(struct fence *fence, const char *plug)
@@ -151,7 +151,7 @@ static bool pending_power_on_exists(struct fence *fence, const char *plug)
 	if (!pending_power_on_path(fence, plug, path) || file_read(path, 64, &text))
 		return false;
 	now = clock_ns(CLOCK_MONOTONIC);
-	return !num_parse(text.data, now - FENCE_PENDING_ON_TIMEOUT_MS * 1000000LL, now, &sent);
+	return !num_parse(text.data, now - PENDING_POWER_ON_TIMEOUT_MS * 1000000LL, now, &sent);
 }
 
 /* Returns whether the plug selects the machine, in the agent's configuration. */
@@ -163,7 +163,7 @@ static bool plug_selects_machine(const struct fence *fence)
 }
 
 /* Returns whether the device controls the same set of machines as the agent's own. */
-static bool device_shares_own_scope(const struct fence_map *map, const struct fence_device *device)
+static bool controls_same_machines(const struct fence_map *map, const struct fence_device *device)
 {
 	for (size_t i = 0; i < map->device_count; i++)
 		if (map->devices[i].is_own_device &&
@@ -200,13 +200,13 @@ static bool mapping_uses_same_machine(struct fence *fence, const char *plug,
 	return false;
 }
 
-static int target_verify_exclusive(struct fence *fence, const char *node, const char *plug)
+static int verify_machine_not_shared(struct fence *fence, const char *node, const char *plug)
 {
 	for (size_t i = 0; i < fence->device_map->mapping_count; i++) {
 		const struct plug_mapping *mapping = &fence->device_map->mappings[i];
 
 		if (!mapping->is_usable || !strcasecmp(mapping->node, node) ||
-		    !device_shares_own_scope(fence->device_map, mapping->device) ||
+		    !controls_same_machines(fence->device_map, mapping->device) ||
 		    !mapping_uses_same_machine(fence, plug, mapping))
 			continue;
 		if (!plug_selects_machine(fence))
@@ -223,8 +223,8 @@ static int target_verify_exclusive(struct fence *fence, const char *node, const 
 }
 
 /* The machine on which the agent runs must be that of the local node, and of no other. */
-static int target_verify_local(struct fence *fence, const char *node, const char *plug,
-			       bool only_plug)
+static int verify_local_machine(struct fence *fence, const char *node, const char *plug,
+				bool only_plug)
 {
 	const struct fence_ops *ops = fence->agent->fence_ops;
 	struct utsname host;
@@ -258,9 +258,9 @@ static int fence_target_verify(struct fence *fence, const char *plug, bool only_
 {
 	const char *node = fence_map_find_node(fence->device_map, fence->target_node) ?:
 				   fence->target_node;
-	const int r = target_verify_exclusive(fence, node, plug);
+	const int r = verify_machine_not_shared(fence, node, plug);
 
-	return r ? r : target_verify_local(fence, node, plug, only_plug);
+	return r ? r : verify_local_machine(fence, node, plug, only_plug);
 }
 
 /* Sleeps. Returns false immediately if the deadline would pass. */
@@ -628,11 +628,11 @@ static void power_back_on(struct run *run)
 
 	fence->deadline = deadline_within(&fence->deadline,
 					  MAX(POWER_ON_TIMEOUT_MAX_MS, run->latency_ms * 3 / 2));
-	if (fence->deadline.at < earliest.at)
+	if (fence->deadline.at_ns < earliest.at_ns)
 		fence->deadline = earliest;
 	if (poll_until_goal(run, GOAL_ON_AFTER_REBOOT)) {
 		fault_prefix(&fence->fault, "the node is fenced, but power-on was not confirmed: ");
-		log_quiet_line(&fence->log, LOG_WARNING, "%s", fence->fault.reason);
+		log_line_no_stderr(&fence->log, LOG_WARNING, "%s", fence->fault.reason);
 	}
 }
 

@@ -71,7 +71,7 @@ static void record_remove_entry(struct record *record, struct record_entry *entr
 			hash_index_add(&record->key_index, last->key_hash, position);
 		}
 	}
-	free(entry->storage);
+	free(entry->owned_strings);
 	*entry = *last;
 }
 
@@ -81,7 +81,7 @@ static void record_index_last_entry(struct record *record)
 	size_t i = record->count - 1;
 
 	if (record->count > (record->key_index.capacity ?: RECORD_LINEAR_SEARCH_MAX)) {
-		hash_index_open(&record->key_index, 2 * record->count);
+		hash_index_allocate(&record->key_index, 2 * record->count);
 		i = 0;
 	}
 	for (; i < record->count; i++)
@@ -89,13 +89,14 @@ static void record_index_last_entry(struct record *record)
 }
 
 /* Adds or replaces an entry without copying its strings. Takes `storage`, also on failure. */
-static int record_put(struct record *record, const char *key, const char *value, char *storage)
+static int record_insert_no_copy(struct record *record, const char *key, const char *value,
+				 char *storage)
 {
 	const struct record_entry entry = {key, value, hash_text(key), storage};
 	struct record_entry *old = record_find(record, key, entry.key_hash);
 
 	if (old) {
-		free(old->storage);
+		free(old->owned_strings);
 		*old = entry;
 		return 0;
 	}
@@ -117,7 +118,7 @@ static int record_put_copy(struct record *record, const char *key, const char *v
 		return -ENOMEM;
 	memcpy(storage, key, key_size);
 	memcpy(storage + key_size, value, value_size);
-	return record_put(record, storage, storage + key_size, storage);
+	return record_insert_no_copy(record, storage, storage + key_size, storage);
 }
 
 int record_set(struct record *record, const char *key, const char *value)
@@ -152,7 +153,7 @@ void record_remove_by_prefix(struct record *record, const char *prefix)
 void record_release(struct record *record)
 {
 	for (size_t i = 0; i < record->count; i++)
-		free(record->entries[i].storage);
+		free(record->entries[i].owned_strings);
 	for (struct parsed_text *text = record->parsed_texts, *next; text; text = next) {
 		next = text->next;
 		free(text);
@@ -185,7 +186,8 @@ static int record_parse_line(struct record *record, char *line)
 		return 0;
 	*equals = '\0';
 	record_unescape(equals + 1);
-	return record_key_is_valid(line) ? record_put(record, line, equals + 1, NULL) : 0;
+	return record_key_is_valid(line) ? record_insert_no_copy(record, line, equals + 1, NULL) :
+					   0;
 }
 
 int record_parse(struct record *record, const char *text, size_t length)

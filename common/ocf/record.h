@@ -23,7 +23,7 @@
 struct record_entry {
 	const char *key, *value;
 	uint64_t key_hash; /* of the key */
-	char *storage; /* owned, and holds both strings; NULL if they are part of a parsed text */
+	char *owned_strings; /* owned, and holds both strings; NULL if they are part of a parsed text */
 };
 
 struct record {

@@ -43,8 +43,8 @@
 struct recovery {
 	struct call *call;
 	const char *node;
-	int file_fd;	 /* a successful start adds a line */
-	pid_t attrd_pid; /* fail counts do not outlive this process */
+	int recovery_file_fd; /* a successful start adds a line */
+	pid_t attrd_pid;      /* fail counts do not outlive this process */
 	struct deadline fail_count_deadline, next_query;
 	struct deadline yield_to_peer_until, yield_to_peer_limit;
 	struct deadline next_retry; /* before it, only the end of an outage clears the failure */
@@ -269,7 +269,7 @@ static void recovery_loop(struct recovery *recovery)
 	struct stat st;
 	int previous = 0;
 
-	while (!fstat(recovery->file_fd, &st) && st.st_nlink) {
+	while (!fstat(recovery->recovery_file_fd, &st) && st.st_nlink) {
 		const bool started = (size_t)st.st_size > strlen(RECOVERY_FILE_HEADER);
 		const long long start_time = clock_ns(CLOCK_MONOTONIC);
 		const int readiness = recovery_check_readiness(recovery->call);
@@ -292,7 +292,7 @@ static void recovery_loop(struct recovery *recovery)
 			break;
 		(void)poll(NULL, 0, (int)MIN(pause, RECOVERY_POLL_INTERVAL_MAX_MS));
 	}
-	if (!fstat(recovery->file_fd, &st) && st.st_nlink)
+	if (!fstat(recovery->recovery_file_fd, &st) && st.st_nlink)
 		(void)unlink(recovery->call->recovery_path);
 }
 
@@ -314,21 +314,21 @@ static void recovery_start_process(struct call *call, const char *action, bool h
 
 	call_leave_namespace(call);
 	recovery_create_file(call->recovery_path);
-	recovery.file_fd = open(call->recovery_path, O_RDONLY | O_CLOEXEC);
-	child = recovery.file_fd < 0 ? -1 : fork();
+	recovery.recovery_file_fd = open(call->recovery_path, O_RDONLY | O_CLOEXEC);
+	child = recovery.recovery_file_fd < 0 ? -1 : fork();
 	if (child < 0)
 		log_line(
 			&call->log, LOG_WARNING,
 			"cannot start the process that clears this failure when the fault ends: %s",
 			strerror(errno));
 	if (child) {
-		cleanup_close(&recovery.file_fd);
+		cleanup_close(&recovery.recovery_file_fd);
 		return;
 	}
 	call->action = action;
 	call_drop_host_cache(call);
 	call_hide_secrets(call);
-	detach_child("quorate-recover", recovery.file_fd, call->original_netns);
+	detach_child("quorate-recover", recovery.recovery_file_fd, call->original_netns);
 	recovery.attrd_pid = node_attribute_attrd_pid();
 	call->deadline = deadline_in(RECOVERY_TIMEOUT_MS);
 	recovery.peer_failures = recovery_peer_failures(&recovery);
@@ -343,7 +343,7 @@ static bool recovery_applies(const struct call *call)
 	       call_cluster_node();
 }
 
-void recovery_note_start_action(const struct call *call)
+void recovery_create_start_marker(const struct call *call)
 {
 	char path[RECOVERY_PATH_MAX];
 

@@ -32,7 +32,7 @@
 struct call;
 
 /* Notes that a start is in progress. Call it before every action. */
-void recovery_note_start_action(const struct call *call);
+void recovery_create_start_marker(const struct call *call);
 
 /*
  * Reports the exit code of an action. Starts the process after a failure,

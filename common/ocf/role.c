@@ -145,7 +145,7 @@ static enum role_state recorded_role(const struct call *call)
 
 static int role_save_in_record(struct call *call, enum role_state role)
 {
-	int r = call_record_params(call);
+	int r = call_copy_params_to_record(call);
 
 	if (!r)
 		r = record_set(&call->run_record, "role",
@@ -269,7 +269,7 @@ static int role_stop_if_params_changed(struct call *call)
 		"the instance was started with other parameters and never stopped; stopping it first");
 	r = role_halt(call, call->started_config);
 	if (!r)
-		call_forget_record(call);
+		call_delete_record(call);
 	return r;
 }
 
@@ -279,7 +279,7 @@ static void role_roll_back(struct call *call, enum role_state before)
 	const struct fault fault = call->fault;
 
 	if (before == ROLE_ABSENT && !role_halt(call, call->config))
-		call_forget_record(call);
+		call_delete_record(call);
 	if (before == ROLE_STANDBY && !call->agent->role_ops->make_standby(call, call->config))
 		(void)role_save_in_record(call, ROLE_STANDBY);
 	call->fault = fault;
@@ -340,7 +340,7 @@ int role_promote(struct call *call)
 		r = role_enter_namespace(call, call->config);
 	if (!r)
 		r = role_activate(call, ROLE_STANDBY);
-	if (!r && !call->agent->role_ops->defers_score)
+	if (!r && !call->agent->role_ops->promote_skips_score)
 		role_publish_score(call, call->config, ROLE_ACTIVE);
 	return r;
 }
@@ -461,7 +461,7 @@ int role_stop(struct call *call)
 	(void)role_publish_warning(call, NULL);
 	role_publish_score(call, NULL, ROLE_ABSENT);
 	attribute_cache_remove(call);
-	call_forget_record(call);
+	call_delete_record(call);
 	return 0;
 }
 

@@ -116,7 +116,7 @@ struct role_ops {
 	 * If set, promote does not update the promotion score, because clients are waiting for it
 	 * to finish. The next monitor updates the score.
 	 */
-	bool defers_score;
+	bool promote_skips_score;
 
 	/*
 	 * Checks whether this node could serve now, and changes nothing. Returns 0, ROLE_IMPAIRED or

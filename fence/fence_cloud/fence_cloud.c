@@ -23,7 +23,7 @@
 
 #define SESSION_PLUGS_MAX 32
 #define LOCAL_STATE_TIMEOUT_MS 5000   /* for reading this node's state, beyond the API's latency */
-#define ALIAS_LOOKUP_TIMEOUT_MS 5000  /* the same for resolving the names of the other nodes */
+#define NAME_LOOKUP_TIMEOUT_MS 5000   /* the same for resolving the names of the other nodes */
 #define REGION_SEARCH_TIMEOUT_MS 5000 /* for a search of the other regions */
 /* how long fencing is delayed while an unidentified operation runs on this node's own server */
 #define LOCAL_BUSY_FENCE_DELAY_MS 10000
@@ -44,7 +44,7 @@ struct local_instance {
 /* A plug whose server has been found. */
 struct session_plug {
 	char name[VARIABLE_MAX], server_id[VARIABLE_MAX];
-	struct power_action action;
+	struct power_action last_operation;
 	enum fence_state requested_state; /* the power state that was last requested */
 	bool operation_done;		  /* the operation has completed */
 	bool is_paused;			  /* as of the last read */
@@ -62,8 +62,8 @@ struct session {
 	char login_cache_path[512];  /* path of the cached login */
 	bool local_instance_queried; /* the metadata service was queried */
 	struct local_instance local_instance;
-	/* end of the ALIAS_LOOKUP_TIMEOUT_MS; 0 if they have not started */
-	struct deadline alias_lookup_deadline;
+	/* end of the NAME_LOOKUP_TIMEOUT_MS; 0 if they have not started */
+	struct deadline name_lookup_deadline;
 	struct deadline region_search_deadline; /* the same for REGION_SEARCH_TIMEOUT_MS */
 	/* end of the LOCAL_BUSY_FENCE_DELAY_MS delay; 0 if it has not started */
 	struct deadline local_busy_until;
@@ -236,8 +236,8 @@ static int instance_search_all_locations(struct cloud *cloud, struct instance_se
 	return r;
 }
 
-static int instance_check_account(struct cloud *cloud, const struct local_instance *self,
-				  struct fault *fault)
+static int verify_account_has_self(struct cloud *cloud, const struct local_instance *self,
+				   struct fault *fault)
 {
 	enum power_state state = self->in_other_project ? POWER_NOT_FOUND : POWER_ON;
 	int r = *self->id && !self->in_other_project ?
@@ -267,7 +267,7 @@ static int instance_require_unique_name(struct fence *fence, const char *plug)
 	struct fault ignored = FAULT_INIT;
 
 	/* monitor searches for all of its nodes within one time limit. */
-	if (!session->region_search_deadline.at || strcmp(fence->action, "monitor") != 0)
+	if (!session->region_search_deadline.at_ns || strcmp(fence->action, "monitor") != 0)
 		session->region_search_deadline =
 			deadline_within(&fence->deadline, REGION_SEARCH_TIMEOUT_MS);
 	if (!first || !strstr(first, "\ncompute=") || plug_is_server_id(cloud, plug))
@@ -342,7 +342,7 @@ static const enum fence_state fence_state_by_power_state[] = {
 	[POWER_NOT_FOUND] = FENCE_NOT_FOUND,
 };
 
-static struct session_plug *session_find(struct session *session, const char *name)
+static struct session_plug *session_find_plug(struct session *session, const char *name)
 {
 	for (size_t i = 0; i < session->plug_count; i++)
 		if (!strcmp(session->plugs[i].name, name))
@@ -363,7 +363,7 @@ static void session_add_plug(struct session *session, const char *name)
 static int session_read_power(struct fence *fence, const char *name, enum fence_state *ret_state)
 {
 	struct session *session = fence->agent_session;
-	struct session_plug *plug = session_find(session, name);
+	struct session_plug *plug = session_find_plug(session, name);
 	enum power_state state = POWER_NOT_FOUND;
 	int r = 0;
 
@@ -382,8 +382,8 @@ static int session_read_power(struct fence *fence, const char *name, enum fence_
 		session_add_plug(session, name);
 	else if (!r && state != POWER_NOT_FOUND)
 		(void)variables_set(plug->server_id, session->cloud.variables.server);
-	if (session_find(session, name))
-		session_find(session, name)->is_paused = state == POWER_PAUSED;
+	if (session_find_plug(session, name))
+		session_find_plug(session, name)->is_paused = state == POWER_PAUSED;
 	if (state == POWER_OFF_BUSY && plug && plug->requested_state == FENCE_OFF &&
 	    plug->operation_done)
 		state = POWER_OFF; /* our power-off ran after any earlier power-on */
@@ -434,7 +434,7 @@ static bool local_node_may_fence(struct fence *fence)
 	if (r || state == POWER_ON || state == POWER_NOT_FOUND)
 		return true;
 	if (state == POWER_ON_BUSY || state == POWER_IN_TRANSITION) {
-		if (!session->local_busy_until.at)
+		if (!session->local_busy_until.at_ns)
 			session->local_busy_until = deadline_in(LOCAL_BUSY_FENCE_DELAY_MS);
 		if (deadline_passed(&session->local_busy_until))
 			return true;
@@ -449,7 +449,7 @@ static bool local_node_may_fence(struct fence *fence)
 static int session_set_power(struct fence *fence, const char *name, enum fence_state wanted)
 {
 	struct session *session = fence->agent_session;
-	struct session_plug *plug = session_find(session, name);
+	struct session_plug *plug = session_find_plug(session, name);
 	int r = API_BUSY;
 
 	if (!plug)
@@ -470,7 +470,7 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_s
 			    0;
 	if (!r)
 		r = power_request_state(&session->cloud, wanted == FENCE_OFF ? POWER_OFF : POWER_ON,
-					&plug->action, &fence->fault);
+					&plug->last_operation, &fence->fault);
 	plug->request_accepted = plug->request_accepted || !r;
 	/*
 	 * Record whether another operation may be pending on the server. A "busy" refusal counts
@@ -479,7 +479,7 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_s
 	 */
 	fence->operation_may_be_pending =
 		r == API_UNCONFIRMED || r == -ETIMEDOUT ||
-		(!r && plug->action.server_not_off_yet) ||
+		(!r && plug->last_operation.server_not_off_yet) ||
 		(r == API_BUSY && !session->cloud.provider->power->busy_path);
 	if (r == API_BUSY) {
 		const long long gap = session->cloud.provider->power->change_interval_ms;
@@ -496,14 +496,14 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_s
 static enum fence_progress session_query_progress(struct fence *fence, const char *name)
 {
 	struct session *session = fence->agent_session;
-	struct session_plug *plug = session_find(session, name);
+	struct session_plug *plug = session_find_plug(session, name);
 	enum api_progress progress;
 
 	if (!plug || plug->operation_done)
 		return FENCE_PROGRESS_UNKNOWN;
-	if (plug->requested_state == FENCE_ON && session->cloud.provider->power->never_repeat_on)
+	if (plug->requested_state == FENCE_ON && session->cloud.provider->power->send_power_on_once)
 		return FENCE_IN_PROGRESS;
-	progress = power_query_progress(&session->cloud, &plug->action, &fence->fault);
+	progress = power_query_progress(&session->cloud, &plug->last_operation, &fence->fault);
 	plug->operation_done = progress == API_DONE;
 	return progress == API_RUNNING ? FENCE_IN_PROGRESS :
 	       progress == API_FAILED  ? FENCE_REQUEST_FAILED :
@@ -513,7 +513,7 @@ static enum fence_progress session_query_progress(struct fence *fence, const cha
 static void session_append_machine_id(struct fence *fence, const char *name, struct buf *identity)
 {
 	struct session *session = fence->agent_session;
-	const struct session_plug *plug = session_find(session, name);
+	const struct session_plug *plug = session_find_plug(session, name);
 	const struct variables *v = &session->cloud.variables;
 
 	if (plug)
@@ -528,8 +528,8 @@ static bool session_same_machine(struct fence *fence, const char *name, const ch
 {
 	struct session *session = fence->agent_session;
 	struct cloud *cloud = &session->cloud;
-	const struct session_plug *plug = session_find(session, name);
-	const struct session_plug *known = session_find(session, other);
+	const struct session_plug *plug = session_find_plug(session, name);
+	const struct session_plug *known = session_find_plug(session, other);
 	enum power_state state = POWER_NOT_FOUND;
 	struct fault ignored = FAULT_INIT;
 	bool same_machine;
@@ -540,10 +540,10 @@ static bool session_same_machine(struct fence *fence, const char *name, const ch
 		return !strcasecmp(plug->server_id, known ? known->server_id : other);
 	if (!plug_is_server_id(cloud, name) && strcasecmp(name, other) != 0)
 		return false;
-	if (!session->alias_lookup_deadline.at)
-		session->alias_lookup_deadline = deadline_within(
-			&fence->deadline, ALIAS_LOOKUP_TIMEOUT_MS + cloud->latency_ms * 3 / 2);
-	cloud->deadline = &session->alias_lookup_deadline;
+	if (!session->name_lookup_deadline.at_ns)
+		session->name_lookup_deadline = deadline_within(
+			&fence->deadline, NAME_LOOKUP_TIMEOUT_MS + cloud->latency_ms * 3 / 2);
+	cloud->deadline = &session->name_lookup_deadline;
 	same_machine = !power_select_server(cloud, other, &ignored, &state) &&
 		       state != POWER_NOT_FOUND &&
 		       !strcasecmp(plug->server_id, cloud->variables.server);
@@ -551,9 +551,9 @@ static bool session_same_machine(struct fence *fence, const char *name, const ch
 	return same_machine;
 }
 
-static int session_is_local(struct fence *fence, const char *name)
+static int plug_is_local_machine(struct fence *fence, const char *name)
 {
-	const struct session_plug *plug = session_find(fence->agent_session, name);
+	const struct session_plug *plug = session_find_plug(fence->agent_session, name);
 
 	if (!plug || !*session_local_instance(fence)->id)
 		return -ENODATA;
@@ -572,7 +572,7 @@ static int session_confirm_absent(struct fence *fence, const char *plug)
 	const struct cloud_power_api *api = cloud->provider->power;
 	const struct instance_search match = {.plug = plug};
 	struct variables *v = &cloud->variables;
-	int r = instance_check_account(cloud, session_local_instance(fence), fault);
+	int r = verify_account_has_self(cloud, session_local_instance(fence), fault);
 
 	*v->found = '\0';
 	(void)variables_set(v->name, plug);
@@ -585,8 +585,8 @@ static int session_confirm_absent(struct fence *fence, const char *plug)
 			fault, FAULT_ARGS, -EEXIST,
 			"missing_as_off does not apply: '%.60s' exists in %.80s; correct the device's parameters",
 			plug, v->found);
-	if (!r && api->check_sees_all)
-		r = api->check_sees_all(cloud, fault);
+	if (!r && api->check_lists_all_servers)
+		r = api->check_lists_all_servers(cloud, fault);
 	if (r)
 		fault_prefix(fault, "cannot confirm that '%.60s' does not exist: ", plug);
 	return r > 0 ? -EIO : r;
@@ -647,7 +647,7 @@ static const struct fence_ops fence_cloud_ops = {
 	.query_progress = session_query_progress,
 	.append_machine_id = session_append_machine_id,
 	.is_same_machine = session_same_machine,
-	.is_local_machine = session_is_local,
+	.is_local_machine = plug_is_local_machine,
 	.confirm_absent = session_confirm_absent,
 	.power_cycle = session_power_cycle,
 	.list_plugs = session_list,

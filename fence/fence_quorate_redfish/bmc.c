@@ -84,7 +84,7 @@ static bool hosts_share_address(const char *one, const char *other, int flags)
 
 bool bmc_has_host_address(const struct bmc *bmc, const char *host, const struct bmc *known)
 {
-	const bool resolve = known && known->is_prepared &&
+	const bool resolve = known && known->is_logged_in &&
 			     !strcasecmp(known->system_uuid, bmc->system_uuid);
 	char one[CONNECTION_BASE_URL_MAX], other[CONNECTION_BASE_URL_MAX];
 	int port, other_port;
@@ -120,7 +120,7 @@ static int bmc_save_session(struct bmc *bmc, const struct http_response *respons
 	char token[1024];
 	int r;
 
-	session_uri_from_login(response, sessions, bmc->session.uri);
+	session_uri_from_login(response, sessions, bmc->session.session_uri);
 	if (!http_header(response, "x-auth-token", token, sizeof(token)) || !*token) {
 		bmc->connection.uses_basic_auth = true;
 		return 0;
@@ -159,7 +159,7 @@ static int bmc_post_login(struct bmc *bmc, const char *sessions, struct fault *f
 static int bmc_login(struct bmc *bmc, const char *sessions, struct fault *fault)
 {
 	AUTO_HTTP_RESPONSE struct http_response response = HTTP_RESPONSE_INIT;
-	const char *warning = secret_warning(bmc->connection.password);
+	const char *warning = secret_password_warning(bmc->connection.password);
 	int r;
 
 	logout_abandoned_sessions(&bmc->connection);
@@ -206,7 +206,7 @@ static int bmc_login_and_find_system(struct bmc *bmc, struct fault *fault)
 	char systems[CONNECTION_URI_MAX], sessions[CONNECTION_URI_MAX];
 	int r;
 
-	if (bmc->is_prepared)
+	if (bmc->is_logged_in)
 		return 0;
 	if (bmc->config->systems_uri &&
 	    connection_parse_uri(&bmc->connection, bmc->config->systems_uri, bmc->system_uri))
@@ -222,7 +222,7 @@ static int bmc_login_and_find_system(struct bmc *bmc, struct fault *fault)
 		r = bmc_read_odata_uri(bmc, json_object_get(root, "Systems"), fault, systems);
 	if (!r && !*bmc->system_uri)
 		r = bmc_find_system(bmc, systems, fault);
-	bmc->is_prepared = !r;
+	bmc->is_logged_in = !r;
 	return r;
 }
 
@@ -272,7 +272,7 @@ static int bmc_read_reset_action(struct bmc *bmc, const json_t *system, struct f
 static void bmc_forget_session(struct bmc *bmc)
 {
 	redfish_logout(&bmc->session, &bmc->connection);
-	bmc->is_prepared = bmc->login_postponed = bmc->connection.uses_basic_auth = false;
+	bmc->is_logged_in = bmc->login_postponed = bmc->connection.uses_basic_auth = false;
 }
 
 int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_VALUE_MAX])

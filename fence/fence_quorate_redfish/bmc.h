@@ -23,7 +23,7 @@ struct bmc {
 	/* a name or an address, optionally with ":port"; brackets around IPv6 are optional */
 	char host[CONNECTION_BASE_URL_MAX];
 	struct connection connection;
-	bool is_prepared; /* logged in, and the system is found */
+	bool is_logged_in; /* logged in, and the system is found */
 	bool login_postponed; /* basic authentication is used only because the login failed temporarily */
 	bool reset_is_queued; /* the last reset was accepted as a task */
 	/*

@@ -309,7 +309,7 @@ void session_file_save(struct logout *logout, const struct connection *connectio
 	char name[48];
 
 	(void)snprintf(name, sizeof(name), "%d-%lld", (int)getpid(), clock_ns(CLOCK_MONOTONIC));
-	if (*logout->uri && connection->session_token.text &&
+	if (*logout->session_uri && connection->session_token.text &&
 	    !file_ensure_directory(call_run_directory()) &&
 	    session_file_path(connection, name, logout->file_path))
 		fd = open(logout->file_path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
@@ -318,7 +318,7 @@ void session_file_save(struct logout *logout, const struct connection *connectio
 		return;
 	}
 	if (!flock(fd, LOCK_EX)) /* lock first: other calls skip the file while it is empty */
-		(void)dprintf(fd, "uri=%s\ntoken=%s\n", logout->uri,
+		(void)dprintf(fd, "uri=%s\ntoken=%s\n", logout->session_uri,
 			      connection->session_token.text);
 	logout->lock_fd = TAKE_FD(fd);
 }
@@ -348,14 +348,15 @@ void redfish_logout(struct logout *logout, struct connection *connection)
 	const bool slow = http_latency_ms(connection->http) > LOGOUT_TIMEOUT_MS;
 	const struct deadline deadline =
 		deadline_in(slow ? LOGOUT_SEND_TIMEOUT_MS : LOGOUT_TIMEOUT_MS);
-	const bool closed = !*logout->uri ||
-			    logout_send(connection, logout->uri, &deadline, LOGOUT_TRIES) || slow;
+	const bool closed = !*logout->session_uri ||
+			    logout_send(connection, logout->session_uri, &deadline, LOGOUT_TRIES) ||
+			    slow;
 
 	if (*logout->file_path && closed)
 		(void)unlink(logout->file_path);
 	if (*logout->file_path)
 		(void)close(logout->lock_fd);
-	*logout->uri = *logout->file_path = '\0';
+	*logout->session_uri = *logout->file_path = '\0';
 	secret_wipe(&connection->session_token);
 }
 
@@ -373,7 +374,8 @@ static void logout_saved_session(const struct connection *connection, const char
 	char checked[CONNECTION_URI_MAX];
 
 	if (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) || secret_read(path, NULL, &contents) ||
-	    secret_value(&contents, "uri", &uri) || secret_value(&contents, "token", &token))
+	    secret_find_value(&contents, "uri", &uri) ||
+	    secret_find_value(&contents, "token", &token))
 		return;
 	old.session_token = token;
 	if (connection_parse_uri(connection, uri.text, checked) ||

@@ -75,8 +75,8 @@ int connection_sleep(const struct connection *connection, long long milliseconds
  */
 
 struct logout {
-	char uri[CONNECTION_URI_MAX]; /* URI of the open session, or "" */
-	char file_path[PATH_MAX];     /* path of the file that records the session, or "" */
+	char session_uri[CONNECTION_URI_MAX]; /* URI of the open session, or "" */
+	char file_path[PATH_MAX];	      /* path of the file that records the session, or "" */
 	int lock_fd;
 };
 

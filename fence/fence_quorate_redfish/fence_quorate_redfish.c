@@ -52,7 +52,7 @@ static void session_close(struct fence *fence)
 	connection_defer_signals(false);
 }
 
-static struct bmc *session_find(struct session *session, const char *host)
+static struct bmc *session_find_bmc(struct session *session, const char *host)
 {
 	for (size_t i = 0; i < session->bmc_count; i++)
 		if (!strcmp(session->bmcs[i].host, host))
@@ -66,7 +66,7 @@ static int session_get_bmc(struct fence *fence, const char *plug, struct bmc **r
 	const char *host = c->port_as_ip ? plug : c->ip;
 	struct session *session = fence->agent_session;
 
-	*ret_bmc = session_find(session, host);
+	*ret_bmc = session_find_bmc(session, host);
 	if (*ret_bmc)
 		return 0;
 	if (!*host)
@@ -104,7 +104,7 @@ static int session_read_power(struct fence *fence, const char *plug, enum fence_
 	return 0;
 }
 
-static int session_reset(struct fence *fence, const char *plug, const char *types)
+static int session_send_reset(struct fence *fence, const char *plug, const char *types)
 {
 	struct bmc *bmc = NULL;
 	int r = session_get_bmc(fence, plug, &bmc);
@@ -118,7 +118,7 @@ static int session_reset(struct fence *fence, const char *plug, const char *type
 
 static int session_set_power(struct fence *fence, const char *plug, enum fence_state wanted)
 {
-	return session_reset(fence, plug, wanted == FENCE_OFF ? "ForceOff" : "On ForceOn");
+	return session_send_reset(fence, plug, wanted == FENCE_OFF ? "ForceOff" : "On ForceOn");
 }
 
 static int session_send_nmi(struct fence *fence, const char *plug)
@@ -127,7 +127,7 @@ static int session_send_nmi(struct fence *fence, const char *plug)
 	int r = session_read_power(fence, plug, &state);
 
 	if (!r)
-		r = session_reset(fence, plug, "Nmi");
+		r = session_send_reset(fence, plug, "Nmi");
 	return r > 0 ? -EIO : r;
 }
 
@@ -156,9 +156,10 @@ static void session_append_machine_id(struct fence *fence, const char *plug, str
 
 static bool session_same_machine(struct fence *fence, const char *plug, const char *other)
 {
-	const struct bmc *bmc = session_find(fence->agent_session, plug);
+	const struct bmc *bmc = session_find_bmc(fence->agent_session, plug);
 
-	return bmc && bmc_has_host_address(bmc, other, session_find(fence->agent_session, other));
+	return bmc &&
+	       bmc_has_host_address(bmc, other, session_find_bmc(fence->agent_session, other));
 }
 
 static const struct fence_ops redfish_ops = {

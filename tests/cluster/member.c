@@ -150,8 +150,8 @@ static void on_term(int number, void *data)
 static int serve(const char *group, const char *path)
 {
 	static const struct peers_ops peers_ops = {
-		.message = take, .changed = changed, .state = state};
-	static const struct quorum_ops quorum_ops = {.changed = quorum_events};
+		.on_message = take, .on_members_changed = changed, .on_state_changed = state};
+	static const struct quorum_ops quorum_ops = {.on_changed = quorum_events};
 	static struct member member;
 	struct fault fault = FAULT_INIT;
 

@@ -32,7 +32,7 @@ static void fuzz_gauge(const uint8_t *data, size_t size)
 	results_sanitize(&result);
 	demand((unsigned int)result.code < OUTCOME_COUNT);
 	demand(result.weight >= OUTCOME_NO_WEIGHT && result.weight <= OUTCOME_WEIGHT_MAX);
-	demand(!result.is_percent || result.weight <= 100);
+	demand(!result.weight_is_percent || result.weight <= 100);
 	demand(strlen(result.reason) < sizeof(result.reason));
 	demand(!strpbrk(result.reason, "\r\n\x1b"));
 }

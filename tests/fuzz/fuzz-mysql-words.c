@@ -25,8 +25,8 @@ static void demand(bool holds)
 
 static void try_report(const uint8_t *data, size_t size, enum gtid_flavour flavour)
 {
-	AUTO_PEER_REPORT struct peer_report report = {.vote.received.flavour = flavour};
-	AUTO_PEER_REPORT struct peer_report again = {.vote.received.flavour = flavour};
+	AUTO_PEER_REPORT struct peer_report report = {.vote.received_gtids.flavour = flavour};
+	AUTO_PEER_REPORT struct peer_report again = {.vote.received_gtids.flavour = flavour};
 	AUTO_BUF struct buf text = BUF_INIT, second = BUF_INIT;
 
 	if (peer_report_parse(&report, (const char *)data, size))
@@ -47,7 +47,7 @@ static void try_question(const uint8_t *data, size_t size)
 		return;
 	peer_query_print(&query, &text);
 	demand(!peer_query_parse(&again, text.data, text.length));
-	demand(again.node == query.node && again.number == query.number);
+	demand(again.node_id == query.node_id && again.sequence == query.sequence);
 }
 
 static void try_versioned(const char *text)
@@ -58,8 +58,8 @@ static void try_versioned(const char *text)
 	struct repl_state again;
 
 	store_parse_attributes(output, &copies, repl_state_copies_add_announced);
-	(void)repl_state_parse_full(&copies.announced, text);
-	repl_state_print_full(&copies.announced, &printed);
+	(void)repl_state_parse_full(&copies.attrd_copy, text);
+	repl_state_print_full(&copies.attrd_copy, &printed);
 	demand(!repl_state_parse_full(&again, printed.data));
 	repl_state_print_full(&again, &second);
 	demand(!strcmp(printed.data, second.data));

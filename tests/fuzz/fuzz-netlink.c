@@ -93,7 +93,7 @@ static void fuzz_packet(uint8_t *bytes, size_t size, unsigned int protocol, bool
 		.type = infiniband ? ARPHRD_INFINIBAND : ARPHRD_ETHER,
 		.address_length = infiniband ? 20 : 6,
 	};
-	const struct claim_packet packet = {
+	const struct received_packet packet = {
 		.protocol = (unsigned short)protocol,
 		.bytes = bytes,
 		.length = size,
@@ -104,7 +104,7 @@ static void fuzz_packet(uint8_t *bytes, size_t size, unsigned int protocol, bool
 
 	if (protocol == ETH_P_IPV6 && size >= IPV6_HEADER)
 		fuzz_mend(bytes, size);
-	if (!claim_read(&link, &packet, &claim) && claim.mac_length != link.address_length)
+	if (!address_claim_parse(&link, &packet, &claim) && claim.mac_length != link.address_length)
 		abort();
 }
 

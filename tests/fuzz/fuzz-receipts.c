@@ -41,7 +41,7 @@ static void demand(bool holds)
 /* Each path has four versions, which differ in one attribute. */
 static struct entry file_number(size_t number, char path[32])
 {
-	struct entry e = {.parent = -1, .path = path, .st = {.stx_mode = S_IFREG}};
+	struct entry e = {.parent_fd = -1, .path = path, .st = {.stx_mode = S_IFREG}};
 
 	(void)snprintf(path, 32, "d/%zu", number / 4);
 	e.st.stx_ino = number % 4 == 1;

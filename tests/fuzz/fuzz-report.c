@@ -23,7 +23,7 @@ static void demand(bool holds)
 static void seen(const struct rsync_output_item *item, void *data)
 {
 	demand(!*item->path || changes_is_valid_path(item->path));
-	*(size_t *)data += !item->skipped;
+	*(size_t *)data += !item->over_max_size;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -42,7 +42,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	demand(a == b && whole.transferred == pieces.transferred &&
 	       whole.deleted == pieces.deleted);
 	demand(a <= whole.transferred + whole.deleted);
-	demand(whole.files == pieces.files && whole.full_disk == pieces.full_disk);
+	demand(whole.file_count == pieces.file_count && whole.full_disk == pieces.full_disk);
 	demand(!strcmp(whole.error, pieces.error));
 	rsync_output_release(&whole);
 	rsync_output_release(&pieces);

@@ -26,10 +26,10 @@ static int find_table(void *data, const char *name, uint32_t *ret_table)
 	return routing_find_table("100 isp1\n", name, ret_table);
 }
 
-static const struct routing_context ipv4 = {AF_INET, find_table, NULL},
-				    ipv6 = {AF_INET6, find_table, NULL};
+static const struct route_parse_context ipv4 = {AF_INET, find_table, NULL},
+					ipv6 = {AF_INET6, find_table, NULL};
 
-static void fuzz_route(const char *text, size_t size, const struct routing_context *context)
+static void fuzz_route(const char *text, size_t size, const struct route_parse_context *context)
 {
 	AUTO_BUF struct buf first = BUF_INIT, second = BUF_INIT;
 	struct configured_route route, again;
@@ -65,7 +65,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	buf_clear(&text);
 	rule_print(&rule, &text);
 	demand(!routing_parse_rule(text.data, text.length, &ipv4, &again));
-	demand(rule_list_count(&(struct rule_list){.items = &rule, .count = 1}, &again));
+	demand(rule_count_matches(&(struct rule_list){.items = &rule, .count = 1}, &again));
 	demand(!rule.from.family || rule.from.family == rule.family);
 	demand(!rule.to.family || rule.to.family == rule.family);
 	return 0;

@@ -175,7 +175,7 @@ static int ask(const struct asked *asked)
 		(void)printf("%s", outcome_text(answered.last.code));
 		if (answered.last.weight != OUTCOME_NO_WEIGHT)
 			(void)printf(" %d%s", answered.last.weight,
-				     answered.last.is_percent ? "%" : "");
+				     answered.last.weight_is_percent ? "%" : "");
 		(void)printf("%s%s\n", *answered.last.reason ? " " : "", answered.last.reason);
 		return 0;
 	}

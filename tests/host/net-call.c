@@ -211,7 +211,7 @@ static int call_choose(struct scene *scene)
 
 	if (r)
 		return r;
-	r = route_choose(&list, &address, &filter, &choice);
+	r = route_choose_link(&list, &address, &filter, &choice);
 	if (choice.ifindex)
 		printf("%s bits %d metric %u of %zu routes\n",
 		       link_index_text(choice.ifindex, text), choice.prefix_length, choice.metric,
@@ -262,7 +262,7 @@ static int call_rule(struct scene *scene)
 		return rule_delete(&scene->netlink, &rule, &scene->fault);
 	r = rule_list(&scene->netlink, rule.family, &scene->fault, &list);
 	if (!r)
-		printf("%s\n", rule_list_count(&list, &rule) ? "yes" : "no");
+		printf("%s\n", rule_count_matches(&list, &rule) ? "yes" : "no");
 	return r;
 }
 
@@ -329,7 +329,7 @@ static int scene_questions(struct scene *scene, const struct link_list *links,
 static int call_probe(struct scene *scene, bool held)
 {
 	AUTO_LINK_LIST struct link_list own = LINK_LIST_INIT;
-	AUTO_PROBE struct probe probe = {.fd = -1, .local_links = &own, .addresses_held = held};
+	AUTO_PROBE struct probe probe = {.fd = -1, .local_links = &own, .addrs_are_local = held};
 	const struct inet source = scene_inet(scene, 2);
 	char address[INET_TEXT_MAX], text[LINK_ADDRESS_TEXT_MAX];
 	const bool several = strchr(scene->argv[0], ',');
@@ -346,13 +346,13 @@ static int call_probe(struct scene *scene, bool held)
 	r = probe_run(&probe, scene_number(scene, 1, 150), &scene->deadline, &scene->fault);
 	printf("took %lld ms\n", (clock_ns(CLOCK_MONOTONIC) - began) / 1000000);
 	for (size_t i = 0; !r && i < probe.count; i++) {
-		const struct claim *claim = &probe.items[i].owner;
+		const struct claim *claim = &probe.targets[i].owner;
 
 		if (!claim->mac_length)
 			continue;
-		printf("%s is at %s%s%s%s\n", inet_text(&claim->inet, address),
+		printf("%s is at %s%s%s%s\n", inet_text(&claim->claimed_ip, address),
 		       link_address_text(claim->mac, claim->mac_length, text),
-		       several ? " on " : "", several ? probe.items[i].link->name : "",
+		       several ? " on " : "", several ? probe.targets[i].link->name : "",
 		       claim->is_probe ? " (asking)" : "");
 	}
 	return r;

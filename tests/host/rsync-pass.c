@@ -113,10 +113,10 @@ static void tell_refilling(void *data)
 	struct source_status facts;
 
 	facts = source_get_status(here->source);
-	(void)puts(facts.emptied   ? "emptied" :
-		   facts.refilled  ? "refilled" :
-		   facts.refilling ? "refilling" :
-				     "over");
+	(void)puts(facts.dir_emptied   ? "emptied" :
+		   facts.dir_refilled  ? "refilled" :
+		   facts.dir_refilling ? "refilling" :
+					 "over");
 	(void)fflush(stdout);
 }
 
@@ -140,11 +140,11 @@ static int watch(struct here *here, struct fault *fault)
 {
 	static const struct source_ops ops = {.announce = tell_ring,
 					      .found_changes = ignore,
-					      .serving = say_ready,
-					      .failing = say_fault,
-					      .refilling = tell_refilling,
+					      .on_serving = say_ready,
+					      .on_failure = say_fault,
+					      .on_refill_change = tell_refilling,
 					      .directory_lost = tell_lost};
-	static const struct lineage lineage = {.position = {.generation = 7, .id = 1}};
+	static const struct lineage lineage = {.position = {.generation = 7, .generation_id = 1}};
 	int r = guard_set_generation(here->config->directory, 7, fault);
 
 	(void)loop_on_signal(here->ctx.loop, SIGTERM, stop, here);
@@ -179,7 +179,7 @@ static void say_result(const struct pass_result *result, void *data)
 		"rotten=%zu: %s\n",
 		result->outcome, result->deletions_held, result->transferred, result->deleted,
 		result->withheld_deletions, (unsigned long long)result->path_count,
-		result->found_differences, result->content_differs,
+		result->found_differences, result->checksum_mismatches,
 		*result->reason ? result->reason : result->hold_reason);
 	here->status = result->outcome != OUTCOME_DONE;
 	hooks_run(&here->ctx);
@@ -224,13 +224,13 @@ static int pass(struct here *here, const char *kind, struct fault *fault)
 
 	here->options = (struct pass_options){
 		.full_pass = !prewarmed && strcmp(kind, "batch") != 0,
-		.force = !strcmp(kind, "allowed"),
+		.ignore_limits = !strcmp(kind, "allowed"),
 		.may_have_conflicts = !strcmp(kind, "conflicts"),
 		.generation = (uint64_t)here->generation,
 		.local_generation = (uint64_t)here->known,
 		.path_count = (uint64_t)here->files,
-		.missed_since = here->since,
-		.recent_losses = (size_t)here->gone,
+		.changes_missed_since = here->since,
+		.recent_deletion_count = (size_t)here->gone,
 		.source = here->address,
 		.port = here->config->port,
 		.paths = &here->paths,
@@ -291,7 +291,7 @@ static int prepare(struct here *here, char **words, struct fault *fault)
 	here->ctx.hooks = &here->hooks;
 	here->ctx.config = here->config;
 	here->ctx.filter = &here->filter;
-	here->ctx.run_prefix = getenv("BASE");
+	here->ctx.run_file_prefix = getenv("BASE");
 	here->history = (struct pass_history){.source_refilled = here->refilled};
 	here->ctx.log = &here->log;
 	here->ctx.history = &here->history;

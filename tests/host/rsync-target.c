@@ -57,7 +57,7 @@ static void tell(const struct here *here)
 	trash_enforce_limits(&here->ctx);
 	facts = target_get_status(here->target);
 	(void)printf("in_step=%d whole=%d failing=%d pending=%zu sequence=%llu: %s\n",
-		     facts.in_sync, facts.copy_complete, facts.failing, facts.pending,
+		     facts.in_sync, facts.copy_complete, facts.failing, facts.pending_paths,
 		     (unsigned long long)facts.sequence, facts.error);
 	(void)fflush(stdout);
 }
@@ -134,7 +134,7 @@ static int prepare(struct here *here, char **words, struct fault *fault)
 	here->ctx.history = &here->history;
 	log_init(&here->log, "rsync-target", NULL);
 	here->ctx.log = &here->log;
-	here->ctx.run_prefix = getenv("BASE");
+	here->ctx.run_file_prefix = getenv("BASE");
 	return r;
 }
 

@@ -221,7 +221,7 @@ static int fake_run(struct call *call, const struct agent *agent, const struct a
 
 	if (r)
 		return r;
-	r = call_load(call);
+	r = call_load_config(call);
 	if (r && strcmp(action->name, "stop") && strcmp(action->name, "demote") &&
 	    strcmp(action->name, "monitor"))
 		return r;

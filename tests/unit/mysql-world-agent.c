@@ -24,8 +24,8 @@ static bool agent_answers(const struct node *asking, const struct node *n)
 static struct repl_state agent_read_repl_state(struct world *w, struct node *n)
 {
 	struct repl_state_copies copies = {.cib_option = w->option,
-					   .datadir = n->data.known,
-					   .configured = w->names,
+					   .datadir_copy = n->data.known,
+					   .configured_nodes = w->names,
 					   .no_local_copy = !n->stored.epoch};
 	struct repl_state repl;
 
@@ -62,7 +62,7 @@ static void agent_write_repl_state(struct world *w, struct node *n, const struct
 
 	n->stored = *next;
 	n->stored.revision++;
-	n->stored.trust = TRUST_CURRENT;
+	n->stored.freshness = TRUST_CURRENT;
 	n->data.known = n->stored;
 	for (struct node *o = w->nodes; o < w->nodes + w->count; o++) {
 		if (node_reaches(n, o))
@@ -85,14 +85,14 @@ static struct data_facts agent_facts(const struct world *w, const struct node *n
 
 	node_status(w, n, &status);
 	return (struct data_facts){.node = n->name,
-				   .repl = repl,
-				   .datadir = &n->data.known,
+				   .cluster_state = repl,
+				   .datadir_state = &n->data.known,
 				   .has_watermark = n->mark.set,
 				   .watermark_epoch = n->mark.epoch,
 				   .same_datadir = !n->mark.files || n->mark.files == n->data.files,
 				   .reaches_watermark =
 					   status_contains_text(&status, n->mark.position),
-				   .errant = status.errant_count > 0};
+				   .has_errant_gtids = status.errant_count > 0};
 }
 
 static bool agent_is_verified(const struct world *w, const struct node *n,
@@ -246,13 +246,13 @@ void event_follow(struct world *w, struct node *n)
 	agent_mark(n, repl.epoch, &primary->data.received,
 		   catches_up ? primary->data.applied : d->applied);
 	d->received.length = d->applied; /* the relay log is purged */
-	if (repl.trust == TRUST_CIB_ONLY)
+	if (repl.freshness == TRUST_CIB_ONLY)
 		n->stored = repl;
 	d->known = repl;
 	d->source = (int)(primary - w->nodes);
 	n->state = STATE_FOLLOWING;
 	n->relay_hidden = false;
-	n->acknowledges = node_names_has(&repl.acks, n->name);
+	n->acknowledges = node_names_has(&repl.ack_nodes, n->name);
 	agent_publish(w, n, &repl);
 }
 
@@ -283,10 +283,10 @@ static void agent_become_primary(struct world *w, struct node *n, const struct r
 	if (!world_random(w, 10))
 		return;
 	n->state = STATE_PRIMARY;
-	n->requires_ack = next.acks.count > 1;
+	n->requires_ack = next.ack_nodes.count > 1;
 	n->data.unacked_from = n->data.applied;
 	w->counts.promotions++;
-	w->counts.cold_promotions += repl->trust != TRUST_CURRENT;
+	w->counts.cold_promotions += repl->freshness != TRUST_CURRENT;
 }
 
 static bool agent_fetch(struct node *n, const struct node *voter)
@@ -322,7 +322,7 @@ void event_promote(struct world *w, struct node *n)
 		memcpy(vote->node, o->name, sizeof(o->name));
 		vote->epoch = repl.epoch;
 		vote->is_final = o == n || (o->may_vote && state_may_vote(o->state));
-		assert_int_equal(gtid_merge(&vote->received, &status.received), 0);
+		assert_int_equal(gtid_merge(&vote->received_gtids, &status.received), 0);
 		voting[voters.count] = o;
 		(void)node_names_add(&voters, o->name);
 	}
@@ -334,7 +334,7 @@ void event_promote(struct world *w, struct node *n)
 	else
 		w->counts.refusals++;
 	for (size_t i = 0; i < voters.count; i++)
-		gtid_release(&votes[i].received);
+		gtid_release(&votes[i].received_gtids);
 }
 
 /* The server is killed if a commit is still waiting. Returns whether it survives. */
@@ -367,22 +367,23 @@ void event_fence(struct world *w, struct node *n)
 static void agent_observe_replica(struct world *w, const struct node *primary, const struct node *o,
 				  struct sync_facts *facts)
 {
-	facts->majority |= node_reaches(primary, o);
+	facts->has_majority |= node_reaches(primary, o);
 	if (!node_reaches(primary, o) && !o->off)
-		(void)node_names_add(&facts->unfenced, o->name);
+		(void)node_names_add(&facts->unfenced_nodes, o->name);
 	else if (o->state == STATE_DOWN && world_random(w, 2))
-		(void)node_names_add(world_random(w, 4) ? &facts->stopped : &facts->starting,
+		(void)node_names_add(world_random(w, 4) ? &facts->stopped_nodes :
+							  &facts->starting_nodes,
 				     o->name);
 	if (facts->commits_stalled || !agent_answers(primary, o))
 		return;
-	(void)node_names_add(&facts->running, o->name);
+	(void)node_names_add(&facts->running_nodes, o->name);
 	if (agent_has_errant(w, o, primary))
-		(void)node_names_add(&facts->unfit, o->name);
+		(void)node_names_add(&facts->broken_replicas, o->name);
 	if (!node_receives(w, o) || &w->nodes[o->data.source] != primary || !o->acknowledges)
 		return;
-	(void)node_names_add(&facts->connected, o->name);
+	(void)node_names_add(&facts->connected_nodes, o->name);
 	if (o->data.received.length == primary->data.applied)
-		(void)node_names_add(&facts->caught_up, o->name);
+		(void)node_names_add(&facts->caught_up_nodes, o->name);
 }
 
 /* The timeouts expire at arbitrary moments, and the agent may die between its two steps. */
@@ -404,9 +405,9 @@ void event_reconcile(struct world *w, struct node *n)
 		if (o != n)
 			agent_observe_replica(w, n, o, &facts);
 	plan = sync_plan_make(&repl, &facts);
-	if (!node_names_has_all(&repl.sync, &plan.repl.sync))
-		history_position(&n->data.received, n->data.applied, plan.repl.min_position);
-	agent_write_repl_state(w, n, &plan.repl);
+	if (!node_names_has_all(&repl.sync_set, &plan.next_state.sync_set))
+		history_position(&n->data.received, n->data.applied, plan.next_state.min_position);
+	agent_write_repl_state(w, n, &plan.next_state);
 	if (!world_random(w, 10))
 		return;
 	w->counts.releases += facts.commits_stalled && !plan.requires_ack;

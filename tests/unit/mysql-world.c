@@ -86,10 +86,10 @@ void node_status(const struct world *w, const struct node *n, struct server_stat
 	char last[32];
 
 	*status = (struct server_status){.has_source = d->source >= 0};
-	(void)snprintf(status->identity, sizeof(status->identity), "%d", self);
+	(void)snprintf(status->server_id_or_uuid, sizeof(status->server_id_or_uuid), "%d", self);
 	history_parse(&d->received, d->applied, &status->applied);
 	history_parse(&d->received, n->relay_hidden ? d->applied : d->received.length,
-		      &status->relayed);
+		      &status->received_from_source);
 	history_position(&d->received, d->applied, last);
 	if (d->local)
 		(void)snprintf(last, sizeof(last), "0-%d-%d", self, d->applied + d->local);
@@ -101,7 +101,7 @@ void node_status(const struct world *w, const struct node *n, struct server_stat
 			&(struct binlog_state_entry){0, (uint32_t)d->received.commits[i].server,
 						     (uint64_t)i + 1});
 	assert_int_equal(gtid_merge(&status->received, &status->executed), 0);
-	status->gtid_conflict = gtid_merge(&status->received, &status->relayed) != 0;
+	status->gtid_conflict = gtid_merge(&status->received, &status->received_from_source) != 0;
 	assert_int_equal(status_exclude_errant(status), 0);
 }
 
@@ -219,10 +219,10 @@ void event_edit_cib(struct world *w, struct node *n)
 	if (!w->latest.epoch)
 		return;
 	w->option = repl_state_next_epoch(&w->latest, n->name,
-					  world_random(w, 2) ? &w->names : &w->latest.sync);
+					  world_random(w, 2) ? &w->names : &w->latest.sync_set);
 	w->option.epoch += (long long)world_random(w, 3) - 1;
 	if (world_random(w, 2))
-		w->option.sync = w->option.acks;
+		w->option.sync_set = w->option.ack_nodes;
 }
 
 /* A snapshot keeps the identity of the files, so it must predate the watermark's last sample. */

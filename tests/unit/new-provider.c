@@ -5,12 +5,12 @@
 #include <string.h>
 
 static const struct cloud_address_api private_address = {
-	.show = {"GET", .path = "/private_ips/{ip}", .ok_statuses = {200}},
+	.read_address = {"GET", .path = "/private_ips/{ip}", .ok_statuses = {200}},
 	.default_interface = "net0",
 };
 
 static const struct cloud_address_api address = {
-	.show = {"GET", .path = "/ips/{ip}", .ok_statuses = {200}},
+	.read_address = {"GET", .path = "/ips/{ip}", .ok_statuses = {200}},
 	.required_params = "project",
 };
 

@@ -168,7 +168,7 @@ int world_setup(void **state)
 	(void)snprintf(w->directory, sizeof(w->directory), "%s", scratch_path(scratch, "tree"));
 	assert_int_equal(mkdir(w->directory, 0755), 0);
 	scratch_write(scratch, "tree/file", "content");
-	w->config = (struct rsync_config){.directory = w->directory, .list_max = 1000};
+	w->config = (struct rsync_config){.directory = w->directory, .max_queued_paths = 1000};
 	w->quorate = true;
 	log_init(&w->daemon.instance.log, "test", NULL);
 	w->daemon.instance.config = &w->config;
@@ -176,8 +176,8 @@ int world_setup(void **state)
 	w->daemon.instance.nodes.local_id = WORLD_OWN;
 	w->daemon.target = &w->target;
 	w->daemon.cluster.membership_changed_at = 900;
-	(void)snprintf(w->daemon.copy.state_path, sizeof(w->daemon.copy.state_path), "%s",
-		       scratch_path(scratch, "ledger"));
+	(void)snprintf(w->daemon.local_copy.state_path, sizeof(w->daemon.local_copy.state_path),
+		       "%s", scratch_path(scratch, "ledger"));
 	world_now = 1000;
 	*state = the_world = w;
 	return 0;
@@ -209,7 +209,7 @@ void world_own(struct world *w, uint64_t generation, uint64_t sequence)
 				     .sequence = sequence,
 				     .state = {.flags = MESSAGE_COPY_COMPLETE}};
 
-	w->daemon.copy.state =
+	w->daemon.local_copy.state =
 		(struct state_file){.lineage = lineage_from_legacy(generation, sequence),
 				    .highest_generation = generation};
 	node_table_update(&w->daemon.cluster.node_table, WORLD_OWN, 6, &said);

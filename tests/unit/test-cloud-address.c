@@ -103,7 +103,7 @@ static struct cloud with(const struct cloud_provider *provider,
 			 const struct cloud_address_api *address, const struct cloud_config *config,
 			 const char *ip)
 {
-	static const struct deadline later = {.at = INT64_MAX};
+	static const struct deadline later = {.at_ns = INT64_MAX};
 	struct cloud cloud = {
 		.provider = provider, .address_api = address, .config = config, .deadline = &later};
 	struct fault fault = FAULT_INIT;

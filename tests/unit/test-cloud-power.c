@@ -100,7 +100,7 @@ enum api_progress api_progress(const struct cloud *cloud, const json_t *response
 	char word[VARIABLE_MAX];
 
 	if (!json_text_at(response, "action.status", word, sizeof(word)))
-		return API_UNKNOWN;
+		return API_PROGRESS_UNKNOWN;
 	if (!strcmp(word, "errored")) {
 		(void)fault_set(fault, FAULT_GENERIC, 0, "the action ended with '%s'", word);
 		return API_FAILED;
@@ -108,7 +108,7 @@ enum api_progress api_progress(const struct cloud *cloud, const json_t *response
 	return !strcmp(word, "in-progress") ? API_RUNNING : API_DONE;
 }
 
-bool api_track_operation(struct cloud *cloud, const json_t *response)
+bool api_save_operation_id(struct cloud *cloud, const json_t *response)
 {
 	return json_text_at(response, "action.id", cloud->variables.action, VARIABLE_MAX) != NULL;
 }
@@ -121,7 +121,7 @@ int api_await_operation(struct cloud *cloud, const struct cloud_request *poll,
 
 static struct cloud with(const struct cloud_provider *provider)
 {
-	static const struct deadline later = {.at = INT64_MAX};
+	static const struct deadline later = {.at_ns = INT64_MAX};
 
 	return (struct cloud){.provider = provider, .deadline = &later};
 }
@@ -387,11 +387,11 @@ static void test_tracks_progress_of_power_request(void **state)
 	assert_int_equal(fault.kind, 0);
 	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_FAILED);
 	assert_non_null(strstr(fault.reason, "errored"));
-	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_UNKNOWN);
+	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_PROGRESS_UNKNOWN);
 	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault), API_BUSY);
 	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault), API_UNCONFIRMED);
 	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault), 0);
-	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_UNKNOWN);
+	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_PROGRESS_UNKNOWN);
 	assert_int_equal(power_request_state(&cloud, POWER_ON, &action, &fault), -EACCES);
 	assert_int_equal(script.used, script.count);
 }
@@ -534,7 +534,7 @@ static void test_address_provider_list_matches_provider_tables(void **state)
 	const char *const *name = floatip_provider_names;
 
 	for (const struct cloud_provider *const *p = cloud_providers; *p; p++)
-		if ((*p)->floating_api && (*p)->floating_api->show.method)
+		if ((*p)->floating_api && (*p)->floating_api->read_address.method)
 			assert_string_equal(*name++, (*p)->name);
 	assert_null(*name);
 }

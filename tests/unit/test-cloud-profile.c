@@ -25,9 +25,9 @@ static void selects(const char *text, const char *name, const char *key, int tok
 	if (!key)
 		return;
 	assert_int_equal(profile_select(&file, name), 0);
-	assert_int_equal(secret_value(&file, "aws_access_key_id", &value), 0);
+	assert_int_equal(secret_find_value(&file, "aws_access_key_id", &value), 0);
 	assert_string_equal(value.text, key);
-	assert_int_equal(secret_value(&file, "aws_session_token", &token), token_result);
+	assert_int_equal(secret_find_value(&file, "aws_session_token", &token), token_result);
 }
 
 static void test_selects_named_or_default_credentials_profile(void **state)

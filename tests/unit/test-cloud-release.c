@@ -14,7 +14,7 @@
 
 #define MINUTE 60000000000LL
 
-static const struct deadline passed = {.at = 0};
+static const struct deadline passed = {.at_ns = 0};
 
 /* Returns a cloud whose API accepted the release a minute ago, and has not responded since. */
 static struct cloud accepted(void)

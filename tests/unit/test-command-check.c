@@ -63,7 +63,7 @@ static void check(const struct planted *mistake, struct findings *findings)
 	assert_string_equal(fault.reason, "");
 	assert_int_equal(corosync_parse_conf(texts[1].data, &input.corosync), 0);
 	assert_int_equal(record_parse(&input.host_facts, texts[2].data, texts[2].length), 0);
-	read_metadata(&input.catalog);
+	read_metadata(&input.agents);
 	check_input_run_tools(&input);
 	rules_run(&input, findings);
 	for (size_t i = 0; i < ARRAY_SIZE(sound); i++)
@@ -128,7 +128,7 @@ static void expect_level(const char *level, const char *timeout, const char *fin
 		 timeout, level);
 	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
 	assert_int_equal(agent_catalog_add(&catalog, "ocf:other:proxy", DEEP, strlen(DEEP)), 0);
-	rules_run(&(const struct check_input){.cib = cib, .catalog = catalog, .cib_time = NOW},
+	rules_run(&(const struct check_input){.cib = cib, .agents = catalog, .cib_time = NOW},
 		  &findings);
 	for (size_t i = 0; i < findings.count; i++)
 		if (!strcmp(findings.items[i].rule, "timeout-short"))
@@ -258,9 +258,9 @@ static void test_prints_findings_as_json(void **state)
 	AUTO_JSON json_t *json = NULL;
 	char value[64];
 
-	findings.rule = "some-rule";
+	findings.current_rule = "some-rule";
 	findings_add(&findings, "\"it\" is %d", 1);
-	findings_suggest(&findings, FIX_REMOVE_BAN, "three");
+	findings_suggest_fix(&findings, FIX_REMOVE_BAN, "three");
 	findings_add_fix(&findings, "one");
 	findings_add_fix(&findings, "two");
 	assert_int_equal(record_set(&corosync, "nodelist.node.0.ring0_addr", "n1"), 0);

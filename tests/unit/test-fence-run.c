@@ -280,8 +280,8 @@ static void test_off_waits_for_pending_power_on_from_this_node(void **state)
 	device.ops.append_machine_id = device_identify;
 	device.plugs[0] = (struct plug){.state = FENCE_OFF, .switches_after = -1};
 	assert_int_equal(act("on", "a", 1000), FENCE_EXIT_FAILED);
-	assert_int_equal(act("off", "a", FENCE_PENDING_ON_TIMEOUT_MS / 2), FENCE_EXIT_FAILED);
-	assert_int_equal(act("off", "a", FENCE_PENDING_ON_TIMEOUT_MS), FENCE_EXIT_OK);
+	assert_int_equal(act("off", "a", PENDING_POWER_ON_TIMEOUT_MS / 2), FENCE_EXIT_FAILED);
+	assert_int_equal(act("off", "a", PENDING_POWER_ON_TIMEOUT_MS), FENCE_EXIT_OK);
 }
 
 static void test_reboot_uses_power_cycle_only_if_supported(void **state)

@@ -154,7 +154,7 @@ static void test_successful_check_cancels_pending_retries(void **state)
 	check_state_probe_started(&tested, AT(5750));
 	assert_int_equal(hear(&tested, 5800, 50, OUTCOME_OK), CHECK_STATE_SAME);
 	assert_int_equal(tested.running_probes, 0);
-	assert_int_equal(tested.contrary_results, 0);
+	assert_int_equal(tested.rise_fall_count, 0);
 	assert_int_equal(check_state_next_probe_time(&tested), AT(5750 + 5000));
 }
 
@@ -208,14 +208,14 @@ static void test_stores_weight_reported_by_health_check(void **state)
 
 	begin_alive(&tested, &seed);
 	outcome.weight = 50;
-	outcome.is_percent = true;
+	outcome.weight_is_percent = true;
 	check_state_probe_started(&tested, AT(5000));
 	assert_int_equal(check_state_update(&tested, AT(5001), MS, &outcome),
 			 CHECK_STATE_WEIGHT_CHANGED);
 	check_state_probe_started(&tested, AT(9000));
 	assert_int_equal(check_state_update(&tested, AT(9001), MS, &outcome), CHECK_STATE_SAME);
 	assert_int_equal(tested.result.weight, 50);
-	assert_true(tested.result.is_percent);
+	assert_true(tested.result.weight_is_percent);
 	/* A failure below the threshold does not change the weight. */
 	check_state_probe_started(&tested, AT(9100));
 	assert_int_equal(hear(&tested, 9101, 1, OUTCOME_REFUSED), CHECK_STATE_SAME);

@@ -38,72 +38,73 @@ static const struct {
 	{{.daemon_state = DAEMON_UNRESPONSIVE, .daemon_reason = "it is stopped", NEVER},
 	 ROLE_FAILED,
 	 "it is stopped; no virtual service is in the kernel"},
-	{{ANSWERS, .daemon_reason = "it died", .daemon_restarted = true, .active = true},
+	{{ANSWERS, .daemon_reason = "it died", .daemon_restarted = true, .role_is_active = true},
 	 ROLE_DEGRADED,
 	 "it died; restarted it without interrupting the virtual services"},
 	{{ANSWERS, .daemon_reason = "it died", .daemon_restarted = true},
 	 ROLE_STANDBY_DEGRADED,
 	 "it died; restarted it without interrupting the virtual services"},
-	{{ANSWERS, .active = true}, ROLE_ACTIVE, ""},
+	{{ANSWERS, .role_is_active = true}, ROLE_ACTIVE, ""},
 	{{ANSWERS}, ROLE_STANDBY, ""},
-	{{ANSWERS, .active = true, .difference_count = 1, .first_difference = "x"},
+	{{ANSWERS, .role_is_active = true, .difference_count = 1, .first_difference = "x"},
 	 ROLE_DEGRADED,
 	 "x"},
 	{{ANSWERS, .difference_count = 1, .first_difference = "x", .repair_failed = true},
 	 ROLE_FAILED,
 	 "x"},
-	{{ANSWERS, .active = true, .difference_count = 1, .first_difference = "x",
+	{{ANSWERS, .role_is_active = true, .difference_count = 1, .first_difference = "x",
 	  .table_repaired = true},
 	 ROLE_DEGRADED,
 	 "repaired: x"},
-	{{ANSWERS, .active = true, .difference_count = 2, .first_difference = "x",
+	{{ANSWERS, .role_is_active = true, .difference_count = 2, .first_difference = "x",
 	  .table_repaired = true},
 	 ROLE_DEGRADED,
 	 "repaired: x, and more"},
-	{{ANSWERS, .active = true, .sync_problem = "no sync"}, ROLE_DEGRADED, "no sync"},
-	{{ANSWERS, .active = true, .sync_problem = "no sync", .sync_restarted = true},
+	{{ANSWERS, .role_is_active = true, .sync_problem = "no sync"}, ROLE_DEGRADED, "no sync"},
+	{{ANSWERS, .role_is_active = true, .sync_problem = "no sync", .sync_restarted = true},
 	 ROLE_DEGRADED,
 	 "no sync; repaired"},
 	{{ANSWERS, .sync_problem = "no sync", .sync_failure = "no eth1"},
 	 ROLE_STANDBY_DEGRADED,
 	 "no sync: no eth1"},
-	{{ANSWERS, .active = true, .down_service = "tcp x"},
+	{{ANSWERS, .role_is_active = true, .down_service = "tcp x"},
 	 ROLE_DEGRADED,
 	 "tcp x: too few real servers are up"},
 	{{ANSWERS, .down_service = "tcp x"}, ROLE_STANDBY, ""},
-	{{ANSWERS, .active = true, .service_on_fallback = "tcp x", .dead_servers = 2,
+	{{ANSWERS, .role_is_active = true, .service_on_fallback = "tcp x", .down_server_count = 2,
 	  .server_count = 2},
 	 ROLE_DEGRADED,
 	 "tcp x: only the fallback is serving"},
-	{{ANSWERS, .active = true, .service_below_quorum = "tcp x", .dead_servers = 1,
+	{{ANSWERS, .role_is_active = true, .service_below_quorum = "tcp x", .down_server_count = 1,
 	  .server_count = 2},
 	 ROLE_DEGRADED,
 	 "tcp x: the total weight of healthy real servers is below quorum"},
-	{{ANSWERS, .active = true, .service_on_fallback = "tcp x", .down_service = "tcp y"},
+	{{ANSWERS, .role_is_active = true, .service_on_fallback = "tcp x", .down_service = "tcp y"},
 	 ROLE_DEGRADED,
 	 "tcp y: too few real servers are up"},
-	{{ANSWERS, .service_on_fallback = "tcp x", .dead_servers = 2, .server_count = 2},
+	{{ANSWERS, .service_on_fallback = "tcp x", .down_server_count = 2, .server_count = 2},
 	 ROLE_STANDBY,
 	 "tcp x: only the fallback is serving"},
-	{{ANSWERS, .active = true, .quorum_loss = "quorate=0", .sync_problem = "no sync"},
+	{{ANSWERS, .role_is_active = true, .quorum_loss = "quorate=0", .sync_problem = "no sync"},
 	 ROLE_FAILED,
 	 "no cluster quorum, virtual services withdrawn: quorate=0"},
-	{{ANSWERS, .active = true, .dead_servers = 1, .server_count = 2,
+	{{ANSWERS, .role_is_active = true, .down_server_count = 1, .server_count = 2,
 	  .unresponsive_service = "tcp x: L4TOUT"},
 	 ROLE_DEGRADED,
 	 "test request failed for tcp x: L4TOUT"},
 	{{ANSWERS, .quorum_loss = "quorate=0"},
 	 ROLE_STANDBY_DEGRADED,
 	 "no cluster quorum, virtual services withdrawn: quorate=0"},
-	{{ANSWERS, .active = true, .certificate_error = "no key", .down_service = "tcp x"},
+	{{ANSWERS, .role_is_active = true, .certificate_error = "no key", .down_service = "tcp x"},
 	 ROLE_DEGRADED,
 	 "no key"},
 	{{ANSWERS, .certificate_error = "no key"}, ROLE_STANDBY_DEGRADED, "no key"},
-	{{ANSWERS, .active = true, .unresolved_name = "www", .dead_servers = 1, .server_count = 2},
+	{{ANSWERS, .role_is_active = true, .unresolved_name = "www", .down_server_count = 1,
+	  .server_count = 2},
 	 ROLE_DEGRADED,
 	 "cannot resolve real server name www"},
-	{{ANSWERS, .active = true, .setting_problem = "set"}, ROLE_DEGRADED, "set"},
-	{{ANSWERS, .active = true, .dead_servers = 1, .server_count = 3},
+	{{ANSWERS, .role_is_active = true, .setting_problem = "set"}, ROLE_DEGRADED, "set"},
+	{{ANSWERS, .role_is_active = true, .down_server_count = 1, .server_count = 3},
 	 ROLE_DEGRADED,
 	 "1 of 3 real servers are down"},
 };
@@ -144,9 +145,9 @@ static void test_monitor_restarts_dead_daemon(void **state)
 		struct health_facts facts = rows[i].facts;
 
 		assert_false(health_needs_repair(&facts));
-		facts.started = true;
+		facts.was_started = true;
 		assert_int_equal(health_needs_repair(&facts), rows[i].revives);
-		facts.probe = true;
+		facts.is_probe_action = true;
 		assert_false(health_needs_repair(&facts));
 	}
 
@@ -200,7 +201,9 @@ static void test_ipvs_table_follows_server_states(void **state)
 	struct availability all[] = {ALIVE, ALIVE, ALIVE}, one[] = {ALIVE, DEAD, ALIVE},
 			    none[] = {DEAD, DEAD, ALIVE},
 			    drained[] = {ALIVE, {.alive = true, .weight = 0}, ALIVE},
-			    out[] = {ALIVE, {.alive = true, .removed = true, .weight = -1}, ALIVE};
+			    out[] = {ALIVE,
+				     {.alive = true, .omit_from_table = true, .weight = -1},
+				     ALIVE};
 	AUTO_BUF struct buf text = BUF_INIT;
 	bool quorum = true;
 
@@ -219,7 +222,7 @@ static void test_ipvs_table_follows_server_states(void **state)
 	service.quorum = 3;
 	assert_string_equal(want(&service, one, &quorum, &text), "service 2:0 3:1");
 	service.fallback_count = 0;
-	service.withdraw = true;
+	service.withdraw_below_quorum = true;
 	assert_string_equal(want(&service, one, &quorum, &text), "");
 }
 
@@ -230,7 +233,9 @@ static void test_classifies_service_as_up_degraded_or_down(void **state)
 	struct lb_service service = {
 		.servers = servers, .server_count = 2, .fallbacks = &fallback, .quorum = 2};
 	struct availability one[] = {ALIVE, DEAD, ALIVE}, none[] = {DEAD, DEAD, ALIVE},
-			    out[] = {ALIVE, DEAD, {.alive = true, .removed = true, .weight = -1}};
+			    out[] = {ALIVE,
+				     DEAD,
+				     {.alive = true, .omit_from_table = true, .weight = -1}};
 
 	assert_int_equal(service_level(&service, one, true), SERVICE_UP);
 	assert_int_equal(service_level(&service, one, false), SERVICE_BELOW_QUORUM);
@@ -239,7 +244,7 @@ static void test_classifies_service_as_up_degraded_or_down(void **state)
 	assert_int_equal(service_level(&service, one, false), SERVICE_ON_FALLBACK);
 	assert_int_equal(service_level(&service, none, false), SERVICE_ON_FALLBACK);
 	assert_int_equal(service_level(&service, out, false), SERVICE_BELOW_QUORUM);
-	service.withdraw = true;
+	service.withdraw_below_quorum = true;
 	assert_int_equal(service_level(&service, out, false), SERVICE_DOWN);
 }
 
@@ -251,7 +256,7 @@ static void test_server_quorum_applies_hysteresis(void **state)
 				     .server_count = 3,
 				     .quorum = 2,
 				     .hysteresis = 1,
-				     .withdraw = true};
+				     .withdraw_below_quorum = true};
 	struct availability three[] = {ALIVE, ALIVE, ALIVE}, two[] = {ALIVE, ALIVE, DEAD},
 			    one[] = {ALIVE, DEAD, DEAD}, none[] = {DEAD, DEAD, DEAD};
 	AUTO_BUF struct buf text = BUF_INIT;

@@ -69,7 +69,7 @@ static void test_maintenancedir_keeps_quiescent_server_at_weight_0(void **state)
 
 		(void)server_state_update(&planned, NULL, &override, 1, &state_of);
 		assert_int_equal(state_of.weight, 0);
-		assert_int_equal(state_of.removed, i != 3);
+		assert_int_equal(state_of.omit_from_table, i != 3);
 	}
 }
 

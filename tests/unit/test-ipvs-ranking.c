@@ -70,7 +70,7 @@ static void report(const char *view, int quorum, struct buf *text)
 				 .weight = 1},
 			.checks = checks,
 			.check_count = 1};
-		planned[i] = (struct plan_server){.config = &servers[i], .fallback = i == 2};
+		planned[i] = (struct plan_server){.config = &servers[i], .is_fallback = i == 2};
 		states[i] = (struct server_state){
 			.state_known = true,
 			.alive = strchr("UuM", letter),

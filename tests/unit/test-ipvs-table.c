@@ -214,7 +214,7 @@ static void test_kernel_error_forces_reread(void **state)
 	begin(state, "", &table);
 	kernel.error = -EIO;
 	assert_int_equal(set(&table, WEB ONE, &changes), -EIO);
-	assert_false(table.in_sync);
+	assert_false(table.kernel_in_sync);
 	kernel.error = 0;
 	assert_int_equal(set(&table, WEB ONE, &changes), 0);
 	capture_end(&capture, text, sizeof(text));

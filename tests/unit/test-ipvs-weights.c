@@ -22,7 +22,7 @@ static struct check_result result_of(bool known, bool alive, int weight, bool pe
 	return (struct check_result){.state_known = known,
 				     .alive = alive,
 				     .weight = weight,
-				     .is_percent = percent,
+				     .weight_is_percent = percent,
 				     .code = alive ? OUTCOME_OK : OUTCOME_REFUSED};
 }
 
@@ -50,7 +50,7 @@ static void scene_set(struct scene *scene, size_t checks)
 static unsigned int look(struct scene *scene, const struct override *override, bool drained,
 			 long long now)
 {
-	scene->state.drained = drained;
+	scene->state.drain_complete = drained;
 	return server_state_update(&scene->planned, scene->results, override, now, &scene->state);
 }
 
@@ -136,15 +136,18 @@ static void test_derives_server_weight_from_check_results(void **state)
 		int traffic_weight, want;
 	} cases[] = {
 		{{.weight = -1}, {.weight = -1}, 0, -1},
-		{{.weight = 50, .is_percent = true}, {.weight = -1}, 0, 5},
-		{{.weight = 50, .is_percent = true}, {.weight = 10, .is_percent = true}, 0, 1},
-		{{.weight = 1, .is_percent = true}, {.weight = -1}, 0, 1},
-		{{.weight = 0, .is_percent = true}, {.weight = -1}, 0, 0},
+		{{.weight = 50, .weight_is_percent = true}, {.weight = -1}, 0, 5},
+		{{.weight = 50, .weight_is_percent = true},
+		 {.weight = 10, .weight_is_percent = true},
+		 0,
+		 1},
+		{{.weight = 1, .weight_is_percent = true}, {.weight = -1}, 0, 1},
+		{{.weight = 0, .weight_is_percent = true}, {.weight = -1}, 0, 0},
 		{{.weight = 7}, {.weight = -1}, 0, 7},
-		{{.weight = 0}, {.weight = 100, .is_percent = true}, 0, 0},
-		{{.weight = 8}, {.weight = 50, .is_percent = true}, 0, 4},
+		{{.weight = 0}, {.weight = 100, .weight_is_percent = true}, 0, 0},
+		{{.weight = 8}, {.weight = 50, .weight_is_percent = true}, 0, 4},
 		{{.weight = -1}, {.weight = -1}, 1234, 1234},
-		{{.weight = 50, .is_percent = true}, {.weight = -1}, 1234, 617},
+		{{.weight = 50, .weight_is_percent = true}, {.weight = -1}, 1234, 617},
 		{{.weight = 7}, {.weight = -1}, 1234, 863},
 	};
 
@@ -152,8 +155,10 @@ static void test_derives_server_weight_from_check_results(void **state)
 		struct scene scene;
 
 		scene_set(&scene, 2);
-		scene.results[0] = result_of(true, true, cases[i].a.weight, cases[i].a.is_percent);
-		scene.results[1] = result_of(true, true, cases[i].b.weight, cases[i].b.is_percent);
+		scene.results[0] =
+			result_of(true, true, cases[i].a.weight, cases[i].a.weight_is_percent);
+		scene.results[1] =
+			result_of(true, true, cases[i].b.weight, cases[i].b.weight_is_percent);
 		scene.state.traffic_weight = cases[i].traffic_weight;
 		(void)look(&scene, NULL, false, 1);
 		assert_int_equal(scene.state.weight, cases[i].want);
@@ -192,12 +197,12 @@ static void test_manual_override_takes_precedence_over_checks(void **state)
 	(void)look(&scene, &override, false, 1);
 	assert_int_equal(scene.state.weight, 0);
 	assert_true(scene.state.alive);
-	assert_false(scene.state.removed);
+	assert_false(scene.state.omit_from_table);
 	assert_int_equal(look(&scene, &override, true, 2), SERVER_WEIGHT_CHANGED);
-	assert_true(scene.state.removed);
+	assert_true(scene.state.omit_from_table);
 	override.mode = OVERRIDE_MAINT;
 	(void)look(&scene, &override, false, 3);
-	assert_true(scene.state.removed);
+	assert_true(scene.state.omit_from_table);
 	assert_int_equal(look(&scene, NULL, false, 4), SERVER_WEIGHT_CHANGED);
 	assert_int_equal(scene.state.weight, 7);
 }

@@ -30,7 +30,7 @@ static void test_deadline_expires_on_time(void **state)
 /* Rounding down would cause a busy loop during the last fraction of a millisecond. */
 static void test_remaining_time_rounds_up(void **state)
 {
-	struct deadline deadline = {.at = clock_ns(CLOCK_MONOTONIC) + 900000};
+	struct deadline deadline = {.at_ns = clock_ns(CLOCK_MONOTONIC) + 900000};
 
 	assert_int_equal(deadline_left(&deadline), 1);
 }
@@ -54,9 +54,9 @@ static void test_nested_deadline_is_capped_by_parent(void **state)
 
 	assert_in_range(deadline_left(&part), 1, 1000);
 	part = deadline_within(&whole, 120000);
-	assert_true(part.at == whole.at);
+	assert_true(part.at_ns == whole.at_ns);
 	part = deadline_within(&whole, LLONG_MAX);
-	assert_true(part.at == whole.at);
+	assert_true(part.at_ns == whole.at_ns);
 }
 
 int main(void)

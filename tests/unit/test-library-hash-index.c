@@ -29,7 +29,7 @@ static void test_small_index_scans_without_allocating(void **state)
 {
 	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;
 
-	hash_index_open(&lookup, HASH_INDEX_MIN_ITEMS - 1);
+	hash_index_allocate(&lookup, HASH_INDEX_MIN_ITEMS - 1);
 	hash_index_add(&lookup, 7, 3);
 	hash_index_remove(&lookup, 7, 3);
 	assert_int_equal(named(&lookup, 7, 3, 5), 5);
@@ -42,13 +42,13 @@ static void test_large_index_needs_few_probes(void **state)
 	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;
 	size_t steps = 0;
 
-	hash_index_open(&lookup, MANY);
+	hash_index_allocate(&lookup, MANY);
 	for (size_t i = MANY; i-- > 0;)
 		hash_index_add(&lookup, i * 0x9e3779b97f4a7c15ULL, i);
 	for (size_t i = 0; i < MANY; i++)
 		steps += named(&lookup, i * 0x9e3779b97f4a7c15ULL, i, MANY);
 	assert_in_range(steps, MANY, 3 * MANY);
-	hash_index_open(&lookup, MANY);
+	hash_index_allocate(&lookup, MANY);
 	assert_int_equal(named(&lookup, 0, SIZE_MAX, MANY), 0);
 }
 
@@ -56,7 +56,7 @@ static void test_removal_keeps_collision_order(void **state)
 {
 	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;
 
-	hash_index_open(&lookup, MANY);
+	hash_index_allocate(&lookup, MANY);
 	for (size_t i = 4; i-- > 0;)
 		hash_index_add(&lookup, 5, i);
 	for (size_t i = 0; i < 4; i++)
@@ -77,15 +77,15 @@ static void test_removing_an_array_item_shifts_later_positions(void **state)
 {
 	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;
 
-	hash_index_open(&lookup, MANY);
+	hash_index_allocate(&lookup, MANY);
 	for (size_t i = 0; i < MANY; i++)
 		hash_index_add(&lookup, i, i);
-	hash_index_close_gap(&lookup, 10, 10);
+	hash_index_remove_and_shift(&lookup, 10, 10);
 	for (size_t i = 0; i < MANY; i++)
 		(void)named(&lookup, i, i == 10 ? SIZE_MAX : i - (i > 10), MANY);
 	hash_index_add(&lookup, 10, MANY - 1);
 	(void)named(&lookup, 10, MANY - 1, MANY);
-	hash_index_close_gap(&lookup, 0, 0);
+	hash_index_remove_and_shift(&lookup, 0, 0);
 	(void)named(&lookup, 1, 0, MANY);
 	(void)named(&lookup, 10, MANY - 2, MANY);
 }

@@ -22,7 +22,7 @@ static void need_landlock(void)
 	static const char *const nowhere[] = {NULL};
 	AUTO_CLOSE int rules = -1;
 
-	assert_int_equal(landlock_open(nowhere, &rules), 0);
+	assert_int_equal(landlock_build_ruleset(nowhere, &rules), 0);
 	if (rules < 0)
 		skip();
 }

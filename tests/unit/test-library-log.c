@@ -31,7 +31,7 @@ static void say(int level, bool quiet, char *text, size_t size)
 
 	log_init(&log, "vip", "web");
 	if (quiet)
-		log_quiet_line(&log, level, "event %d", 7);
+		log_line_no_stderr(&log, level, "event %d", 7);
 	else
 		log_line(&log, level, "event %d", 7);
 	capture_end(&capture, text, size);
@@ -159,7 +159,7 @@ static void test_terminal_shows_all_but_quiet_messages(void **state)
 	assert_true(side >= 0 && dup2(side, STDERR_FILENO) == STDERR_FILENO);
 	let("HA_LOGFILE", scratch_path(*state, "log"));
 	log_init(&log, "vip", "web");
-	log_quiet_line(&log, LOG_INFO, "silent");
+	log_line_no_stderr(&log, LOG_INFO, "silent");
 	log_line(&log, LOG_INFO, "spoken");
 	(void)dup2(saved, STDERR_FILENO);
 	assert_true(read(terminal, text, sizeof(text) - 1) > 0);

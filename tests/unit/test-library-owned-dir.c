@@ -74,18 +74,18 @@ static void test_opening_subdirectory_rejects_symlinks_and_dot_dot(void **state)
 	AUTO_CLOSE int made = -1;
 	int entered = -1;
 
-	assert_int_equal(owned_dir_make(dir, "a", &made), 0);
+	assert_int_equal(owned_dir_make_subdir(dir, "a", &made), 0);
 	assert_int_equal(mkdirat(made, "b", 0700), 0);
-	assert_int_equal(owned_dir_enter(dir, "a/b", &entered), 0);
+	assert_int_equal(owned_dir_open_subdir(dir, "a/b", &entered), 0);
 	(void)close(entered);
-	assert_int_equal(owned_dir_make(dir, "a", &entered), 0);
+	assert_int_equal(owned_dir_make_subdir(dir, "a", &entered), 0);
 	(void)close(entered);
 	assert_int_equal(symlinkat("a", dir, "link"), 0);
-	assert_int_equal(owned_dir_enter(dir, "link", &entered), -ELOOP);
-	assert_int_equal(owned_dir_enter(dir, "link/b", &entered), -ELOOP);
-	assert_int_equal(owned_dir_make(dir, "link", &entered), -ELOOP);
-	assert_int_equal(owned_dir_enter(dir, "..", &entered), -EXDEV);
-	assert_int_equal(owned_dir_enter(dir, "none", &entered), -ENOENT);
+	assert_int_equal(owned_dir_open_subdir(dir, "link", &entered), -ELOOP);
+	assert_int_equal(owned_dir_open_subdir(dir, "link/b", &entered), -ELOOP);
+	assert_int_equal(owned_dir_make_subdir(dir, "link", &entered), -ELOOP);
+	assert_int_equal(owned_dir_open_subdir(dir, "..", &entered), -EXDEV);
+	assert_int_equal(owned_dir_open_subdir(dir, "none", &entered), -ENOENT);
 }
 
 static void test_remove_files_keeps_subdirectories(void **state)
@@ -109,7 +109,7 @@ static void test_remove_does_not_follow_symlinks(void **state)
 
 	scratch_write(*state, "precious", "kept");
 	assert_int_equal(mkdirat(dir, "tree", 0700), 0);
-	assert_int_equal(owned_dir_enter(dir, "tree", &deep), 0);
+	assert_int_equal(owned_dir_open_subdir(dir, "tree", &deep), 0);
 	assert_int_equal(symlinkat("../precious", deep, "file"), 0);
 	assert_int_equal(symlinkat("..", deep, "directory"), 0);
 	assert_int_equal(mkdirat(deep, "below", 0700), 0);
@@ -132,7 +132,7 @@ static void test_removes_deeply_nested_directories(void **state)
 		int next = -1;
 
 		assert_int_equal(mkdirat(at, "d", 0700), 0);
-		assert_int_equal(owned_dir_enter(at, "d", &next), 0);
+		assert_int_equal(owned_dir_open_subdir(at, "d", &next), 0);
 		(void)close(at);
 		at = next;
 	}
@@ -149,11 +149,11 @@ static void test_rejects_file_the_user_cannot_read(void **state)
 	(void)snprintf(path, sizeof(path), "%s", scratch_path(*state, "secret"));
 	assert_int_equal(chmod(scratch_path(*state, "."), 0755), 0);
 	assert_int_equal(chmod(path, 0600), 0);
-	assert_int_equal(owned_file_open(path, STRANGER, &fd), -EPERM);
-	assert_int_equal(owned_file_open(path, getuid(), &fd), 0);
+	assert_int_equal(file_open_as_user(path, STRANGER, &fd), -EPERM);
+	assert_int_equal(file_open_as_user(path, getuid(), &fd), 0);
 	(void)close(fd);
 	assert_int_equal(chmod(path, 0644), 0);
-	assert_int_equal(owned_file_open(path, STRANGER, &fd), 0);
+	assert_int_equal(file_open_as_user(path, STRANGER, &fd), 0);
 	(void)close(fd);
 }
 
@@ -169,15 +169,15 @@ static void test_rejects_link_into_inaccessible_directory(void **state)
 	assert_int_equal(chmod(scratch_path(*state, "closed/file"), 0644), 0);
 	assert_int_equal(symlink("closed/file", scratch_path(*state, "link")), 0);
 	assert_int_equal(prctl(PR_SET_PDEATHSIG, SIGTERM), 0);
-	assert_int_equal(owned_file_open(scratch_path(*state, "link"), STRANGER, &fd), -EPERM);
-	assert_int_equal(owned_file_open(scratch_path(*state, "closed/file"), STRANGER, &fd),
+	assert_int_equal(file_open_as_user(scratch_path(*state, "link"), STRANGER, &fd), -EPERM);
+	assert_int_equal(file_open_as_user(scratch_path(*state, "closed/file"), STRANGER, &fd),
 			 -EPERM);
 
 	/* The caller's permissions and settings are restored. */
 	assert_int_equal(prctl(PR_GET_PDEATHSIG, &death_signal), 0);
 	assert_int_equal(death_signal, SIGTERM);
 	assert_int_equal(chmod(scratch_path(*state, "closed"), 0755), 0);
-	assert_int_equal(owned_file_open(scratch_path(*state, "link"), STRANGER, &fd), 0);
+	assert_int_equal(file_open_as_user(scratch_path(*state, "link"), STRANGER, &fd), 0);
 	(void)close(fd);
 }
 

@@ -44,7 +44,7 @@ static void launched(const struct privileges *most, struct buf *status)
 
 	assert_int_equal(pipe(ends), 0);
 	launch.argv = argv;
-	launch.output = ends[1];
+	launch.stdout_fd = ends[1];
 	launch.max_privileges = most;
 	assert_int_equal(launch_start(&launch, &pid, &pidfd), 0);
 	(void)close(ends[1]);

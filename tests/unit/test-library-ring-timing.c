@@ -36,36 +36,36 @@ static const struct row {
 
 	{"corosync was asked just now",
 	 &usual,
-	 {.confirmed_at = PROOF, .queried_at = PROOF + 2000},
+	 {.confirmed_at = PROOF, .ping_sent_at = PROOF + 2000},
 	 2100,
 	 1907},
 	{"it does not answer: others need a ring, too",
 	 &usual,
-	 {.confirmed_at = PROOF, .queried_at = PROOF + 2000},
+	 {.confirmed_at = PROOF, .ping_sent_at = PROOF + 2000},
 	 4100,
 	 3930},
-	{"they have one", &usual, {.confirmed_at = PROOF, .queried_at = PROOF + 2000}, 8030, -1},
+	{"they have one", &usual, {.confirmed_at = PROOF, .ping_sent_at = PROOF + 2000}, 8030, -1},
 	{"with a device, too",
 	 &with_device,
-	 {.confirmed_at = PROOF, .queried_at = PROOF + 2000},
+	 {.confirmed_at = PROOF, .ping_sent_at = PROOF + 2000},
 	 8030,
 	 -1},
 	{"it stopped to answer late",
 	 &usual,
-	 {.confirmed_at = PROOF, .queried_at = PROOF + 8000},
+	 {.confirmed_at = PROOF, .ping_sent_at = PROOF + 8000},
 	 8030,
 	 1977},
 	{"and is given up then",
 	 &usual,
-	 {.confirmed_at = PROOF, .queried_at = PROOF + 8000},
+	 {.confirmed_at = PROOF, .ping_sent_at = PROOF + 8000},
 	 10007,
 	 -1},
 	{"quick rings: the answer has its time",
 	 &quick,
-	 {.confirmed_at = PROOF, .queried_at = PROOF + 2000},
+	 {.confirmed_at = PROOF, .ping_sent_at = PROOF + 2000},
 	 2530,
 	 470},
-	{"but no more", &quick, {.confirmed_at = PROOF, .queried_at = PROOF + 2000}, 3000, -1},
+	{"but no more", &quick, {.confirmed_at = PROOF, .ping_sent_at = PROOF + 2000}, 3000, -1},
 	{"it answers again, after too long",
 	 &usual,
 	 {.confirmed_at = PROOF, .corosync_stalled = true},
@@ -90,7 +90,8 @@ static void test_computes_time_until_expiry(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		const struct row *row = &rows[i];
 		long long wait = -2;
-		const bool over = ring_expired(row->timing, &row->doubt, PROOF + row->now, &wait);
+		const bool over =
+			quorum_grace_expired(row->timing, &row->doubt, PROOF + row->now, &wait);
 
 		print_message("%s\n", row->what);
 		assert_int_equal(over ? -1 : wait, row->wait);
@@ -104,7 +105,7 @@ static void test_quorum_expiry_needs_at_most_three_wakeups(void **state)
 		long long now = PROOF, wait = 0;
 		int looks = 0;
 
-		while (!ring_expired(rows[i].timing, &rows[i].doubt, now, &wait)) {
+		while (!quorum_grace_expired(rows[i].timing, &rows[i].doubt, now, &wait)) {
 			assert_true(wait > 0);
 			assert_true(++looks <= 3);
 			now += wait;

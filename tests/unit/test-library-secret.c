@@ -32,7 +32,7 @@ static void test_token_is_first_word_without_quotes(void **state)
 
 		assert_int_equal(secret_copy(cases[i].text, NULL, &secret), 0);
 		for (int again = 0; again < 2; again++) {
-			const char *token = secret_token(&secret);
+			const char *token = secret_first_word(&secret);
 
 			if (cases[i].token)
 				assert_string_equal(token ? token : "(none)", cases[i].token);
@@ -40,7 +40,7 @@ static void test_token_is_first_word_without_quotes(void **state)
 				assert_null(token);
 		}
 	}
-	assert_null(secret_token(&SECRET_INIT));
+	assert_null(secret_first_word(&SECRET_INIT));
 }
 
 static void test_finds_value_by_key(void **state)
@@ -69,12 +69,13 @@ static void test_finds_value_by_key(void **state)
 		AUTO_SECRET struct secret value = SECRET_INIT;
 
 		assert_int_equal(secret_copy(cases[i].text, NULL, &secret), 0);
-		assert_int_equal(secret_value(&secret, cases[i].name, &value),
+		assert_int_equal(secret_find_value(&secret, cases[i].name, &value),
 				 cases[i].value ? 0 : -ENOENT);
 		if (cases[i].value)
 			assert_string_equal(value.text, cases[i].value);
 	}
-	assert_int_equal(secret_value(&SECRET_INIT, "A", &(struct secret){.text = NULL}), -ENOENT);
+	assert_int_equal(secret_find_value(&SECRET_INIT, "A", &(struct secret){.text = NULL}),
+			 -ENOENT);
 }
 
 /*
@@ -175,7 +176,7 @@ static void test_password_file_is_decoded_and_validated(void **state)
 		assert_int_equal(!r, saved[i].password != NULL);
 		if (saved[i].password)
 			assert_string_equal(secret.text, saved[i].password);
-		word = r ? fault.reason : secret_warning(secret.text);
+		word = r ? fault.reason : secret_password_warning(secret.text);
 		assert_int_equal(!word, !saved[i].word);
 		if (word && saved[i].word)
 			assert_non_null(strstr(word, saved[i].word));

@@ -60,14 +60,14 @@ static void test_plan_sets_user_and_output_file(void **state)
 	static const char *const argv[] = {"/bin/sh", "-c", "id -u; id -G; echo said >&2", NULL};
 	const struct deadline deadline = deadline_in(5000);
 	AUTO_BUF struct buf output = BUF_INIT, file = BUF_INIT;
-	struct spawn_options plan = {.argv = argv, .input = -1, .user = 65534, .group = 65533};
+	struct spawn_options plan = {.argv = argv, .stdin_fd = -1, .user = 65534, .group = 65533};
 	char expected[32];
 	int status = -1;
 
 	scratch_write(*state, "out", "");
-	plan.output = open(scratch_path(*state, "out"), O_WRONLY | O_CLOEXEC);
+	plan.stdout_fd = open(scratch_path(*state, "out"), O_WRONLY | O_CLOEXEC);
 	assert_int_equal(spawn_run_with(&plan, &deadline, &output, &status), 0);
-	(void)close(plan.output);
+	(void)close(plan.stdout_fd);
 	assert_int_equal(status, 0);
 	assert_string_equal(output.data, "said\n");
 	assert_int_equal(file_read(scratch_path(*state, "out"), 1000, &file), 0);

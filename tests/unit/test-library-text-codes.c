@@ -34,7 +34,7 @@ static void test_base64_encodes_and_decodes(void **state)
 		AUTO_BUF struct buf url = BUF_INIT;
 		char bytes[8];
 
-		base64_encode(&plain, cases[i].bytes, length, BASE64_PLAIN);
+		base64_encode(&plain, cases[i].bytes, length, BASE64_STANDARD);
 		base64_encode(&url, cases[i].bytes, length, BASE64_URL);
 		assert_string_equal(plain.data, cases[i].plain);
 		assert_string_equal(url.data, cases[i].url);

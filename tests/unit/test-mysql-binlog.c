@@ -28,7 +28,7 @@ static int scan(struct binlog_search *search, const struct buf *log)
 
 static void finds_create_database(void **state)
 {
-	struct binlog_search search = {.databases = {"shop", "news"}, .count = 2};
+	struct binlog_search search = {.databases = {"shop", "news"}, .database_count = 2};
 	AUTO_BUF struct buf log = BUF_INIT;
 
 	begin(&log, 0);
@@ -38,30 +38,30 @@ static void finds_create_database(void **state)
 	assert_int_equal(scan(&search, &log), 0);
 	assert_true(search.has_create[0]);
 	assert_false(search.has_create[1]);
-	assert_false(binlog_has_all_databases(&search));
+	assert_false(binlog_creates_all_databases(&search));
 	assert_int_equal(search.created_at, BINLOG_FILE_TIME);
-	assert_false(search.purged);
+	assert_false(search.files_purged);
 
 	begin(&log, 1); /* a later file's list of earlier transactions does not indicate a purge */
 	binlog_file_add_query(&log, "news", "CREATE DATABASE /*!32312 IF NOT EXISTS*/ news");
 	assert_int_equal(scan(&search, &log), 0);
-	assert_true(binlog_has_all_databases(&search));
-	assert_false(search.purged);
+	assert_true(binlog_creates_all_databases(&search));
+	assert_false(search.files_purged);
 }
 
 static void detects_purged_files(void **state)
 {
-	struct binlog_search search = {.count = 0};
+	struct binlog_search search = {.database_count = 0};
 	AUTO_BUF struct buf log = BUF_INIT;
 
 	begin(&log, 2);
 	assert_int_equal(scan(&search, &log), 0);
-	assert_true(search.purged);
+	assert_true(search.files_purged);
 }
 
 static void tolerates_arbitrary_bytes(void **state)
 {
-	struct binlog_search search = {.databases = {"shop"}, .count = 1};
+	struct binlog_search search = {.databases = {"shop"}, .database_count = 1};
 	AUTO_BUF struct buf log = BUF_INIT;
 
 	buf_adds(&log, "text");
@@ -72,13 +72,13 @@ static void tolerates_arbitrary_bytes(void **state)
 		struct buf cut = {.data = log.data, .length = length};
 
 		assert_int_equal(scan(&search, &cut), 0);
-		assert_false(binlog_has_all_databases(&search));
+		assert_false(binlog_creates_all_databases(&search));
 	}
 	binlog_file_add(&log, 2, "\0\0\0\0\0\0\0\0\377\0\0\377\377", 13);
 	binlog_file_add(&log, 2, "", 0);
 	binlog_file_add(&log, 163, "", 0);
 	assert_int_equal(scan(&search, &log), 0);
-	assert_true(binlog_has_all_databases(&search));
+	assert_true(binlog_creates_all_databases(&search));
 }
 
 int main(void)

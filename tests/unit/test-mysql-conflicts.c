@@ -51,7 +51,8 @@ static void open_log(struct log *log, enum logfile_kind kind)
 	*log = (struct log){.set = {.kind = kind, .user = geteuid()},
 			    .index = memfd_create("index", MFD_CLOEXEC),
 			    .checksums = kind == LOGFILE_RELAY};
-	(void)snprintf(log->set.index, sizeof(log->set.index), "/proc/self/fd/%d", log->index);
+	(void)snprintf(log->set.index_path, sizeof(log->set.index_path), "/proc/self/fd/%d",
+		       log->index);
 	rotate(log);
 }
 
@@ -59,7 +60,7 @@ static void open_pair(struct pair *pair)
 {
 	open_log(&pair->relay, LOGFILE_RELAY);
 	open_log(&pair->binary, LOGFILE_BINARY);
-	pair->search = (struct conflicts){.relay.offset = 0};
+	pair->search = (struct conflicts){.relay_cursor.offset = 0};
 }
 
 /* Adds an update event. `columns` is the bitmap of both images. */

@@ -95,7 +95,7 @@ static const char *semisync_prefix(const char *version, bool legacy_plugins)
 {
 	const struct mysql_config config = {.socket = "unused"};
 	AUTO_CONTEXT struct context ctx = {.config = &config,
-					   .status.legacy_plugins = legacy_plugins};
+					   .status.legacy_semisync_plugins = legacy_plugins};
 
 	server_version = version;
 	assert_int_equal(context_connect(&ctx, 0), 0);

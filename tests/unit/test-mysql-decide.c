@@ -85,7 +85,7 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 					  .nodes = {{{"n1", "n1", 0}, {"n2", "n2", 0}}, 2}},
 				  .trigger = row->trigger,
 				  .server_pid = 1,
-				  .error = facts & NO_ANSWER ? -ECONNREFUSED : 0,
+				  .query_error = facts & NO_ANSWER ? -ECONNREFUSED : 0,
 				  .storage = facts & STORAGE_BAD  ? STORAGE_FAILING :
 					     facts & STORAGE_BACK ? STORAGE_RECOVERED :
 								    STORAGE_OK,
@@ -99,7 +99,7 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 							"epoch=3 writer=n2 sync=n1,n2 acks=n1,n2"),
 			 0);
 	ctx->repl.revision = 7;
-	ctx->repl.trust = TRUST_CURRENT;
+	ctx->repl.freshness = TRUST_CURRENT;
 	ctx->state = (struct node_state){.repl = ctx->repl,
 					 .state = was_primary ? STATE_PRIMARY : STATE_FOLLOWING};
 	describe_server(&ctx->status, facts);
@@ -238,7 +238,7 @@ static const struct row catch_ups[] = {
 	 {ACTION_READ_REPL_STATE, ACTION_RECORD_DEMOTION}, .flag = RECORD_PROMOTING},
 	{"recovery finished", TRIGGER_MONITOR, RESTARTED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_FINISH_START, ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_ALLOW_CANDIDACY}, FOLLOW_OK,
-	 RECORD_STARTING},
+	 RECORD_IN_CRASH_RECOVERY},
 };
 
 static const struct row storage_faults[] = {
@@ -297,13 +297,13 @@ static void test_silent_primary_keeps_its_role_until_the_timeout(void **state)
 	struct call call;
 
 	describe(&o, &call, &config, &(struct row){.trigger = TRIGGER_MONITOR, .facts = PRIMARY});
-	o.error = -ETIMEDOUT;
-	o.silence_tolerated = true;
+	o.query_error = -ETIMEDOUT;
+	o.timeout_tolerated = true;
 	for (o.storage = STORAGE_OK; o.storage <= STORAGE_RECOVERED; o.storage++) {
 		assert_int_equal(decide(&o, &problem).state, ROLE_DEGRADED);
 		assert_int_equal(decide_score(&o, ROLE_DEGRADED), SCORE_PRIMARY);
 	}
-	o.silence_tolerated = false;
+	o.timeout_tolerated = false;
 	assert_int_equal(decide(&o, &problem).state, ROLE_DEGRADED);
 	assert_int_equal(decide_score(&o, ROLE_DEGRADED), SCORE_UNPROMOTABLE);
 	o.storage = STORAGE_OK;

@@ -90,14 +90,14 @@ static void test_full_copy_is_flushed_before_marked_complete(void **state)
 	assert_int_equal(mkdir(datadir, 0700), 0);
 	assert_int_equal(record_set(&copied, "from", "a"), 0);
 	assert_int_equal(staging_open(&staging, &call, &config), 0);
-	assert_int_equal(staging_begin(&staging), 0);
+	assert_int_equal(staging_create_dirs(&staging), 0);
 	sync_log_begin(scratch->directory, NULL);
 	sync_log_fail(1);
-	assert_int_equal(staging_finish(&staging, &copied), -EIO);
+	assert_int_equal(staging_mark_complete(&staging, &copied), -EIO);
 	assert_false(staging_is_complete(&config));
-	assert_int_equal(staging_begin(&staging), 0);
+	assert_int_equal(staging_create_dirs(&staging), 0);
 	sync_log_begin(scratch->directory, "db.copy/data/" STAGING_COPY_INFO_FILE);
-	assert_int_equal(staging_finish(&staging, &copied), 0);
+	assert_int_equal(staging_mark_complete(&staging, &copied), 0);
 	assert_string_equal(sync_log(), "syncfs(db.copy) syncfs(db.copy)+");
 	assert_true(staging_is_complete(&config));
 }
@@ -116,11 +116,11 @@ static void test_cross_filesystem_move_flushes_before_deleting(void **state)
 			       scratch_path(scratch, i ? "to" : "from"));
 		assert_int_equal(mkdir(datadirs[i], 0700), 0);
 		assert_int_equal(staging_open(i ? &to : &from, &call, &configs[i]), 0);
-		assert_int_equal(staging_begin(i ? &to : &from), 0);
+		assert_int_equal(staging_create_dirs(i ? &to : &from), 0);
 	}
 	scratch_write(scratch, "from.copy/data/table", "rows");
 	sync_log_begin(scratch->directory, "from.copy/data/table");
-	assert_int_equal(staging_move_from(&to, &from), 0);
+	assert_int_equal(staging_import_copy(&to, &from), 0);
 	assert_string_equal(sync_log(), "fsync(to.copy/data/quorate.part)+ fsync(to.copy/data)+");
 }
 

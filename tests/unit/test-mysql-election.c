@@ -26,7 +26,8 @@ static void vote(struct election_vote *vote, const char *text)
 				       .is_final = !strchr(flags, '!'),
 				       .may_lack_commits = strchr(flags, '?')};
 	(void)snprintf(vote->node, sizeof(vote->node), "%s", node);
-	assert_int_equal(gtid_parse(&vote->received, strcmp(position, "-") ? position : ""), 0);
+	assert_int_equal(gtid_parse(&vote->received_gtids, strcmp(position, "-") ? position : ""),
+			 0);
 }
 
 static const char full[] = "epoch=7 writer=a sync=a,b,c acks=a,b,c";
@@ -99,7 +100,7 @@ static void test_election_picks_most_advanced_voter_or_refuses(void **state)
 		if (decisions[i].best)
 			assert_string_equal(best->node, decisions[i].best);
 		while (count)
-			gtid_release(&votes[--count].received);
+			gtid_release(&votes[--count].received_gtids);
 	}
 }
 
@@ -113,14 +114,14 @@ static void test_first_election_tolerates_one_missing_node(void **state)
 	struct repl_state repl;
 
 	assert_int_equal(node_names_parse(&nodes, "a,b,c"), 0);
-	repl = repl_state_resolve(&(struct repl_state_copies){.configured = nodes});
+	repl = repl_state_resolve(&(struct repl_state_copies){.configured_nodes = nodes});
 	vote(&votes[0], "a -");
 	vote(&votes[1], "b 0-1-1");
 	votes[0].epoch = votes[1].epoch = 0;
 	assert_int_equal(election_decide(&repl, "a", votes, 1, &best, &fault), ELECTION_INCOMPLETE);
 	assert_int_equal(election_decide(&repl, "a", votes, 2, &best, &fault), ELECTION_BEHIND);
 	assert_string_equal(best->node, "b");
-	gtid_release(&votes[1].received);
+	gtid_release(&votes[1].received_gtids);
 }
 
 static void assert_repl_state(const struct repl_state *repl, const char *wanted)
@@ -215,7 +216,7 @@ static void test_cold_start_needs_every_member(void **state)
 	assert_non_null(strstr(fault.reason, "a has not voted"));
 	assert_int_equal(election_decide(&repl, "b", votes, 3, &best, &fault), ELECTION_BEHIND);
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
-		gtid_release(&votes[i].received);
+		gtid_release(&votes[i].received_gtids);
 }
 
 /* A primary that has lost its announcement was out of the cluster, and may have been replaced. */
@@ -228,7 +229,7 @@ static void test_returning_primary_yields_to_newer_epoch_in_cib(void **state)
 	assert_int_equal(repl_state_parse(&copies.cib_option, "epoch=8 writer=b sync=b acks=b,c"),
 			 0);
 	own.revision = 3;
-	copies.configured = own.acks;
+	copies.configured_nodes = own.ack_nodes;
 	repl_state_copies_add_stored(&copies, "a", &own);
 	assert_int_equal(repl_state_resolve(&copies).epoch, 8);
 	repl_state_copies_add_announced(&copies, "a", &own);
@@ -245,20 +246,20 @@ static void test_cib_state_from_older_release_needs_local_confirmation(void **st
 	assert_int_equal(repl_state_parse(&copies.cib_option, "epoch=8 writer=b sync=b,c acks=b,c"),
 			 0);
 	previous.revision = 3;
-	copies.configured = previous.acks;
+	copies.configured_nodes = previous.ack_nodes;
 	repl_state_copies_add_announced(&copies, "a", &previous);
-	assert_int_equal(repl_state_resolve(&copies).trust, TRUST_CIB_ONLY);
+	assert_int_equal(repl_state_resolve(&copies).freshness, TRUST_CIB_ONLY);
 
 	/* "c" replicated from it before its own upgrade. */
-	copies.datadir = copies.cib_option;
-	assert_int_equal(repl_state_resolve(&copies).trust, TRUST_CURRENT);
+	copies.datadir_copy = copies.cib_option;
+	assert_int_equal(repl_state_resolve(&copies).freshness, TRUST_CURRENT);
 
 	/* After the upgrade, only its stored copy proves that it has replicated in that epoch. */
 	copies.no_local_copy = false;
 	repl_state_copies_add_stored(&copies, "c", &previous);
-	assert_int_equal(repl_state_resolve(&copies).trust, TRUST_CIB_ONLY);
+	assert_int_equal(repl_state_resolve(&copies).freshness, TRUST_CIB_ONLY);
 	repl_state_copies_add_stored(&copies, "c", &copies.cib_option);
-	assert_int_equal(repl_state_resolve(&copies).trust, TRUST_CURRENT);
+	assert_int_equal(repl_state_resolve(&copies).freshness, TRUST_CURRENT);
 	assert_int_equal(repl_state_resolve(&copies).epoch, 8);
 }
 
@@ -289,10 +290,10 @@ static void test_election_enforces_long_minimum_gtid_position(void **state)
 	repl_state_print_full(&repl, &text);
 	assert_int_equal(repl_state_parse_full(&repl, text.data), 0);
 	for (int last = 8; last <= 10; last++) {
-		long_position(&own.received, last);
+		long_position(&own.received_gtids, last);
 		assert_int_equal(election_decide(&repl, "a", &own, 1, &best, &fault),
 				 last < 9 ? ELECTION_INCOMPLETE : ELECTION_WON);
-		gtid_release(&own.received);
+		gtid_release(&own.received_gtids);
 	}
 }
 

@@ -15,7 +15,7 @@ static void expect(const char *text, const char *wanted)
 {
 	char reason[ERROR_LOG_REASON_MAX];
 
-	error_log_reason(text, reason);
+	error_log_find_exit_reason(text, reason);
 	assert_string_equal(reason, wanted);
 }
 
@@ -48,9 +48,9 @@ static void log_name_without_extension_gets_err_suffix(void **state)
 {
 	char path[PATH_MAX];
 
-	error_log_name("/var/log/my.d/error", path);
+	error_log_resolve_path("/var/log/my.d/error", path);
 	assert_string_equal(path, "/var/log/my.d/error.err");
-	error_log_name("/var/log/mysql/error.log", path);
+	error_log_resolve_path("/var/log/mysql/error.log", path);
 	assert_string_equal(path, "/var/log/mysql/error.log");
 }
 

@@ -19,14 +19,14 @@
 static void report(struct peer_report *report, const char *text)
 {
 	char node[16] = "", position[64] = "", state[16] = "frozen";
-	struct fields f = {.rest = state};
+	struct fields f = {.unparsed_text = state};
 
 	assert_true(sscanf(text, "%15s %63s %15s", node, position, state) >= 2);
 	*report = (struct peer_report){.may_vote = true, .errant_count = strchr(text, '!') != NULL};
 	(void)snprintf(report->vote.node, sizeof(report->vote.node), "%s", node);
 	report->state = fields_next_choice(&f, "", state_names);
-	assert_false(f.invalid);
-	assert_int_equal(gtid_parse(&report->vote.received, position), 0);
+	assert_false(f.parse_failed);
+	assert_int_equal(gtid_parse(&report->vote.received_gtids, position), 0);
 }
 
 static const char full[] = "epoch=7 writer=a sync=a,b,c acks=a,b,c";

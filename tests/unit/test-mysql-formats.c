@@ -60,7 +60,7 @@ static void test_reads_released_state_file_formats(void **state)
 		assert_int_equal(node_state_parse(&read, files[i].text), 0);
 		assert_int_equal(read.state, files[i].state);
 		assert_int_equal(read.repl.epoch, 1);
-		assert_int_equal(read.repl.acks.count, 3);
+		assert_int_equal(read.repl.ack_nodes.count, 3);
 		assert_false(read.may_lack_commits);
 	}
 }

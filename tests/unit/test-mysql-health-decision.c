@@ -32,8 +32,8 @@ static struct node_names names(const char *text)
 
 static void set_up(struct scene *s, const char *nodes)
 {
-	*s = (struct scene){.repl = {.sync = names(nodes), .acks = names(nodes)}};
-	s->reports.count = s->repl.sync.count;
+	*s = (struct scene){.repl = {.sync_set = names(nodes), .ack_nodes = names(nodes)}};
+	s->reports.count = s->repl.sync_set.count;
 	for (size_t i = 0; i < s->reports.count; i++) {
 		struct peer_entry *entry = &s->reports.entries[i];
 
@@ -48,7 +48,7 @@ static void set_up(struct scene *s, const char *nodes)
 					 .reports = &s->reports,
 					 .node_count = s->reports.count,
 					 .now = NOW,
-					 .timeout = TIMEOUT,
+					 .health_timeout_ms = TIMEOUT,
 					 .has_committed = true};
 }
 
@@ -110,7 +110,7 @@ static void test_failed_storage_causes_failover_after_timeout(void **state)
 	s.facts.storage_failed = false;
 	s.facts.probe = PROBE_STORAGE_ERROR;
 	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, true);
-	s.facts.timeout = 0;
+	s.facts.health_timeout_ms = 0;
 	expect(&s, 10 * TIMEOUT, PROBLEM_STORAGE, true, false);
 }
 
@@ -122,9 +122,9 @@ static void test_failed_storage_demotes_one_of_two_primaries(void **state)
 	s.facts.has_committed = false;
 	report(&s, 'b')->health.can_take_over = false;
 	report(&s, 'b')->state = STATE_PRIMARY;
-	report(&s, 'b')->sync = names("a,b");
+	report(&s, 'b')->sync_set = names("a,b");
 	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, false);
-	report(&s, 'b')->sync = names("b");
+	report(&s, 'b')->sync_set = names("b");
 	expect(&s, TIMEOUT - 1, PROBLEM_STORAGE, true, false);
 	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, true);
 	s.repl.epoch = 1; /* b is a former primary */
@@ -186,7 +186,7 @@ static void test_a_cut_off_primary_keeps_its_replicas_in_sync(void **state)
 	/* Pacemaker does not demote it. */
 	expect(&s, 10 * TIMEOUT, PROBLEM_UNREACHABLE, false, true);
 	/* The administrator can still switch over. */
-	s.facts.timeout = 0;
+	s.facts.health_timeout_ms = 0;
 	expect(&s, 10 * TIMEOUT, PROBLEM_UNREACHABLE, true, false);
 }
 
@@ -197,9 +197,9 @@ static void test_unreachable_primary_stays_while_it_serves_clients(void **state)
 	close_port(&s, "a,b,c");
 	s.facts.has_clients = true;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, true, true);
-	s.facts.timeout = 0;
+	s.facts.health_timeout_ms = 0;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
-	s.facts.timeout = TIMEOUT;
+	s.facts.health_timeout_ms = TIMEOUT;
 	s.facts.idle_ms = s.facts.stalled_ms = 0;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
 
@@ -238,7 +238,7 @@ static void test_a_failover_needs_a_complete_election(void **state)
 	struct scene s;
 
 	close_port(&s, "a,b,c");
-	s.repl.sync = names("a");
+	s.repl.sync_set = names("a");
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
 
 	close_port(&s, "a,b,c");
@@ -248,7 +248,7 @@ static void test_a_failover_needs_a_complete_election(void **state)
 	close_port(&s, "a,b,c");
 	s.reports.entries[2].received_at = NOW - 10000;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
-	s.repl.sync = s.repl.acks = names("a,b");
+	s.repl.sync_set = s.repl.ack_nodes = names("a,b");
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, true, true);
 }
 

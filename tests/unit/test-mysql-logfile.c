@@ -37,15 +37,15 @@ static void make_index(struct scratch *scratch, const char *lines, struct logfil
 {
 	*logs = (struct logfile_set){.user = user};
 	scratch_write(scratch, "relay.index", lines);
-	(void)snprintf(logs->index, sizeof(logs->index), "%s",
+	(void)snprintf(logs->index_path, sizeof(logs->index_path), "%s",
 		       scratch_path(scratch, "relay.index"));
-	assert_int_equal(chmod(logs->index, 0644), 0);
+	assert_int_equal(chmod(logs->index_path, 0644), 0);
 }
 
 static void log_names_are_resolved_relative_to_index_file(void **state)
 {
-	const struct logfile_set logs = {.index = "/srv/logs/relay.index"},
-				 bare = {.index = "relay.index"};
+	const struct logfile_set logs = {.index_path = "/srv/logs/relay.index"},
+				 bare = {.index_path = "relay.index"};
 	AUTO_FREE char *beside = logfile_path(&logs, "./relay.000001");
 	AUTO_FREE char *absolute = logfile_path(&logs, "/var/relay.000001");
 	AUTO_FREE char *here = logfile_path(&bare, "relay.000001");
@@ -79,7 +79,7 @@ static void relay_log_scan_terminates(void **state)
 {
 	struct scratch *scratch = *state;
 	AUTO_GTID struct gtid_set none = GTID_SET_INIT(GTID_MARIADB);
-	AUTO_LOG_SCAN struct log_scan relay = {.count = 0};
+	AUTO_LOG_SCAN struct log_scan relay = {.transaction_count = 0};
 	struct fault fault = FAULT_INIT;
 	struct logfile_set logs;
 
@@ -93,14 +93,15 @@ static void missing_index_means_empty_log(void **state)
 {
 	struct scratch *scratch = *state;
 	AUTO_GTID struct gtid_set none = GTID_SET_INIT(GTID_MARIADB);
-	AUTO_LOG_SCAN struct log_scan relay = {.count = 1};
+	AUTO_LOG_SCAN struct log_scan relay = {.transaction_count = 1};
 	struct logfile_set logs = {.user = user};
 	struct fault fault = FAULT_INIT;
 
-	(void)snprintf(logs.index, sizeof(logs.index), "%s", scratch_path(scratch, "relay.index"));
+	(void)snprintf(logs.index_path, sizeof(logs.index_path), "%s",
+		       scratch_path(scratch, "relay.index"));
 	assert_int_equal(log_scan_unapplied(&relay, &logs, &none, NULL, &fault), 0);
 	assert_int_equal(fault.kind, FAULT_NONE);
-	assert_false(relay.count);
+	assert_false(relay.transaction_count);
 }
 
 int main(void)

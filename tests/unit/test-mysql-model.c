@@ -88,7 +88,7 @@ static bool is_indispensable(const struct world *w, const struct node *node)
 	for (const struct node *n = w->nodes; n < w->nodes + w->count; n++)
 		announced |= n != node && !n->cut_off && n->announced.epoch;
 	return !announced ||
-	       (w->latest.sync.count == 1 && node_names_has(&w->latest.sync, node->name));
+	       (w->latest.sync_set.count == 1 && node_names_has(&w->latest.sync_set, node->name));
 }
 
 static void check_liveness(struct world *w, unsigned walk, int step)
@@ -198,7 +198,7 @@ static void start_in_sync(struct world *w)
 	serve(w, &w->nodes[0]);
 	for (int i = 0; i < w->count; i++)
 		event_refresh(w, &w->nodes[i]);
-	assert_int_equal(w->latest.sync.count, 3);
+	assert_int_equal(w->latest.sync_set.count, 3);
 }
 
 /* It returns unfenced, and only the disk of its stopped successor records the later epoch. */

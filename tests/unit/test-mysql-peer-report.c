@@ -33,10 +33,10 @@ static void test_report_round_trip(void **state)
 	assert_true(report.vote.is_final);
 	assert_true(report.vote.may_lack_commits);
 	assert_int_equal(report.vote.epoch, 7);
-	assert_int_equal(report.ring_node, 1);
+	assert_int_equal(report.ring_node_id, 1);
 	assert_int_equal(report.ring_seq, 1234);
-	assert_int_equal(report.reply_to.node, 3);
-	assert_int_equal(report.reply_to.number, 9);
+	assert_int_equal(report.reply_to.node_id, 3);
+	assert_int_equal(report.reply_to.sequence, 9);
 	assert_int_equal(report.semisync, SEMISYNC_REPLICA);
 	assert_string_equal(report.promotion_timing, "7@1763790000:ledger=12,votes=3");
 	assert_int_equal(report.lag, PEER_REPORT_LAG_UNKNOWN);
@@ -51,8 +51,8 @@ static void test_peer_report_carries_backlog_and_long_write(void **state)
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	assert_int_equal(peer_report_parse(&report, line, strlen(line)), 0);
-	assert_int_equal(report.backlog, 12);
-	assert_int_equal(report.longest_write, 340);
+	assert_int_equal(report.apply_backlog, 12);
+	assert_int_equal(report.longest_write_s, 340);
 	peer_report_print(&report, &text);
 	assert_string_equal(text.data, line);
 }
@@ -75,16 +75,16 @@ static void test_detects_mariadb_or_mysql_from_reported_gtid(void **state)
 
 	replaced(text, "received=0-1-100,3-2-7", uuid);
 	assert_int_equal(peer_report_parse(&report, text, strlen(text)), 0);
-	assert_int_equal(report.vote.received.flavour, GTID_MYSQL);
-	assert_int_equal(gtid_count_transactions(&report.vote.received), 5);
+	assert_int_equal(report.vote.received_gtids.flavour, GTID_MYSQL);
+	assert_int_equal(gtid_count_transactions(&report.vote.received_gtids), 5);
 	peer_report_release(&report);
 	assert_int_equal(peer_report_parse(&report, REPORT, strlen(REPORT)), 0);
-	assert_int_equal(report.vote.received.flavour, GTID_MARIADB);
+	assert_int_equal(report.vote.received_gtids.flavour, GTID_MARIADB);
 	peer_report_release(&report);
-	report = (struct peer_report){.vote.received = GTID_SET_INIT(GTID_MYSQL)};
+	report = (struct peer_report){.vote.received_gtids = GTID_SET_INIT(GTID_MYSQL)};
 	replaced(text, "received=0-1-100,3-2-7", "received=");
 	assert_int_equal(peer_report_parse(&report, text, strlen(text)), 0);
-	assert_int_equal(report.vote.received.flavour, GTID_MYSQL);
+	assert_int_equal(report.vote.received_gtids.flavour, GTID_MYSQL);
 }
 
 static void test_rejects_invalid_peer_reports(void **state)
@@ -119,7 +119,7 @@ static void test_rejects_invalid_peer_reports(void **state)
 		replaced(text, bad[i][0], bad[i][1]);
 		print_message("%s\n", text);
 		assert_int_equal(peer_report_parse(&report, text, strlen(text)), -EINVAL);
-		assert_null(report.vote.received.ranges);
+		assert_null(report.vote.received_gtids.ranges);
 	}
 	assert_int_equal(peer_report_parse(&(struct peer_report){.lag = 0}, "", 0), -EINVAL);
 	assert_int_equal(peer_report_parse(&(struct peer_report){.lag = 0}, REPORT, sizeof(REPORT)),
@@ -140,13 +140,13 @@ static void test_node_with_unread_relay_logs_cannot_vote(void **state)
 static void test_query_round_trip(void **state)
 {
 	static const char text[] = "quorate-mysql 1 ask 2:77";
-	struct peer_query query = {.node = 0};
+	struct peer_query query = {.node_id = 0};
 	AUTO_PEER_REPORT struct peer_report report = {.lag = 0};
 	AUTO_BUF struct buf again = BUF_INIT;
 
 	assert_int_equal(peer_query_parse(&query, text, strlen(text)), 0);
-	assert_int_equal(query.node, 2);
-	assert_int_equal(query.number, 77);
+	assert_int_equal(query.node_id, 2);
+	assert_int_equal(query.sequence, 77);
 	peer_query_print(&query, &again);
 	assert_string_equal(again.data, text);
 	assert_int_equal(peer_query_parse(&query, REPORT, strlen(REPORT)), -EINVAL);
@@ -168,7 +168,7 @@ static void test_saves_and_loads_node_state_file(void **state)
 	assert_int_equal(read.state, STATE_PRIMARY);
 	assert_true(read.may_lack_commits);
 	assert_int_equal(read.repl.epoch, 3);
-	assert_string_equal(read.repl.acks.names[1], "b");
+	assert_string_equal(read.repl.ack_nodes.names[1], "b");
 	assert_int_equal(node_state_parse(&read, damaged), -EINVAL);
 	assert_int_equal(node_state_parse(&read, ""), -EINVAL);
 }

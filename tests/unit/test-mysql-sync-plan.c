@@ -30,7 +30,7 @@ static void assert_plan(const char *before, const struct sync_facts *facts, cons
 
 	assert_int_equal(repl_state_parse(&repl, before), 0);
 	plan = sync_plan_make(&repl, facts);
-	assert_true(node_names_equal(&plan.repl.sync, &wanted));
+	assert_true(node_names_equal(&plan.next_state.sync_set, &wanted));
 	assert_int_equal(plan.requires_ack, requires_ack);
 }
 
@@ -38,16 +38,16 @@ static void assert_plan(const char *before, const struct sync_facts *facts, cons
 static void test_keeps_waiting_for_unfenced_peer(void **state)
 {
 	struct sync_facts facts = {
-		.requires_ack = true, .commits_stalled = true, .unfenced = nodes("b")};
+		.requires_ack = true, .commits_stalled = true, .unfenced_nodes = nodes("b")};
 
 	assert_plan(PAIR, &facts, "a,b", true);
-	facts.majority = true;
+	facts.has_majority = true;
 	assert_plan(PAIR, &facts, "a", false);
 }
 
 static void test_commits_alone_after_peer_has_stopped(void **state)
 {
-	const struct sync_facts facts = {.requires_ack = true, .stopped = nodes("b")};
+	const struct sync_facts facts = {.requires_ack = true, .stopped_nodes = nodes("b")};
 
 	assert_plan(PAIR, &facts, "a", false);
 }
@@ -56,17 +56,17 @@ static void test_commits_alone_after_peer_has_stopped(void **state)
 static void test_remaining_replica_must_have_caught_up(void **state)
 {
 	struct sync_facts facts = {
-		.requires_ack = true, .stopped = nodes("c"), .connected = nodes("b")};
+		.requires_ack = true, .stopped_nodes = nodes("c"), .connected_nodes = nodes("b")};
 
 	assert_plan(THREE, &facts, "a", true);
-	facts.caught_up = facts.connected;
+	facts.caught_up_nodes = facts.connected_nodes;
 	assert_plan(THREE, &facts, "a,b", true);
 }
 
 static void test_replica_joins_sync_set_only_once_commits_require_acks(void **state)
 {
 	static const char alone[] = "epoch=7 writer=a sync=a acks=a,b";
-	struct sync_facts facts = {.connected = nodes("b"), .caught_up = nodes("b")};
+	struct sync_facts facts = {.connected_nodes = nodes("b"), .caught_up_nodes = nodes("b")};
 
 	assert_plan(alone, &facts, "a", true);
 	facts.requires_ack = true;

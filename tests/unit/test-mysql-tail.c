@@ -66,9 +66,9 @@ static void finds_binlog_transactions_that_another_server_lacks(void **state)
 	third = add_commit(&log, 3);
 	(void)add_commit(&log, 4);
 	assert_int_equal(find(&log, UUID ":1-4", &tail), 0);
-	assert_int_equal(tail.count, 0);
+	assert_int_equal(tail.transaction_count, 0);
 	assert_int_equal(find(&log, UUID ":1-2", &tail), 0);
-	assert_int_equal(tail.count, 2);
+	assert_int_equal(tail.transaction_count, 2);
 	assert_int_equal(tail.header_size, head);
 	assert_int_equal(tail.start_offset, third);
 	assert_false(tail.irreversible);
@@ -78,7 +78,7 @@ static void finds_binlog_transactions_that_another_server_lacks(void **state)
 	assert_int_equal(tail.start_offset, head);
 	/* a transaction that the other has follows one that it lacks, so nothing can be cut off */
 	assert_int_equal(find(&log, UUID ":1:4", &tail), 0);
-	assert_int_equal(tail.count, 0);
+	assert_int_equal(tail.transaction_count, 0);
 }
 
 static void flags_ddl_and_myisam_changes_as_irreversible(void **state)
@@ -116,7 +116,7 @@ static void damaged_and_foreign_logs_are_refused(void **state)
 	(void)add_commit(&log, 1);
 	log.length -= 5; /* truncated inside an event */
 	assert_int_equal(find(&log, "", &tail), 0);
-	assert_int_equal(tail.count, 1);
+	assert_int_equal(tail.transaction_count, 1);
 	for (size_t i = 0; i < 2; i++) {
 		binlog_file_start(&log);
 		binlog_file_add(&log, other[i], "", 0);

@@ -50,7 +50,7 @@ static int knock(void)
 /* Connects as a node. Returns 0 once the first message has arrived. */
 static int be_a_node(const char *secret)
 {
-	const struct tls_psk_options options = {.secret = secret, .timeout = 60000};
+	const struct tls_psk_options options = {.secret = secret, .timeout_ms = 60000};
 	char piece[TLS_PSK_MESSAGE_MAX + 1] = "";
 	AUTO_TLS_PSK struct tls_psk *tls = NULL;
 	struct fault fault = FAULT_INIT;
@@ -101,7 +101,7 @@ static void silent_clients_delay_no_other(void **state)
 	const struct log log = {.tag = "door"};
 	AUTO_TLS_LISTENER struct tls_listener listener = {
 		.fd = open_door(),
-		.options = {.is_server = true, .secret = SECRET, .timeout = 600000},
+		.options = {.is_server = true, .secret = SECRET, .timeout_ms = 600000},
 		.log = &log,
 	};
 	int strangers[STRANGERS];
@@ -114,7 +114,7 @@ static void silent_clients_delay_no_other(void **state)
 		_exit(be_a_node(SECRET));
 	welcome(&listener);
 	expect_end(node);
-	assert_int_equal(listener.count, STRANGERS);
+	assert_int_equal(listener.client_count, STRANGERS);
 	for (size_t i = 0; i < STRANGERS; i++)
 		cleanup_close(&strangers[i]);
 }
@@ -125,7 +125,7 @@ static void a_handshake_has_one_deadline(void **state)
 	const struct log log = {.tag = "door"};
 	AUTO_TLS_LISTENER struct tls_listener listener = {
 		.fd = open_door(),
-		.options = {.is_server = true, .secret = SECRET, .timeout = 3000},
+		.options = {.is_server = true, .secret = SECRET, .timeout_ms = 3000},
 		.log = &log,
 	};
 	const pid_t visitor = fork();
@@ -134,7 +134,7 @@ static void a_handshake_has_one_deadline(void **state)
 		_exit(be_slow() || !be_a_node("another") || be_a_node(SECRET));
 	welcome(&listener);
 	expect_end(visitor);
-	assert_int_equal(listener.count, 0);
+	assert_int_equal(listener.client_count, 0);
 }
 
 int main(void)

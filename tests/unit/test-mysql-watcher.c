@@ -20,7 +20,7 @@ static const struct write_fence_facts healthy = {
 	.writable = true,
 	.enabled = true,
 	.stopping_ms = -1,
-	.timeout = 10000,
+	.retire_timeout_ms = 10000,
 };
 
 static void expect(const struct write_fence_facts *facts, enum write_fence_decision decision)
@@ -124,7 +124,7 @@ static void test_later_peer_report_does_not_erase_answer_to_our_query(void **sta
 {
 	struct peer_reports reports = {.count = 0};
 
-	reports.self = 2;
+	reports.local_node_id = 2;
 	take(&reports, 1, 11,
 	     "node=db1 state=writer epoch=7 partial=0 settled=1 ring=1:8 asked=2:5 "
 	     "lag=-1 semi=off waiting=0 sync= office=- received=");
@@ -162,8 +162,8 @@ static void test_status_table_shows_primary_and_gtid_positions(void **state)
 	struct cluster_status status = {.resource = "db",
 					.self = "db2",
 					.reports = &reports,
-					.first_query = 50,
-					.last_query = 60,
+					.first_query_id = 50,
+					.last_query_id = 60,
 					.clustered = true,
 					.quorate = true,
 					.error = "",
@@ -193,7 +193,7 @@ static void test_status_table_shows_primary_and_gtid_positions(void **state)
 	assert_non_null(strstr(text.data, "\"may_vote\":true"));
 
 	/* If the other nodes could not be queried, only the local report is current. */
-	status.first_query = status.last_query = 0;
+	status.first_query_id = status.last_query_id = 0;
 	buf_clear(&text);
 	cluster_status_print(&status, &text);
 	assert_non_null(strstr(text.data, "0-1-100, not responding (last role: writer)"));
@@ -217,8 +217,8 @@ static void test_status_shows_stale_peer_as_not_responding(void **state)
 	const struct cluster_status status = {.resource = "db",
 					      .self = "db3",
 					      .reports = &reports,
-					      .first_query = 50,
-					      .last_query = 60,
+					      .first_query_id = 50,
+					      .last_query_id = 60,
 					      .error = "",
 					      .copy_progress = ""};
 

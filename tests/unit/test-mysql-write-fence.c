@@ -301,17 +301,17 @@ static void test_does_not_restart_stopped_resource(void **state)
 
 static void test_fence_may_act_without_quorum_and_until_writes_stop(void **state)
 {
-	assert_false(write_fence_may_act(w));
+	assert_false(write_fence_is_imminent(w));
 	world.quorum.expired = true;
-	assert_true(write_fence_may_act(w));
+	assert_true(write_fence_is_imminent(w));
 	world.config.write_fence = false;
-	assert_false(write_fence_may_act(w));
+	assert_false(write_fence_is_imminent(w));
 	world.config.write_fence = true;
 	write_fence_evaluate(w);
 	world.quorum.expired = false;
-	assert_true(write_fence_may_act(w));
+	assert_true(write_fence_is_imminent(w));
 	end_job(0);
-	assert_false(write_fence_may_act(w));
+	assert_false(write_fence_is_imminent(w));
 }
 
 #define TEST(test) cmocka_unit_test_setup_teardown(test, setup, teardown)

@@ -42,7 +42,7 @@ static int read_packet(const struct link *link, const struct packet *packet, siz
 		       struct claim *claim)
 {
 	unsigned char *copy = malloc(length ? length : 1);
-	const struct claim_packet heard = {
+	const struct received_packet heard = {
 		.protocol = packet->protocol,
 		.bytes = copy,
 		.length = length,
@@ -53,7 +53,7 @@ static int read_packet(const struct link *link, const struct packet *packet, siz
 
 	assert_non_null(copy);
 	memcpy(copy, packet->bytes, length);
-	r = claim_read(link, &heard, claim);
+	r = address_claim_parse(link, &heard, claim);
 	free(copy);
 	return r;
 }
@@ -65,7 +65,7 @@ static void assert_claim(const struct link *link, const struct packet *packet, c
 	struct claim claim;
 
 	assert_int_equal(read_packet(link, packet, packet->length, &claim), 0);
-	assert_true(inet_same(&claim.inet, &wanted));
+	assert_true(inet_same(&claim.claimed_ip, &wanted));
 	assert_int_equal(claim.is_probe, is_probe);
 	assert_int_equal(claim.mac_length, link->address_length);
 	assert_memory_equal(claim.mac, hardware, link->address_length);
@@ -86,12 +86,12 @@ static struct packet announced(const struct link *link, const char *address,
 static void test_detects_address_claim_in_arp_packet(void **state)
 {
 	const struct inet address = inet_of("192.0.2.10");
-	struct packet packet = announced(&ethernet, "192.0.2.10", ANNOUNCE_REQUEST);
+	struct packet packet = announced(&ethernet, "192.0.2.10", ANNOUNCE_ARP_REQUEST);
 
 	assert_claim(&ethernet, &packet, "192.0.2.10", ethernet.address, false);
-	packet = announced(&ethernet, "192.0.2.10", ANNOUNCE_REPLY);
+	packet = announced(&ethernet, "192.0.2.10", ANNOUNCE_ARP_REPLY);
 	assert_claim(&ethernet, &packet, "192.0.2.10", ethernet.address, false);
-	packet = announced(&infiniband, "192.0.2.10", ANNOUNCE_REPLY);
+	packet = announced(&infiniband, "192.0.2.10", ANNOUNCE_ARP_REPLY);
 	assert_claim(&infiniband, &packet, "192.0.2.10", infiniband.address, false);
 	probe_build(&ethernet, &address, NULL, &packet);
 	assert_claim(&ethernet, &packet, "192.0.2.10", ethernet.address, true);
@@ -99,7 +99,7 @@ static void test_detects_address_claim_in_arp_packet(void **state)
 
 static void refuse_arp(size_t at, unsigned char value)
 {
-	struct packet packet = announced(&ethernet, "192.0.2.10", ANNOUNCE_REPLY);
+	struct packet packet = announced(&ethernet, "192.0.2.10", ANNOUNCE_ARP_REPLY);
 	struct claim claim;
 
 	packet.bytes[at] = value;
@@ -108,7 +108,7 @@ static void refuse_arp(size_t at, unsigned char value)
 
 static void test_ignores_invalid_arp_packets(void **state)
 {
-	struct packet packet = announced(&infiniband, "192.0.2.10", ANNOUNCE_REPLY);
+	struct packet packet = announced(&infiniband, "192.0.2.10", ANNOUNCE_ARP_REPLY);
 	struct claim claim;
 
 	refuse_arp(1, 32);   /* another hardware type */
@@ -120,14 +120,14 @@ static void test_ignores_invalid_arp_packets(void **state)
 	refuse_arp(7, 3);
 	assert_int_equal(read_packet(&ethernet, &packet, packet.length, &claim), -ENOMSG);
 	/* A reply from 0.0.0.0 is not a claim. */
-	packet = announced(&ethernet, "0.0.0.0", ANNOUNCE_REPLY);
+	packet = announced(&ethernet, "0.0.0.0", ANNOUNCE_ARP_REPLY);
 	assert_int_equal(read_packet(&ethernet, &packet, packet.length, &claim), -ENOMSG);
 }
 
 /* Ethernet pads short frames to 46 bytes. */
 static void test_accepts_padded_ethernet_frames(void **state)
 {
-	struct packet packet = announced(&ethernet, "192.0.2.10", ANNOUNCE_REQUEST);
+	struct packet packet = announced(&ethernet, "192.0.2.10", ANNOUNCE_ARP_REQUEST);
 	const struct inet six = inet_of("2001:db8::10");
 	struct claim claim;
 
@@ -205,7 +205,7 @@ static void test_ignores_invalid_neighbor_discovery(void **state)
 
 static void test_ignores_packets_other_than_arp_and_ndp(void **state)
 {
-	struct packet packet = announced(&ethernet, "192.0.2.10", ANNOUNCE_REQUEST);
+	struct packet packet = announced(&ethernet, "192.0.2.10", ANNOUNCE_ARP_REQUEST);
 	struct claim claim;
 
 	packet.protocol = ETH_P_IP;

@@ -294,7 +294,7 @@ static void test_unanswered_netlink_request_times_out(void **state)
 /* A reply that is already queued is read even after the deadline. */
 static void test_queued_reply_is_read_after_deadline(void **state)
 {
-	const struct deadline deadline = {.at = 1};
+	const struct deadline deadline = {.at_ns = 1};
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	static const int done[] = {EOPNOTSUPP, 0};
 	struct fault fault = FAULT_INIT;
@@ -330,7 +330,7 @@ static void test_a_request_is_encoded_as_by_libmnl(void **state)
 	struct nlattr *nest;
 
 	memset(&ours, 0xff, sizeof(ours)); /* padding must not keep earlier data */
-	(void)netlink_begin_at(&netlink, message, RTM_NEWLINK, NLM_F_CREATE, 5);
+	(void)netlink_begin_in_buffer(&netlink, message, RTM_NEWLINK, NLM_F_CREATE, 5);
 	NETLINK_PUT(message, 1, uint8_t, 0x12);
 	nest = netlink_nest(message, 2);
 	NETLINK_PUT(message, 3, uint16_t, 0x1234);

@@ -73,7 +73,7 @@ static void assert_announced(const struct link *link, const char *address, enum 
 
 static void test_builds_gratuitous_arp(void **state)
 {
-	assert_announced(&ethernet, "192.0.2.10", ANNOUNCE_REQUEST,
+	assert_announced(&ethernet, "192.0.2.10", ANNOUNCE_ARP_REQUEST,
 			 "0001"
 			 "0800"
 			 "06"
@@ -84,7 +84,7 @@ static void test_builds_gratuitous_arp(void **state)
 			 "000000000000"
 			 "c000020a",
 			 "ffffffffffff");
-	assert_announced(&ethernet, "192.0.2.10", ANNOUNCE_REPLY,
+	assert_announced(&ethernet, "192.0.2.10", ANNOUNCE_ARP_REPLY,
 			 "0001"
 			 "0800"
 			 "06"
@@ -99,7 +99,7 @@ static void test_builds_gratuitous_arp(void **state)
 
 static void test_builds_gratuitous_arp_on_infiniband(void **state)
 {
-	assert_announced(&infiniband, "192.0.2.10", ANNOUNCE_REQUEST,
+	assert_announced(&infiniband, "192.0.2.10", ANNOUNCE_ARP_REQUEST,
 			 "0020"
 			 "0800"
 			 "14"
@@ -154,8 +154,10 @@ static void test_announcement_rejects_wrong_address_family(void **state)
 	assert_int_equal(announce_build(&ethernet, &four, ANNOUNCE_NA, &packet), -EAFNOSUPPORT);
 	assert_int_equal(announce_build(&ethernet, &four, ANNOUNCE_NA_ROUTER, &packet),
 			 -EAFNOSUPPORT);
-	assert_int_equal(announce_build(&ethernet, &six, ANNOUNCE_REQUEST, &packet), -EAFNOSUPPORT);
-	assert_int_equal(announce_build(&ethernet, &six, ANNOUNCE_REPLY, &packet), -EAFNOSUPPORT);
+	assert_int_equal(announce_build(&ethernet, &six, ANNOUNCE_ARP_REQUEST, &packet),
+			 -EAFNOSUPPORT);
+	assert_int_equal(announce_build(&ethernet, &six, ANNOUNCE_ARP_REPLY, &packet),
+			 -EAFNOSUPPORT);
 }
 
 static void test_builds_arp_probe(void **state)
@@ -252,7 +254,7 @@ static void test_longest_hardware_address_fits_in_packet(void **state)
 	struct link link = {.type = ARPHRD_VOID, .address_length = LINK_ADDRESS_MAX};
 	struct packet packet;
 
-	assert_int_equal(announce_build(&link, &four, ANNOUNCE_REPLY, &packet), 0);
+	assert_int_equal(announce_build(&link, &four, ANNOUNCE_ARP_REPLY, &packet), 0);
 	assert_int_equal(packet.length, 8 + 2 * (LINK_ADDRESS_MAX + 4));
 	assert_int_equal(announce_build(&link, &six, ANNOUNCE_NA, &packet), 0);
 	assert_int_equal(packet.length, PACKET_BYTES_MAX);

@@ -55,7 +55,7 @@ struct choice_case {
 #define CHOSEN(link, prefix, number) .want = {0, (link), 0, (prefix), (number)}
 #define EITHER(link, another, prefix, number)                                                      \
 	.want = {ROUTE_AMBIGUOUS, (link), (another), (prefix), (number)}
-#define NOTHING .want = {ROUTE_NONE, 0, 0, 0, 0}
+#define NOTHING .want = {ROUTE_NO_MATCH, 0, 0, 0, 0}
 
 static const struct choice_case cases[] = {
 	{"no route at all", "192.0.2.10", {{.to = NULL}}, ANY, NOTHING},
@@ -205,7 +205,7 @@ static void check_case(const struct choice_case *wanted)
 
 	for (; list.count < ARRAY_SIZE(items) && wanted->rows[list.count].to; list.count++)
 		items[list.count] = route_of(&wanted->rows[list.count]);
-	r = route_choose(&list, &address, &wanted->filter, &choice);
+	r = route_choose_link(&list, &address, &wanted->filter, &choice);
 	if (r != wanted->want.result || choice.ifindex != wanted->want.index ||
 	    choice.tied_ifindex != wanted->want.other ||
 	    choice.prefix_length != wanted->want.bits || choice.metric != wanted->want.metric)

@@ -61,21 +61,21 @@ static void test_parses_captured_routing_rules(void **state)
 	};
 
 	assert_int_equal(list.count, 5);
-	assert_true(rule_list_count(&list, &wanted));
+	assert_true(rule_count_matches(&list, &wanted));
 	wanted.priority = 1000;
-	assert_true(rule_list_count(&list, &wanted));
+	assert_true(rule_count_matches(&list, &wanted));
 	wanted.priority = 1001;
-	assert_false(rule_list_count(&list, &wanted));
+	assert_false(rule_count_matches(&list, &wanted));
 	wanted.priority = 0;
 	wanted.table = 78;
-	assert_false(rule_list_count(&list, &wanted));
+	assert_false(rule_count_matches(&list, &wanted));
 	wanted.table = 77;
 	wanted.to.prefix = 25;
-	assert_false(rule_list_count(&list, &wanted));
+	assert_false(rule_count_matches(&list, &wanted));
 	wanted.to.family = 0;
-	assert_false(rule_list_count(&list, &wanted));
+	assert_false(rule_count_matches(&list, &wanted));
 	wanted.protocol = RTPROT_STATIC;
-	assert_false(rule_list_count(&list, &wanted));
+	assert_false(rule_count_matches(&list, &wanted));
 }
 
 /* The rule with the mark also selects table 78, but only for marked packets. */
@@ -85,7 +85,7 @@ static void test_rule_with_fwmark_does_not_match_plain_rule(void **state)
 	const struct rule_list list = {.items = items, .count = recorded(items)};
 	const struct rule wanted = {.family = AF_INET, .table = 78};
 
-	assert_false(rule_list_count(&list, &wanted));
+	assert_false(rule_count_matches(&list, &wanted));
 	for (size_t i = 0; i < list.count; i++)
 		assert_int_equal(!items[i].selectors.mark, items[i].table != 78);
 }
@@ -96,7 +96,7 @@ static void test_routing_rule_defaults_to_main_table(void **state)
 	const struct rule_list list = {.items = items, .count = recorded(items)};
 	const struct rule wanted = {.family = AF_INET};
 
-	assert_true(rule_list_count(&list, &wanted));
+	assert_true(rule_count_matches(&list, &wanted));
 }
 
 static void test_rule_address_without_prefix_matches_host_prefix(void **state)
@@ -108,7 +108,7 @@ static void test_rule_address_without_prefix_matches_host_prefix(void **state)
 	const struct rule_list list = {.items = &item, .count = 1};
 	const struct rule wanted = {.family = AF_INET, .from = inet_of("192.0.2.1"), .table = 77};
 
-	assert_true(rule_list_count(&list, &wanted));
+	assert_true(rule_count_matches(&list, &wanted));
 }
 
 static void test_rejects_malformed_rule_messages(void **state)

@@ -21,7 +21,7 @@ static void expect(const char *entry, bool passing, bool fault, int priority)
 	struct notify_tracker tracker;
 
 	assert_int_equal(notify_tracker_next(&entry, &tracker), 1);
-	notify_health_add(&health, &tracker, passing);
+	notify_health_add_result(&health, &tracker, passing);
 	assert_int_equal(health.in_fault_state, fault);
 	assert_int_equal(notify_health_priority(&health), priority);
 }

@@ -216,7 +216,7 @@ static void test_load_parses_and_validates_parameters(void **state)
 	struct call call = begin(fake, "start");
 	const struct fake_config *config;
 
-	assert_int_equal(call_load(&call), 0);
+	assert_int_equal(call_load_config(&call), 0);
 	config = call.config;
 	assert_string_equal(config->name, "a");
 	assert_int_equal(config->size, 1);
@@ -225,7 +225,7 @@ static void test_load_parses_and_validates_parameters(void **state)
 	call_release(&call);
 	fake_let("size", "many");
 	call = begin(fake, "start");
-	assert_int_equal(call_load(&call), -EINVAL);
+	assert_int_equal(call_load_config(&call), -EINVAL);
 	assert_null(call.config);
 	assert_int_equal(call.fault.kind, FAULT_CONFIGURED);
 	call_release(&call);
@@ -239,8 +239,8 @@ static void test_record_stores_start_parameters(void **state)
 
 	fake_let("name", NULL);
 	fake_let("title", "a\nb");
-	assert_int_equal(call_load(&call), 0);
-	assert_int_equal(call_record_params(&call), 0);
+	assert_int_equal(call_load_config(&call), 0);
+	assert_int_equal(call_copy_params_to_record(&call), 0);
 	assert_string_equal(record_get(&call.run_record, "param.name"), "a\nb");
 	assert_string_equal(record_get(&call.run_record, "param.size"), "1");
 	assert_null(record_get(&call.run_record, "param.secret"));
@@ -251,7 +251,7 @@ static void test_record_stores_start_parameters(void **state)
 	started = call.started_config;
 	assert_string_equal(started->name, "a\nb");
 	assert_null(call_param_needing_restart(&call));
-	call_forget_record(&call);
+	call_delete_record(&call);
 	assert_null(call.started_config);
 	assert_int_equal(call.run_record.count, 0);
 	assert_int_equal(scratch_count(fake->scratch, ""), 0);
@@ -271,7 +271,7 @@ static void test_detects_non_reloadable_changes(void **state)
 	struct call call = begin(fake, "start");
 
 	scratch_write(fake->scratch, "fake-web.state", "param.name=a\nparam.size=1\n");
-	assert_int_equal(call_load(&call), 0);
+	assert_int_equal(call_load_config(&call), 0);
 	expect_change(&call, "");
 	fake_let("size", "2"); /* reloadable */
 	expect_change(&call, "");

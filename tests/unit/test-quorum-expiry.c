@@ -72,7 +72,7 @@ static int setup(void **state)
 	memset(&world, 0, sizeof(world));
 	world.proof = simulated_now();
 	quorum_expiry_init(&world.expiry, NULL, expired, NULL);
-	quorum_expiry_begin(&world.expiry, world.proof);
+	quorum_expiry_start_timer(&world.expiry, world.proof);
 	run_until(1000);
 	return 0;
 }
@@ -118,7 +118,7 @@ static void test_late_response_does_not_undo_a_freeze(void **state)
 static void test_restarting_running_timer_does_not_delay_expiry(void **state)
 {
 	run_until(RING_MS);
-	quorum_expiry_begin(&world.expiry, simulated_now());
+	quorum_expiry_start_timer(&world.expiry, simulated_now());
 	assert_expires_at(HEALTHY_LIMIT_MS);
 }
 
@@ -139,10 +139,10 @@ static void test_short_stall_changes_nothing(void **state)
 static void test_confirmation_resets_the_timer(void **state)
 {
 	quorum_expiry_record_stall(&world.expiry, RING_MS);
-	quorum_expiry_end(&world.expiry);
+	quorum_expiry_stop_timer(&world.expiry);
 	run_until(2LL * HEALTHY_LIMIT_MS);
 	world.proof = simulated_now();
-	quorum_expiry_begin(&world.expiry, world.proof);
+	quorum_expiry_start_timer(&world.expiry, world.proof);
 	assert_expires_at(HEALTHY_LIMIT_MS);
 }
 

@@ -55,7 +55,7 @@ static void test_repeated_path_keeps_only_its_latest_change(void **state)
 {
 	AUTO_CHANGES struct changes c = CHANGES_INIT(10);
 
-	assert_false(changes_any(&c));
+	assert_false(changes_has_any(&c));
 	assert_null(changes_find(&c, "a"));
 	changes_add(&c, CHANGE_FILE, "a");
 	changes_add(&c, CHANGE_DIRECTORY, "d");
@@ -66,7 +66,7 @@ static void test_repeated_path_keeps_only_its_latest_change(void **state)
 	assert_int_equal(changes_count_kind(&c, CHANGE_DIRECTORY), 1);
 	assert_null(changes_find(&c, "b"));
 	changes_clear(&c);
-	assert_false(changes_any(&c));
+	assert_false(changes_has_any(&c));
 	changes_add(&c, CHANGE_FILE, "b");
 	assert_int_equal(c.count, 1);
 }
@@ -84,7 +84,7 @@ static void test_change_list_overflow_requests_full_sync(void **state)
 	assert_true(c.needs_full_sync);
 	assert_int_equal(c.count, 0);
 	changes_add(&c, CHANGE_FILE, "e");
-	assert_true(c.needs_full_sync && !c.count && changes_any(&c));
+	assert_true(c.needs_full_sync && !c.count && changes_has_any(&c));
 }
 
 static void test_change_list_holds_20000_paths(void **state)
@@ -102,7 +102,7 @@ static void test_change_list_holds_20000_paths(void **state)
 	assert_string_equal(c.items[19999].path, "d99/f19999");
 	assert_non_null(changes_find(&c, "d7/f107"));
 	changes_move(&d, &c);
-	assert_false(changes_any(&c));
+	assert_false(changes_has_any(&c));
 	assert_int_equal(d.count, 20000);
 	changes_add(&c, CHANGE_FILE, "x");
 	changes_add_all(&d, &c);

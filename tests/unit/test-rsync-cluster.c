@@ -148,7 +148,7 @@ static void joins(struct world *w, uint32_t node)
 	const struct peers_change change = {.peer = {node, node * 100}, .reason = PEERS_JOIN};
 
 	w->members[w->count++] = change.peer;
-	w->ops->changed(&change, 1, &w->cluster);
+	w->ops->on_members_changed(&change, 1, &w->cluster);
 }
 
 static void sends_state(struct world *w, uint32_t node, uint32_t pid)
@@ -161,13 +161,13 @@ static void sends_state(struct world *w, uint32_t node, uint32_t pid)
 	assert_int_equal(message_read(bytes.data, bytes.length, &message), 0);
 	if (node == OWN)
 		assert_int_equal(cluster_send_state(&w->cluster, &message.lineage, &state), 0);
-	w->ops->message((struct peer){node, pid}, bytes.data, bytes.length, &w->cluster);
+	w->ops->on_message((struct peer){node, pid}, bytes.data, bytes.length, &w->cluster);
 }
 
 static void connection(struct world *w, enum peers_state state)
 {
 	w->connection = state;
-	w->ops->state(state, &w->cluster);
+	w->ops->on_state_changed(state, &w->cluster);
 }
 
 static void test_node_table_is_complete_once_every_member_has_reported(void **state)

@@ -34,13 +34,13 @@ static void test_omitted_parameters_get_defaults(void **state)
 				     &record, &fault),
 			 0);
 	assert_string_equal(c->directory, "/srv/www");
-	assert_int_equal(c->interval, 60000);
+	assert_int_equal(c->full_sync_interval, 60000);
 	assert_int_equal(c->debounce, 50);
 	assert_int_equal(c->port, 1873);
 	assert_int_equal(c->max_delete, 1000);
 	assert_int_equal(c->transport, CONFIG_TRANSPORT_RSYNC);
 	assert_int_equal(c->mode, CONFIG_MODE_LIVE);
-	assert_true(c->owner && c->partial);
+	assert_true(c->preserve_owner && c->keep_partial_files);
 }
 
 static void test_invalid_parameters_are_refused(void **state)

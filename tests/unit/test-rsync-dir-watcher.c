@@ -59,7 +59,7 @@ static int watch_teardown(void **state)
 
 static void watch_settle(struct watch *w)
 {
-	struct pollfd polled = {.fd = w->tree->fd, .events = POLLIN};
+	struct pollfd polled = {.fd = w->tree->notify_fd, .events = POLLIN};
 
 	do {
 		while (dir_watcher_step(w->tree, &w->changes) == DIR_WATCHER_MORE_WORK)
@@ -478,7 +478,7 @@ static void test_links_are_not_followed(void **state)
 	assert_int_equal(dir_watcher_list_directory(w->tree, "link", 0, &found), -ELOOP);
 	assert_int_equal(dir_watcher_list_directory(w->tree, "link/b", 0, &found), -ELOOP);
 	assert_int_equal(dir_watcher_list_directory(w->tree, "a/b", 0, &found), 0);
-	assert_false(changes_any(&found));
+	assert_false(changes_has_any(&found));
 }
 
 #define OF_KIND(kind, test)                                                                        \

@@ -59,7 +59,7 @@ static void test_refuses_unsafe_source_directory(void **state)
 		{{.exists = true, .has_token = true, .generation = 5}, 5, false, false, ""},
 		{{.exists = true, .has_token = true, .generation = 6}, 5, false, false, ""},
 		{{.exists = false}, 0, false, true, "does not exist"},
-		{{.exists = true, .replaced = true, .has_token = true, .generation = 5},
+		{{.exists = true, .was_replaced = true, .has_token = true, .generation = 5},
 		 5,
 		 false,
 		 true,
@@ -88,7 +88,7 @@ static void test_refuses_unsafe_source_directory(void **state)
 		struct rsync_config config = limits;
 		struct fault fault = FAULT_INIT;
 
-		config.mountpoint = rows[i].mountpoint;
+		config.require_mountpoint = rows[i].mountpoint;
 		assert_int_equal(guard_check_source(&config, &rows[i].view, rows[i].generation,
 						    &fault) != 0,
 				 rows[i].refused);
@@ -109,15 +109,16 @@ static void test_source_may_be_emptied_but_not_unmounted(void **state)
 		{{.exists = true, .has_token = true, .generation = 4}, -ESTALE},
 		{{.exists = true}, GUARD_TOKEN_MISSING},
 		{{.exists = true, .empty = true}, GUARD_DIR_EMPTIED},
-		{{.replaced = true}, GUARD_DIR_EMPTIED},
-		{{.replaced = true, .remounted = true}, -ENOENT},
-		{{.exists = true, .replaced = true}, GUARD_DIR_REPLACED},
-		{{.exists = true, .replaced = true, .empty = true}, GUARD_DIR_EMPTIED},
-		{{.exists = true, .replaced = true, .has_token = true, .generation = 5},
+		{{.was_replaced = true}, GUARD_DIR_EMPTIED},
+		{{.was_replaced = true, .remounted = true}, -ENOENT},
+		{{.exists = true, .was_replaced = true}, GUARD_DIR_REPLACED},
+		{{.exists = true, .was_replaced = true, .empty = true}, GUARD_DIR_EMPTIED},
+		{{.exists = true, .was_replaced = true, .has_token = true, .generation = 5},
 		 GUARD_DIR_REPLACED},
-		{{.exists = true, .replaced = true, .has_token = true, .generation = 4}, -ESTALE},
-		{{.exists = true, .replaced = true, .remounted = true}, -ESTALE},
-		{{.exists = true, .replaced = true, .remounted = true, .empty = true}, -ESTALE},
+		{{.exists = true, .was_replaced = true, .has_token = true, .generation = 4},
+		 -ESTALE},
+		{{.exists = true, .was_replaced = true, .remounted = true}, -ESTALE},
+		{{.exists = true, .was_replaced = true, .remounted = true, .empty = true}, -ESTALE},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
@@ -161,17 +162,17 @@ static void test_inspection_reports_token_and_mount_state(void **state)
 	assert_int_equal(guard_create_private_dirs(scratch->directory, &fault), 0);
 	assert_int_equal(guard_create_private_dirs(scratch->directory, &fault), 0);
 	assert_int_equal(guard_inspect_directory(&config, NULL, &view, &fault), 0);
-	assert_true(view.exists && !view.has_token && !view.replaced && !view.is_mountpoint);
+	assert_true(view.exists && !view.has_token && !view.was_replaced && !view.is_mountpoint);
 	assert_true(guard_is_empty(scratch->directory, &nothing));
 	assert_int_equal(guard_write_token(scratch->directory, 12, &fault), 0);
 	scratch_write(scratch, "a", "");
 	assert_int_equal(guard_inspect_directory(&config, NULL, &anchor, &fault), 0);
 	assert_int_equal(guard_inspect_directory(&config, &anchor, &view, &fault), 0);
-	assert_true(view.has_token && view.generation == 12 && !view.replaced);
+	assert_true(view.has_token && view.generation == 12 && !view.was_replaced);
 	assert_false(guard_is_empty(scratch->directory, &nothing));
 	anchor.inode++;
 	assert_int_equal(guard_inspect_directory(&config, &anchor, &view, &fault), 0);
-	assert_true(view.replaced);
+	assert_true(view.was_replaced);
 	assert_int_equal(guard_create_private_dirs(scratch->directory, &fault), 0);
 	for (size_t i = 0; i < ARRAY_SIZE(damaged); i++) {
 		scratch_write(scratch, ".quorate/generation", damaged[i]);
@@ -241,10 +242,10 @@ static void test_saves_and_loads_state_file(void **state)
 						    .last_change = {6, 66, 3},
 						    .parents = {{6, 66, 4}},
 						    .parent_count = 1},
-					.unconfirmed_after = {7, 77, 5},
+					.last_confirmed_position = {7, 77, 5},
 					.unclean_shutdown = true,
 					.missed_change = {9, 99, 1},
-					.missed_node = 3,
+					.missed_change_node = 3,
 					.highest_generation = 9,
 					.was_source = true,
 					.may_have_conflicts = true,
@@ -264,12 +265,12 @@ static void test_saves_and_loads_state_file(void **state)
 	assert_true(read.was_source && read.may_have_conflicts);
 	assert_int_equal(read.last_in_sync, 1700000000);
 	assert_int_equal(read.was_source_until, 1700000001);
-	assert_true(read.lineage.position.id == 77 && read.lineage.parent_count == 1 &&
+	assert_true(read.lineage.position.generation_id == 77 && read.lineage.parent_count == 1 &&
 		    !read.lineage.ancestry_assumed);
 	assert_true(read.lineage.last_change.sequence == 3 &&
 		    read.lineage.parents[0].sequence == 4);
-	assert_true(read.unconfirmed_after.sequence == 5 && read.unclean_shutdown);
-	assert_true(read.missed_change.id == 99 && read.missed_node == 3);
+	assert_true(read.last_confirmed_position.sequence == 5 && read.unclean_shutdown);
+	assert_true(read.missed_change.generation_id == 99 && read.missed_change_node == 3);
 	/* The original format. */
 	scratch_write(scratch, "ledger",
 		      "generation=7\nsequence=8\nhighest=9\nsource=0\nwhole=1\nconflicts=0\n"

@@ -25,7 +25,7 @@ static void test_status_round_trip(void **state)
 				       .score = -5,
 				       .deletions_held = true,
 				       .has_conflicts = true,
-				       .text = "a sentence"};
+				       .message = "a sentence"};
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct status read;
 
@@ -36,7 +36,7 @@ static void test_status_round_trip(void **state)
 	assert_int_equal(read.generation, 1ULL << 40);
 	assert_int_equal(read.lag, 3);
 	assert_int_equal(read.score, -5);
-	assert_string_equal(read.text, "a sentence");
+	assert_string_equal(read.message, "a sentence");
 	assert_int_equal(status_read("", &read), -EPROTO);
 	assert_int_equal(status_read("source=1 quorate=x", &read), -EPROTO);
 }
@@ -50,10 +50,12 @@ static void test_daemon_status_maps_to_resource_state(void **state)
 		bool explained;
 	} rows[] = {
 		{{.is_source = true, .quorate = true, .serving = true}, ROLE_ACTIVE, false},
-		{{.is_source = true, .serving = true, .has_conflicts = true, .text = "x"},
+		{{.is_source = true, .serving = true, .has_conflicts = true, .message = "x"},
 		 ROLE_ACTIVE,
 		 true},
-		{{.is_source = true, .serving = true, .text = "a deployment"}, ROLE_ACTIVE, false},
+		{{.is_source = true, .serving = true, .message = "a deployment"},
+		 ROLE_ACTIVE,
+		 false},
 		{{.is_source = true, .quorate = true}, ROLE_DEGRADED, true},
 		{{.is_source = true, .serving = true},
 		 ROLE_ACTIVE,
@@ -62,28 +64,30 @@ static void test_daemon_status_maps_to_resource_state(void **state)
 		  .quorate = true,
 		  .serving = true,
 		  .dir_rejected = true,
-		  .text = "x"},
+		  .message = "x"},
 		 ROLE_FAILED,
 		 true},
 		{{.is_source = true,
 		  .quorate = true,
 		  .serving = true,
 		  .failing = true,
-		  .text = "x"},
+		  .message = "x"},
 		 ROLE_DEGRADED,
 		 true},
 		{{.quorate = true}, ROLE_STANDBY, false},
 		{{.quorate = true, .lag = 300}, ROLE_STANDBY, false},
-		{{.quorate = true, .lag = 300, .failing = true, .text = "x"},
+		{{.quorate = true, .lag = 300, .failing = true, .message = "x"},
 		 ROLE_STANDBY_DEGRADED,
 		 true},
-		{{.quorate = true, .failing = true, .text = "x"}, ROLE_STANDBY_DEGRADED, true},
+		{{.quorate = true, .failing = true, .message = "x"}, ROLE_STANDBY_DEGRADED, true},
 		{{.quorate = true, .lag = 301}, ROLE_STANDBY_DEGRADED, true},
 		{{.quorate = true, .lag = 601}, ROLE_FAILED, true},
-		{{.quorate = true, .deletions_held = true, .text = "x"},
+		{{.quorate = true, .deletions_held = true, .message = "x"},
 		 ROLE_STANDBY_DEGRADED,
 		 true},
-		{{.quorate = true, .dir_rejected = true, .text = "x"}, ROLE_STANDBY_DEGRADED, true},
+		{{.quorate = true, .dir_rejected = true, .message = "x"},
+		 ROLE_STANDBY_DEGRADED,
+		 true},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {

@@ -71,7 +71,7 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 {
 	struct pass *pass = &passes[passes[0].runs];
 
-	assert_false(pass->runs || options->full_pass || !options->slot.name);
+	assert_false(pass->runs || options->full_pass || !options->large_file_slot.name);
 	*pass = (struct pass){.options = *options, .done = done, .data = data, .runs = true};
 	*ret_pass = pass;
 	return 0;
@@ -105,12 +105,12 @@ void disk_remove_partial_files(const char *tree, const char *name)
 {
 }
 
-uint64_t disk_partial_size(const char *tree, const char *name)
+uint64_t disk_partial_file_size(const char *tree, const char *name)
 {
 	return 0;
 }
 
-uint64_t disk_free(const char *tree)
+uint64_t disk_free_bytes(const char *tree)
 {
 	return room;
 }

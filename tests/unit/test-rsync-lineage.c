@@ -80,9 +80,9 @@ static void test_copy_older_than_retained_history_counts_as_diverged(void **stat
 	struct lineage later = first;
 
 	for (uint64_t i = 0; i < LINEAGE_PARENTS_MAX; i++)
-		lineage_branch(&later, i + 2);
+		lineage_start_generation(&later, i + 2);
 	assert_int_equal(lineage_compare(&first, &later), LINEAGE_ANCESTOR);
-	lineage_branch(&later, LINEAGE_PARENTS_MAX + 2);
+	lineage_start_generation(&later, LINEAGE_PARENTS_MAX + 2);
 	assert_int_equal(lineage_compare(&first, &later), LINEAGE_DIVERGED);
 }
 
@@ -143,10 +143,10 @@ static void test_record_of_received_file_survives_promotions(void **state)
 	assert_true(receipts_has(receipts, &dropped));
 	/* A receipt outlives any number of promotions. */
 	for (uint64_t generation = 2; generation < 100; generation++) {
-		lineage_branch(&lineage, generation);
+		lineage_start_generation(&lineage, generation);
 		assert_true(receipts_find(receipts, &kept, &stamp));
 		assert_true(lineage_contains(&lineage, &stamp));
-		assert_true(generation > 10 || (stamp.id == 11 && stamp.sequence == 5));
+		assert_true(generation > 10 || (stamp.generation_id == 11 && stamp.sequence == 5));
 		receipts_renew(receipts, &kept, &stamp, &lineage);
 	}
 	receipts_end_expiry(receipts);

@@ -67,8 +67,8 @@ static void test_parses_itemized_rsync_output(void **state)
 						"+back\\#101slash|");
 		assert_int_equal(report.deleted, 3);
 		assert_int_equal(report.transferred, 5);
-		assert_int_equal(report.files, 1234);
-		assert_int_equal(report.created, 3);
+		assert_int_equal(report.file_count, 1234);
+		assert_int_equal(report.created_count, 3);
 		assert_string_equal(report.error, "");
 		rsync_output_release(&report);
 	}
@@ -86,7 +86,7 @@ static void told_seen(const struct rsync_output_item *item, void *data)
 
 	told->size = item->size;
 	told->moved = item->needs_transfer;
-	(void)snprintf(item->skipped ? told->skipped : told->path, sizeof(told->path), "%s",
+	(void)snprintf(item->over_max_size ? told->skipped : told->path, sizeof(told->path), "%s",
 		       item->path);
 }
 

@@ -42,7 +42,7 @@ static struct state_file kept(struct world *w)
 	struct fault fault = FAULT_INIT;
 	struct state_file state_file;
 
-	assert_int_equal(state_file_load(w->daemon.copy.state_path, &state_file, &fault), 0);
+	assert_int_equal(state_file_load(w->daemon.local_copy.state_path, &state_file, &fault), 0);
 	return state_file;
 }
 
@@ -63,7 +63,7 @@ static void be_source(struct world *w)
 	promote(w);
 	assert_int_equal(w->daemon.role, ROLE_SOURCE);
 	w->source.facts.serving = true;
-	w->source.ops->serving(w->source.data);
+	w->source.ops->on_serving(w->source.data);
 	assert_true(w->promote.answered && !w->promote.result);
 }
 
@@ -88,20 +88,20 @@ static void test_promotion_starts_source_with_highest_generation(void **state)
 
 	world_own(w, 5, 40);
 	world_other(w, MESSAGE_ROLE_TARGET, 5, 39);
-	w->daemon.copy.state.highest_generation = 8;
+	w->daemon.local_copy.state.highest_generation = 8;
 	promote(w);
 	assert_int_equal(w->daemon.role, ROLE_SOURCE);
-	assert_int_equal(w->daemon.copy.state.lineage.position.generation, 9);
+	assert_int_equal(w->daemon.local_copy.state.lineage.position.generation, 9);
 	assert_int_equal(token(w), 9);
 	assert_true(kept(w).was_source && kept(w).lineage.position.generation == 9);
 	assert_null(w->daemon.target);
 	assert_false(w->promote.answered);
 	w->source.facts.serving = true;
-	w->source.ops->serving(w->source.data);
+	w->source.ops->on_serving(w->source.data);
 	assert_true(w->promote.answered && !w->promote.result);
 	promote(w);
 	assert_true(w->promote.answered && !w->promote.result);
-	assert_int_equal(w->daemon.copy.state.lineage.position.generation, 9);
+	assert_int_equal(w->daemon.local_copy.state.lineage.position.generation, 9);
 }
 
 /*
@@ -113,8 +113,8 @@ static void test_promotion_writes_token_before_state_file(void **state)
 	struct world *w = *state;
 
 	world_own(w, 5, 40);
-	(void)snprintf(w->daemon.copy.state_path, sizeof(w->daemon.copy.state_path), "%s",
-		       scratch_path(w->scratch, "nosuch/ledger"));
+	(void)snprintf(w->daemon.local_copy.state_path, sizeof(w->daemon.local_copy.state_path),
+		       "%s", scratch_path(w->scratch, "nosuch/ledger"));
 	promote(w);
 	assert_refused(w, -ENOENT, "nosuch/ledger");
 	assert_int_equal(token(w), 6);
@@ -128,13 +128,13 @@ static void test_promotion_waits_for_quorum_old_source_and_running_sync(void **s
 	w->quorate = false;
 	promote(w);
 	assert_int_equal(w->daemon.role, ROLE_PROMOTING);
-	assert_true(w->daemon.step_timer.set && !w->promote.answered && !w->daemon.source);
+	assert_true(w->daemon.role_change_timer.set && !w->promote.answered && !w->daemon.source);
 	w->quorate = true;
 	world_other(w, MESSAGE_ROLE_SOURCE, 5, 40);
 	role_change_step(&w->daemon);
 	assert_int_equal(w->daemon.role, ROLE_PROMOTING);
 	world_other(w, MESSAGE_ROLE_TARGET, 5, 40);
-	w->target.facts.busy = true;
+	w->target.facts.pass_running = true;
 	role_change_step(&w->daemon);
 	assert_int_equal(w->daemon.role, ROLE_PROMOTING);
 	world_now = 1003; /* the running pass is abandoned */
@@ -167,17 +167,17 @@ static void test_unfit_copy_is_not_promoted(void **state)
 	struct world *w = *state;
 
 	world_own(w, 5, 40);
-	w->daemon.copy.dir_rejected = true;
-	(void)snprintf(w->daemon.copy.problem, sizeof(w->daemon.copy.problem),
+	w->daemon.local_copy.dir_rejected = true;
+	(void)snprintf(w->daemon.local_copy.error_text, sizeof(w->daemon.local_copy.error_text),
 		       "nothing is mounted");
 	promote(w);
 	assert_refused(w, -ESTALE, "nothing is mounted");
-	w->daemon.copy.dir_rejected = false;
-	w->daemon.copy.never_had_content = true;
+	w->daemon.local_copy.dir_rejected = false;
+	w->daemon.local_copy.never_had_content = true;
 	promote(w);
 	assert_refused(w, -ESTALE, "is empty");
-	w->daemon.copy.never_had_content = false;
-	w->daemon.copy.state = (struct state_file){.highest_generation = 5};
+	w->daemon.local_copy.never_had_content = false;
+	w->daemon.local_copy.state = (struct state_file){.highest_generation = 5};
 	promote(w);
 	assert_refused(w, -ESTALE, "quorate-rsync accept");
 	world_own(w, 5, 40);
@@ -200,7 +200,7 @@ static void test_promotion_records_parent_generation(void **state)
 	world_own(w, 5, 40);
 	be_source(w);
 	lineage = kept(w).lineage;
-	assert_true(lineage.position.id && lineage.parent_count == 1);
+	assert_true(lineage.position.generation_id && lineage.parent_count == 1);
 	assert_true(lineage.parents[0].generation == 5 && lineage.parents[0].sequence == 40);
 }
 
@@ -209,9 +209,10 @@ static void test_directory_hidden_by_mount_starts_new_history(void **state)
 	struct world *w = *state;
 
 	world_own(w, 5, 40);
-	w->daemon.copy.history.hidden_by_mount = 1;
+	w->daemon.local_copy.history.paths_under_mounts = 1;
 	be_source(w);
-	assert_false(lineage_contains(&w->daemon.copy.state.lineage, &(struct position){5, 0, 1}));
+	assert_false(
+		lineage_contains(&w->daemon.local_copy.state.lineage, &(struct position){5, 0, 1}));
 }
 
 static void test_outdated_copy_is_refused(void **state)
@@ -219,8 +220,8 @@ static void test_outdated_copy_is_refused(void **state)
 	struct world *w = *state;
 
 	world_own(w, 5, 40);
-	w->daemon.copy.state.missed_change = (struct position){5, 0, 41};
-	w->daemon.copy.state.missed_node = WORLD_OTHER;
+	w->daemon.local_copy.state.missed_change = (struct position){5, 0, 41};
+	w->daemon.local_copy.state.missed_change_node = WORLD_OTHER;
 	promote(w);
 	assert_refused(w, -ESTALE, "waiting for other");
 	assert_int_equal(token(w), 0);
@@ -234,9 +235,9 @@ static void test_promotion_fails_if_rsync_server_cannot_start(void **state)
 	world_own(w, 5, 40);
 	promote(w);
 	(void)fault_set(&fault, FAULT_GENERIC, -EIO, "stunnel rejects the key");
-	w->source.ops->failing(&fault, w->source.data);
+	w->source.ops->on_failure(&fault, w->source.data);
 	role_change_step(&w->daemon);
-	assert_true(w->daemon.step_timer.set && !w->promote.answered);
+	assert_true(w->daemon.role_change_timer.set && !w->promote.answered);
 	world_now = 1010;
 	role_change_step(&w->daemon);
 	assert_refused(w, -EIO, "stunnel rejects the key");
@@ -265,7 +266,7 @@ static void test_announcements_advance_sequence(void **state)
 	be_source(w);
 	changes_add(&changes, CHANGE_FILE, "file");
 	assert_true(w->source.ops->announce(&changes, w->source.data));
-	assert_int_equal(w->daemon.copy.state.lineage.position.sequence, 1);
+	assert_int_equal(w->daemon.local_copy.state.lineage.position.sequence, 1);
 	for (int i = 0; i < 2000; i++) {
 		(void)snprintf(path, sizeof(path), "a-directory-with-a-long-name/file-%d", i);
 		changes_add(&changes, CHANGE_FILE, path);
@@ -273,10 +274,10 @@ static void test_announcements_advance_sequence(void **state)
 	w->sent = 0;
 	assert_true(w->source.ops->announce(&changes, w->source.data));
 	assert_true(w->sent > 1);
-	assert_int_equal(w->daemon.copy.state.lineage.position.sequence, 1 + w->sent);
+	assert_int_equal(w->daemon.local_copy.state.lineage.position.sequence, 1 + w->sent);
 	w->queue_full = true;
 	assert_false(w->source.ops->announce(&changes, w->source.data));
-	assert_int_equal(w->daemon.copy.state.lineage.position.sequence, 1 + w->sent);
+	assert_int_equal(w->daemon.local_copy.state.lineage.position.sequence, 1 + w->sent);
 	w->queue_full = false;
 	w->quorate = false;
 	assert_false(w->source.ops->announce(&changes, w->source.data));
@@ -289,7 +290,7 @@ static void test_demotion_waits_for_targets_to_catch_up(void **state)
 
 	world_own(w, 5, 40);
 	be_source(w);
-	w->daemon.copy.state.lineage.position.sequence = 12;
+	w->daemon.local_copy.state.lineage.position.sequence = 12;
 	world_other(w, MESSAGE_ROLE_TARGET, 6, 11);
 	w->source.facts.pending_paths = 1;
 	demote(w);
@@ -301,8 +302,8 @@ static void test_demotion_waits_for_targets_to_catch_up(void **state)
 	world_other(w, MESSAGE_ROLE_TARGET, 6, 12);
 	role_change_step(&w->daemon);
 	assert_false(w->demote.answered); /* open files have not been announced yet */
-	w->source.facts.flushed = true;
-	w->daemon.copy.state.lineage.position.sequence = 13;
+	w->source.facts.writes_announced = true;
+	w->daemon.local_copy.state.lineage.position.sequence = 13;
 	role_change_step(&w->daemon);
 	assert_false(w->demote.answered);
 	world_other(w, MESSAGE_ROLE_TARGET, 6, 13);
@@ -321,7 +322,7 @@ static void test_demotion_times_out(void **state)
 
 	world_own(w, 5, 40);
 	be_source(w);
-	w->daemon.copy.state.lineage.position.sequence = 12;
+	w->daemon.local_copy.state.lineage.position.sequence = 12;
 	world_other(w, MESSAGE_ROLE_TARGET, 6, 11);
 	demote(w);
 	promote(w);
@@ -348,11 +349,11 @@ static void test_demotion_with_lagging_target_enables_conflict_saving(void **sta
 
 	world_own(w, 5, 40);
 	be_source(w);
-	w->daemon.copy.state.lineage.position.sequence = 12;
+	w->daemon.local_copy.state.lineage.position.sequence = 12;
 	world_other(w, MESSAGE_ROLE_TARGET, 6, 11);
 	node_table_update(&w->daemon.cluster.node_table, WORLD_OTHER + 1, 8, &in_sync);
 	demote(w);
-	w->source.facts.flushed = true;
+	w->source.facts.writes_announced = true;
 	role_change_step(&w->daemon);
 	assert_false(w->demote.answered);
 	world_now = 1040;
@@ -367,7 +368,7 @@ static void test_demotion_without_quorum_enables_conflict_saving(void **state)
 
 	world_own(w, 5, 40);
 	be_source(w);
-	w->daemon.copy.state.lineage.position.sequence = 1;
+	w->daemon.local_copy.state.lineage.position.sequence = 1;
 	w->quorate = false;
 	world_other(w, MESSAGE_ROLE_TARGET, 6, 0);
 	demote(w);
@@ -431,7 +432,7 @@ static void test_quorum_loss_suspends_source(void **state)
 	w->quorate = true;
 	role_change_resume(&w->daemon);
 	assert_non_null(w->daemon.source);
-	assert_int_equal(w->daemon.copy.state.lineage.position.generation, 6);
+	assert_int_equal(w->daemon.local_copy.state.lineage.position.generation, 6);
 	/* Meanwhile another node has become the source. */
 	role_change_suspend(&w->daemon);
 	world_other(w, MESSAGE_ROLE_SOURCE, 7, 0);
@@ -449,9 +450,9 @@ static void test_lost_directory_stops_source(void **state)
 	be_source(w);
 	(void)fault_set(&fault, FAULT_GENERIC, -ESTALE, "the tree was unmounted");
 	w->source.ops->directory_lost(&fault, w->source.data);
-	assert_true(w->daemon.copy.dir_rejected && w->daemon.source_failing &&
-		    w->daemon.step_timer.set);
-	assert_string_equal(w->daemon.copy.problem, "the tree was unmounted");
+	assert_true(w->daemon.local_copy.dir_rejected && w->daemon.source_failing &&
+		    w->daemon.role_change_timer.set);
+	assert_string_equal(w->daemon.local_copy.error_text, "the tree was unmounted");
 	role_change_step(&w->daemon);
 	assert_null(w->daemon.source);
 	role_change_resume(&w->daemon); /* a lost directory is not served again */

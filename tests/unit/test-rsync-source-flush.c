@@ -92,7 +92,8 @@ static void test_names_files_that_are_open_for_writing(void **state)
 {
 	static const struct source_ops ops = {.announce = announce, .found_changes = ignore};
 	struct scratch *scratch = *state;
-	const struct rsync_config config = {.directory = scratch->directory, .list_max = 100};
+	const struct rsync_config config = {.directory = scratch->directory,
+					    .max_queued_paths = 100};
 	const struct lineage lineage = lineage_from_legacy(3, 0);
 	struct filter filter = {.count = 0};
 	struct log log;
@@ -118,7 +119,7 @@ static void test_names_files_that_are_open_for_writing(void **state)
 	simulated_wait(5000);
 	facts = source_get_status(source);
 	assert_int_equal(munmap(mapping, 1), 0);
-	assert_true(facts.flushed && announced.full);
+	assert_true(facts.writes_announced && announced.full);
 	assert_true(announced.mapped);
 	assert_false(announced.closed);
 }

@@ -192,7 +192,7 @@ static int world_setup(void **state)
 	struct fault fault = FAULT_INIT;
 
 	assert_non_null(w);
-	w->config = (struct rsync_config){.interval = INTERVAL, .list_max = 100};
+	w->config = (struct rsync_config){.full_sync_interval = INTERVAL, .max_queued_paths = 100};
 	w->ctx.config = &w->config;
 	the_pass.runs = guard_refuses = false;
 	retry = verify = NULL;
@@ -269,7 +269,7 @@ static void test_full_sync_runs_in_every_interval(void **state)
 	fire(retry);
 	assert_true(the_pass.options.full_pass);
 	ends_with(OUTCOME_DONE);
-	w->config.interval = 10;
+	w->config.full_sync_interval = 10;
 	target_reload(w->target);
 	assert_waits(verify, 10);
 }
@@ -404,7 +404,7 @@ static void test_pending_large_file_keeps_target_out_of_sync(void **state)
 	ends_with(OUTCOME_DONE);
 	assert_false(facts(w).in_sync || facts(w).copy_complete || facts(w).failing);
 	assert_int_equal(facts(w).sequence, 0);
-	assert_int_equal(facts(w).pending, 1);
+	assert_int_equal(facts(w).pending_paths, 1);
 	assert_string_equal(facts(w).error, "transferring image");
 	announce_kind(w, CHANGE_DELETED, "image");
 	scripted_large_files.facts.pending = 0;
@@ -448,17 +448,17 @@ static void test_sync_request_waits_for_large_files(void **state)
 	int result = 1;
 
 	assert_int_equal(target_sync(w->target, true, answered, &result, &fault), 0);
-	assert_true(the_pass.options.full_pass && the_pass.options.force);
+	assert_true(the_pass.options.full_pass && the_pass.options.ignore_limits);
 	scripted_large_files.facts.pending = 1;
 	ends_with(OUTCOME_DONE);
 	announce(w, "small");
-	assert_false(the_pass.options.full_pass || the_pass.options.force);
+	assert_false(the_pass.options.full_pass || the_pass.options.ignore_limits);
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, 1);
 	scripted_large_files.facts.pending = 0;
 	scripted_large_files.changed(false, scripted_large_files.data);
 	/* A message has overtaken the comparison, which is repeated with the limits in force. */
-	assert_true(the_pass.options.full_pass && !the_pass.options.force);
+	assert_true(the_pass.options.full_pass && !the_pass.options.ignore_limits);
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, 0);
 	assert_int_equal(target_sync(w->target, false, answered, &result, &fault), 0);
@@ -495,8 +495,8 @@ static void ends_blocked(enum outcome outcome, const char *path)
 {
 	AUTO_CHANGES struct changes blocked = CHANGES_INIT(1);
 	const struct pass_result result = {.outcome = outcome,
-					   .blocked = &blocked,
-					   .incomplete = !path,
+					   .blocked_paths = &blocked,
+					   .comparison_incomplete = !path,
 					   .was_full_pass = the_pass.options.full_pass,
 					   .reason = "blocked"};
 
@@ -580,24 +580,25 @@ static void test_missed_changes_are_rechecked_until_full_sync_succeeds(void **st
 
 	w->sequence++;
 	announce(w, "one");
-	since = the_pass.options.missed_since;
+	since = the_pass.options.changes_missed_since;
 	assert_true(since > 0);
 	ends_with(OUTCOME_NETWORK);
 	fire(retry);
-	assert_int_equal(the_pass.options.missed_since, since);
+	assert_int_equal(the_pass.options.changes_missed_since, since);
 	ends_with(OUTCOME_DONE);
 	fire(verify);
-	assert_int_equal(the_pass.options.missed_since, 0);
+	assert_int_equal(the_pass.options.changes_missed_since, 0);
 	ends_with(OUTCOME_DONE);
 	target_follow(w->target, NULL, NULL);
 	follow(w);
-	assert_true(the_pass.options.missed_since >= since);
+	assert_true(the_pass.options.changes_missed_since >= since);
 }
 
 static void deletes(size_t losses, size_t pruned)
 {
-	const struct pass_result result = {
-		.outcome = OUTCOME_DONE, .losses = losses, .old_release_entries = pruned};
+	const struct pass_result result = {.outcome = OUTCOME_DONE,
+					   .counted_deletions = losses,
+					   .old_release_entries = pruned};
 
 	assert_true(the_pass.runs);
 	the_pass.runs = false;
@@ -607,7 +608,7 @@ static void deletes(size_t losses, size_t pruned)
 static void assert_recent_deletions(size_t losses, size_t pruned)
 {
 	assert_true(the_pass.runs);
-	assert_int_equal(the_pass.options.recent_losses, losses);
+	assert_int_equal(the_pass.options.recent_deletion_count, losses);
 	assert_int_equal(the_pass.options.recent_old_releases, pruned);
 }
 

@@ -20,7 +20,7 @@ static void expect(const struct track_config *config, const char *results, const
 	char seen[32] = "";
 
 	for (size_t i = 0; results[i]; i++) {
-		health = track_health_next(config, health, results[i] == '1');
+		health = track_health_add_result(config, health, results[i] == '1');
 		seen[i] = health.passing ? '1' : '0';
 	}
 	assert_string_equal(seen, states);

@@ -21,12 +21,12 @@ static int find_table(void *data, const char *name, uint32_t *ret_table)
 				  name, ret_table);
 }
 
-static const struct routing_context ipv4 = {AF_INET, find_table, NULL};
+static const struct route_parse_context ipv4 = {AF_INET, find_table, NULL};
 
 static int read_route(const char *text, int family, struct configured_route *route)
 {
 	return routing_parse_route(text, strlen(text),
-				   &(struct routing_context){family, find_table, NULL}, route);
+				   &(struct route_parse_context){family, find_table, NULL}, route);
 }
 
 static void test_parses_route_with_options(void **state)
@@ -232,8 +232,8 @@ static void test_parses_and_prints_rule_selectors(void **state)
 		assert_int_equal(read_rule(cases[i][0], &rules[i]), 0);
 		rule_print(&rules[i], &text);
 		assert_string_equal(text.data, cases[i][1]);
-		assert_false(rule_list_count(&(struct rule_list){rules, i}, &rules[i]));
-		assert_true(rule_list_count(&(struct rule_list){rules, i + 1}, &rules[i]));
+		assert_false(rule_count_matches(&(struct rule_list){rules, i}, &rules[i]));
+		assert_true(rule_count_matches(&(struct rule_list){rules, i + 1}, &rules[i]));
 	}
 }
 

@@ -65,7 +65,7 @@ static struct addr choose(struct scene *scene, const struct vip_config *config)
 	AUTO_WANTED_ADDR_LIST struct wanted_addr_list list = WANTED_ADDR_LIST_INIT;
 	struct fault fault = FAULT_INIT;
 
-	(void)wanted_addr_choose(config, &scene->snapshot, &fault, &list);
+	(void)wanted_addr_list_build(config, &scene->snapshot, &fault, &list);
 	assert_string_equal(fault.reason, "");
 	assert_int_equal(list.count, config->ip.count);
 	return list.items[0];
@@ -78,11 +78,11 @@ static void refuse(struct scene *scene, const struct vip_config *config, int err
 	AUTO_WANTED_ADDR_LIST struct wanted_addr_list list = WANTED_ADDR_LIST_INIT;
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(wanted_addr_choose(config, &scene->snapshot, &fault, &list), error);
+	assert_int_equal(wanted_addr_list_build(config, &scene->snapshot, &fault, &list), error);
 	assert_int_equal(fault.kind, error == -EINVAL ? FAULT_ARGS : FAULT_GENERIC);
 	assert_string_equal(fault.reason, reason);
 	assert_int_equal(list.count, 0);
-	assert_int_equal(wanted_addr_choose(config, &scene->snapshot, NULL, &list), error);
+	assert_int_equal(wanted_addr_list_build(config, &scene->snapshot, NULL, &list), error);
 }
 
 static void expect_broadcast(const struct addr *wanted, const char *broadcast)
@@ -135,7 +135,7 @@ static void test_ambiguous_routes_require_nic_parameter(void **state)
 
 	scene_make(&scene);
 	other = scene_route(&scene, "192.0.2.0/24", 3, 0);
-	assert_int_equal(wanted_addr_choose(config, &scene.snapshot, &fault, &list), -EINVAL);
+	assert_int_equal(wanted_addr_list_build(config, &scene.snapshot, &fault, &list), -EINVAL);
 	assert_int_equal(fault.kind, FAULT_GENERIC);
 	assert_memory_equal(fault.reason, "nic must be given: the routes to 192.0.2.10 through ",
 			    52);
@@ -173,8 +173,8 @@ static void test_nic_parameter_selects_interface(void **state)
 	scene.addr_items[scene.snapshot.addrs.count++] = vip_addr(3, "203.0.113.200/24", "eth1");
 	assert_int_equal(choose(&scene, bare).inet.prefix, 24);
 	scene.addr_items[0].ifindex = 2;
-	assert_int_equal(wanted_addr_choose(bare, &scene.snapshot, NULL,
-					    &(struct wanted_addr_list){.items = NULL}),
+	assert_int_equal(wanted_addr_list_build(bare, &scene.snapshot, NULL,
+						&(struct wanted_addr_list){.items = NULL}),
 			 -ENETUNREACH);
 	scene.snapshot.nic_index = -1;
 	refuse(&scene, config, -ENODEV,
@@ -323,7 +323,7 @@ static void test_selects_interface_for_each_address(void **state)
 	struct scene scene;
 
 	scene_make(&scene);
-	assert_int_equal(wanted_addr_choose(config, &scene.snapshot, NULL, &list), 0);
+	assert_int_equal(wanted_addr_list_build(config, &scene.snapshot, NULL, &list), 0);
 	assert_int_equal(list.count, 3);
 	assert_int_equal(list.items[0].ifindex, 2);
 	assert_int_equal(list.items[1].ifindex, 3);

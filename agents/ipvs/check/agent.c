@@ -34,14 +34,14 @@ static bool agent_parse_word(struct exchange *exchange, char *word)
 		outcome->code = OUTCOME_BAD_STATUS;
 	} else if (!strcasecmp(word, "drain") || !strcasecmp(word, "maint")) {
 		outcome->weight = 0;
-		outcome->is_percent = true;
+		outcome->weight_is_percent = true;
 	} else if (length > 1 && word[length - 1] == '%') {
 		word[length - 1] = '\0';
 		if (num_parse(word, 0, 25600, &percent))
 			return false;
 		if (outcome->weight != 0)
 			outcome->weight = percent > 100 ? 100 : (int)percent;
-		outcome->is_percent = true;
+		outcome->weight_is_percent = true;
 	} else {
 		return !strcasecmp(word, "up") || !strcasecmp(word, "ready") ||
 		       !strncasecmp(word, "maxconn:", 8);

@@ -10,7 +10,7 @@
 #include "ipvs/check/kind.h"
 
 struct dialogue_step {
-	const char *expect;		/* prefix of the expected reply; NULL ends the table */
+	const char *expected_reply;	/* prefix of the expected reply; NULL ends the table */
 	const char *command, *argument; /* what to send next; each may be NULL */
 	/*
 	 * Evaluates the reply before the command is sent; may be NULL. If it returns EXCHANGE_IN_PROGRESS,
@@ -38,19 +38,20 @@ static bool dialogue_should_skip_line(enum reply_syntax syntax, const struct dia
 				      const char *line, size_t length)
 {
 	if (syntax == REPLY_MULTILINE && length > 3 && line[3] == '-' &&
-	    starts_with(line, length, step->expect))
+	    starts_with(line, length, step->expected_reply))
 		return true;
 	/* The inner lines of a multi-line FTP reply need not start with the code. */
 	if (syntax == REPLY_MULTILINE && length && (*line < '0' || *line > '9'))
 		return true;
-	return syntax == REPLY_TAGGED && starts_with(line, length, "* ") && *step->expect != '*';
+	return syntax == REPLY_TAGGED && starts_with(line, length, "* ") &&
+	       *step->expected_reply != '*';
 }
 
 static enum exchange_progress dialogue_on_reply(const struct dialogue_step *step,
 						struct exchange *exchange, const char *line,
 						size_t length)
 {
-	if (!starts_with(line, length, step->expect))
+	if (!starts_with(line, length, step->expected_reply))
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS, "%.*s", (int)length, line);
 	exchange->stage++;
 	if (step->on_reply && step->on_reply(exchange, line, length) == EXCHANGE_DONE)
@@ -58,7 +59,7 @@ static enum exchange_progress dialogue_on_reply(const struct dialogue_step *step
 	if (step->command)
 		buf_addf(&exchange->out, "%s%s%s\r\n", step->command, step->argument ? " " : "",
 			 step->argument ? step->argument : "");
-	if (!step->on_reply && !step[1].expect)
+	if (!step->on_reply && !step[1].expected_reply)
 		return exchange_finish(exchange, OUTCOME_OK, "%.*s", (int)length, line);
 	return EXCHANGE_IN_PROGRESS;
 }
@@ -73,7 +74,8 @@ static enum exchange_progress dialogue_receive(const struct dialogue_step *steps
 {
 	size_t at = 0, length, total;
 
-	while (steps[exchange->stage].expect && exchange_find_line(exchange, at, &length, &total)) {
+	while (steps[exchange->stage].expected_reply &&
+	       exchange_find_line(exchange, at, &length, &total)) {
 		const char *line = exchange->in.data + at;
 
 		if (!dialogue_should_skip_line(syntax, &steps[exchange->stage], line, length) &&
@@ -130,7 +132,8 @@ static enum exchange_progress pop_receive(struct exchange *exchange, bool end)
 	const struct check *check = exchange->target->check;
 	const struct dialogue_step greeting[] = {{"+OK", .command = "QUIT"}, {0}};
 	const struct dialogue_step login[] = {{"+OK", "USER", .argument = check->login},
-					      {"+OK", "PASS", .argument = check_password(check)},
+					      {"+OK", "PASS",
+					       .argument = check_password_or_empty(check)},
 					      {"+OK", .command = "QUIT"},
 					      {0}};
 
@@ -247,12 +250,12 @@ static enum exchange_progress ftp_receive(struct exchange *exchange, bool end)
 	const struct dialogue_step greeting[] = {{"220", .command = "QUIT"}, {0}};
 	const struct dialogue_step login[] = {
 		{"220", "USER", .argument = check->login},
-		{"331", "PASS", .argument = check_password(check)},
+		{"331", "PASS", .argument = check_password_or_empty(check)},
 		{"230", .command = check->request ? "TYPE I" : "QUIT"},
 		/* Without a file to fetch, the table ends here. */
 		{check->request ? "200" : NULL, .command = ipv6 ? "EPSV" : "PASV"},
 		{"22", "RETR", check->request, ftp_parse_port},
-		{.expect = "1"},
+		{.expected_reply = "1"},
 		{"2", .on_reply = ftp_on_transfer_complete},
 		{0}};
 

@@ -360,7 +360,7 @@ static enum exchange_progress mysql_finish(struct exchange *exchange)
 	if (check->lag_weight && check->lag_limit > 0) {
 		exchange->outcome.weight =
 			(int)MAX(100 - 100 * (state->lag_s * 1000) / check->lag_limit, 1);
-		exchange->outcome.is_percent = true;
+		exchange->outcome.weight_is_percent = true;
 	}
 	return exchange_finish(exchange, OUTCOME_OK, "lag %lld s", state->lag_s);
 }
@@ -434,7 +434,8 @@ static enum exchange_progress mysql_on_auth_reply(struct exchange *exchange,
 	if (!check->tls)
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS,
 				       "the account's authentication method requires TLS");
-	buf_add(&payload, check_password(check), strlen(check_password(check)) + 1);
+	buf_add(&payload, check_password_or_empty(check),
+		strlen(check_password_or_empty(check)) + 1);
 	mysql_packet_add(&exchange->out, (uint8_t)(packet->sequence + 1), &payload);
 	return EXCHANGE_IN_PROGRESS;
 }

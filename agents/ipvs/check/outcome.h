@@ -35,8 +35,8 @@ enum outcome_code {
 
 struct outcome {
 	enum outcome_code code;
-	int weight;	 /* weight that the server reported, or OUTCOME_NO_WEIGHT */
-	bool is_percent; /* weight is a percentage of the configured one, 0 to 100 */
+	int weight;		/* weight that the server reported, or OUTCOME_NO_WEIGHT */
+	bool weight_is_percent; /* weight is a percentage of the configured one, 0 to 100 */
 	char reason[OUTCOME_REASON_MAX]; /* one sanitized line (base/line.h), or "" */
 };
 

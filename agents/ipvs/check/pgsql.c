@@ -180,7 +180,7 @@ static enum exchange_progress pgsql_on_auth_request(struct exchange *exchange, u
 {
 	const struct check *check = exchange->target->check;
 	const struct pgsql_state *state = exchange->state;
-	const char *password = check_password(check);
+	const char *password = check_password_or_empty(check);
 	AUTO_BUF struct buf payload = BUF_INIT;
 
 	if (!check->login)

@@ -34,7 +34,7 @@ enum radius_attribute {
 
 static const char *radius_secret(const struct check *check)
 {
-	return check->radius_secret ? check->radius_secret : check_password(check);
+	return check->radius_secret ? check->radius_secret : check_password_or_empty(check);
 }
 
 static void radius_md5(const void *a, size_t a_length, const void *b, size_t b_length,
@@ -83,7 +83,7 @@ static void radius_add_attribute(struct buf *out, enum radius_attribute type, co
 static void radius_add_password(struct buf *out, const struct check *check,
 				const uint8_t authenticator[RADIUS_AUTH_SIZE])
 {
-	const char *password = check_password(check);
+	const char *password = check_password_or_empty(check);
 	const size_t length = strnlen(password, RADIUS_PASSWORD_MAX);
 	const size_t padded = roundup(MAX(length, 1), RADIUS_AUTH_SIZE);
 	const char *secret = radius_secret(check);

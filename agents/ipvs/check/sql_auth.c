@@ -121,7 +121,7 @@ static void scram_add_proof(struct buf *buf, const uint8_t salted[DIGEST_SIZE],
 	hmac_sha256(&hmac, message->data, message->length, signature);
 	for (size_t i = 0; i < sizeof(key); i++)
 		key[i] ^= signature[i];
-	base64_encode(buf, key, sizeof(key), BASE64_PLAIN);
+	base64_encode(buf, key, sizeof(key), BASE64_STANDARD);
 }
 
 int pgsql_scram_response(struct buf *buf, const char nonce[PGSQL_NONCE_SIZE + 1],

@@ -51,7 +51,7 @@ static void director_update_server(struct director *d, size_t id, long long now)
 	unsigned int changes;
 
 	state->missing_node = NULL;
-	if (!g->lb_config.ignores_membership && !server->fallback)
+	if (!g->lb_config.ignores_membership && !server->is_fallback)
 		state->missing_node =
 			membership_missing_node(&d->membership, &g->lb_config, &real->address);
 	changes = server_state_update(server, g->results, override, now, state);
@@ -61,9 +61,10 @@ static void director_update_server(struct director *d, size_t id, long long now)
 		events_report_server_weight(&d->notifier, server, state);
 	g->availability[id] = (struct availability){
 		.alive = state->alive,
-		.removed = state->removed ||
-			   (!state->alive && local_host_removes_failed_servers(
-						     &d->host, &g->lb_config, server->service)),
+		.omit_from_table = state->omit_from_table ||
+				   (!state->alive &&
+				    local_host_removes_failed_servers(&d->local_host, &g->lb_config,
+								      server->service)),
 		.weight = state->weight};
 }
 
@@ -85,7 +86,7 @@ int director_apply_table(struct director *d, struct fault *fault, size_t *ret_ch
 	memcpy(before, g->has_quorum, services * sizeof(*before));
 	r = wanted_table_build(&g->lb_config, g->availability, g->has_quorum, &want);
 	if (!r)
-		r = local_host_make_sole_server(&d->host, &g->lb_config, &want);
+		r = local_host_make_sole_server(&d->local_host, &g->lb_config, &want);
 	if (r)
 		return fault_errno(fault, r, "cannot compute the IPVS table");
 	events_report_quorum(&d->notifier, g, before);
@@ -107,9 +108,9 @@ static bool director_apply_server(struct director *d, size_t id)
 	struct ipvs_server wanted;
 	bool serves;
 
-	if (!d->table.in_sync || server->fallback ||
+	if (!d->table.kernel_in_sync || server->is_fallback ||
 	    !g->has_quorum[service - g->lb_config.services] ||
-	    local_host_is_standby_server(&d->host, service))
+	    local_host_is_standby_server(&d->local_host, service))
 		return false;
 	director_update_server(d, id, clock_ns(CLOCK_MONOTONIC));
 	if (!service_has_quorum(service, g->availability, true))
@@ -126,14 +127,14 @@ bool director_update_host(struct director *d)
 
 	if (d->call.promotable && !record_load(&record, d->call.record_path))
 		role = record_get(&record, CLAIM_KEY_ROLE);
-	return local_host_update(&d->host, &d->generation->lb_config,
+	return local_host_update(&d->local_host, &d->generation->lb_config,
 				 role && strcmp(role, "active"));
 }
 
 int director_repair_table(struct director *d, struct fault *fault, size_t *ret_changes)
 {
 	(void)director_update_host(d);
-	d->table.in_sync = false;
+	d->table.kernel_in_sync = false;
 	return director_apply_table(d, fault, ret_changes);
 }
 
@@ -187,11 +188,11 @@ static void director_report_config_load(struct director *d, const struct fault *
 	if (d->reload_request)
 		server_answer(TAKE(d->reload_request), fault ? -EINVAL : 0,
 			      fault ? fault->reason : "");
-	if (d->ready)
+	if (d->start_succeeded)
 		return;
 	if (!notify_ready(fault) && fault)
 		(void)fprintf(stderr, "%s\n", fault->reason);
-	d->ready = !fault;
+	d->start_succeeded = !fault;
 	d->start_failed |= fault != NULL;
 	if (fault && d->loop)
 		loop_stop(d->loop);
@@ -199,7 +200,7 @@ static void director_report_config_load(struct director *d, const struct fault *
 
 static void director_on_config_error(struct director *d, const struct fault *fault)
 {
-	if (d->ready)
+	if (d->start_succeeded)
 		log_line(&d->log, LOG_ERR, "reload failed, keeping the previous configuration: %s",
 			 fault->reason);
 	director_report_config_load(d, fault);
@@ -235,11 +236,11 @@ static int director_replace_old_daemon(struct director *d, struct fault *fault)
 	int r = 0;
 
 	if (d->lock_fd < 0) {
-		r = server_open(d->loop, d->daemon_ctl.socket, d->handler, d, &d->control_server,
-				fault);
+		r = server_open(d->loop, d->daemon_ctl.socket, d->answer_request, d,
+				&d->control_server, fault);
 		if (!r)
 			r = daemon_ctl_take_over(&d->daemon_ctl, &d->lock_fd, fault);
-		d->notifier.muted = !r;
+		d->notifier.skip_notifications = !r;
 	}
 	if (!r)
 		r = overrides_load(&d->overrides, d->overrides_path, &d->log, fault);
@@ -274,7 +275,7 @@ static void director_activate_next_config(struct director *d)
 	/* A reload also reverts changes that other programs have made to the table. */
 	if (!r)
 		r = director_repair_table(d, &fault, &changes);
-	d->notifier.muted = false;
+	d->notifier.skip_notifications = false;
 	director_update_sync(d);
 	if (!r)
 		log_line(
@@ -412,9 +413,9 @@ void director_publish_report(struct director *d, struct buf *report)
 {
 	size_t others;
 
-	(void)membership_reports(&d->membership, &others);
+	(void)membership_get_reports(&d->membership, &others);
 	if (others)
-		ranking_build_report(d->generation, !d->host.standby, &d->client_links,
+		ranking_build_report(d->generation, !d->local_host.standby, &d->client_links,
 				     clock_ns(CLOCK_MONOTONIC), report);
 	membership_publish(&d->membership, report);
 }
@@ -434,7 +435,7 @@ static void director_on_tick(void *data)
 	generation_restart_hung_prober(d->generation);
 	director_read_traffic(d);
 	director_autoreload(d);
-	if (director_read_maintenance(d) || !d->table.in_sync ||
+	if (director_read_maintenance(d) || !d->table.kernel_in_sync ||
 	    director_has_slow_start(d->generation))
 		(void)director_apply_table(d, &fault, NULL);
 	director_publish_report(d, &report);
@@ -497,11 +498,11 @@ static void director_stop(int signal_number, void *data)
 {
 	struct director *d = data;
 
-	if (d->notifier.stopping)
+	if (d->notifier.stop_when_idle)
 		return;
 	if (d->generation)
 		events_report_shutdown(&d->notifier, d->generation);
-	d->notifier.stopping = true;
+	d->notifier.stop_when_idle = true;
 	if (!d->notifier.running_count)
 		loop_stop(d->loop);
 }
@@ -511,7 +512,7 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 	int r = call_init(&d->call, &agent, "daemon");
 
 	if (!r)
-		r = call_load(&d->call);
+		r = call_load_config(&d->call);
 	*fault = d->call.fault;
 	if (r)
 		return r;
@@ -538,8 +539,8 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 		r = director_reload(d, fault);
 	loop_timer_set(&d->tick_timer, DIRECTOR_TICK_INTERVAL_MS);
 	if (!r && d->lock_fd >= 0)
-		r = server_open(d->loop, d->daemon_ctl.socket, d->handler, d, &d->control_server,
-				fault);
+		r = server_open(d->loop, d->daemon_ctl.socket, d->answer_request, d,
+				&d->control_server, fault);
 	if (!r)
 		r = loop_on_signal(d->loop, SIGTERM, director_stop, d);
 	return r ? r : loop_on_signal(d->loop, SIGINT, director_stop, d);
@@ -553,13 +554,13 @@ static void director_release(struct director *d)
 	generation_free(&d->generation);
 	generation_free(&d->next_generation);
 	lb_config_release(&d->pending_config);
-	service_probe_end(&d->service_probe);
+	service_probe_release(&d->service_probe);
 	resolver_release(&d->resolver);
 	membership_close(&d->membership);
 	overrides_release(&d->overrides);
 	overrides_release(&d->maintenance_files);
 	table_close(&d->table);
-	addr_list_release(&d->host.addresses);
+	addr_list_release(&d->local_host.addresses);
 	buf_release(&d->client_links);
 	loop_free(&d->loop);
 	call_release(&d->call);
@@ -567,7 +568,7 @@ static void director_release(struct director *d)
 
 int director_run(const char *base, request_handler *handler)
 {
-	struct director d = {.handler = handler, .table.kernel = IPVS_INIT};
+	struct director d = {.answer_request = handler, .table.kernel = IPVS_INIT};
 	struct fault fault = FAULT_INIT;
 
 	log_init(&d.log, "ipvs", getenv("OCF_RESOURCE_INSTANCE"));

@@ -37,10 +37,10 @@ struct director {
 	struct daemon_ctl daemon_ctl;
 	int lock_fd; /* -1 while the daemon that this one will replace holds the lock */
 	struct server *control_server;
-	request_handler *handler;
+	request_handler *answer_request;
 	char overrides_path[DIRECTOR_PATH_MAX], table_path[DIRECTOR_PATH_MAX];
 	bool params_from_record; /* take parameters from the run record, which reload-agent updates */
-	bool ready, start_failed; /* the result of the start */
+	bool start_succeeded, start_failed; /* the result of the start */
 
 	/* A configuration moves from `pending_config` through `next_generation` to `generation`. */
 	struct lb_config pending_config; /* if `has_pending_config`: waits for name resolution */
@@ -58,11 +58,11 @@ struct director {
 	struct overrides overrides;
 	struct overrides maintenance_files; /* overrides from ldirectord's maintenancedir */
 	struct table table;
-	struct local_host host;
+	struct local_host local_host;
 	struct service_probe service_probe;
-	struct buf client_links; /* the client-side interfaces in this director's report */
-	bool sync_paused;	 /* because cluster quorum is lost */
-	bool was_preferred;	 /* the last answer to the request "preferred" */
+	struct buf client_links;     /* the client-side interfaces in this director's report */
+	bool sync_paused;	     /* because cluster quorum is lost */
+	bool was_preferred_director; /* the last answer to the request "preferred" */
 };
 
 /* Runs the daemon whose files in the run directory start with `base`. Returns its exit status. */

@@ -37,7 +37,7 @@ static void notify_on_exit(int status, bool timed_out, void *data)
 			 "notification program %s failed with status %d", notify->name,
 			 spawn_exit_code(status));
 	free(notify);
-	if (!--notifier->running_count && notifier->stopping)
+	if (!--notifier->running_count && notifier->stop_when_idle)
 		loop_stop(notifier->loop);
 }
 
@@ -50,7 +50,7 @@ void notify_run(struct notifier *notifier, const char *const *argv, const char *
 	struct notify_program *notify;
 	size_t count = 0;
 
-	if (!argv || notifier->muted)
+	if (!argv || notifier->skip_notifications)
 		return;
 	while (argv[count])
 		count++;
@@ -113,7 +113,7 @@ void events_report_server_state(struct notifier *notifier, const struct generati
 		       *state->reason ? " " : "", state->reason);
 	log_line(notifier->log, state->alive ? LOG_INFO : LOG_WARNING, "%s: %s %s is %s: %s",
 		 ipvs_key_text(&server->service->ipvs.key, service),
-		 server->fallback ? "fallback" : "server",
+		 server->is_fallback ? "fallback" : "server",
 		 events_server_text(server, text, sizeof(text)), state->alive ? "alive" : "dead",
 		 reason);
 	events_notify(notifier, g, server->service, server->config, state->alive, reason);
@@ -130,7 +130,7 @@ void events_report_server_weight(const struct notifier *notifier, const struct p
 	log_line(notifier->log, LOG_INFO, "%s: server %s %s %d%s%s",
 		 ipvs_key_text(&server->service->ipvs.key, service),
 		 events_server_text(server, text, sizeof(text)),
-		 state->removed ? "was removed from the table at weight" : "now has weight",
+		 state->omit_from_table ? "was removed from the table at weight" : "now has weight",
 		 state->weight < 0 ? server->config->ipvs.weight : state->weight,
 		 state->override ? ": " : "", override_mode_text(state->override));
 }

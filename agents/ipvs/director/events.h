@@ -17,9 +17,9 @@ struct server_state;
 struct notifier {
 	struct loop *loop;
 	const struct log *log;
-	bool muted;	      /* run nothing: the previous daemon has already notified */
-	size_t running_count; /* number of running programs */
-	bool stopping;	      /* stop the loop when the last program exits */
+	bool skip_notifications; /* run nothing: the previous daemon has already notified */
+	size_t running_count;	 /* number of running programs */
+	bool stop_when_idle;	 /* stop the loop when the last program exits */
 };
 
 /* Reports that a server has gone up or down. */

@@ -92,7 +92,7 @@ static bool generation_same_server(const struct plan_server *a, const struct pla
 {
 	const struct ipvs_server *one = &a->config->ipvs, *two = &b->config->ipvs;
 
-	return a->fallback == b->fallback && one->port == two->port &&
+	return a->is_fallback == b->is_fallback && one->port == two->port &&
 	       inet_same(&one->address, &two->address) &&
 	       ipvs_key_same(&a->service->ipvs.key, &b->service->ipvs.key);
 }
@@ -103,7 +103,7 @@ static void generation_inherit_servers(struct generation *generation,
 	const struct plan *old = &before->plan, *plan = &generation->plan;
 	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;
 
-	hash_index_open(&lookup, old->server_count);
+	hash_index_allocate(&lookup, old->server_count);
 	for (size_t k = 0; k < old->server_count; k++)
 		hash_index_add(&lookup, generation_server_hash(&old->servers[k]), k);
 	for (size_t i = 0; i < plan->server_count; i++) {
@@ -280,7 +280,7 @@ bool generation_read_results(struct generation *generation)
 	bool known = true;
 
 	for (size_t i = 0; i < generation->plan.check_count; i++) {
-		if (generation->prober.results && !generation->plan.checks[i].external)
+		if (generation->prober.results && !generation->plan.checks[i].runs_program)
 			generation_read_result(generation, i);
 		known &= generation->results[i].state_known;
 	}

@@ -176,7 +176,7 @@ const char *membership_missing_node(const struct membership *membership,
 
 enum quorum_state quorum_state_next(enum quorum_state before, const struct quorum_facts *view)
 {
-	if (!view->connected)
+	if (!view->corosync_connected)
 		return before == QUORUM_STATE_STANDALONE ? QUORUM_STATE_STANDALONE :
 							   QUORUM_STATE_LOST;
 	if (!view->quorate)
@@ -201,7 +201,7 @@ static void membership_update(struct membership *membership)
 	if (membership->quorum_state == before)
 		return;
 	if (membership->quorum_state == QUORUM_STATE_LOST) {
-		(void)quorum_events_text(membership->quorum_events & ~harmless,
+		(void)quorum_events_text(membership->quorum_event_count & ~harmless,
 					 membership->quorum_loss_reason);
 		log_line(membership->log, LOG_WARNING, "this node lost cluster quorum: %s",
 			 membership->quorum_loss_reason);
@@ -217,8 +217,8 @@ static void membership_on_quorum_change(unsigned int events, const struct quorum
 	struct membership *membership = data;
 
 	if (events & QUORUM_CONFIRMED)
-		membership->quorum_events = 0;
-	membership->quorum_events |= events;
+		membership->quorum_event_count = 0;
+	membership->quorum_event_count |= events;
 	membership_update(membership);
 	if (events & (QUORUM_CONFIRMED | QUORUM_MEMBERS_JOINED))
 		membership_read_nodes(membership);
@@ -250,10 +250,11 @@ void membership_publish(struct membership *membership, const struct buf *report)
 		(void)peers_send(membership->peers, "", 0);
 }
 
-const struct buf *membership_reports(const struct membership *membership, size_t *ret_count)
+const struct buf *membership_get_reports(const struct membership *membership, size_t *ret_count)
 {
-	*ret_count =
-		peers_state(membership->peers) == PEERS_DISCONNECTED ? 0 : membership->remote_count;
+	*ret_count = peers_state(membership->peers) == PEERS_DISCONNECTED ?
+			     0 :
+			     membership->remote_director_count;
 	return membership->reports;
 }
 
@@ -261,7 +262,7 @@ static void membership_on_message(struct peer from, const void *bytes, size_t le
 {
 	struct membership *membership = data;
 
-	for (size_t i = 0; i < membership->remote_count; i++) {
+	for (size_t i = 0; i < membership->remote_director_count; i++) {
 		if (membership->remote_directors[i].node != from.node ||
 		    membership->remote_directors[i].pid != from.pid)
 			continue;
@@ -272,8 +273,8 @@ static void membership_on_message(struct peer from, const void *bytes, size_t le
 
 static void membership_forget_reports(struct membership *membership)
 {
-	while (membership->remote_count)
-		buf_release(&membership->reports[--membership->remote_count]);
+	while (membership->remote_director_count)
+		buf_release(&membership->reports[--membership->remote_director_count]);
 }
 
 /* Whenever the group changes, every director discards all reports and sends its own again. */
@@ -286,11 +287,11 @@ static void membership_on_group_changed(const struct peers_change *changes, size
 	const struct peer *members = peers_members(membership->peers, &count);
 
 	membership_forget_reports(membership);
-	for (size_t i = 0; i < count && membership->remote_count < NODE_MAX; i++) {
+	for (size_t i = 0; i < count && membership->remote_director_count < NODE_MAX; i++) {
 		if (members[i].node == peers_self(membership->peers).node)
 			continue;
-		membership->remote_directors[membership->remote_count] = members[i];
-		membership->reports[membership->remote_count++] = BUF_INIT;
+		membership->remote_directors[membership->remote_director_count] = members[i];
+		membership->reports[membership->remote_director_count++] = BUF_INIT;
 	}
 	membership->sent_report = BUF_INIT;
 	membership_publish(membership, &own);
@@ -298,9 +299,10 @@ static void membership_on_group_changed(const struct peers_change *changes, size
 
 int membership_open(struct membership *membership, const char *instance, struct fault *fault)
 {
-	static const struct peers_ops peers_ops = {.message = membership_on_message,
-						   .changed = membership_on_group_changed};
-	static const struct quorum_ops quorum_ops = {.changed = membership_on_quorum_change};
+	static const struct peers_ops peers_ops = {.on_message = membership_on_message,
+						   .on_members_changed =
+							   membership_on_group_changed};
+	static const struct quorum_ops quorum_ops = {.on_changed = membership_on_quorum_change};
 	char group[GROUP_NAME_MAX];
 	int r;
 

@@ -42,7 +42,7 @@ enum quorum_state {
 
 /* What corosync reports (cluster/quorum.h). */
 struct quorum_facts {
-	bool connected, quorate;
+	bool corosync_connected, quorate;
 	bool quorum_confirmed;	   /* quorate, and message delivery works */
 	bool confirmation_expired; /* delivery has been unconfirmed for too long */
 };
@@ -83,11 +83,11 @@ struct membership {
 	struct node_addresses addresses;
 	struct blocking_job *node_list_job;
 	struct loop_timer retry_timer, corosync_timeout;
-	unsigned int quorum_events;
+	unsigned int quorum_event_count;
 	struct buf sent_report; /* what the other directors have received; may be empty */
 	struct peer remote_directors[NODE_MAX];
 	struct buf reports[NODE_MAX]; /* indexed like `remote_directors` */
-	size_t remote_count;
+	size_t remote_director_count;
 };
 
 /* Joins the resource's Corosync group in the background. Returns 0, or -errno with the fault set. */
@@ -112,4 +112,4 @@ void membership_publish(struct membership *membership, const struct buf *report)
  * Returns the latest report of each director on another node. A report is empty until it has
  * arrived, and earlier releases send none. The array is valid until the event loop continues.
  */
-const struct buf *membership_reports(const struct membership *membership, size_t *ret_count);
+const struct buf *membership_get_reports(const struct membership *membership, size_t *ret_count);

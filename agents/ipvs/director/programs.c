@@ -166,7 +166,7 @@ int programs_start(struct programs *programs, const struct plan *plan, struct ch
 		const struct check_target *target = &plan->checks[i].target;
 		struct program *program = &programs->items[programs->count];
 
-		if (!plan->checks[i].external)
+		if (!plan->checks[i].runs_program)
 			continue;
 		programs->count++;
 		*program = (struct program){.programs = programs,

@@ -12,7 +12,7 @@
 #include "ipvs/director/generation.h"
 
 struct ranking_header {
-	uint8_t version, active;
+	uint8_t version, role_is_active;
 };
 
 struct __attribute__((packed)) ranking_entry {
@@ -23,7 +23,7 @@ struct __attribute__((packed)) ranking_entry {
 #define RANKING_KEY_SIZE offsetof(struct ranking_entry, state)
 
 enum ranking_health {
-	RANKING_UNDECIDED, /* drained, of weight 0, or changed recently; not reported */
+	RANKING_NOT_REPORTED, /* drained, of weight 0, or changed recently; not reported */
 	RANKING_DOWN,
 	RANKING_UP,
 };
@@ -58,10 +58,10 @@ static enum ranking_health ranking_server_health(const struct lb_server *server,
 {
 	if (!state->state_known || state->override ||
 	    (now - state->changed_at) / NS_PER_MS < ranking_check_cycle_time(server))
-		return RANKING_UNDECIDED;
+		return RANKING_NOT_REPORTED;
 	if (!state->alive)
 		return RANKING_DOWN;
-	return state->weight && server->ipvs.weight ? RANKING_UP : RANKING_UNDECIDED;
+	return state->weight && server->ipvs.weight ? RANKING_UP : RANKING_NOT_REPORTED;
 }
 
 /* A server with a name is identified by it, because the name may not resolve on every node. */
@@ -70,7 +70,7 @@ static uint64_t ranking_server_hash(const struct plan_server *planned)
 	const struct lb_server *server = planned->config;
 	const struct inet *address = &server->ipvs.address;
 	const uint8_t rest[] = {(uint8_t)(server->ipvs.port >> 8), (uint8_t)server->ipvs.port,
-				planned->fallback};
+				planned->is_fallback};
 
 	return hash_update(server->name ? hash_text(server->name) :
 					  hash_update(HASH_INIT, address->bytes,
@@ -99,7 +99,7 @@ static void ranking_add_service(const struct generation *g, size_t index, long l
 		const enum ranking_health health =
 			ranking_server_health(server, &g->server_states[server->id], now);
 
-		if (health != RANKING_UNDECIDED)
+		if (health != RANKING_NOT_REPORTED)
 			ranking_add_entry(report, hash,
 					  ranking_server_hash(&g->plan.servers[server->id]),
 					  (uint8_t)health);
@@ -129,7 +129,7 @@ static size_t ranking_count_entries(const struct buf *report)
 void ranking_build_report(const struct generation *generation, bool active, const struct buf *links,
 			  long long now, struct buf *report)
 {
-	const struct ranking_header header = {.version = RANKING_VERSION, .active = active};
+	const struct ranking_header header = {.version = RANKING_VERSION, .role_is_active = active};
 
 	buf_add(report, &header, sizeof(header));
 	for (size_t i = 0; i < generation->lb_config.service_count; i++)
@@ -178,14 +178,14 @@ bool ranking_lists_link(const struct buf *others, size_t count, const struct ine
 	for (size_t i = 0; i < count; i++) {
 		if (!ranking_is_valid(&others[i]))
 			continue;
-		if (ranking_header(&others[i])->active)
+		if (ranking_header(&others[i])->role_is_active)
 			return ranking_lookup_state(&others[i], &key) == RANKING_STATE_INTERFACE;
 		listed |= ranking_lookup_state(&others[i], &key) == RANKING_STATE_INTERFACE;
 	}
 	return listed;
 }
 
-static bool ranking_serves_better(const struct buf *a, const struct buf *b)
+static bool ranking_is_healthier(const struct buf *a, const struct buf *b)
 {
 	for (size_t i = 0; i < ranking_count_entries(a); i++) {
 		const struct ranking_entry *entry = &ranking_entries(a)[i];
@@ -207,7 +207,7 @@ static bool ranking_outranks(const struct buf *a, const struct buf *b)
 		if (!entry->server_hash && entry->state > ranking_lookup_state(a, entry))
 			return false;
 	}
-	return ranking_serves_better(a, b);
+	return ranking_is_healthier(a, b);
 }
 
 bool ranking_prefers_local_node(const struct buf *own, const struct buf *others, size_t count)
@@ -216,7 +216,7 @@ bool ranking_prefers_local_node(const struct buf *own, const struct buf *others,
 
 	if (!ranking_is_valid(own))
 		return false;
-	active = ranking_header(own)->active;
+	active = ranking_header(own)->role_is_active;
 	for (size_t i = 0; i < count; i++) {
 		const struct buf *other = &others[i];
 
@@ -226,9 +226,9 @@ bool ranking_prefers_local_node(const struct buf *own, const struct buf *others,
 			return false;
 		}
 		if (active ? ranking_outranks(other, own) :
-			     ranking_header(other)->active && !ranking_outranks(own, other))
+			     ranking_header(other)->role_is_active && !ranking_outranks(own, other))
 			return false;
-		ahead |= ranking_serves_better(own, other);
+		ahead |= ranking_is_healthier(own, other);
 	}
 	return ahead;
 }

@@ -29,7 +29,8 @@ static const char *status_state_name(bool known, bool alive)
 	return !known ? "unknown" : alive ? "alive" : "dead";
 }
 
-static int status_weight(const struct plan_server *server, const struct server_state *state)
+static int status_effective_weight(const struct plan_server *server,
+				   const struct server_state *state)
 {
 	return state->weight < 0 ? server->config->ipvs.weight : state->weight;
 }
@@ -52,14 +53,14 @@ static void status_print_server(const struct generation *generation, size_t id,
 {
 	const struct plan_server *server = &generation->plan.servers[id];
 	const struct server_state *state = &generation->server_states[id];
-	const struct ipvs_server *entry = plan_server_entry(kernel, server);
+	const struct ipvs_server *entry = plan_server_find_in_table(kernel, server);
 	char name[IPVS_KEY_TEXT_MAX], age[32];
 
-	buf_addf(text, "  %c %-28s %-7s %-12s weight %-5d", server->fallback ? '~' : '-',
+	buf_addf(text, "  %c %-28s %-7s %-12s weight %-5d", server->is_fallback ? '~' : '-',
 		 ipvs_server_text(&server->config->ipvs, name),
 		 state->override ? override_mode_text(state->override) :
 				   status_state_name(state->state_known, state->alive),
-		 status_format_age(state->changed_at, age), status_weight(server, state));
+		 status_format_age(state->changed_at, age), status_effective_weight(server, state));
 	if (entry)
 		buf_addf(text, " active %-6u inactive %-6u %llu conn/s %llu kB/s",
 			 entry->active_conns, entry->inactive_conns,
@@ -113,7 +114,7 @@ static void answer_monitor(const struct director *d, struct server_request *requ
 				 ipvs_key_text(&service->ipvs.key, name));
 	}
 	for (size_t i = 0; i < generation->plan.server_count; i++) {
-		if (generation->plan.servers[i].fallback)
+		if (generation->plan.servers[i].is_fallback)
 			continue;
 		all++;
 		dead += !generation->server_states[i].alive;
@@ -139,8 +140,9 @@ static json_t *status_json_check(const struct plan_check *check, const struct ch
 			 "path", json_sanitized_string(target->url ? target->url->path : NULL),
 			 "state", status_state_name(result->state_known, result->alive), "code",
 			 outcome_text(result->code), "reason", result->reason, "took_ms",
-			 (double)result->duration / 1e6, "probes", (json_int_t)result->probe_count,
-			 "failures", (json_int_t)result->failure_count);
+			 (double)result->probe_duration / 1e6, "probes",
+			 (json_int_t)result->probe_count, "failures",
+			 (json_int_t)result->failure_count);
 }
 
 static json_t *status_json_server(const struct generation *generation, size_t id,
@@ -148,7 +150,7 @@ static json_t *status_json_server(const struct generation *generation, size_t id
 {
 	const struct plan_server *server = &generation->plan.servers[id];
 	const struct server_state *state = &generation->server_states[id];
-	const struct ipvs_server *entry = plan_server_entry(kernel, server);
+	const struct ipvs_server *entry = plan_server_find_in_table(kernel, server);
 	char name[IPVS_KEY_TEXT_MAX];
 	const uint64_t rate = entry ? entry->stats.bytes_in_rate + entry->stats.bytes_out_rate : 0;
 	json_t *checks = json_array();
@@ -161,12 +163,12 @@ static json_t *status_json_server(const struct generation *generation, size_t id
 	return json_pack(
 		"{s:s, s:s*, s:b, s:s, s:I, s:s, s:s, s:s, s:b, s:i, s:o*, s:o}", "server",
 		ipvs_server_text(&server->config->ipvs, name), "name", server->config->name,
-		"fallback", server->fallback, "state",
+		"fallback", server->is_fallback, "state",
 		status_state_name(state->state_known, state->alive), "since",
 		(json_int_t)((clock_ns(CLOCK_MONOTONIC) - state->changed_at) / STATUS_NS_PER_SEC),
 		"code", outcome_text(state->outcome), "reason", state->reason, "manual",
 		override_mode_text(state->override), "in_table", entry != NULL, "weight",
-		status_weight(server, state), "connections",
+		status_effective_weight(server, state), "connections",
 		!entry ?
 			NULL :
 			json_pack("{s:I, s:I, s:I, s:I}", "active", (json_int_t)entry->active_conns,
@@ -231,7 +233,7 @@ static void answer_status(struct director *d, struct server_request *request, bo
 	if (!json && director_lacks_quorum(d))
 		buf_addf(&text, "no cluster quorum, virtual services withdrawn: %s\n",
 			 d->membership.quorum_loss_reason);
-	if (!json && local_host_is_any_standby_server(&d->host, &d->generation->lb_config))
+	if (!json && local_host_is_any_standby_server(&d->local_host, &d->generation->lb_config))
 		buf_adds(
 			&text,
 			"standby: until this node is promoted, each virtual service in which it is a real server sends new connections only to this node\n");
@@ -257,19 +259,20 @@ static void answer_is_preferred_director(struct director *d, struct server_reque
 {
 	AUTO_BUF struct buf own = BUF_INIT;
 	size_t count;
-	const struct buf *others = membership_reports(&d->membership, &count);
+	const struct buf *others = membership_get_reports(&d->membership, &count);
 	bool preferred;
 
-	if (count && !d->host.standby)
+	if (count && !d->local_host.standby)
 		client_link_update_report(&d->generation->lb_config, &d->client_links);
 	director_publish_report(d, &own);
-	preferred = ranking_prefers_local_node(&own, others, count) &&
-		    client_link_is_up(&d->generation->lb_config, !d->host.standby, others, count);
-	if (preferred && !d->was_preferred)
+	preferred =
+		ranking_prefers_local_node(&own, others, count) &&
+		client_link_is_up(&d->generation->lb_config, !d->local_host.standby, others, count);
+	if (preferred && !d->was_preferred_director)
 		log_line(
 			&d->log, LOG_NOTICE,
 			"this node reaches real servers that another director cannot reach; raising its promotion score");
-	d->was_preferred = preferred;
+	d->was_preferred_director = preferred;
 	server_answer(request, 0, preferred ? "yes" : "no");
 }
 

@@ -88,7 +88,7 @@ static int service_probe_add(struct service_probe *test, const struct lb_service
 	return reader_add_check(&reader, server, &check);
 }
 
-void service_probe_end(struct service_probe *test)
+void service_probe_release(struct service_probe *test)
 {
 	if (!TAKE(test->request))
 		return;
@@ -99,7 +99,7 @@ void service_probe_end(struct service_probe *test)
 	lb_config_release(&test->lb_config);
 }
 
-static void service_probe_finish(void *data)
+static void service_probe_send_reply(void *data)
 {
 	struct service_probe *test = data;
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -122,7 +122,7 @@ static void service_probe_finish(void *data)
 	}
 	buf_addf(&text, "asked %zu\n", test->lb_config.service_count);
 	server_answer(test->request, 0, buf_error(&text) ? "" : text.data);
-	service_probe_end(test);
+	service_probe_release(test);
 }
 
 static void service_probe_on_results(int fd, short events, void *data)
@@ -135,10 +135,10 @@ static void service_probe_on_results(int fd, short events, void *data)
 	for (size_t i = 0; i < test->plan.check_count; i++)
 		if (!results_read(&test->prober.results->items[i], &result) || !result.state_known)
 			return;
-	service_probe_finish(test);
+	service_probe_send_reply(test);
 }
 
-static int service_probe_start(struct service_probe *test, struct fault *fault)
+static int service_probe_start_prober(struct service_probe *test, struct fault *fault)
 {
 	long long longest = 0;
 	int r = plan_make(&test->lb_config, fault, &test->plan);
@@ -169,16 +169,16 @@ void service_probe_begin(struct service_probe *test, struct loop *loop,
 		return;
 	}
 	*test = (struct service_probe){.request = request, .loop = loop, .prober = PROBER_INIT};
-	loop_timer_init(&test->timeout, loop, service_probe_finish, test);
+	loop_timer_init(&test->timeout, loop, service_probe_send_reply, test);
 	for (size_t i = 0; !r && i < lb_config->service_count; i++)
 		if (service_probe_add(test, &lb_config->services[i]))
 			r = fault_no_memory(&fault);
 	if (!r && test->lb_config.service_count)
-		r = service_probe_start(test, &fault);
+		r = service_probe_start_prober(test, &fault);
 	if (r) {
 		server_answer_fault(request, r, &fault);
-		service_probe_end(test);
+		service_probe_release(test);
 	} else if (!test->lb_config.service_count) {
-		service_probe_finish(test);
+		service_probe_send_reply(test);
 	}
 }

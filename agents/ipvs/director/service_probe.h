@@ -27,4 +27,4 @@ struct service_probe {
 /* Starts the tests, and answers the request (ipvs/director/requests.h) when all have ended. */
 void service_probe_begin(struct service_probe *test, struct loop *loop,
 			 const struct lb_config *lb_config, struct server_request *request);
-void service_probe_end(struct service_probe *test);
+void service_probe_release(struct service_probe *test);

@@ -172,7 +172,7 @@ int table_apply(struct table *table, struct ipvs_table *want, size_t *ret_change
 		struct fault *fault)
 {
 	AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT;
-	const bool in_sync = table->in_sync;
+	const bool in_sync = table->kernel_in_sync;
 	int r = table_claim_services(table, want, fault);
 
 	*ret_changes = 0;
@@ -183,14 +183,14 @@ int table_apply(struct table *table, struct ipvs_table *want, size_t *ret_change
 	have = table->desired;
 	table->desired = *want;
 	*want = IPVS_TABLE_INIT;
-	table->in_sync = false;
+	table->kernel_in_sync = false;
 	if (!in_sync) {
 		ipvs_table_release(&have);
 		r = table_read(table, &have, fault);
 	}
 	if (!r)
 		r = table_apply_differences(table, &have, ret_changes, fault);
-	table->in_sync = !r;
+	table->kernel_in_sync = !r;
 	if (r)
 		log_line(table->log, LOG_ERR, "%s", fault->reason);
 	return r;
@@ -204,7 +204,7 @@ bool table_apply_server(struct table *table, const struct ipvs_key *key,
 	struct ipvs_changes changes = {.items = &change, .count = 1};
 	struct ipvs_server *current;
 
-	if (!table->in_sync || !service)
+	if (!table->kernel_in_sync || !service)
 		return false;
 	current = ipvs_service_find(service, &server->address, server->port);
 	if (current && wanted ? current->weight == wanted->weight : !current && !wanted)
@@ -214,12 +214,12 @@ bool table_apply_server(struct table *table, const struct ipvs_key *key,
 				   IPVS_CMD_NEW_DEST;
 	change.server = wanted ? wanted : current;
 	if (table_connect(table, NULL) || ipvs_apply(&table->kernel, &changes, NULL))
-		table->in_sync = false;
+		table->kernel_in_sync = false;
 	else if (!current)
-		table->in_sync = ipvs_service_add(service, wanted) != NULL;
+		table->kernel_in_sync = ipvs_service_add(service, wanted) != NULL;
 	else if (wanted)
 		*current = *wanted;
 	else
 		ipvs_service_remove(service, current);
-	return table->in_sync;
+	return table->kernel_in_sync;
 }

@@ -31,7 +31,7 @@ struct table {
 	 */
 	struct ipvs_table configured_services;
 	/* the last update succeeded, so the kernel should match `desired` */
-	bool in_sync;
+	bool kernel_in_sync;
 };
 
 /*

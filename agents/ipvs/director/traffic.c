@@ -25,12 +25,12 @@ static double balance_update_totals(struct balance_server *server)
 	const uint64_t delta = server->byte_counter >= b->last_byte_counter ?
 				       server->byte_counter - b->last_byte_counter :
 				       server->byte_counter;
-	const double bytes = b->has_counter ? (double)delta : 0;
+	const double bytes = b->has_byte_counter ? (double)delta : 0;
 
 	b->recent_bytes = b->recent_bytes * BALANCE_DECAY + bytes;
 	b->expected_bytes *= BALANCE_DECAY;
 	b->last_byte_counter = server->byte_counter;
-	b->has_counter = true;
+	b->has_byte_counter = true;
 	if (b->weight_factor < 1 / BALANCE_FACTOR_MAX / BALANCE_FACTOR_MAX)
 		b->weight_factor = 1;
 	return bytes;
@@ -114,7 +114,7 @@ void balance_update_weights(struct balance_server *servers, size_t count)
 static bool traffic_is_draining(const struct generation *g, size_t server)
 {
 	return g->server_states[server].override == OVERRIDE_DRAIN &&
-	       !g->server_states[server].drained;
+	       !g->server_states[server].drain_complete;
 }
 
 bool traffic_any_draining(const struct generation *g)
@@ -138,8 +138,8 @@ void traffic_end_drains(struct generation *g, const struct overrides *overrides,
 
 		if (!override)
 			continue;
-		entry = plan_server_entry(kernel, server);
-		g->server_states[i].drained =
+		entry = plan_server_find_in_table(kernel, server);
+		g->server_states[i].drain_complete =
 			!entry || (!entry->active_conns && !entry->inactive_conns) ||
 			(override->drain_limit_s &&
 			 time(NULL) >= override->created_at + override->drain_limit_s);
@@ -149,7 +149,8 @@ void traffic_end_drains(struct generation *g, const struct overrides *overrides,
 void traffic_restore_drains(struct generation *g, const struct ipvs_table *kernel)
 {
 	for (size_t i = 0; i < g->plan.server_count; i++)
-		g->server_states[i].drained = !plan_server_entry(kernel, &g->plan.servers[i]);
+		g->server_states[i].drain_complete =
+			!plan_server_find_in_table(kernel, &g->plan.servers[i]);
 }
 
 bool traffic_balancing_enabled(const struct generation *g)
@@ -170,10 +171,11 @@ static void rebalance_service(struct generation *g, const struct lb_service *ser
 		return;
 	for (size_t i = 0; i < service->server_count; i++) {
 		const size_t id = service->servers[i].id;
-		const struct ipvs_server *entry = plan_server_entry(kernel, &g->plan.servers[id]);
+		const struct ipvs_server *entry =
+			plan_server_find_in_table(kernel, &g->plan.servers[id]);
 
 		servers[i] = (struct balance_server){
-			.balance = &g->server_states[id].balance,
+			.balance = &g->server_states[id].traffic_balance,
 			.weight = service->servers[i].ipvs.weight,
 			.in_service = g->server_states[id].alive && !g->server_states[id].override,
 			.byte_counter = entry ? entry->stats.bytes_in + entry->stats.bytes_out : 0};

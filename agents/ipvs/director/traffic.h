@@ -21,7 +21,7 @@ struct balance_state {
 	double expected_bytes; /* what `recent_bytes` would be if all connections carried equal traffic */
 	double weight_factor; /* multiplier of the configured weight; 0 before the first step */
 	double rounding_remainder; /* added in the next step */
-	bool has_counter;
+	bool has_byte_counter;
 };
 
 struct balance_server {

@@ -6,7 +6,8 @@
 #include <sys/param.h>
 
 /* Returns the total weight of the service's servers that accept new connections. */
-static long healthy_weight(const struct lb_service *service, const struct availability *available)
+static long sum_healthy_weights(const struct lb_service *service,
+				const struct availability *available)
 {
 	long sum = 0;
 
@@ -18,7 +19,7 @@ static long healthy_weight(const struct lb_service *service, const struct availa
 		 * Use configured weights, so that slow start and balance=bytraffic cannot affect
 		 * quorum.
 		 */
-		if (availability->alive && !availability->removed && availability->weight)
+		if (availability->alive && !availability->omit_from_table && availability->weight)
 			sum += server->ipvs.weight;
 	}
 	return sum;
@@ -27,7 +28,7 @@ static long healthy_weight(const struct lb_service *service, const struct availa
 bool service_has_quorum(const struct lb_service *service, const struct availability *available,
 			bool had_quorum)
 {
-	const long weight = healthy_weight(service, available);
+	const long weight = sum_healthy_weights(service, available);
 	const long threshold = MAX((long)service->quorum - service->hysteresis, 1);
 
 	return had_quorum ? weight >= threshold :
@@ -42,19 +43,21 @@ enum service_level service_level(const struct lb_service *service,
 	for (size_t i = 0; i < service->fallback_count; i++) {
 		const struct availability *availability = &available[service->fallbacks[i].id];
 
-		if (availability->alive && !availability->removed)
+		if (availability->alive && !availability->omit_from_table)
 			return SERVICE_ON_FALLBACK;
 	}
-	return !service->withdraw && healthy_weight(service, available) ? SERVICE_BELOW_QUORUM :
-									  SERVICE_DOWN;
+	return !service->withdraw_below_quorum && sum_healthy_weights(service, available) ?
+		       SERVICE_BELOW_QUORUM :
+		       SERVICE_DOWN;
 }
 
 bool wanted_server_entry(const struct lb_server *server, const struct availability *availability,
 			 struct ipvs_server *ret_server)
 {
-	const bool serves = availability->alive && !availability->removed;
+	const bool serves = availability->alive && !availability->omit_from_table;
 
-	if (server->unresolved || (!serves && (availability->removed || !server->quiescent)))
+	if (server->unresolved ||
+	    (!serves && (availability->omit_from_table || !server->quiescent)))
 		return false;
 	*ret_server = server->ipvs;
 	if (!serves)
@@ -84,7 +87,7 @@ static int wanted_table_add_service(const struct lb_service *service,
 
 	*quorum = service_has_quorum(service, available, *quorum);
 	fallback = service_level(service, available, *quorum) == SERVICE_ON_FALLBACK;
-	if (!*quorum && !fallback && service->withdraw)
+	if (!*quorum && !fallback && service->withdraw_below_quorum)
 		return 0;
 	to = ipvs_table_add(table, &service->ipvs);
 	if (!to)

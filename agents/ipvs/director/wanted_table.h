@@ -12,8 +12,8 @@
 /* The state of one server. Arrays of it are indexed by the server's id in the configuration. */
 struct availability {
 	bool alive;
-	bool removed; /* must not be in the table, even if quiescent */
-	int weight;   /* effective weight, or -1 for the configured one */
+	bool omit_from_table; /* must not be in the table, even if quiescent */
+	int weight;	      /* effective weight, or -1 for the configured one */
 };
 
 /*

@@ -52,8 +52,8 @@ void server_state_update_reason(const struct plan_server *server,
 }
 
 /* Returns the weight after applying the weights and percentages that checks report. */
-static int reported_weight(const struct plan_server *server, const struct check_result *results,
-			   int traffic_weight)
+static int apply_reported_weights(const struct plan_server *server,
+				  const struct check_result *results, int traffic_weight)
 {
 	const int configured = server->config->ipvs.weight;
 	int weight = traffic_weight ?: configured, percent = 100;
@@ -63,7 +63,7 @@ static int reported_weight(const struct plan_server *server, const struct check_
 
 		if (result->weight == OUTCOME_NO_WEIGHT)
 			continue;
-		if (result->is_percent)
+		if (result->weight_is_percent)
 			percent = MIN(percent, result->weight);
 		else if (traffic_weight && configured > 0) /* scale it as balance=bytraffic does */
 			weight = (int)((long long)result->weight * traffic_weight / configured);
@@ -101,17 +101,17 @@ unsigned int server_state_update(const struct plan_server *server,
 		state->recovered_at = now;
 	if (!before.changed_at || !before.state_known || state->alive != before.alive)
 		state->changed_at = now;
-	weight = reported_weight(server, results, state->traffic_weight);
+	weight = apply_reported_weights(server, results, state->traffic_weight);
 	weight = apply_slow_start(server, now, weight, state);
 	state->override = override ? override->mode : OVERRIDE_NONE;
-	state->drained &= state->override == OVERRIDE_DRAIN;
-	state->removed = state->drained ||
-			 (state->override == OVERRIDE_MAINT &&
-			  !(override->from_maintenance_file && server->config->quiescent));
+	state->drain_complete &= state->override == OVERRIDE_DRAIN;
+	state->omit_from_table = state->drain_complete ||
+				 (state->override == OVERRIDE_MAINT &&
+				  !(override->from_maintenance_file && server->config->quiescent));
 	if (state->override)
 		weight = 0;
 	state->weight = weight == server->config->ipvs.weight ? -1 : weight;
-	if (state->weight != before.weight || state->removed != before.removed)
+	if (state->weight != before.weight || state->omit_from_table != before.omit_from_table)
 		changes |= SERVER_WEIGHT_CHANGED;
 	if (state->alive != before.alive || state->state_known != before.state_known)
 		changes |= SERVER_STATE_CHANGED;

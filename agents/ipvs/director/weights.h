@@ -22,10 +22,10 @@ struct server_state {
 	enum outcome_code outcome;
 	char reason[OUTCOME_REASON_MAX];
 	enum override_mode override;
-	bool drained; /* set by the caller when the drain is complete */
-	bool removed; /* fully drained or in maintenance, so not in the table */
-	int weight;   /* effective weight, or -1 for the configured one */
-	struct balance_state balance;
+	bool drain_complete;  /* set by the caller when the drain is complete */
+	bool omit_from_table; /* fully drained or in maintenance, so not in the table */
+	int weight;	      /* effective weight, or -1 for the configured one */
+	struct balance_state traffic_balance;
 	int traffic_weight; /* weight from balance=bytraffic, or 0 */
 	/* set by the caller: name of the server's cluster node if that has left, or NULL */
 	const char *missing_node;

@@ -16,7 +16,7 @@ void check_state_probe_started(struct check_state *state, long long now)
 	state->running_probes++;
 }
 
-static int check_state_rise_or_fall(const struct check_state *state)
+static int check_state_change_threshold(const struct check_state *state)
 {
 	const int needed = state->result.alive ? state->check->fall : state->check->rise;
 
@@ -28,13 +28,14 @@ enum check_state_change check_state_update(struct check_state *state, long long 
 {
 	struct check_result *result = &state->result;
 	const bool alive = outcome->code == OUTCOME_OK;
-	const bool weight_changed = alive && (outcome->weight != result->weight ||
-					      outcome->is_percent != result->is_percent);
+	const bool weight_changed = alive &&
+				    (outcome->weight != result->weight ||
+				     outcome->weight_is_percent != result->weight_is_percent);
 
 	result->code = outcome->code;
 	memcpy(result->reason, outcome->reason, sizeof(result->reason));
 	result->ended_at = now;
-	result->duration = duration;
+	result->probe_duration = duration;
 	result->probe_count++;
 	result->failure_count += !alive;
 	state->running_probes = alive ? 0 : state->running_probes - 1;
@@ -44,17 +45,17 @@ enum check_state_change check_state_update(struct check_state *state, long long 
 		state->mean_duration +=
 			(duration - state->mean_duration) / (state->mean_duration ? 8 : 1);
 		result->weight = outcome->weight;
-		result->is_percent = outcome->is_percent;
+		result->weight_is_percent = outcome->weight_is_percent;
 	}
 	if (result->state_known && alive == result->alive) {
-		state->contrary_results = 0;
+		state->rise_fall_count = 0;
 		return weight_changed ? CHECK_STATE_WEIGHT_CHANGED : CHECK_STATE_SAME;
 	}
 	/* A server in an unknown state is marked down by its first failure. */
-	if (++state->contrary_results <
-	    (result->state_known || alive ? check_state_rise_or_fall(state) : 1))
+	if (++state->rise_fall_count <
+	    (result->state_known || alive ? check_state_change_threshold(state) : 1))
 		return CHECK_STATE_SAME;
-	state->contrary_results = 0;
+	state->rise_fall_count = 0;
 	result->state_known = true;
 	result->alive = alive;
 	result->changed_at = now;
@@ -88,11 +89,11 @@ long long check_state_next_probe_time(const struct check_state *state)
 			       state->started_at + DOWN_PROBE_INTERVAL_MS * NS_PER_MS :
 			       PROBE_TIME_NEVER;
 	if (state->running_probes &&
-	    state->running_probes + state->contrary_results >= check_state_rise_or_fall(state))
+	    state->running_probes + state->rise_fall_count >= check_state_change_threshold(state))
 		return PROBE_TIME_NEVER;
 	if (state->running_probes)
 		return MIN(interval, state->started_at + overdue);
-	if (state->contrary_results)
+	if (state->rise_fall_count)
 		return MIN(interval, state->result.ended_at + recheck_ms * NS_PER_MS);
 	return interval;
 }

@@ -38,11 +38,11 @@ struct check_result {
 	 */
 	bool state_known;
 	bool alive;
-	bool is_percent;
+	bool weight_is_percent;
 	int weight;		/* reported by the last successful probe (see struct outcome) */
 	enum outcome_code code; /* outcome of the last probe */
 	long long changed_at;	/* time of the last state change */
-	long long ended_at, duration; /* end and duration of the last probe */
+	long long ended_at, probe_duration; /* end and duration of the last probe */
 	uint64_t probe_count, failure_count;
 	char reason[OUTCOME_REASON_MAX];
 };
@@ -51,7 +51,7 @@ struct check_result {
 struct check_state {
 	const struct check *check;
 	struct check_result result;
-	int contrary_results; /* number of consecutive outcomes that contradict result.alive */
+	int rise_fall_count; /* number of consecutive outcomes that contradict result.alive */
 	int running_probes;
 	long long started_at;	 /* start of the last probe */
 	long long mean_duration; /* smoothed duration of a successful probe */

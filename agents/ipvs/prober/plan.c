@@ -155,7 +155,7 @@ static int plan_collect_checks(struct plan *plan, const struct lb_service *servi
 
 		planned->config = server;
 		planned->service = service;
-		planned->fallback = n >= service->server_count;
+		planned->is_fallback = n >= service->server_count;
 		for (size_t k = 0; !r && !server->unresolved && k < server->check_count; k++) {
 			const struct check *check = server->checks[k];
 			const size_t urls = check_kind_has_trait(check->kind, TRAIT_MULTIPLE_URLS) ?
@@ -188,7 +188,7 @@ static int plan_prepare_check(struct plan *plan, struct plan_check *check, struc
 		r = tls_new(target->check, &plan->certificate_fault, fault, &check->tls);
 	target->pattern = check->pattern;
 	target->tls = check->tls;
-	check->external = kind_for_check(target->check)->transport == TRANSPORT_PROGRAM;
+	check->runs_program = kind_for_check(target->check)->transport == TRANSPORT_PROGRAM;
 	return r;
 }
 
@@ -271,8 +271,8 @@ const struct lb_server *service_server_at(const struct lb_service *service, size
 	return n < service->fallback_count ? &service->fallbacks[n] : NULL;
 }
 
-const struct ipvs_server *plan_server_entry(const struct ipvs_table *table,
-					    const struct plan_server *server)
+const struct ipvs_server *plan_server_find_in_table(const struct ipvs_table *table,
+						    const struct plan_server *server)
 {
 	const struct ipvs_service *service = ipvs_table_find(table, &server->service->ipvs.key);
 	const struct ipvs_server *s = &server->config->ipvs;

@@ -22,13 +22,13 @@ struct plan_check {
 	char *key;		 /* owned; identifies the check, also across plans */
 	struct pattern *pattern; /* owned, as is `tls`; `target` points to both */
 	struct tls *tls;
-	bool external; /* the director runs a program, and the prober skips this check */
+	bool runs_program; /* the director runs a program, and the prober skips this check */
 };
 
 struct plan_server {
 	const struct lb_server *config; /* borrowed */
 	const struct lb_service *service;
-	bool fallback;
+	bool is_fallback;
 	size_t *check_indices; /* owned: indices of plan.checks */
 	size_t check_count;
 };
@@ -57,7 +57,7 @@ const struct plan_check *plan_find(const struct plan *plan, const char *key);
 const struct lb_server *service_server_at(const struct lb_service *service, size_t n);
 
 /* Returns the server's entry in the table, or NULL. */
-const struct ipvs_server *plan_server_entry(const struct ipvs_table *table,
-					    const struct plan_server *server);
+const struct ipvs_server *plan_server_find_in_table(const struct ipvs_table *table,
+						    const struct plan_server *server);
 
 #define AUTO_PLAN CLEANUP(plan_release)

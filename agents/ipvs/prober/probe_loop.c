@@ -24,7 +24,7 @@
 enum probe_stage {
 	PROBE_CONNECTING,
 	PROBE_HANDSHAKE,
-	PROBE_EXCHANGE
+	PROBE_EXCHANGING_DATA
 };
 
 struct probe {
@@ -33,9 +33,9 @@ struct probe {
 	LIST_ENTRY(probe) link;	    /* in loop->probes, until it is removed */
 	struct probe *next_removed; /* next in loop->removed_probes */
 	struct probe *next_queued;  /* next in the queue of probes that need another turn */
-	bool queued;		    /* it is in that queue */
-	bool ended_at_start;	    /* the outcome is reported in the next turn */
-	bool removed;
+	bool in_ready_queue;	    /* it is in that queue */
+	bool finished_immediately;  /* the outcome is reported in the next turn */
+	bool in_removed_list;
 	/* start time, and the latest time to which the deadline may be extended */
 	long long started_at, max_deadline;
 	probe_done_fn *on_done;
@@ -128,7 +128,7 @@ static int probe_socket_bind(struct probe_loop *loop, int fd, const struct check
 	if (check->bind_address.family == target->address.family)
 		source = &check->bind_address;
 	else if (probe_socket_picks_source(target))
-		source = source_address_find(&loop->sources, &target->address,
+		source = source_address_find(&loop->source_addresses, &target->address,
 					     &target->service.address);
 	if (!source && !check->bind_port)
 		return 0;
@@ -234,7 +234,7 @@ static enum exchange_progress probe_on_connected(struct probe *probe)
 {
 	if (probe->target->tls && !probe->kind->starttls)
 		return probe_start_tls(probe);
-	probe->stage = PROBE_EXCHANGE;
+	probe->stage = PROBE_EXCHANGING_DATA;
 	return exchange_begin(&probe->exchange, probe->kind, probe->target);
 }
 
@@ -330,7 +330,7 @@ static enum exchange_progress probe_handshake(struct probe *probe)
 		return EXCHANGE_IN_PROGRESS;
 	if (r)
 		return exchange_finish(&probe->exchange, OUTCOME_TLS_FAILED, "%s", reason);
-	probe->stage = PROBE_EXCHANGE;
+	probe->stage = PROBE_EXCHANGING_DATA;
 	if (probe->kind->starttls)
 		return exchange_receive(&probe->exchange, "", 0);
 	return exchange_begin(&probe->exchange, probe->kind, probe->target);
@@ -437,9 +437,9 @@ int probe_loop_open(struct probe_loop *loop)
 
 static void probe_loop_queue(struct probe_loop *loop, struct probe *probe)
 {
-	if (probe->queued)
+	if (probe->in_ready_queue)
 		return;
-	probe->queued = true;
+	probe->in_ready_queue = true;
 	probe->next_queued = NULL;
 	*loop->queue_tail = probe;
 	loop->queue_tail = &probe->next_queued;
@@ -450,11 +450,11 @@ void probe_loop_cancel(struct probe *probe)
 {
 	struct probe_loop *loop = probe->loop;
 	const enum outcome_code code = probe->exchange.outcome.code;
-	const bool graceful = probe->stage == PROBE_EXCHANGE &&
+	const bool graceful = probe->stage == PROBE_EXCHANGING_DATA &&
 			      (probe->exchange.out.length || probe->kind->graceful_close) &&
 			      code != OUTCOME_TIMEOUT && code != OUTCOME_CLOSED;
 
-	if (probe->removed)
+	if (probe->in_removed_list)
 		return;
 	if (graceful) /* a final command, such as QUIT */
 		(void)probe_send(probe);
@@ -462,7 +462,7 @@ void probe_loop_cancel(struct probe *probe)
 	probe_socket_close(probe, graceful);
 	exchange_release(&probe->exchange);
 	timer_heap_clear(&loop->timers, &probe->deadline);
-	probe->removed = true;
+	probe->in_removed_list = true;
 	LIST_REMOVE(probe, link);
 	probe->next_removed = loop->removed_probes;
 	loop->removed_probes = probe;
@@ -482,7 +482,7 @@ static void probe_on_timeout(struct timer_heap_entry *timer)
 	struct outcome *outcome = &probe->exchange.outcome;
 	const long long timeout = probe->target->check->timeout;
 
-	if (probe->ended_at_start)
+	if (probe->finished_immediately)
 		return; /* it is queued, and already has its outcome */
 	if (probe->stage == PROBE_CONNECTING || probe->kind->transport == TRANSPORT_ICMP)
 		outcome_set(outcome, OUTCOME_CONNECT_TIMEOUT, "no response in %lld ms", timeout);
@@ -497,9 +497,9 @@ static void probe_loop_continue(struct probe *probe, uint32_t events)
 {
 	bool more = false;
 
-	if (probe->removed)
+	if (probe->in_removed_list)
 		return;
-	if (probe->ended_at_start || probe_continue(probe, events, &more) == EXCHANGE_DONE)
+	if (probe->finished_immediately || probe_continue(probe, events, &more) == EXCHANGE_DONE)
 		probe_loop_finish(probe);
 	else if (more)
 		probe_loop_queue(probe->loop, probe);
@@ -531,8 +531,8 @@ int probe_loop_start(struct probe_loop *loop, const struct check_target *target,
 		return -ENOMEM;
 	}
 	LIST_INSERT_HEAD(&loop->probes, probe, link);
-	probe->ended_at_start = probe_connect(probe) == EXCHANGE_DONE;
-	if (probe->ended_at_start)
+	probe->finished_immediately = probe_connect(probe) == EXCHANGE_DONE;
+	if (probe->finished_immediately)
 		probe_loop_queue(loop, probe);
 	*ret_probe = probe;
 	return 0;
@@ -546,7 +546,7 @@ static void probe_loop_run_queue(struct probe_loop *loop)
 	loop->queue_tail = &loop->ready_queue;
 	while ((probe = next)) {
 		next = probe->next_queued;
-		probe->queued = false;
+		probe->in_ready_queue = false;
 		probe_loop_continue(probe, EPOLLIN | EPOLLOUT);
 	}
 }
@@ -558,7 +558,7 @@ static void probe_loop_free_removed(struct probe_loop *loop)
 	while (*link) {
 		struct probe *probe = *link;
 
-		if (probe->queued) {
+		if (probe->in_ready_queue) {
 			link = &probe->next_removed;
 			continue;
 		}

@@ -36,7 +36,7 @@ struct probe_loop {
 	struct probe *ready_queue, **queue_tail;
 	struct probe *removed_probes; /* ended probes that pending events may still refer to */
 	struct socket_pool socket_pools[2]; /* IPv4 and IPv6 */
-	struct source_addresses sources;
+	struct source_addresses source_addresses;
 };
 
 typedef void probe_done_fn(struct probe *probe, const struct outcome *outcome, long long duration,

@@ -45,14 +45,14 @@ void results_sanitize(struct check_result *result)
 	/* A bool that is neither 0 nor 1 is undefined behaviour when it is read as one. */
 	memcpy(&bits[0], &result->state_known, 1);
 	memcpy(&bits[1], &result->alive, 1);
-	memcpy(&bits[2], &result->is_percent, 1);
+	memcpy(&bits[2], &result->weight_is_percent, 1);
 	result->state_known = bits[0] == 1;
 	result->alive = bits[1] == 1;
-	result->is_percent = bits[2] == 1;
+	result->weight_is_percent = bits[2] == 1;
 	if ((unsigned int)result->code >= OUTCOME_COUNT)
 		result->code = OUTCOME_NONE;
 	result->weight = MAX(result->weight, OUTCOME_NO_WEIGHT);
-	result->weight = MIN(result->weight, result->is_percent ? 100 : OUTCOME_WEIGHT_MAX);
+	result->weight = MIN(result->weight, result->weight_is_percent ? 100 : OUTCOME_WEIGHT_MAX);
 	result->reason[sizeof(result->reason) - 1] = '\0';
 	line_sanitize(result->reason);
 }
@@ -81,7 +81,7 @@ bool results_read(const struct shared_result *cell, struct check_result *ret_res
 
 #define PROBER_EVENTFD STDIN_FILENO
 #define PROBER_HEARTBEAT_INTERVAL_MS 500
-#define PROBER_SLOTS_PER_INTERVAL 16
+#define TIME_SLOTS_PER_INTERVAL 16
 #define PROBER_JITTER_NS 20000000LL
 
 struct prober_check {
@@ -90,9 +90,9 @@ struct prober_check {
 	struct probe_loop *loop;
 	const struct check_target *target;
 	struct shared_result *shared_result;
-	unsigned int index;
-	bool staggered;	       /* its first probe has been scheduled */
-	struct probe **probes; /* owned: running probes; NULL in free slots */
+	unsigned int check_index;
+	bool first_probe_scheduled; /* its first probe has been scheduled */
+	struct probe **probes;	    /* owned: running probes; NULL in free slots */
 	size_t max_probes;
 };
 
@@ -105,8 +105,8 @@ static void prober_schedule(struct prober_check *c);
 static void prober_stagger_next_probe(struct prober_check *c, long long now)
 {
 	const struct check *check = c->state.check;
-	const long long slot = check->interval * NS_PER_MS / PROBER_SLOTS_PER_INTERVAL + 1;
-	long long at = now + check_state_stagger_delay(check, c->index);
+	const long long slot = check->interval * NS_PER_MS / TIME_SLOTS_PER_INTERVAL + 1;
+	long long at = now + check_state_stagger_delay(check, c->check_index);
 
 	at -= at % slot;
 	c->state.started_at = at - check->interval * NS_PER_MS;
@@ -153,9 +153,9 @@ static void prober_schedule(struct prober_check *c)
 	long long next = check_state_next_probe_time(&c->state);
 
 	/* Stagger the first probes, because servers may share a host. */
-	if (!next && !c->staggered) {
-		c->staggered = true;
-		next = now + check_state_first_delay(c->index) * NS_PER_MS;
+	if (!next && !c->first_probe_scheduled) {
+		c->first_probe_scheduled = true;
+		next = now + check_state_first_delay(c->check_index) * NS_PER_MS;
 	}
 	if (next <= now) {
 		/*
@@ -194,7 +194,7 @@ static void prober_run(struct shared_results *results, const struct plan *plan)
 					   .loop = &loop,
 					   .target = &plan->checks[i].target,
 					   .shared_result = &results->items[i],
-					   .index = (unsigned int)i,
+					   .check_index = (unsigned int)i,
 					   .max_probes = (size_t)check_state_max_probes(check)};
 		c->probes = calloc(c->max_probes, sizeof(struct probe *));
 		if (!c->probes)
@@ -204,7 +204,7 @@ static void prober_run(struct shared_results *results, const struct plan *plan)
 			prober_stagger_next_probe(c, loop.now);
 	}
 	for (size_t i = 0; i < plan->check_count; i++)
-		if (!plan->checks[i].external)
+		if (!plan->checks[i].runs_program)
 			prober_schedule(&checks[i]);
 	do
 		__atomic_store_n(&results->heartbeat, loop.now, __ATOMIC_SEQ_CST);

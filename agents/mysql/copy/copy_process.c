@@ -53,14 +53,14 @@ int copy_process_run(const struct command_line *line)
 	(void)signal(SIGPIPE, SIG_IGN);
 	(void)setvbuf(stdout, NULL, _IOLBF, 0);
 	if (!r)
-		r = call_load(call);
+		r = call_load_config(call);
 	call->deadline = deadline_in(COPY_QUERY_TIMEOUT_MS);
 	if (!r)
 		r = context_open(&process.ctx, call, call->config);
 	if (!r)
 		r = copy_process_read_password(&process.ctx);
 	if (!r)
-		r = ((const struct copy_command *)line->command)->work(&process);
+		r = ((const struct copy_command *)line->command)->handler(&process);
 	if (r)
 		(void)printf("failed %s\n", call->fault.kind ? call->fault.reason : strerror(-r));
 	context_close(&process.ctx);
@@ -228,9 +228,9 @@ int worker_start(struct worker *worker, const char *const argv[], enum worker_st
 	if (worker->stderr_fd < 0 || (stream != WORKER_NO_PIPE && pipe2(pipe_fds, O_CLOEXEC) < 0))
 		r = -errno;
 	launch.argv = argv;
-	launch.input = stream == WORKER_PIPE_STDIN ? pipe_fds[0] : -1;
-	launch.output = stream == WORKER_PIPE_STDOUT ? pipe_fds[1] : -1;
-	launch.errors = worker->stderr_fd;
+	launch.stdin_fd = stream == WORKER_PIPE_STDIN ? pipe_fds[0] : -1;
+	launch.stdout_fd = stream == WORKER_PIPE_STDOUT ? pipe_fds[1] : -1;
+	launch.stderr_fd = worker->stderr_fd;
 	launch.die_with_parent = true;
 	launch.user = user ? user->pw_uid : 0;
 	launch.group = user ? user->pw_gid : 0;
@@ -238,8 +238,8 @@ int worker_start(struct worker *worker, const char *const argv[], enum worker_st
 	if (!r)
 		r = launch_start(&launch, &worker->pid, &pidfd);
 	cleanup_close(&pidfd);
-	cleanup_close(&launch.input);
-	cleanup_close(&launch.output);
+	cleanup_close(&launch.stdin_fd);
+	cleanup_close(&launch.stdout_fd);
 	return r ? fault_set(fault, r == -ENOENT ? FAULT_INSTALLED : FAULT_GENERIC, r, "%s: %s",
 			     argv[0], strerror(-r)) :
 		   0;

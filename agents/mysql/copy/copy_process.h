@@ -39,10 +39,10 @@ struct copy_process {
 	long long reported_at; /* time of the last progress line */
 };
 
-/* The subcommand of one of these processes. `work` returns 0 or -errno. */
+/* The subcommand of one of these processes. `handler` returns 0 or -errno. */
 struct copy_command {
 	struct command command;
-	int (*work)(struct copy_process *process);
+	int (*handler)(struct copy_process *process);
 };
 
 /* Runs a copy_command with the parameters and the password, and reports its failure. */

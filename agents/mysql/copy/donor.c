@@ -89,7 +89,8 @@ static int donor_make_target_dir(struct copy_process *p, const struct passwd *us
  * Streams a backup, running mariadb-backup as `user` (NULL: root). The backup is consistent as of
  * the end of the stream.
  */
-static int donor_backup_as(struct copy_process *p, struct tls_psk *tls, const struct passwd *user)
+static int donor_backup_as_user(struct copy_process *p, struct tls_psk *tls,
+				const struct passwd *user)
 {
 	const struct mysql_config *c = p->ctx.config;
 	char target[PATH_MAX], options[BACKUP_OPTION_LENGTH_MAX], socket[BACKUP_OPTION_LENGTH_MAX];
@@ -140,10 +141,10 @@ static int donor_backup(struct copy_process *p, struct tls_psk *tls)
 		r = tls_psk_send(tls, TLS_PSK_STREAM_SIZE, size, strlen(size), p->ctx.fault);
 	if (r)
 		return r;
-	r = user && user->pw_uid ? donor_backup_as(p, tls, user) : -EACCES;
+	r = user && user->pw_uid ? donor_backup_as_user(p, tls, user) : -EACCES;
 	if (r && !p->bytes_done) {
 		p->call.fault = FAULT_INIT;
-		r = donor_backup_as(p, tls, NULL);
+		r = donor_backup_as_user(p, tls, NULL);
 	}
 	return r ? r : tls_psk_send(tls, TLS_PSK_END, NULL, 0, p->ctx.fault);
 }
@@ -201,7 +202,7 @@ int donor_listen(struct copy_process *p)
 		.fd = self ? copy_process_open_socket(self->address, port, true) : -1,
 		.options = {.is_server = true,
 			    .secret = p->ctx.password,
-			    .timeout = COPY_HANDSHAKE_TIMEOUT_MS},
+			    .timeout_ms = COPY_HANDSHAKE_TIMEOUT_MS},
 		.log = &p->call.log,
 	};
 	char target[PATH_MAX];

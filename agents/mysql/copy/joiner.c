@@ -54,7 +54,7 @@ static void joiner_release(struct joiner *j)
  * Checks that a copy is possible, and reads the position that it must reach. The primary holds every
  * commit acknowledged so far, and this node has stopped acknowledging, unless this is only a check.
  */
-static int joiner_prepare(struct joiner *j, bool check_only)
+static int joiner_check_preconditions(struct joiner *j, bool check_only)
 {
 	struct context *ctx = j->ctx;
 	const struct config_node *primary;
@@ -77,7 +77,7 @@ static int joiner_prepare(struct joiner *j, bool check_only)
 	if (!primary)
 		return context_fail(ctx, -ENOENT,
 				    "cannot make a full copy: no other node is the primary");
-	r = context_peer_status(ctx, primary, DONOR_CATCH_UP_TIMEOUT_MS, &j->primary_status);
+	r = context_query_peer_status(ctx, primary, DONOR_CATCH_UP_TIMEOUT_MS, &j->primary_status);
 	if (r || !j->primary_status.read_only)
 		return r;
 	return context_fail(ctx, -EAGAIN, "cannot make a full copy: primary %s is read-only",
@@ -89,7 +89,7 @@ static int joiner_check_donor(struct joiner *j, const struct config_node *node)
 {
 	struct context *ctx = j->ctx;
 	struct server_status *status = &j->donor_status;
-	int r = context_peer_status(ctx, node, DONOR_CATCH_UP_TIMEOUT_MS, status);
+	int r = context_query_peer_status(ctx, node, DONOR_CATCH_UP_TIMEOUT_MS, status);
 
 	if (r || node == context_other_primary(ctx))
 		return r;
@@ -97,11 +97,11 @@ static int joiner_check_donor(struct joiner *j, const struct config_node *node)
 		r = context_await_position(ctx, node, &j->primary_status.executed,
 					   DONOR_CATCH_UP_TIMEOUT_MS);
 		if (!r)
-			r = context_peer_status(ctx, node, DONOR_CATCH_UP_TIMEOUT_MS, status);
+			r = context_query_peer_status(ctx, node, DONOR_CATCH_UP_TIMEOUT_MS, status);
 	}
 	if (!r && (!status->receiving || !status->applying || status->gtid_conflict ||
 		   status->errant_count || !status->may_vote ||
-		   !node_names_has(&ctx->repl.sync, node->name)))
+		   !node_names_has(&ctx->repl.sync_set, node->name)))
 		r = context_fail(ctx, -EAGAIN, "%s is not a working in-sync replica", node->name);
 	return r;
 }
@@ -217,7 +217,7 @@ static int joiner_fetch_backup(struct joiner *j)
 	struct fault *fault = j->ctx->fault;
 	char request[300];
 	const struct tls_psk_options options = {.secret = j->ctx->password,
-						.timeout = COPY_IDLE_TIMEOUT_MS};
+						.timeout_ms = COPY_IDLE_TIMEOUT_MS};
 	int r = joiner_drop_privileges(j);
 
 	(void)snprintf(request, sizeof(request), "backup %.*s %s",
@@ -268,7 +268,7 @@ static int joiner_read_position(struct joiner *j, struct buf *text)
 	return buf_error(text);
 }
 
-static int joiner_finish(struct joiner *j)
+static int joiner_mark_copy_complete(struct joiner *j)
 {
 	struct context *ctx = j->ctx;
 	const struct node_state state = {.repl = ctx->repl, .state = STATE_FOLLOWING};
@@ -294,7 +294,7 @@ static int joiner_finish(struct joiner *j)
 		   record_set(&copied, "lineage", binlog_state.data)))
 		r = -ENOMEM;
 	return r ? fault_errno(ctx->fault, r, "%s", j->copy_path) :
-		   staging_finish(&j->staging, &copied);
+		   staging_mark_complete(&j->staging, &copied);
 }
 
 struct clone {
@@ -312,7 +312,7 @@ static void *clone_thread(void *data)
 }
 
 /* CLONE blocks its connection, so the progress is read over a second one. */
-static int clone_run(struct copy_process *process, const char *statement)
+static int clone_with_progress(struct copy_process *process, const char *statement)
 {
 	struct clone clone = {.ctx = &process->ctx, .statement = statement};
 	struct context observer = {.config = process->ctx.config, .call = &process->call};
@@ -371,7 +371,7 @@ static int clone_into_directory(struct copy_process *process, const struct confi
 			ctx->fault, FAULT_ARGS, r,
 			"cannot clone: the clone plugin is not loaded; set plugin_load_add=mysql_clone.so on every node");
 	if (!r)
-		r = clone_run(process, statement.data);
+		r = clone_with_progress(process, statement.data);
 	explicit_bzero(statement.data, statement.length);
 	return r;
 }
@@ -379,13 +379,13 @@ static int clone_into_directory(struct copy_process *process, const struct confi
 /* CLONE refuses a path inside the data directory, so on a mount point the copy takes a detour. */
 static int joiner_clone(struct joiner *j)
 {
-	AUTO_STAGING struct staging sibling = STAGING_SIBLING_INIT;
+	AUTO_STAGING struct staging sibling = STAGING_BESIDE_DATADIR_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
 	char path[sizeof(j->copy_path)];
 	int r = staging_open(&sibling, j->staging.call, j->staging.config);
 
 	if (!r && j->staging.is_mount_point)
-		r = staging_begin(&sibling);
+		r = staging_create_dirs(&sibling);
 	if (r)
 		return r;
 	(void)snprintf(path, sizeof(path), "%s/data", sibling.copy_dir);
@@ -395,7 +395,7 @@ static int joiner_clone(struct joiner *j)
 	if (!j->staging.is_mount_point)
 		return r;
 	if (!r)
-		r = staging_move_from(&j->staging, &sibling);
+		r = staging_import_copy(&j->staging, &sibling);
 	staging_discard(&sibling);
 	return r;
 }
@@ -403,19 +403,19 @@ static int joiner_clone(struct joiner *j)
 int joiner_copy(struct copy_process *process)
 {
 	AUTO_JOINER struct joiner j = JOINER_INIT(process);
-	int r = joiner_prepare(&j, false);
+	int r = joiner_check_preconditions(&j, false);
 
 	if (!r && staging_is_complete(process->ctx.config))
 		return 0;
 	if (!r)
 		r = joiner_find_donor(&j);
 	if (!r)
-		r = staging_begin(&j.staging);
+		r = staging_create_dirs(&j.staging);
 	if (!r)
 		r = process->ctx.config->resync == RESYNC_BACKUP ? joiner_fetch_backup(&j) :
 								   joiner_clone(&j);
 	if (!r)
-		r = joiner_finish(&j);
+		r = joiner_mark_copy_complete(&j);
 	if (r)
 		staging_discard(&j.staging);
 	return r;
@@ -425,10 +425,10 @@ int joiner_copy(struct copy_process *process)
 int joiner_request_copy(struct copy_process *process)
 {
 	AUTO_JOINER struct joiner j = JOINER_INIT(process);
-	AUTO_STAGING struct staging sibling = STAGING_SIBLING_INIT;
+	AUTO_STAGING struct staging sibling = STAGING_BESIDE_DATADIR_INIT;
 	struct call *call = &process->call;
 	long long size = 0;
-	int r = joiner_prepare(&j, true);
+	int r = joiner_check_preconditions(&j, true);
 
 	if (!r)
 		r = joiner_find_donor(&j);

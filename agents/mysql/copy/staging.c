@@ -40,19 +40,19 @@ static const char *const staging_kept_patterns[] = {STAGING_HIDDEN_DIR, "quorate
 static const struct staging_option {
 	const char *name;
 	bool names_file; /* the value is not a directory, and its stem precedes the patterns */
-	const char *files[3];
+	const char *patterns[3];
 } staging_options[] = {
-	{"log_bin", .names_file = true, .files = {".[0-9][0-9][0-9]*", ".index", ".state"}},
-	{"relay_log", .names_file = true, .files = {".[0-9][0-9][0-9]*", ".index"}},
-	{"log_bin_index", .names_file = true, .files = {".index", ".idx"}},
-	{"relay_log_index", .names_file = true, .files = {".index", ".idx"}},
-	{"master_info_file", .names_file = true, .files = {".info"}},
-	{"relay_log_info_file", .names_file = true, .files = {".info"}},
-	{"innodb_doublewrite_dir", .files = {"#ib_*"}},
-	{"innodb_data_home_dir", .files = {"ibdata*", "ib_buffer_pool", "#ib_*"}},
-	{"innodb_log_group_home_dir", .files = {"ib_logfile*", "#innodb_redo"}},
-	{"innodb_undo_directory", .files = {"undo[0-9_]*", "*.ibu"}},
-	{"aria_log_dir_path", .files = {"aria_log*"}},
+	{"log_bin", .names_file = true, .patterns = {".[0-9][0-9][0-9]*", ".index", ".state"}},
+	{"relay_log", .names_file = true, .patterns = {".[0-9][0-9][0-9]*", ".index"}},
+	{"log_bin_index", .names_file = true, .patterns = {".index", ".idx"}},
+	{"relay_log_index", .names_file = true, .patterns = {".index", ".idx"}},
+	{"master_info_file", .names_file = true, .patterns = {".info"}},
+	{"relay_log_info_file", .names_file = true, .patterns = {".info"}},
+	{"innodb_doublewrite_dir", .patterns = {"#ib_*"}},
+	{"innodb_data_home_dir", .patterns = {"ibdata*", "ib_buffer_pool", "#ib_*"}},
+	{"innodb_log_group_home_dir", .patterns = {"ib_logfile*", "#innodb_redo"}},
+	{"innodb_undo_directory", .patterns = {"undo[0-9_]*", "*.ibu"}},
+	{"aria_log_dir_path", .patterns = {"aria_log*"}},
 };
 
 /* Where the server keeps its files. It is read from the options, which only root controls. */
@@ -60,11 +60,11 @@ struct staging_layout {
 	const struct staging *staging;
 	struct staging_location {
 		int dir; /* -1 if the files of this option are in the data directory */
-		char stem[NAME_MAX + 1];
+		char file_prefix[NAME_MAX + 1];
 	} locations[ARRAY_SIZE(staging_options)];
 	struct buf kept_entries; /* more entries that stay in place, as "/NAME/NAME/" */
 	long long started_at;	 /* when the installation began */
-	char suffix[32];	 /* ".before-TIME" */
+	char backup_suffix[32];	 /* ".before-TIME" */
 };
 
 static int staging_set_fault(const struct staging *s, const char *path, int error)
@@ -90,8 +90,8 @@ static bool staging_is_mount(int dir, const char *name)
 }
 
 /* Calls `visit` for the entries of `dir` until it fails. Returns that result, 0 or -errno. */
-static int staging_for_each(int dir, int (*visit)(int dir, const char *name, void *data),
-			    void *data)
+static int staging_for_each_entry(int dir, int (*visit)(int dir, const char *name, void *data),
+				  void *data)
 {
 	struct dirent **entries = NULL;
 	const int count = scandirat(dir, ".", &entries, NULL, NULL);
@@ -119,14 +119,14 @@ static int staging_set_owner(int fd, const struct stat *reference)
 static int staging_make_directory(int dir, const char *name, const struct stat *reference,
 				  int *ret_fd)
 {
-	const int r = owned_dir_make(dir, name, ret_fd);
+	const int r = owned_dir_make_subdir(dir, name, ret_fd);
 
 	return r ? r : staging_set_owner(*ret_fd, reference);
 }
 
 /* The staging directory ------------------------------------------------------------------------- */
 
-static int staging_locate(struct staging *s, const struct mysql_config *config)
+static int staging_resolve_paths(struct staging *s, const struct mysql_config *config)
 {
 	int r = realpath(config->datadir, s->datadir) ? owned_dir_open(s->datadir, &s->datadir_fd) :
 							-errno;
@@ -145,7 +145,7 @@ static int staging_locate(struct staging *s, const struct mysql_config *config)
 		       s->is_mount_point ? "/" STAGING_HIDDEN_DIR "/data" : "");
 	if (s->is_mount_point) {
 		cleanup_close(&s->parent_fd);
-		(void)owned_dir_enter(s->datadir_fd, STAGING_HIDDEN_DIR, &s->parent_fd);
+		(void)owned_dir_open_subdir(s->datadir_fd, STAGING_HIDDEN_DIR, &s->parent_fd);
 	}
 	return 0;
 }
@@ -153,7 +153,7 @@ static int staging_locate(struct staging *s, const struct mysql_config *config)
 int staging_open(struct staging *s, struct call *call, const struct mysql_config *config)
 {
 	s->call = call;
-	return staging_set_fault(s, config->datadir, staging_locate(s, config));
+	return staging_set_fault(s, config->datadir, staging_resolve_paths(s, config));
 }
 
 void staging_close(struct staging *s)
@@ -164,9 +164,9 @@ void staging_close(struct staging *s)
 
 int staging_open_copy_dirs(const struct staging *s, int *ret_root, int *ret_data)
 {
-	const int r = owned_dir_enter(s->parent_fd, basename(s->copy_dir), ret_root);
+	const int r = owned_dir_open_subdir(s->parent_fd, basename(s->copy_dir), ret_root);
 
-	return r ? r : owned_dir_enter(*ret_root, "data", ret_data);
+	return r ? r : owned_dir_open_subdir(*ret_root, "data", ret_data);
 }
 
 /* Returns whether the staging directory holds the previous data, after an interrupted exchange. */
@@ -190,7 +190,7 @@ bool staging_is_complete(const struct mysql_config *config)
 {
 	AUTO_STAGING struct staging s = STAGING_INIT;
 
-	return !staging_locate(&s, config) && staging_install_is_pending(&s);
+	return !staging_resolve_paths(&s, config) && staging_install_is_pending(&s);
 }
 
 void staging_discard(const struct staging *s)
@@ -204,10 +204,11 @@ void staging_invalidate(const struct mysql_config *config)
 	AUTO_STAGING struct staging s = STAGING_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
 
-	if (staging_locate(&s, config) || staging_exists(s.datadir_fd, STAGING_PROGRESS_FILE))
+	if (staging_resolve_paths(&s, config) ||
+	    staging_exists(s.datadir_fd, STAGING_PROGRESS_FILE))
 		return;
 	(void)staging_open_copy_dirs(&s, &root, &data);
-	/* Remove "wanted" first: a concurrent staging_finish() renames it to the other file. */
+	/* Remove "wanted" first: a concurrent staging_mark_complete() renames it to the other file. */
 	(void)unlinkat(root, "wanted", 0);
 	(void)unlinkat(data, STAGING_COPY_INFO_FILE, 0);
 }
@@ -229,7 +230,7 @@ int staging_check_space(const struct staging *s, long long size)
 }
 
 /* The top directory changes its owner last, so that only root can modify it until then. */
-int staging_begin(struct staging *s)
+int staging_create_dirs(struct staging *s)
 {
 	AUTO_CLOSE int root = -1, data = -1, wanted = -1;
 	int r = s->parent_fd < 0 ? staging_make_directory(s->datadir_fd, STAGING_HIDDEN_DIR,
@@ -240,7 +241,7 @@ int staging_begin(struct staging *s)
 	if (!r && mkdirat(s->parent_fd, basename(s->copy_dir), 0700) < 0)
 		r = -errno;
 	if (!r)
-		r = owned_dir_enter(s->parent_fd, basename(s->copy_dir), &root);
+		r = owned_dir_open_subdir(s->parent_fd, basename(s->copy_dir), &root);
 	if (!r) {
 		selinux_copy_label(root, s->datadir_fd, NULL); /* the copy's files inherit it */
 		r = owned_dir_create(root, "wanted", &wanted);
@@ -268,7 +269,7 @@ static int staging_write_marker(int root, const struct buf *text)
 		       -EPERM;
 }
 
-int staging_finish(const struct staging *s, const struct record *copied)
+int staging_mark_complete(const struct staging *s, const struct record *copied)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
@@ -315,7 +316,7 @@ static void staging_keep_in_place(struct staging_layout *layout, const char *pat
 	buf_addf(&layout->kept_entries, "%.*s/", (int)strcspn(path, "/"), path);
 }
 
-static bool staging_is_kept(const struct staging_layout *layout, const char *name)
+static bool staging_stays_in_place(const struct staging_layout *layout, const char *name)
 {
 	char entry[STAGING_NAME_MAX];
 
@@ -330,12 +331,13 @@ static bool staging_is_kept(const struct staging_layout *layout, const char *nam
 static bool staging_is_outside_datadir(const struct staging_layout *layout, size_t i,
 				       const char *name)
 {
-	const char *const *files = staging_options[i].files;
-	const size_t length = strlen(layout->locations[i].stem);
+	const char *const *files = staging_options[i].patterns;
+	const size_t length = strlen(layout->locations[i].file_prefix);
 
-	if (layout->locations[i].dir < 0 || strncmp(name, layout->locations[i].stem, length) != 0)
+	if (layout->locations[i].dir < 0 ||
+	    strncmp(name, layout->locations[i].file_prefix, length) != 0)
 		return false;
-	for (size_t k = 0; k < ARRAY_SIZE(staging_options[i].files) && files[k]; k++)
+	for (size_t k = 0; k < ARRAY_SIZE(staging_options[i].patterns) && files[k]; k++)
 		if (!fnmatch(files[k], name + length, 0))
 			return true;
 	return false;
@@ -352,8 +354,8 @@ static int staging_open_location(struct staging_layout *layout, size_t i, const 
 	char path[PATH_MAX];
 	struct stat st;
 
-	(void)snprintf(location->stem, sizeof(location->stem), "%.*s", (int)(extension - stem),
-		       stem);
+	(void)snprintf(location->file_prefix, sizeof(location->file_prefix), "%.*s",
+		       (int)(extension - stem), stem);
 	(void)snprintf(path, sizeof(path), "%.*s", (int)(stem - value), value);
 	dir = openat(s->datadir_fd, *path ? path : ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (dir < 0 || fstat(dir, &st) < 0 || st.st_uid != s->datadir_stat.st_uid)
@@ -403,11 +405,11 @@ static int staging_is_table_file(int dir, const char *name, void *data)
 static int staging_check_entry_movable(int dir, const char *name, void *data)
 {
 	const struct staging_layout *layout = data;
-	const bool kept = staging_is_kept(layout, name);
+	const bool kept = staging_stays_in_place(layout, name);
 	AUTO_CLOSE int fd = -1;
 
-	if (kept ? owned_dir_enter(dir, name, &fd) ||
-			    staging_for_each(fd, staging_is_table_file, NULL) <= 0 :
+	if (kept ? owned_dir_open_subdir(dir, name, &fd) ||
+			    staging_for_each_entry(fd, staging_is_table_file, NULL) <= 0 :
 		   !staging_is_mount(dir, name))
 		return 0;
 	return fault_set(&layout->staging->call->fault, FAULT_ARGS, -EXDEV,
@@ -440,7 +442,7 @@ static int staging_read_layout(struct staging_layout *layout, const struct stagi
 		return fault_set(
 			&s->call->fault, FAULT_ARGS, -EXDEV,
 			"a full copy cannot be installed: innodb_data_file_path must list files named ibdata*, without directories");
-	r = staging_for_each(s->datadir_fd, staging_check_entry_movable, layout);
+	r = staging_for_each_entry(s->datadir_fd, staging_check_entry_movable, layout);
 	return staging_set_fault(s, s->datadir, r);
 }
 
@@ -481,18 +483,18 @@ static int staging_move(int from, const char *name, void *data)
 		return 0;
 	if (errno != EXDEV)
 		return -errno;
-	if (owned_dir_enter(from, name, &source)) {
+	if (owned_dir_open_subdir(from, name, &source)) {
 		r = staging_copy_file(from, name, to);
 	} else {
 		r = fstat(source, &st) < 0 ? -errno :
 					     staging_make_directory(to, name, &st, &target);
 		if (!r)
-			r = staging_for_each(source, staging_move, &target);
+			r = staging_for_each_entry(source, staging_move, &target);
 	}
 	return r || !unlinkat(from, name, source < 0 ? 0 : AT_REMOVEDIR) ? r : -errno;
 }
 
-int staging_move_from(const struct staging *s, const struct staging *sibling)
+int staging_import_copy(const struct staging *s, const struct staging *sibling)
 {
 	AUTO_CLOSE int root = -1, data = -1, other_root = -1, other_data = -1;
 	int r = staging_open_copy_dirs(s, &root, &data);
@@ -500,16 +502,16 @@ int staging_move_from(const struct staging *s, const struct staging *sibling)
 	if (!r)
 		r = staging_open_copy_dirs(sibling, &other_root, &other_data);
 	if (!r)
-		r = staging_for_each(other_data, staging_move, &data);
+		r = staging_for_each_entry(other_data, staging_move, &data);
 	return staging_set_fault(s, s->copy_dir, r);
 }
 
 /* One directory whose previous files are moved aside. */
 struct staging_save_old_data {
 	const struct staging_layout *layout;
-	size_t location; /* the number of an option, or SIZE_MAX for the data directory */
-	int dir;	 /* receives the files */
-	char name[STAGING_NAME_MAX]; /* of `dir` */
+	size_t option_index; /* the number of an option, or SIZE_MAX for the data directory */
+	int backup_dir_fd;   /* receives the files */
+	char backup_name[STAGING_NAME_MAX]; /* of `backup_dir_fd` */
 };
 
 static int staging_save_entry(int dir, const char *name, void *data)
@@ -517,21 +519,24 @@ static int staging_save_entry(int dir, const char *name, void *data)
 	struct staging_save_old_data *save = data;
 	int r;
 
-	if (save->location == SIZE_MAX ?
-		    staging_is_kept(save->layout, name) :
-		    !staging_is_outside_datadir(save->layout, save->location, name))
+	if (save->option_index == SIZE_MAX ?
+		    staging_stays_in_place(save->layout, name) :
+		    !staging_is_outside_datadir(save->layout, save->option_index, name))
 		return 0;
 	/* The name exists twice if somebody has started a server on the incomplete directory. */
-	r = staging_exists(save->dir, name) ? -EEXIST : staging_move(dir, name, &save->dir);
+	r = staging_exists(save->backup_dir_fd, name) ?
+		    -EEXIST :
+		    staging_move(dir, name, &save->backup_dir_fd);
 	return staging_set_fault(save->layout->staging, name, r);
 }
 
 static int staging_prune_old_backup(int dir, const char *name, void *data)
 {
 	const struct staging_save_old_data *save = data;
-	const size_t length = strlen(save->name) - strlen(strchr(save->layout->suffix, '-'));
+	const size_t length =
+		strlen(save->backup_name) - strlen(strchr(save->layout->backup_suffix, '-'));
 
-	if (strncmp(name, save->name, length + 1) != 0 || !strcmp(name, save->name))
+	if (strncmp(name, save->backup_name, length + 1) != 0 || !strcmp(name, save->backup_name))
 		return 0;
 	log_line(&save->layout->staging->call->log, LOG_WARNING,
 		 "removing the data directory saved by an earlier full copy: %s", name);
@@ -540,14 +545,15 @@ static int staging_prune_old_backup(int dir, const char *name, void *data)
 }
 
 /* Moves the previous files of one place aside or, with `prune`, removes those of earlier copies. */
-static int staging_save_location(const struct staging_layout *layout, size_t location, bool prune)
+static int staging_back_up_directory(const struct staging_layout *layout, size_t location,
+				     bool prune)
 {
 	const struct staging *s = layout->staging;
 	const bool is_datadir = location == SIZE_MAX;
 	const int dir = is_datadir ? s->datadir_fd : layout->locations[location].dir;
 	const char *owner = is_datadir ? s->base_name : s->call->instance;
 	AUTO_CLOSE int hidden = -1, saved = -1;
-	struct staging_save_old_data save = {.layout = layout, .location = location};
+	struct staging_save_old_data save = {.layout = layout, .option_index = location};
 	int r = is_datadir ?
 			0 :
 			staging_make_directory(dir, STAGING_HIDDEN_DIR, &s->datadir_stat, &hidden);
@@ -555,29 +561,30 @@ static int staging_save_location(const struct staging_layout *layout, size_t loc
 
 	if (r)
 		return r;
-	(void)snprintf(save.name, sizeof(save.name), "%.*s%s",
-		       is_datadir ? NAME_MAX : resource_name_length(owner), owner, layout->suffix);
+	(void)snprintf(save.backup_name, sizeof(save.backup_name), "%.*s%s",
+		       is_datadir ? NAME_MAX : resource_name_length(owner), owner,
+		       layout->backup_suffix);
 	if (prune)
-		return staging_for_each(parent, staging_prune_old_backup, &save);
-	r = staging_make_directory(parent, save.name, &s->datadir_stat, &saved);
-	save.dir = saved;
+		return staging_for_each_entry(parent, staging_prune_old_backup, &save);
+	r = staging_make_directory(parent, save.backup_name, &s->datadir_stat, &saved);
+	save.backup_dir_fd = saved;
 	if (!r)
-		r = staging_for_each(dir, staging_save_entry, &save);
+		r = staging_for_each_entry(dir, staging_save_entry, &save);
 	return r || !syncfs(dir) ? r : -errno;
 }
 
 static int staging_save_old_data(const struct staging_layout *layout, bool prune)
 {
-	int r = staging_save_location(layout, SIZE_MAX, prune);
+	int r = staging_back_up_directory(layout, SIZE_MAX, prune);
 
 	for (size_t i = 0; !r && i < ARRAY_SIZE(layout->locations); i++)
 		if (layout->locations[i].dir >= 0)
-			r = staging_save_location(layout, i, prune);
+			r = staging_back_up_directory(layout, i, prune);
 	return r;
 }
 
 /* Returns the directory in which the server expects that file of the copy. */
-static int staging_destination(const struct staging_layout *layout, const char *name)
+static int staging_destination_dir(const struct staging_layout *layout, const char *name)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(layout->locations); i++)
 		if (staging_is_outside_datadir(layout, i, name))
@@ -589,7 +596,7 @@ static int staging_destination(const struct staging_layout *layout, const char *
 static int staging_check_file_fits(int dir, const char *name, void *data)
 {
 	const struct staging_layout *layout = data;
-	const int to = staging_destination(layout, name);
+	const int to = staging_destination_dir(layout, name);
 	struct stat file, location;
 	struct statvfs disk;
 
@@ -612,15 +619,15 @@ int staging_check_installable(const struct staging *s)
 	if (r || staging_open_copy_dirs(s, &root, &data) ||
 	    !staging_exists(data, STAGING_COPY_INFO_FILE))
 		return r;
-	return staging_for_each(data, staging_check_file_fits, &layout);
+	return staging_for_each_entry(data, staging_check_file_fits, &layout);
 }
 
 static int staging_install_entry(int dir, const char *name, void *data)
 {
 	const struct staging_layout *layout = data;
-	int to = staging_destination(layout, name), r;
+	int to = staging_destination_dir(layout, name), r;
 
-	if (!strcmp(name, STAGING_COPY_INFO_FILE) || staging_is_kept(layout, name))
+	if (!strcmp(name, STAGING_COPY_INFO_FILE) || staging_stays_in_place(layout, name))
 		return 0;
 	r = staging_move(dir, name, &to);
 	if (!r && to != layout->staging->datadir_fd && fsync(to) < 0)
@@ -656,7 +663,8 @@ static int staging_read_phase(struct staging_layout *layout)
 	if (!r && (!record_has_version(&record, "1") || !phase ||
 		   record_get_number(&record, "time", 0, UINT32_MAX, &layout->started_at)))
 		r = -EINVAL;
-	(void)strftime(layout->suffix, sizeof(layout->suffix), ".before-%Y%m%dT%H%M%SZ",
+	(void)strftime(layout->backup_suffix, sizeof(layout->backup_suffix),
+		       ".before-%Y%m%dT%H%M%SZ",
 		       gmtime_r(&(time_t){(time_t)layout->started_at}, &tm));
 	if (r)
 		return r == -ENOENT ? 0 :
@@ -672,7 +680,7 @@ static int staging_replace_data(struct staging_layout *layout, int root, int dat
 	char name[STAGING_NAME_MAX];
 	int r = saved < 0 ? saved : 0;
 
-	(void)snprintf(name, sizeof(name), "%s%s", s->base_name, layout->suffix);
+	(void)snprintf(name, sizeof(name), "%s%s", s->base_name, layout->backup_suffix);
 	if (!r && !staging_exists(s->datadir_fd, STAGING_PROGRESS_FILE) &&
 	    staging_dirs_were_swapped(root, data))
 		return renameat(root, "data", s->parent_fd, name) < 0 ? -errno : 0;
@@ -690,7 +698,7 @@ static int staging_replace_data(struct staging_layout *layout, int root, int dat
 	if (!r && !saved)
 		r = staging_write_phase(layout, "install");
 	if (!r && staging_exists(data, STAGING_COPY_INFO_FILE)) {
-		r = staging_for_each(data, staging_install_entry, layout);
+		r = staging_for_each_entry(data, staging_install_entry, layout);
 		if (!r && (syncfs(s->datadir_fd) < 0 ||
 			   renameat(data, STAGING_COPY_INFO_FILE, s->datadir_fd,
 				    STAGING_COPY_INFO_FILE) < 0))
@@ -731,7 +739,7 @@ int staging_install(struct call *call, const struct mysql_config *config)
 	}
 	log_line(&call->log, LOG_WARNING,
 		 "installed a full copy; the previous data directory is saved as %.*s%s",
-		 (int)(strlen(s.copy_dir) - strlen(".copy")), s.copy_dir, layout.suffix);
+		 (int)(strlen(s.copy_dir) - strlen(".copy")), s.copy_dir, layout.backup_suffix);
 	staging_discard(&s);
 	(void)staging_save_old_data(&layout, true);
 	return 1;

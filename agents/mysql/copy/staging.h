@@ -13,7 +13,7 @@
  *
  * A copy started before this node resumed replication may lack commits that the node has
  * acknowledged since. staging_invalidate() therefore removes `wanted` before replication starts.
- * staging_finish() completes a copy by renaming `wanted` to data/quorate.copied, and that rename
+ * staging_mark_complete() completes a copy by renaming `wanted` to data/quorate.copied, and that rename
  * fails if the file is gone.
  *
  * Unless noted otherwise, functions return 0, or -errno with the call's fault set.
@@ -48,15 +48,15 @@ struct staging {
 };
 
 #define STAGING_INIT ((struct staging){.datadir_fd = -1, .parent_fd = -1})
-#define STAGING_SIBLING_INIT                                                                       \
+#define STAGING_BESIDE_DATADIR_INIT                                                                \
 	((struct staging){.datadir_fd = -1, .parent_fd = -1, .beside_datadir = true})
 #define AUTO_STAGING CLEANUP(staging_close)
 
 int staging_open(struct staging *staging, struct call *call, const struct mysql_config *config);
 void staging_close(struct staging *staging);
 
-/* Moves the copy from a STAGING_SIBLING_INIT into the staging directory. */
-int staging_move_from(const struct staging *staging, const struct staging *sibling);
+/* Moves the copy from a STAGING_BESIDE_DATADIR_INIT into the staging directory. */
+int staging_import_copy(const struct staging *staging, const struct staging *sibling);
 
 /* Checks that a copy can be installed, given the locations in the server's options. */
 int staging_check_installable(const struct staging *staging);
@@ -64,13 +64,13 @@ int staging_check_installable(const struct staging *staging);
 int staging_check_space(const struct staging *staging, long long size);
 
 /* Creates an empty staging directory for the server's user, removing an earlier attempt. */
-int staging_begin(struct staging *staging);
+int staging_create_dirs(struct staging *staging);
 
 /* Opens BASE.copy and BASE.copy/data; the caller closes both. Returns 0 or -errno. */
 int staging_open_copy_dirs(const struct staging *staging, int *ret_root, int *ret_data);
 
 /* Syncs the copy to disk and marks it complete. Returns -ECANCELED after staging_invalidate(). */
-int staging_finish(const struct staging *staging, const struct record *copied);
+int staging_mark_complete(const struct staging *staging, const struct record *copied);
 
 /* Removes the staging directory, unless its copy is complete. */
 void staging_discard(const struct staging *staging);

@@ -18,8 +18,8 @@
 #define TLS_PSK_IDENTITY "quorate-mysql"
 
 struct tls_psk {
-	struct openssl_tls lib;
-	struct openssl_crypto crypto;
+	struct openssl_tls libssl;
+	struct openssl_crypto libcrypto;
 	SSL_CTX *context;
 	SSL *ssl;
 	int fd;
@@ -65,7 +65,7 @@ static int tls_psk_set_fault(struct tls_psk *t, int result, const char *operatio
 {
 	const int saved = errno;
 
-	switch (t->lib.SSL_get_error(t->ssl, result)) {
+	switch (t->libssl.SSL_get_error(t->ssl, result)) {
 	case SSL_ERROR_WANT_READ:
 	case SSL_ERROR_WANT_WRITE:
 		return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT, "%s timed out", operation);
@@ -90,9 +90,9 @@ void tls_psk_close(struct tls_psk **tls)
 	struct tls_psk *t = *tls;
 
 	if (t && t->ssl)
-		t->lib.SSL_free(t->ssl);
+		t->libssl.SSL_free(t->ssl);
 	if (t && t->context)
-		t->lib.SSL_CTX_free(t->context);
+		t->libssl.SSL_CTX_free(t->context);
 	if (t)
 		cleanup_close(&t->fd);
 	free(t);
@@ -102,20 +102,20 @@ void tls_psk_close(struct tls_psk **tls)
 /* Configures TLS without certificates: only the secret authenticates the peers. */
 static int tls_psk_configure(struct tls_psk *t)
 {
-	t->context = t->lib.SSL_CTX_new(t->lib.TLS_method());
-	if (!t->context || t->lib.SSL_CTX_ctrl(t->context, SSL_CTRL_SET_MIN_PROTO_VERSION,
-					       TLS1_3_VERSION, NULL) != 1)
+	t->context = t->libssl.SSL_CTX_new(t->libssl.TLS_method());
+	if (!t->context || t->libssl.SSL_CTX_ctrl(t->context, SSL_CTRL_SET_MIN_PROTO_VERSION,
+						  TLS1_3_VERSION, NULL) != 1)
 		return -ENOMEM;
-	(void)t->lib.SSL_CTX_ctrl(t->context, SSL_CTRL_SET_SESS_CACHE_MODE, SSL_SESS_CACHE_OFF,
-				  NULL);
+	(void)t->libssl.SSL_CTX_ctrl(t->context, SSL_CTRL_SET_SESS_CACHE_MODE, SSL_SESS_CACHE_OFF,
+				     NULL);
 	if (!t->options.is_server) /* reject a server that offers a certificate instead */
-		t->lib.SSL_CTX_set_verify(t->context, SSL_VERIFY_PEER, NULL);
-	t->lib.SSL_CTX_set_psk_client_callback(t->context, tls_psk_client_key);
-	t->lib.SSL_CTX_set_psk_server_callback(t->context, tls_psk_server_key);
-	t->ssl = t->lib.SSL_new(t->context);
+		t->libssl.SSL_CTX_set_verify(t->context, SSL_VERIFY_PEER, NULL);
+	t->libssl.SSL_CTX_set_psk_client_callback(t->context, tls_psk_client_key);
+	t->libssl.SSL_CTX_set_psk_server_callback(t->context, tls_psk_server_key);
+	t->ssl = t->libssl.SSL_new(t->context);
 	if (!t->ssl ||
-	    t->lib.SSL_set_ex_data(t->ssl, 0, (void *)(uintptr_t)t->options.secret) != 1 ||
-	    t->lib.SSL_set_fd(t->ssl, t->fd) != 1)
+	    t->libssl.SSL_set_ex_data(t->ssl, 0, (void *)(uintptr_t)t->options.secret) != 1 ||
+	    t->libssl.SSL_set_fd(t->ssl, t->fd) != 1)
 		return -ENOMEM;
 	return fcntl(t->fd, F_SETFL, O_NONBLOCK) < 0 ? -errno : 0;
 }
@@ -134,10 +134,10 @@ static int tls_psk_create(int fd, const struct tls_psk_options *options, struct 
 	*t = (struct tls_psk){.fd = fd,
 			      .options = *options,
 			      .poll_events = POLLIN,
-			      .deadline = deadline_in(options->timeout)};
-	r = openssl_load_tls(fault, &t->lib);
+			      .deadline = deadline_in(options->timeout_ms)};
+	r = openssl_load_tls(fault, &t->libssl);
 	if (!r)
-		r = openssl_load_crypto(fault, &t->crypto);
+		r = openssl_load_crypto(fault, &t->libcrypto);
 	if (!r && !*options->secret)
 		return fault_set(
 			fault, FAULT_ARGS, -EACCES,
@@ -153,25 +153,25 @@ static int tls_psk_create(int fd, const struct tls_psk_options *options, struct 
 /* Continues the handshake. Returns 0 once connected, 1 to wait for t->poll_events, or -errno. */
 static int tls_psk_handshake(struct tls_psk *t, struct fault *fault)
 {
-	const struct timeval timeout = {t->options.timeout / 1000,
-					t->options.timeout % 1000 * 1000};
+	const struct timeval timeout = {t->options.timeout_ms / 1000,
+					t->options.timeout_ms % 1000 * 1000};
 	int r, error;
 
-	t->crypto.ERR_clear_error(); /* all connections share one queue of errors */
+	t->libcrypto.ERR_clear_error(); /* all connections share one queue of errors */
 	errno = 0;
-	r = t->options.is_server ? t->lib.SSL_accept(t->ssl) : t->lib.SSL_connect(t->ssl);
-	error = t->lib.SSL_get_error(t->ssl, r);
+	r = t->options.is_server ? t->libssl.SSL_accept(t->ssl) : t->libssl.SSL_connect(t->ssl);
+	error = t->libssl.SSL_get_error(t->ssl, r);
 	t->poll_events = error == SSL_ERROR_WANT_WRITE ? POLLOUT : POLLIN;
 	if ((error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE) &&
 	    !deadline_passed(&t->deadline))
 		return 1;
 	if (r != 1)
 		return tls_psk_set_fault(t, r, "TLS handshake", fault);
-	if (t->lib.SSL_session_reused(t->ssl) != 1)
+	if (t->libssl.SSL_session_reused(t->ssl) != 1)
 		return fault_set(
 			fault, FAULT_ARGS, -EACCES,
 			"TLS handshake: the peer did not authenticate with the replication password");
-	(void)t->lib.SSL_set_ex_data(t->ssl, 0, NULL);
+	(void)t->libssl.SSL_set_ex_data(t->ssl, 0, NULL);
 	/* From now on reads and writes block, each for at most the timeout. */
 	if (fcntl(t->fd, F_SETFL, 0) < 0 ||
 	    setsockopt(t->fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout)) < 0 ||
@@ -198,7 +198,7 @@ static int tls_psk_write(struct tls_psk *t, const void *bytes, size_t length, st
 	int n;
 
 	errno = 0;
-	n = t->lib.SSL_write(t->ssl, bytes, (int)length); /* writes all or fails */
+	n = t->libssl.SSL_write(t->ssl, bytes, (int)length); /* writes all or fails */
 	return n > 0 ? 0 : tls_psk_set_fault(t, n, "TLS write", fault);
 }
 
@@ -232,7 +232,7 @@ static int tls_psk_read(struct tls_psk *t, void *bytes, size_t length, struct fa
 		int n;
 
 		errno = 0;
-		n = t->lib.SSL_read(t->ssl, (char *)bytes + got, (int)(length - got));
+		n = t->libssl.SSL_read(t->ssl, (char *)bytes + got, (int)(length - got));
 		if (n <= 0)
 			return tls_psk_set_fault(t, n, "TLS read", fault);
 		got += (size_t)n;
@@ -258,7 +258,7 @@ static struct tls_psk *tls_listener_remove(struct tls_listener *listener, size_t
 {
 	struct tls_psk *client = listener->clients[index];
 
-	for (listener->count--; index < listener->count; index++)
+	for (listener->client_count--; index < listener->client_count; index++)
 		listener->clients[index] = listener->clients[index + 1];
 	return client;
 }
@@ -284,11 +284,12 @@ static int tls_listener_add_client(struct tls_listener *listener, struct fault *
 		return 0;
 	if (fd < 0)
 		return fault_errno(fault, -errno, "cannot accept a connection on resync_port");
-	if (listener->count == TLS_LISTENER_CLIENTS_MAX)
+	if (listener->client_count == TLS_LISTENER_CLIENTS_MAX)
 		tls_listener_close_client(listener, 0,
 					  "TLS handshake aborted: too many pending connections");
-	r = tls_psk_create(fd, &listener->options, fault, &listener->clients[listener->count]);
-	listener->count += !r;
+	r = tls_psk_create(fd, &listener->options, fault,
+			   &listener->clients[listener->client_count]);
+	listener->client_count += !r;
 	return r;
 }
 
@@ -300,7 +301,7 @@ int tls_listener_accept(struct tls_listener *listener, struct fault *fault,
 	while (!r) {
 		struct pollfd polled[TLS_LISTENER_CLIENTS_MAX + 1] = {
 			{.fd = listener->fd, .events = POLLIN}};
-		const size_t count = listener->count;
+		const size_t count = listener->client_count;
 
 		for (size_t i = 0; i < count; i++)
 			polled[i + 1] =
@@ -331,7 +332,7 @@ int tls_listener_accept(struct tls_listener *listener, struct fault *fault,
 
 void tls_listener_close(struct tls_listener *listener)
 {
-	while (listener->count)
-		tls_psk_close(&listener->clients[--listener->count]);
+	while (listener->client_count)
+		tls_psk_close(&listener->clients[--listener->client_count]);
 	cleanup_close(&listener->fd);
 }

@@ -38,7 +38,7 @@ int tls_psk_parse_header(const uint8_t header[TLS_PSK_HEADER_SIZE],
 struct tls_psk_options {
 	bool is_server;	    /* true for the server, false for the client */
 	const char *secret; /* must remain valid until the handshake ends */
-	long timeout;	    /* milliseconds for the handshake, and later for each message */
+	long timeout_ms;    /* milliseconds for the handshake, and later for each message */
 };
 
 /*
@@ -67,7 +67,7 @@ struct tls_listener {
 	struct tls_psk_options options;
 	const struct log *log;
 	struct tls_psk *clients[TLS_LISTENER_CLIENTS_MAX]; /* oldest first */
-	size_t count;
+	size_t client_count;
 };
 
 /* Waits for an authenticated client, which the caller closes. Returns 0, or -errno with the fault set. */

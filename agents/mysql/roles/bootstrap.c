@@ -222,7 +222,7 @@ static int bootstrap_inherit_history(struct context *ctx, const struct binlog_st
 				       replica_reset_gtid_history(ctx, text.data, NULL);
 }
 
-int bootstrap_check_replica(struct context *ctx, const struct config_node *primary)
+int bootstrap_verify_replica(struct context *ctx, const struct config_node *primary)
 {
 	AUTO_STATUS struct server_status theirs = {.lag = 0};
 
@@ -244,7 +244,7 @@ static enum bootstrap_rank bootstrap_compare_with_peer(struct context *ctx,
 {
 	const bool empty = !ctx->status.executed.count;
 	AUTO_STATUS struct server_status theirs = {.lag = 0};
-	int r = context_peer_status(ctx, node, PEER_QUERY_TIMEOUT_MS, &theirs);
+	int r = context_query_peer_status(ctx, node, PEER_QUERY_TIMEOUT_MS, &theirs);
 
 	if (r && empty) {
 		const struct fault cause = *ctx->fault;
@@ -317,7 +317,7 @@ static bool bootstrap_peer_needs_logs(struct context *ctx)
  */
 static int bootstrap_log_is_complete(struct context *ctx, const struct logfile_set *logs)
 {
-	struct binlog_search search = {.count = 0};
+	struct binlog_search search = {.database_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT, oldest = ROWS_INIT;
 	int r = context_query(ctx, &rows, USER_SCHEMAS_SQL);
 
@@ -328,13 +328,13 @@ static int bootstrap_log_is_complete(struct context *ctx, const struct logfile_s
 			"information_schema.tables WHERE table_schema NOT IN " SYSTEM_SCHEMAS);
 	if (r)
 		return r;
-	search.count = MIN(rows_count(&rows), BINLOG_SEARCH_DATABASES_MAX);
-	for (size_t i = 0; i < search.count; i++)
+	search.database_count = MIN(rows_count(&rows), BINLOG_SEARCH_DATABASES_MAX);
+	for (size_t i = 0; i < search.database_count; i++)
 		search.databases[i] = rows_get(&rows, i, "name");
 	r = binlog_search(&search, logs, ctx->fault);
-	if (r || search.purged || !search.count)
+	if (r || search.files_purged || !search.database_count)
 		return r ? r : 1;
-	return binlog_has_all_databases(&search) &&
+	return binlog_creates_all_databases(&search) &&
 	       rows_number(&oldest, 0, "time", search.created_at) >= search.created_at;
 }
 
@@ -350,7 +350,7 @@ static int bootstrap_archive_log(const char *path, uid_t user)
 	AUTO_CLOSE int file = -1, dir = -1;
 	char fd_path[40], archive[NAME_MAX + 1];
 	struct stat st;
-	int r = directory ? owned_file_open(path, user, &file) : -ENOMEM;
+	int r = directory ? file_open_as_user(path, user, &file) : -ENOMEM;
 
 	if (!r)
 		r = owned_dir_open(directory, &dir);
@@ -396,7 +396,7 @@ int bootstrap_archive_logs(struct context *ctx)
 	if (ctx->dialect->flavour != GTID_MARIADB)
 		return 0;
 	r = context_find_logs(ctx, LOGFILE_BINARY, &logs);
-	if (r || !*logs.index)
+	if (r || !*logs.index_path)
 		return r;
 	r = bootstrap_log_is_complete(ctx, &logs);
 	if (r)

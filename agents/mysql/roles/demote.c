@@ -15,7 +15,7 @@
 #include "mysql/server/process.h"
 #include "mysql/watcher_client.h"
 
-#define DEMOTE_GRACE_MS 1000		 /* time for running writes to finish */
+#define RUNNING_WRITES_GRACE_MS 1000	 /* time for running writes to finish */
 #define DEMOTE_UNHEALTHY_TIMEOUT_MS 3000 /* a failing primary's waiting commits will not finish */
 #define DEMOTE_POLL_INTERVAL_MS 5
 #define DEMOTE_PEER_TIMEOUT_MS 500
@@ -57,8 +57,9 @@ static bool demote_replica_has_caught_up(struct context *ctx)
 		const struct config_node *node = &ctx->nodes.nodes[i];
 		AUTO_STATUS struct server_status theirs = {.lag = 0};
 
-		if (strcmp(node->name, ctx->self) && node_names_has(&ctx->repl.acks, node->name) &&
-		    !context_peer_status(ctx, node, DEMOTE_PEER_TIMEOUT_MS, &theirs) &&
+		if (strcmp(node->name, ctx->self) &&
+		    node_names_has(&ctx->repl.ack_nodes, node->name) &&
+		    !context_query_peer_status(ctx, node, DEMOTE_PEER_TIMEOUT_MS, &theirs) &&
 		    gtid_contains(&theirs.received, &ctx->status.executed))
 			return true;
 	}
@@ -72,7 +73,7 @@ static int demote_await_replica(struct context *ctx)
 
 	if (!context_is_primary(ctx))
 		return 0;
-	while (ctx->repl.sync.count > 1 && !demote_replica_has_caught_up(ctx)) {
+	while (ctx->repl.sync_set.count > 1 && !demote_replica_has_caught_up(ctx)) {
 		if (deadline_passed(&ctx->deadline))
 			return fault_set(
 				ctx->fault, FAULT_TIMEOUT, -ETIMEDOUT,
@@ -98,7 +99,7 @@ int demote_publish_final_position(struct context *ctx)
 	r = context_read_repl_state(ctx);
 	if (!r)
 		r = context_require_quorum(ctx);
-	if (r || !context_is_primary(ctx) || ctx->repl.trust != TRUST_CURRENT)
+	if (r || !context_is_primary(ctx) || ctx->repl.freshness != TRUST_CURRENT)
 		return r;
 	next = ctx->repl;
 	repl_state_set_min_position(&next, &final);
@@ -107,7 +108,7 @@ int demote_publish_final_position(struct context *ctx)
 
 int demote_stop_writes(struct context *ctx, pid_t server)
 {
-	const struct deadline grace = deadline_within(&ctx->deadline, DEMOTE_GRACE_MS);
+	const struct deadline grace = deadline_within(&ctx->deadline, RUNNING_WRITES_GRACE_MS);
 	int r = sql_query(ctx->sql, &grace, ctx->fault, NULL, "%s", ctx->dialect->disable_writes);
 
 	/* read_only may wait for a client's lock. A new connection kills the clients and tries again. */

@@ -91,8 +91,10 @@ bool dual_primary_peer_is_writable(struct context *ctx)
 
 bool dual_primary_needs_peer_vote(const struct context *ctx)
 {
-	return context_is_dual_primary(ctx) && context_recorded_value(ctx, RECORD_CRASHED) &&
-	       ctx->state.state == STATE_PRIMARY && ctx->repl.sync.count > 1 && !ctx->repl.forced;
+	return context_is_dual_primary(ctx) &&
+	       context_recorded_value(ctx, RECORD_PRIMARY_CRASHED) &&
+	       ctx->state.state == STATE_PRIMARY && ctx->repl.sync_set.count > 1 &&
+	       !ctx->repl.election_forced;
 }
 
 int dual_primary_join(struct context *ctx)
@@ -169,7 +171,7 @@ int dual_primary_follow(struct context *ctx)
 	if (!dual_primary_query_peer(ctx, &theirs))
 		return 0;
 	r = context_read_repl_state(ctx);
-	if (r || ctx->repl.sync.count < 2)
+	if (r || ctx->repl.sync_set.count < 2)
 		return r;
 	r = replica_set_semisync(ctx, true);
 	if (!r && ctx->status.applying && !ctx->status.io_error) /* this keeps the relay log */
@@ -177,16 +179,16 @@ int dual_primary_follow(struct context *ctx)
 	if (!r && (ctx->status.applying || ctx->status.connecting)) {
 		if (!gtid_contains(&ctx->status.executed, &ctx->status.received))
 			return 0;
-		r = context_execute(ctx, "%s", ctx->dialect->stop_all);
+		r = context_execute(ctx, "%s", ctx->dialect->stop_replica);
 	}
 	if (!r)
 		r = replica_change_source(ctx, other, dual_primary_resume_position(ctx, &theirs));
-	return r ? r : context_execute(ctx, "%s", ctx->dialect->start);
+	return r ? r : context_execute(ctx, "%s", ctx->dialect->start_replica);
 }
 
 bool dual_primary_must_detach(const struct context *ctx)
 {
-	return context_is_dual_primary(ctx) && ctx->repl.sync.count == 1 &&
+	return context_is_dual_primary(ctx) && ctx->repl.sync_set.count == 1 &&
 	       (ctx->status.has_source || context_recorded_value(ctx, RECORD_WRITES_BLOCKED));
 }
 
@@ -237,6 +239,6 @@ int dual_primary_detach(struct context *ctx)
 	if (!r)
 		r = dual_primary_block_writes(ctx, false);
 	if (!r)
-		r = context_execute(ctx, "%s", ctx->dialect->reset);
+		r = context_execute(ctx, "%s", ctx->dialect->reset_replica);
 	return r ? r : context_update_status(ctx);
 }

@@ -27,11 +27,11 @@ struct data_facts eligibility_facts(const struct context *ctx)
 {
 	const struct watermark *mark = &ctx->watermark;
 	struct data_facts facts = {.node = ctx->self,
-				   .repl = &ctx->repl,
-				   .datadir = &ctx->state.repl,
-				   .errant = eligibility_errant_count(ctx) > 0,
-				   .tainted = ctx->tainted || ctx->status.filtered ||
-					      status_has_unlogged_statement(&ctx->status)};
+				   .cluster_state = &ctx->repl,
+				   .datadir_state = &ctx->state.repl,
+				   .has_errant_gtids = eligibility_errant_count(ctx) > 0,
+				   .data_tainted = ctx->data_tainted || ctx->status.filtered ||
+						   status_has_unlogged_statement(&ctx->status)};
 	char id[DATADIR_IDENTITY_SIZE];
 
 	if (!mark->position)
@@ -163,7 +163,7 @@ int watermark_reset(struct context *ctx, const struct server_status *required,
 {
 	const struct watermark mark = {
 		.epoch = ctx->repl.epoch,
-		.own_gtid_count = status_count_from_uuid(primary, ctx->status.identity)};
+		.own_gtid_count = status_count_from_uuid(primary, ctx->status.server_id_or_uuid)};
 
 	return watermark_replace(ctx, mark, &required->executed);
 }

@@ -48,20 +48,20 @@
 struct errant_job {
 	struct context *ctx;
 	int datadir_fd;
-	gid_t group;
-	struct logfile_set logs;
-	struct logfile_list files;
-	struct log_scan tail; /* MariaDB's errant transactions */
-	char saved_file[64];  /* the name from the last errant_create_file() */
+	gid_t datadir_gid;
+	struct logfile_set binlogs;
+	struct logfile_list binlog_files;
+	struct log_scan binlog_tail; /* MariaDB's errant transactions */
+	char saved_file[64];	     /* the name from the last errant_create_file() */
 };
 
-static void errant_close(struct errant_job *e)
+static void errant_job_release(struct errant_job *e)
 {
 	cleanup_close(&e->datadir_fd);
-	logfile_list_release(&e->files);
+	logfile_list_release(&e->binlog_files);
 }
 
-#define AUTO_ERRANT CLEANUP(errant_close)
+#define AUTO_ERRANT_JOB CLEANUP(errant_job_release)
 
 static int errant_refuse_rollback(struct context *ctx, const char *why)
 {
@@ -81,18 +81,19 @@ static int errant_open_binlogs(struct errant_job *e, bool running)
 
 	if (r || fstat(e->datadir_fd, &st) < 0)
 		return fault_errno(ctx->fault, r ? r : -errno, "%s", ctx->config->datadir);
-	e->group = st.st_gid;
+	e->datadir_gid = st.st_gid;
 	if (running) {
-		r = context_find_logs(ctx, LOGFILE_BINARY, &e->logs);
-		return r || !*e->logs.index ? r :
-					      logfile_list_read(&e->files, &e->logs, ctx->fault);
+		r = context_find_logs(ctx, LOGFILE_BINARY, &e->binlogs);
+		return r || !*e->binlogs.index_path ?
+			       r :
+			       logfile_list_read(&e->binlog_files, &e->binlogs, ctx->fault);
 	}
 	r = owned_dir_read(e->datadir_fd, BINLOG_INDEX_PATH_FILE, PATH_MAX, &index);
 	if (r)
 		return r == -ENOENT ? 0 : fault_errno(ctx->fault, r, BINLOG_INDEX_PATH_FILE);
-	(void)snprintf(e->logs.index, sizeof(e->logs.index), "%s", index.data);
-	e->logs.user = st.st_uid;
-	r = logfile_list_read(&e->files, &e->logs, ctx->fault);
+	(void)snprintf(e->binlogs.index_path, sizeof(e->binlogs.index_path), "%s", index.data);
+	e->binlogs.user = st.st_uid;
+	r = logfile_list_read(&e->binlog_files, &e->binlogs, ctx->fault);
 	if (r == -ENOENT)
 		*ctx->fault = FAULT_INIT;
 	return r == -ENOENT ? 0 : r;
@@ -105,12 +106,13 @@ int errant_save_index_path(struct context *ctx)
 	struct logfile_set logs;
 	int r = context_find_logs(ctx, LOGFILE_BINARY, &logs);
 
-	if (r || !*logs.index)
+	if (r || !*logs.index_path)
 		return r;
 	r = owned_dir_open(ctx->config->datadir, &dir);
 	if (!r && (owned_dir_read(dir, BINLOG_INDEX_PATH_FILE, PATH_MAX, &kept) ||
-		   strcmp(kept.data, logs.index) != 0))
-		r = owned_dir_replace(dir, BINLOG_INDEX_PATH_FILE, logs.index, strlen(logs.index));
+		   strcmp(kept.data, logs.index_path) != 0))
+		r = owned_dir_replace(dir, BINLOG_INDEX_PATH_FILE, logs.index_path,
+				      strlen(logs.index_path));
 	return fault_errno(ctx->fault, r, BINLOG_INDEX_PATH_FILE);
 }
 
@@ -178,14 +180,15 @@ static int errant_copy_files(struct errant_job *e, size_t first, const char *suf
 	int r = 0;
 
 	(void)snprintf(what, sizeof(what), "%s: saved the end of the binary log", why);
-	for (size_t i = first; !r && i < e->files.count; i++) {
+	for (size_t i = first; !r && i < e->binlog_files.count; i++) {
 		AUTO_CLOSE int file = -1;
 		AUTO_CLOSE int log = -1;
 		struct stat st;
 
-		r = logfile_open(&e->logs, e->files.names[i], &log);
+		r = logfile_open(&e->binlogs, e->binlog_files.names[i], &log);
 		if (r || fstat(log, &st) < 0)
-			return fault_errno(e->ctx->fault, r ? r : -errno, "%s", e->files.names[i]);
+			return fault_errno(e->ctx->fault, r ? r : -errno, "%s",
+					   e->binlog_files.names[i]);
 		r = errant_create_file(e, suffix, &file);
 		if (!r)
 			r = errant_finish_file(
@@ -246,26 +249,31 @@ static int errant_write_option_file(const struct context *ctx, int *ret_fd)
  */
 static int errant_dump_sql(struct errant_job *e, const char *option, int output)
 {
-	const size_t first = logfile_list_find(&e->files, e->tail.file);
+	const size_t first = logfile_list_find(&e->binlog_files, e->binlog_tail.first_file);
 	char start[48], *paths[ERRANT_BINLOG_FILES_MAX] = {NULL};
 	const char *argv[ERRANT_BINLOG_FILES_MAX + 6] = {MARIADB_BINLOG, "--no-defaults", option,
 							 start, "--"};
-	struct spawn_options plan = {
-		.argv = argv, .output = output, .user = e->logs.user, .group = e->group};
+	struct spawn_options plan = {.argv = argv,
+				     .stdout_fd = output,
+				     .user = e->binlogs.user,
+				     .group = e->datadir_gid};
 	AUTO_CLOSE int login = -1;
-	int r = e->files.count - first > ERRANT_BINLOG_FILES_MAX ? -E2BIG : 0;
+	int r = e->binlog_files.count - first > ERRANT_BINLOG_FILES_MAX ? -E2BIG : 0;
 
-	(void)snprintf(start, sizeof(start), "--start-position=%" PRIu64, e->tail.position);
-	if (e->tail.encrypted) {
+	(void)snprintf(start, sizeof(start), "--start-position=%" PRIu64,
+		       e->binlog_tail.first_offset);
+	if (e->binlog_tail.encrypted) {
 		argv[1] = "--defaults-file=/dev/stdin";
-		argv[5] = basename(e->tail.file);
+		argv[5] = basename(e->binlog_tail.first_file);
 		r = errant_write_option_file(e->ctx, &login);
 	}
-	for (size_t i = 0; !r && !e->tail.encrypted && first + i < e->files.count; i++) {
-		argv[5 + i] = paths[i] = logfile_path(&e->logs, e->files.names[first + i]);
+	for (size_t i = 0; !r && !e->binlog_tail.encrypted && first + i < e->binlog_files.count;
+	     i++) {
+		argv[5 + i] = paths[i] =
+			logfile_path(&e->binlogs, e->binlog_files.names[first + i]);
 		r = paths[i] ? 0 : -ENOMEM;
 	}
-	plan.input = login;
+	plan.stdin_fd = login;
 	r = r ? fault_errno(e->ctx->fault, r, MARIADB_BINLOG) : errant_run_program(e->ctx, &plan);
 	for (size_t i = 0; i < ERRANT_BINLOG_FILES_MAX; i++)
 		free(paths[i]);
@@ -276,21 +284,22 @@ static int errant_dump_sql(struct errant_job *e, const char *option, int output)
  * Saves the errant transactions as SQL. Copies the binary log files instead if they are encrypted,
  * or if a table name could escape from a comment and inject a statement.
  */
-static int errant_save(struct errant_job *e)
+static int errant_save_to_file(struct errant_job *e)
 {
-	const struct log_scan *tail = &e->tail;
+	const struct log_scan *tail = &e->binlog_tail;
 	AUTO_CLOSE int file = -1;
 	int r;
 
-	if (tail->has_unsafe_name || tail->encrypted)
-		return errant_copy_files(e, logfile_list_find(&e->files, tail->file), "binlog",
-					 tail->encrypted ? ENCRYPTED_BINLOG_MESSAGE :
-							   UNPRINTABLE_TABLE_MESSAGE);
+	if (tail->has_unsafe_table_name || tail->encrypted)
+		return errant_copy_files(
+			e, logfile_list_find(&e->binlog_files, tail->first_file), "binlog",
+			tail->encrypted ? ENCRYPTED_BINLOG_MESSAGE : UNPRINTABLE_TABLE_MESSAGE);
 	r = errant_create_file(e, "sql", &file);
 	/* --verbose adds the changed rows as comments */
 	return r ? r :
 		   errant_finish_transaction_file(e, file, errant_dump_sql(e, "--verbose", file),
-						  tail->count, tail->first_gtid, tail->last_gtid);
+						  tail->transaction_count, tail->first_gtid,
+						  tail->last_gtid);
 }
 
 static int errant_is_crash_copy(const struct dirent *entry)
@@ -314,23 +323,23 @@ static int errant_copy_last_binlog(struct errant_job *e, const char *why)
 		free(entries[i]);
 	}
 	free(entries);
-	return errant_copy_files(e, e->files.count - 1, ERRANT_CRASH_SUFFIX, why);
+	return errant_copy_files(e, e->binlog_files.count - 1, ERRANT_CRASH_SUFFIX, why);
 }
 
 int errant_save_offline(struct context *ctx, const struct binlog_state *theirs)
 {
-	AUTO_ERRANT struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
+	AUTO_ERRANT_JOB struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
 	int r = errant_open_binlogs(&e, false);
 
-	if (r || !e.files.count)
+	if (r || !e.binlog_files.count)
 		return r;
 	if (!theirs->count)
 		return errant_copy_last_binlog(
 			&e,
 			"cannot identify errant transactions without the GTID history of another node");
-	r = log_scan_tail(&e.tail, &e.logs, theirs, ctx->fault);
+	r = log_scan_tail(&e.binlog_tail, &e.binlogs, theirs, ctx->fault);
 	if (r != -EOPNOTSUPP)
-		return r || !e.tail.count ? r : errant_save(&e);
+		return r || !e.binlog_tail.transaction_count ? r : errant_save_to_file(&e);
 	*ctx->fault = FAULT_INIT;
 	return errant_copy_last_binlog(&e, ENCRYPTED_BINLOG_MESSAGE);
 }
@@ -359,7 +368,7 @@ static int errant_execute_script(struct context *ctx, int script)
 		(void)snprintf(login, sizeof(login), "--defaults-file=%s", c->sql_option_file);
 	(void)snprintf(socket, sizeof(socket), "--socket=%s", c->socket);
 	return errant_run_program(
-		ctx, &(struct spawn_options){.argv = argv, .input = script, .output = -1});
+		ctx, &(struct spawn_options){.argv = argv, .stdin_fd = script, .stdout_fd = -1});
 }
 
 /*
@@ -438,13 +447,13 @@ static int errant_reset_history(struct context *ctx, const struct server_status 
 /* Returns why flashback cannot undo the errant transactions, or NULL. */
 static const char *errant_flashback_obstacle(const struct log_scan *tail, const char *image)
 {
-	if (tail->interleaved)
+	if (tail->known_gtid_after_errant)
 		return "replicated transactions were applied after the errant ones";
-	if (tail->has_unsafe_name)
+	if (tail->has_unsafe_table_name)
 		return UNPRINTABLE_TABLE_MESSAGE;
 	if (tail->has_statements)
 		return "the transactions contain statements other than row changes";
-	if (tail->maintenance_count < tail->count && strcasecmp(image, "FULL") != 0)
+	if (tail->maintenance_count < tail->transaction_count && strcasecmp(image, "FULL") != 0)
 		return "binlog_row_image is not FULL";
 	return NULL;
 }
@@ -459,21 +468,21 @@ static int errant_save_online(struct errant_job *e)
 	const bool monitor = context_is_action(ctx, "monitor");
 
 	if (!monitor && (context_is_repairing(ctx->call) || !watcher_client_is_installed()))
-		return errant_save(e);
+		return errant_save_to_file(e);
 	return context_fail(ctx, monitor ? -ESTALE : -EAGAIN,
 			    "errant transactions have changed data on this replica: %s to %s",
-			    e->tail.first_gtid, e->tail.last_gtid);
+			    e->binlog_tail.first_gtid, e->binlog_tail.last_gtid);
 }
 
 static int errant_save_and_undo(struct errant_job *e)
 {
 	struct context *ctx = e->ctx;
-	const struct log_scan *tail = &e->tail;
+	const struct log_scan *tail = &e->binlog_tail;
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	int r = context_query(ctx, &rows, "SELECT @@global.binlog_row_image AS image");
 	const char *obstacle = errant_flashback_obstacle(tail, rows_text(&rows, 0, "image"));
 
-	if (r || (!obstacle && tail->maintenance_count == tail->count))
+	if (r || (!obstacle && tail->maintenance_count == tail->transaction_count))
 		return r;
 	if (!obstacle && ctx->config->rejoin != REJOIN_AUTO)
 		obstacle = "they change data, which requires rejoin=auto";
@@ -483,21 +492,23 @@ static int errant_save_and_undo(struct errant_job *e)
 	return r ? r : errant_run_flashback(e);
 }
 
-static int errant_find(struct errant_job *e, const struct server_status *primary)
+static int errant_scan_binlogs(struct errant_job *e, const struct server_status *primary)
 {
 	const int r = errant_open_binlogs(e, true);
 
-	if (r || !*e->logs.index)
+	if (r || !*e->binlogs.index_path)
 		return r ? r : errant_refuse_rollback(e->ctx, "the binary log is off");
-	return log_scan_tail(&e->tail, &e->logs, &primary->binlog_state, e->ctx->fault);
+	return log_scan_tail(&e->binlog_tail, &e->binlogs, &primary->binlog_state, e->ctx->fault);
 }
 
 int errant_export(struct context *ctx, const struct server_status *primary)
 {
-	AUTO_ERRANT struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
-	const int r = errant_find(&e, primary);
+	AUTO_ERRANT_JOB struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
+	const int r = errant_scan_binlogs(&e, primary);
 
-	return r || e.tail.maintenance_count == e.tail.count ? r : errant_save_online(&e);
+	return r || e.binlog_tail.maintenance_count == e.binlog_tail.transaction_count ?
+		       r :
+		       errant_save_online(&e);
 }
 
 static int errant_rollback_mariadb(struct errant_job *e, const struct server_status *primary)
@@ -515,8 +526,9 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
 		r = errant_refuse_rollback(
 			ctx, "the history of the primary does not go back far enough");
 	if (!r)
-		r = errant_find(e, primary);
-	if (!r && (!e->tail.count || e->tail.count < (uint64_t)ctx->status.errant_count))
+		r = errant_scan_binlogs(e, primary);
+	if (!r && (!e->binlog_tail.transaction_count ||
+		   e->binlog_tail.transaction_count < (uint64_t)ctx->status.errant_count))
 		r = errant_refuse_rollback(ctx, "the transactions were purged from the binary log");
 	if (!r)
 		r = errant_save_and_undo(e);
@@ -527,7 +539,7 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
 	if (!r)
 		context_log(ctx, LOG_WARNING,
 			    "rolled back errant transactions %s to %s on this node",
-			    e->tail.first_gtid, e->tail.last_gtid);
+			    e->binlog_tail.first_gtid, e->binlog_tail.last_gtid);
 	return r;
 }
 
@@ -546,7 +558,7 @@ static int errant_truncate_log(struct errant_job *e, int log, uint64_t length)
 
 	if (fstat(log, &st) < 0)
 		return -errno;
-	if (st.st_uid != e->logs.user || st.st_nlink != 1)
+	if (st.st_uid != e->binlogs.user || st.st_nlink != 1)
 		return -EPERM;
 	(void)snprintf(fd_path, sizeof(fd_path), "/proc/self/fd/%d", log);
 	fd = open(fd_path, O_WRONLY | O_CLOEXEC);
@@ -557,16 +569,16 @@ static int errant_truncate_log(struct errant_job *e, int log, uint64_t length)
 
 int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 {
-	AUTO_ERRANT struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
+	AUTO_ERRANT_JOB struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
 	AUTO_CLOSE int log = -1, file = -1;
-	struct mysql_binlog_tail tail = {.count = 0};
+	struct mysql_binlog_tail tail = {.transaction_count = 0};
 	const char *name;
 	int r = errant_open_binlogs(&e, false);
 
-	if (r || !e.files.count)
+	if (r || !e.binlog_files.count)
 		return r;
-	name = e.files.names[e.files.count - 1];
-	r = logfile_open(&e.logs, name, &log);
+	name = e.binlog_files.names[e.binlog_files.count - 1];
+	r = logfile_open(&e.binlogs, name, &log);
 	/* The other primary's transactions queue behind an unacknowledged commit, and are sent again. */
 	if (!r)
 		r = mysql_binlog_tail_find(log, known, context_is_dual_primary(ctx), &tail);
@@ -576,14 +588,14 @@ int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 			r == -EOPNOTSUPP ?
 				"the log is encrypted, or contains anonymous or tagged GTIDs" :
 				strerror(-r));
-	if (!tail.count)
+	if (!tail.transaction_count)
 		return 0;
 	if (tail.irreversible)
 		return context_fail(
 			ctx, -ESTALE,
 			"%" PRIu64
 			" errant transactions (%s to %s) cannot be rolled back: they include DDL or changes to non-InnoDB tables",
-			tail.count, tail.first_gtid, tail.last_gtid);
+			tail.transaction_count, tail.first_gtid, tail.last_gtid);
 	/* The file header and the errant transactions are saved as a self-contained binary log. */
 	r = errant_create_file(&e, "binlog", &file);
 	if (r)
@@ -591,7 +603,7 @@ int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 	r = errant_copy_range(file, log, 0, tail.header_size);
 	if (!r)
 		r = errant_copy_range(file, log, tail.start_offset, tail.file_size);
-	r = errant_finish_transaction_file(&e, file, r, tail.count, tail.first_gtid,
+	r = errant_finish_transaction_file(&e, file, r, tail.transaction_count, tail.first_gtid,
 					   tail.last_gtid);
 	return r ? r :
 		   fault_errno(ctx->fault, errant_truncate_log(&e, log, tail.start_offset), "%s",
@@ -604,12 +616,13 @@ static uint64_t errant_count_maintenance(struct errant_job *e, const struct gtid
 {
 	uint64_t count = 0;
 
-	for (size_t i = 1; i <= e->files.count && i <= MYSQL_SCANNED_BINLOGS_MAX && count < wanted;
-	     i++) {
+	for (size_t i = 1;
+	     i <= e->binlog_files.count && i <= MYSQL_SCANNED_BINLOGS_MAX && count < wanted; i++) {
 		struct mysql_binlog_tail tail;
 		AUTO_CLOSE int fd = -1;
 
-		if (logfile_open(&e->logs, e->files.names[e->files.count - i], &fd) ||
+		if (logfile_open(&e->binlogs, e->binlog_files.names[e->binlog_files.count - i],
+				 &fd) ||
 		    mysql_binlog_tail_find(fd, known, false, &tail))
 			break;
 		count += tail.maintenance_count;
@@ -654,7 +667,7 @@ static int errant_rollback_mysql(struct errant_job *e, const struct server_statu
 
 int errant_rollback(struct context *ctx, const struct server_status *primary)
 {
-	AUTO_ERRANT struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
+	AUTO_ERRANT_JOB struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
 	int r;
 
 	if (ctx->config->rejoin == REJOIN_MANUAL)
@@ -669,7 +682,7 @@ int errant_rollback(struct context *ctx, const struct server_status *primary)
 	 * completed, so something other than a node of the cluster has acknowledged or released it.
 	 */
 	if (ctx->state.may_lack_commits &&
-	    (r == -ESTALE || e.tail.maintenance_count < e.tail.count))
+	    (r == -ESTALE || e.binlog_tail.maintenance_count < e.binlog_tail.transaction_count))
 		context_raise_alert(
 			ctx,
 			"commits of this former primary were lost in the failover, although they may have been acknowledged: see quorate.errant-* and its previous data");

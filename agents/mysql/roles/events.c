@@ -32,7 +32,7 @@ static const char *event_name_hash(const struct rows *events, size_t i,
 	return hash;
 }
 
-static bool events_has_status(const struct rows *events, size_t i, const char *status)
+static bool event_has_status(const struct rows *events, size_t i, const char *status)
 {
 	return !strcmp(rows_text(events, i, "status"), status);
 }
@@ -57,7 +57,7 @@ int events_list_disabled(struct context *ctx, struct repl_state *next)
 		return r;
 	buf_adds(&list, "-");
 	for (size_t i = 0; i < rows_count(&events); i++)
-		if (!events_has_status(&events, i, "ENABLED"))
+		if (!event_has_status(&events, i, "ENABLED"))
 			buf_adds(&list, event_name_hash(&events, i, hash));
 	*next->disabled_events = '\0';
 	if (!buf_error(&list) && list.length < sizeof(next->disabled_events))
@@ -126,8 +126,8 @@ int events_enable(struct context *ctx)
 	int r = events_read(ctx, &events);
 
 	for (size_t i = 0; !r && i < rows_count(&events); i++) {
-		if (events_has_status(&events, i, "ENABLED") ||
-		    events_has_status(&events, i, "DISABLED"))
+		if (event_has_status(&events, i, "ENABLED") ||
+		    event_has_status(&events, i, "DISABLED"))
 			continue;
 		if (!*ctx->repl.disabled_events)
 			context_log(
@@ -137,7 +137,7 @@ int events_enable(struct context *ctx)
 		else if (!strstr(ctx->repl.disabled_events, event_name_hash(&events, i, hash)))
 			r = events_alter(ctx, &events, i, "ENABLE");
 	}
-	if (!r && process_has_events_off(sql_server_pid(ctx->sql)))
+	if (!r && process_has_event_scheduler_off(sql_server_pid(ctx->sql)))
 		r = context_execute(ctx, "SET GLOBAL event_scheduler=ON");
 	return r;
 }
@@ -149,7 +149,7 @@ int events_disable(struct context *ctx)
 	int r = ctx->dialect->flavour == GTID_MARIADB ? events_read(ctx, &events) : 0;
 
 	for (size_t i = 0; !r && i < rows_count(&events); i++)
-		if (events_has_status(&events, i, "ENABLED"))
+		if (event_has_status(&events, i, "ENABLED"))
 			r = events_alter(ctx, &events, i, "DISABLE ON SLAVE");
 	return r;
 }

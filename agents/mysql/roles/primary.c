@@ -49,8 +49,7 @@
  */
 #define GTID_GAP_AFTER_RESET 1000000000U
 
-static bool primary_is_semisync_client(const struct context *ctx,
-				       const struct server_status *theirs)
+static bool peer_is_semisync_client(const struct context *ctx, const struct server_status *theirs)
 {
 	return theirs->receiving && theirs->semisync_replica &&
 	       replicates_from(theirs, config_find_node(&ctx->nodes, ctx->self));
@@ -60,11 +59,11 @@ static bool primary_is_semisync_client(const struct context *ctx,
  * Returns whether the replica is writable, filters or cannot replicate, or has errant transactions.
  * ctx->status must be newer than `theirs`, or replicated transactions would appear errant.
  */
-static bool primary_is_unfit_replica(const struct context *ctx, const char *node,
-				     const struct server_status *theirs)
+static bool replica_is_broken(const struct context *ctx, const char *node,
+			      const struct server_status *theirs)
 {
 	if (context_is_dual_primary(ctx) && !theirs->read_only)
-		return !node_names_has(&ctx->repl.sync, node);
+		return !node_names_has(&ctx->repl.sync_set, node);
 	/* As a second primary, it would take acknowledgements from a client outside the cluster. */
 	if (context_is_dual_primary(ctx) && theirs->semisync_clients > ctx->status.has_source)
 		return true;
@@ -93,15 +92,15 @@ static int primary_poll_replica(struct context *ctx, const struct config_node *n
 				struct server_status *theirs)
 {
 	const struct deadline wait = deadline_within(&ctx->deadline, timeout_ms);
-	const int r = context_peer_status(ctx, node, deadline_left(&wait), theirs);
+	const int r = context_query_peer_status(ctx, node, deadline_left(&wait), theirs);
 
-	while (!r && primary_is_semisync_client(ctx, theirs) &&
+	while (!r && peer_is_semisync_client(ctx, theirs) &&
 	       !replica_has_position(ctx, theirs, position)) {
 		struct server_status later = {.lag = 0};
 
 		(void)poll(NULL, 0, PRIMARY_POLL_INTERVAL_MS);
 		if (deadline_passed(&wait) ||
-		    context_peer_status(ctx, node, deadline_left(&wait), &later)) {
+		    context_query_peer_status(ctx, node, deadline_left(&wait), &later)) {
 			status_release(&later);
 			break;
 		}
@@ -142,16 +141,16 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 	const struct gtid_set *position = &snapshot->position;
 	const bool member = node_names_has(&ctx->members, node->name);
 	AUTO_STATUS struct server_status theirs = {.lag = 0};
-	const bool down = node_names_has(&facts->down, node->name);
+	const bool down = node_names_has(&facts->down_nodes, node->name);
 	int r = primary_poll_replica(ctx, node, position,
 				     down ? DOWN_REPLICA_TIMEOUT_MS : timeout_ms, &theirs);
 
 	if (r == -EACCES)
 		(void)node_names_add(&ctx->login_denied_by, node->name);
 	if (!r || r == -EUSERS || r == -EACCES || (r == -ETIMEDOUT && member))
-		(void)node_names_add(&facts->running, node->name);
-	else if (!member && !node_names_has(&facts->unfenced, node->name))
-		(void)node_names_add(&facts->stopped, node->name);
+		(void)node_names_add(&facts->running_nodes, node->name);
+	else if (!member && !node_names_has(&facts->unfenced_nodes, node->name))
+		(void)node_names_add(&facts->stopped_nodes, node->name);
 	if (r)
 		return 0;
 	r = context_update_status(ctx);
@@ -159,21 +158,21 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 		return r;
 	if (theirs.receiving && !theirs.semisync_replica)
 		node_names_remove(&snapshot->semisync_nodes, node->name);
-	if (primary_is_unfit_replica(ctx, node->name, &theirs))
-		(void)node_names_add(&facts->unfit, node->name);
-	if (!primary_is_semisync_client(ctx, &theirs))
+	if (replica_is_broken(ctx, node->name, &theirs))
+		(void)node_names_add(&facts->broken_replicas, node->name);
+	if (!peer_is_semisync_client(ctx, &theirs))
 		return 0;
-	(void)node_names_add(&facts->connected, node->name);
+	(void)node_names_add(&facts->connected_nodes, node->name);
 	/* A promotion would have ended its replication from this node. */
 	(void)node_names_add(&ctx->confirming_nodes, node->name);
 	if (!replica_has_position(ctx, &theirs, position))
 		return 0;
-	(void)node_names_add(&facts->caught_up, node->name);
+	(void)node_names_add(&facts->caught_up_nodes, node->name);
 	/*
 	 * A server that the agent did not start is not listed under its node's name. Its ID proves
 	 * less, because a client with the same ID takes over its connection.
 	 */
-	if (primary_has_replica_row(&snapshot->replicas, identity, theirs.identity))
+	if (primary_has_replica_row(&snapshot->replicas, identity, theirs.server_id_or_uuid))
 		(void)node_names_add(&snapshot->semisync_nodes, node->name);
 	return 0;
 }
@@ -208,20 +207,20 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 			continue;
 		if (denied || primary_has_replica_row(&snapshot->replicas, "Host", node->name))
 			(void)node_names_add(&snapshot->semisync_nodes, node->name);
-		if (!node_names_has(&facts->stopped, node->name) &&
-		    !node_names_has(&facts->starting, node->name) &&
+		if (!node_names_has(&facts->stopped_nodes, node->name) &&
+		    !node_names_has(&facts->starting_nodes, node->name) &&
 		    (node_names_has(&ctx->members, node->name) ||
-		     node_names_has(&ctx->repl.acks, node->name)))
+		     node_names_has(&ctx->repl.ack_nodes, node->name)))
 			r = primary_observe_replica(ctx, node, snapshot, timeout_ms, facts);
 	}
 	if (MAX(clients, ctx->status.semisync_clients) <=
 	    (long long)snapshot->semisync_nodes.count) {
-		(void)node_names_add(&facts->stopped, EXTERNAL_REPLICA_NAME);
+		(void)node_names_add(&facts->stopped_nodes, EXTERNAL_REPLICA_NAME);
 	} else if (MIN(clients, ctx->status.semisync_clients) >
 		   (long long)snapshot->semisync_nodes.count) {
-		(void)node_names_add(&facts->running, EXTERNAL_REPLICA_NAME);
+		(void)node_names_add(&facts->running_nodes, EXTERNAL_REPLICA_NAME);
 		if (context_is_dual_primary(ctx)) /* the other node could not take over safely */
-			(void)node_names_add(&facts->unfit, dual_primary_peer(ctx)->name);
+			(void)node_names_add(&facts->broken_replicas, dual_primary_peer(ctx)->name);
 	}
 	return r;
 }
@@ -231,16 +230,16 @@ static int primary_observe_membership(struct context *ctx, struct sync_facts *fa
 	const int r = context_require_quorum(ctx);
 
 	/* With two_node, both halves of a split cluster have quorum until one is fenced. */
-	facts->majority = ctx->members.count > 1;
-	facts->unfenced.count = 0;
-	for (size_t i = 0; !r && i < ctx->repl.acks.count; i++) {
-		const char *node = ctx->repl.acks.names[i];
+	facts->has_majority = ctx->members.count > 1;
+	facts->unfenced_nodes.count = 0;
+	for (size_t i = 0; !r && i < ctx->repl.ack_nodes.count; i++) {
+		const char *node = ctx->repl.ack_nodes.names[i];
 
 		if (!node_names_has(&ctx->members, node) &&
 		    strcmp(node, EXTERNAL_REPLICA_NAME) != 0 &&
-		    !node_names_has(&facts->stopped, node) &&
+		    !node_names_has(&facts->stopped_nodes, node) &&
 		    !store_node_is_down(node, &ctx->deadline))
-			(void)node_names_add(&facts->unfenced, node);
+			(void)node_names_add(&facts->unfenced_nodes, node);
 	}
 	return r;
 }
@@ -255,7 +254,7 @@ static void primary_observe_watchers(struct context *ctx, struct sync_facts *fac
 	struct peer_report reports[NODE_NAMES_MAX] = {{.awaits_copy = false}};
 	const size_t count = watcher_client_query_votes(ctx->call, &ctx->deadline,
 							ctx->dialect->flavour, reports);
-	struct node_names unlisted = ctx->repl.acks;
+	struct node_names unlisted = ctx->repl.ack_nodes;
 
 	node_names_remove(&unlisted, EXTERNAL_REPLICA_NAME);
 	if (!count)
@@ -263,15 +262,15 @@ static void primary_observe_watchers(struct context *ctx, struct sync_facts *fac
 	for (size_t i = 0; i < count; i++) {
 		node_names_remove(&unlisted, reports[i].vote.node);
 		if (reports[i].state == STATE_DOWN)
-			(void)node_names_add(&facts->down, reports[i].vote.node);
+			(void)node_names_add(&facts->down_nodes, reports[i].vote.node);
 		if (reports[i].awaits_copy || (reports[i].state == STATE_DOWN &&
 					       reports[i].health.problem == PROBLEM_STORAGE))
-			(void)node_names_add(&facts->stopped, reports[i].vote.node);
+			(void)node_names_add(&facts->stopped_nodes, reports[i].vote.node);
 		peer_report_release(&reports[i]);
 	}
 	for (size_t i = 0; i < unlisted.count; i++)
 		if (!config_find_node(&ctx->nodes, unlisted.names[i]))
-			(void)node_names_add(&facts->stopped, unlisted.names[i]);
+			(void)node_names_add(&facts->stopped_nodes, unlisted.names[i]);
 }
 
 /*
@@ -302,7 +301,7 @@ static int primary_apply_sync_plan(struct context *ctx, struct sync_facts facts,
 {
 	CLEANUP(replica_snapshot_release)
 	struct replica_snapshot snapshot = {.semisync_nodes.count = 0};
-	const struct node_names before = ctx->repl.sync;
+	const struct node_names before = ctx->repl.sync_set;
 	AUTO_BUF struct buf names = BUF_INIT;
 	struct sync_plan plan;
 	int r = 0;
@@ -313,13 +312,14 @@ static int primary_apply_sync_plan(struct context *ctx, struct sync_facts facts,
 	if (r)
 		return r;
 	plan = sync_plan_make(&ctx->repl, &facts);
-	if (!node_names_has_all(&before, &plan.repl.sync))
-		repl_state_set_min_position(&plan.repl, &snapshot.position);
-	r = context_write_repl_state(ctx, &plan.repl);
-	node_names_print(&ctx->repl.sync, &names);
-	if (!node_names_equal(&before, &ctx->repl.sync))
+	if (!node_names_has_all(&before, &plan.next_state.sync_set))
+		repl_state_set_min_position(&plan.next_state, &snapshot.position);
+	r = context_write_repl_state(ctx, &plan.next_state);
+	node_names_print(&ctx->repl.sync_set, &names);
+	if (!node_names_equal(&before, &ctx->repl.sync_set))
 		context_log(ctx,
-			    node_names_has_all(&ctx->repl.sync, &before) ? LOG_INFO : LOG_WARNING,
+			    node_names_has_all(&ctx->repl.sync_set, &before) ? LOG_INFO :
+									       LOG_WARNING,
 			    "the in-sync set is now %s", names.data);
 	if (!r && (dual_primary_must_detach(ctx) || (facts.requires_ack && !plan.requires_ack)))
 		return primary_stop_requiring_acks(ctx, &facts);
@@ -339,13 +339,14 @@ static int primary_take_over_sync_set(struct context *ctx, struct sync_facts *fa
 	struct repl_state next;
 	int r;
 
-	if (!facts->commits_stalled && !node_names_has(&facts->stopped, first) &&
-	    !node_names_has(&facts->starting, first) && !node_names_has(&facts->unfit, first))
+	if (!facts->commits_stalled && !node_names_has(&facts->stopped_nodes, first) &&
+	    !node_names_has(&facts->starting_nodes, first) &&
+	    !node_names_has(&facts->broken_replicas, first))
 		return 0;
 	r = primary_observe_membership(ctx, facts);
 	if (r || !sync_plan_may_commit_alone(&ctx->repl, facts))
 		return r;
-	next = repl_state_next_epoch(&ctx->repl, ctx->self, &ctx->repl.acks);
+	next = repl_state_next_epoch(&ctx->repl, ctx->self, &ctx->repl.ack_nodes);
 	return context_write_repl_state(ctx, &next);
 }
 
@@ -384,14 +385,15 @@ int primary_update_members(struct context *ctx, struct sync_facts facts)
 	 * After a cleanup, Pacemaker announces the start of an instance that it has not probed yet.
 	 * Removing a running primary from the in-sync set would cost it a restart.
 	 */
-	if (!facts.unfit.count && dual_primary_peer_is_writable(ctx))
-		facts.starting.count = facts.stopped.count = 0;
-	if (!facts.starting.count && !facts.stopped.count && !facts.unfit.count)
+	if (!facts.broken_replicas.count && dual_primary_peer_is_writable(ctx))
+		facts.starting_nodes.count = facts.stopped_nodes.count = 0;
+	if (!facts.starting_nodes.count && !facts.stopped_nodes.count &&
+	    !facts.broken_replicas.count)
 		r = dual_primary_follow(ctx);
 	return r ? r :
 		   primary_update_sync_set(ctx, facts,
-					   facts.stopped.count ? NOTIFY_CATCH_UP_TIMEOUT_MS :
-								 MONITOR_CATCH_UP_TIMEOUT_MS);
+					   facts.stopped_nodes.count ? NOTIFY_CATCH_UP_TIMEOUT_MS :
+								       MONITOR_CATCH_UP_TIMEOUT_MS);
 }
 
 static bool primary_ack_is_overdue(const struct context *ctx, long long elapsed)
@@ -423,8 +425,8 @@ static bool primary_has_all_replicas(const struct context *ctx)
 {
 	const struct server_status *status = &ctx->status;
 
-	return ctx->repl.revision && ctx->repl.sync.count == ctx->nodes.count &&
-	       ctx->repl.acks.count == ctx->nodes.count &&
+	return ctx->repl.revision && ctx->repl.sync_set.count == ctx->nodes.count &&
+	       ctx->repl.ack_nodes.count == ctx->nodes.count &&
 	       status->semisync_source == (ctx->nodes.count > 1) &&
 	       status->semisync_clients + 1 == (long long)ctx->nodes.count &&
 	       (status->receiving || !context_is_dual_primary(ctx));
@@ -448,7 +450,7 @@ static bool primary_timer_is_recent(const struct context *ctx, const char *timer
 static bool primary_update_timers(struct context *ctx, struct sync_facts *facts)
 {
 	const long long stalled = primary_stalled_for(ctx);
-	const bool missing = ctx->status.semisync_clients + 1 < (long long)ctx->repl.sync.count;
+	const bool missing = ctx->status.semisync_clients + 1 < (long long)ctx->repl.sync_set.count;
 	char acked[48];
 
 	if (stalled < 0) {
@@ -497,7 +499,7 @@ static int primary_recover_from_gtid_reset(struct context *ctx)
 
 	context_log(ctx, LOG_ERR,
 		    "the GTID history of the primary was reset: every replica needs a full copy");
-	if (r || !context_is_primary(ctx) || ctx->repl.sync.count > 1)
+	if (r || !context_is_primary(ctx) || ctx->repl.sync_set.count > 1)
 		return r;
 	r = primary_log_gtid_gap(ctx);
 	if (!r)
@@ -574,7 +576,7 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	if (facts.commits_stalled) {
 		context_log_fault(ctx, LOG_INFO);
 		r = primary_update_sync_set(ctx, facts, 0);
-		if (r || ctx->repl.sync.count > 1)
+		if (r || ctx->repl.sync_set.count > 1)
 			return r;
 		timer_restart(ctx->call, RECORD_REJOIN_BLOCKED_SINCE,
 			      primary_timer_is_recent(ctx, RECORD_COMMITS_RELEASED_AT));
@@ -595,7 +597,8 @@ int primary_reconcile(struct context *ctx, bool thorough)
 		r = sessions_configure_semisync(ctx);
 	if (!r)
 		r = primary_publish_events(ctx);
-	if (!r && ctx->nodes.count > 1 && node_names_has(&ctx->repl.acks, EXTERNAL_REPLICA_NAME))
+	if (!r && ctx->nodes.count > 1 &&
+	    node_names_has(&ctx->repl.ack_nodes, EXTERNAL_REPLICA_NAME))
 		return context_fail(ctx, -EPERM, EXTERNAL_REPLICA_MESSAGE);
 	if (r || !ctx->login_denied_by.count)
 		return r;

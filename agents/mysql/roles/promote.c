@@ -33,7 +33,7 @@ struct votes {
 	struct peer_report reports[NODE_NAMES_MAX]; /* from the watchers */
 	size_t report_count;
 	struct node_names errant_nodes; /* voters that cannot be promoted */
-	bool timed_out; /* a live node's server timed out; a retry may get its vote */
+	bool voter_timed_out; /* a live node's server timed out; a retry may get its vote */
 };
 
 #define AUTO_VOTES CLEANUP(votes_release)
@@ -43,7 +43,7 @@ static void votes_release(struct votes *votes)
 	while (votes->report_count)
 		peer_report_release(&votes->reports[--votes->report_count]);
 	while (votes->count)
-		gtid_release(&votes->list[--votes->count].received);
+		gtid_release(&votes->list[--votes->count].received_gtids);
 }
 
 static struct election_vote *votes_find(struct votes *votes, const char *node)
@@ -63,10 +63,10 @@ static struct election_vote *votes_add(const struct context *ctx, struct votes *
 
 	if (!vote)
 		vote = &votes->list[votes->count++];
-	gtid_release(&vote->received);
+	gtid_release(&vote->received_gtids);
 	*vote = (struct election_vote){.epoch = ctx->repl.epoch};
 	(void)snprintf(vote->node, sizeof(vote->node), "%s", node);
-	vote->is_final = !gtid_copy(&vote->received, received) && is_final;
+	vote->is_final = !gtid_copy(&vote->received_gtids, received) && is_final;
 	return vote;
 }
 
@@ -104,16 +104,16 @@ static bool vote_is_final(const struct context *ctx, const struct votes *votes,
 }
 
 /*
- * Like context_peer_status(), but separates errant transactions on MySQL too. A voter's own
+ * Like context_query_peer_status(), but separates errant transactions on MySQL too. A voter's own
  * transactions are errant unless it wrote them as an earlier primary. Those are recognized because
  * the replication state's minimum position and this in-sync candidate both contain all
  * transactions of earlier epochs.
  */
-static int votes_peer_status(struct context *ctx, const struct config_node *node, long long ms,
-			     struct server_status *ret_status)
+static int votes_query_status(struct context *ctx, const struct config_node *node, long long ms,
+			      struct server_status *ret_status)
 {
 	AUTO_GTID struct gtid_set known = GTID_SET_INIT(GTID_MYSQL);
-	const int r = context_peer_status(ctx, node, ms, ret_status);
+	const int r = context_query_peer_status(ctx, node, ms, ret_status);
 
 	if (r || ctx->dialect->flavour != GTID_MYSQL || !ctx->repl.revision ||
 	    context_is_dual_primary(ctx) || !strcmp(node->name, ctx->repl.primary))
@@ -135,11 +135,11 @@ static void votes_query_server(struct context *ctx, const struct config_node *no
 {
 	AUTO_STATUS struct server_status status = {.lag = 0};
 	const struct peer_report *report = votes_find_report(votes, node->name);
-	int r = votes_peer_status(ctx, node, PEER_QUERY_TIMEOUT_MS, &status);
+	int r = votes_query_status(ctx, node, PEER_QUERY_TIMEOUT_MS, &status);
 	bool is_final;
 
 	if (r) {
-		votes->timed_out |= r == -ETIMEDOUT && report;
+		votes->voter_timed_out |= r == -ETIMEDOUT && report;
 		context_log(ctx, LOG_INFO, "cannot get the position of a node for the election: %s",
 			    ctx->fault->reason);
 		*ctx->fault = FAULT_INIT;
@@ -155,7 +155,7 @@ static void votes_query_server(struct context *ctx, const struct config_node *no
 	 */
 	if (report && report->state != STATE_DOWN && status.may_vote && !report->may_vote) {
 		status.may_vote = false;
-		votes->timed_out = true;
+		votes->voter_timed_out = true;
 	}
 	is_final = vote_is_final(ctx, votes, &status);
 	if (!is_final)
@@ -235,7 +235,7 @@ static void votes_collect(struct context *ctx, struct votes *votes)
 		peer_report_release(&votes->reports[--votes->report_count]);
 	votes->report_count = watcher_client_query_votes(ctx->call, &ctx->deadline,
 							 ctx->dialect->flavour, votes->reports);
-	votes->timed_out = false;
+	votes->voter_timed_out = false;
 	votes_add(ctx, votes, ctx->self, !ctx->status.gtid_conflict, &ctx->status.received)
 		->may_lack_commits = ctx->state.may_lack_commits &&
 				     ctx->state.repl.epoch >= ctx->repl.epoch;
@@ -247,7 +247,7 @@ static void votes_collect(struct context *ctx, struct votes *votes)
 		if (!report || !report->vote.is_final || report->errant_count ||
 		    !strcmp(node, ctx->self))
 			continue;
-		votes_add(ctx, votes, node, true, &report->vote.received)->may_lack_commits =
+		votes_add(ctx, votes, node, true, &report->vote.received_gtids)->may_lack_commits =
 			report->vote.may_lack_commits && report->vote.epoch >= ctx->repl.epoch;
 		if (report->semisync != SEMISYNC_SOURCE)
 			(void)node_names_add(&votes->quiesced_nodes, node);
@@ -260,8 +260,8 @@ bool peers_can_elect_primary(struct context *ctx)
 	AUTO_VOTES struct votes votes = {.count = 0};
 
 	votes_query_servers(ctx, &votes); /* not the watchers: this may run in one */
-	for (size_t i = 0; i < ctx->repl.sync.count; i++) {
-		const char *node = ctx->repl.sync.names[i];
+	for (size_t i = 0; i < ctx->repl.sync_set.count; i++) {
+		const char *node = ctx->repl.sync_set.names[i];
 
 		if (strcmp(node, ctx->self) != 0 && !node_names_has(&votes.errant_nodes, node) &&
 		    votes_would_elect(ctx, &votes, node, NULL))
@@ -280,7 +280,7 @@ static int promote_require_peer_vote(struct context *ctx, const struct votes *vo
 
 	if (!dual_primary_needs_peer_vote(ctx) ||
 	    (votes->count > 1 &&
-	     (theirs->is_final || gtid_contains(&ctx->status.received, &theirs->received))))
+	     (theirs->is_final || gtid_contains(&ctx->status.received, &theirs->received_gtids))))
 		return 0;
 	return context_fail(ctx, -EAGAIN, ELECTION_NOT_VOTED_MESSAGE, dual_primary_peer(ctx)->name);
 }
@@ -298,9 +298,9 @@ bool promote_is_possible(struct context *ctx)
 
 		if (promote_require_peer_vote(ctx, &votes))
 			return false;
-		gtid_release(&other->received);
+		gtid_release(&other->received_gtids);
 		if (dual_primary_is_promoted_second(ctx) && other->is_final &&
-		    node_names_has(&ctx->repl.sync, other->node)) {
+		    node_names_has(&ctx->repl.sync_set, other->node)) {
 			(void)context_fail(ctx, -EAGAIN, "%s must be promoted first", other->node);
 			return false;
 		}
@@ -353,12 +353,12 @@ static int promote_fetch_other_domain(struct context *ctx, struct votes *votes)
 		r = promote_require_peer_vote(ctx, votes);
 	if (r || votes->count < 2 || !theirs->is_final)
 		return r;
-	if (!node_names_has(&ctx->repl.sync, theirs->node))
-		gtid_release(&theirs->received);
-	if (!gtid_contains(&ctx->status.executed, &theirs->received))
-		r = replica_fetch_from_voter(ctx, dual_primary_peer(ctx), &theirs->received);
+	if (!node_names_has(&ctx->repl.sync_set, theirs->node))
+		gtid_release(&theirs->received_gtids);
+	if (!gtid_contains(&ctx->status.executed, &theirs->received_gtids))
+		r = replica_fetch_from_voter(ctx, dual_primary_peer(ctx), &theirs->received_gtids);
 	if (!r)
-		r = gtid_merge(&own->received, &ctx->status.executed);
+		r = gtid_merge(&own->received_gtids, &ctx->status.executed);
 	return r == -ESTALE ?
 		       context_fail(ctx, r, "the histories of this node and %s have diverged",
 				    theirs->node) :
@@ -386,7 +386,7 @@ static int promote_hold_election(struct context *ctx, struct votes *votes,
 		*ret_ahead = outcome == ELECTION_BEHIND ? best : NULL;
 		if (outcome != ELECTION_INCOMPLETE)
 			return outcome == ELECTION_WON || outcome == ELECTION_BEHIND ? 0 : -EPERM;
-		if (!votes->timed_out || deadline_passed(&ctx->deadline))
+		if (!votes->voter_timed_out || deadline_passed(&ctx->deadline))
 			return -EAGAIN;
 		*ctx->fault = FAULT_INIT;
 		(void)poll(NULL, 0, PROMOTE_POLL_INTERVAL_MS);
@@ -404,7 +404,7 @@ static int promote_await_voter(struct context *ctx, const struct config_node *vo
 
 	for (;;) {
 		AUTO_STATUS struct server_status theirs = {.lag = 0};
-		int r = votes_peer_status(ctx, voter, INT_MAX, &theirs);
+		int r = votes_query_status(ctx, voter, INT_MAX, &theirs);
 
 		if (!r && theirs.errant_count)
 			return context_fail(
@@ -436,7 +436,7 @@ static int promote_catch_up(struct context *ctx, const struct election_vote *ahe
 			    ahead->node);
 		r = context_is_dual_primary(ctx) ? 0 : promote_await_voter(ctx, voter);
 		if (!r)
-			r = replica_fetch_from_voter(ctx, voter, &ahead->received);
+			r = replica_fetch_from_voter(ctx, voter, &ahead->received_gtids);
 	}
 	if (!r)
 		r = context_update_status(ctx);
@@ -466,18 +466,18 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 		/* A crash during the purge leaves an index of missing files, which were all applied. */
 		if (ctx->dialect->flavour == GTID_MARIADB)
 			watermark_save_exact(ctx);
-		r = context_execute(ctx, "%s", ctx->dialect->reset);
+		r = context_execute(ctx, "%s", ctx->dialect->reset_replica);
 	}
 	if (!r)
 		r = watermark_reset(ctx, &ctx->status, &ctx->status);
-	if (!r && ctx->tainted) /* after force-election, this node's data is authoritative */
+	if (!r && ctx->data_tainted) /* after force-election, this node's data is authoritative */
 		r = context_set_tainted(ctx, false);
 	if (!r)
 		r = context_execute(ctx, "SET GLOBAL relay_log_purge=1, GLOBAL %s_enabled=0",
 				    ctx->dialect->semisync_replica);
 	if (!r)
 		r = context_write_repl_state(ctx, &next);
-	return r ? r : sessions_set_semisync(ctx, next.acks.count > 1);
+	return r ? r : sessions_set_semisync(ctx, next.ack_nodes.count > 1);
 }
 
 static int promote_by_election(struct context *ctx, struct promotion_timing *timing)
@@ -537,7 +537,7 @@ int promote_server(struct context *ctx)
 	if (r)
 		return r;
 	context_set_flag(ctx, RECORD_PROMOTING, false);
-	context_set_flag(ctx, RECORD_CRASHED, false);
+	context_set_flag(ctx, RECORD_PRIMARY_CRASHED, false);
 	context_set_flag(ctx, RECORD_WRITE_FENCED, false);
 	context_set_flag(ctx, RECORD_UNPROMOTABLE, false);
 	context_set_flag(ctx, RECORD_REPAIR_ERROR, false);

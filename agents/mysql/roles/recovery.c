@@ -74,7 +74,7 @@ static bool recovery_peer_is_writable(struct context *ctx)
  * Returns whether the other of two primaries still replicates from this one. The server must stay
  * down meanwhile: that receiver would reconnect, and fetch transactions that were never acknowledged.
  */
-static bool recovery_peer_replicates(struct context *ctx)
+static bool peer_replicates_from_us(struct context *ctx)
 {
 	return context_is_dual_primary(ctx) && recovery_was_primary(ctx) &&
 	       !recovery_primary_was_replaced(ctx) && recovery_peer_is_writable(ctx);
@@ -103,8 +103,8 @@ static int recovery_query_primary(struct context *ctx, struct gtid_set *known)
 		AUTO_STATUS struct server_status status = {.lag = 0};
 
 		*ctx->fault = FAULT_INIT;
-		r = context_peer_status(ctx, primary,
-					MIN(deadline_left(&wait), PEER_QUERY_TIMEOUT_MS), &status);
+		r = context_query_peer_status(
+			ctx, primary, MIN(deadline_left(&wait), PEER_QUERY_TIMEOUT_MS), &status);
 		if (!r)
 			return status.received.flavour == known->flavour ?
 				       gtid_merge(known, &status.received) :
@@ -153,7 +153,7 @@ static void recovery_mark_discarded_commits(struct context *ctx, bool discards)
 	AUTO_CLOSE int dir = -1;
 
 	if (!ctx->watermark.position || !*ctx->watermark.datadir_id ||
-	    ctx->state.repl.sync.count < 2)
+	    ctx->state.repl.sync_set.count < 2)
 		return;
 	ctx->state.may_lack_commits = discards;
 	if (!owned_dir_open(ctx->config->datadir, &dir))
@@ -167,8 +167,8 @@ static int recovery_spawn_server(struct context *ctx, struct process_options *pl
 	int r;
 
 	if (context_is_clustered(ctx)) /* only an action holds the lock, and the watcher has time */
-		plan->wait_ms = ctx->call->lock_fd < 0 ? half :
-							 MIN(half, RECOVERY_START_TIMEOUT_MS);
+		plan->ready_timeout_ms =
+			ctx->call->lock_fd < 0 ? half : MIN(half, RECOVERY_START_TIMEOUT_MS);
 	r = process_start(ctx->config, plan, &ctx->deadline, ctx->fault);
 	if (r == -EINPROGRESS) {
 		context_log(
@@ -176,8 +176,8 @@ static int recovery_spawn_server(struct context *ctx, struct process_options *pl
 			"the server is not ready yet; its crash recovery continues in the background");
 		context_set_flag(ctx, RECORD_UNPROMOTABLE, true);
 	}
-	if (plan->wait_ms)
-		context_set_flag(ctx, RECORD_STARTING, r == -EINPROGRESS);
+	if (plan->ready_timeout_ms)
+		context_set_flag(ctx, RECORD_IN_CRASH_RECOVERY, r == -EINPROGRESS);
 	return r;
 }
 
@@ -193,15 +193,15 @@ static int recovery_check_space(struct context *ctx)
 int recovery_start_server(struct context *ctx)
 {
 	AUTO_ROWS struct rows options = ROWS_INIT;
-	struct process_options plan = {.options = &options,
+	struct process_options plan = {.server_options = &options,
 				       .log = &ctx->call->log,
 				       .node = ctx->self,
-				       .primary_number =
+				       .dual_primary_number =
 					       config_dual_primary_number(&ctx->nodes, ctx->self),
 				       .replicates = context_uses_replication(ctx)};
 	int r = recovery_check_space(ctx);
 
-	while (!r && recovery_peer_replicates(ctx)) {
+	while (!r && peer_replicates_from_us(ctx)) {
 		(void)poll(NULL, 0, RECOVERY_POLL_MAX_INTERVAL_MS / 4);
 		r = context_read_repl_state(ctx);
 		if (deadline_passed(&ctx->deadline))
@@ -221,8 +221,8 @@ int recovery_start_server(struct context *ctx)
 			context_log_fault(ctx, LOG_WARNING);
 	}
 	/* A crashed primary's events are still enabled. */
-	plan.events_off = context_is_clustered(ctx) && !context_is_dual_primary(ctx) &&
-			  settings_enable_events(&options);
+	plan.event_scheduler_off = context_is_clustered(ctx) && !context_is_dual_primary(ctx) &&
+				   settings_enable_event_scheduler(&options);
 	context_log(ctx, LOG_INFO, "starting the server%s", plan.as_replica ? " as a replica" : "");
 	if (plan.as_replica)
 		recovery_mark_discarded_commits(ctx, true);
@@ -274,7 +274,7 @@ bool recovery_defer_to_watcher(struct context *ctx, bool starts)
 		*ctx->fault = FAULT_INIT;
 		return false;
 	}
-	deferred = (stuck || recovery_peer_replicates(ctx) ||
+	deferred = (stuck || peer_replicates_from_us(ctx) ||
 		    (!recovery_peer_needs_vote(ctx) && peers_can_elect_primary(ctx))) &&
 		   (!starts || !watcher_client_ensure_running(ctx->call)) &&
 		   !watcher_client_request(ctx->call, &ctx->deadline, WATCHER_RECOVER);
@@ -298,7 +298,7 @@ int recovery_suspend_server(struct context *ctx)
 	if (r)
 		return r;
 	context_set_flag(ctx, RECORD_UNPROMOTABLE, true);
-	context_set_flag(ctx, RECORD_STARTING, false);
+	context_set_flag(ctx, RECORD_IN_CRASH_RECOVERY, false);
 	return call_store_in_record(ctx->call, RECORD_REPAIR, "yes");
 }
 
@@ -309,7 +309,7 @@ bool recovery_waits_for_start(struct context *ctx)
 	*ctx->fault = FAULT_INIT;
 	return known &&
 	       ((ctx->dialect->flavour == GTID_MYSQL && ctx->config->rejoin != REJOIN_MANUAL) ||
-		recovery_peer_replicates(ctx));
+		peer_replicates_from_us(ctx));
 }
 
 /*
@@ -319,7 +319,7 @@ bool recovery_waits_for_start(struct context *ctx)
 int recovery_await_election_and_start(struct context *ctx)
 {
 	int r = recovery_choose_dialect(ctx), delay_ms = RECOVERY_POLL_INTERVAL_MS;
-	struct deadline election_deadline = {.at = 0};
+	struct deadline election_deadline = {.at_ns = 0};
 	bool alone = false;
 
 	while (!r) {
@@ -332,7 +332,7 @@ int recovery_await_election_and_start(struct context *ctx)
 		if (deadline_passed(&ctx->deadline))
 			return r ? r : -ETIMEDOUT;
 		*ctx->fault = FAULT_INIT;
-		if (!r && !election_deadline.at)
+		if (!r && !election_deadline.at_ns)
 			election_deadline = deadline_in(RECOVERY_ELECTION_TIMEOUT_MS);
 		/* Only the servers are queried during the election, which Pacemaker's tools would slow. */
 		while (!r && ctx->config->rejoin != REJOIN_MANUAL &&

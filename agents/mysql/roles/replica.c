@@ -194,7 +194,7 @@ int replica_change_source(struct context *ctx, const struct config_node *node,
 		return r;
 	/* A full disk or a power failure has damaged master.info, which only a reset removes. */
 	context_log_fault(ctx, LOG_WARNING);
-	r = context_execute(ctx, "%s", ctx->dialect->reset);
+	r = context_execute(ctx, "%s", ctx->dialect->reset_replica);
 	return r ? r : replica_configure_source(ctx, node);
 }
 
@@ -272,7 +272,7 @@ static int replica_find_logs(struct context *ctx, struct rows *settings, struct 
  * Returns 1 if the server may have restarted since its first errant transaction, 0 if not, or
  * -errno. A restart forgets what was received, and begins a new binary log file.
  */
-static int replica_may_have_restarted(struct context *ctx)
+static int may_have_restarted_since_errant(struct context *ctx)
 {
 	AUTO_GTID struct gtid_set start = GTID_SET_INIT(GTID_MARIADB);
 	AUTO_ROWS struct rows log = ROWS_INIT, rows = ROWS_INIT;
@@ -280,7 +280,7 @@ static int replica_may_have_restarted(struct context *ctx)
 	const char *text;
 	int r;
 
-	if (!gtid_contains(&ctx->status.applied, &ctx->status.relayed))
+	if (!gtid_contains(&ctx->status.applied, &ctx->status.received_from_source))
 		return 0;
 	r = context_query(ctx, &log, "SHOW MASTER STATUS");
 	text = rows_get(&log, 0, "File");
@@ -298,18 +298,18 @@ static int replica_may_have_restarted(struct context *ctx)
 
 int replica_taint_if_unlogged(struct context *ctx)
 {
-	AUTO_LOG_SCAN struct log_scan pending = {.count = 0};
+	AUTO_LOG_SCAN struct log_scan pending = {.transaction_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	struct logfile_set logs;
 	uint64_t appliers;
 	int r = 0;
 
-	if (ctx->status.errant_count && !ctx->tainted && ctx->dialect->flavour == GTID_MARIADB)
-		r = replica_may_have_restarted(ctx);
+	if (ctx->status.errant_count && !ctx->data_tainted && ctx->dialect->flavour == GTID_MARIADB)
+		r = may_have_restarted_since_errant(ctx);
 	if (r <= 0)
 		return r;
 	r = replica_find_logs(ctx, &rows, &logs);
-	if (r || !*logs.index)
+	if (r || !*logs.index_path)
 		return r;
 	/* No unapplied transaction can commit, so each applier has begun at most one. */
 	appliers = (uint64_t)rows_number(&rows, 0, "appliers", 0);
@@ -326,7 +326,7 @@ int replica_taint_if_unlogged(struct context *ctx)
 
 int replica_enforce_commit_order(struct context *ctx, const struct gtid_set *position)
 {
-	if (!ctx->status.unordered_domains || position->count < 2)
+	if (!ctx->status.domains_apply_unordered || position->count < 2)
 		return 0;
 	context_log(ctx, LOG_NOTICE,
 		    "setting slave_parallel_mode=minimal: the source has several GTID domains");
@@ -340,13 +340,13 @@ int replica_enforce_commit_order(struct context *ctx, const struct gtid_set *pos
  */
 static int replica_replay_relay_log(struct context *ctx)
 {
-	AUTO_LOG_SCAN struct log_scan relay = {.count = 0};
+	AUTO_LOG_SCAN struct log_scan relay = {.transaction_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	AUTO_BUF struct buf file = BUF_INIT;
 	struct logfile_set logs;
 	int r = replica_find_logs(ctx, &rows, &logs);
 
-	if (r || !*logs.index)
+	if (r || !*logs.index_path)
 		return r;
 	r = log_scan_unapplied(&relay, &logs, &ctx->status.executed, &ctx->status.binlog_state,
 			       ctx->fault);
@@ -354,11 +354,11 @@ static int replica_replay_relay_log(struct context *ctx)
 		context_log_fault(ctx, LOG_WARNING);
 		return watermark_mark_incomplete(ctx);
 	}
-	if (r || !relay.count)
+	if (r || !relay.transaction_count)
 		return r;
-	sql_quote(&file, basename(relay.file));
-	context_log(ctx, LOG_INFO, "replaying relay logs from %s:%" PRIu64, relay.file,
-		    relay.position);
+	sql_quote(&file, basename(relay.first_file));
+	context_log(ctx, LOG_INFO, "replaying relay logs from %s:%" PRIu64, relay.first_file,
+		    relay.first_offset);
 	replica_record_target_position(ctx, &relay.received);
 	if (!replica_is_replaying(ctx))
 		context_record_number(ctx->call, RECORD_SAVED_APPLIER_THREADS,
@@ -368,7 +368,7 @@ static int replica_replay_relay_log(struct context *ctx)
 		r = context_execute(ctx,
 				    "CHANGE MASTER TO MASTER_USE_GTID=no, MASTER_DELAY=0, "
 				    "RELAY_LOG_FILE=%s, RELAY_LOG_POS=%" PRIu64,
-				    file.data, relay.position);
+				    file.data, relay.first_offset);
 	if (!r)
 		r = context_execute(ctx, "%s", ctx->dialect->start_sql);
 	if (r)
@@ -456,7 +456,7 @@ bool replica_has_data_error(const struct server_status *status, enum data_verdic
 int replica_stop_applier(struct context *ctx)
 {
 	const long long appliers = context_recorded_number(ctx->call, RECORD_SAVED_APPLIER_THREADS);
-	int r = context_execute(ctx, "%s", ctx->dialect->stop_all);
+	int r = context_execute(ctx, "%s", ctx->dialect->stop_replica);
 
 	if (!r)
 		r = replica_restore_durability(ctx);
@@ -538,7 +538,7 @@ static int replica_cancel_apply_delay(struct context *ctx)
 	if (ctx->dialect->flavour != GTID_MARIADB)
 		return context_fail(ctx, -ESTALE,
 				    "cannot apply the relay log: a replication delay is set");
-	r = context_execute(ctx, "%s", ctx->dialect->stop_all);
+	r = context_execute(ctx, "%s", ctx->dialect->stop_replica);
 	return r ? r : context_update_status(ctx);
 }
 
@@ -580,7 +580,7 @@ int replica_reset_former_primary(struct context *ctx)
 		return 0;
 	r = replica_require_space(ctx);
 	if (!r)
-		r = context_execute(ctx, "%s", ctx->dialect->reset);
+		r = context_execute(ctx, "%s", ctx->dialect->reset_replica);
 	/* The other node returns this node's GTIDs, so gtid_slave_pos can include discarded ones. */
 	if (!r && ctx->dialect->flavour == GTID_MARIADB)
 		r = context_execute(ctx, "SET GLOBAL gtid_slave_pos=@@global.gtid_binlog_pos");
@@ -625,7 +625,7 @@ int replica_fetch_from_voter(struct context *ctx, const struct config_node *vote
 		r = replica_change_source(ctx, voter,
 					  context_is_dual_primary(ctx) ? position : NULL);
 	if (!r)
-		r = context_execute(ctx, "%s", ctx->dialect->start);
+		r = context_execute(ctx, "%s", ctx->dialect->start_replica);
 	if (!r)
 		r = replica_await_position(ctx, position, true);
 	return r ? r : replica_stop_applier(ctx);

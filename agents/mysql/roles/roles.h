@@ -286,7 +286,7 @@ int recovery_await_election_and_start(struct context *ctx);
 
 /*
  * Starts a stopped server in the appropriate recovery mode. Returns 0 or -errno; -EINPROGRESS, with
- * RECORD_STARTING set, if the server is still recovering.
+ * RECORD_IN_CRASH_RECOVERY set, if the server is still recovering.
  */
 int recovery_start_server(struct context *ctx);
 
@@ -381,7 +381,7 @@ enum bootstrap_rank bootstrap_rank(struct context *ctx);
  * primary does not answer, or with the fault set: -ESTALE for errant transactions, -EEXIST for
  * pre-existing databases, which are never replaced or rolled back.
  */
-int bootstrap_check_replica(struct context *ctx, const struct config_node *primary);
+int bootstrap_verify_replica(struct context *ctx, const struct config_node *primary);
 
 /*
  * Before the first promotion, archives binary logs that do not cover all databases, unless another

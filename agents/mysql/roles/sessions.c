@@ -57,7 +57,7 @@ int sessions_unblock_applier(struct context *ctx)
 }
 
 /* These statements write without an InnoDB transaction that counts changed rows. */
-static bool sessions_is_schema_change(const char *statement)
+static bool is_schema_change(const char *statement)
 {
 	static const char *const verbs[] = {"ALTER", "CREATE", "DROP", "OPTIMIZE", "REPAIR"};
 
@@ -83,7 +83,7 @@ long long sessions_longest_write(struct context *ctx)
 	longest = rows_number(&writes, 0, "age", 0);
 	for (size_t i = 0; i < rows_count(&sessions); i++)
 		if (rows_number(&sessions, i, "Time", 0) > longest &&
-		    sessions_is_schema_change(rows_get(&sessions, i, "Info")))
+		    is_schema_change(rows_get(&sessions, i, "Info")))
 			longest = rows_number(&sessions, i, "Time", 0);
 	return longest >= LONG_WRITE_THRESHOLD_S ? longest : 0;
 }
@@ -95,7 +95,7 @@ int sessions_configure_semisync(struct context *ctx)
 	return context_execute(ctx,
 			       "SET GLOBAL %s_wait_point='AFTER_SYNC', GLOBAL %s_timeout=%s, "
 			       "GLOBAL %s_wait_no_%s=1",
-			       name, name, ctx->dialect->max_timeout, name,
+			       name, name, ctx->dialect->max_semisync_timeout, name,
 			       strstr(name, "source") ? "replica" : "slave");
 }
 

@@ -78,7 +78,7 @@ static int standby_load_copied_position(struct context *ctx)
 	history = record_get(&copied, "lineage");
 	position = record_get(&copied, "position");
 	if (ctx->dialect->flavour == GTID_MYSQL) /* drop the donor's replication settings */
-		r = context_execute(ctx, "%s", ctx->dialect->reset);
+		r = context_execute(ctx, "%s", ctx->dialect->reset_replica);
 	else
 		r = replica_reset_gtid_history(ctx, history ? history : "",
 					       position ? position : "");
@@ -102,7 +102,7 @@ int standby_start(struct context *ctx)
 	if (r >= 0 && clustered)
 		r = standby_read_repl_state(ctx);
 	if (!r && context_is_dual_primary(ctx)) /* a clean stop saves an exact watermark */
-		context_set_flag(ctx, RECORD_CRASHED,
+		context_set_flag(ctx, RECORD_PRIMARY_CRASHED,
 				 ctx->watermark.position && *ctx->watermark.datadir_id);
 	if (!r && clustered && recovery_defer_to_watcher(ctx, true))
 		return 0; /* the watcher starts the server after another node is elected */
@@ -152,15 +152,15 @@ bool replication_is_configured(const struct context *ctx)
 	       ctx->state.repl.epoch == ctx->repl.epoch;
 }
 
-static bool follow_may_acknowledge(const struct context *ctx)
+static bool may_acknowledge_commits(const struct context *ctx)
 {
-	return node_names_has(&ctx->repl.acks, ctx->self);
+	return node_names_has(&ctx->repl.ack_nodes, ctx->self);
 }
 
 static int follow_query_primary(struct context *ctx, const struct config_node *primary,
 				struct server_status *ret_status)
 {
-	const int r = context_peer_status(ctx, primary, PEER_QUERY_TIMEOUT_MS, ret_status);
+	const int r = context_query_peer_status(ctx, primary, PEER_QUERY_TIMEOUT_MS, ret_status);
 
 	if (r) {
 		fault_prefix(ctx->fault, "cannot connect to primary ");
@@ -313,11 +313,11 @@ static int follow_await_ack_permission(struct context *ctx, const struct server_
 	long long self = 0;
 	int r = 0;
 
-	if (num_parse(ctx->status.identity, 0, UINT32_MAX, &self) ||
+	if (num_parse(ctx->status.server_id_or_uuid, 0, UINT32_MAX, &self) ||
 	    !binlog_state_is_behind(&ctx->status.binlog_state, &theirs->binlog_state,
 				    (uint32_t)self))
 		return 0;
-	while (!r && !follow_may_acknowledge(ctx)) {
+	while (!r && !may_acknowledge_commits(ctx)) {
 		if (deadline_passed(&wait))
 			return context_fail(
 				ctx, -EAGAIN,
@@ -387,7 +387,7 @@ static int follow_start_replication(struct context *ctx, const char *statement)
 {
 	const struct server_status *status = &ctx->status;
 	const bool was_refused = status->io_error == IO_ERROR_FATAL;
-	int r = replica_set_semisync(ctx, follow_may_acknowledge(ctx));
+	int r = replica_set_semisync(ctx, may_acknowledge_commits(ctx));
 
 	if (!r)
 		r = context_execute(ctx, "%s", statement);
@@ -445,9 +445,9 @@ static int follow_set_up_replication(struct context *ctx, const struct config_no
 	    status->io_error || status_may_reorder_commits(status) || status->semisync_source ||
 	    replica_is_catching_up(ctx) || !replication_can_resume(ctx, &theirs)) {
 		r = follow_configure_source(ctx, primary);
-		return r ? r : follow_start_replication(ctx, ctx->dialect->start);
+		return r ? r : follow_start_replication(ctx, ctx->dialect->start_replica);
 	}
-	if (status->receiving && status->semisync_replica == follow_may_acknowledge(ctx))
+	if (status->receiving && status->semisync_replica == may_acknowledge_commits(ctx))
 		return 0;
 	/* Restarting only the receiver keeps the relay log. */
 	r = replica_stop_receiver(ctx);
@@ -490,7 +490,7 @@ static int follow_await_first_event(struct context *ctx)
 
 int follow_primary(struct context *ctx, const struct config_node *primary)
 {
-	int r = ctx->state.repl.epoch ? 0 : bootstrap_check_replica(ctx, primary);
+	int r = ctx->state.repl.epoch ? 0 : bootstrap_verify_replica(ctx, primary);
 
 	if (!r && !replication_is_refused(ctx)) {
 		r = follow_set_up_replication(ctx, primary);

@@ -43,17 +43,17 @@
 int logfile_list_read(struct logfile_list *list, const struct logfile_set *set, struct fault *fault)
 {
 	AUTO_CLOSE int fd = -1;
-	int r = owned_file_open(set->index, set->user, &fd);
+	int r = file_open_as_user(set->index_path, set->user, &fd);
 
-	list->text = BUF_INIT;
+	list->index_text = BUF_INIT;
 	if (!r)
-		r = file_read_fd(fd, LOGFILE_INDEX_BYTES_MAX, &list->text);
+		r = file_read_fd(fd, LOGFILE_INDEX_BYTES_MAX, &list->index_text);
 	if (r)
-		return fault_errno(fault, r, "cannot read log index %s", set->index);
-	list->names = calloc(list->text.length + 1, sizeof(*list->names));
+		return fault_errno(fault, r, "cannot read log index %s", set->index_path);
+	list->names = calloc(list->index_text.length + 1, sizeof(*list->names));
 	if (!list->names)
 		return fault_no_memory(fault);
-	for (char *rest = list->text.data, *line; (line = strtok_r(rest, "\n", &rest));)
+	for (char *rest = list->index_text.data, *line; (line = strtok_r(rest, "\n", &rest));)
 		list->names[list->count++] = line;
 	return 0;
 }
@@ -61,7 +61,7 @@ int logfile_list_read(struct logfile_list *list, const struct logfile_set *set, 
 void logfile_list_release(struct logfile_list *list)
 {
 	free(list->names);
-	buf_release(&list->text);
+	buf_release(&list->index_text);
 }
 
 size_t logfile_list_find(const struct logfile_list *list, const char *name)
@@ -75,18 +75,19 @@ size_t logfile_list_find(const struct logfile_list *list, const char *name)
 
 char *logfile_path(const struct logfile_set *set, const char *name)
 {
-	const char *slash = strrchr(set->index, '/');
-	const int directory_length = *name == '/' || !slash ? 0 : (int)(slash + 1 - set->index);
+	const char *slash = strrchr(set->index_path, '/');
+	const int directory_length = *name == '/' || !slash ? 0 :
+							      (int)(slash + 1 - set->index_path);
 	char *path;
 
-	return asprintf(&path, "%.*s%s", directory_length, set->index, name) < 0 ? NULL : path;
+	return asprintf(&path, "%.*s%s", directory_length, set->index_path, name) < 0 ? NULL : path;
 }
 
 int logfile_open(const struct logfile_set *set, const char *name, int *ret_fd)
 {
 	AUTO_FREE char *path = logfile_path(set, name);
 
-	return path ? owned_file_open(path, set->user, ret_fd) : -ENOMEM;
+	return path ? file_open_as_user(path, set->user, ret_fd) : -ENOMEM;
 }
 
 /* Events --------------------------------------------------------------------------------------- */
@@ -196,11 +197,11 @@ static int binlog_reader_query_events(struct binlog_reader *reader, int64_t size
 	       (bytes += (uint64_t)size) <= SHOW_EVENTS_BYTES_MAX)
 		count++;
 	sql_quote(&name, basename(reader->name));
-	rows_release(&reader->descriptions);
-	reader->row = 0;
+	rows_release(&reader->event_descriptions);
+	reader->description_row = 0;
 	if (buf_error(&name))
 		return -ENOMEM;
-	return sql_query(logs->sql, logs->deadline, &reader->fault, &reader->descriptions,
+	return sql_query(logs->sql, logs->deadline, &reader->fault, &reader->event_descriptions,
 			 "SHOW %s EVENTS IN %s FROM %" PRIu64 " LIMIT %u",
 			 logs->kind == LOGFILE_RELAY ? "RELAYLOG" : "BINLOG", name.data,
 			 reader->position, count);
@@ -216,14 +217,16 @@ static int binlog_reader_describe_event(struct binlog_reader *reader, int64_t si
 	} types[] = {{"Gtid", BINLOG_MARIADB_GTID},	 {"Query", BINLOG_QUERY},
 		     {"Query_compressed", BINLOG_QUERY}, {"Xid", BINLOG_XID},
 		     {"Table_map", BINLOG_TABLE_MAP},	 {"XA_prepare", BINLOG_XA_PREPARE}};
-	const struct rows *rows = &reader->descriptions;
-	const int r = reader->row < rows_count(rows) ? 0 : binlog_reader_query_events(reader, size);
-	const size_t row = reader->row++;
+	const struct rows *rows = &reader->event_descriptions;
+	const int r = reader->description_row < rows_count(rows) ?
+			      0 :
+			      binlog_reader_query_events(reader, size);
+	const size_t row = reader->description_row++;
 	const char *type = rows_get(rows, row, "Event_type");
 
-	event->info = "";
+	event->description = "";
 	if (r == -E2BIG) { /* only the text of a statement can be that long */
-		rows_release(&reader->descriptions);
+		rows_release(&reader->event_descriptions);
 		event->type = BINLOG_QUERY;
 		return 0;
 	}
@@ -232,7 +235,7 @@ static int binlog_reader_describe_event(struct binlog_reader *reader, int64_t si
 	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
 		if (!strcmp(type, types[i].name))
 			event->type = types[i].type;
-	event->info = rows_text(rows, row, "Info");
+	event->description = rows_text(rows, row, "Info");
 	return 0;
 }
 
@@ -269,7 +272,7 @@ void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset)
 	if (offset <= reader->position)
 		return;
 	reader->position = MIN(offset, reader->size);
-	rows_release(&reader->descriptions);
+	rows_release(&reader->event_descriptions);
 }
 
 void binlog_reader_release(struct binlog_reader *reader)
@@ -277,20 +280,20 @@ void binlog_reader_release(struct binlog_reader *reader)
 	if (reader->logs)
 		cleanup_close(&reader->fd);
 	free(reader->buffer);
-	rows_release(&reader->descriptions);
+	rows_release(&reader->event_descriptions);
 	*reader = BINLOG_READER_INIT(-1);
 }
 
 /* A description is "GTID 0-1-5" if standalone; otherwise BEGIN or XA START precedes that. */
 bool binlog_gtid_parse(const struct binlog_event *event, struct binlog_gtid *ret_gtid)
 {
-	const char *text = event->info ? strstr(event->info, "GTID ") : NULL;
+	const char *text = event->description ? strstr(event->description, "GTID ") : NULL;
 
 	if (event->type != BINLOG_MARIADB_GTID || (!text && event->length < BINLOG_GTID_BODY_SIZE))
 		return false;
 	if (text) {
-		*ret_gtid = (struct binlog_gtid){.standalone = text == event->info,
-						 .ddl = text == event->info,
+		*ret_gtid = (struct binlog_gtid){.standalone = text == event->description,
+						 .ddl = text == event->description,
 						 .transactional = true};
 		return sscanf(text, "GTID %10" SCNu32 "-%10" SCNu32 "-%20" SCNu64,
 			      &ret_gtid->domain, &ret_gtid->server, &ret_gtid->sequence) == 3;
@@ -312,7 +315,7 @@ bool binlog_table_name_is_unprintable(const struct binlog_event *event)
 
 	if (event->type != BINLOG_TABLE_MAP)
 		return false;
-	for (const char *c = event->info; c && *c; c++)
+	for (const char *c = event->description; c && *c; c++)
 		if (iscntrl((unsigned char)*c))
 			return true;
 	for (int name = 0; name < 2 && offset < event->length; name++, offset++)
@@ -340,8 +343,9 @@ bool binlog_query_parse(const struct binlog_event *event, struct binlog_query *r
 	const uint8_t *body = event->body;
 	size_t database, text;
 
-	if (event->type == BINLOG_QUERY && event->info) {
-		*ret_query = (struct binlog_query){.text = binlog_skip_use_statement(event->info)};
+	if (event->type == BINLOG_QUERY && event->description) {
+		*ret_query = (struct binlog_query){
+			.text = binlog_skip_use_statement(event->description)};
 		ret_query->text_length = strlen(ret_query->text);
 		return true;
 	}
@@ -386,7 +390,7 @@ static void binlog_query_skip_space(struct binlog_query *query)
 	}
 }
 
-static bool binlog_query_consume(struct binlog_query *query, const char *keyword)
+static bool binlog_query_skip_keyword(struct binlog_query *query, const char *keyword)
 {
 	const size_t length = strlen(keyword);
 
@@ -409,10 +413,11 @@ bool binlog_query_is_maintenance(const struct binlog_event *event)
 	if (!binlog_query_parse(event, &query))
 		return false;
 	/* MariaDB's ANALYZE UPDATE and ANALYZE DELETE execute the statement. */
-	if (binlog_query_consume(&query, "ANALYZE") || binlog_query_consume(&query, "OPTIMIZE"))
-		return binlog_query_consume(&query, "TABLE");
-	if (!binlog_query_consume(&query, "TRUNCATE"))
-		return binlog_query_consume(&query, "FLUSH");
+	if (binlog_query_skip_keyword(&query, "ANALYZE") ||
+	    binlog_query_skip_keyword(&query, "OPTIMIZE"))
+		return binlog_query_skip_keyword(&query, "TABLE");
+	if (!binlog_query_skip_keyword(&query, "TRUNCATE"))
+		return binlog_query_skip_keyword(&query, "FLUSH");
 	for (size_t i = 0; i < ARRAY_SIZE(comments); i++)
 		if (memmem(query.text, query.text_length, comments[i], strlen(comments[i])))
 			return true;
@@ -421,9 +426,9 @@ bool binlog_query_is_maintenance(const struct binlog_event *event)
 
 /* Completeness --------------------------------------------------------------------------------- */
 
-bool binlog_has_all_databases(const struct binlog_search *search)
+bool binlog_creates_all_databases(const struct binlog_search *search)
 {
-	for (size_t i = 0; i < search->count; i++)
+	for (size_t i = 0; i < search->database_count; i++)
 		if (!search->has_create[i])
 			return false;
 	return true;
@@ -434,13 +439,14 @@ static void binlog_mark_created_database(struct binlog_search *search, struct bi
 {
 	const size_t size = query->database_length;
 
-	if (!size || !binlog_query_consume(query, "CREATE"))
+	if (!size || !binlog_query_skip_keyword(query, "CREATE"))
 		return;
-	if (binlog_query_consume(query, "OR"))
-		(void)binlog_query_consume(query, "REPLACE");
-	if (!binlog_query_consume(query, "DATABASE") && !binlog_query_consume(query, "SCHEMA"))
+	if (binlog_query_skip_keyword(query, "OR"))
+		(void)binlog_query_skip_keyword(query, "REPLACE");
+	if (!binlog_query_skip_keyword(query, "DATABASE") &&
+	    !binlog_query_skip_keyword(query, "SCHEMA"))
 		return;
-	for (size_t i = 0; i < search->count; i++)
+	for (size_t i = 0; i < search->database_count; i++)
 		if (strlen(search->databases[i]) == size &&
 		    !memcmp(search->databases[i], query->database, size))
 			search->has_create[i] = true;
@@ -459,7 +465,7 @@ int binlog_search_file(struct binlog_search *search, int fd)
 			search->created_at = event.time;
 		if (event.type == BINLOG_MARIADB_GTID_LIST && !search->files_read &&
 		    event.length >= 4)
-			search->purged |=
+			search->files_purged |=
 				(binlog_read_le32(event.body) & BINLOG_GTID_LIST_COUNT_MASK) != 0;
 		if (binlog_query_parse(&event, &query))
 			binlog_mark_created_database(search, &query);
@@ -475,8 +481,8 @@ int binlog_search(struct binlog_search *search, const struct logfile_set *logs, 
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
 	int r = logfile_list_read(&files, logs, fault);
 
-	for (size_t i = 0;
-	     !r && i < files.count && (!search->files_read || !binlog_has_all_databases(search));
+	for (size_t i = 0; !r && i < files.count &&
+			   (!search->files_read || !binlog_creates_all_databases(search));
 	     i++) {
 		AUTO_CLOSE int fd = -1;
 
@@ -495,8 +501,8 @@ static void binlog_gap_check_advance(struct binlog_gap_check *check, const struc
 
 		if (last->domain != gtid->domain || gtid->sequence <= last->to)
 			continue;
-		check->advanced = true;
-		check->gap |= gtid->sequence != last->to + 1;
+		check->position_advanced = true;
+		check->found_gap |= gtid->sequence != last->to + 1;
 		last->to = gtid->sequence;
 	}
 }

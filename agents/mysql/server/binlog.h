@@ -30,8 +30,8 @@ enum logfile_kind {
 };
 
 struct logfile_set {
-	char index[PATH_MAX]; /* path of the index, which lists one file per line */
-	uid_t user;	      /* the user that runs the server */
+	char index_path[PATH_MAX]; /* path of the index, which lists one file per line */
+	uid_t user;		   /* the user that runs the server */
 	enum logfile_kind kind;
 	struct sql *sql; /* reads encrypted files; NULL if the server is stopped */
 	const struct deadline *deadline;
@@ -41,7 +41,7 @@ struct logfile_set {
 struct logfile_list {
 	char **names;
 	size_t count;
-	struct buf text;
+	struct buf index_text;
 };
 
 /* Reads the index into a zeroed list. Returns 0, or -errno with the fault set. */
@@ -103,7 +103,7 @@ struct binlog_event {
 	const uint8_t *body; /* valid until the next call of the reader; may end in a checksum */
 	size_t length;	     /* length of `body`, at most BINLOG_BODY_MAX */
 	/* The server's description of an encrypted event, which has no body or time; else NULL. */
-	const char *info;
+	const char *description;
 };
 
 struct binlog_reader {
@@ -115,8 +115,8 @@ struct binlog_reader {
 	const struct logfile_set *logs;	   /* set by binlog_reader_open(), which owns `fd` */
 	const char *name;
 	bool encrypted;
-	struct rows descriptions; /* the server's descriptions of the next encrypted events */
-	size_t row;
+	struct rows event_descriptions; /* the server's descriptions of the next encrypted events */
+	size_t description_row;
 	struct fault fault; /* the server's error */
 };
 
@@ -192,10 +192,10 @@ uint64_t binlog_read_le64(const uint8_t *bytes);
 struct binlog_search {
 	const char *databases[BINLOG_SEARCH_DATABASES_MAX]; /* database names, borrowed */
 	bool has_create[BINLOG_SEARCH_DATABASES_MAX]; /* the log contains its CREATE DATABASE */
-	size_t count;
+	size_t database_count;
 	size_t files_read;
 	uint32_t created_at; /* creation time of the first file, in seconds since 1970 */
-	bool purged; /* earlier files were purged: the server refuses replicas that need them */
+	bool files_purged; /* earlier files were purged: the server refuses replicas that need them */
 };
 
 /* Scans one open file. Returns 0, -EINVAL if it is not a binary log, or another -errno. */
@@ -209,13 +209,13 @@ int binlog_search(struct binlog_search *search, const struct logfile_set *logs,
 		  struct fault *fault);
 
 /* Returns whether the log contains the creation of every database. */
-bool binlog_has_all_databases(const struct binlog_search *search);
+bool binlog_creates_all_databases(const struct binlog_search *search);
 
 struct binlog_gap_check {
 	/* Borrowed; advanced by each later transaction that is read in one of its domains. */
 	struct gtid_set *position;
-	bool advanced; /* at least one transaction has advanced `position` */
-	bool gap;      /* one of those transactions skipped a sequence number */
+	bool position_advanced; /* at least one transaction has advanced `position` */
+	bool found_gap;		/* one of those transactions skipped a sequence number */
 };
 
 /*

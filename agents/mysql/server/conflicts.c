@@ -16,15 +16,15 @@
 #define EVENT_UPDATE_ROWS 31
 #define EVENT_DELETE_ROWS 32
 #define CHECKSUM_SIZE 4
-#define ROWS_HEADER_SIZE 8	  /* table ID and flags */
-#define TWO_BYTE_COUNT_PREFIX 252 /* prefix of a column count above 250 */
+#define ROWS_HEADER_SIZE 8		 /* table ID and flags */
+#define TWO_BYTE_COLUMN_COUNT_PREFIX 252 /* prefix of a column count above 250 */
 #define UUID_SIZE 16
 
 struct conflict_log {
 	const struct logfile_set *logs;
 	struct conflict_cursor *cursor;
 	struct logfile_list files;
-	size_t index;
+	size_t file_index;
 	struct binlog_reader reader;
 	uint32_t server_id; /* the local server_id */
 };
@@ -44,7 +44,7 @@ static void conflict_log_open_file(struct conflict_log *log)
 	uint64_t identity;
 
 	binlog_reader_release(&log->reader);
-	if (binlog_reader_open(&log->reader, log->logs, log->files.names[log->index]) ||
+	if (binlog_reader_open(&log->reader, log->logs, log->files.names[log->file_index]) ||
 	    binlog_reader_next(&log->reader, &first) <= 0 || fstat(log->reader.fd, &st) < 0)
 		return;
 	log->server_id = first.server_id;
@@ -55,8 +55,8 @@ static void conflict_log_open_file(struct conflict_log *log)
 		return;
 	}
 	if (identity != cursor->file_hash &&
-	    (log->index == 0 ||
-	     strcmp(cursor->file, basename(log->files.names[log->index - 1])) != 0))
+	    (log->file_index == 0 ||
+	     strcmp(cursor->file, basename(log->files.names[log->file_index - 1])) != 0))
 		cursor->transaction.source_hash = 0; /* its remainder was in a file that is gone */
 	(void)snprintf(cursor->file, sizeof(cursor->file), "%s", basename(log->reader.name));
 	cursor->file_hash = identity;
@@ -68,9 +68,9 @@ static bool conflict_log_open(struct conflict_log *log)
 {
 	if (logfile_list_read(&log->files, log->logs, NULL) || !log->files.count)
 		return false;
-	log->index = logfile_list_find(&log->files, log->cursor->file);
-	if (log->index == log->files.count)
-		log->index = log->logs->kind == LOGFILE_RELAY ? 0 : log->files.count - 1;
+	log->file_index = logfile_list_find(&log->files, log->cursor->file);
+	if (log->file_index == log->files.count)
+		log->file_index = log->logs->kind == LOGFILE_RELAY ? 0 : log->files.count - 1;
 	conflict_log_open_file(log);
 	return true;
 }
@@ -88,12 +88,13 @@ static void conflict_hash_rows(struct conflict_cursor *cursor, const struct binl
 		layout += binlog_read_le32(body + layout) & UINT16_MAX; /* extra data */
 	if (event->length < layout + 4)
 		return;
-	rows = body[layout] == TWO_BYTE_COUNT_PREFIX ?
+	rows = body[layout] == TWO_BYTE_COLUMN_COUNT_PREFIX ?
 		       3 + ((binlog_read_le32(body + layout) >> 8 & UINT16_MAX) + 7) / 8 * images :
 		       1 + (body[layout] + 7U) / 8 * images;
 	if (event->length < layout + rows + trailer)
 		return;
-	cursor->transaction.layout_bits |= 1ULL << hash_update(HASH_INIT, body + layout, rows) % 61;
+	cursor->transaction.row_layout_bits |= 1ULL
+					       << hash_update(HASH_INIT, body + layout, rows) % 61;
 	rows += layout;
 	cursor->transaction.rows_hash = hash_update(cursor->transaction.rows_hash, body + rows,
 						    event->length - rows - trailer);
@@ -136,7 +137,7 @@ static bool conflict_log_read_transaction(struct conflict_log *log, const struct
 		    !log->reader.encrypted) {
 			cursor->offset = log->reader.position;
 			conflict_add_event(cursor, &event, event.server_id == log->server_id);
-		} else if (++log->index < log->files.count) {
+		} else if (++log->file_index < log->files.count) {
 			conflict_log_open_file(log);
 		} else {
 			return false;
@@ -149,10 +150,10 @@ uint64_t conflicts_find(struct conflicts *search, const struct logfile_set *rela
 			const struct logfile_set *binary, const struct deadline *deadline)
 {
 	CLEANUP(conflict_log_close)
-	struct conflict_log received = {.logs = relay, .cursor = &search->relay},
-			    applied = {.logs = binary, .cursor = &search->binary};
-	struct conflict_transaction *theirs = &search->relay.transaction,
-				    *ours = &search->binary.transaction;
+	struct conflict_log received = {.logs = relay, .cursor = &search->relay_cursor},
+			    applied = {.logs = binary, .cursor = &search->binlog_cursor};
+	struct conflict_transaction *theirs = &search->relay_cursor.transaction,
+				    *ours = &search->binlog_cursor.transaction;
 
 	if (!conflict_log_open(&applied) || !conflict_log_open(&received))
 		return 0;
@@ -169,7 +170,7 @@ uint64_t conflicts_find(struct conflicts *search, const struct logfile_set *rela
 		if (!same_source || theirs->sequence > ours->sequence)
 			continue;
 		theirs->source_hash = 0;
-		if (ours->layout_bits == theirs->layout_bits &&
+		if (ours->row_layout_bits == theirs->row_layout_bits &&
 		    ours->rows_hash != theirs->rows_hash)
 			return ours->sequence;
 	}

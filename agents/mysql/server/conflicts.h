@@ -21,8 +21,8 @@ struct logfile_set;
 struct conflict_transaction {
 	uint64_t source_hash; /* of its GTID's source; 0 between transactions */
 	uint64_t sequence;
-	uint64_t rows_hash;   /* hash of the updated and deleted rows */
-	uint64_t layout_bits; /* one bit per hash of a row layout; only equal sets compare */
+	uint64_t rows_hash;	  /* hash of the updated and deleted rows */
+	uint64_t row_layout_bits; /* one bit per hash of a row layout; only equal sets compare */
 	bool complete;
 };
 
@@ -36,7 +36,7 @@ struct conflict_cursor {
 
 /* Where the previous search ended. Zero-initialize it. */
 struct conflicts {
-	struct conflict_cursor relay, binary;
+	struct conflict_cursor relay_cursor, binlog_cursor;
 };
 
 /*

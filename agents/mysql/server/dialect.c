@@ -37,7 +37,7 @@ static const char *const dialect_mysql_options[] = {
 
 const struct dialect dialect_mariadb = {
 	.flavour = GTID_MARIADB,
-	.options = dialect_mariadb_options,
+	.server_options = dialect_mariadb_options,
 	.auth_plugins = AUTH_PLUGINS_CHALLENGE,
 	.position_query =
 		"SELECT @@global.gtid_binlog_pos AS executed, @@global.gtid_slave_pos AS applied, "
@@ -49,21 +49,21 @@ const struct dialect dialect_mariadb = {
 	.channel_query = "SHOW SLAVE STATUS",
 	.all_channels_query = "SHOW ALL SLAVES STATUS",
 	.replicas_query = "SHOW SLAVE HOSTS",
-	.start = "START SLAVE",
+	.start_replica = "START SLAVE",
 	.start_sql = "START SLAVE SQL_THREAD",
 	.start_io = "START SLAVE IO_THREAD",
 	.stop_io = "STOP SLAVE IO_THREAD",
-	.stop_all = "STOP SLAVE",
-	.reset = "RESET SLAVE ALL",
-	.wait_function = "MASTER_GTID_WAIT",
+	.stop_replica = "STOP SLAVE",
+	.reset_replica = "RESET SLAVE ALL",
+	.gtid_wait_function = "MASTER_GTID_WAIT",
 	.disable_writes = "SET GLOBAL read_only=1",
 	.enable_writes = "SET GLOBAL read_only=0",
 	.semisync_source = "rpl_semi_sync_master",
 	.semisync_replica = "rpl_semi_sync_slave",
-	.probe_insert =
+	.commit_probe_insert =
 		"mysql.gtid_slave_pos (domain_id, server_id, seq_no, sub_id) SELECT 4294967295, 0, 0",
-	.probe_delete = "mysql.gtid_slave_pos WHERE domain_id = 4294967295 AND sub_id",
-	.max_timeout = "18446744073709551615",
+	.commit_probe_delete = "mysql.gtid_slave_pos WHERE domain_id = 4294967295 AND sub_id",
+	.max_semisync_timeout = "18446744073709551615",
 	.source_host = "Master_Host",
 	.source_port = "Master_Port",
 	.io_running = "Slave_IO_Running",
@@ -82,26 +82,29 @@ const struct dialect dialect_mariadb = {
 			"FROM information_schema.events ORDER BY 1, 2",                                       \
 	.channel_query = "SHOW REPLICA STATUS" DEFAULT_CHANNEL,                                               \
 	.all_channels_query = "SHOW REPLICA STATUS", .replicas_query = "SHOW REPLICAS",                       \
-	.start = "START REPLICA" DEFAULT_CHANNEL,                                                             \
+	.start_replica = "START REPLICA" DEFAULT_CHANNEL,                                                     \
 	.start_sql = "START REPLICA SQL_THREAD" DEFAULT_CHANNEL,                                              \
 	.start_io = "START REPLICA IO_THREAD" DEFAULT_CHANNEL,                                                \
 	.stop_io = "STOP REPLICA IO_THREAD" DEFAULT_CHANNEL,                                                  \
-	.stop_all = "STOP REPLICA" DEFAULT_CHANNEL, .reset = "RESET REPLICA ALL" DEFAULT_CHANNEL,             \
-	.wait_function = "WAIT_FOR_EXECUTED_GTID_SET",                                                        \
+	.stop_replica = "STOP REPLICA" DEFAULT_CHANNEL,                                                       \
+	.reset_replica = "RESET REPLICA ALL" DEFAULT_CHANNEL,                                                 \
+	.gtid_wait_function = "WAIT_FOR_EXECUTED_GTID_SET",                                                   \
 	.disable_writes = "SET GLOBAL super_read_only=1",                                                     \
 	.enable_writes = "SET GLOBAL read_only=0",                                                            \
-	.probe_insert = "mysql.time_zone_leap_second (Correction, Transition_time) SELECT 0",                 \
-	.probe_delete = "mysql.time_zone_leap_second WHERE Transition_time",                                  \
-	.max_timeout = "4294967295", .source_host = "Source_Host", .source_port = "Source_Port",              \
-	.io_running = "Replica_IO_Running", .sql_running = "Replica_SQL_Running",                             \
-	.lag_column = "Seconds_Behind_Source", .received_column = "Retrieved_Gtid_Set"
+	.commit_probe_insert =                                                                                \
+		"mysql.time_zone_leap_second (Correction, Transition_time) SELECT 0",                         \
+	.commit_probe_delete = "mysql.time_zone_leap_second WHERE Transition_time",                           \
+	.max_semisync_timeout = "4294967295", .source_host = "Source_Host",                                   \
+	.source_port = "Source_Port", .io_running = "Replica_IO_Running",                                     \
+	.sql_running = "Replica_SQL_Running", .lag_column = "Seconds_Behind_Source",                          \
+	.received_column = "Retrieved_Gtid_Set"
 
 const struct dialect dialect_mysql = {DIALECT_MYSQL("source", "replica"), .major_version = 9,
-				      .options = dialect_mysql_options + 1};
+				      .server_options = dialect_mysql_options + 1};
 const struct dialect dialect_mysql_8 = {DIALECT_MYSQL("source", "replica"),
-					.options = dialect_mysql_options};
+					.server_options = dialect_mysql_options};
 const struct dialect dialect_mysql_legacy_plugins = {DIALECT_MYSQL("master", "slave"),
-						     .options = dialect_mysql_options};
+						     .server_options = dialect_mysql_options};
 
 int dialect_choose(const char *version, struct fault *fault, const struct dialect **ret_dialect)
 {

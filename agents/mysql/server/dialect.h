@@ -22,7 +22,7 @@ struct fault;
 struct dialect {
 	enum gtid_flavour flavour;
 	int major_version; /* 9 for MySQL 9 and later, whose defaults differ; otherwise 0 */
-	const char *const *options; /* server options for every start; ends with NULL */
+	const char *const *server_options; /* server options for every start; ends with NULL */
 	/* Authentication plugins that are allowed when logging in to another node. */
 	const char *auth_plugins;
 	const char *position_query; /* columns: executed, applied, lineage, identity */
@@ -30,16 +30,17 @@ struct dialect {
 	const char *channel_query; /* status of the default channel; no row without a source */
 	const char *all_channels_query; /* the same, with one row per channel */
 	const char *replicas_query;	/* the connected replicas, with the column Host */
-	const char *start, *start_sql, *start_io, *stop_io, *stop_all, *reset;
-	const char *wait_function; /* (position, seconds); returns 0 once the position is applied */
+	const char *start_replica, *start_sql, *start_io, *stop_io, *stop_replica, *reset_replica;
+	const char *
+		gtid_wait_function; /* (position, seconds); returns 0 once the position is applied */
 	const char *disable_writes, *enable_writes;
 	const char *semisync_source, *semisync_replica; /* prefixes of variable names */
 	/*
 	 * For the commit probe: the starts of an INSERT ... SELECT and of a DELETE on an InnoDB system
 	 * table. The server ID completes the key, which no real row has.
 	 */
-	const char *probe_insert, *probe_delete;
-	const char *max_timeout; /* the largest timeout of semi-synchronous replication */
+	const char *commit_probe_insert, *commit_probe_delete;
+	const char *max_semisync_timeout; /* the largest timeout of semi-synchronous replication */
 	/* Names of columns in the result of the `channel_query` statement. */
 	const char *source_host, *source_port, *io_running, *sql_running, *lag_column,
 		*received_column;

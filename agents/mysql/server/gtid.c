@@ -23,7 +23,7 @@ void gtid_release(struct gtid_set *set)
 static int gtid_compare_ranges(const void *left, const void *right)
 {
 	const struct gtid_range *a = left, *b = right;
-	int order = strcmp(a->source, b->source);
+	int order = strcmp(a->source_uuid, b->source_uuid);
 
 	if (a->domain != b->domain)
 		return a->domain < b->domain ? -1 : 1;
@@ -34,7 +34,7 @@ static int gtid_compare_ranges(const void *left, const void *right)
 
 static bool gtid_same_source(const struct gtid_range *a, const struct gtid_range *b)
 {
-	return a->domain == b->domain && !strcmp(a->source, b->source);
+	return a->domain == b->domain && !strcmp(a->source_uuid, b->source_uuid);
 }
 
 static int gtid_append(struct gtid_set *set, const struct gtid_range *range)
@@ -130,9 +130,9 @@ static const char *gtid_parse_uuid(struct gtid_range *range, const char *text)
 
 		if (dash ? text[i] != '-' : !isxdigit((unsigned char)text[i]))
 			return NULL;
-		range->source[i] = (char)tolower((unsigned char)text[i]);
+		range->source_uuid[i] = (char)tolower((unsigned char)text[i]);
 	}
-	range->source[GTID_UUID_LENGTH] = '\0';
+	range->source_uuid[GTID_UUID_LENGTH] = '\0';
 	return text + GTID_UUID_LENGTH;
 }
 
@@ -146,11 +146,11 @@ static const char *gtid_parse_tag(struct gtid_range *range, const char *text)
 	for (; isalnum((unsigned char)text[length]) || text[length] == '_'; length++) {
 		if (length == GTID_TAG_MAX)
 			return NULL;
-		range->source[GTID_UUID_LENGTH + 1 + length] =
+		range->source_uuid[GTID_UUID_LENGTH + 1 + length] =
 			(char)tolower((unsigned char)text[length]);
 	}
-	range->source[GTID_UUID_LENGTH] = ':';
-	range->source[GTID_UUID_LENGTH + 1 + length] = '\0';
+	range->source_uuid[GTID_UUID_LENGTH] = ':';
+	range->source_uuid[GTID_UUID_LENGTH + 1 + length] = '\0';
 	return text + length;
 }
 
@@ -232,7 +232,7 @@ void gtid_print(const struct gtid_set *set, struct buf *text)
 			continue;
 		}
 		if (!i || !gtid_same_source(&set->ranges[i - 1], r))
-			buf_addf(text, "%s%s", i ? "," : "", r->source);
+			buf_addf(text, "%s%s", i ? "," : "", r->source_uuid);
 		buf_addf(text, ":%" PRIu64, r->from);
 		if (r->to != r->from)
 			buf_addf(text, "-%" PRIu64, r->to);

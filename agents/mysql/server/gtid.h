@@ -29,7 +29,7 @@ enum gtid_flavour {
 };
 
 struct gtid_range {
-	char source[GTID_SOURCE_TEXT_MAX];
+	char source_uuid[GTID_SOURCE_TEXT_MAX];
 	uint32_t domain, server; /* MariaDB: the domain, and its last transaction's server ID */
 	uint64_t from, to;	 /* inclusive; MariaDB: from is 1 */
 };

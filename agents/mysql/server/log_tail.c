@@ -40,18 +40,18 @@ static void scan_add_to_tail(struct log_scan *scan, const char *text)
 {
 	const struct scan_transaction *transaction = &scan->transaction;
 
-	scan->count++;
-	scan->maintenance_count += transaction->maintenance;
-	scan->has_statements |= transaction->has_statement && !transaction->maintenance;
-	scan->has_unsafe_name |= transaction->has_unsafe_name;
-	if (transaction->irreversible && !transaction->maintenance && !scan->first_irreversible)
-		scan->first_irreversible = scan->count;
+	scan->transaction_count++;
+	scan->maintenance_count += transaction->changes_no_data;
+	scan->has_statements |= transaction->has_statement && !transaction->changes_no_data;
+	scan->has_unsafe_table_name |= transaction->has_unsafe_table_name;
+	if (transaction->irreversible && !transaction->changes_no_data && !scan->first_irreversible)
+		scan->first_irreversible = scan->transaction_count;
 	(void)snprintf(scan->last_gtid, sizeof(scan->last_gtid), "%s", text);
-	if (scan->count > 1)
+	if (scan->transaction_count > 1)
 		return;
 	(void)snprintf(scan->first_gtid, sizeof(scan->first_gtid), "%s", text);
-	(void)snprintf(scan->file, sizeof(scan->file), "%s", transaction->file);
-	scan->position = transaction->position;
+	(void)snprintf(scan->first_file, sizeof(scan->first_file), "%s", transaction->file);
+	scan->first_offset = transaction->position;
 }
 
 static bool history_contains(const struct binlog_state *history, const struct binlog_gtid *gtid)
@@ -73,10 +73,10 @@ static int scan_finish_transaction(struct log_scan *scan)
 	if (scan->known_history) {
 		if (!history_contains(scan->known_history, &transaction->gtid))
 			scan_add_to_tail(scan, text);
-		else if (scan->count)
-			scan->interleaved = true;
+		else if (scan->transaction_count)
+			scan->known_gtid_after_errant = true;
 		else
-			scan->follows_known = true;
+			scan->known_gtid_before_errant = true;
 		return 0;
 	}
 	r = gtid_parse(&single, text);
@@ -92,7 +92,8 @@ static int scan_finish_transaction(struct log_scan *scan)
 	 * A transaction whose sequence number the server has already reached may be skipped only if the
 	 * server has executed that very transaction. Otherwise an errant one has taken its number.
 	 */
-	if (!scan->executed || scan->count || history_contains(scan->executed, &transaction->gtid))
+	if (!scan->executed || scan->transaction_count ||
+	    history_contains(scan->executed, &transaction->gtid))
 		return 0;
 	(void)snprintf(scan->first_gtid, sizeof(scan->first_gtid), "%s", text);
 	return -ESTALE;
@@ -113,14 +114,14 @@ static int scan_add_event(struct log_scan *scan, const struct binlog_event *even
 	}
 	if (!transaction->in_progress)
 		return 0;
-	transaction->maintenance = transaction->gtid.standalone &&
-				   binlog_query_is_maintenance(event);
+	transaction->changes_no_data = transaction->gtid.standalone &&
+				       binlog_query_is_maintenance(event);
 	/* In row format, only DDL and non-transactional changes include a query event. */
-	transaction->irreversible |= event->info && event->type == BINLOG_QUERY;
-	scan->encrypted |= event->info != NULL;
+	transaction->irreversible |= event->description && event->type == BINLOG_QUERY;
+	scan->encrypted |= event->description != NULL;
 	if (event_ends_transaction(transaction, event))
 		return scan_finish_transaction(scan);
-	transaction->has_unsafe_name |= binlog_table_name_is_unprintable(event);
+	transaction->has_unsafe_table_name |= binlog_table_name_is_unprintable(event);
 	transaction->has_statement |= event->type == BINLOG_QUERY ||
 				      event->type == BINLOG_MARIADB_QUERY_COMPRESSED;
 	return 0;
@@ -190,7 +191,7 @@ int log_scan_tail(struct log_scan *scan, const struct logfile_set *logs,
 		struct log_scan single = {.known_history = known};
 
 		r = scan_read_file(&single, logs, files.names[--first], fault);
-		if (single.follows_known)
+		if (single.known_gtid_before_errant)
 			break;
 	}
 	for (; !r && first < files.count; first++)
@@ -202,7 +203,7 @@ int log_scan_tail(struct log_scan *scan, const struct logfile_set *logs,
 
 /* The transaction that is being read. */
 struct tail_transaction {
-	bool errant, committed, statement;
+	bool errant, committed, has_statement;
 };
 
 /*
@@ -219,18 +220,18 @@ static bool tail_begin_transaction(struct mysql_binlog_tail *tail, const struct 
 
 	if (!tail->header_size)
 		tail->header_size = event->position;
-	(void)snprintf(id.source, sizeof(id.source), "%08x-%04x-%04x-%04x-%012" PRIx64,
+	(void)snprintf(id.source_uuid, sizeof(id.source_uuid), "%08x-%04x-%04x-%04x-%012" PRIx64,
 		       (uint32_t)(high >> 32), (uint16_t)(high >> 16), (uint16_t)high,
 		       (uint16_t)(low >> 48), low & 0xffffffffffffU);
-	if (!(tail->include_known && tail->count) &&
+	if (!(tail->include_known_gtids && tail->transaction_count) &&
 	    gtid_contains(known, &(struct gtid_set){GTID_MYSQL, &id, 1})) {
-		tail->count = 0;
+		tail->transaction_count = 0;
 		tail->irreversible = false;
 		return false;
 	}
-	(void)snprintf(tail->last_gtid, sizeof(tail->last_gtid), "%.36s:%" PRIu64, id.source,
+	(void)snprintf(tail->last_gtid, sizeof(tail->last_gtid), "%.36s:%" PRIu64, id.source_uuid,
 		       number);
-	if (!tail->count++) {
+	if (!tail->transaction_count++) {
 		tail->start_offset = event->position;
 		memcpy(tail->first_gtid, tail->last_gtid, sizeof(tail->first_gtid));
 	}
@@ -250,7 +251,7 @@ static int tail_add_event(struct mysql_binlog_tail *tail, struct tail_transactio
 			return -EINVAL;
 		tail->irreversible |= current->errant && !current->committed;
 		current->errant = tail_begin_transaction(tail, event, known);
-		current->committed = current->statement = false;
+		current->committed = current->has_statement = false;
 		break;
 	case BINLOG_XID:
 	case BINLOG_MYSQL_PAYLOAD:
@@ -258,7 +259,7 @@ static int tail_add_event(struct mysql_binlog_tail *tail, struct tail_transactio
 		break;
 	case BINLOG_QUERY:
 		tail->maintenance_count += current->errant && binlog_query_is_maintenance(event);
-		current->statement |= !binlog_query_starts_with(event, "BEGIN");
+		current->has_statement |= !binlog_query_starts_with(event, "BEGIN");
 		break;
 	}
 	return 0;
@@ -272,11 +273,11 @@ int mysql_binlog_tail_find(int fd, const struct gtid_set *known, bool include_kn
 	struct binlog_event event;
 	int r = 0;
 
-	*ret_tail = (struct mysql_binlog_tail){.include_known = include_known};
+	*ret_tail = (struct mysql_binlog_tail){.include_known_gtids = include_known};
 	while (!r && (r = binlog_reader_next(&reader, &event)) > 0)
 		r = tail_add_event(ret_tail, &current, &event, known);
 	ret_tail->file_size = reader.size;
 	/* The last transaction may be incomplete, in which case crash recovery truncates it. */
-	ret_tail->irreversible |= current.errant && !current.committed && current.statement;
+	ret_tail->irreversible |= current.errant && !current.committed && current.has_statement;
 	return r;
 }

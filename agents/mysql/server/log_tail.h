@@ -25,7 +25,7 @@
 
 /* A transaction that is being read; it may continue in the next file. */
 struct scan_transaction {
-	bool in_progress, has_statement, maintenance, has_unsafe_name, irreversible;
+	bool in_progress, has_statement, changes_no_data, has_unsafe_table_name, irreversible;
 	struct binlog_gtid gtid;
 	uint64_t position;
 	char file[LOG_SCAN_FILE_NAME_MAX];
@@ -34,10 +34,11 @@ struct scan_transaction {
 struct log_scan {
 	/* Owned; the executed transactions plus the complete ones in the files. */
 	struct gtid_set received;
-	uint64_t count; /* the number of unapplied (or errant) transactions in the files */
+	uint64_t
+		transaction_count; /* the number of unapplied (or errant) transactions in the files */
 	/* The file that contains the first of them, as named in the index. */
-	char file[LOG_SCAN_FILE_NAME_MAX];
-	uint64_t position; /* the byte offset of that transaction */
+	char first_file[LOG_SCAN_FILE_NAME_MAX];
+	uint64_t first_offset; /* the byte offset of that transaction */
 	struct scan_transaction transaction;
 	/*
 	 * The server's history. If set, the scan fails with -ESTALE when an errant transaction has
@@ -54,11 +55,11 @@ struct log_scan {
 	uint64_t maintenance_count; /* number of transactions that change no data */
 	/* The first one that a rollback would not undo (DDL, MyISAM), counted from 1; or 0. */
 	uint64_t first_irreversible;
-	bool interleaved;     /* a transaction in `known_history` follows an errant one */
-	bool has_statements;  /* the tail contains statements, which flashback cannot undo */
-	bool has_unsafe_name; /* control characters in a table name could inject SQL */
-	bool follows_known;   /* a transaction in `known_history` precedes the first errant one */
-	bool encrypted;	      /* the server has described some of the events */
+	bool known_gtid_after_errant; /* a transaction in `known_history` follows an errant one */
+	bool has_statements;	    /* the tail contains statements, which flashback cannot undo */
+	bool has_unsafe_table_name; /* control characters in a table name could inject SQL */
+	bool known_gtid_before_errant; /* a transaction in `known_history` precedes the first errant one */
+	bool encrypted;		       /* the server has described some of the events */
 	char first_gtid[64], last_gtid[64];
 };
 
@@ -106,9 +107,9 @@ struct mysql_binlog_tail {
 	uint64_t header_size;	    /* length of the file header, up to the first transaction */
 	uint64_t start_offset;	    /* offset of the tail */
 	uint64_t file_size;	    /* size of the file */
-	uint64_t count;		    /* number of transactions in the tail */
+	uint64_t transaction_count; /* number of transactions in the tail */
 	uint64_t maintenance_count; /* errant ones in the whole file that change no data */
-	bool include_known;	    /* the tail may include transactions in `known` */
+	bool include_known_gtids;   /* the tail may include transactions in `known` */
 	bool irreversible; /* the tail has changes that crash recovery cannot roll back, such as DDL */
 	char first_gtid[MYSQL_GTID_TEXT_MAX], last_gtid[MYSQL_GTID_TEXT_MAX];
 };

@@ -59,7 +59,7 @@
 #define SELINUX_RUN_TYPE "mysqld_var_run_t"
 #define SELINUX_LOG_TYPE "mysqld_log_t"
 
-#define ERROR_LOG_MARK "[ERROR]"
+#define ERROR_LOG_SEVERITY_TAG "[ERROR]"
 #define ERROR_LOG_TAIL_BYTES 65536 /* bytes to search at the end of the log */
 
 /* Directories ---------------------------------------------------------------------------------- */
@@ -217,7 +217,7 @@ bool disk_is_full(const char *directory, unsigned long long bytes)
 
 /* The error log -------------------------------------------------------------------------------- */
 
-void error_log_name(const char *option, char path[PATH_MAX])
+void error_log_resolve_path(const char *option, char path[PATH_MAX])
 {
 	(void)snprintf(path, PATH_MAX, "%s%s", option, strchr(basename(option), '.') ? "" : ".err");
 }
@@ -262,7 +262,7 @@ static int error_log_prepare(const struct mysql_config *config, struct fault *fa
 	r = directories_make(config, user, fault);
 	if (r)
 		return r;
-	error_log_name(config->error_log, path);
+	error_log_resolve_path(config->error_log, path);
 	*ret_log =
 		open(path, O_WRONLY | O_APPEND | O_CLOEXEC | O_CREAT | O_EXCL | O_NOFOLLOW, 0640);
 	if (*ret_log >= 0 && geteuid() == 0 && fchown(*ret_log, user->pw_uid, user->pw_gid) < 0)
@@ -295,13 +295,13 @@ static bool error_log_is_secondary_error(const char *line, size_t length)
 	return false;
 }
 
-void error_log_reason(const char *text, char reason[ERROR_LOG_REASON_MAX])
+void error_log_find_exit_reason(const char *text, char reason[ERROR_LOG_REASON_MAX])
 {
 	*reason = '\0';
-	while ((text = strstr(text, ERROR_LOG_MARK))) {
+	while ((text = strstr(text, ERROR_LOG_SEVERITY_TAG))) {
 		size_t length;
 
-		text += strlen(ERROR_LOG_MARK);
+		text += strlen(ERROR_LOG_SEVERITY_TAG);
 		text += strspn(text, " ");
 		length = strcspn(text, "\n");
 		if (!error_log_is_secondary_error(text, length) || !*reason)
@@ -334,7 +334,7 @@ static int error_log_explain_exit(int log, off_t begin, struct fault *fault)
 	(void)snprintf(fd_path, sizeof(fd_path), "/proc/self/fd/%d", log);
 	fd = open(fd_path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	read_file_tail(fd, begin, text, sizeof(text));
-	error_log_reason(text, reason);
+	error_log_find_exit_reason(text, reason);
 	denied = !*reason && (strstr(text, "Permission denied") || strstr(text, "not permitted"));
 	return fault_set(fault, FAULT_GENERIC, denied ? PROCESS_ACCESS_DENIED : -ECHILD,
 			 "the server exited during startup: %s",
@@ -345,12 +345,12 @@ static int error_log_explain_exit(int log, off_t begin, struct fault *fault)
 
 bool process_started_by_agent(pid_t server)
 {
-	return proc_has_entry(server, "cmdline", NON_VOTER_MARKER_OPTION);
+	return proc_file_has_entry(server, "cmdline", NON_VOTER_MARKER_OPTION);
 }
 
-bool process_has_events_off(pid_t server)
+bool process_has_event_scheduler_off(pid_t server)
 {
-	return proc_has_entry(server, "cmdline", EVENT_SCHEDULER_OFF_OPTION);
+	return proc_file_has_entry(server, "cmdline", EVENT_SCHEDULER_OFF_OPTION);
 }
 
 /*
@@ -371,7 +371,7 @@ static void process_resource_name(char name[PROCESS_RESOURCE_NAME_MAX])
  * Returns whether another resource has started that process. A server without a resource's name,
  * started by hand or by an older agent, belongs to this one.
  */
-static bool process_is_foreign(pid_t pid, char owner[PROCESS_RESOURCE_NAME_MAX])
+static bool process_is_of_other_resource(pid_t pid, char owner[PROCESS_RESOURCE_NAME_MAX])
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	char own[PROCESS_RESOURCE_NAME_MAX];
@@ -400,7 +400,7 @@ static pid_t process_find_lock_holder(const struct mysql_config *config)
 		char path[PATH_MAX + 32];
 
 		(void)snprintf(path, sizeof(path), "%s/%s", config->datadir, files[i]);
-		if (!owned_file_open(path, 0, &fd) && !fcntl(fd, F_GETLK, &lock) &&
+		if (!file_open_as_user(path, 0, &fd) && !fcntl(fd, F_GETLK, &lock) &&
 		    lock.l_type != F_UNLCK && lock.l_pid > 0)
 			return lock.l_pid;
 	}
@@ -414,9 +414,9 @@ static int process_match_command(pid_t pid, void *data)
 	char argument[PATH_MAX + 16];
 
 	(void)snprintf(argument, sizeof(argument), "--datadir=%s", config->datadir);
-	if (!proc_has_entry(pid, "cmdline", argument))
+	if (!proc_file_has_entry(pid, "cmdline", argument))
 		return 0;
-	return proc_has_entry(pid, "cmdline", config->binary) ? pid : 0;
+	return proc_file_has_entry(pid, "cmdline", config->binary) ? pid : 0;
 }
 
 /*
@@ -472,8 +472,10 @@ pid_t process_find(const struct mysql_config *config)
 	const pid_t pid = process_find_of_any_resource(config);
 	char owner[PROCESS_RESOURCE_NAME_MAX];
 
-	return pid && (process_cannot_exit(config, pid) || process_is_foreign(pid, owner)) ? 0 :
-											     pid;
+	return pid && (process_cannot_exit(config, pid) ||
+		       process_is_of_other_resource(pid, owner)) ?
+		       0 :
+		       pid;
 }
 
 pid_t process_find_foreign(const struct mysql_config *config,
@@ -481,7 +483,7 @@ pid_t process_find_foreign(const struct mysql_config *config,
 {
 	const pid_t pid = process_find_of_any_resource(config);
 
-	return pid && process_is_foreign(pid, resource) ? pid : 0;
+	return pid && process_is_of_other_resource(pid, resource) ? pid : 0;
 }
 
 int process_open_pidfd(const struct mysql_config *config)
@@ -542,10 +544,10 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 		return -ENOMEM;
 	process_add_argument(args, "%s", c->binary);
 	process_add_argument(args, "--defaults-file=%s", c->option_file);
-	if (is_mariadb && !settings_get(plan->options, "slave_parallel_threads") &&
-	    !settings_get(plan->options, "slave_parallel_workers"))
+	if (is_mariadb && !settings_get(plan->server_options, "slave_parallel_threads") &&
+	    !settings_get(plan->server_options, "slave_parallel_workers"))
 		process_add_argument(args, "--slave-parallel-threads=%d", DEFAULT_APPLIER_THREADS);
-	if (is_mariadb && !settings_get(plan->options, "slave_parallel_mode"))
+	if (is_mariadb && !settings_get(plan->server_options, "slave_parallel_mode"))
 		process_add_argument(args, "--slave-parallel-mode=minimal"); /* keeps the order */
 	if (is_mariadb)
 		process_add_argument(args, "--ignore-db-dirs=.quorate"); /* see copy/staging.h */
@@ -561,7 +563,7 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 	process_add_argument(args, "--read-only=1");
 	process_add_argument(args, "--relay-log-recovery=0");
 	process_add_argument(args, NON_VOTER_MARKER_OPTION);
-	for (const char *const *required = dialect->options; *required; required++)
+	for (const char *const *required = dialect->server_options; *required; required++)
 		process_add_argument(args, "%s", *required);
 	if (is_mariadb) {
 		process_add_argument(args, "--rpl-semi-sync-slave-enabled=%d", plan->as_replica);
@@ -574,13 +576,13 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 	 */
 	if (!is_mariadb && plan->replicates)
 		process_add_argument(args, "--replicate-same-server-id");
-	if (plan->primary_number && is_mariadb)
-		process_add_argument(args, "--gtid-domain-id=%d", plan->primary_number);
-	if (plan->primary_number) {
+	if (plan->dual_primary_number && is_mariadb)
+		process_add_argument(args, "--gtid-domain-id=%d", plan->dual_primary_number);
+	if (plan->dual_primary_number) {
 		process_add_argument(args, "--auto-increment-increment=2");
-		process_add_argument(args, "--auto-increment-offset=%d", plan->primary_number);
+		process_add_argument(args, "--auto-increment-offset=%d", plan->dual_primary_number);
 	}
-	if (plan->events_off)
+	if (plan->event_scheduler_off)
 		process_add_argument(args, EVENT_SCHEDULER_OFF_OPTION);
 	return argz_count(args->data, args->length) > PROCESS_ARGUMENTS_MAX ? -E2BIG :
 									      buf_error(args);
@@ -589,9 +591,9 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 /* A server process that was just spawned, and the descriptors that show its progress. */
 struct process_launch {
 	pid_t pid;
-	int pidfd, notify, log; /* a pidfd, the sd_notify(3) socket and the error log */
-	off_t log_offset;	/* size of the log before the start */
-	bool uses_sd_notify;	/* the server uses sd_notify, so only READY=1 proves readiness */
+	int pidfd, notify_fd, log_fd; /* a pidfd, the sd_notify(3) socket and the error log */
+	off_t log_offset;	      /* size of the log before the start */
+	bool uses_sd_notify; /* the server uses sd_notify, so only READY=1 proves readiness */
 };
 
 /*
@@ -642,10 +644,10 @@ static int process_spawn(const struct buf *arguments, const char *notify_variabl
 					   NULL};
 	const struct launch plan = {.argv = (const char *const *)argv,
 				    .environment = environment,
-				    .input = -1,
-				    .output = launch->log,
-				    .errors = launch->log,
-				    .extra_fd = launch->notify,
+				    .stdin_fd = -1,
+				    .stdout_fd = launch->log_fd,
+				    .stderr_fd = launch->log_fd,
+				    .extra_fd = launch->notify_fd,
 				    .user = account->user,
 				    .group = account->group,
 				    .groups = account->groups,
@@ -700,7 +702,7 @@ static bool process_is_ready(struct process_launch *launch)
 	char text[512];
 	ssize_t n;
 
-	while ((n = recv(launch->notify, text, sizeof(text) - 1, 0)) >= 0) {
+	while ((n = recv(launch->notify_fd, text, sizeof(text) - 1, 0)) >= 0) {
 		text[n] = '\0';
 		launch->uses_sd_notify = true;
 		if (strstr(text, "READY=1"))
@@ -739,7 +741,7 @@ static bool process_sends_greeting(const struct mysql_config *c)
 static int process_await_ready(const struct mysql_config *c, struct process_launch *launch,
 			       const struct deadline *deadline, struct fault *fault)
 {
-	struct pollfd polled[2] = {{.fd = launch->notify, .events = POLLIN},
+	struct pollfd polled[2] = {{.fd = launch->notify_fd, .events = POLLIN},
 				   {.fd = launch->pidfd, .events = POLLIN}};
 
 	while (!deadline_passed(deadline)) {
@@ -753,7 +755,7 @@ static int process_await_ready(const struct mysql_config *c, struct process_laun
 			return 0;
 		if (polled[1].revents) {
 			(void)waitpid(launch->pid, NULL, 0);
-			return error_log_explain_exit(launch->log, launch->log_offset, fault);
+			return error_log_explain_exit(launch->log_fd, launch->log_offset, fault);
 		}
 	}
 	return -EINPROGRESS;
@@ -762,21 +764,22 @@ static int process_await_ready(const struct mysql_config *c, struct process_laun
 static void process_launch_release(struct process_launch *launch)
 {
 	cleanup_close(&launch->pidfd);
-	cleanup_close(&launch->notify);
-	cleanup_close(&launch->log);
+	cleanup_close(&launch->notify_fd);
+	cleanup_close(&launch->log_fd);
 }
 
-static int process_start_as(const struct mysql_config *config, const struct process_options *plan,
-			    const struct server_account *account, const struct deadline *deadline,
-			    struct fault *fault)
+static int process_start_as_user(const struct mysql_config *config,
+				 const struct process_options *plan,
+				 const struct server_account *account,
+				 const struct deadline *deadline, struct fault *fault)
 {
 	AUTO_BUF struct buf arguments = BUF_INIT;
 	CLEANUP(process_launch_release)
-	struct process_launch launch = {.pidfd = -1, .notify = -1, .log = -1};
+	struct process_launch launch = {.pidfd = -1, .notify_fd = -1, .log_fd = -1};
 	const struct dialect *dialect = &dialect_mariadb;
 	char notify_variable[NOTIFY_VARIABLE_MAX];
 	struct deadline wait;
-	int r = error_log_prepare(config, fault, &launch.log, &launch.log_offset);
+	int r = error_log_prepare(config, fault, &launch.log_fd, &launch.log_offset);
 
 	if (!r)
 		r = process_query_version(config, deadline, fault, &dialect);
@@ -787,8 +790,8 @@ static int process_start_as(const struct mysql_config *config, const struct proc
 		return fault_set(fault, r == -E2BIG ? FAULT_CONFIGURED : FAULT_GENERIC, r,
 				 "additional_parameters: %s",
 				 r == -E2BIG ? "too many options" : strerror(-r));
-	launch.notify = process_open_notify_socket(notify_variable);
-	if (launch.notify < 0)
+	launch.notify_fd = process_open_notify_socket(notify_variable);
+	if (launch.notify_fd < 0)
 		return fault_errno(
 			fault, -errno,
 			"cannot create the socket for the server's readiness notification");
@@ -799,9 +802,9 @@ static int process_start_as(const struct mysql_config *config, const struct proc
 		return fault_set(fault, process_fault_kind(r), r, "%s: %s", config->binary,
 				 strerror(-r));
 	process_enter_systemd_scope(launch.pid, plan->log, deadline);
-	wait = plan->wait_ms ? deadline_in(plan->wait_ms) : *deadline;
+	wait = plan->ready_timeout_ms ? deadline_in(plan->ready_timeout_ms) : *deadline;
 	r = process_await_ready(config, &launch, &wait, fault);
-	if (r != -EINPROGRESS || plan->wait_ms)
+	if (r != -EINPROGRESS || plan->ready_timeout_ms)
 		return r;
 	(void)kill(launch.pid, SIGKILL);
 	(void)waitpid(launch.pid, NULL, 0);
@@ -818,10 +821,11 @@ int process_start(const struct mysql_config *config, const struct process_option
 	int r = 0;
 
 	server_account_lookup(config, &account);
-	root_reason = account.user ? settings_need_root(plan->options, config, &account, deadline) :
-				     NULL;
+	root_reason = account.user ?
+			      settings_need_root(plan->server_options, config, &account, deadline) :
+			      NULL;
 	if (!root_reason)
-		r = process_start_as(config, plan, &account, deadline, fault);
+		r = process_start_as_user(config, plan, &account, deadline, fault);
 	if (r == PROCESS_ACCESS_DENIED && account.user)
 		root_reason = "a wrapper script lacked a permission";
 	if (root_reason) {
@@ -830,7 +834,7 @@ int process_start(const struct mysql_config *config, const struct process_option
 			 root_reason);
 		*fault = FAULT_INIT;
 		account.user = 0;
-		r = process_start_as(config, plan, &account, deadline, fault);
+		r = process_start_as_user(config, plan, &account, deadline, fault);
 		if (r == -ECHILD || r == PROCESS_ACCESS_DENIED)
 			fault_prefix(fault, "started as root: ");
 	}

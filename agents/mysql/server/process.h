@@ -43,7 +43,7 @@ pid_t process_find_foreign(const struct mysql_config *config,
  * Return whether the agent started that server, and whether it turned the event scheduler off then.
  */
 bool process_started_by_agent(pid_t server);
-bool process_has_events_off(pid_t server);
+bool process_has_event_scheduler_off(pid_t server);
 
 /* Returns a pidfd for the server, or -1. */
 int process_open_pidfd(const struct mysql_config *config);
@@ -56,16 +56,17 @@ int process_query_version(const struct mysql_config *config, const struct deadli
 			  struct fault *fault, const struct dialect **ret_dialect);
 
 struct process_options {
-	const struct rows *options; /* from settings_read(); they replace the agent's defaults */
+	const struct rows
+		*server_options; /* from settings_read(); they replace the agent's defaults */
 	const struct log *log;
-	const char *node;   /* identifies this node in replica lists */
-	int primary_number; /* see config_dual_primary_number() */
+	const char *node;	 /* identifies this node in replica lists */
+	int dual_primary_number; /* see config_dual_primary_number() */
 	/* Recovery discards transactions that were never acknowledged (MariaDB's --init-rpl-role). */
 	bool as_replica;
-	bool events_off; /* turns the event scheduler off */
-	bool replicates; /* see context_uses_replication() */
+	bool event_scheduler_off; /* turns the event scheduler off */
+	bool replicates;	  /* see context_uses_replication() */
 	/* If not 0, a server that is not ready after this long keeps running: -EINPROGRESS. */
-	long long wait_ms;
+	long long ready_timeout_ms;
 };
 
 /*
@@ -106,7 +107,7 @@ bool disk_is_full(const char *directory, unsigned long long bytes);
 #define START_FREE_BYTES_MIN (32ULL << 20)
 
 /* Derives the file name as the server does: ".err" is appended if there is no extension. */
-void error_log_name(const char *option, char path[PATH_MAX]);
+void error_log_resolve_path(const char *option, char path[PATH_MAX]);
 
 #define ERROR_LOG_REASON_MAX 256
 
@@ -114,4 +115,4 @@ void error_log_name(const char *option, char path[PATH_MAX]);
  * Finds the [ERROR] line that explains why the server exited: the last one that is neither a
  * follow-up error nor the shutdown notice. `reason` is empty if no error was logged.
  */
-void error_log_reason(const char *text, char reason[ERROR_LOG_REASON_MAX]);
+void error_log_find_exit_reason(const char *text, char reason[ERROR_LOG_REASON_MAX]);

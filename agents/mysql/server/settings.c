@@ -33,29 +33,29 @@ static bool setting_matches(const char *value, const char *pattern)
 
 #define SETTING_FILTER_RULE                                                                         \
 	"filtered or skipped transactions are lost when a replica is promoted; remove this option", \
-		.accepted = SETTING_OFF_PATTERN, .required = true
+		.valid_pattern = SETTING_OFF_PATTERN, .required = true
 
 static const struct setting_rule setting_rules[] = {
 	{"log_bin", "replication requires the binary log; set log_bin=binlog",
-	 .accepted = SETTING_ON_PATTERN, .must_exist = true, .required = true,
+	 .valid_pattern = SETTING_ON_PATTERN, .must_exist = true, .required = true,
 	 .mariadb_default = "OFF", .mysql_default = "ON"},
 	{"log_slave_updates", "other nodes cannot catch up from a promoted replica; set it to ON",
-	 .accepted = SETTING_ON_PATTERN, .must_exist = true, .required = true,
+	 .valid_pattern = SETTING_ON_PATTERN, .must_exist = true, .required = true,
 	 .mariadb_default = "OFF", .mysql_default = "ON", .alias = "log_replica_updates"},
 	{"server_id", "replication requires a unique, non-zero server_id",
-	 .accepted = SETTING_ON_PATTERN, .must_exist = true, .required = true,
+	 .valid_pattern = SETTING_ON_PATTERN, .must_exist = true, .required = true,
 	 .mariadb_default = "1", .mysql_default = "1"},
 	{"skip_networking", "the other nodes cannot connect to this server; remove this option",
-	 .accepted = SETTING_OFF_PATTERN, .required = true, .mariadb_default = "OFF",
+	 .valid_pattern = SETTING_OFF_PATTERN, .required = true, .mariadb_default = "OFF",
 	 .mysql_default = "OFF"},
 	{"bind_address",
 	 "the other nodes cannot connect to this server; bind to its address in node_list",
-	 .accepted = "!(127.*|::1|localhost)", .required = true,
+	 .valid_pattern = "!(127.*|::1|localhost)", .required = true,
 	 .applies_to = APPLIES_TO_REMOTE_REPLICATION},
-	{"gtid_mode", "positions are compared by GTID; set gtid_mode=ON", .accepted = "ON",
+	{"gtid_mode", "positions are compared by GTID; set gtid_mode=ON", .valid_pattern = "ON",
 	 .required = true, .applies_to = APPLIES_TO_GTID_REPLICATION, .mysql_default = "OFF"},
 	{"enforce_gtid_consistency", "gtid_mode=ON requires this option; set it to ON",
-	 .accepted = "ON", .required = true, .applies_to = APPLIES_TO_GTID_REPLICATION,
+	 .valid_pattern = "ON", .required = true, .applies_to = APPLIES_TO_GTID_REPLICATION,
 	 .mysql_default = "OFF"},
 	{"rpl_semi_sync_source_enabled",
 	 "the semi-synchronous source plugin is required; set plugin_load_add=semisync_source.so",
@@ -70,8 +70,8 @@ static const struct setting_rule setting_rules[] = {
 	 .must_exist = true, .applies_to = APPLIES_TO_CLONE_RESYNC},
 	{"innodb_force_recovery",
 	 "this mode is for data recovery and can block writes; remove this option",
-	 .accepted = SETTING_OFF_PATTERN, .required = true, .applies_to = APPLIES_TO_ALL_SERVERS,
-	 .mariadb_default = "0", .mysql_default = "0"},
+	 .valid_pattern = SETTING_OFF_PATTERN, .required = true,
+	 .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb_default = "0", .mysql_default = "0"},
 	{"replicate_do_db", SETTING_FILTER_RULE},
 	{"replicate_do_table", SETTING_FILTER_RULE},
 	{"replicate_ignore_db", SETTING_FILTER_RULE},
@@ -83,41 +83,41 @@ static const struct setting_rule setting_rules[] = {
 	{"slave_skip_errors", SETTING_FILTER_RULE, .mariadb_default = "OFF", .mysql_default = "OFF",
 	 .alias = "replica_skip_errors"},
 	{"slave_exec_mode", "a replica can diverge without an error; set it to STRICT",
-	 .accepted = "!(IDEMPOTENT)", .mariadb_default = "STRICT", .mysql_default = "STRICT",
+	 .valid_pattern = "!(IDEMPOTENT)", .mariadb_default = "STRICT", .mysql_default = "STRICT",
 	 .alias = "replica_exec_mode"},
 	{"slave_parallel_mode",
 	 "a replica can diverge when a second GTID domain appears; set it to minimal",
-	 .accepted = "@(minimal|none)"},
+	 .valid_pattern = "@(minimal|none)"},
 	{"sync_binlog", "this server can lose acknowledged commits in a power failure; set it to 1",
-	 .accepted = "1", .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb_default = "0",
+	 .valid_pattern = "1", .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb_default = "0",
 	 .mysql_default = "1"},
 	{"innodb_flush_log_at_trx_commit",
 	 "this server can lose acknowledged commits in a power failure; set it to 1",
-	 .accepted = "1", .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb_default = "1",
+	 .valid_pattern = "1", .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb_default = "1",
 	 .mysql_default = "1"},
 	{"innodb_doublewrite",
 	 "a power failure can leave torn pages that prevent recovery; set it to ON",
-	 .accepted = SETTING_ON_PATTERN, .must_exist = true, .applies_to = APPLIES_TO_ALL_SERVERS,
-	 .mariadb_default = "ON", .mysql_default = "ON"},
+	 .valid_pattern = SETTING_ON_PATTERN, .must_exist = true,
+	 .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb_default = "ON", .mysql_default = "ON"},
 	{"binlog_format", "statements can produce different results on a replica; set it to ROW",
-	 .accepted = "ROW", .mariadb_default = "MIXED", .mysql_default = "ROW"},
+	 .valid_pattern = "ROW", .mariadb_default = "MIXED", .mysql_default = "ROW"},
 	{"binlog_row_image", "errant transactions cannot be rolled back; set it to FULL",
-	 .accepted = "!(MINIMAL)", .mariadb_default = "FULL", .mysql_default = "FULL"},
+	 .valid_pattern = "!(MINIMAL)", .mariadb_default = "FULL", .mysql_default = "FULL"},
 	{"binlog_expire_logs_seconds",
 	 "a node that is offline for longer cannot catch up; set it to at least 86400 (one day)",
 	 .minimum = BINLOG_RETENTION_MIN_S, .mariadb_default = "0", .mysql_default = "2592000"},
 	{"binlog_encryption",
 	 "a crashed primary with unacknowledged commits needs a full copy; set resync=clone",
-	 .accepted = SETTING_OFF_PATTERN, .mysql_default = "OFF"},
+	 .valid_pattern = SETTING_OFF_PATTERN, .mysql_default = "OFF"},
 	{"init_slave",
 	 "its writes become errant transactions, because this statement runs on replicas; remove this option",
-	 .accepted = SETTING_OFF_PATTERN, .alias = "init_replica"},
+	 .valid_pattern = SETTING_OFF_PATTERN, .alias = "init_replica"},
 	{"init_file",
 	 "it runs at every start and bypasses read_only, so its writes become errant transactions",
-	 .accepted = SETTING_OFF_PATTERN},
+	 .valid_pattern = SETTING_OFF_PATTERN},
 	{"default_storage_engine",
 	 "tables of this engine can lose commits in a crash; set it to InnoDB",
-	 .accepted = "!(MyISAM|Aria)", .applies_to = APPLIES_TO_ALL_SERVERS,
+	 .valid_pattern = "!(MyISAM|Aria)", .applies_to = APPLIES_TO_ALL_SERVERS,
 	 .mariadb_default = "InnoDB", .mysql_default = "InnoDB"},
 };
 
@@ -188,7 +188,7 @@ static int settings_run_program(const char *const argv[], const struct server_ac
 {
 	const char *const environment[] = {SERVER_ENV_PATH, NULL};
 	struct spawn_options plan = {
-		.argv = argv, .environment = environment, .input = -1, .output = -1};
+		.argv = argv, .environment = environment, .stdin_fd = -1, .stdout_fd = -1};
 	int status = 0, r;
 
 	if (account) {
@@ -219,8 +219,9 @@ int settings_query_binary(const struct mysql_config *config, const char *const a
 }
 
 /* Reads the options that this account sees. Returns like settings_run_program(). */
-static int settings_read_as(struct rows *options, const struct mysql_config *config,
-			    const struct server_account *account, const struct deadline *deadline)
+static int settings_read_as_user(struct rows *options, const struct mysql_config *config,
+				 const struct server_account *account,
+				 const struct deadline *deadline)
 {
 	AUTO_BUF struct buf output = BUF_INIT;
 	char file[PATH_MAX + 20];
@@ -238,7 +239,7 @@ static int settings_read_as(struct rows *options, const struct mysql_config *con
 int settings_read(struct rows *options, const struct mysql_config *config,
 		  const struct deadline *deadline, struct fault *fault)
 {
-	const int r = settings_read_as(options, config, NULL, deadline);
+	const int r = settings_read_as_user(options, config, NULL, deadline);
 
 	return r < 0 ? fault_errno(fault, r, "cannot read the server's settings") : 0;
 }
@@ -274,7 +275,7 @@ const char *settings_need_root(const struct rows *options, const struct mysql_co
 	if (settings_keyring_may_need_root(config))
 		return "a manifest loads a keyring component";
 	/* The server silently skips an included file that it cannot read. */
-	if (settings_read_as(&visible, config, account, deadline) ||
+	if (settings_read_as_user(&visible, config, account, deadline) ||
 	    rows_count(&visible) != rows_count(options))
 		return "its user cannot read an option file or run the binary";
 	return NULL;
@@ -334,7 +335,7 @@ static bool setting_is_valid(const struct setting_rule *rule, const char *value)
 		return !rule->must_exist;
 	if (rule->minimum && !num_parse(value, 1, LLONG_MAX, &number))
 		return number >= rule->minimum;
-	return !rule->accepted || setting_matches(value, rule->accepted);
+	return !rule->valid_pattern || setting_matches(value, rule->valid_pattern);
 }
 
 const struct setting_rule *settings_next_violation(const struct setting_rule *last,
@@ -363,7 +364,7 @@ const char *settings_get(const struct rows *settings, const char *name)
 			     &(struct settings_scope){.server_running = true});
 }
 
-bool settings_enable_events(const struct rows *options)
+bool settings_enable_event_scheduler(const struct rows *options)
 {
 	return !setting_matches(settings_get(options, "event_scheduler"),
 				"@(" SETTING_OFF_PATTERN "|DISABLED)");

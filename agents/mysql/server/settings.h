@@ -35,8 +35,8 @@ struct setting_rule {
 	const char *explanation;		     /* follows "NAME is VALUE: " */
 	const char *alias;			     /* the variable's alias, or NULL */
 	const char *mariadb_default, *mysql_default; /* its defaults; NULL: unknown */
-	const char *accepted; /* an extended pattern of fnmatch(3); NULL: any value */
-	long long minimum;    /* for a number other than 0, which means "unlimited" */
+	const char *valid_pattern; /* an extended pattern of fnmatch(3); NULL: any value */
+	long long minimum;	   /* for a number other than 0, which means "unlimited" */
 	enum {
 		APPLIES_TO_REPLICATION, /* servers that replicate */
 		APPLIES_TO_ALL_SERVERS, /* all servers */
@@ -103,4 +103,4 @@ const char *settings_get(const struct rows *settings, const char *name);
 bool settings_name_matches(const char *name, const char *wanted);
 
 /* Returns whether the options turn the event scheduler on. */
-bool settings_enable_events(const struct rows *options);
+bool settings_enable_event_scheduler(const struct rows *options);

@@ -404,7 +404,8 @@ void sql_quote_identifier(struct buf *buf, const char *name)
  * Appends the identifier at the start of `text`, in backquotes. An unquoted one ends at a delimiter,
  * without trailing spaces. Returns the text after it.
  */
-static const char *sql_quote_name(struct buf *buf, const char *text, const char *delimiters)
+static const char *sql_quote_next_identifier(struct buf *buf, const char *text,
+					     const char *delimiters)
 {
 	const char *end = text + strcspn(text, delimiters);
 
@@ -422,7 +423,7 @@ static const char *sql_quote_name(struct buf *buf, const char *text, const char 
 
 void sql_quote_table(struct buf *buf, const char *text)
 {
-	text = sql_quote_name(buf, text + strspn(text, " "), ".");
+	text = sql_quote_next_identifier(buf, text + strspn(text, " "), ".");
 	buf_adds(buf, ".");
-	(void)sql_quote_name(buf, text + strspn(text, " ."), "");
+	(void)sql_quote_next_identifier(buf, text + strspn(text, " ."), "");
 }

@@ -31,7 +31,7 @@ void status_release(struct server_status *status)
 	gtid_release(&status->executed);
 	gtid_release(&status->received);
 	gtid_release(&status->applied);
-	gtid_release(&status->relayed);
+	gtid_release(&status->received_from_source);
 	binlog_state_release(&status->binlog_state);
 }
 
@@ -99,7 +99,7 @@ static size_t status_find_variable(const struct rows *rows, const char *pattern)
 	return rows_count(rows);
 }
 
-static long long status_counter(const struct rows *rows, const char *pattern)
+static long long status_read_counter(const struct rows *rows, const char *pattern)
 {
 	return rows_number(rows, status_find_variable(rows, pattern), "Value", 0);
 }
@@ -115,27 +115,28 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 	int r;
 
 	*status = (struct server_status){.lag = STATUS_LAG_UNKNOWN};
-	status->executed = status->received = status->applied = status->relayed =
+	status->executed = status->received = status->applied = status->received_from_source =
 		GTID_SET_INIT(dialect->flavour);
 	if (!executed)
 		return -EINVAL;
-	(void)snprintf(status->identity, sizeof(status->identity), "%s",
+	(void)snprintf(status->server_id_or_uuid, sizeof(status->server_id_or_uuid), "%s",
 		       rows_text(positions, 0, "identity"));
 	status->read_only = rows_is_true(positions, 0, "read_only");
 	status->may_vote = rows_is_true(positions, 0, "settled");
 	status->durable_commits = rows_is_true(positions, 0, "durable");
-	status->unordered_domains = rows_is_true(positions, 0, "unordered");
+	status->domains_apply_unordered = rows_is_true(positions, 0, "unordered");
 	status->max_connections = rows_number(positions, 0, "max_connections", 0);
 	status_read_channel(status, dialect, channels);
 	status->semisync_source = rows_is_true(semisync, source_row, "Value");
-	status->legacy_plugins =
+	status->legacy_semisync_plugins =
 		strcasestr(rows_text(semisync, source_row, "Variable_name"), "master_") != NULL;
 	status->semisync_replica = rows_is_true(
 		semisync, status_find_variable(semisync, SEMISYNC_REPLICA_PREFIX "status"),
 		"Value");
-	status->semisync_clients = status_counter(semisync, SEMISYNC_SOURCE_PREFIX "clients");
-	status->waiting_commits = status_counter(semisync, SEMISYNC_SOURCE_PREFIX "wait_sessions");
-	status->acked_commits = status_counter(semisync, SEMISYNC_SOURCE_PREFIX "yes_tx");
+	status->semisync_clients = status_read_counter(semisync, SEMISYNC_SOURCE_PREFIX "clients");
+	status->waiting_commits =
+		status_read_counter(semisync, SEMISYNC_SOURCE_PREFIX "wait_sessions");
+	status->acked_commits = status_read_counter(semisync, SEMISYNC_SOURCE_PREFIX "yes_tx");
 
 	r = status_add_position(status, &status->executed, executed);
 	if (!r)
@@ -145,7 +146,7 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 	if (!r)
 		r = gtid_merge(&status->received, &status->executed);
 	if (!r)
-		r = gtid_merge(&status->relayed, &status->applied);
+		r = gtid_merge(&status->received_from_source, &status->applied);
 	for (size_t i = 0; !r && dialect->flavour == GTID_MARIADB && i < ARRAY_SIZE(histories); i++)
 		r = binlog_state_add_text(&status->binlog_state,
 					  rows_text(positions, 0, histories[i]));
@@ -154,9 +155,9 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 
 		r = status_add_position(status, &status->received, received);
 		if (!r)
-			r = status_add_position(status, &status->relayed, received);
+			r = status_add_position(status, &status->received_from_source, received);
 	}
-	status->own_gtid_count = status_count_from_uuid(status, status->identity);
+	status->own_gtid_count = status_count_from_uuid(status, status->server_id_or_uuid);
 	return r == -E2BIG ? -EINVAL : r;
 }
 
@@ -188,7 +189,7 @@ int status_exclude_errant(struct server_status *status)
 {
 	long long self = 0;
 
-	if (!status->has_source || num_parse(status->identity, 0, UINT32_MAX, &self))
+	if (!status->has_source || num_parse(status->server_id_or_uuid, 0, UINT32_MAX, &self))
 		return 0;
 	for (size_t i = 0; i < status->executed.count; i++) {
 		const struct gtid_range *last = &status->executed.ranges[i];
@@ -200,7 +201,7 @@ int status_exclude_errant(struct server_status *status)
 	if (!status->errant_count)
 		return 0;
 	status->gtid_conflict = false;
-	return gtid_copy(&status->received, &status->relayed);
+	return gtid_copy(&status->received, &status->received_from_source);
 }
 
 /* Keeps only the MySQL transactions that originated on that server, or only the others. */
@@ -209,7 +210,8 @@ static void status_filter_by_uuid(struct gtid_set *set, const char *identity, bo
 	size_t kept = 0;
 
 	for (size_t i = 0; i < set->count; i++)
-		if (matching == !strncasecmp(set->ranges[i].source, identity, strlen(identity)))
+		if (matching ==
+		    !strncasecmp(set->ranges[i].source_uuid, identity, strlen(identity)))
 			set->ranges[kept++] = set->ranges[i];
 	set->count = kept;
 }
@@ -222,7 +224,7 @@ int status_exclude_errant_mysql(struct server_status *status, const struct gtid_
 	if (status->executed.flavour != GTID_MYSQL || !status->has_source)
 		return 0;
 	r = gtid_subtract(&status->executed, known, &local);
-	status_filter_by_uuid(&local, status->identity, true);
+	status_filter_by_uuid(&local, status->server_id_or_uuid, true);
 	status->errant_count = (long long)gtid_count_transactions(&local);
 	return r ? r : gtid_subtract(&status->received, &local, &status->received);
 }
@@ -255,7 +257,7 @@ int status_find_errant(const struct server_status *replica, const struct server_
 	const int r = gtid_subtract(&replica->executed, &primary->executed, errant);
 
 	/* MySQL sends a transaction before it lists it as executed. */
-	status_filter_by_uuid(errant, primary->identity, false);
+	status_filter_by_uuid(errant, primary->server_id_or_uuid, false);
 	return r;
 }
 
@@ -282,7 +284,7 @@ long long status_count_from_uuid(const struct server_status *status, const char 
 	     i++) {
 		const struct gtid_range *range = &status->executed.ranges[i];
 
-		if (!strncasecmp(range->source, identity, strlen(identity)))
+		if (!strncasecmp(range->source_uuid, identity, strlen(identity)))
 			count += range->to - range->from + 1;
 	}
 	return (long long)(count & GTID_NUMBER_MAX);
@@ -318,7 +320,7 @@ bool status_has_unlogged_statement(const struct server_status *status)
 
 bool status_may_reorder_commits(const struct server_status *status)
 {
-	return status->unordered_domains && status->applying && status->received.count > 1;
+	return status->domains_apply_unordered && status->applying && status->received.count > 1;
 }
 
 bool status_is_reconnecting(const struct server_status *status)
@@ -364,7 +366,7 @@ static const struct status_field {
 	STATUS_FIELD(STATUS_BOOL, applying),
 	STATUS_FIELD_AS(STATUS_BOOL, semisync_source, "semi_writer"),
 	STATUS_FIELD_AS(STATUS_BOOL, semisync_replica, "semi_replica"),
-	STATUS_FIELD_AS(STATUS_BOOL, legacy_plugins, "semi_old"),
+	STATUS_FIELD_AS(STATUS_BOOL, legacy_semisync_plugins, "semi_old"),
 	STATUS_FIELD_AS(STATUS_BOOL, gtid_conflict, "conflict"),
 	STATUS_FIELD_AS(STATUS_BOOL, repl_outdated, "outdated"),
 	STATUS_FIELD_AS(STATUS_NUMBER, semisync_clients, "semi_clients"),
@@ -392,7 +394,7 @@ static const struct status_field {
 	STATUS_FIELD_AS(STATUS_NUMBER, primary_problem, "problem"),
 	STATUS_FIELD_AS(STATUS_BOOL, hold_sync_set, "hold"),
 	STATUS_FIELD(STATUS_BOOL, step_down),
-	STATUS_FIELD_AS(STATUS_BOOL, unordered_domains, "unordered"),
+	STATUS_FIELD_AS(STATUS_BOOL, domains_apply_unordered, "unordered"),
 	STATUS_FIELD(STATUS_BOOL, live_primary),
 };
 

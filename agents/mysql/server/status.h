@@ -27,7 +27,8 @@ struct sql;
  * establish that; the variable lets the other nodes read the result over SQL.
  */
 struct server_status {
-	char identity[GTID_SOURCE_TEXT_MAX]; /* server_id (MariaDB) or server_uuid (MySQL) */
+	char server_id_or_uuid
+		[GTID_SOURCE_TEXT_MAX]; /* server_id (MariaDB) or server_uuid (MySQL) */
 	bool read_only;
 	bool may_vote;
 	bool connections_full; /* max_connections is reached */
@@ -38,31 +39,31 @@ struct server_status {
 	 * running.
 	 */
 	bool receiving, connecting, applying;
-	bool filtered;		/* replication skips some transactions */
-	bool delayed;		/* a replication delay (MASTER_DELAY) is configured */
-	bool unordered_domains; /* MariaDB: the appliers keep the order only within a GTID domain */
-	bool legacy_plugins;	/* MySQL: the plugins with the old names are loaded */
-	bool semisync_source;	/* commits require an acknowledgement */
-	bool semisync_replica;	/* the receiver acknowledges */
-	long long semisync_clients; /* connected replicas that acknowledge */
-	long long waiting_commits;  /* commits that are waiting */
-	long long acked_commits;    /* commits acknowledged so far */
-	long long lag;		    /* seconds, or STATUS_LAG_UNKNOWN */
+	bool filtered;		      /* replication skips some transactions */
+	bool delayed;		      /* a replication delay (MASTER_DELAY) is configured */
+	bool domains_apply_unordered; /* MariaDB: the appliers keep the order only within a GTID domain */
+	bool legacy_semisync_plugins; /* MySQL: the plugins with the old names are loaded */
+	bool semisync_source;	      /* commits require an acknowledgement */
+	bool semisync_replica;	      /* the receiver acknowledges */
+	long long semisync_clients;   /* connected replicas that acknowledge */
+	long long waiting_commits;    /* commits that are waiting */
+	long long acked_commits;      /* commits acknowledged so far */
+	long long lag;		      /* seconds, or STATUS_LAG_UNKNOWN */
 	long long io_error, sql_error;
 	long long connections, max_connections;
-	long long event_changes;  /* CREATE, ALTER and DROP EVENT statements so far */
-	long long own_gtid_count; /* MySQL: executed transactions that originated on this server */
+	long long event_ddl_count; /* CREATE, ALTER and DROP EVENT statements so far */
+	long long own_gtid_count;  /* MySQL: executed transactions that originated on this server */
 	/* Number of transactions written on this replica (status_exclude_errant()). */
 	long long errant_count;
 	char source_host[256];
 	long long source_port;
-	char error[256];		  /* the last replication error */
-	struct gtid_set executed;	  /* applied, or written by clients */
-	struct gtid_set received;	  /* executed, or in the relay log */
-	struct gtid_set applied;	  /* MariaDB: committed by the applier */
-	struct gtid_set relayed;	  /* applied, or in the relay log */
-	struct binlog_state binlog_state; /* MariaDB: the last GTID of each server ID */
-	bool gtid_conflict;		  /* the server's positions contradict each other */
+	char error[256];		      /* the last replication error */
+	struct gtid_set executed;	      /* applied, or written by clients */
+	struct gtid_set received;	      /* executed, or in the relay log */
+	struct gtid_set applied;	      /* MariaDB: committed by the applier */
+	struct gtid_set received_from_source; /* applied, or in the relay log */
+	struct binlog_state binlog_state;     /* MariaDB: the last GTID of each server ID */
+	bool gtid_conflict;		      /* the server's positions contradict each other */
 
 	/* Known only to the watcher. */
 	long long peers_hash; /* config_replication_hash() of the watcher's parameters */

@@ -12,7 +12,7 @@ static const struct election_vote *election_find_vote(const struct repl_state *r
 						      const struct election_vote *votes,
 						      size_t count)
 {
-	if (!node_names_has(&repl->acks, node))
+	if (!node_names_has(&repl->ack_nodes, node))
 		return NULL;
 	for (const struct election_vote *vote = votes; vote < votes + count; vote++)
 		if (!strcmp(vote->node, node))
@@ -30,15 +30,15 @@ static const char *election_missing_voter(const struct repl_state *repl,
 
 	if (last && !last->may_lack_commits)
 		return NULL;
-	for (size_t i = 0; i < repl->acks.count; i++) {
-		const char *node = repl->acks.names[i];
+	for (size_t i = 0; i < repl->ack_nodes.count; i++) {
+		const char *node = repl->ack_nodes.names[i];
 
 		if (!strcmp(node, repl->primary))
 			continue;
 		if (!election_find_vote(repl, node, votes, count)) {
 			missing = node;
 			silent++;
-		} else if (node_names_has(&repl->sync, node)) {
+		} else if (node_names_has(&repl->sync_set, node)) {
 			synced++;
 		}
 	}
@@ -55,7 +55,7 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 	const char *missing = best ? election_missing_voter(repl, votes, count) : candidate;
 	struct node_names answered = {.count = 0};
 
-	if (!node_names_has(&repl->sync, candidate))
+	if (!node_names_has(&repl->sync_set, candidate))
 		return fault_set(
 			fault, FAULT_GENERIC, ELECTION_NOT_IN_SYNC,
 			"cannot promote %s: it is not in the in-sync set of epoch %lld; start %s, or see quorate-mysql force-election",
@@ -76,7 +76,8 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 		const bool counts = election_find_vote(repl, votes[i].node, votes, count) ==
 				    &votes[i];
 		const enum gtid_order order =
-			counts ? gtid_compare(&votes[i].received, &best->received) : GTID_SUBSET;
+			counts ? gtid_compare(&votes[i].received_gtids, &best->received_gtids) :
+				 GTID_SUBSET;
 
 		if (order == GTID_DIVERGED)
 			return fault_set(
@@ -86,7 +87,7 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 		if (order == GTID_SUPERSET)
 			best = &votes[i];
 	}
-	if (!repl_state_min_position_reached(repl, &best->received))
+	if (!repl_state_min_position_reached(repl, &best->received_gtids))
 		return fault_set(
 			fault, FAULT_GENERIC, ELECTION_INCOMPLETE,
 			"cannot elect a primary: no running node has reached the last known position %.80s. Start the other nodes, or see quorate-mysql force-election",
@@ -99,14 +100,15 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 
 enum data_verdict data_verdict(const struct data_facts *f)
 {
-	const enum data_verdict complete = f->errant ? DATA_ERRANT : DATA_VERIFIED;
+	const enum data_verdict complete = f->has_errant_gtids ? DATA_ERRANT : DATA_VERIFIED;
 
-	if (!f->repl->epoch || (f->repl->forced && node_names_has(&f->repl->acks, f->node)))
+	if (!f->cluster_state->epoch || (f->cluster_state->election_forced &&
+					 node_names_has(&f->cluster_state->ack_nodes, f->node)))
 		return complete;
-	if (f->tainted)
+	if (f->data_tainted)
 		return DATA_TAINTED;
 	if (!f->has_watermark)
-		return f->datadir->epoch ? complete : DATA_UNKNOWN;
+		return f->datadir_state->epoch ? complete : DATA_UNKNOWN;
 	if (!f->same_datadir)
 		return DATA_REPLACED;
 	return f->reaches_watermark ? complete : DATA_BEHIND;
@@ -118,7 +120,7 @@ bool data_may_vote(const struct data_facts *f)
 	enum data_verdict verdict;
 
 	/* An election fetches nothing from an errant voter, so only its position matters. */
-	voter.tainted = f->tainted && !f->errant;
+	voter.data_tainted = f->data_tainted && !f->has_errant_gtids;
 	verdict = data_verdict(&voter);
 	if (verdict == DATA_VERIFIED || verdict == DATA_ERRANT)
 		return true;
@@ -126,15 +128,16 @@ bool data_may_vote(const struct data_facts *f)
 	 * A node that is behind may still vote if it last replicated in an earlier epoch: the
 	 * election that ended that epoch collected every commit that the node held.
 	 */
-	return verdict == DATA_BEHIND && f->datadir->epoch == f->watermark_epoch &&
-	       strcmp(f->repl->primary, f->node) != 0 &&
-	       !repl_state_needs_relay_log(f->repl, f->node, f->datadir);
+	return verdict == DATA_BEHIND && f->datadir_state->epoch == f->watermark_epoch &&
+	       strcmp(f->cluster_state->primary, f->node) != 0 &&
+	       !repl_state_needs_relay_log(f->cluster_state, f->node, f->datadir_state);
 }
 
 bool data_must_catch_up(const struct data_facts *f, bool rolls_back)
 {
 	return !data_may_vote(f) ||
-	       (rolls_back && repl_state_needs_relay_log(f->repl, f->node, f->datadir));
+	       (rolls_back &&
+		repl_state_needs_relay_log(f->cluster_state, f->node, f->datadir_state));
 }
 
 const char *data_verdict_message(enum data_verdict verdict)

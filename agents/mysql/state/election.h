@@ -36,7 +36,7 @@ struct election_vote {
 	 * commits, so its vote alone does not complete an election.
 	 */
 	bool may_lack_commits;
-	struct gtid_set received; /* owned */
+	struct gtid_set received_gtids; /* owned */
 };
 
 enum election_outcome {
@@ -73,12 +73,12 @@ enum data_verdict {
 
 struct data_facts {
 	const char *node;
-	const struct repl_state *repl;	  /* the cluster's replication state */
-	const struct repl_state *datadir; /* from quorate.state; epoch 0 without that file */
+	const struct repl_state *cluster_state; /* the cluster's replication state */
+	const struct repl_state *datadir_state; /* from quorate.state; epoch 0 without that file */
 	bool has_watermark; /* the node has a watermark; the three fields below are then valid */
 	long long watermark_epoch;
 	bool same_datadir, reaches_watermark;
-	bool errant, tainted;
+	bool has_errant_gtids, data_tainted;
 };
 
 enum data_verdict data_verdict(const struct data_facts *facts);

@@ -45,14 +45,14 @@ int node_state_parse(struct node_state *state, const char *text)
 	AUTO_FREE char *copy = strdup(text);
 	char *rest = copy;
 	const char *first = strsep(&rest, "\n");
-	struct fields f = {.rest = strsep(&rest, "\n")};
+	struct fields f = {.unparsed_text = strsep(&rest, "\n")};
 	struct node_state read;
 
 	if (!rest || text[strlen(text) - 1] != '\n' || repl_state_parse(&read.repl, first))
 		return copy ? -EINVAL : -ENOMEM;
 	read.state = fields_next_choice(&f, "state=", state_names);
 	read.may_lack_commits = fields_next_number(&f, "partial=", 0, 1);
-	if (f.invalid || !line_is_key_value_list(f.rest))
+	if (f.parse_failed || !line_is_key_value_list(f.unparsed_text))
 		return -EINVAL;
 	*state = read;
 	return 0;
@@ -185,14 +185,14 @@ static void watermark_read_boot_id(struct buf *boot)
 
 void watermark_release(struct watermark *mark)
 {
-	record_release(&mark->record);
+	record_release(&mark->parsed_file);
 	*mark = (struct watermark){.position = NULL};
 }
 
 void watermark_load(struct watermark *mark, const char *instance)
 {
 	AUTO_BUF struct buf text = BUF_INIT, boot = BUF_INIT;
-	struct record *record = &mark->record;
+	struct record *record = &mark->parsed_file;
 	const char *written;
 
 	watermark_release(mark);

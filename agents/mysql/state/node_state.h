@@ -78,7 +78,7 @@ struct watermark {
 	const char *datadir_id;
 	const char *position;	      /* NULL if there is no watermark */
 	const char *durable_position; /* the part of `position` that survives a power failure */
-	struct record record;	      /* owns the strings of a loaded watermark */
+	struct record parsed_file;    /* owns the strings of a loaded watermark */
 };
 
 /*

@@ -18,7 +18,7 @@
 
 void peer_report_release(struct peer_report *report)
 {
-	gtid_release(&report->vote.received);
+	gtid_release(&report->vote.received_gtids);
 }
 
 const char *const semisync_role_names[] = {"off", "writer", "replica", NULL};
@@ -63,20 +63,21 @@ void peer_report_print(const struct peer_report *report, struct buf *text)
 		 "node=%s state=%s epoch=%lld partial=%d settled=%d ring=%" PRIu32 ":%" PRIu64
 		 " asked=%" PRIu32 ":%lld lag=%lld semi=%s waiting=%lld sync=",
 		 vote->node, state_names[report->state], vote->epoch, vote->may_lack_commits,
-		 report->may_vote, report->ring_node, report->ring_seq, report->reply_to.node,
-		 report->reply_to.number, report->lag, semisync_role_names[report->semisync],
+		 report->may_vote, report->ring_node_id, report->ring_seq, report->reply_to.node_id,
+		 report->reply_to.sequence, report->lag, semisync_role_names[report->semisync],
 		 report->waiting_commits);
-	node_names_print(&report->sync, text);
+	node_names_print(&report->sync_set, text);
 	buf_addf(text, " office=%s received=",
 		 *report->promotion_timing ? report->promotion_timing : "-");
-	gtid_print(&vote->received, text);
+	gtid_print(&vote->received_gtids, text);
 	/* Omitted in normal operation, because the first release rejects additional fields. */
-	if (report->errant_count || report->awaits_copy || report->backlog || report->longest_write)
+	if (report->errant_count || report->awaits_copy || report->apply_backlog ||
+	    report->longest_write_s)
 		buf_addf(text, " errant=%lld copying=%d", report->errant_count,
 			 report->awaits_copy);
-	if (report->backlog || report->longest_write)
-		buf_addf(text, " backlog=%lld longest_write=%lld", report->backlog,
-			 report->longest_write);
+	if (report->apply_backlog || report->longest_write_s)
+		buf_addf(text, " backlog=%lld longest_write=%lld", report->apply_backlog,
+			 report->longest_write_s);
 	if (!health->problem && !health->can_take_over && !health->reached_nodes.count &&
 	    !health->unreached_nodes.count)
 		return;
@@ -104,8 +105,8 @@ static long long parse_node_and_number(struct fields *f, const char *key, uint32
 	const char *first = strsep(&second, ":");
 	long long node = 0, number = 0;
 
-	f->invalid |= !second || num_parse(first, 0, UINT32_MAX, &node) ||
-		      num_parse(second, 0, LLONG_MAX, &number);
+	f->parse_failed |= !second || num_parse(first, 0, UINT32_MAX, &node) ||
+			   num_parse(second, 0, LLONG_MAX, &number);
 	*ret_node = (uint32_t)node;
 	return number;
 }
@@ -141,36 +142,36 @@ int peer_report_parse(struct peer_report *report, const char *text, size_t lengt
 {
 	AUTO_FREE char *body = peer_message_body(text, length);
 	struct election_vote *vote = &report->vote;
-	struct fields f = {.rest = body};
+	struct fields f = {.unparsed_text = body};
 	const char *position;
 
 	if (!body)
 		return -EINVAL;
-	fields_next_copy(&f, "node=", vote->node, sizeof(vote->node));
+	fields_copy_next(&f, "node=", vote->node, sizeof(vote->node));
 	report->state = fields_next_choice(&f, "state=", state_names);
 	vote->epoch = fields_next_number(&f, "epoch=", 0, LLONG_MAX);
 	vote->may_lack_commits = fields_next_number(&f, "partial=", 0, 1);
 	report->may_vote = fields_next_number(&f, "settled=", 0, 1);
 	vote->is_final = report->may_vote && state_may_vote(report->state);
-	report->ring_seq = (uint64_t)parse_node_and_number(&f, "ring=", &report->ring_node);
-	report->reply_to.number = parse_node_and_number(&f, "asked=", &report->reply_to.node);
+	report->ring_seq = (uint64_t)parse_node_and_number(&f, "ring=", &report->ring_node_id);
+	report->reply_to.sequence = parse_node_and_number(&f, "asked=", &report->reply_to.node_id);
 	report->lag = fields_next_number(&f, "lag=", PEER_REPORT_LAG_UNKNOWN, LLONG_MAX);
 	report->semisync = fields_next_choice(&f, "semi=", semisync_role_names);
 	report->waiting_commits = fields_next_number(&f, "waiting=", 0, LLONG_MAX);
-	if (node_names_parse(&report->sync, fields_next_text(&f, "sync=")))
+	if (node_names_parse(&report->sync_set, fields_next_text(&f, "sync=")))
 		return -EINVAL;
-	fields_next_copy(&f, "office=", report->promotion_timing, sizeof(report->promotion_timing));
+	fields_copy_next(&f, "office=", report->promotion_timing, sizeof(report->promotion_timing));
 	position = fields_next_text(&f, "received=");
-	if (f.invalid || !line_is_key_value_list(f.rest) || !node_name_is_valid(vote->node) ||
-	    !promotion_timing_is_valid(report->promotion_timing))
+	if (f.parse_failed || !line_is_key_value_list(f.unparsed_text) ||
+	    !node_name_is_valid(vote->node) || !promotion_timing_is_valid(report->promotion_timing))
 		return -EINVAL;
 	report->errant_count = fields_next_number(&f, "errant=", 0, LLONG_MAX);
 	report->awaits_copy = fields_next_number(&f, "copying=", 0, 1);
-	report->backlog = fields_next_number(&f, "backlog=", 0, LLONG_MAX);
-	report->longest_write = fields_next_number(&f, "longest_write=", 0, LLONG_MAX);
+	report->apply_backlog = fields_next_number(&f, "backlog=", 0, LLONG_MAX);
+	report->longest_write_s = fields_next_number(&f, "longest_write=", 0, LLONG_MAX);
 	peer_report_parse_health(report, fields_next_text(&f, "health="));
-	vote->received.flavour = gtid_flavour_of(position, vote->received.flavour);
-	return gtid_parse(&vote->received, position) ? -EINVAL : 0;
+	vote->received_gtids.flavour = gtid_flavour_of(position, vote->received_gtids.flavour);
+	return gtid_parse(&vote->received_gtids, position) ? -EINVAL : 0;
 }
 
 size_t peer_report_parse_lines(char *text, enum gtid_flavour flavour,
@@ -179,7 +180,8 @@ size_t peer_report_parse_lines(char *text, enum gtid_flavour flavour,
 	size_t count = 0;
 
 	for (const char *line; (line = strsep(&text, "\n")) && count < NODE_NAMES_MAX;) {
-		reports[count] = (struct peer_report){.vote.received = GTID_SET_INIT(flavour)};
+		reports[count] =
+			(struct peer_report){.vote.received_gtids = GTID_SET_INIT(flavour)};
 		if (!peer_report_parse(&reports[count], line, strlen(line)))
 			count++;
 	}
@@ -188,18 +190,18 @@ size_t peer_report_parse_lines(char *text, enum gtid_flavour flavour,
 
 void peer_query_print(const struct peer_query *query, struct buf *text)
 {
-	buf_addf(text, PEER_REPORT_HEADER PEER_QUERY_PREFIX "%" PRIu32 ":%lld", query->node,
-		 query->number);
+	buf_addf(text, PEER_REPORT_HEADER PEER_QUERY_PREFIX "%" PRIu32 ":%lld", query->node_id,
+		 query->sequence);
 }
 
 int peer_query_parse(struct peer_query *query, const char *text, size_t length)
 {
 	AUTO_FREE char *body = peer_message_body(text, length);
-	struct fields f = {.rest = body};
+	struct fields f = {.unparsed_text = body};
 
 	if (body)
-		query->number = parse_node_and_number(&f, PEER_QUERY_PREFIX, &query->node);
-	return !body || f.invalid || *f.rest ? -EINVAL : 0;
+		query->sequence = parse_node_and_number(&f, PEER_QUERY_PREFIX, &query->node_id);
+	return !body || f.parse_failed || *f.unparsed_text ? -EINVAL : 0;
 }
 
 /* The table of reports ------------------------------------------------------------------------- */
@@ -208,7 +210,7 @@ static size_t peer_reports_index(const struct peer_reports *reports, uint32_t no
 {
 	size_t i = 0;
 
-	while (i < reports->count && reports->entries[i].node != node)
+	while (i < reports->count && reports->entries[i].node_id != node)
 		i++;
 	return i;
 }
@@ -224,22 +226,22 @@ int peer_reports_update(struct peer_reports *reports, uint32_t node, uint32_t pi
 		return -ENOSPC;
 	}
 	if (i == reports->count)
-		reports->entries[reports->count++] = (struct peer_entry){.node = node};
+		reports->entries[reports->count++] = (struct peer_entry){.node_id = node};
 	peer_report_release(&entry->report);
-	if (report->reply_to.node == reports->self &&
-	    report->reply_to.number > entry->answered_query)
-		entry->answered_query = report->reply_to.number;
+	if (report->reply_to.node_id == reports->local_node_id &&
+	    report->reply_to.sequence > entry->answered_query)
+		entry->answered_query = report->reply_to.sequence;
 	entry->pid = pid;
 	entry->report = *report;
 	entry->received_at = clock_ms(CLOCK_MONOTONIC);
-	report->vote.received = GTID_SET_INIT(GTID_MARIADB);
+	report->vote.received_gtids = GTID_SET_INIT(GTID_MARIADB);
 	return 0;
 }
 
 void peer_reports_save_baseline(struct peer_reports *reports)
 {
 	for (struct peer_entry *e = reports->entries; e < reports->entries + reports->count; e++)
-		(void)gtid_copy(&e->earlier_position, &e->report.vote.received);
+		(void)gtid_copy(&e->earlier_position, &e->report.vote.received_gtids);
 }
 
 void peer_reports_remove(struct peer_reports *reports, uint32_t node, uint32_t pid)
@@ -258,7 +260,7 @@ void peer_reports_remove(struct peer_reports *reports, uint32_t node, uint32_t p
 void peer_reports_release(struct peer_reports *reports)
 {
 	while (reports->count)
-		peer_reports_remove(reports, reports->entries[0].node, reports->entries[0].pid);
+		peer_reports_remove(reports, reports->entries[0].node_id, reports->entries[0].pid);
 }
 
 const struct peer_entry *peer_reports_find(const struct peer_reports *reports, const char *name)

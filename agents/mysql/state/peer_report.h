@@ -59,8 +59,8 @@ struct peer_health {
 };
 
 struct peer_query {
-	uint32_t node; /* Corosync ID of the node that asks; 0: no query */
-	long long number;
+	uint32_t node_id; /* Corosync ID of the node that asks; 0: no query */
+	long long sequence;
 };
 
 struct peer_report {
@@ -69,20 +69,20 @@ struct peer_report {
 	enum server_state state;
 	/* The position includes every commit that the node acknowledged (server/status.h). */
 	bool may_vote;
-	uint32_t ring_node;
+	uint32_t ring_node_id;
 	uint64_t ring_seq;
 	struct peer_query reply_to;
 	long long lag;		/* seconds, or PEER_REPORT_LAG_UNKNOWN */
 	long long errant_count; /* number of transactions that were written on this replica */
 	bool awaits_copy; /* waits for a full copy, and acknowledges nothing before its next start */
 	/* Unapplied transactions, if the receiver stops or the applier is slow. */
-	long long backlog;
-	long long longest_write; /* the primary's sessions_longest_write() */
+	long long apply_backlog;
+	long long longest_write_s; /* the primary's sessions_longest_write() */
 	struct peer_health health;
 	enum semisync_role semisync;
 	long long waiting_commits; /* number of commits that wait for an acknowledgement */
 	/* The in-sync set as this node knows it; the primary's report is authoritative. */
-	struct node_names sync;
+	struct node_names sync_set;
 	/* The timing of this node's promotion (roles/promote.c), or "-". */
 	char promotion_timing[PROMOTION_TIMING_TEXT_MAX];
 };
@@ -107,7 +107,7 @@ int peer_query_parse(struct peer_query *query, const char *text, size_t length);
 #define AUTO_PEER_REPORT CLEANUP(peer_report_release)
 
 struct peer_entry {
-	uint32_t node, pid; /* Corosync's identifiers for the watcher */
+	uint32_t node_id, pid; /* Corosync's identifiers for the watcher */
 	struct peer_report report;
 	/* Identifies this node's latest request for a report that the peer has answered, or 0. */
 	long long answered_query;
@@ -119,7 +119,7 @@ struct peer_entry {
 struct peer_reports {
 	struct peer_entry entries[NODE_NAMES_MAX]; /* their positions are owned */
 	size_t count;
-	uint32_t self; /* this node's Corosync ID, which identifies its queries */
+	uint32_t local_node_id; /* this node's Corosync ID, which identifies its queries */
 };
 
 /* Replaces the node's report. If the table is full, releases the report and returns -ENOSPC. */

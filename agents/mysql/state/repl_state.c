@@ -13,29 +13,29 @@
 
 char *fields_next_text(struct fields *f, const char *key)
 {
-	char *value = f->rest, *end;
+	char *value = f->unparsed_text, *end;
 
 	if (strncmp(value, key, strlen(key))) {
-		f->invalid = true;
+		f->parse_failed = true;
 		return strchr(value, '\0');
 	}
 	value += strlen(key);
 	end = strchrnul(value, ' ');
-	f->rest = *end ? end + 1 : end;
+	f->unparsed_text = *end ? end + 1 : end;
 	*end = '\0';
 	return value;
 }
 
-void fields_next_copy(struct fields *f, const char *key, char *to, size_t size)
+void fields_copy_next(struct fields *f, const char *key, char *to, size_t size)
 {
-	f->invalid |= (size_t)snprintf(to, size, "%s", fields_next_text(f, key)) >= size;
+	f->parse_failed |= (size_t)snprintf(to, size, "%s", fields_next_text(f, key)) >= size;
 }
 
 long long fields_next_number(struct fields *f, const char *key, long long min, long long max)
 {
 	long long number = 0;
 
-	f->invalid |= num_parse(fields_next_text(f, key), min, max, &number) != 0;
+	f->parse_failed |= num_parse(fields_next_text(f, key), min, max, &number) != 0;
 	return number;
 }
 
@@ -46,29 +46,29 @@ int fields_next_choice(struct fields *f, const char *key, const char *const name
 	for (int i = 0; names[i]; i++)
 		if (!strcmp(names[i], value))
 			return i;
-	f->invalid = true;
+	f->parse_failed = true;
 	return 0;
 }
 
 static bool repl_state_is_valid(const struct repl_state *repl)
 {
-	return (repl->epoch ? node_names_has(&repl->sync, repl->primary) : !*repl->primary) &&
-	       node_names_has_all(&repl->acks, &repl->sync);
+	return (repl->epoch ? node_names_has(&repl->sync_set, repl->primary) : !*repl->primary) &&
+	       node_names_has_all(&repl->ack_nodes, &repl->sync_set);
 }
 
 int repl_state_parse(struct repl_state *repl, const char *text)
 {
 	AUTO_FREE char *copy = strdup(text);
-	struct fields f = {.rest = copy};
+	struct fields f = {.unparsed_text = copy};
 	struct repl_state read = {.epoch = 0};
 
 	if (!copy)
 		return -ENOMEM;
 	read.epoch = fields_next_number(&f, "epoch=", 0, LLONG_MAX - 1);
-	fields_next_copy(&f, "writer=", read.primary, sizeof(read.primary));
-	if (node_names_parse(&read.sync, fields_next_text(&f, "sync=")) ||
-	    node_names_parse(&read.acks, fields_next_text(&f, "acks=")) || f.invalid ||
-	    !line_is_key_value_list(f.rest) || !repl_state_is_valid(&read))
+	fields_copy_next(&f, "writer=", read.primary, sizeof(read.primary));
+	if (node_names_parse(&read.sync_set, fields_next_text(&f, "sync=")) ||
+	    node_names_parse(&read.ack_nodes, fields_next_text(&f, "acks=")) || f.parse_failed ||
+	    !line_is_key_value_list(f.unparsed_text) || !repl_state_is_valid(&read))
 		return -EINVAL;
 	*repl = read;
 	return 0;
@@ -77,28 +77,29 @@ int repl_state_parse(struct repl_state *repl, const char *text)
 void repl_state_print(const struct repl_state *repl, struct buf *text)
 {
 	buf_addf(text, "epoch=%lld writer=%s sync=", repl->epoch, repl->primary);
-	node_names_print(&repl->sync, text);
+	node_names_print(&repl->sync_set, text);
 	buf_adds(text, " acks=");
-	node_names_print(&repl->acks, text);
+	node_names_print(&repl->ack_nodes, text);
 }
 
 int repl_state_parse_full(struct repl_state *repl, const char *text)
 {
 	const char *version = strstr(text, " revision=");
 	AUTO_FREE char *copy = version ? strdup(version + 1) : NULL;
-	struct fields f = {.rest = copy};
+	struct fields f = {.unparsed_text = copy};
 	struct repl_state read;
 
 	if (!copy || repl_state_parse(&read, text))
 		return -EINVAL;
 	read.revision = fields_next_number(&f, "revision=", 0, LLONG_MAX - 1);
-	read.forced = fields_next_number(&f, "forced=", 0, 1);
-	if (!strncmp(f.rest, "superseded=", 11)) /* obsolete, but stored files may contain it */
+	read.election_forced = fields_next_number(&f, "forced=", 0, 1);
+	if (!strncmp(f.unparsed_text,
+		     "superseded=", 11)) /* obsolete, but stored files may contain it */
 		(void)fields_next_text(&f, "superseded=");
-	fields_next_copy(&f, "floor=", read.min_position, sizeof(read.min_position));
-	fields_next_copy(&f, "events=", read.disabled_events, sizeof(read.disabled_events));
+	fields_copy_next(&f, "floor=", read.min_position, sizeof(read.min_position));
+	fields_copy_next(&f, "events=", read.disabled_events, sizeof(read.disabled_events));
 	/* The values are passed to Pacemaker's tools, and read back from their quoted output. */
-	if (f.invalid || strchr(read.min_position, '"') || strchr(read.disabled_events, '"'))
+	if (f.parse_failed || strchr(read.min_position, '"') || strchr(read.disabled_events, '"'))
 		return -EINVAL;
 	read.min_transactions = fields_next_number(&f, "floor_size=", 0, LLONG_MAX);
 	*repl = read;
@@ -108,8 +109,8 @@ int repl_state_parse_full(struct repl_state *repl, const char *text)
 void repl_state_print_full(const struct repl_state *repl, struct buf *text)
 {
 	repl_state_print(repl, text);
-	buf_addf(text, " revision=%lld forced=%d floor=%s events=%s", repl->revision, repl->forced,
-		 repl->min_position, repl->disabled_events);
+	buf_addf(text, " revision=%lld forced=%d floor=%s events=%s", repl->revision,
+		 repl->election_forced, repl->min_position, repl->disabled_events);
 	if (repl->min_transactions)
 		buf_addf(text, " floor_size=%lld", repl->min_transactions);
 }
@@ -148,18 +149,19 @@ bool repl_state_min_position_reached(const struct repl_state *repl, const struct
 bool repl_state_equal(const struct repl_state *a, const struct repl_state *b)
 {
 	return a->epoch == b->epoch && !strcmp(a->primary, b->primary) &&
-	       node_names_equal(&a->sync, &b->sync) && node_names_equal(&a->acks, &b->acks);
+	       node_names_equal(&a->sync_set, &b->sync_set) &&
+	       node_names_equal(&a->ack_nodes, &b->ack_nodes);
 }
 
 struct repl_state repl_state_next_epoch(const struct repl_state *repl, const char *node,
 					const struct node_names *voters)
 {
-	struct repl_state next = {.epoch = repl->epoch + 1, .acks = *voters};
+	struct repl_state next = {.epoch = repl->epoch + 1, .ack_nodes = *voters};
 
 	(void)snprintf(next.primary, sizeof(next.primary), "%s", node);
 	memcpy(next.disabled_events, repl->disabled_events, sizeof(next.disabled_events));
-	(void)node_names_add(&next.sync, node);
-	(void)node_names_add(&next.acks, node);
+	(void)node_names_add(&next.sync_set, node);
+	(void)node_names_add(&next.ack_nodes, node);
 	return next;
 }
 
@@ -173,33 +175,33 @@ int repl_state_add_to_acks(struct repl_state *repl, const char *primary, const c
 {
 	if (!repl_state_may_change(repl, primary, node))
 		return -EPERM;
-	return node_names_has(&repl->acks, node) ? 0 : node_names_add(&repl->acks, node);
+	return node_names_has(&repl->ack_nodes, node) ? 0 : node_names_add(&repl->ack_nodes, node);
 }
 
 int repl_state_add_to_sync(struct repl_state *repl, const char *primary, const char *node)
 {
-	if (!repl_state_may_change(repl, primary, node) || !node_names_has(&repl->acks, node))
+	if (!repl_state_may_change(repl, primary, node) || !node_names_has(&repl->ack_nodes, node))
 		return -EPERM;
-	return node_names_has(&repl->sync, node) ? 0 : node_names_add(&repl->sync, node);
+	return node_names_has(&repl->sync_set, node) ? 0 : node_names_add(&repl->sync_set, node);
 }
 
 int repl_state_remove_node(struct repl_state *repl, const char *primary, const char *node)
 {
 	if (!repl_state_may_change(repl, primary, node))
 		return -EPERM;
-	node_names_remove(&repl->sync, node);
-	node_names_remove(&repl->acks, node);
+	node_names_remove(&repl->sync_set, node);
+	node_names_remove(&repl->ack_nodes, node);
 	return 0;
 }
 
 bool repl_state_needs_relay_log(const struct repl_state *repl, const char *node,
 				const struct repl_state *own)
 {
-	if (repl->trust == TRUST_CIB_ONLY)
+	if (repl->freshness == TRUST_CIB_ONLY)
 		return true;
-	if (!node_names_has(&repl->acks, node) || !strcmp(repl->primary, node))
+	if (!node_names_has(&repl->ack_nodes, node) || !strcmp(repl->primary, node))
 		return false;
-	return own->epoch == repl->epoch || node_names_has(&repl->sync, node) ||
+	return own->epoch == repl->epoch || node_names_has(&repl->sync_set, node) ||
 	       (own->epoch + 1 == repl->epoch && !strcmp(own->primary, repl->primary));
 }
 
@@ -208,12 +210,12 @@ bool repl_state_needs_relay_log(const struct repl_state *repl, const char *node,
 void repl_state_copies_add_announced(struct repl_state_copies *copies, const char *node,
 				     const struct repl_state *repl)
 {
-	if (repl_state_is_newer(repl, &copies->announced)) {
-		copies->announced = *repl;
-		copies->version_holders.count = 0;
+	if (repl_state_is_newer(repl, &copies->attrd_copy)) {
+		copies->attrd_copy = *repl;
+		copies->up_to_date_nodes.count = 0;
 	}
-	if (!repl_state_is_newer(&copies->announced, repl))
-		(void)node_names_add(&copies->version_holders, node);
+	if (!repl_state_is_newer(&copies->attrd_copy, repl))
+		(void)node_names_add(&copies->up_to_date_nodes, node);
 }
 
 void repl_state_copies_add_stored(struct repl_state_copies *copies, const char *node,
@@ -221,8 +223,8 @@ void repl_state_copies_add_stored(struct repl_state_copies *copies, const char *
 {
 	if (repl->revision)
 		(void)node_names_add(&copies->storing_nodes, node);
-	if (repl_state_is_newer(repl, &copies->stored))
-		copies->stored = *repl;
+	if (repl_state_is_newer(repl, &copies->disk_copy))
+		copies->disk_copy = *repl;
 }
 
 /*
@@ -236,8 +238,8 @@ static bool cib_option_is_contradicted(const struct repl_state_copies *copies,
 	const char *claimed = copies->cib_option.primary;
 
 	return node_names_has(&copies->storing_nodes, claimed) ||
-	       !node_names_has(&copies->configured, claimed) ||
-	       (copies->primary && latest == &copies->announced &&
+	       !node_names_has(&copies->configured_nodes, claimed) ||
+	       (copies->primary && latest == &copies->attrd_copy &&
 		!strcmp(copies->primary, latest->primary));
 }
 
@@ -246,37 +248,39 @@ static struct repl_state repl_state_with_trust(const struct repl_state *repl,
 {
 	struct repl_state resolved = *repl;
 
-	resolved.trust = trust;
+	resolved.freshness = trust;
 	return resolved;
 }
 
-static struct repl_state resolve_unversioned(const struct repl_state_copies *copies)
+static struct repl_state resolve_without_revision(const struct repl_state_copies *copies)
 {
-	const struct repl_state *known =
-		copies->datadir.epoch > copies->stored.epoch ? &copies->datadir : &copies->stored;
+	const struct repl_state *known = copies->datadir_copy.epoch > copies->disk_copy.epoch ?
+						 &copies->datadir_copy :
+						 &copies->disk_copy;
 
 	if (copies->cib_option.epoch < known->epoch)
 		return repl_state_with_trust(known, TRUST_MAY_BE_STALE);
 	if (copies->cib_option.epoch)
 		return repl_state_with_trust(&copies->cib_option, TRUST_CURRENT);
-	return (struct repl_state){.sync = copies->configured, .acks = copies->configured};
+	return (struct repl_state){.sync_set = copies->configured_nodes,
+				   .ack_nodes = copies->configured_nodes};
 }
 
 struct repl_state repl_state_resolve(const struct repl_state_copies *copies)
 {
 	const struct repl_state *option = &copies->cib_option;
-	const bool announced = copies->announced.epoch &&
-			       !repl_state_is_newer(&copies->stored, &copies->announced);
-	const struct repl_state *latest = announced ? &copies->announced : &copies->stored;
+	const bool announced = copies->attrd_copy.epoch &&
+			       !repl_state_is_newer(&copies->disk_copy, &copies->attrd_copy);
+	const struct repl_state *latest = announced ? &copies->attrd_copy : &copies->disk_copy;
 
 	if (!latest->revision)
-		return resolve_unversioned(copies);
+		return resolve_without_revision(copies);
 	if (option->epoch > latest->epoch) {
 		/*
 		 * An earlier release recorded its epoch only in the data directory. On a node with a
 		 * stored copy, a directory from a later epoch was copied there, and proves nothing.
 		 */
-		if (copies->no_local_copy && option->epoch == copies->datadir.epoch)
+		if (copies->no_local_copy && option->epoch == copies->datadir_copy.epoch)
 			return repl_state_with_trust(option, TRUST_CURRENT);
 		if (!cib_option_is_contradicted(copies, latest))
 			return repl_state_with_trust(option, TRUST_CIB_ONLY);
@@ -287,13 +291,13 @@ struct repl_state repl_state_resolve(const struct repl_state_copies *copies)
 const char *repl_state_unconfirmed_node(const struct repl_state *repl,
 					const struct node_names *answered)
 {
-	for (size_t i = 0; repl->trust != TRUST_CURRENT && i < repl->sync.count; i++)
-		if (!node_names_has(answered, repl->sync.names[i]))
-			return repl->sync.names[i];
+	for (size_t i = 0; repl->freshness != TRUST_CURRENT && i < repl->sync_set.count; i++)
+		if (!node_names_has(answered, repl->sync_set.names[i]))
+			return repl->sync_set.names[i];
 	return NULL;
 }
 
 bool repl_state_is_storable(const struct repl_state *repl)
 {
-	return repl->revision || (repl->epoch && repl->trust == TRUST_CURRENT);
+	return repl->revision || (repl->epoch && repl->freshness == TRUST_CURRENT);
 }

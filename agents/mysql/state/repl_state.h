@@ -21,15 +21,15 @@ struct gtid_set;
 /*
  * Reads a line of space-separated KEY=VALUE fields in a fixed order, and modifies it. Each function
  * consumes the next field if it starts with `key`. After a missing field or an invalid value, it sets
- * `invalid` and returns "" or 0, so a parser checks once, before its optional fields.
+ * `parse_failed` and returns "" or 0, so a parser checks once, before its optional fields.
  */
 struct fields {
-	char *rest;
-	bool invalid;
+	char *unparsed_text;
+	bool parse_failed;
 };
 
 char *fields_next_text(struct fields *f, const char *key);
-void fields_next_copy(struct fields *f, const char *key, char *to, size_t size);
+void fields_copy_next(struct fields *f, const char *key, char *to, size_t size);
 long long fields_next_number(struct fields *f, const char *key, long long min, long long max);
 int fields_next_choice(struct fields *f, const char *key,
 		       const char *const names[]); /* ends with NULL */
@@ -60,16 +60,16 @@ struct repl_state {
 	long long epoch;    /* incremented by every promotion */
 	long long revision; /* incremented by every write; 0 if the source has no revision field */
 	char primary[NODE_NAME_MAX]; /* the primary; "" in epoch 0 */
-	struct node_names sync, acks;
+	struct node_names sync_set, ack_nodes;
 	/*
-	 * Set by force-election: the administrator has accepted the data on the nodes in `acks` as
+	 * Set by force-election: the administrator has accepted the data on the nodes in `ack_nodes` as
 	 * complete.
 	 */
-	bool forced;
+	bool election_forced;
 	char min_position[REPL_STATE_FIELD_MAX]; /* the next primary must contain it; may be "" */
 	long long min_transactions;		 /* its size, if only a part of it fits; or 0 */
 	char disabled_events[REPL_STATE_FIELD_MAX]; /* see roles/events.c; "" if unknown */
-	enum repl_state_trust trust;
+	enum repl_state_trust freshness;
 };
 
 /*
@@ -130,13 +130,14 @@ bool repl_state_needs_relay_log(const struct repl_state *repl, const char *node,
 
 /* All known copies of the replication state. Epoch 0 stands for a missing or unreadable one. */
 struct repl_state_copies {
-	struct repl_state announced; /* the latest copy in pacemaker-attrd's memory */
-	struct repl_state stored; /* the latest copy on the disk of a node that runs the resource */
-	struct repl_state cib_option;	   /* the CIB option */
-	struct repl_state datadir;	   /* from this node's quorate.state */
-	struct node_names version_holders; /* nodes that hold the announced version */
-	struct node_names storing_nodes;   /* nodes that store a versioned copy */
-	struct node_names configured;
+	struct repl_state attrd_copy; /* the latest copy in pacemaker-attrd's memory */
+	struct repl_state
+		disk_copy; /* the latest copy on the disk of a node that runs the resource */
+	struct repl_state cib_option;	    /* the CIB option */
+	struct repl_state datadir_copy;	    /* from this node's quorate.state */
+	struct node_names up_to_date_nodes; /* nodes that hold the announced version */
+	struct node_names storing_nodes;    /* nodes that store a versioned copy */
+	struct node_names configured_nodes;
 	const char *primary; /* a node that is known to accept writes, or NULL */
 	bool no_local_copy;  /* this node has stored no copy yet, as after an upgrade */
 };

@@ -30,11 +30,11 @@
 
 struct tool {
 	const char *argv[10];
-	const char *name; /* for messages; NULL: argv[0] */
-	bool query;	  /* treat "no such object" as success, with empty output */
+	const char *name;   /* for messages; NULL: argv[0] */
+	bool missing_is_ok; /* treat "no such object" as success, with empty output */
 	struct buf output;
 	struct spawn spawn;
-	int result;
+	int spawn_error;
 };
 
 struct tools {
@@ -47,7 +47,7 @@ struct tools {
 static int tool_finish(struct tool *tool, const struct deadline *deadline, struct fault *fault)
 {
 	const char *name = tool->name ? tool->name : tool->argv[0];
-	int status = 0, code, r = tool->result;
+	int status = 0, code, r = tool->spawn_error;
 
 	while (!r) {
 		const struct deadline attempt = deadline_within(deadline, TOOL_ATTEMPT_TIMEOUT_MS);
@@ -59,7 +59,8 @@ static int tool_finish(struct tool *tool, const struct deadline *deadline, struc
 		r = spawn_begin(tool->argv, &tool->spawn);
 	}
 	code = r ? 0 : spawn_exit_code(status);
-	if (tool->query && (code == CRM_EX_NOSUCH || code == CRM_EX_CONFIG || code == ENXIO))
+	if (tool->missing_is_ok &&
+	    (code == CRM_EX_NOSUCH || code == CRM_EX_CONFIG || code == ENXIO))
 		buf_clear(&tool->output);
 	else if (r || code)
 		return spawn_check_exit_status(name, r, status, &tool->output, fault);
@@ -78,7 +79,7 @@ static int tools_run(struct tools *tools, const struct deadline *deadline, struc
 
 	for (struct tool *tool = tools->list; tool < tools->list + tools->count; tool++) {
 		tool->output = BUF_INIT;
-		tool->result = spawn_begin(tool->argv, &tool->spawn);
+		tool->spawn_error = spawn_begin(tool->argv, &tool->spawn);
 	}
 	for (size_t i = 0; i < tools->count; i++) {
 		const int r = tool_finish(&tools->list[i], deadline, first ? NULL : fault);
@@ -109,7 +110,7 @@ static struct tool attribute_query_tool(const char *name)
 {
 	return (struct tool){.argv = NODE_ATTRIBUTE_QUERY_ALL(name),
 			     .name = NODE_ATTRIBUTE_PROGRAM,
-			     .query = true};
+			     .missing_is_ok = true};
 }
 
 void store_parse_attributes(char *output, struct repl_state_copies *copies, store_add_copy *add)
@@ -135,13 +136,13 @@ static int store_read_attribute(const struct repl_store *store, const char *kind
 	return r;
 }
 
-int store_read(const struct repl_store *store, struct repl_state_copies *copies)
+int store_read_copies(const struct repl_store *store, struct repl_state_copies *copies)
 {
 	char option[STORE_ATTRIBUTE_NAME_MAX], current[STORE_ATTRIBUTE_NAME_MAX];
 	AUTO_TOOLS struct tools tools = {
 		{{.argv = {CRM_ATTRIBUTE_PATH, "--type", "crm_config", "--name",
 			   store_attribute_name(store, "ledger", option), "-G", "-q"},
-		  .query = true},
+		  .missing_is_ok = true},
 		 attribute_query_tool(store_attribute_name(store, "current", current))},
 		2};
 	struct repl_state own;
@@ -154,14 +155,14 @@ int store_read(const struct repl_store *store, struct repl_state_copies *copies)
 	r = repl_state_load(store->instance, &own);
 	copies->no_local_copy = r == -ENOENT;
 	if (!r)
-		repl_state_copies_add_stored(copies, store->self, &own);
+		repl_state_copies_add_stored(copies, store->local_node, &own);
 	r = tools_run(&tools, store->deadline, store->fault);
 	if (r)
 		return r;
 	(void)repl_state_parse(&copies->cib_option, tools.list[0].output.data);
 	store_parse_attributes(tools.list[1].output.data, copies, repl_state_copies_add_announced);
-	if (copies->announced.epoch && copies->cib_option.epoch <= copies->announced.epoch &&
-	    !repl_state_is_newer(&copies->stored, &copies->announced))
+	if (copies->attrd_copy.epoch && copies->cib_option.epoch <= copies->attrd_copy.epoch &&
+	    !repl_state_is_newer(&copies->disk_copy, &copies->attrd_copy))
 		return 0;
 	return store_read_attribute(store, "stored", copies, repl_state_copies_add_stored);
 }
@@ -181,12 +182,12 @@ static int store_await_delivery(const struct repl_store *store, const struct nod
 
 		if (r)
 			return r;
-		if (!repl_state_is_newer(repl, &seen.announced)) {
-			if (!repl_state_equal(repl, &seen.announced))
+		if (!repl_state_is_newer(repl, &seen.attrd_copy)) {
+			if (!repl_state_equal(repl, &seen.attrd_copy))
 				return fault_set(
 					store->fault, FAULT_GENERIC, -ESTALE,
 					"cannot update the replication state: another node changed it concurrently");
-			if (node_names_has_all(&seen.version_holders, members))
+			if (node_names_has_all(&seen.up_to_date_nodes, members))
 				return 0;
 			if (pause == STORE_POLL_MAX_INTERVAL_MS)
 				return fault_set(
@@ -218,7 +219,7 @@ int store_announce_repl_state(const struct repl_store *store, const struct node_
 	int r;
 
 	repl->revision++;
-	repl->trust = TRUST_CURRENT;
+	repl->freshness = TRUST_CURRENT;
 	repl_state_print_full(repl, &text);
 	(void)store_attribute_name(store, "current", name);
 	for (; tools.count < members->count; tools.count++)

@@ -21,13 +21,13 @@
 
 struct repl_store {
 	const char *instance; /* OCF_RESOURCE_INSTANCE */
-	const char *self;
+	const char *local_node;
 	const struct deadline *deadline;
 	struct fault *fault;
 };
 
 /* Reads all three kinds of copies of the replication state into *copies. Changes nothing. */
-int store_read(const struct repl_store *store, struct repl_state_copies *copies);
+int store_read_copies(const struct repl_store *store, struct repl_state_copies *copies);
 
 /*
  * Increments the revision and sets the state as a private node attribute of every node in

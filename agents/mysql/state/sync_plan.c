@@ -6,8 +6,8 @@
 
 bool sync_plan_may_commit_alone(const struct repl_state *repl, const struct sync_facts *facts)
 {
-	for (size_t i = 0; !facts->majority && i < facts->unfenced.count; i++)
-		if (node_names_has(&repl->acks, facts->unfenced.names[i]))
+	for (size_t i = 0; !facts->has_majority && i < facts->unfenced_nodes.count; i++)
+		if (node_names_has(&repl->ack_nodes, facts->unfenced_nodes.names[i]))
 			return false;
 	return true;
 }
@@ -19,39 +19,39 @@ bool sync_plan_may_commit_alone(const struct repl_state *repl, const struct sync
  */
 static bool sync_plan_update_ack_set(struct repl_state *next, const struct sync_facts *facts)
 {
-	const struct node_names before = next->acks;
+	const struct node_names before = next->ack_nodes;
 
-	for (size_t i = 0; i < facts->running.count; i++)
-		(void)repl_state_add_to_acks(next, next->primary, facts->running.names[i]);
-	for (size_t i = 0; i < facts->stopped.count; i++)
-		(void)repl_state_remove_node(next, next->primary, facts->stopped.names[i]);
-	for (size_t i = 0; i < facts->starting.count; i++)
-		(void)repl_state_add_to_acks(next, next->primary, facts->starting.names[i]);
-	return !node_names_has_all(&next->acks, &before);
+	for (size_t i = 0; i < facts->running_nodes.count; i++)
+		(void)repl_state_add_to_acks(next, next->primary, facts->running_nodes.names[i]);
+	for (size_t i = 0; i < facts->stopped_nodes.count; i++)
+		(void)repl_state_remove_node(next, next->primary, facts->stopped_nodes.names[i]);
+	for (size_t i = 0; i < facts->starting_nodes.count; i++)
+		(void)repl_state_add_to_acks(next, next->primary, facts->starting_nodes.names[i]);
+	return !node_names_has_all(&next->ack_nodes, &before);
 }
 
 struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync_facts *facts)
 {
-	struct sync_plan plan = {.repl = *repl};
-	struct repl_state *next = &plan.repl;
+	struct sync_plan plan = {.next_state = *repl};
+	struct repl_state *next = &plan.next_state;
 	/*
 	 * A removed node may have been the only replica that held some commit. The others then stay
 	 * in sync only if they have caught up.
 	 */
 	const bool left = sync_plan_update_ack_set(next, facts);
 
-	for (size_t i = 0; i < next->acks.count; i++) {
-		const char *node = next->acks.names[i];
+	for (size_t i = 0; i < next->ack_nodes.count; i++) {
+		const char *node = next->ack_nodes.names[i];
 		const bool usable = !facts->commits_stalled &&
-				    !node_names_has(&facts->unfit, node) &&
-				    !node_names_has(&facts->starting, node);
-		const bool caught_up = node_names_has(&facts->caught_up, node);
+				    !node_names_has(&facts->broken_replicas, node) &&
+				    !node_names_has(&facts->starting_nodes, node);
+		const bool caught_up = node_names_has(&facts->caught_up_nodes, node);
 
 		if (!strcmp(node, next->primary))
 			continue;
 		if (!usable || !facts->requires_ack ||
 		    ((left || facts->replica_overdue) && !caught_up))
-			node_names_remove(&next->sync, node);
+			node_names_remove(&next->sync_set, node);
 		if (!usable || facts->joins_blocked)
 			continue;
 		/*
@@ -61,10 +61,10 @@ struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync
 		if (caught_up && facts->requires_ack)
 			(void)repl_state_add_to_sync(next, next->primary, node);
 		plan.requires_ack |= caught_up || (facts->requires_ack &&
-						   node_names_has(&facts->connected, node));
+						   node_names_has(&facts->connected_nodes, node));
 	}
-	plan.requires_ack |= next->sync.count > 1;
+	plan.requires_ack |= next->sync_set.count > 1;
 	if (facts->requires_ack && !plan.requires_ack && !sync_plan_may_commit_alone(next, facts))
-		return (struct sync_plan){.repl = *repl, .requires_ack = true};
+		return (struct sync_plan){.next_state = *repl, .requires_ack = true};
 	return plan;
 }

@@ -17,20 +17,21 @@ struct sync_facts {
 	bool commits_stalled; /* commits have waited for too long */
 	bool replica_overdue; /* an in-sync replica has been disconnected for too long */
 	bool joins_blocked;   /* commits stalled repeatedly, so no replica may join yet */
-	bool majority;	      /* no other partition can have quorum */
+	bool has_majority;    /* no other partition can have quorum */
 
-	struct node_names stopped;   /* cannot acknowledge before its next start */
-	struct node_names starting;  /* about to be started by Pacemaker */
-	struct node_names running;   /* its server is running, or may be */
-	struct node_names down;	     /* its watcher sees no server */
-	struct node_names unfenced;  /* has left the cluster and is not known to be down */
-	struct node_names unfit;     /* has errant transactions, or cannot replicate */
-	struct node_names connected; /* replicates from the primary and acknowledges */
-	struct node_names caught_up; /* connected, and has received all of the primary's commits */
+	struct node_names stopped_nodes;   /* cannot acknowledge before its next start */
+	struct node_names starting_nodes;  /* about to be started by Pacemaker */
+	struct node_names running_nodes;   /* its server is running, or may be */
+	struct node_names down_nodes;	   /* its watcher sees no server */
+	struct node_names unfenced_nodes;  /* has left the cluster and is not known to be down */
+	struct node_names broken_replicas; /* has errant transactions, or cannot replicate */
+	struct node_names connected_nodes; /* replicates from the primary and acknowledges */
+	struct node_names
+		caught_up_nodes; /* connected, and has received all of the primary's commits */
 };
 
 struct sync_plan {
-	struct repl_state repl;
+	struct repl_state next_state;
 	bool requires_ack; /* commits require an acknowledgement */
 };
 

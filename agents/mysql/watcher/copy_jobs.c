@@ -35,7 +35,7 @@ static const struct privileges copy_job_privileges = {
 static void copy_job_print(const struct copy_job *job, struct buf *text)
 {
 	buf_addf(text, "%sfull copy ", text->length ? "; " : "");
-	if (!job->active) {
+	if (!job->transferring) {
 		buf_addf(text, "is wanted%s%s", *job->error ? ", and failed: " : "", job->error);
 	} else if (!strcmp(job->status.phase, COPY_PHASE_PREPARE)) {
 		buf_addf(text, "of %s: received, preparing the backup", job->status.peer);
@@ -53,14 +53,14 @@ static void copy_job_read_line(struct copy_job *job, const char *text)
 	struct copy_status status;
 
 	if (!strcmp(text, "idle"))
-		job->active = false;
+		job->transferring = false;
 	if (!strncmp(text, "failed ", 7))
 		(void)snprintf(job->error, sizeof(job->error), "%s", text + 7);
 	if (copy_process_parse_status(text, &status))
 		return;
-	if (!job->active || strcmp(status.phase, job->status.phase) != 0)
+	if (!job->transferring || strcmp(status.phase, job->status.phase) != 0)
 		job->progress = (struct progress){.started_at = now, .logged_at = now};
-	job->active = true;
+	job->transferring = true;
 	job->status = status;
 	job->progress.bytes_done = status.bytes_done;
 	job->progress.bytes_total = status.bytes_total;
@@ -76,10 +76,10 @@ static void copy_job_on_output(bool errors, const char *bytes, size_t length, vo
 
 	for (size_t i = 0; !errors && i < length; i++) {
 		if (bytes[i] == '\n') {
-			copy_job_read_line(job, job->line.data);
-			buf_clear(&job->line);
-		} else if (job->line.length < COPY_JOBS_LINE_MAX) {
-			buf_add(&job->line, &bytes[i], 1);
+			copy_job_read_line(job, job->partial_line.data);
+			buf_clear(&job->partial_line);
+		} else if (job->partial_line.length < COPY_JOBS_LINE_MAX) {
+			buf_add(&job->partial_line, &bytes[i], 1);
 		}
 	}
 }
@@ -99,14 +99,14 @@ static void copy_job_on_exit(int status, bool timed_out, void *data)
 	struct copy_jobs *jobs = &job->watcher->copies;
 
 	job->child = NULL;
-	job->active = false;
+	job->transferring = false;
 	if (job->cancelled) {
 		job->cancelled = false;
 		loop_timer_set(&job->retry.timer, 0);
 		return;
 	}
 	if (job == &jobs->repair) {
-		jobs->complete = false;
+		jobs->copy_complete = false;
 		refresh_schedule(job->watcher);
 	} else if (!status && job == &jobs->reinit) {
 		*jobs->joiner.error = '\0';
@@ -114,8 +114,8 @@ static void copy_job_on_exit(int status, bool timed_out, void *data)
 		loop_timer_set(&jobs->joiner.retry.timer, 0);
 		refresh_schedule(job->watcher);
 	} else if (!status && job == &jobs->joiner) {
-		jobs->wanted = false;
-		jobs->complete = true;
+		jobs->copy_requested = false;
+		jobs->copy_complete = true;
 	}
 	if (!status)
 		return;
@@ -147,7 +147,7 @@ static int copy_job_start(struct copy_job *job)
 	if (!r) {
 		job->password_hash = hash_text(ctx.password);
 		*job->error = '\0';
-		buf_clear(&job->line);
+		buf_clear(&job->partial_line);
 		r = watcher_spawn(w, plan, &job->child, &fault);
 	}
 	if (r)
@@ -160,13 +160,14 @@ static void copy_job_on_retry(void *data)
 	struct copy_job *job = data;
 	const struct watcher *w = job->watcher;
 
-	if (job == &w->copies.donor || (w->copies.wanted && w->config->resync != RESYNC_NONE))
+	if (job == &w->copies.donor ||
+	    (w->copies.copy_requested && w->config->resync != RESYNC_NONE))
 		(void)copy_job_start(job);
 }
 
 static void copy_job_init(struct copy_job *job, struct watcher *w, const char *name)
 {
-	*job = (struct copy_job){.watcher = w, .name = name, .line = BUF_INIT};
+	*job = (struct copy_job){.watcher = w, .name = name, .partial_line = BUF_INIT};
 	retry_init(&job->retry, w->loop, COPY_RETRY_DELAY_MS, COPY_RETRY_MAX_DELAY_MS,
 		   copy_job_on_retry, job);
 }
@@ -185,7 +186,7 @@ void copy_jobs_open(struct watcher *w)
 static void copy_job_cancel(struct copy_job *job)
 {
 	job->cancelled = true;
-	job->active = false;
+	job->transferring = false;
 	(void)kill(-child_pid(job->child), SIGKILL);
 }
 
@@ -195,10 +196,10 @@ int copy_jobs_set_requested(struct watcher *w, bool wanted)
 
 	if (!w->clustered)
 		return -ENOENT;
-	if (wanted && jobs->complete && !jobs->repair.child)
+	if (wanted && jobs->copy_complete && !jobs->repair.child)
 		return 0;
-	jobs->wanted = wanted;
-	jobs->complete = false;
+	jobs->copy_requested = wanted;
+	jobs->copy_complete = false;
 	if (!wanted && jobs->joiner.child)
 		copy_job_cancel(&jobs->joiner);
 	else if (wanted && !jobs->joiner.child && !jobs->joiner.retry.timer.set)
@@ -213,32 +214,32 @@ int copy_jobs_start_repair(struct watcher *w)
 	if (!w->clustered || w->copies.repair.child)
 		return w->clustered ? 0 : -ENOENT;
 	(void)copy_jobs_set_requested(w, false);
-	w->copies.complete = copied;
+	w->copies.copy_complete = copied;
 	return copy_job_start(&w->copies.repair);
 }
 
 void copy_jobs_update_password(struct copy_jobs *jobs, const char *password)
 {
-	if (*password && jobs->donor.child && !jobs->donor.active &&
+	if (*password && jobs->donor.child && !jobs->donor.transferring &&
 	    jobs->donor.password_hash != hash_text(password))
 		copy_job_cancel(&jobs->donor);
 }
 
 bool copy_jobs_is_requested(const struct copy_jobs *jobs)
 {
-	return jobs->wanted || jobs->complete;
+	return jobs->copy_requested || jobs->copy_complete;
 }
 
 const char *copy_jobs_error(const struct copy_jobs *jobs)
 {
-	return jobs->wanted ? jobs->joiner.error : "";
+	return jobs->copy_requested ? jobs->joiner.error : "";
 }
 
 void copy_jobs_print(const struct copy_jobs *jobs, struct buf *text)
 {
-	if (jobs->joiner.active || jobs->wanted)
+	if (jobs->joiner.transferring || jobs->copy_requested)
 		copy_job_print(&jobs->joiner, text);
-	if (jobs->donor.active)
+	if (jobs->donor.transferring)
 		copy_job_print(&jobs->donor, text);
 }
 
@@ -278,7 +279,7 @@ static const char *reinit_stage(struct watcher *w, const struct buf *copy)
 	if (record_get(&w->call.run_record, RECORD_REINIT) ||
 	    record_get(&w->call.run_record, RECORD_RESYNC))
 		return "stopping replication";
-	if (s->results.verdict == DATA_VERIFIED && node_names_has(&s->repl.sync, w->self))
+	if (s->results.data_verdict == DATA_VERIFIED && node_names_has(&s->repl.sync_set, w->self))
 		return REINIT_IN_SYNC;
 	return REINIT_CATCHING_UP;
 }

@@ -29,7 +29,7 @@
 /* How long a primary that has stepped down waits for its successor. */
 #define SUCCESSOR_WAIT_TIMEOUT_MS 60000
 /* How long a storage fault explains a server's failure. MariaDB retries a write only every 60 s. */
-#define STORAGE_FAULT_AFTERMATH_MS 90000
+#define RECENT_STORAGE_FAULT_MS 90000
 
 #define WRITE_TEST_FILE "quorate.write-test"
 #define WRITE_TEST_BYTES 65536
@@ -104,9 +104,10 @@ static int health_probe_commit(struct server_job *job)
 		r = context_execute(
 			ctx,
 			"INSERT INTO %s, %lld FROM DUAL WHERE NOT @@global.read_only OR @@global.server_id <> %lld",
-			ctx->dialect->probe_insert, id, id);
+			ctx->dialect->commit_probe_insert, id, id);
 	if (!r)
-		r = context_execute(ctx, "DELETE FROM %s = %lld", ctx->dialect->probe_delete, id);
+		r = context_execute(ctx, "DELETE FROM %s = %lld", ctx->dialect->commit_probe_delete,
+				    id);
 	return r ? r : context_execute(ctx, "COMMIT");
 }
 
@@ -146,10 +147,10 @@ static void health_on_probe_done(struct watcher *w, struct server_job *job)
 	struct health *h = &w->health;
 	const enum probe_outcome outcome = health_probe_outcome(job);
 
-	if (outcome >= PROBE_STORAGE_ERROR && (int)outcome != h->probe.result)
+	if (outcome >= PROBE_STORAGE_ERROR && (int)outcome != h->commit_probe.result)
 		log_line(&w->log, LOG_WARNING, "the commit probe has failed: %s",
 			 job->call.fault.reason);
-	health_check_end(&h->probe, (int)outcome);
+	health_check_end(&h->commit_probe, (int)outcome);
 	if (!job->result)
 		health_record_commit(w);
 }
@@ -167,10 +168,11 @@ void health_start_commit_probe(struct watcher *w)
 	const struct server_job plan = {.run = health_probe_commit, .done = health_on_probe_done};
 
 	/* A probe that races with the write fence would become an errant transaction. */
-	if (w->config->commit_probe && idle && !write_fence_may_act(w) && health_is_primary(w) &&
-	    !w->server.poll_result && w->server.results.verdict == DATA_VERIFIED &&
-	    !w->server.commits_stalled && health_check_is_due(&h->probe))
-		health_check_begin(&h->probe,
+	if (w->config->commit_probe && idle && !write_fence_is_imminent(w) &&
+	    health_is_primary(w) && !w->server.poll_result &&
+	    w->server.results.data_verdict == DATA_VERIFIED && !w->server.commits_stalled &&
+	    health_check_is_due(&h->commit_probe))
+		health_check_begin(&h->commit_probe,
 				   server_job_start(w, &plan, HEALTH_JOB_TIMEOUT_MS, NULL));
 }
 
@@ -185,13 +187,13 @@ static int health_test_peer_login(struct server_job *job)
 	struct context *ctx = &job->ctx;
 
 	ctx->connect_timeout_ms = HEALTH_CONNECT_TIMEOUT_MS;
-	return context_query_peer(ctx, &ctx->nodes.nodes[job->node], HEALTH_JOB_TIMEOUT_MS, "DO 0",
-				  NULL);
+	return context_query_peer(ctx, &ctx->nodes.nodes[job->node_index], HEALTH_JOB_TIMEOUT_MS,
+				  "DO 0", NULL);
 }
 
 static void health_on_login_done(struct watcher *w, struct server_job *job)
 {
-	struct health_check *check = &w->health.logins[job->node];
+	struct health_check *check = &w->health.login_tests[job->node_index];
 	const bool failed = job->result == -ECONNREFUSED;
 	const bool known = health_check_result(check) == failed;
 
@@ -205,9 +207,10 @@ static void health_start_login_tests(struct watcher *w, bool all)
 	for (size_t i = 0; i < w->health.nodes.count; i++) {
 		const char *node = w->health.nodes.nodes[i].name;
 		const struct peer_entry *peer = peer_reports_find(&w->reports, node);
-		struct health_check *check = &w->health.logins[i];
-		const struct server_job plan = {
-			.run = health_test_peer_login, .done = health_on_login_done, .node = i};
+		struct health_check *check = &w->health.login_tests[i];
+		const struct server_job plan = {.run = health_test_peer_login,
+						.done = health_on_login_done,
+						.node_index = i};
 
 		if (peer && strcmp(node, w->self) != 0 && health_check_is_due(check) &&
 		    (all || peer->report.state == STATE_PRIMARY))
@@ -263,21 +266,21 @@ int health_test_storage(const struct command_line *line)
 
 static bool health_storage_is_failing(const struct health *h)
 {
-	const int result = health_check_result(&h->storage);
+	const int result = health_check_result(&h->storage_test);
 
 	return result == CHECK_PENDING || result == CHECK_FAILED;
 }
 
 static bool health_storage_is_untested(const struct health *h)
 {
-	return h->storage.running && health_check_result(&h->storage) == CHECK_UNKNOWN;
+	return h->storage_test.running && health_check_result(&h->storage_test) == CHECK_UNKNOWN;
 }
 
 static bool health_storage_failed_recently(const struct health *h)
 {
 	return health_storage_is_failing(h) ||
 	       (h->storage_failed_at &&
-		clock_ms(CLOCK_MONOTONIC) - h->storage_failed_at < STORAGE_FAULT_AFTERMATH_MS);
+		clock_ms(CLOCK_MONOTONIC) - h->storage_failed_at < RECENT_STORAGE_FAULT_MS);
 }
 
 /* An action that has killed the server may have restarted it during the test, or asked for that. */
@@ -287,13 +290,13 @@ static void health_report_crash_if_due(struct watcher *w)
 
 	if (health_storage_is_failing(h))
 		h->storage_failed_at = clock_ms(CLOCK_MONOTONIC);
-	if (!h->crashed || health_storage_is_untested(h))
+	if (!h->crash_unreported || health_storage_is_untested(h))
 		return;
-	h->crashed = false;
+	h->crash_unreported = false;
 	if (health_storage_failed_recently(h))
 		log_line(&w->log, LOG_WARNING,
 			 "the server has died, and the storage hangs, fails or is full");
-	else if (!w->change_job && !process_find(w->config))
+	else if (!w->server_change_job && !process_find(w->config))
 		refresh_report_failure(w, "the server has died");
 }
 
@@ -301,7 +304,7 @@ static void health_on_storage_test_done(int status, bool timed_out, void *data)
 {
 	struct watcher *w = data;
 
-	health_check_end(&w->health.storage, status != 0);
+	health_check_end(&w->health.storage_test, status != 0);
 	health_report_crash_if_due(w);
 }
 
@@ -313,22 +316,22 @@ static void health_start_storage_test(struct watcher *w)
 {
 	static const struct child_ops ops = {.done = health_on_storage_test_done};
 	const char *const argv[] = {"test-storage", w->config->user, w->config->datadir,
-				    w->server.results.log_prefixes, NULL};
+				    w->server.results.log_path_prefixes, NULL};
 	const struct child_options plan = {
 		.argv = argv, .environment = (const char *const[]){NULL}, .ops = &ops, .data = w};
 	struct child *child;
 
-	if (health_check_is_due(&w->health.storage))
-		health_check_begin(&w->health.storage, watcher_spawn(w, plan, &child, NULL));
+	if (health_check_is_due(&w->health.storage_test))
+		health_check_begin(&w->health.storage_test, watcher_spawn(w, plan, &child, NULL));
 }
 
 void health_on_server_exit(struct watcher *w)
 {
-	struct health_check *test = &w->health.storage;
+	struct health_check *test = &w->health.storage_test;
 
 	if (!test->running) /* the last result is from before the crash */
 		test->started = test->ended = 0;
-	w->health.crashed = true;
+	w->health.crash_unreported = true;
 	health_start_storage_test(w);
 	health_report_crash_if_due(w);
 }
@@ -373,22 +376,22 @@ void health_add_to_report(const struct watcher *w, struct peer_health *report)
 		report->problem = PROBLEM_STORAGE;
 	for (size_t i = 0; i < h->nodes.count; i++) {
 		const char *node = h->nodes.nodes[i].name;
-		const int result = health_check_result(&h->logins[i]);
+		const int result = health_check_result(&h->login_tests[i]);
 
 		if (result == CHECK_FAILED)
 			(void)node_names_add(&report->unreached_nodes, node);
 		else if (result != CHECK_UNKNOWN && suspect)
 			(void)node_names_add(&report->reached_nodes, node);
 	}
-	report->can_take_over = suspect && !health_check_result(&h->storage) && !report->problem &&
-				s->has_status && s->results.verdict == DATA_VERIFIED &&
-				s->status.applying;
+	report->can_take_over = suspect && !health_check_result(&h->storage_test) &&
+				!report->problem && s->has_status &&
+				s->results.data_verdict == DATA_VERIFIED && s->status.applying;
 }
 
 static void health_evaluate(struct watcher *w)
 {
 	struct health *h = &w->health;
-	const int probe = health_check_result(&h->probe);
+	const int probe = health_check_result(&h->commit_probe);
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 	const struct health_facts facts = {
 		.self = w->self,
@@ -396,7 +399,7 @@ static void health_evaluate(struct watcher *w)
 		.reports = &w->reports,
 		.node_count = h->nodes.count,
 		.now = now,
-		.timeout = w->config->health_timeout,
+		.health_timeout_ms = w->config->health_timeout,
 		.idle_ms = now - h->committed_at,
 		.stalled_ms = w->server.commits_stalled ? now - w->server.acked_at : 0,
 		.probe = probe == CHECK_PENDING ? PROBE_PENDING :
@@ -425,18 +428,18 @@ static void health_evaluate(struct watcher *w)
 		h->baseline_client_id = -1;
 	else if (h->baseline_client_id < 0)
 		h->baseline_client_id = w->server.results.last_client_id;
-	if (!next.problem_since || next.has_successor || h->failed_at)
-		h->failed_at = next.problem_since ? facts.now : 0;
+	if (!next.problem_since || next.has_successor || h->primary_failed_at)
+		h->primary_failed_at = next.problem_since ? facts.now : 0;
 	if (facts.stalled_ms ||
 	    (facts.idle_ms >= STORAGE_TEST_DELAY_MS && facts.probe != PROBE_LOCK_TIMEOUT &&
-	     (h->probe.running || facts.probe)))
+	     (h->commit_probe.running || facts.probe)))
 		health_start_storage_test(w);
 }
 
 bool health_primary_has_failed(const struct watcher *w)
 {
-	return w->health.failed_at &&
-	       clock_ms(CLOCK_MONOTONIC) - w->health.failed_at < SUCCESSOR_WAIT_TIMEOUT_MS;
+	return w->health.primary_failed_at &&
+	       clock_ms(CLOCK_MONOTONIC) - w->health.primary_failed_at < SUCCESSOR_WAIT_TIMEOUT_MS;
 }
 
 /* A server that starts before the election could win it, or vote with commits that no node can fetch. */

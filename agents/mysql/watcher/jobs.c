@@ -28,7 +28,7 @@ bool watcher_server_hangs(const struct watcher *w)
 
 void watcher_defer(struct watcher *w, unsigned tasks)
 {
-	w->deferred |= tasks;
+	w->deferred_tasks |= tasks;
 	loop_timer_set(&w->defer_timer, 0);
 }
 
@@ -53,7 +53,7 @@ static void server_job_free(void *data)
 	context_close(&job->ctx);
 	record_release(&job->call.run_record);
 	cleanup_close(&job->pidfd);
-	job->watcher->jobs--;
+	job->watcher->job_count--;
 	free(job);
 }
 
@@ -93,14 +93,14 @@ int server_job_start(struct watcher *w, const struct server_job *plan, long long
 	}
 	*job = *plan;
 	job->watcher = w;
-	job->server = w->server.pid;
+	job->server_pid = w->server.pid;
 	job->call = w->call;
 	job->call.run_record = RECORD_INIT;
 	job->call.started_config = NULL;
 	job->call.fault = FAULT_INIT;
 	job->call.lock_fd = job->pidfd = -1;
 	job->call.deadline = deadline_in(milliseconds);
-	w->jobs++;
+	w->job_count++;
 	r = blocking_job_start(w->loop, &ops, job, ret_job ? ret_job : &unused, NULL);
 	if (r)
 		server_job_free(job);
@@ -113,9 +113,9 @@ int server_job_connect(struct server_job *job)
 	const pid_t server = process_find(ctx->config);
 	int r;
 
-	if (!server || server != job->server)
+	if (!server || server != job->server_pid)
 		sql_close(&ctx->sql);
-	job->server = server;
+	job->server_pid = server;
 	if (!server)
 		return context_fail(ctx, -ESRCH, "no server is running on the data directory");
 	if (ctx->sql && !dialect_choose(sql_version(ctx->sql), ctx->fault, &ctx->dialect)) {
@@ -144,7 +144,7 @@ static int server_job_start_server(struct server_job *job)
 
 void server_job_on_recovery_done(struct watcher *w, struct server_job *job)
 {
-	w->change_job = NULL;
+	w->server_change_job = NULL;
 	if (job->result)
 		log_line(&w->log, LOG_WARNING, "cannot restart the database server: %s",
 			 job->call.fault.reason);
@@ -158,5 +158,7 @@ int server_job_recover(struct watcher *w, long long milliseconds,
 {
 	const struct server_job plan = {.run = server_job_start_server, .done = done};
 
-	return w->change_job ? 0 : server_job_start(w, &plan, milliseconds, &w->change_job);
+	return w->server_change_job ?
+		       0 :
+		       server_job_start(w, &plan, milliseconds, &w->server_change_job);
 }

@@ -18,9 +18,10 @@
  */
 static bool report_is_stale(const struct cluster_status *s, const struct peer_entry *entry)
 {
-	if (s->clustered && !s->last_query) /* the other nodes could not be queried */
+	if (s->clustered && !s->last_query_id) /* the other nodes could not be queried */
 		return strcmp(entry->report.vote.node, s->self) != 0;
-	return entry->answered_query < (entry->report.may_vote ? s->first_query : s->last_query);
+	return entry->answered_query <
+	       (entry->report.may_vote ? s->first_query_id : s->last_query_id);
 }
 
 /* What the table and the JSON object show about a node in addition to its report. */
@@ -28,7 +29,7 @@ struct output_row {
 	const char *role;
 	bool stale, in_sync;
 	long long lag;
-	uint64_t errant;
+	uint64_t errant_count;
 	struct buf position, errant_position;
 };
 
@@ -48,8 +49,9 @@ static struct output_row output_row(const struct cluster_status *s, const struct
 	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(entry->earlier_position.flavour);
 	struct output_row row = {.stale = report_is_stale(s, entry),
 				 .in_sync = sync_source &&
-					    node_names_has(&sync_source->report.sync, r->vote.node),
-				 .errant = (uint64_t)r->errant_count,
+					    node_names_has(&sync_source->report.sync_set,
+							   r->vote.node),
+				 .errant_count = (uint64_t)r->errant_count,
 				 .position = BUF_INIT,
 				 .errant_position = BUF_INIT};
 
@@ -58,17 +60,17 @@ static struct output_row output_row(const struct cluster_status *s, const struct
 		state_names[r->awaits_copy && r->state == STATE_RECEIVER_STOPPED ? STATE_DETACHED :
 										   r->state];
 	row.lag = row.stale ? PEER_REPORT_LAG_UNKNOWN : r->lag;
-	gtid_print(&r->vote.received, &row.position);
+	gtid_print(&r->vote.received_gtids, &row.position);
 	/*
 	 * The primary's position counts only if it was read after the baseline: an older one lacks
 	 * ordinary transactions that replicas have received.
 	 */
 	if (!primary || primary == entry || !primary->report.may_vote ||
-	    primary->answered_query < s->last_query ||
-	    gtid_subtract(&entry->earlier_position, &primary->report.vote.received, &errant))
+	    primary->answered_query < s->last_query_id ||
+	    gtid_subtract(&entry->earlier_position, &primary->report.vote.received_gtids, &errant))
 		return row;
 	gtid_print(&errant, &row.errant_position);
-	row.errant = MAX(row.errant, gtid_count_transactions(&errant));
+	row.errant_count = MAX(row.errant_count, gtid_count_transactions(&errant));
 	return row;
 }
 
@@ -76,8 +78,8 @@ static struct output_row output_row(const struct cluster_status *s, const struct
 struct output_failover {
 	const char *node;
 	long long epoch;
-	long long when;
-	char phases[PROMOTION_TIMING_TEXT_MAX];
+	long long promoted_at;
+	char phase_timings[PROMOTION_TIMING_TEXT_MAX];
 };
 
 static bool output_read_failover(const struct cluster_status *s, struct output_failover *failover)
@@ -85,19 +87,20 @@ static bool output_read_failover(const struct cluster_status *s, struct output_f
 	const struct peer_entry *primary = peer_reports_primary(s->reports);
 
 	failover->node = primary ? primary->report.vote.node : NULL;
-	return primary && sscanf(primary->report.promotion_timing, "%lld@%lld:%199s",
-				 &failover->epoch, &failover->when, failover->phases) == 3;
+	return primary &&
+	       sscanf(primary->report.promotion_timing, "%lld@%lld:%199s", &failover->epoch,
+		      &failover->promoted_at, failover->phase_timings) == 3;
 }
 
-static const char *output_time(time_t when, char text[40])
+static const char *output_format_time(time_t when, char text[40])
 {
 	struct tm utc;
 
 	return gmtime_r(&when, &utc) && strftime(text, 40, "%Y-%m-%dT%H:%M:%SZ", &utc) ? text : "?";
 }
 
-static const char *output_problem(const struct cluster_status *s, const struct peer_report *r,
-				  char text[PROBLEM_TEXT_MAX])
+static const char *output_problem_text(const struct cluster_status *s, const struct peer_report *r,
+				       char text[PROBLEM_TEXT_MAX])
 {
 	return primary_problem_describe(r->health.problem,
 					s->nodes ? config_find_node(s->nodes, r->vote.node) : NULL,
@@ -118,20 +121,20 @@ static void output_print_node(const struct cluster_status *s, const struct peer_
 	buf_addf(text, "%c %-16s %-10s %5lld %-7s %7s %-12s %6" PRIu64 "  %s",
 		 strcmp(r->vote.node, s->self) ? ' ' : '*', r->vote.node,
 		 row.stale ? "unknown" : row.role, r->vote.epoch, row.in_sync ? "yes" : "no", lag,
-		 semisync_labels[r->semisync], row.errant,
+		 semisync_labels[r->semisync], row.errant_count,
 		 row.position.length ? row.position.data : "-");
 	if (row.stale)
 		buf_addf(text, NOT_RESPONDING_TEXT "%s)", row.role);
 	else if (r->state == STATE_FOLLOWING && r->lag == PEER_REPORT_LAG_UNKNOWN)
 		buf_adds(text, ", replication is interrupted");
 	if (r->health.problem)
-		buf_addf(text, ", %s", output_problem(s, r, problem));
+		buf_addf(text, ", %s", output_problem_text(s, r, problem));
 	if (r->waiting_commits)
 		buf_addf(text, ", %lld commit(s) waiting for acknowledgement", r->waiting_commits);
-	if (r->backlog)
-		buf_addf(text, ", %lld transaction(s) left to apply", r->backlog);
-	if (r->longest_write)
-		buf_addf(text, ", a write has been running for %lld s", r->longest_write);
+	if (r->apply_backlog)
+		buf_addf(text, ", %lld transaction(s) left to apply", r->apply_backlog);
+	if (r->longest_write_s)
+		buf_addf(text, ", a write has been running for %lld s", r->longest_write_s);
 	if (r->vote.may_lack_commits)
 		buf_adds(text, ", crash recovery may have discarded commits");
 	if (r->awaits_copy)
@@ -159,16 +162,17 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 	for (size_t i = 0; i < s->reports->count; i++)
 		output_print_node(s, &s->reports->entries[i], text);
 	if (output_read_failover(s, &failover)) {
-		for (char *c = failover.phases; *c; c++)
+		for (char *c = failover.phase_timings; *c; c++)
 			if (*c == ',' || *c == '=')
 				*c = *c == ',' ? ';' : ' ';
 		buf_addf(text, "last failover: %s became the primary of epoch %lld at %s; ms: %s\n",
-			 failover.node, failover.epoch, output_time((time_t)failover.when, when),
-			 failover.phases);
+			 failover.node, failover.epoch,
+			 output_format_time((time_t)failover.promoted_at, when),
+			 failover.phase_timings);
 	}
-	if (s->exited_at > 0)
+	if (s->server_exited_at > 0)
 		buf_addf(text, "the local server last exited at %s\n",
-			 output_time((time_t)s->exited_at, when));
+			 output_format_time((time_t)s->server_exited_at, when));
 	if (*s->copy_progress)
 		buf_addf(text, "%s\n", s->copy_progress);
 }
@@ -176,7 +180,7 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 static json_t *output_json_failover(const struct cluster_status *s)
 {
 	struct output_failover failover;
-	char *rest = failover.phases;
+	char *rest = failover.phase_timings;
 	json_t *phases;
 
 	if (!output_read_failover(s, &failover))
@@ -190,8 +194,8 @@ static json_t *output_json_failover(const struct cluster_status *s)
 			(void)json_object_set_new(phases, phase, json_integer(milliseconds));
 	}
 	return json_pack("{s:o, s:I, s:I, s:o}", "node", json_sanitized_string(failover.node),
-			 "epoch", (json_int_t)failover.epoch, "at", (json_int_t)failover.when,
-			 "milliseconds", phases);
+			 "epoch", (json_int_t)failover.epoch, "at",
+			 (json_int_t)failover.promoted_at, "milliseconds", phases);
 }
 
 static json_t *output_json_node(const struct cluster_status *s, const struct peer_entry *entry)
@@ -207,12 +211,12 @@ static json_t *output_json_node(const struct cluster_status *s, const struct pee
 		semisync_role_names[r->semisync], "lag",
 		row.lag == PEER_REPORT_LAG_UNKNOWN ? json_null() : json_integer(r->lag), "epoch",
 		(json_int_t)r->vote.epoch, "in_sync", row.in_sync, "waiting",
-		(json_int_t)r->waiting_commits, "errant", (json_int_t)row.errant, "partial",
+		(json_int_t)r->waiting_commits, "errant", (json_int_t)row.errant_count, "partial",
 		r->vote.may_lack_commits, "settled", r->may_vote, "copying", r->awaits_copy,
-		"transactions", (json_int_t)gtid_count_transactions(&r->vote.received), "stale",
-		row.stale, "backlog", (json_int_t)r->backlog, "longest_write",
-		(json_int_t)r->longest_write, "problem", output_problem(s, r, problem), "may_vote",
-		r->may_vote);
+		"transactions", (json_int_t)gtid_count_transactions(&r->vote.received_gtids),
+		"stale", row.stale, "backlog", (json_int_t)r->apply_backlog, "longest_write",
+		(json_int_t)r->longest_write_s, "problem", output_problem_text(s, r, problem),
+		"may_vote", r->may_vote);
 }
 
 static json_t *output_json_copy(const struct copy_status *copy)
@@ -242,7 +246,7 @@ void cluster_status_print_json(const struct cluster_status *s, struct buf *text)
 			  output_json_copy(s->incoming_copy), "last_failover",
 			  output_json_failover(s), "epoch",
 			  (json_int_t)peer_reports_max_epoch(s->reports), "quorate", s->quorate,
-			  "fenced", s->write_fenced, "died", s->exited_at, "nodes", nodes,
+			  "fenced", s->write_fenced, "died", s->server_exited_at, "nodes", nodes,
 			  "primary", json_sanitized_string(name)),
 		JSON_COMPACT, text);
 }

@@ -10,10 +10,10 @@ struct cluster_status {
 	const struct config_nodes *nodes; /* may be NULL */
 	const struct peer_reports *reports;
 	/* The queries that were sent for the baseline and after it; 0 without a cluster. */
-	long long first_query, last_query;
+	long long first_query_id, last_query_id;
 	bool clustered, quorate, write_fenced;
-	double exited_at;  /* when the local server last died, in seconds since 1970; 0: never */
-	const char *error; /* error of the last local poll, or "" */
+	double server_exited_at; /* when the local server last died, in seconds since 1970; 0: never */
+	const char *error;	 /* error of the last local poll, or "" */
 	const char *copy_progress; /* the progress of a full copy from or to this node; "" */
 	const struct copy_status *incoming_copy; /* may be NULL */
 };

@@ -85,18 +85,19 @@ static int skipped_gtid_check_scan(const struct skipped_gtid_check *last,
 	if (r)
 		return fault_errno(ctx->fault, r, "cannot check for skipped transactions");
 	r = context_find_logs(ctx, LOGFILE_BINARY, &logs);
-	if (r || !*logs.index)
+	if (r || !*logs.index_path)
 		return r;
 	r = binlog_check_gaps(&sequence, &logs, last->file, (uint64_t)last->offset, ctx->fault);
 	if (r)
 		return r;
-	now->scan_pending = now->start_slave_count != last->start_slave_count || !sequence.advanced;
+	now->scan_pending = now->start_slave_count != last->start_slave_count ||
+			    !sequence.position_advanced;
 	/* The applier logs a transaction before it updates gtid_slave_pos, so that is ahead only after a skip. */
 	for (size_t i = 0; i < position.count; i++)
-		sequence.gap |=
+		sequence.found_gap |=
 			gtid_last_in_domain(&ctx->status.applied, position.ranges[i].domain).to >
 			position.ranges[i].to;
-	if (!sequence.gap)
+	if (!sequence.found_gap)
 		return 0;
 	r = poll_sum_counters(ctx, "Com_reset", &resets);
 	if (r || resets != now->reset_count) /* the log was replaced while it was read */
@@ -112,15 +113,15 @@ static int skipped_gtid_check_scan(const struct skipped_gtid_check *last,
  * Compares the server with the previous check, and taints its data directory if it has skipped a
  * transaction. Returns 0, or -errno with the fault set.
  */
-static int skipped_gtid_check_run(struct skipped_gtid_check *skipped_gtids, struct context *ctx,
-				  pid_t server)
+static int detect_skipped_gtids(struct skipped_gtid_check *skipped_gtids, struct context *ctx,
+				pid_t server)
 {
 	const struct skipped_gtid_check last = *skipped_gtids;
 	int r;
 
-	*skipped_gtids = (struct skipped_gtid_check){.server = server};
+	*skipped_gtids = (struct skipped_gtid_check){.server_pid = server};
 	if (ctx->status.executed.flavour != GTID_MARIADB || !ctx->status.read_only ||
-	    ctx->tainted || !ctx->status.has_source || !context_is_clustered(ctx) ||
+	    ctx->data_tainted || !ctx->status.has_source || !context_is_clustered(ctx) ||
 	    context_is_dual_primary(ctx))
 		return 0;
 	r = skipped_gtid_check_read(ctx, skipped_gtids);
@@ -135,7 +136,7 @@ static int skipped_gtid_check_run(struct skipped_gtid_check *skipped_gtids, stru
 	 */
 	if (!ctx->status.may_vote || last.reset_count != skipped_gtids->reset_count)
 		*skipped_gtids->file = '\0';
-	if (!*last.file || !*skipped_gtids->file || last.server != server ||
+	if (!*last.file || !*skipped_gtids->file || last.server_pid != server ||
 	    (last.start_slave_count == skipped_gtids->start_slave_count && !last.scan_pending))
 		return 0;
 	return skipped_gtid_check_scan(&last, skipped_gtids, ctx);
@@ -167,7 +168,7 @@ static void inspect_log_directories(struct server_job *job)
 	for (const char *c = tmpdir ? tmpdir : P_tmpdir; *c; c++)
 		buf_add(&paths, *c == ':' ? "/\n" : c, *c == ':' ? 2 : 1);
 	buf_adds(&paths, "/");
-	(void)snprintf(job->results.log_prefixes, sizeof(job->results.log_prefixes), "%s",
+	(void)snprintf(job->results.log_path_prefixes, sizeof(job->results.log_path_prefixes), "%s",
 		       paths.data);
 }
 
@@ -175,19 +176,19 @@ static void inspect_log_directories(struct server_job *job)
  * Both nodes find a conflict. A returning node that finds it as a replica is rebuilt, so the primary
  * that has continued alone need not report it. Between two primaries, either may be right.
  */
-static int inspect_conflicts(struct context *ctx, struct conflicts *search)
+static int inspect_write_conflicts(struct context *ctx, struct conflicts *search)
 {
 	const struct deadline limit = deadline_within(&ctx->deadline, CONFLICT_SCAN_TIMEOUT_MS);
 	struct logfile_set relay, binary;
 	uint64_t sequence;
 	int r;
 
-	if (!context_is_dual_primary(ctx) || !ctx->status.has_source || ctx->tainted)
+	if (!context_is_dual_primary(ctx) || !ctx->status.has_source || ctx->data_tainted)
 		return 0;
 	r = context_find_logs(ctx, LOGFILE_RELAY, &relay);
 	if (!r)
 		r = context_find_logs(ctx, LOGFILE_BINARY, &binary);
-	if (r || !*relay.index || !*binary.index)
+	if (r || !*relay.index_path || !*binary.index_path)
 		return r;
 	sequence = conflicts_find(search, &relay, &binary, &limit);
 	if (!sequence)
@@ -199,7 +200,7 @@ static int inspect_conflicts(struct context *ctx, struct conflicts *search)
 	if (ctx->state.state == STATE_FOLLOWING && ctx->config->resync != RESYNC_NONE)
 		return context_set_tainted(ctx, true);
 	if (ctx->state.state == STATE_FOLLOWING ||
-	    (!ctx->status.read_only && ctx->repl.sync.count > 1))
+	    (!ctx->status.read_only && ctx->repl.sync_set.count > 1))
 		context_raise_alert(
 			ctx,
 			"both primaries have changed the same row concurrently, so the servers may differ: verify them");
@@ -210,22 +211,22 @@ static int inspect_replication(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
 	struct poll_results *results = &job->results;
-	const long long limit = adjust_max_connections(&results->headroom, &ctx->status);
+	const long long limit = adjust_max_connections(&results->connection_headroom, &ctx->status);
 	AUTO_ROWS struct rows clients = ROWS_INIT;
 	int r = 0;
 
-	if (skipped_gtid_check_run(&results->skipped_gtids, ctx, job->server) ||
-	    (!job->options.query_count && inspect_conflicts(ctx, &results->conflicts)))
+	if (detect_skipped_gtids(&results->skipped_gtids, ctx, job->server_pid) ||
+	    (!job->options.query_count && inspect_write_conflicts(ctx, &results->conflicts)))
 		context_log_fault(ctx, LOG_WARNING);
 	datadir_identity(ctx->config->datadir, results->datadir_id);
-	results->verdict = eligibility_verdict(ctx);
+	results->data_verdict = eligibility_verdict(ctx);
 	results->may_vote = eligibility_may_vote(ctx);
 	results->errant_count = eligibility_errant_count(ctx);
-	results->backlog = replica_backlog(ctx);
-	results->caught_up = !results->backlog && replica_is_catching_up(ctx);
-	results->longest_write = job->options.query_count && !ctx->status.read_only ?
-					 sessions_longest_write(ctx) :
-					 0;
+	results->applier_backlog = replica_backlog(ctx);
+	results->applier_caught_up = !results->applier_backlog && replica_is_catching_up(ctx);
+	results->longest_write_s = job->options.query_count && !ctx->status.read_only ?
+					   sessions_longest_write(ctx) :
+					   0;
 	/* Writing the watermark file would delay a node that is waiting for this server's position. */
 	if (!job->options.query_count)
 		watermark_advance(ctx);
@@ -233,13 +234,13 @@ static int inspect_replication(struct server_job *job)
 		context_log(
 			ctx, LOG_WARNING,
 			"setting max_connections to %lld (configured: %lld); the limit is raised temporarily while the cluster needs connections",
-			limit, results->headroom.configured_limit);
+			limit, results->connection_headroom.configured_limit);
 		if (context_execute(ctx, "SET GLOBAL max_connections=%lld", limit))
 			context_log_fault(ctx, LOG_WARNING);
 	}
-	if (job->options.release_commits && ctx->repl.sync.count == 1)
+	if (job->options.release_commits && ctx->repl.sync_set.count == 1)
 		r = sessions_set_semisync(ctx, false);
-	if (!r && job->options.last_client_id)
+	if (!r && job->options.read_last_client_id)
 		r = context_query(
 			ctx, &clients,
 			"SELECT COALESCE(MAX(id), 0) AS id FROM information_schema.processlist "
@@ -257,37 +258,37 @@ static int inspect_server(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
 	struct server_status *status = &ctx->status;
-	const pid_t known = job->server;
+	const pid_t known = job->server_pid;
 	int r = server_job_connect(job);
 
-	if (r && job->server && context_has_role(ctx, "standby") &&
-	    (r == -ECONNREFUSED || context_recorded_value(ctx, RECORD_STARTING))) {
+	if (r && job->server_pid && context_has_role(ctx, "standby") &&
+	    (r == -ECONNREFUSED || context_recorded_value(ctx, RECORD_IN_CRASH_RECOVERY))) {
 		AUTO_BUF struct buf io = BUF_INIT;
 
 		/* No server reports its recovery over SQL, but the amount read shows progress. */
-		if (!proc_read(job->server, "io", &io) && !strncmp(io.data, "rchar:", 6))
+		if (!proc_read(job->server_pid, "io", &io) && !strncmp(io.data, "rchar:", 6))
 			fault_prefix(
 				ctx->fault,
 				"the server is starting or in crash recovery, and has read %lld MB: ",
 				strtoll(io.data + 6, NULL, 10) / 1000000);
 	}
-	if (job->server && job->server != known)
+	if (job->server_pid && job->server_pid != known)
 		job->pidfd = process_open_pidfd(ctx->config);
 	if (!r)
 		r = poll_sum_counters(ctx, "Threads_connected", &status->connections);
 	if (!r && !status->read_only)
-		r = poll_sum_counters(ctx, "Com%event", &status->event_changes);
+		r = poll_sum_counters(ctx, "Com%event", &status->event_ddl_count);
 	status->connections_full = status->max_connections &&
 				   status->connections >= status->max_connections;
 	if (!r)
 		r = inspect_replication(job);
-	if (!*job->results.log_prefixes &&
-	    (job->server || context_recorded_value(ctx, RECORD_REPAIR)))
+	if (!*job->results.log_path_prefixes &&
+	    (job->server_pid || context_recorded_value(ctx, RECORD_REPAIR)))
 		inspect_log_directories(job);
 	if (r)
 		sql_close(&ctx->sql);
 	context_load_state(ctx);
-	if (!r && job->options.read_state) {
+	if (!r && job->options.read_repl_state) {
 		(void)context_read_repl_state(ctx);
 		job->call.fault = FAULT_INIT;
 	}
@@ -321,17 +322,17 @@ int poll_build_report(struct watcher *w, struct peer_report *report)
 	*report = (struct peer_report){
 		.vote = {.epoch = s->state.repl.epoch,
 			 .may_lack_commits = s->state.may_lack_commits,
-			 .received.flavour = status->received.flavour},
+			 .received_gtids.flavour = status->received.flavour},
 		.state = poll_server_state(w),
 		.lag = PEER_REPORT_LAG_UNKNOWN,
 		.awaits_copy = copy_jobs_is_requested(&w->copies) && !status->semisync_replica,
-		.sync = s->repl.sync,
+		.sync_set = s->repl.sync_set,
 	};
 	(void)snprintf(report->vote.node, sizeof(report->vote.node), "%s", w->self);
 	(void)snprintf(report->promotion_timing, sizeof(report->promotion_timing), "%s",
 		       s->promotion_timing);
 	if (w->peers)
-		peers_ring(w->peers, &report->ring_node, &report->ring_seq);
+		peers_get_ring_id(w->peers, &report->ring_node_id, &report->ring_seq);
 	health_add_to_report(w, &report->health);
 	if (!s->has_status)
 		return 0;
@@ -342,10 +343,11 @@ int poll_build_report(struct watcher *w, struct peer_report *report)
 	report->semisync = status->semisync_source  ? SEMISYNC_SOURCE :
 			   status->semisync_replica ? SEMISYNC_REPLICA :
 						      SEMISYNC_OFF;
-	report->backlog = status->applier_blocked || !status->receiving ? s->results.backlog : 0;
-	report->longest_write = s->results.longest_write;
+	report->apply_backlog =
+		status->applier_blocked || !status->receiving ? s->results.applier_backlog : 0;
+	report->longest_write_s = s->results.longest_write_s;
 	report->waiting_commits = status->waiting_commits;
-	return gtid_merge(&report->vote.received, &status->received);
+	return gtid_merge(&report->vote.received_gtids, &status->received);
 }
 
 void poll_broadcast_report(struct watcher *w, const struct peer_query *query)
@@ -393,7 +395,7 @@ static void poll_on_server_exit(int fd, short events, void *data)
 /* The results ---------------------------------------------------------------------------------- */
 
 /* Detects stalled commits and a blocked applier by comparing a new status with the previous one. */
-static void poll_track_progress(struct local_server *s, struct server_status *next)
+static void poll_detect_stalls(struct local_server *s, struct server_status *next)
 {
 	const struct server_status *last = &s->status;
 	const long long now = clock_ms(CLOCK_MONOTONIC);
@@ -422,20 +424,21 @@ static void poll_store_results(struct watcher *w, struct server_job *job)
 	s->fault = job->call.fault;
 	s->state = ctx->state;
 	s->repl = ctx->repl;
-	s->results.headroom = job->results.headroom;
+	s->results.connection_headroom = job->results.connection_headroom;
 	s->results.skipped_gtids = job->results.skipped_gtids;
 	s->results.conflicts = job->results.conflicts;
-	memcpy(s->results.log_prefixes, job->results.log_prefixes, sizeof(s->results.log_prefixes));
+	memcpy(s->results.log_path_prefixes, job->results.log_path_prefixes,
+	       sizeof(s->results.log_path_prefixes));
 	if (ctx->sql) {
 		sql_close(&s->sql);
 		s->sql = TAKE(ctx->sql);
 	}
 	if (job->result == -ESRCH) /* it may be killed, but unable to exit */
 		s->has_status = false;
-	if (job->result || s->pid != job->server)
+	if (job->result || s->pid != job->server_pid)
 		return;
 	health_on_poll_done(w, &ctx->status);
-	poll_track_progress(s, &ctx->status);
+	poll_detect_stalls(s, &ctx->status);
 	s->results = job->results;
 	status_release(&s->status);
 	s->status = ctx->status;
@@ -449,14 +452,14 @@ static bool poll_expects_connections(const struct watcher *w)
 	const struct peer_entry *primary = peer_reports_primary(&w->reports);
 	const struct local_server *s = &w->server;
 
-	if (!primary || s->commits_stalled || s->repl.acks.count > s->repl.sync.count)
+	if (!primary || s->commits_stalled || s->repl.ack_nodes.count > s->repl.sync_set.count)
 		return true;
-	return primary->report.sync.count != w->reports.count ||
+	return primary->report.sync_set.count != w->reports.count ||
 	       (watcher_is_writable(w) &&
 		s->status.semisync_clients + 1 < (long long)w->reports.count);
 }
 
-static void poll_add_to_status(struct watcher *w)
+static void poll_add_cluster_state(struct watcher *w)
 {
 	struct local_server *s = &w->server;
 	const struct peer_entry *stored_primary = peer_reports_find(&w->reports, s->repl.primary);
@@ -465,10 +468,11 @@ static void poll_add_to_status(struct watcher *w)
 	s->status.live_primary = stored_primary && !s->status.no_primary;
 	s->status.repl_outdated =
 		peer_reports_max_epoch(&w->reports) > s->state.repl.epoch ||
-		(stored_primary && !node_names_equal(&stored_primary->report.sync, &s->repl.sync));
+		(stored_primary &&
+		 !node_names_equal(&stored_primary->report.sync_set, &s->repl.sync_set));
 	health_add_to_status(w, &s->status);
 	s->status.peers_hash = config_replication_hash(w->config);
-	s->results.headroom.wanted = poll_expects_connections(w);
+	s->results.connection_headroom.wanted = poll_expects_connections(w);
 	(void)snprintf(s->status.copy_error, sizeof(s->status.copy_error), "%s",
 		       copy_jobs_error(&w->copies));
 }
@@ -487,7 +491,7 @@ static void poll_reply_all(struct watcher *w)
 	size_t kept = 0;
 
 	for (size_t i = 0; i < q->request_count; i++)
-		if ((w->server.poll_result == -ETIMEDOUT || i >= q->served_count) &&
+		if ((w->server.poll_result == -ETIMEDOUT || i >= q->requests_before_poll) &&
 		    !deadline_passed(&q->requests[i].deadline))
 			q->requests[kept++] = q->requests[i];
 		else if (r)
@@ -504,7 +508,7 @@ static void poll_on_done(struct watcher *w, struct server_job *job)
 	q->job = NULL;
 	if (job->pidfd >= 0) {
 		poll_forget_server(w);
-		w->server.pid = job->server;
+		w->server.pid = job->server_pid;
 		w->server.pidfd = TAKE_FD(job->pidfd);
 		if (loop_watch(w->loop, w->server.pidfd, POLLIN, poll_on_server_exit, w))
 			log_line(&w->log, LOG_ERR, "cannot watch the server process");
@@ -513,19 +517,20 @@ static void poll_on_done(struct watcher *w, struct server_job *job)
 				 (int)w->server.pid);
 	}
 	poll_store_results(w, job);
-	poll_add_to_status(w);
+	poll_add_cluster_state(w);
 	(void)notify_ready(NULL); /* a server exit is detected from now on */
 	poll_reply_all(w);
 	write_fence_on_poll_done(w);
 	if (!job->options.query_count)
 		poll_broadcast_report(w, NULL);
 	for (size_t i = 0; i < job->options.query_count; i++)
-		poll_broadcast_report(w, &job->options.queries[i]);
+		poll_broadcast_report(w, &job->options.peer_queries[i]);
 	copy_jobs_update_password(&w->copies, job->ctx.password);
-	if (q->refresh_allowed && (w->server.pid || health_storage_state(w)) && !w->change_job)
+	if (q->refresh_allowed && (w->server.pid || health_storage_state(w)) &&
+	    !w->server_change_job)
 		refresh_tick(w);
 	q->refresh_allowed = false;
-	if (q->queued || q->request_count)
+	if (q->has_queued_poll || q->request_count)
 		poll_start(w, q->request_count ? deadline_left(&q->requests[0].deadline) :
 						 POLL_TIMEOUT_MS);
 }
@@ -535,16 +540,16 @@ void poll_start(struct watcher *w, long long milliseconds)
 	struct poll_queue *q = &w->polls;
 	struct server_job plan = {.run = inspect_server,
 				  .done = poll_on_done,
-				  .options = q->next,
+				  .options = q->next_options,
 				  .results = w->server.results};
 
-	q->queued = q->job != NULL;
+	q->has_queued_poll = q->job != NULL;
 	if (q->job)
 		return;
-	plan.options.last_client_id = w->health.decision.problem == PROBLEM_UNREACHABLE;
+	plan.options.read_last_client_id = w->health.decision.problem == PROBLEM_UNREACHABLE;
 	plan.ctx.sql = TAKE(w->server.sql);
-	q->next = (struct poll_options){.query_count = 0};
-	q->served_count = q->request_count;
+	q->next_options = (struct poll_options){.query_count = 0};
+	q->requests_before_poll = q->request_count;
 	if (server_job_start(w, &plan, milliseconds, &q->job))
 		log_line(&w->log, LOG_ERR, "cannot start a thread to query the server");
 }
@@ -564,13 +569,13 @@ void poll_tick(struct watcher *w)
 	}
 	if (!watcher_server_hangs(w))
 		return;
-	if (!w->change_job)
+	if (!w->server_change_job)
 		refresh_tick(w);
 	if (health_storage_state(w) < STORAGE_FAILING)
 		return;
 	for (size_t i = 0; i < q->request_count; i++)
 		server_answer(q->requests[i].request, -ETIMEDOUT, "");
-	q->request_count = q->served_count = 0;
+	q->request_count = q->requests_before_poll = 0;
 }
 
 void poll_request(struct watcher *w, struct server_request *request, long long milliseconds)

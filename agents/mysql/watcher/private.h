@@ -30,15 +30,15 @@ struct watcher;
 /* What a poll is asked to do in addition to reading the server's status. */
 struct poll_options {
 	bool release_commits; /* turn semi-synchronous replication off, to release stalled commits */
-	bool last_client_id;  /* fill in that result */
-	bool read_state;      /* read the cluster's replication state */
-	struct peer_query queries[WATCHER_QUEUE_MAX]; /* answer these with a report */
+	bool read_last_client_id; /* fill in that result */
+	bool read_repl_state;	  /* read the cluster's replication state */
+	struct peer_query peer_queries[WATCHER_QUEUE_MAX]; /* answer these with a report */
 	size_t query_count;
 };
 
 /* The end of the binary log at the previous check for skipped transactions. */
 struct skipped_gtid_check {
-	pid_t server;
+	pid_t server_pid;
 	char file[NAME_MAX + 1]; /* empty: unknown */
 	long long offset;
 	char position[1024];			  /* gtid_binlog_pos, read after the offset */
@@ -48,27 +48,27 @@ struct skipped_gtid_check {
 
 /* What a poll derives from the server's status, and passes on to the next poll. */
 struct poll_results {
-	struct headroom headroom;
+	struct headroom connection_headroom;
 	struct skipped_gtid_check skipped_gtids;
 	struct conflicts conflicts;
-	enum data_verdict verdict; /* like the next two, from roles/eligibility.c */
+	enum data_verdict data_verdict; /* like the next two, from roles/eligibility.c */
 	bool may_vote;
 	long long errant_count;
 	char datadir_id[DATADIR_IDENTITY_SIZE]; /* datadir_identity() */
-	long long last_client_id; /* highest ID of a remote session; -1 unless requested */
-	char log_prefixes[2048];  /* one path per line, of files that a commit may write */
-	long long backlog;	  /* replica_backlog() */
-	long long longest_write;  /* only queried to answer a query */
-	bool caught_up;		  /* the applier has finished the work that an action left to it */
+	long long last_client_id;     /* highest ID of a remote session; -1 unless requested */
+	char log_path_prefixes[2048]; /* one path per line, of files that a commit may write */
+	long long applier_backlog;    /* replica_backlog() */
+	long long longest_write_s;    /* only queried to answer a query */
+	bool applier_caught_up; /* the applier has finished the work that an action left to it */
 };
 
 /* An operation on the local server, run in a thread so that a hung server cannot block the loop. */
 struct server_job {
 	struct context ctx; /* ctx.fault points to call.fault */
 	struct call call;   /* shares only `config` with the watcher's call */
-	pid_t server;	    /* updated by server_job_connect(); 0: none */
+	pid_t server_pid;   /* updated by server_job_connect(); 0: none */
 	int pidfd;	    /* owned; set if a poll finds a new server, otherwise -1 */
-	size_t node;	    /* index in node_list, for a job about another node */
+	size_t node_index;  /* index in node_list, for a job about another node */
 	struct poll_options options;
 	struct poll_results results;
 	int result;			    /* return value of run() */
@@ -100,15 +100,15 @@ struct local_server {
 
 struct poll_queue {
 	struct blocking_job *job; /* the running poll */
-	bool queued;		  /* another poll is queued */
+	bool has_queued_poll;	  /* another poll is queued */
 	bool refresh_allowed;	  /* the next completed poll may start a refresh */
-	struct poll_options next;
+	struct poll_options next_options;
 	struct {
 		struct server_request *request;
 		struct deadline deadline;
 	} requests[WATCHER_QUEUE_MAX]; /* monitor operations that wait for a poll */
 	size_t request_count;
-	size_t served_count; /* number of requests that arrived before the running poll started */
+	size_t requests_before_poll; /* number of requests that arrived before the running poll started */
 };
 
 struct write_fence {
@@ -117,7 +117,7 @@ struct write_fence {
 	bool primary_replaced;	  /* another node is the primary of a later epoch */
 	bool server_killed;	  /* SIGKILL was sent; the server has not been restarted yet */
 	bool fenced;		  /* writes were stopped, and quorum has not returned */
-	bool record_pending;	  /* the run record does not show the fence yet */
+	bool run_record_outdated; /* the run record does not show the fence yet */
 	long long stopping_since; /* when stopping writes started; -1: not in progress */
 	struct attribute score;	  /* the node's promotion score */
 	char low_score[24];	  /* its value after writes were stopped */
@@ -132,22 +132,23 @@ struct health_check {
 
 struct health {
 	struct config_nodes nodes;
-	struct health_check probe;		    /* result: an enum probe_outcome */
-	struct health_check storage;		    /* result: whether it failed */
-	struct health_check logins[NODE_NAMES_MAX]; /* likewise; indexed like `nodes` */
-	bool no_commit_yet;			    /* no commit was seen since the promotion */
+	struct health_check commit_probe;		 /* result: an enum probe_outcome */
+	struct health_check storage_test;		 /* result: whether it failed */
+	struct health_check login_tests[NODE_NAMES_MAX]; /* likewise; indexed like `nodes` */
+	bool no_commit_yet; /* no commit was seen since the promotion */
 	long long committed_at;
 	long long baseline_client_id; /* last_client_id when this node became unreachable */
 	struct health_decision decision;
 	/* When this node was last a failing primary with a successor (0: it is not), and the epoch. */
-	long long failed_at, epoch;
+	long long primary_failed_at, epoch;
 	long long storage_failed_at; /* 0: never */
-	bool crashed;		     /* the server has died, and the storage test is pending */
+	bool crash_unreported;	     /* the server has died, and the storage test is pending */
 };
 
 struct refresh {
 	struct child *child;
-	uint64_t hash_at_tick, hash_at_run; /* the last hash_cluster_state() at those times */
+	uint64_t state_hash_at_tick,
+		state_hash_at_run; /* the last hash_cluster_state() at those times */
 	long long started;
 	const char *pending_failure; /* is reported when `child` has ended */
 	struct child *report_child;
@@ -160,17 +161,17 @@ struct copy_jobs {
 		struct watcher *watcher;
 		const char *name; /* subcommand */
 		struct child *child;
-		bool cancelled; /* the child was killed */
-		bool active;	/* a transfer is in progress */
+		bool cancelled;	   /* the child was killed */
+		bool transferring; /* a transfer is in progress */
 		struct copy_status status;
 		struct progress progress;
-		struct buf line; /* incomplete input line */
+		struct buf partial_line; /* incomplete input line */
 		char error[256];
 		struct retry retry;
 		uint64_t password_hash; /* hash of the password that the child was given */
 	} donor, joiner, reinit, repair;
-	bool wanted;   /* a full copy has been requested */
-	bool complete; /* it has been received, and is not installed yet */
+	bool copy_requested; /* a full copy has been requested */
+	bool copy_complete;  /* it has been received, and is not installed yet */
 };
 
 /* Requests that wait for new reports from all nodes. */
@@ -182,11 +183,11 @@ struct report_round {
 			REPLY_WITH_STATUS,
 			REPLY_WITH_JSON
 		} answer;
-		bool queried; /* the outstanding query was sent after this request arrived */
-		long long first_query; /* the first query that was completed for it, or 0 */
-	} waiting[WATCHER_QUEUE_MAX];
-	size_t count;
-	long long query;	 /* identifies the outstanding query; 0: none */
+		bool query_sent; /* the outstanding query was sent after this request arrived */
+		long long first_query_id; /* the first query that was completed for it, or 0 */
+	} requests[WATCHER_QUEUE_MAX];
+	size_t request_count;
+	long long query_id;	 /* identifies the outstanding query; 0: none */
 	struct loop_timer timer; /* stops waiting for nodes that have not reported */
 };
 
@@ -200,13 +201,13 @@ struct watcher {
 	bool clustered; /* a promotable instance with a node_list */
 	struct daemon_ctl daemon_ctl;
 	int lock;
-	struct server *control;
+	struct server *control_server;
 	struct loop_timer tick, defer_timer;
-	unsigned deferred; /* the tasks that `defer_timer` runs */
+	unsigned deferred_tasks; /* the tasks that `defer_timer` runs */
 
-	atomic_int jobs; /* server jobs that exist, including abandoned ones */
+	atomic_int job_count; /* server jobs that exist, including abandoned ones */
 	/* The job that stops writes or starts the server. Only one at a time may change it. */
-	struct blocking_job *change_job;
+	struct blocking_job *server_change_job;
 	struct refresh refresh;
 	struct copy_jobs copies;
 	struct write_fence fence;
@@ -217,7 +218,7 @@ struct watcher {
 	struct peers *peers;   /* NULL without a cluster */
 	struct quorum *quorum; /* NULL without a cluster */
 	struct peer_reports reports;
-	struct report_round round;
+	struct report_round report_round;
 };
 
 /* jobs.c: work outside the event loop ---------------------------------------------------------- */
@@ -322,7 +323,7 @@ void write_fence_open(struct watcher *w);
 void write_fence_evaluate(struct watcher *w);
 
 /* Returns whether writes are being stopped, or may be at any moment because quorum is unconfirmed. */
-bool write_fence_may_act(const struct watcher *w);
+bool write_fence_is_imminent(const struct watcher *w);
 
 /* Compares the epoch that a poll has just read with the other nodes', and takes a step. */
 void write_fence_on_poll_done(struct watcher *w);

@@ -46,7 +46,7 @@ static uint64_t hash_cluster_state(const struct watcher *w)
 	const bool step_down = status->step_down || w->health.decision.step_down;
 	const long long own[] = {s->pid,
 				 result,
-				 s->results.verdict,
+				 s->results.data_verdict,
 				 s->repl.epoch,
 				 status->read_only,
 				 status->receiving,
@@ -55,22 +55,22 @@ static uint64_t hash_cluster_state(const struct watcher *w)
 				 status->connections_full,
 				 status->semisync_source,
 				 status->semisync_clients,
-				 status->event_changes,
+				 status->event_ddl_count,
 				 status->primary_problem,
 				 status->hold_sync_set,
 				 step_down,
 				 status->repl_outdated,
 				 s->commits_stalled,
-				 s->results.caught_up};
+				 s->results.applier_caught_up};
 	uint64_t hash = hash_update(hash_text(status->copy_error), own, sizeof(own));
 
 	for (size_t i = 0; i < w->reports.count; i++) {
 		const struct peer_report *r = &w->reports.entries[i].report;
-		const long long peer[] = {w->reports.entries[i].node,
+		const long long peer[] = {w->reports.entries[i].node_id,
 					  r->state,
 					  r->vote.epoch,
 					  r->semisync,
-					  (long long)r->sync.count,
+					  (long long)r->sync_set.count,
 					  r->may_vote,
 					  r->errant_count > 0,
 					  r->awaits_copy};
@@ -83,7 +83,7 @@ static uint64_t hash_cluster_state(const struct watcher *w)
 static long long refresh_interval(const struct watcher *w)
 {
 	const struct local_server *s = &w->server;
-	const long long replicas = (long long)s->repl.sync.count - 1;
+	const long long replicas = (long long)s->repl.sync_set.count - 1;
 
 	if (!watcher_is_writable(w))
 		return s->status.repl_outdated && s->repl.epoch == s->state.repl.epoch ?
@@ -120,13 +120,14 @@ void refresh_tick(struct watcher *w)
 					   .data = w};
 	struct fault fault = FAULT_INIT;
 	const uint64_t hash = hash_cluster_state(w);
-	const bool changed = hash != w->refresh.hash_at_run && hash == w->refresh.hash_at_tick;
+	const bool changed = hash != w->refresh.state_hash_at_run &&
+			     hash == w->refresh.state_hash_at_tick;
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 
-	w->refresh.hash_at_tick = hash;
+	w->refresh.state_hash_at_tick = hash;
 	if (w->refresh.child || !(changed || now - w->refresh.started >= refresh_interval(w)))
 		return;
-	w->refresh.hash_at_run = hash;
+	w->refresh.state_hash_at_run = hash;
 	w->refresh.started = now;
 	if (watcher_spawn(w, plan, &w->refresh.child, &fault))
 		log_line(&w->log, LOG_WARNING,
@@ -136,7 +137,7 @@ void refresh_tick(struct watcher *w)
 
 void refresh_schedule(struct watcher *w)
 {
-	w->refresh.hash_at_run = 0;
+	w->refresh.state_hash_at_run = 0;
 }
 
 void refresh_cancel(struct watcher *w)
@@ -158,7 +159,7 @@ int refresh_run(const struct command_line *line)
 	if (!r && password.length)
 		r = setenv("OCF_RESKEY_replication_passwd", password.data, 1);
 	if (!r)
-		r = call_load(&call);
+		r = call_load_config(&call);
 	/*
 	 * Skip the refresh after the write fence has stopped this primary: the probe that may make
 	 * it writable again needs the instance lock.
@@ -231,7 +232,7 @@ void refresh_report_failure(struct watcher *w, const char *why)
 				    "--node",	       w->self,	 NULL};
 	const struct child_options plan = {
 		.argv = argv, .timeout_ms = FAILURE_REPORT_TIMEOUT_MS, .ops = &ops, .data = w};
-	const struct deadline now = {.at = 0};
+	const struct deadline now = {.at_ns = 0};
 	AUTO_CLOSE int lock = -1;
 	struct fault fault = FAULT_INIT;
 

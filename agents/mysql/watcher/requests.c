@@ -33,14 +33,14 @@ static void requests_answer_status(struct watcher *w, const struct report_reques
 		.self = w->self,
 		.nodes = &w->health.nodes,
 		.reports = &w->reports,
-		.first_query = waiting->first_query,
-		.last_query = waiting->first_query ? w->round.query : 0,
+		.first_query_id = waiting->first_query_id,
+		.last_query_id = waiting->first_query_id ? w->report_round.query_id : 0,
 		.clustered = w->clustered,
 		.quorate = requests_is_quorate(w),
 		.write_fenced = w->fence.fenced,
-		.exited_at = w->server.exited_at,
+		.server_exited_at = w->server.exited_at,
 		.error = w->server.poll_result ? w->server.fault.reason : "",
-		.incoming_copy = w->copies.joiner.active ? &w->copies.joiner.status : NULL,
+		.incoming_copy = w->copies.joiner.transferring ? &w->copies.joiner.status : NULL,
 	};
 
 	copy_jobs_print(&w->copies, &copy);
@@ -59,12 +59,12 @@ static void requests_answer_votes(struct watcher *w, struct server_request *requ
 	uint32_t ring_node;
 	uint64_t ring_seq;
 
-	peers_ring(w->peers, &ring_node, &ring_seq);
+	peers_get_ring_id(w->peers, &ring_node, &ring_seq);
 	for (size_t i = 0; i < w->reports.count; i++) {
 		const struct peer_report *report = &w->reports.entries[i].report;
 
-		if (w->reports.entries[i].answered_query != w->round.query ||
-		    report->ring_node != ring_node || report->ring_seq != ring_seq)
+		if (w->reports.entries[i].answered_query != w->report_round.query_id ||
+		    report->ring_node_id != ring_node || report->ring_seq != ring_seq)
 			continue;
 		peer_report_print(report, &text);
 		buf_adds(&text, "\n");
@@ -76,13 +76,13 @@ static void requests_answer_votes(struct watcher *w, struct server_request *requ
 static void start_report_round(struct watcher *w)
 {
 	const struct peer_query query = {peers_self(w->peers).node, clock_ms(CLOCK_MONOTONIC)};
-	struct report_round *r = &w->round;
+	struct report_round *r = &w->report_round;
 	AUTO_BUF struct buf text = BUF_INIT;
 	bool sent;
 
-	for (size_t i = 0; i < r->count; i++)
-		r->waiting[i].queried = true;
-	r->query = query.number;
+	for (size_t i = 0; i < r->request_count; i++)
+		r->requests[i].query_sent = true;
+	r->query_id = query.sequence;
 	peer_query_print(&query, &text);
 	sent = !buf_error(&text) && !peers_send(w->peers, text.data, text.length);
 	loop_timer_set(&r->timer, sent ? PEER_REPORTS_TIMEOUT_MS : 0);
@@ -96,27 +96,27 @@ static void start_report_round(struct watcher *w)
 static void end_report_round(void *data)
 {
 	struct watcher *w = data;
-	struct report_round *r = &w->round;
+	struct report_round *r = &w->report_round;
 	size_t kept = 0;
 
 	loop_timer_clear(&r->timer);
-	for (size_t i = 0; i < r->count; i++) {
-		struct report_request *waiting = &r->waiting[i];
+	for (size_t i = 0; i < r->request_count; i++) {
+		struct report_request *waiting = &r->requests[i];
 
-		if (!waiting->queried ||
-		    (waiting->answer != REPLY_WITH_VOTES && !waiting->first_query)) {
-			waiting->first_query = waiting->queried ? r->query : 0;
-			r->waiting[kept++] = *waiting;
+		if (!waiting->query_sent ||
+		    (waiting->answer != REPLY_WITH_VOTES && !waiting->first_query_id)) {
+			waiting->first_query_id = waiting->query_sent ? r->query_id : 0;
+			r->requests[kept++] = *waiting;
 		} else if (waiting->answer == REPLY_WITH_VOTES) {
 			requests_answer_votes(w, waiting->request);
 		} else {
 			requests_answer_status(w, waiting);
 		}
 	}
-	r->count = kept;
-	r->query = 0;
+	r->request_count = kept;
+	r->query_id = 0;
 	peer_reports_save_baseline(&w->reports);
-	if (r->count)
+	if (r->request_count)
 		start_report_round(w);
 }
 
@@ -124,11 +124,11 @@ void end_report_round_if_complete(struct watcher *w)
 {
 	size_t members = 0, answers = 0;
 
-	if (!w->round.query)
+	if (!w->report_round.query_id)
 		return;
 	(void)peers_members(w->peers, &members);
 	for (size_t i = 0; i < w->reports.count; i++)
-		answers += w->reports.entries[i].answered_query == w->round.query;
+		answers += w->reports.entries[i].answered_query == w->report_round.query_id;
 	if (answers >= members)
 		end_report_round(w);
 }
@@ -149,23 +149,23 @@ static void requests_await_reports(struct watcher *w, struct server_request *req
 			(void)peer_reports_update(&w->reports, 0, 0, &own);
 		requests_answer_status(w, &waiting);
 		peer_reports_remove(&w->reports, 0, 0);
-	} else if (w->round.count == WATCHER_QUEUE_MAX) {
+	} else if (w->report_round.request_count == WATCHER_QUEUE_MAX) {
 		server_answer(request, -EBUSY, "too many concurrent requests");
 	} else {
-		w->round.waiting[w->round.count++] = waiting;
-		if (!w->round.query)
+		w->report_round.requests[w->report_round.request_count++] = waiting;
+		if (!w->report_round.query_id)
 			start_report_round(w);
 	}
 }
 
-static void requests_handle(struct server_request *request, const char *line, void *data)
+static void requests_on_request(struct server_request *request, const char *line, void *data)
 {
 	struct watcher *w = data;
-	const bool recovering = w->change_job || w->copies.repair.child ||
+	const bool recovering = w->server_change_job || w->copies.repair.child ||
 				(!w->server.has_status && health_awaits_successor(w));
 	long long timeout_ms;
 
-	w->polls.next.release_commits |= !strcmp(line, "release");
+	w->polls.next_options.release_commits |= !strcmp(line, "release");
 	if (!strncmp(line, "look ", 5) && !num_parse(line + 5, 1, INT_MAX, &timeout_ms))
 		poll_request(w, request, timeout_ms);
 	else if (!strncmp(line, "look ", 5))
@@ -204,6 +204,7 @@ static void requests_handle(struct server_request *request, const char *line, vo
 
 int requests_open(struct watcher *w, struct fault *fault)
 {
-	loop_timer_init(&w->round.timer, w->loop, end_report_round, w);
-	return server_open(w->loop, w->daemon_ctl.socket, requests_handle, w, &w->control, fault);
+	loop_timer_init(&w->report_round.timer, w->loop, end_report_round, w);
+	return server_open(w->loop, w->daemon_ctl.socket, requests_on_request, w,
+			   &w->control_server, fault);
 }

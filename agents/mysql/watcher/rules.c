@@ -22,7 +22,7 @@
 enum write_fence_decision write_fence_decide(const struct write_fence_facts *f)
 {
 	if (f->stopping_ms >= 0)
-		return f->stopping_ms >= f->timeout ? WRITE_FENCE_KILL : WRITE_FENCE_WAIT;
+		return f->stopping_ms >= f->retire_timeout_ms ? WRITE_FENCE_KILL : WRITE_FENCE_WAIT;
 	return f->writable && f->enabled &&
 			       (f->quorum_lost || f->quorum_expired || f->primary_replaced) ?
 		       WRITE_FENCE_STOP_WRITES :
@@ -65,7 +65,7 @@ static bool primary_is_unreachable(const struct health_facts *f)
 static bool health_can_take_over(const struct health_facts *f, const char *node)
 {
 	const struct peer_report *candidate = health_recent_report(f, node);
-	const struct node_names *acks = &f->repl->acks;
+	const struct node_names *acks = &f->repl->ack_nodes;
 
 	if (!strcmp(node, f->self) || !candidate || !candidate->health.can_take_over ||
 	    !candidate->may_vote)
@@ -86,11 +86,13 @@ static bool health_can_take_over(const struct health_facts *f, const char *node)
 /* Returns whether the other of two primaries has continued without this one, which cannot commit again. */
 static bool primary_was_replaced(const struct health_facts *f)
 {
-	for (size_t i = 0; i < f->repl->sync.count; i++) {
-		const struct peer_report *other = health_recent_report(f, f->repl->sync.names[i]);
+	for (size_t i = 0; i < f->repl->sync_set.count; i++) {
+		const struct peer_report *other =
+			health_recent_report(f, f->repl->sync_set.names[i]);
 
-		if (other && other->state == STATE_PRIMARY && other->sync.count &&
-		    other->vote.epoch >= f->repl->epoch && !node_names_has(&other->sync, f->self))
+		if (other && other->state == STATE_PRIMARY && other->sync_set.count &&
+		    other->vote.epoch >= f->repl->epoch &&
+		    !node_names_has(&other->sync_set, f->self))
 			return true;
 	}
 	return false;
@@ -129,14 +131,15 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 	if (d.problem != PROBLEM_STORAGE && d.problem != PROBLEM_UNREACHABLE)
 		return d;
 	d.problem_since = since ? since : f->now;
-	for (size_t i = 0; i < f->repl->sync.count; i++)
-		d.has_successor |= health_can_take_over(f, f->repl->sync.names[i]);
+	for (size_t i = 0; i < f->repl->sync_set.count; i++)
+		d.has_successor |= health_can_take_over(f, f->repl->sync_set.names[i]);
 	/*
 	 * An unreachable primary that clients do reach stays if it still commits. It also stays if there
 	 * is only one other node, which may be the one at fault.
 	 */
-	keeps_role = d.problem == PROBLEM_UNREACHABLE && f->has_clients &&
-		     (f->idle_ms < NO_COMMIT_TIMEOUT_MS || f->node_count == 2 || !f->timeout);
+	keeps_role =
+		d.problem == PROBLEM_UNREACHABLE && f->has_clients &&
+		(f->idle_ms < NO_COMMIT_TIMEOUT_MS || f->node_count == 2 || !f->health_timeout_ms);
 	/* If the previous failover has not helped, neither would the next. */
 	keeps_role |= !d.has_successor || !f->has_committed;
 	/* On failed storage, this node may be unable to store that, and no monitor would notice. */
@@ -144,8 +147,10 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 		d.has_successor = true;
 		keeps_role = false;
 	}
-	overdue = f->timeout && f->now - d.problem_since >= f->timeout + DEMOTION_TIMEOUT_MS;
-	d.step_down = !keeps_role && f->timeout && f->now - d.problem_since >= f->timeout;
+	overdue = f->health_timeout_ms &&
+		  f->now - d.problem_since >= f->health_timeout_ms + DEMOTION_TIMEOUT_MS;
+	d.step_down = !keeps_role && f->health_timeout_ms &&
+		      f->now - d.problem_since >= f->health_timeout_ms;
 	d.hold_sync_set |= !keeps_role && !overdue;
 	return d;
 }
@@ -234,7 +239,8 @@ int force_election_plan(const struct repl_state *repl, const struct peer_report 
 				"%s has errant transactions: stop its instance to elect another node, or run STOP REPLICA; RESET REPLICA ALL on it to keep them and discard its relay log",
 				vote->node);
 		(void)node_names_add(&survivors, vote->node);
-		order = best ? gtid_compare(&vote->received, &best->received) : GTID_SUPERSET;
+		order = best ? gtid_compare(&vote->received_gtids, &best->received_gtids) :
+			       GTID_SUPERSET;
 		if (order == GTID_DIVERGED)
 			return fault_set(
 				fault, FAULT_GENERIC, -ESTALE,
@@ -246,10 +252,10 @@ int force_election_plan(const struct repl_state *repl, const struct peer_report 
 	if (!best)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "no running server can be elected");
 	*ret_next = repl_state_next_epoch(repl, best->node, &survivors);
-	ret_next->forced = true;
+	ret_next->election_forced = true;
 	for (size_t i = 0; i < count; i++)
 		if (node_names_has(&survivors, reports[i].vote.node) &&
-		    gtid_contains(&reports[i].vote.received, &best->received))
+		    gtid_contains(&reports[i].vote.received_gtids, &best->received_gtids))
 			(void)repl_state_add_to_sync(ret_next, best->node, reports[i].vote.node);
 	return 0;
 }

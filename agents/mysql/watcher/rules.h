@@ -13,7 +13,7 @@ struct write_fence_facts {
 	bool quorum_expired;   /* quorum has been unconfirmed for too long */
 	bool primary_replaced; /* another node is the primary of a later epoch */
 	long long stopping_ms; /* ms since the fence started to stop writes; -1: not started */
-	long long timeout;     /* ms after which the server is killed (retire_timeout) */
+	long long retire_timeout_ms; /* ms after which the server is killed (retire_timeout) */
 };
 
 enum write_fence_decision {
@@ -38,11 +38,11 @@ struct health_facts {
 	const char *self;
 	const struct repl_state *repl;
 	const struct peer_reports *reports;
-	size_t node_count;    /* in node_list */
-	long long now;	      /* comparable with the times of the reports */
-	long long timeout;    /* health_timeout; 0: only report */
-	long long idle_ms;    /* since the last commit */
-	long long stalled_ms; /* how long commits have waited for an acknowledgement, or 0 */
+	size_t node_count;	     /* in node_list */
+	long long now;		     /* comparable with the times of the reports */
+	long long health_timeout_ms; /* health_timeout; 0: only report */
+	long long idle_ms;	     /* since the last commit */
+	long long stalled_ms;	     /* how long commits have waited for an acknowledgement, or 0 */
 	enum probe_outcome probe;
 	bool storage_failed;   /* a test write fails or hangs */
 	bool storage_untested; /* the first test write is in progress */

@@ -39,9 +39,9 @@ static void watcher_on_tick(void *data)
 static void watcher_run_deferred(void *data)
 {
 	struct watcher *w = data;
-	const unsigned tasks = w->deferred;
+	const unsigned tasks = w->deferred_tasks;
 
-	w->deferred = 0;
+	w->deferred_tasks = 0;
 	if (tasks & TASK_WRITE_FENCE)
 		write_fence_evaluate(w);
 	if (tasks & TASK_BROADCAST_REPORT)
@@ -53,24 +53,24 @@ static void watcher_run_deferred(void *data)
 static void watcher_on_message(struct peer from, const void *bytes, size_t length, void *data)
 {
 	struct watcher *w = data;
-	struct poll_options *next = &w->polls.next;
+	struct poll_options *next = &w->polls.next_options;
 	struct peer_query query;
 	struct peer_report report = {.lag = 0};
 
 	if (!peer_query_parse(&query, bytes, length)) {
 		if (next->query_count < WATCHER_QUEUE_MAX)
-			next->queries[next->query_count++] = query;
+			next->peer_queries[next->query_count++] = query;
 		poll_start(w, POLL_TIMEOUT_MS);
 		return;
 	}
-	report.vote.received = GTID_SET_INIT(w->server.status.received.flavour);
+	report.vote.received_gtids = GTID_SET_INIT(w->server.status.received.flavour);
 	if (peer_report_parse(&report, bytes, length)) {
 		log_line(&w->log, LOG_WARNING,
 			 "ignoring an unrecognized message from the watcher on Corosync node %u",
 			 from.node);
 		return;
 	}
-	w->reports.self = peers_self(w->peers).node;
+	w->reports.local_node_id = peers_self(w->peers).node;
 	if (peer_reports_update(&w->reports, from.node, from.pid, &report))
 		return;
 	/* If another node reports a later epoch, this primary may have been replaced. */
@@ -113,7 +113,7 @@ static void watcher_on_quorum_changed(unsigned events, const struct quorum_statu
 	log_line(&w->log, LOG_INFO, "cluster: %s", quorum_events_text(events, text));
 	write_fence_on_quorum_changed(w, events);
 	if (events & (QUORUM_CONFIRMED | QUORUM_MEMBERS_LEFT) && watcher_is_writable(w)) {
-		w->polls.next.read_state = true;
+		w->polls.next_options.read_repl_state = true;
 		poll_start(w, REPL_STATE_READ_TIMEOUT_MS);
 	}
 	write_fence_evaluate(w);
@@ -121,10 +121,10 @@ static void watcher_on_quorum_changed(unsigned events, const struct quorum_statu
 
 static int watcher_join_cluster(struct watcher *w, struct fault *fault)
 {
-	static const struct peers_ops peers_ops = {.message = watcher_on_message,
-						   .changed = watcher_on_members_changed,
-						   .state = watcher_on_group_changed};
-	static const struct quorum_ops quorum_ops = {.changed = watcher_on_quorum_changed};
+	static const struct peers_ops peers_ops = {.on_message = watcher_on_message,
+						   .on_members_changed = watcher_on_members_changed,
+						   .on_state_changed = watcher_on_group_changed};
+	static const struct quorum_ops quorum_ops = {.on_changed = watcher_on_quorum_changed};
 	char group[GROUP_NAME_MAX];
 	int r;
 
@@ -158,7 +158,7 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
 	(void)setrlimit(RLIMIT_CORE, &no_core); /* a core dump would expose the password */
 	(void)privileges_limit(&watcher_privileges);
 	if (!r)
-		r = call_load(&w->call);
+		r = call_load_config(&w->call);
 	if (r)
 		return r;
 	call_hide_secrets(&w->call);
@@ -210,9 +210,9 @@ int watcher_run(const struct command_line *line)
 		if (!notify_ready(fault))
 			(void)fprintf(stderr, "quorate-mysql: %s\n", fault->reason);
 	}
-	server_close(&w.control);
+	server_close(&w.control_server);
 	/* A running job uses libraries that exit() would clean up. */
-	if (w.jobs)
+	if (w.job_count)
 		_exit(r ? EXIT_FAILURE : EXIT_SUCCESS);
 	exit(r ? EXIT_FAILURE : EXIT_SUCCESS);
 }

@@ -53,7 +53,7 @@ static int write_fence_make_read_only(struct server_job *job)
 	int r = server_job_connect(job);
 
 	if (!r)
-		r = demote_stop_writes(&job->ctx, job->server);
+		r = demote_stop_writes(&job->ctx, job->server_pid);
 	/*
 	 * No commit is waiting any more. If semi-synchronous commits stayed enabled, they would
 	 * block the applier once this server is a replica.
@@ -63,10 +63,10 @@ static int write_fence_make_read_only(struct server_job *job)
 
 static void write_fence_on_writes_stopped(struct watcher *w, struct server_job *job)
 {
-	w->change_job = NULL;
+	w->server_change_job = NULL;
 	if (w->fence.server_killed)
 		return; /* write_fence_restart_server() follows */
-	if (job->result == -ESRCH || job->server != w->server.pid) {
+	if (job->result == -ESRCH || job->server_pid != w->server.pid) {
 		write_fence_mark_stopped(w);
 		return;
 	}
@@ -107,7 +107,7 @@ static void write_fence_save_state(struct watcher *w)
 	if (role && !strcmp(role, "active") &&
 	    call_store_in_record(&w->call, RECORD_WRITE_FENCED, "yes") == -ETIMEDOUT)
 		return;
-	w->fence.record_pending = false;
+	w->fence.run_record_outdated = false;
 	if (role)
 		write_fence_lower_score(w);
 }
@@ -122,16 +122,16 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 		 facts->quorum_lost	 ? "quorum is lost" :
 					   "quorum was not confirmed in time");
 	w->fence.stopping_since = clock_ms(CLOCK_MONOTONIC);
-	loop_timer_set(&w->fence.timer, facts->timeout);
+	loop_timer_set(&w->fence.timer, facts->retire_timeout_ms);
 	/* With two primaries, any positive score would have a replaced one promoted again. */
 	(void)snprintf(w->fence.low_score, sizeof(w->fence.low_score), "%d",
 		       facts->primary_replaced ? SCORE_UNPROMOTABLE : SCORE_LAST_RESORT);
 	write_fence_lower_score(w);
 	plan.ctx.sql = TAKE(w->server.sql);
-	if (server_job_start(w, &plan, facts->timeout, &w->change_job))
+	if (server_job_start(w, &plan, facts->retire_timeout_ms, &w->server_change_job))
 		write_fence_kill_server(w, "cannot start a thread");
 	refresh_cancel(w);
-	w->fence.record_pending = true;
+	w->fence.run_record_outdated = true;
 	watcher_defer(w, TASK_BROADCAST_REPORT);
 }
 
@@ -140,7 +140,7 @@ static bool write_fence_is_enabled(const struct watcher *w)
 	return w->clustered && w->config->write_fence && w->fence.armed;
 }
 
-bool write_fence_may_act(const struct watcher *w)
+bool write_fence_is_imminent(const struct watcher *w)
 {
 	return w->fence.stopping_since >= 0 ||
 	       (write_fence_is_enabled(w) && !quorum_is_confirmed(w->quorum));
@@ -159,20 +159,20 @@ void write_fence_evaluate(struct watcher *w)
 		.primary_replaced = f->primary_replaced,
 		.stopping_ms =
 			f->stopping_since < 0 ? -1 : clock_ms(CLOCK_MONOTONIC) - f->stopping_since,
-		.timeout = w->config->retire_timeout,
+		.retire_timeout_ms = w->config->retire_timeout,
 	};
 	const enum write_fence_decision decision = write_fence_decide(&facts);
 
 	/* The server is a primary again, so cancel any pending update that lowers its score. */
 	if (facts.writable && facts.stopping_ms < 0) {
 		attribute_release(&w->fence.score);
-		w->fence.record_pending = false;
+		w->fence.run_record_outdated = false;
 	}
 	if (decision == WRITE_FENCE_STOP_WRITES)
 		write_fence_stop_writes(w, &facts);
 	else if (decision == WRITE_FENCE_KILL)
 		write_fence_kill_server(w, "writes did not stop within retire_timeout");
-	if (w->fence.record_pending)
+	if (w->fence.run_record_outdated)
 		write_fence_save_state(w);
 }
 
@@ -216,7 +216,7 @@ static void write_fence_on_server_restarted(struct watcher *w, struct server_job
 void write_fence_restart_server(struct watcher *w)
 {
 	call_load_record(&w->call);
-	blocking_job_abandon(&w->change_job);
+	blocking_job_abandon(&w->server_change_job);
 	if (!record_get(&w->call.run_record, "role") ||
 	    server_job_recover(w, SERVER_RESTART_TIMEOUT_MS, write_fence_on_server_restarted))
 		write_fence_mark_stopped(w);

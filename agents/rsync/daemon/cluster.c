@@ -107,10 +107,10 @@ static void cluster_on_quorum(unsigned events, const struct quorum_status *view,
 int cluster_open(struct cluster *c, struct instance *instance, const struct cluster_ops *ops,
 		 void *data, struct fault *fault)
 {
-	static const struct peers_ops peers_ops = {.message = cluster_on_message,
-						   .changed = cluster_on_membership,
-						   .state = cluster_on_connection};
-	static const struct quorum_ops quorum_ops = {.changed = cluster_on_quorum};
+	static const struct peers_ops peers_ops = {.on_message = cluster_on_message,
+						   .on_members_changed = cluster_on_membership,
+						   .on_state_changed = cluster_on_connection};
+	static const struct quorum_ops quorum_ops = {.on_changed = cluster_on_quorum};
 	char name[GROUP_NAME_MAX];
 	int r;
 

@@ -36,7 +36,7 @@
 
 static void daemon_check_local_copy(struct daemon *d)
 {
-	if (local_copy_check_promotable(&d->copy))
+	if (local_copy_check_promotable(&d->local_copy))
 		publish_state_soon(d);
 }
 
@@ -88,8 +88,8 @@ static void requests_print_status(struct daemon *d, uint64_t updates, struct buf
 	buf_addf(text, "%s: %s of %s%s\n", d->instance.resource,
 		 status.is_source ? "source" : "target", d->instance.config->directory,
 		 status.quorate ? "" : ", no quorum");
-	if (status.text[0])
-		buf_addf(text, "  %s\n", status.text);
+	if (status.message[0])
+		buf_addf(text, "  %s\n", status.message);
 	requests_print_unreplicated(&d->instance.unreplicated_scan, text);
 	if (d->source)
 		buf_addf(text, "  watches %zu directories with %zu KiB%s\n", source.watcher.watches,
@@ -156,7 +156,7 @@ static void requests_print_status_json(struct daemon *d, uint64_t updates, struc
 		if (json_array_append_new(nodes,
 					  requests_build_node_json(d, &table->entries[i], updates)))
 			json_release(&nodes);
-	if (target.busy)
+	if (target.pass_running)
 		pass = json_pack("{s:I, s:I}", "done", (json_int_t)target.paths_done, "total",
 				 (json_int_t)target.paths_total);
 	status = json_pack(
@@ -167,17 +167,18 @@ static void requests_print_status_json(struct daemon *d, uint64_t updates, struc
 		"scanning", watcher.scanning, "resource", json_sanitized_string(in->resource),
 		"node", json_sanitized_string(instance_node_name(in, in->nodes.local_id)),
 		"directory", json_sanitized_string(in->config->directory), "role",
-		s.is_source ? "source" : "target", "error", json_sanitized_string(s.text), "pass",
-		pass, "omitted", json_sanitized_string(in->unreplicated_scan.omitted_text.data),
-		"warning", json_sanitized_string(in->unreplicated_scan.database_warning.data),
-		"nodes", nodes);
+		s.is_source ? "source" : "target", "error", json_sanitized_string(s.message),
+		"pass", pass, "omitted",
+		json_sanitized_string(in->unreplicated_scan.omitted_text.data), "warning",
+		json_sanitized_string(in->unreplicated_scan.database_warning.data), "nodes", nodes);
 	json_print_and_free(status, JSON_COMPACT, text);
 }
 
 static bool status_request_must_wait(const struct daemon *d, const struct status_request *waiting)
 {
 	for (size_t i = 0; i < d->cluster.node_table.count; i++)
-		if (node_table_is_stale(&d->cluster.node_table.entries[i], waiting->table_updates))
+		if (node_table_is_stale(&d->cluster.node_table.entries[i],
+					waiting->start_update_count))
 			return !deadline_passed(&waiting->deadline);
 	return false;
 }
@@ -195,9 +196,9 @@ static void requests_answer_waiting(void *data)
 		memmove(d->status_requests, d->status_requests + 1,
 			--d->status_request_count * sizeof(*d->status_requests));
 		if (oldest.json)
-			requests_print_status_json(d, oldest.table_updates, &text);
+			requests_print_status_json(d, oldest.start_update_count, &text);
 		else
-			requests_print_status(d, oldest.table_updates, &text);
+			requests_print_status(d, oldest.start_update_count, &text);
 		requests_answer_text(oldest.request, &text);
 	}
 	if (d->status_request_count)
@@ -214,7 +215,7 @@ static void requests_handle_status(struct server_request *request, const char *l
 	d->status_requests[d->status_request_count++] = (struct status_request){
 		.request = request,
 		.json = strstr(line, "--json"),
-		.table_updates = d->cluster.node_table.update_count,
+		.start_update_count = d->cluster.node_table.update_count,
 		.deadline = deadline_in(STATUS_QUERY_TIMEOUT_MS),
 	};
 	unreplicated_scan_refresh(&d->instance.unreplicated_scan);
@@ -281,20 +282,22 @@ static void requests_handle_reload(struct server_request *request, struct daemon
  * Returns whether "accept" makes this node the source: its directory was never a copy, and another source
  * exists. It then gets a higher generation than that source, so Pacemaker promotes it and the others follow.
  */
-static bool accept_promotes_node(const struct daemon *d)
+static bool accept_makes_node_source(const struct daemon *d)
 {
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
 
-	return !d->copy.state_file_damaged && !d->copy.state.lineage.position.generation &&
-	       source && source->node != d->instance.nodes.local_id;
+	return !d->local_copy.state_file_damaged &&
+	       !d->local_copy.state.lineage.position.generation && source &&
+	       source->node != d->instance.nodes.local_id;
 }
 
 static void requests_handle_accept(struct server_request *request, struct daemon *d)
 {
 	/* A source that had lost its directory serves other content from now on. */
-	const bool resumes = d->role == ROLE_SOURCE && d->copy.dir_rejected;
+	const bool resumes = d->role == ROLE_SOURCE && d->local_copy.dir_rejected;
 	struct fault fault = FAULT_INIT;
-	const int r = local_copy_accept(&d->copy, resumes || accept_promotes_node(d), &fault);
+	const int r =
+		local_copy_accept(&d->local_copy, resumes || accept_makes_node_source(d), &fault);
 
 	daemon_check_local_copy(d);
 	answer_request(&request, r, fault.reason);
@@ -386,7 +389,7 @@ static void daemon_on_tick(void *data)
 	private_dir_protect(d->instance.config->directory);
 	unreplicated_scan_run_if_due(&d->instance.unreplicated_scan);
 	trash_enforce_limits(&d->instance.ctx);
-	conflicts_find_newest(d->instance.config, d->copy.history.newest_conflicts);
+	conflicts_find_newest(d->instance.config, d->local_copy.history.newest_conflicts);
 	publish_attributes(d);
 }
 
@@ -397,9 +400,10 @@ static void daemon_on_node_state(const struct node_table_entry *now, void *data)
 
 	/* Only a live source counts. After a crash every target stalls, and one must take over. */
 	if (source && source->node == now->node && follower_is_stalled(d))
-		d->copy.up_to_date = false;
+		d->local_copy.up_to_date = false;
 	election_on_node_state(d, now);
-	d->copy.history.source_refilled = source && source->state.flags & MESSAGE_DIR_REFILLED;
+	d->local_copy.history.source_refilled = source &&
+						source->state.flags & MESSAGE_DIR_REFILLED;
 	publish_score_soon(d);
 	role_change_step(d);
 	follower_update_source(d);
@@ -458,10 +462,10 @@ static void daemon_on_quorum(unsigned events, void *data)
 	if (events & (QUORUM_LOST | QUORUM_DISCONNECTED | QUORUM_EXPIRED))
 		role_change_suspend(d);
 	if (events & QUORUM_CONFIRMED) {
-		publish_ready_if_ranked(d);
+		publish_ready_if_score_known(d);
 		publish_state(d);
 		/* Messages are totally ordered, so a new source's state arrives before this node's own. */
-		loop_timer_set(&d->resume_timer, QUORUM_RESUME_DELAY_MS);
+		loop_timer_set(&d->quorum_resume_timer, QUORUM_RESUME_DELAY_MS);
 	}
 	follower_update_source(d);
 }
@@ -560,12 +564,12 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 
 	d->completed_renew_id = handover_take("number");
 	publish_open(d);
-	local_copy_open(&d->copy);
+	local_copy_open(&d->local_copy);
 	loop_timer_init(&d->tick_timer, loop, daemon_on_tick, d);
 	loop_timer_init(&d->status_timeout, loop, requests_answer_waiting, d);
 	loop_timer_init(&d->hooks_timer, loop, follower_run_hooks, d);
-	loop_timer_init(&d->step_timer, loop, role_change_step, d);
-	loop_timer_init(&d->resume_timer, loop, daemon_on_resume_timer, d);
+	loop_timer_init(&d->role_change_timer, loop, role_change_step, d);
+	loop_timer_init(&d->quorum_resume_timer, loop, daemon_on_resume_timer, d);
 	loop_timer_init(&d->ready_timeout, loop, publish_ready, d);
 	loop_timer_init(&d->renewal_timer, loop, daemon_on_renewal_timer, d);
 	r = follower_start(d, fault);
@@ -590,7 +594,7 @@ static void daemon_shut_down(struct daemon *d)
 	follower_stop(d);
 	quorum_close(&d->cluster.quorum);
 	peers_close(&d->cluster.peers);
-	local_copy_close(&d->copy);
+	local_copy_close(&d->local_copy);
 	election_close(d);
 	publish_close(d);
 	server_close(&d->server);
@@ -606,10 +610,10 @@ static void daemon_reexec(struct daemon *d)
 
 	if (d->source_paused) {
 		handover_add(&d->handover, "sequence",
-			     (long long)d->copy.state.lineage.position.sequence);
+			     (long long)d->local_copy.state.lineage.position.sequence);
 		source_hand_over(&d->source, &d->handover);
 	}
-	handover_add_fd(&d->handover, "lock", d->instance.lock);
+	handover_add_fd(&d->handover, "lock", d->instance.lock_fd);
 	handover_add(&d->handover, "number", d->renew_id);
 	daemon_shut_down(d);
 	r = handover_exec(&d->handover, d->new_program, record);
@@ -619,13 +623,13 @@ static void daemon_reexec(struct daemon *d)
 
 int daemon_run(const char *record)
 {
-	struct daemon daemon = {.query_output = BUF_INIT};
+	struct daemon daemon = {.attribute_query_output = BUF_INIT};
 	struct daemon *d = &daemon;
 	struct fault fault = FAULT_INIT;
 	int r = instance_open(&d->instance, record, &fault);
 
 	if (!r)
-		r = local_copy_load(&d->copy, &d->instance, &fault);
+		r = local_copy_load(&d->local_copy, &d->instance, &fault);
 	if (!r)
 		r = instance_join_cluster(&d->instance, &fault);
 	if (!r)

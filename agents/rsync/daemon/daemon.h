@@ -39,15 +39,15 @@ enum daemon_attribute {
 struct status_request {
 	struct server_request *request;
 	bool json;
-	uint64_t table_updates; /* see node_table_is_stale() */
+	uint64_t start_update_count; /* see node_table_is_stale() */
 	struct deadline deadline;
 };
 
 struct daemon {
 	struct instance instance;
-	struct local_copy copy;
+	struct local_copy local_copy;
 	struct cluster cluster;
-	struct loop_timer tick_timer, ready_timeout, resume_timer;
+	struct loop_timer tick_timer, ready_timeout, quorum_resume_timer;
 	bool attributes_lost; /* Corosync was down, so Pacemaker may have lost the node attributes */
 
 	/* Requests. */
@@ -74,8 +74,9 @@ struct daemon {
 	uint32_t certificate_flags; /* from certificate_read() */
 	bool checkpoint_due;	    /* at the next change, because the membership has changed */
 	bool source_failing;	    /* the source has a problem, described in local_copy.problem */
-	struct loop_timer step_timer;
-	long long step_deadline; /* timeout of the pending role change, in monotonic seconds */
+	struct loop_timer role_change_timer;
+	long long
+		role_change_deadline; /* timeout of the pending role change, in monotonic seconds */
 	/* extended demotion timeout for targets that are still catching up, in monotonic seconds */
 	long long demote_deadline;
 	/* the sequence number that covers all writes before the demotion; 0: none yet */
@@ -84,7 +85,7 @@ struct daemon {
 
 	/* follower.c */
 	struct target *target; /* NULL while the node is the source */
-	bool following;
+	bool follows_source;
 	/* Sequence numbers that this copy had reached at least one and two announcement delays ago. */
 	uint64_t recent_sequence, confirmed_sequence;
 	long long recent_sequence_at;  /* in monotonic seconds */
@@ -97,8 +98,9 @@ struct daemon {
 	struct blocking_job *content_size_job;
 	uint64_t content_size; /* the directory's content size plus 1; 0: not known yet */
 	struct child *attribute_query;
-	struct buf query_output;
-	long long membership_at_query; /* cluster.membership_changed_at when the last query ended */
+	struct buf attribute_query_output;
+	long long
+		queried_membership_time; /* cluster.membership_changed_at when the last query ended */
 
 	/* publish.c */
 	struct loop_timer state_timer, score_timer;
@@ -146,7 +148,7 @@ void publish_state(void *data);
 void publish_state_soon(struct daemon *d);
 void publish_state_query(struct daemon *d);
 void publish_ready(void *data);
-void publish_ready_if_ranked(struct daemon *d);
+void publish_ready_if_score_known(struct daemon *d);
 void publish_state_and_score(struct daemon *d);
 void publish_open(struct daemon *d);
 void publish_close(struct daemon *d);

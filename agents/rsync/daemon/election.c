@@ -79,8 +79,8 @@ static void election_measure_content(struct daemon *d)
 
 static bool election_may_have_missed_changes(const struct daemon *d)
 {
-	return !d->copy.up_to_date && !d->copy.accepted_by_admin &&
-	       d->copy.state.lineage.position.generation;
+	return !d->local_copy.up_to_date && !d->local_copy.accepted_by_admin &&
+	       d->local_copy.state.lineage.position.generation;
 }
 
 static void election_record_missed_change(struct local_copy *copy, uint32_t node,
@@ -93,7 +93,7 @@ static void election_record_missed_change(struct local_copy *copy, uint32_t node
 	    !position_is_after(changed, &state->lineage.position))
 		return;
 	state->missed_change = *changed;
-	state->missed_node = node;
+	state->missed_change_node = node;
 	state->highest_generation = MAX(state->highest_generation, changed->generation);
 	local_copy_save(copy);
 }
@@ -103,25 +103,25 @@ static void election_on_query_output(bool errors, const char *bytes, size_t leng
 	struct daemon *d = data;
 
 	if (!errors)
-		buf_add(&d->query_output, bytes, length);
+		buf_add(&d->attribute_query_output, bytes, length);
 }
 
 static void election_on_query_done(int status, bool timed_out, void *data)
 {
 	struct daemon *d = data;
 	const struct node_list *nodes = &d->instance.nodes;
-	char *output = d->query_output.length ? d->query_output.data : NULL;
+	char *output = d->attribute_query_output.length ? d->attribute_query_output.data : NULL;
 	const char *name, *value;
 	struct position changed;
 
 	d->attribute_query = NULL;
-	d->membership_at_query = d->cluster.membership_changed_at;
+	d->queried_membership_time = d->cluster.membership_changed_at;
 	while (election_may_have_missed_changes(d) && node_attribute_next(&output, &name, &value))
 		for (const struct node *n = nodes->nodes; n < nodes->nodes + nodes->count; n++)
 			if (!strcmp(n->name, name) &&
 			    !node_table_find(&d->cluster.node_table, n->id) &&
 			    !position_parse(value, strlen(value), &changed))
-				election_record_missed_change(&d->copy, n->id, &changed);
+				election_record_missed_change(&d->local_copy, n->id, &changed);
 	publish_state_and_score(d);
 }
 
@@ -129,11 +129,11 @@ static void election_query_attributes(struct daemon *d)
 {
 	static const struct child_ops ops = {.output = election_on_query_output,
 					     .done = election_on_query_done};
-	const char *const argv[] = NODE_ATTRIBUTE_QUERY_ALL(basename(d->copy.state_path));
+	const char *const argv[] = NODE_ATTRIBUTE_QUERY_ALL(basename(d->local_copy.state_path));
 	const struct child_options plan = {
 		.argv = argv, .timeout_ms = ELECTION_QUERY_TIMEOUT_MS, .ops = &ops, .data = d};
 
-	buf_clear(&d->query_output);
+	buf_clear(&d->attribute_query_output);
 	(void)child_start(d->instance.loop, &plan, &d->attribute_query, NULL);
 }
 
@@ -142,7 +142,7 @@ void election_gather_inputs(struct daemon *d)
 {
 	if (score_is_first_election(d) && !d->content_size_job)
 		election_measure_content(d);
-	if (election_may_have_missed_changes(d) && !d->copy.state.missed_change.generation &&
+	if (election_may_have_missed_changes(d) && !d->local_copy.state.missed_change.generation &&
 	    !d->attribute_query && d->cluster.all_states_received &&
 	    !node_table_find_source(&d->cluster.node_table) && node_attribute_attrd_pid())
 		election_query_attributes(d);
@@ -152,21 +152,22 @@ void election_gather_inputs(struct daemon *d)
 void election_on_node_state(struct daemon *d, const struct node_table_entry *entry)
 {
 	const bool rejected = entry->state.flags & MESSAGE_DIR_REJECTED;
-	struct state_file *state = &d->copy.state;
+	struct state_file *state = &d->local_copy.state;
 
 	/* Waiting is useless if that node has returned without the change. */
-	if (state->missed_change.generation && state->missed_node == entry->node &&
+	if (state->missed_change.generation && state->missed_change_node == entry->node &&
 	    (rejected || position_is_after(&state->missed_change, &entry->lineage.position))) {
 		state->missed_change.generation = 0;
-		local_copy_save(&d->copy);
+		local_copy_save(&d->local_copy);
 	}
 	if (election_may_have_missed_changes(d) && !rejected)
-		election_record_missed_change(&d->copy, entry->node, &entry->lineage.last_change);
+		election_record_missed_change(&d->local_copy, entry->node,
+					      &entry->lineage.last_change);
 }
 
 void election_close(struct daemon *d)
 {
 	blocking_job_abandon(&d->content_size_job);
 	child_kill(&d->attribute_query);
-	buf_release(&d->query_output);
+	buf_release(&d->attribute_query_output);
 }

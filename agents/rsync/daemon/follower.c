@@ -41,7 +41,7 @@ static void follower_log_error(struct daemon *d, const struct target_status *sta
  */
 static void follower_record_complete_copy(struct daemon *d, uint64_t sequence)
 {
-	struct local_copy *copy = &d->copy;
+	struct local_copy *copy = &d->local_copy;
 	struct lineage lineage = copy->receipts_basis.source_lineage;
 	const bool changed =
 		!position_same_generation(&copy->state.lineage.position, &lineage.position);
@@ -63,7 +63,7 @@ static void follower_record_complete_copy(struct daemon *d, uint64_t sequence)
 
 static void follower_set_sequence(struct daemon *d, uint64_t sequence)
 {
-	struct lineage *own = &d->copy.state.lineage;
+	struct lineage *own = &d->local_copy.state.lineage;
 	const long long settle =
 		FOLLOWER_ANNOUNCE_DELAY_MAX_S + d->instance.config->debounce / 1000;
 
@@ -72,10 +72,10 @@ static void follower_set_sequence(struct daemon *d, uint64_t sequence)
 		d->recent_sequence = own->position.sequence;
 		d->recent_sequence_at = clock_sec(CLOCK_MONOTONIC);
 	}
-	own->last_change = d->copy.receipts_basis.source_lineage.last_change;
+	own->last_change = d->local_copy.receipts_basis.source_lineage.last_change;
 	lineage_set_sequence(own, sequence);
-	if (position_is_after(&own->position, &d->copy.flushed_lineage.position))
-		local_copy_checkpoint_soon(&d->copy, false);
+	if (position_is_after(&own->position, &d->local_copy.flushed_lineage.position))
+		local_copy_checkpoint_soon(&d->local_copy, false);
 }
 
 /*
@@ -84,7 +84,7 @@ static void follower_set_sequence(struct daemon *d, uint64_t sequence)
  */
 static void follower_record_pass(struct daemon *d, const struct target_status *status)
 {
-	struct local_copy *copy = &d->copy;
+	struct local_copy *copy = &d->local_copy;
 	struct position *own = &copy->state.lineage.position, *missed = &copy->state.missed_change;
 	const bool same =
 		position_same_generation(own, &copy->receipts_basis.source_lineage.position);
@@ -111,23 +111,24 @@ static void follower_on_pass_done(const struct target_status *status, bool compl
 			loop_timer_set(&d->hooks_timer, FOLLOWER_HOOKS_DELAY_MS);
 	}
 	follower_log_error(d, status);
-	if (d->following) { /* a pass that was stopped says nothing about the next source */
+	if (d->follows_source) { /* a pass that was stopped says nothing about the next source */
 		if (completed && status->copy_complete)
 			follower_record_complete_copy(d, status->sequence);
 		follower_record_pass(d, status);
 	}
 	if (status->in_sync)
-		d->copy.state.last_in_sync = time(NULL);
+		d->local_copy.state.last_in_sync = time(NULL);
 	publish_state_soon(d);
 	if (d->role == ROLE_PROMOTING)
-		loop_timer_set(&d->step_timer, 0);
+		loop_timer_set(&d->role_change_timer, 0);
 }
 
 void follower_run_hooks(void *data)
 {
 	struct daemon *d = data;
 
-	if (target_get_status(d->target).busy && clock_sec(CLOCK_MONOTONIC) < d->hooks_deadline) {
+	if (target_get_status(d->target).pass_running &&
+	    clock_sec(CLOCK_MONOTONIC) < d->hooks_deadline) {
 		loop_timer_set(&d->hooks_timer, FOLLOWER_HOOKS_DELAY_MS);
 		return;
 	}
@@ -143,7 +144,7 @@ int follower_start(struct daemon *d, struct fault *fault)
 void follower_stop(struct daemon *d)
 {
 	target_stop(&d->target);
-	d->following = false;
+	d->follows_source = false;
 }
 
 static void follower_attach_source(struct daemon *d, const struct node_table_entry *entry)
@@ -152,10 +153,10 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 						[LINEAGE_ANCESTOR] = "is older",
 						[LINEAGE_DESCENDANT] = "is newer",
 						[LINEAGE_DIVERGED] = "has diverged"};
-	const struct state_file *state = &d->copy.state;
+	const struct state_file *state = &d->local_copy.state;
 	const struct position *own = &state->lineage.position, *position = &entry->lineage.position;
 	const enum lineage_relation relation =
-		lineage_compare(&state->lineage, &d->copy.receipts_basis.source_lineage);
+		lineage_compare(&state->lineage, &d->local_copy.receipts_basis.source_lineage);
 	const struct target_source source = {.generation = position->generation,
 					     .sequence = position->sequence,
 					     .address = entry->state.address,
@@ -175,15 +176,15 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 		 "replicating from %s, generation %llu; the local copy %s",
 		 instance_node_name(&d->instance, entry->node),
 		 (unsigned long long)position->generation, relations[relation]);
-	d->following = true;
+	d->follows_source = true;
 	d->recent_sequence = d->confirmed_sequence = basis.sequence;
-	d->copy.receipts_basis.unconfirmed_after = state->unconfirmed_after;
+	d->local_copy.receipts_basis.last_confirmed_position = state->last_confirmed_position;
 	target_follow(d->target, &source, &basis);
 }
 
 static bool follower_accepts_source(const struct daemon *d, const struct node_table_entry *source)
 {
-	const struct local_copy *copy = &d->copy;
+	const struct local_copy *copy = &d->local_copy;
 
 	if (copy->state_file_damaged || !quorum_is_confirmed(d->cluster.quorum) || !source ||
 	    source->node == d->instance.nodes.local_id || !source->state.address.family)
@@ -191,8 +192,9 @@ static bool follower_accepts_source(const struct daemon *d, const struct node_ta
 	if (source->lineage.position.generation >= copy->state.lineage.position.generation)
 		return true;
 	return !copy->accepted_by_admin &&
-	       (d->following || clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at >=
-					FOLLOWER_TAKEOVER_TIMEOUT_S);
+	       (d->follows_source ||
+		clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at >=
+			FOLLOWER_TAKEOVER_TIMEOUT_S);
 }
 
 /*
@@ -202,21 +204,21 @@ static bool follower_accepts_source(const struct daemon *d, const struct node_ta
 void follower_update_source(struct daemon *d)
 {
 	const struct node_table_entry *entry = node_table_find_source(&d->cluster.node_table);
-	struct lineage *source = &d->copy.receipts_basis.source_lineage;
-	struct state_file *state = &d->copy.state;
+	struct lineage *source = &d->local_copy.receipts_basis.source_lineage;
+	struct state_file *state = &d->local_copy.state;
 	bool same;
 
 	if (!d->target || d->role != ROLE_TARGET)
 		return;
 	if (!follower_accepts_source(d, entry)) {
-		if (d->following)
+		if (d->follows_source)
 			target_follow(d->target, NULL, NULL);
-		d->following = false;
+		d->follows_source = false;
 		return;
 	}
 	if (entry->lineage.position.generation > state->highest_generation) {
 		state->highest_generation = entry->lineage.position.generation;
-		local_copy_save(&d->copy);
+		local_copy_save(&d->local_copy);
 	}
 	certificate_format_verify_option(entry->state.flags,
 					 instance_node_name(&d->instance, entry->node),
@@ -233,7 +235,7 @@ void follower_update_source(struct daemon *d)
 		*source = entry->lineage;
 	source->ancestry_assumed = source->ancestry_assumed && !state->may_have_conflicts &&
 				   !state->was_source;
-	if (d->following && same)
+	if (d->follows_source && same)
 		target_notify_sequence(d->target, source->position.sequence);
 	else
 		follower_attach_source(d, entry);
@@ -244,30 +246,31 @@ bool follower_is_stalled(const struct daemon *d)
 {
 	const struct target_status status = target_get_status(d->target);
 
-	return d->following && status.stalled && status.lag >= LAG_TOLERANCE_S;
+	return d->follows_source && status.stalled && status.lag >= LAG_TOLERANCE_S;
 }
 
 /* Call when the source has left without a demotion, before follower_update_source(). */
 void follower_on_source_lost(struct daemon *d)
 {
-	struct state_file *state = &d->copy.state;
+	struct state_file *state = &d->local_copy.state;
 
-	if (!d->target || !d->copy.receipts_basis.source_lineage.position.generation)
+	if (!d->target || !d->local_copy.receipts_basis.source_lineage.position.generation)
 		return;
 	state->may_have_conflicts = true;
-	if (!state->unconfirmed_after.generation) {
-		state->unconfirmed_after = d->copy.receipts_basis.source_lineage.position;
-		state->unconfirmed_after.sequence = d->confirmed_sequence;
+	if (!state->last_confirmed_position.generation) {
+		state->last_confirmed_position =
+			d->local_copy.receipts_basis.source_lineage.position;
+		state->last_confirmed_position.sequence = d->confirmed_sequence;
 	}
-	local_copy_save(&d->copy);
+	local_copy_save(&d->local_copy);
 }
 
 void follower_on_changes(const struct message *changes, void *data)
 {
 	struct daemon *d = data;
-	struct lineage *source = &d->copy.receipts_basis.source_lineage;
+	struct lineage *source = &d->local_copy.receipts_basis.source_lineage;
 
-	if (!d->target || !d->following || changes->generation != source->position.generation)
+	if (!d->target || !d->follows_source || changes->generation != source->position.generation)
 		return;
 	source->position.sequence = changes->sequence;
 	if (changes->path_count)

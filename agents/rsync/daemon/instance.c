@@ -44,8 +44,8 @@ int instance_read_parameters(struct instance *i, struct fault *fault)
 		hooks = HOOK_LIST_INIT;
 	}
 	config_free(&i->config);
-	record_release(&i->record);
-	i->record = record;
+	record_release(&i->run_record);
+	i->run_record = record;
 	record = RECORD_INIT;
 	i->ctx.config = i->config = TAKE(config);
 	return 0;
@@ -69,8 +69,8 @@ static bool address_from_sockaddr(const struct sockaddr *from, struct inet *ret_
  * direct routing is on the loopback interface of every node, and an address with a host prefix (/32
  * or /128) is probably a floating IP.
  */
-static int instance_rate_address(const struct node *own, const struct ifaddrs *a,
-				 const struct inet *address)
+static int instance_score_address(const struct node *own, const struct ifaddrs *a,
+				  const struct inet *address)
 {
 	struct inet other;
 
@@ -100,7 +100,7 @@ static bool instance_address_in_network(const struct node *own, const struct ine
 		if (!address_from_sockaddr(a->ifa_addr, &address) ||
 		    !inet_in_net(&address, network, network->prefix))
 			continue;
-		rating = instance_rate_address(own, a, &address);
+		rating = instance_score_address(own, a, &address);
 		if (rating > best) {
 			best = rating;
 			*ret_address = address;
@@ -150,10 +150,10 @@ int instance_open(struct instance *i, const char *record, struct fault *fault)
 	i->ctx = (struct daemon_context){.hooks = &i->hooks,
 					 .filter = &i->filter,
 					 .unreplicated_scan = &i->unreplicated_scan,
-					 .run_prefix = record,
+					 .run_file_prefix = record,
 					 .tls_verify_option = i->tls_verify_option,
 					 .log = &i->log};
-	i->lock = -1;
+	i->lock_fd = -1;
 	i->record_path = record;
 	if (*record != '/')
 		return fault_set(
@@ -168,7 +168,7 @@ int instance_open(struct instance *i, const char *record, struct fault *fault)
 	if (r)
 		return fault_errno(fault, r, "cannot derive the daemon's socket path from %.80s",
 				   record);
-	r = daemon_ctl_lock(&i->daemon_ctl, &i->lock, fault);
+	r = daemon_ctl_lock(&i->daemon_ctl, &i->lock_fd, fault);
 	if (!r)
 		r = instance_read_parameters(i, fault);
 	return r ? r : filter_read(i->config, &i->filter, fault);
@@ -194,7 +194,7 @@ void instance_close(struct instance *i)
 	hooks_release(&i->hooks);
 	config_free(&i->config);
 	filter_release(&i->filter);
-	record_release(&i->record);
+	record_release(&i->run_record);
 	node_list_release(&i->nodes);
 	loop_free(&i->loop);
 }

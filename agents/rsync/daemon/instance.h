@@ -24,12 +24,12 @@ struct instance {
 	struct log log;
 	char resource[200];
 	const char *record_path;
-	struct record record; /* owns the strings of the configuration */
+	struct record run_record; /* owns the strings of the configuration */
 	struct rsync_config *config;
 	struct filter filter;
 	struct hooks hooks;
 	struct daemon_ctl daemon_ctl;
-	int lock;
+	int lock_fd;
 	struct loop *loop;
 	struct node_list nodes;
 	struct inet address; /* where this node serves */

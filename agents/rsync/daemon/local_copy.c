@@ -26,7 +26,7 @@
 struct checkpoint_job { /* owned by the thread until it is done */
 	struct local_copy *copy;
 	struct lineage lineage;
-	int directory, error;
+	int directory_fd, error;
 };
 
 int local_copy_load(struct local_copy *copy, struct instance *instance, struct fault *fault)
@@ -82,9 +82,10 @@ void local_copy_save(struct local_copy *copy)
 static struct checkpoint_job checkpoint_job_init(struct local_copy *copy)
 {
 	struct checkpoint_job flush = {
-		.copy = copy, .lineage = copy->state.lineage, .directory = -1};
+		.copy = copy, .lineage = copy->state.lineage, .directory_fd = -1};
 
-	flush.error = trusted_path_open(copy->instance->config->directory, &flush.directory, NULL);
+	flush.error =
+		trusted_path_open(copy->instance->config->directory, &flush.directory_fd, NULL);
 	return flush;
 }
 
@@ -92,9 +93,9 @@ static void checkpoint_job_sync(void *data)
 {
 	struct checkpoint_job *flush = data;
 
-	if (!flush->error && syncfs(flush->directory) < 0)
+	if (!flush->error && syncfs(flush->directory_fd) < 0)
 		flush->error = -errno;
-	cleanup_close(&flush->directory);
+	cleanup_close(&flush->directory_fd);
 }
 
 static int checkpoint_job_save_state(const struct checkpoint_job *flush, struct fault *fault)
@@ -129,7 +130,7 @@ static void checkpoint_job_start(void *data)
 		if (!blocking_job_start(copy->instance->loop, &ops, flush, &copy->checkpoint_job,
 					NULL))
 			return;
-		cleanup_close(&flush->directory);
+		cleanup_close(&flush->directory_fd);
 		free(flush);
 	}
 	loop_timer_set(&copy->checkpoint_timer, CHECKPOINT_RETRY_DELAY_MS);
@@ -179,7 +180,7 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 	struct state_file *state = &copy->state;
 
 	state->lineage = *lineage;
-	state->unconfirmed_after = state->missed_change = (struct position){.generation = 0};
+	state->last_confirmed_position = state->missed_change = (struct position){.generation = 0};
 	state->was_source = state->may_have_conflicts = copy->receipts_basis.unclean_shutdown =
 		copy->accepted_by_admin = false;
 	copy->up_to_date = true;
@@ -219,7 +220,7 @@ int local_copy_accept(struct local_copy *copy, bool raise, struct fault *fault)
 		AUTO_CLOSE int receipts = receipts_open(directory, true);
 
 		state->lineage = (struct lineage){.parent_count = 0};
-		lineage_branch(&state->lineage, generation);
+		lineage_start_generation(&state->lineage, generation);
 		lineage_set_sequence(&state->lineage, sequence);
 		receipts_set_position(receipts, &state->lineage.position);
 	}
@@ -238,7 +239,7 @@ static bool local_copy_rewind_if_restored(struct local_copy *copy)
 {
 	struct lineage *lineage = &copy->state.lineage;
 	const char *directory = copy->instance->config->directory;
-	const bool stamped = lineage->position.id && lineage->position.sequence;
+	const bool stamped = lineage->position.generation_id && lineage->position.sequence;
 	AUTO_CLOSE int receipts = stamped ? receipts_open(directory, true) : -1;
 	const struct position stamp = receipts_position(receipts);
 
@@ -274,9 +275,9 @@ bool local_copy_check_promotable(struct local_copy *copy)
 	copy->never_had_content = !r && !copy->state.lineage.position.generation &&
 				  (!dir.exists || dir.empty);
 	if (copy->dir_rejected)
-		(void)snprintf(copy->problem, sizeof(copy->problem), "%.150s", fault.reason);
+		(void)snprintf(copy->error_text, sizeof(copy->error_text), "%.150s", fault.reason);
 	else if (was_rejected)
-		copy->problem[0] = '\0';
+		copy->error_text[0] = '\0';
 	return (!r && local_copy_rewind_if_restored(copy)) || was_rejected != copy->dir_rejected ||
 	       was_empty != copy->never_had_content;
 }

@@ -33,7 +33,7 @@ struct local_copy {
 	bool never_had_content;
 	bool state_file_damaged; /* the state file is unreadable, so the directory is left alone */
 	/* why the directory cannot be the source, or why serving it fails */
-	char problem[160];
+	char error_text[160];
 };
 
 /* Loads the state file. Returns 0, even if it is corrupt, or -errno with the fault set. */

@@ -19,9 +19,9 @@
 #define PUBLISH_LAG_AFTER_TICKS 6
 
 /* While there is a source, an outdated node simply catches up. */
-static bool daemon_waits_for_node(const struct daemon *d, struct fault *fault)
+static bool daemon_awaits_newer_node(const struct daemon *d, struct fault *fault)
 {
-	return d->copy.state.missed_change.generation &&
+	return d->local_copy.state.missed_change.generation &&
 	       !node_table_find_source(&d->cluster.node_table) && score_check_promotable(d, fault);
 }
 
@@ -31,33 +31,34 @@ static void select_status_text(const struct daemon *d, const char *error, struct
 	static const char prefix[] = "the source ";
 	const char *hook = d->instance.hooks.error;
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
-	const struct local_copy *copy = &d->copy;
+	const struct local_copy *copy = &d->local_copy;
 	struct fault fault = FAULT_INIT;
 
-	if (daemon_waits_for_node(d, &fault))
-		(void)snprintf(s->text, sizeof(s->text), "%.150s", fault.reason);
+	if (daemon_awaits_newer_node(d, &fault))
+		(void)snprintf(s->message, sizeof(s->message), "%.150s", fault.reason);
 	else if (!s->is_source && source && !strncmp(error, prefix, strlen(prefix)))
-		(void)snprintf(s->text, sizeof(s->text), "%.40s %.110s",
+		(void)snprintf(s->message, sizeof(s->message), "%.40s %.110s",
 			       instance_node_name(&d->instance, source->node),
 			       error + strlen(prefix));
 	else if (!s->is_source && (*error || (*hook && !copy->dir_rejected)))
-		(void)snprintf(s->text, sizeof(s->text), "%.150s", *error ? error : hook);
+		(void)snprintf(s->message, sizeof(s->message), "%.150s", *error ? error : hook);
 	else if (s->has_conflicts && !copy->dir_rejected && !(s->is_source && s->failing))
-		(void)snprintf(s->text, sizeof(s->text),
+		(void)snprintf(s->message, sizeof(s->message),
 			       "local files were saved as conflicts in %.120s",
 			       copy->history.newest_conflicts);
 	else
-		(void)snprintf(s->text, sizeof(s->text), "%.150s", copy->problem);
+		(void)snprintf(s->message, sizeof(s->message), "%.150s", copy->error_text);
 }
 
 /* Collects the status that the agent, the other nodes and the administrator receive. */
 struct status daemon_status(const struct daemon *d)
 {
 	const struct node_table_entry *entry = node_table_find_source(&d->cluster.node_table);
-	const struct local_copy *copy = &d->copy;
+	const struct local_copy *copy = &d->local_copy;
 	const bool serves = d->role == ROLE_SOURCE || d->role == ROLE_DEMOTING;
 	/* During a deployment at the source a target may lack files or hold back deletions. */
-	const bool refilling = d->following && entry && entry->state.flags & MESSAGE_DIR_REFILLING;
+	const bool refilling = d->follows_source && entry &&
+			       entry->state.flags & MESSAGE_DIR_REFILLING;
 	const struct target_status target = target_get_status(d->target);
 	const struct source_status source = source_get_status(d->source);
 	struct status status = {
@@ -69,12 +70,12 @@ struct status daemon_status(const struct daemon *d)
 		.failing = serves ? d->source_failing :
 				    (target.failing && !refilling) || *d->instance.hooks.error ||
 					    *copy->history.newest_conflicts ||
-					    daemon_waits_for_node(d, NULL),
+					    daemon_awaits_newer_node(d, NULL),
 		.has_conflicts = *copy->history.newest_conflicts,
 		.generation = copy->state.lineage.position.generation,
 		.sequence = copy->state.lineage.position.sequence,
-		.lag = d->following ? target.lag : 0,
-		.pending_paths = serves ? source.pending_paths : target.pending,
+		.lag = d->follows_source ? target.lag : 0,
+		.pending_paths = serves ? source.pending_paths : target.pending_paths,
 		.score = score_calculate(d),
 	};
 
@@ -135,9 +136,9 @@ static uint32_t build_state_flags(const struct daemon *d, const struct status *s
 	       (status->deletions_held ? MESSAGE_DELETIONS_HELD : 0) |
 	       (status->dir_rejected ? MESSAGE_DIR_REJECTED : 0) |
 	       (target_get_status(d->target).failing ? MESSAGE_SYNC_STALLED : 0) |
-	       (d->copy.history.hidden_by_mount ? MESSAGE_HIDDEN_BY_MOUNT : 0) |
-	       (source.refilling ? MESSAGE_DIR_REFILLING : 0) |
-	       (source.refilled ? MESSAGE_DIR_REFILLED : 0) |
+	       (d->local_copy.history.paths_under_mounts ? MESSAGE_HIDDEN_BY_MOUNT : 0) |
+	       (source.dir_refilling ? MESSAGE_DIR_REFILLING : 0) |
+	       (source.dir_refilled ? MESSAGE_DIR_REFILLED : 0) |
 	       (status->is_source ? d->certificate_flags : 0);
 }
 
@@ -151,7 +152,7 @@ void publish_state(void *data)
 				      .pending_paths = (uint32_t)status.pending_paths,
 				      .lag = (uint32_t)status.lag};
 	const struct unreplicated_scan *scan = &d->instance.unreplicated_scan;
-	struct lineage lineage = d->copy.state.lineage;
+	struct lineage lineage = d->local_copy.state.lineage;
 
 	if (score_is_first_election(d))
 		lineage.position.sequence = d->content_size;
@@ -160,7 +161,7 @@ void publish_state(void *data)
 		state.port = (uint16_t)d->instance.config->port;
 	}
 	(void)snprintf(state.error, sizeof(state.error), "%.120s",
-		       *status.text		 ? status.text :
+		       *status.message		 ? status.message :
 		       scan->omitted_text.length ? scan->omitted_text.data :
 						   scan->database_warning.data);
 	loop_timer_clear(&d->state_timer);
@@ -195,7 +196,7 @@ void publish_ready(void *data)
 }
 
 /* Reports readiness once the promotion score is known, since the agent's start queries it next. */
-void publish_ready_if_ranked(struct daemon *d)
+void publish_ready_if_score_known(struct daemon *d)
 {
 	if (quorum_is_confirmed(d->cluster.quorum) && d->cluster.all_states_received &&
 	    !d->attribute_query)
@@ -208,7 +209,7 @@ void publish_state_and_score(struct daemon *d)
 	publish_state(d);
 	publish_score(d);
 	if (d->ready_timeout.set)
-		publish_ready_if_ranked(d);
+		publish_ready_if_score_known(d);
 }
 
 void publish_open(struct daemon *d)

@@ -57,7 +57,7 @@ static void role_change_start_target(struct daemon *d)
 static bool role_change_announce_changes(const struct changes *changes, void *data)
 {
 	struct daemon *d = data;
-	struct state_file *state = &d->copy.state;
+	struct state_file *state = &d->local_copy.state;
 	struct position *at = &state->lineage.position;
 	size_t from = 0;
 
@@ -76,7 +76,7 @@ static bool role_change_announce_changes(const struct changes *changes, void *da
 	if (!changes->needs_full_sync)
 		state->lineage.last_change = *at;
 	/* After a power failure, the state file must show that a node which had left is outdated. */
-	local_copy_checkpoint_soon(&d->copy, d->checkpoint_due);
+	local_copy_checkpoint_soon(&d->local_copy, d->checkpoint_due);
 	d->checkpoint_due = d->checkpoint_due && changes->needs_full_sync;
 	publish_state_soon(d);
 	return true;
@@ -85,10 +85,10 @@ static bool role_change_announce_changes(const struct changes *changes, void *da
 static void on_source_found_changes(void *data)
 {
 	struct daemon *d = data;
-	struct lineage *lineage = &d->copy.state.lineage;
+	struct lineage *lineage = &d->local_copy.state.lineage;
 
 	lineage->last_change = lineage->position;
-	local_copy_checkpoint_soon(&d->copy, true);
+	local_copy_checkpoint_soon(&d->local_copy, true);
 	publish_state_soon(d);
 }
 
@@ -116,10 +116,10 @@ static void on_source_serving(void *data)
 
 	role_change_read_certificate(d);
 	d->source_failing = false;
-	d->copy.problem[0] = '\0';
+	d->local_copy.error_text[0] = '\0';
 	log_line(&d->instance.log, LOG_INFO, "serving %s, generation %llu",
 		 d->instance.config->directory,
-		 (unsigned long long)d->copy.state.lineage.position.generation);
+		 (unsigned long long)d->local_copy.state.lineage.position.generation);
 	publish_state(d);
 	answer_request(&d->promote_request, 0, NULL);
 }
@@ -129,29 +129,30 @@ static void on_source_failing(const struct fault *fault, void *data)
 	struct daemon *d = data;
 
 	d->source_failing = true;
-	(void)snprintf(d->copy.problem, sizeof(d->copy.problem), "%.150s", fault->reason);
+	(void)snprintf(d->local_copy.error_text, sizeof(d->local_copy.error_text), "%.150s",
+		       fault->reason);
 	log_line(&d->instance.log, LOG_WARNING, "%s", fault->reason);
 	publish_state(d);
 	if (d->promote_request)
-		loop_timer_set(&d->step_timer, 0);
+		loop_timer_set(&d->role_change_timer, 0);
 }
 
 /* A deployment is not a failure, so Pacemaker sees no change. */
 static void on_source_refilling(void *data)
 {
 	struct daemon *d = data;
-	const char *text = d->copy.problem;
+	const char *text = d->local_copy.error_text;
 	const struct source_status status = source_get_status(d->source);
 
-	*d->copy.problem = '\0';
-	if (status.emptied)
+	*d->local_copy.error_text = '\0';
+	if (status.dir_emptied)
 		(void)snprintf(
-			d->copy.problem, sizeof(d->copy.problem),
+			d->local_copy.error_text, sizeof(d->local_copy.error_text),
 			"%.80s is empty; waiting for new content before another node takes over",
 			d->instance.config->directory);
-	else if (status.refilled)
+	else if (status.dir_refilled)
 		text = "deployment complete; the targets run a full comparison";
-	else if (status.refilling)
+	else if (status.dir_refilling)
 		text = "the replicated directory has new content after it was emptied or replaced";
 	else
 		text = "deployment grace period has ended; targets report held deletions and failed transfers again";
@@ -168,17 +169,17 @@ static void on_source_directory_lost(const struct fault *fault, void *data)
 	struct daemon *d = data;
 
 	on_source_failing(fault, d);
-	d->copy.dir_rejected = true;
-	loop_timer_set(&d->step_timer, 0);
+	d->local_copy.dir_rejected = true;
+	loop_timer_set(&d->role_change_timer, 0);
 }
 
 static int role_change_open_source(struct daemon *d, struct fault *fault)
 {
 	static const struct source_ops ops = {.announce = role_change_announce_changes,
 					      .found_changes = on_source_found_changes,
-					      .serving = on_source_serving,
-					      .failing = on_source_failing,
-					      .refilling = on_source_refilling,
+					      .on_serving = on_source_serving,
+					      .on_failure = on_source_failing,
+					      .on_refill_change = on_source_refilling,
 					      .directory_lost = on_source_directory_lost};
 	struct instance *i = &d->instance;
 	int r = i->config->mode == CONFIG_MODE_SNAPSHOT ?
@@ -201,7 +202,7 @@ static int role_change_write_token(struct daemon *d, uint64_t generation, struct
 
 static int role_change_become_source(struct daemon *d, struct fault *fault)
 {
-	struct state_file *state = &d->copy.state;
+	struct state_file *state = &d->local_copy.state;
 	const struct position before = state->lineage.position;
 	const uint64_t known = node_table_highest_generation(&d->cluster.node_table);
 	const uint64_t generation = MAX(known, state->highest_generation) + 1;
@@ -212,13 +213,13 @@ static int role_change_become_source(struct daemon *d, struct fault *fault)
 		return r;
 	follower_stop(d);
 	/* This copy lacks the paths that a mount covers, so it does not continue the history. */
-	if (d->copy.history.hidden_by_mount)
+	if (d->local_copy.history.paths_under_mounts)
 		lineage = (struct lineage){.parent_count = 0};
-	lineage_branch(&lineage, generation);
-	local_copy_mark_complete(&d->copy, &lineage);
+	lineage_start_generation(&lineage, generation);
+	local_copy_mark_complete(&d->local_copy, &lineage);
 	state->was_source = true;
 	state->was_source_until = 0;
-	r = local_copy_checkpoint(&d->copy, fault);
+	r = local_copy_checkpoint(&d->local_copy, fault);
 	if (!r)
 		r = role_change_open_source(d, fault);
 	if (r)
@@ -254,9 +255,9 @@ static int role_change_check_promotion(struct daemon *d, struct fault *fault)
 		return fault_set(
 			fault, FAULT_GENERIC, -ESTALE,
 			"another node has a newer copy and now has a higher promotion score");
-	if (target_get_status(d->target).busy &&
+	if (target_get_status(d->target).pass_running &&
 	    clock_sec(CLOCK_MONOTONIC) <
-		    d->step_deadline - PROMOTE_TIMEOUT_S + PROMOTE_PASS_TIMEOUT_S)
+		    d->role_change_deadline - PROMOTE_TIMEOUT_S + PROMOTE_PASS_TIMEOUT_S)
 		return fault_set(fault, FAULT_GENERIC, -EAGAIN,
 				 "a replication pass is still running");
 	return 0;
@@ -277,11 +278,11 @@ static void role_change_try_to_promote(struct daemon *d)
 	struct fault fault = FAULT_INIT;
 	int r;
 
-	if (local_copy_check_promotable(&d->copy))
+	if (local_copy_check_promotable(&d->local_copy))
 		publish_state_soon(d);
 	r = role_change_check_promotion(d, &fault);
-	if (r == -EAGAIN && clock_sec(CLOCK_MONOTONIC) < d->step_deadline) {
-		loop_timer_set(&d->step_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
+	if (r == -EAGAIN && clock_sec(CLOCK_MONOTONIC) < d->role_change_deadline) {
+		loop_timer_set(&d->role_change_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
 		return;
 	}
 	if (!r)
@@ -295,11 +296,11 @@ static void role_change_await_server(struct daemon *d)
 {
 	struct fault fault = FAULT_INIT;
 
-	if (clock_sec(CLOCK_MONOTONIC) < d->step_deadline && d->source)
-		loop_timer_set(&d->step_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
+	if (clock_sec(CLOCK_MONOTONIC) < d->role_change_deadline && d->source)
+		loop_timer_set(&d->role_change_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
 	else
 		role_change_abort_promotion(
-			d, fault_set(&fault, FAULT_GENERIC, -EIO, "%s", d->copy.problem),
+			d, fault_set(&fault, FAULT_GENERIC, -EIO, "%s", d->local_copy.error_text),
 			fault.reason);
 }
 
@@ -311,14 +312,14 @@ void role_change_promote(struct daemon *d, struct server_request *request)
 		return;
 	}
 	d->promote_request = request;
-	d->step_deadline = clock_sec(CLOCK_MONOTONIC) + PROMOTE_TIMEOUT_S;
+	d->role_change_deadline = clock_sec(CLOCK_MONOTONIC) + PROMOTE_TIMEOUT_S;
 	if (d->role != ROLE_SOURCE) {
 		d->role = ROLE_PROMOTING;
 		role_change_try_to_promote(d);
 	} else if (source_get_status(d->source).serving) {
 		answer_request(&d->promote_request, 0, NULL);
 	} else {
-		loop_timer_set(&d->step_timer, 0);
+		loop_timer_set(&d->role_change_timer, 0);
 	}
 }
 
@@ -333,14 +334,14 @@ static void role_change_become_target(struct daemon *d, bool conflicts)
 	source_stop(&d->source);
 	rsyncd_kill_inherited(d->instance.loop);
 	d->role = ROLE_TARGET;
-	d->copy.state.may_have_conflicts = conflicts;
-	d->copy.state.was_source = false;
-	local_copy_checkpoint_soon(&d->copy, true);
+	d->local_copy.state.may_have_conflicts = conflicts;
+	d->local_copy.state.was_source = false;
+	local_copy_checkpoint_soon(&d->local_copy, true);
 }
 
 struct demote_target_counts {
 	size_t count;
-	size_t have_flushed_writes; /* targets that have everything written before the demotion */
+	size_t with_earlier_writes; /* targets that have everything written before the demotion */
 	size_t caught_up;	    /* targets that also have all later changes */
 	size_t catching_up; /* targets that still lack earlier writes, but report no error */
 };
@@ -354,15 +355,15 @@ static struct demote_target_counts role_change_count_targets(const struct daemon
 		const struct node_table_entry *entry = &node_table->entries[i];
 		const struct position *at = &entry->lineage.position;
 		const bool flushed =
-			position_same_generation(at, &d->copy.state.lineage.position) &&
+			position_same_generation(at, &d->local_copy.state.lineage.position) &&
 			d->flushed_sequence && at->sequence >= d->flushed_sequence;
 
 		if (entry->node == d->instance.nodes.local_id)
 			continue;
 		targets.count++;
-		targets.have_flushed_writes += flushed;
+		targets.with_earlier_writes += flushed;
 		targets.caught_up += flushed &&
-				     at->sequence >= d->copy.state.lineage.position.sequence;
+				     at->sequence >= d->local_copy.state.lineage.position.sequence;
 		targets.catching_up +=
 			at->generation && !flushed &&
 			!(entry->state.flags & (MESSAGE_DIR_REJECTED | MESSAGE_SYNC_STALLED));
@@ -376,25 +377,25 @@ static void role_change_try_to_demote(struct daemon *d)
 	struct demote_target_counts targets;
 	bool waits, shared;
 
-	if (status.flushed && !d->flushed_sequence)
-		d->flushed_sequence = d->copy.state.lineage.position.sequence;
+	if (status.writes_announced && !d->flushed_sequence)
+		d->flushed_sequence = d->local_copy.state.lineage.position.sequence;
 	targets = role_change_count_targets(d);
-	if (clock_sec(CLOCK_MONOTONIC) < d->step_deadline)
+	if (clock_sec(CLOCK_MONOTONIC) < d->role_change_deadline)
 		waits = targets.count &&
 			(status.pending_paths || targets.caught_up < targets.count);
 	else
-		waits = targets.catching_up && (status.flushing || status.flushed) &&
+		waits = targets.catching_up && (status.flushing || status.writes_announced) &&
 			clock_sec(CLOCK_MONOTONIC) < d->demote_deadline;
-	shared = d->source && targets.count && targets.have_flushed_writes == targets.count;
+	shared = d->source && targets.count && targets.with_earlier_writes == targets.count;
 	if (waits && d->source && quorum_is_confirmed(d->cluster.quorum)) {
-		loop_timer_set(&d->step_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
+		loop_timer_set(&d->role_change_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
 		return;
 	}
 	role_change_become_target(d, !shared);
 	d->source_failing = false;
 	log_line(&d->instance.log, shared || !targets.count ? LOG_INFO : LOG_WARNING,
 		 "demoted: %zu of %zu targets have confirmed all earlier writes%s",
-		 targets.have_flushed_writes, targets.count,
+		 targets.with_earlier_writes, targets.count,
 		 shared ? "" : "; files that the next source lacks will be saved as conflicts");
 	role_change_start_target(d);
 	answer_request(&d->demote_request, 0, NULL);
@@ -418,7 +419,7 @@ void role_change_demote(struct daemon *d, struct server_request *request, long l
 		return;
 	}
 	d->role = ROLE_DEMOTING;
-	d->step_deadline = clock_sec(CLOCK_MONOTONIC) + DEMOTE_TIMEOUT_S;
+	d->role_change_deadline = clock_sec(CLOCK_MONOTONIC) + DEMOTE_TIMEOUT_S;
 	d->demote_deadline = clock_sec(CLOCK_MONOTONIC) + seconds;
 	d->flushed_sequence = 0;
 	if (d->source)
@@ -450,11 +451,12 @@ void role_change_step(void *data)
 	if (d->role == ROLE_PROMOTING)
 		role_change_try_to_promote(d);
 	else if (source && source->node != d->instance.nodes.local_id &&
-		 source->lineage.position.generation > d->copy.state.lineage.position.generation)
+		 source->lineage.position.generation >
+			 d->local_copy.state.lineage.position.generation)
 		role_change_step_down(d);
 	else if (d->promote_request && d->source_failing)
 		role_change_await_server(d);
-	else if (d->copy.dir_rejected && d->source)
+	else if (d->local_copy.dir_rejected && d->source)
 		source_stop(&d->source);
 	else if (d->role == ROLE_DEMOTING)
 		role_change_try_to_demote(d);
@@ -466,16 +468,16 @@ void role_change_step(void *data)
  */
 void role_change_after_reexec(struct daemon *d)
 {
-	struct state_file *state = &d->copy.state;
+	struct state_file *state = &d->local_copy.state;
 	const long long sequence = handover_take("sequence");
 
 	if (sequence < 0 || !state->lineage.position.generation)
 		return;
 	if (sequence)
 		state->lineage.position.sequence = (uint64_t)sequence;
-	state->was_source = d->copy.up_to_date = true;
+	state->was_source = d->local_copy.up_to_date = true;
 	(void)role_change_write_token(d, state->lineage.position.generation, NULL);
-	local_copy_save(&d->copy);
+	local_copy_save(&d->local_copy);
 	follower_stop(d);
 	d->role = ROLE_SOURCE;
 }
@@ -484,7 +486,7 @@ void role_change_after_reexec(struct daemon *d)
 void role_change_suspend(struct daemon *d)
 {
 	rsyncd_kill_inherited(d->instance.loop);
-	d->copy.up_to_date = d->copy.up_to_date && d->role != ROLE_TARGET;
+	d->local_copy.up_to_date = d->local_copy.up_to_date && d->role != ROLE_TARGET;
 	if (!d->source)
 		return;
 	log_line(&d->instance.log, LOG_WARNING, "no quorum: no longer serving the directory");
@@ -497,7 +499,7 @@ void role_change_resume(struct daemon *d)
 	struct fault fault = FAULT_INIT;
 
 	role_change_step(d);
-	if (d->role == ROLE_SOURCE && !d->source && !d->copy.dir_rejected &&
+	if (d->role == ROLE_SOURCE && !d->source && !d->local_copy.dir_rejected &&
 	    role_change_open_source(d, &fault))
 		on_source_failing(&fault, d);
 }
@@ -519,7 +521,8 @@ void role_change_roll_back_snapshot(struct daemon *d, struct server_request *req
 	source_stop(&d->source);
 	r = snapshot_roll_back(config->directory, &fault);
 	if (!r)
-		r = role_change_write_token(d, d->copy.state.lineage.position.generation, &fault);
+		r = role_change_write_token(d, d->local_copy.state.lineage.position.generation,
+					    &fault);
 	answer_request(&request, r, fault.reason);
 	role_change_resume(d);
 }

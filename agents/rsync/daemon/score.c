@@ -21,10 +21,10 @@
 int score_check_promotable(const struct daemon *d, struct fault *fault)
 {
 	const char *directory = d->instance.config->directory;
-	const struct local_copy *copy = &d->copy;
+	const struct local_copy *copy = &d->local_copy;
 
 	if (copy->dir_rejected)
-		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s", copy->problem);
+		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s", copy->error_text);
 	if (copy->never_had_content)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
 				 "%s is empty: add content before promoting this node", directory);
@@ -37,14 +37,14 @@ int score_check_promotable(const struct daemon *d, struct fault *fault)
 		return fault_set(
 			fault, FAULT_GENERIC, -ESTALE,
 			"this copy is outdated: waiting for %.40s; to promote this node anyway, run quorate-rsync accept",
-			instance_node_name(&d->instance, copy->state.missed_node));
+			instance_node_name(&d->instance, copy->state.missed_change_node));
 	return 0;
 }
 
 /* Returns whether no node is known to have been the source yet. */
 bool score_is_first_election(const struct daemon *d)
 {
-	return !d->copy.state.highest_generation && !d->copy.state_file_damaged;
+	return !d->local_copy.state.highest_generation && !d->local_copy.state_file_damaged;
 }
 
 /* Returns whether another node may still turn out to be the better source. */
@@ -53,7 +53,7 @@ static bool score_is_undecided(const struct daemon *d)
 	const struct node_list *nodes = &d->instance.nodes;
 	const long long since = clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at;
 
-	if (d->attribute_query && d->membership_at_query != d->cluster.membership_changed_at)
+	if (d->attribute_query && d->queried_membership_time != d->cluster.membership_changed_at)
 		return true;
 	if (!score_is_first_election(d) || since >= PREFERRED_SOURCE_TIMEOUT_S)
 		return false;

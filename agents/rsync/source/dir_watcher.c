@@ -67,7 +67,7 @@ void top_level_entry_add(struct dir_watcher *watcher, const char *path)
 
 	if (strchr(path, '/') || e->overflowed || path_times_get(&e->names, path))
 		return;
-	path_times_set(&e->names, path, e->baseline_count + 1, 1);
+	path_times_set(&e->names, path, e->baseline_number + 1, 1);
 	e->overflowed = !path_times_get(&e->names, path);
 	e->count += !e->overflowed;
 }
@@ -81,7 +81,7 @@ void top_level_entry_remove(struct dir_watcher *watcher, const char *path, bool 
 		return;
 	path_times_drop(&e->names, path);
 	e->count--;
-	if (appeared > e->baseline_count)
+	if (appeared > e->baseline_number)
 		return;
 	e->baseline_remaining--;
 	e->baseline_deleted += directory ? 2 : 1;
@@ -103,7 +103,7 @@ struct watched_dir {
 };
 
 /* Returns the index that the watch has, or would have. */
-static size_t inotify_index(const struct dir_watcher *watcher, int wd)
+static size_t inotify_index_of_wd(const struct dir_watcher *watcher, int wd)
 {
 	size_t low = 0, high = watcher->dir_count;
 
@@ -121,7 +121,7 @@ static size_t inotify_index(const struct dir_watcher *watcher, int wd)
 /* Returns the directory or NULL. The pointer is valid until the next inotify_insert(). */
 static struct watched_dir *inotify_find(const struct dir_watcher *watcher, int wd)
 {
-	const size_t at = inotify_index(watcher, wd);
+	const size_t at = inotify_index_of_wd(watcher, wd);
 
 	return at < watcher->dir_count && watcher->dirs[at].wd == wd && watcher->dirs[at].name ?
 		       &watcher->dirs[at] :
@@ -153,7 +153,7 @@ static void inotify_drop_watch(struct dir_watcher *watcher, struct watched_dir *
 	if ((other = inotify_find(watcher, w->next_sibling)))
 		other->previous_sibling = w->previous_sibling;
 	if (watched)
-		(void)inotify_rm_watch(watcher->fd, w->wd);
+		(void)inotify_rm_watch(watcher->notify_fd, w->wd);
 	watcher->status.watches--;
 	watcher->status.memory_bytes -= strlen(w->name) + 1;
 	free(w->name);
@@ -188,7 +188,7 @@ static struct watched_dir *inotify_insert(struct dir_watcher *watcher, int paren
 
 	if (!copy || (watcher->dir_count == watcher->dir_capacity && inotify_resize(watcher)))
 		return NULL;
-	at = inotify_index(watcher, wd);
+	at = inotify_index_of_wd(watcher, wd);
 	w = &watcher->dirs[at];
 	if (at == watcher->dir_count || w->wd != wd)
 		memmove(w + 1, w, (watcher->dir_count++ - at) * sizeof(*w));
@@ -214,13 +214,13 @@ static void inotify_watch(struct dir_watcher *watcher, int parent, const char *p
 	const char *slash = strrchr(path, '/');
 	const char *name = slash ? slash + 1 : path;
 	AUTO_CLOSE int directory = -1;
-	int r = owned_dir_enter(watcher->top_fd, *path ? path : ".", &directory), wd = -1;
+	int r = owned_dir_open_subdir(watcher->top_fd, *path ? path : ".", &directory), wd = -1;
 	struct watched_dir *w;
 	char link[32];
 
 	(void)snprintf(link, sizeof(link), "/proc/self/fd/%d", directory);
 	if (!r)
-		wd = inotify_add_watch(watcher->fd, link,
+		wd = inotify_add_watch(watcher->notify_fd, link,
 				       *path ? INOTIFY_MASK : INOTIFY_MASK | INOTIFY_MASK_ROOT);
 	if (wd < 0) {
 		r = r ? r : -errno;
@@ -272,8 +272,8 @@ static int inotify_open(struct dir_watcher *watcher, struct fault *fault)
 {
 	int r;
 
-	watcher->fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
-	r = watcher->fd < 0 ? -errno : inotify_start_scan(watcher);
+	watcher->notify_fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
+	r = watcher->notify_fd < 0 ? -errno : inotify_start_scan(watcher);
 	return fault_errno(fault, r, "cannot watch %s", watcher->directory);
 }
 
@@ -286,7 +286,7 @@ static void inotify_restart(struct dir_watcher *watcher, struct changes *changes
 	dir_watcher_on_overflow(watcher, changes);
 	for (size_t i = 0; i < watcher->dir_count; i++)
 		if (watcher->dirs[i].name)
-			(void)inotify_rm_watch(watcher->fd, watcher->dirs[i].wd);
+			(void)inotify_rm_watch(watcher->notify_fd, watcher->dirs[i].wd);
 	inotify_free(watcher);
 	(void)inotify_start_scan(watcher);
 }
@@ -344,7 +344,7 @@ static void inotify_on_entry_event(struct dir_watcher *watcher, const struct ino
 static int inotify_read_events(struct dir_watcher *watcher, struct changes *changes)
 {
 	_Alignas(struct inotify_event) char bytes[DIR_WATCHER_READ_BYTES];
-	ssize_t n = read(watcher->fd, bytes, sizeof(bytes));
+	ssize_t n = read(watcher->notify_fd, bytes, sizeof(bytes));
 
 	for (ssize_t at = 0; at < n;) {
 		const struct inotify_event *event = (const struct inotify_event *)(bytes + at);
@@ -401,11 +401,12 @@ static int inotify_list_queued(struct dir_watcher *watcher, struct changes *chan
 
 static int fanotify_open(struct dir_watcher *watcher, struct fault *fault)
 {
-	watcher->fd = fanotify_init(FAN_CLASS_NOTIF | FAN_REPORT_DFID_NAME | FAN_NONBLOCK |
-					    FAN_CLOEXEC | FAN_UNLIMITED_QUEUE,
-				    O_RDONLY | O_CLOEXEC);
-	if (watcher->fd >= 0 && !fanotify_mark(watcher->fd, FAN_MARK_ADD | FAN_MARK_FILESYSTEM,
-					       FANOTIFY_MASK, watcher->top_fd, NULL))
+	watcher->notify_fd = fanotify_init(FAN_CLASS_NOTIF | FAN_REPORT_DFID_NAME | FAN_NONBLOCK |
+						   FAN_CLOEXEC | FAN_UNLIMITED_QUEUE,
+					   O_RDONLY | O_CLOEXEC);
+	if (watcher->notify_fd >= 0 &&
+	    !fanotify_mark(watcher->notify_fd, FAN_MARK_ADD | FAN_MARK_FILESYSTEM, FANOTIFY_MASK,
+			   watcher->top_fd, NULL))
 		return 0;
 	if (errno == EPERM)
 		return fault_set(fault, FAULT_PERM, -EPERM, "fanotify needs CAP_SYS_ADMIN");
@@ -497,7 +498,7 @@ static int fanotify_read_events(struct dir_watcher *watcher, struct changes *cha
 	/* A copy, since the kernel does not align the events in its buffer. */
 	_Alignas(uint64_t) char event[FANOTIFY_EVENT_SIZE_MAX];
 	uint32_t length;
-	const ssize_t n = read(watcher->fd, bytes, sizeof(bytes));
+	const ssize_t n = read(watcher->notify_fd, bytes, sizeof(bytes));
 
 	for (ssize_t at = 0; n - at >= (ssize_t)FAN_EVENT_METADATA_LEN; at += length) {
 		memcpy(&length, bytes + at, sizeof(length));
@@ -540,7 +541,7 @@ int dir_watcher_list_directory(struct dir_watcher *watcher, const char *path, in
 	int r = -ENOENT;
 
 	if (dir_watcher_open_root(watcher))
-		r = owned_dir_enter(watcher->top_fd, *path ? path : ".", &directory);
+		r = owned_dir_open_subdir(watcher->top_fd, *path ? path : ".", &directory);
 	if (r)
 		return r;
 	/* Another filesystem is not replicated, but a bind mount of the same one is. */
@@ -554,7 +555,7 @@ int dir_watcher_list_directory(struct dir_watcher *watcher, const char *path, in
 		if (changes)
 			changes_add(changes, entry_is_directory(e) ? CHANGE_DIRECTORY : CHANGE_FILE,
 				    e->path);
-		if (entry_is_directory(e) && !watcher->fanotify)
+		if (entry_is_directory(e) && !watcher->uses_fanotify)
 			inotify_watch(watcher, wd, e->path, changes != NULL);
 		else if (entry_is_directory(e) && changes)
 			fanotify_queue_directory(&watcher->pending_dirs, e->path, changes);
@@ -570,13 +571,13 @@ int dir_watcher_open(const char *directory, const struct filter *filter, bool fa
 
 	if (!watcher)
 		return -ENOMEM;
-	*watcher = (struct dir_watcher){.fanotify = fanotify,
+	*watcher = (struct dir_watcher){.uses_fanotify = fanotify,
 					.pending_dirs = BUF_INIT,
 					.filter = filter,
 					.directory = trusted_path_resolve(directory),
 					.status.scanning = true,
 					.top_fd = -1,
-					.fd = -1};
+					.notify_fd = -1};
 	r = trusted_path_open(directory, &watcher->top_fd, fault);
 	if (r)
 		return r;
@@ -598,7 +599,7 @@ void dir_watcher_close(struct dir_watcher **watcher)
 	inotify_free(w);
 	buf_release(&w->pending_dirs);
 	cleanup_close(&w->top_fd);
-	cleanup_close(&w->fd);
+	cleanup_close(&w->notify_fd);
 	path_times_release(&w->top_level_entries.names);
 	free(w->directory);
 	free(w);
@@ -610,11 +611,11 @@ int dir_watcher_step(struct dir_watcher *watcher, struct changes *changes)
 
 	/* Events have priority, because a queue overflow costs a full comparison. */
 	if (dir_watcher_open_root(watcher))
-		r = watcher->fanotify ? fanotify_read_events(watcher, changes) :
-					inotify_read_events(watcher, changes);
+		r = watcher->uses_fanotify ? fanotify_read_events(watcher, changes) :
+					     inotify_read_events(watcher, changes);
 	if (!r)
-		r = watcher->fanotify ? fanotify_list_queued(watcher, changes) :
-					inotify_list_queued(watcher, changes);
+		r = watcher->uses_fanotify ? fanotify_list_queued(watcher, changes) :
+					     inotify_list_queued(watcher, changes);
 	if (!r && watcher->status.scanning) { /* changes made before the scan caused no event */
 		changes_require_full_sync(changes);
 		dir_watcher_set_baseline(watcher);
@@ -638,7 +639,7 @@ struct dir_watcher_status dir_watcher_get_status(const struct dir_watcher *watch
 
 void dir_watcher_set_baseline(struct dir_watcher *watcher)
 {
-	watcher->top_level_entries.baseline_count++;
+	watcher->top_level_entries.baseline_number++;
 	watcher->top_level_entries.baseline_remaining = watcher->top_level_entries.count;
 	watcher->top_level_entries.baseline_deleted = 0;
 }

@@ -38,7 +38,7 @@
 
 #define STUNNEL_PROGRAM "/usr/bin/stunnel"
 #define SLEEP_PROGRAM "/bin/sleep"
-#define RSYNCD_CWD_PATH "/proc/self/cwd"
+#define RSYNCD_PROC_CWD_PATH "/proc/self/cwd"
 #define RSYNCD_CONF_SIZE_MAX 65536
 #define RSYNCD_PROBE_INTERVAL_MS 10
 #define RSYNCD_POLL_INTERVAL_MS 5000  /* interval of checks for abandoned connections */
@@ -54,17 +54,20 @@ struct rsyncd {
 	struct rsyncd_ops ops;
 	void *data;
 	struct inet address;
-	char conf[PATH_MAX], tls_conf[PATH_MAX], secrets[PATH_MAX]; /* the generated files */
-	struct stat secrets_stat; /* of secrets_file, when it was last read */
-	bool serves_cwd;	  /* the server's working directory is the one to serve */
-	bool secrets_copied;	  /* rsync reads a cleaned copy of the secrets */
+	char conf_path[PATH_MAX], tls_conf_path[PATH_MAX],
+		secrets_copy_path[PATH_MAX]; /* the generated files */
+	struct stat secrets_stat;	     /* of secrets_file, when it was last read */
+	bool serves_cwd;     /* the server's working directory is the one to serve */
+	bool secrets_copied; /* rsync reads a cleaned copy of the secrets */
 	struct child *child;
 	struct rsync_output output;
-	struct loop_timer timer; /* the next readiness check, or the next start of the server */
+	struct loop_timer
+		startup_timer; /* the next readiness check, or the next start of the server */
 	struct loop_timer poll_timer;  /* set while it serves: checks for abandoned connections */
 	struct changes abandoned_pids; /* the process IDs that the last check has found */
 	unsigned failures;
-	struct deadline stable_at; /* when the server will have run for RSYNCD_STABLE_UPTIME_MS */
+	struct deadline
+		failure_reset_at; /* when the server will have run for RSYNCD_STABLE_UPTIME_MS */
 };
 
 /*
@@ -113,7 +116,7 @@ static int rsyncd_write_conf(const struct rsyncd *server, const char *path, stru
 	if (config->transport == CONFIG_TRANSPORT_SSH)
 		buf_addf(&conf, "path = /proc/%d/cwd\n", (int)child_pid(server->child));
 	else
-		buf_addf(&conf, "path = %s\n", server->serves_cwd ? RSYNCD_CWD_PATH : path);
+		buf_addf(&conf, "path = %s\n", server->serves_cwd ? RSYNCD_PROC_CWD_PATH : path);
 	buf_adds(&conf,
 		 "read only = yes\nlist = no\nrefuse options = " RSYNCD_REFUSED_OPTIONS "\n");
 	/* This is the maximum; each target requests the timeout that it needs. */
@@ -122,8 +125,8 @@ static int rsyncd_write_conf(const struct rsyncd *server, const char *path, stru
 		buf_addf(&conf,
 			 "auth users = " RSYNC_AUTH_USER
 			 "\nsecrets file = %s\nstrict modes = yes\n",
-			 server->secrets_copied ? server->secrets : config->secrets_file);
-	return rsyncd_write_file(server->conf, &conf, fault);
+			 server->secrets_copied ? server->secrets_copy_path : config->secrets_file);
+	return rsyncd_write_file(server->conf_path, &conf, fault);
 }
 
 /* stunnel accepts the connections and runs an rsync for each, as inetd would. */
@@ -140,8 +143,8 @@ static int rsyncd_write_tls_conf(const struct rsyncd *server, struct fault *faul
 		 "sslVersionMin = TLSv1.2\nexec = " RSYNC_PROGRAM "\n"
 		 "execArgs = rsync --daemon --config=%s\n",
 		 inet_host_text(&server->address, host), c->port, c->tls_certificate_file,
-		 c->tls_key_file, c->tls_ca_file, server->conf);
-	return rsyncd_write_file(server->tls_conf, &conf, fault);
+		 c->tls_key_file, c->tls_ca_file, server->conf_path);
+	return rsyncd_write_file(server->tls_conf_path, &conf, fault);
 }
 
 /*
@@ -168,8 +171,8 @@ static int rsyncd_write_secrets(struct rsyncd *server, struct fault *fault)
 	explicit_bzero(raw.data, raw.length);
 	if (!server->secrets_copied)
 		return 0;
-	r = file_replace(server->secrets, secrets.text, strlen(secrets.text));
-	return fault_errno(fault, r, "cannot write %s", server->secrets);
+	r = file_replace(server->secrets_copy_path, secrets.text, strlen(secrets.text));
+	return fault_errno(fault, r, "cannot write %s", server->secrets_copy_path);
 }
 
 static int rsyncd_write_confs(struct rsyncd *server, struct fault *fault)
@@ -255,7 +258,7 @@ static bool rsyncd_is_listening(int socket)
 	return rsyncd_socket_option(socket, SO_ACCEPTCONN) == 1;
 }
 
-static bool rsyncd_is_abandoned(int socket)
+static bool rsyncd_client_has_closed(int socket)
 {
 	struct pollfd polled = {.fd = socket, .events = POLLRDHUP};
 
@@ -283,7 +286,7 @@ static void rsyncd_kill_abandoned(struct rsyncd *server)
 		return;
 	for (char *rest = children.data, *word; (word = strsep(&rest, " "));) {
 		if (num_parse(word, 1, INT_MAX, &child) ||
-		    rsyncd_find_socket((pid_t)child, rsyncd_is_abandoned) != 1)
+		    rsyncd_find_socket((pid_t)child, rsyncd_client_has_closed) != 1)
 			continue;
 		if (changes_find(&before, word))
 			(void)kill((pid_t)child, SIGKILL);
@@ -327,7 +330,7 @@ static void rsyncd_probe_readiness(struct rsyncd *server)
 
 	if (server->ctx->config->transport != CONFIG_TRANSPORT_SSH &&
 	    (!rsyncd_port_is_used(server) || !rsyncd_find_socket(pid, rsyncd_is_listening))) {
-		loop_timer_set(&server->timer, RSYNCD_PROBE_INTERVAL_MS);
+		loop_timer_set(&server->startup_timer, RSYNCD_PROBE_INTERVAL_MS);
 		return;
 	}
 	(void)snprintf(directory, sizeof(directory), "/proc/%d/cwd", (int)pid);
@@ -368,7 +371,7 @@ static void rsyncd_on_timer(void *data)
 		rsyncd_probe_readiness(server);
 	} else if (rsyncd_spawn_or_adopt(server, &fault)) {
 		server->ops.failed(&fault, server->data);
-		loop_timer_set(&server->timer, retry_delay_ms(++server->failures));
+		loop_timer_set(&server->startup_timer, retry_delay_ms(++server->failures));
 	}
 }
 
@@ -386,15 +389,15 @@ static void rsyncd_on_exit(int status, bool timed_out, void *data)
 
 	server->child = NULL;
 	loop_timer_clear(&server->poll_timer);
-	file_remove(server->conf); /* it may name the process, whose ID can now be reused */
+	file_remove(server->conf_path); /* it may name the process, whose ID can now be reused */
 	rsync_output_end(&server->output);
-	if (deadline_passed(&server->stable_at))
+	if (deadline_passed(&server->failure_reset_at))
 		server->failures = 0;
 	(void)fault_set(&fault, FAULT_GENERIC, -EIO, "the rsync daemon exited with %s %d%s%s",
 			WIFSIGNALED(status) ? "signal" : "status",
 			WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status),
 			*server->output.error ? ": " : "", server->output.error);
-	loop_timer_set(&server->timer, retry_delay_ms(++server->failures));
+	loop_timer_set(&server->startup_timer, retry_delay_ms(++server->failures));
 	server->ops.failed(&fault, server->data);
 }
 
@@ -405,9 +408,9 @@ static int rsyncd_spawn_or_adopt(struct rsyncd *server, struct fault *fault)
 	const struct rsync_config *config = server->ctx->config;
 	const char *const commands[][6] = {
 		[CONFIG_TRANSPORT_RSYNC] = {RSYNC_PROGRAM, "--daemon", "--no-detach", "--config",
-					    server->conf},
+					    server->conf_path},
 		[CONFIG_TRANSPORT_SSH] = {SLEEP_PROGRAM, "infinity"},
-		[CONFIG_TRANSPORT_TLS] = {STUNNEL_PROGRAM, server->tls_conf}};
+		[CONFIG_TRANSPORT_TLS] = {STUNNEL_PROGRAM, server->tls_conf_path}};
 	const struct privileges privileges = {
 		.capabilities = RSYNCD_PRIVILEGES | (config->xattrs ? RSYNC_XATTR_PRIVILEGES : 0),
 		.no_new_privs = true};
@@ -422,13 +425,13 @@ static int rsyncd_spawn_or_adopt(struct rsyncd *server, struct fault *fault)
 
 	rsync_output_release(&server->output);
 	rsync_output_init(&server->output, NULL, NULL);
-	server->stable_at = deadline_in(RSYNCD_STABLE_UPTIME_MS);
+	server->failure_reset_at = deadline_in(RSYNCD_STABLE_UPTIME_MS);
 	if (!child_adopt(server->ctx->loop, &ops, server, &server->child))
 		/* A server that an earlier release has started does not run in the directory. */
-		server->serves_cwd = !file_read(server->conf, RSYNCD_CONF_SIZE_MAX, &conf) &&
-				     strstr(conf.data, "\npath = " RSYNCD_CWD_PATH "\n");
+		server->serves_cwd = !file_read(server->conf_path, RSYNCD_CONF_SIZE_MAX, &conf) &&
+				     strstr(conf.data, "\npath = " RSYNCD_PROC_CWD_PATH "\n");
 	else if (!ssh && rsyncd_port_is_used(server)) /* rsync would not name the other program */
-		r = other_resource_report_port_in_use(server->ctx->run_prefix, config, fault);
+		r = other_resource_report_port_in_use(server->ctx->run_file_prefix, config, fault);
 	else
 		r = rsyncd_chdir(server, fault);
 	if (!r && !ssh)
@@ -440,7 +443,7 @@ static int rsyncd_spawn_or_adopt(struct rsyncd *server, struct fault *fault)
 	if (r)
 		child_kill(&server->child);
 	else
-		loop_timer_set(&server->timer, 0);
+		loop_timer_set(&server->startup_timer, 0);
 	return r;
 }
 
@@ -454,11 +457,13 @@ int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 	if (!server)
 		return -ENOMEM;
 	*server = (struct rsyncd){.ctx = ctx, .ops = *ops, .data = data, .address = *address};
-	loop_timer_init(&server->timer, ctx->loop, rsyncd_on_timer, server);
+	loop_timer_init(&server->startup_timer, ctx->loop, rsyncd_on_timer, server);
 	loop_timer_init(&server->poll_timer, ctx->loop, rsyncd_on_poll_timer, server);
-	(void)snprintf(server->conf, PATH_MAX, "%s" RSYNCD_CONF_SUFFIX, ctx->run_prefix);
-	(void)snprintf(server->tls_conf, PATH_MAX, "%s" RSYNCD_TLS_CONF_SUFFIX, ctx->run_prefix);
-	(void)snprintf(server->secrets, PATH_MAX, "%s" RSYNCD_SECRETS_SUFFIX, ctx->run_prefix);
+	(void)snprintf(server->conf_path, PATH_MAX, "%s" RSYNCD_CONF_SUFFIX, ctx->run_file_prefix);
+	(void)snprintf(server->tls_conf_path, PATH_MAX, "%s" RSYNCD_TLS_CONF_SUFFIX,
+		       ctx->run_file_prefix);
+	(void)snprintf(server->secrets_copy_path, PATH_MAX, "%s" RSYNCD_SECRETS_SUFFIX,
+		       ctx->run_file_prefix);
 	r = rsyncd_spawn_or_adopt(server, fault);
 	if (!r)
 		*ret_rsyncd = TAKE(server);
@@ -481,7 +486,7 @@ void rsyncd_kill_inherited(struct loop *loop)
 
 static void rsyncd_free(struct rsyncd *server)
 {
-	loop_timer_clear(&server->timer);
+	loop_timer_clear(&server->startup_timer);
 	loop_timer_clear(&server->poll_timer);
 	rsync_output_release(&server->output);
 	changes_clear(&server->abandoned_pids);
@@ -495,9 +500,9 @@ void rsyncd_stop(struct rsyncd **rsyncd)
 	if (!server)
 		return;
 	child_kill(&server->child);
-	file_remove(server->conf);
-	file_remove(server->tls_conf);
-	file_remove(server->secrets);
+	file_remove(server->conf_path);
+	file_remove(server->tls_conf_path);
+	file_remove(server->secrets_copy_path);
 	(void)!chdir("/");
 	rsyncd_free(server);
 }

@@ -69,19 +69,19 @@ struct inventory {
 	/* Files that are open for writing get no receipt: a write through a mapping would not invalidate it. */
 	bool demoting;
 
-	struct replaced_record replaced;
+	struct replaced_record replaced_files;
 	bool replaced_unsaved;
 	struct path_times new_directories; /* when directories have appeared */
 
 	struct loop_timer step_timer; /* set during a scan */
 	struct walk walk;
-	int receipts;	      /* open during a scan */
+	int receipts_fd;      /* open during a scan */
 	int64_t announced_at; /* ENTRY_CLOCK at the last full announcement */
 	bool rescan_due, expires_receipts;
-	bool finds_replaced;	/* the scan completes `replaced` */
-	bool issued_in_scan;	/* the scan has issued a receipt */
-	size_t entry_count;	/* counted by the last scan */
-	size_t receipts_issued; /* receipts since the last expiry */
+	bool scans_for_replaced;  /* the scan completes `replaced_files` */
+	bool scan_issued_receipt; /* the scan has issued a receipt */
+	size_t entry_count;	  /* counted by the last scan */
+	size_t receipts_issued;	  /* receipts since the last expiry */
 };
 
 struct source {
@@ -95,7 +95,7 @@ struct source {
 	struct inventory inventory;
 	struct directory_state served_dir; /* the directory that is served */
 	uint64_t generation;		   /* in the first directory's token */
-	struct loop_timer step_timer;	   /* set while the directory watcher has more work */
+	struct loop_timer watcher_timer;   /* set while the directory watcher has more work */
 	struct loop_timer announce_timer;  /* the end of the debounce */
 	/*
 	 * Fires when a deployment's new content counts as complete, and again when the targets have
@@ -109,11 +109,11 @@ struct source {
 	struct loop_timer flush_timer;
 	bool flushing, flushed;
 	/* Times in monotonic seconds, 0 for none. */
-	long long token_missing_since; /* since when the generation token has been missing */
-	long long emptied_at;	       /* since when the directory has been empty */
-	long long refilled_at;	       /* when content reappeared */
-	long long deleting_since;      /* since when deletions have been held back */
-	long long listing_since;       /* since when an announcement has waited for a listing */
+	long long token_missing_since;	/* since when the generation token has been missing */
+	long long emptied_at;		/* since when the directory has been empty */
+	long long refilled_at;		/* when content reappeared */
+	long long deletions_held_since; /* since when deletions have been held back */
+	long long listing_wait_since;	/* since when an announcement has waited for a listing */
 	bool refilling;
 	bool comparison_requested; /* the targets were told to compare everything */
 	size_t pending_deletions;  /* number of unannounced deletions at the last check */
@@ -124,14 +124,14 @@ struct source {
 
 static void inventory_save_replaced(struct inventory *i)
 {
-	i->replaced_unsaved = !replaced_save(&i->replaced, i->top_fd);
+	i->replaced_unsaved = !replaced_save(&i->replaced_files, i->top_fd);
 }
 
 static void inventory_add_replaced(struct inventory *i, const char *path, long long time)
 {
-	if (replaced_time(&i->replaced, path) >= time - REPLACED_TIME_TOLERANCE_S)
+	if (replaced_time(&i->replaced_files, path) >= time - REPLACED_TIME_TOLERANCE_S)
 		return;
-	replaced_add(&i->replaced, path, time);
+	replaced_add(&i->replaced_files, path, time);
 	i->replaced_unsaved = true;
 }
 
@@ -171,8 +171,8 @@ static void inventory_record_events(struct inventory *i, const struct changes *c
 			inventory_add_backdated(i, c->path, now);
 	}
 	if (changes->needs_full_sync) {
-		i->replaced_unsaved = i->replaced.scanning = true;
-		i->finds_replaced = false;
+		i->replaced_unsaved = i->replaced_files.scanning = true;
+		i->scans_for_replaced = false;
 	}
 }
 
@@ -185,11 +185,11 @@ static void inventory_end_scan(struct inventory *i)
 {
 	loop_timer_clear(&i->step_timer);
 	walk_release(&i->walk);
-	cleanup_close(&i->receipts);
-	i->receipts = -1;
-	if (i->issued_in_scan)
+	cleanup_close(&i->receipts_fd);
+	i->receipts_fd = -1;
+	if (i->scan_issued_receipt)
 		i->on_changes_found(i->data);
-	i->rescan_due = i->issued_in_scan = false;
+	i->rescan_due = i->scan_issued_receipt = false;
 }
 
 static void inventory_start_scan(struct inventory *i)
@@ -198,20 +198,20 @@ static void inventory_start_scan(struct inventory *i)
 
 	inventory_end_scan(i);
 	/* A deployment may have deleted the receipts; the source restores them with the token. */
-	i->receipts = receipts_open(config->directory, false);
-	if (i->receipts < 0) {
+	i->receipts_fd = receipts_open(config->directory, false);
+	if (i->receipts_fd < 0) {
 		loop_timer_set(&i->step_timer, INVENTORY_RETRY_DELAY_MS);
 		return;
 	}
-	receipts_set_position(i->receipts, &i->ctx->lineage->position);
+	receipts_set_position(i->receipts_fd, &i->ctx->lineage->position);
 	/* With mode=snapshot the receipts also cover older snapshots, so they stay as long as possible. */
 	i->expires_receipts = config->mode != CONFIG_MODE_SNAPSHOT || inventory_needs_expiry(i);
 	if (i->expires_receipts) {
-		receipts_begin_expiry(i->receipts);
+		receipts_begin_expiry(i->receipts_fd);
 		i->receipts_issued = 0;
 	}
 	i->entry_count = 0;
-	i->finds_replaced = i->replaced.scanning;
+	i->scans_for_replaced = i->replaced_files.scanning;
 	walk_start(&i->walk, i->top_fd, "", i->ctx->filter);
 	loop_timer_set(&i->step_timer, 0);
 }
@@ -222,18 +222,18 @@ static void inventory_scan_entry(struct inventory *i, const struct entry *e)
 
 	i->entry_count++;
 	/* Renaming a directory changes its ctime, but neither its modification time nor its files. */
-	if (i->finds_replaced &&
+	if (i->scans_for_replaced &&
 	    (entry_is_directory(e) ?
 		     entry_time_ns(e->st.stx_ctime) != entry_time_ns(e->st.stx_mtime) :
 		     inventory_is_backdated(e, e->st.stx_ctime.tv_sec)))
 		inventory_add_replaced(i, e->path, e->st.stx_ctime.tv_sec);
-	if (receipts_find(i->receipts, e, &stamp) && stamp.generation &&
+	if (receipts_find(i->receipts_fd, e, &stamp) && stamp.generation &&
 	    lineage_contains(i->ctx->lineage, &stamp)) {
-		receipts_renew(i->receipts, e, &stamp, i->ctx->lineage);
+		receipts_renew(i->receipts_fd, e, &stamp, i->ctx->lineage);
 	} else if (entry_time_ns(e->st.stx_ctime) <= i->announced_at &&
 		   !(i->demoting && entry_has_writer(e))) {
-		receipts_add(i->receipts, e);
-		i->issued_in_scan = true;
+		receipts_add(i->receipts_fd, e);
+		i->scan_issued_receipt = true;
 	}
 }
 
@@ -242,7 +242,7 @@ static void inventory_scan_step(void *data)
 	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
 	struct inventory *i = data;
 
-	if (i->receipts < 0) {
+	if (i->receipts_fd < 0) {
 		inventory_start_scan(i);
 		return;
 	}
@@ -254,9 +254,9 @@ static void inventory_scan_step(void *data)
 		}
 	}
 	if (i->expires_receipts)
-		receipts_end_expiry(i->receipts);
-	if (i->finds_replaced) {
-		i->replaced.scanning = false;
+		receipts_end_expiry(i->receipts_fd);
+	if (i->scans_for_replaced) {
+		i->replaced_files.scanning = false;
 		inventory_save_replaced(i);
 	}
 	if (i->rescan_due)
@@ -296,14 +296,14 @@ static void inventory_open_directory(struct inventory *i, bool first)
 	struct stat st;
 
 	if (first)
-		(void)replaced_load(&i->replaced, i->top_fd);
+		(void)replaced_load(&i->replaced_files, i->top_fd);
 	else
-		i->replaced.all_replaced_at = time(NULL);
+		i->replaced_files.all_replaced_at = time(NULL);
 	/* Switching a symbolic link to the directory, as a rollback does, replaces everything. */
 	if (!lstat(i->ctx->config->directory, &st) && S_ISLNK(st.st_mode) &&
-	    st.st_ctime > i->replaced.all_replaced_at)
-		i->replaced.all_replaced_at = st.st_ctime;
-	i->replaced.scanning = true;
+	    st.st_ctime > i->replaced_files.all_replaced_at)
+		i->replaced_files.all_replaced_at = st.st_ctime;
+	i->replaced_files.scanning = true;
 	inventory_save_replaced(i);
 }
 
@@ -313,9 +313,9 @@ static int source_switch_directory(struct source *s, struct fault *fault);
 
 static void source_close_watcher(struct source *s)
 {
-	loop_timer_clear(&s->step_timer);
+	loop_timer_clear(&s->watcher_timer);
 	if (s->watcher)
-		loop_unwatch(s->ctx->loop, s->watcher->fd);
+		loop_unwatch(s->ctx->loop, s->watcher->notify_fd);
 	dir_watcher_close(&s->watcher);
 	inventory_end_scan(&s->inventory);
 	walk_release(&s->flush_walk);
@@ -363,7 +363,7 @@ static void source_begin_refilling(struct source *s)
 	s->comparison_requested = false;
 	s->refilled_at = clock_sec(CLOCK_MONOTONIC);
 	loop_timer_set(&s->refill_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
-	s->ops->refilling(s->data);
+	s->ops->on_refill_change(s->data);
 }
 
 /*
@@ -388,7 +388,7 @@ static void source_restore_token(void *data)
 	s->token_missing_since = 0;
 	if (source_check_directory(s, &fault) == GUARD_TOKEN_MISSING &&
 	    guard_set_generation(s->ctx->config->directory, s->generation, &fault))
-		s->ops->failing(&fault, s->data);
+		s->ops->on_failure(&fault, s->data);
 	inventory_save_replaced(&s->inventory);
 }
 
@@ -433,7 +433,7 @@ static bool source_can_announce(struct source *s)
 		s->emptied_at = 0;
 		s->refilled_at = clock_sec(CLOCK_MONOTONIC);
 		loop_timer_set(&s->refill_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
-		s->ops->refilling(s->data);
+		s->ops->on_refill_change(s->data);
 	}
 	return true;
 }
@@ -453,13 +453,14 @@ static bool source_expects_deletions(struct source *s)
 	const bool more = deletions > SOURCE_IMMEDIATE_DELETIONS_MAX &&
 			  deletions != s->pending_deletions;
 
-	if (!s->deleting_since)
-		s->deleting_since = clock_sec(CLOCK_MONOTONIC);
+	if (!s->deletions_held_since)
+		s->deletions_held_since = clock_sec(CLOCK_MONOTONIC);
 	s->pending_deletions = deletions;
-	if (more && clock_sec(CLOCK_MONOTONIC) - s->deleting_since < SOURCE_DELETION_DELAY_MAX_S)
+	if (more &&
+	    clock_sec(CLOCK_MONOTONIC) - s->deletions_held_since < SOURCE_DELETION_DELAY_MAX_S)
 		return true;
 	s->pending_deletions = 0;
-	s->deleting_since = 0;
+	s->deletions_held_since = 0;
 	return false;
 }
 
@@ -524,17 +525,17 @@ static void source_on_announce_timer(void *data)
 {
 	struct source *s = data;
 
-	if (!source_can_announce(s) || !changes_any(&s->changes))
+	if (!source_can_announce(s) || !changes_has_any(&s->changes))
 		return;
-	if (!s->listing_since)
-		s->listing_since = clock_sec(CLOCK_MONOTONIC);
+	if (!s->listing_wait_since)
+		s->listing_wait_since = clock_sec(CLOCK_MONOTONIC);
 	/* Wait for the watcher if it is still listing new directories. */
-	if (s->step_timer.set &&
-	    clock_sec(CLOCK_MONOTONIC) - s->listing_since < SOURCE_LISTING_TIMEOUT_S) {
+	if (s->watcher_timer.set &&
+	    clock_sec(CLOCK_MONOTONIC) - s->listing_wait_since < SOURCE_LISTING_TIMEOUT_S) {
 		loop_timer_set(&s->announce_timer, 1);
 		return;
 	}
-	s->listing_since = 0;
+	s->listing_wait_since = 0;
 	if (source_expects_deletions(s)) {
 		source_announce_existing_paths(s);
 		return;
@@ -561,11 +562,11 @@ static void source_finish_refill(void *data)
 
 	if (s->comparison_requested) {
 		s->refilling = false;
-		s->ops->refilling(s->data);
+		s->ops->on_refill_change(s->data);
 		return;
 	}
 	s->comparison_requested = true;
-	s->ops->refilling(s->data);
+	s->ops->on_refill_change(s->data);
 	changes_require_full_sync(&s->changes);
 	loop_timer_set(&s->announce_timer, 0);
 	loop_timer_set(&s->refill_timer, TARGET_COMPARE_TIMEOUT_MS);
@@ -585,7 +586,7 @@ static void source_check_watcher(struct source *s)
 				"cannot watch all of %s: raise fs.inotify.max_user_watches or use fanotify=yes" :
 				"cannot watch all of %s",
 			directory);
-		s->ops->failing(&fault, s->data);
+		s->ops->on_failure(&fault, s->data);
 	}
 	s->watch_error = status.watch_error;
 	if (status.content_replaced && !s->emptied_at &&
@@ -610,8 +611,8 @@ static void source_read_watcher(void *data)
 	inventory_record_events(&s->inventory, &seen);
 	source_check_watcher(s);
 	if (r == DIR_WATCHER_MORE_WORK)
-		loop_timer_set(&s->step_timer, 0);
-	if (!changes_any(&s->changes) || (s->announce_timer.set && !s->emptied_at))
+		loop_timer_set(&s->watcher_timer, 0);
+	if (!changes_has_any(&s->changes) || (s->announce_timer.set && !s->emptied_at))
 		return;
 	if (s->ctx->config->debounce || r == DIR_WATCHER_MORE_WORK)
 		loop_timer_set(&s->announce_timer, s->ctx->config->debounce);
@@ -679,7 +680,7 @@ static void source_on_watcher_readable(int fd, short events, void *data)
  */
 static int source_open(struct source *s, struct fault *fault)
 {
-	const struct rsyncd_ops ops = {.ready = s->ops->serving, .failed = s->ops->failing};
+	const struct rsyncd_ops ops = {.ready = s->ops->on_serving, .failed = s->ops->on_failure};
 	const struct rsync_config *config = s->ctx->config;
 	int r = guard_create_private_dirs(config->directory, fault);
 
@@ -695,10 +696,11 @@ static int source_open(struct source *s, struct fault *fault)
 	r = dir_watcher_open(config->directory, s->ctx->filter, config->fanotify, &s->watcher,
 			     fault);
 	if (!r)
-		r = loop_watch(s->ctx->loop, s->watcher->fd, POLLIN, source_on_watcher_readable, s);
+		r = loop_watch(s->ctx->loop, s->watcher->notify_fd, POLLIN,
+			       source_on_watcher_readable, s);
 	if (r)
 		return r;
-	loop_timer_set(&s->step_timer, 0);
+	loop_timer_set(&s->watcher_timer, 0);
 	return rsyncd_start(s->ctx, &s->address, &ops, s->data, &s->rsyncd, fault);
 }
 
@@ -736,9 +738,9 @@ int source_start(const struct daemon_context *ctx, const struct inet *address,
 					   .on_changes_found = ops->found_changes,
 					   .data = data,
 					   .top_fd = -1,
-					   .receipts = -1},
-			     .changes = CHANGES_INIT((size_t)ctx->config->list_max)};
-	loop_timer_init(&s->step_timer, ctx->loop, source_read_watcher, s);
+					   .receipts_fd = -1},
+			     .changes = CHANGES_INIT((size_t)ctx->config->max_queued_paths)};
+	loop_timer_init(&s->watcher_timer, ctx->loop, source_read_watcher, s);
 	loop_timer_init(&s->announce_timer, ctx->loop, source_on_announce_timer, s);
 	loop_timer_init(&s->flush_timer, ctx->loop, source_flush_step, s);
 	loop_timer_init(&s->token_timer, ctx->loop, source_restore_token, s);
@@ -761,7 +763,7 @@ void source_stop(struct source **source)
 	changes_clear(&s->changes);
 	unreplicated_scan_set_role(s->ctx->unreplicated_scan, false);
 	path_times_release(&s->inventory.new_directories);
-	changes_clear(&s->inventory.replaced.paths);
+	changes_clear(&s->inventory.replaced_files.paths);
 	free(s);
 }
 
@@ -781,11 +783,11 @@ struct source_status source_get_status(const struct source *s)
 		return (struct source_status){.serving = false};
 	return (struct source_status){
 		.serving = rsyncd_is_serving(s->rsyncd),
-		.emptied = s->emptied_at != 0,
-		.refilling = s->refilling,
-		.refilled = s->refilling && s->comparison_requested,
+		.dir_emptied = s->emptied_at != 0,
+		.dir_refilling = s->refilling,
+		.dir_refilled = s->refilling && s->comparison_requested,
 		.flushing = s->flushing,
-		.flushed = s->flushed,
+		.writes_announced = s->flushed,
 		.pending_paths = s->changes.count + s->changes.needs_full_sync,
 		.watcher = s->watcher ? dir_watcher_get_status(s->watcher) : unwatched};
 }

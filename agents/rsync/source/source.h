@@ -35,16 +35,16 @@ struct source_ops {
 	void (*found_changes)(void *data);
 
 	/* The server accepts connections. Called after the start and after each restart. */
-	void (*serving)(void *data);
+	void (*on_serving)(void *data);
 
 	/* The server has exited and will be restarted, or the watcher cannot see part of the directory. */
-	void (*failing)(const struct fault *fault, void *data);
+	void (*on_failure)(const struct fault *fault, void *data);
 
 	/*
 	 * Called when source_status.emptied, .refilling or .refilled has changed, while a
 	 * deployment empties the directory and fills it again.
 	 */
-	void (*refilling)(void *data);
+	void (*on_refill_change)(void *data);
 
 	/* The directory was removed, unmounted or replaced. The source has stopped; call source_stop(). */
 	void (*directory_lost)(const struct fault *fault, void *data);
@@ -52,16 +52,16 @@ struct source_ops {
 
 struct source_status {
 	bool serving;
-	bool emptied; /* the directory is empty, and new content is expected */
+	bool dir_emptied; /* the directory is empty, and new content is expected */
 	/*
 	 * a deployment is in progress: from when the directory was emptied or replaced until the
 	 * targets have had time to fetch the new content
 	 */
-	bool refilling;
-	bool refilled;	      /* the new content is complete, and the targets are comparing it */
-	bool flushing;	      /* source_flush() is scanning */
-	bool flushed;	      /* all that was written before source_flush() has been announced */
-	size_t pending_paths; /* paths that are not announced yet */
+	bool dir_refilling;
+	bool dir_refilled;     /* the new content is complete, and the targets are comparing it */
+	bool flushing;	       /* source_flush() is scanning */
+	bool writes_announced; /* all that was written before source_flush() has been announced */
+	size_t pending_paths;  /* paths that are not announced yet */
 	struct dir_watcher_status watcher;
 };
 

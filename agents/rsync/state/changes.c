@@ -37,7 +37,7 @@ static bool changes_grow(struct changes *changes)
 		return false;
 	changes->items = items;
 	changes->capacity = capacity;
-	hash_index_open(&changes->index, capacity);
+	hash_index_allocate(&changes->index, capacity);
 	for (size_t i = 0; i < changes->count; i++)
 		hash_index_add(&changes->index, hash_text(items[i].path), i);
 	return true;
@@ -123,7 +123,7 @@ const struct change *changes_find_removed_parent(const struct changes *changes, 
 	return changes_find_parent(changes, path, false);
 }
 
-bool changes_any(const struct changes *changes)
+bool changes_has_any(const struct changes *changes)
 {
 	return changes->needs_full_sync || changes->count;
 }

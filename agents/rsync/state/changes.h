@@ -59,7 +59,7 @@ const struct change *changes_find_topmost_ancestor(const struct changes *changes
 /* Returns the topmost parent of the path that was deleted or is no longer a directory, or NULL. */
 const struct change *changes_find_removed_parent(const struct changes *changes, const char *path);
 
-bool changes_any(const struct changes *changes); /* also true for a full set */
+bool changes_has_any(const struct changes *changes); /* also true for a full set */
 size_t changes_count_kind(const struct changes *changes, enum change_kind kind);
 
 /* Empties the set; the limit stays. */

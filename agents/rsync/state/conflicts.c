@@ -38,14 +38,14 @@ static int conflicts_save_in_set(int store, const char *set, int top_fd, const s
 	int r;
 
 	buf_addf(&path, "%s%s", e->path, entry_is_directory(e) ? "/." : "");
-	r = buf_error(&path) ? -ENOMEM : owned_dir_make(store, set, &dir);
+	r = buf_error(&path) ? -ENOMEM : owned_dir_make_subdir(store, set, &dir);
 	if (!r)
 		r = entry_open_with_parents(dir, path.data, top_fd, &saved);
 	if (!r)
 		return entry_is_directory(e) ? 1 : entry_same_inode(e, &saved) ? 0 : -EEXIST;
-	if (r != -ENOENT || saved.parent < 0)
+	if (r != -ENOENT || saved.parent_fd < 0)
 		return r;
-	if (!copy && !linkat(e->parent, e->name, saved.parent, saved.name, 0))
+	if (!copy && !linkat(e->parent_fd, e->name, saved.parent_fd, saved.name, 0))
 		return 1;
 	r = copy || errno == EXDEV || errno == EMLINK ? entry_copy(e, &saved, !copy) : -errno;
 	return r ? r : 1;
@@ -72,28 +72,28 @@ int conflicts_remove(int store, const struct entry *saved)
 	const int flags = entry_is_directory(saved) ? AT_REMOVEDIR : 0;
 	AUTO_FREE char *part = strdup(saved->path);
 
-	if (unlinkat(saved->parent, saved->name, flags) < 0 && errno != ENOENT)
+	if (unlinkat(saved->parent_fd, saved->name, flags) < 0 && errno != ENOENT)
 		return -errno;
 	for (char *slash; part && (slash = strrchr(part, '/'));) {
 		AUTO_ENTRY struct entry parent = ENTRY_INIT;
 
 		*slash = '\0';
 		if (entry_open(store, part, &parent) ||
-		    unlinkat(parent.parent, parent.name, AT_REMOVEDIR) < 0)
+		    unlinkat(parent.parent_fd, parent.name, AT_REMOVEDIR) < 0)
 			break;
 	}
 	return 0;
 }
 
-bool conflicts_set_is_replaced(const char *name)
+bool conflicts_set_is_legacy(const char *name)
 {
-	return !fnmatch(CONFLICTS_SET_NAME_GLOB CONFLICTS_REPLACED_SUFFIX, name, 0);
+	return !fnmatch(CONFLICTS_SET_NAME_GLOB CONFLICTS_LEGACY_SET_SUFFIX, name, 0);
 }
 
 static int conflicts_is_set(const struct dirent *e)
 {
 	return !fnmatch(CONFLICTS_SET_NAME_GLOB, e->d_name, 0) ||
-	       conflicts_set_is_replaced(e->d_name);
+	       conflicts_set_is_legacy(e->d_name);
 }
 
 struct conflicts_sets conflicts_list_sets(int store)
@@ -150,7 +150,7 @@ void conflicts_find_newest(const struct rsync_config *config, char path[CONFLICT
 	if (!conflicts_open(config, false, &store, NULL))
 		sets = conflicts_list_sets(store);
 	for (int i = sets.count - 1; i >= 0 && !*path; i--)
-		if (!conflicts_set_is_replaced(sets.items[i]->d_name))
+		if (!conflicts_set_is_legacy(sets.items[i]->d_name))
 			(void)snprintf(path, CONFLICTS_PATH_MAX, "%.380s/%s%.95s", base, below,
 				       sets.items[i]->d_name);
 }

@@ -18,5 +18,5 @@ struct daemon_context {
 	 */
 	const char *tls_verify_option;
 	/* prefix for files in the run directory, such as BASE.rsyncd.conf */
-	const char *run_prefix;
+	const char *run_file_prefix;
 };

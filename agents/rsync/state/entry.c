@@ -36,13 +36,13 @@ int entry_stat(struct entry *e)
 	struct stat parent;
 
 	memset(&e->st, 0, sizeof(e->st));
-	if (statx(e->parent, e->name, AT_SYMLINK_NOFOLLOW | AT_NO_AUTOMOUNT,
+	if (statx(e->parent_fd, e->name, AT_SYMLINK_NOFOLLOW | AT_NO_AUTOMOUNT,
 		  STATX_BASIC_STATS | STATX_BTIME, &e->st) < 0)
 		return -errno;
 	if (e->st.stx_attributes & STATX_ATTR_MOUNT_ROOT)
 		return entry_is_directory(e) ? -EXDEV : -EBUSY;
 	/* A Btrfs subvolume is not a mount, but rsync treats it as another filesystem. */
-	if (entry_is_directory(e) && !fstat(e->parent, &parent) &&
+	if (entry_is_directory(e) && !fstat(e->parent_fd, &parent) &&
 	    parent.st_dev != makedev(e->st.stx_dev_major, e->st.stx_dev_minor))
 		return -EXDEV;
 	return 0;
@@ -62,15 +62,15 @@ int entry_open(int top_fd, const char *path, struct entry *e)
 	int r;
 
 	entry_close(e);
-	*e = (struct entry){.parent = -1, .path = path, .name = slash ? slash + 1 : path};
-	r = parent ? entry_open_directory(top_fd, parent, &e->parent) : -ENOMEM;
+	*e = (struct entry){.parent_fd = -1, .path = path, .name = slash ? slash + 1 : path};
+	r = parent ? entry_open_directory(top_fd, parent, &e->parent_fd) : -ENOMEM;
 	return r ? r : entry_stat(e);
 }
 
 void entry_close(struct entry *e)
 {
-	cleanup_close(&e->parent);
-	e->parent = -1;
+	cleanup_close(&e->parent_fd);
+	e->parent_fd = -1;
 }
 
 static int entry_set_access(int fd, const struct entry *model)
@@ -90,9 +90,9 @@ static int entry_make_directory(int top_fd, const char *path, int model)
 	AUTO_CLOSE int dir = -1;
 	int r = entry_open(top_fd, path, &made);
 
-	if (r != -ENOENT || made.parent < 0)
+	if (r != -ENOENT || made.parent_fd < 0)
 		return r;
-	r = owned_dir_make(made.parent, made.name, &dir);
+	r = owned_dir_make_subdir(made.parent_fd, made.name, &dir);
 	if (r || entry_open(model, path, &like) || !entry_is_directory(&like))
 		return r;
 	return entry_set_access(dir, &like);
@@ -102,7 +102,7 @@ int entry_open_with_parents(int top_fd, const char *path, int model, struct entr
 {
 	int r = entry_open(top_fd, path, e);
 
-	if (r != -ENOENT || e->parent >= 0)
+	if (r != -ENOENT || e->parent_fd >= 0)
 		return r;
 	for (const char *slash = strchr(path, '/'); slash; slash = strchr(slash + 1, '/')) {
 		AUTO_FREE char *parent = strndup(path, (size_t)(slash - path));
@@ -118,7 +118,7 @@ int entry_open_file(const struct entry *e, int *ret_fd)
 {
 	if (!entry_is_file(e))
 		return -EINVAL;
-	*ret_fd = openat(e->parent, e->name,
+	*ret_fd = openat(e->parent_fd, e->name,
 			 O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
 	return *ret_fd < 0 ? -errno : 0;
 }
@@ -165,8 +165,8 @@ bool entry_same_content(const struct entry *a, const struct entry *b)
 	if (a->st.stx_size != b->st.stx_size || a->st.stx_size > ENTRY_COMPARE_BYTES_MAX)
 		return false;
 	if (entry_is_link(a)) {
-		n = readlinkat(a->parent, a->name, one, sizeof(one));
-		return n > 0 && readlinkat(b->parent, b->name, other, sizeof(other)) == n &&
+		n = readlinkat(a->parent_fd, a->name, one, sizeof(one));
+		return n > 0 && readlinkat(b->parent_fd, b->name, other, sizeof(other)) == n &&
 		       !memcmp(one, other, (size_t)n);
 	}
 	if (entry_open_file(a, &first) || entry_open_file(b, &second))
@@ -187,17 +187,17 @@ static int entry_copy_file(const struct entry *from, const struct entry *to, boo
 	ssize_t n = 1;
 
 	if (!r)
-		r = owned_dir_create(to->parent, to->name, &out);
+		r = owned_dir_create(to->parent_fd, to->name, &out);
 	if (r)
 		return r;
 	while (n > 0)
 		n = sendfile(out, in, NULL, INT_MAX);
 	r = n < 0 ? -errno : entry_set_access(out, from);
 	if (!r &&
-	    (futimens(out, times) < 0 || (durable && (fsync(out) < 0 || fsync(to->parent) < 0))))
+	    (futimens(out, times) < 0 || (durable && (fsync(out) < 0 || fsync(to->parent_fd) < 0))))
 		r = -errno;
 	if (r)
-		(void)unlinkat(to->parent, to->name, 0);
+		(void)unlinkat(to->parent_fd, to->name, 0);
 	return r;
 }
 
@@ -208,14 +208,14 @@ int entry_copy(const struct entry *from, const struct entry *to, bool durable)
 	if (entry_is_file(from))
 		return entry_copy_file(from, to, durable);
 	if (entry_is_link(from)) {
-		if (readlinkat(from->parent, from->name, text, PATH_MAX) < 0 ||
-		    symlinkat(text, to->parent, to->name) < 0)
+		if (readlinkat(from->parent_fd, from->name, text, PATH_MAX) < 0 ||
+		    symlinkat(text, to->parent_fd, to->name) < 0)
 			return -errno;
-	} else if (mknodat(to->parent, to->name, from->st.stx_mode,
+	} else if (mknodat(to->parent_fd, to->name, from->st.stx_mode,
 			   makedev(from->st.stx_rdev_major, from->st.stx_rdev_minor)) < 0) {
 		return -errno;
 	}
-	if (fchownat(to->parent, to->name, from->st.stx_uid, from->st.stx_gid,
+	if (fchownat(to->parent_fd, to->name, from->st.stx_uid, from->st.stx_gid,
 		     AT_SYMLINK_NOFOLLOW) < 0 &&
 	    errno != EPERM)
 		return -errno;
@@ -237,7 +237,7 @@ bool entry_is_within(const char *path, const char *above)
 
 /* Walking a directory -------------------------------------------------------------------------- */
 
-static void walk_fail(struct walk *w, int error)
+static void walk_record_error(struct walk *w, int error)
 {
 	/* Entries that are removed or replaced during the walk are not errors. */
 	if (!w->error && error != -ENOENT && error != -ENOTDIR)
@@ -248,7 +248,7 @@ static void walk_push(struct walk *w, const char *path)
 {
 	buf_add(&w->pending_dirs, "", 1);
 	buf_adds(&w->pending_dirs, path);
-	walk_fail(w, buf_error(&w->pending_dirs));
+	walk_record_error(w, buf_error(&w->pending_dirs));
 }
 
 /* Takes ownership of the descriptor, which may be -1. */
@@ -258,12 +258,12 @@ static void walk_enter(struct walk *w, int directory, const char *path)
 
 	buf_clear(&w->parent);
 	buf_addf(&w->parent, "%s%s", path, *path ? "/" : "");
-	walk_fail(w, buf_error(&w->parent));
+	walk_record_error(w, buf_error(&w->parent));
 	w->directory = fd < 0 ? NULL : fdopendir(fd);
 	if (w->directory)
-		w->entry.parent = TAKE_FD(fd);
+		w->entry.parent_fd = TAKE_FD(fd);
 	else if (fd >= 0)
-		walk_fail(w, -ENOMEM);
+		walk_record_error(w, -ENOMEM);
 }
 
 static void walk_pop(struct walk *w)
@@ -271,7 +271,7 @@ static void walk_pop(struct walk *w)
 	const char *last = memrchr(w->pending_dirs.data, '\0', w->pending_dirs.length);
 	int fd;
 
-	walk_fail(w, entry_open_directory(w->top_fd, last + 1, &fd));
+	walk_record_error(w, entry_open_directory(w->top_fd, last + 1, &fd));
 	walk_enter(w, fd, last + 1);
 	w->pending_dirs.length = (size_t)(last - w->pending_dirs.data);
 }
@@ -284,7 +284,7 @@ static bool walk_read(struct walk *w)
 	errno = 0;
 	found = readdir(w->directory);
 	if (!found) {
-		walk_fail(w, -errno);
+		walk_record_error(w, -errno);
 		(void)closedir(TAKE(w->directory));
 		return false;
 	}
@@ -302,7 +302,7 @@ static bool walk_read(struct walk *w)
 		r = entry_stat(&w->entry);
 	w->is_mount = r == -EXDEV || r == -EBUSY;
 	if (r && !w->is_mount) {
-		walk_fail(w, r);
+		walk_record_error(w, r);
 		return false;
 	}
 	w->excluded = w->filter &&

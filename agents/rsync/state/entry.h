@@ -17,13 +17,13 @@
 #include "base/buf.h"
 
 struct entry {
-	int parent;	  /* -1 if the parent directory cannot be reached */
+	int parent_fd;	  /* -1 if the parent directory cannot be reached */
 	const char *path; /* borrowed; relative to the top directory */
 	const char *name; /* borrowed; the name in the parent */
 	struct statx st;  /* zero if the entry does not exist */
 };
 
-#define ENTRY_INIT ((struct entry){.parent = -1})
+#define ENTRY_INIT ((struct entry){.parent_fd = -1})
 
 /*
  * Looks up a path. Returns 0, -ENOENT, -ENOTDIR if a parent is a file or a symbolic link, -EXDEV at

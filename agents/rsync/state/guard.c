@@ -46,7 +46,7 @@ static int guard_read_token(const char *directory, int fd, struct directory_stat
 	AUTO_CLOSE int private_dir = -1;
 	long long generation;
 	char *more;
-	int r = owned_dir_enter(fd, CONFIG_PRIVATE_DIR, &private_dir);
+	int r = owned_dir_open_subdir(fd, CONFIG_PRIVATE_DIR, &private_dir);
 
 	if (r == -ENOENT || r == -ENOTDIR)
 		return 0;
@@ -96,8 +96,8 @@ int guard_inspect_directory(const struct rsync_config *config,
 	ret_dir->is_mountpoint = !r && ret_dir->device != parent.st_dev;
 	ret_dir->remounted = previous && (ret_dir->device != previous->device ||
 					  ret_dir->mount_id != previous->mount_id);
-	ret_dir->replaced = previous &&
-			    (r || ret_dir->remounted || ret_dir->inode != previous->inode);
+	ret_dir->was_replaced = previous &&
+				(r || ret_dir->remounted || ret_dir->inode != previous->inode);
 	return r ? 0 : guard_read_token(config->directory, fd, ret_dir, fault);
 }
 
@@ -108,9 +108,9 @@ int guard_check_target(const struct rsync_config *config, const struct directory
 
 	if (!dir->exists)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "directory %s does not exist", d);
-	if (dir->replaced)
+	if (dir->was_replaced)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE, "%s was unmounted or replaced", d);
-	if (config->mountpoint && !dir->is_mountpoint)
+	if (config->require_mountpoint && !dir->is_mountpoint)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
 				 "nothing is mounted on %s, but mountpoint=yes is set", d);
 	if (generation && !dir->has_token)
@@ -145,14 +145,14 @@ int guard_check_served_dir(const struct rsync_config *config, const struct direc
 	struct directory_state now = *dir;
 	int r;
 
-	if (!dir->exists && dir->replaced && !dir->remounted)
+	if (!dir->exists && dir->was_replaced && !dir->remounted)
 		return GUARD_DIR_EMPTIED;
 	/*
 	 * A missing generation token is not an error on the same mount: a new directory has none
 	 * yet, and the administrator may have deleted it.
 	 */
 	if (!dir->remounted) {
-		now.replaced = false;
+		now.was_replaced = false;
 		now.has_token = true;
 		now.generation = dir->has_token ? dir->generation : generation;
 	}
@@ -162,7 +162,7 @@ int guard_check_served_dir(const struct rsync_config *config, const struct direc
 		return r;
 	if (dir->empty)
 		return GUARD_DIR_EMPTIED;
-	if (dir->replaced)
+	if (dir->was_replaced)
 		return GUARD_DIR_REPLACED;
 	return dir->has_token ? GUARD_DIR_UNCHANGED : GUARD_TOKEN_MISSING;
 }
@@ -226,7 +226,7 @@ int guard_create_private_dirs(const char *directory, struct fault *fault)
 		AUTO_CLOSE int dir = -1;
 
 		r = private_dir_fault(directory, names[i],
-				      owned_dir_make(private_dir, names[i], &dir), fault);
+				      owned_dir_make_subdir(private_dir, names[i], &dir), fault);
 	}
 	/* Opening the conflict store later reports any error, and follows no symbolic link. */
 	if (!r)

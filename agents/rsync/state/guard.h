@@ -25,9 +25,9 @@ struct directory_state {
 	ino_t inode;
 	/* needed because bind mounts share a device number; 0 before Linux 5.8 */
 	uint64_t mount_id;
-	bool exists;	/* the directory can be opened */
-	bool replaced;	/* it is not the previous directory */
-	bool remounted; /* it is on another mount than before */
+	bool exists;	   /* the directory can be opened */
+	bool was_replaced; /* it is not the previous directory */
+	bool remounted;	   /* it is on another mount than before */
 	bool is_mountpoint;
 	bool empty; /* it contains no replicated entry */
 	bool has_token;

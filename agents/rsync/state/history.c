@@ -18,7 +18,7 @@ void history_release(struct pass_history *history)
 	changes_clear(&history->deletions_held);
 	changes_clear(&history->approved_deletions);
 	changes_clear(&history->unverified_files);
-	blocking_job_abandon(&history->trash.job);
+	blocking_job_abandon(&history->trash.sweep_job);
 }
 
 void history_record_new_path(struct pass_history *history, const char *path)
@@ -46,11 +46,11 @@ size_t history_net_shrinkage(struct pass_history *history, size_t before, size_t
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 	size_t reference;
 
-	if (!history->paths_before_hold) {
-		history->paths_before_hold = before;
+	if (!history->path_count_before_hold) {
+		history->path_count_before_hold = before;
 		history->held_since = now;
 	}
-	reference = history->paths_before_hold;
+	reference = history->path_count_before_hold;
 	if (now - history->held_since > DEPLOYMENT_REFILL_TIMEOUT_S ||
 	    after > reference + reference / 4 + DEPLOYMENT_EXTRA_PATHS_ALLOWED)
 		return SIZE_MAX;

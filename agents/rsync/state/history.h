@@ -29,12 +29,12 @@ struct pass_history {
 	/* existing files not yet proven to be copies (rsync/target/pass.c) */
 	struct changes unverified_files;
 	/* number of local paths before deletions were held; 0 if none are held */
-	size_t paths_before_hold;
+	size_t path_count_before_hold;
 	long long held_since;	    /* when deletions were first held, in monotonic seconds */
 	long long was_source_until; /* copy of state_file.was_source_until */
 	bool source_refilled;	    /* the source was emptied and has new content */
 	/* number of the source's paths that a local mount covers */
-	size_t hidden_by_mount;
+	size_t paths_under_mounts;
 	char newest_conflicts[CONFLICTS_PATH_MAX]; /* path of the newest set of conflicts, or "" */
 	struct trash trash;
 };

@@ -13,7 +13,8 @@
 
 bool position_same_generation(const struct position *a, const struct position *b)
 {
-	return a->generation == b->generation && (a->id == b->id || !a->id || !b->id);
+	return a->generation == b->generation &&
+	       (a->generation_id == b->generation_id || !a->generation_id || !b->generation_id);
 }
 
 bool position_is_after(const struct position *a, const struct position *b)
@@ -49,7 +50,8 @@ struct lineage lineage_from_legacy(uint64_t generation, uint64_t sequence)
 
 static bool lineage_has_assumed_ancestry(const struct lineage *l)
 {
-	return !(l->parent_count ? l->parents[l->parent_count - 1].id : l->position.id);
+	return !(l->parent_count ? l->parents[l->parent_count - 1].generation_id :
+				   l->position.generation_id);
 }
 
 void lineage_extend(struct lineage *l, uint64_t generation, uint32_t id)
@@ -59,11 +61,11 @@ void lineage_extend(struct lineage *l, uint64_t generation, uint32_t id)
 		memmove(l->parents + 1, l->parents, (l->parent_count - 1) * sizeof(*l->parents));
 		l->parents[0] = l->position;
 	}
-	l->position = (struct position){.generation = generation, .id = id};
+	l->position = (struct position){.generation = generation, .generation_id = id};
 	l->ancestry_assumed = lineage_has_assumed_ancestry(l);
 }
 
-void lineage_branch(struct lineage *l, uint64_t generation)
+void lineage_start_generation(struct lineage *l, uint64_t generation)
 {
 	uint32_t id = (uint32_t)clock_ns(CLOCK_MONOTONIC); /* if the kernel has no entropy yet */
 
@@ -80,7 +82,8 @@ void lineage_set_sequence(struct lineage *l, uint64_t sequence)
 
 void position_print(const struct position *p, struct buf *text)
 {
-	buf_addf(text, "%" PRIu64 ":%" PRIu32 ":%" PRIu64, p->generation, p->id, p->sequence);
+	buf_addf(text, "%" PRIu64 ":%" PRIu32 ":%" PRIu64, p->generation, p->generation_id,
+		 p->sequence);
 }
 
 int position_parse(const char *text, size_t length, struct position *ret_position)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The history of a copy of the directory. Every promotion starts a generation with a random ID, and
- * records the position of the copy that was promoted. Only lineage_branch() does I/O.
+ * records the position of the copy that was promoted. Only lineage_start_generation() does I/O.
  *
  * A copy at a position has every version of a file that the source had announced by then, or has
  * replaced it on a user's instruction.
@@ -19,7 +19,7 @@ struct buf;
 struct position {
 	uint64_t generation; /* 0: no position */
 	/* 0 if an earlier Quorate release has reported the generation; its number then identifies it */
-	uint32_t id;
+	uint32_t generation_id;
 	uint64_t sequence; /* the last change message of the generation that was fully applied */
 };
 
@@ -57,7 +57,7 @@ struct lineage lineage_from_legacy(uint64_t generation, uint64_t sequence);
 
 /* Makes the current position the parent of a new generation, with this ID or with a random one. */
 void lineage_extend(struct lineage *lineage, uint64_t generation, uint32_t id);
-void lineage_branch(struct lineage *lineage, uint64_t generation);
+void lineage_start_generation(struct lineage *lineage, uint64_t generation);
 
 /* Moves to another position of the current generation. */
 void lineage_set_sequence(struct lineage *lineage, uint64_t sequence);

@@ -9,8 +9,8 @@
 #define SCORE_REJECTED_COPY (-1)
 
 /* An earlier release reports no history. A promotion that was seen here still gets its parent. */
-static struct lineage node_table_lineage(const struct node_table_entry *before,
-					 const struct message *now)
+static struct lineage node_table_derive_lineage(const struct node_table_entry *before,
+						const struct message *now)
 {
 	struct lineage lineage;
 
@@ -30,7 +30,7 @@ void node_table_update(struct node_table *table, uint32_t node, uint32_t pid,
 		       const struct message *message)
 {
 	const struct node_table_entry *before = node_table_find(table, node);
-	const struct lineage lineage = node_table_lineage(before, message);
+	const struct lineage lineage = node_table_derive_lineage(before, message);
 	const size_t index = before ? (size_t)(before - table->entries) : table->count;
 
 	if (index == NODE_TABLE_ENTRIES_MAX)

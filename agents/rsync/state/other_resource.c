@@ -21,11 +21,11 @@
 #include "rsync/state/trusted_path.h"
 
 /* Calls check() for the other running instances, and returns its first result other than 0. */
-static int other_resource_each(const char *own_record, const struct rsync_config *own,
-			       int (*check)(const struct rsync_config *own,
-					    const struct rsync_config *other, const char *name,
-					    struct fault *fault),
-			       struct fault *fault)
+static int other_resource_check_each(const char *own_record, const struct rsync_config *own,
+				     int (*check)(const struct rsync_config *own,
+						  const struct rsync_config *other,
+						  const char *name, struct fault *fault),
+				     struct fault *fault)
 {
 	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
 	int r = 0;
@@ -130,7 +130,7 @@ static int other_resource_check_overlap(const struct rsync_config *own,
 int other_resource_check_directory(const char *own_record, const struct rsync_config *config,
 				   struct fault *fault)
 {
-	return other_resource_each(own_record, config, other_resource_check_overlap, fault);
+	return other_resource_check_each(own_record, config, other_resource_check_overlap, fault);
 }
 
 static int other_resource_check_port(const struct rsync_config *own,
@@ -147,7 +147,8 @@ static int other_resource_check_port(const struct rsync_config *own,
 int other_resource_report_port_in_use(const char *own_record, const struct rsync_config *config,
 				      struct fault *fault)
 {
-	const int r = other_resource_each(own_record, config, other_resource_check_port, fault);
+	const int r =
+		other_resource_check_each(own_record, config, other_resource_check_port, fault);
 
 	return r ? r :
 		   fault_set(fault, FAULT_GENERIC, -EADDRINUSE,

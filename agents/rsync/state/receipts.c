@@ -31,8 +31,8 @@ struct receipts_header {
 	/* inode of this file; differs after a restore from backup, when no receipt is valid */
 	uint64_t inode;
 	uint64_t generation;
-	struct receipts_slot next_slot; /* the stamp and round of new receipts */
-	uint64_t oldest_round;		/* equals next_slot.expiry_round, except during a round */
+	struct receipts_slot slot_template; /* the stamp and round of new receipts */
+	uint64_t oldest_expiry_round; /* equals next_slot.expiry_round, except during a round */
 };
 
 struct receipts_bucket {
@@ -51,7 +51,7 @@ static struct receipts_header receipts_header(int fd)
 	return header;
 }
 
-static bool receipts_set_header(int fd, const struct receipts_header *header)
+static bool receipts_write_header(int fd, const struct receipts_header *header)
 {
 	return pwrite(fd, header, sizeof(*header), 0) == sizeof(*header);
 }
@@ -64,7 +64,7 @@ static struct position receipts_slot_position(const struct receipts_slot *slot)
 static void receipts_set_slot_position(struct receipts_slot *slot, const struct position *stamp)
 {
 	slot->generation = (uint32_t)stamp->generation;
-	slot->generation_id = stamp->id;
+	slot->generation_id = stamp->generation_id;
 	slot->sequence = stamp->sequence;
 }
 
@@ -105,8 +105,8 @@ static bool receipts_is_live(const struct receipts_bucket *b, const struct recei
 	       (off_t)(receipts_bucket_index(slot->key, b->bucket_count) + 1) *
 			       RECEIPTS_BUCKET_SIZE ==
 		       b->offset &&
-	       (slot->expiry_round == b->header.next_slot.expiry_round ||
-		slot->expiry_round == b->header.oldest_round);
+	       (slot->expiry_round == b->header.slot_template.expiry_round ||
+		slot->expiry_round == b->header.oldest_expiry_round);
 }
 
 /*
@@ -160,7 +160,7 @@ static void receipts_insert(int fd, uint64_t key, const struct position *stamp)
 			     i < RECEIPTS_SLOTS_PER_BUCKET && receipts_is_live(&b, &b.slots[i]);)
 				i++;
 		if (i < RECEIPTS_SLOTS_PER_BUCKET) {
-			b.slots[i] = b.header.next_slot;
+			b.slots[i] = b.header.slot_template;
 			b.slots[i].key = key & RECEIPTS_KEY_MASK;
 			if (stamp)
 				receipts_set_slot_position(&b.slots[i], stamp);
@@ -226,7 +226,7 @@ int receipts_open(const char *directory, bool create)
 	if (owned_dir_create(private_dir, RECEIPTS_FILE, &created) || fstat(created, &st) < 0)
 		return -1;
 	header.inode = st.st_ino;
-	if (!receipts_set_header(created, &header) ||
+	if (!receipts_write_header(created, &header) ||
 	    ftruncate(created, 2 * RECEIPTS_BUCKET_SIZE) < 0)
 		return -1;
 	if (old.magic == RECEIPTS_MAGIC_V1)
@@ -244,38 +244,38 @@ void receipts_set_generation(int fd, uint64_t generation)
 	struct receipts_header header = receipts_header(fd);
 
 	header.generation = generation;
-	(void)receipts_set_header(fd, &header);
+	(void)receipts_write_header(fd, &header);
 }
 
 struct position receipts_position(int fd)
 {
 	const struct receipts_header header = receipts_header(fd);
 
-	return receipts_slot_position(&header.next_slot);
+	return receipts_slot_position(&header.slot_template);
 }
 
 void receipts_set_position(int fd, const struct position *position)
 {
 	struct receipts_header header = receipts_header(fd);
 
-	receipts_set_slot_position(&header.next_slot, position);
-	(void)receipts_set_header(fd, &header);
+	receipts_set_slot_position(&header.slot_template, position);
+	(void)receipts_write_header(fd, &header);
 }
 
 void receipts_begin_expiry(int fd)
 {
 	struct receipts_header header = receipts_header(fd);
 
-	header.next_slot.expiry_round = (uint8_t)(header.oldest_round + 1);
-	(void)receipts_set_header(fd, &header);
+	header.slot_template.expiry_round = (uint8_t)(header.oldest_expiry_round + 1);
+	(void)receipts_write_header(fd, &header);
 }
 
 void receipts_end_expiry(int fd)
 {
 	struct receipts_header header = receipts_header(fd);
 
-	header.oldest_round = header.next_slot.expiry_round;
-	(void)receipts_set_header(fd, &header);
+	header.oldest_expiry_round = header.slot_template.expiry_round;
+	(void)receipts_write_header(fd, &header);
 }
 
 /*

@@ -27,7 +27,7 @@ struct entry;
 struct receipts_basis {
 	struct lineage source_lineage; /* its latest announcement stamps new receipts */
 	/* later versions may have been pulled before their source, now lost, could announce them */
-	struct position unconfirmed_after;
+	struct position last_confirmed_position;
 	bool unclean_shutdown; /* files from this position on may have been lost from the page cache */
 	struct position flushed_position;
 };

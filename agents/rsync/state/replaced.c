@@ -100,7 +100,7 @@ int replaced_load(struct replaced_record *r, int top_fd)
 	if (error == -ENOENT)
 		return 0;
 	if (!error)
-		error = owned_dir_read(file.parent, file.name,
+		error = owned_dir_read(file.parent_fd, file.name,
 				       (size_t)REPLACED_PATHS_MAX * 2 * PATH_MAX, &bytes);
 	return error ? error : replaced_parse(r, bytes.data, bytes.length);
 }
@@ -118,14 +118,15 @@ bool replaced_save(const struct replaced_record *r, int top_fd)
 	for (size_t i = 0; i < r->paths.count; i++)
 		buf_addf(&bytes, "%lld%c%s%c", r->times[i], 0, r->paths.items[i].path, 0);
 	(void)entry_open(top_fd, REPLACED_RECORD_PATH FILE_TEMP_SUFFIX, &file);
-	(void)unlinkat(file.parent, file.name, 0);
-	if (!buf_error(&bytes) && !owned_dir_create(file.parent, file.name, &fd) &&
+	(void)unlinkat(file.parent_fd, file.name, 0);
+	if (!buf_error(&bytes) && !owned_dir_create(file.parent_fd, file.name, &fd) &&
 	    !file_write_fd(fd, bytes.data, bytes.length) &&
-	    !renameat(file.parent, file.name, file.parent, strchr(REPLACED_RECORD_PATH, '/') + 1))
+	    !renameat(file.parent_fd, file.name, file.parent_fd,
+		      strchr(REPLACED_RECORD_PATH, '/') + 1))
 		return true;
 	/* An empty record needs no space, and makes targets compare everything. */
 	if (!entry_open(top_fd, REPLACED_RECORD_PATH, &file) &&
-	    !unlinkat(file.parent, file.name, 0))
-		(void)mknodat(file.parent, file.name, S_IFREG | 0600, 0);
+	    !unlinkat(file.parent_fd, file.name, 0))
+		(void)mknodat(file.parent_fd, file.name, S_IFREG | 0600, 0);
 	return false;
 }

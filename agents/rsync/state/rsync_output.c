@@ -77,7 +77,7 @@ static void rsync_output_parse_item(struct rsync_output *output, char *line)
 								  CHANGE_FILE,
 					 .needs_transfer = *line == '>',
 					 .attributes_only = *line == '.' && line[2] != ' ',
-					 .content_only = !strncmp(line, ">fc..", 5)};
+					 .only_checksum_differs = !strncmp(line, ">fc..", 5)};
 
 	if (output->with_sizes) {
 		if (!digits || name[digits] != ' ' || !name[digits + 1])
@@ -119,7 +119,7 @@ static void rsync_output_parse_notice(struct rsync_output *output, char *line)
 		rsync_output_unescape(line);
 		rsync_output_emit_item(output, &(struct rsync_output_item){.kind = CHANGE_FILE,
 									   .path = line,
-									   .skipped = true});
+									   .over_max_size = true});
 	}
 }
 
@@ -129,9 +129,9 @@ static void rsync_output_parse_message(struct rsync_output *output, bool errors,
 	const size_t length = strlen(line);
 
 	if (!strncmp(line, files, sizeof(files) - 1))
-		output->files = rsync_output_parse_number(line + sizeof(files) - 1);
+		output->file_count = rsync_output_parse_number(line + sizeof(files) - 1);
 	if (!strncmp(line, created, sizeof(created) - 1))
-		output->created = rsync_output_parse_number(line + sizeof(created) - 1);
+		output->created_count = rsync_output_parse_number(line + sizeof(created) - 1);
 	if (!errors && !strncmp(line, "total size is ", 14))
 		output->summary_seen = true;
 	if (strstr(line, "No space left on device") || strstr(line, "Disk quota exceeded"))
@@ -206,7 +206,7 @@ void rsync_output_release(struct rsync_output *output)
 
 enum outcome outcome_from_status(int status, bool stopped, bool partial, bool full)
 {
-	static const enum outcome causes[] = {
+	static const enum outcome outcome_by_exit_code[] = {
 		[5] = OUTCOME_AUTH,	[10] = OUTCOME_NETWORK,	     [12] = OUTCOME_NETWORK,
 		[23] = OUTCOME_PARTIAL, [25] = OUTCOME_SAFETY_LIMIT, [30] = OUTCOME_NETWORK,
 		[35] = OUTCOME_NETWORK};
@@ -219,7 +219,9 @@ enum outcome outcome_from_status(int status, bool stopped, bool partial, bool fu
 		return OUTCOME_STOPPED;
 	if (full)
 		return OUTCOME_DISK_FULL;
-	return (size_t)code < ARRAY_SIZE(causes) && causes[code] ? causes[code] : OUTCOME_FAILED;
+	return (size_t)code < ARRAY_SIZE(outcome_by_exit_code) && outcome_by_exit_code[code] ?
+		       outcome_by_exit_code[code] :
+		       OUTCOME_FAILED;
 }
 
 bool outcome_is_usable(enum outcome outcome)

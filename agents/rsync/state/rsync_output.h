@@ -27,12 +27,12 @@ struct rsync_output_item {
 	enum change_kind kind; /* CHANGE_DELETED: a deletion, or missing according to --list-only */
 	/* valid according to changes_is_valid_path(), or "" for the top directory */
 	const char *path;
-	const char *linked_to; /* another hard link to the file, or NULL */
-	bool needs_transfer;   /* its content is transferred */
-	bool attributes_only;  /* it differs in attributes, but not in content */
-	bool content_only;     /* it differs in checksum, but not in size or time */
-	bool skipped;	       /* it exceeds --max-size (--info=skip1), and may differ */
-	uint64_t size;	       /* in bytes, if rsync_output.with_sizes is set */
+	const char *linked_to;	    /* another hard link to the file, or NULL */
+	bool needs_transfer;	    /* its content is transferred */
+	bool attributes_only;	    /* it differs in attributes, but not in content */
+	bool only_checksum_differs; /* it differs in checksum, but not in size or time */
+	bool over_max_size;	    /* it exceeds --max-size (--info=skip1), and may differ */
+	uint64_t size;		    /* in bytes, if rsync_output.with_sizes is set */
 };
 
 struct rsync_output {
@@ -42,9 +42,9 @@ struct rsync_output {
 	struct buf line[2]; /* the incomplete lines of stdout and stderr */
 	size_t transferred; /* number of paths that rsync has listed, excluding deletions */
 	size_t deleted;
-	uint64_t files;	   /* "Number of files" from --stats, or 0 */
-	uint64_t created;  /* "Number of created files" from --stats */
-	bool summary_seen; /* the closing summary has been read */
+	uint64_t file_count;	/* "Number of files" from --stats, or 0 */
+	uint64_t created_count; /* "Number of created files" from --stats */
+	bool summary_seen;	/* the closing summary has been read */
 	bool full_disk;
 	char error[160]; /* the first line of the first error, or "" */
 };

@@ -16,8 +16,8 @@
 
 #define STATE_FILE_SIZE_MAX 4096
 
-static int state_file_position(const struct record *record, const char *key,
-			       struct position *ret_value)
+static int state_file_get_position(const struct record *record, const char *key,
+				   struct position *ret_value)
 {
 	const char *text = record_get(record, key);
 
@@ -30,12 +30,12 @@ static int state_file_parse_history(const struct record *record, struct state_fi
 	long long unclean, node;
 
 	if (!history || lineage_parse(history, strlen(history), &state->lineage) ||
-	    state_file_position(record, "doubt", &state->unconfirmed_after) ||
-	    state_file_position(record, "missed", &state->missed_change) ||
+	    state_file_get_position(record, "doubt", &state->last_confirmed_position) ||
+	    state_file_get_position(record, "missed", &state->missed_change) ||
 	    record_get_number(record, "missed_node", 0, INT64_MAX, &node) ||
 	    record_get_number(record, "unclean", 0, INT64_MAX, &unclean))
 		return -EBADMSG;
-	state->missed_node = (uint32_t)node;
+	state->missed_change_node = (uint32_t)node;
 	state->unclean_shutdown = unclean;
 	return 0;
 }
@@ -83,10 +83,10 @@ int state_file_print(const struct state_file *state, struct buf *text)
 		 state->last_in_sync, state->was_source_until, state->unclean_shutdown);
 	lineage_print(&state->lineage, text);
 	buf_adds(text, "\ndoubt=");
-	position_print(&state->unconfirmed_after, text);
+	position_print(&state->last_confirmed_position, text);
 	buf_adds(text, "\nmissed=");
 	position_print(&state->missed_change, text);
-	buf_addf(text, "\nmissed_node=%u\nend=1\n", state->missed_node);
+	buf_addf(text, "\nmissed_node=%u\nend=1\n", state->missed_change_node);
 	return buf_error(text);
 }
 

@@ -27,11 +27,11 @@ struct state_file {
 	bool was_source;	     /* this node was the source of its current generation */
 	/* the directory may contain files that no other node has, whatever the history says */
 	bool may_have_conflicts;
-	struct position unconfirmed_after; /* see struct receipts_basis */
-	bool unclean_shutdown;		   /* files may have been written that are not on disk */
+	struct position last_confirmed_position; /* see struct receipts_basis */
+	bool unclean_shutdown; /* files may have been written that are not on disk */
 	/* a change that this copy has missed, and the node that has it (rsync/daemon/election.c) */
 	struct position missed_change;
-	uint32_t missed_node;
+	uint32_t missed_change_node;
 	/* when the copy was last in sync, in seconds since the epoch; 0: never */
 	long long last_in_sync;
 	/*

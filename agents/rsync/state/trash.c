@@ -35,23 +35,25 @@
 struct trash_disk_space {
 	/* free space beyond the reserve; negative if it is short */
 	int64_t spare_bytes, spare_inodes;
-	uint64_t size, free; /* bytes, as root sees them; the size is 0 if unknown */
-	uint64_t min_cost;   /* the minimum cost of an entry */
+	uint64_t size, free;	 /* bytes, as root sees them; the size is 0 if unknown */
+	uint64_t min_entry_cost; /* the minimum cost of an entry */
 };
 
 /* The cost of the entries at or below one path, in the sets that a sweep has visited. */
 struct trash_path_counter {
 	uint64_t hash;
-	uint64_t cost, newer_cost; /* `newer_cost` excludes the set with the number `current_set` */
+	uint64_t cost,
+		cost_in_newer_sets; /* `cost_in_newer_sets` excludes the set with the number `current_set` */
 	int current_set;
-	unsigned newer_sets; /* the number of sets in `newer_cost`, up to TRASH_COUNTED_SETS_MAX */
+	unsigned
+		newer_sets; /* the number of sets in `cost_in_newer_sets`, up to TRASH_COUNTED_SETS_MAX */
 };
 
 struct trash_sweep { /* until the blocking job is done, only its thread uses this */
 	const struct daemon_context *ctx; /* not for the thread */
-	int store;
+	int trash_fd;
 	time_t expire_before;
-	uint64_t limit, bytes_needed;
+	uint64_t size_limit, bytes_needed;
 	struct trash_usage usage_before, usage;
 	uint64_t evicted_entries; /* entries discarded because the disk was short */
 	struct trash_path_counter counters[TRASH_PATH_COUNTER_SLOTS];
@@ -72,8 +74,8 @@ int trash_open(const struct rsync_config *config, bool create, int *ret_store, s
 	for (size_t i = 0; !r && i < ARRAY_SIZE(names); i++) {
 		AUTO_CLOSE int parent = TAKE_FD(dir);
 
-		r = create ? owned_dir_make(parent, names[i], &dir) :
-			     owned_dir_enter(parent, names[i], &dir);
+		r = create ? owned_dir_make_subdir(parent, names[i], &dir) :
+			     owned_dir_open_subdir(parent, names[i], &dir);
 	}
 	/* Undoes a `chmod -R` or `chown -R` from above. */
 	if (!r && create && (fchown(dir, geteuid(), (gid_t)-1) < 0 || fchmod(dir, 0700) < 0))
@@ -87,7 +89,7 @@ int trash_open(const struct rsync_config *config, bool create, int *ret_store, s
 static struct trash_disk_space trash_measure_disk(int store, uint64_t limit)
 {
 	struct trash_disk_space d = {.spare_bytes = INT64_MAX / 2,
-				     .min_cost = CONFLICTS_BLOCK_SIZE};
+				     .min_entry_cost = CONFLICTS_BLOCK_SIZE};
 	struct statvfs fs;
 
 	if (fstatvfs(store, &fs) < 0 || !fs.f_blocks)
@@ -101,7 +103,7 @@ static struct trash_disk_space trash_measure_disk(int store, uint64_t limit)
 	if (!fs.f_files || fs.f_files > 10ULL * TRASH_ENTRIES_MAX)
 		fs.f_files = 10ULL * TRASH_ENTRIES_MAX;
 	if (!limit)
-		d.min_cost = MAX(d.min_cost, d.size / fs.f_files);
+		d.min_entry_cost = MAX(d.min_entry_cost, d.size / fs.f_files);
 	return d;
 }
 
@@ -119,13 +121,14 @@ static uint64_t trash_entry_bytes(const struct entry *e)
 static uint64_t trash_cost_over_limit(const struct trash_usage *u, const struct trash_disk_space *d,
 				      uint64_t limit)
 {
-	const uint64_t rest = u->cost - u->largest_set_cost;
+	const uint64_t rest = u->charged_bytes - u->largest_set_bytes;
 	uint64_t allowed = ((uint64_t)MAX(d->spare_bytes, 0) + rest) / 2, excess;
 
 	if (!limit && d->size)
 		allowed = MIN(allowed, d->size / 10);
 	excess = rest > allowed ? rest - allowed / 5 * 4 : 0;
-	return limit && u->cost > limit ? MAX(excess, u->cost - limit / 5 * 4) : excess;
+	return limit && u->charged_bytes > limit ? MAX(excess, u->charged_bytes - limit / 5 * 4) :
+						   excess;
 }
 
 /*
@@ -184,13 +187,13 @@ static uint64_t trash_add_path_cost(struct trash_sweep *s, const char *path, int
 		}
 		if (c->hash != hash)
 			*c = (struct trash_path_counter){.hash = hash, .current_set = set};
-		if (c->current_set != set && c->newer_cost != c->cost) {
-			c->newer_cost = c->cost;
+		if (c->current_set != set && c->cost_in_newer_sets != c->cost) {
+			c->cost_in_newer_sets = c->cost;
 			c->newer_sets += c->newer_sets < TRASH_COUNTED_SETS_MAX;
 		}
 		c->current_set = set;
 		c->cost += cost;
-		newer_cost += c->newer_cost * c->newer_sets;
+		newer_cost += c->cost_in_newer_sets * c->newer_sets;
 	}
 	return newer_cost;
 }
@@ -213,17 +216,17 @@ static unsigned trash_eviction_rank(uint64_t score)
 static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflicts_sets *sets,
 				 unsigned last, uint64_t kept)
 {
-	const uint64_t min_cost = trash_measure_disk(s->store, s->limit).min_cost;
+	const uint64_t min_cost = trash_measure_disk(s->trash_fd, s->size_limit).min_entry_cost;
 	AUTO_WALK struct walk walk = WALK_INIT;
 	bool discarded = false;
 
 	memset(s->counters, 0, sizeof(s->counters));
 	memset(s->cost_by_rank, 0, sizeof(s->cost_by_rank));
-	s->usage = (struct trash_usage){.cost = 0};
+	s->usage = (struct trash_usage){.charged_bytes = 0};
 	for (int i = sets->count - 1; i >= 0; i--) {
-		const uint64_t newer_cost = s->usage.cost;
+		const uint64_t newer_cost = s->usage.charged_bytes;
 
-		walk_start(&walk, s->store, sets->items[i]->d_name, NULL);
+		walk_start(&walk, s->trash_fd, sets->items[i]->d_name, NULL);
 		while (walk_next_replicated(&walk)) {
 			const struct entry *e = &walk.entry;
 			const char *path = strchr(e->path, '/');
@@ -234,16 +237,16 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflicts_s
 
 			s->cost_by_rank[rank] += cost;
 			if (rank > last || (rank == last && s->cost_by_rank[rank] > kept)) {
-				discarded = !conflicts_remove(s->store, e) || discarded;
+				discarded = !conflicts_remove(s->trash_fd, e) || discarded;
 				continue;
 			}
 			if (!entry_is_directory(e))
 				(void)trash_add_path_cost(s, path, i, cost);
 			s->usage.bytes += trash_entry_bytes(e);
-			s->usage.cost += cost;
+			s->usage.charged_bytes += cost;
 		}
-		s->usage.largest_set_cost =
-			MAX(s->usage.largest_set_cost, s->usage.cost - newer_cost);
+		s->usage.largest_set_bytes =
+			MAX(s->usage.largest_set_bytes, s->usage.charged_bytes - newer_cost);
 	}
 	return discarded;
 }
@@ -251,15 +254,15 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflicts_s
 /* Measures the trash and discards the highest ranks if it is too large. Returns whether it did. */
 static bool trash_shrink(struct trash_sweep *s)
 {
-	AUTO_CONFLICTS_SETS struct conflicts_sets sets = conflicts_list_sets(s->store);
-	const struct trash_disk_space disk = trash_measure_disk(s->store, s->limit);
+	AUTO_CONFLICTS_SETS struct conflicts_sets sets = conflicts_list_sets(s->trash_fd);
+	const struct trash_disk_space disk = trash_measure_disk(s->trash_fd, s->size_limit);
 	unsigned last = TRASH_EVICTION_RANKS - 1;
 	struct trash_usage usage;
 	uint64_t excess;
 
 	(void)trash_rank_and_evict(s, &sets, TRASH_EVICTION_RANKS, 0);
 	usage = s->usage;
-	excess = trash_cost_over_limit(&usage, &disk, s->limit);
+	excess = trash_cost_over_limit(&usage, &disk, s->size_limit);
 	if (!excess)
 		return false;
 	for (; last && excess > s->cost_by_rank[last]; last--)
@@ -276,7 +279,7 @@ static void trash_sweep_run(void *data)
 	struct trash_sweep *s = data;
 
 	s->evicted_entries =
-		trash_discard_oldest(s->store, s->expire_before, s->bytes_needed, NULL);
+		trash_discard_oldest(s->trash_fd, s->expire_before, s->bytes_needed, NULL);
 	while (trash_shrink(s))
 		continue;
 }
@@ -285,7 +288,7 @@ static void trash_sweep_free(void *data)
 {
 	struct trash_sweep *s = data;
 
-	cleanup_close(&s->store);
+	cleanup_close(&s->trash_fd);
 	free(s);
 }
 
@@ -305,11 +308,11 @@ static void trash_sweep_done(void *data)
 	struct trash_sweep *s = data;
 	struct trash *t = &s->ctx->history->trash;
 
-	t->job = NULL;
+	t->sweep_job = NULL;
 	t->measured_at = time(NULL);
 	t->usage.bytes += s->usage.bytes - s->usage_before.bytes;
-	t->usage.cost += s->usage.cost - s->usage_before.cost;
-	t->usage.largest_set_cost = s->usage.largest_set_cost;
+	t->usage.charged_bytes += s->usage.charged_bytes - s->usage_before.charged_bytes;
+	t->usage.largest_set_bytes = s->usage.largest_set_bytes;
 	trash_log_evicted(s->ctx, s->evicted_entries);
 	trash_sweep_free(s);
 }
@@ -326,23 +329,23 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 	struct trash_disk_space disk;
 	bool due;
 
-	if (t->job || trash_open(ctx->config, false, &store, NULL))
+	if (t->sweep_job || trash_open(ctx->config, false, &store, NULL))
 		return;
 	disk = trash_measure_disk(store, limit);
 	due = llabs(now - t->measured_at) > age / 50 ||
 	      disk.spare_bytes < (int64_t)t->bytes_needed || disk.spare_inodes < 0 ||
 	      trash_cost_over_limit(&t->usage, &disk, limit);
-	s = !t->measured_at || (t->usage.cost && due) ? calloc(1, sizeof(*s)) : NULL;
+	s = !t->measured_at || (t->usage.charged_bytes && due) ? calloc(1, sizeof(*s)) : NULL;
 	if (!s)
 		return;
 	s->ctx = ctx;
-	s->store = TAKE_FD(store);
+	s->trash_fd = TAKE_FD(store);
 	s->expire_before = now - age;
-	s->limit = limit;
+	s->size_limit = limit;
 	s->bytes_needed = t->bytes_needed;
 	s->usage_before = t->usage;
 	t->bytes_needed = 0;
-	if (blocking_job_start(ctx->loop, &ops, s, &t->job, NULL))
+	if (blocking_job_start(ctx->loop, &ops, s, &t->sweep_job, NULL))
 		trash_sweep_free(s);
 }
 
@@ -402,10 +405,10 @@ int trash_put(const struct daemon_context *ctx, int *store, const struct conflic
 	}
 	if (r > 0) {
 		const uint64_t min_cost =
-			trash_measure_disk(*store, config->trash_limit != 0).min_cost;
+			trash_measure_disk(*store, config->trash_limit != 0).min_entry_cost;
 
 		t->usage.bytes += trash_entry_bytes(e);
-		t->usage.cost += MAX(trash_entry_bytes(e), min_cost) + min_cost;
+		t->usage.charged_bytes += MAX(trash_entry_bytes(e), min_cost) + min_cost;
 	}
 	/* On a full disk, only deletions can free space, so they must not depend on the trash. */
 	return r > 0 || r == -ENOSPC || r == -EDQUOT ? 0 : r;

@@ -27,17 +27,17 @@ struct fault;
 struct rsync_config;
 
 struct trash_usage {
-	uint64_t bytes; /* disk space */
-	uint64_t cost;	/* what counts against the size limit; small files are rounded up */
-	uint64_t largest_set_cost;
+	uint64_t bytes;		/* disk space */
+	uint64_t charged_bytes; /* what counts against the size limit; small files are rounded up */
+	uint64_t largest_set_bytes;
 };
 
 /* The state of expiry. Zero is the initial value. */
 struct trash {
-	struct trash_usage usage;      /* the last measurement, plus the files added since */
-	time_t measured_at, warned_at; /* 0: never */
-	uint64_t bytes_needed;	       /* free bytes that a transfer waits for */
-	struct blocking_job *job;      /* the owner abandons it at the end */
+	struct trash_usage usage;	/* the last measurement, plus the files added since */
+	time_t measured_at, warned_at;	/* 0: never */
+	uint64_t bytes_needed;		/* free bytes that a transfer waits for */
+	struct blocking_job *sweep_job; /* the owner abandons it at the end */
 };
 
 /* Opens the trash. Returns 0, or -errno with the fault (may be NULL) set. */

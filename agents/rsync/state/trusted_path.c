@@ -225,15 +225,15 @@ int private_dir_open(const char *directory, const char *path, int *ret_dir, stru
 
 	if (r)
 		return r;
-	r = owned_dir_enter(top_fd, CONFIG_PRIVATE_DIR, &private_dir);
+	r = owned_dir_open_subdir(top_fd, CONFIG_PRIVATE_DIR, &private_dir);
 	if (!r)
-		r = owned_dir_enter(private_dir, *path ? path : ".", ret_dir);
+		r = owned_dir_open_subdir(private_dir, *path ? path : ".", ret_dir);
 	return private_dir_fault(directory, private_dir < 0 ? "" : path, r, fault);
 }
 
 int private_dir_enter(int parent, const char *name, int *ret_dir)
 {
-	const int r = owned_dir_make(parent, name, ret_dir);
+	const int r = owned_dir_make_subdir(parent, name, ret_dir);
 
 	if (!r)
 		private_dir_restrict(*ret_dir);

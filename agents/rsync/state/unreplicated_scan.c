@@ -72,7 +72,7 @@ static const char *unreplicated_reason(const struct unreplicated_scan *s)
 	if (!(e->st.stx_attributes & STATX_ATTR_MOUNT_ROOT))
 		return "subvolume";
 	/* The source's rsync enters a bind mount of the same filesystem. */
-	if (s->is_source && !fstat(e->parent, &parent) &&
+	if (s->is_source && !fstat(e->parent_fd, &parent) &&
 	    parent.st_dev == makedev(e->st.stx_dev_major, e->st.stx_dev_minor))
 		return NULL;
 	return "mount";

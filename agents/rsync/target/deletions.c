@@ -25,7 +25,7 @@
 #include "rsync/target/pass_steps.h"
 
 /* minimum number of paths in a directory that counts as a deployed release */
-#define DELETIONS_RELEASE_MIN_PATHS 10
+#define DEPLOYED_RELEASE_MIN_PATHS 10
 #define RELEASE_SAMPLE_FILES_MAX 64 /* files of an old release that are looked up in a newer one */
 #define SIBLINGS_SCANNED_MAX 256
 #define MASS_DELETION_THRESHOLD 10 /* up to this many paths do not count as a mass deletion */
@@ -40,7 +40,7 @@ static enum deletion_class deletions_classify(const struct deletions *d, const s
 	if (changes_find(&history->deletions_held, e->path))
 		return DELETION_HELD;
 	if (history_is_new_path(history, e->path) ||
-	    (!d->count_local_files && !receipts_has(d->install->receipts, e)))
+	    (!d->count_local_files && !receipts_has(d->install->receipts_fd, e)))
 		return DELETION_UNCOUNTED;
 	return DELETION_DATA_LOSS;
 }
@@ -50,13 +50,13 @@ static void deletions_add(struct deletions *d, const struct entry *e)
 	const char class = (char)deletions_classify(d, e);
 
 	if (!changes_is_valid_path(e->path))
-		(void)install_fail(d->install, "delete", e->path, -ENAMETOOLONG);
+		(void)install_set_error(d->install, "delete", e->path, -ENAMETOOLONG);
 	changes_add(&d->entries, entry_is_directory(e) ? CHANGE_DIRECTORY : CHANGE_FILE, e->path);
 	if (d->entries.count > d->classes.length)
 		buf_add(&d->classes, &class, 1);
 	if (d->entries.needs_full_sync || buf_error(&d->classes)) {
 		changes_require_full_sync(&d->entries);
-		(void)install_fail(d->install, "delete", e->path, -ENOMEM);
+		(void)install_set_error(d->install, "delete", e->path, -ENOMEM);
 	}
 	d->files_in_root += entry_is_file(e);
 	d->renamed_in_root += changes_find(d->moved_files, e->path) != NULL;
@@ -72,7 +72,7 @@ static bool deletions_dir_resembles_sibling(const struct deletions *d, const cha
 	const size_t stride = d->files_in_root / RELEASE_SAMPLE_FILES_MAX + 1;
 	size_t files = 0, tried = 0, found = 0;
 
-	for (size_t i = d->root_start; i < d->entries.count; i++) {
+	for (size_t i = d->root_first_entry; i < d->entries.count; i++) {
 		AUTO_ENTRY struct entry counterpart = ENTRY_INIT;
 		AUTO_BUF struct buf path = BUF_INIT;
 
@@ -92,10 +92,10 @@ static void deletions_read_links(const struct install *in, const char *directory
 	char text[PATH_MAX];
 
 	for (int side = 0; side < 2; side++) {
-		walk_start(&walk, side ? in->top_fd : in->stage, directory, in->ctx->filter);
+		walk_start(&walk, side ? in->top_fd : in->staging_fd, directory, in->ctx->filter);
 		for (size_t i = 0; i < SIBLINGS_SCANNED_MAX && walk_next_replicated(&walk); i++) {
-			const ssize_t n =
-				readlinkat(walk.entry.parent, walk.entry.name, text, sizeof(text));
+			const ssize_t n = readlinkat(walk.entry.parent_fd, walk.entry.name, text,
+						     sizeof(text));
 
 			walk.descend = false;
 			if (n > 0)
@@ -105,10 +105,11 @@ static void deletions_read_links(const struct install *in, const char *directory
 }
 
 /* Returns DELETION_DATA_LOSS unless the deleted directory is a release, as defined above. */
-static enum deletion_class deletions_classify_release(const struct deletions *d, const char *root)
+static enum deletion_class deletions_classify_old_release(const struct deletions *d,
+							  const char *root)
 {
 	const struct install *in = d->install;
-	const size_t size = d->entries.count - d->root_start;
+	const size_t size = d->entries.count - d->root_first_entry;
 	const size_t limit = (size_t)in->ctx->config->max_delete;
 	AUTO_FREE char *parent = entry_parent_path(root);
 	AUTO_FREE char *grandparent = parent ? entry_parent_path(parent) : NULL;
@@ -117,7 +118,7 @@ static enum deletion_class deletions_classify_release(const struct deletions *d,
 	const struct entry *sibling = &siblings.entry;
 	enum deletion_class class = DELETION_DATA_LOSS;
 
-	if (!limit || !in->ctx->config->max_delete_percent || size < DELETIONS_RELEASE_MIN_PATHS ||
+	if (!limit || !in->ctx->config->max_delete_percent || size < DEPLOYED_RELEASE_MIN_PATHS ||
 	    !grandparent)
 		return class;
 	deletions_read_links(in, parent, &links);
@@ -133,8 +134,8 @@ static enum deletion_class deletions_classify_release(const struct deletions *d,
 		    deletions_dir_resembles_sibling(d, root, sibling->path))
 			return DELETION_UNCOUNTED;
 		if (class == DELETION_DATA_LOSS && size >= limit / 10 &&
-		    (receipts_is_new_directory(in->receipts, sibling->path) ||
-		     receipts_is_new_directory(in->receipts, root)) &&
+		    (receipts_is_new_directory(in->receipts_fd, sibling->path) ||
+		     receipts_is_new_directory(in->receipts_fd, root)) &&
 		    deletions_dir_resembles_sibling(d, root, sibling->path))
 			class = DELETION_OLD_RELEASE;
 	}
@@ -159,17 +160,17 @@ static void deletions_finish_subtree(struct deletions *d, const char *root)
 	const bool uncounted = (d->files_in_root && d->renamed_in_root == d->files_in_root) ||
 			       deletions_is_exempt(d, root);
 	const enum deletion_class class = uncounted ? DELETION_UNCOUNTED :
-						      deletions_classify_release(d, root);
+						      deletions_classify_old_release(d, root);
 
 	d->walking = false;
-	for (size_t i = d->root_start;
+	for (size_t i = d->root_first_entry;
 	     !d->entries.needs_full_sync && class != DELETION_DATA_LOSS && i < d->entries.count;
 	     i++)
 		if (d->classes.data[i] != DELETION_UNCOUNTED)
 			d->classes.data[i] = (char)class;
 }
 
-/* Lists one more entry to delete. Returns false after the last. Errors go to install_fail(). */
+/* Lists one more entry to delete. Returns false after the last. Errors go to install_set_error(). */
 bool deletions_expand_step(struct deletions *d)
 {
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
@@ -182,7 +183,7 @@ bool deletions_expand_step(struct deletions *d)
 			return true;
 		}
 		if (d->walk.error)
-			(void)install_fail(d->install, "read", root->path, d->walk.error);
+			(void)install_set_error(d->install, "read", root->path, d->walk.error);
 		deletions_finish_subtree(d, root->path);
 		return true;
 	}
@@ -191,7 +192,7 @@ bool deletions_expand_step(struct deletions *d)
 	root = &d->roots->items[d->next_root++];
 	if (entry_open(d->install->top_fd, root->path, &e))
 		return true;
-	d->root_start = d->entries.count;
+	d->root_first_entry = d->entries.count;
 	d->files_in_root = d->renamed_in_root = 0;
 	if (root->kind == CHANGE_DELETED)
 		deletions_add(d, &e);
@@ -228,10 +229,11 @@ static bool deletions_exceed_limits(const struct deletions *d, size_t losses, si
 				    struct fault *fault)
 {
 	struct rsync_config limits = *d->install->ctx->config;
-	const size_t earlier = d->options->recent_losses + d->options->recent_old_releases;
+	const size_t earlier = d->options->recent_deletion_count + d->options->recent_old_releases;
 
-	if (losses && guard_check_deletions(&limits, losses + d->options->recent_losses,
-					    paths ? paths + d->options->recent_losses : 0, fault))
+	if (losses &&
+	    guard_check_deletions(&limits, losses + d->options->recent_deletion_count,
+				  paths ? paths + d->options->recent_deletion_count : 0, fault))
 		return true;
 	limits.max_delete = INT32_MAX;
 	return d->old_release_entries &&
@@ -242,13 +244,14 @@ static bool deletions_exceed_limits(const struct deletions *d, size_t losses, si
 /* Returns true if a batch's deletions are approved, or false if that needs a full comparison. */
 bool deletions_evaluate_batch(struct deletions *d)
 {
-	d->losses = deletions_count(d, DELETION_DATA_LOSS);
+	d->counted_deletions = deletions_count(d, DELETION_DATA_LOSS);
 	d->old_release_entries = deletions_count(d, DELETION_OLD_RELEASE);
 	/*
 	 * More than a few deletions that the source has not announced must be confirmed by a full
 	 * comparison.
 	 */
-	for (size_t i = 0; d->losses > MASS_DELETION_THRESHOLD && i < d->roots->count; i++) {
+	for (size_t i = 0; d->counted_deletions > MASS_DELETION_THRESHOLD && i < d->roots->count;
+	     i++) {
 		const struct change *announced =
 			changes_find(d->options->paths, d->roots->items[i].path);
 
@@ -260,7 +263,8 @@ bool deletions_evaluate_batch(struct deletions *d)
 	 * full comparison provides.
 	 */
 	return !d->old_release_entries && !deletions_count(d, DELETION_HELD) &&
-	       !deletions_exceed_limits(d, d->losses, (size_t)d->options->path_count, NULL);
+	       !deletions_exceed_limits(d, d->counted_deletions, (size_t)d->options->path_count,
+					NULL);
 }
 
 /*
@@ -274,7 +278,7 @@ static bool deletions_is_deployment(const struct deletions *d, size_t local_path
 	const struct rsync_config *config = d->install->ctx->config;
 	struct pass_history *history = d->install->ctx->history;
 	const size_t before =
-		local_paths + d->options->recent_losses + d->options->recent_old_releases;
+		local_paths + d->options->recent_deletion_count + d->options->recent_old_releases;
 	const size_t new_paths = history_count_new_paths(history);
 	const size_t shrinkage = history_net_shrinkage(
 		history, before > new_paths ? before - new_paths : 0, source_paths);
@@ -282,7 +286,7 @@ static bool deletions_is_deployment(const struct deletions *d, size_t local_path
 	if (!source_paths || !config->max_delete || !config->max_delete_percent)
 		return false;
 	return (shrinkage != SIZE_MAX && !guard_check_deletions(config, shrinkage, before, NULL)) ||
-	       (history->source_refilled && source_paths >= DELETIONS_RELEASE_MIN_PATHS);
+	       (history->source_refilled && source_paths >= DEPLOYED_RELEASE_MIN_PATHS);
 }
 
 static void deletions_record_held(const struct deletions *d)
@@ -296,29 +300,29 @@ static void deletions_record_held(const struct deletions *d)
 				    d->entries.items[i].path);
 }
 
-static void deletions_hold_new(struct deletions *d)
+static void deletions_mark_held(struct deletions *d)
 {
 	deletions_reclassify(d, DELETION_DATA_LOSS, DELETION_HELD);
 	deletions_reclassify(d, DELETION_OLD_RELEASE, DELETION_HELD);
-	d->losses = d->old_release_entries = 0;
+	d->counted_deletions = d->old_release_entries = 0;
 }
 
 /* Paths that were held before stay held; the new deletions are evaluated without them. */
 static void deletions_hold(struct deletions *d, size_t remaining, const char *reason)
 {
-	const bool exceeded = deletions_exceed_limits(d, d->losses, remaining, NULL);
+	const bool exceeded = deletions_exceed_limits(d, d->counted_deletions, remaining, NULL);
 
 	/*
 	 * A small number of new deletions is held only for this pass. They are not added to
 	 * history.deletions_held, so the next full pass evaluates them again.
 	 */
-	if (exceeded && d->losses + d->old_release_entries > MASS_DELETION_THRESHOLD)
-		deletions_hold_new(d);
+	if (exceeded && d->counted_deletions + d->old_release_entries > MASS_DELETION_THRESHOLD)
+		deletions_mark_held(d);
 	deletions_record_held(d);
 	if (exceeded)
-		deletions_hold_new(d);
+		deletions_mark_held(d);
 	d->withheld_deletions = deletions_count(d, DELETION_HELD);
-	(void)snprintf(d->reason, sizeof(d->reason), "%s", reason);
+	(void)snprintf(d->hold_reason, sizeof(d->hold_reason), "%s", reason);
 }
 
 /* Approves or holds the deletions. `local_paths` is the number of local paths before the pass. */
@@ -327,20 +331,21 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 	const size_t deletions_held = deletions_count(d, DELETION_HELD);
 	struct fault fault = FAULT_INIT;
 
-	d->losses = deletions_count(d, DELETION_DATA_LOSS);
+	d->counted_deletions = deletions_count(d, DELETION_DATA_LOSS);
 	d->old_release_entries = deletions_count(d, DELETION_OLD_RELEASE);
-	if (!d->options->force && !source_paths && d->entries.count) {
+	if (!d->options->ignore_limits && !source_paths && d->entries.count) {
 		/* This only records the number of paths before the source was emptied. */
 		(void)deletions_is_deployment(d, local_paths, source_paths);
 		deletions_reclassify(d, DELETION_UNCOUNTED, DELETION_HELD);
-		deletions_hold_new(d);
+		deletions_mark_held(d);
 		deletions_hold(
 			d, 0,
 			"the directory is empty on the source; run quorate-rsync allow to delete everything here too");
 		return;
 	}
-	if (!d->options->force &&
-	    deletions_exceed_limits(d, d->losses + deletions_held, local_paths, &fault)) {
+	if (!d->options->ignore_limits &&
+	    deletions_exceed_limits(d, d->counted_deletions + deletions_held, local_paths,
+				    &fault)) {
 		d->content_replaced = deletions_is_deployment(d, local_paths, source_paths);
 		if (!d->content_replaced) {
 			deletions_hold(
@@ -349,12 +354,12 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 			return;
 		}
 	}
-	d->losses += deletions_held;
+	d->counted_deletions += deletions_held;
 	if (d->content_replaced)
-		d->losses = d->old_release_entries = 0;
+		d->counted_deletions = d->old_release_entries = 0;
 	deletions_reclassify(d, DELETION_HELD, DELETION_DATA_LOSS);
 	deletions_record_held(d);
-	d->install->ctx->history->paths_before_hold = 0;
+	d->install->ctx->history->path_count_before_hold = 0;
 }
 
 /* Returns whether the path or anything below it is withheld. */

@@ -74,7 +74,7 @@ static int stage_remove(int parent, const char *name)
 	(void)owned_dir_remove(parent, STAGE_LEFTOVERS_DIR);
 	r = owned_dir_remove(parent, name);
 	if (!r || fstatat(parent, name, &st, AT_SYMLINK_NOFOLLOW) < 0 ||
-	    owned_dir_make(parent, STAGE_LEFTOVERS_DIR, &aside))
+	    owned_dir_make_subdir(parent, STAGE_LEFTOVERS_DIR, &aside))
 		return r;
 	return renameat(parent, name, aside, num_text(st.st_ino, number)) < 0 ? r : 0;
 }
@@ -100,7 +100,7 @@ static int stage_open(const char *directory, const char *slot, int *ret_stage, s
 	if (!r)
 		r = stage_remove(parent, name);
 	if (!r)
-		r = owned_dir_make(parent, name, ret_stage);
+		r = owned_dir_make_subdir(parent, name, ret_stage);
 	if (!r && mkdirat(*ret_stage, STAGE_TEMP_DIR, 0700) < 0) {
 		(void)unlinkat(*ret_stage, STAGE_SPACE_RESERVE_DIR, AT_REMOVEDIR);
 		r = mkdirat(*ret_stage, STAGE_TEMP_DIR, 0700) < 0 ? -errno : 0;
@@ -112,24 +112,24 @@ struct stage_seed stage_seed(const struct install *in, const struct entry *basis
 {
 	AUTO_ENTRY struct entry staged = ENTRY_INIT;
 
-	if (entry_open_with_parents(in->stage, path, in->top_fd, &staged) != -ENOENT ||
-	    linkat(basis->parent, basis->name, staged.parent, staged.name, 0) < 0)
+	if (entry_open_with_parents(in->staging_fd, path, in->top_fd, &staged) != -ENOENT ||
+	    linkat(basis->parent_fd, basis->name, staged.parent_fd, staged.name, 0) < 0)
 		return (struct stage_seed){.inode = 0};
 	/*
 	 * If a program has just replaced the file, the link must not be mistaken for a file that
 	 * rsync delivered.
 	 */
 	if (entry_stat(&staged) || !entry_same_inode(basis, &staged)) {
-		(void)unlinkat(staged.parent, staged.name, 0);
+		(void)unlinkat(staged.parent_fd, staged.name, 0);
 		return (struct stage_seed){.inode = 0};
 	}
 	return (struct stage_seed){.inode = basis->st.stx_ino,
 				   .size = basis->st.stx_size,
 				   .mtime = entry_time_ns(basis->st.stx_mtime),
-				   .had_receipt = receipts_has(in->receipts, basis)};
+				   .had_receipt = receipts_has(in->receipts_fd, basis)};
 }
 
-bool stage_is_intact(const struct stage_seed *seed, const struct entry *staged)
+bool stage_seed_is_intact(const struct stage_seed *seed, const struct entry *staged)
 {
 	return seed->inode == staged->st.stx_ino && seed->size == staged->st.stx_size &&
 	       seed->mtime == entry_time_ns(staged->st.stx_mtime);
@@ -145,7 +145,7 @@ void disk_remove_partial_files(const char *directory, const char *name)
 		(void)owned_dir_remove_files(parts);
 }
 
-uint64_t disk_partial_size(const char *directory, const char *name)
+uint64_t disk_partial_file_size(const char *directory, const char *name)
 {
 	AUTO_WALK struct walk walk = WALK_INIT;
 	AUTO_CLOSE int fd = -1;
@@ -159,7 +159,7 @@ uint64_t disk_partial_size(const char *directory, const char *name)
 	return largest;
 }
 
-uint64_t disk_free(const char *directory)
+uint64_t disk_free_bytes(const char *directory)
 {
 	struct statvfs fs;
 
@@ -182,7 +182,7 @@ const char *disk_size_text(uint64_t bytes, char text[DISK_SIZE_TEXT_MAX])
 
 /* Keeping displaced entries -------------------------------------------------------------------- */
 
-int install_fail(struct install *in, const char *operation, const char *path, int error)
+int install_set_error(struct install *in, const char *operation, const char *path, int error)
 {
 	const char *cause = strerror(-error);
 
@@ -204,10 +204,10 @@ int install_open(struct install *in, const struct daemon_context *ctx, const cha
 	install_close(in);
 	*in = (struct install){.ctx = ctx,
 			       .top_fd = -1,
-			       .stage = -1,
+			       .staging_fd = -1,
 			       .conflict_store = -1,
-			       .trash = -1,
-			       .receipts = receipts_open(directory, true),
+			       .trash_fd = -1,
+			       .receipts_fd = receipts_open(directory, true),
 			       .conflict_set = {.generation = generation},
 			       .conflict_bytes = UINT64_MAX,
 			       .fault = FAULT_INIT};
@@ -216,8 +216,9 @@ int install_open(struct install *in, const struct daemon_context *ctx, const cha
 		return r;
 	trash_make_room(ctx, 0);
 	if (ctx->receipts_basis)
-		receipts_set_position(in->receipts, &ctx->receipts_basis->source_lineage.position);
-	return stage_open(directory, slot, &in->stage, fault);
+		receipts_set_position(in->receipts_fd,
+				      &ctx->receipts_basis->source_lineage.position);
+	return stage_open(directory, slot, &in->staging_fd, fault);
 }
 
 void install_close(struct install *in)
@@ -232,15 +233,15 @@ void install_close(struct install *in)
 			 in->conflicts_saved - LOGGED_CONFLICTS_MAX);
 	if (in->conflict_store >= 0)
 		conflicts_find_newest(ctx->config, ctx->history->newest_conflicts);
-	if (in->trash >= 0)
+	if (in->trash_fd >= 0)
 		trash_enforce_limits(ctx);
-	if (in->stage >= 0)
-		stage_clear(in->stage);
+	if (in->staging_fd >= 0)
+		stage_clear(in->staging_fd);
 	cleanup_close(&in->top_fd);
-	cleanup_close(&in->stage);
-	cleanup_close(&in->receipts);
+	cleanup_close(&in->staging_fd);
+	cleanup_close(&in->receipts_fd);
 	cleanup_close(&in->conflict_store);
-	cleanup_close(&in->trash);
+	cleanup_close(&in->trash_fd);
 }
 
 /* Everything that one pass displaces is in one set, dated by its first entry. */
@@ -295,19 +296,19 @@ static int install_save_if_local(struct install *in, const struct entry *e,
 	bool differs;
 	int r;
 
-	if (!is_file_or_link(e) || receipts_has(in->receipts, e))
+	if (!is_file_or_link(e) || receipts_has(in->receipts_fd, e))
 		return 0;
 	differs = !successor || !entry_same_content(e, successor);
 	r = differs ? install_save_conflict(in, e, quota) : 0;
 	if (!r)
-		receipts_add(in->receipts, e);
+		receipts_add(in->receipts_fd, e);
 	return r ? r : differs;
 }
 
 static int install_save_to_trash(struct install *in, int top_fd, const struct entry *e)
 {
 	return is_file_or_link(e) || entry_is_directory(e) ?
-		       trash_put(in->ctx, &in->trash, install_get_conflict_set(in), top_fd, e) :
+		       trash_put(in->ctx, &in->trash_fd, install_get_conflict_set(in), top_fd, e) :
 		       0;
 }
 
@@ -324,16 +325,16 @@ int install_save_snapshot_conflict(struct install *in, const struct entry *e)
 {
 	const int r = install_save_if_local(in, e, NULL, INSTALL_QUOTA_UNLIMITED);
 
-	return r < 0 ? install_fail(in, "save", e->path, r) : 0;
+	return r < 0 ? install_set_error(in, "save", e->path, r) : 0;
 }
 
 int install_prune_snapshot_file(struct install *in, int top_fd, const struct entry *e)
 {
 	int r = e->st.stx_nlink == 1 ? install_save_to_trash(in, top_fd, e) : 0;
 
-	if (!r && unlinkat(e->parent, e->name, 0) < 0)
+	if (!r && unlinkat(e->parent_fd, e->name, 0) < 0)
 		r = -errno;
-	return r ? install_fail(in, "prune", e->path, r) : 0;
+	return r ? install_set_error(in, "prune", e->path, r) : 0;
 }
 
 /*
@@ -352,7 +353,7 @@ static int install_recheck_displaced(struct install *in, struct entry *e)
 		r = install_save_to_trash(in, in->top_fd, e);
 	/* With mode=snapshot a file keeps its receipt, because older snapshots still contain it. */
 	if (r >= 0 && (in->ctx->config->mode != CONFIG_MODE_SNAPSHOT || entry_is_directory(e)))
-		receipts_remove(in->receipts, e);
+		receipts_remove(in->receipts_fd, e);
 	return r < 0 ? r : 0;
 }
 
@@ -366,12 +367,12 @@ static int install_trigger_hooks(const struct install *in, const char *path)
 }
 
 /* Applies one phase to the contents of a directory that a file replaces. Returns 0 or -errno. */
-static int install_displace_contents(struct install *in, const char *path, enum install_phase phase)
+static int install_displace_children(struct install *in, const char *path, enum install_phase phase)
 {
 	AUTO_WALK struct walk walk = WALK_INIT;
 	int r = 0;
 
-	walk_start(&walk, phase == INSTALL_PHASE_RECHECK ? in->stage : in->top_fd, path,
+	walk_start(&walk, phase == INSTALL_PHASE_RECHECK ? in->staging_fd : in->top_fd, path,
 		   in->ctx->filter);
 	while (r >= 0 && walk_next(&walk)) {
 		if (walk.is_mount || walk.excluded)
@@ -381,14 +382,15 @@ static int install_displace_contents(struct install *in, const char *path, enum 
 		else if (phase == INSTALL_PHASE_PRESERVE)
 			r = install_save_to_trash(in, in->top_fd, &walk.entry);
 		else if (!(r = install_recheck_displaced(in, &walk.entry)))
-			in->deleted += (size_t)install_trigger_hooks(in, walk.entry.path);
+			in->deleted_count += (size_t)install_trigger_hooks(in, walk.entry.path);
 	}
 	return r < 0 ? r : walk.error;
 }
 
 static int install_rename(const struct entry *from, const struct entry *to, unsigned flags)
 {
-	return renameat2(from->parent, from->name, to->parent, to->name, flags) < 0 ? -errno : 0;
+	return renameat2(from->parent_fd, from->name, to->parent_fd, to->name, flags) < 0 ? -errno :
+											    0;
 }
 
 /* Moves an entry to a free name. Returns -EEXIST if a program has taken the name meanwhile. */
@@ -402,7 +404,7 @@ static int install_move(const struct entry *from, const struct entry *to)
 static int install_exchange(const struct install *in, const struct entry *staged,
 			    const struct entry *live)
 {
-	const struct entry spare = {.parent = in->stage, .name = INSTALL_DISPLACED_PATH};
+	const struct entry spare = {.parent_fd = in->staging_fd, .name = INSTALL_DISPLACED_PATH};
 	int r = install_rename(staged, live, RENAME_EXCHANGE);
 
 	if (r != -EINVAL)
@@ -414,7 +416,9 @@ static int install_exchange(const struct install *in, const struct entry *staged
 	if (entry_is_directory(staged) || entry_is_directory(live))
 		r = install_rename(live, &spare, 0);
 	else
-		r = linkat(live->parent, live->name, spare.parent, spare.name, 0) < 0 ? -errno : 0;
+		r = linkat(live->parent_fd, live->name, spare.parent_fd, spare.name, 0) < 0 ?
+			    -errno :
+			    0;
 	if (!r)
 		r = install_rename(staged, live, 0);
 	return r ? r : install_rename(&spare, staged, 0);
@@ -423,24 +427,24 @@ static int install_exchange(const struct install *in, const struct entry *staged
 static int install_replace(struct install *in, struct entry *staged, const struct entry *live)
 {
 	int r = entry_is_directory(live) ?
-			install_displace_contents(in, live->path, INSTALL_PHASE_CHECK) :
+			install_displace_children(in, live->path, INSTALL_PHASE_CHECK) :
 			install_back_up_entry(in, live, staged, INSTALL_QUOTA_OVERWRITE);
 
 	if (!r && entry_is_directory(live))
-		r = install_displace_contents(in, live->path, INSTALL_PHASE_PRESERVE);
+		r = install_displace_children(in, live->path, INSTALL_PHASE_PRESERVE);
 	if (!r)
 		r = install_exchange(in, staged, live);
 	if (r)
 		return r;
 	r = entry_stat(staged); /* after the exchange, `staged` is the old entry */
 	if (!r && entry_is_directory(staged))
-		r = install_displace_contents(in, staged->path, INSTALL_PHASE_RECHECK);
+		r = install_displace_children(in, staged->path, INSTALL_PHASE_RECHECK);
 	if (!r)
 		r = install_recheck_displaced(in, staged);
 	if (r)
 		(void)install_exchange(in, staged, live);
 	else
-		(void)owned_dir_remove(staged->parent, staged->name);
+		(void)owned_dir_remove(staged->parent_fd, staged->name);
 	return r;
 }
 
@@ -466,7 +470,7 @@ static bool install_same_special_file(const struct entry *a, const struct entry 
 static int install_update_special_file(struct install *in, const struct entry *staged,
 				       const struct entry *live)
 {
-	AUTO_CLOSE int fd = openat(live->parent, live->name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+	AUTO_CLOSE int fd = openat(live->parent_fd, live->name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
 	const struct statx *to = &staged->st;
 	const struct timespec times[] = {{.tv_nsec = UTIME_OMIT},
 					 {.tv_sec = to->stx_mtime.tv_sec,
@@ -477,12 +481,12 @@ static int install_update_special_file(struct install *in, const struct entry *s
 	/* A user may have put another file there, which must not receive this owner and mode. */
 	if (fd < 0 || fstat(fd, &st) < 0 || st.st_ino != live->st.stx_ino ||
 	    (st.st_mode & S_IFMT) != (to->stx_mode & S_IFMT))
-		return install_fail(in, "update", live->path, -EAGAIN);
+		return install_set_error(in, "update", live->path, -EAGAIN);
 	(void)snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
-	if ((in->ctx->config->owner && chown(path, to->stx_uid, to->stx_gid) < 0) ||
+	if ((in->ctx->config->preserve_owner && chown(path, to->stx_uid, to->stx_gid) < 0) ||
 	    chmod(path, to->stx_mode & 07777) < 0 || utimensat(AT_FDCWD, path, times, 0) < 0)
-		return install_fail(in, "update", live->path, -errno);
-	receipts_remove(in->receipts, live);
+		return install_set_error(in, "update", live->path, -errno);
+	receipts_remove(in->receipts_fd, live);
 	return install_trigger_hooks(in, live->path);
 }
 
@@ -494,42 +498,42 @@ static void install_set_selinux_label(const struct entry *staged, const struct e
 				      bool exists)
 {
 	const int flags = O_PATH | O_NOFOLLOW | O_CLOEXEC;
-	AUTO_CLOSE int fd = openat(staged->parent, staged->name, flags);
-	AUTO_CLOSE int old = exists ? openat(live->parent, live->name, flags) : -1;
+	AUTO_CLOSE int fd = openat(staged->parent_fd, staged->name, flags);
+	AUTO_CLOSE int old = exists ? openat(live->parent_fd, live->name, flags) : -1;
 
-	selinux_copy_label(fd, old < 0 ? live->parent : old, NULL);
+	selinux_copy_label(fd, old < 0 ? live->parent_fd : old, NULL);
 }
 
 int install_entry(struct install *in, const char *path)
 {
 	AUTO_ENTRY struct entry staged = ENTRY_INIT, live = ENTRY_INIT;
-	int r = entry_open(in->stage, path, &staged);
+	int r = entry_open(in->staging_fd, path, &staged);
 	struct entry arriving;
 
 	if (r)
-		return install_fail(in, "install", path, r);
+		return install_set_error(in, "install", path, r);
 	/* Nothing would listen on a copy of a socket, and it could never be removed again. */
 	if (S_ISSOCK(staged.st.stx_mode))
 		return install_remove(in, path, false);
 	r = install_lookup(in, path, &live);
-	if (r == -EXDEV && live.parent < 0)
+	if (r == -EXDEV && live.parent_fd < 0)
 		return 0;
 	if (!r && (entry_same_inode(&staged, &live) || S_ISSOCK(live.st.stx_mode)))
 		return 0;
 	if (!r && install_same_special_file(&staged, &live))
 		return install_update_special_file(in, &staged, &live);
-	if (!in->ctx->config->xattrs && selinux_has_label(live.parent))
+	if (!in->ctx->config->xattrs && selinux_has_label(live.parent_fd))
 		install_set_selinux_label(&staged, &live, !r);
 	arriving = staged;
-	receipts_add(in->receipts, &arriving);
+	receipts_add(in->receipts_fd, &arriving);
 	if (!r)
 		r = install_replace(in, &staged, &live);
-	else if (r == -ENOENT && live.parent >= 0)
+	else if (r == -ENOENT && live.parent_fd >= 0)
 		r = install_move(&staged, &live);
 	if (!r)
 		return install_trigger_hooks(in, path);
-	receipts_remove(in->receipts, &arriving);
-	return install_fail(in, "install", path, r == -EXDEV ? -EBUSY : r);
+	receipts_remove(in->receipts_fd, &arriving);
+	return install_set_error(in, "install", path, r == -EXDEV ? -EBUSY : r);
 }
 
 static bool install_replicates_xattr(const struct rsync_config *config, const char *name)
@@ -585,7 +589,7 @@ int install_copy_attributes(const struct rsync_config *config, int from, int to)
 
 	if (fstat(from, &wanted) < 0 || fstat(to, &present) < 0)
 		return -errno;
-	owner = config->owner &&
+	owner = config->preserve_owner &&
 		(wanted.st_uid != present.st_uid || wanted.st_gid != present.st_gid);
 	mode = wanted.st_mode != present.st_mode;
 	if ((owner && fchown(to, wanted.st_uid, wanted.st_gid) < 0) ||
@@ -599,15 +603,15 @@ static int install_create_directory(struct install *in, const char *path)
 {
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
 	int r = install_lookup(in, path, &live);
-	const bool missing = r == -ENOENT && live.parent >= 0;
+	const bool missing = r == -ENOENT && live.parent_fd >= 0;
 
 	if (missing)
-		r = mkdirat(live.parent, live.name, 0700) < 0 ? -errno : entry_stat(&live);
+		r = mkdirat(live.parent_fd, live.name, 0700) < 0 ? -errno : entry_stat(&live);
 	if (r || !entry_is_directory(&live))
 		return r ? r : -ENOTDIR;
-	receipts_add(in->receipts, &live);
+	receipts_add(in->receipts_fd, &live);
 	if (missing && in->initial_sync_done)
-		receipts_mark_new_directory(in->receipts, path);
+		receipts_mark_new_directory(in->receipts_fd, path);
 	return missing;
 }
 
@@ -615,15 +619,16 @@ int install_directory(struct install *in, const char *path)
 {
 	const int created = *path ? install_create_directory(in, path) : 0;
 	AUTO_CLOSE int staged = -1, live = -1;
-	int r = created < 0 ? created : entry_open_directory(in->stage, path, &staged);
+	int r = created < 0 ? created : entry_open_directory(in->staging_fd, path, &staged);
 
 	if (!r)
 		r = entry_open_directory(in->top_fd, path, &live);
 	if (!r)
 		r = install_copy_attributes(in->ctx->config, staged, live);
 	if (r < 0)
-		return r == -EXDEV ? 0 :
-				     install_fail(in, "update directory", *path ? path : ".", r);
+		return r == -EXDEV ?
+			       0 :
+			       install_set_error(in, "update directory", *path ? path : ".", r);
 	return *path && (r || created) ? install_trigger_hooks(in, path) : r;
 }
 
@@ -632,7 +637,7 @@ void install_revoke_receipt(struct install *in, const struct entry *staged,
 {
 	if (staged->st.stx_size == live->st.stx_size &&
 	    entry_time_ns(staged->st.stx_mtime) == entry_time_ns(live->st.stx_mtime))
-		receipts_remove(in->receipts, live);
+		receipts_remove(in->receipts_fd, live);
 }
 
 void install_keep_existing_file(struct install *in, const struct stage_seed *seed,
@@ -646,9 +651,9 @@ void install_keep_existing_file(struct install *in, const struct stage_seed *see
 			     entry_time_ns(staged->st.stx_mtime) !=
 				     entry_time_ns(staged->st.stx_ctime);
 
-	if (seed->had_receipt ? retimed || receipts_has(in->receipts, staged) :
-				stage_is_intact(seed, staged) && !entry_has_writer(staged))
-		receipts_add(in->receipts, staged);
+	if (seed->had_receipt ? retimed || receipts_has(in->receipts_fd, staged) :
+				stage_seed_is_intact(seed, staged) && !entry_has_writer(staged))
+		receipts_add(in->receipts_fd, staged);
 	if (updated)
 		(void)install_trigger_hooks(in, staged->path);
 }
@@ -658,7 +663,7 @@ void install_keep_existing_file(struct install *in, const struct stage_seed *see
 static int install_remove_file(struct install *in, const struct entry *live, bool renamed)
 {
 	struct entry displaced = {
-		.parent = in->stage, .name = INSTALL_DISPLACED_PATH, .path = live->path};
+		.parent_fd = in->staging_fd, .name = INSTALL_DISPLACED_PATH, .path = live->path};
 	int r = renamed && live->st.stx_nlink > 1 ?
 			install_save_if_local(in, live, NULL, INSTALL_QUOTA_DELETION) :
 			install_back_up_entry(in, live, NULL, INSTALL_QUOTA_DELETION);
@@ -670,7 +675,7 @@ static int install_remove_file(struct install *in, const struct entry *live, boo
 	r = entry_stat(&displaced);
 	if (!r)
 		r = install_recheck_displaced(in, &displaced);
-	if (!r && unlinkat(displaced.parent, displaced.name, 0) < 0)
+	if (!r && unlinkat(displaced.parent_fd, displaced.name, 0) < 0)
 		r = -errno;
 	if (r)
 		(void)install_move(&displaced, live);
@@ -681,13 +686,13 @@ static int install_remove_directory(struct install *in, const struct entry *live
 {
 	AUTO_WALK struct walk walk = WALK_INIT;
 
-	receipts_remove(in->receipts, live);
+	receipts_remove(in->receipts_fd, live);
 	walk_start(&walk, in->top_fd, live->path, NULL);
 	if (walk_next(&walk))
 		return -ENOTEMPTY;
 	/* Only its name and mode are at stake, so a failure to keep them blocks nothing. */
 	(void)install_save_to_trash(in, in->top_fd, live);
-	return unlinkat(live->parent, live->name, AT_REMOVEDIR) < 0 ? -errno : 0;
+	return unlinkat(live->parent_fd, live->name, AT_REMOVEDIR) < 0 ? -errno : 0;
 }
 
 int install_remove(struct install *in, const char *path, bool renamed)
@@ -701,11 +706,11 @@ int install_remove(struct install *in, const char *path, bool renamed)
 	if (!r)
 		r = entry_is_directory(&live) ? install_remove_directory(in, &live) :
 						install_remove_file(in, &live, renamed);
-	in->left_in_place += r == -ENOBUFS;
+	in->local_files_kept += r == -ENOBUFS;
 	if (r == -ENOBUFS || r == -ENOTEMPTY || (r == -ENOENT && entry_stat(&live) == -ENOENT))
 		return 0;
 	if (r)
-		return install_fail(in, "delete", path, r);
-	in->deleted++;
+		return install_set_error(in, "delete", path, r);
+	in->deleted_count++;
 	return install_trigger_hooks(in, path);
 }

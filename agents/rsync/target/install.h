@@ -47,7 +47,7 @@ struct stage_seed {
 
 struct install {
 	const struct daemon_context *ctx; /* NULL while the installer is closed */
-	int top_fd, stage, receipts, conflict_store, trash;
+	int top_fd, staging_fd, receipts_fd, conflict_store, trash_fd;
 	struct conflicts_set conflict_set;
 	uint64_t conflict_bytes; /* bytes in the conflict store; UINT64_MAX: not measured */
 
@@ -57,8 +57,8 @@ struct install {
 
 	/* Results. */
 	size_t conflicts_saved;
-	size_t deleted;
-	size_t left_in_place; /* local files that stay in place because the conflict store is full */
+	size_t deleted_count;
+	size_t local_files_kept; /* local files that stay in place because the conflict store is full */
 	int error;
 	struct fault fault;
 };
@@ -105,7 +105,7 @@ int install_prune_snapshot_file(struct install *install, int top_fd, const struc
 int install_copy_attributes(const struct rsync_config *config, int from, int to);
 
 /* Records "cannot OPERATION PATH: ..." if it is the first error. Returns the error. */
-int install_fail(struct install *install, const char *operation, const char *path, int error);
+int install_set_error(struct install *install, const char *operation, const char *path, int error);
 
 /*
  * Hard-links the existing file `basis` to `path` in the staging directory. A failure only means
@@ -118,7 +118,7 @@ struct stage_seed stage_seed(const struct install *install, const struct entry *
  * Returns whether the staged entry is still the seed, and no program has written to it. Only rsync
  * may have changed its attributes.
  */
-bool stage_is_intact(const struct stage_seed *seed, const struct entry *staged);
+bool stage_seed_is_intact(const struct stage_seed *seed, const struct entry *staged);
 
 /* Disk space ----------------------------------------------------------------------------------- */
 
@@ -126,10 +126,10 @@ bool stage_is_intact(const struct stage_seed *seed, const struct entry *staged);
 void disk_remove_partial_files(const char *directory, const char *name);
 
 /* Returns the size of the unfinished file. */
-uint64_t disk_partial_size(const char *directory, const char *name);
+uint64_t disk_partial_file_size(const char *directory, const char *name);
 
 /* Returns the bytes available to root on the directory's filesystem, or UINT64_MAX if unknown. */
-uint64_t disk_free(const char *directory);
+uint64_t disk_free_bytes(const char *directory);
 
 /* Formats a size for a message, such as "12.3 GB". */
 #define DISK_SIZE_TEXT_MAX 16

@@ -26,17 +26,17 @@
 
 struct large_file {
 	char *path, *renamed_from;
-	enum large_files_cause cause;
+	enum large_files_cause queue_reason;
 	/* The size only orders the queue and reserves space; the file's pass decides what to do. */
 	enum {
 		LARGE_FILE_NEW,
-		LARGE_FILE_QUERIED,
-		LARGE_FILE_MEASURED
+		LARGE_FILE_SIZE_REQUESTED,
+		LARGE_FILE_SIZE_KNOWN
 	} stage;
 	uint64_t size;
-	bool differs;	    /* in size or time, so that its content must be transferred */
-	bool added_in_pass; /* added since the latest pass started */
-	uint64_t sequence;  /* large_files.sequence when it was first added */
+	bool needs_transfer; /* in size or time, so that its content must be transferred */
+	bool added_in_pass;  /* added since the latest pass started */
+	uint64_t sequence;   /* large_files.sequence when it was first added */
 	/* and when it was added during its transfer; otherwise UINT64_MAX */
 	uint64_t requeued_sequence;
 	unsigned failures;
@@ -47,7 +47,7 @@ struct large_file {
 
 struct large_files_slot {
 	struct large_files *queue;
-	const char *name;
+	const char *directory_name;
 	struct large_file *file; /* in transit, or NULL */
 	struct changes paths;
 	struct pass *pass;
@@ -110,7 +110,8 @@ static void large_files_remove(struct large_files *queue, size_t index)
 {
 	large_files_free(queue, index);
 	for (size_t i = 0; !queue->count && i < LARGE_FILES_SLOT_COUNT; i++)
-		disk_remove_partial_files(queue->ctx->config->directory, queue->slots[i].name);
+		disk_remove_partial_files(queue->ctx->config->directory,
+					  queue->slots[i].directory_name);
 	loop_timer_set(&queue->timer, 0);
 }
 
@@ -120,7 +121,7 @@ static void large_files_on_size(const struct rsync_output_item *item, void *data
 	const size_t i = large_files_find(queue, item->path);
 
 	if (i < queue->count && item->needs_transfer) {
-		queue->items[i]->differs = true;
+		queue->items[i]->needs_transfer = true;
 		queue->items[i]->size = item->size;
 	}
 }
@@ -133,8 +134,8 @@ static void large_files_on_query_done(const struct pull_result *result, void *da
 	queue->size_query = NULL;
 	changes_clear(&queue->queried_paths);
 	for (size_t i = 0; i < queue->count; i++)
-		if (queue->items[i]->stage == LARGE_FILE_QUERIED)
-			queue->items[i]->stage = LARGE_FILE_MEASURED;
+		if (queue->items[i]->stage == LARGE_FILE_SIZE_REQUESTED)
+			queue->items[i]->stage = LARGE_FILE_SIZE_KNOWN;
 	loop_timer_set(&queue->timer, 0);
 }
 
@@ -154,12 +155,12 @@ static void large_files_query_sizes(struct large_files *queue)
 
 		if (file->stage != LARGE_FILE_NEW || !deadline_passed(&file->retry_at))
 			continue;
-		file->stage = LARGE_FILE_QUERIED;
+		file->stage = LARGE_FILE_SIZE_REQUESTED;
 		file->size = large_files_local_size(queue, file->path);
-		file->differs = false;
+		file->needs_transfer = false;
 		changes_add(&queue->queried_paths, CHANGE_FILE, file->path);
 	}
-	if (changes_any(&queue->queried_paths) &&
+	if (changes_has_any(&queue->queried_paths) &&
 	    pull_start(queue->ctx, &options, &ops, queue, &queue->size_query, NULL))
 		large_files_on_query_done(NULL, queue);
 }
@@ -188,7 +189,7 @@ static void large_files_on_pass_done(const struct pass_result *result, void *dat
 		large_files_remove(queue, large_files_find(queue, file->path));
 	else
 		*file = (struct large_file){.path = file->path,
-					    .cause = file->cause,
+					    .queue_reason = file->queue_reason,
 					    .added_in_pass = file->added_in_pass,
 					    .sequence = file->requeued_sequence};
 	loop_timer_set(&queue->timer, 0);
@@ -197,7 +198,8 @@ static void large_files_on_pass_done(const struct pass_result *result, void *dat
 
 static uint64_t large_files_bytes_received(const struct large_files_slot *slot)
 {
-	const uint64_t bytes = disk_partial_size(slot->queue->ctx->config->directory, slot->name);
+	const uint64_t bytes =
+		disk_partial_file_size(slot->queue->ctx->config->directory, slot->directory_name);
 
 	return MIN(bytes, slot->file->size);
 }
@@ -208,20 +210,20 @@ static int large_files_ensure_space(const struct large_files_slot *slot,
 {
 	const struct large_files *queue = slot->queue;
 	const struct large_files_slot *other = &queue->slots[slot == queue->slots];
-	const uint64_t reserved = other->file && other->file->differs ?
+	const uint64_t reserved = other->file && other->file->needs_transfer ?
 					  other->file->size - large_files_bytes_received(other) :
 					  0;
 	const char *directory = queue->ctx->config->directory;
 	char needed[DISK_SIZE_TEXT_MAX], free[DISK_SIZE_TEXT_MAX];
-	uint64_t free_bytes = disk_free(directory);
+	uint64_t free_bytes = disk_free_bytes(directory);
 
-	if (!file->differs || free_bytes >= file->size + reserved ||
+	if (!file->needs_transfer || free_bytes >= file->size + reserved ||
 	    (file->renamed_from && large_files_local_size(queue, file->renamed_from) == file->size))
 		return 0;
 	/* rsync copies a partial file when it resumes it, so both would take space. */
-	disk_remove_partial_files(directory, slot->name);
+	disk_remove_partial_files(directory, slot->directory_name);
 	trash_make_room(queue->ctx, file->size + reserved);
-	free_bytes = disk_free(directory);
+	free_bytes = disk_free_bytes(directory);
 	if (free_bytes >= file->size + reserved)
 		return 0;
 	return fault_set(fault, FAULT_GENERIC, -ENOSPC, "no space for %.80s: %s needed, %s free",
@@ -234,16 +236,16 @@ static void large_files_start(struct large_files_slot *slot, struct large_file *
 	struct pass_options options = slot->queue->options;
 	struct fault fault = FAULT_INIT;
 
-	options.full_pass = options.force = options.break_hard_links = false;
+	options.full_pass = options.ignore_limits = options.break_hard_links = false;
 	options.idle_rsync = NULL;
 	options.large_files = NULL;
 	options.paths = &slot->paths;
-	options.slot = (struct pass_large_file_slot){
-		.name = slot->name,
+	options.large_file_slot = (struct pass_large_file_slot){
+		.name = slot->directory_name,
 		.renamed_from = file->renamed_from,
 		.size = file->size,
-		.checksum = file->cause != LARGE_FILES_CAUSE_DIFFERS,
-		.unannounced = file->cause == LARGE_FILES_CAUSE_VERIFY};
+		.compare_checksum = file->queue_reason != LARGE_FILES_CAUSE_DIFFERS,
+		.unannounced = file->queue_reason == LARGE_FILES_CAUSE_VERIFY};
 	changes_clear(&slot->paths);
 	changes_add(&slot->paths, CHANGE_FILE, file->path);
 	file->requeued_sequence = UINT64_MAX;
@@ -268,7 +270,7 @@ static struct large_file *large_files_choose_next(const struct large_files *queu
 	for (size_t i = 0; i < queue->count; i++) {
 		struct large_file *file = queue->items[i];
 
-		if (file->stage == LARGE_FILE_MEASURED &&
+		if (file->stage == LARGE_FILE_SIZE_KNOWN &&
 		    (file->size > LARGE_FILES_HUGE_THRESHOLD) == huge &&
 		    (!best || file->size < best->size))
 			best = file;
@@ -292,7 +294,7 @@ static void large_files_run_queue(void *data)
 		for (struct large_file *file;
 		     !queue->slots[i].file && (file = large_files_choose_next(queue, i));) {
 			large_files_start(&queue->slots[i], file);
-			queue->next_report.at = 0;
+			queue->next_report.at_ns = 0;
 		}
 	large_files_query_sizes(queue);
 	for (size_t i = 0; !queue->size_query && i < queue->count; i++)
@@ -316,8 +318,8 @@ int large_files_open(const struct daemon_context *ctx, void (*changed)(bool over
 	*queue = (struct large_files){.ctx = ctx,
 				      .on_change = changed,
 				      .data = data,
-				      .slots = {{.queue = queue, .name = "big0"},
-						{.queue = queue, .name = "big1"}}};
+				      .slots = {{.queue = queue, .directory_name = "big0"},
+						{.queue = queue, .directory_name = "big1"}}};
 	loop_timer_init(&queue->timer, ctx->loop, large_files_run_queue, queue);
 	*ret_queue = queue;
 	return 0;
@@ -346,7 +348,7 @@ void large_files_close(struct large_files **queue)
 uint64_t large_files_size_threshold(const struct large_files *queue)
 {
 	const struct rsync_config *config = queue ? queue->ctx->config : NULL;
-	const uint64_t free_bytes = queue ? disk_free(config->directory) : 0;
+	const uint64_t free_bytes = queue ? disk_free_bytes(config->directory) : 0;
 	uint64_t limit = queue ? LARGE_FILES_THRESHOLD : 0;
 
 	/* Powers of two keep the limit stable, since it is on the command line of the idle rsync. */
@@ -372,18 +374,18 @@ void large_files_add(struct large_files *queue, const char *path, enum large_fil
 			return;
 		*file = (struct large_file){.path = TAKE(copy),
 					    .renamed_from = origin ? strdup(origin) : NULL,
-					    .cause = cause,
+					    .queue_reason = cause,
 					    .sequence = queue->sequence};
 		queue->items[queue->count++] = file;
 	}
-	if (file->cause != cause)
-		file->cause = LARGE_FILES_CAUSE_CHANGED;
-	if (file->stage == LARGE_FILE_MEASURED && file != queue->slots[0].file &&
+	if (file->queue_reason != cause)
+		file->queue_reason = LARGE_FILES_CAUSE_CHANGED;
+	if (file->stage == LARGE_FILE_SIZE_KNOWN && file != queue->slots[0].file &&
 	    file != queue->slots[1].file)
 		file->stage = LARGE_FILE_NEW;
 	file->requeued_sequence = queue->sequence;
 	file->added_in_pass = true;
-	file->retry_at.at = 0;
+	file->retry_at.at_ns = 0;
 	loop_timer_set(&queue->timer, 0);
 }
 
@@ -426,7 +428,7 @@ void large_files_end_pass(struct large_files *queue, bool compared)
 	if (!queue)
 		return;
 	for (size_t i = queue->count; compared && i--;)
-		if (!queue->items[i]->added_in_pass && queue->items[i]->differs)
+		if (!queue->items[i]->added_in_pass && queue->items[i]->needs_transfer)
 			large_files_remove(queue, i);
 	large_files_pause(queue, false);
 }
@@ -436,7 +438,7 @@ const char *large_files_next_pending(const struct large_files *queue, size_t *in
 	while (queue && *index < queue->count) {
 		const struct large_file *file = queue->items[(*index)++];
 
-		if (file->differs || file->cause != LARGE_FILES_CAUSE_VERIFY)
+		if (file->needs_transfer || file->queue_reason != LARGE_FILES_CAUSE_VERIFY)
 			return file->path;
 	}
 	return NULL;
@@ -462,7 +464,7 @@ struct large_files_status large_files_get_status(const struct large_files *queue
 
 	for (size_t i = 0; queue && large_files_next_pending(queue, &i);)
 		status.sequence = MIN(status.sequence, queue->items[i - 1]->sequence);
-	if (file && file->differs && file->size)
+	if (file && file->needs_transfer && file->size)
 		(void)snprintf(status.text, sizeof(status.text), "transferring %.100s: %d %% of %s",
 			       file->path,
 			       (int)(large_files_bytes_received(slot) * 100 / file->size),

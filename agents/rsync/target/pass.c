@@ -64,15 +64,15 @@ static bool pass_path_matches_source(const struct pass *p, const char *path)
 }
 
 /* Starts a pull. The next step runs when ops->done() has called pass_on_pull_done(). */
-static void pass_pull(struct pass *p, enum pull_kind kind, const struct changes *paths,
-		      const struct pull_ops *ops)
+static void pass_start_pull(struct pass *p, enum pull_kind kind, const struct changes *paths,
+			    const struct pull_ops *ops)
 {
 	const struct pull_options options = {
 		.kind = kind,
 		.pass = &p->options,
 		.directory = p->directory.data,
-		.stage = p->install.stage,
-		.fetch_replaced = p->step == PASS_FETCH_REPLACED_LIST,
+		.staging_fd = p->install.staging_fd,
+		.fetch_replaced_list = p->step == PASS_FETCH_REPLACED_LIST,
 		.paths = paths,
 		.max_size = p->step == PASS_FETCH_REPLACED_LIST ? 0 :
 			    kind == PULL_PATHS ? transfer_max_file_size(&p->transfer) :
@@ -97,7 +97,7 @@ static void pass_on_pull_done(const struct pull_result *result, void *data)
 
 void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_options *options)
 {
-	/* These values must match those in pass_pull(), or the idle rsync will not be used. */
+	/* These values must match those in pass_start_pull(), or the idle rsync will not be used. */
 	const struct pull_options pull = {.kind = PULL_PATHS,
 					  .pass = options,
 					  .directory = ctx->config->directory,
@@ -133,7 +133,8 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
 static int64_t adoption_replicated_before(const struct daemon_context *ctx,
 					  const struct entry *token)
 {
-	const int64_t served = ctx->history->was_source_until - 2 * ctx->config->interval * 1000000;
+	const int64_t served =
+		ctx->history->was_source_until - 2 * ctx->config->full_sync_interval * 1000000;
 
 	return MAX(served, entry_time_ns(token->st.stx_mtime));
 }
@@ -144,7 +145,7 @@ static bool adoption_start(struct pass *p)
 	AUTO_ENTRY struct entry token = ENTRY_INIT;
 	const bool has_token =
 		!entry_open(p->install.top_fd, CONFIG_PRIVATE_DIR "/" GUARD_TOKEN_FILE, &token);
-	const uint64_t generation = receipts_generation(p->install.receipts);
+	const uint64_t generation = receipts_generation(p->install.receipts_fd);
 	static const struct receipts_basis none;
 
 	p->receipts_basis = p->ctx->receipts_basis ? p->ctx->receipts_basis : &none;
@@ -161,7 +162,7 @@ static bool adoption_start(struct pass *p)
  * Files keep their ctime when a directory is moved here, so the ctime of that directory is checked
  * too.
  */
-static bool adoption_was_verified(const struct pass *p, const struct entry *e)
+static bool adoption_file_was_replicated(const struct pass *p, const struct entry *e)
 {
 	AUTO_ENTRY struct entry root = ENTRY_INIT;
 	const struct change *obsolete;
@@ -181,8 +182,8 @@ static bool source_history_has_version(const struct pass *p, const struct positi
 	if (!stamp->generation) /* it stands for the position of the whole copy */
 		return !p->options.may_have_conflicts;
 	if (stamp->generation != basis->source_lineage.position.generation &&
-	    basis->unconfirmed_after.generation &&
-	    position_is_after(stamp, &basis->unconfirmed_after))
+	    basis->last_confirmed_position.generation &&
+	    position_is_after(stamp, &basis->last_confirmed_position))
 		return false;
 	return lineage_contains(&basis->source_lineage, stamp);
 }
@@ -192,9 +193,10 @@ static void adoption_keep_file(struct pass *p, const struct position *stamp, boo
 	const struct entry *e = &p->walk.entry;
 
 	if (stamp->generation)
-		receipts_renew(p->install.receipts, e, stamp, &p->receipts_basis->source_lineage);
+		receipts_renew(p->install.receipts_fd, e, stamp,
+			       &p->receipts_basis->source_lineage);
 	else if (equal)
-		receipts_add(p->install.receipts, e);
+		receipts_add(p->install.receipts_fd, e);
 	if (equal && entry_is_file(e) && p->receipts_basis->unclean_shutdown &&
 	    !position_is_after(&p->receipts_basis->flushed_position, stamp)) {
 		changes_add(&p->ctx->history->unverified_files, CHANGE_FILE, e->path);
@@ -205,7 +207,7 @@ static void adoption_keep_file(struct pass *p, const struct position *stamp, boo
 static enum pass_step pass_adopt_local_files(struct pass *p)
 {
 	const struct entry *e = &p->walk.entry;
-	const int receipts = p->install.receipts;
+	const int receipts = p->install.receipts_fd;
 	const bool suspect = p->options.local_generation &&
 			     (p->options.may_have_conflicts || p->receipts_basis->unclean_shutdown);
 	struct position stamp;
@@ -228,7 +230,7 @@ static enum pass_step pass_adopt_local_files(struct pass *p)
 	}
 	proven = equal && entry_time_ns(e->st.stx_ctime) < p->compared_at &&
 		 !(suspect && entry_is_file(e));
-	if ((proven || adoption_was_verified(p, e)) && !entry_has_writer(e))
+	if ((proven || adoption_file_was_replicated(p, e)) && !entry_has_writer(e))
 		receipts_add(receipts, e);
 	else if (entry_is_file(e))
 		changes_add(&p->ctx->history->unverified_files, CHANGE_FILE, e->path);
@@ -251,7 +253,7 @@ static void adoption_request_unverified(struct pass *p)
 		const bool equal = pass_path_matches_source(p, path);
 
 		if (equal && (entry_open(p->install.top_fd, path, &e) || !entry_is_file(&e) ||
-			      receipts_has(p->install.receipts, &e)))
+			      receipts_has(p->install.receipts_fd, &e)))
 			continue;
 		changes_add(&history->unverified_files, CHANGE_FILE, path);
 		if (equal && !entry_has_writer(&e))
@@ -271,30 +273,31 @@ static void pass_add_difference(const struct rsync_output_item *item, void *data
 	p->top_dir_differs = p->top_dir_differs || !*item->path;
 	if (item->kind != CHANGE_DELETED || !changes_find(&p->differences, item->path))
 		changes_add(&p->differences, item->kind, item->path);
-	p->transfer.hard_links = p->transfer.hard_links || item->linked_to;
+	p->transfer.has_hard_links = p->transfer.has_hard_links || item->linked_to;
 	if (item->linked_to)
 		changes_add(&p->differences, CHANGE_FILE, item->linked_to);
 	/* rsync also lists a bind mount's contents for deletion; those do not count. */
 	if (item->kind == CHANGE_DELETED &&
 	    entry_open(p->install.top_fd, item->path, &live) != -EXDEV)
-		p->local_paths++;
+		p->local_path_count++;
 }
 
 /*
  * Stops the first synchronization of a directory with pre-existing content if it would delete more
  * than the limits allow. The administrator then runs "allow" or "accept".
  */
-static void pass_check_first_copy(struct pass *p, size_t extra)
+static void pass_check_initial_sync(struct pass *p, size_t extra)
 {
 	char reason[192];
 
-	if (!p->options.may_have_conflicts || p->options.local_generation || p->options.force ||
-	    !guard_check_deletions(p->ctx->config, extra, p->local_paths, NULL))
+	if (!p->options.may_have_conflicts || p->options.local_generation ||
+	    p->options.ignore_limits ||
+	    !guard_check_deletions(p->ctx->config, extra, p->local_path_count, NULL))
 		return;
 	(void)snprintf(
 		reason, sizeof(reason),
 		"the source lacks %zu of %zu local paths: quorate-rsync allow saves them as conflicts, accept makes this node the source",
-		extra, p->local_paths);
+		extra, p->local_path_count);
 	p->result.deletions_held = true;
 	p->result.withheld_deletions = extra;
 	pass_set_outcome(p, OUTCOME_SAFETY_LIMIT, reason);
@@ -303,17 +306,18 @@ static void pass_check_first_copy(struct pass *p, size_t extra)
 static void pass_on_scan_done(const struct pull_result *result, void *data)
 {
 	struct pass *p = data;
-	const size_t extra = p->local_paths;
+	const size_t extra = p->local_path_count;
 	const bool complete = outcome_is_usable(result->outcome) && !p->differences.needs_full_sync;
 
 	p->paths_done = 0;
-	p->result.incomplete = result->outcome != OUTCOME_DONE;
+	p->result.comparison_incomplete = result->outcome != OUTCOME_DONE;
 	/* rsync also counts the top directory */
-	p->result.path_count = result->files ? result->files - 1 : 0;
-	p->local_paths +=
-		p->result.path_count > result->created ? p->result.path_count - result->created : 0;
+	p->result.path_count = result->source_path_count ? result->source_path_count - 1 : 0;
+	p->local_path_count += p->result.path_count > result->missing_path_count ?
+				       p->result.path_count - result->missing_path_count :
+				       0;
 	if (complete) {
-		pass_check_first_copy(p, extra);
+		pass_check_initial_sync(p, extra);
 		p->adopts_local_files = adoption_start(p);
 	}
 	pass_on_pull_done(result, p);
@@ -325,24 +329,24 @@ static enum pass_step pass_scan_differences(struct pass *p)
 					    .done = pass_on_scan_done};
 
 	p->compared_at = clock_ns(ENTRY_CLOCK);
-	pass_pull(p, PULL_SCAN_DIFFERENCES, NULL, &ops);
+	pass_start_pull(p, PULL_SCAN_DIFFERENCES, NULL, &ops);
 	return PASS_ADOPT_LOCAL_FILES;
 }
 
 static void pass_on_fetch_done(const struct pull_result *result, void *data)
 {
 	struct pass *p = data;
-	struct replaced_record *replaced = &p->replaced;
+	struct replaced_record *replaced = &p->replaced_files;
 
 	p->pull = NULL;
 	if (!outcome_is_usable(result->outcome))
 		pass_set_outcome(p, result->outcome, result->reason);
-	if (result->outcome != OUTCOME_DONE || replaced_load(replaced, p->install.stage) ||
+	if (result->outcome != OUTCOME_DONE || replaced_load(replaced, p->install.staging_fd) ||
 	    (replaced->scanning && ++p->replaced_polls == PASS_POLLS_MAX)) {
 		replaced->all_replaced_at = LLONG_MAX;
 		replaced->scanning = false;
 	}
-	(void)unlinkat(p->install.stage, REPLACED_RECORD_PATH, 0);
+	(void)unlinkat(p->install.staging_fd, REPLACED_RECORD_PATH, 0);
 	if (replaced->scanning)
 		p->step = PASS_FETCH_REPLACED_LIST;
 	loop_timer_set(&p->timer, replaced->scanning ?
@@ -354,23 +358,23 @@ static enum pass_step pass_fetch_replaced_list(struct pass *p)
 {
 	static const struct pull_ops ops = {.done = pass_on_fetch_done};
 
-	if (p->options.missed_since || p->ctx->config->checksum_slice)
+	if (p->options.changes_missed_since || p->ctx->config->checksum_percent)
 		walk_start(&p->walk, p->install.top_fd, "", p->ctx->filter);
-	p->replaced.scanning = false;
-	if (p->options.missed_since)
-		pass_pull(p, PULL_PATHS, &p->checksum_files, &ops);
+	p->replaced_files.scanning = false;
+	if (p->options.changes_missed_since)
+		pass_start_pull(p, PULL_PATHS, &p->checksum_files, &ops);
 	return PASS_CHOOSE_CHECKSUM_FILES;
 }
 
 static enum pass_checksum_reason pass_checksum_reason(const struct pass *p,
 						      const struct entry *file)
 {
-	const uint64_t percent = (uint64_t)p->ctx->config->checksum_slice;
+	const uint64_t percent = (uint64_t)p->ctx->config->checksum_percent;
 	const uint64_t hash = hash_text(file->path), part = (hash ^ hash >> 32) % 100;
-	const long long since = p->options.missed_since;
+	const long long since = p->options.changes_missed_since;
 
 	/* Pre-existing content never came from the source. */
-	if (since && replaced_time(&p->replaced, file->path) >= since)
+	if (since && replaced_time(&p->replaced_files, file->path) >= since)
 		return p->options.may_have_conflicts && !p->options.local_generation ?
 			       CHECKSUM_MAYBE_CONFLICT :
 			       CHECKSUM_MAYBE_OUTDATED;
@@ -378,7 +382,7 @@ static enum pass_checksum_reason pass_checksum_reason(const struct pass *p,
 	if (since && file->st.stx_mtime.tv_sec >= since)
 		return CHECKSUM_MAYBE_CONFLICT;
 	/* The sample rotates through 100 parts, so that it covers every file in turn. */
-	if ((part + 100 - p->options.sample_round * percent % 100) % 100 < percent)
+	if ((part + 100 - p->options.checksum_round * percent % 100) % 100 < percent)
 		return CHECKSUM_MAYBE_CONFLICT;
 	return CHECKSUM_NOT_NEEDED;
 }
@@ -404,30 +408,30 @@ static void pass_on_checksum_mismatch(const struct rsync_output_item *item, void
 {
 	struct pass *p = data;
 
-	if (item->skipped)
+	if (item->over_max_size)
 		large_files_add(p->options.large_files, item->path,
 				changes_find(&p->transfer.checksum_mismatches, item->path) ?
 					LARGE_FILES_CAUSE_VERIFY :
 					LARGE_FILES_CAUSE_CHANGED,
 				NULL);
 	/* Any other difference arose after the scan, so the source announces it. */
-	if (!item->content_only ||
+	if (!item->only_checksum_differs ||
 	    (p->options.newer_paths && changes_find(p->options.newer_paths, item->path)))
 		return;
-	p->result.content_differs++;
+	p->result.checksum_mismatches++;
 	pass_add_difference(item, p);
 }
 
 static enum pass_step pass_compare_checksums(struct pass *p)
 {
 	static const struct pull_ops ops = {.on_item = pass_on_checksum_mismatch,
-					    .failed = transfer_on_failed,
+					    .on_path_failed = transfer_on_failed,
 					    .done = pass_on_pull_done};
 
 	if (p->checksum_files.needs_full_sync)
 		pass_set_outcome(p, OUTCOME_FAILED, "out of memory");
 	if (p->checksum_files.count)
-		pass_pull(p, PULL_COMPARE_CHECKSUMS, &p->checksum_files, &ops);
+		pass_start_pull(p, PULL_COMPARE_CHECKSUMS, &p->checksum_files, &ops);
 	return PASS_MERGE_ANNOUNCED_PATHS;
 }
 
@@ -488,7 +492,7 @@ static void pass_remove_snapshot(struct pass *p, const char *name)
 		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
 }
 
-static enum pass_step pass_clear_snapshot(struct pass *p)
+static enum pass_step pass_remove_new_snapshot(struct pass *p)
 {
 	install_close(&p->install);
 	pass_remove_snapshot(p, SNAPSHOT_NEW_NAME);
@@ -501,9 +505,9 @@ static int pass_open_install(struct pass *p, struct fault *fault)
 					   guard_create_private_dirs(p->directory.data, fault);
 
 	if (!r)
-		r = install_open(&p->install, p->ctx, p->directory.data, p->options.slot.name,
-				 p->options.generation, fault);
-	p->install.ignore_conflict_limit = p->options.force;
+		r = install_open(&p->install, p->ctx, p->directory.data,
+				 p->options.large_file_slot.name, p->options.generation, fault);
+	p->install.ignore_conflict_limit = p->options.ignore_limits;
 	p->install.initial_sync_done = p->options.local_generation || !p->options.full_pass;
 	return r;
 }
@@ -520,7 +524,7 @@ static enum pass_step pass_copy_snapshot(struct pass *p)
 	if (r == -ENOSPC || r == -EDQUOT) {
 		pass_set_outcome(p, OUTCOME_DISK_FULL,
 				 "cannot create a snapshot: the disk is full");
-		return PASS_CLEAR_SNAPSHOT;
+		return PASS_REMOVE_NEW_SNAPSHOT;
 	}
 	buf_clear(&p->directory);
 	(void)snapshot_path(directory, SNAPSHOT_NEW_NAME, &p->directory);
@@ -537,7 +541,7 @@ static enum pass_step pass_copy_snapshot(struct pass *p)
 static bool pass_may_switch_snapshot(const struct pass *p)
 {
 	return p->result.outcome == OUTCOME_DONE ||
-	       (p->result.outcome == OUTCOME_PARTIAL && p->options.publish_partial) ||
+	       (p->result.outcome == OUTCOME_PARTIAL && p->options.allow_partial_snapshot) ||
 	       (p->result.outcome == OUTCOME_DISK_FULL && p->options.low_space);
 }
 
@@ -552,13 +556,13 @@ static enum pass_step pass_switch_snapshot(struct pass *p)
 	if (!pass_may_switch_snapshot(p) ||
 	    (p->install.error && p->result.outcome == OUTCOME_DISK_FULL))
 		return PASS_END;
-	p->published_partial = p->result.outcome == OUTCOME_PARTIAL;
+	p->snapshot_is_partial = p->result.outcome == OUTCOME_PARTIAL;
 	if (!p->in_new_snapshot)
 		return PASS_END;
 	p->install.error = 0; /* from here on, an error stops the pruning */
-	if (!p->install.deleted &&
+	if (!p->install.deleted_count &&
 	    (p->result.outcome == OUTCOME_DISK_FULL || !p->result.transferred))
-		return PASS_CLEAR_SNAPSHOT;
+		return PASS_REMOVE_NEW_SNAPSHOT;
 	if (snapshot_switch(config->directory, p->options.generation, &fault))
 		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
 	else if (previous)
@@ -584,7 +588,7 @@ static enum pass_step pass_prune_snapshots(struct pass *p)
 						       p->snapshots_to_keep, &p->pruned_snapshot))
 		pass_set_outcome(p, OUTCOME_FAILED, "cannot list the old snapshots");
 	if (!p->pruned_snapshot.length)
-		return p->in_new_snapshot ? PASS_END : PASS_CLEAR_SNAPSHOT;
+		return p->in_new_snapshot ? PASS_END : PASS_REMOVE_NEW_SNAPSHOT;
 	snapshot_rescue_start(&p->snapshot, &p->install, p->pruned_snapshot.data, true);
 	return PASS_SAVE_SNAPSHOT_CONFLICTS;
 }
@@ -605,11 +609,11 @@ static void pass_on_files_delivered(void *data)
 static enum pass_step pass_pull_chunk(struct pass *p)
 {
 	static const struct pull_ops ops = {.on_item = transfer_on_listed,
-					    .failed = transfer_on_failed,
-					    .delivered = pass_on_files_delivered,
+					    .on_path_failed = transfer_on_failed,
+					    .on_files_staged = pass_on_files_delivered,
 					    .done = pass_on_pull_done};
 
-	pass_pull(p, PULL_PATHS, &p->transfer.chunk, &ops);
+	pass_start_pull(p, PULL_PATHS, &p->transfer.chunk, &ops);
 	return p->pull ? PASS_INSTALL : PASS_END;
 }
 
@@ -617,16 +621,17 @@ static enum pass_step pass_confirm_deletions(struct pass *p)
 {
 	const struct transfer *t = &p->transfer;
 
-	if (t->changes->needs_full_sync || t->requested.needs_full_sync ||
-	    t->chunk.needs_full_sync || t->listed.needs_full_sync ||
+	if (t->changes->needs_full_sync || t->requested_paths.needs_full_sync ||
+	    t->chunk.needs_full_sync || t->listed_by_rsync.needs_full_sync ||
 	    t->skipped_large.needs_full_sync || t->checksum_mismatches.needs_full_sync ||
 	    t->staged_replacements.needs_full_sync || t->deleted.needs_full_sync ||
-	    t->blocked.needs_full_sync)
+	    t->blocked_paths.needs_full_sync)
 		pass_set_outcome(p, OUTCOME_FAILED, "out of memory");
-	if (p->options.slot.name && (t->retry_paths.count || t->staged_replacements.count))
-		(void)install_fail(&p->install, "install", p->options.paths->items[0].path,
-				   -EAGAIN);
-	if (p->options.slot.name || (p->in_new_snapshot && !pass_may_switch_snapshot(p)))
+	if (p->options.large_file_slot.name &&
+	    (t->retry_paths.count || t->staged_replacements.count))
+		(void)install_set_error(&p->install, "install", p->options.paths->items[0].path,
+					-EAGAIN);
+	if (p->options.large_file_slot.name || (p->in_new_snapshot && !pass_may_switch_snapshot(p)))
 		return PASS_END;
 	return transfer_confirm_deletions(p);
 }
@@ -658,11 +663,11 @@ static enum pass_step pass_check_deletion_limits(struct pass *p)
 	if (deletions_expand_step(&p->transfer.deletions))
 		return PASS_CHECK_DELETION_LIMITS;
 	if (p->options.full_pass)
-		deletions_evaluate_full_pass(&p->transfer.deletions, p->local_paths,
+		deletions_evaluate_full_pass(&p->transfer.deletions, p->local_path_count,
 					     (size_t)p->result.path_count);
 	else if (!deletions_evaluate_batch(&p->transfer.deletions))
 		return pass_upgrade_to_full(p);
-	p->result.losses = p->transfer.deletions.losses;
+	p->result.counted_deletions = p->transfer.deletions.counted_deletions;
 	p->result.old_release_entries = p->transfer.deletions.old_release_entries;
 	transfer_start_cutover(&p->transfer, p->directory.data);
 	return PASS_CUTOVER;
@@ -686,7 +691,7 @@ static void pass_run(void *data)
 		[PASS_COMPARE_CHECKSUMS] = pass_compare_checksums,
 		[PASS_MERGE_ANNOUNCED_PATHS] = pass_merge_announced_paths,
 		[PASS_SELECT_PATHS] = transfer_select_paths,
-		[PASS_CLEAR_SNAPSHOT] = pass_clear_snapshot,
+		[PASS_REMOVE_NEW_SNAPSHOT] = pass_remove_new_snapshot,
 		[PASS_COPY_SNAPSHOT] = pass_copy_snapshot,
 		[PASS_SEED_STAGING_DIR] = transfer_seed_staging_dir,
 		[PASS_PULL] = pass_pull_chunk,
@@ -726,7 +731,7 @@ void pass_kill(struct pass **pass)
 	changes_clear(&p->differences);
 	changes_clear(&p->checksum_files);
 	walk_release(&p->walk);
-	changes_clear(&p->replaced.paths);
+	changes_clear(&p->replaced_files.paths);
 	buf_release(&p->pruned_snapshot);
 	buf_release(&p->directory);
 	free(p);
@@ -739,23 +744,23 @@ static void pass_report_held_deletions(struct pass *p)
 	if (!outcome_is_usable(result->outcome))
 		return;
 	result->withheld_deletions =
-		p->transfer.deletions.withheld_deletions + p->install.left_in_place;
+		p->transfer.deletions.withheld_deletions + p->install.local_files_kept;
 	result->deletions_held = result->withheld_deletions != 0;
 	if (p->transfer.deletions.withheld_deletions)
 		(void)snprintf(result->hold_reason, sizeof(result->hold_reason), "%s",
-			       p->transfer.deletions.reason);
-	else if (p->install.left_in_place)
+			       p->transfer.deletions.hold_reason);
+	else if (p->install.local_files_kept)
 		(void)snprintf(
 			result->hold_reason, sizeof(result->hold_reason),
 			"conflict_limit is reached: %zu local files stay in place; remove old conflicts or exclude these paths",
-			p->install.left_in_place);
+			p->install.local_files_kept);
 }
 
 /* Names the first blocked path, which rsync's message may not do. */
 static void pass_report_blocked_paths(struct pass *p)
 {
 	const bool snapshots = p->ctx->config->mode == CONFIG_MODE_SNAPSHOT;
-	const struct changes *blocked = &p->transfer.blocked;
+	const struct changes *blocked = &p->transfer.blocked_paths;
 	struct pass_result *result = &p->result;
 	const char *cause = strrchr(result->reason, ':');
 	char more[48] = "", reason[sizeof(result->reason)];
@@ -763,9 +768,9 @@ static void pass_report_blocked_paths(struct pass *p)
 	if (!outcome_is_usable(result->outcome) ||
 	    (snapshots && result->outcome == OUTCOME_DISK_FULL))
 		return;
-	result->blocked = snapshots && !p->published_partial ? NULL : blocked;
-	result->incomplete = result->incomplete ||
-			     (result->outcome != OUTCOME_DONE && !blocked->count);
+	result->blocked_paths = snapshots && !p->snapshot_is_partial ? NULL : blocked;
+	result->comparison_incomplete = result->comparison_incomplete ||
+					(result->outcome != OUTCOME_DONE && !blocked->count);
 	if (!blocked->count || !strcmp(result->reason, p->install.fault.reason))
 		return;
 	if (blocked->count > 1)
@@ -787,26 +792,27 @@ static void pass_finish(void *data)
 		pass_set_outcome(p, OUTCOME_STOPPED, outcome_text(OUTCOME_STOPPED));
 	pass_report_install_error(p);
 	if (p->options.full_pass && result->outcome == OUTCOME_DONE) {
-		if (p->transfer.hidden_by_mount && !p->ctx->history->hidden_by_mount)
+		if (p->transfer.paths_under_mounts && !p->ctx->history->paths_under_mounts)
 			log_line(
 				p->ctx->log, LOG_WARNING,
 				"%zu paths of the source are not replicated because a mount covers them on this node; exclude the mount point or unmount it",
-				p->transfer.hidden_by_mount);
-		p->ctx->history->hidden_by_mount = p->transfer.hidden_by_mount;
+				p->transfer.paths_under_mounts);
+		p->ctx->history->paths_under_mounts = p->transfer.paths_under_mounts;
 	}
 	install_close(&p->install); /* done() may start the next pass */
 	/* Partial files may be obsolete or fill the disk, and some rsync releases cannot resume them. */
 	if (result->outcome == OUTCOME_DISK_FULL || result->outcome == OUTCOME_PARTIAL ||
 	    (p->options.full_pass && !result->found_differences && result->outcome == OUTCOME_DONE))
-		disk_remove_partial_files(p->directory.data,
-					  p->options.slot.name ? p->options.slot.name : ".");
+		disk_remove_partial_files(
+			p->directory.data,
+			p->options.large_file_slot.name ? p->options.large_file_slot.name : ".");
 	result->freed_space = result->outcome == OUTCOME_DISK_FULL && trash_evict_quarter(p->ctx);
 	transfer_queue_large_files(p);
 	pass_report_held_deletions(p);
 	pass_report_blocked_paths(p);
 	result->was_full_pass = p->options.full_pass;
-	result->deleted = p->install.deleted;
-	result->deferred = &p->transfer.deferred;
+	result->deleted = p->install.deleted_count;
+	result->deferred_paths = &p->transfer.deferred_paths;
 	p->done(result, p->data);
 }
 
@@ -865,5 +871,5 @@ void pass_stop(struct pass *pass)
 void pass_progress(const struct pass *pass, size_t *ret_done, size_t *ret_total)
 {
 	*ret_done = pass->paths_done;
-	*ret_total = pass->transfer.requested.count;
+	*ret_total = pass->transfer.requested_paths.count;
 }

@@ -25,21 +25,21 @@ struct pass_large_file_slot {
 	const char *name;	  /* as for install_open(); NULL for any other pass */
 	const char *renamed_from; /* the deleted file that it was probably renamed from, or NULL */
 	uint64_t size;
-	bool checksum;	  /* compare by checksum if size and time are equal */
-	bool unannounced; /* no change was announced; see install_revoke_receipt() */
+	bool compare_checksum; /* compare by checksum if size and time are equal */
+	bool unannounced;      /* no change was announced; see install_revoke_receipt() */
 };
 
 struct pass_options {
 	bool full_pass;
-	bool force; /* the administrator has allowed deletions over the limit, once */
+	bool ignore_limits; /* the administrator has allowed deletions over the limit, once */
 	/* links and deletions may wait for further announcements (rsync/target/transfer.c) */
-	bool may_defer;
+	bool may_defer_cutover;
 	/* give differing hard-linked files new inodes, because an earlier repair did not last */
 	bool break_hard_links;
-	bool publish_partial; /* single paths have failed before, so they no longer hold back a snapshot */
+	bool allow_partial_snapshot; /* single paths have failed before, so they no longer hold back a snapshot */
 	bool low_space; /* the previous pass ran out of disk space */
 	/* totals of pass_result.losses and .old_release_entries over the last minute */
-	size_t recent_losses, recent_old_releases;
+	size_t recent_deletion_count, recent_old_releases;
 	bool may_have_conflicts; /* this node may have the only copy of files that it once received */
 	/* the source's generation; used to name the conflicts and the snapshot */
 	uint64_t generation;
@@ -50,15 +50,15 @@ struct pass_options {
 	const struct changes *paths;	   /* the announced paths; borrowed until the pass ends */
 	const struct changes *newer_paths; /* paths announced while the pass runs; may be NULL */
 	/* required with `newer_paths`; true if paths that it does not list may have changed too */
-	const bool *newer_incomplete;
+	const bool *newer_paths_incomplete;
 	/* paths that earlier passes could not replicate; may be NULL */
-	const struct changes *blocked;
+	const struct changes *blocked_paths;
 	/* changes after this time may have been missed, and need not show in size or time; 0: none */
-	long long missed_since;
-	struct pass_large_file_slot slot;
+	long long changes_missed_since;
+	struct pass_large_file_slot large_file_slot;
 	struct pull **idle_rsync;	 /* see pull_prewarm(); may be NULL */
 	struct large_files *large_files; /* takes over large files; NULL: the pass transfers them */
-	unsigned sample_round;		 /* a counter that selects the checksum sample */
+	unsigned checksum_round;	 /* a counter that selects the checksum sample */
 };
 
 struct pass_result {
@@ -67,22 +67,22 @@ struct pass_result {
 	bool was_full_pass;   /* it was a full pass, or became one */
 	bool freed_space;     /* the disk was full, and the trash has given way */
 	size_t transferred, deleted;
-	size_t losses, old_release_entries; /* deletions that count against the limits */
+	size_t counted_deletions, old_release_entries; /* deletions that count against the limits */
 	size_t repaired_entries; /* entries replaced although they had not changed recently on the source */
-	const struct changes *deferred; /* paths deferred to a later pass; may be NULL */
+	const struct changes *deferred_paths; /* paths deferred to a later pass; may be NULL */
 	/*
 	 * The paths that have failed, if the pass has applied all others. NULL if it has failed as a
 	 * whole, or has held back its snapshot.
 	 */
-	const struct changes *blocked;
-	bool incomplete;      /* an error concerns paths that only a full pass can find again */
-	bool in_grace_period; /* a deferred path only waits for its grace period to end */
-	size_t withheld_deletions; /* deletions that were not done */
-	uint64_t path_count;	   /* number of paths on the source; 0 if unknown */
-	bool found_differences;	   /* a full pass found something to do */
-	size_t content_differs;	   /* files that differ only in content */
-	char reason[256];	   /* the error, or "" */
-	char hold_reason[256];	   /* why deletions are held, or "" */
+	const struct changes *blocked_paths;
+	bool comparison_incomplete; /* an error concerns paths that only a full pass can find again */
+	bool in_grace_period;	    /* a deferred path only waits for its grace period to end */
+	size_t withheld_deletions;  /* deletions that were not done */
+	uint64_t path_count;	    /* number of paths on the source; 0 if unknown */
+	bool found_differences;	    /* a full pass found something to do */
+	size_t checksum_mismatches; /* files that differ only in content */
+	char reason[256];	    /* the error, or "" */
+	char hold_reason[256];	    /* why deletions are held, or "" */
 };
 
 /*

@@ -22,8 +22,8 @@
 struct rename_origin {
 	char *path; /* owned */
 	/* borrowed: the deleted file, or the deleted directory that contained it */
-	const char *root;
-	const char *key;
+	const char *deleted_root;
+	const char *path_suffix;
 };
 
 struct renames {
@@ -36,7 +36,7 @@ struct transfer_item {
 	struct stage_seed seed;
 	bool content_sent; /* rsync has started to transfer its content */
 	/* the renamed file used as the seed; NULL if the seed has the same path */
-	const struct rename_origin *origin;
+	const struct rename_origin *renamed_from;
 };
 
 enum deletion_class {
@@ -58,17 +58,19 @@ struct deletions {
 	/* receipts were only just issued, so a missing one does not prove that a file is local */
 	bool count_local_files;
 
-	struct changes entries;		    /* parents before their children */
-	struct buf classes;		    /* one enum deletion_class per entry */
-	size_t losses, old_release_entries; /* approved DATA_LOSS and OLD_RELEASE entries */
+	struct changes entries; /* parents before their children */
+	struct buf classes;	/* one enum deletion_class per entry */
+	size_t counted_deletions,
+		old_release_entries; /* approved DATA_LOSS and OLD_RELEASE entries */
 	size_t withheld_deletions;
 	bool content_replaced; /* approved because a deployment has replaced the content */
-	char reason[256];      /* why entries are withheld */
+	char hold_reason[256]; /* why entries are withheld */
 
 	struct filter exempt_filter; /* max_delete_exempt; read when it is first needed */
 	struct walk walk;
 	bool walking;
-	size_t next_root, root_start; /* `root_start` is the current root's position in `entries` */
+	size_t next_root,
+		root_first_entry; /* `root_first_entry` is the current root's position in `entries` */
 	size_t files_in_root, renamed_in_root;
 };
 
@@ -80,16 +82,17 @@ struct transfer {
 	struct pass_result *result;
 	const struct changes *changes; /* the paths that were announced, or found by a comparison */
 
-	struct changes requested;    /* the paths to request from the source, deleted ones first */
-	struct transfer_item *items; /* one for each element of `requested` */
-	struct changes chunk;	     /* the part of `requested` for the next pull */
-	struct changes listed;	     /* the paths that the pulls have listed */
+	struct changes
+		requested_paths;     /* the paths to request from the source, deleted ones first */
+	struct transfer_item *items; /* one for each element of `requested_paths` */
+	struct changes chunk;	     /* the part of `requested_paths` for the next pull */
+	struct changes listed_by_rsync;	    /* the paths that the pulls have listed */
 	struct changes attributes_updated;  /* listed, and rsync changed only their attributes */
 	struct changes skipped_large;	    /* listed, but too large for a pass */
 	struct changes checksum_mismatches; /* files that differ from the source only in checksum */
-	bool hard_links; /* the comparison has found names that must share an inode */
+	bool has_hard_links; /* the comparison has found names that must share an inode */
 	bool top_dir_listed;
-	bool pull_complete; /* the last pull has handled every path that is not in `blocked` */
+	bool pull_complete; /* the last pull has handled every path that is not in `blocked_paths` */
 	bool pull_had_errors;
 
 	/* Results. */
@@ -97,12 +100,12 @@ struct transfer {
 	struct changes deleted;	    /* confirmed deletions, and directories that a file replaces */
 	struct changes moved_files; /* local files that also exist under a new name now */
 	struct changes retry_paths; /* paths to request again */
-	struct changes blocked;	    /* paths that have failed */
-	size_t hidden_by_mount;	    /* paths of the source that a local mount covers */
+	struct changes blocked_paths; /* paths that have failed */
+	size_t paths_under_mounts;    /* paths of the source that a local mount covers */
 	bool path_vanished; /* a requested path has vanished: more changes are on their way */
 
-	struct deletions deletions; /* of `deleted` */
-	struct changes deferred;    /* links and deletions that are left to a later pass */
+	struct deletions deletions;    /* of `deleted` */
+	struct changes deferred_paths; /* links and deletions that are left to a later pass */
 
 	long long started_ns;		    /* from clock_ns(CLOCK_MONOTONIC) */
 	char *real_path;		    /* of the directory; owned */
@@ -119,11 +122,11 @@ struct transfer {
 
 	struct renames renames;
 	struct walk walk;
-	const char *root; /* the path below which `walk` runs; NULL if it is not running */
+	const char *walk_root; /* the path below which `walk` runs; NULL if it is not running */
 	bool adds_files;
-	size_t select_index, expand_index, match_index, seed_index, confirm_index, switch_index,
-		remove_index;
-	size_t add_index, overwrite_index; /* positions in `listed` */
+	size_t select_index, expand_index, rename_match_index, seed_index, confirm_index,
+		switch_index, remove_index;
+	size_t add_index, overwrite_index; /* positions in `listed_by_rsync` */
 };
 
 /* A full pass starts at PASS_SCAN_DIFFERENCES, and a batch of announced paths at PASS_SELECT_PATHS. */
@@ -135,8 +138,8 @@ enum pass_step {
 	PASS_COMPARE_CHECKSUMS,
 	PASS_MERGE_ANNOUNCED_PATHS, /* adds the announced files, which may differ only in content */
 	PASS_SELECT_PATHS,
-	PASS_CLEAR_SNAPSHOT, /* removes the unfinished snapshot of a killed pass */
-	PASS_COPY_SNAPSHOT,  /* creates the new snapshot */
+	PASS_REMOVE_NEW_SNAPSHOT, /* removes the unfinished snapshot of a killed pass */
+	PASS_COPY_SNAPSHOT,	  /* creates the new snapshot */
 	PASS_SEED_STAGING_DIR, /* PASS_SEED_STAGING_DIR, PASS_PULL and PASS_INSTALL repeat for each chunk of paths */
 	PASS_PULL,
 	PASS_INSTALL,
@@ -157,21 +160,21 @@ struct pass {
 	enum pass_step step;
 	bool stopping;
 	bool in_new_snapshot;
-	bool published_partial; /* some paths have failed, but the current snapshot contains all others */
+	bool snapshot_is_partial; /* some paths have failed, but the current snapshot contains all others */
 	bool adopts_local_files;
 	const struct receipts_basis *receipts_basis; /* set if it does */
 	/* files older than this were replicated by an earlier Quorate release; 0 if unknown */
 	int64_t replicated_before;
 	struct buf directory; /* path of the directory that it works on */
 
-	struct changes differences;	 /* found by a comparison */
-	struct changes checksum_files;	 /* files to compare by content */
-	struct walk walk;		 /* for adoption, and then to find the sample */
-	struct replaced_record replaced; /* only if options.missed_since is set */
+	struct changes differences;	       /* found by a comparison */
+	struct changes checksum_files;	       /* files to compare by content */
+	struct walk walk;		       /* for adoption, and then to find the sample */
+	struct replaced_record replaced_files; /* only if options.missed_since is set */
 	unsigned replaced_polls;
-	size_t merge_index;  /* position in options.paths */
-	size_t local_paths;  /* number of local paths, according to the comparison */
-	int64_t compared_at; /* ENTRY_CLOCK before the comparison */
+	size_t merge_index;	 /* position in options.paths */
+	size_t local_path_count; /* number of local paths, according to the comparison */
+	int64_t compared_at;	 /* ENTRY_CLOCK before the comparison */
 	bool top_dir_differs;
 
 	struct install install;

@@ -31,8 +31,9 @@
 
 #define PULL_LIST_BLOCK_SIZE 2048	 /* rsync reads its list in blocks of this size */
 #define PULL_MIN_DISK_SPEED (2ULL << 20) /* lowest assumed disk speed, in bytes per second */
-#define PULL_ASSUMED_SIZE (1ULL << 30)	 /* assumed size, in bytes, if the real one is unknown */
-#define PULL_CHUNK_BYTES (256ULL << 20)	 /* bytes checksummed per run; a larger file gets its own */
+#define PULL_ASSUMED_FILE_BYTES                                                                    \
+	(1ULL << 30)			/* assumed size, in bytes, if the real one is unknown */
+#define PULL_CHUNK_BYTES (256ULL << 20) /* bytes checksummed per run; a larger file gets its own */
 #define PULL_CONNECT_TIMEOUT_S 10
 #define PULL_IO_TIMEOUT_S 60 /* I/O timeout for both ends */
 /* before the source closes an idle connection */
@@ -67,13 +68,13 @@ struct pull {
 	struct pull_options options;
 	const struct pull_ops *ops;
 	void *data;
-	enum pull_run run;
+	enum pull_run current_run;
 	enum outcome outcome; /* of the runs so far */
 	struct child *child;
 	char host[INET_TEXT_MAX + 2]; /* the source; an IPv6 address is in brackets */
 	struct buf argv, environment;
-	const char *secret_warning; /* a likely mistake in secrets_file, or NULL */
-	int work_dir;		    /* rsync's working directory, outside which it cannot write */
+	const char *secret_password_warning; /* a likely mistake in secrets_file, or NULL */
+	int work_dir; /* rsync's working directory, outside which it cannot write */
 	struct buf input;
 	struct rsync_output output;
 	size_t next_checksum_index; /* index of the next path to compare by checksum */
@@ -82,8 +83,8 @@ struct pull {
 
 	bool prewarmed;	   /* the running rsync was started before its list was known */
 	bool unresponsive; /* it is being ended because it has not responded to the list */
-	struct loop_timer renew_timer, response_timer;
-	uint8_t progress[]; /* one enum pull_progress for each path of the list */
+	struct loop_timer idle_restart_timer, response_timer;
+	uint8_t path_states[]; /* one enum pull_progress for each path of the list */
 };
 
 /* The command line ----------------------------------------------------------------------------- */
@@ -139,7 +140,7 @@ static void pull_add_source_args(const struct pull *pull, uint64_t bytes, struct
 		  key ? key : "");
 	/* With the module's configuration, the directory is read-only and served only by the source. */
 	ARGV_ADDF(argv, "--rsync-path=" RSYNC_PROGRAM " --config=%s" RSYNCD_CONF_SUFFIX,
-		  pull->ctx->run_prefix);
+		  pull->ctx->run_file_prefix);
 	ARGV_ADD(argv, "--");
 	ARGV_ADDF(argv, "%s::" RSYNC_MODULE_NAME "/", pull->host);
 }
@@ -157,7 +158,8 @@ static int pull_add_secret(struct pull *pull, const char *path, struct fault *fa
 	}
 	for (char *rest = file.text, *line; (line = strsep(&rest, "\n"));)
 		if (!strncmp(line, user, strlen(user))) {
-			pull->secret_warning = secret_warning(line + strlen(user));
+			pull->secret_password_warning =
+				secret_password_warning(line + strlen(user));
 			ARGV_ADDF(&pull->environment, "RSYNC_PASSWORD=%s", line + strlen(user));
 			return buf_error(&pull->environment);
 		}
@@ -192,7 +194,7 @@ static void pull_add_attribute_args(const struct rsync_config *config, struct bu
 	ARGV_ADD(argv, "--modify-window=-1", "-lptD");
 	/* Excluded local files make directory times differ from the source's. */
 	ARGV_ADD(argv, "--omit-dir-times");
-	if (config->owner)
+	if (config->preserve_owner)
 		ARGV_ADD(argv, "-go", "--numeric-ids");
 	if (config->acls)
 		ARGV_ADD(argv, "--acls");
@@ -216,25 +218,27 @@ static void pull_add_run_args(const struct pull *pull, struct buf *argv)
 	const struct rsync_config *config = pull->ctx->config;
 	const struct pull_options *options = &pull->options;
 
-	if (pull->run == PULL_RUN_LIST_MISSING) {
+	if (pull->current_run == PULL_RUN_LIST_MISSING) {
 		ARGV_ADD(argv, "--list-only", "--delete-missing-args", "--no-implied-dirs");
 		return;
 	}
 	ARGV_ADD(argv, "--force");
 	argv_add_all(argv, words[options->kind]);
-	if (pull->run == PULL_RUN_SUM_SIZES || options->kind != PULL_PATHS) {
+	if (pull->current_run == PULL_RUN_SUM_SIZES || options->kind != PULL_PATHS) {
 		ARGV_ADD(argv, "--dry-run");
 	} else {
 		/* A pass's --temp-dir is relative, because rsync resolves an absolute one four times per file. */
-		ARGV_ADD(argv, options->pass->slot.name ? "--temp-dir=" CHILD_EXTRA_DIR_FD_PATH :
-							  "--temp-dir=" STAGE_TEMP_DIR);
-		if (config->partial)
+		ARGV_ADD(argv, options->pass->large_file_slot.name ?
+				       "--temp-dir=" CHILD_EXTRA_DIR_FD_PATH :
+				       "--temp-dir=" STAGE_TEMP_DIR);
+		if (config->keep_partial_files)
 			ARGV_ADD(argv,
 				 "--partial-dir=" CHILD_EXTRA_DIR_FD_PATH "/" STAGE_PARTIAL_DIR);
 	}
-	if (pull->run == PULL_RUN_BY_CHECKSUM)
+	if (pull->current_run == PULL_RUN_BY_CHECKSUM)
 		ARGV_ADD(argv, "--checksum");
-	if (pull->run == PULL_RUN_BY_MTIME && options->kind == PULL_PATHS && options->max_size) {
+	if (pull->current_run == PULL_RUN_BY_MTIME && options->kind == PULL_PATHS &&
+	    options->max_size) {
 		ARGV_ADDF(argv, "--max-size=%llu", (unsigned long long)options->max_size);
 		ARGV_ADD(argv, "--info=skip1");
 	}
@@ -270,9 +274,9 @@ static int pull_build_argv(struct pull *pull, uint64_t bytes)
 	pull_add_source_args(pull, bytes, argv);
 	/* rsync before 3.5 would prefix a relative destination with its working directory's path. */
 	ARGV_ADDF(argv, CHILD_EXTRA_DIR_FD_PATH "/%s/",
-		  pull->options.kind != PULL_PATHS ? "." :
-		  pull->options.pass->slot.name	   ? STAGE_LARGE_FILE_DIR :
-						     STAGE_PASS_DIR);
+		  pull->options.kind != PULL_PATHS	   ? "." :
+		  pull->options.pass->large_file_slot.name ? STAGE_LARGE_FILE_DIR :
+							     STAGE_PASS_DIR);
 	return buf_error(argv);
 }
 
@@ -283,23 +287,26 @@ static void pull_on_item(const struct rsync_output_item *item, void *data)
 	struct pull *pull = data;
 	const struct changes *paths = pull->options.paths;
 	const struct change *requested = paths ? changes_find(paths, item->path) : NULL;
-	const struct pass_large_file_slot *slot = &pull->options.pass->slot;
+	const struct pass_large_file_slot *slot = &pull->options.pass->large_file_slot;
 	/* Two edits within one tick of the kernel's clock can have the same size and time. */
-	const bool checksum = pull->options.kind == PULL_COMPARE_CHECKSUMS ||
-			      (pull->options.kind == PULL_PATHS && (!slot->name || slot->checksum));
-	const bool compare = checksum && pull->run == PULL_RUN_BY_MTIME &&
-			     item->kind == CHANGE_FILE && !item->needs_transfer && !item->skipped;
+	const bool checksum =
+		pull->options.kind == PULL_COMPARE_CHECKSUMS ||
+		(pull->options.kind == PULL_PATHS && (!slot->name || slot->compare_checksum));
+	const bool compare = checksum && pull->current_run == PULL_RUN_BY_MTIME &&
+			     item->kind == CHANGE_FILE && !item->needs_transfer &&
+			     !item->over_max_size;
 
-	if (pull->run == PULL_RUN_SUM_SIZES) {
+	if (pull->current_run == PULL_RUN_SUM_SIZES) {
 		pull->bytes_needed += item->needs_transfer ? item->size : 0;
 		return;
 	}
 	/* Any other run deletes only what is in the way in the staging directory. */
-	if (requested && (item->kind != CHANGE_DELETED || pull->run == PULL_RUN_LIST_MISSING))
-		pull->progress[requested - paths->items] = compare ? PULL_PATH_LOOKS_EQUAL :
-								     PULL_PATH_HANDLED;
+	if (requested &&
+	    (item->kind != CHANGE_DELETED || pull->current_run == PULL_RUN_LIST_MISSING))
+		pull->path_states[requested - paths->items] = compare ? PULL_PATH_LOOKS_EQUAL :
+									PULL_PATH_HANDLED;
 	pull->checksums_pending = pull->checksums_pending || compare;
-	if (pull->ops->on_item && pull->run != PULL_RUN_LIST_MISSING)
+	if (pull->ops->on_item && pull->current_run != PULL_RUN_LIST_MISSING)
 		pull->ops->on_item(item, pull->data);
 }
 
@@ -309,9 +316,10 @@ static void pull_on_output(bool errors, const char *bytes, size_t length, void *
 
 	loop_timer_clear(&pull->response_timer);
 	rsync_output_feed(&pull->output, errors, bytes, length);
-	if (pull->output.summary_seen && pull->ops->delivered && pull->run == PULL_RUN_BY_MTIME &&
-	    !pull->checksums_pending && !*pull->output.error)
-		pull->ops->delivered(pull->data);
+	if (pull->output.summary_seen && pull->ops->on_files_staged &&
+	    pull->current_run == PULL_RUN_BY_MTIME && !pull->checksums_pending &&
+	    !*pull->output.error)
+		pull->ops->on_files_staged(pull->data);
 }
 
 static void pull_reset_output(struct pull *pull)
@@ -319,7 +327,7 @@ static void pull_reset_output(struct pull *pull)
 	rsync_output_release(&pull->output);
 	rsync_output_init(&pull->output, pull_on_item, pull);
 	pull->output.with_sizes = pull->options.kind == PULL_MEASURE_SIZES ||
-				  pull->run == PULL_RUN_SUM_SIZES;
+				  pull->current_run == PULL_RUN_SUM_SIZES;
 }
 
 /* The runs ------------------------------------------------------------------------------------- */
@@ -376,7 +384,7 @@ static void pull_request_path(struct pull *pull, const char *path)
 static void pull_request_remaining(struct pull *pull)
 {
 	for (size_t i = 0; pull->options.paths && i < pull->options.paths->count; i++)
-		if (pull->progress[i] == PULL_PATH_UNLISTED)
+		if (pull->path_states[i] == PULL_PATH_UNLISTED)
 			pull_request_path(pull, pull->options.paths->items[i].path);
 }
 
@@ -384,21 +392,22 @@ static void pull_request_remaining(struct pull *pull)
 static uint64_t pull_request_chunk(struct pull *pull)
 {
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
-	const int top_fd = pull->options.kind == PULL_PATHS ? pull->options.stage : pull->work_dir;
+	const int top_fd = pull->options.kind == PULL_PATHS ? pull->options.staging_fd :
+							      pull->work_dir;
 	uint64_t bytes = 0;
 
 	for (; pull->checksums_pending && pull->next_checksum_index < pull->options.paths->count;
 	     pull->next_checksum_index++) {
 		const char *path = pull->options.paths->items[pull->next_checksum_index].path;
 
-		if (pull->progress[pull->next_checksum_index] != PULL_PATH_LOOKS_EQUAL)
+		if (pull->path_states[pull->next_checksum_index] != PULL_PATH_LOOKS_EQUAL)
 			continue;
 		if (entry_open(top_fd, path, &e) || !entry_is_file(&e) || !e.st.stx_size) {
-			pull->progress[pull->next_checksum_index] = PULL_PATH_HANDLED;
+			pull->path_states[pull->next_checksum_index] = PULL_PATH_HANDLED;
 		} else if (pull->options.max_size && e.st.stx_size > pull->options.max_size) {
 			pull_on_item(&(struct rsync_output_item){.kind = CHANGE_FILE,
 								 .path = path,
-								 .skipped = true},
+								 .over_max_size = true},
 				     pull);
 		} else if (bytes && bytes + e.st.stx_size > PULL_CHUNK_BYTES) {
 			break;
@@ -417,7 +426,7 @@ static bool pull_fits_on_disk(struct pull *pull)
 	char needed[DISK_SIZE_TEXT_MAX], free[DISK_SIZE_TEXT_MAX];
 
 	trash_make_room(pull->ctx, pull->bytes_needed);
-	free_bytes = disk_free(pull->options.directory);
+	free_bytes = disk_free_bytes(pull->options.directory);
 	if (pull->bytes_needed <= free_bytes)
 		return true;
 	pull->outcome = OUTCOME_DISK_FULL;
@@ -431,22 +440,22 @@ static bool pull_fits_on_disk(struct pull *pull)
 /* Prepares the next run. Returns 1, 0 if the pull is finished, or -ENOMEM. */
 static int pull_prepare_next(struct pull *pull)
 {
-	uint64_t bytes = PULL_ASSUMED_SIZE;
+	uint64_t bytes = PULL_ASSUMED_FILE_BYTES;
 
-	if (!outcome_is_usable(pull->outcome) || pull->run == PULL_RUN_LIST_MISSING)
+	if (!outcome_is_usable(pull->outcome) || pull->current_run == PULL_RUN_LIST_MISSING)
 		return 0;
 	buf_clear(&pull->input);
-	if (pull->run == PULL_RUN_SUM_SIZES) {
+	if (pull->current_run == PULL_RUN_SUM_SIZES) {
 		pull->outcome = OUTCOME_DONE;
-		pull->run = PULL_RUN_BY_MTIME;
+		pull->current_run = PULL_RUN_BY_MTIME;
 		pull_reset_output(pull);
 		pull_request_remaining(pull);
 		if (!pull_fits_on_disk(pull))
-			pull->run = PULL_RUN_LIST_MISSING;
+			pull->current_run = PULL_RUN_LIST_MISSING;
 	} else if ((bytes = pull_request_chunk(pull))) {
-		pull->run = PULL_RUN_BY_CHECKSUM;
-	} else if (pull->outcome != OUTCOME_DONE && pull->ops->failed) {
-		pull->run = PULL_RUN_LIST_MISSING;
+		pull->current_run = PULL_RUN_BY_CHECKSUM;
+	} else if (pull->outcome != OUTCOME_DONE && pull->ops->on_path_failed) {
+		pull->current_run = PULL_RUN_LIST_MISSING;
 		pull_request_remaining(pull);
 	}
 	if (buf_error(&pull->input) || pull_build_argv(pull, bytes))
@@ -460,10 +469,10 @@ static void pull_report_failed(const struct pull *pull)
 
 	/* A full disk ends rsync before it has set the final attributes of directories. */
 	for (size_t i = 0; i < paths->count; i++)
-		if (pull->progress[i] != PULL_PATH_HANDLED ||
+		if (pull->path_states[i] != PULL_PATH_HANDLED ||
 		    (pull->outcome == OUTCOME_DISK_FULL &&
 		     paths->items[i].kind == CHANGE_DIRECTORY))
-			pull->ops->failed(&paths->items[i], pull->data);
+			pull->ops->on_path_failed(&paths->items[i], pull->data);
 }
 
 static void pull_finish(struct pull *pull)
@@ -471,10 +480,10 @@ static void pull_finish(struct pull *pull)
 	const struct pull_ops *ops = pull->ops;
 	void *data = pull->data;
 	struct pull_result result = {.outcome = pull->outcome,
-				     .files = pull->output.files,
-				     .created = pull->output.created};
-	const char *cause = result.outcome == OUTCOME_AUTH && pull->secret_warning ?
-				    pull->secret_warning :
+				     .source_path_count = pull->output.file_count,
+				     .missing_path_count = pull->output.created_count};
+	const char *cause = result.outcome == OUTCOME_AUTH && pull->secret_password_warning ?
+				    pull->secret_password_warning :
 				    pull->output.error;
 	const char *refusal = strstr(cause, "failed to connect to ");
 	char port[32] = "";
@@ -486,7 +495,8 @@ static void pull_finish(struct pull *pull)
 	if (result.outcome != OUTCOME_DONE)
 		(void)snprintf(result.reason, sizeof(result.reason), "%s%s%s%s",
 			       outcome_text(result.outcome), port, *cause ? ": " : "", cause);
-	if (result.outcome != OUTCOME_DONE && outcome_is_usable(result.outcome) && ops->failed)
+	if (result.outcome != OUTCOME_DONE && outcome_is_usable(result.outcome) &&
+	    ops->on_path_failed)
 		pull_report_failed(pull);
 	pull_kill(&pull);
 	ops->done(&result, data);
@@ -543,7 +553,7 @@ static void pull_start_idle_rsync(struct pull *idle)
 
 	idle->prewarmed = true;
 	if (!pull_spawn(idle, &ops, NULL))
-		loop_timer_set(&idle->renew_timer, PULL_IDLE_RESTART_INTERVAL_MS);
+		loop_timer_set(&idle->idle_restart_timer, PULL_IDLE_RESTART_INTERVAL_MS);
 }
 
 static void pull_on_idle_rsync_exit(int status, bool timed_out, void *data)
@@ -551,7 +561,7 @@ static void pull_on_idle_rsync_exit(int status, bool timed_out, void *data)
 	struct pull *idle = data;
 
 	idle->child = NULL;
-	loop_timer_clear(&idle->renew_timer);
+	loop_timer_clear(&idle->idle_restart_timer);
 	if (!idle->prewarmed)
 		pull_start_idle_rsync(idle);
 }
@@ -595,10 +605,10 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 		    struct pull **ret_pull, struct fault *fault)
 {
 	const bool stages = options->kind == PULL_PATHS;
-	const bool snapshot = stages && !options->fetch_replaced &&
+	const bool snapshot = stages && !options->fetch_replaced_list &&
 			      ctx->config->mode == CONFIG_MODE_SNAPSHOT;
 	const size_t path_count = options->paths ? options->paths->count : 0;
-	const uint64_t size = options->pass->slot.size;
+	const uint64_t size = options->pass->large_file_slot.size;
 	struct pull *pull = calloc(1, sizeof(*pull) + path_count);
 	char address[INET_TEXT_MAX];
 	int r = 0;
@@ -608,30 +618,31 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 	*ret_pull = pull;
 	*pull = (struct pull){.ctx = ctx,
 			      .options = *options,
-			      .run = snapshot ? PULL_RUN_SUM_SIZES : PULL_RUN_BY_MTIME,
+			      .current_run = snapshot ? PULL_RUN_SUM_SIZES : PULL_RUN_BY_MTIME,
 			      .work_dir = -1,
 			      .environment = BUF_INIT,
 			      .input = BUF_INIT};
 	(void)snprintf(pull->host, sizeof(pull->host),
 		       options->pass->source.family == AF_INET6 ? "[%s]" : "%s",
 		       inet_host_text(&options->pass->source, address));
-	loop_timer_init(&pull->renew_timer, ctx->loop, pull_restart_idle_rsync, pull);
+	loop_timer_init(&pull->idle_restart_timer, ctx->loop, pull_restart_idle_rsync, pull);
 	loop_timer_init(&pull->response_timer, ctx->loop, pull_reconnect, pull);
 	pull_reset_output(pull);
 	if (!stages)
 		r = trusted_path_open(options->directory, &pull->work_dir, fault);
 	else if (!options->paths) /* an idle rsync starts before the staging directory is opened */
 		r = private_dir_open(options->directory, "", &pull->work_dir, fault);
-	else if ((pull->work_dir = openat(options->stage, "..", O_PATH | O_CLOEXEC)) < 0)
+	else if ((pull->work_dir = openat(options->staging_fd, "..", O_PATH | O_CLOEXEC)) < 0)
 		r = private_dir_fault(options->directory, "", -errno, fault);
 	if (r)
 		return r;
-	if (options->fetch_replaced)
+	if (options->fetch_replaced_list)
 		pull_request_path(pull, REPLACED_RECORD_PATH);
 	pull_request_remaining(pull);
 	/* The sender may compare a whole large file before it sends anything. */
 	if (buf_error(&pull->input) ||
-	    pull_build_argv(pull, stages && !options->max_size && !size ? PULL_ASSUMED_SIZE : size))
+	    pull_build_argv(pull,
+			    stages && !options->max_size && !size ? PULL_ASSUMED_FILE_BYTES : size))
 		return fault_no_memory(fault);
 	return pull_build_environment(pull, fault);
 }
@@ -695,7 +706,7 @@ void pull_kill(struct pull **pull)
 	if (!p)
 		return;
 	child_kill(&p->child);
-	loop_timer_clear(&p->renew_timer);
+	loop_timer_clear(&p->idle_restart_timer);
 	loop_timer_clear(&p->response_timer);
 	buf_release(&p->argv);
 	buf_release(&p->environment);

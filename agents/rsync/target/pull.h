@@ -29,17 +29,17 @@ struct pull_options {
 	enum pull_kind kind;
 	const struct pass_options *pass; /* the source, the slot and the idle rsync; borrowed */
 	const char *directory;		 /* absolute path of the directory, or of a new snapshot */
-	int stage;			 /* PULL_PATHS: descriptor of the staging directory */
-	bool fetch_replaced; /* PULL_PATHS: also fetch the source's record of replaced files */
+	int staging_fd;			 /* PULL_PATHS: descriptor of the staging directory */
+	bool fetch_replaced_list; /* PULL_PATHS: also fetch the source's record of replaced files */
 	const struct changes *paths; /* the list; borrowed until done() */
 	uint64_t max_size;	     /* larger files are skipped; 0: no limit */
 };
 
 struct pull_result {
 	enum outcome outcome;
-	uint64_t files;	  /* PULL_SCAN_DIFFERENCES: paths in the source's directory */
-	uint64_t created; /* number of those paths that are missing on this node */
-	char reason[256]; /* the error, or "" */
+	uint64_t source_path_count;  /* PULL_SCAN_DIFFERENCES: paths in the source's directory */
+	uint64_t missing_path_count; /* number of those paths that are missing on this node */
+	char reason[256];	     /* the error, or "" */
 };
 
 /* Only done() is required. */
@@ -53,13 +53,13 @@ struct pull_ops {
 	 * not compared. All other paths are as after a successful pull, except that a listed one may
 	 * not have been staged.
 	 */
-	void (*failed)(const struct change *change, void *data);
+	void (*on_path_failed)(const struct change *change, void *data);
 
 	/*
 	 * Called when every listed file is staged and none remains to be compared. rsync takes
 	 * another 20 ms to exit, which the installation need not wait for. Not every pull calls it.
 	 */
-	void (*delivered)(void *data);
+	void (*on_files_staged)(void *data);
 
 	/* Called at the end, after the pull has been freed. */
 	void (*done)(const struct pull_result *result, void *data);

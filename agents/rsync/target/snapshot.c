@@ -28,23 +28,23 @@
 #define SNAPSHOT_NAME_MAX 64
 
 struct snapshots {
-	int parent, store;	 /* the directories that contain the link and the snapshots */
-	const char *link;	 /* the link's name; borrowed */
+	int parent_fd, store_fd; /* the directories that contain the link and the snapshots */
+	const char *link_name;	 /* the link's name; borrowed */
 	struct dirent **entries; /* the snapshots, oldest first; owned */
 	int count;
 	int current; /* index of the snapshot that the link names, or -1 */
 };
 
 #define AUTO_SNAPSHOTS CLEANUP(snapshot_close)
-#define SNAPSHOTS_INIT ((struct snapshots){.parent = -1, .store = -1, .current = -1})
+#define SNAPSHOTS_INIT ((struct snapshots){.parent_fd = -1, .store_fd = -1, .current = -1})
 
 static void snapshot_close(struct snapshots *s)
 {
 	for (int i = 0; i < s->count; i++)
 		free(s->entries[i]);
 	free(s->entries);
-	cleanup_close(&s->parent);
-	cleanup_close(&s->store);
+	cleanup_close(&s->parent_fd);
+	cleanup_close(&s->store_fd);
 }
 
 static int snapshot_has_valid_name(const struct dirent *entry)
@@ -67,17 +67,18 @@ static int snapshot_open(const char *directory, struct snapshots *s, struct faul
 {
 	char text[PATH_MAX + 1] = "";
 	const char *slash;
-	int r = trusted_path_open_parent(directory, &s->parent, fault);
+	int r = trusted_path_open_parent(directory, &s->parent_fd, fault);
 
 	if (!r)
-		r = snapshot_open_store(directory, &s->store, fault);
+		r = snapshot_open_store(directory, &s->store_fd, fault);
 	if (r)
 		return r;
-	s->link = strrchr(directory, '/') + 1;
-	s->count = scandirat(s->store, ".", &s->entries, snapshot_has_valid_name, alphasort);
+	s->link_name = strrchr(directory, '/') + 1;
+	s->count = scandirat(s->store_fd, ".", &s->entries, snapshot_has_valid_name, alphasort);
 	if (s->count < 0)
 		return fault_errno(fault, -errno, "cannot list the snapshots of %s", directory);
-	slash = readlinkat(s->parent, s->link, text, PATH_MAX) < 0 ? NULL : strrchr(text, '/');
+	slash = readlinkat(s->parent_fd, s->link_name, text, PATH_MAX) < 0 ? NULL :
+									     strrchr(text, '/');
 	for (int i = 0; slash && i < s->count; i++)
 		if (!strcmp(s->entries[i]->d_name, slash + 1))
 			s->current = i;
@@ -89,12 +90,12 @@ static int snapshot_set_link(const struct snapshots *s, const char *name)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (snapshot_path(s->link, name, &text))
+	if (snapshot_path(s->link_name, name, &text))
 		return -ENOMEM;
-	(void)unlinkat(s->store, "link", 0);
+	(void)unlinkat(s->store_fd, "link", 0);
 	/* The link's target is relative to its final location, not its temporary one. */
-	if (symlinkat(text.data, s->store, "link") < 0 ||
-	    renameat(s->store, "link", s->parent, s->link) < 0)
+	if (symlinkat(text.data, s->store_fd, "link") < 0 ||
+	    renameat(s->store_fd, "link", s->parent_fd, s->link_name) < 0)
 		return -errno;
 	return 0;
 }
@@ -109,23 +110,23 @@ int snapshot_prepare(const char *directory, struct fault *fault)
 
 	if (r)
 		return r;
-	if (fstatat(s.parent, s.link, &st, AT_SYMLINK_NOFOLLOW) < 0)
-		r = errno != ENOENT || (mkdirat(s.store, first, 0755) < 0 && errno != EEXIST) ?
+	if (fstatat(s.parent_fd, s.link_name, &st, AT_SYMLINK_NOFOLLOW) < 0)
+		r = errno != ENOENT || (mkdirat(s.store_fd, first, 0755) < 0 && errno != EEXIST) ?
 			    -errno :
 			    0;
 	else if (S_ISLNK(st.st_mode))
 		return 0;
 	else if (!S_ISDIR(st.st_mode))
 		r = -ENOTDIR;
-	else if (renameat(s.parent, s.link, s.store, first) < 0)
+	else if (renameat(s.parent_fd, s.link_name, s.store_fd, first) < 0)
 		r = -errno;
-	if (!r && !owned_dir_enter(s.store, first, &content))
-		selinux_copy_label(s.store, content, NULL); /* the link inherits it */
+	if (!r && !owned_dir_open_subdir(s.store_fd, first, &content))
+		selinux_copy_label(s.store_fd, content, NULL); /* the link inherits it */
 	if (!r)
 		r = snapshot_set_link(&s, first);
 	/* Inside the snapshots, the trash of mode=live would be copied forever. */
 	if (!r && !private_dir_open(directory, "", &private_dir, NULL))
-		(void)renameat(private_dir, "trash", s.store, ".trash");
+		(void)renameat(private_dir, "trash", s.store_fd, ".trash");
 	return fault_errno(fault, r, "cannot convert %s to a snapshot", directory);
 }
 
@@ -158,8 +159,9 @@ int snapshot_switch(const char *directory, uint64_t generation, struct fault *fa
 	(void)snprintf(name, sizeof(name), "%0*llu.%0*lld", SNAPSHOT_NUMBER_DIGITS,
 		       (unsigned long long)generation, SNAPSHOT_NUMBER_DIGITS,
 		       snapshot_next_number(&s));
-	r = renameat(s.store, SNAPSHOT_NEW_NAME, s.store, name) < 0 ? -errno :
-								      snapshot_set_link(&s, name);
+	r = renameat(s.store_fd, SNAPSHOT_NEW_NAME, s.store_fd, name) < 0 ?
+		    -errno :
+		    snapshot_set_link(&s, name);
 	return fault_errno(fault, r, "cannot switch the current snapshot of %s", directory);
 }
 
@@ -198,7 +200,8 @@ void snapshot_walk_release(struct snapshot_walk *s)
 
 static int snapshot_copy_attributes(const struct snapshot_walk *s, const char *path)
 {
-	static const struct rsync_config all = {.owner = true, .acls = true, .xattrs = true};
+	static const struct rsync_config all = {
+		.preserve_owner = true, .acls = true, .xattrs = true};
 	AUTO_CLOSE int from = -1, to = -1;
 	struct stat st;
 	int r = entry_open_directory(s->top_fd, path, &from);
@@ -223,7 +226,7 @@ static int snapshot_copy_entry(const struct snapshot_walk *s, const struct entry
 		return entry_is_directory(e) ? snapshot_copy_attributes(s, e->path) : 0;
 	r = entry_open_directory(s->successor_fd, s->walk.parent.data, &to);
 	if (!r && (entry_is_directory(e) ? mkdirat(to, e->name, 0700) :
-					   linkat(e->parent, e->name, to, e->name, 0)) < 0)
+					   linkat(e->parent_fd, e->name, to, e->name, 0)) < 0)
 		r = -errno;
 	return r;
 }
@@ -299,7 +302,8 @@ static void snapshot_rescue_open_next(struct snapshot_walk *s, const char *snaps
 		return;
 	for (int i = 1; i < all.count; i++)
 		if (!strcmp(all.entries[i - 1]->d_name, strrchr(snapshot, '/') + 1))
-			(void)owned_dir_enter(all.store, all.entries[i]->d_name, &s->successor_fd);
+			(void)owned_dir_open_subdir(all.store_fd, all.entries[i]->d_name,
+						    &s->successor_fd);
 }
 
 void snapshot_rescue_start(struct snapshot_walk *s, struct install *in, const char *snapshot,
@@ -315,7 +319,7 @@ void snapshot_rescue_start(struct snapshot_walk *s, struct install *in, const ch
 		snapshot_rescue_open_next(s, snapshot);
 	r = trusted_path_open(snapshot, &s->top_fd, NULL);
 	if (r)
-		(void)install_fail(in, "open snapshot", snapshot, r);
+		(void)install_set_error(in, "open snapshot", snapshot, r);
 	/*
 	 * Skip snapshots made by a Quorate release without receipts: every old file version in them
 	 * would look like a local change.
@@ -337,7 +341,7 @@ static void snapshot_rescue_excluded(const struct snapshot_walk *s, const struct
 		return;
 	if (entry_open_with_parents(s->install->top_fd, old->path, s->top_fd, &current) !=
 		    -ENOENT ||
-	    linkat(old->parent, old->name, current.parent, current.name, 0) < 0)
+	    linkat(old->parent_fd, old->name, current.parent_fd, current.name, 0) < 0)
 		(void)install_save_snapshot_conflict(s->install, old);
 }
 
@@ -368,7 +372,7 @@ static void snapshot_rescue_file(const struct snapshot_walk *s, struct entry *ol
 	if (s->pruning && !in->error && !entry_stat(old) &&
 	    !snapshot_contains(s->successor_fd, old) &&
 	    !install_prune_snapshot_file(in, s->top_fd, old))
-		receipts_remove(in->receipts, old);
+		receipts_remove(in->receipts_fd, old);
 }
 
 bool snapshot_rescue_step(struct snapshot_walk *s)
@@ -377,13 +381,14 @@ bool snapshot_rescue_step(struct snapshot_walk *s)
 
 	if (!walk_next(&s->walk)) {
 		if (s->walk.error)
-			(void)install_fail(s->install, "read", "an old snapshot", s->walk.error);
+			(void)install_set_error(s->install, "read", "an old snapshot",
+						s->walk.error);
 		snapshot_walk_release(s);
 		return false;
 	}
 	if (s->walk.is_mount)
-		(void)install_fail(s->install, "prune an old snapshot that contains", old->path,
-				   -EBUSY);
+		(void)install_set_error(s->install, "prune an old snapshot that contains",
+					old->path, -EBUSY);
 	else if (!strcmp(old->path, CONFIG_PRIVATE_DIR))
 		s->walk.descend = false;
 	else if (!entry_is_directory(old))

@@ -69,23 +69,23 @@ struct target_sync {
 
 struct target {
 	const struct daemon_context *ctx;
-	target_callback *on_pass;
+	target_status_callback *on_pass;
 	void *data;
 	struct target_source source;
-	struct target_local_state local;
+	struct target_local_state local_state;
 	enum target_state state;
 	enum target_copy_state copy_state;
 	unsigned due_work; /* bits of enum target_due_work */
-	struct target_sync sync;
+	struct target_sync sync_request;
 
-	struct changes pending;	      /* announced, but not yet part of a pass */
-	struct changes running_paths; /* the paths of the running pass */
-	struct changes deferred;      /* links and deletions that wait (rsync/target/transfer.c) */
-	struct changes blocked;	      /* paths that could not be replicated */
-	bool missed_announcements;    /* paths that `pending` does not list may have changed too */
-	long long missed_since;	      /* pass_options.missed_since for the next full pass */
-	uint64_t latest_sequence;     /* sequence number of the latest change message */
-	uint64_t applied_sequence;    /* sequence number of the last fully applied one */
+	struct changes pending_paths;  /* announced, but not yet part of a pass */
+	struct changes running_paths;  /* the paths of the running pass */
+	struct changes deferred_paths; /* links and deletions that wait (rsync/target/transfer.c) */
+	struct changes blocked_paths;  /* paths that could not be replicated */
+	bool missed_announcements; /* paths that `pending_paths` does not list may have changed too */
+	long long changes_missed_since; /* pass_options.missed_since for the next full pass */
+	uint64_t latest_sequence;	/* sequence number of the latest change message */
+	uint64_t applied_sequence;	/* sequence number of the last fully applied one */
 	/* the value that `applied_sequence` gets if the running pass succeeds */
 	uint64_t running_sequence;
 
@@ -98,8 +98,8 @@ struct target {
 	/* Consecutive passes that failed, left the same paths blocked, deferred, or repaired. */
 	unsigned failures, blocked_passes, deferrals, repair_passes;
 	uint64_t path_count;
-	unsigned sample_round;
-	struct recent_deletions recent_losses, recent_old_releases;
+	unsigned checksum_round;
+	struct recent_deletions recent_deletions, recent_old_releases;
 
 	struct pull *idle_rsync;	 /* an idle rsync for the next batch */
 	struct large_files *large_files; /* NULL with mode=snapshot */
@@ -114,13 +114,13 @@ struct target {
 /* Returns whether finished passes have left paths for later, other than large files. */
 static bool target_has_postponed_paths(const struct target *t)
 {
-	return t->blocked_passes || changes_any(&t->deferred);
+	return t->blocked_passes || changes_has_any(&t->deferred_paths);
 }
 
 static bool target_in_sync(const struct target *t)
 {
 	return t->copy_state != TARGET_COPY_UNCOMPARED &&
-	       t->applied_sequence == t->latest_sequence && !changes_any(&t->pending) &&
+	       t->applied_sequence == t->latest_sequence && !changes_has_any(&t->pending_paths) &&
 	       !target_has_postponed_paths(t) && !large_files_pending(t->large_files) &&
 	       !(t->due_work & TARGET_DUE_FULL_PASS) && !t->repair_passes && !t->failures &&
 	       !t->deletions_held && t->state != TARGET_DIR_REJECTED &&
@@ -142,18 +142,18 @@ static void target_schedule_comparison(struct target *t, enum target_due_work du
 {
 	t->due_work |= due;
 	t->missed_announcements = t->missed_announcements || due == TARGET_DUE_FULL_PASS;
-	if (!t->missed_since)
-		t->missed_since = t->last_in_sync - CLOCK_SKEW_MARGIN_S;
+	if (!t->changes_missed_since)
+		t->changes_missed_since = t->last_in_sync - CLOCK_SKEW_MARGIN_S;
 }
 
 /* Reporting ------------------------------------------------------------------------------------ */
 
 static void target_answer_sync(struct target *t, int error, const char *reason)
 {
-	const struct target_sync sync = t->sync;
+	const struct target_sync sync = t->sync_request;
 	struct fault fault = FAULT_INIT;
 
-	t->sync = (struct target_sync){.stage = TARGET_SYNC_NONE};
+	t->sync_request = (struct target_sync){.stage = TARGET_SYNC_NONE};
 	if (error)
 		(void)fault_set(&fault, FAULT_GENERIC, error, "%s", reason);
 	if (sync.stage != TARGET_SYNC_NONE)
@@ -166,16 +166,17 @@ static void target_update_sync(struct target *t, const struct target_status *sta
 	const bool outstanding = target_has_postponed_paths(t) ||
 				 large_files_pending(t->large_files);
 
-	if (t->sync.stage != TARGET_SYNC_FINISHING)
+	if (t->sync_request.stage != TARGET_SYNC_FINISHING)
 		return;
 	if (status->failing || t->last_result.outcome != OUTCOME_DONE) {
 		target_answer_sync(t, -EIO, status->error);
 	} else if (t->deletions_held) {
 		target_answer_sync(t, -EDQUOT, t->hold_reason);
-	} else if (t->repair_passes || (!outstanding && t->sync.sequence != t->latest_sequence &&
-					t->sync.repeats++ < TARGET_SYNC_REPEATS_MAX)) {
-		t->sync.stage = TARGET_SYNC_WAITING;
-		t->sync.force = false;
+	} else if (t->repair_passes ||
+		   (!outstanding && t->sync_request.sequence != t->latest_sequence &&
+		    t->sync_request.repeats++ < TARGET_SYNC_REPEATS_MAX)) {
+		t->sync_request.stage = TARGET_SYNC_WAITING;
+		t->sync_request.force = false;
 	} else if (!outstanding) {
 		target_answer_sync(t, 0, NULL);
 	}
@@ -192,7 +193,7 @@ static void target_report_status(struct target *t)
 	completed = t->copy_state == TARGET_COPY_COMPARED && status.copy_complete;
 	if (completed) {
 		t->copy_state = TARGET_COPY_COMPLETE;
-		t->local.local_generation = t->source.generation;
+		t->local_state.local_generation = t->source.generation;
 	}
 	t->on_pass(&status, completed, t->data);
 	target_update_sync(t, &status);
@@ -201,7 +202,7 @@ static void target_report_status(struct target *t)
 struct target_status target_get_status(const struct target *t)
 {
 	if (!t)
-		return (struct target_status){.busy = false};
+		return (struct target_status){.pass_running = false};
 
 	const bool rejected = t->state == TARGET_DIR_REJECTED;
 	/* In a busy directory, paths often fail once because they change during the transfer. */
@@ -209,7 +210,7 @@ struct target_status target_get_status(const struct target *t)
 			     t->blocked_passes > 1 || (t->blocked_passes && t->low_space);
 	const struct large_files_status large = large_files_get_status(t->large_files);
 	struct target_status status = {
-		.busy = t->pass != NULL,
+		.pass_running = t->pass != NULL,
 		.copy_complete = !large.pending && (t->copy_state == TARGET_COPY_COMPLETE ||
 						    (t->copy_state == TARGET_COPY_COMPARED &&
 						     !target_has_postponed_paths(t))),
@@ -224,11 +225,11 @@ struct target_status target_get_status(const struct target *t)
 		.sequence = large.pending && large.sequence < t->applied_sequence ?
 				    large.sequence :
 				    t->applied_sequence,
-		.pending = t->pending.count +
-			   (t->pass ? t->running_paths.count : t->deferred.count) +
-			   t->blocked.count + large.pending +
-			   (t->due_work & TARGET_DUE_FULL_PASS || t->pending.needs_full_sync ||
-			    t->comparison_incomplete),
+		.pending_paths = t->pending_paths.count +
+				 (t->pass ? t->running_paths.count : t->deferred_paths.count) +
+				 t->blocked_paths.count + large.pending +
+				 (t->due_work & TARGET_DUE_FULL_PASS ||
+				  t->pending_paths.needs_full_sync || t->comparison_incomplete),
 		.lag = t->out_of_sync_since ? clock_sec(CLOCK_MONOTONIC) - t->out_of_sync_since : 0,
 	};
 
@@ -247,17 +248,17 @@ struct target_status target_get_status(const struct target *t)
 /* Makes the work of the pass due again. Later messages about its paths take precedence. */
 static void target_requeue_paths(struct target *t)
 {
-	changes_add_all(&t->running_paths, &t->pending);
-	changes_move(&t->pending, &t->running_paths);
+	changes_add_all(&t->running_paths, &t->pending_paths);
+	changes_move(&t->pending_paths, &t->running_paths);
 	if (t->options.full_pass)
 		t->due_work |= TARGET_DUE_FULL_PASS;
-	if (t->options.missed_since)
-		t->missed_since = t->options.missed_since;
+	if (t->options.changes_missed_since)
+		t->changes_missed_since = t->options.changes_missed_since;
 }
 
 static void target_on_pass_failed(struct target *t)
 {
-	const bool changed = changes_any(&t->pending);
+	const bool changed = changes_has_any(&t->pending_paths);
 
 	target_requeue_paths(t);
 	(void)snprintf(t->failure_reason, sizeof(t->failure_reason), "%s", t->last_result.reason);
@@ -274,34 +275,34 @@ static void target_on_pass_failed(struct target *t)
 static void target_update_blocked(struct target *t, const struct pass_result *result)
 {
 	struct changes blocked = CHANGES_INIT(0);
-	bool again = t->comparison_incomplete && result->incomplete;
+	bool again = t->comparison_incomplete && result->comparison_incomplete;
 
-	for (size_t i = 0; !t->options.full_pass && i < t->blocked.count; i++) {
-		const struct change *c = &t->blocked.items[i];
+	for (size_t i = 0; !t->options.full_pass && i < t->blocked_paths.count; i++) {
+		const struct change *c = &t->blocked_paths.items[i];
 
 		if (!changes_find(&t->running_paths, c->path) &&
 		    !changes_find_removed_parent(&t->running_paths, c->path))
 			changes_add(&blocked, c->kind, c->path);
 	}
-	if (t->options.full_pass || result->was_full_pass || result->incomplete)
-		t->comparison_incomplete = result->incomplete;
+	if (t->options.full_pass || result->was_full_pass || result->comparison_incomplete)
+		t->comparison_incomplete = result->comparison_incomplete;
 	if (!blocked.count && !t->comparison_incomplete)
 		*t->blocked_reason = '\0';
-	for (size_t i = 0; result->blocked && i < result->blocked->count; i++) {
-		const struct change *c = &result->blocked->items[i];
+	for (size_t i = 0; result->blocked_paths && i < result->blocked_paths->count; i++) {
+		const struct change *c = &result->blocked_paths->items[i];
 
-		again = again || changes_find(&t->blocked, c->path);
+		again = again || changes_find(&t->blocked_paths, c->path);
 		changes_add(&blocked, c->kind, c->path);
 	}
-	changes_move(&t->blocked, &blocked);
+	changes_move(&t->blocked_paths, &blocked);
 	if (result->outcome != OUTCOME_DONE)
 		(void)snprintf(t->blocked_reason, sizeof(t->blocked_reason), "%s", result->reason);
-	t->blocked_passes = changes_any(&t->blocked) || t->comparison_incomplete ?
+	t->blocked_passes = changes_has_any(&t->blocked_paths) || t->comparison_incomplete ?
 				    t->blocked_passes + (again || !t->blocked_passes) :
 				    0;
 	/* Repeating a comparison that keeps missing some paths is left to `interval`. */
 	if (t->blocked_passes && !t->retry_timer.set &&
-	    (t->blocked.count || t->blocked_passes <= TARGET_FAILURES_MAX))
+	    (t->blocked_paths.count || t->blocked_passes <= TARGET_FAILURES_MAX))
 		loop_timer_set(&t->retry_timer, retry_delay_ms(t->blocked_passes));
 	/* The deletions or the trash may have made room. */
 	if (t->blocked_passes && (result->deleted || result->freed_space) && t->low_space)
@@ -313,10 +314,10 @@ static void target_on_pass_succeeded(struct target *t, const struct pass_result 
 	t->failures = 0;
 	target_update_blocked(t, result);
 	changes_clear(&t->running_paths);
-	changes_clear(&t->deferred);
-	if (result->deferred)
-		changes_add_all(&t->deferred, result->deferred);
-	t->deferrals = changes_any(&t->deferred) && t->deferrals < TARGET_DEFERRALS_MAX ?
+	changes_clear(&t->deferred_paths);
+	if (result->deferred_paths)
+		changes_add_all(&t->deferred_paths, result->deferred_paths);
+	t->deferrals = changes_has_any(&t->deferred_paths) && t->deferrals < TARGET_DEFERRALS_MAX ?
 			       t->deferrals + 1 :
 			       0;
 	if (!target_has_postponed_paths(t))
@@ -331,9 +332,9 @@ static void target_on_pass_succeeded(struct target *t, const struct pass_result 
 	if (!t->options.full_pass)
 		return;
 	t->copy_state = TARGET_COPY_COMPARED;
-	t->local.may_have_conflicts = false;
-	t->sample_round++;
-	loop_timer_set(&t->verify_timer, t->ctx->config->interval);
+	t->local_state.may_have_conflicts = false;
+	t->checksum_round++;
+	loop_timer_set(&t->verify_timer, t->ctx->config->full_sync_interval);
 }
 
 /*
@@ -346,7 +347,7 @@ static bool target_check_convergence(struct target *t)
 		return true;
 	t->repair_passes = t->last_result.repaired_entries &&
 					   t->latest_sequence == t->running_sequence &&
-					   !changes_any(&t->running_paths) ?
+					   !changes_has_any(&t->running_paths) ?
 				   t->repair_passes + 1 :
 				   0;
 	if (t->repair_passes)
@@ -365,21 +366,22 @@ static void target_start_next_pass(struct target *t);
 
 static void target_on_pass_done(const struct pass_result *result, void *data)
 {
-	const bool applied = result->outcome == OUTCOME_DONE || result->blocked;
+	const bool applied = result->outcome == OUTCOME_DONE || result->blocked_paths;
 	struct target *t = data;
 
 	t->pass = NULL;
 	t->last_result = *result;
 	t->low_space = result->outcome == OUTCOME_DISK_FULL || (t->low_space && t->blocked_passes);
-	t->last_result.deferred = t->last_result.blocked = NULL;
+	t->last_result.deferred_paths = t->last_result.blocked_paths = NULL;
 	large_files_end_pass(t->large_files, t->options.full_pass && applied);
-	recent_deletions_add(&t->recent_losses, clock_sec(CLOCK_MONOTONIC), result->losses);
+	recent_deletions_add(&t->recent_deletions, clock_sec(CLOCK_MONOTONIC),
+			     result->counted_deletions);
 	recent_deletions_add(&t->recent_old_releases, clock_sec(CLOCK_MONOTONIC),
 			     result->old_release_entries);
-	if (t->options.force)
-		t->recent_losses = t->recent_old_releases = RECENT_DELETIONS_INIT;
-	if (t->sync.stage == TARGET_SYNC_RUNNING)
-		t->sync.stage = TARGET_SYNC_FINISHING;
+	if (t->options.ignore_limits)
+		t->recent_deletions = t->recent_old_releases = RECENT_DELETIONS_INIT;
+	if (t->sync_request.stage == TARGET_SYNC_RUNNING)
+		t->sync_request.stage = TARGET_SYNC_FINISHING;
 	if (t->state != TARGET_RUNNING) { /* another node is the source now, or none is */
 		target_requeue_paths(t);
 	} else {
@@ -401,29 +403,31 @@ static void target_set_options(struct target *t, bool full)
 
 	t->options = (struct pass_options){
 		.full_pass = full,
-		.force = t->sync.stage == TARGET_SYNC_WAITING && t->sync.force,
-		.may_defer = t->failures < TARGET_FAILURES_MAX &&
-			     t->deferrals < TARGET_DEFERRALS_MAX,
+		.ignore_limits = t->sync_request.stage == TARGET_SYNC_WAITING &&
+				 t->sync_request.force,
+		.may_defer_cutover = t->failures < TARGET_FAILURES_MAX &&
+				     t->deferrals < TARGET_DEFERRALS_MAX,
 		.break_hard_links = t->repair_passes != 0,
-		.publish_partial = t->blocked_passes ||
-				   (t->failures && t->last_result.outcome == OUTCOME_PARTIAL),
+		.allow_partial_snapshot =
+			t->blocked_passes ||
+			(t->failures && t->last_result.outcome == OUTCOME_PARTIAL),
 		.low_space = t->low_space,
-		.recent_losses = recent_deletions_sum(&t->recent_losses, now),
+		.recent_deletion_count = recent_deletions_sum(&t->recent_deletions, now),
 		.recent_old_releases = recent_deletions_sum(&t->recent_old_releases, now),
-		.may_have_conflicts = t->local.may_have_conflicts,
+		.may_have_conflicts = t->local_state.may_have_conflicts,
 		.generation = t->source.generation,
-		.local_generation = t->local.local_generation,
+		.local_generation = t->local_state.local_generation,
 		.path_count = t->path_count,
 		.source = t->source.address,
 		.port = t->source.port,
 		.paths = &t->running_paths,
-		.newer_paths = &t->pending,
-		.newer_incomplete = &t->missed_announcements,
-		.blocked = &t->blocked,
-		.missed_since = full ? t->missed_since : 0,
+		.newer_paths = &t->pending_paths,
+		.newer_paths_incomplete = &t->missed_announcements,
+		.blocked_paths = &t->blocked_paths,
+		.changes_missed_since = full ? t->changes_missed_since : 0,
 		.idle_rsync = &t->idle_rsync,
 		.large_files = t->large_files,
-		.sample_round = t->sample_round,
+		.checksum_round = t->checksum_round,
 	};
 }
 
@@ -433,18 +437,18 @@ static void target_start_pass(struct target *t, bool full)
 
 	/* Later messages take precedence. A first failure is often explained by one of them. */
 	if (full || t->due_work & TARGET_DUE_BLOCKED_PATHS || t->blocked_passes == 1)
-		changes_add_all(&t->running_paths, &t->blocked);
-	changes_add_all(&t->running_paths, &t->deferred);
-	changes_add_all(&t->running_paths, &t->pending);
-	changes_clear(&t->pending);
+		changes_add_all(&t->running_paths, &t->blocked_paths);
+	changes_add_all(&t->running_paths, &t->deferred_paths);
+	changes_add_all(&t->running_paths, &t->pending_paths);
+	changes_clear(&t->pending_paths);
 	if (t->running_paths.needs_full_sync)
 		target_schedule_comparison(t, TARGET_DUE_FULL_PASS);
 	target_set_options(t, full || t->running_paths.needs_full_sync);
 	if (t->options.full_pass)
-		t->missed_since = 0;
-	if (t->sync.stage == TARGET_SYNC_WAITING) {
-		t->sync.stage = TARGET_SYNC_RUNNING;
-		t->sync.sequence = t->latest_sequence;
+		t->changes_missed_since = 0;
+	if (t->sync_request.stage == TARGET_SYNC_WAITING) {
+		t->sync_request.stage = TARGET_SYNC_RUNNING;
+		t->sync_request.sequence = t->latest_sequence;
 	}
 	t->due_work = 0;
 	t->missed_announcements = false;
@@ -469,22 +473,22 @@ static void target_start_next_pass(struct target *t)
 {
 	const bool full = t->due_work & (TARGET_DUE_FULL_PASS | TARGET_DUE_VERIFY) ||
 			  t->copy_state == TARGET_COPY_UNCOMPARED ||
-			  t->sync.stage == TARGET_SYNC_WAITING;
+			  t->sync_request.stage == TARGET_SYNC_WAITING;
 
 	if (t->state != TARGET_READY || t->pass) {
 		target_update_lag(t);
 		return;
 	}
-	if (full || changes_any(&t->pending) ||
-	    (t->due_work & TARGET_DUE_BLOCKED_PATHS && t->blocked.count) ||
-	    (t->due_work & TARGET_DUE_DEFERRED_PATHS && t->deferred.count)) {
+	if (full || changes_has_any(&t->pending_paths) ||
+	    (t->due_work & TARGET_DUE_BLOCKED_PATHS && t->blocked_paths.count) ||
+	    (t->due_work & TARGET_DUE_DEFERRED_PATHS && t->deferred_paths.count)) {
 		target_start_pass(t, full);
 	} else {
 		t->due_work = 0;
 		/* After TARGET_DEFERRALS_MAX, paths that wait for a file are retried when that file is. */
-		if (t->deferred.count && !t->defer_timer.set &&
+		if (t->deferred_paths.count && !t->defer_timer.set &&
 		    (t->deferrals || t->last_result.in_grace_period ||
-		     !(t->blocked.count || large_files_pending(t->large_files))))
+		     !(t->blocked_paths.count || large_files_pending(t->large_files))))
 			loop_timer_set(&t->defer_timer, TARGET_DEFER_DELAY_MS);
 		target_set_options(t, false);
 		pass_prewarm_rsync(t->ctx, &t->options);
@@ -539,10 +543,10 @@ static void target_on_large_files_changed(bool overflowed, void *data)
 	target_resume_deferred(t);
 }
 
-int target_start(const struct daemon_context *ctx, target_callback *on_pass, void *data,
+int target_start(const struct daemon_context *ctx, target_status_callback *on_pass, void *data,
 		 struct target **ret_target, struct fault *fault)
 {
-	const size_t limit = (size_t)ctx->config->list_max;
+	const size_t limit = (size_t)ctx->config->max_queued_paths;
 	AUTO_FREE struct target *t = malloc(sizeof(*t));
 
 	if (!t)
@@ -550,7 +554,7 @@ int target_start(const struct daemon_context *ctx, target_callback *on_pass, voi
 	*t = (struct target){.ctx = ctx,
 			     .on_pass = on_pass,
 			     .data = data,
-			     .pending = CHANGES_INIT(limit),
+			     .pending_paths = CHANGES_INIT(limit),
 			     .running_paths = CHANGES_INIT(limit)};
 	loop_timer_init(&t->retry_timer, ctx->loop, target_on_retry_timer, t);
 	loop_timer_init(&t->verify_timer, ctx->loop, target_on_verify_timer, t);
@@ -593,10 +597,10 @@ void target_stop(struct target **target)
 	target_answer_sync(t, -ECANCELED, "sync cancelled: this node is no longer a target");
 	target_unfollow(t);
 	large_files_close(&t->large_files);
-	changes_clear(&t->pending);
+	changes_clear(&t->pending_paths);
 	changes_clear(&t->running_paths);
-	changes_clear(&t->deferred);
-	changes_clear(&t->blocked);
+	changes_clear(&t->deferred_paths);
+	changes_clear(&t->blocked_paths);
 	free(t);
 }
 
@@ -615,10 +619,10 @@ void target_follow(struct target *t, const struct target_source *source,
 	if (!source)
 		return;
 	if (!same) {
-		changes_clear(&t->pending);
-		changes_clear(&t->deferred);
-		changes_clear(&t->blocked);
-		t->local = *local;
+		changes_clear(&t->pending_paths);
+		changes_clear(&t->deferred_paths);
+		changes_clear(&t->blocked_paths);
+		t->local_state = *local;
 		t->copy_state = local->copy_complete ? TARGET_COPY_COMPLETE :
 						       TARGET_COPY_UNCOMPARED;
 		t->latest_sequence = t->applied_sequence = local->sequence;
@@ -642,7 +646,7 @@ void target_notify_changes(struct target *t, const struct message *changes)
 	t->latest_sequence = changes->sequence;
 	/* Pending paths are kept even for a full pass, which compares them by content. */
 	if (!changes->needs_full_sync)
-		message_get_changes(changes, &t->pending);
+		message_get_changes(changes, &t->pending_paths);
 	/* The old and the new name of a renamed file may be in different messages. */
 	if (changes->more_follows)
 		loop_timer_set(&t->defer_timer, TARGET_DEFER_DELAY_MS);
@@ -669,10 +673,10 @@ int target_sync(struct target *target, bool force,
 	if (target->state == TARGET_NO_SOURCE)
 		return fault_set(fault, FAULT_GENERIC, -EAGAIN,
 				 "cannot sync: no source is available");
-	if (target->sync.stage != TARGET_SYNC_NONE)
+	if (target->sync_request.stage != TARGET_SYNC_NONE)
 		return fault_set(fault, FAULT_GENERIC, -EBUSY,
 				 "another sync request is already running");
-	target->sync = (struct target_sync){
+	target->sync_request = (struct target_sync){
 		.stage = TARGET_SYNC_WAITING, .done = done, .data = data, .force = force};
 	target_end_backoff(target);
 	target_start_next_pass(target);
@@ -682,7 +686,7 @@ int target_sync(struct target *target, bool force,
 void target_reload(struct target *target)
 {
 	if (target->verify_timer.set)
-		loop_timer_set(&target->verify_timer, target->ctx->config->interval);
+		loop_timer_set(&target->verify_timer, target->ctx->config->full_sync_interval);
 	/* The new parameters may allow what the old ones refused. */
 	target_end_backoff(target);
 	target_start_next_pass(target);

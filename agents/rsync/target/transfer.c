@@ -58,9 +58,9 @@ void transfer_init(struct pass *p)
 
 void transfer_release(struct transfer *t)
 {
-	changes_clear(&t->requested);
+	changes_clear(&t->requested_paths);
 	changes_clear(&t->chunk);
-	changes_clear(&t->listed);
+	changes_clear(&t->listed_by_rsync);
 	changes_clear(&t->attributes_updated);
 	changes_clear(&t->skipped_large);
 	changes_clear(&t->staged_replacements);
@@ -68,8 +68,8 @@ void transfer_release(struct transfer *t)
 	changes_clear(&t->moved_files);
 	changes_clear(&t->retry_paths);
 	changes_clear(&t->checksum_mismatches);
-	changes_clear(&t->blocked);
-	changes_clear(&t->deferred);
+	changes_clear(&t->blocked_paths);
+	changes_clear(&t->deferred_paths);
 	changes_clear(&t->incomplete_paths);
 	changes_clear(&t->link_targets_in_use);
 	changes_clear(&t->switched_paths);
@@ -95,7 +95,7 @@ void transfer_release(struct transfer *t)
  */
 uint64_t transfer_max_file_size(const struct transfer *t)
 {
-	return t->hard_links && !t->options->low_space ?
+	return t->has_hard_links && !t->options->low_space ?
 		       0 :
 		       large_files_size_threshold(t->options->large_files);
 }
@@ -149,14 +149,14 @@ static const struct rename_origin *renames_take_origin_by_key(struct renames *r,
 
 	for (size_t i = hash_index_first(&r->lookup, hash); i < r->count;
 	     i = hash_index_next(&r->lookup, i)) {
-		if (!r->items[i].key || strcmp(r->items[i].key, key) != 0)
+		if (!r->items[i].path_suffix || strcmp(r->items[i].path_suffix, key) != 0)
 			continue;
 		if (examined++ == RENAME_CANDIDATES_MAX)
 			break;
-		if (in_place && !renames_have_same_parent(r->items[i].root, path, key))
+		if (in_place && !renames_have_same_parent(r->items[i].deleted_root, path, key))
 			continue;
 		hash_index_remove(&r->lookup, hash, i);
-		r->items[i].key = NULL;
+		r->items[i].path_suffix = NULL;
 		return &r->items[i];
 	}
 	return NULL;
@@ -167,9 +167,9 @@ static const struct rename_origin *renames_take_origin(struct renames *r, const 
 						       bool in_place)
 {
 	if (r->indexed_count != r->count) {
-		hash_index_open(&r->lookup, r->count);
+		hash_index_allocate(&r->lookup, r->count);
 		for (size_t i = r->count; i--;)
-			hash_index_add(&r->lookup, hash_text(r->items[i].key), i);
+			hash_index_add(&r->lookup, hash_text(r->items[i].path_suffix), i);
 		r->indexed_count = r->count;
 	}
 	for (const char *key = path;; key += *key == '/') {
@@ -201,17 +201,17 @@ static void transfer_select_path(struct transfer *t, const struct change *c)
 	if (filter_excludes_path(filter, c->path,
 				 gone ? entry_is_directory(&live) : c->kind == CHANGE_DIRECTORY))
 		return;
-	if (r == -EXDEV && (live.parent < 0 || c->kind != CHANGE_FILE)) {
-		t->hidden_by_mount += !gone && live.parent < 0;
+	if (r == -EXDEV && (live.parent_fd < 0 || c->kind != CHANGE_FILE)) {
+		t->paths_under_mounts += !gone && live.parent_fd < 0;
 		return;
 	}
 	if (gone && (r == -ENOENT || r == -ENOTDIR || r == -EBUSY))
 		return;
 	t->adds_files = t->adds_files || (r == -ENOENT && c->kind == CHANGE_FILE);
-	changes_add(&t->requested, c->kind, c->path);
-	if (t->options->slot.renamed_from &&
-	    !entry_open(t->install->top_fd, t->options->slot.renamed_from, &live))
-		renames_add_candidate(&t->renames, t->options->slot.renamed_from, &live);
+	changes_add(&t->requested_paths, c->kind, c->path);
+	if (t->options->large_file_slot.renamed_from &&
+	    !entry_open(t->install->top_fd, t->options->large_file_slot.renamed_from, &live))
+		renames_add_candidate(&t->renames, t->options->large_file_slot.renamed_from, &live);
 }
 
 /*
@@ -229,7 +229,7 @@ static void transfer_expand_path(struct transfer *t, const struct change *c)
 	if ((!renamed && !replaced) || entry_open(t->install->top_fd, c->path, &live))
 		return;
 	if (entry_is_directory(&live)) {
-		t->root = c->path;
+		t->walk_root = c->path;
 		walk_start(&t->walk, t->install->top_fd, c->path, t->ctx->filter);
 	} else if (renamed) {
 		renames_add_candidate(&t->renames, c->path, &live);
@@ -239,13 +239,13 @@ static void transfer_expand_path(struct transfer *t, const struct change *c)
 static void transfer_expand_subtree(struct transfer *t)
 {
 	if (!walk_next_replicated(&t->walk)) {
-		t->root = NULL;
-	} else if (t->requested.items[t->expand_index - 1].kind == CHANGE_DELETED) {
-		renames_add_candidate(&t->renames, t->root, &t->walk.entry);
+		t->walk_root = NULL;
+	} else if (t->requested_paths.items[t->expand_index - 1].kind == CHANGE_DELETED) {
+		renames_add_candidate(&t->renames, t->walk_root, &t->walk.entry);
 	} else {
 		t->walk.descend = false;
-		if (!changes_find(&t->requested, t->walk.entry.path))
-			changes_add(&t->requested, CHANGE_DELETED, t->walk.entry.path);
+		if (!changes_find(&t->requested_paths, t->walk.entry.path))
+			changes_add(&t->requested_paths, CHANGE_DELETED, t->walk.entry.path);
 	}
 }
 
@@ -254,35 +254,35 @@ enum pass_step transfer_select_paths(struct pass *p)
 	struct transfer *t = &p->transfer;
 	const size_t count = t->changes->count;
 
-	if (t->requested.needs_full_sync)
+	if (t->requested_paths.needs_full_sync)
 		return PASS_CONFIRM_DELETIONS;
 	if (count && t->select_index < 2 * count) {
 		const struct change *c = &t->changes->items[t->select_index % count];
 
 		if ((c->kind == CHANGE_DELETED) == (t->select_index++ < count))
 			transfer_select_path(t, c);
-	} else if (t->root) {
+	} else if (t->walk_root) {
 		transfer_expand_subtree(t);
-	} else if (t->expand_index < t->requested.count) {
-		transfer_expand_path(t, &t->requested.items[t->expand_index++]);
+	} else if (t->expand_index < t->requested_paths.count) {
+		transfer_expand_path(t, &t->requested_paths.items[t->expand_index++]);
 	} else if (!t->items) {
-		t->items = calloc(t->requested.count + 1, sizeof(*t->items));
+		t->items = calloc(t->requested_paths.count + 1, sizeof(*t->items));
 		if (!t->items)
-			changes_require_full_sync(&t->requested);
-	} else if (t->renames.count && t->match_index < t->requested.count) {
-		const struct change *c = &t->requested.items[t->match_index++];
+			changes_require_full_sync(&t->requested_paths);
+	} else if (t->renames.count && t->rename_match_index < t->requested_paths.count) {
+		const struct change *c = &t->requested_paths.items[t->rename_match_index++];
 		AUTO_ENTRY struct entry live = ENTRY_INIT;
 
 		if (c->kind == CHANGE_FILE &&
 		    entry_open(t->install->top_fd, c->path, &live) == -ENOENT)
-			t->items[t->match_index - 1].origin =
+			t->items[t->rename_match_index - 1].renamed_from =
 				renames_take_origin(&t->renames, c->path, true);
-	} else if (!t->requested.count) {
+	} else if (!t->requested_paths.count) {
 		return PASS_CONFIRM_DELETIONS;
 	} else if (p->ctx->config->mode != CONFIG_MODE_SNAPSHOT || p->in_new_snapshot) {
 		return PASS_SEED_STAGING_DIR;
 	} else {
-		return p->options.low_space ? PASS_PRUNE_SNAPSHOTS : PASS_CLEAR_SNAPSHOT;
+		return p->options.low_space ? PASS_PRUNE_SNAPSHOTS : PASS_REMOVE_NEW_SNAPSHOT;
 	}
 	return PASS_SELECT_PATHS;
 }
@@ -294,14 +294,16 @@ static void transfer_seed_path(struct transfer *t, const struct change *c,
 {
 	const struct install *in = t->install;
 	AUTO_ENTRY struct entry basis = ENTRY_INIT;
-	const struct rename_origin *matched = TAKE(item->origin);
+	const struct rename_origin *matched = TAKE(item->renamed_from);
 	int r = entry_open(in->top_fd, c->path, &basis);
 
 	if (r == -ENOENT && c->kind == CHANGE_FILE) {
-		item->origin = matched ? matched : renames_take_origin(&t->renames, c->path, false);
-		if (!item->origin || entry_open(in->top_fd, item->origin->path, &basis) ||
-		    !receipts_has(in->receipts, &basis) || entry_has_writer(&basis)) {
-			item->origin = NULL;
+		item->renamed_from = matched ? matched :
+					       renames_take_origin(&t->renames, c->path, false);
+		if (!item->renamed_from ||
+		    entry_open(in->top_fd, item->renamed_from->path, &basis) ||
+		    !receipts_has(in->receipts_fd, &basis) || entry_has_writer(&basis)) {
+			item->renamed_from = NULL;
 			return;
 		}
 	} else if (r || (t->options->break_hard_links && basis.st.stx_nlink > 1)) {
@@ -324,12 +326,12 @@ enum pass_step transfer_seed_staging_dir(struct pass *p)
 	 * With hard_links=yes all paths form one chunk, because rsync recognizes hard links only
 	 * within one run.
 	 */
-	if (t->seed_index >= t->requested.count ||
+	if (t->seed_index >= t->requested_paths.count ||
 	    (t->chunk.count == TRANSFER_CHUNK_PATHS && !t->ctx->config->hard_links))
 		return t->chunk.count ? PASS_PULL : PASS_CONFIRM_DELETIONS;
-	c = &t->requested.items[t->seed_index];
+	c = &t->requested_paths.items[t->seed_index];
 	/* A queued large file would otherwise be transferred twice. */
-	if (c->kind == CHANGE_FILE && t->hard_links && !transfer_max_file_size(t))
+	if (c->kind == CHANGE_FILE && t->has_hard_links && !transfer_max_file_size(t))
 		large_files_forget(t->options->large_files, c->path);
 	transfer_seed_path(t, c, &t->items[t->seed_index++]);
 	changes_add(&t->chunk, c->kind, c->path);
@@ -342,20 +344,21 @@ void transfer_on_listed(const struct rsync_output_item *item, void *data)
 {
 	struct pass *p = data;
 	struct transfer *t = &p->transfer;
-	const struct change *wanted = changes_find(&t->requested, item->path);
+	const struct change *wanted = changes_find(&t->requested_paths, item->path);
 
 	/* rsync deletes only in the staging directory. A slot leaves the parents to other passes. */
-	if (item->kind == CHANGE_DELETED || (t->options->slot.name && item->kind != CHANGE_FILE))
+	if (item->kind == CHANGE_DELETED ||
+	    (t->options->large_file_slot.name && item->kind != CHANGE_FILE))
 		return;
 	t->top_dir_listed = t->top_dir_listed || !*item->path;
-	changes_add(&t->listed, item->kind, item->path);
-	p->paths_done = t->listed.count;
-	if (item->skipped)
+	changes_add(&t->listed_by_rsync, item->kind, item->path);
+	p->paths_done = t->listed_by_rsync.count;
+	if (item->over_max_size)
 		changes_add(&t->skipped_large, item->kind, item->path);
 	if (item->attributes_only)
 		changes_add(&t->attributes_updated, item->kind, item->path);
 	if (wanted && item->needs_transfer)
-		t->items[wanted - t->requested.items].content_sent = true;
+		t->items[wanted - t->requested_paths.items].content_sent = true;
 }
 
 void transfer_on_failed(const struct change *c, void *data)
@@ -368,7 +371,7 @@ void transfer_on_failed(const struct change *c, void *data)
 		c->kind == CHANGE_DELETED && !changes_find(t->options->paths, c->path) &&
 		!entry_open(t->install->top_fd, c->path, &live) && entry_is_directory(&live);
 
-	changes_add(&t->blocked, directory ? CHANGE_DIRECTORY : c->kind, c->path);
+	changes_add(&t->blocked_paths, directory ? CHANGE_DIRECTORY : c->kind, c->path);
 }
 
 /* 4. Install ----------------------------------------------------------------------------------- */
@@ -376,39 +379,40 @@ void transfer_on_failed(const struct change *c, void *data)
 static const struct transfer_item *transfer_item(const struct transfer *t, const char *path)
 {
 	static const struct transfer_item none;
-	const struct change *c = changes_find(&t->requested, path);
+	const struct change *c = changes_find(&t->requested_paths, path);
 
-	return c ? &t->items[c - t->requested.items] : &none;
+	return c ? &t->items[c - t->requested_paths.items] : &none;
 }
 
 /* Returns whether the pulls have shown that the source lacks the requested path. */
 static bool transfer_is_missing(const struct transfer *t, const char *path)
 {
-	return !changes_find(&t->listed, path) && !changes_find(&t->blocked, path);
+	return !changes_find(&t->listed_by_rsync, path) && !changes_find(&t->blocked_paths, path);
 }
 
 /* Returns the deleted local file that a path was probably renamed from, or NULL. */
 static const char *transfer_rename_origin(const struct transfer *t, const char *path)
 {
-	const struct rename_origin *origin = transfer_item(t, path)->origin;
+	const struct rename_origin *origin = transfer_item(t, path)->renamed_from;
 
 	/*
 	 * If the old name still exists on the source, the file was not renamed, and the two names
 	 * must not share an inode.
 	 */
-	return origin && t->pull_complete && transfer_is_missing(t, origin->root) ? origin->path :
-										    NULL;
+	return origin && t->pull_complete && transfer_is_missing(t, origin->deleted_root) ?
+		       origin->path :
+		       NULL;
 }
 
 static void transfer_record_result(struct transfer *t, enum change_kind kind,
 				   const struct entry *live, int result)
 {
 	if (result < 0)
-		changes_add(&t->blocked, kind, live->path);
+		changes_add(&t->blocked_paths, kind, live->path);
 	if (result <= 0)
 		return;
 	t->result->transferred++;
-	if (!live->st.stx_mode && !t->options->full_pass && !t->options->slot.name)
+	if (!live->st.stx_mode && !t->options->full_pass && !t->options->large_file_slot.name)
 		history_record_new_path(t->history, live->path);
 }
 
@@ -421,7 +425,7 @@ static void transfer_install_directory(struct transfer *t, const struct entry *l
 		 * rsync lists the parents of a requested path as directories even if they are
 		 * symbolic links on the source. Only a requested directory changes the type.
 		 */
-		if (changes_has(&t->requested, CHANGE_DIRECTORY, live->path))
+		if (changes_has(&t->requested_paths, CHANGE_DIRECTORY, live->path))
 			changes_add(&t->staged_replacements, CHANGE_DIRECTORY, live->path);
 		return;
 	}
@@ -448,25 +452,25 @@ static void transfer_install_kept_seed(struct transfer *t, const struct entry *s
 				       const struct entry *live)
 {
 	const struct transfer_item *item = transfer_item(t, live->path);
-	const bool intact = t->pull_complete && stage_is_intact(&item->seed, staged);
+	const bool intact = t->pull_complete && stage_seed_is_intact(&item->seed, staged);
 	const char *origin = transfer_rename_origin(t, live->path);
 	int r;
 
 	if (t->pull_had_errors && item->content_sent) {
-		changes_add(&t->blocked, CHANGE_FILE, live->path);
-	} else if (!item->origin) {
+		changes_add(&t->blocked_paths, CHANGE_FILE, live->path);
+	} else if (!item->renamed_from) {
 		const bool updated = changes_find(&t->attributes_updated, live->path);
 
 		if (t->pull_complete || item->seed.had_receipt)
 			install_keep_existing_file(t->install, &item->seed, staged, updated);
 		t->result->transferred += updated;
 		t->result->repaired_entries += updated;
-		(void)unlinkat(staged->parent, staged->name, 0);
+		(void)unlinkat(staged->parent_fd, staged->name, 0);
 	} else if (origin && intact) {
 		r = install_entry(t->install, live->path);
 		t->result->transferred += r > 0;
 		if (r)
-			changes_add(r > 0 ? &t->moved_files : &t->blocked, CHANGE_FILE,
+			changes_add(r > 0 ? &t->moved_files : &t->blocked_paths, CHANGE_FILE,
 				    r > 0 ? origin : live->path);
 	} else {
 		changes_add(&t->retry_paths, CHANGE_FILE, live->path);
@@ -499,7 +503,7 @@ static void transfer_install_file(struct transfer *t, const struct entry *staged
 		if (entry_is_directory(live))
 			changes_add(&t->deleted, CHANGE_FILE, live->path);
 	} else {
-		if (t->options->slot.unannounced ||
+		if (t->options->large_file_slot.unannounced ||
 		    changes_find(&t->checksum_mismatches, live->path))
 			install_revoke_receipt(t->install, staged, live);
 		t->result->repaired_entries +=
@@ -518,21 +522,22 @@ static void transfer_install_path(struct transfer *t, const struct change *c, bo
 	struct install *in = t->install;
 	int r, found;
 
-	if (overwrite != (item->seed.inode && !item->origin && !directory) ||
+	if (overwrite != (item->seed.inode && !item->renamed_from && !directory) ||
 	    filter_excludes_path(in->ctx->filter, c->path, directory) ||
-	    (!directory && changes_find(&t->blocked, c->path)))
+	    (!directory && changes_find(&t->blocked_paths, c->path)))
 		return;
-	r = entry_open(in->stage, c->path, &staged);
+	r = entry_open(in->staging_fd, c->path, &staged);
 	found = entry_open(in->top_fd, c->path, &live);
 	if (changes_find(&t->skipped_large, c->path))
 		transfer_add_large_file(t, &live);
-	else if ((r && t->pull_complete) || (found == -ENOTDIR && t->options->slot.name))
-		changes_add(t->pull_had_errors ? &t->blocked : &t->retry_paths, c->kind, c->path);
+	else if ((r && t->pull_complete) || (found == -ENOTDIR && t->options->large_file_slot.name))
+		changes_add(t->pull_had_errors ? &t->blocked_paths : &t->retry_paths, c->kind,
+			    c->path);
 	else if (r)
 		return;
 	/* its parent is not yet a directory here; it is installed together with that parent */
 	else if (found == -ENOTDIR)
-		receipts_add(in->receipts, &staged);
+		receipts_add(in->receipts_fd, &staged);
 	else if (entry_is_directory(&staged))
 		transfer_install_directory(t, &live);
 	else
@@ -543,10 +548,10 @@ enum pass_step transfer_install(struct pass *p)
 {
 	struct transfer *t = &p->transfer;
 
-	if (t->add_index < t->listed.count) {
-		transfer_install_path(t, &t->listed.items[t->add_index++], false);
-	} else if (t->overwrite_index < t->listed.count) {
-		transfer_install_path(t, &t->listed.items[t->overwrite_index++], true);
+	if (t->add_index < t->listed_by_rsync.count) {
+		transfer_install_path(t, &t->listed_by_rsync.items[t->add_index++], false);
+	} else if (t->overwrite_index < t->listed_by_rsync.count) {
+		transfer_install_path(t, &t->listed_by_rsync.items[t->overwrite_index++], true);
 	} else {
 		if (t->top_dir_listed && t->pull_complete)
 			t->result->transferred += install_directory(t->install, "") > 0;
@@ -566,9 +571,9 @@ enum pass_step transfer_confirm_deletions(struct pass *p)
 	const struct change *c;
 
 	t->deletions.count_local_files = p->adopts_local_files && !p->options.may_have_conflicts;
-	if (t->confirm_index >= t->requested.count)
+	if (t->confirm_index >= t->requested_paths.count)
 		return PASS_CHECK_DELETION_LIMITS;
-	c = &t->requested.items[t->confirm_index++];
+	c = &t->requested_paths.items[t->confirm_index++];
 	if (!transfer_is_missing(t, c->path))
 		return PASS_CONFIRM_DELETIONS;
 	/* The source has changes that it has not announced yet. */
@@ -580,8 +585,9 @@ enum pass_step transfer_confirm_deletions(struct pass *p)
 	 * none of the requested paths: it may have been unmounted. A vanished parent covers the path.
 	 */
 	parent = entry_parent_path(c->path);
-	if ((c->kind == CHANGE_DELETED || t->listed.count) &&
-	    !(parent && changes_find(&t->requested, parent) && transfer_is_missing(t, parent)))
+	if ((c->kind == CHANGE_DELETED || t->listed_by_rsync.count) &&
+	    !(parent && changes_find(&t->requested_paths, parent) &&
+	      transfer_is_missing(t, parent)))
 		changes_add(&t->deleted, CHANGE_DELETED, c->path);
 	return PASS_CONFIRM_DELETIONS;
 }
@@ -613,7 +619,7 @@ enum pass_step transfer_confirm_deletions(struct pass *p)
  * Entries are installed in these rounds, so that a symbolic link is installed after the links that
  * it points to or through.
  */
-enum cutover_round {
+enum cutover_phase {
 	CUTOVER_DIRECTORIES, /* directories that replace a file or a link */
 	CUTOVER_NEW_LINKS,
 	CUTOVER_REMAINING_PATHS,
@@ -664,7 +670,7 @@ static char *cutover_link_destination(const struct transfer *t, const struct ent
 	const char *missing = NULL;
 
 	if (!t->real_path || !entry_is_link(link) ||
-	    readlinkat(link->parent, link->name, text, PATH_MAX) < 0)
+	    readlinkat(link->parent_fd, link->name, text, PATH_MAX) < 0)
 		return NULL;
 	if (*text != '/')
 		buf_addf(&path, "%s/%.*s%s", t->real_path,
@@ -724,7 +730,7 @@ static void cutover_find_unannounced(struct transfer *t)
 {
 	const struct changes *roots = &t->deleted;
 
-	if (!t->options->newer_paths || t->options->force || t->deletions.content_replaced)
+	if (!t->options->newer_paths || t->options->ignore_limits || t->deletions.content_replaced)
 		return;
 	for (size_t i = 0; i < roots->count; i++) {
 		const char *path = roots->items[i].path;
@@ -753,7 +759,7 @@ void transfer_start_cutover(struct transfer *t, const char *directory)
 
 	cutover_find_unannounced(t);
 	changes_clear(&t->history->approved_deletions);
-	changes_add_all(&t->deferred, &t->retry_paths);
+	changes_add_all(&t->deferred_paths, &t->retry_paths);
 	if (!t->staged_replacements.count && !t->deletions.entries.count)
 		return;
 	t->real_path = trusted_path_resolve(directory);
@@ -761,17 +767,17 @@ void transfer_start_cutover(struct transfer *t, const char *directory)
 	for (size_t i = 0; options->newer_paths && i < options->newer_paths->count; i++)
 		if (!entry_open(t->install->top_fd, options->newer_paths->items[i].path, &live))
 			cutover_keep_destination(t, &live);
-	if (options->may_defer && options->newer_paths)
+	if (options->may_defer_cutover && options->newer_paths)
 		cutover_mark_all_incomplete(t, options->newer_paths);
 	cutover_mark_all_incomplete(t, &t->retry_paths);
-	t->expects_more_files = options->may_defer && !t->deletions.content_replaced &&
+	t->expects_more_files = options->may_defer_cutover && !t->deletions.content_replaced &&
 				(t->path_vanished || t->incomplete_paths.count ||
 				 (options->newer_paths && (options->newer_paths->needs_full_sync ||
-							   *options->newer_incomplete)));
+							   *options->newer_paths_incomplete)));
 	cutover_mark_all_incomplete(t, &t->skipped_large);
-	cutover_mark_all_incomplete(t, &t->blocked);
-	if (options->blocked)
-		cutover_mark_all_incomplete(t, options->blocked);
+	cutover_mark_all_incomplete(t, &t->blocked_paths);
+	if (options->blocked_paths)
+		cutover_mark_all_incomplete(t, options->blocked_paths);
 	for (size_t i = 0; (path = large_files_next_pending(options->large_files, &i));)
 		cutover_mark_incomplete(t, path);
 	large = large_files_get_status(options->large_files);
@@ -814,7 +820,7 @@ static bool cutover_in_grace_period(const struct transfer *t, const struct entry
 
 	if (!options->newer_paths || !current || dangling || !strcmp(current, destination))
 		return false;
-	if (options->full_pass || !options->may_defer)
+	if (options->full_pass || !options->may_defer_cutover)
 		cutover_start_grace_period(t, live->path);
 	return cutover_grace_period_lasts(t, live->path);
 }
@@ -837,12 +843,12 @@ static bool cutover_must_wait(struct transfer *t, const struct entry *staged,
 	 * only part of that directory.
 	 */
 	return changes_find(&t->incomplete_paths, destination) ||
-	       (options->may_defer && live->st.stx_mode &&
+	       (options->may_defer_cutover && live->st.stx_mode &&
 		(dangling || options->full_pass || t->expects_more_files));
 }
 
 static void cutover_switch_path(struct transfer *t, const struct change *change,
-				enum cutover_round round)
+				enum cutover_phase round)
 {
 	AUTO_ENTRY struct entry staged = ENTRY_INIT, live = ENTRY_INIT;
 	bool exists;
@@ -857,9 +863,9 @@ static void cutover_switch_path(struct transfer *t, const struct change *change,
 	changes_add(&t->switched_paths, change->kind, change->path);
 	if (entry_is_directory(&live) && deletions_is_path_held(&t->deletions, change->path))
 		return;
-	if (!entry_open(t->install->stage, change->path, &staged) &&
+	if (!entry_open(t->install->staging_fd, change->path, &staged) &&
 	    cutover_must_wait(t, &staged, &live)) {
-		changes_add(&t->deferred, CHANGE_FILE, change->path);
+		changes_add(&t->deferred_paths, CHANGE_FILE, change->path);
 		cutover_mark_incomplete(t, change->path);
 		cutover_keep_destination(t, &live);
 		return;
@@ -886,7 +892,7 @@ static void cutover_defer_broken_link(struct transfer *t, const struct entry *li
 		return;
 	cutover_start_grace_period(t, live->path);
 	changes_add(&t->link_destinations, CHANGE_DIRECTORY, needed);
-	changes_add(&t->deferred, CHANGE_FILE, live->path);
+	changes_add(&t->deferred_paths, CHANGE_FILE, live->path);
 }
 
 /*
@@ -900,13 +906,13 @@ static bool cutover_may_break_link(const struct transfer *t, const char *root)
 		changes_find_topmost_ancestor(&t->link_destinations, root));
 }
 
-static bool cutover_awaits_new_name(const struct transfer *t, const char *root)
+static bool cutover_awaits_rename(const struct transfer *t, const char *root)
 {
 	/* A large file that replaces a directory has not vanished. */
-	if (!t->options->newer_paths || t->options->force || t->deletions.content_replaced ||
-	    changes_find(&t->skipped_large, root))
+	if (!t->options->newer_paths || t->options->ignore_limits ||
+	    t->deletions.content_replaced || changes_find(&t->skipped_large, root))
 		return false;
-	if (!changes_has(&t->requested, CHANGE_DELETED, root))
+	if (!changes_has(&t->requested_paths, CHANGE_DELETED, root))
 		cutover_start_grace_period(t, root);
 	return cutover_grace_period_lasts(t, root);
 }
@@ -928,18 +934,18 @@ static void cutover_remove(struct transfer *t, const char *path)
 	if (!root)
 		return;
 	if (root->kind == CHANGE_DELETED) {
-		if (cutover_awaits_new_name(t, root->path) || t->expects_more_files ||
+		if (cutover_awaits_rename(t, root->path) || t->expects_more_files ||
 		    changes_find_topmost_ancestor(&t->link_targets_in_use, path) ||
 		    cutover_may_break_link(t, root->path) ||
 		    (t->large_files_outstanding && !changes_find(&t->skipped_large, root->path) &&
 		     cutover_is_large_file(t, path)))
-			changes_add(&t->deferred, CHANGE_DELETED, root->path);
+			changes_add(&t->deferred_paths, CHANGE_DELETED, root->path);
 		else if ((r = install_remove(in, path, changes_find(&t->moved_files, path))) > 0)
 			path_times_drop(&t->history->new_paths, path);
 		else if (r)
-			changes_add(&t->blocked, CHANGE_DELETED, root->path);
+			changes_add(&t->blocked_paths, CHANGE_DELETED, root->path);
 	}
-	if (changes_find(&t->deferred, root->path))
+	if (changes_find(&t->deferred_paths, root->path))
 		changes_add(&t->history->approved_deletions, CHANGE_DELETED, path);
 }
 
@@ -951,7 +957,7 @@ enum pass_step transfer_cutover(struct pass *p)
 
 	if (count && t->switch_index < CUTOVER_ROUND_COUNT * count) {
 		cutover_switch_path(t, &t->staged_replacements.items[t->switch_index % count],
-				    (enum cutover_round)(t->switch_index / count));
+				    (enum cutover_phase)(t->switch_index / count));
 		t->switch_index++;
 	} else if (t->searching_links) {
 		t->searching_links = walk_next_replicated(&t->walk);
