@@ -10,6 +10,7 @@
 #define FLOATIP_LABEL_MAX 15 /* the kernel's limit for an address label, in bytes */
 
 #define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct floatip_config, member)
+#define CONFIG_PARAM(kind, member) PARAM_MEMBER(kind, struct floatip_config, member)
 
 #define ALIAS_PARAM(other, current)                                                                \
 	{                                                                                          \
@@ -32,16 +33,14 @@ static const char *const floatip_stop_modes[] = {"release", "leave", NULL};
 
 const struct param floatip_params[] = {
 	{
-		.name = "provider",
-		CONFIG_FIELD(PARAM_CHOICE, provider),
+		CONFIG_PARAM(PARAM_CHOICE, provider),
 		.choices = floatip_provider_names,
 		.required = true,
 		.brief = "cloud provider",
 		.help = "The provider whose API moves the address.",
 	},
 	{
-		.name = "ip",
-		CONFIG_FIELD(PARAM_ADDRESS, ip),
+		CONFIG_PARAM(PARAM_ADDRESS, ip),
 		.unique_group = "address",
 		.required = true,
 		.brief = "the floating IP address",
@@ -52,8 +51,7 @@ const struct param floatip_params[] = {
 			"alias range at Google Cloud (10.0.0.16/28).",
 	},
 	{
-		.name = "mode",
-		CONFIG_FIELD(PARAM_CHOICE, mode),
+		CONFIG_PARAM(PARAM_CHOICE, mode),
 		.choices = floatip_modes,
 		.brief = "kind of address",
 		.help = "floating: a public address.\n\n"
@@ -67,14 +65,12 @@ const struct param floatip_params[] = {
 			"100.64.0.0/10; otherwise floating.",
 	},
 	{
-		.name = "routing_table",
-		CONFIG_FIELD(PARAM_STRING, routing_table),
+		CONFIG_PARAM(PARAM_STRING, routing_table),
 		.brief = "AWS route tables",
 		.help = "Comma-separated IDs of the route tables that contain the route.",
 	},
 	{
-		.name = "route_name",
-		CONFIG_FIELD(PARAM_STRING, route_name),
+		CONFIG_PARAM(PARAM_STRING, route_name),
 		.brief = "name of the Google Cloud route",
 		.help = "The default is derived from the address, for example quorate-10-0-0-7.",
 	},
@@ -239,8 +235,7 @@ const struct param floatip_params[] = {
 			"leave: stop does not use the API, and the next start moves the address.",
 	},
 	{
-		.name = "interface",
-		CONFIG_FIELD(PARAM_STRING, interface),
+		CONFIG_PARAM(PARAM_STRING, interface),
 		.brief = "network interface that gets the address",
 		.help = "start adds the address to this interface as /32 or /128, and stop removes it. "
 			"Needed if the provider does not translate the address. On a server with "
@@ -248,8 +243,7 @@ const struct param floatip_params[] = {
 			"the default is eth0.",
 	},
 	{
-		.name = "iflabel",
-		CONFIG_FIELD(PARAM_STRING, iflabel),
+		CONFIG_PARAM(PARAM_STRING, iflabel),
 		.brief = "label of the address on the interface",
 		.help = "For IPv4: the part of the label after the interface name and colon.",
 	},

@@ -21,8 +21,9 @@ static const char *const read_only[] = {"any", "yes", "no", NULL};
 /* A parameter that is named after its member of struct ipvs_config. */
 #define MEMBER_PARAM(kind, member, default_, brief_, text_, ...)                                   \
 	{                                                                                          \
-		.name = #member, CONFIG_FIELD(kind, member), .default_value = (default_),          \
-		.brief = (brief_), .help = (text_), __VA_ARGS__                                    \
+		PARAM_MEMBER(kind, struct ipvs_config, member),                                    \
+			.default_value = (default_), .brief = (brief_), .help = (text_),           \
+			__VA_ARGS__                                                                \
 	}
 #define SERVICE_KEY_PARAM(...) MEMBER_PARAM(__VA_ARGS__, .unique_group = "service")
 #define RELOADABLE_PARAM(...) MEMBER_PARAM(__VA_ARGS__, .reloadable = true)

@@ -12,6 +12,7 @@
 #include "ocf/call.h"
 
 #define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct mysql_config, member)
+#define CONFIG_PARAM(kind, member) PARAM_MEMBER(kind, struct mysql_config, member)
 #define IGNORED_PARAM(parameter, summary, why)                                                     \
 	.name = (parameter), .type = PARAM_STRING, .support = PARAM_IGNORED,                       \
 	.alias_or_reason = (why), .brief = (summary),                                              \
@@ -34,8 +35,7 @@ static const char *const boolean_choices[] = {"false", "true", NULL};
 
 const struct param mysql_params[] = {
 	{
-		.name = "binary",
-		CONFIG_FIELD(PARAM_PATH, binary),
+		CONFIG_PARAM(PARAM_PATH, binary),
 		.default_value = "/usr/sbin/mariadbd",
 		.brief = "server executable",
 		.help = "Path of mariadbd or mysqld. mysqld_safe is rejected because it would "
@@ -51,8 +51,7 @@ const struct param mysql_params[] = {
 			"If the default does not exist, /etc/my.cnf is used.",
 	},
 	{
-		.name = "datadir",
-		CONFIG_FIELD(PARAM_PATH, datadir),
+		CONFIG_PARAM(PARAM_PATH, datadir),
 		.default_value = "/var/lib/mysql",
 		.unique_group = "datadir",
 		.brief = "data directory",
@@ -62,8 +61,7 @@ const struct param mysql_params[] = {
 			"does not exist, the option file's datadir is used.",
 	},
 	{
-		.name = "user",
-		CONFIG_FIELD(PARAM_STRING, user),
+		CONFIG_PARAM(PARAM_STRING, user),
 		.default_value = "mysql",
 		.brief = "system user of the server",
 		.help = "The server is started as this user, with the user's groups.",
@@ -87,46 +85,40 @@ const struct param mysql_params[] = {
 			"missing." DEFAULT_PATH_NOTE,
 	},
 	{
-		.name = "socket",
-		CONFIG_FIELD(PARAM_PATH, socket),
+		CONFIG_PARAM(PARAM_PATH, socket),
 		.default_value = "/run/mysqld/mysqld.sock",
 		.unique_group = "socket",
 		.brief = "server UNIX socket",
 		.help = "The socket's directory is created if missing, for example after a reboot." DEFAULT_PATH_NOTE,
 	},
 	{
-		.name = "additional_parameters",
-		CONFIG_FIELD(PARAM_STRING, additional_parameters),
+		CONFIG_PARAM(PARAM_STRING, additional_parameters),
 		.brief = "additional server options",
 		.help = "Space-separated options, without quotes. Options that the agent sets "
 			"(--read-only, --skip-slave-start and others) override them.",
 	},
 	{
-		.name = "sql_user",
-		CONFIG_FIELD(PARAM_STRING, sql_user),
+		CONFIG_PARAM(PARAM_STRING, sql_user),
 		.default_value = "root",
 		.brief = "database user of the agent",
 		.help = "The agent runs as root and logs in with UNIX socket authentication, which "
 			"needs no password.",
 	},
 	{
-		.name = "sql_option_file",
-		CONFIG_FIELD(PARAM_SECRET_FILE, sql_option_file),
+		CONFIG_PARAM(PARAM_SECRET_FILE, sql_option_file),
 		.brief = "option file with the agent's credentials",
 		.help = "Use this if socket authentication is unavailable. The file must be owned "
 			"by root, have mode 0600, and set user and password in its [client] "
 			"section.",
 	},
 	{
-		.name = "test_table",
-		CONFIG_FIELD(PARAM_STRING, test_table),
+		CONFIG_PARAM(PARAM_STRING, test_table),
 		.reloadable = true,
 		.brief = "table for the deep health check",
 		.help = "DATABASE.TABLE. A monitor with OCF_CHECK_LEVEL=10 reads one row from it.",
 	},
 	{
-		.name = "node_list",
-		CONFIG_FIELD(PARAM_STRING, node_list),
+		CONFIG_PARAM(PARAM_STRING, node_list),
 		.reloadable = true,
 		.brief = "database nodes",
 		.help = "Space-separated entries of the form NAME[=ADDRESS[:PORT]], such as "
@@ -138,8 +130,7 @@ const struct param mysql_params[] = {
 			" they are empty too.",
 	},
 	{
-		.name = "replication_user",
-		CONFIG_FIELD(PARAM_STRING, replication_user),
+		CONFIG_PARAM(PARAM_STRING, replication_user),
 		.reloadable = true,
 		.brief = "replication user",
 		.help = "Must exist on all nodes with the privileges REPLICATION SLAVE and SLAVE "
@@ -147,8 +138,7 @@ const struct param mysql_params[] = {
 			"positions of the other servers.",
 	},
 	{
-		.name = "replication_passwd",
-		CONFIG_FIELD(PARAM_STRING, replication_passwd),
+		CONFIG_PARAM(PARAM_STRING, replication_passwd),
 		.reloadable = true,
 		.secret = true,
 		.brief = "replication password",
@@ -156,8 +146,7 @@ const struct param mysql_params[] = {
 			"cibsecret. Changes are reloaded without restarting the servers.",
 	},
 	{
-		.name = "replication_passwd_file",
-		CONFIG_FIELD(PARAM_SECRET_FILE, replication_passwd_file),
+		CONFIG_PARAM(PARAM_SECRET_FILE, replication_passwd_file),
 		.reloadable = true,
 		.brief = "file containing the replication password",
 		.help = "Must be owned by root and have mode 0600. The first line is the password, "
@@ -165,15 +154,13 @@ const struct param mysql_params[] = {
 			" ignored. Changing it does not require restarting the servers.",
 	},
 	{
-		.name = "replication_port",
-		CONFIG_FIELD(PARAM_PORT, replication_port),
+		CONFIG_PARAM(PARAM_PORT, replication_port),
 		.default_value = "3306",
 		.brief = "default server port",
 		.help = "Used for node_list entries that specify no port.",
 	},
 	{
-		.name = "replication_require_ssl",
-		CONFIG_FIELD(PARAM_BOOLEAN, replication_require_ssl),
+		CONFIG_PARAM(PARAM_BOOLEAN, replication_require_ssl),
 		.default_value = "false",
 		.brief = "replicate over TLS",
 		.help = "Use TLS for replication and for the agent's connections to other nodes. "
@@ -210,8 +197,7 @@ const struct param mysql_params[] = {
 		.help = "A PEM file.",
 	},
 	{
-		.name = "max_slave_lag",
-		CONFIG_FIELD(PARAM_INTEGER, max_slave_lag),
+		CONFIG_PARAM(PARAM_INTEGER, max_slave_lag),
 		.default_value = "3600",
 		.max = TEN_YEARS_S,
 		.reloadable = true,
@@ -219,8 +205,7 @@ const struct param mysql_params[] = {
 		.help = "The reader attribute of a replica with more lag is set to 0.",
 	},
 	{
-		.name = "evict_outdated_slaves",
-		CONFIG_FIELD(PARAM_BOOLEAN, evict_outdated_slaves),
+		CONFIG_PARAM(PARAM_BOOLEAN, evict_outdated_slaves),
 		.default_value = "false",
 		.reloadable = true,
 		.brief = "restart lagging replicas",
@@ -228,8 +213,7 @@ const struct param mysql_params[] = {
 			"restarts the replica.",
 	},
 	{
-		.name = "reader_attribute",
-		CONFIG_FIELD(PARAM_STRING, reader_attribute),
+		CONFIG_PARAM(PARAM_STRING, reader_attribute),
 		.default_value = "readable",
 		.brief = "node attribute that marks readable servers",
 		.help = "A transient node attribute for the location constraints of reader "
@@ -240,8 +224,7 @@ const struct param mysql_params[] = {
 			"that reads continue during a failover.",
 	},
 	{
-		.name = "rejoin",
-		CONFIG_FIELD(PARAM_CHOICE, rejoin),
+		CONFIG_PARAM(PARAM_CHOICE, rejoin),
 		.choices = rejoin_choices,
 		.default_value = "safe",
 		.reloadable = true,
@@ -255,8 +238,7 @@ const struct param mysql_params[] = {
 			"directory before they are removed.",
 	},
 	{
-		.name = "resync",
-		CONFIG_FIELD(PARAM_CHOICE, resync),
+		CONFIG_PARAM(PARAM_CHOICE, resync),
 		.choices = resync_choices,
 		.default_value = "none",
 		.reloadable = true,
@@ -271,8 +253,7 @@ const struct param mysql_params[] = {
 			"generation), or below DATADIR/.quorate if DATADIR is a mount point.",
 	},
 	{
-		.name = "resync_port",
-		CONFIG_FIELD(PARAM_PORT, resync_port),
+		CONFIG_PARAM(PARAM_PORT, resync_port),
 		.default_value = "4444",
 		.reloadable = true,
 		.brief = "TCP port for full copies",
@@ -280,8 +261,7 @@ const struct param mysql_params[] = {
 			" in node_list. Clients must authenticate with the replication password.",
 	},
 	{
-		.name = "retire_timeout",
-		CONFIG_FIELD(PARAM_DURATION, retire_timeout),
+		CONFIG_PARAM(PARAM_DURATION, retire_timeout),
 		.default_value = "10s",
 		.max = ONE_HOUR_MS,
 		.reloadable = true,
@@ -291,8 +271,7 @@ const struct param mysql_params[] = {
 			"clients get an error, and nothing is committed that the new primary lacks.",
 	},
 	{
-		.name = "ack_timeout",
-		CONFIG_FIELD(PARAM_DURATION, ack_timeout),
+		CONFIG_PARAM(PARAM_DURATION, ack_timeout),
 		.default_value = "10s",
 		.max = ONE_HOUR_MS,
 		.reloadable = true,
@@ -303,8 +282,7 @@ const struct param mysql_params[] = {
 			"little effect. With 0, commits wait until the replica recovers or is stopped.",
 	},
 	{
-		.name = "health_timeout",
-		CONFIG_FIELD(PARAM_DURATION, health_timeout),
+		CONFIG_PARAM(PARAM_DURATION, health_timeout),
 		.default_value = "20s",
 		.max = ONE_HOUR_MS,
 		.reloadable = true,
@@ -315,8 +293,7 @@ const struct param mysql_params[] = {
 			"With 0, the problem is only reported.",
 	},
 	{
-		.name = "commit_probe",
-		CONFIG_FIELD(PARAM_BOOLEAN, commit_probe),
+		CONFIG_PARAM(PARAM_BOOLEAN, commit_probe),
 		.default_value = "true",
 		.reloadable = true,
 		.brief = "test commits on an idle primary",
@@ -325,8 +302,7 @@ const struct param mysql_params[] = {
 			"cannot commit appears to be idle.",
 	},
 	{
-		.name = "write_fence",
-		CONFIG_FIELD(PARAM_BOOLEAN, write_fence),
+		CONFIG_PARAM(PARAM_BOOLEAN, write_fence),
 		.default_value = "true",
 		.reloadable = true,
 		.brief = "stop writes when quorum is lost",

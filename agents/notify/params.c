@@ -8,6 +8,7 @@
 #include "notify/health.h"
 
 #define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct notify_config, member)
+#define CONFIG_PARAM(kind, member) PARAM_MEMBER(kind, struct notify_config, member)
 
 #define ONE_HOUR_MS 3600000
 
@@ -34,15 +35,13 @@ const char *const notify_types[] = {"INSTANCE", "GROUP", NULL};
 
 const struct param notify_params[] = {
 	{
-		.name = "name",
-		CONFIG_FIELD(PARAM_STRING, name),
+		CONFIG_PARAM(PARAM_STRING, name),
 		.required = true,
 		.brief = "name of the VRRP instance or sync group",
 		.help = "The second argument of the notify script.",
 	},
 	{
-		.name = "type",
-		CONFIG_FIELD(PARAM_CHOICE, type),
+		CONFIG_PARAM(PARAM_CHOICE, type),
 		.choices = notify_types,
 		.default_value = "INSTANCE",
 		.brief = "whether name is an instance or a sync group",
@@ -58,8 +57,7 @@ const struct param notify_params[] = {
 	STATE_SCRIPT_PARAMS(notify_fault, NOTIFY_FAULT, "when a mandatory check fails"),
 	STATE_SCRIPT_PARAMS(notify_stop, NOTIFY_STOP, "when the resource stops"),
 	{
-		.name = "track",
-		CONFIG_FIELD(PARAM_STRING, track),
+		CONFIG_PARAM(PARAM_STRING, track),
 		.reloadable = true,
 		.brief = "node attributes of health checks",
 		.help = "Space-separated entries of the form ATTRIBUTE[:WEIGHT[:reverse]]. A check "
@@ -69,8 +67,7 @@ const struct param notify_params[] = {
 			"while it fails. reverse inverts the effect.",
 	},
 	{
-		.name = "priority",
-		CONFIG_FIELD(PARAM_STRING, priority),
+		CONFIG_PARAM(PARAM_STRING, priority),
 		.default_value = "100",
 		.reloadable = true,
 		.brief = "base priority for the notify script",
@@ -78,8 +75,7 @@ const struct param notify_params[] = {
 			"It does not affect placement. The priority of a GROUP is always 0.",
 	},
 	{
-		.name = "nodes",
-		CONFIG_FIELD(PARAM_STRING, nodes),
+		CONFIG_PARAM(PARAM_STRING, nodes),
 		.reloadable = true,
 		.brief = "nodes that run the scripts",
 		.help = "Space-separated node names. If unset, all nodes run the scripts. Use this "
@@ -87,8 +83,7 @@ const struct param notify_params[] = {
 			"that the promoted instance is colocated with.",
 	},
 	{
-		.name = "wait",
-		CONFIG_FIELD(PARAM_DURATION, wait),
+		CONFIG_PARAM(PARAM_DURATION, wait),
 		.default_value = "5s",
 		.max = ONE_HOUR_MS,
 		.reloadable = true,

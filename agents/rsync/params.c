@@ -21,6 +21,7 @@
 #define ONE_DAY_MS 86400000
 
 #define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct rsync_config, member)
+#define CONFIG_PARAM(kind, member) PARAM_MEMBER(kind, struct rsync_config, member)
 
 /* In the order of enum config_mode and enum config_transport. */
 static const char *const rsync_modes[] = {"live", "snapshot", NULL};
@@ -28,8 +29,7 @@ static const char *const rsync_transports[] = {"rsync", "ssh", "tls", NULL};
 
 const struct param rsync_params[] = {
 	{
-		.name = "directory",
-		CONFIG_FIELD(PARAM_PATH, directory),
+		CONFIG_PARAM(PARAM_PATH, directory),
 		.unique_group = "directory",
 		.required = true,
 		.brief = "replicated directory",
@@ -38,16 +38,14 @@ const struct param rsync_params[] = {
 			"0700) are not replicated, nor are the modification times of directories.",
 	},
 	{
-		.name = "network",
-		CONFIG_FIELD(PARAM_ADDRESS, network),
+		CONFIG_PARAM(PARAM_ADDRESS, network),
 		.brief = "replication network",
 		.help = "For example 10.0.0.0/24. Each node serves at its address in this network, "
 			"preferring a Corosync address and avoiding the loopback interface. The "
 			"default is the address of Corosync's ring 0.",
 	},
 	{
-		.name = "port",
-		CONFIG_FIELD(PARAM_PORT, port),
+		CONFIG_PARAM(PARAM_PORT, port),
 		.default_value = "1873",
 		.brief = "TCP port",
 		.help = "The port on which the source listens, or the port of sshd with "
@@ -55,8 +53,7 @@ const struct param rsync_params[] = {
 			"fails and names the other resource.",
 	},
 	{
-		.name = "secrets_file",
-		CONFIG_FIELD(PARAM_SECRET_FILE, secrets_file),
+		CONFIG_PARAM(PARAM_SECRET_FILE, secrets_file),
 		.brief = "shared secret file",
 		.help = "A file owned by root, with mode 0600 and the line \"quorate:SECRET\", "
 			"identical on all nodes. Byte-order marks and CRLF are accepted; spaces and"
@@ -64,8 +61,7 @@ const struct param rsync_params[] = {
 			"owned by another user.",
 	},
 	{
-		.name = "transport",
-		CONFIG_FIELD(PARAM_CHOICE, transport),
+		CONFIG_PARAM(PARAM_CHOICE, transport),
 		.choices = rsync_transports,
 		.default_value = "rsync",
 		.brief = "transport protocol",
@@ -74,8 +70,7 @@ const struct param rsync_params[] = {
 			"sides. ssh: targets log in to the source.",
 	},
 	{
-		.name = "ssh_key_file",
-		CONFIG_FIELD(PARAM_SECRET_FILE, ssh_key_file),
+		CONFIG_PARAM(PARAM_SECRET_FILE, ssh_key_file),
 		.brief = "private key for ssh",
 		.help = "For transport=ssh, which logs in as root and runs rsync with the module's "
 			"configuration. Host keys must already be known. Restrict the public key on"
@@ -84,8 +79,7 @@ const struct param rsync_params[] = {
 			".\".",
 	},
 	{
-		.name = "tls_certificate_file",
-		CONFIG_FIELD(PARAM_PATH, tls_certificate_file),
+		CONFIG_PARAM(PARAM_PATH, tls_certificate_file),
 		.brief = "certificate of this node",
 		.help = "For transport=tls: a PEM file. If the certificate contains the node's "
 			"cluster name or its replication address, targets verify that identity. "
@@ -93,22 +87,19 @@ const struct param rsync_params[] = {
 			"warning.",
 	},
 	{
-		.name = "tls_key_file",
-		CONFIG_FIELD(PARAM_SECRET_FILE, tls_key_file),
+		CONFIG_PARAM(PARAM_SECRET_FILE, tls_key_file),
 		.brief = "private key of this node",
 		.help = "For transport=tls: a PEM file owned by root, with mode 0600.",
 	},
 	{
-		.name = "tls_ca_file",
-		CONFIG_FIELD(PARAM_PATH, tls_ca_file),
+		CONFIG_PARAM(PARAM_PATH, tls_ca_file),
 		.brief = "CA certificate",
 		.help = "For transport=tls: both sides verify their peer against this CA. Anyone "
 			"with one of its certificates can read the directory, unless secrets_file "
 			"is also set.",
 	},
 	{
-		.name = "exclude",
-		CONFIG_FIELD(PARAM_STRING, exclude),
+		CONFIG_PARAM(PARAM_STRING, exclude),
 		.brief = "excluded paths",
 		.help = "Space-separated rsync patterns, such as \"*.tmp /cache/ lost+found/\". A "
 			"leading / anchors a pattern at the top, and a trailing / matches only "
@@ -116,8 +107,7 @@ const struct param rsync_params[] = {
 			"caches and session files.",
 	},
 	{
-		.name = "filter_file",
-		CONFIG_FIELD(PARAM_PATH, filter_file),
+		CONFIG_PARAM(PARAM_PATH, filter_file),
 		.brief = "file of filter rules",
 		.help = "Lines of the form \"- PATTERN\" or \"+ PATTERN\", evaluated before exclude. "
 			"The first match decides. The file must be identical on all nodes.",
@@ -145,8 +135,7 @@ const struct param rsync_params[] = {
 			" rotation. This finds differences that size and time do not show.",
 	},
 	{
-		.name = "debounce",
-		CONFIG_FIELD(PARAM_DURATION, debounce),
+		CONFIG_PARAM(PARAM_DURATION, debounce),
 		.default_value = "50ms",
 		.max = 60000,
 		.reloadable = true,
@@ -165,8 +154,7 @@ const struct param rsync_params[] = {
 		.help = "If more paths change, the targets run a full comparison instead.",
 	},
 	{
-		.name = "max_delete",
-		CONFIG_FIELD(PARAM_INTEGER, max_delete),
+		CONFIG_PARAM(PARAM_INTEGER, max_delete),
 		.default_value = "1000",
 		.max = 1000000000,
 		.reloadable = true,
@@ -177,8 +165,7 @@ const struct param rsync_params[] = {
 			"Renamed files, local files and deleted releases do not count.",
 	},
 	{
-		.name = "max_delete_percent",
-		CONFIG_FIELD(PARAM_INTEGER, max_delete_percent),
+		CONFIG_PARAM(PARAM_INTEGER, max_delete_percent),
 		.default_value = "50",
 		.max = 100,
 		.reloadable = true,
@@ -188,8 +175,7 @@ const struct param rsync_params[] = {
 			"never all paths.",
 	},
 	{
-		.name = "max_delete_exempt",
-		CONFIG_FIELD(PARAM_STRING, max_delete_exempt),
+		CONFIG_PARAM(PARAM_STRING, max_delete_exempt),
 		.default_value = "*.git node_modules",
 		.reloadable = true,
 		.brief = "directories whose cleanup is not limited",
@@ -206,8 +192,7 @@ const struct param rsync_params[] = {
 			" is mounted on it.",
 	},
 	{
-		.name = "conflict_dir",
-		CONFIG_FIELD(PARAM_PATH, conflict_dir),
+		CONFIG_PARAM(PARAM_PATH, conflict_dir),
 		.brief = "conflict store",
 		.help = "Where a target saves local files before it overwrites or deletes them, in "
 			"subdirectories named after the time and generation. The default is "
@@ -216,8 +201,7 @@ const struct param rsync_params[] = {
 			"saved.",
 	},
 	{
-		.name = "conflict_limit",
-		CONFIG_FIELD(PARAM_INTEGER, conflict_limit),
+		CONFIG_PARAM(PARAM_INTEGER, conflict_limit),
 		.default_value = "1024",
 		.max = 1000000000,
 		.reloadable = true,
@@ -228,8 +212,7 @@ const struct param rsync_params[] = {
 			"never deleted automatically.",
 	},
 	{
-		.name = "trash_age",
-		CONFIG_FIELD(PARAM_DURATION, trash_age),
+		CONFIG_PARAM(PARAM_DURATION, trash_age),
 		.default_value = "168h",
 		.max = 3660L * ONE_DAY_MS,
 		.reloadable = true,
@@ -239,8 +222,7 @@ const struct param rsync_params[] = {
 			"full. 0 turns the trash off and empties it.",
 	},
 	{
-		.name = "trash_limit",
-		CONFIG_FIELD(PARAM_INTEGER, trash_limit),
+		CONFIG_PARAM(PARAM_INTEGER, trash_limit),
 		.default_value = "0",
 		.max = 1000000000,
 		.reloadable = true,
@@ -250,8 +232,7 @@ const struct param rsync_params[] = {
 			"first. Each file counts as at least 4 KiB.",
 	},
 	{
-		.name = "mode",
-		CONFIG_FIELD(PARAM_CHOICE, mode),
+		CONFIG_PARAM(PARAM_CHOICE, mode),
 		.choices = rsync_modes,
 		.default_value = "live",
 		.brief = "how a target applies changes",
@@ -269,8 +250,7 @@ const struct param rsync_params[] = {
 		.help = "For mode=snapshot. \"quorate-rsync rollback\" returns to the newest of them.",
 	},
 	{
-		.name = "hooks",
-		CONFIG_FIELD(PARAM_STRING, hooks),
+		CONFIG_PARAM(PARAM_STRING, hooks),
 		.reloadable = true,
 		.brief = "commands for changed paths",
 		.help = "Entries of the form PATTERN => COMMAND, separated by ; or newlines; write "
@@ -280,8 +260,7 @@ const struct param rsync_params[] = {
 			" documentation joins the shared and local parts of a configuration.",
 	},
 	{
-		.name = "hook_timeout",
-		CONFIG_FIELD(PARAM_DURATION, hook_timeout),
+		CONFIG_PARAM(PARAM_DURATION, hook_timeout),
 		.default_value = "60s",
 		.min = 1000,
 		.max = ONE_DAY_MS,
@@ -290,8 +269,7 @@ const struct param rsync_params[] = {
 		.help = "A hook that runs longer is killed and counts as failed.",
 	},
 	{
-		.name = "bwlimit",
-		CONFIG_FIELD(PARAM_INTEGER, bwlimit),
+		CONFIG_PARAM(PARAM_INTEGER, bwlimit),
 		.default_value = "0",
 		.max = 100000000,
 		.reloadable = true,
@@ -317,38 +295,33 @@ const struct param rsync_params[] = {
 			"nodes.",
 	},
 	{
-		.name = "acls",
-		CONFIG_FIELD(PARAM_BOOLEAN, acls),
+		CONFIG_PARAM(PARAM_BOOLEAN, acls),
 		.default_value = "no",
 		.brief = "replicate ACLs",
 		.help = "Like rsync -A. Costs one system call per file.",
 	},
 	{
-		.name = "xattrs",
-		CONFIG_FIELD(PARAM_BOOLEAN, xattrs),
+		CONFIG_PARAM(PARAM_BOOLEAN, xattrs),
 		.default_value = "no",
 		.brief = "replicate extended attributes",
 		.help = "Like rsync -X. Costs several system calls per file.",
 	},
 	{
-		.name = "hard_links",
-		CONFIG_FIELD(PARAM_BOOLEAN, hard_links),
+		CONFIG_PARAM(PARAM_BOOLEAN, hard_links),
 		.default_value = "no",
 		.brief = "replicate hard links",
 		.help = "Like rsync -H. Costs memory in large directories, and a full comparison "
 			"whenever a file with several names changes.",
 	},
 	{
-		.name = "fanotify",
-		CONFIG_FIELD(PARAM_BOOLEAN, fanotify),
+		CONFIG_PARAM(PARAM_BOOLEAN, fanotify),
 		.default_value = "no",
 		.brief = "watch with fanotify",
 		.help = "Use one mark on the filesystem instead of an inotify watch per directory. "
 			"Intended for more than about 50000 directories on a dedicated filesystem.",
 	},
 	{
-		.name = "lag_degraded",
-		CONFIG_FIELD(PARAM_DURATION, lag_degraded),
+		CONFIG_PARAM(PARAM_DURATION, lag_degraded),
 		.default_value = "5min",
 		.max = ONE_DAY_MS,
 		.reloadable = true,
@@ -356,8 +329,7 @@ const struct param rsync_params[] = {
 		.help = "A target that has been out of sync for longer is shown as degraded.",
 	},
 	{
-		.name = "lag_fail",
-		CONFIG_FIELD(PARAM_DURATION, lag_fail),
+		CONFIG_PARAM(PARAM_DURATION, lag_fail),
 		.default_value = "0",
 		.max = ONE_DAY_MS,
 		.reloadable = true,

@@ -3,14 +3,13 @@
 #include "host/script.h"
 #include "track/config.h"
 
-#define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct track_config, member)
+#define CONFIG_PARAM(kind, member) PARAM_MEMBER(kind, struct track_config, member)
 
 #define ONE_DAY_MS 86400000
 
 const struct param track_params[] = {
 	{
-		.name = "script",
-		CONFIG_FIELD(PARAM_STRING, script),
+		CONFIG_PARAM(PARAM_STRING, script),
 		.required = true,
 		.reloadable = true,
 		.brief = "health check command",
@@ -19,8 +18,7 @@ const struct param track_params[] = {
 			"running after it, and its output is discarded.",
 	},
 	{
-		.name = "attribute",
-		CONFIG_FIELD(PARAM_STRING, attribute),
+		CONFIG_PARAM(PARAM_STRING, attribute),
 		.required = true,
 		.unique_group = "attribute",
 		.brief = "node attribute for the result",
@@ -29,8 +27,7 @@ const struct param track_params[] = {
 			"Names that Pacemaker interprets, such as maintenance and standby, are refused.",
 	},
 	{
-		.name = "timeout",
-		CONFIG_FIELD(PARAM_DURATION, timeout),
+		CONFIG_PARAM(PARAM_DURATION, timeout),
 		.default_value = "10s",
 		.min = 1,
 		.max = ONE_DAY_MS,
@@ -42,8 +39,7 @@ const struct param track_params[] = {
 			"longer; otherwise they shorten this limit.",
 	},
 	{
-		.name = "rise",
-		CONFIG_FIELD(PARAM_INTEGER, rise),
+		CONFIG_PARAM(PARAM_INTEGER, rise),
 		.default_value = "1",
 		.min = 1,
 		.max = INT_MAX,
@@ -52,8 +48,7 @@ const struct param track_params[] = {
 		.help = "The attribute changes from 0 to 1 after this many consecutive successes.",
 	},
 	{
-		.name = "fall",
-		CONFIG_FIELD(PARAM_INTEGER, fall),
+		CONFIG_PARAM(PARAM_INTEGER, fall),
 		.default_value = "1",
 		.min = 1,
 		.max = INT_MAX,
@@ -62,8 +57,7 @@ const struct param track_params[] = {
 		.help = "The attribute changes from 1 to 0 after this many consecutive failures.",
 	},
 	{
-		.name = "user",
-		CONFIG_FIELD(PARAM_STRING, user),
+		CONFIG_PARAM(PARAM_STRING, user),
 		.reloadable = true,
 		.brief = "account that runs the script",
 		.help = "A user name, optionally followed by a space and a group name. If unset, the "
@@ -71,8 +65,7 @@ const struct param track_params[] = {
 			" where that account exists, and otherwise as root.",
 	},
 	{
-		.name = "init_fail",
-		CONFIG_FIELD(PARAM_BOOLEAN, init_fail),
+		CONFIG_PARAM(PARAM_BOOLEAN, init_fail),
 		.default_value = "false",
 		.reloadable = true,
 		.brief = "start in the failed state",

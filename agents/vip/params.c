@@ -16,7 +16,7 @@
 #include "vip/routing_text.h"
 #include "vip/snapshot.h"
 
-#define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct vip_config, member)
+#define CONFIG_PARAM(kind, member) PARAM_MEMBER(kind, struct vip_config, member)
 
 #define IGNORED_PARAM(parameter, reason)                                                           \
 	{                                                                                          \
@@ -30,8 +30,7 @@
 
 const struct param vip_params[] = {
 	{
-		.name = "ip",
-		CONFIG_FIELD(PARAM_ADDRESSES, ip),
+		CONFIG_PARAM(PARAM_ADDRESSES, ip),
 		.unique_group = "address",
 		.required = true,
 		.brief = "virtual IP addresses",
@@ -40,8 +39,7 @@ const struct param vip_params[] = {
 			"2001:db8::10/64\". All addresses start, stop and move together.",
 	},
 	{
-		.name = "nic",
-		CONFIG_FIELD(PARAM_STRING, nic),
+		CONFIG_PARAM(PARAM_STRING, nic),
 		.brief = "network interface",
 		.help = "Name or alternative name of the interface to add the addresses to. By "
 			"default, the interface of the connected route that contains the address is "
@@ -50,8 +48,7 @@ const struct param vip_params[] = {
 			"nic=eth0 iflabel=label.",
 	},
 	{
-		.name = "cidr_netmask",
-		CONFIG_FIELD(PARAM_STRING, cidr_netmask),
+		CONFIG_PARAM(PARAM_STRING, cidr_netmask),
 		.brief = "prefix length",
 		.help = "Prefix length (24) or IPv4 netmask (255.255.255.0) for addresses that do not "
 			"specify one. By default, the prefix length of the connected route is used.",
@@ -65,23 +62,20 @@ const struct param vip_params[] = {
 		.help = "Use cidr_netmask instead.",
 	},
 	{
-		.name = "broadcast",
-		CONFIG_FIELD(PARAM_STRING, broadcast),
+		CONFIG_PARAM(PARAM_STRING, broadcast),
 		.brief = "IPv4 broadcast address",
 		.help = "A broadcast address, \"+\" for the highest address of the subnet, or \"-\" "
 			"for none. The default is \"+\", which sets none for /31 and /32.",
 	},
 	{
-		.name = "iflabel",
-		CONFIG_FIELD(PARAM_STRING, iflabel),
+		CONFIG_PARAM(PARAM_STRING, iflabel),
 		.brief = "label for IPv4 addresses",
 		.help = "Label to append to the interface name: iflabel=web on eth0 gives eth0:web. "
 			"The result must not exceed 15 characters. The monitor fails if the label is "
 			"missing.",
 	},
 	{
-		.name = "lvs_support",
-		CONFIG_FIELD(PARAM_BOOLEAN, lvs_support),
+		CONFIG_PARAM(PARAM_BOOLEAN, lvs_support),
 		.default_value = "false",
 		.brief = "the node is also an LVS-DR real server",
 		.help = "Keep the addresses on the loopback interface while they are not active on "
@@ -92,16 +86,14 @@ const struct param vip_params[] = {
 			"lo at start and restores it at stop.",
 	},
 	{
-		.name = "lvs_ipv6_addrlabel",
-		CONFIG_FIELD(PARAM_BOOLEAN, lvs_ipv6_addrlabel),
+		CONFIG_PARAM(PARAM_BOOLEAN, lvs_ipv6_addrlabel),
 		.brief = "do not use the IPv6 addresses as source addresses",
 		.help = "Assign a separate address label (see ip-addrlabel(8)) to the IPv6 addresses, "
 			"so that the kernel does not select them as the source of outgoing "
 			"connections. By default this is done if lvs_support is true.",
 	},
 	{
-		.name = "lvs_ipv6_addrlabel_value",
-		CONFIG_FIELD(PARAM_INTEGER, lvs_ipv6_addrlabel_value),
+		CONFIG_PARAM(PARAM_INTEGER, lvs_ipv6_addrlabel_value),
 		.default_value = "99",
 		.max = 2147483646,
 		.brief = "IPv6 address label",
@@ -109,8 +101,7 @@ const struct param vip_params[] = {
 			"otherwise used on the host.",
 	},
 	{
-		.name = "arp_interval",
-		CONFIG_FIELD(PARAM_INTEGER, arp_interval),
+		CONFIG_PARAM(PARAM_INTEGER, arp_interval),
 		.min = 10,
 		.max = 60000,
 		.reloadable = true,
@@ -120,8 +111,7 @@ const struct param vip_params[] = {
 			"neighbors that ignore changes for a second after a cache update.",
 	},
 	{
-		.name = "arp_count",
-		CONFIG_FIELD(PARAM_INTEGER, arp_count),
+		CONFIG_PARAM(PARAM_INTEGER, arp_count),
 		.default_value = "5",
 		.max = 1000,
 		.reloadable = true,
@@ -132,8 +122,7 @@ const struct param vip_params[] = {
 			"announcements.",
 	},
 	{
-		.name = "arp_count_refresh",
-		CONFIG_FIELD(PARAM_INTEGER, arp_count_refresh),
+		CONFIG_PARAM(PARAM_INTEGER, arp_count_refresh),
 		.default_value = "0",
 		.max = 10,
 		.reloadable = true,
@@ -141,8 +130,7 @@ const struct param vip_params[] = {
 		.help = "How many times each monitor operation announces the addresses again.",
 	},
 	{
-		.name = "arp_bg",
-		CONFIG_FIELD(PARAM_BOOLEAN, arp_bg),
+		CONFIG_PARAM(PARAM_BOOLEAN, arp_bg),
 		.default_value = "true",
 		.reloadable = true,
 		.brief = "repeat announcements in the background",
@@ -153,8 +141,7 @@ const struct param vip_params[] = {
 	IGNORED_PARAM("arp_sender", "the agent sends its own announcements"),
 	IGNORED_PARAM("send_arp_opts", "the agent sends its own announcements"),
 	{
-		.name = "run_arping",
-		CONFIG_FIELD(PARAM_BOOLEAN, run_arping),
+		CONFIG_PARAM(PARAM_BOOLEAN, run_arping),
 		.default_value = "true",
 		.reloadable = true,
 		.brief = "check for IPv4 address conflicts",
@@ -162,8 +149,7 @@ const struct param vip_params[] = {
 			"start if another host uses one of them. The check takes conflict_wait.",
 	},
 	{
-		.name = "nodad",
-		CONFIG_FIELD(PARAM_BOOLEAN, nodad),
+		CONFIG_PARAM(PARAM_BOOLEAN, nodad),
 		.default_value = "false",
 		.reloadable = true,
 		.brief = "skip the check for IPv6 address conflicts",
@@ -172,8 +158,7 @@ const struct param vip_params[] = {
 			"uses the kernel's duplicate address detection, which takes a second or more.",
 	},
 	{
-		.name = "conflict_wait",
-		CONFIG_FIELD(PARAM_DURATION, conflict_wait),
+		CONFIG_PARAM(PARAM_DURATION, conflict_wait),
 		.default_value = "150ms",
 		.max = 10000,
 		.reloadable = true,
@@ -183,8 +168,7 @@ const struct param vip_params[] = {
 			"OCF_CHECK_LEVEL=10 waits equally long.",
 	},
 	{
-		.name = "network_wait",
-		CONFIG_FIELD(PARAM_DURATION, network_wait),
+		CONFIG_PARAM(PARAM_DURATION, network_wait),
 		.default_value = "5s",
 		.max = 60000,
 		.reloadable = true,
@@ -196,39 +180,34 @@ const struct param vip_params[] = {
 			"this time. 0 disables waiting.",
 	},
 	{
-		.name = "noprefixroute",
-		CONFIG_FIELD(PARAM_BOOLEAN, noprefixroute),
+		CONFIG_PARAM(PARAM_BOOLEAN, noprefixroute),
 		.default_value = "false",
 		.brief = "do not add a prefix route",
 		.help = "Prevent the kernel from adding a connected route for the subnet of each "
 			"address.",
 	},
 	{
-		.name = "preferred_lft",
-		CONFIG_FIELD(PARAM_STRING, preferred_lft),
+		CONFIG_PARAM(PARAM_STRING, preferred_lft),
 		.default_value = "forever",
 		.brief = "preferred lifetime of IPv6 addresses",
 		.help = "A number of seconds, or \"forever\". 0 marks the addresses as deprecated: "
 			"they accept connections, but the kernel avoids them as source addresses.",
 	},
 	{
-		.name = "flush_routes",
-		CONFIG_FIELD(PARAM_BOOLEAN, flush_routes),
+		CONFIG_PARAM(PARAM_BOOLEAN, flush_routes),
 		.default_value = "false",
 		.reloadable = true,
 		.brief = "flush the route cache at stop",
 		.help = "Flush the kernel's route cache after removing the addresses.",
 	},
 	{
-		.name = "network_namespace",
-		CONFIG_FIELD(PARAM_STRING, network_namespace),
+		CONFIG_PARAM(PARAM_STRING, network_namespace),
 		.brief = "network namespace",
 		.help = "Name of the network namespace (see ip-netns(8)) in which to manage the "
 			"addresses.",
 	},
 	{
-		.name = "check_link_status",
-		CONFIG_FIELD(PARAM_BOOLEAN, check_link_status),
+		CONFIG_PARAM(PARAM_BOOLEAN, check_link_status),
 		.default_value = "true",
 		.reloadable = true,
 		.brief = "fail if the interface has no carrier",
@@ -236,15 +215,13 @@ const struct param vip_params[] = {
 			"monitor also checks its parent device, such as the one under a VLAN.",
 	},
 	{
-		.name = "proto",
-		CONFIG_FIELD(PARAM_STRING, proto),
+		CONFIG_PARAM(PARAM_STRING, proto),
 		.brief = "routing protocol for interface selection",
 		.help = "When deriving the interface or prefix length from the routes, consider only "
 			"routes of this protocol: kernel, boot, static, dhcp, ra or a number.",
 	},
 	{
-		.name = "table",
-		CONFIG_FIELD(PARAM_INTEGER, table),
+		CONFIG_PARAM(PARAM_INTEGER, table),
 		.min = 1,
 		.max = 4294967295,
 		.brief = "routing table for interface selection",
@@ -252,16 +229,14 @@ const struct param vip_params[] = {
 			"derived. The default is the main table (254).",
 	},
 	{
-		.name = "metric",
-		CONFIG_FIELD(PARAM_INTEGER, metric),
+		CONFIG_PARAM(PARAM_INTEGER, metric),
 		.max = 4294967295,
 		.brief = "route metric for interface selection",
 		.help = "When deriving the interface or prefix length from the routes, consider only "
 			"routes with this metric.",
 	},
 	{
-		.name = "routes",
-		CONFIG_FIELD(PARAM_STRING, routes),
+		CONFIG_PARAM(PARAM_STRING, routes),
 		.brief = "routes to add with the addresses",
 		.help = "Comma-separated routes in ip-route(8) syntax, such as \"198.51.100.0/24 via "
 			"192.0.2.1 table 100, default via 192.0.2.1 table 100\". Supported keywords: "
@@ -272,8 +247,7 @@ const struct param vip_params[] = {
 			"another vip resource on the node also lists remains until both have stopped.",
 	},
 	{
-		.name = "rules",
-		CONFIG_FIELD(PARAM_STRING, rules),
+		CONFIG_PARAM(PARAM_STRING, rules),
 		.brief = "policy routing rules to add with the addresses",
 		.help = "Comma-separated rules in ip-rule(8) syntax, such as \"from 192.0.2.10 table "
 			"100 priority 1000\". Supported keywords: not, from, to, fwmark, iif, oif, "
@@ -283,8 +257,7 @@ const struct param vip_params[] = {
 			"another vip resource on the node also lists remains until both have stopped.",
 	},
 	{
-		.name = "src",
-		CONFIG_FIELD(PARAM_STRING, src),
+		CONFIG_PARAM(PARAM_STRING, src),
 		.brief = "routes that use the address as their source",
 		.help = "Destinations of existing routes in the main table, such as \"default\" or "
 			"\"198.51.100.0/24\", separated by spaces or commas. Start sets the preferred "
@@ -293,8 +266,7 @@ const struct param vip_params[] = {
 			"the source of a route.",
 	},
 	{
-		.name = "kill_connections",
-		CONFIG_FIELD(PARAM_BOOLEAN, kill_connections),
+		CONFIG_PARAM(PARAM_BOOLEAN, kill_connections),
 		.default_value = "false",
 		.reloadable = true,
 		.brief = "close connections at stop",
@@ -304,8 +276,7 @@ const struct param vip_params[] = {
 			"node crash; see tickle_ack. Requires a kernel with CONFIG_INET_DIAG_DESTROY.",
 	},
 	{
-		.name = "tickle_ack",
-		CONFIG_FIELD(PARAM_BOOLEAN, tickle_ack),
+		CONFIG_PARAM(PARAM_BOOLEAN, tickle_ack),
 		.default_value = "false",
 		.brief = "release waiting clients after a failover",
 		.help = "Send TCP tickle ACKs after taking over the addresses, so that clients that are "
@@ -315,8 +286,7 @@ const struct param vip_params[] = {
 			"of connections (at most 7000) through Corosync.",
 	},
 	{
-		.name = "tickle_interval",
-		CONFIG_FIELD(PARAM_DURATION, tickle_interval),
+		CONFIG_PARAM(PARAM_DURATION, tickle_interval),
 		.default_value = "500ms",
 		.min = 100,
 		.max = 60000,
@@ -326,8 +296,7 @@ const struct param vip_params[] = {
 			"may not be released.",
 	},
 	{
-		.name = "unique_clone_address",
-		CONFIG_FIELD(PARAM_BOOLEAN, unique_clone_address),
+		CONFIG_PARAM(PARAM_BOOLEAN, unique_clone_address),
 		.default_value = "false",
 		.brief = "not supported",
 		.help = "Must be false. List all addresses in the ip parameter instead.",

@@ -92,3 +92,6 @@ struct param {
 		offsetof(structure, member) +                                                      \
 		0 * sizeof(char[_Generic(((structure *)0)->member, kind##_FIELD : 1, default       \
 					 : -1)])
+
+/* For a parameter that has the name of its member. Renaming the member renames the parameter. */
+#define PARAM_MEMBER(kind, structure, member) .name = #member, PARAM_FIELD(kind, structure, member)

@@ -7,7 +7,7 @@
 #include "base/fault.h"
 #include "ocf/fence_params.h"
 
-#define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct redfish_config, member)
+#define CONFIG_PARAM(kind, member) PARAM_MEMBER(kind, struct redfish_config, member)
 
 #define SCRIPT_PARAM(row, letter_)                                                                 \
 	{                                                                                          \
@@ -18,24 +18,21 @@
 const struct param redfish_params[] = {
 	FENCE_PARAMS("50", "5", "10"),
 	{
-		.name = "ip",
-		CONFIG_FIELD(PARAM_STRING, ip),
+		CONFIG_PARAM(PARAM_STRING, ip),
 		.short_option = 'a',
 		.brief = "address of the BMC",
 		.help = "The BMC's host name or IP address, optionally followed by :port.",
 	},
 	FENCE_ALIAS_PARAM("ipaddr", "ip"),
 	{
-		.name = "ipport",
-		CONFIG_FIELD(PARAM_PORT, ipport),
+		CONFIG_PARAM(PARAM_PORT, ipport),
 		.short_option = 'u',
 		.default_value = "443",
 		.brief = "the BMC's port",
 		.help = "The TCP port for HTTPS.",
 	},
 	{
-		.name = "username",
-		CONFIG_FIELD(PARAM_STRING, username),
+		CONFIG_PARAM(PARAM_STRING, username),
 		.short_option = 'l',
 		.required = true,
 		.brief = "user on the BMC",
@@ -43,8 +40,7 @@ const struct param redfish_params[] = {
 	},
 	FENCE_ALIAS_PARAM("login", "username"),
 	{
-		.name = "password",
-		CONFIG_FIELD(PARAM_STRING, password),
+		CONFIG_PARAM(PARAM_STRING, password),
 		.short_option = 'p',
 		.secret = true,
 		.brief = "the user's password",
@@ -52,8 +48,7 @@ const struct param redfish_params[] = {
 	},
 	FENCE_ALIAS_PARAM("passwd", "password"),
 	{
-		.name = "password_file",
-		CONFIG_FIELD(PARAM_SECRET_FILE, password_file),
+		CONFIG_PARAM(PARAM_SECRET_FILE, password_file),
 		.brief = "file with the password",
 		.help = "A regular file owned by root, mode 0600, with the password on its first "
 			"line. Quotes and spaces are part of the password; line endings and a "
@@ -62,16 +57,14 @@ const struct param redfish_params[] = {
 	SCRIPT_PARAM("password_script", 'S'),
 	SCRIPT_PARAM("passwd_script", '\0'),
 	{
-		.name = "systems_uri",
-		CONFIG_FIELD(PARAM_STRING, systems_uri),
+		CONFIG_PARAM(PARAM_STRING, systems_uri),
 		.brief = "URI of the system to fence",
 		.help = "For example /redfish/v1/Systems/System.Embedded.1. Required if the BMC "
 			"manages several systems.",
 	},
 	FENCE_ALIAS_PARAM("systems-uri", "systems_uri"),
 	{
-		.name = "redfish_uri",
-		CONFIG_FIELD(PARAM_STRING, redfish_uri),
+		CONFIG_PARAM(PARAM_STRING, redfish_uri),
 		.default_value = "/redfish/v1/",
 		.brief = "URI of the service root",
 		.help = "The resource that links to the systems and sessions.",
@@ -81,21 +74,18 @@ const struct param redfish_params[] = {
 	FENCE_IGNORED_PARAM("ssl_secure", PARAM_BOOLEAN,
 			    "the certificate is verified unless ssl_insecure is set"),
 	{
-		.name = "ssl_insecure",
-		CONFIG_FIELD(PARAM_BOOLEAN, ssl_insecure),
+		CONFIG_PARAM(PARAM_BOOLEAN, ssl_insecure),
 		.brief = "don't verify the BMC's certificate",
 		.help = "An attacker on the network can then read the password. Prefer ca_file.",
 	},
 	{
-		.name = "ca_file",
-		CONFIG_FIELD(PARAM_PATH, ca_file),
+		CONFIG_PARAM(PARAM_PATH, ca_file),
 		.brief = "CA certificates for verifying the BMC",
 		.help = "A PEM file, which may contain the BMC's self-signed certificate. The default is "
 			"the host's trust store (/etc/ssl/certs).",
 	},
 	{
-		.name = "port_as_ip",
-		CONFIG_FIELD(PARAM_BOOLEAN, port_as_ip),
+		CONFIG_PARAM(PARAM_BOOLEAN, port_as_ip),
 		.brief = "plug is the address of the BMC",
 		.help = "Lets one device fence several nodes: map each node to the address of its "
 			"BMC in pcmk_host_map.",
