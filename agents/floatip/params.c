@@ -6,7 +6,6 @@
 #include "base/fault.h"
 #include "floatip/config.h"
 
-#define ONE_DAY_MS 86400000
 #define FLOATIP_LABEL_MAX 15 /* the kernel's limit for an address label, in bytes */
 
 #define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct floatip_config, member)

@@ -8,8 +8,6 @@
 #include "base/fault.h"
 #include "ipvs/config.h"
 
-#define ONE_DAY_MS 86400000
-
 #define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct ipvs_config, member)
 
 static const char *const protocols[] = {"tcp", "udp", "sctp", NULL};

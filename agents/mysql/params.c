@@ -25,7 +25,6 @@
 #define DEFAULT_PATH_NOTE                                                                          \
 	" On a host without /etc/mysql/my.cnf, the default follows the server's configuration."
 
-#define ONE_HOUR_MS 3600000
 #define TEN_YEARS_S 315360000
 
 /* In the order of the enums in config.h. */

@@ -10,8 +10,6 @@
 #define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct notify_config, member)
 #define CONFIG_PARAM(kind, member) PARAM_MEMBER(kind, struct notify_config, member)
 
-#define ONE_HOUR_MS 3600000
-
 #define SCRIPT_PARAMS(parameter, command_field, user_field, when, arguments)                       \
 	{                                                                                          \
 		.name = #parameter,                                                                \

@@ -18,8 +18,6 @@
 #include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
 
-#define ONE_DAY_MS 86400000
-
 #define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct rsync_config, member)
 #define CONFIG_PARAM(kind, member) PARAM_MEMBER(kind, struct rsync_config, member)
 

@@ -5,8 +5,6 @@
 
 #define CONFIG_PARAM(kind, member) PARAM_MEMBER(kind, struct track_config, member)
 
-#define ONE_DAY_MS 86400000
-
 const struct param track_params[] = {
 	{
 		CONFIG_PARAM(PARAM_STRING, script),

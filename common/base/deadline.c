@@ -11,17 +11,17 @@ long long clock_ns(clockid_t clock)
 	struct timespec now;
 
 	(void)clock_gettime(clock, &now);
-	return now.tv_sec * 1000000000LL + now.tv_nsec;
+	return now.tv_sec * NS_PER_SEC + now.tv_nsec;
 }
 
 long long clock_ms(clockid_t clock)
 {
-	return clock_ns(clock) / 1000000;
+	return clock_ns(clock) / NS_PER_MS;
 }
 
 long long clock_sec(clockid_t clock)
 {
-	return clock_ns(clock) / 1000000000;
+	return clock_ns(clock) / NS_PER_SEC;
 }
 
 struct deadline deadline_in(long long milliseconds)
@@ -29,7 +29,7 @@ struct deadline deadline_in(long long milliseconds)
 	const long long now = clock_ns(CLOCK_MONOTONIC);
 	long long length, at;
 
-	if (__builtin_mul_overflow(milliseconds, 1000000LL, &length) ||
+	if (__builtin_mul_overflow(milliseconds, NS_PER_MS, &length) ||
 	    __builtin_add_overflow(now, length, &at))
 		at = milliseconds < 0 ? now : LLONG_MAX;
 	return (struct deadline){.at_ns = at};
@@ -53,7 +53,7 @@ int deadline_left(const struct deadline *deadline)
 
 	if (left <= 0)
 		return 0;
-	left = (left + 999999) / 1000000;
+	left = (left + NS_PER_MS - 1) / NS_PER_MS;
 	return left > INT_MAX ? INT_MAX : (int)left;
 }
 

@@ -11,6 +11,9 @@
 #include <stdbool.h>
 #include <time.h>
 
+#define NS_PER_MS 1000000LL
+#define NS_PER_SEC 1000000000LL
+
 struct deadline {
 	long long at_ns; /* nanoseconds of CLOCK_MONOTONIC */
 };

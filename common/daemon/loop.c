@@ -17,8 +17,6 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 
-#define LOOP_NS_PER_SECOND 1000000000LL
-
 struct loop_watch {
 	void (*on_ready)(int, short, void *); /* NULL if the descriptor is not watched */
 	void *data;
@@ -85,8 +83,8 @@ static void loop_schedule_stall_check(void *data)
 static void loop_arm_timerfd(const struct loop *loop)
 {
 	const long long due = loop->timers ? loop->timers->due : 0;
-	const struct itimerspec when = {.it_value = {.tv_sec = due / LOOP_NS_PER_SECOND,
-						     .tv_nsec = due % LOOP_NS_PER_SECOND}};
+	const struct itimerspec when = {
+		.it_value = {.tv_sec = due / NS_PER_SEC, .tv_nsec = due % NS_PER_SEC}};
 
 	(void)timerfd_settime(loop->timer_fd, TFD_TIMER_ABSTIME, &when, NULL);
 }

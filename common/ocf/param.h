@@ -35,6 +35,8 @@
 
 #define PARAM_UNSET LONG_MIN
 #define PARAM_UNSET_CHOICE (-1)
+#define ONE_HOUR_MS 3600000
+#define ONE_DAY_MS 86400000
 
 enum param_type {
 	PARAM_STRING,

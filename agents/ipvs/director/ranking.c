@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 #include "base/buf.h"
+#include "base/deadline.h"
 #include "base/hash.h"
 #include "ipvs/director/generation.h"
 

@@ -22,8 +22,6 @@
 
 /* Status reports ------------------------------------------------------------------------------- */
 
-#define STATUS_NS_PER_SEC 1000000000LL
-
 static const char *status_state_name(bool known, bool alive)
 {
 	return !known ? "unknown" : alive ? "alive" : "dead";
@@ -38,7 +36,7 @@ static int status_effective_weight(const struct plan_server *server,
 /* Formats the time elapsed as "04:05:06" or "3d 04:05:06". */
 static const char *status_format_age(long long since, char text[32])
 {
-	const long long age = (clock_ns(CLOCK_MONOTONIC) - since) / STATUS_NS_PER_SEC;
+	const long long age = (clock_ns(CLOCK_MONOTONIC) - since) / NS_PER_SEC;
 	char days[16] = "";
 
 	if (age >= 86400)
@@ -160,22 +158,21 @@ static json_t *status_json_server(const struct generation *generation, size_t id
 			checks,
 			status_json_check(&generation->plan.checks[server->check_indices[i]],
 					  &generation->results[server->check_indices[i]]));
-	return json_pack(
-		"{s:s, s:s*, s:b, s:s, s:I, s:s, s:s, s:s, s:b, s:i, s:o*, s:o}", "server",
-		ipvs_server_text(&server->config->ipvs, name), "name", server->config->name,
-		"fallback", server->is_fallback, "state",
-		status_state_name(state->state_known, state->alive), "since",
-		(json_int_t)((clock_ns(CLOCK_MONOTONIC) - state->changed_at) / STATUS_NS_PER_SEC),
-		"code", outcome_text(state->outcome), "reason", state->reason, "manual",
-		override_mode_text(state->override), "in_table", entry != NULL, "weight",
-		status_effective_weight(server, state), "connections",
-		!entry ?
-			NULL :
-			json_pack("{s:I, s:I, s:I, s:I}", "active", (json_int_t)entry->active_conns,
-				  "inactive", (json_int_t)entry->inactive_conns, "per_second",
-				  (json_int_t)entry->stats.connections_rate, "bytes_per_second",
-				  (json_int_t)rate),
-		"checks", checks);
+	return json_pack("{s:s, s:s*, s:b, s:s, s:I, s:s, s:s, s:s, s:b, s:i, s:o*, s:o}", "server",
+			 ipvs_server_text(&server->config->ipvs, name), "name",
+			 server->config->name, "fallback", server->is_fallback, "state",
+			 status_state_name(state->state_known, state->alive), "since",
+			 (json_int_t)((clock_ns(CLOCK_MONOTONIC) - state->changed_at) / NS_PER_SEC),
+			 "code", outcome_text(state->outcome), "reason", state->reason, "manual",
+			 override_mode_text(state->override), "in_table", entry != NULL, "weight",
+			 status_effective_weight(server, state), "connections",
+			 !entry ? NULL :
+				  json_pack("{s:I, s:I, s:I, s:I}", "active",
+					    (json_int_t)entry->active_conns, "inactive",
+					    (json_int_t)entry->inactive_conns, "per_second",
+					    (json_int_t)entry->stats.connections_rate,
+					    "bytes_per_second", (json_int_t)rate),
+			 "checks", checks);
 }
 
 static json_t *status_json_service(const struct generation *generation, size_t index,

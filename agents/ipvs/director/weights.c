@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/deadline.h"
 #include "ipvs/prober/plan.h"
 
 /*

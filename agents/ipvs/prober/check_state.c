@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "balancer/check.h"
+#include "base/deadline.h"
 
 #define RECHECK_DELAY_MIN_MS 20
 #define PROBES_WHILE_DOWN_MAX 12

@@ -25,7 +25,6 @@
 
 struct check;
 
-#define NS_PER_MS 1000000LL
 #define RECHECK_DELAY_MAX_MS 500 /* longest delay before a recheck */
 #define DOWN_PROBE_INTERVAL_MS 10000
 #define PROBE_TIME_NEVER LLONG_MAX

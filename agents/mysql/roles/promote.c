@@ -21,7 +21,6 @@
 #include "mysql/watcher_client.h"
 
 #define PROMOTE_POLL_INTERVAL_MS 20
-#define PROMOTE_NS_PER_MS 1000000
 #define MEMBERSHIP_MAX_AGE_NS 1000000000LL /* after this long, the membership is read again */
 
 /* Votes ---------------------------------------------------------------------------------------- */
@@ -322,8 +321,7 @@ static void promote_end_phase(struct promotion_timing *timing, const char *name)
 	const size_t length = strlen(timing->phases);
 
 	(void)snprintf(timing->phases + length, sizeof(timing->phases) - length, ",%s=%lld", name,
-		       (now - timing->phase_started_at + PROMOTE_NS_PER_MS / 2) /
-			       PROMOTE_NS_PER_MS);
+		       (now - timing->phase_started_at + NS_PER_MS / 2) / NS_PER_MS);
 	timing->phase_started_at = now;
 }
 

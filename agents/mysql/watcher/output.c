@@ -253,8 +253,7 @@ void cluster_status_print_json(const struct cluster_status *s, struct buf *text)
 
 /* The progress of a full copy ------------------------------------------------------------------ */
 
-#define PROGRESS_NS_PER_S 1000000000LL
-#define PROGRESS_LOG_INTERVAL_NS (10 * PROGRESS_NS_PER_S)
+#define PROGRESS_LOG_INTERVAL_NS (10 * NS_PER_SEC)
 #define PROGRESS_LOG_STEP_PERCENT 10
 
 static const char *const progress_units[] = {"B", "kB", "MB", "GB", "TB"};
@@ -282,7 +281,7 @@ static const char *progress_choose_unit(double number, double *ret_unit_bytes)
 
 void progress_print(const struct progress *p, long long now, struct buf *text)
 {
-	const double seconds = (double)(now - p->started_at) / (double)PROGRESS_NS_PER_S;
+	const double seconds = (double)(now - p->started_at) / (double)NS_PER_SEC;
 	const double rate = (double)p->bytes_done / MAX(seconds, 1);
 	double unit_bytes, rate_unit_bytes;
 	const char *size = progress_choose_unit((double)MAX(p->bytes_total, p->bytes_done),
