@@ -182,7 +182,7 @@ static void recovery_clear_failures(struct recovery *recovery, const char *reaso
 	log_line(log, LOG_NOTICE, "clearing the failures on this node: %s", reason);
 	if (recovery_run_crm_resource(recovery, true, &output)) {
 		log_line(log, LOG_WARNING, "cannot clear the failures with crm_resource: %s",
-			 output.data ?: "no output");
+			 output.length ? output.data : "no output");
 		return;
 	}
 	recovery->had_outage = false;
