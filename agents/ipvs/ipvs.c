@@ -137,7 +137,7 @@ static int ipvs_plan_removal(struct call *call, struct ipvs *ipvs, const struct 
 
 /* Monitor -------------------------------------------------------------------------------------- */
 
-/* Reads the daemon's answer to "monitor" (ipvs/director/requests.h). */
+/* Reads the daemon's answer to "monitor" (ipvs/director/director.h). */
 static int ipvs_query_servers(struct call *call, const struct ipvs_paths *paths,
 			      struct health_facts *facts, struct buf *answer)
 {

@@ -11,7 +11,6 @@
 #include "base/version.h"
 #include "ipvs/config.h"
 #include "ipvs/director/director.h"
-#include "ipvs/director/requests.h"
 #include "ipvs/director/table.h"
 #include "ipvs/prober/plan.h"
 #include "ocf/agent.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The parameters of ocf:quorate:track. params.c describes each field.
+ * The parameters of ocf:quorate:track, which params.c describes, and the state of its check.
  */
 #pragma once
 
@@ -16,3 +16,18 @@ struct track_config {
 };
 
 extern const struct param track_params[];
+
+/*
+ * The state of a check, derived from its consecutive results.
+ *
+ * Source: rise, fall and init_fail of vrrp_script in keepalived.conf(5).
+ */
+struct track_health {
+	bool has_result; /* false before the first result */
+	bool passing;
+	long contrary_results; /* number of consecutive results that disagree with `passing` */
+};
+
+/* Returns the state of the health check after one more run of the script. */
+struct track_health track_health_add_result(const struct track_config *config,
+					    struct track_health health, bool success);

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "track/health.h"
-
 #include "track/config.h"
 
 struct track_health track_health_add_result(const struct track_config *config,

@@ -16,7 +16,6 @@
 #include "ocf/call.h"
 #include "ocf/role.h"
 #include "track/config.h"
-#include "track/health.h"
 
 /* Keys under which the run record stores the fields of struct track_health. */
 #define TRACK_PASSING_KEY "passing"

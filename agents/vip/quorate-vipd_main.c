@@ -21,7 +21,6 @@
 #include "base/buf.h"
 #include "base/fault.h"
 #include "base/version.h"
-#include "cluster/group_name.h"
 #include "cluster/peers.h"
 #include "daemon/daemon_ctl.h"
 #include "daemon/loop.h"

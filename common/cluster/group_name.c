@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "cluster/group_name.h"
+#include "cluster/peers.h"
 
 #include <inttypes.h>
 #include <stdio.h>

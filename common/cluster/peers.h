@@ -105,3 +105,12 @@ bool peers_ping_delivered(const struct peers *peers, long long *ret_confirmed_at
  * whenever the state, the ring or the result of peers_ping_delivered() changes.
  */
 void peers_set_listener(struct peers *peers, void (*changed)(void *data), void *data);
+
+#define GROUP_NAME_MAX 121 /* 120 bytes, the limit of peers_open(), plus the NUL */
+
+/*
+ * Builds the name of a resource's group, such as "ipvs/web", from the agent (at most 10 bytes) and
+ * the resource. A resource name longer than 100 bytes is shortened to its first 80 bytes and a hash
+ * of the full name, so that long names with a common prefix get different groups.
+ */
+void group_name(const char *agent, const char *resource, char name[GROUP_NAME_MAX]);

@@ -8,7 +8,6 @@
 
 #include "base/fault.h"
 #include "base/version.h"
-#include "command/parse.h"
 
 #define COMPLETION_SUBCOMMAND "__complete"
 

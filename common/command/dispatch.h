@@ -9,6 +9,8 @@
 
 #include "command/command.h"
 
+struct fault;
+
 /* Parses the command line and runs the command. Returns the exit status. */
 int dispatch_main(const struct command_program *program, int argc, char **argv);
 
@@ -18,3 +20,21 @@ int dispatch_main(const struct command_program *program, int argc, char **argv);
  */
 void complete_word(const struct command_line *line, const char *previous, const char *word,
 		   struct buf *candidates);
+
+enum parse_outcome {
+	PARSE_RUN,
+	PARSE_HELP, /* of line->command, or of the program if that is NULL */
+	PARSE_VERSION,
+};
+
+/*
+ * Parses the arguments with getopt_long(3) into the line, whose program must be set. Prints nothing.
+ * Options may appear before, between and after the operands; "--" ends them. The arguments of a
+ * delegated command all become operands. Returns an enum parse_outcome, -ENOMEM, or -EINVAL with the
+ * fault set; the line then holds what preceded the error.
+ */
+int parse_command_line(struct command_line *line, int argc, char **argv, struct fault *fault);
+void parse_release(struct command_line *line);
+
+/* Returns the option that the word ("--name" or "-x") names for this program and command, or NULL. */
+const struct command_option *parse_find_option(const struct command_line *line, const char *word);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "command/parse.h"
+#include "command/dispatch.h"
 
 #include <ctype.h>
 #include <errno.h>

@@ -10,7 +10,6 @@
 
 #include "base/fault.h"
 #include "command/dispatch.h"
-#include "command/parse.h"
 
 #define WORDS_MAX 32
 

@@ -14,7 +14,7 @@
 
 #include "base/fault.h"
 #include "cli/cluster/cib.h"
-#include "command/parse.h"
+#include "command/dispatch.h"
 
 #define ROUNDS 2000
 

@@ -12,7 +12,7 @@
 #include <cmocka.h>
 
 #include "base/attr.h"
-#include "cluster/group_name.h"
+#include "cluster/peers.h"
 
 #define TEN "0123456789"
 #define FORTY TEN TEN TEN TEN

@@ -11,7 +11,6 @@
 #include <cmocka.h>
 
 #include "track/config.h"
-#include "track/health.h"
 
 /* Each character is one result, and the state after it. */
 static void expect(const struct track_config *config, const char *results, const char *states)

@@ -13,7 +13,7 @@
 #include "base/fault.h"
 #include "base/log.h"
 #include "base/num.h"
-#include "cluster/group_name.h"
+#include "cluster/peers.h"
 #include "cluster/quorum.h"
 #include "daemon/blocking_job.h"
 

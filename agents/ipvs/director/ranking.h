@@ -14,7 +14,7 @@
  * Report format, version 1: the bytes RANKING_VERSION and "active" (0 or 1), then entries in
  * ascending order. An entry is a 64-bit hash of the service and one of the server (0 for the
  * service itself), both big-endian, and a byte with the state. An entry for an interface
- * (ipvs/director/client_link.h) consists of the hashes of a virtual address and of the interface's
+ * (ipvs/director/requests.c) consists of the hashes of a virtual address and of the interface's
  * name, and the state 3; earlier releases ignore it.
  */
 #pragma once

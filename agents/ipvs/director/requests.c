@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "ipvs/director/requests.h"
-
 #include <errno.h>
 #include <jansson.h>
 #include <linux/if.h>

@@ -24,7 +24,7 @@ struct service_probe {
 	struct loop_timer timeout;
 };
 
-/* Starts the tests, and answers the request (ipvs/director/requests.h) when all have ended. */
+/* Starts the tests, and answers the request (ipvs/director/director.h) when all have ended. */
 void service_probe_begin(struct service_probe *test, struct loop *loop,
 			 const struct lb_config *lb_config, struct server_request *request);
 void service_probe_release(struct service_probe *test);

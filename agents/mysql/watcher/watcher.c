@@ -10,7 +10,6 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "cluster/group_name.h"
 #include "cluster/peers.h"
 #include "cluster/quorum.h"
 #include "daemon/ready.h"

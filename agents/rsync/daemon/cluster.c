@@ -5,7 +5,7 @@
 #include "base/buf.h"
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "cluster/group_name.h"
+#include "cluster/peers.h"
 #include "rsync/daemon/instance.h"
 
 /* Timeout for the state messages of all members. That of a later release may be unreadable. */
