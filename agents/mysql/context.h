@@ -130,7 +130,7 @@ void context_raise_alert(struct context *ctx, const char *message);
 /* Reads the local server's state into ctx->status, and taints the data if that state requires it. */
 int context_update_status(struct context *ctx);
 
-/* Locates the running server's logs; logs->index is empty if it has none. Returns 0 or -errno. */
+/* Locates the running server's logs; logs->index_path is empty if it has none. Returns 0 or -errno. */
 int context_find_logs(struct context *ctx, enum logfile_kind kind, struct logfile_set *logs);
 
 /* context_connect(), then context_update_status(). The second allows at most `ms` for both. */

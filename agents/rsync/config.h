@@ -68,7 +68,7 @@ struct rsync_config {
 #define RSYNC_PROGRAM "/usr/bin/rsync"
 #define RSYNC_MODULE_NAME "tree"
 #define RSYNC_AUTH_USER "quorate" /* in the secrets file: a line "quorate:SECRET" */
-/* The path of the rsync module's configuration file is daemon_context.run_prefix plus this suffix. */
+/* The path of the rsync module's configuration file is daemon_context.run_file_prefix plus this suffix. */
 #define RSYNCD_CONF_SUFFIX ".rsyncd.conf"
 /* The longest I/O timeout in seconds. rsync sends nothing while it computes checksums. */
 #define RSYNC_IO_TIMEOUT_MAX_S 86400

@@ -22,7 +22,7 @@ uint64_t hash_update(uint64_t hash, const void *bytes, size_t length);
  *
  * The caller owns the array and compares the keys, because different keys may share a hash:
  *
- *	for (i = hash_index_first(&list->lookup, hash); i < list->count; i = hash_index_next(&list->lookup, i))
+ *	for (i = hash_index_first(&list->index, hash); i < list->count; i = hash_index_next(&list->index, i))
  *		if (same(&list->items[i], key))
  *
  * An unallocated index (too few items to pay off, or out of memory) yields every position, so the

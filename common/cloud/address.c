@@ -183,7 +183,7 @@ static void address_update_traffic_state(struct cloud *cloud, const json_t *resp
 }
 
 /*
- * Extracts the owner, the lock flag and the traffic state from a response to the `show` request. If
+ * Extracts the owner, the lock flag and the traffic state from a response to the `read_address` request. If
  * `shown` is false, the response does not list the address, which means that no server has it.
  */
 static int address_parse_response(struct cloud *cloud, const json_t *response, bool shown,

@@ -2,7 +2,7 @@
 /*
  * Reads the owner of a floating address, and moves it.
  *
- * Only the provider's `show` request, which reads the address, is trusted. After an assignment the
+ * Only the provider's `read_address` request is trusted. After an assignment the
  * owner is read until it is this server or the deadline passes, whatever the operation reported.
  */
 #pragma once

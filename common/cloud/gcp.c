@@ -234,7 +234,7 @@ static int gcp_check_list_complete(const json_t *list, struct fault *fault)
 			 gcp_json_string(list, "unreachable"));
 }
 
-/* Reads all pages of the response to the address's `show` request. */
+/* Reads all pages of the response to the `read_address` request. */
 static int gcp_fetch_address(struct cloud *cloud, struct fault *fault, json_t **ret_json)
 {
 	const int r = gcp_list(cloud, cloud->address_api->read_address.path, fault, ret_json);

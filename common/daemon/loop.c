@@ -40,7 +40,7 @@ struct loop {
 	size_t watch_capacity;
 	struct loop_signal signals[NSIG]; /* indexed by signal number */
 	struct loop_stall_handler
-		stall_handlers[LOOP_STALL_HANDLERS_MAX]; /* `stall` is NULL in unused slots */
+		stall_handlers[LOOP_STALL_HANDLERS_MAX]; /* `on_stall` is NULL in unused slots */
 	struct loop_timer *timers;			 /* sorted by due time */
 	int timer_fd;					 /* timerfd for the first timer */
 	struct loop_timer stall_timer;

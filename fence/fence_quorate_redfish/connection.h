@@ -84,7 +84,7 @@ struct logout {
 void session_uri_from_login(const struct http_response *response, const char *sessions,
 			    char uri[CONNECTION_URI_MAX]);
 
-/* Writes logout->uri and the connection's token to a locked file in the run directory. */
+/* Writes the session's URI and the connection's token to a locked file in the run directory. */
 void session_file_save(struct logout *logout, const struct connection *connection);
 
 /*

@@ -247,7 +247,7 @@ static int primary_observe_membership(struct context *ctx, struct sync_facts *fa
 /*
  * Treats a node as stopped if it waits for a full copy or for its storage, or was removed from
  * node_list and has no watcher. Such a node cannot vote, and would block every election if it stayed
- * in `acks`.
+ * in `ack_nodes`.
  */
 static void primary_observe_watchers(struct context *ctx, struct sync_facts *facts)
 {

@@ -35,7 +35,7 @@ static void conflict_log_close(struct conflict_log *log)
 	logfile_list_release(&log->files);
 }
 
-/* Opens the file at log->index, and returns to the cursor if that belongs to it. */
+/* Opens the file at log->file_index, and returns to the cursor if that belongs to it. */
 static void conflict_log_open_file(struct conflict_log *log)
 {
 	struct conflict_cursor *cursor = log->cursor;

@@ -37,7 +37,7 @@ int fields_next_choice(struct fields *f, const char *key,
 #define REPL_STATE_FIELD_MAX 2048
 
 /*
- * Represents, in `acks`, every semi-synchronous client of the primary that is not a cluster node. It
+ * Represents, in `ack_nodes`, every semi-synchronous client of the primary that is not a cluster node. It
  * never votes, so an election needs the vote of the last primary, in every release.
  */
 #define EXTERNAL_REPLICA_NAME "outside.client"
@@ -87,7 +87,7 @@ void repl_state_print(const struct repl_state *repl, struct buf *text);
 int repl_state_parse_full(struct repl_state *repl, const char *text);
 void repl_state_print_full(const struct repl_state *repl, struct buf *text);
 
-/* Returns whether two states have the same epoch, primary, `sync` and `acks`. */
+/* Returns whether two states have the same epoch, primary, `sync_set` and `ack_nodes`. */
 bool repl_state_equal(const struct repl_state *a, const struct repl_state *b);
 
 /* Returns whether `a` is a later version than `b`, comparing the epoch, then the revision. */
@@ -105,15 +105,15 @@ bool repl_state_min_position_reached(const struct repl_state *repl,
 
 /*
  * Returns the replication state after the promotion of `node`: the next epoch, with `node` as the
- * primary and only member of `sync`, and with it and the voters in `acks`.
+ * primary and only member of `sync_set`, and with it and the voters in `ack_nodes`.
  */
 struct repl_state repl_state_next_epoch(const struct repl_state *repl, const char *node,
 					const struct node_names *voters);
 
 /*
- * repl_state_add_to_acks() adds the replica `node` to `acks`, repl_state_add_to_sync() adds it to `sync`, and
+ * repl_state_add_to_acks() adds the replica `node` to `ack_nodes`, repl_state_add_to_sync() adds it to `sync_set`, and
  * repl_state_remove_node() removes it from both; state/sync_plan.h decides when. Each returns 0, or -EPERM
- * if `primary` is not the primary, `node` is the primary, or a joining node is not in `acks`.
+ * if `primary` is not the primary, `node` is the primary, or a joining node is not in `ack_nodes`.
  */
 int repl_state_add_to_acks(struct repl_state *repl, const char *primary, const char *node);
 int repl_state_add_to_sync(struct repl_state *repl, const char *primary, const char *node);
@@ -149,7 +149,7 @@ void repl_state_copies_add_stored(struct repl_state_copies *copies, const char *
 				  const struct repl_state *repl);
 
 /*
- * Returns the latest replication state. Its `trust` field says whether a later one may exist.
+ * Returns the latest replication state. Its `freshness` says whether a later one may exist.
  *
  * Administrators and their tools can restore, edit or delete the CIB option, so it never overrides
  * a versioned copy of its epoch. The option is authoritative only if the primary runs an earlier
@@ -160,7 +160,7 @@ struct repl_state repl_state_resolve(const struct repl_state_copies *copies);
 
 /*
  * Returns a node that may have written a later state than this result of repl_state_resolve(), or NULL.
- * Only a member of `sync` can have done so, and its stored copy is visible only while it runs the
+ * Only a member of `sync_set` can have done so, and its stored copy is visible only while it runs the
  * resource. Until all of them are in `answered`, no node may write the state or start replicating.
  */
 const char *repl_state_unconfirmed_node(const struct repl_state *repl,

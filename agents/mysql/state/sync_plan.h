@@ -2,8 +2,8 @@
 /*
  * Decides the primary's next replication state from what it has observed. No I/O.
  *
- * Removing a replica from `sync` (the nodes that may be promoted) is always safe. Removing it from
- * `acks` (the nodes that may acknowledge commits) is safe only when it can no longer acknowledge.
+ * Removing a replica from `sync_set` (the nodes that may be promoted) is always safe. Removing it from
+ * `ack_nodes` (the nodes that may acknowledge commits) is safe only when it can no longer acknowledge.
  * The caller stores the planned state before it changes the server.
  */
 #pragma once

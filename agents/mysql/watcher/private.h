@@ -260,7 +260,7 @@ int server_job_connect(struct server_job *job);
 
 /*
  * Starts the stopped server in a job (roles/recovery.c). `done` must call server_job_on_recovery_done().
- * Returns 0, also if w->change_job is already running, or -errno.
+ * Returns 0, also if w->server_change_job is already running, or -errno.
  */
 int server_job_recover(struct watcher *w, long long milliseconds,
 		       void (*done)(struct watcher *, struct server_job *));

@@ -73,7 +73,7 @@ struct daemon {
 	struct source *source;	    /* while the node is the source and there is quorum */
 	uint32_t certificate_flags; /* from certificate_read() */
 	bool checkpoint_due;	    /* at the next change, because the membership has changed */
-	bool source_failing;	    /* the source has a problem, described in local_copy.problem */
+	bool source_failing; /* the source has a problem, described in local_copy.error_text */
 	struct loop_timer role_change_timer;
 	long long
 		role_change_deadline; /* timeout of the pending role change, in monotonic seconds */

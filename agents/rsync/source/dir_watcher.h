@@ -74,7 +74,7 @@ enum dir_watcher_outcome {
 };
 
 /*
- * Processes at most 256 directories or 16 KiB of events. Returns 0 if there is nothing to do until `fd`
+ * Processes at most 256 directories or 16 KiB of events. Returns 0 if there is nothing to do until `notify_fd`
  * is readable, or one of the values above. After a scan the set is marked as full, since changes may have
  * been missed.
  */

@@ -49,7 +49,7 @@ size_t history_count_new_paths(const struct pass_history *history);
 /*
  * Called when a full pass would exceed the deletion limits. `before` is the number of local paths,
  * excluding those that arrived in the last minute, and `after` the number on the source. The first
- * value of `before` is used until `paths_before_hold` is reset. Returns by how many paths the directory
+ * value of `before` is used until `path_count_before_hold` is reset. Returns by how many paths the directory
  * shrinks, or SIZE_MAX if this cannot be a deployment because the deletions have waited too long or
  * the source has grown too much.
  */

@@ -38,7 +38,7 @@ struct pass_options {
 	bool break_hard_links;
 	bool allow_partial_snapshot; /* single paths have failed before, so they no longer hold back a snapshot */
 	bool low_space; /* the previous pass ran out of disk space */
-	/* totals of pass_result.losses and .old_release_entries over the last minute */
+	/* totals of pass_result.counted_deletions and .old_release_entries over the last minute */
 	size_t recent_deletion_count, recent_old_releases;
 	bool may_have_conflicts; /* this node may have the only copy of files that it once received */
 	/* the source's generation; used to name the conflicts and the snapshot */

@@ -170,7 +170,7 @@ struct pass {
 	struct changes differences;	       /* found by a comparison */
 	struct changes checksum_files;	       /* files to compare by content */
 	struct walk walk;		       /* for adoption, and then to find the sample */
-	struct replaced_record replaced_files; /* only if options.missed_since is set */
+	struct replaced_record replaced_files; /* only if options.changes_missed_since is set */
 	unsigned replaced_polls;
 	size_t merge_index;	 /* position in options.paths */
 	size_t local_path_count; /* number of local paths, according to the comparison */

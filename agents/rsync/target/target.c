@@ -83,9 +83,10 @@ struct target {
 	struct changes deferred_paths; /* links and deletions that wait (rsync/target/transfer.c) */
 	struct changes blocked_paths;  /* paths that could not be replicated */
 	bool missed_announcements; /* paths that `pending_paths` does not list may have changed too */
-	long long changes_missed_since; /* pass_options.missed_since for the next full pass */
-	uint64_t latest_sequence;	/* sequence number of the latest change message */
-	uint64_t applied_sequence;	/* sequence number of the last fully applied one */
+	long long
+		changes_missed_since; /* pass_options.changes_missed_since of the next full pass */
+	uint64_t latest_sequence;     /* sequence number of the latest change message */
+	uint64_t applied_sequence;    /* sequence number of the last fully applied one */
 	/* the value that `applied_sequence` gets if the running pass succeeds */
 	uint64_t running_sequence;
 

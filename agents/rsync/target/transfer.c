@@ -603,7 +603,7 @@ enum pass_step transfer_confirm_deletions(struct pass *p)
  *  - the deletion of a large file while large files are in transit, since it may have been renamed
  *  - any deletion while the source has changes that it has not announced yet, for the same reason
  *
- * Waiting for announcements is bounded by pass_options.may_defer, since a busy source always has
+ * Waiting for announcements is bounded by pass_options.may_defer_cutover, since a busy source always has
  * unannounced changes. A pass does not see the source at one instant, so three more rules apply
  * regardless of that bound:
  *
