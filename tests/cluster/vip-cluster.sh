@@ -91,13 +91,10 @@ cluster_done()
 	check_done
 }
 
+# Reads the nodes' disks, since a node may be powered off.
 no_core()
 {
-	local node
-
-	for node in n1 n2 n3; do
-		[[ -z $(lab exec "$node" -- find /var/lib/pacemaker/cores -type f 2>&1) ]] || return 1
-	done
+	[[ -z $(find "/run/quorate-lab/$LAB"/n[123]/disk/lib/pacemaker/cores -type f 2>&1) ]]
 }
 
 at()
