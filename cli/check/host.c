@@ -61,8 +61,10 @@ static void rule_secret_not_private(const struct check_input *input, struct find
 				findings,
 				"%s: %s does not exist, so the resource that uses it cannot start",
 				host_node_name(input), path);
-			findings_add_fix(findings, "install -D -m 600 /dev/null %s && editor %s",
-					 path, path);
+			findings_add_fix(
+				findings,
+				"test -e %s || install -D -m 600 /dev/null %s && editor %s", path,
+				path, path);
 		} else if (mode & 077 || strtol(owner, NULL, 10)) {
 			findings_add(
 				findings,

@@ -258,11 +258,13 @@ static void stat_secret_file(const char *path, size_t index, struct record *fact
 	char number[24], value[512];
 	struct stat st;
 
-	if (stat(path, &st))
-		(void)snprintf(value, sizeof(value), "missing 0 %s", path);
-	else
+	if (!stat(path, &st))
 		(void)snprintf(value, sizeof(value), "%o %u %s", (unsigned)st.st_mode & 07777U,
 			       (unsigned)st.st_uid, path);
+	else if (errno == ENOENT || errno == ENOTDIR)
+		(void)snprintf(value, sizeof(value), "missing 0 %s", path);
+	else
+		return;
 	fact_set(facts, "file.", num_text(index, number), value);
 }
 

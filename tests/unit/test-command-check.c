@@ -12,6 +12,8 @@
 #include <string.h>
 
 #include <cmocka.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/fault.h"
 #include "base/file.h"
@@ -20,6 +22,7 @@
 #include "cli/host/host.h"
 #include "net/addr.h"
 #include "planted.h"
+#include "scratch.h"
 #include "text/json.h"
 
 #define TIME_MS 600000
@@ -210,6 +213,31 @@ static void test_lists_addresses_with_alias_labels(void **state)
 	assert_string_equal(list.data, "192.0.2.1/24 198.51.100.1/24");
 }
 
+static void test_inaccessible_secret_file_is_not_reported_as_missing(void **state)
+{
+	struct scratch *scratch = *state;
+	const uid_t user = geteuid();
+	AUTO_BUF struct buf text = BUF_INIT;
+	AUTO_CIB struct cib cib = CIB_INIT;
+	AUTO_RECORD struct record facts = RECORD_INIT;
+
+	scratch_write(scratch, "secret", "text");
+	buf_addf(&text,
+		 "<cib><configuration><resources><primitive id='r'><instance_attributes id='a'>"
+		 "<nvpair id='1' name='token_file' value='%s'/>"
+		 "<nvpair id='2' name='secrets_file' value='/dev/null/secret'/>"
+		 "</instance_attributes></primitive></resources></configuration></cib>",
+		 scratch_path(scratch, "secret"));
+	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
+	assert_int_equal(chmod(scratch->directory, 0), 0);
+	assert_int_equal(seteuid(user ?: 65534), 0);
+	host_read_facts(&cib, "n1", &facts);
+	assert_int_equal(seteuid(user), 0);
+	assert_int_equal(chmod(scratch->directory, 0700), 0);
+	assert_null(record_get(&facts, "file.0"));
+	assert_string_equal(record_get(&facts, "file.1"), "missing 0 /dev/null/secret");
+}
+
 static bool is_secret(const char *parameter)
 {
 	for (size_t i = 0; secret_file_parameters[i]; i++)
@@ -350,6 +378,9 @@ int main(void)
 		cmocka_unit_test(test_recommended_monitor_timeout_depends_on_depth),
 		cmocka_unit_test(test_warns_if_networkd_would_drop_virtual_ip),
 		cmocka_unit_test(test_lists_addresses_with_alias_labels),
+		cmocka_unit_test_setup_teardown(
+			test_inaccessible_secret_file_is_not_reported_as_missing, scratch_setup,
+			scratch_teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
