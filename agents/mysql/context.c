@@ -14,7 +14,7 @@
 #include "base/secret.h"
 #include "mysql/state/store.h"
 
-#define DEFAULT_APPLY_TIMEOUT_MS 1000 /* the default of `apply_timeout_ms` */
+#define DEFAULT_APPLY_TIMEOUT_MS 1000
 #define CONTEXT_DEADLINE_MARGIN_MS 300
 #define CONTEXT_TAINT_FILE "quorate.tainted"
 #define CONTEXT_REPL_STORE(ctx)                                                                    \

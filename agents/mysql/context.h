@@ -63,7 +63,7 @@ struct context {
 int context_open(struct context *ctx, struct call *call, const struct mysql_config *config);
 void context_close(struct context *ctx);
 
-/* The part of context_open() that fills ctx->password. Needs only ctx->config and ctx->fault. */
+/* The part of context_open() that fills ctx->repl_password. Needs only ctx->config and ctx->fault. */
 int context_read_password(struct context *ctx);
 
 /* Reloads from disk: quorate.state, the taint marker, the watermark and the replication state. */
@@ -79,7 +79,6 @@ bool context_is_repairing(const struct call *call);
 /* Returns a value of the run record, or NULL. */
 const char *context_recorded_value(const struct context *ctx, const char *key);
 
-/* Sets or clears a flag in the resource's run record. */
 void context_set_flag(struct context *ctx, const char *key, bool set);
 
 /* Returns a number from the run record, or -1 if it is missing or invalid. */
@@ -154,10 +153,10 @@ int context_execute_quoted(struct context *ctx, const char *statement, const cha
  */
 int context_read_repl_state(struct context *ctx);
 
-/* Returns -EAGAIN if a node outside ctx->confirming_nodes may have written a later state. */
+/* Returns -EAGAIN if a node outside ctx->state_confirmed_by may have written a later state. */
 int context_confirm_repl_state(struct context *ctx);
 
-/* Reads ctx->members. Returns -EPERM if this partition has no quorum. */
+/* Reads ctx->cluster_members. Returns -EPERM if this partition has no quorum. */
 int context_require_quorum(struct context *ctx);
 
 /* Deletes the node attribute that shows this node's stored replication state. Called at a stop. */

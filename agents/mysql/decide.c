@@ -42,7 +42,6 @@ static bool receives_from_primary(const struct context *ctx)
 	return replication_is_configured(ctx) && ctx->status.receiving && !ctx->status.no_primary;
 }
 
-/* Returns whether a server accepts writes although the cluster has not made it the primary. */
 static bool is_unexpectedly_writable(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
@@ -345,10 +344,7 @@ bool decide_may_discard_data(const struct observation *o)
 	       o->data_verdict != DATA_VERIFIED;
 }
 
-/*
- * Returns whether replication from the primary must be set up or restarted. A stopped applier is
- * left to the administrator, because backup tools stop it on purpose.
- */
+/* A stopped applier is left to the administrator, because backup tools stop it on purpose. */
 static bool needs_to_follow_primary(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;

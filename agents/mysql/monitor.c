@@ -112,10 +112,7 @@ static bool test_table_is_unreadable(struct observation *o)
 	       context_execute(ctx, "SELECT 1 FROM %s LIMIT 1", table.data);
 }
 
-/*
- * Returns whether a starting server has read or written anything recently. A recovery may take any
- * time, so only the lack of progress shows that it hangs.
- */
+/* A recovery may take any time, so only a long time without I/O shows that it hangs. */
 static bool startup_makes_progress(struct call *call, pid_t server)
 {
 	AUTO_BUF struct buf io = BUF_INIT;
@@ -334,10 +331,7 @@ static int act_resume_primary(struct context *ctx)
 	return r;
 }
 
-/*
- * Returns whether the node being promoted needs transactions from this replica's relay log. That
- * node can fetch only transactions that have been applied here.
- */
+/* The node being promoted can fetch only transactions that have been applied here. */
 static bool candidate_needs_relay_log(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
@@ -657,10 +651,7 @@ static bool should_serve_reads(struct call *call, enum decide_readable readers)
 	return last && !strcmp(last, "1") && grace < READER_GRACE_PERIOD_MS;
 }
 
-/*
- * During a failover, keeps reporting the replica's first warning instead of later ones. The warning
- * is a node attribute, and every change of it aborts Pacemaker's transition.
- */
+/* The warning is a node attribute, and every change of it aborts Pacemaker's transition. */
 static void hold_warning_in_failover(struct call *call)
 {
 	const char *first = record_get(&call->run_record, RECORD_HELD_WARNING);
@@ -673,10 +664,7 @@ static void hold_warning_in_failover(struct call *call)
 		call_store_in_record(call, RECORD_HELD_WARNING, steady ? call->fault.reason : NULL);
 }
 
-/*
- * Returns whether a refresh (a monitor run by the watcher) may update the node attributes. It must
- * not race with a Pacemaker operation, and leaves a failed primary to Pacemaker's own monitor.
- */
+/* A refresh must not race with an operation, and leaves a failed primary to Pacemaker's monitor. */
 static bool refresh_may_set_attributes(const struct observation *o, enum role_state state)
 {
 	if (o->ctx.call->lock_fd < 0 && !o->timeout_tolerated &&

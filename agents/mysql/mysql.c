@@ -32,7 +32,7 @@ static int mysql_open_context(struct context *ctx, struct call *call,
 	return r || !server ? r : context_reconnect_within(ctx, server, timeout_ms);
 }
 
-/* Starts the watcher daemon. A failure is only logged; the next monitor reports it. */
+/* A failure is only logged; the next monitor reports it. */
 static void mysql_start_watcher(struct context *ctx)
 {
 	if (context_is_clustered(ctx) && watcher_client_ensure_running(ctx->call))

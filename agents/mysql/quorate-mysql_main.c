@@ -97,7 +97,6 @@ static int reinit_run(const struct command_line *line)
 #define FORCE_ELECTION_TIMEOUT_MS 30000
 #define FORCE_ELECTION_EPOCH_GAP 1000
 
-/* Prints what may be lost, and reads the administrator's answer. */
 static int force_election_confirm(const char *instance, const struct repl_state *repl,
 				  const struct repl_state *next, const struct peer_report *reports,
 				  size_t count, struct fault *fault)
@@ -135,10 +134,7 @@ static int force_election_confirm(const char *instance, const struct repl_state 
 		       0;
 }
 
-/*
- * Reads the replication state. This command has no access to node_list, so it uses the nodes in the
- * CIB option instead.
- */
+/* This command has no access to node_list, so it uses the nodes in the CIB option instead. */
 static int force_election_read_state(const struct repl_store *store, struct repl_state *ret_repl)
 {
 	struct repl_state_copies copies = {.primary = NULL};

@@ -26,24 +26,18 @@
 
 #include "base/owned_dir.h"
 
-/*
- * A synthetic server_id, above those derived from IPv4 addresses. The low bits hold the
- * fingerprint.
- */
+/* Above the IDs that are derived from IPv4 addresses. The low bits hold the fingerprint. */
 #define SYNTHETIC_SERVER_ID_BASE 0xf0000000U
 #define BOOTSTRAP_FINGERPRINT_MASK 0x0fffffffU
 
-#define BOOTSTRAP_ARCHIVE_PREFIX "quorate.before-" /* prefix of an archived binary log */
+#define BOOTSTRAP_ARCHIVE_PREFIX "quorate.before-"
 #define BACKUP_INFO_BYTES_MAX 65536U
 #define BOOTSTRAP_PURGE_TRIES 100
 #define PURGE_RETRY_INTERVAL_MS 20
 
 #define SYSTEM_SCHEMAS "('mysql', 'sys', 'information_schema', 'performance_schema')"
 
-/*
- * Selects user databases: excludes system schemas, the installer's empty database, and directories
- * that are not databases.
- */
+/* Also excludes the installer's empty database, and directories that are not databases. */
 #define USER_SCHEMAS_SQL                                                                                       \
 	"SELECT schema_name AS name FROM information_schema.schemata WHERE schema_name NOT IN " SYSTEM_SCHEMAS \
 	" AND schema_name NOT LIKE '#mysql50#%%' AND (schema_name <> 'test' OR "                               \
@@ -365,10 +359,7 @@ static int bootstrap_archive_log(const char *path, uid_t user)
 		       0;
 }
 
-/*
- * Starts a new binary log and purges all older ones. Retries, because the server briefly refuses to
- * purge logs that crash recovery may still need.
- */
+/* Retries, because the server briefly refuses to purge logs that crash recovery may still need. */
 static int bootstrap_purge_logs(struct context *ctx)
 {
 	AUTO_ROWS struct rows last = ROWS_INIT, logs = ROWS_INIT;

@@ -68,10 +68,7 @@ static int errant_refuse_rollback(struct context *ctx, const char *why)
 	return context_fail(ctx, -ESTALE, "cannot roll back errant transactions: %s", why);
 }
 
-/*
- * Lists the binary logs. A stopped server has none if this node was never the primary, or if they
- * were removed.
- */
+/* A stopped server has none if this node was never the primary, or if they were removed. */
 static int errant_open_binlogs(struct errant_job *e, bool running)
 {
 	struct context *ctx = e->ctx;

@@ -273,10 +273,7 @@ static void primary_observe_watchers(struct context *ctx, struct sync_facts *fac
 			(void)node_names_add(&facts->stopped_nodes, unlisted.names[i]);
 }
 
-/*
- * Lets commits proceed without acknowledgements. The cluster may have split while the state was
- * written, so membership is checked again.
- */
+/* The cluster may have split while the state was written, so membership is checked again. */
 static int primary_stop_requiring_acks(struct context *ctx, struct sync_facts *facts)
 {
 	const int r = primary_observe_membership(ctx, facts);

@@ -29,7 +29,6 @@
 #define RECOVERY_ELECTION_TIMEOUT_MS 15000 /* longest wait for another node to be elected */
 #define RECOVERY_START_TIMEOUT_MS 30000	   /* longest wait of an action for the server to start */
 
-/* Returns whether the server was the primary when it last ran. */
 static bool recovery_was_primary(const struct context *ctx)
 {
 	if (context_is_dual_primary(ctx) && ctx->state.state == STATE_PRIMARY)
@@ -88,10 +87,7 @@ static int recovery_choose_dialect(struct context *ctx)
 	return process_query_version(ctx->config, &ctx->deadline, ctx->fault, &ctx->dialect);
 }
 
-/*
- * Queries the new primary's position, which is needed before crash recovery. The primary may still
- * be busy with its promotion.
- */
+/* The position is needed before crash recovery. The primary may still be busy being promoted. */
 static int recovery_query_primary(struct context *ctx, struct gtid_set *known)
 {
 	const struct config_node *primary = config_find_node(&ctx->nodes, ctx->repl.primary);

@@ -111,10 +111,7 @@ int replica_reset_gtid_history(struct context *ctx, const char *binlog_state, co
 				context_execute_quoted(ctx, "SET GLOBAL gtid_slave_pos=", position);
 }
 
-/*
- * Sets the replication source. The statement contains the password, so it is sent only over the
- * local socket.
- */
+/* The statement contains the password, so it is sent only over the local socket. */
 static int replica_configure_source(struct context *ctx, const struct config_node *node)
 {
 	const bool mariadb = ctx->dialect->flavour == GTID_MARIADB;

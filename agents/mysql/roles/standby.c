@@ -233,10 +233,7 @@ static int follow_await_applier(struct context *ctx)
 				"the relay log is still being applied");
 }
 
-/*
- * Stops replication. If the relay log may hold the only replicated copy of a commit, it is applied
- * first, if possible.
- */
+/* If the relay log may hold the only replicated copy of a commit, applies it first if possible. */
 static int follow_stop_replication(struct context *ctx)
 {
 	int r = replica_stop_receiver(ctx);

@@ -64,7 +64,7 @@ struct peer_query {
 };
 
 struct peer_report {
-	/* vote.is_final is not sent, but derived from `state` and `may_vote`. */
+	/* vote.position_final is not sent, but derived from `state` and `may_vote`. */
 	struct election_vote vote;
 	enum server_state state;
 	/* The position includes every commit that the node acknowledged (server/status.h). */
@@ -91,9 +91,9 @@ void peer_report_release(struct peer_report *report);
 void peer_report_print(const struct peer_report *report, struct buf *text);
 
 /*
- * Parses a report, which need not be NUL-terminated. vote.received.flavour is the default for an
- * empty position. Returns 0, or -EINVAL for invalid text, an unknown version or lack of memory. On
- * failure, *report owns nothing.
+ * Parses a report, which need not be NUL-terminated. vote.received_gtids.flavour is the default for
+ * an empty position. Returns 0, or -EINVAL for invalid text, an unknown version or lack of memory.
+ * On failure, *report owns nothing.
  */
 int peer_report_parse(struct peer_report *report, const char *text, size_t length);
 

@@ -13,9 +13,8 @@ bool sync_plan_may_commit_alone(const struct repl_state *repl, const struct sync
 }
 
 /*
- * Updates the set of nodes that may acknowledge commits. Every running server is added, because it
- * may reconnect and acknowledge without any action of its agent. Returns whether a node was
- * removed.
+ * Every running server is added, because it may reconnect and acknowledge without any action of its
+ * agent. Returns whether a node was removed.
  */
 static bool sync_plan_update_ack_set(struct repl_state *next, const struct sync_facts *facts)
 {
