@@ -20,15 +20,15 @@
 
 #define MARIADB_BACKUP_PATH "/usr/bin/mariadb-backup"
 #define MBSTREAM_PATH "/usr/bin/mbstream"
-#define COPY_HANDSHAKE_TIMEOUT_MS 10000 /* timeout of the TLS handshake */
+#define COPY_HANDSHAKE_TIMEOUT_MS 10000
 #define COPY_IDLE_TIMEOUT_MS 30000L	/* timeout of each message from the peer */
-#define COPY_KEEPALIVE_INTERVAL_MS 5000 /* keepalive interval while there is no data */
+#define COPY_KEEPALIVE_INTERVAL_MS 5000 /* while there is no data */
 
 struct passwd;
 
 struct copy_status {
 	char peer[NODE_NAME_MAX], phase[32];
-	long long bytes_done, bytes_total; /* bytes; the total is an estimate */
+	long long bytes_done, bytes_total; /* the total is an estimate */
 };
 
 struct copy_process {
@@ -79,10 +79,7 @@ int repair_replica(struct copy_process *process);
 /* Parses a progress line. Returns 0, or -EINVAL for any other line. */
 int copy_process_parse_status(const char *line, struct copy_status *ret_status);
 
-/*
- * The request that the receiving node sends to the donor: "backup RESOURCE NODE". Its parser
- * returns 0 or -EINVAL.
- */
+/* The joiner sends "backup RESOURCE NODE" to the donor. The parser returns 0 or -EINVAL. */
 struct copy_request {
 	char resource[200], node[NODE_NAME_MAX];
 };

@@ -142,7 +142,7 @@ static int joiner_find_donor(struct joiner *j)
 	return -ENOENT;
 }
 
-/* Switches to the server's user: unpacking the data does not require root. */
+/* Unpacking the data does not require root. */
 static int joiner_drop_privileges(struct joiner *j)
 {
 	const struct passwd *user = getpwnam(j->ctx->config->user);

@@ -63,8 +63,8 @@ struct staging_layout {
 		char file_prefix[NAME_MAX + 1];
 	} locations[ARRAY_SIZE(staging_options)];
 	struct buf kept_entries; /* more entries that stay in place, as "/NAME/NAME/" */
-	long long started_at;	 /* when the installation began */
-	char backup_suffix[32];	 /* ".before-TIME" */
+	long long started_at;
+	char backup_suffix[32]; /* ".before-TIME" */
 };
 
 static int staging_set_fault(const struct staging *s, const char *path, int error)
@@ -583,7 +583,6 @@ static int staging_save_old_data(const struct staging_layout *layout, bool prune
 	return r;
 }
 
-/* Returns the directory in which the server expects that file of the copy. */
 static int staging_destination_dir(const struct staging_layout *layout, const char *name)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(layout->locations); i++)

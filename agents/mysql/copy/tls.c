@@ -24,8 +24,8 @@ struct tls_psk {
 	SSL *ssl;
 	int fd;
 	struct tls_psk_options options;
-	short poll_events;	  /* the event of poll(2) that the handshake waits for */
-	struct deadline deadline; /* of the handshake */
+	short poll_events; /* the event of poll(2) that the handshake waits for */
+	struct deadline deadline;
 };
 
 /*
@@ -59,7 +59,7 @@ static unsigned tls_psk_server_key(SSL *ssl, const char *identity, unsigned char
 	return strcmp(identity, TLS_PSK_IDENTITY) ? 0 : tls_psk_copy_key(ssl, key, key_size);
 }
 
-/* Converts the result of a failed OpenSSL call into a fault. Returns -errno. */
+/* `result` is that of a failed OpenSSL call. Returns -errno. */
 static int tls_psk_set_fault(struct tls_psk *t, int result, const char *operation,
 			     struct fault *fault)
 {
@@ -263,10 +263,7 @@ static struct tls_psk *tls_listener_remove(struct tls_listener *listener, size_t
 	return client;
 }
 
-/*
- * Closes a client's connection and logs why. Uses info level only, because any host that reaches
- * the port can cause this message.
- */
+/* Logs at info level only, because any host that reaches the port can cause this message. */
 static void tls_listener_close_client(struct tls_listener *listener, size_t index, const char *why)
 {
 	struct tls_psk *client = tls_listener_remove(listener, index);

@@ -31,12 +31,12 @@ enum tls_psk_message_type {
 #define TLS_PSK_MESSAGE_MAX 65536
 #define TLS_PSK_HEADER_SIZE 5
 
-/* Parses a message header into its kind and length. Returns 0 or -EPROTO. */
+/* Returns 0 or -EPROTO. */
 int tls_psk_parse_header(const uint8_t header[TLS_PSK_HEADER_SIZE],
 			 enum tls_psk_message_type *ret_kind, size_t *ret_length);
 
 struct tls_psk_options {
-	bool is_server;	    /* true for the server, false for the client */
+	bool is_server;
 	const char *secret; /* must remain valid until the handshake ends */
 	long timeout_ms;    /* milliseconds for the handshake, and later for each message */
 };

@@ -207,7 +207,7 @@ static int binlog_reader_query_events(struct binlog_reader *reader, int64_t size
 			 reader->position, count);
 }
 
-/* Fills in an encrypted event from the server's description. Returns 0 or -errno. */
+/* Returns 0 or -errno. */
 static int binlog_reader_describe_event(struct binlog_reader *reader, int64_t size,
 					struct binlog_event *event)
 {

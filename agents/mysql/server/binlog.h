@@ -31,7 +31,7 @@ enum logfile_kind {
 
 struct logfile_set {
 	char index_path[PATH_MAX]; /* path of the index, which lists one file per line */
-	uid_t user;		   /* the user that runs the server */
+	uid_t user;
 	enum logfile_kind kind;
 	struct sql *sql; /* reads encrypted files; NULL if the server is stopped */
 	const struct deadline *deadline;
@@ -101,8 +101,8 @@ struct binlog_event {
 	uint32_t server_id; /* server_id of its origin */
 	unsigned type;
 	const uint8_t *body; /* valid until the next call of the reader; may end in a checksum */
-	size_t length;	     /* length of `body`, at most BINLOG_BODY_MAX */
-	/* The server's description of an encrypted event, which has no body or time; else NULL. */
+	size_t length;	     /* at most BINLOG_BODY_MAX */
+	/* From SHOW BINLOG EVENTS, for an encrypted event, which has no body or time; else NULL. */
 	const char *description;
 };
 
@@ -111,11 +111,11 @@ struct binlog_reader {
 	uint64_t size;	   /* file size at the first read; later additions are ignored */
 	uint64_t position; /* offset of the next event; 0 before the first read */
 	uint8_t *buffer;
-	uint64_t buffer_start, buffer_end; /* the range of the file that is in the buffer */
-	const struct logfile_set *logs;	   /* set by binlog_reader_open(), which owns `fd` */
+	uint64_t buffer_start, buffer_end;
+	const struct logfile_set *logs; /* set by binlog_reader_open(), which owns `fd` */
 	const char *name;
 	bool encrypted;
-	struct rows event_descriptions; /* the server's descriptions of the next encrypted events */
+	struct rows event_descriptions; /* for the next encrypted events */
 	size_t description_row;
 	struct fault fault; /* the server's error */
 };
@@ -194,7 +194,7 @@ struct binlog_search {
 	bool has_create[BINLOG_SEARCH_DATABASES_MAX]; /* the log contains its CREATE DATABASE */
 	size_t database_count;
 	size_t files_read;
-	uint32_t created_at; /* creation time of the first file, in seconds since 1970 */
+	uint32_t created_at; /* seconds since 1970 */
 	bool files_purged; /* earlier files were purged: the server refuses replicas that need them */
 };
 
@@ -208,13 +208,12 @@ int binlog_search_file(struct binlog_search *search, int fd);
 int binlog_search(struct binlog_search *search, const struct logfile_set *logs,
 		  struct fault *fault);
 
-/* Returns whether the log contains the creation of every database. */
 bool binlog_creates_all_databases(const struct binlog_search *search);
 
 struct binlog_gap_check {
 	/* Borrowed; advanced by each later transaction that is read in one of its domains. */
 	struct gtid_set *position;
-	bool position_advanced; /* at least one transaction has advanced `position` */
+	bool position_advanced; /* at least one transaction has advanced `last_gtids` */
 	bool found_gap;		/* one of those transactions skipped a sequence number */
 };
 

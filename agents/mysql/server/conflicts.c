@@ -26,7 +26,7 @@ struct conflict_log {
 	struct logfile_list files;
 	size_t file_index;
 	struct binlog_reader reader;
-	uint32_t server_id; /* the local server_id */
+	uint32_t server_id;
 };
 
 static void conflict_log_close(struct conflict_log *log)

@@ -34,13 +34,13 @@ struct dialect {
 	const char *
 		gtid_wait_function; /* (position, seconds); returns 0 once the position is applied */
 	const char *disable_writes, *enable_writes;
-	const char *semisync_source, *semisync_replica; /* prefixes of variable names */
+	const char *semisync_source, *semisync_replica; /* of variable names */
 	/*
 	 * For the commit probe: the starts of an INSERT ... SELECT and of a DELETE on an InnoDB system
 	 * table. The server ID completes the key, which no real row has.
 	 */
 	const char *commit_probe_insert, *commit_probe_delete;
-	const char *max_semisync_timeout; /* the largest timeout of semi-synchronous replication */
+	const char *max_semisync_timeout;
 	/* Names of columns in the result of the `channel_query` statement. */
 	const char *source_host, *source_port, *io_running, *sql_running, *lag_column,
 		*received_column;
@@ -55,5 +55,4 @@ extern const struct dialect dialect_mariadb, dialect_mysql, dialect_mysql_8,
  */
 int dialect_choose(const char *version, struct fault *fault, const struct dialect **ret_dialect);
 
-/* Returns the variant for the old or current semi-synchronous replication plugins. */
 const struct dialect *dialect_for_semisync_plugins(const struct dialect *dialect, bool old);

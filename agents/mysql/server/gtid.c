@@ -443,9 +443,7 @@ uint64_t binlog_state_sequence(const struct binlog_state *state, uint32_t domain
 	return end ? end->sequence : 0;
 }
 
-/*
- * Returns whether the history in `state` starts after the transaction `end`, and so cannot list it.
- */
+/* Such a history cannot list the transaction `end`. */
 static bool binlog_state_starts_after(const struct binlog_state *state,
 				      const struct binlog_state_entry *end)
 {

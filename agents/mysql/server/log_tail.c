@@ -18,7 +18,7 @@ void log_scan_release(struct log_scan *scan)
 	gtid_release(&scan->received);
 }
 
-/* Returns whether the event ends the transaction. A checksum may follow the text of a statement. */
+/* A checksum may follow the text of a statement. */
 static bool event_ends_transaction(const struct scan_transaction *transaction,
 				   const struct binlog_event *event)
 {
@@ -201,7 +201,6 @@ int log_scan_tail(struct log_scan *scan, const struct logfile_set *logs,
 
 /* MySQL ---------------------------------------------------------------------------------------- */
 
-/* The transaction that is being read. */
 struct tail_transaction {
 	bool errant, committed, has_statement;
 };

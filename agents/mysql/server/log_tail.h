@@ -34,11 +34,10 @@ struct scan_transaction {
 struct log_scan {
 	/* Owned; the executed transactions plus the complete ones in the files. */
 	struct gtid_set received;
-	uint64_t
-		transaction_count; /* the number of unapplied (or errant) transactions in the files */
-	/* The file that contains the first of them, as named in the index. */
+	uint64_t transaction_count; /* unapplied (or errant) transactions */
+	/* Where the first of them starts; the file is named as in the index. */
 	char first_file[LOG_SCAN_FILE_NAME_MAX];
-	uint64_t first_offset; /* the byte offset of that transaction */
+	uint64_t first_offset;
 	struct scan_transaction transaction;
 	/*
 	 * The server's history. If set, the scan fails with -ESTALE when an errant transaction has
@@ -67,7 +66,7 @@ void log_scan_release(struct log_scan *scan);
 
 /*
  * Scans one open file; `name` is its entry in the index. scan->received must start as a copy of
- * the server's executed position. Returns 0, -ESTALE (see `executed`), or an error of
+ * the server's executed position. Returns 0, -ESTALE (see `executed_history`), or an error of
  * binlog_reader_next(). A damaged last event ends the file without an error.
  */
 int log_scan_file(struct log_scan *scan, const char *name, struct binlog_reader *reader);
@@ -104,10 +103,10 @@ int log_scan_tail(struct log_scan *scan, const struct logfile_set *logs,
 #define MYSQL_GTID_TEXT_MAX 64 /* "UUID:NUMBER" */
 
 struct mysql_binlog_tail {
-	uint64_t header_size;	    /* length of the file header, up to the first transaction */
-	uint64_t start_offset;	    /* offset of the tail */
-	uint64_t file_size;	    /* size of the file */
-	uint64_t transaction_count; /* number of transactions in the tail */
+	uint64_t header_size; /* length of the file header, up to the first transaction */
+	uint64_t start_offset;
+	uint64_t file_size;
+	uint64_t transaction_count;
 	uint64_t maintenance_count; /* errant ones in the whole file that change no data */
 	bool include_known_gtids;   /* the tail may include transactions in `known` */
 	bool irreversible; /* the tail has changes that crash recovery cannot roll back, such as DDL */

@@ -275,7 +275,6 @@ static int error_log_prepare(const struct mysql_config *config, struct fault *fa
 	return *ret_log < 0 ? *ret_log : 0;
 }
 
-/* Returns whether a line only reports the shutdown or a consequence of an earlier error. */
 static bool error_log_is_secondary_error(const char *line, size_t length)
 {
 	static const char *const follow_ups[] = {
@@ -588,7 +587,6 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 									      buf_error(args);
 }
 
-/* A server process that was just spawned, and the descriptors that show its progress. */
 struct process_launch {
 	pid_t pid;
 	int pidfd, notify_fd, log_fd; /* a pidfd, the sd_notify(3) socket and the error log */
@@ -679,10 +677,7 @@ static void process_raise_file_limit(void)
 	(void)setrlimit(RLIMIT_NOFILE, &limit);
 }
 
-/*
- * Moves the server into its own systemd scope. A server that stays in Pacemaker's unit still works,
- * so a failure is only logged.
- */
+/* A server that stays in Pacemaker's unit still works, so a failure is only logged. */
 static void process_enter_systemd_scope(pid_t server, const struct log *log,
 					const struct deadline *deadline)
 {
@@ -851,7 +846,7 @@ static void process_remove_file(const struct mysql_config *config, const char *p
 		(void)unlink(path);
 }
 
-/* Removes the socket and PID file that a killed server left, unless another server uses them. */
+/* A killed server leaves them. They stay if another server uses them. */
 static int process_remove_files(const struct mysql_config *config)
 {
 	AUTO_CLOSE int fd = process_connect(config);

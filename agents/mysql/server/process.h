@@ -39,9 +39,7 @@ bool process_is_stuck(const struct mysql_config *config);
 pid_t process_find_foreign(const struct mysql_config *config,
 			   char resource[PROCESS_RESOURCE_NAME_MAX]);
 
-/*
- * Return whether the agent started that server, and whether it turned the event scheduler off then.
- */
+/* Both describe how the server was started. */
 bool process_started_by_agent(pid_t server);
 bool process_has_event_scheduler_off(pid_t server);
 
@@ -63,8 +61,8 @@ struct process_options {
 	int dual_primary_number; /* see config_dual_primary_number() */
 	/* Recovery discards transactions that were never acknowledged (MariaDB's --init-rpl-role). */
 	bool as_replica;
-	bool event_scheduler_off; /* turns the event scheduler off */
-	bool replicates;	  /* see context_uses_replication() */
+	bool event_scheduler_off;
+	bool replicates; /* see context_uses_replication() */
 	/* If not 0, a server that is not ready after this long keeps running: -EINPROGRESS. */
 	long long ready_timeout_ms;
 };

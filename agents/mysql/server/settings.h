@@ -39,14 +39,14 @@ struct setting_rule {
 	long long minimum;	   /* for a number other than 0, which means "unlimited" */
 	enum {
 		APPLIES_TO_REPLICATION, /* servers that replicate */
-		APPLIES_TO_ALL_SERVERS, /* all servers */
+		APPLIES_TO_ALL_SERVERS,
 		APPLIES_TO_GTID_REPLICATION, /* servers that replicate; the default depends on the release */
 		APPLIES_TO_MYSQL_REPLICATION,  /* running MySQL servers that replicate */
 		APPLIES_TO_CLONE_RESYNC,       /* running MySQL servers with resync=clone */
 		APPLIES_TO_REMOTE_REPLICATION, /* servers that replicate over a network */
 	} applies_to;
 	bool must_exist; /* otherwise a missing or unknown value meets the rule */
-	bool required;	 /* a violation is an error rather than a warning */
+	bool required;	 /* otherwise a violation is a warning */
 };
 
 /* Returns the next violated rule after `last` (NULL: from the start), or NULL if there is none. */
@@ -54,7 +54,6 @@ const struct setting_rule *settings_next_violation(const struct setting_rule *la
 						   const struct rows *settings,
 						   const struct settings_scope *scope);
 
-/* Appends the message for a violated rule. */
 void settings_explain_violation(const struct setting_rule *rule, const struct rows *settings,
 				const struct settings_scope *scope, struct buf *text);
 
@@ -67,14 +66,14 @@ int settings_add_options(struct rows *settings, const char *text);
 #define SERVER_ENV_PATH "PATH=/usr/sbin:/usr/bin:/sbin:/bin"
 #define SERVER_GROUPS_MAX 1024
 
-/* The account that executes the server. With user 0, the caller's identity is kept. */
+/* The account that executes the server. With uid 0, the caller's identity is kept. */
 struct server_account {
 	uid_t user;
 	gid_t group, groups[SERVER_GROUPS_MAX];
 	size_t group_count;
 };
 
-/* Looks up the parameter `user`. Yields user 0 if that fails, or if the caller is not root. */
+/* Looks up the parameter `user`. Yields uid 0 if that fails, or if the caller is not root. */
 void server_account_lookup(const struct mysql_config *config, struct server_account *ret_account);
 
 /*
@@ -102,5 +101,4 @@ const char *settings_get(const struct rows *settings, const char *name);
 /* Returns whether `name` is a spelling of `wanted`. */
 bool settings_name_matches(const char *name, const char *wanted);
 
-/* Returns whether the options turn the event scheduler on. */
 bool settings_enable_event_scheduler(const struct rows *options);

@@ -122,7 +122,6 @@ void sql_quote(struct buf *buf, const char *text);
 /* Appends "DATABASE.TABLE" as quoted identifiers. The input may already be quoted. */
 void sql_quote_table(struct buf *buf, const char *text);
 
-/* Appends the name in backquotes. */
 void sql_quote_identifier(struct buf *buf, const char *name);
 
 #define AUTO_SQL CLEANUP(sql_close)

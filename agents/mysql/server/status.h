@@ -34,10 +34,7 @@ struct server_status {
 	bool connections_full; /* max_connections is reached */
 	bool durable_commits;  /* commits survive a power failure */
 	bool has_source;       /* replication is configured */
-	/*
-	 * The receiver (I/O thread) is connected or is connecting; the applier (SQL thread) is
-	 * running.
-	 */
+	/* The states of the receiver (I/O thread) and of the applier (SQL thread). */
 	bool receiving, connecting, applying;
 	bool filtered;		      /* replication skips some transactions */
 	bool delayed;		      /* a replication delay (MASTER_DELAY) is configured */
@@ -46,9 +43,9 @@ struct server_status {
 	bool semisync_source;	      /* commits require an acknowledgement */
 	bool semisync_replica;	      /* the receiver acknowledges */
 	long long semisync_clients;   /* connected replicas that acknowledge */
-	long long waiting_commits;    /* commits that are waiting */
-	long long acked_commits;      /* commits acknowledged so far */
-	long long lag;		      /* seconds, or STATUS_LAG_UNKNOWN */
+	long long waiting_commits;
+	long long acked_commits; /* commits acknowledged so far */
+	long long lag;		 /* seconds, or STATUS_LAG_UNKNOWN */
 	long long io_error, sql_error;
 	long long connections, max_connections;
 	long long event_ddl_count; /* CREATE, ALTER and DROP EVENT statements so far */
@@ -150,10 +147,7 @@ bool status_has_data_error(const struct server_status *status);
  * ignores the fields that it does not know.
  */
 
-/*
- * Appends the snapshot as text. `server` is the PID of the server it describes. Returns 0 or
- * -ENOMEM.
- */
+/* Appends the snapshot, which describes the process `server`. Returns 0 or -ENOMEM. */
 int status_print(const struct server_status *status, pid_t server, struct buf *text);
 
 /*

@@ -15,15 +15,12 @@
 #include "mysql/watcher/private.h"
 #include "mysql/watcher/watcher.h"
 
-#define COPY_RETRY_DELAY_MS 10000 /* initial retry delay */
+#define COPY_RETRY_DELAY_MS 10000
 #define COPY_RETRY_MAX_DELAY_MS 640000
 #define COPY_JOBS_LINE_MAX 512
 #define COPY_PHASE_PREPARE "prepare" /* a phase without progress counters */
 
-/*
- * The capabilities that a copy process needs to read all of the server's files and switch to its
- * user.
- */
+/* Needed to read all of the server's files, and to switch to its user. */
 static const struct privileges copy_job_privileges = {
 	.capabilities = PRIVILEGE(CAP_CHOWN) | PRIVILEGE(CAP_DAC_OVERRIDE) |
 			PRIVILEGE(CAP_DAC_READ_SEARCH) | PRIVILEGE(CAP_FOWNER) |

@@ -19,14 +19,14 @@
 #include "mysql/watcher/private.h"
 #include "mysql/watcher/watcher.h"
 
-#define COMMIT_PROBE_DELAY_MS 2500     /* without a commit for this long, the probe makes one */
-#define STORAGE_TEST_DELAY_MS 4500     /* and for this long, the storage is tested */
+#define COMMIT_PROBE_DELAY_MS 2500 /* time without a commit */
+#define STORAGE_TEST_DELAY_MS 4500
 #define HEALTH_CHECK_INTERVAL_MS 1500  /* between the starts of two checks of one kind */
 #define HEALTH_CONNECT_TIMEOUT_MS 1500 /* for a TCP handshake, with one retransmission */
-#define SLOW_CHECK_THRESHOLD_MS 2500  /* a check that takes longer supersedes the previous result */
-#define HEALTH_RESULT_MAX_AGE_MS 5000 /* how long a result is valid */
+#define SLOW_CHECK_THRESHOLD_MS 2500 /* a check that takes longer supersedes the previous result */
+#define HEALTH_RESULT_MAX_AGE_MS 5000
 #define HEALTH_JOB_TIMEOUT_MS 3600000
-/* How long a primary that has stepped down waits for its successor. */
+/* For a primary that has stepped down. */
 #define SUCCESSOR_WAIT_TIMEOUT_MS 60000
 /* How long a storage fault explains a server's failure. MariaDB retries a write only every 60 s. */
 #define RECENT_STORAGE_FAULT_MS 90000

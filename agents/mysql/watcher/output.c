@@ -268,7 +268,6 @@ static int progress_percent(const struct progress *p)
 		       (int)((double)p->bytes_done * 100 / (double)p->bytes_total);
 }
 
-/* Returns the unit in which to display a byte count; *ret_unit_bytes is that unit's size in bytes. */
 static const char *progress_choose_unit(double number, double *ret_unit_bytes)
 {
 	size_t i = 0;

@@ -13,7 +13,7 @@ struct cluster_status {
 	long long first_query_id, last_query_id;
 	bool clustered, quorate, write_fenced;
 	double server_exited_at; /* when the local server last died, in seconds since 1970; 0: never */
-	const char *error;	 /* error of the last local poll, or "" */
+	const char *error;	 /* of the local server, or "" */
 	const char *copy_progress; /* the progress of a full copy from or to this node; "" */
 	const struct copy_status *incoming_copy; /* may be NULL */
 };
@@ -22,7 +22,7 @@ void cluster_status_print(const struct cluster_status *status, struct buf *text)
 void cluster_status_print_json(const struct cluster_status *status, struct buf *text);
 
 struct progress {
-	long long started_at;		   /* start time, from clock_ns(CLOCK_MONOTONIC) */
+	long long started_at;		   /* from clock_ns(CLOCK_MONOTONIC) */
 	long long bytes_done, bytes_total; /* total: 0 while it is unknown */
 	long long logged_at;		   /* when progress_log_is_due() last returned true */
 	int logged_percent;

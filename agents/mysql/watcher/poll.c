@@ -250,9 +250,8 @@ static int inspect_replication(struct server_job *job)
 }
 
 /*
- * Carries out job->options, and fills job->results and job->ctx.status.
- * The stored replication state is reloaded after the query, so that it is at least as new as the
- * status of the server.
+ * Carries out job->poll_options, and fills job->poll_results and job->ctx.status. The stored
+ * replication state is reloaded after the query, so that it is at least as new as the server's status.
  */
 static int inspect_server(struct server_job *job)
 {
@@ -394,7 +393,6 @@ static void poll_on_server_exit(int fd, short events, void *data)
 
 /* The results ---------------------------------------------------------------------------------- */
 
-/* Detects stalled commits and a blocked applier by comparing a new status with the previous one. */
 static void poll_detect_stalls(struct local_server *s, struct server_status *next)
 {
 	const struct server_status *last = &s->status;

@@ -29,9 +29,9 @@ struct watcher;
 
 /* What a poll is asked to do in addition to reading the server's status. */
 struct poll_options {
-	bool release_commits; /* turn semi-synchronous replication off, to release stalled commits */
+	bool release_commits;	  /* to release stalled commits */
 	bool read_last_client_id; /* fill in that result */
-	bool read_repl_state;	  /* read the cluster's replication state */
+	bool read_repl_state;
 	struct peer_query peer_queries[WATCHER_QUEUE_MAX]; /* answer these with a report */
 	size_t query_count;
 };
@@ -41,7 +41,7 @@ struct skipped_gtid_check {
 	pid_t server_pid;
 	char file[NAME_MAX + 1]; /* empty: unknown */
 	long long offset;
-	char position[1024];			  /* gtid_binlog_pos, read after the offset */
+	char position[1024];			  /* read after the offset */
 	long long start_slave_count, reset_count; /* START SLAVE and RESET statements so far */
 	bool scan_pending; /* no transaction was logged since the last START SLAVE */
 };
@@ -100,8 +100,8 @@ struct local_server {
 
 struct poll_queue {
 	struct blocking_job *job; /* the running poll */
-	bool has_queued_poll;	  /* another poll is queued */
-	bool refresh_allowed;	  /* the next completed poll may start a refresh */
+	bool has_queued_poll;
+	bool refresh_allowed; /* when the next poll completes */
 	struct poll_options next_options;
 	struct {
 		struct server_request *request;
@@ -119,9 +119,9 @@ struct write_fence {
 	bool fenced;		  /* writes were stopped, and quorum has not returned */
 	bool run_record_outdated; /* the run record does not show the fence yet */
 	long long stopping_since; /* when stopping writes started; -1: not in progress */
-	struct attribute score;	  /* the node's promotion score */
-	char low_score[24];	  /* its value after writes were stopped */
-	struct loop_timer timer;  /* expires after retire_timeout */
+	struct attribute score;
+	char low_score[24];	 /* its value after writes were stopped */
+	struct loop_timer timer; /* expires after retire_timeout */
 };
 
 struct health_check {
@@ -137,7 +137,7 @@ struct health {
 	struct health_check login_tests[NODE_NAMES_MAX]; /* likewise; indexed like `nodes` */
 	bool no_commit_yet; /* no commit was seen since the promotion */
 	long long committed_at;
-	long long baseline_client_id; /* last_client_id when this node became unreachable */
+	long long baseline_client_id; /* max_session_id when this node became unreachable */
 	struct health_decision decision;
 	/* When this node was last a failing primary with a successor (0: it is not), and the epoch. */
 	long long primary_failed_at, epoch;
@@ -159,19 +159,19 @@ struct refresh {
 struct copy_jobs {
 	struct copy_job {
 		struct watcher *watcher;
-		const char *name; /* subcommand */
+		const char *name;
 		struct child *child;
-		bool cancelled;	   /* the child was killed */
-		bool transferring; /* a transfer is in progress */
+		bool cancelled; /* the child was killed */
+		bool transferring;
 		struct copy_status status;
 		struct progress progress;
-		struct buf partial_line; /* incomplete input line */
+		struct buf partial_line;
 		char error[256];
 		struct retry retry;
 		uint64_t password_hash; /* hash of the password that the child was given */
 	} donor, joiner, reinit, repair;
-	bool copy_requested; /* a full copy has been requested */
-	bool copy_complete;  /* it has been received, and is not installed yet */
+	bool copy_requested;
+	bool copy_complete; /* it has been received, and is not installed yet */
 };
 
 /* Requests that wait for new reports from all nodes. */
@@ -206,7 +206,7 @@ struct watcher {
 	unsigned deferred_tasks; /* the tasks that `defer_timer` runs */
 
 	atomic_int job_count; /* server jobs that exist, including abandoned ones */
-	/* The job that stops writes or starts the server. Only one at a time may change it. */
+	/* Only one job at a time may change the server. */
 	struct blocking_job *server_change_job;
 	struct refresh refresh;
 	struct copy_jobs copies;
@@ -260,7 +260,7 @@ int server_job_connect(struct server_job *job);
 
 /*
  * Starts the stopped server in a job (roles/recovery.c). `done` must call server_job_on_recovery_done().
- * Returns 0, also if w->server_change_job is already running, or -errno.
+ * Returns 0, also if w->fence_or_start_job is already running, or -errno.
  */
 int server_job_recover(struct watcher *w, long long milliseconds,
 		       void (*done)(struct watcher *, struct server_job *));
@@ -276,7 +276,7 @@ void refresh_schedule(struct watcher *w);
 
 /*
  * Ends a running refresh, and makes the next one due. Does not wait for the process, which may be
- * blocked on the data disk; it holds the instance lock until w->refresh.child is NULL.
+ * blocked on the data disk; it holds the instance lock until w->background_monitor.child is NULL.
  */
 void refresh_cancel(struct watcher *w);
 
@@ -364,13 +364,12 @@ enum storage_state health_storage_state(const struct watcher *w);
 /* Answers with that state, or with -EINPROGRESS while a test determines it. */
 void health_reply_storage_state(struct watcher *w, struct server_request *request);
 
-/* Add the results to this node's report, and to the status for the agent. */
 void health_add_to_report(const struct watcher *w, struct peer_health *report);
 void health_add_to_status(struct watcher *w, struct server_status *status);
 
 /* poll.c: polls the local server, and detects its exit immediately ----------------------------- */
 
-/* Starts a poll that carries out w->polls.next, or queues one if a poll is running. */
+/* Starts a poll that carries out w->polls.next_options, or queues one if a poll is running. */
 void poll_start(struct watcher *w, long long milliseconds);
 
 /* Called every second. Starts a poll, or deals with one that the server does not answer. */
@@ -390,5 +389,4 @@ void poll_broadcast_report(struct watcher *w, const struct peer_query *query);
 /* Returns 0, or -errno with the fault set. */
 int requests_open(struct watcher *w, struct fault *fault);
 
-/* Answers the waiting requests if all nodes have reported. */
 void end_report_round_if_complete(struct watcher *w);

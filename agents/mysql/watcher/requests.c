@@ -12,7 +12,7 @@
 #include "cluster/quorum.h"
 #include "mysql/watcher/private.h"
 
-#define PEER_REPORTS_TIMEOUT_MS 1000 /* timeout for the other nodes' reports */
+#define PEER_REPORTS_TIMEOUT_MS 1000
 #define RECOVERY_JOB_TIMEOUT_MS 3600000
 
 static void requests_reply(struct server_request *request, const struct buf *text)
@@ -89,9 +89,8 @@ static void start_report_round(struct watcher *w)
 }
 
 /*
- * Ends a round of reports and answers the waiting requests. A status request waits for two rounds:
- * positions from the first are compared with the primary's from the second, to find errant
- * transactions.
+ * A status request waits for two rounds: positions from the first are compared with the primary's from
+ * the second, to find errant transactions.
  */
 static void end_report_round(void *data)
 {

@@ -29,7 +29,6 @@ enum write_fence_decision write_fence_decide(const struct write_fence_facts *f)
 		       WRITE_FENCE_WAIT;
 }
 
-/* Returns another node's report if it is recent, otherwise NULL. */
 static const struct peer_report *health_recent_report(const struct health_facts *f,
 						      const char *node)
 {

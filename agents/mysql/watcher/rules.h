@@ -7,17 +7,17 @@
 struct server_status;
 
 struct write_fence_facts {
-	bool writable;	       /* the server accepts writes */
-	bool enabled;	       /* write_fence is set, and this node is part of a cluster */
-	bool quorum_lost;      /* Corosync reports quorate=0, or is gone */
-	bool quorum_expired;   /* quorum has been unconfirmed for too long */
-	bool primary_replaced; /* another node is the primary of a later epoch */
-	long long stopping_ms; /* ms since the fence started to stop writes; -1: not started */
-	long long retire_timeout_ms; /* ms after which the server is killed (retire_timeout) */
+	bool writable;
+	bool enabled;		     /* write_fence is set, and this node is part of a cluster */
+	bool quorum_lost;	     /* Corosync reports quorate=0, or is gone */
+	bool quorum_expired;	     /* quorum has been unconfirmed for too long */
+	bool primary_replaced;	     /* another node is the primary of a later epoch */
+	long long stopping_ms;	     /* -1: not started */
+	long long retire_timeout_ms; /* the parameter retire_timeout */
 };
 
 enum write_fence_decision {
-	WRITE_FENCE_WAIT,	 /* nothing to do */
+	WRITE_FENCE_WAIT,
 	WRITE_FENCE_STOP_WRITES, /* start refusing writes and disconnecting clients */
 	WRITE_FENCE_KILL,	 /* kill the server and restart it as a replica */
 };
@@ -26,9 +26,9 @@ enum write_fence_decision write_fence_decide(const struct write_fence_facts *fac
 
 /* The last word of the commit probe since a commit was seen. */
 enum probe_outcome {
-	PROBE_NONE,	     /* not tried, or there was no free connection */
-	PROBE_PENDING,	     /* the server has not answered */
-	PROBE_LOCK_TIMEOUT,  /* a lock wait timed out */
+	PROBE_NONE,    /* not tried, or there was no free connection */
+	PROBE_PENDING, /* the server has not answered */
+	PROBE_LOCK_TIMEOUT,
 	PROBE_STORAGE_ERROR, /* the server reported a write error */
 	PROBE_FAILED,	     /* any other error */
 };
@@ -40,9 +40,9 @@ struct health_facts {
 	const struct peer_reports *reports;
 	size_t node_count;	     /* in node_list */
 	long long now;		     /* comparable with the times of the reports */
-	long long health_timeout_ms; /* health_timeout; 0: only report */
-	long long idle_ms;	     /* since the last commit */
-	long long stalled_ms;	     /* how long commits have waited for an acknowledgement, or 0 */
+	long long health_timeout_ms; /* 0: only report */
+	long long idle_ms;
+	long long stalled_ms; /* how long commits have waited for an acknowledgement, or 0 */
 	enum probe_outcome probe;
 	bool storage_failed;   /* a test write fails or hangs */
 	bool storage_untested; /* the first test write is in progress */

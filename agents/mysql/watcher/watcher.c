@@ -17,7 +17,7 @@
 #include "mysql/watcher/private.h"
 #include "ocf/agent.h"
 
-#define WATCHER_TICK_INTERVAL_MS 1000	 /* polling interval */
+#define WATCHER_TICK_INTERVAL_MS 1000
 #define REPL_STATE_READ_TIMEOUT_MS 10000 /* timeout of a poll that reads the replication state */
 
 static void watcher_on_sigterm(int number, void *data)

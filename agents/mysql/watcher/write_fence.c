@@ -26,9 +26,8 @@
 #include "mysql/roles/roles.h"
 #include "mysql/watcher/private.h"
 
-#define SERVER_RESTART_TIMEOUT_MS 120000 /* time for a killed server to restart */
+#define SERVER_RESTART_TIMEOUT_MS 120000
 
-/* Records that writes have stopped, and resets the state for the next decision. */
 static void write_fence_mark_stopped(struct watcher *w)
 {
 	w->fence.stopping_since = -1;
