@@ -35,7 +35,7 @@ struct rsync_config {
 	long long full_sync_interval, debounce; /* milliseconds */
 	long max_queued_paths;
 	int mode;
-	long snapshots_to_keep; /* snapshots to keep in addition to the current one */
+	long snapshots_to_keep; /* in addition to the current one */
 	long max_delete, max_delete_percent;
 	const char *max_delete_exempt;
 	bool require_mountpoint;

@@ -34,9 +34,6 @@ struct status {
 int status_print(const struct status *status, struct buf *text);
 int status_read(const char *text, struct status *ret_status); /* returns 0 or -EPROTO */
 
-/*
- * Returns the state. If the instance needs the administrator's attention, the fault contains the
- * reason.
- */
+/* If the instance needs the administrator's attention, the fault contains the reason. */
 enum role_state health_evaluate(const struct rsync_config *config, const struct status *status,
 				struct fault *fault);

@@ -488,7 +488,6 @@ static const char *config_combination_error(const struct rsync_config *c)
 	return NULL;
 }
 
-/* Returns 0 if `error` is NULL. */
 static int config_reject(const char *error, struct fault *fault)
 {
 	return error ? fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s", error) : 0;

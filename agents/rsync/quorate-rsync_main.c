@@ -37,12 +37,10 @@
 #define CLI_PROGRESS_INTERVAL_MS 200
 #define CLI_PROGRESS_BAR_WIDTH 40 /* characters */
 
-/* The state of "conflicts" or "restore". */
 struct cli_conflicts_context {
 	bool use_trash;
 	const char *since, *to_directory; /* the options, or NULL */
-	const char *
-		restore_path; /* SET[/PATH] to restore, or with `since` a PATH or "."; NULL: list all */
+	const char *restore_path; /* SET[/PATH], or with `since` a PATH or "."; NULL: list all */
 	int destination_fd;
 	struct changes restored_paths; /* original paths, oldest version first */
 	struct fault *fault;

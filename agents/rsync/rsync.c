@@ -67,10 +67,7 @@ static bool rsync_is_starting_or_stopping(const struct call *call)
 	       lockfile_take(call->lock_path, &no_wait, &lock) == -ETIMEDOUT;
 }
 
-/*
- * Determines the instance's state from its daemon. If no daemon is running, the instance has failed
- * if it was started (its run record contains a role), and is stopped otherwise.
- */
+/* Without a daemon, an instance that was started (its run record contains a role) has failed. */
 static enum role_state rsync_evaluate_health(struct call *call, const struct rsync_config *config,
 					     const struct daemon_ctl *ctl)
 {
@@ -79,7 +76,6 @@ static enum role_state rsync_evaluate_health(struct call *call, const struct rsy
 
 	if (runs && !rsync_query_status(call, ctl, &status))
 		return health_evaluate(config, &status, &call->fault);
-	/* the daemon is still running, but gave no valid status */
 	if (runs && daemon_ctl_pid(ctl))
 		return ROLE_FAILED;
 	(void)fault_set(&call->fault, FAULT_GENERIC, 0, "the daemon of %s is not running",
@@ -273,7 +269,6 @@ static int rsync_require_program(struct call *call, const char *program, const c
 			 program, package);
 }
 
-/* Checks a file that openssl or ssh will read. */
 static int rsync_check_file(const char *parameter, const char *path, struct fault *fault)
 {
 	int r = 0;

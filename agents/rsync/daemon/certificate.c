@@ -9,7 +9,6 @@
 #include "base/openssl.h"
 #include "rsync/state/message.h"
 
-/* Returns whether the name is safe in a shell command line. */
 static bool certificate_is_valid_name(const char *name)
 {
 	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"

@@ -17,7 +17,6 @@ struct cluster_ops {
 	/* Called when another node's state has arrived and is in the node table. */
 	void (*on_node_state)(const struct node_table_entry *entry, void *data);
 
-	/* Called for each change message from the source. */
 	void (*on_changes)(const struct message *changes, void *data);
 
 	/* Called when daemons have joined or left; `source_left` if the source was among them. */
@@ -49,7 +48,5 @@ int cluster_open(struct cluster *cluster, struct instance *instance, const struc
 int cluster_send_state(struct cluster *cluster, const struct lineage *lineage,
 		       const struct message_state *state);
 
-/*
- * Sets `all_states_received` once every member has sent its state, or after a timeout. Call it periodically.
- */
+/* Call it periodically: it also sets `all_states_received` after a timeout. */
 void cluster_check_states_received(struct cluster *cluster);

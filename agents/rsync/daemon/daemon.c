@@ -63,10 +63,7 @@ static const char *requests_role_name(enum message_role role)
 	return role == MESSAGE_ROLE_SOURCE ? "source" : "target";
 }
 
-/*
- * Before the first promotion, the `sequence` field carries the directory's content size (guard_measure_content())
- * instead of a sequence number.
- */
+/* Before the first promotion, `sequence` carries the content size (guard_measure_content()). */
 static uint64_t displayed_sequence(const struct node_table_entry *e)
 {
 	return e->lineage.position.generation ? e->lineage.position.sequence : 0;
@@ -183,7 +180,7 @@ static bool status_request_must_wait(const struct daemon *d, const struct status
 	return false;
 }
 
-/* Answers the status requests that need not wait any longer. Call it when the node table has changed. */
+/* Call it when the node table has changed. */
 static void requests_answer_waiting(void *data)
 {
 	struct daemon *d = data;
@@ -510,10 +507,7 @@ static void daemon_finish_renewal(struct daemon *d)
 	publish_ready(d);
 }
 
-/*
- * Performs the next step of a renewal. Runs from a timer, because the control socket's server
- * cannot be closed from within a request.
- */
+/* A timer is needed because the control socket's server cannot be closed from within a request. */
 static void daemon_on_renewal_timer(void *data)
 {
 	struct daemon *d = data;

@@ -61,7 +61,7 @@ struct daemon {
 	struct loop_timer renewal_timer;
 	struct handover handover;
 	char new_program[512]; /* the new executable, or "" if no renewal was requested */
-	long long renew_id;    /* identifies the "renew" request */
+	long long renew_id;
 	/* the number of the request that started this program, or -1 */
 	long long completed_renew_id;
 	bool source_paused; /* the source announces itself as a target meanwhile */
@@ -72,12 +72,11 @@ struct daemon {
 	enum node_role role;
 	struct source *source;	    /* while the node is the source and there is quorum */
 	uint32_t certificate_flags; /* from certificate_read() */
-	bool checkpoint_due;	    /* at the next change, because the membership has changed */
+	bool checkpoint_due;	    /* because the membership has changed */
 	bool source_failing; /* the source has a problem, described in local_copy.error_text */
 	struct loop_timer role_change_timer;
-	long long
-		role_change_deadline; /* timeout of the pending role change, in monotonic seconds */
-	/* extended demotion timeout for targets that are still catching up, in monotonic seconds */
+	long long role_change_deadline; /* in monotonic seconds */
+	/* extends the demotion timeout; in monotonic seconds */
 	long long demote_deadline;
 	/* the sequence number that covers all writes before the demotion; 0: none yet */
 	uint64_t flushed_sequence;
@@ -90,7 +89,7 @@ struct daemon {
 	uint64_t recent_sequence, confirmed_sequence;
 	long long recent_sequence_at;  /* in monotonic seconds */
 	struct loop_timer hooks_timer; /* runs the hooks when a burst of passes has ended */
-	/* deadline for running the hooks, in monotonic seconds; 0 if none is due */
+	/* in monotonic seconds; 0 if no hook is due */
 	long long hooks_deadline;
 	char logged_error[256]; /* the last error that was logged, or "" */
 

@@ -35,10 +35,7 @@ static void follower_log_error(struct daemon *d, const struct target_status *sta
 		 has_error ? text : "in sync again");
 }
 
-/*
- * Records that the directory is a complete copy of the source's generation: first in the generation
- * token, then in the state file.
- */
+/* Writes the generation token first, then the state file. */
 static void follower_record_complete_copy(struct daemon *d, uint64_t sequence)
 {
 	struct local_copy *copy = &d->local_copy;
@@ -197,10 +194,7 @@ static bool follower_accepts_source(const struct daemon *d, const struct node_ta
 			FOLLOWER_TAKEOVER_TIMEOUT_S);
 }
 
-/*
- * Makes the target replicate from the current source in the node table. It follows no source without
- * quorum, or if the state file is corrupt.
- */
+/* The target follows no source without quorum, or if the state file is corrupt. */
 void follower_update_source(struct daemon *d)
 {
 	const struct node_table_entry *entry = node_table_find_source(&d->cluster.node_table);

@@ -44,17 +44,11 @@ struct instance {
  */
 int instance_open(struct instance *instance, const char *record, struct fault *fault);
 
-/*
- * Creates the event loop, and determines the nodes and the local address. Returns 0, or -errno with the
- * fault set.
- */
+/* Also determines the local address. Returns 0, or -errno with the fault set. */
 int instance_join_cluster(struct instance *instance, struct fault *fault);
 void instance_close(struct instance *instance);
 
-/*
- * Rereads the parameters from the run record. If they are invalid, the previous ones stay in
- * effect.
- */
+/* If the parameters in the run record are invalid, the previous ones stay in effect. */
 int instance_read_parameters(struct instance *instance, struct fault *fault);
 
 const char *instance_node_name(const struct instance *instance, uint32_t node);

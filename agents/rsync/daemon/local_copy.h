@@ -36,14 +36,14 @@ struct local_copy {
 	char error_text[160];
 };
 
-/* Loads the state file. Returns 0, even if it is corrupt, or -errno with the fault set. */
+/* Returns 0, even if the state file is corrupt, or -errno with the fault set. */
 int local_copy_load(struct local_copy *copy, struct instance *instance, struct fault *fault);
 
 /* Call once the event loop exists, and before anything is written to the directory. */
 void local_copy_open(struct local_copy *copy);
 void local_copy_close(struct local_copy *copy); /* makes a last checkpoint */
 
-void local_copy_save(struct local_copy *copy); /* writes the state file, without a checkpoint */
+void local_copy_save(struct local_copy *copy); /* without a checkpoint */
 
 /* Makes a checkpoint now. Returns 0, or -errno with the fault set. */
 int local_copy_checkpoint(struct local_copy *copy, struct fault *fault);

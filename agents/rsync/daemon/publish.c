@@ -178,7 +178,6 @@ void publish_state_soon(struct daemon *d)
 		loop_timer_set(&d->state_timer, PUBLISH_STATE_DELAY_MS);
 }
 
-/* Publishes the state now, and requests that of every other node. */
 void publish_state_query(struct daemon *d)
 {
 	d->state_query_due = true;
@@ -203,7 +202,7 @@ void publish_ready_if_score_known(struct daemon *d)
 		publish_ready(d);
 }
 
-/* Publishes the state and the score after something that ranks this node has changed. */
+/* Call after something that ranks this node has changed. */
 void publish_state_and_score(struct daemon *d)
 {
 	publish_state(d);

@@ -160,10 +160,7 @@ static void on_source_refilling(void *data)
 	publish_state(d);
 }
 
-/*
- * The directory was lost. This callback runs inside the source, so stopping the source is left to
- * role_change_step().
- */
+/* This runs inside the source, so stopping the source is left to role_change_step(). */
 static void on_source_directory_lost(const struct fault *fault, void *data)
 {
 	struct daemon *d = data;
@@ -341,8 +338,8 @@ static void role_change_become_target(struct daemon *d, bool conflicts)
 
 struct demote_target_counts {
 	size_t count;
-	size_t with_earlier_writes; /* targets that have everything written before the demotion */
-	size_t caught_up;	    /* targets that also have all later changes */
+	size_t with_earlier_writes;
+	size_t caught_up;   /* targets that also have all later changes */
 	size_t catching_up; /* targets that still lack earlier writes, but report no error */
 };
 
@@ -482,7 +479,6 @@ void role_change_after_reexec(struct daemon *d)
 	d->role = ROLE_SOURCE;
 }
 
-/* Call when quorum is lost. The source stops serving. */
 void role_change_suspend(struct daemon *d)
 {
 	rsyncd_kill_inherited(d->instance.loop);
@@ -504,7 +500,6 @@ void role_change_resume(struct daemon *d)
 		on_source_failing(&fault, d);
 }
 
-/* With mode=snapshot: switches the source back to its previous snapshot. */
 void role_change_roll_back_snapshot(struct daemon *d, struct server_request *request)
 {
 	const struct rsync_config *config = d->instance.config;

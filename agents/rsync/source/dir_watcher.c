@@ -34,7 +34,6 @@ static bool dir_watcher_open_root(struct dir_watcher *watcher)
 		st.st_ino == watcher->root_stat.st_ino);
 }
 
-/* Requires a full sync after a queue overflow, and has the backend scan again. */
 static void dir_watcher_on_overflow(struct dir_watcher *watcher, struct changes *changes)
 {
 	watcher->status.overflows++;
@@ -98,7 +97,7 @@ void top_level_entry_remove(struct dir_watcher *watcher, const char *path, bool 
 struct watched_dir {
 	char *name; /* owned; NULL after it was dropped */
 	int wd, parent, first_child, next_sibling, previous_sibling;
-	bool queued;	     /* waiting to be listed */
+	bool queued;
 	bool report_entries; /* when it is listed, its entries are reported as changes */
 };
 
@@ -396,7 +395,7 @@ static int inotify_list_queued(struct dir_watcher *watcher, struct changes *chan
 #define FANOTIFY_MASK                                                                              \
 	(FAN_CREATE | FAN_DELETE | FAN_MOVED_FROM | FAN_MOVED_TO | FAN_CLOSE_WRITE | FAN_ATTRIB |  \
 	 FAN_ONDIR)
-/* maximum event size in bytes: a name takes up to 255, a file handle 128 */
+/* in bytes: a name takes up to 255, a file handle 128 */
 #define FANOTIFY_EVENT_SIZE_MAX 1024
 
 static int fanotify_open(struct dir_watcher *watcher, struct fault *fault)

@@ -66,22 +66,15 @@ struct rsyncd {
 	struct loop_timer poll_timer;  /* set while it serves: checks for abandoned connections */
 	struct changes abandoned_pids; /* the process IDs that the last check has found */
 	unsigned failures;
-	struct deadline
-		failure_reset_at; /* when the server will have run for RSYNCD_STABLE_UPTIME_MS */
+	struct deadline failure_reset_at; /* after RSYNCD_STABLE_UPTIME_MS */
 };
 
-/*
- * rsync options that the server refuses. No target needs them, and a stolen secret should not give
- * access to them.
- */
+/* No target needs these, and a stolen secret should not give access to them. */
 #define RSYNCD_REFUSED_OPTIONS                                                                     \
 	"remove-source-files copy-links copy-unsafe-links copy-dirlinks copy-devices "             \
 	"write-devices append append-verify inplace compress"
 
-/*
- * Returns whether rsyncd.conf can contain the text: rsync strips trailing blanks, joins lines at a
- * backslash, and expands variables.
- */
+/* rsync strips trailing blanks, joins lines at a backslash, and expands variables. */
 static bool rsyncd_conf_can_contain(const char *path)
 {
 	const char last = path[strlen(path) - 1];

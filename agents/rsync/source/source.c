@@ -28,8 +28,8 @@
 #include "rsync/state/trusted_path.h"
 #include "rsync/state/unreplicated_scan.h"
 
-#define ANNOUNCE_RETRY_DELAY_MS 1000 /* retry delay for an announcement that could not be sent */
-#define SOURCE_REFILL_TIMEOUT_S 60   /* how long the directory may be empty during a deployment */
+#define ANNOUNCE_RETRY_DELAY_MS 1000
+#define SOURCE_REFILL_TIMEOUT_S 60 /* how long the directory may be empty during a deployment */
 #define SOURCE_REFILL_SETTLE_DELAY_MS 3000 /* idle time that completes the new content */
 #define TARGET_COMPARE_TIMEOUT_MS 60000	   /* time for the targets to compare the whole directory */
 #define SOURCE_IMMEDIATE_DELETIONS_MAX 1   /* up to this many deletions are announced immediately */
@@ -78,10 +78,10 @@ struct inventory {
 	int receipts_fd;      /* open during a scan */
 	int64_t announced_at; /* ENTRY_CLOCK at the last full announcement */
 	bool rescan_due, expires_receipts;
-	bool scans_for_replaced;  /* the scan completes `replaced_files` */
-	bool scan_issued_receipt; /* the scan has issued a receipt */
-	size_t entry_count;	  /* counted by the last scan */
-	size_t receipts_issued;	  /* receipts since the last expiry */
+	bool scans_for_replaced; /* the scan completes `replaced_files` */
+	bool scan_issued_receipt;
+	size_t entry_count;	/* counted by the last scan */
+	size_t receipts_issued; /* receipts since the last expiry */
 };
 
 struct source {
@@ -93,31 +93,31 @@ struct source {
 	struct rsyncd *rsyncd;
 	struct changes changes;
 	struct inventory inventory;
-	struct directory_state served_dir; /* the directory that is served */
-	uint64_t generation;		   /* in the first directory's token */
-	struct loop_timer watcher_timer;   /* set while the directory watcher has more work */
-	struct loop_timer announce_timer;  /* the end of the debounce */
+	struct directory_state served_dir;
+	uint64_t generation;		  /* in the first directory's token */
+	struct loop_timer watcher_timer;  /* set while the directory watcher has more work */
+	struct loop_timer announce_timer; /* the end of the debounce */
 	/*
 	 * Fires when a deployment's new content counts as complete, and again when the targets have
 	 * had time to compare it.
 	 */
 	struct loop_timer refill_timer;
-	/* rewrites a missing generation token once deletions have stopped */
+	/* fires once deletions have stopped */
 	struct loop_timer token_timer;
 	struct walk flush_walk;	   /* the scan before a demotion */
-	struct changes open_files; /* files open for writing, found by `flush_walk` */
+	struct changes open_files; /* files open for writing, found by `open_files_walk` */
 	struct loop_timer flush_timer;
 	bool flushing, flushed;
 	/* Times in monotonic seconds, 0 for none. */
-	long long token_missing_since;	/* since when the generation token has been missing */
-	long long emptied_at;		/* since when the directory has been empty */
-	long long refilled_at;		/* when content reappeared */
-	long long deletions_held_since; /* since when deletions have been held back */
-	long long listing_wait_since;	/* since when an announcement has waited for a listing */
+	long long token_missing_since;
+	long long emptied_at;  /* since when the directory has been empty */
+	long long refilled_at; /* when content reappeared */
+	long long deletions_held_since;
+	long long listing_wait_since; /* since when an announcement has waited for a listing */
 	bool refilling;
-	bool comparison_requested; /* the targets were told to compare everything */
-	size_t pending_deletions;  /* number of unannounced deletions at the last check */
-	int watch_error;	   /* the last reported value of dir_watcher_status.watch_error */
+	bool comparison_requested;
+	size_t pending_deletions; /* number of unannounced deletions at the last check */
+	int watch_error;	  /* the last reported value of dir_watcher_status.watch_error */
 };
 
 /* The inventory -------------------------------------------------------------------------------- */
@@ -343,7 +343,7 @@ static void source_close(struct source *s)
 	s->refilling = false;
 }
 
-/* Checks the directory at the configured path. Returns an enum guard_dir_status, or -errno with the fault set. */
+/* Returns an enum guard_dir_status, or -errno with the fault set. */
 static int source_check_directory(const struct source *s, struct fault *fault)
 {
 	const struct rsync_config *config = s->ctx->config;
@@ -366,10 +366,7 @@ static void source_begin_refilling(struct source *s)
 	s->ops->on_refill_change(s->data);
 }
 
-/*
- * Schedules rewriting the missing generation token. It is delayed while deletions continue, because
- * a token written during `rm -r` would keep the directory from being removed.
- */
+/* Waits while deletions continue, because a token written during `rm -r` would make rm fail. */
 static void source_schedule_token_restore(struct source *s)
 {
 	if (!s->token_missing_since)
@@ -392,10 +389,7 @@ static void source_restore_token(void *data)
 	inventory_save_replaced(&s->inventory);
 }
 
-/*
- * Returns whether changes can be announced. If not, the source is waiting for content or has lost the
- * directory.
- */
+/* Returns false if the source is waiting for content or has lost the directory. */
 static bool source_can_announce(struct source *s)
 {
 	struct fault fault = FAULT_INIT;
@@ -485,10 +479,7 @@ static bool source_has_hard_link(const struct source *s, const struct changes *c
 	return false;
 }
 
-/*
- * Announces the changes. An event reports only one name of a hard-linked file, so a full comparison
- * is requested to find the others.
- */
+/* An event reports only one name of a hard-linked file, so a full comparison finds the others. */
 static bool source_announce_changes(struct source *s, const struct changes *changes)
 {
 	for (size_t i = 0; i < changes->count; i++)
@@ -499,7 +490,6 @@ static bool source_announce_changes(struct source *s, const struct changes *chan
 		source_send_changes(s, &full_sync_request));
 }
 
-/* Announces the existing paths, and keeps the deletions for later. */
 static void source_announce_existing_paths(struct source *s)
 {
 	AUTO_CHANGES struct changes present = CHANGES_INIT(0);

@@ -41,7 +41,7 @@ struct source_ops {
 	void (*on_failure)(const struct fault *fault, void *data);
 
 	/*
-	 * Called when source_status.emptied, .refilling or .refilled has changed, while a
+	 * Called when source_status.dir_emptied, .dir_refilling or .dir_refilled has changed, while a
 	 * deployment empties the directory and fills it again.
 	 */
 	void (*on_refill_change)(void *data);

@@ -21,7 +21,7 @@ struct rsync_config;
 
 /* Earlier releases kept the content that a deployment had replaced in a set with this suffix. */
 #define CONFLICTS_LEGACY_SET_SUFFIX "-replaced"
-/* minimum size counted per file, so that a size limit also bounds the number of inodes */
+/* counted per file, so that a size limit also bounds the number of inodes */
 #define CONFLICTS_BLOCK_SIZE 4096
 #define CONFLICTS_PATH_MAX 512
 
@@ -51,8 +51,7 @@ int conflicts_save(int store, const struct conflicts_set *set, int top_fd,
 /* Removes a saved file or an empty directory, and the parents that become empty. 0 or -errno. */
 int conflicts_remove(int store, const struct entry *saved);
 
-struct conflicts_sets conflicts_list_sets(
-	int store); /* includes CONFLICTS_LEGACY_SET_SUFFIX sets */
+struct conflicts_sets conflicts_list_sets(int store); /* includes legacy sets */
 void conflicts_release_sets(struct conflicts_sets *sets);
 #define AUTO_CONFLICTS_SETS CLEANUP(conflicts_release_sets)
 

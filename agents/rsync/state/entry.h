@@ -46,10 +46,7 @@ bool entry_is_file(const struct entry *entry); /* true only for a regular file *
 bool entry_is_link(const struct entry *entry);
 bool entry_same_inode(const struct entry *a, const struct entry *b);
 
-/*
- * Returns whether any process has the file open or mapped for writing; false on a filesystem
- * without leases.
- */
+/* A mapping for writing counts too. Returns false on a filesystem without leases. */
 bool entry_has_writer(const struct entry *entry);
 
 /* Returns whether two files or symbolic links are equal; false for files larger than 16 MiB. */

@@ -69,9 +69,8 @@ int guard_check_served_dir(const struct rsync_config *config, const struct direc
 			   uint64_t generation, struct fault *fault);
 
 /*
- * Checks a number of deletions against the limits max_delete and max_delete_percent, for a
- * directory with `paths` entries. Returns 0, or -EDQUOT with a fault that states the numbers and
- * the command that allows them.
+ * Applies max_delete and max_delete_percent to a directory with `paths` entries. Returns 0, or
+ * -EDQUOT with a fault that states the numbers and the command that allows them.
  */
 int guard_check_deletions(const struct rsync_config *config, size_t deletions, size_t paths,
 			  struct fault *fault);

@@ -137,7 +137,6 @@ static int message_read_history(const char *bytes, size_t length, struct message
 	return message_read_state(bytes, size, &m->state);
 }
 
-/* Checks that the bytes contain exactly this many valid paths. */
 static int message_check_paths(const char *paths, size_t length, size_t count)
 {
 	size_t seen = 0;

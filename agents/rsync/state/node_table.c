@@ -117,10 +117,7 @@ static int node_table_compare_copies(const struct node_table_entry *a,
 	return 0;
 }
 
-/*
- * Counts the other nodes whose copy is worse (`direction` below 0) or better (above 0) than this
- * node's.
- */
+/* `direction` is below 0 for worse copies than this node's, and above 0 for better ones. */
 static size_t node_table_count_by_rank(const struct node_table *table, uint32_t node, int direction,
 				       bool by_lag)
 {

@@ -11,8 +11,8 @@
 
 #include "rsync/state/message.h"
 
-#define LAG_TOLERANCE_S 5	  /* a shorter replication lag is normal while files are written */
-#define NODE_TABLE_ENTRIES_MAX 64 /* maximum number of nodes */
+#define LAG_TOLERANCE_S 5 /* a shorter replication lag is normal while files are written */
+#define NODE_TABLE_ENTRIES_MAX 64
 
 struct node_table_entry {
 	uint32_t node, pid; /* identify the daemon */
@@ -37,8 +37,8 @@ void node_table_remove(struct node_table *table, uint32_t node, uint32_t pid);
 const struct node_table_entry *node_table_find(const struct node_table *table, uint32_t node);
 
 /*
- * Returns whether the node owes a response to a MESSAGE_STATE_QUERY that was sent when the node table had received
- * that many updates. A hung daemon stays in the node table, so its last state proves nothing.
+ * `updates` is node_table.update_count when the MESSAGE_STATE_QUERY was sent.
+ * A hung daemon stays in the node table, so its last state proves nothing.
  */
 bool node_table_is_stale(const struct node_table_entry *entry, uint64_t updates);
 
@@ -50,7 +50,6 @@ const struct node_table_entry *node_table_find_source(const struct node_table *t
 
 uint64_t node_table_highest_generation(const struct node_table *table); /* of any node, or 0 */
 
-/* Returns how many other nodes have a better copy than this node. */
 size_t node_table_count_better_copies(const struct node_table *table, uint32_t node);
 
 /*

@@ -8,7 +8,6 @@
 #include "base/hash.h"
 
 #define PATH_TIMES_INITIAL_SLOTS 1024
-/* refused insertions before expired entries are purged again */
 #define PATH_TIMES_PURGE_INTERVAL 4096
 
 static uint64_t path_times_hash(const char *path)

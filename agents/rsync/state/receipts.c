@@ -32,7 +32,7 @@ struct receipts_header {
 	uint64_t inode;
 	uint64_t generation;
 	struct receipts_slot slot_template; /* the stamp and round of new receipts */
-	uint64_t oldest_expiry_round; /* equals next_slot.expiry_round, except during a round */
+	uint64_t oldest_expiry_round; /* equals slot_template.expiry_round, except during a round */
 };
 
 struct receipts_bucket {

@@ -9,7 +9,7 @@
 #include "base/line.h"
 
 #define ITEMIZE_CODE_LENGTH 11 /* length of %i: "YXcstpoguax" */
-#define LIST_NAME_COLUMN 46    /* position of the name in a line of --list-only */
+#define LIST_NAME_COLUMN 46
 
 void rsync_output_init(struct rsync_output *output,
 		       void (*on_item)(const struct rsync_output_item *, void *), void *data)

@@ -22,7 +22,6 @@
 /* Room for a line with two fully escaped paths. Longer lines are dropped. */
 #define RSYNC_OUTPUT_LINE_MAX (10U * 4096 + 64)
 
-/* A path that rsync has listed. */
 struct rsync_output_item {
 	enum change_kind kind; /* CHANGE_DELETED: a deletion, or missing according to --list-only */
 	/* valid according to changes_is_valid_path(), or "" for the top directory */
@@ -39,8 +38,8 @@ struct rsync_output {
 	void (*on_item)(const struct rsync_output_item *item, void *data); /* may be NULL */
 	void *data;
 	bool with_sizes; /* the format is RSYNC_OUTPUT_FORMAT_SIZED; set it after rsync_output_init() */
-	struct buf line[2]; /* the incomplete lines of stdout and stderr */
-	size_t transferred; /* number of paths that rsync has listed, excluding deletions */
+	struct buf line[2]; /* of stdout and stderr */
+	size_t transferred; /* excluding deletions */
 	size_t deleted;
 	uint64_t file_count;	/* "Number of files" from --stats, or 0 */
 	uint64_t created_count; /* "Number of created files" from --stats */
@@ -83,7 +82,6 @@ enum outcome outcome_from_status(int status, bool stopped, bool partial, bool fu
 /* Returns whether the outcome concerns only some paths, so that the others can be used. */
 bool outcome_is_usable(enum outcome outcome);
 
-/* Returns a description such as "the source does not answer". */
 const char *outcome_text(enum outcome outcome);
 
 /* Returns the retry delay in milliseconds after this many consecutive failures: 1, 2, 4 ... 30 s. */

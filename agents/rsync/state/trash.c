@@ -35,18 +35,16 @@
 struct trash_disk_space {
 	/* free space beyond the reserve; negative if it is short */
 	int64_t spare_bytes, spare_inodes;
-	uint64_t size, free;	 /* bytes, as root sees them; the size is 0 if unknown */
-	uint64_t min_entry_cost; /* the minimum cost of an entry */
+	uint64_t size, free; /* bytes, as root sees them; the size is 0 if unknown */
+	uint64_t min_entry_cost;
 };
 
 /* The cost of the entries at or below one path, in the sets that a sweep has visited. */
 struct trash_path_counter {
 	uint64_t hash;
-	uint64_t cost,
-		cost_in_newer_sets; /* `cost_in_newer_sets` excludes the set with the number `current_set` */
+	uint64_t cost, cost_in_newer_sets; /* the latter excludes set `last_set_index` */
 	int current_set;
-	unsigned
-		newer_sets; /* the number of sets in `cost_in_newer_sets`, up to TRASH_COUNTED_SETS_MAX */
+	unsigned newer_sets; /* up to TRASH_COUNTED_SETS_MAX */
 };
 
 struct trash_sweep { /* until the blocking job is done, only its thread uses this */

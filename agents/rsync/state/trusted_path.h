@@ -16,7 +16,7 @@
 
 struct fault;
 
-#define SNAPSHOTS_DIR_SUFFIX ".snapshots" /* suffix of the snapshots' directory */
+#define SNAPSHOTS_DIR_SUFFIX ".snapshots"
 
 /* Opens a directory for reading. */
 int trusted_path_open(const char *path, int *ret_dir, struct fault *fault);
@@ -40,10 +40,7 @@ char *trusted_path_resolve(const char *path);
  * following links.
  */
 
-/*
- * Opens a directory below .quorate, or .quorate itself for "". Returns 0, or -errno with the fault (may be
- * NULL) set.
- */
+/* `path` is below .quorate, or "" for .quorate itself. */
 int private_dir_open(const char *directory, const char *path, int *ret_dir, struct fault *fault);
 
 /* Opens .quorate, and creates it if it is missing. */

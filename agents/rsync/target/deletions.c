@@ -24,7 +24,6 @@
 #include "rsync/state/receipts.h"
 #include "rsync/target/pass_steps.h"
 
-/* minimum number of paths in a directory that counts as a deployed release */
 #define DEPLOYED_RELEASE_MIN_PATHS 10
 #define RELEASE_SAMPLE_FILES_MAX 64 /* files of an old release that are looked up in a newer one */
 #define SIBLINGS_SCANNED_MAX 256
@@ -62,10 +61,7 @@ static void deletions_add(struct deletions *d, const struct entry *e)
 	d->renamed_in_root += changes_find(d->moved_files, e->path) != NULL;
 }
 
-/*
- * Returns whether most files below the deleted directory `root` also exist below `sibling`, judging
- * by a sample.
- */
+/* Judges by a sample whether most files below the deleted `root` also exist below `sibling`. */
 static bool deletions_dir_resembles_sibling(const struct deletions *d, const char *root,
 					    const char *sibling)
 {
@@ -221,10 +217,7 @@ static void deletions_reclassify(struct deletions *d, enum deletion_class from,
 			d->classes.data[i] = (char)to;
 }
 
-/*
- * Returns whether these deletions, together with those of the last minute, exceed max_delete or
- * max_delete_percent.
- */
+/* The deletions of the last minute count too, against max_delete and max_delete_percent. */
 static bool deletions_exceed_limits(const struct deletions *d, size_t losses, size_t paths,
 				    struct fault *fault)
 {
@@ -246,10 +239,7 @@ bool deletions_evaluate_batch(struct deletions *d)
 {
 	d->counted_deletions = deletions_count(d, DELETION_DATA_LOSS);
 	d->old_release_entries = deletions_count(d, DELETION_OLD_RELEASE);
-	/*
-	 * More than a few deletions that the source has not announced must be confirmed by a full
-	 * comparison.
-	 */
+	/* A full comparison must confirm more than a few unannounced deletions. */
 	for (size_t i = 0; d->counted_deletions > MASS_DELETION_THRESHOLD && i < d->roots->count;
 	     i++) {
 		const struct change *announced =

@@ -14,7 +14,7 @@
 #include "rsync/state/trusted_path.h"
 
 #define HOOK_OUTPUT_MAX 4096 /* bytes kept from the end of a command's output */
-#define HOOK_CAUSE_MAX 120   /* maximum length of the cause in an error message */
+#define HOOK_CAUSE_MAX 120
 
 void hooks_release(struct hooks *hooks)
 {

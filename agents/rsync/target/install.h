@@ -122,7 +122,6 @@ bool stage_seed_is_intact(const struct stage_seed *seed, const struct entry *sta
 
 /* Disk space ----------------------------------------------------------------------------------- */
 
-/* Removes the partial files that rsync has kept for resuming. */
 void disk_remove_partial_files(const char *directory, const char *name);
 
 /* Returns the size of the unfinished file. */

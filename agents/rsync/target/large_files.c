@@ -35,8 +35,8 @@ struct large_file {
 	} stage;
 	uint64_t size;
 	bool needs_transfer; /* in size or time, so that its content must be transferred */
-	bool added_in_pass;  /* added since the latest pass started */
-	uint64_t sequence;   /* large_files.sequence when it was first added */
+	bool added_in_pass;
+	uint64_t sequence; /* large_files.applied_sequence when it was first added */
 	/* and when it was added during its transfer; otherwise UINT64_MAX */
 	uint64_t requeued_sequence;
 	unsigned failures;

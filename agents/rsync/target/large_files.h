@@ -60,15 +60,12 @@ void large_files_end_pass(struct large_files *queue, bool compared);
 /* Returns the largest size that a pass transfers itself. It is lower with bwlimit or a nearly full disk. */
 uint64_t large_files_size_threshold(const struct large_files *queue);
 
-/*
- * Why a file is queued. The `origin` argument of large_files_add() is copied, and is described in
- * struct pass_large_file_slot.
- */
 enum large_files_cause {
 	LARGE_FILES_CAUSE_DIFFERS, /* it differs from the source in size or time */
 	LARGE_FILES_CAUSE_CHANGED, /* it was announced, and may differ only in content */
 	LARGE_FILES_CAUSE_VERIFY, /* a routine checksum comparison; the file does not count as outstanding */
 };
+/* `origin` is copied; see pass_large_file_slot.renamed_from. */
 void large_files_add(struct large_files *queue, const char *path, enum large_files_cause cause,
 		     const char *origin);
 
@@ -80,5 +77,5 @@ size_t large_files_pending(const struct large_files *queue);
 /* Iterates over the outstanding files, from *index = 0. Returns NULL at the end. */
 const char *large_files_next_pending(const struct large_files *queue, size_t *index);
 
-/* Describes the queue. Progress is measured from the size of the unfinished file on disk. */
+/* Progress is measured from the size of the unfinished file on disk. */
 struct large_files_status large_files_get_status(const struct large_files *queue);

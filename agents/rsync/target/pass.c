@@ -237,10 +237,7 @@ static enum pass_step pass_adopt_local_files(struct pass *p)
 	return PASS_ADOPT_LOCAL_FILES;
 }
 
-/*
- * Adds the files that are not yet proven to be copies to `differences`, so that they are compared
- * by checksum. Skips files that are still open for writing.
- */
+/* Adds unverified files to `differences` for a checksum comparison, unless open for writing. */
 static void adoption_request_unverified(struct pass *p)
 {
 	struct pass_history *history = p->ctx->history;

@@ -41,7 +41,7 @@ struct pass_options {
 	/* totals of pass_result.counted_deletions and .old_release_entries over the last minute */
 	size_t recent_deletion_count, recent_old_releases;
 	bool may_have_conflicts; /* this node may have the only copy of files that it once received */
-	/* the source's generation; used to name the conflicts and the snapshot */
+	/* names the conflicts and the snapshot */
 	uint64_t generation;
 	uint64_t local_generation; /* the generation in the state file, for guard_check_target() */
 	uint64_t path_count;	   /* paths counted by the last full pass; 0: unknown */
@@ -78,7 +78,7 @@ struct pass_result {
 	bool comparison_incomplete; /* an error concerns paths that only a full pass can find again */
 	bool in_grace_period;	    /* a deferred path only waits for its grace period to end */
 	size_t withheld_deletions;  /* deletions that were not done */
-	uint64_t path_count;	    /* number of paths on the source; 0 if unknown */
+	uint64_t path_count;	    /* 0 if unknown */
 	bool found_differences;	    /* a full pass found something to do */
 	size_t checksum_mismatches; /* files that differ only in content */
 	char reason[256];	    /* the error, or "" */

@@ -58,10 +58,9 @@ struct deletions {
 	/* receipts were only just issued, so a missing one does not prove that a file is local */
 	bool count_local_files;
 
-	struct changes entries; /* parents before their children */
-	struct buf classes;	/* one enum deletion_class per entry */
-	size_t counted_deletions,
-		old_release_entries; /* approved DATA_LOSS and OLD_RELEASE entries */
+	struct changes entries;			       /* parents before their children */
+	struct buf classes;			       /* one enum deletion_class per entry */
+	size_t counted_deletions, old_release_entries; /* approved ones */
 	size_t withheld_deletions;
 	bool content_replaced; /* approved because a deployment has replaced the content */
 	char hold_reason[256]; /* why entries are withheld */
@@ -69,8 +68,7 @@ struct deletions {
 	struct filter exempt_filter; /* max_delete_exempt; read when it is first needed */
 	struct walk walk;
 	bool walking;
-	size_t next_root,
-		root_first_entry; /* `root_first_entry` is the current root's position in `entries` */
+	size_t next_root, root_first_entry; /* positions in `roots` and `entries` */
 	size_t files_in_root, renamed_in_root;
 };
 
@@ -82,14 +80,13 @@ struct transfer {
 	struct pass_result *result;
 	const struct changes *changes; /* the paths that were announced, or found by a comparison */
 
-	struct changes
-		requested_paths;     /* the paths to request from the source, deleted ones first */
-	struct transfer_item *items; /* one for each element of `requested_paths` */
-	struct changes chunk;	     /* the part of `requested_paths` for the next pull */
-	struct changes listed_by_rsync;	    /* the paths that the pulls have listed */
+	struct changes requested_paths; /* deleted ones first */
+	struct transfer_item *items;	/* one for each element of `requested_paths` */
+	struct changes chunk;		/* the part of `requested_paths` for the next pull */
+	struct changes listed_by_rsync;
 	struct changes attributes_updated;  /* listed, and rsync changed only their attributes */
 	struct changes skipped_large;	    /* listed, but too large for a pass */
-	struct changes checksum_mismatches; /* files that differ from the source only in checksum */
+	struct changes checksum_mismatches; /* a difference in checksum makes them conflicts */
 	bool has_hard_links; /* the comparison has found names that must share an inode */
 	bool top_dir_listed;
 	bool pull_complete; /* the last pull has handled every path that is not in `blocked_paths` */
@@ -99,19 +96,19 @@ struct transfer {
 	struct changes staged_replacements; /* staged symbolic links and changes of type */
 	struct changes deleted;	    /* confirmed deletions, and directories that a file replaces */
 	struct changes moved_files; /* local files that also exist under a new name now */
-	struct changes retry_paths; /* paths to request again */
+	struct changes retry_paths;
 	struct changes blocked_paths; /* paths that have failed */
 	size_t paths_under_mounts;    /* paths of the source that a local mount covers */
 	bool path_vanished; /* a requested path has vanished: more changes are on their way */
 
-	struct deletions deletions;    /* of `deleted` */
+	struct deletions deletions;    /* of `to_delete` */
 	struct changes deferred_paths; /* links and deletions that are left to a later pass */
 
 	long long started_ns;		    /* from clock_ns(CLOCK_MONOTONIC) */
 	char *real_path;		    /* of the directory; owned */
 	struct changes incomplete_paths;    /* paths that have not arrived yet, and their parents */
 	struct changes link_targets_in_use; /* by links that are still to be switched */
-	struct changes switched_paths; /* the part of `staged_replacements` that has been handled */
+	struct changes switched_paths;
 	/* deletions (CHANGE_DELETED) and their parents (CHANGE_DIRECTORY) */
 	struct changes unannounced_paths;
 	/* destinations of links that unannounced deletions would break */
@@ -133,8 +130,8 @@ struct transfer {
 enum pass_step {
 	PASS_SCAN_DIFFERENCES, /* lists the differences by size and time */
 	PASS_ADOPT_LOCAL_FILES,
-	PASS_FETCH_REPLACED_LIST,   /* fetches the source's record of replaced files */
-	PASS_CHOOSE_CHECKSUM_FILES, /* chooses files to compare by content */
+	PASS_FETCH_REPLACED_LIST,
+	PASS_CHOOSE_CHECKSUM_FILES,
 	PASS_COMPARE_CHECKSUMS,
 	PASS_MERGE_ANNOUNCED_PATHS, /* adds the announced files, which may differ only in content */
 	PASS_SELECT_PATHS,
@@ -146,7 +143,7 @@ enum pass_step {
 	PASS_CONFIRM_DELETIONS,
 	PASS_CHECK_DELETION_LIMITS,
 	PASS_CUTOVER,
-	PASS_SWITCH_SNAPSHOT, /* makes the new snapshot the current one */
+	PASS_SWITCH_SNAPSHOT,
 	PASS_SAVE_SNAPSHOT_CONFLICTS, /* saves local files from an old snapshot, and removes it if it is being pruned */
 	PASS_PRUNE_SNAPSHOTS, /* chooses the next snapshot to remove */
 	PASS_END,
@@ -167,8 +164,8 @@ struct pass {
 	int64_t replicated_before;
 	struct buf directory; /* path of the directory that it works on */
 
-	struct changes differences;	       /* found by a comparison */
-	struct changes checksum_files;	       /* files to compare by content */
+	struct changes differences; /* found by a comparison */
+	struct changes checksum_files;
 	struct walk walk;		       /* for adoption, and then to find the sample */
 	struct replaced_record replaced_files; /* only if options.changes_missed_since is set */
 	unsigned replaced_polls;

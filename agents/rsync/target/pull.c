@@ -29,10 +29,9 @@
 #include "rsync/target/install.h"
 #include "rsync/target/pass.h"
 
-#define PULL_LIST_BLOCK_SIZE 2048	 /* rsync reads its list in blocks of this size */
-#define PULL_MIN_DISK_SPEED (2ULL << 20) /* lowest assumed disk speed, in bytes per second */
-#define PULL_ASSUMED_FILE_BYTES                                                                    \
-	(1ULL << 30)			/* assumed size, in bytes, if the real one is unknown */
+#define PULL_LIST_BLOCK_SIZE 2048	     /* rsync reads its list in blocks of this size */
+#define PULL_MIN_DISK_SPEED (2ULL << 20)     /* lowest assumed disk speed, in bytes per second */
+#define PULL_ASSUMED_FILE_BYTES (1ULL << 30) /* if the size is unknown */
 #define PULL_CHUNK_BYTES (256ULL << 20) /* bytes checksummed per run; a larger file gets its own */
 #define PULL_CONNECT_TIMEOUT_S 10
 #define PULL_IO_TIMEOUT_S 60 /* I/O timeout for both ends */
@@ -77,9 +76,9 @@ struct pull {
 	int work_dir; /* rsync's working directory, outside which it cannot write */
 	struct buf input;
 	struct rsync_output output;
-	size_t next_checksum_index; /* index of the next path to compare by checksum */
-	bool checksums_pending;	    /* a file waits for its checksum */
-	uint64_t bytes_needed;	    /* space that a snapshot will need */
+	size_t next_checksum_index;
+	bool checksums_pending; /* a file waits for its checksum */
+	uint64_t bytes_needed;	/* space that a snapshot will need */
 
 	bool prewarmed;	   /* the running rsync was started before its list was known */
 	bool unresponsive; /* it is being ended because it has not responded to the list */

@@ -274,7 +274,7 @@ int snapshot_copy_step(struct snapshot_walk *s, const char *directory, struct fa
 }
 
 /*
- * Returns the value for created_since. The modification time of a snapshot's .quorate records when
+ * Returns the value for min_birth_time. The modification time of a snapshot's .quorate records when
  * the snapshot was first searched. If this node may have been the source since then, applications
  * have legitimately written to inodes that the snapshot shares. In that case only files that were
  * created later count as local.

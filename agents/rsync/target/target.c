@@ -78,15 +78,14 @@ struct target {
 	unsigned due_work; /* bits of enum target_due_work */
 	struct target_sync sync_request;
 
-	struct changes pending_paths;  /* announced, but not yet part of a pass */
-	struct changes running_paths;  /* the paths of the running pass */
+	struct changes pending_paths; /* announced, but not yet part of a pass */
+	struct changes running_paths;
 	struct changes deferred_paths; /* links and deletions that wait (rsync/target/transfer.c) */
 	struct changes blocked_paths;  /* paths that could not be replicated */
 	bool missed_announcements; /* paths that `pending_paths` does not list may have changed too */
-	long long
-		changes_missed_since; /* pass_options.changes_missed_since of the next full pass */
-	uint64_t latest_sequence;     /* sequence number of the latest change message */
-	uint64_t applied_sequence;    /* sequence number of the last fully applied one */
+	long long changes_missed_since; /* for the next full pass */
+	uint64_t latest_sequence;	/* sequence number of the latest change message */
+	uint64_t applied_sequence;	/* sequence number of the last fully applied one */
 	/* the value that `applied_sequence` gets if the running pass succeeds */
 	uint64_t running_sequence;
 
@@ -105,10 +104,9 @@ struct target {
 	struct pull *idle_rsync;	 /* an idle rsync for the next batch */
 	struct large_files *large_files; /* NULL with mode=snapshot */
 	struct loop_timer retry_timer, verify_timer, defer_timer;
-	/* when it fell out of sync, in monotonic seconds; 0: in sync */
+	/* in monotonic seconds; 0: in sync */
 	long long out_of_sync_since;
 	long long last_in_sync; /* when it was last in sync, in seconds since the epoch */
-	/* Why the last pass failed, why paths are blocked, and why deletions are held. */
 	char failure_reason[256], blocked_reason[256], hold_reason[256];
 };
 

@@ -32,7 +32,7 @@ struct target_source {
 };
 
 struct target_status {
-	bool pass_running;  /* a pass is running */
+	bool pass_running;
 	bool copy_complete; /* a full pass of this generation has succeeded */
 	bool in_sync;
 	bool deletions_held; /* deletions wait for the administrator */

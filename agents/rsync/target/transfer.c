@@ -384,7 +384,6 @@ static const struct transfer_item *transfer_item(const struct transfer *t, const
 	return c ? &t->items[c - t->requested_paths.items] : &none;
 }
 
-/* Returns whether the pulls have shown that the source lacks the requested path. */
 static bool transfer_is_missing(const struct transfer *t, const char *path)
 {
 	return !changes_find(&t->listed_by_rsync, path) && !changes_find(&t->blocked_paths, path);
@@ -444,10 +443,7 @@ static void transfer_add_large_file(struct transfer *t, const struct entry *live
 		changes_add(&t->deleted, CHANGE_DELETED, live->path);
 }
 
-/*
- * Handles a file whose seed (the hard link to the local version) rsync has kept, because the source
- * has the same content.
- */
+/* rsync keeps a seed (the hard link to the local version) if the source has the same content. */
 static void transfer_install_kept_seed(struct transfer *t, const struct entry *staged,
 				       const struct entry *live)
 {
@@ -675,7 +671,7 @@ static char *cutover_link_destination(const struct transfer *t, const struct ent
 	if (*text != '/')
 		buf_addf(&path, "%s/%.*s%s", t->real_path,
 			 (int)(strlen(link->path) - strlen(link->name)), link->path, text);
-	else if (entry_is_within(text, directory)) /* real_path may be the next snapshot */
+	else if (entry_is_within(text, directory)) /* real_dir may be the next snapshot */
 		buf_addf(&path, "%s%s", t->real_path, text + strlen(directory));
 	else
 		buf_adds(&path, text);
@@ -808,7 +804,7 @@ static bool cutover_grace_period_lasts(const struct transfer *t, const char *pat
 }
 
 /*
- * Returns whether a working link keeps its old destination for now. A batch with may_defer needs no grace
+ * Returns whether a working link keeps its old destination for now. A batch with may_defer_cutover needs no grace
  * period for an announced link, because the source announces a release before the link to it.
  */
 static bool cutover_in_grace_period(const struct transfer *t, const struct entry *live,
