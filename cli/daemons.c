@@ -223,10 +223,7 @@ const json_t *find_node_status(const json_t *status, const xmlNode *node)
 
 #define add_problem(problems, ...) json_append(problems, json_sprintf(__VA_ARGS__))
 
-/*
- * Adds the problems in the per-node reports, which the local mysql or rsync daemon collects from
- * all nodes.
- */
+/* The local mysql or rsync daemon collects the reports of all nodes. */
 static void add_node_problems(const struct state_resource *resource, const char *id,
 			      enum daemon_agent agent, const json_t *status, json_t *problems)
 {

@@ -36,7 +36,6 @@ static inline double json_get_number(const json_t *object, const char *key)
 	return json_number_value(json_object_get(object, key));
 }
 
-/* Returns whether the member is that string. */
 static inline bool json_member_equals(const json_t *object, const char *key, const char *value)
 {
 	return !strcmp(json_get_text(object, key), value);

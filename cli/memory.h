@@ -30,7 +30,6 @@ static inline void *check_allocation(void *allocated)
 	return allocated;
 }
 
-/* Returns the buffer's text, or exits if an addition has failed. */
 static inline char *buf_text_or_exit(const struct buf *buf)
 {
 	return check_allocation(buf_error(buf) ? NULL : buf->data);

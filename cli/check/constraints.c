@@ -29,10 +29,7 @@ struct new_order {
 
 #define SIMULATED_NODE_COUNT 3
 
-/*
- * Selects the settings to omit from the simulation: those that would keep a resource stopped and so
- * hide the effect of a new ordering constraint on it.
- */
+/* These would keep a resource stopped, and so hide the effect of a new ordering constraint on it. */
 static bool cold_start_omits_element(const xmlNode *element, const void *context)
 {
 	return xml_is(element, "rsc_location") || xml_is(element, "rsc_ticket") ||

@@ -95,17 +95,14 @@ void findings_append(struct findings *findings, const char *format, ...) PRINTF_
 	fixes_add(last_finding_fixes(findings), kind, __VA_ARGS__)
 #define findings_add_fix(findings, ...) findings_suggest_fix(findings, FIX_OTHER, __VA_ARGS__)
 
-/* Returns the last finding's fixes, for the fixes_*() functions. */
 struct fixes *last_finding_fixes(struct findings *findings);
 
-/* Adds the deletion of a constraint or an <nvpair> to the last finding's fixes. */
 #define findings_suggest_deletion(findings, ...)                                                   \
 	fixes_add_deletion(last_finding_fixes(findings), __VA_ARGS__)
 
 /* Adds the command that changes the value of an <nvpair>. */
 void findings_suggest_update(struct findings *findings, const xmlNode *pair, const char *value);
 
-/* These add the command that sets a resource's meta attribute or parameter. */
 #define findings_suggest_meta(findings, ...) findings_suggest_setting(findings, true, __VA_ARGS__)
 #define findings_suggest_parameter(findings, ...)                                                  \
 	findings_suggest_setting(findings, false, __VA_ARGS__)

@@ -14,7 +14,6 @@
 #include "cli/text.h"
 #include "ocf/recovery.h"
 
-/* Returns "Promoted" for an operation of that role, otherwise NULL. */
 static const char *promoted_role_of(const xmlNode *op)
 {
 	return role_is_promoted(xml_get(op, "role")) ? "Promoted" : NULL;

@@ -286,11 +286,7 @@ static void rule_mysql_setting_shared(const struct resource_check *check)
 			compare_mysql_settings(cib, first, check->resource, check->findings);
 }
 
-/*
- * Returns whether Pacemaker 2 and 3 compute different CIB checksums for this value. Pacemaker 2
- * prints a line break as "\n" and computes the checksum over the printed form; Pacemaker 3.0 does
- * not.
- */
+/* Pacemaker 2 prints a line break as "\n" and computes the CIB's checksum over that form; 3.0 does not. */
 static bool checksum_differs_by_version(const char *value)
 {
 	return strchr(value, '\'') || strstr(value, "\\n") || strstr(value, "\\r");

@@ -21,10 +21,7 @@ static bool quorum_option_enabled(const struct check_input *input, const char *o
 	return corosync_get_number(&input->corosync, name, 0) != 0;
 }
 
-/*
- * Suggests commands that set a quorum option. pcs has no command for the options that it manages
- * automatically, so its variant edits corosync.conf.
- */
+/* pcs has no command for the options that it manages automatically, so its variant edits corosync.conf. */
 static void suggest_quorum_option(struct findings *findings, const char *option, int value)
 {
 	const enum fix_kind kind = value && !strcmp(option, "two_node") ? FIX_WEAKEN_QUORUM :

@@ -9,10 +9,7 @@
 #include "cli/cluster/saved.h"
 #include "cli/json_members.h"
 
-/*
- * Selects the contents of the CIB's status section. They are omitted so that crm_verify reports
- * only configuration errors, not resource failures.
- */
+/* These are omitted so that crm_verify reports only configuration errors, not resource failures. */
 static bool is_status_entry(const xmlNode *element, const void *context)
 {
 	return xml_is(element->parent, "status");

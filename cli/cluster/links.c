@@ -8,7 +8,6 @@
 #include "base/hash.h"
 #include "cli/memory.h"
 
-/* One side of a constraint. */
 struct constraint_side {
 	const char *id;
 	const char *role; /* a role in a colocation, an action in an ordering */

@@ -108,7 +108,6 @@ bool state_node_is_online(const struct cluster_state *state, const char *name);
 
 bool state_has_fencing(const struct cluster_state *state);
 
-/* Returns whether a boolean attribute of crm_mon's is true. */
 bool xml_is_true(const xmlNode *element, const char *name);
 
 /* Returns a node attribute's value, or NULL. */

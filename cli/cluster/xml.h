@@ -25,10 +25,7 @@ void xml_release(xmlDoc **document);
 
 #define AUTO_XML CLEANUP(xml_release)
 
-/*
- * Return the attribute's value. If it is missing, xml_get() returns NULL and xml_get_or() returns
- * `fallback`.
- */
+/* If the attribute is missing, xml_get() returns NULL and xml_get_or() returns `fallback`. */
 const char *xml_get(const xmlNode *node, const char *name);
 const char *xml_get_or(const xmlNode *node, const char *name, const char *fallback);
 
@@ -37,7 +34,6 @@ const char *xml_attr(const xmlNode *node, const char *name);
 
 bool xml_is(const xmlNode *node, const char *name);
 
-/* Returns whether the attribute is set to that value. */
 bool xml_attr_equals(const xmlNode *node, const char *name, const char *value);
 
 /* Return the first child or the next sibling element with that name (NULL: any name), or NULL. */

@@ -59,7 +59,6 @@ static void fact_set(struct record *facts, const char *prefix, const char *name,
 		memory_exhausted();
 }
 
-/* Returns whether the program ran and exited with 0. */
 static bool program_succeeds(const char *const argv[], const struct deadline *deadline,
 			     struct buf *output)
 {

@@ -30,10 +30,7 @@ struct metrics {
 	char local_node[256];
 };
 
-/*
- * Adds the source_up sample for one query and prints its error, if any. The sample ensures that a
- * missing value cannot be mistaken for a good one.
- */
+/* Also prints the error. The sample ensures that a missing value cannot be mistaken for a good one. */
 static void metrics_add_source_up(struct metrics *m, const char *source, const char *resource,
 				  int result, const struct fault *fault)
 {
@@ -84,10 +81,7 @@ static void metrics_collect_cluster(struct metrics *m)
 	metrics_collect_fencing(m);
 }
 
-/*
- * Counts the files in the rsync resource's conflict store. The daemon's status is not used, because
- * the administrator may empty the store without the daemon's knowledge.
- */
+/* The daemon's status is not used: the administrator may empty the conflict store without its knowledge. */
 static void metrics_count_rsync_conflicts(struct metrics *m, const char *resource)
 {
 	const struct deadline deadline = deadline_in(COLLECT_TIMEOUT_MS);

@@ -83,10 +83,7 @@ bool is_balancer_block(const json_t *line)
 	return block_keyword_is(line, "virtual_server virtual_server_group SSL track_file");
 }
 
-/*
- * Marks the load balancer's parts of keepalived.conf as carried over. ocf:quorate:ipvs reads them
- * from the file itself, and its parser reports the settings that it ignores.
- */
+/* ocf:quorate:ipvs reads these lines from the file itself, and its parser reports those that it ignores. */
 static void mark_balancer_lines(struct plan *plan, const json_t *lines,
 				struct plan_resource *balancer)
 {

@@ -150,10 +150,7 @@ enum line_mark {
 	MARK_REPORTED
 };
 
-/*
- * Why a keyword of keepalived.conf is not carried over. The first pattern that matches the keyword
- * applies.
- */
+/* The first pattern that matches a keyword of keepalived.conf applies. */
 static const struct skipped_keyword {
 	const char *patterns[10], *reason; /* the patterns end with NULL */
 } skip_reasons[] = {

@@ -55,7 +55,6 @@ int block_vrrp_priority(const json_t *instance);
 /* Marks a line as carried over. The lines in its block need their own marks. Accepts NULL. */
 void mark_converted(const json_t *line);
 
-/* Marks a line and its entire block as carried over. */
 void mark_block_converted(const json_t *line);
 
 /*

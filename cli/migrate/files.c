@@ -24,10 +24,7 @@ static bool is_number(const char *word)
 	return !word[strspn(word, "0123456789")];
 }
 
-/*
- * Returns whether the text is Heartbeat's authkeys file, which has lines of the form "auth NUMBER"
- * and "NUMBER METHOD KEY". One such line is enough.
- */
+/* Heartbeat's authkeys contains "auth NUMBER" and "NUMBER METHOD KEY" lines. One such line is enough. */
 static bool is_authkeys(const char *text)
 {
 	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(text);

@@ -67,7 +67,7 @@ struct constraint {
 
 /* A virtual server. The address is NULL for a firewall mark. */
 struct plan_service {
-	const char *balancer, *config_path, *address; /* config: the file that the balancer reads */
+	const char *balancer, *config_path, *address; /* the balancer reads config_path */
 };
 
 struct plan {

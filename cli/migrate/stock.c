@@ -59,9 +59,7 @@ static void set_attribute(xmlNode *node, const char *name, const char *value)
 		check_allocation(xmlSetProp(node, (const xmlChar *)name, (const xmlChar *)value));
 }
 
-/*
- * Returns the child element with that name and id, adding it if necessary. A NULL id matches any.
- */
+/* A NULL id matches any. */
 static xmlNode *find_or_add_child(xmlNode *parent, const char *name, const char *id)
 {
 	xmlNode *child =
@@ -451,10 +449,7 @@ static const struct stock_agent *stock_agent_of(const struct cib_resource *resou
 
 /* The script ----------------------------------------------------------------------------------- */
 
-/*
- * The commands of the migration script, by step. Every converted resource adds commands to several
- * steps.
- */
+/* Every converted resource adds commands to several steps of the script. */
 struct migration_procedure {
 	struct buf prepare_step, validate_step, stop_step, assert_stopped, change_step, start_step;
 	json_t *referenced_ids; /* see referenced_primitives() */

@@ -243,10 +243,7 @@ static void convert_addresses(struct vrrp_failover_unit *unit)
 	plan_add_top_resource(unit->plan, unit->rsc, block_word(named, 1), block_position(named));
 }
 
-/*
- * Sets the node's priority. A Pacemaker group has only one location score per node, so a sync group
- * uses the priority of its first VRRP instance.
- */
+/* A Pacemaker group has one location score per node, so a sync group uses its first instance's priority. */
 static void vrrp_read_priority(const struct vrrp_failover_unit *unit, struct vrrp_peer *peer)
 {
 	for (size_t i = 0; i < unit->instance_count; i++) {

@@ -507,10 +507,7 @@ static void summary_add_degraded(const struct cluster_state *state, struct summa
 	}
 }
 
-/*
- * Lists failed operations. A "degraded" result (exit code 190 or 191) stays listed until a cleanup,
- * so it does not count as a current problem.
- */
+/* A "degraded" result (exit code 190 or 191) stays listed until a cleanup, so it is not a current problem. */
 static void summary_add_failures(const struct cluster_state *state, struct summary *summary)
 {
 	XML_EACH(failure, state_section(state, "failures"), "failure") {

@@ -146,7 +146,7 @@ static void report_role_changes(const struct switchover *s, const struct placeme
 }
 
 /*
- * Pauses, then reads the cluster state into s->last_poll. Returns 0; -EINTR after a signal;
+ * Pauses, then reads the cluster state into s->last_placement. Returns 0; -EINTR after a signal;
  * -ETIMEDOUT with `timeout_reason` in the message after the deadline; or another -errno.
  */
 static int poll_cluster(struct switchover *s, const char *timeout_reason)

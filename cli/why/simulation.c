@@ -132,7 +132,7 @@ static bool scope_needs_capacity(const struct simulation_scope *scope)
 #define OBSTACLES_MAX 8
 
 /*
- * Candidates of a lower rank are preferred as the explanation. Up to FIX_OTHER, the rank is the kind of
+ * Suspects of a lower rank are preferred as the explanation. Up to FIX_OTHER, the rank is the kind of
  * the fix. Among the protections that remain, the one nearest to the resource explains it best.
  */
 enum candidate_rank {
@@ -148,8 +148,8 @@ struct simulation_trial {
 	struct simulation_scope scope;
 	const xmlNode **candidates; /* owned */
 	size_t candidate_count;
-	struct hash_index candidate_lookup; /* over the candidates */
-	size_t omitted_candidates; /* this many leading candidates are omitted, in addition to the obstacles */
+	struct hash_index candidate_lookup; /* over the suspects */
+	size_t omitted_candidates; /* this many leading suspects are omitted, in addition to the obstacles */
 	/* constraints, <nvpair> elements, and <lrm_resource> elements that record a failure */
 	struct blocking_settings obstacles;
 	/* the resource waits for an ordering loop; success requires that no loop remains */
@@ -225,7 +225,7 @@ static bool trial_is_in_scope(const struct simulation_trial *trial, const xmlNod
 	return true;
 }
 
-/* Sorts the candidates by rank, and keeps the order of the document within a rank. */
+/* Sorts the suspects by rank, and keeps the order of the document within a rank. */
 static void trial_collect_candidates(struct simulation_trial *trial)
 {
 	AUTO_FREE const xmlNode **unsorted = NULL;
@@ -321,7 +321,7 @@ static bool trial_lacks_capacity(struct simulation_trial *trial)
 }
 
 /*
- * Returns the shortest prefix of the candidates, from 1 to limit, whose omission activates the resource,
+ * Returns the shortest prefix of the suspects, from 1 to limit, whose omission activates the resource,
  * or 0. Short prefixes are the likeliest, so the length doubles before it is bisected.
  */
 static size_t count_candidates_to_omit(struct simulation_trial *trial, size_t limit)
@@ -375,8 +375,8 @@ static bool trial_find_obstacles(struct simulation_trial *trial)
 		scope_release(&trial->scope);
 	trial_collect_candidates(trial);
 	/*
-	 * The last candidate of the shortest sufficient prefix is an obstacle. Any further
-	 * obstacles are among the candidates before it.
+	 * The last suspect of the shortest sufficient prefix is an obstacle. Any further
+	 * obstacles are among the suspects before it.
 	 */
 	for (size_t limit = trial->candidate_count; trial->obstacles.count < OBSTACLES_MAX;) {
 		limit = count_candidates_to_omit(trial, limit);
