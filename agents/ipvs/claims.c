@@ -112,7 +112,6 @@ static const char *lookup_recorded_param(const char *name, const void *record)
 	return record_get(record, key);
 }
 
-/* Adds another resource's claim to the list, if its run record contains one. */
 static void claims_add(struct claims *claims, const struct agent *agent,
 		       const struct sibling *sibling)
 {

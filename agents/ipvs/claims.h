@@ -69,10 +69,7 @@ struct claims {
  */
 struct claim claim_make(const struct ipvs_config *config, const struct record *record, bool active);
 
-/*
- * Stores the claim in the run record, or removes it from there if `claim` is NULL. Returns 0 or
- * -ENOMEM.
- */
+/* Removes the claim from the run record if `claim` is NULL. Returns 0 or -ENOMEM. */
 int claim_store(const struct claim *claim, struct record *record);
 
 /*

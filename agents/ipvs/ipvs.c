@@ -52,7 +52,7 @@
 struct ipvs_paths {
 	struct daemon_ctl daemon_ctl;
 	char path_prefix[IPVS_PATH_MAX]; /* the run record's path without its suffix */
-	char table_file[IPVS_PATH_MAX];	 /* the file that lists the resource's virtual services */
+	char table_file[IPVS_PATH_MAX];
 };
 
 /* The repairs made by this monitor. They are reported even though their cause is gone. */
@@ -237,7 +237,6 @@ static bool ipvs_repair_table(const struct call *call, const struct ipvs_paths *
 	return !control_query(paths->daemon_ctl.socket, "repair", &call->deadline, &answer, NULL);
 }
 
-/* Makes the observations that require a responsive daemon. */
 static int ipvs_observe_running(struct call *call, const void *config, struct ipvs *ipvs,
 				const struct ipvs_paths *paths, struct ipvs_observation *findings)
 {

@@ -32,7 +32,6 @@ static void ipvsadm_print_service_key(const struct ipvs_key *key, struct buf *te
 		buf_addf(text, "%s %s", option, ipvs_server_text(&host, name));
 }
 
-/* Appends the scheduler flags, which have their own names for sh and mh. */
 static void ipvsadm_print_flags(const struct ipvs_service *service, struct buf *text)
 {
 	static const struct {

@@ -24,7 +24,6 @@
 
 /* The keyword reference, generated from the parsers' tables ------------------------------------ */
 
-/* The page being written. `previous_block` is the configuration block of the previous keyword. */
 struct keyword_page {
 	struct buf *text;
 	const char *previous_block;
@@ -39,7 +38,6 @@ static const char keyword_page_intro[] =
 	"Unless a note says otherwise, a keyword behaves as in the original program. Keywords marked \"no effect\" are\n"
 	"ignored, with a log message where that might be unexpected. Keywords marked \"refused\" are errors.\n";
 
-/* Appends a table cell, escaping "|". */
 static void print_table_cell(struct buf *text, const char *cell)
 {
 	for (; *cell; cell++)

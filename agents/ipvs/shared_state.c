@@ -113,7 +113,6 @@ static int kernel_settings_conflict(const struct claim *own, const struct claims
 	return 0;
 }
 
-/* Returns whether a setting must keep its current value, because one of the claims requires it. */
 static bool setting_is_required(const struct claims *claims, size_t id, long value)
 {
 	/* NAT cannot work without forwarding, whereas no virtual service needs it to be off. */
@@ -440,7 +439,6 @@ static int shared_state_release_sync(struct call *call, struct ipvs *ipvs, const
 	return r;
 }
 
-/* Takes the lock of the shared state, then reads the other resources' claims. */
 static int shared_state_lock(const struct call *call, int *ret_lock, struct claims *ret_others,
 			     struct fault *fault)
 {

@@ -21,7 +21,6 @@ struct ipvs_config;
 /* Returns whether the sysctl net.ipv4.vs.NAME exists and is not 0. */
 bool kernel_setting_enabled(const char *name);
 
-/* Returns whether the resource is active, according to its run record. */
 bool shared_state_is_active(const struct call *call);
 
 /*

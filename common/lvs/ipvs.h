@@ -66,7 +66,7 @@ struct ipvs_service {
 	char scheduler[IPVS_NAME_MAX];
 	char persistence_engine[IPVS_NAME_MAX]; /* persistence engine: "sip" or "" */
 	uint32_t flags;	      /* IP_VS_SVC_F_PERSISTENT, _ONEPACKET, _SCHED1 to 3 */
-	uint32_t persistence; /* persistence timeout in seconds; 0 if not persistent */
+	uint32_t persistence; /* timeout; 0 if not persistent */
 	/*
 	 * The part of a client's address that persistence ignores. IPv4: the host mask in host byte
 	 * order. IPv6: the number of trailing bits. With 0, each address is a separate client.
@@ -98,7 +98,7 @@ struct ipvs_sync {
 	enum ipvs_sync_role role;
 	char interface[IPVS_NAME_MAX];
 	uint32_t id; /* 0 to 255; a backup accepts masters with its id, or all if its id is 0 */
-	uint16_t max_length;	 /* maximum packet size; 0: derived from the MTU */
+	uint16_t max_length;	 /* 0: derived from the MTU */
 	struct inet mcast_group; /* multicast group; family 0 selects the default, 224.0.0.81 */
 	uint16_t port;		 /* 0 selects the default, 8848 */
 	uint8_t ttl;		 /* 0 selects the default, 1 */
@@ -119,10 +119,7 @@ struct ipvs_server *ipvs_service_add(struct ipvs_service *service,
 /* Appends the services of `from` that are not in `known`. Returns 0 or -ENOMEM. */
 int ipvs_table_add_missing(struct ipvs_table *to, const struct ipvs_table *from,
 			   const struct ipvs_table *known);
-/*
- * ipvs_service_remove() removes one server and keeps the order of the others; ipvs_service_clear()
- * removes all.
- */
+/* Removal keeps the order of the other servers. */
 void ipvs_service_remove(struct ipvs_service *service, struct ipvs_server *server);
 void ipvs_service_clear(struct ipvs_service *service);
 struct ipvs_service *ipvs_table_find(const struct ipvs_table *table, const struct ipvs_key *key);
@@ -132,7 +129,6 @@ void ipvs_table_release(struct ipvs_table *table);
 
 bool ipvs_key_same(const struct ipvs_key *a, const struct ipvs_key *b);
 
-/* Hash functions for the lookup indexes. */
 uint64_t ipvs_key_hash(const struct ipvs_key *key);
 uint64_t ipvs_server_hash(const struct inet *address, uint16_t port);
 

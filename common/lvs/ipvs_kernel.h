@@ -44,10 +44,7 @@ int ipvs_sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fa
 /* Returns "master" or "backup". */
 const char *ipvs_role_text(enum ipvs_sync_role role);
 
-/*
- * Returns whether a running daemon matches the settings in `wanted`, where 0 stands for the
- * kernel's default.
- */
+/* In `wanted`, 0 stands for the kernel's default. */
 bool ipvs_sync_matches(const struct ipvs_sync *running, const struct ipvs_sync *wanted);
 
 /* Returns whether two requested daemons have the same settings, whatever their roles. */

@@ -16,7 +16,6 @@ struct nlmsghdr;
 void ipvs_put_key(struct nlmsghdr *message, const struct ipvs_key *key);
 void ipvs_put_service(struct nlmsghdr *message, const struct ipvs_service *service);
 
-/* Appends the server's address and port, and also its settings if `with_settings` is set. */
 void ipvs_put_server(struct nlmsghdr *message, const struct ipvs_server *server,
 		     bool with_settings);
 void ipvs_put_sync(struct nlmsghdr *message, const struct ipvs_sync *sync);
@@ -30,10 +29,7 @@ void ipvs_put_sync(struct nlmsghdr *message, const struct ipvs_sync *sync);
 
 int ipvs_read_service(const struct nlmsghdr *message, struct ipvs_service *ret_service);
 
-/*
- * Parses a real server. `family` is the service's address family, which is used if the kernel does
- * not report the server's own.
- */
+/* `family` is the service's, and is used if the kernel does not report the server's own. */
 int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_server *ret_server);
 int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync *ret_sync);
 /* Reply handlers that fill a struct ipvs_timeouts, and an int with the id from CTRL_CMD_GETFAMILY. */

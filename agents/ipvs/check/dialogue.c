@@ -33,7 +33,6 @@ static bool starts_with(const char *line, size_t length, const char *prefix)
 	return length >= strlen(prefix) && !memcmp(line, prefix, strlen(prefix));
 }
 
-/* Returns whether to skip the line: it is untagged, or not the last of a multi-line reply. */
 static bool dialogue_should_skip_line(enum reply_syntax syntax, const struct dialogue_step *step,
 				      const char *line, size_t length)
 {

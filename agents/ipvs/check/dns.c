@@ -21,7 +21,7 @@
 #include "ipvs/check/kind.h"
 #include "ipvs/check/pattern.h"
 
-#define DNS_ID_SIZE 2 /* exchange->state is the query ID, in wire format */
+#define DNS_ID_SIZE 2 /* exchange->private_state is the query ID, in wire format */
 
 enum dns_stage {
 	DNS_OVER_UDP,

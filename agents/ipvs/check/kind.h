@@ -30,7 +30,7 @@ struct kind {
 	uint16_t tls_port;   /* default port with TLS; 0: the same */
 	bool starttls;	     /* TLS is negotiated within the protocol (exchange->start_tls) */
 	bool graceful_close; /* close the connection normally, because the server would log a reset */
-	size_t state_size;   /* size of exchange->state in bytes */
+	size_t state_size;   /* size of exchange->private_state in bytes */
 
 	/*
 	 * Called once connected. NULL if connecting is the whole check, or the server speaks first.

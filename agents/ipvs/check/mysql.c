@@ -143,7 +143,6 @@ static bool mysql_greeting_read(const struct mysql_packet *packet, struct mysql_
 	return true;
 }
 
-/* Appends the payload with a packet header. */
 static void mysql_packet_add(struct buf *out, uint8_t sequence, const struct buf *payload)
 {
 	const uint8_t head[MYSQL_HEADER_SIZE] = {(uint8_t)payload->length,

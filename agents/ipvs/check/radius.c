@@ -128,7 +128,6 @@ static enum exchange_progress radius_begin(struct exchange *exchange)
 	return EXCHANGE_IN_PROGRESS;
 }
 
-/* Returns whether the packet is a reply to the request and is signed with the secret. */
 static bool radius_is_answer(const struct exchange *exchange, const uint8_t *bytes, size_t length)
 {
 	const uint8_t *header = exchange->state;

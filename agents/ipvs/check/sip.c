@@ -12,7 +12,7 @@
 #include "ipvs/check/kind.h"
 
 #define SIP_LINE_MAX 4096   /* bytes of the first line */
-#define SIP_CALL_ID_SIZE 17 /* exchange->state is the Call-ID, which identifies the response */
+#define SIP_CALL_ID_SIZE 17 /* private_state is the Call-ID, which identifies the response */
 
 enum sip_stage {
 	SIP_FIRST_LINE,

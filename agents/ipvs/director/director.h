@@ -39,8 +39,8 @@ struct director {
 	struct server *control_server;
 	request_handler *answer_request;
 	char overrides_path[DIRECTOR_PATH_MAX], table_path[DIRECTOR_PATH_MAX];
-	bool params_from_record; /* take parameters from the run record, which reload-agent updates */
-	bool start_succeeded, start_failed; /* the result of the start */
+	bool params_from_record; /* reload-agent updates that record */
+	bool start_succeeded, start_failed;
 
 	/* A configuration moves from `pending_config` through `next_generation` to `generation`. */
 	struct lb_config pending_config; /* if `has_pending_config`: waits for name resolution */
@@ -48,7 +48,7 @@ struct director {
 	struct generation *next_generation;    /* waits for its first health checks; or NULL */
 	struct generation *generation;	       /* in effect; NULL during the start */
 	struct server_request *reload_request; /* answered when `next_generation` takes effect */
-	uint64_t files_hash;		       /* of the configuration files, for autoreload */
+	uint64_t files_hash;		       /* for autoreload */
 	struct loop_timer initial_checks_timer, tick_timer;
 	unsigned int tick_count;
 
@@ -56,11 +56,11 @@ struct director {
 	struct membership membership;
 	struct notifier notifier;
 	struct overrides overrides;
-	struct overrides maintenance_files; /* overrides from ldirectord's maintenancedir */
+	struct overrides maintenance_files;
 	struct table table;
 	struct local_host local_host;
 	struct service_probe service_probe;
-	struct buf client_links;     /* the client-side interfaces in this director's report */
+	struct buf client_links;     /* entries for ranking_build_report() */
 	bool sync_paused;	     /* because cluster quorum is lost */
 	bool was_preferred_director; /* the last answer to the request "preferred" */
 };
@@ -68,7 +68,6 @@ struct director {
 /* Runs the daemon whose files in the run directory start with `base`. Returns its exit status. */
 int director_run(const char *base, request_handler *handler);
 
-/* Returns whether the services must be withdrawn because cluster quorum is lost. */
 bool director_lacks_quorum(const struct director *d);
 
 /* Reevaluates all servers, reports changes, and updates the kernel's table. */

@@ -18,11 +18,10 @@ struct notifier {
 	struct loop *loop;
 	const struct log *log;
 	bool skip_notifications; /* run nothing: the previous daemon has already notified */
-	size_t running_count;	 /* number of running programs */
-	bool stop_when_idle;	 /* stop the loop when the last program exits */
+	size_t running_count;
+	bool stop_when_idle; /* when the last program exits */
 };
 
-/* Reports that a server has gone up or down. */
 void events_report_server_state(struct notifier *notifier, const struct generation *generation,
 				const struct plan_server *server, const struct server_state *state);
 
@@ -37,10 +36,7 @@ void events_report_server_weight(const struct notifier *notifier, const struct p
 void events_report_quorum(struct notifier *notifier, const struct generation *generation,
 			  const bool *before);
 
-/*
- * Reports all servers and services as down when the resource stops, but only for services with the
- * `omega` option.
- */
+/* Reports servers and services as down, but only for services with the `omega` option. */
 void events_report_shutdown(struct notifier *notifier, const struct generation *generation);
 
 /*

@@ -32,9 +32,7 @@ static void generation_unwatch_prober(struct generation *generation)
 	loop_unwatch(generation->owner.loop, generation->prober.change_eventfd);
 }
 
-/*
- * Restarts the prober after a delay, so that one that crashes at startup cannot cause a busy loop.
- */
+/* The restart is delayed, so that a prober that crashes at startup cannot cause a busy loop. */
 static void generation_replace_prober(struct generation *generation, const char *cause)
 {
 	(void)generation_read_results(generation);
@@ -117,7 +115,6 @@ static void generation_inherit_servers(struct generation *generation,
 	}
 }
 
-/* Copies the state of unchanged checks, servers and services from the previous generation. */
 static void generation_inherit_state(struct generation *generation, struct generation *before)
 {
 	for (size_t i = 0; i < generation->plan.check_count; i++) {

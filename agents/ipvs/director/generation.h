@@ -25,7 +25,7 @@ struct log;
 struct generation_owner {
 	struct loop *loop;
 	const struct log *log;
-	void (*on_result_change)(void *data); /* the result of a check has changed */
+	void (*on_result_change)(void *data);
 	void *data;
 };
 
@@ -38,13 +38,12 @@ struct generation {
 	bool inherits_prober;
 	struct programs programs;
 	/* The arrays are allocated from the configuration's pool. */
-	struct check_result *results; /* indexed like plan.checks */
-	/* last change counter read for each check, indexed like plan.checks */
+	struct check_result *results; /* indexed like plan.checks, as is the next */
 	uint32_t *read_change_counts;
 	struct server_state *server_states; /* indexed by server id, as is `availability` */
 	struct availability *availability;
-	bool *has_quorum;		 /* indexed by service */
-	struct loop_timer restart_timer; /* delays the restart of the prober */
+	bool *has_quorum; /* indexed by service */
+	struct loop_timer restart_timer;
 };
 
 /*

@@ -87,10 +87,7 @@ bool local_host_is_any_standby_server(const struct local_host *host,
 	return false;
 }
 
-/*
- * Makes this node the only server of the service that receives new connections. The active director
- * has already chosen it, so its health and connection limits are ignored here.
- */
+/* The active director has chosen this node, so its health and connection limits are ignored. */
 static int local_host_make_sole_server_of(const struct local_host *host,
 					  const struct lb_service *service,
 					  struct ipvs_table *table)

@@ -24,24 +24,15 @@ struct local_host {
 	struct addr_list addresses;
 };
 
-/*
- * Rereads this node's properties. Returns whether they changed. Keeps the old addresses on an
- * error.
- */
+/* Returns whether a property changed. Keeps the old addresses on an error. */
 bool local_host_update(struct local_host *host, const struct lb_config *lb_config, bool standby);
 
-/*
- * Returns whether this node is a standby and also a real server of the service, reached by direct
- * routing or a tunnel.
- */
+/* These count only servers that are reached by direct routing or a tunnel. */
 bool local_host_is_standby_server(const struct local_host *host, const struct lb_service *service);
 bool local_host_is_any_standby_server(const struct local_host *host,
 				      const struct lb_config *lb_config);
 
-/*
- * In each service for which local_host_is_standby_server() is true, makes this node the only server that
- * receives new connections. Returns 0 or -ENOMEM.
- */
+/* Applies to each service for which standby_is_real_server() is true. Returns 0 or -ENOMEM. */
 int local_host_make_sole_server(const struct local_host *host, const struct lb_config *lb_config,
 				struct ipvs_table *table);
 

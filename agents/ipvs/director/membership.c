@@ -46,10 +46,7 @@ static void node_addresses_release(struct node_addresses *addresses)
 	*addresses = NODE_ADDRESSES_INIT;
 }
 
-/*
- * Reads Corosync's node list and resolves the names in it, which may block. Returns 0, or -errno
- * with the fault set.
- */
+/* Resolves host names, which may block. Returns 0, or -errno with the fault set. */
 static int node_addresses_read(struct node_addresses *addresses, struct fault *fault)
 {
 	AUTO_NODE_LIST struct node_list list = NODE_LIST_INIT;

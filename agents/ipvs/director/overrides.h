@@ -34,9 +34,7 @@ struct override {
 	uint16_t port;		 /* 0: all ports */
 	long long created_at;	 /* Unix time */
 	long long drain_limit_s; /* seconds; 0: none */
-	/*
-	 * set by a file in maintenancedir; a quiescent server then stays in the table at weight 0
-	 */
+	/* a quiescent server then stays in the table at weight 0 */
 	bool from_maintenance_file;
 };
 

@@ -31,7 +31,7 @@ int programs_start(struct programs *programs, const struct plan *plan,
 /* Kills the running programs and frees the set. */
 void programs_stop(struct programs *programs);
 
-/* Converts a wait(2) status into a check outcome. `timed_out` means that the program timed out. */
+/* `status` is that of wait(2). */
 void program_exit_to_outcome(const struct check_target *target, int status, bool timed_out,
 			     struct outcome *ret_outcome);
 

@@ -231,7 +231,6 @@ static void status_print_json(const struct generation *generation, bool quorum_l
 
 #define CLIENT_LINK_NETLINK_TIMEOUT_MS 1000
 
-/* A snapshot of this node's interfaces and addresses. */
 struct host_network {
 	struct deadline deadline;
 	struct netlink netlink;
@@ -353,7 +352,6 @@ static void client_link_update_report(const struct lb_config *lb_config, struct 
 	}
 }
 
-/* Returns whether the route to the address uses an interface with a carrier. */
 static bool client_link_is_routed(struct host_network *network, struct inet address)
 {
 	const struct link *link;

@@ -108,10 +108,7 @@ int table_reserve_services(struct table *table, const struct lb_config *lb_confi
 	return 0;
 }
 
-/*
- * Releases ownership of the services that are no longer in the configuration or in the kernel's
- * table.
- */
+/* A claim is unused once its service is in neither the configuration nor the kernel's table. */
 static int table_release_claims(struct table *table)
 {
 	const struct ipvs_table *kept =

@@ -21,7 +21,7 @@ struct lb_config;
 struct log;
 
 struct table {
-	const char *path; /* the file that lists the owned services */
+	const char *path;
 	const struct log *log;
 	struct ipvs kernel; /* connected when it is first needed */
 	struct deadline deadline;
@@ -48,10 +48,7 @@ void table_close(struct table *table);
 int table_reserve_services(struct table *table, const struct lb_config *lb_config,
 			   struct fault *fault);
 
-/*
- * Checks that no other resource owns one of the services, and reserves nothing. `path` is as for
- * table_open(). Returns 0, or -errno with the fault set.
- */
+/* Fails if another resource owns a service. Reserves nothing. `path` is as for table_open(). */
 int table_check_owners(const char *path, const struct lb_config *lb_config, struct fault *fault);
 
 /* Reads the kernel's entire table, including foreign services. The caller releases it. */

@@ -53,8 +53,7 @@ void traffic_end_drains(struct generation *generation, const struct overrides *o
 /* At daemon startup, marks the drain of each server that is not in the kernel as complete. */
 void traffic_restore_drains(struct generation *generation, const struct ipvs_table *kernel);
 
-/* Returns whether any service uses balance=bytraffic. */
 bool traffic_balancing_enabled(const struct generation *generation);
 
-/* Adjusts the weights in the services that use balance=bytraffic. Call it every BALANCE_STEP_INTERVAL_MS. */
+/* Call it every BALANCE_STEP_INTERVAL_MS. */
 void traffic_rebalance(struct generation *generation, const struct ipvs_table *kernel);

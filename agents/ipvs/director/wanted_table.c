@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <sys/param.h>
 
-/* Returns the total weight of the service's servers that accept new connections. */
 static long sum_healthy_weights(const struct lb_service *service,
 				const struct availability *available)
 {

@@ -41,7 +41,7 @@ struct check_result {
 	int weight;		/* reported by the last successful probe (see struct outcome) */
 	enum outcome_code code; /* outcome of the last probe */
 	long long changed_at;	/* time of the last state change */
-	long long ended_at, probe_duration; /* end and duration of the last probe */
+	long long ended_at, probe_duration; /* of the last probe */
 	uint64_t probe_count, failure_count;
 	char reason[OUTCOME_REASON_MAX];
 };
@@ -62,15 +62,11 @@ enum check_state_change {
 	CHECK_STATE_CHANGED,	    /* went up or down, or became known */
 };
 
-/* Returns how many probes of the check can run in parallel. */
 int check_state_max_probes(const struct check *check);
 
 void check_state_probe_started(struct check_state *state, long long now);
 
-/*
- * Records an outcome and returns what changed. After a success, the caller cancels the other
- * probes.
- */
+/* After a success, the caller cancels the other probes. */
 enum check_state_change check_state_update(struct check_state *state, long long now,
 					   long long duration, const struct outcome *outcome);
 

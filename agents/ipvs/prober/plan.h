@@ -43,10 +43,7 @@ struct plan {
 
 #define PLAN_INIT ((struct plan){.checks = NULL})
 
-/*
- * Builds the list of health checks to run. It points into `lb_config`, which must outlive it. Returns
- * 0, or -errno with the fault set.
- */
+/* The plan borrows `lb_config`. Returns 0, or -errno with the fault set. */
 int plan_make(const struct lb_config *lb_config, struct fault *fault, struct plan *ret_plan);
 void plan_release(struct plan *plan);
 

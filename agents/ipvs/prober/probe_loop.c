@@ -97,10 +97,7 @@ static int probe_socket_new(int family, enum transport transport)
 	return fd < 0 ? socket(family, SOCK_RAW | flags, icmp) : fd;
 }
 
-/*
- * Returns whether the prober must select the source address itself (source_address.h). It does not
- * if the check configures a source address, an interface or a firewall mark.
- */
+/* source_address.h gives the reason. */
 static bool probe_socket_picks_source(const struct check_target *target)
 {
 	const struct check *check = target->check;
@@ -138,9 +135,7 @@ static int probe_socket_bind(struct probe_loop *loop, int fd, const struct check
 	return bind(fd, (struct sockaddr *)&name, length) < 0 ? -errno : 0;
 }
 
-/*
- * Returns the pool for this target, or NULL. Only plain, unbound, unmarked TCP sockets are reused.
- */
+/* Returns NULL unless the socket is reusable: plain, unbound and unmarked TCP. */
 static struct socket_pool *probe_socket_pool(const struct probe *probe)
 {
 	const struct check_target *target = probe->target;
@@ -277,7 +272,6 @@ static enum exchange_progress probe_send(struct probe *probe)
 	return probe->exchange.start_tls ? probe_start_tls(probe) : EXCHANGE_IN_PROGRESS;
 }
 
-/* Restarts the probe on a new TCP connection. */
 static enum exchange_progress probe_retry_over_tcp(struct probe *probe)
 {
 	probe_socket_close(probe, true);

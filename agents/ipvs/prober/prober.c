@@ -91,8 +91,8 @@ struct prober_check {
 	const struct check_target *target;
 	struct shared_result *shared_result;
 	unsigned int check_index;
-	bool first_probe_scheduled; /* its first probe has been scheduled */
-	struct probe **probes;	    /* owned: running probes; NULL in free slots */
+	bool first_probe_scheduled;
+	struct probe **probes; /* owned; NULL in free slots */
 	size_t max_probes;
 };
 
@@ -211,7 +211,6 @@ static void prober_run(struct shared_results *results, const struct plan *plan)
 	while (!probe_loop_step(&loop, PROBER_HEARTBEAT_INTERVAL_MS));
 }
 
-/* Returns whether any check needs CAP_NET_RAW. */
 static bool prober_needs_raw_socket(const struct plan *plan)
 {
 	for (size_t i = 0; i < plan->check_count; i++) {

@@ -18,7 +18,6 @@ static struct timer_heap_entry *timer_heap_at(const struct timer_heap *timers, s
 	return timers->heap[position - 1];
 }
 
-/* Moves the entry up or down to where its time belongs. */
 static void timer_heap_sift(struct timer_heap *timers, struct timer_heap_entry *entry)
 {
 	size_t position = entry->position, child;
