@@ -22,7 +22,7 @@ extern const struct command check_command, metrics_command, migrate_command, sta
 /* Complete the names of the running cluster's nodes and resources. */
 command_completer completion_nodes, completion_resources;
 
-/* Implements command_program.usage_error. With --nagios, the usual exit status would mean CRITICAL. */
+/* Implements command_program.on_usage_error. With --nagios, the usual exit status would mean CRITICAL. */
 int status_usage_error(const struct command_line *line, char **argv, const char *reason);
 
 /* Prints "PREFIX: REASON" on standard error, and returns OUTCOME_CLUSTER_UNREADABLE. */

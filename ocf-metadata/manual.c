@@ -181,7 +181,6 @@ static void print_actions(const struct agent *agent, struct buf *page)
 	}
 }
 
-/* Returns true if the example, a primitive or a clone, needs an operation for this action. */
 static bool example_needs_operation(const struct action *action, bool clone)
 {
 	static const char *const always[] = {"start", "stop", "monitor"};
@@ -301,7 +300,6 @@ static void print_title(const struct agent *agent, const char *prefix, int secti
 	roff_paragraph(page, name.data);
 }
 
-/* Appends a subsection that lists the deprecated parameters, if there are any. */
 static void print_deprecated_parameters(const struct agent *agent, struct buf *page)
 {
 	const char *heading = ".SS \"" DEPRECATED_HEADING "\"\n";

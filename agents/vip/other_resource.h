@@ -19,7 +19,7 @@ struct call;
 struct snapshot;
 
 struct other_resources {
-	/* Owned; only `instance`, `run_record`, `record_path` and `started_config` are loaded. */
+	/* Owned; only `instance`, `run_record`, `record_path` and `config_at_start` are loaded. */
 	struct call *items;
 	size_t count;
 };

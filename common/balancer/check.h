@@ -17,11 +17,11 @@
 /* One request of an HTTP check; all of them must succeed. */
 struct check_url {
 	const char *path;
-	const char *host;	  /* Host header; NULL: use the check's `host` */
+	const char *host;	  /* Host header; NULL: use the check's `vhost_or_helo` */
 	const char *digest;	  /* MD5 of the body, 32 lower-case hexadecimal digits, or NULL */
 	const char *status_codes; /* "200-299,302"; NULL: 200 to 299 */
 	const char *receive;	  /* regular expression (PCRE) that the body must match, or NULL */
-	bool must_not_match;	  /* the body must not match `receive` */
+	bool must_not_match;	  /* the body must not match `body_regex` */
 };
 
 /* How external programs are called. */
@@ -71,13 +71,13 @@ struct check {
 	struct check_url *urls;			/* owned by the configuration */
 	size_t url_count;
 	/*
-	 * For checks other than HTTP: `request` is the name, query or text to send, and `receive`
+	 * For checks other than HTTP: `request` is the name, query or text to send, and `reply_pattern`
 	 * is the regular expression that the response must match.
 	 */
 	const char *request, *receive;
 	const char *dns_type;	 /* DNS: "A", "SOA" */
 	bool allow_empty_answer; /* DNS: accept any response without an error code */
-	/* UDP: `request` and `receive` are hexadecimal; ?? in `receive` matches any byte */
+	/* UDP: `request` and `reply_pattern` are hexadecimal; ?? in `reply_pattern` matches any byte */
 	bool hex_payload;
 	bool require_reply;    /* UDP: no reply counts as a failure */
 	bool no_line_ending;   /* TEXT: send the request without appending a line ending */

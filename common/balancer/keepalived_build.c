@@ -14,7 +14,7 @@
 
 /* Checks, with the settings that they inherit from their server and service -------------------- */
 
-#define CHECK_INTERVAL_MIN_MS 10 /* minimum check interval in ms */
+#define CHECK_INTERVAL_MIN_MS 10
 #define TRACK_FILE_INTERVAL 1000 /* ms between reads of a tracked file; keepalived uses inotify */
 
 /* Returns the first argument that is not VALUE_UNSET. */
@@ -28,7 +28,6 @@ static long long inherited_value(long long check, long long server, long long se
 	return service != VALUE_UNSET ? service : fallback;
 }
 
-/* Returns the reply pattern, padded with wildcards to min_reply_length. */
 static const char *pad_reply_pattern(const struct check_block *from)
 {
 	const char *reply = from->config.receive;
@@ -124,10 +123,6 @@ static int build_check(const struct check_block *from, const struct real_server 
 	return 0;
 }
 
-/*
- * Returns whether the check applies to the real server itself: it has no host blocks, or has
- * connection settings of its own.
- */
 static bool targets_real_server(const struct check_block *from)
 {
 	const struct check *connection = &from->config;
@@ -285,10 +280,6 @@ static int add_service(struct service_build *build, const struct ipvs_key *key)
 	return r;
 }
 
-/*
- * Returns the address family of a firewall mark service: as configured, or else that of its
- * servers.
- */
 static int fwmark_family(const struct virtual_server *virtual)
 {
 	for (size_t i = 0; !virtual->family && i < virtual->server_count; i++)
@@ -322,7 +313,6 @@ static void apply_weights_and_quorum(struct virtual_server *virtual)
 	}
 }
 
-/* Applies the defaults and restrictions of services that have an address, not a firewall mark. */
 static void apply_address_defaults(struct virtual_server *virtual, const struct ipvs_key *keys,
 				   size_t count)
 {

@@ -133,7 +133,6 @@ static const struct keyword_def url_keys[] = {
 
 const struct block_type url_block_type = {"url", {url_keys}};
 
-/* Combines the regex, its options and its offsets into one pattern. */
 static int build_url_pattern(struct parser *p)
 {
 	const struct url_regex *regex = p->regex;
@@ -160,7 +159,6 @@ static int build_url_pattern(struct parser *p)
 	return p->url->receive && !buf_error(&text) ? 0 : -ENOMEM;
 }
 
-/* Parses a url block. One without a path is dropped. */
 static int read_url_block(struct parser *p, const struct keepalived_line *line)
 {
 	struct check *check = &p->check->config;
@@ -424,7 +422,6 @@ const struct block_type check_block_types[] = {
 
 const struct block_type smtp_host_block_type = {"SMTP_CHECK host", {connection_keys, common_keys}};
 
-/* The defaults of each block in check_block_types. */
 static const struct check_defaults {
 	enum check_kind kind;
 	long long retries, retry_delay; /* number of retries; ms between them (0: delay_loop) */

@@ -42,8 +42,8 @@ struct lexer {
 	size_t total_bytes; /* bytes counted towards EXPANDED_SIZE_MAX */
 	struct variable *definitions;
 	size_t definition_count;
-	const char *local_host_name;  /* short host name, which @ conditions are compared with */
-	bool warned_about_conditions; /* the one-time warning about @ conditions has been issued */
+	const char *local_host_name; /* short host name, which @ conditions are compared with */
+	bool warned_about_conditions;
 };
 
 /* Definitions ($NAME=TEXT), references ($NAME, ${NAME}) and conditions (@HOST TEXT) ------------ */
@@ -174,7 +174,6 @@ static bool parse_reference(const struct lexer *lexer, const char *text,
 	return true;
 }
 
-/* Warns about anything that looks like a reference but was not expanded. */
 static void warn_unexpanded(const struct lexer *lexer, const char *line)
 {
 	while ((line = strchr(line, '$'))) {
@@ -337,10 +336,7 @@ static int watch_path(struct lexer *lexer, const char *path)
 	return pool_append(lexer->reader->lb_config, &lines->files, &lines->file_count, path);
 }
 
-/*
- * Reports an included file that cannot be found. This is only a warning, because keepalived also
- * continues without it. Returns 0 or -ENOMEM.
- */
+/* Only a warning, because keepalived also continues without the file. Returns 0 or -ENOMEM. */
 static int warn_missing(struct lexer *lexer, const char *path, const char *reason)
 {
 	struct lb_config *lb_config = lexer->reader->lb_config;
@@ -437,10 +433,7 @@ static bool pattern_may_be_empty(const struct lexer *lexer, const char *path)
 	return strpbrk(name, "*?[") && directory && !access(directory, R_OK | X_OK);
 }
 
-/*
- * Includes the matching files. If `strict` is set, a pattern that matches no file is an error, as
- * in keepalived.
- */
+/* If `strict` is set, a pattern that matches no file is an error, as in keepalived. */
 static int include_pattern(struct lexer *lexer, const char *pattern, bool strict)
 {
 	const char *slash = pattern[0] == '/' ? NULL : strrchr(lexer->reader->file, '/');
@@ -642,7 +635,6 @@ static int process_repetition(struct lexer *lexer, const char *line)
 	return r;
 }
 
-/* Processes the result of an expansion, which may consist of several lines. */
 static int process_expansion(struct lexer *lexer, const char *lines)
 {
 	int r = 0;

@@ -336,7 +336,6 @@ static const char *suggest_keyword(const struct block_type *type, const char *wo
 	return found;
 }
 
-/* Skips an unknown keyword as keepalived does, with a warning. */
 static int skip_unknown_keyword(struct parser *p, const struct keepalived_line *line)
 {
 	const char *word = line->words[0];

@@ -48,7 +48,6 @@ struct block_type {
 	const struct keyword_def *keyword_tables[4]; /* NULL-terminated, as is each table */
 };
 
-/* A block that is being parsed, linked to the block that encloses it. */
 struct open_block {
 	const struct block_type *type;
 	const struct open_block *parent;
@@ -107,20 +106,19 @@ struct real_server {
 struct virtual_server {
 	struct reader position; /* position of its first line */
 	struct lb_service config;
-	const char *group;	       /* name of its group, or NULL */
+	const char *group;	       /* may be NULL */
 	int family;		       /* 0: derived from the servers */
 	struct ipvs_server lvs_method; /* only the forwarding fields are used */
 	struct inherited_options inherited;
 	const struct global_options *globals; /* may be set anywhere in the file */
-	long long default_weight;	      /* default weight of its servers */
+	long long default_weight;
 	struct real_server *servers;
 	size_t server_count;
 	/* sorry_server; not configured if it has neither address nor name */
 	struct lb_server sorry_server;
-	bool has_sorry_method; /* sorry_server_lvs_method is set */
+	bool has_sorry_method;
 };
 
-/* The addresses and marks of a virtual_server_group. */
 struct address_group {
 	const char *name;
 	/* family 0 means a firewall mark that uses the service's address family */
@@ -166,7 +164,7 @@ struct parser {
 	struct track_file *track_files, *track_file;
 	size_t track_file_count;
 	struct global_options *globals;
-	size_t server_count; /* total over all services */
+	size_t server_count;
 	/* why a virtual_server was ignored; reported as an error if no service remains */
 	char ignored_reason[200];
 	struct reader ignored_position;
@@ -182,7 +180,6 @@ line_handler read_boolean;	/* true, on, yes or no value; false, off or no */
 line_handler read_flag; /* always enables its option, even if a value such as "off" follows */
 line_handler read_weight_factor; /* the multiplier of a tracked file: "N" or "N reverse" */
 
-/* Block types and tables that are shared between files. */
 extern const struct block_type virtual_server_block_type, real_server_block_type;
 extern const struct keyword_def check_block_keywords[]; /* a real_server's check blocks */
 extern const struct block_type check_block_types[CHECK_BLOCK_TYPE_COUNT], url_block_type,

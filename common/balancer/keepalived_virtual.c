@@ -75,7 +75,6 @@ static int read_forwarding_method(struct parser *p, const struct keepalived_line
 	return 0;
 }
 
-/* Parses a notification script for a state change of the service or the server. */
 static int read_notify(struct parser *p, const struct keepalived_line *line)
 {
 	const char *const **to = keyword_field(p);
@@ -443,9 +442,7 @@ static bool parse_range_end(const char *text, const struct inet *first, struct i
 	return true;
 }
 
-/*
- * Computes the last address of a network. Returns false if the address `first` has host bits set.
- */
+/* Returns false if the address `first` has host bits set. */
 static bool network_last_address(const char *text, const struct inet *first, struct inet *ret_last)
 {
 	struct inet network;

@@ -21,7 +21,7 @@
 struct lb_server {
 	size_t id;	  /* unique across all services and fallbacks; < lb_config.server_count */
 	const char *name; /* host name if configured by name, otherwise NULL */
-	/* `name` is not resolved yet, so the address is zero and the server gets no traffic */
+	/* `host_name` is not resolved yet, so the address is zero and the server gets no traffic */
 	bool unresolved;
 	struct ipvs_server ipvs; /* address, port, forwarding, weight, thresholds, tunnel */
 	bool quiescent;		 /* when down, stay in the table with weight 0 */
@@ -85,15 +85,12 @@ struct lb_config {
 	size_t service_count, server_count;
 	/* IPVS connection timeouts in seconds; 0: keep the kernel's value */
 	long timeout_tcp, timeout_fin, timeout_udp;
-	bool autoreload;		    /* reload when one of `files` changes */
+	bool autoreload;		    /* reload when one of `files_read` changes */
 	bool has_expire_quiescent_template; /* the parameter expire_quiescent_template is set */
 	/* NULL-terminated list of the configuration files read, or NULL */
 	const char **files;
 	long long drain_limit; /* maximum drain time in seconds; 0: unlimited */
-	/*
-	 * Programs to run, as argv or NULL: `reload_command` after a reload, and `notify_command` when a server or
-	 * service goes up or down.
-	 */
+	/* argv or NULL; `notify_command` runs when a server or service goes up or down */
 	const char *const *reload_command, *const *notify_command;
 	struct lb_node *nodes;
 	size_t node_count;
@@ -103,7 +100,7 @@ struct lb_config {
 	size_t warning_count;
 	const char **problems; /* "FILE:LINE: ..." for each error in a file */
 	size_t problem_count;
-	struct lb_config_position *problem_positions;	    /* position of each problem */
+	struct lb_config_position *problem_positions;
 	struct lb_config_index service_index, server_index; /* built on demand */
 	const struct lb_server *indexed_servers;	    /* the list that server_index covers */
 	struct pool_chunk *pool;			    /* allocation pool (balancer/pool.h) */

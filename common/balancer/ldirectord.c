@@ -440,10 +440,7 @@ enum parser_pass {
 	PASS_SERVICES
 };
 
-/*
- * Strips the comment and surrounding whitespace, including Unicode spaces, in place. Returns the
- * rest.
- */
+/* Strips the comment and the whitespace in place. Returns the rest. */
 static char *strip_line(char *line)
 {
 	/* No-break and ideographic spaces come from web pages and CJK input methods. */
@@ -563,7 +560,7 @@ static int run_parser_pass(struct parser *p, enum parser_pass pass, const char *
 	return r ? r : finish_virtual_service(p);
 }
 
-/* Adds a file to the list for autoreload. Returns 0, -EEXIST if already listed, or -ENOMEM. */
+/* Returns 0, -EEXIST if the file is already listed, or -ENOMEM. */
 static int watch_file(struct lb_config *lb_config, const char *name)
 {
 	size_t count = 0;

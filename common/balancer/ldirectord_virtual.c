@@ -173,10 +173,7 @@ static int select_check_type(const struct virtual_section *v, struct check *chec
 	return 0;
 }
 
-/*
- * Returns the check's timeout. checktimeout and negotiatetimeout default to each other, first
- * within the service and then globally.
- */
+/* checktimeout and negotiatetimeout default to each other, first in the service, then globally. */
 static long check_timeout_s(const struct shared_options *own, const struct shared_options *global,
 			    enum check_kind kind)
 {
@@ -277,10 +274,7 @@ static int set_http_request(const struct virtual_section *v, const struct reader
 	return 0;
 }
 
-/*
- * Sets the request and the expected response, which a real server may override. Returns 0 or
- * -errno.
- */
+/* A real server may override the request and the response. Returns 0 or -errno. */
 static int set_request(const struct virtual_section *v, const struct reader *at,
 		       const char *request, const char *receive, struct check *check)
 {
@@ -356,10 +350,7 @@ static void set_check_port(const struct virtual_section *v, const struct reader 
 	}
 }
 
-/*
- * Builds the check for the service's servers; CHECK_ON if they are not checked. Returns 0 or
- * -errno.
- */
+/* Yields CHECK_ON if the service's servers are not checked. Returns 0 or -errno. */
 static int build_check(const struct virtual_section *v, const struct shared_options *global,
 		       struct check *check)
 {
@@ -393,7 +384,7 @@ static int build_check(const struct virtual_section *v, const struct shared_opti
 
 struct real_server_line {
 	const struct virtual_section *section;
-	struct reader position; /* position of the line in the file */
+	struct reader position;
 	struct lb_service *service;
 	struct lb_server config;
 	struct check check;
@@ -548,7 +539,6 @@ static uint32_t ipv4_to_uint32(const struct inet *address)
 	return ntohl(bytes);
 }
 
-/* Adds a server for each IPv4 address from `first` to `last`. */
 static int add_address_range(struct real_server_line *real, const struct inet *first,
 			     const struct inet *last)
 {
@@ -674,10 +664,7 @@ static int add_servers(struct real_server_line *real, char *text)
 	return r ? r : add_server(real);
 }
 
-/*
- * Adds a server or a range of servers; `check` is the virtual service's health check. Returns 0 or
- * -errno.
- */
+/* `check` is the virtual service's health check. Returns 0 or -errno. */
 static int parse_real_server(const struct virtual_section *virtual, const struct option_value *line,
 			     const struct check *check, struct lb_service *service)
 {
@@ -790,10 +777,7 @@ static int add_fallback(const struct virtual_section *v, const struct option_val
 	return r;
 }
 
-/*
- * Builds the fallbackcommand that runs when the fallback is activated (start) or deactivated
- * (stop).
- */
+/* `action` is start when the fallback is activated, and stop when it is deactivated. */
 static const char *const *fallback_argv(const struct virtual_section *v, const char *text,
 					const char *action)
 {

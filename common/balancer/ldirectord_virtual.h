@@ -18,7 +18,6 @@ struct option_value {
 	int line;
 };
 
-/* Options that a virtual service inherits from the global section unless it sets them. */
 struct shared_options {
 	long checktimeout, negotiatetimeout, checkinterval; /* seconds; 0: not set */
 	long failurecount, checkcount;			    /* 0: not set */

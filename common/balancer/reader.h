@@ -18,7 +18,7 @@ struct fault;
 
 struct reader {
 	struct lb_config *lb_config;
-	const char *file; /* NULL while parsing the parameter named by `parameter` */
+	const char *file; /* NULL while parsing the parameter named by `param_name` */
 	int line;
 	const char *parameter;
 	struct fault *fault;
@@ -81,9 +81,7 @@ int protocol_from_name(const char *text); /* returns IPPROTO_TCP, _UDP, _SCTP, o
 int reader_parse_command(const struct reader *reader, const char *text,
 			 const char *const **ret_command);
 
-/*
- * These append a service, a server or a check. They return NULL or -ENOMEM if memory is exhausted.
- */
+/* These return NULL or -ENOMEM if memory is exhausted. */
 struct lb_service *reader_add_service(const struct reader *reader);
 struct lb_server *reader_add_server(const struct reader *reader, struct lb_service *service,
 				    bool fallback);
@@ -97,10 +95,8 @@ struct lb_server *reader_find_server(const struct reader *reader, const struct l
 				     struct lb_server *list, size_t count,
 				     const struct lb_server *server);
 
-/* Returns whether name is one of the kernel's IPVS schedulers. */
 bool scheduler_is_known(const char *name);
 
-/* Returns a check with the defaults common to all formats. */
 struct check check_with_defaults(enum check_kind kind);
 
 /*

@@ -16,8 +16,8 @@
 enum check_trait {
 	TRAIT_MULTIPLE_URLS = 1 << 0, /* may have several URLs, each probed separately */
 	TRAIT_LINE_BASED = 1 << 1,    /* line-based protocol: values must not contain line feeds */
-	TRAIT_NEEDS_COMMAND = 1 << 2, /* needs a command */
-	TRAIT_NEEDS_PAYLOAD = 1 << 3, /* needs `request` or `receive` */
+	TRAIT_NEEDS_COMMAND = 1 << 2,
+	TRAIT_NEEDS_PAYLOAD = 1 << 3,	  /* needs `request` or `reply_pattern` */
 	TRAIT_QUERY_NEEDS_LOGIN = 1 << 4, /* needs a login for any query */
 	/*
 	 * `request` names a file to fetch; TLS is then unsupported, and the login defaults to

@@ -57,12 +57,12 @@ struct command_option {
 
 struct command {
 	const char *name;
-	const char *operands;		   /* as shown in the usage line */
-	size_t min_operands, max_operands; /* number of operands */
-	const char *summary;		   /* one line; NULL hides an internal command */
-	const char *details;		   /* lines that --help adds after the options */
+	const char *operands; /* as shown in the usage line */
+	size_t min_operands, max_operands;
+	const char *summary; /* one line; NULL hides an internal command */
+	const char *details; /* lines that --help adds after the options */
 	const struct command_option *options;
-	command_completer *complete_operand;	     /* for operands */
+	command_completer *complete_operand;
 	int (*run)(const struct command_line *line); /* returns the exit status */
 	const char *delegate_program; /* in the same directory; gets all arguments, replaces run */
 };
@@ -93,7 +93,6 @@ struct command_line {
 	size_t operand_count;
 };
 
-/* Returns whether the option was given. */
 bool command_has_option(const struct command_line *line, const char *name);
 
 /* Returns the last value given for the option, or NULL. */

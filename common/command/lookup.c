@@ -98,9 +98,7 @@ static bool matches_exactly(const char *name, const char *resource)
 	return !strcmp(name, resource);
 }
 
-/*
- * Returns whether `numbered` is `plain` followed by a clone instance number, as "db:0" is for "db".
- */
+/* For example, "db:0" is an instance of "db". */
 static bool is_clone_instance_of(const char *numbered, const char *plain)
 {
 	const char *colon = strrchr(numbered, ':');
@@ -136,10 +134,6 @@ static bool matches_parent_resource(const char *name, const char *resource)
 	       !status;
 }
 
-/*
- * Keeps only the daemons that match `name`. An exact match takes precedence over one by clone
- * instance number, and that over one by enclosing clone or group.
- */
 static void lookup_filter(struct local_daemons *daemons, const char *name)
 {
 	static bool (*const rules[])(const char *name, const char *resource) = {

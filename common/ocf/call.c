@@ -22,7 +22,7 @@
 #define TIMEOUT_MARGIN_DIVISOR 4 /* the margin is at most a quarter of the timeout */
 #define DEFAULT_TIMEOUT_MS 20000LL
 #define CALL_TIMEOUT_MAX_MS (365 * 86400000LL)
-#define PARAM_KEY_PREFIX "param."     /* prefix of parameter keys in the run record */
+#define PARAM_KEY_PREFIX "param."
 #define DEFAULT_KEY_PREFIX "default." /* prefix of the defaults that were chosen for this host */
 #define CALL_FILE_NAME_MAX 160
 

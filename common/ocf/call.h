@@ -50,7 +50,7 @@ struct call {
 };
 
 /*
- * Initializes the call from the environment, except for the members `config`, `started_config` and
+ * Initializes the call from the environment, except for the members `config`, `config_at_start` and
  * `run_record`. Returns 0, -ENOMEM, or -EINVAL with the fault set for an invalid OCF_CHECK_LEVEL or
  * timeout (which stop, demote and monitor tolerate).
  */
@@ -58,7 +58,7 @@ int call_init(struct call *call, const struct agent *agent, const char *action);
 
 /*
  * Reads the parameters and the run record. Returns 0, or -errno with the fault set. `config` is then
- * NULL, unless only the agent's find_defaults() has failed.
+ * NULL, unless only the agent's find_host_defaults() has failed.
  */
 int call_load_config(struct call *call);
 
@@ -78,13 +78,13 @@ bool call_has_param(const struct call *call, const char *name);
 const char *call_set_default(struct call *call, const char *name, const char *value);
 
 /*
- * Rereads the run record into `run_record` and `started_config`. Another operation may have changed
+ * Rereads the run record into `run_record` and `config_at_start`. Another operation may have changed
  * it before the instance lock was taken.
  */
 void call_load_record(struct call *call);
 
 /*
- * Fills `config` and `started_config` from the valid subset of the current and the recorded
+ * Fills `config` and `config_at_start` from the valid subset of the current and the recorded
  * parameters (ocf/params.h). Used when neither can be parsed completely.
  */
 void call_load_valid_params(struct call *call);
@@ -101,7 +101,7 @@ bool call_params_differ_from_record(const struct call *call);
 /*
  * call_copy_params_to_record() copies the current parameters, except secrets, into the run record and
  * returns 0 or -errno. call_delete_record() clears the record and removes its file. Both free
- * call->started_config.
+ * call->config_at_start.
  */
 int call_copy_params_to_record(struct call *call);
 void call_delete_record(struct call *call);
@@ -117,10 +117,7 @@ int call_save_record(struct call *call);
  */
 int call_store_in_record(struct call *call, const char *key, const char *value);
 
-/*
- * Discards the cached results of check_host. ocf/role.c calls this before it stops the resource or
- * starts a standby, which would make them stale.
- */
+/* ocf/role.c calls this before a stop or the start of a standby, which makes the cache stale. */
 void call_drop_host_cache(struct call *call);
 
 void call_release(struct call *call);

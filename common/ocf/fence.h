@@ -75,7 +75,6 @@ struct fence {
 	struct deadline report_failures_after; /* a request that fails later is reported, once */
 };
 
-/* The result of a power request. */
 enum fence_request_result {
 	FENCE_ACCEPTED = 0,
 	FENCE_BUSY = 1,	       /* temporarily refused, without effect: retry soon */
@@ -148,7 +147,6 @@ const char *fence_action_name(const struct fence_ops *ops, size_t n);
 /* Formats a parameter's options, such as "-n, --plug=[plug]"; "" if it has none. */
 void fence_format_option(const struct param *param, char text[128]);
 
-/* Prints the --help output. */
 void fence_usage_print(const struct agent *agent);
 
 static inline const struct fence_config *fence_config(const struct fence *fence)

@@ -77,13 +77,10 @@ struct plug_progress {
 	enum fence_state state_at_request;	  /* state when the last request was sent */
 	long long sent_at;   /* clock_ns(CLOCK_MONOTONIC) of the last request */
 	long long resend_ms; /* ms after sent_at until the request may be repeated */
-	/*
-	 * Numbers of accepted requests, failed requests and progress queries, for exponential
-	 * back-off.
-	 */
+	/* These counts determine the exponential back-off. */
 	unsigned int accepted_count, failed_count, progress_queries;
-	struct deadline next_progress_query; /* time of the next progress query */
-	struct deadline stay_off_until;	     /* see POWER_OFF_CONFIRM_DELAY_MS */
+	struct deadline next_progress_query;
+	struct deadline stay_off_until; /* see POWER_OFF_CONFIRM_DELAY_MS */
 };
 
 struct run {
@@ -92,7 +89,7 @@ struct run {
 	struct plug_progress plugs[PLUGS_MAX];
 	size_t plug_count;
 	struct fault last_error; /* the device's last reason for not accepting a change */
-	long long latency_ms;	 /* how many milliseconds the last status query took */
+	long long latency_ms;
 };
 
 /*
@@ -154,7 +151,6 @@ static bool pending_power_on_exists(struct fence *fence, const char *plug)
 	return !num_parse(text.data, now - PENDING_POWER_ON_TIMEOUT_MS * 1000000LL, now, &sent);
 }
 
-/* Returns whether the plug selects the machine, in the agent's configuration. */
 static bool plug_selects_machine(const struct fence *fence)
 {
 	const struct fence_ops *ops = fence->agent->fence_ops;
@@ -162,7 +158,6 @@ static bool plug_selects_machine(const struct fence *fence)
 	return ops->uses_plug ? ops->uses_plug(fence) : ops->needs_plug;
 }
 
-/* Returns whether the device controls the same set of machines as the agent's own. */
 static bool controls_same_machines(const struct fence_map *map, const struct fence_device *device)
 {
 	for (size_t i = 0; i < map->device_count; i++)
@@ -415,7 +410,6 @@ static int plug_request_power(struct run *run, struct plug_progress *plug, enum 
 	return 0;
 }
 
-/* Returns whether the power request should be sent now, for the first time or again. */
 static bool power_request_is_due(struct run *run, struct plug_progress *plug,
 				 enum fence_state state)
 {
@@ -540,7 +534,6 @@ static int power_timeout_error(struct run *run, enum fence_state wanted)
 			 run->last_error.reason);
 }
 
-/* Returns the time until the next poll. */
 static long long poll_interval_ms(const struct run *run, unsigned int polls, bool sent)
 {
 	const struct fence_config *c = fence_config(run->fence);

@@ -22,7 +22,7 @@
 
 struct record_entry {
 	const char *key, *value;
-	uint64_t key_hash; /* of the key */
+	uint64_t key_hash;
 	char *owned_strings; /* owned, and holds both strings; NULL if they are part of a parsed text */
 };
 
@@ -30,7 +30,7 @@ struct record {
 	struct record_entry *entries; /* owned */
 	size_t count;
 	struct parsed_text *parsed_texts; /* owned list of the parsed texts */
-	struct hash_index key_index;	  /* index by key */
+	struct hash_index key_index;
 };
 
 #define RECORD_INIT ((struct record){.entries = NULL})
@@ -58,7 +58,6 @@ bool record_has_version(const struct record *record, const char *version);
 int record_set(struct record *record, const char *key, const char *value);
 int record_set_number(struct record *record, const char *key, long long value);
 
-/* Deletes every entry whose key starts with prefix. */
 void record_remove_by_prefix(struct record *record, const char *prefix);
 void record_release(struct record *record);
 

@@ -296,7 +296,6 @@ static void recovery_loop(struct recovery *recovery)
 		(void)unlink(recovery->call->recovery_path);
 }
 
-/* Starts the process that clears the failure of `action`. */
 static void recovery_start_process(struct call *call, const char *action, bool hard)
 {
 	char path[RECOVERY_PATH_MAX];

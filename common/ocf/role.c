@@ -25,15 +25,11 @@
  */
 #define RECORD_KEY_LEGACY_WARNING "notice"
 
-/* An agent's observation and the decision made from it. */
 struct role_assessment {
 	const struct role_ops *ops;
 	void *observation;
 	struct role_decision decision;
-	/*
-	 * The run record as it was read before the instance lock was taken; kept because
-	 * call->started_config points into it.
-	 */
+	/* kept because call->config_at_start points into it */
 	struct record record_before_lock;
 };
 
