@@ -37,7 +37,6 @@ int notify_base_priority(const char *list, const char *node);
  */
 bool notify_runs_on_node(const char *list, const char *node);
 
-/* Updates the FAULT state or the priority in `health` with the result of one health check. */
 void notify_health_add_result(struct notify_health *health, const struct notify_tracker *tracker,
 			      bool passing);
 

@@ -45,10 +45,7 @@ static enum notify_state notify_recorded_state(const struct call *call)
 	return NOTIFY_STOP;
 }
 
-/*
- * Reads the node attribute of each health check in `track`, and computes the FAULT state and the
- * priority from them. Skips an attribute that cannot be queried, and then returns false.
- */
+/* Skips a node attribute in `track` that cannot be queried, and then returns false. */
 static bool notify_query_health(struct call *call, const struct notify_config *config,
 				struct notify_health *ret_health)
 {

@@ -28,6 +28,5 @@ struct track_health {
 	long contrary_results; /* number of consecutive results that disagree with `passing` */
 };
 
-/* Returns the state of the health check after one more run of the script. */
 struct track_health track_health_add_result(const struct track_config *config,
 					    struct track_health health, bool success);

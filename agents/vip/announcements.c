@@ -33,11 +33,11 @@
 struct announcements {
 	struct snapshot *snapshot;
 	const struct wanted_addr_list *wanted_addrs;
-	int packet_fd, addr_event_fd; /* the packet socket, and the kernel's address events */
-	bool *addr_deleted;	      /* parallel to `wanted_addrs` */
-	size_t remaining_addrs;	      /* addresses that have not been deleted */
-	struct inet *addresses;	      /* space for the addresses of one interface */
-	int sent_to_routers;	      /* advertisements sent to the all-routers group so far */
+	int packet_fd, addr_event_fd;
+	bool *addr_deleted; /* parallel to `wanted_addrs` */
+	size_t remaining_addrs;
+	struct inet *addresses; /* space for the addresses of one interface */
+	int sent_to_routers;	/* advertisements sent to the all-routers group so far */
 	struct deadline next_router_announcement; /* not before this time */
 };
 
@@ -96,7 +96,6 @@ long long announcement_delay_ms(const struct vip_config *config, long n)
 	return n <= last ? schedule[n] : schedule[last] * (n - last + 1);
 }
 
-/* Handles an address event from the kernel: a deleted address is no longer announced. */
 static void announcements_drop_deleted(const struct addr *addr, void *data)
 {
 	struct announcements *announcements = data;

@@ -39,11 +39,10 @@ int placement_record(struct call *call, const struct addr *addr, const struct li
 void placement_clear(struct call *call);
 
 struct placement {
-	char link_name[LINK_NAME_MAX]; /* interface name; "" if none is recorded */
-	int prefix;		       /* prefix length */
+	char link_name[LINK_NAME_MAX]; /* "" if none is recorded */
+	int prefix;
 };
 
-/* Reads the placement of one address from the run record. */
 struct placement placement_of_address(const struct record *record, const struct inet *address);
 
 /* Returns whether the run record places the address on this interface, under its current or a former name. */

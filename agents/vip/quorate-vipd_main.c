@@ -56,10 +56,9 @@ struct tracker {
 	bool has_addresses;  /* the addresses were on this node at the last poll */
 	/* Those of the addresses' previous owner; dropped after the last round of tickle ACKs. */
 	struct connection_list inherited_connections;
-	size_t tickle_round; /* rounds of tickle ACKs sent since the takeover */
-	struct buf
-		sent_connections; /* the last connection list sent; empty if it must be sent again */
-	struct fault poll_fault;  /* the error of the last poll, if any */
+	size_t tickle_round;	     /* rounds of tickle ACKs sent since the takeover */
+	struct buf sent_connections; /* empty if it must be sent again */
+	struct fault poll_fault;     /* the error of the last poll, if any */
 };
 
 /*

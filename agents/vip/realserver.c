@@ -219,7 +219,6 @@ int realserver_remove_from_lo(struct call *call, struct snapshot *snapshot)
 	return r ? r : snapshot_delete_addrs(snapshot, selected, &call->fault, NULL);
 }
 
-/* Returns the address as an unpromoted instance holds it on lo. */
 static struct addr realserver_standby_addr(const struct inet *address)
 {
 	struct addr addr = ADDR_INIT;

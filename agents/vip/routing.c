@@ -77,7 +77,6 @@ static int routing_resolve_table(void *data, const char *name, uint32_t *ret_tab
 	return 0;
 }
 
-/* Parses `routes` and `rules` with the table numbers of the call's resource. */
 static int routing_parse_params(struct call *call, const struct vip_config *config,
 				struct routing_list *list)
 {
@@ -447,10 +446,7 @@ static int routing_remove_rule(struct call *call, struct snapshot *snapshot,
 	return r;
 }
 
-/*
- * Finds another resource's route with the same destination, table and metric as ours. Returns
- * whether there is one.
- */
+/* Finds another resource's route with the same destination, table and metric as ours. */
 static bool routing_find_shared_route(const struct other_resources *others,
 				      struct snapshot *snapshot, const struct route *ours,
 				      struct route *ret_theirs)

@@ -43,7 +43,6 @@ static const struct routing_keyword ipproto_keywords[] = {
 	{"tcp", IPPROTO_TCP},	{"udp", IPPROTO_UDP},	       {"sctp", IPPROTO_SCTP},
 	{"icmp", IPPROTO_ICMP}, {"ipv6-icmp", IPPROTO_ICMPV6}, {NULL, 0}};
 
-/* Returns whether the word is one of the keywords. */
 static bool routing_keyword(const struct routing_keyword *keywords, const char *word,
 			    unsigned char *ret_value)
 {

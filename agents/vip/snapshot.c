@@ -43,7 +43,6 @@ bool snapshot_expected_link(struct snapshot *snapshot, const struct call *call,
 	return true;
 }
 
-/* Returns whether this is one of the configured addresses, but on a link or in a VRF that makes it another. */
 static bool snapshot_is_foreign_addr(struct snapshot *snapshot, const struct call *call,
 				     const struct addr *addr)
 {
@@ -64,7 +63,6 @@ static bool snapshot_is_foreign_addr(struct snapshot *snapshot, const struct cal
 	       placement_held_by_other(call, config, &addr->inet, &link);
 }
 
-/* Reads the addresses, and moves the foreign ones to their own list. */
 static int snapshot_read_addrs(struct snapshot *snapshot, struct call *call, int family)
 {
 	struct addr_list *addrs = &snapshot->addrs, *foreign = &snapshot->foreign_addrs;

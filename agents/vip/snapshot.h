@@ -53,7 +53,6 @@ bool snapshot_expected_link(struct snapshot *snapshot, const struct call *call,
 /* Like snapshot_link(), but also adds the parent device and the VRF to snapshot->links. */
 const struct link *snapshot_link_with_parent(struct snapshot *snapshot, int index);
 
-/* Like snapshot_link(), by name. */
 const struct link *snapshot_link_named(struct snapshot *snapshot, const char *name);
 
 /*

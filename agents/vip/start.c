@@ -29,7 +29,6 @@
 /* A start this soon after a failed wait shares that wait. */
 #define NETWORK_WAIT_EXPIRY_DELAY_MS 15000
 
-/* State shared by the steps of one start. */
 struct start {
 	struct call *call;
 	const struct vip_config *config;

@@ -276,7 +276,7 @@ struct vip_observation {
 	struct link_list changed_links;
 	enum vipd_health vipd_state; /* checked only by a monitor, and only with tickle_ack */
 	struct fault vipd_fault;
-	bool vipd_restart_failed; /* tracker_fault explains why the daemon could not be restarted */
+	bool vipd_restart_failed; /* vipd_fault explains why */
 };
 
 /* Returns whether this is a monitor of a working instance that should have a connection tracker. */
@@ -314,7 +314,6 @@ static int vip_observe(struct call *call, const void *config, void *observation)
 	return 0;
 }
 
-/* A problem with the tracker is only a warning: the addresses work without it. */
 static struct role_decision vip_decide(const void *config, const void *observation,
 				       struct fault *fault)
 {
@@ -505,7 +504,6 @@ static int vip_make_standby(struct call *call, const void *config)
 	return r;
 }
 
-/* A standby address is not announced. */
 static int vip_reload(struct call *call, const void *config, enum role_state state)
 {
 	return state == ROLE_STANDBY ? 0 : start_announce_again(call, config);

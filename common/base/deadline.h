@@ -18,7 +18,6 @@ struct deadline {
 	long long at_ns; /* nanoseconds of CLOCK_MONOTONIC */
 };
 
-/* Read a clock of clock_gettime(2) in nanoseconds, milliseconds or seconds. */
 long long clock_ns(clockid_t clock);
 long long clock_ms(clockid_t clock);
 long long clock_sec(clockid_t clock);

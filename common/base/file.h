@@ -14,13 +14,8 @@ struct stat;
 
 /* Appends the contents of a file or pipe, up to its end. -EFBIG if they exceed limit. */
 int file_read(const char *path, size_t limit, struct buf *buf);
-
-/*
- * file_read_fd() is like file_read(), for an open descriptor. file_write_fd() writes all the
- * bytes to an open descriptor.
- */
 int file_read_fd(int fd, size_t limit, struct buf *buf);
-int file_write_fd(int fd, const char *bytes, size_t length);
+int file_write_fd(int fd, const char *bytes, size_t length); /* writes all the bytes */
 
 /*
  * Like file_read(), but normalizes the encoding and line endings (base/encoding.h). Returns -EILSEQ

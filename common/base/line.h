@@ -9,7 +9,6 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Returns whether text is valid UTF-8. */
 bool line_is_utf8(const char *text);
 
 /*

@@ -29,10 +29,7 @@ static void attribute_on_updater_exit(int status, bool timed_out, void *data)
 	attribute_update(attribute);
 }
 
-/*
- * Starts attrd_updater for the value in `wanted_value`, unless one is running. An empty value deletes the
- * attribute.
- */
+/* Does nothing while an updater is running. An empty `wanted_value` deletes the attribute. */
 static void attribute_update(void *data)
 {
 	static const struct child_ops ops = {.done = attribute_on_updater_exit};

@@ -67,7 +67,7 @@ struct peers {
 	uint64_t sent_ping_seq, echoed_ping_seq;
 	struct deadline ping_deadline; /* timeout of the oldest outstanding ping */
 	long long ping_sent_at;	       /* send time of the last ping */
-	long long confirmed_at;	       /* send time of the last ping that returned */
+	long long confirmed_at;
 	bool ping_overdue; /* a ping has been outstanding for at least PEERS_PING_INTERVAL_MS */
 	bool send_failed;  /* the connection is closed after the next cpg_dispatch() */
 };
@@ -292,7 +292,7 @@ static void peers_on_new_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint
 
 /* Joining and leaving ---------------------------------------------------------------------- */
 
-/* The data of the job that joins the group. libcpg's calls have no timeout. */
+/* Joining is a blocking job, because libcpg's calls have no timeout. */
 struct peers_join {
 	struct peers *peers; /* not for the job's thread */
 	struct cpg_name group;
@@ -310,7 +310,6 @@ static void peers_close_cpg_handle(void *data)
 	(void)cpg_finalize(*handle);
 }
 
-/* Closes the connection in the background. */
 static void peers_leave(struct loop *loop, cpg_handle_t handle)
 {
 	static const struct blocking_job_ops ops = {peers_close_cpg_handle, free, free};

@@ -7,7 +7,7 @@
  * order (agreed order). A message delivered here was also delivered to all members that remain in
  * the group.
  *
- *	static const struct peers_ops ops = {.message = message, .changed = changed, .state = state};
+ *	static const struct peers_ops ops = {.on_message = on_message};
  *	peers_open(loop, "rsync/web", &ops, me, &me->peers, &fault);
  *	peers_send(me->peers, bytes, length);
  *

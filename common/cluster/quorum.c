@@ -42,8 +42,8 @@ struct quorum {
 	int fd; /* -1 while disconnected */
 	struct quorum_status status;
 	enum peers_state peers_state;
-	unsigned unreported_events; /* enum quorum_event bits for the next changed() callback */
-	bool was_confirmed;	    /* quorum_is_confirmed() at the last changed() callback */
+	unsigned unreported_events; /* enum quorum_event bits for the next on_changed() */
+	bool was_confirmed;	    /* quorum_is_confirmed() at the last on_changed() */
 	struct quorum_expiry expiry;
 };
 

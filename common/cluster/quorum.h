@@ -19,7 +19,7 @@
  * QUORUM_PING_TIMEOUT, which every node sees when another one loses power; cluster/ring_timing.h defines
  * the time limit.
  *
- * 	static const struct quorum_ops ops = {.changed = changed};
+ * 	static const struct quorum_ops ops = {.on_changed = on_changed};
  * 	quorum_open(loop, peers, &ops, me, &me->quorum, &fault);	reconnects automatically
  * 	if (quorum_is_confirmed(me->quorum)) ...				sends no request
  *
@@ -53,7 +53,7 @@ enum quorum_event {
 
 struct quorum_status {
 	bool connected, quorate;
-	/* ring_node and ring_seq form the ring ID, which identifies a membership */
+	/* ring_nodeid and ring_seq form the ring ID, which identifies a membership */
 	uint32_t ring_nodeid; /* 0 before corosync 3.1 */
 	uint64_t ring_seq;
 	uint32_t members[NODE_MAX]; /* node ids */
@@ -61,10 +61,7 @@ struct quorum_status {
 };
 
 struct quorum_ops {
-	/*
-	 * `quorum_events` is a bit mask of enum quorum_event. `status` is the current quorum and membership
-	 * state, valid until the next change.
-	 */
+	/* `quorum_events` is a mask of enum quorum_event. `status` is valid until the next change. */
 	void (*on_changed)(unsigned quorum_events, const struct quorum_status *status, void *data);
 };
 

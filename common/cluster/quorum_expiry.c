@@ -18,7 +18,7 @@ struct corosync_query {
 	bool answered;
 };
 
-/* Starts such a job. Returns whether it runs. */
+/* Returns whether the job runs. */
 static bool corosync_query_start(struct quorum_expiry *expiry, const struct blocking_job_ops *ops,
 				 struct blocking_job **ret_job)
 {
@@ -73,7 +73,7 @@ static void on_corosync_ping_done(void *data)
 	check_quorum_expired(expiry);
 }
 
-/* Checks that corosync responds. A check that cannot be started counts as unanswered. */
+/* A check that cannot be started counts as unanswered. */
 static void corosync_ping_start(void *data)
 {
 	static const struct blocking_job_ops ops = {corosync_ping_run, on_corosync_ping_done, free};

@@ -42,7 +42,6 @@ void quorum_expiry_release(struct quorum_expiry *expiry);
 void quorum_expiry_start_timer(struct quorum_expiry *expiry, long long confirmed_at);
 void quorum_expiry_stop_timer(struct quorum_expiry *expiry);
 
-/* Records that this process was stalled for the given time. */
 void quorum_expiry_record_stall(struct quorum_expiry *expiry, long long milliseconds);
 
 /* Rereads corosync's timeouts, which depend on the membership. */

@@ -25,10 +25,9 @@ struct ring_timing {
 /* Observations while quorum is unconfirmed. All times are milliseconds of the same clock. */
 struct unconfirmed_quorum {
 	long long confirmed_at; /* when quorum was last confirmed */
-	long long
-		ping_sent_at;  /* when the pending check of the local corosync started; 0 if none */
-	bool corosync_stalled; /* corosync stalled long enough for the others to form a ring */
-	long long resumed_at;  /* when this process resumed after a stall; 0 if it did not stall */
+	long long ping_sent_at; /* of the pending check of the local corosync; 0 if none */
+	bool corosync_stalled;	/* corosync stalled long enough for the others to form a ring */
+	long long resumed_at;	/* 0 if this process did not stall */
 };
 
 #define COROSYNC_RESPONSE_TIMEOUT_MS 1000 /* enough for a running corosync, even under load */

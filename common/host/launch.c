@@ -31,10 +31,7 @@ static void launch_reset_signals(void)
 	(void)sigprocmask(SIG_SETMASK, &none, NULL);
 }
 
-/*
- * Sets up descriptors 0 to 3. The sources are copied first, because one may occupy another's
- * target.
- */
+/* The sources are copied first, because one may occupy another's target. */
 static int launch_redirect_streams(const struct launch *launch)
 {
 	int sources[REDIRECTED_FD_COUNT] = {launch->stdin_fd, launch->stdout_fd, launch->stderr_fd,

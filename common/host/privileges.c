@@ -40,7 +40,6 @@ static int privileges_limit_bounding_set(uint64_t capabilities)
 	return 0;
 }
 
-/* Drops all current capabilities except these. */
 static int privileges_keep_capabilities(uint64_t capabilities)
 {
 	struct __user_cap_header_struct head = {.version = _LINUX_CAPABILITY_VERSION_3};
@@ -56,10 +55,7 @@ static int privileges_keep_capabilities(uint64_t capabilities)
 	return syscall(SYS_capset, &head, data) < 0 ? -errno : 0;
 }
 
-/*
- * Installs the seccomp filter. It is a denylist, because new library releases use new system calls
- * and must keep working.
- */
+/* A denylist, because new library releases use new system calls and must keep working. */
 static int privileges_install_seccomp(void)
 {
 #ifdef SECCOMP_ARCH

@@ -54,10 +54,7 @@ static bool spawn_wait(int child, int fd, const struct deadline *deadline, struc
 	return true;
 }
 
-/*
- * The body of the process that takes over the pipe when the caller closes the gate or is killed. It exits
- * with the last writer.
- */
+/* Takes over the pipe when the caller closes the gate or is killed. Exits with the last writer. */
 static void spawn_discard_output(int fd, int gate)
 {
 	char byte;

@@ -31,7 +31,6 @@ struct fault;
 int spawn_run(const char *const argv[], const struct deadline *deadline, struct buf *output,
 	      int *ret_status);
 
-/* A program with redirected streams, or that runs as another user. */
 struct spawn_options {
 	const char *const *argv;
 	int stdin_fd;	     /* descriptor for stdin, or -1 for /dev/null */
@@ -56,9 +55,9 @@ int spawn_run_with(const struct spawn_options *options, const struct deadline *d
 struct spawn {
 	pid_t pid;
 	int pidfd;
-	int output_fd; /* read end of the child's output pipe */
-	pid_t pipe_drainer_pid; /* with starts_services: the process that takes over that pipe; otherwise 0 */
-	int drainer_start_fd; /* closing it starts the reader; or -1 */
+	int output_fd;		/* read end of the child's output pipe */
+	pid_t pipe_drainer_pid; /* 0 without may_daemonize */
+	int drainer_start_fd;	/* closing it starts the drainer; or -1 */
 };
 
 /* Starts the program. Returns 0, after which spawn_finish() must be called, or -errno. */

@@ -29,7 +29,6 @@ struct packet {
 	unsigned char destination_mac[LINK_ADDRESS_MAX];
 };
 
-/* Returns whether the interface uses ARP and neighbor discovery. */
 bool packet_link_uses_arp(const struct link *link);
 
 /*
@@ -82,7 +81,7 @@ struct packet_batch {
 	const struct deadline *deadline;
 	struct packet packets[PACKET_BATCH_MAX];
 	size_t count, sent_count;
-	int error; /* why packets[sent] could not be sent; later packets are dropped */
+	int error; /* why packets[sent_count] could not be sent; later packets are dropped */
 };
 
 /* Appends a packet, and flushes the batch if it is then full. */

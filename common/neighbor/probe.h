@@ -34,7 +34,7 @@ struct probe_target {
 	struct claim owner;	    /* the first claim received; zeroed if there was none */
 };
 
-/* One conflict check. The caller sets `local_links` and `addrs_are_local`. */
+/* One conflict check. The caller sets `local_links` and `already_assigned`. */
 struct probe {
 	const struct link_list *local_links; /* borrowed; frames from these are ignored */
 	bool addrs_are_local;		     /* this host already holds the addresses */

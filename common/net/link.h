@@ -28,11 +28,11 @@ struct link {
 	int parent_index;	  /* index of the parent device or veth peer, or 0 */
 	/* The parent or peer is in another network namespace; `parent_index` is then 0. */
 	bool parent_in_other_netns;
-	int master;	      /* index of the bridge, bond or VRF that it belongs to, or 0 */
-	int vrf;	      /* index of the VRF that it is or belongs to, or 0 */
-	bool ipv6_forwarding; /* IPv6 forwarding is enabled */
+	int master; /* index of the bridge, bond or VRF that it belongs to, or 0 */
+	int vrf;    /* index of the VRF that it is or belongs to, or 0 */
+	bool ipv6_forwarding;
 	unsigned int mtu;
-	/* Bytes used in `address` and `broadcast`; 0 if the interface has no hardware address. */
+	/* Bytes used in `mac` and `broadcast_mac`; 0 without a hardware address. */
 	size_t address_length;
 	unsigned char address[LINK_ADDRESS_MAX];
 	unsigned char broadcast[LINK_ADDRESS_MAX];
@@ -41,7 +41,7 @@ struct link {
 struct link_list {
 	struct link *items; /* owned */
 	size_t count;
-	struct hash_index by_ifindex; /* by interface index; maintained by link_list_add() */
+	struct hash_index by_ifindex; /* maintained by link_list_add() */
 };
 
 #define LINK_LIST_INIT ((struct link_list){.items = NULL})

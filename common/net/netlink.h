@@ -36,7 +36,6 @@ struct netlink {
 
 #define NETLINK_INIT ((struct netlink){.fd = -1})
 
-/* Callbacks that receive the messages of a reply. */
 struct netlink_reply_handler {
 	/* Handles one message. Returns 0, or -errno to abort the request with that error. */
 	int (*on_message)(const struct nlmsghdr *message, void *data);
@@ -58,11 +57,9 @@ void netlink_close(struct netlink *netlink);
 void *netlink_begin(struct netlink *netlink, unsigned int type, unsigned int flags,
 		    size_t header_size);
 
-/* Like netlink_begin(), in the caller's buffer. */
 void *netlink_begin_in_buffer(struct netlink *netlink, struct nlmsghdr *message, unsigned int type,
 			      unsigned int flags, size_t header_size);
 
-/* Returns the current request, for adding attributes. */
 struct nlmsghdr *netlink_message(const struct netlink *netlink);
 
 /* Appends an attribute to a message whose buffer has room for it. Returns the attribute. */

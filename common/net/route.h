@@ -175,7 +175,7 @@ int route_snapshot_take(struct netlink *netlink, const struct route *route, stru
 int route_snapshot_restore(struct netlink *netlink, const struct route_snapshot *snapshot,
 			   const struct inet *source, struct fault *fault);
 
-/* Appends the snapshot in hexadecimal, for storing in a file. The caller checks buf_error(). */
+/* Appends the snapshot, for storing in a file. The caller checks buf_error(). */
 void route_snapshot_print(const struct route_snapshot *snapshot, struct buf *text);
 
 /* Parses the output of route_snapshot_print(). Returns 0, -EINVAL or -ENOMEM. */
