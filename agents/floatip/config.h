@@ -19,11 +19,11 @@ struct floatip_config {
 	struct inet ip;
 	struct cloud_config cloud;
 	const char *routing_table, *route_name; /* identify the routes, in place of ip_id */
-	long long api_interval_ms;		/* milliseconds between API queries in monitors */
-	long long api_grace_ms; /* milliseconds for which an API outage is tolerated */
-	int stop_mode;		/* enum floatip_stop_mode */
-	const char *interface;	/* as configured, or NULL; see floatip_interface() */
-	const char *iflabel;	/* label for the address, or NULL */
+	long long api_interval_ms;		/* between API queries in monitors */
+	long long api_grace_ms;			/* how long an API outage is tolerated */
+	int stop_mode;				/* enum floatip_stop_mode */
+	const char *interface; /* as configured, or NULL; see floatip_interface() */
+	const char *iflabel;   /* label for the address, or NULL */
 };
 
 extern const struct param floatip_params[];

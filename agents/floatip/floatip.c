@@ -315,10 +315,7 @@ static int floatip_open(struct floatip *f, struct call *call, const struct float
 	return r;
 }
 
-/*
- * Determines what every API request needs: this server's IDs, and the address's ID (cached in the
- * run record).
- */
+/* Determines this server's IDs, and the address's ID (cached in the run record). */
 static int floatip_resolve_ids(struct floatip *f, struct call *call,
 			       const struct floatip_config *config)
 {
@@ -482,7 +479,6 @@ static void floatip_query_api(struct floatip *f, struct call *call,
 	floatip_save_owner(call, config, owner == ADDRESS_OURS ? "ours" : "other");
 }
 
-/* Returns the state of an address that the API shows as assigned to this server. */
 static enum role_state floatip_assigned_state(const struct floatip *f, struct call *call)
 {
 	const struct cloud *cloud = &f->cloud;

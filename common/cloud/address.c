@@ -154,7 +154,6 @@ static bool address_field_equals(const struct cloud *cloud, const json_t *respon
 	return value && cloud_json_text(cloud, response, path, text) && !strcasecmp(text, value);
 }
 
-/* Sets cloud->traffic_state from the status fields that the provider's table names. */
 static void address_update_traffic_state(struct cloud *cloud, const json_t *response,
 					 enum address_owner owner)
 {
@@ -182,10 +181,7 @@ static void address_update_traffic_state(struct cloud *cloud, const json_t *resp
 					api->status_pending, ip);
 }
 
-/*
- * Extracts the owner, the lock flag and the traffic state from a response to the `read_address` request. If
- * `shown` is false, the response does not list the address, which means that no server has it.
- */
+/* If `shown` is false, the response does not list the address, so no server has it. */
 static int address_parse_response(struct cloud *cloud, const json_t *response, bool shown,
 				  struct fault *fault, enum address_owner *ret_owner)
 {
@@ -310,7 +306,6 @@ struct address_change {
 	struct fault last_error;
 };
 
-/* Records the result of an unassign request in cloud->release_progress. */
 static void address_record_release(struct cloud *cloud, int result)
 {
 	struct release_progress *release = &cloud->release_progress;

@@ -21,7 +21,7 @@
 #define API_BACKOFF_MAX_MS 5000
 #define API_RATE_LIMIT_DELAY_MS 1000 /* wait after a rate limit that states no duration */
 
-/* Returns an exponential backoff with jitter: between half and all of a delay that doubles with each try. */
+/* Returns between half and all of a delay that doubles with each try. */
 static long long api_backoff_ms(unsigned int tries)
 {
 	const long long max_ms = MIN(API_BACKOFF_MS << MIN(tries, 5), API_BACKOFF_MAX_MS);

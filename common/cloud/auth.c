@@ -20,7 +20,7 @@
 
 #define IAM_ROLE_METADATA_PATH "/latest/meta-data/iam/security-credentials/"
 #define SESSION_CATALOG_HEADING "services:\n"
-#define SESSION_MIN_LIFETIME_S 60 /* minimum remaining lifetime of a cached login, in seconds */
+#define SESSION_MIN_LIFETIME_S 60
 #define PROFILE_BLANKS " \t"
 
 /* Includes the terminating NUL, so that ("ab", "c") and ("a", "bc") hash differently. */
@@ -179,7 +179,6 @@ static int auth_metadata_error(int error, struct fault *fault)
 	return error == -EBADMSG ? error : -ENOENT;
 }
 
-/* Fetches the temporary keys of the instance's IAM role from the metadata service. */
 static int auth_fetch_iam_role_keys(struct cloud *cloud, struct fault *fault)
 {
 	AUTO_BUF struct buf path = BUF_INIT;

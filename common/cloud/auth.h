@@ -3,7 +3,7 @@
  * Authenticates requests with signatures, tokens and logins.
  *
  * A login is cached between calls, so that each monitor does not log in again. The private file
- * config->session_file (NULL: no caching) contains the expiry time, a hash of the credentials, the
+ * config->login_cache_path (NULL: no caching) contains the expiry time, a hash of the credentials, the
  * token and the service catalog. A file that is corrupt, expired or for other credentials is
  * ignored. A login that the API rejects is deleted.
  */

@@ -359,10 +359,7 @@ static json_t *azure_ip_config_properties(const json_t *interface, const char *c
 	return NULL;
 }
 
-/*
- * Returns the name of the IP configuration's public address if that is not the floating address of
- * this resource, otherwise NULL.
- */
+/* Returns the name of its public address unless that is the floating one; otherwise NULL. */
 static const char *azure_other_public_ip(const struct cloud *cloud, const json_t *properties)
 {
 	const char *name = azure_relative_id(
@@ -410,10 +407,7 @@ static bool azure_is_in_state(const json_t *interface, const char *wanted)
 	return state && !strcasecmp(state, wanted);
 }
 
-/*
- * Checks the provisioning state of this server's interface. It reveals an unfinished or failed
- * update even if the status of the operation could not be read.
- */
+/* The state reveals an unfinished or failed update even if the operation could not be read. */
 static int azure_check_provisioning_state(struct cloud *cloud, struct fault *fault)
 {
 	const char *nic = cloud->variables.nic;

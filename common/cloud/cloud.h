@@ -32,9 +32,8 @@ struct cloud_config {
 	const char *private_ip; /* the private address that the floating one is translated to */
 	const char *zone, *region, *project, *resource_group, *vpc_network;
 	const char *ip_id; /* the address's ID, or a comma-separated list of route tables */
-	/* name of the subnet range that a CLOUD_MODE_PRIVATE address belongs to */
 	const char *subnet_range;
-	const char *session_file;	  /* caches a login between calls (auth.h), or NULL */
+	const char *session_file;	  /* see auth.h; or NULL */
 	struct http_options http_options; /* for the API, never for the metadata service */
 };
 
@@ -46,7 +45,6 @@ enum cloud_traffic_state {
 	TRAFFIC_BLOCKED, /* traffic does not arrive, and assigning again cannot fix that */
 };
 
-/* What address_release() has achieved so far. */
 struct release_progress {
 	bool request_sent;	    /* the provider may have received an unassign request */
 	bool request_accepted;	    /* it has accepted one */
@@ -63,7 +61,7 @@ struct cloud {
 	const struct cloud_config *config;
 	const struct deadline *deadline;
 	struct variables variables;
-	char route_tables[VARIABLE_MAX]; /* their IDs, for has_route_tables */
+	char route_tables[VARIABLE_MAX]; /* for has_route_tables */
 	struct http *http;		 /* opened with the first request to the API */
 	struct secret credentials;
 	json_t *openrc;			  /* OpenStack: the settings in `credentials`; owned */
@@ -74,11 +72,11 @@ struct cloud {
 	char *openstack_regions; /* OpenStack regions with a compute service, one per line, after a new login; owned */
 	const char *metadata_host;
 	struct secret metadata_token;
-	int metadata_retry_ms; /* how long a metadata request is retried; 0: it is sent once */
+	int metadata_retry_ms;			/* 0: a request is sent once */
 	enum cloud_traffic_state traffic_state; /* as of the last read of the address */
 	struct fault traffic_problem; /* why traffic does not arrive; unused for TRAFFIC_OK */
-	bool address_is_listed; /* the last read listed the address, with or without an owner */
-	bool acquiring_address; /* the address is being read in order to move it here */
+	bool address_is_listed;	      /* as of the last read, with or without an owner */
+	bool acquiring_address;	      /* the address is being read in order to move it here */
 	bool assign_request_sent; /* the provider may have accepted a request to assign the address here */
 	bool login_renewed;	    /* a rejected login has already been discarded once */
 	long long latency_ms;	    /* how many milliseconds the API's last response took */

@@ -29,7 +29,7 @@
 
 #define PROJECT_PATH "/projects/{project}"
 #define INSTANCE_METADATA_PATH "/computeMetadata/v1/instance"
-#define LOCAL_INSTANCE_ID "{zone}/instances/{server}" /* this server, in the form of {owner} */
+#define LOCAL_INSTANCE_ID "{zone}/instances/{server}"
 #define ZONE_PATH PROJECT_PATH "/zones/{zone}"
 #define INSTANCE_PATH ZONE_PATH "/instances/{server}"
 #define NIC_JSON_PATH "networkInterfaces[name={nic}]"
@@ -93,7 +93,6 @@ static int google_sign(const char *pem, struct buf *text, struct fault *fault)
 	return r;
 }
 
-/* Builds the signed assertion (JWT) with its issuer, audience and expiry. */
 static int google_build_jwt(const char *email, const char *pem, const char *url, struct buf *text,
 			    struct fault *fault)
 {
@@ -264,7 +263,6 @@ static int gcp_find_nic_index(struct cloud *cloud, struct fault *fault)
 	return variables_set(v->slot, "0");
 }
 
-/* Derives the region from the zone, and names the interface. */
 static int gcp_derive_variables(struct cloud *cloud, struct fault *fault)
 {
 	struct variables *v = &cloud->variables;
@@ -477,7 +475,7 @@ static const struct cloud_address_api gcp_alias_ip_api = {
 			     .json_path = "ipAliases[={range}]"},
 };
 
-/* Finds the project of {network}, which holds its routes. In a shared VPC that is the host project. */
+/* The project of {network} holds its routes. In a shared VPC that is the host project. */
 static int gcp_find_network(struct cloud *cloud, struct fault *fault)
 {
 	struct variables *v = &cloud->variables;

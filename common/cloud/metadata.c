@@ -94,7 +94,7 @@ static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query 
 }
 
 /*
- * Retries temporary failures for cloud->metadata_retry_ms. An action that cannot do without the response waits
+ * Retries temporary failures for metadata_retry_limit_ms. An action that cannot do without the response waits
  * for a slow service until its deadline.
  */
 static int metadata_fetch(struct cloud *cloud, const struct metadata_query *query,

@@ -141,7 +141,6 @@ static void openrc_parse_yaml_scalar(const char *at, struct buf *value)
 	}
 }
 
-/* The position in clouds.yaml. */
 struct openrc_yaml {
 	const char *wanted_cloud;
 	bool in_clouds_section; /* below "clouds:" */

@@ -18,13 +18,12 @@
 /* limit for the optional poll of an operation, beyond the API's response time */
 #define POWER_PROGRESS_TIMEOUT_MS 2000
 
-/* State for iterating over a paged list of servers. */
 struct server_scan {
 	const struct cloud_request *request;
 	power_list_fn callback;
 	void *callback_data;
-	const char *missing_plug; /* the plug whose absence the list must prove, or NULL */
-	char first_id_on_page[VARIABLE_MAX];	/* ID of the page's first server */
+	const char *missing_plug; /* or NULL */
+	char first_id_on_page[VARIABLE_MAX];
 	long long listed_count, reported_total; /* so far; on all pages, according to the API */
 	bool has_unidentified_server;		/* an item could be the missing server */
 };
@@ -89,7 +88,7 @@ static bool scan_needs_server_names(const struct cloud *cloud, const struct serv
 
 /*
  * Calls `callback` for each server on a page, and returns the number of items. "[*]" in the provider's
- * list_items_path matches every element of an array.
+ * list_items_field matches every element of an array.
  */
 static size_t power_visit_servers(struct cloud *cloud, const json_t *response,
 				  struct server_scan *walk)
@@ -270,8 +269,8 @@ struct server_match {
 	const char *wanted_name;
 	char id[VARIABLE_MAX]; /* "" until a server matches */
 	enum power_state state;
-	bool name_may_be_id; /* the name may also be an ID */
-	bool ignore_case;    /* ignore case, unless another server matches exactly */
+	bool name_may_be_id;
+	bool ignore_case; /* ignore case, unless another server matches exactly */
 	bool is_ambiguous, is_exact;
 };
 

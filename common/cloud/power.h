@@ -21,14 +21,12 @@ enum power_state {
 	POWER_PAUSED,	 /* paused, suspended or hibernated: it would resume with its memory */
 };
 
-/* The provider's operation for an accepted request. */
 struct power_action {
-	bool server_not_off_yet; /* the response shows that the server is not off yet */
-	bool can_be_polled;	 /* the operation's progress can be polled */
+	bool server_not_off_yet;
+	bool can_be_polled;
 	char id[VARIABLE_MAX], status_url[VARIABLE_URL_MAX];
 };
 
-/* Returns whether the text has the form of the provider's server IDs. */
 bool plug_is_server_id(const struct cloud *cloud, const char *plug);
 
 /*

@@ -2,9 +2,9 @@
 /*
  * A provider is one const table that describes its API.
  *
- * Paths, bodies and expected values contain variables in braces (cloud/variables.h). The `auth_method`
- * member selects how requests are authenticated. Each table is based on the provider's public API
- * reference, which its file names.
+ * Paths, bodies and expected values contain variables in braces (cloud/variables.h). A member
+ * named *_field is a JSON path in a response (text/json.h). Each table is based on the provider's
+ * public API reference, which its file names.
  *
  * floatip and the cloud fence agents are derived from the registry, CLOUD_PROVIDERS. To add a
  * provider, write its table `cloud_NAME` in cloud/NAME.c, add a row there, and emulate it in
@@ -32,7 +32,6 @@ struct cloud_request {
 	const char *extra_header; /* an extra header, or NULL; variables are JSON-escaped */
 };
 
-/* What an error response means for the caller. */
 enum cloud_error_class {
 	CLOUD_TRANSIENT,     /* a transient error: back off and retry */
 	CLOUD_LOCKED,	     /* another operation is in progress: wait and read the state again */
@@ -49,7 +48,6 @@ struct cloud_error {
 	enum cloud_error_class class;
 };
 
-/* Describes how to read one value from the metadata service. */
 struct metadata_query {
 	const char *path;	  /* NULL if the provider does not offer it */
 	const char *json_path;	  /* JSON path, or NULL: the whole text */
@@ -65,19 +63,15 @@ enum cloud_address_mode {
 	CLOUD_MODE_ROUTE,    /* an address outside all subnets, routed to a server */
 };
 
-/*
- * A precondition that is checked before the address is assigned to this server. The check is
- * skipped if the credentials lack the permission to read the value.
- */
+/* The check is skipped if the credentials lack the permission to read the value. */
 struct cloud_precondition {
 	struct cloud_request request; /* reads the value; without this request there is no check */
 	const char *json_path;	   /* JSON path of the value; if it is absent, the check passes */
 	const char *expected;	   /* the value that passes the check */
 	const char *error_message; /* the error message; {found} is the value */
 	const char *value_if_omitted; /* the value to assume if the response omits it, or NULL */
-	/* JSON path whose absence means that this server has no interface {nic}; or NULL */
-	const char *nic_path;
-	bool check_even_if_assigned; /* also checked if the address is already assigned here */
+	const char *nic_path;	      /* if it is absent, this server has no {nic}; or NULL */
+	bool check_even_if_assigned;  /* also checked if the address is already assigned here */
 };
 
 /* How to read the owner of one kind of address, and how to move it. cloud/address.c does both. */
@@ -100,7 +94,7 @@ struct cloud_address_api {
 	struct cloud_precondition precondition;
 
 	/*
-	 * Optional hooks. change_assignment() replaces `assign` and `unassign`. check_assign()
+	 * Optional hooks. change_assignment() replaces `assign` and `unassign`. check_assignable()
 	 * checks preconditions that `precondition` cannot express. find_nic() determines {nic}.
 	 */
 	int (*change_assignment)(struct cloud *cloud, bool assign, struct fault *fault,
@@ -112,7 +106,7 @@ struct cloud_address_api {
 	 * servers and sets {owner}, which is "" if none has the address.
 	 */
 	int (*find_owner)(struct cloud *cloud, struct fault *fault);
-	/* Optional. Reads the address in place of the `read_address` request. */
+	/* Optional. Replaces the `read_address` request. */
 	int (*fetch_address)(struct cloud *cloud, struct fault *fault, json_t **ret_json);
 	/*
 	 * Optional. Applies provider-specific rules to the response to the `read_address` request. May
@@ -127,25 +121,20 @@ struct cloud_address_api {
 
 	const char *status_path;		    /* path of the assignment's state, or NULL */
 	const char *status_pending, *status_failed; /* states in which traffic does not arrive */
-	/* path of a flag that is set if the provider drops the traffic, or NULL */
-	const char *blocked_flag_path;
-	/* JSON path of the private address that the floating IP is translated to, or NULL */
+	const char *blocked_flag_path; /* set if the provider drops the traffic; or NULL */
+	/* the private address that the floating IP is translated to, or NULL */
 	const char *private_ip_path;
 	const char *assign_detail_path; /* of the value for {detail}, or NULL */
 	/* `read_address` reports a change as soon as it is accepted, even if it fails later */
 	bool reports_unapplied_changes;
 
-	/* JSON path of the address itself in the response to the `read_address` request */
 	const char *address_path;
 	int ipv6_prefix; /* implied prefix length of an IPv6 network; 0 if none */
 	/* JSON path that identifies a response to `read_address` as a valid list, or NULL */
 	const char *show_required_path;
 	/* an address that `read_address` does not list is unassigned, not missing from the account */
 	bool unlisted_is_unassigned;
-	/*
-	 * JSON path that names a server if the address is that server's primary one and cannot be
-	 * moved; or NULL.
-	 */
+	/* names the server whose primary, and thus immovable, address this is; or NULL */
 	const char *primary_ip_owner_path;
 	const char *owner_path;	       /* path of the owner; null or "" means unassigned */
 	const char *local_owner_value; /* the owner if it is this server; NULL: "{server}" */
@@ -155,14 +144,13 @@ struct cloud_address_api {
 	const char *detach_id_path;
 	bool detach_first; /* the `assign` request does not take the address from its owner */
 
-	struct metadata_query network_query; /* this server's {network}, if requests need it */
-	/* metadata query for whether this server has the address; its path may use variables */
-	struct metadata_query assignment_query;
-	/* expected result of `assignment_query` ("{ip}"); NULL accepts any value */
+	struct metadata_query network_query;	/* this server's {network}, if requests need it */
+	struct metadata_query assignment_query; /* its path may use variables */
+	/* of `ip_metadata_query` ("{ip}"); NULL accepts any value */
 	const char *expected_query_result;
 	struct metadata_query is_active_query; /* optional; must also return "true" */
 	/*
-	 * Replaces `assignment_query` if the metadata service lists only some addresses. It is used only to see
+	 * Replaces `ip_metadata_query` if the metadata service lists only some addresses. It is used only to see
 	 * an address disappear during a release.
 	 */
 	struct metadata_query release_check_query;
@@ -182,7 +170,7 @@ struct cloud_metadata {
 	const char *required_header; /* sent with every query, or NULL */
 	const char *token_path;	     /* PUT for a session token first (IMDSv2), or NULL */
 	const char *token_header, *token_ttl_header;
-	struct metadata_query server_id;  /* this server's ID */
+	struct metadata_query server_id;
 	struct metadata_query mac;	  /* {mac}, which paths below may need */
 	struct metadata_query nic;	  /* this server's port, interface or MAC address */
 	struct metadata_query nic_by_mac; /* `nic`, if its {mac} is known */
@@ -218,9 +206,9 @@ struct cloud_power_api {
 	/* server kinds; `find_by_name` and `list` are sent once for each {kind}; or NULL */
 	const char *const *server_kinds;
 	bool ignore_case; /* the `find_by_name` request ignores case in names */
-	/* JSON paths of the array of servers, and of the ID and name within each server */
+	/* the array of servers, and the ID and name within each server */
 	const char *list_items_path, *id_path, *name_path;
-	const char *list_required_path; /* in every valid list; NULL: list_items_path */
+	const char *list_required_path; /* in every valid list; NULL: list_items_field */
 	const char *list_first_page;	/* initial {page}; NULL means "" */
 	/* path of the next page's number, cursor or URL; NULL: pages are counted */
 	const char *next_page_path;
@@ -234,25 +222,21 @@ struct cloud_power_api {
 	bool off_is_idempotent;
 	const char *server_path; /* within the response to `status`; NULL: the whole response */
 	const char *state_path;	 /* path of the state within a server, there and in a list */
-	/* path of the state in the response to the `off` request, or NULL */
-	const char *off_response_path;
+	const char *off_response_path;			  /* or NULL */
 	const char *const *on_states, *const *off_states; /* any other state counts as changing */
-	/* values at `state_path` or `busy_path` that indicate a power-off in progress, or NULL */
+	/* values at `state_field` or `busy_field` that indicate a power-off in progress, or NULL */
 	const char *const *stopping_states;
 	/* path within a server of a flag or state that indicates an operation in progress, or NULL */
 	const char *busy_path;
 	/*
 	 * States in which the server does not run, but keeps its memory. They are compared with the
-	 * state and, for a server that is off, with the reason at `stop_reason_path`. May be NULL.
+	 * state and, for a server that is off, with the reason at `stop_reason_field`. May be NULL.
 	 */
 	const char *const *paused_states;
 	const char *stop_reason_path;
 	/* takes a paused server to a state in which `off` works; not needed if it works anyway */
 	struct cloud_request unpause;
-	/*
-	 * shortest intervals between reads and between changes under a per-server rate limit, or 0
-	 */
-	int read_interval_ms, change_interval_ms;
+	int read_interval_ms, change_interval_ms; /* under a per-server rate limit, or 0 */
 
 	/* For searching other locations in fence_cloud. Not needed if the provider's lists are global. */
 	enum cloud_list_scope list_scope;
@@ -262,8 +246,7 @@ struct cloud_power_api {
 	int (*list_locations)(struct cloud *cloud, struct fault *fault, struct buf *names);
 	/* Replaces list_locations(): sets {found} to the location of the server {name}, if it exists. */
 	int (*search_server)(struct cloud *cloud, struct fault *fault);
-	/* path of the number of servers on all pages of a list, or NULL */
-	const char *list_total_path;
+	const char *list_total_path; /* counts the servers on all pages; or NULL */
 	/*
 	 * Replaces `list` if that omits the servers that the API cannot reach. This request lists them
 	 * without a name, but only if its first page has room for them.
@@ -278,8 +261,8 @@ struct cloud_power_api {
 struct cloud_fence_agent {
 	/* "fence_hetzner"; "fence_quorate_aws" because fence_aws exists upstream */
 	const char *name;
-	const char *vendor_url;	     /* the provider's web site */
-	const char *example;	     /* example parameters */
+	const char *vendor_url;
+	const char *example;
 	const char *help;	     /* description: required permissions and special behaviour */
 	const char *token_file_help; /* description of token_file; NULL: an API token */
 	const char *optional_params; /* optional parameters, or NULL */
@@ -304,8 +287,7 @@ struct cloud_provider {
 	struct cloud_fence_agent fence_agent;
 	const char *action_id_path, *action_state_path, *action_error_path; /* in a response */
 	const char *action_zone_path; /* path of the URL of an action's zone, or NULL */
-	/* response header with the URL of an operation's status; used instead of action_id_path */
-	const char *operation_header;
+	const char *operation_header; /* replaces operation_id_field */
 	/* States of an operation. With any other state its outcome is unknown. */
 	const char *const *running_states, *const *done_states, *const *failed_states;
 	int poll_interval_ms;

@@ -6,9 +6,9 @@
 
 #include "base/buf.h"
 
-#define VARIABLE_MAX 512       /* maximum size of a value, including the NUL */
-#define VARIABLE_PAGE_MAX 2048 /* size of {page}; some providers encode a whole query in it */
-#define VARIABLE_URL_MAX 8192  /* size of {operation}; Azure signs these URLs */
+#define VARIABLE_MAX 512       /* including the NUL */
+#define VARIABLE_PAGE_MAX 2048 /* some providers encode a whole query in it */
+#define VARIABLE_URL_MAX 8192  /* Azure signs these URLs */
 
 struct variables {
 	char ip[VARIABLE_MAX];	  /* the floating address */
@@ -45,7 +45,7 @@ struct variables {
 };
 
 enum variables_escaping {
-	VARIABLES_ESCAPE_NONE, /* no escaping */
+	VARIABLES_ESCAPE_NONE,
 	VARIABLES_ESCAPE_URL,  /* percent-encoded (RFC 3986), slashes of {owner} kept */
 	VARIABLES_ESCAPE_JSON, /* escaped for the inside of a JSON string (RFC 8259) */
 };

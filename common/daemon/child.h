@@ -24,13 +24,10 @@ struct loop;
 struct privileges;
 
 #define CHILD_TERM_GRACE_MS 500
-#define CHILD_EXTRA_DIR_FD_PATH "/proc/self/fd/3" /* see child_options.writable_dir */
+#define CHILD_EXTRA_DIR_FD_PATH "/proc/self/fd/3" /* see child_options.writable_dir_fd */
 
 struct child_ops {
-	/*
-	 * Receives chunks of stdout (`errors` is false) or stderr. If NULL, the output is
-	 * discarded.
-	 */
+	/* Receives chunks of stdout, or of stderr if `errors`. NULL discards the output. */
 	void (*output)(bool errors, const char *bytes, size_t length, void *data);
 
 	/*

@@ -35,7 +35,7 @@ struct daemon_ctl {
 };
 
 enum daemon_ctl_state {
-	DAEMON_NOT_RUNNING,  /* no daemon */
+	DAEMON_NOT_RUNNING,
 	DAEMON_RESPONSIVE,   /* its event loop responds */
 	DAEMON_UNRESPONSIVE, /* alive but unresponsive: stopped, blocked or still starting */
 };
@@ -63,10 +63,7 @@ int daemon_ctl_take_over(const struct daemon_ctl *ctl, int *fd, struct fault *fa
 /* Returns the PID of the lock holder, 0 if there is none, or -errno. */
 pid_t daemon_ctl_pid(const struct daemon_ctl *ctl);
 
-/*
- * Pings the daemon and returns its state. If the daemon does not answer, the fault is set to an
- * exit reason.
- */
+/* If the daemon does not answer, the fault is set to an exit reason. */
 enum daemon_ctl_state daemon_ctl_ping(const struct daemon_ctl *ctl, const struct deadline *deadline,
 				      struct fault *fault);
 

@@ -89,9 +89,7 @@ static void loop_arm_timerfd(const struct loop *loop)
 	(void)timerfd_settime(loop->timer_fd, TFD_TIMER_ABSTIME, &when, NULL);
 }
 
-/*
- * Fires the due timers. A timer that a callback sets fires in the next iteration at the earliest.
- */
+/* A timer that a callback sets fires in the next iteration at the earliest. */
 static void loop_fire_timers(int fd, short events, void *data)
 {
 	struct loop *loop = data;

@@ -36,9 +36,7 @@ int server_open(struct loop *loop, const char *path,
 		void (*handle)(struct server_request *request, const char *line, void *data),
 		void *data, struct server **ret_server, struct fault *fault);
 
-/*
- * Closes the server and frees unanswered requests. Removes the socket unless it has been replaced.
- */
+/* Frees unanswered requests. Removes the socket unless it has been replaced. */
 void server_close(struct server **server);
 
 /*

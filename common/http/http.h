@@ -83,9 +83,7 @@ void http_response_release(struct http_response *response);
 /* Returns how many milliseconds the last response took; 0 if there was none, or if http is NULL. */
 long long http_latency_ms(const struct http *http);
 
-/*
- * Copies a header's value; name is case-insensitive. Returns text, or NULL if absent or too long.
- */
+/* `name` is case-insensitive. Returns text, or NULL if the header is absent or too long. */
 const char *http_header(const struct http_response *response, const char *name, char *text,
 			size_t size);
 

@@ -32,7 +32,6 @@
 /* number of "busy" refusals after which retries slow down to the provider's rate limit */
 #define FAST_BUSY_RETRIES_MAX 5
 
-/* The server on which the agent runs. */
 struct local_instance {
 	char id[VARIABLE_MAX]; /* "" if unknown */
 	/* The rest is read only if the provider's IDs are names. */
@@ -46,9 +45,9 @@ struct session_plug {
 	char name[VARIABLE_MAX], server_id[VARIABLE_MAX];
 	struct power_action last_operation;
 	enum fence_state requested_state; /* the power state that was last requested */
-	bool operation_done;		  /* the operation has completed */
-	bool is_paused;			  /* as of the last read */
-	bool request_accepted;		  /* an earlier request for the same state was accepted */
+	bool operation_done;
+	bool is_paused;	       /* as of the last read */
+	bool request_accepted; /* an earlier request for the same state was accepted */
 	unsigned int status_reads;
 	unsigned int busy_refusals; /* consecutive busy responses */
 	struct deadline retry_at;   /* earliest time of the next request */
@@ -59,8 +58,8 @@ struct session {
 	struct cloud_config config;
 	struct session_plug plugs[SESSION_PLUGS_MAX];
 	size_t plug_count;
-	char login_cache_path[512];  /* path of the cached login */
-	bool local_instance_queried; /* the metadata service was queried */
+	char login_cache_path[512];
+	bool local_instance_queried;
 	struct local_instance local_instance;
 	/* end of the NAME_LOOKUP_TIMEOUT_MS; 0 if they have not started */
 	struct deadline name_lookup_deadline;
@@ -120,10 +119,7 @@ static int local_instance_read_location(struct cloud *cloud, struct fault *fault
 	return r == -ENOENT ? 0 : r;
 }
 
-/*
- * Reads this instance's identity from the metadata service. Returns 0, or -errno if that fails,
- * for example because this node does not run at this provider.
- */
+/* Returns 0, or -errno if the metadata service fails, as it does outside this provider. */
 static int local_instance_read(struct cloud *cloud, struct fault *fault,
 			       struct local_instance *ret_self)
 {

@@ -36,8 +36,8 @@ struct bmc {
 	struct fault last_refusal; /* the response that set retry_at */
 	struct logout session;
 	char system_uri[CONNECTION_URI_MAX];
-	char system_uuid[40];			/* of the system; "" if unknown */
-	char reset_uri[CONNECTION_URI_MAX];	/* URI of the reset action */
+	char system_uuid[40]; /* of the system; "" if unknown */
+	char reset_uri[CONNECTION_URI_MAX];
 	char reset_types[BMC_RESET_TYPES_SIZE]; /* supported: " On ForceOff "; "" if unknown */
 };
 
@@ -66,8 +66,7 @@ int bmc_choose_reset_type(const struct bmc *bmc, const char *types, struct fault
 			  char type[BMC_VALUE_MAX]);
 
 /*
- * Sends the first supported reset type of a list such as "On ForceOn". Call bmc_power_state() first.
- * Returns an enum fence_request_result, -ENOTSUP if none is supported, or -errno. The fault is set unless
- * the request was accepted.
+ * Sends the type that bmc_choose_reset_type() chooses, with the same precondition. Returns an enum
+ * fence_request_result, -ENOTSUP, or -errno. The fault is set unless the request was accepted.
  */
 int bmc_reset(struct bmc *bmc, const char *types, struct fault *fault);

@@ -59,7 +59,6 @@ int connection_get(struct connection *connection, const char *uri, struct fault 
  */
 bool connection_is_not_ready(const struct http_response *response);
 
-/* Sets the fault from an error response, including the service's extended error message. */
 void connection_set_error(const struct http_response *response, struct fault *fault);
 
 /* Sleeps. Returns 0, or -ETIMEDOUT immediately if the deadline would pass first. */
@@ -80,7 +79,7 @@ struct logout {
 	int lock_fd;
 };
 
-/* Extracts the URI of a new session from the login response: Location, @odata.id, or Id. Pure. */
+/* Takes the URI from Location, @odata.id, or Id. Pure. */
 void session_uri_from_login(const struct http_response *response, const char *sessions,
 			    char uri[CONNECTION_URI_MAX]);
 
