@@ -17,7 +17,7 @@
 #define HEALTH_QUERY_TIMEOUT_MS 5000 /* a hung daemon must not hide the rest of the output */
 
 static const struct daemon_agent_info {
-	const char *agent, *file_prefix, *file_suffix, *status_request;
+	const char *agent, *run_file_prefix, *run_file_suffix, *status_request;
 } daemon_agents[DAEMON_NONE] = {
 	[DAEMON_MYSQL] = {"ocf:quorate:mysql", "mysql-", ".state", "status --json"},
 	[DAEMON_RSYNC] = {"ocf:quorate:rsync", "rsync-", ".state", "status --json"},
@@ -39,8 +39,8 @@ const char *daemon_agent_type(enum daemon_agent agent)
 
 int daemon_list_local(enum daemon_agent agent, struct local_daemons *ret_daemons)
 {
-	const struct daemon_kind kind = {.file_prefix = daemon_agents[agent].file_prefix,
-					 .file_suffix = daemon_agents[agent].file_suffix};
+	const struct daemon_kind kind = {.file_prefix = daemon_agents[agent].run_file_prefix,
+					 .file_suffix = daemon_agents[agent].run_file_suffix};
 
 	return lookup_all_daemons(&kind, ret_daemons);
 }
@@ -74,8 +74,8 @@ static int daemon_query(enum daemon_agent agent, const char *resource, long long
 	if (!daemon)
 		return fault_set(fault, FAULT_GENERIC, -ESRCH,
 				 "the resource's daemon is not running on this node");
-	r = control_query(daemon->daemon_ctl.socket, daemon_agents[agent].status_request, &deadline,
-			  &answer, fault);
+	r = control_query(daemon->daemon_ctl.socket_path, daemon_agents[agent].status_request,
+			  &deadline, &answer, fault);
 	if (!r)
 		r = json_read(answer.data, answer.length, fault, ret_status);
 	if (r || json_is_object(*ret_status))
@@ -187,12 +187,12 @@ static json_t *query_daemon_health(const struct state_instance *instance, enum d
 	else if (r)
 		status = json_sprintf("quorate-%s: %s%s", daemon_agent_type(agent),
 				      fault.kind ? fault.reason : strerror(-r),
-				      lookup_error_hint(r));
+				      run_as_root_hint(r));
 	return check_allocation(status);
 }
 
-void daemon_reports_add(struct daemon_reports *reports, const struct state_resource *resource,
-			const struct deadline *deadline)
+void daemon_reports_query(struct daemon_reports *reports, const struct state_resource *resource,
+			  const struct deadline *deadline)
 {
 	STATE_EACH_INSTANCE(instance, resource) {
 		const enum daemon_agent agent = daemon_agent_of(instance->agent);

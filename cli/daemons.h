@@ -64,8 +64,8 @@ struct daemon_reports {
 };
 
 /* Queries the resource's daemons on this node, if it has any, unless they are already listed. */
-void daemon_reports_add(struct daemon_reports *reports, const struct state_resource *resource,
-			const struct deadline *deadline);
+void daemon_reports_query(struct daemon_reports *reports, const struct state_resource *resource,
+			  const struct deadline *deadline);
 
 /* Returns what a status reports about the node that a <node> of crm_mon names, or NULL. */
 const json_t *find_node_status(const json_t *status, const xmlNode *node);

@@ -45,7 +45,7 @@ static const struct command_program program = {
 	.details = "Exit status: 0 success, 1 a problem was found or the operation failed,\n"
 		   "2 invalid command line, 3 the cluster or an input file cannot be read.",
 	.commands = commands,
-	.usage_error = status_usage_error,
+	.on_usage_error = status_usage_error,
 };
 
 static void *json_allocate(size_t size)

@@ -68,8 +68,8 @@ void describe_properties(const struct agent *agent, const struct param *param, s
 }
 
 /* Appends the prefix and a limit of the range; a duration gets the largest unit that divides it. */
-static void describe_limit(const struct param *param, const char *prefix, long value,
-			   struct buf *text)
+static void describe_range_bound(const struct param *param, const char *prefix, long value,
+				 struct buf *text)
 {
 	static const struct {
 		const char *name;
@@ -100,8 +100,8 @@ static void describe_syntax(const struct param *param, struct buf *text)
 
 	buf_adds(text, hints[param->type] ?: "");
 	if (param->type == PARAM_INTEGER || param->type == PARAM_DURATION) {
-		describe_limit(param, "Range: ", param->min, text);
-		describe_limit(param, " to ", param->max, text);
+		describe_range_bound(param, "Range: ", param->min, text);
+		describe_range_bound(param, " to ", param->max, text);
 		buf_adds(text, ".");
 	} else if (param->type == PARAM_CHOICE) {
 		for (const char *const *choice = param->choices; *choice; choice++)

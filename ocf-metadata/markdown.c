@@ -17,7 +17,7 @@
 #define MARKDOWN_COLUMNS 110
 
 /* Returns whether the character at `c`, in the line that starts at `line`, needs a backslash. */
-static bool markdown_is_special(const char *line, const char *c)
+static bool markdown_needs_escape(const char *line, const char *c)
 {
 	/* An underscore inside a word is literal, and parameter names stay searchable. */
 	if (*c == '_')
@@ -40,7 +40,7 @@ void markdown_paragraphs(struct buf *page, const char *text)
 		return;
 	buf_adds(page, "\n");
 	for (const char *line = lines.data, *c = line; *c; c++) {
-		buf_addf(page, "%s%c", markdown_is_special(line, c) ? "\\" : "", *c);
+		buf_addf(page, "%s%c", markdown_needs_escape(line, c) ? "\\" : "", *c);
 		if (*c == '\n')
 			line = c + 1;
 	}

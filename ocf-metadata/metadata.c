@@ -21,7 +21,7 @@
 #include "render.h"
 
 /* After the first error, which is kept, all additions do nothing, so callers need not check them. */
-struct document {
+struct xml_builder {
 	const struct agent *agent;
 	struct fault *fault;
 	int error;
@@ -30,7 +30,7 @@ struct document {
 #define DOCUMENT_COLUMNS 78
 #define ATTRIBUTES(...) ((const char *const[]){__VA_ARGS__, NULL})
 
-static const xmlChar *validate_utf8(struct document *document, const char *text)
+static const xmlChar *validate_utf8(struct xml_builder *document, const char *text)
 {
 	if (text && !xmlCheckUTF8((const xmlChar *)text) && !document->error)
 		document->error = fault_set(document->fault, FAULT_CONFIGURED, -EILSEQ,
@@ -39,7 +39,7 @@ static const xmlChar *validate_utf8(struct document *document, const char *text)
 }
 
 /* Adds ATTRIBUTES(NAME, VALUE, ...), except those whose value is NULL. */
-static void add_attributes(struct document *document, xmlNodePtr node, const char *const *pairs)
+static void add_attributes(struct xml_builder *document, xmlNodePtr node, const char *const *pairs)
 {
 	for (; pairs && *pairs; pairs += 2)
 		if (validate_utf8(document, pairs[1]) && !document->error &&
@@ -48,7 +48,7 @@ static void add_attributes(struct document *document, xmlNodePtr node, const cha
 }
 
 /* Adds a child element; text and attributes may be NULL. Returns the element, or NULL after an error. */
-static xmlNodePtr add_element(struct document *document, xmlNodePtr parent, const char *name,
+static xmlNodePtr add_element(struct xml_builder *document, xmlNodePtr parent, const char *name,
 			      const char *text, const char *const *attributes)
 {
 	const xmlChar *content = validate_utf8(document, text);
@@ -64,7 +64,7 @@ static xmlNodePtr add_element(struct document *document, xmlNodePtr parent, cons
 }
 
 /* Adds an element with wrapped text, because crmsh prints a longdesc unchanged. */
-static void add_description(struct document *document, xmlNodePtr parent, const char *name,
+static void add_description(struct xml_builder *document, xmlNodePtr parent, const char *name,
 			    const char *text)
 {
 	AUTO_BUF struct buf lines = BUF_INIT;
@@ -100,7 +100,8 @@ static int serialize_xml(xmlNodePtr root, const char *prolog, struct buf *xml)
 static const char doctype[] =
 	"<!DOCTYPE resource-agent SYSTEM \"/usr/lib/ocf/lib/quorate/resource-agent.dtd\">\n";
 
-static void add_deprecated(struct document *document, xmlNodePtr parent, const struct param *param)
+static void add_deprecated_element(struct xml_builder *document, xmlNodePtr parent,
+				   const struct param *param)
 {
 	AUTO_BUF struct buf why = BUF_INIT;
 	xmlNodePtr node;
@@ -117,8 +118,8 @@ static void add_deprecated(struct document *document, xmlNodePtr parent, const s
 }
 
 /* Adds <content>. An alias has the type and the choices of its target. */
-static void add_content(struct document *document, xmlNodePtr parent, const struct param *target,
-			const char *default_value)
+static void add_content_element(struct xml_builder *document, xmlNodePtr parent,
+				const struct param *target, const char *default_value)
 {
 	const char *type = "string";
 	xmlNodePtr node;
@@ -137,7 +138,7 @@ static void add_content(struct document *document, xmlNodePtr parent, const stru
 		add_element(document, node, "option", NULL, ATTRIBUTES("value", *choice));
 }
 
-static void add_ocf_parameter(struct document *document, xmlNodePtr parent,
+static void add_ocf_parameter(struct xml_builder *document, xmlNodePtr parent,
 			      const struct param *param)
 {
 	const struct param *target = resolve_alias(document->agent, param);
@@ -148,15 +149,15 @@ static void add_ocf_parameter(struct document *document, xmlNodePtr parent,
 			   param->unique_group ? "1" : "0", "required", param->required ? "1" : "0",
 			   "reloadable", target->reloadable ? "1" : "0"));
 
-	add_deprecated(document, node, param);
+	add_deprecated_element(document, node, param);
 	describe_longdesc(document->agent, param, &text);
 	document->error = document->error ?: buf_error(&text);
 	add_description(document, node, "longdesc", text.data);
 	add_description(document, node, "shortdesc", describe_shortdesc(param));
-	add_content(document, node, target, param->default_value);
+	add_content_element(document, node, target, param->default_value);
 }
 
-static void add_resource_agent(struct document *document, xmlNodePtr root)
+static void add_resource_agent(struct xml_builder *document, xmlNodePtr root)
 {
 	const struct agent *a = document->agent;
 	xmlNodePtr list;
@@ -185,7 +186,7 @@ static const char *first_alias(const struct agent *agent, const struct param *pa
 	return NULL;
 }
 
-static void add_fence_parameter(struct document *document, xmlNodePtr parent,
+static void add_fence_parameter(struct xml_builder *document, xmlNodePtr parent,
 				const struct param *param)
 {
 	const struct param *target = resolve_alias(document->agent, param);
@@ -199,7 +200,7 @@ static void add_fence_parameter(struct document *document, xmlNodePtr parent,
 
 	fence_format_option(target, option);
 	add_element(document, node, "getopt", NULL, ATTRIBUTES("mixed", option));
-	add_content(document, node, target, target->default_value);
+	add_content_element(document, node, target, target->default_value);
 	/* This format has no longdesc, so shortdesc contains the whole description. */
 	if (target->support == PARAM_SUPPORTED)
 		buf_addf(&words, "%c%s. %s", toupper((unsigned char)*target->brief),
@@ -234,7 +235,7 @@ static bool next_sorted_variant(const struct agent *agent, const char *name,
 	return found;
 }
 
-static void add_fence_agent(struct document *document, xmlNodePtr root)
+static void add_fence_agent(struct xml_builder *document, xmlNodePtr root)
 {
 	const struct agent *a = document->agent;
 	struct agent_variant link;
@@ -259,7 +260,7 @@ static void add_fence_agent(struct document *document, xmlNodePtr root)
 
 int metadata_render(const struct agent *agent, struct buf *xml, struct fault *fault)
 {
-	struct document document = {.agent = agent, .fault = fault};
+	struct xml_builder document = {.agent = agent, .fault = fault};
 	xmlDocPtr tree = xmlNewDoc((const xmlChar *)"1.0");
 	xmlNodePtr root =
 		tree ? xmlNewDocNode(tree, NULL, (const xmlChar *)"resource-agent", NULL) : NULL;

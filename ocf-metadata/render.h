@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Renders the table of a resource agent or fence agent, which must have passed table_check().
+ * Renders the table of a resource agent or fence agent, which must have passed agent_table_check().
  *
  * Each renderer appends reproducible text, and returns 0 or -ENOMEM.
  */
@@ -18,7 +18,7 @@ struct fault;
 struct param;
 
 /* Returns 0, -EINVAL with the fault describing the first problem, or -ENOMEM. */
-int table_check(const struct agent *agent, struct fault *fault);
+int agent_table_check(const struct agent *agent, struct fault *fault);
 
 /* Also returns -EILSEQ, with the fault quoting invalid UTF-8. */
 int metadata_render(const struct agent *agent, struct buf *xml, struct fault *fault);

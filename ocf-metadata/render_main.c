@@ -29,7 +29,7 @@ int main(int argc, char **argv)
 		(void)fprintf(stderr, "usage: %s xml|man|markdown [NAME]\n", argv[0]);
 		return EXIT_USAGE;
 	}
-	r = table_check(table, &fault);
+	r = agent_table_check(table, &fault);
 	if (!r)
 		r = !strcmp(argv[1], "xml") ? metadata_render(table, &text, &fault) :
 		    !strcmp(argv[1], "man") ? manual_render(table, &text) :

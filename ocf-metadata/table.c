@@ -204,7 +204,7 @@ static int table_check_example(const struct agent *agent, struct fault *fault)
 	return r;
 }
 
-int table_check(const struct agent *agent, struct fault *fault)
+int agent_table_check(const struct agent *agent, struct fault *fault)
 {
 	int r;
 

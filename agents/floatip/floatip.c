@@ -50,7 +50,7 @@
 /* State shared by the requests of one action. It borrows the configuration's strings. */
 struct floatip {
 	struct deadline deadline;
-	char session_file[PATH_MAX];
+	char login_cache_path[PATH_MAX];
 	char mac[LINK_ADDRESS_TEXT_MAX];
 	struct cloud_config cloud_config;
 	struct cloud cloud;
@@ -123,9 +123,9 @@ static const char *local_interface_mac(const struct call *call, const struct flo
 	struct fault fault = FAULT_INIT;
 	struct link link;
 
-	if (local_interface_get(call, config, &netlink, &fault, &link) || !link.address_length)
+	if (local_interface_get(call, config, &netlink, &fault, &link) || !link.mac_length)
 		return NULL;
-	(void)link_address_text(link.address, link.address_length, mac);
+	(void)link_mac_text(link.mac, link.mac_length, mac);
 	return mac[strspn(mac, "0:")] ? mac : NULL;
 }
 
@@ -141,7 +141,7 @@ static int local_address_remove(struct call *call, const struct floatip_config *
 	r = netlink_open(&netlink, NETLINK_ROUTE, &call->deadline, &call->fault);
 	if (!r)
 		r = addr_list(&netlink, config->ip.family, &call->fault, &list);
-	while (r >= 0 && (a = addr_list_next(&list, &config->ip, 0, a)))
+	while (r >= 0 && (a = addr_next_match(&list, &config->ip, 0, a)))
 		r = addr_delete(&netlink, a, &call->fault);
 	return r < 0 ? r : 0;
 }
@@ -164,7 +164,7 @@ static int local_address_is_present(struct call *call, const struct floatip_conf
 	if (!r)
 		r = addr_list(&netlink, config->ip.family, &call->fault, &list);
 	if (!r)
-		*ret_present = addr_list_next(&list, &config->ip, 0, NULL) != NULL;
+		*ret_present = addr_next_match(&list, &config->ip, 0, NULL) != NULL;
 	return r;
 }
 
@@ -241,7 +241,7 @@ static const char *floatip_record_get(const struct call *call, const struct floa
  * This server's IDs do not change while the resource is started, so they are cached in the run
  * record.
  */
-static void floatip_load_ids(struct floatip *f, const struct call *call)
+static void floatip_load_server_ids(struct floatip *f, const struct call *call)
 {
 	struct cloud_config *c = &f->cloud_config;
 
@@ -249,7 +249,7 @@ static void floatip_load_ids(struct floatip *f, const struct call *call)
 		return;
 	c->server_id = record_get(&call->run_record, "server");
 	c->mac = record_get(&call->run_record, "mac");
-	c->network_project = record_get(&call->run_record, "network_project");
+	c->vpc_host_project = record_get(&call->run_record, "network_project");
 	c->nic = record_get(&call->run_record, "nic");
 	c->zone = record_get(&call->run_record, "zone");
 	c->region = record_get(&call->run_record, "region");
@@ -257,11 +257,11 @@ static void floatip_load_ids(struct floatip *f, const struct call *call)
 	c->project = c->project ?: record_get(&call->run_record, "project");
 }
 
-static void floatip_save_ids(const struct floatip *f, struct call *call)
+static void floatip_save_server_ids(const struct floatip *f, struct call *call)
 {
-	const struct variables *v = &f->cloud.variables;
+	const struct template_vars *v = &f->cloud.variables;
 
-	if (*v->network_project && !f->cloud_config.network_project)
+	if (*v->network_project && !f->cloud_config.vpc_host_project)
 		call_store_in_record(call, "network_project", v->network_project);
 	if (record_get(&call->run_record, "server") || !*v->server)
 		return;
@@ -301,17 +301,17 @@ static int floatip_open(struct floatip *f, struct call *call, const struct float
 	f->cloud_config = floatip_cloud_config(config);
 	if (!config->cloud.nic && !record_get(&call->run_record, "server"))
 		f->cloud_config.mac = local_interface_mac(call, config, f->mac);
-	floatip_load_ids(f, call);
+	floatip_load_server_ids(f, call);
 	/* A probe or validate-all of a stopped resource does not cache its login. */
 	if ((record_get(&call->run_record, "role") ||
 	     !action_is_either(call, "monitor", "validate-all")) &&
-	    floatip_state_file_path(call, "login", f->session_file))
-		f->cloud_config.session_file = f->session_file;
+	    floatip_state_file_path(call, "login", f->login_cache_path))
+		f->cloud_config.login_cache_path = f->login_cache_path;
 	r = cloud_open(&f->cloud, floatip_provider(config), &f->cloud_config, &f->deadline,
 		       &call->fault);
 	f->cloud.address_api = floatip_address_api(config);
 	address_set_variables(&f->cloud, &config->ip);
-	f->cloud.metadata_retry_ms = floatip_metadata_timeout_ms(call);
+	f->cloud.metadata_retry_limit_ms = floatip_metadata_timeout_ms(call);
 	return r;
 }
 
@@ -334,7 +334,7 @@ static int floatip_resolve_ids(struct floatip *f, struct call *call,
 		call_store_in_record(call, floatip_record_key(config, RECORD_KEY_IP_ID, key),
 				     f->cloud.variables.ip_id);
 	if (!r && record_get(&call->run_record, "role"))
-		floatip_save_ids(f, call);
+		floatip_save_server_ids(f, call);
 	return r;
 }
 
@@ -369,7 +369,7 @@ static void floatip_load_owner(const struct call *call, const struct floatip_con
  * An address that was deleted from the account has no owner, so stop and demote succeed. After a failed
  * stop Pacemaker would fence the node.
  */
-static bool floatip_accept_deleted_address(struct call *call, int result)
+static bool stop_ignores_deleted_address(struct call *call, int result)
 {
 	if (result != -EADDRNOTAVAIL || !action_is_either(call, "stop", "demote"))
 		return false;
@@ -390,8 +390,8 @@ static bool floatip_known_not_here(const struct call *call, const struct floatip
 		return true;
 	if (last)
 		return !strncmp(last, "other ", 6);
-	return call->started_config &&
-	       config != call->started_config; /* the instance was started with another address */
+	return call->config_at_start &&
+	       config != call->config_at_start; /* the instance was started with another address */
 }
 
 /*
@@ -422,7 +422,7 @@ static int floatip_read_owner(struct floatip *f, struct call *call,
 {
 	const bool stopping = action_is_either(call, "stop", "demote");
 	const bool stopped = unassigned_marker_applies(call, config);
-	const struct metadata_query *query = &f->cloud.address_api->assignment_query;
+	const struct metadata_query *query = &f->cloud.address_api->ip_metadata_query;
 	const struct deadline outer = f->deadline;
 	bool unassigned = stopped || (stopping && floatip_known_not_here(call, config));
 	int r = open_result;
@@ -439,7 +439,7 @@ static int floatip_read_owner(struct floatip *f, struct call *call,
 	f->deadline = outer;
 	if (!r || !(stopping || stopped))
 		return r;
-	if (floatip_accept_deleted_address(call, r)) {
+	if (stop_ignores_deleted_address(call, r)) {
 		unassigned_marker_remove(call, config);
 		return FLOATIP_NOT_ASSIGNED_HERE;
 	}
@@ -479,7 +479,7 @@ static void floatip_query_api(struct floatip *f, struct call *call,
 	floatip_save_owner(call, config, owner == ADDRESS_OURS ? "ours" : "other");
 }
 
-static enum role_state floatip_assigned_state(const struct floatip *f, struct call *call)
+static enum role_state state_of_assigned_address(const struct floatip *f, struct call *call)
 {
 	const struct cloud *cloud = &f->cloud;
 
@@ -532,14 +532,14 @@ static int floatip_observe_cloud(struct call *call, const struct floatip_config 
 	floatip_load_owner(call, config, &observed);
 	if (recurring)
 		observed.metadata_result =
-			address_query_metadata(&f.cloud, &f.cloud.address_api->assignment_query);
+			address_query_metadata(&f.cloud, &f.cloud.address_api->ip_metadata_query);
 	if (!recurring || health_needs_api(&observed, config->api_interval_ms))
 		floatip_query_api(&f, call, config, r, &observed);
 	if (r && observed.api_result == HEALTH_API_FAILED)
 		return owner_unknown_error(call);
 	r = health_state(&observed, ret_state);
 	if (observed.api_result == HEALTH_API_ASSIGNED_HERE)
-		*ret_state = floatip_assigned_state(&f, call);
+		*ret_state = state_of_assigned_address(&f, call);
 	return r == HEALTH_UNKNOWN ? owner_unknown_error(call) : 0;
 }
 
@@ -573,7 +573,7 @@ static bool floatip_can_skip_query(const struct call *call, const struct floatip
 {
 	struct health_observation observed = {.was_assigned_here = false};
 
-	if (call->host_cache == config) /* floatip_release() has succeeded */
+	if (call->host_check_cache == config) /* floatip_release() has succeeded */
 		return true;
 	floatip_load_owner(call, config, &observed);
 	if (!strcmp(call->action, "demote")) /* floatip_halt() follows */
@@ -662,7 +662,7 @@ static int floatip_activate(struct call *call, const void *config)
 static int floatip_release(struct floatip *f, struct call *call,
 			   const struct floatip_config *config, bool ours)
 {
-	const int r = address_release_with_fallback(&f->cloud, ours, &call->fault);
+	const int r = release_with_metadata_fallback(&f->cloud, ours, &call->fault);
 
 	if (r < 0)
 		return r;
@@ -675,7 +675,7 @@ static int floatip_release(struct floatip *f, struct call *call,
 		unassigned_marker_create(call, config);
 	}
 	call->fault = FAULT_INIT;
-	call->host_cache = (void *)config; /* borrowed */
+	call->host_check_cache = (void *)config; /* borrowed */
 	return 0;
 }
 
@@ -704,7 +704,7 @@ static int floatip_halt(struct call *call, const void *config)
 	/* The rollback of a failed start deletes the run record, so leave a marker for stop. */
 	if (!r && !strcmp(call->action, "start"))
 		unassigned_marker_create(call, c);
-	return floatip_accept_deleted_address(call, r) ? 0 : r;
+	return stop_ignores_deleted_address(call, r) ? 0 : r;
 }
 
 /*

@@ -82,7 +82,7 @@ const struct param floatip_params[] = {
 	},
 	{
 		.name = "alias_range_name",
-		CONFIG_FIELD(PARAM_STRING, cloud.subnet_range),
+		CONFIG_FIELD(PARAM_STRING, cloud.subnet_range_name),
 		.brief = "secondary range at Google Cloud",
 		.help = "The name of the subnet's secondary range that contains the alias address. The "
 			"default is the primary range.",
@@ -285,7 +285,7 @@ enum cloud_address_mode floatip_mode(const struct floatip_config *config)
 		return (enum cloud_address_mode)config->mode;
 	if (config->routing_table || config->route_name || config->cloud.vpc_network)
 		return CLOUD_MODE_ROUTE;
-	for (size_t i = 0; provider->private_api && i < ARRAY_SIZE(private_ranges); i++)
+	for (size_t i = 0; provider->private_ip_api && i < ARRAY_SIZE(private_ranges); i++)
 		if (!inet_parse(private_ranges[i], &net) &&
 		    inet_in_net(&config->ip, &net, net.prefix))
 			return CLOUD_MODE_PRIVATE;
@@ -298,7 +298,7 @@ const struct cloud_address_api *floatip_address_api(const struct floatip_config 
 	const enum cloud_address_mode mode = floatip_mode(config);
 
 	if (mode != CLOUD_MODE_FLOATING)
-		return mode == CLOUD_MODE_PRIVATE ? provider->private_api : provider->route_api;
+		return mode == CLOUD_MODE_PRIVATE ? provider->private_ip_api : provider->route_api;
 	return config->ip.family == AF_INET6 && provider->ipv6_api ? provider->ipv6_api :
 								     provider->floating_api;
 }
@@ -347,7 +347,7 @@ int floatip_check_config(const void *config, struct fault *fault)
 	if (c->ip.family == AF_INET6 && provider->ipv6_needs_id && !c->cloud.ip_id)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "ip_id must be given: the ID of the network that contains ip");
-	if (cloud.private_ip && !api->assign_private_ip.method && !api->find_nic)
+	if (cloud.private_ip && !api->assign_to_private_ip.method && !api->find_nic)
 		return fault_set(
 			fault, FAULT_CONFIGURED, -EINVAL,
 			"private_ip is not supported: %s assigns the address to the server as a whole",

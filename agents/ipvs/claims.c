@@ -22,7 +22,8 @@
 static void claim_read_timeouts(const struct ipvs_config *config, const struct record *record,
 				long ret_seconds[3])
 {
-	const char *stored = record && config->file ? record_get(record, CLAIM_KEY_TIMEOUTS) : NULL;
+	const char *stored =
+		record && config->config_file ? record_get(record, CLAIM_KEY_TIMEOUTS) : NULL;
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
 	const long configured[] = {config->timeout_tcp, config->timeout_fin, config->timeout_udp};
@@ -32,7 +33,7 @@ static void claim_read_timeouts(const struct ipvs_config *config, const struct r
 		/*
 		 * Ignore errors: the daemon reports an invalid configuration file when it reads it.
 		 */
-		if (config->file && configuration_read(config, &lb_config, &fault))
+		if (config->config_file && configuration_read(config, &lb_config, &fault))
 			lb_config_release(&lb_config);
 		ret_seconds[0] = lb_config.timeout_tcp;
 		ret_seconds[1] = lb_config.timeout_fin;
@@ -42,34 +43,35 @@ static void claim_read_timeouts(const struct ipvs_config *config, const struct r
 		if (configured[i])
 			ret_seconds[i] = configured[i];
 		if (ret_seconds[i] <= 0)
-			ret_seconds[i] = CLAIM_UNSET;
+			ret_seconds[i] = CLAIM_ANY_VALUE;
 	}
 }
 
-struct claim claim_make(const struct ipvs_config *config, const struct record *record, bool active)
+struct kernel_claim claim_from_params(const struct ipvs_config *config, const struct record *record,
+				      bool active)
 {
 	const long sysctls[] = {config->ip_forward, config->expire_nodest_conn,
 				config->expire_quiescent_template, config->conn_reuse_mode};
-	struct claim claim = {
+	struct kernel_claim claim = {
 		.role_is_active = active,
 		.ignores_quorum = config->no_quorum != 0,
 		.sync = {.role = active ? IPVS_SYNC_MASTER : IPVS_SYNC_BACKUP,
 			 .id = (uint32_t)config->sync_id,
-			 .max_length = (uint16_t)config->sync_maxlen,
+			 .max_packet_size = (uint16_t)config->sync_maxlen,
 			 .mcast_group = config->sync_group,
 			 .port = (uint16_t)config->sync_port,
 			 .ttl = (uint8_t)config->sync_ttl},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(sysctls); i++)
-		claim.settings[i] = sysctls[i] == PARAM_UNSET ? CLAIM_UNSET : sysctls[i];
+		claim.settings[i] = sysctls[i] == PARAM_UNSET ? CLAIM_ANY_VALUE : sysctls[i];
 	claim_read_timeouts(config, record, &claim.settings[CLAIM_TIMEOUT_TCP]);
 	if (config->sync_interface)
 		(void)LINE_JOIN(claim.sync.interface, config->sync_interface);
 	return claim;
 }
 
-int claim_store(const struct claim *claim, struct record *record)
+int claim_store(const struct kernel_claim *claim, struct record *record)
 {
 	const char *role = !claim ? NULL : claim->role_is_active ? "active" : "standby";
 	char timeouts[72];
@@ -83,7 +85,7 @@ int claim_store(const struct claim *claim, struct record *record)
 	if (!r)
 		r = record_set(record, CLAIM_KEY_TIMEOUTS, claim ? timeouts : NULL);
 	return r ? r :
-		   record_set(record, CLAIM_KEY_SYNC,
+		   record_set(record, CLAIM_KEY_USES_SYNC,
 			      claim && claim->sync.interface[0] ? "yes" : NULL);
 }
 
@@ -112,28 +114,29 @@ static const char *lookup_recorded_param(const char *name, const void *record)
 	return record_get(record, key);
 }
 
-static void claims_add(struct claims *claims, const struct agent *agent,
-		       const struct sibling *sibling)
+static void claims_add_sibling(struct kernel_claims *claims, const struct agent *agent,
+			       const struct sibling_resource *sibling)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
-	const char *role =
-		record_load(&record, sibling->path) ? NULL : record_get(&record, CLAIM_KEY_ROLE);
-	struct claim *claim = &claims->items[claims->count];
+	const char *role = record_load(&record, sibling->file_path) ?
+				   NULL :
+				   record_get(&record, CLAIM_KEY_ROLE);
+	struct kernel_claim *claim = &claims->items[claims->count];
 	void *config = NULL;
 
 	if (!role || (params_read(agent, lookup_recorded_param, &record, &config, NULL) &&
 		      params_read_valid_subset(agent, lookup_recorded_param, &record, &config)))
 		return;
-	*claim = claim_make(config, &record, !strcmp(role, "active"));
-	(void)LINE_JOIN(claim->name, sibling->name);
+	*claim = claim_from_params(config, &record, !strcmp(role, "active"));
+	(void)LINE_JOIN(claim->resource_name, sibling->name);
 	claims->count++;
 	params_release(agent, config);
 }
 
 int claims_read_others(const struct agent *agent, const char *record_path,
-		       struct claims *ret_claims, struct fault *fault)
+		       struct kernel_claims *ret_claims, struct fault *fault)
 {
-	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources records = SIBLINGS_INIT;
 	const int r = sibling_files_list(record_path, &records, fault);
 
 	*ret_claims = CLAIMS_INIT;
@@ -143,20 +146,20 @@ int claims_read_others(const struct agent *agent, const char *record_path,
 	if (!ret_claims->items)
 		return fault_no_memory(fault);
 	for (size_t i = 0; i < records.count; i++)
-		claims_add(ret_claims, agent, &records.items[i]);
+		claims_add_sibling(ret_claims, agent, &records.items[i]);
 	return 0;
 }
 
-void claims_release(struct claims *claims)
+void claims_release(struct kernel_claims *claims)
 {
 	free(claims->items);
 	*claims = CLAIMS_INIT;
 }
 
-int claims_read_services(const char *table_path, const struct ipvs_table *needed,
-			 struct ipvs_table *foreign, struct fault *fault)
+int claims_read_other_services(const char *table_path, const struct ipvs_table *needed,
+			       struct ipvs_table *foreign, struct fault *fault)
 {
-	AUTO_SIBLINGS struct siblings tables = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources tables = SIBLINGS_INIT;
 	char text[IPVS_KEY_TEXT_MAX];
 	int r = sibling_files_list(table_path, &tables, fault);
 
@@ -164,7 +167,7 @@ int claims_read_services(const char *table_path, const struct ipvs_table *needed
 		AUTO_IPVS_TABLE struct ipvs_table table = IPVS_TABLE_INIT;
 
 		/* If the file is damaged, use the services listed before the first invalid line. */
-		(void)ipvs_load(tables.items[i].path, &table);
+		(void)ipvs_table_load(tables.items[i].file_path, &table);
 		for (size_t s = 0; !r && s < table.count; s++) {
 			const struct ipvs_service *service = &table.services[s];
 

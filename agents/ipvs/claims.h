@@ -30,10 +30,10 @@ struct record;
  * a configuration file, which can change later.
  */
 #define CLAIM_KEY_TIMEOUTS "timeouts"
-#define CLAIM_KEY_SYNC "sync" /* set while the resource uses the sync daemon of its role */
+#define CLAIM_KEY_USES_SYNC "sync" /* set while the resource uses the sync daemon of its role */
 
 #define CLAIM_NAME_MAX 64
-#define CLAIM_UNSET (-1L)
+#define CLAIM_ANY_VALUE (-1L)
 
 enum claim_setting {
 	CLAIM_IP_FORWARD,
@@ -46,31 +46,32 @@ enum claim_setting {
 	CLAIM_SETTING_COUNT
 };
 
-struct claim {
-	char name[CLAIM_NAME_MAX]; /* the resource's name, for messages */
+struct kernel_claim {
+	char resource_name[CLAIM_NAME_MAX]; /* the resource's name, for messages */
 	bool role_is_active;
 	bool ignores_quorum;
-	/* required values; CLAIM_UNSET if the resource accepts any value */
+	/* required values; CLAIM_ANY_VALUE if the resource accepts any value */
 	long settings[CLAIM_SETTING_COUNT];
 	/* the sync daemon that the role needs; its interface is empty if connection sync is off */
 	struct ipvs_sync sync;
 };
 
-struct claims {
-	struct claim *items; /* owned */
+struct kernel_claims {
+	struct kernel_claim *items; /* owned */
 	size_t count;
 };
 
-#define CLAIMS_INIT ((struct claims){.items = NULL})
+#define CLAIMS_INIT ((struct kernel_claims){.items = NULL})
 
 /*
  * Builds a claim from a resource's parameters. The timeouts come from the run record if `record` is
  * not NULL and contains them, and otherwise from the parameters and the configuration file.
  */
-struct claim claim_make(const struct ipvs_config *config, const struct record *record, bool active);
+struct kernel_claim claim_from_params(const struct ipvs_config *config, const struct record *record,
+				      bool active);
 
 /* Removes the claim from the run record if `claim` is NULL. Returns 0 or -ENOMEM. */
-int claim_store(const struct claim *claim, struct record *record);
+int claim_store(const struct kernel_claim *claim, struct record *record);
 
 /*
  * Takes the lock that all ipvs resources share. `path` is any file in the run directory. Returns 0
@@ -81,14 +82,14 @@ int claims_lock(const char *path, const struct deadline *deadline, int *ret_fd,
 
 /* Reads the claims of all other resources. Returns 0, or -errno with the fault set. */
 int claims_read_others(const struct agent *agent, const char *record_path,
-		       struct claims *ret_claims, struct fault *fault);
-void claims_release(struct claims *claims);
+		       struct kernel_claims *ret_claims, struct fault *fault);
+void claims_release(struct kernel_claims *claims);
 
 /*
  * Appends the virtual services of the other resources to `foreign`, unless that is NULL. Returns 0,
  * or -errno with the fault set: -EBUSY if one of them is in `needed`.
  */
-int claims_read_services(const char *table_path, const struct ipvs_table *needed,
-			 struct ipvs_table *foreign, struct fault *fault);
+int claims_read_other_services(const char *table_path, const struct ipvs_table *needed,
+			       struct ipvs_table *foreign, struct fault *fault);
 
 #define AUTO_CLAIMS CLEANUP(claims_release)

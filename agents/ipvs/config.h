@@ -15,7 +15,7 @@ struct lb_config;
 struct ipvs_config {
 	struct inet vip; /* exactly one of vip, fwmark and file is set */
 	long fwmark;
-	const char *port, *file;
+	const char *port, *config_file;
 	bool autoreload;
 	int protocol; /* 0: tcp, 1: udp, 2: sctp */
 	int family;   /* address family of a fwmark service; 0: ipv4, 1: ipv6 */
@@ -25,7 +25,7 @@ struct ipvs_config {
 	const char *realservers, *fallback;
 	bool quiescent, alpha, withdraw;
 	long quorum, hysteresis;
-	int balance;	      /* enum lb_balance */
+	int balance;	      /* enum lb_balance_mode */
 	long long slow_start; /* milliseconds */
 	int check;	      /* index into check_kind_names (balancer/registry.h) */
 	const char *check_request, *check_receive, *check_host, *check_method, *check_status;

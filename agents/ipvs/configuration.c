@@ -36,7 +36,7 @@ static int read_password(const struct reader *at, const char *path, const char *
 		return r;
 	}
 	warning = secret_password_warning(password.text);
-	reader.parameter = "check_password_file";
+	reader.param_name = "check_password_file";
 	if (warning)
 		reader_warn(&reader, "%s", warning);
 	*ret_secret = pool_strdup(at->lb_config, password.text);
@@ -44,12 +44,12 @@ static int read_password(const struct reader *at, const char *path, const char *
 }
 
 /* Adds the settings that depend on the type and the request, which a real server can override. */
-static int check_add_type_settings(const struct reader *at, const struct ipvs_config *c,
-				   struct check *check)
+static int check_add_url_from_params(const struct reader *at, const struct ipvs_config *c,
+				     struct check *check)
 {
 	struct check_url *url;
 
-	check->sni = check->tls;
+	check->send_sni = check->tls;
 	if (!check_kind_has_trait(check->kind, TRAIT_MULTIPLE_URLS))
 		return 0;
 	url = pool_alloc(at->lb_config, sizeof(*url));
@@ -57,9 +57,9 @@ static int check_add_type_settings(const struct reader *at, const struct ipvs_co
 		return -ENOMEM;
 	*url = (struct check_url){
 		.path = check->request ? check->request : "/",
-		.digest = pool_strdup(at->lb_config, c->check_digest),
+		.body_md5 = pool_strdup(at->lb_config, c->check_digest),
 		.status_codes = pool_strdup(at->lb_config, c->check_status),
-		.receive = check->receive,
+		.body_regex = check->reply_pattern,
 	};
 	check->urls = url;
 	check->url_count = 1;
@@ -69,22 +69,22 @@ static int check_add_type_settings(const struct reader *at, const struct ipvs_co
 static int check_from_params(const struct reader *at, const struct ipvs_config *c,
 			     struct check *ret_check)
 {
-	struct check check = check_with_defaults(CHECK_CONNECT);
+	struct check check = default_health_check(CHECK_CONNECT);
 	struct reader command = *at;
 	int r;
 
 	(void)check_kind_find(check_kind_names[c->check], &check.kind, &check.tls);
 	check.verify_tls = c->check_verify;
 	check.ca_file = pool_strdup(at->lb_config, c->check_ca_file);
-	check.host = pool_strdup(at->lb_config, c->check_host);
-	check.tls_name = check.host;
+	check.vhost_or_helo = pool_strdup(at->lb_config, c->check_host);
+	check.tls_name = check.vhost_or_helo;
 	check.http_method = pool_strdup(at->lb_config, c->check_method);
 	check.request = pool_strdup(at->lb_config, c->check_request);
-	check.receive = pool_strdup(at->lb_config, c->check_receive);
+	check.reply_pattern = pool_strdup(at->lb_config, c->check_receive);
 	check.dns_type = pool_strdup(at->lb_config, c->check_type);
 	check.login = pool_strdup(at->lb_config, c->check_login);
 	check.database = pool_strdup(at->lb_config, c->check_database);
-	check.user = pool_strdup(at->lb_config, c->check_user);
+	check.run_as_user = pool_strdup(at->lb_config, c->check_user);
 	check.address = c->check_address;
 	check.port = (uint16_t)c->check_port;
 	check.interval = c->check_interval;
@@ -94,12 +94,12 @@ static int check_from_params(const struct reader *at, const struct ipvs_config *
 	check.fall = 1 + (int)c->check_retries;
 	check.rise = (int)c->check_rise;
 	check.lag_limit = value_or_default(c->check_lag, -1);
-	check.lag_weight = c->check_lag_weight;
-	check.read_only = c->check_read_only == 0 ? -1 : c->check_read_only == 1;
+	check.weight_by_lag = c->check_lag_weight;
+	check.wanted_read_only = c->check_read_only == 0 ? -1 : c->check_read_only == 1;
 	check.command_style = EXTERNAL_MISC_DYNAMIC;
-	check.require_reply = check.receive != NULL;
+	check.require_reply = check.reply_pattern != NULL;
 	r = read_password(at, c->check_password_file, &check.password);
-	command.parameter = "check_command";
+	command.param_name = "check_command";
 	if (!r && c->check_command)
 		r = reader_parse_command(&command, c->check_command, &check.command);
 	*ret_check = check;
@@ -180,7 +180,7 @@ static int parse_server_entry(const struct reader *at, const struct ipvs_config 
 		r = parse_server_argument(at, *words, server, &server_check);
 	if (r || fallback || server_check.kind == CHECK_ON)
 		return r;
-	r = check_add_type_settings(at, c, &server_check);
+	r = check_add_url_from_params(at, c, &server_check);
 	return r ? r : reader_add_check(at, server, &server_check);
 }
 
@@ -190,7 +190,7 @@ static int parse_server_list(struct reader *at, const struct ipvs_config *c, boo
 	const char *text = fallback ? c->fallback : c->realservers;
 	int r = 0;
 
-	at->parameter = fallback ? "fallback" : "realservers";
+	at->param_name = fallback ? "fallback" : "realservers";
 	while (!r && text && *text) {
 		size_t length = strcspn(text, ",\n");
 		const char *entry = pool_strndup(at->lb_config, text, length);
@@ -209,13 +209,13 @@ static int parse_scheduler(struct reader *at, const char *text, struct ipvs_serv
 {
 	const char *const *words = pool_split_words(at->lb_config, text);
 
-	at->parameter = "scheduler";
+	at->param_name = "scheduler";
 	if (!words)
 		return reader_error(at, "invalid scheduler '%.40s'", text);
 	if (reader_parse_scheduler(at, *words, service))
 		return -EINVAL;
 	for (words++; *words; words++)
-		if (reader_parse_flag(at, *words, service))
+		if (reader_parse_service_flag(at, *words, service))
 			return -EINVAL;
 	return 0;
 }
@@ -235,20 +235,20 @@ static int service_from_params(struct reader *at, const struct ipvs_config *c,
 		service->key.protocol = 0;
 	}
 	if (c->persistence) {
-		service->persistence = (uint32_t)c->persistence;
+		service->persistence_s = (uint32_t)c->persistence;
 		service->flags |= IP_VS_SVC_F_PERSISTENT;
 	}
 	if (c->engine)
 		(void)snprintf(service->persistence_engine, sizeof(service->persistence_engine),
 			       "%s", c->engine);
-	at->parameter = "netmask";
+	at->param_name = "netmask";
 	if (c->netmask && reader_parse_netmask(at, c->netmask, service))
 		return -EINVAL;
 	return parse_scheduler(at, c->scheduler, service);
 }
 
-static int service_add(struct reader *at, const struct ipvs_config *c, uint16_t port,
-		       const struct ipvs_service *kernel, const struct check *check)
+static int add_service_for_port(struct reader *at, const struct ipvs_config *c, uint16_t port,
+				const struct ipvs_service *kernel, const struct check *check)
 {
 	struct lb_service *service = reader_add_service(at);
 	int r;
@@ -260,7 +260,7 @@ static int service_add(struct reader *at, const struct ipvs_config *c, uint16_t 
 	service->quorum = (int)c->quorum;
 	service->hysteresis = (int)c->hysteresis;
 	service->withdraw_below_quorum = c->withdraw;
-	service->balance = (enum lb_balance)c->balance;
+	service->balance_mode = (enum lb_balance_mode)c->balance;
 	service->slow_start = c->slow_start;
 	r = parse_server_list(at, c, false, service, check);
 	return r ? r : parse_server_list(at, c, true, service, check);
@@ -270,34 +270,34 @@ static int service_add(struct reader *at, const struct ipvs_config *c, uint16_t 
  * Adds the virtual services that the parameters describe to reader->lb_config. Returns 0, -ENOMEM, or
  * -EINVAL with the fault naming the parameter.
  */
-static int parameters_read(struct reader *reader, const struct ipvs_config *c)
+static int services_from_params(struct reader *reader, const struct ipvs_config *c)
 {
 	struct ipvs_service kernel = {.servers = NULL};
 	const char *ports = c->port;
 	struct check check;
 	int r = service_from_params(reader, c, &kernel);
 
-	reader->parameter = "check";
+	reader->param_name = "check";
 	if (!r)
 		r = check_from_params(reader, c, &check);
 	if (!r && !ports)
-		r = service_add(reader, c, 0, &kernel, &check);
+		r = add_service_for_port(reader, c, 0, &kernel, &check);
 	while (!r && ports && *ports) {
 		size_t length = strcspn(ports, ", ");
 		uint16_t port = 0;
 		char name[32];
 
-		reader->parameter = "port";
+		reader->param_name = "port";
 		if (length >= sizeof(name))
 			return reader_error(reader, "invalid port '%.40s'", ports);
 		memcpy(name, ports, length);
 		name[length] = '\0';
 		r = length ? reader_parse_port(reader, name, kernel.key.protocol, &port) : 0;
 		if (!r && length)
-			r = service_add(reader, c, port, &kernel, &check);
+			r = add_service_for_port(reader, c, port, &kernel, &check);
 		ports += length + (ports[length] != '\0');
 	}
-	reader->parameter = "realservers";
+	reader->param_name = "realservers";
 	return r;
 }
 
@@ -310,20 +310,21 @@ static int parse_nodes(const struct reader *at, const char *text)
 		const size_t length = strcspn(text, ", \n");
 		const char *equals = memchr(text, '=', length);
 		struct lb_config *lb_config = at->lb_config;
-		struct lb_node node;
+		struct server_node_mapping node;
 		const char *address;
 
 		if (!equals)
 			return reader_error(at, "invalid entry '%.*s': expected ADDRESS=NODE",
 					    length < 60 ? (int)length : 60, text);
 		address = pool_strndup(lb_config, text, (size_t)(equals - text));
-		node.name =
+		node.node_name =
 			pool_strndup(lb_config, equals + 1, length - (size_t)(equals + 1 - text));
-		if (!address || !node.name)
+		if (!address || !node.node_name)
 			return -ENOMEM;
-		if (reader_parse_address(at, address, &node.address))
+		if (reader_parse_address(at, address, &node.server_address))
 			return -EINVAL;
-		if (!POOL_PUSH(lb_config, lb_config->nodes, lb_config->node_count, node))
+		if (!POOL_PUSH(lb_config, lb_config->node_mappings, lb_config->node_mapping_count,
+			       node))
 			return -ENOMEM;
 		text += length;
 	}
@@ -336,16 +337,16 @@ static int apply_common_params(const struct ipvs_config *config, struct reader *
 	struct lb_config *lb_config = at->lb_config;
 	int r;
 
-	lb_config->ignores_membership = !config->membership;
-	lb_config->ignores_quorum = config->no_quorum != 0;
+	lb_config->ignores_node_loss = !config->membership;
+	lb_config->ignores_cluster_quorum = config->no_quorum != 0;
 	lb_config->has_expire_quiescent_template = config->expire_quiescent_template != PARAM_UNSET;
-	lb_config->drain_limit = config->drain_limit / 1000;
+	lb_config->drain_timeout_s = config->drain_limit / 1000;
 	for (size_t i = 0; i < lb_config->service_count; i++)
 		lb_config->services[i].omega |= config->omega;
 	at->file = NULL;
-	at->parameter = "nodes";
+	at->param_name = "nodes";
 	r = parse_nodes(at, config->nodes);
-	at->parameter = "notify";
+	at->param_name = "notify";
 	if (!r && config->notify)
 		r = reader_parse_command(at, config->notify, &lb_config->notify_command);
 	return r;
@@ -358,13 +359,13 @@ int configuration_read(const struct ipvs_config *config, struct lb_config *ret_l
 	int r;
 
 	*ret_lb_config = LB_CONFIG_INIT;
-	if (config->file) {
-		r = source_read_file(config->file, ret_lb_config, fault);
+	if (config->config_file) {
+		r = lb_config_read_file(config->config_file, ret_lb_config, fault);
 		if (r)
 			fault_prefix(fault, "config: ");
 		ret_lb_config->autoreload |= config->autoreload;
 	} else {
-		r = parameters_read(&reader, config);
+		r = services_from_params(&reader, config);
 		if (!r)
 			r = reader_finish(&reader);
 	}

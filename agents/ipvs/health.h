@@ -18,26 +18,26 @@ struct fault;
 struct health_facts {
 	enum daemon_ctl_state daemon_state;
 	/* why the daemon does not answer; after a restart, why it did not answer before */
-	const char *daemon_reason;
-	const char *restart_failure;	 /* from this monitor, or NULL */
-	bool daemon_restarted;		 /* this monitor has restarted the daemon */
-	long long seconds_since_restart; /* or HEALTH_NEVER_RESTARTED */
+	const char *daemon_down_reason;
+	const char *daemon_restart_error; /* from this monitor, or NULL */
+	bool daemon_restarted;		  /* this monitor has restarted the daemon */
+	long long seconds_since_restart;  /* or HEALTH_NEVER_RESTARTED */
 	size_t services_in_kernel; /* number of this resource's virtual services in the kernel */
-	size_t difference_count;
-	const char *first_difference; /* between the kernel's table and the desired one */
+	size_t table_diff_count;
+	const char *first_table_diff; /* between the kernel's table and the desired one */
 	bool table_repaired;	      /* the daemon has corrected the differences */
-	bool repair_failed;
-	const char *sync_problem;    /* why connection sync is not as configured, or NULL */
-	bool sync_restarted;	     /* this monitor has restarted the sync daemon */
-	const char *sync_failure;    /* or NULL */
-	const char *setting_problem; /* which sysctl or timeout differs, or NULL */
-	bool setting_restored;	     /* this monitor has restored that sysctl or timeout */
+	bool table_repair_failed;
+	const char *sync_problem;	 /* why connection sync is not as configured, or NULL */
+	bool sync_restarted;		 /* this monitor has restarted the sync daemon */
+	const char *sync_restart_error;	 /* or NULL */
+	const char *kernel_setting_diff; /* which sysctl or timeout differs, or NULL */
+	bool setting_restored;		 /* this monitor has restored that sysctl or timeout */
 	/* a virtual service that has no usable real server or fallback, or NULL */
 	const char *down_service;
 	/* a service that still has healthy servers, but less weight than its `quorum`; or NULL */
 	const char *service_below_quorum;
 	const char *service_on_fallback;  /* a service that uses its fallback servers, or NULL */
-	const char *quorum_loss;	  /* of cluster quorum, or NULL */
+	const char *quorum_loss_reason;	  /* of cluster quorum, or NULL */
 	const char *unresponsive_service; /* a service that failed the test request, or NULL */
 	const char *unresolved_name;	  /* a real server name that does not resolve, or NULL */
 	const char *certificate_error;	  /* why the client certificate is unusable, or NULL */

@@ -44,32 +44,32 @@
  */
 #define IPVS_SCORE_ACTIVE 10
 #define IPVS_SCORE_STANDBY 5
-#define IPVS_SCORE_BONUS 100000
+#define IPVS_SCORE_PREFERRED_BONUS 100000
 
 /* Run record key: when a monitor last restarted the daemon, in seconds of CLOCK_MONOTONIC. */
-#define IPVS_KEY_RESTARTED_AT "revived"
+#define RECORD_KEY_RESTARTED_AT "revived"
 
 struct ipvs_paths {
 	struct daemon_ctl daemon_ctl;
 	char path_prefix[IPVS_PATH_MAX]; /* the run record's path without its suffix */
-	char table_file[IPVS_PATH_MAX];
+	char owned_services_file[IPVS_PATH_MAX];
 };
 
 /* The repairs made by this monitor. They are reported even though their cause is gone. */
 struct ipvs_repairs {
 	bool repair_attempted, daemon_restarted, table_repaired, sync_restarted;
-	size_t difference_count;
-	char first_difference[IPVS_CHANGE_TEXT_MAX], sync_problem[IPVS_CHANGE_TEXT_MAX];
-	struct fault daemon_failure, sync_failure;
-	struct fault setting_problem; /* describes the sysctl or timeout that differed */
+	size_t table_diff_count;
+	char first_table_diff[IPVS_CHANGE_TEXT_MAX], sync_problem[IPVS_CHANGE_TEXT_MAX];
+	struct fault daemon_restart_error, sync_restart_error;
+	struct fault kernel_setting_diff; /* describes the sysctl or timeout that differed */
 };
 
 /* What a monitor has observed: the input for health_decide(), and the buffers for its strings. */
 struct ipvs_observation {
 	struct health_facts facts;
-	char first_difference[IPVS_CHANGE_TEXT_MAX], sync_problem[IPVS_CHANGE_TEXT_MAX];
-	struct fault daemon_fault, setting_problem;
-	struct buf monitor_reply, unresponsive_service;
+	char first_table_diff[IPVS_CHANGE_TEXT_MAX], sync_problem[IPVS_CHANGE_TEXT_MAX];
+	struct fault daemon_fault, kernel_setting_diff;
+	struct buf daemon_reply, unresponsive_service;
 	struct ipvs_repairs repairs;
 };
 
@@ -77,7 +77,7 @@ static void ipvs_release_observation(void *observation)
 {
 	struct ipvs_observation *findings = observation;
 
-	buf_release(&findings->monitor_reply);
+	buf_release(&findings->daemon_reply);
 	buf_release(&findings->unresponsive_service);
 }
 
@@ -91,8 +91,8 @@ static int ipvs_make_paths(struct call *call, struct ipvs_paths *ret_paths)
 	suffix = strrchr(ret_paths->path_prefix, '.');
 	if (suffix)
 		*suffix = '\0';
-	(void)snprintf(ret_paths->table_file, sizeof(ret_paths->table_file), "%.590s.table",
-		       ret_paths->path_prefix);
+	(void)snprintf(ret_paths->owned_services_file, sizeof(ret_paths->owned_services_file),
+		       "%.590s.table", ret_paths->path_prefix);
 	r = daemon_ctl_init(&ret_paths->daemon_ctl, ret_paths->path_prefix);
 	return fault_errno(&call->fault, r, "cannot use %s for the daemon's files",
 			   ret_paths->path_prefix);
@@ -111,13 +111,13 @@ static int ipvs_plan_removal(struct call *call, struct ipvs *ipvs, const struct 
 	AUTO_IPVS_TABLE struct ipvs_table owned = IPVS_TABLE_INIT;
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
-	int r = claims_read_services(path, &IPVS_TABLE_INIT, &foreign, &call->fault);
+	int r = claims_read_other_services(path, &IPVS_TABLE_INIT, &foreign, &call->fault);
 
 	/*
 	 * Read both the daemon's file and the configuration, so that all services are found even if
 	 * one of the two is damaged.
 	 */
-	if (ipvs_load(path, &listed) == -EINVAL)
+	if (ipvs_table_load(path, &listed) == -EINVAL)
 		log_line(
 			&call->log, LOG_WARNING,
 			"the list of this resource's virtual services in %s is damaged; using the configuration to find them",
@@ -138,14 +138,14 @@ static int ipvs_plan_removal(struct call *call, struct ipvs *ipvs, const struct 
 /* Monitor -------------------------------------------------------------------------------------- */
 
 /* Reads the daemon's answer to "monitor" (ipvs/director/director.h). */
-static int ipvs_query_servers(struct call *call, const struct ipvs_paths *paths,
-			      struct health_facts *facts, struct buf *answer)
+static int ipvs_query_health(struct call *call, const struct ipvs_paths *paths,
+			     struct health_facts *facts, struct buf *answer)
 {
 	char *line, *next;
 	int r;
 
 	buf_clear(answer);
-	r = control_query(paths->daemon_ctl.socket, "monitor", &call->deadline, answer,
+	r = control_query(paths->daemon_ctl.socket_path, "monitor", &call->deadline, answer,
 			  &call->fault);
 	next = answer->data;
 	while (!r && (line = strsep(&next, "\n"))) {
@@ -157,7 +157,7 @@ static int ipvs_query_servers(struct call *call, const struct ipvs_paths *paths,
 		else if (!strncmp(line, "fallback ", 9))
 			facts->service_on_fallback = line + 9;
 		else if (!strncmp(line, "cut ", 4))
-			facts->quorum_loss = line + 4;
+			facts->quorum_loss_reason = line + 4;
 		else if (!strncmp(line, "nameless ", 9))
 			facts->unresolved_name = line + 9;
 		else if (!strncmp(line, "certificate ", 12))
@@ -175,14 +175,14 @@ static int ipvs_probe_services(struct call *call, const struct ipvs_paths *paths
 			       struct health_facts *facts, struct buf *answer)
 {
 	const struct deadline limit =
-		deadline_within(&call->deadline, deadline_left(&call->deadline) / 2);
+		deadline_capped(&call->deadline, deadline_left(&call->deadline) / 2);
 	struct fault fault = FAULT_INIT;
 	char *line;
 
 	for (int try = 0; try < 2; try++) {
 		AUTO_BUF struct buf reply = BUF_INIT;
-		const int r =
-			control_query(paths->daemon_ctl.socket, "through", &limit, &reply, &fault);
+		const int r = control_query(paths->daemon_ctl.socket_path, "through", &limit,
+					    &reply, &fault);
 
 		/* -EBUSY: the requests of the previous monitor are still unanswered. */
 		if (r == -ETIMEDOUT || r == -EBUSY)
@@ -204,13 +204,14 @@ static int ipvs_probe_services(struct call *call, const struct ipvs_paths *paths
 	return 0;
 }
 
-static int ipvs_query_table(const struct call *call, const struct ipvs_paths *paths,
-			    struct ipvs_table *want, struct fault *fault)
+static int query_desired_table(const struct call *call, const struct ipvs_paths *paths,
+			       struct ipvs_table *want, struct fault *fault)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	int r = control_query(paths->daemon_ctl.socket, "table", &call->deadline, &text, fault);
+	int r = control_query(paths->daemon_ctl.socket_path, "table", &call->deadline, &text,
+			      fault);
 
-	if (!r && (r = ipvs_parse(text.data, want)))
+	if (!r && (r = ipvs_table_parse(text.data, want)))
 		(void)fault_set(fault, FAULT_GENERIC, r,
 				"cannot parse the table that quorate-ipvsd sent");
 	return r;
@@ -223,7 +224,7 @@ static void ipvs_enable_forwarding(struct call *call, const struct ipvs_config *
 	AUTO_IPVS_TABLE struct ipvs_table want = IPVS_TABLE_INIT;
 	struct fault fault = FAULT_INIT;
 
-	if (config->ip_forward > 0 && (ipvs_query_table(call, paths, &want, &fault) ||
+	if (config->ip_forward > 0 && (query_desired_table(call, paths, &want, &fault) ||
 				       forwarding_enable(&want, &call->deadline, &fault)))
 		log_line(&call->log, LOG_WARNING,
 			 "cannot enable forwarding for the NAT real servers: %s", fault.reason);
@@ -234,7 +235,8 @@ static bool ipvs_repair_table(const struct call *call, const struct ipvs_paths *
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
 
-	return !control_query(paths->daemon_ctl.socket, "repair", &call->deadline, &answer, NULL);
+	return !control_query(paths->daemon_ctl.socket_path, "repair", &call->deadline, &answer,
+			      NULL);
 }
 
 static int ipvs_observe_running(struct call *call, const void *config, struct ipvs *ipvs,
@@ -243,7 +245,7 @@ static int ipvs_observe_running(struct call *call, const void *config, struct ip
 	AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT, want = IPVS_TABLE_INIT;
 	AUTO_IPVS_CHANGES struct ipvs_changes changes = IPVS_CHANGES_INIT;
 	struct health_facts *facts = &findings->facts;
-	int r = ipvs_query_servers(call, paths, facts, &findings->monitor_reply);
+	int r = ipvs_query_health(call, paths, facts, &findings->daemon_reply);
 
 	/*
 	 * Skip the comparison during reload-agent, which applies the new configuration to the
@@ -251,25 +253,25 @@ static int ipvs_observe_running(struct call *call, const void *config, struct ip
 	 */
 	if (r || !strcmp(call->action, "reload-agent"))
 		return r;
-	r = ipvs_query_table(call, paths, &want, &call->fault);
+	r = query_desired_table(call, paths, &want, &call->fault);
 	if (!r)
 		r = ipvs_dump(ipvs, &call->fault, &have);
 	if (!r)
 		r = ipvs_difference(&have, &want, NULL, &changes);
-	facts->difference_count = changes.count;
+	facts->table_diff_count = changes.count;
 	if (changes.count)
-		facts->first_difference =
-			ipvs_change_text(&changes.items[0], findings->first_difference);
+		facts->first_table_diff =
+			ipvs_change_text(&changes.items[0], findings->first_table_diff);
 	if (!r)
 		r = shared_state_check(call, ipvs, config, findings->sync_problem,
-				       &findings->setting_problem);
+				       &findings->kernel_setting_diff);
 	if (r)
 		return r;
 	/* This takes precedence over a conflict between resources, which may last. */
-	forwarding_check(&want, &call->deadline, &findings->setting_problem);
+	forwarding_check(&want, &call->deadline, &findings->kernel_setting_diff);
 	facts->sync_problem = findings->sync_problem[0] ? findings->sync_problem : NULL;
-	facts->setting_problem = findings->setting_problem.kind ? findings->setting_problem.reason :
-								  NULL;
+	facts->kernel_setting_diff =
+		findings->kernel_setting_diff.kind ? findings->kernel_setting_diff.reason : NULL;
 	/*
 	 * If a repair is pending, postpone the test requests: they could fail because of the
 	 * problem that is about to be repaired. A service without servers is reported anyway.
@@ -284,22 +286,23 @@ static int ipvs_observe_running(struct call *call, const void *config, struct ip
 static void add_repairs_to_facts(struct health_facts *facts, const struct ipvs_repairs *repairs)
 {
 	facts->daemon_restarted = repairs->daemon_restarted;
-	if (repairs->daemon_failure.kind)
-		facts->restart_failure = repairs->daemon_failure.reason;
-	if (repairs->difference_count) {
-		facts->difference_count = repairs->difference_count;
-		facts->first_difference = repairs->first_difference;
+	if (repairs->daemon_restart_error.kind)
+		facts->daemon_restart_error = repairs->daemon_restart_error.reason;
+	if (repairs->table_diff_count) {
+		facts->table_diff_count = repairs->table_diff_count;
+		facts->first_table_diff = repairs->first_table_diff;
 		facts->table_repaired = repairs->table_repaired;
-		facts->repair_failed = !repairs->table_repaired;
+		facts->table_repair_failed = !repairs->table_repaired;
 	}
-	if (repairs->setting_problem.kind && !facts->setting_problem) {
-		facts->setting_problem = repairs->setting_problem.reason;
+	if (repairs->kernel_setting_diff.kind && !facts->kernel_setting_diff) {
+		facts->kernel_setting_diff = repairs->kernel_setting_diff.reason;
 		facts->setting_restored = true;
 	}
 	if (repairs->sync_problem[0]) {
 		facts->sync_problem = repairs->sync_problem;
 		facts->sync_restarted = repairs->sync_restarted;
-		facts->sync_failure = repairs->sync_restarted ? NULL : repairs->sync_failure.reason;
+		facts->sync_restart_error =
+			repairs->sync_restarted ? NULL : repairs->sync_restart_error.reason;
 	}
 }
 
@@ -317,7 +320,7 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 				    16 :
 				    4;
 	const struct deadline timeout =
-		deadline_within(&call->deadline, deadline_left(&call->deadline) / divisor);
+		deadline_capped(&call->deadline, deadline_left(&call->deadline) / divisor);
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 	long long restarted_at;
 	struct fault fault = FAULT_INIT;
@@ -330,12 +333,12 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 	findings->sync_problem[0] = '\0';
 	*facts = (struct health_facts){.daemon_state =
 					       daemon_ctl_ping(&paths.daemon_ctl, &timeout, &fault),
-				       .daemon_reason = findings->daemon_fault.reason,
+				       .daemon_down_reason = findings->daemon_fault.reason,
 				       .seconds_since_restart = HEALTH_NEVER_RESTARTED,
 				       .is_probe_action = call->probe,
 				       .was_started = record_get(&call->run_record, "role"),
-				       .role_is_active = shared_state_is_active(call)};
-	if (!record_get_number(&call->run_record, IPVS_KEY_RESTARTED_AT, 0, now, &restarted_at))
+				       .role_is_active = recorded_role_is_active(call)};
+	if (!record_get_number(&call->run_record, RECORD_KEY_RESTARTED_AT, 0, now, &restarted_at))
 		facts->seconds_since_restart = now - restarted_at;
 	if (!findings->daemon_fault.kind)
 		findings->daemon_fault = fault;
@@ -349,7 +352,8 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 		AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT;
 		AUTO_IPVS_CHANGES struct ipvs_changes removals = IPVS_CHANGES_INIT;
 
-		r = ipvs_plan_removal(call, &ipvs, config, paths.table_file, &have, &removals);
+		r = ipvs_plan_removal(call, &ipvs, config, paths.owned_services_file, &have,
+				      &removals);
 		facts->services_in_kernel = removals.count;
 	} else if (!r) {
 		r = ipvs_observe_running(call, config, &ipvs, &paths, findings);
@@ -371,16 +375,16 @@ static struct role_decision ipvs_decide(const void *config, const void *observat
 static int ipvs_promotion_score(struct call *call, const void *config, enum role_state state)
 {
 	const struct deadline limit =
-		deadline_within(&call->deadline, deadline_left(&call->deadline) / 4);
+		deadline_capped(&call->deadline, deadline_left(&call->deadline) / 4);
 	const int score = state == ROLE_ACTIVE || state == ROLE_DEGRADED ? IPVS_SCORE_ACTIVE :
 									   IPVS_SCORE_STANDBY;
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct ipvs_paths paths;
 
 	if (state == ROLE_FAILED || ipvs_make_paths(call, &paths) ||
-	    control_query(paths.daemon_ctl.socket, "preferred", &limit, &answer, NULL))
+	    control_query(paths.daemon_ctl.socket_path, "preferred", &limit, &answer, NULL))
 		return score;
-	return strcmp(answer.data, "yes") ? score : score + IPVS_SCORE_BONUS;
+	return strcmp(answer.data, "yes") ? score : score + IPVS_SCORE_PREFERRED_BONUS;
 }
 
 /* Restarts the daemon and observes again: the table can only be checked while the daemon answers. */
@@ -392,11 +396,11 @@ static int ipvs_restart_daemon(struct call *call, const void *config,
 
 	if (daemon_ctl_start(&paths->daemon_ctl, IPVS_DAEMON, paths->path_prefix, &call->deadline,
 			     &fault)) {
-		findings->repairs.daemon_failure = fault;
+		findings->repairs.daemon_restart_error = fault;
 		return 0;
 	}
 	(void)snprintf(now, sizeof(now), "%lld", clock_sec(CLOCK_MONOTONIC));
-	call_store_in_record(call, IPVS_KEY_RESTARTED_AT, now);
+	call_store_in_record(call, RECORD_KEY_RESTARTED_AT, now);
 	log_line(&call->log, LOG_WARNING, "%s; restarted it", findings->daemon_fault.reason);
 	findings->repairs.daemon_restarted = true;
 	return ipvs_observe(call, config, findings);
@@ -413,7 +417,7 @@ static int ipvs_repair_shared_state(struct call *call, const void *config,
 	const int r = ipvs_open(&ipvs, &call->deadline, &call->fault);
 
 	if (!r && health_should_restore_setting(&findings->facts)) {
-		repairs->setting_problem = findings->setting_problem;
+		repairs->kernel_setting_diff = findings->kernel_setting_diff;
 		if (shared_state_restore(call, &ipvs, config, &fault))
 			log_line(&call->log, LOG_WARNING, "%s", fault.reason);
 		ipvs_enable_forwarding(call, config, paths);
@@ -422,7 +426,7 @@ static int ipvs_repair_shared_state(struct call *call, const void *config,
 		return r;
 	memcpy(repairs->sync_problem, findings->sync_problem, sizeof(repairs->sync_problem));
 	repairs->sync_restarted =
-		!shared_state_update_sync(call, &ipvs, config, false, &repairs->sync_failure);
+		!shared_state_update_sync(call, &ipvs, config, false, &repairs->sync_restart_error);
 	return 0;
 }
 
@@ -440,10 +444,10 @@ static int ipvs_reconcile(struct call *call, const void *config, void *observati
 
 	if (!r && health_should_restart_daemon(facts))
 		r = ipvs_restart_daemon(call, config, &paths, findings);
-	if (!r && facts->difference_count) {
-		repairs->difference_count = facts->difference_count;
-		memcpy(repairs->first_difference, findings->first_difference,
-		       sizeof(repairs->first_difference));
+	if (!r && facts->table_diff_count) {
+		repairs->table_diff_count = facts->table_diff_count;
+		memcpy(repairs->first_table_diff, findings->first_table_diff,
+		       sizeof(repairs->first_table_diff));
 		repairs->table_repaired = ipvs_repair_table(call, &paths);
 	}
 	if (!r && (health_should_restart_sync(facts) || health_should_restore_setting(facts)))
@@ -525,9 +529,9 @@ static int ipvs_reload(struct call *call, const void *config, enum role_state st
 	int r = ipvs_make_paths(call, &paths);
 
 	if (!r)
-		r = control_query(paths.daemon_ctl.socket, "reload", &call->deadline, &answer,
+		r = control_query(paths.daemon_ctl.socket_path, "reload", &call->deadline, &answer,
 				  &call->fault);
-	return r ? r : ipvs_set_role(call, config, shared_state_is_active(call));
+	return r ? r : ipvs_set_role(call, config, recorded_role_is_active(call));
 }
 
 /*
@@ -539,25 +543,25 @@ static int ipvs_clean_up_kernel(struct call *call, struct ipvs *ipvs,
 				const struct ipvs_config *config, const struct ipvs_paths *paths)
 {
 	const struct deadline timeout =
-		deadline_within(&call->deadline, deadline_left(&call->deadline) / 2);
+		deadline_capped(&call->deadline, deadline_left(&call->deadline) / 2);
 	struct fault fault = FAULT_INIT;
 	AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT;
 	AUTO_IPVS_CHANGES struct ipvs_changes removals = IPVS_CHANGES_INIT;
 	AUTO_CLOSE int lock = -1;
 	int r;
 
-	if (claims_lock(paths->table_file, &timeout, &lock, &fault))
+	if (claims_lock(paths->owned_services_file, &timeout, &lock, &fault))
 		log_line(
 			&call->log, LOG_WARNING,
 			"removing the virtual services without the lock that ipvs resources share: %s",
 			fault.reason);
-	r = ipvs_plan_removal(call, ipvs, config, paths->table_file, &have, &removals);
+	r = ipvs_plan_removal(call, ipvs, config, paths->owned_services_file, &have, &removals);
 	if (!r)
 		r = ipvs_apply(ipvs, &removals, &call->fault);
 	if (!r)
 		r = shared_state_release(call, ipvs, config);
 	if (!r)
-		file_remove(paths->table_file);
+		file_remove(paths->owned_services_file);
 	return r;
 }
 
@@ -575,7 +579,7 @@ static int ipvs_halt(struct call *call, const void *config)
 	r = ipvs_open(&ipvs, &call->deadline, &call->fault);
 	if (r == -ENOENT) {
 		call->fault = fault;
-		file_remove(paths.table_file);
+		file_remove(paths.owned_services_file);
 		return 0;
 	}
 	return r ? r : ipvs_clean_up_kernel(call, &ipvs, config, &paths);
@@ -603,7 +607,7 @@ static int ipvs_check_sync_interface(struct call *call, const struct ipvs_config
  * Returns whether the server has a client certificate, and warns about its unreadable files. These
  * only degrade the resource. The daemon also checks the files' contents.
  */
-static bool ipvs_check_certificate(struct call *call, const struct lb_server *server)
+static bool warn_if_cert_unreadable(struct call *call, const struct lb_server *server)
 {
 	for (size_t n = 0; n < server->check_count; n++) {
 		const struct check *check = server->checks[n];
@@ -631,16 +635,16 @@ static int ipvs_check_config(struct call *call, const struct ipvs_config *config
 		log_line(&call->log, LOG_INFO, "%s", lb_config.warnings[i]);
 	for (size_t i = 0; !r && i < lb_config.service_count; i++)
 		for (size_t n = 0; n < lb_config.services[i].server_count; n++)
-			if (ipvs_check_certificate(call, &lb_config.services[i].servers[n]))
+			if (warn_if_cert_unreadable(call, &lb_config.services[i].servers[n]))
 				return 0; /* all checks share one SSL block */
 	return r;
 }
 
-static int ipvs_check_files(struct call *call, const void *config)
+static int ipvs_check_config_file(struct call *call, const void *config)
 {
 	const struct ipvs_config *c = config;
 
-	return c->file ? ipvs_check_config(call, c) : 0;
+	return c->config_file ? ipvs_check_config(call, c) : 0;
 }
 
 static int ipvs_check_host(struct call *call, const void *config)
@@ -665,12 +669,12 @@ static int ipvs_check_prerequisites(struct call *call, const void *config)
 	struct ipvs_paths paths;
 	const char *const argv[] = {program, "check", paths.path_prefix, NULL};
 	int status = 0,
-	    r = ipvs_require_quorum(call, call->started_config ? call->started_config : config);
+	    r = ipvs_require_quorum(call, call->config_at_start ? call->config_at_start : config);
 
 	/* A started instance needs only quorum, and its parameters may be newer than `config`. */
-	if (r || call->started_config)
+	if (r || call->config_at_start)
 		return r;
-	r = params_check_secrets(call->agent, config, &call->fault);
+	r = params_check_secret_files(call->agent, config, &call->fault);
 	if (!r)
 		r = ipvs_open(&ipvs, &call->deadline, &call->fault);
 	if (!r)
@@ -682,7 +686,7 @@ static int ipvs_check_prerequisites(struct call *call, const void *config)
 	return !r && status ? -EINVAL : r;
 }
 
-static const struct role_ops ipvs_role = {
+static const struct role_ops ipvs_role_ops = {
 	.observation_size = sizeof(struct ipvs_observation),
 	.release_observation = ipvs_release_observation,
 	.observe = ipvs_observe,
@@ -731,8 +735,8 @@ const struct agent agent = {
 	.params = ipvs_params,
 	.actions = ipvs_actions,
 	.config_size = sizeof(struct ipvs_config),
-	.role_ops = &ipvs_role,
+	.role_ops = &ipvs_role_ops,
 	.check_config = ipvs_validate_params,
-	.check_files = ipvs_check_files,
+	.check_config_files = ipvs_check_config_file,
 	.check_host = ipvs_check_host,
 };

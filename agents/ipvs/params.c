@@ -14,7 +14,7 @@ static const char *const protocols[] = {"tcp", "udp", "sctp", NULL};
 static const char *const families[] = {"ipv4", "ipv6", NULL};
 static const char *const balance_modes[] = {"weight", "bytraffic", NULL};
 static const char *const no_quorum_actions[] = {"withdraw", "ignore", NULL};
-static const char *const read_only[] = {"any", "yes", "no", NULL};
+static const char *const read_only_choices[] = {"any", "yes", "no", NULL};
 
 /* A parameter that is named after its member of struct ipvs_config. */
 #define MEMBER_PARAM(kind, member, default_, brief_, text_, ...)                                   \
@@ -58,7 +58,7 @@ const struct param ipvs_params[] = {
 		.choices = families),
 	{
 		.name = "config",
-		CONFIG_FIELD(PARAM_PATH, file),
+		CONFIG_FIELD(PARAM_PATH, config_file),
 		.unique_group = "service",
 		.brief = "keepalived or ldirectord configuration file",
 		.help = "Path of an unmodified keepalived.conf or ldirectord.cf. Its virtual services "
@@ -197,7 +197,7 @@ const struct param ipvs_params[] = {
 	BOOLEAN_PARAM(check_lag_weight, "false", "reduce the weight as replication lag grows",
 		      "Scales a real server's weight from its full value at no lag down to 1 at "
 		      "check_lag."),
-	CHOICE_PARAM(check_read_only, "any", read_only, "required value of read_only",
+	CHOICE_PARAM(check_read_only, "any", read_only_choices, "required value of read_only",
 		     "A mysql check fails unless read_only has this value. Use no to select the "
 		     "primary, and yes to select replicas."),
 	TEXT_PARAM(check_command, NULL, "external health check program",
@@ -294,7 +294,8 @@ const struct param ipvs_params[] = {
 /* Returns why the parameters do not describe one kind of service, or NULL. */
 static const char *service_params_error(const struct ipvs_config *c)
 {
-	const int selectors = (c->vip.family != 0) + (c->fwmark != PARAM_UNSET) + (c->file != NULL);
+	const int selectors =
+		(c->vip.family != 0) + (c->fwmark != PARAM_UNSET) + (c->config_file != NULL);
 
 	if (selectors != 1)
 		return selectors ? "only one of vip, fwmark and config can be set" :
@@ -303,11 +304,11 @@ static const char *service_params_error(const struct ipvs_config *c)
 		return "port is required with vip";
 	if (c->fwmark != PARAM_UNSET && c->port)
 		return "port cannot be combined with fwmark";
-	if (c->file && c->realservers)
+	if (c->config_file && c->realservers)
 		return "realservers cannot be combined with config";
-	if (!c->file && !c->realservers && !c->fallback)
+	if (!c->config_file && !c->realservers && !c->fallback)
 		return "realservers is required";
-	return c->autoreload && !c->file ? "autoreload requires config" : NULL;
+	return c->autoreload && !c->config_file ? "autoreload requires config" : NULL;
 }
 
 int ipvs_validate_params(const void *config, struct fault *fault)
@@ -343,5 +344,5 @@ int ipvs_validate_params(const void *config, struct fault *fault)
 			c->sync_interface);
 	/* Configuration and password files are not read: this may run on a host that lacks them. */
 	without_files.check_password_file = NULL;
-	return c->file ? 0 : configuration_read(&without_files, &lb_config, fault);
+	return c->config_file ? 0 : configuration_read(&without_files, &lb_config, fault);
 }

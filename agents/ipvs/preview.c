@@ -36,7 +36,7 @@ static void ipvsadm_print_flags(const struct ipvs_service *service, struct buf *
 {
 	static const struct {
 		uint32_t flag;
-		const char *name, *hash;
+		const char *name, *name_for_sh_mh;
 	} flags[] = {
 		{IP_VS_SVC_F_SCHED1, "flag-1", "fallback"},
 		{IP_VS_SVC_F_SCHED2, "flag-2", "port"},
@@ -48,8 +48,8 @@ static void ipvsadm_print_flags(const struct ipvs_service *service, struct buf *
 	for (size_t i = 0; i < ARRAY_SIZE(flags); i++) {
 		if (!(service->flags & flags[i].flag))
 			continue;
-		if (hashes && flags[i].hash)
-			buf_addf(text, "%s%s-%s", before, scheduler, flags[i].hash);
+		if (hashes && flags[i].name_for_sh_mh)
+			buf_addf(text, "%s%s-%s", before, scheduler, flags[i].name_for_sh_mh);
 		else
 			buf_addf(text, "%s%s", before, flags[i].name);
 		before = ",";
@@ -62,13 +62,13 @@ void ipvsadm_print_service(const struct ipvs_service *service, struct buf *text)
 	ipvsadm_print_service_key(&service->key, text);
 	buf_addf(text, " -s %s", service->scheduler);
 	if (service->flags & IP_VS_SVC_F_PERSISTENT) {
-		const struct in_addr mask = {.s_addr = htonl(~service->host_mask)};
+		const struct in_addr mask = {.s_addr = htonl(~service->client_host_mask)};
 		char name[INET_ADDRSTRLEN];
 
-		buf_addf(text, " -p %u", service->persistence);
-		if (service->host_mask && service->key.family == AF_INET6)
-			buf_addf(text, " -M %u", 128 - service->host_mask);
-		else if (service->host_mask)
+		buf_addf(text, " -p %u", service->persistence_s);
+		if (service->client_host_mask && service->key.family == AF_INET6)
+			buf_addf(text, " -M %u", 128 - service->client_host_mask);
+		else if (service->client_host_mask)
 			buf_addf(text, " -M %s", inet_ntop(AF_INET, &mask, name, sizeof(name)));
 		if (service->persistence_engine[0])
 			buf_addf(text, " --pe %s", service->persistence_engine);
@@ -167,13 +167,14 @@ static bool line_ends_with(const char *line, const char *name)
  * Returns whether the status line ends with the server's host name. If so, stores the resolved
  * address from that line in `server`.
  */
-static bool status_resolve_name(const char *line, const char *address, struct lb_server *server)
+static bool status_read_resolved_address(const char *line, const char *address,
+					 struct lb_server *server)
 {
 	struct inet found;
 	const char *colon = strrchr(address, ':');
 	const bool ipv6 = address[0] == '[';
 
-	if (!server->name || !line_ends_with(line, server->name) || !colon)
+	if (!server->host_name || !line_ends_with(line, server->host_name) || !colon)
 		return false;
 	if (!ipvs_parse_address(address + ipv6, (size_t)(colon - address - 2L * ipv6), &found) ||
 	    found.family != server->ipvs.address.family)
@@ -195,7 +196,7 @@ static void status_read_server(const char *service, struct lb_server *server,
 		if (sscanf(line, " %*c %79s %15s", address, state) != 2)
 			continue;
 		if (strcmp(address, ipvs_server_text(&server->ipvs, text)) &&
-		    !status_resolve_name(line, address, server))
+		    !status_read_resolved_address(line, address, server))
 			continue;
 		available->alive = !strcmp(state, "alive");
 		available->omit_from_table = !strcmp(state, "maint");
@@ -214,8 +215,8 @@ static void status_read_server(const char *service, struct lb_server *server,
  * does not know get the state from assumed_availability(). Servers configured by name get the address
  * that the daemon has resolved.
  */
-static void status_read(const char *status, struct lb_config *lb_config,
-			struct availability *available, bool *quorum)
+static void parse_daemon_status(const char *status, struct lb_config *lb_config,
+				struct availability *available, bool *quorum)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		struct lb_service *s = &lb_config->services[i];
@@ -240,7 +241,7 @@ static void preview_print_check(const struct check *check, const struct lb_serve
 
 	buf_addf(text, "# check %s %s %u every %lld within %lld fall %d\n",
 		 check_kind_name(check->kind, check->tls),
-		 server->unresolved && !check->address.family ? server->name :
+		 server->unresolved && !check->address.family ? server->host_name :
 								inet_host_text(address, host),
 		 check->port ? check->port : server->ipvs.port, check->interval, check->timeout,
 		 check->fall);
@@ -262,7 +263,7 @@ static bool preview_print_servers(const struct lb_service *service, const struct
 		if (!wanted_server_entry(&server, &available, &entry))
 			continue;
 		ipvsadm_print_server(&service->ipvs.key, &entry,
-				     servers[i].unresolved ? server.name : NULL, text);
+				     servers[i].unresolved ? server.host_name : NULL, text);
 		buf_adds(text, "\n");
 		for (size_t n = 0; checks && n < server.check_count; n++)
 			preview_print_check(server.checks[n], &servers[i], text);
@@ -312,8 +313,9 @@ static void preview_print_change(const struct ipvs_change *change, const struct 
 	for (size_t i = 0; command == IPVS_CMD_DEL_SERVICE && i < old->server_count; i++)
 		preview_print_line(old, &old->servers[i], "-", text);
 	if (command == IPVS_CMD_SET_DEST || command == IPVS_CMD_DEL_DEST)
-		preview_print_line(old, ipvs_service_find(old, &server->address, server->port), "-",
-				   text);
+		preview_print_line(old,
+				   ipvs_service_find_server(old, &server->address, server->port),
+				   "-", text);
 	if (command != IPVS_CMD_DEL_SERVICE && command != IPVS_CMD_DEL_DEST)
 		preview_print_line(change->service, server, "+", text);
 }
@@ -333,7 +335,7 @@ static void omit_failed_servers(const struct lb_config *lb_config, const struct 
 
 			available[s->id].omit_from_table |=
 				!available[s->id].alive &&
-				!ipvs_service_find(entry, &s->ipvs.address, s->ipvs.port);
+				!ipvs_service_find_server(entry, &s->ipvs.address, s->ipvs.port);
 		}
 	}
 }
@@ -350,7 +352,7 @@ int preview_difference(struct lb_config *lb_config, const struct ipvs_table *hav
 
 	if (!available || !quorum)
 		return -ENOMEM;
-	status_read(status, lb_config, available, quorum);
+	parse_daemon_status(status, lb_config, available, quorum);
 	omit_failed_servers(lb_config, have, available);
 	r = wanted_table_build(lb_config, available, quorum, &want);
 	if (!r)

@@ -44,7 +44,7 @@ static void print_table_cell(struct buf *text, const char *cell)
 		buf_addf(text, "%s%c", *cell == '|' ? "\\" : "", *cell);
 }
 
-static void print_keyword_row(const struct keyword *keyword, void *data)
+static void print_keyword_row(const struct keyword_doc *keyword, void *data)
 {
 	static const char *const uses[] = {
 		[KEYWORD_SUPPORTED] = "",
@@ -52,7 +52,7 @@ static void print_keyword_row(const struct keyword *keyword, void *data)
 		[KEYWORD_REJECTED] = "refused",
 	};
 	struct keyword_page *keyword_page = data;
-	const char *use = uses[keyword->support], *block = keyword->block;
+	const char *use = uses[keyword->support], *block = keyword->parent_block;
 
 	if (!keyword_page->previous_block != !block ||
 	    (block && strcmp(block, keyword_page->previous_block)))
@@ -94,7 +94,7 @@ static int tool_status_once(const struct command_line *line)
 	struct local_daemon daemon;
 	const int status = lookup_one_daemon(line, line->operands[0], &daemon);
 
-	return status ? status : query_status(line, &daemon);
+	return status ? status : query_print_status(line, &daemon);
 }
 
 static int tool_status(const struct command_line *line)
@@ -108,7 +108,7 @@ static int tool_send_request(const struct command_line *line, const char *resour
 	struct local_daemon daemon;
 	const int status = lookup_one_daemon(line, resource, &daemon);
 
-	return status ? status : query_print(line, &daemon, request, milliseconds);
+	return status ? status : query_and_print(line, &daemon, request, milliseconds);
 }
 
 static int tool_reload(const struct command_line *line)
@@ -159,14 +159,14 @@ static int tool_read_file(const struct command_line *line, struct lb_config *ret
 {
 	const char *path = line->operands[0];
 	struct fault fault = FAULT_INIT;
-	const int r = source_read_file(path, ret_lb_config, &fault);
+	const int r = lb_config_read_file(path, ret_lb_config, &fault);
 
 	tool_print_messages(ret_lb_config->warnings, ret_lb_config->warning_count);
-	tool_print_messages(ret_lb_config->problems, ret_lb_config->problem_count);
-	if (r && ret_lb_config->problem_count)
+	tool_print_messages(ret_lb_config->errors, ret_lb_config->error_count);
+	if (r && ret_lb_config->error_count)
 		return command_fail(line, "configuration file %s is refused: %zu problem%s", path,
-				    ret_lb_config->problem_count,
-				    ret_lb_config->problem_count > 1 ? "s" : "");
+				    ret_lb_config->error_count,
+				    ret_lb_config->error_count > 1 ? "s" : "");
 	return r ? command_fail(line, "%s", fault.kind ? fault.reason : strerror(-r)) : COMMAND_OK;
 }
 
@@ -176,11 +176,12 @@ static int tool_query_daemon(const struct local_daemon *daemon, struct ipvs_tabl
 {
 	const struct deadline deadline = deadline_in(DAEMON_QUERY_TIMEOUT_MS);
 	AUTO_BUF struct buf path = BUF_INIT;
-	int r = control_query(daemon->daemon_ctl.socket, "status", &deadline, status, fault);
+	int r = control_query(daemon->daemon_ctl.socket_path, "status", &deadline, status, fault);
 
 	buf_addf(&path, "%s.table", daemon->path_prefix);
 	return r ? r :
-		   fault_errno(fault, ipvs_load(path.data, ret_owned), "cannot read %s", path.data);
+		   fault_errno(fault, ipvs_table_load(path.data, ret_owned), "cannot read %s",
+			       path.data);
 }
 
 /* Prints what a reload would change in the kernel's table. `daemon` is NULL if none is running. */
@@ -204,7 +205,7 @@ static int tool_print_diff(const struct command_line *line, const struct local_d
 		   command_print(line, &text);
 }
 
-static bool tool_has_directors(const struct command_line *line)
+static bool tool_any_daemon_running(const struct command_line *line)
 {
 	AUTO_DAEMONS struct local_daemons daemons = {NULL, 0};
 
@@ -216,7 +217,7 @@ static int tool_print_table(const struct command_line *line)
 	const bool checks = command_has_option(line, "checks"),
 		   difference = command_has_option(line, "diff");
 	const bool running = command_has_option(line, "resource") ||
-			     (difference && tool_has_directors(line));
+			     (difference && tool_any_daemon_running(line));
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct local_daemon daemon;
@@ -239,7 +240,7 @@ static int tool_print_table(const struct command_line *line)
 static const struct command *const commands[] = {
 	&(const struct command){
 		.name = "status",
-		.operands = "[RESOURCE]",
+		.operand_usage = "[RESOURCE]",
 		.max_operands = 1,
 		.summary = "show virtual services, real servers, connections and health checks",
 		.options = query_status_options,
@@ -248,7 +249,7 @@ static const struct command *const commands[] = {
 	},
 	&(const struct command){
 		.name = "drain",
-		.operands = "SERVER [LIMIT]",
+		.operand_usage = "SERVER [LIMIT]",
 		.min_operands = 1,
 		.max_operands = 2,
 		.summary =
@@ -259,7 +260,7 @@ static const struct command *const commands[] = {
 	},
 	&(const struct command){
 		.name = "maint",
-		.operands = "SERVER",
+		.operand_usage = "SERVER",
 		.min_operands = 1,
 		.max_operands = 1,
 		.summary = "remove a real server immediately",
@@ -268,7 +269,7 @@ static const struct command *const commands[] = {
 	},
 	&(const struct command){
 		.name = "undrain",
-		.operands = "SERVER",
+		.operand_usage = "SERVER",
 		.min_operands = 1,
 		.max_operands = 1,
 		.summary = "return a real server to service after drain or maint",
@@ -277,7 +278,7 @@ static const struct command *const commands[] = {
 	},
 	&(const struct command){
 		.name = "reload",
-		.operands = "[RESOURCE]",
+		.operand_usage = "[RESOURCE]",
 		.max_operands = 1,
 		.summary = "reload the configuration and wait until it is applied",
 		.complete_operand = complete_daemon_names,
@@ -285,7 +286,7 @@ static const struct command *const commands[] = {
 	},
 	&(const struct command){
 		.name = "table",
-		.operands = "FILE",
+		.operand_usage = "FILE",
 		.min_operands = 1,
 		.max_operands = 1,
 		.summary = "print the IPVS table for a keepalived or ldirectord file",
@@ -309,9 +310,9 @@ static const struct daemon_kind kind = {
 	.program = "quorate-ipvsd",
 	.file_prefix = "ipvs-",
 	.file_suffix = "",
-	.exit_if_ambiguous = COMMAND_FAILED,
-	.json_request = "status json",
-	.json_flags = JSON_INDENT(1),
+	.ambiguous_exit_code = COMMAND_FAILED,
+	.json_status_request = "status json",
+	.json_dump_flags = JSON_INDENT(1),
 };
 
 static const struct command_program program = {

@@ -23,7 +23,7 @@
 static int daemon_check_config(const char *base)
 {
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
-	AUTO_PLAN struct plan plan = PLAN_INIT;
+	AUTO_PLAN struct probe_plan plan = PLAN_INIT;
 	char table[DIRECTOR_PATH_MAX];
 	struct call call;
 	int r = call_init(&call, &agent, "daemon");
@@ -34,7 +34,7 @@ static int daemon_check_config(const char *base)
 	if (!r)
 		r = configuration_read(call.config, &lb_config, &call.fault);
 	if (!r)
-		r = table_check_owners(table, &lb_config, &call.fault);
+		r = table_check_conflicts(table, &lb_config, &call.fault);
 	if (!r)
 		r = plan_make(&lb_config, &call.fault, &plan);
 	if (r)

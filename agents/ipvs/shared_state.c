@@ -97,23 +97,24 @@ static int setting_write(struct ipvs *ipvs, size_t id, long value, struct fault 
 }
 
 /* Returns 0, or -EBUSY with the fault set if another resource requires a different value. */
-static int kernel_settings_conflict(const struct claim *own, const struct claims *others,
-				    struct fault *fault)
+static int kernel_settings_conflict(const struct kernel_claim *own,
+				    const struct kernel_claims *others, struct fault *fault)
 {
 	for (size_t n = 0; n < others->count; n++)
 		for (size_t i = 0; i < CLAIM_SETTING_COUNT; i++) {
 			const long ours = own->settings[i], theirs = others->items[n].settings[i];
 
-			if (ours != CLAIM_UNSET && theirs != CLAIM_UNSET && ours != theirs)
+			if (ours != CLAIM_ANY_VALUE && theirs != CLAIM_ANY_VALUE && ours != theirs)
 				return fault_set(
 					fault, FAULT_GENERIC, -EBUSY,
 					"%s=%ld conflicts with the value %ld of resource %s: resources on a node must use the same value",
-					settings[i].parameter, ours, theirs, others->items[n].name);
+					settings[i].parameter, ours, theirs,
+					others->items[n].resource_name);
 		}
 	return 0;
 }
 
-static bool setting_is_required(const struct claims *claims, size_t id, long value)
+static bool setting_value_is_claimed(const struct kernel_claims *claims, size_t id, long value)
 {
 	/* NAT cannot work without forwarding, whereas no virtual service needs it to be off. */
 	if (id == CLAIM_IP_FORWARD && !value)
@@ -128,18 +129,18 @@ static bool setting_is_required(const struct claims *claims, size_t id, long val
  * Sets the sysctls and timeouts that the claim `own` requires, except where another resource
  * requires the current value. Returns 0, or -errno with the fault set.
  */
-static int kernel_settings_apply(struct ipvs *ipvs, const struct claim *own,
-				 const struct claims *others, struct fault *fault)
+static int kernel_settings_apply(struct ipvs *ipvs, const struct kernel_claim *own,
+				 const struct kernel_claims *others, struct fault *fault)
 {
 	int r = 0;
 
 	for (size_t i = 0; !r && i < CLAIM_SETTING_COUNT; i++) {
 		long value;
 
-		if (own->settings[i] == CLAIM_UNSET)
+		if (own->settings[i] == CLAIM_ANY_VALUE)
 			continue;
 		r = setting_read(ipvs, i, &value, fault);
-		if (!r && value != own->settings[i] && !setting_is_required(others, i, value))
+		if (!r && value != own->settings[i] && !setting_value_is_claimed(others, i, value))
 			r = setting_write(ipvs, i, own->settings[i], fault);
 	}
 	return r;
@@ -149,14 +150,15 @@ static int kernel_settings_apply(struct ipvs *ipvs, const struct claim *own,
  * Compares the kernel's sysctls and timeouts with those that the claim requires. Returns 0 if they
  * match, 1 with the fault describing the first difference, or -errno with the fault set.
  */
-static int kernel_settings_check(struct ipvs *ipvs, const struct claim *own, struct fault *fault)
+static int kernel_settings_check(struct ipvs *ipvs, const struct kernel_claim *own,
+				 struct fault *fault)
 {
 	int r = 0;
 
 	for (size_t i = 0; !r && i < CLAIM_SETTING_COUNT; i++) {
 		long value;
 
-		if (own->settings[i] == CLAIM_UNSET)
+		if (own->settings[i] == CLAIM_ANY_VALUE)
 			continue;
 		r = setting_read(ipvs, i, &value, fault);
 		if (!r && value != own->settings[i])
@@ -167,7 +169,7 @@ static int kernel_settings_check(struct ipvs *ipvs, const struct claim *own, str
 	return r;
 }
 
-bool kernel_setting_enabled(const char *name)
+bool ipvs_sysctl_enabled(const char *name)
 {
 	char path[128];
 	long value;
@@ -197,7 +199,7 @@ bool kernel_setting_enabled(const char *name)
 static const char *sync_binding_path(enum ipvs_sync_role role, char path[PATH_MAX])
 {
 	(void)snprintf(path, PATH_MAX, "%s/ipvs.sync-%s", call_run_directory(),
-		       ipvs_role_text(role));
+		       ipvs_sync_role_text(role));
 	return path;
 }
 
@@ -222,7 +224,7 @@ static void sync_format_binding(const struct ipvs_sync *sync, char text[SYNC_BIN
  * Returns whether the running daemon's interface has changed since it started. Without a record,
  * as for a daemon that an earlier release started, the current state is recorded.
  */
-static bool sync_is_stale(const struct ipvs_sync *running)
+static bool sync_binding_is_stale(const struct ipvs_sync *running)
 {
 	char path[PATH_MAX], binding[SYNC_BINDING_TEXT_MAX];
 	AUTO_BUF struct buf recorded = BUF_INIT;
@@ -260,14 +262,14 @@ static int sync_start(struct ipvs *ipvs, const struct ipvs_sync *sync, struct fa
 	return r;
 }
 
-static bool sync_satisfies_claim(const struct ipvs_sync *running, const struct claim *claim)
+static bool sync_satisfies_claim(const struct ipvs_sync *running, const struct kernel_claim *claim)
 {
 	return claim->sync.interface[0] && ipvs_sync_matches(running, &claim->sync);
 }
 
 /* Returns a resource that requires the running sync daemon, or NULL. */
-static const struct claim *sync_find_claim(const struct ipvs_sync *running,
-					   const struct claims *claims)
+static const struct kernel_claim *sync_find_claim(const struct ipvs_sync *running,
+						  const struct kernel_claims *claims)
 {
 	for (size_t i = 0; i < claims->count; i++)
 		if (sync_satisfies_claim(running, &claims->items[i]))
@@ -275,19 +277,19 @@ static const struct claim *sync_find_claim(const struct ipvs_sync *running,
 	return NULL;
 }
 
-static int sync_conflict_error(const struct claim *other, struct fault *fault)
+static int sync_conflict_error(const struct kernel_claim *other, struct fault *fault)
 {
 	return fault_set(fault, FAULT_GENERIC, -EBUSY,
 			 "sync_* conflicts with resource %s (%s, id %u); use the same values",
-			 other->name, other->sync.interface, other->sync.id);
+			 other->resource_name, other->sync.interface, other->sync.id);
 }
 
 /* Fails with -EBUSY if another resource uses different sync parameters. */
-static int sync_check_conflict(const struct claim *own, const struct claims *others,
+static int sync_check_conflict(const struct kernel_claim *own, const struct kernel_claims *others,
 			       struct fault *fault)
 {
 	for (size_t i = 0; own->sync.interface[0] && i < others->count; i++) {
-		const struct claim *other = &others->items[i];
+		const struct kernel_claim *other = &others->items[i];
 
 		if (other->sync.interface[0] && !ipvs_sync_same_settings(&own->sync, &other->sync))
 			return sync_conflict_error(other, fault);
@@ -296,20 +298,20 @@ static int sync_check_conflict(const struct claim *own, const struct claims *oth
 }
 
 /* With backup_only=1 the kernel balances no traffic at all while a backup daemon runs. */
-static int sync_respect_backup_only(struct ipvs *ipvs, const struct claim *own,
-				    const struct claims *others, struct fault *fault)
+static int sync_respect_backup_only(struct ipvs *ipvs, const struct kernel_claim *own,
+				    const struct kernel_claims *others, struct fault *fault)
 {
 	struct ipvs_sync backup;
 	int r;
 
-	if (!kernel_setting_enabled("backup_only"))
+	if (!ipvs_sysctl_enabled("backup_only"))
 		return 0;
 	for (size_t i = 0; !own->role_is_active && own->sync.interface[0] && i < others->count; i++)
 		if (others->items[i].role_is_active)
 			return fault_set(
 				fault, FAULT_GENERIC, -EBUSY,
 				"with net.ipv4.vs.backup_only=1 a backup sync daemon would disable the active resource %s; set it to 0",
-				others->items[i].name);
+				others->items[i].resource_name);
 	if (!own->role_is_active)
 		return 0;
 	r = ipvs_sync_get(ipvs, IPVS_SYNC_BACKUP, &backup, fault);
@@ -327,10 +329,10 @@ static int sync_respect_backup_only(struct ipvs *ipvs, const struct claim *own,
  * resource. For an active resource it also stops a backup daemon that disables IPVS
  * (net.ipv4.vs.backup_only).
  */
-static int sync_ensure_running(struct ipvs *ipvs, const struct claim *own,
-			       const struct claims *others, struct fault *fault)
+static int sync_ensure_running(struct ipvs *ipvs, const struct kernel_claim *own,
+			       const struct kernel_claims *others, struct fault *fault)
 {
-	const struct claim *user;
+	const struct kernel_claim *user;
 	struct ipvs_sync running;
 	int r = sync_respect_backup_only(ipvs, own, others, fault);
 
@@ -340,7 +342,7 @@ static int sync_ensure_running(struct ipvs *ipvs, const struct claim *own,
 	if (r)
 		return r;
 	if (sync_satisfies_claim(&running, own))
-		return sync_is_stale(&running) ? sync_start(ipvs, &own->sync, fault) : 0;
+		return sync_binding_is_stale(&running) ? sync_start(ipvs, &own->sync, fault) : 0;
 	user = sync_find_claim(&running, others);
 	return user ? sync_conflict_error(user, fault) : sync_start(ipvs, &own->sync, fault);
 }
@@ -350,10 +352,11 @@ static int sync_ensure_running(struct ipvs *ipvs, const struct claim *own,
  * differ from those in `own` is stopped only if `used` is set, which means that this resource
  * started it with earlier parameters.
  */
-static int sync_release(struct ipvs *ipvs, const struct claim *own, enum ipvs_sync_role role,
-			bool used, const struct claims *others, struct fault *fault)
+static int sync_stop_if_unused(struct ipvs *ipvs, const struct kernel_claim *own,
+			       enum ipvs_sync_role role, bool used,
+			       const struct kernel_claims *others, struct fault *fault)
 {
-	struct claim in_role = *own;
+	struct kernel_claim in_role = *own;
 	struct ipvs_sync running;
 	int r;
 
@@ -367,8 +370,8 @@ static int sync_release(struct ipvs *ipvs, const struct claim *own, enum ipvs_sy
 }
 
 /* Stops the master daemon after a loss of quorum, unless a resource with no_quorum=ignore needs it. */
-static int sync_pause(struct ipvs *ipvs, const struct claim *own, const struct claims *others,
-		      struct fault *fault)
+static int sync_pause(struct ipvs *ipvs, const struct kernel_claim *own,
+		      const struct kernel_claims *others, struct fault *fault)
 {
 	struct ipvs_sync master;
 	const int r = ipvs_sync_get(ipvs, IPVS_SYNC_MASTER, &master, fault);
@@ -386,14 +389,14 @@ static int sync_pause(struct ipvs *ipvs, const struct claim *own, const struct c
  * Compares the running sync daemons with the one that the resource requires. `text` describes the
  * difference, or is empty.
  */
-static int sync_check(struct ipvs *ipvs, const struct claim *own, char text[IPVS_CHANGE_TEXT_MAX],
-		      struct fault *fault)
+static int sync_check(struct ipvs *ipvs, const struct kernel_claim *own,
+		      char text[IPVS_CHANGE_TEXT_MAX], struct fault *fault)
 {
 	struct ipvs_sync running = {.interface = ""};
 	int r = 0;
 
 	text[0] = '\0';
-	if (own->role_is_active && kernel_setting_enabled("backup_only"))
+	if (own->role_is_active && ipvs_sysctl_enabled("backup_only"))
 		r = ipvs_sync_get(ipvs, IPVS_SYNC_BACKUP, &running, fault);
 	if (running.interface[0])
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
@@ -404,8 +407,9 @@ static int sync_check(struct ipvs *ipvs, const struct claim *own, char text[IPVS
 	if (!r && !sync_satisfies_claim(&running, own))
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
 			       "no %s sync daemon is running on %s with id %u",
-			       ipvs_role_text(own->sync.role), own->sync.interface, own->sync.id);
-	else if (!r && sync_is_stale(&running))
+			       ipvs_sync_role_text(own->sync.role), own->sync.interface,
+			       own->sync.id);
+	else if (!r && sync_binding_is_stale(&running))
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX, "sync interface %s has changed",
 			       own->sync.interface);
 	return r;
@@ -413,7 +417,7 @@ static int sync_check(struct ipvs *ipvs, const struct claim *own, char text[IPVS
 
 /* Operations ----------------------------------------------------------------------------------- */
 
-bool shared_state_is_active(const struct call *call)
+bool recorded_role_is_active(const struct call *call)
 {
 	const char *role = record_get(&call->run_record, CLAIM_KEY_ROLE);
 
@@ -424,23 +428,24 @@ bool shared_state_is_active(const struct call *call)
  * Releases the sync daemons that the resource may have used, except that of its new role if `keep_own_role`
  * is set.
  */
-static int shared_state_release_sync(struct call *call, struct ipvs *ipvs, const struct claim *own,
-				     bool keep_own_role, const struct claims *others)
+static int shared_state_release_sync(struct call *call, struct ipvs *ipvs,
+				     const struct kernel_claim *own, bool keep_own_role,
+				     const struct kernel_claims *others)
 {
-	const enum ipvs_sync_role before = shared_state_is_active(call) ? IPVS_SYNC_MASTER :
-									  IPVS_SYNC_BACKUP;
-	const bool synced = record_get(&call->run_record, CLAIM_KEY_SYNC);
+	const enum ipvs_sync_role before = recorded_role_is_active(call) ? IPVS_SYNC_MASTER :
+									   IPVS_SYNC_BACKUP;
+	const bool synced = record_get(&call->run_record, CLAIM_KEY_USES_SYNC);
 	int r = 0;
 
 	for (enum ipvs_sync_role role = IPVS_SYNC_MASTER; !r && role <= IPVS_SYNC_BACKUP; role++)
 		if (!keep_own_role || role != own->sync.role)
-			r = sync_release(ipvs, own, role, synced && role == before, others,
-					 &call->fault);
+			r = sync_stop_if_unused(ipvs, own, role, synced && role == before, others,
+						&call->fault);
 	return r;
 }
 
-static int shared_state_lock(const struct call *call, int *ret_lock, struct claims *ret_others,
-			     struct fault *fault)
+static int shared_state_lock(const struct call *call, int *ret_lock,
+			     struct kernel_claims *ret_others, struct fault *fault)
 {
 	const int r = claims_lock(call->record_path, &call->deadline, ret_lock, fault);
 
@@ -450,9 +455,9 @@ static int shared_state_lock(const struct call *call, int *ret_lock, struct clai
 int shared_state_claim(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
 		       bool active)
 {
-	const struct claim own = claim_make(config, NULL, active);
+	const struct kernel_claim own = claim_from_params(config, NULL, active);
 	struct fault conflict = FAULT_INIT;
-	AUTO_CLAIMS struct claims others = CLAIMS_INIT;
+	AUTO_CLAIMS struct kernel_claims others = CLAIMS_INIT;
 	AUTO_CLOSE int lock = -1;
 	int r = shared_state_lock(call, &lock, &others, &call->fault);
 
@@ -482,9 +487,9 @@ int shared_state_claim(struct call *call, struct ipvs *ipvs, const struct ipvs_c
 int shared_state_restore(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
 			 struct fault *fault)
 {
-	const struct claim own =
-		claim_make(config, &call->run_record, shared_state_is_active(call));
-	AUTO_CLAIMS struct claims others = CLAIMS_INIT;
+	const struct kernel_claim own =
+		claim_from_params(config, &call->run_record, recorded_role_is_active(call));
+	AUTO_CLAIMS struct kernel_claims others = CLAIMS_INIT;
 	AUTO_CLOSE int lock = -1;
 	int r = shared_state_lock(call, &lock, &others, fault);
 
@@ -494,11 +499,11 @@ int shared_state_restore(struct call *call, struct ipvs *ipvs, const struct ipvs
 int shared_state_update_sync(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
 			     bool paused, struct fault *fault)
 {
-	AUTO_CLAIMS struct claims others = CLAIMS_INIT;
+	AUTO_CLAIMS struct kernel_claims others = CLAIMS_INIT;
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_CLOSE int lock = -1;
 	const char *role;
-	struct claim own;
+	struct kernel_claim own;
 	int r = shared_state_lock(call, &lock, &others, fault);
 
 	if (r)
@@ -506,17 +511,17 @@ int shared_state_update_sync(struct call *call, struct ipvs *ipvs, const struct 
 	/* The daemon calls this without the instance lock, so the role may have just changed. */
 	(void)record_load(&record, call->record_path);
 	role = record_get(&record, CLAIM_KEY_ROLE);
-	own = claim_make(config, &record,
-			 role ? !strcmp(role, "active") : shared_state_is_active(call));
+	own = claim_from_params(config, &record,
+				role ? !strcmp(role, "active") : recorded_role_is_active(call));
 	return paused ? sync_pause(ipvs, &own, &others, fault) :
 			sync_ensure_running(ipvs, &own, &others, fault);
 }
 
 int shared_state_release(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config)
 {
-	const struct claim own =
-		claim_make(config, &call->run_record, shared_state_is_active(call));
-	AUTO_CLAIMS struct claims others = CLAIMS_INIT;
+	const struct kernel_claim own =
+		claim_from_params(config, &call->run_record, recorded_role_is_active(call));
+	AUTO_CLAIMS struct kernel_claims others = CLAIMS_INIT;
 	int r = claims_read_others(call->agent, call->record_path, &others, &call->fault);
 
 	if (!r)
@@ -528,7 +533,8 @@ int shared_state_release(struct call *call, struct ipvs *ipvs, const struct ipvs
 	 * that fails, their own monitors report it.
 	 */
 	for (size_t i = 0; i < others.count; i++)
-		if (kernel_settings_conflict(&own, &(struct claims){&others.items[i], 1}, NULL))
+		if (kernel_settings_conflict(&own, &(struct kernel_claims){&others.items[i], 1},
+					     NULL))
 			(void)kernel_settings_apply(ipvs, &others.items[i], &others, NULL);
 	/* A full run directory must not fail the stop, which removes the run record anyway. */
 	if (!claim_store(NULL, &call->run_record))
@@ -539,9 +545,9 @@ int shared_state_release(struct call *call, struct ipvs *ipvs, const struct ipvs
 int shared_state_check(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
 		       char sync[IPVS_CHANGE_TEXT_MAX], struct fault *setting)
 {
-	const struct claim own =
-		claim_make(config, &call->run_record, shared_state_is_active(call));
-	AUTO_CLAIMS struct claims others = CLAIMS_INIT;
+	const struct kernel_claim own =
+		claim_from_params(config, &call->run_record, recorded_role_is_active(call));
+	AUTO_CLAIMS struct kernel_claims others = CLAIMS_INIT;
 
 	*setting = FAULT_INIT;
 	/*
@@ -566,7 +572,7 @@ static bool forwarding_is_off(const char *link)
 }
 
 /* Adds the interface that leads to the server, unless the server is local or has no route. */
-static int forwarding_add_link(struct netlink *netlink, struct inet server, struct link_list *links)
+static int add_link_to_server(struct netlink *netlink, struct inet server, struct link_list *links)
 {
 	struct route route;
 	struct link link;
@@ -580,7 +586,7 @@ static int forwarding_add_link(struct netlink *netlink, struct inet server, stru
 }
 
 /* Lists the interfaces that lead to the table's NAT real servers. Returns 0, or -errno with the fault set. */
-static int forwarding_collect_links(const struct ipvs_table *table, const struct deadline *deadline,
+static int collect_nat_server_links(const struct ipvs_table *table, const struct deadline *deadline,
 				    struct link_list *links, struct fault *fault)
 {
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
@@ -591,7 +597,7 @@ static int forwarding_collect_links(const struct ipvs_table *table, const struct
 			const struct ipvs_server *server = &table->services[i].servers[n];
 
 			if (server->forward == IPVS_MASQ && server->address.family == AF_INET &&
-			    forwarding_add_link(&netlink, server->address, links))
+			    add_link_to_server(&netlink, server->address, links))
 				return fault_no_memory(fault);
 		}
 	return r;
@@ -603,7 +609,7 @@ void forwarding_check(const struct ipvs_table *table, const struct deadline *dea
 	AUTO_LINK_LIST struct link_list links = LINK_LIST_INIT;
 
 	/* conf/all/forwarding is another name of ip_forward. */
-	if (forwarding_is_off("all") || forwarding_collect_links(table, deadline, &links, NULL))
+	if (forwarding_is_off("all") || collect_nat_server_links(table, deadline, &links, NULL))
 		return;
 	for (size_t i = 0; i < links.count; i++)
 		if (forwarding_is_off(links.items[i].name)) {
@@ -619,7 +625,7 @@ int forwarding_enable(const struct ipvs_table *table, const struct deadline *dea
 		      struct fault *fault)
 {
 	AUTO_LINK_LIST struct link_list links = LINK_LIST_INIT;
-	int r = forwarding_collect_links(table, deadline, &links, fault);
+	int r = collect_nat_server_links(table, deadline, &links, fault);
 
 	for (size_t i = 0; !r && i < links.count; i++)
 		if (forwarding_is_off(links.items[i].name))

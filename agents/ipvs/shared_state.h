@@ -19,9 +19,9 @@ struct ipvs;
 struct ipvs_config;
 
 /* Returns whether the sysctl net.ipv4.vs.NAME exists and is not 0. */
-bool kernel_setting_enabled(const char *name);
+bool ipvs_sysctl_enabled(const char *name);
 
-bool shared_state_is_active(const struct call *call);
+bool recorded_role_is_active(const struct call *call);
 
 /*
  * Records which shared kernel state the resource needs in its new role, applies its sysctls and

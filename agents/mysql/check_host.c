@@ -28,7 +28,7 @@
  * fault; the others are logged.
  */
 static int report_setting_violations(struct call *call, const struct rows *settings,
-				     const struct settings_scope *scope)
+				     const struct settings_check_scope *scope)
 {
 	int r = 0;
 
@@ -39,10 +39,10 @@ static int report_setting_violations(struct call *call, const struct rows *setti
 		settings_explain_violation(rule, settings, scope, &text);
 		if (buf_error(&text))
 			return fault_no_memory(&call->fault);
-		if (rule->required && !r)
+		if (rule->is_fatal && !r)
 			r = fault_set(&call->fault, FAULT_ARGS, -EINVAL, "%s", text.data);
 		else
-			log_line(&call->log, rule->required ? LOG_ERR : LOG_WARNING, "%s",
+			log_line(&call->log, rule->is_fatal ? LOG_ERR : LOG_WARNING, "%s",
 				 text.data);
 	}
 	return r;
@@ -78,23 +78,23 @@ static int log_warning_per_row(struct context *ctx, const char *query, const cha
 	return r;
 }
 
-static struct settings_scope make_settings_scope(const struct context *ctx,
-						 const struct dialect *dialect)
+static struct settings_check_scope make_settings_scope(const struct context *ctx,
+						       const struct dialect *dialect)
 {
 	const struct config_node *self = config_find_node(&ctx->nodes, ctx->self);
 
-	return (struct settings_scope){
+	return (struct settings_check_scope){
 		.flavour = dialect->flavour,
 		.major_version = dialect->major_version,
 		.replicates = context_uses_replication(ctx),
-		.uses_clone = ctx->config->resync == RESYNC_CLONE,
-		.over_network = self && strncmp(self->address, "127.", 4) != 0,
+		.uses_clone_plugin = ctx->config->resync == RESYNC_CLONE_PLUGIN,
+		.non_loopback = self && strncmp(self->address, "127.", 4) != 0,
 	};
 }
 
 static int check_server_variables(struct context *ctx, bool required_only, struct rows *variables)
 {
-	struct settings_scope scope = make_settings_scope(ctx, ctx->dialect);
+	struct settings_check_scope scope = make_settings_scope(ctx, ctx->dialect);
 	int r = context_query(ctx, variables, "SHOW GLOBAL VARIABLES");
 
 	scope.server_running = true;
@@ -144,7 +144,7 @@ static int check_running_server(struct context *ctx, pid_t server)
  */
 static int check_node_is_listed(struct context *ctx)
 {
-	const struct repl_state *known = &ctx->state.repl;
+	const struct repl_state *known = &ctx->saved_state.repl;
 
 	if (!context_is_clustered(ctx) || config_find_node(&ctx->nodes, ctx->self))
 		return 0;
@@ -163,14 +163,14 @@ static int check_node_is_listed(struct context *ctx)
 /* Compares resync_port with that of the other resources on this node, from their run records. */
 static int check_resync_port_is_unique(struct call *call, const struct mysql_config *config)
 {
-	AUTO_SIBLINGS struct siblings others = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources others = SIBLINGS_INIT;
 
 	(void)sibling_files_list(call->record_path, &others, NULL);
 	for (size_t i = 0; i < others.count; i++) {
 		AUTO_RECORD struct record other = RECORD_INIT;
 		const char *resync, *text, *datadir;
 
-		(void)record_load(&other, others.items[i].path);
+		(void)record_load(&other, others.items[i].file_path);
 		resync = record_get(&other, "param.resync");
 		text = record_get(&other, "param.resync_port");
 		datadir = record_get(&other, "param.datadir");
@@ -186,18 +186,18 @@ static int check_resync_port_is_unique(struct call *call, const struct mysql_con
 }
 
 /* validate-all also checks the variables of a running server and the server_id of the other nodes. */
-static int check_host_settings(struct call *call, const struct mysql_config *config)
+static int check_server_config(struct call *call, const struct mysql_config *config)
 {
 	AUTO_CONTEXT struct context ctx = {.sql = NULL};
 	AUTO_ROWS struct rows options = ROWS_INIT;
 	const struct dialect *dialect = NULL;
-	struct settings_scope scope;
+	struct settings_check_scope scope;
 	pid_t server;
 	int r = context_open(&ctx, call, config);
 
-	if (!r && config->replication_user && secret_password_warning(ctx.password))
+	if (!r && config->replication_user && secret_password_warning(ctx.repl_password))
 		context_log(&ctx, LOG_WARNING, "replication password: %s",
-			    secret_password_warning(ctx.password));
+			    secret_password_warning(ctx.repl_password));
 	if (!r && config->sql_option_file)
 		r = secret_check_no_bom(config->sql_option_file, ctx.fault);
 	if (!r)
@@ -215,7 +215,7 @@ static int check_host_settings(struct call *call, const struct mysql_config *con
 		return r;
 	if (config->resync != RESYNC_NONE)
 		r = copy_check_prerequisites(&ctx, dialect);
-	if (!r && config->resync == RESYNC_BACKUP)
+	if (!r && config->resync == RESYNC_MARIABACKUP)
 		r = check_resync_port_is_unique(call, config);
 	/* Only validate-all fails if full copies cannot work: the server runs without them. */
 	if (!context_is_action(&ctx, "validate-all")) {
@@ -227,12 +227,12 @@ static int check_host_settings(struct call *call, const struct mysql_config *con
 }
 
 /* Rejects parameter combinations that cannot work on any node. */
-static int check_host_parameters(struct call *call, const struct mysql_config *c)
+static int check_clone_parameters(struct call *call, const struct mysql_config *c)
 {
 	const char *max = call_get_meta("promoted_max");
 	struct config_nodes nodes = {.count = 0};
 	long long primaries = 1;
-	int r = c->node_list ? config_read_nodes(c, &nodes, &call->fault) : 0;
+	int r = c->node_list ? config_parse_nodes(c, &nodes, &call->fault) : 0;
 
 	if (r || !call->promotable)
 		return r;
@@ -272,7 +272,7 @@ static bool directory_is_empty(const char *path)
 static int check_host_datadir(struct call *call, const struct mysql_config *c)
 {
 	char resource[PROCESS_RESOURCE_NAME_MAX], tables[PATH_MAX + 8];
-	const pid_t other = process_find_foreign(c, resource);
+	const pid_t other = process_of_other_resource(c, resource);
 	struct stat st;
 
 	if (other)
@@ -296,7 +296,7 @@ int check_host(struct call *call, const void *config)
 {
 	const struct mysql_config *c = config;
 	const struct passwd *user = getpwnam(c->user);
-	int r = check_host_parameters(call, c);
+	int r = check_clone_parameters(call, c);
 
 	if (!r)
 		r = check_file_access(call, "binary", c->binary, X_OK);
@@ -313,7 +313,7 @@ int check_host(struct call *call, const void *config)
 		call->fault = FAULT_INIT; /* the instance waits for its storage */
 		r = 0;
 	}
-	return r ? r : check_host_settings(call, c);
+	return r ? r : check_server_config(call, c);
 }
 
 /* Default paths -------------------------------------------------------------------------------- */
@@ -330,7 +330,7 @@ static const char *first_existing_path(const char *const *paths)
 	return *paths;
 }
 
-static const char *absolute_path_option(const struct rows *options, const char *name)
+static const char *option_if_absolute_path(const struct rows *options, const char *name)
 {
 	const char *value = settings_get(options, name);
 
@@ -339,9 +339,9 @@ static const char *absolute_path_option(const struct rows *options, const char *
 
 static void paths_default_from_options(struct call *call, const struct rows *options)
 {
-	(void)call_set_default(call, "socket", absolute_path_option(options, "socket"));
-	(void)call_set_default(call, "pid", absolute_path_option(options, "pid_file"));
-	(void)call_set_default(call, "log", absolute_path_option(options, "log_error"));
+	(void)call_set_param_default(call, "socket", option_if_absolute_path(options, "socket"));
+	(void)call_set_param_default(call, "pid", option_if_absolute_path(options, "pid_file"));
+	(void)call_set_param_default(call, "log", option_if_absolute_path(options, "log_error"));
 }
 
 /* A server that the agent has started keeps its paths, even if the run record is lost. */
@@ -365,7 +365,7 @@ static int paths_default_to_builtin_socket(struct call *call, const struct mysql
 	const char *const argv[] = {c->binary, "--no-defaults", "--datadir=/nonexistent",
 				    "--help",  "--verbose",	NULL};
 	AUTO_BUF struct buf help = BUF_INIT;
-	const int r = settings_query_binary(c, argv, &call->deadline, &help);
+	const int r = settings_run_mysqld(c, argv, &call->deadline, &help);
 	const char *row = strstr(help.data, "\nsocket  ");
 	char path[108];
 
@@ -373,11 +373,11 @@ static int paths_default_to_builtin_socket(struct call *call, const struct mysql
 		return fault_errno(&call->fault, r, "cannot query the default socket of %s",
 				   c->binary);
 	if (row && sscanf(row, " socket %107s", path) == 1 && *path == '/')
-		(void)call_set_default(call, "socket", path);
+		(void)call_set_param_default(call, "socket", path);
 	return 0;
 }
 
-int check_host_find_paths(struct call *call, void *config)
+int find_default_paths(struct call *call, void *config)
 {
 	struct mysql_config *c = config;
 	const char *const binaries[] = {c->binary, "/usr/libexec/mariadbd", "/usr/sbin/mysqld",
@@ -387,22 +387,22 @@ int check_host_find_paths(struct call *call, void *config)
 	AUTO_ROWS struct rows options = ROWS_INIT;
 	int r = 0;
 
-	c->binary = call_set_default(call, "binary", first_existing_path(binaries));
-	c->option_file = call_set_default(call, "config", first_existing_path(files));
+	c->binary = call_set_param_default(call, "binary", first_existing_path(binaries));
+	c->option_file = call_set_param_default(call, "config", first_existing_path(files));
 	if (access(c->binary, X_OK) < 0 || access(c->option_file, R_OK) < 0)
 		return 0; /* check_host() reports that */
 	/* RPM packages install an empty directory, wherever the data is. */
 	if (!call_has_param(call, "datadir") &&
 	    (path_is_missing(c->datadir) || (!debian && directory_is_empty(c->datadir)))) {
 		r = settings_read(&options, c, &call->deadline, &call->fault);
-		c->datadir = call_set_default(call, "datadir",
-					      absolute_path_option(&options, "datadir"));
+		c->datadir = call_set_param_default(call, "datadir",
+						    option_if_absolute_path(&options, "datadir"));
 	}
 	if (r || debian)
 		return r;
 	paths_default_from_process(call, c);
-	if (!options.columns && !(call_has_param(call, "socket") && call_has_param(call, "pid") &&
-				  call_has_param(call, "log")))
+	if (!options.column_count && !(call_has_param(call, "socket") &&
+				       call_has_param(call, "pid") && call_has_param(call, "log")))
 		r = settings_read(&options, c, &call->deadline, &call->fault);
 	paths_default_from_options(call, &options);
 	return r || call_has_param(call, "socket") ? r : paths_default_to_builtin_socket(call, c);

@@ -24,4 +24,4 @@ int check_started_server(struct context *ctx);
  * The agent's find_host_defaults callback. The table's paths are Debian's; on other layouts, the server's
  * configuration decides. Nothing in /run affects the choice, so a reboot does not change it.
  */
-int check_host_find_paths(struct call *call, void *config);
+int find_default_paths(struct call *call, void *config);

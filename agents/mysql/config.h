@@ -7,16 +7,16 @@
 
 struct fault;
 
-enum config_rejoin {
+enum rejoin_policy {
 	REJOIN_MANUAL, /* a diverged node waits for an administrator */
 	REJOIN_SAFE,   /* remove unacknowledged commits and maintenance statements */
 	REJOIN_AUTO,   /* also roll back errant row changes with flashback */
 };
 
-enum config_resync {
-	RESYNC_NONE,   /* the administrator copies another node's data */
-	RESYNC_BACKUP, /* mariadb-backup copies another node's data */
-	RESYNC_CLONE,  /* MySQL's CLONE plugin copies it */
+enum resync_method {
+	RESYNC_NONE,	     /* the administrator copies another node's data */
+	RESYNC_MARIABACKUP,  /* mariadb-backup copies another node's data */
+	RESYNC_CLONE_PLUGIN, /* MySQL's CLONE plugin copies it */
 };
 
 /* An optional boolean. If unset, the server's default applies. */
@@ -39,8 +39,8 @@ struct mysql_config {
 	long max_slave_lag; /* seconds */
 	bool evict_outdated_slaves;
 	const char *reader_attribute;
-	int rejoin; /* enum config_rejoin */
-	int resync; /* enum config_resync */
+	int rejoin; /* enum rejoin_policy */
+	int resync; /* enum resync_method */
 	int resync_port;
 	long long retire_timeout; /* milliseconds */
 	long long ack_timeout;	  /* milliseconds; 0: no limit */
@@ -68,8 +68,8 @@ struct config_nodes {
 };
 
 /* Parses node_list. Returns 0, or -EINVAL with the fault naming the invalid entry. */
-int config_read_nodes(const struct mysql_config *config, struct config_nodes *nodes,
-		      struct fault *fault);
+int config_parse_nodes(const struct mysql_config *config, struct config_nodes *nodes,
+		       struct fault *fault);
 
 /* Returns NULL if the node is not listed. */
 const struct config_node *config_find_node(const struct config_nodes *nodes, const char *name);

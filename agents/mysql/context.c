@@ -17,7 +17,7 @@
 #define DEFAULT_APPLY_TIMEOUT_MS 1000
 #define CONTEXT_DEADLINE_MARGIN_MS 300
 #define CONTEXT_TAINT_FILE "quorate.tainted"
-#define CONTEXT_REPL_STORE(ctx)                                                                    \
+#define MAKE_REPL_STORE(ctx)                                                                       \
 	(&(const struct repl_store){(ctx)->call->instance, (ctx)->self, &(ctx)->deadline,          \
 				    (ctx)->fault})
 
@@ -30,10 +30,10 @@ int context_read_password(struct context *ctx)
 
 	if (r || !text)
 		return r;
-	if (strlen(text) >= sizeof(ctx->password))
+	if (strlen(text) >= sizeof(ctx->repl_password))
 		return fault_set(ctx->fault, FAULT_ARGS, -EINVAL,
 				 "the replication password is too long");
-	(void)snprintf(ctx->password, sizeof(ctx->password), "%s", text);
+	(void)snprintf(ctx->repl_password, sizeof(ctx->repl_password), "%s", text);
 	return 0;
 }
 
@@ -45,19 +45,19 @@ void context_load_state(struct context *ctx)
 	int r = owned_dir_open(ctx->config->datadir, &dir);
 
 	if (!r)
-		r = node_state_load(&ctx->state, dir);
+		r = node_state_load(&ctx->saved_state, dir);
 	if (r && r != -ENOENT)
 		context_log(ctx, LOG_WARNING, "cannot read state file %s/" NODE_STATE_FILE ": %s",
 			    ctx->config->datadir, strerror(-r));
 	if (r)
-		ctx->state = (struct node_state){.state = STATE_DOWN};
+		ctx->saved_state = (struct node_state){.state = STATE_DOWN};
 	if (!context_is_clustered(ctx))
 		return;
 	ctx->data_tainted = dir >= 0 && !fstatat(dir, CONTEXT_TAINT_FILE, &st, AT_SYMLINK_NOFOLLOW);
 	watermark_load(&ctx->watermark, ctx->call->instance);
 	if (repl_state_load(ctx->call->instance, &ctx->repl) ||
-	    ctx->repl.epoch < ctx->state.repl.epoch)
-		ctx->repl = ctx->state.repl;
+	    ctx->repl.epoch < ctx->saved_state.repl.epoch)
+		ctx->repl = ctx->saved_state.repl;
 }
 
 bool context_is_action(const struct context *ctx, const char *action)
@@ -79,12 +79,12 @@ bool context_has_role(const struct context *ctx, const char *role)
 
 bool context_is_repairing(const struct call *call)
 {
-	const char *repair = record_get(&call->run_record, RECORD_REPAIR);
+	const char *repair = record_get(&call->run_record, RECORD_REPAIR_STATUS);
 
 	return repair && strcmp(repair, "failed") != 0 && record_get(&call->run_record, "role");
 }
 
-void context_set_flag(struct context *ctx, const char *key, bool set)
+void context_record_flag(struct context *ctx, const char *key, bool set)
 {
 	if (set != !!context_recorded_value(ctx, key))
 		call_store_in_record(ctx->call, key, set ? "yes" : NULL);
@@ -130,10 +130,10 @@ bool context_is_in_sync(const struct context *ctx)
 
 bool context_is_primary(const struct context *ctx)
 {
-	const long long ahead = ctx->repl.epoch - ctx->state.repl.epoch;
+	const long long ahead = ctx->repl.epoch - ctx->saved_state.repl.epoch;
 	const bool named = !strcmp(ctx->repl.primary, ctx->self);
 
-	if (ctx->state.state != STATE_PRIMARY)
+	if (ctx->saved_state.state != STATE_PRIMARY)
 		return false;
 	if (!context_is_dual_primary(ctx))
 		return named && !ahead;
@@ -155,7 +155,7 @@ int context_open(struct context *ctx, struct call *call, const struct mysql_conf
 	ctx->deadline.at_ns = call->deadline.at_ns - CONTEXT_DEADLINE_MARGIN_MS * 1000000LL;
 	ctx->apply_timeout_ms = DEFAULT_APPLY_TIMEOUT_MS;
 	config_local_node_name(ctx->self);
-	r = config->node_list ? config_read_nodes(config, &ctx->nodes, ctx->fault) : 0;
+	r = config->node_list ? config_parse_nodes(config, &ctx->nodes, ctx->fault) : 0;
 	if (!r) {
 		r = context_read_password(ctx);
 		/*
@@ -167,7 +167,7 @@ int context_open(struct context *ctx, struct call *call, const struct mysql_conf
 			r = 0;
 		}
 	}
-	call_hide_secrets(call); /* no child process needs them */
+	call_unsetenv_secrets(call); /* no child process needs them */
 	if (!r)
 		context_load_state(ctx);
 	return r;
@@ -178,7 +178,7 @@ void context_close(struct context *ctx)
 	sql_close(&ctx->sql);
 	status_release(&ctx->status);
 	watermark_release(&ctx->watermark);
-	explicit_bzero(ctx->password, sizeof(ctx->password));
+	explicit_bzero(ctx->repl_password, sizeof(ctx->repl_password));
 }
 
 bool context_is_clustered(const struct context *ctx)
@@ -251,10 +251,10 @@ int context_set_tainted(struct context *ctx, bool tainted)
 			   ctx->config->datadir);
 }
 
-void context_raise_alert(struct context *ctx, const char *message)
+void context_alert_data_loss(struct context *ctx, const char *message)
 {
 	context_log(ctx, LOG_ERR, "%s", message);
-	if (alert_save(ctx->call->instance, message))
+	if (data_loss_alert_save(ctx->call->instance, message))
 		context_log(ctx, LOG_ERR, "cannot store that alert in /var/lib/quorate");
 }
 
@@ -275,7 +275,7 @@ int context_update_status(struct context *ctx)
 	return 0;
 }
 
-int context_find_logs(struct context *ctx, enum logfile_kind kind, struct logfile_set *logs)
+int context_find_log_index(struct context *ctx, enum logfile_kind kind, struct logfile_set *logs)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	const int r = context_query(ctx, &rows, "SELECT NULLIF(@@global.%s_index, '') AS path",
@@ -289,7 +289,7 @@ int context_find_logs(struct context *ctx, enum logfile_kind kind, struct logfil
 	if (stat(ctx->config->datadir, &home) < 0)
 		return fault_errno(ctx->fault, -errno, "%s", ctx->config->datadir);
 	(void)snprintf(logs->index_path, sizeof(logs->index_path), "%s", path);
-	logs->user = home.st_uid;
+	logs->server_uid = home.st_uid;
 	return 0;
 }
 
@@ -305,7 +305,7 @@ int context_reconnect_within(struct context *ctx, pid_t server, long long ms)
 	const struct deadline action_deadline = ctx->deadline;
 	int r;
 
-	ctx->deadline = deadline_within(&action_deadline, ms);
+	ctx->deadline = deadline_capped(&action_deadline, ms);
 	r = context_reconnect(ctx, server);
 	ctx->deadline = action_deadline;
 	return r;
@@ -340,39 +340,39 @@ int context_read_repl_state(struct context *ctx)
 {
 	const bool writes = ctx->status.may_vote && !ctx->status.read_only &&
 			    context_is_primary(ctx);
-	struct repl_state_copies copies = {.datadir_copy = ctx->state.repl,
+	struct repl_state_copies copies = {.datadir_copy = ctx->saved_state.repl,
 					   .configured_nodes = ctx->nodes.names,
-					   .primary = writes ? ctx->self : NULL};
-	const int r = store_read_copies(CONTEXT_REPL_STORE(ctx), &copies);
+					   .writable_node = writes ? ctx->self : NULL};
+	const int r = store_read_copies(MAKE_REPL_STORE(ctx), &copies);
 
 	if (r)
 		return r;
 	ctx->repl = repl_state_resolve(&copies);
 	ctx->cib_option_stale = !repl_state_equal(&ctx->repl, &copies.cib_option);
-	ctx->confirming_nodes = copies.storing_nodes;
-	(void)node_names_add(&ctx->confirming_nodes, ctx->self);
-	ctx->up_to_date_nodes = copies.up_to_date_nodes;
+	ctx->state_confirmed_by = copies.nodes_with_disk_copy;
+	(void)node_names_add(&ctx->state_confirmed_by, ctx->self);
+	ctx->latest_state_holders = copies.attrd_copy_holders;
 	if (repl_state_is_newer(&ctx->repl, &copies.attrd_copy))
-		ctx->up_to_date_nodes.count = 0;
+		ctx->latest_state_holders.count = 0;
 	if (ctx->call->lock_fd < 0)
 		return 0;
 	if (!repl_state_is_storable(&ctx->repl))
-		return copies.disk_copy.epoch ? store_publish_local_copy(CONTEXT_REPL_STORE(ctx),
-									 &copies.disk_copy) :
-						0;
+		return copies.disk_copy.epoch ?
+			       store_publish_local_copy(MAKE_REPL_STORE(ctx), &copies.disk_copy) :
+			       0;
 	/*
 	 * The published copy decides only without an announcement, and starts and probes renew it then.
 	 * A notification therefore skips the update: the new primary's commits wait for this replica.
 	 */
 	if ((context_save_local_repl_state(ctx) && !context_is_action(ctx, "notify")) ||
-	    !ctx->up_to_date_nodes.count || ctx->call->probe || context_is_action(ctx, "start"))
-		return store_publish_local_copy(CONTEXT_REPL_STORE(ctx), &ctx->repl);
+	    !ctx->latest_state_holders.count || ctx->call->probe || context_is_action(ctx, "start"))
+		return store_publish_local_copy(MAKE_REPL_STORE(ctx), &ctx->repl);
 	return 0;
 }
 
-int context_confirm_repl_state(struct context *ctx)
+int context_require_latest_state(struct context *ctx)
 {
-	const char *absent = repl_state_unconfirmed_node(&ctx->repl, &ctx->confirming_nodes);
+	const char *absent = repl_state_unconfirmed_node(&ctx->repl, &ctx->state_confirmed_by);
 
 	/* A state without a revision is from an earlier release, whose nodes show no stored copy. */
 	if (!absent || !ctx->repl.revision)
@@ -385,16 +385,16 @@ int context_confirm_repl_state(struct context *ctx)
 
 int context_require_quorum(struct context *ctx)
 {
-	return store_read_members(CONTEXT_REPL_STORE(ctx), &ctx->nodes.names, &ctx->members);
+	return store_read_members(MAKE_REPL_STORE(ctx), &ctx->nodes.names, &ctx->cluster_members);
 }
 
 void context_unpublish_repl_state(struct context *ctx)
 {
-	if (store_publish_local_copy(CONTEXT_REPL_STORE(ctx), NULL))
+	if (store_publish_local_copy(MAKE_REPL_STORE(ctx), NULL))
 		context_log_fault(ctx, LOG_INFO);
 }
 
-int context_save_state(struct context *ctx, enum server_state state)
+int context_save_node_state(struct context *ctx, enum server_state state)
 {
 	AUTO_CLOSE int dir = -1;
 	int r = owned_dir_open(ctx->config->datadir, &dir);
@@ -404,10 +404,10 @@ int context_save_state(struct context *ctx, enum server_state state)
 		ctx->repl.freshness = TRUST_CURRENT;
 		(void)context_save_local_repl_state(ctx);
 	}
-	ctx->state.repl = ctx->repl;
-	ctx->state.state = state;
+	ctx->saved_state.repl = ctx->repl;
+	ctx->saved_state.state = state;
 	if (!r)
-		r = node_state_save(&ctx->state, dir);
+		r = node_state_save(&ctx->saved_state, dir);
 	return fault_errno(ctx->fault, r, "cannot write state file %s/" NODE_STATE_FILE,
 			   ctx->config->datadir);
 }
@@ -415,7 +415,7 @@ int context_save_state(struct context *ctx, enum server_state state)
 int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 {
 	const bool first = !ctx->repl.revision;
-	int r = context_confirm_repl_state(ctx);
+	int r = context_require_latest_state(ctx);
 
 	if (r)
 		return r;
@@ -423,27 +423,28 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 	    strcmp(next->min_position, ctx->repl.min_position) ||
 	    next->min_transactions != ctx->repl.min_transactions ||
 	    strcmp(next->disabled_events, ctx->repl.disabled_events) ||
-	    !node_names_has_all(&ctx->up_to_date_nodes, &ctx->members)) {
+	    !node_names_has_all(&ctx->latest_state_holders, &ctx->cluster_members)) {
 		struct repl_state announced = *next;
 
-		r = store_announce_repl_state(CONTEXT_REPL_STORE(ctx), &ctx->members, &announced);
+		r = store_announce_repl_state(MAKE_REPL_STORE(ctx), &ctx->cluster_members,
+					      &announced);
 		if (r)
 			return r;
 		ctx->cib_option_stale |= !repl_state_equal(&announced, &ctx->repl);
 		ctx->repl = announced;
-		ctx->up_to_date_nodes = ctx->members;
+		ctx->latest_state_holders = ctx->cluster_members;
 		(void)context_save_local_repl_state(ctx);
 		if (first)
-			r = store_publish_local_copy(CONTEXT_REPL_STORE(ctx), &ctx->repl);
+			r = store_publish_local_copy(MAKE_REPL_STORE(ctx), &ctx->repl);
 	}
 	if (!r && ctx->cib_option_stale)
-		r = store_write_cib_option(CONTEXT_REPL_STORE(ctx), &ctx->repl);
+		r = store_write_cib_option(MAKE_REPL_STORE(ctx), &ctx->repl);
 	if (r)
 		return r;
 	ctx->cib_option_stale = false;
-	return repl_state_equal(&ctx->repl, &ctx->state.repl) ?
+	return repl_state_equal(&ctx->repl, &ctx->saved_state.repl) ?
 		       0 :
-		       context_save_state(ctx, STATE_PRIMARY);
+		       context_save_node_state(ctx, STATE_PRIMARY);
 }
 
 static int context_connect_peer(struct context *ctx, const struct config_node *node,
@@ -453,11 +454,11 @@ static int context_connect_peer(struct context *ctx, const struct config_node *n
 	const struct sql_target target = {
 		.host = node->address,
 		.port = node->port,
-		.connect_timeout_ms = ctx->connect_timeout_ms,
+		.connect_timeout_ms = ctx->peer_connect_timeout_ms,
 		.user = ctx->config->replication_user,
-		.password = ctx->password,
+		.password = ctx->repl_password,
 		.auth_plugins = ctx->dialect ? ctx->dialect->auth_plugins :
-					       dialect_mysql.auth_plugins,
+					       dialect_mysql_9.auth_plugins,
 		.tls = ctx->config->replication_require_ssl,
 		.verify_host = ctx->config->ssl_verify == CONFIG_TRUE,
 		.ca = ctx->config->ssl_ca,
@@ -465,7 +466,7 @@ static int context_connect_peer(struct context *ctx, const struct config_node *n
 		.key = ctx->config->ssl_key,
 	};
 	const int r = sql_open(&target, deadline, ctx->fault, ret_sql);
-	const char *warning = r == -EACCES ? secret_password_warning(ctx->password) : NULL;
+	const char *warning = r == -EACCES ? secret_password_warning(ctx->repl_password) : NULL;
 	const struct fault refusal = *ctx->fault;
 
 	if (r == -EACCES)
@@ -479,7 +480,7 @@ static int context_connect_peer(struct context *ctx, const struct config_node *n
 int context_query_peer_status(struct context *ctx, const struct config_node *node, long long ms,
 			      struct server_status *ret_status)
 {
-	const struct deadline deadline = deadline_within(&ctx->deadline, ms);
+	const struct deadline deadline = deadline_capped(&ctx->deadline, ms);
 	const struct dialect *dialect;
 	AUTO_SQL struct sql *sql = NULL;
 	int r = context_connect_peer(ctx, node, &deadline, &dialect, &sql);
@@ -506,11 +507,11 @@ bool context_peer_answers(struct context *ctx, const struct config_node *node,
 
 bool context_peer_has_min_position(const struct context *ctx, const struct server_status *theirs)
 {
-	return status_contains_text(theirs, ctx->repl.min_position) &&
+	return status_has_received_text(theirs, ctx->repl.min_position) &&
 	       repl_state_min_position_reached(&ctx->repl, &theirs->received);
 }
 
-bool context_primary_answers(struct context *ctx)
+bool context_primary_is_live(struct context *ctx)
 {
 	const struct config_node *primary = context_other_primary(ctx);
 	AUTO_STATUS struct server_status theirs = {.lag = 0};
@@ -526,7 +527,7 @@ bool context_primary_answers(struct context *ctx)
 int context_query_peer(struct context *ctx, const struct config_node *node, long long ms,
 		       const char *statement, struct rows *rows)
 {
-	const struct deadline deadline = deadline_within(&ctx->deadline, ms);
+	const struct deadline deadline = deadline_capped(&ctx->deadline, ms);
 	const struct dialect *dialect;
 	AUTO_SQL struct sql *sql = NULL;
 	int r = context_connect_peer(ctx, node, &deadline, &dialect, &sql);
@@ -542,7 +543,7 @@ int context_query_peer(struct context *ctx, const struct config_node *node, long
 int context_await_position(struct context *ctx, const struct config_node *node,
 			   const struct gtid_set *position, long long ms)
 {
-	const struct deadline wait = deadline_within(&ctx->deadline, ms);
+	const struct deadline wait = deadline_capped(&ctx->deadline, ms);
 	const int left = deadline_left(&wait) * 9 / 10;
 	AUTO_BUF struct buf text = BUF_INIT, query = BUF_INIT;
 	AUTO_ROWS struct rows rows = ROWS_INIT;

@@ -24,33 +24,34 @@ struct context {
 	bool promoting; /* clients that block the applier may be disconnected */
 	char self[NODE_NAME_MAX];
 	struct config_nodes nodes;
-	char password[256];	      /* of the replication user */
-	long long connect_timeout_ms; /* for other nodes; see struct sql_target */
-	struct sql *sql;	      /* local connection; NULL before context_connect() */
+	char repl_password[256];	   /* of the replication user */
+	long long peer_connect_timeout_ms; /* for other nodes; see struct sql_target */
+	struct sql *sql;		   /* local connection; NULL before context_connect() */
 	const struct dialect *dialect;
-	struct server_status status; /* from context_update_status() */
-	struct node_state state;     /* read from the state file */
-	bool data_tainted;	     /* see context_set_tainted() */
+	struct server_status status;   /* from context_update_status() */
+	struct node_state saved_state; /* read from the state file */
+	bool data_tainted;	       /* see context_set_tainted() */
 	/* The position that the data must contain; loaded before `status`, so never newer. */
-	struct watermark watermark;
+	struct gtid_watermark watermark;
 	/* The replication state: the local copy, or the cluster's after context_read_repl_state(). */
 	struct repl_state repl;
-	struct node_names up_to_date_nodes; /* their node attribute holds this version of `repl` */
-	struct node_names confirming_nodes; /* known to have written no later version */
-	bool cib_option_stale;		    /* the cluster option in the CIB differs from `repl` */
-	struct node_names login_denied_by;  /* replicas that denied the login of the primary */
-	struct node_names members;	    /* cluster members, from context_require_quorum() */
+	struct node_names
+		latest_state_holders; /* their node attribute holds this version of `repl` */
+	struct node_names state_confirmed_by; /* known to have written no later version */
+	bool cib_option_stale;		   /* the cluster option in the CIB differs from `repl` */
+	struct node_names login_denied_by; /* replicas that denied the login of the primary */
+	struct node_names cluster_members; /* cluster members, from context_require_quorum() */
 };
 
 /* Keys of the resource's run record (ocf/record.h) that more than one file uses. */
-#define RECORD_UNPROMOTABLE "unelectable" /* a promotion would fail */
-#define RECORD_RESYNC "resync"		  /* why the node waits for a full copy */
-#define RECORD_REINIT "reinit"		  /* the administrator has requested a full copy */
-#define RECORD_REPAIR "repair"		  /* "yes" during repair_replica(), or "failed" */
-#define RECORD_FAIL_COUNT "fail_count"	  /* its value before the watcher reported a failure */
-#define RECORD_WRITE_FENCED "fenced"	  /* the write fence has made the primary read-only */
-#define RECORD_PRIMARY_CRASHED "crashed"  /* see dual_primary_needs_peer_vote() */
-#define RECORD_REPAIR_ERROR "problem"	  /* why the last repair failed */
+#define RECORD_UNPROMOTABLE "unelectable"    /* a promotion would fail */
+#define RECORD_RESYNC_REASON "resync"	     /* why the node waits for a full copy */
+#define RECORD_REINIT_REQUESTED "reinit"     /* the administrator has requested a full copy */
+#define RECORD_REPAIR_STATUS "repair"	     /* "yes" during repair_replica(), or "failed" */
+#define RECORD_PRIOR_FAIL_COUNT "fail_count" /* its value before the watcher reported a failure */
+#define RECORD_WRITE_FENCED "fenced"	     /* the write fence has made the primary read-only */
+#define RECORD_PRIMARY_CRASHED "crashed"     /* see dual_primary_needs_peer_vote() */
+#define RECORD_REPAIR_ERROR "problem"	     /* why the last repair failed */
 #define RECORD_UNRESPONSIVE_SINCE "silent_since" /* a timer: the server does not answer */
 #define RECORD_IN_CRASH_RECOVERY "starting"	 /* a start has left the server in crash recovery */
 #define RECORD_CATCH_UP_POSITION "catch_up"	 /* the applier must reach it before a promotion */
@@ -79,7 +80,7 @@ bool context_is_repairing(const struct call *call);
 /* Returns a value of the run record, or NULL. */
 const char *context_recorded_value(const struct context *ctx, const char *key);
 
-void context_set_flag(struct context *ctx, const char *key, bool set);
+void context_record_flag(struct context *ctx, const char *key, bool set);
 
 /* Returns a number from the run record, or -1 if it is missing or invalid. */
 long long context_recorded_number(const struct call *call, const char *key);
@@ -123,14 +124,14 @@ int context_connect(struct context *ctx, pid_t server);
  */
 int context_set_tainted(struct context *ctx, bool tainted);
 
-/* Logs the message, and stores it with alert_save(). */
-void context_raise_alert(struct context *ctx, const char *message);
+/* Logs the message, and stores it with data_loss_alert_save(). */
+void context_alert_data_loss(struct context *ctx, const char *message);
 
 /* Reads the local server's state into ctx->status, and taints the data if that state requires it. */
 int context_update_status(struct context *ctx);
 
 /* Locates the running server's logs; logs->index_path is empty if it has none. Returns 0 or -errno. */
-int context_find_logs(struct context *ctx, enum logfile_kind kind, struct logfile_set *logs);
+int context_find_log_index(struct context *ctx, enum logfile_kind kind, struct logfile_set *logs);
 
 /* context_connect(), then context_update_status(). The second allows at most `ms` for both. */
 int context_reconnect(struct context *ctx, pid_t server);
@@ -154,7 +155,7 @@ int context_execute_quoted(struct context *ctx, const char *statement, const cha
 int context_read_repl_state(struct context *ctx);
 
 /* Returns -EAGAIN if a node outside ctx->state_confirmed_by may have written a later state. */
-int context_confirm_repl_state(struct context *ctx);
+int context_require_latest_state(struct context *ctx);
 
 /* Reads ctx->cluster_members. Returns -EPERM if this partition has no quorum. */
 int context_require_quorum(struct context *ctx);
@@ -164,7 +165,7 @@ void context_unpublish_repl_state(struct context *ctx);
 
 /*
  * Makes `next` the cluster's replication state, and updates any outdated copies of it. Call
- * context_require_quorum() first. Fails like context_confirm_repl_state().
+ * context_require_quorum() first. Fails like context_require_latest_state().
  */
 int context_write_repl_state(struct context *ctx, const struct repl_state *next);
 
@@ -172,7 +173,7 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
  * Writes `state` and ctx->repl to quorate.state in the data directory. This accepts a
  * TRUST_CIB_ONLY state, and stores it: first verify that its primary accepts writes.
  */
-int context_save_state(struct context *ctx, enum server_state state);
+int context_save_node_state(struct context *ctx, enum server_state state);
 
 /*
  * Queries another node's server as the replication user, within `ms`. Replaces *ret_status, which is
@@ -192,7 +193,7 @@ bool context_peer_answers(struct context *ctx, const struct config_node *node,
 bool context_peer_has_min_position(const struct context *ctx, const struct server_status *theirs);
 
 /* Returns whether another node is the primary and is running as one; may set the fault. */
-bool context_primary_answers(struct context *ctx);
+bool context_primary_is_live(struct context *ctx);
 
 /* Runs a query on another node's server as the replication user. Returns 0 or -errno. */
 int context_query_peer(struct context *ctx, const struct config_node *node, long long ms,

@@ -6,8 +6,8 @@
 
 #include "mysql/roles/roles.h"
 
-#define LAG_THRESHOLD_S 3
-#define LONG_LAG_THRESHOLD_S 30
+#define BACKLOG_SCORE_LAG_S 3
+#define LONG_BACKLOG_SCORE_LAG_S 30
 
 /* Sets the fault's message, and evaluates to true. */
 #define REPORT_FAULT(fault, ...) (fault_set(fault, FAULT_GENERIC, 1, __VA_ARGS__) > 0)
@@ -16,13 +16,13 @@
 
 bool action_was_run(const struct observation *o, enum decide_action action)
 {
-	return o->actions_run & 1U << action;
+	return o->done_action_mask & 1U << action;
 }
 
 static bool trigger_is_monitor(const struct observation *o)
 {
 	return o->trigger == TRIGGER_PROBE || o->trigger == TRIGGER_MONITOR ||
-	       o->trigger == TRIGGER_REFRESH;
+	       o->trigger == TRIGGER_WATCHER_MONITOR;
 }
 
 /* A probe cancels a pending promotion, because Pacemaker may have promoted another node meanwhile. */
@@ -103,7 +103,7 @@ static bool decide_primary_failed(const struct observation *o, struct fault *fau
 	 * was reset, not that data was lost. That is repaired without failing the resource.
 	 */
 	if (o->data_verdict != DATA_VERIFIED &&
-	    !(o->started_by_agent && o->data_verdict == DATA_BEHIND))
+	    !(o->started_by_agent && o->data_verdict == DATA_BELOW_WATERMARK))
 		return REPORT_FAULT(fault, "%s", data_verdict_message(o->data_verdict));
 	/* Only the first of two primaries can record such a client in the replication state. */
 	if (context_other_primary(ctx) && ctx->status.semisync_clients > 1)
@@ -197,7 +197,8 @@ static bool applier_needs_restart(const struct observation *o)
 
 static bool decide_may_repair(const struct observation *o)
 {
-	return !context_recorded_value(&o->ctx, RECORD_REPAIR) && !action_was_run(o, ACTION_REPAIR);
+	return !context_recorded_value(&o->ctx, RECORD_REPAIR_STATUS) &&
+	       !action_was_run(o, ACTION_REPAIR);
 }
 
 /*
@@ -219,7 +220,7 @@ static bool decide_replica_failed(const struct observation *o, struct fault *fau
 	    !context_has_role(ctx, "standby"))
 		return REPORT_FAULT(fault, "the server is read-only");
 	if (status->errant_count || standby_waits_for_copy(ctx) ||
-	    context_recorded_value(ctx, RECORD_REINIT))
+	    context_recorded_value(ctx, RECORD_REINIT_REQUESTED))
 		return false;
 	if (status->gtid_conflict)
 		return REPORT_FAULT(fault,
@@ -245,8 +246,8 @@ static bool replica_needs_repair(const struct observation *o, struct fault *faul
 
 	if (standby_waits_for_copy(ctx) && ctx->config->resync == RESYNC_NONE)
 		return REPORT_FAULT(fault, "replication has stopped: %s",
-				    context_recorded_value(ctx, RECORD_RESYNC));
-	if (standby_waits_for_copy(ctx) || context_recorded_value(ctx, RECORD_REINIT))
+				    context_recorded_value(ctx, RECORD_RESYNC_REASON));
+	if (standby_waits_for_copy(ctx) || context_recorded_value(ctx, RECORD_REINIT_REQUESTED))
 		return *status->copy_error ?
 			       REPORT_FAULT(fault, "the full copy failed and will be retried: %s",
 					    status->copy_error) :
@@ -314,9 +315,9 @@ static struct role_decision decide_replica_state(const struct observation *o, st
 	decision.needs_repair = replica_needs_repair(o, fault);
 	if (decision.needs_repair || decide_replica_warning(o, fault))
 		decision.state = ROLE_STANDBY_DEGRADED;
-	decision.needs_repair |= ctx->status.repl_outdated || ctx->status.may_vote != o->may_vote ||
-				 context_recorded_value(ctx, RECORD_UNPROMOTABLE) ||
-				 replica_is_catching_up(ctx);
+	decision.needs_repair |=
+		ctx->status.repl_state_stale || ctx->status.may_vote != o->may_vote ||
+		context_recorded_value(ctx, RECORD_UNPROMOTABLE) || replica_is_catching_up(ctx);
 	return decision;
 }
 
@@ -324,8 +325,8 @@ static struct role_decision decide_replica_state(const struct observation *o, st
 
 static struct decision decide_primary_action(const struct observation *o, enum role_state state)
 {
-	if (o->trigger == TRIGGER_POST_PROMOTE || o->member_changes.starting_nodes.count ||
-	    o->member_changes.stopped_nodes.count || o->member_changes.broken_replicas.count)
+	if (o->trigger == TRIGGER_POST_PROMOTE || o->instance_changes.starting_nodes.count ||
+	    o->instance_changes.stopped_nodes.count || o->instance_changes.broken_replicas.count)
 		return DECISION(UPDATE_SYNC_SET,
 				"an instance starts, has stopped or has changed its role");
 	if (!trigger_is_monitor(o) || action_was_run(o, ACTION_READ_REPL_STATE) ||
@@ -365,7 +366,7 @@ static bool needs_relay_log_replay(const struct context *ctx)
 
 	return !status->may_vote && status->has_source && !status->applying && !status->receiving &&
 	       !status->connecting &&
-	       repl_state_needs_relay_log(&ctx->repl, ctx->self, &ctx->state.repl);
+	       repl_state_needs_relay_log(&ctx->repl, ctx->self, &ctx->saved_state.repl);
 }
 
 static struct decision decide_at_start(const struct observation *o)
@@ -391,7 +392,7 @@ static struct decision decide_at_start(const struct observation *o)
 	case FOLLOW_NOT_READY:
 	case FOLLOW_NO_ANSWER:
 		return DECISION(PREPARE_ELECTION, "the primary is not available");
-	case FOLLOW_FOREIGN_DATA:
+	case FOLLOW_PREEXISTING_DATA:
 	case FOLLOW_FAILED:
 		break;
 	}
@@ -402,7 +403,7 @@ static struct decision decide_at_notification(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
 
-	if (o->trigger == TRIGGER_MEMBERS_CHANGED || observed_pending_promotion(o))
+	if (o->trigger == TRIGGER_OTHER_NOTIFY || observed_pending_promotion(o))
 		return NO_ACTION;
 	if (o->trigger != TRIGGER_POST_PROMOTE) {
 		/*
@@ -459,7 +460,7 @@ static struct decision decide_after_follow(const struct observation *o)
 	const struct context *ctx = &o->ctx;
 	const struct server_status *status = &ctx->status;
 
-	if (o->follow_result == FOLLOW_FOREIGN_DATA)
+	if (o->follow_result == FOLLOW_PREEXISTING_DATA)
 		return DECISION(FAIL, "the server holds databases that the primary lacks");
 	if (o->follow_result == FOLLOW_DIVERGED &&
 	    !replica_has_data_error(status, o->data_verdict)) {
@@ -504,12 +505,13 @@ static struct decision decide_replica_action(const struct observation *o)
 			       NO_ACTION;
 	if (promoted && o->trigger == TRIGGER_PROBE &&
 	    context_recorded_value(ctx, RECORD_WRITE_FENCED) && context_is_primary(ctx))
-		return DECISION(RESUME_PRIMARY, "the write fence has stopped this primary");
-	if (promoted && o->trigger != TRIGGER_REFRESH && !action_was_run(o, ACTION_RECORD_DEMOTION))
+		return DECISION(LIFT_WRITE_FENCE, "the write fence has stopped this primary");
+	if (promoted && o->trigger != TRIGGER_WATCHER_MONITOR &&
+	    !action_was_run(o, ACTION_RECORD_DEMOTION))
 		return DECISION(RECORD_DEMOTION, "this monitor reports the instance as unpromoted");
-	if (context_recorded_value(ctx, RECORD_REINIT))
+	if (context_recorded_value(ctx, RECORD_REINIT_REQUESTED))
 		return DECISION(REQUEST_COPY, "the administrator ran quorate-mysql reinit");
-	if (o->copy_complete && !*ctx->status.copy_error && o->trigger == TRIGGER_MONITOR &&
+	if (o->full_copy_ready && !*ctx->status.copy_error && o->trigger == TRIGGER_MONITOR &&
 	    !o->no_primary && !ctx->repl.election_forced)
 		return decide_repair(o, "a full copy is ready to be installed");
 	if (standby_waits_for_copy(ctx))
@@ -537,13 +539,13 @@ static struct decision decide_replica_action(const struct observation *o)
 static struct decision decide_next_action(const struct observation *o,
 					  const struct role_decision *health)
 {
-	const bool repairing = o->actions_run & ~(1U << ACTION_START_WATCHER);
+	const bool repairing = o->done_action_mask & ~(1U << ACTION_START_WATCHER);
 
 	if (!context_is_clustered(&o->ctx) || o->trigger == TRIGGER_OTHER_ACTION ||
-	    o->actions_run >> ACTION_FIRST_TERMINAL)
+	    o->done_action_mask >> ACTION_FIRST_TERMINAL)
 		return NO_ACTION;
 	if (o->trigger == TRIGGER_MONITOR && !repairing) {
-		if ((!o->watcher_answered || o->watcher_outdated) && !o->actions_run &&
+		if ((!o->watcher_answered || o->watcher_config_stale) && !o->done_action_mask &&
 		    (health->state != ROLE_FAILED || health->needs_repair))
 			return DECISION(START_WATCHER, "the watcher is missing or outdated");
 		if (!health->needs_repair)
@@ -579,8 +581,8 @@ static struct decision decide_on_failed_storage(const struct observation *o, str
 				   promoted ? primary_problem_text(PROBLEM_STORAGE) :
 					      "the storage hangs, fails or is full");
 	if (needs_restart && !promoted && !repairing && o->trigger == TRIGGER_MONITOR &&
-	    !action_was_run(o, ACTION_SUSPEND_SERVER))
-		decision = DECISION(SUSPEND_SERVER, "the storage has failed");
+	    !action_was_run(o, ACTION_KILL_UNTIL_REPAIR))
+		decision = DECISION(KILL_UNTIL_REPAIR, "the storage has failed");
 	decision.state = promoted ? ROLE_DEGRADED : ROLE_STANDBY_DEGRADED;
 	decision.warning_only = true;
 	return decision;
@@ -596,7 +598,7 @@ struct decision decide(const struct observation *o, struct fault *problem)
 				   "the replica is being repaired; see the log of this node");
 		health = (struct role_decision){.state = ROLE_STANDBY_DEGRADED,
 						.warning_only = true};
-		if (o->trigger == TRIGGER_MONITOR && !o->recovering && !o->actions_run)
+		if (o->trigger == TRIGGER_MONITOR && !o->recovering && !o->done_action_mask)
 			decision = DECISION(REPAIR, "the repair was postponed or interrupted");
 	} else if (!o->server_pid || o->query_error) {
 		health.state = decide_unresponsive_state(o, problem);
@@ -604,9 +606,9 @@ struct decision decide(const struct observation *o, struct fault *problem)
 	} else if (!decide_instance_failed(o, problem)) {
 		health = o->ctx.status.read_only ? decide_replica_state(o, problem) :
 						   decide_primary_state(o, problem);
-		if (*o->alert_message &&
+		if (*o->data_loss_alert &&
 		    (health.state == ROLE_ACTIVE || health.state == ROLE_STANDBY)) {
-			(void)REPORT_FAULT(problem, "%s", o->alert_message);
+			(void)REPORT_FAULT(problem, "%s", o->data_loss_alert);
 			health.state = health.state == ROLE_ACTIVE ? ROLE_DEGRADED :
 								     ROLE_STANDBY_DEGRADED;
 		}
@@ -636,7 +638,7 @@ enum decide_score decide_score(const struct observation *o, enum role_state stat
 	if (o->data_verdict != DATA_VERIFIED || (ctx->repl.epoch && !context_is_in_sync(ctx)) ||
 	    replica_has_data_error(status, o->data_verdict))
 		return SCORE_UNPROMOTABLE;
-	if (ctx->state.may_lack_commits || o->disk_full)
+	if (ctx->saved_state.may_lack_commits || o->disk_full)
 		return SCORE_LAST_RESORT;
 	if (lag_exceeds_limit(ctx))
 		return SCORE_LAG_EXCEEDED;
@@ -644,10 +646,11 @@ enum decide_score decide_score(const struct observation *o, enum role_state stat
 		return SCORE_REPLICA;
 	if (status->applier_blocked || !status->applying)
 		return SCORE_APPLIER_BLOCKED;
-	if (status->lag >= LONG_LAG_THRESHOLD_S)
+	if (status->lag >= LONG_BACKLOG_SCORE_LAG_S)
 		return SCORE_LONG_BACKLOG;
 	/* The server reports no lag once the primary is gone. */
-	return status->lag >= LAG_THRESHOLD_S || !status->receiving ? SCORE_BACKLOG : SCORE_REPLICA;
+	return status->lag >= BACKLOG_SCORE_LAG_S || !status->receiving ? SCORE_BACKLOG :
+									  SCORE_REPLICA;
 }
 
 enum decide_readable decide_readable(const struct observation *o, enum role_state state)

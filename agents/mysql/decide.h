@@ -12,19 +12,19 @@
 #include "ocf/role.h"
 
 /* The action name of a monitor that the watcher runs between Pacemaker's (watcher/refresh.c). */
-#define REFRESH_ACTION_NAME "refresh"
+#define WATCHER_MONITOR_ACTION "refresh"
 
 enum observe_trigger {
 	TRIGGER_OTHER_ACTION, /* stop, promote, demote or reload, which need only the state */
 	TRIGGER_PROBE,
 	TRIGGER_MONITOR,
-	TRIGGER_REFRESH,
+	TRIGGER_WATCHER_MONITOR,
 	TRIGGER_START,
 	/* Notifications. */
 	TRIGGER_PRE_DEMOTE,
 	TRIGGER_PRE_PROMOTE,
 	TRIGGER_POST_PROMOTE,
-	TRIGGER_MEMBERS_CHANGED, /* instances start or stop */
+	TRIGGER_OTHER_NOTIFY, /* instances start or stop */
 };
 
 /* The result of an attempt to replicate from the primary. */
@@ -33,8 +33,8 @@ enum follow_result {
 	FOLLOW_OK,
 	FOLLOW_NOT_READY, /* the primary or this replica; a later attempt may succeed */
 	FOLLOW_NO_ANSWER,
-	FOLLOW_DIVERGED,     /* only a rollback or a full copy can repair this server */
-	FOLLOW_FOREIGN_DATA, /* it holds pre-existing databases, which are never replaced */
+	FOLLOW_DIVERGED,	 /* only a rollback or a full copy can repair this server */
+	FOLLOW_PREEXISTING_DATA, /* it holds pre-existing databases, which are never replaced */
 	FOLLOW_FAILED,
 };
 
@@ -52,22 +52,24 @@ struct observation {
 	 * The watcher runs with outdated parameters, because Pacemaker does not reload an instance
 	 * that it found by a probe.
 	 */
-	bool watcher_outdated;
+	bool watcher_config_stale;
 	bool disk_full;
 	enum storage_state storage; /* only examined by a monitor that has found a problem */
-	bool copy_complete;	    /* the requested full copy can be installed */
+	bool full_copy_ready;	    /* the requested full copy can be installed */
 	bool test_table_failed;	    /* test_table cannot be read; the fault is set */
 	bool commits_stalled; /* commits have been waiting for a replica since an earlier monitor */
 	enum data_verdict data_verdict;
 	bool may_vote;
-	char alert_message[FAULT_REASON_MAX]; /* see alert_save(); empty if there is none */
-	bool no_primary;   /* according to the watchers, the recorded primary accepts no writes */
-	bool live_primary; /* according to them it does, whether or not this node can connect to it */
-	struct sync_facts member_changes; /* notifications: instances that start or have stopped */
+	char data_loss_alert
+		[FAULT_REASON_MAX]; /* see data_loss_alert_save(); empty if there is none */
+	bool no_primary; /* according to the watchers, the recorded primary accepts no writes */
+	bool primary_is_live; /* according to them it does, whether or not this node can connect to it */
+	struct sync_set_facts
+		instance_changes; /* notifications: instances that start or have stopped */
 	struct node_names nodes_to_promote; /* notifications: the nodes that are being promoted */
 
 	/* Set by monitor.c. */
-	unsigned actions_run; /* the actions of this run so far; see action_was_run() */
+	unsigned done_action_mask; /* the actions of this run so far; see action_was_run() */
 	enum follow_result follow_result;
 	struct fault watcher_fault; /* why the watcher could not be started */
 };
@@ -107,11 +109,11 @@ enum decide_action {
 	ACTION_REPAIR, /* hand the replica over to the watcher; see repair_replica() */
 	/* Actions that end a run. */
 	ACTION_FAIL,
-	ACTION_SUSPEND_SERVER, /* see recovery_suspend_server() */
+	ACTION_KILL_UNTIL_REPAIR, /* see recovery_kill_until_repair() */
 	ACTION_MAINTAIN_PRIMARY,
 	ACTION_UPDATE_SYNC_SET,
 	ACTION_FINISH_PROMOTION,
-	ACTION_RESUME_PRIMARY,
+	ACTION_LIFT_WRITE_FENCE,
 	ACTION_STOP_RECEIVER,
 	ACTION_PREPARE_VOTE,
 	ACTION_PREPARE_ELECTION,

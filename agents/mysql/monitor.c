@@ -33,11 +33,11 @@
 #define RECORD_READER_ATTRIBUTE "reader"	/* the last value of the reader attribute */
 #define RECORD_READER_GRACE_SINCE "grace_since" /* a timer for its grace period */
 #define RECORD_ATTRIBUTES_SENT_AT "sent_since"	/* when the attributes were last resent */
-#define RECORD_HELD_WARNING "grace_reason"	/* the first warning of the grace period */
-#define RECORD_NEXT_SCORE "rank" /* passes this monitor's score to promotion_score() */
+#define RECORD_FAILOVER_WARNING "grace_reason"	/* the first warning of the grace period */
+#define RECORD_PENDING_SCORE "rank" /* passes this monitor's score to promotion_score() */
 
 #define READER_GRACE_PERIOD_MS 20000
-#define WARNING_HOLD_TIME_MS 10000
+#define FAILOVER_WARNING_HOLD_MS 10000
 #define ATTRIBUTE_RESEND_INTERVAL_MS 25000
 #define ATTRIBUTE_DELIVERY_DELAY_MS 1000 /* for a node attribute to reach the controller */
 
@@ -74,7 +74,7 @@ static long long server_query_timeout(const struct observation *o)
 		return unresponsive && context_is_action(ctx, "demote") ?
 			       UNRESPONSIVE_QUERY_TIMEOUT_MS :
 			       deadline_left(&ctx->deadline) / 4;
-	if (o->trigger != TRIGGER_REFRESH &&
+	if (o->trigger != TRIGGER_WATCHER_MONITOR &&
 	    !(context_is_clustered(ctx) && context_has_role(ctx, "standby")))
 		return deadline_left(&ctx->deadline);
 	return unresponsive ? UNRESPONSIVE_QUERY_TIMEOUT_MS : REPLICA_QUERY_TIMEOUT_MS;
@@ -87,10 +87,11 @@ static long long server_query_timeout(const struct observation *o)
 static int observe_server(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
-	const struct deadline wait = deadline_within(&ctx->deadline, server_query_timeout(o));
-	const int r = o->trigger != TRIGGER_OTHER_ACTION && context_is_clustered(ctx) ?
-			      watcher_client_poll(ctx->call, &wait, o->server_pid, &ctx->status) :
-			      -ESRCH;
+	const struct deadline wait = deadline_capped(&ctx->deadline, server_query_timeout(o));
+	const int r =
+		o->trigger != TRIGGER_OTHER_ACTION && context_is_clustered(ctx) ?
+			watcher_client_query_server(ctx->call, &wait, o->server_pid, &ctx->status) :
+			-ESRCH;
 
 	o->watcher_answered = r != -ESRCH;
 	if (o->watcher_answered)
@@ -150,7 +151,7 @@ static void observe_unresponsive(struct observation *o)
 				(o->trigger == TRIGGER_OTHER_ACTION ||
 				 startup_makes_progress(call, o->server_pid));
 	else if (!o->server_pid || o->query_error == -ECONNREFUSED)
-		o->recovering = watcher_client_query_bool(call, WATCHER_IS_RECOVERING);
+		o->recovering = watcher_client_query_bool(call, QUERY_SERVER_RECOVERING);
 	if (o->query_error != -EUSERS)
 		o->storage = observe_storage(o);
 	if (o->query_error != -ETIMEDOUT || o->trigger == TRIGGER_OTHER_ACTION ||
@@ -181,11 +182,11 @@ int observe_instance(struct call *call, const void *config, void *observation)
 				  .watcher_fault = o->watcher_fault};
 	if (context_is_action(ctx, "monitor"))
 		o->trigger = call->probe ? TRIGGER_PROBE : TRIGGER_MONITOR;
-	else if (context_is_action(ctx, REFRESH_ACTION_NAME))
-		o->trigger = TRIGGER_REFRESH;
+	else if (context_is_action(ctx, WATCHER_MONITOR_ACTION))
+		o->trigger = TRIGGER_WATCHER_MONITOR;
 	if (context_is_repairing(call)) {
 		o->server_pid = 0;
-		o->recovering = watcher_client_query_bool(call, WATCHER_IS_RECOVERING);
+		o->recovering = watcher_client_query_bool(call, QUERY_SERVER_RECOVERING);
 		o->storage = observe_storage(o);
 		return context_open(ctx, call, config);
 	}
@@ -204,20 +205,21 @@ int observe_instance(struct call *call, const void *config, void *observation)
 		observe_unresponsive(o);
 		return o->storage && !o->server_pid ? context_open(ctx, call, config) : 0;
 	}
-	o->watcher_outdated = o->watcher_answered && call->config &&
-			      ctx->status.peers_hash != config_replication_hash(config);
+	o->watcher_config_stale = o->watcher_answered && call->config &&
+				  ctx->status.peers_hash != config_replication_hash(config);
 	o->no_primary = ctx->status.no_primary;
-	o->live_primary = ctx->status.live_primary;
-	o->copy_complete = record_get(&call->run_record, RECORD_RESYNC) &&
-			   staging_is_complete(config);
+	o->primary_is_live = ctx->status.live_primary;
+	o->full_copy_ready = record_get(&call->run_record, RECORD_RESYNC_REASON) &&
+			     staging_is_complete(config);
 	o->started_by_agent = process_started_by_agent(o->server_pid);
 	o->disk_full = disk_is_full(ctx->config->datadir, 0);
-	if (o->disk_full || ctx->status.sql_error || record_get(&call->run_record, RECORD_REPAIR))
+	if (o->disk_full || ctx->status.sql_error ||
+	    record_get(&call->run_record, RECORD_REPAIR_STATUS))
 		o->storage = observe_storage(o);
-	o->commits_stalled = primary_stalled_for(ctx) >= COMMIT_STALL_THRESHOLD_MS;
+	o->commits_stalled = primary_commit_stall_ms(ctx) >= COMMIT_STALL_THRESHOLD_MS;
 	o->data_verdict = eligibility_verdict(ctx);
 	o->may_vote = eligibility_may_vote(ctx);
-	alert_load(call->instance, o->alert_message, sizeof(o->alert_message));
+	data_loss_alert_load(call->instance, o->data_loss_alert, sizeof(o->data_loss_alert));
 	o->test_table_failed = test_table_is_unreadable(o);
 	return 0;
 }
@@ -239,7 +241,8 @@ static int act_start_watcher(struct observation *o)
 {
 	struct call *call = o->ctx.call;
 
-	if (o->watcher_outdated ? watcher_client_renew(call) : watcher_client_ensure_running(call))
+	if (o->watcher_config_stale ? watcher_client_renew(call) :
+				      watcher_client_ensure_running(call))
 		o->watcher_fault = call->fault;
 	call->fault = FAULT_INIT;
 	return 0;
@@ -259,7 +262,7 @@ static int act_finish_start(struct context *ctx)
 
 	if (!r)
 		r = standby_finish_start(ctx);
-	context_set_flag(ctx, RECORD_IN_CRASH_RECOVERY, r != 0);
+	context_record_flag(ctx, RECORD_IN_CRASH_RECOVERY, r != 0);
 	return r;
 }
 
@@ -292,7 +295,7 @@ static enum follow_result act_follow_primary(struct context *ctx)
 	case -ESTALE:
 		return FOLLOW_DIVERGED;
 	case -EEXIST:
-		return FOLLOW_FOREIGN_DATA;
+		return FOLLOW_PREEXISTING_DATA;
 	default:
 		return FOLLOW_FAILED;
 	}
@@ -313,13 +316,13 @@ static int act_apply_relay_log(struct context *ctx)
  * follows a restart of the cluster stack, and holds a regular election to verify that no other node
  * was promoted in the meantime. Pacemaker promotes no node before it has the probe's result.
  */
-static int act_resume_primary(struct context *ctx)
+static int act_lift_write_fence(struct context *ctx)
 {
-	const struct deadline wait = deadline_within(&ctx->deadline, QUORUM_WAIT_TIMEOUT_MS);
+	const struct deadline wait = deadline_capped(&ctx->deadline, QUORUM_WAIT_TIMEOUT_MS);
 	/* The old watcher may not have reconnected to Corosync yet, and would stop writes again. */
 	int r = watcher_client_renew(ctx->call);
 
-	while (!r && !watcher_client_query_bool(ctx->call, WATCHER_IS_QUORATE) &&
+	while (!r && !watcher_client_query_bool(ctx->call, QUERY_NODE_QUORATE) &&
 	       !deadline_passed(&wait))
 		(void)poll(NULL, 0, QUORUM_POLL_INTERVAL_MS);
 	if (!r)
@@ -375,7 +378,7 @@ static int act_prepare_vote(struct observation *o)
 	fault_prefix(ctx->fault, "declining the promotion for now: ");
 	context_log_fault(ctx, LOG_WARNING);
 	/* The new score aborts the transition before the promote action, unless it arrives too late. */
-	if (set_promotion_score(ctx->call, SCORE_UNPROMOTABLE) == CACHED_ATTRIBUTE_SENT)
+	if (set_promotion_score(ctx->call, SCORE_UNPROMOTABLE) == ATTRIBUTE_RESULT_SENT)
 		(void)poll(NULL, 0, ATTRIBUTE_DELIVERY_DELAY_MS);
 	return 0;
 }
@@ -408,7 +411,7 @@ static int act_prepare_election(struct context *ctx)
 
 	*ctx->fault = FAULT_INIT;
 	r = context_update_status(ctx);
-	if (!r && repl_state_needs_relay_log(&ctx->repl, ctx->self, &ctx->state.repl))
+	if (!r && repl_state_needs_relay_log(&ctx->repl, ctx->self, &ctx->saved_state.repl))
 		r = replica_apply_relay_log(ctx);
 	if (!r)
 		r = replica_publish_may_vote(ctx);
@@ -420,13 +423,14 @@ static int act_prepare_election(struct context *ctx)
 	 * In dual-primary mode, both nodes may just have started. The second in node_list stays
 	 * unelectable until its next monitor, so that the first is promoted first.
 	 */
-	context_set_flag(ctx, RECORD_UNPROMOTABLE,
-			 r || dual_primary_is_promoted_second(ctx) || !is_promotion_candidate(ctx));
+	context_record_flag(ctx, RECORD_UNPROMOTABLE,
+			    r || dual_primary_is_promoted_second(ctx) ||
+				    !is_promotion_candidate(ctx));
 	if (ctx->fault->kind != FAULT_NONE) {
 		const struct fault election = *ctx->fault;
 
 		/* Advice to force an election would be dangerous while a primary is running. */
-		*ctx->fault = context_primary_answers(ctx) ? replication : election;
+		*ctx->fault = context_primary_is_live(ctx) ? replication : election;
 		context_log(ctx, LOG_WARNING, "%s", ctx->fault->reason);
 	}
 	save_repair_error(ctx);
@@ -452,9 +456,9 @@ static int act_request_copy(struct observation *o, const char *reason)
 		r = replica_set_semisync(ctx, false);
 	if (r)
 		return r;
-	context_set_flag(ctx, RECORD_UNPROMOTABLE, true);
-	call_store_in_record(ctx->call, RECORD_RESYNC, why);
-	context_set_flag(ctx, RECORD_REINIT, false);
+	context_record_flag(ctx, RECORD_UNPROMOTABLE, true);
+	call_store_in_record(ctx->call, RECORD_RESYNC_REASON, why);
+	context_record_flag(ctx, RECORD_REINIT_REQUESTED, false);
 	if (o->trigger != TRIGGER_START) /* a start has not launched the watcher yet */
 		standby_update_copy_job(ctx);
 	return 0;
@@ -469,8 +473,8 @@ static int act_await_copy(struct observation *o)
 	struct context *ctx = &o->ctx;
 
 	if (ctx->repl.election_forced ||
-	    (!decide_may_discard_data(o) && (o->no_primary || !context_primary_answers(ctx)))) {
-		context_set_flag(ctx, RECORD_RESYNC, false);
+	    (!decide_may_discard_data(o) && (o->no_primary || !context_primary_is_live(ctx)))) {
+		context_record_flag(ctx, RECORD_RESYNC_REASON, false);
 		(void)watcher_client_request(ctx->call, &ctx->deadline, WATCHER_CANCEL_COPY);
 	} else {
 		standby_update_copy_job(ctx);
@@ -486,14 +490,14 @@ static int act_check_candidacy(struct context *ctx, bool live_primary)
 {
 	const struct fault replication = *ctx->fault;
 
-	if (context_primary_answers(ctx)) {
+	if (context_primary_is_live(ctx)) {
 		*ctx->fault = replication;
 		return 0;
 	}
 	*ctx->fault = FAULT_INIT;
 	if (replica_is_catching_up(ctx))
 		return sessions_unblock_applier(ctx);
-	context_set_flag(ctx, RECORD_UNPROMOTABLE, !is_promotion_candidate(ctx));
+	context_record_flag(ctx, RECORD_UNPROMOTABLE, !is_promotion_candidate(ctx));
 	if (live_primary)
 		*ctx->fault = replication;
 	return 0;
@@ -503,7 +507,7 @@ static int act_check_candidacy(struct context *ctx, bool live_primary)
 static int act_repair(struct context *ctx, const char *reason)
 {
 	const struct fault cause = *ctx->fault;
-	int r = call_store_in_record(ctx->call, RECORD_REPAIR, "yes");
+	int r = call_store_in_record(ctx->call, RECORD_REPAIR_STATUS, "yes");
 
 	if (!r)
 		r = watcher_client_ensure_running(ctx->call);
@@ -511,13 +515,13 @@ static int act_repair(struct context *ctx, const char *reason)
 		r = watcher_client_repair(ctx->call);
 	*ctx->fault = cause;
 	if (r && r != -ETIMEDOUT) { /* without an answer, the next monitor asks again */
-		call_store_in_record(ctx->call, RECORD_REPAIR, "failed");
+		call_store_in_record(ctx->call, RECORD_REPAIR_STATUS, "failed");
 		return 0;
 	}
 	context_log(ctx, LOG_WARNING, "repairing this replica: %s",
 		    cause.kind ? cause.reason : reason);
 	*ctx->fault = FAULT_INIT;
-	context_set_flag(ctx, RECORD_UNPROMOTABLE, true);
+	context_record_flag(ctx, RECORD_UNPROMOTABLE, true);
 	return 0;
 }
 
@@ -538,7 +542,7 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 		return act_read_repl_state(o);
 	case ACTION_RECORD_DEMOTION:
 		call_store_in_record(ctx->call, "role", "standby");
-		context_set_flag(ctx, RECORD_WRITE_FENCED, false);
+		context_record_flag(ctx, RECORD_WRITE_FENCED, false);
 		break;
 	case ACTION_FOLLOW:
 		o->follow_result = act_follow_primary(ctx);
@@ -549,16 +553,16 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 		return act_repair(ctx, decision->reason);
 	case ACTION_FAIL:
 		return ctx->fault->kind ? -EIO : context_fail(ctx, -EIO, "%s", decision->reason);
-	case ACTION_SUSPEND_SERVER:
-		return recovery_suspend_server(ctx);
+	case ACTION_KILL_UNTIL_REPAIR:
+		return recovery_kill_until_repair(ctx);
 	case ACTION_MAINTAIN_PRIMARY:
 		return primary_reconcile(ctx, o->trigger != TRIGGER_MONITOR);
 	case ACTION_UPDATE_SYNC_SET:
-		return primary_update_members(ctx, o->member_changes);
+		return primary_update_after_notify(ctx, o->instance_changes);
 	case ACTION_FINISH_PROMOTION:
-		return promote_begin(ctx);
-	case ACTION_RESUME_PRIMARY:
-		return act_resume_primary(ctx);
+		return promote_or_defer(ctx);
+	case ACTION_LIFT_WRITE_FENCE:
+		return act_lift_write_fence(ctx);
 	case ACTION_STOP_RECEIVER:
 		return replica_stop_receiver(ctx);
 	case ACTION_PREPARE_VOTE:
@@ -570,13 +574,13 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 	case ACTION_AWAIT_COPY:
 		return act_await_copy(o);
 	case ACTION_CHECK_CANDIDACY:
-		return act_check_candidacy(ctx, o->live_primary);
+		return act_check_candidacy(ctx, o->primary_is_live);
 	case ACTION_ALLOW_CANDIDACY:
 	case ACTION_DENY_CANDIDACY:
-		context_set_flag(ctx, RECORD_UNPROMOTABLE,
-				 decision->action == ACTION_DENY_CANDIDACY);
+		context_record_flag(ctx, RECORD_UNPROMOTABLE,
+				    decision->action == ACTION_DENY_CANDIDACY);
 		if (o->trigger != TRIGGER_START)
-			context_set_flag(ctx, RECORD_REPAIR, false);
+			context_record_flag(ctx, RECORD_REPAIR_STATUS, false);
 		break;
 	}
 	return 0;
@@ -595,7 +599,7 @@ int decide_and_act(struct observation *o)
 		if (decision.action == ACTION_NONE)
 			break;
 		context_log(&o->ctx, LOG_DEBUG, "next step: %s", decision.reason);
-		o->actions_run |= 1U << decision.action;
+		o->done_action_mask |= 1U << decision.action;
 		r = execute_decision(o, &decision);
 	}
 	return r;
@@ -608,12 +612,12 @@ int reconcile_instance(struct call *call, const void *config, void *observation)
 	int r;
 
 	/* Keep a third of the remaining time, to observe the server again after the repair. */
-	ctx->deadline = deadline_within(&ctx->deadline, deadline_left(&ctx->deadline) * 2LL / 3);
+	ctx->deadline = deadline_capped(&ctx->deadline, deadline_left(&ctx->deadline) * 2LL / 3);
 	r = decide_and_act(o);
 	if (r && (action_was_run(o, ACTION_FAIL) || action_was_run(o, ACTION_FINISH_PROMOTION)))
 		return r;
 	/* If no repair was attempted, the problem that the last one saved still applies. */
-	if (r || o->actions_run >> ACTION_FIRST_TERMINAL)
+	if (r || o->done_action_mask >> ACTION_FIRST_TERMINAL)
 		save_repair_error(ctx);
 	return 0;
 }
@@ -652,20 +656,21 @@ static bool should_serve_reads(struct call *call, enum decide_readable readers)
 }
 
 /* The warning is a node attribute, and every change of it aborts Pacemaker's transition. */
-static void hold_warning_in_failover(struct call *call)
+static void keep_first_failover_warning(struct call *call)
 {
-	const char *first = record_get(&call->run_record, RECORD_HELD_WARNING);
+	const char *first = record_get(&call->run_record, RECORD_FAILOVER_WARNING);
 	const long long grace = timer_elapsed(call, RECORD_READER_GRACE_SINCE);
-	const bool steady = call->fault.kind && grace >= 0 && grace < WARNING_HOLD_TIME_MS;
+	const bool steady = call->fault.kind && grace >= 0 && grace < FAILOVER_WARNING_HOLD_MS;
 
 	if (steady && first)
 		(void)fault_set(&call->fault, FAULT_GENERIC, 0, "%s", first);
 	else if (steady || first)
-		call_store_in_record(call, RECORD_HELD_WARNING, steady ? call->fault.reason : NULL);
+		call_store_in_record(call, RECORD_FAILOVER_WARNING,
+				     steady ? call->fault.reason : NULL);
 }
 
 /* A refresh must not race with an operation, and leaves a failed primary to Pacemaker's monitor. */
-static bool refresh_may_set_attributes(const struct observation *o, enum role_state state)
+static bool watcher_may_set_attributes(const struct observation *o, enum role_state state)
 {
 	if (o->ctx.call->lock_fd < 0 && !o->timeout_tolerated &&
 	    (!o->storage || (o->server_pid && !o->query_error)))
@@ -679,14 +684,14 @@ int publish_result(struct call *call, const void *config, const void *observatio
 {
 	const struct observation *o = observation;
 
-	if (o->trigger == TRIGGER_REFRESH && !refresh_may_set_attributes(o, state))
+	if (o->trigger == TRIGGER_WATCHER_MONITOR && !watcher_may_set_attributes(o, state))
 		return -EBUSY;
 	if (state == ROLE_ABSENT) {
 		publish_unreadable(call, config);
 		return 0;
 	}
 	/* Resend the attributes in case they were changed by hand: reading them would need a fork. */
-	if (o->trigger == TRIGGER_REFRESH &&
+	if (o->trigger == TRIGGER_WATCHER_MONITOR &&
 	    timer_track_condition(call, RECORD_ATTRIBUTES_SENT_AT, true) >=
 		    ATTRIBUTE_RESEND_INTERVAL_MS) {
 		char name[sizeof(call->instance) + 8];
@@ -702,8 +707,8 @@ int publish_result(struct call *call, const void *config, const void *observatio
 		watermark_advance(&o->ctx);
 	publish_reader_attribute(call, config, should_serve_reads(call, decide_readable(o, state)));
 	if (o->ctx.repl.epoch)
-		hold_warning_in_failover(call);
-	(void)record_set_number(&call->run_record, RECORD_NEXT_SCORE, decide_score(o, state));
+		keep_first_failover_warning(call);
+	(void)record_set_number(&call->run_record, RECORD_PENDING_SCORE, decide_score(o, state));
 	return 0;
 }
 
@@ -716,8 +721,8 @@ int promotion_score(struct call *call, const void *config, enum role_state state
 	char self[NODE_NAME_MAX];
 
 	config_local_node_name(self);
-	(void)record_get_number(&call->run_record, RECORD_NEXT_SCORE, INT_MIN, INT_MAX, &score);
-	(void)record_set(&call->run_record, RECORD_NEXT_SCORE, NULL);
+	(void)record_get_number(&call->run_record, RECORD_PENDING_SCORE, INT_MIN, INT_MAX, &score);
+	(void)record_set(&call->run_record, RECORD_PENDING_SCORE, NULL);
 	if (primary)
 		return (int)score;
 	if (record_get(&call->run_record, RECORD_UNPROMOTABLE) ||

@@ -16,8 +16,8 @@
 #include "mysql/watcher_client.h"
 #include "ocf/agent.h"
 
-#define STOP_STEP_TIMEOUT_MS 3000    /* timeout of each step before the server's shutdown */
-#define HUNG_PRIMARY_TIMEOUT_MS 1000 /* for a silent primary that has stepped down */
+#define STOP_STEP_TIMEOUT_MS 3000	   /* timeout of each step before the server's shutdown */
+#define HUNG_PRIMARY_QUERY_TIMEOUT_MS 1000 /* for a silent primary that has stepped down */
 #define START_APPLY_TIMEOUT_MS 5000
 #define PROMOTE_APPLY_TIMEOUT_MS 30000
 
@@ -47,7 +47,7 @@ static int mysql_start_and_join(struct observation *o, int (*prepare)(struct con
 	if (r || !o->ctx.sql)
 		return r;
 	o->server_pid = sql_server_pid(o->ctx.sql);
-	o->watcher_answered = watcher_client_is_installed(); /* it starts next */
+	o->watcher_answered = watcher_is_installed(); /* it starts next */
 	context_set_apply_timeout(&o->ctx, START_APPLY_TIMEOUT_MS);
 	return decide_and_act(o);
 }
@@ -58,17 +58,17 @@ static int mysql_become_replica(struct observation *o, struct call *call,
 	struct context *ctx = &o->ctx;
 	const pid_t server = process_find(c);
 	const bool hung = record_get(&call->run_record, RECORD_UNRESPONSIVE_SINCE) &&
-			  watcher_client_query_bool(call, WATCHER_IS_UNHEALTHY);
+			  watcher_client_query_bool(call, QUERY_PRIMARY_UNHEALTHY);
 	int r = mysql_open_context(ctx, call, c,
-				   hung ? HUNG_PRIMARY_TIMEOUT_MS : c->retire_timeout);
+				   hung ? HUNG_PRIMARY_QUERY_TIMEOUT_MS : c->retire_timeout);
 	const bool demote = context_is_action(ctx, "demote");
 	const bool start = context_is_action(ctx, "start");
 
 	if (!start && context_is_repairing(call))
 		return 0;
-	context_set_flag(ctx, RECORD_WRITE_FENCED, false);
-	context_set_flag(ctx, RECORD_PROMOTING, false);
-	context_set_flag(ctx, RECORD_UNRESPONSIVE_SINCE, false);
+	context_record_flag(ctx, RECORD_WRITE_FENCED, false);
+	context_record_flag(ctx, RECORD_PROMOTING, false);
+	context_record_flag(ctx, RECORD_UNRESPONSIVE_SINCE, false);
 	/* A demote does not restart a crashed primary: Pacemaker's stop and start follow. */
 	if (!server && !r && !(demote && context_has_role(ctx, "active")))
 		r = mysql_start_and_join(o, standby_start);
@@ -84,7 +84,7 @@ static int mysql_become_replica(struct observation *o, struct call *call,
 	 */
 	if (demote && r == -ECONNREFUSED &&
 	    (record_get(&call->run_record, RECORD_IN_CRASH_RECOVERY) ||
-	     watcher_client_query_bool(call, WATCHER_IS_RECOVERING)))
+	     watcher_client_query_bool(call, QUERY_SERVER_RECOVERING)))
 		return 0;
 	if (demote) /* a hung server is demoted too: it is killed after retire_timeout */
 		return !r && ctx->status.read_only ? 0 : demote_server(ctx);
@@ -110,10 +110,10 @@ static int mysql_make_standby(struct call *call, const void *config)
 	    (!r && (!context_is_action(&o.ctx, "demote") || process_find(config))))
 		return r;
 	if (r) /* a new watcher then looks for the logs without a server */
-		call_store_in_record(call, RECORD_REPAIR, "failed");
+		call_store_in_record(call, RECORD_REPAIR_STATUS, "failed");
 	(void)watcher_client_ensure_running(call);
 	call->fault = cause;
-	return watcher_client_query_storage(call) ? recovery_suspend_server(&o.ctx) : r;
+	return watcher_client_query_storage(call) ? recovery_kill_until_repair(&o.ctx) : r;
 }
 
 static int mysql_activate(struct call *call, const void *config)
@@ -133,7 +133,7 @@ static int mysql_activate(struct call *call, const void *config)
 		r = ctx.status.read_only ? 0 : demote_stop_writes(&ctx, sql_server_pid(ctx.sql));
 		context_set_apply_timeout(&ctx, PROMOTE_APPLY_TIMEOUT_MS);
 		if (!r)
-			r = promote_begin(&ctx);
+			r = promote_or_defer(&ctx);
 		if (r)
 			return r;
 		mysql_start_watcher(&ctx);
@@ -221,7 +221,7 @@ static int mysql_reload(struct call *call, const void *config, enum role_state s
 		return watcher_client_stop(call);
 	/* The next monitor finds out whether a copy is still needed. */
 	if (c->resync == RESYNC_NONE)
-		call_store_in_record(call, RECORD_RESYNC, NULL);
+		call_store_in_record(call, RECORD_RESYNC_REASON, NULL);
 	r = watcher_client_renew(call);
 	return r ? r : mysql_check_node_order(call, c);
 }
@@ -278,7 +278,7 @@ static enum observe_trigger notify_to_trigger(void)
 	return notification_matches("post", "promote") ? TRIGGER_POST_PROMOTE :
 	       notification_matches("pre", "promote")  ? TRIGGER_PRE_PROMOTE :
 	       notification_matches("pre", "demote")   ? TRIGGER_PRE_DEMOTE :
-							 TRIGGER_MEMBERS_CHANGED;
+							 TRIGGER_OTHER_NOTIFY;
 }
 
 static void notify_read_node_lists(struct observation *o)
@@ -294,13 +294,13 @@ static void notify_read_node_lists(struct observation *o)
 			continue;
 		if (notification_matches("pre", "start") &&
 		    notify_list_contains("notify_start_uname", node))
-			(void)node_names_add(&o->member_changes.starting_nodes, node);
+			(void)node_names_add(&o->instance_changes.starting_nodes, node);
 		else if (notify_node_is_stopped(ctx, node))
-			(void)node_names_add(&o->member_changes.stopped_nodes, node);
+			(void)node_names_add(&o->instance_changes.stopped_nodes, node);
 		else if (notification_matches("post", "demote") &&
 			 notify_list_contains("notify_demote_uname", node) &&
 			 context_is_dual_primary(ctx))
-			(void)node_names_add(&o->member_changes.broken_replicas, node);
+			(void)node_names_add(&o->instance_changes.broken_replicas, node);
 	}
 }
 
@@ -311,7 +311,7 @@ static void notify_read_node_lists(struct observation *o)
  */
 static bool notify_await_recovery(const struct context *ctx)
 {
-	struct deadline wait = deadline_within(
+	struct deadline wait = deadline_capped(
 		&ctx->call->deadline,
 		notification_matches("post", "promote") ? NOTIFY_RECOVERY_TIMEOUT_MS : 0);
 
@@ -324,7 +324,7 @@ static bool notify_await_recovery(const struct context *ctx)
 			wait = deadline_in(0);
 	}
 	while (context_recorded_value(ctx, RECORD_UNPROMOTABLE) &&
-	       watcher_client_query_bool(ctx->call, WATCHER_IS_RECOVERING)) {
+	       watcher_client_query_bool(ctx->call, QUERY_SERVER_RECOVERING)) {
 		if (deadline_passed(&wait))
 			return false;
 		(void)poll(NULL, 0, NOTIFY_POLL_INTERVAL_MS);
@@ -342,7 +342,7 @@ static int notify_connect(struct context *ctx, pid_t server)
 	int r;
 
 	if (context_has_role(ctx, "active"))
-		ctx->deadline = deadline_within(&ctx->deadline, NOTIFY_PRIMARY_TIMEOUT_MS);
+		ctx->deadline = deadline_capped(&ctx->deadline, NOTIFY_PRIMARY_TIMEOUT_MS);
 	if (!context_has_role(ctx, "standby"))
 		return context_reconnect(ctx, server);
 	r = context_reconnect_within(ctx, server,
@@ -367,7 +367,7 @@ static int mysql_notify(struct call *call)
 	 * server, which may hang. If no role is recorded, both are possible.
 	 */
 	if ((context_has_role(ctx, "standby") || !notify_concerns_primary()) &&
-	    (context_has_role(ctx, "active") || o.trigger == TRIGGER_MEMBERS_CHANGED))
+	    (context_has_role(ctx, "active") || o.trigger == TRIGGER_OTHER_NOTIFY))
 		return 0;
 	r = context_open(ctx, call, call->config);
 	if (r || !context_is_clustered(ctx) || !notify_await_recovery(ctx))
@@ -387,7 +387,7 @@ static int mysql_notify(struct call *call)
 		r = decide_and_act(&o);
 	if (!r && o.follow_result) {
 		context_log_fault(ctx, LOG_INFO);
-		context_set_flag(ctx, RECORD_REPAIR_ERROR, false);
+		context_record_flag(ctx, RECORD_REPAIR_ERROR, false);
 	}
 	if (r)
 		fault_prefix(&call->fault, "%s-%s: ", call_get_meta("notify_type"),
@@ -407,7 +407,7 @@ static struct role_decision mysql_decide(const void *config, const void *observa
 				      .warning_only = decision.warning_only};
 }
 
-static const struct role_ops mysql_role = {
+static const struct role_ops mysql_role_ops = {
 	.observation_size = sizeof(struct observation),
 	.release_observation = observation_release,
 	.observe = observe_instance,
@@ -465,8 +465,8 @@ const struct agent agent = {
 	.params = mysql_params,
 	.actions = mysql_actions,
 	.config_size = sizeof(struct mysql_config),
-	.role_ops = &mysql_role,
+	.role_ops = &mysql_role_ops,
 	.check_config = config_check,
 	.check_host = check_host,
-	.find_defaults = check_host_find_paths,
+	.find_host_defaults = find_default_paths,
 };

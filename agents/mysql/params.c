@@ -381,12 +381,12 @@ int config_check(const void *config, struct fault *fault)
 		return config_reject(fault,
 				     "test_table must have the form DATABASE.TABLE, not '%.60s'",
 				     c->test_table);
-	return c->node_list ? config_read_nodes(c, &nodes, fault) : 0;
+	return c->node_list ? config_parse_nodes(c, &nodes, fault) : 0;
 }
 
 /* Parses "NAME=ADDRESS:PORT". An IPv6 address with a port must be in brackets. */
-static int config_read_node(const struct mysql_config *config, struct config_node *node,
-			    char *entry)
+static int config_parse_node(const struct mysql_config *config, struct config_node *node,
+			     char *entry)
 {
 	char *equals = strchr(entry, '='), *address = equals ? equals + 1 : entry, *colon;
 	long long port = config->replication_port;
@@ -417,8 +417,8 @@ static int config_read_node(const struct mysql_config *config, struct config_nod
 	return 0;
 }
 
-int config_read_nodes(const struct mysql_config *config, struct config_nodes *nodes,
-		      struct fault *fault)
+int config_parse_nodes(const struct mysql_config *config, struct config_nodes *nodes,
+		       struct fault *fault)
 {
 	AUTO_FREE char *copy = strdup(config->node_list ? config->node_list : "");
 	char *rest = copy, *entry, entry_text[64] = "";
@@ -431,7 +431,7 @@ int config_read_nodes(const struct mysql_config *config, struct config_nodes *no
 		if (nodes->count == NODE_NAMES_MAX)
 			return config_reject(fault, "node_list has more than %d nodes",
 					     NODE_NAMES_MAX);
-		if (config_read_node(config, &nodes->nodes[nodes->count], entry) ||
+		if (config_parse_node(config, &nodes->nodes[nodes->count], entry) ||
 		    node_names_add(&nodes->names, nodes->nodes[nodes->count].name))
 			break;
 		nodes->count++;
@@ -488,7 +488,7 @@ long long config_replication_hash(const struct mysql_config *c)
 {
 	const char *const values[] = {c->node_list, c->replication_user, c->replication_passwd,
 				      c->replication_passwd_file};
-	uint64_t hash = HASH_INIT;
+	uint64_t hash = HASH_SEED;
 
 	for (size_t i = 0; i < ARRAY_SIZE(values); i++)
 		if (values[i])

@@ -79,7 +79,7 @@ static int reinit_run(const struct command_line *line)
 	struct local_daemon daemon;
 	const int status = lookup_one_daemon(line, line->operands[0], &daemon);
 
-	if (status || !reinit_show_progress(daemon.daemon_ctl.socket, &fault))
+	if (status || !reinit_show_progress(daemon.daemon_ctl.socket_path, &fault))
 		return status;
 	(void)fprintf(stderr, "quorate-mysql: cannot reinitialize the replica: %s\n", fault.reason);
 	return EXIT_FAILURE;
@@ -137,7 +137,7 @@ static int force_election_confirm(const char *instance, const struct repl_state 
 /* This command has no access to node_list, so it uses the nodes in the CIB option instead. */
 static int force_election_read_state(const struct repl_store *store, struct repl_state *ret_repl)
 {
-	struct repl_state_copies copies = {.primary = NULL};
+	struct repl_state_copies copies = {.writable_node = NULL};
 	const int r = store_read_copies(store, &copies);
 
 	copies.configured_nodes = copies.cib_option.ack_nodes;
@@ -189,7 +189,8 @@ static int force_election_run(const struct command_line *line)
 		return status;
 	r = force_election_read_state(&store, &repl);
 	if (!r)
-		r = control_query(daemon.daemon_ctl.socket, "votes", &deadline, &answer, &fault);
+		r = control_query(daemon.daemon_ctl.socket_path, "votes", &deadline, &answer,
+				  &fault);
 	if (!r) {
 		count = peer_report_parse_lines(answer.data, GTID_MARIADB, reports);
 		r = force_election_plan(&repl, reports, count, &next, &fault);
@@ -214,7 +215,7 @@ static int force_election_run(const struct command_line *line)
 
 static const struct command status_command = {
 	.name = "status",
-	.operands = "[RESOURCE]",
+	.operand_usage = "[RESOURCE]",
 	.max_operands = 1,
 	.summary = "show the role, position and replication lag of every node",
 	.options = query_status_options,
@@ -224,7 +225,7 @@ static const struct command status_command = {
 
 static const struct command reinit_command = {
 	.name = "reinit",
-	.operands = "[RESOURCE]",
+	.operand_usage = "[RESOURCE]",
 	.max_operands = 1,
 	.summary = "replace the data of this replica with a copy of another node",
 	.details =
@@ -235,7 +236,7 @@ static const struct command reinit_command = {
 
 static const struct command force_election_command = {
 	.name = "force-election",
-	.operands = "RESOURCE",
+	.operand_usage = "RESOURCE",
 	.min_operands = 1,
 	.max_operands = 1,
 	.summary = "elect a primary without the missing nodes; may lose commits",
@@ -244,7 +245,7 @@ static const struct command force_election_command = {
 	.run = force_election_run,
 };
 
-#define COPY_COMMAND(word, work)                                                                   \
+#define COPY_PROCESS_COMMAND(word, work)                                                           \
 	(&(const struct copy_command){{.name = (word), .run = copy_process_run}, work}.command)
 
 static const struct command *const commands[] = {
@@ -253,21 +254,21 @@ static const struct command *const commands[] = {
 	&force_election_command,
 	&renewal_command,
 	&(const struct command){.name = "daemon",
-				.operands = "BASE",
+				.operand_usage = "BASE",
 				.min_operands = 1,
 				.max_operands = 1,
 				.run = watcher_run},
-	COPY_COMMAND("donate", donor_listen),
-	COPY_COMMAND("receive", joiner_copy),
-	COPY_COMMAND("request", joiner_request_copy),
-	COPY_COMMAND("repair", repair_replica),
-	COPY_COMMAND("layout", copy_process_check_layout),
+	COPY_PROCESS_COMMAND("donate", donor_listen),
+	COPY_PROCESS_COMMAND("receive", joiner_receive_copy),
+	COPY_PROCESS_COMMAND("request", joiner_request_reinit),
+	COPY_PROCESS_COMMAND("repair", repair_replica),
+	COPY_PROCESS_COMMAND("layout", copy_check_datadir_layout),
 	&(const struct command){.name = "test-storage",
-				.operands = "USER DATADIR PREFIXES",
+				.operand_usage = "USER DATADIR PREFIXES",
 				.min_operands = 3,
 				.max_operands = 3,
 				.run = health_test_storage},
-	&(const struct command){.name = "refresh", .run = refresh_run},
+	&(const struct command){.name = "refresh", .run = background_monitor_run},
 	NULL,
 };
 
@@ -275,9 +276,9 @@ static const struct daemon_kind mysql_daemon_kind = {
 	.program = "quorate-mysql",
 	.file_prefix = "mysql-",
 	.file_suffix = ".state",
-	.exit_if_ambiguous = COMMAND_USAGE,
-	.json_request = "status --json",
-	.json_flags = JSON_COMPACT,
+	.ambiguous_exit_code = COMMAND_USAGE,
+	.json_status_request = "status --json",
+	.json_dump_flags = JSON_COMPACT,
 };
 
 static const struct command_program program = {

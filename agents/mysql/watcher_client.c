@@ -13,7 +13,7 @@
 #include "daemon/ready.h"
 #include "mysql/context.h"
 
-#define WATCHER_CLIENT_PROGRAM "quorate-mysql"
+#define WATCHER_PROGRAM "quorate-mysql"
 #define WATCHER_PING_TIMEOUT_MS 1000
 #define FAIL_COUNT_UPDATE_TIMEOUT_MS 3000
 #define STORAGE_QUERY_TIMEOUT_MS 3000 /* longer than a test may take */
@@ -21,11 +21,11 @@
 #define SLOW_REQUEST_TIMEOUT_MS 2000 /* if it waits for other nodes or starts a process */
 #define REPLY_DEADLINE_MARGIN_MS 20  /* reserved for the reply to arrive */
 
-bool watcher_client_is_installed(void)
+bool watcher_is_installed(void)
 {
 	char program[DAEMON_PROGRAM_PATH_MAX];
 
-	return !daemon_find_program(WATCHER_CLIENT_PROGRAM, program, NULL);
+	return !daemon_find_program(WATCHER_PROGRAM, program, NULL);
 }
 
 static int watcher_client_start(struct call *call, __typeof__(daemon_ctl_start) *start)
@@ -34,7 +34,7 @@ static int watcher_client_start(struct call *call, __typeof__(daemon_ctl_start) 
 	struct daemon_ctl daemon_ctl;
 	int r;
 
-	if (!watcher_client_is_installed())
+	if (!watcher_is_installed())
 		return 0;
 	r = daemon_ctl_init(&daemon_ctl, call->record_path);
 	if (r)
@@ -45,9 +45,8 @@ static int watcher_client_start(struct call *call, __typeof__(daemon_ctl_start) 
 	 */
 	if (config && config->replication_passwd)
 		(void)setenv("OCF_RESKEY_replication_passwd", config->replication_passwd, 1);
-	r = start(&daemon_ctl, WATCHER_CLIENT_PROGRAM, call->record_path, &call->deadline,
-		  &call->fault);
-	call_hide_secrets(call);
+	r = start(&daemon_ctl, WATCHER_PROGRAM, call->record_path, &call->deadline, &call->fault);
+	call_unsetenv_secrets(call);
 	fault_prefix(&call->fault, "cannot start the watcher: ");
 	return r;
 }
@@ -59,7 +58,7 @@ int watcher_client_ensure_running(struct call *call)
 
 int watcher_client_renew(struct call *call)
 {
-	return watcher_client_start(call, daemon_ctl_renew);
+	return watcher_client_start(call, daemon_ctl_replace);
 }
 
 int watcher_client_stop(struct call *call)
@@ -78,7 +77,7 @@ int watcher_client_stop(struct call *call)
 static int watcher_client_query(const struct call *call, const char *request,
 				struct deadline deadline, struct buf *answer, struct fault *fault)
 {
-	const struct deadline ping = deadline_within(&deadline, WATCHER_PING_TIMEOUT_MS);
+	const struct deadline ping = deadline_capped(&deadline, WATCHER_PING_TIMEOUT_MS);
 	AUTO_BUF struct buf unused = BUF_INIT;
 	struct fault ignored = FAULT_INIT;
 	struct daemon_ctl daemon_ctl;
@@ -86,7 +85,7 @@ static int watcher_client_query(const struct call *call, const char *request,
 	if (daemon_ctl_init(&daemon_ctl, call->record_path) ||
 	    daemon_ctl_ping(&daemon_ctl, &ping, &ignored) != DAEMON_RESPONSIVE)
 		return -ESRCH;
-	return control_query(daemon_ctl.socket, request, &deadline, answer ? answer : &unused,
+	return control_query(daemon_ctl.socket_path, request, &deadline, answer ? answer : &unused,
 			     fault ? fault : &ignored);
 }
 
@@ -94,7 +93,7 @@ int watcher_client_request(const struct call *call, const struct deadline *deadl
 			   const char *request)
 {
 	return watcher_client_query(call, request,
-				    deadline_within(deadline, WATCHER_PING_TIMEOUT_MS), NULL, NULL);
+				    deadline_capped(deadline, WATCHER_PING_TIMEOUT_MS), NULL, NULL);
 }
 
 bool watcher_client_query_bool(const struct call *call, const char *query)
@@ -104,7 +103,7 @@ bool watcher_client_query_bool(const struct call *call, const char *query)
 
 enum storage_state watcher_client_query_storage(const struct call *call)
 {
-	const struct deadline wait = deadline_within(&call->deadline, STORAGE_QUERY_TIMEOUT_MS);
+	const struct deadline wait = deadline_capped(&call->deadline, STORAGE_QUERY_TIMEOUT_MS);
 	AUTO_BUF struct buf answer = BUF_INIT;
 	int r;
 
@@ -115,8 +114,8 @@ enum storage_state watcher_client_query_storage(const struct call *call)
 	return r ? STORAGE_OK : (enum storage_state)strtol(answer.data, NULL, 10);
 }
 
-int watcher_client_poll(struct call *call, const struct deadline *deadline, pid_t server,
-			struct server_status *status)
+int watcher_client_query_server(struct call *call, const struct deadline *deadline, pid_t server,
+				struct server_status *status)
 {
 	const int left = deadline_left(deadline) - REPLY_DEADLINE_MARGIN_MS;
 	AUTO_BUF struct buf answer = BUF_INIT;
@@ -141,7 +140,7 @@ int watcher_client_poll(struct call *call, const struct deadline *deadline, pid_
 int watcher_client_repair(const struct call *call)
 {
 	return watcher_client_query(call, "repair",
-				    deadline_within(&call->deadline, SLOW_REQUEST_TIMEOUT_MS), NULL,
+				    deadline_capped(&call->deadline, SLOW_REQUEST_TIMEOUT_MS), NULL,
 				    NULL);
 }
 
@@ -160,7 +159,7 @@ size_t watcher_client_query_votes(const struct call *call, const struct deadline
 				  enum gtid_flavour flavour,
 				  struct peer_report reports[NODE_NAMES_MAX])
 {
-	const struct deadline wait = deadline_within(deadline, SLOW_REQUEST_TIMEOUT_MS);
+	const struct deadline wait = deadline_capped(deadline, SLOW_REQUEST_TIMEOUT_MS);
 	AUTO_BUF struct buf answer = BUF_INIT;
 
 	if (watcher_client_query(call, "votes", wait, &answer, NULL))
@@ -170,8 +169,8 @@ size_t watcher_client_query_votes(const struct call *call, const struct deadline
 
 void watcher_client_correct_fail_count(struct call *call)
 {
-	const struct deadline wait = deadline_within(&call->deadline, FAIL_COUNT_UPDATE_TIMEOUT_MS);
-	const long long before = context_recorded_number(call, RECORD_FAIL_COUNT);
+	const struct deadline wait = deadline_capped(&call->deadline, FAIL_COUNT_UPDATE_TIMEOUT_MS);
+	const long long before = context_recorded_number(call, RECORD_PRIOR_FAIL_COUNT);
 	AUTO_BUF struct buf count = BUF_INIT;
 	char name[300], text[24];
 	long long now;

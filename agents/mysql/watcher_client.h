@@ -12,7 +12,7 @@
 struct call;
 struct server_status;
 
-bool watcher_client_is_installed(void);
+bool watcher_is_installed(void);
 
 /*
  * Ensures that the daemon is running and responsive. Returns 0, even if it is not installed, or
@@ -31,21 +31,22 @@ int watcher_client_stop(struct call *call);
  * sql_open() with the call's fault set, or -ESRCH if the daemon is absent, unresponsive or watching
  * a different server.
  */
-int watcher_client_poll(struct call *call, const struct deadline *deadline, pid_t server,
-			struct server_status *status);
+int watcher_client_query_server(struct call *call, const struct deadline *deadline, pid_t server,
+				struct server_status *status);
 
 /* Sends one of these requests, which are idempotent. Returns 0 or -errno, without a fault. */
 int watcher_client_request(const struct call *call, const struct deadline *deadline,
 			   const char *request);
 #define WATCHER_START_COPY "copy yes"
 #define WATCHER_CANCEL_COPY "copy no"
-#define WATCHER_RECOVER "recover" /* restart the local server (roles/recovery.c) */
+#define WATCHER_RECOVER_SERVER "recover" /* restart the local server (roles/recovery.c) */
 
 /* Returns whether a watcher answers one of these queries with yes. */
 bool watcher_client_query_bool(const struct call *call, const char *query);
-#define WATCHER_IS_RECOVERING "recovering" /* it restarts or repairs the server, or stops writes */
-#define WATCHER_IS_UNHEALTHY "unhealthy"   /* see health_primary_has_failed() */
-#define WATCHER_IS_QUORATE "quorum"
+#define QUERY_SERVER_RECOVERING                                                                    \
+	"recovering"			    /* it restarts or repairs the server, or stops writes */
+#define QUERY_PRIMARY_UNHEALTHY "unhealthy" /* see health_primary_has_failed() */
+#define QUERY_NODE_QUORATE "quorum"
 
 /* The result of the watcher's write tests. The numbers are sent to the agent. */
 enum storage_state {

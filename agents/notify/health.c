@@ -26,7 +26,7 @@ static int notify_next_list_entry(const char **rest, char entry[LIST_ENTRY_LENGT
 	return length > 0;
 }
 
-int notify_tracker_next(const char **rest, struct notify_tracker *ret_tracker)
+int notify_next_track_entry(const char **rest, struct track_script_entry *ret_tracker)
 {
 	const int r = notify_next_list_entry(rest, ret_tracker->attribute);
 	char *fields = ret_tracker->attribute;
@@ -77,8 +77,8 @@ bool notify_runs_on_node(const char *list, const char *node)
 	return false;
 }
 
-void notify_health_add_result(struct notify_health *health, const struct notify_tracker *tracker,
-			      bool passing)
+void notify_health_add_result(struct notify_health *health,
+			      const struct track_script_entry *tracker, bool passing)
 {
 	if (!tracker->weight)
 		health->in_fault_state |= passing == tracker->reverse;

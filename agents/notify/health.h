@@ -8,7 +8,7 @@
 
 #include <stdbool.h>
 
-struct notify_tracker {
+struct track_script_entry {
 	char attribute[256];
 	int weight;
 	bool reverse;
@@ -23,7 +23,7 @@ struct notify_health {
  * Parses the next entry of the `track` parameter. Returns 1, 0 at the end (or for NULL), or
  * -EINVAL.
  */
-int notify_tracker_next(const char **rest, struct notify_tracker *ret_tracker);
+int notify_next_track_entry(const char **rest, struct track_script_entry *ret_tracker);
 
 /*
  * Returns the node's priority according to `list`, the value of the `priority` parameter: 100 if it
@@ -37,8 +37,8 @@ int notify_base_priority(const char *list, const char *node);
  */
 bool notify_runs_on_node(const char *list, const char *node);
 
-void notify_health_add_result(struct notify_health *health, const struct notify_tracker *tracker,
-			      bool passing);
+void notify_health_add_result(struct notify_health *health,
+			      const struct track_script_entry *tracker, bool passing);
 
 /* Returns the priority limited to 1..254, which is what keepalived reports. */
 int notify_health_priority(const struct notify_health *health);

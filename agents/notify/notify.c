@@ -18,16 +18,17 @@
 #include "ocf/call.h"
 #include "ocf/role.h"
 
-#define NOTIFY_STATE_KEY "state" /* in the run record: the last one reported to the scripts */
+#define STATE_RECORD_KEY "state" /* in the run record: the last one reported to the scripts */
 /* Part of the operation's timeout that is reserved for the steps after a script. */
 #define NOTIFY_DEADLINE_MARGIN_MS 2000
 #define ATTRIBUTE_QUERY_TIMEOUT_MS 3000
 #define VRRP_OWNER_PRIORITY 255 /* this priority is not adjusted by weights */
 
-static const char *const notify_states[NOTIFY_STATE_COUNT] = {"STOP", "BACKUP", "FAULT", "MASTER"};
+static const char *const notify_state_names[NOTIFY_STATE_COUNT] = {"STOP", "BACKUP", "FAULT",
+								   "MASTER"};
 
 struct notify_observation {
-	enum notify_state state, wanted_state;
+	enum notify_state recorded_state, wanted_state;
 };
 
 static const char *notify_local_node_name(void)
@@ -37,10 +38,10 @@ static const char *notify_local_node_name(void)
 
 static enum notify_state notify_recorded_state(const struct call *call)
 {
-	const char *text = record_get(&call->run_record, NOTIFY_STATE_KEY);
+	const char *text = record_get(&call->run_record, STATE_RECORD_KEY);
 
 	for (int state = 0; text && state < NOTIFY_STATE_COUNT; state++)
-		if (!strcmp(text, notify_states[state]))
+		if (!strcmp(text, notify_state_names[state]))
 			return state;
 	return NOTIFY_STOP;
 }
@@ -50,14 +51,14 @@ static bool notify_query_health(struct call *call, const struct notify_config *c
 				struct notify_health *ret_health)
 {
 	const struct deadline deadline =
-		deadline_within(&call->deadline, ATTRIBUTE_QUERY_TIMEOUT_MS);
-	struct notify_tracker tracker;
+		deadline_capped(&call->deadline, ATTRIBUTE_QUERY_TIMEOUT_MS);
+	struct track_script_entry tracker;
 	const char *rest = config->track;
 	bool complete = true;
 
 	*ret_health = (struct notify_health){
 		.priority = notify_base_priority(config->priority, notify_local_node_name())};
-	while (notify_tracker_next(&rest, &tracker) > 0) {
+	while (notify_next_track_entry(&rest, &tracker) > 0) {
 		AUTO_BUF struct buf value = BUF_INIT;
 		struct fault fault = FAULT_INIT;
 
@@ -81,7 +82,7 @@ static int notify_launch_script(const struct call *call, const char *command, co
 {
 	const struct deadline end = {.at_ns = call->deadline.at_ns -
 					      NOTIFY_DEADLINE_MARGIN_MS * 1000000LL};
-	const struct deadline deadline = deadline_within(&end, wait);
+	const struct deadline deadline = deadline_capped(&end, wait);
 	struct launch launch = LAUNCH_INIT;
 	struct script_command script;
 	AUTO_CLOSE int child = -1;
@@ -141,19 +142,20 @@ static void notify_enter_state(struct call *call, const struct notify_config *co
 	if (notify_recorded_state(call) == state)
 		return;
 	if (notify_runs_on_node(config->nodes, notify_local_node_name())) {
-		log_line(&call->log, LOG_INFO, "entering the %s state", notify_states[state]);
+		log_line(&call->log, LOG_INFO, "entering the %s state", notify_state_names[state]);
 		if (config->on_any_state.command && config->name) {
 			buf_adds(&command, config->on_any_state.command);
 			shell_format(&command, " %s %s %s %d",
 				     notify_types[config->type == NOTIFY_TYPE_GROUP], config->name,
-				     notify_states[state], notify_effective_priority(call, config));
+				     notify_state_names[state],
+				     notify_effective_priority(call, config));
 		}
 		notify_run_script(call, config, config->on_state[state].command,
 				  config->on_state[state].user);
 		if (command.length && !buf_error(&command))
 			notify_run_script(call, config, command.data, config->on_any_state.user);
 	}
-	call_store_in_record(call, NOTIFY_STATE_KEY, notify_states[state]);
+	call_store_in_record(call, STATE_RECORD_KEY, notify_state_names[state]);
 }
 
 /*
@@ -175,10 +177,12 @@ static int notify_observe(struct call *call, const void *config, void *observati
 {
 	struct notify_observation *observed = observation;
 
-	observed->state = observed->wanted_state = notify_recorded_state(call);
-	if ((observed->state == NOTIFY_BACKUP || observed->state == NOTIFY_FAULT) &&
+	observed->recorded_state = observed->wanted_state = notify_recorded_state(call);
+	if ((observed->recorded_state == NOTIFY_BACKUP ||
+	     observed->recorded_state == NOTIFY_FAULT) &&
 	    !strcmp(call->action, "monitor"))
-		observed->wanted_state = notify_standby_state(call, config, observed->state);
+		observed->wanted_state =
+			notify_standby_state(call, config, observed->recorded_state);
 	return 0;
 }
 
@@ -189,8 +193,9 @@ static struct role_decision notify_decide(const void *config, const void *observ
 								  ROLE_STANDBY, ROLE_ACTIVE};
 	const struct notify_observation *observed = observation;
 
-	return (struct role_decision){.state = roles[observed->state],
-				      .needs_repair = observed->wanted_state != observed->state};
+	return (struct role_decision){.state = roles[observed->recorded_state],
+				      .needs_repair = observed->wanted_state !=
+						      observed->recorded_state};
 }
 
 static int notify_reconcile(struct call *call, const void *config, void *observation)
@@ -230,7 +235,7 @@ static int notify_promotion_score(struct call *call, const void *config, enum ro
 	return 1;
 }
 
-static const struct role_ops notify_role = {
+static const struct role_ops notify_role_ops = {
 	.observation_size = sizeof(struct notify_observation),
 	.observe = notify_observe,
 	.decide = notify_decide,
@@ -268,6 +273,6 @@ const struct agent agent = {
 	.params = notify_params,
 	.actions = notify_actions,
 	.config_size = sizeof(struct notify_config),
-	.role_ops = &notify_role,
+	.role_ops = &notify_role_ops,
 	.check_config = notify_check_params,
 };

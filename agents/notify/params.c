@@ -95,11 +95,11 @@ const struct param notify_params[] = {
 int notify_check_params(const void *config, struct fault *fault)
 {
 	const struct notify_config *c = config;
-	struct notify_tracker tracker;
+	struct track_script_entry tracker;
 	const char *rest = c->track;
 	int r;
 
-	while ((r = notify_tracker_next(&rest, &tracker)) > 0)
+	while ((r = notify_next_track_entry(&rest, &tracker)) > 0)
 		;
 	if (r)
 		return fault_set(

@@ -73,7 +73,7 @@ struct rsync_config {
 /* The longest I/O timeout in seconds. rsync sends nothing while it computes checksums. */
 #define RSYNC_IO_TIMEOUT_MAX_S 86400
 /* Reading or writing trusted.* attributes and security labels needs these (host/privileges.h). */
-#define RSYNC_XATTR_PRIVILEGES (PRIVILEGE(CAP_SYS_ADMIN) | PRIVILEGE(CAP_MAC_ADMIN))
+#define RSYNC_XATTR_PRIVILEGES (CAP_BIT(CAP_SYS_ADMIN) | CAP_BIT(CAP_MAC_ADMIN))
 
 extern const struct param rsync_params[];
 

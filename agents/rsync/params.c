@@ -488,7 +488,7 @@ static const char *config_combination_error(const struct rsync_config *c)
 	return NULL;
 }
 
-static int config_reject(const char *error, struct fault *fault)
+static int config_fail_if(const char *error, struct fault *fault)
 {
 	return error ? fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s", error) : 0;
 }
@@ -505,13 +505,13 @@ int rsync_check_config(const void *config, struct fault *fault)
 	if (!r)
 		r = config_check_path("secrets_file", c->secrets_file, fault);
 	if (!r && c->conflict_dir && entry_is_within(c->conflict_dir, c->directory))
-		r = config_reject("conflict_dir must be outside the replicated directory", fault);
+		r = config_fail_if("conflict_dir must be outside the replicated directory", fault);
 	if (!r)
-		r = config_reject(config_transport_error(c), fault);
+		r = config_fail_if(config_transport_error(c), fault);
 	if (!r)
 		r = config_check_transport_files(c, config_check_shell_safe, fault);
 	if (!r)
-		r = config_reject(config_combination_error(c), fault);
+		r = config_fail_if(config_combination_error(c), fault);
 	if (!r) /* filter_file is checked on each host */
 		r = filter_add_patterns(&filter, c->exclude, fault);
 	if (!r)

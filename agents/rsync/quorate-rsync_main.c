@@ -51,16 +51,16 @@ struct cli_conflicts_context {
  * Daemons of the oldest releases cannot re-execute themselves. Such a daemon is demoted, which
  * brings the other nodes in sync, and restarted. The new one resumes the role without a promotion.
  */
-static int cli_restart(const struct local_daemon *daemon, const struct deadline *deadline,
-		       struct fault *fault)
+static int cli_restart_daemon(const struct local_daemon *daemon, const struct deadline *deadline,
+			      struct fault *fault)
 {
 	AUTO_BUF struct buf status = BUF_INIT, answer = BUF_INIT;
 	const struct daemon_ctl *daemon_ctl = &daemon->daemon_ctl;
-	int r = control_query(daemon_ctl->socket, "monitor", deadline, &status, fault);
+	int r = control_query(daemon_ctl->socket_path, "monitor", deadline, &status, fault);
 	const bool source = !r && !strncmp(status.data, "source=1 ", 9);
 
 	if (!r && source)
-		r = control_query(daemon_ctl->socket, "demote", deadline, &answer, fault);
+		r = control_query(daemon_ctl->socket_path, "demote", deadline, &answer, fault);
 	if (!r)
 		r = adopt_daemon_context(daemon, fault);
 	if (!r)
@@ -72,26 +72,26 @@ static int cli_restart(const struct local_daemon *daemon, const struct deadline 
 }
 
 /* Implements daemon_kind.replace_daemon, for "quorate-rsync renew". */
-static int cli_renew(const struct local_daemon *daemon, const struct deadline *deadline,
-		     struct fault *fault)
+static int cli_upgrade_daemon(const struct local_daemon *daemon, const struct deadline *deadline,
+			      struct fault *fault)
 {
 	AUTO_BUF struct buf request = BUF_INIT, answer = BUF_INIT;
 	char program[COMMAND_PATH_MAX] = "";
-	int pause = -1, r = command_program_path(CLI_PROGRAM, program);
+	int pause = -1, r = sibling_program_path(CLI_PROGRAM, program);
 
 	buf_addf(&request, "renew %lld %s", clock_ns(CLOCK_MONOTONIC), program);
 	if (!r)
 		r = buf_error(&request);
 	if (r)
 		return fault_errno(fault, r, "cannot prepare the renew request");
-	r = control_query(daemon->daemon_ctl.socket, request.data, deadline, &answer, fault);
+	r = control_query(daemon->daemon_ctl.socket_path, request.data, deadline, &answer, fault);
 	if (r != -EINVAL)
 		return r;
 	*fault = FAULT_INIT;
 	r = restart_lock_take(daemon->path_prefix, deadline, &pause);
 	if (r)
 		return fault_errno(fault, r, "cannot lock the daemon for its restart");
-	r = cli_restart(daemon, deadline, fault);
+	r = cli_restart_daemon(daemon, deadline, fault);
 	restart_lock_release(daemon->path_prefix, pause);
 	return r;
 }
@@ -133,15 +133,15 @@ static int cli_send_request(const struct command_line *line)
 	(void)fflush(stdout);
 	pid = isatty(STDERR_FILENO) ? fork() : -1;
 	if (pid < 0)
-		return query_print(line, &daemon, request, CLI_SYNC_TIMEOUT_MS);
+		return query_and_print(line, &daemon, request, CLI_SYNC_TIMEOUT_MS);
 	if (!pid) {
-		status = query_print(line, &daemon, request, CLI_SYNC_TIMEOUT_MS);
+		status = query_and_print(line, &daemon, request, CLI_SYNC_TIMEOUT_MS);
 		(void)fflush(stdout);
 		_exit(status);
 	}
 	child.fd = (int)syscall(SYS_pidfd_open, pid, 0);
 	while (child.fd >= 0 && poll(&child, 1, CLI_PROGRESS_INTERVAL_MS) == 0) {
-		cli_show_progress(daemon.daemon_ctl.socket);
+		cli_show_progress(daemon.daemon_ctl.socket_path);
 		shown = true;
 	}
 	cleanup_close(&child.fd);
@@ -155,7 +155,7 @@ static int cli_send_request(const struct command_line *line)
 /* Conflicts and trash -------------------------------------------------------------------------- */
 
 /* File names come from users and may contain terminal control sequences. */
-static void cli_conflicts_print(FILE *stream, const char *prefix, const char *path)
+static void cli_print_sanitized(FILE *stream, const char *prefix, const char *path)
 {
 	AUTO_FREE char *clean = strdup(path);
 
@@ -196,11 +196,11 @@ static int cli_conflicts_restore_entry(int store, const struct entry *saved, int
 	if (!r)
 		r = conflicts_remove(store, saved);
 	if (!r)
-		cli_conflicts_print(stdout, "restored", path);
+		cli_print_sanitized(stdout, "restored", path);
 	return r;
 }
 
-/* Also matches the sanitized path that cli_conflicts_print() shows. */
+/* Also matches the sanitized path that cli_print_sanitized() shows. */
 static bool cli_conflicts_matches(const char *path, const char *name)
 {
 	AUTO_FREE char *listed = strdup(path);
@@ -213,7 +213,7 @@ static bool cli_conflicts_matches(const char *path, const char *name)
 /* Detects a write through another name of the file. A time from the source's clock may be ahead. */
 static bool cli_conflicts_was_modified(const struct entry *e)
 {
-	return e->st.stx_mtime.tv_sec > conflicts_set_time(e->path) + 1 &&
+	return e->st.stx_mtime.tv_sec > conflicts_time_of_set(e->path) + 1 &&
 	       entry_time_ns(e->st.stx_mtime) <= entry_time_ns(e->st.stx_ctime);
 }
 
@@ -232,12 +232,12 @@ static void cli_conflicts_visit_entry(struct cli_conflicts_context *v, int store
 	    changes_find(&v->restored_paths, path))
 		return;
 	if (v->use_trash && !directory && cli_conflicts_was_modified(e))
-		cli_conflicts_print(
+		cli_print_sanitized(
 			stderr,
 			"warning: modified through a hard link while in the trash:", e->path);
 	if (!v->restore_path) {
 		(void)snprintf(size, sizeof(size), "%12llu", (unsigned long long)e->st.stx_size);
-		cli_conflicts_print(stdout, size, e->path);
+		cli_print_sanitized(stdout, size, e->path);
 		return;
 	}
 	changes_add(&v->restored_paths, CHANGE_FILE, path);
@@ -307,7 +307,7 @@ static int cli_require_source(const struct local_daemon *daemon, struct fault *f
 	const struct deadline deadline = deadline_in(DAEMON_QUERY_TIMEOUT_MS);
 	AUTO_BUF struct buf status = BUF_INIT;
 	const int r =
-		control_query(daemon->daemon_ctl.socket, "monitor", &deadline, &status, fault);
+		control_query(daemon->daemon_ctl.socket_path, "monitor", &deadline, &status, fault);
 
 	if (r || !strncmp(status.data, "source=1 ", 9))
 		return r;
@@ -369,7 +369,7 @@ static int cli_conflicts(const struct command_line *line)
 /* A command whose only operand is the resource. */
 #define RESOURCE_COMMAND(word, function, text, table)                                              \
 	(&(const struct command){.name = (word),                                                   \
-				 .operands = "[RESOURCE]",                                         \
+				 .operand_usage = "[RESOURCE]",                                    \
 				 .max_operands = 1,                                                \
 				 .summary = (text),                                                \
 				 .options = (table),                                               \
@@ -377,7 +377,7 @@ static int cli_conflicts(const struct command_line *line)
 				 .run = (function)})
 
 /* These commands print no JSON, but accept the option. */
-static const struct command_option request_options[] = {{.name = "json"}, {.name = NULL}};
+static const struct command_option ignored_options[] = {{.name = "json"}, {.name = NULL}};
 
 static int run_daemon(const struct command_line *line)
 {
@@ -394,7 +394,7 @@ static const struct command_option restore_options[] = {
 
 static const struct command restore_command = {
 	.name = "restore",
-	.operands = "CONFLICT [RESOURCE]",
+	.operand_usage = "CONFLICT [RESOURCE]",
 	.min_operands = 1,
 	.max_operands = 2,
 	.summary = "move saved files out of the conflict store or the trash",
@@ -410,22 +410,22 @@ static const struct command *const commands[] = {
 			 "show the role, generation, lag, pending paths and error of each node",
 			 query_status_options),
 	RESOURCE_COMMAND("sync", cli_send_request, "run a full pass and wait for it",
-			 request_options),
+			 ignored_options),
 	RESOURCE_COMMAND("allow", cli_send_request,
 			 "run one full pass without the deletion and conflict limits",
-			 request_options),
+			 ignored_options),
 	RESOURCE_COMMAND("accept", cli_send_request,
 			 "declare the local directory valid although the guard rejects it",
-			 request_options),
+			 ignored_options),
 	RESOURCE_COMMAND("rollback", cli_send_request,
 			 "return to the previous snapshot (mode=snapshot, on the source)",
-			 request_options),
+			 ignored_options),
 	RESOURCE_COMMAND("conflicts", cli_conflicts,
 			 "list the local files that were saved as conflicts", restore_options + 1),
 	&restore_command,
 	&renewal_command,
 	&(const struct command){.name = "daemon",
-				.operands = "RECORD",
+				.operand_usage = "RECORD",
 				.min_operands = 1,
 				.max_operands = 1,
 				.run = run_daemon},
@@ -436,10 +436,10 @@ static const struct daemon_kind rsync_daemon_kind = {
 	.program = CLI_PROGRAM,
 	.file_prefix = "rsync-",
 	.file_suffix = ".state",
-	.exit_if_ambiguous = COMMAND_USAGE,
-	.json_request = "status --json",
-	.json_flags = JSON_COMPACT,
-	.replace_daemon = cli_renew,
+	.ambiguous_exit_code = COMMAND_USAGE,
+	.json_status_request = "status --json",
+	.json_dump_flags = JSON_COMPACT,
+	.replace_daemon = cli_upgrade_daemon,
 };
 
 static const struct command_program program = {

@@ -30,7 +30,7 @@
 #include "rsync/state/state_file.h"
 #include "rsync/state/trusted_path.h"
 
-#define RSYNC_DAEMON "quorate-rsync"
+#define DAEMON_PROGRAM "quorate-rsync"
 #define RSYNC_ATTRIBUTE_TIMEOUT_MS 5000
 
 /* The daemon's lock and socket are named after the instance's run record. */
@@ -46,7 +46,7 @@ static int rsync_query_status(struct call *call, const struct daemon_ctl *ctl,
 			      struct status *ret_status)
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
-	int r = control_query(ctl->socket, "monitor", &call->deadline, &answer, &call->fault);
+	int r = control_query(ctl->socket_path, "monitor", &call->deadline, &answer, &call->fault);
 
 	if (!r)
 		r = status_read(answer.data, ret_status);
@@ -137,9 +137,10 @@ static int rsync_send_request(struct call *call, const char *request)
 	int r = rsync_init_daemon_ctl(call, &ctl);
 
 	if (!r)
-		r = daemon_ctl_start(&ctl, RSYNC_DAEMON, call->record_path, &call->deadline,
+		r = daemon_ctl_start(&ctl, DAEMON_PROGRAM, call->record_path, &call->deadline,
 				     &call->fault);
-	return r ? r : control_query(ctl.socket, request, &call->deadline, &answer, &call->fault);
+	return r ? r :
+		   control_query(ctl.socket_path, request, &call->deadline, &answer, &call->fault);
 }
 
 static int rsync_activate(struct call *call, const void *config)
@@ -174,8 +175,8 @@ static int rsync_reload(struct call *call, const void *config, enum role_state s
  * The daemon of a source was killed, but the machine has kept running, so the directory has all of its
  * changes. Records that, counting those that were not announced yet as one more message.
  */
-static void rsync_recover_position(const char *directory, const char *path,
-				   struct state_file *state)
+static void recover_killed_source_position(const char *directory, const char *path,
+					   struct state_file *state)
 {
 	AUTO_CLOSE int top_fd = -1, receipts = receipts_open(directory, false);
 	struct position last = receipts_position(receipts);
@@ -199,7 +200,7 @@ static void rsync_publish_last_change(const struct call *call, const struct rsyn
 				      bool same_boot)
 {
 	const struct deadline deadline =
-		deadline_within(&call->deadline, RSYNC_ATTRIBUTE_TIMEOUT_MS);
+		deadline_capped(&call->deadline, RSYNC_ATTRIBUTE_TIMEOUT_MS);
 	AUTO_BUF struct buf value = BUF_INIT;
 	char path[STATE_FILE_PATH_MAX];
 	struct state_file state;
@@ -209,7 +210,7 @@ static void rsync_publish_last_change(const struct call *call, const struct rsyn
 	    state_file_load(path, &state, NULL) || !state.highest_generation)
 		return;
 	if (same_boot && state.was_source && state.unclean_shutdown)
-		rsync_recover_position(config->directory, path, &state);
+		recover_killed_source_position(config->directory, path, &state);
 	if (!node_attribute_attrd_pid())
 		return;
 	position_print(&state.lineage.last_change, &value);
@@ -269,7 +270,7 @@ static int rsync_require_program(struct call *call, const char *program, const c
 			 program, package);
 }
 
-static int rsync_check_file(const char *parameter, const char *path, struct fault *fault)
+static int check_transport_file(const char *parameter, const char *path, struct fault *fault)
 {
 	int r = 0;
 
@@ -318,11 +319,11 @@ static int rsync_check_host(struct call *call, const void *config)
 	if (!r)
 		r = other_resource_check_directory(call->record_path, c, &call->fault);
 	if (!r)
-		r = config_check_transport_files(c, rsync_check_file, &call->fault);
+		r = config_check_transport_files(c, check_transport_file, &call->fault);
 	return r ? r : filter_read(c, &filter, &call->fault);
 }
 
-static const struct role_ops rsync_role = {
+static const struct role_ops rsync_role_ops = {
 	.observation_size = sizeof(enum role_state),
 	.observe = rsync_observe,
 	.decide = rsync_decide,
@@ -365,7 +366,7 @@ const struct agent agent = {
 	.params = rsync_params,
 	.actions = rsync_actions,
 	.config_size = sizeof(struct rsync_config),
-	.role_ops = &rsync_role,
+	.role_ops = &rsync_role_ops,
 	.check_config = rsync_check_config,
 	.check_host = rsync_check_host,
 };

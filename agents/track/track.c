@@ -42,7 +42,7 @@ static int track_run_script(const struct call *call, const struct track_config *
 {
 	const struct deadline end = {.at_ns = call->deadline.at_ns -
 					      TRACK_DEADLINE_MARGIN_MS * 1000000LL};
-	const struct deadline deadline = deadline_within(&end, config->timeout);
+	const struct deadline deadline = deadline_capped(&end, config->timeout);
 	struct spawn_options options = {.stdin_fd = -1, .stdout_fd = -1, .may_daemonize = true};
 	AUTO_BUF struct buf output = BUF_INIT;
 	struct script_command script;
@@ -150,7 +150,7 @@ static int track_check_params(const void *config, struct fault *fault)
 		ATTRIBUTE_NAME_LENGTH_MAX);
 }
 
-static int track_check_host(struct call *call, const void *config)
+static int track_check_user(struct call *call, const void *config)
 {
 	const struct track_config *c = config;
 	struct script_command script;
@@ -158,7 +158,7 @@ static int track_check_host(struct call *call, const void *config)
 	return script_account_find(c->user, &script, &call->fault);
 }
 
-static const struct role_ops track_role = {
+static const struct role_ops track_role_ops = {
 	.observe = track_observe,
 	.publish = track_publish,
 	.activate = track_activate,
@@ -188,7 +188,7 @@ const struct agent agent = {
 	.params = track_params,
 	.actions = track_actions,
 	.config_size = sizeof(struct track_config),
-	.role_ops = &track_role,
+	.role_ops = &track_role_ops,
 	.check_config = track_check_params,
-	.check_host = track_check_host,
+	.check_host = track_check_user,
 };

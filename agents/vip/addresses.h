@@ -17,19 +17,19 @@ int start_addresses(struct call *call, const struct vip_config *config);
 int start_check_link_selection(struct call *call, const struct vip_config *config);
 
 /* Adds the addresses to lo, for an unpromoted instance with lvs_support. */
-int start_standby(struct call *call, const struct vip_config *config);
+int start_standby_on_lo(struct call *call, const struct vip_config *config);
 
 /* Repeats the announcements of addresses that are already active. */
 int start_announce_again(struct call *call, const struct vip_config *config);
 
 /*
  * Checks, without waiting or changing anything, whether the network would allow a start. Returns 0,
- * ROLE_IMPAIRED (ocf/role.h) or -errno.
+ * READY_BUT_IMPAIRED (ocf/role.h) or -errno.
  */
 int start_check_network_ready(struct call *call, const void *config);
 
 /* Remembers the default routes that a later start on this node needs. Call it only in a cluster's probe. */
-void start_require_current_routes(struct call *call, const struct vip_config *config);
+void remember_routes_for_start(struct call *call, const struct vip_config *config);
 
 /*
  * Deletes every copy of the addresses, whatever its prefix, interface or label, together with the routes,

@@ -35,19 +35,19 @@ struct announcements {
 	const struct wanted_addr_list *wanted_addrs;
 	int packet_fd, addr_event_fd;
 	bool *addr_deleted; /* parallel to `wanted_addrs` */
-	size_t remaining_addrs;
-	struct inet *addresses; /* space for the addresses of one interface */
-	int sent_to_routers;	/* advertisements sent to the all-routers group so far */
+	size_t undeleted_count;
+	struct inet *scratch_addrs; /* space for the addresses of one interface */
+	int router_send_count;	    /* advertisements sent to the all-routers group so far */
 	struct deadline next_router_announcement; /* not before this time */
 };
 
 /* Returns whether the next announcement also goes to the IPv6 all-routers group, and counts it if so. */
 static bool router_announcement_is_due(struct announcements *announcements)
 {
-	if (announcements->sent_to_routers == ROUTER_ANNOUNCE_COUNT_MAX ||
+	if (announcements->router_send_count == ROUTER_ANNOUNCE_COUNT_MAX ||
 	    !deadline_passed(&announcements->next_router_announcement))
 		return false;
-	announcements->sent_to_routers++;
+	announcements->router_send_count++;
 	announcements->next_router_announcement = deadline_in(ROUTER_ANNOUNCE_INTERVAL_MS);
 	return true;
 }
@@ -62,7 +62,7 @@ static int announcements_send_once(struct announcements *announcements, struct n
 	const struct wanted_addr_list *wanted = announcements->wanted_addrs;
 	const bool to_routers = router_announcement_is_due(announcements);
 	struct link_list *links = &announcements->snapshot->links;
-	struct inet *addresses = announcements->addresses;
+	struct inet *addresses = announcements->scratch_addrs;
 	int r = 0;
 
 	for (size_t i = 0; r >= 0 && i < wanted->count; i++) {
@@ -86,7 +86,7 @@ static int announcements_send_once(struct announcements *announcements, struct n
 	return r < 0 ? r : 0;
 }
 
-long long announcement_delay_ms(const struct vip_config *config, long n)
+long long announcement_offset_ms(const struct vip_config *config, long n)
 {
 	static const long long schedule[] = {0, 100, 200, 1100, 5000};
 	const long last = (long)ARRAY_SIZE(schedule) - 1;
@@ -104,7 +104,7 @@ static void announcements_drop_deleted(const struct addr *addr, void *data)
 
 	if (!ours || announcements->wanted_addrs->items[ours - ip->items].ifindex != addr->ifindex)
 		return;
-	announcements->remaining_addrs -= !announcements->addr_deleted[ours - ip->items];
+	announcements->undeleted_count -= !announcements->addr_deleted[ours - ip->items];
 	announcements->addr_deleted[ours - ip->items] = true;
 }
 
@@ -123,7 +123,7 @@ static bool announcements_wait(struct announcements *announcements, const struct
 		    addr_watch_read(announcements->addr_event_fd, announcements_drop_deleted,
 				    announcements))
 			return false;
-		if (!announcements->remaining_addrs)
+		if (!announcements->undeleted_count)
 			return false;
 	} while (!passed);
 	return true;
@@ -136,7 +136,7 @@ static bool announcements_wait(struct announcements *announcements, const struct
 static long announcements_planned_count(const struct call *call, const struct vip_config *config)
 {
 	if (call_has_param(call, "arp_count") || config->arp_interval != PARAM_UNSET ||
-	    !recovery_is_pending(call))
+	    !failure_cleanup_pending(call))
 		return config->arp_count;
 	return ANNOUNCE_COUNT_AFTER_FAILURE;
 }
@@ -148,7 +148,7 @@ static void announcements_send_repeats(struct announcements *announcements, long
 
 	for (long n = 1; n < count; n++) {
 		struct deadline due = {.at_ns = first +
-						announcement_delay_ms(config, n) * 1000000LL};
+						announcement_offset_ms(config, n) * 1000000LL};
 		AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 		struct deadline send_deadline;
 		int r;
@@ -165,7 +165,7 @@ static void announcements_send_repeats(struct announcements *announcements, long
 static int announcements_start_repeats(struct announcements *announcements, struct call *call)
 {
 	const struct vip_config *config = announcements->snapshot->config;
-	const bool fits_timeout = announcement_delay_ms(config, config->arp_count - 1) <
+	const bool fits_timeout = announcement_offset_ms(config, config->arp_count - 1) <
 				  deadline_left(&call->deadline);
 	static const struct privileges no_privileges = {.seccomp = true};
 	const long count = announcements_planned_count(call, config);
@@ -204,8 +204,8 @@ int announcements_send(struct call *call, struct snapshot *snapshot,
 					      .wanted_addrs = wanted,
 					      .addr_event_fd = -1,
 					      .addr_deleted = deleted,
-					      .remaining_addrs = wanted->count,
-					      .addresses = addresses};
+					      .undeleted_count = wanted->count,
+					      .scratch_addrs = addresses};
 	int r;
 
 	if (!deleted || !addresses)

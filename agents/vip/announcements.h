@@ -21,4 +21,4 @@ int announcements_send(struct call *call, struct snapshot *snapshot,
 		       const struct wanted_addr_list *wanted);
 
 /* Returns the time of the n-th announcement (counted from 0), in milliseconds after the first. */
-long long announcement_delay_ms(const struct vip_config *config, long n);
+long long announcement_offset_ms(const struct vip_config *config, long n);

@@ -60,7 +60,7 @@ const char *vip_nic_name(const struct vip_config *config, char name[128]);
 const char *vip_label(const struct vip_config *config);
 
 /* Returns the address's own prefix length, or else that of cidr_netmask, or INET_NO_PREFIX. */
-int vip_prefix(const struct vip_config *config, const struct inet *address);
+int vip_prefix_length(const struct vip_config *config, const struct inet *address);
 
 /* Returns preferred_lft in seconds, or UINT32_MAX for "forever". */
 uint32_t vip_preferred_lft(const struct vip_config *config);

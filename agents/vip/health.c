@@ -36,7 +36,7 @@ static int health_expected_link(const struct vip_config *config, const struct he
 
 	if (input->nic_index || !input->placements || !*input->placements[i].link_name)
 		return input->nic_index;
-	while ((a = addr_list_next(input->addrs, &config->ip.items[i], 0, a))) {
+	while ((a = addr_next_match(input->addrs, &config->ip.items[i], 0, a))) {
 		const struct link *link = link_list_find(input->links, a->ifindex);
 
 		if (link && !strcmp(link->name, input->placements[i].link_name))
@@ -63,7 +63,7 @@ static const struct addr *health_find_addr(const struct health_input *input,
 {
 	const struct addr *found = NULL;
 
-	for (const struct addr *a = NULL; (a = addr_list_next(input->addrs, address, 0, a));) {
+	for (const struct addr *a = NULL; (a = addr_next_match(input->addrs, address, 0, a));) {
 		if (health_is_standby_addr(input, a))
 			continue;
 		if (!found || a->ifindex == expected)
@@ -89,7 +89,7 @@ static enum role_state health_of_placement(const struct health_input *input,
 		return REPORT_FAILED("%s is on %s, not on %s", name,
 				     health_link_name(input, addr->ifindex, link_name),
 				     health_link_name(input, expected, other_name));
-	for (const struct addr *a = NULL; (a = addr_list_next(input->addrs, &addr->inet, 0, a));) {
+	for (const struct addr *a = NULL; (a = addr_next_match(input->addrs, &addr->inet, 0, a));) {
 		if (health_is_standby_addr(input, a) || a == addr)
 			continue;
 		if (a->ifindex != addr->ifindex)
@@ -161,18 +161,18 @@ static enum role_state health_of_address(const struct vip_config *config,
 					 struct fault *fault)
 {
 	const struct inet *address = &config->ip.items[i];
-	const bool present = addr_list_next(input->addrs, address, 0, NULL);
+	const bool present = addr_next_match(input->addrs, address, 0, NULL);
 	const int expected = present ? health_expected_link(config, input, i) : 0;
 	const struct addr *addr = present ? health_find_addr(input, address, expected) : NULL;
 	const struct link *link;
 	enum role_state state, link_state;
-	int prefix = vip_prefix(config, address);
+	int prefix = vip_prefix_length(config, address);
 
 	if (!addr)
 		return ROLE_ABSENT;
 	link = link_list_find(input->links, addr->ifindex);
 	if (prefix == INET_NO_PREFIX && input->placements && *input->placements[i].link_name)
-		prefix = input->placements[i].prefix;
+		prefix = input->placements[i].prefix_length;
 	state = health_of_placement(input, addr, expected, fault);
 	if (state == ROLE_ACTIVE)
 		state = health_of_attributes(config, addr, link, prefix, fault);
@@ -193,7 +193,7 @@ static enum role_state health_of_standby(const struct vip_config *config,
 	char text[INET_TEXT_MAX];
 
 	for (size_t i = 0; i < config->ip.count; i++)
-		if (addr_list_next(input->addrs, &config->ip.items[i], LOOPBACK_LINK_INDEX, NULL))
+		if (addr_next_match(input->addrs, &config->ip.items[i], LOOPBACK_LINK_INDEX, NULL))
 			state = ROLE_STANDBY;
 		else if (input->recorded_standby)
 			return REPORT_FAILED(
@@ -215,8 +215,9 @@ static void health_report_missing(const struct vip_config *config, const struct 
 
 	(void)inet_host_text(&config->ip.items[first], text);
 	if (config->ip.count == 1)
-		(void)fault_join(fault, FAULT_GENERIC, 0,
-				 (const char *const[]){text, " is missing from this node", NULL});
+		(void)fault_set_joined(fault, FAULT_GENERIC, 0,
+				       (const char *const[]){text, " is missing from this node",
+							     NULL});
 	else
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%zu of %zu addresses are missing: %s%s",
 				missing, config->ip.count, text, missing > 1 ? " ..." : "");
@@ -228,8 +229,8 @@ static void health_report_missing(const struct vip_config *config, const struct 
 		fault_prefix(fault, "%s is down, and ", link->name);
 }
 
-enum role_state health_state(const struct vip_config *config, const struct health_input *input,
-			     struct fault *fault)
+enum role_state health_of_resource(const struct vip_config *config,
+				   const struct health_input *input, struct fault *fault)
 {
 	enum role_state worst = ROLE_ACTIVE;
 	struct fault first = FAULT_INIT;

@@ -30,8 +30,8 @@ struct health_input {
  * unusable, or if its interface is down. Returns ROLE_DEGRADED if an address expires or is deprecated
  * contrary to the configuration.
  */
-enum role_state health_state(const struct vip_config *config, const struct health_input *input,
-			     struct fault *fault);
+enum role_state health_of_resource(const struct vip_config *config,
+				   const struct health_input *input, struct fault *fault);
 
 /*
  * Evaluates an interface and the parent device and VRF that `links` contains. Returns ROLE_ACTIVE,

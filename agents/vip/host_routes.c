@@ -16,15 +16,16 @@
 #include "vip/wanted_addr.h"
 
 #define ROUTE_KEY_PREFIX "route."
-#define UNMONITORED_KEY_PREFIX "start." /* precedes the key of a route that only a start checks */
+#define START_ONLY_KEY_PREFIX "start." /* precedes the key of a route that only a start checks */
 #define HOST_ROUTES_FORMAT_VERSION PLACEMENT_FORMAT_VERSION /* they share the run record */
 #define HOST_ROUTES_MAX 8				    /* each costs the monitor one request */
 #define HOST_ROUTES_PATH_MAX 520
-#define REQUIRED_ROUTES_SUFFIX ".lost"
-#define WAIVED_ROUTES_SUFFIX ".waived"
+#define REQUIRED_FILE_SUFFIX ".lost"
+#define WAIVED_FILE_SUFFIX ".waived"
 
 /* Leaves *routes empty if the file is missing or has another version. */
-static void host_routes_load(const struct call *call, const char *suffix, struct record *routes)
+static void host_routes_load_file(const struct call *call, const char *suffix,
+				  struct record *routes)
 {
 	char path[HOST_ROUTES_PATH_MAX];
 
@@ -37,8 +38,8 @@ static void host_routes_load(const struct call *call, const char *suffix, struct
  * Looks up the default route, or the connected route of a network, in the VRF of an interface, which may be
  * NULL. Returns whether it exists.
  */
-static bool host_routes_find(struct snapshot *snapshot, const struct inet *network,
-			     const struct link *link, struct route *ret_route)
+static bool lookup_kernel_route(struct snapshot *snapshot, const struct inet *network,
+				const struct link *link, struct route *ret_route)
 {
 	const int vrf = link ? link->vrf : 0;
 
@@ -82,7 +83,7 @@ static bool host_routes_is_missing(struct snapshot *snapshot, const struct inet 
 	const struct link *link = snapshot_link_named(snapshot, name);
 	struct route route;
 
-	return !host_routes_find(snapshot, network, link, &route) &&
+	return !lookup_kernel_route(snapshot, network, link, &route) &&
 	       !(link && route_is_in_main_table(snapshot, network, link));
 }
 
@@ -112,10 +113,10 @@ static int host_routes_report_lost(struct call *call, const struct inet *network
 }
 
 /* Returns whether the network is the subnet of one of the addresses, which therefore keeps its route. */
-static bool host_routes_is_vip_subnet(const struct vip_config *config, const struct inet *network)
+static bool network_is_vip_subnet(const struct vip_config *config, const struct inet *network)
 {
 	for (size_t i = 0; network->prefix && i < config->ip.count; i++) {
-		const int bits = vip_prefix(config, &config->ip.items[i]);
+		const int bits = vip_prefix_length(config, &config->ip.items[i]);
 
 		if ((bits == INET_NO_PREFIX || bits == network->prefix) &&
 		    inet_in_net(&config->ip.items[i], network, network->prefix))
@@ -125,20 +126,20 @@ static bool host_routes_is_vip_subnet(const struct vip_config *config, const str
 }
 
 /* Returns whether the stop of a vip resource may remove the route, directly or with an address. */
-static bool host_routes_is_vip_owned(struct call *call, const struct vip_config *config,
-				     const struct route *route)
+static bool vip_stop_may_remove_route(struct call *call, const struct vip_config *config,
+				      const struct route *route)
 {
 	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT; /* start needs its own unchanged */
 	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
 	const bool added = route->protocol == RTPROT_STATIC;
 
-	if (!added && (!route->to.prefix || host_routes_is_vip_subnet(config, &route->to)))
+	if (!added && (!route->to.prefix || network_is_vip_subnet(config, &route->to)))
 		return false;
 	if ((added && config->routes) || snapshot_take(&snapshot, call, config) ||
 	    other_resources_list_active(call, &snapshot, &others))
 		return true;
 	for (size_t i = 0; i < others.count; i++) {
-		const struct vip_config *other = others.items[i].started_config;
+		const struct vip_config *other = others.items[i].config_at_start;
 
 		if ((added && other->routes) || inet_list_find(&other->ip, &route->source))
 			return true;
@@ -150,7 +151,7 @@ static bool host_routes_is_vip_owned(struct call *call, const struct vip_config 
  * Returns whether a route that a lookup has found uses the interface. The lookup names only one next hop of a
  * multipath route, one of several equally good routers, and possibly none of a next hop object.
  */
-static bool host_routes_uses_link(struct snapshot *snapshot, const struct route *route, int index)
+static bool route_uses_link(struct snapshot *snapshot, const struct route *route, int index)
 {
 	struct route bound;
 
@@ -174,15 +175,15 @@ static bool host_routes_record_route(struct call *call, struct snapshot *snapsho
 		return false;
 	(void)LINE_JOIN(key, ROUTE_KEY_PREFIX, inet_text(&network, text));
 	return !record_get(&call->run_record, key) &&
-	       host_routes_find(snapshot, &network, link, &route) && route.to.prefix == bits &&
-	       host_routes_uses_link(snapshot, &route, link->index) &&
-	       !host_routes_is_vip_owned(call, snapshot->config, &route) &&
+	       lookup_kernel_route(snapshot, &network, link, &route) && route.to.prefix == bits &&
+	       route_uses_link(snapshot, &route, link->index) &&
+	       !vip_stop_may_remove_route(call, snapshot->config, &route) &&
 	       !record_set(&call->run_record, key, link->name);
 }
 
 /* Returns the address that provides the connected route. A /32 or /128 relies on another one, if there is any. */
-static const struct addr *host_routes_find_subnet_addr(const struct snapshot *snapshot,
-						       const struct addr *addr)
+static const struct addr *find_addr_providing_subnet(const struct snapshot *snapshot,
+						     const struct addr *addr)
 {
 	const int full = inet_bits(addr->inet.family);
 
@@ -201,17 +202,17 @@ static const struct addr *host_routes_find_subnet_addr(const struct snapshot *sn
  * Records the IPv6 subnet of a host's address for the next start. The monitor's lookup cannot verify it: with
  * forwarding, its first address is local.
  */
-static void host_routes_record_ipv6(struct call *call, struct snapshot *snapshot,
-				    const struct addr *host)
+static void record_ipv6_subnet_route(struct call *call, struct snapshot *snapshot,
+				     const struct addr *host)
 {
 	const struct route route = {.to = inet_subnet(&host->inet, host->inet.prefix),
 				    .source = host->inet};
 	const struct link *link = snapshot_link(snapshot, host->ifindex);
 	char key[VIP_RECORD_KEY_MAX], text[INET_TEXT_MAX];
 
-	(void)LINE_JOIN(key, UNMONITORED_KEY_PREFIX ROUTE_KEY_PREFIX, inet_text(&route.to, text));
+	(void)LINE_JOIN(key, START_ONLY_KEY_PREFIX ROUTE_KEY_PREFIX, inet_text(&route.to, text));
 	if (link && route_is_in_main_table(snapshot, &route.to, link) &&
-	    !host_routes_is_vip_owned(call, snapshot->config, &route))
+	    !vip_stop_may_remove_route(call, snapshot->config, &route))
 		(void)record_set(&call->run_record, key, link->name);
 }
 
@@ -222,7 +223,7 @@ void host_routes_collect(struct call *call, struct snapshot *snapshot,
 
 	(void)record_set(&call->run_record, RECORD_VERSION_KEY, HOST_ROUTES_FORMAT_VERSION);
 	record_remove_by_prefix(&call->run_record, ROUTE_KEY_PREFIX);
-	record_remove_by_prefix(&call->run_record, UNMONITORED_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, START_ONLY_KEY_PREFIX);
 	for (size_t i = 0; snapshot->config->check_link_status && i < wanted->count; i++) {
 		const struct addr *addr = &wanted->items[i], *provider;
 		size_t first = wanted_addr_first_on_link(wanted, i);
@@ -234,17 +235,17 @@ void host_routes_collect(struct call *call, struct snapshot *snapshot,
 		count += host_routes_record_route(call, snapshot, addr, 0);
 		if (snapshot->config->noprefixroute)
 			continue;
-		provider = host_routes_find_subnet_addr(snapshot, addr);
+		provider = find_addr_providing_subnet(snapshot, addr);
 		if (addr->inet.family == AF_INET)
 			count += host_routes_record_route(call, snapshot, addr,
 							  provider->inet.prefix);
 		else if (provider != addr)
-			host_routes_record_ipv6(call, snapshot, provider);
+			record_ipv6_subnet_route(call, snapshot, provider);
 	}
 }
 
-void host_routes_record(struct call *call, struct snapshot *snapshot,
-			const struct wanted_addr_list *wanted)
+void host_routes_record_at_start(struct call *call, struct snapshot *snapshot,
+				 const struct wanted_addr_list *wanted)
 {
 	const struct fault fault = call->fault;
 	char path[HOST_ROUTES_PATH_MAX];
@@ -252,7 +253,7 @@ void host_routes_record(struct call *call, struct snapshot *snapshot,
 	if (host_routes_verify_required(call, snapshot->config, snapshot))
 		host_routes_set_waived(call, true);
 	call->fault = fault;
-	(void)LINE_JOIN(path, call->record_path, REQUIRED_ROUTES_SUFFIX);
+	(void)LINE_JOIN(path, call->record_path, REQUIRED_FILE_SUFFIX);
 	file_remove(path);
 	host_routes_collect(call, snapshot, wanted);
 }
@@ -272,12 +273,11 @@ int host_routes_verify(struct call *call, struct snapshot *snapshot)
  * Returns whether the next start requires a route that is still present, because it could not restore it. An
  * unpromoted instance checks these routes in every monitor, so it requires only default routes.
  */
-static bool host_routes_start_requires(const struct call *call, const struct vip_config *config,
-				       const struct inet *network)
+static bool route_needed_for_start(const struct call *call, const struct vip_config *config,
+				   const struct inet *network)
 {
 	return call_cluster_node() &&
-	       (!network->prefix ||
-		(!call->promotable && !host_routes_is_vip_subnet(config, network)));
+	       (!network->prefix || (!call->promotable && !network_is_vip_subnet(config, network)));
 }
 
 void host_routes_save_at_stop(struct call *call, struct snapshot *snapshot)
@@ -286,33 +286,32 @@ void host_routes_save_at_stop(struct call *call, struct snapshot *snapshot)
 	char path[HOST_ROUTES_PATH_MAX];
 	struct inet network;
 
-	host_routes_load(call, REQUIRED_ROUTES_SUFFIX, &lost);
+	host_routes_load_file(call, REQUIRED_FILE_SUFFIX, &lost);
 	for (size_t i = 0; i < call->run_record.count; i++) {
 		const struct record_entry *entry = &call->run_record.entries[i];
 		const char *key = entry->key;
 
-		if (!strncmp(key, UNMONITORED_KEY_PREFIX, strlen(UNMONITORED_KEY_PREFIX)))
-			key += strlen(UNMONITORED_KEY_PREFIX);
+		if (!strncmp(key, START_ONLY_KEY_PREFIX, strlen(START_ONLY_KEY_PREFIX)))
+			key += strlen(START_ONLY_KEY_PREFIX);
 		if (host_routes_parse_key(&call->run_record, key, &network) &&
-		    (host_routes_start_requires(call, snapshot->config, &network) ||
+		    (route_needed_for_start(call, snapshot->config, &network) ||
 		     host_routes_is_missing(snapshot, &network, entry->value)))
 			(void)record_set(&lost, key, entry->value);
 	}
-	(void)LINE_JOIN(path, call->record_path, REQUIRED_ROUTES_SUFFIX);
+	(void)LINE_JOIN(path, call->record_path, REQUIRED_FILE_SUFFIX);
 	if (lost.count && !record_set(&lost, RECORD_VERSION_KEY, HOST_ROUTES_FORMAT_VERSION) &&
 	    !file_ensure_directory(call_run_directory()))
 		(void)record_save(&lost, path);
 	record_remove_by_prefix(&call->run_record, ROUTE_KEY_PREFIX);
-	record_remove_by_prefix(&call->run_record, UNMONITORED_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, START_ONLY_KEY_PREFIX);
 }
 
 /*
  * Returns whether adding an address creates the connected route. IPv4 does so only for the first address
  * in a subnet.
  */
-static bool host_routes_created_by_start(const struct vip_config *config,
-					 const struct snapshot *snapshot,
-					 const struct inet *network)
+static bool start_creates_subnet_route(const struct vip_config *config,
+				       const struct snapshot *snapshot, const struct inet *network)
 {
 	for (size_t i = 0; i < snapshot->addrs.count; i++) {
 		const struct inet *other = &snapshot->addrs.items[i].inet;
@@ -321,7 +320,7 @@ static bool host_routes_created_by_start(const struct vip_config *config,
 		    inet_in_net(other, network, network->prefix))
 			return false;
 	}
-	return host_routes_is_vip_subnet(config, network);
+	return network_is_vip_subnet(config, network);
 }
 
 int host_routes_verify_required(struct call *call, const struct vip_config *config,
@@ -333,7 +332,7 @@ int host_routes_verify_required(struct call *call, const struct vip_config *conf
 	int r = 0;
 
 	if (config->check_link_status)
-		host_routes_load(call, REQUIRED_ROUTES_SUFFIX, &lost);
+		host_routes_load_file(call, REQUIRED_FILE_SUFFIX, &lost);
 	for (size_t next = 0;
 	     (name = host_routes_next_missing(&lost, snapshot, &next, &network));) {
 		const struct link *link = snapshot_link_named(snapshot, name);
@@ -344,7 +343,7 @@ int host_routes_verify_required(struct call *call, const struct vip_config *conf
 					 "%s is down, and has lost its default route", name);
 		/* Bringing it up restores a connected route, but in a cluster an intact node goes first. */
 		if (down ? call_cluster_node() != NULL :
-			   !host_routes_created_by_start(config, snapshot, &network))
+			   !start_creates_subnet_route(config, snapshot, &network))
 			r = host_routes_report_lost(call, &network, name);
 	}
 	return r;
@@ -354,8 +353,8 @@ void host_routes_set_waived(struct call *call, bool waived)
 {
 	char required[HOST_ROUTES_PATH_MAX], optional[HOST_ROUTES_PATH_MAX];
 
-	(void)LINE_JOIN(required, call->record_path, REQUIRED_ROUTES_SUFFIX);
-	(void)LINE_JOIN(optional, call->record_path, WAIVED_ROUTES_SUFFIX);
+	(void)LINE_JOIN(required, call->record_path, REQUIRED_FILE_SUFFIX);
+	(void)LINE_JOIN(optional, call->record_path, WAIVED_FILE_SUFFIX);
 	(void)(waived ? rename(required, optional) : rename(optional, required));
 }
 
@@ -366,11 +365,11 @@ bool host_routes_waived_are_missing(struct call *call, const struct vip_config *
 	struct inet network;
 
 	if (config->check_link_status)
-		host_routes_load(call, WAIVED_ROUTES_SUFFIX, &waived);
+		host_routes_load_file(call, WAIVED_FILE_SUFFIX, &waived);
 	if (!waived.count || netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL))
 		return false;
 	for (size_t next = 0; host_routes_next_missing(&waived, &snapshot, &next, &network);)
-		if (!host_routes_is_vip_subnet(config, &network))
+		if (!network_is_vip_subnet(config, &network))
 			return true;
 	return false;
 }

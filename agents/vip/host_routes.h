@@ -23,8 +23,8 @@ struct wanted_addr_list;
 #define HOST_ROUTES_LOST 1 /* the call's fault names the route */
 
 /* Stores the routes in the in-memory run record, and forgets the lost ones. Call it before a start. */
-void host_routes_record(struct call *call, struct snapshot *snapshot,
-			const struct wanted_addr_list *wanted);
+void host_routes_record_at_start(struct call *call, struct snapshot *snapshot,
+				 const struct wanted_addr_list *wanted);
 
 /* Checks the routes of a running resource. Returns 0 or HOST_ROUTES_LOST. */
 int host_routes_verify(struct call *call, struct snapshot *snapshot);

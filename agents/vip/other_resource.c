@@ -15,7 +15,7 @@
 int other_resources_list_active(struct call *call, struct snapshot *snapshot,
 				struct other_resources *others)
 {
-	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources records = SIBLINGS_INIT;
 	const char *netns = snapshot->config->network_namespace ?: "";
 	int r = snapshot_reread_addrs(snapshot, call);
 
@@ -31,13 +31,13 @@ int other_resources_list_active(struct call *call, struct snapshot *snapshot,
 		const struct vip_config *theirs;
 
 		*other = (struct call){.agent = call->agent, .lock_fd = -1, .original_netns = -1};
-		(void)LINE_JOIN(other->record_path, records.items[i].path);
+		(void)LINE_JOIN(other->record_path, records.items[i].file_path);
 		(void)LINE_JOIN(other->instance, records.items[i].name);
 		call_load_record(other);
-		theirs = other->started_config;
+		theirs = other->config_at_start;
 		if (theirs && !strcmp(netns, theirs->network_namespace ?: "") &&
 		    (vip_is_active(theirs, &snapshot->addrs) ||
-		     vip_is_active(theirs, &snapshot->foreign_addrs)))
+		     vip_is_active(theirs, &snapshot->foreign_vip_copies)))
 			others->count++;
 		else
 			call_release(other);
@@ -56,7 +56,7 @@ void other_resources_release(struct other_resources *others)
 int node_lock_take(struct call *call, int *ret_fd)
 {
 	const struct deadline limit =
-		deadline_within(&call->deadline, deadline_left(&call->deadline) / 2);
+		deadline_capped(&call->deadline, deadline_left(&call->deadline) / 2);
 	char path[sizeof(call->lock_path)];
 	int r;
 

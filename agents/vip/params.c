@@ -329,7 +329,7 @@ const char *vip_label(const struct vip_config *config)
 	return colon ? colon + 1 : NULL;
 }
 
-int vip_prefix(const struct vip_config *config, const struct inet *address)
+int vip_prefix_length(const struct vip_config *config, const struct inet *address)
 {
 	int bits = address->prefix;
 
@@ -373,7 +373,7 @@ bool vip_is_active(const struct vip_config *config, const struct addr_list *addr
 	for (size_t i = 0; i < config->ip.count; i++) {
 		const struct addr *a = NULL;
 
-		while ((a = addr_list_next(addrs, &config->ip.items[i], 0, a)))
+		while ((a = addr_next_match(addrs, &config->ip.items[i], 0, a)))
 			if (!skip_loopback || a->ifindex != LOOPBACK_LINK_INDEX)
 				return true;
 	}
@@ -406,7 +406,7 @@ static int check_netmask(const struct vip_config *c, struct fault *fault)
 				fault, FAULT_CONFIGURED, -EINVAL,
 				"cidr_netmask cannot apply to both IPv4 and IPv6: append /PREFIX to each address in ip");
 		family = address->family;
-		if (vip_prefix(c, address) == INET_NO_PREFIX)
+		if (vip_prefix_length(c, address) == INET_NO_PREFIX)
 			return report_invalid(fault, "cidr_netmask",
 					      family == AF_INET ? "0 to 32 or a netmask" :
 								  "0 to 128",

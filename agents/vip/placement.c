@@ -18,8 +18,8 @@
 #define PLACEMENT_LINK_KEY_PREFIX "link."
 #define PLACEMENT_VALUE_MAX (LINK_ADDRESS_TEXT_MAX + 24)
 
-const char *address_key(const char *prefix, const struct inet *address,
-			char key[VIP_RECORD_KEY_MAX])
+const char *addr_record_key(const char *prefix, const struct inet *address,
+			    char key[VIP_RECORD_KEY_MAX])
 {
 	char text[INET_TEXT_MAX];
 
@@ -51,7 +51,7 @@ static const char *placement_format_link(const struct link *link, char value[PLA
 
 	(void)num_text((unsigned int)link->index, index);
 	(void)num_text((unsigned int)link->vrf, vrf);
-	(void)link_address_text(link->address, link->address_length, hardware);
+	(void)link_mac_text(link->mac, link->mac_length, hardware);
 	(void)line_join(value, PLACEMENT_VALUE_MAX, pieces);
 	return value;
 }
@@ -64,7 +64,7 @@ int placement_record(struct call *call, const struct addr *addr, const struct li
 	if (!link)
 		return 0;
 	(void)LINE_JOIN(value, link->name, "/", num_text((unsigned int)addr->inet.prefix, text));
-	r = record_set(&call->run_record, address_key(PLACEMENT_KEY_PREFIX, &addr->inet, key),
+	r = record_set(&call->run_record, addr_record_key(PLACEMENT_KEY_PREFIX, &addr->inet, key),
 		       value);
 	if (!r)
 		r = record_set(&call->run_record, RECORD_VERSION_KEY, PLACEMENT_FORMAT_VERSION);
@@ -84,7 +84,7 @@ bool placement_link_changed(const struct record *record, const struct link *link
 	return known && strcmp(known, placement_format_link(link, value)) != 0;
 }
 
-void placement_link_update(struct call *call, const struct link *link)
+void placement_record_link(struct call *call, const struct link *link)
 {
 	char key[VIP_RECORD_KEY_MAX], value[PLACEMENT_VALUE_MAX];
 
@@ -108,14 +108,14 @@ bool placement_read_link(const struct record *record, const char *name, struct l
 struct placement placement_of_address(const struct record *record, const struct inet *address)
 {
 	char key[VIP_RECORD_KEY_MAX];
-	const char *value = record_get(record, address_key(PLACEMENT_KEY_PREFIX, address, key));
+	const char *value = record_get(record, addr_record_key(PLACEMENT_KEY_PREFIX, address, key));
 	const char *slash = value ? strrchr(value, '/') : NULL;
-	struct placement placement = {.prefix = 0};
+	struct placement placement = {.prefix_length = 0};
 	long long prefix;
 
 	if (slash && slash - value < LINK_NAME_MAX && !num_parse(slash + 1, 0, 128, &prefix)) {
 		memcpy(placement.link_name, value, (size_t)(slash - value));
-		placement.prefix = (int)prefix;
+		placement.prefix_length = (int)prefix;
 	}
 	return placement;
 }
@@ -143,13 +143,13 @@ static bool placement_load_sibling(const char *path, const struct vip_config *co
 bool placement_held_by_other(const struct call *call, const struct vip_config *config,
 			     const struct inet *address, const struct link *link)
 {
-	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources records = SIBLINGS_INIT;
 
 	(void)sibling_files_list(call->record_path, &records, NULL);
 	for (size_t i = 0; i < records.count; i++) {
 		AUTO_RECORD struct record other = RECORD_INIT;
 
-		if (placement_load_sibling(records.items[i].path, config, &other) &&
+		if (placement_load_sibling(records.items[i].file_path, config, &other) &&
 		    placement_is_on_link(&other, address, link))
 			return true;
 	}
@@ -173,7 +173,7 @@ static bool record_lists_address(const struct record *record, const struct vip_c
 int placement_check_owner(const struct call *call, const struct vip_config *config,
 			  struct fault *fault)
 {
-	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources records = SIBLINGS_INIT;
 	char nic[128], text[INET_TEXT_MAX];
 
 	if (record_lists_address(&call->run_record, config, NULL) ||
@@ -182,7 +182,7 @@ int placement_check_owner(const struct call *call, const struct vip_config *conf
 	for (size_t i = 0; i < records.count; i++) {
 		AUTO_RECORD struct record record = RECORD_INIT;
 
-		if (placement_load_sibling(records.items[i].path, config, &record) &&
+		if (placement_load_sibling(records.items[i].file_path, config, &record) &&
 		    record_lists_address(&record, config, vip_nic_name(config, nic)))
 			return fault_set(
 				fault, FAULT_GENERIC, -EADDRINUSE,

@@ -23,8 +23,8 @@ struct vip_config;
 #define VIP_RECORD_KEY_MAX 128
 
 /* Builds the run record key of an address, such as "home.192.0.2.10". Returns key. */
-const char *address_key(const char *prefix, const struct inet *address,
-			char key[VIP_RECORD_KEY_MAX]);
+const char *addr_record_key(const char *prefix, const struct inet *address,
+			    char key[VIP_RECORD_KEY_MAX]);
 
 /*
  * Stores the placement of an address in the in-memory run record, unless link is NULL. Returns 0, or -errno
@@ -40,7 +40,7 @@ void placement_clear(struct call *call);
 
 struct placement {
 	char link_name[LINK_NAME_MAX]; /* "" if none is recorded */
-	int prefix;
+	int prefix_length;
 };
 
 struct placement placement_of_address(const struct record *record, const struct inet *address);
@@ -60,7 +60,7 @@ bool placement_read_link(const struct record *record, const char *name, struct l
 bool placement_link_changed(const struct record *record, const struct link *link);
 
 /* Records the current state of the interface, unless another operation holds the instance lock. */
-void placement_link_update(struct call *call, const struct link *link);
+void placement_record_link(struct call *call, const struct link *link);
 
 /*
  * Checks whether another resource's run record lists one of our addresses, as happens when a

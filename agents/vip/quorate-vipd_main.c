@@ -40,25 +40,25 @@
 
 #define TRACKER_NETLINK_TIMEOUT_MS 5000 /* timeout of the netlink requests of one poll */
 
-#define TICKLE_ACK_WINDOW 1024 /* any value but 0, which would pause a live connection */
+#define TICKLE_TCP_WINDOW 1024 /* any value but 0, which would pause a live connection */
 
 /* Segments count against the send buffer while the kernel resolves the client's hardware address. */
 #define TICKLE_ACK_BUFFER_BYTES (CONNECTION_LIST_MAX * 1024)
 
-struct tracker {
+struct tcp_tracker {
 	struct call call;
 	struct loop *loop;
 	struct server *control_server;
 	struct peers *peers;
-	struct loop_timer cpg_join_timer, poll_timer, tickle_timer;
+	struct loop_timer cpg_join_timeout, poll_timer, tickle_timer;
 	int lock_fd;
 	bool reported_ready; /* the agent has been told that the start has succeeded */
-	bool has_addresses;  /* the addresses were on this node at the last poll */
+	bool holds_vips;     /* the addresses were on this node at the last poll */
 	/* Those of the addresses' previous owner; dropped after the last round of tickle ACKs. */
 	struct connection_list inherited_connections;
-	size_t tickle_round;	     /* rounds of tickle ACKs sent since the takeover */
-	struct buf sent_connections; /* empty if it must be sent again */
-	struct fault poll_fault;     /* the error of the last poll, if any */
+	size_t tickle_round;	   /* rounds of tickle ACKs sent since the takeover */
+	struct buf last_sent_list; /* empty if it must be sent again */
+	struct fault poll_fault;   /* the error of the last poll, if any */
 };
 
 /*
@@ -97,7 +97,7 @@ static int tickle_ack_send_one(int *fd, const struct socket_endpoints *c, int in
 				 .th_dport = htons(c->remote_port),
 				 .th_off = sizeof(segment) / 4,
 				 .th_flags = TH_ACK,
-				 .th_win = htons(TICKLE_ACK_WINDOW)};
+				 .th_win = htons(TICKLE_TCP_WINDOW)};
 	struct iovec payload = {&segment, sizeof(segment)};
 	struct sockaddr_in to4 = {.sin_family = AF_INET};
 	struct sockaddr_in6 to6 = {.sin6_family = AF_INET6};
@@ -150,7 +150,7 @@ static int tickle_ack_send(const struct connection_list *connections, const stru
 
 	for (size_t i = 0; i < connections->count; i++) {
 		const struct socket_endpoints *c = &connections->items[i];
-		const struct addr *local = addr_list_next(addrs, &c->local, 0, NULL);
+		const struct addr *local = addr_next_match(addrs, &c->local, 0, NULL);
 		int *fd = c->local.family == AF_INET ? &fd4 : &fd6;
 		const int r = local ? tickle_ack_send_one(fd, c, local->ifindex) : 0;
 
@@ -180,7 +180,7 @@ static int tracker_add_connection(const struct socket_endpoints *connection, voi
  * inherited from the previous owner of the addresses, in case this node fails before its tickle
  * ACKs have reset them. Sets tracker->poll_fault on failure.
  */
-static void tracker_publish_connections(struct tracker *tracker)
+static void tracker_publish_connections(struct tcp_tracker *tracker)
 {
 	const struct vip_config *config = tracker->call.config;
 	const struct deadline deadline = deadline_in(TRACKER_NETLINK_TIMEOUT_MS);
@@ -202,22 +202,22 @@ static void tracker_publish_connections(struct tracker *tracker)
 	connection_list_encode(&list, &message);
 	if (!r)
 		r = buf_error(&message);
-	if (!r && message.length == tracker->sent_connections.length &&
-	    !memcmp(message.data, tracker->sent_connections.data, message.length))
+	if (!r && message.length == tracker->last_sent_list.length &&
+	    !memcmp(message.data, tracker->last_sent_list.data, message.length))
 		return;
 	if (!r)
 		r = peers_send(tracker->peers, message.data, message.length);
-	buf_release(&tracker->sent_connections);
+	buf_release(&tracker->last_sent_list);
 	if (r)
 		(void)fault_errno(&tracker->poll_fault, r,
 				  "cannot send the connection list to the other nodes");
 	else
-		buf_add(&tracker->sent_connections, message.data, message.length);
+		buf_add(&tracker->last_sent_list, message.data, message.length);
 }
 
 static void tracker_send_tickle_acks(void *data)
 {
-	struct tracker *tracker = data;
+	struct tcp_tracker *tracker = data;
 	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
 	struct call *call = &tracker->call;
 
@@ -233,10 +233,10 @@ static void tracker_send_tickle_acks(void *data)
 /* Runs every tickle_interval, and when the agent has added or removed the addresses. */
 static void tracker_poll_addresses(void *data)
 {
-	struct tracker *tracker = data;
+	struct tcp_tracker *tracker = data;
 	const struct vip_config *config = tracker->call.config;
 	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
-	const bool was_active = tracker->has_addresses;
+	const bool was_active = tracker->holds_vips;
 
 	loop_timer_set(&tracker->poll_timer, config->tickle_interval);
 	tracker->poll_fault = FAULT_INIT;
@@ -244,10 +244,10 @@ static void tracker_poll_addresses(void *data)
 		tracker->poll_fault = tracker->call.fault;
 		return;
 	}
-	tracker->has_addresses = vip_is_active(config, &snapshot.addrs);
-	if (tracker->has_addresses && !was_active)
-		buf_release(&tracker->sent_connections);
-	if (tracker->has_addresses && !was_active && tracker->inherited_connections.count) {
+	tracker->holds_vips = vip_is_active(config, &snapshot.addrs);
+	if (tracker->holds_vips && !was_active)
+		buf_release(&tracker->last_sent_list);
+	if (tracker->holds_vips && !was_active && tracker->inherited_connections.count) {
 		log_line(
 			&tracker->call.log, LOG_INFO,
 			"sending tickle ACKs for %zu connection%s of the node that previously held the addresses",
@@ -256,21 +256,21 @@ static void tracker_poll_addresses(void *data)
 		tracker->tickle_round = 0;
 		tracker_send_tickle_acks(tracker);
 	}
-	if (!tracker->has_addresses)
+	if (!tracker->holds_vips)
 		loop_timer_clear(&tracker->tickle_timer);
 	/* Sockets outlive their address, so the list sent after a demotion is complete. */
-	if (tracker->has_addresses || was_active)
+	if (tracker->holds_vips || was_active)
 		tracker_publish_connections(tracker);
 }
 
 static void tracker_on_message(struct peer from, const void *bytes, size_t length, void *data)
 {
-	struct tracker *tracker = data;
+	struct tcp_tracker *tracker = data;
 
-	if (tracker->has_addresses && from.node != peers_self(tracker->peers).node)
+	if (tracker->holds_vips && from.node != peers_self(tracker->peers).node)
 		/* Resend our list: the other nodes have replaced it with this delayed one. */
-		buf_release(&tracker->sent_connections);
-	else if (!tracker->has_addresses &&
+		buf_release(&tracker->last_sent_list);
+	else if (!tracker->holds_vips &&
 		 connection_list_decode(bytes, length, &tracker->inherited_connections))
 		log_line(&tracker->call.log, LOG_WARNING,
 			 "tickle_ack: ignoring an unreadable connection list from node %u",
@@ -280,19 +280,19 @@ static void tracker_on_message(struct peer from, const void *bytes, size_t lengt
 /* A node that joins the group lacks the connection list, so make the next poll send it again. */
 static void tracker_on_members_changed(const struct peers_change *changes, size_t count, void *data)
 {
-	buf_release(&((struct tracker *)data)->sent_connections);
+	buf_release(&((struct tcp_tracker *)data)->last_sent_list);
 }
 
 static void tracker_report_ready(void *data)
 {
-	struct tracker *tracker = data;
+	struct tcp_tracker *tracker = data;
 
 	if (!tracker->reported_ready)
 		(void)notify_ready(NULL);
 	tracker->reported_ready = true;
 }
 
-static void tracker_on_group_changed(enum peers_state state, void *data)
+static void tracker_on_cpg_state(enum peers_state state, void *data)
 {
 	if (state != PEERS_JOINED)
 		return;
@@ -306,7 +306,7 @@ static void tracker_on_group_changed(enum peers_state state, void *data)
  */
 static void tracker_handle_request(struct server_request *request, const char *line, void *data)
 {
-	struct tracker *tracker = data;
+	struct tcp_tracker *tracker = data;
 	char text[48];
 
 	if (!strcmp(line, "poll")) {
@@ -330,16 +330,16 @@ static void tracker_on_sigterm(int number, void *data)
 }
 
 /* Returns 0, or -errno with the call's fault set. */
-static int tracker_init(struct tracker *tracker, const char *base)
+static int tracker_init(struct tcp_tracker *tracker, const char *base)
 {
-	static const struct privileges needed = {.capabilities = PRIVILEGE(CAP_NET_RAW) |
-								 PRIVILEGE(CAP_NET_ADMIN),
+	static const struct privileges needed = {.capabilities = CAP_BIT(CAP_NET_RAW) |
+								 CAP_BIT(CAP_NET_ADMIN),
 						 .no_new_privs = true};
 	struct fault *fault = &tracker->call.fault;
 	static const struct peers_ops ops = {.on_message = tracker_on_message,
 					     .on_members_changed = tracker_on_members_changed,
-					     .on_state_changed = tracker_on_group_changed};
-	char group[GROUP_NAME_MAX];
+					     .on_state_changed = tracker_on_cpg_state};
+	char group[CPG_GROUP_NAME_MAX];
 	struct daemon_ctl daemon_ctl;
 	int r = call_init(&tracker->call, &agent, "daemon");
 
@@ -359,24 +359,24 @@ static int tracker_init(struct tracker *tracker, const char *base)
 		return r;
 	loop_timer_init(&tracker->poll_timer, tracker->loop, tracker_poll_addresses, tracker);
 	loop_timer_init(&tracker->tickle_timer, tracker->loop, tracker_send_tickle_acks, tracker);
-	group_name("vip", tracker->call.instance, group);
+	cpg_group_name("vip", tracker->call.instance, group);
 	r = peers_open(tracker->loop, group, &ops, tracker, &tracker->peers, fault);
 	if (r)
 		return r;
 	tracker_poll_addresses(tracker);
-	r = server_open(tracker->loop, daemon_ctl.socket, tracker_handle_request, tracker,
+	r = server_open(tracker->loop, daemon_ctl.socket_path, tracker_handle_request, tracker,
 			&tracker->control_server, fault);
 	if (r)
 		return r;
-	loop_timer_init(&tracker->cpg_join_timer, tracker->loop, tracker_report_ready, tracker);
-	loop_timer_set(&tracker->cpg_join_timer, COROSYNC_JOIN_TIMEOUT_MS);
+	loop_timer_init(&tracker->cpg_join_timeout, tracker->loop, tracker_report_ready, tracker);
+	loop_timer_set(&tracker->cpg_join_timeout, COROSYNC_JOIN_TIMEOUT_MS);
 	r = loop_on_signal(tracker->loop, SIGTERM, tracker_on_sigterm, tracker->loop);
 	return fault_errno(fault, r, "cannot set up the event loop");
 }
 
 int main(int argc, char **argv)
 {
-	struct tracker tracker = {.sent_connections = BUF_INIT};
+	struct tcp_tracker tracker = {.last_sent_list = BUF_INIT};
 	int r;
 
 	if (argc == 2 && !strcmp(argv[1], "--version"))
@@ -398,7 +398,7 @@ int main(int argc, char **argv)
 		peers_close(&tracker.peers);
 	}
 	connection_list_release(&tracker.inherited_connections);
-	buf_release(&tracker.sent_connections);
+	buf_release(&tracker.last_sent_list);
 	loop_free(&tracker.loop);
 	call_release(&tracker.call);
 	return r ? 1 : 0;

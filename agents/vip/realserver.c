@@ -49,8 +49,8 @@ static const struct arp_setting {
 	int value;
 } arp_settings[] = {{"arp_ignore", 1}, {"arp_announce", 2}};
 
-static void arp_settings_load(const struct vip_config *config, char path[ARP_SETTINGS_PATH_MAX],
-			      struct record *originals)
+static void arp_originals_load(const struct vip_config *config, char path[ARP_SETTINGS_PATH_MAX],
+			       struct record *originals)
 {
 	(void)snprintf(path, ARP_SETTINGS_PATH_MAX, "%s/vip.%016" PRIx64 ".sysctl",
 		       call_run_directory(),
@@ -75,7 +75,7 @@ static int arp_settings_apply(struct call *call, const struct vip_config *config
 		r = sysctl_link_read(AF_INET, link, setting->name, &call->fault, &current);
 		if (r || current >= setting->value)
 			continue;
-		arp_settings_load(config, path, &originals);
+		arp_originals_load(config, path, &originals);
 		(void)snprintf(key, sizeof(key), ARP_KEY_PREFIX "%s:%s", setting->name, link);
 		r = record_set_number(&originals, key, current);
 		if (!r)
@@ -105,7 +105,7 @@ static bool arp_settings_in_use(struct call *call, struct snapshot *snapshot)
 			return true;
 	}
 	for (size_t i = 0; i < others.count; i++) {
-		const struct vip_config *theirs = others.items[i].started_config;
+		const struct vip_config *theirs = others.items[i].config_at_start;
 
 		if (theirs->lvs_support && record_get(&others.items[i].run_record, "promotable"))
 			return true;
@@ -140,7 +140,7 @@ void arp_settings_restore_if_unused(struct call *call, struct snapshot *snapshot
 	char path[ARP_SETTINGS_PATH_MAX];
 	int r;
 
-	arp_settings_load(snapshot->config, path, &originals);
+	arp_originals_load(snapshot->config, path, &originals);
 	/* Earlier releases stored the original values in the instance's run record. */
 	for (size_t i = 0; i < call->run_record.count; i++) {
 		const struct record_entry *entry = &call->run_record.entries[i];
@@ -200,18 +200,18 @@ int realserver_remove_from_lo(struct call *call, struct snapshot *snapshot)
 	if (!selected)
 		return fault_no_memory(&call->fault);
 	for (size_t i = 0; i < config->ip.count; i++) {
-		const struct addr *a = addr_list_next(&snapshot->addrs, &config->ip.items[i],
-						      LOOPBACK_LINK_INDEX, NULL);
+		const struct addr *a = addr_next_match(&snapshot->addrs, &config->ip.items[i],
+						       LOOPBACK_LINK_INDEX, NULL);
 
 		if (a)
 			selected[a - snapshot->addrs.items] = true;
 		if (!a || call->promotable)
 			continue;
 		(void)record_set_number(&call->run_record,
-					address_key(LOOPBACK_KEY_PREFIX, &a->inet, key),
+					addr_record_key(LOOPBACK_KEY_PREFIX, &a->inet, key),
 					a->inet.prefix);
 		(void)record_set_number(&call->run_record,
-					address_key(LOOPBACK_SCOPE_KEY_PREFIX, &a->inet, key),
+					addr_record_key(LOOPBACK_SCOPE_KEY_PREFIX, &a->inet, key),
 					a->scope);
 		recorded = true;
 	}
@@ -242,19 +242,19 @@ int realserver_restore_on_lo(struct call *call, struct snapshot *snapshot)
 		int r;
 
 		if (record_get_number(&call->run_record,
-				      address_key(LOOPBACK_KEY_PREFIX, address, key), 0,
+				      addr_record_key(LOOPBACK_KEY_PREFIX, address, key), 0,
 				      inet_bits(address->family), &number))
 			continue;
 		addr.inet.prefix = (int)number;
 		if (!record_get_number(&call->run_record,
-				       address_key(LOOPBACK_SCOPE_KEY_PREFIX, address, key), 0,
+				       addr_record_key(LOOPBACK_SCOPE_KEY_PREFIX, address, key), 0,
 				       RT_SCOPE_HOST, &number))
 			addr.scope = (unsigned char)number;
 		r = addr_add(&snapshot->netlink, &addr, &call->fault);
 		if (r < 0)
 			return r;
-		(void)record_set(&call->run_record, address_key(LOOPBACK_KEY_PREFIX, address, key),
-				 NULL);
+		(void)record_set(&call->run_record,
+				 addr_record_key(LOOPBACK_KEY_PREFIX, address, key), NULL);
 	}
 	return 0;
 }
@@ -309,16 +309,17 @@ static bool ipv6_addrlabel_is_ours(const struct call *call, const struct vip_con
 	return address->family == AF_INET6 &&
 	       (config->lvs_ipv6_addrlabel ||
 		(config->lvs_support &&
-		 record_get(&call->run_record, address_key(ADDRLABEL_KEY_PREFIX, address, key))));
+		 record_get(&call->run_record,
+			    addr_record_key(ADDRLABEL_KEY_PREFIX, address, key))));
 }
 
-static int ipv6_addrlabel_set(struct call *call, struct snapshot *snapshot, struct inet address,
-			      bool add)
+static int vip_addrlabel_change(struct call *call, struct snapshot *snapshot, struct inet address,
+				bool add)
 {
 	address.prefix = inet_bits(AF_INET6);
-	return addr_label_set(&snapshot->netlink, &address,
-			      (uint32_t)snapshot->config->lvs_ipv6_addrlabel_value, add,
-			      &call->fault);
+	return addrlabel_change(&snapshot->netlink, &address,
+				(uint32_t)snapshot->config->lvs_ipv6_addrlabel_value, add,
+				&call->fault);
 }
 
 /*
@@ -334,10 +335,11 @@ int ipv6_addrlabel_add(struct call *call, struct snapshot *snapshot, const struc
 
 	if (address->family != AF_INET6 || !(config->lvs_ipv6_addrlabel || implied))
 		return 0;
-	r = ipv6_addrlabel_set(call, snapshot, *address, true);
+	r = vip_addrlabel_change(call, snapshot, *address, true);
 	if (r || config->lvs_ipv6_addrlabel)
 		return r < 0 ? r : 0;
-	r = record_set(&call->run_record, address_key(ADDRLABEL_KEY_PREFIX, address, key), "yes");
+	r = record_set(&call->run_record, addr_record_key(ADDRLABEL_KEY_PREFIX, address, key),
+		       "yes");
 	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") : 0;
 }
 
@@ -347,7 +349,7 @@ void ipv6_addrlabel_remove(struct call *call, struct snapshot *snapshot)
 
 	for (size_t i = 0; i < config->ip.count; i++)
 		if (ipv6_addrlabel_is_ours(call, config, &config->ip.items[i]) &&
-		    ipv6_addrlabel_set(call, snapshot, config->ip.items[i], false) < 0)
+		    vip_addrlabel_change(call, snapshot, config->ip.items[i], false) < 0)
 			log_line(&call->log, LOG_WARNING, "lvs_ipv6_addrlabel: %s",
 				 call->fault.reason);
 	record_remove_by_prefix(&call->run_record, ADDRLABEL_KEY_PREFIX);
@@ -362,7 +364,7 @@ int ipv6_addrlabel_verify(struct call *call, struct snapshot *snapshot)
 		const struct inet *address = &snapshot->config->ip.items[i];
 
 		if (ipv6_addrlabel_is_ours(call, snapshot->config, address))
-			r = addr_label_check(&snapshot->netlink, address, &call->fault);
+			r = addrlabel_check_exists(&snapshot->netlink, address, &call->fault);
 		if (r == ADDR_ABSENT)
 			return fault_set(&call->fault, FAULT_GENERIC, 1,
 					 "lvs_ipv6_addrlabel: the address label of %s is missing",

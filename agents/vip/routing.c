@@ -46,7 +46,7 @@ static int rt_tables_find_name(const char *name, uint32_t *ret_table)
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		if (!file_read(files.gl_pathv[i], RT_TABLES_BYTES_MAX, &text))
-			r = routing_find_table(text.data, name, ret_table);
+			r = rt_tables_search_text(text.data, name, ret_table);
 	}
 	globfree(&files);
 	return r;
@@ -96,7 +96,7 @@ static int routing_resolve_link(struct call *call, const struct vip_config *conf
 	const struct placement placement =
 		placement_of_address(&call->run_record, &config->ip.items[0]);
 	const struct addr *assigned =
-		addr_list_next(&snapshot->addrs, &config->ip.items[0], 0, NULL);
+		addr_next_match(&snapshot->addrs, &config->ip.items[0], 0, NULL);
 	char name[128];
 	const char *device = *route->device ? route->device : vip_nic_name(config, name);
 	struct link link;
@@ -228,7 +228,7 @@ static int routing_save_original_route(struct call *call, size_t n,
 	char key[32], number[24];
 	int r;
 
-	route_snapshot_print(image, &text);
+	route_snapshot_to_hex(image, &text);
 	r = buf_error(&text);
 	if (!r)
 		r = record_set(&call->run_record, routing_src_record_key(n, "", key), text.data);
@@ -240,7 +240,7 @@ static int routing_save_original_route(struct call *call, size_t n,
 }
 
 enum original_route {
-	ORIGINAL_ROUTE_UNKNOWN,
+	ORIGINAL_ROUTE_UNSAVED,
 	ORIGINAL_ROUTE_VALID,
 	ORIGINAL_ROUTE_EXPIRED, /* the router no longer advertises it */
 };
@@ -256,8 +256,8 @@ static enum original_route routing_load_original_route(const struct call *call, 
 	const char *text = record_get(&call->run_record, routing_src_record_key(n, "", key));
 	long long end;
 
-	if (!text || route_snapshot_parse(text, ret_image))
-		return ORIGINAL_ROUTE_UNKNOWN;
+	if (!text || route_snapshot_from_hex(text, ret_image))
+		return ORIGINAL_ROUTE_UNSAVED;
 	if (record_get_number(&call->run_record, routing_src_record_key(n, EXPIRY_KEY_SUFFIX, key),
 			      0, LLONG_MAX, &end))
 		return ORIGINAL_ROUTE_VALID;
@@ -266,8 +266,8 @@ static enum original_route routing_load_original_route(const struct call *call, 
 	return end > 0 ? ORIGINAL_ROUTE_VALID : ORIGINAL_ROUTE_EXPIRED;
 }
 
-static int routing_set_source(struct call *call, struct snapshot *snapshot, size_t n,
-			      const struct configured_route *wanted)
+static int set_route_prefsrc(struct call *call, struct snapshot *snapshot, size_t n,
+			     const struct configured_route *wanted)
 {
 	AUTO_ROUTE_LIST struct route_list list = ROUTE_LIST_INIT;
 	AUTO_ROUTE_SNAPSHOT struct route_snapshot image = ROUTE_SNAPSHOT_INIT;
@@ -297,7 +297,7 @@ static int routing_set_source(struct call *call, struct snapshot *snapshot, size
 	return r;
 }
 
-int routing_claim_source_address(struct call *call, struct snapshot *snapshot, size_t n)
+int routing_claim_route_prefsrc(struct call *call, struct snapshot *snapshot, size_t n)
 {
 	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
 	AUTO_CLOSE int lock = -1;
@@ -306,13 +306,13 @@ int routing_claim_source_address(struct call *call, struct snapshot *snapshot, s
 	int r;
 
 	if (routing_parse_src(snapshot->config, n, &wanted))
-		return ROUTING_NO_MORE_DESTINATIONS;
+		return ROUTING_END_OF_SRC_LIST;
 	r = node_lock_take(call, &lock);
 	if (!r)
 		r = other_resources_list_active(call, snapshot, &others);
 	for (size_t i = 0; !r && i < others.count; i++)
 		for (size_t k = 0;
-		     !r && !routing_parse_src(others.items[i].started_config, k, &theirs); k++)
+		     !r && !routing_parse_src(others.items[i].config_at_start, k, &theirs); k++)
 			if (routes_collide(&wanted.route, &theirs.route) &&
 			    !routing_verify_route(call, snapshot, &theirs.route))
 				r = fault_set(
@@ -320,7 +320,7 @@ int routing_claim_source_address(struct call *call, struct snapshot *snapshot, s
 					"src: cannot set the source address of the route to %s: resource %.100s already sets it on this node",
 					routing_destination_text(&theirs.route, text),
 					others.items[i].instance);
-	return r ? r : routing_set_source(call, snapshot, n, &wanted);
+	return r ? r : set_route_prefsrc(call, snapshot, n, &wanted);
 }
 
 /* Adds a route, or accepts an existing one if it is equivalent. Returns 0 or -errno. */
@@ -335,7 +335,7 @@ static int routing_add_route(struct call *call, struct snapshot *snapshot,
 	/* Record the interface, so that stop finds it after a rename. */
 	if (link && !(placement_read_link(&call->run_record, link->name, &recorded) &&
 		      recorded.index == link->index))
-		placement_link_update(call, link);
+		placement_record_link(call, link);
 	r = route_add(&snapshot->netlink, &wanted->route, &call->fault);
 	if (r != ROUTE_EXISTS)
 		return r;
@@ -409,14 +409,14 @@ static int routing_restore_source(struct call *call, struct snapshot *snapshot, 
  * Returns whether another resource depends on the kernel's i-th rule: the rule matches one that the
  * resource has configured, and no other kernel rule does.
  */
-static bool routing_rule_is_needed(const struct other_resources *others, struct rule_list *kernel,
-				   size_t i)
+static bool rule_needed_by_others(const struct other_resources *others, struct rule_list *kernel,
+				  size_t i)
 {
 	const struct rule_list only = {.items = &kernel->items[i], .count = 1};
 	struct routing_list theirs;
 
 	for (size_t k = 0; k < others->count; k++) {
-		if (routing_parse_params(&others->items[k], others->items[k].started_config,
+		if (routing_parse_params(&others->items[k], others->items[k].config_at_start,
 					 &theirs))
 			continue;
 		for (size_t n = 0; n < theirs.rule_count; n++)
@@ -440,7 +440,7 @@ static int routing_remove_rule(struct call *call, struct snapshot *snapshot,
 	for (size_t i = 0; !r && i < kernel.count; i++) {
 		const struct rule_list only = {.items = &kernel.items[i], .count = 1};
 
-		if (rule_count_matches(&only, ours) && !routing_rule_is_needed(others, &kernel, i))
+		if (rule_count_matches(&only, ours) && !rule_needed_by_others(others, &kernel, i))
 			return rule_delete(&snapshot->netlink, &kernel.items[i], &call->fault);
 	}
 	return r;
@@ -456,11 +456,11 @@ static bool routing_find_shared_route(const struct other_resources *others,
 	for (size_t k = 0; k < others->count; k++) {
 		struct call *other = &others->items[k];
 
-		if (routing_parse_params(other, other->started_config, &theirs))
+		if (routing_parse_params(other, other->config_at_start, &theirs))
 			continue;
 		for (size_t n = 0; n < theirs.route_count; n++)
 			if (routes_collide(ours, &theirs.routes[n].route) &&
-			    !routing_resolve_link(other, other->started_config, snapshot,
+			    !routing_resolve_link(other, other->config_at_start, snapshot,
 						  &theirs.routes[n])) {
 				*ret_theirs = theirs.routes[n].route;
 				return true;
@@ -473,8 +473,8 @@ static bool routing_find_shared_route(const struct other_resources *others,
  * Deletes the route with exactly our metric. A request without a metric would match any, and could
  * delete the route of another resource. Returns 0 or more, or -errno.
  */
-static int routing_delete_route(struct call *call, struct snapshot *snapshot,
-				const struct route *ours)
+static int delete_exact_route(struct call *call, struct snapshot *snapshot,
+			      const struct route *ours)
 {
 	AUTO_ROUTE_LIST struct route_list list = ROUTE_LIST_INIT;
 	struct route exact = *ours;
@@ -500,8 +500,8 @@ static int routing_delete_route(struct call *call, struct snapshot *snapshot,
  * resource's has a different one or none, ours is replaced by theirs, because the kernel drops a
  * route together with its source address. Returns 0 or more, or -errno.
  */
-static int routing_remove_route(struct call *call, struct snapshot *snapshot,
-				const struct other_resources *others, const struct route *ours)
+static int remove_unshared_route(struct call *call, struct snapshot *snapshot,
+				 const struct other_resources *others, const struct route *ours)
 {
 	struct route theirs;
 	const bool shared = routing_find_shared_route(others, snapshot, ours, &theirs);
@@ -510,7 +510,7 @@ static int routing_remove_route(struct call *call, struct snapshot *snapshot,
 	if (shared && (!ours->source.family || inet_same(&ours->source, &theirs.source)) &&
 	    !routing_verify_route(call, snapshot, &theirs))
 		return 0;
-	r = routing_delete_route(call, snapshot, ours);
+	r = delete_exact_route(call, snapshot, ours);
 	if (r >= 0 && shared)
 		(void)route_add(&snapshot->netlink, &theirs, NULL);
 	return r;
@@ -530,13 +530,13 @@ static int routing_remove_from_links(struct call *call, struct snapshot *snapsho
 	int r = routing_resolve_link(call, snapshot->config, snapshot, ours);
 
 	if (!r)
-		r = routing_remove_route(call, snapshot, others, &ours->route);
+		r = remove_unshared_route(call, snapshot, others, &ours->route);
 	if ((r == -ENODEV || (r >= 0 && ours->route.ifindex)) &&
 	    placement_read_link(&call->run_record,
 				*ours->device ? ours->device : placement.link_name, &former) &&
 	    former.index != ours->route.ifindex) {
 		ours->route.ifindex = former.index;
-		r = routing_remove_route(call, snapshot, others, &ours->route);
+		r = remove_unshared_route(call, snapshot, others, &ours->route);
 	}
 	return r == -ENODEV ? 0 : r;
 }

@@ -13,8 +13,8 @@
 #include "base/num.h"
 #include "vip/config.h"
 
-#define ROUTING_TEXT_MAX 512
-#define ROUTING_NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
+#define ITEM_LENGTH_MAX 512
+#define TABLE_NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 
 /* Each list of keywords ends with a NULL name. */
 struct routing_keyword {
@@ -64,9 +64,9 @@ static char *next_word(char **rest)
 	return word;
 }
 
-static int copy_text(const char *text, size_t length, char copy[ROUTING_TEXT_MAX])
+static int copy_text(const char *text, size_t length, char copy[ITEM_LENGTH_MAX])
 {
-	if (length >= ROUTING_TEXT_MAX || memchr(text, '\0', length))
+	if (length >= ITEM_LENGTH_MAX || memchr(text, '\0', length))
 		return -EINVAL;
 	memcpy(copy, text, length);
 	copy[length] = '\0';
@@ -114,17 +114,19 @@ static int parse_table(const struct route_parse_context *context, const char *wo
 	}
 	if (!parse_number(word, UINT32_MAX, ret_table))
 		return 0;
-	if (strlen(word) >= ROUTING_TABLE_NAME_MAX || word[strspn(word, ROUTING_NAME_CHARACTERS)] ||
+	if (strlen(word) >= ROUTING_TABLE_NAME_MAX || word[strspn(word, TABLE_NAME_CHARACTERS)] ||
 	    !word[strspn(word, "-0123456789")])
 		return -EINVAL;
 	*ret_table = RT_TABLE_MAIN;
-	return context->resolve_table ? context->resolve_table(context->data, word, ret_table) : 0;
+	return context->resolve_table ?
+		       context->resolve_table(context->resolver_data, word, ret_table) :
+		       0;
 }
 
-int routing_find_table(const char *text, const char *name, uint32_t *ret_table)
+int rt_tables_search_text(const char *text, const char *name, uint32_t *ret_table)
 {
 	for (size_t length; *text; text += length + !!text[length]) {
-		char copy[ROUTING_TEXT_MAX], *rest = copy;
+		char copy[ITEM_LENGTH_MAX], *rest = copy;
 		const char *number, *word;
 
 		length = strcspn(text, "\n");
@@ -153,7 +155,7 @@ static int parse_network(const char *word, struct inet *ret_net)
 	return 0;
 }
 
-static int parse_host(const char *word, struct inet *ret_host)
+static int parse_host_ip(const char *word, struct inet *ret_host)
 {
 	return inet_parse(word, ret_host) || ret_host->prefix != INET_NO_PREFIX ? -EINVAL : 0;
 }
@@ -164,9 +166,9 @@ static int parse_route_option(const struct route_parse_context *context, struct 
 	if (!value)
 		return -EINVAL;
 	if (!strcmp(key, "via"))
-		return parse_host(value, &r->route.gateway);
+		return parse_host_ip(value, &r->route.gateway);
 	if (!strcmp(key, "src"))
-		return parse_host(value, &r->route.source);
+		return parse_host_ip(value, &r->route.source);
 	if (!strcmp(key, "table"))
 		return parse_table(context, value, &r->route.table);
 	if (!strcmp(key, "metric"))
@@ -229,7 +231,7 @@ int routing_parse_route(const char *text, size_t length, const struct route_pars
 			struct configured_route *ret_route)
 {
 	struct configured_route route = {.route = ROUTE_INIT};
-	char copy[ROUTING_TEXT_MAX], *rest = copy, *key;
+	char copy[ITEM_LENGTH_MAX], *rest = copy, *key;
 	int r = 0;
 
 	if (copy_text(text, length, copy))
@@ -343,9 +345,10 @@ static int parse_selector(struct rule *rule, const char *key, char *value)
 		s->has_uid_range = true;
 		return parse_range(value, UINT32_MAX - 1, &s->uid_range);
 	}
-	if (strcmp(key, "suppress_prefixlength") || parse_number(value, 128, &s->min_prefix))
+	if (strcmp(key, "suppress_prefixlength") ||
+	    parse_number(value, 128, &s->min_route_prefixlen))
 		return -EINVAL;
-	s->min_prefix++;
+	s->min_route_prefixlen++;
 	return 0;
 }
 
@@ -367,7 +370,7 @@ int routing_parse_rule(const char *text, size_t length, const struct route_parse
 		       struct rule *ret_rule)
 {
 	struct rule rule = {.protocol = RTPROT_STATIC, .fully_parsed = true};
-	char copy[ROUTING_TEXT_MAX], *rest = copy, *key;
+	char copy[ITEM_LENGTH_MAX], *rest = copy, *key;
 	bool selects = false;
 	int r = copy_text(text, length, copy);
 

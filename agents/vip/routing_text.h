@@ -33,7 +33,7 @@ struct route_parse_context {
 
 	/* Translates a table's name, and returns 0 or -errno. NULL: only the syntax matters. */
 	int (*resolve_table)(void *data, const char *name, uint32_t *ret_table);
-	void *data;
+	void *resolver_data;
 };
 
 /*
@@ -54,7 +54,7 @@ bool route_needs_link(const struct route *route);
 void routing_print_route(const struct configured_route *route, struct buf *text);
 
 /* Finds a name in text with the format of iproute2's rt_tables. Returns 0 or -ENOENT. */
-int routing_find_table(const char *text, const char *name, uint32_t *ret_table);
+int rt_tables_search_text(const char *text, const char *name, uint32_t *ret_table);
 
 /*
  * Parses `routes` and `rules`. An item with an undefined table is left out of the list. Returns 0, -EINVAL,

@@ -43,7 +43,7 @@ bool snapshot_expected_link(struct snapshot *snapshot, const struct call *call,
 	return true;
 }
 
-static bool snapshot_is_foreign_addr(struct snapshot *snapshot, const struct call *call,
+static bool addr_is_foreign_vip_copy(struct snapshot *snapshot, const struct call *call,
 				     const struct addr *addr)
 {
 	const struct vip_config *config = snapshot->config;
@@ -65,7 +65,7 @@ static bool snapshot_is_foreign_addr(struct snapshot *snapshot, const struct cal
 
 static int snapshot_read_addrs(struct snapshot *snapshot, struct call *call, int family)
 {
-	struct addr_list *addrs = &snapshot->addrs, *foreign = &snapshot->foreign_addrs;
+	struct addr_list *addrs = &snapshot->addrs, *foreign = &snapshot->foreign_vip_copies;
 	size_t kept = 0;
 	int r;
 
@@ -73,7 +73,7 @@ static int snapshot_read_addrs(struct snapshot *snapshot, struct call *call, int
 	addr_list_release(foreign);
 	r = addr_list(&snapshot->netlink, family, &call->fault, addrs);
 	for (size_t i = 0; !r && i < addrs->count; i++) {
-		if (!snapshot_is_foreign_addr(snapshot, call, &addrs->items[i]))
+		if (!addr_is_foreign_vip_copy(snapshot, call, &addrs->items[i]))
 			addrs->items[kept++] = addrs->items[i];
 		else if (ARRAY_APPEND(foreign->items, foreign->count))
 			foreign->items[foreign->count - 1] = addrs->items[i];
@@ -81,7 +81,7 @@ static int snapshot_read_addrs(struct snapshot *snapshot, struct call *call, int
 			r = -ENOMEM;
 	}
 	addrs->count = kept;
-	addr_list_index(addrs);
+	addr_list_build_index(addrs);
 	return r;
 }
 
@@ -168,8 +168,8 @@ static bool primary_has_secondaries(const struct addr_list *addrs, const bool *s
  * The first IPv4 address of a subnet on an interface is the primary, and the rest are secondaries. The kernel
  * deletes them with it unless the sysctl promote_secondaries is set, so this sets it temporarily.
  */
-static int snapshot_delete_primary(struct snapshot *snapshot, const struct addr *addr,
-				   struct fault *fault)
+static int delete_primary_addr(struct snapshot *snapshot, const struct addr *addr,
+			       struct fault *fault)
 {
 	const struct link *link = snapshot_link(snapshot, addr->ifindex);
 	int all = 0, own = 0;
@@ -213,7 +213,7 @@ int snapshot_delete_addrs(struct snapshot *snapshot, const bool *selected, struc
 			if (!selected[i] || primary != primaries)
 				continue;
 			if (primary && primary_has_secondaries(addrs, selected, &subnets, addr))
-				r = snapshot_delete_primary(snapshot, addr, fault);
+				r = delete_primary_addr(snapshot, addr, fault);
 			else
 				r = addr_delete(&snapshot->netlink, addr, fault);
 			if (!r && count)
@@ -226,7 +226,7 @@ void snapshot_release(struct snapshot *snapshot)
 {
 	netlink_close(&snapshot->netlink);
 	addr_list_release(&snapshot->addrs);
-	addr_list_release(&snapshot->foreign_addrs);
+	addr_list_release(&snapshot->foreign_vip_copies);
 	link_list_release(&snapshot->links);
 	route_list_release(&snapshot->routes4);
 	route_list_release(&snapshot->routes6);

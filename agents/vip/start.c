@@ -25,20 +25,21 @@
 #include "vip/snapshot.h"
 #include "vip/wanted_addr.h"
 
-#define NETWORK_WAIT_FORMAT_VERSION "1"
+#define NETWORK_WAIT_FILE_VERSION "1"
 /* A start this soon after a failed wait shares that wait. */
-#define NETWORK_WAIT_EXPIRY_DELAY_MS 15000
+#define SHARED_WAIT_LINGER_MS 15000
 
-struct start {
+struct start_context {
 	struct call *call;
 	const struct vip_config *config;
 	struct snapshot snapshot;
 	struct wanted_addr_list wanted;
-	struct probe conflict_probe; /* closing it takes 16 ms, so that follows the announcement */
-	size_t src_route_index;	     /* the current destination in `src` */
+	struct conflict_probe
+		conflict_probe; /* closing it takes 16 ms, so that follows the announcement */
+	size_t src_route_index; /* the current destination in `src` */
 };
 
-static void start_release(struct start *start)
+static void start_release(struct start_context *start)
 {
 	snapshot_release(&start->snapshot);
 	wanted_addr_list_release(&start->wanted);
@@ -47,7 +48,7 @@ static void start_release(struct start *start)
 
 #define AUTO_START CLEANUP(start_release)
 #define START_INIT(call, config)                                                                   \
-	((struct start){call, config, SNAPSHOT_INIT, .conflict_probe = PROBE_INIT})
+	((struct start_context){call, config, SNAPSHOT_INIT, .conflict_probe = PROBE_INIT})
 
 /*
  * Joins the wait of the node's other starts, or starts a new one. Returns how many of the `limit`
@@ -67,14 +68,13 @@ static long long join_shared_network_wait(const char *path, long long limit)
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 	long long since, expires, left;
 
-	if (record_load(&shared, path) ||
-	    !record_has_version(&shared, NETWORK_WAIT_FORMAT_VERSION) ||
+	if (record_load(&shared, path) || !record_has_version(&shared, NETWORK_WAIT_FILE_VERSION) ||
 	    record_get_number(&shared, "expires", now, LLONG_MAX, &expires) ||
 	    record_get_number(&shared, "since", 0, now, &since))
 		since = now;
 	left = since + limit > now ? since + limit - now : 0;
-	expires = now + left + NETWORK_WAIT_EXPIRY_DELAY_MS;
-	(void)record_set(&shared, RECORD_VERSION_KEY, NETWORK_WAIT_FORMAT_VERSION);
+	expires = now + left + SHARED_WAIT_LINGER_MS;
+	(void)record_set(&shared, RECORD_VERSION_KEY, NETWORK_WAIT_FILE_VERSION);
 	(void)record_set_number(&shared, "since", since);
 	(void)record_set_number(&shared, "expires", expires);
 	(void)record_save(&shared, path);
@@ -85,7 +85,8 @@ static long long join_shared_network_wait(const char *path, long long limit)
  * Runs a step. In a start or promote, repeats it after each network change while it fails with
  * -ENODEV or -ENETUNREACH, for at most `network_wait`. Returns the step's last result.
  */
-static int start_wait_for_network(struct start *start, int (*step)(struct start *start))
+static int start_wait_for_network(struct start_context *start,
+				  int (*step)(struct start_context *start))
 {
 	const struct call *call = start->call;
 	long long limit = start->config->network_wait;
@@ -100,7 +101,7 @@ static int start_wait_for_network(struct start *start, int (*step)(struct start 
 	(void)LINE_JOIN(path, call_run_directory(), "/vip.wait");
 	if (call_cluster_node() && !strcmp(call_get_meta("on_fail") ?: "restart", "restart"))
 		limit = join_shared_network_wait(path, limit);
-	until = deadline_within(&call->deadline, limit);
+	until = deadline_capped(&call->deadline, limit);
 	if (limit)
 		watch = addr_watch_open(RTMGRP_LINK | RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_ROUTE, NULL);
 	/* Retry before waiting: the network may have changed before the subscription. */
@@ -118,14 +119,14 @@ static int start_wait_for_network(struct start *start, int (*step)(struct start 
 }
 
 /* Selects the interface and prefix of each address, from start_check_link_selection()'s snapshot if it left one. */
-static int start_select_links(struct start *start)
+static int start_select_links(struct start_context *start)
 {
 	const struct vip_config *config = start->config;
 	const uint32_t table = config->table == PARAM_UNSET ? RT_TABLE_MAIN :
 							      (uint32_t)config->table;
 	struct snapshot *snapshot = &start->snapshot;
 	struct fault *fault = &start->call->fault;
-	AUTO_FREE struct snapshot *cached = TAKE(start->call->host_cache);
+	AUTO_FREE struct snapshot *cached = TAKE(start->call->host_check_cache);
 	const bool needs_routes = !cached && wanted_addr_needs_routes(config);
 	int r = 0;
 
@@ -141,7 +142,8 @@ static int start_select_links(struct start *start)
 	return r ? r : wanted_addr_list_build(config, snapshot, fault, &start->wanted);
 }
 
-static int start_prepare(struct start *start, struct call *call, const struct vip_config *config)
+static int start_prepare(struct start_context *start, struct call *call,
+			 const struct vip_config *config)
 {
 	*start = START_INIT(call, config);
 	if (!strcmp(call_get_meta("globally_unique") ?: "", "true"))
@@ -152,7 +154,7 @@ static int start_prepare(struct start *start, struct call *call, const struct vi
 }
 
 /* Stores the placements in the in-memory run record. Returns 0 or -errno. */
-static int start_record_placements(struct start *start)
+static int start_record_placements(struct start_context *start)
 {
 	int r = 0;
 
@@ -164,16 +166,17 @@ static int start_record_placements(struct start *start)
 	return r;
 }
 
-static const struct addr *start_find_addr(const struct start *start, const struct addr *wanted)
+static const struct addr *start_find_addr(const struct start_context *start,
+					  const struct addr *wanted)
 {
-	return addr_list_next(&start->snapshot.addrs, &wanted->inet, wanted->ifindex, NULL);
+	return addr_next_match(&start->snapshot.addrs, &wanted->inet, wanted->ifindex, NULL);
 }
 
 /*
- * Applies the monitor's check to the interfaces. Returns 0, ROLE_IMPAIRED if an interface must be brought
+ * Applies the monitor's check to the interfaces. Returns 0, READY_BUT_IMPAIRED if an interface must be brought
  * up, or -ENETDOWN.
  */
-static int start_check_links(struct start *start)
+static int start_check_links(struct start_context *start)
 {
 	struct fault fault = FAULT_INIT;
 	int r = 0;
@@ -191,13 +194,13 @@ static int start_check_links(struct start *start)
 			start->call->fault = fault;
 			return -ENETDOWN;
 		}
-		r = ROLE_IMPAIRED;
+		r = READY_BUT_IMPAIRED;
 	}
 	return r;
 }
 
 /* Fails unless the network is usable, and brings up the interfaces. Returns 0 or -errno. */
-static int start_bring_up_links(struct start *start)
+static int start_bring_up_links(struct start_context *start)
 {
 	struct call *call = start->call;
 	int r = start_check_links(start);
@@ -218,14 +221,14 @@ static int start_bring_up_links(struct start *start)
 }
 
 /* Fails if another host uses one of the addresses that are to be added. Returns 0 or -errno. */
-static int start_check_conflicts(struct start *start)
+static int start_check_conflicts(struct start_context *start)
 {
 	const struct vip_config *config = start->config;
 	struct link_list *links = &start->snapshot.links;
 	struct fault *fault = &start->call->fault;
-	struct probe *probe = &start->conflict_probe;
+	struct conflict_probe *probe = &start->conflict_probe;
 	char address[INET_TEXT_MAX], hardware[LINK_ADDRESS_TEXT_MAX];
-	const struct claim *owner;
+	const struct address_claim *owner;
 	int r = 0;
 
 	for (size_t i = 0; !r && config->conflict_wait && i < start->wanted.count; i++) {
@@ -248,16 +251,17 @@ static int start_check_conflicts(struct start *start)
 	}
 	if (!r)
 		r = probe_run(probe, config->conflict_wait, &start->call->deadline, fault);
-	if (r || !probe->conflict)
+	if (r || !probe->first_conflict)
 		return r < 0 ? r : 0;
-	owner = &probe->conflict->owner;
+	owner = &probe->first_conflict->first_claim;
 	return fault_set(fault, FAULT_GENERIC, -EADDRINUSE, "%s is in use on %s: %s answers for it",
-			 inet_host_text(&owner->claimed_ip, address), probe->conflict->link->name,
-			 link_address_text(owner->mac, owner->mac_length, hardware));
+			 inet_host_text(&owner->claimed_ip, address),
+			 probe->first_conflict->link->name,
+			 link_mac_text(owner->mac, owner->mac_length, hardware));
 }
 
 /* Deletes the copies of the addresses that have the wrong interface, prefix or label. */
-static int start_delete_mismatched_addrs(struct start *start)
+static int start_delete_mismatched_addrs(struct start_context *start)
 {
 	struct call *call = start->call;
 	const struct addr_list *addrs = &start->snapshot.addrs;
@@ -269,7 +273,7 @@ static int start_delete_mismatched_addrs(struct start *start)
 	for (size_t i = 0; i < start->wanted.count; i++) {
 		const struct addr *wanted = &start->wanted.items[i], *a = NULL;
 
-		while ((a = addr_list_next(addrs, &wanted->inet, 0, a))) {
+		while ((a = addr_next_match(addrs, &wanted->inet, 0, a))) {
 			const bool standby = start->config->lvs_support &&
 					     a->ifindex == LOOPBACK_LINK_INDEX &&
 					     wanted->ifindex != LOOPBACK_LINK_INDEX;
@@ -279,14 +283,14 @@ static int start_delete_mismatched_addrs(struct start *start)
 			log_line(
 				&call->log, LOG_WARNING,
 				"removing %s from %s: its interface, prefix length or label differs from the configuration",
-				inet_text(&a->inet, text), link_index_text(a->ifindex, link));
+				inet_text(&a->inet, text), ifindex_to_name(a->ifindex, link));
 			wrong[a - addrs->items] = true;
 		}
 	}
 	return snapshot_delete_addrs(&start->snapshot, wrong, &call->fault, NULL);
 }
 
-static int start_add_addrs(struct start *start)
+static int start_add_addrs(struct start_context *start)
 {
 	int r = 0;
 
@@ -308,7 +312,7 @@ static int start_add_addrs(struct start *start)
  * Rereads the addresses, which other resources may have changed since the snapshot. Fails if one of ours
  * has appeared meanwhile, because a concurrently started resource then owns it. Returns 0 or -errno.
  */
-static int start_recheck_owner(struct start *start)
+static int start_recheck_addr_owner(struct start_context *start)
 {
 	AUTO_ADDR_LIST struct addr_list before = start->snapshot.addrs;
 	struct call *call = start->call;
@@ -319,7 +323,7 @@ static int start_recheck_owner(struct start *start)
 	r = snapshot_reread_addrs(&start->snapshot, call);
 	for (size_t i = 0; !r && !appeared && i < start->wanted.count; i++)
 		appeared = start_find_addr(start, &start->wanted.items[i]) &&
-			   !addr_list_next(&before, &start->wanted.items[i].inet, 0, NULL);
+			   !addr_next_match(&before, &start->wanted.items[i].inet, 0, NULL);
 	if (!appeared)
 		return r;
 	placement_clear(call);
@@ -328,14 +332,14 @@ static int start_recheck_owner(struct start *start)
 }
 
 /* Adds the addresses, routes and rules under the node lock. Returns 0 or -errno. */
-static int start_add_addrs_and_routes(struct start *start)
+static int start_add_addrs_and_routes(struct start_context *start)
 {
 	struct call *call = start->call;
 	AUTO_CLOSE int lock = -1;
 	int r = node_lock_take(call, &lock);
 
 	if (!r)
-		r = start_recheck_owner(start);
+		r = start_recheck_addr_owner(start);
 	if (!r)
 		r = realserver_remove_from_lo(call, &start->snapshot);
 	if (!r)
@@ -348,12 +352,12 @@ static int start_add_addrs_and_routes(struct start *start)
 	return r ? r : routing_add(call, &start->snapshot);
 }
 
-static int start_set_route_source(struct start *start)
+static int start_set_route_source(struct start_context *start)
 {
-	return routing_claim_source_address(start->call, &start->snapshot, start->src_route_index);
+	return routing_claim_route_prefsrc(start->call, &start->snapshot, start->src_route_index);
 }
 
-static int start_announce(struct start *start)
+static int start_announce(struct start_context *start)
 {
 	int r = 0;
 
@@ -364,13 +368,13 @@ static int start_announce(struct start *start)
 	return r;
 }
 
-static void start_log_addresses(struct start *start)
+static void start_log_addresses(struct start_context *start)
 {
 	const struct addr *first = &start->wanted.items[0];
 	char address[INET_TEXT_MAX], link[LINK_NAME_MAX + 8];
 
 	(void)inet_text(&first->inet, address);
-	(void)link_index_text(first->ifindex, link);
+	(void)ifindex_to_name(first->ifindex, link);
 	if (start->wanted.count == 1)
 		log_line(&start->call->log, LOG_INFO, "added %s to %s", address, link);
 	else
@@ -380,7 +384,7 @@ static void start_log_addresses(struct start *start)
 
 int start_addresses(struct call *call, const struct vip_config *config)
 {
-	AUTO_START struct start start;
+	AUTO_START struct start_context start;
 	int r = start_prepare(&start, call, config);
 
 	if (!r)
@@ -391,13 +395,13 @@ int start_addresses(struct call *call, const struct vip_config *config)
 		r = start_record_placements(&start);
 	if (r)
 		return r;
-	host_routes_record(call, &start.snapshot, &start.wanted);
+	host_routes_record_at_start(call, &start.snapshot, &start.wanted);
 	r = call_save_record(call);
 	if (!r)
 		r = start_add_addrs_and_routes(&start);
 	for (; !r; start.src_route_index++)
 		r = start_wait_for_network(&start, start_set_route_source);
-	if (r == ROUTING_NO_MORE_DESTINATIONS)
+	if (r == ROUTING_END_OF_SRC_LIST)
 		r = start_announce(&start);
 	if (!r)
 		start_log_addresses(&start);
@@ -406,7 +410,7 @@ int start_addresses(struct call *call, const struct vip_config *config)
 
 int start_check_network_ready(struct call *call, const void *config)
 {
-	AUTO_START struct start start = START_INIT(call, config);
+	AUTO_START struct start_context start = START_INIT(call, config);
 	int r = start_select_links(&start), lost;
 
 	if (!r)
@@ -417,13 +421,13 @@ int start_check_network_ready(struct call *call, const void *config)
 	if (lost < 0)
 		return lost;
 	if (r || lost || host_routes_verify(call, &start.snapshot))
-		return ROLE_IMPAIRED;
-	return host_routes_waived_are_missing(call, config) ? ROLE_IMPAIRED : 0;
+		return READY_BUT_IMPAIRED;
+	return host_routes_waived_are_missing(call, config) ? READY_BUT_IMPAIRED : 0;
 }
 
-void start_require_current_routes(struct call *call, const struct vip_config *config)
+void remember_routes_for_start(struct call *call, const struct vip_config *config)
 {
-	AUTO_START struct start start = START_INIT(call, config);
+	AUTO_START struct start_context start = START_INIT(call, config);
 	const struct fault fault = call->fault;
 
 	if (!start_select_links(&start)) {
@@ -441,23 +445,23 @@ static void start_free_snapshot(void *snapshot)
 
 int start_check_link_selection(struct call *call, const struct vip_config *config)
 {
-	AUTO_START struct start start;
+	AUTO_START struct start_context start;
 	int r = start_prepare(&start, call, config);
 
 	if (!r)
 		r = start_record_placements(&start);
 	/* The later steps of this start reuse the snapshot instead of querying the kernel again. */
-	if (!r && (call->host_cache = malloc(sizeof(start.snapshot)))) {
-		*(struct snapshot *)call->host_cache = start.snapshot;
-		call->release_host_cache = start_free_snapshot;
+	if (!r && (call->host_check_cache = malloc(sizeof(start.snapshot)))) {
+		*(struct snapshot *)call->host_check_cache = start.snapshot;
+		call->free_host_check_cache = start_free_snapshot;
 		start.snapshot = SNAPSHOT_INIT;
 	}
 	return r;
 }
 
-int start_standby(struct call *call, const struct vip_config *config)
+int start_standby_on_lo(struct call *call, const struct vip_config *config)
 {
-	AUTO_START struct start start;
+	AUTO_START struct start_context start;
 	int r = start_prepare(&start, call, config);
 
 	return r ? r : realserver_make_standby(call, &start.snapshot, &start.wanted);
@@ -465,7 +469,7 @@ int start_standby(struct call *call, const struct vip_config *config)
 
 int start_announce_again(struct call *call, const struct vip_config *config)
 {
-	AUTO_START struct start start;
+	AUTO_START struct start_context start;
 	int r = start_prepare(&start, call, config);
 
 	return r ? r : start_announce(&start);

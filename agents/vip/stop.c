@@ -34,12 +34,12 @@ static int stop_delete_addrs(struct call *call, struct snapshot *snapshot, size_
 }
 
 /* Returns the device that distinguishes the sockets of an address from those of a foreign copy. */
-static int socket_device_for_addr(const struct call *call, struct snapshot *snapshot,
-				  const struct inet *address)
+static int socket_filter_ifindex(const struct call *call, struct snapshot *snapshot,
+				 const struct inet *address)
 {
 	struct link expected = {.index = 0};
 
-	if (!addr_list_next(&snapshot->foreign_addrs, address, 0, NULL))
+	if (!addr_next_match(&snapshot->foreign_vip_copies, address, 0, NULL))
 		return SOCKETS_ANY_DEVICE;
 	(void)snapshot_expected_link(snapshot, call, address, &expected);
 	return inet_is_link_local(address) ? expected.index : expected.vrf;
@@ -59,7 +59,7 @@ static int stop_kill_connections(struct call *call, const struct vip_config *con
 		const struct inet *address = &config->ip.items[i];
 
 		r = sockets_destroy(&netlink, address,
-				    socket_device_for_addr(call, &snapshot, address), &fault,
+				    socket_filter_ifindex(call, &snapshot, address), &fault,
 				    &count);
 	}
 	if (r == SOCKETS_UNSUPPORTED)

@@ -67,7 +67,7 @@ static int vipd_client_init(const struct call *call, struct daemon_ctl *daemon_c
 /* Returns a deadline that leaves the operation time for its other steps. */
 static struct deadline vipd_request_deadline(const struct call *call, int fraction)
 {
-	return deadline_within(&call->deadline, deadline_left(&call->deadline) / fraction);
+	return deadline_capped(&call->deadline, deadline_left(&call->deadline) / fraction);
 }
 
 /* Starts the daemon unless it is running and responsive. Returns 0, or -errno with the fault set. */
@@ -93,7 +93,7 @@ static int vipd_send_request(const struct call *call, const char *request,
 	int r = vipd_client_init(call, &daemon_ctl, fault);
 
 	if (!r)
-		r = control_query(daemon_ctl.socket, request, deadline, &answer, fault);
+		r = control_query(daemon_ctl.socket_path, request, deadline, &answer, fault);
 	if (r)
 		fault_prefix(fault, "tickle_ack: ");
 	return r;
@@ -102,7 +102,7 @@ static int vipd_send_request(const struct call *call, const char *request,
 /* Tells the daemon that the addresses were added or removed. Errors are only logged. */
 static void vipd_notify_addr_change(const struct call *call)
 {
-	const struct deadline deadline = deadline_within(&call->deadline, VIPD_NOTIFY_TIMEOUT_MS);
+	const struct deadline deadline = deadline_capped(&call->deadline, VIPD_NOTIFY_TIMEOUT_MS);
 	struct fault fault = FAULT_INIT;
 	const int r = vipd_send_request(call, "poll", &deadline, &fault);
 
@@ -134,11 +134,11 @@ static void monitor_query_links(struct snapshot *snapshot, const struct placemen
 		const struct addr *a = NULL;
 
 		if (!skip_missing && *placements[i].link_name &&
-		    !addr_list_next(&snapshot->addrs, &config->ip.items[i], 0, NULL)) {
+		    !addr_next_match(&snapshot->addrs, &config->ip.items[i], 0, NULL)) {
 			(void)snapshot_link_named(snapshot, placements[i].link_name);
 			skip_missing = true;
 		}
-		while ((a = addr_list_next(&snapshot->addrs, &config->ip.items[i], 0, a)))
+		while ((a = addr_next_match(&snapshot->addrs, &config->ip.items[i], 0, a)))
 			(void)snapshot_link_with_parent(snapshot, a->ifindex);
 	}
 }
@@ -166,18 +166,18 @@ static const struct inet **list_link_local_addrs(const struct snapshot *snapshot
 static int monitor_check_conflicts(struct call *call, const struct vip_config *config,
 				   const struct snapshot *snapshot)
 {
-	AUTO_PROBE struct probe probe = {
-		.local_links = &snapshot->links, .addrs_are_local = true, .fd = -1};
+	AUTO_PROBE struct conflict_probe probe = {
+		.local_links = &snapshot->links, .already_assigned = true, .fd = -1};
 	AUTO_FREE const struct inet **locals = list_link_local_addrs(snapshot);
 	char text[INET_TEXT_MAX], hardware[LINK_ADDRESS_TEXT_MAX];
-	const struct claim *owner;
+	const struct address_claim *owner;
 	int r = locals ? 0 : fault_no_memory(&call->fault);
 
 	for (size_t i = 0; i < config->ip.count; i++) {
 		const struct inet *address = &config->ip.items[i];
 		const struct addr *a = NULL;
 
-		while (!r && (a = addr_list_next(&snapshot->addrs, address, 0, a))) {
+		while (!r && (a = addr_next_match(&snapshot->addrs, address, 0, a))) {
 			const struct link *link = link_list_find(&snapshot->links, a->ifindex);
 			const struct inet *source = link ? locals[link - snapshot->links.items] :
 							   NULL;
@@ -189,14 +189,14 @@ static int monitor_check_conflicts(struct call *call, const struct vip_config *c
 	}
 	if (!r)
 		r = probe_run(&probe, config->conflict_wait, &call->deadline, &call->fault);
-	if (r || !probe.conflict)
+	if (r || !probe.first_conflict)
 		return r < 0 ? r : 0;
-	owner = &probe.conflict->owner;
+	owner = &probe.first_conflict->first_claim;
 	return fault_set(&call->fault, FAULT_GENERIC, 1,
 			 "%s is also in use on another host: %s answers for it on %s (split-brain)",
 			 inet_host_text(&owner->claimed_ip, text),
-			 link_address_text(owner->mac, owner->mac_length, hardware),
-			 probe.conflict->link->name);
+			 link_mac_text(owner->mac, owner->mac_length, hardware),
+			 probe.first_conflict->link->name);
 }
 
 /*
@@ -204,14 +204,15 @@ static int monitor_check_conflicts(struct call *call, const struct vip_config *c
  * for example those of a DHCP lease. If an interface is neither configured nor recorded, it selects
  * one instead of accepting that on which it found the address.
  */
-static bool monitor_needs_start(const struct vip_config *config, const struct health_input *input)
+static bool present_addrs_need_start(const struct vip_config *config,
+				     const struct health_input *input)
 {
 	for (size_t i = 0; i < config->ip.count; i++) {
 		const struct addr *a = NULL;
 
 		if (!input->nic_index && (!input->placements || !*input->placements[i].link_name))
 			return true;
-		while ((a = addr_list_next(input->addrs, &config->ip.items[i], 0, a)))
+		while ((a = addr_next_match(input->addrs, &config->ip.items[i], 0, a)))
 			if (!wanted_addr_lifetime_ok(config, a))
 				return true;
 	}
@@ -227,7 +228,7 @@ static int monitor_observe(struct call *call, const struct vip_config *config,
 {
 	AUTO_SNAPSHOT struct snapshot own = SNAPSHOT_INIT;
 	/* start_check_link_selection() leaves a snapshot of the same configuration. */
-	struct snapshot *snapshot = call->host_cache ?: &own;
+	struct snapshot *snapshot = call->host_check_cache ?: &own;
 	AUTO_FREE struct placement *placements = calloc(config->ip.count, sizeof(*placements));
 	const char *role = record_get(&call->run_record, "role");
 	struct health_input input = {
@@ -239,7 +240,7 @@ static int monitor_observe(struct call *call, const struct vip_config *config,
 		.placements = placements,
 	};
 	enum role_state state;
-	int r = call->host_cache ? 0 : snapshot_take(&own, call, config);
+	int r = call->host_check_cache ? 0 : snapshot_take(&own, call, config);
 
 	if (r)
 		return r;
@@ -247,9 +248,10 @@ static int monitor_observe(struct call *call, const struct vip_config *config,
 		placements[i] = placement_of_address(&call->run_record, &config->ip.items[i]);
 	monitor_query_links(snapshot, placements);
 	input.nic_index = snapshot->nic_index;
-	state = health_state(config, &input, &call->fault);
+	state = health_of_resource(config, &input, &call->fault);
 	if ((!strcmp(call->action, "start") || !strcmp(call->action, "promote")) &&
-	    (state == ROLE_ACTIVE || state == ROLE_DEGRADED) && monitor_needs_start(config, &input))
+	    (state == ROLE_ACTIVE || state == ROLE_DEGRADED) &&
+	    present_addrs_need_start(config, &input))
 		state = ROLE_FAILED;
 	if (state == ROLE_STANDBY && realserver_verify_arp(call, snapshot, placements))
 		state = ROLE_FAILED;
@@ -356,12 +358,12 @@ static void monitor_announce_link_changes(struct call *call, const struct vip_co
 		log_line(&call->log, LOG_WARNING, "%s", call->fault.reason);
 	else
 		for (size_t i = 0; i < changed->count; i++)
-			placement_link_update(call, &changed->items[i]);
+			placement_record_link(call, &changed->items[i]);
 	call->fault = fault;
 }
 
 /* Announces the addresses arp_count_refresh times. Returns 0, or -errno with the call's fault set. */
-static int monitor_announce(struct call *call, const struct vip_config *config)
+static int monitor_refresh_arp(struct call *call, const struct vip_config *config)
 {
 	AUTO_SNAPSHOT struct snapshot snapshot = SNAPSHOT_INIT;
 	AUTO_CLOSE int fd = -1;
@@ -371,7 +373,7 @@ static int monitor_announce(struct call *call, const struct vip_config *config)
 		r = fd = announce_open(&call->fault);
 	for (size_t i = 0; r >= 0 && i < config->ip.count; i++) {
 		const struct addr *a =
-			addr_list_next(&snapshot.addrs, &config->ip.items[i], 0, NULL);
+			addr_next_match(&snapshot.addrs, &config->ip.items[i], 0, NULL);
 		const struct link *link = a ? snapshot_link(&snapshot, a->ifindex) : NULL;
 
 		for (long n = 0; r >= 0 && link && n < config->arp_count_refresh; n++)
@@ -388,12 +390,12 @@ static int vip_publish(struct call *call, const void *config, const void *observ
 	const struct vip_observation *observed = observation;
 
 	if (state == ROLE_ABSENT && call->probe && call_cluster_node())
-		start_require_current_routes(call, c);
+		remember_routes_for_start(call, c);
 	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		monitor_announce_link_changes(call, c, &observed->changed_links);
 	if (state != ROLE_ACTIVE || call->probe || !c->arp_count_refresh)
 		return 0;
-	return monitor_announce(call, c);
+	return monitor_refresh_arp(call, c);
 }
 
 /* Returns whether the interfaces that start selected are usable, and have their routes. */
@@ -428,7 +430,7 @@ static int vip_promotion_score(struct call *call, const void *config, enum role_
 
 	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		return impaired ? PROMOTION_SCORE_LAST_RESORT : PROMOTION_SCORE_ACTIVE;
-	failed = state == ROLE_FAILED || recovery_is_pending(call);
+	failed = state == ROLE_FAILED || failure_cleanup_pending(call);
 	if (!failed && !impaired && monitor_links_usable(call, config))
 		return PROMOTION_SCORE_STANDBY;
 	readiness = start_check_network_ready(call, config);
@@ -497,7 +499,7 @@ static int vip_make_standby(struct call *call, const void *config)
 	int r = vip_remove_addresses(call, c);
 
 	if (!r && c->lvs_support)
-		r = start_standby(call, c);
+		r = start_standby_on_lo(call, c);
 	/* A demotion must not wait for the daemon. If it is missing, the next monitor starts it. */
 	if (!r && c->tickle_ack && !strcmp(call->action, "start"))
 		r = vipd_start(call, &call->fault);
@@ -552,7 +554,7 @@ static int vip_check_host(struct call *call, const void *config)
 	return r ? r : start_check_link_selection(call, c);
 }
 
-static const struct role_ops vip_role = {
+static const struct role_ops vip_role_ops = {
 	.observation_size = sizeof(struct vip_observation),
 	.release_observation = vip_release_observation,
 	.observe = vip_observe,
@@ -599,9 +601,9 @@ const struct agent agent = {
 	.params = vip_params,
 	.actions = vip_actions,
 	.config_size = sizeof(struct vip_config),
-	.role_ops = &vip_role,
+	.role_ops = &vip_role_ops,
 	.check_config = vip_check_params,
-	.check_files = routing_check_tables,
+	.check_config_files = routing_check_tables,
 	.check_host = vip_check_host,
 	.enter_namespace = vip_enter_netns,
 };

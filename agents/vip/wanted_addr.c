@@ -12,8 +12,8 @@
 #include "vip/config.h"
 #include "vip/snapshot.h"
 
-#define BROADCAST_PREFIX_MAX 30	      /* longer IPv4 prefixes have no broadcast (RFC 3021) */
-#define WANTED_ADDR_LOOPBACK_PREFIX 8 /* 127.0.0.0/8 */
+#define BROADCAST_PREFIX_MAX 30	     /* longer IPv4 prefixes have no broadcast (RFC 3021) */
+#define LOOPBACK_NET_PREFIX_LENGTH 8 /* 127.0.0.0/8 */
 
 /*
  * Derives the prefix length from another address on the interface. This is needed while the interface
@@ -42,7 +42,7 @@ static void wanted_addr_place_on_loopback(const struct snapshot *snapshot, struc
 	if (wanted->inet.prefix == INET_NO_PREFIX)
 		wanted->inet.prefix = wanted_addr_infer_prefix(snapshot, wanted);
 	if (wanted->inet.prefix == INET_NO_PREFIX)
-		wanted->inet.prefix = wanted->inet.family == AF_INET ? WANTED_ADDR_LOOPBACK_PREFIX :
+		wanted->inet.prefix = wanted->inet.family == AF_INET ? LOOPBACK_NET_PREFIX_LENGTH :
 								       inet_bits(AF_INET6);
 }
 
@@ -70,12 +70,12 @@ static int wanted_addr_place_by_route(const struct vip_config *config, struct sn
 		return fault_set(
 			fault, FAULT_GENERIC, -EINVAL,
 			"nic must be given: the routes to %s through %s and %s match equally well",
-			name, link_index_text(choice.ifindex, link_name),
-			link_index_text(choice.tied_ifindex, other_name));
+			name, ifindex_to_name(choice.ifindex, link_name),
+			ifindex_to_name(choice.tied_ifindex, other_name));
 	if (r == ROUTE_NO_MATCH && snapshot->nic_index)
 		return fault_set(fault, FAULT_GENERIC, -ENETUNREACH,
 				 "cidr_netmask must be given: no connected route of %s contains %s",
-				 link_index_text(snapshot->nic_index, link_name), name);
+				 ifindex_to_name(snapshot->nic_index, link_name), name);
 	if (r == ROUTE_NO_MATCH)
 		return fault_set(fault, FAULT_GENERIC, -ENETUNREACH,
 				 "nic must be given: no connected route contains %s", name);
@@ -116,7 +116,7 @@ static int wanted_addr_build(const struct vip_config *config, struct snapshot *s
 	int r = 0;
 
 	*wanted = (struct addr){.ifindex = snapshot->nic_index, .inet = *address};
-	wanted->inet.prefix = vip_prefix(config, address);
+	wanted->inet.prefix = vip_prefix_length(config, address);
 	if (!wanted->ifindex && inet_is_loopback(address))
 		wanted_addr_place_on_loopback(snapshot, wanted);
 	if (!wanted->ifindex || wanted->inet.prefix == INET_NO_PREFIX)
@@ -132,14 +132,14 @@ static int wanted_addr_build(const struct vip_config *config, struct snapshot *s
 						    label) >= sizeof(wanted->label))
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
 				 "iflabel: '%s:%.40s' is longer than %d characters", link->name,
-				 label, ADDR_LABEL_MAX - 1);
+				 label, ADDR_IFLABEL_MAX - 1);
 	return 0;
 }
 
 bool wanted_addr_needs_routes(const struct vip_config *config)
 {
 	for (size_t i = 0; i < config->ip.count; i++)
-		if (vip_prefix(config, &config->ip.items[i]) == INET_NO_PREFIX)
+		if (vip_prefix_length(config, &config->ip.items[i]) == INET_NO_PREFIX)
 			return true;
 	return !config->nic;
 }

@@ -90,7 +90,8 @@ static int check_read_input(const struct command_line *line, struct check_input 
 		saved_cib_adapt_to_tools(&input->cib, &input->deadline);
 	CIB_EACH_PRIMITIVE(resource, &input->cib)
 		if (!strcmp(resource->class, "ocf"))
-			agent_catalog_load(&input->agents, resource->agent, &input->deadline);
+			agent_catalog_load(&input->agent_catalog, resource->agent,
+					   &input->deadline);
 	check_input_run_tools(input);
 	return 0;
 }
@@ -133,7 +134,7 @@ static int check_run(const struct command_line *line)
 
 const struct command check_command = {
 	.name = "check",
-	.operands = "[NODE]",
+	.operand_usage = "[NODE]",
 	.max_operands = 1,
 	.summary = "find problems in the configuration and on a host, and suggest fixes",
 	.details = "NODE is checked over ssh; the default is this node.",

@@ -24,7 +24,7 @@ struct new_order {
 	const char *first_action, *then_action; /* "start" or "promote" */
 	bool optional;
 	const xmlNode *replaced_order; /* an existing constraint, or NULL */
-	enum new_order_verdict verdict;
+	enum new_order_verdict simulation_result;
 };
 
 #define SIMULATED_NODE_COUNT 3
@@ -37,7 +37,7 @@ static bool cold_start_omits_element(const xmlNode *element, const void *context
 		word_is_in(xml_attr(element, "name"), "target-role is-managed maintenance"));
 }
 
-static void cold_start_print_status(const struct cib *cib, struct buf *text)
+static void cold_start_print_node_states(const struct cib *cib, struct buf *text)
 {
 	buf_adds(text, "<status>");
 	for (int n = 1; n <= SIMULATED_NODE_COUNT; n++) {
@@ -94,10 +94,10 @@ static void cold_start_print_cib(const struct cib *cib, const struct new_order *
 	XML_EACH(constraint, cib_section(cib, "constraints"), NULL)
 		xml_print(constraint, cold_start_omits_element, NULL, text);
 	for (size_t i = 0; i < count; i++)
-		if (orders[i].verdict == NEW_ORDER_SAFE)
+		if (orders[i].simulation_result == NEW_ORDER_SAFE)
 			cold_start_print_order(&orders[i], i, text);
 	buf_adds(text, "</constraints></configuration>");
-	cold_start_print_status(cib, text);
+	cold_start_print_node_states(cib, text);
 	buf_adds(text, "</cib>");
 }
 
@@ -128,7 +128,7 @@ static void new_orders_simulate(const struct cib *cib, struct new_order *orders,
 	long with_all, before, blocked;
 
 	for (size_t i = 0; i < count; i++)
-		orders[i].verdict = NEW_ORDER_SAFE;
+		orders[i].simulation_result = NEW_ORDER_SAFE;
 	with_all = count ? cold_start_count_blocked(cib, orders, count, deadline) : 0;
 	if (!with_all)
 		return;
@@ -139,9 +139,9 @@ static void new_orders_simulate(const struct cib *cib, struct new_order *orders,
 		if (blocked >= 0)
 			blocked = cold_start_count_blocked(cib, orders, i + 1, deadline);
 		if (blocked < 0)
-			orders[i].verdict = NEW_ORDER_UNTESTED;
+			orders[i].simulation_result = NEW_ORDER_UNTESTED;
 		else if (blocked > before)
-			orders[i].verdict = NEW_ORDER_BLOCKS_START;
+			orders[i].simulation_result = NEW_ORDER_BLOCKS_START;
 	}
 }
 
@@ -149,52 +149,53 @@ static void new_orders_simulate(const struct cib *cib, struct new_order *orders,
 struct order_graph {
 	const struct cib *cib;
 	struct order_vertex {
-		size_t first_edge;	  /* 0 ends the list */
-		size_t visited_by_search; /* number of the last search that reached this vertex */
-		size_t stack_next;	  /* the vertex below this one on that search's stack */
+		size_t first_edge;	   /* 0 ends the list */
+		size_t visited_generation; /* number of the last search that reached this vertex */
+		size_t stack_next;	   /* the vertex below this one on that search's stack */
 	} * vertices;
 	struct order_edge {
 		size_t to_vertex, next_edge;
 	} * edges;
-	size_t edge_count, search_number;
+	size_t edge_count, search_generation;
 };
 
-static size_t order_graph_vertex(const struct order_graph *graph, const char *id)
+static size_t order_vertex_index(const struct order_graph *graph, const char *id)
 {
 	return cib_element_index(graph->cib, cib_top_resource_id(graph->cib, id));
 }
 
-static void order_graph_add(struct order_graph *graph, const char *first, const char *then)
+static void order_graph_add_edge(struct order_graph *graph, const char *first, const char *then)
 {
-	struct order_vertex *from = &graph->vertices[order_graph_vertex(graph, first)];
+	struct order_vertex *from = &graph->vertices[order_vertex_index(graph, first)];
 
 	graph->edges[++graph->edge_count] =
-		(struct order_edge){order_graph_vertex(graph, then), from->first_edge};
+		(struct order_edge){order_vertex_index(graph, then), from->first_edge};
 	from->first_edge = graph->edge_count;
 }
 
 static bool order_graph_has_path(struct order_graph *graph, const char *first, const char *then)
 {
-	const size_t goal = order_graph_vertex(graph, then);
-	size_t top = order_graph_vertex(graph, first);
+	const size_t goal = order_vertex_index(graph, then);
+	size_t top = order_vertex_index(graph, first);
 
-	graph->vertices[top].visited_by_search = ++graph->search_number;
+	graph->vertices[top].visited_generation = ++graph->search_generation;
 	graph->vertices[top].stack_next = SIZE_MAX;
-	while (top != SIZE_MAX && graph->vertices[goal].visited_by_search != graph->search_number) {
+	while (top != SIZE_MAX &&
+	       graph->vertices[goal].visited_generation != graph->search_generation) {
 		const struct order_vertex *from = &graph->vertices[top];
 
 		top = from->stack_next;
 		for (size_t e = from->first_edge; e; e = graph->edges[e].next_edge) {
 			struct order_vertex *to = &graph->vertices[graph->edges[e].to_vertex];
 
-			if (to->visited_by_search == graph->search_number)
+			if (to->visited_generation == graph->search_generation)
 				continue;
-			to->visited_by_search = graph->search_number;
+			to->visited_generation = graph->search_generation;
 			to->stack_next = top;
 			top = graph->edges[e].to_vertex;
 		}
 	}
-	return graph->vertices[goal].visited_by_search == graph->search_number;
+	return graph->vertices[goal].visited_generation == graph->search_generation;
 }
 
 /* Two resources of one agent, such as two addresses, do not depend on each other. */
@@ -211,13 +212,13 @@ static bool have_same_agent(const struct cib *cib, const char *a, const char *b)
  * its promotion. Returns NULL if there is none, or if another constraint already waits for the
  * promotion.
  */
-static const xmlNode *find_order_after_start(const struct check_input *input,
-					     const struct new_order *wanted)
+static const xmlNode *find_start_only_order(const struct check_input *input,
+					    const struct new_order *wanted)
 {
 	const xmlNode *early = NULL;
 
-	for (size_t i = 0; i < input->links.count; i++) {
-		const struct resource_link *link = &input->links.items[i];
+	for (size_t i = 0; i < input->resource_links.count; i++) {
+		const struct resource_link *link = &input->resource_links.items[i];
 
 		if (!xml_is(link->constraint_or_group, "rsc_order") ||
 		    strcmp(cib_top_resource_id(&input->cib, link->primary), wanted->first) != 0 ||
@@ -240,12 +241,13 @@ static const xmlNode *find_order_after_start(const struct check_input *input,
 static size_t find_missing_orders(const struct check_input *input, struct order_graph *graph,
 				  struct new_order *orders)
 {
-	const struct resource_links *links = &input->links;
+	const struct resource_links *links = &input->resource_links;
 	size_t count = 0;
 
 	for (size_t i = 0; i < links->count; i++)
 		if (xml_is(links->items[i].constraint_or_group, "rsc_order"))
-			order_graph_add(graph, links->items[i].primary, links->items[i].dependent);
+			order_graph_add_edge(graph, links->items[i].primary,
+					     links->items[i].dependent);
 	for (size_t i = 0; i < links->count; i++) {
 		const struct resource_link *link = &links->items[i];
 		struct new_order order = {
@@ -261,13 +263,13 @@ static size_t find_missing_orders(const struct check_input *input, struct order_
 			continue;
 		/* A clone starts on every node long before one instance is promoted. */
 		if (link->primary_promoted && !link->dependent_promoted)
-			order.replaced_order = find_order_after_start(input, &order);
+			order.replaced_order = find_start_only_order(input, &order);
 		if (order.replaced_order && link->mandatory) {
 			orders[count++] = order;
 		} else if (!have_same_agent(&input->cib, order.first, order.then) &&
 			   !order_graph_has_path(graph, order.first, order.then) &&
 			   !order_graph_has_path(graph, order.then, order.first)) {
-			order_graph_add(graph, order.first, order.then);
+			order_graph_add_edge(graph, order.first, order.then);
 			orders[count++] = order;
 		}
 	}
@@ -312,8 +314,8 @@ static void constraint_report_order(const struct cib *cib, const struct new_orde
 			findings,
 			"%s is colocated with %s, but no ordering constraint starts it after %s",
 			order->then, order->first, order->first);
-	if (order->verdict == NEW_ORDER_UNTESTED)
-		findings_append(
+	if (order->simulation_result == NEW_ORDER_UNTESTED)
+		findings_add_text(
 			findings,
 			" (the fix could not be simulated; test it with crm_simulate first)");
 	if (order->replaced_order)
@@ -328,7 +330,7 @@ static void constraint_report_order(const struct cib *cib, const struct new_orde
 static void rule_colocation_without_order(const struct check_input *input,
 					  struct findings *findings)
 {
-	const size_t capacity = input->links.count + 1;
+	const size_t capacity = input->resource_links.count + 1;
 	AUTO_FREE struct new_order *orders = xcalloc(capacity, sizeof(*orders));
 	AUTO_FREE struct order_edge *edges = xcalloc(capacity, sizeof(*edges));
 	AUTO_FREE struct order_vertex *vertices =
@@ -339,7 +341,7 @@ static void rule_colocation_without_order(const struct check_input *input,
 	new_orders_simulate(&input->cib, orders, count, &input->deadline);
 	/* An order that would block resources contradicts one that Pacemaker applies implicitly. */
 	for (size_t i = 0; i < count; i++)
-		if (orders[i].verdict != NEW_ORDER_BLOCKS_START)
+		if (orders[i].simulation_result != NEW_ORDER_BLOCKS_START)
 			constraint_report_order(&input->cib, &orders[i], findings);
 }
 

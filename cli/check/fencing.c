@@ -53,7 +53,7 @@ static void rule_fencing_off(const struct check_input *input, struct findings *f
 	findings_add(
 		findings,
 		"fencing is disabled: the resources of an unresponsive node are started elsewhere while they may still be running on it");
-	findings_suggest_update(findings, pair, "true");
+	findings_suggest_value(findings, pair, "true");
 }
 
 static void rule_fence_device_failed(const struct resource_check *check)
@@ -239,8 +239,8 @@ static bool device_ignores_plug(const struct fence_device *device)
 	const char *argument = fence_device_host_argument(device);
 
 	return word_is_in(device->type.data, agents) &&
-	       !cib_parse_bool(fence_device_get(device, "port_as_ip"), false) &&
-	       (fence_device_get(device, "ip") || fence_device_get(device, "ipaddr")) &&
+	       !cib_parse_bool(fence_device_param(device, "port_as_ip"), false) &&
+	       (fence_device_param(device, "ip") || fence_device_param(device, "ipaddr")) &&
 	       (!argument || !strcmp(argument, "port") || !strcmp(argument, "plug"));
 }
 
@@ -251,8 +251,8 @@ static const struct plug_mapping *find_plug_conflict(const struct fence_map *map
 	const bool fixed = device_ignores_plug(mapping->device);
 
 	for (const struct plug_mapping *other = map->mappings; other < mapping; other++)
-		if (other->is_usable &&
-		    other->device->plug_scope_hash == mapping->device->plug_scope_hash &&
+		if (other->can_fence_node &&
+		    other->device->endpoint_params_hash == mapping->device->endpoint_params_hash &&
 		    strcasecmp(other->node, mapping->node) != 0 &&
 		    (fixed || lists_overlap(other->plug, mapping->plug, ",", ",")))
 			return other;
@@ -269,7 +269,7 @@ static void rule_nodes_share_fence_plug(const struct check_input *input, struct 
 		const struct plug_mapping *mapping = &map.mappings[i];
 		const struct fence_device *device = mapping->device;
 		const struct plug_mapping *other =
-			mapping->is_usable && strcmp(device->id.data, reported) != 0 ?
+			mapping->can_fence_node && strcmp(device->id.data, reported) != 0 ?
 				find_plug_conflict(&map, mapping) :
 				NULL;
 
@@ -279,11 +279,11 @@ static void rule_nodes_share_fence_plug(const struct check_input *input, struct 
 		findings_add(findings, "fence device %s powers off the same machine for %s as ",
 			     device->id.data, mapping->node);
 		if (other->device != device)
-			findings_append(findings, "%s does ", other->device->id.data);
-		findings_append(findings,
-				"for %s: one of them would count as fenced while it is running",
-				other->node);
-		findings_append(
+			findings_add_text(findings, "%s does ", other->device->id.data);
+		findings_add_text(findings,
+				  "for %s: one of them would count as fenced while it is running",
+				  other->node);
+		findings_add_text(
 			findings,
 			device_ignores_plug(device) ?
 				"; give each BMC its own device and pcmk_host_list, or replace ip with port_as_ip" :

@@ -19,7 +19,7 @@ const char *fix_warning(const struct fix *fix)
 	static const char *const warnings[FIX_CONFIRM_FENCED + 1] = {
 		[FIX_CLEAR_MOVE_BAN] =
 			"the resource may return to a node that it was moved away from",
-		[FIX_REMOVE_LIMIT] =
+		[FIX_LIFT_INSTANCE_LIMIT] =
 			"instances may run in places or numbers that this option prevents",
 		[FIX_REMOVE_BAN] =
 			"resources may run on nodes that this constraint keeps them from",
@@ -97,7 +97,7 @@ static enum fix_kind fix_kind_of_nvpair(const xmlNode *pair)
 		return FIX_RETURN_TO_SERVICE;
 	if (word_is_in(name, "shutdown-lock container clone-max clone-node-max clone-min "
 			     "promoted-max promoted-node-max master-max master-node-max"))
-		return FIX_REMOVE_LIMIT;
+		return FIX_LIFT_INSTANCE_LIMIT;
 	return FIX_OTHER;
 }
 
@@ -109,7 +109,7 @@ static bool has_negative_score(const xmlNode *constraint)
 	return cib_parse_score(xml_get(constraint, "score")) < 0;
 }
 
-enum fix_kind fix_kind_of(const xmlNode *element)
+enum fix_kind fix_kind_of_deletion(const xmlNode *element)
 {
 	if (xml_is(element, "nvpair"))
 		return fix_kind_of_nvpair(element);
@@ -133,7 +133,7 @@ enum fix_kind fix_kind_of(const xmlNode *element)
  * crm_resource and crm_attribute search for a name in all sets of a resource, its members and its
  * clone. They fail, or change another value, unless the name occurs only once. Returns whether it does.
  */
-static bool nvpair_is_unambiguous(const xmlNode *pair)
+static bool nvpair_name_is_unique(const xmlNode *pair)
 {
 	const char *name = xml_get_or(pair, "name", "'");
 	const xmlNode *top = pair->parent->parent;
@@ -158,7 +158,7 @@ static bool format_nvpair_command(const xmlNode *pair, const char *value, struct
 	const char *name = xml_attr(pair, "name");
 	const bool transient = xml_is(owner, "transient_attributes");
 
-	if (!transient && !nvpair_is_unambiguous(pair))
+	if (!transient && !nvpair_name_is_unique(pair))
 		return false;
 	if (cib_is_resource(owner)) {
 		shell_format(command, "crm_resource --resource %s", xml_attr(owner, "id"));
@@ -248,10 +248,10 @@ void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 	else if (!pair || !format_nvpair_command(element, NULL, &command))
 		shell_format(&command, "cibadmin --delete --xml-text '<%s id=\"%s\"/>'",
 			     (const char *)element->name, id);
-	fixes_insert(fixes, fix_kind_of(element), buf_text_or_exit(&command));
+	fixes_insert(fixes, fix_kind_of_deletion(element), buf_text_or_exit(&command));
 }
 
-void findings_suggest_update(struct findings *findings, const xmlNode *pair, const char *value)
+void findings_suggest_value(struct findings *findings, const xmlNode *pair, const char *value)
 {
 	AUTO_BUF struct buf command = BUF_INIT, escaped = BUF_INIT;
 
@@ -260,7 +260,8 @@ void findings_suggest_update(struct findings *findings, const xmlNode *pair, con
 		shell_format(&command,
 			     "cibadmin --modify --xml-text '<nvpair id=\"%s\" value=\"%s\"/>'",
 			     xml_attr(pair, "id"), escaped.data);
-	fixes_insert(last_finding_fixes(findings), fix_kind_of(pair), buf_text_or_exit(&command));
+	fixes_insert(last_finding_fixes(findings), fix_kind_of_deletion(pair),
+		     buf_text_or_exit(&command));
 }
 
 void findings_suggest_setting(struct findings *findings, bool meta, const xmlNode *resource,
@@ -269,7 +270,7 @@ void findings_suggest_setting(struct findings *findings, bool meta, const xmlNod
 	XML_EACH(own, resource, meta ? "meta_attributes" : "instance_attributes")
 		XML_EACH(pair, own, "nvpair")
 			if (xml_attr_equals(pair, "name", name) && xml_get(pair, "id")) {
-				findings_suggest_update(findings, pair, value);
+				findings_suggest_value(findings, pair, value);
 				return;
 			}
 	findings_add_fix(
@@ -296,7 +297,7 @@ struct findings *findings_add_empty(struct findings *findings)
 }
 
 /* A line break in a name must not start a line that looks like a suggested command. */
-void findings_append(struct findings *findings, const char *format, ...)
+void findings_add_text(struct findings *findings, const char *format, ...)
 {
 	AUTO_FREE char *text = NULL;
 	va_list arguments;
@@ -331,7 +332,7 @@ void report_findings(const struct findings *findings, struct buf *text)
 	for (size_t i = 0; i < findings->count; i++) {
 		const struct finding *finding = &findings->items[i];
 
-		buf_addf(text, "%s: %s\n", finding->rule, finding->text.data);
+		buf_addf(text, "%s: %s\n", finding->rule_name, finding->text.data);
 		for (size_t k = 0; k < finding->fixes.count; k++) {
 			buf_adds(text, "    ");
 			fix_print(&finding->fixes.items[k], text);
@@ -389,7 +390,7 @@ static json_t *finding_to_json(const struct finding *finding)
 							json_sanitized_string(line.data), "text",
 							fix_warning(fix)));
 	}
-	return json_pack("{s:s, s:o*, s:o, s:o, s:o}", "rule", finding->rule, "resource",
+	return json_pack("{s:s, s:o*, s:o, s:o, s:o}", "rule", finding->rule_name, "resource",
 			 json_sanitized_string(resource), "text",
 			 json_sanitized_string(finding->text.data), "remedy", remedy, "warnings",
 			 warnings);
@@ -415,6 +416,6 @@ int report_json(const struct findings *findings, const struct record *corosync, 
 		json_put(report, "loss_noticed_ms",
 			 json_integer(timeouts.failure_detection)); /* older name */
 	}
-	json_print_and_free(report, JSON_INDENT(2), text);
+	json_dump_and_free(report, JSON_INDENT(2), text);
 	return buf_error(text);
 }

@@ -24,7 +24,7 @@ enum fix_kind {
 	FIX_RETURN_TO_SERVICE, /* ends a state such as standby, maintenance, disabled or offline */
 	FIX_CLEAR_MOVE_BAN,    /* lifts a ban that crm_resource has created */
 	FIX_OTHER, /* inspects something, or makes a change that removes no protection */
-	FIX_REMOVE_LIMIT,
+	FIX_LIFT_INSTANCE_LIMIT,
 	FIX_REMOVE_BAN,
 	FIX_REMOVE_COLOCATION,
 	FIX_REMOVE_ORDER,
@@ -53,7 +53,7 @@ void fixes_merge(struct fixes *fixes, const struct fixes *more);
 void fixes_add_deletion(struct fixes *fixes, const xmlNode *element);
 
 /* Returns the kind of a fix that deletes a constraint or an <nvpair>. */
-enum fix_kind fix_kind_of(const xmlNode *element);
+enum fix_kind fix_kind_of_deletion(const xmlNode *element);
 
 /* Returns the risk of a fix that removes a protection, otherwise NULL. */
 const char *fix_warning(const struct fix *fix);
@@ -64,7 +64,7 @@ void fix_print(const struct fix *fix, struct buf *text);
 void fixes_release(struct fixes *fixes);
 
 struct finding {
-	const char *rule; /* a stable name such as "fencing-off" */
+	const char *rule_name; /* a stable name such as "fencing-off" */
 	struct buf text;
 	struct fixes fixes;
 	struct buf resource_id; /* empty unless the finding explains one resource */
@@ -84,11 +84,11 @@ struct findings {
 /* Returns whether the tool is "crm" or, if it is NULL, whether crm is installed and pcs is not. */
 bool prefers_crm_shell(const char *tool);
 
-#define findings_add(findings, ...) findings_append(findings_add_empty(findings), __VA_ARGS__)
+#define findings_add(findings, ...) findings_add_text(findings_add_empty(findings), __VA_ARGS__)
 struct findings *findings_add_empty(struct findings *findings); /* returns its argument */
 
 /* Appends to the text of the last finding, with control characters replaced by spaces. */
-void findings_append(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
+void findings_add_text(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /* These add one command, quoted by shell_format(), to the last finding. The default kind is FIX_OTHER. */
 #define findings_suggest_fix(findings, kind, ...)                                                  \
@@ -101,7 +101,7 @@ struct fixes *last_finding_fixes(struct findings *findings);
 	fixes_add_deletion(last_finding_fixes(findings), __VA_ARGS__)
 
 /* Adds the command that changes the value of an <nvpair>. */
-void findings_suggest_update(struct findings *findings, const xmlNode *pair, const char *value);
+void findings_suggest_value(struct findings *findings, const xmlNode *pair, const char *value);
 
 #define findings_suggest_meta(findings, ...) findings_suggest_setting(findings, true, __VA_ARGS__)
 #define findings_suggest_parameter(findings, ...)                                                  \

@@ -35,8 +35,8 @@ static bool host_fact_equals(const struct check_input *input, const char *fact, 
 }
 
 /* Returns the first resource of that agent ("ocf:quorate:ipvs"), or NULL. */
-static const struct cib_resource *host_find_resource(const struct check_input *input,
-						     const char *agent)
+static const struct cib_resource *find_resource_by_agent(const struct check_input *input,
+							 const char *agent)
 {
 	CIB_EACH_PRIMITIVE(primitive, &input->cib)
 		if (cib_has_agent(primitive, agent))
@@ -77,7 +77,7 @@ static void rule_secret_not_private(const struct check_input *input, struct find
 
 static void rule_ipvs_module_missing(const struct check_input *input, struct findings *findings)
 {
-	const struct cib_resource *balancer = host_find_resource(input, "ocf:quorate:ipvs");
+	const struct cib_resource *balancer = find_resource_by_agent(input, "ocf:quorate:ipvs");
 
 	if (!balancer || !host_fact_equals(input, "module.ip_vs", "missing"))
 		return;
@@ -350,7 +350,7 @@ static void rule_daemon_binary_replaced(const struct check_input *input, struct 
 					 "crm cluster stop %s && crm cluster start %s" :
 					 "pcs cluster stop %s && pcs cluster start %s",
 				 node, node);
-	if (host_find_resource(input, "ocf:quorate:mysql") &&
+	if (find_resource_by_agent(input, "ocf:quorate:mysql") &&
 	    report_replaced_daemons(input, "mariadbd", "mysqld", findings))
 		findings_add_fix(findings,
 				 findings->use_crmsh ?
@@ -366,7 +366,7 @@ static void rule_daemon_binary_replaced(const struct check_input *input, struct 
 }
 
 /* Returns a number that orders release series: 10011 for "10.11.6", and 0 for text that is not a version. */
-static unsigned long release_series(const char *version)
+static unsigned long major_minor_version(const char *version)
 {
 	char *rest;
 	const unsigned long major = strtoul(version, &rest, 10);
@@ -382,8 +382,8 @@ static void rule_mariadb_upgrade_pending(const struct resource_check *check)
 	const char *server = host_fact(check->input, "server-version.", database->id);
 	const char *socket = cib_parameter(check->cib, database, "socket");
 
-	if (!data || !server || !release_series(data) ||
-	    release_series(data) >= release_series(server))
+	if (!data || !server || !major_minor_version(data) ||
+	    major_minor_version(data) >= major_minor_version(server))
 		return;
 	findings_add(
 		check->findings,
@@ -397,8 +397,8 @@ static void rule_mariadb_upgrade_pending(const struct resource_check *check)
 }
 
 /* A resource with its own data directory and configuration can coexist with the packaged service. */
-static bool conflicts_with_service(const struct cib *cib, const struct cib_resource *resource,
-				   const char *service)
+static bool conflicts_with_systemd_unit(const struct cib *cib, const struct cib_resource *resource,
+					const char *service)
 {
 	const char *datadir = cib_parameter(cib, resource, "datadir");
 	const char *config = cib_parameter(cib, resource, "config");
@@ -420,7 +420,7 @@ static void rule_systemd_unit_enabled(const struct check_input *input, struct fi
 		for (size_t j = 0; service && j < input->cib.resource_count; j++) {
 			const struct cib_resource *resource = &input->cib.resources[j];
 
-			if (!conflicts_with_service(&input->cib, resource, service))
+			if (!conflicts_with_systemd_unit(&input->cib, resource, service))
 				continue;
 			findings_add(
 				findings,

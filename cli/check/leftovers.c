@@ -20,16 +20,16 @@ static void rule_option_left_enabled(const struct check_input *input, struct fin
 		     !strcmp(name, "maintenance-mode") ?
 			     "Pacemaker does not start, stop or monitor any resource" :
 			     "Pacemaker keeps all resources stopped");
-	findings_suggest_update(findings, cib_option_nvpair(&input->cib, name), "false");
+	findings_suggest_value(findings, cib_option_nvpair(&input->cib, name), "false");
 }
 
 static bool node_mode_is_permanent(const struct cib *cib, const xmlNode *node, const char *mode)
 {
-	return cib_parse_bool(cib_own_attribute(cib, node, mode), false);
+	return cib_parse_bool(cib_own_instance_attr(cib, node, mode), false);
 }
 
-static void report_node_mode(const struct cib *cib, const char *node, const char *mode,
-			     struct findings *findings)
+static void report_standby_or_maint(const struct cib *cib, const char *node, const char *mode,
+				    struct findings *findings)
 {
 	const xmlNode *entry = cib_node(cib, node);
 
@@ -49,7 +49,7 @@ static void rule_standby_or_maintenance(const struct check_input *input, struct 
 
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
 		if (node_mode_is_permanent(cib, node, mode))
-			report_node_mode(cib, xml_attr(node, "uname"), mode, findings);
+			report_standby_or_maint(cib, xml_attr(node, "uname"), mode, findings);
 	XML_EACH(node, state_section(&input->state, "nodes"), "node") {
 		const char *name = xml_attr(node, "name");
 
@@ -57,7 +57,7 @@ static void rule_standby_or_maintenance(const struct check_input *input, struct 
 		    node_mode_is_permanent(cib, cib_node(cib, name), mode))
 			continue;
 		if (!xml_is_true(node, "standby_onfail") || strcmp(mode, "standby") != 0) {
-			report_node_mode(cib, name, mode, findings);
+			report_standby_or_maint(cib, name, mode, findings);
 			continue;
 		}
 		findings_add(findings, "node %s is in standby after a failure (on-fail=standby)",

@@ -14,7 +14,7 @@
 #include "cli/text.h"
 #include "ocf/recovery.h"
 
-static const char *promoted_role_of(const xmlNode *op)
+static const char *promoted_role_or_null(const xmlNode *op)
 {
 	return role_is_promoted(xml_get(op, "role")) ? "Promoted" : NULL;
 }
@@ -41,7 +41,7 @@ static const xmlNode *find_monitor(const struct resource_check *check, const cha
 {
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
 		if (is_recurring_monitor(op) && operation_is_enabled(check->cib, op) == enabled &&
-		    !promoted_role_of(op) == !role && !xml_attr_equals(op, "role", "Stopped"))
+		    !promoted_role_or_null(op) == !role && !xml_attr_equals(op, "role", "Stopped"))
 			return op;
 	return NULL;
 }
@@ -78,7 +78,7 @@ static void suggest_op_change(const struct resource_check *check, const xmlNode 
 static bool pcs_can_add_op(const struct resource_check *check, const char *name, const char *role)
 {
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
-		if (xml_attr_equals(op, "name", name) && !promoted_role_of(op) == !role)
+		if (xml_attr_equals(op, "name", name) && !promoted_role_or_null(op) == !role)
 			return false;
 	/* pcs 0.11 deprecates its resource commands for fence devices. */
 	return !check->resource->is_fence_device &&
@@ -108,7 +108,7 @@ static void suggest_new_op(const struct resource_check *check, const char *name,
 	buf_addf(&op, "id=\"%s\" name=\"%s\" interval=\"%s\" timeout=\"%s\"%s", id.data, name,
 		 interval, timeout, restart ? " on-fail=\"restart\"" : "");
 	if (role)
-		buf_addf(&op, " role=\"%s\"", cib_promoted_role(check->cib));
+		buf_addf(&op, " role=\"%s\"", cib_promoted_role_name(check->cib));
 	findings_add_fix(
 		check->findings,
 		"cibadmin --modify --scope resources --xml-text '<%s id=\"%s\"><operations><op %s/></operations></%s>'",
@@ -175,7 +175,7 @@ static void rule_monitor_operations(const struct resource_check *check)
 static bool same_name_and_role(const xmlNode *a, const xmlNode *b)
 {
 	return xml_attr_equals(a, "name", xml_attr(b, "name")) &&
-	       !promoted_role_of(a) == !promoted_role_of(b);
+	       !promoted_role_or_null(a) == !promoted_role_or_null(b);
 }
 
 static long operation_depth(const xmlNode *recommended)
@@ -187,7 +187,7 @@ static long operation_depth(const xmlNode *recommended)
 static bool matches_check_level(const struct resource_check *check, const xmlNode *op,
 				const xmlNode *recommended)
 {
-	const char *text = cib_own_attribute(check->cib, op, "OCF_CHECK_LEVEL");
+	const char *text = cib_own_instance_attr(check->cib, op, "OCF_CHECK_LEVEL");
 	const long level = text ? strtol(text, NULL, 10) : 0, depth = operation_depth(recommended);
 
 	XML_EACH(other, xml_first(check->metadata, "actions"), "action")
@@ -230,7 +230,7 @@ static bool resource_uses_action(const struct resource_check *check, const xmlNo
 	const char *name = xml_attr(recommended, "name");
 
 	if (word_is_in(name, "start stop monitor"))
-		return !promoted_role_of(recommended) || check->resource->promotable;
+		return !promoted_role_or_null(recommended) || check->resource->promotable;
 	if (word_is_in(name, "promote demote"))
 		return check->resource->promotable;
 	return !strcmp(name, "notify") &&
@@ -256,9 +256,9 @@ static void rule_timeout_short(const struct resource_check *check)
 			findings_add(check->findings,
 				     "%s has shorter timeouts than its agent recommends:",
 				     check->resource->id);
-		findings_append(check->findings, "%s %s%s %s instead of %s", count++ ? "," : "",
-				name, promoted_role_of(recommended) ? " (Promoted)" : "", timeout,
-				wanted);
+		findings_add_text(check->findings, "%s %s%s %s instead of %s", count++ ? "," : "",
+				  name, promoted_role_or_null(recommended) ? " (Promoted)" : "",
+				  timeout, wanted);
 		if (op)
 			suggest_op_change(check, op, "timeout", wanted);
 		else
@@ -277,7 +277,7 @@ static void rule_notify_missing(const struct resource_check *check)
 	findings_add(check->findings,
 		     "%s does not set notify=true, although its agent uses notifications", clone);
 	if (xml_enclosing(pair, "resources"))
-		findings_suggest_update(check->findings, pair, "true");
+		findings_suggest_value(check->findings, pair, "true");
 	else
 		findings_suggest_meta(check->findings, check->resource->clone, "notify", "true");
 }
@@ -290,7 +290,7 @@ static void check_inherited_on_fail(const struct resource_check *check, const ch
 	const char *wanted = xml_get_or(agent_metadata_action(check->metadata, name, NULL),
 					"timeout", DEFAULT_OP_TIMEOUT);
 
-	if (!recovery_is_manual(on_fail) ||
+	if (!on_fail_is_manual(on_fail) ||
 	    cib_meta_has_rule(check->cib, cib_section(check->cib, "op_defaults"), "on-fail"))
 		return;
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
@@ -315,7 +315,7 @@ static void check_on_fail(const struct resource_check *check)
 			cib_find_nvpair(check->cib, op, "meta_attributes", "on-fail") ?: inherited;
 		const char *own = xml_get(op, "on-fail"), *on_fail = own ?: xml_get(pair, "value");
 
-		if (!recovery_is_manual(on_fail) || !operation_is_enabled(check->cib, op) ||
+		if (!on_fail_is_manual(on_fail) || !operation_is_enabled(check->cib, op) ||
 		    !(is_recurring_monitor(op) ||
 		      word_is_in(xml_attr(op, "name"), "start promote")))
 			continue;
@@ -326,7 +326,7 @@ static void check_on_fail(const struct resource_check *check)
 		if (own || pair == inherited)
 			suggest_op_change(check, op, "on-fail", "restart");
 		else
-			findings_suggest_update(check->findings, pair, "restart");
+			findings_suggest_value(check->findings, pair, "restart");
 	}
 	check_inherited_on_fail(check, "start", xml_get(inherited, "value"));
 	if (check->resource->promotable)

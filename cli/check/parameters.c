@@ -13,7 +13,7 @@
 #include "cli/memory.h"
 #include "cli/text.h"
 
-#define RSYNC_DEFAULT_PORT 1873 /* its agent's default */
+#define RSYNC_AGENT_DEFAULT_PORT 1873 /* its agent's default */
 #define TCP_PORT_COUNT 65536
 
 static void rule_parameter_unknown(const struct resource_check *check)
@@ -96,7 +96,7 @@ static void report_duplicate_values(const struct check_input *input,
 				    const struct cib_resource *resource, json_t *owners,
 				    struct findings *findings)
 {
-	const xmlNode *metadata = agent_catalog_find(&input->agents, resource->agent);
+	const xmlNode *metadata = agent_catalog_find(&input->agent_catalog, resource->agent);
 	const char *checked = NULL;
 
 	XML_EACH(parameter, xml_first(metadata, "parameters"), "parameter") {
@@ -131,7 +131,7 @@ static long long parameter_rsync_port(const struct cib *cib, const struct cib_re
 {
 	const char *transport = cib_parameter(cib, resource, "transport");
 	const char *text = cib_parameter(cib, resource, "port");
-	long long port = RSYNC_DEFAULT_PORT;
+	long long port = RSYNC_AGENT_DEFAULT_PORT;
 
 	if (!cib_has_agent(resource, "ocf:quorate:rsync") ||
 	    (transport && !strcmp(transport, "ssh")))
@@ -157,7 +157,8 @@ static void rule_rsync_port_conflict(const struct check_input *input, struct fin
 		if (!port || users[port] == resource->id)
 			continue;
 		while (users[unused])
-			unused = unused + 1 < TCP_PORT_COUNT ? unused + 1 : RSYNC_DEFAULT_PORT;
+			unused = unused + 1 < TCP_PORT_COUNT ? unused + 1 :
+							       RSYNC_AGENT_DEFAULT_PORT;
 		users[unused] = resource->id;
 		findings_add(
 			findings,
@@ -239,8 +240,8 @@ static void compare_mysql_settings(const struct cib *cib, const struct cib_resou
 				   const struct cib_resource *second, struct findings *findings)
 {
 	static const struct mysql_setting {
-		const char *name, *fallback, *conflict_effect;
-		bool only_with_backup; /* only with resync=backup */
+		const char *name, *default_value, *conflict_effect;
+		bool only_if_resync_backup; /* only with resync=backup */
 	} own[] = {{"reader_attribute", "readable", "each overwrites the other's value", false},
 		   {"pid", "/run/mysqld/mysqld.pid", "each overwrites the other's file", false},
 		   {"resync_port", "4444", "only one of them can send full copies", true}};
@@ -249,14 +250,15 @@ static void compare_mysql_settings(const struct cib *cib, const struct cib_resou
 		!strcasecmp(parameter_or_default(cib, second, "resync", ""), "backup");
 
 	for (size_t i = 0; i < ARRAY_SIZE(own); i++) {
-		const char *value = parameter_or_default(cib, first, own[i].name, own[i].fallback);
+		const char *value =
+			parameter_or_default(cib, first, own[i].name, own[i].default_value);
 
-		if ((own[i].only_with_backup && !backups) ||
-		    strcmp(value,
-			   parameter_or_default(cib, second, own[i].name, own[i].fallback)) != 0)
+		if ((own[i].only_if_resync_backup && !backups) ||
+		    strcmp(value, parameter_or_default(cib, second, own[i].name,
+						       own[i].default_value)) != 0)
 			continue;
 		/* The default PID file depends on the nodes' distribution. */
-		if (!strcmp(own[i].name, "pid") && value == own[i].fallback &&
+		if (!strcmp(own[i].name, "pid") && value == own[i].default_value &&
 		    !parameter_or_default(cib, second, "pid", NULL))
 			findings_add(
 				findings,
@@ -287,12 +289,12 @@ static void rule_mysql_setting_shared(const struct resource_check *check)
 }
 
 /* Pacemaker 2 prints a line break as "\n" and computes the CIB's checksum over that form; 3.0 does not. */
-static bool checksum_differs_by_version(const char *value)
+static bool checksum_differs_in_pacemaker3(const char *value)
 {
 	return strchr(value, '\'') || strstr(value, "\\n") || strstr(value, "\\r");
 }
 
-static void rule_cib_checksum_mismatch(const struct check_input *input, struct findings *findings)
+static void rule_nvpair_breaks_upgrade(const struct check_input *input, struct findings *findings)
 {
 	const char *version = cib_option(&input->cib, "dc-version");
 
@@ -300,7 +302,7 @@ static void rule_cib_checksum_mismatch(const struct check_input *input, struct f
 		return;
 	XML_EACH_IN_TREE(node, input->cib.configuration) {
 		if (!xml_is(node, "nvpair") ||
-		    !checksum_differs_by_version(xml_attr(node, "value")))
+		    !checksum_differs_in_pacemaker3(xml_attr(node, "value")))
 			continue;
 		findings_add(
 			findings,
@@ -332,6 +334,6 @@ const struct rule parameter_rules[] = {
 	{"mysql-setting-shared", .check_resource = rule_mysql_setting_shared},
 	{"rsync-port-twice", .check_cluster = rule_rsync_port_conflict},
 	{"rsync-directory-nested", .check_resource = rule_rsync_directory_nested},
-	{"value-with-two-checksums", .check_cluster = rule_cib_checksum_mismatch},
+	{"value-with-two-checksums", .check_cluster = rule_nvpair_breaks_upgrade},
 	{.name = NULL},
 };

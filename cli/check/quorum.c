@@ -124,7 +124,7 @@ static void rule_quorum_ignored(const struct check_input *input, struct findings
 		quorum_option_enabled(input, "two_node") ?
 			"; with two_node, the surviving node keeps quorum anyway" :
 			"");
-	findings_suggest_update(findings, policy, "stop");
+	findings_suggest_value(findings, policy, "stop");
 }
 
 static void rule_failover_slow(const struct check_input *input, struct findings *findings)

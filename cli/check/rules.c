@@ -40,15 +40,15 @@ void check_input_run_tools(struct check_input *input)
 	else
 		(void)state_read(&input->cib, &input->deadline, &input->tool_fault, &input->state);
 	/* An older crm_verify would report valid new syntax as errors. */
-	if (input->cib.tool_support == CIB_SUPPORTED)
+	if (input->cib.tool_support == CIB_TOOLS_COMPATIBLE)
 		run_crm_verify(input);
-	links_read(&input->cib, &input->links);
+	resource_links_read(&input->cib, &input->resource_links);
 }
 
 static void rule_tools_unavailable(const struct check_input *input, struct findings *findings)
 {
 	static const char *const not_examined[] = {
-		[CIB_SUPPORTED] = NULL,
+		[CIB_TOOLS_COMPATIBLE] = NULL,
 		[CIB_NEWER_THAN_TOOLS] =
 			"The installed Pacemaker does not support this CIB's schema or feature set. Not examined: validation by crm_verify, and settings that only a newer Pacemaker knows.",
 		[CIB_NO_TOOLS] =
@@ -86,7 +86,7 @@ static void rule_configuration_invalid(const struct check_input *input, struct f
 	}
 }
 
-static const struct rule pacemaker_rules[] = {
+static const struct rule pacemaker_tool_rules[] = {
 	{"cannot-determine", .check_cluster = rule_tools_unavailable},
 	{"configuration-invalid", .check_cluster = rule_configuration_invalid},
 	{.name = NULL},
@@ -103,7 +103,8 @@ void rules_run_table(const struct rule *rule, const struct check_input *input,
 			rule->check_cluster(input, findings);
 		for (size_t i = 0; rule->check_resource && i < input->cib.resource_count; i++) {
 			check.resource = &input->cib.resources[i];
-			check.metadata = agent_catalog_find(&input->agents, check.resource->agent);
+			check.metadata =
+				agent_catalog_find(&input->agent_catalog, check.resource->agent);
 			rule->check_resource(&check);
 		}
 	}
@@ -112,8 +113,8 @@ void rules_run_table(const struct rule *rule, const struct check_input *input,
 void rules_run(const struct check_input *input, struct findings *findings)
 {
 	static const struct rule *const tables[] = {
-		pacemaker_rules, fencing_rules,	  quorum_rules,	    leftover_rules,
-		operation_rules, parameter_rules, constraint_rules, host_rules,
+		pacemaker_tool_rules, fencing_rules,   quorum_rules,	 leftover_rules,
+		operation_rules,      parameter_rules, constraint_rules, host_rules,
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(tables); i++)
@@ -123,10 +124,10 @@ void rules_run(const struct check_input *input, struct findings *findings)
 void check_input_release(struct check_input *input)
 {
 	cib_release(&input->cib);
-	agent_catalog_release(&input->agents);
+	agent_catalog_release(&input->agent_catalog);
 	record_release(&input->corosync);
 	record_release(&input->host_facts);
-	links_release(&input->links);
+	resource_links_release(&input->resource_links);
 	state_release(&input->state);
 	buf_release(&input->crm_verify_output);
 }

@@ -23,7 +23,7 @@ const xmlNode *cib_node(const struct cib *cib, const char *name)
 	return xml_find(cib_section(cib, "nodes"), "node", "uname", name);
 }
 
-const char *cib_promoted_role(const struct cib *cib)
+const char *cib_promoted_role_name(const struct cib *cib)
 {
 	const char *schema = xml_attr(cib->root, "validate-with");
 	const bool old = strstr(schema, "pacemaker-") && strverscmp(schema, "pacemaker-3.7") < 0;
@@ -114,7 +114,7 @@ const char *cib_own_meta(const struct cib *cib, const xmlNode *node, const char 
 	return xml_get(cib_find_nvpair(cib, node, "meta_attributes", name), "value");
 }
 
-const char *cib_own_attribute(const struct cib *cib, const xmlNode *node, const char *name)
+const char *cib_own_instance_attr(const struct cib *cib, const xmlNode *node, const char *name)
 {
 	return xml_get(cib_find_nvpair(cib, node, "instance_attributes", name), "value");
 }

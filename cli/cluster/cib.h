@@ -29,7 +29,7 @@ struct cib_resource {
 
 /* How well the installed Pacemaker understands a CIB; see saved_cib_adapt_to_tools(). */
 enum cib_tool_support {
-	CIB_SUPPORTED,
+	CIB_TOOLS_COMPATIBLE,
 	CIB_NEWER_THAN_TOOLS, /* its tools read the CIB, but only without validation */
 	CIB_NO_TOOLS,	      /* its tools are missing, or cannot read the CIB */
 };
@@ -60,7 +60,7 @@ const xmlNode *cib_section(const struct cib *cib, const char *name);
 const xmlNode *cib_node(const struct cib *cib, const char *name);
 
 /* Returns "Promoted", or "Master" for a schema before 3.7, which accepts only the old name. */
-const char *cib_promoted_role(const struct cib *cib);
+const char *cib_promoted_role_name(const struct cib *cib);
 
 /* Return a cluster option, or NULL. A fencing option is prefixed with either fencing- or stonith-. */
 const char *cib_option(const struct cib *cib, const char *name);
@@ -93,7 +93,7 @@ const char *cib_nvpair_owner(const xmlNode *pair);
 const xmlNode *cib_find_nvpair(const struct cib *cib, const xmlNode *node, const char *set,
 			       const char *name);
 const char *cib_own_meta(const struct cib *cib, const xmlNode *node, const char *name);
-const char *cib_own_attribute(const struct cib *cib, const xmlNode *node, const char *name);
+const char *cib_own_instance_attr(const struct cib *cib, const xmlNode *node, const char *name);
 
 /* Returns whether a rule restricts the element's meta attribute, so that its value is unknown. */
 bool cib_meta_has_rule(const struct cib *cib, const xmlNode *node, const char *name);

@@ -105,7 +105,7 @@ static void count_status_entries(struct cib_size *size)
 	}
 }
 
-static long long tag_size(const struct cib_size *size, const char *id)
+static long long tag_member_count(const struct cib_size *size, const char *id)
 {
 	return MAX(size->tag_member_counts[cib_element_index(size->cib, id)], 1);
 }
@@ -115,7 +115,8 @@ static long long count_constraint_pairs(const struct cib_size *size, const xmlNo
 {
 	const char *dependent = xml_get_or(constraint, "rsc", xml_get(constraint, "then"));
 	const char *primary = xml_get_or(constraint, "with-rsc", xml_get(constraint, "first"));
-	long long pairs = tag_size(size, dependent) * tag_size(size, primary), previous = 0;
+	long long pairs = tag_member_count(size, dependent) * tag_member_count(size, primary),
+		  previous = 0;
 
 	if (xml_get(constraint, "rsc-pattern"))
 		pairs = size->instances;
@@ -124,7 +125,7 @@ static long long count_constraint_pairs(const struct cib_size *size, const xmlNo
 		long long members = 0;
 
 		XML_EACH(member, set, "resource_ref")
-			members += tag_size(size, xml_get(member, "id"));
+			members += tag_member_count(size, xml_get(member, "id"));
 		pairs += members * MAX(previous, 1);
 		/* These relate every member to every other one. */
 		if (xml_attr_equals(constraint, "kind", "Serialize") ||
@@ -149,7 +150,7 @@ static int limits_enforce(const struct size_limit *limits, size_t count, struct 
 }
 
 /* Returns the end of the tag or comment that starts at the text, and counts its attributes. */
-static const char *find_tag_end(const char *text, long long *ret_attributes)
+static const char *find_xml_tag_end(const char *text, long long *ret_attributes)
 {
 	*ret_attributes = 0;
 	if (starts_with(text, "<!--")) {
@@ -172,7 +173,7 @@ int check_xml_limits(const char *text, struct fault *fault)
 	int r = 0;
 
 	for (const char *tag = strchr(text, '<'); !r && tag;) {
-		const char *end = find_tag_end(tag, &attributes);
+		const char *end = find_xml_tag_end(tag, &attributes);
 		const struct size_limit limits[] = {
 			{depth, XML_DEPTH_MAX, "levels of nested elements"},
 			{attributes, XML_ATTRIBUTES_MAX, "attributes in one element"},

@@ -17,12 +17,12 @@
 #define DEFAULT_TOKEN_TIMEOUT_MS 3000	 /* corosync 3.1's defaults */
 #define DEFAULT_TOKEN_COEFFICIENT_MS 650 /* for each node after the second */
 #define RECOMMENDED_TOKEN_MS 1000
-#define DEFAULT_QDEVICE_TIMEOUT_MS 30000 /* quorum.device.sync_timeout */
+#define DEFAULT_QDEVICE_SYNC_MS 30000 /* quorum.device.sync_timeout */
 #define WHITESPACE " \t\n\v\f\r"
-#define COROSYNC_NAME_MAX 256
+#define COROSYNC_KEY_MAX 256
 #define COROSYNC_CONF_SIZE_MAX (1U << 20)
 
-static int corosync_set(struct record *settings, const char *name, const char *value)
+static int store_setting(struct record *settings, const char *name, const char *value)
 {
 	const int r = record_set(settings, name, value);
 
@@ -31,7 +31,7 @@ static int corosync_set(struct record *settings, const char *name, const char *v
 
 /* The path of the open sections, such as "nodelist.node.0."; node sections are numbered. */
 struct section_path {
-	char path[COROSYNC_NAME_MAX];
+	char path[COROSYNC_KEY_MAX];
 	int node_count;
 };
 
@@ -41,9 +41,9 @@ static void section_enter(struct section_path *sections, const char *section)
 	char *end = sections->path + length;
 
 	if (!strcmp(sections->path, "nodelist.") && !strcmp(section, "node"))
-		(void)snprintf(end, COROSYNC_NAME_MAX - length, "node.%d.", sections->node_count++);
+		(void)snprintf(end, COROSYNC_KEY_MAX - length, "node.%d.", sections->node_count++);
 	else
-		(void)snprintf(end, COROSYNC_NAME_MAX - length, "%.60s.", section);
+		(void)snprintf(end, COROSYNC_KEY_MAX - length, "%.60s.", section);
 }
 
 static void section_leave(struct section_path *sections)
@@ -61,7 +61,7 @@ static void section_leave(struct section_path *sections)
 
 static int corosync_parse_line(struct section_path *sections, char *line, struct record *settings)
 {
-	char name[COROSYNC_NAME_MAX * 2], *colon = strchr(line, ':');
+	char name[COROSYNC_KEY_MAX * 2], *colon = strchr(line, ':');
 	const size_t length = strlen(line);
 
 	if (*line == '#')
@@ -75,7 +75,7 @@ static int corosync_parse_line(struct section_path *sections, char *line, struct
 		*colon = '\0';
 		(void)snprintf(name, sizeof(name), "%s%.200s", sections->path,
 			       text_trim(line, WHITESPACE));
-		return corosync_set(settings, name, text_trim(colon + 1, WHITESPACE));
+		return store_setting(settings, name, text_trim(colon + 1, WHITESPACE));
 	}
 	return 0;
 }
@@ -104,7 +104,7 @@ int corosync_parse_cmap(const char *text, struct record *settings)
 		if (!type || !value)
 			continue;
 		*type = '\0';
-		r = corosync_set(settings, line, text_trim(value + 4, WHITESPACE));
+		r = store_setting(settings, line, text_trim(value + 4, WHITESPACE));
 	}
 	return r;
 }
@@ -152,7 +152,7 @@ static struct corosync_timeouts compute_timeouts(const struct record *settings, 
 	timeouts.failure_detection = timeouts.token + timeouts.consensus;
 	if (record_get(settings, "quorum.device.model"))
 		timeouts.qdevice_sync = corosync_get_number(settings, "quorum.device.sync_timeout",
-							    DEFAULT_QDEVICE_TIMEOUT_MS);
+							    DEFAULT_QDEVICE_SYNC_MS);
 	return timeouts;
 }
 

@@ -10,7 +10,7 @@
 
 struct constraint_side {
 	const char *id;
-	const char *role; /* a role in a colocation, an action in an ordering */
+	const char *role_or_action; /* a role in a colocation, an action in an ordering */
 };
 
 /*
@@ -48,15 +48,15 @@ static bool is_promoted_or_promote(const char *role)
  * Adds the links between two sides of a constraint. `set` is the primary's resource set, whose
  * options override the constraint's; it may be NULL.
  */
-static void links_add(const struct cib *cib, struct resource_links *links, const xmlNode *source,
-		      const xmlNode *set, struct constraint_side dependent,
-		      struct constraint_side primary)
+static void resource_links_add(const struct cib *cib, struct resource_links *links,
+			       const xmlNode *source, const xmlNode *set,
+			       struct constraint_side dependent, struct constraint_side primary)
 {
 	const char *kind = xml_get_or(set, "kind", xml_get(source, "kind"));
 	struct resource_link link = {
 		.constraint_or_group = source,
-		.dependent_promoted = is_promoted_or_promote(dependent.role),
-		.primary_promoted = is_promoted_or_promote(primary.role),
+		.dependent_promoted = is_promoted_or_promote(dependent.role_or_action),
+		.primary_promoted = is_promoted_or_promote(primary.role_or_action),
 		.score = cib_parse_score(
 			xml_get_or(set, "score", xml_get_or(source, "score", "INFINITY"))),
 	};
@@ -66,8 +66,8 @@ static void links_add(const struct cib *cib, struct resource_links *links, const
 	if (xml_is(source, "rsc_order"))
 		link.mandatory = (kind ? !strcmp(kind, "Mandatory") : link.score != 0) &&
 				 cib_parse_bool(xml_get(set, "require-all"), true) &&
-				 is_start_or_promote(dependent.role) &&
-				 is_start_or_promote(primary.role);
+				 is_start_or_promote(dependent.role_or_action) &&
+				 is_start_or_promote(primary.role_or_action);
 	while ((link.dependent = next_referenced_resource(cib, dependent.id, &one)))
 		for (const xmlNode *other = NULL;
 		     (link.primary = next_referenced_resource(cib, primary.id, &other));)
@@ -98,9 +98,9 @@ static void links_add_between_sets(const struct cib *cib, struct resource_links 
 	XML_EACH(dependent, dependents, "resource_ref") {
 		XML_EACH(primary, primaries, "resource_ref")
 			if (!set_is_sequential(primaries) || !xml_next(primary, "resource_ref"))
-				links_add(cib, links, source, primaries,
-					  side_of_resource_ref(dependent),
-					  side_of_resource_ref(primary));
+				resource_links_add(cib, links, source, primaries,
+						   side_of_resource_ref(dependent),
+						   side_of_resource_ref(primary));
 		if (set_is_sequential(dependents))
 			break;
 	}
@@ -116,9 +116,10 @@ static void links_add_resource_sets(const struct cib *cib, struct resource_links
 
 		XML_EACH(member, set_is_sequential(set) ? set : NULL, "resource_ref")
 			if (xml_next(member, "resource_ref"))
-				links_add(cib, links, source, set,
-					  side_of_resource_ref(xml_next(member, "resource_ref")),
-					  side_of_resource_ref(member));
+				resource_links_add(
+					cib, links, source, set,
+					side_of_resource_ref(xml_next(member, "resource_ref")),
+					side_of_resource_ref(member));
 		/* Colocated sets depend on the next set, ordered sets on the previous one. */
 		if (xml_is(source, "rsc_order"))
 			links_add_between_sets(cib, links, source, set, previous);
@@ -134,22 +135,23 @@ static void links_add_constraint(const struct cib *cib, struct resource_links *l
 	const char *action = xml_get(source, "first-action");
 
 	if (xml_is(source, "rsc_order"))
-		links_add(cib, links, source, NULL,
-			  (struct constraint_side){xml_get(source, "then"),
-						   xml_get_or(source, "then-action", action)},
-			  (struct constraint_side){xml_get(source, "first"), action});
+		resource_links_add(
+			cib, links, source, NULL,
+			(struct constraint_side){xml_get(source, "then"),
+						 xml_get_or(source, "then-action", action)},
+			(struct constraint_side){xml_get(source, "first"), action});
 	else if (xml_is(source, "rsc_colocation"))
-		links_add(cib, links, source, NULL,
-			  (struct constraint_side){xml_get(source, "rsc"),
-						   xml_get(source, "rsc-role")},
-			  (struct constraint_side){xml_get(source, "with-rsc"),
-						   xml_get(source, "with-rsc-role")});
+		resource_links_add(cib, links, source, NULL,
+				   (struct constraint_side){xml_get(source, "rsc"),
+							    xml_get(source, "rsc-role")},
+				   (struct constraint_side){xml_get(source, "with-rsc"),
+							    xml_get(source, "with-rsc-role")});
 	else
 		return;
 	links_add_resource_sets(cib, links, source);
 }
 
-void links_read(const struct cib *cib, struct resource_links *links)
+void resource_links_read(const struct cib *cib, struct resource_links *links)
 {
 	for (size_t i = 1; i < cib->resource_count; i++) {
 		const struct cib_resource *member = &cib->resources[i];
@@ -158,9 +160,9 @@ void links_read(const struct cib *cib, struct resource_links *links)
 		if (group && group == member[-1].group &&
 		    (cib_parse_bool(cib_own_meta(cib, group, "ordered"), true) ||
 		     cib_parse_bool(cib_own_meta(cib, group, "collocated"), true)))
-			links_add(cib, links, group, NULL,
-				  (struct constraint_side){member->id, NULL},
-				  (struct constraint_side){member[-1].id, NULL});
+			resource_links_add(cib, links, group, NULL,
+					   (struct constraint_side){member->id, NULL},
+					   (struct constraint_side){member[-1].id, NULL});
 	}
 	XML_EACH(constraint, cib_section(cib, "constraints"), NULL)
 		links_add_constraint(cib, links, constraint);
@@ -169,15 +171,16 @@ void links_read(const struct cib *cib, struct resource_links *links)
 		hash_index_add(&links->by_dependent, hash_text(links->items[i].dependent), i);
 }
 
-void links_release(struct resource_links *links)
+void resource_links_release(struct resource_links *links)
 {
 	free(links->items);
 	hash_index_release(&links->by_dependent);
-	*links = LINKS_INIT;
+	*links = RESOURCE_LINKS_INIT;
 }
 
-const struct resource_link *links_next(const struct resource_links *links, const char *dependent,
-				       const struct resource_link *after)
+const struct resource_link *resource_links_next(const struct resource_links *links,
+						const char *dependent,
+						const struct resource_link *after)
 {
 	size_t i = after ? hash_index_next(&links->by_dependent, (size_t)(after - links->items)) :
 			   hash_index_first(&links->by_dependent, hash_text(dependent));

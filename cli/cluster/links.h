@@ -24,11 +24,12 @@ struct resource_links {
 	struct hash_index by_dependent;
 };
 
-#define LINKS_INIT ((struct resource_links){.items = NULL})
+#define RESOURCE_LINKS_INIT ((struct resource_links){.items = NULL})
 
-void links_read(const struct cib *cib, struct resource_links *links);
-void links_release(struct resource_links *links);
+void resource_links_read(const struct cib *cib, struct resource_links *links);
+void resource_links_release(struct resource_links *links);
 
 /* Returns the first link with that dependent after the given one (NULL: from the start), or NULL. */
-const struct resource_link *links_next(const struct resource_links *links, const char *dependent,
-				       const struct resource_link *after);
+const struct resource_link *resource_links_next(const struct resource_links *links,
+						const char *dependent,
+						const struct resource_link *after);

@@ -21,8 +21,8 @@ static void set_bool_attribute(const xmlNode *element, const char *name, bool va
 }
 
 /* Pacemaker 2.1.7 replaced these flags with the time since when they are true, or 0. */
-static void normalize_node_flag(const xmlNode *node, const char *name, const char *yes,
-				const char *no)
+static void node_timestamp_to_flag(const xmlNode *node, const char *name, const char *yes,
+				   const char *no)
 {
 	const char *value = xml_attr(node, name);
 
@@ -51,8 +51,8 @@ void saved_cib_adapt_to_tools(struct cib *cib, const struct deadline *deadline)
 	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
 
 	XML_EACH(node, cib->status, "node_state") {
-		normalize_node_flag(node, "in_ccm", "true", "false");
-		normalize_node_flag(node, "crmd", "online", "offline");
+		node_timestamp_to_flag(node, "in_ccm", "true", "false");
+		node_timestamp_to_flag(node, "crmd", "online", "offline");
 	}
 	/* Pacemaker 3.0.2 renamed these options. */
 	cib_set_option(cib, "stonith-enabled", cib_option(cib, "fencing-enabled"));
@@ -63,7 +63,7 @@ void saved_cib_adapt_to_tools(struct cib *cib, const struct deadline *deadline)
 	    !program_is_installed("crm_verify"))
 		return;
 	if (cib_version_is_supported(cib->root, deadline)) {
-		cib->tool_support = CIB_SUPPORTED;
+		cib->tool_support = CIB_TOOLS_COMPATIBLE;
 		return;
 	}
 	xml_set_attr(cib->root, "validate-with", "none");

@@ -52,13 +52,13 @@ bool state_node_is_online(const struct cluster_state *state, const char *name)
 	return xml_is_true(node, "online") && !xml_is_true(node, "unclean");
 }
 
-bool state_has_fencing(const struct cluster_state *state)
+bool state_fencing_enabled(const struct cluster_state *state)
 {
 	return xml_is_true(state->options, "stonith-enabled") ||
 	       xml_is_true(state->options, "fencing-enabled");
 }
 
-const char *state_attribute(const struct cluster_state *state, const char *node, const char *name)
+const char *state_node_attr(const struct cluster_state *state, const char *node, const char *name)
 {
 	const xmlNode *entry =
 		xml_find(state_section(state, "node_attributes"), "node", "name", node);
@@ -343,7 +343,7 @@ int state_read(const struct cib *cib, const struct deadline *deadline, struct fa
 /* Only a timeout counts: a remote node has no Corosync, and an ordinary user may not query it. */
 static bool query_times_out(const char *const argv[], const struct deadline *deadline)
 {
-	const struct deadline answer = deadline_within(deadline, STATE_QUERY_TIMEOUT_MS);
+	const struct deadline answer = deadline_capped(deadline, STATE_QUERY_TIMEOUT_MS);
 
 	return program_read_output(argv, &answer, NULL, NULL) == -ETIMEDOUT;
 }

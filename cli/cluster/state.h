@@ -106,12 +106,12 @@ const char *state_node_status(const xmlNode *node);
 /* Returns whether the node is online and clean. What is recorded about any other node is out of date. */
 bool state_node_is_online(const struct cluster_state *state, const char *name);
 
-bool state_has_fencing(const struct cluster_state *state);
+bool state_fencing_enabled(const struct cluster_state *state);
 
 bool xml_is_true(const xmlNode *element, const char *name);
 
 /* Returns a node attribute's value, or NULL. */
-const char *state_attribute(const struct cluster_state *state, const char *node, const char *name);
+const char *state_node_attr(const struct cluster_state *state, const char *node, const char *name);
 
 /* Return a <failure>'s key ("db_monitor_10000"), and the length of the resource id at its start. */
 const char *state_failure_op_key(const xmlNode *failure);

@@ -154,7 +154,7 @@ bool is_instance_of(const char *id, const char *resource)
 
 uint64_t hash_resource_id(const char *id)
 {
-	return hash_update(HASH_INIT, id, resource_name_length(id));
+	return hash_update(HASH_SEED, id, resource_name_length(id));
 }
 
 void xml_index_build(const xmlNode *top, const char *name, const char *attribute,

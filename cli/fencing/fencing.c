@@ -76,8 +76,8 @@ static void fencing_log_add_error(struct fencing_log *log, const struct event *e
 		i++;
 	if (i == FENCING_ERRORS_MAX)
 		return;
-	if (i < log->error_count && !*error->source.device)
-		merged.source = log->errors[i].source;
+	if (i < log->error_count && !*error->fence_source.device)
+		merged.fence_source = log->errors[i].fence_source;
 	log->errors[i] = merged;
 	log->error_count += i == log->error_count;
 }
@@ -86,8 +86,8 @@ static void fencing_log_add_error(struct fencing_log *log, const struct event *e
  * Returns when the attempt before the last one failed, or else `since`; older errors may have been fixed.
  * An attempt without a device does not count, because Pacemaker stops using a device that keeps failing.
  */
-static long long fencing_log_start_time(const struct events *events, const char *node,
-					long long since)
+static long long previous_failure_time(const struct events *events, const char *node,
+				       long long since)
 {
 	const struct event *last = NULL;
 
@@ -132,14 +132,15 @@ static json_t *failure_to_json(const struct cluster_state *state, const struct e
 
 	if (!attempt_is_unfencing(last))
 		fencing_log_read(&log, events, node,
-				 fencing_log_start_time(events, node,
-							fencing_completion_time(last) -
-								FENCING_ERROR_AGE_MAX_MS));
+				 previous_failure_time(events, node,
+						       fencing_completion_time(last) -
+							       FENCING_ERROR_AGE_MAX_MS));
 	for (const struct event *error = log.errors; error < log.errors + log.error_count; error++)
-		json_append(errors, json_pack("{s:o, s:o, s:o}", "device",
-					      json_sanitized_string(event_fence_device(error)),
-					      "node", json_sanitized_string(error->source.node),
-					      "error", json_sanitized_string(error->detail)));
+		json_append(errors,
+			    json_pack("{s:o, s:o, s:o}", "device",
+				      json_sanitized_string(event_fence_device(error)), "node",
+				      json_sanitized_string(error->fence_source.node), "error",
+				      json_sanitized_string(error->detail)));
 	state_unescape(xml_attr(last, "exit-reason"), &reason);
 	/* The logged result adds a status such as "No fence device", unless that is only "Error". */
 	if (log.last_result && strncasecmp(log.last_result, "error", strlen("error")) != 0 &&

@@ -28,7 +28,7 @@
 #include "net/addr.h"
 #include "net/netlink.h"
 
-#define NETWORKD_LINK_FILE_MAX (1U << 20)
+#define NETWORKD_FILE_SIZE_MAX (1U << 20)
 #define NETWORK_FILE_KEY "\nNETWORK_FILE="
 
 #define UPGRADE_INFO_SIZE_MAX 256
@@ -93,7 +93,7 @@ static bool systemd_read_setting(const char *file, const char *key, const struct
 	return true;
 }
 
-void host_list_networks(const struct addr_list *addresses, int ifindex, struct buf *list)
+void host_list_link_addresses(const struct addr_list *addresses, int ifindex, struct buf *list)
 {
 	char text[INET_TEXT_MAX];
 
@@ -110,7 +110,7 @@ static void networkd_read_link(const struct if_nameindex *link, const struct add
 	char path[320], keep[UNIT_FILE_VALUE_MAX], *file;
 
 	(void)snprintf(path, sizeof(path), "/run/systemd/netif/links/%u", link->if_index);
-	if (file_read(path, NETWORKD_LINK_FILE_MAX, &state) ||
+	if (file_read(path, NETWORKD_FILE_SIZE_MAX, &state) ||
 	    strstr(state.data, "\nADMIN_STATE=unmanaged\n") ||
 	    !(file = strstr(state.data, NETWORK_FILE_KEY)))
 		return;
@@ -122,7 +122,7 @@ static void networkd_read_link(const struct if_nameindex *link, const struct add
 	if (!systemd_read_setting(path, "KeepConfiguration", deadline, keep) ||
 	    !strcmp(keep, "static") || unit_file_bool_equals(keep, true))
 		return;
-	host_list_networks(addresses, (int)link->if_index, &networks);
+	host_list_link_addresses(addresses, (int)link->if_index, &networks);
 	fact_set(facts, "networkd-drops.", link->if_name, file);
 	fact_set(facts, "networks.", link->if_name, networks.data);
 }
@@ -315,7 +315,7 @@ static void host_read_sysctl(const char *name, struct record *facts)
 }
 
 /* Processes in containers do not belong to this node's cluster. */
-static bool is_in_own_pid_namespace(pid_t pid)
+static bool shares_our_pid_namespace(pid_t pid)
 {
 	struct stat own, other;
 	char path[300];
@@ -342,7 +342,7 @@ static int record_replaced_daemon(pid_t pid, void *facts)
 	program[length] = '\0';
 	name = strrchr(program, '/');
 	for (size_t i = 0; name && i < ARRAY_SIZE(prefixes); i++)
-		if (starts_with(name + 1, prefixes[i]) && is_in_own_pid_namespace(pid))
+		if (starts_with(name + 1, prefixes[i]) && shares_our_pid_namespace(pid))
 			fact_set(facts, "old.", num_text(pid, number), name + 1);
 	return 0;
 }

@@ -34,7 +34,7 @@ struct cib;
 void host_read_facts(const struct cib *cib, const char *node, struct record *facts);
 
 /* Lists the addresses of an interface, whatever their labels, for networks.IFNAME. */
-void host_list_networks(const struct addr_list *addresses, int ifindex, struct buf *list);
+void host_list_link_addresses(const struct addr_list *addresses, int ifindex, struct buf *list);
 
 /* The agent parameters that name a file which only root may read, terminated by NULL. */
 extern const char *const secret_file_parameters[];

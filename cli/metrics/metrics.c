@@ -89,7 +89,7 @@ static void metrics_count_rsync_conflicts(struct metrics *m, const char *resourc
 	const char *const argv[] = {program, "conflicts", "--", resource, NULL};
 	AUTO_BUF struct buf list = BUF_INIT;
 	struct fault fault = FAULT_INIT;
-	int r = command_program_path("quorate-rsync", program);
+	int r = sibling_program_path("quorate-rsync", program);
 	size_t files = 0;
 
 	if (!r)

@@ -82,7 +82,7 @@ static void add_instance_samples(json_t *out, const struct cluster_state *state,
 		return;
 	exposition_add(out, "resource_failed", labels, instance->failed,
 		       "Whether the resource has failed on the node.");
-	exposition_add(out, "resource_degraded", labels, !!state_attribute(state, node, degraded),
+	exposition_add(out, "resource_degraded", labels, !!state_node_attr(state, node, degraded),
 		       "Whether the node attribute RESOURCE-degraded is set.");
 }
 

@@ -18,9 +18,9 @@
 #include "net/netlink.h"
 
 #define BALANCER_AGENT "ocf:quorate:ipvs"
-#define LOOPBACK_INDEX 1 /* interface index */
+#define LO_IFINDEX 1 /* interface index */
 #define NETLINK_TIMEOUT_MS 5000
-#define BALANCER_SCORE_FACTOR 10
+#define LOCATION_SCORE_FACTOR 10
 
 struct plan_resource *balancer_add(struct plan *plan, const char *path)
 {
@@ -40,13 +40,12 @@ struct plan_resource *balancer_add(struct plan *plan, const char *path)
 static void collect_line_positions(const json_t *line, json_t *positions)
 {
 	json_add_key(positions, block_position(line));
-	JSON_EACH(inner, block_lines(line))
+	JSON_EACH(inner, block_children(line))
 		collect_line_positions(inner, positions);
 }
 
 /* A file name may itself contain a colon. */
-static bool message_matches_position(struct plan *plan, const json_t *positions,
-				     const char *message)
+static bool message_is_about_lines(struct plan *plan, const json_t *positions, const char *message)
 {
 	for (const char *end = strchr(message, ':'); end; end = strchr(end + 1, ':'))
 		if (json_object_get(positions,
@@ -66,7 +65,7 @@ static void convert_sync_daemon(struct plan *plan, const json_t *line,
 	plan_set_parameter(plan, &wanted, "sync_interface", block_word(line, 1));
 	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
 		plan_set_parameter(plan, &wanted, plan_sprintf(plan, "sync_%s", options[i]),
-				   block_option(line, options[i]));
+				   block_word_after(line, options[i]));
 	if (balancer->param_count == 1)
 		*balancer = wanted;
 	if (plan_same_resource(&wanted, balancer))
@@ -92,7 +91,7 @@ static void mark_balancer_lines(struct plan *plan, const json_t *lines,
 			mark_block_converted(block);
 			continue;
 		}
-		JSON_EACH(line, block_lines(block))
+		JSON_EACH(line, block_children(block))
 			if (block_keyword_is(line, "lvs_timeouts script_user"))
 				mark_converted(line);
 			else if (block_keyword_is(line,
@@ -112,15 +111,15 @@ static void add_parser_warnings(struct plan *plan, const json_t *lines,
 	bool blocks = false, owned = false;
 
 	JSON_EACH(line, lines) {
-		if (block_lines(line) && !is_balancer_block(line))
+		if (block_children(line) && !is_balancer_block(line))
 			collect_line_positions(line, foreign);
-		blocks = blocks || block_lines(line);
+		blocks = blocks || block_children(line);
 		owned = owned || is_balancer_block(line);
 	}
 	for (size_t i = 0; (owned || !blocks) && i < lb_config->warning_count; i++) {
 		const char *remark = plan_sanitize(plan, lb_config->warnings[i]);
 
-		if (!message_matches_position(plan, foreign, remark))
+		if (!message_is_about_lines(plan, foreign, remark))
 			plan_record_warning(plan, NULL, remark);
 	}
 }
@@ -138,13 +137,14 @@ static void balancer_add_service(struct plan *plan, const struct plan_resource *
 		const struct lb_server *real = &service->servers[i];
 
 		if (real->ipvs.forward == IPVS_MASQ)
-			json_add_key(json_object_get(plan->nat_servers, balancer->id),
-				     real->name ?: inet_host_text(&real->ipvs.address, text));
+			json_add_key(json_object_get(plan->nat_real_servers, balancer->id),
+				     real->host_name ?: inet_host_text(&real->ipvs.address, text));
 	}
 	if (plan_first_occurrence(plan, "service",
 				  plan_join_words(plan, balancer->id, address ?: "")))
-		ARRAY_PUSH(plan->services, plan->service_count,
-			   (struct plan_service){balancer->id, balancer->params[0].value, address});
+		ARRAY_PUSH(plan->ipvs_services, plan->ipvs_service_count,
+			   (struct plan_ipvs_service){balancer->id, balancer->params[0].value,
+						      address});
 }
 
 void balancer_read(struct plan *plan, const struct lb_config *lb_config, const json_t *lines,
@@ -153,15 +153,16 @@ void balancer_read(struct plan *plan, const struct lb_config *lb_config, const j
 	struct plan_resource *balancer;
 
 	add_parser_warnings(plan, lines, lb_config);
-	for (size_t i = 0; i < lb_config->problem_count; i++)
-		plan_record_problem(plan, plan_sanitize(plan, lb_config->problems[i]));
-	if (lb_config->problem_count || !lb_config->service_count)
+	for (size_t i = 0; i < lb_config->error_count; i++)
+		plan_record_problem(plan, plan_sanitize(plan, lb_config->errors[i]));
+	if (lb_config->error_count || !lb_config->service_count)
 		return;
 	balancer = balancer_add(plan, path);
-	balancer->config_from_copy |= config_from_copy || strcmp(balancer->params[0].value, path);
+	balancer->config_read_from_copy |= config_from_copy ||
+					   strcmp(balancer->params[0].value, path);
 	mark_balancer_lines(plan, lines, balancer);
-	if (!json_object_get(plan->nat_servers, balancer->id))
-		json_object_set_new(plan->nat_servers, balancer->id, json_object());
+	if (!json_object_get(plan->nat_real_servers, balancer->id))
+		json_object_set_new(plan->nat_real_servers, balancer->id, json_object());
 	for (size_t i = 0; i < lb_config->service_count; i++)
 		balancer_add_service(plan, balancer, &lb_config->services[i]);
 }
@@ -210,11 +211,11 @@ static void add_configured_host_addresses(const json_t *lines, json_t *hosts)
 {
 	JSON_EACH(line, lines) {
 		if (block_keyword_is(line, "vrrp_instance"))
-			add_configured_host_addresses(block_lines(line), hosts);
+			add_configured_host_addresses(block_children(line), hosts);
 		if (block_keyword_is(line, "unicast_src_ip mcast_src_ip"))
 			add_host_address(block_word(line, 1), hosts);
 		if (block_keyword_is(line, "unicast_peer static_ipaddress"))
-			JSON_EACH(inner, block_lines(line))
+			JSON_EACH(inner, block_children(line))
 				add_host_address(block_word(inner, 0), hosts);
 	}
 }
@@ -242,7 +243,7 @@ static void add_local_host_addresses(json_t *hosts)
 	    addr_list(&netlink, AF_UNSPEC, NULL, &list))
 		return;
 	for (size_t i = 0; i < list.count; i++)
-		if (list.items[i].ifindex == LOOPBACK_INDEX || is_primary_address(&list, i))
+		if (list.items[i].ifindex == LO_IFINDEX || is_primary_address(&list, i))
 			add_host_address(inet_text(&list.items[i].inet, text), hosts);
 }
 
@@ -259,18 +260,18 @@ static void index_address_owners(const struct plan_resource *resource, json_t *o
 }
 
 /* Adds one resource for the service addresses that neither another resource nor a host holds. */
-static void add_vip_for_services(struct plan *plan, const struct plan_service *first,
+static void add_vip_for_services(struct plan *plan, const struct plan_ipvs_service *first,
 				 const json_t *hosts, json_t *owners)
 {
 	AUTO_BUF struct buf addresses = BUF_INIT;
-	const char *balancer = first->balancer;
+	const char *balancer = first->balancer_id;
 	struct plan_resource *vip;
 
-	for (size_t i = 0; i < plan->service_count; i++) {
-		const struct plan_service *service = &plan->services[i];
+	for (size_t i = 0; i < plan->ipvs_service_count; i++) {
+		const struct plan_ipvs_service *service = &plan->ipvs_services[i];
 		struct inet inet;
 
-		if (strcmp(service->balancer, balancer) || !service->address ||
+		if (strcmp(service->balancer_id, balancer) || !service->address ||
 		    inet_parse(service->address, &inet) || inet_is_loopback(&inet) ||
 		    json_object_get(owners, service->address))
 			continue;
@@ -318,7 +319,7 @@ static bool runs_with_balancer(const struct plan *plan, const char *rsc)
 	for (size_t i = 0; i < plan->constraint_count; i++)
 		if (plan->constraints[i].kind == COLOCATE_WITH_PROMOTED &&
 		    !strcmp(plan->constraints[i].rsc, rsc) &&
-		    json_object_get(plan->nat_servers, plan->constraints[i].target))
+		    json_object_get(plan->nat_real_servers, plan->constraints[i].target))
 			return true;
 	return false;
 }
@@ -349,7 +350,7 @@ void balancer_scale_scores(struct plan *plan, size_t first)
 			continue;
 		for (size_t n = first; n < plan->constraint_count; n++)
 			if (!strcmp(plan->constraints[n].rsc, rsc))
-				plan->constraints[n].score *= BALANCER_SCORE_FACTOR;
+				plan->constraints[n].score *= LOCATION_SCORE_FACTOR;
 	}
 }
 
@@ -357,28 +358,30 @@ void balancer_colocate_addresses(struct plan *plan)
 {
 	AUTO_JSON json_t *hosts = json_object(), *owners = json_object();
 
-	if (!plan->service_count)
+	if (!plan->ipvs_service_count)
 		return;
 	for (size_t i = 0; i < plan->resource_count; i++)
 		index_address_owners(&plan->resources[i], owners);
 	add_local_host_addresses(hosts);
 	JSON_EACH(file, plan->keepalived_files)
 		add_configured_host_addresses(json_object_get(file, "blocks"), hosts);
-	for (size_t i = 0; i < plan->service_count; i++)
-		if (!i || strcmp(plan->services[i].balancer, plan->services[i - 1].balancer))
-			add_vip_for_services(plan, &plan->services[i], hosts, owners);
-	for (size_t i = 0; i < plan->service_count; i++) {
-		const struct plan_service *service = &plan->services[i];
+	for (size_t i = 0; i < plan->ipvs_service_count; i++)
+		if (!i || strcmp(plan->ipvs_services[i].balancer_id,
+				 plan->ipvs_services[i - 1].balancer_id))
+			add_vip_for_services(plan, &plan->ipvs_services[i], hosts, owners);
+	for (size_t i = 0; i < plan->ipvs_service_count; i++) {
+		const struct plan_ipvs_service *service = &plan->ipvs_services[i];
 		const char *rsc = json_get_string(owners, service->address ?: "");
 
 		if (rsc)
-			colocate_with_balancer(plan, rsc, service->balancer);
+			colocate_with_balancer(plan, rsc, service->balancer_id);
 		/* A firewall mark may match any address, so all addresses follow the balancer. */
 		for (size_t n = 0; !service->address && n < plan->top_resource_count; n++)
-			colocate_with_balancer(plan, plan->top_resources[n].id, service->balancer);
+			colocate_with_balancer(plan, plan->top_resources[n].id,
+					       service->balancer_id);
 	}
 	for (size_t i = 0; i < plan->resource_count; i++) {
-		json_t *servers = json_object_get(plan->nat_servers, plan->resources[i].id);
+		json_t *servers = json_object_get(plan->nat_real_servers, plan->resources[i].id);
 
 		if (json_object_size(servers))
 			colocate_nat_gateways(plan, plan->resources[i].id, servers);

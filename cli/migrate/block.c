@@ -79,7 +79,7 @@ const char *block_position(const json_t *line)
 	return json_get_string(line, "place") ?: ":0";
 }
 
-const json_t *block_lines(const json_t *line)
+const json_t *block_children(const json_t *line)
 {
 	return json_object_get(line, "block");
 }
@@ -97,7 +97,7 @@ const json_t *block_find(const json_t *lines, const char *keyword, const char *n
 
 const json_t *block_setting(const json_t *parent, const char *keyword)
 {
-	return block_find(block_lines(parent), keyword, NULL);
+	return block_find(block_children(parent), keyword, NULL);
 }
 
 const char *block_value(const json_t *parent, const char *keyword)
@@ -123,7 +123,7 @@ int block_vrrp_priority(const json_t *instance)
 	return (int)priority;
 }
 
-const char *block_option(const json_t *line, const char *word)
+const char *block_word_after(const json_t *line, const char *word)
 {
 	const size_t count = json_array_size(json_object_get(line, "words"));
 
@@ -182,31 +182,31 @@ static const struct skipped_keyword {
 	{{"*track_file"}, "use ocf:quorate:track with a command that tests the file"},
 };
 
-static enum line_mark get_mark(const json_t *line)
+static enum line_mark get_line_mark(const json_t *line)
 {
 	return (enum line_mark)json_get_integer(line, "mark");
 }
 
-static void set_mark(const json_t *line, enum line_mark mark)
+static void set_line_mark(const json_t *line, enum line_mark mark)
 {
-	if (line && mark > get_mark(line))
+	if (line && mark > get_line_mark(line))
 		json_object_set_new((json_t *)line, "mark", json_integer(mark));
 }
 
 void mark_converted(const json_t *line)
 {
-	set_mark(line, MARK_CONVERTED);
+	set_line_mark(line, MARK_CONVERTED);
 }
 
 void mark_block_converted(const json_t *line)
 {
-	set_mark(line, MARK_BLOCK_CONVERTED);
+	set_line_mark(line, MARK_BLOCK_CONVERTED);
 }
 
 void warn_about_line(struct plan *plan, const json_t *line, const char *text)
 {
 	plan_record_warning(plan, block_position(line), text);
-	set_mark(line, MARK_REPORTED);
+	set_line_mark(line, MARK_REPORTED);
 }
 
 void report_invalid_value(struct plan *plan, const json_t *line)
@@ -217,12 +217,12 @@ void report_invalid_value(struct plan *plan, const json_t *line)
 
 bool line_is_marked(const json_t *line)
 {
-	return get_mark(line) != MARK_NONE;
+	return get_line_mark(line) != MARK_NONE;
 }
 
 void inherit_line_mark(struct plan *plan, const json_t *line, const json_t *original)
 {
-	if (get_mark(original) == MARK_CONVERTED)
+	if (get_line_mark(original) == MARK_CONVERTED)
 		mark_converted(line);
 	else
 		report_line(plan, line, "%s is not fully carried over: see %s", block_word(line, 0),
@@ -233,8 +233,8 @@ json_t *collect_block_lines(const json_t *parent, const char *keyword)
 {
 	json_t *all = json_array();
 
-	JSON_EACH(line, block_lines(parent)) {
-		if (!block_keyword_is(line, keyword) || !block_lines(line))
+	JSON_EACH(line, block_children(parent)) {
+		if (!block_keyword_is(line, keyword) || !block_children(line))
 			continue;
 		json_array_extend(all, json_object_get(line, "block"));
 		mark_converted(line);
@@ -245,7 +245,7 @@ json_t *collect_block_lines(const json_t *parent, const char *keyword)
 /* `last` is the last line of the block with the same keyword. */
 static const char *skip_reason(const json_t *line, const json_t *last)
 {
-	if (!block_lines(line) && last != line && get_mark(last) == MARK_CONVERTED)
+	if (!block_children(line) && last != line && get_line_mark(last) == MARK_CONVERTED)
 		return "a later line overrides it";
 	for (size_t i = 0; i < ARRAY_SIZE(skip_reasons); i++)
 		for (const char *const *pattern = skip_reasons[i].patterns; *pattern; pattern++)
@@ -261,12 +261,12 @@ void report_unconverted(struct plan *plan, const json_t *lines)
 	JSON_EACH(line, lines)
 		json_object_set(last, block_word(line, 0), (json_t *)line);
 	JSON_EACH(line, lines) {
-		const enum line_mark mark = get_mark(line);
+		const enum line_mark mark = get_line_mark(line);
 
 		if (mark == MARK_NONE)
 			report_line(plan, line, "%s is not carried over: %s", block_word(line, 0),
 				    skip_reason(line, json_object_get(last, block_word(line, 0))));
 		else if (mark == MARK_CONVERTED)
-			report_unconverted(plan, block_lines(line));
+			report_unconverted(plan, block_children(line));
 	}
 }

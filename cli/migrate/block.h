@@ -29,7 +29,7 @@ bool block_keyword_is(const json_t *line, const char *keywords); /* any of these
 const char *block_position(const json_t *line);			 /* "FILE:LINE" */
 
 /* Returns the lines between the line's braces, or NULL. */
-const json_t *block_lines(const json_t *line);
+const json_t *block_children(const json_t *line);
 
 /* Returns the last line with that keyword and that second word (NULL: any), or NULL. */
 const json_t *block_find(const json_t *lines, const char *keyword, const char *name);
@@ -44,7 +44,7 @@ const char *block_value(const json_t *parent, const char *keyword);
 const json_t *block_global_setting(const json_t *lines, const char *keyword);
 
 /* Returns the word after an option such as "dev" or "weight", or NULL. */
-const char *block_option(const json_t *line, const char *word);
+const char *block_word_after(const json_t *line, const char *word);
 
 /* Returns whether the flag appears after the first word. */
 bool block_has_flag(const json_t *line, const char *flag);

@@ -25,7 +25,7 @@ static void print_location_rule(struct buf *text, const struct constraint *const
 				const char *uname)
 {
 	shell_format(text, "%s %s %d", constraint->target, constraint->score ? "eq" : "ne",
-		     !constraint->reverse_check);
+		     !constraint->track_reverse);
 	if (constraint->only_node) {
 		buf_addf(text, " and %s eq ", uname);
 		shell_quote(text, constraint->only_node);
@@ -92,7 +92,7 @@ static void print_pcs_constraint(const struct constraint *constraint, struct buf
 	case LOCATION_AVOIDS:
 		shell_format(text, "pcs constraint location %s avoids %s\n", rsc, target);
 		break;
-	case NOTIFY_CLONE_FOLLOWS:
+	case COLOCATE_NOTIFY_CLONE:
 		buf_addf(
 			text,
 			"pcs constraint colocation add Promoted %2$s-clone with %1$s\n"
@@ -117,7 +117,7 @@ static void print_pcs_commands(const struct plan *plan, struct buf *text)
 	for (size_t i = 0; i < plan->constraint_count; i++)
 		print_pcs_constraint(&plan->constraints[i], text);
 	for (size_t i = 0; i < plan->top_resource_count; i++)
-		if (plan->top_resources[i].stickiness != STICKINESS_DEFAULT)
+		if (plan->top_resources[i].stickiness != STICKINESS_UNSET)
 			buf_addf(text, "pcs resource meta %s resource-stickiness=%d\n",
 				 plan->top_resources[i].id, plan->top_resources[i].stickiness);
 	for (size_t i = 0; i < plan->resource_count; i++)
@@ -176,7 +176,7 @@ static void print_crm_stickiness(const struct plan *plan, const char *id, struct
 {
 	for (size_t i = 0; i < plan->top_resource_count; i++)
 		if (!strcmp(plan->top_resources[i].id, id) &&
-		    plan->top_resources[i].stickiness != STICKINESS_DEFAULT)
+		    plan->top_resources[i].stickiness != STICKINESS_UNSET)
 			buf_addf(text, " meta resource-stickiness=%d",
 				 plan->top_resources[i].stickiness);
 }
@@ -246,7 +246,7 @@ static void print_crm_constraint(const struct constraint *constraint, size_t num
 	else if (constraint->kind == ORDER_AFTER_CLONE)
 		buf_addf(text, "order %2$s-before-%1$s Optional: %2$s-clone:start %1$s:start\n",
 			 rsc, target);
-	else if (constraint->kind == NOTIFY_CLONE_FOLLOWS)
+	else if (constraint->kind == COLOCATE_NOTIFY_CLONE)
 		buf_addf(
 			text,
 			"colocation %2$s-with-%1$s inf: %2$s-clone:Promoted %1$s\n"
@@ -310,9 +310,9 @@ int commands_print(const struct plan *plan, const struct agent_catalog *catalog,
 	if (plan->error)
 		return plan->error;
 	print_cluster_setup(plan, crm, text);
-	if (json_object_size(plan->replaced_units)) {
+	if (json_object_size(plan->units_to_disable)) {
 		buf_adds(text, "# First, on every node: systemctl disable --now");
-		print_quoted_keys(text, " ", plan->replaced_units);
+		print_quoted_keys(text, " ", plan->units_to_disable);
 		buf_adds(text, "\n");
 	}
 	for (size_t i = 0; i < plan->resource_count; i++)

@@ -104,7 +104,7 @@ static size_t files_count_lines(const json_t *lines)
 	size_t count = 0;
 
 	JSON_EACH(line, lines)
-		count += 1 + files_count_lines(block_lines(line));
+		count += 1 + files_count_lines(block_children(line));
 	return count;
 }
 
@@ -118,7 +118,7 @@ static int check_size_limits(const struct input_file *input, const json_t *lines
 
 		if (is_balancer_block(line))
 			continue;
-		inner = files_count_lines(block_lines(line));
+		inner = files_count_lines(block_children(line));
 		total += 1 + inner;
 		if (++entries > BLOCK_LINES_MAX)
 			return reject_too_large(input, BLOCK_LINES_MAX,
@@ -135,27 +135,28 @@ static int files_read_balancer(struct plan *plan, const struct input_file *input
 {
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT, syntax = LB_CONFIG_INIT;
 	struct fault ignored = FAULT_INIT; /* the configuration lists all errors */
-	struct reader reading = {
-		.lb_config = &syntax, .file = input->name, .host_name = input->source_node};
+	struct reader reading = {.lb_config = &syntax,
+				 .file = input->name,
+				 .keepalived_config_id = input->source_node};
 	AUTO_JSON json_t *blocks = NULL;
 	const char *path = input->absolute_path;
 	bool keepalived = false;
 	struct keepalived_lines lines;
 
 	if (keepalived_lines_read(&reading, input->text, &lines) == -ENOMEM ||
-	    source_parse_for_host(input->source_node, input->name, input->text, &lb_config,
-				  &ignored) == -ENOMEM)
+	    lb_config_parse_as_host(input->source_node, input->name, input->text, &lb_config,
+				    &ignored) == -ENOMEM)
 		memory_exhausted();
 	blocks = block_build_tree(&syntax, &lines);
 	JSON_EACH(line, blocks)
-		keepalived = keepalived || block_lines(line);
+		keepalived = keepalived || block_children(line);
 	if (keepalived && check_size_limits(input, blocks, fault))
 		return -E2BIG;
 	if (input->source_node)
 		path = keepalived ? "/etc/keepalived/keepalived.conf" : "/etc/ha.d/ldirectord.cf";
 	files_check_includes(plan, input, &lines);
 	balancer_read(plan, &lb_config, blocks, path, input->source_node);
-	json_add_key(plan->replaced_units, keepalived ? "keepalived" : "ldirectord");
+	json_add_key(plan->units_to_disable, keepalived ? "keepalived" : "ldirectord");
 	if (!keepalived)
 		return plan->error;
 	for (size_t i = 0; i < syntax.warning_count; i++)
@@ -197,7 +198,7 @@ int files_read(struct plan *plan, const struct input_file *input, struct fault *
 		if (++count > BLOCK_LINES_MAX)
 			return reject_too_large(input, BLOCK_LINES_MAX, "lines", fault);
 	reader(plan, input->name, input->text);
-	json_add_key(plan->replaced_units, "heartbeat");
+	json_add_key(plan->units_to_disable, "heartbeat");
 	return plan->error;
 }
 

@@ -33,7 +33,7 @@ static bool line_is_repeated(struct plan *plan, char *const *words)
 
 struct ha_line {
 	struct plan *plan;
-	const char *position;
+	const char *file_position;
 	const struct text_lines *tokens;
 	const char *value; /* the first argument, or "" */
 };
@@ -53,7 +53,7 @@ static void convert_deadtime(const struct ha_line *line)
 	long long milliseconds;
 
 	if (num_parse_duration(line->value, &milliseconds) || milliseconds > 3600000)
-		plan_warn(line->plan, line->position,
+		plan_warn(line->plan, line->file_position,
 			  "deadtime is not carried over: invalid duration '%s'", line->value);
 	else
 		line->plan->token_timeout_ms = (int)(milliseconds * 10 / 22);
@@ -66,7 +66,7 @@ static void convert_failback(const struct ha_line *line)
 	else if (word_is_in_nocase(line->value, "off no n false 0"))
 		line->plan->no_failback = true;
 	else
-		plan_warn(line->plan, line->position,
+		plan_warn(line->plan, line->file_position,
 			  "auto_failback is not carried over: invalid value '%s'", line->value);
 }
 
@@ -86,7 +86,7 @@ static void convert_ping(const struct ha_line *line)
 	buf_clear(&plan->ping_hosts);
 	buf_adds(&plan->ping_hosts, buf_text_or_exit(&hosts));
 	(void)buf_text_or_exit(&plan->ping_hosts);
-	plan->ping_position = line->position;
+	plan->ping_file_position = line->file_position;
 }
 
 static void convert_respawn(const struct ha_line *line)
@@ -96,7 +96,7 @@ static void convert_respawn(const struct ha_line *line)
 	if (strstr(program, "ipfail"))
 		line->plan->uses_ipfail = true;
 	else
-		plan_warn(line->plan, line->position,
+		plan_warn(line->plan, line->file_position,
 			  "respawn is not carried over: create a resource for %s", program);
 }
 
@@ -177,7 +177,7 @@ void ha_cf_apply_to_groups(struct plan *plan)
 		plan_set_stickiness(plan, plan->top_resources[i].id, STICKINESS_NO_FAILBACK);
 	if (plan->ping_hosts.length && !plan->uses_ipfail)
 		plan_warn(
-			plan, plan->ping_position,
+			plan, plan->ping_file_position,
 			"the ping hosts are not carried over: they have no effect without ipfail");
 	if (!plan->uses_ipfail || !plan->ping_hosts.length)
 		return;
@@ -198,7 +198,7 @@ void ha_cf_apply_to_groups(struct plan *plan)
 /* A word of the line: "Filesystem::/dev/drbd0::/data::ext3". */
 struct haresource {
 	struct plan *plan;
-	const char *position;
+	const char *file_position;
 	const char *group;
 	char *name, *arguments[RESOURCE_ARGUMENTS_MAX];
 };
@@ -229,8 +229,8 @@ static const struct ha_script {
 
 static void haresource_report_skipped(const struct haresource *resource, const char *reason)
 {
-	plan_warn(resource->plan, resource->position, "%s is not carried over: %s", resource->name,
-		  reason);
+	plan_warn(resource->plan, resource->file_position, "%s is not carried over: %s",
+		  resource->name, reason);
 }
 
 static struct plan_resource *haresource_add_to_plan(const struct haresource *resource,
@@ -254,7 +254,7 @@ static void convert_address(const struct haresource *resource, char *text)
 	int bits;
 
 	if (inet_parse(address, &inet)) {
-		plan_warn(plan, resource->position, "%s is not carried over: invalid address",
+		plan_warn(plan, resource->file_position, "%s is not carried over: invalid address",
 			  address);
 		return;
 	}
@@ -341,7 +341,7 @@ static void convert_script(const struct haresource *resource)
 			plan_set_parameter(plan, added, script->parameters[i],
 					   resource->arguments[i]);
 		else
-			plan_warn(plan, resource->position,
+			plan_warn(plan, resource->file_position,
 				  "%s: the argument %s is not carried over", resource->name,
 				  resource->arguments[i]);
 }
@@ -382,7 +382,7 @@ static void haresource_convert(struct haresource *resource, char *word)
 			*at = '\0';
 	}
 	if (at)
-		plan_warn(resource->plan, resource->position,
+		plan_warn(resource->plan, resource->file_position,
 			  "%s: the arguments from %s on are not carried over", word, at + 2);
 	if (!is_valid_name(word))
 		haresource_report_skipped(resource, "invalid script name");
@@ -417,9 +417,10 @@ static void convert_haresources_line(struct plan *plan, const char *position, ch
 		plan_warn(plan, position, "only the first %d words of this line are carried over",
 			  TEXT_WORDS_MAX);
 	while (*++words)
-		haresource_convert(
-			&(struct haresource){.plan = plan, .position = position, .group = group},
-			*words);
+		haresource_convert(&(struct haresource){.plan = plan,
+							.file_position = position,
+							.group = group},
+				   *words);
 	for (size_t i = first; i < plan->resource_count; i++)
 		empty = empty && plan->resources[i].group != group;
 	if (empty) {

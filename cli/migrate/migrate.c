@@ -29,14 +29,14 @@ struct migration {
 	struct deadline deadline;
 	struct fault fault;
 	struct plan plan;
-	struct agent_catalog catalog;
+	struct agent_catalog agent_catalog;
 	struct buf commands; /* stays empty if there is nothing to convert */
 };
 
 static void migration_release(struct migration *migration)
 {
 	plan_release(&migration->plan);
-	agent_catalog_release(&migration->catalog);
+	agent_catalog_release(&migration->agent_catalog);
 	buf_release(&migration->commands);
 }
 
@@ -59,7 +59,7 @@ static int migrate_cib(struct migration *m, const char *file)
 
 	if (r)
 		return r;
-	return stock_convert(&m->plan, &cib, &m->deadline, &m->catalog,
+	return stock_convert(&m->plan, &cib, &m->deadline, &m->agent_catalog,
 			     command_has_option(m->command_line, "crm"), &m->commands);
 }
 
@@ -90,8 +90,8 @@ static int migrate_file(struct migration *m, const char *file, const char *node)
 static void migrate_load_agent(struct migration *m, const char *agent, bool crm)
 {
 	if (crm || (starts_with(agent, "ocf:") && !starts_with(agent, "ocf:quorate:")))
-		agent_catalog_load(&m->catalog, agent, &m->deadline);
-	if (crm && !agent_catalog_find(&m->catalog, agent))
+		agent_catalog_load(&m->agent_catalog, agent, &m->deadline);
+	if (crm && !agent_catalog_find(&m->agent_catalog, agent))
 		plan_warn(
 			&m->plan, NULL,
 			"cannot read the metadata of %s on this host, so its operations have generic intervals and timeouts (%s); for the advised ones, run this command where the agent is installed",
@@ -124,8 +124,8 @@ static int migrate_files(struct migration *m)
 		return plan->error;
 	for (size_t i = 0; i < plan->resource_count; i++)
 		migrate_load_agent(m, plan->resources[i].agent, crm);
-	validate_plan(plan, &m->catalog);
-	return commands_print(plan, &m->catalog, crm, &m->commands);
+	validate_plan(plan, &m->agent_catalog);
+	return commands_print(plan, &m->agent_catalog, crm, &m->commands);
 }
 
 static int migrate_print(const struct migration *m)
@@ -185,7 +185,7 @@ static int migrate_run(const struct command_line *line)
 
 const struct command migrate_command = {
 	.name = "migrate",
-	.operands = "[FILE...]",
+	.operand_usage = "[FILE...]",
 	.max_operands = OPERANDS_UNLIMITED,
 	.summary =
 		"convert keepalived, ldirectord, Heartbeat or stock agents into cluster commands",

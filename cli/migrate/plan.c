@@ -16,9 +16,9 @@ void plan_init(struct plan *plan)
 {
 	*plan = (struct plan){.interned_strings = json_object(),
 			      .keepalived_files = json_array(),
-			      .replaced_units = json_object(),
-			      .needed_trackers = json_object(),
-			      .nat_servers = json_object(),
+			      .units_to_disable = json_object(),
+			      .trackers_by_node = json_object(),
+			      .nat_real_servers = json_object(),
 			      .dedup_keys = json_object(),
 			      .used_ids = json_object(),
 			      .ha_cf_nodes = json_object(),
@@ -29,9 +29,9 @@ void plan_release(struct plan *plan)
 {
 	json_decref(plan->interned_strings);
 	json_decref(plan->keepalived_files);
-	json_decref(plan->replaced_units);
-	json_decref(plan->needed_trackers);
-	json_decref(plan->nat_servers);
+	json_decref(plan->units_to_disable);
+	json_decref(plan->trackers_by_node);
+	json_decref(plan->nat_real_servers);
 	json_decref(plan->dedup_keys);
 	json_decref(plan->used_ids);
 	json_decref(plan->ha_cf_nodes);
@@ -39,7 +39,7 @@ void plan_release(struct plan *plan)
 	free(plan->resources);
 	free(plan->top_resources);
 	free(plan->constraints);
-	free(plan->services);
+	free(plan->ipvs_services);
 	free(plan->warnings);
 	free(plan->problems);
 	*plan = (struct plan){.interned_strings = NULL};
@@ -193,21 +193,21 @@ void plan_add_top_resource(struct plan *plan, const char *id, const char *name,
 {
 	ARRAY_PUSH(plan->top_resources, plan->top_resource_count,
 		   (struct plan_top_resource){id, plan_intern(plan, name), position,
-					      STICKINESS_DEFAULT});
+					      STICKINESS_UNSET});
 }
 
 void plan_set_stickiness(struct plan *plan, const char *rsc, int stickiness)
 {
 	for (size_t i = 0; i < plan->top_resource_count; i++)
 		if (!strcmp(plan->top_resources[i].id, rsc) &&
-		    plan->top_resources[i].stickiness == STICKINESS_DEFAULT)
+		    plan->top_resources[i].stickiness == STICKINESS_UNSET)
 			plan->top_resources[i].stickiness = stickiness;
 }
 
 bool plan_add_constraint(struct plan *plan, const struct constraint *constraint)
 {
 	const char *key = plan_sprintf(plan, "%d %d %d %s %s %s", (int)constraint->kind,
-				       constraint->score, constraint->reverse_check,
+				       constraint->score, constraint->track_reverse,
 				       constraint->rsc, constraint->target,
 				       constraint->only_node ?: "");
 

@@ -16,7 +16,7 @@
 
 #define PLAN_RESOURCES_MAX 1000
 #define PLAN_PARAMETERS_MAX 16
-#define STICKINESS_DEFAULT (-1)	     /* the cluster's default */
+#define STICKINESS_UNSET (-1)	     /* the cluster's default */
 #define STICKINESS_NO_FAILBACK 10000 /* above any sum of priority and weights, below a ban */
 
 enum plan_clone_kind {
@@ -32,7 +32,7 @@ struct plan_resource {
 	const char *clone_meta;				/* meta attributes of the clone, or NULL */
 	const char *monitor_interval, *monitor_timeout; /* NULL: as the agent advises */
 	bool starts_disabled; /* must not start before its constraints exist */
-	bool config_from_copy; /* its configuration file was read from a copy, not from the configured path */
+	bool config_read_from_copy; /* its configuration file was read from a copy, not from the configured path */
 	struct plan_parameter {
 		const char *name, *value;
 	} params[PLAN_PARAMETERS_MAX];
@@ -54,42 +54,42 @@ enum constraint_kind {
 	LOCATION_SCORE_ATTRIBUTE, /* prefers the node with the highest value of the attribute `target` */
 	LOCATION_PREFERS,	  /* prefers the node `target` */
 	LOCATION_AVOIDS,	  /* is banned from the node `target` */
-	NOTIFY_CLONE_FOLLOWS, /* the clone `target` is promoted and demoted after the resource starts and stops */
+	COLOCATE_NOTIFY_CLONE, /* the clone `target` is promoted and demoted after the resource starts and stops */
 };
 
 struct constraint {
 	enum constraint_kind kind;
 	const char *rsc, *target;
 	int score;
-	bool reverse_check;    /* LOCATION_TRACK_RULE: the attribute must be 0 */
+	bool track_reverse;    /* LOCATION_TRACK_RULE: the attribute must be 0 */
 	const char *only_node; /* LOCATION_TRACK_RULE: NULL if the rule applies to all nodes */
 };
 
 /* A virtual server. The address is NULL for a firewall mark. */
-struct plan_service {
-	const char *balancer, *config_path, *address; /* the balancer reads config_path */
+struct plan_ipvs_service {
+	const char *balancer_id, *config_path, *address; /* the balancer reads config_path */
 };
 
 struct plan {
 	json_t *interned_strings; /* its keys are the plan's strings */
 	json_t *keepalived_files; /* parsed keepalived.conf files, each with "blocks" and perhaps "node" */
-	json_t *needed_trackers; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
-	json_t *nat_servers;	 /* by balancer: its real servers that use NAT, as keys */
-	json_t *dedup_keys;	 /* the entries of the lists that omit duplicates */
+	json_t *trackers_by_node; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
+	json_t *nat_real_servers; /* by balancer: its real servers that use NAT, as keys */
+	json_t *dedup_keys;	  /* the entries of the lists that omit duplicates */
 	json_t *used_ids; /* the ids in use, each with the last number that was appended to it */
 	struct plan_resource *resources;
 	struct plan_top_resource *top_resources;
 	struct constraint *constraints;
-	struct plan_service *services;
-	json_t *replaced_units;		   /* set of the systemd units that the cluster replaces */
+	struct plan_ipvs_service *ipvs_services;
+	json_t *units_to_disable;	   /* set of the systemd units that the cluster replaces */
 	json_t *ha_cf_nodes;		   /* set of the nodes in ha.cf */
 	const char **warnings, **problems; /* messages; a problem makes the result incomplete */
-	size_t resource_count, top_resource_count, constraint_count, service_count, warning_count,
-		problem_count;
+	size_t resource_count, top_resource_count, constraint_count, ipvs_service_count,
+		warning_count, problem_count;
 	int token_timeout_ms;	       /* milliseconds, derived from deadtime in ha.cf, or 0 */
 	bool no_failback, uses_ipfail; /* ha.cf turns auto_failback off; it runs ipfail */
 	struct buf ping_hosts;	       /* from ha.cf */
-	const char *ping_position;
+	const char *ping_file_position;
 	struct plan_resource overflow_resource; /* receives the resources beyond the limit */
 	int error;				/* 0 or -E2BIG */
 };

@@ -53,7 +53,7 @@ struct stock_agent {
 /* Adds a warning that starts with the resource's id. */
 #define stock_warn(change, ...) plan_warn((change)->plan, (change)->resource->id, __VA_ARGS__)
 
-static void set_attribute(xmlNode *node, const char *name, const char *value)
+static void set_xml_attr(xmlNode *node, const char *name, const char *value)
 {
 	if (value)
 		check_allocation(xmlSetProp(node, (const xmlChar *)name, (const xmlChar *)value));
@@ -68,7 +68,7 @@ static xmlNode *find_or_add_child(xmlNode *parent, const char *name, const char 
 	if (child)
 		return child;
 	child = check_allocation(xmlNewChild(parent, NULL, (const xmlChar *)name, NULL));
-	set_attribute(child, "id", id);
+	set_xml_attr(child, "id", id);
 	return child;
 }
 
@@ -126,8 +126,8 @@ static void set_parameter(struct agent_conversion *change, const char *name, con
 		   unique_cib_id(change, plan_sprintf(change->plan, "params-%s", name));
 	pair = find_or_add_child(find_or_add_child(change->cib_patch, "instance_attributes", set),
 				 "nvpair", id);
-	set_attribute(pair, "name", name);
-	set_attribute(pair, "value", value);
+	set_xml_attr(pair, "name", name);
+	set_xml_attr(pair, "value", value);
 	json_object_set_new(change->new_params, name, json_string(value));
 }
 
@@ -178,7 +178,7 @@ static xmlNode *add_op_to_patch(struct agent_conversion *change, const char *id,
 	xmlNode *op = find_or_add_child(find_or_add_child(change->cib_patch, "operations", NULL),
 					"op", id);
 
-	set_attribute(op, "timeout", timeout);
+	set_xml_attr(op, "timeout", timeout);
 	return op;
 }
 
@@ -212,9 +212,9 @@ static void adjust_operation(struct agent_conversion *change, const char *name, 
 	added = add_op_to_patch(
 		change, unique_cib_id(change, plan_sprintf(change->plan, "%s-%s", name, interval)),
 		too_short ? advised : fallback);
-	set_attribute(added, "name", name);
-	set_attribute(added, "interval", interval);
-	set_attribute(added, "role", role);
+	set_xml_attr(added, "name", name);
+	set_xml_attr(added, "interval", interval);
+	set_xml_attr(added, "role", role);
 }
 
 /* Raises timeouts to those that the new agent advises, and adds missing operations. */
@@ -365,7 +365,7 @@ static const char *format_node_list_entry(const struct agent_conversion *change,
 		plan_sprintf(change->plan, "%s_mysql_master_IP", change->resource->id);
 
 	XML_EACH(node, cib_section(change->cib, "nodes"), "node") {
-		const char *address = cib_own_attribute(change->cib, node, attribute);
+		const char *address = cib_own_instance_attr(change->cib, node, attribute);
 
 		if (address && xml_attr_equals(node, "uname", name))
 			return plan_sprintf(change->plan, "%s=%s", name, address);
@@ -452,7 +452,7 @@ static const struct stock_agent *stock_agent_of(const struct cib_resource *resou
 /* Every converted resource adds commands to several steps of the script. */
 struct migration_procedure {
 	struct buf prepare_step, validate_step, stop_step, assert_stopped, change_step, start_step;
-	json_t *referenced_ids; /* see referenced_primitives() */
+	json_t *id_ref_targets; /* see id_ref_target_primitives() */
 	bool use_crmsh;
 };
 
@@ -464,11 +464,11 @@ static void procedure_release(struct migration_procedure *procedure)
 	buf_release(&procedure->assert_stopped);
 	buf_release(&procedure->change_step);
 	buf_release(&procedure->start_step);
-	json_release(&procedure->referenced_ids);
+	json_release(&procedure->id_ref_targets);
 }
 
 /* Returns a new set of the primitives into whose definitions an id-ref points. */
-static json_t *referenced_primitives(const struct cib *cib)
+static json_t *id_ref_target_primitives(const struct cib *cib)
 {
 	json_t *ids = json_object();
 
@@ -494,7 +494,7 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 	    cib_parse_bool(cib_option(change->cib, "maintenance-mode"), false))
 		return "it is unmanaged or in maintenance mode, so the old agent would not stop it";
 	XML_EACH(node, cib_section(change->cib, "nodes"), "node")
-		if (cib_parse_bool(cib_own_attribute(change->cib, node, "maintenance"), false))
+		if (cib_parse_bool(cib_own_instance_attr(change->cib, node, "maintenance"), false))
 			return "a node is in maintenance mode, so the old agent would not stop it there";
 	XML_EACH(set, resource->element, NULL) {
 		if (!agent->needs_stop || xml_is(set, "meta_attributes"))
@@ -621,7 +621,7 @@ static void add_restart_commands(const struct agent_conversion *change,
 static void convert_resource(struct agent_conversion *change, const struct stock_agent *agent,
 			     struct migration_procedure *procedure)
 {
-	const char *obstacle = conversion_blocker(change, agent, procedure->referenced_ids);
+	const char *obstacle = conversion_blocker(change, agent, procedure->id_ref_targets);
 
 	if (obstacle) {
 		plan_add_problem(change->plan, "%s: not converted: %s", change->resource->id,
@@ -631,9 +631,9 @@ static void convert_resource(struct agent_conversion *change, const struct stock
 	change->cib_patch = check_allocation(xmlNewNode(NULL, (const xmlChar *)"primitive"));
 	change->new_params = json_object();
 	change->removed_nvpairs = json_array();
-	set_attribute(change->cib_patch, "id", change->resource->id);
-	set_attribute(change->cib_patch, "provider", "quorate");
-	set_attribute(change->cib_patch, "type", agent->new_type);
+	set_xml_attr(change->cib_patch, "id", change->resource->id);
+	set_xml_attr(change->cib_patch, "provider", "quorate");
+	set_xml_attr(change->cib_patch, "type", agent->new_type);
 	XML_EACH(set, change->resource->element, "instance_attributes")
 		XML_EACH(pair, cib_resolve_id_ref(change->cib, set), "nvpair")
 			convert_parameter(change, agent, cib_resolve_id_ref(change->cib, pair));
@@ -714,7 +714,7 @@ int stock_convert(struct plan *plan, const struct cib *cib, const struct deadlin
 						.assert_stopped = BUF_INIT,
 						.change_step = BUF_INIT,
 						.start_step = BUF_INIT,
-						.referenced_ids = referenced_primitives(cib),
+						.id_ref_targets = id_ref_target_primitives(cib),
 						.use_crmsh = crm};
 	size_t count = 0;
 

@@ -27,7 +27,7 @@ static const char *agent_path(struct plan *plan, const char *type)
 	const char *root = getenv("OCF_ROOT");
 	char built[COMMAND_PATH_MAX];
 
-	if (!command_program_path(plan_sprintf(plan, "../agents/%s", type), built) &&
+	if (!sibling_program_path(plan_sprintf(plan, "../agents/%s", type), built) &&
 	    !access(built, X_OK))
 		return plan_intern(plan, built);
 	return plan_sprintf(plan, "%s/resource.d/quorate/%s", root && *root ? root : "/usr/lib/ocf",
@@ -55,7 +55,7 @@ static int run_validate_all(struct plan *plan, json_t *values, const char *progr
 }
 
 /* Returns whether the agent has refused only a configuration file that is not the node's. */
-static bool only_config_is_unavailable(struct plan *plan, const char *id, const json_t *params,
+static bool failed_only_on_config_file(struct plan *plan, const char *id, const json_t *params,
 				       bool config_from_copy, int status)
 {
 	const char *file = json_get_string(params, "config");
@@ -84,7 +84,7 @@ bool validate_parameters(struct plan *plan, const char *id, const char *type, js
 				 strerror(-r));
 		return false;
 	}
-	if (!status || only_config_is_unavailable(plan, id, params, config_from_copy, status))
+	if (!status || failed_only_on_config_file(plan, id, params, config_from_copy, status))
 		return true;
 	reason = text_after(output.data, EXIT_REASON_PREFIX) ?: "it reported no reason";
 	plan_add_problem(plan, "%s: ocf:quorate:%s rejects the parameters: %.*s", id, type,
@@ -117,7 +117,7 @@ void validate_plan(struct plan *plan, const struct agent_catalog *catalog)
 					    json_string_nocheck(resource->params[n].value));
 		if (type)
 			(void)validate_parameters(plan, resource->id, type, values,
-						  resource->config_from_copy);
+						  resource->config_read_from_copy);
 		else
 			check_required_params(plan, resource, values,
 					      agent_catalog_find(catalog, resource->agent));

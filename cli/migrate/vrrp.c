@@ -28,9 +28,9 @@ static const json_t *vrrp_index_get(struct plan *plan, const json_t *index, cons
 }
 
 /* One line of a group's list may name several instances. */
-static void vrrp_index_group(struct plan *plan, json_t *index, const json_t *group)
+static void index_sync_group(struct plan *plan, json_t *index, const json_t *group)
 {
-	JSON_EACH(line, block_lines(block_setting(group, "group")))
+	JSON_EACH(line, block_children(block_setting(group, "group")))
 		for (size_t i = 0; *block_word(line, i); i++)
 			vrrp_index_add(plan, index, "group", block_word(line, i), group);
 }
@@ -53,7 +53,7 @@ static void vrrp_build_index(struct plan *plan, json_t *file)
 		if (!is_balancer_block(line))
 			vrrp_index_add(plan, index, "all", "", line);
 		if (block_keyword_is(line, "vrrp_sync_group"))
-			vrrp_index_group(plan, index, line);
+			index_sync_group(plan, index, line);
 		if (!block_keyword_is(line, "vrrp_instance"))
 			continue;
 		if (vrrp_index_get(plan, index, "name", name))
@@ -181,13 +181,14 @@ static bool peer_has_instance(const struct vrrp_failover_unit *unit, const struc
 	return false;
 }
 
-static void mark_sync_group(const struct vrrp_failover_unit *unit, const struct vrrp_peer *peer)
+static void mark_sync_group_converted(const struct vrrp_failover_unit *unit,
+				      const struct vrrp_peer *peer)
 {
 	const json_t *list = block_setting(peer->sync_group, "group");
 
 	mark_converted(peer->sync_group);
 	mark_converted(list);
-	JSON_EACH(line, block_lines(list)) {
+	JSON_EACH(line, block_children(list)) {
 		mark_converted(line);
 		for (size_t i = 0; *block_word(line, i); i++)
 			if (!peer_has_instance(unit, peer, block_word(line, i)))
@@ -237,8 +238,9 @@ static void convert_addresses(struct vrrp_failover_unit *unit)
 						 common_interface(unit, member), unit->rsc);
 		vrrp_garp_convert(unit, member, position);
 		for (size_t i = 1; i < unit->peer_count; i++)
-			vrrp_address_compare(unit->plan, first->instances[member],
-					     unit->peers[i].instances[member], unit->peers[i].node);
+			vrrp_report_address_diffs(unit->plan, first->instances[member],
+						  unit->peers[i].instances[member],
+						  unit->peers[i].node);
 	}
 	plan_add_top_resource(unit->plan, unit->rsc, block_word(named, 1), block_position(named));
 }
@@ -345,7 +347,7 @@ static void vrrp_convert_unit(struct plan *plan, const json_t *file, const json_
 			add_other_peer(unit, other);
 	convert_addresses(unit);
 	for (size_t i = 0; i < unit->peer_count; i++) {
-		mark_sync_group(unit, &unit->peers[i]);
+		mark_sync_group_converted(unit, &unit->peers[i]);
 		vrrp_read_priority(unit, &unit->peers[i]);
 	}
 	convert_nopreempt(unit);

@@ -80,8 +80,8 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 				 const char *group);
 
 /* Reports how another node's instance, which may be NULL, differs from the converted one. */
-void vrrp_address_compare(struct plan *plan, const json_t *instance, const json_t *other,
-			  const char *node);
+void vrrp_report_address_diffs(struct plan *plan, const json_t *instance, const json_t *other,
+			       const char *node);
 
 /* Sets the arp_* parameters for one member of the unit on the plan's resources from position `first` on. */
 void vrrp_garp_convert(const struct vrrp_failover_unit *unit, size_t member, size_t first);

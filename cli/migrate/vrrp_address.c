@@ -15,7 +15,7 @@
 #include "cli/text.h"
 
 /* The options of an address that ocf:quorate:vip supports, and those that have no value. */
-#define ADDRESS_OPTIONS "dev brd broadcast label preferred_lft noprefixroute"
+#define SUPPORTED_ADDRESS_OPTIONS "dev brd broadcast label preferred_lft noprefixroute"
 #define ADDRESS_FLAGS "noprefixroute home -nodad mngtmpaddr autojoin no_track use_vmac"
 
 #define ADDRESS_BLOCK_COUNT 2 /* the first blocks of this list contain addresses */
@@ -49,15 +49,17 @@ static const char *address_lifetime(const json_t *line)
 
 	if (address.family != AF_INET6)
 		return NULL;
-	return block_option(line, "preferred_lft")	     ?:
+	return block_word_after(line, "preferred_lft")	     ?:
 		       address.prefix == inet_bits(AF_INET6) ? "0" :
 							       "forever";
 }
 
 static struct address_settings settings_of_address(const char *interface, const json_t *line)
 {
-	const char *label = block_option(line, "label"), *device = block_option(line, "dev");
-	const char *broadcast = block_option(line, "brd") ?: block_option(line, "broadcast");
+	const char *label = block_word_after(line, "label"),
+		   *device = block_word_after(line, "dev");
+	const char *broadcast = block_word_after(line, "brd") ?:
+								block_word_after(line, "broadcast");
 
 	return (struct address_settings){device ?: interface, broadcast ?: "",
 					 label ? strchrnul(label, ':') : "", address_lifetime(line),
@@ -65,7 +67,8 @@ static struct address_settings settings_of_address(const char *interface, const 
 }
 
 /* Returns whether an address fits into a resource of this kind, and if so adds its settings to the kind. */
-static bool merge_if_compatible(struct address_settings *kind, const struct address_settings *own)
+static bool merge_address_settings(struct address_settings *kind,
+				   const struct address_settings *own)
 {
 	if (strcmp(kind->interface, own->interface) || strcmp(kind->broadcast, own->broadcast) ||
 	    strcmp(kind->label, own->label) || kind->noprefixroute != own->noprefixroute ||
@@ -81,14 +84,15 @@ static bool merge_if_compatible(struct address_settings *kind, const struct addr
 static const json_t *address_lines(const json_t *block)
 {
 	return block_keyword_is(block, "virtual_ipaddress virtual_ipaddress_excluded") ?
-		       block_lines(block) :
+		       block_children(block) :
 		       NULL;
 }
 
 static const char *address_device(struct plan *plan, const json_t *instance, const json_t *line)
 {
 	return vrrp_resolve_vmac(plan, instance,
-				 block_option(line, "dev") ?: block_value(instance, "interface"));
+				 block_word_after(line, "dev") ?:
+								 block_value(instance, "interface"));
 }
 
 json_t *vrrp_address_keys(struct plan *plan, const json_t *instance)
@@ -99,7 +103,7 @@ json_t *vrrp_address_keys(struct plan *plan, const json_t *instance)
 	struct inet address;
 	size_t global = 0;
 
-	JSON_EACH(block, block_lines(instance))
+	JSON_EACH(block, block_children(instance))
 		JSON_EACH(line, address_lines(block)) {
 			if (inet_parse(block_word(line, 0), &address))
 				continue;
@@ -118,7 +122,7 @@ json_t *vrrp_address_keys(struct plan *plan, const json_t *instance)
 
 void vrrp_collect_interfaces(struct plan *plan, const json_t *instance, json_t *devices)
 {
-	JSON_EACH(block, block_lines(instance))
+	JSON_EACH(block, block_children(instance))
 		JSON_EACH(line, address_lines(block))
 			if (address_of_line(line).family)
 				json_add_key(devices, address_device(plan, instance, line));
@@ -133,7 +137,7 @@ static void report_unsupported_options(struct plan *plan, const json_t *line)
 	for (size_t i = 1; *(word = block_word(line, i)); i++) {
 		const char *value = word_is_in(word, ADDRESS_FLAGS) ? word : block_word(line, ++i);
 
-		if ((!word_is_in(word, ADDRESS_OPTIONS) || !*value) &&
+		if ((!word_is_in(word, SUPPORTED_ADDRESS_OPTIONS) || !*value) &&
 		    (strcmp(word, "scope") || strcmp(value, "global")))
 			report_line(
 				plan, line,
@@ -151,7 +155,7 @@ static json_t *collect_valid_addresses(struct plan *plan, const json_t *instance
 		AUTO_JSON json_t *lines = collect_block_lines(instance, block_keywords[i]);
 
 		JSON_EACH(line, lines) {
-			const char *label = block_option(line, "label");
+			const char *label = block_word_after(line, "label");
 
 			if (address_of_line(line).family) {
 				report_unsupported_options(plan, line);
@@ -174,7 +178,7 @@ static json_t *collect_valid_addresses(struct plan *plan, const json_t *instance
 static void report_label_change(struct plan *plan, const json_t *line, const char *device,
 				const char *suffix)
 {
-	const char *label = block_option(line, "label");
+	const char *label = block_word_after(line, "label");
 	const char *new_label = plan_sprintf(plan, "%s%s", *device ? device : "INTERFACE", suffix);
 
 	if (*suffix && strcmp(label, new_label))
@@ -187,7 +191,7 @@ static void report_label_change(struct plan *plan, const json_t *line, const cha
 static void report_scope_change(struct plan *plan, const json_t *line, const char *device)
 {
 	if (!strcmp(device, "lo") && address_of_line(line).family == AF_INET &&
-	    strcmp(block_option(line, "scope") ?: "", "host"))
+	    strcmp(block_word_after(line, "scope") ?: "", "host"))
 		report_line(
 			plan, line,
 			"%s gets scope host on lo, while keepalived's default is global; if a routing daemon announces it, use a dummy interface",
@@ -230,7 +234,7 @@ static struct plan_resource *address_add_resource(struct plan *plan, const json_
 		const char *subnet = address_subnet(plan, line, own.interface);
 		const json_t *first = subnet ? json_object_get(pending, subnet) : NULL;
 		const bool joins = (!json_is_object(first) || first == line) &&
-				   merge_if_compatible(&kind, &own);
+				   merge_address_settings(&kind, &own);
 
 		if (subnet && (joins || !first))
 			json_object_set(pending, subnet, joins ? json_null() : (json_t *)line);
@@ -299,8 +303,8 @@ static json_t *index_config_lines(struct plan *plan, const json_t *lines)
 	return index;
 }
 
-void vrrp_address_compare(struct plan *plan, const json_t *instance, const json_t *other,
-			  const char *node)
+void vrrp_report_address_diffs(struct plan *plan, const json_t *instance, const json_t *other,
+			       const char *node)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(block_keywords); i++) {
 		AUTO_JSON json_t *ours = collect_block_lines(instance, block_keywords[i]);

@@ -28,7 +28,7 @@ enum routing_option_kind {
 	OPTION_IGNORED,	   /* has no effect, or only on the address family */
 	OPTION_NEXTHOP,	   /* starts a next hop; only the first is carried over */
 	OPTION_UNSUPPORTED_FLAG,
-	OPTION_UNSUPPORTED_VALUE,
+	OPTION_UNSUPPORTED_WITH_VALUE,
 };
 
 /* Each list ends with NULL words. */
@@ -50,7 +50,7 @@ static const struct routing_option route_options[] = {
 	{"no_track prepend append", OPTION_UNSUPPORTED_FLAG, NULL},
 	{"or weight protocol proto pref expires realms hoplimit advmss rtt rttvar reordering window cwnd"
 	 " ssthresh rto_min initcwnd initrwnd features quickack congctl fastopen_no_cookie",
-	 OPTION_UNSUPPORTED_VALUE, NULL},
+	 OPTION_UNSUPPORTED_WITH_VALUE, NULL},
 	{NULL, 0, NULL},
 };
 
@@ -66,7 +66,7 @@ static const struct routing_option rule_options[] = {
 	{"not blackhole unreachable prohibit", OPTION_FLAG, NULL},
 	{"type inet inet6", OPTION_IGNORED, NULL},
 	{"no_track", OPTION_UNSUPPORTED_FLAG, NULL},
-	{"protocol realms", OPTION_UNSUPPORTED_VALUE, NULL},
+	{"protocol realms", OPTION_UNSUPPORTED_WITH_VALUE, NULL},
 	{NULL, 0, NULL},
 };
 
@@ -74,9 +74,9 @@ static const struct routing_option rule_options[] = {
 struct routing_parser {
 	struct plan *plan;
 	const json_t *instance, *line;
-	const struct inet_list *addresses; /* of the instance */
-	size_t next_word;		   /* index of the next word */
-	const char *route_type, *network, *options;
+	const struct inet_list *instance_vips; /* of the instance */
+	size_t next_word;		       /* index of the next word */
+	const char *route_type, *network, *output_options;
 	const char *table, *metric, *via; /* NULL if absent */
 	bool is_rule, has_nexthop;
 };
@@ -161,7 +161,7 @@ static void translate_option(struct routing_parser *r, const struct routing_opti
 		}
 		r->has_nexthop = true;
 		return;
-	case OPTION_UNSUPPORTED_VALUE:
+	case OPTION_UNSUPPORTED_WITH_VALUE:
 		(void)next_option_value(r);
 		/* fall through */
 	case OPTION_UNSUPPORTED_FLAG:
@@ -179,9 +179,9 @@ static void translate_option(struct routing_parser *r, const struct routing_opti
 		report_line(
 			r->plan, r->line,
 			"priority 0 is not carried over: ocf:quorate:vip then lets the kernel choose a priority; use priority 1");
-	r->options = plan_join_words(r->plan, r->options, word);
+	r->output_options = plan_join_words(r->plan, r->output_options, word);
 	if (value)
-		r->options = plan_join_words(r->plan, r->options, value);
+		r->output_options = plan_join_words(r->plan, r->output_options, value);
 }
 
 static const char *report_untranslatable(const struct routing_parser *r, const char *reason)
@@ -206,8 +206,8 @@ static bool may_collide_with_host_route(const struct routing_parser *r)
 		return !strcmp(metric, "0") || (net.family == AF_INET6 && !strcmp(metric, "1024"));
 	if (strcmp(metric, net.family == AF_INET6 ? "256" : "0"))
 		return false;
-	for (size_t i = 0; i < r->addresses->count; i++) {
-		const struct inet *address = &r->addresses->items[i];
+	for (size_t i = 0; i < r->instance_vips->count; i++) {
+		const struct inet *address = &r->instance_vips->items[i];
 
 		/* The subnet of a host address is unknown, but it needs no gateway. */
 		if (inet_in_net(address, &net, net.prefix) &&
@@ -231,7 +231,7 @@ static const char *format_route(struct routing_parser *r)
 			"ocf:quorate:vip does not start on a node that already has a route to %s with the same metric, while keepalived adds a second one; give the route a different metric or, if it only selects the source address, replace it with the parameter src=%s",
 			r->network, r->network);
 	word = plan_join_words(r->plan, r->route_type, r->network);
-	return *r->options ? plan_join_words(r->plan, word, r->options) : word;
+	return *r->output_options ? plan_join_words(r->plan, word, r->output_options) : word;
 }
 
 static const char *format_rule(struct routing_parser *r)
@@ -239,11 +239,11 @@ static const char *format_rule(struct routing_parser *r)
 	const json_t *priority = json_object_get(r->line, "priority");
 
 	if (!r->network)
-		r->options = plan_sprintf(r->plan, "from %s %s", translate_network(r, "all"),
-					  r->options);
-	return priority ? plan_sprintf(r->plan, "%s priority %d", r->options,
+		r->output_options = plan_sprintf(r->plan, "from %s %s", translate_network(r, "all"),
+						 r->output_options);
+	return priority ? plan_sprintf(r->plan, "%s priority %d", r->output_options,
 				       (int)json_integer_value(priority)) :
-			  r->options;
+			  r->output_options;
 }
 
 /* Returns the translation, or NULL. A route's destination may appear anywhere between its options. */
@@ -285,10 +285,10 @@ static void convert_routes_or_rules(struct plan *plan, const json_t *instance,
 		item = routing_translate(&(struct routing_parser){.plan = plan,
 								  .instance = instance,
 								  .line = line,
-								  .addresses = addresses,
+								  .instance_vips = addresses,
 								  .is_rule = rules,
 								  .route_type = "",
-								  .options = ""});
+								  .output_options = ""});
 		if (item)
 			buf_addf(&list, "%s%s", list.length ? ", " : "", item);
 	}
@@ -304,9 +304,9 @@ void vrrp_routing_convert(struct plan *plan, const json_t *instance,
 
 static void assign_rule_priorities(const json_t *block, int priorities[2])
 {
-	JSON_EACH(line, block_lines(block))
-		if (!block_option(line, "priority") && !block_option(line, "preference") &&
-		    !block_option(line, "order") && !block_option(line, "pref"))
+	JSON_EACH(line, block_children(block))
+		if (!block_word_after(line, "priority") && !block_word_after(line, "preference") &&
+		    !block_word_after(line, "order") && !block_word_after(line, "pref"))
 			json_object_set_new((json_t *)line, "priority",
 					    json_integer(priorities[routing_is_ipv6(line)]--));
 }
@@ -318,7 +318,8 @@ void vrrp_assign_rule_priorities(const json_t *lines)
 	JSON_EACH(line, lines) {
 		if (block_keyword_is(line, "static_rules"))
 			assign_rule_priorities(line, priorities);
-		JSON_EACH(block, block_keyword_is(line, "vrrp_instance") ? block_lines(line) : NULL)
+		JSON_EACH(block,
+			  block_keyword_is(line, "vrrp_instance") ? block_children(line) : NULL)
 			if (block_keyword_is(block, "virtual_rules"))
 				assign_rule_priorities(block, priorities);
 	}

@@ -232,7 +232,7 @@ static void track_set_poll_command(struct track_conversion *track, const char *f
 			  10 * TRACK_INTERVAL_MS);
 }
 
-static const char *set_link_check(struct track_conversion *track, const char *name)
+static const char *track_set_link_command(struct track_conversion *track, const char *name)
 {
 	track_set_poll_command(track, "grep -qx -e up -e unknown ",
 			       plan_sprintf(track->plan, "/sys/class/net/%s/operstate", name));
@@ -241,7 +241,7 @@ static const char *set_link_check(struct track_conversion *track, const char *na
 
 static const char *convert_track_interface(struct track_conversion *track)
 {
-	return set_link_check(track, block_word(track->line, 0));
+	return track_set_link_command(track, block_word(track->line, 0));
 }
 
 static const char *convert_track_process(struct track_conversion *track)
@@ -277,7 +277,7 @@ static const struct track_kind {
 static void convert_track_weight(const struct track_conversion *track, struct vrrp_tracker *tracker)
 {
 	const json_t *line = track->line, *own = block_setting(track->definition, "weight");
-	const char *text = block_option(line, "weight"), *direction;
+	const char *text = block_word_after(line, "weight"), *direction;
 	long long weight = 0;
 
 	if (!text && own) {
@@ -288,7 +288,7 @@ static void convert_track_weight(const struct track_conversion *track, struct vr
 	if (text && num_parse(text, -TRACK_WEIGHT_MAX, TRACK_WEIGHT_MAX, &weight))
 		report_line(track->plan, line, "weight is not carried over: invalid value '%s'",
 			    text);
-	direction = text ? block_option(line, text) : NULL;
+	direction = text ? block_word_after(line, text) : NULL;
 	tracker->weight = (int)weight;
 	tracker->reverse = direction && !strcmp(direction, "reverse");
 	if (*block_word(track->line, 1) && strcmp(block_word(track->line, 1), "weight"))
@@ -355,8 +355,8 @@ static void add_tracker(const struct track_conversion *track, const struct vrrp_
 	struct vrrp_peer *peer = track->peer;
 
 	if (peer->node) {
-		json_add_key(track->plan->needed_trackers, tracker->id);
-		json_add_key(track->plan->needed_trackers,
+		json_add_key(track->plan->trackers_by_node, tracker->id);
+		json_add_key(track->plan->trackers_by_node,
 			     plan_join_words(track->plan, tracker->id, peer->node));
 	}
 	if (!has_tracker(peer, tracker))
@@ -422,7 +422,7 @@ static void track_named_interface(const struct track_conversion *instance, const
 				  const char *option, json_t *covered)
 {
 	struct track_conversion track = *instance;
-	const char *name = block_option(line, option);
+	const char *name = block_word_after(line, option);
 
 	if (!name || block_has_flag(line, "no_track"))
 		return;
@@ -434,9 +434,9 @@ static void track_named_interface(const struct track_conversion *instance, const
 			    "tracking of %s is not carried over: the limit is %d checks", name,
 			    VRRP_TRACKERS_MAX);
 	else
-		add_tracker(&track,
-			    &(struct vrrp_tracker){.id = find_or_add_track_resource(
-							   &track, set_link_check(&track, name))});
+		add_tracker(&track, &(struct vrrp_tracker){
+					    .id = find_or_add_track_resource(
+						    &track, track_set_link_command(&track, name))});
 }
 
 /*
@@ -490,7 +490,7 @@ static void add_tracker_constraints(const struct vrrp_failover_unit *unit, struc
 						 .rsc = unit->rsc,
 						 .target = tracker->id,
 						 .score = abs(tracker->weight),
-						 .reverse_check = tracker->reverse,
+						 .track_reverse = tracker->reverse,
 						 .only_node = everywhere ? NULL : peer->node});
 	plan_constrain(unit->plan, unit->rsc, ORDER_AFTER_CLONE, tracker->id, 0);
 }
@@ -515,12 +515,12 @@ void vrrp_ban_unused_trackers(struct plan *plan)
 	for (size_t i = 0; i < plan->resource_count; i++) {
 		const char *id = plan->resources[i].id;
 
-		if (!json_object_get(plan->needed_trackers, id))
+		if (!json_object_get(plan->trackers_by_node, id))
 			continue;
 		JSON_EACH(file, plan->keepalived_files) {
 			const char *node = json_get_string(file, "node");
 
-			if (node && !json_object_get(plan->needed_trackers,
+			if (node && !json_object_get(plan->trackers_by_node,
 						     plan_join_words(plan, id, node)))
 				plan_constrain(plan, plan_sprintf(plan, "%s-clone", id),
 					       LOCATION_AVOIDS, node, 0);
@@ -642,7 +642,7 @@ static void add_notify_resource(const struct vrrp_failover_unit *unit, size_t in
 	plan_set_parameter(plan, &resource, "nodes", count < named ? nodes : NULL);
 	resource.id = plan_unique_id(plan, "%s-notify", block_word(owner, 1));
 	*plan_add_resource(plan, resource.id, NOTIFY_AGENT) = resource;
-	plan_constrain(plan, unit->rsc, NOTIFY_CLONE_FOLLOWS, resource.id, 0);
+	plan_constrain(plan, unit->rsc, COLOCATE_NOTIFY_CLONE, resource.id, 0);
 	for (size_t i = 0; i < unit->peers[first].tracker_count; i++)
 		plan_constrain(plan, plan_sprintf(plan, "%s-clone", resource.id), ORDER_AFTER_CLONE,
 			       unit->peers[first].trackers[i].id, 0);

@@ -116,8 +116,8 @@ static enum nagios_state nagios_state_of_resource(struct nagios_report *n, const
 	return state;
 }
 
-static void nagios_add_list(struct nagios_report *n, const json_t *summary,
-			    const struct screen_list *list)
+static void nagios_add_section(struct nagios_report *n, const json_t *summary,
+			       const struct screen_section *list)
 {
 	JSON_EACH(item, json_at(summary, list->json_path)) {
 		const char *name = json_get_text(item, list->name_key);
@@ -196,8 +196,8 @@ enum nagios_state nagios_print(const struct status_input *input, const json_t *s
 		return nagios_print_error("no DC has been elected", line);
 	if (!input->state->has_quorum)
 		nagios_add_problem(&n, NAGIOS_CRITICAL, "cluster", "no quorum");
-	for (const struct screen_list *list = screen_lists; list->heading; list++)
-		nagios_add_list(&n, summary, list);
+	for (const struct screen_section *list = screen_sections; list->heading; list++)
+		nagios_add_section(&n, summary, list);
 	if (!n.resource_count)
 		nagios_add_problem(&n, NAGIOS_WARNING, "cluster", "no service is configured");
 	state = nagios_join_problems(&n, &text);
@@ -206,7 +206,7 @@ enum nagios_state nagios_print(const struct status_input *input, const json_t *s
 	if (state == NAGIOS_OK)
 		buf_addf(&text, "nodes online: %zu, resources serving: %zu, disabled: %zu%s",
 			 n.online_nodes, n.serving_count, n.disabled_count,
-			 state_has_fencing(input->state) ? "" : ", fencing is off");
+			 state_fencing_enabled(input->state) ? "" : ", fencing is off");
 	buf_addf(line, "QUORATE %s - ", names[state]);
 	nagios_append_sanitized(text.data, line);
 	buf_addf(

@@ -77,7 +77,7 @@ static void print_nodes_or_reason(const json_t *item, const json_t *nodes, struc
 }
 
 /* Prints the active nodes that neither serve nor appear in the list of copies, which may be NULL. */
-static void print_standbys(const json_t *item, const json_t *copies, struct buf *text)
+static void print_unpromoted(const json_t *item, const json_t *copies, struct buf *text)
 {
 	const char *before = "; unpromoted on";
 
@@ -107,7 +107,7 @@ static void print_address(const json_t *item, struct buf *text)
 	print_nodes_or_reason(item, serving_nodes(item), text);
 	buf_addf(text, " %s", json_get_text(item, "ip"));
 	print_promoted(item, text);
-	print_standbys(item, NULL, text);
+	print_unpromoted(item, NULL, text);
 }
 
 static void print_balancer(const json_t *item, struct buf *text)
@@ -121,7 +121,7 @@ static void print_balancer(const json_t *item, struct buf *text)
 				 json_get_text(server, "reason"));
 	}
 	print_promoted(item, text);
-	print_standbys(item, NULL, text);
+	print_unpromoted(item, NULL, text);
 }
 
 static void print_replicas(const json_t *copies, struct buf *text)
@@ -149,7 +149,7 @@ static void print_directory(const json_t *item, struct buf *text)
 	print_nodes_or_reason(item, serving_nodes(item), text);
 	buf_addf(text, " %s", json_get_text(item, "directory"));
 	print_replicas(json_object_get(item, "copies"), text);
-	print_standbys(item, json_object_get(item, "copies"), text);
+	print_unpromoted(item, json_object_get(item, "copies"), text);
 	JSON_EACH(omission, json_object_get(item, "omitted"))
 		buf_addf(text, "; not replicated on %s: %s", json_get_text(omission, "node"),
 			 json_get_text(omission, "paths"));
@@ -160,7 +160,7 @@ static void print_database(const json_t *item, struct buf *text)
 	buf_adds(text, *json_get_text(item, "node") ? "primary " : "");
 	print_nodes_or_reason(item, serving_nodes(item), text);
 	print_replicas(json_object_get(item, "replicas"), text);
-	print_standbys(item, json_object_get(item, "replicas"), text);
+	print_unpromoted(item, json_object_get(item, "replicas"), text);
 }
 
 static void print_failure(const json_t *item, struct buf *text)
@@ -169,7 +169,7 @@ static void print_failure(const json_t *item, struct buf *text)
 		 json_get_text(item, "reason"));
 }
 
-const struct screen_list screen_lists[] = {
+const struct screen_section screen_sections[] = {
 	{"Nodes", "nodes", "name", .text_key = "state"},
 	{"Fencing", "fencing.devices", "resource", .print = print_other_resource},
 	{"Addresses", "addresses", "resource", .print = print_address},
@@ -182,7 +182,7 @@ const struct screen_list screen_lists[] = {
 	{.heading = NULL},
 };
 
-const char *screen_item_text(const json_t *summary, const struct screen_list *list,
+const char *screen_item_text(const json_t *summary, const struct screen_section *list,
 			     const json_t *item, struct buf *text)
 {
 	const json_t *conditions = json_object_get(item, "conditions");
@@ -205,7 +205,7 @@ void screen_print(const json_t *summary, bool colours, struct buf *text)
 	struct screen screen = {text, colours, "Quorum"};
 
 	print_row(&screen, quorum ? "yes" : "no", json_get_text(summary, "time"), !quorum);
-	for (const struct screen_list *list = screen_lists; list->heading; list++) {
+	for (const struct screen_section *list = screen_sections; list->heading; list++) {
 		const json_t *items = json_at(summary, list->json_path);
 		const bool fencing = !strcmp(list->heading, "Fencing");
 

@@ -10,16 +10,16 @@
 struct buf;
 
 /* A list in the summary. Each of its items is one row. */
-struct screen_list {
+struct screen_section {
 	const char *heading, *json_path, *name_key;
 	void (*print)(const json_t *item, struct buf *text);
 	const char *text_key; /* without a function, the member to print */
 };
 
-extern const struct screen_list screen_lists[]; /* ends with a NULL heading */
+extern const struct screen_section screen_sections[]; /* ends with a NULL heading */
 
 /* Appends the text that follows an item's name, not yet wrapped. Returns the buffer's text. */
-const char *screen_item_text(const json_t *summary, const struct screen_list *list,
+const char *screen_item_text(const json_t *summary, const struct screen_section *list,
 			     const json_t *item, struct buf *text);
 
 /* With colours, problems are printed in red. */

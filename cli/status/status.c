@@ -57,7 +57,7 @@ static int status_print(const struct command_line *line, const struct status_inp
 	if (command_has_option(line, "nagios"))
 		return status_write_nagios(nagios_print(input, summary, &text), &text);
 	if (json)
-		json_print_and_free(json_incref(summary), JSON_INDENT(2), &text);
+		json_dump_and_free(json_incref(summary), JSON_INDENT(2), &text);
 	else
 		screen_print(summary, colours, &text);
 	if (buf_error(&text))
@@ -89,7 +89,7 @@ static int status_query_and_print(const struct command_line *line)
 	state_check_stale(&state, &deadline);
 	fencing = fencing_read_failures(&state, &deadline);
 	for (size_t i = 0; i < state.resource_count; i++)
-		daemon_reports_add(&daemons, &state.resources[i], &deadline);
+		daemon_reports_query(&daemons, &state.resources[i], &deadline);
 	return status_print(line, &(const struct status_input){&state, &cib, statuses, fencing});
 }
 

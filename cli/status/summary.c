@@ -109,7 +109,7 @@ static json_t *entry_attribute_number(const struct resource_entry *entry, const 
 	long long number;
 
 	buf_addf(&name, "%s%s", entry->id, suffix);
-	value = state_attribute(entry->input->state, node, name.data);
+	value = state_node_attr(entry->input->state, node, name.data);
 	if (!value || !state_node_is_online(entry->input->state, node) ||
 	    num_parse(value, 0, LLONG_MAX, &number))
 		return json_null();
@@ -123,7 +123,7 @@ static json_t *summarize_address(struct resource_entry *entry)
 }
 
 /* Counts a service's real servers and lists those that are down. */
-static json_t *summarize_service(const json_t *service)
+static json_t *summarize_ipvs_service(const json_t *service)
 {
 	const char *name = json_get_string(service, "service");
 	json_t *dead = json_array();
@@ -150,7 +150,7 @@ static json_t *summarize_balancer(struct resource_entry *entry)
 	json_t *list = json_array();
 
 	JSON_EACH(service, json_object_get(entry->daemon_status, "services"))
-		json_append(list, summarize_service(service));
+		json_append(list, summarize_ipvs_service(service));
 	return json_pack("{s:s, s:o, s:o, s:o}", "resource", entry->id, "node", serving_node(entry),
 			 "standbys", active_nodes(entry, role_is_unpromoted), "services", list);
 }
@@ -526,7 +526,7 @@ json_t *summary_make(const struct status_input *input)
 	const struct cluster_state *state = input->state;
 	const xmlNode *update = xml_first(state_section(state, "summary"), "last_update");
 	json_t *directories = json_array();
-	json_t *fencing = json_pack("{s:b, s:[], s:o}", "enabled", state_has_fencing(state),
+	json_t *fencing = json_pack("{s:b, s:[], s:o}", "enabled", state_fencing_enabled(state),
 				    "devices", "failures",
 				    json_incref(input->fencing_failures) ?: json_array());
 	json_t *json = json_pack(

@@ -20,10 +20,10 @@
 #include "cli/switchover/constraint.h"
 
 /* most constraints to test as the cause of a refusal, at two simulations each */
-#define TESTED_CONSTRAINTS_MAX 12
+#define SUSPECT_CONSTRAINTS_MAX 12
 /* time for an rsync target to report its progress, in addition to --max-lag */
-#define PROGRESS_REPORT_TIMEOUT_MS 3000
-#define CANDIDATE_POLL_INTERVAL_MS 200
+#define RSYNC_REPORT_GRACE_MS 3000
+#define RSYNC_POLL_INTERVAL_MS 200
 
 #define candidate_reject(fault, ...) fault_set(fault, FAULT_GENERIC, -EPERM, __VA_ARGS__)
 
@@ -41,7 +41,7 @@ enum candidate_result {
 static int await_rsync_target(const struct move *move, const char *id, const char *node,
 			      const json_t *status, struct fault *fault)
 {
-	const struct deadline deadline = deadline_in(move->max_lag_ms + PROGRESS_REPORT_TIMEOUT_MS);
+	const struct deadline deadline = deadline_in(move->max_lag_ms + RSYNC_REPORT_GRACE_MS);
 	const double wanted =
 		json_get_number(daemon_primary_report(DAEMON_RSYNC, status), "sequence");
 	double reached = json_get_number(daemon_node_report(status, node), "sequence");
@@ -54,7 +54,7 @@ static int await_rsync_target(const struct move *move, const char *id, const cha
 				fault,
 				"%s is not in sync on %s: it has not applied the source's latest changes within --max-lag",
 				id, node);
-		(void)poll(NULL, 0, CANDIDATE_POLL_INTERVAL_MS);
+		(void)poll(NULL, 0, RSYNC_POLL_INTERVAL_MS);
 		if (!daemon_status_read(DAEMON_RSYNC, id, NULL, &later))
 			reached = json_get_number(daemon_node_report(later, node), "sequence");
 	}
@@ -117,9 +117,9 @@ static int candidate_check_promotion(const struct move *move, const char *id, co
 	(void)LINE_JOIN(degraded, id, "-degraded");
 	if (agent == DAEMON_MYSQL || agent == DAEMON_RSYNC)
 		r = candidate_check_replica(move, agent, id, node, fault);
-	else if (state_attribute(state, node, degraded) && !state_attribute(state, from, degraded))
+	else if (state_node_attr(state, node, degraded) && !state_node_attr(state, from, degraded))
 		r = candidate_reject(fault, "%s is degraded on %s: %s", id, node,
-				     state_attribute(state, node, degraded));
+				     state_node_attr(state, node, degraded));
 	if (!r && (score || promotion_score_on(state, id, from)) && cib_parse_score(score) <= 0)
 		r = candidate_reject(
 			fault,
@@ -195,7 +195,7 @@ static const char *find_blocking_constraint(const struct move *move,
 		    !xml_get(suspect, "rsc-pattern") &&
 		    !constraint_refers_to(move, suspect, "with-rsc"))
 			continue;
-		if (tested++ == TESTED_CONSTRAINTS_MAX)
+		if (tested++ == SUSPECT_CONSTRAINTS_MAX)
 			break;
 		r = candidate_simulate(move, constraint, xml_get(suspect, "id"), NULL, &end);
 		if (r == RESOURCE_STAYS_ON_CANDIDATE ||

@@ -16,14 +16,14 @@
 #include "cli/cluster/program.h"
 #include "cli/memory.h"
 
-#define CONSTRAINT_TIMEOUT_MS 30000
+#define CIBADMIN_TIMEOUT_MS 30000
 #define EXPIRY_MARGIN_S 60 /* the DC evaluates the expiry with its own clock */
 #define DATE_TEXT_MAX 32
 
 #define MOVE_POLL_INTERVAL_MS 500
 #define GUARD_EXIT_POLL_NS 50000000L
 /* A request of the dead command to create the constraint may still take effect for this long. */
-#define CONSTRAINT_CREATION_TIMEOUT_MS 6000
+#define PENDING_CREATION_WAIT_MS 6000
 #define EXPIRY_EXTENSION_MAX_MS 3600000 /* how long an unfinished move may postpone the expiry */
 #define REMOVAL_ATTEMPTS_MAX 3
 #define REMOVAL_RETRY_DELAY_MS 2000
@@ -44,14 +44,14 @@ void constraint_build(struct constraint *constraint, const struct move *move)
 	struct buf *xml = &constraint->xml, *rule = &constraint->rule_id;
 	char end[DATE_TEXT_MAX];
 
-	constraint_release(constraint);
+	constraint_free(constraint);
 	constraint->expiry = now + (time_t)(move->timeout_ms / 1000) + EXPIRY_MARGIN_S;
 	format_utc_date(constraint->expiry, end);
 	buf_addf(rule, "%s-%lld-%d", CONSTRAINT_ID, (long long)now, (int)getpid());
 	buf_addf(xml, "<rsc_location id=\"%s\" rsc=\"%s\"><rule id=\"%s\" score=\"INFINITY\"",
 		 CONSTRAINT_ID, move->resource, rule->data);
 	if (move->promotable)
-		buf_addf(xml, " role=\"%s\"", cib_promoted_role(&move->snapshot->cib));
+		buf_addf(xml, " role=\"%s\"", cib_promoted_role_name(&move->snapshot->cib));
 	buf_addf(
 		xml,
 		" boolean-op=\"and\"><expression id=\"%s-node\" attribute=\"#uname\" operation=\"eq\" value=\"",
@@ -99,7 +99,7 @@ int check_no_other_switchover(const struct cib *cib, struct fault *fault)
 
 int constraint_remove(const char *rule, struct fault *fault)
 {
-	const struct deadline deadline = deadline_in(CONSTRAINT_TIMEOUT_MS);
+	const struct deadline deadline = deadline_in(CIBADMIN_TIMEOUT_MS);
 	char xpath[512];
 	const char *const argv[] = {"cibadmin", "--delete", "--xpath", xpath, NULL};
 
@@ -117,7 +117,7 @@ static bool constraint_exists(const struct constraint *constraint, const struct 
 int constraint_create(const struct constraint *constraint, const struct move *move,
 		      struct fault *fault)
 {
-	const struct deadline deadline = deadline_in(CONSTRAINT_TIMEOUT_MS);
+	const struct deadline deadline = deadline_in(CIBADMIN_TIMEOUT_MS);
 	const char *const argv[] = {"cibadmin",	  "--create",		"--scope", "constraints",
 				    "--xml-text", constraint->xml.data, NULL};
 	AUTO_PLACEMENT struct placement now = PLACEMENT_INIT;
@@ -139,7 +139,7 @@ int constraint_create(const struct constraint *constraint, const struct move *mo
 /* Postpones the expiry if it is near. After a failure the next call tries again. */
 static void constraint_renew(struct constraint *constraint)
 {
-	const struct deadline deadline = deadline_in(CONSTRAINT_TIMEOUT_MS);
+	const struct deadline deadline = deadline_in(CIBADMIN_TIMEOUT_MS);
 	const time_t expiry = time(NULL) + EXPIRY_MARGIN_S;
 	AUTO_BUF struct buf xml = BUF_INIT;
 	char end[DATE_TEXT_MAX];
@@ -155,7 +155,7 @@ static void constraint_renew(struct constraint *constraint)
 		constraint->expiry = expiry;
 }
 
-void constraint_release(struct constraint *constraint)
+void constraint_free(struct constraint *constraint)
 {
 	buf_release(&constraint->xml);
 	buf_release(&constraint->rule_id);
@@ -191,7 +191,7 @@ static bool constraint_is_needed(const struct move *move, struct constraint *con
 /* Returns 0 once the constraint is removed, or -errno. */
 static int remove_constraint_after_move(const struct move *move, struct constraint *constraint)
 {
-	const struct deadline creation = deadline_in(CONSTRAINT_CREATION_TIMEOUT_MS);
+	const struct deadline creation = deadline_in(PENDING_CREATION_WAIT_MS);
 	const struct deadline renewal = deadline_in(EXPIRY_EXTENSION_MAX_MS);
 	struct move_watch watch = MOVE_WATCH_INIT;
 	int r = -EAGAIN;

@@ -42,7 +42,7 @@ int constraint_create(const struct constraint *constraint, const struct move *mo
 
 /* Deletes the constraint only if its rule has that id. Also succeeds if there is none. */
 int constraint_remove(const char *rule, struct fault *fault);
-void constraint_release(struct constraint *constraint);
+void constraint_free(struct constraint *constraint);
 
 struct cleanup_guard {
 	pid_t pid;

@@ -10,11 +10,11 @@
 #include "cli/cluster/cib_load.h"
 #include "cli/cluster/program.h"
 
-#define PLACEMENT_TIMEOUT_MS 60000
+#define CRM_TOOL_TIMEOUT_MS 60000
 #define SCORE_ATTRIBUTE_NAME_MAX 300
 
 /* Promotion scores can be low for a moment while roles change, so one simulation proves nothing. */
-#define FAILED_SIMULATIONS_MAX 3
+#define SIMULATED_REJECTIONS_MAX 3
 
 static bool instance_is_serving(const struct state_instance *instance)
 {
@@ -29,7 +29,7 @@ const char *placement_node(const struct cluster_state *state, const char *primit
 	return NULL;
 }
 
-size_t placement_instance_count(const struct cluster_state *state, const char *primitive)
+size_t serving_instance_count(const struct cluster_state *state, const char *primitive)
 {
 	size_t count = 0;
 
@@ -53,19 +53,19 @@ const char *promotion_score_on(const struct cluster_state *state, const char *pr
 	char name[SCORE_ATTRIBUTE_NAME_MAX];
 
 	(void)LINE_JOIN(name, "master-", primitive);
-	return state_attribute(state, node, name);
+	return state_node_attr(state, node, name);
 }
 
 int placement_read(struct fault *fault, struct placement *ret_placement)
 {
-	const struct deadline deadline = deadline_in(PLACEMENT_TIMEOUT_MS);
+	const struct deadline deadline = deadline_in(CRM_TOOL_TIMEOUT_MS);
 	const int r = cib_load(NULL, &deadline, fault, &ret_placement->cib, NULL);
 
 	return r ? r : state_read(&ret_placement->cib, &deadline, fault, &ret_placement->state);
 }
 
-static void placement_set_score(struct cib *cib, const char *primitive, const char *node,
-				const char *score)
+static void set_cib_promotion_score(struct cib *cib, const char *primitive, const char *node,
+				    const char *score)
 {
 	char name[SCORE_ATTRIBUTE_NAME_MAX];
 
@@ -83,7 +83,7 @@ static void placement_set_score(struct cib *cib, const char *primitive, const ch
  * Swaps the promotion scores of the old and the new promoted node after a simulated move.
  * crm_simulate runs no agent, so the old node would otherwise keep its higher score.
  */
-static void placement_swap_scores(const struct cluster_state *before, struct placement *after)
+static void swap_promotion_scores(const struct cluster_state *before, struct placement *after)
 {
 	for (size_t i = 0; i < before->resource_count; i++) {
 		const char *id = before->resources[i].id;
@@ -94,8 +94,8 @@ static void placement_swap_scores(const struct cluster_state *before, struct pla
 
 		if (!high || !low || cib_parse_score(high) <= cib_parse_score(low))
 			continue;
-		placement_set_score(&after->cib, id, from, low);
-		placement_set_score(&after->cib, id, to, high);
+		set_cib_promotion_score(&after->cib, id, from, low);
+		set_cib_promotion_score(&after->cib, id, to, high);
 	}
 }
 
@@ -110,8 +110,8 @@ static bool placement_omits_element(const xmlNode *node, const void *context)
 	return false;
 }
 
-static int placement_print(const struct cib *cib, const struct placement_change *change,
-			   struct fault *fault, struct buf *text)
+static int print_changed_cib(const struct cib *cib, const struct placement_change *change,
+			     struct fault *fault, struct buf *text)
 {
 	AUTO_BUF struct buf copy = BUF_INIT;
 	const char *end;
@@ -132,13 +132,13 @@ static int placement_print(const struct cib *cib, const struct placement_change 
 int placement_simulate(const struct placement *from, const struct placement_change *change,
 		       struct fault *fault, struct placement *ret_placement)
 {
-	const struct deadline deadline = deadline_in(PLACEMENT_TIMEOUT_MS);
+	const struct deadline deadline = deadline_in(CRM_TOOL_TIMEOUT_MS);
 	AUTO_BUF struct buf text = BUF_INIT, result = BUF_INIT;
 	char input_path[TEMP_FILE_PATH_MAX], output_path[TEMP_FILE_PATH_MAX];
 	const char *const argv[] = {"crm_simulate", "--quiet",	     "--simulate", "--xml-file",
 				    input_path,	    "--save-output", output_path,  NULL};
 	AUTO_CLOSE int input = -1, output = -1;
-	int r = placement_print(&from->cib, change, fault, &text);
+	int r = print_changed_cib(&from->cib, change, fault, &text);
 
 	if (r)
 		return r;
@@ -156,7 +156,7 @@ int placement_simulate(const struct placement *from, const struct placement_chan
 	if (!r)
 		r = state_read(&ret_placement->cib, &deadline, fault, &ret_placement->state);
 	if (!r)
-		placement_swap_scores(&from->state, ret_placement);
+		swap_promotion_scores(&from->state, ret_placement);
 	return r;
 }
 
@@ -188,7 +188,7 @@ const char *find_stopped_resource(const struct move *move, const struct cluster_
 	for (size_t i = 0; i < start->resource_count; i++) {
 		const char *id = start->resources[i].id;
 
-		if (placement_instance_count(state, id) < placement_instance_count(start, id))
+		if (serving_instance_count(state, id) < serving_instance_count(start, id))
 			return id;
 	}
 	return NULL;
@@ -212,8 +212,8 @@ bool move_started_on_target(const struct move *move, const struct cluster_state 
 
 	CIB_EACH_PRIMITIVE(primitive, &move->snapshot->cib) {
 		if (primitive->promotable &&
-		    placement_instance_count(state, primitive->id) <
-			    placement_instance_count(&move->snapshot->state, primitive->id))
+		    serving_instance_count(state, primitive->id) <
+			    serving_instance_count(&move->snapshot->state, primitive->id))
 			return false;
 		begun |= move_includes(move, primitive) &&
 			 is_assigned_to_target(move, state, primitive->id);
@@ -247,9 +247,9 @@ int move_has_failed(const struct move *move, const struct placement *now, struct
 	r = move_predict_arrival(move, now, NULL, fault);
 	if (r < 0)
 		return r;
-	watch->failed_simulations = r ? 0 : watch->failed_simulations + 1;
+	watch->simulated_rejections = r ? 0 : watch->simulated_rejections + 1;
 	watch->next_simulation = deadline_in(MOVE_SIMULATION_INTERVAL_MS);
-	return watch->failed_simulations >= FAILED_SIMULATIONS_MAX;
+	return watch->simulated_rejections >= SIMULATED_REJECTIONS_MAX;
 }
 
 static int move_check_cluster(const struct cluster_state *state, struct fault *fault)
@@ -289,7 +289,7 @@ static int move_check_primitive(struct move *move, const struct cib_resource *pr
 				 "%s is unmanaged or in maintenance mode on %s", primitive->id,
 				 instance->node);
 	}
-	if (placement_instance_count(state, primitive->id) > 1)
+	if (serving_instance_count(state, primitive->id) > 1)
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"%s is promoted on several nodes; ban the role from one of them instead",
@@ -310,7 +310,7 @@ static int refuse_dual_primary(const struct move *move, const struct cib_resourc
 	const struct cib *cib = &move->snapshot->cib;
 
 	if (!cib_has_agent(database, "ocf:quorate:mysql") || !database->promotable ||
-	    placement_instance_count(&move->snapshot->state, database->id) < 2)
+	    serving_instance_count(&move->snapshot->state, database->id) < 2)
 		return 0;
 	XML_EACH(c, cib_section(cib, "constraints"), "rsc_colocation") {
 		const char *id = xml_get(c, "rsc"), *with = xml_get(c, "with-rsc");

@@ -43,7 +43,7 @@ void placement_release(struct placement *placement);
 const char *placement_node(const struct cluster_state *state, const char *primitive);
 
 /* Returns the number of nodes on which the primitive serves. */
-size_t placement_instance_count(const struct cluster_state *state, const char *primitive);
+size_t serving_instance_count(const struct cluster_state *state, const char *primitive);
 
 /* Returns whether the primitive serves on the node, with no operation in progress there. */
 bool is_serving_on(const struct cluster_state *state, const char *primitive, const char *node);
@@ -100,7 +100,7 @@ int move_predict_arrival(const struct move *move, const struct placement *now, c
 
 struct move_watch {
 	struct deadline next_simulation;
-	int failed_simulations; /* consecutive simulations that rejected the destination */
+	int simulated_rejections; /* consecutive simulations that rejected the destination */
 };
 
 #define MOVE_SIMULATION_INTERVAL_MS 3000

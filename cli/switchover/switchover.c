@@ -27,7 +27,7 @@
 
 #define SWITCHOVER_TIMEOUT_MS 300000
 #define SWITCHOVER_MAX_LAG_MS 10000
-#define SWITCHOVER_DURATION_MAX_MS 86400000
+#define DURATION_OPTION_MAX_MS 86400000
 
 enum switchover_result {
 	SWITCHOVER_REFUSED, /* nothing was changed */
@@ -40,23 +40,23 @@ enum switchover_result {
 struct switchover {
 	struct move move;
 	struct constraint constraint;
-	struct placement snapshot, prediction, last_poll; /* the snapshot precedes the move */
+	struct placement snapshot, prediction, last_placement; /* the snapshot precedes the move */
 	struct fault fault;
 	sigset_t interrupt_signals;
 	struct deadline deadline;
 	long long start_time_ms; /* clock_ms(CLOCK_MONOTONIC) */
 	long long duration_ms;	 /* milliseconds until the resource served on the destination */
 	enum switchover_result result;
-	json_t *report_lists; /* "skipped", "warnings", "plan" and "steps" of the report; NULL for text */
+	json_t *json_report; /* "skipped", "warnings", "plan" and "steps" of the report; NULL for text */
 };
 
 static void switchover_release(struct switchover *s)
 {
-	constraint_release(&s->constraint);
+	constraint_free(&s->constraint);
 	placement_release(&s->snapshot);
 	placement_release(&s->prediction);
-	placement_release(&s->last_poll);
-	json_release(&s->report_lists);
+	placement_release(&s->last_placement);
+	json_release(&s->json_report);
 }
 
 /* Adds the item to that list of the report, and releases it. Without --json, prints the text instead. */
@@ -66,8 +66,8 @@ static void report_add(const struct switchover *s, const char *list, json_t *ite
 {
 	va_list arguments;
 
-	if (s->report_lists) {
-		json_append(json_object_get(s->report_lists, list), item);
+	if (s->json_report) {
+		json_append(json_object_get(s->json_report, list), item);
 		return;
 	}
 	json_decref(item);
@@ -83,7 +83,7 @@ static void report_plan(struct switchover *s)
 	const struct move *move = &s->move;
 	const struct cluster_state *start = &move->snapshot->state;
 
-	if (!s->report_lists)
+	if (!s->json_report)
 		(void)printf("Switchover of %s from %s to %s:\n", move->resource, move->from,
 			     move->to);
 	for (size_t i = 0; i < start->resource_count; i++) {
@@ -92,7 +92,7 @@ static void report_plan(struct switchover *s)
 			   *to = placement_node(&s->prediction.state, id);
 		const char *action = start->resources[i].promotable ? "promote" : "move";
 
-		if (from && to && placement_instance_count(start, id) == 1 && strcmp(from, to) != 0)
+		if (from && to && serving_instance_count(start, id) == 1 && strcmp(from, to) != 0)
 			report_add(s, "plan",
 				   json_pack("{s:s, s:o, s:o, s:o}", "action", action, "resource",
 					     json_sanitized_string(id), "from",
@@ -154,7 +154,7 @@ static int poll_cluster(struct switchover *s, const char *timeout_reason)
 	const struct timespec pause = {.tv_nsec = PROGRESS_POLL_INTERVAL_MS * 1000000L};
 	const int number = sigtimedwait(&s->interrupt_signals, NULL, &pause);
 	AUTO_PLACEMENT struct placement now = PLACEMENT_INIT;
-	struct placement previous = s->last_poll;
+	struct placement previous = s->last_placement;
 	int r;
 
 	if (number > 0)
@@ -168,7 +168,7 @@ static int poll_cluster(struct switchover *s, const char *timeout_reason)
 	if (r)
 		return r;
 	report_role_changes(s, previous.state.root ? &previous : &s->snapshot, &now);
-	s->last_poll = now;
+	s->last_placement = now;
 	now = previous;
 	return 0;
 }
@@ -183,8 +183,8 @@ static int explain_failed_move(struct switchover *s)
 		const char *id = cib->resources[i].id;
 		/* A failed stop or demotion on the old node also blocks the move. */
 		const xmlNode *failure =
-			state_last_failure(&s->last_poll.state, id, move->to) ?:
-				state_last_failure(&s->last_poll.state, id, move->from);
+			state_last_failure(&s->last_placement.state, id, move->to) ?:
+				state_last_failure(&s->last_placement.state, id, move->from);
 
 		if (failure && move_includes(move, &cib->resources[i]))
 			buf_addf(&reason, " (%s on %s: %s)", xml_attr(failure, "op_key"),
@@ -202,11 +202,11 @@ static int await_arrival(struct switchover *s)
 
 	while (!r) {
 		r = poll_cluster(s, "the move is not complete");
-		if (r || move_has_arrived(&s->move, &s->last_poll.state)) {
+		if (r || move_has_arrived(&s->move, &s->last_placement.state)) {
 			s->duration_ms = clock_ms(CLOCK_MONOTONIC) - s->start_time_ms;
 			return r;
 		}
-		r = move_has_failed(&s->move, &s->last_poll, &watch, &s->fault);
+		r = move_has_failed(&s->move, &s->last_placement, &watch, &s->fault);
 	}
 	return r < 0 ? r : explain_failed_move(s);
 }
@@ -219,12 +219,13 @@ static int await_arrival(struct switchover *s)
 static int await_stable_placement(struct switchover *s)
 {
 	for (;;) {
-		const char *stopped = find_stopped_resource(&s->move, &s->last_poll.state);
+		const char *stopped = find_stopped_resource(&s->move, &s->last_placement.state);
 		AUTO_BUF struct buf timeout_reason = BUF_INIT;
 		int r = 0;
 
-		if (!stopped && move_has_arrived(&s->move, &s->last_poll.state))
-			r = move_predict_arrival(&s->move, &s->last_poll, CONSTRAINT_ID, &s->fault);
+		if (!stopped && move_has_arrived(&s->move, &s->last_placement.state))
+			r = move_predict_arrival(&s->move, &s->last_placement, CONSTRAINT_ID,
+						 &s->fault);
 		if (r)
 			return r < 0 ? r : 0;
 		if (stopped)
@@ -328,8 +329,8 @@ static int parse_duration_option(const struct command_line *line, const char *op
 {
 	const char *text = command_option_value(line, option);
 
-	if (text && (num_parse_duration(text, value) || *value < min ||
-		     *value > SWITCHOVER_DURATION_MAX_MS))
+	if (text &&
+	    (num_parse_duration(text, value) || *value < min || *value > DURATION_OPTION_MAX_MS))
 		return command_usage_error(
 			line,
 			"invalid value '%s' for --%s: use a duration such as 30s or 10min, up to 24h",
@@ -433,7 +434,7 @@ static json_t *report_json(const struct switchover *s, const char *error)
 		"from", json_sanitized_string(move->from), "to", json_sanitized_string(move->to),
 		"duration_ms", s->result == SWITCHOVER_MOVED ? json_integer(s->duration_ms) : NULL);
 
-	(void)json_object_update(report, s->report_lists);
+	(void)json_object_update(report, s->json_report);
 	return report;
 }
 
@@ -445,8 +446,8 @@ static int switchover_finish(const struct command_line *line, const struct switc
 	const char *to = move->to, *state = move->promotable ? "promoted" : "running";
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	if (s->report_lists)
-		json_print_and_free(report_json(s, error), JSON_INDENT(2), &text);
+	if (s->json_report)
+		json_dump_and_free(report_json(s, error), JSON_INDENT(2), &text);
 	else if (s->result == SWITCHOVER_UNCHANGED)
 		buf_addf(&text, "%s is already %s on %s.\n", move->resource, state, move->to);
 	else if (s->result == SWITCHOVER_DRY_RUN)
@@ -482,8 +483,8 @@ static int switchover_run(const struct command_line *line)
 	    parse_duration_option(line, "max-lag", 0, &s.move.max_lag_ms))
 		return OUTCOME_USAGE;
 	if (command_has_option(line, "json"))
-		s.report_lists = json_pack("{s:[], s:[], s:[], s:[]}", "skipped", "warnings",
-					   "plan", "steps");
+		s.json_report = json_pack("{s:[], s:[], s:[], s:[]}", "skipped", "warnings", "plan",
+					  "steps");
 	r = placement_read(&s.fault, &s.snapshot);
 	if (r) {
 		(void)command_fail(line, "cannot read the cluster state: %s",
@@ -497,7 +498,7 @@ static int switchover_run(const struct command_line *line)
 
 const struct command switchover_command = {
 	.name = "switchover",
-	.operands = "RESOURCE",
+	.operand_usage = "RESOURCE",
 	.min_operands = 1,
 	.max_operands = 1,
 	.summary = "move a resource, or its promoted role, to another node",

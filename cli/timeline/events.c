@@ -20,7 +20,8 @@
 #define TIMESTAMP_UNIX_DIGITS 10
 
 #define FENCE_OUTPUT_AGE_MAX_MS 60000
-#define AGENT_RESULT_PREFIX "the agent " /* precedes the result of an agent that printed no error */
+#define SILENT_AGENT_ERROR_PREFIX                                                                  \
+	"the agent " /* precedes the result of an agent that printed no error */
 
 /* Adds a fraction of a second of any length. Returns the text after it. */
 static const char *timestamp_parse_fraction(const char *text, struct timestamp *stamp)
@@ -29,7 +30,7 @@ static const char *timestamp_parse_fraction(const char *text, struct timestamp *
 		return text;
 	text++;
 	for (int unit = 100; isdigit((unsigned char)*text); text++, unit /= 10)
-		stamp->wall_clock_ms += (*text - '0') * unit;
+		stamp->local_time_ms += (*text - '0') * unit;
 	return text;
 }
 
@@ -73,7 +74,7 @@ static const char *timestamp_parse_unix(const char *line, struct timestamp *stam
 		return NULL;
 	stamp->has_zone = true;
 	stamp->utc_offset_s = (int)tm.tm_gmtoff;
-	stamp->wall_clock_ms = ((long long)seconds + stamp->utc_offset_s) * 1000;
+	stamp->local_time_ms = ((long long)seconds + stamp->utc_offset_s) * 1000;
 	return timestamp_parse_fraction(line + TIMESTAMP_UNIX_DIGITS, stamp);
 }
 
@@ -82,7 +83,7 @@ const char *timestamp_parse(const char *line, long long log_mtime, struct timest
 	struct tm tm = {.tm_year = 0};
 	const char *rest, *weekday = NULL;
 
-	*ret_stamp = (struct timestamp){.wall_clock_ms = 0};
+	*ret_stamp = (struct timestamp){.local_time_ms = 0};
 	if (strspn(line, "0123456789") == TIMESTAMP_UNIX_DIGITS)
 		return timestamp_parse_unix(line, ret_stamp);
 	rest = timestamp_parse_syslog(line, log_mtime, &tm);
@@ -94,7 +95,7 @@ const char *timestamp_parse(const char *line, long long log_mtime, struct timest
 		rest = weekday = strptime(line, "%a %Y-%m-%d %H:%M:%S", &tm);
 	if (!rest)
 		return NULL;
-	ret_stamp->wall_clock_ms = (long long)timegm(&tm) * 1000;
+	ret_stamp->local_time_ms = (long long)timegm(&tm) * 1000;
 	rest = timestamp_parse_zone(timestamp_parse_fraction(rest, ret_stamp), ret_stamp);
 	/* journalctl -o short-full abbreviates the zone. Abbreviations are ambiguous: assume the local one. */
 	if (weekday && !ret_stamp->has_zone && *rest == ' ')
@@ -104,18 +105,18 @@ const char *timestamp_parse(const char *line, long long log_mtime, struct timest
 
 long long timestamp_epoch_ms(const struct timestamp *stamp)
 {
-	const time_t seconds = (time_t)(stamp->wall_clock_ms / 1000);
+	const time_t seconds = (time_t)(stamp->local_time_ms / 1000);
 	struct tm tm;
 
 	if (stamp->has_zone || !gmtime_r(&seconds, &tm))
-		return stamp->wall_clock_ms - stamp->utc_offset_s * 1000LL;
+		return stamp->local_time_ms - stamp->utc_offset_s * 1000LL;
 	tm.tm_isdst = -1;
-	return (long long)mktime(&tm) * 1000 + stamp->wall_clock_ms % 1000;
+	return (long long)mktime(&tm) * 1000 + stamp->local_time_ms % 1000;
 }
 
 const char *timestamp_format(const struct timestamp *stamp, char text[TIMESTAMP_TEXT_MAX])
 {
-	const time_t seconds = (time_t)(stamp->wall_clock_ms / 1000);
+	const time_t seconds = (time_t)(stamp->local_time_ms / 1000);
 	struct tm tm;
 
 	if (!gmtime_r(&seconds, &tm) || !strftime(text, TIMESTAMP_TEXT_MAX, "%b %d %H:%M:%S", &tm))
@@ -135,8 +136,8 @@ static struct fence_output *fence_output_find(struct fence_outputs *outputs,
 					      const struct fence_error_source *source)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(outputs->items); i++)
-		if (!strcmp(outputs->items[i].error.source.pid, source->pid) &&
-		    !strcmp(outputs->items[i].error.source.node, source->node))
+		if (!strcmp(outputs->items[i].error.fence_source.pid, source->pid) &&
+		    !strcmp(outputs->items[i].error.fence_source.node, source->node))
 			return &outputs->items[i];
 	return NULL;
 }
@@ -145,7 +146,7 @@ static struct fence_output *fence_output_find(struct fence_outputs *outputs,
 static struct fence_output *fence_output_find_or_add(struct fence_outputs *outputs,
 						     const struct event *event)
 {
-	struct fence_output *output = fence_output_find(outputs, &event->source);
+	struct fence_output *output = fence_output_find(outputs, &event->fence_source);
 
 	if (!output) {
 		output = &outputs->items[outputs->next_slot++ % ARRAY_SIZE(outputs->items)];
@@ -170,7 +171,8 @@ static void copy_until_last(const char *text, const char *end, char to[EVENT_DET
  * "fence_ipmilan[7] stderr: [ TEXT ]". A stock agent states the cause in its first line that is marked
  * "ERROR:". Without such a mark, the last line counts.
  */
-static bool parse_agent_stderr(struct fence_outputs *outputs, const char *line, struct event *event)
+static bool parse_fence_agent_stderr(struct fence_outputs *outputs, const char *line,
+				     struct event *event)
 {
 	static const char marker[] = "] stderr: [ ";
 	const char *text = strstr(line, marker), *start = text, *error_marker;
@@ -178,8 +180,8 @@ static bool parse_agent_stderr(struct fence_outputs *outputs, const char *line, 
 
 	while (start && start > line && start[-1] != ' ' && start[-1] != '\t')
 		start--;
-	if (!start ||
-	    sscanf(start, "%63[^[][%11[0-9]]", event->source.agent, event->source.pid) != 2)
+	if (!start || sscanf(start, "%63[^[][%11[0-9]]", event->fence_source.agent,
+			     event->fence_source.pid) != 2)
 		return false;
 	text += strlen(marker);
 	error_marker = text_after(text, "ERROR: ");
@@ -195,12 +197,12 @@ static bool parse_agent_stderr(struct fence_outputs *outputs, const char *line, 
 }
 
 /* "Setting fencing-error[n1]: OLD -> v1 fence_hetzner[7] n3: TEXT | from n1 ..."; "*" is no target. */
-static bool parse_error_attribute(struct fence_outputs *outputs, const char *line,
-				  struct event *event)
+static bool parse_fence_error_attr(struct fence_outputs *outputs, const char *line,
+				   struct event *event)
 {
 	const char *name = strstr(line, "Setting fencing-error["),
 		   *value = name ? strstr(name, " -> v1 ") : NULL;
-	struct fence_error_source *source = &event->source;
+	struct fence_error_source *source = &event->fence_source;
 	int start = 0;
 
 	if (!value || sscanf(name, "Setting fencing-error[%127[^]]", source->node) != 1 ||
@@ -213,16 +215,17 @@ static bool parse_error_attribute(struct fence_outputs *outputs, const char *lin
 	if (strcmp(event->subject, "*") != 0)
 		event->kind = EVENT_FENCE_DEVICE_ERROR;
 	*fence_output_find_or_add(outputs, event) = (struct fence_output){
-		.error = *event, .is_in_events = event->kind == EVENT_FENCE_DEVICE_ERROR};
+		.error = *event, .event_emitted = event->kind == EVENT_FENCE_DEVICE_ERROR};
 	return true;
 }
 
 /* "Operation 'off' [7] targeting n3 using power returned 1", or "... could not be executed: REASON" */
-static bool parse_agent_result(struct fence_outputs *outputs, const char *line, struct event *event)
+static bool parse_fence_agent_result(struct fence_outputs *outputs, const char *line,
+				     struct event *event)
 {
 	static const char unfinished[] = "could not be executed: ";
 	const char *rest = strstr(line, "Operation '");
-	struct fence_error_source *source = &event->source;
+	struct fence_error_source *source = &event->fence_source;
 	struct fence_output *output;
 	char action[16], result[EVENT_DETAIL_MAX];
 	int start = 0;
@@ -237,8 +240,8 @@ static bool parse_agent_result(struct fence_outputs *outputs, const char *line, 
 	rest += start;
 	output = *source->pid ? fence_output_find(outputs, source) : NULL;
 	if (output) {
-		output->is_in_events = true;
-		memcpy(source->agent, output->error.source.agent, sizeof(source->agent));
+		output->event_emitted = true;
+		memcpy(source->agent, output->error.fence_source.agent, sizeof(source->agent));
 		memcpy(event->detail, output->error.detail, sizeof(event->detail));
 	}
 	if (starts_with(rest, unfinished)) {
@@ -249,7 +252,7 @@ static bool parse_agent_result(struct fence_outputs *outputs, const char *line, 
 		return true;
 	} else if (!output || !*event->detail) {
 		copy_until_last(rest, " | ", result);
-		(void)LINE_JOIN(event->detail, AGENT_RESULT_PREFIX, result);
+		(void)LINE_JOIN(event->detail, SILENT_AGENT_ERROR_PREFIX, result);
 	}
 	event->kind = EVENT_FENCE_DEVICE_ERROR;
 	return true;
@@ -265,9 +268,10 @@ static bool fill_fence_error_text(const char *line, struct event *error)
 	const char *text;
 
 	if (error->kind != EVENT_FENCE_DEVICE_ERROR ||
-	    !starts_with(error->detail, AGENT_RESULT_PREFIX))
+	    !starts_with(error->detail, SILENT_AGENT_ERROR_PREFIX))
 		return false;
-	(void)LINE_JOIN(prefix, " ", error->source.device, "[", error->source.pid, "] [ ");
+	(void)LINE_JOIN(prefix, " ", error->fence_source.device, "[", error->fence_source.pid,
+			"] [ ");
 	text = strstr(line, prefix);
 	if (!text)
 		return false;
@@ -280,15 +284,16 @@ static bool fill_fence_error_text(const char *line, struct event *error)
  * Reads a line from its host name on. Returns whether it concerns a fence agent. If it also completes an
  * error, the event's kind becomes EVENT_FENCE_DEVICE_ERROR.
  */
-static bool fence_output_read(struct fence_outputs *outputs, const char *line, struct event *event)
+static bool fence_output_parse_line(struct fence_outputs *outputs, const char *line,
+				    struct event *event)
 {
 	struct event found = *event;
 
 	if ((!strstr(line, "pacemaker-fenced") && !strstr(line, "fencing-error")) ||
-	    sscanf(line, "%127s", found.source.node) != 1 ||
-	    (!parse_error_attribute(outputs, line, &found) &&
-	     !parse_agent_stderr(outputs, line, &found) &&
-	     !parse_agent_result(outputs, line, &found)))
+	    sscanf(line, "%127s", found.fence_source.node) != 1 ||
+	    (!parse_fence_error_attr(outputs, line, &found) &&
+	     !parse_fence_agent_stderr(outputs, line, &found) &&
+	     !parse_fence_agent_result(outputs, line, &found)))
 		return false;
 	*event = found;
 	return true;
@@ -304,11 +309,11 @@ static bool pop_untargeted_fence_error(struct fence_outputs *outputs, const stru
 	for (size_t i = 0; i < ARRAY_SIZE(outputs->items); i++) {
 		struct fence_output *output = &outputs->items[i];
 
-		if (output->is_in_events || !*output->error.detail ||
-		    llabs(failure->timestamp.wall_clock_ms -
-			  output->error.timestamp.wall_clock_ms) > FENCE_OUTPUT_AGE_MAX_MS)
+		if (output->event_emitted || !*output->error.detail ||
+		    llabs(failure->timestamp.local_time_ms -
+			  output->error.timestamp.local_time_ms) > FENCE_OUTPUT_AGE_MAX_MS)
 			continue;
-		output->is_in_events = true;
+		output->event_emitted = true;
 		*ret_error = output->error;
 		ret_error->kind = EVENT_FENCE_DEVICE_ERROR;
 		ret_error->timestamp = failure->timestamp;
@@ -501,15 +506,15 @@ static void events_append(struct events *events, struct event *event)
 	event->time_ms = timestamp_epoch_ms(&event->timestamp);
 	line_sanitize(event->subject);
 	line_sanitize(event->detail);
-	line_sanitize(event->source.device);
-	line_sanitize(event->source.node);
-	line_sanitize(event->source.agent);
+	line_sanitize(event->fence_source.device);
+	line_sanitize(event->fence_source.node);
+	line_sanitize(event->fence_source.agent);
 	ARRAY_PUSH(events->items, events->count, *event);
 }
 
 const char *event_fence_device(const struct event *error)
 {
-	return *error->source.device ? error->source.device : error->source.agent;
+	return *error->fence_source.device ? error->fence_source.device : error->fence_source.agent;
 }
 
 bool event_lacks_fence_device(const struct event *event)
@@ -519,14 +524,14 @@ bool event_lacks_fence_device(const struct event *event)
 
 bool event_is_same_device(const struct event *one, const struct event *other)
 {
-	const struct fence_error_source *a = &one->source, *b = &other->source;
+	const struct fence_error_source *a = &one->fence_source, *b = &other->fence_source;
 
 	return !strcmp(a->node, b->node) &&
 	       (*a->device && *b->device ? !strcmp(a->device, b->device) :
 					   !strcmp(a->agent, b->agent));
 }
 
-void events_read(struct events *events, const char *line, long long log_mtime)
+void events_parse_line(struct events *events, const char *line, long long log_mtime)
 {
 	struct event event = {.kind = EVENT_CONTROLLER_IDLE}, error;
 
@@ -536,14 +541,14 @@ void events_read(struct events *events, const char *line, long long log_mtime)
 	if (!line)
 		return;
 	if (!events->message_count ||
-	    event.timestamp.wall_clock_ms < events->first_timestamp.wall_clock_ms)
+	    event.timestamp.local_time_ms < events->first_timestamp.local_time_ms)
 		events->first_timestamp = event.timestamp;
 	if (!events->message_count++ ||
-	    event.timestamp.wall_clock_ms > events->last_timestamp.wall_clock_ms)
+	    event.timestamp.local_time_ms > events->last_timestamp.local_time_ms)
 		events->last_timestamp = event.timestamp;
 	if (events->count && fill_fence_error_text(line, &events->items[events->count - 1]))
 		return;
-	if (fence_output_read(&events->fence_outputs, line, &event)) {
+	if (fence_output_parse_line(&events->fence_outputs, line, &event)) {
 		if (event.kind == EVENT_FENCE_DEVICE_ERROR)
 			events_append(events, &event);
 		return;

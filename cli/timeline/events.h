@@ -13,7 +13,7 @@
 
 /* The start of a log line, in the formats of pacemaker.log, syslog and journalctl. */
 struct timestamp {
-	long long wall_clock_ms; /* the date and time as written, since 1970-01-01 00:00 */
+	long long local_time_ms; /* the date and time as written, since 1970-01-01 00:00 */
 	int utc_offset_s;	 /* seconds east of UTC, if has_zone */
 	bool has_zone;
 };
@@ -68,14 +68,14 @@ struct event {
 	struct timestamp timestamp;
 	enum event_kind kind;
 	char subject[EVENT_NAME_MAX], detail[EVENT_DETAIL_MAX];
-	struct fence_error_source source; /* only for EVENT_FENCE_DEVICE_ERROR */
+	struct fence_error_source fence_source; /* only for EVENT_FENCE_DEVICE_ERROR */
 };
 
 /* The errors of the latest fence agents, until their results are logged. */
 struct fence_outputs {
 	struct fence_output {
 		struct event error;
-		bool has_error_marker, is_in_events;
+		bool has_error_marker, event_emitted;
 	} items[8];
 	size_t next_slot;
 };
@@ -101,7 +101,7 @@ struct events {
 #define EVENTS_INIT ((struct events){.items = NULL})
 
 /* Counts a Pacemaker message and appends its event, if any. For `log_mtime`, see timestamp_parse(). */
-void events_read(struct events *events, const char *line, long long log_mtime);
+void events_parse_line(struct events *events, const char *line, long long log_mtime);
 
 /* Sorts the events by time, which merges the logs of several nodes. */
 void events_sort(struct events *events);

@@ -13,13 +13,13 @@
  */
 #define FAILOVER_EVENT_GAP_MAX_MS 600000
 /* How long after the end of a transition a promotion still counts: agents may hold an election first. */
-#define ELECTION_WINDOW_MS 60000
+#define LATE_EVENT_WINDOW_MS 60000
 /* Without the DC's log, recovery has ended if no operation begins for this long after a step. */
 #define RECOVERY_IDLE_TIMEOUT_MS 30000
 /* A resource failure this soon after the loss or the fencing precedes the recovery instead of ending it. */
 #define RELATED_FAILURE_WINDOW_MS 5000
 /* Retries with ever new messages may add this many steps, which leaves room for the recovery. */
-#define FAILOVER_RETRIES_MAX 16
+#define FENCING_RETRY_STEPS_MAX 16
 #define ERROR_TEXT_COMPARE_LENGTH 60 /* characters; later ones often contain an ID of the request */
 
 enum membership {
@@ -92,13 +92,14 @@ static bool failover_merge_step(struct failover *failover, const struct event *e
 		    (error && !event_is_same_device(step, event)))
 			continue;
 		if ((!error && event->kind != EVENT_FENCE_FAILED) ||
-		    failover->step_count >= FAILOVER_RETRIES_MAX)
+		    failover->step_count >= FENCING_RETRY_STEPS_MAX)
 			return true;
 		if (!is_same_error_text(step->detail, event->detail) &&
-		    (!*event->source.pid || strcmp(step->source.pid, event->source.pid) != 0))
+		    (!*event->fence_source.pid ||
+		     strcmp(step->fence_source.pid, event->fence_source.pid) != 0))
 			continue;
-		if (error && !*step->source.device) {
-			step->source = event->source;
+		if (error && !*step->fence_source.device) {
+			step->fence_source = event->fence_source;
 			memcpy(step->detail, event->detail, sizeof(step->detail));
 		}
 		return true;
@@ -133,8 +134,8 @@ static void failover_track_recovery(struct failover *failover, const struct even
 }
 
 /* Returns when an operation began, or the time of its result if that is not logged since the failure. */
-static long long failover_operation_start(const struct failover *failover,
-					  const struct events *events, const struct event *result)
+static long long operation_start_time(const struct failover *failover, const struct events *events,
+				      const struct event *result)
 {
 	for (size_t i = (size_t)(result - events->items);
 	     i-- && events->items[i].time_ms >= failover->first_event.time_ms;) {
@@ -155,7 +156,7 @@ static bool failover_has_ended(const struct failover *failover, const struct eve
 
 	if (failover->controller_idle || failover->has_dc_log)
 		return failover->controller_idle;
-	began = failover_operation_start(failover, events, result);
+	began = operation_start_time(failover, events, result);
 	return (failover->unrelated_failure_ms && began >= failover->unrelated_failure_ms) ||
 	       (failover->step_count && began - failover->last_step_ms >= RECOVERY_IDLE_TIMEOUT_MS);
 }
@@ -167,7 +168,7 @@ static bool failover_includes_event(const struct failover *failover, const struc
 	const long long pause = event->time_ms - failover->last_step_ms;
 
 	if (event->kind == EVENT_NO_QUORUM)
-		return !failover->node_rejoined && pause < ELECTION_WINDOW_MS;
+		return !failover->node_rejoined && pause < LATE_EVENT_WINDOW_MS;
 	if (failover->awaits_fencing || pause >= FAILOVER_EVENT_GAP_MAX_MS ||
 	    !strcmp(event->detail, failover->first_event.subject))
 		return false;
@@ -175,7 +176,7 @@ static bool failover_includes_event(const struct failover *failover, const struc
 		return failover_has_recovered(failover, event->subject);
 	if (!failover_has_ended(failover, events, event))
 		return true;
-	return !failover->node_rejoined && pause < ELECTION_WINDOW_MS &&
+	return !failover->node_rejoined && pause < LATE_EVENT_WINDOW_MS &&
 	       (!failover->step_count || event->kind == EVENT_PROMOTED ||
 		event->kind == EVENT_PROMOTE_FAILED);
 }
@@ -214,7 +215,7 @@ static bool failover_continues(const struct failover *failover, const struct eve
 		return true;
 	if (failover->awaits_fencing)
 		return pause < FAILOVER_EVENT_GAP_MAX_MS;
-	return event->kind == EVENT_FENCED && pause < ELECTION_WINDOW_MS;
+	return event->kind == EVENT_FENCED && pause < LATE_EVENT_WINDOW_MS;
 }
 
 /* Handles a loss or a fencing event. Several daemons on several nodes log each one. */

@@ -26,7 +26,7 @@
 #define JOURNAL_TAIL_TIMEOUT_MS 5000
 
 static const struct unsupported_format {
-	const char *magic, *format, *converter;
+	const char *magic, *description, *converter;
 } unsupported_formats[] = {
 	{"\3757zXZ", "compressed with xz", "xzcat"},
 	{"\x28\xb5\x2f\xfd", "compressed with zstd", "zstdcat"},
@@ -43,7 +43,7 @@ static int logs_check_format(const char *name, const char *start, struct fault *
 			return fault_set(
 				fault, FAULT_ARGS, -EILSEQ,
 				"cannot read %s: it is %s; use `%s FILE | quorate timeline -`",
-				name, unsupported_formats[i].format,
+				name, unsupported_formats[i].description,
 				unsupported_formats[i].converter);
 	return 0;
 }
@@ -58,7 +58,7 @@ static int logs_read_lines(gzFile file, const char *name, long long log_mtime,
 	for (bool first = true; gzgets(file, line, sizeof(line)); first = false) {
 		if (first && logs_check_format(name, line, fault))
 			return -EILSEQ;
-		events_read(events, skip_prefix(line, byte_order_mark) ?: line, log_mtime);
+		events_parse_line(events, skip_prefix(line, byte_order_mark) ?: line, log_mtime);
 	}
 	(void)gzerror(file, &code);
 	if (code != Z_OK)
@@ -116,7 +116,7 @@ static int logs_query_journal(const char *lines, const struct deadline *deadline
 	if (r)
 		return r;
 	for (char *rest = text.length ? text.data : NULL; rest;)
-		events_read(events, strsep(&rest, "\n"), now);
+		events_parse_line(events, strsep(&rest, "\n"), now);
 	return 0;
 }
 
@@ -129,7 +129,7 @@ int logs_read_journal(struct events *events, struct fault *fault)
 
 void logs_read_recent(const struct deadline *deadline, struct events *events)
 {
-	const struct deadline journal = deadline_within(deadline, JOURNAL_TAIL_TIMEOUT_MS);
+	const struct deadline journal = deadline_capped(deadline, JOURNAL_TAIL_TIMEOUT_MS);
 
 	(void)logs_read_tail(PACEMAKER_LOG_PATH, LOG_TAIL_BYTES, events, NULL);
 	for (size_t i = 0; i < events->count; i++)

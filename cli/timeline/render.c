@@ -36,13 +36,13 @@ static const struct step_format {
 	[EVENT_MONITOR_OK] = {"answered", "resource", "node", " answered", "#27ae60"},
 };
 
-void failover_describe(const struct event *step, struct buf *text)
+void describe_failover_step(const struct event *step, struct buf *text)
 {
 	const bool detailed = step->kind != EVENT_NO_QUORUM && step->kind != EVENT_MONITOR_OK;
 
 	if (step->kind == EVENT_FENCE_DEVICE_ERROR)
 		buf_addf(text, "%s on %s failed to fence %s: %s", event_fence_device(step),
-			 step->source.node, step->subject, step->detail);
+			 step->fence_source.node, step->subject, step->detail);
 	else
 		buf_addf(text, "%s%s%s", step->subject, step_formats[step->kind].phrase,
 			 detailed ? step->detail : "");
@@ -60,7 +60,7 @@ static json_t *step_to_json(const struct event *step, long long start)
 		json_put(json, detail, json_sanitized_string(step->detail));
 	if (step->kind == EVENT_FENCE_DEVICE_ERROR) {
 		json_put(json, "device", json_sanitized_string(event_fence_device(step)));
-		json_put(json, "by", json_sanitized_string(step->source.node));
+		json_put(json, "by", json_sanitized_string(step->fence_source.node));
 	}
 	return json;
 }
@@ -125,7 +125,7 @@ static void chart_draw_step(const struct chart *chart, const struct event *step,
 	xmlNode *bar = xmlNewChild(chart->svg_root, NULL, BAD_CAST "rect", NULL);
 	char time[32];
 
-	failover_describe(step, &label);
+	describe_failover_step(step, &label);
 	chart_draw_text(chart, CHART_LABEL_X, label.data);
 	chart_set_attribute(bar, "x", CHART_BARS_X + left);
 	chart_set_attribute(bar, "y", chart->current_row * CHART_ROW_HEIGHT + 4);

@@ -11,7 +11,7 @@
 #include "cli/timeline/failovers.h"
 
 /* Appends a description such as "web-ip started on n2". */
-void failover_describe(const struct event *step, struct buf *text);
+void describe_failover_step(const struct event *step, struct buf *text);
 
 /* Returns a new object with the failovers from index `first` on. */
 json_t *timeline_to_json(const struct events *events, const struct failovers *failovers,

@@ -58,7 +58,7 @@ static void timeline_print_failover(const struct failover *failover, struct buf 
 		const long long after = failover->steps[i].time_ms - failover->first_event.time_ms;
 
 		buf_addf(text, "%8lld.%03lld s  ", after / 1000, after % 1000);
-		failover_describe(&failover->steps[i], text);
+		describe_failover_step(&failover->steps[i], text);
 		buf_adds(text, "\n");
 	}
 	if (remark)
@@ -75,8 +75,8 @@ static void timeline_print(const struct events *events, const struct failovers *
 	char from[TIMESTAMP_TEXT_MAX], to[TIMESTAMP_TEXT_MAX];
 
 	if (json) {
-		json_print_and_free(timeline_to_json(events, failovers, first), JSON_INDENT(2),
-				    text);
+		json_dump_and_free(timeline_to_json(events, failovers, first), JSON_INDENT(2),
+				   text);
 		return;
 	}
 	for (size_t i = first; i < failovers->count; i++)
@@ -126,7 +126,7 @@ static int timeline_run(const struct command_line *line)
 
 const struct command timeline_command = {
 	.name = "timeline",
-	.operands = "[LOG]...",
+	.operand_usage = "[LOG]...",
 	.max_operands = OPERANDS_UNLIMITED,
 	.summary = "show recent failovers and the duration of each step",
 	.details =

@@ -20,7 +20,7 @@
 #define FIX_SIMULATIONS_MAX 8
 
 /* Reports the devices whose own operations have failed. */
-static void append_failed_devices(const struct evidence *evidence, struct findings *findings)
+static void append_failed_fence_devices(const struct evidence *evidence, struct findings *findings)
 {
 	CIB_EACH_PRIMITIVE(primitive, evidence->cib) {
 		const char *id = primitive->id;
@@ -30,9 +30,9 @@ static void append_failed_devices(const struct evidence *evidence, struct findin
 
 		if (!failure)
 			continue;
-		findings_append(findings, "; fence device %s failed on %s (%s: %s)", id,
-				xml_attr(failure, "node"), xml_attr(failure, "task"),
-				state_failure_reason(failure));
+		findings_add_text(findings, "; fence device %s failed on %s (%s: %s)", id,
+				  xml_attr(failure, "node"), xml_attr(failure, "task"),
+				  state_failure_reason(failure));
 		findings_add_fix(
 			findings,
 			"crm_resource --cleanup --resource %s   # after repairing the device", id);
@@ -44,9 +44,10 @@ static void suggest_manual_confirmation(const struct evidence *evidence, const c
 					struct findings *findings)
 {
 	if (xml_is_true(state_node(&evidence->state, node), "online")) {
-		findings_append(findings, "; %s is still running as a member of the cluster", node);
+		findings_add_text(findings, "; %s is still running as a member of the cluster",
+				  node);
 	} else if (evidence_lacks_quorum(evidence)) {
-		findings_append(
+		findings_add_text(
 			findings,
 			"; this partition does not have quorum, so it cannot fence, and %s may be running resources in another one",
 			node);
@@ -69,16 +70,16 @@ void append_fencing_advice(const struct evidence *evidence, const char *node,
 
 	findings_add_fix(findings, "stonith_admin --history %s --verbose", node);
 	if (failure) {
-		findings_append(findings, "; %s", fencing_describe(failure, &text));
+		findings_add_text(findings, "; %s", fencing_describe(failure, &text));
 		findings_add_fix(
 			findings,
 			"stonith_admin --list %s   # the devices that can fence it; repair or add one first",
 			node);
 	}
-	append_failed_devices(evidence, findings);
+	append_failed_fence_devices(evidence, findings);
 	if (!cib_any_fence_device(evidence->cib) &&
 	    !cib_parse_bool(cib_option(evidence->cib, "have-watchdog"), false)) {
-		findings_append(findings, "; no fence device is configured");
+		findings_add_text(findings, "; no fence device is configured");
 		findings_add_fix(findings, "quorate check");
 	}
 	/* Pacemaker gives up after stonith-max-attempts. stonith_admin would fence even without quorum. */
@@ -100,7 +101,7 @@ static bool diagnose_on_unclean_node(const struct diagnosis *diagnosis)
 		findings_add(
 			diagnosis->findings,
 			"%s was active on %s, which is unclean: it cannot be recovered until %s is fenced",
-			diagnosis->id, instance->node, instance->node);
+			diagnosis->rsc_id, instance->node, instance->node);
 		append_fencing_advice(diagnosis->evidence, instance->node, diagnosis->findings);
 		return true;
 	}
@@ -119,7 +120,7 @@ static bool diagnose_unclean_node(const struct diagnosis *diagnosis)
 		findings_add(
 			diagnosis->findings,
 			"%s cannot %s until %s is fenced: that node is unclean and may still be running it",
-			diagnosis->id, diagnosis->goal_verb, name);
+			diagnosis->rsc_id, diagnosis->goal_verb, name);
 		append_fencing_advice(diagnosis->evidence, name, diagnosis->findings);
 		return true;
 	}
@@ -128,7 +129,7 @@ static bool diagnose_unclean_node(const struct diagnosis *diagnosis)
 
 static const xmlNode *scheduled_activation(const struct diagnosis *diagnosis)
 {
-	return schedule_find_activation(diagnosis->schedule, diagnosis->id,
+	return schedule_find_activation(diagnosis->schedule, diagnosis->rsc_id,
 					diagnosis->about_promotion);
 }
 
@@ -141,12 +142,12 @@ static bool diagnose_pending_fencing(const struct diagnosis *diagnosis)
 
 static bool diagnose_ordering_loop(const struct diagnosis *diagnosis)
 {
-	if (!schedule_is_deadlocked(diagnosis->schedule, diagnosis->id))
+	if (!schedule_is_deadlocked(diagnosis->schedule, diagnosis->rsc_id))
 		return false;
 	if (diagnose_by_simulation(diagnosis))
 		return true;
 	findings_add(diagnosis->findings, "%s cannot %s: it is waiting for an ordering loop",
-		     diagnosis->id, diagnosis->goal_verb);
+		     diagnosis->rsc_id, diagnosis->goal_verb);
 	findings_add_fix(diagnosis->findings, "cibadmin --query --xpath //rsc_order");
 	return true;
 }
@@ -162,21 +163,22 @@ static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 		if (!instance->failed || !instance->node ||
 		    (diagnosis->about_promotion && !role_is_promoted(instance->role)))
 			continue;
-		failure = state_last_failure(diagnosis->state, diagnosis->id, instance->node);
-		findings_add(diagnosis->findings, "%s failed on %s", diagnosis->id, instance->node);
+		failure = state_last_failure(diagnosis->state, diagnosis->rsc_id, instance->node);
+		findings_add(diagnosis->findings, "%s failed on %s", diagnosis->rsc_id,
+			     instance->node);
 		if (failure)
-			findings_append(diagnosis->findings, " (%s: %s)", xml_attr(failure, "task"),
-					state_failure_reason(failure));
+			findings_add_text(diagnosis->findings, " (%s: %s)",
+					  xml_attr(failure, "task"), state_failure_reason(failure));
 		if (xml_is_true(instance->element, "blocked") || !instance->managed)
-			findings_append(diagnosis->findings,
-					"; recovery is blocked until the failure is cleaned up");
+			findings_add_text(diagnosis->findings,
+					  "; recovery is blocked until the failure is cleaned up");
 		else if (action)
-			findings_append(diagnosis->findings, "; Pacemaker is recovering it on %s",
-					schedule_action_node(action));
+			findings_add_text(diagnosis->findings, "; Pacemaker is recovering it on %s",
+					  schedule_action_node(action));
 		findings_suggest_fix(
 			diagnosis->findings, FIX_CLEANUP,
 			"crm_resource --cleanup --resource %s   # after fixing the cause",
-			diagnosis->id);
+			diagnosis->rsc_id);
 		return true;
 	}
 	return false;
@@ -201,19 +203,20 @@ bool diagnose_multiply_active(const struct diagnosis *diagnosis)
 	if (!state_is_multiply_active(&evidence->state, evidence->cib, diagnosis->resource))
 		return false;
 	findings->current_rule = "multiple-active";
-	findings_add(findings, "%s is %s on", diagnosis->id, promotable ? "promoted" : "active");
+	findings_add(findings, "%s is %s on", diagnosis->rsc_id,
+		     promotable ? "promoted" : "active");
 	STATE_EACH_INSTANCE(instance, diagnosis->resource)
 		XML_EACH(node, !promotable || instance->promoted ? instance->element : NULL, "node")
-			findings_append(findings, "%s %s", count++ ? "," : "",
-					xml_attr(node, "name"));
-	findings_append(
+			findings_add_text(findings, "%s %s", count++ ? "," : "",
+					  xml_attr(node, "name"));
+	findings_add_text(
 		findings,
 		" at the same time, which its configuration does not allow; data may be corrupted");
 	/* A cleanup would change nothing while the instances run, and either may hold the newer data. */
 	findings_add_fix(
 		findings,
 		"crm_resource --locate --resource %s   # stop it on the wrong node, unless Pacemaker is doing so",
-		diagnosis->id);
+		diagnosis->rsc_id);
 	return true;
 }
 
@@ -230,16 +233,16 @@ static bool diagnose_starting(const struct diagnosis *diagnosis)
 			pending = instance;
 	if (pending)
 		findings_add(diagnosis->findings, "%s has an operation in progress on %s (%s)",
-			     diagnosis->id, pending->node, pending->role);
+			     diagnosis->rsc_id, pending->node, pending->role);
 	else if (action)
-		findings_add(diagnosis->findings, "%s is scheduled to %s on %s%s", diagnosis->id,
-			     diagnosis->goal_verb, schedule_action_node(action),
+		findings_add(diagnosis->findings, "%s is scheduled to %s on %s%s",
+			     diagnosis->rsc_id, diagnosis->goal_verb, schedule_action_node(action),
 			     diagnosis->state->dc ? "" : ", once the cluster has elected a DC");
 	else
 		return false;
 	if (!pending && unfencing) {
-		findings_append(diagnosis->findings, "; on that node, %s",
-				fencing_describe(unfencing, &text));
+		findings_add_text(diagnosis->findings, "; on that node, %s",
+				  fencing_describe(unfencing, &text));
 		findings_add_fix(diagnosis->findings, "stonith_admin --history %s --verbose",
 				 schedule_action_node(action));
 	}
@@ -256,8 +259,8 @@ static bool diagnose_cluster_option(const struct diagnosis *diagnosis)
 	if (!pair || !xml_is_true(diagnosis->state->options, option))
 		return false;
 	findings_add(diagnosis->findings, "%s cannot %s: the cluster option %s is true",
-		     diagnosis->id, diagnosis->goal_verb, option);
-	findings_suggest_update(diagnosis->findings, pair, "false");
+		     diagnosis->rsc_id, diagnosis->goal_verb, option);
+	findings_suggest_value(diagnosis->findings, pair, "false");
 	blocking_settings_add(diagnosis->blockers, pair);
 	return true;
 }
@@ -269,7 +272,7 @@ static bool diagnose_quorum(const struct diagnosis *diagnosis)
 	findings_add(
 		diagnosis->findings,
 		"%s cannot %s: this partition does not have quorum; start more nodes or restore the network between them",
-		diagnosis->id, diagnosis->goal_verb);
+		diagnosis->rsc_id, diagnosis->goal_verb);
 	findings_add_fix(diagnosis->findings, "corosync-quorumtool -s");
 	return true;
 }
@@ -278,12 +281,12 @@ static bool diagnose_no_fence_device(const struct diagnosis *diagnosis)
 {
 	const struct cib *cib = diagnosis->cib;
 
-	if (!state_has_fencing(diagnosis->state) ||
+	if (!state_fencing_enabled(diagnosis->state) ||
 	    cib_parse_bool(cib_option(cib, "have-watchdog"), false) || cib_any_fence_device(cib))
 		return false;
 	findings_add(diagnosis->findings,
 		     "%s cannot %s: fencing is enabled, but no fence device is configured",
-		     diagnosis->id, diagnosis->goal_verb);
+		     diagnosis->rsc_id, diagnosis->goal_verb);
 	findings_add_fix(diagnosis->findings, "quorate check");
 	return true;
 }
@@ -291,7 +294,7 @@ static bool diagnose_no_fence_device(const struct diagnosis *diagnosis)
 /* A node that no device can fence blocks the actions that depend on its fencing. */
 static bool diagnose_unfenceable_node(const struct diagnosis *diagnosis)
 {
-	return schedule_find_blocked_action(diagnosis->schedule, diagnosis->id) &&
+	return schedule_find_blocked_action(diagnosis->schedule, diagnosis->rsc_id) &&
 	       diagnose_unclean_node(diagnosis);
 }
 
@@ -299,7 +302,7 @@ static bool diagnose_unfenceable_node(const struct diagnosis *diagnosis)
 static bool report_blocking_option(const struct diagnosis *diagnosis, const char *effect,
 				   const xmlNode *pair)
 {
-	findings_add(diagnosis->findings, "%s %s: %s is %s in %s", diagnosis->id, effect,
+	findings_add(diagnosis->findings, "%s %s: %s is %s in %s", diagnosis->rsc_id, effect,
 		     xml_attr(pair, "name"), xml_attr(pair, "value"), cib_nvpair_owner(pair));
 	findings_suggest_deletion(diagnosis->findings, pair);
 	blocking_settings_add(diagnosis->blockers, pair);
@@ -328,7 +331,7 @@ static bool diagnose_unmanaged(const struct diagnosis *diagnosis)
 }
 
 static const struct direct_cause {
-	const char *rule;
+	const char *rule_name;
 	bool (*diagnose)(const struct diagnosis *diagnosis);
 } direct_causes[] = {
 	{"fencing-pending", diagnose_on_unclean_node},
@@ -343,7 +346,7 @@ static const struct direct_cause {
 	{"fencing-pending", diagnose_unfenceable_node},
 	{"disabled", diagnose_disabled},
 	{"unmanaged", diagnose_unmanaged},
-	{"failed", diagnose_not_configured},
+	{"failed", diagnose_ocf_err_configured},
 	{"no-node", diagnose_no_eligible_node},
 	{"no-promotion-score", diagnose_no_promotion_score},
 };
@@ -352,7 +355,7 @@ static const struct direct_cause {
 static bool diagnose_direct_cause(const struct diagnosis *diagnosis)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(direct_causes); i++) {
-		diagnosis->findings->current_rule = direct_causes[i].rule;
+		diagnosis->findings->current_rule = direct_causes[i].rule_name;
 		if (direct_causes[i].diagnose(diagnosis))
 			return true;
 	}
@@ -368,8 +371,9 @@ static bool diagnose_direct_cause(const struct diagnosis *diagnosis)
 /* An inactive resource that the search has reached. */
 struct dependency_step {
 	const struct state_resource *resource;
-	const struct state_resource *direct_dependency; /* the one that leads to it */
-	const struct resource_link *link; /* to that dependency; NULL within a bundle's replica */
+	const struct state_resource *first_hop; /* the one that leads to it */
+	const struct resource_link
+		*first_hop_link; /* to that dependency; NULL within a bundle's replica */
 };
 
 struct dependency_search {
@@ -414,8 +418,8 @@ static bool queue_dependency(struct dependency_search *search, const struct depe
 	    (link && link->primary_promoted && resource->promotable ? result->will_promote :
 								      result->will_run))
 		return false;
-	if (!from->direct_dependency)
-		step = (struct dependency_step){.direct_dependency = resource, .link = link};
+	if (!from->first_hop)
+		step = (struct dependency_step){.first_hop = resource, .first_hop_link = link};
 	step.resource = resource;
 	if (!search->is_queued[resource - search->evidence->state.resources])
 		search->steps[search->step_count++] = step;
@@ -451,7 +455,8 @@ static bool queue_dependencies(struct dependency_search *search, const struct de
 	for (const xmlNode *up = diagnosis.element; cib_is_resource(up); up = up->parent) {
 		const struct resource_link *link = NULL;
 
-		while ((link = links_next(&evidence->links, xml_attr(up, "id"), link))) {
+		while ((link = resource_links_next(&evidence->resource_links, xml_attr(up, "id"),
+						   link))) {
 			const xmlNode *primary = cib_element(evidence->cib, link->primary);
 
 			if (!link->mandatory ||
@@ -469,26 +474,27 @@ static bool queue_dependencies(struct dependency_search *search, const struct de
 
 static void report_dependency(const struct diagnosis *diagnosis, const struct dependency_step *root)
 {
-	const xmlNode *source = root->link ? root->link->constraint_or_group : NULL;
+	const xmlNode *source = root->first_hop_link ? root->first_hop_link->constraint_or_group :
+						       NULL;
 	const bool colocation = xml_is(source, "rsc_colocation");
 	struct findings *findings = diagnosis->findings;
 
 	findings->current_rule = colocation ? "colocation" : "order";
-	findings_add(findings, "%s cannot %s: ", diagnosis->id, diagnosis->goal_verb);
+	findings_add(findings, "%s cannot %s: ", diagnosis->rsc_id, diagnosis->goal_verb);
 	if (!source)
-		findings_append(findings, "its bundle requires");
+		findings_add_text(findings, "its bundle requires");
 	else if (xml_is(source, "group"))
-		findings_append(findings, "in group %s it follows", xml_attr(source, "id"));
+		findings_add_text(findings, "in group %s it follows", xml_attr(source, "id"));
 	else
-		findings_append(findings, "constraint %s %s", xml_attr(source, "id"),
-				colocation ? "colocates it with" : "orders it after");
-	findings_append(findings, " %s, which is not %s", root->direct_dependency->id,
-			root->direct_dependency->running ? "promoted" : "running");
-	if (root->resource != root->direct_dependency)
-		findings_append(findings, " because of %s", root->resource->id);
+		findings_add_text(findings, "constraint %s %s", xml_attr(source, "id"),
+				  colocation ? "colocates it with" : "orders it after");
+	findings_add_text(findings, " %s, which is not %s", root->first_hop->id,
+			  root->first_hop->running ? "promoted" : "running");
+	if (root->resource != root->first_hop)
+		findings_add_text(findings, " because of %s", root->resource->id);
 	if (!root->resource->running &&
 	    examine_dependency(diagnosis->evidence, root->resource)->will_run)
-		findings_append(findings, "; %s is scheduled to start", root->resource->id);
+		findings_add_text(findings, "; %s is scheduled to start", root->resource->id);
 	findings_add_fix(findings, "quorate why %s", root->resource->id);
 }
 
@@ -517,7 +523,8 @@ static bool diagnose_dependency(const struct diagnosis *diagnosis)
 
 void diagnosis_explain(const struct diagnosis *diagnosis)
 {
-	const xmlNode *blocked = schedule_find_blocked_action(diagnosis->schedule, diagnosis->id);
+	const xmlNode *blocked =
+		schedule_find_blocked_action(diagnosis->schedule, diagnosis->rsc_id);
 	struct findings *findings = diagnosis->findings;
 
 	if (diagnose_direct_cause(diagnosis) || diagnose_dependency(diagnosis) ||
@@ -526,11 +533,11 @@ void diagnosis_explain(const struct diagnosis *diagnosis)
 	if (xml_get(blocked, "reason")) {
 		findings->current_rule = "blocked";
 		findings_add(findings, "%s cannot %s: Pacemaker blocks its %s on %s (%s)",
-			     diagnosis->id, diagnosis->goal_verb, xml_attr(blocked, "action"),
+			     diagnosis->rsc_id, diagnosis->goal_verb, xml_attr(blocked, "action"),
 			     schedule_action_node(blocked), xml_get(blocked, "reason"));
 	} else {
 		findings->current_rule = "unexplained";
-		findings_add(findings, "%s is not %s; cannot determine why%s", diagnosis->id,
+		findings_add(findings, "%s is not %s; cannot determine why%s", diagnosis->rsc_id,
 			     diagnosis->about_promotion ? "promoted" : "running",
 			     diagnosis->cib->tool_support == CIB_NO_TOOLS ?
 				     " without Pacemaker's scheduler" :
@@ -563,23 +570,24 @@ static int append_remaining_causes(const struct diagnosis *diagnosis, int simula
 				 "too many separate causes keep the resource inactive");
 	print_cib_after_fix(diagnosis, &text);
 	r = schedule_run(&text, evidence.deadline, fault, &evidence.schedule);
-	if (r || (schedule_find_activation(&evidence.schedule, diagnosis->id,
+	if (r || (schedule_find_activation(&evidence.schedule, diagnosis->rsc_id,
 					   diagnosis->about_promotion) &&
-		  !schedule_is_deadlocked(&evidence.schedule, diagnosis->id)))
+		  !schedule_is_deadlocked(&evidence.schedule, diagnosis->rsc_id)))
 		return r;
 	r = cib_parse(text.data, text.length, fault, &cib);
 	if (!r)
 		r = evidence_read(&evidence, fault);
 	if (r)
 		return r;
-	if (!state_resource(&evidence.state, diagnosis->id))
+	if (!state_resource(&evidence.state, diagnosis->rsc_id))
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
 				 "Pacemaker would create no instance of it");
 
-	after_fix = diagnosis_of(&evidence, state_resource(&evidence.state, diagnosis->id), &next);
+	after_fix =
+		diagnosis_of(&evidence, state_resource(&evidence.state, diagnosis->rsc_id), &next);
 	after_fix.blockers = &blockers;
 	diagnosis_explain(&after_fix);
-	findings_append(diagnosis->findings, ". After that is fixed, %s", next.items->text.data);
+	findings_add_text(diagnosis->findings, ". After that is fixed, %s", next.items->text.data);
 	fixes_merge(last_finding_fixes(diagnosis->findings), &next.items->fixes);
 	after_fix.findings = diagnosis->findings;
 	return blockers.count ? append_remaining_causes(&after_fix, simulations_left - 1, fault) :
@@ -591,7 +599,7 @@ void verify_fix(const struct diagnosis *diagnosis)
 	struct fault fault = FAULT_INIT;
 
 	if (append_remaining_causes(diagnosis, FIX_SIMULATIONS_MAX, &fault))
-		findings_append(diagnosis->findings,
-				"; cannot determine whether this fix is sufficient: %s",
-				fault.reason);
+		findings_add_text(diagnosis->findings,
+				  "; cannot determine whether this fix is sufficient: %s",
+				  fault.reason);
 }

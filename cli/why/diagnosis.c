@@ -29,7 +29,7 @@ int evidence_read(struct evidence *evidence, struct fault *fault)
 		xcalloc(evidence->state.resource_count + 1, sizeof(*evidence->dependency_cache));
 	evidence->schedule_without_utilization =
 		xcalloc(1, sizeof(*evidence->schedule_without_utilization));
-	links_read(cib, &evidence->links);
+	resource_links_read(cib, &evidence->resource_links);
 	xml_index_build(state_section(&evidence->state, "bans"), "ban", "resource",
 			&evidence->bans);
 	xml_index_build(state_section(&evidence->state, "node_history"), "resource_history", "id",
@@ -50,7 +50,7 @@ void evidence_release(struct evidence *evidence)
 {
 	state_release(&evidence->state);
 	schedule_release(&evidence->schedule);
-	links_release(&evidence->links);
+	resource_links_release(&evidence->resource_links);
 	xml_index_release(&evidence->bans);
 	xml_index_release(&evidence->fail_counts);
 	xml_index_release(&evidence->op_histories);
@@ -89,7 +89,7 @@ struct diagnosis diagnosis_of(const struct evidence *evidence,
 		.state = &evidence->state,
 		.schedule = &evidence->schedule,
 		.resource = resource,
-		.id = resource->id,
+		.rsc_id = resource->id,
 		.element = primitive ? primitive->element :
 				       cib_element(evidence->cib, xml_get(bundle, "id")),
 		.about_promotion = resource->running,
@@ -106,14 +106,14 @@ void reason_release(struct inactive_reason *reason)
 
 void append_degraded_reasons(const struct diagnosis *diagnosis, struct buf *reasons)
 {
-	const size_t length = strlen(diagnosis->id);
+	const size_t length = strlen(diagnosis->rsc_id);
 
 	XML_EACH(node, state_section(diagnosis->state, "node_attributes"), "node") {
 		XML_EACH(attribute, node, "attribute") {
 			const char *name = xml_attr(attribute, "name");
 			const char *reason = xml_attr(attribute, "value");
 
-			if (!*reason || strncmp(name, diagnosis->id, length) != 0)
+			if (!*reason || strncmp(name, diagnosis->rsc_id, length) != 0)
 				continue;
 			name += length;
 			if (*name == ':') /* an instance of a globally unique clone */
@@ -135,6 +135,6 @@ bool suggest_status_command(const struct diagnosis *diagnosis)
 		findings_add_fix(diagnosis->findings,
 				 agent == DAEMON_IPVS ? "quorate-%s -r %s status" :
 							"quorate-%s status %s",
-				 daemon_agent_type(agent), diagnosis->id);
+				 daemon_agent_type(agent), diagnosis->rsc_id);
 	return agent != DAEMON_NONE;
 }

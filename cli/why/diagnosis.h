@@ -19,7 +19,7 @@ struct evidence {
 	const struct cib *cib;
 	struct cluster_state state;
 	struct schedule schedule;
-	struct resource_links links;
+	struct resource_links resource_links;
 	struct xml_index bans, fail_counts;	       /* crm_mon's <ban> and <resource_history> */
 	struct xml_index op_histories;		       /* the CIB's <lrm_resource> */
 	const struct deadline *deadline;	       /* for further simulations */
@@ -50,7 +50,7 @@ void blocking_settings_add(struct blocking_settings *settings, const xmlNode *el
 
 /* One reason why a resource is inactive, or why a node is excluded. */
 struct inactive_reason {
-	const char *rule; /* for a node: NULL, or a more specific rule than no-node */
+	const char *rule_name; /* for a node: NULL, or a more specific rule than no-node */
 	struct buf text;
 	struct fixes fixes;
 	const char *node;		 /* the excluded node */
@@ -75,7 +75,7 @@ struct diagnosis {
 	const struct schedule *schedule;
 
 	const struct state_resource *resource;
-	const char *id;
+	const char *rsc_id;
 	const xmlNode *element; /* its <primitive>, or the <bundle> that creates it */
 	bool about_promotion;  /* the resource is running; the question is why it is not promoted */
 	const char *goal_verb; /* "start" or "be promoted" */

@@ -49,7 +49,7 @@ static void exclusion_describe_ban(const struct diagnosis *diagnosis, const xmlN
 		if (*name == '#')
 			continue;
 		buf_addf(&exclusion->text, " (node attribute %s is %s)", name,
-			 state_attribute(diagnosis->state, exclusion->node, name) ?: "not set");
+			 state_node_attr(diagnosis->state, exclusion->node, name) ?: "not set");
 		fixes_add(&exclusion->fixes, FIX_OTHER, "attrd_updater --query --all --name %s",
 			  name);
 		return;
@@ -69,7 +69,7 @@ static bool excluded_by_resource_ban(const struct diagnosis *diagnosis, const ch
 			continue;
 		/* Other scores may outweigh a finite one. */
 		if (cib_parse_score(xml_get(ban, "weight")) > -CIB_INFINITY &&
-		    schedule_score(diagnosis->schedule, diagnosis->id, exclusion->node) >= 0)
+		    schedule_score(diagnosis->schedule, diagnosis->rsc_id, exclusion->node) >= 0)
 			continue;
 		exclusion_describe_ban(diagnosis, ban, exclusion);
 		return true;
@@ -84,7 +84,7 @@ static bool excluded_by_ban(const struct diagnosis *diagnosis, struct inactive_r
 			return true;
 	/* The resources that a bundle creates have no element of their own. */
 	return xml_is(diagnosis->element, "bundle") &&
-	       excluded_by_resource_ban(diagnosis, diagnosis->id, exclusion);
+	       excluded_by_resource_ban(diagnosis, diagnosis->rsc_id, exclusion);
 }
 
 static const xmlNode *find_fail_count(const struct diagnosis *diagnosis, const char *node)
@@ -92,7 +92,7 @@ static const xmlNode *find_fail_count(const struct diagnosis *diagnosis, const c
 	const xmlNode *history;
 
 	for (size_t at = 0;
-	     (history = xml_index_next(&diagnosis->evidence->fail_counts, diagnosis->id, &at));)
+	     (history = xml_index_next(&diagnosis->evidence->fail_counts, diagnosis->rsc_id, &at));)
 		if (xml_attr_equals(history->parent, "name", node))
 			break;
 	return history;
@@ -103,7 +103,7 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis,
 				struct inactive_reason *exclusion)
 {
 	const xmlNode *failure =
-		state_last_failure(diagnosis->state, diagnosis->id, exclusion->node);
+		state_last_failure(diagnosis->state, diagnosis->rsc_id, exclusion->node);
 	const xmlNode *history = find_fail_count(diagnosis, exclusion->node);
 	const long code = cib_parse_score(xml_get(failure, "exitcode"));
 	const long count = cib_parse_score(xml_get(history, "fail-count"));
@@ -112,7 +112,7 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis,
 
 	if (!hard && (threshold <= 0 || count < threshold))
 		return false;
-	exclusion->rule = hard || count == CIB_INFINITY ? "failed" : "migration-threshold";
+	exclusion->rule_name = hard || count == CIB_INFINITY ? "failed" : "migration-threshold";
 	if (!hard && count < CIB_INFINITY)
 		buf_addf(&exclusion->text, "fail count %ld reached migration-threshold %ld", count,
 			 threshold);
@@ -123,7 +123,8 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis,
 	if (failure)
 		buf_addf(&exclusion->text, " (%s)", state_failure_reason(failure));
 	fixes_add(&exclusion->fixes, FIX_CLEANUP,
-		  "crm_resource --cleanup --resource %s   # after fixing the cause", diagnosis->id);
+		  "crm_resource --cleanup --resource %s   # after fixing the cause",
+		  diagnosis->rsc_id);
 	return true;
 }
 
@@ -159,15 +160,16 @@ static bool excluded_by_probe(const struct diagnosis *diagnosis, struct inactive
 	AUTO_BUF struct buf reason = BUF_INIT;
 
 	for (size_t at = 0; !probe && (history = xml_index_next(&diagnosis->evidence->op_histories,
-								diagnosis->id, &at));)
+								diagnosis->rsc_id, &at));)
 		if (xml_attr_equals(xml_enclosing(history, "node_state"), "uname", exclusion->node))
 			probe = find_hard_probe_failure(history);
-	if (!probe || schedule_score(diagnosis->schedule, diagnosis->id, exclusion->node) >= 0)
+	if (!probe || schedule_score(diagnosis->schedule, diagnosis->rsc_id, exclusion->node) >= 0)
 		return false;
-	exclusion->rule = "failed";
+	exclusion->rule_name = "failed";
 	buf_addf(&exclusion->text, "probe failed (%s)", describe_probe_failure(probe, &reason));
 	fixes_add(&exclusion->fixes, FIX_CLEANUP,
-		  "crm_resource --refresh --resource %s   # after fixing the cause", diagnosis->id);
+		  "crm_resource --refresh --resource %s   # after fixing the cause",
+		  diagnosis->rsc_id);
 	return true;
 }
 
@@ -207,7 +209,7 @@ static bool collect_exclusions(const struct diagnosis *diagnosis, struct inactiv
 		    !excluded_by_failure(diagnosis, &reason) &&
 		    !excluded_by_probe(diagnosis, &reason))
 			continue;
-		all->rule = reason.rule ? reason.rule : all->rule;
+		all->rule_name = reason.rule_name ? reason.rule_name : all->rule_name;
 		buf_addf(&all->text, "%s %s: %s", excluded++ ? ";" : "", reason.node,
 			 reason.text.data);
 		blocking_settings_add(settings, reason.blocking_setting);
@@ -223,7 +225,7 @@ void append_excluded_nodes(const struct diagnosis *diagnosis)
 	(void)collect_exclusions(diagnosis, &all, NULL);
 	if (!all.text.length)
 		return;
-	findings_append(diagnosis->findings, ". Excluded nodes:%s", all.text.data);
+	findings_add_text(diagnosis->findings, ". Excluded nodes:%s", all.text.data);
 	fixes_merge(last_finding_fixes(diagnosis->findings), &all.fixes);
 }
 
@@ -237,14 +239,14 @@ static bool find_instance_exclusion(const struct diagnosis *diagnosis, const xml
 	STATE_EACH_INSTANCE(instance, diagnosis->resource)
 		if (instance->node && !strcmp(instance->node, exclusion->node))
 			return false;
-	for (size_t at = 0; (action = xml_index_next(&schedule->actions, diagnosis->id, &at));)
+	for (size_t at = 0; (action = xml_index_next(&schedule->actions, diagnosis->rsc_id, &at));)
 		if (!strcmp(schedule_action_node(action), exclusion->node) &&
 		    !xml_is_true(action, "blocked")) {
 			buf_adds(&exclusion->text, "it is scheduled to start");
 			return true;
 		}
 	if (xml_is_true(node, "standby_onfail"))
-		exclusion->rule = "failed";
+		exclusion->rule_name = "failed";
 	/* Failures come first: they persist when a standby or a ban ends. */
 	return excluded_by_failure(diagnosis, exclusion) ||
 	       excluded_by_probe(diagnosis, exclusion) ||
@@ -272,33 +274,35 @@ void diagnose_stopped_instances(const struct diagnosis *diagnosis, const char *r
 		buf_addf(&text, " %s: %s", reason.node, reason.text.data);
 		if (strstr(reported, text.data))
 			continue;
-		if (reason.rule) {
-			diagnosis->findings->current_rule = reason.rule;
-			findings_add(diagnosis->findings, "%s is stopped on%s", diagnosis->id,
+		if (reason.rule_name) {
+			diagnosis->findings->current_rule = reason.rule_name;
+			findings_add(diagnosis->findings, "%s is stopped on%s", diagnosis->rsc_id,
 				     text.data);
 			fixes_merge(last_finding_fixes(diagnosis->findings), &reason.fixes);
 		} else if (diagnosis->resource->running) {
-			buf_addf(notes, "%s is stopped on%s.\n", diagnosis->id, text.data);
+			buf_addf(notes, "%s is stopped on%s.\n", diagnosis->rsc_id, text.data);
 		}
 	}
 	if (stopped > explained && diagnosis->resource->running)
 		buf_addf(
 			notes,
 			"%s has %zu stopped instance%s that no node's state, ban or failure explains; check clone-max and the constraints with crm_simulate --live-check --show-scores.\n",
-			diagnosis->id, stopped - explained, stopped - explained == 1 ? "" : "s");
+			diagnosis->rsc_id, stopped - explained,
+			stopped - explained == 1 ? "" : "s");
 }
 
 bool diagnose_no_eligible_node(const struct diagnosis *diagnosis)
 {
-	CLEANUP(reason_release) struct inactive_reason all = {.rule = "no-node", .text = BUF_INIT};
+	CLEANUP(reason_release)
+	struct inactive_reason all = {.rule_name = "no-node", .text = BUF_INIT};
 	struct blocking_settings settings = {.count = 0};
 
 	if (!xml_first(state_section(diagnosis->state, "nodes"), "node"))
 		buf_adds(&all.text, " The cluster has no nodes");
 	else if (!collect_exclusions(diagnosis, &all, &settings))
 		return false;
-	diagnosis->findings->current_rule = all.rule;
-	findings_add(diagnosis->findings, "%s cannot %s on any node.%s", diagnosis->id,
+	diagnosis->findings->current_rule = all.rule_name;
+	findings_add(diagnosis->findings, "%s cannot %s on any node.%s", diagnosis->rsc_id,
 		     diagnosis->goal_verb, all.text.data);
 	fixes_merge(last_finding_fixes(diagnosis->findings), &all.fixes);
 	if (diagnosis->blockers)
@@ -306,22 +310,24 @@ bool diagnose_no_eligible_node(const struct diagnosis *diagnosis)
 	return true;
 }
 
-bool diagnose_not_configured(const struct diagnosis *diagnosis)
+bool diagnose_ocf_err_configured(const struct diagnosis *diagnosis)
 {
 	XML_EACH(node, state_section(diagnosis->state, "nodes"), "node") {
 		const char *name = xml_attr(node, "name");
-		const xmlNode *failure = state_last_failure(diagnosis->state, diagnosis->id, name);
+		const xmlNode *failure =
+			state_last_failure(diagnosis->state, diagnosis->rsc_id, name);
 
 		if (cib_parse_score(xml_get(failure, "exitcode")) != OCF_ERR_CONFIGURED)
 			continue;
 		findings_add(
 			diagnosis->findings,
 			"%s cannot %s on any node: its agent reported an invalid configuration on %s (%s)",
-			diagnosis->id, diagnosis->goal_verb, name, state_failure_reason(failure));
+			diagnosis->rsc_id, diagnosis->goal_verb, name,
+			state_failure_reason(failure));
 		findings_suggest_fix(
 			diagnosis->findings, FIX_CLEANUP,
 			"crm_resource --cleanup --resource %s   # after fixing the cause",
-			diagnosis->id);
+			diagnosis->rsc_id);
 		return true;
 	}
 	return false;
@@ -335,7 +341,7 @@ static bool is_promotion_score(const struct diagnosis *diagnosis, const xmlNode 
 	const struct state_resource *owner = id ? state_resource(diagnosis->state, id) : NULL;
 
 	return owner && !strcmp(cib_top_resource_id(cib, owner->id),
-				cib_top_resource_id(cib, diagnosis->id));
+				cib_top_resource_id(cib, diagnosis->rsc_id));
 }
 
 /* Appends each node's latest failure, which is often the reason for a withdrawn score. */
@@ -345,7 +351,7 @@ static void append_latest_failures(const struct diagnosis *diagnosis, struct buf
 
 	XML_EACH(node, state_section(state, "nodes"), "node") {
 		const char *name = xml_attr(node, "name");
-		const xmlNode *failure = state_last_failure(state, diagnosis->id, name);
+		const xmlNode *failure = state_last_failure(state, diagnosis->rsc_id, name);
 
 		if (failure)
 			buf_addf(reasons, "%s %s: %s failed (%s)", reasons->length ? ";" : "", name,
@@ -359,7 +365,7 @@ bool diagnose_no_promotion_score(const struct diagnosis *diagnosis)
 	AUTO_BUF struct buf reasons = BUF_INIT;
 
 	if (!diagnosis->about_promotion ||
-	    schedule_find_blocked_action(diagnosis->schedule, diagnosis->id))
+	    schedule_find_blocked_action(diagnosis->schedule, diagnosis->rsc_id))
 		return false;
 	XML_EACH(node, state_section(state, "node_attributes"), "node") {
 		/* A bundle's scores may be stored on the host instead of the bundle node. */
@@ -377,7 +383,7 @@ bool diagnose_no_promotion_score(const struct diagnosis *diagnosis)
 	findings_add(
 		diagnosis->findings,
 		"%s cannot be promoted: its agent has not given any running instance a promotion score%s%s",
-		diagnosis->id, reasons.length ? "." : "", reasons.data);
+		diagnosis->rsc_id, reasons.length ? "." : "", reasons.data);
 	if (!suggest_status_command(diagnosis))
 		findings_add_fix(diagnosis->findings, "crm_simulate --live-check --show-scores");
 	return true;

@@ -7,7 +7,7 @@
 #include "cli/why/diagnosis.h"
 
 /* These apply if the agent rejects the configuration, every node is excluded, or no node has a score. */
-bool diagnose_not_configured(const struct diagnosis *diagnosis);
+bool diagnose_ocf_err_configured(const struct diagnosis *diagnosis);
 bool diagnose_no_eligible_node(const struct diagnosis *diagnosis);
 bool diagnose_no_promotion_score(const struct diagnosis *diagnosis);
 

@@ -115,7 +115,7 @@ static bool scope_excludes(const struct simulation_scope *scope, const xmlNode *
 }
 
 /* A resource that needs capacity competes with all others, whether or not constraints connect them. */
-static bool scope_needs_capacity(const struct simulation_scope *scope)
+static bool scope_uses_utilization(const struct simulation_scope *scope)
 {
 	XML_EACH(resource, cib_section(scope->cib, "resources"), NULL)
 		XML_EACH_IN_TREE(element, scope_excludes(scope, resource) ? NULL : resource)
@@ -135,9 +135,9 @@ static bool scope_needs_capacity(const struct simulation_scope *scope)
  * Suspects of a lower rank are preferred as the explanation. Up to FIX_OTHER, the rank is the kind of
  * the fix. Among the protections that remain, the one nearest to the resource explains it best.
  */
-enum candidate_rank {
+enum suspect_rank {
 	RANK_OWN_CONSTRAINT = FIX_OTHER + 1,
-	RANK_LIMIT_OPTION,
+	RANK_INSTANCE_LIMIT,
 	RANK_OTHER_CONSTRAINT,
 	RANK_LOCATION,
 	RANK_NONE,
@@ -146,10 +146,10 @@ enum candidate_rank {
 struct simulation_trial {
 	const struct diagnosis *diagnosis;
 	struct simulation_scope scope;
-	const xmlNode **candidates; /* owned */
-	size_t candidate_count;
-	struct hash_index candidate_lookup; /* over the suspects */
-	size_t omitted_candidates; /* this many leading suspects are omitted, in addition to the obstacles */
+	const xmlNode **suspects; /* owned */
+	size_t suspect_count;
+	struct hash_index suspect_lookup; /* over the suspects */
+	size_t omitted_suspect_count; /* this many leading suspects are omitted, in addition to the obstacles */
 	/* constraints, <nvpair> elements, and <lrm_resource> elements that record a failure */
 	struct blocking_settings obstacles;
 	/* the resource waits for an ordering loop; success requires that no loop remains */
@@ -171,15 +171,15 @@ static bool constraint_names_resource(const struct simulation_trial *trial,
 static int rank_nvpair(const xmlNode *pair)
 {
 	const char *name = xml_attr(pair, "name");
-	const enum fix_kind kind = fix_kind_of(pair);
+	const enum fix_kind kind = fix_kind_of_deletion(pair);
 
 	if (starts_with(name, "fail-count-"))
 		return FIX_CLEANUP;
 	if (word_is_in(name, "placement-strategy symmetric-cluster node-health-strategy"))
 		return FIX_OTHER;
-	return kind == FIX_RETURN_TO_SERVICE ? FIX_RETURN_TO_SERVICE :
-	       kind == FIX_REMOVE_LIMIT	     ? RANK_LIMIT_OPTION :
-					       RANK_NONE;
+	return kind == FIX_RETURN_TO_SERVICE   ? FIX_RETURN_TO_SERVICE :
+	       kind == FIX_LIFT_INSTANCE_LIMIT ? RANK_INSTANCE_LIMIT :
+						 RANK_NONE;
 }
 
 /* Omitting a history imitates a cleanup, unless the resource has recovered and is running there. */
@@ -197,11 +197,12 @@ static bool history_records_failure(const struct simulation_trial *trial, const 
 	return true;
 }
 
-static int rank_candidate(const struct simulation_trial *trial, const xmlNode *element)
+static int rank_suspect(const struct simulation_trial *trial, const xmlNode *element)
 {
 	if (xml_is(element, "rsc_location"))
-		return fix_kind_of(element) <= FIX_OTHER ? (int)fix_kind_of(element) :
-							   RANK_LOCATION;
+		return fix_kind_of_deletion(element) <= FIX_OTHER ?
+			       (int)fix_kind_of_deletion(element) :
+			       RANK_LOCATION;
 	if (xml_is(element->parent, "constraints"))
 		return constraint_names_resource(trial, element) ? RANK_OWN_CONSTRAINT :
 								   RANK_OTHER_CONSTRAINT;
@@ -214,7 +215,7 @@ static uint64_t hash_element(const xmlNode *element)
 {
 	const uintptr_t address = (uintptr_t)element;
 
-	return hash_update(HASH_INIT, &address, sizeof(address));
+	return hash_update(HASH_SEED, &address, sizeof(address));
 }
 
 static bool trial_is_in_scope(const struct simulation_trial *trial, const xmlNode *element)
@@ -226,22 +227,21 @@ static bool trial_is_in_scope(const struct simulation_trial *trial, const xmlNod
 }
 
 /* Sorts the suspects by rank, and keeps the order of the document within a rank. */
-static void trial_collect_candidates(struct simulation_trial *trial)
+static void trial_collect_suspects(struct simulation_trial *trial)
 {
 	AUTO_FREE const xmlNode **unsorted = NULL;
 	size_t count = 0;
 
 	XML_EACH_IN_TREE(element, trial->diagnosis->cib->root)
-		if (rank_candidate(trial, element) != RANK_NONE &&
-		    trial_is_in_scope(trial, element))
+		if (rank_suspect(trial, element) != RANK_NONE && trial_is_in_scope(trial, element))
 			ARRAY_PUSH(unsorted, count, element);
 	for (int rank = 0; rank < RANK_NONE; rank++)
 		for (size_t i = 0; i < count; i++)
-			if (rank_candidate(trial, unsorted[i]) == rank)
-				ARRAY_PUSH(trial->candidates, trial->candidate_count, unsorted[i]);
-	hash_index_allocate(&trial->candidate_lookup, trial->candidate_count);
-	for (size_t i = 0; i < trial->candidate_count; i++)
-		hash_index_add(&trial->candidate_lookup, hash_element(trial->candidates[i]), i);
+			if (rank_suspect(trial, unsorted[i]) == rank)
+				ARRAY_PUSH(trial->suspects, trial->suspect_count, unsorted[i]);
+	hash_index_allocate(&trial->suspect_lookup, trial->suspect_count);
+	for (size_t i = 0; i < trial->suspect_count; i++)
+		hash_index_add(&trial->suspect_lookup, hash_element(trial->suspects[i]), i);
 }
 
 static bool trial_omits_element(const xmlNode *element, const void *context)
@@ -253,10 +253,10 @@ static bool trial_omits_element(const xmlNode *element, const void *context)
 	for (size_t i = 0; i < trial->obstacles.count; i++)
 		if (target == trial->obstacles.items[i])
 			return true;
-	for (size_t i = hash_index_first(&trial->candidate_lookup, hash_element(target));
-	     i < trial->candidate_count; i = hash_index_next(&trial->candidate_lookup, i))
-		if (target == trial->candidates[i])
-			return i < trial->omitted_candidates;
+	for (size_t i = hash_index_first(&trial->suspect_lookup, hash_element(target));
+	     i < trial->suspect_count; i = hash_index_next(&trial->suspect_lookup, i))
+		if (target == trial->suspects[i])
+			return i < trial->omitted_suspect_count;
 	return scope_excludes(&trial->scope, element);
 }
 
@@ -266,7 +266,7 @@ void print_cib_after_fix(const struct diagnosis *diagnosis, struct buf *text)
 
 	trial.scope = scope_of_resource(diagnosis->cib, diagnosis->element);
 	/* Without a scope, everything is printed. */
-	if (scope_needs_capacity(&trial.scope))
+	if (scope_uses_utilization(&trial.scope))
 		scope_release(&trial.scope);
 	xml_print(diagnosis->cib->root, trial_omits_element, &trial, text);
 	scope_release(&trial.scope);
@@ -276,9 +276,9 @@ static bool trial_succeeded(const struct simulation_trial *trial, const struct s
 {
 	const struct diagnosis *diagnosis = trial->diagnosis;
 
-	return schedule_find_activation(schedule, diagnosis->id, diagnosis->about_promotion) &&
+	return schedule_find_activation(schedule, diagnosis->rsc_id, diagnosis->about_promotion) &&
 	       !(trial->has_ordering_loop ? schedule->deadlocked_count :
-					    schedule_is_deadlocked(schedule, diagnosis->id));
+					    schedule_is_deadlocked(schedule, diagnosis->rsc_id));
 }
 
 static bool trial_simulate(struct simulation_trial *trial, size_t omitted,
@@ -289,7 +289,7 @@ static bool trial_simulate(struct simulation_trial *trial, size_t omitted,
 
 	if (deadline_passed(evidence->deadline))
 		return false;
-	trial->omitted_candidates = omitted;
+	trial->omitted_suspect_count = omitted;
 	xml_print(evidence->cib->root, trial_omits_element, trial, &text);
 	return !schedule_run(&text, evidence->deadline, NULL, schedule) &&
 	       trial_succeeded(trial, schedule);
@@ -324,7 +324,7 @@ static bool trial_lacks_capacity(struct simulation_trial *trial)
  * Returns the shortest prefix of the suspects, from 1 to limit, whose omission activates the resource,
  * or 0. Short prefixes are the likeliest, so the length doubles before it is bisected.
  */
-static size_t count_candidates_to_omit(struct simulation_trial *trial, size_t limit)
+static size_t count_suspects_to_omit(struct simulation_trial *trial, size_t limit)
 {
 	size_t failing = 0, working = 1;
 
@@ -348,8 +348,8 @@ static size_t count_candidates_to_omit(struct simulation_trial *trial, size_t li
 static void trial_release(struct simulation_trial *trial)
 {
 	scope_release(&trial->scope);
-	hash_index_release(&trial->candidate_lookup);
-	free(trial->candidates);
+	hash_index_release(&trial->suspect_lookup);
+	free(trial->suspects);
 }
 
 /*
@@ -363,7 +363,7 @@ static bool trial_find_obstacles(struct simulation_trial *trial)
 	if (diagnosis->cib->tool_support == CIB_NO_TOOLS ||
 	    deadline_passed(diagnosis->evidence->deadline))
 		return false;
-	trial->has_ordering_loop = schedule_is_deadlocked(diagnosis->schedule, diagnosis->id);
+	trial->has_ordering_loop = schedule_is_deadlocked(diagnosis->schedule, diagnosis->rsc_id);
 	trial->scope = scope_of_resource(diagnosis->cib, diagnosis->element);
 	if (trial_lacks_capacity(trial))
 		return true;
@@ -373,16 +373,16 @@ static bool trial_find_obstacles(struct simulation_trial *trial)
 	 */
 	if (trial_activates_resource(trial, 0))
 		scope_release(&trial->scope);
-	trial_collect_candidates(trial);
+	trial_collect_suspects(trial);
 	/*
 	 * The last suspect of the shortest sufficient prefix is an obstacle. Any further
 	 * obstacles are among the suspects before it.
 	 */
-	for (size_t limit = trial->candidate_count; trial->obstacles.count < OBSTACLES_MAX;) {
-		limit = count_candidates_to_omit(trial, limit);
+	for (size_t limit = trial->suspect_count; trial->obstacles.count < OBSTACLES_MAX;) {
+		limit = count_suspects_to_omit(trial, limit);
 		if (!limit)
 			return false;
-		blocking_settings_add(&trial->obstacles, trial->candidates[--limit]);
+		blocking_settings_add(&trial->obstacles, trial->suspects[--limit]);
 		if (trial_activates_resource(trial, 0))
 			return !deadline_passed(diagnosis->evidence->deadline);
 	}
@@ -392,7 +392,7 @@ static bool trial_find_obstacles(struct simulation_trial *trial)
 static void describe_constraint(const struct diagnosis *diagnosis, const xmlNode *constraint,
 				struct inactive_reason *to)
 {
-	const struct resource_links *links = &diagnosis->evidence->links;
+	const struct resource_links *links = &diagnosis->evidence->resource_links;
 	const bool order = xml_is(constraint, "rsc_order");
 	const struct resource_link *best = NULL;
 
@@ -400,7 +400,7 @@ static void describe_constraint(const struct diagnosis *diagnosis, const xmlNode
 		if (links->items[i].constraint_or_group == constraint &&
 		    (!best || cib_is_in_resource(diagnosis->element, links->items[i].dependent)))
 			best = &links->items[i];
-	to->rule = order ? "order" : "colocation";
+	to->rule_name = order ? "order" : "colocation";
 	buf_addf(&to->text, "%s constraint %s", order ? "ordering" : "colocation",
 		 xml_attr(constraint, "id"));
 	if (best)
@@ -409,8 +409,8 @@ static void describe_constraint(const struct diagnosis *diagnosis, const xmlNode
 			 best->score < 0 ? "apart from" :
 					   "with",
 			 best->primary);
-	if (order && schedule_is_deadlocked(diagnosis->schedule, diagnosis->id)) {
-		to->rule = "ordering-loop";
+	if (order && schedule_is_deadlocked(diagnosis->schedule, diagnosis->rsc_id)) {
+		to->rule_name = "ordering-loop";
 		buf_adds(&to->text, " is part of an ordering loop");
 	} else {
 		buf_adds(&to->text, " cannot be satisfied");
@@ -431,7 +431,7 @@ static void describe_failure(const struct diagnosis *diagnosis, const xmlNode *e
 
 	buf_add(&id, name, strcspn(name, ":#"));
 	failure = state_last_failure(diagnosis->state, id.data, node);
-	to->rule = "failed";
+	to->rule_name = "failed";
 	buf_addf(&to->text, "%s failed on %s", id.data, node);
 	if (failure)
 		buf_addf(&to->text, " (%s: %s)", xml_get_or(failure, "task", "operation"),
@@ -450,12 +450,12 @@ static void describe_option(const struct diagnosis *diagnosis, const xmlNode *pa
 	const char *node = xml_get_or(xml_enclosing(pair, "node"), "uname",
 				      xml_get(xml_enclosing(pair, "node_state"), "uname"));
 
-	to->rule = "no-node";
+	to->rule_name = "no-node";
 	if (node) {
 		buf_addf(&to->text, "%s is in %s", node, name);
 		fixes_add_deletion(&to->fixes, pair);
 	} else if (!strcmp(name, "placement-strategy")) {
-		to->rule = "utilization";
+		to->rule_name = "utilization";
 		buf_addf(&to->text,
 			 "no eligible node has enough free capacity (placement-strategy is %s)",
 			 value);
@@ -476,7 +476,7 @@ static void describe_option(const struct diagnosis *diagnosis, const xmlNode *pa
 		fixes_add(&to->fixes, FIX_OTHER,
 			  "cibadmin --query --xpath '//nvpair[starts-with(@name, \"#health\")]'");
 	} else {
-		to->rule = "option";
+		to->rule_name = "option";
 		buf_addf(&to->text, "%s is %s in %s", name, value, cib_nvpair_owner(pair));
 		fixes_add_deletion(&to->fixes, pair);
 	}
@@ -488,13 +488,13 @@ static void describe_obstacle(const struct diagnosis *diagnosis, const xmlNode *
 	if (xml_is(element, "rsc_ticket")) {
 		const char *ticket = xml_attr(element, "ticket");
 
-		to->rule = "ticket";
+		to->rule_name = "ticket";
 		buf_addf(&to->text,
 			 "constraint %s requires ticket %s, which is not granted or is in standby",
 			 xml_attr(element, "id"), ticket);
 		fixes_add(&to->fixes, FIX_OTHER, "crm_ticket --info --ticket %s", ticket);
 	} else if (xml_is(element, "rsc_location")) {
-		to->rule = "no-node";
+		to->rule_name = "no-node";
 		buf_addf(
 			&to->text,
 			cib_parse_score(xml_get(element, "score")) > 0 ?
@@ -520,15 +520,16 @@ static void describe_colocations(const struct diagnosis *diagnosis)
 	for (const xmlNode *up = diagnosis->element; cib_is_resource(up); up = up->parent) {
 		const struct resource_link *link = NULL;
 
-		while ((link = links_next(&diagnosis->evidence->links, xml_attr(up, "id"), link)))
+		while ((link = resource_links_next(&diagnosis->evidence->resource_links,
+						   xml_attr(up, "id"), link)))
 			if (xml_is(link->constraint_or_group, "rsc_colocation") &&
 			    labs(link->score) == CIB_INFINITY && count++ < OBSTACLES_MAX)
-				findings_append(diagnosis->findings, "%s constraint %s %s %s",
-						count > 1 ? "," : ", and",
-						xml_attr(link->constraint_or_group, "id"),
-						link->score < 0 ? "keeps it apart from" :
-								  "colocates it with",
-						link->primary);
+				findings_add_text(diagnosis->findings, "%s constraint %s %s %s",
+						  count > 1 ? "," : ", and",
+						  xml_attr(link->constraint_or_group, "id"),
+						  link->score < 0 ? "keeps it apart from" :
+								    "colocates it with",
+						  link->primary);
 	}
 }
 
@@ -546,12 +547,12 @@ bool diagnose_by_simulation(const struct diagnosis *diagnosis)
 		if (strstr(described.data, reason.text.data))
 			continue;
 		if (!described.length) {
-			diagnosis->findings->current_rule = reason.rule;
-			findings_add(diagnosis->findings, "%s cannot %s", diagnosis->id,
+			diagnosis->findings->current_rule = reason.rule_name;
+			findings_add(diagnosis->findings, "%s cannot %s", diagnosis->rsc_id,
 				     diagnosis->goal_verb);
 		}
-		findings_append(diagnosis->findings, "%s %s", described.length ? ";" : ":",
-				reason.text.data);
+		findings_add_text(diagnosis->findings, "%s %s", described.length ? ";" : ":",
+				  reason.text.data);
 		fixes_merge(last_finding_fixes(diagnosis->findings), &reason.fixes);
 		buf_adds(&described, reason.text.data);
 	}

@@ -28,7 +28,7 @@ static const xmlNode *find_stop_of_last_instance(const struct diagnosis *diagnos
 	const bool promotable = diagnosis->resource->promotable;
 	const xmlNode *stop = NULL;
 
-	if (schedule_find_activation(schedule, diagnosis->id, promotable))
+	if (schedule_find_activation(schedule, diagnosis->rsc_id, promotable))
 		return NULL;
 	STATE_EACH_INSTANCE(instance, diagnosis->resource) {
 		size_t at = 0;
@@ -36,7 +36,7 @@ static const xmlNode *find_stop_of_last_instance(const struct diagnosis *diagnos
 		if (promotable ? !instance->promoted : !instance->running)
 			continue;
 		do
-			stop = xml_index_next(&schedule->actions, diagnosis->id, &at);
+			stop = xml_index_next(&schedule->actions, diagnosis->rsc_id, &at);
 		while (stop && strcmp(xml_get_or(stop, "source", schedule_action_node(stop)),
 				      instance->node) != 0);
 		if (!stop || xml_is_true(stop, "blocked"))
@@ -52,7 +52,7 @@ static void explain_active(const struct diagnosis *diagnosis, struct explanation
 	AUTO_BUF struct buf where = BUF_INIT;
 	size_t count = 0;
 
-	buf_addf(&where, "%s is %s on", diagnosis->id, promotable ? "promoted" : "running");
+	buf_addf(&where, "%s is %s on", diagnosis->rsc_id, promotable ? "promoted" : "running");
 	STATE_EACH_INSTANCE(instance, diagnosis->resource)
 		if (promotable ? instance->promoted : instance->running)
 			XML_EACH(node, instance->element, "node")
@@ -60,17 +60,18 @@ static void explain_active(const struct diagnosis *diagnosis, struct explanation
 					 xml_attr(node, "name"),
 					 instance->managed ? "" : " (unmanaged)");
 	if (!stop) {
-		buf_addf(&explanation->location_text, "%s.\n", where.data);
+		buf_addf(&explanation->running_on_text, "%s.\n", where.data);
 		return;
 	}
-	explanation->stop_findings.current_rule = "stopping";
-	explanation->stop_findings.current_resource = diagnosis->findings->current_resource;
-	findings_add(&explanation->stop_findings, "%s, but Pacemaker is about to %s it", where.data,
-		     xml_attr_equals(stop, "action", "stop") ? "stop" : "demote");
+	explanation->stopping_findings.current_rule = "stopping";
+	explanation->stopping_findings.current_resource = diagnosis->findings->current_resource;
+	findings_add(&explanation->stopping_findings, "%s, but Pacemaker is about to %s it",
+		     where.data, xml_attr_equals(stop, "action", "stop") ? "stop" : "demote");
 	if (xml_get(stop, "reason"))
-		findings_append(&explanation->stop_findings, " (%s)", xml_get(stop, "reason"));
-	findings_add_fix(&explanation->stop_findings, "crm_resource --wait && quorate why %s",
-			 diagnosis->id);
+		findings_add_text(&explanation->stopping_findings, " (%s)",
+				  xml_get(stop, "reason"));
+	findings_add_fix(&explanation->stopping_findings, "crm_resource --wait && quorate why %s",
+			 diagnosis->rsc_id);
 }
 
 /* The state of a clone as a whole says nothing about its individual instances. */
@@ -83,14 +84,14 @@ static void explain_instances(struct diagnosis diagnosis, struct explanation *ex
 	diagnosis.about_promotion = false;
 	diagnosis.goal_verb = "start";
 	diagnosis.findings = findings;
-	findings->current_resource = diagnosis.id;
+	findings->current_resource = diagnosis.rsc_id;
 	(void)diagnose_multiply_active(&diagnosis);
 	if (serving)
 		(void)diagnose_lost_instance(&diagnosis);
 	diagnose_stopped_instances(
 		&diagnosis,
 		serving || !earlier->count ? "" : earlier->items[earlier->count - 1].text.data,
-		&explanation->location_text);
+		&explanation->running_on_text);
 	findings->current_resource = NULL;
 }
 
@@ -106,14 +107,14 @@ static void explain_inactive(struct diagnosis diagnosis, struct explanation *exp
 		verify_fix(&diagnosis);
 	else
 		findings_add_fix(diagnosis.findings, "quorate why %s   # checks for further causes",
-				 diagnosis.id);
+				 diagnosis.rsc_id);
 }
 
 static void explain_resource(const struct diagnosis *diagnosis, struct explanation *explanation)
 {
 	AUTO_BUF struct buf reasons = BUF_INIT;
 
-	diagnosis->findings->current_resource = diagnosis->id;
+	diagnosis->findings->current_resource = diagnosis->rsc_id;
 	if (state_is_serving(diagnosis->resource))
 		explain_active(diagnosis, explanation);
 	else
@@ -123,7 +124,7 @@ static void explain_resource(const struct diagnosis *diagnosis, struct explanati
 	if (!reasons.length)
 		return;
 	diagnosis->findings->current_rule = "degraded";
-	findings_add(diagnosis->findings, "%s is degraded on%s", diagnosis->id, reasons.data);
+	findings_add(diagnosis->findings, "%s is degraded on%s", diagnosis->rsc_id, reasons.data);
 	if (!suggest_status_command(diagnosis))
 		findings_add_fix(diagnosis->findings, "quorate status");
 }
@@ -137,7 +138,7 @@ static void explain_daemons(const struct diagnosis *diagnosis, struct daemon_rep
 
 	if (!resource->running || daemon_agent_of(resource->instances->agent) == DAEMON_NONE)
 		return;
-	daemon_reports_add(daemons, resource, diagnosis->evidence->deadline);
+	daemon_reports_query(daemons, resource, diagnosis->evidence->deadline);
 	STATE_EACH_INSTANCE(instance, resource) {
 		const json_t *status = json_object_get(daemons->by_instance_id, instance->id);
 		AUTO_JSON json_t *problems = NULL;
@@ -160,7 +161,7 @@ static void explain_daemons(const struct diagnosis *diagnosis, struct daemon_rep
 		buf_addf(
 			notes,
 			"Only Pacemaker's last results for %s were checked; run this command on a node where it is running to query its daemon.\n",
-			diagnosis->id);
+			diagnosis->rsc_id);
 }
 
 /* crm_mon lists no instance of a resource that the scheduler ignores as invalid. */
@@ -188,7 +189,7 @@ static json_t *read_fencing_history(const struct evidence *evidence)
 {
 	AUTO_CLUSTER_STATE struct cluster_state live = CLUSTER_STATE_INIT;
 
-	if (!state_has_fencing(&evidence->state) ||
+	if (!state_fencing_enabled(&evidence->state) ||
 	    state_read(NULL, evidence->deadline, NULL, &live))
 		return NULL;
 	return fencing_read_failures(&live, evidence->deadline);
@@ -255,7 +256,7 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_rep
 		      struct explanation *explanation)
 {
 	static const char *const not_examined[] = {
-		[CIB_SUPPORTED] = NULL,
+		[CIB_TOOLS_COMPATIBLE] = NULL,
 		[CIB_NEWER_THAN_TOOLS] =
 			"The installed Pacemaker does not support this CIB's schema or feature set, and may decide differently than the cluster. Not examined: settings that only a newer Pacemaker knows.",
 		[CIB_NO_TOOLS] =
@@ -279,51 +280,52 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_rep
 		const struct diagnosis diagnosis =
 			diagnosis_of(&evidence, &evidence.state.resources[i], findings);
 
-		if (!diagnosis.element || (name && !is_instance_of(name, diagnosis.id) &&
+		if (!diagnosis.element || (name && !is_instance_of(name, diagnosis.rsc_id) &&
 					   !cib_is_in_resource(diagnosis.element, name)))
 			continue;
 		count++;
 		explain_resource(&diagnosis, explanation);
 		if (daemons)
-			explain_daemons(&diagnosis, daemons, &explanation->location_text);
+			explain_daemons(&diagnosis, daemons, &explanation->running_on_text);
 	}
 	count += explain_ignored_resources(&evidence, name, findings);
-	findings->current_resource = explanation->stop_findings.current_resource = NULL;
+	findings->current_resource = explanation->stopping_findings.current_resource = NULL;
 	explain_fencing(&evidence, explanation);
 	if (!name && count && !findings->count && !explanation->instance_findings.count)
 		explain_blocked_recovery(&evidence, findings);
 	if (name && !count)
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "no such resource: %s", name);
-	return buf_error(&explanation->location_text) ? fault_no_memory(fault) : 0;
+	return buf_error(&explanation->running_on_text) ? fault_no_memory(fault) : 0;
 }
 
 void explanation_release(struct explanation *explanation)
 {
 	findings_release(&explanation->findings);
-	findings_release(&explanation->stop_findings);
+	findings_release(&explanation->stopping_findings);
 	findings_release(&explanation->instance_findings);
-	buf_release(&explanation->location_text);
+	buf_release(&explanation->running_on_text);
 }
 
 static int why_print(const struct command_line *line, const struct explanation *explanation)
 {
-	const size_t count = explanation->findings.count + explanation->stop_findings.count +
+	const size_t count = explanation->findings.count + explanation->stopping_findings.count +
 			     explanation->instance_findings.count;
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	if (command_has_option(line, "json")) {
 		json_t *json = json_pack("{s:o, s:o, s:o, s:s*}", "findings",
 					 findings_to_json(&explanation->findings), "stopping",
-					 findings_to_json(&explanation->stop_findings), "instances",
+					 findings_to_json(&explanation->stopping_findings),
+					 "instances",
 					 findings_to_json(&explanation->instance_findings),
 					 "not_examined", explanation->findings.not_examined_note);
 
-		json_print_and_free(json, JSON_INDENT(2), &text);
+		json_dump_and_free(json, JSON_INDENT(2), &text);
 	} else {
 		if (line->operands[0])
-			buf_adds(&text, explanation->location_text.data);
+			buf_adds(&text, explanation->running_on_text.data);
 		report_findings(&explanation->findings, &text);
-		report_findings(&explanation->stop_findings, &text);
+		report_findings(&explanation->stopping_findings, &text);
 		report_findings(&explanation->instance_findings, &text);
 		report_finding_count(count, explanation->findings.not_examined_note, &text);
 	}
@@ -356,7 +358,7 @@ static int why_run(const struct command_line *line)
 
 const struct command why_command = {
 	.name = "why",
-	.operands = "[RESOURCE]",
+	.operand_usage = "[RESOURCE]",
 	.max_operands = 1,
 	.summary = "explain why a resource is not running or not promoted",
 	.options = COMMAND_OPTIONS(COMMAND_JSON_OPTION,

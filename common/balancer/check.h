@@ -17,10 +17,10 @@
 /* One request of an HTTP check; all of them must succeed. */
 struct check_url {
 	const char *path;
-	const char *host;	  /* Host header; NULL: use the check's `vhost_or_helo` */
-	const char *digest;	  /* MD5 of the body, 32 lower-case hexadecimal digits, or NULL */
+	const char *host_header;  /* Host header; NULL: use the check's `vhost_or_helo` */
+	const char *body_md5;	  /* MD5 of the body, 32 lower-case hexadecimal digits, or NULL */
 	const char *status_codes; /* "200-299,302"; NULL: 200 to 299 */
-	const char *receive;	  /* regular expression (PCRE) that the body must match, or NULL */
+	const char *body_regex;	  /* regular expression (PCRE) that the body must match, or NULL */
 	bool must_not_match;	  /* the body must not match `body_regex` */
 };
 
@@ -33,7 +33,7 @@ enum external_check_style {
 };
 
 /* The certificate that a TLS check presents to the server. */
-struct check_certificate {
+struct client_certificate {
 	const char *file;     /* PEM, optionally followed by its chain; NULL: no certificate */
 	const char *key_file; /* PEM; NULL: the key is in `file` */
 	const char *password; /* of an encrypted key, or NULL */
@@ -62,19 +62,19 @@ struct check {
 	/* also require `rise` successes before the server is first used */
 	bool alpha;
 
-	bool tls, verify_tls, sni;
+	bool tls, verify_tls, send_sni;
 	const char *ca_file;  /* CAs for `verify_tls`, and for the chain of `client_cert` */
 	const char *tls_name; /* name for SNI and verification */
-	struct check_certificate client_cert;
+	struct client_certificate client_cert;
 	const char *http_method, *http_version; /* HTTP: GET or HEAD; "1.0", "1.1" */
-	const char *host;			/* HTTP virtual host, or SMTP HELO name */
+	const char *vhost_or_helo;		/* HTTP virtual host, or SMTP HELO name */
 	struct check_url *urls;			/* owned by the configuration */
 	size_t url_count;
 	/*
 	 * For checks other than HTTP: `request` is the name, query or text to send, and `reply_pattern`
 	 * is the regular expression that the response must match.
 	 */
-	const char *request, *receive;
+	const char *request, *reply_pattern;
 	const char *dns_type;	 /* DNS: "A", "SOA" */
 	bool allow_empty_answer; /* DNS: accept any response without an error code */
 	/* UDP: `request` and `reply_pattern` are hexadecimal; ?? in `reply_pattern` matches any byte */
@@ -86,11 +86,11 @@ struct check {
 	const char *login, *password, *database;
 	const char *radius_secret; /* RADIUS: shared secret */
 	long long lag_limit;	   /* MySQL: maximum replication lag; -1: no limit */
-	int read_only;		   /* MySQL: required value of read_only (0 or 1); -1: either */
-	bool lag_weight; /* MySQL: reduce the weight as the lag grows, to 1 at lag_limit */
+	int wanted_read_only;	   /* MySQL: required value of read_only (0 or 1); -1: either */
+	bool weight_by_lag; /* MySQL: reduce the weight as the lag grows, to 1 at lag_limit */
 	enum external_check_style command_style;
 	const char *const *command; /* argv, ends with NULL */
-	const char *user;	    /* user that runs the external program, or NULL */
+	const char *run_as_user;    /* user that runs the external program, or NULL */
 };
 
 static inline const char *check_password_or_empty(const struct check *check)

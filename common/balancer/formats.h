@@ -18,7 +18,7 @@ struct reader;
 int keepalived_read(struct reader *reader, const char *text);
 int ldirectord_read(struct reader *reader, const char *text);
 
-#define NOTE_NOTIFY "use the notify parameter to run a program on every change"
+#define NOTE_USE_NOTIFY "use the notify parameter to run a program on every change"
 
 enum keyword_support {
 	KEYWORD_SUPPORTED,
@@ -26,15 +26,15 @@ enum keyword_support {
 	KEYWORD_REJECTED /* is rejected; `note` gives the alternative */
 };
 
-struct keyword {
-	const char *block; /* enclosing block, such as "HTTP_GET"; NULL: top level */
+struct keyword_doc {
+	const char *parent_block; /* enclosing block, such as "HTTP_GET"; NULL: top level */
 	const char *name;
 	enum keyword_support support;
 	const char *default_text; /* the original program's default, or NULL */
 	const char *note;
 };
 
-typedef void (*keyword_visitor)(const struct keyword *keyword, void *data);
+typedef void (*keyword_visitor)(const struct keyword_doc *keyword, void *data);
 
 /* Both functions call visit() for every keyword, block by block, for the documentation. */
 void keepalived_keywords(keyword_visitor visit, void *data);

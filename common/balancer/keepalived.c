@@ -34,50 +34,50 @@ static int read_lvs_timeouts(struct parser *p, const struct keepalived_line *lin
 }
 
 /* Like read_string_value(), but a line without a value cancels an earlier one. */
-static int read_optional_value(struct parser *p, const struct keepalived_line *line)
+static int read_string_or_unset(struct parser *p, const struct keepalived_line *line)
 {
 	(void)store_string(p, NULL);
 	return read_string_value(p, line);
 }
 
 #define NOTE_VRRP "Pacemaker replaces VRRP"
-#define NOTE_PROCESS "it configures keepalived's own processes"
+#define NOTE_DAEMON_TUNING "it configures keepalived's own processes"
 #define NOTE_SNMP "use quorate-ipvs status --json for monitoring"
 #define NOTE_NOT_IPVS "only virtual_server is read"
-#define NOTE_FLUSH "services that this resource did not create are never removed"
-#define NOTE_GROUPS "each address of a group becomes a separate service"
+#define NOTE_LVS_FLUSH "services that this resource did not create are never removed"
+#define NOTE_SERVER_GROUPS "each address of a group becomes a separate service"
 #define SKIPPED_KEYWORD(name, reason)                                                              \
 	{                                                                                          \
 		name, .read_line = skip_silently, .note = (reason)                                 \
 	}
 
-static const struct keyword_def global_keys[] = {
+static const struct keyword_def global_keywords[] = {
 	{"lvs_timeouts", "the kernel's defaults", .read_line = read_lvs_timeouts},
-	{"script_user", "root", .read_line = read_optional_value, FIELD_OF(globals, script_user)},
-	{"lvs_flush", .read_line = warn_and_skip, .note = NOTE_FLUSH},
-	{"lvs_flush_on_stop", .read_line = warn_and_skip, .note = NOTE_FLUSH},
-	{"lvs_flush_onstop", .read_line = warn_and_skip, .note = NOTE_FLUSH},
+	{"script_user", "root", .read_line = read_string_or_unset, FIELD_OF(globals, script_user)},
+	{"lvs_flush", .read_line = warn_and_skip, .note = NOTE_LVS_FLUSH},
+	{"lvs_flush_on_stop", .read_line = warn_and_skip, .note = NOTE_LVS_FLUSH},
+	{"lvs_flush_onstop", .read_line = warn_and_skip, .note = NOTE_LVS_FLUSH},
 	{"lvs_sync_daemon", .read_line = warn_and_skip,
 	 .note = "use the resource's sync_* parameters"},
-	{"lvs_notify_fifo", .read_line = warn_and_skip, .note = NOTE_NOTIFY},
-	{"lvs_notify_fifo_script", .read_line = warn_and_skip, .note = NOTE_NOTIFY},
-	{"rs_init_notifies", .read_line = warn_and_skip, .note = NOTE_NOTIFY},
+	{"lvs_notify_fifo", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY},
+	{"lvs_notify_fifo_script", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY},
+	{"rs_init_notifies", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY},
 	SKIPPED_KEYWORD("checker_log_all_failures", "quorate-ipvs status shows failed checks"),
-	SKIPPED_KEYWORD("nftables_ipvs", NOTE_GROUPS),
-	SKIPPED_KEYWORD("nftables_ipvs_priority", NOTE_GROUPS),
-	SKIPPED_KEYWORD("nftables_ipvs_start_fwmark", NOTE_GROUPS),
-	SKIPPED_KEYWORD("notification_email", NOTE_NOTIFY),
-	SKIPPED_KEYWORD("notification_email_from", NOTE_NOTIFY),
-	SKIPPED_KEYWORD("smtp_server", NOTE_NOTIFY),
-	SKIPPED_KEYWORD("smtp_helo_name", NOTE_NOTIFY),
-	SKIPPED_KEYWORD("smtp_connect_timeout", NOTE_NOTIFY),
-	SKIPPED_KEYWORD("smtp_alert", NOTE_NOTIFY),
-	SKIPPED_KEYWORD("smtp_alert_vrrp", NOTE_NOTIFY),
-	SKIPPED_KEYWORD("smtp_alert_checker", NOTE_NOTIFY),
-	SKIPPED_KEYWORD("no_checker_emails", NOTE_NOTIFY),
-	SKIPPED_KEYWORD("no_email_faults", NOTE_NOTIFY),
-	SKIPPED_KEYWORD("notify_fifo", NOTE_NOTIFY),
-	SKIPPED_KEYWORD("notify_fifo_script", NOTE_NOTIFY),
+	SKIPPED_KEYWORD("nftables_ipvs", NOTE_SERVER_GROUPS),
+	SKIPPED_KEYWORD("nftables_ipvs_priority", NOTE_SERVER_GROUPS),
+	SKIPPED_KEYWORD("nftables_ipvs_start_fwmark", NOTE_SERVER_GROUPS),
+	SKIPPED_KEYWORD("notification_email", NOTE_USE_NOTIFY),
+	SKIPPED_KEYWORD("notification_email_from", NOTE_USE_NOTIFY),
+	SKIPPED_KEYWORD("smtp_server", NOTE_USE_NOTIFY),
+	SKIPPED_KEYWORD("smtp_helo_name", NOTE_USE_NOTIFY),
+	SKIPPED_KEYWORD("smtp_connect_timeout", NOTE_USE_NOTIFY),
+	SKIPPED_KEYWORD("smtp_alert", NOTE_USE_NOTIFY),
+	SKIPPED_KEYWORD("smtp_alert_vrrp", NOTE_USE_NOTIFY),
+	SKIPPED_KEYWORD("smtp_alert_checker", NOTE_USE_NOTIFY),
+	SKIPPED_KEYWORD("no_checker_emails", NOTE_USE_NOTIFY),
+	SKIPPED_KEYWORD("no_email_faults", NOTE_USE_NOTIFY),
+	SKIPPED_KEYWORD("notify_fifo", NOTE_USE_NOTIFY),
+	SKIPPED_KEYWORD("notify_fifo_script", NOTE_USE_NOTIFY),
 	SKIPPED_KEYWORD("snmp_socket", NOTE_SNMP),
 	SKIPPED_KEYWORD("enable_traps", NOTE_SNMP),
 	SKIPPED_KEYWORD("enable_snmp_vrrp", NOTE_SNMP),
@@ -94,60 +94,60 @@ static const struct keyword_def global_keys[] = {
 	{.name = NULL},
 };
 
-static const struct keyword_def global_process_keys[] = {
-	SKIPPED_KEYWORD("process_names", NOTE_PROCESS),
-	SKIPPED_KEYWORD("process_name", NOTE_PROCESS),
-	SKIPPED_KEYWORD("vrrp_process_name", NOTE_PROCESS),
-	SKIPPED_KEYWORD("checker_process_name", NOTE_PROCESS),
-	SKIPPED_KEYWORD("lvs_process_name", NOTE_PROCESS),
-	SKIPPED_KEYWORD("bfd_process_name", NOTE_PROCESS),
-	SKIPPED_KEYWORD("use_symlink_paths", NOTE_PROCESS),
-	SKIPPED_KEYWORD("router_id", NOTE_PROCESS),
-	SKIPPED_KEYWORD("startup_script", NOTE_PROCESS),
-	SKIPPED_KEYWORD("startup_script_timeout", NOTE_PROCESS),
-	SKIPPED_KEYWORD("shutdown_script", NOTE_PROCESS),
-	SKIPPED_KEYWORD("shutdown_script_timeout", NOTE_PROCESS),
-	SKIPPED_KEYWORD("max_auto_priority", NOTE_PROCESS),
-	SKIPPED_KEYWORD("min_auto_priority_delay", NOTE_PROCESS),
-	SKIPPED_KEYWORD("enable_script_security", NOTE_PROCESS),
-	SKIPPED_KEYWORD("checker_priority", NOTE_PROCESS),
-	SKIPPED_KEYWORD("checker_no_swap", NOTE_PROCESS),
-	SKIPPED_KEYWORD("checker_rt_priority", NOTE_PROCESS),
-	SKIPPED_KEYWORD("checker_cpu_affinity", NOTE_PROCESS),
-	SKIPPED_KEYWORD("checker_rlimit_rttime", NOTE_PROCESS),
-	SKIPPED_KEYWORD("checker_rlimit_rtime", NOTE_PROCESS),
-	SKIPPED_KEYWORD("bfd_priority", NOTE_PROCESS),
-	SKIPPED_KEYWORD("bfd_no_swap", NOTE_PROCESS),
-	SKIPPED_KEYWORD("bfd_rt_priority", NOTE_PROCESS),
-	SKIPPED_KEYWORD("bfd_cpu_affinity", NOTE_PROCESS),
-	SKIPPED_KEYWORD("bfd_rlimit_rttime", NOTE_PROCESS),
-	SKIPPED_KEYWORD("bfd_rlimit_rtime", NOTE_PROCESS),
-	SKIPPED_KEYWORD("process_monitor_rcv_bufs", NOTE_PROCESS),
-	SKIPPED_KEYWORD("process_monitor_rcv_bufs_force", NOTE_PROCESS),
-	SKIPPED_KEYWORD("lvs_netlink_cmd_rcv_bufs", NOTE_PROCESS),
-	SKIPPED_KEYWORD("lvs_netlink_cmd_rcv_bufs_force", NOTE_PROCESS),
-	SKIPPED_KEYWORD("lvs_netlink_monitor_rcv_bufs", NOTE_PROCESS),
-	SKIPPED_KEYWORD("lvs_netlink_monitor_rcv_bufs_force", NOTE_PROCESS),
-	SKIPPED_KEYWORD("umask", NOTE_PROCESS),
-	SKIPPED_KEYWORD("random_seed", NOTE_PROCESS),
-	SKIPPED_KEYWORD("reload_check_config", NOTE_PROCESS),
-	SKIPPED_KEYWORD("reload_time_file", NOTE_PROCESS),
-	SKIPPED_KEYWORD("reload_repeat", NOTE_PROCESS),
-	SKIPPED_KEYWORD("reload_file", NOTE_PROCESS),
-	SKIPPED_KEYWORD("include_check", NOTE_PROCESS),
-	SKIPPED_KEYWORD("config_save_dir", NOTE_PROCESS),
-	SKIPPED_KEYWORD("tmp_config_directory", NOTE_PROCESS),
-	SKIPPED_KEYWORD("data_use_instance", NOTE_PROCESS),
-	SKIPPED_KEYWORD("json_version", NOTE_PROCESS),
-	SKIPPED_KEYWORD("iproute_usr_dir", NOTE_PROCESS),
-	SKIPPED_KEYWORD("iproute_etc_dir", NOTE_PROCESS),
-	SKIPPED_KEYWORD("state_dump_file", NOTE_PROCESS),
-	SKIPPED_KEYWORD("stats_dump_file", NOTE_PROCESS),
-	SKIPPED_KEYWORD("json_dump_file", NOTE_PROCESS),
+static const struct keyword_def global_daemon_keywords[] = {
+	SKIPPED_KEYWORD("process_names", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("process_name", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("vrrp_process_name", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("checker_process_name", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("lvs_process_name", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("bfd_process_name", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("use_symlink_paths", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("router_id", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("startup_script", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("startup_script_timeout", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("shutdown_script", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("shutdown_script_timeout", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("max_auto_priority", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("min_auto_priority_delay", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("enable_script_security", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("checker_priority", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("checker_no_swap", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("checker_rt_priority", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("checker_cpu_affinity", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("checker_rlimit_rttime", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("checker_rlimit_rtime", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("bfd_priority", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("bfd_no_swap", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("bfd_rt_priority", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("bfd_cpu_affinity", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("bfd_rlimit_rttime", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("bfd_rlimit_rtime", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("process_monitor_rcv_bufs", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("process_monitor_rcv_bufs_force", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("lvs_netlink_cmd_rcv_bufs", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("lvs_netlink_cmd_rcv_bufs_force", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("lvs_netlink_monitor_rcv_bufs", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("lvs_netlink_monitor_rcv_bufs_force", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("umask", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("random_seed", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("reload_check_config", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("reload_time_file", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("reload_repeat", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("reload_file", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("include_check", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("config_save_dir", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("tmp_config_directory", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("data_use_instance", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("json_version", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("iproute_usr_dir", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("iproute_etc_dir", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("state_dump_file", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("stats_dump_file", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("json_dump_file", NOTE_DAEMON_TUNING),
 	{.name = NULL},
 };
 
-static const struct keyword_def global_vrrp_keys[] = {
+static const struct keyword_def global_vrrp_keywords[] = {
 	SKIPPED_KEYWORD("dynamic_interfaces", NOTE_VRRP),
 	SKIPPED_KEYWORD("default_interface", NOTE_VRRP),
 	SKIPPED_KEYWORD("disable_local_igmp", NOTE_VRRP),
@@ -203,17 +203,17 @@ static const struct keyword_def global_vrrp_keys[] = {
 };
 
 static const struct block_type global_defs_block_type = {
-	"global_defs", {global_keys, global_process_keys, global_vrrp_keys}};
+	"global_defs", {global_keywords, global_daemon_keywords, global_vrrp_keywords}};
 
-static const struct keyword_def track_file_keys[] = {
-	{"file", .read_line = read_optional_value, FIELD_OF(track_file, path)},
+static const struct keyword_def track_file_keywords[] = {
+	{"file", .read_line = read_string_or_unset, FIELD_OF(track_file, path)},
 	{"weight", "1", .read_line = read_weight_factor, FIELD_OF(track_file, weight_factor)},
 	{"init_file", .read_line = warn_and_skip,
 	 .note = "the file is not created; a missing file counts as 0"},
 	{.name = NULL},
 };
 
-static const struct block_type track_file_block_type = {"track_file", {track_file_keys}};
+static const struct block_type track_file_block_type = {"track_file", {track_file_keywords}};
 
 static int read_track_file(struct parser *p, const struct keepalived_line *line)
 {
@@ -240,32 +240,32 @@ static int read_ssl_password(struct parser *p, const struct keepalived_line *lin
 	return 0;
 }
 
-static const struct keyword_def ssl_keys[] = {
-	{"ca", .read_line = read_optional_value, FIELD_OF(globals, ca_file)},
-	{"certificate", .read_line = read_optional_value, FIELD_OF(globals, client_cert.file)},
-	{"key", "the certificate's file", .read_line = read_optional_value,
+static const struct keyword_def ssl_keywords[] = {
+	{"ca", .read_line = read_string_or_unset, FIELD_OF(globals, ca_file)},
+	{"certificate", .read_line = read_string_or_unset, FIELD_OF(globals, client_cert.file)},
+	{"key", "the certificate's file", .read_line = read_string_or_unset,
 	 FIELD_OF(globals, client_cert.key_file)},
 	{"password", .read_line = read_ssl_password},
 	{.name = NULL},
 };
 
-static const struct block_type ssl_block_type = {"SSL", {ssl_keys}};
+static const struct block_type ssl_block_type = {"SSL", {ssl_keywords}};
 
 static const struct keyword_def top_level_keys[] = {
-	{"global_defs", .block = &global_defs_block_type},
+	{"global_defs", .child_block = &global_defs_block_type},
 	{"virtual_server", .read_line = read_virtual_server},
 	{"virtual_server_group", .read_line = read_server_group},
 	{"track_file", .read_line = read_track_file},
 	{"vrrp_track_file", .read_line = read_track_file},
-	{"SSL", .block = &ssl_block_type},
+	{"SSL", .child_block = &ssl_block_type},
 	{"net_namespace", .read_line = warn_and_skip,
 	 .note = "the resource uses the network namespace in which it runs"},
 	{"net_namespace_ipvs", .read_line = warn_and_skip,
 	 .note = "the resource uses the network namespace in which it runs"},
-	SKIPPED_KEYWORD("namespace_with_ipsets", NOTE_PROCESS),
-	SKIPPED_KEYWORD("instance", NOTE_PROCESS),
-	SKIPPED_KEYWORD("use_pid_dir", NOTE_PROCESS),
-	SKIPPED_KEYWORD("child_wait_time", NOTE_PROCESS),
+	SKIPPED_KEYWORD("namespace_with_ipsets", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("instance", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("use_pid_dir", NOTE_DAEMON_TUNING),
+	SKIPPED_KEYWORD("child_wait_time", NOTE_DAEMON_TUNING),
 	{"vrrp_instance", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
 	{"vrrp_sync_group", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
 	{"vrrp_script", .read_line = warn_and_skip, .note = NOTE_NOT_IPVS},
@@ -282,9 +282,9 @@ static const struct keyword_def top_level_keys[] = {
 	{.name = NULL},
 };
 
-static const struct block_type top_level_type = {NULL, {top_level_keys}};
+static const struct block_type top_level_block_type = {NULL, {top_level_keys}};
 
-const struct block_type *const all_block_types[] = {&top_level_type,
+const struct block_type *const all_block_types[] = {&top_level_block_type,
 						    &global_defs_block_type,
 						    &track_file_block_type,
 						    &ssl_block_type,
@@ -309,8 +309,8 @@ int keepalived_read(struct reader *reader, const char *text)
 	struct parser p = {.reader = reader, .globals = &globals};
 	int r = keepalived_lines_read(reader, text, &p.lines);
 
-	reader->lb_config->files = p.lines.files;
+	reader->lb_config->files_read = p.lines.files;
 	if (!r)
-		r = parse_block_body(&p, &top_level_type);
+		r = parse_block_body(&p, &top_level_block_type);
 	return r ? r : keepalived_build_services(&p);
 }

@@ -15,7 +15,7 @@
 /* Checks, with the settings that they inherit from their server and service -------------------- */
 
 #define CHECK_INTERVAL_MIN_MS 10
-#define TRACK_FILE_INTERVAL 1000 /* ms between reads of a tracked file; keepalived uses inotify */
+#define TRACK_FILE_POLL_MS 1000 /* ms between reads of a tracked file; keepalived uses inotify */
 
 /* Returns the first argument that is not VALUE_UNSET. */
 static long long inherited_value(long long check, long long server, long long service,
@@ -30,7 +30,7 @@ static long long inherited_value(long long check, long long server, long long se
 
 static const char *pad_reply_pattern(const struct check_block *from)
 {
-	const char *reply = from->config.receive;
+	const char *reply = from->config.reply_pattern;
 	const size_t length = reply ? strlen(reply) : 0;
 	const size_t min_length = 2 * (size_t)from->min_reply_length;
 	char *padded;
@@ -64,9 +64,9 @@ static int build_file_check(const struct check_block *from, int weight, struct c
 
 	check->command = pool_memdup(from->position.lb_config, argv, sizeof(argv));
 	check->command_style = EXTERNAL_MISC_DYNAMIC;
-	check->interval = TRACK_FILE_INTERVAL;
+	check->interval = TRACK_FILE_POLL_MS;
 	check->warmup = 0;
-	check->retry_interval = TRACK_FILE_INTERVAL;
+	check->retry_interval = TRACK_FILE_POLL_MS;
 	check->timeout = 5000;
 	check->fall = 1;
 	return base_weight && check->command ? 0 : -ENOMEM;
@@ -102,18 +102,18 @@ static int build_check(const struct check_block *from, const struct real_server 
 						from->default_retry_delay ?: check->interval);
 	check->warmup = inherited_value(c->warmup, s->warmup, v->warmup, check->interval);
 	check->fall = 1 + (int)MIN(retry, 1000000);
-	check->receive = pad_reply_pattern(from);
+	check->reply_pattern = pad_reply_pattern(from);
 	apply_connect_options(&from->config, server, virtual, check);
 	if (check_kind_has_trait(check->kind, TRAIT_MULTIPLE_URLS)) {
-		check->host = c->virtualhost ?: s->virtualhost ?: v->virtualhost;
-		check->tls_name = check->tls_name ?: check->host;
+		check->vhost_or_helo = c->virtualhost ?: s->virtualhost ?: v->virtualhost;
+		check->tls_name = check->tls_name ?: check->vhost_or_helo;
 	}
 	if (check->tls) {
 		check->client_cert = virtual->globals->client_cert;
 		check->ca_file = virtual->globals->ca_file;
 	}
-	if (check->command && !check->user)
-		check->user = virtual->globals->script_user;
+	if (check->command && !check->run_as_user)
+		check->run_as_user = virtual->globals->script_user;
 	if (from->tracked_path)
 		return build_file_check(from, server->config.ipvs.weight, check);
 	if (check_kind_has_trait(check->kind, TRAIT_NEEDS_COMMAND))
@@ -154,7 +154,7 @@ static int add_checks(const struct check_block *from, const struct real_server *
 /* Services ------------------------------------------------------------------------------------- */
 
 #define SERVICES_MAX 16384
-#define SERVERS_MAX 4096
+#define SERVERS_PER_SERVICE_MAX 4096
 #define TOTAL_SERVERS_MAX 131072
 
 /* One service of a virtual_server; a group yields several. */
@@ -177,7 +177,7 @@ static bool family_matches(const struct service_build *build, const struct reade
 {
 	char text[INET_TEXT_MAX];
 
-	if (server->name || server->ipvs.forward == IPVS_TUNNEL ||
+	if (server->host_name || server->ipvs.forward == IPVS_TUNNEL ||
 	    server->ipvs.address.family == build->service->ipvs.key.family)
 		return true;
 	if (build->first_of_group)
@@ -232,9 +232,9 @@ static int add_sorry_server(const struct service_build *build)
 	const struct virtual_server *virtual = build->virtual_server;
 	struct lb_server sorry = virtual->sorry_server, *to;
 
-	if ((!sorry.ipvs.address.family && !sorry.name) || build->service->fallback_count)
+	if ((!sorry.ipvs.address.family && !sorry.host_name) || build->service->fallback_count)
 		return 0;
-	if (!virtual->has_sorry_method)
+	if (!virtual->has_sorry_lvs_method)
 		copy_forwarding(&virtual->lvs_method, &sorry.ipvs);
 	if (!family_matches(build, &virtual->position, &sorry))
 		return 0;
@@ -313,8 +313,8 @@ static void apply_weights_and_quorum(struct virtual_server *virtual)
 	}
 }
 
-static void apply_address_defaults(struct virtual_server *virtual, const struct ipvs_key *keys,
-				   size_t count)
+static void apply_non_fwmark_defaults(struct virtual_server *virtual, const struct ipvs_key *keys,
+				      size_t count)
 {
 	struct ipvs_service *s = &virtual->config.ipvs;
 	bool addresses = false, all_ports = false;
@@ -335,22 +335,22 @@ static void apply_address_defaults(struct virtual_server *virtual, const struct 
 		reader_warn(&virtual->position, "ops has no effect: it needs protocol UDP");
 		s->flags &= ~(uint32_t)IP_VS_SVC_F_ONEPACKET;
 	}
-	if (all_ports && !s->persistence) {
+	if (all_ports && !s->persistence_s) {
 		reader_warn(
 			&virtual->position,
 			"virtual_server has no port, so it must be persistent: using persistence_timeout 360");
-		s->persistence = 360;
+		s->persistence_s = 360;
 	}
 }
 
-static const struct address_group *find_group(const struct parser *p,
-					      const struct virtual_server *virtual)
+static const struct virtual_server_group *find_group(const struct parser *p,
+						     const struct virtual_server *virtual)
 {
 	for (size_t i = 0; i < p->group_count; i++)
-		if (!strcmp(p->groups[i].name, virtual->group))
-			return &p->groups[i];
+		if (!strcmp(p->server_groups[i].name, virtual->group_name))
+			return &p->server_groups[i];
 	reader_warn(&virtual->position, "virtual_server is ignored: group %.60s is not defined",
-		    virtual->group);
+		    virtual->group_name);
 	return NULL;
 }
 
@@ -358,30 +358,32 @@ static int build_virtual_server(struct parser *p, struct virtual_server *virtual
 {
 	struct ipvs_service *s = &virtual->config.ipvs;
 	struct service_build build = {.virtual_server = virtual, .first_of_group = true};
-	const struct address_group *group = virtual->group ? find_group(p, virtual) : NULL;
-	const struct ipvs_key own = s->key, *keys = group ? group->keys : &own;
-	const size_t count = group ? group->key_count : virtual->group ? 0 : 1;
+	const struct virtual_server_group *group = virtual->group_name ? find_group(p, virtual) :
+									 NULL;
+	const struct ipvs_key own = s->key, *keys = group ? group->service_keys : &own;
+	const size_t count = group ? group->key_count : virtual->group_name ? 0 : 1;
 	int r = 0;
 
 	/* A repetition or a group can easily exceed the size limits. */
-	p->server_count += count * virtual->server_count;
-	if (virtual->server_count > SERVERS_MAX || p->server_count > TOTAL_SERVERS_MAX ||
+	p->real_server_total += count * virtual->server_count;
+	if (virtual->server_count > SERVERS_PER_SERVICE_MAX ||
+	    p->real_server_total > TOTAL_SERVERS_MAX ||
 	    virtual->position.lb_config->service_count + count > SERVICES_MAX)
 		r = reader_error(
 			&virtual->position,
 			"the configuration is too large: the limits are %d services, %d real servers per service and %d real servers in total",
-			SERVICES_MAX, SERVERS_MAX, TOTAL_SERVERS_MAX);
+			SERVICES_MAX, SERVERS_PER_SERVICE_MAX, TOTAL_SERVERS_MAX);
 
 	apply_weights_and_quorum(virtual);
-	apply_address_defaults(virtual, keys, count);
-	if (s->persistence)
+	apply_non_fwmark_defaults(virtual, keys, count);
+	if (s->persistence_s)
 		s->flags |= IP_VS_SVC_F_PERSISTENT;
 	/* A group may mix address families, and a mask applies to only one. */
-	if (group && s->host_mask)
+	if (group && s->client_host_mask)
 		reader_warn(&virtual->position,
 			    "persistence_granularity has no effect in a group, as with keepalived");
-	if (group || !s->persistence)
-		s->host_mask = 0;
+	if (group || !s->persistence_s)
+		s->client_host_mask = 0;
 	for (size_t i = 0; !r && i < count; i++) {
 		struct ipvs_key key = keys[i];
 
@@ -401,7 +403,7 @@ int keepalived_build_services(struct parser *p)
 	for (size_t i = 0; !r && i < p->virtual_server_count; i++)
 		r = reader_continue_after_error(p->reader,
 						build_virtual_server(p, &p->virtual_servers[i]));
-	if (!r && !lb_config->service_count && !lb_config->problem_count && p->ignored_reason[0])
-		return reader_error(&p->ignored_position, "%s", p->ignored_reason);
+	if (!r && !lb_config->service_count && !lb_config->error_count && p->bad_service_reason[0])
+		return reader_error(&p->bad_service_position, "%s", p->bad_service_reason);
 	return r;
 }

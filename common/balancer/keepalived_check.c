@@ -29,8 +29,8 @@ static int set_digest(struct parser *p, const char *value)
 			value);
 		return 0;
 	}
-	p->url->digest = pool_strndup(p->reader->lb_config, lower, 32);
-	return p->url->digest ? 0 : -ENOMEM;
+	p->url->body_md5 = pool_strndup(p->reader->lb_config, lower, 32);
+	return p->url->body_md5 ? 0 : -ENOMEM;
 }
 
 /* Converts status codes and ranges such as "200 300-399" to a comma-separated list. */
@@ -78,7 +78,7 @@ static int read_regex(struct parser *p, const struct keepalived_line *line)
 static int read_regex_options(struct parser *p, const struct keepalived_line *line)
 {
 	static const struct {
-		const char *name, *letter, *verb;
+		const char *name, *flag_letter, *pcre_verb;
 	} options[] = {
 		{"caseless", "i", ""},
 		{"dotall", "s", ""},
@@ -103,23 +103,23 @@ static int read_regex_options(struct parser *p, const struct keepalived_line *li
 		if (n == ARRAY_SIZE(options)) {
 			reader_warn(p->reader, "regex_options: %.40s has no effect",
 				    line->words[i]);
-		} else if (!strstr(regex->flag_letters, options[n].letter) ||
-			   !strstr(regex->pcre_verbs, options[n].verb)) {
-			strncat(regex->flag_letters, options[n].letter,
+		} else if (!strstr(regex->flag_letters, options[n].flag_letter) ||
+			   !strstr(regex->pcre_verbs, options[n].pcre_verb)) {
+			strncat(regex->flag_letters, options[n].flag_letter,
 				sizeof(regex->flag_letters) - strlen(regex->flag_letters) - 1);
-			strncat(regex->pcre_verbs, options[n].verb,
+			strncat(regex->pcre_verbs, options[n].pcre_verb,
 				sizeof(regex->pcre_verbs) - strlen(regex->pcre_verbs) - 1);
 		}
 	}
 	return 0;
 }
 
-static const struct keyword_def url_keys[] = {
+static const struct keyword_def url_keywords[] = {
 	{"path", .set_value = store_string, FIELD_OF(url, path)},
 	{"digest", "none", .set_value = set_digest},
 	{"status_code", "200-299", .read_line = read_status_code},
 	{"virtualhost", "inherited from the check", .read_line = read_string_value,
-	 FIELD_OF(url, host)},
+	 FIELD_OF(url, host_header)},
 	{"regex", "none", .read_line = read_regex},
 	{"regex_no_match", "off", .read_line = read_flag, FIELD_OF(url, must_not_match)},
 	{"regex_options", "none", .read_line = read_regex_options},
@@ -131,7 +131,7 @@ static const struct keyword_def url_keys[] = {
 	{.name = NULL},
 };
 
-const struct block_type url_block_type = {"url", {url_keys}};
+const struct block_type url_block_type = {"url", {url_keywords}};
 
 static int build_url_pattern(struct parser *p)
 {
@@ -155,8 +155,8 @@ static int build_url_pattern(struct parser *p)
 	buf_adds(&text, regex->pattern);
 	if (has_max_offset || has_min_offset)
 		buf_adds(&text, ")");
-	p->url->receive = pool_strndup(p->reader->lb_config, text.data, text.length);
-	return p->url->receive && !buf_error(&text) ? 0 : -ENOMEM;
+	p->url->body_regex = pool_strndup(p->reader->lb_config, text.data, text.length);
+	return p->url->body_regex && !buf_error(&text) ? 0 : -ENOMEM;
 }
 
 static int read_url_block(struct parser *p, const struct keepalived_line *line)
@@ -166,7 +166,7 @@ static int read_url_block(struct parser *p, const struct keepalived_line *line)
 	const struct reader at = *p->reader;
 	int r;
 
-	if (pool_grow(at.lb_config, &check->urls, check->url_count, sizeof(*check->urls)))
+	if (pool_grow_array(at.lb_config, &check->urls, check->url_count, sizeof(*check->urls)))
 		return -ENOMEM;
 	p->url = &check->urls[check->url_count];
 	*p->url = (struct check_url){.path = NULL};
@@ -196,20 +196,20 @@ static int set_address(struct parser *p, const char *value)
 	return 0;
 }
 
-#define DEFAULT_INHERITED "inherited from real_server"
+#define INHERITED_DOC_TEXT "inherited from real_server"
 
-static const struct keyword_def common_keys[] = {
-	{"retry", DEFAULT_INHERITED, NUMBER_FIELD(inherited, retry, 0, UINT32_MAX)},
-	{"delay_before_retry", DEFAULT_INHERITED, DURATION_FIELD(inherited, delay_before_retry)},
-	{"warmup", DEFAULT_INHERITED, DURATION_FIELD(inherited, warmup)},
-	{"delay_loop", DEFAULT_INHERITED, DURATION_FIELD(inherited, delay_loop), .min = 1},
-	{"alpha", DEFAULT_INHERITED, .read_line = read_boolean, FIELD_OF(inherited, alpha)},
+static const struct keyword_def any_check_keywords[] = {
+	{"retry", INHERITED_DOC_TEXT, NUMBER_FIELD(inherited, retry, 0, UINT32_MAX)},
+	{"delay_before_retry", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, delay_before_retry)},
+	{"warmup", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, warmup)},
+	{"delay_loop", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, delay_loop), .min = 1},
+	{"alpha", INHERITED_DOC_TEXT, .read_line = read_boolean, FIELD_OF(inherited, alpha)},
 	{"log_all_failures", .read_line = skip_silently,
 	 .note = "quorate-ipvs status shows failed checks"},
 	{.name = NULL},
 };
 
-static const struct keyword_def connection_keys[] = {
+static const struct keyword_def connect_keywords[] = {
 	{"connect_ip", "the real server", .set_value = set_address,
 	 FIELD_OF(connect_options, address)},
 	{"connect_port", "the real server's port",
@@ -217,7 +217,7 @@ static const struct keyword_def connection_keys[] = {
 	{"bindto", "any", .set_value = set_address, FIELD_OF(connect_options, bind_address)},
 	{"bind_port", "any", NUMBER_FIELD(connect_options, bind_port, 1, UINT16_MAX)},
 	{"bind_if", "any", .set_value = store_string, FIELD_OF(connect_options, bind_interface)},
-	{"connect_timeout", DEFAULT_INHERITED, DURATION_FIELD(connect_options, timeout), .min = 1},
+	{"connect_timeout", INHERITED_DOC_TEXT, DURATION_FIELD(connect_options, timeout), .min = 1},
 	{"fwmark", "0: none", NUMBER_FIELD(connect_options, fwmark, 0, UINT32_MAX)},
 	{.name = NULL},
 };
@@ -238,13 +238,13 @@ static int read_http_protocol(struct parser *p, const struct keepalived_line *li
 	return 0;
 }
 
-static const struct keyword_def http_keys[] = {
+static const struct keyword_def http_keywords[] = {
 	{"url", .read_line = read_url_block},
-	{"nb_get_retry", DEFAULT_INHERITED, NUMBER_FIELD(inherited, retry, 0, UINT32_MAX)},
-	{"virtualhost", DEFAULT_INHERITED, .read_line = read_string_value,
+	{"nb_get_retry", INHERITED_DOC_TEXT, NUMBER_FIELD(inherited, retry, 0, UINT32_MAX)},
+	{"virtualhost", INHERITED_DOC_TEXT, .read_line = read_string_value,
 	 FIELD_OF(inherited, virtualhost)},
 	{"http_protocol", "1.0", .read_line = read_http_protocol},
-	{"enable_sni", "off", .read_line = read_boolean, FIELD_OF(check, config.sni)},
+	{"enable_sni", "off", .read_line = read_boolean, FIELD_OF(check, config.send_sni)},
 	{"sni_name", "virtualhost", .read_line = read_string_value,
 	 FIELD_OF(check, config.tls_name)},
 	{"fast_recovery", .read_line = skip_silently, .note = "all URLs are checked concurrently"},
@@ -272,8 +272,9 @@ static int read_smtp_host(struct parser *p, const struct keepalived_line *line)
 	return r;
 }
 
-static const struct keyword_def smtp_keys[] = {
-	{"helo_name", "quorate", .read_line = read_string_value, FIELD_OF(check, config.host)},
+static const struct keyword_def smtp_keywords[] = {
+	{"helo_name", "quorate", .read_line = read_string_value,
+	 FIELD_OF(check, config.vhost_or_helo)},
 	{"host", "the real server", .read_line = read_smtp_host},
 	{.name = NULL},
 };
@@ -292,7 +293,7 @@ static int set_dns_type(struct parser *p, const char *value)
 	return 0;
 }
 
-static const struct keyword_def dns_keys[] = {
+static const struct keyword_def dns_keywords[] = {
 	{"type", "SOA", .set_value = set_dns_type},
 	{"name", "the root zone", .read_line = read_string_value, FIELD_OF(check, config.request)},
 	{.name = NULL},
@@ -341,9 +342,10 @@ static int read_hex_bytes(struct parser *p, const struct keepalived_line *line)
 	return copy ? store_string(p, copy) : -ENOMEM;
 }
 
-static const struct keyword_def udp_keys[] = {
+static const struct keyword_def udp_keywords[] = {
 	{"payload", "one zero byte", .read_line = read_hex_bytes, FIELD_OF(check, config.request)},
-	{"require_reply", "off", .read_line = read_hex_bytes, FIELD_OF(check, config.receive)},
+	{"require_reply", "off", .read_line = read_hex_bytes,
+	 FIELD_OF(check, config.reply_pattern)},
 	{"min_reply_length", "0", NUMBER_FIELD(check, min_reply_length, 0, UINT16_MAX)},
 	{"max_reply_length", "255", .read_line = warn_and_skip,
 	 .note = "longer replies are accepted too"},
@@ -370,21 +372,21 @@ static int read_misc_path(struct parser *p, const struct keepalived_line *line)
 }
 
 /* Parses "user USER" or "user USER GROUP". */
-static int read_user(struct parser *p, const struct keepalived_line *line)
+static int read_misc_check_user(struct parser *p, const struct keepalived_line *line)
 {
 	if (line->word_count > 2)
 		reader_warn(p->reader, "group %.40s is ignored: the user's primary group is used",
 			    line->words[2]);
-	p->check->config.user = line->words[1];
+	p->check->config.run_as_user = line->words[1];
 	return 0;
 }
 
-static const struct keyword_def misc_keys[] = {
+static const struct keyword_def misc_check_keywords[] = {
 	{"misc_path", .read_line = read_misc_path},
 	{"misc_timeout", "virtual_server's delay_loop",
 	 NUMBER_FIELD(check, misc_timeout, 0, 86400)},
 	{"misc_dynamic", "off", .read_line = read_flag, FIELD_OF(check, misc_dynamic)},
-	{"user", "script_user, or root", .read_line = read_user},
+	{"user", "script_user, or root", .read_line = read_misc_check_user},
 	{.name = NULL},
 };
 
@@ -401,7 +403,7 @@ static int set_track_file(struct parser *p, const char *value)
 	return 0;
 }
 
-static const struct keyword_def file_keys[] = {
+static const struct keyword_def file_check_keywords[] = {
 	{"track_file", .set_value = set_track_file},
 	{"weight", "inherited from track_file", .read_line = read_weight_factor,
 	 FIELD_OF(check, weight_factor)},
@@ -409,18 +411,19 @@ static const struct keyword_def file_keys[] = {
 };
 
 const struct block_type check_block_types[] = {
-	[BLOCK_HTTP_GET] = {"HTTP_GET", {http_keys, connection_keys, common_keys}},
-	[BLOCK_SSL_GET] = {"SSL_GET", {http_keys, connection_keys, common_keys}},
-	[BLOCK_TCP_CHECK] = {"TCP_CHECK", {connection_keys, common_keys}},
-	[BLOCK_SMTP_CHECK] = {"SMTP_CHECK", {smtp_keys, connection_keys, common_keys}},
-	[BLOCK_DNS_CHECK] = {"DNS_CHECK", {dns_keys, connection_keys, common_keys}},
-	[BLOCK_UDP_CHECK] = {"UDP_CHECK", {udp_keys, connection_keys, common_keys}},
-	[BLOCK_PING_CHECK] = {"PING_CHECK", {connection_keys, common_keys}},
-	[BLOCK_MISC_CHECK] = {"MISC_CHECK", {misc_keys, common_keys}},
-	[BLOCK_FILE_CHECK] = {"FILE_CHECK", {file_keys}},
+	[BLOCK_HTTP_GET] = {"HTTP_GET", {http_keywords, connect_keywords, any_check_keywords}},
+	[BLOCK_SSL_GET] = {"SSL_GET", {http_keywords, connect_keywords, any_check_keywords}},
+	[BLOCK_TCP_CHECK] = {"TCP_CHECK", {connect_keywords, any_check_keywords}},
+	[BLOCK_SMTP_CHECK] = {"SMTP_CHECK", {smtp_keywords, connect_keywords, any_check_keywords}},
+	[BLOCK_DNS_CHECK] = {"DNS_CHECK", {dns_keywords, connect_keywords, any_check_keywords}},
+	[BLOCK_UDP_CHECK] = {"UDP_CHECK", {udp_keywords, connect_keywords, any_check_keywords}},
+	[BLOCK_PING_CHECK] = {"PING_CHECK", {connect_keywords, any_check_keywords}},
+	[BLOCK_MISC_CHECK] = {"MISC_CHECK", {misc_check_keywords, any_check_keywords}},
+	[BLOCK_FILE_CHECK] = {"FILE_CHECK", {file_check_keywords}},
 };
 
-const struct block_type smtp_host_block_type = {"SMTP_CHECK host", {connection_keys, common_keys}};
+const struct block_type smtp_host_block_type = {"SMTP_CHECK host",
+						{connect_keywords, any_check_keywords}};
 
 static const struct check_defaults {
 	enum check_kind kind;
@@ -447,13 +450,13 @@ static int read_check_block(struct parser *p, const struct keepalived_line *line
 	const char *missing = NULL;
 	int r;
 
-	if (pool_grow(p->reader->lb_config, &server->checks, server->check_count,
-		      sizeof(*server->checks)))
+	if (pool_grow_array(p->reader->lb_config, &server->checks, server->check_count,
+			    sizeof(*server->checks)))
 		return -ENOMEM;
 	p->check = &server->checks[server->check_count];
 	*p->check = (struct check_block){
 		.position = at,
-		.config = check_with_defaults(defaults->kind),
+		.config = default_health_check(defaults->kind),
 		.inherited = INHERITED_OPTIONS_INIT,
 		.default_retries = defaults->retries,
 		.default_retry_delay = defaults->retry_delay,

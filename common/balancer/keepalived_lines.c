@@ -19,7 +19,7 @@
 #include "base/buf.h"
 #include "base/file.h"
 
-#define DEFINITIONS_MAX 4096	      /* names; each line searches them */
+#define VARIABLES_MAX 4096	      /* names; each line searches them */
 #define SUBSTITUTIONS_MAX 1000	      /* substitutions per line; stops recursive definitions */
 #define EXPANDED_LINE_MAX (64U << 10) /* bytes */
 #define SEQUENCE_ITEMS_MAX 65536
@@ -39,9 +39,9 @@ struct lexer {
 	struct keepalived_lines *lines;
 	int include_depth, expansion_depth;
 	struct stat include_stack[INCLUDE_DEPTH_MAX + 1]; /* the open file at each depth */
-	size_t total_bytes; /* bytes counted towards EXPANDED_SIZE_MAX */
-	struct variable *definitions;
-	size_t definition_count;
+	size_t expanded_bytes; /* bytes counted towards EXPANDED_SIZE_MAX */
+	struct variable *variables;
+	size_t variable_count;
 	const char *local_host_name; /* short host name, which @ conditions are compared with */
 	bool warned_about_conditions;
 };
@@ -59,12 +59,12 @@ static size_t variable_name_length(const char *text)
 	return length;
 }
 
-static struct variable *find_definition(const struct lexer *lexer, const char *name, size_t length)
+static struct variable *find_variable(const struct lexer *lexer, const char *name, size_t length)
 {
-	for (size_t i = 0; i < lexer->definition_count; i++)
-		if (!strncmp(lexer->definitions[i].name, name, length) &&
-		    !lexer->definitions[i].name[length])
-			return &lexer->definitions[i];
+	for (size_t i = 0; i < lexer->variable_count; i++)
+		if (!strncmp(lexer->variables[i].name, name, length) &&
+		    !lexer->variables[i].name[length])
+			return &lexer->variables[i];
 	return NULL;
 }
 
@@ -77,10 +77,10 @@ static int define_variable(struct lexer *lexer, const char *name, const char *va
 
 	if (!name || !value)
 		return -ENOMEM;
-	definition = find_definition(lexer, name, strlen(name));
+	definition = find_variable(lexer, name, strlen(name));
 	if (definition)
 		*definition = defined;
-	else if (!POOL_PUSH(lb_config, lexer->definitions, lexer->definition_count, defined))
+	else if (!POOL_PUSH(lb_config, lexer->variables, lexer->variable_count, defined))
 		return -ENOMEM;
 	return 0;
 }
@@ -101,26 +101,26 @@ static int parse_definition(struct lexer *lexer, const char *line, bool continue
 	struct variable *definition;
 	size_t length;
 
-	for (size_t i = 0; i < lexer->definition_count; i++)
-		if (lexer->definitions[i].has_continuation)
-			return extend_definition(lexer, &lexer->definitions[i], line, continues);
+	for (size_t i = 0; i < lexer->variable_count; i++)
+		if (lexer->variables[i].has_continuation)
+			return extend_definition(lexer, &lexer->variables[i], line, continues);
 	if (line[0] != '$')
 		return 0;
 	length = variable_name_length(++line);
 	if (!length || line[length] != '=')
 		return 0;
-	if (lexer->definition_count >= DEFINITIONS_MAX && !find_definition(lexer, line, length))
+	if (lexer->variable_count >= VARIABLES_MAX && !find_variable(lexer, line, length))
 		return reader_error(lexer->reader, "there are more than %d definitions",
-				    DEFINITIONS_MAX);
+				    VARIABLES_MAX);
 	if (define_variable(lexer, pool_strndup(lexer->reader->lb_config, line, length), ""))
 		return -ENOMEM;
-	definition = find_definition(lexer, line, length);
+	definition = find_variable(lexer, line, length);
 	line += length + 1;
 	return extend_definition(lexer, definition, line + strspn(line, " \t"), continues);
 }
 
 /* Evaluates the leading @ condition and skips it. Sets *line to NULL if it is false. */
-static void evaluate_condition(struct lexer *lexer, const char **line)
+static void evaluate_host_condition(struct lexer *lexer, const char **line)
 {
 	const bool reverse = (*line)[1] == '^';
 	const char *host = *line + 1 + reverse;
@@ -140,7 +140,8 @@ static void evaluate_condition(struct lexer *lexer, const char **line)
 
 struct variable_reference {
 	const char *value;
-	size_t value_length, length; /* lengths of `value` and of the reference that it replaces */
+	size_t value_length,
+		reference_length; /* lengths of `value` and of the reference that it replaces */
 };
 
 /* Parses the reference at `text`, which starts with $. Returns whether it can be expanded. */
@@ -150,7 +151,7 @@ static bool parse_reference(const struct lexer *lexer, const char *text,
 	const bool braces = text[1] == '{';
 	const char *name = text + 1 + braces;
 	const size_t length = variable_name_length(name);
-	const struct variable *found = length ? find_definition(lexer, name, length) : NULL;
+	const struct variable *found = length ? find_variable(lexer, name, length) : NULL;
 	const char *end = name + length;
 
 	/* ${_RANDOM} or ${_RANDOM FROM TO} expands to its minimum, so that every parse gives the same table. */
@@ -159,7 +160,7 @@ static bool parse_reference(const struct lexer *lexer, const char *text,
 
 		ret_reference->value = range > blanks ? end + blanks : "0";
 		ret_reference->value_length = strspn(ret_reference->value, "0123456789");
-		ret_reference->length = (size_t)(end - text) + range + 1;
+		ret_reference->reference_length = (size_t)(end - text) + range + 1;
 		return end[range] == '}';
 	}
 	if (!found || (braces ? *end != '}' : *end && !strchr(" \t,)\n", *end)))
@@ -170,7 +171,7 @@ static bool parse_reference(const struct lexer *lexer, const char *text,
 		return false;
 	*ret_reference = (struct variable_reference){.value = found->value,
 						     .value_length = strlen(found->value),
-						     .length = (size_t)(end - text)};
+						     .reference_length = (size_t)(end - text)};
 	return true;
 }
 
@@ -183,7 +184,7 @@ static void warn_unexpanded(const struct lexer *lexer, const char *line)
 		line++;
 		if (!length || length > 60)
 			continue;
-		if (find_definition(lexer, name, (size_t)length))
+		if (find_variable(lexer, name, (size_t)length))
 			reader_warn(lexer->reader,
 				    "$%.*s is not expanded in this position: write ${%.*s}", length,
 				    name, length, name);
@@ -218,7 +219,7 @@ static int expand_references(const struct lexer *lexer, const char *line, struct
 		}
 		buf_add(&resolved, ret_line->data, from);
 		buf_add(&resolved, reference.value, reference.value_length);
-		buf_adds(&resolved, text + reference.length);
+		buf_adds(&resolved, text + reference.reference_length);
 		if (++substitutions > SUBSTITUTIONS_MAX || resolved.length > EXPANDED_LINE_MAX)
 			return reader_error(lexer->reader, "the definition of %.40s is recursive",
 					    text);
@@ -240,12 +241,12 @@ static int add_trimmed_word(const struct reader *at, struct word_list *words, co
 {
 	while (length && strchr(" \t", text[length - 1]))
 		length--;
-	return pool_append(at->lb_config, &words->items, &words->count,
-			   pool_strndup(at->lb_config, text, length));
+	return pool_list_add(at->lb_config, &words->items, &words->count,
+			     pool_strndup(at->lb_config, text, length));
 }
 
 /* Parses one value or a set such as {A, B}, and advances *text past it. */
-static int parse_value_set(const struct reader *at, const char **text, struct word_list *words)
+static int parse_lst_tuple(const struct reader *at, const char **text, struct word_list *words)
 {
 	const bool set = **text == '{';
 	size_t length;
@@ -266,8 +267,8 @@ static int parse_value_set(const struct reader *at, const char **text, struct wo
 }
 
 /* Generates the values of ~SEQ: "TO", "FROM, TO" or "FROM, STEP, TO". */
-static int parse_sequence(const struct reader *at, const char **text, bool hex,
-			  struct word_list *values)
+static int parse_seq_values(const struct reader *at, const char **text, bool hex,
+			    struct word_list *values)
 {
 	long numbers[3] = {0, 0, 0}, from, step, to;
 	int count = 0;
@@ -288,14 +289,14 @@ static int parse_sequence(const struct reader *at, const char **text, bool hex,
 			at, "~SEQ must be (NAME, FROM, STEP, TO), with at most %d iterations",
 			SEQUENCE_ITEMS_MAX);
 	for (; step > 0 ? from <= to : from >= to; from += step)
-		if (pool_append(at->lb_config, &values->items, &values->count,
-				pool_format(at->lb_config, hex ? "%lx" : "%ld", from)))
+		if (pool_list_add(at->lb_config, &values->items, &values->count,
+				  pool_format(at->lb_config, hex ? "%lx" : "%ld", from)))
 			return -ENOMEM;
 	return 0;
 }
 
 /* Parses the values of ~LST, and pads each set to the number of names. */
-static int parse_value_list(const struct reader *at, const char **text, size_t name_count,
+static int parse_lst_values(const struct reader *at, const char **text, size_t name_count,
 			    struct word_list *values)
 {
 	int r = 0;
@@ -304,7 +305,7 @@ static int parse_value_list(const struct reader *at, const char **text, size_t n
 		const size_t end = values->count + name_count;
 
 		*text += 1 + strspn(*text + 1, " \t");
-		r = parse_value_set(at, text, values);
+		r = parse_lst_tuple(at, text, values);
 		if (!r && values->count > end)
 			return reader_error(at, "~LST has more values than names");
 		while (!r && values->count < end)
@@ -325,7 +326,7 @@ static int make_error_fatal(int r)
 	return r == -EINVAL ? -E2BIG : r;
 }
 
-static int watch_path(struct lexer *lexer, const char *path)
+static int add_autoreload_path(struct lexer *lexer, const char *path)
 {
 	struct keepalived_lines *lines = lexer->lines;
 
@@ -333,11 +334,11 @@ static int watch_path(struct lexer *lexer, const char *path)
 		return make_error_fatal(
 			reader_error(lexer->reader, "the configuration includes more than %d files",
 				     INCLUDED_FILES_MAX));
-	return pool_append(lexer->reader->lb_config, &lines->files, &lines->file_count, path);
+	return pool_list_add(lexer->reader->lb_config, &lines->files, &lines->file_count, path);
 }
 
 /* Only a warning, because keepalived also continues without the file. Returns 0 or -ENOMEM. */
-static int warn_missing(struct lexer *lexer, const char *path, const char *reason)
+static int warn_missing_include(struct lexer *lexer, const char *path, const char *reason)
 {
 	struct lb_config *lb_config = lexer->reader->lb_config;
 	struct keepalived_lines *lines = lexer->lines;
@@ -346,8 +347,8 @@ static int warn_missing(struct lexer *lexer, const char *path, const char *reaso
 	reader_warn(lexer->reader, "cannot include '%.160s': %s", path, reason);
 	if (lb_config->warning_count == warning)
 		return -ENOMEM;
-	return pool_append(lb_config, &lines->missing_include_warnings,
-			   &lines->missing_include_count, lb_config->warnings[warning]);
+	return pool_list_add(lb_config, &lines->missing_include_warnings,
+			     &lines->missing_include_count, lb_config->warnings[warning]);
 }
 
 /* Sets $_PWD to the absolute path of the current file's directory. */
@@ -372,7 +373,7 @@ static int include_file(struct lexer *lexer, const char *path)
 	int r;
 
 	if (stat(path, st))
-		return warn_missing(lexer, path, strerror(errno));
+		return warn_missing_include(lexer, path, strerror(errno));
 	/* keepalived skips these two kinds of file silently. */
 	if (!S_ISREG(st->st_mode)) {
 		reader_warn(lexer->reader, "%.200s is not included: it is not a regular file",
@@ -399,7 +400,7 @@ static int include_file(struct lexer *lexer, const char *path)
 	lexer->reader->file = pool_strdup(lexer->reader->lb_config, path);
 	if (!lexer->reader->file)
 		return -ENOMEM;
-	r = watch_path(lexer, lexer->reader->file);
+	r = add_autoreload_path(lexer, lexer->reader->file);
 	if (!r)
 		r = process_text(lexer, text.data);
 	if (r)
@@ -420,11 +421,11 @@ static int watch_pattern_directory(struct lexer *lexer, const char *path)
 	directory = pool_strndup(lexer->reader->lb_config, path, (size_t)(slash - path));
 	if (!directory)
 		return -ENOMEM;
-	return stat(directory, &st) ? 0 : watch_path(lexer, directory);
+	return stat(directory, &st) ? 0 : add_autoreload_path(lexer, directory);
 }
 
 /* Returns whether the path is a wildcard pattern for the files of a readable directory. */
-static bool pattern_may_be_empty(const struct lexer *lexer, const char *path)
+static bool glob_may_match_nothing(const struct lexer *lexer, const char *path)
 {
 	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
 	const char *directory =
@@ -457,10 +458,10 @@ static int include_pattern(struct lexer *lexer, const char *pattern, bool strict
 			return reader_error(lexer->reader, "cannot include '%.160s': no such file",
 					    path);
 		if (pattern[0] == '"')
-			return warn_missing(lexer, path,
-					    "no such file (write the name without quotes)");
-		if (!pattern_may_be_empty(lexer, path))
-			return warn_missing(lexer, path, "no such file");
+			return warn_missing_include(lexer, path,
+						    "no such file (write the name without quotes)");
+		if (!glob_may_match_nothing(lexer, path))
+			return warn_missing_include(lexer, path, "no such file");
 		reader_warn(lexer->reader, "cannot include '%.160s': no file matches", path);
 		return 0;
 	}
@@ -502,8 +503,8 @@ static int split_words(struct lexer *lexer, const char *text, size_t length)
 			break;
 		}
 		at = begin + size + (*at == '"');
-		if (pool_append(lb_config, &words, &line.word_count,
-				pool_strndup(lb_config, begin, size)))
+		if (pool_list_add(lb_config, &words, &line.word_count,
+				  pool_strndup(lb_config, begin, size)))
 			return -ENOMEM;
 	}
 	line.words = words;
@@ -590,7 +591,7 @@ static bool strip_line(char *line)
  * 2}, {3, 4}) TEXT". References in the parentheses are expanded once, and those in the text on
  * every iteration.
  */
-static int process_repetition(struct lexer *lexer, const char *line)
+static int process_seq_or_lst(struct lexer *lexer, const char *line)
 {
 	struct word_list names = {.count = 0}, values = {.count = 0};
 	const bool list = !strncmp(line, "~LST", 4);
@@ -615,11 +616,11 @@ static int process_repetition(struct lexer *lexer, const char *line)
 		return reader_error(lexer->reader, "'%.20s' is neither ~SEQ(...) nor ~LST(...)",
 				    expanded.data);
 	text += 1 + strspn(text + 1, " \t");
-	r = parse_value_set(lexer->reader, &text, &names);
+	r = parse_lst_tuple(lexer->reader, &text, &names);
 	name_count = list ? names.count : 1;
 	if (!r)
-		r = list ? parse_value_list(lexer->reader, &text, name_count, &values) :
-			   parse_sequence(lexer->reader, &text, hex, &values);
+		r = list ? parse_lst_values(lexer->reader, &text, name_count, &values) :
+			   parse_seq_values(lexer->reader, &text, hex, &values);
 	if (r)
 		return r;
 	if (*text != ')')
@@ -635,7 +636,7 @@ static int process_repetition(struct lexer *lexer, const char *line)
 	return r;
 }
 
-static int process_expansion(struct lexer *lexer, const char *lines)
+static int process_expanded_text(struct lexer *lexer, const char *lines)
 {
 	int r = 0;
 
@@ -660,17 +661,17 @@ static int expand_or_split_line(struct lexer *lexer, const char *line)
 	int r;
 
 	while (line && line[0] == '@')
-		evaluate_condition(lexer, &line);
+		evaluate_host_condition(lexer, &line);
 	if (!line || !*line)
 		return 0;
 	r = parse_definition(lexer, line, false);
 	if (r)
 		return r < 0 ? r : 0;
 	if (!strncmp(line, "~SEQ", 4) || !strncmp(line, "~LST", 4))
-		return process_repetition(lexer, line);
+		return process_seq_or_lst(lexer, line);
 	r = expand_references(lexer, line, &expanded);
 	if (r)
-		return r < 0 ? r : process_expansion(lexer, expanded.data);
+		return r < 0 ? r : process_expanded_text(lexer, expanded.data);
 	if (strncmp(line, "include", 7) != 0)
 		return split_at_braces(lexer, line);
 	strict = line[7] && strchr("rmwba", line[7]); /* includer, includem and so on */
@@ -684,8 +685,8 @@ static int process_line(struct lexer *lexer, const char *line)
 {
 	int r;
 
-	lexer->total_bytes += strlen(line) + LINE_OVERHEAD_BYTES;
-	if (lexer->total_bytes > EXPANDED_SIZE_MAX)
+	lexer->expanded_bytes += strlen(line) + LINE_OVERHEAD_BYTES;
+	if (lexer->expanded_bytes > EXPANDED_SIZE_MAX)
 		return make_error_fatal(reader_error(lexer->reader,
 						     "the configuration is longer than %u MiB",
 						     EXPANDED_SIZE_MAX >> 20));
@@ -710,7 +711,7 @@ static int process_raw_line(struct lexer *lexer, char *raw)
 		return 0;
 	r = parse_definition(lexer, line, continues);
 	while (!r && line && line[0] == '@') {
-		evaluate_condition(lexer, &line);
+		evaluate_host_condition(lexer, &line);
 		r = line ? parse_definition(lexer, line, continues) : 0;
 	}
 	if (r || !line || !*line)
@@ -754,15 +755,15 @@ int keepalived_lines_read(struct reader *reader, const char *text,
 	*ret_lines = (struct keepalived_lines){.count = 0};
 	/* If the text does not come from a file, no include can refer back to it. */
 	(void)stat(reader->file, &lexer.include_stack[0]);
-	if (reader->host_name)
-		(void)snprintf(host, sizeof(host), "%s", reader->host_name);
+	if (reader->keepalived_config_id)
+		(void)snprintf(host, sizeof(host), "%s", reader->keepalived_config_id);
 	else
 		(void)gethostname(host, sizeof(host) - 1);
 	lexer.local_host_name = pool_strndup(reader->lb_config, host, strcspn(host, "."));
 	if (define_variable(&lexer, "_INSTANCE", lexer.local_host_name) ||
 	    define_variable(&lexer, "_HASH", "#") || define_variable(&lexer, "_BANG", "!"))
 		return -ENOMEM;
-	r = watch_path(&lexer, reader->file);
+	r = add_autoreload_path(&lexer, reader->file);
 	if (!r)
 		r = process_text(&lexer, text);
 	return r == -E2BIG ? -EINVAL : r;
@@ -805,7 +806,7 @@ const char **keepalived_split_quoted(struct lb_config *lb_config, const char *te
 		text += strspn(text, " \t\f\n\r\v");
 		if (!*text)
 			return words;
-		if (pool_append(lb_config, &words, &count, to))
+		if (pool_list_add(lb_config, &words, &count, to))
 			return NULL;
 		while (*text && (quote || !strchr(" \t\f\n\r\v", *text))) {
 			if (*text == '\\' && text[1]) {

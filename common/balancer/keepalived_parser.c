@@ -23,7 +23,7 @@ void *keyword_field(const struct parser *p)
 {
 	char *object;
 
-	memcpy(&object, (const char *)p + p->keyword->object_offset, sizeof(object));
+	memcpy(&object, (const char *)p + p->keyword->parser_member_offset, sizeof(object));
 	return object + p->keyword->field_offset;
 }
 
@@ -264,9 +264,9 @@ const struct keepalived_line *parser_next_line(struct parser *p)
 {
 	const struct keepalived_line *line;
 
-	if (p->next_line == p->lines.count)
+	if (p->next_line_index == p->lines.count)
 		return NULL;
-	line = &p->lines.items[p->next_line++];
+	line = &p->lines.items[p->next_line_index++];
 	p->reader->file = line->file;
 	p->reader->line = line->line;
 	return line;
@@ -374,8 +374,8 @@ static int parse_line(struct parser *p, const struct keepalived_line *line)
 	if (!key)
 		return skip_unknown_keyword(p, line);
 	p->keyword = key;
-	if (key->block)
-		return parse_block(p, key->block, line);
+	if (key->child_block)
+		return parse_block(p, key->child_block, line);
 	if (key->read_line)
 		return key->read_line(p, line);
 	value = line_single_value(p, line);
@@ -392,9 +392,9 @@ int parse_block_body(struct parser *p, const struct block_type *type)
 	p->open_block = &level;
 	/* Mark the opening brace as consumed, even if no line of the block is read. */
 	if (level.parent)
-		p->lines.items[p->next_line - 1].opens_block = false;
+		p->lines.items[p->next_line_index - 1].opens_block = false;
 	while (!r && (line = parser_next_line(p))) {
-		const size_t next = p->next_line;
+		const size_t next = p->next_line_index;
 
 		if (line->closes_block && level.parent)
 			break;
@@ -407,11 +407,11 @@ int parse_block_body(struct parser *p, const struct block_type *type)
 				p->reader,
 				"a } is missing before this line: assuming that %s from line %d ends here",
 				type->name, begin.line);
-			p->next_line--;
+			p->next_line_index--;
 			break;
 		}
 		r = parse_line(p, line);
-		if (line->opens_block && p->next_line == next) {
+		if (line->opens_block && p->next_line_index == next) {
 			if (!r)
 				reader_warn(p->reader,
 					    "ignoring the block after %s, which does not take one",
@@ -430,7 +430,7 @@ int parse_block_body(struct parser *p, const struct block_type *type)
 int parse_block(struct parser *p, const struct block_type *type, const struct keepalived_line *line)
 {
 	const struct keepalived_line *next =
-		p->next_line < p->lines.count ? &p->lines.items[p->next_line] : NULL;
+		p->next_line_index < p->lines.count ? &p->lines.items[p->next_line_index] : NULL;
 
 	if (line->opens_block)
 		return parse_block_body(p, type);
@@ -463,8 +463,8 @@ void keepalived_keywords(keyword_visitor visit, void *data)
 			for (const struct keyword_def *key = *keys; key->name; key++) {
 				const bool ignored = key->read_line == warn_and_skip ||
 						     key->read_line == skip_silently;
-				const struct keyword keyword = {
-					.block = (*type)->name,
+				const struct keyword_doc keyword = {
+					.parent_block = (*type)->name,
 					.name = key->name,
 					.support = ignored ? KEYWORD_IGNORED : KEYWORD_SUPPORTED,
 					.default_text = key->default_text,

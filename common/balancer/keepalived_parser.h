@@ -28,15 +28,15 @@ struct keyword_def {
 	const char *default_text; /* description of the default, or NULL */
 	value_handler *set_value;
 	line_handler *read_line;
-	const struct block_type *block; /* instead of a handler: the block that it opens */
-	size_t object_offset, field_offset, field_size; /* the field to set; see FIELD_OF */
+	const struct block_type *child_block; /* instead of a handler: the block that it opens */
+	size_t parser_member_offset, field_offset, field_size; /* the field to set; see FIELD_OF */
 	long long min, max; /* of a number; a duration has only a minimum, in ms */
 	const char *note;   /* for a keyword without effect: the reason; otherwise NULL */
 };
 
 /* In a row of a table: names the field p->pointer->member, which keyword_field() then returns. */
 #define FIELD_OF(pointer, member)                                                                  \
-	.object_offset = offsetof(struct parser, pointer),                                         \
+	.parser_member_offset = offsetof(struct parser, pointer),                                  \
 	.field_offset = offsetof(__typeof__(*((struct parser *)NULL)->pointer), member),           \
 	.field_size = sizeof(((struct parser *)NULL)->pointer->member)
 #define NUMBER_FIELD(pointer, member, lowest, highest)                                             \
@@ -106,7 +106,7 @@ struct real_server {
 struct virtual_server {
 	struct reader position; /* position of its first line */
 	struct lb_service config;
-	const char *group;	       /* may be NULL */
+	const char *group_name;	       /* may be NULL */
 	int family;		       /* 0: derived from the servers */
 	struct ipvs_server lvs_method; /* only the forwarding fields are used */
 	struct inherited_options inherited;
@@ -116,13 +116,13 @@ struct virtual_server {
 	size_t server_count;
 	/* sorry_server; not configured if it has neither address nor name */
 	struct lb_server sorry_server;
-	bool has_sorry_method;
+	bool has_sorry_lvs_method;
 };
 
-struct address_group {
+struct virtual_server_group {
 	const char *name;
 	/* family 0 means a firewall mark that uses the service's address family */
-	struct ipvs_key *keys;
+	struct ipvs_key *service_keys;
 	size_t key_count;
 };
 
@@ -140,7 +140,7 @@ struct url_regex {
 struct global_options {
 	const char *script_user;
 	/* the SSL block, which applies to every SSL_GET */
-	struct check_certificate client_cert;
+	struct client_certificate client_cert;
 	const char *ca_file;
 };
 
@@ -148,7 +148,7 @@ struct global_options {
 struct parser {
 	struct reader *reader; /* the current file and line */
 	struct keepalived_lines lines;
-	size_t next_line;
+	size_t next_line_index;
 	const struct keyword_def *keyword; /* of the current line */
 	const struct open_block *open_block;
 	struct virtual_server *virtual_servers, *virtual_server;
@@ -159,15 +159,15 @@ struct parser {
 	struct check_url *url;
 	struct url_regex *regex;
 	struct inherited_options *inherited; /* of the innermost open block */
-	struct address_group *groups;
+	struct virtual_server_group *server_groups;
 	size_t group_count;
 	struct track_file *track_files, *track_file;
 	size_t track_file_count;
 	struct global_options *globals;
-	size_t server_count;
+	size_t real_server_total;
 	/* why a virtual_server was ignored; reported as an error if no service remains */
-	char ignored_reason[200];
-	struct reader ignored_position;
+	char bad_service_reason[200];
+	struct reader bad_service_position;
 };
 
 void *keyword_field(const struct parser *p);

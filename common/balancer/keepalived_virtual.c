@@ -49,7 +49,7 @@ static int read_forwarding_method(struct parser *p, const struct keepalived_line
 
 	if (!value)
 		return -EINVAL;
-	if (sorry && !to->address.family && !p->virtual_server->sorry_server.name) {
+	if (sorry && !to->address.family && !p->virtual_server->sorry_server.host_name) {
 		reader_warn(p->reader, "%s is ignored: it must follow sorry_server",
 			    p->keyword->name);
 		return 0;
@@ -69,13 +69,13 @@ static int read_forwarding_method(struct parser *p, const struct keepalived_line
 		return 0;
 	}
 	if (sorry)
-		p->virtual_server->has_sorry_method = true;
+		p->virtual_server->has_sorry_lvs_method = true;
 	else if (p->server)
 		p->server->has_lvs_method = true;
 	return 0;
 }
 
-static int read_notify(struct parser *p, const struct keepalived_line *line)
+static int read_notify_script(struct parser *p, const struct keepalived_line *line)
 {
 	const char *const **to = keyword_field(p);
 	const char *user = NULL;
@@ -92,28 +92,28 @@ static int read_notify(struct parser *p, const struct keepalived_line *line)
 }
 
 #define NOTE_NO_SNMP "SNMP is not supported"
-#define DEFAULT_INHERITED "inherited from virtual_server"
+#define INHERITED_DOC_TEXT "inherited from virtual_server"
 
 static const struct keyword_def real_server_keys[] = {
 	{"weight", "inherited from virtual_server, or 1",
 	 NUMBER_FIELD(server, config.ipvs.weight, 0, INT32_MAX)},
-	{"lvs_method", DEFAULT_INHERITED, .read_line = read_forwarding_method,
+	{"lvs_method", INHERITED_DOC_TEXT, .read_line = read_forwarding_method,
 	 FIELD_OF(server, config.ipvs)},
 	{"uthreshold", "0: none", NUMBER_FIELD(server, config.ipvs.upper_threshold, 0, UINT32_MAX)},
 	{"lthreshold", "0: none", NUMBER_FIELD(server, config.ipvs.lower_threshold, 0, UINT32_MAX)},
-	{"inhibit_on_failure", DEFAULT_INHERITED, .read_line = read_boolean,
+	{"inhibit_on_failure", INHERITED_DOC_TEXT, .read_line = read_boolean,
 	 FIELD_OF(inherited, inhibit_on_failure)},
-	{"notify_up", .read_line = read_notify, FIELD_OF(server, config.notify_up)},
-	{"notify_down", .read_line = read_notify, FIELD_OF(server, config.notify_down)},
-	{"alpha", DEFAULT_INHERITED, .read_line = read_boolean, FIELD_OF(inherited, alpha)},
-	{"retry", DEFAULT_INHERITED, NUMBER_FIELD(inherited, retry, 1, UINT32_MAX)},
-	{"delay_before_retry", DEFAULT_INHERITED, DURATION_FIELD(inherited, delay_before_retry)},
-	{"warmup", DEFAULT_INHERITED, DURATION_FIELD(inherited, warmup)},
-	{"connect_timeout", DEFAULT_INHERITED, DURATION_FIELD(inherited, connect_timeout),
+	{"notify_up", .read_line = read_notify_script, FIELD_OF(server, config.notify_up)},
+	{"notify_down", .read_line = read_notify_script, FIELD_OF(server, config.notify_down)},
+	{"alpha", INHERITED_DOC_TEXT, .read_line = read_boolean, FIELD_OF(inherited, alpha)},
+	{"retry", INHERITED_DOC_TEXT, NUMBER_FIELD(inherited, retry, 1, UINT32_MAX)},
+	{"delay_before_retry", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, delay_before_retry)},
+	{"warmup", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, warmup)},
+	{"connect_timeout", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, connect_timeout),
 	 .min = 1},
-	{"delay_loop", DEFAULT_INHERITED, DURATION_FIELD(inherited, delay_loop), .min = 1},
-	{"smtp_alert", .read_line = warn_and_skip, .note = NOTE_NOTIFY},
-	{"virtualhost", DEFAULT_INHERITED, .read_line = read_string_value,
+	{"delay_loop", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, delay_loop), .min = 1},
+	{"smtp_alert", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY},
+	{"virtualhost", INHERITED_DOC_TEXT, .read_line = read_string_value,
 	 FIELD_OF(inherited, virtualhost)},
 	{"snmp_name", .read_line = warn_and_skip, .note = NOTE_NO_SNMP},
 	{.name = NULL},
@@ -154,7 +154,8 @@ static int read_real_server(struct parser *p, const struct keepalived_line *line
 
 	if (line->word_count < 2)
 		return reader_error(p->reader, "real_server needs an address and a port");
-	if (pool_grow(p->reader->lb_config, &v->servers, v->server_count, sizeof(*v->servers)))
+	if (pool_grow_array(p->reader->lb_config, &v->servers, v->server_count,
+			    sizeof(*v->servers)))
 		return -ENOMEM;
 	p->server = &v->servers[v->server_count];
 	*p->server =
@@ -181,7 +182,7 @@ static int read_sorry_server(struct parser *p, const struct keepalived_line *lin
 	if (!parse_server_address(p, line, &sorry))
 		return 0;
 	p->virtual_server->sorry_server = sorry;
-	p->virtual_server->has_sorry_method = false;
+	p->virtual_server->has_sorry_lvs_method = false;
 	return 0;
 }
 
@@ -205,7 +206,7 @@ static int read_service_flag(struct parser *p, const struct keepalived_line *lin
 	const bool needs_scheduler = !strncmp(flag, "sh-", 3) || !strncmp(flag, "mh-", 3);
 
 	if (!needs_scheduler || (!strncmp(service->scheduler, flag, 2) && !service->scheduler[2]))
-		return reader_parse_flag(p->reader, flag, service);
+		return reader_parse_service_flag(p->reader, flag, service);
 	reader_warn(p->reader, "%s has no effect: it must follow lb_algo %.2s", flag, flag);
 	return 0;
 }
@@ -247,7 +248,7 @@ static int read_persistence(struct parser *p, const struct keepalived_line *line
 	if (value && !value[strspn(value, "0")])
 		return 0;
 	if (!value || parse_lenient_number(p, p->keyword, value, 1, 31 * 86400LL, &seconds))
-		service->persistence = (uint32_t)seconds;
+		service->persistence_s = (uint32_t)seconds;
 	return 0;
 }
 
@@ -258,7 +259,7 @@ static int set_persistence_granularity(struct parser *p, const char *value)
 
 	if (!family)
 		family = strchr(value, '.') ? AF_INET : AF_INET6;
-	if (host_mask_parse(value, family, &v->config.ipvs.host_mask)) {
+	if (host_mask_parse(value, family, &v->config.ipvs.client_host_mask)) {
 		reader_warn(p->reader, "persistence_granularity '%.40s' is ignored: it must be %s",
 			    value, family == AF_INET ? "a netmask" : "a prefix length");
 		return 0;
@@ -269,8 +270,8 @@ static int set_persistence_granularity(struct parser *p, const char *value)
 			"persistence_granularity %s is read as a prefix length; keepalived reads it as the netmask 0.0.0.%s",
 			value, value);
 	v->family = family;
-	if (!v->config.ipvs.persistence)
-		v->config.ipvs.persistence = 360;
+	if (!v->config.ipvs.persistence_s)
+		v->config.ipvs.persistence_s = 360;
 	return 0;
 }
 
@@ -294,13 +295,13 @@ static int set_quorum(struct parser *p, const char *value)
 	return 0;
 }
 
-#define DEFAULT_PER_CHECK_TYPE "depends on the check type"
+#define PER_CHECK_DEFAULT_TEXT "depends on the check type"
 
 static const struct keyword_def virtual_server_keys[] = {
 	{"real_server", .read_line = read_real_server},
 	{"ip_family", "derived from the addresses", .set_value = set_ip_family},
-	{"retry", DEFAULT_PER_CHECK_TYPE, NUMBER_FIELD(inherited, retry, 1, UINT32_MAX)},
-	{"delay_before_retry", DEFAULT_PER_CHECK_TYPE,
+	{"retry", PER_CHECK_DEFAULT_TEXT, NUMBER_FIELD(inherited, retry, 1, UINT32_MAX)},
+	{"delay_before_retry", PER_CHECK_DEFAULT_TEXT,
 	 DURATION_FIELD(inherited, delay_before_retry)},
 	{"warmup", "delay_loop", DURATION_FIELD(inherited, warmup)},
 	{"connect_timeout", "5 s", DURATION_FIELD(inherited, connect_timeout), .min = 1},
@@ -328,13 +329,14 @@ static const struct keyword_def virtual_server_keys[] = {
 	{"protocol", "UDP", .set_value = set_protocol},
 	{"ha_suspend", .read_line = warn_and_skip,
 	 .note = "standby nodes keep running health checks, to be ready for a failover"},
-	{"smtp_alert", .read_line = warn_and_skip, .note = NOTE_NOTIFY},
+	{"smtp_alert", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY},
 	{"virtualhost", .read_line = read_string_value, FIELD_OF(inherited, virtualhost)},
 	{"snmp_name", .read_line = warn_and_skip, .note = NOTE_NO_SNMP},
 	{"alpha", "off", .read_line = read_flag, FIELD_OF(inherited, alpha)},
 	{"omega", "off", .read_line = read_flag, FIELD_OF(virtual_server, config.omega)},
-	{"quorum_up", .read_line = read_notify, FIELD_OF(virtual_server, config.quorum_up)},
-	{"quorum_down", .read_line = read_notify, FIELD_OF(virtual_server, config.quorum_down)},
+	{"quorum_up", .read_line = read_notify_script, FIELD_OF(virtual_server, config.quorum_up)},
+	{"quorum_down", .read_line = read_notify_script,
+	 FIELD_OF(virtual_server, config.quorum_down)},
 	{"quorum", "1", .set_value = set_quorum, FIELD_OF(virtual_server, config.quorum), .min = 1},
 	{"hysteresis", "0", .set_value = set_quorum, FIELD_OF(virtual_server, config.hysteresis)},
 	{"weight", "1", NUMBER_FIELD(virtual_server, default_weight, 1, INT32_MAX)},
@@ -366,7 +368,7 @@ static bool parse_service_key(struct parser *p, const struct keepalived_line *li
 	const char *first = line->words[1], *value = line->word_count > 2 ? line->words[2] : "";
 
 	if (!strcmp(first, "group")) {
-		p->virtual_server->group = value;
+		p->virtual_server->group_name = value;
 		return true;
 	}
 	if (!strcmp(first, "fwmark"))
@@ -374,11 +376,11 @@ static bool parse_service_key(struct parser *p, const struct keepalived_line *li
 	if (!parse_lenient_address(first, &key->address) ||
 	    !parse_lenient_port(p, line->words[2], &key->port)) {
 		(void)snprintf(
-			p->ignored_reason, sizeof(p->ignored_reason),
+			p->bad_service_reason, sizeof(p->bad_service_reason),
 			"virtual_server is ignored: '%.60s%s%.20s' is not a valid address and port",
 			first, *value ? " " : "", value);
-		p->ignored_position = *p->reader;
-		reader_warn(p->reader, "%s", p->ignored_reason);
+		p->bad_service_position = *p->reader;
+		reader_warn(p->reader, "%s", p->bad_service_reason);
 		return false;
 	}
 	key->family = p->virtual_server->family = key->address.family;
@@ -392,8 +394,8 @@ int read_virtual_server(struct parser *p, const struct keepalived_line *line)
 		return reader_error(
 			p->reader,
 			"virtual_server needs an address and a port, fwmark and a number, or group and a name");
-	if (pool_grow(p->reader->lb_config, &p->virtual_servers, p->virtual_server_count,
-		      sizeof(*p->virtual_servers)))
+	if (pool_grow_array(p->reader->lb_config, &p->virtual_servers, p->virtual_server_count,
+			    sizeof(*p->virtual_servers)))
 		return -ENOMEM;
 	p->virtual_server = &p->virtual_servers[p->virtual_server_count];
 	*p->virtual_server = (struct virtual_server){.position = *p->reader,
@@ -413,14 +415,17 @@ int read_virtual_server(struct parser *p, const struct keepalived_line *line)
 
 #define GROUP_ADDRESSES_MAX 4096
 
-static int group_add(struct parser *p, struct address_group *group, const struct ipvs_key *key)
+static int group_add(struct parser *p, struct virtual_server_group *group,
+		     const struct ipvs_key *key)
 {
 	if (group->key_count == GROUP_ADDRESSES_MAX)
 		return reader_error(
 			p->reader,
 			"a group of more than %d addresses is not supported: use one fwmark service for all of them",
 			GROUP_ADDRESSES_MAX);
-	return POOL_PUSH(p->reader->lb_config, group->keys, group->key_count, *key) ? 0 : -ENOMEM;
+	return POOL_PUSH(p->reader->lb_config, group->service_keys, group->key_count, *key) ?
+		       0 :
+		       -ENOMEM;
 }
 
 /* Parses the end of a range: a full address, or only its last component. */
@@ -458,7 +463,7 @@ static bool network_last_address(const char *text, const struct inet *first, str
 }
 
 /* Parses "ADDRESS PORT", "ADDRESS-END PORT", "NET/LENGTH PORT" or "fwmark N inet6". */
-static int parse_group_entry(struct parser *p, struct address_group *group,
+static int parse_group_entry(struct parser *p, struct virtual_server_group *group,
 			     const struct keepalived_line *line)
 {
 	const char *text = line->words[0];
@@ -500,15 +505,16 @@ static int parse_group_entry(struct parser *p, struct address_group *group,
 int read_server_group(struct parser *p, const struct keepalived_line *line)
 {
 	const char *name = line_single_value(p, line);
-	struct address_group *group;
+	struct virtual_server_group *group;
 	int r = 0;
 
 	if (!name)
 		return -EINVAL;
-	if (pool_grow(p->reader->lb_config, &p->groups, p->group_count, sizeof(*group)))
+	if (pool_grow_array(p->reader->lb_config, &p->server_groups, p->group_count,
+			    sizeof(*group)))
 		return -ENOMEM;
-	group = &p->groups[p->group_count++];
-	*group = (struct address_group){.name = name};
+	group = &p->server_groups[p->group_count++];
+	*group = (struct virtual_server_group){.name = name};
 	if (!line->opens_block)
 		reader_warn(p->reader, "virtual_server_group %.40s is not followed by a block",
 			    name);

@@ -19,8 +19,8 @@
 #include "lvs/ipvs.h"
 
 struct lb_server {
-	size_t id;	  /* unique across all services and fallbacks; < lb_config.server_count */
-	const char *name; /* host name if configured by name, otherwise NULL */
+	size_t id; /* unique across all services and fallbacks; < lb_config.server_count */
+	const char *host_name; /* host name if configured by name, otherwise NULL */
 	/* `host_name` is not resolved yet, so the address is zero and the server gets no traffic */
 	bool unresolved;
 	struct ipvs_server ipvs; /* address, port, forwarding, weight, thresholds, tunnel */
@@ -33,14 +33,14 @@ struct lb_server {
 };
 
 /* Maps a real server to its cluster node, if the address is not one of that node's own. */
-struct lb_node {
-	struct inet address;
-	const char *name; /* node name or ID */
+struct server_node_mapping {
+	struct inet server_address;
+	const char *node_name; /* node name or ID */
 };
 
-enum lb_balance {
-	BALANCE_WEIGHT,
-	BALANCE_TRAFFIC
+enum lb_balance_mode {
+	BALANCE_BY_WEIGHT,
+	BALANCE_BY_TRAFFIC
 };
 
 struct lb_service {
@@ -58,9 +58,9 @@ struct lb_service {
 	int hysteresis;
 	/* remove the service from the kernel while it is below `quorum` and has no fallback */
 	bool withdraw_below_quorum;
-	bool omega;		 /* also run notify_down and quorum_down at shutdown */
-	bool fwmark_keeps_ports; /* in a firewall mark service, servers keep their configured ports */
-	enum lb_balance balance;
+	bool omega;		       /* also run notify_down and quorum_down at shutdown */
+	bool fwmark_uses_server_ports; /* in a firewall mark service, servers keep their configured ports */
+	enum lb_balance_mode balance_mode;
 	long long slow_start; /* ramp-up time for the weight of a recovered server; 0: none */
 	const char *const *quorum_up, *const *quorum_down;
 	/* file that defines the service; NULL if it comes from the resource's parameters */
@@ -75,7 +75,7 @@ struct lb_config_position {
 
 /* An index for finding items by key in a list that is still growing. */
 struct lb_config_index {
-	struct hash_index lookup;
+	struct hash_index hash_table;
 	size_t count, capacity; /* items indexed so far, and the capacity */
 };
 
@@ -88,19 +88,19 @@ struct lb_config {
 	bool autoreload;		    /* reload when one of `files_read` changes */
 	bool has_expire_quiescent_template; /* the parameter expire_quiescent_template is set */
 	/* NULL-terminated list of the configuration files read, or NULL */
-	const char **files;
-	long long drain_limit; /* maximum drain time in seconds; 0: unlimited */
+	const char **files_read;
+	long long drain_timeout_s; /* maximum drain time in seconds; 0: unlimited */
 	/* argv or NULL; `notify_command` runs when a server or service goes up or down */
-	const char *const *reload_command, *const *notify_command;
-	struct lb_node *nodes;
-	size_t node_count;
-	bool ignores_membership; /* do not mark a server down when its node leaves the cluster */
-	bool ignores_quorum;	 /* keep the services when cluster quorum is lost */
-	const char **warnings;	 /* warnings about settings that have no effect */
+	const char *const *after_reload_command, *const *notify_command;
+	struct server_node_mapping *node_mappings;
+	size_t node_mapping_count;
+	bool ignores_node_loss; /* do not mark a server down when its node leaves the cluster */
+	bool ignores_cluster_quorum; /* keep the services when cluster quorum is lost */
+	const char **warnings;	     /* warnings about settings that have no effect */
 	size_t warning_count;
-	const char **problems; /* "FILE:LINE: ..." for each error in a file */
-	size_t problem_count;
-	struct lb_config_position *problem_positions;
+	const char **errors; /* "FILE:LINE: ..." for each error in a file */
+	size_t error_count;
+	struct lb_config_position *error_positions;
 	struct lb_config_index service_index, server_index; /* built on demand */
 	const struct lb_server *indexed_servers;	    /* the list that server_index covers */
 	struct pool_chunk *pool;			    /* allocation pool (balancer/pool.h) */

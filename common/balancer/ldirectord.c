@@ -31,16 +31,16 @@ enum option_scope {
 
 struct parser {
 	struct reader *reader;
-	struct shared_options global_options;
+	struct inheritable_options global_options;
 	struct virtual_section section;
 	bool in_virtual_section;
-	struct option_value *execute_files; /* files named by execute= */
-	size_t execute_file_count;
+	struct option_value *nested_configs; /* files named by execute= */
+	size_t nested_config_count;
 };
 
 #define BLANKS " \t\r"
 
-static void warn_ignored(const struct reader *at, const char *name, const char *rest)
+static void warn_trailing_text(const struct reader *at, const char *name, const char *rest)
 {
 	rest += strspn(rest, BLANKS);
 	if (*rest)
@@ -59,7 +59,7 @@ static int parse_number(const struct reader *at, const char *name, const char *t
 		return -ENOMEM;
 	if (reader_parse_number(at, name, length ? number : text, min, max, ret_value))
 		return -EINVAL;
-	warn_ignored(at, name, digits + length);
+	warn_trailing_text(at, name, digits + length);
 	return 0;
 }
 
@@ -68,7 +68,7 @@ static char *first_word(const struct reader *at, const char *name, char *text)
 {
 	const size_t length = strcspn(text, BLANKS);
 
-	warn_ignored(at, name, text + length);
+	warn_trailing_text(at, name, text + length);
 	text[length] = '\0';
 	return text;
 }
@@ -85,7 +85,7 @@ static int parse_quoted(const struct reader *at, const char *name, char *text,
 		end = strrchr(text++, '"');
 		if (end < text)
 			return reader_error(at, "%s: the closing quote is missing", name);
-		warn_ignored(at, name, end + 1);
+		warn_trailing_text(at, name, end + 1);
 	}
 	*end = '\0';
 	*ret_value = *text ? text : NULL;
@@ -112,7 +112,7 @@ struct option_def {
 	enum option_scope scope;
 	int (*set_value)(struct parser *p, const struct option_def *option, char *value);
 	/*
-	 * field offset: in struct virtual_section for SCOPE_SERVICE options, otherwise in struct shared_options
+	 * field offset: in struct virtual_section for SCOPE_SERVICE options, otherwise in struct inheritable_options
 	 */
 	size_t field_offset;
 	const char *default_text; /* description of the default, or NULL */
@@ -165,7 +165,7 @@ static int set_autoreload(struct parser *p, const struct option_def *option, cha
 	return parse_boolean(p->reader, option->name, value, &p->reader->lb_config->autoreload);
 }
 
-static int set_callback(struct parser *p, const struct option_def *option, char *value)
+static int set_reload_callback(struct parser *p, const struct option_def *option, char *value)
 {
 	struct lb_config *lb_config = p->reader->lb_config;
 	const char *const *command;
@@ -176,11 +176,11 @@ static int set_callback(struct parser *p, const struct option_def *option, char 
 	    reader_parse_command(p->reader, text ? text : "", &command))
 		return -EINVAL;
 	for (; *command; command++)
-		if (pool_append(lb_config, &words, &count, *command))
+		if (pool_list_add(lb_config, &words, &count, *command))
 			return -ENOMEM;
-	if (pool_append(lb_config, &words, &count, p->reader->file))
+	if (pool_list_add(lb_config, &words, &count, p->reader->file))
 		return -ENOMEM;
-	lb_config->reload_command = words;
+	lb_config->after_reload_command = words;
 	return 0;
 }
 
@@ -195,11 +195,11 @@ static int set_maintenancedir(struct parser *p, const struct option_def *option,
 	return r;
 }
 
-static int add_execute_file(struct parser *p, const struct option_def *option, char *value)
+static int add_nested_config(struct parser *p, const struct option_def *option, char *value)
 {
 	const struct option_value file = {.line = p->reader->line};
 	struct option_value *executed =
-		POOL_PUSH(p->reader->lb_config, p->execute_files, p->execute_file_count, file);
+		POOL_PUSH(p->reader->lb_config, p->nested_configs, p->nested_config_count, file);
 
 	if (!executed)
 		return -ENOMEM;
@@ -245,7 +245,7 @@ static int set_checkport(struct parser *p, const struct option_def *option, char
 /* Accepts only known schedulers, so that a typing error shows before the service is created. */
 static int set_scheduler(struct parser *p, const struct option_def *option, char *value)
 {
-	struct ipvs_service *service = &p->section.service;
+	struct ipvs_service *service = &p->section.ipvs;
 	const char *const *words = pool_split_words(p->reader->lb_config, value);
 
 	if (!words || !scheduler_is_known(words[0]))
@@ -257,8 +257,8 @@ static int set_scheduler(struct parser *p, const struct option_def *option, char
 		return -EINVAL;
 	/* Administrators append ipvsadm options here: "mh -b mh-port". */
 	if (words[1] && !strcmp(words[1], "-b") && words[2])
-		return reader_parse_flag(p->reader, words[2], service);
-	warn_ignored(p->reader, option->name, value + strcspn(value, BLANKS));
+		return reader_parse_service_flag(p->reader, words[2], service);
+	warn_trailing_text(p->reader, option->name, value + strcspn(value, BLANKS));
 	return 0;
 }
 
@@ -267,7 +267,7 @@ static int set_schedflags(struct parser *p, const struct option_def *option, cha
 	const char *flag;
 
 	while ((flag = strsep(&value, ", \t")))
-		if (*flag && reader_parse_flag(p->reader, flag, &p->section.service))
+		if (*flag && reader_parse_service_flag(p->reader, flag, &p->section.ipvs))
 			return -EINVAL;
 	return 0;
 }
@@ -279,14 +279,14 @@ static int set_persistent(struct parser *p, const struct option_def *option, cha
 
 	if (reader_parse_number(p->reader, "persistence", word, 0, 2678400, &seconds))
 		return -EINVAL;
-	p->section.service.persistence = (uint32_t)seconds;
+	p->section.ipvs.persistence_s = (uint32_t)seconds;
 	return 0;
 }
 
 static int set_netmask(struct parser *p, const struct option_def *option, char *value)
 {
 	const char *word = first_word(p->reader, option->name, value);
-	struct ipvs_service *service = &p->section.service;
+	struct ipvs_service *service = &p->section.ipvs;
 
 	/*
 	 * A valid mask depends on the family, and the address is parsed only at the end of the
@@ -317,12 +317,12 @@ static int set_httpmethod(struct parser *p, const struct option_def *option, cha
 	return 0;
 }
 
-#define OPTIONS_OFFSET(member) offsetof(struct shared_options, member)
+#define OPTIONS_OFFSET(member) offsetof(struct inheritable_options, member)
 #define VIRTUAL_OFFSET(member) offsetof(struct virtual_section, member)
 
-#define NOTE_CLUSTER "Pacemaker starts, stops and monitors the daemon"
-#define NOTE_TIMEOUTS "use checktimeout and negotiatetimeout"
-#define NOTE_COMMENT "it is a comment"
+#define NOTE_PACEMAKER_SUPERVISES "Pacemaker starts, stops and monitors the daemon"
+#define NOTE_OBSOLETE_TIMEOUT "use checktimeout and negotiatetimeout"
+#define NOTE_ONLY_A_COMMENT "it is a comment"
 
 static const struct option_def option_table[] = {
 	{"checktimeout", SCOPE_BOTH, set_seconds, OPTIONS_OFFSET(checktimeout),
@@ -330,39 +330,41 @@ static const struct option_def option_table[] = {
 	{"negotiatetimeout", SCOPE_BOTH, set_seconds, OPTIONS_OFFSET(negotiatetimeout),
 	 "checktimeout, or 30", "seconds"},
 	{"checkinterval", SCOPE_BOTH, set_seconds, OPTIONS_OFFSET(checkinterval), "10", "seconds"},
-	{"checkcount", SCOPE_BOTH, set_count, OPTIONS_OFFSET(checkcount), "1", "pings per check"},
+	{"checkcount", SCOPE_BOTH, set_count, OPTIONS_OFFSET(pings_per_check), "1",
+	 "pings per check"},
 	{"failurecount", SCOPE_BOTH, set_count, OPTIONS_OFFSET(failurecount), "1", NULL},
 	{"quiescent", SCOPE_BOTH, set_boolean, OPTIONS_OFFSET(quiescent), "no", NULL},
 	{"fallback", SCOPE_BOTH, set_string, OPTIONS_OFFSET(fallback), NULL, NULL},
 	{"fallback6", SCOPE_BOTH, set_string, OPTIONS_OFFSET(fallback6), NULL, NULL},
 	{"fallbackcommand", SCOPE_BOTH, set_string, OPTIONS_OFFSET(fallbackcommand), NULL, NULL},
 	{"autoreload", SCOPE_GLOBAL, set_autoreload, 0, "no", NULL},
-	{"callback", SCOPE_GLOBAL, set_callback, 0, NULL, NULL},
+	{"callback", SCOPE_GLOBAL, set_reload_callback, 0, NULL, NULL},
 	{"maintenancedir", SCOPE_GLOBAL, set_maintenancedir, 0, NULL, NULL},
-	{"execute", SCOPE_GLOBAL, add_execute_file, 0, NULL, "the services of that file are added"},
+	{"execute", SCOPE_GLOBAL, add_nested_config, 0, NULL,
+	 "the services of that file are added"},
 	{"cleanstop", SCOPE_BOTH, ignore_option, 0, "yes", "stop removes the services"},
 	{"readdquiescent", SCOPE_GLOBAL, ignore_option, 0, "no",
 	 "missing servers are always added back"},
 	{"logfile", SCOPE_GLOBAL, ignore_option, 0, "/var/log/ldirectord.log",
 	 "messages go to the cluster's log"},
-	{"supervised", SCOPE_GLOBAL, ignore_option, 0, "no", NOTE_CLUSTER},
+	{"supervised", SCOPE_GLOBAL, ignore_option, 0, "no", NOTE_PACEMAKER_SUPERVISES},
 	{"fork", SCOPE_GLOBAL, set_fork, 0, "no", "checks always run concurrently"},
-	{"emailalert", SCOPE_BOTH, ignore_option, 0, NULL, NOTE_NOTIFY},
-	{"emailalertfreq", SCOPE_BOTH, ignore_option, 0, "0", NOTE_NOTIFY},
-	{"emailalertstatus", SCOPE_BOTH, ignore_option, 0, "all", NOTE_NOTIFY},
-	{"emailalertfrom", SCOPE_GLOBAL, ignore_option, 0, NULL, NOTE_NOTIFY},
-	{"smtp", SCOPE_BOTH, ignore_option, 0, NULL, NOTE_NOTIFY},
-	{"timeout", SCOPE_GLOBAL, reject_option, 0, NULL, NOTE_TIMEOUTS},
-	{"connecttimeout", SCOPE_BOTH, reject_option, 0, NULL, NOTE_TIMEOUTS},
-	{"monitorfile", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_NOTIFY},
-	{"servicename", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_COMMENT},
-	{"comment", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_COMMENT},
+	{"emailalert", SCOPE_BOTH, ignore_option, 0, NULL, NOTE_USE_NOTIFY},
+	{"emailalertfreq", SCOPE_BOTH, ignore_option, 0, "0", NOTE_USE_NOTIFY},
+	{"emailalertstatus", SCOPE_BOTH, ignore_option, 0, "all", NOTE_USE_NOTIFY},
+	{"emailalertfrom", SCOPE_GLOBAL, ignore_option, 0, NULL, NOTE_USE_NOTIFY},
+	{"smtp", SCOPE_BOTH, ignore_option, 0, NULL, NOTE_USE_NOTIFY},
+	{"timeout", SCOPE_GLOBAL, reject_option, 0, NULL, NOTE_OBSOLETE_TIMEOUT},
+	{"connecttimeout", SCOPE_BOTH, reject_option, 0, NULL, NOTE_OBSOLETE_TIMEOUT},
+	{"monitorfile", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_USE_NOTIFY},
+	{"servicename", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_ONLY_A_COMMENT},
+	{"comment", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_ONLY_A_COMMENT},
 	{"load", SCOPE_SERVICE, ignore_option, 0, NULL, "ldirectord ignores it too"},
 	{"real", SCOPE_SERVICE, add_real_server, 0, NULL, NULL},
 	{"real6", SCOPE_SERVICE, add_real_server, 0, NULL, NULL},
 	{"checktype", SCOPE_SERVICE, set_word, VIRTUAL_OFFSET(checktype), "negotiate", NULL},
-	{"service", SCOPE_SERVICE, set_word, VIRTUAL_OFFSET(service_name), "derived from the port",
-	 NULL},
+	{"service", SCOPE_SERVICE, set_word, VIRTUAL_OFFSET(checked_protocol),
+	 "derived from the port", NULL},
 	{"checkcommand", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(checkcommand), "/bin/true",
 	 NULL},
 	{"checkport", SCOPE_SERVICE, set_checkport, 0, "the real server's port", NULL},
@@ -375,7 +377,8 @@ static const struct option_def option_table[] = {
 	{"login", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(login), "anonymous for ftp", NULL},
 	{"passwd", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(passwd), NULL, NULL},
 	{"database", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(database), NULL, NULL},
-	{"secret", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(secret), NULL, "RADIUS shared secret"},
+	{"secret", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(radius_secret), NULL,
+	 "RADIUS shared secret"},
 	{"scheduler", SCOPE_SERVICE, set_scheduler, 0, "wrr", NULL},
 	{"schedflags", SCOPE_SERVICE, set_schedflags, 0, NULL, NULL},
 	{"persistent", SCOPE_SERVICE, set_persistent, 0, NULL, "seconds"},
@@ -396,8 +399,8 @@ static void visit_option(const struct option_def *option, const char *block, key
 			 void *data)
 {
 	const bool ignored = option->set_value == ignore_option || option->set_value == set_fork;
-	struct keyword keyword = {
-		.block = block,
+	struct keyword_doc keyword = {
+		.parent_block = block,
 		.name = option->name,
 		.support = option->set_value == reject_option ? KEYWORD_REJECTED :
 			   ignored			      ? KEYWORD_IGNORED :
@@ -413,7 +416,7 @@ static void visit_option(const struct option_def *option, const char *block, key
 
 void ldirectord_keywords(keyword_visitor visit, void *data)
 {
-	static const struct keyword services[] = {
+	static const struct keyword_doc services[] = {
 		{NULL, "virtual", KEYWORD_SUPPORTED, NULL, "ADDRESS:PORT, or a firewall mark"},
 		{NULL, "virtual6", KEYWORD_SUPPORTED, NULL, "[ADDRESS]:PORT, or a firewall mark"}};
 
@@ -429,7 +432,7 @@ void ldirectord_keywords(keyword_visitor visit, void *data)
 
 /* Lines and files ------------------------------------------------------------------------------ */
 
-#define EXECUTE_FILE_SIZE_MAX (1U << 20) /* bytes */
+#define NESTED_CONFIG_SIZE_MAX (1U << 20) /* bytes */
 
 /*
  * Global options also apply to services that precede them in the file, so services are read in a
@@ -506,7 +509,7 @@ static int assign_option(struct parser *p, enum parser_pass pass, const char *na
 							      .address = value,
 							      .ipv6 = ipv6,
 							      .protocol = OPTION_UNSET,
-							      .service.scheduler = "wrr",
+							      .ipvs.scheduler = "wrr",
 							      .options.quiescent =
 								      p->global_options.quiescent};
 		p->in_virtual_section = pass == PASS_SERVICES;
@@ -561,19 +564,19 @@ static int run_parser_pass(struct parser *p, enum parser_pass pass, const char *
 }
 
 /* Returns 0, -EEXIST if the file is already listed, or -ENOMEM. */
-static int watch_file(struct lb_config *lb_config, const char *name)
+static int add_autoreload_file(struct lb_config *lb_config, const char *name)
 {
 	size_t count = 0;
 
-	for (; lb_config->files && lb_config->files[count]; count++)
-		if (!strcmp(lb_config->files[count], name))
+	for (; lb_config->files_read && lb_config->files_read[count]; count++)
+		if (!strcmp(lb_config->files_read[count], name))
 			return -EEXIST;
-	return pool_append(lb_config, &lb_config->files, &count, name);
+	return pool_list_add(lb_config, &lb_config->files_read, &count, name);
 }
 
 /* Reads the file of an execute= option into `text`, and points `at` to it. */
-static int read_execute_file(struct reader *at, const struct option_value *executed,
-			     struct buf *text)
+static int read_nested_config(struct reader *at, const struct option_value *executed,
+			      struct buf *text)
 {
 	static const char *const directories[] = {"/etc/ha.d/", "/etc/ha.d/conf/", ""};
 	char path[512];
@@ -583,7 +586,7 @@ static int read_execute_file(struct reader *at, const struct option_value *execu
 		return reader_error(at, "execute needs the name of a configuration file");
 	for (size_t i = 0; i < ARRAY_SIZE(directories); i++) {
 		(void)snprintf(path, sizeof(path), "%s%s", directories[i], executed->text);
-		if (file_read_text(path, EXECUTE_FILE_SIZE_MAX, text))
+		if (file_read_text(path, NESTED_CONFIG_SIZE_MAX, text))
 			continue;
 		at->file = pool_strdup(at->lb_config, path);
 		return at->file ? 0 : -ENOMEM;
@@ -595,7 +598,7 @@ static int read_execute_file(struct reader *at, const struct option_value *execu
 static int parse_file(struct reader *at, const char *text)
 {
 	struct parser p = {.reader = at};
-	int r = watch_file(at->lb_config, at->file);
+	int r = add_autoreload_file(at->lb_config, at->file);
 
 	if (r)
 		return r == -EEXIST ? 0 : r;
@@ -603,11 +606,11 @@ static int parse_file(struct reader *at, const char *text)
 	if (!r)
 		r = run_parser_pass(&p, PASS_SERVICES, text);
 	/* ldirectord starts a separate process for each execute= file. Here their services are merged. */
-	for (size_t i = 0; !r && i < p.execute_file_count; i++) {
+	for (size_t i = 0; !r && i < p.nested_config_count; i++) {
 		AUTO_BUF struct buf contents = BUF_INIT;
 		struct reader file = *at;
 
-		r = read_execute_file(&file, &p.execute_files[i], &contents);
+		r = read_nested_config(&file, &p.nested_configs[i], &contents);
 		r = reader_continue_after_error(at, r ? r : parse_file(&file, contents.data));
 	}
 	return r;
@@ -625,7 +628,7 @@ static void drop_empty_services(const struct reader *at)
 	for (size_t i = 0; i < lb_config->service_count; i++)
 		kept += lb_config->services[i].server_count ||
 			lb_config->services[i].fallback_count;
-	if (!kept && !lb_config->problem_count)
+	if (!kept && !lb_config->error_count)
 		return;
 	kept = 0;
 	for (size_t i = 0; i < lb_config->service_count; i++) {

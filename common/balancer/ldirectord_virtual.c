@@ -17,7 +17,7 @@
 #define PERL_PATH "/usr/bin/perl"
 #define HTTP_PREFIX "http://"
 #define BLANKS " \t"
-#define SEPARATORS " \t,"
+#define BLANKS_AND_COMMA " \t,"
 #define RANGE_SERVERS_MAX 4096 /* maximum number of servers in an address range */
 #define WEIGHT_MAX 65535
 #define DNS_PORT 53 /* the DNS port, whose protocol defaults to udp */
@@ -25,10 +25,10 @@
 
 /* Health checks, with ldirectord's defaults ---------------------------------------------------- */
 
-static const struct check_protocol {
+static const struct known_protocol {
 	const char *name;
 	uint16_t port;
-	enum check_kind kind;
+	enum check_kind check_kind;
 	bool tls;
 	bool is_http_proxy; /* sends a full URL to a proxy */
 } protocols[] = {
@@ -59,13 +59,14 @@ static const struct check_protocol {
  * Returns the protocol that service= names or, without service=, the one that uses the service's
  * port. Returns NULL if there is no such protocol.
  */
-static const struct check_protocol *find_protocol(const struct virtual_section *v)
+static const struct known_protocol *find_protocol(const struct virtual_section *v)
 {
-	const uint16_t port = v->service.key.port;
+	const uint16_t port = v->ipvs.key.port;
 
 	for (size_t i = 0; i < ARRAY_SIZE(protocols); i++)
-		if (v->service_name.text ? !strcmp(v->service_name.text, protocols[i].name) :
-					   port && port == protocols[i].port)
+		if (v->checked_protocol.text ?
+			    !strcmp(v->checked_protocol.text, protocols[i].name) :
+			    port && port == protocols[i].port)
 			return &protocols[i];
 	return NULL;
 }
@@ -82,19 +83,19 @@ static struct reader option_position(const struct virtual_section *v,
 
 static bool is_udp(const struct virtual_section *v)
 {
-	return v->service.key.protocol == IPPROTO_UDP;
+	return v->ipvs.key.protocol == IPPROTO_UDP;
 }
 
 static int use_negotiate_check(const struct virtual_section *v, struct check *check)
 {
-	const struct check_protocol *service = find_protocol(v);
-	const struct reader at = option_position(v, &v->service_name);
+	const struct known_protocol *service = find_protocol(v);
+	const struct reader at = option_position(v, &v->checked_protocol);
 
-	if (!service && v->service_name.text)
+	if (!service && v->checked_protocol.text)
 		return reader_error(
 			&at,
 			"unknown service=%.40s: use checktype=external for a custom health check",
-			v->service_name.text);
+			v->checked_protocol.text);
 	if (!service) {
 		/* ldirectord would run no check, and keep sending clients to failed servers. */
 		check->kind = is_udp(v) ? CHECK_UDP : CHECK_CONNECT;
@@ -104,10 +105,10 @@ static int use_negotiate_check(const struct virtual_section *v, struct check *ch
 			is_udp(v) ? "UDP" : "TCP connect");
 		return 0;
 	}
-	check->kind = service->kind;
-	check->tls = check->sni = service->tls;
-	check->use_tcp = service->kind == CHECK_DNS ? v->service.key.protocol == IPPROTO_TCP :
-						      !is_udp(v);
+	check->kind = service->check_kind;
+	check->tls = check->send_sni = service->tls;
+	check->use_tcp = service->check_kind == CHECK_DNS ? v->ipvs.key.protocol == IPPROTO_TCP :
+							    !is_udp(v);
 	if (check->kind == CHECK_CONNECT)
 		reader_warn(
 			&at,
@@ -131,11 +132,11 @@ static int use_external_check(const struct virtual_section *v, bool perl, struct
 	int r = 0;
 
 	if (!words || !words[0])
-		return reader_error(&at, INVALID_COMMAND_FORMAT, command);
+		return reader_error(&at, INVALID_COMMAND_MESSAGE, command);
 	if (perl || !strchr(words[0], '/')) /* env searches PATH */
-		r = pool_append(at.lb_config, &argv, &count, perl ? PERL_PATH : "/usr/bin/env");
+		r = pool_list_add(at.lb_config, &argv, &count, perl ? PERL_PATH : "/usr/bin/env");
 	for (; !r && *words; words++)
-		r = pool_append(at.lb_config, &argv, &count, *words);
+		r = pool_list_add(at.lb_config, &argv, &count, *words);
 	check->kind = CHECK_EXTERNAL;
 	check->command_style = EXTERNAL_LDIRECTORD;
 	check->command = argv;
@@ -174,8 +175,8 @@ static int select_check_type(const struct virtual_section *v, struct check *chec
 }
 
 /* checktimeout and negotiatetimeout default to each other, first in the service, then globally. */
-static long check_timeout_s(const struct shared_options *own, const struct shared_options *global,
-			    enum check_kind kind)
+static long check_timeout_s(const struct inheritable_options *own,
+			    const struct inheritable_options *global, enum check_kind kind)
 {
 	const long global_connect = global->checktimeout ?: global->negotiatetimeout ?: 5;
 	const long global_negotiate = global->negotiatetimeout ?: global->checktimeout ?: 30;
@@ -190,15 +191,15 @@ static long check_timeout_s(const struct shared_options *own, const struct share
 	return negotiate;
 }
 
-static void set_timing(const struct virtual_section *v, const struct shared_options *global,
-		       struct check *check)
+static void set_check_timing(const struct virtual_section *v,
+			     const struct inheritable_options *global, struct check *check)
 {
 	check->interval = 1000LL * (v->options.checkinterval ?: global->checkinterval ?: 10);
 	check->retry_interval = check->interval;
 	check->timeout = 1000LL * check_timeout_s(&v->options, global, check->kind);
 	check->fall = (int)(v->options.failurecount ?: global->failurecount ?: 1);
 	if (check->kind == CHECK_PING)
-		check->fall *= (int)(v->options.checkcount ?: global->checkcount ?: 1);
+		check->fall *= (int)(v->options.pings_per_check ?: global->pings_per_check ?: 1);
 	if (v->options.checkinterval && !global->fork)
 		reader_warn(
 			&v->position,
@@ -236,12 +237,12 @@ static int set_check_url(const struct reader *at, const char *url, struct check 
 	check->request = host[length] ? host + length : "/";
 	if (reader_parse_server(at, name, IPPROTO_TCP, &other))
 		return -EINVAL;
-	if (other.name) {
+	if (other.host_name) {
 		reader_warn(
 			at,
 			"%.100s is requested from the real server; the host name in the URL is not resolved",
 			url);
-		check->host = check->host ? check->host : name;
+		check->vhost_or_helo = check->vhost_or_helo ? check->vhost_or_helo : name;
 		return 0;
 	}
 	check->address = other.ipvs.address;
@@ -265,7 +266,7 @@ static int set_http_request(const struct virtual_section *v, const struct reader
 			return 0;
 		check->request = request;
 		request += strlen(HTTP_PREFIX);
-		check->host = pool_strndup(at->lb_config, request, strcspn(request, "/"));
+		check->vhost_or_helo = pool_strndup(at->lb_config, request, strcspn(request, "/"));
 		return 0;
 	}
 	if (request && at->line != v->request.line && strstr(request, "://"))
@@ -275,12 +276,12 @@ static int set_http_request(const struct virtual_section *v, const struct reader
 }
 
 /* A real server may override the request and the response. Returns 0 or -errno. */
-static int set_request(const struct virtual_section *v, const struct reader *at,
-		       const char *request, const char *receive, struct check *check)
+static int set_check_request(const struct virtual_section *v, const struct reader *at,
+			     const char *request, const char *receive, struct check *check)
 {
 	const char *relative = request ? request + (*request == '/') : NULL;
 
-	check->receive = receive;
+	check->reply_pattern = receive;
 	check->request = NULL;
 	switch (check->kind) {
 	case CHECK_HTTP:
@@ -298,12 +299,12 @@ static int set_request(const struct virtual_section *v, const struct reader *at,
 		check->request = check->login ? relative : NULL;
 		if (!check->login)
 			check->database = NULL;
-		check->receive = NULL; /* any row counts as success */
+		check->reply_pattern = NULL; /* any row counts as success */
 		return 0;
 	case CHECK_TEXT:
 	case CHECK_UDP:
 		if (check->kind == CHECK_UDP && !check->require_reply) {
-			check->receive = NULL;
+			check->reply_pattern = NULL;
 			return 0;
 		}
 		check->no_line_ending = true;
@@ -314,7 +315,7 @@ static int set_request(const struct virtual_section *v, const struct reader *at,
 		check->request = relative;
 		return 0;
 	default:
-		check->receive = NULL;
+		check->reply_pattern = NULL;
 		return 0;
 	}
 }
@@ -323,8 +324,8 @@ static int set_request(const struct virtual_section *v, const struct reader *at,
 static void set_check_port(const struct virtual_section *v, const struct reader *at, uint16_t port,
 			   struct check *check)
 {
-	const struct check_protocol *service = find_protocol(v);
-	const uint16_t own = v->service.key.port;
+	const struct known_protocol *service = find_protocol(v);
+	const uint16_t own = v->ipvs.key.port;
 
 	if (check->kind == CHECK_HTTP && !check->request) {
 		reader_warn(
@@ -351,7 +352,7 @@ static void set_check_port(const struct virtual_section *v, const struct reader 
 }
 
 /* Yields CHECK_ON if the service's servers are not checked. Returns 0 or -errno. */
-static int build_check(const struct virtual_section *v, const struct shared_options *global,
+static int build_check(const struct virtual_section *v, const struct inheritable_options *global,
 		       struct check *check)
 {
 	const struct reader at = option_position(v, &v->request);
@@ -359,12 +360,12 @@ static int build_check(const struct virtual_section *v, const struct shared_opti
 
 	if (r)
 		return r;
-	set_timing(v, global, check);
+	set_check_timing(v, global, check);
 	check->login = v->login.text;
 	check->password = v->passwd.text;
 	check->database = v->database.text;
-	check->radius_secret = v->secret.text ?: "";
-	check->host = v->virtualhost.text;
+	check->radius_secret = v->radius_secret.text ?: "";
+	check->vhost_or_helo = v->virtualhost.text;
 	check->tls_name = v->virtualhost.text;
 	check->http_method = v->httpmethod;
 	if (check->kind == CHECK_SIP && !check->login) {
@@ -374,10 +375,10 @@ static int build_check(const struct virtual_section *v, const struct shared_opti
 		(void)gethostname(host, sizeof(host) - 1);
 		check->login = pool_format(at.lb_config, "ldirectord@%s", host);
 	}
-	if (check->kind == CHECK_RADIUS && !v->secret.text)
+	if (check->kind == CHECK_RADIUS && !v->radius_secret.text)
 		reader_warn(&v->position,
 			    "secret= is not set: a RADIUS server will not answer the health check");
-	return set_request(v, &at, v->request.text, v->receive.text, check);
+	return set_check_request(v, &at, v->request.text, v->receive.text, check);
 }
 
 /* Real servers: ADDRESS[->LAST][:PORT] METHOD [OPTIONS] ---------------------------------------- */
@@ -386,7 +387,7 @@ struct real_server_line {
 	const struct virtual_section *section;
 	struct reader position;
 	struct lb_service *service;
-	struct lb_server config;
+	struct lb_server server;
 	struct check check;
 	uint16_t port; /* as configured; 0 if omitted */
 };
@@ -400,9 +401,9 @@ static int parse_request_and_answer(struct real_server_line *real, const char *t
 	struct lb_config *lb_config = real->position.lb_config;
 	const char *second = end - 1, *first = text;
 
-	while (second > text && !(*second == '"' && strchr(SEPARATORS, second[-1])))
+	while (second > text && !(*second == '"' && strchr(BLANKS_AND_COMMA, second[-1])))
 		second--;
-	for (first = second - 1; first > text && strchr(SEPARATORS, *first);)
+	for (first = second - 1; first > text && strchr(BLANKS_AND_COMMA, *first);)
 		first--;
 	if (second <= text || first <= text || *first != '"')
 		return reader_error(
@@ -412,7 +413,7 @@ static int parse_request_and_answer(struct real_server_line *real, const char *t
 		reader_warn(
 			&real->position,
 			"this server's request and answer are used, although ldirectord ignores them if the request starts with /");
-	return set_request(
+	return set_check_request(
 		real->section, &real->position,
 		first - text > 1 ? pool_strndup(lb_config, text + 1, (size_t)(first - text - 1)) :
 				   NULL,
@@ -442,7 +443,7 @@ static bool parse_threshold(const char *word, struct ipvs_server *server)
 /* Parses the thresholds and the weight. ldirectord takes the first number as the weight. */
 static int parse_weight_and_thresholds(struct real_server_line *real, const char *const *words)
 {
-	struct ipvs_server *s = &real->config.ipvs;
+	struct ipvs_server *s = &real->server.ipvs;
 	bool has_weight = false;
 
 	for (; *words; words++) {
@@ -498,7 +499,7 @@ static int parse_server_options(struct real_server_line *real, const char *text)
 	if (!words)
 		return reader_error(&real->position,
 				    "a real server needs gate, masq or ipip after its address");
-	if (reader_parse_forwarding(&real->position, words[0], &real->config.ipvs))
+	if (reader_parse_forwarding(&real->position, words[0], &real->server.ipvs))
 		return -EINVAL;
 	return parse_weight_and_thresholds(real, words + 1);
 }
@@ -508,7 +509,7 @@ static int add_server(struct real_server_line *real)
 {
 	struct lb_service *service = real->service;
 	struct lb_server *entry = reader_find_server(&real->position, service, service->servers,
-						     service->server_count, &real->config);
+						     service->server_count, &real->server);
 
 	if (entry)
 		reader_warn(&real->position,
@@ -517,7 +518,7 @@ static int add_server(struct real_server_line *real)
 		entry = reader_add_server(&real->position, service, false);
 	if (!entry)
 		return -ENOMEM;
-	*entry = real->config;
+	*entry = real->server;
 	return real->check.kind == CHECK_ON ?
 		       0 :
 		       reader_add_check(&real->position, entry, &real->check);
@@ -553,7 +554,7 @@ static int add_address_range(struct real_server_line *real, const struct inet *f
 	for (uint32_t i = 0; !r && i <= to - from; i++) {
 		const uint32_t bytes = htonl(from + i);
 
-		real->config.ipvs.address = inet_from_bytes(AF_INET, &bytes);
+		real->server.ipvs.address = inet_from_bytes(AF_INET, &bytes);
 		r = add_server(real);
 	}
 	return r;
@@ -596,7 +597,7 @@ static int add_name_range(struct real_server_line *real, const char *first, cons
 	for (; !r && from <= to; from++) {
 		(void)snprintf(name, sizeof(name), "%.*s%0*ld%s", (int)at, first, (int)digits, from,
 			       first + at + digits);
-		r = reader_parse_host(&real->position, name, &real->config);
+		r = reader_parse_host(&real->position, name, &real->server);
 		if (!r)
 			r = add_server(real);
 	}
@@ -638,10 +639,10 @@ static int split_host_port(struct real_server_line *real, char **host)
 		reader_warn(&real->position, "'::' is read as ':'");
 		colon++;
 	}
-	return parse_port(&real->position, colon, real->section->service.key.protocol, &real->port);
+	return parse_port(&real->position, colon, real->section->ipvs.key.protocol, &real->port);
 }
 
-static int add_servers(struct real_server_line *real, char *text)
+static int add_server_or_range(struct real_server_line *real, char *text)
 {
 	char *last = strstr(text, "->");
 	struct inet from, to;
@@ -654,13 +655,13 @@ static int add_servers(struct real_server_line *real, char *text)
 	r = split_host_port(real, last ? &last : &text);
 	if (r)
 		return r;
-	real->config.ipvs.port = real->port ? real->port : real->service->ipvs.key.port;
+	real->server.ipvs.port = real->port ? real->port : real->service->ipvs.key.port;
 	set_check_port(real->section, &real->position, real->port, &real->check);
 	if (last && lookup_ipv4(text, &from) && lookup_ipv4(last, &to))
 		return add_address_range(real, &from, &to);
 	if (last)
 		return add_name_range(real, text, last);
-	r = reader_parse_host(&real->position, text, &real->config);
+	r = reader_parse_host(&real->position, text, &real->server);
 	return r ? r : add_server(real);
 }
 
@@ -672,8 +673,8 @@ static int parse_real_server(const struct virtual_section *virtual, const struct
 	struct real_server_line real = {.section = virtual,
 					.position = option_position(virtual, line),
 					.service = service,
-					.config.quiescent = virtual->options.quiescent,
-					.config.ipvs.weight = 1,
+					.server.quiescent = virtual->options.quiescent,
+					.server.ipvs.weight = 1,
 					.check = *check};
 	char *address = pool_strndup(virtual->position.lb_config, line->text, length);
 	int r;
@@ -681,7 +682,7 @@ static int parse_real_server(const struct virtual_section *virtual, const struct
 	if (!address)
 		return -ENOMEM;
 	r = parse_server_options(&real, line->text + length);
-	return r ? r : add_servers(&real, address);
+	return r ? r : add_server_or_range(&real, address);
 }
 
 /* The service and its fallback ----------------------------------------------------------------- */
@@ -694,15 +695,15 @@ static int parse_fwmark(struct virtual_section *v, const char *digits)
 		return -EINVAL;
 	if (v->protocol > 0)
 		return reader_error(&v->position, "a firewall mark service needs protocol=fwm");
-	v->service.key =
+	v->ipvs.key =
 		(struct ipvs_key){.fwmark = (uint32_t)mark, .family = v->ipv6 ? AF_INET6 : AF_INET};
 	return 0;
 }
 
 /* Parses "HOST:PORT". A name must be in /etc/hosts: DNS is not used, because parsing must not block. */
-static int parse_endpoint(struct virtual_section *v, char *host)
+static int parse_virtual_address(struct virtual_section *v, char *host)
 {
-	struct ipvs_key *key = &v->service.key;
+	struct ipvs_key *key = &v->ipvs.key;
 	const int family = v->ipv6 ? AF_INET6 : AF_INET;
 	char *colon = strrchr(host, ':');
 
@@ -740,17 +741,17 @@ static int parse_endpoint(struct virtual_section *v, char *host)
 /* Applies the options that the kernel supports only for some services. */
 static void set_service_flags(struct virtual_section *v)
 {
-	struct ipvs_service *s = &v->service;
+	struct ipvs_service *s = &v->ipvs;
 
 	if (v->one_packet && s->key.protocol == IPPROTO_UDP)
 		s->flags |= IP_VS_SVC_F_ONEPACKET;
 	else if (v->one_packet)
 		reader_warn(&v->position, "ops has no effect: it needs protocol=udp");
-	if (s->persistence) {
+	if (s->persistence_s) {
 		s->flags |= IP_VS_SVC_F_PERSISTENT;
-	} else if (s->host_mask) {
+	} else if (s->client_host_mask) {
 		reader_warn(&v->position, "netmask has no effect without persistent");
-		s->host_mask = 0;
+		s->client_host_mask = 0;
 	}
 }
 
@@ -778,10 +779,10 @@ static int add_fallback(const struct virtual_section *v, const struct option_val
 }
 
 /* `action` is start when the fallback is activated, and stop when it is deactivated. */
-static const char *const *fallback_argv(const struct virtual_section *v, const char *text,
-					const char *action)
+static const char *const *fallback_command_argv(const struct virtual_section *v, const char *text,
+						const char *action)
 {
-	const struct ipvs_key *key = &v->service.key;
+	const struct ipvs_key *key = &v->ipvs.key;
 	const char *shell[] = {SHELL_PATH, "-c", NULL, NULL};
 	char *line, address[INET_TEXT_MAX];
 
@@ -800,10 +801,10 @@ static const char *const *fallback_argv(const struct virtual_section *v, const c
 	return pool_memdup(v->position.lb_config, shell, sizeof(shell));
 }
 
-static int configure_fallback(const struct virtual_section *v, const struct shared_options *global,
-			      struct lb_service *service)
+static int configure_fallback(const struct virtual_section *v,
+			      const struct inheritable_options *global, struct lb_service *service)
 {
-	const bool ipv6 = v->service.key.family == AF_INET6;
+	const bool ipv6 = v->ipvs.key.family == AF_INET6;
 	const struct option_value *own = ipv6 ? &v->options.fallback6 : &v->options.fallback;
 	const struct option_value *fallback = own->text ? own :
 					      ipv6	? &global->fallback6 :
@@ -818,19 +819,19 @@ static int configure_fallback(const struct virtual_section *v, const struct shar
 
 	if (r || !command->text)
 		return r;
-	service->quorum_up = fallback_argv(v, command->text, "stop");
-	service->quorum_down = fallback_argv(v, command->text, "start");
+	service->quorum_up = fallback_command_argv(v, command->text, "stop");
+	service->quorum_down = fallback_command_argv(v, command->text, "start");
 	if (service->quorum_up && service->quorum_down)
 		return 0;
-	return reader_error(&at, INVALID_COMMAND_FORMAT, command->text);
+	return reader_error(&at, INVALID_COMMAND_MESSAGE, command->text);
 }
 
-int ldirectord_build_service(struct virtual_section *v, const struct shared_options *global)
+int ldirectord_build_service(struct virtual_section *v, const struct inheritable_options *global)
 {
 	struct lb_service *service;
-	struct check check = check_with_defaults(CHECK_CONNECT);
+	struct check check = default_health_check(CHECK_CONNECT);
 	const bool fwmark = *v->address && !v->address[strspn(v->address, DIGITS)];
-	int r = fwmark ? parse_fwmark(v, v->address) : parse_endpoint(v, v->address);
+	int r = fwmark ? parse_fwmark(v, v->address) : parse_virtual_address(v, v->address);
 
 	if (r)
 		return r;
@@ -838,11 +839,11 @@ int ldirectord_build_service(struct virtual_section *v, const struct shared_opti
 	service = reader_add_service(&v->position);
 	if (!service)
 		return -ENOMEM;
-	service->ipvs = v->service;
-	service->fwmark_keeps_ports = true;
+	service->ipvs = v->ipvs;
+	service->fwmark_uses_server_ports = true;
 	r = build_check(v, global, &check);
 	if (r == -EINVAL) /* continue, to report errors in the real= lines too */
-		check = check_with_defaults(CHECK_OFF);
+		check = default_health_check(CHECK_OFF);
 	r = reader_continue_after_error(&v->position, r);
 	for (size_t i = 0; !r && i < v->real_server_count; i++)
 		r = reader_continue_after_error(

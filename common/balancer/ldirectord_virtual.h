@@ -18,9 +18,9 @@ struct option_value {
 	int line;
 };
 
-struct shared_options {
+struct inheritable_options {
 	long checktimeout, negotiatetimeout, checkinterval; /* seconds; 0: not set */
-	long failurecount, checkcount;			    /* 0: not set */
+	long failurecount, pings_per_check;		    /* 0: not set */
 	bool quiescent; /* a service starts with the global value */
 	bool fork;	/* fork=yes; global only */
 	struct option_value fallback, fallback6, fallbackcommand;
@@ -32,10 +32,10 @@ struct virtual_section {
 	bool ipv6;		/* the section starts with virtual6= */
 	int protocol;		/* IPPROTO_*, or OPTION_UNSET */
 	bool one_packet;
-	struct ipvs_service service;
-	struct shared_options options;
-	struct option_value checktype, service_name, checkcommand, request, receive;
-	struct option_value virtualhost, login, passwd, database, secret;
+	struct ipvs_service ipvs;
+	struct inheritable_options options;
+	struct option_value checktype, checked_protocol, checkcommand, request, receive;
+	struct option_value virtualhost, login, passwd, database, radius_secret;
 	const char *httpmethod; /* NULL if not set */
 	uint16_t checkport;
 	struct option_value *real_servers;
@@ -43,4 +43,5 @@ struct virtual_section {
 };
 
 /* Adds the service with its servers and checks to the configuration. */
-int ldirectord_build_service(struct virtual_section *virtual, const struct shared_options *global);
+int ldirectord_build_service(struct virtual_section *virtual,
+			     const struct inheritable_options *global);

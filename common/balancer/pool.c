@@ -64,7 +64,7 @@ char *pool_format(struct lb_config *lb_config, const char *format, ...)
 	return text;
 }
 
-int pool_grow(struct lb_config *lb_config, void *items, size_t count, size_t size)
+int pool_grow_array(struct lb_config *lb_config, void *items, size_t count, size_t size)
 {
 	void *old, *grown;
 
@@ -81,10 +81,10 @@ int pool_grow(struct lb_config *lb_config, void *items, size_t count, size_t siz
 	return 0;
 }
 
-int pool_append(struct lb_config *lb_config, const char ***list, size_t *count, const char *text)
+int pool_list_add(struct lb_config *lb_config, const char ***list, size_t *count, const char *text)
 {
 	/* The terminator counts as an item, once the list exists. */
-	if (!text || pool_grow(lb_config, list, *count ? *count + 1 : 0, sizeof(text)))
+	if (!text || pool_grow_array(lb_config, list, *count ? *count + 1 : 0, sizeof(text)))
 		return -ENOMEM;
 	(*list)[(*count)++] = text;
 	return 0;
@@ -116,7 +116,7 @@ const char *const *pool_split_words(struct lb_config *lb_config, const char *tex
 	size_t count = 0;
 
 	for (text += strspn(text, " \t"); copy && *text; text += strspn(text, " \t")) {
-		if (copy_word(&text, copy) || pool_append(lb_config, &words, &count, copy))
+		if (copy_word(&text, copy) || pool_list_add(lb_config, &words, &count, copy))
 			return NULL;
 		copy += strlen(copy) + 1;
 	}
@@ -129,7 +129,7 @@ void lb_config_release(struct lb_config *lb_config)
 		next = chunk->next;
 		free(chunk);
 	}
-	hash_index_release(&lb_config->service_index.lookup);
-	hash_index_release(&lb_config->server_index.lookup);
+	hash_index_release(&lb_config->service_index.hash_table);
+	hash_index_release(&lb_config->server_index.hash_table);
 	*lb_config = LB_CONFIG_INIT;
 }

@@ -23,16 +23,16 @@ char *pool_format(struct lb_config *lb_config, const char *format, ...) PRINTF_L
  * Grows an array of `count` items to hold one more. `items` is the address of the array's pointer.
  * Returns 0 or -ENOMEM.
  */
-int pool_grow(struct lb_config *lb_config, void *items, size_t count, size_t size);
+int pool_grow_array(struct lb_config *lb_config, void *items, size_t count, size_t size);
 
 /* Appends a copy of the item to such an array and increments `count`. Returns the copy, or NULL. */
 #define POOL_PUSH(lb_config, items, count, item)                                                   \
-	(pool_grow(lb_config, &(items), count, sizeof(*(items))) ?                                 \
+	(pool_grow_array(lb_config, &(items), count, sizeof(*(items))) ?                           \
 		 NULL :                                                                            \
 		 ((items)[count] = (item), &(items)[(count)++]))
 
 /* Appends `text`, which may be a failed allocation, to a NULL-terminated list. Returns 0 or -ENOMEM. */
-int pool_append(struct lb_config *lb_config, const char ***list, size_t *count, const char *text);
+int pool_list_add(struct lb_config *lb_config, const char ***list, size_t *count, const char *text);
 
 /*
  * Splits a command into words, with quotes and backslashes as in a shell. Returns a NULL-terminated

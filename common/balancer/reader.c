@@ -29,15 +29,15 @@ static void add_message(const struct reader *reader, const char *text, const cha
 	const char *message =
 		reader->file ?
 			pool_format(lb_config, "%.200s:%d: %s", reader->file, reader->line, text) :
-			pool_format(lb_config, "%s: %s", reader->parameter, text);
+			pool_format(lb_config, "%s: %s", reader->param_name, text);
 
-	(void)pool_append(lb_config, list, count, message);
+	(void)pool_list_add(lb_config, list, count, message);
 }
 
 int reader_error(const struct reader *reader, const char *format, ...)
 {
 	struct lb_config *lb_config = reader->lb_config;
-	const size_t count = lb_config->problem_count;
+	const size_t count = lb_config->error_count;
 	char text[FAULT_REASON_MAX];
 	va_list arguments;
 
@@ -46,13 +46,14 @@ int reader_error(const struct reader *reader, const char *format, ...)
 	va_end(arguments);
 	if (!reader->file)
 		return fault_set(reader->fault, FAULT_CONFIGURED, -EINVAL, "%s%s%s",
-				 reader->parameter ? reader->parameter : "",
-				 reader->parameter ? ": " : "", text);
-	if (count < READER_ERRORS_MAX && !pool_grow(lb_config, &lb_config->problem_positions, count,
-						    sizeof(*lb_config->problem_positions))) {
-		lb_config->problem_positions[count] =
+				 reader->param_name ? reader->param_name : "",
+				 reader->param_name ? ": " : "", text);
+	if (count < READER_ERRORS_MAX &&
+	    !pool_grow_array(lb_config, &lb_config->error_positions, count,
+			     sizeof(*lb_config->error_positions))) {
+		lb_config->error_positions[count] =
 			(struct lb_config_position){reader->file, reader->line};
-		add_message(reader, text, &lb_config->problems, &lb_config->problem_count);
+		add_message(reader, text, &lb_config->errors, &lb_config->error_count);
 	}
 	if (count)
 		return -EINVAL;
@@ -73,7 +74,7 @@ void reader_warn(const struct reader *reader, const char *format, ...)
 
 int reader_continue_after_error(const struct reader *reader, int r)
 {
-	const size_t problems = reader->lb_config->problem_count;
+	const size_t problems = reader->lb_config->error_count;
 
 	return r == -EINVAL && problems && problems < READER_ERRORS_MAX ? 0 : r;
 }
@@ -127,9 +128,9 @@ int reader_parse_host(const struct reader *reader, const char *text, struct lb_s
 	if (!host_name_is_valid(text))
 		return reader_error(reader, "'%.60s' must be an address or a host name", text);
 	server->ipvs.address = (struct inet){.family = 0, .prefix = INET_NO_PREFIX};
-	server->name = pool_strdup(reader->lb_config, text);
+	server->host_name = pool_strdup(reader->lb_config, text);
 	server->unresolved = true;
-	return server->name ? 0 : -ENOMEM;
+	return server->host_name ? 0 : -ENOMEM;
 }
 
 int reader_parse_server(const struct reader *reader, const char *text, int protocol,
@@ -184,7 +185,8 @@ int reader_parse_scheduler(const struct reader *reader, const char *text,
 	return 0;
 }
 
-int reader_parse_flag(const struct reader *reader, const char *text, struct ipvs_service *service)
+int reader_parse_service_flag(const struct reader *reader, const char *text,
+			      struct ipvs_service *service)
 {
 	static const struct {
 		const char *name;
@@ -224,7 +226,7 @@ int host_mask_parse(const char *text, int family, uint32_t *ret_mask)
 int reader_parse_netmask(const struct reader *reader, const char *text,
 			 struct ipvs_service *service)
 {
-	if (host_mask_parse(text, service->key.family, &service->host_mask))
+	if (host_mask_parse(text, service->key.family, &service->client_host_mask))
 		return reader_error(reader, "'%.40s' must be a netmask or a prefix length", text);
 	return 0;
 }
@@ -271,7 +273,7 @@ int reader_parse_command(const struct reader *reader, const char *text,
 	const char *const *words = pool_split_words(reader->lb_config, text);
 
 	if (!words)
-		return reader_error(reader, INVALID_COMMAND_FORMAT, text);
+		return reader_error(reader, INVALID_COMMAND_MESSAGE, text);
 	if (words[0][0] != '/')
 		return reader_error(reader, "'%.80s' must be the absolute path of a program",
 				    words[0]);
@@ -300,7 +302,7 @@ struct lb_server *reader_add_server(const struct reader *reader, struct lb_servi
 	return POOL_PUSH(reader->lb_config, service->servers, service->server_count, server);
 }
 
-struct check check_with_defaults(enum check_kind kind)
+struct check default_health_check(enum check_kind kind)
 {
 	return (struct check){
 		.kind = kind,
@@ -310,7 +312,7 @@ struct check check_with_defaults(enum check_kind kind)
 		.fall = 1,
 		.rise = 1,
 		.lag_limit = -1,
-		.read_only = -1,
+		.wanted_read_only = -1,
 	};
 }
 
@@ -330,7 +332,7 @@ static uint16_t effective_server_port(const struct lb_service *service,
 {
 	const struct ipvs_key *key = &service->ipvs.key;
 	const bool keeps_port = server->forward == IPVS_MASQ ||
-				(key->fwmark && service->fwmark_keeps_ports);
+				(key->fwmark && service->fwmark_uses_server_ports);
 
 	return keeps_port && server->port ? server->port : key->port;
 }
@@ -339,18 +341,19 @@ static uint16_t effective_server_port(const struct lb_service *service,
 static bool is_same_server(const struct lb_service *service, const struct lb_server *a,
 			   const struct lb_server *b)
 {
-	if (!a->name != !b->name ||
+	if (!a->host_name != !b->host_name ||
 	    effective_server_port(service, &a->ipvs) != effective_server_port(service, &b->ipvs))
 		return false;
-	return a->name ? !strcmp(a->name, b->name) : inet_same(&a->ipvs.address, &b->ipvs.address);
+	return a->host_name ? !strcmp(a->host_name, b->host_name) :
+			      inet_same(&a->ipvs.address, &b->ipvs.address);
 }
 
 /* Returns a hash that is equal whenever is_same_server() is true. */
 static uint64_t server_hash(const struct lb_service *service, const struct lb_server *server)
 {
-	return server->name ? hash_text(server->name) :
-			      ipvs_server_hash(&server->ipvs.address,
-					       effective_server_port(service, &server->ipvs));
+	return server->host_name ? hash_text(server->host_name) :
+				   ipvs_server_hash(&server->ipvs.address,
+						    effective_server_port(service, &server->ipvs));
 }
 
 /* Empties the index if it is too small for `count` items, or contains more. */
@@ -360,7 +363,7 @@ static void index_reserve(struct lb_config_index *table, size_t count)
 		return;
 	table->capacity = 2 * count;
 	table->count = 0;
-	hash_index_allocate(&table->lookup, table->capacity);
+	hash_index_allocate(&table->hash_table, table->capacity);
 }
 
 struct lb_service *lb_config_find_service(struct lb_config *lb_config, size_t count,
@@ -371,10 +374,10 @@ struct lb_service *lb_config_find_service(struct lb_config *lb_config, size_t co
 
 	index_reserve(table, count);
 	for (; table->count < count; table->count++)
-		hash_index_add(&table->lookup, ipvs_key_hash(&services[table->count].ipvs.key),
+		hash_index_add(&table->hash_table, ipvs_key_hash(&services[table->count].ipvs.key),
 			       table->count);
-	for (size_t i = hash_index_first(&table->lookup, ipvs_key_hash(key)); i < count;
-	     i = hash_index_next(&table->lookup, i))
+	for (size_t i = hash_index_first(&table->hash_table, ipvs_key_hash(key)); i < count;
+	     i = hash_index_next(&table->hash_table, i))
 		if (ipvs_key_same(&services[i].ipvs.key, key))
 			return &services[i];
 	return NULL;
@@ -391,10 +394,10 @@ struct lb_server *reader_find_server(const struct reader *reader, const struct l
 	reader->lb_config->indexed_servers = list;
 	index_reserve(table, count);
 	for (; table->count < count; table->count++)
-		hash_index_add(&table->lookup, server_hash(service, &list[table->count]),
+		hash_index_add(&table->hash_table, server_hash(service, &list[table->count]),
 			       table->count);
-	for (size_t i = hash_index_first(&table->lookup, server_hash(service, server)); i < count;
-	     i = hash_index_next(&table->lookup, i))
+	for (size_t i = hash_index_first(&table->hash_table, server_hash(service, server));
+	     i < count; i = hash_index_next(&table->hash_table, i))
 		if (is_same_server(service, &list[i], server))
 			return &list[i];
 	return NULL;
@@ -411,16 +414,17 @@ static bool has_line_break(const char *text)
 static bool check_has_line_break(const struct check *check)
 {
 	for (size_t i = 0; i < check->url_count; i++)
-		if (has_line_break(check->urls[i].path) || has_line_break(check->urls[i].host))
+		if (has_line_break(check->urls[i].path) ||
+		    has_line_break(check->urls[i].host_header))
 			return true;
-	return has_line_break(check->host) || has_line_break(check->login) ||
+	return has_line_break(check->vhost_or_helo) || has_line_break(check->login) ||
 	       has_line_break(check->password) || has_line_break(check->request) ||
 	       has_line_break(check->http_method) || has_line_break(check->http_version);
 }
 
 static int finish_check(const struct reader *at, struct check *check)
 {
-	const bool queries = check->request || check->database || check->read_only >= 0 ||
+	const bool queries = check->request || check->database || check->wanted_read_only >= 0 ||
 			     check->lag_limit >= 0;
 
 	if (check_kind_has_trait(check->kind, TRAIT_NEEDS_COMMAND) && !check->command)
@@ -430,7 +434,7 @@ static int finish_check(const struct reader *at, struct check *check)
 			at,
 			"a mysql or pgsql check needs a login to run a query or select a database");
 	if (check_kind_has_trait(check->kind, TRAIT_NEEDS_PAYLOAD) && !check->request &&
-	    !check->receive)
+	    !check->reply_pattern)
 		return reader_error(
 			at,
 			"a simpletcp check needs a request to send or a pattern for the response");
@@ -442,7 +446,7 @@ static int finish_check(const struct reader *at, struct check *check)
 		return reader_error(
 			at,
 			"the check's host, login, password and request must not contain a line feed");
-	if (!check_kind_has_trait(check->kind, TRAIT_REQUESTS_FILE) || !check->request)
+	if (!check_kind_has_trait(check->kind, TRAIT_DOWNLOADS_FILE) || !check->request)
 		return 0;
 	if (check->tls)
 		return reader_error(at, "fetching a file over FTP with TLS is not supported");
@@ -461,7 +465,7 @@ static int finish_server(const struct reader *at, struct lb_service *service,
 	char text[IPVS_KEY_TEXT_MAX];
 
 	server->id = at->lb_config->server_count++;
-	if (server->name)
+	if (server->host_name)
 		s->address = (struct inet){.family = key->family, .prefix = INET_NO_PREFIX};
 	if (s->address.family != key->family && s->forward != IPVS_TUNNEL)
 		return reader_error(
@@ -489,7 +493,7 @@ static int finish_servers(const struct reader *at, struct lb_service *service,
 	char text[IPVS_KEY_TEXT_MAX];
 
 	for (size_t i = 0; i < count; i++) {
-		const char *name = list[i].name;
+		const char *name = list[i].host_name;
 		int r = finish_server(at, service, &list[i]);
 
 		if (!r && reader_find_server(at, service, list, i, &list[i]))
@@ -536,7 +540,7 @@ static bool service_has_error(const struct lb_config *lb_config, const struct lb
 			end = other->line;
 	}
 	for (size_t i = 0; i < count; i++) {
-		const struct lb_config_position *position = &lb_config->problem_positions[i];
+		const struct lb_config_position *position = &lb_config->error_positions[i];
 
 		if (position->line >= service->line && position->line < end &&
 		    !strcmp(position->file, service->file))
@@ -548,7 +552,7 @@ static bool service_has_error(const struct lb_config *lb_config, const struct lb
 int reader_finish(const struct reader *reader)
 {
 	struct lb_config *lb_config = reader->lb_config;
-	const size_t problems = lb_config->problem_count;
+	const size_t problems = lb_config->error_count;
 
 	lb_config->server_count = 0;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
@@ -563,10 +567,10 @@ int reader_finish(const struct reader *reader)
 		if (reader_continue_after_error(&at, r))
 			return r;
 	}
-	hash_index_release(&lb_config->service_index.lookup);
-	hash_index_release(&lb_config->server_index.lookup);
+	hash_index_release(&lb_config->service_index.hash_table);
+	hash_index_release(&lb_config->server_index.hash_table);
 	lb_config->service_index.capacity = lb_config->server_index.capacity = 0;
-	if (lb_config->problem_count)
+	if (lb_config->error_count)
 		return -EINVAL;
 	if (lb_config->out_of_memory && lb_config->service_count)
 		return fault_set(reader->fault, FAULT_GENERIC, -ENOMEM, "%s", strerror(ENOMEM));

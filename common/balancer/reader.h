@@ -13,16 +13,17 @@
 
 struct fault;
 
-#define INVALID_COMMAND_FORMAT                                                                     \
+#define INVALID_COMMAND_MESSAGE                                                                    \
 	"'%.80s' is not a valid command: it is empty or has an unclosed quote"
 
 struct reader {
 	struct lb_config *lb_config;
 	const char *file; /* NULL while parsing the parameter named by `param_name` */
 	int line;
-	const char *parameter;
+	const char *param_name;
 	struct fault *fault;
-	const char *host_name; /* host name for keepalived's @ conditions; NULL means this host */
+	const char *
+		keepalived_config_id; /* host name for keepalived's @ conditions; NULL means this host */
 };
 
 int reader_error(const struct reader *reader, const char *format, ...) PRINTF_LIKE(2, 3);
@@ -64,12 +65,13 @@ int reader_parse_scheduler(const struct reader *reader, const char *text,
 			   struct ipvs_service *service);
 
 /* Adds a flag to the service, such as "mh-port", "sh-fallback", "flag-1" or "ops". */
-int reader_parse_flag(const struct reader *reader, const char *text, struct ipvs_service *service);
+int reader_parse_service_flag(const struct reader *reader, const char *text,
+			      struct ipvs_service *service);
 int reader_parse_netmask(const struct reader *reader, const char *text,
 			 struct ipvs_service *service);
 
 /*
- * Converts a netmask (which may be non-contiguous) or a prefix length to ipvs_service.host_mask.
+ * Converts a netmask (which may be non-contiguous) or a prefix length to ipvs_service.client_host_mask.
  * Returns 0, or -EINVAL without setting a fault.
  */
 int host_mask_parse(const char *text, int family, uint32_t *ret_mask);
@@ -97,7 +99,7 @@ struct lb_server *reader_find_server(const struct reader *reader, const struct l
 
 bool scheduler_is_known(const char *name);
 
-struct check check_with_defaults(enum check_kind kind);
+struct check default_health_check(enum check_kind kind);
 
 /*
  * Completes and validates the parsed configuration. Assigns server IDs, and gives servers without

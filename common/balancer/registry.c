@@ -17,14 +17,14 @@ const char *const check_kind_names[] = {FOR_EACH_CHECK_KIND(CHECK_KIND_NAMES) NU
  */
 static const struct {
 	unsigned int traits;
-	const char *names[2]; /* without and with TLS */
+	const char *plain_and_tls_names[2]; /* without and with TLS */
 } check_kind_table[] = {FOR_EACH_CHECK_KIND(CHECK_KIND_ROW)};
 
 bool check_kind_find(const char *name, enum check_kind *ret_kind, bool *ret_tls)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(check_kind_table); i++)
 		for (int tls = 0; tls < 2; tls++) {
-			const char *known = check_kind_table[i].names[tls];
+			const char *known = check_kind_table[i].plain_and_tls_names[tls];
 
 			if (!known || strcmp(name, known) != 0)
 				continue;
@@ -37,7 +37,8 @@ bool check_kind_find(const char *name, enum check_kind *ret_kind, bool *ret_tls)
 
 const char *check_kind_name(enum check_kind kind, bool tls)
 {
-	return check_kind_table[kind].names[tls && check_kind_table[kind].names[1]];
+	return check_kind_table[kind]
+		.plain_and_tls_names[tls && check_kind_table[kind].plain_and_tls_names[1]];
 }
 
 bool check_kind_has_trait(enum check_kind kind, enum check_trait trait)

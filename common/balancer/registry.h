@@ -23,8 +23,8 @@ enum check_trait {
 	 * `request` names a file to fetch; TLS is then unsupported, and the login defaults to
 	 * anonymous
 	 */
-	TRAIT_REQUESTS_FILE = 1 << 5,
-	TRAIT_SEPARATE_AGENT = 1 << 6, /* queries an agent program, not the service itself */
+	TRAIT_DOWNLOADS_FILE = 1 << 5,
+	TRAIT_HAPROXY_AGENT_CHECK = 1 << 6, /* queries an agent program, not the service itself */
 };
 
 #define FOR_EACH_CHECK_KIND(ROW)                                                                   \
@@ -39,20 +39,20 @@ enum check_trait {
 	ROW(LDAP, ldap, 0, "ldap", "ldaps")                                                        \
 	ROW(IMAP, imap, TRAIT_LINE_BASED, "imap", "imaps")                                         \
 	ROW(POP, pop, TRAIT_LINE_BASED, "pop", "pops")                                             \
-	ROW(FTP, ftp, TRAIT_LINE_BASED | TRAIT_REQUESTS_FILE, "ftp")                               \
+	ROW(FTP, ftp, TRAIT_LINE_BASED | TRAIT_DOWNLOADS_FILE, "ftp")                              \
 	ROW(NNTP, nntp, 0, "nntp")                                                                 \
 	ROW(PGSQL, pgsql, TRAIT_QUERY_NEEDS_LOGIN, "pgsql")                                        \
 	ROW(RADIUS, radius, 0, "radius")                                                           \
 	ROW(SIP, sip, TRAIT_LINE_BASED, "sip")                                                     \
 	ROW(TEXT, text, TRAIT_NEEDS_PAYLOAD, "simpletcp")                                          \
 	ROW(EXTERNAL, external, TRAIT_NEEDS_COMMAND, "external")                                   \
-	ROW(AGENT, agent, TRAIT_SEPARATE_AGENT, "agent")                                           \
+	ROW(AGENT, agent, TRAIT_HAPROXY_AGENT_CHECK, "agent")                                      \
 	ROW(ON, on, 0, "on")                                                                       \
 	ROW(OFF, off, 0, "off")
 
-#define CHECK_KIND_ID(ID, ...) CHECK_##ID,
+#define CHECK_KIND_ENUM_ITEM(ID, ...) CHECK_##ID,
 enum check_kind {
-	FOR_EACH_CHECK_KIND(CHECK_KIND_ID) CHECK_KINDS
+	FOR_EACH_CHECK_KIND(CHECK_KIND_ENUM_ITEM) CHECK_KINDS
 };
 
 /* All check names, NULL-terminated. */

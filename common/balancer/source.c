@@ -23,7 +23,7 @@ static bool starts_ldirectord_service(const char *line)
 }
 
 /* Returns whether the line opens a block, or is an include, a definition or a condition. */
-static bool is_keepalived_syntax(const char *line)
+static bool is_keepalived_line(const char *line)
 {
 	size_t length = strcspn(line, "#!\n");
 
@@ -48,15 +48,16 @@ static bool is_keepalived_format(const char *text)
 			return true;
 		if (starts_ldirectord_service(text))
 			return false;
-		blocks |= is_keepalived_syntax(text);
+		blocks |= is_keepalived_line(text);
 	}
 	return blocks;
 }
 
-int source_parse_for_host(const char *host, const char *name, const char *text,
-			  struct lb_config *ret_lb_config, struct fault *fault)
+int lb_config_parse_as_host(const char *host, const char *name, const char *text,
+			    struct lb_config *ret_lb_config, struct fault *fault)
 {
-	struct reader reader = {.lb_config = ret_lb_config, .fault = fault, .host_name = host};
+	struct reader reader = {
+		.lb_config = ret_lb_config, .fault = fault, .keepalived_config_id = host};
 	int r;
 
 	*ret_lb_config = LB_CONFIG_INIT;
@@ -72,29 +73,30 @@ int source_parse_for_host(const char *host, const char *name, const char *text,
 		r = fault_set(fault, FAULT_ARGS, -EINVAL, "%s: the file defines no virtual service",
 			      name);
 	/* Only the first error is logged, so append the command that lists the others. */
-	if (ret_lb_config->problem_count > 1) {
+	if (ret_lb_config->error_count > 1) {
 		const struct fault first = *fault;
 
 		(void)fault_set(fault, first.kind, 0,
 				"%.170s (%zu more: `quorate-ipvs table` lists them)", first.reason,
-				ret_lb_config->problem_count - 1);
+				ret_lb_config->error_count - 1);
 	}
 	return r;
 }
 
-int source_read_file(const char *path, struct lb_config *ret_lb_config, struct fault *fault)
+int lb_config_read_file(const char *path, struct lb_config *ret_lb_config, struct fault *fault)
 {
 	AUTO_BUF struct buf raw = BUF_INIT, text = BUF_INIT;
 	const bool input = !strcmp(path, "-");
 	char reason[FILE_ERROR_TEXT_MAX];
-	int r = input ? file_read_fd(STDIN_FILENO, SOURCE_FILE_SIZE_MAX, &raw) :
-			file_read_text(path, SOURCE_FILE_SIZE_MAX, &text);
+	int r = input ? file_read_fd(STDIN_FILENO, LB_CONFIG_FILE_SIZE_MAX, &raw) :
+			file_read_text(path, LB_CONFIG_FILE_SIZE_MAX, &text);
 
 	*ret_lb_config = LB_CONFIG_INIT;
 	if (!r && input)
-		r = file_decode(&raw, &text);
+		r = file_decode_text(&raw, &text);
 	if (r)
 		return fault_set(fault, FAULT_ARGS, r, "%s: %s", path,
-				 file_error_text(r, SOURCE_FILE_SIZE_MAX, reason));
-	return source_parse_for_host(NULL, input ? "input" : path, text.data, ret_lb_config, fault);
+				 file_error_text(r, LB_CONFIG_FILE_SIZE_MAX, reason));
+	return lb_config_parse_as_host(NULL, input ? "input" : path, text.data, ret_lb_config,
+				       fault);
 }

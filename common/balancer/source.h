@@ -8,17 +8,17 @@
 struct fault;
 struct lb_config;
 
-#define SOURCE_FILE_SIZE_MAX (1U << 20) /* bytes */
+#define LB_CONFIG_FILE_SIZE_MAX (1U << 20) /* bytes */
 
 /*
  * Reads a file; "-" is standard input. The caller owns the configuration, which lists all problems even after an
  * error. Returns 0; -EINVAL with the fault set; -ENOMEM; or another -errno if a file cannot be read.
  */
-int source_read_file(const char *path, struct lb_config *ret_lb_config, struct fault *fault);
+int lb_config_read_file(const char *path, struct lb_config *ret_lb_config, struct fault *fault);
 
 /*
- * Like source_read_file(), for a text. The name is used in messages and to resolve relative includes.
+ * Like lb_config_read_file(), for a text. The name is used in messages and to resolve relative includes.
  * keepalived's @ conditions are evaluated for the name `host`, or for this host if that is NULL.
  */
-int source_parse_for_host(const char *host, const char *name, const char *text,
-			  struct lb_config *ret_lb_config, struct fault *fault);
+int lb_config_parse_as_host(const char *host, const char *name, const char *text,
+			    struct lb_config *ret_lb_config, struct fault *fault);

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-const char buf_empty[1];
+const char buf_empty_string[1];
 
 static int buf_reserve(struct buf *buf, size_t more)
 {

@@ -20,9 +20,9 @@ struct buf {
 	int error;
 };
 
-extern const char buf_empty[1];
+extern const char buf_empty_string[1];
 
-#define BUF_INIT ((struct buf){.data = (char *)(uintptr_t)buf_empty})
+#define BUF_INIT ((struct buf){.data = (char *)(uintptr_t)buf_empty_string})
 
 void buf_add(struct buf *buf, const void *bytes, size_t length);
 void buf_adds(struct buf *buf, const char *string);

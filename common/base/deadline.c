@@ -35,7 +35,7 @@ struct deadline deadline_in(long long milliseconds)
 	return (struct deadline){.at_ns = at};
 }
 
-struct deadline deadline_within(const struct deadline *deadline, long long milliseconds)
+struct deadline deadline_capped(const struct deadline *deadline, long long milliseconds)
 {
 	struct deadline near = deadline_in(milliseconds);
 

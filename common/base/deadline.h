@@ -26,7 +26,7 @@ long long clock_sec(clockid_t clock);
 struct deadline deadline_in(long long milliseconds);
 
 /* Returns the earlier of deadline and this many milliseconds from now. */
-struct deadline deadline_within(const struct deadline *deadline, long long milliseconds);
+struct deadline deadline_capped(const struct deadline *deadline, long long milliseconds);
 
 bool deadline_passed(const struct deadline *deadline);
 

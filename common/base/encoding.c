@@ -57,7 +57,7 @@ static int utf16_decode(const uint8_t *bytes, size_t length, bool big_endian, ch
 	return 0;
 }
 
-int encoding_decode(const void *bytes, size_t length, char *text)
+int encoding_to_utf8(const void *bytes, size_t length, char *text)
 {
 	const bool big_endian = encoding_starts_with(bytes, length, UTF16_BE_BOM);
 	char *to = text;

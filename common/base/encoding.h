@@ -16,7 +16,7 @@
  * Notepad and PowerShell write UTF-16 with a byte-order mark, and other editors write UTF-8 with
  * one. Text without a mark is not converted, because legacy code pages cannot be told apart.
  */
-int encoding_decode(const void *bytes, size_t length, char *text);
+int encoding_to_utf8(const void *bytes, size_t length, char *text);
 
 struct buf;
 

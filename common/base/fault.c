@@ -35,7 +35,8 @@ int fault_errno(struct fault *fault, int error, const char *format, ...)
 	return fault_set(fault, FAULT_GENERIC, error, "%s: %s", message, strerror(-error));
 }
 
-int fault_join(struct fault *fault, enum fault_kind kind, int error, const char *const pieces[])
+int fault_set_joined(struct fault *fault, enum fault_kind kind, int error,
+		     const char *const pieces[])
 {
 	if (!fault)
 		return error;

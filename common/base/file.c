@@ -43,14 +43,14 @@ const char *file_error_text(int error, size_t limit, char text[FILE_ERROR_TEXT_M
 	return text;
 }
 
-int file_decode(const struct buf *raw, struct buf *buf)
+int file_decode_text(const struct buf *raw, struct buf *buf)
 {
 	AUTO_FREE char *text = malloc(ENCODING_DECODED_SIZE(raw->length));
 	int r;
 
 	if (!text)
 		return -ENOMEM;
-	r = encoding_decode(raw->data, raw->length, text);
+	r = encoding_to_utf8(raw->data, raw->length, text);
 	if (r)
 		return r;
 	if (!strchr(text, '\n')) /* classic Mac line endings: CR only */
@@ -65,7 +65,7 @@ int file_read_text(const char *path, size_t limit, struct buf *buf)
 	AUTO_BUF struct buf raw = BUF_INIT;
 	int r = file_read(path, limit, &raw);
 
-	return r ? r : file_decode(&raw, buf);
+	return r ? r : file_decode_text(&raw, buf);
 }
 
 int file_write_fd(int fd, const char *bytes, size_t length)

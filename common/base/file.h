@@ -19,10 +19,10 @@ int file_write_fd(int fd, const char *bytes, size_t length); /* writes all the b
 
 /*
  * Like file_read(), but normalizes the encoding and line endings (base/encoding.h). Returns -EILSEQ
- * if the file is not text. file_decode() does the same for bytes that are already read.
+ * if the file is not text. file_decode_text() does the same for bytes that are already read.
  */
 int file_read_text(const char *path, size_t limit, struct buf *buf);
-int file_decode(const struct buf *raw, struct buf *buf);
+int file_decode_text(const struct buf *raw, struct buf *buf);
 
 #define FILE_ERROR_TEXT_MAX 48
 

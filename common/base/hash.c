@@ -14,7 +14,7 @@ uint64_t hash_update(uint64_t hash, const void *bytes, size_t length)
 
 uint64_t hash_text(const char *text)
 {
-	return hash_update(HASH_INIT, text, strlen(text));
+	return hash_update(HASH_SEED, text, strlen(text));
 }
 
 void hash_index_allocate(struct hash_index *lookup, size_t items)
@@ -26,19 +26,20 @@ void hash_index_allocate(struct hash_index *lookup, size_t items)
 		return;
 	while (capacity < items)
 		capacity *= 2;
-	lookup->slots = calloc(2 * capacity, sizeof(*lookup->slots));
-	lookup->capacity = lookup->slots ? capacity : 0;
+	lookup->chains_and_buckets = calloc(2 * capacity, sizeof(*lookup->chains_and_buckets));
+	lookup->capacity = lookup->chains_and_buckets ? capacity : 0;
 }
 
 void hash_index_release(struct hash_index *lookup)
 {
-	free(lookup->slots);
+	free(lookup->chains_and_buckets);
 	*lookup = HASH_INDEX_INIT;
 }
 
 static uint32_t *hash_index_bucket(const struct hash_index *lookup, uint64_t hash)
 {
-	return &lookup->slots[lookup->capacity + ((hash ^ hash >> 32) & (lookup->capacity - 1))];
+	return &lookup->chains_and_buckets[lookup->capacity +
+					   ((hash ^ hash >> 32) & (lookup->capacity - 1))];
 }
 
 void hash_index_add(struct hash_index *lookup, uint64_t hash, size_t position)
@@ -48,7 +49,7 @@ void hash_index_add(struct hash_index *lookup, uint64_t hash, size_t position)
 	if (!lookup->capacity)
 		return;
 	head = hash_index_bucket(lookup, hash);
-	lookup->slots[position] = *head;
+	lookup->chains_and_buckets[position] = *head;
 	*head = (uint32_t)position + 1;
 }
 
@@ -60,9 +61,9 @@ void hash_index_remove(struct hash_index *lookup, uint64_t hash, size_t position
 		return;
 	at = hash_index_bucket(lookup, hash);
 	while (*at && *at != position + 1)
-		at = &lookup->slots[*at - 1];
+		at = &lookup->chains_and_buckets[*at - 1];
 	if (*at)
-		*at = lookup->slots[position];
+		*at = lookup->chains_and_buckets[position];
 }
 
 void hash_index_remove_and_shift(struct hash_index *lookup, uint64_t hash, size_t position)
@@ -70,11 +71,11 @@ void hash_index_remove_and_shift(struct hash_index *lookup, uint64_t hash, size_
 	if (!lookup->capacity)
 		return;
 	hash_index_remove(lookup, hash, position);
-	memmove(&lookup->slots[position], &lookup->slots[position + 1],
-		(lookup->capacity - position - 1) * sizeof(*lookup->slots));
-	lookup->slots[lookup->capacity - 1] = 0;
+	memmove(&lookup->chains_and_buckets[position], &lookup->chains_and_buckets[position + 1],
+		(lookup->capacity - position - 1) * sizeof(*lookup->chains_and_buckets));
+	lookup->chains_and_buckets[lookup->capacity - 1] = 0;
 	for (size_t i = 0; i < 2 * lookup->capacity; i++)
-		lookup->slots[i] -= lookup->slots[i] > position + 1;
+		lookup->chains_and_buckets[i] -= lookup->chains_and_buckets[i] > position + 1;
 }
 
 size_t hash_index_first(const struct hash_index *lookup, uint64_t hash)
@@ -84,5 +85,5 @@ size_t hash_index_first(const struct hash_index *lookup, uint64_t hash)
 
 size_t hash_index_next(const struct hash_index *lookup, size_t position)
 {
-	return lookup->capacity ? (size_t)lookup->slots[position] - 1 : position + 1;
+	return lookup->capacity ? (size_t)lookup->chains_and_buckets[position] - 1 : position + 1;
 }

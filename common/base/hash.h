@@ -10,11 +10,11 @@
 
 #include "base/attr.h"
 
-#define HASH_INIT 0xcbf29ce484222325ULL
+#define HASH_SEED 0xcbf29ce484222325ULL
 
 uint64_t hash_text(const char *text);
 
-/* Hashes incrementally: pass HASH_INIT first, then the previous result. */
+/* Hashes incrementally: pass HASH_SEED first, then the previous result. */
 uint64_t hash_update(uint64_t hash, const void *bytes, size_t length);
 
 /*
@@ -36,11 +36,11 @@ struct hash_index {
 	 * Owned array: `capacity` chain links, followed by `capacity` bucket heads. Each element is an
 	 * array position plus 1, or 0 for none.
 	 */
-	uint32_t *slots;
+	uint32_t *chains_and_buckets;
 	size_t capacity; /* capacity and number of buckets: a power of two, or 0 */
 };
 
-#define HASH_INDEX_INIT ((struct hash_index){.slots = NULL})
+#define HASH_INDEX_INIT ((struct hash_index){.chains_and_buckets = NULL})
 
 /* Replaces the index with an empty one that can hold at least this many items. */
 void hash_index_allocate(struct hash_index *lookup, size_t items);

@@ -109,7 +109,7 @@ const struct inet *inet_list_find(const struct inet_list *list, const struct ine
 
 uint64_t inet_hash(const struct inet *inet)
 {
-	return hash_update(HASH_INIT, inet->bytes, inet_size(inet->family));
+	return hash_update(HASH_SEED, inet->bytes, inet_size(inet->family));
 }
 
 bool inet_same(const struct inet *a, const struct inet *b)

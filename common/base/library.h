@@ -13,7 +13,7 @@ struct fault;
 
 struct library_symbol {
 	const char *name;
-	void **address;
+	void **ret_address;
 };
 
 /*

@@ -40,7 +40,7 @@ static const char *log_getenv(const char *name, const char *other)
 static const char *const log_level_names[LOG_DEBUG + 1] = {
 	[LOG_ERR] = "ERROR", [LOG_WARNING] = "WARNING", [LOG_DEBUG] = "DEBUG"};
 
-static int log_facility(const char *name)
+static int log_parse_facility(const char *name)
 {
 	if (!strncmp(name, "local", 5) && name[5] >= '0' && name[5] <= '7' && !name[6])
 		return LOG_LOCAL0 + (name[5] - '0') * (LOG_LOCAL1 - LOG_LOCAL0);
@@ -84,7 +84,7 @@ static void log_write(const struct log *log, int level, bool quiet, const char *
 	if (facility && !strcmp(facility, "none"))
 		facility = NULL;
 	if (facility) {
-		openlog(log->tag, LOG_NDELAY, log_facility(facility));
+		openlog(log->tag, LOG_NDELAY, log_parse_facility(facility));
 		syslog(level, "%s", text);
 		closelog();
 	}

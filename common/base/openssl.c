@@ -7,23 +7,24 @@
 
 /* The libraries must be those whose headers were used. */
 #if OPENSSL_VERSION_NUMBER < 0x30000000L
-#define OPENSSL_ABI "1.1"
+#define OPENSSL_SO_VERSION "1.1"
 #else
-#define OPENSSL_ABI "3"
+#define OPENSSL_SO_VERSION "3"
 #endif
 
-#define OPENSSL_SYMBOL(function) {#function, (void **)&table->function},
+#define SYMBOL_TABLE_ENTRY(function) {#function, (void **)&table->function},
 
-int openssl_load_tls(struct fault *fault, struct openssl_tls *table)
+int openssl_load_tls(struct fault *fault, struct libssl_api *table)
 {
-	const struct library_symbol symbols[] = {OPENSSL_TLS_FUNCTIONS(OPENSSL_SYMBOL)};
+	const struct library_symbol symbols[] = {OPENSSL_TLS_FUNCTIONS(SYMBOL_TABLE_ENTRY)};
 
-	return library_load("libssl.so." OPENSSL_ABI, symbols, ARRAY_SIZE(symbols), fault);
+	return library_load("libssl.so." OPENSSL_SO_VERSION, symbols, ARRAY_SIZE(symbols), fault);
 }
 
-int openssl_load_crypto(struct fault *fault, struct openssl_crypto *table)
+int openssl_load_crypto(struct fault *fault, struct libcrypto_api *table)
 {
-	const struct library_symbol symbols[] = {OPENSSL_CRYPTO_FUNCTIONS(OPENSSL_SYMBOL)};
+	const struct library_symbol symbols[] = {OPENSSL_CRYPTO_FUNCTIONS(SYMBOL_TABLE_ENTRY)};
 
-	return library_load("libcrypto.so." OPENSSL_ABI, symbols, ARRAY_SIZE(symbols), fault);
+	return library_load("libcrypto.so." OPENSSL_SO_VERSION, symbols, ARRAY_SIZE(symbols),
+			    fault);
 }

@@ -70,19 +70,19 @@ struct fault;
 	FUNCTION(X509_VERIFY_PARAM_set1_ip)                                                        \
 	FUNCTION(X509_verify_cert_error_string)
 
-#define OPENSSL_MEMBER(name) __typeof__(name) *(name);
+#define FUNCTION_POINTER_MEMBER(name) __typeof__(name) *(name);
 
-struct openssl_tls {
-	OPENSSL_TLS_FUNCTIONS(OPENSSL_MEMBER)
+struct libssl_api {
+	OPENSSL_TLS_FUNCTIONS(FUNCTION_POINTER_MEMBER)
 };
 
-struct openssl_crypto {
-	OPENSSL_CRYPTO_FUNCTIONS(OPENSSL_MEMBER)
+struct libcrypto_api {
+	OPENSSL_CRYPTO_FUNCTIONS(FUNCTION_POINTER_MEMBER)
 };
 
 /*
  * Load a library permanently and fill the caller's table. Return 0, or -ENOENT with a
  * FAULT_INSTALLED that names the missing library or symbol.
  */
-int openssl_load_tls(struct fault *fault, struct openssl_tls *table);
-int openssl_load_crypto(struct fault *fault, struct openssl_crypto *table);
+int openssl_load_tls(struct fault *fault, struct libssl_api *table);
+int openssl_load_crypto(struct fault *fault, struct libcrypto_api *table);

@@ -93,7 +93,7 @@ int owned_dir_replace(int dir, const char *name, const void *bytes, size_t lengt
 }
 
 struct owned_dir_removal {
-	dev_t device;
+	dev_t root_st_dev;
 	int top_dir;	     /* the directory that is being removed */
 	bool moved_deep_dir; /* a directory was moved into it */
 };
@@ -139,7 +139,7 @@ static int owned_dir_remove_at(struct owned_dir_removal *removal, int dir, const
 	/* Empty the directory even if it cannot be removed itself. */
 	if (owned_dir_open_subdir(dir, name, &fd))
 		return r;
-	if (fstat(fd, &st) < 0 || st.st_dev != removal->device)
+	if (fstat(fd, &st) < 0 || st.st_dev != removal->root_st_dev)
 		return -EXDEV;
 	if (depth == REMOVE_DEPTH_MAX) { /* the next round removes it from the top */
 		(void)snprintf(moved, sizeof(moved), ".deep-%llu", (unsigned long long)st.st_ino);
@@ -177,7 +177,7 @@ int owned_dir_remove(int dir, const char *name)
 	if (fstat(dir, &st) < 0)
 		return -errno;
 	do {
-		removal = (struct owned_dir_removal){.device = st.st_dev};
+		removal = (struct owned_dir_removal){.root_st_dev = st.st_dev};
 		r = owned_dir_remove_at(&removal, dir, name, 0);
 	} while (r == -EAGAIN && removal.moved_deep_dir);
 	return r;

@@ -111,7 +111,7 @@ int secret_read(const char *path, struct fault *fault, struct secret *ret_secret
 		r = secret_allocate(ENCODING_DECODED_SIZE(length), fault, &secret);
 	if (r)
 		return r;
-	r = encoding_decode(raw.text, length, secret.text);
+	r = encoding_to_utf8(raw.text, length, secret.text);
 	if (r)
 		return fault_set(fault, FAULT_ARGS, r, "%s is not a text file: save it as UTF-8",
 				 path);

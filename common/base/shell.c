@@ -17,7 +17,7 @@ bool shell_can_quote(const char *text)
 }
 
 /* Appends text between single quotes that the caller supplies. */
-static void shell_escape(struct buf *command, const char *text)
+static void escape_single_quotes(struct buf *command, const char *text)
 {
 	for (; *text; text++)
 		if (*text == '\'')
@@ -31,7 +31,7 @@ void shell_quote(struct buf *command, const char *text)
 	const char *quote = *text && !text[strspn(text, SHELL_SAFE_CHARACTERS)] ? "" : "'";
 
 	buf_adds(command, quote);
-	shell_escape(command, text);
+	escape_single_quotes(command, text);
 	buf_adds(command, quote);
 }
 
@@ -52,7 +52,7 @@ void shell_vformat(struct buf *command, const char *format, va_list arguments)
 		if (*c == 's' && !quote) {
 			shell_quote(command, va_arg(arguments, const char *));
 		} else if (*c == 's' && quote == '\'') {
-			shell_escape(command, va_arg(arguments, const char *));
+			escape_single_quotes(command, va_arg(arguments, const char *));
 		} else if (*c == 'd') {
 			buf_addf(command, "%d", va_arg(arguments, int));
 		} else if (!strncmp(c, "lld", 3)) {

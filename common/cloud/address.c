@@ -24,7 +24,7 @@
  * ordinary request short.
  */
 #define API_UNREACHABLE_TIMEOUT_MS 10000
-#define API_UNREACHABLE_FINAL_TIMEOUT_MS 2000
+#define API_UNREACHABLE_AT_DEADLINE_MS 2000
 /* The last query of the metadata service follows the deadline, within the margin of the action. */
 #define RELEASE_METADATA_TIMEOUT_MS 200
 
@@ -43,24 +43,25 @@ static int address_find_id(struct cloud *cloud, struct fault *fault)
 {
 	const struct cloud_address_api *api = cloud->address_api;
 	const struct cloud_request *request = &api->find_id;
-	char id[VARIABLE_MAX];
+	char id[VARIABLE_SIZE];
 	int r = 0;
 
-	(void)variables_set_page(&cloud->variables, api->first_page);
+	(void)variables_set_page(&cloud->variables, api->first_page_token);
 	for (int page = 0; page < ADDRESS_PAGES_MAX; page++) {
 		AUTO_JSON json_t *response = NULL;
 
 		r = api_request(cloud, request, fault, &response);
 		if (r)
 			break;
-		if (!json_at(response, api->find_required_path))
+		if (!json_at(response, api->find_id_required_field))
 			return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 					 "%s: the API's list of addresses lacks the field %s",
-					 cloud->provider->display_name, api->find_required_path);
-		if (cloud_json_text(cloud, response, api->find_id_path, id) && *id)
+					 cloud->provider->display_name,
+					 api->find_id_required_field);
+		if (cloud_json_text(cloud, response, api->ip_id_field, id) && *id)
 			return variables_set(cloud->variables.ip_id, id);
-		if (api->next_page_path)
-			r = page_advance(cloud, response, api->next_page_path, fault);
+		if (api->next_page_field)
+			r = page_advance(cloud, response, api->next_page_field, fault);
 		if (r <= 0)
 			break;
 		if (api->next_page_request.method)
@@ -71,7 +72,7 @@ static int address_find_id(struct cloud *cloud, struct fault *fault)
 
 void address_set_variables(struct cloud *cloud, const struct inet *ip)
 {
-	struct variables *v = &cloud->variables;
+	struct template_vars *v = &cloud->variables;
 	const struct inet network = inet_subnet(ip, MAX(ip->prefix, 0));
 	struct inet range = *ip;
 
@@ -92,7 +93,7 @@ static bool address_next_route_table(struct cloud *cloud, const char **route_tab
 
 	if (!length)
 		return false;
-	(void)snprintf(cloud->variables.ip_id, VARIABLE_MAX, "%.*s", (int)length,
+	(void)snprintf(cloud->variables.ip_id, VARIABLE_SIZE, "%.*s", (int)length,
 		       *route_tables + blanks);
 	*route_tables += blanks + length;
 	return true;
@@ -105,11 +106,12 @@ int address_resolve_id(struct cloud *cloud, struct fault *fault)
 	AUTO_BUF struct buf default_id = BUF_INIT;
 	int r;
 
-	if (!id && api->default_id &&
-	    !variables_expand(&cloud->variables, api->default_id, &default_id))
+	if (!id && api->default_ip_id &&
+	    !variables_expand(&cloud->variables, api->default_ip_id, &default_id))
 		id = default_id.data;
 	if (id &&
-	    variables_set(api->has_route_tables ? cloud->route_tables : cloud->variables.ip_id, id))
+	    variables_set(api->has_route_tables ? cloud->route_table_ids : cloud->variables.ip_id,
+			  id))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "ip_id is too long");
 	r = api->find_nic ? api->find_nic(cloud, fault) : 0;
 	if (r || id || !api->find_id.method)
@@ -128,7 +130,7 @@ static int address_classify_owner(const struct cloud *cloud, struct fault *fault
 	const char *owner = cloud->variables.owner, *missing = NULL;
 	AUTO_BUF struct buf self = BUF_INIT;
 	int r = variables_expand_escaped(&cloud->variables,
-					 cloud->address_api->local_owner_value ?: "{server}",
+					 cloud->address_api->self_owner_template ?: "{server}",
 					 VARIABLES_ESCAPE_NONE, &self, &missing);
 
 	if (r == -ENODATA) {
@@ -146,10 +148,10 @@ static int address_classify_owner(const struct cloud *cloud, struct fault *fault
 	return 0;
 }
 
-static bool address_field_equals(const struct cloud *cloud, const json_t *response,
-				 const char *path, const char *value)
+static bool response_field_equals(const struct cloud *cloud, const json_t *response,
+				  const char *path, const char *value)
 {
-	char text[VARIABLE_MAX];
+	char text[VARIABLE_SIZE];
 
 	return value && cloud_json_text(cloud, response, path, text) && !strcasecmp(text, value);
 }
@@ -160,25 +162,25 @@ static void address_update_traffic_state(struct cloud *cloud, const json_t *resp
 	const struct cloud_address_api *api = cloud->address_api;
 	const char *ip = cloud->variables.ip, *title = cloud->provider->display_name,
 		   *wanted = cloud->config->private_ip;
-	char target[VARIABLE_MAX];
+	char target[VARIABLE_SIZE];
 
-	if (address_field_equals(cloud, response, api->blocked_flag_path, "true"))
-		(void)cloud_set_traffic(cloud, TRAFFIC_BLOCKED, "%s has blocked %s", title, ip);
+	if (response_field_equals(cloud, response, api->blocked_flag_field, "true"))
+		(void)set_traffic_problem(cloud, TRAFFIC_BLOCKED, "%s has blocked %s", title, ip);
 	else if (owner != ADDRESS_OURS)
 		return;
-	else if (address_field_equals(cloud, response, api->status_path, api->status_failed))
-		(void)cloud_set_traffic(cloud, TRAFFIC_BROKEN,
-					"%s reports the state %s for address %s", title,
-					api->status_failed, ip);
-	else if (wanted && cloud_json_text(cloud, response, api->private_ip_path, target) &&
+	else if (response_field_equals(cloud, response, api->status_field, api->status_failed))
+		(void)set_traffic_problem(cloud, TRAFFIC_BROKEN,
+					  "%s reports the state %s for address %s", title,
+					  api->status_failed, ip);
+	else if (wanted && cloud_json_text(cloud, response, api->private_ip_field, target) &&
 		 *target && strcmp(target, wanted) != 0)
-		(void)cloud_set_traffic(cloud, TRAFFIC_BROKEN,
-					"%s is translated to %.50s, not to private_ip %.50s", ip,
-					target, wanted);
-	else if (address_field_equals(cloud, response, api->status_path, api->status_pending))
-		(void)cloud_set_traffic(cloud, TRAFFIC_PENDING,
-					"%s reports the state %s for address %s", title,
-					api->status_pending, ip);
+		(void)set_traffic_problem(cloud, TRAFFIC_BROKEN,
+					  "%s is translated to %.50s, not to private_ip %.50s", ip,
+					  target, wanted);
+	else if (response_field_equals(cloud, response, api->status_field, api->status_pending))
+		(void)set_traffic_problem(cloud, TRAFFIC_PENDING,
+					  "%s reports the state %s for address %s", title,
+					  api->status_pending, ip);
 }
 
 /* If `shown` is false, the response does not list the address, so no server has it. */
@@ -186,19 +188,19 @@ static int address_parse_response(struct cloud *cloud, const json_t *response, b
 				  struct fault *fault, enum address_owner *ret_owner)
 {
 	const struct cloud_address_api *api = cloud->address_api;
-	struct variables *v = &cloud->variables;
-	char text[VARIABLE_MAX];
-	const char *owner = shown ? cloud_json_text(cloud, response, api->owner_path, text) : NULL,
+	struct template_vars *v = &cloud->variables;
+	char text[VARIABLE_SIZE];
+	const char *owner = shown ? cloud_json_text(cloud, response, api->owner_field, text) : NULL,
 		   *after;
 	int r;
 
 	cloud->address_is_locked =
-		address_field_equals(cloud, response, api->locked_flag_path, "true");
+		response_field_equals(cloud, response, api->locked_flag_field, "true");
 	cloud->traffic_state = TRAFFIC_OK;
-	cloud->address_is_listed = shown;
-	if (!cloud_json_text(cloud, response, api->detach_id_path, v->action))
+	cloud->api_lists_address = shown;
+	if (!cloud_json_text(cloud, response, api->unassign_id_field, v->action))
 		*v->action = '\0';
-	if (!cloud_json_text(cloud, response, api->assign_detail_path, v->detail))
+	if (!cloud_json_text(cloud, response, api->detail_variable_field, v->detail))
 		*v->detail = '\0';
 	after = owner && api->owner_prefix ? strstr(owner, api->owner_prefix) : NULL;
 	if (after)
@@ -217,8 +219,8 @@ static int address_parse_response(struct cloud *cloud, const json_t *response, b
 static bool address_is_in_response(const struct cloud *cloud, const json_t *response)
 {
 	const struct cloud_address_api *api = cloud->address_api;
-	char text[VARIABLE_MAX];
-	const char *shown = cloud_json_text(cloud, response, api->address_path, text);
+	char text[VARIABLE_SIZE];
+	const char *shown = cloud_json_text(cloud, response, api->address_field, text);
 	struct inet ours, reported;
 
 	if (!shown || !strcmp(shown, cloud->variables.ip))
@@ -226,7 +228,8 @@ static bool address_is_in_response(const struct cloud *cloud, const json_t *resp
 	if (inet_parse(cloud->variables.ip, &ours) || inet_parse(shown, &reported))
 		return false;
 	if (reported.prefix == INET_NO_PREFIX)
-		reported.prefix = reported.family == AF_INET ? 32 : (api->ipv6_prefix ?: 128);
+		reported.prefix = reported.family == AF_INET ? 32 :
+							       (api->ipv6_prefix_length ?: 128);
 	return inet_in_net(&ours, &reported, reported.prefix);
 }
 
@@ -241,26 +244,27 @@ static int address_read_owner(struct cloud *cloud, struct fault *fault,
 	const struct cloud_address_api *api = cloud->address_api;
 
 	for (int omissions = 0;;) {
-		char server[VARIABLE_MAX];
+		char server[VARIABLE_SIZE];
 		AUTO_JSON json_t *response = NULL;
-		int r = api->fetch_address ?
-				api->fetch_address(cloud, fault, &response) :
+		int r = api->read_address_hook ?
+				api->read_address_hook(cloud, fault, &response) :
 				api_request(cloud, &api->read_address, fault, &response);
 
 		if (r > 0)
 			return address_not_found_error(cloud, fault);
 		if (r)
 			return r;
-		if (cloud_json_text(cloud, response, api->primary_ip_owner_path, server) && *server)
+		if (cloud_json_text(cloud, response, api->primary_ip_owner_field, server) &&
+		    *server)
 			return fault_set(fault, FAULT_ARGS, -EADDRNOTAVAIL,
 					 "%s is the primary address of %.80s and cannot be moved",
 					 cloud->variables.ip, server);
 		if (address_is_in_response(cloud, response))
 			return address_parse_response(cloud, response, true, fault, ret_owner);
-		if (api->unlisted_is_unassigned && json_at(response, api->show_required_path))
+		if (api->unlisted_is_unassigned && json_at(response, api->read_required_field))
 			return address_parse_response(cloud, response, false, fault, ret_owner);
-		omissions += api->show_required_path &&
-			     json_at(response, api->show_required_path) != NULL;
+		omissions += api->read_required_field &&
+			     json_at(response, api->read_required_field) != NULL;
 		if (omissions > STALE_READ_RETRIES)
 			return address_not_found_error(cloud, fault);
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s: the response does not contain %s",
@@ -272,7 +276,7 @@ static int address_read_owner(struct cloud *cloud, struct fault *fault,
 
 int address_query_owner(struct cloud *cloud, struct fault *fault, enum address_owner *ret_owner)
 {
-	const char *route_tables = cloud->route_tables;
+	const char *route_tables = cloud->route_table_ids;
 	int r;
 
 	do {
@@ -306,7 +310,7 @@ struct address_change {
 	struct fault last_error;
 };
 
-static void address_record_release(struct cloud *cloud, int result)
+static void record_unassign_result(struct cloud *cloud, int result)
 {
 	struct release_progress *release = &cloud->release_progress;
 
@@ -333,7 +337,7 @@ static int address_send_change(struct cloud *cloud, const struct cloud_request *
 
 	change->last_error = *fault;
 	if (request == &api->unassign)
-		address_record_release(cloud, r);
+		record_unassign_result(cloud, r);
 	else if (!r || r == API_UNCONFIRMED)
 		cloud->assign_request_sent = true;
 	if (r == API_NOT_FOUND)
@@ -387,14 +391,14 @@ static int address_timeout_error(const struct cloud *cloud, const char *relation
 }
 
 /*
- * Checks the provider's precondition for assigning the address (struct cloud_precondition). Returns 1
+ * Checks the provider's precondition for assigning the address (struct assign_precondition). Returns 1
  * with the offending value in {found} if it is violated, 0 if it is met or cannot be read, or
  * -errno.
  */
 static int precondition_is_violated(struct cloud *cloud, struct fault *fault)
 {
-	const struct cloud_precondition *precondition = &cloud->address_api->precondition;
-	struct variables *v = &cloud->variables;
+	const struct assign_precondition *precondition = &cloud->address_api->precondition;
+	struct template_vars *v = &cloud->variables;
 	AUTO_JSON json_t *response = NULL;
 	AUTO_BUF struct buf expected = BUF_INIT;
 	int r = api_request(cloud, &precondition->request, fault, &response);
@@ -406,8 +410,8 @@ static int precondition_is_violated(struct cloud *cloud, struct fault *fault)
 	}
 	if (r) /* the credentials need not permit this read */
 		return r > 0 || r == -EACCES ? 0 : r;
-	if (precondition->nic_path &&
-	    !cloud_json_text(cloud, response, precondition->nic_path, v->found))
+	if (precondition->nic_exists_field &&
+	    !cloud_json_text(cloud, response, precondition->nic_exists_field, v->found))
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
 				 "%s does not show the interface %.40s on this server",
 				 cloud->provider->display_name, v->nic);
@@ -426,7 +430,7 @@ static int address_check_assignable(struct cloud *cloud, struct fault *fault)
 {
 	const struct cloud_address_api *api = cloud->address_api;
 
-	if (api->assign_private_ip.method)
+	if (api->assign_to_private_ip.method)
 		metadata_resolve_private_ip(cloud);
 	for (int polls = 0; api->precondition.request.method; polls++) {
 		int r = precondition_is_violated(cloud, fault);
@@ -446,16 +450,16 @@ static int address_check_assignable(struct cloud *cloud, struct fault *fault)
 			return r;
 	}
 	*fault = FAULT_INIT;
-	return api->check_assign ? api->check_assign(cloud, fault) : 0;
+	return api->check_assignable ? api->check_assignable(cloud, fault) : 0;
 }
 
 static const struct cloud_request *choose_assign_request(const struct cloud *cloud)
 {
 	const struct cloud_address_api *api = cloud->address_api;
 
-	return api->assign_private_ip.method && *cloud->variables.private_ip ?
-		       &api->assign_private_ip :
-	       api->create_route.method && !cloud->address_is_listed ? &api->create_route :
+	return api->assign_to_private_ip.method && *cloud->variables.private_ip ?
+		       &api->assign_to_private_ip :
+	       api->create_route.method && !cloud->api_lists_address ? &api->create_route :
 								       &api->assign;
 }
 
@@ -491,7 +495,7 @@ static int address_poll_during_move(struct cloud *cloud, bool first,
 	if (*owner != ADDRESS_OURS || cloud->traffic_state != TRAFFIC_OK)
 		return 0;
 	if (api->reports_unapplied_changes && assign->operation_failed)
-		return cloud_set_traffic(cloud, TRAFFIC_BROKEN, "%s", assign->last_error.reason);
+		return set_traffic_problem(cloud, TRAFFIC_BROKEN, "%s", assign->last_error.reason);
 	return api->verify_assignment ? api->verify_assignment(cloud, fault) : 0;
 }
 
@@ -542,7 +546,7 @@ static int address_move_here(struct cloud *cloud, struct fault *fault)
 /* Reads every route table but the first, so that an invalid one is detected before any is changed. */
 static int address_check_route_tables(struct cloud *cloud, struct fault *fault)
 {
-	const char *route_tables = cloud->route_tables;
+	const char *route_tables = cloud->route_table_ids;
 	enum address_owner owner;
 	int r = 0;
 
@@ -558,7 +562,7 @@ static int address_check_route_tables(struct cloud *cloud, struct fault *fault)
 
 int address_acquire(struct cloud *cloud, struct fault *fault)
 {
-	const char *route_tables = cloud->route_tables;
+	const char *route_tables = cloud->route_table_ids;
 	int r = address_check_route_tables(cloud, fault);
 
 	cloud->acquiring_address = true;
@@ -626,9 +630,9 @@ static enum metadata_listing address_read_metadata(struct cloud *cloud,
 						   const struct metadata_query *query)
 {
 	const struct cloud_address_api *api = cloud->address_api;
-	const struct cloud_metadata *m = &cloud->provider->metadata;
+	const struct cloud_metadata_api *m = &cloud->provider->metadata;
 	AUTO_BUF struct buf wanted = BUF_INIT;
-	char value[VARIABLE_MAX];
+	char value[VARIABLE_SIZE];
 	int r;
 
 	if (!query->path)
@@ -639,12 +643,12 @@ static enum metadata_listing address_read_metadata(struct cloud *cloud,
 	    metadata_get(cloud, &m->mac, NULL, cloud->variables.mac))
 		return METADATA_UNKNOWN;
 	r = metadata_get(cloud, query, NULL, value);
-	if (!r && api->expected_query_result &&
-	    (variables_expand(&cloud->variables, api->expected_query_result, &wanted) ||
+	if (!r && api->expected_metadata_value &&
+	    (variables_expand(&cloud->variables, api->expected_metadata_value, &wanted) ||
 	     strcmp(value, wanted.data)))
 		return METADATA_LACKS_IP;
-	if (!r && api->is_active_query.path) {
-		r = metadata_get(cloud, &api->is_active_query, NULL, value);
+	if (!r && api->active_metadata_query.path) {
+		r = metadata_get(cloud, &api->active_metadata_query, NULL, value);
 		if (!r && strcmp(value, "true"))
 			return METADATA_LACKS_IP;
 	}
@@ -654,12 +658,12 @@ static enum metadata_listing address_read_metadata(struct cloud *cloud,
 enum metadata_listing address_query_metadata(struct cloud *cloud,
 					     const struct metadata_query *query)
 {
-	const int saved_retry_ms = cloud->metadata_retry_ms;
+	const int saved_retry_ms = cloud->metadata_retry_limit_ms;
 	enum metadata_listing response;
 
-	cloud->metadata_retry_ms = 0;
+	cloud->metadata_retry_limit_ms = 0;
 	response = address_read_metadata(cloud, query);
-	cloud->metadata_retry_ms = saved_retry_ms;
+	cloud->metadata_retry_limit_ms = saved_retry_ms;
 	return response;
 }
 
@@ -672,9 +676,9 @@ static enum metadata_listing query_release_metadata(struct cloud *cloud)
 	enum metadata_listing response;
 
 	cloud->deadline = &limit;
-	response = address_query_metadata(cloud, api->release_check_query.path ?
-							 &api->release_check_query :
-							 &api->assignment_query);
+	response = address_query_metadata(cloud, api->release_metadata_query.path ?
+							 &api->release_metadata_query :
+							 &api->ip_metadata_query);
 	cloud->deadline = outer;
 	return response;
 }
@@ -692,13 +696,13 @@ bool address_appears_released(const struct cloud *cloud, enum metadata_listing m
 		return false;
 	/* An API that still responds would have confirmed the release. */
 	if (last && cloud->last_response_at != release->last_response_at &&
-	    silence < API_UNREACHABLE_FINAL_TIMEOUT_MS)
+	    silence < API_UNREACHABLE_AT_DEADLINE_MS)
 		return false;
 	/* A service that never listed the address may describe another interface. */
 	if (release->was_in_metadata && metadata == METADATA_LACKS_IP)
 		return true;
 	return release->request_accepted && !release->request_had_no_effect &&
-	       silence >= (last ? API_UNREACHABLE_FINAL_TIMEOUT_MS : API_UNREACHABLE_TIMEOUT_MS);
+	       silence >= (last ? API_UNREACHABLE_AT_DEADLINE_MS : API_UNREACHABLE_TIMEOUT_MS);
 }
 
 /* Ends the retries as soon as the evidence suffices, because the move waits for this stop. */
@@ -719,7 +723,7 @@ static bool release_can_stop_retrying(struct cloud *cloud)
 	return release->appears_released;
 }
 
-int address_release_with_fallback(struct cloud *cloud, bool just_read, struct fault *fault)
+int release_with_metadata_fallback(struct cloud *cloud, bool just_read, struct fault *fault)
 {
 	int r;
 

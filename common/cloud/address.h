@@ -78,7 +78,7 @@ enum metadata_listing address_query_metadata(struct cloud *cloud,
  * request decide. Returns 0 if the API confirms the release; ADDRESS_RELEASE_UNCONFIRMED, with the API's
  * error in the fault, if only that other evidence does; or -errno.
  */
-int address_release_with_fallback(struct cloud *cloud, bool just_read, struct fault *fault);
+int release_with_metadata_fallback(struct cloud *cloud, bool just_read, struct fault *fault);
 
 /*
  * Returns whether cloud->release_progress and the metadata service's current response show that the address is

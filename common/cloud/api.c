@@ -31,7 +31,7 @@ static long long api_backoff_ms(unsigned int tries)
 	return max_ms / 2 + random % (max_ms / 2);
 }
 
-static const struct cloud_error api_default_errors[] = {
+static const struct cloud_error_rule default_error_rules[] = {
 	{400, NULL, CLOUD_BAD_REQUEST}, {401, NULL, CLOUD_DENIED},	 {403, NULL, CLOUD_DENIED},
 	{404, NULL, CLOUD_NOT_FOUND},	{429, NULL, CLOUD_RATE_LIMITED},
 };
@@ -40,7 +40,7 @@ static const struct cloud_error api_default_errors[] = {
 static enum cloud_error_class api_classify_error(const struct cloud *cloud, long status,
 						 const char *code, const char *message)
 {
-	const struct cloud_error *e = cloud->provider->error_classes;
+	const struct cloud_error_rule *e = cloud->provider->error_rules;
 
 	if (status >= 500 && !code)
 		return CLOUD_TRANSIENT;
@@ -52,14 +52,15 @@ static enum cloud_error_class api_classify_error(const struct cloud *cloud, long
 			continue;
 		return e->class;
 	}
-	for (size_t i = 0; i < ARRAY_SIZE(api_default_errors); i++)
-		if (api_default_errors[i].http_status == status)
-			return api_default_errors[i].class;
+	for (size_t i = 0; i < ARRAY_SIZE(default_error_rules); i++)
+		if (default_error_rules[i].http_status == status)
+			return default_error_rules[i].class;
 	return CLOUD_TRANSIENT;
 }
 
 /* Returns how long a rate limit lasts: Retry-After, the time of its reset, or one second. */
-static long long api_rate_limit_ms(const struct cloud *cloud, const struct http_response *response)
+static long long api_rate_limit_wait_ms(const struct cloud *cloud,
+					const struct http_response *response)
 {
 	const char *name = cloud->provider->rate_reset_header;
 	const long long now = time(NULL);
@@ -149,7 +150,7 @@ static int api_parse_response(const struct http_response *response, struct fault
 	if (!response->body.length)
 		return 0;
 	if (bytes[strspn(bytes, " \t\r\n")] == '<')
-		return xml_read(bytes, response->body.length, fault, ret_json);
+		return xml_to_json(bytes, response->body.length, fault, ret_json);
 	return json_read(bytes, response->body.length, fault, ret_json);
 }
 
@@ -168,13 +169,13 @@ static int api_handle_error(struct cloud *cloud, const struct cloud_request *req
 {
 	const struct cloud_provider *provider = cloud->provider;
 	AUTO_JSON json_t *json = NULL;
-	char code[VARIABLE_MAX], text[VARIABLE_MAX];
+	char code[VARIABLE_SIZE], text[VARIABLE_SIZE];
 	const char *error_code, *message;
 	enum cloud_error_class class;
 
 	(void)api_parse_response(response, NULL, &json);
-	error_code = cloud_json_text(cloud, json, provider->error_code_path, code);
-	message = cloud_json_text(cloud, json, provider->error_text_path, text);
+	error_code = cloud_json_text(cloud, json, provider->error_code_field, code);
+	message = cloud_json_text(cloud, json, provider->error_text_field, text);
 	class = api_classify_error(cloud, response->status, error_code, message);
 	(void)fault_set(fault, FAULT_GENERIC, 0, "%s returned HTTP %ld%s%.40s%s%.120s",
 			provider->display_name, response->status, error_code ? " " : "",
@@ -200,7 +201,7 @@ static int api_handle_error(struct cloud *cloud, const struct cloud_request *req
 		*delay_ms = provider->poll_interval_ms;
 		return api_is_write(request) ? API_BUSY : API_TRY_AGAIN;
 	case CLOUD_RATE_LIMITED:
-		*delay_ms = api_rate_limit_ms(cloud, response);
+		*delay_ms = api_rate_limit_wait_ms(cloud, response);
 		return API_TRY_AGAIN;
 	case CLOUD_TRANSIENT:
 		break;
@@ -218,7 +219,7 @@ static void api_save_operation_url(struct cloud *cloud, const struct http_respon
 	const char *base = cloud->variables.audience, *path = "";
 	const size_t length = strlen(base);
 
-	if (http_header(response, cloud->provider->operation_header, url, VARIABLE_URL_MAX)) {
+	if (http_header(response, cloud->provider->operation_url_header, url, OPERATION_URL_SIZE)) {
 		if (!strncmp(url, base, length) && url[length] == '/')
 			path = url + length;
 		else if (!strncmp(url, "https://", 8))
@@ -242,7 +243,7 @@ static int api_request_once(struct cloud *cloud, const struct cloud_request *req
 	changes = !r && api_is_write(request); /* after a failure so far, nothing was sent */
 	if (!r)
 		r = api_send(cloud, request, fault, &response);
-	if (changes && cloud->provider->operation_header)
+	if (changes && cloud->provider->operation_url_header)
 		api_save_operation_url(cloud, &response);
 	if (!r && !api_status_is_ok(request, response.status))
 		return api_handle_error(cloud, request, &response, fault, delay_ms);
@@ -295,36 +296,36 @@ enum api_progress api_progress(const struct cloud *cloud, const json_t *response
 			       struct fault *fault)
 {
 	const struct cloud_provider *provider = cloud->provider;
-	char state[VARIABLE_MAX], error[VARIABLE_MAX];
+	char state[VARIABLE_SIZE], error[VARIABLE_SIZE];
 
-	if (!cloud_json_text(cloud, response, provider->action_state_path, state))
+	if (!cloud_json_text(cloud, response, provider->operation_state_field, state))
 		return API_PROGRESS_UNKNOWN;
-	if (!cloud_json_text(cloud, response, provider->action_error_path, error))
+	if (!cloud_json_text(cloud, response, provider->operation_error_field, error))
 		*error = '\0';
 	if (*error || state_is_one_of(provider->failed_states, state)) {
 		(void)fault_set(fault, FAULT_GENERIC, 0,
 				"%s: the API operation failed (status '%.40s')%s%.120s",
 				provider->display_name, state, *error ? ": " : "", error);
-		return API_FAILED;
+		return API_PROGRESS_FAILED;
 	}
-	return state_is_one_of(provider->done_states, state)	? API_DONE :
-	       state_is_one_of(provider->running_states, state) ? API_RUNNING :
-								  API_PROGRESS_UNKNOWN;
+	return state_is_one_of(provider->done_states, state)	    ? API_PROGRESS_DONE :
+	       state_is_one_of(provider->in_progress_states, state) ? API_PROGRESS_RUNNING :
+								      API_PROGRESS_UNKNOWN;
 }
 
 bool api_save_operation_id(struct cloud *cloud, const json_t *response)
 {
 	const struct cloud_provider *provider = cloud->provider;
-	struct variables *v = &cloud->variables;
-	char url[VARIABLE_MAX];
+	struct template_vars *v = &cloud->variables;
+	char url[VARIABLE_SIZE];
 	const char *zone = NULL;
 
-	if (provider->operation_header)
+	if (provider->operation_url_header)
 		return *v->operation != '\0';
-	if (cloud_json_text(cloud, response, provider->action_zone_path, url))
+	if (cloud_json_text(cloud, response, provider->operation_zone_field, url))
 		zone = strrchr(url, '/');
 	(void)variables_set(v->action_zone, zone ? zone + 1 : v->zone);
-	return cloud_json_text(cloud, response, provider->action_id_path, url) && *url &&
+	return cloud_json_text(cloud, response, provider->operation_id_field, url) && *url &&
 	       !variables_set(v->action, url);
 }
 
@@ -336,9 +337,9 @@ int api_await_operation(struct cloud *cloud, const struct cloud_request *poll_re
 
 	if (!poll_request->method || !api_save_operation_id(cloud, response))
 		return API_UNCONFIRMED;
-	progress = cloud->provider->operation_header ? API_RUNNING :
-						       api_progress(cloud, response, fault);
-	for (unsigned int polls = 0; progress == API_RUNNING; polls++) {
+	progress = cloud->provider->operation_url_header ? API_PROGRESS_RUNNING :
+							   api_progress(cloud, response, fault);
+	for (unsigned int polls = 0; progress == API_PROGRESS_RUNNING; polls++) {
 		int r = cloud_sleep(cloud, cloud_poll_interval_ms(cloud, polls), fault);
 
 		if (r)
@@ -349,7 +350,7 @@ int api_await_operation(struct cloud *cloud, const struct cloud_request *poll_re
 			return r == -ETIMEDOUT ? r : API_UNCONFIRMED;
 		progress = api_progress(cloud, latest, fault);
 	}
-	return progress == API_DONE   ? 0 :
-	       progress == API_FAILED ? API_OPERATION_FAILED :
-					API_UNCONFIRMED;
+	return progress == API_PROGRESS_DONE   ? 0 :
+	       progress == API_PROGRESS_FAILED ? API_OPERATION_FAILED :
+						 API_UNCONFIRMED;
 }

@@ -42,9 +42,9 @@ int api_await_operation(struct cloud *cloud, const struct cloud_request *poll,
 			const json_t *response, struct fault *fault);
 
 enum api_progress {
-	API_RUNNING,
-	API_DONE,
-	API_FAILED, /* with the fault set */
+	API_PROGRESS_RUNNING,
+	API_PROGRESS_DONE,
+	API_PROGRESS_FAILED, /* with the fault set */
 	API_PROGRESS_UNKNOWN,
 };
 

@@ -19,8 +19,8 @@
 #include "text/json.h"
 
 #define IAM_ROLE_METADATA_PATH "/latest/meta-data/iam/security-credentials/"
-#define SESSION_CATALOG_HEADING "services:\n"
-#define SESSION_MIN_LIFETIME_S 60
+#define CACHED_CATALOG_HEADING "services:\n"
+#define LOGIN_MIN_REMAINING_S 60
 #define PROFILE_BLANKS " \t"
 
 /* Includes the terminating NUL, so that ("ab", "c") and ("a", "bc") hash differently. */
@@ -30,9 +30,9 @@ static uint64_t hash_add_text(uint64_t hash, const char *text)
 }
 
 /* Hashes the credentials and the endpoint, so that a change of either invalidates the cached login. */
-static void session_fingerprint(const struct cloud *cloud, char fingerprint[17])
+static void credentials_fingerprint(const struct cloud *cloud, char fingerprint[17])
 {
-	uint64_t hash = hash_add_text(HASH_INIT, cloud->credentials.text);
+	uint64_t hash = hash_add_text(HASH_SEED, cloud->credentials.text);
 
 	hash = hash_add_text(hash, cloud->config->api_url);
 	hash = hash_add_text(hash, cloud->config->region);
@@ -42,7 +42,7 @@ static void session_fingerprint(const struct cloud *cloud, char fingerprint[17])
 }
 
 /* Loads the cached login into session_token and service_catalog. Returns false if there is no usable one. */
-static bool session_load(struct cloud *cloud)
+static bool login_cache_load(struct cloud *cloud)
 {
 	AUTO_SECRET struct secret cached = SECRET_INIT, until = SECRET_INIT,
 				  cached_hash = SECRET_INIT;
@@ -50,39 +50,40 @@ static bool session_load(struct cloud *cloud)
 	char fingerprint[17];
 	long long end;
 
-	if (!cloud->config->session_file || secret_read(cloud->config->session_file, NULL, &cached))
+	if (!cloud->config->login_cache_path ||
+	    secret_read(cloud->config->login_cache_path, NULL, &cached))
 		return false;
-	services = strstr(cached.text, "\n" SESSION_CATALOG_HEADING);
+	services = strstr(cached.text, "\n" CACHED_CATALOG_HEADING);
 	if (!services || secret_find_value(&cached, "until", &until) ||
 	    secret_find_value(&cached, "with", &cached_hash))
 		return false;
-	session_fingerprint(cloud, fingerprint);
+	credentials_fingerprint(cloud, fingerprint);
 	if (strcmp(cached_hash.text, fingerprint) != 0 ||
-	    num_parse(until.text, time(NULL) + SESSION_MIN_LIFETIME_S, INT64_MAX, &end) ||
+	    num_parse(until.text, time(NULL) + LOGIN_MIN_REMAINING_S, INT64_MAX, &end) ||
 	    secret_find_value(&cached, "token", &cloud->session_token))
 		return false;
 	free(cloud->service_catalog);
-	cloud->service_catalog = strdup(services + 1 + strlen(SESSION_CATALOG_HEADING));
+	cloud->service_catalog = strdup(services + 1 + strlen(CACHED_CATALOG_HEADING));
 	if (!cloud->service_catalog)
 		secret_wipe(&cloud->session_token);
 	return cloud->service_catalog;
 }
 
-void session_save(const struct cloud *cloud, long long until)
+void login_cache_save(const struct cloud *cloud, long long until)
 {
 	AUTO_FREE char *text = NULL;
 	char fingerprint[17];
 	int length;
 
-	if (!cloud->config->session_file)
+	if (!cloud->config->login_cache_path)
 		return;
-	session_fingerprint(cloud, fingerprint);
-	length = asprintf(&text, "until=%lld\nwith=%s\ntoken=%s\n" SESSION_CATALOG_HEADING "%s",
+	credentials_fingerprint(cloud, fingerprint);
+	length = asprintf(&text, "until=%lld\nwith=%s\ntoken=%s\n" CACHED_CATALOG_HEADING "%s",
 			  until, fingerprint, cloud->session_token.text,
 			  cloud->service_catalog ?: "");
 	if (length < 0)
 		return;
-	(void)file_replace(cloud->config->session_file, text, (size_t)length);
+	(void)file_replace(cloud->config->login_cache_path, text, (size_t)length);
 	explicit_bzero(text, (size_t)length);
 }
 
@@ -116,7 +117,7 @@ static int oauth_save_token(struct cloud *cloud, const json_t *json, struct faul
 	r = secret_copy(token, fault, &cloud->session_token);
 	if (!r && json_text_at(json, "expires_in", seconds, sizeof(seconds)) &&
 	    !num_parse(seconds, 0, 86400, &lifetime))
-		session_save(cloud, time(NULL) + lifetime);
+		login_cache_save(cloud, time(NULL) + lifetime);
 	return r;
 }
 
@@ -128,10 +129,10 @@ int oauth_login(struct cloud *cloud, const char *url, struct buf *form, struct f
 					     .url = url,
 					     .headers = headers,
 					     .body = form->data,
-					     .body_varies = true};
+					     .body_varies_on_retry = true};
 	AUTO_HTTP_RESPONSE struct http_response response = HTTP_RESPONSE_INIT;
 	AUTO_JSON json_t *json = NULL;
-	char message[VARIABLE_MAX];
+	char message[VARIABLE_SIZE];
 	int r = buf_error(form);
 	bool permanent;
 
@@ -161,7 +162,7 @@ static bool auth_is_printable(const char *text)
 	return !*text;
 }
 
-static int auth_copy_secret(const json_t *response, const char *path, struct fault *fault,
+static int copy_json_secret(const json_t *response, const char *path, struct fault *fault,
 			    struct secret *ret_secret)
 {
 	const char *value = json_string_at(response, path);
@@ -184,7 +185,7 @@ static int auth_fetch_iam_role_keys(struct cloud *cloud, struct fault *fault)
 	AUTO_BUF struct buf path = BUF_INIT;
 	AUTO_JSON json_t *response = NULL;
 	struct metadata_query query = {.path = IAM_ROLE_METADATA_PATH};
-	char role[VARIABLE_MAX];
+	char role[VARIABLE_SIZE];
 	int r = metadata_get(cloud, &query, fault, role);
 
 	if (r == -ENOENT)
@@ -197,11 +198,11 @@ static int auth_fetch_iam_role_keys(struct cloud *cloud, struct fault *fault)
 	r = metadata_get_json(cloud, &query, fault, &response);
 	if (r)
 		return auth_metadata_error(r, fault);
-	r = auth_copy_secret(response, "AccessKeyId", fault, &cloud->aws_key_id);
+	r = copy_json_secret(response, "AccessKeyId", fault, &cloud->aws_key_id);
 	if (!r)
-		r = auth_copy_secret(response, "SecretAccessKey", fault, &cloud->aws_secret_key);
+		r = copy_json_secret(response, "SecretAccessKey", fault, &cloud->aws_secret_key);
 	if (!r)
-		r = auth_copy_secret(response, "Token", fault, &cloud->session_token);
+		r = copy_json_secret(response, "Token", fault, &cloud->session_token);
 	if (r) {
 		secret_wipe(&cloud->aws_key_id);
 		secret_wipe(&cloud->aws_secret_key);
@@ -283,14 +284,14 @@ int auth_fetch_instance_token(struct cloud *cloud, const struct metadata_query *
 	int r = metadata_get_json(cloud, query, fault, &response);
 
 	return r ? auth_metadata_error(r, fault) :
-		   auth_copy_secret(response, "access_token", fault, &cloud->session_token);
+		   copy_json_secret(response, "access_token", fault, &cloud->session_token);
 }
 
-static int auth_prepare_session(struct cloud *cloud, struct fault *fault)
+static int auth_ensure_token(struct cloud *cloud, struct fault *fault)
 {
 	int r;
 
-	if (cloud->session_token.text || (cloud->credentials.text && session_load(cloud)))
+	if (cloud->session_token.text || (cloud->credentials.text && login_cache_load(cloud)))
 		return 0;
 	r = cloud->credentials.text ? cloud->provider->login(cloud, fault) : LOGIN_NOT_NEEDED;
 	if (r != LOGIN_NOT_NEEDED)
@@ -323,17 +324,17 @@ static int auth_check_token(struct cloud *cloud, struct fault *fault)
  */
 int auth_ensure_credentials(struct cloud *cloud, struct fault *fault)
 {
-	const int saved_retry_ms = cloud->metadata_retry_ms;
+	const int saved_retry_ms = cloud->metadata_retry_limit_ms;
 	int r;
 
-	cloud->metadata_retry_ms = METADATA_RETRY_UNTIL_DEADLINE;
+	cloud->metadata_retry_limit_ms = METADATA_RETRY_UNTIL_DEADLINE;
 	if (cloud->provider->auth_method == CLOUD_SIGV4)
 		r = auth_prepare_aws_keys(cloud, fault);
 	else if (cloud->provider->login)
-		r = auth_prepare_session(cloud, fault);
+		r = auth_ensure_token(cloud, fault);
 	else
 		r = auth_check_token(cloud, fault);
-	cloud->metadata_retry_ms = saved_retry_ms;
+	cloud->metadata_retry_limit_ms = saved_retry_ms;
 	return r;
 }
 
@@ -345,8 +346,8 @@ bool auth_discard_login(struct cloud *cloud)
 	secret_wipe(&cloud->aws_key_id);
 	secret_wipe(&cloud->aws_secret_key);
 	secret_wipe(&cloud->session_token);
-	if (cloud->config->session_file)
-		file_remove(cloud->config->session_file);
+	if (cloud->config->login_cache_path)
+		file_remove(cloud->config->login_cache_path);
 	cloud->login_renewed = true;
 	return true;
 }
@@ -386,8 +387,8 @@ int auth_base_url(struct cloud *cloud, const char *service, struct fault *fault,
 	const char *missing = NULL;
 	int r;
 
-	if (cloud->provider->append_endpoint)
-		return cloud->provider->append_endpoint(cloud, service, fault, url);
+	if (cloud->provider->append_service_url)
+		return cloud->provider->append_service_url(cloud, service, fault, url);
 	if (cloud->config->api_url) {
 		buf_adds(url, cloud->config->api_url);
 		url_trim_suffix(url, "/");

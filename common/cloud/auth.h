@@ -55,7 +55,7 @@ int auth_login_error(const struct cloud *cloud, const struct http_response *resp
 		     bool permanent, const char *message, struct fault *fault);
 
 /* Caches the current login. The expiry time is in seconds since the epoch. */
-void session_save(const struct cloud *cloud, long long until);
+void login_cache_save(const struct cloud *cloud, long long until);
 
 /* Removes every repetition of the suffix from the end of the URL. */
 void url_trim_suffix(struct buf *url, const char *suffix);

@@ -28,7 +28,7 @@
 #define ROUTE_XML_PATH ROUTE_TABLE_XML_PATH ".routeSet.item[destinationCidrBlock={range}]"
 #define ROUTE_ARGS "&RouteTableId={ip_id}&DestinationCidrBlock={range}&NetworkInterfaceId={nic}"
 
-static const struct cloud_error errors[] = {
+static const struct cloud_error_rule error_rules[] = {
 	{0, "RequestLimitExceeded", CLOUD_RATE_LIMITED},
 	{0, "Throttling", CLOUD_RATE_LIMITED},
 	{0, "AuthFailure", CLOUD_DENIED},
@@ -74,7 +74,7 @@ static int aws_list_regions(struct cloud *cloud, struct fault *fault, struct buf
 	static const struct cloud_request request = EC2_REQUEST("DescribeRegions", "");
 	AUTO_JSON json_t *response = NULL;
 	const int r = api_request(cloud, &request, fault, &response);
-	char name[VARIABLE_MAX];
+	char name[VARIABLE_SIZE];
 
 	if (r) {
 		fault_prefix(fault, "ec2:DescribeRegions: ");
@@ -100,24 +100,24 @@ static const struct cloud_address_api aws_private_ip_api = {
 							  "&AllowReassignment=true"),
 	.unassign = EC2_REQUEST("UnassignPrivateIpAddresses", "&NetworkInterfaceId={nic}"
 							      "&PrivateIpAddress.1={ip}"),
-	.address_path = INTERFACE_LIST_XML_PATH
+	.address_field = INTERFACE_LIST_XML_PATH
 	"[0].privateIpAddressesSet.item[privateIpAddress={ip}].privateIpAddress",
-	.show_required_path = "DescribeNetworkInterfacesResponse.requestId",
+	.read_required_field = "DescribeNetworkInterfacesResponse.requestId",
 	.unlisted_is_unassigned = true,
-	.primary_ip_owner_path = INTERFACE_LIST_XML_PATH
+	.primary_ip_owner_field = INTERFACE_LIST_XML_PATH
 	"[privateIpAddress={ip}].networkInterfaceId",
-	.owner_path = INTERFACE_LIST_XML_PATH "[0].networkInterfaceId",
-	.local_owner_value = "{nic}",
-	.network_query = {.path = NIC_METADATA_PATH "vpc-id"},
-	.assignment_query = {.path = NIC_METADATA_PATH "local-ipv4s", .wanted_line = "{ip}"},
+	.owner_field = INTERFACE_LIST_XML_PATH "[0].networkInterfaceId",
+	.self_owner_template = "{nic}",
+	.vpc_metadata_query = {.path = NIC_METADATA_PATH "vpc-id"},
+	.ip_metadata_query = {.path = NIC_METADATA_PATH "local-ipv4s", .wanted_line = "{ip}"},
 };
 
 /*
  * Reports the address as blocked if a more specific route sends part of its range elsewhere. Such a
  * route takes precedence, and the agent must not replace a route that it does not own.
  */
-static int aws_check_specific_routes(struct cloud *cloud, const json_t *response,
-				     struct fault *fault)
+static int aws_check_more_specific_routes(struct cloud *cloud, const json_t *response,
+					  struct fault *fault)
 {
 	struct inet range, part;
 
@@ -130,7 +130,7 @@ static int aws_check_specific_routes(struct cloud *cloud, const json_t *response
 		if (destination && !inet_parse(destination, &part) && part.prefix > range.prefix &&
 		    inet_in_net(&part, &range, range.prefix) &&
 		    (!target || strcmp(target, cloud->variables.nic) != 0))
-			(void)cloud_set_traffic(
+			(void)set_traffic_problem(
 				cloud, TRAFFIC_BLOCKED,
 				"the more specific route %.50s in %.50s diverts traffic for %s; delete it",
 				destination, cloud->variables.ip_id, cloud->variables.range);
@@ -157,25 +157,25 @@ static const struct cloud_address_api aws_route_api = {
 				"cannot route {ip} to this server: disable the source/destination check of {nic}",
 			.check_even_if_assigned = true,
 		},
-	.parse_response = aws_check_specific_routes,
-	.status_path = ROUTE_XML_PATH ".state",
+	.parse_response = aws_check_more_specific_routes,
+	.status_field = ROUTE_XML_PATH ".state",
 	.status_failed = "blackhole",
-	.address_path = ROUTE_XML_PATH ".destinationCidrBlock",
-	.show_required_path = ROUTE_TABLE_XML_PATH ".routeTableId",
+	.address_field = ROUTE_XML_PATH ".destinationCidrBlock",
+	.read_required_field = ROUTE_TABLE_XML_PATH ".routeTableId",
 	.unlisted_is_unassigned = true,
-	.owner_path = ROUTE_XML_PATH ".networkInterfaceId",
-	.local_owner_value = "{nic}",
+	.owner_field = ROUTE_XML_PATH ".networkInterfaceId",
+	.self_owner_template = "{nic}",
 	.default_interface = "eth0",
 	.required_params = "routing_table",
 };
 
 static const struct cloud_address_api aws_floating_api = {
 	.find_id = EC2_REQUEST("DescribeAddresses", "&PublicIp.1={ip}"),
-	.find_id_path = ADDRESS_XML_PATH ".allocationId",
-	.find_required_path = "DescribeAddressesResponse.requestId",
+	.ip_id_field = ADDRESS_XML_PATH ".allocationId",
+	.find_id_required_field = "DescribeAddressesResponse.requestId",
 	.read_address = EC2_REQUEST("DescribeAddresses", "&AllocationId.1={ip_id}"),
 	.assign = EC2_REQUEST("AssociateAddress", ASSOCIATE_ARGS),
-	.assign_private_ip =
+	.assign_to_private_ip =
 		EC2_REQUEST("AssociateAddress", ASSOCIATE_ARGS "&PrivateIpAddress={private_ip}"),
 	.precondition =
 		{
@@ -187,12 +187,12 @@ static const struct cloud_address_api aws_floating_api = {
 				"{ip} would replace {found} on this server; set private_ip to another address",
 		},
 	.unassign = EC2_REQUEST("DisassociateAddress", "&AssociationId={action}"),
-	.address_path = ADDRESS_XML_PATH ".publicIp",
-	.owner_path = ADDRESS_XML_PATH ".networkInterfaceId",
-	.local_owner_value = "{nic}",
-	.private_ip_path = ADDRESS_XML_PATH ".privateIpAddress",
-	.detach_id_path = ADDRESS_XML_PATH ".associationId",
-	.assignment_query = {.path = NIC_METADATA_PATH "ipv4-associations/{ip}"},
+	.address_field = ADDRESS_XML_PATH ".publicIp",
+	.owner_field = ADDRESS_XML_PATH ".networkInterfaceId",
+	.self_owner_template = "{nic}",
+	.private_ip_field = ADDRESS_XML_PATH ".privateIpAddress",
+	.unassign_id_field = ADDRESS_XML_PATH ".associationId",
+	.ip_metadata_query = {.path = NIC_METADATA_PATH "ipv4-associations/{ip}"},
 };
 
 static const struct cloud_power_api aws_power_api = {
@@ -205,23 +205,23 @@ static const struct cloud_power_api aws_power_api = {
 				    "&Filter.2.Value.5=shutting-down"),
 	.list = EC2_REQUEST("DescribeInstances", "&MaxResults=500"),
 	.next_page_request = EC2_REQUEST("DescribeInstances", "&MaxResults=500&NextToken={page}"),
-	.next_page_path = "DescribeInstancesResponse.nextToken",
-	.list_items_path = "DescribeInstancesResponse.reservationSet.item[*].instancesSet.item",
-	.id_path = "instanceId",
-	.name_path = "tagSet.item[key=Name].value",
-	.list_required_path = "DescribeInstancesResponse.requestId",
+	.next_page_field = "DescribeInstancesResponse.nextToken",
+	.list_items_field = "DescribeInstancesResponse.reservationSet.item[*].instancesSet.item",
+	.id_field = "instanceId",
+	.name_field = "tagSet.item[key=Name].value",
+	.list_required_field = "DescribeInstancesResponse.requestId",
 	.check_login = EC2_REQUEST("DescribeInstances", "&MaxResults=5"),
 	.status = EC2_REQUEST("DescribeInstances", "&InstanceId.1={server}"),
 	.on = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
 	.off = EC2_REQUEST("StopInstances", "&Force=true&SkipOsShutdown=true"
 					    "&InstanceId.1={server}"),
-	.server_path = INSTANCE_XML_PATH,
-	.state_path = "instanceState.name",
-	.off_response_path = "StopInstancesResponse.instancesSet.item[0].currentState.name",
+	.server_object_field = INSTANCE_XML_PATH,
+	.state_field = "instanceState.name",
+	.off_response_state_field = "StopInstancesResponse.instancesSet.item[0].currentState.name",
 	.on_states = CLOUD_STRING_LIST("running"),
 	.off_states = CLOUD_STRING_LIST("stopped", "terminated"),
 	.paused_states = CLOUD_STRING_LIST("Client.UserInitiatedHibernate"),
-	.stop_reason_path = "stateReason.code",
+	.stop_reason_field = "stateReason.code",
 	/* Only a start discards the memory image of a hibernated instance. */
 	.unpause = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
 	.stopping_states = CLOUD_STRING_LIST("stopping", "shutting-down"),
@@ -251,14 +251,14 @@ const struct cloud_provider cloud_aws = {
 			.private_ip = {.path = NIC_METADATA_PATH "local-ipv4s"},
 		},
 	.floating_api = &aws_floating_api,
-	.private_api = &aws_private_ip_api,
+	.private_ip_api = &aws_private_ip_api,
 	.route_api = &aws_route_api,
 	.power = &aws_power_api,
 	.fence_agent =
 		{
 			.name = "fence_quorate_aws",
 			.vendor_url = "https://aws.amazon.com/ec2",
-			.example = "token_file=/etc/quorate/aws.keys region=eu-central-1",
+			.example_params = "token_file=/etc/quorate/aws.keys region=eu-central-1",
 			.help = "The plug is an instance's ID or Name tag. The credentials need "
 				"ec2:DescribeInstances, ec2:StopInstances and ec2:StartInstances. "
 				"missing_as_off also needs ec2:DescribeRegions, and ec2:DescribeInstances "
@@ -270,7 +270,7 @@ const struct cloud_provider cloud_aws = {
 			.optional_params = "profile",
 		},
 	.poll_interval_ms = 1000,
-	.error_code_path = "Response.Errors.Error.Code",
-	.error_text_path = "Response.Errors.Error.Message",
-	.error_classes = errors,
+	.error_code_field = "Response.Errors.Error.Code",
+	.error_text_field = "Response.Errors.Error.Message",
+	.error_rules = error_rules,
 };

@@ -25,7 +25,7 @@
 #include "text/json.h"
 
 #define API_BASE_URL "https://management.azure.com"
-#define COMPUTE_METADATA(name)                                                                     \
+#define VM_METADATA_PATH(name)                                                                     \
 	"/metadata/instance/compute/" name "?api-version=2021-02-01&format=text"
 #define IDENTITY_TOKEN_PATH                                                                        \
 	"/metadata/identity/oauth2/token?api-version=2018-02-01&resource={audience}%2F"
@@ -44,7 +44,7 @@
 #define INTERFACES_PATH NETWORK_API_PATH "networkInterfaces/"
 #define IP_CONFIGS_SEGMENT "/ipConfigurations/"
 
-static const struct cloud_error errors[] = {
+static const struct cloud_error_rule error_rules[] = {
 	{409, NULL, CLOUD_LOCKED}, /* "OperationNotAllowed", "AttachDiskWhileBeingDetached" ... */
 	{412, NULL, CLOUD_LOCKED}, /* the ETag has changed */
 	{0, NULL, CLOUD_TRANSIENT},
@@ -65,7 +65,7 @@ static const char *azure_login_url(const struct cloud *cloud)
  * Reads a setting from token_file: a line with the variable that Azure's tools use, or a member of
  * the JSON that `az ad sp create-for-rbac` prints, without or with --json-auth.
  */
-static bool azure_read_setting(const struct cloud *cloud, const char *variable, const char *member,
+static bool read_login_setting(const struct cloud *cloud, const char *variable, const char *member,
 			       const char *sdk_member, struct secret *ret_value)
 {
 	AUTO_JSON json_t *json = NULL;
@@ -105,12 +105,12 @@ static int azure_login(struct cloud *cloud, struct fault *fault)
 	AUTO_BUF struct buf url = BUF_INIT;
 	AUTO_BUF struct buf form = BUF_INIT;
 	const bool has_tenant =
-		azure_read_setting(cloud, "AZURE_TENANT_ID", "tenant", "tenantId", &tenant);
+		read_login_setting(cloud, "AZURE_TENANT_ID", "tenant", "tenantId", &tenant);
 	const bool has_client =
-		azure_read_setting(cloud, "AZURE_CLIENT_ID", "appId", "clientId", &client);
-	const bool has_secret = azure_read_setting(cloud, "AZURE_CLIENT_SECRET", "password",
+		read_login_setting(cloud, "AZURE_CLIENT_ID", "appId", "clientId", &client);
+	const bool has_secret = read_login_setting(cloud, "AZURE_CLIENT_SECRET", "password",
 						   "clientSecret", &secret);
-	const bool has_authority = azure_read_setting(cloud, "AZURE_AUTHORITY_HOST", NULL,
+	const bool has_authority = read_login_setting(cloud, "AZURE_AUTHORITY_HOST", NULL,
 						      "activeDirectoryEndpointUrl", &authority);
 
 	if (!has_tenant && !has_client && !has_secret)
@@ -174,7 +174,7 @@ static int azure_search_vm(struct cloud *cloud, struct fault *fault)
 				 "Azure: the list of machines has too many pages");
 }
 
-static bool azure_allows_read(const json_t *patterns)
+static bool patterns_allow_vm_read(const json_t *patterns)
 {
 	JSON_EACH(pattern, patterns)
 		if (json_is_string(pattern) &&
@@ -184,7 +184,7 @@ static bool azure_allows_read(const json_t *patterns)
 }
 
 /* The subscription's list silently omits the resource groups that the identity may not read. */
-static int azure_check_access(struct cloud *cloud, struct fault *fault)
+static int azure_check_lists_all_vms(struct cloud *cloud, struct fault *fault)
 {
 	static const struct cloud_request request = {
 		"GET",
@@ -197,8 +197,8 @@ static int azure_check_access(struct cloud *cloud, struct fault *fault)
 	if (r != -EACCES && (r || !roles)) /* an API without this request shows no restriction */
 		return r;
 	JSON_EACH(role, roles)
-		if (azure_allows_read(json_at(role, "actions")) &&
-		    !azure_allows_read(json_at(role, "notActions")))
+		if (patterns_allow_vm_read(json_at(role, "actions")) &&
+		    !patterns_allow_vm_read(json_at(role, "notActions")))
 			return 0;
 	return fault_set(fault, FAULT_PERM, -EACCES,
 			 "Azure: the identity needs " VM_READ_PERMISSION
@@ -226,7 +226,7 @@ static int azure_shorten_owner_id(struct cloud *cloud, const json_t *response, s
 
 	memmove(owner, relative, strlen(relative) + 1);
 	if (*owner == '/')
-		return cloud_set_traffic(
+		return set_traffic_problem(
 			cloud, TRAFFIC_BLOCKED,
 			"cannot move %s: its owner is not a network interface in the resource group: %.150s",
 			cloud->variables.ip, owner);
@@ -287,7 +287,7 @@ static int azure_choose_interface(struct cloud *cloud, const json_t *all, struct
 		const char *id = json_string_at(json_array_get(all, i), "id");
 		const char *name = azure_relative_id(cloud, id, INTERFACES_PATH);
 		AUTO_JSON json_t *interface = NULL;
-		char text[VARIABLE_MAX];
+		char text[VARIABLE_SIZE];
 		const int r = name && *name != '/' ?
 				      azure_get_interface(cloud, name, fault, &interface) :
 				      0;
@@ -311,14 +311,14 @@ static int azure_choose_interface(struct cloud *cloud, const json_t *all, struct
 }
 
 /* Finds the IP configuration that gets the address: the one with private_ip, or the primary one. */
-static int azure_find_nic(struct cloud *cloud, struct fault *fault)
+static int azure_find_ip_config(struct cloud *cloud, struct fault *fault)
 {
 	static const struct cloud_request machine = {"GET", .path = GROUP_VMS_PATH
 							    "/{server}?" COMPUTE_API_VERSION};
 	const char *wanted = cloud->config->private_ip;
-	struct variables *v = &cloud->variables;
+	struct template_vars *v = &cloud->variables;
 	AUTO_JSON json_t *response = NULL, *interface = NULL;
-	char id[VARIABLE_MAX];
+	char id[VARIABLE_SIZE];
 	int r = 0;
 
 	(void)variables_set(v->private_ip, wanted);
@@ -372,7 +372,7 @@ static const char *azure_other_public_ip(const struct cloud *cloud, const json_t
 static int azure_check_attachable(const struct cloud *cloud, const json_t *interface,
 				  struct fault *fault)
 {
-	const struct variables *v = &cloud->variables;
+	const struct template_vars *v = &cloud->variables;
 	const json_t *properties = azure_ip_config_properties(interface, v->nic);
 	const char *other = azure_other_public_ip(cloud, properties);
 	const char *location = json_string_at(interface, "location");
@@ -400,7 +400,7 @@ static int azure_check_assign(struct cloud *cloud, struct fault *fault)
 	return r ? r : azure_check_attachable(cloud, interface, fault);
 }
 
-static bool azure_is_in_state(const json_t *interface, const char *wanted)
+static bool has_provisioning_state(const json_t *interface, const char *wanted)
 {
 	const char *state = json_string_at(interface, "properties.provisioningState");
 
@@ -414,12 +414,12 @@ static int azure_check_provisioning_state(struct cloud *cloud, struct fault *fau
 	AUTO_JSON json_t *interface = NULL;
 	const int r = azure_get_interface(cloud, nic, fault, &interface);
 
-	if (!r && azure_is_in_state(interface, "Updating"))
-		return cloud_set_traffic(cloud, TRAFFIC_PENDING, "Azure is still updating %.160s",
-					 nic);
-	if (!r && azure_is_in_state(interface, "Failed"))
-		return cloud_set_traffic(cloud, TRAFFIC_BROKEN, "Azure failed to update %.160s",
-					 nic);
+	if (!r && has_provisioning_state(interface, "Updating"))
+		return set_traffic_problem(cloud, TRAFFIC_PENDING, "Azure is still updating %.160s",
+					   nic);
+	if (!r && has_provisioning_state(interface, "Failed"))
+		return set_traffic_problem(cloud, TRAFFIC_BROKEN, "Azure failed to update %.160s",
+					   nic);
 	return r;
 }
 
@@ -448,7 +448,7 @@ static int azure_update_interface(struct cloud *cloud, const char *configuration
 static int azure_change_assignment(struct cloud *cloud, bool assign, struct fault *fault,
 				   json_t **ret_json)
 {
-	const struct variables *v = &cloud->variables;
+	const struct template_vars *v = &cloud->variables;
 	const char *configuration = assign ? v->nic : v->owner;
 	AUTO_JSON json_t *interface = NULL;
 	AUTO_BUF struct buf id = BUF_INIT;
@@ -458,7 +458,7 @@ static int azure_change_assignment(struct cloud *cloud, bool assign, struct faul
 	if (r)
 		return r;
 	properties = azure_ip_config_properties(interface, configuration);
-	if (azure_is_in_state(interface, "Updating")) /* a write would cancel that update */
+	if (has_provisioning_state(interface, "Updating")) /* a write would cancel that update */
 		return fault_set(fault, FAULT_GENERIC, API_BUSY, "Azure is still updating %.160s",
 				 configuration);
 	if (!properties || (!assign && azure_other_public_ip(cloud, properties)))
@@ -481,25 +481,25 @@ static const struct cloud_address_api azure_floating_api = {
 	.find_id = {"GET", .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION},
 	.next_page_request = {"GET",
 			      .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION "&$skiptoken={page}"},
-	.find_id_path = "value[properties.ipAddress={ip}].name",
-	.find_required_path = "value",
-	.next_page_path = "nextLink",
+	.ip_id_field = "value[properties.ipAddress={ip}].name",
+	.find_id_required_field = "value",
+	.next_page_field = "nextLink",
 	.read_address = {"GET", .path = PUBLIC_IPS_PATH "/{ip_id}?" NETWORK_API_VERSION},
-	.find_nic = azure_find_nic,
-	.check_assign = azure_check_assign,
+	.find_nic = azure_find_ip_config,
+	.check_assignable = azure_check_assign,
 	.change_assignment = azure_change_assignment,
-	.address_path = "properties.ipAddress",
-	.owner_path = "properties.ipConfiguration.id",
+	.address_field = "properties.ipAddress",
+	.owner_field = "properties.ipConfiguration.id",
 	.parse_response = azure_shorten_owner_id,
 	.verify_assignment = azure_check_provisioning_state,
 	.poll_operation = {"GET", .path = "{operation}", .ok_statuses = {200, 202}},
-	.status_path = "properties.provisioningState",
+	.status_field = "properties.provisioningState",
 	.status_pending = "Updating",
 	.status_failed = "Failed",
-	.assign_detail_path = "location",
+	.detail_variable_field = "location",
 	.reports_unapplied_changes = true,
-	.local_owner_value = "{nic}",
-	.release_check_query =
+	.self_owner_template = "{nic}",
+	.release_metadata_query =
 		{.path = "/metadata/loadbalancer?api-version=2020-10-01",
 		 .json_path =
 			 "loadbalancer.publicIpAddresses[frontendIpAddress={ip}].frontendIpAddress"},
@@ -513,10 +513,10 @@ static const struct cloud_power_api azure_power_api = {
 	.list = {"GET", .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
 	.next_page_request = {"GET",
 			      .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION "&$skiptoken={page}"},
-	.list_items_path = "value",
-	.next_page_path = "nextLink",
-	.id_path = "name",
-	.name_path = "name",
+	.list_items_field = "value",
+	.next_page_field = "nextLink",
+	.id_field = "name",
+	.name_field = "name",
 	.check_login = {"GET", .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
 	.status = {"GET", .path = GROUP_VMS_PATH "/{server}/instanceView?" COMPUTE_API_VERSION},
 	.on = {"POST", .path = GROUP_VMS_PATH "/{server}/start?" COMPUTE_API_VERSION,
@@ -524,23 +524,23 @@ static const struct cloud_power_api azure_power_api = {
 	.off = {"POST",
 		.path = GROUP_VMS_PATH "/{server}/powerOff?skipShutdown=true&" COMPUTE_API_VERSION,
 		.ok_statuses = {200, 202}},
-	.state_path = "statuses[code=PowerState/*].code",
+	.state_field = "statuses[code=PowerState/*].code",
 	.on_states = CLOUD_STRING_LIST("PowerState/running"),
 	.off_states = CLOUD_STRING_LIST("PowerState/stopped", "PowerState/deallocated"),
 	.paused_states = CLOUD_STRING_LIST("HibernationState/Hibernated"),
-	.stop_reason_path = "statuses[code=HibernationState/*].code",
+	.stop_reason_field = "statuses[code=HibernationState/*].code",
 	.unpause = {"POST", .path = GROUP_VMS_PATH "/{server}/deallocate?" COMPUTE_API_VERSION,
 		    .ok_statuses = {200, 202}},
 	.stopping_states = CLOUD_STRING_LIST("PowerState/stopping", "PowerState/deallocating"),
-	.busy_path = "statuses[code=ProvisioningState/updating].code",
+	.busy_field = "statuses[code=ProvisioningState/updating].code",
 	/* Per machine, Azure refills 12 reads and 4 changes a minute. */
-	.read_interval_ms = 6000,
-	.change_interval_ms = 15000,
+	.min_read_interval_ms = 6000,
+	.min_change_interval_ms = 15000,
 	.list_scope = CLOUD_SCOPE_RESOURCE_GROUP,
-	.own_location_query = {.path = COMPUTE_METADATA("resourceGroupName")},
-	.own_project_query = {.path = COMPUTE_METADATA("subscriptionId")},
-	.search_server = azure_search_vm,
-	.check_lists_all_servers = azure_check_access,
+	.own_location_query = {.path = VM_METADATA_PATH("resourceGroupName")},
+	.own_project_query = {.path = VM_METADATA_PATH("subscriptionId")},
+	.search_all_locations = azure_search_vm,
+	.check_lists_all_servers = azure_check_lists_all_vms,
 	.poll_operation = {"GET", .path = "{operation}", .ok_statuses = {200, 202}},
 	.required_params = "project group",
 };
@@ -554,7 +554,7 @@ const struct cloud_provider cloud_azure = {
 	.metadata =
 		{
 			.required_header = "Metadata: true",
-			.server_id = {.path = COMPUTE_METADATA("name")},
+			.server_id = {.path = VM_METADATA_PATH("name")},
 			.access_token = {.path = IDENTITY_TOKEN_PATH, .retry_not_found = true},
 		},
 	.floating_api = &azure_floating_api,
@@ -563,7 +563,7 @@ const struct cloud_provider cloud_azure = {
 		{
 			.name = "fence_quorate_azure",
 			.vendor_url = "https://azure.microsoft.com",
-			.example = "project=11111111-2222-3333-4444-555555555555 group=web",
+			.example_params = "project=11111111-2222-3333-4444-555555555555 group=web",
 			.help = "The plug is the name of a virtual machine, and project is its subscription ID. "
 				"The machine is powered off without a guest shutdown, and is not deallocated. The "
 				"identity needs the role Virtual Machine Contributor in the resource group. "
@@ -574,14 +574,14 @@ const struct cloud_provider cloud_azure = {
 				"Without a file, the instance's managed identity is used; a file with only "
 				"AZURE_CLIENT_ID=... selects one of several.",
 		},
-	.operation_header = "Azure-AsyncOperation",
-	.action_state_path = "status",
-	.action_error_path = "error.message",
-	.running_states = CLOUD_STRING_LIST("InProgress", "Accepted", "Running"),
+	.operation_url_header = "Azure-AsyncOperation",
+	.operation_state_field = "status",
+	.operation_error_field = "error.message",
+	.in_progress_states = CLOUD_STRING_LIST("InProgress", "Accepted", "Running"),
 	.done_states = CLOUD_STRING_LIST("Succeeded"),
 	.failed_states = CLOUD_STRING_LIST("Failed", "Canceled"),
 	.poll_interval_ms = 1000,
-	.error_code_path = "error.code",
-	.error_text_path = "error.message",
-	.error_classes = errors,
+	.error_code_field = "error.code",
+	.error_text_field = "error.message",
+	.error_rules = error_rules,
 };

@@ -146,11 +146,11 @@ int cloud_sleep(const struct cloud *cloud, long long milliseconds, struct fault 
 }
 
 const char *cloud_json_text(const struct cloud *cloud, const json_t *response, const char *path,
-			    char text[VARIABLE_MAX])
+			    char text[VARIABLE_SIZE])
 {
 	AUTO_BUF struct buf filled = BUF_INIT;
 
 	if (!path || variables_expand(&cloud->variables, path, &filled))
 		return NULL;
-	return json_text_at(response, filled.data, text, VARIABLE_MAX);
+	return json_text_at(response, filled.data, text, VARIABLE_SIZE);
 }

@@ -28,12 +28,12 @@ struct cloud_config {
 	const char *metadata_host;	 /* overrides the provider's default */
 	const char *server_id, *nic;	 /* this server's IDs; override the metadata service */
 	const char *mac;		 /* MAC address of the configured interface */
-	const char *network_project;
+	const char *vpc_host_project;
 	const char *private_ip; /* the private address that the floating one is translated to */
 	const char *zone, *region, *project, *resource_group, *vpc_network;
 	const char *ip_id; /* the address's ID, or a comma-separated list of route tables */
-	const char *subnet_range;
-	const char *session_file;	  /* see auth.h; or NULL */
+	const char *subnet_range_name;
+	const char *login_cache_path;	  /* see auth.h; or NULL */
 	struct http_options http_options; /* for the API, never for the metadata service */
 };
 
@@ -60,9 +60,9 @@ struct cloud {
 	const struct cloud_address_api *address_api; /* set by the user of cloud/address.h */
 	const struct cloud_config *config;
 	const struct deadline *deadline;
-	struct variables variables;
-	char route_tables[VARIABLE_MAX]; /* for has_route_tables */
-	struct http *http;		 /* opened with the first request to the API */
+	struct template_vars variables;
+	char route_table_ids[VARIABLE_SIZE]; /* for has_route_tables */
+	struct http *http;		     /* opened with the first request to the API */
 	struct secret credentials;
 	json_t *openrc;			  /* OpenStack: the settings in `credentials`; owned */
 	struct http_options http_options; /* the configured ones, with the CA file of `openrc` */
@@ -72,10 +72,10 @@ struct cloud {
 	char *openstack_regions; /* OpenStack regions with a compute service, one per line, after a new login; owned */
 	const char *metadata_host;
 	struct secret metadata_token;
-	int metadata_retry_ms;			/* 0: a request is sent once */
+	int metadata_retry_limit_ms;		/* 0: a request is sent once */
 	enum cloud_traffic_state traffic_state; /* as of the last read of the address */
 	struct fault traffic_problem; /* why traffic does not arrive; unused for TRAFFIC_OK */
-	bool address_is_listed;	      /* as of the last read, with or without an owner */
+	bool api_lists_address;	      /* as of the last read, with or without an owner */
 	bool acquiring_address;	      /* the address is being read in order to move it here */
 	bool assign_request_sent; /* the provider may have accepted a request to assign the address here */
 	bool login_renewed;	    /* a rejected login has already been discarded once */
@@ -106,7 +106,7 @@ int cloud_open(struct cloud *cloud, const struct cloud_provider *provider,
 void cloud_close(struct cloud *cloud);
 
 /* Records that traffic for the address does not arrive, and why. Returns 0. */
-#define cloud_set_traffic(cloud, state, ...)                                                       \
+#define set_traffic_problem(cloud, state, ...)                                                     \
 	((cloud)->traffic_state = (state),                                                         \
 	 fault_set(&(cloud)->traffic_problem, FAULT_GENERIC, 0, __VA_ARGS__))
 
@@ -127,6 +127,6 @@ long long cloud_backoff_ms(const struct cloud *cloud, unsigned int refusals);
 
 /* Like json_text_at(), for a path that may contain variables. */
 const char *cloud_json_text(const struct cloud *cloud, const json_t *response, const char *path,
-			    char text[VARIABLE_MAX]);
+			    char text[VARIABLE_SIZE]);
 
 #define AUTO_CLOUD CLEANUP(cloud_close)

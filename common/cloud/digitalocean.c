@@ -3,7 +3,7 @@
 
 #include "cloud/provider.h"
 
-static const struct cloud_error errors[] = {
+static const struct cloud_error_rule error_rules[] = {
 	{409, NULL, CLOUD_LOCKED},
 	{422, NULL, CLOUD_LOCKED}, /* "already has a pending event" */
 	{0, NULL, CLOUD_TRANSIENT},
@@ -16,11 +16,11 @@ static const struct cloud_address_api digitalocean_ipv6_api = {
 		   .body = "{\"type\":\"assign\",\"droplet_id\":{server}}", .ok_statuses = {201}},
 	.unassign = {"POST", .path = "/v2/reserved_ipv6/{ip}/actions",
 		     .body = "{\"type\":\"unassign\"}", .ok_statuses = {201}},
-	.address_path = "reserved_ipv6.ip",
-	.owner_path = "reserved_ipv6.droplet.id",
-	.assignment_query = {.path = "/metadata/v1/reserved_ip/ipv6/ip_address"},
-	.expected_query_result = "{ip}",
-	.is_active_query = {.path = "/metadata/v1/reserved_ip/ipv6/active"},
+	.address_field = "reserved_ipv6.ip",
+	.owner_field = "reserved_ipv6.droplet.id",
+	.ip_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv6/ip_address"},
+	.expected_metadata_value = "{ip}",
+	.active_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv6/active"},
 };
 
 static const struct cloud_address_api digitalocean_floating_api = {
@@ -30,12 +30,12 @@ static const struct cloud_address_api digitalocean_floating_api = {
 	.unassign = {"POST", .path = "/v2/reserved_ips/{ip}/actions",
 		     .body = "{\"type\":\"unassign\"}", .ok_statuses = {201}},
 	.poll_operation = {"GET", .path = "/v2/reserved_ips/{ip}/actions/{action}"},
-	.address_path = "reserved_ip.ip",
-	.owner_path = "reserved_ip.droplet.id",
-	.locked_flag_path = "reserved_ip.locked",
-	.assignment_query = {.path = "/metadata/v1/reserved_ip/ipv4/ip_address"},
-	.expected_query_result = "{ip}",
-	.is_active_query = {.path = "/metadata/v1/reserved_ip/ipv4/active"},
+	.address_field = "reserved_ip.ip",
+	.owner_field = "reserved_ip.droplet.id",
+	.locked_flag_field = "reserved_ip.locked",
+	.ip_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv4/ip_address"},
+	.expected_metadata_value = "{ip}",
+	.active_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv4/active"},
 };
 
 static const struct cloud_power_api digitalocean_power_api = {
@@ -46,12 +46,12 @@ static const struct cloud_power_api digitalocean_power_api = {
 	/* each list request covers only one of these kinds */
 	.server_kinds = CLOUD_STRING_LIST("droplets", "gpus"),
 	.ignore_case = true,
-	.list_items_path = "droplets",
-	.id_path = "id",
-	.name_path = "name",
-	.list_first_page = "1",
-	.list_total_path = "meta.total",
-	.next_page_path = "links.pages.next",
+	.list_items_field = "droplets",
+	.id_field = "id",
+	.name_field = "name",
+	.first_page_token = "1",
+	.list_total_field = "meta.total",
+	.next_page_field = "links.pages.next",
 	.check_login = {"GET", .path = "/v2/droplets?per_page=1"},
 	.status = {"GET", .path = "/v2/droplets/{server}"},
 	.on = {"POST", .path = "/v2/droplets/{server}/actions", .body = "{\"type\":\"power_on\"}",
@@ -61,11 +61,11 @@ static const struct cloud_power_api digitalocean_power_api = {
 	.reset = {"POST", .path = "/v2/droplets/{server}/actions",
 		  .body = "{\"type\":\"power_cycle\"}", .ok_statuses = {201}},
 	.poll_operation = {"GET", .path = "/v2/actions/{action}"},
-	.server_path = "droplet",
-	.state_path = "status",
+	.server_object_field = "droplet",
+	.state_field = "status",
 	.on_states = CLOUD_STRING_LIST("active"),
 	.off_states = CLOUD_STRING_LIST("off"),
-	.busy_path = "locked",
+	.busy_field = "locked",
 };
 
 const struct cloud_provider cloud_digitalocean = {
@@ -83,18 +83,18 @@ const struct cloud_provider cloud_digitalocean = {
 		{
 			.name = "fence_digitalocean",
 			.vendor_url = "https://www.digitalocean.com",
-			.example = "token_file=/etc/quorate/digitalocean.token",
+			.example_params = "token_file=/etc/quorate/digitalocean.token",
 			.help = "The token needs the scopes droplet:read, droplet:update and actions:read.",
 		},
-	.action_id_path = "action.id",
-	.action_state_path = "action.status",
-	.running_states = CLOUD_STRING_LIST("in-progress"),
+	.operation_id_field = "action.id",
+	.operation_state_field = "action.status",
+	.in_progress_states = CLOUD_STRING_LIST("in-progress"),
 	.done_states = CLOUD_STRING_LIST("completed"),
 	.failed_states = CLOUD_STRING_LIST("errored"),
 	.poll_interval_ms = 500,
-	.error_code_path = "id",
-	.error_text_path = "message",
-	.error_classes = errors,
+	.error_code_field = "id",
+	.error_text_field = "message",
+	.error_rules = error_rules,
 	.rate_reset_header = "ratelimit-reset",
 	.ipv6_api = &digitalocean_ipv6_api,
 };

@@ -29,7 +29,7 @@
 
 #define PROJECT_PATH "/projects/{project}"
 #define INSTANCE_METADATA_PATH "/computeMetadata/v1/instance"
-#define LOCAL_INSTANCE_ID "{zone}/instances/{server}"
+#define SELF_OWNER_TEMPLATE "{zone}/instances/{server}"
 #define ZONE_PATH PROJECT_PATH "/zones/{zone}"
 #define INSTANCE_PATH ZONE_PATH "/instances/{server}"
 #define NIC_JSON_PATH "networkInterfaces[name={nic}]"
@@ -51,7 +51,7 @@
 #define DEFAULT_ROUTE_PRIORITY 1000 /* default priority of a route; a lower number wins */
 #define ROUTE_NAME_LENGTH_MAX 63
 
-static const struct cloud_error errors[] = {
+static const struct cloud_error_rule error_rules[] = {
 	{0, "rateLimitExceeded", CLOUD_RATE_LIMITED},
 	{0, "resourceNotReady", CLOUD_LOCKED},
 	{0, "resourceInUseByAnotherResource", CLOUD_MAYBE_APPLIED},
@@ -66,7 +66,7 @@ static int google_sign(const char *pem, struct buf *text, struct fault *fault)
 {
 	unsigned char signature[GOOGLE_SIGNATURE_MAX];
 	size_t length = sizeof(signature);
-	struct openssl_crypto crypto;
+	struct libcrypto_api crypto;
 	EVP_MD_CTX *context;
 	EVP_PKEY *key;
 	BIO *bio;
@@ -246,8 +246,8 @@ static int gcp_find_nic_index(struct cloud *cloud, struct fault *fault)
 {
 	static const struct metadata_query query = {.path = INSTANCE_METADATA_PATH
 						    "/network-interfaces/{slot}/mac"};
-	struct variables *v = &cloud->variables;
-	char mac[VARIABLE_MAX];
+	struct template_vars *v = &cloud->variables;
+	char mac[VARIABLE_SIZE];
 
 	for (int slot = 0; cloud->config->mac && slot < NICS_MAX; slot++) {
 		int r;
@@ -263,9 +263,9 @@ static int gcp_find_nic_index(struct cloud *cloud, struct fault *fault)
 	return variables_set(v->slot, "0");
 }
 
-static int gcp_derive_variables(struct cloud *cloud, struct fault *fault)
+static int gcp_derive_region_and_nic(struct cloud *cloud, struct fault *fault)
 {
-	struct variables *v = &cloud->variables;
+	struct template_vars *v = &cloud->variables;
 	const char *dash = strrchr(v->zone, '-');
 	int r;
 
@@ -280,27 +280,27 @@ static int gcp_derive_variables(struct cloud *cloud, struct fault *fault)
 }
 
 /* Rejects an address that no access configuration of this instance can take over. */
-static int gcp_check_address(struct cloud *cloud, const json_t *response, struct fault *fault)
+static int gcp_check_attachable(struct cloud *cloud, const json_t *response, struct fault *fault)
 {
-	struct variables *v = &cloud->variables;
+	struct template_vars *v = &cloud->variables;
 	const size_t length = strlen(v->region);
-	char type[VARIABLE_MAX];
+	char type[VARIABLE_SIZE];
 
 	if (!*v->detail)
 		(void)variables_set(v->detail, "PREMIUM");
 	if (cloud_json_text(cloud, response, ADDRESS_JSON_PATH ".addressType", type) &&
 	    !strcmp(type, "INTERNAL"))
-		return cloud_set_traffic(cloud, TRAFFIC_BLOCKED,
-					 "%s is an internal address; use mode=private", v->ip);
+		return set_traffic_problem(cloud, TRAFFIC_BLOCKED,
+					   "%s is an internal address; use mode=private", v->ip);
 	if (strncmp(v->zone, v->region, length) != 0 || v->zone[length] != '-')
-		return cloud_set_traffic(
+		return set_traffic_problem(
 			cloud, TRAFFIC_BLOCKED,
 			"cannot attach %s: it is in %.40s, and this server is in %.40s", v->ip,
 			v->region, v->zone);
 	if (*v->owner && !strstr(v->owner, "/instances/"))
-		return cloud_set_traffic(cloud, TRAFFIC_BLOCKED,
-					 "cannot move %s: its owner is not an instance: %.150s",
-					 v->ip, v->owner);
+		return set_traffic_problem(cloud, TRAFFIC_BLOCKED,
+					   "cannot move %s: its owner is not an instance: %.150s",
+					   v->ip, v->owner);
 	return 0;
 }
 
@@ -308,10 +308,10 @@ static int gcp_check_address(struct cloud *cloud, const json_t *response, struct
  * If `assign` is set, adds the address to this server's interface {nic}, in the address's network
  * tier. Otherwise removes it from the interface of {owner} that holds it.
  */
-static int gcp_change_address(struct cloud *cloud, bool assign, struct fault *fault,
-			      json_t **ret_json)
+static int gcp_change_external_ip(struct cloud *cloud, bool assign, struct fault *fault,
+				  json_t **ret_json)
 {
-	struct variables *v = &cloud->variables;
+	struct template_vars *v = &cloud->variables;
 	AUTO_JSON json_t *holder = NULL;
 	int r;
 
@@ -334,7 +334,7 @@ static int gcp_change_address(struct cloud *cloud, bool assign, struct fault *fa
  */
 
 /* Returns the part of a URL after a marker, or "". */
-static const char *gcp_url_suffix(const char *url, const char *marker)
+static const char *url_part_after(const char *url, const char *marker)
 {
 	const char *found = strstr(url, marker);
 
@@ -344,12 +344,12 @@ static const char *gcp_url_suffix(const char *url, const char *marker)
 /* Records the network and subnet of this server's interface. Alias ranges in other networks are unrelated. */
 static int gcp_read_nic_subnet(struct cloud *cloud, const json_t *response, struct fault *fault)
 {
-	struct variables *v = &cloud->variables;
+	struct template_vars *v = &cloud->variables;
 
 	if (!cloud_json_text(cloud, response, NIC_JSON_PATH ".subnetwork", v->subnet))
 		*v->subnet = '\0';
 	if (!*v->detail)
-		return cloud_set_traffic(
+		return set_traffic_problem(
 			cloud, TRAFFIC_BLOCKED,
 			"Google Compute Engine does not show the interface %.40s on this server",
 			v->nic);
@@ -362,26 +362,27 @@ static int gcp_read_nic_subnet(struct cloud *cloud, const json_t *response, stru
  */
 static int gcp_set_alias_owner(struct cloud *cloud, const json_t *instance, const json_t *nic)
 {
-	const char *wanted = cloud->config->subnet_range ? cloud->config->subnet_range : "";
+	const char *wanted = cloud->config->subnet_range_name ? cloud->config->subnet_range_name :
+								"";
 	const char *subnet = gcp_json_string(nic, "subnetwork");
-	struct variables *v = &cloud->variables;
-	char range[VARIABLE_MAX];
+	struct template_vars *v = &cloud->variables;
+	char range[VARIABLE_SIZE];
 
 	if (!cloud_json_text(cloud, nic, ALIAS_RANGE_JSON_PATH ".subnetworkRangeName", range))
 		*range = '\0';
 	if (*subnet && *v->subnet && strcmp(subnet, v->subnet) != 0)
-		return cloud_set_traffic(cloud, TRAFFIC_BLOCKED,
-					 "cannot move %s: it belongs to another subnet, %.80s",
-					 v->range, gcp_url_suffix(subnet, "/regions/"));
+		return set_traffic_problem(cloud, TRAFFIC_BLOCKED,
+					   "cannot move %s: it belongs to another subnet, %.80s",
+					   v->range, url_part_after(subnet, "/regions/"));
 	if (strcmp(range, wanted) != 0)
-		return cloud_set_traffic(
+		return set_traffic_problem(
 			cloud, TRAFFIC_BLOCKED,
 			"cannot move %s: alias_range_name must be '%.63s', not '%.63s'", v->range,
 			range, wanted);
 	if (variables_set(v->owner_nic, gcp_json_string(nic, "name")))
 		return -EMSGSIZE;
 	return variables_set(v->owner,
-			     gcp_url_suffix(gcp_json_string(instance, "selfLink"), "/zones/"));
+			     url_part_after(gcp_json_string(instance, "selfLink"), "/zones/"));
 }
 
 /* Sets {owner} to the instance that holds the range in this server's network ({detail}). */
@@ -389,7 +390,7 @@ static int gcp_find_alias_owner(struct cloud *cloud, struct fault *fault)
 {
 	AUTO_JSON json_t *all = NULL;
 	const int r = gcp_list(cloud, INSTANCE_LIST_PATH, fault, &all);
-	char range[VARIABLE_MAX];
+	char range[VARIABLE_SIZE];
 
 	JSON_EACH(instance, json_at(all, "items"))
 		JSON_EACH(nic, json_at(instance, "networkInterfaces"))
@@ -411,7 +412,7 @@ static json_t *gcp_build_alias_ranges(const struct cloud *cloud, const json_t *n
 	if (assign)
 		(void)json_array_append_new(
 			ranges, json_pack("{s:s,s:s*}", "ipCidrRange", cloud->variables.range,
-					  "subnetworkRangeName", cloud->config->subnet_range));
+					  "subnetworkRangeName", cloud->config->subnet_range_name));
 	return ranges;
 }
 
@@ -422,7 +423,7 @@ static json_t *gcp_build_alias_ranges(const struct cloud *cloud, const json_t *n
 static int gcp_change_alias(struct cloud *cloud, bool assign, struct fault *fault,
 			    json_t **ret_json)
 {
-	struct variables *v = &cloud->variables;
+	struct template_vars *v = &cloud->variables;
 	struct cloud_request update = {
 		"PATCH",
 		.path = PROJECT_PATH
@@ -430,7 +431,7 @@ static int gcp_change_alias(struct cloud *cloud, bool assign, struct fault *faul
 		.literal_body = true};
 	AUTO_JSON json_t *instance = NULL, *interface = NULL;
 	AUTO_FREE char *text = NULL;
-	char path[VARIABLE_MAX];
+	char path[VARIABLE_SIZE];
 	const json_t *nic;
 	int r;
 
@@ -462,28 +463,28 @@ static const struct cloud_address_api gcp_alias_ip_api = {
 	.find_owner = gcp_find_alias_owner,
 	.change_assignment = gcp_change_alias,
 	.poll_operation = {"GET", .path = PROJECT_PATH "/zones/{action_zone}/operations/{action}"},
-	.address_path = NIC_JSON_PATH "." ALIAS_RANGE_JSON_PATH ".ipCidrRange",
-	.assign_detail_path = NIC_JSON_PATH ".network",
-	.show_required_path = "kind",
+	.address_field = NIC_JSON_PATH "." ALIAS_RANGE_JSON_PATH ".ipCidrRange",
+	.detail_variable_field = NIC_JSON_PATH ".network",
+	.read_required_field = "kind",
 	.unlisted_is_unassigned = true,
-	.owner_path = "selfLink",
+	.owner_field = "selfLink",
 	.owner_prefix = "/zones/",
-	.local_owner_value = LOCAL_INSTANCE_ID,
+	.self_owner_template = SELF_OWNER_TEMPLATE,
 	.detach_first = true,
-	.assignment_query = {.path = INSTANCE_METADATA_PATH
-			     "/network-interfaces/{slot}/?recursive=true",
-			     .json_path = "ipAliases[={range}]"},
+	.ip_metadata_query = {.path = INSTANCE_METADATA_PATH
+			      "/network-interfaces/{slot}/?recursive=true",
+			      .json_path = "ipAliases[={range}]"},
 };
 
 /* The project of {network} holds its routes. In a shared VPC that is the host project. */
-static int gcp_find_network(struct cloud *cloud, struct fault *fault)
+static int gcp_find_network_project(struct cloud *cloud, struct fault *fault)
 {
-	struct variables *v = &cloud->variables;
+	struct template_vars *v = &cloud->variables;
 	AUTO_JSON json_t *instance = NULL;
 	int r;
 
-	if (cloud->config->network_project)
-		return variables_set(v->network_project, cloud->config->network_project);
+	if (cloud->config->vpc_host_project)
+		return variables_set(v->network_project, cloud->config->vpc_host_project);
 	r = gcp_get(cloud, INSTANCE_PATH, fault, &instance);
 	if (r == -EACCES) { /* this read is needed only in a shared VPC */
 		*fault = FAULT_INIT;
@@ -493,9 +494,9 @@ static int gcp_find_network(struct cloud *cloud, struct fault *fault)
 		return r;
 	JSON_EACH(nic, json_at(instance, "networkInterfaces")) {
 		const char *url = gcp_json_string(nic, "network");
-		const char *project = gcp_url_suffix(url, "projects/");
+		const char *project = url_part_after(url, "projects/");
 
-		if (strcmp(gcp_url_suffix(url, "/networks/"), v->network) != 0 ||
+		if (strcmp(url_part_after(url, "/networks/"), v->network) != 0 ||
 		    (*v->network_project && strcmp(gcp_json_string(nic, "name"), v->nic) != 0))
 			continue;
 		(void)snprintf(v->network_project, sizeof(v->network_project), "%.*s",
@@ -523,14 +524,14 @@ static long long gcp_route_priority(const json_t *route)
  */
 static bool gcp_next_hop_is_self(const struct cloud *cloud, const json_t *route)
 {
-	const struct variables *v = &cloud->variables;
+	const struct template_vars *v = &cloud->variables;
 	const bool is_number = !v->project[strspn(v->project, "0123456789")];
 	const char *hop = gcp_json_string(route, "nextHopInstance");
 	AUTO_BUF struct buf self = BUF_INIT;
 
 	buf_addf(&self, "%s/zones/%s/instances/%s", is_number ? "" : v->project, v->zone,
 		 v->server);
-	hop = gcp_url_suffix(hop, "projects/");
+	hop = url_part_after(hop, "projects/");
 	return !strcmp(is_number ? hop + strcspn(hop, "/") : hop, self.data);
 }
 
@@ -539,10 +540,10 @@ static bool gcp_next_hop_is_self(const struct cloud *cloud, const json_t *route)
  * conflicts with it (`conflict`). A route conflicts if its priority is equal or better, or if it uses
  * the name that our new route needs.
  */
-static void gcp_rank_routes(const struct cloud *cloud, const json_t *routes, const json_t **ours,
-			    const json_t **conflict)
+static void find_own_and_rival_route(const struct cloud *cloud, const json_t *routes,
+				     const json_t **ours, const json_t **conflict)
 {
-	const struct variables *v = &cloud->variables;
+	const struct template_vars *v = &cloud->variables;
 
 	JSON_EACH(route, routes)
 		if (!strcmp(gcp_json_string(route, "destRange"), v->range) &&
@@ -563,17 +564,17 @@ static void gcp_rank_routes(const struct cloud *cloud, const json_t *routes, con
  * gets some or all of the traffic. If that route leads to an instance, the instance is the previous
  * owner, and start removes the route. Routes to other kinds of next hops are never removed.
  */
-static int gcp_read_routes(struct cloud *cloud, const json_t *response, struct fault *fault)
+static int gcp_owner_from_routes(struct cloud *cloud, const json_t *response, struct fault *fault)
 {
-	struct variables *v = &cloud->variables;
+	struct template_vars *v = &cloud->variables;
 	const json_t *ours = NULL, *conflict = NULL, *route;
 	bool removable;
 
-	gcp_rank_routes(cloud, json_at(response, "items"), &ours, &conflict);
+	find_own_and_rival_route(cloud, json_at(response, "items"), &ours, &conflict);
 	removable = *gcp_json_string(conflict, "nextHopInstance");
 	route = removable && (!ours || cloud->acquiring_address) ? conflict : ours;
 	if (conflict && (ours || !removable))
-		(void)cloud_set_traffic(
+		(void)set_traffic_problem(
 			cloud, removable ? TRAFFIC_BROKEN : TRAFFIC_BLOCKED,
 			"the route %.63s (priority %lld) sends traffic for %s elsewhere",
 			gcp_json_string(conflict, "name"), gcp_route_priority(conflict), v->ip);
@@ -591,10 +592,10 @@ static int gcp_read_routes(struct cloud *cloud, const json_t *response, struct f
  */
 static int gcp_check_route_name(struct cloud *cloud, struct fault *fault)
 {
-	const struct variables *v = &cloud->variables;
+	const struct template_vars *v = &cloud->variables;
 	const size_t length = strlen(v->ip_id);
 	AUTO_JSON json_t *routes = NULL;
-	char range[VARIABLE_MAX], network[VARIABLE_MAX];
+	char range[VARIABLE_SIZE], network[VARIABLE_SIZE];
 	int r;
 
 	if (!length || length > ROUTE_NAME_LENGTH_MAX ||
@@ -612,7 +613,7 @@ static int gcp_check_route_name(struct cloud *cloud, struct fault *fault)
 	if (cloud_json_text(cloud, routes, "items[name={ip_id}].destRange", range) &&
 	    (strcmp(range, v->range) != 0 ||
 	     (cloud_json_text(cloud, routes, "items[name={ip_id}].network", network) &&
-	      strcmp(gcp_url_suffix(network, "/networks/"), v->network) != 0)))
+	      strcmp(url_part_after(network, "/networks/"), v->network) != 0)))
 		return fault_set(
 			fault, FAULT_ARGS, -EADDRINUSE,
 			"the name %.63s belongs to an unrelated route; set route_name to another one",
@@ -621,7 +622,7 @@ static int gcp_check_route_name(struct cloud *cloud, struct fault *fault)
 }
 
 static const struct cloud_address_api gcp_route_api = {
-	.default_id = "quorate-{label}",
+	.default_ip_id = "quorate-{label}",
 	.read_address = {"GET", .path = ROUTES_PATH
 				"?filter=(destRange=%22{range}%22)%20AND%20(network=%22" NETWORK_URL
 				"%22)"},
@@ -641,17 +642,17 @@ static const struct cloud_address_api gcp_route_api = {
 				"cannot route {ip} to this instance: enable IP forwarding (canIpForward)",
 			.check_even_if_assigned = true,
 		},
-	.find_nic = gcp_find_network,
-	.check_assign = gcp_check_route_name,
-	.fetch_address = gcp_fetch_address,
-	.parse_response = gcp_read_routes,
-	.address_path = "items[destRange={range}].destRange",
-	.show_required_path = "kind",
+	.find_nic = gcp_find_network_project,
+	.check_assignable = gcp_check_route_name,
+	.read_address_hook = gcp_fetch_address,
+	.parse_response = gcp_owner_from_routes,
+	.address_field = "items[destRange={range}].destRange",
+	.read_required_field = "kind",
 	.unlisted_is_unassigned = true,
-	.local_owner_value = LOCAL_INSTANCE_ID,
+	.self_owner_template = SELF_OWNER_TEMPLATE,
 	.detach_first = true,
-	.network_query = {.path = INSTANCE_METADATA_PATH "/network-interfaces/{slot}/network",
-			  .value_prefix = "/networks/"},
+	.vpc_metadata_query = {.path = INSTANCE_METADATA_PATH "/network-interfaces/{slot}/network",
+			       .value_prefix = "/networks/"},
 	.default_interface = "eth0",
 };
 
@@ -687,27 +688,27 @@ static const struct cloud_address_api gcp_floating_api = {
 			.request = {"GET", .path = INSTANCE_PATH},
 			.json_path = NIC_JSON_PATH ".accessConfigs[0].natIP",
 			.expected = "{ip}",
-			.nic_path = NIC_JSON_PATH ".name",
+			.nic_exists_field = NIC_JSON_PATH ".name",
 			.error_message =
 				"{ip} would replace {found} on this server; remove that address, because an interface can have only one",
 		},
 	.unassign = {"POST", .path = PROJECT_PATH
 			     "/zones/{owner}/deleteAccessConfig"
 			     "?accessConfig={action}&networkInterface={owner_nic}"},
-	.fetch_address = gcp_fetch_address,
-	.parse_response = gcp_check_address,
-	.change_assignment = gcp_change_address,
-	.assign_detail_path = ADDRESS_JSON_PATH ".networkTier",
+	.read_address_hook = gcp_fetch_address,
+	.parse_response = gcp_check_attachable,
+	.change_assignment = gcp_change_external_ip,
+	.detail_variable_field = ADDRESS_JSON_PATH ".networkTier",
 	.poll_operation = {"GET", .path = PROJECT_PATH "/zones/{action_zone}/operations/{action}"},
-	.address_path = ADDRESS_JSON_PATH ".address",
-	.show_required_path = "kind",
-	.owner_path = ADDRESS_JSON_PATH ".users[0]",
+	.address_field = ADDRESS_JSON_PATH ".address",
+	.read_required_field = "kind",
+	.owner_field = ADDRESS_JSON_PATH ".users[0]",
 	.owner_prefix = "/zones/",
-	.local_owner_value = LOCAL_INSTANCE_ID,
+	.self_owner_template = SELF_OWNER_TEMPLATE,
 	.detach_first = true,
-	.assignment_query = {.path = INSTANCE_METADATA_PATH
-			     "/network-interfaces/{slot}/access-configs/0/external-ip"},
-	.expected_query_result = "{ip}",
+	.ip_metadata_query = {.path = INSTANCE_METADATA_PATH
+			      "/network-interfaces/{slot}/access-configs/0/external-ip"},
+	.expected_metadata_value = "{ip}",
 };
 
 static const struct cloud_power_api gcp_power_api = {
@@ -715,18 +716,18 @@ static const struct cloud_power_api gcp_power_api = {
 	.list = {"GET", .path = ZONE_PATH "/instances?maxResults=500"},
 	.next_page_request = {"GET",
 			      .path = ZONE_PATH "/instances?maxResults=500&pageToken={page}"},
-	.list_required_path = "kind",
-	.next_page_path = "nextPageToken",
+	.list_required_field = "kind",
+	.next_page_field = "nextPageToken",
 	.check_login = {"GET", .path = ZONE_PATH "/instances?maxResults=1"},
-	.list_items_path = "items",
-	.id_path = "name",
-	.name_path = "name",
+	.list_items_field = "items",
+	.id_field = "name",
+	.name_field = "name",
 	.status = {"GET", .path = INSTANCE_PATH},
 	.on = {"POST", .path = INSTANCE_PATH "/start"},
 	.off = {"POST", .path = INSTANCE_PATH "/stop?discardLocalSsd=true"},
 	.reset = {"POST", .path = INSTANCE_PATH "/reset"},
 	.poll_operation = {"GET", .path = ZONE_PATH "/operations/{action}"},
-	.state_path = "status",
+	.state_field = "status",
 	.off_is_idempotent = true,
 	.on_states = CLOUD_STRING_LIST("RUNNING"),
 	.off_states = CLOUD_STRING_LIST("TERMINATED", "STOPPED"),
@@ -736,7 +737,7 @@ static const struct cloud_power_api gcp_power_api = {
 	.list_scope = CLOUD_SCOPE_ZONE,
 	.own_location_query = {.path = INSTANCE_METADATA_PATH "/zone", .value_prefix = "/zones/"},
 	.own_project_query = {.path = "/computeMetadata/v1/project/project-id"},
-	.search_server = gcp_search_instance,
+	.search_all_locations = gcp_search_instance,
 	.required_params = "project zone",
 };
 
@@ -754,17 +755,17 @@ const struct cloud_provider cloud_gcp = {
 			.server_id = {.path = INSTANCE_METADATA_PATH "/name"},
 			.zone = {.path = INSTANCE_METADATA_PATH "/zone", .value_prefix = "/zones/"},
 			.project = {.path = "/computeMetadata/v1/project/project-id"},
-			.derive_variables = gcp_derive_variables,
+			.derive_variables = gcp_derive_region_and_nic,
 		},
 	.floating_api = &gcp_floating_api,
-	.private_api = &gcp_alias_ip_api,
+	.private_ip_api = &gcp_alias_ip_api,
 	.route_api = &gcp_route_api,
 	.power = &gcp_power_api,
 	.fence_agent =
 		{
 			.name = "fence_quorate_gcp",
 			.vendor_url = "https://cloud.google.com/compute",
-			.example = "project=web-1234 zone=europe-west3-a method=cycle",
+			.example_params = "project=web-1234 zone=europe-west3-a method=cycle",
 			.help = "off shuts the guest down first, and discards the data on local SSDs. "
 				"method=cycle resets the instance immediately and keeps that data. Do not "
 				"enable the graceful shutdown feature on cluster nodes: it delays off.",
@@ -772,14 +773,14 @@ const struct cloud_provider cloud_gcp = {
 				"A regular file owned by root, mode 0600, with the JSON key of a service account "
 				"or an access token. Without a file, the instance's service account is used.",
 		},
-	.action_id_path = "name",
-	.action_zone_path = "zone",
-	.action_state_path = "status",
-	.action_error_path = "error.errors[0].code",
-	.running_states = CLOUD_STRING_LIST("PENDING", "RUNNING"),
+	.operation_id_field = "name",
+	.operation_zone_field = "zone",
+	.operation_state_field = "status",
+	.operation_error_field = "error.errors[0].code",
+	.in_progress_states = CLOUD_STRING_LIST("PENDING", "RUNNING"),
 	.done_states = CLOUD_STRING_LIST("DONE"),
 	.poll_interval_ms = 1000,
-	.error_code_path = "error.errors[0].reason",
-	.error_text_path = "error.message",
-	.error_classes = errors,
+	.error_code_field = "error.errors[0].reason",
+	.error_text_field = "error.message",
+	.error_rules = error_rules,
 };

@@ -6,7 +6,7 @@
 
 #include "cloud/provider.h"
 
-static const struct cloud_error errors[] = {
+static const struct cloud_error_rule error_rules[] = {
 	{0, "locked", CLOUD_LOCKED},
 	{0, "conflict", CLOUD_LOCKED},
 	{0, "rate_limit_exceeded", CLOUD_RATE_LIMITED},
@@ -21,43 +21,43 @@ static const struct cloud_error errors[] = {
 
 static const struct cloud_address_api hetzner_floating_api = {
 	.find_id = {"GET", .path = "/floating_ips?per_page=50&page={page}"},
-	.find_id_path = "floating_ips[ip={ip}].id",
-	.find_required_path = "floating_ips",
-	.first_page = "1",
-	.next_page_path = "meta.pagination.next_page",
+	.ip_id_field = "floating_ips[ip={ip}].id",
+	.find_id_required_field = "floating_ips",
+	.first_page_token = "1",
+	.next_page_field = "meta.pagination.next_page",
 	.read_address = {"GET", .path = "/floating_ips/{ip_id}"},
 	.assign = {"POST", .path = "/floating_ips/{ip_id}/actions/assign",
 		   .body = "{\"server\":{server}}", .ok_statuses = {201}},
 	.unassign = {"POST", .path = "/floating_ips/{ip_id}/actions/unassign",
 		     .ok_statuses = {201}},
 	.poll_operation = {"GET", .path = "/actions/{action}"},
-	.address_path = "floating_ip.ip",
-	.blocked_flag_path = "floating_ip.blocked",
-	.owner_path = "floating_ip.server",
+	.address_field = "floating_ip.ip",
+	.blocked_flag_field = "floating_ip.blocked",
+	.owner_field = "floating_ip.server",
 };
 
 static const struct cloud_power_api hetzner_power_api = {
 	.id_format = CLOUD_ID_NUMBER,
 	.find_by_name = {"GET", .path = "/servers?name={name}"},
 	.list = {"GET", .path = "/servers?per_page=50&page={page}"},
-	.list_items_path = "servers",
-	.id_path = "id",
-	.name_path = "name",
-	.list_first_page = "1",
-	.list_total_path = "meta.pagination.total_entries",
-	.next_page_path = "meta.pagination.next_page",
+	.list_items_field = "servers",
+	.id_field = "id",
+	.name_field = "name",
+	.first_page_token = "1",
+	.list_total_field = "meta.pagination.total_entries",
+	.next_page_field = "meta.pagination.next_page",
 	.check_login = {"GET", .path = "/servers?per_page=1"},
 	.status = {"GET", .path = "/servers/{server}"},
 	.on = {"POST", .path = "/servers/{server}/actions/poweron", .ok_statuses = {201}},
 	.off = {"POST", .path = "/servers/{server}/actions/poweroff", .ok_statuses = {201}},
 	.reset = {"POST", .path = "/servers/{server}/actions/reset", .ok_statuses = {201}},
 	.poll_operation = {"GET", .path = "/actions/{action}"},
-	.server_path = "server",
-	.state_path = "status",
+	.server_object_field = "server",
+	.state_field = "status",
 	.on_states = CLOUD_STRING_LIST("running"),
 	.off_states = CLOUD_STRING_LIST("off"),
 	.stopping_states = CLOUD_STRING_LIST("stopping", "deleting"),
-	.busy_path = "locked",
+	.busy_field = "locked",
 };
 
 const struct cloud_provider cloud_hetzner = {
@@ -75,19 +75,19 @@ const struct cloud_provider cloud_hetzner = {
 		{
 			.name = "fence_hetzner",
 			.vendor_url = "https://www.hetzner.com/cloud",
-			.example = "token_file=/etc/quorate/hetzner.token",
+			.example_params = "token_file=/etc/quorate/hetzner.token",
 			.help = "The token needs the permission Read & Write.",
 		},
-	.action_id_path = "action.id",
-	.action_state_path = "action.status",
-	.action_error_path = "action.error.code",
-	.running_states = CLOUD_STRING_LIST("running"),
+	.operation_id_field = "action.id",
+	.operation_state_field = "action.status",
+	.operation_error_field = "action.error.code",
+	.in_progress_states = CLOUD_STRING_LIST("running"),
 	.done_states = CLOUD_STRING_LIST("success"),
 	.failed_states = CLOUD_STRING_LIST("error"),
 	.poll_interval_ms = 500,
-	.error_code_path = "error.code",
-	.error_text_path = "error.message",
-	.error_classes = errors,
+	.error_code_field = "error.code",
+	.error_text_field = "error.message",
+	.error_rules = error_rules,
 	.ipv6_api = &hetzner_floating_api, /* the provider assigns a whole /64 */
 	.ipv6_needs_id = true,
 };

@@ -10,13 +10,13 @@
 #include "cloud/api.h"
 #include "text/json.h"
 
-static const struct cloud_error errors[] = {
+static const struct cloud_error_rule error_rules[] = {
 	{400, NULL, CLOUD_LOCKED}, /* "Linode busy." */
 	{0, NULL, CLOUD_TRANSIENT},
 };
 
 /* Lists show a restricted user only the Linodes that were granted. Other users have no grants. */
-static int linode_check_access(struct cloud *cloud, struct fault *fault)
+static int linode_check_user_unrestricted(struct cloud *cloud, struct fault *fault)
 {
 	static const struct cloud_request request = {"GET", .path = "/profile/grants",
 						     .ok_statuses = {200, 204, 404}};
@@ -35,8 +35,8 @@ static const struct cloud_address_api linode_floating_api = {
 	.assign = {"POST", .path = "/networking/ips/assign",
 		   .body = "{\"region\":\"{region}\",\"assignments\":"
 			   "[{\"address\":\"{ip}\",\"linode_id\":{server}}]}"},
-	.address_path = "address",
-	.owner_path = "linode_id",
+	.address_field = "address",
+	.owner_field = "linode_id",
 };
 
 static const struct cloud_power_api linode_power_api = {
@@ -44,17 +44,17 @@ static const struct cloud_power_api linode_power_api = {
 	.find_by_name = {"GET", .path = "/linode/instances",
 			 .extra_header = "X-Filter: {\"label\":\"{name}\"}"},
 	.list = {"GET", .path = "/linode/instances?page_size=500&page={page}"},
-	.list_items_path = "data",
-	.id_path = "id",
-	.name_path = "label",
-	.list_first_page = "1",
-	.list_total_path = "results",
-	.check_lists_all_servers = linode_check_access,
+	.list_items_field = "data",
+	.id_field = "id",
+	.name_field = "label",
+	.first_page_token = "1",
+	.list_total_field = "results",
+	.check_lists_all_servers = linode_check_user_unrestricted,
 	.check_login = {"GET", .path = "/linode/instances?page_size=25"},
 	.status = {"GET", .path = "/linode/instances/{server}"},
 	.on = {"POST", .path = "/linode/instances/{server}/boot"},
 	.off = {"POST", .path = "/linode/instances/{server}/shutdown"},
-	.state_path = "status",
+	.state_field = "status",
 	.on_states = CLOUD_STRING_LIST("running"),
 	/* "stopped" is not off: the server restarts after maintenance */
 	.off_states = CLOUD_STRING_LIST("offline"),
@@ -80,11 +80,11 @@ const struct cloud_provider cloud_linode = {
 		{
 			.name = "fence_linode",
 			.vendor_url = "https://www.linode.com",
-			.example = "token_file=/etc/quorate/linode.token",
+			.example_params = "token_file=/etc/quorate/linode.token",
 			.help = "The API has no hard power-off: it shuts the guest down first. Allow for a frozen "
 				"guest by setting pcmk_off_timeout and pcmk_reboot_timeout to 180 s.",
 		},
 	.poll_interval_ms = 1000,
-	.error_text_path = "errors[0].reason",
-	.error_classes = errors,
+	.error_text_field = "errors[0].reason",
+	.error_rules = error_rules,
 };

@@ -26,9 +26,9 @@ static int metadata_http_error(const char *path, int status, struct fault *fault
 			 (int)strcspn(path, "?"), path);
 }
 
-static int metadata_login(struct cloud *cloud, int timeout_ms, struct fault *fault)
+static int metadata_ensure_token(struct cloud *cloud, int timeout_ms, struct fault *fault)
 {
-	const struct cloud_metadata *m = &cloud->provider->metadata;
+	const struct cloud_metadata_api *m = &cloud->provider->metadata;
 	const char *const headers[] = {m->token_ttl_header, NULL};
 	const struct plain_http_request request = {
 		.method = "PUT",
@@ -59,7 +59,7 @@ static int metadata_login(struct cloud *cloud, int timeout_ms, struct fault *fau
 static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query *query,
 			       int timeout_ms, struct fault *fault, struct buf *body)
 {
-	const struct cloud_metadata *m = &cloud->provider->metadata;
+	const struct cloud_metadata_api *m = &cloud->provider->metadata;
 	const enum variables_escaping escaping = strstr(query->path, "={") ? VARIABLES_ESCAPE_URL :
 									     VARIABLES_ESCAPE_NONE;
 	AUTO_BUF struct buf path = BUF_INIT;
@@ -69,7 +69,7 @@ static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query 
 					     .host = cloud->metadata_host,
 					     .headers = headers,
 					     .timeout_ms = timeout_ms};
-	int count = 0, status = 0, r = metadata_login(cloud, timeout_ms, fault);
+	int count = 0, status = 0, r = metadata_ensure_token(cloud, timeout_ms, fault);
 
 	if (!r)
 		r = variables_expand_escaped(&cloud->variables, query->path, escaping, &path,
@@ -100,10 +100,10 @@ static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query 
 static int metadata_fetch(struct cloud *cloud, const struct metadata_query *query,
 			  struct fault *fault, struct buf *body)
 {
-	const struct deadline until = deadline_in(cloud->metadata_retry_ms);
-	const int timeout_ms = cloud->metadata_retry_ms > METADATA_SHORT_TIMEOUT_MS ?
+	const struct deadline until = deadline_in(cloud->metadata_retry_limit_ms);
+	const int timeout_ms = cloud->metadata_retry_limit_ms > METADATA_SHORT_TIMEOUT_MS ?
 				       INT_MAX :
-				       2 * cloud->metadata_retry_ms;
+				       2 * cloud->metadata_retry_limit_ms;
 
 	if (!query->path)
 		return -ENOENT;
@@ -115,7 +115,8 @@ static int metadata_fetch(struct cloud *cloud, const struct metadata_query *quer
 			*fault = FAULT_INIT;
 		if (!r || r == -ENOENT || r == -EIO || r == -EINVAL || r == -ENODATA)
 			return r;
-		if (r == -ENETUNREACH && cloud->metadata_retry_ms != METADATA_RETRY_UNTIL_DEADLINE)
+		if (r == -ENETUNREACH &&
+		    cloud->metadata_retry_limit_ms != METADATA_RETRY_UNTIL_DEADLINE)
 			return r;
 		if (deadline_left(&until) <= wait || cloud_sleep(cloud, wait, fault))
 			return r;
@@ -151,11 +152,11 @@ static const char *metadata_select_line(const struct cloud *cloud, const char *t
 }
 
 int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct fault *fault,
-		 char value[VARIABLE_MAX])
+		 char value[VARIABLE_SIZE])
 {
 	AUTO_BUF struct buf body = BUF_INIT;
 	AUTO_JSON json_t *json = NULL;
-	char text[VARIABLE_MAX], line[VARIABLE_MAX];
+	char text[VARIABLE_SIZE], line[VARIABLE_SIZE];
 	const char *found, *after;
 	int r = metadata_fetch(cloud, query, fault, &body);
 
@@ -171,7 +172,7 @@ int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct
 	after = query->value_prefix ? strstr(found, query->value_prefix) : NULL;
 	if (after)
 		found = after + strlen(query->value_prefix);
-	if (strcspn(found, "\r\n") >= VARIABLE_MAX)
+	if (strcspn(found, "\r\n") >= VARIABLE_SIZE)
 		return fault_set(fault, FAULT_GENERIC, -EMSGSIZE,
 				 "the metadata service's %.60s is too long", query->path);
 	(void)snprintf(line, sizeof(line), "%.*s", (int)strcspn(found, "\r\n"), found);
@@ -181,7 +182,7 @@ int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct
 /* Sets a variable from the configuration, or else from the metadata service if the provider offers it. */
 static int metadata_resolve_variable(struct cloud *cloud, const char *configured,
 				     const struct metadata_query *query, struct fault *fault,
-				     char value[VARIABLE_MAX])
+				     char value[VARIABLE_SIZE])
 {
 	if (configured && variables_set(value, configured))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "'%.40s...' is too long",
@@ -196,9 +197,9 @@ static int metadata_resolve_variable(struct cloud *cloud, const char *configured
  */
 static int metadata_resolve_nic(struct cloud *cloud, struct fault *fault)
 {
-	const struct cloud_metadata *m = &cloud->provider->metadata;
+	const struct cloud_metadata_api *m = &cloud->provider->metadata;
 	const struct cloud_config *c = cloud->config;
-	struct variables *v = &cloud->variables;
+	struct template_vars *v = &cloud->variables;
 	int r = 0;
 
 	if (c->mac && m->nic_by_mac.path && !variables_set(v->mac, c->mac)) {
@@ -211,16 +212,17 @@ static int metadata_resolve_nic(struct cloud *cloud, struct fault *fault)
 		*fault = FAULT_INIT;
 		r = 0;
 	}
-	if (m->mac.path && (!c->nic || (cloud->address_api->network_query.path && !c->vpc_network)))
+	if (m->mac.path &&
+	    (!c->nic || (cloud->address_api->vpc_metadata_query.path && !c->vpc_network)))
 		r = metadata_get(cloud, &m->mac, fault, v->mac);
 	return r ? r : metadata_resolve_variable(cloud, c->nic, &m->nic, fault, v->nic);
 }
 
 int metadata_resolve_server_ids(struct cloud *cloud, struct fault *fault)
 {
-	const struct cloud_metadata *m = &cloud->provider->metadata;
+	const struct cloud_metadata_api *m = &cloud->provider->metadata;
 	const struct cloud_config *c = cloud->config;
-	struct variables *v = &cloud->variables;
+	struct template_vars *v = &cloud->variables;
 	int r = metadata_resolve_variable(cloud, c->server_id, &m->server_id, fault, v->server);
 
 	if (!r)
@@ -235,16 +237,16 @@ int metadata_resolve_server_ids(struct cloud *cloud, struct fault *fault)
 		r = m->derive_variables(cloud, fault);
 	if (!r)
 		r = metadata_resolve_variable(cloud, c->vpc_network,
-					      &cloud->address_api->network_query, fault,
+					      &cloud->address_api->vpc_metadata_query, fault,
 					      v->network);
 	return r;
 }
 
 void metadata_resolve_private_ip(struct cloud *cloud)
 {
-	const struct cloud_metadata *m = &cloud->provider->metadata;
-	struct variables *v = &cloud->variables;
-	char nic[VARIABLE_MAX];
+	const struct cloud_metadata_api *m = &cloud->provider->metadata;
+	struct template_vars *v = &cloud->variables;
+	char nic[VARIABLE_SIZE];
 
 	if (cloud->config->private_ip)
 		(void)variables_set(v->private_ip, cloud->config->private_ip);

@@ -27,7 +27,7 @@ void metadata_resolve_private_ip(struct cloud *cloud);
  * not respond.
  */
 int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct fault *fault,
-		 char value[VARIABLE_MAX]);
+		 char value[VARIABLE_SIZE]);
 
 /* Like metadata_get(), but returns the whole response as JSON. */
 int metadata_get_json(struct cloud *cloud, const struct metadata_query *query, struct fault *fault,

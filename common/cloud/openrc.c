@@ -117,7 +117,7 @@ static void openrc_parse_assignment(json_t *settings, const char *line)
 		buf_adds(&value, literal.data);
 	}
 	if (!is_prompt_placeholder(literal.data))
-		openrc_set(settings, OPENRC_LITERAL_PREFIX, name, &literal);
+		openrc_set(settings, OPENRC_RAW_KEY_PREFIX, name, &literal);
 	if (!is_prompt_placeholder(value.data))
 		openrc_set(settings, "", name, &value);
 }
@@ -141,16 +141,17 @@ static void openrc_parse_yaml_scalar(const char *at, struct buf *value)
 	}
 }
 
-struct openrc_yaml {
+struct clouds_yaml_parser {
 	const char *wanted_cloud;
 	bool in_clouds_section; /* below "clouds:" */
 	size_t cloud_indent;	/* of the clouds' names */
 	bool in_wanted_cloud;	/* the current cloud */
-	unsigned int match_count;
+	unsigned int matching_clouds;
 };
 
 /* The keys of a cloud, at any depth, are the openrc names in lower case and without "OS_". */
-static void openrc_parse_yaml_line(json_t *settings, struct openrc_yaml *yaml, const char *line)
+static void openrc_parse_yaml_line(json_t *settings, struct clouds_yaml_parser *yaml,
+				   const char *line)
 {
 	AUTO_BUF struct buf value = BUF_INIT;
 	const size_t indentation = strspn(line, OPENRC_BLANKS);
@@ -169,7 +170,7 @@ static void openrc_parse_yaml_line(json_t *settings, struct openrc_yaml *yaml, c
 		yaml->cloud_indent = indentation;
 		yaml->in_wanted_cloud = !yaml->wanted_cloud ||
 					!strcmp(value.data, yaml->wanted_cloud);
-		yaml->match_count += yaml->in_wanted_cloud;
+		yaml->matching_clouds += yaml->in_wanted_cloud;
 	} else if (yaml->in_wanted_cloud) {
 		openrc_parse_yaml_scalar(colon + 1 + strspn(colon + 1, OPENRC_BLANKS), &value);
 		openrc_set(settings, "OS_", key, &value);
@@ -179,7 +180,7 @@ static void openrc_parse_yaml_line(json_t *settings, struct openrc_yaml *yaml, c
 int openrc_parse(const char *text, const char *cloud, struct fault *fault, json_t **ret_settings)
 {
 	const bool is_yaml = !strncmp(text, "clouds:", 7) || strstr(text, "\nclouds:");
-	struct openrc_yaml yaml = {.wanted_cloud = cloud};
+	struct clouds_yaml_parser yaml = {.wanted_cloud = cloud};
 	AUTO_JSON json_t *settings = json_object();
 
 	while (settings && *(text += strspn(text, "\r\n"))) {
@@ -197,10 +198,10 @@ int openrc_parse(const char *text, const char *cloud, struct fault *fault, json_
 	}
 	if (!settings || *text)
 		return fault_no_memory(fault);
-	if (is_yaml && yaml.match_count > 1)
+	if (is_yaml && yaml.matching_clouds > 1)
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
 				 "token_file lists several clouds: select one with profile");
-	if (is_yaml && cloud && !yaml.match_count)
+	if (is_yaml && cloud && !yaml.matching_clouds)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "token_file lists no cloud '%.60s'",
 				 cloud);
 	*ret_settings = TAKE(settings);

@@ -23,9 +23,9 @@
 #include "text/json.h"
 
 #define KEYSTONE_TOKEN_MAX 16384 /* header size in bytes; a Fernet token takes about 200 */
-#define KEYSTONE_SECRET_VARIABLE "OS_APPLICATION_CREDENTIAL_SECRET"
+#define APP_SECRET_VARIABLE "OS_APPLICATION_CREDENTIAL_SECRET"
 
-static const struct cloud_error errors[] = {
+static const struct cloud_error_rule error_rules[] = {
 	{409, NULL, CLOUD_LOCKED},	{412, NULL, CLOUD_LOCKED}, {413, NULL, CLOUD_RATE_LIMITED},
 	{406, NULL, CLOUD_BAD_REQUEST}, /* the microversion is not supported */
 	{0, NULL, CLOUD_TRANSIENT},
@@ -40,7 +40,7 @@ static json_t *keystone_setting_json(const struct cloud *cloud, const char *name
 }
 
 /* Returns a reference to a domain, by ID or by name. */
-static json_t *keystone_domain(const struct cloud *cloud, const char *id, const char *name)
+static json_t *keystone_domain_json(const struct cloud *cloud, const char *id, const char *name)
 {
 	const char *const settings[][2] = {
 		{id, "id"},
@@ -62,39 +62,39 @@ static json_t *keystone_domain(const struct cloud *cloud, const char *id, const 
 }
 
 /* Returns a reference to the project: its ID, or its name and domain. "Tenant" is the old term. */
-static json_t *keystone_project(const struct cloud *cloud)
+static json_t *keystone_project_json(const struct cloud *cloud)
 {
 	const bool named = openrc_get(cloud->openrc, "OS_PROJECT_NAME");
 	json_t *id = keystone_setting_json(cloud, "OS_PROJECT_ID", named ? NULL : "OS_TENANT_ID");
 
 	if (id)
 		return json_pack("{s:o}", "id", id);
-	return json_pack("{s:o,s:o}", "name",
-			 keystone_setting_json(cloud, "OS_PROJECT_NAME", "OS_TENANT_NAME"),
-			 "domain",
-			 keystone_domain(cloud, "OS_PROJECT_DOMAIN_ID", "OS_PROJECT_DOMAIN_NAME"));
+	return json_pack(
+		"{s:o,s:o}", "name",
+		keystone_setting_json(cloud, "OS_PROJECT_NAME", "OS_TENANT_NAME"), "domain",
+		keystone_domain_json(cloud, "OS_PROJECT_DOMAIN_ID", "OS_PROJECT_DOMAIN_NAME"));
 }
 
 /* Returns a reference to the user: its name and domain, or its ID. */
-static json_t *keystone_user(const struct cloud *cloud)
+static json_t *keystone_user_json(const struct cloud *cloud)
 {
 	json_t *name = keystone_setting_json(cloud, "OS_USERNAME", NULL);
 
 	if (!name)
 		return json_pack("{s:o}", "id", keystone_setting_json(cloud, "OS_USER_ID", NULL));
 	return json_pack("{s:o,s:o}", "name", name, "domain",
-			 keystone_domain(cloud, "OS_USER_DOMAIN_ID", "OS_USER_DOMAIN_NAME"));
+			 keystone_domain_json(cloud, "OS_USER_DOMAIN_ID", "OS_USER_DOMAIN_NAME"));
 }
 
 static json_t *keystone_app_credential_auth(const struct cloud *cloud)
 {
 	json_t *id = keystone_setting_json(cloud, "OS_APPLICATION_CREDENTIAL_ID", NULL);
-	json_t *secret = keystone_setting_json(cloud, KEYSTONE_SECRET_VARIABLE, NULL);
+	json_t *secret = keystone_setting_json(cloud, APP_SECRET_VARIABLE, NULL);
 	json_t *credential =
 		id ? json_pack("{s:o,s:o}", "id", id, "secret", secret) :
 		     json_pack("{s:o,s:o,s:o}", "name",
 			       keystone_setting_json(cloud, "OS_APPLICATION_CREDENTIAL_NAME", NULL),
-			       "user", keystone_user(cloud), "secret", secret);
+			       "user", keystone_user_json(cloud), "secret", secret);
 
 	return json_pack("{s:{s:{s:[s],s:o}}}", "auth", "identity", "methods",
 			 "application_credential", "application_credential", credential);
@@ -102,14 +102,14 @@ static json_t *keystone_app_credential_auth(const struct cloud *cloud)
 
 static json_t *keystone_password_auth(const struct cloud *cloud)
 {
-	AUTO_JSON json_t *user = keystone_user(cloud);
+	AUTO_JSON json_t *user = keystone_user_json(cloud);
 
 	if (json_object_set_new(user, "password",
 				keystone_setting_json(cloud, "OS_PASSWORD", NULL)))
 		return NULL;
 	return json_pack("{s:{s:{s:[s],s:{s:O}},s:{s:o}}}", "auth", "identity", "methods",
 			 "password", "password", "user", user, "scope", "project",
-			 keystone_project(cloud));
+			 keystone_project_json(cloud));
 }
 
 static void keystone_add_region(struct buf *regions, const char *id)
@@ -181,7 +181,7 @@ static int keystone_save_login(struct cloud *cloud, const struct http_response *
 		r = secret_copy(token, fault, &cloud->session_token);
 	if (!r && json_text_at(json, "token.expires_at", until, sizeof(until)) &&
 	    strptime(until, "%Y-%m-%dT%H:%M:%S", &tm))
-		session_save(cloud, timegm(&tm));
+		login_cache_save(cloud, timegm(&tm));
 	explicit_bzero(token, KEYSTONE_TOKEN_MAX);
 	return r;
 }
@@ -232,11 +232,11 @@ static int keystone_request_token(struct cloud *cloud, struct fault *fault)
  */
 static int keystone_login(struct cloud *cloud, struct fault *fault)
 {
-	const bool application = openrc_get(cloud->openrc, KEYSTONE_SECRET_VARIABLE);
-	const char *name = application ? KEYSTONE_SECRET_VARIABLE : "OS_PASSWORD";
-	json_t *literal = json_object_get(
-		cloud->openrc, application ? OPENRC_LITERAL_PREFIX KEYSTONE_SECRET_VARIABLE :
-					     OPENRC_LITERAL_PREFIX "OS_PASSWORD");
+	const bool application = openrc_get(cloud->openrc, APP_SECRET_VARIABLE);
+	const char *name = application ? APP_SECRET_VARIABLE : "OS_PASSWORD";
+	json_t *literal = json_object_get(cloud->openrc,
+					  application ? OPENRC_RAW_KEY_PREFIX APP_SECRET_VARIABLE :
+							OPENRC_RAW_KEY_PREFIX "OS_PASSWORD");
 	const int r = keystone_request_token(cloud, fault);
 
 	if (r != -EACCES || !literal || json_equal(literal, json_object_get(cloud->openrc, name)) ||
@@ -289,26 +289,26 @@ static int openstack_list_regions(struct cloud *cloud, struct fault *fault, stru
 static const struct cloud_address_api openstack_floating_api = {
 	.find_id = {"GET", .service = "network",
 		    .path = "/v2.0/floatingips?floating_ip_address={ip}"},
-	.find_id_path = "floatingips[floating_ip_address={ip}].id",
-	.find_required_path = "floatingips",
+	.ip_id_field = "floatingips[floating_ip_address={ip}].id",
+	.find_id_required_field = "floatingips",
 	.read_address = {"GET", .service = "network", .path = "/v2.0/floatingips/{ip_id}"},
 	.assign = {"PUT", .service = "network", .path = "/v2.0/floatingips/{ip_id}",
 		   .body = "{\"floatingip\":{\"port_id\":\"{nic}\"}}"},
-	.assign_private_ip = {"PUT", .service = "network", .path = "/v2.0/floatingips/{ip_id}",
-			      .body = "{\"floatingip\":{\"port_id\":\"{nic}\","
-				      "\"fixed_ip_address\":\"{private_ip}\"}}"},
+	.assign_to_private_ip = {"PUT", .service = "network", .path = "/v2.0/floatingips/{ip_id}",
+				 .body = "{\"floatingip\":{\"port_id\":\"{nic}\","
+					 "\"fixed_ip_address\":\"{private_ip}\"}}"},
 	.unassign = {"PUT", .service = "network", .path = "/v2.0/floatingips/{ip_id}",
 		     .body = "{\"floatingip\":{\"port_id\":null}}",
 		     .extra_header = "If-Match: revision_number={action}"},
-	.detach_id_path = "floatingip.revision_number",
-	.status_path = "floatingip.status",
+	.unassign_id_field = "floatingip.revision_number",
+	.status_field = "floatingip.status",
 	.status_pending = "DOWN",
 	.status_failed = "ERROR",
-	.private_ip_path = "floatingip.fixed_ip_address",
-	.address_path = "floatingip.floating_ip_address",
-	.owner_path = "floatingip.port_id",
-	.local_owner_value = "{nic}",
-	.release_check_query = {.path = "/latest/meta-data/public-ipv4", .wanted_line = "{ip}"},
+	.private_ip_field = "floatingip.fixed_ip_address",
+	.address_field = "floatingip.floating_ip_address",
+	.owner_field = "floatingip.port_id",
+	.self_owner_template = "{nic}",
+	.release_metadata_query = {.path = "/latest/meta-data/public-ipv4", .wanted_line = "{ip}"},
 };
 
 static const struct cloud_power_api openstack_power_api = {
@@ -319,10 +319,10 @@ static const struct cloud_power_api openstack_power_api = {
 	/* Only without filters, limit and marker does Nova list the servers of a down cell. */
 	.list_with_unreachable = {"GET", .path = "/servers/detail",
 				  .extra_header = "OpenStack-API-Version: compute 2.69"},
-	.list_items_path = "servers",
-	.next_page_path = "servers_links[rel=next].href",
-	.id_path = "id",
-	.name_path = "name",
+	.list_items_field = "servers",
+	.next_page_field = "servers_links[rel=next].href",
+	.id_field = "id",
+	.name_field = "name",
 	.check_login = {"GET", .path = "/servers?limit=1"},
 	.status = {"GET", .path = "/servers/{server}"},
 	.on = {"POST", .path = "/servers/{server}/action", .body = "{\"os-start\":null}",
@@ -332,14 +332,14 @@ static const struct cloud_power_api openstack_power_api = {
 	/* Nova refuses to stop a paused server. Unlike unpause, this discards its memory. */
 	.unpause = {"POST", .path = "/servers/{server}/action",
 		    .body = "{\"reboot\":{\"type\":\"HARD\"}}", .ok_statuses = {202}},
-	.server_path = "server",
-	.state_path = "status",
+	.server_object_field = "server",
+	.state_field = "status",
 	.on_states = CLOUD_STRING_LIST("ACTIVE"),
 	.off_states = CLOUD_STRING_LIST("SHUTOFF", "SHELVED", "SHELVED_OFFLOADED"),
 	.paused_states = CLOUD_STRING_LIST("PAUSED", "SUSPENDED"),
 	.stopping_states = CLOUD_STRING_LIST("powering-off", "deleting", "shelving", "suspending",
 					     "pausing", "rebooting_hard", "reboot_started_hard"),
-	.busy_path = "OS-EXT-STS:task_state",
+	.busy_field = "OS-EXT-STS:task_state",
 	.list_scope = CLOUD_SCOPE_REGION,
 	.list_locations = openstack_list_regions,
 };
@@ -349,7 +349,7 @@ const struct cloud_provider cloud_openstack = {
 	.display_name = "OpenStack",
 	.auth_method = CLOUD_KEYSTONE,
 	.login = keystone_login,
-	.append_endpoint = keystone_endpoint,
+	.append_service_url = keystone_endpoint,
 	.auth_header = "X-Auth-Token",
 	.metadata =
 		{
@@ -366,7 +366,7 @@ const struct cloud_provider cloud_openstack = {
 		{
 			.name = "fence_quorate_openstack",
 			.vendor_url = "https://www.openstack.org",
-			.example = "token_file=/etc/quorate/openrc",
+			.example_params = "token_file=/etc/quorate/openrc",
 			.help = "Nova may give a guest a minute to shut down, so set pcmk_off_timeout and "
 				"pcmk_reboot_timeout to at least 120 s. api_url is the URL of the identity "
 				"service and overrides OS_AUTH_URL.",
@@ -377,7 +377,7 @@ const struct cloud_provider cloud_openstack = {
 			.optional_params = "region profile",
 		},
 	.poll_interval_ms = 1000,
-	.error_code_path = "NeutronError.type",
-	.error_text_path = "NeutronError.message",
-	.error_classes = errors,
+	.error_code_field = "NeutronError.type",
+	.error_text_field = "NeutronError.message",
+	.error_rules = error_rules,
 };

@@ -52,7 +52,7 @@ static const char *page_extract_token(char *next)
 
 int page_advance(struct cloud *cloud, const json_t *response, const char *path, struct fault *fault)
 {
-	char next[VARIABLE_PAGE_MAX] = "";
+	char next[PAGE_TOKEN_SIZE] = "";
 	const char *token;
 
 	if (json_at(response, path) && !json_text_at(response, path, next, sizeof(next)))

@@ -22,8 +22,8 @@ struct server_scan {
 	const struct cloud_request *request;
 	power_list_fn callback;
 	void *callback_data;
-	const char *missing_plug; /* or NULL */
-	char first_id_on_page[VARIABLE_MAX];
+	const char *plug_to_prove_absent; /* or NULL */
+	char first_id_on_page[VARIABLE_SIZE];
 	long long listed_count, reported_total; /* so far; on all pages, according to the API */
 	bool has_unidentified_server;		/* an item could be the missing server */
 };
@@ -39,10 +39,10 @@ static bool state_is_one_of(const char *const *values, const char *status)
 static enum power_state power_parse_state(const struct cloud *cloud, const json_t *server)
 {
 	const struct cloud_power_api *api = cloud->provider->power;
-	char texts[3][VARIABLE_MAX];
-	const char *status = cloud_json_text(cloud, server, api->state_path, texts[0]);
-	const char *task = cloud_json_text(cloud, server, api->busy_path, texts[1]);
-	const char *stop_reason = cloud_json_text(cloud, server, api->stop_reason_path, texts[2]);
+	char texts[3][VARIABLE_SIZE];
+	const char *status = cloud_json_text(cloud, server, api->state_field, texts[0]);
+	const char *task = cloud_json_text(cloud, server, api->busy_field, texts[1]);
+	const char *stop_reason = cloud_json_text(cloud, server, api->stop_reason_field, texts[2]);
 	const bool busy = task && *task && strcmp(task, "false") != 0;
 
 	if (state_is_one_of(api->paused_states, status) ||
@@ -81,9 +81,9 @@ bool plug_is_server_id(const struct cloud *cloud, const char *plug)
 /* Returns whether the missing server could be among those that `list_with_unreachable` shows without a name. */
 static bool scan_needs_server_names(const struct cloud *cloud, const struct server_scan *walk)
 {
-	return walk->missing_plug &&
+	return walk->plug_to_prove_absent &&
 	       walk->request == &cloud->provider->power->list_with_unreachable &&
-	       !plug_is_server_id(cloud, walk->missing_plug);
+	       !plug_is_server_id(cloud, walk->plug_to_prove_absent);
 }
 
 /*
@@ -94,29 +94,29 @@ static size_t power_visit_servers(struct cloud *cloud, const json_t *response,
 				  struct server_scan *walk)
 {
 	const struct cloud_power_api *api = cloud->provider->power;
-	const char *star = strstr(api->list_items_path, "[*]");
-	char id[VARIABLE_MAX], name[VARIABLE_MAX], path[VARIABLE_MAX];
+	const char *star = strstr(api->list_items_field, "[*]");
+	char id[VARIABLE_SIZE], name[VARIABLE_SIZE], path[VARIABLE_SIZE];
 	size_t count = 0;
 	const json_t *outer;
 
-	(void)snprintf(path, sizeof(path), "%.*s", (int)strcspn(api->list_items_path, "["),
-		       api->list_items_path);
+	(void)snprintf(path, sizeof(path), "%.*s", (int)strcspn(api->list_items_field, "["),
+		       api->list_items_field);
 	outer = json_at(response, path);
 	for (size_t g = 0; g < (star ? json_array_size(outer) : 1); g++) {
 		const json_t *items = star ? json_at(json_array_get(outer, g), star + 4) : outer;
 
 		for (size_t i = 0; i < json_array_size(items); i++, count++) {
 			const json_t *item = json_array_get(items, i);
-			const char *item_name = cloud_json_text(cloud, item, api->name_path, name);
+			const char *item_name = cloud_json_text(cloud, item, api->name_field, name);
 
-			if (!cloud_json_text(cloud, item, api->id_path, id) || !*id) {
+			if (!cloud_json_text(cloud, item, api->id_field, id) || !*id) {
 				walk->has_unidentified_server = true;
 				continue;
 			}
 			if (!item_name && scan_needs_server_names(cloud, walk))
 				walk->has_unidentified_server = true;
 			if (!count)
-				(void)snprintf(walk->first_id_on_page, VARIABLE_MAX, "%s", id);
+				(void)snprintf(walk->first_id_on_page, VARIABLE_SIZE, "%s", id);
 			walk->callback(id, item_name && *item_name ? item_name : id,
 				       power_parse_state(cloud, item), walk->callback_data);
 		}
@@ -136,8 +136,8 @@ static int power_next_page(struct cloud *cloud, struct server_scan *walk, const 
 	if (!strstr(walk->request->path, "{page}") &&
 	    !(walk->request->body && strstr(walk->request->body, "{page}")))
 		return 0;
-	if (api->next_page_path)
-		return page_advance(cloud, response, api->next_page_path, fault);
+	if (api->next_page_field)
+		return page_advance(cloud, response, api->next_page_field, fault);
 	if (!items)
 		return 0;
 	(void)snprintf(next, sizeof(next), "%ld", strtol(cloud->variables.page, NULL, 10) + 1);
@@ -149,16 +149,16 @@ static int power_read_page(struct cloud *cloud, struct server_scan *walk, int pa
 {
 	const struct cloud_power_api *api = cloud->provider->power;
 	AUTO_JSON json_t *response = NULL;
-	char previous_first[VARIABLE_MAX], total[VARIABLE_MAX];
+	char previous_first[VARIABLE_SIZE], total[VARIABLE_SIZE];
 	const bool needs_names = scan_needs_server_names(cloud, walk);
 	size_t items;
 	int r = page_get_until_valid(cloud, walk->request,
-				     api->list_required_path ?: api->list_items_path,
+				     api->list_required_field ?: api->list_items_field,
 				     "the response is not a list of servers", fault, &response);
 
 	/* Past the last page. A proof accepts that only if the total shows that no page is missing. */
-	if (r == API_NOT_FOUND && page && !api->next_page_path &&
-	    (!walk->missing_plug || api->list_total_path)) {
+	if (r == API_NOT_FOUND && page && !api->next_page_field &&
+	    (!walk->plug_to_prove_absent || api->list_total_field)) {
 		*fault = FAULT_INIT;
 		return 0;
 	}
@@ -167,7 +167,7 @@ static int power_read_page(struct cloud *cloud, struct server_scan *walk, int pa
 	(void)snprintf(previous_first, sizeof(previous_first), "%s", walk->first_id_on_page);
 	items = power_visit_servers(cloud, response, walk);
 	walk->listed_count += (long long)items;
-	if (!page && cloud_json_text(cloud, response, api->list_total_path, total))
+	if (!page && cloud_json_text(cloud, response, api->list_total_field, total))
 		(void)num_parse(total, 0, LLONG_MAX, &walk->reported_total);
 	if (items && !strcmp(previous_first, walk->first_id_on_page))
 		return fault_set(
@@ -189,7 +189,7 @@ static int scan_servers_of_kind(struct cloud *cloud, struct server_scan walk, st
 	const char *title = cloud->provider->display_name;
 	int r = 1;
 
-	(void)variables_set_page(&cloud->variables, cloud->provider->power->list_first_page);
+	(void)variables_set_page(&cloud->variables, cloud->provider->power->first_page_token);
 	for (int page = 0; r > 0 && page < POWER_PAGES_MAX; page++)
 		r = power_read_page(cloud, &walk, page, fault);
 	if (r > 0)
@@ -197,12 +197,12 @@ static int scan_servers_of_kind(struct cloud *cloud, struct server_scan walk, st
 				 "%s: the list of servers has too many pages", title);
 	if (r)
 		return r;
-	if (walk.missing_plug && walk.has_unidentified_server)
+	if (walk.plug_to_prove_absent && walk.has_unidentified_server)
 		return fault_set(
 			fault, FAULT_GENERIC, -EIO,
 			"%s lists a server without identifying it; a part of the cloud may be unreachable",
 			title);
-	if (walk.missing_plug && walk.listed_count < walk.reported_total)
+	if (walk.plug_to_prove_absent && walk.listed_count < walk.reported_total)
 		return fault_set(fault, FAULT_GENERIC, -EIO, "%s lists only %lld of %lld servers",
 				 title, walk.listed_count, walk.reported_total);
 	return 0;
@@ -229,7 +229,7 @@ int power_list_servers(struct cloud *cloud, const char *missing, struct fault *f
 						 &api->list_with_unreachable :
 						 &api->list,
 					 .callback = callback, .callback_data = data,
-					 .missing_plug = missing};
+					 .plug_to_prove_absent = missing};
 
 	return server_scan(cloud, &walk, fault);
 }
@@ -240,9 +240,9 @@ int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state 
 
 	do {
 		AUTO_JSON json_t *response = NULL;
-		char text[VARIABLE_MAX];
+		char text[VARIABLE_SIZE];
 		int r = api_request(cloud, &api->status, fault, &response);
-		const json_t *server = json_at(response, api->server_path ?: "");
+		const json_t *server = json_at(response, api->server_object_field ?: "");
 
 		if (r < 0 || r == API_UNCONFIRMED)
 			return r < 0 ? r : -EIO;
@@ -251,11 +251,11 @@ int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state 
 			*ret_state = POWER_NOT_FOUND;
 			return 0;
 		}
-		if (cloud_json_text(cloud, server, api->state_path, text) && *text) {
+		if (cloud_json_text(cloud, server, api->state_field, text) && *text) {
 			*ret_state = power_parse_state(cloud, server);
 			/* Google Cloud also accepts an instance's number, but identifies it by name. */
 			if (api->id_format == CLOUD_ID_NAME &&
-			    cloud_json_text(cloud, server, api->id_path, text))
+			    cloud_json_text(cloud, server, api->id_field, text))
 				return variables_set(cloud->variables.server, text);
 			return 0;
 		}
@@ -267,7 +267,7 @@ int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state 
 
 struct server_match {
 	const char *wanted_name;
-	char id[VARIABLE_MAX]; /* "" until a server matches */
+	char id[VARIABLE_SIZE]; /* "" until a server matches */
 	enum power_state state;
 	bool name_may_be_id;
 	bool ignore_case; /* ignore case, unless another server matches exactly */
@@ -320,8 +320,8 @@ static int power_find_server(struct cloud *cloud, bool by_id, struct fault *faul
 	return 0;
 }
 
-int power_select_server(struct cloud *cloud, const char *plug, struct fault *fault,
-			enum power_state *ret_state)
+int power_resolve_plug(struct cloud *cloud, const char *plug, struct fault *fault,
+		       enum power_state *ret_state)
 {
 	const bool is_id = plug_is_server_id(cloud, plug);
 	int r;
@@ -337,13 +337,13 @@ int power_select_server(struct cloud *cloud, const char *plug, struct fault *fau
 	return power_find_server(cloud, is_id, fault, ret_state);
 }
 
-enum api_progress power_query_progress(struct cloud *cloud, const struct power_action *action,
+enum api_progress power_query_progress(struct cloud *cloud, const struct power_operation *action,
 				       struct fault *fault)
 {
 	const struct deadline *outer = cloud->deadline;
 	const struct deadline limit =
-		deadline_within(outer, POWER_PROGRESS_TIMEOUT_MS + cloud->latency_ms * 3 / 2);
-	struct variables *v = &cloud->variables;
+		deadline_capped(outer, POWER_PROGRESS_TIMEOUT_MS + cloud->latency_ms * 3 / 2);
+	struct template_vars *v = &cloud->variables;
 	enum api_progress progress = API_PROGRESS_UNKNOWN;
 	struct fault ignored = FAULT_INIT;
 	AUTO_JSON json_t *response = NULL;
@@ -360,13 +360,13 @@ enum api_progress power_query_progress(struct cloud *cloud, const struct power_a
 }
 
 int power_request_state(struct cloud *cloud, enum power_state wanted,
-			struct power_action *ret_action, struct fault *fault)
+			struct power_operation *ret_action, struct fault *fault)
 {
 	const struct cloud_power_api *api = cloud->provider->power;
 	AUTO_JSON json_t *response = NULL;
 	int r = api_request(cloud, wanted == POWER_OFF ? &api->off : &api->on, fault, &response);
-	char text[VARIABLE_MAX];
-	const char *state = cloud_json_text(cloud, response, api->off_response_path, text);
+	char text[VARIABLE_SIZE];
+	const char *state = cloud_json_text(cloud, response, api->off_response_state_field, text);
 
 	ret_action->server_not_off_yet = state && !state_is_one_of(api->off_states, state);
 	ret_action->can_be_polled = !r && api->poll_operation.method &&

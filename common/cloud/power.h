@@ -21,10 +21,10 @@ enum power_state {
 	POWER_PAUSED,	 /* paused, suspended or hibernated: it would resume with its memory */
 };
 
-struct power_action {
+struct power_operation {
 	bool server_not_off_yet;
 	bool can_be_polled;
-	char id[VARIABLE_MAX], status_url[VARIABLE_URL_MAX];
+	char id[VARIABLE_SIZE], status_url[OPERATION_URL_SIZE];
 };
 
 bool plug_is_server_id(const struct cloud *cloud, const char *plug);
@@ -34,15 +34,15 @@ bool plug_is_server_id(const struct cloud *cloud, const char *plug);
  * provider's `find_by_name` request. An ID is reported as absent only if the list of servers lacks it too.
  * Returns 0; -EEXIST if two servers have that name; or -errno.
  */
-int power_select_server(struct cloud *cloud, const char *plug, struct fault *fault,
-			enum power_state *ret_state);
+int power_resolve_plug(struct cloud *cloud, const char *plug, struct fault *fault,
+		       enum power_state *ret_state);
 
 /* Reads the state of {server}. Returns 0 or -errno; a response without a state is an error. */
 int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state *ret_state);
 
 /* Requests POWER_ON or POWER_OFF once. Returns 0; API_BUSY or API_UNCONFIRMED with the fault set; or -errno. */
 int power_request_state(struct cloud *cloud, enum power_state wanted,
-			struct power_action *ret_action, struct fault *fault);
+			struct power_operation *ret_action, struct fault *fault);
 
 /*
  * Prepares a paused server for a power-off. Returns 0 if the provider needs no preparation; API_BUSY
@@ -50,8 +50,8 @@ int power_request_state(struct cloud *cloud, enum power_state wanted,
  */
 int power_unpause(struct cloud *cloud, struct fault *fault);
 
-/* Polls the operation briefly. The fault is set only for API_FAILED. */
-enum api_progress power_query_progress(struct cloud *cloud, const struct power_action *action,
+/* Polls the operation briefly. The fault is set only for API_PROGRESS_FAILED. */
+enum api_progress power_query_progress(struct cloud *cloud, const struct power_operation *action,
 				       struct fault *fault);
 
 /*

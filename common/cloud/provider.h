@@ -42,7 +42,7 @@ enum cloud_error_class {
 	CLOUD_MAYBE_APPLIED, /* the change may already be in effect: read the state */
 };
 
-struct cloud_error {
+struct cloud_error_rule {
 	int http_status;  /* HTTP status; 0 matches any */
 	const char *code; /* error code; "*TEXT": the message contains TEXT; NULL matches any */
 	enum cloud_error_class class;
@@ -64,34 +64,34 @@ enum cloud_address_mode {
 };
 
 /* The check is skipped if the credentials lack the permission to read the value. */
-struct cloud_precondition {
+struct assign_precondition {
 	struct cloud_request request; /* reads the value; without this request there is no check */
 	const char *json_path;	   /* JSON path of the value; if it is absent, the check passes */
 	const char *expected;	   /* the value that passes the check */
 	const char *error_message; /* the error message; {found} is the value */
 	const char *value_if_omitted; /* the value to assume if the response omits it, or NULL */
-	const char *nic_path;	      /* if it is absent, this server has no {nic}; or NULL */
+	const char *nic_exists_field; /* if it is absent, this server has no {nic}; or NULL */
 	bool check_even_if_assigned;  /* also checked if the address is already assigned here */
 };
 
 /* How to read the owner of one kind of address, and how to move it. cloud/address.c does both. */
 struct cloud_address_api {
 	struct cloud_request find_id; /* looks up {ip_id} by {ip}; may be paged */
-	const char *find_id_path; /* path of the ID in the response: "floating_ips[ip={ip}].id" */
-	const char *find_required_path; /* JSON path that every valid response contains */
-	const char *first_page;		/* initial {page}; NULL means "" */
-	const char *next_page_path;	/* path of the next page's number, cursor or URL, or NULL */
+	const char *ip_id_field; /* path of the ID in the response: "floating_ips[ip={ip}].id" */
+	const char *find_id_required_field; /* JSON path that every valid response contains */
+	const char *first_page_token;	    /* initial {page}; NULL means "" */
+	const char *next_page_field; /* path of the next page's number, cursor or URL, or NULL */
 	struct cloud_request next_page_request; /* if `find_id` cannot request later pages */
-	const char *default_id; /* default {ip_id} if there is no `find_id` request, or NULL */
+	const char *default_ip_id; /* default {ip_id} if there is no `find_id` request, or NULL */
 	bool has_route_tables; /* ip_id is a list (of route tables), and each must lead to this server */
 
 	struct cloud_request read_address, assign, poll_operation;
 	/* Optional. Without it, the address stays assigned until another server takes it. */
 	struct cloud_request unassign;
 	/* optional; replaces assign if {private_ip} is known */
-	struct cloud_request assign_private_ip;
+	struct cloud_request assign_to_private_ip;
 	struct cloud_request create_route; /* optional; replaces assign if there is no route yet */
-	struct cloud_precondition precondition;
+	struct assign_precondition precondition;
 
 	/*
 	 * Optional hooks. change_assignment() replaces `assign` and `unassign`. check_assignable()
@@ -99,7 +99,7 @@ struct cloud_address_api {
 	 */
 	int (*change_assignment)(struct cloud *cloud, bool assign, struct fault *fault,
 				 json_t **ret_json);
-	int (*check_assign)(struct cloud *cloud, struct fault *fault);
+	int (*check_assignable)(struct cloud *cloud, struct fault *fault);
 	int (*find_nic)(struct cloud *cloud, struct fault *fault);
 	/*
 	 * Optional, for APIs whose `read_address` request covers only this server. Searches the other
@@ -107,7 +107,7 @@ struct cloud_address_api {
 	 */
 	int (*find_owner)(struct cloud *cloud, struct fault *fault);
 	/* Optional. Replaces the `read_address` request. */
-	int (*fetch_address)(struct cloud *cloud, struct fault *fault, json_t **ret_json);
+	int (*read_address_hook)(struct cloud *cloud, struct fault *fault, json_t **ret_json);
 	/*
 	 * Optional. Applies provider-specific rules to the response to the `read_address` request. May
 	 * change {owner}, {action} and cloud->traffic_state.
@@ -119,41 +119,41 @@ struct cloud_address_api {
 	 */
 	int (*verify_assignment)(struct cloud *cloud, struct fault *fault);
 
-	const char *status_path;		    /* path of the assignment's state, or NULL */
+	const char *status_field;		    /* path of the assignment's state, or NULL */
 	const char *status_pending, *status_failed; /* states in which traffic does not arrive */
-	const char *blocked_flag_path; /* set if the provider drops the traffic; or NULL */
+	const char *blocked_flag_field; /* set if the provider drops the traffic; or NULL */
 	/* the private address that the floating IP is translated to, or NULL */
-	const char *private_ip_path;
-	const char *assign_detail_path; /* of the value for {detail}, or NULL */
+	const char *private_ip_field;
+	const char *detail_variable_field; /* of the value for {detail}, or NULL */
 	/* `read_address` reports a change as soon as it is accepted, even if it fails later */
 	bool reports_unapplied_changes;
 
-	const char *address_path;
-	int ipv6_prefix; /* implied prefix length of an IPv6 network; 0 if none */
+	const char *address_field;
+	int ipv6_prefix_length; /* implied prefix length of an IPv6 network; 0 if none */
 	/* JSON path that identifies a response to `read_address` as a valid list, or NULL */
-	const char *show_required_path;
+	const char *read_required_field;
 	/* an address that `read_address` does not list is unassigned, not missing from the account */
 	bool unlisted_is_unassigned;
 	/* names the server whose primary, and thus immovable, address this is; or NULL */
-	const char *primary_ip_owner_path;
-	const char *owner_path;	       /* path of the owner; null or "" means unassigned */
-	const char *local_owner_value; /* the owner if it is this server; NULL: "{server}" */
-	const char *owner_prefix;      /* the owner's name follows this prefix, or NULL */
-	const char *locked_flag_path;  /* path of a flag for an operation in progress, or NULL */
+	const char *primary_ip_owner_field;
+	const char *owner_field;	 /* path of the owner; null or "" means unassigned */
+	const char *self_owner_template; /* the owner if it is this server; NULL: "{server}" */
+	const char *owner_prefix;	 /* the owner's name follows this prefix, or NULL */
+	const char *locked_flag_field;	 /* path of a flag for an operation in progress, or NULL */
 	/* JSON path of the ID that the `unassign` request needs as its {action} variable */
-	const char *detach_id_path;
+	const char *unassign_id_field;
 	bool detach_first; /* the `assign` request does not take the address from its owner */
 
-	struct metadata_query network_query;	/* this server's {network}, if requests need it */
-	struct metadata_query assignment_query; /* its path may use variables */
+	struct metadata_query vpc_metadata_query; /* this server's {network}, if requests need it */
+	struct metadata_query ip_metadata_query;  /* its path may use variables */
 	/* of `ip_metadata_query` ("{ip}"); NULL accepts any value */
-	const char *expected_query_result;
-	struct metadata_query is_active_query; /* optional; must also return "true" */
+	const char *expected_metadata_value;
+	struct metadata_query active_metadata_query; /* optional; must also return "true" */
 	/*
 	 * Replaces `ip_metadata_query` if the metadata service lists only some addresses. It is used only to see
 	 * an address disappear during a release.
 	 */
-	struct metadata_query release_check_query;
+	struct metadata_query release_metadata_query;
 	const char *default_interface; /* default host interface for the address, or NULL */
 	const char *required_params;   /* required parameters, such as "zone region", or NULL */
 };
@@ -165,7 +165,7 @@ enum cloud_auth {
 	CLOUD_INSTANCE_IDENTITY, /* a bearer token from the instance's identity, or from login() */
 };
 
-struct cloud_metadata {
+struct cloud_metadata_api {
 	const char *host;	     /* NULL: 169.254.169.254 */
 	const char *required_header; /* sent with every query, or NULL */
 	const char *token_path;	     /* PUT for a session token first (IMDSv2), or NULL */
@@ -207,11 +207,11 @@ struct cloud_power_api {
 	const char *const *server_kinds;
 	bool ignore_case; /* the `find_by_name` request ignores case in names */
 	/* the array of servers, and the ID and name within each server */
-	const char *list_items_path, *id_path, *name_path;
-	const char *list_required_path; /* in every valid list; NULL: list_items_field */
-	const char *list_first_page;	/* initial {page}; NULL means "" */
+	const char *list_items_field, *id_field, *name_field;
+	const char *list_required_field; /* in every valid list; NULL: list_items_field */
+	const char *first_page_token;	 /* initial {page}; NULL means "" */
 	/* path of the next page's number, cursor or URL; NULL: pages are counted */
-	const char *next_page_path;
+	const char *next_page_field;
 	struct cloud_request check_login; /* a cheap request that verifies the credentials */
 	struct cloud_request status, on, off, poll_operation;
 	struct cloud_request reset; /* needs `poll_operation`, which alone can verify it */
@@ -220,23 +220,24 @@ struct cloud_power_api {
 	 * power-off is accepted even for a server that is off, so "busy" means a pending operation
 	 */
 	bool off_is_idempotent;
-	const char *server_path; /* within the response to `status`; NULL: the whole response */
-	const char *state_path;	 /* path of the state within a server, there and in a list */
-	const char *off_response_path;			  /* or NULL */
+	const char *
+		server_object_field; /* within the response to `status`; NULL: the whole response */
+	const char *state_field;     /* path of the state within a server, there and in a list */
+	const char *off_response_state_field;		  /* or NULL */
 	const char *const *on_states, *const *off_states; /* any other state counts as changing */
 	/* values at `state_field` or `busy_field` that indicate a power-off in progress, or NULL */
 	const char *const *stopping_states;
 	/* path within a server of a flag or state that indicates an operation in progress, or NULL */
-	const char *busy_path;
+	const char *busy_field;
 	/*
 	 * States in which the server does not run, but keeps its memory. They are compared with the
 	 * state and, for a server that is off, with the reason at `stop_reason_field`. May be NULL.
 	 */
 	const char *const *paused_states;
-	const char *stop_reason_path;
+	const char *stop_reason_field;
 	/* takes a paused server to a state in which `off` works; not needed if it works anyway */
 	struct cloud_request unpause;
-	int read_interval_ms, change_interval_ms; /* under a per-server rate limit, or 0 */
+	int min_read_interval_ms, min_change_interval_ms; /* under a per-server rate limit, or 0 */
 
 	/* For searching other locations in fence_cloud. Not needed if the provider's lists are global. */
 	enum cloud_list_scope list_scope;
@@ -245,8 +246,8 @@ struct cloud_power_api {
 	/* Appends the names of all zones or regions, one per line. */
 	int (*list_locations)(struct cloud *cloud, struct fault *fault, struct buf *names);
 	/* Replaces list_locations(): sets {found} to the location of the server {name}, if it exists. */
-	int (*search_server)(struct cloud *cloud, struct fault *fault);
-	const char *list_total_path; /* counts the servers on all pages; or NULL */
+	int (*search_all_locations)(struct cloud *cloud, struct fault *fault);
+	const char *list_total_field; /* counts the servers on all pages; or NULL */
 	/*
 	 * Replaces `list` if that omits the servers that the API cannot reach. This request lists them
 	 * without a name, but only if its first page has room for them.
@@ -262,7 +263,7 @@ struct cloud_fence_agent {
 	/* "fence_hetzner"; "fence_quorate_aws" because fence_aws exists upstream */
 	const char *name;
 	const char *vendor_url;
-	const char *example;
+	const char *example_params;
 	const char *help;	     /* description: required permissions and special behaviour */
 	const char *token_file_help; /* description of token_file; NULL: an API token */
 	const char *optional_params; /* optional parameters, or NULL */
@@ -279,21 +280,22 @@ struct cloud_provider {
 	/* Logs in. Returns 0, LOGIN_NOT_NEEDED if the credentials already are a token, or -errno. */
 	int (*login)(struct cloud *cloud, struct fault *fault);
 	/* Appends the URL of a service from the login's catalog. Replaces `base_url`; may be NULL. */
-	int (*append_endpoint)(const struct cloud *cloud, const char *service, struct fault *fault,
-			       struct buf *url);
-	struct cloud_metadata metadata;
-	const struct cloud_address_api *floating_api, *private_api, *route_api; /* or NULL */
+	int (*append_service_url)(const struct cloud *cloud, const char *service,
+				  struct fault *fault, struct buf *url);
+	struct cloud_metadata_api metadata;
+	const struct cloud_address_api *floating_api, *private_ip_api, *route_api; /* or NULL */
 	const struct cloud_power_api *power;
 	struct cloud_fence_agent fence_agent;
-	const char *action_id_path, *action_state_path, *action_error_path; /* in a response */
-	const char *action_zone_path; /* path of the URL of an action's zone, or NULL */
-	const char *operation_header; /* replaces operation_id_field */
+	const char *operation_id_field, *operation_state_field,
+		*operation_error_field;	  /* in a response */
+	const char *operation_zone_field; /* path of the URL of an action's zone, or NULL */
+	const char *operation_url_header; /* replaces operation_id_field */
 	/* States of an operation. With any other state its outcome is unknown. */
-	const char *const *running_states, *const *done_states, *const *failed_states;
+	const char *const *in_progress_states, *const *done_states, *const *failed_states;
 	int poll_interval_ms;
-	const char *error_code_path, *error_text_path; /* paths in an error's body */
-	/* They override api_default_errors in cloud/api.c. The last row is {0, NULL, CLOUD_TRANSIENT}. */
-	const struct cloud_error *error_classes;
+	const char *error_code_field, *error_text_field; /* paths in an error's body */
+	/* They override default_error_rules in cloud/api.c. The last row is {0, NULL, CLOUD_TRANSIENT}. */
+	const struct cloud_error_rule *error_rules;
 	const char *rate_reset_header; /* header with the rate limit's reset time, or NULL */
 	const struct cloud_address_api *ipv6_api; /* replaces `floating_api`; NULL: no IPv6 */
 	bool ipv6_needs_id; /* an IPv6 address belongs to a network that can be found only by its ID */

@@ -10,7 +10,7 @@
 
 #define ZONE_PATH "/instance/v1/zones/{zone}"
 
-static const struct cloud_error errors[] = {
+static const struct cloud_error_rule error_rules[] = {
 	{0, "invalid_request_error",
 	 CLOUD_MAYBE_APPLIED}, /* "server is being stopped or rebooted" */
 	{0, "transient_state", CLOUD_LOCKED},
@@ -36,43 +36,43 @@ static const struct cloud_address_api scaleway_ipv6_api = {
 	.read_address = {"GET", .path = ZONE_PATH "/ips/{ip_id}"},
 	.assign = {"PATCH", .path = ZONE_PATH "/ips/{ip_id}", .body = "{\"server\":\"{server}\"}"},
 	.unassign = {"PATCH", .path = ZONE_PATH "/ips/{ip_id}", .body = "{\"server\":null}"},
-	.address_path = "ip.prefix",
-	.status_path = "ip.state",
+	.address_field = "ip.prefix",
+	.status_field = "ip.state",
 	.status_pending = "pending",
 	.status_failed = "error",
-	.owner_path = "ip.server.id",
+	.owner_field = "ip.server.id",
 };
 
 static const struct cloud_address_api scaleway_floating_api = {
 	.read_address = {"GET", .path = ZONE_PATH "/ips/{ip}"},
 	.assign = {"PATCH", .path = ZONE_PATH "/ips/{ip}", .body = "{\"server\":\"{server}\"}"},
 	.unassign = {"PATCH", .path = ZONE_PATH "/ips/{ip}", .body = "{\"server\":null}"},
-	.address_path = "ip.address",
-	.status_path = "ip.state",
+	.address_field = "ip.address",
+	.status_field = "ip.state",
 	.status_pending = "pending",
 	.status_failed = "error",
-	.owner_path = "ip.server.id",
-	.assignment_query = {.path = "/conf?format=json",
-			     .json_path = "public_ips_v4[address={ip}].address"},
-	.expected_query_result = "{ip}",
+	.owner_field = "ip.server.id",
+	.ip_metadata_query = {.path = "/conf?format=json",
+			      .json_path = "public_ips_v4[address={ip}].address"},
+	.expected_metadata_value = "{ip}",
 };
 
 static const struct cloud_power_api scaleway_power_api = {
 	.id_format = CLOUD_ID_UUID,
 	.find_by_name = {"GET", .path = ZONE_PATH "/servers?name={name}&per_page=100&page={page}"},
 	.list = {"GET", .path = ZONE_PATH "/servers?per_page=100&page={page}"},
-	.list_items_path = "servers",
-	.id_path = "id",
-	.name_path = "name",
-	.list_first_page = "1",
+	.list_items_field = "servers",
+	.id_field = "id",
+	.name_field = "name",
+	.first_page_token = "1",
 	.check_login = {"GET", .path = ZONE_PATH "/servers?per_page=1"},
 	.status = {"GET", .path = ZONE_PATH "/servers/{server}"},
 	.on = {"POST", .path = ZONE_PATH "/servers/{server}/action",
 	       .body = "{\"action\":\"poweron\"}", .ok_statuses = {202}},
 	.off = {"POST", .path = ZONE_PATH "/servers/{server}/action",
 		.body = "{\"action\":\"stop_in_place\"}", .ok_statuses = {202}},
-	.server_path = "server",
-	.state_path = "state",
+	.server_object_field = "server",
+	.state_field = "state",
 	.on_states = CLOUD_STRING_LIST("running"),
 	.off_states = CLOUD_STRING_LIST("stopped", "stopped in place"),
 	.stopping_states = CLOUD_STRING_LIST("stopping"),
@@ -99,14 +99,14 @@ const struct cloud_provider cloud_scaleway = {
 		{
 			.name = "fence_scaleway",
 			.vendor_url = "https://www.scaleway.com",
-			.example = "token_file=/etc/quorate/scaleway.secret zone=fr-par-1",
+			.example_params = "token_file=/etc/quorate/scaleway.secret zone=fr-par-1",
 			.help = "The token is the secret key of an API key that may change instances. A "
 				"server is stopped in place: it keeps its slot on the hypervisor.",
 		},
 	.poll_interval_ms = 1000,
-	.error_code_path = "type",
-	.error_text_path = "message",
-	.error_classes = errors,
+	.error_code_field = "type",
+	.error_text_field = "message",
+	.error_rules = error_rules,
 	.ipv6_api = &scaleway_ipv6_api,
 	.ipv6_needs_id = true,
 };

@@ -3,7 +3,7 @@
 
 #include "cloud/provider.h"
 
-static const struct cloud_error errors[] = {
+static const struct cloud_error_rule error_rules[] = {
 	{402, NULL, CLOUD_BAD_REQUEST},
 	{409, NULL, CLOUD_LOCKED},
 	{423, NULL, CLOUD_LOCKED},
@@ -16,26 +16,26 @@ static const struct cloud_address_api upcloud_floating_api = {
 		   .body = "{\"ip_address\":{\"mac\":\"{nic}\"}}", .ok_statuses = {200, 202}},
 	.unassign = {"PATCH", .path = "/ip_address/{ip}", .body = "{\"ip_address\":{\"mac\":null}}",
 		     .ok_statuses = {200, 202}},
-	.address_path = "ip_address.address",
-	.owner_path = "ip_address.mac",
-	.local_owner_value = "{nic}",
+	.address_field = "ip_address.address",
+	.owner_field = "ip_address.mac",
+	.self_owner_template = "{nic}",
 };
 
 static const struct cloud_power_api upcloud_power_api = {
 	.id_format = CLOUD_ID_UUID,
 	.find_by_name = {"GET", .path = "/server"},
 	.list = {"GET", .path = "/server"},
-	.list_items_path = "servers.server",
-	.id_path = "uuid",
-	.name_path = "hostname",
+	.list_items_field = "servers.server",
+	.id_field = "uuid",
+	.name_field = "hostname",
 	.check_login = {"GET", .path = "/server?limit=1"},
 	.status = {"GET", .path = "/server/{server}"},
 	.on = {"POST", .path = "/server/{server}/start",
 	       .body = "{\"server\":{\"start_type\":\"async\"}}"},
 	.off = {"POST", .path = "/server/{server}/stop",
 		.body = "{\"stop_server\":{\"stop_type\":\"hard\",\"timeout\":\"1\"}}"},
-	.server_path = "server",
-	.state_path = "state",
+	.server_object_field = "server",
+	.state_field = "state",
 	.on_states = CLOUD_STRING_LIST("started"),
 	.off_states = CLOUD_STRING_LIST("stopped"),
 };
@@ -58,11 +58,11 @@ const struct cloud_provider cloud_upcloud = {
 		{
 			.name = "fence_upcloud",
 			.vendor_url = "https://upcloud.com",
-			.example = "token_file=/etc/quorate/upcloud.token",
+			.example_params = "token_file=/etc/quorate/upcloud.token",
 			.help = "The plug is a server's UUID or host name.",
 		},
 	.poll_interval_ms = 500,
-	.error_code_path = "error.error_code",
-	.error_text_path = "error.error_message",
-	.error_classes = errors,
+	.error_code_field = "error.error_code",
+	.error_text_field = "error.error_message",
+	.error_rules = error_rules,
 };

@@ -10,7 +10,7 @@
 
 #define VARIABLE(member)                                                                           \
 	{                                                                                          \
-#member, offsetof(struct variables, member)                                        \
+#member, offsetof(struct template_vars, member)                                    \
 	}
 
 static const struct variable {
@@ -54,7 +54,7 @@ static void variable_append(const struct variable *variable, const char *value,
 			buf_add(text, c, 1);
 }
 
-int variables_expand_escaped(const struct variables *variables, const char *template,
+int variables_expand_escaped(const struct template_vars *variables, const char *template,
 			     enum variables_escaping escaping, struct buf *text,
 			     const char **missing)
 {
@@ -85,7 +85,7 @@ int variables_expand_escaped(const struct variables *variables, const char *temp
 	return buf_error(text);
 }
 
-int variables_expand(const struct variables *variables, const char *template, struct buf *text)
+int variables_expand(const struct template_vars *variables, const char *template, struct buf *text)
 {
 	const char *missing;
 
@@ -105,12 +105,12 @@ static int variable_copy(char *value, size_t size, const char *text)
 	return 0;
 }
 
-int variables_set(char value[VARIABLE_MAX], const char *text)
+int variables_set(char value[VARIABLE_SIZE], const char *text)
 {
-	return variable_copy(value, VARIABLE_MAX, text ?: "");
+	return variable_copy(value, VARIABLE_SIZE, text ?: "");
 }
 
-int variables_set_page(struct variables *variables, const char *text)
+int variables_set_page(struct template_vars *variables, const char *text)
 {
 	return variable_copy(variables->page, sizeof(variables->page), text ?: "");
 }

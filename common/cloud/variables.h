@@ -6,42 +6,42 @@
 
 #include "base/buf.h"
 
-#define VARIABLE_MAX 512       /* including the NUL */
-#define VARIABLE_PAGE_MAX 2048 /* some providers encode a whole query in it */
-#define VARIABLE_URL_MAX 8192  /* Azure signs these URLs */
+#define VARIABLE_SIZE 512	/* including the NUL */
+#define PAGE_TOKEN_SIZE 2048	/* some providers encode a whole query in it */
+#define OPERATION_URL_SIZE 8192 /* Azure signs these URLs */
 
-struct variables {
-	char ip[VARIABLE_MAX];	  /* the floating address */
-	char range[VARIABLE_MAX]; /* the address with its prefix length: "192.0.2.7/32" */
-	char label[VARIABLE_MAX]; /* the address for use in names: "192-0-2-7" */
-	char ip_id[VARIABLE_MAX]; /* the provider's ID for the address, if the API needs one */
-	char server[VARIABLE_MAX], name[VARIABLE_MAX];
-	char nic[VARIABLE_MAX]; /* a port, an interface or a MAC */
-	char mac[VARIABLE_MAX];
-	char slot[VARIABLE_MAX]; /* index of {nic} in the metadata service */
+struct template_vars {
+	char ip[VARIABLE_SIZE];	   /* the floating address */
+	char range[VARIABLE_SIZE]; /* the address with its prefix length: "192.0.2.7/32" */
+	char label[VARIABLE_SIZE]; /* the address for use in names: "192-0-2-7" */
+	char ip_id[VARIABLE_SIZE]; /* the provider's ID for the address, if the API needs one */
+	char server[VARIABLE_SIZE], name[VARIABLE_SIZE];
+	char nic[VARIABLE_SIZE]; /* a port, an interface or a MAC */
+	char mac[VARIABLE_SIZE];
+	char slot[VARIABLE_SIZE]; /* index of {nic} in the metadata service */
 	/* project that owns {network}; differs from {project} in a shared VPC */
-	char network_project[VARIABLE_MAX];
-	char subnet[VARIABLE_MAX];   /* subnet of {nic} */
-	char domain[VARIABLE_MAX];   /* domain of the API in {region} */
-	char audience[VARIABLE_MAX]; /* the API that a token is requested for */
-	char client[VARIABLE_MAX];   /* the managed identity that a token is requested for */
+	char network_project[VARIABLE_SIZE];
+	char subnet[VARIABLE_SIZE];   /* subnet of {nic} */
+	char domain[VARIABLE_SIZE];   /* domain of the API in {region} */
+	char audience[VARIABLE_SIZE]; /* the API that a token is requested for */
+	char client[VARIABLE_SIZE];   /* the managed identity that a token is requested for */
 	/*
 	 * A provider-specific property that an assignment depends on, such as the address's region
 	 * or network tier.
 	 */
-	char detail[VARIABLE_MAX];
-	char owner_nic[VARIABLE_MAX];	/* the interface of {owner} that holds the address */
-	char action_zone[VARIABLE_MAX]; /* zone in which the operation {action} runs */
+	char detail[VARIABLE_SIZE];
+	char owner_nic[VARIABLE_SIZE];	 /* the interface of {owner} that holds the address */
+	char action_zone[VARIABLE_SIZE]; /* zone in which the operation {action} runs */
 	/* URL-encoded path and query for polling the status of the last operation */
-	char operation[VARIABLE_URL_MAX];
-	char private_ip[VARIABLE_MAX]; /* a permanent address of {nic} */
-	char zone[VARIABLE_MAX], region[VARIABLE_MAX], project[VARIABLE_MAX];
-	char group[VARIABLE_MAX], network[VARIABLE_MAX];
-	char action[VARIABLE_MAX]; /* ID of an asynchronous operation */
-	char owner[VARIABLE_MAX];  /* current owner of the address */
-	char found[VARIABLE_MAX];  /* the value that a check or search found */
+	char operation[OPERATION_URL_SIZE];
+	char private_ip[VARIABLE_SIZE]; /* a permanent address of {nic} */
+	char zone[VARIABLE_SIZE], region[VARIABLE_SIZE], project[VARIABLE_SIZE];
+	char group[VARIABLE_SIZE], network[VARIABLE_SIZE];
+	char action[VARIABLE_SIZE]; /* ID of an asynchronous operation */
+	char owner[VARIABLE_SIZE];  /* current owner of the address */
+	char found[VARIABLE_SIZE];  /* the value that a check or search found */
 	/* server kind and page of a list request */
-	char kind[VARIABLE_MAX], page[VARIABLE_PAGE_MAX];
+	char kind[VARIABLE_SIZE], page[PAGE_TOKEN_SIZE];
 };
 
 enum variables_escaping {
@@ -55,13 +55,13 @@ enum variables_escaping {
  * JSON bodies stay readable. Returns 0; -ENODATA with the name in missing if a variable is empty; or
  * -ENOMEM.
  */
-int variables_expand_escaped(const struct variables *variables, const char *template,
+int variables_expand_escaped(const struct template_vars *variables, const char *template,
 			     enum variables_escaping escaping, struct buf *text,
 			     const char **missing);
 
 /* Like variables_expand_escaped(), without escaping. */
-int variables_expand(const struct variables *variables, const char *template, struct buf *text);
+int variables_expand(const struct template_vars *variables, const char *template, struct buf *text);
 
 /* Sets a value; NULL clears it. Returns 0, or -EMSGSIZE if it is too long or contains a control character. */
-int variables_set(char value[VARIABLE_MAX], const char *text);
-int variables_set_page(struct variables *variables, const char *text);
+int variables_set(char value[VARIABLE_SIZE], const char *text);
+int variables_set_page(struct template_vars *variables, const char *text);

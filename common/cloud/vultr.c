@@ -3,7 +3,7 @@
 
 #include "cloud/provider.h"
 
-static const struct cloud_error errors[] = {
+static const struct cloud_error_rule error_rules[] = {
 	{409, NULL, CLOUD_LOCKED},
 	{400, "*currently locked", CLOUD_LOCKED},
 	{400, NULL,
@@ -13,9 +13,9 @@ static const struct cloud_error errors[] = {
 
 static const struct cloud_address_api vultr_floating_api = {
 	.find_id = {"GET", .path = "/v2/reserved-ips?per_page=500&cursor={page}"},
-	.find_id_path = "reserved_ips[subnet={ip}].id",
-	.find_required_path = "reserved_ips",
-	.next_page_path = "meta.links.next",
+	.ip_id_field = "reserved_ips[subnet={ip}].id",
+	.find_id_required_field = "reserved_ips",
+	.next_page_field = "meta.links.next",
 	.read_address = {"GET", .path = "/v2/reserved-ips/{ip_id}"},
 	.assign = {"POST", .path = "/v2/reserved-ips/{ip_id}/attach",
 		   .body = "{\"instance_id\":\"{server}\"}", .ok_statuses = {204}},
@@ -28,10 +28,10 @@ static const struct cloud_address_api vultr_floating_api = {
 			.error_message =
 				"cannot attach {ip}: it is reserved in {detail}, and this server is in {found}",
 		},
-	.assign_detail_path = "reserved_ip.region",
-	.address_path = "reserved_ip.subnet",
-	.owner_path = "reserved_ip.instance_id",
-	.ipv6_prefix = 64,
+	.detail_variable_field = "reserved_ip.region",
+	.address_field = "reserved_ip.subnet",
+	.owner_field = "reserved_ip.instance_id",
+	.ipv6_prefix_length = 64,
 	.detach_first = true,
 };
 
@@ -40,18 +40,18 @@ static const struct cloud_power_api vultr_power_api = {
 	.find_by_name = {"GET", .path = "/v2/instances?label={name}&per_page=500"},
 	.list = {"GET", .path = "/v2/instances?per_page=500"},
 	.next_page_request = {"GET", .path = "/v2/instances?per_page=500&cursor={page}"},
-	.list_items_path = "instances",
-	.id_path = "id",
-	.name_path = "label",
-	.list_total_path = "meta.total",
-	.next_page_path = "meta.links.next",
+	.list_items_field = "instances",
+	.id_field = "id",
+	.name_field = "label",
+	.list_total_field = "meta.total",
+	.next_page_field = "meta.links.next",
 	.check_login = {"GET", .path = "/v2/instances?per_page=1"},
 	.status = {"GET", .path = "/v2/instances/{server}"},
 	.on = {"POST", .path = "/v2/instances/{server}/start", .ok_statuses = {204}},
 	.send_power_on_once = true,
 	.off = {"POST", .path = "/v2/instances/{server}/halt", .ok_statuses = {204}},
-	.server_path = "instance",
-	.state_path = "power_status",
+	.server_object_field = "instance",
+	.state_field = "power_status",
 	.off_is_idempotent = true,
 	.on_states = CLOUD_STRING_LIST("running"),
 	.off_states = CLOUD_STRING_LIST("stopped"),
@@ -72,12 +72,12 @@ const struct cloud_provider cloud_vultr = {
 		{
 			.name = "fence_vultr",
 			.vendor_url = "https://www.vultr.com",
-			.example = "token_file=/etc/quorate/vultr.token",
+			.example_params = "token_file=/etc/quorate/vultr.token",
 			.help = "The addresses of all nodes must be in the API key's access list.",
 		},
 	.poll_interval_ms = 1000,
-	.error_text_path = "error",
-	.error_classes = errors,
+	.error_text_field = "error",
+	.error_rules = error_rules,
 	.ipv6_api = &vultr_floating_api,
 	.ipv6_needs_id = true,
 };

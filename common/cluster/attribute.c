@@ -8,11 +8,11 @@
 #include "cluster/node_attribute.h"
 #include "daemon/child.h"
 
-#define ATTRIBUTE_TIMEOUT_MS 20000
+#define UPDATER_TIMEOUT_MS 20000
 #define ATTRIBUTE_RETRY_DELAY_MS 1000
 #define ATTRIBUTE_RETRY_DELAY_MAX_MS 60000
 
-static void attribute_update(void *data);
+static void attribute_run_updater(void *data);
 
 static void attribute_on_updater_exit(int status, bool timed_out, void *data)
 {
@@ -24,31 +24,32 @@ static void attribute_on_updater_exit(int status, bool timed_out, void *data)
 		return;
 	}
 	retry_reset(&attribute->retry);
-	attribute->sent_is_current = true;
-	memcpy(attribute->sent_value, attribute->pending_value, sizeof(attribute->sent_value));
-	attribute_update(attribute);
+	attribute->attrd_has_sent_value = true;
+	memcpy(attribute->sent_value, attribute->in_flight_value, sizeof(attribute->sent_value));
+	attribute_run_updater(attribute);
 }
 
 /* Does nothing while an updater is running. An empty `wanted_value` deletes the attribute. */
-static void attribute_update(void *data)
+static void attribute_run_updater(void *data)
 {
 	static const struct child_ops ops = {.done = attribute_on_updater_exit};
 	struct attribute *attribute = data;
 	const char *argv[NODE_ATTRIBUTE_ARGV_SIZE];
 	const struct child_options options = {
-		.argv = argv, .timeout_ms = ATTRIBUTE_TIMEOUT_MS, .ops = &ops, .data = attribute};
+		.argv = argv, .timeout_ms = UPDATER_TIMEOUT_MS, .ops = &ops, .data = attribute};
 	pid_t attrd_pid;
 
-	if (attribute->updater || attribute->retry.timer.set)
+	if (attribute->updater || attribute->retry.timer.is_armed)
 		return;
 	attrd_pid = node_attribute_attrd_pid();
-	if (attribute->sent_is_current && attrd_pid == attribute->attrd_pid &&
+	if (attribute->attrd_has_sent_value && attrd_pid == attribute->attrd_pid &&
 	    !strcmp(attribute->sent_value, attribute->wanted_value))
 		return;
-	attribute->sent_is_current = false; /* an update that fails may still take effect */
+	attribute->attrd_has_sent_value = false; /* an update that fails may still take effect */
 	attribute->attrd_pid = attrd_pid;
-	memcpy(attribute->pending_value, attribute->wanted_value, sizeof(attribute->pending_value));
-	node_attribute_command(attribute->name, attribute->pending_value, argv);
+	memcpy(attribute->in_flight_value, attribute->wanted_value,
+	       sizeof(attribute->in_flight_value));
+	node_attribute_build_argv(attribute->name, attribute->in_flight_value, argv);
 	if (child_start(attribute->loop, &options, &attribute->updater, NULL))
 		retry_later(&attribute->retry);
 }
@@ -58,20 +59,20 @@ void attribute_init(struct attribute *attribute, struct loop *loop, const char *
 	*attribute = (struct attribute){.loop = loop};
 	(void)snprintf(attribute->name, sizeof(attribute->name), "%s", name);
 	retry_init(&attribute->retry, loop, ATTRIBUTE_RETRY_DELAY_MS, ATTRIBUTE_RETRY_DELAY_MAX_MS,
-		   attribute_update, attribute);
+		   attribute_run_updater, attribute);
 }
 
 void attribute_set(struct attribute *attribute, const char *value)
 {
 	(void)snprintf(attribute->wanted_value, sizeof(attribute->wanted_value), "%s",
 		       value ? value : "");
-	attribute_update(attribute);
+	attribute_run_updater(attribute);
 }
 
 void attribute_resend(struct attribute *attribute)
 {
-	attribute->sent_is_current = false;
-	attribute_update(attribute);
+	attribute->attrd_has_sent_value = false;
+	attribute_run_updater(attribute);
 }
 
 void attribute_release(struct attribute *attribute)

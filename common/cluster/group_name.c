@@ -10,12 +10,12 @@
 
 #define GROUP_RESOURCE_NAME_MAX 100 /* resource names up to this length are not abbreviated */
 
-void group_name(const char *agent, const char *resource, char name[GROUP_NAME_MAX])
+void cpg_group_name(const char *agent, const char *resource, char name[CPG_GROUP_NAME_MAX])
 {
 	if (strlen(resource) <= GROUP_RESOURCE_NAME_MAX)
-		(void)snprintf(name, GROUP_NAME_MAX, "%.10s/%.*s", agent, GROUP_RESOURCE_NAME_MAX,
-			       resource);
+		(void)snprintf(name, CPG_GROUP_NAME_MAX, "%.10s/%.*s", agent,
+			       GROUP_RESOURCE_NAME_MAX, resource);
 	else
-		(void)snprintf(name, GROUP_NAME_MAX, "%.10s/%.80s-%016" PRIx64, agent, resource,
+		(void)snprintf(name, CPG_GROUP_NAME_MAX, "%.10s/%.80s-%016" PRIx64, agent, resource,
 			       hash_text(resource));
 }

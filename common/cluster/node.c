@@ -12,7 +12,7 @@
 #include "base/fault.h"
 #include "cluster/cmap_session.h"
 
-#define NODE_KEY_MAX 64
+#define NODE_CMAP_KEY_MAX 64
 
 static int node_list_fault(cs_error_t error, struct fault *fault)
 {
@@ -37,7 +37,7 @@ static void node_read_cmap_string(cmap_handle_t cmap, const char *key, char text
 /* Reads one nodelist entry. Returns false if there is none at this index. */
 static bool node_read(cmap_handle_t cmap, unsigned index, struct node *node)
 {
-	char key[NODE_KEY_MAX];
+	char key[NODE_CMAP_KEY_MAX];
 
 	(void)snprintf(key, sizeof(key), "nodelist.node.%u.nodeid", index);
 	if (cmap_get_uint32(cmap, key, &node->id) != CS_OK || !node->id)

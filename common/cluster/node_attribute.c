@@ -32,8 +32,8 @@ bool node_attribute_is_reserved(const char *name)
 	return false;
 }
 
-void node_attribute_command(const char *name, const char *value,
-			    const char *argv[NODE_ATTRIBUTE_ARGV_SIZE])
+void node_attribute_build_argv(const char *name, const char *value,
+			       const char *argv[NODE_ATTRIBUTE_ARGV_SIZE])
 {
 	const bool set = value && *value;
 
@@ -59,9 +59,9 @@ static const char *node_attribute_sanitize(const char *value, char copy[FAULT_RE
 }
 
 /* Runs attrd_updater. Returns 0 if its exit status is 0 or `tolerated`, otherwise -errno. */
-static int node_attribute_run(const char *const argv[], int tolerated,
-			      const struct deadline *deadline, struct fault *fault,
-			      struct buf *output)
+static int run_attrd_updater(const char *const argv[], int tolerated,
+			     const struct deadline *deadline, struct fault *fault,
+			     struct buf *output)
 {
 	int status = 0;
 	const int r = spawn_run(argv, deadline, output, &status);
@@ -78,8 +78,8 @@ int node_attribute_set(const char *name, const char *value, const struct deadlin
 	AUTO_BUF struct buf output = BUF_INIT;
 	char sanitized[FAULT_REASON_MAX];
 
-	node_attribute_command(name, node_attribute_sanitize(value, sanitized), argv);
-	return node_attribute_run(argv, 0, deadline, fault, &output);
+	node_attribute_build_argv(name, node_attribute_sanitize(value, sanitized), argv);
+	return run_attrd_updater(argv, 0, deadline, fault, &output);
 }
 
 int node_attribute_set_private(const char *name, const char *value, const struct deadline *deadline)
@@ -90,7 +90,7 @@ int node_attribute_set_private(const char *name, const char *value, const struct
 	AUTO_BUF struct buf output = BUF_INIT;
 
 	(void)node_attribute_sanitize(value, sanitized);
-	return node_attribute_run(argv, 0, deadline, NULL, &output);
+	return run_attrd_updater(argv, 0, deadline, NULL, &output);
 }
 
 /* The output has the form name="NAME" host="NODE" value="VALUE". */
@@ -100,7 +100,7 @@ int node_attribute_get(const char *name, const struct deadline *deadline, struct
 	static const char marker[] = "\" value=\"";
 	const char *const argv[] = {NODE_ATTRIBUTE_PROGRAM, "-n", name, "-Q", NULL};
 	AUTO_BUF struct buf output = BUF_INIT;
-	const int r = node_attribute_run(argv, ATTRD_EXIT_NOT_FOUND, deadline, fault, &output);
+	const int r = run_attrd_updater(argv, ATTRD_EXIT_NOT_FOUND, deadline, fault, &output);
 	const char *start = r ? NULL : strstr(output.data, marker);
 
 	if (start) {
@@ -121,7 +121,7 @@ static char *node_attribute_next_field(char **line, const char *key)
 	return strsep(line, "\"");
 }
 
-bool node_attribute_next(char **output, const char **ret_node, const char **ret_value)
+bool node_attribute_parse_next(char **output, const char **ret_node, const char **ret_value)
 {
 	while (*output && **output) {
 		char *line = strsep(output, "\n");

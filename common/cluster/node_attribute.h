@@ -19,8 +19,8 @@ bool node_attribute_is_reserved(const char *name);
 
 /* Builds the command line that sets the attribute, or deletes it if value is NULL or "". */
 #define NODE_ATTRIBUTE_ARGV_SIZE 6
-void node_attribute_command(const char *name, const char *value,
-			    const char *argv[NODE_ATTRIBUTE_ARGV_SIZE]);
+void node_attribute_build_argv(const char *name, const char *value,
+			       const char *argv[NODE_ATTRIBUTE_ARGV_SIZE]);
 
 /*
  * The command line that queries an attribute on all nodes. It unsets OCF_RESKEY_CRM_meta_on_node, with
@@ -34,7 +34,7 @@ void node_attribute_command(const char *name, const char *value,
 	}
 
 /* Cuts the next node and its value out of that command's output. Returns false at the end. */
-bool node_attribute_next(char **output, const char **ret_node, const char **ret_value);
+bool node_attribute_parse_next(char **output, const char **ret_node, const char **ret_value);
 
 /*
  * Runs attrd_updater. Returns 0, or -errno with the fault set. Callers should treat a failure as a

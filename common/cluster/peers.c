@@ -33,7 +33,7 @@
 /* Every message starts with a header that identifies the protocol version and the message type. */
 #define PEERS_HEADER_SIZE 4
 static const char peers_data_header[PEERS_HEADER_SIZE] = {'Q', '1', 'd', 0};
-static const char peers_extension_header[PEERS_HEADER_SIZE] = {'Q', '1', 'x', 0};
+static const char peers_ignorable_header[PEERS_HEADER_SIZE] = {'Q', '1', 'x', 0};
 static const char peers_ping_header[PEERS_HEADER_SIZE] = {'Q', '1', 'p', 0};
 
 struct queued_message {
@@ -45,13 +45,13 @@ struct queued_message {
 struct peers {
 	struct loop *loop;
 	const struct peers_ops *ops;
-	void *data;
+	void *ops_data;
 	void (*quorum_listener)(void *);
 	void *listener_data;
 	struct cpg_name group;
 
 	struct blocking_job *join_job; /* set while joining */
-	struct retry retry;
+	struct retry join_retry;
 	cpg_handle_t cpg_handle;
 	int fd; /* -1 while disconnected */
 	enum peers_state state;
@@ -67,7 +67,7 @@ struct peers {
 	uint64_t sent_ping_seq, echoed_ping_seq;
 	struct deadline ping_deadline; /* timeout of the oldest outstanding ping */
 	long long ping_sent_at;	       /* send time of the last ping */
-	long long confirmed_at;
+	long long echoed_ping_sent_at;
 	bool ping_overdue; /* a ping has been outstanding for at least PEERS_PING_INTERVAL_MS */
 	bool send_failed;  /* the connection is closed after the next cpg_dispatch() */
 };
@@ -84,7 +84,7 @@ static void peers_set_state(struct peers *peers, enum peers_state state)
 		return;
 	peers->state = state;
 	if (peers->ops->on_state_changed)
-		peers->ops->on_state_changed(state, peers->data);
+		peers->ops->on_state_changed(state, peers->ops_data);
 	peers_notify_listener(peers);
 }
 
@@ -138,7 +138,7 @@ static int peers_enqueue(struct peers *peers, const char *header, const void *by
 	memcpy(message->bytes + PEERS_HEADER_SIZE, bytes, length);
 	STAILQ_INSERT_TAIL(&peers->queue, message, next);
 	peers->queued_bytes += message->length;
-	if (!peers->flush_timer.set)
+	if (!peers->flush_timer.is_armed)
 		peers_flush_queue(peers);
 	return 0;
 }
@@ -213,7 +213,7 @@ static void peers_receive_ping(struct peers *peers, struct peer from, const char
 	peers->echoed_ping_seq = number;
 	if (number != peers->sent_ping_seq)
 		return;
-	peers->confirmed_at = peers->ping_sent_at;
+	peers->echoed_ping_sent_at = peers->ping_sent_at;
 	peers_set_state(peers, PEERS_JOINED);
 	peers_set_ping_overdue(peers, false);
 }
@@ -231,24 +231,25 @@ static void peers_on_cpg_deliver(cpg_handle_t handle, const struct cpg_name *gro
 		peers_receive_ping(peers, from, bytes + PEERS_HEADER_SIZE,
 				   length - PEERS_HEADER_SIZE);
 	else if (!memcmp(bytes, peers_data_header, PEERS_HEADER_SIZE) ||
-		 !memcmp(bytes, peers_extension_header, PEERS_HEADER_SIZE))
+		 !memcmp(bytes, peers_ignorable_header, PEERS_HEADER_SIZE))
 		peers->ops->on_message(from, bytes + PEERS_HEADER_SIZE, length - PEERS_HEADER_SIZE,
-				       peers->data);
+				       peers->ops_data);
 }
 
 static void peers_copy_changes(struct peers_change *changes, const struct cpg_address *list,
 			       size_t count)
 {
-	/* Any other reason is PEERS_JOIN, including CPG_REASON_NODEUP: two partitions have merged. */
-	static const enum peers_reason reasons[] = {[CPG_REASON_LEAVE] = PEERS_LEAVE,
-						    [CPG_REASON_NODEDOWN] = PEERS_NODEDOWN,
-						    [CPG_REASON_PROCDOWN] = PEERS_PROCDOWN};
+	/* Any other reason is PEER_REASON_JOIN, including CPG_REASON_NODEUP: two partitions have merged. */
+	static const enum peers_change_reason reasons[] = {
+		[CPG_REASON_LEAVE] = PEER_REASON_LEAVE,
+		[CPG_REASON_NODEDOWN] = PEER_REASON_NODEDOWN,
+		[CPG_REASON_PROCDOWN] = PEER_REASON_PROCDOWN};
 
 	for (size_t i = 0; i < count; i++)
 		changes[i] = (struct peers_change){{list[i].nodeid, list[i].pid},
 						   list[i].reason < ARRAY_SIZE(reasons) ?
 							   reasons[list[i].reason] :
-							   PEERS_JOIN};
+							   PEER_REASON_JOIN};
 }
 
 static void peers_on_cpg_confchg(cpg_handle_t handle, const struct cpg_name *group,
@@ -272,7 +273,7 @@ static void peers_on_cpg_confchg(cpg_handle_t handle, const struct cpg_name *gro
 	peers_copy_changes(changes, left, left_count);
 	peers_copy_changes(changes + left_count, joined, joined_count);
 	if (peers->ops->on_members_changed)
-		peers->ops->on_members_changed(changes, left_count + joined_count, peers->data);
+		peers->ops->on_members_changed(changes, left_count + joined_count, peers->ops_data);
 	if (member && peers->state == PEERS_DISCONNECTED &&
 	    peers->sent_ping_seq == peers->echoed_ping_seq)
 		peers_send_ping(peers);
@@ -293,11 +294,11 @@ static void peers_on_new_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint
 /* Joining and leaving ---------------------------------------------------------------------- */
 
 /* Joining is a blocking job, because libcpg's calls have no timeout. */
-struct peers_join {
+struct cpg_join_job {
 	struct peers *peers; /* not for the job's thread */
 	struct cpg_name group;
 	cs_error_t error;
-	bool connected; /* the handle must be finalized, even after an error */
+	bool handle_open; /* the handle must be finalized, even after an error */
 	cpg_handle_t handle;
 	int fd;
 	unsigned int local_nodeid;
@@ -310,7 +311,7 @@ static void peers_close_cpg_handle(void *data)
 	(void)cpg_finalize(*handle);
 }
 
-static void peers_leave(struct loop *loop, cpg_handle_t handle)
+static void cpg_close_async(struct loop *loop, cpg_handle_t handle)
 {
 	static const struct blocking_job_ops ops = {peers_close_cpg_handle, free, free};
 	cpg_handle_t *copy = malloc(sizeof(*copy));
@@ -330,14 +331,14 @@ static void peers_disconnect(struct peers *peers)
 	peers->fd = -1;
 	peers_drop_queue(peers);
 	loop_timer_clear(&peers->ping_timer);
-	peers_leave(peers->loop, peers->cpg_handle);
+	cpg_close_async(peers->loop, peers->cpg_handle);
 	peers->local_peer = (struct peer){0};
 	peers->member_count = 0;
 	peers->send_failed = false;
 	peers->sent_ping_seq = peers->echoed_ping_seq = 0;
 	peers->ping_overdue = false;
-	retry_reset(&peers->retry);
-	retry_later(&peers->retry);
+	retry_reset(&peers->join_retry);
+	retry_later(&peers->join_retry);
 	peers_set_state(peers, PEERS_DISCONNECTED);
 }
 
@@ -352,7 +353,7 @@ static void peers_dispatch(int fd, short events, void *data)
 
 static void peers_join_run(void *data)
 {
-	struct peers_join *join = data;
+	struct cpg_join_job *join = data;
 	cpg_model_v1_data_t callbacks = {.model = CPG_MODEL_V1,
 					 .cpg_deliver_fn = peers_on_cpg_deliver,
 					 .cpg_confchg_fn = peers_on_cpg_confchg,
@@ -362,7 +363,7 @@ static void peers_join_run(void *data)
 
 	join->error = cpg_model_initialize(&join->handle, CPG_MODEL_V1,
 					   (cpg_model_data_t *)&callbacks, NULL);
-	join->connected = join->error == CS_OK;
+	join->handle_open = join->error == CS_OK;
 	if (join->error == CS_OK)
 		join->error = cpg_fd_get(join->handle, &join->fd);
 	if (join->error == CS_OK)
@@ -376,24 +377,24 @@ static void peers_join_run(void *data)
 
 static void peers_join_abandon(void *data)
 {
-	struct peers_join *join = data;
+	struct cpg_join_job *join = data;
 
-	if (join->connected)
+	if (join->handle_open)
 		(void)cpg_finalize(join->handle);
 	free(join);
 }
 
 static void peers_join_done(void *data)
 {
-	AUTO_FREE struct peers_join *join = data;
+	AUTO_FREE struct cpg_join_job *join = data;
 	struct peers *peers = join->peers;
 
 	peers->join_job = NULL;
 	if (join->error != CS_OK ||
 	    loop_watch(peers->loop, join->fd, POLLIN, peers_dispatch, peers)) {
-		if (join->connected)
-			peers_leave(peers->loop, join->handle);
-		retry_later(&peers->retry);
+		if (join->handle_open)
+			cpg_close_async(peers->loop, join->handle);
+		retry_later(&peers->join_retry);
 		return;
 	}
 	peers->cpg_handle = join->handle;
@@ -408,13 +409,13 @@ static void peers_try_join(void *data)
 	static const struct blocking_job_ops ops = {peers_join_run, peers_join_done,
 						    peers_join_abandon};
 	struct peers *peers = data;
-	struct peers_join *join = malloc(sizeof(*join));
+	struct cpg_join_job *join = malloc(sizeof(*join));
 
 	if (join)
-		*join = (struct peers_join){.peers = peers, .group = peers->group};
+		*join = (struct cpg_join_job){.peers = peers, .group = peers->group};
 	if (!join || blocking_job_start(peers->loop, &ops, join, &peers->join_job, NULL)) {
 		free(join);
-		retry_later(&peers->retry);
+		retry_later(&peers->join_retry);
 	}
 }
 
@@ -431,10 +432,10 @@ int peers_open(struct loop *loop, const char *group, const struct peers_ops *ops
 		free(peers);
 		return fault_errno(fault, -ENOMEM, "cannot join the cpg group");
 	}
-	*peers = (struct peers){.loop = loop, .ops = ops, .data = data, .fd = -1};
+	*peers = (struct peers){.loop = loop, .ops = ops, .ops_data = data, .fd = -1};
 	STAILQ_INIT(&peers->queue);
 	peers->group.length = (uint32_t)LINE_JOIN(peers->group.value, group);
-	retry_init(&peers->retry, loop, PEERS_RETRY_DELAY_MS, PEERS_RETRY_DELAY_MAX_MS,
+	retry_init(&peers->join_retry, loop, PEERS_RETRY_DELAY_MS, PEERS_RETRY_DELAY_MAX_MS,
 		   peers_try_join, peers);
 	loop_timer_init(&peers->flush_timer, loop, peers_flush_queue, peers);
 	loop_timer_init(&peers->ping_timer, loop, peers_on_ping_timer, peers);
@@ -451,12 +452,12 @@ void peers_close(struct peers **peers)
 		return;
 	blocking_job_abandon(&self->join_job);
 	loop_remove_stall_handler(self->loop, self);
-	loop_timer_clear(&self->retry.timer);
+	loop_timer_clear(&self->join_retry.timer);
 	loop_timer_clear(&self->ping_timer);
 	peers_drop_queue(self);
 	if (self->fd >= 0) {
 		loop_unwatch(self->loop, self->fd);
-		peers_leave(self->loop, self->cpg_handle);
+		cpg_close_async(self->loop, self->cpg_handle);
 	}
 	free(self);
 }
@@ -468,7 +469,7 @@ static int peers_send_with_header(struct peers *peers, const char *header, const
 		return -EMSGSIZE;
 	if (peers->state == PEERS_DISCONNECTED)
 		return -ENOTCONN;
-	if (peers->queued_bytes + length > PEERS_QUEUE_MAX)
+	if (peers->queued_bytes + length > PEERS_QUEUE_BYTES_MAX)
 		return -ENOBUFS;
 	return peers_enqueue(peers, header, bytes, length);
 }
@@ -478,9 +479,9 @@ int peers_send(struct peers *peers, const void *bytes, size_t length)
 	return peers_send_with_header(peers, peers_data_header, bytes, length);
 }
 
-int peers_send_extension(struct peers *peers, const void *bytes, size_t length)
+int peers_send_ignorable(struct peers *peers, const void *bytes, size_t length)
 {
-	return peers_send_with_header(peers, peers_extension_header, bytes, length);
+	return peers_send_with_header(peers, peers_ignorable_header, bytes, length);
 }
 
 enum peers_state peers_state(const struct peers *peers)
@@ -488,9 +489,9 @@ enum peers_state peers_state(const struct peers *peers)
 	return peers->state;
 }
 
-bool peers_ping_delivered(const struct peers *peers, long long *ret_confirmed_at)
+bool peers_ping_on_time(const struct peers *peers, long long *ret_confirmed_at)
 {
-	*ret_confirmed_at = peers->confirmed_at;
+	*ret_confirmed_at = peers->echoed_ping_sent_at;
 	return !peers->ping_overdue;
 }
 

@@ -38,16 +38,16 @@ enum peers_state {
 	PEERS_UNCONFIRMED,  /* joined, but a ping timed out or this process stalled */
 };
 
-enum peers_reason {
-	PEERS_JOIN,
-	PEERS_LEAVE,	/* the daemon left voluntarily */
-	PEERS_NODEDOWN, /* its node left the cluster */
-	PEERS_PROCDOWN, /* the daemon died */
+enum peers_change_reason {
+	PEER_REASON_JOIN,
+	PEER_REASON_LEAVE,    /* the daemon left voluntarily */
+	PEER_REASON_NODEDOWN, /* its node left the cluster */
+	PEER_REASON_PROCDOWN, /* the daemon died */
 };
 
 struct peers_change {
 	struct peer peer;
-	enum peers_reason reason;
+	enum peers_change_reason reason;
 };
 
 struct peers_ops {
@@ -61,7 +61,7 @@ struct peers_ops {
 
 #define PEERS_MESSAGE_MAX (256U * 1024)
 /* maximum bytes queued while corosync returns "try again" */
-#define PEERS_QUEUE_MAX (4U * 1024 * 1024)
+#define PEERS_QUEUE_BYTES_MAX (4U * 1024 * 1024)
 #define PEERS_PING_INTERVAL_MS 1000
 #define PEERS_PING_TIMEOUT_MS 2000 /* ping timeout; causes QUORUM_PING_TIMEOUT (cluster/quorum.h) */
 
@@ -72,7 +72,7 @@ struct peers_ops {
 int peers_open(struct loop *loop, const char *group, const struct peers_ops *ops, void *data,
 	       struct peers **ret_peers, struct fault *fault);
 
-/* Closes the connection. Other members see PEERS_PROCDOWN, because cpg_leave() could block. */
+/* Closes the connection. Other members see PEER_REASON_PROCDOWN, because cpg_leave() could block. */
 void peers_close(struct peers **peers);
 
 /*
@@ -82,7 +82,7 @@ void peers_close(struct peers **peers);
 int peers_send(struct peers *peers, const void *bytes, size_t length);
 
 /* Like peers_send(), but members of a release without this function drop the message silently. */
-int peers_send_extension(struct peers *peers, const void *bytes, size_t length);
+int peers_send_ignorable(struct peers *peers, const void *bytes, size_t length);
 
 enum peers_state peers_state(const struct peers *peers);
 const struct peer *peers_members(const struct peers *peers, size_t *ret_count);
@@ -98,19 +98,19 @@ void peers_get_ring_id(const struct peers *peers, uint32_t *ret_node, uint64_t *
  * time of the last ping that corosync delivered back, in milliseconds of CLOCK_MONOTONIC, or 0 if
  * there was none.
  */
-bool peers_ping_delivered(const struct peers *peers, long long *ret_confirmed_at);
+bool peers_ping_on_time(const struct peers *peers, long long *ret_confirmed_at);
 
 /*
  * Registers a listener (NULL: none) for cluster/quorum.h. It is called after the state callback
- * whenever the state, the ring or the result of peers_ping_delivered() changes.
+ * whenever the state, the ring or the result of peers_ping_on_time() changes.
  */
 void peers_set_listener(struct peers *peers, void (*changed)(void *data), void *data);
 
-#define GROUP_NAME_MAX 121 /* 120 bytes, the limit of peers_open(), plus the NUL */
+#define CPG_GROUP_NAME_MAX 121 /* 120 bytes, the limit of peers_open(), plus the NUL */
 
 /*
  * Builds the name of a resource's group, such as "ipvs/web", from the agent (at most 10 bytes) and
  * the resource. A resource name longer than 100 bytes is shortened to its first 80 bytes and a hash
  * of the full name, so that long names with a common prefix get different groups.
  */
-void group_name(const char *agent, const char *resource, char name[GROUP_NAME_MAX]);
+void cpg_group_name(const char *agent, const char *resource, char name[CPG_GROUP_NAME_MAX]);

@@ -23,10 +23,10 @@
 #define QUORUM_RETRY_DELAY_MAX_MS 5000
 #define RING_SEQ_INCREMENT 4 /* corosync's ring sequence increment per new membership */
 
-struct quorum_connect {
+struct quorum_connect_job {
 	struct quorum *quorum;
 	cs_error_t error;
-	bool connected; /* the handle must be finalized */
+	bool owns_handle; /* the handle must be finalized */
 	quorum_handle_t handle;
 	int fd;
 };
@@ -35,16 +35,16 @@ struct quorum {
 	struct loop *loop;
 	struct peers *peers;
 	const struct quorum_ops *ops;
-	void *data;
+	void *ops_data;
 	struct blocking_job *connect_job; /* set while connecting */
-	struct retry retry;
+	struct retry connect_retry;
 	quorum_handle_t handle;
 	int fd; /* -1 while disconnected */
 	struct quorum_status status;
-	enum peers_state peers_state;
+	enum peers_state last_peers_state;
 	unsigned unreported_events; /* enum quorum_event bits for the next on_changed() */
 	bool was_confirmed;	    /* quorum_is_confirmed() at the last on_changed() */
-	struct quorum_expiry expiry;
+	struct quorum_expiry grace_timer;
 };
 
 /* The state -------------------------------------------------------------------------------- */
@@ -66,12 +66,12 @@ static bool quorum_holds_in_current_ring(const struct quorum *quorum)
 
 bool quorum_is_confirmed(const struct quorum *quorum)
 {
-	return !quorum->expiry.has_expired && quorum_holds_in_current_ring(quorum);
+	return !quorum->grace_timer.has_expired && quorum_holds_in_current_ring(quorum);
 }
 
 bool quorum_expired(const struct quorum *quorum)
 {
-	return quorum->expiry.has_expired;
+	return quorum->grace_timer.has_expired;
 }
 
 const struct quorum_status *quorum_status(const struct quorum *quorum)
@@ -97,18 +97,18 @@ const char *quorum_events_text(unsigned quorum_events, char text[128])
 }
 
 /*
- * Runs the timer for QUORUM_EXPIRED while quorum is unconfirmed. An overdue ping starts the timer
+ * Runs the timer for QUORUM_GRACE_EXPIRED while quorum is unconfirmed. An overdue ping starts the timer
  * even before QUORUM_PING_TIMEOUT is reported.
  */
 static void quorum_update_expiry(struct quorum *quorum)
 {
 	long long confirmed_at;
 
-	if (peers_ping_delivered(quorum->peers, &confirmed_at) &&
+	if (peers_ping_on_time(quorum->peers, &confirmed_at) &&
 	    quorum_holds_in_current_ring(quorum))
-		quorum_expiry_stop_timer(&quorum->expiry);
+		quorum_expiry_stop_timer(&quorum->grace_timer);
 	else
-		quorum_expiry_start_timer(&quorum->expiry,
+		quorum_expiry_start_timer(&quorum->grace_timer,
 					  confirmed_at ? confirmed_at : clock_ms(CLOCK_MONOTONIC));
 }
 
@@ -122,11 +122,11 @@ static void quorum_report_events(struct quorum *quorum)
 	if (confirmed && !quorum->was_confirmed)
 		quorum_events |= QUORUM_CONFIRMED;
 	if (quorum_events & (QUORUM_MEMBERS_LEFT | QUORUM_MEMBERS_JOINED | QUORUM_CONFIRMED))
-		quorum_expiry_refresh_timing(&quorum->expiry);
+		quorum_expiry_refresh_timing(&quorum->grace_timer);
 	quorum->unreported_events = 0;
 	quorum->was_confirmed = confirmed;
 	if (quorum_events)
-		quorum->ops->on_changed(quorum_events, &quorum->status, quorum->data);
+		quorum->ops->on_changed(quorum_events, &quorum->status, quorum->ops_data);
 }
 
 /* Corosync's events ------------------------------------------------------------------------ */
@@ -247,8 +247,8 @@ static void quorum_disconnect(struct quorum *quorum)
 	(void)quorum_finalize(quorum->handle); /* does not block: it sends no request */
 	quorum->status = (struct quorum_status){.connected = false};
 	quorum->unreported_events |= QUORUM_DISCONNECTED;
-	retry_reset(&quorum->retry);
-	retry_later(&quorum->retry);
+	retry_reset(&quorum->connect_retry);
+	retry_later(&quorum->connect_retry);
 }
 
 static void quorum_on_readable(int fd, short events, void *data)
@@ -265,12 +265,12 @@ static void quorum_on_readable(int fd, short events, void *data)
 
 static void quorum_connect_run(void *data)
 {
-	struct quorum_connect *connect = data;
+	struct quorum_connect_job *connect = data;
 	uint32_t type = QUORUM_FREE;
 
 	connect->error = quorum_new_handle(&connect->handle, &type);
-	connect->connected = connect->error == CS_OK;
-	if (connect->connected && type != QUORUM_SET)
+	connect->owns_handle = connect->error == CS_OK;
+	if (connect->owns_handle && type != QUORUM_SET)
 		connect->error = CS_ERR_NOT_SUPPORTED; /* no quorum provider is configured */
 	if (connect->error == CS_OK)
 		connect->error = quorum_fd_get(connect->handle, &connect->fd);
@@ -281,26 +281,26 @@ static void quorum_connect_run(void *data)
 
 static void quorum_connect_free(void *data)
 {
-	struct quorum_connect *connect = data;
+	struct quorum_connect_job *connect = data;
 
-	if (connect->connected)
+	if (connect->owns_handle)
 		(void)quorum_finalize(connect->handle);
 	free(connect);
 }
 
 static void quorum_connect_done(void *data)
 {
-	struct quorum_connect *connect = data;
+	struct quorum_connect_job *connect = data;
 	struct quorum *quorum = connect->quorum;
 
 	quorum->connect_job = NULL;
 	if (connect->error != CS_OK ||
 	    loop_watch(quorum->loop, connect->fd, POLLIN, quorum_on_readable, quorum)) {
-		retry_later(&quorum->retry);
+		retry_later(&quorum->connect_retry);
 	} else {
 		quorum->handle = connect->handle;
 		quorum->fd = connect->fd;
-		connect->connected = false; /* struct quorum now owns the handle */
+		connect->owns_handle = false; /* struct quorum now owns the handle */
 		(void)quorum_context_set(quorum->handle, quorum);
 	}
 	quorum_connect_free(connect);
@@ -311,14 +311,14 @@ static void quorum_try_connect(void *data)
 	static const struct blocking_job_ops ops = {quorum_connect_run, quorum_connect_done,
 						    quorum_connect_free};
 	struct quorum *quorum = data;
-	struct quorum_connect *connect = calloc(1, sizeof(*connect));
+	struct quorum_connect_job *connect = calloc(1, sizeof(*connect));
 
 	if (connect)
 		connect->quorum = quorum;
 	if (!connect ||
 	    blocking_job_start(quorum->loop, &ops, connect, &quorum->connect_job, NULL)) {
 		free(connect);
-		retry_later(&quorum->retry);
+		retry_later(&quorum->connect_retry);
 	}
 }
 
@@ -328,8 +328,8 @@ static void quorum_on_stall(long long milliseconds, void *data)
 {
 	struct quorum *quorum = data;
 
-	quorum->unreported_events |= QUORUM_STALLED;
-	quorum_expiry_record_stall(&quorum->expiry, milliseconds);
+	quorum->unreported_events |= QUORUM_PROCESS_STALLED;
+	quorum_expiry_record_stall(&quorum->grace_timer, milliseconds);
 	quorum_report_events(quorum);
 }
 
@@ -337,16 +337,17 @@ static void quorum_on_expiry(void *data)
 {
 	struct quorum *quorum = data;
 
-	quorum->unreported_events |= QUORUM_EXPIRED;
+	quorum->unreported_events |= QUORUM_GRACE_EXPIRED;
 	quorum_report_events(quorum);
 }
 
 static void quorum_on_peers_changed(void *data)
 {
 	struct quorum *quorum = data;
-	const enum peers_state state = peers_state(quorum->peers), before = quorum->peers_state;
+	const enum peers_state state = peers_state(quorum->peers),
+			       before = quorum->last_peers_state;
 
-	quorum->peers_state = state;
+	quorum->last_peers_state = state;
 	if (state == PEERS_UNCONFIRMED && before == PEERS_JOINED)
 		quorum->unreported_events |= QUORUM_PING_TIMEOUT;
 	if (state == PEERS_DISCONNECTED && before != PEERS_DISCONNECTED)
@@ -363,12 +364,13 @@ int quorum_open(struct loop *loop, struct peers *peers, const struct quorum_ops 
 		free(quorum);
 		return fault_errno(fault, -ENOMEM, "cannot track quorum");
 	}
-	*quorum = (struct quorum){.loop = loop, .peers = peers, .ops = ops, .data = data, .fd = -1};
-	retry_init(&quorum->retry, loop, QUORUM_RETRY_DELAY_MS, QUORUM_RETRY_DELAY_MAX_MS,
+	*quorum = (struct quorum){
+		.loop = loop, .peers = peers, .ops = ops, .ops_data = data, .fd = -1};
+	retry_init(&quorum->connect_retry, loop, QUORUM_RETRY_DELAY_MS, QUORUM_RETRY_DELAY_MAX_MS,
 		   quorum_try_connect, quorum);
-	quorum->peers_state = peers_state(peers);
+	quorum->last_peers_state = peers_state(peers);
 	peers_set_listener(peers, quorum_on_peers_changed, quorum);
-	quorum_expiry_init(&quorum->expiry, loop, quorum_on_expiry, quorum);
+	quorum_expiry_init(&quorum->grace_timer, loop, quorum_on_expiry, quorum);
 	quorum_update_expiry(quorum);
 	quorum_try_connect(quorum);
 	*ret_quorum = quorum;
@@ -383,8 +385,8 @@ void quorum_close(struct quorum **quorum)
 		return;
 	blocking_job_abandon(&self->connect_job);
 	loop_remove_stall_handler(self->loop, self);
-	loop_timer_clear(&self->retry.timer);
-	quorum_expiry_release(&self->expiry);
+	loop_timer_clear(&self->connect_retry.timer);
+	quorum_expiry_release(&self->grace_timer);
 	peers_set_listener(self->peers, NULL, NULL);
 	if (self->fd >= 0) {
 		loop_unwatch(self->loop, self->fd);

@@ -9,13 +9,13 @@
  * 	QUORUM_MEMBERS_LEFT	members left, or the ring sequence jumped (a membership was missed)
  * 	QUORUM_PING_TIMEOUT	this daemon's cpg ping was not delivered in time (cluster/peers.h)
  * 	QUORUM_DISCONNECTED	the connection to corosync failed: it exited or is restarting
- * 	QUORUM_STALLED	this process was stalled
- * 	QUORUM_EXPIRED	quorum was unconfirmed for longer than a new ring can take to form
+ * 	QUORUM_PROCESS_STALLED	this process was stalled
+ * 	QUORUM_GRACE_EXPIRED	quorum was unconfirmed for longer than a new ring can take to form
  *
  * QUORUM_CONFIRMED reports that the node is connected and quorate again, and that pings are delivered.
  * Before corosync 3.1, every new ring is reported as both QUORUM_MEMBERS_LEFT and QUORUM_MEMBERS_JOINED.
  *
- * Stop work that requires quorum on QUORUM_LOST, QUORUM_DISCONNECTED and QUORUM_EXPIRED. Continue on
+ * Stop work that requires quorum on QUORUM_LOST, QUORUM_DISCONNECTED and QUORUM_GRACE_EXPIRED. Continue on
  * QUORUM_PING_TIMEOUT, which every node sees when another one loses power; cluster/ring_timing.h defines
  * the time limit.
  *
@@ -45,10 +45,10 @@ enum quorum_event {
 	QUORUM_MEMBERS_LEFT = 1 << 1,
 	QUORUM_PING_TIMEOUT = 1 << 2,
 	QUORUM_DISCONNECTED = 1 << 3,
-	QUORUM_STALLED = 1 << 4,
+	QUORUM_PROCESS_STALLED = 1 << 4,
 	QUORUM_CONFIRMED = 1 << 5,
 	QUORUM_MEMBERS_JOINED = 1 << 6, /* members joined; does not affect quorum */
-	QUORUM_EXPIRED = 1 << 7,
+	QUORUM_GRACE_EXPIRED = 1 << 7,
 };
 
 struct quorum_status {
@@ -65,7 +65,8 @@ struct quorum_ops {
 	void (*on_changed)(unsigned quorum_events, const struct quorum_status *status, void *data);
 };
 
-#define QUORUM_STALL_THRESHOLD_MS 1000 /* shortest stall that is reported as QUORUM_STALLED */
+#define QUORUM_STALL_THRESHOLD_MS                                                                  \
+	1000 /* shortest stall that is reported as QUORUM_PROCESS_STALLED */
 
 /*
  * Starts connecting; QUORUM_CONFIRMED follows once quorum is confirmed. `peers` is the cpg group that is
@@ -79,7 +80,7 @@ void quorum_close(struct quorum **quorum);
 /* Returns whether the node is connected and quorate, and its cpg pings are delivered. */
 bool quorum_is_confirmed(const struct quorum *quorum);
 
-/* Returns true between QUORUM_EXPIRED and QUORUM_CONFIRMED. */
+/* Returns true between QUORUM_GRACE_EXPIRED and QUORUM_CONFIRMED. */
 bool quorum_expired(const struct quorum *quorum);
 const struct quorum_status *quorum_status(const struct quorum *quorum);
 

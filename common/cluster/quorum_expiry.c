@@ -8,8 +8,8 @@
 
 #define COROSYNC_PING_INTERVAL_MS 500
 #define TIMING_REFRESH_INTERVAL_MS 60000
-#define EXPIRY_RETRY_DELAY_MS 1000 /* first retry delay after a failed read */
-#define EXPIRY_RETRY_DELAY_MAX_MS 30000
+#define TIMING_RETRY_DELAY_MS 1000 /* first retry delay after a failed read */
+#define TIMING_RETRY_DELAY_MAX_MS 30000
 
 /* The data of a blocking job that pings corosync or reads its timeouts. */
 struct corosync_query {
@@ -39,8 +39,8 @@ static void check_quorum_expired(void *data)
 
 	if (!expiry->timer_running || expiry->has_expired)
 		return;
-	if (!quorum_grace_expired(&expiry->timing, &expiry->unconfirmed, clock_ms(CLOCK_MONOTONIC),
-				  &wait)) {
+	if (!quorum_grace_expired(&expiry->ring_timing, &expiry->unconfirmed_state,
+				  clock_ms(CLOCK_MONOTONIC), &wait)) {
 		loop_timer_set(&expiry->expiry_timer, wait);
 		return;
 	}
@@ -64,10 +64,10 @@ static void on_corosync_ping_done(void *data)
 
 	expiry->ping_job = NULL;
 	if (query->answered) {
-		expiry->unconfirmed.corosync_stalled |= ring_may_have_changed(
-			&expiry->timing,
-			clock_ms(CLOCK_MONOTONIC) - expiry->unconfirmed.ping_sent_at);
-		expiry->unconfirmed.ping_sent_at = 0;
+		expiry->unconfirmed_state.corosync_stalled |= ring_may_have_changed(
+			&expiry->ring_timing,
+			clock_ms(CLOCK_MONOTONIC) - expiry->unconfirmed_state.ping_sent_at);
+		expiry->unconfirmed_state.ping_sent_at = 0;
 	}
 	loop_timer_set(&expiry->ping_timer, COROSYNC_PING_INTERVAL_MS);
 	check_quorum_expired(expiry);
@@ -79,8 +79,8 @@ static void corosync_ping_start(void *data)
 	static const struct blocking_job_ops ops = {corosync_ping_run, on_corosync_ping_done, free};
 	struct quorum_expiry *expiry = data;
 
-	if (!expiry->unconfirmed.ping_sent_at)
-		expiry->unconfirmed.ping_sent_at = clock_ms(CLOCK_MONOTONIC);
+	if (!expiry->unconfirmed_state.ping_sent_at)
+		expiry->unconfirmed_state.ping_sent_at = clock_ms(CLOCK_MONOTONIC);
 	if (!corosync_query_start(expiry, &ops, &expiry->ping_job))
 		loop_timer_set(&expiry->ping_timer, COROSYNC_PING_INTERVAL_MS);
 	check_quorum_expired(expiry);
@@ -104,10 +104,10 @@ static void on_timing_refresh_done(void *data)
 	if (!query->answered) {
 		retry_later(&expiry->timing_retry);
 	} else {
-		expiry->timing = query->timing;
+		expiry->ring_timing = query->timing;
 		retry_reset(&expiry->timing_retry);
 		loop_timer_set(&expiry->timing_retry.timer,
-			       expiry->timing_outdated ? 0 : TIMING_REFRESH_INTERVAL_MS);
+			       expiry->reread_timing ? 0 : TIMING_REFRESH_INTERVAL_MS);
 	}
 	check_quorum_expired(expiry);
 }
@@ -118,8 +118,8 @@ static void timing_refresh_start(void *data)
 						    free};
 	struct quorum_expiry *expiry = data;
 
-	expiry->timing_outdated = expiry->timing_job != NULL;
-	if (!expiry->timing_outdated && !corosync_query_start(expiry, &ops, &expiry->timing_job))
+	expiry->reread_timing = expiry->timing_job != NULL;
+	if (!expiry->reread_timing && !corosync_query_start(expiry, &ops, &expiry->timing_job))
 		retry_later(&expiry->timing_retry);
 }
 
@@ -135,7 +135,7 @@ void quorum_expiry_start_timer(struct quorum_expiry *expiry, long long confirmed
 	if (expiry->timer_running)
 		return;
 	expiry->timer_running = true;
-	expiry->unconfirmed = (struct unconfirmed_quorum){.confirmed_at = confirmed_at};
+	expiry->unconfirmed_state = (struct unconfirmed_quorum){.confirmed_at = confirmed_at};
 	quorum_expiry_refresh_timing(expiry);
 	/* Defer to the event loop, which first reports whether this process was stalled. */
 	loop_timer_set(&expiry->ping_timer, 0);
@@ -151,19 +151,19 @@ void quorum_expiry_stop_timer(struct quorum_expiry *expiry)
 
 void quorum_expiry_record_stall(struct quorum_expiry *expiry, long long milliseconds)
 {
-	expiry->unconfirmed.resumed_at = clock_ms(CLOCK_MONOTONIC);
-	expiry->unconfirmed.corosync_stalled |=
-		ring_may_have_changed(&expiry->timing, milliseconds);
+	expiry->unconfirmed_state.own_stall_ended_at = clock_ms(CLOCK_MONOTONIC);
+	expiry->unconfirmed_state.corosync_stalled |=
+		ring_may_have_changed(&expiry->ring_timing, milliseconds);
 }
 
 void quorum_expiry_init(struct quorum_expiry *expiry, struct loop *loop, void (*expired)(void *),
 			void *data)
 {
 	*expiry = (struct quorum_expiry){
-		.on_expired = expired, .data = data, .timing = RING_TIMING_UNKNOWN};
+		.on_expired = expired, .data = data, .ring_timing = RING_TIMING_FALLBACK};
 	loop_timer_init(&expiry->expiry_timer, loop, check_quorum_expired, expiry);
 	loop_timer_init(&expiry->ping_timer, loop, corosync_ping_start, expiry);
-	retry_init(&expiry->timing_retry, loop, EXPIRY_RETRY_DELAY_MS, EXPIRY_RETRY_DELAY_MAX_MS,
+	retry_init(&expiry->timing_retry, loop, TIMING_RETRY_DELAY_MS, TIMING_RETRY_DELAY_MAX_MS,
 		   timing_refresh_start, expiry);
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The timer that triggers QUORUM_EXPIRED (cluster/quorum.h). cluster/ring_timing.h defines how long
+ * The timer that triggers QUORUM_GRACE_EXPIRED (cluster/quorum.h). cluster/ring_timing.h defines how long
  * a daemon may continue without confirmed quorum; this module collects the input and runs the
  * timers.
  *
@@ -20,11 +20,11 @@ struct blocking_job;
 struct quorum_expiry {
 	void (*on_expired)(void *data);
 	void *data;
-	struct ring_timing timing;
-	struct unconfirmed_quorum unconfirmed;
-	bool timer_running;   /* quorum is unconfirmed */
-	bool has_expired;     /* the time limit for that has passed */
-	bool timing_outdated; /* corosync's timeouts must be read again after the read in progress */
+	struct ring_timing ring_timing;
+	struct unconfirmed_quorum unconfirmed_state;
+	bool timer_running; /* quorum is unconfirmed */
+	bool has_expired;   /* the time limit for that has passed */
+	bool reread_timing; /* corosync's timeouts must be read again after the read in progress */
 	struct blocking_job *ping_job, *timing_job;
 	struct loop_timer expiry_timer, ping_timer;
 	struct retry timing_retry;

@@ -26,9 +26,10 @@ bool quorum_grace_expired(const struct ring_timing *timing,
 	long long end = unconfirmed->confirmed_at + timing->formation_ms;
 
 	if (!stalled)
-		end += timing->formation_ms + RING_FORMATION_MARGIN_MS + timing->qdevice_ms;
-	if (unconfirmed->resumed_at && end < unconfirmed->resumed_at + RING_STALL_GRACE_MS)
-		end = unconfirmed->resumed_at + RING_STALL_GRACE_MS;
+		end += timing->formation_ms + RING_FORMATION_MARGIN_MS + timing->qdevice_sync_ms;
+	if (unconfirmed->own_stall_ended_at &&
+	    end < unconfirmed->own_stall_ended_at + POST_STALL_GRACE_MS)
+		end = unconfirmed->own_stall_ended_at + POST_STALL_GRACE_MS;
 	*ret_wait = 0;
 	if (now >= end)
 		return true;
@@ -56,7 +57,7 @@ static cs_error_t ring_timing_read_cmap(cmap_handle_t cmap, void *data)
 	if (!token || !consensus)
 		return CS_ERR_NOT_EXIST;
 	timing->formation_ms = (long long)token + consensus;
-	timing->qdevice_ms = model && *model ? device : 0;
+	timing->qdevice_sync_ms = model && *model ? device : 0;
 	return CS_OK;
 }
 

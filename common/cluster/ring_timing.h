@@ -16,22 +16,22 @@
 #include <stdbool.h>
 
 struct ring_timing {
-	long long formation_ms; /* ms to form a ring after losing a node: token + consensus */
-	long long qdevice_ms;	/* ms that a quorum device may take to vote; 0 without one */
+	long long formation_ms;	   /* ms to form a ring after losing a node: token + consensus */
+	long long qdevice_sync_ms; /* ms that a quorum device may take to vote; 0 without one */
 };
 
-#define RING_TIMING_UNKNOWN ((struct ring_timing){.formation_ms = 10000})
+#define RING_TIMING_FALLBACK ((struct ring_timing){.formation_ms = 10000})
 
 /* Observations while quorum is unconfirmed. All times are milliseconds of the same clock. */
 struct unconfirmed_quorum {
 	long long confirmed_at; /* when quorum was last confirmed */
 	long long ping_sent_at; /* of the pending check of the local corosync; 0 if none */
 	bool corosync_stalled;	/* corosync stalled long enough for the others to form a ring */
-	long long resumed_at;	/* 0 if this process did not stall */
+	long long own_stall_ended_at; /* 0 if this process did not stall */
 };
 
 #define COROSYNC_RESPONSE_TIMEOUT_MS 1000 /* enough for a running corosync, even under load */
-#define RING_STALL_GRACE_MS 1000 /* extra time to confirm quorum after this process stalled */
+#define POST_STALL_GRACE_MS 1000 /* extra time to confirm quorum after this process stalled */
 /* allowance for corosync's join and recovery phases, and for lost tokens */
 #define RING_FORMATION_MARGIN_MS 2000
 

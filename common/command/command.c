@@ -32,7 +32,7 @@ const char *command_option_value(const struct command_line *line, const char *na
 	return argument ? argument->value : NULL;
 }
 
-bool command_has_choices(const struct command_option *option)
+bool option_has_choices(const struct command_option *option)
 {
 	return option->placeholder && strchr(option->placeholder, '|');
 }
@@ -62,8 +62,8 @@ void command_synopsis(const struct command_line *line, struct buf *text)
 	}
 	buf_addf(text, " %s", command->name);
 	synopsis_add_options(command->options, text);
-	if (command->operands)
-		buf_addf(text, " %s", command->operands);
+	if (command->operand_usage)
+		buf_addf(text, " %s", command->operand_usage);
 	buf_adds(text, "\n");
 }
 
@@ -144,7 +144,7 @@ void command_complete_files(const struct command_line *line, struct buf *candida
 	buf_adds(candidates, COMPLETE_FILES_MARKER "\n");
 }
 
-int command_program_path(const char *name, char path[COMMAND_PATH_MAX])
+int sibling_program_path(const char *name, char path[COMMAND_PATH_MAX])
 {
 	const ssize_t length = readlink("/proc/self/exe", path, COMMAND_PATH_MAX);
 	const char *slash;

@@ -57,7 +57,7 @@ struct command_option {
 
 struct command {
 	const char *name;
-	const char *operands; /* as shown in the usage line */
+	const char *operand_usage; /* as shown in the usage line */
 	size_t min_operands, max_operands;
 	const char *summary; /* one line; NULL hides an internal command */
 	const char *details; /* lines that --help adds after the options */
@@ -74,7 +74,7 @@ struct command_program {
 	const struct daemon_kind *daemon_kind; /* the daemons that the program controls, if any */
 	void (*print_versions)(const struct command_line *line); /* extends --version */
 	/* If set, reports a command line that cannot be parsed. Returns the exit status. */
-	int (*usage_error)(const struct command_line *line, char **argv, const char *reason);
+	int (*on_usage_error)(const struct command_line *line, char **argv, const char *reason);
 };
 
 /* An option with its value (NULL if it has none), or an operand (option is NULL). */
@@ -99,7 +99,7 @@ bool command_has_option(const struct command_line *line, const char *name);
 const char *command_option_value(const struct command_line *line, const char *name);
 
 /* Returns whether the option's value is a list of choices such as "pcs|crm". */
-bool command_has_choices(const struct command_option *option);
+bool option_has_choices(const struct command_option *option);
 
 /* Appends "usage: PROGRAM COMMAND [OPTION]... OPERANDS" and a newline. */
 void command_synopsis(const struct command_line *line, struct buf *text);
@@ -126,4 +126,4 @@ void command_complete_files(const struct command_line *line, struct buf *candida
 
 /* Stores the path of a program that is installed in the same directory as this one. Returns 0 or -errno. */
 #define COMMAND_PATH_MAX 512
-int command_program_path(const char *name, char path[COMMAND_PATH_MAX]);
+int sibling_program_path(const char *name, char path[COMMAND_PATH_MAX]);

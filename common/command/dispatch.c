@@ -52,7 +52,7 @@ static void complete_value(const struct command_line *line, const struct command
 {
 	if (option->complete_value)
 		option->complete_value(line, candidates);
-	if (!command_has_choices(option))
+	if (!option_has_choices(option))
 		return;
 	for (const char *c = option->placeholder; *c; c++)
 		buf_add(candidates, *c == '|' ? "\n" : c, 1);
@@ -89,7 +89,7 @@ static int exec_delegate_program(const struct command_line *line, const char *fi
 {
 	AUTO_FREE const char **argv = calloc(line->operand_count + 4, sizeof(*argv));
 	char path[COMMAND_PATH_MAX];
-	int r = argv ? command_program_path(line->command->delegate_program, path) : -ENOMEM;
+	int r = argv ? sibling_program_path(line->command->delegate_program, path) : -ENOMEM;
 	size_t count = 0;
 
 	if (argv && !r) {
@@ -170,8 +170,8 @@ int dispatch_main(const struct command_program *program, int argc, char **argv)
 	case PARSE_VERSION:
 		return dispatch_version(&line);
 	case -EINVAL:
-		if (program->usage_error)
-			return program->usage_error(&line, argv, fault.reason);
+		if (program->on_usage_error)
+			return program->on_usage_error(&line, argv, fault.reason);
 		return command_usage_error(&line, "%s", fault.reason);
 	default:
 		return command_fail(&line, "cannot parse the command line: %s", strerror(ENOMEM));

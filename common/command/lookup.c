@@ -46,8 +46,8 @@ static void decode_resource_name(char *name)
  * socket, and fills in `daemon`. Lock files count too, because a socket whose path would be too
  * long is named by a hash instead of the resource.
  */
-static bool identify_daemon(const struct daemon_kind *kind, const char *rest,
-			    struct local_daemon *daemon)
+static bool daemon_from_file_name(const struct daemon_kind *kind, const char *rest,
+				  struct local_daemon *daemon)
 {
 	(void)LINE_JOIN(daemon->name, rest);
 	if ((!strip_suffix(daemon->name, ".sock") && !strip_suffix(daemon->name, ".daemon")) ||
@@ -58,7 +58,7 @@ static bool identify_daemon(const struct daemon_kind *kind, const char *rest,
 		return false;
 	decode_resource_name(daemon->name);
 	return !daemon_ctl_init(&daemon->daemon_ctl, daemon->path_prefix) &&
-	       !access(daemon->daemon_ctl.socket, F_OK);
+	       !access(daemon->daemon_ctl.socket_path, F_OK);
 }
 
 struct daemon_scan {
@@ -73,7 +73,7 @@ static int on_daemon_found(const char *rest, void *data)
 	struct local_daemon daemon;
 	size_t at = 0;
 
-	if (!identify_daemon(scan->kind, rest, &daemon))
+	if (!daemon_from_file_name(scan->kind, rest, &daemon))
 		return 0;
 	while (at < daemons->count && strcmp(daemons->items[at].name, daemon.name) < 0)
 		at++;
@@ -134,7 +134,7 @@ static bool matches_parent_resource(const char *name, const char *resource)
 	       !status;
 }
 
-static void lookup_filter(struct local_daemons *daemons, const char *name)
+static void filter_daemons_by_name(struct local_daemons *daemons, const char *name)
 {
 	static bool (*const rules[])(const char *name, const char *resource) = {
 		matches_exactly, matches_clone_instance, matches_parent_resource};
@@ -147,7 +147,7 @@ static void lookup_filter(struct local_daemons *daemons, const char *name)
 	daemons->count = kept;
 }
 
-const char *lookup_error_hint(int error)
+const char *run_as_root_hint(int error)
 {
 	return error == -EACCES && geteuid() ? "; run this command as root" : "";
 }
@@ -167,9 +167,9 @@ int lookup_matching_daemons(const struct command_line *line, const char *operand
 	r = lookup_all_daemons(line->program->daemon_kind, ret_daemons);
 	if (r)
 		return command_fail(line, "cannot read %s: %s%s", call_run_directory(),
-				    strerror(-r), lookup_error_hint(r));
+				    strerror(-r), run_as_root_hint(r));
 	if (name)
-		lookup_filter(ret_daemons, name);
+		filter_daemons_by_name(ret_daemons, name);
 	if (ret_daemons->count)
 		return COMMAND_OK;
 	return name ? command_fail(line, "resource %s is not running on this node", name) :
@@ -191,7 +191,7 @@ int lookup_one_daemon(const struct command_line *line, const char *operand,
 	(void)command_fail(line, "several instances are running; name one of them:");
 	for (size_t i = 0; i < daemons.count; i++)
 		(void)fprintf(stderr, "  %s\n", daemons.items[i].name);
-	return line->program->daemon_kind->exit_if_ambiguous;
+	return line->program->daemon_kind->ambiguous_exit_code;
 }
 
 void complete_daemon_names(const struct command_line *line, struct buf *candidates)

@@ -34,12 +34,12 @@ struct local_daemons {
 struct daemon_kind {
 	const char *program;		       /* the daemon's executable */
 	const char *file_prefix, *file_suffix; /* of the base name, around the resource's name */
-	int exit_if_ambiguous;	  /* exit status if several daemons match but a command needs one */
-	const char *json_request; /* the request that returns the status as a JSON object */
-	size_t json_flags;	  /* for json_dumps() */
+	int ambiguous_exit_code; /* exit status if several daemons match but a command needs one */
+	const char *json_status_request; /* the request that returns the status as a JSON object */
+	size_t json_dump_flags;		 /* for json_dumps() */
 	/*
 	 * Replaces the daemon, whose instance is locked, with the installed program. Returns 0, or -errno with the
-	 * fault set. The default is adopt_daemon_context() followed by daemon_ctl_renew().
+	 * fault set. The default is adopt_daemon_context() followed by daemon_ctl_replace().
 	 */
 	int (*replace_daemon)(const struct local_daemon *daemon, const struct deadline *deadline,
 			      struct fault *fault);
@@ -58,7 +58,7 @@ int lookup_one_daemon(const struct command_line *line, const char *operand,
 		      struct local_daemon *ret_daemon);
 
 /* Returns the fix to append to an error (-errno) in finding or querying a daemon, or "". */
-const char *lookup_error_hint(int error);
+const char *run_as_root_hint(int error);
 
 void complete_daemon_names(const struct command_line *line, struct buf *candidates);
 void lookup_release(struct local_daemons *daemons);

@@ -152,7 +152,7 @@ static int parse_options(struct command_line *line, int argc, char **argv, struc
 			return reject_option(&table, code, word, fault);
 		if (option == &help_option || option == &version_option)
 			return option == &help_option ? PARSE_HELP : PARSE_VERSION;
-		if (optarg && command_has_choices(option) &&
+		if (optarg && option_has_choices(option) &&
 		    !is_valid_choice(option->placeholder, optarg))
 			return fault_set(fault, FAULT_ARGS, -EINVAL,
 					 "invalid value '%s' for --%s: expected %s", optarg,
@@ -186,7 +186,7 @@ static int parse_arguments(struct command_line *line, int argc, char **argv, str
 		return PARSE_RUN;
 	if (line->operand_count < command->min_operands)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "missing argument: %s requires %s",
-				 command->name, command->operands);
+				 command->name, command->operand_usage);
 	if (line->operand_count > command->max_operands)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "unexpected argument '%s'",
 				 line->operands[command->max_operands]);

@@ -21,15 +21,16 @@ static int query_daemon(const struct command_line *line, const struct local_daem
 {
 	const struct deadline deadline = deadline_in(milliseconds);
 	struct fault fault = FAULT_INIT;
-	const int r = control_query(daemon->daemon_ctl.socket, request, &deadline, answer, &fault);
+	const int r =
+		control_query(daemon->daemon_ctl.socket_path, request, &deadline, answer, &fault);
 
 	return r ? command_fail(line, "%s%s", *fault.reason ? fault.reason : strerror(-r),
-				lookup_error_hint(r)) :
+				run_as_root_hint(r)) :
 		   COMMAND_OK;
 }
 
-int query_print(const struct command_line *line, const struct local_daemon *daemon,
-		const char *request, long long milliseconds)
+int query_and_print(const struct command_line *line, const struct local_daemon *daemon,
+		    const char *request, long long milliseconds)
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
 	const int status = query_daemon(line, daemon, request, milliseconds, &answer);
@@ -46,8 +47,8 @@ static void query_version(const struct local_daemon *daemon, char version[VERSIO
 	const struct deadline deadline = deadline_in(DAEMON_QUERY_TIMEOUT_MS);
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct fault fault = FAULT_INIT;
-	const int r =
-		control_query(daemon->daemon_ctl.socket, "version", &deadline, &answer, &fault);
+	const int r = control_query(daemon->daemon_ctl.socket_path, "version", &deadline, &answer,
+				    &fault);
 	const char *fallback = r == -EINVAL || r == -EAGAIN ? "an earlier release" : "";
 
 	(void)snprintf(version, VERSION_TEXT_MAX, "%s", r ? fallback : answer.data);
@@ -87,7 +88,8 @@ void query_print_versions(const struct command_line *line)
 		query_print_version(line, &daemons.items[i]);
 }
 
-static int fail_not_responding(const struct command_line *line, const struct local_daemon *daemon)
+static int fail_node_not_responding(const struct command_line *line,
+				    const struct local_daemon *daemon)
 {
 	return command_fail(
 		line, "cannot determine the state of %s on all nodes: a node is not responding",
@@ -111,22 +113,22 @@ static int query_print_json(const struct command_line *line, const struct local_
 	if (json_object_update(json, status))
 		return command_fail(line, "cannot parse the status of %s: not a JSON object",
 				    daemon->name);
-	json_print_and_free(TAKE(json), line->program->daemon_kind->json_flags, &text);
+	json_dump_and_free(TAKE(json), line->program->daemon_kind->json_dump_flags, &text);
 	if (command_print(line, &text))
 		return COMMAND_FAILED;
 	JSON_EACH(node, json_object_get(status, "nodes"))
 		if (json_is_true(json_object_get(node, "stale")))
-			return fail_not_responding(line, daemon);
+			return fail_node_not_responding(line, daemon);
 	return COMMAND_OK;
 }
 
-int query_status(const struct command_line *line, const struct local_daemon *daemon)
+int query_print_status(const struct command_line *line, const struct local_daemon *daemon)
 {
 	const bool json = command_has_option(line, "json");
 	AUTO_BUF struct buf text = BUF_INIT;
-	const int status = query_daemon(line, daemon,
-					json ? line->program->daemon_kind->json_request : "status",
-					DAEMON_QUERY_TIMEOUT_MS, &text);
+	const int status = query_daemon(
+		line, daemon, json ? line->program->daemon_kind->json_status_request : "status",
+		DAEMON_QUERY_TIMEOUT_MS, &text);
 
 	if (status)
 		return status;
@@ -135,8 +137,9 @@ int query_status(const struct command_line *line, const struct local_daemon *dae
 	query_describe_version(line, daemon, &text);
 	if (command_print(line, &text))
 		return COMMAND_FAILED;
-	return strstr(text.data, NOT_RESPONDING_TEXT) ? fail_not_responding(line, daemon) :
-							COMMAND_OK;
+	return strstr(text.data, NODE_NOT_RESPONDING_TEXT) ?
+		       fail_node_not_responding(line, daemon) :
+		       COMMAND_OK;
 }
 
 static int query_status_once(const struct command_line *line)
@@ -145,7 +148,7 @@ static int query_status_once(const struct command_line *line)
 	int status = lookup_matching_daemons(line, line->operands[0], &daemons);
 
 	for (size_t i = 0; i < daemons.count; i++)
-		status |= query_status(line, &daemons.items[i]);
+		status |= query_print_status(line, &daemons.items[i]);
 	return status;
 }
 

@@ -11,17 +11,17 @@
 #define DAEMON_QUERY_TIMEOUT_MS 10000 /* for requests that a daemon answers immediately */
 
 /* Marks an unresponsive node in the text of a status. In JSON, its element of "nodes" has "stale": true. */
-#define NOT_RESPONDING_TEXT ", not responding (last role: "
+#define NODE_NOT_RESPONDING_TEXT ", not responding (last role: "
 
 /* Prints the answer, which may take up to the given time. */
-int query_print(const struct command_line *line, const struct local_daemon *daemon,
-		const char *request, long long milliseconds);
+int query_and_print(const struct command_line *line, const struct local_daemon *daemon,
+		    const char *request, long long milliseconds);
 
 /*
  * Prints the status followed by the version; with --json, an object that includes "version" and "installed".
  * Fails after printing it if a node is unresponsive, because the status is then incomplete.
  */
-int query_status(const struct command_line *line, const struct local_daemon *daemon);
+int query_print_status(const struct command_line *line, const struct local_daemon *daemon);
 
 /* The command "status [--json] [--watch] [RESOURCE]", for all resources unless one is named. */
 extern const struct command_option query_status_options[];

@@ -18,7 +18,7 @@ int adopt_daemon_context(const struct local_daemon *daemon, struct fault *fault)
 {
 	const pid_t pid = daemon_ctl_pid(&daemon->daemon_ctl);
 	char directory[COMMAND_PATH_MAX];
-	int r = pid > 0 ? command_program_path("", directory) : -ESRCH;
+	int r = pid > 0 ? sibling_program_path("", directory) : -ESRCH;
 
 	if (!r)
 		r = proc_adopt_context(pid);
@@ -56,8 +56,8 @@ static int replace_daemon(const struct daemon_kind *kind, const struct local_dae
 		return kind->replace_daemon(daemon, &deadline, fault);
 	r = adopt_daemon_context(daemon, fault);
 	return r ? r :
-		   daemon_ctl_renew(&daemon->daemon_ctl, kind->program, daemon->path_prefix,
-				    &deadline, fault);
+		   daemon_ctl_replace(&daemon->daemon_ctl, kind->program, daemon->path_prefix,
+				      &deadline, fault);
 }
 
 static int run_renew_command(const struct command_line *line)
@@ -79,7 +79,7 @@ static int run_renew_command(const struct command_line *line)
 
 const struct command renewal_command = {
 	.name = "renew",
-	.operands = "[RESOURCE]",
+	.operand_usage = "[RESOURCE]",
 	.max_operands = 1,
 	.summary = "replace the running daemon with the installed version",
 	.details =

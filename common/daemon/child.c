@@ -35,7 +35,7 @@ struct child {
 	void *data;
 	pid_t pid;
 	int pidfd;
-	int streams[CHILD_STREAM_COUNT]; /* the parent's pipe ends; -1 if absent or closed */
+	int stream_fds[CHILD_STREAM_COUNT]; /* the parent's pipe ends; -1 if absent or closed */
 	struct buf input;
 	size_t input_sent;
 	/* expires at the time limit, and again after CHILD_TERM_GRACE_MS */
@@ -55,7 +55,7 @@ static void child_release(struct child *child)
 {
 	loop_timer_clear(&child->timeout_timer);
 	for (enum child_stream s = CHILD_STDIN; s < CHILD_STREAM_COUNT; s++)
-		child_close_fd(child, &child->streams[s]);
+		child_close_fd(child, &child->stream_fds[s]);
 	child_close_fd(child, &child->pidfd);
 	buf_release(&child->input);
 	free(child);
@@ -72,14 +72,14 @@ static void child_on_stdin_writable(int fd, short events, void *data)
 	if (n > 0)
 		child->input_sent += (size_t)n;
 	if (n < 0 || child->input_sent == child->input.length)
-		child_close_fd(child, &child->streams[CHILD_STDIN]);
+		child_close_fd(child, &child->stream_fds[CHILD_STDIN]);
 }
 
 /* Reads one chunk of output. Returns false if none is available. */
 static bool child_read_output(struct child *child, enum child_stream stream)
 {
 	char bytes[16384];
-	ssize_t n = read(child->streams[stream], bytes, sizeof(bytes));
+	ssize_t n = read(child->stream_fds[stream], bytes, sizeof(bytes));
 
 	if (n > 0) {
 		if (child->ops->output)
@@ -87,7 +87,7 @@ static bool child_read_output(struct child *child, enum child_stream stream)
 		return true;
 	}
 	if (n == 0 || (errno != EAGAIN && errno != EINTR))
-		child_close_fd(child, &child->streams[stream]);
+		child_close_fd(child, &child->stream_fds[stream]);
 	return n < 0 && errno == EINTR;
 }
 
@@ -95,8 +95,8 @@ static void child_on_output(int fd, short events, void *data)
 {
 	struct child *child = data;
 
-	(void)child_read_output(child,
-				fd == child->streams[CHILD_STDOUT] ? CHILD_STDOUT : CHILD_STDERR);
+	(void)child_read_output(child, fd == child->stream_fds[CHILD_STDOUT] ? CHILD_STDOUT :
+									       CHILD_STDERR);
 }
 
 /* Drains the pipes and reports the exit, without waiting for grandchildren that hold them open. */
@@ -109,7 +109,7 @@ static void child_on_exit(int fd, short events, void *data)
 	int status = 0;
 
 	for (enum child_stream s = CHILD_STDOUT; s < CHILD_STREAM_COUNT; s++)
-		while (child->streams[s] >= 0 && child_read_output(child, s))
+		while (child->stream_fds[s] >= 0 && child_read_output(child, s))
 			;
 	(void)TEMP_FAILURE_RETRY(waitpid(child->pid, &status, 0));
 	child_release(child);
@@ -139,7 +139,7 @@ static int child_open_streams(struct child *child, struct launch *launch, bool i
 
 		if (pipe2(ends, O_CLOEXEC) < 0)
 			return -errno;
-		child->streams[s] = ends[own];
+		child->stream_fds[s] = ends[own];
 		*child_ends[s] = ends[1 - own];
 		if (fcntl(ends[own], F_SETFL, O_NONBLOCK) < 0)
 			return -errno;
@@ -156,13 +156,13 @@ static int child_launch(struct child *child, const struct child_options *options
 
 	launch.argv = options->argv;
 	launch.environment = options->environment;
-	launch.directory = options->directory;
+	launch.working_dir = options->working_dir;
 	launch.nosymfollow = options->nosymfollow;
-	if (options->writable_dir) {
+	if (options->writable_dir_fd) {
 		(void)snprintf(directory, sizeof(directory), "/proc/self/fd/%d",
-			       *options->writable_dir);
-		launch.directory = directory;
-		launch.extra_fd = *options->writable_dir;
+			       *options->writable_dir_fd);
+		launch.working_dir = directory;
+		launch.extra_fd = *options->writable_dir_fd;
 		launch.writable_paths = writable_paths;
 	}
 	launch.die_with_parent = true;
@@ -180,8 +180,8 @@ static int child_watch(struct child *child)
 	int r = loop_watch(child->loop, child->pidfd, POLLIN, child_on_exit, child);
 
 	for (enum child_stream s = CHILD_STDOUT; !r && s < CHILD_STREAM_COUNT; s++)
-		if (child->streams[s] >= 0)
-			r = loop_watch(child->loop, child->streams[s], POLLIN, child_on_output,
+		if (child->stream_fds[s] >= 0)
+			r = loop_watch(child->loop, child->stream_fds[s], POLLIN, child_on_output,
 				       child);
 	return r;
 }
@@ -193,7 +193,7 @@ static int child_queue_input(struct child *child, const void *bytes, size_t leng
 	buf_add(&child->input, bytes, length);
 	if (buf_error(&child->input))
 		return -ENOMEM;
-	return loop_watch(child->loop, child->streams[CHILD_STDIN], POLLOUT,
+	return loop_watch(child->loop, child->stream_fds[CHILD_STDIN], POLLOUT,
 			  child_on_stdin_writable, child);
 }
 
@@ -204,7 +204,7 @@ static struct child *child_new(struct loop *loop, const struct child_ops *ops, v
 	if (!child)
 		return NULL;
 	*child = (struct child){
-		.loop = loop, .ops = ops, .data = data, .pidfd = -1, .streams = {-1, -1, -1}};
+		.loop = loop, .ops = ops, .data = data, .pidfd = -1, .stream_fds = {-1, -1, -1}};
 	loop_timer_init(&child->timeout_timer, loop, child_on_timeout, child);
 	return child;
 }
@@ -235,7 +235,7 @@ int child_write_input(struct child *child, const void *bytes, size_t length)
 	const int r = child_queue_input(child, bytes, length);
 
 	if (!r)
-		child_on_stdin_writable(child->streams[CHILD_STDIN], POLLOUT, child);
+		child_on_stdin_writable(child->stream_fds[CHILD_STDIN], POLLOUT, child);
 	return r;
 }
 
@@ -253,7 +253,7 @@ void child_hand_over(struct child **child, struct handover *handover)
 		return;
 	handover_add(handover, "child", self->pid);
 	for (enum child_stream s = CHILD_STDOUT; s < CHILD_STREAM_COUNT; s++) {
-		const int fd = TAKE_FD(self->streams[s]); /* stays open across the exec */
+		const int fd = TAKE_FD(self->stream_fds[s]); /* stays open across the exec */
 
 		loop_unwatch(self->loop, fd);
 		handover_add_fd(handover, child_stream_names[s], fd);
@@ -272,7 +272,7 @@ int child_adopt(struct loop *loop, const struct child_ops *ops, void *data,
 		return pid > 0 ? -ENOMEM : -ENOENT;
 	child->pid = (pid_t)pid;
 	for (enum child_stream s = CHILD_STDOUT; s < CHILD_STREAM_COUNT; s++)
-		child->streams[s] = handover_take_fd(child_stream_names[s]);
+		child->stream_fds[s] = handover_take_fd(child_stream_names[s]);
 	child->pidfd = (int)syscall(SYS_pidfd_open, child->pid, 0);
 	r = child->pidfd < 0 ? -errno : child_watch(child);
 	if (r)

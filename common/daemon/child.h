@@ -24,7 +24,7 @@ struct loop;
 struct privileges;
 
 #define CHILD_TERM_GRACE_MS 500
-#define CHILD_EXTRA_DIR_FD_PATH "/proc/self/fd/3" /* see child_options.writable_dir_fd */
+#define CHILD_WRITABLE_DIR_PATH "/proc/self/fd/3" /* see child_options.writable_dir_fd */
 
 struct child_ops {
 	/* Receives chunks of stdout, or of stderr if `errors`. NULL discards the output. */
@@ -41,12 +41,12 @@ struct child_ops {
 struct child_options {
 	const char *const *argv;	/* argv[0] must be an absolute path */
 	const char *const *environment; /* NULL: inherited */
-	const char *directory;		/* NULL: inherited */
+	const char *working_dir;	/* NULL: inherited */
 	/*
 	 * The descriptor of a directory, or NULL. The child starts in it, also finds it at
-	 * CHILD_EXTRA_DIR_FD_PATH, and cannot write anywhere else (host/landlock.h).
+	 * CHILD_WRITABLE_DIR_PATH, and cannot write anywhere else (host/landlock.h).
 	 */
-	const int *writable_dir;
+	const int *writable_dir_fd;
 	bool nosymfollow;  /* as in struct launch (host/launch.h) */
 	const void *input; /* data for its stdin, copied; NULL: /dev/null */
 	size_t input_length;

@@ -73,7 +73,7 @@ int control_parse_answer(const char *bytes, size_t length, int *ret_code, size_t
 	return 1;
 }
 
-void control_print_header(struct buf *buf, int code, size_t length)
+void control_append_header(struct buf *buf, int code, size_t length)
 {
 	buf_addf(buf, "%d %zu\n", code, length);
 }

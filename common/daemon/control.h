@@ -55,4 +55,4 @@ int control_parse_request(const char *bytes, size_t length, size_t *ret_length);
 
 int control_check_peer(int fd); /* 0 for root or the same user, else -EPERM or another -errno */
 
-void control_print_header(struct buf *buf, int code, size_t length);
+void control_append_header(struct buf *buf, int code, size_t length);

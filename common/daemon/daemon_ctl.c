@@ -33,15 +33,15 @@
 int daemon_ctl_init(struct daemon_ctl *ctl, const char *base)
 {
 	const char *slash = strrchr(base, '/');
-	const size_t size = sizeof(ctl->socket);
+	const size_t size = sizeof(ctl->socket_path);
 
 	if (!slash || strlen(base) + sizeof(".daemon") > sizeof(ctl->lock_path))
 		return -ENAMETOOLONG;
 	(void)snprintf(ctl->lock_path, sizeof(ctl->lock_path), "%s.daemon", base);
-	if ((size_t)snprintf(ctl->socket, size, "%s.sock", base) < size)
+	if ((size_t)snprintf(ctl->socket_path, size, "%s.sock", base) < size)
 		return 0;
-	if ((size_t)snprintf(ctl->socket, size, "%.*s/%016" PRIx64 ".sock", (int)(slash - base),
-			     base, hash_text(slash + 1)) < size)
+	if ((size_t)snprintf(ctl->socket_path, size, "%.*s/%016" PRIx64 ".sock",
+			     (int)(slash - base), base, hash_text(slash + 1)) < size)
 		return 0;
 	return -ENAMETOOLONG;
 }
@@ -129,10 +129,10 @@ enum daemon_ctl_state daemon_ctl_ping(const struct daemon_ctl *ctl, const struct
 		char holder_answer[32];
 		int r;
 
-		if (pid == 0 && access(ctl->socket, F_OK) < 0)
+		if (pid == 0 && access(ctl->socket_path, F_OK) < 0)
 			break;
 		*fault = FAULT_INIT;
-		r = control_query(ctl->socket, "ping", deadline, &answer, fault);
+		r = control_query(ctl->socket_path, "ping", deadline, &answer, fault);
 		pid = daemon_ctl_pid(ctl);
 		(void)snprintf(holder_answer, sizeof(holder_answer), "pong %d\n", (int)pid);
 		if (!r && !strcmp(answer.data, holder_answer))
@@ -157,7 +157,7 @@ enum daemon_ctl_state daemon_ctl_ping(const struct daemon_ctl *ctl, const struct
 static int daemon_ctl_terminate(const struct daemon_ctl *ctl, pid_t pid, bool graceful,
 				const struct deadline *deadline)
 {
-	struct deadline limit = deadline_within(deadline, deadline_left(deadline) / 2);
+	struct deadline limit = deadline_capped(deadline, deadline_left(deadline) / 2);
 	AUTO_CLOSE int pidfd = (int)syscall(SYS_pidfd_open, pid, 0);
 
 	if (pidfd < 0)
@@ -191,9 +191,9 @@ static int daemon_ctl_clean_up(const struct daemon_ctl *ctl, const struct deadli
 		r = daemon_ctl_try_lock(ctl, &lock);
 	if (r)
 		return r == -ENOENT ? 0 : r; /* no directory: nothing was ever started */
-	if (!control_temporary_path(ctl->socket, temporary))
+	if (!control_temporary_path(ctl->socket_path, temporary))
 		(void)unlink(temporary);
-	(void)unlink(ctl->socket);
+	(void)unlink(ctl->socket_path);
 	(void)unlink(ctl->lock_path);
 	return 0;
 }
@@ -231,8 +231,8 @@ int daemon_ctl_take_over(const struct daemon_ctl *ctl, int *fd, struct fault *fa
 	return *fd < 0 ? daemon_ctl_take_lock(ctl, fd, fault) : 0;
 }
 
-int daemon_ctl_renew(const struct daemon_ctl *ctl, const char *name, const char *base,
-		     const struct deadline *deadline, struct fault *fault)
+int daemon_ctl_replace(const struct daemon_ctl *ctl, const char *name, const char *base,
+		       const struct deadline *deadline, struct fault *fault)
 {
 	const pid_t pid = daemon_ctl_pid(ctl);
 	char program[DAEMON_PROGRAM_PATH_MAX];
@@ -250,7 +250,7 @@ int daemon_ctl_start(const struct daemon_ctl *ctl, const char *name, const char 
 {
 	char program[DAEMON_PROGRAM_PATH_MAX];
 	const char *const argv[] = {program, "daemon", base, NULL};
-	const struct deadline limit = deadline_within(deadline, deadline_left(deadline) / 4);
+	const struct deadline limit = deadline_capped(deadline, deadline_left(deadline) / 4);
 	struct fault ignored = FAULT_INIT;
 	int r;
 

@@ -14,7 +14,7 @@
  *	         daemon_ctl_stop(&ctl, &deadline, &fault)
  *	daemon:  daemon_ctl_lock(&ctl, &fd, &fault)		before anything else
  *
- * A running daemon can be replaced after an upgrade or a parameter change. daemon_ctl_renew() starts
+ * A running daemon can be replaced after an upgrade or a parameter change. daemon_ctl_replace() starts
  * the successor, which initializes, opens its socket and then calls daemon_ctl_take_over(). One of the
  * two answers at all times.
  *
@@ -31,7 +31,7 @@ struct fault;
 
 struct daemon_ctl {
 	char lock_path[512];
-	char socket[CONTROL_PATH_MAX];
+	char socket_path[CONTROL_PATH_MAX];
 };
 
 enum daemon_ctl_state {
@@ -80,8 +80,8 @@ int daemon_ctl_start(const struct daemon_ctl *ctl, const char *name, const char 
  * runs until the new one is ready, and keeps running unless this returns 0. Without a running
  * daemon, it is equivalent to daemon_ctl_start().
  */
-int daemon_ctl_renew(const struct daemon_ctl *ctl, const char *name, const char *base,
-		     const struct deadline *deadline, struct fault *fault);
+int daemon_ctl_replace(const struct daemon_ctl *ctl, const char *name, const char *base,
+		       const struct deadline *deadline, struct fault *fault);
 
 /*
  * Stops the daemon with SIGTERM and SIGCONT, and with SIGKILL after half of the remaining time.

@@ -82,7 +82,7 @@ static void loop_schedule_stall_check(void *data)
  */
 static void loop_arm_timerfd(const struct loop *loop)
 {
-	const long long due = loop->timers ? loop->timers->due : 0;
+	const long long due = loop->timers ? loop->timers->due_ns : 0;
 	const struct itimerspec when = {
 		.it_value = {.tv_sec = due / NS_PER_SEC, .tv_nsec = due % NS_PER_SEC}};
 
@@ -98,9 +98,9 @@ static void loop_fire_timers(int fd, short events, void *data)
 	uint64_t times;
 
 	(void)!read(fd, &times, sizeof(times));
-	while ((timer = loop->timers) && timer->due <= now) {
+	while ((timer = loop->timers) && timer->due_ns <= now) {
 		loop->timers = timer->next;
-		timer->set = false;
+		timer->is_armed = false;
 		timer->fire(timer->data);
 	}
 	loop_arm_timerfd(loop);
@@ -265,9 +265,9 @@ void loop_timer_set(struct loop_timer *timer, long long milliseconds)
 	struct loop_timer **at = &loop->timers;
 
 	loop_timer_clear(timer);
-	timer->due = deadline_in(milliseconds < 0 ? 0 : milliseconds).at_ns;
-	timer->set = true;
-	while (*at && (*at)->due <= timer->due)
+	timer->due_ns = deadline_in(milliseconds < 0 ? 0 : milliseconds).at_ns;
+	timer->is_armed = true;
+	while (*at && (*at)->due_ns <= timer->due_ns)
 		at = &(*at)->next;
 	timer->next = *at;
 	*at = timer;
@@ -279,12 +279,12 @@ void loop_timer_clear(struct loop_timer *timer)
 {
 	struct loop_timer **at;
 
-	if (!timer->set)
+	if (!timer->is_armed)
 		return;
 	for (at = &timer->loop->timers; *at != timer; at = &(*at)->next)
 		;
 	*at = timer->next;
-	timer->set = false;
+	timer->is_armed = false;
 	if (at == &timer->loop->timers)
 		loop_arm_timerfd(timer->loop);
 }

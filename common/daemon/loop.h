@@ -60,8 +60,8 @@ struct loop_timer {
 	void (*fire)(void *data);
 	void *data;
 	struct loop_timer *next; /* next pending timer, by due time */
-	long long due;		 /* nanoseconds of CLOCK_MONOTONIC */
-	bool set;
+	long long due_ns;	 /* nanoseconds of CLOCK_MONOTONIC */
+	bool is_armed;
 };
 
 void loop_timer_init(struct loop_timer *timer, struct loop *loop, void (*fire)(void *), void *data);

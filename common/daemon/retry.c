@@ -11,13 +11,13 @@ void retry_init(struct retry *retry, struct loop *loop, long long first_delay, l
 
 void retry_later(struct retry *retry)
 {
-	retry->delay = retry->delay ? 2 * retry->delay : retry->first_delay;
-	if (retry->delay > retry->max_delay)
-		retry->delay = retry->max_delay;
-	loop_timer_set(&retry->timer, retry->delay);
+	retry->last_delay_ms = retry->last_delay_ms ? 2 * retry->last_delay_ms : retry->first_delay;
+	if (retry->last_delay_ms > retry->max_delay)
+		retry->last_delay_ms = retry->max_delay;
+	loop_timer_set(&retry->timer, retry->last_delay_ms);
 }
 
 void retry_reset(struct retry *retry)
 {
-	retry->delay = 0;
+	retry->last_delay_ms = 0;
 }

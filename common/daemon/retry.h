@@ -7,7 +7,7 @@
 struct retry {
 	struct loop_timer timer;
 	long long first_delay, max_delay; /* the first and the longest delay, in milliseconds */
-	long long delay;		  /* 0 after a success */
+	long long last_delay_ms;	  /* 0 after a success */
 };
 
 /*

@@ -34,18 +34,18 @@ struct server_client {
 	struct buf in, out;
 	size_t bytes_sent;
 	struct server_request *request; /* set while the request is being handled */
-	struct loop_timer timeout;
+	struct loop_timer timeout_timer;
 };
 
 struct server {
 	struct loop *loop;
-	char path[CONTROL_PATH_MAX];
+	char socket_path[CONTROL_PATH_MAX];
 	struct stat socket_stat;
-	int fd;
+	int listen_fd;
 	void (*on_request)(struct server_request *, const char *, void *);
 	void *data;
 	struct server_client clients[SERVER_CLIENTS_MAX];
-	struct server_request *requests;
+	struct server_request *pending_requests;
 	struct loop_timer accept_retry_timer;
 };
 
@@ -62,7 +62,7 @@ static void server_update_accepting(void *data)
 {
 	struct server *server = data;
 
-	(void)loop_modify_watch(server->loop, server->fd,
+	(void)loop_modify_watch(server->loop, server->listen_fd,
 				server_find_free_slot(server) ? POLLIN : 0);
 }
 
@@ -74,13 +74,13 @@ static void server_drop_client(void *data)
 	if (client->request)
 		client->request->client = NULL;
 	client->request = NULL;
-	loop_timer_clear(&client->timeout);
+	loop_timer_clear(&client->timeout_timer);
 	loop_unwatch(server->loop, client->fd);
 	(void)close(TAKE_FD(client->fd));
 	buf_release(&client->in);
 	buf_release(&client->out);
 	client->bytes_sent = 0;
-	if (!server->accept_retry_timer.set)
+	if (!server->accept_retry_timer.is_armed)
 		server_update_accepting(server);
 }
 
@@ -110,10 +110,10 @@ static void server_dispatch(struct server_client *client, size_t length)
 	}
 	memcpy(line, client->in.data, length);
 	line[length] = '\0';
-	*request = (struct server_request){server->requests, server, client};
-	server->requests = request;
+	*request = (struct server_request){server->pending_requests, server, client};
+	server->pending_requests = request;
 	client->request = request;
-	loop_timer_clear(&client->timeout);
+	loop_timer_clear(&client->timeout_timer);
 	/* poll(2) still reports a closed connection. */
 	(void)loop_modify_watch(server->loop, client->fd, 0);
 	if (!strcmp(line, "ping")) {
@@ -167,7 +167,7 @@ static void server_add_client(struct server *server, int fd)
 		return;
 	}
 	client->fd = fd;
-	loop_timer_set(&client->timeout, SERVER_CLIENT_TIMEOUT_MS);
+	loop_timer_set(&client->timeout_timer, SERVER_CLIENT_TIMEOUT_MS);
 	server_update_accepting(server);
 }
 
@@ -225,8 +225,8 @@ int server_open(struct loop *loop, const char *path,
 	if (r)
 		return fault_errno(fault, r, "cannot listen on %s", path);
 	server->loop = loop;
-	(void)snprintf(server->path, sizeof(server->path), "%s", path);
-	server->fd = TAKE_FD(fd);
+	(void)snprintf(server->socket_path, sizeof(server->socket_path), "%s", path);
+	server->listen_fd = TAKE_FD(fd);
 	server->on_request = handle;
 	server->data = data;
 	loop_timer_init(&server->accept_retry_timer, loop, server_update_accepting, server);
@@ -235,7 +235,7 @@ int server_open(struct loop *loop, const char *path,
 
 		*client = (struct server_client){
 			.server = server, .fd = -1, .in = BUF_INIT, .out = BUF_INIT};
-		loop_timer_init(&client->timeout, loop, server_drop_client, client);
+		loop_timer_init(&client->timeout_timer, loop, server_drop_client, client);
 	}
 	*ret_server = TAKE(server);
 	return 0;
@@ -247,13 +247,13 @@ static void server_drop_all_clients(struct server *self)
 	for (size_t i = 0; i < SERVER_CLIENTS_MAX; i++)
 		if (self->clients[i].fd >= 0)
 			server_drop_client(&self->clients[i]);
-	while (self->requests) {
-		struct server_request *next = self->requests->next;
+	while (self->pending_requests) {
+		struct server_request *next = self->pending_requests->next;
 
-		free(self->requests);
-		self->requests = next;
+		free(self->pending_requests);
+		self->pending_requests = next;
 	}
-	loop_unwatch(self->loop, self->fd);
+	loop_unwatch(self->loop, self->listen_fd);
 }
 
 void server_close(struct server **server)
@@ -264,11 +264,11 @@ void server_close(struct server **server)
 	if (!self)
 		return;
 	server_drop_all_clients(self);
-	(void)close(self->fd);
+	(void)close(self->listen_fd);
 	/* A new daemon may have replaced the socket file with its own. */
-	if (!lstat(self->path, &now) && now.st_ino == self->socket_stat.st_ino &&
+	if (!lstat(self->socket_path, &now) && now.st_ino == self->socket_stat.st_ino &&
 	    now.st_dev == self->socket_stat.st_dev)
-		(void)unlink(self->path);
+		(void)unlink(self->socket_path);
 	free(self);
 }
 
@@ -279,13 +279,13 @@ void server_hand_over(struct server **server, struct handover *handover)
 	if (!self)
 		return;
 	server_drop_all_clients(self);
-	handover_add_fd(handover, "socket", self->fd);
+	handover_add_fd(handover, "socket", self->listen_fd);
 	free(self);
 }
 
 void server_answer(struct server_request *request, int code, const char *text)
 {
-	struct server_request **link = &request->server->requests;
+	struct server_request **link = &request->server->pending_requests;
 	struct server_client *client = request->client;
 	char too_long[80];
 
@@ -302,13 +302,13 @@ void server_answer(struct server_request *request, int code, const char *text)
 			       CONTROL_ANSWER_MAX >> 20);
 		text = too_long;
 	}
-	control_print_header(&client->out, code, strlen(text));
+	control_append_header(&client->out, code, strlen(text));
 	buf_adds(&client->out, text);
 	if (buf_error(&client->out)) {
 		server_drop_client(client);
 		return;
 	}
-	loop_timer_set(&client->timeout, SERVER_CLIENT_TIMEOUT_MS);
+	loop_timer_set(&client->timeout_timer, SERVER_CLIENT_TIMEOUT_MS);
 	server_send(client);
 }
 

@@ -25,7 +25,7 @@
 	 LANDLOCK_ACCESS_FS_MAKE_FIFO | LANDLOCK_ACCESS_FS_MAKE_BLOCK |                            \
 	 LANDLOCK_ACCESS_FS_MAKE_SYM | LANDLOCK_REFER)
 
-static int landlock_allow(int rules, const char *path, uint64_t file)
+static int landlock_allow_writes(int rules, const char *path, uint64_t file)
 {
 	AUTO_CLOSE int fd = open(path, O_PATH | O_CLOEXEC);
 	struct landlock_path_beneath_attr beneath = {.parent_fd = fd};
@@ -58,9 +58,9 @@ int landlock_build_ruleset(const char *const *writable_paths, int *ret_rules)
 	rules = (int)syscall(SYS_landlock_create_ruleset, &handled, sizeof(handled), 0);
 	if (rules < 0)
 		return -errno;
-	r = landlock_allow(rules, "/dev/null", file);
+	r = landlock_allow_writes(rules, "/dev/null", file);
 	for (; !r && *writable_paths; writable_paths++)
-		r = landlock_allow(rules, *writable_paths, file);
+		r = landlock_allow_writes(rules, *writable_paths, file);
 	if (!r)
 		*ret_rules = TAKE_FD(rules);
 	return r;

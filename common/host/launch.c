@@ -79,7 +79,7 @@ static int launch_exec(const struct launch *launch, int rules, pid_t parent)
 	else
 		(void)setpgid(0, 0);
 	launch_reset_signals();
-	if (launch->directory && chdir(launch->directory) < 0)
+	if (launch->working_dir && chdir(launch->working_dir) < 0)
 		return -errno;
 	if (launch->nosymfollow)
 		nosymfollow_enter();

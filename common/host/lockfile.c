@@ -26,7 +26,7 @@ static int lockfile_wait(int fd, const char *path, const struct deadline *deadli
 	if (watch >= 0)
 		(void)inotify_add_watch(watch, path, IN_CLOSE);
 	while (flock(fd, LOCK_EX | LOCK_NB) < 0) {
-		struct deadline retry = deadline_within(deadline, LOCKFILE_RETRY_DELAY_MS);
+		struct deadline retry = deadline_capped(deadline, LOCKFILE_RETRY_DELAY_MS);
 
 		if (errno != EWOULDBLOCK && errno != EINTR)
 			return -errno;

@@ -32,7 +32,7 @@ static int privileges_limit_bounding_set(uint64_t capabilities)
 
 		if (present < 0)
 			break; /* past the kernel's last capability */
-		if (!present || capabilities & PRIVILEGE(i))
+		if (!present || capabilities & CAP_BIT(i))
 			continue;
 		if (prctl(PR_CAPBSET_DROP, i) < 0)
 			return errno == EPERM ? 0 : -errno;

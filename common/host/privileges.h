@@ -3,7 +3,7 @@
  * Drops privileges permanently, for the process and everything it starts.
  *
  *	static const struct privileges limits = {
- *		.capabilities = PRIVILEGE(CAP_CHOWN) | PRIVILEGE(CAP_FOWNER), .no_new_privs = true};
+ *		.capabilities = CAP_BIT(CAP_CHOWN) | CAP_BIT(CAP_FOWNER), .no_new_privs = true};
  *	r = privileges_limit(&limits);		before the first thread is created
  *
  * User-supplied programs run with all of root's privileges. A process that starts them therefore
@@ -19,7 +19,7 @@
 
 struct fault;
 
-#define PRIVILEGE(capability) (UINT64_C(1) << (capability))
+#define CAP_BIT(capability) (UINT64_C(1) << (capability))
 
 struct privileges {
 	uint64_t capabilities; /* capabilities to keep; also bounds programs that root executes */

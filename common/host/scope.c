@@ -33,7 +33,7 @@ bool systemd_scope_available(void)
 int systemd_scope_enter(pid_t pid, const char *prefix, const char *description,
 			const struct deadline *deadline, struct fault *fault)
 {
-	const struct deadline limit = deadline_within(deadline, SCOPE_REQUEST_TIMEOUT_MS);
+	const struct deadline limit = deadline_capped(deadline, SCOPE_REQUEST_TIMEOUT_MS);
 	AUTO_BUF struct buf output = BUF_INIT;
 	char number[24], name[128];
 	int status = 0, r;

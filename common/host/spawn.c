@@ -17,12 +17,12 @@
 #include "base/fault.h"
 #include "host/launch.h"
 
-#define SPAWN_READ_MAX 4096
+#define SPAWN_READ_CHUNK 4096
 
 /* Reads the available output. Returns false at EOF. */
 static bool spawn_read_output(int fd, struct buf *output)
 {
-	char bytes[SPAWN_READ_MAX];
+	char bytes[SPAWN_READ_CHUNK];
 	ssize_t n = read(fd, bytes, sizeof(bytes));
 
 	if (n < 0)
@@ -50,12 +50,12 @@ static bool spawn_wait(int child, int fd, const struct deadline *deadline, struc
 	}
 	(void)ioctl(fd, FIONREAD, &left);
 	while (left > 0 && spawn_read_output(fd, output))
-		left -= SPAWN_READ_MAX;
+		left -= SPAWN_READ_CHUNK;
 	return true;
 }
 
 /* Takes over the pipe when the caller closes the gate or is killed. Exits with the last writer. */
-static void spawn_discard_output(int fd, int gate)
+static void pipe_drainer_main(int fd, int gate)
 {
 	char byte;
 
@@ -78,7 +78,7 @@ static int spawn_start_pipe_drainer(int fd, struct spawn *spawn)
 		return -errno;
 	spawn->pipe_drainer_pid = fork();
 	if (!spawn->pipe_drainer_pid)
-		spawn_discard_output(fd, gate[0]);
+		pipe_drainer_main(fd, gate[0]);
 	r = spawn->pipe_drainer_pid < 0 ? -errno : 0;
 	(void)close(gate[0]);
 	spawn->drainer_start_fd = gate[1];

@@ -24,8 +24,8 @@
 
 #define HTTP_SONAME "libcurl.so.4"
 #define HTTP_CA_DIRECTORY "/etc/ssl/certs"
-#define HASHED_CA_LINKS_MIN 50 /* there are more than 100 public CAs */
-#define HTTP_HEADERS_MAX 65536 /* bytes */
+#define HASHED_CA_LINKS_MIN 50	    /* there are more than 100 public CAs */
+#define HTTP_HEADER_BYTES_MAX 65536 /* bytes */
 #define HTTP_TRANSFERS_MAX 12
 #define SIGV4_ALGORITHM "AWS4-HMAC-SHA256"
 #define SIGV4_DIGEST_SIZE 32 /* bytes */
@@ -48,7 +48,7 @@
 	FUNCTION(multi_info_read)                                                                  \
 	FUNCTION(version_info)
 #define LIBCURL_MEMBER(name) __typeof__(curl_##name) *(name);
-#define LIBCURL_SYMBOL(name) {"curl_" #name, (void **)&http->curl.name},
+#define LIBCURL_SYMBOL(name) {"curl_" #name, (void **)&http->libcurl.name},
 
 /* One copy of a request. */
 struct http_transfer {
@@ -71,15 +71,15 @@ struct http_transfer {
 struct http {
 	struct {
 		LIBCURL_FUNCTIONS(LIBCURL_MEMBER)
-	} curl;
-	struct openssl_crypto crypto; /* loaded for signed requests */
+	} libcurl;
+	struct libcrypto_api libcrypto; /* loaded for signed requests */
 	CURLM *curl_multi;
 	struct http_options options;
 	const char *ca_bundle; /* or NULL */
 	struct proxy proxy;
 	struct http_transfer transfers[HTTP_TRANSFERS_MAX];
-	long long latency_ms;	     /* see http_latency_ms() */
-	bool has_abandoned_transfer; /* see http_abandon_transfer() */
+	long long latency_ms;	  /* see http_latency_ms() */
+	bool has_leaked_transfer; /* see http_leak_transfer() */
 };
 
 static int http_load_libcurl(struct http *http, struct fault *fault)
@@ -95,7 +95,7 @@ static int http_load_libcurl(struct http *http, struct fault *fault)
  */
 static const char *http_system_ca_bundle(const struct http *http)
 {
-	const curl_version_info_data *version = http->curl.version_info(CURLVERSION_NOW);
+	const curl_version_info_data *version = http->libcurl.version_info(CURLVERSION_NOW);
 	const char *bundle = version->age >= CURLVERSION_SEVENTH ? version->cainfo : NULL;
 	glob_t links = {.gl_pathc = 0};
 	const bool hashed = !glob(HTTP_CA_DIRECTORY "/*.0", GLOB_NOSORT, NULL, &links) &&
@@ -119,7 +119,7 @@ int http_open(const struct http_options *options, struct fault *fault, struct ht
 	if (r)
 		return r;
 	http->options = *options;
-	http->curl_multi = http->curl.multi_init();
+	http->curl_multi = http->libcurl.multi_init();
 	if (!http->curl_multi)
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "cannot initialize libcurl");
 	http->ca_bundle = options->ca_file ? options->ca_file : http_system_ca_bundle(http);
@@ -131,13 +131,13 @@ int http_open(const struct http_options *options, struct fault *fault, struct ht
  * Before 7.87, libcurl blocks until a transfer's name lookup ends when the transfer or its session is
  * freed. So both are kept until the process exits. The transfer is denied a socket, and sends nothing.
  */
-static void http_abandon_transfer(struct http *http, CURL *easy)
+static void http_leak_transfer(struct http *http, CURL *easy)
 {
-	(void)http->curl.easy_setopt(easy, CURLOPT_OPENSOCKETDATA, NULL);
-	(void)http->curl.easy_setopt(easy, CURLOPT_RESOLVER_START_FUNCTION, NULL);
-	(void)http->curl.easy_setopt(easy, CURLOPT_ERRORBUFFER, NULL);
-	(void)http->curl.easy_setopt(easy, CURLOPT_HTTPHEADER, NULL);
-	http->has_abandoned_transfer = true;
+	(void)http->libcurl.easy_setopt(easy, CURLOPT_OPENSOCKETDATA, NULL);
+	(void)http->libcurl.easy_setopt(easy, CURLOPT_RESOLVER_START_FUNCTION, NULL);
+	(void)http->libcurl.easy_setopt(easy, CURLOPT_ERRORBUFFER, NULL);
+	(void)http->libcurl.easy_setopt(easy, CURLOPT_HTTPHEADER, NULL);
+	http->has_leaked_transfer = true;
 }
 
 /* Frees a transfer's slot. Its connection is closed unless the response is complete. */
@@ -146,12 +146,12 @@ static void http_drop_transfer(struct http *http, struct http_transfer *t)
 	if (!t->curl_handle)
 		return;
 	if (t->dns_lookup_started && !t->has_socket && !t->is_finished) {
-		http_abandon_transfer(http, t->curl_handle);
+		http_leak_transfer(http, t->curl_handle);
 	} else {
-		(void)http->curl.multi_remove_handle(http->curl_multi, t->curl_handle);
-		http->curl.easy_cleanup(t->curl_handle);
+		(void)http->libcurl.multi_remove_handle(http->curl_multi, t->curl_handle);
+		http->libcurl.easy_cleanup(t->curl_handle);
 	}
-	http->curl.slist_free_all(t->headers);
+	http->libcurl.slist_free_all(t->headers);
 	explicit_bzero(t->request_body.data, t->request_body.length);
 	buf_release(&t->request_body);
 	http_response_release(&t->response);
@@ -166,8 +166,8 @@ void http_close(struct http **session)
 		return;
 	for (size_t i = 0; i < HTTP_TRANSFERS_MAX; i++)
 		http_drop_transfer(http, &http->transfers[i]);
-	if (http->curl_multi && !http->has_abandoned_transfer)
-		(void)http->curl.multi_cleanup(http->curl_multi);
+	if (http->curl_multi && !http->has_leaked_transfer)
+		(void)http->libcurl.multi_cleanup(http->curl_multi);
 	proxy_release(&http->proxy);
 	free(http);
 }
@@ -190,7 +190,7 @@ static size_t http_on_header(char *bytes, size_t size, size_t count, void *heade
 {
 	if (size * count > 5 && !memcmp(bytes, "HTTP/", 5))
 		buf_clear(headers);
-	return append_within_limit(headers, bytes, size * count, HTTP_HEADERS_MAX);
+	return append_within_limit(headers, bytes, size * count, HTTP_HEADER_BYTES_MAX);
 }
 
 static int http_errno(CURLcode code)
@@ -234,7 +234,7 @@ static void sigv4_add_hex(struct buf *to, const unsigned char digest[SIGV4_DIGES
 		buf_addf(to, "%02x", digest[i]);
 }
 
-static bool sigv4_add_hash(const struct openssl_crypto *crypto, struct buf *to, const char *text)
+static bool sigv4_add_hash(const struct libcrypto_api *crypto, struct buf *to, const char *text)
 {
 	unsigned char digest[SIGV4_DIGEST_SIZE];
 
@@ -245,7 +245,7 @@ static bool sigv4_add_hash(const struct openssl_crypto *crypto, struct buf *to, 
 }
 
 /* Replaces the key with the HMAC of the text under that key. */
-static bool sigv4_hmac_step(const struct openssl_crypto *crypto, struct buf *key, const char *text,
+static bool sigv4_hmac_step(const struct libcrypto_api *crypto, struct buf *key, const char *text,
 			    size_t length)
 {
 	unsigned char digest[SIGV4_DIGEST_SIZE] = {0};
@@ -261,7 +261,7 @@ static bool sigv4_hmac_step(const struct openssl_crypto *crypto, struct buf *key
 }
 
 /* Derives the signing key from the secret and each part of the scope, and signs the text with it. */
-static bool sigv4_add_signature(const struct openssl_crypto *crypto, struct buf *to,
+static bool sigv4_add_signature(const struct libcrypto_api *crypto, struct buf *to,
 				const char *secret, const char *scope, const struct buf *text)
 {
 	AUTO_BUF struct buf key = BUF_INIT;
@@ -297,7 +297,7 @@ static void sigv4_add_header(const struct http_request *request, const char *nam
  * Signs the request at the current time, and appends the headers Host, X-Amz-Date and Authorization,
  * each followed by a newline. Returns 0, -ENOMEM, or -EIO if OpenSSL fails.
  */
-static int sigv4_sign(const struct openssl_crypto *crypto, const struct http_request *request,
+static int sigv4_sign(const struct libcrypto_api *crypto, const struct http_request *request,
 		      struct buf *headers)
 {
 	AUTO_BUF struct buf canonical = BUF_INIT;
@@ -339,7 +339,7 @@ static int sigv4_sign(const struct openssl_crypto *crypto, const struct http_req
 
 static bool http_add_header(struct http *http, struct http_transfer *t, const char *line)
 {
-	struct curl_slist *list = http->curl.slist_append(t->headers, line);
+	struct curl_slist *list = http->libcurl.slist_append(t->headers, line);
 
 	if (list)
 		t->headers = list;
@@ -351,7 +351,7 @@ static bool http_add_headers(struct http *http, const struct http_request *reque
 			     struct http_transfer *t)
 {
 	AUTO_BUF struct buf signature = BUF_INIT;
-	bool done = !request->sigv4_scope || !sigv4_sign(&http->crypto, request, &signature);
+	bool done = !request->sigv4_scope || !sigv4_sign(&http->libcrypto, request, &signature);
 
 	for (char *rest = signature.data; done && rest && *rest;)
 		done = http_add_header(http, t, strsep(&rest, "\n"));
@@ -379,22 +379,22 @@ static int http_on_resolve(void *resolver, void *reserved, void *transfer)
 }
 
 /* Ensures that http_drop_transfer() does not wait for a name server. */
-static void http_prepare_resolver(struct http *http, struct http_transfer *t)
+static void http_avoid_dns_wait(struct http *http, struct http_transfer *t)
 {
 #if LIBCURL_VERSION_NUM >= 0x075700
-	if (http->curl.easy_setopt(t->curl_handle, CURLOPT_QUICK_EXIT, 1L) == CURLE_OK)
+	if (http->libcurl.easy_setopt(t->curl_handle, CURLOPT_QUICK_EXIT, 1L) == CURLE_OK)
 		return;
 #endif
-	(void)http->curl.easy_setopt(t->curl_handle, CURLOPT_RESOLVER_START_FUNCTION,
-				     http_on_resolve);
-	(void)http->curl.easy_setopt(t->curl_handle, CURLOPT_RESOLVER_START_DATA, t);
+	(void)http->libcurl.easy_setopt(t->curl_handle, CURLOPT_RESOLVER_START_FUNCTION,
+					http_on_resolve);
+	(void)http->libcurl.easy_setopt(t->curl_handle, CURLOPT_RESOLVER_START_DATA, t);
 }
 
 static void http_set_curl_options(struct http *http, const struct http_request *request,
 				  struct http_transfer *t)
 {
 	const struct http_options *o = &http->options;
-	__typeof__(curl_easy_setopt) *setopt = http->curl.easy_setopt;
+	__typeof__(curl_easy_setopt) *setopt = http->libcurl.easy_setopt;
 	CURL *easy = t->curl_handle;
 
 	(void)setopt(easy, CURLOPT_URL, request->url);
@@ -411,7 +411,7 @@ static void http_set_curl_options(struct http *http, const struct http_request *
 	(void)setopt(easy, CURLOPT_FOLLOWLOCATION, 0L);
 	/* HTTP/2 would send the next copy of a request over the same dead connection. */
 	(void)setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
-	http_prepare_resolver(http, t);
+	http_avoid_dns_wait(http, t);
 	(void)setopt(easy, CURLOPT_WRITEFUNCTION, http_on_body);
 	(void)setopt(easy, CURLOPT_WRITEDATA, &t->response.body);
 	(void)setopt(easy, CURLOPT_HEADERFUNCTION, http_on_header);
@@ -453,7 +453,7 @@ static int http_set_fault(struct http *http, const struct http_request *request,
 			 request->method, (int)strcspn(request->url, "?"), request->url,
 			 r == -EMSGSIZE ? too_large :
 			 *error		? error :
-					  http->curl.easy_strerror(code));
+					  http->libcurl.easy_strerror(code));
 }
 
 static void http_trace(const struct http *http, const struct http_request *request, long status,
@@ -478,11 +478,11 @@ static uint64_t hash_add_text(uint64_t hash, const char *text)
 
 static uint64_t http_request_hash(const struct http_request *request)
 {
-	uint64_t hash = hash_add_text(hash_add_text(HASH_INIT, request->method), request->url);
+	uint64_t hash = hash_add_text(hash_add_text(HASH_SEED, request->method), request->url);
 
 	for (const char *const *h = request->headers; h && *h; h++)
 		hash = hash_add_text(hash, *h);
-	return hash_add_text(hash, request->body_varies ? NULL : request->body);
+	return hash_add_text(hash, request->body_varies_on_retry ? NULL : request->body);
 }
 
 static bool http_is_same_request(const struct http_transfer *t, uint64_t key)
@@ -523,7 +523,7 @@ static struct http_transfer *http_start_transfer(struct http *http,
 		    http->transfers[i].started_at > t->started_at)
 			t = &http->transfers[i];
 	http_drop_transfer(http, t);
-	*t = (struct http_transfer){.curl_handle = http->curl.easy_init(),
+	*t = (struct http_transfer){.curl_handle = http->libcurl.easy_init(),
 				    .request_hash = http_request_hash(request),
 				    .is_write = request->is_write,
 				    .started_at = clock_ns(CLOCK_MONOTONIC),
@@ -535,9 +535,9 @@ static struct http_transfer *http_start_transfer(struct http *http,
 	complete = http_add_headers(http, request, t);
 	buf_adds(&t->request_body, request->body ? request->body : "");
 	http_set_curl_options(http, request, t);
-	(void)http->curl.easy_setopt(t->curl_handle, CURLOPT_FRESH_CONNECT, (long)repeated);
+	(void)http->libcurl.easy_setopt(t->curl_handle, CURLOPT_FRESH_CONNECT, (long)repeated);
 	if (complete && !buf_error(&t->request_body) &&
-	    http->curl.multi_add_handle(http->curl_multi, t->curl_handle) == CURLM_OK)
+	    http->libcurl.multi_add_handle(http->curl_multi, t->curl_handle) == CURLM_OK)
 		return t;
 	http_drop_transfer(http, t);
 	return NULL;
@@ -553,8 +553,8 @@ static struct http_transfer *http_poll_transfers(struct http *http, uint64_t key
 	const CURLMsg *message;
 	int count;
 
-	(void)http->curl.multi_perform(http->curl_multi, &count);
-	while ((message = http->curl.multi_info_read(http->curl_multi, &count)))
+	(void)http->libcurl.multi_perform(http->curl_multi, &count);
+	while ((message = http->libcurl.multi_info_read(http->curl_multi, &count)))
 		for (struct http_transfer *t = http->transfers;
 		     t < http->transfers + HTTP_TRANSFERS_MAX; t++)
 			if (t->curl_handle == message->easy_handle) {
@@ -579,7 +579,7 @@ static struct deadline http_transfer_deadline(const struct http *http,
 	long long max_ms = o->request_timeout_ms ?: HTTP_REQUEST_TIMEOUT_MS;
 	curl_off_t connected = 0;
 
-	(void)http->curl.easy_getinfo(t->curl_handle, CURLINFO_PRETRANSFER_TIME_T, &connected);
+	(void)http->libcurl.easy_getinfo(t->curl_handle, CURLINFO_PRETRANSFER_TIME_T, &connected);
 	if (!connected)
 		max_ms = MIN(max_ms, o->connect_timeout_ms ?: HTTP_CONNECT_TIMEOUT_MS);
 	max_ms = MAX(max_ms, http->latency_ms * 3 / 2) * (repeated ? 2 : 1);
@@ -597,7 +597,8 @@ static struct http_transfer *http_wait(struct http *http, struct http_transfer *
 
 		if (ended || deadline_passed(&until))
 			return ended;
-		(void)http->curl.multi_poll(http->curl_multi, NULL, 0, deadline_left(&until), NULL);
+		(void)http->libcurl.multi_poll(http->curl_multi, NULL, 0, deadline_left(&until),
+					       NULL);
 	}
 }
 
@@ -631,7 +632,7 @@ int http_send_request(struct http *http, const struct http_request *request,
 	const bool repeated = http_drop_stale_transfers(http, request, key, deadline);
 	const long long started_at = clock_ns(CLOCK_MONOTONIC);
 	struct http_transfer *t;
-	int r = request->sigv4_scope ? openssl_load_crypto(fault, &http->crypto) : 0;
+	int r = request->sigv4_scope ? openssl_load_crypto(fault, &http->libcrypto) : 0;
 
 	if (r)
 		return r;
@@ -653,9 +654,11 @@ int http_send_request(struct http *http, const struct http_request *request,
 		return http_set_fault(http, request, CURLE_OPERATION_TIMEDOUT,
 				      "timed out waiting for a response", fault);
 	}
-	(void)http->curl.easy_getinfo(t->curl_handle, CURLINFO_RESPONSE_CODE, &t->response.status);
+	(void)http->libcurl.easy_getinfo(t->curl_handle, CURLINFO_RESPONSE_CODE,
+					 &t->response.status);
 	http_trace(http, request, t->response.status,
-		   t->curl_result ? http->curl.easy_strerror(t->curl_result) : "", t->started_at);
+		   t->curl_result ? http->libcurl.easy_strerror(t->curl_result) : "",
+		   t->started_at);
 	if (t->curl_result)
 		r = http_set_fault(http, request, t->curl_result, t->error_text, fault);
 	else

@@ -52,7 +52,7 @@ struct http_request {
 	const char *sigv4_scope;     /* "REGION/SERVICE": sign for AWS with user and password */
 	/* The request changes something. It stays open until a different change is sent. */
 	bool is_write;
-	bool body_varies; /* a repetition may have another body, such as a newly signed login */
+	bool body_varies_on_retry; /* a repetition may have another body, such as a newly signed login */
 };
 
 struct http_response {

@@ -139,7 +139,7 @@ static int plain_http_exchange(const struct plain_http_request *request,
 	while (!r && !deadline_passed(deadline)) {
 		if (deadline_passed(&next)) {
 			next = connections.count + 1 < PLAIN_HTTP_CONNECTIONS_MAX ?
-				       deadline_within(deadline,
+				       deadline_capped(deadline,
 						       PLAIN_HTTP_TIMEOUT_MS << connections.count) :
 				       *deadline;
 			r = plain_http_connect(request->host, &connections);
@@ -161,7 +161,7 @@ static int plain_http_exchange(const struct plain_http_request *request,
 	return r ? r : -ETIMEDOUT;
 }
 
-int plain_http_parse(const char *bytes, size_t length, int *ret_status, size_t *ret_body)
+int plain_http_parse_response(const char *bytes, size_t length, int *ret_status, size_t *ret_body)
 {
 	const char *end = memmem(bytes, length, "\r\n\r\n", 4);
 	const char *line = memmem(bytes, length, "\r\n", 2);
@@ -183,13 +183,13 @@ int plain_http_send_request(const struct plain_http_request *request,
 			    struct buf *body)
 {
 	struct deadline limit =
-		deadline_within(deadline, request->timeout_ms ?: PLAIN_HTTP_TIMEOUT_MS);
+		deadline_capped(deadline, request->timeout_ms ?: PLAIN_HTTP_TIMEOUT_MS);
 	AUTO_BUF struct buf response = BUF_INIT;
 	size_t begin = 0;
 	int r = plain_http_exchange(request, &limit, &response);
 
 	if (!r)
-		r = plain_http_parse(response.data, response.length, ret_status, &begin);
+		r = plain_http_parse_response(response.data, response.length, ret_status, &begin);
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "http://%s%.60s: %s", request->host,
 				 request->path,

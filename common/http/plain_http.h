@@ -31,4 +31,4 @@ int plain_http_send_request(const struct plain_http_request *request,
 			    struct buf *body);
 
 /* Parses a response's status and the offset of its body. Returns 0 or -EBADMSG. */
-int plain_http_parse(const char *bytes, size_t length, int *ret_status, size_t *ret_body);
+int plain_http_parse_response(const char *bytes, size_t length, int *ret_status, size_t *ret_body);

@@ -14,7 +14,7 @@ uint64_t ipvs_key_hash(const struct ipvs_key *key)
 {
 	const uint32_t numbers[] = {key->fwmark, (uint32_t)key->protocol, key->port};
 
-	return key->fwmark ? hash_update(HASH_INIT, numbers, sizeof(numbers[0])) :
+	return key->fwmark ? hash_update(HASH_SEED, numbers, sizeof(numbers[0])) :
 			     hash_update(inet_hash(&key->address), numbers, sizeof(numbers));
 }
 
@@ -32,14 +32,15 @@ struct ipvs_service *ipvs_table_add(struct ipvs_table *table, const struct ipvs_
 	*added = *service;
 	added->servers = NULL;
 	added->server_count = 0;
-	added->server_index = HASH_INDEX_INIT;
-	if (table->count <= table->service_index.capacity) {
-		hash_index_add(&table->service_index, ipvs_key_hash(&added->key), table->count - 1);
+	added->server_lookup = HASH_INDEX_INIT;
+	if (table->count <= table->service_lookup.capacity) {
+		hash_index_add(&table->service_lookup, ipvs_key_hash(&added->key),
+			       table->count - 1);
 		return added;
 	}
-	hash_index_allocate(&table->service_index, table->count);
-	for (size_t i = table->count; table->service_index.capacity && i-- > 0;)
-		hash_index_add(&table->service_index, ipvs_key_hash(&table->services[i].key), i);
+	hash_index_allocate(&table->service_lookup, table->count);
+	for (size_t i = table->count; table->service_lookup.capacity && i-- > 0;)
+		hash_index_add(&table->service_lookup, ipvs_key_hash(&table->services[i].key), i);
 	return added;
 }
 
@@ -58,41 +59,42 @@ static uint64_t server_hash_at(const struct ipvs_service *service, size_t i)
 	return ipvs_server_hash(&service->servers[i].address, service->servers[i].port);
 }
 
-struct ipvs_server *ipvs_service_add(struct ipvs_service *service, const struct ipvs_server *server)
+struct ipvs_server *ipvs_service_add_server(struct ipvs_service *service,
+					    const struct ipvs_server *server)
 {
 	struct ipvs_server *added = ARRAY_APPEND(service->servers, service->server_count);
-	const bool rebuild = service->server_count > service->server_index.capacity;
+	const bool rebuild = service->server_count > service->server_lookup.capacity;
 
 	if (!added)
 		return NULL;
 	*added = *server;
 	if (rebuild)
-		hash_index_allocate(&service->server_index, service->server_count);
+		hash_index_allocate(&service->server_lookup, service->server_count);
 	for (size_t i = rebuild ? 0 : service->server_count - 1;
-	     service->server_index.capacity && i < service->server_count; i++)
-		hash_index_add(&service->server_index, server_hash_at(service, i), i);
+	     service->server_lookup.capacity && i < service->server_count; i++)
+		hash_index_add(&service->server_lookup, server_hash_at(service, i), i);
 	return added;
 }
 
-void ipvs_service_remove(struct ipvs_service *service, struct ipvs_server *server)
+void ipvs_service_remove_server(struct ipvs_service *service, struct ipvs_server *server)
 {
 	const size_t position = (size_t)(server - service->servers);
 
-	hash_index_remove_and_shift(&service->server_index, server_hash_at(service, position),
+	hash_index_remove_and_shift(&service->server_lookup, server_hash_at(service, position),
 				    position);
 	memmove(server, server + 1, (--service->server_count - position) * sizeof(*server));
 }
 
-void ipvs_service_clear(struct ipvs_service *service)
+void ipvs_service_clear_servers(struct ipvs_service *service)
 {
 	free(TAKE(service->servers));
 	service->server_count = 0;
-	hash_index_release(&service->server_index);
+	hash_index_release(&service->server_lookup);
 }
 
 struct ipvs_service *ipvs_table_find(const struct ipvs_table *table, const struct ipvs_key *key)
 {
-	const struct hash_index *lookup = &table->service_index;
+	const struct hash_index *lookup = &table->service_lookup;
 
 	for (size_t i = hash_index_first(lookup, ipvs_key_hash(key)); i < table->count;
 	     i = hash_index_next(lookup, i))
@@ -101,10 +103,10 @@ struct ipvs_service *ipvs_table_find(const struct ipvs_table *table, const struc
 	return NULL;
 }
 
-struct ipvs_server *ipvs_service_find(const struct ipvs_service *service,
-				      const struct inet *address, uint16_t port)
+struct ipvs_server *ipvs_service_find_server(const struct ipvs_service *service,
+					     const struct inet *address, uint16_t port)
 {
-	const struct hash_index *lookup = &service->server_index;
+	const struct hash_index *lookup = &service->server_lookup;
 
 	for (size_t i = hash_index_first(lookup, ipvs_server_hash(address, port));
 	     i < service->server_count; i = hash_index_next(lookup, i))
@@ -117,9 +119,9 @@ struct ipvs_server *ipvs_service_find(const struct ipvs_service *service,
 void ipvs_table_release(struct ipvs_table *table)
 {
 	for (size_t i = 0; i < table->count; i++)
-		ipvs_service_clear(&table->services[i]);
+		ipvs_service_clear_servers(&table->services[i]);
 	free(table->services);
-	hash_index_release(&table->service_index);
+	hash_index_release(&table->service_lookup);
 	*table = IPVS_TABLE_INIT;
 }
 

@@ -21,7 +21,7 @@ static void add_change(struct ipvs_changes *changes, int command,
 		changes->out_of_memory = true;
 }
 
-static bool same_service(const struct ipvs_service *a, const struct ipvs_service *b)
+static bool same_service_settings(const struct ipvs_service *a, const struct ipvs_service *b)
 {
 	bool persistent = b->flags & IP_VS_SVC_F_PERSISTENT;
 
@@ -29,10 +29,11 @@ static bool same_service(const struct ipvs_service *a, const struct ipvs_service
 	return !strcmp(a->scheduler, b->scheduler) &&
 	       !strcmp(a->persistence_engine, b->persistence_engine) &&
 	       !((a->flags ^ b->flags) & IPVS_SERVICE_FLAGS_MASK) &&
-	       (!persistent || (a->persistence == b->persistence && a->host_mask == b->host_mask));
+	       (!persistent || (a->persistence_s == b->persistence_s &&
+				a->client_host_mask == b->client_host_mask));
 }
 
-static bool same_server(const struct ipvs_server *have, const struct ipvs_server *want)
+static bool same_server_settings(const struct ipvs_server *have, const struct ipvs_server *want)
 {
 	/* The kernel may report a server on this host as IPVS_LOCAL, whatever was configured. */
 	bool forward = have->forward == want->forward || have->forward == IPVS_LOCAL;
@@ -46,7 +47,7 @@ static bool same_server(const struct ipvs_server *have, const struct ipvs_server
 }
 
 /*
- * Like ipvs_service_find(), optimized for iterating over another service. The two usually list
+ * Like ipvs_service_find_server(), optimized for iterating over another service. The two usually list
  * their servers in the same or in reverse order, so this first tries the neighbours of *at, the
  * previous match.
  */
@@ -63,7 +64,7 @@ static const struct ipvs_server *find_server_with_hint(const struct ipvs_service
 			*at = candidates[i];
 			return &service->servers[candidates[i]];
 		}
-	found = ipvs_service_find(service, &server->address, server->port);
+	found = ipvs_service_find_server(service, &server->address, server->port);
 	if (found)
 		*at = (size_t)(found - service->servers);
 	return found;
@@ -81,7 +82,7 @@ static void diff_servers(const struct ipvs_service *have, const struct ipvs_serv
 
 		if (!old)
 			add_change(changes, IPVS_CMD_NEW_DEST, want, server);
-		else if (!same_server(old, server))
+		else if (!same_server_settings(old, server))
 			add_change(changes, IPVS_CMD_SET_DEST, want, server);
 	}
 	at = 0;
@@ -100,7 +101,7 @@ int ipvs_difference(const struct ipvs_table *have, const struct ipvs_table *want
 
 		if (!old)
 			add_change(ret_changes, IPVS_CMD_NEW_SERVICE, service, NULL);
-		else if (!same_service(old, service))
+		else if (!same_service_settings(old, service))
 			add_change(ret_changes, IPVS_CMD_SET_SERVICE, service, NULL);
 		diff_servers(old, service, ret_changes);
 	}

@@ -23,12 +23,12 @@ static struct nlmsghdr *begin_request(struct ipvs *ipvs, uint8_t command)
 
 	header->cmd = command;
 	header->version = IPVS_GENL_VERSION;
-	return netlink_message(&ipvs->netlink);
+	return netlink_request_msg(&ipvs->netlink);
 }
 
 int ipvs_open(struct ipvs *ipvs, const struct deadline *deadline, struct fault *fault)
 {
-	const struct netlink_reply_handler sink = {.on_message = ipvs_read_family,
+	const struct netlink_reply_handler sink = {.on_message = ipvs_read_genl_family,
 						   .data = &ipvs->genl_family};
 	int r;
 
@@ -65,7 +65,7 @@ static int on_service(const struct nlmsghdr *message, void *data)
 	return r;
 }
 
-static void ipvs_clear_table(void *data)
+static void on_table_dump_restart(void *data)
 {
 	ipvs_table_release(data);
 }
@@ -76,20 +76,20 @@ static int on_server(const struct nlmsghdr *message, void *data)
 	struct ipvs_server server;
 	int r = ipvs_read_server(message, service->key.family, &server);
 
-	if (!r && !ipvs_service_add(service, &server))
+	if (!r && !ipvs_service_add_server(service, &server))
 		r = -ENOMEM;
 	return r;
 }
 
-static void ipvs_clear_service(void *data)
+static void on_server_dump_restart(void *data)
 {
-	ipvs_service_clear(data);
+	ipvs_service_clear_servers(data);
 }
 
 static int ipvs_dump_servers(struct ipvs *ipvs, struct ipvs_service *service, struct fault *fault)
 {
 	const struct netlink_reply_handler sink = {
-		.on_message = on_server, .on_restart = ipvs_clear_service, .data = service};
+		.on_message = on_server, .on_restart = on_server_dump_restart, .data = service};
 	char text[IPVS_KEY_TEXT_MAX];
 	int r;
 
@@ -104,7 +104,7 @@ static int ipvs_dump_servers(struct ipvs *ipvs, struct ipvs_service *service, st
 int ipvs_dump(struct ipvs *ipvs, struct fault *fault, struct ipvs_table *ret_table)
 {
 	const struct netlink_reply_handler sink = {
-		.on_message = on_service, .on_restart = ipvs_clear_table, .data = ret_table};
+		.on_message = on_service, .on_restart = on_table_dump_restart, .data = ret_table};
 	int r;
 
 	*ret_table = IPVS_TABLE_INIT;
@@ -193,7 +193,7 @@ static int explain_change_error(const struct ipvs_change *change, struct fault *
 static int change_retry(struct ipvs *ipvs, struct ipvs_change *change, struct fault *fault)
 {
 	static const struct {
-		int command, error, retry;
+		int command, error, retry_command;
 	} races[] = {
 		{IPVS_CMD_NEW_SERVICE, -EEXIST, IPVS_CMD_SET_SERVICE},
 		{IPVS_CMD_NEW_DEST, -EEXIST, IPVS_CMD_SET_DEST},
@@ -203,7 +203,7 @@ static int change_retry(struct ipvs *ipvs, struct ipvs_change *change, struct fa
 
 	for (size_t i = 0; i < ARRAY_SIZE(races); i++)
 		if (change->command == races[i].command && change->error == races[i].error) {
-			change->command = races[i].retry;
+			change->command = races[i].retry_command;
 			change->error = 0;
 			return change_send(ipvs, change, 1, fault);
 		}
@@ -246,7 +246,7 @@ static int on_sync_daemon(const struct nlmsghdr *message, void *data)
 	return r;
 }
 
-static void ipvs_clear_sync(void *data)
+static void on_sync_dump_restart(void *data)
 {
 	struct ipvs_sync *sync = data;
 
@@ -257,7 +257,7 @@ int ipvs_sync_get(struct ipvs *ipvs, enum ipvs_sync_role role, struct ipvs_sync 
 		  struct fault *fault)
 {
 	const struct netlink_reply_handler sink = {
-		.on_message = on_sync_daemon, .on_restart = ipvs_clear_sync, .data = ret_sync};
+		.on_message = on_sync_daemon, .on_restart = on_sync_dump_restart, .data = ret_sync};
 	int r;
 
 	*ret_sync = (struct ipvs_sync){.role = role};
@@ -284,20 +284,20 @@ bool ipvs_sync_same_settings(const struct ipvs_sync *a, const struct ipvs_sync *
 	const struct ipvs_sync one = ipvs_sync_with_defaults(a), two = ipvs_sync_with_defaults(b);
 
 	return !strcmp(one.interface, two.interface) && one.id == two.id &&
-	       one.max_length == two.max_length && one.port == two.port && one.ttl == two.ttl &&
-	       inet_same(&one.mcast_group, &two.mcast_group);
+	       one.max_packet_size == two.max_packet_size && one.port == two.port &&
+	       one.ttl == two.ttl && inet_same(&one.mcast_group, &two.mcast_group);
 }
 
 bool ipvs_sync_matches(const struct ipvs_sync *running, const struct ipvs_sync *wanted)
 {
 	struct ipvs_sync exact = *wanted;
 
-	if (!exact.max_length)
-		exact.max_length = running->max_length;
+	if (!exact.max_packet_size)
+		exact.max_packet_size = running->max_packet_size;
 	return running->role == wanted->role && ipvs_sync_same_settings(running, &exact);
 }
 
-const char *ipvs_role_text(enum ipvs_sync_role role)
+const char *ipvs_sync_role_text(enum ipvs_sync_role role)
 {
 	return role == IPVS_SYNC_MASTER ? "master" : "backup";
 }
@@ -318,7 +318,7 @@ int ipvs_sync_start(struct ipvs *ipvs, const struct ipvs_sync *sync, struct faul
 			fault, FAULT_GENERIC, r,
 			"the kernel rejected the request; connection sync does not support services with real servers of another address family");
 	if (r)
-		fault_prefix(fault, "cannot start %s sync on %s: ", ipvs_role_text(sync->role),
+		fault_prefix(fault, "cannot start %s sync on %s: ", ipvs_sync_role_text(sync->role),
 			     sync->interface);
 	return r;
 }
@@ -332,7 +332,7 @@ int ipvs_sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fa
 	ipvs_put_sync(begin_request(ipvs, IPVS_CMD_DEL_DAEMON), &sync);
 	r = netlink_request_idempotent(&ipvs->netlink, absent, 0, fault);
 	if (r < 0)
-		fault_prefix(fault, "cannot stop the %s sync daemon: ", ipvs_role_text(role));
+		fault_prefix(fault, "cannot stop the %s sync daemon: ", ipvs_sync_role_text(role));
 	return r < 0 ? r : 0;
 }
 

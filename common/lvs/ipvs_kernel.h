@@ -42,7 +42,7 @@ int ipvs_sync_start(struct ipvs *ipvs, const struct ipvs_sync *sync, struct faul
 int ipvs_sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fault);
 
 /* Returns "master" or "backup". */
-const char *ipvs_role_text(enum ipvs_sync_role role);
+const char *ipvs_sync_role_text(enum ipvs_sync_role role);
 
 /* In `wanted`, 0 stands for the kernel's default. */
 bool ipvs_sync_matches(const struct ipvs_sync *running, const struct ipvs_sync *wanted);

@@ -31,7 +31,7 @@ static void put_key(struct nlmsghdr *message, const struct ipvs_key *key)
 
 void ipvs_put_key(struct nlmsghdr *message, const struct ipvs_key *key)
 {
-	struct nlattr *nest = netlink_nest(message, IPVS_CMD_ATTR_SERVICE);
+	struct nlattr *nest = netlink_nest_begin(message, IPVS_CMD_ATTR_SERVICE);
 
 	put_key(message, key);
 	netlink_nest_end(message, nest);
@@ -39,24 +39,25 @@ void ipvs_put_key(struct nlmsghdr *message, const struct ipvs_key *key)
 
 void ipvs_put_service(struct nlmsghdr *message, const struct ipvs_service *service)
 {
-	struct nlattr *nest = netlink_nest(message, IPVS_CMD_ATTR_SERVICE);
+	struct nlattr *nest = netlink_nest_begin(message, IPVS_CMD_ATTR_SERVICE);
 	const struct ip_vs_flags flags = {.flags = service->flags, .mask = IPVS_SERVICE_FLAGS_MASK};
-	const uint32_t netmask = service->key.family == AF_INET6 ? 128 - service->host_mask :
-								   htonl(~service->host_mask);
+	const uint32_t netmask = service->key.family == AF_INET6 ?
+					 128 - service->client_host_mask :
+					 htonl(~service->client_host_mask);
 
 	put_key(message, &service->key);
 	netlink_put_string(message, IPVS_SVC_ATTR_SCHED_NAME, service->scheduler);
 	if (service->persistence_engine[0])
 		netlink_put_string(message, IPVS_SVC_ATTR_PE_NAME, service->persistence_engine);
 	netlink_put(message, IPVS_SVC_ATTR_FLAGS, sizeof(flags), &flags);
-	NETLINK_PUT(message, IPVS_SVC_ATTR_TIMEOUT, uint32_t, service->persistence);
+	NETLINK_PUT(message, IPVS_SVC_ATTR_TIMEOUT, uint32_t, service->persistence_s);
 	NETLINK_PUT(message, IPVS_SVC_ATTR_NETMASK, uint32_t, netmask);
 	netlink_nest_end(message, nest);
 }
 
 void ipvs_put_server(struct nlmsghdr *message, const struct ipvs_server *server, bool with_settings)
 {
-	struct nlattr *nest = netlink_nest(message, IPVS_CMD_ATTR_DEST);
+	struct nlattr *nest = netlink_nest_begin(message, IPVS_CMD_ATTR_DEST);
 
 	put_inet(message, IPVS_DEST_ATTR_ADDR, &server->address);
 	NETLINK_PUT(message, IPVS_DEST_ATTR_PORT, uint16_t, htons(server->port));
@@ -78,13 +79,13 @@ void ipvs_put_server(struct nlmsghdr *message, const struct ipvs_server *server,
 
 void ipvs_put_sync(struct nlmsghdr *message, const struct ipvs_sync *sync)
 {
-	struct nlattr *nest = netlink_nest(message, IPVS_CMD_ATTR_DAEMON);
+	struct nlattr *nest = netlink_nest_begin(message, IPVS_CMD_ATTR_DAEMON);
 
 	NETLINK_PUT(message, IPVS_DAEMON_ATTR_STATE, uint32_t, sync->role);
 	netlink_put_string(message, IPVS_DAEMON_ATTR_MCAST_IFN, sync->interface);
 	NETLINK_PUT(message, IPVS_DAEMON_ATTR_SYNC_ID, uint32_t, sync->id);
-	if (sync->max_length)
-		NETLINK_PUT(message, IPVS_DAEMON_ATTR_SYNC_MAXLEN, uint16_t, sync->max_length);
+	if (sync->max_packet_size)
+		NETLINK_PUT(message, IPVS_DAEMON_ATTR_SYNC_MAXLEN, uint16_t, sync->max_packet_size);
 	if (sync->mcast_group.family == AF_INET)
 		netlink_put(message, IPVS_DAEMON_ATTR_MCAST_GROUP, 4, sync->mcast_group.bytes);
 	else if (sync->mcast_group.family == AF_INET6)
@@ -138,18 +139,18 @@ static int read_nested(const struct nlmsghdr *message, unsigned int type,
 {
 	const struct nlattr *top[IPVS_CMD_ATTR_MAX + 1];
 
-	if (netlink_attributes(message, GENL_HDRLEN, command_attr_sizes, IPVS_CMD_ATTR_MAX, top) ||
+	if (netlink_parse_attrs(message, GENL_HDRLEN, command_attr_sizes, IPVS_CMD_ATTR_MAX, top) ||
 	    !top[type])
 		return -EBADMSG;
-	return netlink_nested(top[type], min_sizes, max, ret_table);
+	return netlink_parse_nested(top[type], min_sizes, max, ret_table);
 }
 
 static int read_inet(const struct nlattr *attr, int family, struct inet *ret_inet)
 {
 	if ((family != AF_INET && family != AF_INET6) || !attr ||
-	    NETLINK_SIZE(attr) < inet_size(family))
+	    NLATTR_SIZE(attr) < inet_size(family))
 		return -EBADMSG;
-	*ret_inet = inet_from_bytes(family, NETLINK_DATA(attr));
+	*ret_inet = inet_from_bytes(family, NLATTR_DATA(attr));
 	return 0;
 }
 
@@ -158,7 +159,7 @@ static uint64_t read_u64(const struct nlattr *attr)
 	uint64_t value = 0;
 
 	if (attr) /* its payload is aligned to only four bytes */
-		memcpy(&value, NETLINK_DATA(attr), sizeof(value));
+		memcpy(&value, NLATTR_DATA(attr), sizeof(value));
 	return value;
 }
 
@@ -166,7 +167,7 @@ static int read_statistics(const struct nlattr *attr, struct ipvs_stats *ret_sta
 {
 	const struct nlattr *table[IPVS_STATS_ATTR_MAX + 1];
 
-	if (netlink_nested(attr, stats_attr_sizes, IPVS_STATS_ATTR_MAX, table))
+	if (netlink_parse_nested(attr, stats_attr_sizes, IPVS_STATS_ATTR_MAX, table))
 		return -EBADMSG;
 	*ret_stats = (struct ipvs_stats){
 		.connections = read_u64(table[IPVS_STATS_ATTR_CONNS]),
@@ -182,10 +183,10 @@ static int read_statistics(const struct nlattr *attr, struct ipvs_stats *ret_sta
 static int read_key(const struct nlattr *const *table, struct ipvs_key *ret_key)
 {
 	struct ipvs_key key = {
-		.family = NETLINK_GET(table[IPVS_SVC_ATTR_AF], uint16_t),
-		.fwmark = netlink_u32(table[IPVS_SVC_ATTR_FWMARK], 0),
-		.protocol = NETLINK_GET(table[IPVS_SVC_ATTR_PROTOCOL], uint16_t),
-		.port = ntohs(NETLINK_GET(table[IPVS_SVC_ATTR_PORT], uint16_t)),
+		.family = NLATTR_GET(table[IPVS_SVC_ATTR_AF], uint16_t),
+		.fwmark = nlattr_u32(table[IPVS_SVC_ATTR_FWMARK], 0),
+		.protocol = NLATTR_GET(table[IPVS_SVC_ATTR_PROTOCOL], uint16_t),
+		.port = ntohs(NLATTR_GET(table[IPVS_SVC_ATTR_PORT], uint16_t)),
 	};
 
 	if (key.family != AF_INET && key.family != AF_INET6)
@@ -207,18 +208,18 @@ int ipvs_read_service(const struct nlmsghdr *message, struct ipvs_service *ret_s
 			table) ||
 	    read_key(table, &service.key))
 		return -EBADMSG;
-	netlink_string(table[IPVS_SVC_ATTR_SCHED_NAME], sizeof(service.scheduler),
-		       service.scheduler);
-	netlink_string(table[IPVS_SVC_ATTR_PE_NAME], sizeof(service.persistence_engine),
-		       service.persistence_engine);
-	service.flags = NETLINK_GET(table[IPVS_SVC_ATTR_FLAGS], uint32_t) & IPVS_SERVICE_FLAGS_MASK;
-	service.persistence = netlink_u32(table[IPVS_SVC_ATTR_TIMEOUT], 0);
+	nlattr_string(table[IPVS_SVC_ATTR_SCHED_NAME], sizeof(service.scheduler),
+		      service.scheduler);
+	nlattr_string(table[IPVS_SVC_ATTR_PE_NAME], sizeof(service.persistence_engine),
+		      service.persistence_engine);
+	service.flags = NLATTR_GET(table[IPVS_SVC_ATTR_FLAGS], uint32_t) & IPVS_SERVICE_FLAGS_MASK;
+	service.persistence_s = nlattr_u32(table[IPVS_SVC_ATTR_TIMEOUT], 0);
 	/* The kernel uses one attribute for an IPv4 netmask and for an IPv6 prefix length. */
-	mask = netlink_u32(table[IPVS_SVC_ATTR_NETMASK],
-			   service.key.family == AF_INET ? UINT32_MAX : 128);
+	mask = nlattr_u32(table[IPVS_SVC_ATTR_NETMASK],
+			  service.key.family == AF_INET ? UINT32_MAX : 128);
 	if (service.key.family == AF_INET6 && mask > 128)
 		return -EBADMSG;
-	service.host_mask = service.key.family == AF_INET6 ? 128 - mask : ~ntohl(mask);
+	service.client_host_mask = service.key.family == AF_INET6 ? 128 - mask : ~ntohl(mask);
 	*ret_service = service;
 	return 0;
 }
@@ -231,20 +232,20 @@ int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_ser
 	if (read_nested(message, IPVS_CMD_ATTR_DEST, server_attr_sizes, IPVS_DEST_ATTR_MAX, table))
 		return -EBADMSG;
 	if (table[IPVS_DEST_ATTR_ADDR_FAMILY])
-		family = NETLINK_GET(table[IPVS_DEST_ATTR_ADDR_FAMILY], uint16_t);
+		family = NLATTR_GET(table[IPVS_DEST_ATTR_ADDR_FAMILY], uint16_t);
 	if (read_inet(table[IPVS_DEST_ATTR_ADDR], family, &server.address) ||
 	    !table[IPVS_DEST_ATTR_PORT])
 		return -EBADMSG;
-	server.port = ntohs(NETLINK_GET(table[IPVS_DEST_ATTR_PORT], uint16_t));
-	server.forward = netlink_u32(table[IPVS_DEST_ATTR_FWD_METHOD], 0) & IP_VS_CONN_F_FWD_MASK;
-	server.weight = (int)netlink_u32(table[IPVS_DEST_ATTR_WEIGHT], 0);
-	server.upper_threshold = netlink_u32(table[IPVS_DEST_ATTR_U_THRESH], 0);
-	server.lower_threshold = netlink_u32(table[IPVS_DEST_ATTR_L_THRESH], 0);
-	server.active_conns = netlink_u32(table[IPVS_DEST_ATTR_ACTIVE_CONNS], 0);
-	server.inactive_conns = netlink_u32(table[IPVS_DEST_ATTR_INACT_CONNS], 0);
-	server.tunnel_type = NETLINK_GET(table[IPVS_DEST_ATTR_TUN_TYPE], uint8_t);
-	server.tunnel_port = ntohs(NETLINK_GET(table[IPVS_DEST_ATTR_TUN_PORT], uint16_t));
-	server.tunnel_flags = NETLINK_GET(table[IPVS_DEST_ATTR_TUN_FLAGS], uint16_t);
+	server.port = ntohs(NLATTR_GET(table[IPVS_DEST_ATTR_PORT], uint16_t));
+	server.forward = nlattr_u32(table[IPVS_DEST_ATTR_FWD_METHOD], 0) & IP_VS_CONN_F_FWD_MASK;
+	server.weight = (int)nlattr_u32(table[IPVS_DEST_ATTR_WEIGHT], 0);
+	server.upper_threshold = nlattr_u32(table[IPVS_DEST_ATTR_U_THRESH], 0);
+	server.lower_threshold = nlattr_u32(table[IPVS_DEST_ATTR_L_THRESH], 0);
+	server.active_conns = nlattr_u32(table[IPVS_DEST_ATTR_ACTIVE_CONNS], 0);
+	server.inactive_conns = nlattr_u32(table[IPVS_DEST_ATTR_INACT_CONNS], 0);
+	server.tunnel_type = NLATTR_GET(table[IPVS_DEST_ATTR_TUN_TYPE], uint8_t);
+	server.tunnel_port = ntohs(NLATTR_GET(table[IPVS_DEST_ATTR_TUN_PORT], uint16_t));
+	server.tunnel_flags = NLATTR_GET(table[IPVS_DEST_ATTR_TUN_FLAGS], uint16_t);
 	*ret_server = server;
 	return read_statistics(table[IPVS_DEST_ATTR_STATS64], &ret_server->stats);
 }
@@ -257,14 +258,14 @@ int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync *ret_sync)
 	if (read_nested(message, IPVS_CMD_ATTR_DAEMON, daemon_attr_sizes, IPVS_DAEMON_ATTR_MAX,
 			table))
 		return -EBADMSG;
-	sync.role = (enum ipvs_sync_role)netlink_u32(table[IPVS_DAEMON_ATTR_STATE], 0);
+	sync.role = (enum ipvs_sync_role)nlattr_u32(table[IPVS_DAEMON_ATTR_STATE], 0);
 	if (sync.role != IPVS_SYNC_MASTER && sync.role != IPVS_SYNC_BACKUP)
 		return -EBADMSG;
-	netlink_string(table[IPVS_DAEMON_ATTR_MCAST_IFN], sizeof(sync.interface), sync.interface);
-	sync.id = netlink_u32(table[IPVS_DAEMON_ATTR_SYNC_ID], 0);
-	sync.max_length = NETLINK_GET(table[IPVS_DAEMON_ATTR_SYNC_MAXLEN], uint16_t);
-	sync.port = NETLINK_GET(table[IPVS_DAEMON_ATTR_MCAST_PORT], uint16_t);
-	sync.ttl = NETLINK_GET(table[IPVS_DAEMON_ATTR_MCAST_TTL], uint8_t);
+	nlattr_string(table[IPVS_DAEMON_ATTR_MCAST_IFN], sizeof(sync.interface), sync.interface);
+	sync.id = nlattr_u32(table[IPVS_DAEMON_ATTR_SYNC_ID], 0);
+	sync.max_packet_size = NLATTR_GET(table[IPVS_DAEMON_ATTR_SYNC_MAXLEN], uint16_t);
+	sync.port = NLATTR_GET(table[IPVS_DAEMON_ATTR_MCAST_PORT], uint16_t);
+	sync.ttl = NLATTR_GET(table[IPVS_DAEMON_ATTR_MCAST_TTL], uint8_t);
 	*ret_sync = sync;
 	if (table[IPVS_DAEMON_ATTR_MCAST_GROUP])
 		return read_inet(table[IPVS_DAEMON_ATTR_MCAST_GROUP], AF_INET,
@@ -278,26 +279,26 @@ int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync *ret_sync)
 int ipvs_read_timeouts(const struct nlmsghdr *message, void *ret_timeouts)
 {
 	const struct nlattr *top[IPVS_CMD_ATTR_MAX + 1];
-	const int r = netlink_attributes(message, GENL_HDRLEN, command_attr_sizes,
-					 IPVS_CMD_ATTR_MAX, top);
+	const int r = netlink_parse_attrs(message, GENL_HDRLEN, command_attr_sizes,
+					  IPVS_CMD_ATTR_MAX, top);
 
 	if (!r)
 		*(struct ipvs_timeouts *)ret_timeouts = (struct ipvs_timeouts){
-			.tcp = netlink_u32(top[IPVS_CMD_ATTR_TIMEOUT_TCP], 0),
-			.fin = netlink_u32(top[IPVS_CMD_ATTR_TIMEOUT_TCP_FIN], 0),
-			.udp = netlink_u32(top[IPVS_CMD_ATTR_TIMEOUT_UDP], 0),
+			.tcp = nlattr_u32(top[IPVS_CMD_ATTR_TIMEOUT_TCP], 0),
+			.fin = nlattr_u32(top[IPVS_CMD_ATTR_TIMEOUT_TCP_FIN], 0),
+			.udp = nlattr_u32(top[IPVS_CMD_ATTR_TIMEOUT_UDP], 0),
 		};
 	return r;
 }
 
-int ipvs_read_family(const struct nlmsghdr *message, void *ret_family)
+int ipvs_read_genl_family(const struct nlmsghdr *message, void *ret_family)
 {
 	static const unsigned short sizes[CTRL_ATTR_FAMILY_ID + 1] = {[CTRL_ATTR_FAMILY_ID] = 2};
 	const struct nlattr *table[CTRL_ATTR_FAMILY_ID + 1];
 	int *family = ret_family;
 
-	if (netlink_attributes(message, GENL_HDRLEN, sizes, CTRL_ATTR_FAMILY_ID, table))
+	if (netlink_parse_attrs(message, GENL_HDRLEN, sizes, CTRL_ATTR_FAMILY_ID, table))
 		return -EBADMSG;
-	*family = NETLINK_GET(table[CTRL_ATTR_FAMILY_ID], uint16_t);
+	*family = NLATTR_GET(table[CTRL_ATTR_FAMILY_ID], uint16_t);
 	return *family < NLMSG_MIN_TYPE ? -EBADMSG : 0;
 }

@@ -34,4 +34,4 @@ int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_ser
 int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync *ret_sync);
 /* Reply handlers that fill a struct ipvs_timeouts, and an int with the id from CTRL_CMD_GETFAMILY. */
 int ipvs_read_timeouts(const struct nlmsghdr *message, void *ret_timeouts);
-int ipvs_read_family(const struct nlmsghdr *message, void *ret_family);
+int ipvs_read_genl_family(const struct nlmsghdr *message, void *ret_family);

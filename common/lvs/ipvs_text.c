@@ -23,8 +23,8 @@
 int ipvs_persistence_prefix_length(const struct ipvs_service *service)
 {
 	if (service->key.family == AF_INET6)
-		return 128 - (int)service->host_mask;
-	return 32 - __builtin_popcount(service->host_mask);
+		return 128 - (int)service->client_host_mask;
+	return 32 - __builtin_popcount(service->client_host_mask);
 }
 
 uint32_t ipvs_host_mask(int family, int bits)
@@ -34,7 +34,7 @@ uint32_t ipvs_host_mask(int family, int bits)
 	return bits < 32 ? UINT32_MAX >> bits : 0;
 }
 
-void ipvs_print(const struct ipvs_table *table, struct buf *text)
+void ipvs_table_print(const struct ipvs_table *table, struct buf *text)
 {
 	char address[INET_TEXT_MAX];
 
@@ -47,9 +47,9 @@ void ipvs_print(const struct ipvs_table *table, struct buf *text)
 			 k->family == AF_INET6 ? 6 : 4, k->fwmark, k->protocol,
 			 k->fwmark ? "-" : inet_host_text(&k->address, address), k->port,
 			 s->scheduler, s->persistence_engine[0] ? s->persistence_engine : "-",
-			 s->flags, s->persistence, bits);
-		if (s->host_mask != ipvs_host_mask(k->family, bits))
-			buf_addf(text, HOST_MASK_KEY "%08" PRIx32, s->host_mask);
+			 s->flags, s->persistence_s, bits);
+		if (s->client_host_mask != ipvs_host_mask(k->family, bits))
+			buf_addf(text, HOST_MASK_KEY "%08" PRIx32, s->client_host_mask);
 		buf_adds(text, "\n");
 		for (size_t n = 0; n < s->server_count; n++) {
 			const struct ipvs_server *d = &s->servers[n];
@@ -79,16 +79,16 @@ static int parse_service(const char *line, struct ipvs_table *table)
 		   "service %d %" SCNu32 " %d " ADDRESS_SCAN_FORMAT " %" SCNu16
 		   " %15s %15s %" SCNx32 " %" SCNu32 " %d%n",
 		   &family, &s.key.fwmark, &s.key.protocol, address, &s.key.port, s.scheduler,
-		   s.persistence_engine, &s.flags, &s.persistence, &bits, &end) != 10 ||
+		   s.persistence_engine, &s.flags, &s.persistence_s, &bits, &end) != 10 ||
 	    !has_only_named_fields(line + end) || (family != 4 && family != 6))
 		return -EINVAL;
 	s.key.family = family == 6 ? AF_INET6 : AF_INET;
 	if (bits < 0 || bits > inet_bits(s.key.family) ||
 	    s.flags & ~(uint32_t)IPVS_SERVICE_FLAGS_MASK)
 		return -EINVAL;
-	s.host_mask = ipvs_host_mask(s.key.family, bits);
+	s.client_host_mask = ipvs_host_mask(s.key.family, bits);
 	mask = family == 4 ? strstr(line + end, HOST_MASK_KEY) : NULL;
-	if (mask && sscanf(mask, HOST_MASK_KEY "%8" SCNx32, &s.host_mask) != 1)
+	if (mask && sscanf(mask, HOST_MASK_KEY "%8" SCNx32, &s.client_host_mask) != 1)
 		return -EINVAL;
 	if (!s.key.fwmark && (!ipvs_parse_address(address, strlen(address), &s.key.address) ||
 			      s.key.address.family != s.key.family))
@@ -113,10 +113,10 @@ static int parse_server(const char *line, struct ipvs_table *table)
 	    forward > IPVS_DIRECT || !ipvs_parse_address(address, strlen(address), &d.address))
 		return -EINVAL;
 	d.forward = (enum ipvs_forward)forward;
-	return ipvs_service_add(&table->services[table->count - 1], &d) ? 0 : -ENOMEM;
+	return ipvs_service_add_server(&table->services[table->count - 1], &d) ? 0 : -ENOMEM;
 }
 
-int ipvs_parse(const char *text, struct ipvs_table *ret_table)
+int ipvs_table_parse(const char *text, struct ipvs_table *ret_table)
 {
 	*ret_table = IPVS_TABLE_INIT;
 	while (*text) {
@@ -137,10 +137,10 @@ int ipvs_parse(const char *text, struct ipvs_table *ret_table)
 	return 0;
 }
 
-int ipvs_load(const char *path, struct ipvs_table *table)
+int ipvs_table_load(const char *path, struct ipvs_table *table)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	const int r = file_read(path, TABLE_FILE_SIZE_MAX, &text);
 
-	return r ? r : ipvs_parse(text.data, table);
+	return r ? r : ipvs_table_parse(text.data, table);
 }

@@ -9,7 +9,7 @@
 
 struct buf;
 
-void ipvs_print(const struct ipvs_table *table, struct buf *text);
+void ipvs_table_print(const struct ipvs_table *table, struct buf *text);
 
 /* Returns the number of client address bits that persistence uses. */
 int ipvs_persistence_prefix_length(const struct ipvs_service *service);
@@ -18,9 +18,9 @@ int ipvs_persistence_prefix_length(const struct ipvs_service *service);
 uint32_t ipvs_host_mask(int family, int bits);
 
 /*
- * Parses the output of ipvs_print(). The caller releases the table. Returns 0, -EINVAL or -ENOMEM.
+ * Parses the output of ipvs_table_print(). The caller releases the table. Returns 0, -EINVAL or -ENOMEM.
  */
-int ipvs_parse(const char *text, struct ipvs_table *ret_table);
+int ipvs_table_parse(const char *text, struct ipvs_table *ret_table);
 
-/* Like ipvs_parse(), for a file. Also returns the errors of file_read(). */
-int ipvs_load(const char *path, struct ipvs_table *table);
+/* Like ipvs_table_parse(), for a file. Also returns the errors of file_read(). */
+int ipvs_table_load(const char *path, struct ipvs_table *table);

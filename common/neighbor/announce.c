@@ -22,8 +22,8 @@ int announce_open(struct fault *fault)
 	return fd;
 }
 
-int announce_build(const struct link *link, const struct inet *address, enum announce_type type,
-		   struct packet *ret_packet)
+int announce_build_packet(const struct link *link, const struct inet *address,
+			  enum announce_type type, struct packet *ret_packet)
 {
 	const bool to_routers = type == ANNOUNCE_NA_TO_ROUTERS;
 	const struct inet group = to_routers ? PACKET_ALL_ROUTERS : PACKET_ALL_NODES;
@@ -38,7 +38,7 @@ int announce_build(const struct link *link, const struct inet *address, enum ann
 	if ((address->family == AF_INET) !=
 	    (type == ANNOUNCE_ARP_REQUEST || type == ANNOUNCE_ARP_REPLY))
 		return -EAFNOSUPPORT;
-	if (type == ANNOUNCE_NA_ROUTER || (to_routers && link->ipv6_forwarding))
+	if (type == ANNOUNCE_NA_AS_ROUTER || (to_routers && link->ipv6_forwarding))
 		advert.flags |= ND_NA_FLAG_ROUTER;
 	if (address->family == AF_INET)
 		packet_build_arp(link, type == ANNOUNCE_ARP_REQUEST ? ARPOP_REQUEST : ARPOP_REPLY,
@@ -58,16 +58,16 @@ static int announce_flush(struct packet_batch *batch, struct fault *fault)
 		return 0;
 	return fault_set(fault, error == -ETIMEDOUT ? FAULT_TIMEOUT : FAULT_GENERIC, error,
 			 "%s: cannot announce %s: %s", failed->link->name,
-			 inet_host_text(failed->target, text), strerror(-error));
+			 inet_host_text(failed->target_ip, text), strerror(-error));
 }
 
 /* Adds an announcement to the batch, unless the type is for the other address family. */
-static void announce_add(const struct link *link, const struct inet *address,
-			 enum announce_type type, struct packet_batch *batch)
+static void announce_enqueue(const struct link *link, const struct inet *address,
+			     enum announce_type type, struct packet_batch *batch)
 {
 	struct packet packet;
 
-	if (!announce_build(link, address, type, &packet))
+	if (!announce_build_packet(link, address, type, &packet))
 		packet_batch_add(batch, &packet);
 }
 
@@ -76,17 +76,17 @@ int announce_send(int fd, const struct link *link, const struct inet *addresses,
 {
 	struct packet_batch batch = {.fd = fd, .deadline = deadline};
 	/* Without the Router flag, hosts would stop using this node as a router (RFC 4861, 7.2.5). */
-	enum announce_type advert = link->ipv6_forwarding ? ANNOUNCE_NA_ROUTER : ANNOUNCE_NA;
+	enum announce_type advert = link->ipv6_forwarding ? ANNOUNCE_NA_AS_ROUTER : ANNOUNCE_NA;
 
 	if (!packet_link_uses_arp(link))
 		return ANNOUNCE_SKIPPED;
 	/* Send all requests before any reply, which halves the delay for the last address. */
 	for (size_t i = 0; i < count; i++)
-		announce_add(link, &addresses[i],
-			     addresses[i].family == AF_INET ? ANNOUNCE_ARP_REQUEST : advert,
-			     &batch);
+		announce_enqueue(link, &addresses[i],
+				 addresses[i].family == AF_INET ? ANNOUNCE_ARP_REQUEST : advert,
+				 &batch);
 	for (size_t i = 0; i < count; i++)
-		announce_add(link, &addresses[i], ANNOUNCE_ARP_REPLY, &batch);
+		announce_enqueue(link, &addresses[i], ANNOUNCE_ARP_REPLY, &batch);
 	return announce_flush(&batch, fault);
 }
 
@@ -99,6 +99,6 @@ int announce_send_to_routers(int fd, const struct link *link, const struct inet 
 		return ANNOUNCE_SKIPPED;
 	for (size_t i = 0; i < count; i++)
 		if (!inet_is_link_local(&addresses[i]))
-			announce_add(link, &addresses[i], ANNOUNCE_NA_TO_ROUTERS, &batch);
+			announce_enqueue(link, &addresses[i], ANNOUNCE_NA_TO_ROUTERS, &batch);
 	return announce_flush(&batch, fault);
 }

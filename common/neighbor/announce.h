@@ -22,10 +22,10 @@ struct link;
 struct packet;
 
 enum announce_type {
-	ANNOUNCE_ARP_REQUEST, /* ARP request with the address as sender and target */
-	ANNOUNCE_ARP_REPLY,   /* ARP reply with the address as sender and target */
-	ANNOUNCE_NA,	      /* neighbor advertisement to all nodes */
-	ANNOUNCE_NA_ROUTER,   /* ANNOUNCE_NA with the Router flag, for an interface that forwards */
+	ANNOUNCE_ARP_REQUEST,  /* ARP request with the address as sender and target */
+	ANNOUNCE_ARP_REPLY,    /* ARP reply with the address as sender and target */
+	ANNOUNCE_NA,	       /* neighbor advertisement to all nodes */
+	ANNOUNCE_NA_AS_ROUTER, /* ANNOUNCE_NA with the Router flag, for an interface that forwards */
 	ANNOUNCE_NA_TO_ROUTERS, /* neighbor advertisement to all routers, without Override */
 };
 
@@ -50,5 +50,5 @@ int announce_send_to_routers(int fd, const struct link *link, const struct inet 
 			     size_t count, const struct deadline *deadline, struct fault *fault);
 
 /* Builds one packet, without I/O. Returns 0, or -EAFNOSUPPORT if the type is for the other family. */
-int announce_build(const struct link *link, const struct inet *address, enum announce_type type,
-		   struct packet *ret_packet);
+int announce_build_packet(const struct link *link, const struct inet *address,
+			  enum announce_type type, struct packet *ret_packet);

@@ -16,11 +16,11 @@
 #include "base/fault.h"
 
 /* Milliseconds to wait when an interface's queue is full. No event signals that it has drained. */
-#define QUEUE_RETRY_DELAY_MS 1
+#define TX_QUEUE_RETRY_MS 1
 
 bool packet_link_uses_arp(const struct link *link)
 {
-	return link->address_length && !(link->flags & (IFF_LOOPBACK | IFF_NOARP));
+	return link->mac_length && !(link->flags & (IFF_LOOPBACK | IFF_NOARP));
 }
 
 /* Appends bytes to a zeroed packet, or skips that many if `bytes` is NULL. */
@@ -34,19 +34,20 @@ static void packet_append(struct packet *packet, const void *bytes, size_t lengt
 void packet_build_arp(const struct link *link, unsigned short operation, const struct inet *sender,
 		      const struct inet *target, struct packet *ret_packet)
 {
-	const struct arphdr header = {.ar_hrd = htons(link->type),
+	const struct arphdr header = {.ar_hrd = htons(link->arphrd_type),
 				      .ar_pro = htons(ETH_P_IP),
-				      .ar_hln = (unsigned char)link->address_length,
+				      .ar_hln = (unsigned char)link->mac_length,
 				      .ar_pln = 4,
 				      .ar_op = htons(operation)};
 
-	*ret_packet = (struct packet){.link = link, .target = target, .protocol = ETH_P_ARP};
+	*ret_packet = (struct packet){.link = link, .target_ip = target, .ethertype = ETH_P_ARP};
 	packet_append(ret_packet, &header, sizeof(header));
-	packet_append(ret_packet, link->address, header.ar_hln);
+	packet_append(ret_packet, link->mac, header.ar_hln);
 	packet_append(ret_packet, sender ? sender->bytes : NULL, header.ar_pln);
-	packet_append(ret_packet, operation == ARPOP_REPLY ? link->address : NULL, header.ar_hln);
+	packet_append(ret_packet, operation == ARPOP_REPLY ? link->mac : NULL, header.ar_hln);
 	packet_append(ret_packet, target->bytes, header.ar_pln);
-	memcpy(ret_packet->destination_mac, link->broadcast, sizeof(ret_packet->destination_mac));
+	memcpy(ret_packet->destination_mac, link->broadcast_mac,
+	       sizeof(ret_packet->destination_mac));
 }
 
 /* Adds bytes to an RFC 1071 checksum, padding an odd length with zero. Returns the new sum. */
@@ -87,8 +88,8 @@ void packet_build_ndp(const struct link *link, const struct ndp_message *neighbo
 		      struct packet *ret_packet)
 {
 	/* Options are multiples of 8 bytes. RFC 4391 pads before the address, RFC 4861 after it. */
-	size_t units = (2 + link->address_length + 7) / 8;
-	size_t pad = 8 * units - 2 - link->address_length;
+	size_t units = (2 + link->mac_length + 7) / 8;
+	size_t pad = 8 * units - 2 - link->mac_length;
 	const size_t length =
 		sizeof(struct nd_neighbor_advert) + (neighbor->source ? 8 * units : 0);
 	const struct ip6_hdrctl ip = {.ip6_un1_flow = htonl(6U << 28), /* the version */
@@ -99,7 +100,8 @@ void packet_build_ndp(const struct link *link, const struct ndp_message *neighbo
 	const bool advert = neighbor->type == ND_NEIGHBOR_ADVERT;
 	const struct nd_opt_hdr option = {advert ? ND_OPT_TARGET_LINKADDR : ND_OPT_SOURCE_LINKADDR,
 					  (uint8_t)units};
-	struct packet packet = {.link = link, .target = neighbor->target, .protocol = ETH_P_IPV6};
+	struct packet packet = {
+		.link = link, .target_ip = neighbor->target, .ethertype = ETH_P_IPV6};
 
 	packet_multicast_mac(link, neighbor->to, packet.destination_mac);
 	packet_append(&packet, &ip, sizeof(ip));
@@ -109,8 +111,8 @@ void packet_build_ndp(const struct link *link, const struct ndp_message *neighbo
 	packet_append(&packet, neighbor->target->bytes, 16);
 	if (neighbor->source) {
 		packet_append(&packet, &option, sizeof(option));
-		packet_append(&packet, NULL, link->type == ARPHRD_INFINIBAND ? pad : 0);
-		packet_append(&packet, link->address, link->address_length);
+		packet_append(&packet, NULL, link->arphrd_type == ARPHRD_INFINIBAND ? pad : 0);
+		packet_append(&packet, link->mac, link->mac_length);
 	}
 	packet.length = sizeof(struct ip6_hdr) + length;
 	icmp.icmp6_cksum = htons(packet_icmp6_checksum(packet.bytes, packet.length));
@@ -129,13 +131,13 @@ struct inet packet_solicited_node(const struct inet *address)
 void packet_multicast_mac(const struct link *link, const struct inet *group,
 			  unsigned char ret_address[LINK_ADDRESS_MAX])
 {
-	memcpy(ret_address, link->broadcast, LINK_ADDRESS_MAX);
-	if (link->type == ARPHRD_INFINIBAND && link->address_length == 20) {
+	memcpy(ret_address, link->broadcast_mac, LINK_ADDRESS_MAX);
+	if (link->arphrd_type == ARPHRD_INFINIBAND && link->mac_length == 20) {
 		/* Keep the broadcast address's scope and P_Key; set the IPv6 signature and group. */
 		ret_address[6] = 0x60;
 		ret_address[7] = 0x1b;
 		memcpy(ret_address + 10, group->bytes + 6, 10);
-	} else if (link->address_length == ETH_ALEN) {
+	} else if (link->mac_length == ETH_ALEN) {
 		ret_address[0] = 0x33;
 		ret_address[1] = 0x33;
 		memcpy(ret_address + 2, group->bytes + 12, 4);
@@ -154,9 +156,9 @@ int packet_batch_flush(struct packet_batch *batch)
 		union packet_sockaddr *to = memset(&destinations[i], 0, sizeof(*to));
 
 		to->ll.sll_family = AF_PACKET;
-		to->ll.sll_protocol = htons(packet->protocol);
+		to->ll.sll_protocol = htons(packet->ethertype);
 		to->ll.sll_ifindex = packet->link->index;
-		to->ll.sll_halen = (unsigned char)packet->link->address_length;
+		to->ll.sll_halen = (unsigned char)packet->link->mac_length;
 		memcpy(to->bytes + offsetof(struct sockaddr_ll, sll_addr), packet->destination_mac,
 		       to->ll.sll_halen);
 		payloads[i] = (struct iovec){packet->bytes, packet->length};
@@ -180,7 +182,7 @@ int packet_batch_flush(struct packet_batch *batch)
 		else if (error == EAGAIN)
 			(void)poll(&writable, 1, deadline_left(batch->deadline));
 		else if (error == ENOBUFS)
-			(void)poll(NULL, 0, QUEUE_RETRY_DELAY_MS);
+			(void)poll(NULL, 0, TX_QUEUE_RETRY_MS);
 	}
 	return batch->error;
 }
@@ -209,18 +211,18 @@ int packet_fault(const struct link *link, struct fault *fault, const char *opera
 }
 
 static int address_claim_parse_arp(const struct link *link, const struct received_packet *packet,
-				   struct claim *claim)
+				   struct address_claim *claim)
 {
 	static const unsigned char unknown[4];
 	const unsigned char *bytes = packet->bytes;
-	size_t length = link->address_length;
+	size_t length = link->mac_length;
 	const unsigned char *sender, *target;
 	struct arphdr header;
 
 	if (packet->length < sizeof(header) + 2 * (length + 4))
 		return -ENOMSG;
 	memcpy(&header, bytes, sizeof(header));
-	if (ntohs(header.ar_hrd) != link->type || ntohs(header.ar_pro) != ETH_P_IP ||
+	if (ntohs(header.ar_hrd) != link->arphrd_type || ntohs(header.ar_pro) != ETH_P_IP ||
 	    header.ar_hln != length || header.ar_pln != 4 ||
 	    (ntohs(header.ar_op) != ARPOP_REQUEST && ntohs(header.ar_op) != ARPOP_REPLY))
 		return -ENOMSG;
@@ -240,10 +242,10 @@ static int address_claim_parse_arp(const struct link *link, const struct receive
  * sender. Returns 0 or -ENOMSG.
  */
 static int ndp_parse_linkaddr_option(const struct link *link, const struct received_packet *packet,
-				     unsigned int wanted, size_t end, struct claim *claim)
+				     unsigned int wanted, size_t end, struct address_claim *claim)
 {
 	size_t at = sizeof(struct ip6_hdr) + sizeof(struct nd_neighbor_advert);
-	size_t pad = link->type == ARPHRD_INFINIBAND ? 2 : 0;
+	size_t pad = link->arphrd_type == ARPHRD_INFINIBAND ? 2 : 0;
 	const unsigned char *address = NULL;
 	size_t size;
 
@@ -251,20 +253,20 @@ static int ndp_parse_linkaddr_option(const struct link *link, const struct recei
 		size = at + 2 <= end ? 8 * (size_t)packet->bytes[at + 1] : 0;
 		if (!size || at + size > end)
 			return -ENOMSG;
-		if (packet->bytes[at] == wanted && 2 + pad + link->address_length <= size)
+		if (packet->bytes[at] == wanted && 2 + pad + link->mac_length <= size)
 			address = packet->bytes + at + 2 + pad;
 	}
-	if (!address && packet->sender_mac_length == link->address_length)
+	if (!address && packet->sender_mac_length == link->mac_length)
 		address = packet->sender_mac;
 	if (!address)
 		return -ENOMSG;
-	claim->mac_length = link->address_length;
-	memcpy(claim->mac, address, link->address_length);
+	claim->mac_length = link->mac_length;
+	memcpy(claim->mac, address, link->mac_length);
 	return 0;
 }
 
 static int address_claim_parse_ndp(const struct link *link, const struct received_packet *packet,
-				   struct claim *claim)
+				   struct address_claim *claim)
 {
 	const unsigned char *bytes = packet->bytes;
 	const unsigned char *icmp = bytes + sizeof(struct ip6_hdr);
@@ -295,16 +297,16 @@ static int address_claim_parse_ndp(const struct link *link, const struct receive
 }
 
 int address_claim_parse(const struct link *link, const struct received_packet *packet,
-			struct claim *ret_claim)
+			struct address_claim *ret_claim)
 {
-	struct claim claim = {.is_probe = false};
+	struct address_claim claim = {.is_probe = false};
 	int error = -ENOMSG;
 
-	if (link->address_length > LINK_ADDRESS_MAX)
+	if (link->mac_length > LINK_ADDRESS_MAX)
 		return -ENOMSG;
-	if (packet->protocol == ETH_P_ARP)
+	if (packet->ethertype == ETH_P_ARP)
 		error = address_claim_parse_arp(link, packet, &claim);
-	else if (packet->protocol == ETH_P_IPV6)
+	else if (packet->ethertype == ETH_P_IPV6)
 		error = address_claim_parse_ndp(link, packet, &claim);
 	if (!error)
 		*ret_claim = claim;

@@ -21,10 +21,10 @@ struct fault;
 #define PACKET_BATCH_MAX 32  /* packets per system call */
 
 struct packet {
-	const struct link *link;   /* borrowed; the outgoing interface */
-	const struct inet *target; /* borrowed; the address that it probes or announces */
-	unsigned short protocol;   /* ETH_P_ARP or ETH_P_IPV6 */
-	size_t length;		   /* bytes, excluding the link-layer header */
+	const struct link *link;      /* borrowed; the outgoing interface */
+	const struct inet *target_ip; /* borrowed; the address that it probes or announces */
+	unsigned short ethertype;     /* ETH_P_ARP or ETH_P_IPV6 */
+	size_t length;		      /* bytes, excluding the link-layer header */
 	unsigned char bytes[PACKET_BYTES_MAX];
 	unsigned char destination_mac[LINK_ADDRESS_MAX];
 };
@@ -101,7 +101,7 @@ int packet_fault(const struct link *link, struct fault *fault, const char *opera
  * the source of a solicitation, or the target of a duplicate address detection solicitation (source
  * ::).
  */
-struct claim {
+struct address_claim {
 	struct inet claimed_ip;
 	bool is_probe;			     /* a probe: the sender does not use the address yet */
 	size_t mac_length;		     /* bytes */
@@ -110,7 +110,7 @@ struct claim {
 
 /* A packet as an AF_PACKET socket of type SOCK_DGRAM receives it. */
 struct received_packet {
-	unsigned short protocol; /* ETH_P_ARP, ETH_P_IPV6 */
+	unsigned short ethertype; /* ETH_P_ARP, ETH_P_IPV6 */
 	const unsigned char *bytes;
 	size_t length;
 	const unsigned char *sender_mac; /* hardware address of the frame's sender */
@@ -122,4 +122,4 @@ struct received_packet {
  * malformed (RFC 4861, section 7.1) or is for another hardware type.
  */
 int address_claim_parse(const struct link *link, const struct received_packet *packet,
-			struct claim *ret_claim);
+			struct address_claim *ret_claim);

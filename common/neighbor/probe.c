@@ -44,7 +44,7 @@ static const struct sock_filter probe_bpf_filter[] = {
 	BPF_STMT(BPF_RET | BPF_K, 0),
 };
 
-static int probe_open(struct probe *probe, struct fault *fault)
+static int probe_open(struct conflict_probe *probe, struct fault *fault)
 {
 	const struct sock_fprog program = {
 		.len = ARRAY_SIZE(probe_bpf_filter),
@@ -60,8 +60,8 @@ static int probe_open(struct probe *probe, struct fault *fault)
 	return 0;
 }
 
-void probe_build(const struct link *link, const struct inet *address, const struct inet *source,
-		 struct packet *ret_packet)
+void probe_build_packet(const struct link *link, const struct inet *address,
+			const struct inet *source, struct packet *ret_packet)
 {
 	const struct inet group = packet_solicited_node(address);
 	const struct ndp_message solicitation = {
@@ -78,7 +78,7 @@ static uint64_t probe_target_hash(int index, const struct inet *address)
 	return hash_update(inet_hash(address), &index, sizeof(index));
 }
 
-static void probe_build_indexes(struct probe *probe)
+static void probe_build_indexes(struct conflict_probe *probe)
 {
 	const struct link_list *own = probe->local_links;
 
@@ -90,11 +90,10 @@ static void probe_build_indexes(struct probe *probe)
 		hash_index_add(&probe->by_address,
 			       probe_target_hash(target->link->index, target->address), i);
 	}
-	hash_index_allocate(&probe->local_by_mac, own->count);
+	hash_index_allocate(&probe->links_by_mac, own->count);
 	for (size_t i = 0; i < own->count; i++)
-		hash_index_add(&probe->local_by_mac,
-			       hash_update(HASH_INIT, own->items[i].address,
-					   own->items[i].address_length),
+		hash_index_add(&probe->links_by_mac,
+			       hash_update(HASH_SEED, own->items[i].mac, own->items[i].mac_length),
 			       i);
 }
 
@@ -103,7 +102,7 @@ static void probe_build_indexes(struct probe *probe)
  * interfaces. A separate socket per interface would be slow, because each close waits for an RCU
  * grace period.
  */
-static int probe_bind(struct probe *probe)
+static int probe_bind(struct conflict_probe *probe)
 {
 	const struct probe_target *first = probe->targets;
 	struct sockaddr_ll local = {
@@ -122,7 +121,7 @@ static int probe_bind(struct probe *probe)
 }
 
 /* Joins a multicast group, or all of them if it is NULL. */
-static int probe_add_membership(struct probe *probe, const struct link *link,
+static int probe_add_membership(struct conflict_probe *probe, const struct link *link,
 				const struct inet *group)
 {
 	struct {
@@ -135,9 +134,9 @@ static int probe_add_membership(struct probe *probe, const struct link *link,
 	if (group) {
 		packet_multicast_mac(link, group, address);
 		join.request.mr_type = PACKET_MR_MULTICAST;
-		join.request.mr_alen = (unsigned short)link->address_length;
+		join.request.mr_alen = (unsigned short)link->mac_length;
 		memcpy((unsigned char *)&join + offsetof(struct packet_mreq, mr_address), address,
-		       link->address_length);
+		       link->mac_length);
 	}
 	if (!setsockopt(probe->fd, SOL_PACKET, PACKET_ADD_MEMBERSHIP, &join, sizeof(join)))
 		return 0;
@@ -146,7 +145,7 @@ static int probe_add_membership(struct probe *probe, const struct link *link,
 }
 
 /* Joins the addresses' solicited-node groups, to see other hosts' duplicate address detection. */
-static int probe_join_groups(struct probe *probe)
+static int probe_join_groups(struct conflict_probe *probe)
 {
 	const struct inet all_nodes = PACKET_ALL_NODES;
 	int previous = 0;
@@ -172,7 +171,7 @@ static int probe_join_groups(struct probe *probe)
 	return error;
 }
 
-static int probe_send(struct probe *probe, const struct deadline *deadline)
+static int probe_send(struct conflict_probe *probe, const struct deadline *deadline)
 {
 	struct packet_batch batch = {.fd = probe->fd, .deadline = deadline};
 	struct packet packet;
@@ -180,9 +179,9 @@ static int probe_send(struct probe *probe, const struct deadline *deadline)
 	for (size_t i = 0; i < probe->count; i++) {
 		const struct probe_target *target = &probe->targets[i];
 
-		if (target->owner.mac_length || !packet_link_uses_arp(target->link))
+		if (target->first_claim.mac_length || !packet_link_uses_arp(target->link))
 			continue;
-		probe_build(target->link, target->address, target->source, &packet);
+		probe_build_packet(target->link, target->address, target->source, &packet);
 		packet_batch_add(&batch, &packet);
 	}
 	if (packet_batch_flush(&batch))
@@ -190,36 +189,38 @@ static int probe_send(struct probe *probe, const struct deadline *deadline)
 	return batch.error;
 }
 
-static bool probe_sender_is_local(const struct probe *probe, const struct claim *claim)
+static bool probe_sender_is_local(const struct conflict_probe *probe,
+				  const struct address_claim *claim)
 {
 	const struct link_list *own = probe->local_links;
-	size_t i = hash_index_first(&probe->local_by_mac,
-				    hash_update(HASH_INIT, claim->mac, claim->mac_length));
+	size_t i = hash_index_first(&probe->links_by_mac,
+				    hash_update(HASH_SEED, claim->mac, claim->mac_length));
 
-	for (; i < own->count; i = hash_index_next(&probe->local_by_mac, i))
-		if (claim->mac_length == own->items[i].address_length &&
-		    !memcmp(claim->mac, own->items[i].address, claim->mac_length))
+	for (; i < own->count; i = hash_index_next(&probe->links_by_mac, i))
+		if (claim->mac_length == own->items[i].mac_length &&
+		    !memcmp(claim->mac, own->items[i].mac, claim->mac_length))
 			return true;
 	return false;
 }
 
-static void probe_record_claim(struct probe *probe, const struct link *link,
-			       const struct claim *claim)
+static void probe_record_claim(struct conflict_probe *probe, const struct link *link,
+			       const struct address_claim *claim)
 {
 	size_t i = hash_index_first(&probe->by_address,
 				    probe_target_hash(link->index, &claim->claimed_ip));
 
-	if ((claim->is_probe && probe->addrs_are_local) || probe_sender_is_local(probe, claim))
+	if ((claim->is_probe && probe->already_assigned) || probe_sender_is_local(probe, claim))
 		return;
 	for (; i < probe->count; i = hash_index_next(&probe->by_address, i)) {
 		struct probe_target *target = &probe->targets[i];
 
 		if (target->link->index != link->index ||
-		    !inet_same(target->address, &claim->claimed_ip) || target->owner.mac_length)
+		    !inet_same(target->address, &claim->claimed_ip) ||
+		    target->first_claim.mac_length)
 			continue;
-		target->owner = *claim;
-		if (!probe->conflict || target < probe->conflict)
-			probe->conflict = target;
+		target->first_claim = *claim;
+		if (!probe->first_conflict || target < probe->first_conflict)
+			probe->first_conflict = target;
 		probe->unanswered_count--;
 	}
 }
@@ -228,7 +229,7 @@ static void probe_record_claim(struct probe *probe, const struct link *link,
  * Processes received packets, at most PACKETS_PER_READ_MAX so that a flood cannot defeat the deadline. Returns 0
  * or -errno.
  */
-static int probe_receive(struct probe *probe)
+static int probe_receive(struct conflict_probe *probe)
 {
 	union packet_sockaddr from = {.ll = {.sll_family = AF_PACKET}};
 	unsigned char bytes[2048];
@@ -237,7 +238,7 @@ static int probe_receive(struct probe *probe)
 		socklen_t from_size = sizeof(from);
 		struct received_packet packet = {.bytes = bytes};
 		const struct link *link;
-		struct claim claim;
+		struct address_claim claim;
 		ssize_t length;
 
 		length = recvfrom(probe->fd, bytes, sizeof(bytes), MSG_DONTWAIT, &from.any,
@@ -246,7 +247,7 @@ static int probe_receive(struct probe *probe)
 			return errno == EAGAIN || errno == EINTR ? 0 : -errno;
 		link = link_list_find(probe->local_links, from.ll.sll_ifindex);
 		packet.length = (size_t)length;
-		packet.protocol = ntohs(from.ll.sll_protocol);
+		packet.ethertype = ntohs(from.ll.sll_protocol);
 		packet.sender_mac = from.bytes + offsetof(struct sockaddr_ll, sll_addr);
 		if (from.ll.sll_halen <= LINK_ADDRESS_MAX)
 			packet.sender_mac_length = from.ll.sll_halen;
@@ -257,7 +258,7 @@ static int probe_receive(struct probe *probe)
 }
 
 /* Probes the addresses that have no owner yet, and listens until the round ends. Returns 0 or -errno. */
-static int probe_run_round(struct probe *probe, const struct deadline *end,
+static int probe_run_round(struct conflict_probe *probe, const struct deadline *end,
 			   const struct deadline *deadline)
 {
 	int error = probe_send(probe, deadline);
@@ -268,7 +269,7 @@ static int probe_run_round(struct probe *probe, const struct deadline *end,
 	return error;
 }
 
-int probe_add(struct probe *probe, const struct link *link, const struct inet *address,
+int probe_add(struct conflict_probe *probe, const struct link *link, const struct inet *address,
 	      const struct inet *source, struct fault *fault)
 {
 	if (!link)
@@ -279,7 +280,7 @@ int probe_add(struct probe *probe, const struct link *link, const struct inet *a
 	return 0;
 }
 
-int probe_run(struct probe *probe, long long milliseconds, const struct deadline *deadline,
+int probe_run(struct conflict_probe *probe, long long milliseconds, const struct deadline *deadline,
 	      struct fault *fault)
 {
 	int error = probe->count ? probe_open(probe, fault) : PROBE_SKIPPED;
@@ -291,10 +292,10 @@ int probe_run(struct probe *probe, long long milliseconds, const struct deadline
 	if (!probe->unanswered_count)
 		return PROBE_SKIPPED;
 	error = probe_bind(probe);
-	if (!error && !probe->addrs_are_local)
+	if (!error && !probe->already_assigned)
 		error = probe_join_groups(probe);
-	half = deadline_within(deadline, milliseconds / 2);
-	end = deadline_within(deadline, milliseconds);
+	half = deadline_capped(deadline, milliseconds / 2);
+	end = deadline_capped(deadline, milliseconds);
 	if (!error)
 		error = probe_run_round(probe, &half, deadline);
 	if (!error && probe->unanswered_count)
@@ -302,11 +303,11 @@ int probe_run(struct probe *probe, long long milliseconds, const struct deadline
 	return error ? packet_fault(probe->failed_link, fault, "probe addresses", error) : 0;
 }
 
-void probe_close(struct probe *probe)
+void probe_close(struct conflict_probe *probe)
 {
 	cleanup_close(&probe->fd);
 	free(probe->targets);
 	hash_index_release(&probe->by_address);
-	hash_index_release(&probe->local_by_mac);
+	hash_index_release(&probe->links_by_mac);
 	*probe = PROBE_INIT;
 }

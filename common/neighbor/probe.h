@@ -28,33 +28,34 @@ struct fault;
 
 /* One address to probe on one interface. All pointers are borrowed. */
 struct probe_target {
-	const struct link *link;    /* an item of the probe's list of local interfaces */
-	const struct inet *address; /* must be unique per interface */
-	const struct inet *source;  /* IPv6 source address of the probe, or NULL for :: */
-	struct claim owner;	    /* the first claim received; zeroed if there was none */
+	const struct link *link;	  /* an item of the probe's list of local interfaces */
+	const struct inet *address;	  /* must be unique per interface */
+	const struct inet *source;	  /* IPv6 source address of the probe, or NULL for :: */
+	struct address_claim first_claim; /* the first claim received; zeroed if there was none */
 };
 
 /* One conflict check. The caller sets `local_links` and `already_assigned`. */
-struct probe {
+struct conflict_probe {
 	const struct link_list *local_links; /* borrowed; frames from these are ignored */
-	bool addrs_are_local;		     /* this host already holds the addresses */
+	bool already_assigned;		     /* this host already holds the addresses */
 
 	int fd; /* closing it waits for an RCU grace period (see announce.h) */
 	struct probe_target *targets; /* may use different interfaces */
 	size_t count;
-	const struct probe_target *conflict; /* the first of them that has an owner, or NULL */
+	const struct probe_target
+		*first_conflict; /* the first of them that has an owner, or NULL */
 	size_t unanswered_count; /* addresses without an owner, except on interfaces without ARP */
 	struct hash_index by_address; /* indexes them by interface and address */
-	struct hash_index local_by_mac;
+	struct hash_index links_by_mac;
 	const struct link *failed_link; /* the interface that caused an error, if known */
 };
 
-#define PROBE_INIT ((struct probe){.fd = -1})
+#define PROBE_INIT ((struct conflict_probe){.fd = -1})
 
 #define PROBE_SKIPPED 1 /* all interfaces are loopback, NOARP or lack an address */
 
 /* Adds an address to the check, unless link is NULL. Returns 0, or -ENOMEM with the fault set. */
-int probe_add(struct probe *probe, const struct link *link, const struct inet *address,
+int probe_add(struct conflict_probe *probe, const struct link *link, const struct inet *address,
 	      const struct inet *source, struct fault *fault);
 
 /*
@@ -62,12 +63,12 @@ int probe_add(struct probe *probe, const struct link *link, const struct inet *a
  * until that time or the deadline has passed, or every address has an owner. Returns 0, PROBE_SKIPPED,
  * or -errno (-ENETDOWN if an interface is down) with the fault set.
  */
-int probe_run(struct probe *probe, long long milliseconds, const struct deadline *deadline,
+int probe_run(struct conflict_probe *probe, long long milliseconds, const struct deadline *deadline,
 	      struct fault *fault);
-void probe_close(struct probe *probe);
+void probe_close(struct conflict_probe *probe);
 
 /* Builds the probe for one address, without I/O. A NULL source means ::. */
-void probe_build(const struct link *link, const struct inet *address, const struct inet *source,
-		 struct packet *ret_packet);
+void probe_build_packet(const struct link *link, const struct inet *address,
+			const struct inet *source, struct packet *ret_packet);
 
 #define AUTO_PROBE CLEANUP(probe_close)

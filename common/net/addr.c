@@ -21,7 +21,7 @@ static const unsigned short addr_attr_min_sizes[IFA_RT_PRIORITY + 1] = {
 	[IFA_RT_PRIORITY] = 4,
 };
 
-int addr_read(const struct nlmsghdr *message, struct addr *ret_addr)
+int addr_decode(const struct nlmsghdr *message, struct addr *ret_addr)
 {
 	const struct nlattr *table[IFA_RT_PRIORITY + 1];
 	const struct ifaddrmsg *header = NLMSG_DATA(message);
@@ -29,16 +29,16 @@ int addr_read(const struct nlmsghdr *message, struct addr *ret_addr)
 	struct inet peer = {.family = 0};
 
 	if ((message->nlmsg_type != RTM_NEWADDR && message->nlmsg_type != RTM_DELADDR) ||
-	    netlink_attributes(message, sizeof(*header), addr_attr_min_sizes, IFA_RT_PRIORITY,
-			       table))
+	    netlink_parse_attrs(message, sizeof(*header), addr_attr_min_sizes, IFA_RT_PRIORITY,
+				table))
 		return -EBADMSG;
 	if (header->ifa_family != AF_INET && header->ifa_family != AF_INET6)
 		return -EBADMSG;
 	/* IFA_ADDRESS is the peer if it differs from IFA_LOCAL, and otherwise the local address. */
 	if (header->ifa_prefixlen > inet_bits(header->ifa_family) ||
-	    netlink_inet(table[IFA_LOCAL] ?: table[IFA_ADDRESS], header->ifa_family, &addr.inet) ||
-	    netlink_inet(table[IFA_ADDRESS], header->ifa_family, &peer) ||
-	    netlink_inet(table[IFA_BROADCAST], header->ifa_family, &addr.broadcast) ||
+	    nlattr_inet(table[IFA_LOCAL] ?: table[IFA_ADDRESS], header->ifa_family, &addr.inet) ||
+	    nlattr_inet(table[IFA_ADDRESS], header->ifa_family, &peer) ||
+	    nlattr_inet(table[IFA_BROADCAST], header->ifa_family, &addr.broadcast) ||
 	    !addr.inet.family)
 		return -EBADMSG;
 	addr.inet.prefix = peer.prefix = header->ifa_prefixlen;
@@ -46,11 +46,11 @@ int addr_read(const struct nlmsghdr *message, struct addr *ret_addr)
 		addr.peer = peer;
 	addr.ifindex = (int)header->ifa_index;
 	addr.scope = header->ifa_scope;
-	addr.flags = netlink_u32(table[IFA_FLAGS], header->ifa_flags);
-	addr.metric = netlink_u32(table[IFA_RT_PRIORITY], ADDR_METRIC_UNSET);
-	netlink_string(table[IFA_LABEL], sizeof(addr.label), addr.label);
+	addr.flags = nlattr_u32(table[IFA_FLAGS], header->ifa_flags);
+	addr.metric = nlattr_u32(table[IFA_RT_PRIORITY], ADDR_METRIC_UNSET);
+	nlattr_string(table[IFA_LABEL], sizeof(addr.label), addr.label);
 	if (table[IFA_CACHEINFO]) {
-		const struct ifa_cacheinfo *lifetimes = NETLINK_DATA(table[IFA_CACHEINFO]);
+		const struct ifa_cacheinfo *lifetimes = NLATTR_DATA(table[IFA_CACHEINFO]);
 
 		addr.preferred_lft = lifetimes->ifa_prefered;
 		addr.valid_lft = lifetimes->ifa_valid;
@@ -59,7 +59,7 @@ int addr_read(const struct nlmsghdr *message, struct addr *ret_addr)
 	return 0;
 }
 
-static int addr_list_parse(const struct nlmsghdr *message, const void *filter, void *ret_item)
+static int addr_parse_dump_item(const struct nlmsghdr *message, const void *filter, void *ret_item)
 {
 	const struct ifaddrmsg *header = NLMSG_DATA(message);
 
@@ -67,12 +67,13 @@ static int addr_list_parse(const struct nlmsghdr *message, const void *filter, v
 	if (NLMSG_PAYLOAD(message, 0) >= sizeof(*header) && header->ifa_family != AF_INET &&
 	    header->ifa_family != AF_INET6)
 		return NETLINK_SKIP;
-	return addr_read(message, ret_item);
+	return addr_decode(message, ret_item);
 }
 
 int addr_list(struct netlink *netlink, int family, struct fault *fault, struct addr_list *ret_list)
 {
-	struct netlink_array array = {.item_size = sizeof(struct addr), .parse = addr_list_parse};
+	struct dump_collector array = {.item_size = sizeof(struct addr),
+				       .parse = addr_parse_dump_item};
 	struct ifaddrmsg *header = netlink_begin(netlink, RTM_GETADDR, 0, sizeof(*header));
 	int error;
 
@@ -91,15 +92,15 @@ void addr_list_release(struct addr_list *list)
 	*list = ADDR_LIST_INIT;
 }
 
-void addr_list_index(struct addr_list *list)
+void addr_list_build_index(struct addr_list *list)
 {
 	hash_index_allocate(&list->by_address, list->count);
 	for (size_t i = list->count; i-- > 0;)
 		hash_index_add(&list->by_address, inet_hash(&list->items[i].inet), i);
 }
 
-const struct addr *addr_list_next(const struct addr_list *list, const struct inet *inet, int index,
-				  const struct addr *previous)
+const struct addr *addr_next_match(const struct addr_list *list, const struct inet *inet, int index,
+				   const struct addr *previous)
 {
 	const struct hash_index *lookup = &list->by_address;
 	size_t i = previous ? hash_index_next(lookup, (size_t)(previous - list->items)) :
@@ -137,7 +138,7 @@ static int addr_change(struct netlink *netlink, unsigned int type, unsigned int 
 	static const int exists[] = {EEXIST, 0}, absent[] = {EADDRNOTAVAIL, ENODEV, ENXIO, 0};
 	const bool add = type == RTM_NEWADDR;
 	struct ifaddrmsg *header = netlink_begin(netlink, type, flags, sizeof(*header));
-	struct nlmsghdr *message = netlink_message(netlink);
+	struct nlmsghdr *message = netlink_request_msg(netlink);
 	char link[LINK_NAME_MAX + 8], text[INET_TEXT_MAX];
 	int error, disabled = 0;
 
@@ -154,7 +155,7 @@ static int addr_change(struct netlink *netlink, unsigned int type, unsigned int 
 					   add ? ADDR_EXISTS : ADDR_ABSENT, fault);
 	if (error >= 0)
 		return error;
-	(void)link_index_text(addr->ifindex, link);
+	(void)ifindex_to_name(addr->ifindex, link);
 	/* The kernel only reports EACCES, which would suggest a missing privilege. */
 	if (add && error == -EACCES && addr->inet.family == AF_INET6)
 		(void)sysctl_link_read(AF_INET6, link, "disable_ipv6", NULL, &disabled);
@@ -183,8 +184,8 @@ int addr_delete(struct netlink *netlink, const struct addr *addr, struct fault *
 	return addr_change(netlink, RTM_DELADDR, 0, addr, fault);
 }
 
-int addr_label_set(struct netlink *netlink, const struct inet *network, uint32_t label, bool add,
-		   struct fault *fault)
+int addrlabel_change(struct netlink *netlink, const struct inet *network, uint32_t label, bool add,
+		     struct fault *fault)
 {
 	static const int exists[] = {EEXIST, 0}, absent[] = {ESRCH, ENOENT, 0};
 	struct ifaddrlblmsg *header =
@@ -194,8 +195,9 @@ int addr_label_set(struct netlink *netlink, const struct inet *network, uint32_t
 	int error;
 
 	header->ifal_family = AF_INET6;
-	header->ifal_prefixlen = netlink_put_inet(netlink_message(netlink), IFAL_ADDRESS, network);
-	NETLINK_PUT(netlink_message(netlink), IFAL_LABEL, uint32_t, label);
+	header->ifal_prefixlen =
+		netlink_put_inet(netlink_request_msg(netlink), IFAL_ADDRESS, network);
+	NETLINK_PUT(netlink_request_msg(netlink), IFAL_LABEL, uint32_t, label);
 	error = netlink_request_idempotent(netlink, add ? exists : absent,
 					   add ? ADDR_EXISTS : ADDR_ABSENT, fault);
 	if (error < 0)
@@ -204,7 +206,7 @@ int addr_label_set(struct netlink *netlink, const struct inet *network, uint32_t
 	return error;
 }
 
-static int addr_label_parse_prefix(const struct nlmsghdr *message, void *data)
+static int addrlabel_read_prefixlen(const struct nlmsghdr *message, void *data)
 {
 	const struct ifaddrlblmsg *header = NLMSG_DATA(message);
 
@@ -214,17 +216,17 @@ static int addr_label_parse_prefix(const struct nlmsghdr *message, void *data)
 	return 0;
 }
 
-int addr_label_check(struct netlink *netlink, const struct inet *address, struct fault *fault)
+int addrlabel_check_exists(struct netlink *netlink, const struct inet *address, struct fault *fault)
 {
 	int prefix = 0, error;
-	const struct netlink_reply_handler sink = {.on_message = addr_label_parse_prefix,
+	const struct netlink_reply_handler sink = {.on_message = addrlabel_read_prefixlen,
 						   .data = &prefix};
 	struct ifaddrlblmsg *header = netlink_begin(netlink, RTM_GETADDRLABEL, 0, sizeof(*header));
 
 	/* The kernel replies with the longest matching entry. */
 	header->ifal_family = AF_INET6;
 	header->ifal_prefixlen = (unsigned char)inet_bits(AF_INET6);
-	netlink_put(netlink_message(netlink), IFAL_ADDRESS, 16, address->bytes);
+	netlink_put(netlink_request_msg(netlink), IFAL_ADDRESS, 16, address->bytes);
 	error = netlink_query(netlink, &sink, fault);
 	if (error && error != -ESRCH) {
 		fault_prefix(fault, "cannot query the address labels: ");
@@ -260,7 +262,7 @@ int addr_watch_read(int fd, void (*deleted)(const struct addr *, void *), void *
 		if (n < 0)
 			return errno == EAGAIN ? 0 : -errno;
 		while (deleted && from.nl_pid == 0 && (message = netlink_next_message(&walk)))
-			if (message->nlmsg_type == RTM_DELADDR && !addr_read(message, &addr))
+			if (message->nlmsg_type == RTM_DELADDR && !addr_decode(message, &addr))
 				deleted(&addr, data);
 	}
 }

@@ -17,18 +17,18 @@ struct fault;
 struct netlink;
 struct nlmsghdr;
 
-#define ADDR_LABEL_MAX 16	 /* IFNAMSIZ, including the NUL */
+#define ADDR_IFLABEL_MAX 16	 /* IFNAMSIZ, including the NUL */
 #define ADDR_FOREVER 0xffffffffU /* infinite lifetime */
 #define ADDR_METRIC_UNSET 0	 /* the kernel chooses the metric of the prefix route */
 
 struct addr {
 	int ifindex;
-	struct inet inet;	    /* the local address, with its prefix */
-	struct inet peer;	    /* remote end of a point-to-point address; family 0: none */
-	unsigned char scope;	    /* RT_SCOPE_UNIVERSE, RT_SCOPE_LINK, RT_SCOPE_HOST */
-	uint32_t flags;		    /* IFA_F_TENTATIVE, IFA_F_DADFAILED, IFA_F_NODAD ... */
-	char label[ADDR_LABEL_MAX]; /* IPv4 only; defaults to the interface name; "": none */
-	struct inet broadcast;	    /* IPv4; family 0: none */
+	struct inet inet;	      /* the local address, with its prefix */
+	struct inet peer;	      /* remote end of a point-to-point address; family 0: none */
+	unsigned char scope;	      /* RT_SCOPE_UNIVERSE, RT_SCOPE_LINK, RT_SCOPE_HOST */
+	uint32_t flags;		      /* IFA_F_TENTATIVE, IFA_F_DADFAILED, IFA_F_NODAD ... */
+	char label[ADDR_IFLABEL_MAX]; /* IPv4 only; defaults to the interface name; "": none */
+	struct inet broadcast;	      /* IPv4; family 0: none */
 	/* Preferred lifetime in seconds, or ADDR_FOREVER; 0 marks the address as deprecated. */
 	uint32_t preferred_lft;
 	/* Valid lifetime in seconds, or ADDR_FOREVER; 0 in a request also means forever. */
@@ -42,7 +42,7 @@ struct addr {
 struct addr_list {
 	struct addr *items; /* owned */
 	size_t count;
-	struct hash_index by_address; /* built by addr_list_index() */
+	struct hash_index by_address; /* built by addr_list_build_index() */
 };
 
 #define ADDR_LIST_INIT ((struct addr_list){.items = NULL})
@@ -59,15 +59,15 @@ enum addr_outcome {
 int addr_list(struct netlink *netlink, int family, struct fault *fault, struct addr_list *ret_list);
 void addr_list_release(struct addr_list *list);
 
-/* Builds a hash index that speeds up addr_list_next(). Worthwhile for many lookups. */
-void addr_list_index(struct addr_list *list);
+/* Builds a hash index that speeds up addr_next_match(). Worthwhile for many lookups. */
+void addr_list_build_index(struct addr_list *list);
 
 /*
  * Iterates over the copies of an address, ignoring prefix lengths. `index` selects an interface, or
  * all if 0; `previous` is NULL for the first call. Returns the next copy, or NULL at the end.
  */
-const struct addr *addr_list_next(const struct addr_list *list, const struct inet *inet, int index,
-				  const struct addr *previous);
+const struct addr *addr_next_match(const struct addr_list *list, const struct inet *inet, int index,
+				   const struct addr *previous);
 
 /*
  * Adds an address with all attributes in addr. Returns 0, ADDR_EXISTS, or -errno with the kernel's
@@ -85,18 +85,19 @@ int addr_update_lifetimes(struct netlink *netlink, const struct addr *addr, stru
 int addr_delete(struct netlink *netlink, const struct addr *addr, struct fault *fault);
 
 /* Parses one RTM_NEWADDR or RTM_DELADDR message, without I/O. Returns 0 or -EBADMSG. */
-int addr_read(const struct nlmsghdr *message, struct addr *ret_addr);
+int addr_decode(const struct nlmsghdr *message, struct addr *ret_addr);
 
 /*
  * Adds the label of an IPv6 network, or deletes it whatever its value. The kernel prefers a source
  * address with the same label as the destination (RFC 6724, section 2.1). 0xffffffff is not a valid
  * label. Returns 0, ADDR_EXISTS, ADDR_ABSENT or -errno.
  */
-int addr_label_set(struct netlink *netlink, const struct inet *network, uint32_t label, bool add,
-		   struct fault *fault);
+int addrlabel_change(struct netlink *netlink, const struct inet *network, uint32_t label, bool add,
+		     struct fault *fault);
 
 /* Checks that an IPv6 address has its own (/128) label. Returns 0, ADDR_ABSENT or -errno. */
-int addr_label_check(struct netlink *netlink, const struct inet *address, struct fault *fault);
+int addrlabel_check_exists(struct netlink *netlink, const struct inet *address,
+			   struct fault *fault);
 
 /*
  * Subscribes to changes of addresses, and to further multicast groups such as RTMGRP_LINK. Returns

@@ -30,27 +30,27 @@ static int link_read_forwarding(const struct nlattr *families, bool *ret_forward
 	};
 	const struct nlattr *family[AF_INET6 + 1], *nested[IFLA_INET6_CONF + 1];
 
-	if (netlink_nested(families, NULL, AF_INET6, family) ||
-	    netlink_nested(family[AF_INET6], min_sizes, IFLA_INET6_CONF, nested))
+	if (netlink_parse_nested(families, NULL, AF_INET6, family) ||
+	    netlink_parse_nested(family[AF_INET6], min_sizes, IFLA_INET6_CONF, nested))
 		return -EBADMSG;
 	if (nested[IFLA_INET6_CONF])
 		*ret_forwarding =
-			((const int *)NETLINK_DATA(nested[IFLA_INET6_CONF]))[DEVCONF_FORWARDING];
+			((const int *)NLATTR_DATA(nested[IFLA_INET6_CONF]))[DEVCONF_FORWARDING];
 	return 0;
 }
 
-static int link_read_addresses(const struct nlattr *const *table, struct link *link)
+static int link_read_macs(const struct nlattr *const *table, struct link *link)
 {
 	const struct nlattr *address = table[IFLA_ADDRESS], *broadcast = table[IFLA_BROADCAST];
-	size_t length = address ? NETLINK_SIZE(address) : 0;
+	size_t length = address ? NLATTR_SIZE(address) : 0;
 
 	if (length > LINK_ADDRESS_MAX)
 		return -EBADMSG;
-	link->address_length = length;
+	link->mac_length = length;
 	if (length)
-		memcpy(link->address, NETLINK_DATA(address), length);
-	if (broadcast && NETLINK_SIZE(broadcast) == length)
-		memcpy(link->broadcast, NETLINK_DATA(broadcast), length);
+		memcpy(link->mac, NLATTR_DATA(address), length);
+	if (broadcast && NLATTR_SIZE(broadcast) == length)
+		memcpy(link->broadcast_mac, NLATTR_DATA(broadcast), length);
 	return 0;
 }
 
@@ -59,10 +59,10 @@ static int link_read_vrf(const struct nlattr *info, struct link *link)
 	const struct nlattr *nested[IFLA_INFO_SLAVE_KIND + 1];
 	char kind[LINK_NAME_MAX], master_kind[LINK_NAME_MAX];
 
-	if (netlink_nested(info, NULL, IFLA_INFO_SLAVE_KIND, nested))
+	if (netlink_parse_nested(info, NULL, IFLA_INFO_SLAVE_KIND, nested))
 		return -EBADMSG;
-	netlink_string(nested[IFLA_INFO_KIND], sizeof(kind), kind);
-	netlink_string(nested[IFLA_INFO_SLAVE_KIND], sizeof(master_kind), master_kind);
+	nlattr_string(nested[IFLA_INFO_KIND], sizeof(kind), kind);
+	nlattr_string(nested[IFLA_INFO_SLAVE_KIND], sizeof(master_kind), master_kind);
 	if (!strcmp(kind, "vrf"))
 		link->vrf = link->index;
 	else if (!strcmp(master_kind, "vrf"))
@@ -70,28 +70,28 @@ static int link_read_vrf(const struct nlattr *info, struct link *link)
 	return 0;
 }
 
-int link_read(const struct nlmsghdr *message, struct link *ret_link)
+int link_decode(const struct nlmsghdr *message, struct link *ret_link)
 {
 	const struct nlattr *table[IFLA_LINK_NETNSID + 1];
 	const struct ifinfomsg *header = NLMSG_DATA(message);
 	struct link link = {.index = 0};
 
 	if (message->nlmsg_type != RTM_NEWLINK ||
-	    netlink_attributes(message, sizeof(*header), link_attr_min_sizes, IFLA_LINK_NETNSID,
-			       table))
+	    netlink_parse_attrs(message, sizeof(*header), link_attr_min_sizes, IFLA_LINK_NETNSID,
+				table))
 		return -EBADMSG;
 	if (header->ifi_index <= 0)
 		return -EBADMSG;
 	link.index = header->ifi_index;
 	link.flags = header->ifi_flags;
-	link.type = header->ifi_type;
-	netlink_string(table[IFLA_IFNAME], sizeof(link.name), link.name);
-	link.mtu = netlink_u32(table[IFLA_MTU], 0);
-	link.master = (int)netlink_u32(table[IFLA_MASTER], 0);
+	link.arphrd_type = header->ifi_type;
+	nlattr_string(table[IFLA_IFNAME], sizeof(link.name), link.name);
+	link.mtu = nlattr_u32(table[IFLA_MTU], 0);
+	link.master = (int)nlattr_u32(table[IFLA_MASTER], 0);
 	link.parent_in_other_netns = table[IFLA_LINK_NETNSID];
 	if (!link.parent_in_other_netns)
-		link.parent_index = (int)netlink_u32(table[IFLA_LINK], 0);
-	if (link_read_addresses(table, &link) || link_read_vrf(table[IFLA_LINKINFO], &link) ||
+		link.parent_index = (int)nlattr_u32(table[IFLA_LINK], 0);
+	if (link_read_macs(table, &link) || link_read_vrf(table[IFLA_LINKINFO], &link) ||
 	    link_read_forwarding(table[IFLA_AF_SPEC], &link.ipv6_forwarding))
 		return -EBADMSG;
 	*ret_link = link;
@@ -113,18 +113,18 @@ static void link_begin_request(struct netlink *netlink, int index)
 	struct ifinfomsg *header = netlink_begin(netlink, RTM_GETLINK, 0, sizeof(*header));
 
 	header->ifi_index = index;
-	NETLINK_PUT(netlink_message(netlink), IFLA_EXT_MASK, uint32_t, RTEXT_FILTER_SKIP_STATS);
+	NETLINK_PUT(netlink_request_msg(netlink), IFLA_EXT_MASK, uint32_t, RTEXT_FILTER_SKIP_STATS);
 }
 
-static int link_parse(const struct nlmsghdr *message, void *data)
+static int link_on_reply(const struct nlmsghdr *message, void *data)
 {
-	return link_read(message, data);
+	return link_decode(message, data);
 }
 
 static int link_query(struct netlink *netlink, struct fault *fault, struct link *ret_link)
 {
 	struct link link = {.index = 0};
-	const struct netlink_reply_handler sink = {.on_message = link_parse, .data = &link};
+	const struct netlink_reply_handler sink = {.on_message = link_on_reply, .data = &link};
 	int error = netlink_query(netlink, &sink, fault);
 
 	if (error == -ENODEV || (!error && !link.index))
@@ -150,7 +150,7 @@ int link_by_name(struct netlink *netlink, const char *name, struct fault *fault,
 	 * Both attributes match primary and alternative names, but kernels before 5.5 know only
 	 * IFLA_IFNAME.
 	 */
-	netlink_put_string(netlink_message(netlink),
+	netlink_put_string(netlink_request_msg(netlink),
 			   length < LINK_NAME_MAX ? IFLA_IFNAME : IFLA_ALT_IFNAME, name);
 	error = link_query(netlink, fault, ret_link);
 	if (error)
@@ -169,7 +169,7 @@ int link_by_index(struct netlink *netlink, int index, struct fault *fault, struc
 	return error;
 }
 
-static void link_list_index(struct link_list *list)
+static void link_list_build_index(struct link_list *list)
 {
 	hash_index_allocate(&list->by_ifindex, list->count);
 	for (size_t i = list->count; i-- > 0;)
@@ -182,20 +182,21 @@ int link_list_add(struct link_list *list, const struct link *link)
 		return -ENOMEM;
 	list->items[list->count - 1] = *link;
 	if (list->count > list->by_ifindex.capacity)
-		link_list_index(list);
+		link_list_build_index(list);
 	else
 		hash_index_add(&list->by_ifindex, (uint64_t)link->index, list->count - 1);
 	return 0;
 }
 
-static int link_list_parse(const struct nlmsghdr *message, const void *filter, void *ret_item)
+static int link_parse_dump_item(const struct nlmsghdr *message, const void *filter, void *ret_item)
 {
-	return link_read(message, ret_item);
+	return link_decode(message, ret_item);
 }
 
 int link_list(struct netlink *netlink, struct fault *fault, struct link_list *ret_list)
 {
-	struct netlink_array array = {.item_size = sizeof(struct link), .parse = link_list_parse};
+	struct dump_collector array = {.item_size = sizeof(struct link),
+				       .parse = link_parse_dump_item};
 	int error;
 
 	link_begin_request(netlink, 0);
@@ -203,7 +204,7 @@ int link_list(struct netlink *netlink, struct fault *fault, struct link_list *re
 	if (error)
 		fault_prefix(fault, "cannot list the network interfaces: ");
 	*ret_list = (struct link_list){.items = array.items, .count = array.count};
-	link_list_index(ret_list);
+	link_list_build_index(ret_list);
 	return error;
 }
 
@@ -240,15 +241,15 @@ int link_set_up(struct netlink *netlink, const struct link *link, struct fault *
 	return error;
 }
 
-const char *link_index_text(int index, char text[LINK_NAME_MAX + 8])
+const char *ifindex_to_name(int index, char text[LINK_NAME_MAX + 8])
 {
 	if (index <= 0 || !if_indextoname((unsigned int)index, text))
 		(void)snprintf(text, LINK_NAME_MAX + 8, "link %d", index);
 	return text;
 }
 
-const char *link_address_text(const unsigned char *address, size_t length,
-			      char text[LINK_ADDRESS_TEXT_MAX])
+const char *link_mac_text(const unsigned char *address, size_t length,
+			  char text[LINK_ADDRESS_TEXT_MAX])
 {
 	static const char digits[] = "0123456789abcdef";
 	char *at = text;

@@ -24,8 +24,8 @@ struct link {
 	int index;
 	char name[LINK_NAME_MAX]; /* primary name, even if found by an alternative one */
 	unsigned int flags;	  /* IFF_UP, IFF_LOWER_UP (carrier), IFF_LOOPBACK, IFF_NOARP ... */
-	unsigned short type;	  /* ARPHRD_ETHER, ARPHRD_INFINIBAND ... of linux/if_arp.h */
-	int parent_index;	  /* index of the parent device or veth peer, or 0 */
+	unsigned short arphrd_type; /* ARPHRD_ETHER, ARPHRD_INFINIBAND ... of linux/if_arp.h */
+	int parent_index;	    /* index of the parent device or veth peer, or 0 */
 	/* The parent or peer is in another network namespace; `parent_index` is then 0. */
 	bool parent_in_other_netns;
 	int master; /* index of the bridge, bond or VRF that it belongs to, or 0 */
@@ -33,9 +33,9 @@ struct link {
 	bool ipv6_forwarding;
 	unsigned int mtu;
 	/* Bytes used in `mac` and `broadcast_mac`; 0 without a hardware address. */
-	size_t address_length;
-	unsigned char address[LINK_ADDRESS_MAX];
-	unsigned char broadcast[LINK_ADDRESS_MAX];
+	size_t mac_length;
+	unsigned char mac[LINK_ADDRESS_MAX];
+	unsigned char broadcast_mac[LINK_ADDRESS_MAX];
 };
 
 struct link_list {
@@ -73,16 +73,16 @@ void link_list_release(struct link_list *list);
 int link_set_up(struct netlink *netlink, const struct link *link, struct fault *fault);
 
 /* Parses one RTM_NEWLINK message, without I/O. Returns 0 or -EBADMSG. */
-int link_read(const struct nlmsghdr *message, struct link *ret_link);
+int link_decode(const struct nlmsghdr *message, struct link *ret_link);
 
 /*
  * Queries the name of an interface, for use in messages. Returns text, which has the form "link 7" if
  * the interface no longer exists.
  */
-const char *link_index_text(int index, char text[LINK_NAME_MAX + 8]);
+const char *ifindex_to_name(int index, char text[LINK_NAME_MAX + 8]);
 
 /* Formats a hardware address as colon-separated hexadecimal bytes. Returns text. */
-const char *link_address_text(const unsigned char *address, size_t length,
-			      char text[LINK_ADDRESS_TEXT_MAX]);
+const char *link_mac_text(const unsigned char *address, size_t length,
+			  char text[LINK_ADDRESS_TEXT_MAX]);
 
 #define AUTO_LINK_LIST CLEANUP(link_list_release)

@@ -67,10 +67,11 @@ void *netlink_begin_in_buffer(struct netlink *netlink, struct nlmsghdr *message,
 void *netlink_begin(struct netlink *netlink, unsigned int type, unsigned int flags,
 		    size_t header_size)
 {
-	return netlink_begin_in_buffer(netlink, netlink_message(netlink), type, flags, header_size);
+	return netlink_begin_in_buffer(netlink, netlink_request_msg(netlink), type, flags,
+				       header_size);
 }
 
-struct nlmsghdr *netlink_message(const struct netlink *netlink)
+struct nlmsghdr *netlink_request_msg(const struct netlink *netlink)
 {
 	return (struct nlmsghdr *)netlink->buffer;
 }
@@ -81,7 +82,7 @@ struct nlattr *netlink_put(struct nlmsghdr *message, unsigned int type, size_t s
 	struct nlattr *attr = (struct nlattr *)((char *)message + message->nlmsg_len);
 
 	*attr = (struct nlattr){(uint16_t)(NLA_HDRLEN + size), (uint16_t)type};
-	memset(mempcpy(NETLINK_DATA(attr), data, size), 0, NLMSG_ALIGN(size) - size);
+	memset(mempcpy(NLATTR_DATA(attr), data, size), 0, NLMSG_ALIGN(size) - size);
 	message->nlmsg_len += NLMSG_ALIGN(attr->nla_len);
 	return attr;
 }
@@ -100,7 +101,7 @@ unsigned char netlink_put_inet(struct nlmsghdr *message, unsigned int type, cons
 								inet->prefix);
 }
 
-struct nlattr *netlink_nest(struct nlmsghdr *message, unsigned int type)
+struct nlattr *netlink_nest_begin(struct nlmsghdr *message, unsigned int type)
 {
 	return netlink_put(message, NLA_F_NESTED | type, 0, "");
 }
@@ -163,7 +164,7 @@ static const struct nlattr *netlink_find_ext_ack(const struct nlmsghdr *message)
 			return NULL;
 		skip += answer->msg.nlmsg_len - sizeof(answer->msg);
 	}
-	if (netlink_attributes(message, skip, NULL, NLMSGERR_ATTR_MSG, table))
+	if (netlink_parse_attrs(message, skip, NULL, NLMSGERR_ATTR_MSG, table))
 		return NULL;
 	return table[NLMSGERR_ATTR_MSG];
 }
@@ -184,14 +185,15 @@ static int netlink_read_status(const struct nlmsghdr *message, struct fault *fau
 	if (error < -4095)
 		return netlink_fault(fault, -EBADMSG);
 	(void)netlink_fault(fault, error);
-	netlink_string(netlink_find_ext_ack(message), sizeof(text), text);
+	nlattr_string(netlink_find_ext_ack(message), sizeof(text), text);
 	if (*text && fault)
 		(void)fault_set(fault, fault->kind, error, "%s (%s)", text, strerror(-error));
 	return error;
 }
 
-int netlink_read(const void *bytes, size_t length, uint32_t sequence,
-		 const struct netlink_reply_handler *sink, bool *interrupted, struct fault *fault)
+int netlink_parse_reply(const void *bytes, size_t length, uint32_t sequence,
+			const struct netlink_reply_handler *sink, bool *interrupted,
+			struct fault *fault)
 {
 	struct netlink_walk walk = {bytes, length};
 	const struct nlmsghdr *message;
@@ -210,7 +212,7 @@ int netlink_read(const void *bytes, size_t length, uint32_t sequence,
 			error = netlink_read_status(message, fault);
 			if (error)
 				return error;
-			return *interrupted ? NETLINK_INTERRUPTED : NETLINK_DONE;
+			return *interrupted ? NETLINK_DUMP_INTR : NETLINK_DONE;
 		case NLMSG_NOOP:
 		case NLMSG_OVERRUN:
 			break;
@@ -225,11 +227,11 @@ int netlink_read(const void *bytes, size_t length, uint32_t sequence,
 	return walk.bytes_left ? netlink_fault(fault, -EBADMSG) : NETLINK_MORE;
 }
 
-/* Sends the request and reads the reply. Returns 0, -errno, or for a dump NETLINK_INTERRUPTED. */
+/* Sends the request and reads the reply. Returns 0, -errno, or for a dump NETLINK_DUMP_INTR. */
 static int netlink_exchange(struct netlink *netlink, unsigned int flags,
 			    const struct netlink_reply_handler *sink, struct fault *fault)
 {
-	struct nlmsghdr *message = netlink_message(netlink);
+	struct nlmsghdr *message = netlink_request_msg(netlink);
 	bool interrupted = false;
 	size_t length = 0;
 	int result;
@@ -242,10 +244,10 @@ static int netlink_exchange(struct netlink *netlink, unsigned int flags,
 		result = netlink_receive(netlink, &length);
 		if (result)
 			return netlink_fault(fault, result);
-		result = netlink_read(netlink->buffer, length, netlink->sequence, sink,
-				      &interrupted, fault);
+		result = netlink_parse_reply(netlink->buffer, length, netlink->sequence, sink,
+					     &interrupted, fault);
 	} while (result == NETLINK_MORE);
-	return result < 0 || (result == NETLINK_INTERRUPTED && flags == NLM_F_DUMP) ? result : 0;
+	return result < 0 || (result == NETLINK_DUMP_INTR && flags == NLM_F_DUMP) ? result : 0;
 }
 
 static void netlink_enable_option(const struct netlink *netlink, int option, bool *enabled)
@@ -286,7 +288,7 @@ int netlink_query(struct netlink *netlink, const struct netlink_reply_handler *s
 int netlink_dump(struct netlink *netlink, const struct netlink_reply_handler *sink,
 		 struct fault *fault)
 {
-	struct nlmsghdr *message = netlink_message(netlink);
+	struct nlmsghdr *message = netlink_request_msg(netlink);
 	unsigned char request[256];
 	size_t size = message->nlmsg_len;
 	int result;
@@ -295,8 +297,7 @@ int netlink_dump(struct netlink *netlink, const struct netlink_reply_handler *si
 	if (size > sizeof(request))
 		return netlink_fault(fault, -EMSGSIZE);
 	memcpy(request, message, size);
-	while ((result = netlink_exchange(netlink, NLM_F_DUMP, sink, fault)) ==
-	       NETLINK_INTERRUPTED) {
+	while ((result = netlink_exchange(netlink, NLM_F_DUMP, sink, fault)) == NETLINK_DUMP_INTR) {
 		if (deadline_passed(netlink->deadline))
 			return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT,
 					 "the kernel's tables kept changing until the timeout");
@@ -310,9 +311,9 @@ int netlink_dump(struct netlink *netlink, const struct netlink_reply_handler *si
 
 static int netlink_array_add(const struct nlmsghdr *message, void *data)
 {
-	struct netlink_array *array = data;
+	struct dump_collector *array = data;
 	void *item = array_append(&array->items, &array->count, array->item_size);
-	const int r = item ? array->parse(message, array->filter, item) : -ENOMEM;
+	const int r = item ? array->parse(message, array->parse_arg, item) : -ENOMEM;
 
 	if (r == NETLINK_SKIP)
 		array->count--;
@@ -321,13 +322,13 @@ static int netlink_array_add(const struct nlmsghdr *message, void *data)
 
 static void netlink_array_clear(void *data)
 {
-	struct netlink_array *array = data;
+	struct dump_collector *array = data;
 
 	free(TAKE(array->items));
 	array->count = 0;
 }
 
-int netlink_dump_array(struct netlink *netlink, struct netlink_array *array, struct fault *fault)
+int netlink_dump_array(struct netlink *netlink, struct dump_collector *array, struct fault *fault)
 {
 	const struct netlink_reply_handler sink = {netlink_array_add, netlink_array_clear, array};
 	const int error = netlink_dump(netlink, &sink, fault);
@@ -337,7 +338,7 @@ int netlink_dump_array(struct netlink *netlink, struct netlink_array *array, str
 	return error;
 }
 
-void netlink_filter_dumps(struct netlink *netlink)
+void netlink_enable_dump_filter(struct netlink *netlink)
 {
 	netlink_enable_option(netlink, NETLINK_GET_STRICT_CHK, &netlink->strict_check);
 }
@@ -385,20 +386,20 @@ static int netlink_index_attributes(struct netlink_walk walk, const unsigned sho
 
 	memset(ret_table, 0, (max + 1) * sizeof(ret_table[0]));
 	while ((attr = netlink_next_attribute(&walk))) {
-		unsigned int type = NETLINK_TYPE(attr);
+		unsigned int type = NLATTR_TYPE(attr);
 
 		if (type > max)
 			continue;
-		if (min_sizes && NETLINK_SIZE(attr) < min_sizes[type])
+		if (min_sizes && NLATTR_SIZE(attr) < min_sizes[type])
 			return -EBADMSG;
 		ret_table[type] = attr;
 	}
 	return 0;
 }
 
-int netlink_attributes(const struct nlmsghdr *message, size_t header_size,
-		       const unsigned short *min_sizes, unsigned int max,
-		       const struct nlattr **ret_table)
+int netlink_parse_attrs(const struct nlmsghdr *message, size_t header_size,
+			const unsigned short *min_sizes, unsigned int max,
+			const struct nlattr **ret_table)
 {
 	if (message->nlmsg_len < NLMSG_SPACE(header_size))
 		return -EBADMSG;
@@ -406,35 +407,35 @@ int netlink_attributes(const struct nlmsghdr *message, size_t header_size,
 					max, ret_table);
 }
 
-int netlink_nested(const struct nlattr *attr, const unsigned short *min_sizes, unsigned int max,
-		   const struct nlattr **ret_table)
+int netlink_parse_nested(const struct nlattr *attr, const unsigned short *min_sizes,
+			 unsigned int max, const struct nlattr **ret_table)
 {
-	const struct netlink_walk walk = {attr ? NETLINK_DATA(attr) : NULL,
-					  attr ? NETLINK_SIZE(attr) : 0};
+	const struct netlink_walk walk = {attr ? NLATTR_DATA(attr) : NULL,
+					  attr ? NLATTR_SIZE(attr) : 0};
 
 	return netlink_index_attributes(walk, min_sizes, max, ret_table);
 }
 
-void netlink_string(const struct nlattr *attr, size_t size, char *ret_text)
+void nlattr_string(const struct nlattr *attr, size_t size, char *ret_text)
 {
-	const char *text = attr ? NETLINK_DATA(attr) : "";
-	const size_t length = attr ? strnlen(text, MIN(NETLINK_SIZE(attr), size - 1)) : 0;
+	const char *text = attr ? NLATTR_DATA(attr) : "";
+	const size_t length = attr ? strnlen(text, MIN(NLATTR_SIZE(attr), size - 1)) : 0;
 
 	memcpy(ret_text, text, length);
 	ret_text[length] = '\0';
 }
 
-int netlink_inet(const struct nlattr *attr, int family, struct inet *ret_inet)
+int nlattr_inet(const struct nlattr *attr, int family, struct inet *ret_inet)
 {
 	if (!attr)
 		return 0;
-	if (NETLINK_SIZE(attr) != inet_size(family))
+	if (NLATTR_SIZE(attr) != inet_size(family))
 		return -EBADMSG;
-	*ret_inet = inet_from_bytes(family, NETLINK_DATA(attr));
+	*ret_inet = inet_from_bytes(family, NLATTR_DATA(attr));
 	return 0;
 }
 
-uint32_t netlink_u32(const struct nlattr *attr, uint32_t fallback)
+uint32_t nlattr_u32(const struct nlattr *attr, uint32_t fallback)
 {
-	return attr ? NETLINK_GET(attr, uint32_t) : fallback;
+	return attr ? NLATTR_GET(attr, uint32_t) : fallback;
 }

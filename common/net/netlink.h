@@ -60,7 +60,7 @@ void *netlink_begin(struct netlink *netlink, unsigned int type, unsigned int fla
 void *netlink_begin_in_buffer(struct netlink *netlink, struct nlmsghdr *message, unsigned int type,
 			      unsigned int flags, size_t header_size);
 
-struct nlmsghdr *netlink_message(const struct netlink *netlink);
+struct nlmsghdr *netlink_request_msg(const struct netlink *netlink);
 
 /* Appends an attribute to a message whose buffer has room for it. Returns the attribute. */
 struct nlattr *netlink_put(struct nlmsghdr *message, unsigned int type, size_t size,
@@ -74,7 +74,7 @@ unsigned char netlink_put_inet(struct nlmsghdr *message, unsigned int type,
 			       const struct inet *inet);
 
 /* Appends an attribute that contains those that are appended until netlink_nest_end(). */
-struct nlattr *netlink_nest(struct nlmsghdr *message, unsigned int type);
+struct nlattr *netlink_nest_begin(struct nlmsghdr *message, unsigned int type);
 void netlink_nest_end(struct nlmsghdr *message, struct nlattr *nest);
 
 /* Sends the request and waits for the ACK. Returns 0, or the kernel's error as -errno. */
@@ -101,23 +101,23 @@ int netlink_dump(struct netlink *netlink, const struct netlink_reply_handler *si
 #define NETLINK_SKIP 1
 
 /* Collects the messages of a dump in an array. The caller sets the first three members. */
-struct netlink_array {
+struct dump_collector {
 	size_t item_size;
 	/* Parses one message. Returns 0, NETLINK_SKIP to omit it, or -errno. */
 	int (*parse)(const struct nlmsghdr *message, const void *filter, void *ret_item);
-	const void *filter;
+	const void *parse_arg;
 	void *items; /* owned by the caller */
 	size_t count;
 };
 
 /* Like netlink_dump(), into an array, which is empty after an error. */
-int netlink_dump_array(struct netlink *netlink, struct netlink_array *array, struct fault *fault);
+int netlink_dump_array(struct netlink *netlink, struct dump_collector *array, struct fault *fault);
 
 /*
  * Makes the kernel filter later dumps by the attributes of the request. Kernels before 4.20 return
  * everything, so callers must also filter the results.
  */
-void netlink_filter_dumps(struct netlink *netlink);
+void netlink_enable_dump_filter(struct netlink *netlink);
 
 /* Sends one datagram to the kernel. Returns 0 or -errno. */
 int netlink_send(const struct netlink *netlink, const void *bytes, size_t length);
@@ -129,9 +129,9 @@ int netlink_receive(struct netlink *netlink, size_t *ret_length);
 int netlink_fault(struct fault *fault, int error);
 
 enum netlink_progress {
-	NETLINK_MORE,	     /* the reply continues in the next datagram */
-	NETLINK_DONE,	     /* received the ACK or the end of the dump */
-	NETLINK_INTERRUPTED, /* complete, but the dump is inconsistent */
+	NETLINK_MORE,	   /* the reply continues in the next datagram */
+	NETLINK_DONE,	   /* received the ACK or the end of the dump */
+	NETLINK_DUMP_INTR, /* complete, but the dump is inconsistent */
 };
 
 /*
@@ -139,15 +139,16 @@ enum netlink_progress {
  * only ever set, never cleared. Returns an enum netlink_progress, the error in the reply, the sink's
  * error, or -EBADMSG for malformed data.
  */
-int netlink_read(const void *bytes, size_t length, uint32_t sequence,
-		 const struct netlink_reply_handler *sink, bool *interrupted, struct fault *fault);
+int netlink_parse_reply(const void *bytes, size_t length, uint32_t sequence,
+			const struct netlink_reply_handler *sink, bool *interrupted,
+			struct fault *fault);
 
-#define NETLINK_TYPE(attr) ((unsigned int)((attr)->nla_type & NLA_TYPE_MASK))
-#define NETLINK_DATA(attr) ((void *)((attr) + 1))
-#define NETLINK_SIZE(attr) ((attr)->nla_len - sizeof(struct nlattr))
+#define NLATTR_TYPE(attr) ((unsigned int)((attr)->nla_type & NLA_TYPE_MASK))
+#define NLATTR_DATA(attr) ((void *)((attr) + 1))
+#define NLATTR_SIZE(attr) ((attr)->nla_len - sizeof(struct nlattr))
 
 /* The value of an integer attribute of up to 32 bits whose size was checked, or 0 if attr is NULL. */
-#define NETLINK_GET(attr, kind) ((attr) ? *(const kind *)NETLINK_DATA(attr) : 0)
+#define NLATTR_GET(attr, kind) ((attr) ? *(const kind *)NLATTR_DATA(attr) : 0)
 
 /* An iterator over the messages of a datagram, or the attributes of a message or nested attribute. */
 struct netlink_walk {
@@ -168,21 +169,21 @@ const struct nlattr *netlink_next_attribute(struct netlink_walk *walk);
  * exact one, because kernel structs grow. Returns 0, or -EBADMSG if the header or an attribute is too
  * short.
  */
-int netlink_attributes(const struct nlmsghdr *message, size_t header_size,
-		       const unsigned short *min_sizes, unsigned int max,
-		       const struct nlattr **ret_table);
+int netlink_parse_attrs(const struct nlmsghdr *message, size_t header_size,
+			const unsigned short *min_sizes, unsigned int max,
+			const struct nlattr **ret_table);
 
-/* Like netlink_attributes(), for the contents of a nested attribute. attr and min_sizes may be NULL. */
-int netlink_nested(const struct nlattr *attr, const unsigned short *min_sizes, unsigned int max,
-		   const struct nlattr **ret_table);
+/* Like netlink_parse_attrs(), for the contents of a nested attribute. attr and min_sizes may be NULL. */
+int netlink_parse_nested(const struct nlattr *attr, const unsigned short *min_sizes,
+			 unsigned int max, const struct nlattr **ret_table);
 
 /* Copies a string attribute, truncated to size and NUL-terminated. A NULL attribute yields "". */
-void netlink_string(const struct nlattr *attr, size_t size, char *ret_text);
+void nlattr_string(const struct nlattr *attr, size_t size, char *ret_text);
 
 /* Parses an address attribute, unless attr is NULL. Returns 0 or -EBADMSG. */
-int netlink_inet(const struct nlattr *attr, int family, struct inet *ret_inet);
+int nlattr_inet(const struct nlattr *attr, int family, struct inet *ret_inet);
 
 /* Returns the value of a 32-bit attribute, or fallback if attr is NULL. */
-uint32_t netlink_u32(const struct nlattr *attr, uint32_t fallback);
+uint32_t nlattr_u32(const struct nlattr *attr, uint32_t fallback);
 
 #define AUTO_NETLINK CLEANUP(netlink_close)

@@ -36,8 +36,8 @@ struct nlmsghdr *netlink_batch_begin(struct netlink_batch *batch, unsigned int t
 	return message;
 }
 
-int netlink_batch_read(const void *bytes, size_t length, uint32_t first, unsigned int count,
-		       int *errors)
+int netlink_batch_parse_acks(const void *bytes, size_t length, uint32_t first, unsigned int count,
+			     int *errors)
 {
 	struct netlink_walk walk = {bytes, length};
 	const struct nlmsghdr *message;
@@ -76,8 +76,8 @@ int netlink_batch_send(struct netlink_batch *batch, struct fault *fault, int *re
 	while (!r) {
 		r = netlink_receive(netlink, &length);
 		if (!r)
-			r = netlink_batch_read(netlink->buffer, length, batch->first_sequence,
-					       batch->count, ret_errors);
+			r = netlink_batch_parse_acks(netlink->buffer, length, batch->first_sequence,
+						     batch->count, ret_errors);
 	}
 	batch->count = 0;
 	return r < 0 ? netlink_fault(fault, r) : 0;

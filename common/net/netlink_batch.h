@@ -41,7 +41,7 @@ void netlink_batch_release(struct netlink_batch *batch);
  * Parses one reply datagram, without I/O, for count requests whose sequence numbers start at first.
  * Returns 1 if it contains the ACK of the last request, 0 if not, or -EBADMSG.
  */
-int netlink_batch_read(const void *bytes, size_t length, uint32_t first, unsigned int count,
-		       int *errors);
+int netlink_batch_parse_acks(const void *bytes, size_t length, uint32_t first, unsigned int count,
+			     int *errors);
 
 #define AUTO_NETLINK_BATCH CLEANUP(netlink_batch_release)

@@ -25,7 +25,7 @@ static const unsigned short route_attr_min_sizes[RTA_NH_ID + 1] = {
 /* Converts the kernel's clock ticks to seconds, rounding up because 0 means "never expires". */
 static void route_read_lifetime(const struct nlattr *attr, struct route *route)
 {
-	const struct rta_cacheinfo *info = attr ? NETLINK_DATA(attr) : NULL;
+	const struct rta_cacheinfo *info = attr ? NLATTR_DATA(attr) : NULL;
 	const long left = info ? info->rta_expires : 0;
 	const long ticks = left > 0 ? sysconf(_SC_CLK_TCK) : 0;
 
@@ -35,15 +35,15 @@ static void route_read_lifetime(const struct nlattr *attr, struct route *route)
 
 static int route_read_via(const struct nlattr *attr, struct inet *ret_inet)
 {
-	const struct rtvia *via = attr ? NETLINK_DATA(attr) : NULL;
+	const struct rtvia *via = attr ? NLATTR_DATA(attr) : NULL;
 
 	if (!attr)
 		return 0;
-	if (NETLINK_SIZE(attr) < sizeof(*via))
+	if (NLATTR_SIZE(attr) < sizeof(*via))
 		return -EBADMSG;
 	if (via->rtvia_family != AF_INET && via->rtvia_family != AF_INET6)
 		return 0;
-	if (NETLINK_SIZE(attr) < sizeof(*via) + inet_size(via->rtvia_family))
+	if (NLATTR_SIZE(attr) < sizeof(*via) + inet_size(via->rtvia_family))
 		return -EBADMSG;
 	*ret_inet = inet_from_bytes(via->rtvia_family, via->rtvia_addr);
 	return 0;
@@ -51,8 +51,8 @@ static int route_read_via(const struct nlattr *attr, struct inet *ret_inet)
 
 static int route_read_first_hop(const struct nlattr *attr, int family, struct route *route)
 {
-	size_t size = NETLINK_SIZE(attr);
-	const struct rtnexthop *hop = NETLINK_DATA(attr);
+	size_t size = NLATTR_SIZE(attr);
+	const struct rtnexthop *hop = NLATTR_DATA(attr);
 	struct netlink_walk walk;
 	const struct nlattr *inner;
 	int error = 0;
@@ -62,36 +62,36 @@ static int route_read_first_hop(const struct nlattr *attr, int family, struct ro
 	route->ifindex = hop->rtnh_ifindex;
 	walk = (struct netlink_walk){hop + 1, hop->rtnh_len - sizeof(*hop)};
 	while (!error && (inner = netlink_next_attribute(&walk)))
-		if (NETLINK_TYPE(inner) == RTA_GATEWAY)
-			error = netlink_inet(inner, family, &route->gateway);
-		else if (NETLINK_TYPE(inner) == RTA_VIA)
+		if (NLATTR_TYPE(inner) == RTA_GATEWAY)
+			error = nlattr_inet(inner, family, &route->gateway);
+		else if (NLATTR_TYPE(inner) == RTA_VIA)
 			error = route_read_via(inner, &route->gateway);
 	return error;
 }
 
-int route_read(const struct nlmsghdr *message, struct route *ret_route)
+int route_decode(const struct nlmsghdr *message, struct route *ret_route)
 {
 	const struct nlattr *table[RTA_NH_ID + 1];
 	const struct rtmsg *header = NLMSG_DATA(message);
 	struct route route = {.ifindex = 0};
 
 	if (message->nlmsg_type != RTM_NEWROUTE ||
-	    netlink_attributes(message, sizeof(*header), route_attr_min_sizes, RTA_NH_ID, table))
+	    netlink_parse_attrs(message, sizeof(*header), route_attr_min_sizes, RTA_NH_ID, table))
 		return -EBADMSG;
 	if ((header->rtm_family != AF_INET && header->rtm_family != AF_INET6) ||
 	    header->rtm_dst_len > inet_bits(header->rtm_family))
 		return -EBADMSG;
 	route.to.family = header->rtm_family;
-	if (netlink_inet(table[RTA_DST], header->rtm_family, &route.to) ||
-	    netlink_inet(table[RTA_PREFSRC], header->rtm_family, &route.source) ||
-	    netlink_inet(table[RTA_GATEWAY], header->rtm_family, &route.gateway) ||
+	if (nlattr_inet(table[RTA_DST], header->rtm_family, &route.to) ||
+	    nlattr_inet(table[RTA_PREFSRC], header->rtm_family, &route.source) ||
+	    nlattr_inet(table[RTA_GATEWAY], header->rtm_family, &route.gateway) ||
 	    route_read_via(table[RTA_VIA], &route.gateway))
 		return -EBADMSG;
 	route.to.prefix = header->rtm_dst_len;
-	route.ifindex = (int)netlink_u32(table[RTA_OIF], 0);
-	route.metric = netlink_u32(table[RTA_PRIORITY], 0);
-	route.table = netlink_u32(table[RTA_TABLE], header->rtm_table);
-	route.nexthop_id = netlink_u32(table[RTA_NH_ID], 0);
+	route.ifindex = (int)nlattr_u32(table[RTA_OIF], 0);
+	route.metric = nlattr_u32(table[RTA_PRIORITY], 0);
+	route.table = nlattr_u32(table[RTA_TABLE], header->rtm_table);
+	route.nexthop_id = nlattr_u32(table[RTA_NH_ID], 0);
 	route_read_lifetime(table[RTA_CACHEINFO], &route);
 	route.protocol = header->rtm_protocol;
 	route.scope = header->rtm_scope;
@@ -108,33 +108,34 @@ static const unsigned short nexthop_attr_min_sizes[NHA_GATEWAY + 1] = {
 	[NHA_OIF] = 4,
 };
 
-int nexthop_read(const struct nlmsghdr *message, struct nexthop *ret_nexthop)
+int nexthop_decode(const struct nlmsghdr *message, struct nexthop *ret_nexthop)
 {
 	const struct nlattr *table[NHA_GATEWAY + 1], *gateway, *group;
 	const struct nhmsg *header = NLMSG_DATA(message);
 	struct nexthop hop = {.id = 0};
 
 	if (message->nlmsg_type != RTM_NEWNEXTHOP ||
-	    netlink_attributes(message, sizeof(*header), nexthop_attr_min_sizes, NHA_GATEWAY,
-			       table))
+	    netlink_parse_attrs(message, sizeof(*header), nexthop_attr_min_sizes, NHA_GATEWAY,
+				table))
 		return -EBADMSG;
-	hop.id = netlink_u32(table[NHA_ID], 0);
-	hop.ifindex = (int)netlink_u32(table[NHA_OIF], 0);
+	hop.id = nlattr_u32(table[NHA_ID], 0);
+	hop.ifindex = (int)nlattr_u32(table[NHA_OIF], 0);
 	gateway = table[NHA_GATEWAY];
 	group = table[NHA_GROUP];
-	if (group && NETLINK_SIZE(group) >= sizeof(struct nexthop_grp))
-		hop.first_member_id = ((const struct nexthop_grp *)NETLINK_DATA(group))->id;
+	if (group && NLATTR_SIZE(group) >= sizeof(struct nexthop_grp))
+		hop.first_member_id = ((const struct nexthop_grp *)NLATTR_DATA(group))->id;
 	if (gateway && header->nh_family != AF_INET && header->nh_family != AF_INET6)
 		return -EBADMSG;
-	if (netlink_inet(gateway, header->nh_family, &hop.gateway))
+	if (nlattr_inet(gateway, header->nh_family, &hop.gateway))
 		return -EBADMSG;
 	*ret_nexthop = hop;
 	return 0;
 }
 
-static int nexthop_list_parse(const struct nlmsghdr *message, const void *filter, void *ret_item)
+static int nexthop_parse_dump_item(const struct nlmsghdr *message, const void *filter,
+				   void *ret_item)
 {
-	return nexthop_read(message, ret_item);
+	return nexthop_decode(message, ret_item);
 }
 
 static const struct nexthop *nexthop_by_id(const struct nexthop *hops, size_t count, uint32_t id)
@@ -153,7 +154,7 @@ const struct nexthop *nexthop_find(const struct nexthop *hops, size_t count, uin
 	return hop && hop->first_member_id ? nexthop_by_id(hops, count, hop->first_member_id) : hop;
 }
 
-static int route_list_parse(const struct nlmsghdr *message, const void *filter, void *ret_item)
+static int route_parse_dump_item(const struct nlmsghdr *message, const void *filter, void *ret_item)
 {
 	const struct rtmsg *header = NLMSG_DATA(message);
 	const struct route *pattern = filter;
@@ -164,7 +165,7 @@ static int route_list_parse(const struct nlmsghdr *message, const void *filter, 
 	    ((header->rtm_family != AF_INET && header->rtm_family != AF_INET6) ||
 	     (header->rtm_flags & RTM_F_CLONED)))
 		return NETLINK_SKIP;
-	if (route_read(message, route))
+	if (route_decode(message, route))
 		return -EBADMSG;
 	return !pattern->table || route->table == pattern->table ? 0 : NETLINK_SKIP;
 }
@@ -176,8 +177,8 @@ static int route_list_parse(const struct nlmsghdr *message, const void *filter, 
 static int route_resolve_nexthops(struct netlink *netlink, struct route_list *list,
 				  struct fault *fault)
 {
-	struct netlink_array array = {.item_size = sizeof(struct nexthop),
-				      .parse = nexthop_list_parse};
+	struct dump_collector array = {.item_size = sizeof(struct nexthop),
+				       .parse = nexthop_parse_dump_item};
 	int error = 0;
 
 	for (size_t i = 0; !error && i < list->count; i++) {
@@ -209,18 +210,19 @@ static void route_begin_dump(struct netlink *netlink, const struct route *patter
 	header->rtm_family = (unsigned char)pattern->to.family;
 	header->rtm_protocol = pattern->protocol;
 	if (pattern->table) {
-		netlink_filter_dumps(netlink);
-		NETLINK_PUT(netlink_message(netlink), RTA_TABLE, uint32_t, pattern->table);
+		netlink_enable_dump_filter(netlink);
+		NETLINK_PUT(netlink_request_msg(netlink), RTA_TABLE, uint32_t, pattern->table);
 	}
 	if (pattern->ifindex)
-		NETLINK_PUT(netlink_message(netlink), RTA_OIF, uint32_t, pattern->ifindex);
+		NETLINK_PUT(netlink_request_msg(netlink), RTA_OIF, uint32_t, pattern->ifindex);
 }
 
 int route_list_matching(struct netlink *netlink, const struct route *pattern, struct fault *fault,
 			struct route_list *ret_list)
 {
-	struct netlink_array array = {
-		.item_size = sizeof(struct route), .parse = route_list_parse, .filter = pattern};
+	struct dump_collector array = {.item_size = sizeof(struct route),
+				       .parse = route_parse_dump_item,
+				       .parse_arg = pattern};
 	struct fault local_fault = FAULT_INIT;
 	int error;
 
@@ -248,9 +250,9 @@ int route_list(struct netlink *netlink, int family, uint32_t table, struct fault
 	return route_list_matching(netlink, &pattern, fault, ret_list);
 }
 
-static int route_parse(const struct nlmsghdr *message, void *data)
+static int route_on_reply(const struct nlmsghdr *message, void *data)
 {
-	return route_read(message, data);
+	return route_decode(message, data);
 }
 
 int route_lookup_on_link(struct netlink *netlink, const struct inet *to, int index,
@@ -263,17 +265,17 @@ int route_lookup_on_link(struct netlink *netlink, const struct inet *to, int ind
 	static const unsigned char anywhere4[] = {255, 255, 255, 254}, anywhere6[16] = {0x40};
 	const bool v4 = to->family == AF_INET;
 	const unsigned char *anywhere = v4 ? anywhere4 : anywhere6;
-	const struct netlink_reply_handler sink = {.on_message = route_parse, .data = ret_route};
+	const struct netlink_reply_handler sink = {.on_message = route_on_reply, .data = ret_route};
 	struct rtmsg *header = netlink_begin(netlink, RTM_GETROUTE, 0, sizeof(*header));
 
 	header->rtm_family = (unsigned char)to->family;
 	header->rtm_dst_len = (unsigned char)inet_bits(to->family);
-	/* IPv6 always reports the table, and rejects that flag after netlink_filter_dumps(). */
+	/* IPv6 always reports the table, and rejects that flag after netlink_enable_dump_filter(). */
 	header->rtm_flags = RTM_F_FIB_MATCH | (v4 ? RTM_F_LOOKUP_TABLE : 0);
-	netlink_put(netlink_message(netlink), RTA_DST, inet_size(to->family),
+	netlink_put(netlink_request_msg(netlink), RTA_DST, inet_size(to->family),
 		    to->prefix ? to->bytes : anywhere);
 	if (index)
-		NETLINK_PUT(netlink_message(netlink), RTA_OIF, uint32_t, index);
+		NETLINK_PUT(netlink_request_msg(netlink), RTA_OIF, uint32_t, index);
 	*ret_route = (struct route){.ifindex = 0};
 	return netlink_query(netlink, &sink, NULL);
 }
@@ -310,7 +312,7 @@ static int route_change(struct netlink *netlink, const struct route *route, bool
 	static const int exists[] = {EEXIST, 0}, absent[] = {ESRCH, ENODEV, 0};
 	struct rtmsg *header = netlink_begin(netlink, add ? RTM_NEWROUTE : RTM_DELROUTE,
 					     add ? NLM_F_CREATE | NLM_F_EXCL : 0, sizeof(*header));
-	struct nlmsghdr *message = netlink_message(netlink);
+	struct nlmsghdr *message = netlink_request_msg(netlink);
 	char link[LINK_NAME_MAX + 8], text[INET_TEXT_MAX];
 	int error;
 
@@ -329,7 +331,7 @@ static int route_change(struct netlink *netlink, const struct route *route, bool
 	if (route->metric)
 		NETLINK_PUT(message, RTA_PRIORITY, uint32_t, route->metric);
 	if (add && route->mtu) {
-		struct nlattr *metrics = netlink_nest(message, RTA_METRICS);
+		struct nlattr *metrics = netlink_nest_begin(message, RTA_METRICS);
 
 		NETLINK_PUT(message, RTAX_MTU, uint32_t, route->mtu);
 		netlink_nest_end(message, metrics);
@@ -338,7 +340,7 @@ static int route_change(struct netlink *netlink, const struct route *route, bool
 					   add ? ROUTE_EXISTS : ROUTE_ABSENT, fault);
 	if (error < 0)
 		fault_prefix(fault, "%s%sthe kernel refused to %s the route to %s: ",
-			     route->ifindex ? link_index_text(route->ifindex, link) : "",
+			     route->ifindex ? ifindex_to_name(route->ifindex, link) : "",
 			     route->ifindex ? ": " : "", add ? "add" : "delete",
 			     inet_text(&route->to, text));
 	return error;
@@ -422,10 +424,10 @@ static int route_snapshot_copy_if_equal(const struct nlmsghdr *message, void *da
 	struct route_snapshot *snapshot = data;
 	struct route route;
 
-	if (snapshot->message || route_read(message, &route) ||
+	if (snapshot->message || route_decode(message, &route) ||
 	    !route_equal(&route, &snapshot->route))
 		return 0;
-	if (message->nlmsg_len > ROUTE_SNAPSHOT_MAX)
+	if (message->nlmsg_len > ROUTE_SNAPSHOT_BYTES_MAX)
 		return -EMSGSIZE;
 	snapshot->message = malloc(message->nlmsg_len);
 	if (!snapshot->message)
@@ -506,7 +508,7 @@ int route_snapshot_restore(struct netlink *netlink, const struct route_snapshot 
 	const struct nlmsghdr *from = snapshot->message;
 	struct rtmsg *header =
 		netlink_begin(netlink, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, sizeof(*header));
-	struct nlmsghdr *message = netlink_message(netlink);
+	struct nlmsghdr *message = netlink_request_msg(netlink);
 	struct netlink_walk walk = netlink_walk_attributes(from, sizeof(*header));
 	const struct nlattr *attr;
 	int error;
@@ -516,12 +518,11 @@ int route_snapshot_restore(struct netlink *netlink, const struct route_snapshot 
 	while ((attr = netlink_next_attribute(&walk))) {
 		struct nlattr *copy;
 
-		if (route_restore_omits_attr(NETLINK_TYPE(attr), snapshot->route.nexthop_id,
-					     source))
+		if (route_restore_omits_attr(NLATTR_TYPE(attr), snapshot->route.nexthop_id, source))
 			continue;
-		copy = netlink_put(message, attr->nla_type, NETLINK_SIZE(attr), NETLINK_DATA(attr));
-		if (NETLINK_TYPE(copy) == RTA_MULTIPATH)
-			clear_kernel_nexthop_flags(NETLINK_DATA(copy), NETLINK_SIZE(copy));
+		copy = netlink_put(message, attr->nla_type, NLATTR_SIZE(attr), NLATTR_DATA(attr));
+		if (NLATTR_TYPE(copy) == RTA_MULTIPATH)
+			clear_kernel_nexthop_flags(NLATTR_DATA(copy), NLATTR_SIZE(copy));
 	}
 	if (source)
 		netlink_put_inet(message, RTA_PREFSRC, source);
@@ -533,7 +534,7 @@ int route_snapshot_restore(struct netlink *netlink, const struct route_snapshot 
 	return error;
 }
 
-void route_snapshot_print(const struct route_snapshot *snapshot, struct buf *text)
+void route_snapshot_to_hex(const struct route_snapshot *snapshot, struct buf *text)
 {
 	const struct nlmsghdr *message = snapshot->message;
 	const unsigned char *bytes = snapshot->message;
@@ -542,7 +543,7 @@ void route_snapshot_print(const struct route_snapshot *snapshot, struct buf *tex
 		buf_addf(text, "%02x", bytes[i]);
 }
 
-int route_snapshot_parse(const char *text, struct route_snapshot *ret_snapshot)
+int route_snapshot_from_hex(const char *text, struct route_snapshot *ret_snapshot)
 {
 	const size_t length = strlen(text) / 2;
 	AUTO_FREE unsigned char *bytes = NULL;
@@ -550,7 +551,7 @@ int route_snapshot_parse(const char *text, struct route_snapshot *ret_snapshot)
 	struct route route;
 
 	if (strlen(text) % 2 || text[strspn(text, "0123456789abcdef")] ||
-	    length < sizeof(*message) || length > ROUTE_SNAPSHOT_MAX)
+	    length < sizeof(*message) || length > ROUTE_SNAPSHOT_BYTES_MAX)
 		return -EINVAL;
 	bytes = malloc(length);
 	if (!bytes)
@@ -561,7 +562,7 @@ int route_snapshot_parse(const char *text, struct route_snapshot *ret_snapshot)
 		bytes[i] = (unsigned char)strtoul(digits, NULL, 16);
 	}
 	message = (const void *)bytes;
-	if (message->nlmsg_len != length || route_read(message, &route))
+	if (message->nlmsg_len != length || route_decode(message, &route))
 		return -EINVAL;
 	*ret_snapshot = (struct route_snapshot){TAKE(bytes), route};
 	return 0;

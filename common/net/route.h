@@ -21,7 +21,7 @@ struct nlmsghdr;
 #define ROUTE_METRIC_ANY (-1LL)
 #define ROUTE_PROTOCOL_ANY (-1)
 
-#define ROUTE_SNAPSHOT_MAX 8192 /* bytes */
+#define ROUTE_SNAPSHOT_BYTES_MAX 8192 /* bytes */
 
 struct route {
 	struct inet to; /* destination; its prefix length is 0 for the default route */
@@ -127,7 +127,7 @@ int route_choose_link(const struct route_list *list, const struct inet *address,
 		      const struct route_filter *filter, struct route_choice *ret_choice);
 
 /* Parses one RTM_NEWROUTE message, without I/O. Returns 0 or -EBADMSG. */
-int route_read(const struct nlmsghdr *message, struct route *ret_route);
+int route_decode(const struct nlmsghdr *message, struct route *ret_route);
 
 #define AUTO_ROUTE_LIST CLEANUP(route_list_release)
 
@@ -143,7 +143,7 @@ struct nexthop {
 const struct nexthop *nexthop_find(const struct nexthop *hops, size_t count, uint32_t id);
 
 /* Parses one RTM_NEWNEXTHOP message, without I/O. Returns 0 or -EBADMSG. */
-int nexthop_read(const struct nlmsghdr *message, struct nexthop *ret_nexthop);
+int nexthop_decode(const struct nlmsghdr *message, struct nexthop *ret_nexthop);
 
 /*
  * A route snapshot is a complete copy of a kernel route, including its metrics, next hops and flags. It
@@ -162,7 +162,7 @@ struct route_snapshot {
 
 /*
  * Takes the snapshot of a route returned by route_list(). Returns 0, -ENOENT if the route no longer
- * exists, -EMSGSIZE if it exceeds ROUTE_SNAPSHOT_MAX, or another -errno.
+ * exists, -EMSGSIZE if it exceeds ROUTE_SNAPSHOT_BYTES_MAX, or another -errno.
  */
 int route_snapshot_take(struct netlink *netlink, const struct route *route, struct fault *fault,
 			struct route_snapshot *ret_snapshot);
@@ -176,10 +176,10 @@ int route_snapshot_restore(struct netlink *netlink, const struct route_snapshot 
 			   const struct inet *source, struct fault *fault);
 
 /* Appends the snapshot, for storing in a file. The caller checks buf_error(). */
-void route_snapshot_print(const struct route_snapshot *snapshot, struct buf *text);
+void route_snapshot_to_hex(const struct route_snapshot *snapshot, struct buf *text);
 
-/* Parses the output of route_snapshot_print(). Returns 0, -EINVAL or -ENOMEM. */
-int route_snapshot_parse(const char *text, struct route_snapshot *ret_snapshot);
+/* Parses the output of route_snapshot_to_hex(). Returns 0, -EINVAL or -ENOMEM. */
+int route_snapshot_from_hex(const char *text, struct route_snapshot *ret_snapshot);
 
 void route_snapshot_release(struct route_snapshot *snapshot);
 

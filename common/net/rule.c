@@ -29,7 +29,7 @@ static int rule_read_inet(const struct nlattr *attr, int family, int bits, struc
 	/* A prefix length of 0 has no address attribute and matches everything. */
 	if (!attr)
 		return bits ? -EBADMSG : 0;
-	if (bits > inet_bits(family) || netlink_inet(attr, family, ret_inet))
+	if (bits > inet_bits(family) || nlattr_inet(attr, family, ret_inet))
 		return -EBADMSG;
 	ret_inet->prefix = bits;
 	return 0;
@@ -38,7 +38,7 @@ static int rule_read_inet(const struct nlattr *attr, int family, int bits, struc
 static void rule_copy_attribute(const struct nlattr *attr, size_t size, void *ret_bytes)
 {
 	if (attr)
-		memcpy(ret_bytes, NETLINK_DATA(attr), size);
+		memcpy(ret_bytes, NLATTR_DATA(attr), size);
 }
 
 static struct rule_selectors rule_read_selectors(const struct nlattr *const *table,
@@ -47,14 +47,14 @@ static struct rule_selectors rule_read_selectors(const struct nlattr *const *tab
 	struct rule_selectors s = {
 		.invert = header->flags & FIB_RULE_INVERT,
 		.tos = header->tos,
-		.mark = netlink_u32(table[FRA_FWMARK], 0),
-		.mark_mask = netlink_u32(table[FRA_FWMASK], 0),
+		.mark = nlattr_u32(table[FRA_FWMARK], 0),
+		.mark_mask = nlattr_u32(table[FRA_FWMASK], 0),
 		.has_uid_range = table[FRA_UID_RANGE],
-		.min_prefix = netlink_u32(table[FRA_SUPPRESS_PREFIXLEN], UINT32_MAX) + 1,
+		.min_route_prefixlen = nlattr_u32(table[FRA_SUPPRESS_PREFIXLEN], UINT32_MAX) + 1,
 	};
 
-	netlink_string(table[FRA_IIFNAME], sizeof(s.iif), s.iif);
-	netlink_string(table[FRA_OIFNAME], sizeof(s.oif), s.oif);
+	nlattr_string(table[FRA_IIFNAME], sizeof(s.iif), s.iif);
+	nlattr_string(table[FRA_OIFNAME], sizeof(s.oif), s.oif);
 	rule_copy_attribute(table[FRA_IP_PROTO], sizeof(s.ip_protocol), &s.ip_protocol);
 	rule_copy_attribute(table[FRA_SPORT_RANGE], sizeof(s.source_ports), &s.source_ports);
 	rule_copy_attribute(table[FRA_DPORT_RANGE], sizeof(s.destination_ports),
@@ -63,35 +63,35 @@ static struct rule_selectors rule_read_selectors(const struct nlattr *const *tab
 	return s;
 }
 
-int rule_read(const struct nlmsghdr *message, struct rule *ret_rule)
+int rule_decode(const struct nlmsghdr *message, struct rule *ret_rule)
 {
 	const struct nlattr *table[FRA_MAX + 1];
 	const struct fib_rule_hdr *header = NLMSG_DATA(message);
 	struct rule rule = {.priority = 0};
 
 	if (message->nlmsg_type != RTM_NEWRULE ||
-	    netlink_attributes(message, sizeof(*header), rule_attr_min_sizes, FRA_MAX, table))
+	    netlink_parse_attrs(message, sizeof(*header), rule_attr_min_sizes, FRA_MAX, table))
 		return -EBADMSG;
 	if ((header->family != AF_INET && header->family != AF_INET6) ||
 	    rule_read_inet(table[FRA_SRC], header->family, header->src_len, &rule.from) ||
 	    rule_read_inet(table[FRA_DST], header->family, header->dst_len, &rule.to))
 		return -EBADMSG;
 	rule.family = header->family;
-	rule.table = netlink_u32(table[FRA_TABLE], header->table);
-	rule.priority = netlink_u32(table[FRA_PRIORITY], 0);
-	rule.protocol = NETLINK_GET(table[FRA_PROTOCOL], uint8_t);
+	rule.table = nlattr_u32(table[FRA_TABLE], header->table);
+	rule.priority = nlattr_u32(table[FRA_PRIORITY], 0);
+	rule.protocol = NLATTR_GET(table[FRA_PROTOCOL], uint8_t);
 	rule.selectors = rule_read_selectors(table, header);
 	rule.action = header->action == FR_ACT_TO_TBL ? 0 : header->action;
 	rule.fully_parsed =
 		!table[FRA_TUN_ID] && !table[FRA_L3MDEV] &&
-		netlink_u32(table[FRA_SUPPRESS_IFGROUP], UINT32_MAX) == UINT32_MAX &&
+		nlattr_u32(table[FRA_SUPPRESS_IFGROUP], UINT32_MAX) == UINT32_MAX &&
 		(header->action == FR_ACT_TO_TBL ||
 		 (header->action >= FR_ACT_BLACKHOLE && header->action <= FR_ACT_PROHIBIT));
 	*ret_rule = rule;
 	return 0;
 }
 
-static int rule_list_parse(const struct nlmsghdr *message, const void *filter, void *ret_item)
+static int rule_parse_dump_item(const struct nlmsghdr *message, const void *filter, void *ret_item)
 {
 	const struct fib_rule_hdr *header = NLMSG_DATA(message);
 
@@ -99,12 +99,13 @@ static int rule_list_parse(const struct nlmsghdr *message, const void *filter, v
 	if (NLMSG_PAYLOAD(message, 0) >= sizeof(*header) && header->family != AF_INET &&
 	    header->family != AF_INET6)
 		return NETLINK_SKIP;
-	return rule_read(message, ret_item);
+	return rule_decode(message, ret_item);
 }
 
 int rule_list(struct netlink *netlink, int family, struct fault *fault, struct rule_list *ret_list)
 {
-	struct netlink_array array = {.item_size = sizeof(struct rule), .parse = rule_list_parse};
+	struct dump_collector array = {.item_size = sizeof(struct rule),
+				       .parse = rule_parse_dump_item};
 	struct fib_rule_hdr *header = netlink_begin(netlink, RTM_GETRULE, 0, sizeof(*header));
 	int error;
 
@@ -122,7 +123,7 @@ void rule_list_release(struct rule_list *list)
 	*list = RULE_LIST_INIT;
 }
 
-static uint32_t rule_table(const struct rule *rule)
+static uint32_t rule_effective_table(const struct rule *rule)
 {
 	return rule->table || rule->action ? rule->table : RT_TABLE_MAIN;
 }
@@ -156,10 +157,10 @@ void rule_print(const struct rule *rule, struct buf *text)
 			 s->destination_ports.end);
 	if (s->has_uid_range)
 		buf_addf(text, " uidrange %u-%u", s->uid_range.start, s->uid_range.end);
-	if (s->min_prefix)
-		buf_addf(text, " suppress_prefixlength %u", s->min_prefix - 1);
+	if (s->min_route_prefixlen)
+		buf_addf(text, " suppress_prefixlength %u", s->min_route_prefixlen - 1);
 	if (!rule->action)
-		buf_addf(text, " table %u", rule_table(rule));
+		buf_addf(text, " table %u", rule_effective_table(rule));
 	else if (rule->action == FR_ACT_BLACKHOLE)
 		buf_adds(text, " blackhole");
 	else
@@ -185,8 +186,8 @@ static void rule_put_selectors(struct nlmsghdr *message, const struct rule_selec
 			    &s->destination_ports);
 	if (s->has_uid_range)
 		netlink_put(message, FRA_UID_RANGE, sizeof(s->uid_range), &s->uid_range);
-	if (s->min_prefix)
-		NETLINK_PUT(message, FRA_SUPPRESS_PREFIXLEN, uint32_t, s->min_prefix - 1);
+	if (s->min_route_prefixlen)
+		NETLINK_PUT(message, FRA_SUPPRESS_PREFIXLEN, uint32_t, s->min_route_prefixlen - 1);
 }
 
 static int rule_change(struct netlink *netlink, const struct rule *rule, bool add,
@@ -196,7 +197,7 @@ static int rule_change(struct netlink *netlink, const struct rule *rule, bool ad
 	struct fib_rule_hdr *header = netlink_begin(netlink, add ? RTM_NEWRULE : RTM_DELRULE,
 						    add ? NLM_F_CREATE | NLM_F_EXCL : 0,
 						    sizeof(*header));
-	struct nlmsghdr *message = netlink_message(netlink);
+	struct nlmsghdr *message = netlink_request_msg(netlink);
 	AUTO_BUF struct buf text = BUF_INIT;
 	int error;
 
@@ -207,7 +208,7 @@ static int rule_change(struct netlink *netlink, const struct rule *rule, bool ad
 	header->src_len = netlink_put_inet(message, FRA_SRC, &rule->from);
 	header->dst_len = netlink_put_inet(message, FRA_DST, &rule->to);
 	rule_put_selectors(message, &rule->selectors);
-	NETLINK_PUT(message, FRA_TABLE, uint32_t, rule_table(rule));
+	NETLINK_PUT(message, FRA_TABLE, uint32_t, rule_effective_table(rule));
 	if (rule->priority)
 		NETLINK_PUT(message, FRA_PRIORITY, uint32_t, rule->priority);
 	if (rule->protocol)
@@ -256,7 +257,7 @@ static bool rule_same_selectors(const struct rule_selectors *a, const struct rul
 		       sizeof(a->destination_ports)) &&
 	       a->has_uid_range == b->has_uid_range &&
 	       !memcmp(&a->uid_range, &b->uid_range, sizeof(a->uid_range)) &&
-	       a->min_prefix == b->min_prefix;
+	       a->min_route_prefixlen == b->min_route_prefixlen;
 }
 
 size_t rule_count_matches(const struct rule_list *list, const struct rule *rule)
@@ -267,7 +268,7 @@ size_t rule_count_matches(const struct rule_list *list, const struct rule *rule)
 		const struct rule *item = &list->items[i];
 
 		if (item->fully_parsed && item->family == rule->family &&
-		    item->action == rule->action && item->table == rule_table(rule) &&
+		    item->action == rule->action && item->table == rule_effective_table(rule) &&
 		    rule_same_selectors(&item->selectors, &rule->selectors) &&
 		    rule_same_net(&item->from, &rule->from) &&
 		    rule_same_net(&item->to, &rule->to) &&

@@ -27,7 +27,8 @@ struct rule_selectors {
 	struct fib_rule_port_range source_ports, destination_ports;
 	bool has_uid_range;
 	struct fib_rule_uid_range uid_range;
-	uint32_t min_prefix; /* ignores routes with a shorter prefix: suppress_prefixlength + 1 */
+	uint32_t
+		min_route_prefixlen; /* ignores routes with a shorter prefix: suppress_prefixlength + 1 */
 };
 
 struct rule {
@@ -75,6 +76,6 @@ size_t rule_count_matches(const struct rule_list *list, const struct rule *rule)
 void rule_print(const struct rule *rule, struct buf *text);
 
 /* Parses one RTM_NEWRULE message, without I/O. Returns 0 or -EBADMSG. */
-int rule_read(const struct nlmsghdr *message, struct rule *ret_rule);
+int rule_decode(const struct nlmsghdr *message, struct rule *ret_rule);
 
 #define AUTO_RULE_LIST CLEANUP(rule_list_release)

@@ -18,7 +18,7 @@
 /* The states in which the remote end may be waiting for data. */
 #define TCP_OPEN_STATE_MASK (1U << TCP_ESTABLISHED | 1U << TCP_CLOSE_WAIT | 1U << TCP_FIN_WAIT1)
 
-int sockets_read(const struct nlmsghdr *message, struct socket_info *ret_found)
+int socket_info_decode(const struct nlmsghdr *message, struct socket_info *ret_found)
 {
 	const struct inet_diag_msg *answer = NLMSG_DATA(message);
 
@@ -30,7 +30,7 @@ int sockets_read(const struct nlmsghdr *message, struct socket_info *ret_found)
 	*ret_found = (struct socket_info){
 		.family = answer->idiag_family,
 		.state = answer->idiag_state,
-		.id = answer->id,
+		.diag_sockid = answer->id,
 		.local = inet_from_bytes(answer->idiag_family, answer->id.idiag_src),
 	};
 	return 0;
@@ -50,7 +50,7 @@ static int sockets_parse(const struct nlmsghdr *message, const void *locals, voi
 {
 	struct socket_info *found = ret_item;
 
-	if (sockets_read(message, found))
+	if (socket_info_decode(message, found))
 		return -EBADMSG;
 	found->local = sockets_unmap_ipv4(found->local);
 	return inet_list_find(locals, &found->local) ? 0 : NETLINK_SKIP;
@@ -77,18 +77,19 @@ static void sockets_put_filter(struct nlmsghdr *message, const struct inet *loca
 	netlink_put(message, INET_DIAG_REQ_BYTECODE, size, program);
 }
 
-static int sockets_find(struct netlink *netlink, const struct inet_diag_req_v2 *kind,
+static int sockets_dump(struct netlink *netlink, const struct inet_diag_req_v2 *kind,
 			const struct inet_list *locals, struct fault *fault,
-			struct netlink_array *ret_sockets)
+			struct dump_collector *ret_sockets)
 {
 	struct inet_diag_req_v2 *request =
 		netlink_begin(netlink, SOCK_DIAG_BY_FAMILY, 0, sizeof(*request));
 
 	*request = *kind;
 	if (locals->count == 1)
-		sockets_put_filter(netlink_message(netlink), locals->items);
-	*ret_sockets = (struct netlink_array){
-		.item_size = sizeof(struct socket_info), .parse = sockets_parse, .filter = locals};
+		sockets_put_filter(netlink_request_msg(netlink), locals->items);
+	*ret_sockets = (struct dump_collector){.item_size = sizeof(struct socket_info),
+					       .parse = sockets_parse,
+					       .parse_arg = locals};
 	return netlink_dump_array(netlink, ret_sockets, fault);
 }
 
@@ -98,8 +99,8 @@ static int sockets_destroy_protocol(struct netlink *netlink, const struct inet_d
 				    size_t *count)
 {
 	const struct inet_list locals = {.items = &local, .count = 1};
-	struct netlink_array list;
-	int error = sockets_find(netlink, kind, &locals, fault, &list);
+	struct dump_collector list;
+	int error = sockets_dump(netlink, kind, &locals, fault, &list);
 	AUTO_FREE struct socket_info *sockets = list.items;
 
 	/* -ENOENT means that the kernel lacks diagnostics for this family or protocol. */
@@ -108,13 +109,13 @@ static int sockets_destroy_protocol(struct netlink *netlink, const struct inet_d
 	for (size_t i = 0; i < list.count && !error; i++) {
 		struct inet_diag_req_v2 *request;
 
-		if (device != SOCKETS_ANY_DEVICE && (int)sockets[i].id.idiag_if != device)
+		if (device != SOCKETS_ANY_DEVICE && (int)sockets[i].diag_sockid.idiag_if != device)
 			continue;
 		request = netlink_begin(netlink, SOCK_DESTROY, 0, sizeof(*request));
 		request->sdiag_family = sockets[i].family;
 		request->sdiag_protocol = kind->sdiag_protocol;
 		request->idiag_states = 1U << sockets[i].state;
-		request->id = sockets[i].id;
+		request->id = sockets[i].diag_sockid;
 		error = netlink_request(netlink, fault);
 		if (!error)
 			(*count)++;
@@ -169,19 +170,19 @@ int sockets_each_tcp(struct netlink *netlink, const struct inet_list *locals,
 		{AF_INET, IPPROTO_TCP, .idiag_states = TCP_OPEN_STATE_MASK},
 		{AF_INET6, IPPROTO_TCP, .idiag_states = TCP_OPEN_STATE_MASK},
 	};
-	struct netlink_array list;
+	struct dump_collector list;
 	int error = 0;
 
 	for (size_t k = 0; !error && k < ARRAY_SIZE(kinds); k++) {
-		error = sockets_find(netlink, &kinds[k], locals, fault, &list);
+		error = sockets_dump(netlink, &kinds[k], locals, fault, &list);
 		for (size_t i = 0; !error && i < list.count; i++) {
 			const struct socket_info *found = (struct socket_info *)list.items + i;
 			const struct socket_endpoints ends = {
 				.local = found->local,
-				.remote = sockets_unmap_ipv4(
-					inet_from_bytes(found->family, found->id.idiag_dst)),
-				.local_port = ntohs(found->id.idiag_sport),
-				.remote_port = ntohs(found->id.idiag_dport),
+				.remote = sockets_unmap_ipv4(inet_from_bytes(
+					found->family, found->diag_sockid.idiag_dst)),
+				.local_port = ntohs(found->diag_sockid.idiag_sport),
+				.remote_port = ntohs(found->diag_sockid.idiag_dport),
 			};
 
 			error = visit(&ends, data);

@@ -61,7 +61,7 @@ struct agent {
 	 * Validates the configuration files that the parameters refer to. validate-all calls it at
 	 * the check levels that skip check_host. Returns 0 or -errno. May be NULL.
 	 */
-	int (*check_files)(struct call *call, const void *config);
+	int (*check_config_files)(struct call *call, const void *config);
 
 	/*
 	 * Verifies that this host provides the required files, interfaces and modules, at
@@ -71,11 +71,11 @@ struct agent {
 	int (*check_host)(struct call *call, const void *config);
 
 	/*
-	 * Chooses defaults that depend on the host, with call_set_default(). `config` is a temporary
+	 * Chooses defaults that depend on the host, with call_set_param_default(). `config` is a temporary
 	 * configuration with the table's defaults. The run record keeps the choice, so this is not
 	 * called for a started instance. Returns 0, or -errno with the fault set. May be NULL.
 	 */
-	int (*find_defaults)(struct call *call, void *config);
+	int (*find_host_defaults)(struct call *call, void *config);
 
 	/* Enters the resource's namespace before other callbacks access the host. May be NULL. */
 	int (*enter_namespace)(struct call *call, const void *config);
@@ -97,7 +97,8 @@ struct agent {
 	 * Like `check_config`, but also receives the agent table for the name under which the program was
 	 * invoked. May be NULL.
 	 */
-	int (*check_variant)(const struct agent *table, const void *config, struct fault *fault);
+	int (*check_variant_config)(const struct agent *table, const void *config,
+				    struct fault *fault);
 };
 
 #define AGENT_VARIANT_PARAMS_MAX 48

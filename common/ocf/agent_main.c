@@ -64,7 +64,7 @@ static int main_usage_error(int code, const struct fault *fault)
  * Exports one command-line argument to the environment: PARAMETER=VALUE, or an OCF_* or CRM_meta_*
  * variable. Returns 0 on success.
  */
-static int main_export_argument(const char *argument)
+static int setenv_from_argument(const char *argument)
 {
 	const char *equals = strchr(argument, '=');
 	char key[160];
@@ -93,11 +93,12 @@ static int main_validate(struct call *call)
 	char text[256];
 	int r;
 
-	for (size_t n = 0; params_warning(&agent, params_getenv, NULL, n, text); n++)
+	for (size_t n = 0; params_nth_warning(&agent, params_getenv, NULL, n, text); n++)
 		log_line(&call->log, LOG_WARNING, "%s", text);
 	if (call->check_level < 10)
-		return agent.check_files ? agent.check_files(call, call->config) : OCF_SUCCESS;
-	r = params_check_secrets(&agent, call->config, &call->fault);
+		return agent.check_config_files ? agent.check_config_files(call, call->config) :
+						  OCF_SUCCESS;
+	r = params_check_secret_files(&agent, call->config, &call->fault);
 	if (!r && agent.enter_namespace)
 		r = agent.enter_namespace(call, call->config);
 	if (!r && agent.check_host)
@@ -150,7 +151,7 @@ int main(int argc, char **argv)
 		return main_usage_error(OCF_ERR_UNIMPLEMENTED, &fault);
 	}
 	for (int i = 2; i < argc; i++)
-		if (main_export_argument(argv[i]))
+		if (setenv_from_argument(argv[i]))
 			return OCF_ERR_ARGS;
 	if (strcmp(action->name, "monitor"))
 		reopen_closed_std_streams();

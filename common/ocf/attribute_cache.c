@@ -38,7 +38,7 @@ static void attribute_cache_close(struct attribute_cache *cache)
 
 static struct attribute_cache attribute_cache_open(const struct call *call, const char *name)
 {
-	struct attribute_cache cache = {.path = call->attributes_path, .lock_fd = -1};
+	struct attribute_cache cache = {.path = call->attribute_cache_path, .lock_fd = -1};
 	const uint64_t hash = hash_text(name);
 
 	for (size_t i = 0; i < 16; i++) /* every monitor gets here; see line_join() */
@@ -76,7 +76,7 @@ static struct deadline attribute_update_deadline(const struct call *call)
 	const struct deadline end = {.at_ns = call->deadline.at_ns -
 					      SPAWN_TERM_GRACE_MS * 1000000LL};
 
-	return deadline_within(&end, ATTRIBUTE_UPDATE_TIMEOUT_MS);
+	return deadline_capped(&end, ATTRIBUTE_UPDATE_TIMEOUT_MS);
 }
 
 /*
@@ -96,7 +96,7 @@ static int cached_attribute_send(struct call *call, struct attribute_cache *cach
 				"another attribute update of this resource is still running");
 	} else {
 		attribute_cache_store(cache, CACHED_VALUE_UNKNOWN);
-		call_hide_secrets(call);
+		call_unsetenv_secrets(call);
 		r = node_attribute_set(name, value, &deadline, &fault);
 		if (!r || (!was_set && r != -ETIMEDOUT))
 			attribute_cache_store(cache, r ? NULL : entry);
@@ -104,7 +104,7 @@ static int cached_attribute_send(struct call *call, struct attribute_cache *cach
 	if (r)
 		log_line(&call->log, LOG_WARNING, "cannot update node attribute %s: %s", name,
 			 fault.reason);
-	return r ? r : CACHED_ATTRIBUTE_SENT;
+	return r ? r : ATTRIBUTE_RESULT_SENT;
 }
 
 int cached_attribute_set(struct call *call, const char *name, const char *value)
@@ -131,7 +131,7 @@ void cached_attribute_invalidate(struct call *call, const char *name)
 	const struct deadline deadline = attribute_update_deadline(call);
 
 	if (attribute_cache_lock(&cache, &deadline))
-		attribute_cache_remove(call);
+		attribute_cache_unlink(call);
 	else
 		attribute_cache_store(&cache, CACHED_VALUE_UNKNOWN);
 }
@@ -143,7 +143,7 @@ bool cached_attribute_is_set(const struct call *call, const char *name)
 	return record_get(&cache.entries, cache.name_hash);
 }
 
-void attribute_cache_remove(const struct call *call)
+void attribute_cache_unlink(const struct call *call)
 {
-	(void)unlink(call->attributes_path);
+	(void)unlink(call->attribute_cache_path);
 }

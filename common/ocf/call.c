@@ -22,8 +22,8 @@
 #define TIMEOUT_MARGIN_DIVISOR 4 /* the margin is at most a quarter of the timeout */
 #define DEFAULT_TIMEOUT_MS 20000LL
 #define CALL_TIMEOUT_MAX_MS (365 * 86400000LL)
-#define PARAM_KEY_PREFIX "param."
-#define DEFAULT_KEY_PREFIX "default." /* prefix of the defaults that were chosen for this host */
+#define RECORD_PARAM_PREFIX "param."
+#define RECORD_DEFAULT_PREFIX "default." /* prefix of the defaults that were chosen for this host */
 #define CALL_FILE_NAME_MAX 160
 
 const char *call_run_directory(void)
@@ -111,7 +111,7 @@ static void call_build_instance_name(const struct agent *agent, struct buf *name
 
 		if (!p->unique_group || p->support != PARAM_SUPPORTED)
 			continue;
-		text = params_text(agent, p, params_getenv, NULL);
+		text = param_effective_value(agent, p, params_getenv, NULL);
 		if (text)
 			buf_addf(name, "%s%s", name->length ? "," : "", text);
 	}
@@ -147,8 +147,8 @@ static int call_set_paths(struct call *call, const char *instance)
 
 	instance_to_file_name(instance, name);
 	(void)LINE_JOIN(call->lock_path, directory, "/", agent, "-", name, ".lock");
-	(void)LINE_JOIN(call->attributes_path, directory, "/", agent, "-", name, ".attrs");
-	(void)LINE_JOIN(call->recovery_path, directory, "/", agent, "-", name, ".recovery");
+	(void)LINE_JOIN(call->attribute_cache_path, directory, "/", agent, "-", name, ".attrs");
+	(void)LINE_JOIN(call->recovery_marker_file, directory, "/", agent, "-", name, ".recovery");
 	if (LINE_JOIN(call->record_path, directory, "/", agent, "-", name, ".state") <
 	    sizeof(call->record_path))
 		return 0;
@@ -199,18 +199,19 @@ bool call_has_param(const struct call *call, const char *name)
 	return call_current_param(name, call);
 }
 
-const char *call_set_default(struct call *call, const char *name, const char *value)
+const char *call_set_param_default(struct call *call, const char *name, const char *value)
 {
 	if (value && !call_has_param(call, name))
 		(void)record_set(&call->host_defaults, name, value);
-	return params_text(call->agent, params_find(call->agent, name), call_current_param, call);
+	return param_effective_value(call->agent, params_find(call->agent, name),
+				     call_current_param, call);
 }
 
 static const char *call_recorded_param(const char *name, const void *context)
 {
 	char key[128];
 
-	if (LINE_JOIN(key, PARAM_KEY_PREFIX, name) >= sizeof(key))
+	if (LINE_JOIN(key, RECORD_PARAM_PREFIX, name) >= sizeof(key))
 		return NULL;
 	return record_get(context, key);
 }
@@ -222,7 +223,7 @@ static const char *call_recorded_param(const char *name, const void *context)
 static const char *call_param_value(const struct call *call, const struct param *p,
 				    param_source source, const void *context)
 {
-	const char *text = params_text(call->agent, p, source, context);
+	const char *text = param_effective_value(call->agent, p, source, context);
 
 	return !text && p->type == PARAM_BOOLEAN ? "false" : text;
 }
@@ -246,7 +247,7 @@ static const struct param *call_find_changed_param(const struct call *call, bool
 
 const struct param *call_param_needing_restart(const struct call *call)
 {
-	return call->started_config ? call_find_changed_param(call, true) : NULL;
+	return call->config_at_start ? call_find_changed_param(call, true) : NULL;
 }
 
 bool call_params_differ_from_record(const struct call *call)
@@ -258,12 +259,12 @@ static void call_parse_start_config(struct call *call)
 {
 	if (call->run_record.count)
 		(void)params_read(call->agent, call_recorded_param, &call->run_record,
-				  &call->started_config, NULL);
+				  &call->config_at_start, NULL);
 }
 
 void call_load_record(struct call *call)
 {
-	params_release(call->agent, TAKE(call->started_config));
+	params_release(call->agent, TAKE(call->config_at_start));
 	record_release(&call->run_record);
 	(void)record_load(&call->run_record, call->record_path);
 	call_parse_start_config(call);
@@ -273,7 +274,7 @@ void call_load_record(struct call *call)
  * An instance keeps the defaults of its start until it needs a restart. The record of an earlier
  * release lists none, which selects the table's.
  */
-static int call_load_defaults(struct call *call)
+static int call_load_host_defaults(struct call *call)
 {
 	void *config = NULL;
 	int r;
@@ -281,16 +282,16 @@ static int call_load_defaults(struct call *call)
 	for (size_t i = 0; i < call->run_record.count; i++) {
 		const struct record_entry *entry = &call->run_record.entries[i];
 
-		if (!strncmp(entry->key, DEFAULT_KEY_PREFIX, strlen(DEFAULT_KEY_PREFIX)))
+		if (!strncmp(entry->key, RECORD_DEFAULT_PREFIX, strlen(RECORD_DEFAULT_PREFIX)))
 			(void)record_set(&call->host_defaults,
-					 entry->key + strlen(DEFAULT_KEY_PREFIX), entry->value);
+					 entry->key + strlen(RECORD_DEFAULT_PREFIX), entry->value);
 	}
 	if (record_get(&call->run_record, "role") && !call_find_changed_param(call, true))
 		return 0;
 	record_release(&call->host_defaults);
 	if (params_read(call->agent, params_getenv, NULL, &config, NULL))
 		return 0; /* the caller reports the invalid parameter */
-	r = call->agent->find_defaults(call, config);
+	r = call->agent->find_host_defaults(call, config);
 	params_release(call->agent, config);
 	return r;
 }
@@ -300,7 +301,7 @@ int call_load_config(struct call *call)
 	int defaults, r;
 
 	(void)record_load(&call->run_record, call->record_path);
-	defaults = call->agent->find_defaults ? call_load_defaults(call) : 0;
+	defaults = call->agent->find_host_defaults ? call_load_host_defaults(call) : 0;
 	r = params_read(call->agent, call_current_param, call, &call->config, &call->fault);
 	/*
 	 * A monitor needs only the current parameters, and a reload parses the recorded ones later,
@@ -317,7 +318,7 @@ void call_load_valid_params(struct call *call)
 	(void)params_read_valid_subset(call->agent, call_current_param, call, &call->config);
 	if (call->run_record.count)
 		(void)params_read_valid_subset(call->agent, call_recorded_param, &call->run_record,
-					       &call->started_config);
+					       &call->config_at_start);
 }
 
 int call_save_record(struct call *call)
@@ -329,7 +330,7 @@ int call_save_record(struct call *call)
 
 void call_delete_record(struct call *call)
 {
-	params_release(call->agent, TAKE(call->started_config));
+	params_release(call->agent, TAKE(call->config_at_start));
 	record_release(&call->run_record);
 	file_remove(call->record_path);
 }
@@ -339,17 +340,17 @@ int call_copy_params_to_record(struct call *call)
 	char key[128];
 	int r = 0;
 
-	params_release(call->agent, TAKE(call->started_config));
-	record_remove_by_prefix(&call->run_record, PARAM_KEY_PREFIX);
-	record_remove_by_prefix(&call->run_record, DEFAULT_KEY_PREFIX);
+	params_release(call->agent, TAKE(call->config_at_start));
+	record_remove_by_prefix(&call->run_record, RECORD_PARAM_PREFIX);
+	record_remove_by_prefix(&call->run_record, RECORD_DEFAULT_PREFIX);
 	for (size_t i = 0; !r && i < call->host_defaults.count; i++) {
-		(void)LINE_JOIN(key, DEFAULT_KEY_PREFIX, call->host_defaults.entries[i].key);
+		(void)LINE_JOIN(key, RECORD_DEFAULT_PREFIX, call->host_defaults.entries[i].key);
 		r = record_set(&call->run_record, key, call->host_defaults.entries[i].value);
 	}
 	for (const struct param *p = call->agent->params; !r && p->name; p++) {
-		const char *text = params_text(call->agent, p, call_current_param, call);
+		const char *text = param_effective_value(call->agent, p, call_current_param, call);
 
-		(void)LINE_JOIN(key, PARAM_KEY_PREFIX, p->name);
+		(void)LINE_JOIN(key, RECORD_PARAM_PREFIX, p->name);
 		if (p->support == PARAM_SUPPORTED && !p->secret && text)
 			r = record_set(&call->run_record, key, text);
 	}
@@ -375,7 +376,7 @@ int call_store_in_record(struct call *call, const char *key, const char *value)
 	return r || !record_get(record, "role") ? r : record_save(record, call->record_path);
 }
 
-void call_hide_secrets(const struct call *call)
+void call_unsetenv_secrets(const struct call *call)
 {
 	for (const struct param *p = call->agent->params; p->name; p++) {
 		char key[128];
@@ -392,18 +393,18 @@ void call_leave_namespace(const struct call *call)
 		(void)setns(call->original_netns, CLONE_NEWNET);
 }
 
-void call_drop_host_cache(struct call *call)
+void call_drop_host_check_cache(struct call *call)
 {
-	if (call->host_cache && call->release_host_cache)
-		call->release_host_cache(call->host_cache);
-	call->host_cache = NULL;
+	if (call->host_check_cache && call->free_host_check_cache)
+		call->free_host_check_cache(call->host_check_cache);
+	call->host_check_cache = NULL;
 }
 
 void call_release(struct call *call)
 {
-	call_drop_host_cache(call);
+	call_drop_host_check_cache(call);
 	params_release(call->agent, call->config);
-	params_release(call->agent, call->started_config);
+	params_release(call->agent, call->config_at_start);
 	record_release(&call->run_record);
 	record_release(&call->host_defaults);
 	cleanup_close(&call->lock_fd);

@@ -36,17 +36,18 @@ struct call {
 	 * The parameters with which the instance was started, parsed from the run record. NULL if
 	 * there is no record, and in a monitor whose current parameters are valid.
 	 */
-	void *started_config;
+	void *config_at_start;
 	struct record run_record;
 	struct record host_defaults; /* by parameter name; they override the agent's table */
 	char record_path[512], lock_path[512]; /* derived from the untruncated instance name */
-	char attributes_path[512]; /* cache of published node attributes (ocf/attribute_cache.h) */
-	char recovery_path[520];   /* identifies the recovery process (ocf/recovery.h) */
+	char attribute_cache_path
+		[512]; /* cache of published node attributes (ocf/attribute_cache.h) */
+	char recovery_marker_file[520]; /* identifies the recovery process (ocf/recovery.h) */
 	int lock_fd;	    /* descriptor of the instance lock, or -1; closed by call_release() */
 	int original_netns; /* the namespace before enter_namespace(), or -1; closed likewise */
 
-	void *host_cache; /* results of check_host, reused by observe and activate in the same start */
-	void (*release_host_cache)(void *host_cache); /* may be NULL */
+	void *host_check_cache; /* results of check_host, reused by observe and activate in the same start */
+	void (*free_host_check_cache)(void *host_cache); /* may be NULL */
 };
 
 /*
@@ -68,14 +69,14 @@ int call_load_config(struct call *call);
  */
 bool call_tolerates_invalid_params(const struct call *call);
 
-/* Returns whether the parameter is set, or has received a default from call_set_default(). */
+/* Returns whether the parameter is set, or has received a default from call_set_param_default(). */
 bool call_has_param(const struct call *call, const char *name);
 
 /*
  * Makes a copy of `value` the parameter's default, unless call_has_param() or `value` is NULL.
  * Returns the parameter's effective value.
  */
-const char *call_set_default(struct call *call, const char *name, const char *value);
+const char *call_set_param_default(struct call *call, const char *name, const char *value);
 
 /*
  * Rereads the run record into `run_record` and `config_at_start`. Another operation may have changed
@@ -118,7 +119,7 @@ int call_save_record(struct call *call);
 int call_store_in_record(struct call *call, const char *key, const char *value);
 
 /* ocf/role.c calls this before a stop or the start of a standby, which makes the cache stale. */
-void call_drop_host_cache(struct call *call);
+void call_drop_host_check_cache(struct call *call);
 
 void call_release(struct call *call);
 
@@ -126,7 +127,7 @@ void call_release(struct call *call);
 void call_leave_namespace(const struct call *call);
 
 /* Removes secret parameters from the environment, so that child processes do not inherit them. */
-void call_hide_secrets(const struct call *call);
+void call_unsetenv_secrets(const struct call *call);
 
 /* Returns the run directory: $QUORATE_RUNDIR (for tests) or /run/quorate. */
 const char *call_run_directory(void);

@@ -71,8 +71,8 @@ struct fence {
 	const struct fence_map *device_map; /* the cluster's devices and their nodes, or NULL */
 	const char *target_node;	    /* the node that the plugs must belong to, or NULL */
 	/* The target for fence_publish_error(): "*" for no particular node, NULL to report nothing. */
-	const char *error_report_node;
-	struct deadline report_failures_after; /* a request that fails later is reported, once */
+	const char *published_error_target;
+	struct deadline publish_failures_after; /* a request that fails later is reported, once */
 };
 
 enum fence_request_result {
@@ -99,7 +99,7 @@ struct fence_ops {
 	bool needs_plug;
 
 	/* Whether the plug selects the machine in this configuration. NULL: the same as needs_plug. */
-	bool (*uses_plug)(const struct fence *fence);
+	bool (*selects_by_plug)(const struct fence *fence);
 
 	int (*open)(struct fence *fence); /* may be NULL */
 	void (*close)(struct fence *fence);

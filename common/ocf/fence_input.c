@@ -13,7 +13,7 @@
 #include "base/fault.h"
 #include "ocf/agent.h"
 
-#define FENCE_NAME_MAX 64
+#define FENCE_PARAM_NAME_MAX 64
 #define FENCE_BLANKS " \t\r\f\v"
 #define FENCE_BUFFER_SIZE ENCODING_DECODED_SIZE(FENCE_INPUT_MAX)
 
@@ -38,7 +38,7 @@ int fence_input_add(struct fence_input *input, const char *name, const char *val
 	char *to;
 	int r;
 
-	if (!name_length || name_length >= FENCE_NAME_MAX)
+	if (!name_length || name_length >= FENCE_PARAM_NAME_MAX)
 		return -EINVAL;
 	r = input_allocate(input);
 	if (r)
@@ -67,7 +67,7 @@ static size_t input_trimmed_length(const char *text, size_t length)
 static int input_parse_line(struct fence_input *input, const char *line, size_t length)
 {
 	const char *equals, *value;
-	char name[FENCE_NAME_MAX];
+	char name[FENCE_PARAM_NAME_MAX];
 	size_t name_length, rest;
 
 	for (; length && *line && strchr(FENCE_BLANKS, *line); length--)
@@ -148,7 +148,7 @@ int fence_input_read(struct fence_input *input, int fd, const struct deadline *d
 	length = input_read_all(raw.pairs, fd, deadline, fault);
 	if (length < 0)
 		return length;
-	if (encoding_decode(raw.pairs, (size_t)length, text.pairs))
+	if (encoding_to_utf8(raw.pairs, (size_t)length, text.pairs))
 		return fault_set(fault, FAULT_ARGS, -EILSEQ,
 				 "the input is not valid text: save it as UTF-8");
 	if (fence_input_parse(input, text.pairs, strlen(text.pairs)))

@@ -115,7 +115,7 @@ static int main_validate(struct fence *fence, const struct fence_input *input)
 		if (p->support == PARAM_IGNORED && fence_input_get(p->name, input))
 			log_line(&fence->log, LOG_WARNING, "%s has no effect: %s", p->name,
 				 p->alias_or_reason);
-	if (params_check_secrets(fence->agent, fence->config, &fence->fault))
+	if (params_check_secret_files(fence->agent, fence->config, &fence->fault))
 		return FENCE_EXIT_FAILED;
 	return FENCE_EXIT_OK;
 }
@@ -239,8 +239,8 @@ int main(int argc, char **argv)
 		main_set_action(&fence, &input, action);
 		if (!strcmp(fence.action, "metadata"))
 			return main_print_metadata(fence.agent->name);
-		fence.error_report_node = error_report_target(fence.action, &input);
-		fence.report_failures_after = deadline_in(FAILURE_REPORT_DELAY_MS);
+		fence.published_error_target = error_report_target(fence.action, &input);
+		fence.publish_failures_after = deadline_in(FAILURE_REPORT_DELAY_MS);
 		code = main_run_action(&fence, &input);
 	}
 	main_report_error(&fence, code);

@@ -21,7 +21,7 @@
 #define HOST_MAP_SEPARATORS "; \t"
 #define HOST_MAP_NO_ESCAPES_VERSION "3.0.2" /* this Pacemaker splits at the first colon */
 /* The parameters that have no influence on which machine a plug stands for. */
-#define PLUG_INDEPENDENT_PARAMS                                                                    \
+#define NON_ENDPOINT_PARAMS                                                                        \
 	"plug port delay method missing_as_off power_timeout power_wait shell_timeout "            \
 	"login_timeout disable_timeout stonith_status_sleep retry_on quiet verbose verbose_level " \
 	"debug_file ca_file ssl_insecure password password_file password_script"
@@ -36,7 +36,7 @@ struct fencing_constraints {
 	struct buf levels; /* a sequence of TARGET NUL PATTERN NUL DEVICES NUL */
 	struct buf bans;   /* a sequence of DEVICE NUL NODE NUL */
 	/* Devices with a placement that only the scheduler can evaluate: DEVICE NUL PATTERN NUL */
-	struct buf complex_placements;
+	struct buf unevaluated_locations;
 	bool is_opt_in_cluster;	     /* the same applies to all devices */
 	bool host_map_lacks_escapes; /* see HOST_MAP_NO_ESCAPES_VERSION */
 };
@@ -54,7 +54,7 @@ static bool word_list_contains(const char *list, const char *word)
 	return false;
 }
 
-const char *fence_device_get(const struct fence_device *device, const char *name)
+const char *fence_device_param(const struct fence_device *device, const char *name)
 {
 	const struct fence_input params = {device->params.data, device->params.length, 0};
 	const char *value = fence_input_get(name, &params);
@@ -64,10 +64,10 @@ const char *fence_device_get(const struct fence_device *device, const char *name
 
 const char *fence_device_host_argument(const struct fence_device *device)
 {
-	const char *argument = fence_device_get(device, "pcmk_host_argument") ?: "port";
+	const char *argument = fence_device_param(device, "pcmk_host_argument") ?: "port";
 
-	return !strcasecmp(argument, "none") || fence_device_get(device, argument) ? NULL :
-										     argument;
+	return !strcasecmp(argument, "none") || fence_device_param(device, argument) ? NULL :
+										       argument;
 }
 
 /* Returns whether Pacemaker passes this parameter to the fence agent unchanged. */
@@ -89,8 +89,8 @@ static void map_add_param(struct fence_device *device, const char *name, const c
 		return;
 	name = device->params.data + start;
 	if (*value && param_is_passed_to_agent(name) &&
-	    !word_list_contains(PLUG_INDEPENDENT_PARAMS, name))
-		device->plug_scope_hash += hash_update(hash_text(name), value, strlen(value));
+	    !word_list_contains(NON_ENDPOINT_PARAMS, name))
+		device->endpoint_params_hash += hash_update(hash_text(name), value, strlen(value));
 }
 
 static struct fence_device *map_add_device(struct fence_map *map)
@@ -134,13 +134,13 @@ static bool map_has_node(const struct fence_map *map, const char *name)
 static const char *device_effective_plug(const struct fence_device *device, const char *mapped)
 {
 	const char *argument = fence_device_host_argument(device);
-	const char *plug = fence_device_get(device, "plug");
+	const char *plug = fence_device_param(device, "plug");
 
 	if (plug)
 		return plug;
 	if (argument && word_list_contains("plug port", argument))
 		return mapped;
-	return fence_device_get(device, "port") ?: "";
+	return fence_device_param(device, "port") ?: "";
 }
 
 /*
@@ -239,9 +239,9 @@ static int map_parse_host_map(struct fence_map *map, struct fence_device *device
 static int map_add_device_mappings(struct fence_map *map, struct fence_device *device,
 				   bool no_escapes)
 {
-	const char *host_map = fence_device_get(device, "pcmk_host_map");
-	const char *list = fence_device_get(device, "pcmk_host_list");
-	const char *method = fence_device_get(device, "pcmk_host_check");
+	const char *host_map = fence_device_param(device, "pcmk_host_map");
+	const char *list = fence_device_param(device, "pcmk_host_list");
+	const char *method = fence_device_param(device, "pcmk_host_check");
 	const bool is_static = method ? !strcasecmp(method, "static-list") : host_map || list;
 	int r = map_parse_host_map(map, device, host_map, no_escapes);
 
@@ -295,11 +295,10 @@ static bool fencing_levels_allow(const struct fencing_constraints *cluster,
 	return !restricted;
 }
 
-static bool device_has_complex_placement(const struct fencing_constraints *cluster,
-					 const char *device)
+static bool has_unevaluated_location(const struct fencing_constraints *cluster, const char *device)
 {
-	FOR_EACH_PACKED_STRING(id, cluster->complex_placements.data,
-			       cluster->complex_placements.length, 2) {
+	FOR_EACH_PACKED_STRING(id, cluster->unevaluated_locations.data,
+			       cluster->unevaluated_locations.length, 2) {
 		const char *pattern = skip_packed_strings(id, 1);
 
 		if (*pattern ? *pattern == '!' || node_matches_pattern(pattern, device) :
@@ -332,7 +331,7 @@ static bool location_bans_allow(const struct fence_map *map,
 		others++;
 	}
 	if (others == 1 && !mapping->in_host_list &&
-	    device_has_complex_placement(cluster, mapping->device->id.data))
+	    has_unevaluated_location(cluster, mapping->device->id.data))
 		return false;
 	return users || !others;
 }
@@ -421,7 +420,7 @@ static bool map_read_device(const char *at, struct fence_device *device)
 
 	read_xml_attribute(at, "id", &device->id);
 	read_xml_attribute(at, "type", &device->type);
-	device->plug_scope_hash = hash_text(device->type.data);
+	device->endpoint_params_hash = hash_text(device->type.data);
 	while ((at = strchr(at + 1, '<')) && !xml_is_element(at, "/primitive") &&
 	       !xml_is_element(at, "primitive")) {
 		AUTO_BUF struct buf pair = BUF_INIT;
@@ -478,8 +477,8 @@ static void map_read_element(struct fence_map *map, struct fencing_constraints *
 	} else if (xml_is_element(tag, "resource_ref") ||
 		   (location && (xml_attribute_equals(tag, "node", "") ||
 				 xml_attribute_equals(tag, "rsc", "")))) {
-		read_xml_attribute(tag, location ? "rsc" : "id", &cluster->complex_placements);
-		read_xml_attribute(tag, "rsc-pattern", &cluster->complex_placements);
+		read_xml_attribute(tag, location ? "rsc" : "id", &cluster->unevaluated_locations);
+		read_xml_attribute(tag, "rsc-pattern", &cluster->unevaluated_locations);
 	} else if (location && location_is_ban(tag)) {
 		read_xml_attribute(tag, "rsc", &cluster->bans);
 		read_xml_attribute(tag, "node", &cluster->bans);
@@ -505,26 +504,26 @@ static int map_allocate(struct fence_map *map)
 int fence_map_parse_cib(struct fence_map *map, const char *xml)
 {
 	struct fencing_constraints cluster = {
-		.levels = BUF_INIT, .bans = BUF_INIT, .complex_placements = BUF_INIT};
+		.levels = BUF_INIT, .bans = BUF_INIT, .unevaluated_locations = BUF_INIT};
 	int r = map_allocate(map);
 
 	for (; !r && (xml = strchr(xml, '<')); xml++)
 		map_read_element(map, &cluster, xml);
 	if (buf_error(&map->nodes) || buf_error(&cluster.levels) || buf_error(&cluster.bans) ||
-	    buf_error(&cluster.complex_placements))
+	    buf_error(&cluster.unevaluated_locations))
 		r = -ENOMEM;
 	for (size_t i = 0; !r && i < map->device_count; i++)
 		r = map_add_device_mappings(map, &map->devices[i], cluster.host_map_lacks_escapes);
 	for (size_t i = 0; !r && i < map->mapping_count; i++) {
 		struct plug_mapping *mapping = &map->mappings[i];
 
-		mapping->is_usable = map_has_node(map, mapping->node) &&
-				     fencing_levels_allow(&cluster, mapping) &&
-				     location_bans_allow(map, &cluster, mapping);
+		mapping->can_fence_node = map_has_node(map, mapping->node) &&
+					  fencing_levels_allow(&cluster, mapping) &&
+					  location_bans_allow(map, &cluster, mapping);
 	}
 	buf_release(&cluster.levels);
 	buf_release(&cluster.bans);
-	buf_release(&cluster.complex_placements);
+	buf_release(&cluster.unevaluated_locations);
 	if (r)
 		fence_map_release(map);
 	return r;
@@ -545,15 +544,15 @@ static bool device_matches_input(const struct fence_device *device, const struct
 	}
 	FOR_EACH_PACKED_STRING(name, input->pairs, input->length, 2)
 		if (param_is_passed_to_agent(name) && *skip_packed_strings(name, 1) &&
-		    !fence_device_get(device, name) && (!argument || strcmp(name, argument) != 0))
+		    !fence_device_param(device, name) && (!argument || strcmp(name, argument) != 0))
 			return false;
 	return true;
 }
 
-void fence_map_mark_own_devices(struct fence_map *map, const struct fence_input *input)
+void fence_map_mark_invoked(struct fence_map *map, const struct fence_input *input)
 {
 	for (size_t i = 0; i < map->device_count; i++)
-		map->devices[i].is_own_device = device_matches_input(&map->devices[i], input);
+		map->devices[i].is_invoked_device = device_matches_input(&map->devices[i], input);
 }
 
 /* Without a CIB, each name is a node, unless it differs from an earlier one only by a domain. */
@@ -565,7 +564,7 @@ static int map_read_input(struct fence_map *map, const struct fence_input *input
 
 	if (!device)
 		return -ENOMEM;
-	device->is_own_device = true;
+	device->is_invoked_device = true;
 	FOR_EACH_PACKED_STRING(name, input->pairs, input->length, 2)
 		if (!has_target || strcmp(name, "port") != 0) /* the target's, not a fixed one */
 			map_add_param(device, name, skip_packed_strings(name, 1));
@@ -573,8 +572,8 @@ static int map_read_input(struct fence_map *map, const struct fence_input *input
 	for (size_t i = 0; !r && i < map->mapping_count; i++) {
 		struct plug_mapping *mapping = &map->mappings[i];
 
-		mapping->is_usable = !fence_map_find_node(map, mapping->node);
-		if (mapping->is_usable)
+		mapping->can_fence_node = !fence_map_find_node(map, mapping->node);
+		if (mapping->can_fence_node)
 			buf_add(&map->nodes, mapping->node, strlen(mapping->node) + 1);
 	}
 	return r;
@@ -582,7 +581,7 @@ static int map_read_input(struct fence_map *map, const struct fence_input *input
 
 static int map_read_cib(struct fence_map *map, struct fence *fence, const struct fence_input *input)
 {
-	const struct deadline deadline = deadline_within(&fence->deadline, CIB_QUERY_TIMEOUT_MS);
+	const struct deadline deadline = deadline_capped(&fence->deadline, CIB_QUERY_TIMEOUT_MS);
 	AUTO_BUF struct buf xml = BUF_INIT;
 	char xpath[sizeof(FENCING_CONFIG_XPATH) + 64];
 	const char *const argv[] = {CIBADMIN_PATH, "--query", "--xpath", xpath, NULL};
@@ -594,7 +593,7 @@ static int map_read_cib(struct fence_map *map, struct fence *fence, const struct
 		r = -EIO;
 	if (!r)
 		r = fence_map_parse_cib(map, xml.data);
-	fence_map_mark_own_devices(map, input);
+	fence_map_mark_invoked(map, input);
 	explicit_bzero(xml.data, xml.length);
 	return r;
 }

@@ -29,9 +29,10 @@ struct fence_input;
 /* A fence device that is not disabled. */
 struct fence_device {
 	struct buf id, type;
-	struct buf params;	  /* a sequence of NAME NUL VALUE NUL */
-	uint64_t plug_scope_hash; /* devices with the same scope interpret a plug in the same way */
-	bool is_own_device;	  /* its parameters are the agent's input */
+	struct buf params; /* a sequence of NAME NUL VALUE NUL */
+	uint64_t
+		endpoint_params_hash; /* devices with the same scope interpret a plug in the same way */
+	bool is_invoked_device;	      /* its parameters are the agent's input */
 	struct fault host_map_error; /* why Pacemaker misreads its pcmk_host_map */
 };
 
@@ -42,7 +43,7 @@ struct plug_mapping {
 	char *plug;	   /* "" if the agent receives none */
 	bool in_host_list; /* by pcmk_host_map or pcmk_host_list; otherwise Pacemaker queries the device */
 	/* The node exists, and neither fencing levels nor bans keep the device from fencing it. */
-	bool is_usable;
+	bool can_fence_node;
 };
 
 struct fence_map {
@@ -58,7 +59,7 @@ struct fence_map {
 int fence_map_parse_cib(struct fence_map *map, const char *xml);
 
 /* Marks the devices whose parameters equal the agent's input as its own. */
-void fence_map_mark_own_devices(struct fence_map *map, const struct fence_input *input);
+void fence_map_mark_invoked(struct fence_map *map, const struct fence_input *input);
 
 /*
  * Takes the agent's own device from its input, if that contains pcmk_host_map or pcmk_host_list.
@@ -71,7 +72,7 @@ void fence_map_load(struct fence_map *map, struct fence *fence, const struct fen
 const char *fence_map_find_node(const struct fence_map *map, const char *name);
 
 /* Returns the value of a parameter, or NULL if it is unset or empty. */
-const char *fence_device_get(const struct fence_device *device, const char *name);
+const char *fence_device_param(const struct fence_device *device, const char *name);
 
 /*
  * Returns the parameter in which Pacemaker passes the target's plug, or NULL if it passes none

@@ -19,9 +19,9 @@
 #define LONG_OPTION_BASE 256 /* getopt value of the first parameter; short options are below it */
 #define USAGE_OPTION_WIDTH 42
 
-struct options {
+struct getopt_tables {
 	const struct param *params[OPTIONS_MAX];
-	char names[OPTIONS_MAX][OPTION_NAME_MAX];
+	char long_names[OPTIONS_MAX][OPTION_NAME_MAX];
 	struct option long_options[OPTIONS_MAX + 1];
 	char short_options[2 * OPTIONS_MAX + 2];
 	int count;
@@ -32,7 +32,7 @@ static const struct param builtin_options[] = {
 	{.name = "version", .type = PARAM_BOOLEAN, .short_option = 'V'},
 };
 
-static void getopt_add_param(struct options *options, const struct param *param)
+static void getopt_add_param(struct getopt_tables *options, const struct param *param)
 {
 	const bool flag = param->type == PARAM_BOOLEAN;
 	size_t used = strlen(options->short_options);
@@ -40,7 +40,7 @@ static void getopt_add_param(struct options *options, const struct param *param)
 
 	if (options->count >= OPTIONS_MAX || strchr(param->name, '-'))
 		return;
-	name = options->names[options->count];
+	name = options->long_names[options->count];
 	(void)snprintf(name, OPTION_NAME_MAX, "%s", param->name);
 	for (char *c = name; *c; c++)
 		*c = *c == '_' ? '-' : *c;
@@ -56,7 +56,7 @@ static void getopt_add_param(struct options *options, const struct param *param)
 			       "%c%s", param->short_option, flag ? "" : ":");
 }
 
-static const struct param *getopt_find_param(const struct options *options, int value)
+static const struct param *getopt_find_param(const struct getopt_tables *options, int value)
 {
 	if (value >= LONG_OPTION_BASE)
 		return options->params[value - LONG_OPTION_BASE];
@@ -85,7 +85,7 @@ static int getopt_error(char **argv, int value, struct fault *fault)
 int fence_input_parse_args(struct fence_input *input, const struct agent *agent, int argc,
 			   char **argv, struct fault *fault)
 {
-	struct options options = {.short_options = ":"};
+	struct getopt_tables options = {.short_options = ":"};
 	int value, r;
 
 	for (const struct param *p = agent->params; p->name; p++)

@@ -4,7 +4,7 @@
  * options match those of the Python fence agents.
  *
  * A fence agent's table starts with FENCE_PARAMS(power_timeout, login_timeout, shell_timeout),
- * whose arguments are the defaults in seconds, as strings. Add FENCE_MISSING_AS_OFF only if the
+ * whose arguments are the defaults in seconds, as strings. Add MISSING_AS_OFF_PARAM only if the
  * agent can distinguish a nonexistent plug from a failed query.
  */
 #pragma once
@@ -113,7 +113,7 @@
 		 .help = "The output of verbose, with timestamps."},                                                     \
 		FENCE_ALIAS_PARAM("debug", "debug_file")
 
-#define FENCE_MISSING_AS_OFF                                                                       \
+#define MISSING_AS_OFF_PARAM                                                                       \
 	FENCE_FLAG_PARAM(                                                                          \
 		"missing_as_off", '\0', missing_as_off, "treat a deleted machine as off",          \
 		"Otherwise fencing a machine that cannot be found fails. The agent first "         \

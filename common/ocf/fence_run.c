@@ -83,13 +83,13 @@ struct plug_progress {
 	struct deadline stay_off_until; /* see POWER_OFF_CONFIRM_DELAY_MS */
 };
 
-struct run {
+struct fence_run {
 	struct fence *fence;
 	const struct fence_ops *ops;
 	struct plug_progress plugs[PLUGS_MAX];
 	size_t plug_count;
 	struct fault last_error; /* the device's last reason for not accepting a change */
-	long long latency_ms;
+	long long status_latency_ms;
 };
 
 /*
@@ -155,14 +155,14 @@ static bool plug_selects_machine(const struct fence *fence)
 {
 	const struct fence_ops *ops = fence->agent->fence_ops;
 
-	return ops->uses_plug ? ops->uses_plug(fence) : ops->needs_plug;
+	return ops->selects_by_plug ? ops->selects_by_plug(fence) : ops->needs_plug;
 }
 
 static bool controls_same_machines(const struct fence_map *map, const struct fence_device *device)
 {
 	for (size_t i = 0; i < map->device_count; i++)
-		if (map->devices[i].is_own_device &&
-		    map->devices[i].plug_scope_hash == device->plug_scope_hash)
+		if (map->devices[i].is_invoked_device &&
+		    map->devices[i].endpoint_params_hash == device->endpoint_params_hash)
 			return true;
 	return false;
 }
@@ -200,7 +200,7 @@ static int verify_machine_not_shared(struct fence *fence, const char *node, cons
 	for (size_t i = 0; i < fence->device_map->mapping_count; i++) {
 		const struct plug_mapping *mapping = &fence->device_map->mappings[i];
 
-		if (!mapping->is_usable || !strcasecmp(mapping->node, node) ||
+		if (!mapping->can_fence_node || !strcasecmp(mapping->node, node) ||
 		    !controls_same_machines(fence->device_map, mapping->device) ||
 		    !mapping_uses_same_machine(fence, plug, mapping))
 			continue;
@@ -271,7 +271,7 @@ static bool fence_sleep(const struct fence *fence, long long milliseconds)
 }
 
 /* Splits a list such as "p3,p4" into run->plugs, trimming whitespace. text may be NULL. */
-static int parse_plug_list(struct run *run, const char *text)
+static int parse_plug_list(struct fence_run *run, const char *text)
 {
 	const char *separators = fence_config(run->fence)->plug_separator ?: ",";
 
@@ -304,7 +304,7 @@ static int parse_plug_list(struct run *run, const char *text)
 	return 0;
 }
 
-static int plug_not_found_error(struct run *run, const struct plug_progress *plug)
+static int plug_not_found_error(struct fence_run *run, const struct plug_progress *plug)
 {
 	return fault_set(&run->fence->fault, FAULT_GENERIC, -ENOENT,
 			 "cannot find a machine with the name or ID '%.60s'", plug->name);
@@ -314,13 +314,14 @@ static int plug_not_found_error(struct run *run, const struct plug_progress *plu
  * Reads the power state. A machine that the device does not know counts as off only if
  * missing_as_off is set and the confirm_absent callback, if any, finds it nowhere else.
  */
-static int plug_read_state(struct run *run, struct plug_progress *plug, enum fence_state *ret_state)
+static int plug_read_state(struct fence_run *run, struct plug_progress *plug,
+			   enum fence_state *ret_state)
 {
 	struct fence *fence = run->fence;
 	const long long started_at = clock_ns(CLOCK_MONOTONIC);
 	int r = run->ops->read_power(fence, plug->name, ret_state);
 
-	run->latency_ms = (clock_ns(CLOCK_MONOTONIC) - started_at) / 1000000;
+	run->status_latency_ms = (clock_ns(CLOCK_MONOTONIC) - started_at) / 1000000;
 	if (!r && fence->target_node && !plug->target_verified)
 		r = fence_target_verify(fence, plug->name, run->plug_count == 1);
 	if (r)
@@ -349,7 +350,7 @@ static long long backoff_ms(long long first, unsigned int times, long long max_m
  * on some BMCs and consumes a cloud's quota, so the first request gets most of the remaining time.
  * The rest allows a retry if the device dropped the request.
  */
-static long long resend_delay_ms(const struct run *run, unsigned int accepted)
+static long long resend_delay_ms(const struct fence_run *run, unsigned int accepted)
 {
 	const long long share = deadline_left(&run->fence->deadline) * 2LL / 3;
 	const long long first = MIN(MAX(share, RESEND_DELAY_MIN_MS), RESEND_DELAY_MAX_MS);
@@ -357,14 +358,14 @@ static long long resend_delay_ms(const struct run *run, unsigned int accepted)
 	return first << MIN(accepted, 4);
 }
 
-static void save_last_error(struct run *run)
+static void save_last_error(struct fence_run *run)
 {
 	if (run->fence->fault.kind)
 		run->last_error = run->fence->fault;
 	run->fence->fault = FAULT_INIT;
 }
 
-static void plug_schedule_resend(const struct run *run, struct plug_progress *plug,
+static void plug_schedule_resend(const struct fence_run *run, struct plug_progress *plug,
 				 enum fence_request_result result)
 {
 	plug->request_result = result;
@@ -379,8 +380,8 @@ static void plug_schedule_resend(const struct run *run, struct plug_progress *pl
 		plug->resend_ms = 0;
 }
 
-static int plug_request_power(struct run *run, struct plug_progress *plug, enum fence_state wanted,
-			      enum fence_state state)
+static int plug_request_power(struct fence_run *run, struct plug_progress *plug,
+			      enum fence_state wanted, enum fence_state state)
 {
 	struct fence *fence = run->fence;
 	const bool was_pending = wanted == FENCE_ON && pending_power_on_exists(fence, plug->name);
@@ -410,7 +411,7 @@ static int plug_request_power(struct run *run, struct plug_progress *plug, enum 
 	return 0;
 }
 
-static bool power_request_is_due(struct run *run, struct plug_progress *plug,
+static bool power_request_is_due(struct fence_run *run, struct plug_progress *plug,
 				 enum fence_state state)
 {
 	const bool in_transition = state == FENCE_IN_TRANSITION &&
@@ -448,7 +449,7 @@ static bool power_request_is_due(struct run *run, struct plug_progress *plug,
  * power-off request is sent to supersede it. If the answer suggests that another operation may be
  * pending, the machine must keep reporting "off" for a while.
  */
-static bool plug_stays_off(struct run *run, struct plug_progress *plug)
+static bool plug_stays_off(struct fence_run *run, struct plug_progress *plug)
 {
 	struct fence *fence = run->fence;
 	const struct deadline outer = fence->deadline;
@@ -470,7 +471,8 @@ static bool plug_stays_off(struct run *run, struct plug_progress *plug)
 	}
 	if (plug->power_requested && plug->request_result != FENCE_BUSY)
 		return true;
-	fence->deadline = deadline_within(&outer, CANCEL_POWER_ON_TIMEOUT_MS + 3 * run->latency_ms);
+	fence->deadline =
+		deadline_capped(&outer, CANCEL_POWER_ON_TIMEOUT_MS + 3 * run->status_latency_ms);
 	plug->off_sent_while_off = true;
 	fence->operation_may_be_pending = false;
 	/* Ignore an error: many devices reject a power-off request for a machine that is off. */
@@ -493,7 +495,7 @@ static enum fence_state power_goal_state(enum power_goal goal)
  * Polls one plug and sends the power request if that is due. Returns 1 if it sent one, 0 if not, or
  * -errno.
  */
-static int plug_poll(struct run *run, struct plug_progress *plug, enum power_goal goal)
+static int plug_poll(struct fence_run *run, struct plug_progress *plug, enum power_goal goal)
 {
 	/* A reboot has just seen the machine off, and a slow device leaves no time to read that again. */
 	const bool known = goal == GOAL_ON_AFTER_REBOOT && !plug->power_requested;
@@ -521,7 +523,7 @@ static int plug_poll(struct run *run, struct plug_progress *plug, enum power_goa
 	return r ? r : 1;
 }
 
-static int power_timeout_error(struct run *run, enum fence_state wanted)
+static int power_timeout_error(struct fence_run *run, enum fence_state wanted)
 {
 	const char *name = "the machine";
 
@@ -534,7 +536,7 @@ static int power_timeout_error(struct run *run, enum fence_state wanted)
 			 run->last_error.reason);
 }
 
-static long long poll_interval_ms(const struct run *run, unsigned int polls, bool sent)
+static long long poll_interval_ms(const struct fence_run *run, unsigned int polls, bool sent)
 {
 	const struct fence_config *c = fence_config(run->fence);
 	const long long last = deadline_left(&run->fence->deadline) - LAST_POLL_MARGIN_MS;
@@ -548,7 +550,7 @@ static long long poll_interval_ms(const struct run *run, unsigned int polls, boo
 /*
  * Switches all plugs concurrently, and polls until each is in the power state that `goal` requires.
  */
-static int poll_until_goal(struct run *run, enum power_goal goal)
+static int poll_until_goal(struct fence_run *run, enum power_goal goal)
 {
 	run->last_error = FAULT_INIT;
 	for (struct plug_progress *p = run->plugs; p < run->plugs + run->plug_count; p++) {
@@ -573,7 +575,7 @@ static int poll_until_goal(struct run *run, enum power_goal goal)
 			return 0;
 		/* a poll that cannot finish would only delay recovery */
 		if (goal == GOAL_ON_AFTER_REBOOT &&
-		    deadline_left(&run->fence->deadline) < run->latency_ms)
+		    deadline_left(&run->fence->deadline) < run->status_latency_ms)
 			return power_timeout_error(run, FENCE_ON);
 		/* poll again immediately: recovery waits for this action */
 		if (goal == GOAL_ON_AFTER_REBOOT && !polls)
@@ -583,7 +585,7 @@ static int poll_until_goal(struct run *run, enum power_goal goal)
 	}
 }
 
-static int action_on_or_off(struct run *run)
+static int action_on_or_off(struct fence_run *run)
 {
 	const enum power_goal goal = strcmp(run->fence->action, "on") ? GOAL_POWER_OFF :
 									GOAL_POWER_ON;
@@ -595,7 +597,7 @@ static int action_on_or_off(struct run *run)
 }
 
 /* Sends each plug a request that needs no polling. The state is read only to verify the target. */
-static int request_for_each_plug(struct run *run,
+static int request_for_each_plug(struct fence_run *run,
 				 int (*request)(struct fence *fence, const char *plug))
 {
 	enum fence_state state;
@@ -614,13 +616,13 @@ static int request_for_each_plug(struct run *run,
  * Powers the node on after the power-off phase of a reboot. The node is already fenced, and
  * Pacemaker delays recovery until this action ends, so the time limit is short.
  */
-static void power_back_on(struct run *run)
+static void power_back_on(struct fence_run *run)
 {
 	struct fence *fence = run->fence;
 	const struct deadline earliest = deadline_in(POWER_ON_TIMEOUT_MIN_MS);
 
-	fence->deadline = deadline_within(&fence->deadline,
-					  MAX(POWER_ON_TIMEOUT_MAX_MS, run->latency_ms * 3 / 2));
+	fence->deadline = deadline_capped(&fence->deadline, MAX(POWER_ON_TIMEOUT_MAX_MS,
+								run->status_latency_ms * 3 / 2));
 	if (fence->deadline.at_ns < earliest.at_ns)
 		fence->deadline = earliest;
 	if (poll_until_goal(run, GOAL_ON_AFTER_REBOOT)) {
@@ -629,7 +631,7 @@ static void power_back_on(struct run *run)
 	}
 }
 
-static int action_reboot(struct run *run)
+static int action_reboot(struct fence_run *run)
 {
 	const bool cycle = fence_config(run->fence)->method == FENCE_CYCLE && run->ops->power_cycle;
 	int r = cycle ? request_for_each_plug(run, run->ops->power_cycle) : -ENOTSUP;
@@ -646,7 +648,7 @@ static int action_reboot(struct run *run)
 }
 
 /* Reports "on" if any of the plugs is on. */
-static int action_status(struct run *run)
+static int action_status(struct fence_run *run)
 {
 	bool any_on = false;
 
@@ -666,7 +668,7 @@ static int action_status(struct run *run)
 	return any_on ? FENCE_EXIT_OK : FENCE_EXIT_IS_OFF;
 }
 
-static int verify_plugs_exist(struct run *run, const char *text)
+static int verify_plugs_exist(struct fence_run *run, const char *text)
 {
 	enum fence_state state;
 	int r = parse_plug_list(run, text);
@@ -680,7 +682,7 @@ static int verify_plugs_exist(struct run *run, const char *text)
  * Looks up and verifies the machine of one node. Without a static list, Pacemaker uses a device
  * whose plug selects the machine only for the nodes that it can find.
  */
-static int verify_plug_mapping(struct run *run, const struct plug_mapping *mapping)
+static int verify_plug_mapping(struct fence_run *run, const struct plug_mapping *mapping)
 {
 	struct fence *fence = run->fence;
 	const bool selects = plug_selects_machine(fence);
@@ -694,7 +696,7 @@ static int verify_plug_mapping(struct run *run, const struct plug_mapping *mappi
 			mapping->node);
 	if (optional && !run->ops->list_plugs)
 		return 0;
-	fence->target_node = mapping->is_usable ? mapping->node : NULL;
+	fence->target_node = mapping->can_fence_node ? mapping->node : NULL;
 	r = verify_plugs_exist(run, mapping->plug);
 	fence->target_node = NULL;
 	if (!r || !optional || !run->plugs[0].machine_missing)
@@ -704,7 +706,7 @@ static int verify_plug_mapping(struct run *run, const struct plug_mapping *mappi
 }
 
 /* Detects a node that the device cannot fence, or only by hitting another, before that is needed. */
-static int action_monitor(struct run *run)
+static int action_monitor(struct fence_run *run)
 {
 	struct fence *fence = run->fence;
 	const struct fence_map *map = fence->device_map;
@@ -712,15 +714,15 @@ static int action_monitor(struct run *run)
 	int r = 0;
 
 	for (size_t i = 0; map && i < map->device_count; i++)
-		if (map->devices[i].is_own_device && map->devices[i].host_map_error.kind) {
+		if (map->devices[i].is_invoked_device && map->devices[i].host_map_error.kind) {
 			fence->fault = map->devices[i].host_map_error;
 			return -EINVAL;
 		}
 	for (size_t i = 0; !r && map && i < map->mapping_count; i++) {
 		const struct plug_mapping *mapping = &map->mappings[i];
 
-		if (!mapping->device->is_own_device ||
-		    (!mapping->in_host_list && !mapping->is_usable))
+		if (!mapping->device->is_invoked_device ||
+		    (!mapping->in_host_list && !mapping->can_fence_node))
 			continue;
 		r = verify_plug_mapping(run, mapping);
 		queried = queried || run->plug_count;
@@ -731,7 +733,7 @@ static int action_monitor(struct run *run)
 					   run->ops->check_access(fence);
 }
 
-static int action_diag(struct run *run)
+static int action_diag(struct fence_run *run)
 {
 	return request_for_each_plug(run, run->ops->send_nmi);
 }
@@ -739,7 +741,7 @@ static int action_diag(struct run *run)
 static void print_listed_plug(const char *plug, const char *alias, enum fence_state state,
 			      void *data)
 {
-	const struct run *run = data;
+	const struct fence_run *run = data;
 	const char *separator = fence_config(run->fence)->list_separator ?: ",";
 	char left[256], right[256];
 
@@ -756,14 +758,14 @@ static void print_listed_plug(const char *plug, const char *alias, enum fence_st
 	(void)printf("\n");
 }
 
-static int action_list(struct run *run)
+static int action_list(struct fence_run *run)
 {
 	return run->ops->list_plugs(run->fence, print_listed_plug, run);
 }
 
 static const struct fence_action {
 	const char *name;
-	int (*run)(struct run *run); /* NULL if fence_main.c implements it */
+	int (*run)(struct fence_run *run); /* NULL if fence_main.c implements it */
 } fence_actions[] = {
 	{"on", action_on_or_off},    {"off", action_on_or_off}, {"reboot", action_reboot},
 	{"status", action_status},   {"list", action_list},	{"list-status", action_list},
@@ -788,7 +790,7 @@ const char *fence_action_name(const struct fence_ops *ops, size_t n)
 int fence_run_action(struct fence *fence)
 {
 	const struct fence_ops *ops = fence->agent->fence_ops;
-	struct run run = {.fence = fence, .ops = ops};
+	struct fence_run run = {.fence = fence, .ops = ops};
 	int r = ops->open ? ops->open(fence) : 0;
 
 	if (!r && strcmp(fence->action, "monitor") != 0 && strncmp(fence->action, "list", 4) != 0)

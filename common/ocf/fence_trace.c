@@ -53,11 +53,11 @@ void fence_publish_error(const struct fence *fence, const char *error)
 	const struct deadline deadline = deadline_in(ERROR_REPORT_TIMEOUT_MS);
 	char value[FAULT_REASON_MAX];
 
-	if (!fence->error_report_node || !node_attribute_attrd_pid())
+	if (!fence->published_error_target || !node_attribute_attrd_pid())
 		return;
 	/* Only a change is logged. The process ID makes a repeated error a new value. */
 	(void)snprintf(value, sizeof(value), "v1 %s[%d] %s: %s", fence->agent->name, (int)getpid(),
-		       fence->error_report_node, error);
+		       fence->published_error_target, error);
 	(void)node_attribute_set_private("fencing-error", value, &deadline);
 }
 
@@ -70,8 +70,8 @@ void fence_trace_request(const char *line, bool failed, void *data)
 		fence->failures_to_log--;
 		log_line_no_stderr(&fence->log, LOG_WARNING, "%s", line);
 	}
-	if (failed && deadline_passed(&fence->report_failures_after)) {
-		fence->report_failures_after = deadline_in(LLONG_MAX);
+	if (failed && deadline_passed(&fence->publish_failures_after)) {
+		fence->publish_failures_after = deadline_in(LLONG_MAX);
 		fence_publish_error(fence, line);
 	}
 }

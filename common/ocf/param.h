@@ -77,22 +77,22 @@ struct param {
 	const char *help;  /* longdesc: blank lines separate paragraphs */
 };
 
-#define PARAM_STRING_FIELD const char *
-#define PARAM_INTEGER_FIELD long
-#define PARAM_BOOLEAN_FIELD bool
-#define PARAM_CHOICE_FIELD int
-#define PARAM_DURATION_FIELD long long
-#define PARAM_ADDRESS_FIELD struct inet
-#define PARAM_ADDRESSES_FIELD struct inet_list
-#define PARAM_PORT_FIELD int
-#define PARAM_PATH_FIELD const char *
-#define PARAM_SECRET_FILE_FIELD const char *
+#define PARAM_STRING_C_TYPE const char *
+#define PARAM_INTEGER_C_TYPE long
+#define PARAM_BOOLEAN_C_TYPE bool
+#define PARAM_CHOICE_C_TYPE int
+#define PARAM_DURATION_C_TYPE long long
+#define PARAM_ADDRESS_C_TYPE struct inet
+#define PARAM_ADDRESSES_C_TYPE struct inet_list
+#define PARAM_PORT_C_TYPE int
+#define PARAM_PATH_C_TYPE const char *
+#define PARAM_SECRET_FILE_C_TYPE const char *
 
 #define PARAM_FIELD(kind, structure, member)                                                       \
 	.type = (kind),                                                                            \
 	.field_offset =                                                                            \
 		offsetof(structure, member) +                                                      \
-		0 * sizeof(char[_Generic(((structure *)0)->member, kind##_FIELD : 1, default       \
+		0 * sizeof(char[_Generic(((structure *)0)->member, kind##_C_TYPE : 1, default      \
 					 : -1)])
 
 /* For a parameter that has the name of its member. Renaming the member renames the parameter. */

@@ -43,8 +43,8 @@ const char *param_supplied_value(const char *name, param_source source, const vo
 	return text && *text ? text : NULL;
 }
 
-const char *params_text(const struct agent *agent, const struct param *param, param_source source,
-			const void *context)
+const char *param_effective_value(const struct agent *agent, const struct param *param,
+				  param_source source, const void *context)
 {
 	const char *text = param_supplied_value(param->name, source, context);
 
@@ -188,7 +188,7 @@ static int param_read(const struct agent *agent, const struct param *p, param_so
 				 p->alias_or_reason);
 	if (p->support != PARAM_SUPPORTED)
 		return 0;
-	text = params_text(agent, p, source, context);
+	text = param_effective_value(agent, p, source, context);
 	if (text)
 		return param_parse_value(p, text, config + p->field_offset, fault);
 	if (p->required)
@@ -216,8 +216,8 @@ int params_read(const struct agent *agent, param_source source, const void *cont
 		r = param_read(agent, p, source, context, config, fault);
 	if (!r && agent->check_config)
 		r = agent->check_config(config, fault);
-	if (!r && agent->check_variant)
-		r = agent->check_variant(agent, config, fault);
+	if (!r && agent->check_variant_config)
+		r = agent->check_variant_config(agent, config, fault);
 	if (r) {
 		params_release(agent, config);
 		return r;
@@ -236,8 +236,8 @@ void params_release(const struct agent *agent, void *config)
 	free(config);
 }
 
-const char *params_warning(const struct agent *agent, param_source source, const void *context,
-			   size_t n, char text[256])
+const char *params_nth_warning(const struct agent *agent, param_source source, const void *context,
+			       size_t n, char text[256])
 {
 	for (const struct param *p = agent->params; p->name; p++) {
 		if (p->support != PARAM_ALIAS && p->support != PARAM_IGNORED)
@@ -253,7 +253,7 @@ const char *params_warning(const struct agent *agent, param_source source, const
 	return NULL;
 }
 
-int params_check_secrets(const struct agent *agent, const void *config, struct fault *fault)
+int params_check_secret_files(const struct agent *agent, const void *config, struct fault *fault)
 {
 	for (const struct param *p = agent->params; p->name; p++) {
 		const char *path;

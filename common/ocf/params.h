@@ -14,7 +14,7 @@ typedef const char *(*param_source)(const char *name, const void *context);
 
 /*
  * Parses all parameters into a new configuration and runs the agent's check_config(). Ignored parameters
- * and aliases are not reported here; see params_warning().
+ * and aliases are not reported here; see params_nth_warning().
  *
  * Returns 0 and *ret_config, which the caller frees with params_release(); -EINVAL with the fault
  * naming the first invalid parameter; or -ENOMEM.
@@ -28,18 +28,18 @@ void params_release(const struct agent *agent, void *config);
  * `n` selects among these parameters, counting from 0. Returns `text`, or NULL if there are no
  * more.
  */
-const char *params_warning(const struct agent *agent, param_source source, const void *context,
-			   size_t n, char text[256]);
+const char *params_nth_warning(const struct agent *agent, param_source source, const void *context,
+			       size_t n, char text[256]);
 
 /* Returns the source's value for a name, or NULL if it is unset or empty. */
 const char *param_supplied_value(const char *name, param_source source, const void *context);
 
 /* Returns a parameter's value, else that of an alias, else the default; NULL if it is unset. */
-const char *params_text(const struct agent *agent, const struct param *param, param_source source,
-			const void *context);
+const char *param_effective_value(const struct agent *agent, const struct param *param,
+				  param_source source, const void *context);
 
 /* Checks the type, owner and mode of each PARAM_SECRET_FILE. Returns 0 or -errno. */
-int params_check_secrets(const struct agent *agent, const void *config, struct fault *fault);
+int params_check_secret_files(const struct agent *agent, const void *config, struct fault *fault);
 
 /* Returns the parameter with that name, or NULL. */
 const struct param *params_find(const struct agent *agent, const char *name);

@@ -13,8 +13,8 @@
 #define RECORD_LINEAR_SEARCH_MAX 64 /* up to this many entries are searched without a hash index */
 
 /* Parsed entries point into one copy of their text, which saves every monitor dozens of allocations. */
-struct parsed_text {
-	struct parsed_text *next;
+struct backing_text {
+	struct backing_text *next;
 	char bytes[];
 };
 
@@ -154,7 +154,7 @@ void record_release(struct record *record)
 {
 	for (size_t i = 0; i < record->count; i++)
 		free(record->entries[i].owned_strings);
-	for (struct parsed_text *text = record->parsed_texts, *next; text; text = next) {
+	for (struct backing_text *text = record->backing_texts, *next; text; text = next) {
 		next = text->next;
 		free(text);
 	}
@@ -192,14 +192,14 @@ static int record_parse_line(struct record *record, char *line)
 
 int record_parse(struct record *record, const char *text, size_t length)
 {
-	struct parsed_text *copy = malloc(sizeof(*copy) + length);
+	struct backing_text *copy = malloc(sizeof(*copy) + length);
 	char *line, *end;
 	int r = 0;
 
 	if (!copy)
 		return -ENOMEM;
-	copy->next = record->parsed_texts;
-	record->parsed_texts = copy;
+	copy->next = record->backing_texts;
+	record->backing_texts = copy;
 	line = memcpy(copy->bytes, text, length);
 	for (; !r && (end = memchr(line, '\n', length)); line = end + 1) {
 		*end = '\0';

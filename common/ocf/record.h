@@ -29,7 +29,7 @@ struct record_entry {
 struct record {
 	struct record_entry *entries; /* owned */
 	size_t count;
-	struct parsed_text *parsed_texts; /* owned list of the parsed texts */
+	struct backing_text *backing_texts; /* owned list of the parsed texts */
 	struct hash_index key_index;
 };
 

@@ -29,31 +29,33 @@
 #define RECOVERY_PATH_MAX 540
 #define RECOVERED_ATTRIBUTE_SUFFIX "-recovered-v1" /* follows the resource; when a fault ended */
 
-#define RECOVERY_POLL_INTERVAL_MS 250	   /* between calls of role_ops.check_ready */
-#define RECOVERY_POLL_INTERVAL_MAX_MS 2000 /* the limit of that pause, if the calls are expensive */
-#define POLL_DELAY_TO_RUNTIME_RATIO 50	   /* the pause is this many times as long as the call */
-#define RECOVERY_CONFIRM_DELAY_MS 1000	   /* before a query that confirms the previous one */
-#define RECOVERY_QUERY_INTERVAL_MS 5000	   /* between queries of Pacemaker */
-#define UNREADY_QUERY_INTERVAL_MS 60000	   /* the same, while the node cannot serve */
-#define RECOVERY_TIMEOUT_MS 30000   /* limit of a query, and for Pacemaker to count the failure */
+#define READY_POLL_INTERVAL_MS 250	/* between calls of role_ops.check_ready */
+#define READY_POLL_INTERVAL_MAX_MS 2000 /* the limit of that pause, if the calls are expensive */
+#define POLL_DELAY_TO_RUNTIME_RATIO 50	/* the pause is this many times as long as the call */
+#define RECOVERY_CONFIRM_DELAY_MS 1000	/* before a query that confirms the previous one */
+#define PACEMAKER_POLL_INTERVAL_MS 5000 /* between queries of Pacemaker */
+#define UNREADY_QUERY_INTERVAL_MS 60000 /* the same, while the node cannot serve */
+#define PACEMAKER_TIMEOUT_MS 30000  /* limit of a query, and for Pacemaker to count the failure */
 #define YIELD_TO_PEER_DELAY_MS 8000 /* longer than another node waits between two retries */
-#define YIELD_TO_PEER_TIMEOUT_MS 600000	  /* after this time, a node no longer yields */
-#define RECOVERY_RETRY_INTERVAL_MS 600000 /* between retries after hard errors of unknown cause */
+#define YIELD_TO_PEER_TIMEOUT_MS 600000	 /* after this time, a node no longer yields */
+#define HARD_ERROR_RETRY_DELAY_MS 600000 /* between retries after hard errors of unknown cause */
 
-struct recovery {
+struct failure_cleaner {
 	struct call *call;
 	const char *node;
 	int recovery_file_fd; /* a successful start adds a line */
 	pid_t attrd_pid;      /* fail counts do not outlive this process */
-	struct deadline fail_count_deadline, next_query;
+	struct deadline fail_count_wait_end, next_query;
 	struct deadline yield_to_peer_until, yield_to_peer_limit;
 	struct deadline next_retry; /* before it, only the end of an outage clears the failure */
 	bool is_hard_error; /* the action exited with 2 to 6, so a retry is unlikely to succeed */
-	unsigned long long peer_failures;   /* the previous result of recovery_peer_failures() */
-	unsigned long long peer_recoveries; /* the previous sum of the other nodes' announcements */
-	bool is_last_resort;		    /* the node may serve although it is impaired */
-	bool ready_announced;		    /* the other nodes know that this node is ready again */
-	bool had_outage; /* the node has not been ready at some time since the last cleanup */
+	unsigned long long
+		peer_failure_time_sum; /* the previous result of sum_peer_failure_times() */
+	unsigned long long
+		peer_ready_time_sum; /* the previous sum of the other nodes' announcements */
+	bool is_last_resort;	     /* the node may serve although it is impaired */
+	bool ready_announced;	     /* the other nodes know that this node is ready again */
+	bool node_was_unready; /* the node has not been ready at some time since the last cleanup */
 	bool resource_was_stopped; /* the previous query found the resource on no node */
 };
 
@@ -70,12 +72,13 @@ static const char *recovery_marker_path(const struct call *call, const char *act
 					const char *suffix, char path[RECOVERY_PATH_MAX])
 {
 	(void)line_join(path, RECOVERY_PATH_MAX,
-			(const char *const[]){call->recovery_path, ".", action, suffix, NULL});
+			(const char *const[]){call->recovery_marker_file, ".", action, suffix,
+					      NULL});
 	return path;
 }
 
 /* Runs crm_resource for this resource. Returns its exit status, or -errno. */
-static int recovery_run_crm_resource(const struct recovery *recovery, bool cleanup,
+static int recovery_run_crm_resource(const struct failure_cleaner *recovery, bool cleanup,
 				     struct buf *output)
 {
 	const struct call *call = recovery->call;
@@ -103,8 +106,8 @@ static bool recovery_has_fail_count(const struct call *call)
 }
 
 /* Returns the sum of the other nodes' values of the attribute PREFIX RESOURCE SUFFIX. */
-static unsigned long long sum_peer_attribute(const struct recovery *recovery, const char *prefix,
-					     const char *suffix)
+static unsigned long long sum_peer_attribute(const struct failure_cleaner *recovery,
+					     const char *prefix, const char *suffix)
 {
 	const struct call *call = recovery->call;
 	char name[sizeof(call->instance) + 64];
@@ -116,14 +119,14 @@ static unsigned long long sum_peer_attribute(const struct recovery *recovery, co
 
 	(void)LINE_JOIN(name, prefix, call->instance, suffix);
 	(void)spawn_run(argv, &call->deadline, &output, &status);
-	for (char *rest = output.data; node_attribute_next(&rest, &node, &value);)
+	for (char *rest = output.data; node_attribute_parse_next(&rest, &node, &value);)
 		if (strcmp(node, recovery->node) != 0)
 			sum += strtoull(value, NULL, 10);
 	return sum;
 }
 
 /* Returns a value that changes whenever another node fails to start the resource, or clears that failure. */
-static unsigned long long recovery_peer_failures(const struct recovery *recovery)
+static unsigned long long sum_peer_failure_times(const struct failure_cleaner *recovery)
 {
 	/* Only a failed start bans a resource immediately, and the instances of a clone do not move. */
 	if (strcmp(recovery->call->action, "start") != 0 || call_get_meta("clone_max"))
@@ -132,7 +135,7 @@ static unsigned long long recovery_peer_failures(const struct recovery *recovery
 }
 
 /* Tells a node that serves as the last resort that this one is ready again. */
-static void recovery_announce_ready(struct recovery *recovery)
+static void recovery_announce_ready(struct failure_cleaner *recovery)
 {
 	const struct call *call = recovery->call;
 	char name[sizeof(call->instance) + 64], text[24];
@@ -145,15 +148,16 @@ static void recovery_announce_ready(struct recovery *recovery)
 }
 
 /* Returns whether another node has announced its recovery since the previous call. */
-static bool recovery_peer_has_recovered(struct recovery *recovery)
+static bool recovery_peer_has_recovered(struct failure_cleaner *recovery)
 {
-	const unsigned long long previous = recovery->peer_recoveries;
+	const unsigned long long previous = recovery->peer_ready_time_sum;
 
-	recovery->peer_recoveries = sum_peer_attribute(recovery, "", RECOVERED_ATTRIBUTE_SUFFIX);
-	return recovery->peer_recoveries > previous;
+	recovery->peer_ready_time_sum =
+		sum_peer_attribute(recovery, "", RECOVERED_ATTRIBUTE_SUFFIX);
+	return recovery->peer_ready_time_sum > previous;
 }
 
-static void recovery_set_last_resort(struct recovery *recovery, bool allowed)
+static void recovery_set_last_resort(struct failure_cleaner *recovery, bool allowed)
 {
 	recovery->is_last_resort = allowed;
 	recovery->call->agent->role_ops->allow_last_resort(recovery->call, allowed);
@@ -163,18 +167,18 @@ static void recovery_set_last_resort(struct recovery *recovery, bool allowed)
  * Returns whether to leave the retries to a node that has failed more recently. If the nodes took turns,
  * each retry would also move the resources that this one is colocated with, such as a primary database.
  */
-static bool recovery_yields_to_peer(struct recovery *recovery)
+static bool recovery_yields_to_peer(struct failure_cleaner *recovery)
 {
-	const unsigned long long peer_failures = recovery_peer_failures(recovery);
+	const unsigned long long peer_failures = sum_peer_failure_times(recovery);
 
-	if (peer_failures != recovery->peer_failures)
+	if (peer_failures != recovery->peer_failure_time_sum)
 		recovery->yield_to_peer_until = deadline_in(YIELD_TO_PEER_DELAY_MS);
-	recovery->peer_failures = peer_failures;
+	recovery->peer_failure_time_sum = peer_failures;
 	return !deadline_passed(&recovery->yield_to_peer_until) &&
 	       !deadline_passed(&recovery->yield_to_peer_limit);
 }
 
-static void recovery_clear_failures(struct recovery *recovery, const char *reason)
+static void recovery_clear_failures(struct failure_cleaner *recovery, const char *reason)
 {
 	AUTO_BUF struct buf output = BUF_INIT;
 	const struct log *log = &recovery->call->log;
@@ -185,9 +189,9 @@ static void recovery_clear_failures(struct recovery *recovery, const char *reaso
 			 output.length ? output.data : "no output");
 		return;
 	}
-	recovery->had_outage = false;
+	recovery->node_was_unready = false;
 	recovery->resource_was_stopped = false;
-	recovery->fail_count_deadline = deadline_in(0);
+	recovery->fail_count_wait_end = deadline_in(0);
 }
 
 /* Returns whether the output of crm_resource --locate shows an instance that serves. */
@@ -199,7 +203,7 @@ static bool resource_has_active_instance(const struct call *call, const char *lo
 }
 
 /* Queries Pacemaker, and clears the failures if that is due. Returns whether to continue. */
-static bool recovery_poll_pacemaker(struct recovery *recovery, int readiness)
+static bool recovery_poll_pacemaker(struct failure_cleaner *recovery, int readiness)
 {
 	struct call *call = recovery->call;
 	AUTO_BUF struct buf located = BUF_INIT;
@@ -209,19 +213,19 @@ static bool recovery_poll_pacemaker(struct recovery *recovery, int readiness)
 
 	recovery->resource_was_stopped = false;
 	recovery->next_query =
-		deadline_in(readiness < 0 ? UNREADY_QUERY_INTERVAL_MS : RECOVERY_QUERY_INTERVAL_MS);
+		deadline_in(readiness < 0 ? UNREADY_QUERY_INTERVAL_MS : PACEMAKER_POLL_INTERVAL_MS);
 	if (node_attribute_attrd_pid() != recovery->attrd_pid)
 		return false;
 	if (recovery->is_last_resort &&
-	    (readiness ? recovery_peer_has_recovered(recovery) : recovery->had_outage))
+	    (readiness ? recovery_peer_has_recovered(recovery) : recovery->node_was_unready))
 		recovery_set_last_resort(recovery, false);
 	if (!readiness && !recovery_has_fail_count(call)) {
-		if (recovery->had_outage)
+		if (recovery->node_was_unready)
 			recovery_announce_ready(recovery);
 		recovery->next_query = deadline_in(RECOVERY_CONFIRM_DELAY_MS);
-		return !deadline_passed(&recovery->fail_count_deadline);
+		return !deadline_passed(&recovery->fail_count_wait_end);
 	}
-	if (!readiness && recovery->had_outage) {
+	if (!readiness && recovery->node_was_unready) {
 		recovery_clear_failures(recovery, "the fault has ended");
 		recovery_announce_ready(recovery);
 		return true;
@@ -254,7 +258,7 @@ static int recovery_check_readiness(struct call *call)
 {
 	int r;
 
-	call->deadline = deadline_in(RECOVERY_TIMEOUT_MS);
+	call->deadline = deadline_in(PACEMAKER_TIMEOUT_MS);
 	call->fault = FAULT_INIT;
 	call_load_record(call);
 	r = call->agent->enter_namespace ? call->agent->enter_namespace(call, call->config) : 0;
@@ -264,7 +268,7 @@ static int recovery_check_readiness(struct call *call)
 	return r;
 }
 
-static void recovery_loop(struct recovery *recovery)
+static void failure_cleaner_loop(struct failure_cleaner *recovery)
 {
 	struct stat st;
 	int previous = 0;
@@ -277,43 +281,43 @@ static void recovery_loop(struct recovery *recovery)
 		const long long runtime_ns =
 			readiness < 0 && previous < 0 ? clock_ns(CLOCK_MONOTONIC) - start_time : 0;
 		const long long pause = MAX(runtime_ns * POLL_DELAY_TO_RUNTIME_RATIO / 1000000,
-					    RECOVERY_POLL_INTERVAL_MS);
+					    READY_POLL_INTERVAL_MS);
 
 		/* A new result must hold for two polls, since a network comes up in steps. */
 		if (readiness != previous)
-			recovery->next_query = deadline_in(readiness ? RECOVERY_QUERY_INTERVAL_MS :
-								       RECOVERY_POLL_INTERVAL_MS);
+			recovery->next_query = deadline_in(readiness ? PACEMAKER_POLL_INTERVAL_MS :
+								       READY_POLL_INTERVAL_MS);
 		previous = readiness;
-		recovery->had_outage = recovery->had_outage || readiness;
+		recovery->node_was_unready = recovery->node_was_unready || readiness;
 		recovery->ready_announced = recovery->ready_announced && !readiness;
-		if ((started && !recovery->had_outage) ||
+		if ((started && !recovery->node_was_unready) ||
 		    (deadline_passed(&recovery->next_query) &&
 		     !recovery_poll_pacemaker(recovery, readiness)))
 			break;
-		(void)poll(NULL, 0, (int)MIN(pause, RECOVERY_POLL_INTERVAL_MAX_MS));
+		(void)poll(NULL, 0, (int)MIN(pause, READY_POLL_INTERVAL_MAX_MS));
 	}
 	if (!fstat(recovery->recovery_file_fd, &st) && st.st_nlink)
-		(void)unlink(recovery->call->recovery_path);
+		(void)unlink(recovery->call->recovery_marker_file);
 }
 
-static void recovery_start_process(struct call *call, const char *action, bool hard)
+static void fork_failure_cleaner(struct call *call, const char *action, bool hard)
 {
 	char path[RECOVERY_PATH_MAX];
 	const bool retried =
 		hard && !access(recovery_marker_path(call, call->action, "-retried", path), F_OK);
-	struct recovery recovery = {.call = call,
-				    .node = call_cluster_node(),
-				    .fail_count_deadline = deadline_in(RECOVERY_TIMEOUT_MS),
-				    .next_query = deadline_in(RECOVERY_QUERY_INTERVAL_MS),
-				    .yield_to_peer_limit = deadline_in(YIELD_TO_PEER_TIMEOUT_MS),
-				    .next_retry =
-					    deadline_in(retried ? RECOVERY_RETRY_INTERVAL_MS : 0),
-				    .is_hard_error = hard};
+	struct failure_cleaner recovery = {
+		.call = call,
+		.node = call_cluster_node(),
+		.fail_count_wait_end = deadline_in(PACEMAKER_TIMEOUT_MS),
+		.next_query = deadline_in(PACEMAKER_POLL_INTERVAL_MS),
+		.yield_to_peer_limit = deadline_in(YIELD_TO_PEER_TIMEOUT_MS),
+		.next_retry = deadline_in(retried ? HARD_ERROR_RETRY_DELAY_MS : 0),
+		.is_hard_error = hard};
 	pid_t child;
 
 	call_leave_namespace(call);
-	recovery_create_file(call->recovery_path);
-	recovery.recovery_file_fd = open(call->recovery_path, O_RDONLY | O_CLOEXEC);
+	recovery_create_file(call->recovery_marker_file);
+	recovery.recovery_file_fd = open(call->recovery_marker_file, O_RDONLY | O_CLOEXEC);
 	child = recovery.recovery_file_fd < 0 ? -1 : fork();
 	if (child < 0)
 		log_line(
@@ -325,18 +329,18 @@ static void recovery_start_process(struct call *call, const char *action, bool h
 		return;
 	}
 	call->action = action;
-	call_drop_host_cache(call);
-	call_hide_secrets(call);
+	call_drop_host_check_cache(call);
+	call_unsetenv_secrets(call);
 	detach_child("quorate-recover", recovery.recovery_file_fd, call->original_netns);
 	recovery.attrd_pid = node_attribute_attrd_pid();
-	call->deadline = deadline_in(RECOVERY_TIMEOUT_MS);
-	recovery.peer_failures = recovery_peer_failures(&recovery);
-	recovery_loop(&recovery);
+	call->deadline = deadline_in(PACEMAKER_TIMEOUT_MS);
+	recovery.peer_failure_time_sum = sum_peer_failure_times(&recovery);
+	failure_cleaner_loop(&recovery);
 	_exit(0);
 }
 
 /* Returns whether Pacemaker runs this action, and the agent can recover. */
-static bool recovery_applies(const struct call *call)
+static bool failure_cleanup_applies(const struct call *call)
 {
 	return call->agent->role_ops && call->agent->role_ops->check_ready && call->config &&
 	       call_cluster_node();
@@ -346,8 +350,8 @@ void recovery_create_start_marker(const struct call *call)
 {
 	char path[RECOVERY_PATH_MAX];
 
-	if (!strcmp(call->action, "start") && recovery_applies(call) &&
-	    !recovery_is_manual(call_get_meta("on_fail")))
+	if (!strcmp(call->action, "start") && failure_cleanup_applies(call) &&
+	    !on_fail_is_manual(call_get_meta("on_fail")))
 		recovery_create_file(recovery_marker_path(call, "start", "", path));
 }
 
@@ -359,26 +363,27 @@ void recovery_on_action_exit(struct call *call, int code)
 	char path[RECOVERY_PATH_MAX];
 
 	if (!(start || stop || monitor || !strcmp(call->action, "promote")) ||
-	    !recovery_applies(call))
+	    !failure_cleanup_applies(call))
 		return;
 	if (stop) {
 		if (code == OCF_SUCCESS && !unlink(recovery_marker_path(call, "start", "", path)))
-			recovery_start_process(call, "start", false);
+			fork_failure_cleaner(call, "start", false);
 		return;
 	}
 	if (start)
 		(void)unlink(recovery_marker_path(call, "start", "", path));
 	if (start && code == OCF_SUCCESS)
-		(void)file_write_existing(call->recovery_path, RECOVERY_FILE_HEADER "started=1\n");
+		(void)file_write_existing(call->recovery_marker_file,
+					  RECOVERY_FILE_HEADER "started=1\n");
 	if (!monitor && code == OCF_SUCCESS)
 		(void)unlink(recovery_marker_path(call, call->action, "-retried", path));
 	if ((hard || code == OCF_ERR_GENERIC || code == OCF_NOT_RUNNING ||
 	     code == OCF_FAILED_PROMOTED) &&
-	    !recovery_is_manual(call_get_meta("on_fail")))
-		recovery_start_process(call, call->action, hard);
+	    !on_fail_is_manual(call_get_meta("on_fail")))
+		fork_failure_cleaner(call, call->action, hard);
 }
 
-bool recovery_is_pending(const struct call *call)
+bool failure_cleanup_pending(const struct call *call)
 {
-	return !access(call->recovery_path, F_OK);
+	return !access(call->recovery_marker_file, F_OK);
 }

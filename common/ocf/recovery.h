@@ -41,10 +41,10 @@ void recovery_create_start_marker(const struct call *call);
 void recovery_on_action_exit(struct call *call, int code);
 
 /* Returns whether the resource has failed on this node, and the recovery has not finished. */
-bool recovery_is_pending(const struct call *call);
+bool failure_cleanup_pending(const struct call *call);
 
 /* Returns whether this value of on-fail, which may be NULL, leaves the recovery to an administrator. */
-static inline bool recovery_is_manual(const char *on_fail)
+static inline bool on_fail_is_manual(const char *on_fail)
 {
 	return on_fail && (!strcmp(on_fail, "block") || !strcmp(on_fail, "stop") ||
 			   !strcmp(on_fail, "standby"));

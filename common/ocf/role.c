@@ -23,7 +23,7 @@
  * Run record key with which earlier releases noted that the node attribute RESOURCE-degraded is
  * set.
  */
-#define RECORD_KEY_LEGACY_WARNING "notice"
+#define RECORD_KEY_LEGACY_DEGRADED "notice"
 
 struct role_assessment {
 	const struct role_ops *ops;
@@ -159,14 +159,14 @@ static int role_save_in_record(struct call *call, enum role_state role)
  * Sets the node attribute RESOURCE-degraded to `reason`, or deletes it if `reason` is NULL. Returns
  * whether an update was attempted.
  */
-static bool role_publish_warning(struct call *call, const char *reason)
+static bool role_publish_degraded(struct call *call, const char *reason)
 {
 	char name[ROLE_ATTRIBUTE_NAME_MAX];
 
 	(void)LINE_JOIN(name, call->instance, "-degraded");
-	if (record_get(&call->run_record, RECORD_KEY_LEGACY_WARNING)) {
+	if (record_get(&call->run_record, RECORD_KEY_LEGACY_DEGRADED)) {
 		cached_attribute_invalidate(call, name);
-		call_store_in_record(call, RECORD_KEY_LEGACY_WARNING, NULL);
+		call_store_in_record(call, RECORD_KEY_LEGACY_DEGRADED, NULL);
 	}
 	return cached_attribute_set(call, name, reason) != 0;
 }
@@ -209,7 +209,7 @@ static int role_stop_and_verify(struct call *call, const void *config)
 	enum role_state state = ROLE_ABSENT;
 	int r = role_enter_namespace(call, config);
 
-	call_drop_host_cache(call);
+	call_drop_host_check_cache(call);
 	(void)record_set(&call->run_record, "role", NULL);
 	if (r == -ENOENT) { /* its network namespace no longer exists */
 		call->fault = FAULT_INIT;
@@ -250,7 +250,7 @@ static int role_halt(struct call *call, const void *config)
 /* Returns whether the instance was started with different non-reloadable parameters. */
 static bool role_params_changed(const struct call *call)
 {
-	return call->started_config && (!call->config || call_param_needing_restart(call));
+	return call->config_at_start && (!call->config || call_param_needing_restart(call));
 }
 
 /* Stops an instance that was started with other parameters and never stopped. */
@@ -263,7 +263,7 @@ static int role_stop_if_params_changed(struct call *call)
 	log_line(
 		&call->log, LOG_WARNING,
 		"the instance was started with other parameters and never stopped; stopping it first");
-	r = role_halt(call, call->started_config);
+	r = role_halt(call, call->config_at_start);
 	if (!r)
 		call_delete_record(call);
 	return r;
@@ -305,7 +305,7 @@ int role_start(struct call *call)
 	if (!r)
 		r = role_stop_if_params_changed(call);
 	if (!r)
-		r = params_check_secrets(call->agent, call->config, &call->fault);
+		r = params_check_secret_files(call->agent, call->config, &call->fault);
 	if (!r)
 		r = role_enter_namespace(call, call->config);
 	if (!r && call->agent->check_host)
@@ -317,7 +317,7 @@ int role_start(struct call *call)
 	r = role_save_in_record(call, ROLE_STANDBY);
 	if (r)
 		return r;
-	call_drop_host_cache(call);
+	call_drop_host_check_cache(call);
 	r = call->agent->role_ops->make_standby(call, call->config);
 	if (r)
 		role_roll_back(call, ROLE_ABSENT);
@@ -348,7 +348,7 @@ int role_promote(struct call *call)
  */
 static int role_switch_to_new_params(struct call *call)
 {
-	int r = role_halt(call, call->started_config);
+	int r = role_halt(call, call->config_at_start);
 
 	if (!r)
 		r = role_save_in_record(call, ROLE_STANDBY);
@@ -361,7 +361,7 @@ int role_demote(struct call *call)
 	const void *config;
 	int r = role_lock(call);
 
-	config = role_params_changed(call) ? call->started_config : call->config;
+	config = role_params_changed(call) ? call->config_at_start : call->config;
 	if (!r && !config)
 		r = recorded_role(call) == ROLE_ABSENT ? OCF_NOT_RUNNING : -EINVAL;
 	if (!r)
@@ -412,7 +412,7 @@ int role_demote(struct call *call)
 static int role_load_params_for_stop(struct call *call)
 {
 	call_load_valid_params(call);
-	if (call->config || call->started_config) {
+	if (call->config || call->config_at_start) {
 		log_line(&call->log, LOG_WARNING, "stopping with only the valid parameters: %s",
 			 call->fault.reason);
 		return 0;
@@ -438,12 +438,12 @@ int role_stop(struct call *call)
 	if (r) /* a full or read-only run directory must not prevent a stop */
 		log_line(&call->log, LOG_WARNING, "stopping without lock: %s", call->fault.reason);
 	call->fault = params_fault;
-	r = call->config || call->started_config ? 0 : role_load_params_for_stop(call);
+	r = call->config || call->config_at_start ? 0 : role_load_params_for_stop(call);
 	if (r)
 		return r;
 	call->fault = FAULT_INIT;
 	if (role_params_changed(call))
-		other = role_halt(call, call->started_config);
+		other = role_halt(call, call->config_at_start);
 	if (call->config) {
 		struct fault fault = call->fault;
 
@@ -454,9 +454,9 @@ int role_stop(struct call *call)
 	if (r || other)
 		return r ? r : other;
 	call->fault = FAULT_INIT;
-	(void)role_publish_warning(call, NULL);
+	(void)role_publish_degraded(call, NULL);
 	role_publish_score(call, NULL, ROLE_ABSENT);
-	attribute_cache_remove(call);
+	attribute_cache_unlink(call);
 	call_delete_record(call);
 	return 0;
 }
@@ -495,9 +495,9 @@ static const void *role_monitored_config(struct call *call)
 {
 	if (call->config)
 		return call->config;
-	if (!call->started_config && recorded_role(call) != ROLE_ABSENT)
+	if (!call->config_at_start && recorded_role(call) != ROLE_ABSENT)
 		call_load_valid_params(call);
-	return call->started_config ? call->started_config : call->config;
+	return call->config_at_start ? call->config_at_start : call->config;
 }
 
 /*
@@ -524,7 +524,7 @@ static int role_report_monitor_result(struct call *call, const void *config,
 		return r;
 	if (state != ROLE_ABSENT)
 		role_publish_score(call, config, state);
-	if (role_publish_warning(call, published ? call->fault.reason : NULL) && warning_only)
+	if (role_publish_degraded(call, published ? call->fault.reason : NULL) && warning_only)
 		log_line(&call->log, LOG_WARNING, "%s", call->fault.reason);
 	if (warning_only)
 		return role_exit_code(call, state == ROLE_DEGRADED ? ROLE_ACTIVE : ROLE_STANDBY);

@@ -46,7 +46,7 @@ struct role_decision {
 	bool warning_only;
 };
 
-#define ROLE_IMPAIRED 1 /* the node should serve only if no other node does */
+#define READY_BUT_IMPAIRED 1 /* the node should serve only if no other node does */
 
 struct role_ops {
 	/*
@@ -119,7 +119,7 @@ struct role_ops {
 	bool promote_skips_score;
 
 	/*
-	 * Checks whether this node could serve now, and changes nothing. Returns 0, ROLE_IMPAIRED or
+	 * Checks whether this node could serve now, and changes nothing. Returns 0, READY_BUT_IMPAIRED or
 	 * -errno. If set, transient failures are cleared automatically (ocf/recovery.h).
 	 */
 	int (*check_ready)(struct call *call, const void *config);

@@ -29,32 +29,32 @@ int for_each_instance_file(const char *directory, const char *prefix,
 
 struct siblings_scan {
 	const char *own_path, *own_name; /* the caller's path, and RESOURCE.SUFFIX in it */
-	struct siblings *siblings;
+	struct sibling_resources *siblings;
 };
 
 static int siblings_add(const char *rest, void *data)
 {
 	struct siblings_scan *scan = data;
 	const char *suffix = strrchr(scan->own_name, '.'), *end = strrchr(rest, '.');
-	struct sibling *item;
+	struct sibling_resource *item;
 
 	if (!suffix || !end || strcmp(end, suffix) != 0 || !strcmp(rest, scan->own_name))
 		return 0;
 	item = ARRAY_APPEND(scan->siblings->items, scan->siblings->count);
 	if (!item)
 		return -ENOMEM;
-	(void)snprintf(item->path, sizeof(item->path), "%.*s%s",
+	(void)snprintf(item->file_path, sizeof(item->file_path), "%.*s%s",
 		       (int)(scan->own_name - scan->own_path), scan->own_path, rest);
 	(void)snprintf(item->name, sizeof(item->name), "%.*s", (int)(end - rest), rest);
 	return 0;
 }
 
-int sibling_files_list(const char *own, struct siblings *ret_siblings, struct fault *fault)
+int sibling_files_list(const char *own, struct sibling_resources *ret_siblings, struct fault *fault)
 {
 	const char *slash = strrchr(own, '/'), *file = slash ? slash + 1 : own;
 	const char *dash = strchr(file, '-');
 	struct siblings_scan scan = {own, dash ? dash + 1 : strchr(file, '\0'), ret_siblings};
-	char directory[sizeof(ret_siblings->items->path)], prefix[sizeof(directory)];
+	char directory[sizeof(ret_siblings->items->file_path)], prefix[sizeof(directory)];
 
 	*ret_siblings = SIBLINGS_INIT;
 	(void)snprintf(directory, sizeof(directory), "%.*s.", (int)(file - own), own);
@@ -63,7 +63,7 @@ int sibling_files_list(const char *own, struct siblings *ret_siblings, struct fa
 			   "cannot list %s", directory);
 }
 
-void siblings_release(struct siblings *siblings)
+void siblings_release(struct sibling_resources *siblings)
 {
 	free(siblings->items);
 	*siblings = SIBLINGS_INIT;

@@ -17,23 +17,24 @@ struct fault;
 int for_each_instance_file(const char *directory, const char *prefix,
 			   int (*visit)(const char *rest, void *data), void *data);
 
-struct sibling {
-	char path[512];
+struct sibling_resource {
+	char file_path[512];
 	char name[128]; /* RESOURCE, for messages; may be truncated */
 };
 
-struct siblings {
-	struct sibling *items; /* sorted by path */
+struct sibling_resources {
+	struct sibling_resource *items; /* sorted by path */
 	size_t count;
 };
 
-#define SIBLINGS_INIT ((struct siblings){.items = NULL})
+#define SIBLINGS_INIT ((struct sibling_resources){.items = NULL})
 #define AUTO_SIBLINGS CLEANUP(siblings_release)
 
 /*
  * Lists the files that have the same directory, agent and suffix as the path `own`, except for that
  * file itself. Returns 0, also if the directory does not exist, or -errno. fault may be NULL.
  */
-int sibling_files_list(const char *own, struct siblings *ret_siblings, struct fault *fault);
+int sibling_files_list(const char *own, struct sibling_resources *ret_siblings,
+		       struct fault *fault);
 
-void siblings_release(struct siblings *siblings);
+void siblings_release(struct sibling_resources *siblings);

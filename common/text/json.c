@@ -13,7 +13,7 @@
 #include "base/line.h"
 #include "base/num.h"
 
-#define JSON_NAME_MAX 128 /* maximum size of a name or selector in a path */
+#define JSON_PATH_SEGMENT_MAX 128 /* maximum size of a name or selector in a path */
 
 int json_read(const char *bytes, size_t length, struct fault *fault, json_t **ret_json)
 {
@@ -61,7 +61,7 @@ static bool json_pattern_matches(const char *text, const char *pattern)
 /* Applies one selector, without its brackets: an index, or member=text. */
 static const json_t *json_apply_selector(const json_t *json, char *selector)
 {
-	char *equals = strchr(selector, '='), text[JSON_NAME_MAX];
+	char *equals = strchr(selector, '='), text[JSON_PATH_SEGMENT_MAX];
 	long long index;
 
 	if (!equals)
@@ -81,7 +81,7 @@ static const json_t *json_apply_selector(const json_t *json, char *selector)
 
 const json_t *json_at(const json_t *json, const char *path)
 {
-	char segment[JSON_NAME_MAX];
+	char segment[JSON_PATH_SEGMENT_MAX];
 
 	while (json && *path) {
 		const bool is_selector = *path == '[';
@@ -120,7 +120,7 @@ json_t *json_sanitized_string(const char *text)
 	return json_string(clean);
 }
 
-void json_print_and_free(json_t *json, size_t flags, struct buf *text)
+void json_dump_and_free(json_t *json, size_t flags, struct buf *text)
 {
 	AUTO_FREE char *dump = json ? json_dumps(json, flags) : NULL;
 

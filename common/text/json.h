@@ -40,7 +40,7 @@ const char *json_text_at(const json_t *json, const char *path, char *text, size_
 json_t *json_sanitized_string(const char *text);
 
 /* Appends the document and a newline, and releases the reference. NULL sets the buffer's error. */
-void json_print_and_free(json_t *json, size_t flags, struct buf *text);
+void json_dump_and_free(json_t *json, size_t flags, struct buf *text);
 
 #define AUTO_JSON CLEANUP(json_release)
 

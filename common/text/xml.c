@@ -120,7 +120,7 @@ static void xml_release(struct xml_reader *reader)
 		reader->XML_ParserFree(reader->parser);
 }
 
-int xml_read(const char *bytes, size_t length, struct fault *fault, json_t **ret_json)
+int xml_to_json(const char *bytes, size_t length, struct fault *fault, json_t **ret_json)
 {
 	CLEANUP(xml_release)
 	struct xml_reader reader = {.open_elements[0].text = BUF_INIT};

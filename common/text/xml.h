@@ -14,4 +14,4 @@
 struct fault;
 
 /* Returns 0 and a new object whose only member is the root element, or -errno such as -EBADMSG. */
-int xml_read(const char *bytes, size_t length, struct fault *fault, json_t **ret_json);
+int xml_to_json(const char *bytes, size_t length, struct fault *fault, json_t **ret_json);

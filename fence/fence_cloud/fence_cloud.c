@@ -23,7 +23,7 @@
 
 #define SESSION_PLUGS_MAX 32
 #define LOCAL_STATE_TIMEOUT_MS 5000   /* for reading this node's state, beyond the API's latency */
-#define NAME_LOOKUP_TIMEOUT_MS 5000   /* the same for resolving the names of the other nodes */
+#define PLUG_LOOKUP_TIMEOUT_MS 5000   /* the same for resolving the names of the other nodes */
 #define REGION_SEARCH_TIMEOUT_MS 5000 /* for a search of the other regions */
 /* how long fencing is delayed while an unidentified operation runs on this node's own server */
 #define LOCAL_BUSY_FENCE_DELAY_MS 10000
@@ -33,17 +33,17 @@
 #define FAST_BUSY_RETRIES_MAX 5
 
 struct local_instance {
-	char id[VARIABLE_MAX]; /* "" if unknown */
+	char id[VARIABLE_SIZE]; /* "" if unknown */
 	/* The rest is read only if the provider's IDs are names. */
-	char location[VARIABLE_MAX], project[VARIABLE_MAX];
+	char location[VARIABLE_SIZE], project[VARIABLE_SIZE];
 	bool in_other_project;	/* it is in another project than the configured one */
 	bool in_other_location; /* it is in another project, zone or resource group */
 };
 
 /* A plug whose server has been found. */
 struct session_plug {
-	char name[VARIABLE_MAX], server_id[VARIABLE_MAX];
-	struct power_action last_operation;
+	char name[VARIABLE_SIZE], server_id[VARIABLE_SIZE];
+	struct power_operation last_operation;
 	enum fence_state requested_state; /* the power state that was last requested */
 	bool operation_done;
 	bool is_paused;	       /* as of the last read */
@@ -61,11 +61,11 @@ struct session {
 	char login_cache_path[512];
 	bool local_instance_queried;
 	struct local_instance local_instance;
-	/* end of the NAME_LOOKUP_TIMEOUT_MS; 0 if they have not started */
-	struct deadline name_lookup_deadline;
+	/* end of the PLUG_LOOKUP_TIMEOUT_MS; 0 if they have not started */
+	struct deadline plug_lookup_deadline;
 	struct deadline region_search_deadline; /* the same for REGION_SEARCH_TIMEOUT_MS */
 	/* end of the LOCAL_BUSY_FENCE_DELAY_MS delay; 0 if it has not started */
-	struct deadline local_busy_until;
+	struct deadline fence_delayed_until;
 };
 
 /*
@@ -84,7 +84,7 @@ static int connect_to_location(const struct cloud *cloud, const char *location,
 	const enum cloud_list_scope scope = cloud->provider->power->list_scope;
 
 	*config = *cloud->config;
-	config->session_file = NULL;
+	config->login_cache_path = NULL;
 	if (location)
 		*(scope == CLOUD_SCOPE_ZONE   ? &config->zone :
 		  scope == CLOUD_SCOPE_REGION ? &config->region :
@@ -126,7 +126,7 @@ static int local_instance_read(struct cloud *cloud, struct fault *fault,
 	struct local_instance self = {.in_other_location = false};
 	int r;
 
-	cloud->metadata_retry_ms = METADATA_SHORT_TIMEOUT_MS;
+	cloud->metadata_retry_limit_ms = METADATA_SHORT_TIMEOUT_MS;
 	r = metadata_get(cloud, &cloud->provider->metadata.server_id, fault, self.id);
 	if (!r && (!*self.id || !plug_is_server_id(cloud, self.id)))
 		r = fault_set(fault, FAULT_GENERIC, -EBADMSG,
@@ -148,7 +148,7 @@ static bool local_instance_matches(const struct local_instance *self, const char
 static int local_instance_power_state(struct cloud *cloud, const struct local_instance *self,
 				      struct fault *fault, enum power_state *ret_state)
 {
-	char target[VARIABLE_MAX], own_location[VARIABLE_MAX];
+	char target[VARIABLE_SIZE], own_location[VARIABLE_SIZE];
 	AUTO_CLOUD struct cloud other = {.provider = NULL};
 	struct cloud_config config;
 	int r;
@@ -265,7 +265,7 @@ static int instance_require_unique_name(struct fence *fence, const char *plug)
 	/* monitor searches for all of its nodes within one time limit. */
 	if (!session->region_search_deadline.at_ns || strcmp(fence->action, "monitor") != 0)
 		session->region_search_deadline =
-			deadline_within(&fence->deadline, REGION_SEARCH_TIMEOUT_MS);
+			deadline_capped(&fence->deadline, REGION_SEARCH_TIMEOUT_MS);
 	if (!first || !strstr(first, "\ncompute=") || plug_is_server_id(cloud, plug))
 		return 0;
 	*cloud->variables.found = '\0';
@@ -284,7 +284,7 @@ static int instance_require_unique_name(struct fence *fence, const char *plug)
  * Pacemaker monitors a device periodically, so the login is cached in a file named after the parameters that
  * it depends on. Without a run directory each call logs in.
  */
-static void session_cache_login(struct session *session, const struct fence *fence)
+static void session_set_login_cache_path(struct session *session, const struct fence *fence)
 {
 	const struct cloud_config *c = &session->config;
 	const char *directory = call_run_directory();
@@ -295,7 +295,7 @@ static void session_cache_login(struct session *session, const struct fence *fen
 	if (!file_ensure_directory(directory) &&
 	    LINE_JOIN(session->login_cache_path, directory, "/", fence->agent->name, "-", hash,
 		      ".login") < sizeof(session->login_cache_path))
-		session->config.session_file = session->login_cache_path;
+		session->config.login_cache_path = session->login_cache_path;
 }
 
 static int session_open(struct fence *fence)
@@ -311,7 +311,7 @@ static int session_open(struct fence *fence)
 	session->config.http_options.request_timeout_ms = (int)c->fence.shell_timeout;
 	session->config.http_options.trace = fence_trace_request;
 	session->config.http_options.trace_data = fence;
-	session_cache_login(session, fence);
+	session_set_login_cache_path(session, fence);
 	return cloud_open(&session->cloud, fence_cloud_provider(fence->agent, c), &session->config,
 			  &fence->deadline, &fence->fault);
 }
@@ -368,10 +368,10 @@ static int session_read_power(struct fence *fence, const char *name, enum fence_
 		r = power_read_state(&session->cloud, &fence->fault, &state);
 		plug->status_reads++;
 		fence->min_poll_ms = MIN((long long)plug->status_reads * POLL_INTERVAL_STEP_MS,
-					 session->cloud.provider->power->read_interval_ms);
+					 session->cloud.provider->power->min_read_interval_ms);
 	}
 	if (!r && state == POWER_NOT_FOUND)
-		r = power_select_server(&session->cloud, name, &fence->fault, &state);
+		r = power_resolve_plug(&session->cloud, name, &fence->fault, &state);
 	if (!r && state != POWER_NOT_FOUND && !plug && strcmp(fence->action, "status"))
 		r = instance_require_unique_name(fence, name);
 	if (!r && state != POWER_NOT_FOUND && !plug)
@@ -413,7 +413,7 @@ static bool local_node_may_fence(struct fence *fence)
 	struct session *session = fence->agent_session;
 	struct cloud *cloud = &session->cloud;
 	const struct local_instance *self = session_local_instance(fence);
-	const struct deadline limit = deadline_within(
+	const struct deadline limit = deadline_capped(
 		&fence->deadline, LOCAL_STATE_TIMEOUT_MS + cloud->latency_ms * 3 / 2);
 	struct fault fault = FAULT_INIT;
 	enum power_state state = POWER_NOT_FOUND;
@@ -430,9 +430,9 @@ static bool local_node_may_fence(struct fence *fence)
 	if (r || state == POWER_ON || state == POWER_NOT_FOUND)
 		return true;
 	if (state == POWER_ON_BUSY || state == POWER_IN_TRANSITION) {
-		if (!session->local_busy_until.at_ns)
-			session->local_busy_until = deadline_in(LOCAL_BUSY_FENCE_DELAY_MS);
-		if (deadline_passed(&session->local_busy_until))
+		if (!session->fence_delayed_until.at_ns)
+			session->fence_delayed_until = deadline_in(LOCAL_BUSY_FENCE_DELAY_MS);
+		if (deadline_passed(&session->fence_delayed_until))
 			return true;
 	}
 	(void)fault_set(
@@ -476,9 +476,9 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_s
 	fence->operation_may_be_pending =
 		r == API_UNCONFIRMED || r == -ETIMEDOUT ||
 		(!r && plug->last_operation.server_not_off_yet) ||
-		(r == API_BUSY && !session->cloud.provider->power->busy_path);
+		(r == API_BUSY && !session->cloud.provider->power->busy_field);
 	if (r == API_BUSY) {
-		const long long gap = session->cloud.provider->power->change_interval_ms;
+		const long long gap = session->cloud.provider->power->min_change_interval_ms;
 		const long long wait = cloud_backoff_ms(&session->cloud, plug->busy_refusals++);
 
 		plug->retry_at = deadline_in(
@@ -500,17 +500,17 @@ static enum fence_progress session_query_progress(struct fence *fence, const cha
 	if (plug->requested_state == FENCE_ON && session->cloud.provider->power->send_power_on_once)
 		return FENCE_IN_PROGRESS;
 	progress = power_query_progress(&session->cloud, &plug->last_operation, &fence->fault);
-	plug->operation_done = progress == API_DONE;
-	return progress == API_RUNNING ? FENCE_IN_PROGRESS :
-	       progress == API_FAILED  ? FENCE_REQUEST_FAILED :
-					 FENCE_PROGRESS_UNKNOWN;
+	plug->operation_done = progress == API_PROGRESS_DONE;
+	return progress == API_PROGRESS_RUNNING ? FENCE_IN_PROGRESS :
+	       progress == API_PROGRESS_FAILED	? FENCE_REQUEST_FAILED :
+						  FENCE_PROGRESS_UNKNOWN;
 }
 
 static void session_append_machine_id(struct fence *fence, const char *name, struct buf *identity)
 {
 	struct session *session = fence->agent_session;
 	const struct session_plug *plug = session_find_plug(session, name);
-	const struct variables *v = &session->cloud.variables;
+	const struct template_vars *v = &session->cloud.variables;
 
 	if (plug)
 		buf_addf(identity, "%s %s %s %s %s %s", session->cloud.provider->name, v->audience,
@@ -536,11 +536,11 @@ static bool session_same_machine(struct fence *fence, const char *name, const ch
 		return !strcasecmp(plug->server_id, known ? known->server_id : other);
 	if (!plug_is_server_id(cloud, name) && strcasecmp(name, other) != 0)
 		return false;
-	if (!session->name_lookup_deadline.at_ns)
-		session->name_lookup_deadline = deadline_within(
-			&fence->deadline, NAME_LOOKUP_TIMEOUT_MS + cloud->latency_ms * 3 / 2);
-	cloud->deadline = &session->name_lookup_deadline;
-	same_machine = !power_select_server(cloud, other, &ignored, &state) &&
+	if (!session->plug_lookup_deadline.at_ns)
+		session->plug_lookup_deadline = deadline_capped(
+			&fence->deadline, PLUG_LOOKUP_TIMEOUT_MS + cloud->latency_ms * 3 / 2);
+	cloud->deadline = &session->plug_lookup_deadline;
+	same_machine = !power_resolve_plug(cloud, other, &ignored, &state) &&
 		       state != POWER_NOT_FOUND &&
 		       !strcasecmp(plug->server_id, cloud->variables.server);
 	cloud->deadline = &fence->deadline;
@@ -557,7 +557,7 @@ static int plug_is_local_machine(struct fence *fence, const char *name)
 }
 
 /*
- * Searches every location for a server that power_select_server() did not find, ignoring case.
+ * Searches every location for a server that power_resolve_plug() did not find, ignoring case.
  * Returns 0 if there is none; -EEXIST if there is one; -errno if the search is incomplete, or if the
  * credentials do not show this instance and so may belong to another account.
  */
@@ -567,15 +567,15 @@ static int session_confirm_absent(struct fence *fence, const char *plug)
 	struct fault *fault = &fence->fault;
 	const struct cloud_power_api *api = cloud->provider->power;
 	const struct instance_search match = {.plug = plug};
-	struct variables *v = &cloud->variables;
+	struct template_vars *v = &cloud->variables;
 	int r = verify_account_has_self(cloud, session_local_instance(fence), fault);
 
 	*v->found = '\0';
 	(void)variables_set(v->name, plug);
 	if (!r)
-		r = api->search_server	? api->search_server(cloud, fault) :
-		    api->list_locations ? instance_search_all_locations(cloud, match, fault) :
-					  instance_search_location(cloud, match, NULL, fault);
+		r = api->search_all_locations ? api->search_all_locations(cloud, fault) :
+		    api->list_locations	      ? instance_search_all_locations(cloud, match, fault) :
+						instance_search_location(cloud, match, NULL, fault);
 	if (*v->found)
 		return fault_set(
 			fault, FAULT_ARGS, -EEXIST,
@@ -611,7 +611,7 @@ static int session_check_access(struct fence *fence)
 	return r > 0 ? -EIO : r;
 }
 
-struct session_list {
+struct plug_list_receiver {
 	fence_list_fn callback;
 	void *data;
 };
@@ -619,7 +619,7 @@ struct session_list {
 static void forward_listed_server(const char *id, const char *name, enum power_state state,
 				  void *data)
 {
-	const struct session_list *list = data;
+	const struct plug_list_receiver *list = data;
 
 	list->callback(id, name, fence_state_by_power_state[state], list->data);
 }
@@ -627,7 +627,7 @@ static void forward_listed_server(const char *id, const char *name, enum power_s
 static int session_list(struct fence *fence, fence_list_fn callback, void *data)
 {
 	struct session *session = fence->agent_session;
-	struct session_list list = {callback, data};
+	struct plug_list_receiver list = {callback, data};
 
 	return power_list_servers(&session->cloud, NULL, &fence->fault, forward_listed_server,
 				  &list);
@@ -659,5 +659,5 @@ const struct agent agent = {
 	.config_size = sizeof(struct fence_cloud_config),
 	.fence_ops = &fence_cloud_ops,
 	.get_variant = fence_cloud_variant,
-	.check_variant = fence_cloud_check_config,
+	.check_variant_config = fence_cloud_check_config,
 };

@@ -12,13 +12,13 @@
 #include "ocf/params.h"
 
 #define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct fence_cloud_config, member)
-#define TOKEN_FILE_TEXT                                                                            \
+#define TOKEN_FILE_DEFAULT_HELP                                                                    \
 	"A regular file owned by root, mode 0600, with the API token on its first line."
 
 const struct param fence_cloud_params[] = {
 	/* The default timeouts fit into the 60 s that Pacemaker allows for a power action. */
 	FENCE_PARAMS("50", "5", "5"),
-	FENCE_MISSING_AS_OFF,
+	MISSING_AS_OFF_PARAM,
 	{
 		.name = "provider",
 		CONFIG_FIELD(PARAM_CHOICE, provider),
@@ -169,7 +169,7 @@ static void variant_fill_params(const struct cloud_provider *provider, struct pa
 	for (const struct param *p = fence_cloud_params; strcmp(p->name, "provider") != 0; p++)
 		*rows++ = *p;
 	rows = variant_add_params(rows, "token_file", false);
-	rows[-1].help = description->token_file_help ?: TOKEN_FILE_TEXT;
+	rows[-1].help = description->token_file_help ?: TOKEN_FILE_DEFAULT_HELP;
 	rows = variant_add_params(rows, "token", false);
 	rows = variant_add_params(rows, provider->power->required_params, true);
 	rows = variant_add_params(rows, description->optional_params, false);
@@ -197,7 +197,7 @@ bool fence_cloud_variant(size_t n, struct agent_variant *ret_variant)
 	v->agent.brief = v->brief;
 	v->agent.help = v->help;
 	v->agent.vendor_url = provider->fence_agent.vendor_url;
-	v->agent.example_params = provider->fence_agent.example;
+	v->agent.example_params = provider->fence_agent.example_params;
 	v->agent.params = v->params;
 	v->agent.get_variant = NULL;
 	return true;

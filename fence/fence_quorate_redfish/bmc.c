@@ -82,7 +82,7 @@ static bool hosts_share_address(const char *one, const char *other, int flags)
 	return shared;
 }
 
-bool bmc_has_host_address(const struct bmc *bmc, const char *host, const struct bmc *known)
+bool bmc_is_same_host(const struct bmc *bmc, const char *host, const struct bmc *known)
 {
 	const bool resolve = known && known->is_logged_in &&
 			     !strcasecmp(known->system_uuid, bmc->system_uuid);
@@ -166,14 +166,14 @@ static int bmc_login(struct bmc *bmc, const char *sessions, struct fault *fault)
 	r = bmc_post_login(bmc, sessions, fault, &response);
 	if (r)
 		return r;
-	if (response.status == 401 && !connection_is_not_ready(&response))
+	if (response.status == 401 && !response_says_not_ready(&response))
 		return fault_set(fault, FAULT_PERM, -EACCES,
 				 "the BMC refuses username and password (HTTP 401)%s%s",
 				 warning ? ": " : "", warning ? warning : "");
 	if (response.status == 200 || response.status == 201)
 		return bmc_save_session(bmc, &response, sessions, fault);
 	bmc->connection.uses_basic_auth = true;
-	bmc->login_postponed = response.status == 409 || connection_is_not_ready(&response) ||
+	bmc->login_postponed = response.status == 409 || response_says_not_ready(&response) ||
 			       (response.status >= 500 && response.status != 501);
 	return 0;
 }
@@ -230,14 +230,15 @@ static void bmc_save_reset_types(struct bmc *bmc, const json_t *types)
 {
 	size_t used = 0;
 
-	bmc->reset_types[0] = '\0';
+	bmc->allowed_reset_types[0] = '\0';
 	JSON_EACH(item, types) {
 		const char *type = json_string_value(item);
 
-		if (!type || used + strlen(type) + 3 > sizeof(bmc->reset_types))
+		if (!type || used + strlen(type) + 3 > sizeof(bmc->allowed_reset_types))
 			continue;
-		used += (size_t)snprintf(bmc->reset_types + used, sizeof(bmc->reset_types) - used,
-					 "%s%s ", used ? "" : " ", type);
+		used += (size_t)snprintf(bmc->allowed_reset_types + used,
+					 sizeof(bmc->allowed_reset_types) - used, "%s%s ",
+					 used ? "" : " ", type);
 	}
 }
 
@@ -275,7 +276,7 @@ static void bmc_forget_session(struct bmc *bmc)
 	bmc->is_logged_in = bmc->login_postponed = bmc->connection.uses_basic_auth = false;
 }
 
-int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_VALUE_MAX])
+int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_ENUM_TEXT_MAX])
 {
 	for (bool renewed = false;;) {
 		AUTO_JSON json_t *json = NULL;
@@ -292,7 +293,7 @@ int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_VALUE_M
 			bmc_forget_session(bmc);
 		else if (r)
 			return r;
-		else if (json_text_at(json, "PowerState", power, BMC_VALUE_MAX) && *power)
+		else if (json_text_at(json, "PowerState", power, BMC_ENUM_TEXT_MAX) && *power)
 			return bmc_read_reset_action(bmc, json, fault);
 		else
 			(void)fault_set(fault, FAULT_GENERIC, 0,
@@ -306,7 +307,7 @@ int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_VALUE_M
 static int bmc_parse_reset_response(struct bmc *bmc, const struct http_response *response,
 				    struct fault *fault)
 {
-	const long status = response->status >= 400 && connection_is_not_ready(response) ?
+	const long status = response->status >= 400 && response_says_not_ready(response) ?
 				    503 :
 				    response->status;
 	const long seconds = http_retry_after(response, time(NULL));
@@ -316,7 +317,7 @@ static int bmc_parse_reset_response(struct bmc *bmc, const struct http_response 
 	bmc->reset_is_queued = status == 202;
 	if (status >= 200 && status < 300)
 		return 0;
-	connection_set_error(response, fault);
+	fault_from_response(response, fault);
 	switch (status) {
 	case 401: /* the session has expired */
 		if (!bmc->connection.session_token.text)
@@ -343,31 +344,31 @@ static int bmc_parse_reset_response(struct bmc *bmc, const struct http_response 
 }
 
 int bmc_choose_reset_type(const struct bmc *bmc, const char *types, struct fault *fault,
-			  char type[BMC_VALUE_MAX])
+			  char type[BMC_ENUM_TEXT_MAX])
 {
 	if (!*bmc->reset_uri)
 		return fault_set(
 			fault, FAULT_GENERIC, -ENOTSUP,
 			"cannot change the power state: the BMC offers no usable ComputerSystem.Reset action for this system");
 	for (const char *next = types; *next; next += strspn(next, " ")) {
-		char padded[BMC_VALUE_MAX + 2];
+		char padded[BMC_ENUM_TEXT_MAX + 2];
 
-		(void)snprintf(type, BMC_VALUE_MAX, "%.*s", (int)strcspn(next, " "), next);
+		(void)snprintf(type, BMC_ENUM_TEXT_MAX, "%.*s", (int)strcspn(next, " "), next);
 		(void)snprintf(padded, sizeof(padded), " %s ", type);
 		/* If the BMC does not list its types, every type counts as supported. */
-		if (!*bmc->reset_types || strstr(bmc->reset_types, padded))
+		if (!*bmc->allowed_reset_types || strstr(bmc->allowed_reset_types, padded))
 			return 0;
 		next += strlen(type);
 	}
 	return fault_set(fault, FAULT_GENERIC, -ENOTSUP,
 			 "the system does not support the reset type %s, only:%.120s", types,
-			 bmc->reset_types);
+			 bmc->allowed_reset_types);
 }
 
-int bmc_reset(struct bmc *bmc, const char *types, struct fault *fault)
+int bmc_send_reset(struct bmc *bmc, const char *types, struct fault *fault)
 {
 	AUTO_HTTP_RESPONSE struct http_response response = HTTP_RESPONSE_INIT;
-	char type[BMC_VALUE_MAX], body[64];
+	char type[BMC_ENUM_TEXT_MAX], body[64];
 	int r = bmc_choose_reset_type(bmc, types, fault, type);
 
 	if (r)

@@ -15,7 +15,7 @@
 #include "fence_quorate_redfish/config.h"
 #include "fence_quorate_redfish/connection.h"
 
-#define BMC_VALUE_MAX 32
+#define BMC_ENUM_TEXT_MAX 32
 #define BMC_RESET_TYPES_SIZE 256
 
 struct bmc {
@@ -34,11 +34,12 @@ struct bmc {
 	bool reset_accepted; /* an earlier reset was accepted, which explains a later refusal */
 	struct deadline retry_at;  /* no reset is sent before this time */
 	struct fault last_refusal; /* the response that set retry_at */
-	struct logout session;
+	struct redfish_session session;
 	char system_uri[CONNECTION_URI_MAX];
 	char system_uuid[40]; /* of the system; "" if unknown */
 	char reset_uri[CONNECTION_URI_MAX];
-	char reset_types[BMC_RESET_TYPES_SIZE]; /* supported: " On ForceOff "; "" if unknown */
+	char allowed_reset_types
+		[BMC_RESET_TYPES_SIZE]; /* supported: " On ForceOff "; "" if unknown */
 };
 
 /* Prepares the connection without sending a request. The password is borrowed. Returns 0 or -errno. */
@@ -49,24 +50,24 @@ void bmc_close(struct bmc *bmc);
  * Reads the system's PowerState. Returns 0; -ENOTUNIQ if there are several systems and none was selected;
  * -EACCES; or -errno.
  */
-int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_VALUE_MAX]);
+int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_ENUM_TEXT_MAX]);
 
 /*
  * Returns whether `host` is another spelling of this BMC's address. `known` is that host's BMC, or
  * NULL. Names are resolved only if both have reported the same UUID, which alone proves nothing:
  * some boards share a placeholder.
  */
-bool bmc_has_host_address(const struct bmc *bmc, const char *host, const struct bmc *known);
+bool bmc_is_same_host(const struct bmc *bmc, const char *host, const struct bmc *known);
 
 /*
  * Chooses the first supported reset type of a list such as "On ForceOn". Call bmc_power_state() first.
  * Returns 0 or -ENOTSUP.
  */
 int bmc_choose_reset_type(const struct bmc *bmc, const char *types, struct fault *fault,
-			  char type[BMC_VALUE_MAX]);
+			  char type[BMC_ENUM_TEXT_MAX]);
 
 /*
  * Sends the type that bmc_choose_reset_type() chooses, with the same precondition. Returns an enum
  * fence_request_result, -ENOTSUP, or -errno. The fault is set unless the request was accepted.
  */
-int bmc_reset(struct bmc *bmc, const char *types, struct fault *fault);
+int bmc_send_reset(struct bmc *bmc, const char *types, struct fault *fault);

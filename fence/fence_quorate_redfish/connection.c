@@ -27,7 +27,7 @@
 #define CONNECTION_RETRY_AFTER_MAX_S 3600
 #define SIGNAL_POLL_INTERVAL_MS 200
 #define LOGOUT_TIMEOUT_MS 5000
-#define LOGOUT_SEND_TIMEOUT_MS 1000
+#define SLOW_BMC_LOGOUT_TIMEOUT_MS 1000
 #define LOGOUT_RETRY_DELAY_MS 300
 #define LOGOUT_TRIES 3
 
@@ -71,7 +71,7 @@ int connection_sleep(const struct connection *connection, long long milliseconds
 		return -ETIMEDOUT;
 	}
 	while (!deadline_passed(&until)) {
-		const struct deadline slice = deadline_within(&until, SIGNAL_POLL_INTERVAL_MS);
+		const struct deadline slice = deadline_capped(&until, SIGNAL_POLL_INTERVAL_MS);
 
 		if (connection_check_signals(connection, fault))
 			return -EINTR;
@@ -173,7 +173,7 @@ static bool connection_is_retry_message(const char *id, const char *text)
 	return text && strcasestr(text, "not ready");
 }
 
-bool connection_is_not_ready(const struct http_response *response)
+bool response_says_not_ready(const struct http_response *response)
 {
 	AUTO_JSON json_t *json = NULL;
 
@@ -189,7 +189,7 @@ bool connection_is_not_ready(const struct http_response *response)
 					   json_string_at(json, "error.message"));
 }
 
-void connection_set_error(const struct http_response *response, struct fault *fault)
+void fault_from_response(const struct http_response *response, struct fault *fault)
 {
 	AUTO_JSON json_t *json = NULL;
 	const json_t *info;
@@ -215,8 +215,8 @@ static long long connection_retry_ms(struct connection *connection,
 				       seconds * 1000LL :
 				       CONNECTION_RETRY_DELAY_MS;
 
-	connection_set_error(response, fault);
-	if (connection_is_not_ready(response))
+	fault_from_response(response, fault);
+	if (response_says_not_ready(response))
 		return wait;
 	if (response->status == 401) {
 		fault->kind = FAULT_PERM;
@@ -247,7 +247,7 @@ int connection_get(struct connection *connection, const char *uri, struct fault 
 		/* After a timeout the request is still open, and may be answered at any moment. */
 		if (r == -ETIMEDOUT)
 			wait = 0;
-		if (!r && response.status == 200 && !connection_is_not_ready(&response)) {
+		if (!r && response.status == 200 && !response_says_not_ready(&response)) {
 			r = json_read(response.body.data, response.body.length, fault, ret_json);
 			if (!r) {
 				*fault = FAULT_INIT;
@@ -303,7 +303,7 @@ static bool session_file_path(const struct connection *connection, const char *n
 			call_run_directory(), hash_text(connection->base_url), name) < PATH_MAX;
 }
 
-void session_file_save(struct logout *logout, const struct connection *connection)
+void session_file_save(struct redfish_session *logout, const struct connection *connection)
 {
 	AUTO_CLOSE int fd = -1;
 	char name[48];
@@ -342,12 +342,12 @@ static bool logout_send(const struct connection *connection, const char *uri,
 	}
 }
 
-void redfish_logout(struct logout *logout, struct connection *connection)
+void redfish_logout(struct redfish_session *logout, struct connection *connection)
 {
 	/* A slow BMC gets the request, but the result of the action does not wait for its response. */
 	const bool slow = http_latency_ms(connection->http) > LOGOUT_TIMEOUT_MS;
 	const struct deadline deadline =
-		deadline_in(slow ? LOGOUT_SEND_TIMEOUT_MS : LOGOUT_TIMEOUT_MS);
+		deadline_in(slow ? SLOW_BMC_LOGOUT_TIMEOUT_MS : LOGOUT_TIMEOUT_MS);
 	const bool closed = !*logout->session_uri ||
 			    logout_send(connection, logout->session_uri, &deadline, LOGOUT_TRIES) ||
 			    slow;
@@ -385,7 +385,7 @@ static void logout_saved_session(const struct connection *connection, const char
 
 void logout_abandoned_sessions(const struct connection *connection)
 {
-	const struct deadline deadline = deadline_within(connection->deadline, LOGOUT_TIMEOUT_MS);
+	const struct deadline deadline = deadline_capped(connection->deadline, LOGOUT_TIMEOUT_MS);
 	char pattern[PATH_MAX];
 	glob_t found;
 

@@ -57,9 +57,9 @@ int connection_get(struct connection *connection, const char *uri, struct fault 
  * Returns whether an error response says that the BMC is not ready: by its status, or by one of the
  * messages that BMCs send with other statuses, mostly 400.
  */
-bool connection_is_not_ready(const struct http_response *response);
+bool response_says_not_ready(const struct http_response *response);
 
-void connection_set_error(const struct http_response *response, struct fault *fault);
+void fault_from_response(const struct http_response *response, struct fault *fault);
 
 /* Sleeps. Returns 0, or -ETIMEDOUT immediately if the deadline would pass first. */
 int connection_sleep(const struct connection *connection, long long milliseconds,
@@ -73,7 +73,7 @@ int connection_sleep(const struct connection *connection, long long milliseconds
  * sessions whose files are no longer locked.
  */
 
-struct logout {
+struct redfish_session {
 	char session_uri[CONNECTION_URI_MAX]; /* URI of the open session, or "" */
 	char file_path[PATH_MAX];	      /* path of the file that records the session, or "" */
 	int lock_fd;
@@ -84,13 +84,13 @@ void session_uri_from_login(const struct http_response *response, const char *se
 			    char uri[CONNECTION_URI_MAX]);
 
 /* Writes the session's URI and the connection's token to a locked file in the run directory. */
-void session_file_save(struct logout *logout, const struct connection *connection);
+void session_file_save(struct redfish_session *logout, const struct connection *connection);
 
 /*
  * Closes the session, if one is open. If the BMC does not respond, the session's file stays for the
  * next call.
  */
-void redfish_logout(struct logout *logout, struct connection *connection);
+void redfish_logout(struct redfish_session *logout, struct connection *connection);
 
 /* Closes the sessions that earlier calls have left on this BMC. */
 void logout_abandoned_sessions(const struct connection *connection);

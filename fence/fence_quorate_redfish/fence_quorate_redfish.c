@@ -14,7 +14,7 @@
 #define SESSION_BMCS_MAX 32
 
 /* The open BMC connections. There are several only with port_as_ip. */
-struct session {
+struct agent_session {
 	struct secret password;
 	struct bmc bmcs[SESSION_BMCS_MAX];
 	size_t bmc_count;
@@ -23,7 +23,7 @@ struct session {
 static int session_open(struct fence *fence)
 {
 	const struct redfish_config *c = fence->config;
-	struct session *session = calloc(1, sizeof(*session));
+	struct agent_session *session = calloc(1, sizeof(*session));
 	int r;
 
 	if (!session)
@@ -40,7 +40,7 @@ static int session_open(struct fence *fence)
 
 static void session_close(struct fence *fence)
 {
-	struct session *session = fence->agent_session;
+	struct agent_session *session = fence->agent_session;
 
 	if (!session)
 		return;
@@ -52,7 +52,7 @@ static void session_close(struct fence *fence)
 	connection_defer_signals(false);
 }
 
-static struct bmc *session_find_bmc(struct session *session, const char *host)
+static struct bmc *session_find_bmc(struct agent_session *session, const char *host)
 {
 	for (size_t i = 0; i < session->bmc_count; i++)
 		if (!strcmp(session->bmcs[i].host, host))
@@ -64,7 +64,7 @@ static int session_get_bmc(struct fence *fence, const char *plug, struct bmc **r
 {
 	const struct redfish_config *c = fence->config;
 	const char *host = c->port_as_ip ? plug : c->ip;
-	struct session *session = fence->agent_session;
+	struct agent_session *session = fence->agent_session;
 
 	*ret_bmc = session_find_bmc(session, host);
 	if (*ret_bmc)
@@ -80,7 +80,7 @@ static int session_get_bmc(struct fence *fence, const char *plug, struct bmc **r
 
 static int session_read_power(struct fence *fence, const char *plug, enum fence_state *ret_state)
 {
-	char power[BMC_VALUE_MAX] = "", type[BMC_VALUE_MAX];
+	char power[BMC_ENUM_TEXT_MAX] = "", type[BMC_ENUM_TEXT_MAX];
 	struct bmc *bmc = NULL;
 	int r = session_get_bmc(fence, plug, &bmc);
 
@@ -111,7 +111,7 @@ static int session_send_reset(struct fence *fence, const char *plug, const char 
 
 	if (r)
 		return r;
-	r = bmc_reset(bmc, types, &fence->fault);
+	r = bmc_send_reset(bmc, types, &fence->fault);
 	fence->operation_may_be_pending = r > 0 || bmc->reset_is_queued;
 	return r;
 }
@@ -158,13 +158,12 @@ static bool session_same_machine(struct fence *fence, const char *plug, const ch
 {
 	const struct bmc *bmc = session_find_bmc(fence->agent_session, plug);
 
-	return bmc &&
-	       bmc_has_host_address(bmc, other, session_find_bmc(fence->agent_session, other));
+	return bmc && bmc_is_same_host(bmc, other, session_find_bmc(fence->agent_session, other));
 }
 
 static const struct fence_ops redfish_ops = {
 	.is_same_machine = session_same_machine,
-	.uses_plug = session_uses_plug,
+	.selects_by_plug = session_uses_plug,
 	.append_machine_id = session_append_machine_id,
 	.open = session_open,
 	.close = session_close,

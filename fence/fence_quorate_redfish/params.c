@@ -9,7 +9,7 @@
 
 #define CONFIG_PARAM(kind, member) PARAM_MEMBER(kind, struct redfish_config, member)
 
-#define SCRIPT_PARAM(row, letter_)                                                                 \
+#define REFUSED_SCRIPT_PARAM(row, letter_)                                                         \
 	{                                                                                          \
 		.name = (row), .short_option = (letter_), .support = PARAM_REFUSED,                \
 		.alias_or_reason = "scripts are not supported; use password_file",                 \
@@ -54,8 +54,8 @@ const struct param redfish_params[] = {
 			"line. Quotes and spaces are part of the password; line endings and a "
 			"byte-order mark are not.",
 	},
-	SCRIPT_PARAM("password_script", 'S'),
-	SCRIPT_PARAM("passwd_script", '\0'),
+	REFUSED_SCRIPT_PARAM("password_script", 'S'),
+	REFUSED_SCRIPT_PARAM("passwd_script", '\0'),
 	{
 		CONFIG_PARAM(PARAM_STRING, systems_uri),
 		.brief = "URI of the system to fence",

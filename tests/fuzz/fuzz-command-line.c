@@ -17,7 +17,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static const struct command copy = {
 	.name = "copy",
-	.operands = "FROM [TO]",
+	.operand_usage = "FROM [TO]",
 	.min_operands = 1,
 	.max_operands = 2,
 	.options = COMMAND_OPTIONS(COMMAND_JSON_OPTION, COMMAND_WATCH_OPTION,

@@ -43,7 +43,7 @@ static void try_answer(const char *bytes, size_t size)
 	if (r != 1)
 		return;
 	demand(offset <= size && code <= 0 && code >= -4095);
-	control_print_header(&head, code, size - offset);
+	control_append_header(&head, code, size - offset);
 	buf_add(&head, bytes + offset, size - offset);
 	demand(control_parse_answer(head.data, head.length, &code, &offset) == 1);
 	demand(offset == size || control_parse_answer(bytes, size - 1, &code, &offset) != 1);

@@ -48,7 +48,7 @@ static const struct fence_ops fuzz_ops = {.needs_plug = true, .read_power = fuzz
 
 static const struct param fuzz_params[] = {
 	FENCE_PARAMS("50", "5", "5"),
-	FENCE_MISSING_AS_OFF,
+	MISSING_AS_OFF_PARAM,
 	{.name = NULL},
 };
 
@@ -69,7 +69,7 @@ static void fuzz_params_of(const struct fence_input *input)
 		params_release(&fuzz_agent, config);
 	else if (!*fault.reason)
 		abort();
-	for (size_t n = 0; params_warning(&fuzz_agent, fence_input_get, input, n, text); n++)
+	for (size_t n = 0; params_nth_warning(&fuzz_agent, fence_input_get, input, n, text); n++)
 		;
 }
 
@@ -130,12 +130,12 @@ static void fuzz_map(const char *text, bool is_xml)
 	struct fence fence = {.agent = NULL};
 
 	if (is_xml && !fence_map_parse_cib(&map, text))
-		fence_map_mark_own_devices(&map, &input);
+		fence_map_mark_invoked(&map, &input);
 	if (!is_xml && !fence_input_add(&input, "pcmk_host_map", text, length) &&
 	    !fence_input_add(&input, "pcmk_host_list", text, length / 2))
 		fence_map_load(&map, &fence, &input, false);
 	for (size_t i = 0; i < map.mapping_count; i++)
-		if (!*map.mappings[i].node || (map.mappings[i].is_usable && !map.nodes.length))
+		if (!*map.mappings[i].node || (map.mappings[i].can_fence_node && !map.nodes.length))
 			abort();
 }
 

@@ -24,7 +24,7 @@ static void demand(bool holds)
 static void fuzz_plain(const char *bytes, size_t size)
 {
 	size_t body = 0;
-	int status = 0, r = plain_http_parse(bytes, size, &status, &body);
+	int status = 0, r = plain_http_parse_response(bytes, size, &status, &body);
 
 	demand(r == 0 || r == -EBADMSG);
 	if (r)

@@ -22,15 +22,15 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	AUTO_BUF struct buf first = BUF_INIT;
 	struct route route;
 
-	if (!text || route_snapshot_parse(text, &image))
+	if (!text || route_snapshot_from_hex(text, &image))
 		return 0;
 	route = image.route;
 	if (route.to.family != AF_INET && route.to.family != AF_INET6)
 		abort();
-	route_snapshot_print(&image, &first);
+	route_snapshot_to_hex(&image, &first);
 	if (buf_error(&first))
 		return 0;
-	if (strcasecmp(first.data, text) || route_snapshot_parse(first.data, &again))
+	if (strcasecmp(first.data, text) || route_snapshot_from_hex(first.data, &again))
 		abort();
 	return 0;
 }

@@ -18,8 +18,8 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static const struct check_url fuzz_digest = {
-	.path = "/", .digest = "5d41402abc4b2a76b9719d911017c592", .status_codes = "200-299,302"};
-static const struct check_url fuzz_match = {.path = "/", .receive = "h(el)+lo$"};
+	.path = "/", .body_md5 = "5d41402abc4b2a76b9719d911017c592", .status_codes = "200-299,302"};
+static const struct check_url fuzz_match = {.path = "/", .body_regex = "h(el)+lo$"};
 
 static const struct {
 	struct check check;
@@ -32,38 +32,44 @@ static const struct {
 	{{.kind = CHECK_FTP, .login = "a", .password = "b"}, NULL},
 	{{.kind = CHECK_POP, .login = "a", .password = "b"}, NULL},
 	{{.kind = CHECK_IMAP, .login = "a", .password = "b"}, NULL},
-	{{.kind = CHECK_LDAP, .request = "dc=x", .receive = "hello"}, NULL},
-	{{.kind = CHECK_TEXT, .request = "x", .receive = "hello"}, NULL},
+	{{.kind = CHECK_LDAP, .request = "dc=x", .reply_pattern = "hello"}, NULL},
+	{{.kind = CHECK_TEXT, .request = "x", .reply_pattern = "hello"}, NULL},
 	{{.kind = CHECK_AGENT}, NULL},
-	{{.kind = CHECK_DNS, .request = "a.b", .receive = "192"}, NULL},
-	{{.kind = CHECK_UDP, .hex_payload = true, .receive = "4? 0?"}, NULL},
+	{{.kind = CHECK_DNS, .request = "a.b", .reply_pattern = "192"}, NULL},
+	{{.kind = CHECK_UDP, .hex_payload = true, .reply_pattern = "4? 0?"}, NULL},
 	{{.kind = CHECK_PING}, NULL},
-	{{.kind = CHECK_MYSQL, .read_only = -1, .lag_limit = -1}, NULL},
+	{{.kind = CHECK_MYSQL, .wanted_read_only = -1, .lag_limit = -1}, NULL},
 	{{.kind = CHECK_MYSQL,
 	  .login = "a",
 	  .password = "b",
 	  .database = "c",
-	  .read_only = 0,
+	  .wanted_read_only = 0,
 	  .lag_limit = 10000,
-	  .lag_weight = true,
+	  .weight_by_lag = true,
 	  .request = "SELECT 1",
-	  .receive = "1"},
+	  .reply_pattern = "1"},
 	 NULL},
-	{{.kind = CHECK_MYSQL, .login = "a", .tls = true, .read_only = -1, .lag_limit = 0}, NULL},
-	{{.kind = CHECK_FTP, .login = "a", .password = "b", .request = "/c", .receive = "d+e"},
+	{{.kind = CHECK_MYSQL, .login = "a", .tls = true, .wanted_read_only = -1, .lag_limit = 0},
+	 NULL},
+	{{.kind = CHECK_FTP,
+	  .login = "a",
+	  .password = "b",
+	  .request = "/c",
+	  .reply_pattern = "d+e"},
 	 NULL},
 	{{.kind = CHECK_FTP, .login = "a", .password = "b", .request = "/c"}, NULL},
 	{{.kind = CHECK_NNTP}, NULL},
 	{{.kind = CHECK_SIP, .use_tcp = true}, NULL},
 	{{.kind = CHECK_SIP}, NULL},
 	{{.kind = CHECK_RADIUS, .login = "a", .password = "b", .radius_secret = "c"}, NULL},
-	{{.kind = CHECK_PGSQL, .login = "a", .password = "b", .request = "c", .receive = "d"},
+	{{.kind = CHECK_PGSQL, .login = "a", .password = "b", .request = "c", .reply_pattern = "d"},
 	 NULL},
 	{{.kind = CHECK_PGSQL, .login = "a", .password = "b", .request = "c", .tls = true}, NULL},
 	{{.kind = CHECK_PGSQL}, NULL},
-	{{.kind = CHECK_HTTP, .follow_redirects = true, .receive = "a"}, NULL},
-	{{.kind = CHECK_TEXT, .no_line_ending = true, .request = "x", .receive = "^b$"}, NULL},
-	{{.kind = CHECK_DNS, .use_tcp = true, .request = "192.0.2.1", .receive = "a"}, NULL},
+	{{.kind = CHECK_HTTP, .follow_redirects = true, .reply_pattern = "a"}, NULL},
+	{{.kind = CHECK_TEXT, .no_line_ending = true, .request = "x", .reply_pattern = "^b$"},
+	 NULL},
+	{{.kind = CHECK_DNS, .use_tcp = true, .request = "192.0.2.1", .reply_pattern = "a"}, NULL},
 	{{.kind = CHECK_DNS}, NULL},
 };
 
@@ -87,7 +93,7 @@ static enum exchange_progress fuzz_carry(struct exchange *exchange, enum exchang
 static void fuzz_echo_id(const struct exchange *exchange, uint8_t *bytes, size_t size)
 {
 	if (exchange->kind == &kind_dns && size >= 2)
-		memcpy(bytes, exchange->state, 2);
+		memcpy(bytes, exchange->private_state, 2);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -113,7 +119,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	target.check = &fuzz_checks[choice].check;
 	target.url = fuzz_checks[choice].url;
 	demand(!inet_parse("192.0.2.7", &target.address));
-	receive = target.url ? target.url->receive : target.check->receive;
+	receive = target.url ? target.url->body_regex : target.check->reply_pattern;
 	if (receive && !target.check->hex_payload)
 		demand(!pattern_compile(receive, &fault, &pattern));
 	target.pattern = pattern;
@@ -134,7 +140,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (progress == EXCHANGE_IN_PROGRESS && aside)
 		progress = fuzz_carry(&exchange, exchange_receive_data_conn(&exchange, NULL, 0, 0));
 	if (progress == EXCHANGE_IN_PROGRESS)
-		exchange_end(&exchange);
+		exchange_on_eof(&exchange);
 	demand(exchange.outcome.code > OUTCOME_NONE && exchange.outcome.code < OUTCOME_COUNT);
 	demand(strlen(exchange.outcome.reason) < OUTCOME_REASON_MAX);
 	demand(!strpbrk(exchange.outcome.reason, "\r\n\x1b"));

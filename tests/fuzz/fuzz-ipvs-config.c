@@ -42,7 +42,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (strstr(text.data, "include") || strstr(text.data, "execute") ||
 	    strlen(text.data) != size)
 		return 0;
-	r = source_parse_for_host(NULL, "f", text.data, &lb_config, &fault);
+	r = lb_config_parse_as_host(NULL, "f", text.data, &lb_config, &fault);
 	if (r && !fault.reason[0])
 		abort();
 	if (!r)

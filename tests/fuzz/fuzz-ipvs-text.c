@@ -19,12 +19,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	int r;
 
 	buf_add(&in, data, size);
-	r = ipvs_parse(in.data, &table);
+	r = ipvs_table_parse(in.data, &table);
 	if (r)
 		return 0;
-	ipvs_print(&table, &out);
-	r = ipvs_parse(out.data, &again);
-	ipvs_print(&again, &same);
+	ipvs_table_print(&table, &out);
+	r = ipvs_table_parse(out.data, &again);
+	ipvs_table_print(&again, &same);
 	if (r || strcmp(out.data, same.data))
 		abort();
 	(void)ipvs_difference(&table, &again, &table, &changes);

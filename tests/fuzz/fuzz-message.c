@@ -53,7 +53,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (message_read(data, size, &received))
 		return 0;
 	if (received.kind != MESSAGE_CHANGES) {
-		demand(received.kind == MESSAGE_STATE || received.kind == MESSAGE_HISTORY);
+		demand(received.kind == MESSAGE_STATE || received.kind == MESSAGE_LINEAGE);
 		demand(received.lineage.parent_count <= LINEAGE_PARENTS_MAX);
 		demand(strlen(received.state.error) < sizeof(received.state.error));
 		demand(received.state.role == MESSAGE_ROLE_TARGET ||

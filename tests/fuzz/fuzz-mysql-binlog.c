@@ -31,10 +31,10 @@ static void read_events(int fd, const uint8_t *data, size_t size)
 	struct binlog_query query;
 
 	while (binlog_reader_next(&reader, &event) > 0) {
-		demand(event.position + 19 + event.length <= size);
-		demand(!memcmp(event.body, data + event.position + 19, event.length));
+		demand(event.position + 19 + event.body_size <= size);
+		demand(!memcmp(event.body, data + event.position + 19, event.body_size));
 		if (binlog_query_parse(&event, &query))
-			demand(query.text_length < event.length &&
+			demand(query.text_length < event.body_size &&
 			       query.database + query.database_length < query.text);
 	}
 }
@@ -43,7 +43,7 @@ static void read_events(int fd, const uint8_t *data, size_t size)
 static void read_description(const uint8_t *data, size_t size)
 {
 	AUTO_FREE char *info = strndup((const char *)data, size);
-	struct binlog_event event = {.type = BINLOG_QUERY, .description = info};
+	struct binlog_event event = {.type = BINLOG_QUERY, .info_column = info};
 	struct binlog_query query;
 	struct binlog_gtid gtid;
 
@@ -64,30 +64,30 @@ static void read_as_relay_log(int fd)
 		return;
 	(void)log_scan_file(&relay, "relay.000002", &second);
 	demand(gtid_count_transactions(&relay.received) >= 3);
-	demand(!relay.transaction_count || (*relay.first_file && relay.first_offset >= 4));
+	demand(!relay.match_count || (*relay.match_file && relay.match_offset >= 4));
 }
 
 static void read_sequence(int fd, size_t offset)
 {
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(GTID_MARIADB);
-	struct binlog_gap_check sequence = {.position = &position};
+	struct binlog_gap_check sequence = {.last_gtids = &position};
 	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
 
 	demand(!gtid_parse(&position, "0-1-3"));
 	(void)binlog_check_file_gaps(&sequence, &reader, offset);
-	demand(sequence.position_advanced == (position.ranges[0].to > 3));
-	demand(sequence.position_advanced || !sequence.found_gap);
+	demand(sequence.gtids_advanced == (position.ranges[0].to > 3));
+	demand(sequence.gtids_advanced || !sequence.found_gap);
 }
 
 static void read_as_binary_log(int fd, size_t size)
 {
 	AUTO_GTID struct gtid_set known = GTID_SET_INIT(GTID_MYSQL);
-	struct binlog_search search = {.databases = {"app"}, .database_count = 1};
-	struct mysql_binlog_tail tail;
+	struct db_creation_search search = {.databases = {"app"}, .database_count = 1};
+	struct mysql_errant_tail tail;
 
-	(void)binlog_search_file(&search, fd);
+	(void)db_creation_search_file(&search, fd);
 	demand(!gtid_parse(&known, "00000000-0000-0000-0000-000000000001:1"));
-	if (!mysql_binlog_tail_find(fd, &known, false, &tail) && tail.transaction_count)
+	if (!mysql_errant_tail_find(fd, &known, false, &tail) && tail.transaction_count)
 		demand(tail.header_size >= 4 && tail.header_size <= tail.start_offset &&
 		       tail.start_offset < size && tail.file_size == size);
 }
@@ -96,8 +96,8 @@ static void compare_with_itself(int fd)
 {
 	const struct deadline deadline = deadline_in(600000);
 	AUTO_CLOSE int index = memfd_create("index", MFD_CLOEXEC);
-	struct logfile_set logs = {.user = geteuid()};
-	struct conflicts search = {.relay_cursor.offset = 0};
+	struct logfile_set logs = {.server_uid = geteuid()};
+	struct conflict_scan search = {.relay_cursor.offset = 0};
 
 	demand(dprintf(index, "/proc/self/fd/%d\n", fd) > 0);
 	(void)snprintf(logs.index_path, sizeof(logs.index_path), "/proc/self/fd/%d", index);

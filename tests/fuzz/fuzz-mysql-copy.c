@@ -26,14 +26,14 @@ static void demand(bool holds)
 static void try_line(const char *text)
 {
 	AUTO_BUF struct buf said = BUF_INIT;
-	struct progress progress;
+	struct copy_progress progress;
 	struct copy_status line;
 
 	if (copy_process_parse_status(text, &line))
 		return;
 	demand(strlen(line.peer) < sizeof(line.peer) && strlen(line.phase) < sizeof(line.phase));
-	progress = (struct progress){.started_at = clock_ns(CLOCK_MONOTONIC),
-				     .bytes_total = line.bytes_total};
+	progress = (struct copy_progress){.started_at = clock_ns(CLOCK_MONOTONIC),
+					  .bytes_total = line.bytes_total};
 	progress.bytes_done = line.bytes_done;
 	progress_print(&progress, clock_ns(CLOCK_MONOTONIC), &said);
 	demand(!buf_error(&said) && said.length);

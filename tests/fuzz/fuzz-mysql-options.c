@@ -9,7 +9,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static void judge(const struct rows *settings, const struct settings_scope *scope)
+static void judge(const struct rows *settings, const struct settings_check_scope *scope)
 {
 	for (const struct setting_rule *last = NULL, *d;
 	     (d = settings_next_violation(last, settings, scope));) {
@@ -28,7 +28,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO_FREE char *text = size ? strndup((const char *)data + 1, size - 1) : NULL;
 	AUTO_ROWS struct rows settings = ROWS_INIT;
-	struct settings_scope scope = {.flavour = GTID_MARIADB};
+	struct settings_check_scope scope = {.flavour = GTID_MARIADB};
 
 	if (!text)
 		return 0;
@@ -36,7 +36,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	scope.flavour = data[0] & 1 ? GTID_MYSQL : GTID_MARIADB;
 	scope.server_running = data[0] & 2;
 	scope.replicates = data[0] & 4;
-	scope.over_network = data[0] & 8;
+	scope.non_loopback = data[0] & 8;
 	judge(&settings, &scope);
 	return 0;
 }

@@ -54,7 +54,7 @@ static void read_result(struct rows *rows, char **text)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	static const struct dialect *const dialects[] = {&dialect_mariadb, &dialect_mysql,
+	static const struct dialect *const dialects[] = {&dialect_mariadb, &dialect_mysql_9,
 							 &dialect_mysql_legacy_plugins};
 	AUTO_FREE char *text = strndup((const char *)data, size);
 	struct rows results[3] = {ROWS_INIT, ROWS_INIT, ROWS_INIT};

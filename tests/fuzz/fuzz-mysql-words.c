@@ -35,7 +35,7 @@ static void try_report(const uint8_t *data, size_t size, enum gtid_flavour flavo
 	demand(!peer_report_parse(&again, text.data, text.length));
 	peer_report_print(&again, &second);
 	demand(!strcmp(text.data, second.data));
-	demand(!(report.vote.is_final && report.state == STATE_FOLLOWING));
+	demand(!(report.vote.position_final && report.state == STATE_FOLLOWING));
 }
 
 static void try_question(const uint8_t *data, size_t size)
@@ -47,17 +47,17 @@ static void try_question(const uint8_t *data, size_t size)
 		return;
 	peer_query_print(&query, &text);
 	demand(!peer_query_parse(&again, text.data, text.length));
-	demand(again.node_id == query.node_id && again.sequence == query.sequence);
+	demand(again.sender_id == query.sender_id && again.sequence == query.sequence);
 }
 
 static void try_versioned(const char *text)
 {
 	AUTO_BUF struct buf printed = BUF_INIT, second = BUF_INIT;
-	struct repl_state_copies copies = {.primary = NULL};
+	struct repl_state_copies copies = {.writable_node = NULL};
 	AUTO_FREE char *output = strdup(text);
 	struct repl_state again;
 
-	store_parse_attributes(output, &copies, repl_state_copies_add_announced);
+	store_parse_attributes(output, &copies, repl_state_copies_add_attrd);
 	(void)repl_state_parse_full(&copies.attrd_copy, text);
 	repl_state_print_full(&copies.attrd_copy, &printed);
 	demand(!repl_state_parse_full(&again, printed.data));

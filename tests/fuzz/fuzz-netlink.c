@@ -47,11 +47,11 @@ static int fuzz_take(const struct nlmsghdr *message, void *data)
 	int *read = data;
 	int family;
 
-	*read += !link_read(message, &link) + !addr_read(message, &addr) +
-		 !route_read(message, &route) + !rule_read(message, &rule) +
-		 !sockets_read(message, &socket) + !ipvs_read_service(message, &service) +
+	*read += !link_decode(message, &link) + !addr_decode(message, &addr) +
+		 !route_decode(message, &route) + !rule_decode(message, &rule) +
+		 !socket_info_decode(message, &socket) + !ipvs_read_service(message, &service) +
 		 !ipvs_read_server(message, AF_INET, &server) + !ipvs_read_sync(message, &sync) +
-		 !ipvs_read_timeouts(message, &timeouts) + !ipvs_read_family(message, &family);
+		 !ipvs_read_timeouts(message, &timeouts) + !ipvs_read_genl_family(message, &family);
 	return 0;
 }
 
@@ -66,9 +66,9 @@ static void fuzz_datagram(const uint8_t *bytes, size_t size)
 
 	if (size >= sizeof(first))
 		memcpy(&first, bytes, sizeof(first));
-	(void)netlink_read(bytes, size, first.nlmsg_seq, &sink, &interrupted, &fault);
-	(void)netlink_read(bytes, size, first.nlmsg_seq, NULL, &interrupted, NULL);
-	(void)netlink_batch_read(bytes, size, first.nlmsg_seq, ARRAY_SIZE(errors), errors);
+	(void)netlink_parse_reply(bytes, size, first.nlmsg_seq, &sink, &interrupted, &fault);
+	(void)netlink_parse_reply(bytes, size, first.nlmsg_seq, NULL, &interrupted, NULL);
+	(void)netlink_batch_parse_acks(bytes, size, first.nlmsg_seq, ARRAY_SIZE(errors), errors);
 }
 
 static void fuzz_mend(uint8_t *bytes, size_t size)
@@ -90,21 +90,21 @@ static void fuzz_packet(uint8_t *bytes, size_t size, unsigned int protocol, bool
 	static const unsigned char from[LINK_ADDRESS_MAX] = {0x02};
 	const struct link link = {
 		.index = 1,
-		.type = infiniband ? ARPHRD_INFINIBAND : ARPHRD_ETHER,
-		.address_length = infiniband ? 20 : 6,
+		.arphrd_type = infiniband ? ARPHRD_INFINIBAND : ARPHRD_ETHER,
+		.mac_length = infiniband ? 20 : 6,
 	};
 	const struct received_packet packet = {
-		.protocol = (unsigned short)protocol,
+		.ethertype = (unsigned short)protocol,
 		.bytes = bytes,
 		.length = size,
 		.sender_mac = from,
-		.sender_mac_length = link.address_length,
+		.sender_mac_length = link.mac_length,
 	};
-	struct claim claim;
+	struct address_claim claim;
 
 	if (protocol == ETH_P_IPV6 && size >= IPV6_HEADER)
 		fuzz_mend(bytes, size);
-	if (!address_claim_parse(&link, &packet, &claim) && claim.mac_length != link.address_length)
+	if (!address_claim_parse(&link, &packet, &claim) && claim.mac_length != link.mac_length)
 		abort();
 }
 

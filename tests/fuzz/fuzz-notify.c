@@ -14,12 +14,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	struct notify_tracker tracker;
+	struct track_script_entry tracker;
 	const char *rest;
 	int priority;
 
 	buf_add(&text, data, size);
-	for (rest = text.data; notify_tracker_next(&rest, &tracker) > 0;)
+	for (rest = text.data; notify_next_track_entry(&rest, &tracker) > 0;)
 		if (!*tracker.attribute || abs(tracker.weight) > 254)
 			abort();
 	priority = notify_base_priority(text.data, "n1");

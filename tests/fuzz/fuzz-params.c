@@ -71,7 +71,7 @@ static void use(const struct vip_config *config)
 	demand(config->ip.count > 0);
 	for (size_t i = 0; i < config->ip.count; i++) {
 		const struct inet *address = &config->ip.items[i];
-		int bits = vip_prefix(config, address);
+		int bits = vip_prefix_length(config, address);
 
 		demand(bits == INET_NO_PREFIX || (bits >= 0 && bits <= inet_bits(address->family)));
 		demand(!inet_parse(inet_text(address, text), &again));
@@ -96,7 +96,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		return 0;
 	memcpy(copy, data, size);
 	copy[size] = '\0';
-	for (size_t n = 0; params_warning(&table, pieces_find, &pieces, n, remark); n++)
+	for (size_t n = 0; params_nth_warning(&table, pieces_find, &pieces, n, remark); n++)
 		demand(*remark);
 	r = params_read(&table, pieces_find, &pieces, &config, &fault);
 	demand(r == 0 || r == -EINVAL);

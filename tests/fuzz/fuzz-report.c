@@ -39,9 +39,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (size_t i = 0; i < size; i++)
 		rsync_output_feed(&pieces, errors, (const char *)data + i, 1);
 	rsync_output_end(&pieces);
-	demand(a == b && whole.transferred == pieces.transferred &&
+	demand(a == b && whole.listed_count == pieces.listed_count &&
 	       whole.deleted == pieces.deleted);
-	demand(a <= whole.transferred + whole.deleted);
+	demand(a <= whole.listed_count + whole.deleted);
 	demand(whole.file_count == pieces.file_count && whole.full_disk == pieces.full_disk);
 	demand(!strcmp(whole.error, pieces.error));
 	rsync_output_release(&whole);

@@ -23,7 +23,7 @@ static void demand(bool holds)
 static int find_table(void *data, const char *name, uint32_t *ret_table)
 {
 	demand(strlen(name) < ROUTING_TABLE_NAME_MAX);
-	return routing_find_table("100 isp1\n", name, ret_table);
+	return rt_tables_search_text("100 isp1\n", name, ret_table);
 }
 
 static const struct route_parse_context ipv4 = {AF_INET, find_table, NULL},
@@ -55,7 +55,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	uint32_t table;
 
 	buf_add(&text, data, size);
-	(void)routing_find_table(text.data, "isp1", &table);
+	(void)rt_tables_search_text(text.data, "isp1", &table);
 	fuzz_route((const char *)data, size, &ipv4);
 	fuzz_route((const char *)data, size, &ipv6);
 	if (routing_parse_rule((const char *)data, size, &ipv4, &rule))

@@ -31,7 +31,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	buf_add(&text, data, size);
 	for (rest = text.data; (line = strsep(&rest, "\n"));)
-		events_read(&events, line, 1798000000);
+		events_parse_line(&events, line, 1798000000);
 	events_sort(&events);
 	failovers_find(&events, &failovers);
 	for (size_t i = 0; i < failovers.count; i++)

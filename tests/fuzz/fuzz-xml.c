@@ -34,7 +34,7 @@ static void fuzz_value(json_t *value)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO_JSON json_t *json = NULL;
-	int r = xml_read((const char *)data, size, NULL, &json);
+	int r = xml_to_json((const char *)data, size, NULL, &json);
 
 	demand(r == 0 || r == -EBADMSG);
 	demand(!r == !!json);

@@ -48,14 +48,14 @@ static bool set_text(struct asked *asked, const char *name, const char *value)
 		const char **field;
 	} texts[] = {
 		{"path", &asked->url.path},
-		{"digest", &asked->url.digest},
+		{"digest", &asked->url.body_md5},
 		{"status", &asked->url.status_codes},
-		{"match", &asked->url.receive},
+		{"match", &asked->url.body_regex},
 		{"method", &asked->check.http_method},
 		{"version", &asked->check.http_version},
-		{"host", &asked->check.host},
+		{"host", &asked->check.vhost_or_helo},
 		{"request", &asked->check.request},
-		{"receive", &asked->check.receive},
+		{"receive", &asked->check.reply_pattern},
 		{"type", &asked->check.dns_type},
 		{"login", &asked->check.login},
 		{"password", &asked->check.password},
@@ -84,10 +84,10 @@ static bool set_flag(struct asked *asked, const char *name)
 	} flags[] = {
 		{"tls", &asked->check.tls},
 		{"verify", &asked->check.verify_tls},
-		{"sni", &asked->check.sni},
+		{"sni", &asked->check.send_sni},
 		{"hex", &asked->check.hex_payload},
 		{"reply", &asked->check.require_reply},
-		{"lag_weight", &asked->check.lag_weight},
+		{"lag_weight", &asked->check.weight_by_lag},
 		{"no_match", &asked->url.must_not_match},
 		{"follow", &asked->check.follow_redirects},
 		{"stream", &asked->check.use_tcp},
@@ -116,7 +116,7 @@ static bool set(struct asked *asked, char *word)
 	else if (!strcmp(word, "times"))
 		asked->times = number;
 	else if (!strcmp(word, "read_only"))
-		asked->check.read_only = (int)number;
+		asked->check.wanted_read_only = (int)number;
 	else if (!strcmp(word, "lag"))
 		asked->check.lag_limit = number;
 	else
@@ -137,9 +137,9 @@ static bool kind_named(const char *name, enum check_kind *ret_kind)
 	return false;
 }
 
-static int equip(struct asked *asked, struct pattern **pattern, struct tls **tls)
+static int equip(struct asked *asked, struct pattern **pattern, struct tls_context **tls)
 {
-	const char *receive = asked->url.path ? asked->url.receive : asked->check.receive;
+	const char *receive = asked->url.path ? asked->url.body_regex : asked->check.reply_pattern;
 	struct fault fault = FAULT_INIT;
 	int r = 0;
 
@@ -166,7 +166,7 @@ static int ask(const struct asked *asked)
 	if (probe_loop_open(&loop))
 		return 1;
 	for (long long i = 0; i < asked->times; i++)
-		if (probe_loop_start(&loop, &asked->target, probed, &answered, &probe))
+		if (probe_loop_add_probe(&loop, &asked->target, probed, &answered, &probe))
 			return 1;
 	while (answered.count < asked->times)
 		if (probe_loop_step(&loop, -1))
@@ -189,10 +189,10 @@ static int ask(const struct asked *asked)
 
 int main(int argc, char **argv)
 {
-	struct asked asked = {.check = {.timeout = 2000, .read_only = -1, .lag_limit = -1},
+	struct asked asked = {.check = {.timeout = 2000, .wanted_read_only = -1, .lag_limit = -1},
 			      .times = 1};
 	AUTO_PATTERN struct pattern *pattern = NULL;
-	AUTO_TLS struct tls *tls = NULL;
+	AUTO_TLS struct tls_context *tls = NULL;
 	long long port;
 
 	(void)signal(SIGPIPE, SIG_IGN);

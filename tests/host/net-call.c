@@ -88,7 +88,7 @@ static int call_link(struct scene *scene)
 		printf("%s index %d up %d carrier %d lower %d elsewhere %d master %d mtu %u %s\n",
 		       link.name, link.index, link_is_up(&link), link_has_carrier(&link),
 		       link.parent_index, link.parent_in_other_netns, link.master, link.mtu,
-		       link_address_text(link.address, link.address_length, text));
+		       link_mac_text(link.mac, link.mac_length, text));
 	return r;
 }
 
@@ -214,7 +214,7 @@ static int call_choose(struct scene *scene)
 	r = route_choose_link(&list, &address, &filter, &choice);
 	if (choice.ifindex)
 		printf("%s bits %d metric %u of %zu routes\n",
-		       link_index_text(choice.ifindex, text), choice.prefix_length, choice.metric,
+		       ifindex_to_name(choice.ifindex, text), choice.prefix_length, choice.metric,
 		       list.count);
 	else
 		printf("none of %zu routes\n", list.count);
@@ -271,8 +271,8 @@ static int call_label(struct scene *scene)
 {
 	const struct inet network = scene_inet(scene, 1);
 
-	return addr_label_set(&scene->netlink, &network, (uint32_t)scene_number(scene, 2, 99),
-			      !strcmp(scene->argv[0], "add"), &scene->fault);
+	return addrlabel_change(&scene->netlink, &network, (uint32_t)scene_number(scene, 2, 99),
+				!strcmp(scene->argv[0], "add"), &scene->fault);
 }
 
 /* announce NAME ADDRESS... */
@@ -303,7 +303,7 @@ static int call_announce(struct scene *scene)
  */
 static int scene_questions(struct scene *scene, const struct link_list *links,
 			   const struct inet *source, struct inet **ret_addresses,
-			   struct probe *probe)
+			   struct conflict_probe *probe)
 {
 	size_t count;
 	const struct inet *addresses = *ret_addresses = scene_inets(scene, 3, &count);
@@ -329,7 +329,8 @@ static int scene_questions(struct scene *scene, const struct link_list *links,
 static int call_probe(struct scene *scene, bool held)
 {
 	AUTO_LINK_LIST struct link_list own = LINK_LIST_INIT;
-	AUTO_PROBE struct probe probe = {.fd = -1, .local_links = &own, .addrs_are_local = held};
+	AUTO_PROBE struct conflict_probe probe = {
+		.fd = -1, .local_links = &own, .already_assigned = held};
 	const struct inet source = scene_inet(scene, 2);
 	char address[INET_TEXT_MAX], text[LINK_ADDRESS_TEXT_MAX];
 	const bool several = strchr(scene->argv[0], ',');
@@ -346,13 +347,13 @@ static int call_probe(struct scene *scene, bool held)
 	r = probe_run(&probe, scene_number(scene, 1, 150), &scene->deadline, &scene->fault);
 	printf("took %lld ms\n", (clock_ns(CLOCK_MONOTONIC) - began) / 1000000);
 	for (size_t i = 0; !r && i < probe.count; i++) {
-		const struct claim *claim = &probe.targets[i].owner;
+		const struct address_claim *claim = &probe.targets[i].first_claim;
 
 		if (!claim->mac_length)
 			continue;
 		printf("%s is at %s%s%s%s\n", inet_text(&claim->claimed_ip, address),
-		       link_address_text(claim->mac, claim->mac_length, text),
-		       several ? " on " : "", several ? probe.targets[i].link->name : "",
+		       link_mac_text(claim->mac, claim->mac_length, text), several ? " on " : "",
+		       several ? probe.targets[i].link->name : "",
 		       claim->is_probe ? " (asking)" : "");
 	}
 	return r;

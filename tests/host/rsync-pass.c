@@ -52,7 +52,7 @@ struct here {
 	struct log log;
 	long long generation, known, files, since, gone, refilled;
 	struct pass_history history;
-	struct hooks hooks;
+	struct hook_runner hooks;
 	struct loop_timer poll; /* waits for the hooks to finish */
 	struct pass_options options;
 	struct pull *idle;
@@ -139,7 +139,7 @@ static void look_at_source(void *data)
 static int watch(struct here *here, struct fault *fault)
 {
 	static const struct source_ops ops = {.announce = tell_ring,
-					      .found_changes = ignore,
+					      .scan_found_changes = ignore,
 					      .on_serving = say_ready,
 					      .on_failure = say_fault,
 					      .on_refill_change = tell_refilling,
@@ -178,7 +178,7 @@ static void say_result(const struct pass_result *result, void *data)
 		"outcome=%d held=%d brought=%zu deleted=%zu withheld=%zu files=%llu differed=%d "
 		"rotten=%zu: %s\n",
 		result->outcome, result->deletions_held, result->transferred, result->deleted,
-		result->withheld_deletions, (unsigned long long)result->path_count,
+		result->withheld_deletions, (unsigned long long)result->source_path_count,
 		result->found_differences, result->checksum_mismatches,
 		*result->reason ? result->reason : result->hold_reason);
 	here->status = result->outcome != OUTCOME_DONE;
@@ -226,12 +226,12 @@ static int pass(struct here *here, const char *kind, struct fault *fault)
 		.full_pass = !prewarmed && strcmp(kind, "batch") != 0,
 		.ignore_limits = !strcmp(kind, "allowed"),
 		.may_have_conflicts = !strcmp(kind, "conflicts"),
-		.generation = (uint64_t)here->generation,
+		.source_generation = (uint64_t)here->generation,
 		.local_generation = (uint64_t)here->known,
-		.path_count = (uint64_t)here->files,
+		.last_path_count = (uint64_t)here->files,
 		.changes_missed_since = here->since,
 		.recent_deletion_count = (size_t)here->gone,
-		.source = here->address,
+		.source_address = here->address,
 		.port = here->config->port,
 		.paths = &here->paths,
 	};
@@ -294,7 +294,7 @@ static int prepare(struct here *here, char **words, struct fault *fault)
 	here->ctx.run_file_prefix = getenv("BASE");
 	here->history = (struct pass_history){.source_refilled = here->refilled};
 	here->ctx.log = &here->log;
-	here->ctx.history = &here->history;
+	here->ctx.pass_history = &here->history;
 	loop_timer_init(&here->poll, here->ctx.loop, hooks_poll, here);
 	return r;
 }

@@ -58,7 +58,7 @@ static void tell(const struct here *here)
 	facts = target_get_status(here->target);
 	(void)printf("in_step=%d whole=%d failing=%d pending=%zu sequence=%llu: %s\n",
 		     facts.in_sync, facts.copy_complete, facts.failing, facts.pending_paths,
-		     (unsigned long long)facts.sequence, facts.error);
+		     (unsigned long long)facts.applied_sequence, facts.error);
 	(void)fflush(stdout);
 }
 
@@ -131,7 +131,7 @@ static int prepare(struct here *here, char **words, struct fault *fault)
 		r = filter_read(here->config, &here->filter, fault);
 	here->ctx.config = here->config;
 	here->ctx.filter = &here->filter;
-	here->ctx.history = &here->history;
+	here->ctx.pass_history = &here->history;
 	log_init(&here->log, "rsync-target", NULL);
 	here->ctx.log = &here->log;
 	here->ctx.run_file_prefix = getenv("BASE");
@@ -141,7 +141,7 @@ static int prepare(struct here *here, char **words, struct fault *fault)
 static int follow(struct here *here, struct fault *fault)
 {
 	const struct target_local_state basis = {.local_generation = 0};
-	struct target_source source = {.generation = GENERATION, .port = here->config->port};
+	struct followed_source source = {.generation = GENERATION, .port = here->config->port};
 	int r = inet_parse("127.0.0.1", &source.address);
 
 	if (!r)

@@ -60,7 +60,7 @@ static int call_read(struct call *call, int n, struct ipvs_table *ret_table)
 	if (n < call->argc)
 		r = file_read(call->argv[n], 1 << 20, &text);
 	if (!r)
-		r = ipvs_parse(text.data, ret_table);
+		r = ipvs_table_parse(text.data, ret_table);
 	if (r)
 		(void)fault_set(&call->fault, FAULT_ARGS, r, "%s: %s", call_argument(call, n),
 				strerror(-r));
@@ -73,7 +73,7 @@ static int call_show(struct call *call)
 	AUTO_BUF struct buf text = BUF_INIT;
 	int r = ipvs_dump(&call->ipvs, &call->fault, &table);
 
-	ipvs_print(&table, &text);
+	ipvs_table_print(&table, &text);
 	fputs(text.data, stdout);
 	return r;
 }
@@ -146,8 +146,9 @@ static int call_syncs(struct call *call)
 	for (size_t i = 0; !r && i < ARRAY_SIZE(roles); i++) {
 		r = ipvs_sync_get(&call->ipvs, roles[i], &sync, &call->fault);
 		if (!r && sync.interface[0])
-			printf("%s %s %u %s %u %u\n", ipvs_role_text(sync.role), sync.interface,
-			       sync.id, inet_text(&sync.mcast_group, group), sync.port, sync.ttl);
+			printf("%s %s %u %s %u %u\n", ipvs_sync_role_text(sync.role),
+			       sync.interface, sync.id, inet_text(&sync.mcast_group, group),
+			       sync.port, sync.ttl);
 	}
 	return r;
 }
@@ -262,9 +263,9 @@ static int call_cost(struct call *call)
 		server.address.bytes[2] = (unsigned char)(i >> 8);
 		server.address.bytes[3] = (unsigned char)i;
 		server.address.prefix = INET_NO_PREFIX;
-		(void)ipvs_service_add(was, &server);
+		(void)ipvs_service_add_server(was, &server);
 		server.weight = 2;
-		(void)ipvs_service_add(is, &server);
+		(void)ipvs_service_add_server(is, &server);
 	}
 	call_weigh(call, "create", &none, &old);
 	call_weigh(call, "weights", &old, &table);

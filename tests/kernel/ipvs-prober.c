@@ -35,7 +35,7 @@ struct bench {
 	struct lb_server *servers;
 	struct check check, *checks[1];
 	struct check_url url;
-	struct plan plan;
+	struct probe_plan plan;
 	struct prober prober;
 	bool *alive;
 	long long since;
@@ -78,9 +78,9 @@ static bool set(struct bench *bench, char *word)
 	if (!strcmp(word, "path"))
 		bench->url.path = value;
 	else if (!strcmp(word, "digest"))
-		bench->url.digest = value;
+		bench->url.body_md5 = value;
 	else if (!strcmp(word, "receive"))
-		bench->url.receive = value;
+		bench->url.body_regex = value;
 	else
 		return set_number(bench, word, value);
 	return true;
@@ -175,7 +175,7 @@ static void sum_up(const struct bench *bench)
 		if (!results_read(&bench->prober.results->items[i], &result))
 			continue;
 		probes += result.probe_count;
-		failures += result.failure_count;
+		failures += result.total_failures;
 	}
 	(void)snprintf(path, sizeof(path), "/proc/%d/schedstat", bench->prober.pid);
 	ns = number_in(path, "");
@@ -220,7 +220,7 @@ int main(int argc, char **argv)
 			  .retry_interval = 1000,
 			  .fall = 1,
 			  .rise = 1,
-			  .read_only = -1,
+			  .wanted_read_only = -1,
 			  .lag_limit = -1},
 		.prober = PROBER_INIT,
 	};

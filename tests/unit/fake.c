@@ -37,7 +37,7 @@ static void fake_note(struct call *call, const char *doing, const void *config)
 	size_t used = strlen(fake->doings);
 
 	(void)snprintf(fake->doings + used, sizeof(fake->doings) - used, "%s(%s)%s ", doing,
-		       fake_name(config), call->host_cache ? "+" : "");
+		       fake_name(config), call->host_check_cache ? "+" : "");
 }
 
 static int fake_fail(struct call *call, const char *doing, const void *config,
@@ -62,8 +62,8 @@ static int fake_check_host(struct call *call, const void *config)
 	int r = fake_fail(call, "check", config, &fake_of(call)->check_host);
 
 	if (!r && fake_of(call)->viewing) {
-		call->host_cache = strdup("what was seen");
-		call->release_host_cache = free;
+		call->host_check_cache = strdup("what was seen");
+		call->free_host_check_cache = free;
 	}
 	return r;
 }

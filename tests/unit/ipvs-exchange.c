@@ -48,7 +48,7 @@ void scripted_run(const struct check *check, const struct check_url *url, const 
 		  size_t length, struct scripted_manner manner, struct scripted *ret_scripted)
 {
 	size_t piece = manner.piece;
-	const char *receive = url ? url->receive : check->receive;
+	const char *receive = url ? url->body_regex : check->reply_pattern;
 	AUTO_PATTERN struct pattern *pattern = NULL;
 	AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;
 	struct check_target target = {.check = check, .url = url, .port = 80};
@@ -76,7 +76,7 @@ void scripted_run(const struct check *check, const struct check_url *url, const 
 	if (exchange.data_conn_port)
 		ret_scripted->second = exchange.data_conn_port;
 	if (progress == EXCHANGE_IN_PROGRESS && manner.ends)
-		exchange_end(&exchange);
+		exchange_on_eof(&exchange);
 	ret_scripted->outcome = exchange.outcome;
 }
 

@@ -30,12 +30,12 @@ static struct repl_state agent_read_repl_state(struct world *w, struct node *n)
 	struct repl_state repl;
 
 	if (n->state == STATE_PRIMARY && n->stored.epoch == n->data.known.epoch)
-		copies.primary = n->name;
+		copies.writable_node = n->name;
 	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++) {
 		if (node_reaches(n, o) && o->announced.epoch)
-			repl_state_copies_add_announced(&copies, o->name, &o->announced);
+			repl_state_copies_add_attrd(&copies, o->name, &o->announced);
 		if (agent_answers(n, o))
-			repl_state_copies_add_stored(&copies, o->name, &o->stored);
+			repl_state_copies_add_disk(&copies, o->name, &o->stored);
 	}
 	repl = repl_state_resolve(&copies);
 	w->counts.stale_reads += !repl_state_equal(&w->option, &w->latest);
@@ -78,34 +78,34 @@ static void agent_write_repl_state(struct world *w, struct node *n, const struct
 	*w->option.min_position = '\0';
 }
 
-static struct data_facts agent_facts(const struct world *w, const struct node *n,
-				     const struct repl_state *repl)
+static struct datadir_facts agent_facts(const struct world *w, const struct node *n,
+					const struct repl_state *repl)
 {
 	AUTO_STATUS struct server_status status;
 
 	node_status(w, n, &status);
-	return (struct data_facts){.node = n->name,
-				   .cluster_state = repl,
-				   .datadir_state = &n->data.known,
-				   .has_watermark = n->mark.set,
-				   .watermark_epoch = n->mark.epoch,
-				   .same_datadir = !n->mark.files || n->mark.files == n->data.files,
-				   .reaches_watermark =
-					   status_contains_text(&status, n->mark.position),
-				   .has_errant_gtids = status.errant_count > 0};
+	return (struct datadir_facts){
+		.node = n->name,
+		.cluster_repl = repl,
+		.datadir_repl = &n->data.known,
+		.has_watermark = n->mark.set,
+		.watermark_epoch = n->mark.epoch,
+		.same_datadir = !n->mark.files || n->mark.files == n->data.files,
+		.reaches_watermark = status_has_received_text(&status, n->mark.position),
+		.has_errant_gtids = status.errant_count > 0};
 }
 
 static bool agent_is_verified(const struct world *w, const struct node *n,
 			      const struct repl_state *repl)
 {
-	const struct data_facts facts = agent_facts(w, n, repl);
+	const struct datadir_facts facts = agent_facts(w, n, repl);
 
 	return data_verdict(&facts) == DATA_VERIFIED;
 }
 
 static void agent_publish(struct world *w, struct node *n, const struct repl_state *repl)
 {
-	const struct data_facts facts = agent_facts(w, n, repl);
+	const struct datadir_facts facts = agent_facts(w, n, repl);
 
 	n->may_vote = data_may_vote(&facts);
 	w->counts.unverified += !n->may_vote;
@@ -136,7 +136,7 @@ void event_start(struct world *w, struct node *n)
 	n->off = n->gone;
 	if (n->gone || n->state != STATE_DOWN || n->cut_off)
 		return;
-	n->state = STATE_DETACHED;
+	n->state = STATE_NOT_REPLICATING;
 	n->relay_hidden = true;
 	n->may_vote = n->acknowledges = false;
 	repl = agent_read_repl_state(w, n);
@@ -220,7 +220,7 @@ void event_follow(struct world *w, struct node *n)
 	const struct node *primary;
 	struct datadir *d = &n->data;
 	struct repl_state repl;
-	struct data_facts facts;
+	struct datadir_facts facts;
 	bool errant, catches_up;
 
 	if (n->state == STATE_PRIMARY || n->state == STATE_DOWN)
@@ -321,7 +321,7 @@ void event_promote(struct world *w, struct node *n)
 		node_status(w, o, &status);
 		memcpy(vote->node, o->name, sizeof(o->name));
 		vote->epoch = repl.epoch;
-		vote->is_final = o == n || (o->may_vote && state_may_vote(o->state));
+		vote->position_final = o == n || (o->may_vote && state_may_vote(o->state));
 		assert_int_equal(gtid_merge(&vote->received_gtids, &status.received), 0);
 		voting[voters.count] = o;
 		(void)node_names_add(&voters, o->name);
@@ -342,7 +342,7 @@ static bool agent_stop_writes(struct node *n)
 {
 	const bool orderly = n->data.unacked_from == n->data.applied;
 
-	n->state = orderly ? STATE_DETACHED : STATE_DOWN;
+	n->state = orderly ? STATE_NOT_REPLICATING : STATE_DOWN;
 	if (orderly)
 		n->data.unacked_from = -1;
 	return orderly;
@@ -365,11 +365,11 @@ void event_fence(struct world *w, struct node *n)
 }
 
 static void agent_observe_replica(struct world *w, const struct node *primary, const struct node *o,
-				  struct sync_facts *facts)
+				  struct sync_set_facts *facts)
 {
 	facts->has_majority |= node_reaches(primary, o);
 	if (!node_reaches(primary, o) && !o->off)
-		(void)node_names_add(&facts->unfenced_nodes, o->name);
+		(void)node_names_add(&facts->unclean_nodes, o->name);
 	else if (o->state == STATE_DOWN && world_random(w, 2))
 		(void)node_names_add(world_random(w, 4) ? &facts->stopped_nodes :
 							  &facts->starting_nodes,
@@ -389,7 +389,7 @@ static void agent_observe_replica(struct world *w, const struct node *primary, c
 /* The timeouts expire at arbitrary moments, and the agent may die between its two steps. */
 void event_reconcile(struct world *w, struct node *n)
 {
-	struct sync_facts facts = {.requires_ack = n->requires_ack};
+	struct sync_set_facts facts = {.requires_ack = n->requires_ack};
 	struct sync_plan plan;
 	struct repl_state repl;
 
@@ -400,7 +400,7 @@ void event_reconcile(struct world *w, struct node *n)
 	    !agent_confirms(w, n, &repl))
 		return;
 	facts.commits_stalled = n->data.unacked_from < n->data.applied && !world_random(w, 6);
-	facts.replica_overdue = !world_random(w, 8);
+	facts.reconnect_overdue = !world_random(w, 8);
 	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++)
 		if (o != n)
 			agent_observe_replica(w, n, o, &facts);

@@ -25,13 +25,13 @@ const struct cloud_provider new_provider = {
 	.base_url = "https://api.newcloud.example",
 	.auth_method = CLOUD_API_TOKEN,
 	.floating_api = &address,
-	.private_api = &private_address,
+	.private_ip_api = &private_address,
 	.power = &power,
 	.fence_agent =
 		{
 			.name = "fence_newcloud",
 			.vendor_url = "https://newcloud.example",
-			.example = "token_file=/etc/quorate/newcloud.token zone=a",
+			.example_params = "token_file=/etc/quorate/newcloud.token zone=a",
 			.help = "The token needs all rights.",
 			.optional_params = "region",
 		},

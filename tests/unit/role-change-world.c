@@ -61,7 +61,7 @@ void rsyncd_kill_inherited(struct loop *loop)
 {
 }
 
-int snapshot_prepare(const char *directory, struct fault *fault)
+int snapshot_init_layout(const char *directory, struct fault *fault)
 {
 	return -ENOTSUP;
 }
@@ -88,12 +88,12 @@ struct target_status target_get_status(const struct target *target)
 
 void loop_timer_set(struct loop_timer *timer, long long milliseconds)
 {
-	timer->set = true;
+	timer->is_armed = true;
 }
 
 void loop_timer_clear(struct loop_timer *timer)
 {
-	timer->set = false;
+	timer->is_armed = false;
 }
 
 void loop_timer_init(struct loop_timer *timer, struct loop *loop, void (*fire)(void *), void *data)
@@ -115,7 +115,7 @@ void follower_stop(struct daemon *d)
 	d->target = NULL;
 }
 
-void local_copy_save(struct local_copy *copy)
+void local_copy_save_state(struct local_copy *copy)
 {
 	(void)state_file_save(copy->state_path, &copy->state);
 }
@@ -130,7 +130,7 @@ int local_copy_checkpoint(struct local_copy *copy, struct fault *fault)
 void local_copy_checkpoint_soon(struct local_copy *copy, bool urgent)
 {
 	if (urgent)
-		local_copy_save(copy);
+		local_copy_save_state(copy);
 }
 
 void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lineage)

@@ -20,12 +20,12 @@ void large_files_clear(struct large_files *large_files)
 {
 }
 
-void large_files_begin_pass(struct large_files *large_files, const struct pass_options *options,
-			    uint64_t sequence)
+void large_files_before_pass(struct large_files *large_files, const struct pass_options *options,
+			     uint64_t sequence)
 {
 }
 
-void large_files_end_pass(struct large_files *large_files, bool compared)
+void large_files_after_pass(struct large_files *large_files, bool compared)
 {
 }
 

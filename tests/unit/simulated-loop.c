@@ -53,11 +53,11 @@ void simulated_wait(long long milliseconds)
 {
 	const long long end = simulated.now + milliseconds;
 
-	while (simulated.timers && simulated.timers->due <= end) {
+	while (simulated.timers && simulated.timers->due_ns <= end) {
 		struct loop_timer *timer = simulated.timers;
 
-		if (simulated.now < timer->due)
-			simulated.now = timer->due;
+		if (simulated.now < timer->due_ns)
+			simulated.now = timer->due_ns;
 		loop_timer_clear(timer);
 		timer->fire(timer->data);
 	}
@@ -77,7 +77,7 @@ void loop_timer_clear(struct loop_timer *timer)
 		link = &(*link)->next;
 	if (*link)
 		*link = timer->next;
-	timer->set = false;
+	timer->is_armed = false;
 }
 
 void loop_timer_set(struct loop_timer *timer, long long milliseconds)
@@ -85,9 +85,9 @@ void loop_timer_set(struct loop_timer *timer, long long milliseconds)
 	struct loop_timer **link = &simulated.timers;
 
 	loop_timer_clear(timer);
-	timer->due = simulated.now + milliseconds;
-	timer->set = true;
-	while (*link && (*link)->due <= timer->due)
+	timer->due_ns = simulated.now + milliseconds;
+	timer->is_armed = true;
+	while (*link && (*link)->due_ns <= timer->due_ns)
 		link = &(*link)->next;
 	timer->next = *link;
 	*link = timer;

@@ -87,7 +87,7 @@ long long cloud_backoff_ms(const struct cloud *cloud, unsigned int refusals)
 }
 
 const char *cloud_json_text(const struct cloud *cloud, const json_t *response, const char *path,
-			    char text[VARIABLE_MAX])
+			    char text[VARIABLE_SIZE])
 {
 	AUTO_BUF struct buf filled = BUF_INIT;
 	const char *missing;
@@ -95,7 +95,7 @@ const char *cloud_json_text(const struct cloud *cloud, const json_t *response, c
 	if (!path || variables_expand_escaped(&cloud->variables, path, VARIABLES_ESCAPE_NONE,
 					      &filled, &missing))
 		return NULL;
-	return json_text_at(response, filled.data, text, VARIABLE_MAX);
+	return json_text_at(response, filled.data, text, VARIABLE_SIZE);
 }
 
 /* Returns a cloud that has already identified this server as n1, and resolved the address. */
@@ -140,7 +140,7 @@ static void takes(struct cloud *cloud, int result, const char *reason)
 static void test_assigns_and_releases_aws_private_address(void **state)
 {
 	const struct cloud_config config = {.ip_id = NULL};
-	struct cloud cloud = with(&cloud_aws, cloud_aws.private_api, &config, "10.0.0.7");
+	struct cloud cloud = with(&cloud_aws, cloud_aws.private_ip_api, &config, "10.0.0.7");
 	struct fault fault = FAULT_INIT;
 	enum address_owner owner;
 
@@ -216,7 +216,7 @@ static void test_aws_route_is_created_or_replaced(void **state)
 
 static void test_moves_gcp_route_to_this_instance(void **state)
 {
-	const struct cloud_config config = {.network_project = "p"};
+	const struct cloud_config config = {.vpc_host_project = "p"};
 	struct cloud cloud = with(&cloud_gcp, cloud_gcp.route_api, &config, "10.9.0.7");
 
 	SCRIPT({"/global/routes?filter=(destRange=%2210.9.0.7%2F32%22)%20AND%20(network=%22" URL
@@ -263,7 +263,7 @@ static void test_finds_owner_among_competing_gcp_routes(void **state)
 		{ROUTES(",\"items\":[" HOP("namesake", "1000", "other", "n1") "]"),
 		 ADDRESS_ELSEWHERE, TRAFFIC_OK},
 	};
-	const struct cloud_config config = {.network_project = "p"};
+	const struct cloud_config config = {.vpc_host_project = "p"};
 	struct cloud cloud = with(&cloud_gcp, cloud_gcp.route_api, &config, "10.9.0.7");
 	struct fault fault = FAULT_INIT;
 	enum address_owner owner;
@@ -327,8 +327,8 @@ static void test_detects_owner_of_azure_address(void **state)
 
 static void test_releases_gcp_alias_address(void **state)
 {
-	const struct cloud_config config = {.subnet_range = "web"};
-	struct cloud cloud = with(&cloud_gcp, cloud_gcp.private_api, &config, "10.0.0.7/24");
+	const struct cloud_config config = {.subnet_range_name = "web"};
+	struct cloud cloud = with(&cloud_gcp, cloud_gcp.private_ip_api, &config, "10.0.0.7/24");
 	struct fault fault = FAULT_INIT;
 
 	SCRIPT({"GET /projects/p/zones/z/instances/n1", INSTANCE("n1", POD)},

@@ -89,34 +89,34 @@ int cloud_sleep(const struct cloud *cloud, long long milliseconds, struct fault 
 }
 
 const char *cloud_json_text(const struct cloud *cloud, const json_t *response, const char *path,
-			    char text[VARIABLE_MAX])
+			    char text[VARIABLE_SIZE])
 {
-	return path ? json_text_at(response, path, text, VARIABLE_MAX) : NULL;
+	return path ? json_text_at(response, path, text, VARIABLE_SIZE) : NULL;
 }
 
 enum api_progress api_progress(const struct cloud *cloud, const json_t *response,
 			       struct fault *fault)
 {
-	char word[VARIABLE_MAX];
+	char word[VARIABLE_SIZE];
 
 	if (!json_text_at(response, "action.status", word, sizeof(word)))
 		return API_PROGRESS_UNKNOWN;
 	if (!strcmp(word, "errored")) {
 		(void)fault_set(fault, FAULT_GENERIC, 0, "the action ended with '%s'", word);
-		return API_FAILED;
+		return API_PROGRESS_FAILED;
 	}
-	return !strcmp(word, "in-progress") ? API_RUNNING : API_DONE;
+	return !strcmp(word, "in-progress") ? API_PROGRESS_RUNNING : API_PROGRESS_DONE;
 }
 
 bool api_save_operation_id(struct cloud *cloud, const json_t *response)
 {
-	return json_text_at(response, "action.id", cloud->variables.action, VARIABLE_MAX) != NULL;
+	return json_text_at(response, "action.id", cloud->variables.action, VARIABLE_SIZE) != NULL;
 }
 
 int api_await_operation(struct cloud *cloud, const struct cloud_request *poll,
 			const json_t *response, struct fault *fault)
 {
-	return api_progress(cloud, response, fault) == API_DONE ? 0 : API_UNCONFIRMED;
+	return api_progress(cloud, response, fault) == API_PROGRESS_DONE ? 0 : API_UNCONFIRMED;
 }
 
 static struct cloud with(const struct cloud_provider *provider)
@@ -129,7 +129,7 @@ static struct cloud with(const struct cloud_provider *provider)
 static int select_plug(struct cloud *cloud, const char *plug, enum power_state *ret_state)
 {
 	struct fault fault = FAULT_INIT;
-	int r = power_select_server(cloud, plug, &fault, ret_state);
+	int r = power_resolve_plug(cloud, plug, &fault, ret_state);
 
 	assert_int_equal(script.used, script.count);
 	if (r)
@@ -333,19 +333,19 @@ static void test_server_list_follows_pagination(void **state)
 /* EC2's page tokens are hundreds of characters long. A truncated one would end the list early. */
 static void test_long_page_token_is_never_truncated(void **state)
 {
-	char text[VARIABLE_PAGE_MAX + 200], token[VARIABLE_PAGE_MAX + 1];
+	char text[PAGE_TOKEN_SIZE + 200], token[PAGE_TOKEN_SIZE + 1];
 	int n;
 
 	memset(token, 'x', sizeof(token));
-	token[VARIABLE_PAGE_MAX - 1] = '\0';
+	token[PAGE_TOKEN_SIZE - 1] = '\0';
 	(void)snprintf(text, sizeof(text),
 		       "{\"DescribeInstancesResponse\":{\"requestId\":\"r\",\"nextToken\":\"%s\"}}",
 		       token);
 	SCRIPT({"MaxResults=500", 0, text},
 	       {"NextToken=xxx", 0, "{\"DescribeInstancesResponse\":{\"requestId\":\"r\"}}"});
 	assert_int_equal(list(&cloud_aws, &n), 0);
-	token[VARIABLE_PAGE_MAX - 1] = 'x';
-	token[VARIABLE_PAGE_MAX] = '\0';
+	token[PAGE_TOKEN_SIZE - 1] = 'x';
+	token[PAGE_TOKEN_SIZE] = '\0';
 	(void)snprintf(text, sizeof(text),
 		       "{\"DescribeInstancesResponse\":{\"requestId\":\"r\",\"nextToken\":\"%s\"}}",
 		       token);
@@ -373,7 +373,7 @@ static void test_tracks_progress_of_power_request(void **state)
 {
 	struct cloud cloud = with(&cloud_digitalocean);
 	struct fault fault = FAULT_INIT;
-	struct power_action action;
+	struct power_operation action;
 
 	(void)variables_set(cloud.variables.server, "42");
 	SCRIPT({"power_off", 0, "{\"action\":{\"id\":9,\"status\":\"in-progress\"}}"},
@@ -383,9 +383,9 @@ static void test_tracks_progress_of_power_request(void **state)
 	       {"power_off", API_NOT_FOUND, NULL}, {"power_off", 0, "{}"},
 	       {"power_on", -EACCES, NULL});
 	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault), 0);
-	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_RUNNING);
+	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_PROGRESS_RUNNING);
 	assert_int_equal(fault.kind, 0);
-	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_FAILED);
+	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_PROGRESS_FAILED);
 	assert_non_null(strstr(fault.reason, "errored"));
 	assert_int_equal(power_query_progress(&cloud, &action, &fault), API_PROGRESS_UNKNOWN);
 	assert_int_equal(power_request_state(&cloud, POWER_OFF, &action, &fault), API_BUSY);
@@ -492,7 +492,7 @@ static void test_recognizes_server_id_formats(void **state)
 		(void)variables_set(cloud.variables.zone, "z");
 		(void)variables_set(cloud.variables.project, "p");
 		SCRIPT({"", -EIO, NULL});
-		assert_int_equal(power_select_server(&cloud, cases[i].plug, NULL, &is), -EIO);
+		assert_int_equal(power_resolve_plug(&cloud, cases[i].plug, NULL, &is), -EIO);
 		assert_int_equal(
 			!strcmp(cloud.variables.page, "") && !strstr(script.last, "name=") &&
 				!strstr(script.last, "Filter") && !strstr(script.last, "label=") &&
@@ -512,17 +512,17 @@ static void test_every_provider_sets_required_table_fields(void **state)
 		assert_non_null(api->off.method);
 		assert_non_null(api->check_login.method);
 		assert_non_null(api->list.method);
-		assert_non_null(api->state_path);
+		assert_non_null(api->state_field);
 		assert_non_null(api->on_states[0]);
 		assert_non_null(api->off_states[0]);
-		assert_non_null(api->id_path);
+		assert_non_null(api->id_field);
 		assert_true(api->find_by_name.method || api->id_format == CLOUD_ID_NAME);
-		assert_true(!api->poll_operation.method || (*p)->running_states);
+		assert_true(!api->poll_operation.method || (*p)->in_progress_states);
 		assert_ptr_equal(cloud_provider_find((*p)->name), *p);
 		assert_string_equal(cloud_provider_names[p - cloud_providers], (*p)->name);
 		assert_non_null((*p)->fence_agent.name);
 		assert_non_null((*p)->fence_agent.vendor_url);
-		assert_non_null((*p)->fence_agent.example);
+		assert_non_null((*p)->fence_agent.example_params);
 		assert_non_null((*p)->fence_agent.help);
 	}
 	assert_null(cloud_provider_find("nosuch"));

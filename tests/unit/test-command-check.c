@@ -66,7 +66,7 @@ static void check(const struct planted *mistake, struct findings *findings)
 	assert_string_equal(fault.reason, "");
 	assert_int_equal(corosync_parse_conf(texts[1].data, &input.corosync), 0);
 	assert_int_equal(record_parse(&input.host_facts, texts[2].data, texts[2].length), 0);
-	read_metadata(&input.agents);
+	read_metadata(&input.agent_catalog);
 	check_input_run_tools(&input);
 	rules_run(&input, findings);
 	for (size_t i = 0; i < ARRAY_SIZE(sound); i++)
@@ -79,7 +79,7 @@ static void test_no_findings_in_valid_cib(void **state)
 
 	check(NULL, &findings);
 	if (findings.count)
-		fail_msg("%s: %s", findings.items[0].rule, findings.items[0].text.data);
+		fail_msg("%s: %s", findings.items[0].rule_name, findings.items[0].text.data);
 }
 
 static void expect(const struct planted *mistake)
@@ -95,7 +95,7 @@ static void expect(const struct planted *mistake)
 	if (findings.count != 1)
 		fail_msg("%s: %zu findings, the last: %s", mistake->rule, findings.count,
 			 findings.count ? findings.items[findings.count - 1].text.data : "none");
-	assert_string_equal(findings.items[0].rule, mistake->rule);
+	assert_string_equal(findings.items[0].rule_name, mistake->rule);
 	assert_string_equal(findings.items[0].text.data, mistake->text.data);
 	planted_expect_remedy(mistake, &findings.items[0].fixes);
 }
@@ -131,10 +131,11 @@ static void expect_level(const char *level, const char *timeout, const char *fin
 		 timeout, level);
 	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
 	assert_int_equal(agent_catalog_add(&catalog, "ocf:other:proxy", DEEP, strlen(DEEP)), 0);
-	rules_run(&(const struct check_input){.cib = cib, .agents = catalog, .cib_time = NOW},
-		  &findings);
+	rules_run(
+		&(const struct check_input){.cib = cib, .agent_catalog = catalog, .cib_time = NOW},
+		&findings);
 	for (size_t i = 0; i < findings.count; i++)
-		if (!strcmp(findings.items[i].rule, "timeout-short"))
+		if (!strcmp(findings.items[i].rule_name, "timeout-short"))
 			found = findings.items[i].text.data;
 	if (finding)
 		assert_non_null(found);
@@ -175,7 +176,7 @@ static void expect_network(const char *parameters, const char *facts, const char
 	rules_run_table(host_rules, &(const struct check_input){.cib = cib, .host_facts = host},
 			&findings);
 	for (size_t i = 0; i < findings.count; i++)
-		buf_adds(&found, findings.items[i].rule);
+		buf_adds(&found, findings.items[i].rule_name);
 	assert_string_equal(found.data, rules);
 }
 
@@ -209,7 +210,7 @@ static void test_lists_addresses_with_alias_labels(void **state)
 	assert_int_equal(inet_parse("192.0.2.1/24", &items[0].inet), 0);
 	assert_int_equal(inet_parse("198.51.100.1/24", &items[1].inet), 0);
 	assert_int_equal(inet_parse("203.0.113.1/24", &items[2].inet), 0);
-	host_list_networks(&addresses, 2, &list);
+	host_list_link_addresses(&addresses, 2, &list);
 	assert_string_equal(list.data, "192.0.2.1/24 198.51.100.1/24");
 }
 

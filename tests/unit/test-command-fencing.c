@@ -60,7 +60,7 @@ static struct stage stage_read(const char *monitor, const char *log)
 		planted_read(log, NULL, &lines);
 	for (char *rest = log ? lines.data : NULL, *line; (line = strsep(&rest, "\n"));)
 		if (strncmp(line, now + strlen("Sun "), strlen("Dec 27 00:00:00")) <= 0)
-			events_read(&stage.events, line, WRITTEN);
+			events_parse_line(&stage.events, line, WRITTEN);
 	events_sort(&stage.events);
 	stage.failures = fencing_failures(&stage.state, &stage.events);
 	assert_non_null(stage.failures);
@@ -122,11 +122,11 @@ static void test_parses_failed_list_action_of_fence_device(void **state)
 {
 	AUTO_EVENTS struct events events = EVENTS_INIT;
 
-	events_read(
+	events_parse_line(
 		&events,
 		"Dec 27 01:00:00 n1 pacemaker-fenced[7]: warning: fence_pve[9] stderr: [ ERROR: Unable to login ]",
 		WRITTEN);
-	events_read(
+	events_parse_line(
 		&events,
 		"Dec 27 01:00:01 n1 pacemaker-controld[8]: notice: Peer n3 was not terminated (off) by the cluster on behalf of a@n1: No fence device",
 		WRITTEN);
@@ -162,7 +162,7 @@ static void test_finds_error_on_fence_agent_stdout(void **state)
 		AUTO_BUF struct buf line = BUF_INIT;
 
 		buf_addf(&line, "Dec 27 01:00:00 n1 pacemaker-fenced[7]: %s", lines[i]);
-		events_read(&events, line.data, WRITTEN);
+		events_parse_line(&events, line.data, WRITTEN);
 	}
 	assert_int_equal(events.count, 1);
 	assert_string_equal(events.items[0].detail, "the outlet is locked");

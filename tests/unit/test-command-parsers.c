@@ -20,7 +20,7 @@
 
 static const struct command copy = {
 	.name = "copy",
-	.operands = "[FILE]...",
+	.operand_usage = "[FILE]...",
 	.max_operands = OPERANDS_UNLIMITED,
 	.options = COMMAND_OPTIONS(COMMAND_JSON_OPTION, {"to", "NODE", "", NULL, 't'}),
 };

@@ -35,7 +35,7 @@ static void read_text(struct events *events, char *text)
 	char *line;
 
 	while ((line = strsep(&text, "\n")))
-		events_read(events, line, NOW);
+		events_parse_line(events, line, NOW);
 }
 
 static void read_log(struct events *events, const char *node)
@@ -60,7 +60,7 @@ static void expect_step(const struct failover *failover, size_t index, long long
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	assert_true(index < failover->step_count);
-	failover_describe(&failover->steps[index], &text);
+	describe_failover_step(&failover->steps[index], &text);
 	assert_string_equal(text.data, description);
 	assert_int_equal(failover->steps[index].time_ms - failover->first_event.time_ms, after);
 }
@@ -257,7 +257,7 @@ static void summarize(const struct failovers *failovers, struct buf *text)
 			buf_addf(text, " [%lld ",
 				 (failover->steps[n].time_ms - failover->first_event.time_ms) /
 					 1000);
-			failover_describe(&failover->steps[n], text);
+			describe_failover_step(&failover->steps[n], text);
 			buf_adds(text, "]");
 		}
 		buf_adds(text, failover_closing_remark(failover) ? " !" : "");
@@ -279,7 +279,7 @@ static void expect_scenario(const struct scenario *scenario, time_t start, unsig
 
 			format_line(&formats[(size_t)rand_r(seed) % ARRAY_SIZE(formats)],
 				    start + message->second, message->text, &line);
-			events_read(&events, line.data, start + 7200);
+			events_parse_line(&events, line.data, start + 7200);
 		}
 	find(&events, &failovers);
 	summarize(&failovers, &summary);

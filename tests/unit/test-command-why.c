@@ -39,10 +39,10 @@ static void test_healthy_cluster_has_no_findings(void **state)
 	CLEANUP(explanation_release) struct explanation explanation = EXPLANATION_INIT;
 
 	assert_int_equal(run(NULL, NULL, NULL, &explanation), 0);
-	assert_int_equal(explanation.findings.count + explanation.stop_findings.count, 0);
+	assert_int_equal(explanation.findings.count + explanation.stopping_findings.count, 0);
 	assert_int_equal(explanation.instance_findings.count, 0);
 	assert_string_equal(
-		explanation.location_text.data,
+		explanation.running_on_text.data,
 		"fence is running on n1.\ndb is promoted on n2.\nwww is promoted on n1.\n"
 		"web is promoted on n1.\ndb-ip is running on n2.\nweb-ip is running on n1.\n");
 }
@@ -76,14 +76,14 @@ static void expect(const struct planted *planted)
 
 	(void)run(planted, planted->subject, &fault, &explanation);
 	assert_string_equal(fault.reason, "");
-	findings = explanation.stop_findings.count ? &explanation.stop_findings :
-						     &explanation.findings;
+	findings = explanation.stopping_findings.count ? &explanation.stopping_findings :
+							 &explanation.findings;
 	if (!findings->count)
 		findings = &explanation.instance_findings;
 	if (!findings->count)
 		fail_msg("no finding instead of: %s", planted->text.data);
 	expect_text(findings->items[0].text.data, planted->text.data);
-	assert_string_equal(findings->items[0].rule, planted->rule);
+	assert_string_equal(findings->items[0].rule_name, planted->rule);
 	assert_string_equal(findings->items[0].resource_id.data, planted->subject);
 	planted_expect_remedy(planted, &findings->items[0].fixes);
 }
@@ -104,12 +104,12 @@ static void expect_of_instances(const struct planted *planted)
 	if (!strcmp(planted->rule, "none")) {
 		assert_int_equal(findings->count + explanation.findings.count, 0);
 		buf_addf(&text, "%s\n", planted->text.data);
-		assert_string_equal(strchr(explanation.location_text.data, '\n') + 1, text.data);
+		assert_string_equal(strchr(explanation.running_on_text.data, '\n') + 1, text.data);
 		return;
 	}
 	for (size_t i = 0; i < findings->count; i++) {
 		buf_addf(&text, "%s%s", i ? "\n" : "", findings->items[i].text.data);
-		assert_string_equal(findings->items[i].rule, planted->rule);
+		assert_string_equal(findings->items[i].rule_name, planted->rule);
 		planted_expect_remedy(planted, &findings->items[i].fixes);
 	}
 	assert_string_equal(text.data, planted->text.data);
@@ -139,11 +139,11 @@ static void expect_of_daemon(const struct planted *planted)
 			 0);
 	assert_int_equal(findings->count, strcmp(planted->rule, "none") != 0);
 	if (!findings->count) {
-		assert_non_null(strstr(explanation.location_text.data, planted->text.data));
+		assert_non_null(strstr(explanation.running_on_text.data, planted->text.data));
 		return;
 	}
 	assert_string_equal(findings->items[0].text.data, planted->text.data);
-	assert_string_equal(findings->items[0].rule, planted->rule);
+	assert_string_equal(findings->items[0].rule_name, planted->rule);
 	planted_expect_remedy(planted, &findings->items[0].fixes);
 }
 

@@ -28,24 +28,24 @@ void bmc_close(struct bmc *bmc)
 {
 }
 
-int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_VALUE_MAX])
+int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_ENUM_TEXT_MAX])
 {
-	(void)snprintf(power, BMC_VALUE_MAX, "%s", power_state);
+	(void)snprintf(power, BMC_ENUM_TEXT_MAX, "%s", power_state);
 	return 0;
 }
 
-bool bmc_has_host_address(const struct bmc *bmc, const char *host, const struct bmc *known)
+bool bmc_is_same_host(const struct bmc *bmc, const char *host, const struct bmc *known)
 {
 	return false;
 }
 
 int bmc_choose_reset_type(const struct bmc *bmc, const char *types, struct fault *fault,
-			  char type[BMC_VALUE_MAX])
+			  char type[BMC_ENUM_TEXT_MAX])
 {
 	return 0;
 }
 
-int bmc_reset(struct bmc *bmc, const char *types, struct fault *fault)
+int bmc_send_reset(struct bmc *bmc, const char *types, struct fault *fault)
 {
 	return 0;
 }

@@ -254,13 +254,13 @@ static void test_timer_heap_returns_earliest_timer_first(void **state)
 					 0);
 		}
 	for (size_t i = 0; i < 200; i += 3)
-		timer_heap_clear(&timers, &timer_heap_of[i]);
-	timer_heap_clear(&timers, &timer_heap_of[0]);
+		timer_heap_remove(&timers, &timer_heap_of[i]);
+	timer_heap_remove(&timers, &timer_heap_of[0]);
 	for (struct timer_heap_entry *first; (first = timer_heap_first(&timers)); rung++) {
 		assert_true(first->due_at >= last);
 		assert_int_not_equal((first - timer_heap_of) % 3, 0);
 		last = first->due_at;
-		timer_heap_clear(&timers, first);
+		timer_heap_remove(&timers, first);
 	}
 	assert_int_equal(rung, 200 - 67);
 	free(timers.heap);

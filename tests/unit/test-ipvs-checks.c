@@ -48,7 +48,7 @@ static void run(const struct checks_case *cases, size_t count)
 
 #define SMTP                                                                                       \
 	{                                                                                          \
-		.kind = CHECK_SMTP, .host = "me.example"                                           \
+		.kind = CHECK_SMTP, .vhost_or_helo = "me.example"                                  \
 	}
 
 static void test_smtp_check_evaluates_greeting_and_helo(void **state)
@@ -126,7 +126,7 @@ static void test_ftp_check_fetches_file_over_data_connection(void **state)
 					    .login = "joe",
 					    .password = "x",
 					    .request = "/a",
-					    .receive = rows[row].receive};
+					    .reply_pattern = rows[row].receive};
 		AUTO_BUF struct buf bytes = BUF_INIT;
 		struct scripted scripted;
 
@@ -179,7 +179,7 @@ static void test_pop_and_imap_checks_evaluate_greeting_and_login(void **state)
 
 #define TALK                                                                                       \
 	{                                                                                          \
-		.kind = CHECK_TEXT, .request = "ping", .receive = "po[n]g"                         \
+		.kind = CHECK_TEXT, .request = "ping", .reply_pattern = "po[n]g"                   \
 	}
 
 static void test_simpletcp_check_matches_expected_reply(void **state)
@@ -257,7 +257,7 @@ static void test_udp_check_sends_payload_and_accepts_reply(void **state)
 {
 	const struct check any = {.kind = CHECK_UDP, .hex_payload = true, .request = "48 656C"};
 	const struct check strict = {
-		.kind = CHECK_UDP, .hex_payload = true, .request = "", .receive = "0? ff ?1"};
+		.kind = CHECK_UDP, .hex_payload = true, .request = "", .reply_pattern = "0? ff ?1"};
 	const struct check_target silent = {.check = &any}, loud = {.check = &strict};
 	struct scripted scripted;
 
@@ -283,7 +283,7 @@ static void test_ldap_check_binds_anonymously(void **state)
 {
 	const struct check bind = {.kind = CHECK_LDAP};
 	const struct check search = {
-		.kind = CHECK_LDAP, .request = "dc=example", .receive = "hello"};
+		.kind = CHECK_LDAP, .request = "dc=example", .reply_pattern = "hello"};
 	struct scripted scripted;
 
 	answer_bytes(&bind, BOUND, sizeof(BOUND) - 1, OUTCOME_OK);
@@ -352,7 +352,7 @@ static void test_truncated_dns_response_is_retried_over_tcp(void **state)
 	static const char txt[] = "\xc0\x0c\x00\x10\x00\x01\x00\x00\x00\x00\x00\x04\x03"
 				  "end";
 	AUTO_PATTERN struct pattern *pattern = NULL;
-	const struct check check = {.kind = CHECK_DNS, .request = "a.b", .receive = "end"};
+	const struct check check = {.kind = CHECK_DNS, .request = "a.b", .reply_pattern = "end"};
 	struct check_target target = {.check = &check};
 	AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;
 	AUTO_BUF struct buf answer = BUF_INIT;

@@ -24,39 +24,40 @@ static const struct {
 } health_rows[] = {
 	{{.daemon_state = DAEMON_NOT_RUNNING}, ROLE_ABSENT, ""},
 	{{.daemon_state = DAEMON_NOT_RUNNING,
-	  .daemon_reason = "it died",
+	  .daemon_down_reason = "it died",
 	  .services_in_kernel = 1,
 	  NEVER},
 	 ROLE_FAILED,
 	 "it died; the services run without health checks"},
 	{{.daemon_state = DAEMON_NOT_RUNNING,
-	  .daemon_reason = "it died",
+	  .daemon_down_reason = "it died",
 	  .services_in_kernel = 1,
 	  .seconds_since_restart = 299},
 	 ROLE_FAILED,
 	 "it died, and was restarted recently; the services run without health checks"},
-	{{.daemon_state = DAEMON_UNRESPONSIVE, .daemon_reason = "it is stopped", NEVER},
+	{{.daemon_state = DAEMON_UNRESPONSIVE, .daemon_down_reason = "it is stopped", NEVER},
 	 ROLE_FAILED,
 	 "it is stopped; no virtual service is in the kernel"},
-	{{ANSWERS, .daemon_reason = "it died", .daemon_restarted = true, .role_is_active = true},
+	{{ANSWERS, .daemon_down_reason = "it died", .daemon_restarted = true,
+	  .role_is_active = true},
 	 ROLE_DEGRADED,
 	 "it died; restarted it without interrupting the virtual services"},
-	{{ANSWERS, .daemon_reason = "it died", .daemon_restarted = true},
+	{{ANSWERS, .daemon_down_reason = "it died", .daemon_restarted = true},
 	 ROLE_STANDBY_DEGRADED,
 	 "it died; restarted it without interrupting the virtual services"},
 	{{ANSWERS, .role_is_active = true}, ROLE_ACTIVE, ""},
 	{{ANSWERS}, ROLE_STANDBY, ""},
-	{{ANSWERS, .role_is_active = true, .difference_count = 1, .first_difference = "x"},
+	{{ANSWERS, .role_is_active = true, .table_diff_count = 1, .first_table_diff = "x"},
 	 ROLE_DEGRADED,
 	 "x"},
-	{{ANSWERS, .difference_count = 1, .first_difference = "x", .repair_failed = true},
+	{{ANSWERS, .table_diff_count = 1, .first_table_diff = "x", .table_repair_failed = true},
 	 ROLE_FAILED,
 	 "x"},
-	{{ANSWERS, .role_is_active = true, .difference_count = 1, .first_difference = "x",
+	{{ANSWERS, .role_is_active = true, .table_diff_count = 1, .first_table_diff = "x",
 	  .table_repaired = true},
 	 ROLE_DEGRADED,
 	 "repaired: x"},
-	{{ANSWERS, .role_is_active = true, .difference_count = 2, .first_difference = "x",
+	{{ANSWERS, .role_is_active = true, .table_diff_count = 2, .first_table_diff = "x",
 	  .table_repaired = true},
 	 ROLE_DEGRADED,
 	 "repaired: x, and more"},
@@ -64,7 +65,7 @@ static const struct {
 	{{ANSWERS, .role_is_active = true, .sync_problem = "no sync", .sync_restarted = true},
 	 ROLE_DEGRADED,
 	 "no sync; repaired"},
-	{{ANSWERS, .sync_problem = "no sync", .sync_failure = "no eth1"},
+	{{ANSWERS, .sync_problem = "no sync", .sync_restart_error = "no eth1"},
 	 ROLE_STANDBY_DEGRADED,
 	 "no sync: no eth1"},
 	{{ANSWERS, .role_is_active = true, .down_service = "tcp x"},
@@ -85,14 +86,15 @@ static const struct {
 	{{ANSWERS, .service_on_fallback = "tcp x", .down_server_count = 2, .server_count = 2},
 	 ROLE_STANDBY,
 	 "tcp x: only the fallback is serving"},
-	{{ANSWERS, .role_is_active = true, .quorum_loss = "quorate=0", .sync_problem = "no sync"},
+	{{ANSWERS, .role_is_active = true, .quorum_loss_reason = "quorate=0",
+	  .sync_problem = "no sync"},
 	 ROLE_FAILED,
 	 "no cluster quorum, virtual services withdrawn: quorate=0"},
 	{{ANSWERS, .role_is_active = true, .down_server_count = 1, .server_count = 2,
 	  .unresponsive_service = "tcp x: L4TOUT"},
 	 ROLE_DEGRADED,
 	 "test request failed for tcp x: L4TOUT"},
-	{{ANSWERS, .quorum_loss = "quorate=0"},
+	{{ANSWERS, .quorum_loss_reason = "quorate=0"},
 	 ROLE_STANDBY_DEGRADED,
 	 "no cluster quorum, virtual services withdrawn: quorate=0"},
 	{{ANSWERS, .role_is_active = true, .certificate_error = "no key", .down_service = "tcp x"},
@@ -103,7 +105,7 @@ static const struct {
 	  .server_count = 2},
 	 ROLE_DEGRADED,
 	 "cannot resolve real server name www"},
-	{{ANSWERS, .role_is_active = true, .setting_problem = "set"}, ROLE_DEGRADED, "set"},
+	{{ANSWERS, .role_is_active = true, .kernel_setting_diff = "set"}, ROLE_DEGRADED, "set"},
 	{{ANSWERS, .role_is_active = true, .down_server_count = 1, .server_count = 3},
 	 ROLE_DEGRADED,
 	 "1 of 3 real servers are down"},
@@ -153,8 +155,8 @@ static void test_monitor_restarts_dead_daemon(void **state)
 
 	/* The monitor has tried to start the daemon, without success. */
 	assert_int_equal(health_decide(&(struct health_facts){.daemon_state = DAEMON_NOT_RUNNING,
-							      .daemon_reason = "it died",
-							      .restart_failure = "no memory",
+							      .daemon_down_reason = "it died",
+							      .daemon_restart_error = "no memory",
 							      .services_in_kernel = 1,
 							      NEVER},
 				       &fault),
@@ -237,15 +239,15 @@ static void test_classifies_service_as_up_degraded_or_down(void **state)
 				     DEAD,
 				     {.alive = true, .omit_from_table = true, .weight = -1}};
 
-	assert_int_equal(service_level(&service, one, true), SERVICE_UP);
-	assert_int_equal(service_level(&service, one, false), SERVICE_BELOW_QUORUM);
-	assert_int_equal(service_level(&service, none, false), SERVICE_DOWN);
+	assert_int_equal(service_health(&service, one, true), SERVICE_UP);
+	assert_int_equal(service_health(&service, one, false), SERVICE_BELOW_QUORUM);
+	assert_int_equal(service_health(&service, none, false), SERVICE_DOWN);
 	service.fallback_count = 1;
-	assert_int_equal(service_level(&service, one, false), SERVICE_ON_FALLBACK);
-	assert_int_equal(service_level(&service, none, false), SERVICE_ON_FALLBACK);
-	assert_int_equal(service_level(&service, out, false), SERVICE_BELOW_QUORUM);
+	assert_int_equal(service_health(&service, one, false), SERVICE_ON_FALLBACK);
+	assert_int_equal(service_health(&service, none, false), SERVICE_ON_FALLBACK);
+	assert_int_equal(service_health(&service, out, false), SERVICE_BELOW_QUORUM);
 	service.withdraw_below_quorum = true;
-	assert_int_equal(service_level(&service, out, false), SERVICE_DOWN);
+	assert_int_equal(service_health(&service, out, false), SERVICE_DOWN);
 }
 
 /* Lost below quorum - hysteresis, back at quorum + hysteresis. */

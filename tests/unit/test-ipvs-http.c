@@ -101,7 +101,7 @@ static void test_http_check_compares_body_digest(void **state)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		const struct check_url url = {.path = "/", .digest = cases[i].digest};
+		const struct check_url url = {.path = "/", .body_md5 = cases[i].digest};
 
 		check_answer(&url, NULL, cases[i].answer, cases[i].ends, cases[i].want);
 	}
@@ -109,7 +109,7 @@ static void test_http_check_compares_body_digest(void **state)
 
 static void test_head_check_expects_no_response_body(void **state)
 {
-	const struct check_url url = {.path = "/", .digest = EMPTY};
+	const struct check_url url = {.path = "/", .body_md5 = EMPTY};
 
 	check_answer(&url, "HEAD", "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n", false,
 		     OUTCOME_OK);
@@ -137,7 +137,7 @@ static void test_http_check_matches_pattern_only_in_body(void **state)
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		const struct check_url url = {.path = "/",
-					      .receive = cases[i].receive,
+					      .body_regex = cases[i].receive,
 					      .must_not_match = cases[i].no_match};
 		const struct check check = {.kind = CHECK_HTTP};
 		struct scripted scripted;
@@ -153,7 +153,7 @@ static void test_http_check_matches_pattern_only_in_body(void **state)
 
 static void test_builds_http_request_line_and_headers(void **state)
 {
-	const struct check_url url = {.path = "/health?a=b", .host = "www.example.com"};
+	const struct check_url url = {.path = "/health?a=b", .host_header = "www.example.com"};
 	const struct check check = {
 		.kind = CHECK_HTTP, .http_version = "1.1", .http_method = "HEAD"};
 	const struct check bare = {.kind = CHECK_HTTP, .request = "index.html"};
@@ -174,7 +174,7 @@ static void test_builds_http_request_line_and_headers(void **state)
 static void test_rejects_endless_http_headers(void **state)
 {
 	const struct check check = {.kind = CHECK_HTTP};
-	const struct check_url url = {.path = "/", .digest = HELLO};
+	const struct check_url url = {.path = "/", .body_md5 = HELLO};
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct scripted scripted;
 
@@ -207,7 +207,7 @@ static void test_rejects_endless_http_headers(void **state)
 static void test_rejects_oversized_http_body(void **state)
 {
 	const struct check check = {.kind = CHECK_HTTP};
-	const struct check_url url = {.path = "/", .digest = HELLO};
+	const struct check_url url = {.path = "/", .body_md5 = HELLO};
 	static const char head[] = "HTTP/1.1 200 OK\r\n\r\n";
 	const size_t length = 17U << 20;
 	AUTO_FREE char *answer = malloc(length);

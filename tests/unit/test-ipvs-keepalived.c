@@ -38,8 +38,8 @@ static void print_table(struct buf *out, const struct lb_config *lb_config)
 
 		buf_addf(out, "%s%s %s", i ? "\n" : "", ipvs_key_text(&s->ipvs.key, text),
 			 s->ipvs.scheduler);
-		if (s->ipvs.persistence)
-			buf_addf(out, " %u/%d", s->ipvs.persistence,
+		if (s->ipvs.persistence_s)
+			buf_addf(out, " %u/%d", s->ipvs.persistence_s,
 				 ipvs_persistence_prefix_length(&s->ipvs));
 		buf_adds(out, " >");
 		for (size_t n = 0; n < s->server_count; n++)
@@ -60,10 +60,10 @@ static void print_check(struct buf *out, const struct check *c)
 		buf_addf(out, " %s %s %s%s", c->urls[i].path,
 			 c->urls[i].status_codes ? c->urls[i].status_codes : "-",
 			 c->urls[i].must_not_match ? "!" : "",
-			 c->urls[i].receive ? c->urls[i].receive : "-");
-	if (c->request || c->receive || c->dns_type)
+			 c->urls[i].body_regex ? c->urls[i].body_regex : "-");
+	if (c->request || c->reply_pattern || c->dns_type)
 		buf_addf(out, " %s %s %s", c->dns_type ? c->dns_type : "-",
-			 c->request ? c->request : "-", c->receive ? c->receive : "-");
+			 c->request ? c->request : "-", c->reply_pattern ? c->reply_pattern : "-");
 	for (size_t i = 0; c->command && c->command[i]; i++)
 		buf_addf(out, " <%s>", c->command[i]);
 }
@@ -93,7 +93,7 @@ static void read_taken(const struct accepted_case *rows, size_t count)
 		AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 		struct fault fault = FAULT_INIT;
 
-		if (source_parse_for_host(NULL, "f", rows[i].text, &lb_config, &fault))
+		if (lb_config_parse_as_host(NULL, "f", rows[i].text, &lb_config, &fault))
 			fail_msg("%s: %s", rows[i].text, fault.reason);
 		print_table(&out, &lb_config);
 		assert_string_equal(out.data, rows[i].table);
@@ -245,7 +245,7 @@ static void test_conditional_lines_apply_only_to_named_host(void **state)
 			       "@%s-2 real_server 10.0.0.3 80 { }\n"
 			       "@^%s-2 real_server 10.0.0.4 80 { }\n}\n",
 		       host, host, host, host);
-	assert_int_equal(source_parse_for_host(NULL, "f", text, &lb_config, &fault), 0);
+	assert_int_equal(lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault), 0);
 	print_table(&out, &lb_config);
 	assert_string_equal(out.data, "tcp 192.0.2.10:80 rr > 10.0.0.1:80*1 10.0.0.4:80*1");
 }
@@ -324,7 +324,7 @@ static void test_finds_duplicates_in_large_file(void **state)
 			buf_addf(&text, " real_server 10.0.0.%d 80 {\n }\n", 1 + n % 40);
 		buf_adds(&text, "}\n");
 	}
-	if (source_parse_for_host(NULL, "f", text.data, &lb_config, &fault))
+	if (lb_config_parse_as_host(NULL, "f", text.data, &lb_config, &fault))
 		fail_msg("%s", fault.reason);
 	assert_int_equal(lb_config.service_count, 39);
 	for (size_t i = 0; i < lb_config.service_count; i++)
@@ -341,7 +341,7 @@ static void read_checks(const char *text, const char *const *checks, const char 
 	size_t count = 0;
 
 	buf_addf(&whole, "track_file load {\n file /run/load\n weight 2\n}\n" CHECK("%s"), text);
-	if (source_parse_for_host(NULL, "f", whole.data, &lb_config, &fault))
+	if (lb_config_parse_as_host(NULL, "f", whole.data, &lb_config, &fault))
 		fail_msg("%s: %s", text, fault.reason);
 	server = &lb_config.services[0].servers[0];
 	while (checks[count])
@@ -442,7 +442,7 @@ static void test_tracked_file_sets_server_state_and_weight(void **state)
 			 "track_file load {\n file %s\n}\n" CHECK(
 				 "weight 10\nFILE_CHECK {\ntrack_file load\n%s\n}"),
 			 scratch_path(*state, rows[i].text ? "load" : "none"), rows[i].weight);
-		assert_int_equal(source_parse_for_host(NULL, "f", text.data, &lb_config, &fault),
+		assert_int_equal(lb_config_parse_as_host(NULL, "f", text.data, &lb_config, &fault),
 				 0);
 		check = lb_config.services[0].servers[0].checks[0];
 		assert_string_equal(check->command[4], path);
@@ -472,9 +472,9 @@ static void test_include_resolves_globs_and_relative_paths(void **state)
 	(void)snprintf(run, sizeof(run), "%s", scratch_path(*state, "run"));
 	assert_int_equal(chmod(run, 0700), 0);
 	(void)snprintf(name, sizeof(name), "%s", scratch_path(*state, "main.conf"));
-	assert_int_equal(source_parse_for_host(NULL, name,
-					       "include part-*\ninclude run\ninclude none\n",
-					       &lb_config, &fault),
+	assert_int_equal(lb_config_parse_as_host(NULL, name,
+						 "include part-*\ninclude run\ninclude none\n",
+						 &lb_config, &fault),
 			 0);
 	assert_int_equal(lb_config.service_count, 100);
 	assert_int_equal(lb_config.warning_count, 2);
@@ -498,10 +498,10 @@ static void test_all_errors_are_reported(void **state)
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(source_parse_for_host(NULL, "f", text, &lb_config, &fault), -EINVAL);
-	assert_int_equal(lb_config.problem_count, ARRAY_SIZE(problems));
+	assert_int_equal(lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault), -EINVAL);
+	assert_int_equal(lb_config.error_count, ARRAY_SIZE(problems));
 	for (size_t i = 0; i < ARRAY_SIZE(problems); i++)
-		assert_string_equal(lb_config.problems[i], problems[i]);
+		assert_string_equal(lb_config.errors[i], problems[i]);
 }
 
 struct keywords {
@@ -509,14 +509,14 @@ struct keywords {
 	bool found;
 };
 
-static void visit_keyword(const struct keyword *keyword, void *data)
+static void visit_keyword(const struct keyword_doc *keyword, void *data)
 {
 	struct keywords *keywords = data;
 
 	keywords->count++;
 	assert_non_null(keyword->name);
 	assert_true(keyword->support == KEYWORD_SUPPORTED || keyword->note);
-	if (keyword->block && !strcmp(keyword->block, "virtual_server") &&
+	if (keyword->parent_block && !strcmp(keyword->parent_block, "virtual_server") &&
 	    !strcmp(keyword->name, "lb_algo"))
 		keywords->found = !strcmp(keyword->default_text, "wlc");
 }
@@ -538,7 +538,7 @@ static void test_ssl_block_applies_to_tls_checks(void **state)
 	struct fault fault = FAULT_INIT;
 	struct check *const *checks;
 
-	assert_int_equal(source_parse_for_host(NULL, "f", text, &lb_config, &fault), 0);
+	assert_int_equal(lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault), 0);
 	checks = lb_config.services[0].servers[0].checks;
 	assert_string_equal(checks[0]->client_cert.file, "/cert");
 	assert_string_equal(checks[0]->client_cert.key_file, "/key");
@@ -561,12 +561,12 @@ static void test_script_user_is_default_user_of_misc_check(void **state)
 	struct fault fault = FAULT_INIT;
 	struct check *const *checks;
 
-	assert_int_equal(source_parse_for_host(NULL, "f", text, &lb_config, &fault), 0);
+	assert_int_equal(lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault), 0);
 	checks = lb_config.services[0].servers[0].checks;
-	assert_non_null(checks[0]->user);
-	assert_string_equal(checks[0]->user, "monitor");
-	assert_string_equal(checks[1]->user, "other");
-	assert_null(checks[2]->user);
+	assert_non_null(checks[0]->run_as_user);
+	assert_string_equal(checks[0]->run_as_user, "monitor");
+	assert_string_equal(checks[1]->run_as_user, "other");
+	assert_null(checks[2]->run_as_user);
 }
 
 int main(void)

@@ -51,7 +51,7 @@ static void test_nntp_sip_and_text_checks_evaluate_replies(void **state)
 				  sip = {.kind = CHECK_SIP, .use_tcp = true},
 				  text = {.kind = CHECK_TEXT,
 					  .no_line_ending = true,
-					  .receive = "^ok$"};
+					  .reply_pattern = "^ok$"};
 	const struct talk talks[] = {
 		{nntp, "200 hi\r\n", 0, false, OUTCOME_OK},
 		{nntp, "201 read\r\n", 0, false, OUTCOME_OK},
@@ -161,7 +161,7 @@ static void test_pgsql_check_evaluates_login_and_query(void **state)
 				  finds = {.kind = CHECK_PGSQL,
 					   .login = "joe",
 					   .request = "SELECT 1",
-					   .receive = "^x\ny"};
+					   .reply_pattern = "^x\ny"};
 	const struct talk talks[] = {
 		{plain, BYTES(LOGIN_OK), false, OUTCOME_OK},
 		{plain, BYTES(M("R", "\10", "\0\0\0\3")), false, OUTCOME_OK},
@@ -258,7 +258,7 @@ static void test_http_redirect_passes_only_if_redirects_are_enabled(void **state
 	static const struct check any = {.kind = CHECK_HTTP, .follow_redirects = true},
 				  some = {.kind = CHECK_HTTP,
 					  .follow_redirects = true,
-					  .receive = "ok"},
+					  .reply_pattern = "ok"},
 				  strict = {.kind = CHECK_HTTP};
 	const struct talk talks[] = {
 		{any, MOVED "/login\r\n\r\n", 0, false, OUTCOME_OK},
@@ -280,8 +280,8 @@ static void test_redirect_is_followed(void **state)
 	static const char *const places[] = {"/a/login?x", "http://www.example.org/a/login?x",
 					     "http://WWW.example.org:8080/a/login?x"};
 	const struct check check = {
-		.kind = CHECK_HTTP, .follow_redirects = true, .host = "www.example.org"};
-	const struct check_url url = {.path = "/", .receive = "ok"};
+		.kind = CHECK_HTTP, .follow_redirects = true, .vhost_or_helo = "www.example.org"};
+	const struct check_url url = {.path = "/", .body_regex = "ok"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
 		AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;

@@ -33,10 +33,10 @@ static void print_check(struct buf *out, const struct check *c)
 		buf_addf(out, " <%s>", c->command[i]);
 	if (c->request)
 		buf_addf(out, " %s", c->request);
-	if (c->receive)
-		buf_addf(out, " ~%s", c->receive);
-	if (c->host)
-		buf_addf(out, " @%s", c->host);
+	if (c->reply_pattern)
+		buf_addf(out, " ~%s", c->reply_pattern);
+	if (c->vhost_or_helo)
+		buf_addf(out, " @%s", c->vhost_or_helo);
 }
 
 static void print_server(struct buf *out, const struct lb_server *s)
@@ -44,8 +44,8 @@ static void print_server(struct buf *out, const struct lb_server *s)
 	static const char *const ways[] = {"masq", "local", "ipip", "gate"};
 	char text[IPVS_KEY_TEXT_MAX];
 
-	if (s->name)
-		buf_addf(out, " %s:%u", s->name, s->ipvs.port);
+	if (s->host_name)
+		buf_addf(out, " %s:%u", s->host_name, s->ipvs.port);
 	else
 		buf_addf(out, " %s", ipvs_server_text(&s->ipvs, text));
 	buf_addf(out, " %s %d", ways[s->ipvs.forward], s->ipvs.weight);
@@ -65,8 +65,8 @@ static void print_lb_config(struct buf *out, const struct lb_config *lb_config)
 		const struct lb_service *s = &lb_config->services[i];
 
 		buf_addf(out, "%s %s", ipvs_key_text(&s->ipvs.key, text), s->ipvs.scheduler);
-		if (s->ipvs.persistence)
-			buf_addf(out, " %u/%d", s->ipvs.persistence,
+		if (s->ipvs.persistence_s)
+			buf_addf(out, " %u/%d", s->ipvs.persistence_s,
 				 ipvs_persistence_prefix_length(&s->ipvs));
 		buf_adds(out, "\n");
 		for (size_t n = 0; n < s->server_count; n++)
@@ -88,7 +88,7 @@ static void reads(const char *text, const char *want, const char *warning)
 	struct fault fault = FAULT_INIT;
 	bool found = !warning && !lb_config.warning_count;
 
-	if (source_parse_for_host(NULL, "f", text, &lb_config, &fault))
+	if (lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault))
 		fail_msg("%s\n%s", text, fault.reason);
 	print_lb_config(&out, &lb_config);
 	assert_string_equal(out.data, want);
@@ -158,7 +158,7 @@ static void test_port_selects_default_health_check(void **state)
 		(void)snprintf(text, sizeof(text), "virtual=10.0.0.1:%s\n\treal=10.0.0.2:%s masq\n",
 			       rows[i].port, rows[i].port);
 		(void)snprintf(want, sizeof(want), " masq 1 %s ", rows[i].check);
-		assert_int_equal(source_parse_for_host(NULL, "f", text, &lb_config, &fault), 0);
+		assert_int_equal(lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault), 0);
 		print_lb_config(&out, &lb_config);
 		if (!strstr(out.data, want))
 			fail_msg("%s instead of %s", out.data, rows[i].check);
@@ -369,11 +369,11 @@ static void test_all_errors_are_reported(void **state)
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(source_parse_for_host(NULL, "f", text, &lb_config, &fault), -EINVAL);
+	assert_int_equal(lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault), -EINVAL);
 	assert_memory_equal(fault.reason, want[0], strlen(want[0]));
-	for (size_t i = 0; i < ARRAY_SIZE(want) && i < lb_config.problem_count; i++)
-		assert_string_equal(lb_config.problems[i], want[i]);
-	assert_int_equal(lb_config.problem_count, ARRAY_SIZE(want));
+	for (size_t i = 0; i < ARRAY_SIZE(want) && i < lb_config.error_count; i++)
+		assert_string_equal(lb_config.errors[i], want[i]);
+	assert_int_equal(lb_config.error_count, ARRAY_SIZE(want));
 }
 
 /* execute= names another configuration. Files that refer to each other are read only once. */
@@ -411,7 +411,7 @@ static void test_fallbackcommand_becomes_quorum_down_command(void **state)
 		char text[200];
 
 		(void)snprintf(text, sizeof(text), "fallbackcommand=\"%s\"\n" WEB, rows[i].command);
-		assert_int_equal(source_parse_for_host(NULL, "f", text, &lb_config, &fault), 0);
+		assert_int_equal(lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault), 0);
 		for (size_t k = 0; k < ARRAY_SIZE(rows[i].words) && rows[i].words[k]; k++)
 			assert_string_equal(lb_config.services[0].quorum_down[k], rows[i].words[k]);
 	}
@@ -437,13 +437,13 @@ struct seen {
 	size_t count;
 };
 
-static void visit_keyword(const struct keyword *keyword, void *data)
+static void visit_keyword(const struct keyword_doc *keyword, void *data)
 {
 	struct seen *seen = data;
 	char *name = seen->names[seen->count++];
 
-	(void)snprintf(name, sizeof(seen->names[0]), "%s/%s", keyword->block ? keyword->block : "",
-		       keyword->name);
+	(void)snprintf(name, sizeof(seen->names[0]), "%s/%s",
+		       keyword->parent_block ? keyword->parent_block : "", keyword->name);
 	for (size_t i = 0; i + 1 < seen->count; i++)
 		assert_string_not_equal(seen->names[i], name);
 	assert_true(keyword->support == KEYWORD_SUPPORTED || keyword->note);
@@ -464,7 +464,7 @@ static void test_every_listed_keyword_is_parsed(void **state)
 
 		(void)snprintf(text, sizeof(text), "%s%s=\n", *seen.names[i] == '/' ? "" : WEB "\t",
 			       name);
-		(void)source_parse_for_host(NULL, "f", text, &lb_config, &fault);
+		(void)lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault);
 		assert_null(strstr(fault.reason, "unknown option"));
 		assert_null(strstr(fault.reason, "unknown global option"));
 		assert_null(strstr(fault.reason, "indent"));

@@ -37,7 +37,7 @@ static void test_file_in_maintenancedir_disables_server(void **state)
 
 	for (size_t i = 0; i < ARRAY_SIZE(files); i++)
 		scratch_write(scratch, files[i], "");
-	assert_int_equal(maintenance_read(scratch->directory, look_up, NULL, &list), 0);
+	assert_int_equal(maintenancedir_read(scratch->directory, look_up, NULL, &list), 0);
 	assert_int_equal(list.count, 5);
 	assert_true(is_out(&list, "192.0.2.7", 1234));
 	assert_true(is_out(&list, "192.0.2.8", 80));
@@ -47,10 +47,10 @@ static void test_file_in_maintenancedir_disables_server(void **state)
 	assert_true(is_out(&list, "192.0.2.9", 443));
 	assert_false(is_out(&list, "192.0.2.9", 80));
 	assert_false(is_out(&list, "192.0.2.6", 80));
-	assert_int_equal(maintenance_read(scratch->directory, look_up, NULL, &again), 0);
+	assert_int_equal(maintenancedir_read(scratch->directory, look_up, NULL, &again), 0);
 	assert_true(overrides_same(&list, &again));
 	overrides_release(&again);
-	assert_int_equal(maintenance_read("/nowhere", look_up, NULL, &again), 0);
+	assert_int_equal(maintenancedir_read("/nowhere", look_up, NULL, &again), 0);
 	assert_int_equal(again.count, 0);
 	assert_false(overrides_same(&list, &again));
 	overrides_release(&list);
@@ -63,8 +63,8 @@ static void test_maintenancedir_keeps_quiescent_server_at_weight_0(void **state)
 		const struct lb_server server = {.quiescent = i % 2, .ipvs = {.weight = 3}};
 		const struct lb_service service = {.slow_start = 0};
 		const struct plan_server planned = {.config = &server, .service = &service};
-		const struct override override = {.mode = OVERRIDE_MAINT,
-						  .from_maintenance_file = i / 2};
+		const struct server_override override = {.mode = OVERRIDE_MAINT,
+							 .from_maintenance_file = i / 2};
 		struct server_state state_of = {.state_known = false};
 
 		(void)server_state_update(&planned, NULL, &override, 1, &state_of);

@@ -111,7 +111,7 @@ static void expect(const struct check *check, const struct buf *answer, enum out
 	scripted_release(&scripted);
 }
 
-#define CHECK .kind = CHECK_MYSQL, .read_only = -1, .lag_limit = -1
+#define CHECK .kind = CHECK_MYSQL, .wanted_read_only = -1, .lag_limit = -1
 
 static void test_mysql_check_validates_server_greeting(void **state)
 {
@@ -203,12 +203,12 @@ static void test_mysql_check_starts_tls_before_login(void **state)
 static void test_mysql_check_evaluates_role_and_replication_lag(void **state)
 {
 	const struct check primary = {
-		.kind = CHECK_MYSQL, .login = "j", .read_only = 0, .lag_limit = -1};
+		.kind = CHECK_MYSQL, .login = "j", .wanted_read_only = 0, .lag_limit = -1};
 	const struct check replica = {.kind = CHECK_MYSQL,
 				      .login = "j",
-				      .read_only = -1,
+				      .wanted_read_only = -1,
 				      .lag_limit = 10000,
-				      .lag_weight = true};
+				      .weight_by_lag = true};
 	static const struct {
 		const char *lag;
 		enum outcome_code want;
@@ -244,7 +244,7 @@ static void test_mysql_check_evaluates_role_and_replication_lag(void **state)
 static void test_mysql_check_evaluates_query_result(void **state)
 {
 	const struct check check = {CHECK, .login = "j", .request = "SELECT 1, 2",
-				    .receive = "1\tyes"};
+				    .reply_pattern = "1\tyes"};
 	AUTO_BUF struct buf head = BUF_INIT;
 	AUTO_BUF struct buf answer = BUF_INIT;
 	static const struct {

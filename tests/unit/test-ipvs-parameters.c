@@ -62,7 +62,7 @@ static void test_per_server_check_type_inherits_matching_settings(void **state)
 
 	read_parameters(SERVICE "realservers=192.0.2.1 check=https, 192.0.2.2\n", &lb_config);
 	expect_url(&lb_config, 0, "/all");
-	assert_true(lb_config.services[0].servers[0].checks[0]->sni);
+	assert_true(lb_config.services[0].servers[0].checks[0]->send_sni);
 	assert_int_equal(lb_config.services[0].servers[1].checks[0]->url_count, 0);
 }
 

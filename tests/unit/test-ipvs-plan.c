@@ -48,12 +48,12 @@ static void scene_set(struct scene *scene, struct check check)
 
 static size_t planned(struct scene *scene)
 {
-	AUTO_PLAN struct plan plan = PLAN_INIT;
+	AUTO_PLAN struct probe_plan plan = PLAN_INIT;
 	struct fault fault = FAULT_INIT;
 
 	assert_int_equal(plan_make(&scene->lb_config, &fault, &plan), 0);
 	for (size_t i = 0; i < plan.check_count; i++)
-		assert_ptr_equal(plan_find(&plan, plan.checks[i].key), &plan.checks[i]);
+		assert_ptr_equal(plan_find(&plan, plan.checks[i].dedup_key), &plan.checks[i]);
 	assert_null(plan_find(&plan, "no such check"));
 	return plan.check_count;
 }
@@ -80,7 +80,7 @@ static void test_each_distinct_url_gets_its_own_health_check(void **state)
 	assert_int_equal(planned(&scene), 4);
 	urls[1].path = "/a";
 	assert_int_equal(planned(&scene), 2);
-	urls[1].digest = "00";
+	urls[1].body_md5 = "00";
 	assert_int_equal(planned(&scene), 4);
 }
 
@@ -98,11 +98,11 @@ static void test_ldirectord_external_checks_run_once_per_service(void **state)
 
 static void test_rejects_invalid_regular_expression(void **state)
 {
-	AUTO_PLAN struct plan plan = PLAN_INIT;
+	AUTO_PLAN struct probe_plan plan = PLAN_INIT;
 	struct fault fault = FAULT_INIT;
 	struct scene scene;
 
-	scene_set(&scene, (struct check){.kind = CHECK_TEXT, .receive = "a(b"});
+	scene_set(&scene, (struct check){.kind = CHECK_TEXT, .reply_pattern = "a(b"});
 	assert_int_equal(plan_make(&scene.lb_config, &fault, &plan), -EINVAL);
 	assert_non_null(strstr(fault.reason, "invalid regular expression \"a(b\""));
 }
@@ -111,9 +111,9 @@ static struct check_target target_of(struct check *check)
 {
 	struct check_target target = {.check = check, .port = 8080};
 
-	assert_int_equal(inet_parse("192.0.2.1", &target.service.address), 0);
+	assert_int_equal(inet_parse("192.0.2.1", &target.service_key.address), 0);
 	assert_int_equal(inet_parse("2001:db8::7", &target.server_address), 0);
-	target.service.port = 80;
+	target.service_key.port = 80;
 	return target;
 }
 
@@ -132,14 +132,14 @@ static void test_builds_command_line_of_external_check(void **state)
 	assert_null(argv[ARRAY_SIZE(want)]);
 	free(argv);
 	check.command_style = EXTERNAL_MISC_DYNAMIC;
-	check.user = "root";
+	check.run_as_user = "root";
 	assert_int_equal(program_build_argv(&target, &argv), 0);
 	assert_string_equal(argv[0], "/usr/bin/setpriv");
 	assert_string_equal(argv[3], "0");
 	assert_string_equal(argv[7], "/opt/check");
 	assert_null(argv[9]);
 	free(argv);
-	check.user = "nobody-of-that-name";
+	check.run_as_user = "nobody-of-that-name";
 	assert_int_equal(program_build_argv(&target, &argv), -ESRCH);
 }
 
@@ -179,7 +179,7 @@ static void test_external_check_exit_status_sets_state_and_weight(void **state)
 static void test_restarted_prober_keeps_previous_check_results(void **state)
 {
 	const struct check_result before[2] = {{.state_known = true, .alive = true}};
-	AUTO_PLAN struct plan plan = PLAN_INIT;
+	AUTO_PLAN struct probe_plan plan = PLAN_INIT;
 	struct fault fault = FAULT_INIT;
 	struct check_result result = before[0];
 	struct prober prober;

@@ -20,7 +20,7 @@ static void read_text(const char *text, struct lb_config *ret_lb_config)
 {
 	struct fault fault = FAULT_INIT;
 
-	if (source_parse_for_host(NULL, "f", text, ret_lb_config, &fault))
+	if (lb_config_parse_as_host(NULL, "f", text, ret_lb_config, &fault))
 		fail_msg("%s", fault.reason);
 }
 
@@ -61,7 +61,7 @@ static void test_prints_table_in_ipvsadm_syntax(void **state)
 		AUTO_IPVS_TABLE struct ipvs_table table = IPVS_TABLE_INIT;
 		AUTO_BUF struct buf text = BUF_INIT;
 
-		assert_int_equal(ipvs_parse(rows[i].table, &table), 0);
+		assert_int_equal(ipvs_table_parse(rows[i].table, &table), 0);
 		ipvsadm_print_service(&table.services[0], &text);
 		buf_adds(&text, "\n");
 		for (size_t n = 0; n < table.services[0].server_count; n++) {
@@ -111,8 +111,8 @@ static void check_difference(const struct running *running)
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	read_text(web, &lb_config);
-	assert_int_equal(ipvs_parse(running->have, &have), 0);
-	assert_int_equal(ipvs_parse("service 4 0 6 192.0.2.9 80 rr - 0 0 32\n", &owned), 0);
+	assert_int_equal(ipvs_table_parse(running->have, &have), 0);
+	assert_int_equal(ipvs_table_parse("service 4 0 6 192.0.2.9 80 rr - 0 0 32\n", &owned), 0);
 	assert_int_equal(preview_difference(&lb_config, &have, &owned, running->status, &text), 0);
 	assert_string_equal(text.data, running->difference);
 }
@@ -160,7 +160,7 @@ static void test_reload_preview_does_not_add_evicted_server(void **state)
 	read_text("virtual=192.0.2.10:80\n real=10.0.0.21:80 masq\n checktype=connect\n"
 		  " scheduler=rr\n persistent=60\n quiescent=yes\n",
 		  &lb_config);
-	assert_int_equal(ipvs_parse("service 4 0 6 192.0.2.10 80 rr - 1 60 32\n", &have), 0);
+	assert_int_equal(ipvs_table_parse("service 4 0 6 192.0.2.10 80 rr - 1 60 32\n", &have), 0);
 	assert_int_equal(
 		preview_difference(
 			&lb_config, &have, &have,

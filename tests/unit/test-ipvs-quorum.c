@@ -76,11 +76,12 @@ static void test_maps_real_servers_to_nodes_by_address(void **state)
 		{.id = 7, .name = "web2", .addresses = {.items = two, .count = 1}},
 	};
 	const struct node_addresses addresses = {.nodes = nodes, .count = 2};
-	struct lb_node said[] = {{inet("10.5.0.1"), "web2"},
-				 {inet("10.5.0.2"), "1"},
-				 {inet("10.0.0.2"), ""},
-				 {inet("10.5.0.3"), "nobody"}};
-	const struct lb_config lb_config = {.nodes = said, .node_count = ARRAY_SIZE(said)};
+	struct server_node_mapping said[] = {{inet("10.5.0.1"), "web2"},
+					     {inet("10.5.0.2"), "1"},
+					     {inet("10.0.0.2"), ""},
+					     {inet("10.5.0.3"), "nobody"}};
+	const struct lb_config lb_config = {.node_mappings = said,
+					    .node_mapping_count = ARRAY_SIZE(said)};
 	static const struct {
 		const char *address;
 		uint32_t node; /* 0: none */
@@ -90,7 +91,7 @@ static void test_maps_real_servers_to_nodes_by_address(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		const struct inet address = inet(rows[i].address);
 		const struct cluster_node *found =
-			node_addresses_find(&addresses, &lb_config, &address);
+			node_find_by_address(&addresses, &lb_config, &address);
 
 		assert_int_equal(found ? found->id : 0, rows[i].node);
 	}

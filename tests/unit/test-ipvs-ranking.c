@@ -50,12 +50,12 @@ static void report(const char *view, int quorum, struct buf *text)
 	struct server_state states[SERVERS];
 	struct availability available[SERVERS];
 	bool met[ARRAY_SIZE(services)];
-	const struct generation generation = {.lb_config = {.services = services,
-							    .service_count = ARRAY_SIZE(services)},
-					      .plan = {.servers = planned, .server_count = SERVERS},
-					      .server_states = states,
-					      .availability = available,
-					      .has_quorum = met};
+	const struct config_generation generation = {
+		.lb_config = {.services = services, .service_count = ARRAY_SIZE(services)},
+		.plan = {.servers = planned, .server_count = SERVERS},
+		.server_states = states,
+		.availability = available,
+		.service_has_quorum = met};
 
 	*text = BUF_INIT;
 	if (!strcmp(view, "old"))
@@ -163,16 +163,17 @@ static void test_unreadable_report_is_ignored(void **state)
 static void test_director_report_lists_client_side_interface(void **state)
 {
 	const struct inet address = {.family = AF_INET, .bytes = {192, 0, 2, 10}};
-	const struct generation empty = {.lb_config = {.service_count = 0}};
+	const struct config_generation empty = {.lb_config = {.service_count = 0}};
 	AUTO_BUF struct buf links = BUF_INIT;
 	struct buf reports[2] = {BUF_INIT};
 
-	ranking_add_link(&links, &address, "eth0");
+	ranking_add_interface(&links, &address, "eth0");
 	ranking_build_report(&empty, false, &links, NOW, &reports[0]);
 	report("A DDDD", 1, &reports[1]);
-	assert_true(ranking_lists_link(reports, 1, &address, "eth0"));
-	assert_false(ranking_lists_link(reports, 1, &address, "eth1"));
-	assert_false(ranking_lists_link(reports, 2, &address, "eth0")); /* the active one decides */
+	assert_true(reports_list_interface(reports, 1, &address, "eth0"));
+	assert_false(reports_list_interface(reports, 1, &address, "eth1"));
+	assert_false(
+		reports_list_interface(reports, 2, &address, "eth0")); /* the active one decides */
 	assert_false(ranking_prefers_local_node(&reports[0], &reports[1], 1));
 	buf_release(&reports[0]);
 	buf_release(&reports[1]);

@@ -22,7 +22,8 @@ static void stop_loop(void *loop)
 
 static struct lb_server by_name(uint16_t port)
 {
-	return (struct lb_server){.name = HOST, .ipvs = {.address.family = AF_INET, .port = port}};
+	return (struct lb_server){.host_name = HOST,
+				  .ipvs = {.address.family = AF_INET, .port = port}};
 }
 
 static struct lb_server by_address(uint16_t port)

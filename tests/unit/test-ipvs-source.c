@@ -26,14 +26,14 @@ static void print_check(struct buf *out, const struct check *c)
 		 c->retry_interval, c->fall, c->rise);
 	for (size_t i = 0; i < c->url_count; i++)
 		buf_addf(out, " url %s digest %.6s status %s", c->urls[i].path,
-			 c->urls[i].digest ? c->urls[i].digest : "-",
+			 c->urls[i].body_md5 ? c->urls[i].body_md5 : "-",
 			 c->urls[i].status_codes ? c->urls[i].status_codes : "-");
 	if (c->request)
 		buf_addf(out, " request '%s'", c->request);
-	if (c->receive)
-		buf_addf(out, " receive '%s'", c->receive);
-	if (c->host)
-		buf_addf(out, " host %s", c->host);
+	if (c->reply_pattern)
+		buf_addf(out, " receive '%s'", c->reply_pattern);
+	if (c->vhost_or_helo)
+		buf_addf(out, " host %s", c->vhost_or_helo);
 	if (c->login)
 		buf_addf(out, " as %s/%s at %s", c->login, c->password, c->database);
 	for (size_t i = 0; c->command && c->command[i]; i++)
@@ -63,7 +63,7 @@ static void print_lb_config(struct buf *out, const struct lb_config *lb_config)
 
 		buf_addf(out, "%s %s flags %x persistence %u/%d quorum %d/%d\n",
 			 ipvs_key_text(&s->ipvs.key, text), s->ipvs.scheduler, s->ipvs.flags,
-			 s->ipvs.persistence, ipvs_persistence_prefix_length(&s->ipvs), s->quorum,
+			 s->ipvs.persistence_s, ipvs_persistence_prefix_length(&s->ipvs), s->quorum,
 			 s->hysteresis);
 		for (size_t n = 0; n < s->server_count; n++)
 			print_server(out, "server", &s->servers[n]);
@@ -77,8 +77,8 @@ static void read_file(const char *path, struct lb_config *ret_lb_config, struct 
 	struct fault fault = FAULT_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	assert_int_equal(file_read(path, SOURCE_FILE_SIZE_MAX, &text), 0);
-	if (source_parse_for_host(NULL, path, text.data, ret_lb_config, &fault))
+	assert_int_equal(file_read(path, LB_CONFIG_FILE_SIZE_MAX, &text), 0);
+	if (lb_config_parse_as_host(NULL, path, text.data, ret_lb_config, &fault))
 		fail_msg("%s", fault.reason);
 	print_lb_config(out, ret_lb_config);
 }
@@ -113,9 +113,9 @@ static void test_parses_keepalived_file(void **state)
 	assert_int_equal(lb_config.services[0].line, 2);
 	assert_string_equal(lb_config.services[0].quorum_down[0], "/bin/echo");
 	/* the directory is tracked too, because a file may be added */
-	assert_string_equal(lb_config.files[1], "tests/kernel/configs/keepalived.d");
-	assert_string_equal(lb_config.files[2], "tests/kernel/configs/keepalived.d/mail.conf");
-	assert_null(lb_config.files[3]);
+	assert_string_equal(lb_config.files_read[1], "tests/kernel/configs/keepalived.d");
+	assert_string_equal(lb_config.files_read[2], "tests/kernel/configs/keepalived.d/mail.conf");
+	assert_null(lb_config.files_read[3]);
 	assert_int_equal(lb_config.warning_count, 2);
 	assert_string_equal(
 		lb_config.warnings[1],
@@ -172,7 +172,8 @@ static void read_wrong(const struct rejected_case *rows, size_t count)
 		AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 		struct fault fault = FAULT_INIT;
 
-		assert_int_equal(source_parse_for_host(NULL, "f", rows[i].text, &lb_config, &fault),
+		assert_int_equal(lb_config_parse_as_host(NULL, "f", rows[i].text, &lb_config,
+							 &fault),
 				 -EINVAL);
 		assert_string_equal(fault.reason, rows[i].reason);
 	}
@@ -222,16 +223,16 @@ static void test_accepts_servers_given_by_name(void **state)
 		struct fault fault = FAULT_INIT;
 		const struct lb_server *server, *sorry;
 
-		if (source_parse_for_host(NULL, "f", texts[i], &lb_config, &fault))
+		if (lb_config_parse_as_host(NULL, "f", texts[i], &lb_config, &fault))
 			fail_msg("%s", fault.reason);
 		server = &lb_config.services[0].servers[0];
 		sorry = &lb_config.services[0].fallbacks[0];
-		assert_string_equal(server->name, "web1.example.org");
+		assert_string_equal(server->host_name, "web1.example.org");
 		assert_true(server->unresolved);
 		assert_int_equal(server->ipvs.port, 8080);
 		assert_int_equal(server->ipvs.address.family, AF_INET);
 		assert_int_equal(server->ipvs.weight, 2);
-		assert_string_equal(sorry->name, "sorry");
+		assert_string_equal(sorry->host_name, "sorry");
 	}
 }
 
@@ -246,7 +247,7 @@ static void test_rejects_recursive_include(void **state)
 	(void)snprintf(path, sizeof(path), "%s/self.conf", scratch->directory);
 	(void)snprintf(text, sizeof(text), "include %s\ninclude %s\nx {\n}\n", path, path);
 	assert_int_equal(file_replace(path, text, strlen(text)), 0);
-	assert_int_equal(source_parse_for_host(NULL, path, text, &lb_config, &fault), -EINVAL);
+	assert_int_equal(lb_config_parse_as_host(NULL, path, text, &lb_config, &fault), -EINVAL);
 	assert_non_null(strstr(fault.reason, "the file includes itself"));
 }
 
@@ -296,7 +297,7 @@ static void test_accepts_common_encodings_and_line_endings(void **state)
 		char text[IPVS_KEY_TEXT_MAX];
 
 		assert_int_equal(file_replace(path, files[i].bytes, files[i].length), 0);
-		if (source_read_file(path, &lb_config, &fault))
+		if (lb_config_read_file(path, &lb_config, &fault))
 			fail_msg("%s", fault.reason);
 		assert_int_equal(lb_config.service_count, 1);
 		assert_string_equal(ipvs_key_text(&lb_config.services[0].ipvs.key, text),
@@ -315,7 +316,7 @@ static void test_binary_file_is_rejected(void **state)
 
 	(void)snprintf(path, sizeof(path), "%s/no-text", scratch->directory);
 	assert_int_equal(file_replace(path, "v\0i\0", 4), 0);
-	assert_int_equal(source_read_file(path, &lb_config, &fault), -EILSEQ);
+	assert_int_equal(lb_config_read_file(path, &lb_config, &fault), -EILSEQ);
 	assert_non_null(strstr(fault.reason, "not a text file: save it as UTF-8"));
 }
 
@@ -336,16 +337,16 @@ static void test_detects_keepalived_or_ldirectord_format(void **state)
 	struct fault fault = FAULT_INIT;
 
 	for (size_t i = 0; i < ARRAY_SIZE(keepalived); i++) {
-		if (source_parse_for_host(NULL, "f", keepalived[i], &lb_config, &fault))
+		if (lb_config_parse_as_host(NULL, "f", keepalived[i], &lb_config, &fault))
 			fail_msg("%s", fault.reason);
 		lb_config_release(&lb_config);
 	}
-	if (source_parse_for_host(NULL, "f", ldirectord[0], &lb_config, &fault))
+	if (lb_config_parse_as_host(NULL, "f", ldirectord[0], &lb_config, &fault))
 		fail_msg("%s", fault.reason);
 	lb_config_release(&lb_config);
-	assert_int_equal(source_parse_for_host(NULL, "f", ldirectord[1], &lb_config, &fault),
+	assert_int_equal(lb_config_parse_as_host(NULL, "f", ldirectord[1], &lb_config, &fault),
 			 -EINVAL);
-	assert_string_equal(lb_config.problems[0], "f:5: 'include that\"' is not NAME = VALUE");
+	assert_string_equal(lb_config.errors[0], "f:5: 'include that\"' is not NAME = VALUE");
 }
 
 /* The administrator gets a list of all problems, and the log gets one message. */
@@ -358,21 +359,21 @@ static void test_all_errors_are_reported(void **state)
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(source_parse_for_host(NULL, "f", text, &lb_config, &fault), -EINVAL);
+	assert_int_equal(lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault), -EINVAL);
 	assert_string_equal(
 		fault.reason,
 		"f:2: the lower threshold l:5 is above the upper threshold u:1 (3 more: "
 		"`quorate-ipvs table` lists them)");
-	assert_int_equal(lb_config.problem_count, 4);
+	assert_int_equal(lb_config.error_count, 4);
 	assert_string_equal(
-		lb_config.problems[1],
+		lb_config.errors[1],
 		"f:3: server [2001:db8::1]:80: its address family differs from the service's, "
 		"which requires a tunnel");
 	assert_string_equal(
-		lb_config.problems[2],
+		lb_config.errors[2],
 		"f:3: server [2001:db8::2]:80: its address family differs from the service's, "
 		"which requires a tunnel");
-	assert_string_equal(lb_config.problems[3], "f:7: tcp 10.0.0.3:80 is defined twice");
+	assert_string_equal(lb_config.errors[3], "f:7: tcp 10.0.0.3:80 is defined twice");
 }
 
 int main(void)

@@ -54,8 +54,8 @@ static void copy(const struct ipvs_table *from, struct ipvs_table *to)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	ipvs_print(from, &text);
-	assert_int_equal(ipvs_parse(text.length ? text.data : "", to), 0);
+	ipvs_table_print(from, &text);
+	assert_int_equal(ipvs_table_parse(text.length ? text.data : "", to), 0);
 }
 
 int ipvs_dump(struct ipvs *ipvs, struct fault *fault, struct ipvs_table *ret_table)
@@ -68,10 +68,11 @@ int ipvs_dump(struct ipvs *ipvs, struct fault *fault, struct ipvs_table *ret_tab
 static void kernel_change(const struct ipvs_change *change)
 {
 	struct ipvs_service *service = ipvs_table_find(&kernel.has, &change->service->key);
-	struct ipvs_server *server =
-		service && change->server ?
-			ipvs_service_find(service, &change->server->address, change->server->port) :
-			NULL;
+	struct ipvs_server *server = service && change->server ?
+					     ipvs_service_find_server(service,
+								      &change->server->address,
+								      change->server->port) :
+					     NULL;
 	AUTO_BUF struct buf owned = BUF_INIT;
 
 	switch (change->command) {
@@ -89,7 +90,7 @@ static void kernel_change(const struct ipvs_change *change)
 		break;
 	case IPVS_CMD_NEW_DEST:
 		assert_null(server);
-		assert_non_null(ipvs_service_add(service, change->server));
+		assert_non_null(ipvs_service_add_server(service, change->server));
 		break;
 	case IPVS_CMD_SET_DEST:
 		assert_non_null(server);
@@ -97,7 +98,7 @@ static void kernel_change(const struct ipvs_change *change)
 			*server = *change->server;
 		break;
 	case IPVS_CMD_DEL_DEST:
-		ipvs_service_remove(service, server);
+		ipvs_service_remove_server(service, server);
 		break;
 	default:
 		fail_msg("command %d", change->command);
@@ -118,33 +119,33 @@ static void expect(const char *has, const char *owned)
 {
 	AUTO_BUF struct buf text = BUF_INIT, file = BUF_INIT;
 
-	ipvs_print(&kernel.has, &text);
+	ipvs_table_print(&kernel.has, &text);
 	assert_string_equal(text.length ? text.data : "", has);
 	assert_int_equal(file_read(kernel.path, 65536, &file), 0);
 	assert_string_equal(file.length ? file.data : "", owned);
 }
 
-static int set(struct table *table, const char *text, size_t *ret_changes)
+static int set(struct table_manager *table, const char *text, size_t *ret_changes)
 {
 	struct fault fault = FAULT_INIT;
 	struct ipvs_table want;
 
-	assert_int_equal(ipvs_parse(text, &want), 0);
+	assert_int_equal(ipvs_table_parse(text, &want), 0);
 	return table_apply(table, &want, ret_changes, &fault);
 }
 
-static void begin(void **state, const char *has, struct table *table)
+static void begin(void **state, const char *has, struct table_manager *table)
 {
 	struct fault fault = FAULT_INIT;
 
 	memset(&kernel, 0, sizeof(kernel));
 	kernel.path = scratch_path(*state, "web.table");
-	assert_int_equal(ipvs_parse(has, &kernel.has), 0);
+	assert_int_equal(ipvs_table_parse(has, &kernel.has), 0);
 	log_init(&kernel.log, "ipvs", "web");
 	assert_int_equal(table_open(table, kernel.path, &kernel.log, &fault), 0);
 }
 
-static void end(struct table *table)
+static void end(struct table_manager *table)
 {
 	table_close(table);
 	ipvs_table_release(&kernel.has);
@@ -152,7 +153,7 @@ static void end(struct table *table)
 
 static void test_update_leaves_foreign_services_unchanged(void **state)
 {
-	struct table table;
+	struct table_manager table;
 	size_t changes;
 
 	begin(state, OTHER, &table);
@@ -171,11 +172,11 @@ static void test_update_leaves_foreign_services_unchanged(void **state)
 static void test_updates_single_real_server_in_table(void **state)
 {
 	struct ipvs_table heavy, two;
-	struct table table;
+	struct table_manager table;
 	size_t changes;
 
-	assert_int_equal(ipvs_parse(WEB HEAVY, &heavy), 0);
-	assert_int_equal(ipvs_parse(OTHER TWO, &two), 0);
+	assert_int_equal(ipvs_table_parse(WEB HEAVY, &heavy), 0);
+	assert_int_equal(ipvs_table_parse(OTHER TWO, &two), 0);
 	begin(state, "", &table);
 	assert_false(table_apply_server(&table, &heavy.services->key, heavy.services->servers,
 					heavy.services->servers));
@@ -207,7 +208,7 @@ static void test_updates_single_real_server_in_table(void **state)
 static void test_kernel_error_forces_reread(void **state)
 {
 	struct capture capture = capture_begin();
-	struct table table;
+	struct table_manager table;
 	char text[256];
 	size_t changes;
 
@@ -228,7 +229,7 @@ static void test_kernel_error_forces_reread(void **state)
 /* A killed daemon has left its services, and the file that lists them. */
 static void test_leftover_services_are_removed(void **state)
 {
-	struct table table;
+	struct table_manager table;
 	size_t changes;
 
 	scratch_write(*state, "web.table", WEB);

@@ -47,7 +47,7 @@ static void scene_set(struct scene *scene, size_t checks)
 		scene->results[i] = result_of(true, true, OUTCOME_NO_WEIGHT, false);
 }
 
-static unsigned int look(struct scene *scene, const struct override *override, bool drained,
+static unsigned int look(struct scene *scene, const struct server_override *override, bool drained,
 			 long long now)
 {
 	scene->state.drain_complete = drained;
@@ -111,18 +111,18 @@ static void test_server_without_node_or_address_is_down(void **state)
 
 	scene_set(&scene, 1);
 	(void)look(&scene, NULL, false, 1);
-	scene.state.missing_node = "web1";
+	scene.state.departed_node = "web1";
 	assert_int_equal(look(&scene, NULL, false, 2), SERVER_STATE_CHANGED);
 	assert_true(scene.state.state_known && !scene.state.alive);
 	assert_int_equal(scene.state.outcome, OUTCOME_NODE_LEFT);
 	assert_string_equal(scene.state.reason, "web1 is not a cluster member");
 	/* when its node returns, its checks decide again */
-	scene.state.missing_node = NULL;
+	scene.state.departed_node = NULL;
 	scene.results[0].alive = false;
 	assert_int_equal(look(&scene, NULL, false, 3), SERVER_UNCHANGED);
 	scene.results[0].alive = true;
 	assert_int_equal(look(&scene, NULL, false, 4), SERVER_STATE_CHANGED);
-	scene.server.name = "www.example.org";
+	scene.server.host_name = "www.example.org";
 	scene.server.unresolved = true;
 	assert_int_equal(look(&scene, NULL, false, 5), SERVER_STATE_CHANGED);
 	assert_int_equal(scene.state.outcome, OUTCOME_UNRESOLVED);
@@ -159,7 +159,7 @@ static void test_derives_server_weight_from_check_results(void **state)
 			result_of(true, true, cases[i].a.weight, cases[i].a.weight_is_percent);
 		scene.results[1] =
 			result_of(true, true, cases[i].b.weight, cases[i].b.weight_is_percent);
-		scene.state.traffic_weight = cases[i].traffic_weight;
+		scene.state.bytraffic_weight = cases[i].traffic_weight;
 		(void)look(&scene, NULL, false, 1);
 		assert_int_equal(scene.state.weight, cases[i].want);
 	}
@@ -189,7 +189,7 @@ static void test_slow_start_ramps_up_recovered_server_weight(void **state)
 
 static void test_manual_override_takes_precedence_over_checks(void **state)
 {
-	struct override override = {.mode = OVERRIDE_DRAIN};
+	struct server_override override = {.mode = OVERRIDE_DRAIN};
 	struct scene scene;
 
 	scene_set(&scene, 1);
@@ -209,7 +209,7 @@ static void test_manual_override_takes_precedence_over_checks(void **state)
 
 static void add(struct overrides *list, enum override_mode mode, const char *server)
 {
-	struct override override = {.mode = mode, .created_at = 5, .drain_limit_s = 60};
+	struct server_override override = {.mode = mode, .created_at = 5, .drain_limit_s = 60};
 
 	assert_int_equal(override_parse_server(server, &override.address, &override.port), 0);
 	assert_int_equal(overrides_set(list, &override), 0);
@@ -217,7 +217,7 @@ static void add(struct overrides *list, enum override_mode mode, const char *ser
 
 static enum override_mode found(const struct overrides *list, const char *server)
 {
-	const struct override *m;
+	const struct server_override *m;
 	struct inet address;
 	uint16_t port;
 
@@ -294,25 +294,26 @@ static void test_traffic_converges_to_configured_ratio(void **state)
 {
 	static const double carries[2] = {5000, 1000};
 	static const int configured[2] = {3, 7};
-	struct balance_state balances[2] = {{0}};
+	struct bytraffic_state balances[2] = {{0}};
 	double counters[2] = {0, 0}, last[2] = {0, 0};
 	int weights[2] = {3, 7};
 
 	for (int step = 0; step < 40; step++) {
-		struct balance_server servers[2];
+		struct bytraffic_server servers[2];
 
 		for (int i = 0; i < 2; i++) {
 			counters[i] += 1000.0 * weights[i] / (weights[0] + weights[1]) * carries[i];
-			servers[i] = (struct balance_server){.balance = &balances[i],
-							     .weight = configured[i],
-							     .in_service = true,
-							     .byte_counter = (uint64_t)counters[i]};
+			servers[i] =
+				(struct bytraffic_server){.state = &balances[i],
+							  .weight = configured[i],
+							  .in_service = true,
+							  .byte_counter = (uint64_t)counters[i]};
 		}
 		if (step == 20)
 			memcpy(last, counters, sizeof(last));
 		balance_update_weights(servers, 2);
-		weights[0] = servers[0].traffic_weight;
-		weights[1] = servers[1].traffic_weight;
+		weights[0] = servers[0].adjusted_weight;
+		weights[1] = servers[1].adjusted_weight;
 	}
 	const double share =
 		(counters[0] - last[0]) / (counters[0] + counters[1] - last[0] - last[1]);
@@ -325,22 +326,22 @@ static void test_traffic_converges_to_configured_ratio(void **state)
  */
 static void test_traffic_based_weights_are_stable(void **state)
 {
-	struct balance_state balances[3] = {{0}};
+	struct bytraffic_state balances[3] = {{0}};
 	uint64_t counter = 0;
 
 	for (int step = 0; step < 50; step++) {
-		struct balance_server servers[3];
+		struct bytraffic_server servers[3];
 
 		counter = step == 25 ? 0 : counter + 100000;
 		for (int i = 0; i < 3; i++)
-			servers[i] = (struct balance_server){.balance = &balances[i],
-							     .weight = i == 2 ? 0 : 10,
-							     .in_service = i != 1,
-							     .byte_counter = i ? 0 : counter};
+			servers[i] = (struct bytraffic_server){.state = &balances[i],
+							       .weight = i == 2 ? 0 : 10,
+							       .in_service = i != 1,
+							       .byte_counter = i ? 0 : counter};
 		balance_update_weights(servers, 3);
-		assert_int_equal(servers[0].traffic_weight, 20);
-		assert_int_equal(servers[1].traffic_weight, 20);
-		assert_int_equal(servers[2].traffic_weight, 0);
+		assert_int_equal(servers[0].adjusted_weight, 20);
+		assert_int_equal(servers[1].adjusted_weight, 20);
+		assert_int_equal(servers[2].adjusted_weight, 0);
 	}
 }
 

@@ -70,7 +70,7 @@ static void be_daemon(const struct daemon_ctl *daemon_ctl, int manner, int ready
 	if (daemon_ctl_lock(daemon_ctl, &fd, &fault) || loop_new(&loop, &fault))
 		_exit(1);
 	if (!(manner & MUTE) &&
-	    server_open(loop, daemon_ctl->socket, handle, NULL, &server, &fault))
+	    server_open(loop, daemon_ctl->socket_path, handle, NULL, &server, &fault))
 		_exit(2);
 	if (daemon_ctl_take_over(daemon_ctl, &fd, &fault))
 		_exit(5);
@@ -307,8 +307,8 @@ static void test_stop_removes_temporary_socket(void **state)
 	struct daemon_ctl daemon_ctl;
 
 	init(&daemon_ctl, state);
-	assert_int_equal(control_temporary_path(daemon_ctl.socket, draft), 0);
-	assert_string_not_equal(draft, daemon_ctl.socket);
+	assert_int_equal(control_temporary_path(daemon_ctl.socket_path, draft), 0);
+	assert_string_not_equal(draft, daemon_ctl.socket_path);
 	assert_int_equal(mknod(draft, S_IFSOCK | 0600, 0), 0);
 	assert_int_equal(end(&daemon_ctl, 5000), 0);
 	assert_int_equal(access(draft, F_OK), -1);
@@ -321,13 +321,13 @@ static void test_derives_lock_and_socket_paths(void **state)
 
 	assert_int_equal(daemon_ctl_init(&daemon_ctl, "/run/quorate/rsync-web"), 0);
 	assert_string_equal(daemon_ctl.lock_path, "/run/quorate/rsync-web.daemon");
-	assert_string_equal(daemon_ctl.socket, "/run/quorate/rsync-web.sock");
+	assert_string_equal(daemon_ctl.socket_path, "/run/quorate/rsync-web.sock");
 	memset(base + strlen(base), 'x', 200);
 	assert_int_equal(daemon_ctl_init(&daemon_ctl, base), 0);
 	base[strlen(base) - 1] = 'y';
 	assert_int_equal(daemon_ctl_init(&other, base), 0);
-	assert_string_not_equal(daemon_ctl.socket, other.socket);
-	assert_int_equal(strlen(other.socket), strlen("/run/quorate/") + 21);
+	assert_string_not_equal(daemon_ctl.socket_path, other.socket_path);
+	assert_int_equal(strlen(other.socket_path), strlen("/run/quorate/") + 21);
 	assert_int_equal(daemon_ctl_init(&daemon_ctl, "relative"), -ENAMETOOLONG);
 }
 

@@ -50,12 +50,12 @@ static void test_distant_deadline_does_not_overflow(void **state)
 static void test_nested_deadline_is_capped_by_parent(void **state)
 {
 	const struct deadline whole = deadline_in(60000);
-	struct deadline part = deadline_within(&whole, 1000);
+	struct deadline part = deadline_capped(&whole, 1000);
 
 	assert_in_range(deadline_left(&part), 1, 1000);
-	part = deadline_within(&whole, 120000);
+	part = deadline_capped(&whole, 120000);
 	assert_true(part.at_ns == whole.at_ns);
-	part = deadline_within(&whole, LLONG_MAX);
+	part = deadline_capped(&whole, LLONG_MAX);
 	assert_true(part.at_ns == whole.at_ns);
 }
 

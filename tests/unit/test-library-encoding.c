@@ -59,8 +59,8 @@ static void test_decodes_text_to_utf8(void **state)
 
 		assert_non_null(text);
 		text[room] = 'x';
-		assert_int_equal(encoding_decode(decode_cases[i].bytes, decode_cases[i].length,
-						 text),
+		assert_int_equal(encoding_to_utf8(decode_cases[i].bytes, decode_cases[i].length,
+						  text),
 				 decode_cases[i].text ? 0 : -EILSEQ);
 		if (decode_cases[i].text)
 			assert_string_equal(text, decode_cases[i].text);

@@ -31,10 +31,10 @@ static void test_join_concatenates_reason(void **state)
 	const char *const pieces[] = {"192.0.2.1", " is not\n", "here", NULL};
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(fault_join(&fault, FAULT_GENERIC, -EIO, pieces), -EIO);
+	assert_int_equal(fault_set_joined(&fault, FAULT_GENERIC, -EIO, pieces), -EIO);
 	assert_int_equal(fault.kind, FAULT_GENERIC);
 	assert_string_equal(fault.reason, "192.0.2.1 is not here");
-	assert_int_equal(fault_join(NULL, FAULT_ARGS, -EIO, pieces), -EIO);
+	assert_int_equal(fault_set_joined(NULL, FAULT_ARGS, -EIO, pieces), -EIO);
 }
 
 static void test_reason_is_sanitized_to_one_line(void **state)

@@ -31,20 +31,20 @@ static const struct row {
 
 static void test_derives_name_from_agent_and_resource(void **state)
 {
-	char name[GROUP_NAME_MAX];
+	char name[CPG_GROUP_NAME_MAX];
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		group_name(rows[i].agent, rows[i].resource, name);
+		cpg_group_name(rows[i].agent, rows[i].resource, name);
 		assert_string_equal(name, rows[i].want);
 	}
 }
 
 static void test_long_names_do_not_collide(void **state)
 {
-	char one[GROUP_NAME_MAX], other[GROUP_NAME_MAX];
+	char one[CPG_GROUP_NAME_MAX], other[CPG_GROUP_NAME_MAX];
 
-	group_name("ipvs", HUNDRED "-inside", one);
-	group_name("ipvs", HUNDRED "-outside", other);
+	cpg_group_name("ipvs", HUNDRED "-inside", one);
+	cpg_group_name("ipvs", HUNDRED "-outside", other);
 	assert_string_not_equal(one, other);
 }
 

@@ -42,7 +42,7 @@ static int run(struct scratch *scratch, const char *script)
 
 	(void)snprintf(inside, sizeof(inside), "%s", scratch_path(scratch, "inside"));
 	launch.argv = argv;
-	launch.directory = scratch->directory;
+	launch.working_dir = scratch->directory;
 	launch.writable_paths = places;
 	assert_int_equal(launch_start(&launch, &pid, &pidfd), 0);
 	assert_int_equal(waitpid(pid, &status, 0), pid);

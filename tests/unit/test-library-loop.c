@@ -81,7 +81,7 @@ static void test_timer_fires_once_after_delay(void **state)
 	loop_run(scene->loop);
 	assert_int_equal(scene->fired, 1);
 	assert_true(clock_ns(CLOCK_MONOTONIC) - before >= 30 * 1000000LL);
-	assert_false(scene->timer.set);
+	assert_false(scene->timer.is_armed);
 }
 
 static void test_timer_can_be_reset_and_cancelled(void **state)

@@ -13,8 +13,8 @@
 static void all_functions_are_found_and_work(void **state)
 {
 	struct fault fault = FAULT_INIT;
-	struct openssl_tls tls;
-	struct openssl_crypto crypto;
+	struct libssl_api tls;
+	struct libcrypto_api crypto;
 	SSL_CTX *context;
 	SSL *ssl;
 

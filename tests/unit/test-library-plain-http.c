@@ -49,8 +49,8 @@ static void test_parses_http_status_and_body(void **state)
 		size_t body = 0;
 		int status = 0;
 
-		assert_int_equal(plain_http_parse(cases[i].bytes, strlen(cases[i].bytes), &status,
-						  &body),
+		assert_int_equal(plain_http_parse_response(cases[i].bytes, strlen(cases[i].bytes),
+							   &status, &body),
 				 cases[i].result);
 		assert_int_equal(status, cases[i].status);
 		if (cases[i].body)

@@ -20,7 +20,7 @@
 #include "host/launch.h"
 #include "host/privileges.h"
 
-#define SOME (PRIVILEGE(CAP_CHOWN) | PRIVILEGE(CAP_SYS_RESOURCE) | PRIVILEGE(CAP_AUDIT_READ))
+#define SOME (CAP_BIT(CAP_CHOWN) | CAP_BIT(CAP_SYS_RESOURCE) | CAP_BIT(CAP_AUDIT_READ))
 
 /* Returns the value of a field of /proc/PID/status. */
 static uint64_t told(const char *status, const char *name)

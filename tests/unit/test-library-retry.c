@@ -28,12 +28,12 @@ static void test_delay_doubles_to_limit_and_resets(void **state)
 	retry_init(&retry, loop, 1000, 5000, nothing, NULL);
 	for (size_t i = 0; i < ARRAY_SIZE(pauses); i++) {
 		retry_later(&retry);
-		assert_true(retry.timer.set);
-		assert_int_equal(retry.delay, pauses[i]);
+		assert_true(retry.timer.is_armed);
+		assert_int_equal(retry.last_delay_ms, pauses[i]);
 	}
 	retry_reset(&retry);
 	retry_later(&retry);
-	assert_int_equal(retry.delay, 1000);
+	assert_int_equal(retry.last_delay_ms, 1000);
 	loop_timer_clear(&retry.timer);
 }
 

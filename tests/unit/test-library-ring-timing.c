@@ -19,7 +19,7 @@
 /* token 3000 and three nodes: 3650 + 4380 */
 static const struct ring_timing usual = {.formation_ms = 8030};
 static const struct ring_timing quick = {.formation_ms = 2530};
-static const struct ring_timing with_device = {.formation_ms = 8030, .qdevice_ms = 30000};
+static const struct ring_timing with_device = {.formation_ms = 8030, .qdevice_sync_ms = 30000};
 
 static const struct row {
 	const char *what;
@@ -75,12 +75,12 @@ static const struct row {
 
 	{"a machine that was paused",
 	 &usual,
-	 {.confirmed_at = PROOF, .corosync_stalled = true, .resumed_at = PROOF + 60000},
+	 {.confirmed_at = PROOF, .corosync_stalled = true, .own_stall_ended_at = PROOF + 60000},
 	 60000,
 	 1000},
 	{"nothing came back",
 	 &usual,
-	 {.confirmed_at = PROOF, .corosync_stalled = true, .resumed_at = PROOF + 60000},
+	 {.confirmed_at = PROOF, .corosync_stalled = true, .own_stall_ended_at = PROOF + 60000},
 	 61000,
 	 -1},
 };

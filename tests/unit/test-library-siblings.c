@@ -18,7 +18,7 @@ static void test_lists_state_files_of_other_resources_of_same_agent(void **state
 	static const char *const files[] = {"vip-web.state", "vip-web.prod.state", "vip-db-1.state",
 					    "vip-db-1.lock", "vip-a.state.daemon", "ipvs-lb.state",
 					    "vip.lock",	     "vip-state"};
-	AUTO_SIBLINGS struct siblings found = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources found = SIBLINGS_INIT;
 
 	for (size_t i = 0; i < ARRAY_SIZE(files); i++)
 		scratch_write(*state, files[i], "");
@@ -27,12 +27,12 @@ static void test_lists_state_files_of_other_resources_of_same_agent(void **state
 	assert_int_equal(found.count, 2);
 	assert_string_equal(found.items[0].name, "db-1");
 	assert_string_equal(found.items[1].name, "web.prod");
-	assert_string_equal(found.items[1].path, scratch_path(*state, "vip-web.prod.state"));
+	assert_string_equal(found.items[1].file_path, scratch_path(*state, "vip-web.prod.state"));
 }
 
 static void test_only_a_missing_directory_counts_as_empty(void **state)
 {
-	AUTO_SIBLINGS struct siblings found = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources found = SIBLINGS_INIT;
 	struct fault fault = FAULT_INIT;
 
 	assert_int_equal(

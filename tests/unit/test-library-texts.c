@@ -78,7 +78,7 @@ static void expect_sentence(const char *writer, const char *text)
 	for (const char *c = text; *c; c++)
 		if ((unsigned char)*c < ' ' || *c == 0x7f)
 			fail_msg("%s: a control character in '%s'", writer, text);
-	if (strstr(text, "\xc2\x9b") || xml_read(xml.data, xml.length, NULL, &json))
+	if (strstr(text, "\xc2\x9b") || xml_to_json(xml.data, xml.length, NULL, &json))
 		fail_msg("%s: '%s' is no text", writer, text);
 }
 
@@ -181,7 +181,7 @@ static void test_cloud_templates_escape_special_characters(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(awkward); i++) {
 		AUTO_BUF struct buf text = BUF_INIT, url = BUF_INIT;
 		AUTO_JSON json_t *json = NULL;
-		struct variables v = {.ip = ""};
+		struct template_vars v = {.ip = ""};
 		const char *missing = NULL;
 
 		(void)snprintf(v.server, sizeof(v.server), "%s", awkward[i]);
@@ -246,7 +246,7 @@ static bool is_taken(const struct check *check)
 	struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
 	const struct reader reading = {
-		.lb_config = &lb_config, .parameter = "check", .fault = &fault};
+		.lb_config = &lb_config, .param_name = "check", .fault = &fault};
 	struct lb_service *service = reader_add_service(&reading);
 	struct lb_server *server = reader_add_server(&reading, service, false);
 	int r;
@@ -292,12 +292,12 @@ static void test_health_checks_prevent_line_injection(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(kinds) * ARRAY_SIZE(awkward); i++) {
 		const char *text = awkward[i % ARRAY_SIZE(awkward)];
 		const size_t kind = i / ARRAY_SIZE(awkward);
-		struct check check = check_with_defaults(kinds[kind].kind), plain;
+		struct check check = default_health_check(kinds[kind].kind), plain;
 		struct scripted scripted, usual;
 
 		plain = check;
-		plain.host = plain.login = plain.password = plain.request = "plain";
-		check.host = check.login = check.password = check.request = text;
+		plain.vhost_or_helo = plain.login = plain.password = plain.request = "plain";
+		check.vhost_or_helo = check.login = check.password = check.request = text;
 		if (!is_taken(&check))
 			continue;
 		scripted_run(&check, NULL, kinds[kind].answer, strlen(kinds[kind].answer),
@@ -320,15 +320,16 @@ static void test_callback_gets_file_name_as_one_argument(void **state)
 		struct fault fault = FAULT_INIT;
 		struct lb_config lb_config;
 
-		assert_int_equal(source_parse_for_host(NULL, awkward[i],
-						       "callback=\"/bin/tell it\"\n"
-						       "virtual=192.0.2.1:80\n"
-						       "  real=192.0.2.2:80 masq\n  checktype=on\n",
-						       &lb_config, &fault),
-				 0);
-		assert_string_equal(lb_config.reload_command[1], "it");
-		assert_string_equal(lb_config.reload_command[2], awkward[i]);
-		assert_null(lb_config.reload_command[3]);
+		assert_int_equal(
+			lb_config_parse_as_host(NULL, awkward[i],
+						"callback=\"/bin/tell it\"\n"
+						"virtual=192.0.2.1:80\n"
+						"  real=192.0.2.2:80 masq\n  checktype=on\n",
+						&lb_config, &fault),
+			0);
+		assert_string_equal(lb_config.after_reload_command[1], "it");
+		assert_string_equal(lb_config.after_reload_command[2], awkward[i]);
+		assert_null(lb_config.after_reload_command[3]);
 		lb_config_release(&lb_config);
 	}
 }

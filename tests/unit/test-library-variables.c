@@ -36,7 +36,8 @@ static void test_expands_variables_in_templates(void **state)
 		{"?page={page}", VARIABLES_ESCAPE_URL, "?page="},
 		{"{zone}", VARIABLES_ESCAPE_NONE, NULL},
 	};
-	struct variables v = {.ip = "192.0.2.1", .server = "a\"b/ &\\", .owner = "z/instances/n 1"};
+	struct template_vars v = {
+		.ip = "192.0.2.1", .server = "a\"b/ &\\", .owner = "z/instances/n 1"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		AUTO_BUF struct buf text = BUF_INIT;
@@ -54,15 +55,15 @@ static void test_expands_variables_in_templates(void **state)
 
 static void test_rejects_long_values_and_control_characters(void **state)
 {
-	char value[VARIABLE_MAX] = "before", text[VARIABLE_MAX + 1];
+	char value[VARIABLE_SIZE] = "before", text[VARIABLE_SIZE + 1];
 
-	memset(text, 'x', VARIABLE_MAX);
-	text[VARIABLE_MAX] = '\0';
+	memset(text, 'x', VARIABLE_SIZE);
+	text[VARIABLE_SIZE] = '\0';
 	assert_int_equal(variables_set(value, text), -EMSGSIZE);
 	assert_int_equal(variables_set(value, "a\r\nHost: b"), -EMSGSIZE);
 	assert_int_equal(variables_set(value, "\x7f"), -EMSGSIZE);
 	assert_string_equal(value, "before");
-	text[VARIABLE_MAX - 1] = '\0';
+	text[VARIABLE_SIZE - 1] = '\0';
 	assert_int_equal(variables_set(value, text), 0);
 	assert_string_equal(value, text);
 	assert_int_equal(variables_set(value, ""), 0);

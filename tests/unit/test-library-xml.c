@@ -18,7 +18,7 @@ static json_t *read_it(const char *text)
 {
 	json_t *json = NULL;
 
-	assert_int_equal(xml_read(text, strlen(text), NULL, &json), 0);
+	assert_int_equal(xml_to_json(text, strlen(text), NULL, &json), 0);
 	return json;
 }
 
@@ -77,7 +77,8 @@ static void test_rejects_malformed_xml(void **state)
 	json_t *json = NULL;
 
 	for (size_t i = 0; i < ARRAY_SIZE(damaged); i++) {
-		assert_int_equal(xml_read(damaged[i], strlen(damaged[i]), &fault, &json), -EBADMSG);
+		assert_int_equal(xml_to_json(damaged[i], strlen(damaged[i]), &fault, &json),
+				 -EBADMSG);
 		assert_null(json);
 	}
 }
@@ -96,7 +97,7 @@ static void test_entities_are_not_expanded(void **state)
 		AUTO_JSON json_t *json = NULL;
 		char text[64];
 
-		if (xml_read(hostile[i], strlen(hostile[i]), NULL, &json))
+		if (xml_to_json(hostile[i], strlen(hostile[i]), NULL, &json))
 			continue;
 		assert_non_null(json_text_at(json, "a", text, sizeof(text)));
 		assert_null(strstr(text, "root"));
@@ -113,7 +114,7 @@ static void test_rejects_deeply_nested_xml(void **state)
 		buf_adds(&text, "<a>");
 	for (int i = 0; i < 100; i++)
 		buf_adds(&text, "</a>");
-	assert_int_equal(xml_read(text.data, text.length, NULL, &json), -EBADMSG);
+	assert_int_equal(xml_to_json(text.data, text.length, NULL, &json), -EBADMSG);
 }
 
 int main(void)

@@ -65,8 +65,8 @@ static void reads_events_across_buffer_boundaries(void **state)
 	for (size_t i = 0; i < EVENTS; i++) {
 		assert_int_equal(binlog_reader_next(&reader, &event), 1);
 		assert_int_equal(event.position, position);
-		assert_int_equal(event.length, MIN(body_length(i), BINLOG_BODY_MAX));
-		for (size_t k = 0; k < event.length; k++)
+		assert_int_equal(event.body_size, MIN(body_length(i), BINLOG_BODY_MAX));
+		for (size_t k = 0; k < event.body_size; k++)
 			assert_int_equal(event.body[k], (uint8_t)i);
 		position += 19 + body_length(i);
 	}

@@ -19,16 +19,16 @@ static void begin(struct buf *log, uint32_t gtids)
 	binlog_file_add(log, 163, &gtids, 4);
 }
 
-static int scan(struct binlog_search *search, const struct buf *log)
+static int scan(struct db_creation_search *search, const struct buf *log)
 {
 	AUTO_CLOSE int fd = binlog_file_open(log);
 
-	return binlog_search_file(search, fd);
+	return db_creation_search_file(search, fd);
 }
 
 static void finds_create_database(void **state)
 {
-	struct binlog_search search = {.databases = {"shop", "news"}, .database_count = 2};
+	struct db_creation_search search = {.databases = {"shop", "news"}, .database_count = 2};
 	AUTO_BUF struct buf log = BUF_INIT;
 
 	begin(&log, 0);
@@ -39,7 +39,7 @@ static void finds_create_database(void **state)
 	assert_true(search.has_create[0]);
 	assert_false(search.has_create[1]);
 	assert_false(binlog_creates_all_databases(&search));
-	assert_int_equal(search.created_at, BINLOG_FILE_TIME);
+	assert_int_equal(search.first_file_time, BINLOG_FILE_TIME);
 	assert_false(search.files_purged);
 
 	begin(&log, 1); /* a later file's list of earlier transactions does not indicate a purge */
@@ -51,7 +51,7 @@ static void finds_create_database(void **state)
 
 static void detects_purged_files(void **state)
 {
-	struct binlog_search search = {.database_count = 0};
+	struct db_creation_search search = {.database_count = 0};
 	AUTO_BUF struct buf log = BUF_INIT;
 
 	begin(&log, 2);
@@ -61,7 +61,7 @@ static void detects_purged_files(void **state)
 
 static void tolerates_arbitrary_bytes(void **state)
 {
-	struct binlog_search search = {.databases = {"shop"}, .database_count = 1};
+	struct db_creation_search search = {.databases = {"shop"}, .database_count = 1};
 	AUTO_BUF struct buf log = BUF_INIT;
 
 	buf_adds(&log, "text");

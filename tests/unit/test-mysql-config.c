@@ -45,11 +45,11 @@ static void rejects_too_many_nodes(void **state)
 	for (int i = 1; i <= NODE_NAMES_MAX; i++)
 		buf_addf(&list, "%058d%02d=192.0.2.%d ", 0, i, i);
 	config.node_list = list.data;
-	assert_int_equal(config_read_nodes(&config, &nodes, &fault), 0);
+	assert_int_equal(config_parse_nodes(&config, &nodes, &fault), 0);
 	assert_int_equal(nodes.count, NODE_NAMES_MAX);
 	buf_adds(&list, "one-more=192.0.2.99");
 	config.node_list = list.data;
-	assert_int_equal(config_read_nodes(&config, &nodes, &fault), -EINVAL);
+	assert_int_equal(config_parse_nodes(&config, &nodes, &fault), -EINVAL);
 	assert_string_equal(fault.reason, "node_list has more than 16 nodes");
 }
 

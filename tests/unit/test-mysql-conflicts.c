@@ -24,7 +24,7 @@ struct log {
 
 struct pair {
 	struct log relay, binary;
-	struct conflicts search;
+	struct conflict_scan search;
 };
 
 static void add_event(const struct log *log, uint8_t type, uint8_t server, const void *body,
@@ -48,7 +48,7 @@ static void rotate(struct log *log)
 
 static void open_log(struct log *log, enum logfile_kind kind)
 {
-	*log = (struct log){.set = {.kind = kind, .user = geteuid()},
+	*log = (struct log){.set = {.kind = kind, .server_uid = geteuid()},
 			    .index = memfd_create("index", MFD_CLOEXEC),
 			    .checksums = kind == LOGFILE_RELAY};
 	(void)snprintf(log->set.index_path, sizeof(log->set.index_path), "/proc/self/fd/%d",
@@ -60,7 +60,7 @@ static void open_pair(struct pair *pair)
 {
 	open_log(&pair->relay, LOGFILE_RELAY);
 	open_log(&pair->binary, LOGFILE_BINARY);
-	pair->search = (struct conflicts){.relay_cursor.offset = 0};
+	pair->search = (struct conflict_scan){.relay_cursor.offset = 0};
 }
 
 /* Adds an update event. `columns` is the bitmap of both images. */

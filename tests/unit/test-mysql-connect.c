@@ -86,7 +86,7 @@ int library_load(const char *soname, const struct library_symbol *symbols, size_
 	for (size_t i = 0; i < count; i++)
 		for (size_t k = 0; k < ARRAY_SIZE(fakes); k++)
 			if (!strcmp(symbols[i].name, fakes[k].name))
-				*symbols[i].address = fakes[k].address;
+				*symbols[i].ret_address = fakes[k].address;
 	return 0;
 }
 
@@ -99,7 +99,7 @@ static const char *semisync_prefix(const char *version, bool legacy_plugins)
 
 	server_version = version;
 	assert_int_equal(context_connect(&ctx, 0), 0);
-	return ctx.dialect->semisync_source;
+	return ctx.dialect->semisync_source_prefix;
 }
 
 static void new_connection_keeps_names_of_loaded_plugins(void **state)

@@ -70,7 +70,8 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 
 	*config = (struct mysql_config){.max_slave_lag = 3600,
 					.rejoin = REJOIN_AUTO,
-					.resync = facts & NO_RESYNC ? RESYNC_NONE : RESYNC_BACKUP};
+					.resync = facts & NO_RESYNC ? RESYNC_NONE :
+								      RESYNC_MARIABACKUP};
 	*call = (struct call){.action = "monitor", .promotable = true};
 	assert_int_equal(record_set(&call->run_record, "role", was_primary ? "active" : "standby"),
 			 0);
@@ -100,8 +101,8 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 			 0);
 	ctx->repl.revision = 7;
 	ctx->repl.freshness = TRUST_CURRENT;
-	ctx->state = (struct node_state){.repl = ctx->repl,
-					 .state = was_primary ? STATE_PRIMARY : STATE_FOLLOWING};
+	ctx->saved_state = (struct node_state){
+		.repl = ctx->repl, .state = was_primary ? STATE_PRIMARY : STATE_FOLLOWING};
 	describe_server(&ctx->status, facts);
 }
 
@@ -122,7 +123,7 @@ static void check_row(const struct row *row)
 		if (d.action == ACTION_NONE)
 			break;
 		assert_true(*d.reason);
-		o.actions_run |= 1U << d.action;
+		o.done_action_mask |= 1U << d.action;
 		if (d.action == ACTION_FOLLOW)
 			o.follow_result = row->follow;
 		if (d.action == ACTION_STOP_WRITES)
@@ -155,7 +156,7 @@ static const struct row monitors[] = {
 	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_ALLOW_CANDIDACY}, .follow = FOLLOW_DIVERGED},
 	{"diverged, and the watcher does not take over", TRIGGER_MONITOR, DISCONNECTED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_REPAIR, ACTION_FAIL}, .follow = FOLLOW_DIVERGED},
-	{"interrupted repair", TRIGGER_MONITOR, NO_ANSWER, ROLE_STANDBY_DEGRADED, {ACTION_REPAIR}, .flag = RECORD_REPAIR},
+	{"interrupted repair", TRIGGER_MONITOR, NO_ANSWER, ROLE_STANDBY_DEGRADED, {ACTION_REPAIR}, .flag = RECORD_REPAIR_STATUS},
 	{"purged logs, resync=none", TRIGGER_MONITOR, PURGED | OUT_OF_SYNC | NO_RESYNC, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_REQUEST_COPY}, .follow = FOLLOW_DIVERGED},
 	{"data error in sync", TRIGGER_MONITOR, DATA_ERROR, ROLE_STANDBY_DEGRADED,
@@ -163,7 +164,7 @@ static const struct row monitors[] = {
 	{"data error out of sync", TRIGGER_MONITOR, DATA_ERROR | OUT_OF_SYNC, ROLE_STANDBY_DEGRADED,
 	 .actions = {ACTION_READ_REPL_STATE, ACTION_STOP_RECEIVER}},
 	{"waiting for a copy", TRIGGER_MONITOR, DISCONNECTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_AWAIT_COPY}, .flag = RECORD_RESYNC},
+	 {ACTION_READ_REPL_STATE, ACTION_AWAIT_COPY}, .flag = RECORD_RESYNC_REASON},
 	{"fenced primary", TRIGGER_MONITOR, PROMOTED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_RECORD_DEMOTION, ACTION_ALLOW_CANDIDACY},
 	 .flag = RECORD_WRITE_FENCED},
@@ -171,16 +172,16 @@ static const struct row monitors[] = {
 
 static const struct row probes[] = {
 	{"fenced primary", TRIGGER_PROBE, PROMOTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_RESUME_PRIMARY}, .flag = RECORD_WRITE_FENCED},
+	 {ACTION_READ_REPL_STATE, ACTION_LIFT_WRITE_FENCE}, .flag = RECORD_WRITE_FENCED},
 	{"stopped receiver", TRIGGER_PROBE, DISCONNECTED, ROLE_STANDBY_DEGRADED,
 	 .actions = {ACTION_READ_REPL_STATE}},
-	{"stopped receiver", TRIGGER_REFRESH, DISCONNECTED, ROLE_STANDBY_DEGRADED,
+	{"stopped receiver", TRIGGER_WATCHER_MONITOR, DISCONNECTED, ROLE_STANDBY_DEGRADED,
 	 .actions = {ACTION_READ_REPL_STATE}},
-	{"writable replica", TRIGGER_REFRESH, WRITABLE, ROLE_FAILED,
+	{"writable replica", TRIGGER_WATCHER_MONITOR, WRITABLE, ROLE_FAILED,
 	 .actions = {ACTION_READ_REPL_STATE}},
-	{"primary", TRIGGER_REFRESH, PRIMARY, ROLE_ACTIVE, .actions = {ACTION_MAINTAIN_PRIMARY}},
-	{"reinit", TRIGGER_REFRESH, 0, ROLE_STANDBY_DEGRADED, {ACTION_READ_REPL_STATE, ACTION_REQUEST_COPY},
-	 .flag = RECORD_REINIT},
+	{"primary", TRIGGER_WATCHER_MONITOR, PRIMARY, ROLE_ACTIVE, .actions = {ACTION_MAINTAIN_PRIMARY}},
+	{"reinit", TRIGGER_WATCHER_MONITOR, 0, ROLE_STANDBY_DEGRADED, {ACTION_READ_REPL_STATE, ACTION_REQUEST_COPY},
+	 .flag = RECORD_REINIT_REQUESTED},
 };
 
 static const struct row starts[] = {
@@ -201,7 +202,7 @@ static const struct row starts[] = {
 	{"diverged, resync=none, no watcher", TRIGGER_START, RESTARTED | NO_RESYNC | UNWATCHED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_FOLLOW, ACTION_FAIL}, .follow = FOLLOW_DIVERGED},
 	{"pre-existing databases", TRIGGER_START, RESTARTED | OUT_OF_SYNC, ROLE_STANDBY_DEGRADED,
-	 {ACTION_FOLLOW, ACTION_FAIL}, .follow = FOLLOW_FOREIGN_DATA},
+	 {ACTION_FOLLOW, ACTION_FAIL}, .follow = FOLLOW_PREEXISTING_DATA},
 };
 
 static const struct row notifications[] = {
@@ -214,23 +215,23 @@ static const struct row notifications[] = {
 	{"diverged", TRIGGER_POST_PROMOTE, DISCONNECTED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_FAIL}, .follow = FOLLOW_DIVERGED},
 	{"waiting for a copy", TRIGGER_POST_PROMOTE, DISCONNECTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE}, .flag = RECORD_RESYNC},
+	 {ACTION_READ_REPL_STATE}, .flag = RECORD_RESYNC_REASON},
 	{"promoted", TRIGGER_POST_PROMOTE, PRIMARY, ROLE_ACTIVE,
 	 .actions = {ACTION_UPDATE_SYNC_SET}},
 };
 
 static const struct row catch_ups[] = {
-	{"applier working", TRIGGER_REFRESH, DISCONNECTED | BACKLOG, ROLE_STANDBY_DEGRADED,
+	{"applier working", TRIGGER_WATCHER_MONITOR, DISCONNECTED | BACKLOG, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE}, .flag = RECORD_CATCH_UP_POSITION},
 	{"applier working", TRIGGER_MONITOR, DISCONNECTED | BACKLOG, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_CHECK_CANDIDACY}, FOLLOW_NOT_READY,
 	 RECORD_CATCH_UP_POSITION},
-	{"applier finished", TRIGGER_REFRESH, DISCONNECTED, ROLE_STANDBY_DEGRADED,
+	{"applier finished", TRIGGER_WATCHER_MONITOR, DISCONNECTED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_APPLY_RELAY_LOG, ACTION_CHECK_CANDIDACY},
 	 .flag = RECORD_CATCH_UP_POSITION},
 	{"pending promotion", TRIGGER_MONITOR, PROMOTED | DISCONNECTED, ROLE_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_FINISH_PROMOTION}, .flag = RECORD_PROMOTING},
-	{"pending promotion", TRIGGER_REFRESH, PROMOTED | DISCONNECTED, ROLE_DEGRADED,
+	{"pending promotion", TRIGGER_WATCHER_MONITOR, PROMOTED | DISCONNECTED, ROLE_DEGRADED,
 	 {ACTION_READ_REPL_STATE}, .flag = RECORD_PROMOTING},
 	{"pending promotion", TRIGGER_POST_PROMOTE, PROMOTED | DISCONNECTED, ROLE_DEGRADED,
 	 {ACTION_NONE}, .flag = RECORD_PROMOTING},
@@ -242,19 +243,19 @@ static const struct row catch_ups[] = {
 };
 
 static const struct row storage_faults[] = {
-	{"crashed replica", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_SUSPEND_SERVER}},
-	{"crashed replica", TRIGGER_REFRESH, NO_ANSWER | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_NONE}},
+	{"crashed replica", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_KILL_UNTIL_REPAIR}},
+	{"crashed replica", TRIGGER_WATCHER_MONITOR, NO_ANSWER | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_NONE}},
 	{"crashed before the space returned", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BACK, ROLE_STANDBY_DEGRADED,
-	 .actions = {ACTION_SUSPEND_SERVER}},
+	 .actions = {ACTION_KILL_UNTIL_REPAIR}},
 	{"crashed primary", TRIGGER_MONITOR, PRIMARY | NO_ANSWER | STORAGE_BAD, ROLE_DEGRADED,
 	 .actions = {ACTION_NONE}},
-	{"stopped applier", TRIGGER_MONITOR, DATA_ERROR | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_SUSPEND_SERVER}},
+	{"stopped applier", TRIGGER_MONITOR, DATA_ERROR | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_KILL_UNTIL_REPAIR}},
 	{"working replica", TRIGGER_MONITOR, STORAGE_BAD, ROLE_STANDBY, .actions = {ACTION_NONE}},
 	{"writable replica", TRIGGER_MONITOR, WRITABLE | STORAGE_BAD, ROLE_FAILED,
 	 .actions = {ACTION_STOP_WRITES, ACTION_READ_REPL_STATE, ACTION_ALLOW_CANDIDACY}},
-	{"suspended", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BAD, ROLE_STANDBY_DEGRADED, {ACTION_NONE}, .flag = RECORD_REPAIR},
+	{"suspended", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BAD, ROLE_STANDBY_DEGRADED, {ACTION_NONE}, .flag = RECORD_REPAIR_STATUS},
 	{"suspended, and the space is back", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BACK, ROLE_STANDBY_DEGRADED,
-	 {ACTION_REPAIR}, .flag = RECORD_REPAIR},
+	 {ACTION_REPAIR}, .flag = RECORD_REPAIR_STATUS},
 };
 /* clang-format on */
 

@@ -65,7 +65,7 @@ static void test_replication_state_is_flushed_to_disk(void **state)
 
 static void test_watermark_is_flushed_to_disk(void **state)
 {
-	const struct watermark mark = {
+	const struct gtid_watermark mark = {
 		.datadir_id = "", .position = "0-1-5", .durable_position = "0-1-5"};
 	const struct deadline deadline = deadline_in(60000);
 	const struct scratch *scratch = *state;
@@ -120,7 +120,7 @@ static void test_cross_filesystem_move_flushes_before_deleting(void **state)
 	}
 	scratch_write(scratch, "from.copy/data/table", "rows");
 	sync_log_begin(scratch->directory, "from.copy/data/table");
-	assert_int_equal(staging_import_copy(&to, &from), 0);
+	assert_int_equal(staging_move_from_sibling(&to, &from), 0);
 	assert_string_equal(sync_log(), "fsync(to.copy/data/quorate.part)+ fsync(to.copy/data)+");
 }
 

@@ -23,7 +23,7 @@ static void vote(struct election_vote *vote, const char *text)
 
 	assert_true(sscanf(text, "%15s %63s %7s", node, position, flags) >= 2);
 	*vote = (struct election_vote){.epoch = strchr(flags, '^') ? 6 : 7,
-				       .is_final = !strchr(flags, '!'),
+				       .position_final = !strchr(flags, '!'),
 				       .may_lack_commits = strchr(flags, '?')};
 	(void)snprintf(vote->node, sizeof(vote->node), "%s", node);
 	assert_int_equal(gtid_parse(&vote->received_gtids, strcmp(position, "-") ? position : ""),
@@ -198,7 +198,7 @@ static void test_parses_only_consistent_replication_state(void **state)
 static void test_cold_start_needs_every_member(void **state)
 {
 	static const char *const texts[] = {"b 0-1-5", "c 0-1-5", "a 0-1-9"};
-	struct repl_state_copies copies = {.primary = NULL};
+	struct repl_state_copies copies = {.writable_node = NULL};
 	struct election_vote votes[ARRAY_SIZE(texts)];
 	const struct election_vote *best = NULL;
 	struct fault fault = FAULT_INIT;
@@ -207,8 +207,8 @@ static void test_cold_start_needs_every_member(void **state)
 	assert_int_equal(repl_state_parse(&copies.cib_option, full), 0);
 	repl = copies.cib_option;
 	repl.revision = 3;
-	repl_state_copies_add_stored(&copies, "b", &repl);
-	repl_state_copies_add_stored(&copies, "c", &repl);
+	repl_state_copies_add_disk(&copies, "b", &repl);
+	repl_state_copies_add_disk(&copies, "c", &repl);
 	repl = repl_state_resolve(&copies);
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
 		vote(&votes[i], texts[i]);
@@ -222,7 +222,7 @@ static void test_cold_start_needs_every_member(void **state)
 /* A primary that has lost its announcement was out of the cluster, and may have been replaced. */
 static void test_returning_primary_yields_to_newer_epoch_in_cib(void **state)
 {
-	struct repl_state_copies copies = {.primary = "a"};
+	struct repl_state_copies copies = {.writable_node = "a"};
 	struct repl_state own;
 
 	assert_int_equal(repl_state_parse(&own, full), 0);
@@ -230,9 +230,9 @@ static void test_returning_primary_yields_to_newer_epoch_in_cib(void **state)
 			 0);
 	own.revision = 3;
 	copies.configured_nodes = own.ack_nodes;
-	repl_state_copies_add_stored(&copies, "a", &own);
+	repl_state_copies_add_disk(&copies, "a", &own);
 	assert_int_equal(repl_state_resolve(&copies).epoch, 8);
-	repl_state_copies_add_announced(&copies, "a", &own);
+	repl_state_copies_add_attrd(&copies, "a", &own);
 	assert_int_equal(repl_state_resolve(&copies).epoch, 7);
 }
 
@@ -247,7 +247,7 @@ static void test_cib_state_from_older_release_needs_local_confirmation(void **st
 			 0);
 	previous.revision = 3;
 	copies.configured_nodes = previous.ack_nodes;
-	repl_state_copies_add_announced(&copies, "a", &previous);
+	repl_state_copies_add_attrd(&copies, "a", &previous);
 	assert_int_equal(repl_state_resolve(&copies).freshness, TRUST_CIB_ONLY);
 
 	/* "c" replicated from it before its own upgrade. */
@@ -256,9 +256,9 @@ static void test_cib_state_from_older_release_needs_local_confirmation(void **st
 
 	/* After the upgrade, only its stored copy proves that it has replicated in that epoch. */
 	copies.no_local_copy = false;
-	repl_state_copies_add_stored(&copies, "c", &previous);
+	repl_state_copies_add_disk(&copies, "c", &previous);
 	assert_int_equal(repl_state_resolve(&copies).freshness, TRUST_CIB_ONLY);
-	repl_state_copies_add_stored(&copies, "c", &copies.cib_option);
+	repl_state_copies_add_disk(&copies, "c", &copies.cib_option);
 	assert_int_equal(repl_state_resolve(&copies).freshness, TRUST_CURRENT);
 	assert_int_equal(repl_state_resolve(&copies).epoch, 8);
 }
@@ -277,7 +277,7 @@ static void long_position(struct gtid_set *set, int last)
 
 static void test_election_enforces_long_minimum_gtid_position(void **state)
 {
-	struct election_vote own = {.node = "a", .epoch = 7, .is_final = true};
+	struct election_vote own = {.node = "a", .epoch = 7, .position_final = true};
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(GTID_MYSQL);
 	AUTO_BUF struct buf text = BUF_INIT;
 	const struct election_vote *best = NULL;

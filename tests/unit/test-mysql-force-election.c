@@ -19,7 +19,7 @@
 static void report(struct peer_report *report, const char *text)
 {
 	char node[16] = "", position[64] = "", state[16] = "frozen";
-	struct fields f = {.unparsed_text = state};
+	struct field_parser f = {.unparsed_text = state};
 
 	assert_true(sscanf(text, "%15s %63s %15s", node, position, state) >= 2);
 	*report = (struct peer_report){.may_vote = true, .errant_count = strchr(text, '!') != NULL};

@@ -66,15 +66,15 @@ static void block(struct scene *s, char from, const char *to)
 static void hang_storage(struct scene *s, const char *nodes)
 {
 	set_up(s, nodes);
-	s->facts.idle_ms = 30000;
-	s->facts.probe = PROBE_PENDING;
+	s->facts.since_commit_ms = 30000;
+	s->facts.commit_probe = PROBE_PENDING;
 	s->facts.storage_failed = true;
 }
 
 static void close_port(struct scene *s, const char *nodes)
 {
 	set_up(s, nodes);
-	s->facts.idle_ms = s->facts.stalled_ms = 30000;
+	s->facts.since_commit_ms = s->facts.ack_wait_ms = 30000;
 	for (size_t i = 1; i < s->reports.count; i++)
 		block(s, (char)('a' + i), "a");
 }
@@ -85,7 +85,7 @@ static void close_port(struct scene *s, const char *nodes)
 		const struct health_decision d = health_decide(&(s)->facts, NOW - (age));          \
                                                                                                    \
 		assert_int_equal(d.problem, wanted_problem);                                       \
-		assert_int_equal(d.hold_sync_set, wanted_hold);                                    \
+		assert_int_equal(d.freeze_sync_set, wanted_hold);                                  \
 		assert_int_equal(d.step_down, wanted_step_down);                                   \
 	} while (0)
 
@@ -94,7 +94,7 @@ static void test_commits_outweigh_a_failed_storage_test(void **state)
 	struct scene s;
 
 	hang_storage(&s, "a,b,c");
-	s.facts.idle_ms = NO_COMMIT_TIMEOUT_MS - 1;
+	s.facts.since_commit_ms = NO_COMMIT_TIMEOUT_MS - 1;
 	expect(&s, TIMEOUT, PROBLEM_NONE, false, false);
 	assert_int_equal(health_decide(&s.facts, NOW - TIMEOUT).problem_since, 0);
 }
@@ -108,7 +108,7 @@ static void test_failed_storage_causes_failover_after_timeout(void **state)
 	expect(&s, TIMEOUT - 1, PROBLEM_STORAGE, true, false);
 	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, true);
 	s.facts.storage_failed = false;
-	s.facts.probe = PROBE_STORAGE_ERROR;
+	s.facts.commit_probe = PROBE_STORAGE_ERROR;
 	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, true);
 	s.facts.health_timeout_ms = 0;
 	expect(&s, 10 * TIMEOUT, PROBLEM_STORAGE, true, false);
@@ -136,14 +136,14 @@ static void test_locks_and_overload_are_only_reported(void **state)
 	struct scene s;
 
 	hang_storage(&s, "a,b,c");
-	s.facts.probe = PROBE_LOCK_TIMEOUT;
+	s.facts.commit_probe = PROBE_LOCK_TIMEOUT;
 	expect(&s, 10 * TIMEOUT, PROBLEM_LOCK_WAIT, false, false);
 	s.facts.storage_failed = false;
-	s.facts.probe = PROBE_PENDING;
+	s.facts.commit_probe = PROBE_PENDING;
 	expect(&s, 10 * TIMEOUT, PROBLEM_SLOW_COMMITS, false, false);
-	s.facts.probe = PROBE_FAILED;
+	s.facts.commit_probe = PROBE_FAILED;
 	expect(&s, 10 * TIMEOUT, PROBLEM_COMMIT_PROBE_FAILED, false, false);
-	s.facts.probe = PROBE_NONE;
+	s.facts.commit_probe = PROBE_NONE;
 	expect(&s, 10 * TIMEOUT, PROBLEM_NONE, false, false);
 }
 
@@ -153,10 +153,10 @@ static void test_stalled_primary_may_drop_replicas_if_any_node_reaches_it(void *
 
 	set_up(&s, "a,b,c");
 	block(&s, 'b', "a");
-	s.facts.probe = PROBE_PENDING;
-	s.facts.idle_ms = s.facts.stalled_ms = 1000;
+	s.facts.commit_probe = PROBE_PENDING;
+	s.facts.since_commit_ms = s.facts.ack_wait_ms = 1000;
 	expect(&s, 0, PROBLEM_NONE, true, false);
-	s.facts.idle_ms = s.facts.stalled_ms = 6000;
+	s.facts.since_commit_ms = s.facts.ack_wait_ms = 6000;
 	expect(&s, 0, PROBLEM_NONE, false, false);
 }
 
@@ -165,7 +165,7 @@ static void test_stalled_primary_keeps_replicas_if_its_storage_is_suspect(void *
 	struct scene s;
 
 	set_up(&s, "a,b,c");
-	s.facts.idle_ms = s.facts.stalled_ms = NO_COMMIT_TIMEOUT_MS - 1;
+	s.facts.since_commit_ms = s.facts.ack_wait_ms = NO_COMMIT_TIMEOUT_MS - 1;
 	s.facts.storage_untested = true;
 	expect(&s, 0, PROBLEM_NONE, true, false);
 	s.facts.storage_untested = false;
@@ -195,17 +195,17 @@ static void test_unreachable_primary_stays_while_it_serves_clients(void **state)
 	struct scene s;
 
 	close_port(&s, "a,b,c");
-	s.facts.has_clients = true;
+	s.facts.has_new_clients = true;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, true, true);
 	s.facts.health_timeout_ms = 0;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
 	s.facts.health_timeout_ms = TIMEOUT;
-	s.facts.idle_ms = s.facts.stalled_ms = 0;
+	s.facts.since_commit_ms = s.facts.ack_wait_ms = 0;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
 
 	close_port(&s, "a,b");
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, true, true);
-	s.facts.has_clients = true;
+	s.facts.has_new_clients = true;
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
 }
 

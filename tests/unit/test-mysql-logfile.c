@@ -35,7 +35,7 @@ static int setup(void **state)
 
 static void make_index(struct scratch *scratch, const char *lines, struct logfile_set *logs)
 {
-	*logs = (struct logfile_set){.user = user};
+	*logs = (struct logfile_set){.server_uid = user};
 	scratch_write(scratch, "relay.index", lines);
 	(void)snprintf(logs->index_path, sizeof(logs->index_path), "%s",
 		       scratch_path(scratch, "relay.index"));
@@ -79,7 +79,7 @@ static void relay_log_scan_terminates(void **state)
 {
 	struct scratch *scratch = *state;
 	AUTO_GTID struct gtid_set none = GTID_SET_INIT(GTID_MARIADB);
-	AUTO_LOG_SCAN struct log_scan relay = {.transaction_count = 0};
+	AUTO_LOG_SCAN struct log_scan relay = {.match_count = 0};
 	struct fault fault = FAULT_INIT;
 	struct logfile_set logs;
 
@@ -93,15 +93,15 @@ static void missing_index_means_empty_log(void **state)
 {
 	struct scratch *scratch = *state;
 	AUTO_GTID struct gtid_set none = GTID_SET_INIT(GTID_MARIADB);
-	AUTO_LOG_SCAN struct log_scan relay = {.transaction_count = 1};
-	struct logfile_set logs = {.user = user};
+	AUTO_LOG_SCAN struct log_scan relay = {.match_count = 1};
+	struct logfile_set logs = {.server_uid = user};
 	struct fault fault = FAULT_INIT;
 
 	(void)snprintf(logs.index_path, sizeof(logs.index_path), "%s",
 		       scratch_path(scratch, "relay.index"));
 	assert_int_equal(log_scan_unapplied(&relay, &logs, &none, NULL, &fault), 0);
 	assert_int_equal(fault.kind, FAULT_NONE);
-	assert_false(relay.transaction_count);
+	assert_false(relay.match_count);
 }
 
 int main(void)

@@ -30,12 +30,12 @@ static void test_report_round_trip(void **state)
 	assert_int_equal(peer_report_parse(&report, REPORT, strlen(REPORT)), 0);
 	assert_string_equal(report.vote.node, "db2");
 	assert_int_equal(report.state, STATE_RECEIVER_STOPPED);
-	assert_true(report.vote.is_final);
+	assert_true(report.vote.position_final);
 	assert_true(report.vote.may_lack_commits);
 	assert_int_equal(report.vote.epoch, 7);
-	assert_int_equal(report.ring_node_id, 1);
+	assert_int_equal(report.ring_leader_id, 1);
 	assert_int_equal(report.ring_seq, 1234);
-	assert_int_equal(report.reply_to.node_id, 3);
+	assert_int_equal(report.reply_to.sender_id, 3);
 	assert_int_equal(report.reply_to.sequence, 9);
 	assert_int_equal(report.semisync, SEMISYNC_REPLICA);
 	assert_string_equal(report.promotion_timing, "7@1763790000:ledger=12,votes=3");
@@ -134,18 +134,18 @@ static void test_node_with_unread_relay_logs_cannot_vote(void **state)
 
 	replaced(text, "settled=1", "settled=0");
 	assert_int_equal(peer_report_parse(&report, text, strlen(text)), 0);
-	assert_false(report.vote.is_final);
+	assert_false(report.vote.position_final);
 }
 
 static void test_query_round_trip(void **state)
 {
 	static const char text[] = "quorate-mysql 1 ask 2:77";
-	struct peer_query query = {.node_id = 0};
+	struct peer_query query = {.sender_id = 0};
 	AUTO_PEER_REPORT struct peer_report report = {.lag = 0};
 	AUTO_BUF struct buf again = BUF_INIT;
 
 	assert_int_equal(peer_query_parse(&query, text, strlen(text)), 0);
-	assert_int_equal(query.node_id, 2);
+	assert_int_equal(query.sender_id, 2);
 	assert_int_equal(query.sequence, 77);
 	peer_query_print(&query, &again);
 	assert_string_equal(again.data, text);

@@ -14,7 +14,7 @@
 static void test_formats_progress_with_size_and_rate(void **state)
 {
 	static const struct {
-		struct progress progress;
+		struct copy_progress progress;
 		const char *words;
 	} rows[] = {
 		{{.bytes_done = 1200000000, .bytes_total = 3400000000LL},
@@ -33,7 +33,7 @@ static void test_formats_progress_with_size_and_rate(void **state)
 
 static void test_progress_logging_is_rate_limited(void **state)
 {
-	struct progress progress = {.bytes_total = 100};
+	struct copy_progress progress = {.bytes_total = 100};
 
 	assert_false(progress_log_is_due(&progress, SECOND));
 	progress.bytes_done = 10;

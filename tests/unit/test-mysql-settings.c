@@ -11,13 +11,14 @@
 
 #include "mysql/server/settings.h"
 
-static const struct settings_scope maria = {.flavour = GTID_MARIADB, .replicates = true};
-static const struct settings_scope mysql = {.flavour = GTID_MYSQL, .replicates = true};
+static const struct settings_check_scope maria = {.flavour = GTID_MARIADB, .replicates = true};
+static const struct settings_check_scope mysql = {.flavour = GTID_MYSQL, .replicates = true};
 
 #define GOOD "--log-bin=b --log-slave-updates --sync-binlog=1 --binlog-format=ROW "
 
 /* Expects the messages about the options to start with these words, separated by '|'. */
-static void expect(const struct settings_scope *scope, const char *options, const char *wanted)
+static void expect(const struct settings_check_scope *scope, const char *options,
+		   const char *wanted)
 {
 	AUTO_ROWS struct rows settings = ROWS_INIT;
 	AUTO_BUF struct buf told = BUF_INIT;
@@ -60,7 +61,7 @@ static void defaults_apply_to_unset_options(void **state)
 
 static void gtid_default_depends_on_version(void **state)
 {
-	struct settings_scope later = mysql;
+	struct settings_check_scope later = mysql;
 
 	later.major_version = 8;
 	expect(&later, "", "gtid_mode is OFF|enforce_gtid_consistency is OFF");
@@ -81,14 +82,14 @@ static void gtid_default_depends_on_version(void **state)
 
 static void standalone_server_skips_replication_rules(void **state)
 {
-	const struct settings_scope alone = {.flavour = GTID_MARIADB};
+	const struct settings_check_scope alone = {.flavour = GTID_MARIADB};
 
 	expect(&alone, "--replicate-do-db=x", "sync_binlog is 0");
 }
 
 static void missing_variable_of_running_server_gets_no_default(void **state)
 {
-	struct settings_scope running = mysql;
+	struct settings_check_scope running = mysql;
 
 	running.server_running = true;
 	expect(&running,
@@ -99,10 +100,10 @@ static void missing_variable_of_running_server_gets_no_default(void **state)
 
 static void rejects_loopback_bind_address(void **state)
 {
-	struct settings_scope remote = maria;
+	struct settings_check_scope remote = maria;
 
 	expect(&remote, GOOD "--bind-address=127.0.0.1", "");
-	remote.over_network = true;
+	remote.non_loopback = true;
 	expect(&remote, GOOD "--bind-address=127.0.0.1", "bind_address is 127.0.0.1");
 	expect(&remote, GOOD "--bind-address=0.0.0.0", "");
 }

@@ -21,7 +21,7 @@ static struct node_names nodes(const char *text)
 	return names;
 }
 
-static void assert_plan(const char *before, const struct sync_facts *facts, const char *sync,
+static void assert_plan(const char *before, const struct sync_set_facts *facts, const char *sync,
 			bool requires_ack)
 {
 	const struct node_names wanted = nodes(sync);
@@ -37,8 +37,8 @@ static void assert_plan(const char *before, const struct sync_facts *facts, cons
 /* The peer may have quorum too, and would then be promoted without the later commits. */
 static void test_keeps_waiting_for_unfenced_peer(void **state)
 {
-	struct sync_facts facts = {
-		.requires_ack = true, .commits_stalled = true, .unfenced_nodes = nodes("b")};
+	struct sync_set_facts facts = {
+		.requires_ack = true, .commits_stalled = true, .unclean_nodes = nodes("b")};
 
 	assert_plan(PAIR, &facts, "a,b", true);
 	facts.has_majority = true;
@@ -47,7 +47,7 @@ static void test_keeps_waiting_for_unfenced_peer(void **state)
 
 static void test_commits_alone_after_peer_has_stopped(void **state)
 {
-	const struct sync_facts facts = {.requires_ack = true, .stopped_nodes = nodes("b")};
+	const struct sync_set_facts facts = {.requires_ack = true, .stopped_nodes = nodes("b")};
 
 	assert_plan(PAIR, &facts, "a", false);
 }
@@ -55,7 +55,7 @@ static void test_commits_alone_after_peer_has_stopped(void **state)
 /* The stopped replica may have been the only one to acknowledge a commit. */
 static void test_remaining_replica_must_have_caught_up(void **state)
 {
-	struct sync_facts facts = {
+	struct sync_set_facts facts = {
 		.requires_ack = true, .stopped_nodes = nodes("c"), .connected_nodes = nodes("b")};
 
 	assert_plan(THREE, &facts, "a", true);
@@ -66,7 +66,8 @@ static void test_remaining_replica_must_have_caught_up(void **state)
 static void test_replica_joins_sync_set_only_once_commits_require_acks(void **state)
 {
 	static const char alone[] = "epoch=7 writer=a sync=a acks=a,b";
-	struct sync_facts facts = {.connected_nodes = nodes("b"), .caught_up_nodes = nodes("b")};
+	struct sync_set_facts facts = {.connected_nodes = nodes("b"),
+				       .caught_up_nodes = nodes("b")};
 
 	assert_plan(alone, &facts, "a", true);
 	facts.requires_ack = true;

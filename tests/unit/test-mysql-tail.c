@@ -45,19 +45,19 @@ static size_t add_commit(struct buf *log, uint64_t number)
 	return at;
 }
 
-static int find(const struct buf *log, const char *known, struct mysql_binlog_tail *tail)
+static int find(const struct buf *log, const char *known, struct mysql_errant_tail *tail)
 {
 	AUTO_GTID struct gtid_set set = GTID_SET_INIT(GTID_MYSQL);
 	AUTO_CLOSE int fd = binlog_file_open(log);
 
 	assert_int_equal(gtid_parse(&set, known), 0);
-	return mysql_binlog_tail_find(fd, &set, false, tail);
+	return mysql_errant_tail_find(fd, &set, false, tail);
 }
 
 static void finds_binlog_transactions_that_another_server_lacks(void **state)
 {
 	AUTO_BUF struct buf log = BUF_INIT;
-	struct mysql_binlog_tail tail;
+	struct mysql_errant_tail tail;
 	size_t head, third;
 
 	binlog_file_start(&log);
@@ -84,7 +84,7 @@ static void finds_binlog_transactions_that_another_server_lacks(void **state)
 static void flags_ddl_and_myisam_changes_as_irreversible(void **state)
 {
 	AUTO_BUF struct buf log = BUF_INIT;
-	struct mysql_binlog_tail tail;
+	struct mysql_errant_tail tail;
 
 	binlog_file_start(&log);
 	(void)add_commit(&log, 1);
@@ -110,7 +110,7 @@ static void damaged_and_foreign_logs_are_refused(void **state)
 {
 	static const unsigned other[] = {ANONYMOUS, TAGGED};
 	AUTO_BUF struct buf log = BUF_INIT;
-	struct mysql_binlog_tail tail;
+	struct mysql_errant_tail tail;
 
 	binlog_file_start(&log);
 	(void)add_commit(&log, 1);

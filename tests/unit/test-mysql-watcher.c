@@ -19,8 +19,8 @@
 static const struct write_fence_facts healthy = {
 	.writable = true,
 	.enabled = true,
-	.stopping_ms = -1,
-	.retire_timeout_ms = 10000,
+	.stopping_for_ms = -1,
+	.kill_timeout_ms = 10000,
 };
 
 static void expect(const struct write_fence_facts *facts, enum write_fence_decision decision)
@@ -32,13 +32,13 @@ static void test_write_fence_spares_healthy_or_read_only_server(void **state)
 {
 	struct write_fence_facts v = healthy;
 
-	expect(&v, WRITE_FENCE_WAIT);
+	expect(&v, WRITE_FENCE_NO_ACTION);
 	v.quorum_lost = v.primary_replaced = v.quorum_expired = true;
 	v.writable = false;
-	expect(&v, WRITE_FENCE_WAIT);
+	expect(&v, WRITE_FENCE_NO_ACTION);
 	v.writable = true;
 	v.enabled = false; /* no other node could take its place */
-	expect(&v, WRITE_FENCE_WAIT);
+	expect(&v, WRITE_FENCE_NO_ACTION);
 }
 
 static void test_write_fence_stops_writes(void **state)
@@ -61,12 +61,12 @@ static void test_write_fence_kills_after_timeout(void **state)
 	struct write_fence_facts v = healthy;
 
 	v.quorum_lost = true;
-	v.stopping_ms = 0;
-	expect(&v, WRITE_FENCE_WAIT);
+	v.stopping_for_ms = 0;
+	expect(&v, WRITE_FENCE_NO_ACTION);
 	v.quorum_lost = false;
-	v.stopping_ms = 9999;
-	expect(&v, WRITE_FENCE_WAIT);
-	v.stopping_ms = 10000;
+	v.stopping_for_ms = 9999;
+	expect(&v, WRITE_FENCE_NO_ACTION);
+	v.stopping_for_ms = 10000;
 	expect(&v, WRITE_FENCE_KILL);
 }
 
@@ -131,7 +131,7 @@ static void test_later_peer_report_does_not_erase_answer_to_our_query(void **sta
 	take(&reports, 1, 11,
 	     "node=db1 state=writer epoch=7 partial=0 settled=1 ring=1:8 asked=3:9 "
 	     "lag=-1 semi=off waiting=0 sync= office=- received=");
-	assert_int_equal(reports.entries[0].answered_query, 5);
+	assert_int_equal(reports.entries[0].last_answered_seq, 5);
 	peer_reports_release(&reports);
 }
 
@@ -141,7 +141,7 @@ static void test_status_shows_node_awaiting_full_copy_as_detached(void **state)
 	const struct cluster_status status = {.resource = "db",
 					      .self = "",
 					      .reports = &reports,
-					      .error = "",
+					      .poll_error = "",
 					      .copy_progress = ""};
 
 	for (int copying = 0; copying <= 1; copying++) {
@@ -162,18 +162,18 @@ static void test_status_table_shows_primary_and_gtid_positions(void **state)
 	struct cluster_status status = {.resource = "db",
 					.self = "db2",
 					.reports = &reports,
-					.first_query_id = 50,
-					.last_query_id = 60,
+					.first_peer_query_id = 50,
+					.last_peer_query_id = 60,
 					.clustered = true,
 					.quorate = true,
-					.error = "",
+					.poll_error = "",
 					.copy_progress = ""};
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	fill(&reports);
 	for (uint32_t node = 1; node <= 3; node++)
-		reports.entries[node - 1].answered_query = 60;
-	peer_reports_save_baseline(&reports);
+		reports.entries[node - 1].last_answered_seq = 60;
+	peer_reports_snapshot_gtids(&reports);
 	cluster_status_print(&status, &text);
 	print_message("%s", text.data);
 	assert_non_null(strstr(text.data, "db: the primary is db1, epoch 7\n"));
@@ -193,7 +193,7 @@ static void test_status_table_shows_primary_and_gtid_positions(void **state)
 	assert_non_null(strstr(text.data, "\"may_vote\":true"));
 
 	/* If the other nodes could not be queried, only the local report is current. */
-	status.first_query_id = status.last_query_id = 0;
+	status.first_peer_query_id = status.last_peer_query_id = 0;
 	buf_clear(&text);
 	cluster_status_print(&status, &text);
 	assert_non_null(strstr(text.data, "0-1-100, not responding (last role: writer)"));
@@ -217,27 +217,27 @@ static void test_status_shows_stale_peer_as_not_responding(void **state)
 	const struct cluster_status status = {.resource = "db",
 					      .self = "db3",
 					      .reports = &reports,
-					      .first_query_id = 50,
-					      .last_query_id = 60,
-					      .error = "",
+					      .first_peer_query_id = 50,
+					      .last_peer_query_id = 60,
+					      .poll_error = "",
 					      .copy_progress = ""};
 
 	fill(&reports);
-	assert_int_equal(gtid_parse(&reports.entries[1].earlier_position, "0-1-101"), 0);
-	reports.entries[0].answered_query = 50;
-	reports.entries[1].answered_query = 49;
-	reports.entries[2].answered_query = 60;
+	assert_int_equal(gtid_parse(&reports.entries[1].gtids_snapshot, "0-1-101"), 0);
+	reports.entries[0].last_answered_seq = 50;
+	reports.entries[1].last_answered_seq = 49;
+	reports.entries[2].last_answered_seq = 60;
 	assert_true(shows(&status, "db2              unknown "));
 	assert_true(shows(&status, "0-1-99, not responding (last role: following)\n"));
 	assert_true(shows(&status, "\"transactions\":99,\"stale\":true"));
 	assert_false(shows(&status, "\"lag\":0,"));
 	/* The primary's position is older than the baseline. */
 	assert_false(shows(&status, "errant: "));
-	reports.entries[0].answered_query = 60;
+	reports.entries[0].last_answered_seq = 60;
 	assert_true(shows(&status, "errant: 0-1-101"));
 
 	/* An answer to another node's question does not hide the answer to ours. */
-	reports.entries[1].answered_query = 60;
+	reports.entries[1].last_answered_seq = 60;
 	take(&reports, 2, 22,
 	     "node=db2 state=following epoch=7 partial=0 settled=1 ring=1:8 asked=1:7 "
 	     "lag=-1 semi=replica waiting=0 sync=db2 office=- received=0-1-99");
@@ -278,7 +278,8 @@ static void test_server_status_round_trip(void **state)
 }
 
 /* Returns max_connections after one step with that many connections. */
-static long long headroom_step(struct headroom *headroom, long long limit, long long connections)
+static long long headroom_step(struct connection_headroom *headroom, long long limit,
+			       long long connections)
 {
 	const struct server_status status = {.max_connections = limit,
 					     .connections = connections,
@@ -290,7 +291,7 @@ static long long headroom_step(struct headroom *headroom, long long limit, long 
 
 static void test_max_connections_is_raised_and_restored(void **state)
 {
-	struct headroom headroom = {.wanted = false};
+	struct connection_headroom headroom = {.wanted = false};
 	long long limit = 20;
 
 	assert_int_equal(headroom_step(&headroom, 20, 20), 20);

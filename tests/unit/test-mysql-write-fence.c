@@ -86,11 +86,11 @@ int child_start(struct loop *loop, const struct child_options *plan, struct chil
 	return -ENOTSUP;
 }
 
-void refresh_cancel(struct watcher *watcher)
+void background_monitor_cancel(struct watcher *watcher)
 {
 }
 
-void refresh_report_failure(struct watcher *watcher, const char *why)
+void report_resource_failure(struct watcher *watcher, const char *why)
 {
 	world.failure_reports++;
 }
@@ -140,7 +140,7 @@ static int setup(void **state)
 	w->config = &world.config;
 	w->quorum = &world.quorum;
 	w->clustered = w->server.has_status = true;
-	w->server.state.repl.epoch = EPOCH;
+	w->server.node_state.repl.epoch = EPOCH;
 	w->call = (struct call){.agent = &mysql, .run_record = RECORD_INIT, .lock_fd = -1};
 	(void)snprintf(w->self, sizeof(w->self), "a");
 	(void)snprintf(w->call.lock_path, sizeof(w->call.lock_path), "%s",
@@ -199,7 +199,7 @@ static void test_read_only_server_survives(void **state)
 	simulated_wait(RETIRE_MS - 1);
 	end_job(0);
 	simulated_wait(RETIRE_MS);
-	assert_false(watcher_is_writable(w));
+	assert_false(server_is_writable(w));
 	assert_null(simulated_job());
 	assert_false(server_was_killed());
 }

@@ -16,15 +16,15 @@
 #include "neighbor/probe.h"
 
 static const struct link ethernet = {
-	.type = ARPHRD_ETHER,
-	.address_length = 6,
-	.address = {0x02, 0x00, 0x00, 0x00, 0x53, 0x01},
+	.arphrd_type = ARPHRD_ETHER,
+	.mac_length = 6,
+	.mac = {0x02, 0x00, 0x00, 0x00, 0x53, 0x01},
 };
 
 static const struct link infiniband = {
-	.type = ARPHRD_INFINIBAND,
-	.address_length = 20,
-	.address = {0x80, [19] = 0x93},
+	.arphrd_type = ARPHRD_INFINIBAND,
+	.mac_length = 20,
+	.mac = {0x80, [19] = 0x93},
 };
 
 static const unsigned char from[LINK_ADDRESS_MAX] = {0x02, 0x00, 0x00, 0x00, 0x53, 0x99};
@@ -39,11 +39,11 @@ static struct inet inet_of(const char *text)
 
 /* Parses from an allocation of the exact size, so that a sanitizer detects an overrun. */
 static int read_packet(const struct link *link, const struct packet *packet, size_t length,
-		       struct claim *claim)
+		       struct address_claim *claim)
 {
 	unsigned char *copy = malloc(length ? length : 1);
 	const struct received_packet heard = {
-		.protocol = packet->protocol,
+		.ethertype = packet->ethertype,
 		.bytes = copy,
 		.length = length,
 		.sender_mac = from,
@@ -62,13 +62,13 @@ static void assert_claim(const struct link *link, const struct packet *packet, c
 			 const unsigned char *hardware, bool is_probe)
 {
 	const struct inet wanted = inet_of(address);
-	struct claim claim;
+	struct address_claim claim;
 
 	assert_int_equal(read_packet(link, packet, packet->length, &claim), 0);
 	assert_true(inet_same(&claim.claimed_ip, &wanted));
 	assert_int_equal(claim.is_probe, is_probe);
-	assert_int_equal(claim.mac_length, link->address_length);
-	assert_memory_equal(claim.mac, hardware, link->address_length);
+	assert_int_equal(claim.mac_length, link->mac_length);
+	assert_memory_equal(claim.mac, hardware, link->mac_length);
 	for (size_t length = 0; length < packet->length; length++)
 		assert_int_equal(read_packet(link, packet, length, &claim), -ENOMSG);
 }
@@ -79,7 +79,7 @@ static struct packet announced(const struct link *link, const char *address,
 	const struct inet inet = inet_of(address);
 	struct packet packet;
 
-	assert_int_equal(announce_build(link, &inet, form, &packet), 0);
+	assert_int_equal(announce_build_packet(link, &inet, form, &packet), 0);
 	return packet;
 }
 
@@ -88,19 +88,19 @@ static void test_detects_address_claim_in_arp_packet(void **state)
 	const struct inet address = inet_of("192.0.2.10");
 	struct packet packet = announced(&ethernet, "192.0.2.10", ANNOUNCE_ARP_REQUEST);
 
-	assert_claim(&ethernet, &packet, "192.0.2.10", ethernet.address, false);
+	assert_claim(&ethernet, &packet, "192.0.2.10", ethernet.mac, false);
 	packet = announced(&ethernet, "192.0.2.10", ANNOUNCE_ARP_REPLY);
-	assert_claim(&ethernet, &packet, "192.0.2.10", ethernet.address, false);
+	assert_claim(&ethernet, &packet, "192.0.2.10", ethernet.mac, false);
 	packet = announced(&infiniband, "192.0.2.10", ANNOUNCE_ARP_REPLY);
-	assert_claim(&infiniband, &packet, "192.0.2.10", infiniband.address, false);
-	probe_build(&ethernet, &address, NULL, &packet);
-	assert_claim(&ethernet, &packet, "192.0.2.10", ethernet.address, true);
+	assert_claim(&infiniband, &packet, "192.0.2.10", infiniband.mac, false);
+	probe_build_packet(&ethernet, &address, NULL, &packet);
+	assert_claim(&ethernet, &packet, "192.0.2.10", ethernet.mac, true);
 }
 
 static void refuse_arp(size_t at, unsigned char value)
 {
 	struct packet packet = announced(&ethernet, "192.0.2.10", ANNOUNCE_ARP_REPLY);
-	struct claim claim;
+	struct address_claim claim;
 
 	packet.bytes[at] = value;
 	assert_int_equal(read_packet(&ethernet, &packet, packet.length, &claim), -ENOMSG);
@@ -109,7 +109,7 @@ static void refuse_arp(size_t at, unsigned char value)
 static void test_ignores_invalid_arp_packets(void **state)
 {
 	struct packet packet = announced(&infiniband, "192.0.2.10", ANNOUNCE_ARP_REPLY);
-	struct claim claim;
+	struct address_claim claim;
 
 	refuse_arp(1, 32);   /* another hardware type */
 	refuse_arp(2, 0x86); /* another protocol */
@@ -129,10 +129,10 @@ static void test_accepts_padded_ethernet_frames(void **state)
 {
 	struct packet packet = announced(&ethernet, "192.0.2.10", ANNOUNCE_ARP_REQUEST);
 	const struct inet six = inet_of("2001:db8::10");
-	struct claim claim;
+	struct address_claim claim;
 
 	assert_int_equal(read_packet(&ethernet, &packet, 46, &claim), 0);
-	probe_build(&ethernet, &six, NULL, &packet);
+	probe_build_packet(&ethernet, &six, NULL, &packet);
 	assert_int_equal(read_packet(&ethernet, &packet, packet.length + 7, &claim), 0);
 }
 
@@ -140,25 +140,25 @@ static void test_detects_address_claim_in_neighbor_advertisement(void **state)
 {
 	struct packet packet = announced(&ethernet, "2001:db8::10", ANNOUNCE_NA);
 
-	assert_claim(&ethernet, &packet, "2001:db8::10", ethernet.address, false);
-	packet = announced(&infiniband, "2001:db8::10", ANNOUNCE_NA_ROUTER);
-	assert_claim(&infiniband, &packet, "2001:db8::10", infiniband.address, false);
+	assert_claim(&ethernet, &packet, "2001:db8::10", ethernet.mac, false);
+	packet = announced(&infiniband, "2001:db8::10", ANNOUNCE_NA_AS_ROUTER);
+	assert_claim(&infiniband, &packet, "2001:db8::10", infiniband.mac, false);
 }
 
 static void test_detects_address_claim_in_neighbor_solicitation(void **state)
 {
 	const struct inet address = inet_of("2001:db8::10"), source = inet_of("2001:db8::7");
 	struct packet packet;
-	struct claim claim;
+	struct address_claim claim;
 
 	/* A DAD solicitation claims the target address. */
-	probe_build(&ethernet, &address, NULL, &packet);
+	probe_build_packet(&ethernet, &address, NULL, &packet);
 	assert_claim(&ethernet, &packet, "2001:db8::10", from, true);
 	/* Any other solicitation claims its source address. */
-	probe_build(&ethernet, &address, &source, &packet);
-	assert_claim(&ethernet, &packet, "2001:db8::7", ethernet.address, false);
+	probe_build_packet(&ethernet, &address, &source, &packet);
+	assert_claim(&ethernet, &packet, "2001:db8::7", ethernet.mac, false);
 	/* The sender is unknown if neither the link layer nor an option identifies it. */
-	probe_build(&infiniband, &address, NULL, &packet);
+	probe_build_packet(&infiniband, &address, NULL, &packet);
 	assert_int_equal(read_packet(&infiniband, &packet, packet.length, &claim), -ENOMSG);
 }
 
@@ -176,7 +176,7 @@ static void mend(struct packet *packet)
 static int read_changed(size_t at, unsigned char value, bool mended)
 {
 	struct packet packet = announced(&ethernet, "2001:db8::10", ANNOUNCE_NA);
-	struct claim claim;
+	struct address_claim claim;
 
 	packet.bytes[at] = value;
 	if (mended)
@@ -206,9 +206,9 @@ static void test_ignores_invalid_neighbor_discovery(void **state)
 static void test_ignores_packets_other_than_arp_and_ndp(void **state)
 {
 	struct packet packet = announced(&ethernet, "192.0.2.10", ANNOUNCE_ARP_REQUEST);
-	struct claim claim;
+	struct address_claim claim;
 
-	packet.protocol = ETH_P_IP;
+	packet.ethertype = ETH_P_IP;
 	assert_int_equal(read_packet(&ethernet, &packet, packet.length, &claim), -ENOMSG);
 }
 

@@ -28,9 +28,9 @@ static const char *changes_of(const char *have, const char *want, const char *ow
 	AUTO_IPVS_CHANGES struct ipvs_changes changes = IPVS_CHANGES_INIT;
 	char line[IPVS_CHANGE_TEXT_MAX];
 
-	assert_int_equal(ipvs_parse(have, &from), 0);
-	assert_int_equal(ipvs_parse(want, &to), 0);
-	assert_int_equal(ipvs_parse(owned, &ours), 0);
+	assert_int_equal(ipvs_table_parse(have, &from), 0);
+	assert_int_equal(ipvs_table_parse(want, &to), 0);
+	assert_int_equal(ipvs_table_parse(owned, &ours), 0);
 	assert_int_equal(ipvs_difference(&from, &to, &ours, &changes), 0);
 	buf_clear(text);
 	for (size_t i = 0; i < changes.count; i++)
@@ -110,8 +110,8 @@ static void test_changes_produce_wanted_table(void **state)
 		AUTO_IPVS_CHANGES struct ipvs_changes changes = IPVS_CHANGES_INIT;
 		bool has[12] = {false}, wants[12] = {false};
 
-		assert_int_equal(ipvs_parse(WEB, &from), 0);
-		assert_int_equal(ipvs_parse(WEB, &to), 0);
+		assert_int_equal(ipvs_table_parse(WEB, &from), 0);
+		assert_int_equal(ipvs_table_parse(WEB, &to), 0);
 		for (int i = 0; i < 24; i++) {
 			struct ipvs_server server = {.address =
 							     inet_from_bytes(AF_INET, "\012\0\0\1"),
@@ -119,8 +119,8 @@ static void test_changes_produce_wanted_table(void **state)
 			bool *there = i % 2 ? &wants[server.port] : &has[server.port];
 
 			if (!*there)
-				(void)ipvs_service_add(&(i % 2 ? &to : &from)->services[0],
-						       &server);
+				(void)ipvs_service_add_server(&(i % 2 ? &to : &from)->services[0],
+							      &server);
 			*there = true;
 		}
 		assert_int_equal(ipvs_difference(&from, &to, NULL, &changes), 0);

@@ -76,7 +76,7 @@ static int take_server(const struct nlmsghdr *message, void *data)
 	struct ipvs_server server;
 
 	assert_int_equal(ipvs_read_server(message, AF_INET, &server), 0);
-	assert_non_null(ipvs_service_add(&table->services[0], &server));
+	assert_non_null(ipvs_service_add_server(&table->services[0], &server));
 	return 0;
 }
 
@@ -87,7 +87,7 @@ static void test_parses_captured_ipvs_table(void **state)
 
 	assert_int_equal(recorded("ipvs-services", read_service, take_service, &table), 3);
 	assert_int_equal(recorded("ipvs-servers", read_server, take_server, &table), 3);
-	ipvs_print(&table, &text);
+	ipvs_table_print(&table, &text);
 	assert_non_null(strstr(text.data, "service 4 0 6 192.0.2.1 80 wrr - 1 300 24\n"));
 	assert_non_null(strstr(text.data, "service 6 0 6 2001:db8::1 80 sh sip 11 600 64\n"));
 	assert_non_null(strstr(text.data, "service 4 7 0 - 0 nq - 0 0 32\n"));
@@ -121,7 +121,7 @@ static void test_compares_sync_daemon_settings(void **state)
 	const struct ipvs_sync wanted = {.role = IPVS_SYNC_MASTER, .interface = "d0", .id = 7};
 	struct ipvs_sync runs = wanted;
 
-	runs.max_length = 1472;
+	runs.max_packet_size = 1472;
 	runs.port = 8848;
 	runs.ttl = 1;
 	assert_int_equal(inet_parse("224.0.0.81", &runs.mcast_group), 0);
@@ -135,14 +135,14 @@ static void test_compares_sync_daemon_settings(void **state)
 
 static int take_family(const struct nlmsghdr *message, void *data)
 {
-	return ipvs_read_family(message, data);
+	return ipvs_read_genl_family(message, data);
 }
 
 static int read_family(const struct nlmsghdr *message)
 {
 	int family;
 
-	return ipvs_read_family(message, &family);
+	return ipvs_read_genl_family(message, &family);
 }
 
 static void test_parses_captured_netlink_family_id(void **state)
@@ -170,12 +170,12 @@ static void test_rejects_malformed_ipvs_replies(void **state)
 	ipvs_put_service(message, &service);
 	assert_int_equal(read_service(message), -EBADMSG);
 	service.key.family = AF_INET6;
-	service.host_mask = 128U - 129;
+	service.client_host_mask = 128U - 129;
 	message = bytes_begin(&bytes, 0x20, &header, sizeof(header));
 	ipvs_put_service(message, &service);
 	assert_int_equal(read_service(message), -EBADMSG);
 	/* An unknown attribute among the known ones. */
-	service.host_mask = 64;
+	service.client_host_mask = 64;
 	message = bytes_begin(&bytes, 0x20, &header, sizeof(header));
 	mnl_attr_put_u32(message, 99, 1);
 	ipvs_put_service(message, &service);
@@ -190,25 +190,28 @@ static void test_matches_batch_replies_to_requests(void **state)
 	struct nlmsghdr *message = &bytes.message;
 
 	bytes_recorded(&bytes, "ipvs-exists");
-	assert_int_equal(netlink_batch_read(message, bytes.length, message->nlmsg_seq, 2, errors),
-			 0);
+	assert_int_equal(
+		netlink_batch_parse_acks(message, bytes.length, message->nlmsg_seq, 2, errors), 0);
 	assert_int_equal(errors[0], -EEXIST);
 	assert_int_equal(errors[1], 7);
-	assert_int_equal(
-		netlink_batch_read(message, bytes.length, message->nlmsg_seq - 1, 2, errors), 1);
+	assert_int_equal(netlink_batch_parse_acks(message, bytes.length, message->nlmsg_seq - 1, 2,
+						  errors),
+			 1);
 	assert_int_equal(errors[1], -EEXIST);
 	/* A message of another protocol. */
-	assert_int_equal(
-		netlink_batch_read(message, bytes.length, message->nlmsg_seq - 2, 2, errors), 0);
-	assert_int_equal(
-		netlink_batch_read(message, bytes.length, message->nlmsg_seq + 1, 2, errors), 0);
+	assert_int_equal(netlink_batch_parse_acks(message, bytes.length, message->nlmsg_seq - 2, 2,
+						  errors),
+			 0);
+	assert_int_equal(netlink_batch_parse_acks(message, bytes.length, message->nlmsg_seq + 1, 2,
+						  errors),
+			 0);
 	for (size_t cut = 1; cut < bytes.length; cut++)
-		assert_int_equal(netlink_batch_read(message, bytes.length - cut, message->nlmsg_seq,
-						    1, errors),
+		assert_int_equal(netlink_batch_parse_acks(message, bytes.length - cut,
+							  message->nlmsg_seq, 1, errors),
 				 -EBADMSG);
 	bytes_recorded(&bytes, "ipvs-set");
-	assert_int_equal(netlink_batch_read(message, bytes.length, message->nlmsg_seq, 1, errors),
-			 1);
+	assert_int_equal(
+		netlink_batch_parse_acks(message, bytes.length, message->nlmsg_seq, 1, errors), 1);
 	assert_int_equal(errors[0], 0);
 }
 
@@ -233,11 +236,11 @@ static void test_parses_ipvs_table_from_text(void **state)
 	struct ipvs_table table;
 
 	for (size_t i = 0; i < ARRAY_SIZE(wrong); i++) {
-		assert_int_equal(ipvs_parse(wrong[i], &table), -EINVAL);
+		assert_int_equal(ipvs_table_parse(wrong[i], &table), -EINVAL);
 		ipvs_table_release(&table);
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(right); i++) {
-		assert_int_equal(ipvs_parse(right[i], &table), 0);
+		assert_int_equal(ipvs_table_parse(right[i], &table), 0);
 		assert_int_equal(table.count, 1);
 		assert_int_equal(table.services[0].servers[0].weight, 2);
 		ipvs_table_release(&table);

@@ -21,7 +21,7 @@ static int read_link(const struct nlmsghdr *message)
 {
 	struct link link;
 
-	return link_read(message, &link);
+	return link_decode(message, &link);
 }
 
 static const struct ifinfomsg header = {
@@ -37,12 +37,12 @@ static void test_parses_captured_link_message(void **state)
 	struct link link;
 
 	bytes_recorded(&bytes, "link");
-	assert_int_equal(link_read(&bytes.message, &link), 0);
+	assert_int_equal(link_decode(&bytes.message, &link), 0);
 	assert_string_equal(link.name, "eth0");
-	assert_int_equal(link.type, ARPHRD_ETHER);
+	assert_int_equal(link.arphrd_type, ARPHRD_ETHER);
 	assert_int_equal(link.mtu, 1500);
-	assert_int_equal(link.address_length, 6);
-	assert_memory_equal(link.broadcast, everyone, 6);
+	assert_int_equal(link.mac_length, 6);
+	assert_memory_equal(link.broadcast_mac, everyone, 6);
 	assert_true(link_is_up(&link));
 	assert_true(link_has_carrier(&link));
 	/* Its peer, in the same namespace. */
@@ -58,9 +58,9 @@ static void test_finds_parent_device_of_macvlan(void **state)
 	struct link eth0, macvlan;
 
 	bytes_recorded(&bytes, "link");
-	assert_int_equal(link_read(&bytes.message, &eth0), 0);
+	assert_int_equal(link_decode(&bytes.message, &eth0), 0);
 	bytes_recorded(&bytes, "link-macvlan");
-	assert_int_equal(link_read(&bytes.message, &macvlan), 0);
+	assert_int_equal(link_decode(&bytes.message, &macvlan), 0);
 	assert_string_equal(macvlan.name, "eth0.5");
 	assert_int_equal(macvlan.parent_index, eth0.index);
 	assert_false(link_is_up(&macvlan));
@@ -75,7 +75,7 @@ static void test_ignores_parent_device_in_other_netns(void **state)
 
 	mnl_attr_put_u32(message, IFLA_LINK, 7);
 	mnl_attr_put_u32(message, IFLA_LINK_NETNSID, 0);
-	assert_int_equal(link_read(message, &link), 0);
+	assert_int_equal(link_decode(message, &link), 0);
 	assert_true(link.parent_in_other_netns);
 	assert_int_equal(link.parent_index, 0);
 }
@@ -89,10 +89,10 @@ static void test_parses_infiniband_hardware_address(void **state)
 
 	mnl_attr_put(message, IFLA_ADDRESS, 20, address);
 	mnl_attr_put(message, IFLA_BROADCAST, 20, broadcast);
-	assert_int_equal(link_read(message, &link), 0);
-	assert_int_equal(link.address_length, 20);
-	assert_memory_equal(link.address, address, 20);
-	assert_memory_equal(link.broadcast, broadcast, 20);
+	assert_int_equal(link_decode(message, &link), 0);
+	assert_int_equal(link.mac_length, 20);
+	assert_memory_equal(link.mac, address, 20);
+	assert_memory_equal(link.broadcast_mac, broadcast, 20);
 }
 
 static void put_forwarding(struct nlmsghdr *message, const int *settings, size_t length)
@@ -113,19 +113,19 @@ static void test_parses_ipv6_forwarding_flag(void **state)
 	struct link link;
 
 	put_forwarding(message, router, sizeof(router));
-	assert_int_equal(link_read(message, &link), 0);
+	assert_int_equal(link_decode(message, &link), 0);
 	assert_true(link.ipv6_forwarding);
 	bytes_shorten(message, read_link);
 	message = bytes_begin(&bytes, RTM_NEWLINK, &header, sizeof(header));
 	put_forwarding(message, host, sizeof(host));
-	assert_int_equal(link_read(message, &link), 0);
+	assert_int_equal(link_decode(message, &link), 0);
 	assert_false(link.ipv6_forwarding);
 	message = bytes_begin(&bytes, RTM_NEWLINK, &header, sizeof(header));
 	put_forwarding(message, router, 2);
-	assert_int_equal(link_read(message, &link), -EBADMSG);
+	assert_int_equal(link_decode(message, &link), -EBADMSG);
 	message = bytes_begin(&bytes, RTM_NEWLINK, &header, sizeof(header));
 	mnl_attr_put(message, IFLA_AF_SPEC, 0, NULL);
-	assert_int_equal(link_read(message, &link), 0);
+	assert_int_equal(link_decode(message, &link), 0);
 	assert_false(link.ipv6_forwarding);
 }
 
@@ -139,15 +139,15 @@ static void test_rejects_malformed_link_messages(void **state)
 
 	message = bytes_begin(&bytes, RTM_NEWLINK, &header, sizeof(header));
 	mnl_attr_put(message, IFLA_ADDRESS, sizeof(address), address);
-	assert_int_equal(link_read(message, &link), -EBADMSG);
+	assert_int_equal(link_decode(message, &link), -EBADMSG);
 	message = bytes_begin(&bytes, RTM_NEWLINK, &header, sizeof(header));
 	mnl_attr_put_u8(message, IFLA_MTU, 1);
-	assert_int_equal(link_read(message, &link), -EBADMSG);
+	assert_int_equal(link_decode(message, &link), -EBADMSG);
 	message = bytes_begin(&bytes, RTM_DELLINK, &header, sizeof(header));
-	assert_int_equal(link_read(message, &link), -EBADMSG);
+	assert_int_equal(link_decode(message, &link), -EBADMSG);
 	nowhere.ifi_index = -1;
 	message = bytes_begin(&bytes, RTM_NEWLINK, &nowhere, sizeof(nowhere));
-	assert_int_equal(link_read(message, &link), -EBADMSG);
+	assert_int_equal(link_decode(message, &link), -EBADMSG);
 	assert_int_equal(link.index, 99);
 }
 
@@ -161,9 +161,9 @@ static void test_tolerates_link_attributes_of_wrong_length(void **state)
 	mnl_attr_put(message, IFLA_IFNAME, 20, "0123456789abcdefghij");
 	mnl_attr_put(message, IFLA_ADDRESS, 6, "\2\0\0\0\0\1");
 	mnl_attr_put(message, IFLA_BROADCAST, 4, "\377\377\377\377");
-	assert_int_equal(link_read(message, &link), 0);
+	assert_int_equal(link_decode(message, &link), 0);
 	assert_string_equal(link.name, "0123456789abcde");
-	assert_int_equal(link.broadcast[0], 0);
+	assert_int_equal(link.broadcast_mac[0], 0);
 }
 
 static void test_finds_link_by_index(void **state)
@@ -183,10 +183,10 @@ static void test_formats_hardware_address(void **state)
 
 	memset(address, 0xab, sizeof(address));
 	address[0] = 0x02;
-	assert_string_equal(link_address_text(address, 0, text), "");
-	assert_string_equal(link_address_text(address, 1, text), "02");
-	assert_string_equal(link_address_text(address, 3, text), "02:ab:ab");
-	assert_int_equal(strlen(link_address_text(address, LINK_ADDRESS_MAX, text)),
+	assert_string_equal(link_mac_text(address, 0, text), "");
+	assert_string_equal(link_mac_text(address, 1, text), "02");
+	assert_string_equal(link_mac_text(address, 3, text), "02:ab:ab");
+	assert_int_equal(strlen(link_mac_text(address, LINK_ADDRESS_MAX, text)),
 			 LINK_ADDRESS_TEXT_MAX - 1);
 }
 

@@ -39,7 +39,8 @@ static int read_all(const struct netlink_bytes *bytes, uint32_t sequence, struct
 
 	assert_non_null(copy);
 	memcpy(copy, bytes->bytes, bytes->length);
-	r = netlink_read(copy, bytes->length, sequence, tally ? &sink : NULL, interrupted, fault);
+	r = netlink_parse_reply(copy, bytes->length, sequence, tally ? &sink : NULL, interrupted,
+				fault);
 	free(copy);
 	return r;
 }
@@ -168,7 +169,7 @@ static void test_detects_interrupted_dump(void **state)
 	bytes.length = 0;
 	/* The flag was on an earlier datagram of the same dump. */
 	put_message(&bytes, NLMSG_DONE, NLM_F_MULTI, 1, &none, sizeof(none));
-	assert_int_equal(read_all(&bytes, 1, &tally, &interrupted, NULL), NETLINK_INTERRUPTED);
+	assert_int_equal(read_all(&bytes, 1, &tally, &interrupted, NULL), NETLINK_DUMP_INTR);
 }
 
 static void test_callback_error_aborts_dump(void **state)
@@ -242,13 +243,14 @@ static void test_parses_and_validates_netlink_attributes(void **state)
 	mnl_attr_put_u32(message, 2, 5);
 	mnl_attr_put_u32(message, 1000, 6);
 	mnl_attr_put_strz(message, 3, "name");
-	assert_int_equal(netlink_attributes(message, sizeof(header), minimums, 3, table), 0);
+	assert_int_equal(netlink_parse_attrs(message, sizeof(header), minimums, 3, table), 0);
 	assert_null(table[1]);
-	assert_int_equal(netlink_u32(table[2], 0), 5);
-	assert_int_equal(netlink_u32(table[1], 9), 9);
+	assert_int_equal(nlattr_u32(table[2], 0), 5);
+	assert_int_equal(nlattr_u32(table[1], 9), 9);
 	mnl_attr_put_u8(message, 2, 1);
-	assert_int_equal(netlink_attributes(message, sizeof(header), minimums, 3, table), -EBADMSG);
-	assert_int_equal(netlink_attributes(message, 4000, minimums, 3, table), -EBADMSG);
+	assert_int_equal(netlink_parse_attrs(message, sizeof(header), minimums, 3, table),
+			 -EBADMSG);
+	assert_int_equal(netlink_parse_attrs(message, 4000, minimums, 3, table), -EBADMSG);
 }
 
 static void test_string_attributes_are_always_terminated(void **state)
@@ -261,18 +263,18 @@ static void test_string_attributes_are_always_terminated(void **state)
 
 	mnl_attr_put(message, 1, 8, "abcdefgh");
 	attr = mnl_nlmsg_get_payload_offset(message, sizeof(header));
-	netlink_string(attr, sizeof(text), text);
+	nlattr_string(attr, sizeof(text), text);
 	assert_string_equal(text, "abcd");
-	netlink_string(NULL, sizeof(text), text);
+	nlattr_string(NULL, sizeof(text), text);
 	assert_string_equal(text, "");
 	message = bytes_begin(&bytes, 99, &header, sizeof(header));
 	/* An unterminated string, and one that fills the buffer. */
 	mnl_attr_put(message, 1, 2, "ab");
-	netlink_string(attr, sizeof(text), text);
+	nlattr_string(attr, sizeof(text), text);
 	assert_string_equal(text, "ab");
 	message = bytes_begin(&bytes, 99, &header, sizeof(header));
 	mnl_attr_put(message, 1, 0, "");
-	netlink_string(attr, sizeof(text), text);
+	nlattr_string(attr, sizeof(text), text);
 	assert_string_equal(text, "");
 }
 
@@ -332,7 +334,7 @@ static void test_a_request_is_encoded_as_by_libmnl(void **state)
 	memset(&ours, 0xff, sizeof(ours)); /* padding must not keep earlier data */
 	(void)netlink_begin_in_buffer(&netlink, message, RTM_NEWLINK, NLM_F_CREATE, 5);
 	NETLINK_PUT(message, 1, uint8_t, 0x12);
-	nest = netlink_nest(message, 2);
+	nest = netlink_nest_begin(message, 2);
 	NETLINK_PUT(message, 3, uint16_t, 0x1234);
 	netlink_put_string(message, 4, "eth0");
 	netlink_nest_end(message, nest);

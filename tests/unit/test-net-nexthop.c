@@ -18,7 +18,7 @@ static int read_nexthop(const struct nlmsghdr *message)
 {
 	struct nexthop hop;
 
-	return nexthop_read(message, &hop);
+	return nexthop_decode(message, &hop);
 }
 
 static struct nlmsghdr *begin(struct netlink_bytes *bytes, int family, uint32_t id)
@@ -40,7 +40,7 @@ static void test_parses_nexthop_gateway(void **state)
 	assert_int_equal(inet_parse("192.0.2.1", &wanted), 0);
 	mnl_attr_put_u32(message, NHA_OIF, 2);
 	mnl_attr_put(message, NHA_GATEWAY, 4, wanted.bytes);
-	assert_int_equal(nexthop_read(message, &hop), 0);
+	assert_int_equal(nexthop_decode(message, &hop), 0);
 	assert_int_equal(hop.id, 7);
 	assert_int_equal(hop.ifindex, 2);
 	assert_int_equal(hop.first_member_id, 0);
@@ -48,9 +48,9 @@ static void test_parses_nexthop_gateway(void **state)
 	bytes_shorten(message, read_nexthop);
 	message = begin(&bytes, AF_INET6, 7);
 	mnl_attr_put(message, NHA_GATEWAY, 4, wanted.bytes);
-	assert_int_equal(nexthop_read(message, &hop), -EBADMSG);
+	assert_int_equal(nexthop_decode(message, &hop), -EBADMSG);
 	message->nlmsg_type = RTM_NEWROUTE;
-	assert_int_equal(nexthop_read(message, &hop), -EBADMSG);
+	assert_int_equal(nexthop_decode(message, &hop), -EBADMSG);
 }
 
 static void test_nexthop_group_resolves_to_first_member(void **state)
@@ -61,7 +61,7 @@ static void test_nexthop_group_resolves_to_first_member(void **state)
 	struct nlmsghdr *message = begin(&bytes, AF_UNSPEC, 9);
 
 	mnl_attr_put(message, NHA_GROUP, sizeof(members), members);
-	assert_int_equal(nexthop_read(message, &items[2]), 0);
+	assert_int_equal(nexthop_decode(message, &items[2]), 0);
 	assert_int_equal(items[2].first_member_id, 8);
 	bytes_shorten(message, read_nexthop);
 	assert_ptr_equal(nexthop_find(items, 3, 7), &items[0]);

@@ -21,22 +21,22 @@
 static const struct link ethernet = {
 	.index = 2,
 	.name = "eth0",
-	.type = ARPHRD_ETHER,
-	.address_length = 6,
-	.address = {0x02, 0x00, 0x00, 0x00, 0x53, 0x01},
-	.broadcast = {0xff, 0xff, 0xff, 0xff, 0xff, 0xff},
+	.arphrd_type = ARPHRD_ETHER,
+	.mac_length = 6,
+	.mac = {0x02, 0x00, 0x00, 0x00, 0x53, 0x01},
+	.broadcast_mac = {0xff, 0xff, 0xff, 0xff, 0xff, 0xff},
 };
 
 /* The broadcast address carries the scope (2) and the P_Key (0x8001) of the partition. */
 static const struct link infiniband = {
 	.index = 3,
 	.name = "ib0",
-	.type = ARPHRD_INFINIBAND,
-	.address_length = 20,
-	.address = {0x80, 0x81, 0x82, 0x83, 0x84, 0x85, 0x86, 0x87, 0x88, 0x89,
-		    0x8a, 0x8b, 0x8c, 0x8d, 0x8e, 0x8f, 0x90, 0x91, 0x92, 0x93},
-	.broadcast = {0x00, 0xff, 0xff, 0xff, 0xff, 0x12, 0x40, 0x1b, 0x80, 0x01,
-		      0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0xff, 0xff, 0xff, 0xff},
+	.arphrd_type = ARPHRD_INFINIBAND,
+	.mac_length = 20,
+	.mac = {0x80, 0x81, 0x82, 0x83, 0x84, 0x85, 0x86, 0x87, 0x88, 0x89,
+		0x8a, 0x8b, 0x8c, 0x8d, 0x8e, 0x8f, 0x90, 0x91, 0x92, 0x93},
+	.broadcast_mac = {0x00, 0xff, 0xff, 0xff, 0xff, 0x12, 0x40, 0x1b, 0x80, 0x01,
+			  0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0xff, 0xff, 0xff, 0xff},
 };
 
 static struct inet inet_of(const char *text)
@@ -63,10 +63,10 @@ static void assert_announced(const struct link *link, const char *address, enum 
 	const struct inet inet = inet_of(address);
 	struct packet packet;
 
-	assert_int_equal(announce_build(link, &inet, form, &packet), 0);
-	assert_int_equal(packet.protocol, inet.family == AF_INET ? ETH_P_ARP : ETH_P_IPV6);
+	assert_int_equal(announce_build_packet(link, &inet, form, &packet), 0);
+	assert_int_equal(packet.ethertype, inet.family == AF_INET ? ETH_P_ARP : ETH_P_IPV6);
 	assert_hex(packet.bytes, packet.length, hex);
-	assert_hex(packet.destination_mac, link->address_length, to);
+	assert_hex(packet.destination_mac, link->mac_length, to);
 	if (inet.family == AF_INET6)
 		assert_int_equal(packet_icmp6_checksum(packet.bytes, packet.length), 0);
 }
@@ -123,7 +123,7 @@ static void test_builds_neighbor_advertisement(void **state)
 			 "20010db8000000000000000000000010"
 			 "0201020000005301",
 			 "333300000001");
-	assert_announced(&ethernet, "2001:db8::10", ANNOUNCE_NA_ROUTER,
+	assert_announced(&ethernet, "2001:db8::10", ANNOUNCE_NA_AS_ROUTER,
 			 "6000000000203aff"
 			 "20010db8000000000000000000000010"
 			 "ff020000000000000000000000000001"
@@ -151,12 +151,13 @@ static void test_announcement_rejects_wrong_address_family(void **state)
 	const struct inet four = inet_of("192.0.2.10"), six = inet_of("2001:db8::10");
 	struct packet packet;
 
-	assert_int_equal(announce_build(&ethernet, &four, ANNOUNCE_NA, &packet), -EAFNOSUPPORT);
-	assert_int_equal(announce_build(&ethernet, &four, ANNOUNCE_NA_ROUTER, &packet),
+	assert_int_equal(announce_build_packet(&ethernet, &four, ANNOUNCE_NA, &packet),
 			 -EAFNOSUPPORT);
-	assert_int_equal(announce_build(&ethernet, &six, ANNOUNCE_ARP_REQUEST, &packet),
+	assert_int_equal(announce_build_packet(&ethernet, &four, ANNOUNCE_NA_AS_ROUTER, &packet),
 			 -EAFNOSUPPORT);
-	assert_int_equal(announce_build(&ethernet, &six, ANNOUNCE_ARP_REPLY, &packet),
+	assert_int_equal(announce_build_packet(&ethernet, &six, ANNOUNCE_ARP_REQUEST, &packet),
+			 -EAFNOSUPPORT);
+	assert_int_equal(announce_build_packet(&ethernet, &six, ANNOUNCE_ARP_REPLY, &packet),
 			 -EAFNOSUPPORT);
 }
 
@@ -166,7 +167,7 @@ static void test_builds_arp_probe(void **state)
 	struct packet packet;
 
 	/* The source is for IPv6 only: an ARP probe has none. */
-	probe_build(&ethernet, &address, &source, &packet);
+	probe_build_packet(&ethernet, &address, &source, &packet);
 	assert_hex(packet.bytes, packet.length,
 		   "0001"
 		   "0800"
@@ -186,7 +187,7 @@ static void test_builds_neighbor_solicitation(void **state)
 	struct packet packet;
 
 	/* RFC 4862: from ::, without a link-layer address. */
-	probe_build(&ethernet, &address, NULL, &packet);
+	probe_build_packet(&ethernet, &address, NULL, &packet);
 	assert_hex(packet.bytes, packet.length,
 		   "6000000000183aff"
 		   "00000000000000000000000000000000"
@@ -194,7 +195,7 @@ static void test_builds_neighbor_solicitation(void **state)
 		   "87004ccf00000000"
 		   "20010db8000000000000000000000010");
 	assert_hex(packet.destination_mac, 6, "3333ff000010");
-	probe_build(&ethernet, &address, &source, &packet);
+	probe_build_packet(&ethernet, &address, &source, &packet);
 	assert_hex(packet.bytes, packet.length,
 		   "6000000000203aff"
 		   "fe800000000000000000000000000001"
@@ -210,7 +211,7 @@ static void test_computes_checksum_of_odd_lengths(void **state)
 	unsigned char longer[PACKET_BYTES_MAX + 1];
 	struct packet packet;
 
-	probe_build(&ethernet, &address, NULL, &packet);
+	probe_build_packet(&ethernet, &address, NULL, &packet);
 	assert_int_equal(packet_icmp6_checksum(packet.bytes, packet.length), 0);
 	packet.bytes[47] ^= 1;
 	assert_int_not_equal(packet_icmp6_checksum(packet.bytes, packet.length), 0);
@@ -232,7 +233,7 @@ static void test_detects_links_that_use_arp(void **state)
 	link.flags = IFF_UP | IFF_NOARP;
 	assert_false(packet_link_uses_arp(&link));
 	link = ethernet;
-	link.address_length = 0;
+	link.mac_length = 0;
 	assert_false(packet_link_uses_arp(&link));
 }
 
@@ -241,7 +242,7 @@ static void test_multicast_uses_broadcast_on_unknown_link_types(void **state)
 {
 	const struct inet group = PACKET_ALL_NODES;
 	unsigned char address[LINK_ADDRESS_MAX];
-	struct link link = {.type = ARPHRD_ARCNET, .address_length = 1, .broadcast = {0x00}};
+	struct link link = {.arphrd_type = ARPHRD_ARCNET, .mac_length = 1, .broadcast_mac = {0x00}};
 
 	packet_multicast_mac(&link, &group, address);
 	assert_hex(address, 1, "00");
@@ -251,12 +252,12 @@ static void test_multicast_uses_broadcast_on_unknown_link_types(void **state)
 static void test_longest_hardware_address_fits_in_packet(void **state)
 {
 	const struct inet four = inet_of("192.0.2.10"), six = inet_of("2001:db8::10");
-	struct link link = {.type = ARPHRD_VOID, .address_length = LINK_ADDRESS_MAX};
+	struct link link = {.arphrd_type = ARPHRD_VOID, .mac_length = LINK_ADDRESS_MAX};
 	struct packet packet;
 
-	assert_int_equal(announce_build(&link, &four, ANNOUNCE_ARP_REPLY, &packet), 0);
+	assert_int_equal(announce_build_packet(&link, &four, ANNOUNCE_ARP_REPLY, &packet), 0);
 	assert_int_equal(packet.length, 8 + 2 * (LINK_ADDRESS_MAX + 4));
-	assert_int_equal(announce_build(&link, &six, ANNOUNCE_NA, &packet), 0);
+	assert_int_equal(announce_build_packet(&link, &six, ANNOUNCE_NA, &packet), 0);
 	assert_int_equal(packet.length, PACKET_BYTES_MAX);
 	assert_int_equal(packet_icmp6_checksum(packet.bytes, packet.length), 0);
 }

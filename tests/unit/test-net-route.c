@@ -225,7 +225,7 @@ static int read_route(const struct nlmsghdr *message)
 {
 	struct route route;
 
-	return route_read(message, &route);
+	return route_decode(message, &route);
 }
 
 static size_t recorded(const char *name, struct route routes[ROUTES_MAX])
@@ -240,7 +240,7 @@ static size_t recorded(const char *name, struct route routes[ROUTES_MAX])
 	     message = mnl_nlmsg_next(message, &left)) {
 		if (message->nlmsg_type != RTM_NEWROUTE)
 			continue;
-		assert_int_equal(route_read(message, &routes[count++]), 0);
+		assert_int_equal(route_decode(message, &routes[count++]), 0);
 		bytes_shorten(message, read_route);
 	}
 	return count;

@@ -28,7 +28,7 @@ static int read_rule(const struct nlmsghdr *message)
 {
 	struct rule rule;
 
-	return rule_read(message, &rule);
+	return rule_decode(message, &rule);
 }
 
 static size_t recorded(struct rule rules[RULES_MAX])
@@ -43,7 +43,7 @@ static size_t recorded(struct rule rules[RULES_MAX])
 	     message = mnl_nlmsg_next(message, &left)) {
 		if (message->nlmsg_type != RTM_NEWRULE)
 			continue;
-		assert_int_equal(rule_read(message, &rules[count++]), 0);
+		assert_int_equal(rule_decode(message, &rules[count++]), 0);
 		bytes_shorten(message, read_rule);
 	}
 	return count;

@@ -19,7 +19,7 @@ static int read_socket(const struct nlmsghdr *message)
 {
 	struct socket_info found;
 
-	return sockets_read(message, &found);
+	return socket_info_decode(message, &found);
 }
 
 static void test_parses_captured_socket_dump(void **state)
@@ -36,7 +36,7 @@ static void test_parses_captured_socket_dump(void **state)
 	     message = mnl_nlmsg_next(message, &left)) {
 		if (message->nlmsg_type != SOCK_DIAG_BY_FAMILY)
 			continue;
-		assert_int_equal(sockets_read(message, &found), 0);
+		assert_int_equal(socket_info_decode(message, &found), 0);
 		assert_int_equal(found.family, AF_INET);
 		assert_true(inet_same(&found.local, &local));
 		connected += found.state == TCP_ESTABLISHED;

@@ -18,9 +18,9 @@
 static void expect(const char *entry, bool passing, bool fault, int priority)
 {
 	struct notify_health health = {.priority = 100};
-	struct notify_tracker tracker;
+	struct track_script_entry tracker;
 
-	assert_int_equal(notify_tracker_next(&entry, &tracker), 1);
+	assert_int_equal(notify_next_track_entry(&entry, &tracker), 1);
 	notify_health_add_result(&health, &tracker, passing);
 	assert_int_equal(health.in_fault_state, fault);
 	assert_int_equal(notify_health_priority(&health), priority);
@@ -60,20 +60,20 @@ static void test_parses_track_entries_and_rejects_weights_out_of_range(void **st
 
 	for (int i = 0; i < 2000; i++) {
 		const int weight = rand_r(&seed) % 601 - 300, reverse = rand_r(&seed) % 2;
-		struct notify_tracker tracker;
+		struct track_script_entry tracker;
 		char text[64];
 		const char *rest = text;
 
 		(void)snprintf(text, sizeof(text), "%*scheck:%d%s ", rand_r(&seed) % 3, "", weight,
 			       reverse ? ":reverse" : "");
-		assert_int_equal(notify_tracker_next(&rest, &tracker),
+		assert_int_equal(notify_next_track_entry(&rest, &tracker),
 				 abs(weight) > 254 ? -EINVAL : 1);
 		if (abs(weight) > 254)
 			continue;
 		assert_string_equal(tracker.attribute, "check");
 		assert_int_equal(tracker.weight, weight);
 		assert_int_equal(tracker.reverse, reverse);
-		assert_int_equal(notify_tracker_next(&rest, &tracker), 0);
+		assert_int_equal(notify_next_track_entry(&rest, &tracker), 0);
 	}
 }
 

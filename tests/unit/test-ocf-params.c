@@ -253,14 +253,15 @@ static void test_deprecated_names_work_with_a_warning(void **state)
 	every = read_well(&every_agent, VALUES("word", "w", "string", "s"));
 	assert_string_equal(every->string, "s");
 	params_release(&every_agent, every);
-	assert_string_equal(params_warning(&every_agent, values_source, values, 0, text),
+	assert_string_equal(params_nth_warning(&every_agent, values_source, values, 0, text),
 			    "word is a deprecated name: use string");
-	assert_string_equal(params_warning(&every_agent, values_source, values, 1, text),
+	assert_string_equal(params_nth_warning(&every_agent, values_source, values, 1, text),
 			    "cord is a deprecated name: use string");
-	assert_string_equal(params_warning(&every_agent, values_source, values, 2, text),
+	assert_string_equal(params_nth_warning(&every_agent, values_source, values, 2, text),
 			    "useless has no effect: nobody needs it");
-	assert_null(params_warning(&every_agent, values_source, values, 3, text));
-	assert_null(params_warning(&every_agent, values_source, VALUES("useless", ""), 0, text));
+	assert_null(params_nth_warning(&every_agent, values_source, values, 3, text));
+	assert_null(
+		params_nth_warning(&every_agent, values_source, VALUES("useless", ""), 0, text));
 }
 
 static void test_finds_parameter_by_exact_name(void **state)
@@ -269,13 +270,14 @@ static void test_finds_parameter_by_exact_name(void **state)
 	assert_ptr_equal(params_find(&every_agent, "word"), &every_params[10]);
 	assert_null(params_find(&every_agent, "Port"));
 	assert_null(params_find(&every_agent, ""));
-	assert_string_equal(params_text(&every_agent, &every_params[0], values_source,
-					VALUES("word", "w")),
+	assert_string_equal(param_effective_value(&every_agent, &every_params[0], values_source,
+						  VALUES("word", "w")),
 			    "w");
-	assert_null(
-		params_text(&every_agent, &every_params[1], values_source, VALUES("word", "w")));
-	assert_string_equal(
-		params_text(&default_agent, &default_params[1], values_source, VALUES(NULL)), "7");
+	assert_null(param_effective_value(&every_agent, &every_params[1], values_source,
+					  VALUES("word", "w")));
+	assert_string_equal(param_effective_value(&default_agent, &default_params[1], values_source,
+						  VALUES(NULL)),
+			    "7");
 }
 
 static void test_reads_ocf_reskey_variables(void **state)
@@ -297,7 +299,7 @@ static int check_secret(struct scratch *scratch, struct fault *fault)
 	int r;
 
 	*fault = FAULT_INIT;
-	r = params_check_secrets(&every_agent, every, fault);
+	r = params_check_secret_files(&every_agent, every, fault);
 	params_release(&every_agent, every);
 	return r;
 }
@@ -308,7 +310,7 @@ static void test_secret_files_must_be_private(void **state)
 	struct every none = {.secret = NULL};
 	struct fault fault;
 
-	assert_int_equal(params_check_secrets(&every_agent, &none, NULL), 0);
+	assert_int_equal(params_check_secret_files(&every_agent, &none, NULL), 0);
 	assert_int_equal(check_secret(*state, &fault), -ENOENT);
 	assert_int_equal(fault.kind, FAULT_ARGS);
 	scratch_write(*state, "secret", "hidden");

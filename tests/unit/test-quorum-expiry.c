@@ -126,7 +126,7 @@ static void test_long_stall_leaves_only_the_grace_period(void **state)
 {
 	simulated_stall(RING_MS);
 	quorum_expiry_record_stall(&world.expiry, RING_MS);
-	assert_expires_at(1000 + RING_MS + RING_STALL_GRACE_MS);
+	assert_expires_at(1000 + RING_MS + POST_STALL_GRACE_MS);
 }
 
 static void test_short_stall_changes_nothing(void **state)

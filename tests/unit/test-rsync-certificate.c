@@ -70,12 +70,12 @@ static void test_identity_is_read_from_certificate(void **state)
 
 		address = address_of(rows[i].address);
 		scratch_write(*state, "certificate", rows[i].certificate);
-		flags = certificate_read(scratch_path(*state, "certificate"), rows[i].name,
-					 &address);
+		flags = certificate_identity_flags(scratch_path(*state, "certificate"),
+						   rows[i].name, &address);
 		if (flags != rows[i].flags)
 			fail_msg("row %zu: %u", i, flags);
 	}
-	assert_int_equal(certificate_read("/no/such/file", "n1", &address), 0);
+	assert_int_equal(certificate_identity_flags("/no/such/file", "n1", &address), 0);
 }
 
 static void test_verify_option_matches_identity(void **state)
@@ -96,7 +96,7 @@ static void test_verify_option_matches_identity(void **state)
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		const struct inet address = address_of(rows[i].address);
-		char option[CERTIFICATE_OPTION_MAX];
+		char option[TLS_VERIFY_OPTION_MAX];
 
 		certificate_format_verify_option(rows[i].flags, rows[i].name, &address, option);
 		assert_string_equal(option, rows[i].option);

@@ -49,7 +49,7 @@ int peers_send(struct peers *peers, const void *bytes, size_t length)
 	return 0;
 }
 
-int peers_send_extension(struct peers *peers, const void *bytes, size_t length)
+int peers_send_ignorable(struct peers *peers, const void *bytes, size_t length)
 {
 	return 0;
 }
@@ -145,7 +145,7 @@ static int teardown(void **state)
 /* The daemon of the node joins the group. */
 static void joins(struct world *w, uint32_t node)
 {
-	const struct peers_change change = {.peer = {node, node * 100}, .reason = PEERS_JOIN};
+	const struct peers_change change = {.peer = {node, node * 100}, .reason = PEER_REASON_JOIN};
 
 	w->members[w->count++] = change.peer;
 	w->ops->on_members_changed(&change, 1, &w->cluster);

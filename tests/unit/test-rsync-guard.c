@@ -163,13 +163,13 @@ static void test_inspection_reports_token_and_mount_state(void **state)
 	assert_int_equal(guard_create_private_dirs(scratch->directory, &fault), 0);
 	assert_int_equal(guard_inspect_directory(&config, NULL, &view, &fault), 0);
 	assert_true(view.exists && !view.has_token && !view.was_replaced && !view.is_mountpoint);
-	assert_true(guard_is_empty(scratch->directory, &nothing));
+	assert_true(guard_dir_is_empty(scratch->directory, &nothing));
 	assert_int_equal(guard_write_token(scratch->directory, 12, &fault), 0);
 	scratch_write(scratch, "a", "");
 	assert_int_equal(guard_inspect_directory(&config, NULL, &anchor, &fault), 0);
 	assert_int_equal(guard_inspect_directory(&config, &anchor, &view, &fault), 0);
 	assert_true(view.has_token && view.generation == 12 && !view.was_replaced);
-	assert_false(guard_is_empty(scratch->directory, &nothing));
+	assert_false(guard_dir_is_empty(scratch->directory, &nothing));
 	anchor.inode++;
 	assert_int_equal(guard_inspect_directory(&config, &anchor, &view, &fault), 0);
 	assert_true(view.was_replaced);
@@ -222,10 +222,10 @@ static void test_directory_ranking_ignores_excluded_files(void **state)
 	scratch_write(scratch, "cache/a", "12345");
 	scratch_write(scratch, ".quorate/generation", "1");
 	scratch_write(scratch, "a.local", "12345");
-	assert_true(guard_is_empty(scratch->directory, &filter));
+	assert_true(guard_dir_is_empty(scratch->directory, &filter));
 	assert_int_equal(guard_measure_content(scratch->directory, &filter), 0);
 	scratch_write(scratch, "index.html", "stock");
-	assert_false(guard_is_empty(scratch->directory, &filter));
+	assert_false(guard_dir_is_empty(scratch->directory, &filter));
 	stock = guard_measure_content(scratch->directory, &filter);
 	assert_int_equal(CONTENT_SIZE_FILE_COUNT(stock), 1);
 	scratch_write(scratch, "index.html", "edited");

@@ -66,7 +66,7 @@ static void test_shrinkage_is_measured_from_size_before_deletions(void **state)
 	assert_int_equal(history_net_shrinkage(&history, 190, 95), 5);
 	assert_int_equal(history_net_shrinkage(&history, 190, 120), 0);
 	assert_int_equal(history_net_shrinkage(&history, 190, 2000), SIZE_MAX);
-	history.held_since -= DEPLOYMENT_REFILL_TIMEOUT_S + 1;
+	history.deletions_held_since -= DEPLOYMENT_REFILL_TIMEOUT_S + 1;
 	assert_int_equal(history_net_shrinkage(&history, 190, 120), SIZE_MAX);
 	history.path_count_before_hold = 0;
 	assert_int_equal(history_net_shrinkage(&history, 190, 120), 70);

@@ -71,7 +71,7 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 {
 	struct pass *pass = &passes[passes[0].runs];
 
-	assert_false(pass->runs || options->full_pass || !options->large_file_slot.name);
+	assert_false(pass->runs || options->full_pass || !options->large_file_slot.dir_name);
 	*pass = (struct pass){.options = *options, .done = done, .data = data, .runs = true};
 	*ret_pass = pass;
 	return 0;
@@ -129,13 +129,13 @@ void loop_timer_init(struct loop_timer *t, struct loop *loop, void (*fire)(void 
 
 void loop_timer_set(struct loop_timer *t, long long milliseconds)
 {
-	t->set = true;
-	t->due = milliseconds;
+	t->is_armed = true;
+	t->due_ns = milliseconds;
 }
 
 void loop_timer_clear(struct loop_timer *t)
 {
-	t->set = false;
+	t->is_armed = false;
 }
 
 static void changed(bool more, void *data)
@@ -145,8 +145,8 @@ static void changed(bool more, void *data)
 
 static void go(void)
 {
-	assert_true(timer->set);
-	timer->set = false;
+	assert_true(timer->is_armed);
+	timer->is_armed = false;
 	timer->fire(timer->data);
 }
 
@@ -174,9 +174,9 @@ static void begin_pass(const struct world *w, uint64_t sequence, const char *gon
 	AUTO_CHANGES struct changes paths = CHANGES_INIT(1);
 
 	changes_add(&paths, CHANGE_DELETED, gone);
-	large_files_begin_pass(w->large_files,
-			       &(struct pass_options){.full_pass = true, .paths = &paths},
-			       sequence);
+	large_files_before_pass(w->large_files,
+				&(struct pass_options){.full_pass = true, .paths = &paths},
+				sequence);
 }
 
 struct measured {
@@ -264,7 +264,7 @@ static void test_large_file_waits_for_free_space(void **state)
 	assert_null(running("film"));
 	assert_true(facts(w).failing);
 	assert_string_equal(facts(w).text, "no space for film: 700 MB needed, 100 MB free");
-	assert_in_range(timer->due, 1, 1000);
+	assert_in_range(timer->due_ns, 1, 1000);
 }
 
 /* A running transfer reserves its disk space. */
@@ -291,14 +291,14 @@ static void test_reported_sync_position_waits_for_pending_large_file(void **stat
 	struct world *w = *state;
 
 	begin_pass(w, 5, "");
-	large_files_add(w->large_files, "film", LARGE_FILES_CAUSE_CHANGED, NULL);
+	large_files_add(w->large_files, "film", LARGE_FILES_CAUSE_ANNOUNCED, NULL);
 	measure(&film, 1);
 	begin_pass(w, 9, "");
-	large_files_add(w->large_files, "film", LARGE_FILES_CAUSE_CHANGED, NULL);
-	assert_int_equal(facts(w).sequence, 5);
+	large_files_add(w->large_files, "film", LARGE_FILES_CAUSE_ANNOUNCED, NULL);
+	assert_int_equal(facts(w).applied_sequence, 5);
 	end(running("film"), OUTCOME_DONE);
 	assert_int_equal(facts(w).pending, 1);
-	assert_int_equal(facts(w).sequence, 9);
+	assert_int_equal(facts(w).applied_sequence, 9);
 }
 
 /* A file that is gone at the source must not appear here. */
@@ -319,10 +319,10 @@ static void test_deleted_file_leaves_queue(void **state)
 	measure(&film, 1);
 	begin_pass(w, 0, "");
 	large_files_add(w->large_files, "d/film", LARGE_FILES_CAUSE_DIFFERS, NULL);
-	large_files_end_pass(w->large_files, true);
+	large_files_after_pass(w->large_files, true);
 	assert_non_null(running("d/film"));
 	begin_pass(w, 0, "");
-	large_files_end_pass(w->large_files, true);
+	large_files_after_pass(w->large_files, true);
 	assert_null(running("d/film"));
 }
 
@@ -369,7 +369,7 @@ static void test_bandwidth_limit_pauses_transfers(void **state)
 	w->config.bwlimit = 100;
 	begin_pass(w, 0, "");
 	assert_true(running("film")->paused);
-	large_files_end_pass(w->large_files, false);
+	large_files_after_pass(w->large_files, false);
 	assert_false(running("film")->paused);
 }
 

@@ -111,8 +111,8 @@ static void test_random_histories_order_copies_by_their_writes(void **state)
 			if (action == 1 && a->source)
 				lineage_set_sequence(&a->lineage, a->lineage.position.sequence + 1);
 			else
-				lineage_extend(&a->lineage, a->lineage.position.generation + 1,
-					       next + 1);
+				lineage_push_generation(
+					&a->lineage, a->lineage.position.generation + 1, next + 1);
 			a->source = true;
 			a->events |= 1ULL << next++;
 			assert_int_equal(lineage_contains(&a->lineage, &b->lineage.position),
@@ -173,7 +173,7 @@ static void test_reads_receipts_in_version_1_format(void **state)
 	receipts = open_receipts(scratch);
 	assert_true(receipts_is_new_directory(receipts, "valid"));
 	assert_false(receipts_is_new_directory(receipts, "stale"));
-	assert_int_equal(receipts_generation(receipts), 0);
+	assert_int_equal(receipts_checked_generation(receipts), 0);
 }
 
 int main(void)

@@ -112,12 +112,12 @@ static void test_history_round_trip(void **state)
 	struct message d;
 
 	for (uint64_t generation = 1; generation < 100; generation++) {
-		lineage_extend(&lineage, generation, UINT32_MAX);
+		lineage_push_generation(&lineage, generation, UINT32_MAX);
 		lineage_set_sequence(&lineage, INT64_MAX);
 	}
-	assert_int_equal(message_print_history(&lineage, &sent, &bytes), 0);
+	assert_int_equal(message_print_lineage(&lineage, &sent, &bytes), 0);
 	assert_int_equal(message_read(bytes.data, bytes.length, &d), 0);
-	assert_int_equal(d.kind, MESSAGE_HISTORY);
+	assert_int_equal(d.kind, MESSAGE_LINEAGE);
 	assert_int_equal(d.state.role, MESSAGE_ROLE_SOURCE);
 	assert_string_equal(d.state.error, "text");
 	assert_int_equal(d.lineage.parent_count, LINEAGE_PARENTS_MAX);

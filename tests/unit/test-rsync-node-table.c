@@ -111,18 +111,18 @@ static void test_node_with_most_content_becomes_first_source(void **state)
 {
 	struct node_table node_table = {.count = 0};
 
-	assert_false(node_table_is_first_source(&node_table, 1));
+	assert_false(node_table_wins_first_election(&node_table, 1));
 	send_state(&node_table, 1, MESSAGE_ROLE_TARGET, 0, 0, 0);
 	send_state(&node_table, 2, MESSAGE_ROLE_TARGET, 0, 500, 0);
 	assert_false(node_table_has_content_sizes(&node_table, 2));
 	send_state(&node_table, 1, MESSAGE_ROLE_TARGET, 0, 20, 0);
 	assert_true(node_table_has_content_sizes(&node_table, 2));
 	assert_false(node_table_has_content_sizes(&node_table, 3));
-	assert_true(node_table_is_first_source(&node_table, 2));
-	assert_false(node_table_is_first_source(&node_table, 1));
+	assert_true(node_table_wins_first_election(&node_table, 2));
+	assert_false(node_table_wins_first_election(&node_table, 1));
 	send_state(&node_table, 1, MESSAGE_ROLE_TARGET, 0, 500, 0);
-	assert_true(node_table_is_first_source(&node_table, 1));
-	assert_false(node_table_is_first_source(&node_table, 2));
+	assert_true(node_table_wins_first_election(&node_table, 1));
+	assert_false(node_table_wins_first_election(&node_table, 2));
 }
 
 /* The administrator has accepted this directory, so it gets a higher score than the source. */
@@ -173,11 +173,11 @@ static void test_member_that_misses_a_query_is_stale(void **state)
 	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 1, 5, MESSAGE_SUPPORTS_QUERY);
 	queried = node_table.update_count;
 	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 1, 5, MESSAGE_SUPPORTS_QUERY);
-	assert_false(node_table_is_stale(node_table_find(&node_table, 1), queried));
-	assert_false(node_table_is_stale(node_table_find(&node_table, 2), queried));
-	assert_true(node_table_is_stale(node_table_find(&node_table, 3), queried));
+	assert_false(node_table_awaits_reply(node_table_find(&node_table, 1), queried));
+	assert_false(node_table_awaits_reply(node_table_find(&node_table, 2), queried));
+	assert_true(node_table_awaits_reply(node_table_find(&node_table, 3), queried));
 	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 1, 5, MESSAGE_SUPPORTS_QUERY);
-	assert_false(node_table_is_stale(node_table_find(&node_table, 3), queried));
+	assert_false(node_table_awaits_reply(node_table_find(&node_table, 3), queried));
 }
 
 int main(void)

@@ -66,7 +66,7 @@ static void test_parses_itemized_rsync_output(void **state)
 		assert_string_equal(heard.text, "-sp ace|-new\nline|-d/e|/|+d/f|/g|+ln|"
 						"+back\\#101slash|");
 		assert_int_equal(report.deleted, 3);
-		assert_int_equal(report.transferred, 5);
+		assert_int_equal(report.listed_count, 5);
 		assert_int_equal(report.file_count, 1234);
 		assert_int_equal(report.created_count, 3);
 		assert_string_equal(report.error, "");
@@ -142,7 +142,7 @@ static void test_extracts_error_from_rsync_output(void **state)
 	rsync_output_release(&report);
 	/* A name that looks like an item is one only on stdout. */
 	hear(">f+++++++++ x\n", true, &report, &heard, 3);
-	assert_int_equal(report.transferred, 0);
+	assert_int_equal(report.listed_count, 0);
 	rsync_output_release(&report);
 }
 
@@ -156,7 +156,7 @@ static void test_invalid_paths_in_rsync_output_are_only_counted(void **state)
 	hear(">f+++++++++ ../x\n>f+++++++++ /etc/passwd\n*deleting   \n>f++ x\n>f+++++++++\n",
 	     false, &report, &heard, 4);
 	assert_string_equal(heard.text, "");
-	assert_int_equal(report.transferred, 2);
+	assert_int_equal(report.listed_count, 2);
 	rsync_output_release(&report);
 	memset(line, 'x', sizeof(line));
 	line[sizeof(line) - 1] = '\0';
@@ -184,7 +184,7 @@ static void test_classifies_rsync_exit_status(void **state)
 		{30, false, false, false, OUTCOME_NETWORK},
 		{35, false, false, false, OUTCOME_NETWORK},
 		{5, false, false, false, OUTCOME_AUTH},
-		{25, false, false, false, OUTCOME_SAFETY_LIMIT},
+		{25, false, false, false, OUTCOME_DELETE_LIMIT},
 		{20, true, false, false, OUTCOME_STOPPED},
 		{20, false, false, false, OUTCOME_FAILED},
 		{1, false, false, false, OUTCOME_FAILED},

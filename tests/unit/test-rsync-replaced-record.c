@@ -13,7 +13,7 @@
 #include "rsync/state/replaced.h"
 
 /* Parses a record whose fields end with '|'. */
-static int parse(struct replaced_record *replaced, const char *text)
+static int parse(struct replaced_files *replaced, const char *text)
 {
 	char bytes[128];
 	size_t length = 0;
@@ -25,19 +25,19 @@ static int parse(struct replaced_record *replaced, const char *text)
 
 static void test_replacement_time_of_directory_applies_to_its_files(void **state)
 {
-	struct replaced_record r = {.all_replaced_at = 0};
+	struct replaced_files r = {.all_replaced_at = 0};
 
 	assert_int_equal(parse(&r, "replaced 1|10|30|app|20|app/old|40|app/new|"), 0);
 	assert_false(r.scanning);
-	assert_int_equal(replaced_time(&r, "application"), 10);
-	assert_int_equal(replaced_time(&r, "app/old/file"), 30);
-	assert_int_equal(replaced_time(&r, "app/new/file"), 40);
+	assert_int_equal(replaced_latest_time(&r, "application"), 10);
+	assert_int_equal(replaced_latest_time(&r, "app/old/file"), 30);
+	assert_int_equal(replaced_latest_time(&r, "app/new/file"), 40);
 	changes_clear(&r.paths);
 }
 
 static void test_malformed_records_are_rejected(void **state)
 {
-	struct replaced_record r = {.all_replaced_at = 0};
+	struct replaced_files r = {.all_replaced_at = 0};
 
 	assert_int_equal(parse(&r, "replaced 1|10"), -EBADMSG);
 	assert_int_equal(parse(&r, "replaced 2|10|"), -EBADMSG);
@@ -50,7 +50,7 @@ static void test_malformed_records_are_rejected(void **state)
 static void test_overflow_still_reports_oldest_paths_as_replaced(void **state)
 {
 	const int count = 3 * REPLACED_PATHS_MAX;
-	struct replaced_record r = {.all_replaced_at = 0};
+	struct replaced_files r = {.all_replaced_at = 0};
 	char path[16];
 
 	for (int i = 1; i <= count; i++) {
@@ -59,9 +59,9 @@ static void test_overflow_still_reports_oldest_paths_as_replaced(void **state)
 	}
 	for (int i = 1; i <= count; i++) {
 		(void)snprintf(path, sizeof(path), "%d", i);
-		assert_true(replaced_time(&r, path) >= i);
+		assert_true(replaced_latest_time(&r, path) >= i);
 	}
-	assert_in_range(replaced_time(&r, "other"), 1, count - REPLACED_PATHS_MAX / 2 + 1);
+	assert_in_range(replaced_latest_time(&r, "other"), 1, count - REPLACED_PATHS_MAX / 2 + 1);
 	changes_clear(&r.paths);
 }
 

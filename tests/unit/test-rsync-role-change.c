@@ -128,7 +128,8 @@ static void test_promotion_waits_for_quorum_old_source_and_running_sync(void **s
 	w->quorate = false;
 	promote(w);
 	assert_int_equal(w->daemon.role, ROLE_PROMOTING);
-	assert_true(w->daemon.role_change_timer.set && !w->promote.answered && !w->daemon.source);
+	assert_true(w->daemon.role_change_timer.is_armed && !w->promote.answered &&
+		    !w->daemon.source);
 	w->quorate = true;
 	world_other(w, MESSAGE_ROLE_SOURCE, 5, 40);
 	role_change_step(&w->daemon);
@@ -209,7 +210,7 @@ static void test_directory_hidden_by_mount_starts_new_history(void **state)
 	struct world *w = *state;
 
 	world_own(w, 5, 40);
-	w->daemon.local_copy.history.paths_under_mounts = 1;
+	w->daemon.local_copy.pass_history.paths_under_mounts = 1;
 	be_source(w);
 	assert_false(
 		lineage_contains(&w->daemon.local_copy.state.lineage, &(struct position){5, 0, 1}));
@@ -237,7 +238,7 @@ static void test_promotion_fails_if_rsync_server_cannot_start(void **state)
 	(void)fault_set(&fault, FAULT_GENERIC, -EIO, "stunnel rejects the key");
 	w->source.ops->on_failure(&fault, w->source.data);
 	role_change_step(&w->daemon);
-	assert_true(w->daemon.role_change_timer.set && !w->promote.answered);
+	assert_true(w->daemon.role_change_timer.is_armed && !w->promote.answered);
 	world_now = 1010;
 	role_change_step(&w->daemon);
 	assert_refused(w, -EIO, "stunnel rejects the key");
@@ -426,17 +427,17 @@ static void test_quorum_loss_suspends_source(void **state)
 	world_own(w, 5, 40);
 	be_source(w);
 	w->quorate = false;
-	role_change_suspend(&w->daemon);
+	role_change_on_quorum_lost(&w->daemon);
 	assert_null(w->daemon.source);
 	assert_int_equal(w->daemon.role, ROLE_SOURCE);
 	w->quorate = true;
-	role_change_resume(&w->daemon);
+	role_change_resume_serving(&w->daemon);
 	assert_non_null(w->daemon.source);
 	assert_int_equal(w->daemon.local_copy.state.lineage.position.generation, 6);
 	/* Meanwhile another node has become the source. */
-	role_change_suspend(&w->daemon);
+	role_change_on_quorum_lost(&w->daemon);
 	world_other(w, MESSAGE_ROLE_SOURCE, 7, 0);
-	role_change_resume(&w->daemon);
+	role_change_resume_serving(&w->daemon);
 	assert_null(w->daemon.source);
 	assert_int_equal(w->daemon.role, ROLE_TARGET);
 }
@@ -451,11 +452,11 @@ static void test_lost_directory_stops_source(void **state)
 	(void)fault_set(&fault, FAULT_GENERIC, -ESTALE, "the tree was unmounted");
 	w->source.ops->directory_lost(&fault, w->source.data);
 	assert_true(w->daemon.local_copy.dir_rejected && w->daemon.source_failing &&
-		    w->daemon.role_change_timer.set);
+		    w->daemon.role_change_timer.is_armed);
 	assert_string_equal(w->daemon.local_copy.error_text, "the tree was unmounted");
 	role_change_step(&w->daemon);
 	assert_null(w->daemon.source);
-	role_change_resume(&w->daemon); /* a lost directory is not served again */
+	role_change_resume_serving(&w->daemon); /* a lost directory is not served again */
 	assert_null(w->daemon.source);
 }
 

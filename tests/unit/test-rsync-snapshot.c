@@ -44,10 +44,10 @@ static void test_creates_and_switches_snapshots(void **state)
 	/* An existing directory becomes the first snapshot. */
 	assert_int_equal(mkdir(www, 0755), 0);
 	scratch_write(scratch, "www/f", "0");
-	assert_int_equal(snapshot_prepare(www, &fault), 0);
+	assert_int_equal(snapshot_init_layout(www, &fault), 0);
 	assert_string_equal(current(scratch, "www"), "000000000.000000000");
 	assert_int_equal(access(scratch_path(scratch, "www/f"), F_OK), 0);
-	assert_int_equal(snapshot_prepare(www, &fault), 0);
+	assert_int_equal(snapshot_init_layout(www, &fault), 0);
 	make_new(scratch, "1");
 	assert_int_equal(snapshot_switch(www, 12, &fault), 0);
 	assert_string_equal(current(scratch, "www"), "000000012.000000001");
@@ -80,15 +80,15 @@ static void test_snapshot_setup_creates_missing_directory(void **state)
 	struct fault fault = FAULT_INIT;
 	struct stat st;
 
-	assert_int_equal(snapshot_prepare(www, &fault), 0);
+	assert_int_equal(snapshot_init_layout(www, &fault), 0);
 	assert_int_equal(stat(www, &st), 0);
 	assert_true(S_ISDIR(st.st_mode));
 	/* As after a crash between the two renames. */
 	assert_int_equal(unlink(www), 0);
-	assert_int_equal(snapshot_prepare(www, &fault), 0);
+	assert_int_equal(snapshot_init_layout(www, &fault), 0);
 	assert_int_equal(stat(www, &st), 0);
 	scratch_write(scratch, "file", "");
-	assert_int_equal(snapshot_prepare(scratch_path(scratch, "file"), &fault), -ENOTDIR);
+	assert_int_equal(snapshot_init_layout(scratch_path(scratch, "file"), &fault), -ENOTDIR);
 }
 
 int main(void)

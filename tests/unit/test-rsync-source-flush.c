@@ -90,7 +90,7 @@ static char *map_file(const char *path)
 /* A write through a mapping causes no event, and a full comparison may see the same size and time. */
 static void test_names_files_that_are_open_for_writing(void **state)
 {
-	static const struct source_ops ops = {.announce = announce, .found_changes = ignore};
+	static const struct source_ops ops = {.announce = announce, .scan_found_changes = ignore};
 	struct scratch *scratch = *state;
 	const struct rsync_config config = {.directory = scratch->directory,
 					    .max_queued_paths = 100};

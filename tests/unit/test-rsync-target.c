@@ -109,27 +109,27 @@ void loop_timer_init(struct loop_timer *timer, struct loop *loop, void (*fire)(v
 
 void loop_timer_set(struct loop_timer *timer, long long milliseconds)
 {
-	timer->due = milliseconds;
-	timer->set = true;
+	timer->due_ns = milliseconds;
+	timer->is_armed = true;
 }
 
 void loop_timer_clear(struct loop_timer *timer)
 {
-	timer->set = false;
+	timer->is_armed = false;
 }
 
 static void fire(struct loop_timer *timer)
 {
-	assert_true(timer->set);
-	timer->set = false;
+	assert_true(timer->is_armed);
+	timer->is_armed = false;
 	timer->fire(timer->data);
 }
 
 static void assert_waits(const struct loop_timer *timer, long long milliseconds)
 {
 	assert_false(the_pass.runs);
-	assert_true(timer->set);
-	assert_int_equal(timer->due, milliseconds);
+	assert_true(timer->is_armed);
+	assert_int_equal(timer->due_ns, milliseconds);
 }
 
 /* The running pass ends with this outcome. */
@@ -163,7 +163,7 @@ static void announce(struct world *w, const char *path)
 
 static void follow(struct world *w)
 {
-	const struct target_source source = {.generation = GENERATION, .sequence = w->sequence};
+	const struct followed_source source = {.generation = GENERATION, .sequence = w->sequence};
 	const struct target_local_state basis = {.local_generation = GENERATION,
 						 .copy_complete = false};
 
@@ -201,7 +201,7 @@ static int world_setup(void **state)
 	assert_true(the_pass.options.full_pass);
 	ends_with(OUTCOME_DONE);
 	assert_waits(verify, INTERVAL);
-	assert_false(retry->set);
+	assert_false(retry->is_armed);
 	*state = w;
 	return 0;
 }
@@ -237,8 +237,8 @@ static void test_target_transfers_announced_changes_in_batches(void **state)
 	assert_brings("two", NULL);
 	ends_with(OUTCOME_DONE);
 	assert_true(facts(w).in_sync);
-	assert_int_equal(facts(w).sequence, 2);
-	assert_false(retry->set);
+	assert_int_equal(facts(w).applied_sequence, 2);
+	assert_false(retry->is_armed);
 }
 
 /* Neither changes nor failures prevent the full comparison in each interval. */
@@ -246,7 +246,7 @@ static void test_full_sync_runs_in_every_interval(void **state)
 {
 	struct world *w = *state;
 
-	verify->due = 5;
+	verify->due_ns = 5;
 	announce(w, "one");
 	ends_with(OUTCOME_DONE);
 	assert_waits(verify, 5);
@@ -257,7 +257,7 @@ static void test_full_sync_runs_in_every_interval(void **state)
 	assert_true(the_pass.runs && the_pass.options.full_pass);
 	ends_with(OUTCOME_NETWORK);
 	assert_waits(retry, 1000);
-	assert_false(verify->set);
+	assert_false(verify->is_armed);
 	fire(retry);
 	assert_true(the_pass.options.full_pass);
 	ends_with(OUTCOME_DONE);
@@ -282,7 +282,7 @@ static void test_reconnecting_to_same_source_starts_full_sync(void **state)
 	follow(w);
 	assert_waits(verify, INTERVAL);
 	target_follow(w->target, NULL, NULL);
-	assert_false(verify->set);
+	assert_false(verify->is_armed);
 	follow(w);
 	assert_true(the_pass.runs && the_pass.options.full_pass);
 	assert_true(facts(w).in_sync);
@@ -398,19 +398,19 @@ static void test_pending_large_file_keeps_target_out_of_sync(void **state)
 	announce(w, "image");
 	ends_with(OUTCOME_DONE);
 	scripted_large_files.facts = (struct large_files_status){
-		.pending = 1, .sequence = 0, .text = "transferring image"};
+		.pending = 1, .applied_sequence = 0, .text = "transferring image"};
 	announce(w, "small");
 	assert_brings("small", NULL);
 	ends_with(OUTCOME_DONE);
 	assert_false(facts(w).in_sync || facts(w).copy_complete || facts(w).failing);
-	assert_int_equal(facts(w).sequence, 0);
+	assert_int_equal(facts(w).applied_sequence, 0);
 	assert_int_equal(facts(w).pending_paths, 1);
 	assert_string_equal(facts(w).error, "transferring image");
 	announce_kind(w, CHANGE_DELETED, "image");
 	scripted_large_files.facts.pending = 0;
 	ends_with(OUTCOME_DONE);
 	assert_true(facts(w).in_sync && facts(w).copy_complete);
-	assert_int_equal(facts(w).sequence, 3);
+	assert_int_equal(facts(w).applied_sequence, 3);
 }
 
 /* A copy is reported as complete once, when its last large file has arrived. */
@@ -524,13 +524,13 @@ static void test_blocked_path_blocks_only_itself(void **state)
 		ends_with(OUTCOME_DONE);
 		assert_true(facts(w).failing && !facts(w).in_sync);
 		assert_string_equal(facts(w).error, "blocked");
-		assert_int_equal(facts(w).sequence, 0);
+		assert_int_equal(facts(w).applied_sequence, 0);
 	}
 	announce_kind(w, CHANGE_DELETED, "bad");
 	ends_with(OUTCOME_DONE);
 	assert_true(facts(w).in_sync && !facts(w).failing);
 	assert_string_equal(facts(w).error, "");
-	assert_int_equal(facts(w).sequence, w->sequence);
+	assert_int_equal(facts(w).applied_sequence, w->sequence);
 }
 
 static void test_deletion_retries_full_disk(void **state)
@@ -562,7 +562,7 @@ static void test_unreadable_paths_are_retried_once_per_interval(void **state)
 		assert_true(the_pass.options.full_pass);
 	}
 	ends_blocked(OUTCOME_PARTIAL, NULL);
-	assert_false(retry->set);
+	assert_false(retry->is_armed);
 	announce(w, "good");
 	assert_brings("good", NULL);
 	ends_with(OUTCOME_DONE);
@@ -609,7 +609,7 @@ static void assert_recent_deletions(size_t losses, size_t pruned)
 {
 	assert_true(the_pass.runs);
 	assert_int_equal(the_pass.options.recent_deletion_count, losses);
-	assert_int_equal(the_pass.options.recent_old_releases, pruned);
+	assert_int_equal(the_pass.options.old_release_deletions, pruned);
 }
 
 /* Otherwise a slow wipe would stay below the deletion guard's limits in every pass. */

@@ -16,10 +16,10 @@ static void test_arp_announcements_follow_default_schedule(void **state)
 	AUTO_VIP struct vip_config *config = vip_given(VALUES("ip", "192.0.2.10"));
 
 	for (size_t n = 0; n < ARRAY_SIZE(due); n++)
-		assert_int_equal(announcement_delay_ms(config, (long)n), due[n]);
+		assert_int_equal(announcement_offset_ms(config, (long)n), due[n]);
 	for (long n = 1; n < 1000; n++)
-		assert_true(announcement_delay_ms(config, n) >
-			    announcement_delay_ms(config, n - 1));
+		assert_true(announcement_offset_ms(config, n) >
+			    announcement_offset_ms(config, n - 1));
 }
 
 static void test_arp_interval_spaces_announcements_evenly(void **state)
@@ -27,9 +27,9 @@ static void test_arp_interval_spaces_announcements_evenly(void **state)
 	AUTO_VIP struct vip_config *config =
 		vip_given(VALUES("ip", "192.0.2.10", "arp_interval", "60000", "arp_count", "1000"));
 
-	assert_int_equal(announcement_delay_ms(config, 0), 0);
-	assert_int_equal(announcement_delay_ms(config, 1), 60000);
-	assert_int_equal(announcement_delay_ms(config, 999), 59940000);
+	assert_int_equal(announcement_offset_ms(config, 0), 0);
+	assert_int_equal(announcement_offset_ms(config, 1), 60000);
+	assert_int_equal(announcement_offset_ms(config, 999), 59940000);
 }
 
 int main(void)

@@ -57,7 +57,7 @@ static void test_omitted_parameters_get_defaults(void **state)
 	assert_int_equal(config->ip.count, 1);
 	assert_null(vip_nic_name(config, name));
 	assert_null(vip_label(config));
-	assert_int_equal(vip_prefix(config, &config->ip.items[0]), INET_NO_PREFIX);
+	assert_int_equal(vip_prefix_length(config, &config->ip.items[0]), INET_NO_PREFIX);
 	assert_true(vip_preferred_lft(config) == ADDR_FOREVER);
 	assert_int_equal(vip_route_protocol(config), -1);
 	assert_int_equal(config->arp_count, 5);
@@ -156,11 +156,11 @@ static void test_prefix_length_comes_from_ip_or_cidr_netmask(void **state)
 	struct vip_config *config =
 		good(VALUES("ip", "192.0.2.10 192.0.2.11/25", "cidr_netmask", "255.255.255.0"));
 
-	assert_int_equal(vip_prefix(config, &config->ip.items[0]), 24);
-	assert_int_equal(vip_prefix(config, &config->ip.items[1]), 25);
+	assert_int_equal(vip_prefix_length(config, &config->ip.items[0]), 24);
+	assert_int_equal(vip_prefix_length(config, &config->ip.items[1]), 25);
 	params_release(&table, config);
 	config = good(VALUES("ip", "2001:db8::1 192.0.2.11/25", "netmask", "64"));
-	assert_int_equal(vip_prefix(config, &config->ip.items[0]), 64);
+	assert_int_equal(vip_prefix_length(config, &config->ip.items[0]), 64);
 	params_release(&table, config);
 	refused(VALUES("ip", "192.0.2.10 2001:db8::1", "cidr_netmask", "24"),
 		"cidr_netmask cannot apply to both IPv4 and IPv6: append /PREFIX to each address in ip");

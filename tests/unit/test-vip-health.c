@@ -48,7 +48,7 @@ static void expect(struct scene *scene, const struct vip_config *config, enum ro
 {
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(health_state(config, &scene->view, &fault), state);
+	assert_int_equal(health_of_resource(config, &scene->view, &fault), state);
 	assert_string_equal(fault.reason, reason);
 	assert_int_equal(fault.kind, *reason ? FAULT_GENERIC : FAULT_NONE);
 }

@@ -17,8 +17,8 @@
 
 static int find_table(void *data, const char *name, uint32_t *ret_table)
 {
-	return routing_find_table("# 7 old\n\n\t100  isp1 # first\n0x1f4 isp-2\r\nx bad\n101 isp1",
-				  name, ret_table);
+	return rt_tables_search_text(
+		"# 7 old\n\n\t100  isp1 # first\n0x1f4 isp-2\r\nx bad\n101 isp1", name, ret_table);
 }
 
 static const struct route_parse_context ipv4 = {AF_INET, find_table, NULL};

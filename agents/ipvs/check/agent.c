@@ -85,7 +85,7 @@ static enum exchange_progress agent_receive(struct exchange *exchange, bool end)
 	return agent_parse_line(exchange, exchange->in.data);
 }
 
-const struct kind kind_agent = {
+const struct check_type kind_agent = {
 	.name = "agent",
 	.transport = TRANSPORT_TCP,
 	.begin = agent_begin,

@@ -95,7 +95,7 @@ static enum exchange_progress dialogue_receive(const struct dialogue_step *steps
 
 static enum exchange_progress smtp_receive(struct exchange *exchange, bool end)
 {
-	const char *host = exchange->target->check->host;
+	const char *host = exchange->target->check->vhost_or_helo;
 	const struct dialogue_step steps[] = {{"220", "HELO", .argument = host ? host : "quorate"},
 					      {"250", .command = "QUIT"},
 					      {0}};
@@ -103,11 +103,11 @@ static enum exchange_progress smtp_receive(struct exchange *exchange, bool end)
 	return dialogue_receive(steps, REPLY_MULTILINE, exchange);
 }
 
-const struct kind kind_smtp = {.name = "smtp",
-			       .port = 25,
-			       .tls_port = 465,
-			       .transport = TRANSPORT_TCP,
-			       .receive = smtp_receive};
+const struct check_type kind_smtp = {.name = "smtp",
+				     .default_port = 25,
+				     .default_tls_port = 465,
+				     .transport = TRANSPORT_TCP,
+				     .receive = smtp_receive};
 
 /* NNTP (RFC 3977) ------------------------------------------------------------------------------ */
 
@@ -118,11 +118,11 @@ static enum exchange_progress nntp_receive(struct exchange *exchange, bool end)
 	return dialogue_receive(steps, REPLY_SINGLE_LINE, exchange);
 }
 
-const struct kind kind_nntp = {.name = "nntp",
-			       .port = 119,
-			       .tls_port = 563,
-			       .transport = TRANSPORT_TCP,
-			       .receive = nntp_receive};
+const struct check_type kind_nntp = {.name = "nntp",
+				     .default_port = 119,
+				     .default_tls_port = 563,
+				     .transport = TRANSPORT_TCP,
+				     .receive = nntp_receive};
 
 /* POP3 (RFC 1939) ------------------------------------------------------------------------------ */
 
@@ -139,11 +139,11 @@ static enum exchange_progress pop_receive(struct exchange *exchange, bool end)
 	return dialogue_receive(check->login ? login : greeting, REPLY_SINGLE_LINE, exchange);
 }
 
-const struct kind kind_pop = {.name = "pop",
-			      .port = 110,
-			      .tls_port = 995,
-			      .transport = TRANSPORT_TCP,
-			      .receive = pop_receive};
+const struct check_type kind_pop = {.name = "pop",
+				    .default_port = 110,
+				    .default_tls_port = 995,
+				    .transport = TRANSPORT_TCP,
+				    .receive = pop_receive};
 
 /* IMAP4 (RFC 9051) ----------------------------------------------------------------------------- */
 
@@ -174,11 +174,11 @@ static enum exchange_progress imap_receive(struct exchange *exchange, bool end)
 				exchange);
 }
 
-const struct kind kind_imap = {.name = "imap",
-			       .port = 143,
-			       .tls_port = 993,
-			       .transport = TRANSPORT_TCP,
-			       .receive = imap_receive};
+const struct check_type kind_imap = {.name = "imap",
+				     .default_port = 143,
+				     .default_tls_port = 993,
+				     .transport = TRANSPORT_TCP,
+				     .receive = imap_receive};
 
 /* FTP (RFC 959, RFC 2428) ---------------------------------------------------------------------- */
 
@@ -236,7 +236,7 @@ static enum exchange_progress ftp_match_content(struct exchange *exchange, bool 
 static enum exchange_progress ftp_on_transfer_complete(struct exchange *exchange, const char *line,
 						       size_t length)
 {
-	struct ftp_state *state = exchange->state;
+	struct ftp_state *state = exchange->private_state;
 
 	state->transfer_confirmed = true;
 	return state->file_received ? ftp_match_content(exchange, false) : EXCHANGE_IN_PROGRESS;
@@ -264,7 +264,7 @@ static enum exchange_progress ftp_receive(struct exchange *exchange, bool end)
 static enum exchange_progress ftp_receive_data_conn(struct exchange *exchange, const char *bytes,
 						    size_t length, int error)
 {
-	struct ftp_state *state = exchange->state;
+	struct ftp_state *state = exchange->private_state;
 
 	if (error)
 		return exchange_finish(exchange, OUTCOME_CLOSED, "the FTP file transfer failed: %s",
@@ -283,10 +283,10 @@ static enum exchange_progress ftp_receive_data_conn(struct exchange *exchange, c
 		       EXCHANGE_IN_PROGRESS;
 }
 
-const struct kind kind_ftp = {
+const struct check_type kind_ftp = {
 	.name = "ftp",
-	.port = 21,
-	.tls_port = 990,
+	.default_port = 21,
+	.default_tls_port = 990,
 	.transport = TRANSPORT_TCP,
 	.state_size = sizeof(struct ftp_state),
 	.receive = ftp_receive,

@@ -81,14 +81,14 @@ static enum exchange_progress dns_begin(struct exchange *exchange)
 	if (check->use_tcp)
 		exchange->stage = DNS_OVER_TCP;
 	/* Use a random query ID, because those that the C library generates are easier to guess. */
-	if (getrandom(exchange->state, DNS_ID_SIZE, 0) != DNS_ID_SIZE)
+	if (getrandom(exchange->private_state, DNS_ID_SIZE, 0) != DNS_ID_SIZE)
 		return exchange_finish(exchange, OUTCOME_NONE, "cannot get random bytes");
 	length = res_nmkquery(&resolver, ns_o_query, name, ns_c_in, (int)type, NULL, 0, NULL, query,
 			      sizeof(query));
 	if (length < NS_HFIXEDSZ)
 		return exchange_finish(exchange, OUTCOME_UNREACHABLE,
 				       "\"%s\" is not a valid DNS name", name);
-	memcpy(query, exchange->state, DNS_ID_SIZE);
+	memcpy(query, exchange->private_state, DNS_ID_SIZE);
 	if (exchange->stage == DNS_OVER_TCP)
 		buf_add(&exchange->out, (const uint8_t[]){(uint8_t)(length >> 8), (uint8_t)length},
 			2);
@@ -156,7 +156,7 @@ static enum exchange_progress dns_on_response(struct exchange *exchange, const u
 	HEADER header;
 
 	/* Ignore datagrams that are not a response to this query: anyone could have sent them. */
-	if (length < sizeof(header) || memcmp(bytes, exchange->state, DNS_ID_SIZE) != 0)
+	if (length < sizeof(header) || memcmp(bytes, exchange->private_state, DNS_ID_SIZE) != 0)
 		return EXCHANGE_IN_PROGRESS;
 	memcpy(&header, bytes, sizeof(header));
 	if (!header.qr || ntohs((uint16_t)header.qdcount) != 1)
@@ -196,9 +196,9 @@ static enum exchange_progress dns_receive(struct exchange *exchange, bool end)
 	return progress;
 }
 
-const struct kind kind_dns = {
+const struct check_type kind_dns = {
 	.name = "dns",
-	.port = NS_DEFAULTPORT,
+	.default_port = NS_DEFAULTPORT,
 	.transport = TRANSPORT_UDP,
 	.state_size = DNS_ID_SIZE,
 	.begin = dns_begin,

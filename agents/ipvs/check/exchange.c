@@ -29,14 +29,14 @@ enum exchange_progress exchange_succeed(struct exchange *exchange)
 	return EXCHANGE_DONE;
 }
 
-enum exchange_progress exchange_begin(struct exchange *exchange, const struct kind *kind,
+enum exchange_progress exchange_begin(struct exchange *exchange, const struct check_type *kind,
 				      const struct check_target *target)
 {
 	exchange->kind = kind;
 	exchange->target = target;
-	if (kind->state_size && !exchange->state) {
-		exchange->state = calloc(1, kind->state_size);
-		if (!exchange->state)
+	if (kind->state_size && !exchange->private_state) {
+		exchange->private_state = calloc(1, kind->state_size);
+		if (!exchange->private_state)
 			return exchange_finish(exchange, OUTCOME_NONE, "out of memory");
 	}
 	if (!kind->receive)
@@ -71,9 +71,9 @@ enum exchange_progress exchange_receive_data_conn(struct exchange *exchange, con
 	return exchange_check_size(exchange);
 }
 
-void exchange_end(struct exchange *exchange)
+void exchange_on_eof(struct exchange *exchange)
 {
-	const struct kind *kind = exchange->kind;
+	const struct check_type *kind = exchange->kind;
 
 	if (kind->transport != TRANSPORT_TCP || kind->receive(exchange, true) != EXCHANGE_DONE)
 		(void)exchange_finish(exchange, OUTCOME_CLOSED,
@@ -82,7 +82,7 @@ void exchange_end(struct exchange *exchange)
 
 void exchange_release(struct exchange *exchange)
 {
-	free(exchange->state);
+	free(exchange->private_state);
 	buf_release(&exchange->in);
 	buf_release(&exchange->out);
 	buf_release(&exchange->content);
@@ -146,9 +146,9 @@ enum exchange_progress exchange_match_content(struct exchange *exchange, bool mo
 	if (buf_error(content))
 		return exchange_finish(exchange, OUTCOME_NONE, "out of memory");
 	/* Match again only when the data has doubled, to avoid quadratic work on slow input. */
-	if (more && (!content->length || content->length < 2 * exchange->last_match_length))
+	if (more && (!content->length || content->length < 2 * exchange->length_at_last_match))
 		return EXCHANGE_IN_PROGRESS;
-	exchange->last_match_length = content->length;
+	exchange->length_at_last_match = content->length;
 	return exchange_match_pattern(exchange, content->data, content->length,
 				      more && content->length < EXCHANGE_CONTENT_MAX);
 }

@@ -18,9 +18,9 @@
 #include "ipvs/check/outcome.h"
 #include "lvs/ipvs.h"
 
-struct kind;
+struct check_type;
 struct pattern;
-struct tls;
+struct tls_context;
 
 #define EXCHANGE_INPUT_BYTES_MAX (64U * 1024) /* limit for unconsumed input, in bytes */
 
@@ -28,32 +28,32 @@ struct tls;
 struct check_target {
 	const struct check *check;
 	const struct check_url *url;   /* the URL that an HTTP check requests, or NULL */
-	const struct tls *tls;	       /* TLS context; NULL if the check does not use TLS */
+	const struct tls_context *tls; /* TLS context; NULL if the check does not use TLS */
 	const struct pattern *pattern; /* compiled pattern that the response must match, or NULL */
 	struct inet address;	       /* address to connect to */
 	uint16_t port;		       /* host byte order; 0 if the check type uses no port */
 	bool server_has_vip; /* the server holds the virtual address: direct routing or a tunnel */
 	/* Arguments of an external program, with `port`. */
-	struct ipvs_key service;
+	struct ipvs_key service_key;
 	struct inet server_address;
 };
 
 struct exchange {
-	const struct kind *kind;
+	const struct check_type *kind;
 	const struct check_target *target;
-	struct buf in;		  /* received and not consumed */
-	struct buf out;		  /* data to send; the caller empties it */
-	struct buf content;	  /* the page, file or rows received so far, for the pattern */
-	size_t last_match_length; /* length of the data at the last match attempt */
-	int stage;		  /* private to the check type: its protocol state */
-	bool reconnect;		  /* the check type asks to restart on a new TCP connection */
+	struct buf in;		     /* received and not consumed */
+	struct buf out;		     /* data to send; the caller empties it */
+	struct buf content;	     /* the page, file or rows received so far, for the pattern */
+	size_t length_at_last_match; /* length of the data at the last match attempt */
+	int stage;		     /* private to the check type: its protocol state */
+	bool reconnect;		     /* the check type asks to restart on a new TCP connection */
 	/*
 	 * Set by the check type to start TLS once `out` has been sent. After the handshake, its
 	 * receive() is called without data.
 	 */
 	bool start_tls;
 	uint16_t data_conn_port; /* the check type asks for a second connection to this port */
-	void *state;		 /* private: kind->state_size zeroed bytes, or NULL */
+	void *private_state;	 /* private: kind->state_size zeroed bytes, or NULL */
 	struct outcome outcome;
 };
 
@@ -76,7 +76,7 @@ enum parse_progress {
  * Starts the exchange on an established connection. Returns EXCHANGE_DONE if the check already has
  * its outcome, for example because it only had to connect.
  */
-enum exchange_progress exchange_begin(struct exchange *exchange, const struct kind *kind,
+enum exchange_progress exchange_begin(struct exchange *exchange, const struct check_type *kind,
 				      const struct check_target *target);
 
 /* Processes received bytes: part of a stream, or one datagram. */
@@ -84,7 +84,7 @@ enum exchange_progress exchange_receive(struct exchange *exchange, const void *b
 					size_t length);
 
 /* Handles the end of the connection. Always sets an outcome. */
-void exchange_end(struct exchange *exchange);
+void exchange_on_eof(struct exchange *exchange);
 
 /*
  * Processes bytes from the second connection, for check types that open one. A length of 0 means

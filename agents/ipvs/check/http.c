@@ -45,7 +45,7 @@ struct http_framing {
 	bool chunked;
 	bool ends_at_close; /* no chunks or length: the body ends with the connection */
 	int status;	    /* 100 to 599; 0 until the status line is complete */
-	enum chunk_stage stage;
+	enum chunk_stage chunk_stage;
 	long long bytes_left; /* bytes remaining in the body or the current chunk */
 };
 
@@ -59,7 +59,7 @@ struct http_state {
 
 static const char *http_expected_digest(const struct check_target *target)
 {
-	return target->url ? target->url->digest : NULL;
+	return target->url ? target->url->body_md5 : NULL;
 }
 
 /* Response framing (RFC 9112, sections 4 to 7) ------------------------------------------------- */
@@ -173,23 +173,23 @@ static int http_parse_chunk_line(struct http_framing *framing, const char *line,
 {
 	size_t n;
 
-	if (framing->stage == CHUNK_TRAILER)
+	if (framing->chunk_stage == CHUNK_TRAILER)
 		return length ? PARSE_PARTIAL : PARSE_COMPLETE;
-	if (framing->stage == CHUNK_DATA_END) {
-		framing->stage = CHUNK_SIZE_LINE;
+	if (framing->chunk_stage == CHUNK_DATA_END) {
+		framing->chunk_stage = CHUNK_SIZE_LINE;
 		return length ? -EBADMSG : PARSE_PARTIAL;
 	}
 	n = http_parse_number(line, length, 16, &framing->bytes_left);
 	if (!n || (n < length && line[n] != ';' && !isblank((unsigned char)line[n])))
 		return -EBADMSG;
-	framing->stage = framing->bytes_left ? CHUNK_DATA : CHUNK_TRAILER;
+	framing->chunk_stage = framing->bytes_left ? CHUNK_DATA : CHUNK_TRAILER;
 	return PARSE_PARTIAL;
 }
 
 /* Adds the body's bytes at offset `at` to the digest and the content. Returns their number. */
 static size_t http_store_body(struct exchange *exchange, size_t at)
 {
-	struct http_state *state = exchange->state;
+	struct http_state *state = exchange->private_state;
 	const char *bytes = exchange->in.data + at;
 	size_t length = exchange->in.length - at;
 
@@ -218,10 +218,10 @@ static int http_parse_body(struct exchange *exchange, struct http_framing *frami
 								       PARSE_COMPLETE;
 	}
 	while (r == PARSE_PARTIAL && at < exchange->in.length) {
-		if (framing->stage == CHUNK_DATA) {
+		if (framing->chunk_stage == CHUNK_DATA) {
 			at += http_store_body(exchange, at);
 			if (!framing->bytes_left)
-				framing->stage = CHUNK_DATA_END;
+				framing->chunk_stage = CHUNK_DATA_END;
 		} else if (exchange_find_line(exchange, at, &line, &total)) {
 			r = http_parse_chunk_line(framing, exchange->in.data + at, line);
 			at += total;
@@ -261,9 +261,10 @@ static bool http_status_in_list(int status, const char *list)
 
 static const char *http_host_header(const struct check_target *target, char text[INET_TEXT_MAX])
 {
-	if (target->url && target->url->host)
-		return target->url->host;
-	return target->check->host ? target->check->host : ipvs_host_text(&target->address, text);
+	if (target->url && target->url->host_header)
+		return target->url->host_header;
+	return target->check->vhost_or_helo ? target->check->vhost_or_helo :
+					      ipvs_host_text(&target->address, text);
 }
 
 /* Appends the path, percent-encoding spaces and control characters. */
@@ -282,7 +283,7 @@ static enum exchange_progress http_begin(struct exchange *exchange)
 {
 	const struct check_target *target = exchange->target;
 	const struct check *check = target->check;
-	struct http_state *state = exchange->state;
+	struct http_state *state = exchange->private_state;
 	const char *configured = target->url ? target->url->path : check->request;
 	const char *path = state->redirect_count ? state->redirect_path : configured ?: "";
 	struct buf *out = &exchange->out;
@@ -353,7 +354,7 @@ static const char *http_redirect_path(const struct check_target *target, const c
 
 static enum exchange_progress http_follow_redirect(struct exchange *exchange, size_t head)
 {
-	struct http_state *state = exchange->state;
+	struct http_state *state = exchange->private_state;
 	char location[sizeof(state->redirect_path)];
 	const char *path;
 
@@ -398,7 +399,7 @@ static enum exchange_progress http_check_status(struct exchange *exchange, int s
 
 static enum exchange_progress http_receive_head(struct exchange *exchange)
 {
-	struct http_state *state = exchange->state;
+	struct http_state *state = exchange->private_state;
 
 	for (int responses = 0; responses <= HTTP_1XX_RESPONSES_MAX; responses++) {
 		size_t head = 0;
@@ -424,7 +425,7 @@ static enum exchange_progress http_receive_head(struct exchange *exchange)
 
 static enum exchange_progress http_receive_body(struct exchange *exchange, bool end)
 {
-	struct http_state *state = exchange->state;
+	struct http_state *state = exchange->private_state;
 	const char *wanted = http_expected_digest(exchange->target);
 	const bool matching = exchange->target->pattern && !wanted;
 	const int r = http_parse_body(exchange, &state->framing);
@@ -451,10 +452,10 @@ static enum exchange_progress http_receive(struct exchange *exchange, bool end)
 						    EXCHANGE_IN_PROGRESS;
 }
 
-const struct kind kind_http = {
+const struct check_type kind_http = {
 	.name = "http",
-	.port = 80,
-	.tls_port = 443,
+	.default_port = 80,
+	.default_tls_port = 443,
 	.transport = TRANSPORT_TCP,
 	.state_size = sizeof(struct http_state),
 	.begin = http_begin,

@@ -23,12 +23,13 @@ enum transport {
 	TRANSPORT_PROGRAM, /* an external program performs the check */
 };
 
-struct kind {
+struct check_type {
 	const char *name; /* shown by `quorate-ipvs status --json` */
 	enum transport transport;
-	uint16_t port;	     /* default port if neither the check nor the server has one; 0: none */
-	uint16_t tls_port;   /* default port with TLS; 0: the same */
-	bool starttls;	     /* TLS is negotiated within the protocol (exchange->start_tls) */
+	uint16_t
+		default_port; /* default port if neither the check nor the server has one; 0: none */
+	uint16_t default_tls_port; /* default port with TLS; 0: the same */
+	bool starttls;		   /* TLS is negotiated within the protocol (exchange->start_tls) */
 	bool graceful_close; /* close the connection normally, because the server would log a reset */
 	size_t state_size;   /* size of exchange->private_state in bytes */
 
@@ -48,8 +49,8 @@ struct kind {
 	bool (*reply_optional)(const struct check_target *target);
 };
 
-#define KIND_DECLARE(ID, table, ...) extern const struct kind kind_##table;
+#define KIND_DECLARE(ID, table, ...) extern const struct check_type kind_##table;
 FOR_EACH_CHECK_KIND(KIND_DECLARE)
 
 /* Returns the table of the check's type; never NULL. */
-const struct kind *kind_for_check(const struct check *check);
+const struct check_type *kind_for_check(const struct check *check);

@@ -19,9 +19,9 @@ enum ldap_tag {
 	LDAP_BIND = 0x60,
 	LDAP_BIND_RESPONSE = 0x61,
 	LDAP_SEARCH = 0x63,
-	LDAP_ENTRY = 0x64,
+	LDAP_SEARCH_ENTRY = 0x64,
 	LDAP_SEARCH_DONE = 0x65,
-	LDAP_REFERENCE = 0x73,
+	LDAP_SEARCH_REFERENCE = 0x73,
 	LDAP_AUTH_SIMPLE = 0x80,
 	LDAP_FILTER_PRESENT = 0x87,
 };
@@ -135,9 +135,9 @@ static enum exchange_progress ldap_on_response(struct exchange *exchange,
 	const bool searching = exchange->stage == LDAP_SEARCHING;
 	struct ldap_element code;
 
-	if (searching && answer->tag == LDAP_ENTRY)
+	if (searching && answer->tag == LDAP_SEARCH_ENTRY)
 		buf_add(&exchange->content, answer->value, answer->length);
-	if (searching && (answer->tag == LDAP_ENTRY || answer->tag == LDAP_REFERENCE))
+	if (searching && (answer->tag == LDAP_SEARCH_ENTRY || answer->tag == LDAP_SEARCH_REFERENCE))
 		return EXCHANGE_IN_PROGRESS;
 	if (answer->tag != (searching ? LDAP_SEARCH_DONE : LDAP_BIND_RESPONSE))
 		return exchange_finish(exchange, OUTCOME_MALFORMED,
@@ -184,10 +184,10 @@ static enum exchange_progress ldap_receive(struct exchange *exchange, bool end)
 	}
 }
 
-const struct kind kind_ldap = {
+const struct check_type kind_ldap = {
 	.name = "ldap",
-	.port = 389,
-	.tls_port = 636,
+	.default_port = 389,
+	.default_tls_port = 636,
 	.transport = TRANSPORT_TCP,
 	.begin = ldap_begin,
 	.receive = ldap_receive,

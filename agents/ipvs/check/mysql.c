@@ -156,15 +156,15 @@ static void mysql_packet_add(struct buf *out, uint8_t sequence, const struct buf
 /* Query results -------------------------------------------------------------------------------- */
 
 enum mysql_result_stage {
-	MYSQL_COLUMN_COUNT,
-	MYSQL_COLUMN_DEFINITIONS,
-	MYSQL_ROWS
+	MYSQL_EXPECT_COLUMN_COUNT,
+	MYSQL_EXPECT_COLUMN_DEFS,
+	MYSQL_EXPECT_ROWS
 };
 
 /* Its parsers return PARSE_COMPLETE after the last packet, PARSE_PARTIAL, -EBADMSG or -ENOMEM. */
 struct mysql_result {
 	enum mysql_result_stage stage;
-	size_t column_count, definition_count; /* number of columns, and of definitions received */
+	size_t column_count, definitions_read; /* number of columns, and of definitions received */
 	size_t lag_column; /* index of the lag column; column_count + 1 if none */
 	size_t row_count;
 	/* highest replication lag of all rows in seconds; -1 if absent, or NULL in any row */
@@ -191,7 +191,7 @@ static int mysql_parse_column_count(struct mysql_result *result, const struct my
 		return -EBADMSG;
 	result->column_count = (size_t)columns;
 	result->lag_column = result->column_count + 1;
-	result->stage = MYSQL_COLUMN_DEFINITIONS;
+	result->stage = MYSQL_EXPECT_COLUMN_DEFS;
 	return PARSE_PARTIAL;
 }
 
@@ -202,8 +202,8 @@ static int mysql_parse_column_definition(struct mysql_result *result,
 	const char *text = NULL;
 	size_t length = 0;
 
-	if (result->definition_count == result->column_count) {
-		result->stage = MYSQL_ROWS;
+	if (result->definitions_read == result->column_count) {
+		result->stage = MYSQL_EXPECT_ROWS;
 		return mysql_is_eof(packet) ? PARSE_PARTIAL : -EBADMSG;
 	}
 	/* catalog, schema, table alias, table, and then the column name */
@@ -213,8 +213,8 @@ static int mysql_parse_column_definition(struct mysql_result *result,
 	if (text && length == 21 &&
 	    (!memcmp(text, "Seconds_Behind_Master", 21) ||
 	     !memcmp(text, "Seconds_Behind_Source", 21)))
-		result->lag_column = result->definition_count;
-	result->definition_count++;
+		result->lag_column = result->definitions_read;
+	result->definitions_read++;
 	return PARSE_PARTIAL;
 }
 
@@ -260,12 +260,12 @@ static int mysql_parse_row(struct mysql_result *result, const struct mysql_packe
 /* The check ------------------------------------------------------------------------------------ */
 
 enum mysql_stage {
-	MYSQL_GREETING,
-	MYSQL_TLS,
-	MYSQL_LOGIN,
-	MYSQL_READ_ONLY_QUERY,
-	MYSQL_LAG_QUERY,
-	MYSQL_USER_QUERY
+	MYSQL_STAGE_GREETING,
+	MYSQL_STAGE_TLS,
+	MYSQL_STAGE_LOGIN,
+	MYSQL_STAGE_READ_ONLY,
+	MYSQL_STAGE_LAG,
+	MYSQL_STAGE_CUSTOM_QUERY
 };
 
 struct mysql_state {
@@ -291,7 +291,7 @@ static void mysql_add_capabilities(const struct exchange *exchange, struct buf *
 static void mysql_login(struct exchange *exchange, uint8_t sequence)
 {
 	const struct check *check = exchange->target->check;
-	const struct mysql_state *state = exchange->state;
+	const struct mysql_state *state = exchange->private_state;
 	const char *plugin = state->greeting.auth_plugin;
 	AUTO_BUF struct buf payload = BUF_INIT, auth = BUF_INIT;
 
@@ -308,13 +308,13 @@ static void mysql_login(struct exchange *exchange, uint8_t sequence)
 		buf_add(&payload, check->database, strlen(check->database) + 1);
 	buf_add(&payload, plugin, strlen(plugin) + 1);
 	mysql_packet_add(&exchange->out, sequence, &payload);
-	exchange->stage = MYSQL_LOGIN;
+	exchange->stage = MYSQL_STAGE_LOGIN;
 }
 
 static enum exchange_progress mysql_on_greeting(struct exchange *exchange,
 						const struct mysql_packet *packet)
 {
-	struct mysql_state *state = exchange->state;
+	struct mysql_state *state = exchange->private_state;
 	AUTO_BUF struct buf payload = BUF_INIT;
 
 	if (!mysql_greeting_read(packet, &state->greeting))
@@ -333,13 +333,13 @@ static enum exchange_progress mysql_on_greeting(struct exchange *exchange,
 	mysql_add_capabilities(exchange, &payload);
 	mysql_packet_add(&exchange->out, 1, &payload);
 	exchange->start_tls = true;
-	exchange->stage = MYSQL_TLS;
+	exchange->stage = MYSQL_STAGE_TLS;
 	return EXCHANGE_IN_PROGRESS;
 }
 
 static void mysql_send_query(struct exchange *exchange, enum mysql_stage stage, const char *query)
 {
-	struct mysql_state *state = exchange->state;
+	struct mysql_state *state = exchange->private_state;
 	AUTO_BUF struct buf payload = BUF_INIT;
 
 	state->result = (struct mysql_result){.lag_s = -1};
@@ -349,14 +349,14 @@ static void mysql_send_query(struct exchange *exchange, enum mysql_stage stage, 
 	exchange->stage = (int)stage;
 }
 
-static enum exchange_progress mysql_finish(struct exchange *exchange)
+static enum exchange_progress mysql_finish_check(struct exchange *exchange)
 {
 	const struct check *check = exchange->target->check;
-	const struct mysql_state *state = exchange->state;
+	const struct mysql_state *state = exchange->private_state;
 
 	if (state->lag_s < 0)
 		return exchange_succeed(exchange);
-	if (check->lag_weight && check->lag_limit > 0) {
+	if (check->weight_by_lag && check->lag_limit > 0) {
 		exchange->outcome.weight =
 			(int)MAX(100 - 100 * (state->lag_s * 1000) / check->lag_limit, 1);
 		exchange->outcome.weight_is_percent = true;
@@ -368,18 +368,18 @@ static enum exchange_progress mysql_finish(struct exchange *exchange)
 static enum exchange_progress mysql_next_query(struct exchange *exchange, enum mysql_stage done)
 {
 	const struct check *check = exchange->target->check;
-	const struct mysql_state *state = exchange->state;
+	const struct mysql_state *state = exchange->private_state;
 	const bool old_syntax = state->greeting.is_mariadb || state->greeting.version < 80022;
 
-	if (done < MYSQL_READ_ONLY_QUERY && check->read_only >= 0)
-		mysql_send_query(exchange, MYSQL_READ_ONLY_QUERY, "SELECT @@global.read_only");
-	else if (done < MYSQL_LAG_QUERY && (check->lag_limit >= 0 || check->lag_weight))
-		mysql_send_query(exchange, MYSQL_LAG_QUERY,
+	if (done < MYSQL_STAGE_READ_ONLY && check->wanted_read_only >= 0)
+		mysql_send_query(exchange, MYSQL_STAGE_READ_ONLY, "SELECT @@global.read_only");
+	else if (done < MYSQL_STAGE_LAG && (check->lag_limit >= 0 || check->weight_by_lag))
+		mysql_send_query(exchange, MYSQL_STAGE_LAG,
 				 old_syntax ? "SHOW SLAVE STATUS" : "SHOW REPLICA STATUS");
-	else if (done < MYSQL_USER_QUERY && check->request && *check->request)
-		mysql_send_query(exchange, MYSQL_USER_QUERY, check->request);
+	else if (done < MYSQL_STAGE_CUSTOM_QUERY && check->request && *check->request)
+		mysql_send_query(exchange, MYSQL_STAGE_CUSTOM_QUERY, check->request);
 	else
-		return mysql_finish(exchange);
+		return mysql_finish_check(exchange);
 	return EXCHANGE_IN_PROGRESS;
 }
 
@@ -398,7 +398,7 @@ static enum exchange_progress mysql_on_auth_switch(struct exchange *exchange,
 						   const struct mysql_packet *packet)
 {
 	struct mysql_reader reader = {packet->bytes + 1, packet->length - 1};
-	struct mysql_state *state = exchange->state;
+	struct mysql_state *state = exchange->private_state;
 	AUTO_BUF struct buf auth = BUF_INIT;
 	const char *plugin = mysql_read_nul_string(&reader);
 
@@ -421,7 +421,7 @@ static enum exchange_progress mysql_on_auth_reply(struct exchange *exchange,
 	AUTO_BUF struct buf payload = BUF_INIT;
 
 	if (packet->bytes[0] == 0x00)
-		return mysql_next_query(exchange, MYSQL_LOGIN);
+		return mysql_next_query(exchange, MYSQL_STAGE_LOGIN);
 	if (packet->bytes[0] == 0xfe)
 		return mysql_on_auth_switch(exchange, packet);
 	/* caching_sha2_password: 3 means success, and 4 requests the cleartext password. */
@@ -442,17 +442,17 @@ static enum exchange_progress mysql_on_auth_reply(struct exchange *exchange,
 static enum exchange_progress mysql_evaluate_result(struct exchange *exchange)
 {
 	const struct check *check = exchange->target->check;
-	struct mysql_state *state = exchange->state;
+	struct mysql_state *state = exchange->private_state;
 	const struct mysql_result *result = &state->result;
 
 	switch ((enum mysql_stage)exchange->stage) {
-	case MYSQL_READ_ONLY_QUERY:
-		if (result->read_only != (check->read_only != 0))
+	case MYSQL_STAGE_READ_ONLY:
+		if (result->read_only != (check->wanted_read_only != 0))
 			return exchange_finish(exchange, OUTCOME_MISMATCH,
 					       "the server is %sread-only",
 					       result->read_only ? "" : "not ");
 		break;
-	case MYSQL_LAG_QUERY:
+	case MYSQL_STAGE_LAG:
 		if (result->row_count && result->lag_s < 0)
 			return exchange_finish(exchange, OUTCOME_MISMATCH,
 					       "replication is not running");
@@ -476,7 +476,7 @@ static enum exchange_progress mysql_evaluate_result(struct exchange *exchange)
 static enum exchange_progress mysql_on_packet(struct exchange *exchange,
 					      const struct mysql_packet *packet)
 {
-	struct mysql_state *state = exchange->state;
+	struct mysql_state *state = exchange->private_state;
 	int r;
 
 	if (!packet->length)
@@ -484,13 +484,13 @@ static enum exchange_progress mysql_on_packet(struct exchange *exchange,
 				       "the response is not from a MySQL server");
 	if (packet->bytes[0] == 0xff)
 		return mysql_on_error(exchange, packet);
-	if (exchange->stage == MYSQL_GREETING)
+	if (exchange->stage == MYSQL_STAGE_GREETING)
 		return mysql_on_greeting(exchange, packet);
-	if (exchange->stage == MYSQL_LOGIN)
+	if (exchange->stage == MYSQL_STAGE_LOGIN)
 		return mysql_on_auth_reply(exchange, packet);
-	if (state->result.stage == MYSQL_COLUMN_COUNT)
+	if (state->result.stage == MYSQL_EXPECT_COLUMN_COUNT)
 		r = mysql_parse_column_count(&state->result, packet);
-	else if (state->result.stage == MYSQL_COLUMN_DEFINITIONS)
+	else if (state->result.stage == MYSQL_EXPECT_COLUMN_DEFS)
 		r = mysql_parse_column_definition(&state->result, packet);
 	else
 		r = mysql_parse_row(&state->result, packet, &exchange->content);
@@ -503,7 +503,7 @@ static enum exchange_progress mysql_receive(struct exchange *exchange, bool end)
 {
 	size_t at = 0;
 
-	if (exchange->stage == MYSQL_TLS) {
+	if (exchange->stage == MYSQL_STAGE_TLS) {
 		/* Discard data received before the TLS handshake, because it is unauthenticated. */
 		buf_clear(&exchange->in);
 		if (!exchange->start_tls)
@@ -523,21 +523,22 @@ static enum exchange_progress mysql_receive(struct exchange *exchange, bool end)
 		at += MYSQL_HEADER_SIZE + length;
 		if (mysql_on_packet(exchange, &packet) == EXCHANGE_DONE) {
 			/* Send COM_QUIT even after a failure, or the server logs an abort. */
-			if (exchange->stage > MYSQL_LOGIN || (exchange->stage == MYSQL_LOGIN &&
-							      exchange->outcome.code == OUTCOME_OK))
+			if (exchange->stage > MYSQL_STAGE_LOGIN ||
+			    (exchange->stage == MYSQL_STAGE_LOGIN &&
+			     exchange->outcome.code == OUTCOME_OK))
 				buf_add(&exchange->out, "\1\0\0\0\1", 5);
 			return EXCHANGE_DONE;
 		}
-		if (exchange->stage == MYSQL_TLS)
+		if (exchange->stage == MYSQL_STAGE_TLS)
 			return EXCHANGE_IN_PROGRESS;
 	}
 	exchange_consume(exchange, at);
 	return EXCHANGE_IN_PROGRESS;
 }
 
-const struct kind kind_mysql = {
+const struct check_type kind_mysql = {
 	.name = "mysql",
-	.port = 3306,
+	.default_port = 3306,
 	.transport = TRANSPORT_TCP,
 	.starttls = true,
 	.state_size = sizeof(struct mysql_state),

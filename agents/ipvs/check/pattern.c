@@ -25,13 +25,13 @@
 	FUNCTION(set_match_limit)                                                                  \
 	FUNCTION(set_heap_limit)                                                                   \
 	FUNCTION(match)
-#define PCRE_MEMBER(name) __typeof__(pcre2_##name##_8) *(name);
-#define PCRE_SYMBOL(name) {"pcre2_" #name "_8", (void **)&pattern->pcre.name},
+#define PCRE_POINTER_MEMBER(name) __typeof__(pcre2_##name##_8) *(name);
+#define PCRE_SYMBOL(name) {"pcre2_" #name "_8", (void **)&pattern->libpcre.name},
 
 struct pattern {
 	struct {
-		PCRE_FUNCTIONS(PCRE_MEMBER)
-	} pcre;
+		PCRE_FUNCTIONS(PCRE_POINTER_MEMBER)
+	} libpcre;
 	pcre2_code_8 *compiled;
 	pcre2_match_data_8 *match_data;
 	pcre2_match_context_8 *match_context;
@@ -53,20 +53,20 @@ int pattern_compile(const char *text, struct fault *fault, struct pattern **ret_
 
 	if (r)
 		return r;
-	pattern->compiled = pattern->pcre.compile((PCRE2_SPTR8)text, PCRE2_ZERO_TERMINATED, 0,
-						  &error, &at, NULL);
+	pattern->compiled = pattern->libpcre.compile((PCRE2_SPTR8)text, PCRE2_ZERO_TERMINATED, 0,
+						     &error, &at, NULL);
 	if (!pattern->compiled) {
-		(void)pattern->pcre.get_error_message(error, message, sizeof(message));
+		(void)pattern->libpcre.get_error_message(error, message, sizeof(message));
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "invalid regular expression \"%.60s\": %s at character %zu", text,
 				 (const char *)message, (size_t)at + 1);
 	}
-	pattern->match_data = pattern->pcre.match_data_create(1, NULL);
-	pattern->match_context = pattern->pcre.match_context_create(NULL);
+	pattern->match_data = pattern->libpcre.match_data_create(1, NULL);
+	pattern->match_context = pattern->libpcre.match_context_create(NULL);
 	if (!pattern->match_data || !pattern->match_context)
 		return fault_no_memory(fault);
-	(void)pattern->pcre.set_match_limit(pattern->match_context, PATTERN_MATCH_LIMIT);
-	(void)pattern->pcre.set_heap_limit(pattern->match_context, PATTERN_HEAP_KIB);
+	(void)pattern->libpcre.set_match_limit(pattern->match_context, PATTERN_MATCH_LIMIT);
+	(void)pattern->libpcre.set_heap_limit(pattern->match_context, PATTERN_HEAP_KIB);
 	*ret_pattern = TAKE(pattern);
 	return 0;
 }
@@ -76,17 +76,17 @@ void pattern_release(struct pattern **pattern)
 	struct pattern *p = TAKE(*pattern);
 
 	if (p && p->compiled) {
-		p->pcre.code_free(p->compiled);
-		p->pcre.match_data_free(p->match_data);
-		p->pcre.match_context_free(p->match_context);
+		p->libpcre.code_free(p->compiled);
+		p->libpcre.match_data_free(p->match_data);
+		p->libpcre.match_context_free(p->match_context);
 	}
 	free(p);
 }
 
 int pattern_match(const struct pattern *pattern, const char *bytes, size_t length)
 {
-	int r = pattern->pcre.match(pattern->compiled, (PCRE2_SPTR8)bytes, length, 0, 0,
-				    pattern->match_data, pattern->match_context);
+	int r = pattern->libpcre.match(pattern->compiled, (PCRE2_SPTR8)bytes, length, 0, 0,
+				       pattern->match_data, pattern->match_context);
 
 	return r >= 0 ? 1 : r == PCRE2_ERROR_NOMATCH ? 0 : -E2BIG;
 }

@@ -23,9 +23,9 @@
 
 enum pgsql_stage {
 	PGSQL_TLS_REQUESTED,
-	PGSQL_TLS,
-	PGSQL_LOGIN,
-	PGSQL_QUERY
+	PGSQL_STAGE_TLS,
+	PGSQL_STAGE_LOGIN,
+	PGSQL_STAGE_QUERY
 };
 
 enum pgsql_auth_method {
@@ -86,7 +86,7 @@ static enum exchange_progress pgsql_begin_login(struct exchange *exchange)
 		buf_add(&payload, words[i], strlen(words[i]) + 1);
 	buf_add(&payload, "", 1);
 	pgsql_send(exchange, '\0', &payload);
-	exchange->stage = PGSQL_LOGIN;
+	exchange->stage = PGSQL_STAGE_LOGIN;
 	return EXCHANGE_IN_PROGRESS;
 }
 
@@ -113,7 +113,7 @@ static enum exchange_progress pgsql_on_tls_reply(struct exchange *exchange)
 		return EXCHANGE_IN_PROGRESS;
 	if (answer == 'S') {
 		exchange->start_tls = true;
-		exchange->stage = PGSQL_TLS;
+		exchange->stage = PGSQL_STAGE_TLS;
 		return EXCHANGE_IN_PROGRESS;
 	}
 	if (answer != 'N')
@@ -157,7 +157,7 @@ static enum exchange_progress pgsql_begin_scram(struct exchange *exchange, const
 						size_t length)
 {
 	static const char name[] = "SCRAM-SHA-256", digits[] = "0123456789abcdef";
-	struct pgsql_state *state = exchange->state;
+	struct pgsql_state *state = exchange->private_state;
 	AUTO_BUF struct buf payload = BUF_INIT;
 	uint8_t random[PGSQL_NONCE_SIZE];
 
@@ -179,7 +179,7 @@ static enum exchange_progress pgsql_on_auth_request(struct exchange *exchange, u
 						    const char *bytes, size_t length)
 {
 	const struct check *check = exchange->target->check;
-	const struct pgsql_state *state = exchange->state;
+	const struct pgsql_state *state = exchange->private_state;
 	const char *password = check_password_or_empty(check);
 	AUTO_BUF struct buf payload = BUF_INIT;
 
@@ -235,15 +235,15 @@ static void pgsql_add_row(struct buf *text, const struct pgsql_message *row)
 /* Handles ReadyForQuery, after the login or after the check's query. */
 static enum exchange_progress pgsql_on_ready(struct exchange *exchange)
 {
-	const struct pgsql_state *state = exchange->state;
+	const struct pgsql_state *state = exchange->private_state;
 	const char *request = exchange->target->check->request;
 	AUTO_BUF struct buf payload = BUF_INIT;
 
-	if (exchange->stage == PGSQL_QUERY && !state->row_count)
+	if (exchange->stage == PGSQL_STAGE_QUERY && !state->row_count)
 		return exchange_finish(exchange, OUTCOME_MISMATCH, "the query returned no row");
-	if (exchange->stage == PGSQL_QUERY)
+	if (exchange->stage == PGSQL_STAGE_QUERY)
 		return exchange_match_content(exchange, false);
-	exchange->stage = PGSQL_QUERY;
+	exchange->stage = PGSQL_STAGE_QUERY;
 	if (!request || !*request)
 		return exchange_succeed(exchange);
 	buf_add(&payload, request, strlen(request) + 1);
@@ -254,7 +254,7 @@ static enum exchange_progress pgsql_on_ready(struct exchange *exchange)
 static enum exchange_progress pgsql_on_message(struct exchange *exchange,
 					       const struct pgsql_message *message)
 {
-	struct pgsql_state *state = exchange->state;
+	struct pgsql_state *state = exchange->private_state;
 
 	switch (message->type) {
 	case 'R':
@@ -284,7 +284,7 @@ static enum exchange_progress pgsql_on_message(struct exchange *exchange,
 /* Discards the rest of a skipped row, which may be of any size. Returns the new offset. */
 static size_t pgsql_skip_message(struct exchange *exchange, size_t at)
 {
-	struct pgsql_state *state = exchange->state;
+	struct pgsql_state *state = exchange->private_state;
 	const size_t skipped = MIN(state->bytes_to_skip, exchange->in.length - at);
 
 	state->bytes_to_skip -= skipped;
@@ -313,7 +313,7 @@ static int pgsql_parse_message(const struct exchange *exchange, size_t at,
 
 static enum exchange_progress pgsql_parse_messages(struct exchange *exchange)
 {
-	struct pgsql_state *state = exchange->state;
+	struct pgsql_state *state = exchange->private_state;
 	struct pgsql_message message = {0};
 	size_t at = pgsql_skip_message(exchange, 0);
 	int r;
@@ -343,11 +343,11 @@ static enum exchange_progress pgsql_parse_messages(struct exchange *exchange)
 static enum exchange_progress pgsql_receive(struct exchange *exchange, bool end)
 {
 	static const char terminate[] = {'X', 0, 0, 0, 4};
-	struct pgsql_state *state = exchange->state;
+	struct pgsql_state *state = exchange->private_state;
 
 	if (exchange->stage == PGSQL_TLS_REQUESTED)
 		return end ? EXCHANGE_IN_PROGRESS : pgsql_on_tls_reply(exchange);
-	if (exchange->stage == PGSQL_TLS) {
+	if (exchange->stage == PGSQL_STAGE_TLS) {
 		buf_clear(&exchange->in);
 		if (exchange->start_tls || end)
 			return EXCHANGE_IN_PROGRESS;
@@ -357,14 +357,14 @@ static enum exchange_progress pgsql_receive(struct exchange *exchange, bool end)
 	if (pgsql_parse_messages(exchange) == EXCHANGE_IN_PROGRESS)
 		return EXCHANGE_IN_PROGRESS;
 	/* Send Terminate, so that the server does not log a lost connection. */
-	if (exchange->stage == PGSQL_QUERY)
+	if (exchange->stage == PGSQL_STAGE_QUERY)
 		buf_add(&exchange->out, terminate, sizeof(terminate));
 	return EXCHANGE_DONE;
 }
 
-const struct kind kind_pgsql = {
+const struct check_type kind_pgsql = {
 	.name = "pgsql",
-	.port = 5432,
+	.default_port = 5432,
 	.transport = TRANSPORT_TCP,
 	.starttls = true,
 	.graceful_close = true,

@@ -35,7 +35,7 @@ static uint16_t ping_checksum(const struct ping_packet *packet)
 static enum exchange_progress ping_begin(struct exchange *exchange)
 {
 	struct ping_packet packet = {.type = ICMP_ECHO, .sequence = htons(1)};
-	uint8_t *cookie = exchange->state;
+	uint8_t *cookie = exchange->private_state;
 
 	if (getrandom(cookie, PING_COOKIE_SIZE, 0) != PING_COOKIE_SIZE)
 		return exchange_finish(exchange, OUTCOME_NONE, "cannot get random bytes");
@@ -62,14 +62,14 @@ static enum exchange_progress ping_receive(struct exchange *exchange, bool end)
 	if (length >= header + sizeof(packet)) {
 		memcpy(&packet, bytes + header, sizeof(packet));
 		if (packet.type == (ipv6 ? ICMP6_ECHO_REPLY : ICMP_ECHOREPLY) &&
-		    !memcmp(packet.cookie, exchange->state, PING_COOKIE_SIZE))
+		    !memcmp(packet.cookie, exchange->private_state, PING_COOKIE_SIZE))
 			return exchange_succeed(exchange);
 	}
 	buf_clear(&exchange->in);
 	return EXCHANGE_IN_PROGRESS;
 }
 
-const struct kind kind_ping = {
+const struct check_type kind_ping = {
 	.name = "ping",
 	.transport = TRANSPORT_ICMP,
 	.state_size = PING_COOKIE_SIZE,

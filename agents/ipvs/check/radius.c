@@ -105,7 +105,7 @@ static enum exchange_progress radius_begin(struct exchange *exchange)
 	static const uint8_t placeholder[RADIUS_AUTH_SIZE];
 	const struct check *check = exchange->target->check;
 	const char *login = check->login ? check->login : "";
-	uint8_t *header = exchange->state; /* kept to match and verify the reply */
+	uint8_t *header = exchange->private_state; /* kept to match and verify the reply */
 	struct buf *out = &exchange->out;
 	uint8_t digest[RADIUS_AUTH_SIZE];
 
@@ -128,9 +128,10 @@ static enum exchange_progress radius_begin(struct exchange *exchange)
 	return EXCHANGE_IN_PROGRESS;
 }
 
-static bool radius_is_answer(const struct exchange *exchange, const uint8_t *bytes, size_t length)
+static bool radius_is_signed_reply(const struct exchange *exchange, const uint8_t *bytes,
+				   size_t length)
 {
-	const uint8_t *header = exchange->state;
+	const uint8_t *header = exchange->private_state;
 	const char *secret = radius_secret(exchange->target->check);
 	uint8_t digest[RADIUS_AUTH_SIZE];
 	MD5_CTX md5;
@@ -151,7 +152,7 @@ static enum exchange_progress radius_receive(struct exchange *exchange, bool end
 {
 	const uint8_t *bytes = (const uint8_t *)exchange->in.data;
 
-	if (!radius_is_answer(exchange, bytes, exchange->in.length)) {
+	if (!radius_is_signed_reply(exchange, bytes, exchange->in.length)) {
 		buf_clear(&exchange->in);
 		return EXCHANGE_IN_PROGRESS;
 	}
@@ -161,10 +162,10 @@ static enum exchange_progress radius_receive(struct exchange *exchange, bool end
 			       "the server did not accept the login (RADIUS code %u)", bytes[0]);
 }
 
-const struct kind kind_radius = {
+const struct check_type kind_radius = {
 	.name = "radius",
-	.port = 1812,
-	.tls_port = 2083,
+	.default_port = 1812,
+	.default_tls_port = 2083,
 	.transport = TRANSPORT_UDP,
 	.state_size = RADIUS_HEADER_SIZE,
 	.begin = radius_begin,

@@ -15,14 +15,14 @@
 #define SIP_CALL_ID_SIZE 17 /* private_state is the Call-ID, which identifies the response */
 
 enum sip_stage {
-	SIP_FIRST_LINE,
-	SIP_HEADERS
+	SIP_STAGE_STATUS_LINE,
+	SIP_STAGE_HEADERS
 };
 
 static enum exchange_progress sip_begin(struct exchange *exchange)
 {
 	const struct check_target *target = exchange->target;
-	char *call_id = exchange->state;
+	char *call_id = exchange->private_state;
 	struct buf *out = &exchange->out;
 	char address[INET_TEXT_MAX], anonymous[INET_TEXT_MAX + 16];
 	const char *user = target->check->login ? target->check->login : anonymous;
@@ -63,7 +63,7 @@ static enum exchange_progress sip_on_status_line(struct exchange *exchange, cons
 /* Processes the complete lines, skipping the headers between a status line and a blank line. */
 static enum exchange_progress sip_receive(struct exchange *exchange, bool end)
 {
-	const char *call_id = exchange->state;
+	const char *call_id = exchange->private_state;
 	const bool stream = exchange->target->check->use_tcp;
 	/* Any host can send a datagram, so ignore those without the request's Call-ID. */
 	const bool is_response =
@@ -71,14 +71,14 @@ static enum exchange_progress sip_receive(struct exchange *exchange, bool end)
 	size_t at = 0, length, total;
 
 	for (; is_response && exchange_find_line(exchange, at, &length, &total); at += total) {
-		if (length && exchange->stage == SIP_FIRST_LINE &&
+		if (length && exchange->stage == SIP_STAGE_STATUS_LINE &&
 		    sip_on_status_line(exchange, exchange->in.data + at, length) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
-		exchange->stage = length ? SIP_HEADERS : SIP_FIRST_LINE;
+		exchange->stage = length ? SIP_STAGE_HEADERS : SIP_STAGE_STATUS_LINE;
 	}
 	if (!stream) {
 		buf_clear(&exchange->in);
-		exchange->stage = SIP_FIRST_LINE;
+		exchange->stage = SIP_STAGE_STATUS_LINE;
 		return EXCHANGE_IN_PROGRESS;
 	}
 	exchange_consume(exchange, at);
@@ -88,10 +88,10 @@ static enum exchange_progress sip_receive(struct exchange *exchange, bool end)
 	return EXCHANGE_IN_PROGRESS;
 }
 
-const struct kind kind_sip = {
+const struct check_type kind_sip = {
 	.name = "sip",
-	.port = 5060,
-	.tls_port = 5061,
+	.default_port = 5060,
+	.default_tls_port = 5061,
 	.transport = TRANSPORT_UDP,
 	.state_size = SIP_CALL_ID_SIZE,
 	.begin = sip_begin,

@@ -3,7 +3,7 @@
 
 #include "ipvs/check/kind.h"
 
-#define TEXT_REMATCH_BYTES_MAX 4096 /* bytes */
+#define TEXT_THROTTLE_MATCH_ABOVE_BYTES 4096 /* bytes */
 
 static enum exchange_progress text_begin(struct exchange *exchange)
 {
@@ -40,14 +40,14 @@ static enum exchange_progress text_receive(struct exchange *exchange, bool end)
 	if (!exchange->in.length && !end)
 		return EXCHANGE_IN_PROGRESS;
 	/* Match long data again only when it has doubled, to avoid quadratic work on slow input. */
-	if (!end && exchange->in.length > TEXT_REMATCH_BYTES_MAX &&
-	    exchange->in.length < 2 * exchange->last_match_length)
+	if (!end && exchange->in.length > TEXT_THROTTLE_MATCH_ABOVE_BYTES &&
+	    exchange->in.length < 2 * exchange->length_at_last_match)
 		return EXCHANGE_IN_PROGRESS;
-	exchange->last_match_length = exchange->in.length;
+	exchange->length_at_last_match = exchange->in.length;
 	return exchange_match_pattern(exchange, exchange->in.data, exchange->in.length, !end);
 }
 
-const struct kind kind_text = {
+const struct check_type kind_text = {
 	.name = "text",
 	.transport = TRANSPORT_TCP,
 	.begin = text_begin,

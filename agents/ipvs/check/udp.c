@@ -65,8 +65,8 @@ static enum exchange_progress udp_receive(struct exchange *exchange, bool end)
 	if (!check->hex_payload)
 		return exchange_match_pattern(exchange, exchange->in.data, exchange->in.length,
 					      false);
-	if (check->receive &&
-	    !udp_matches_hex(check->receive, exchange->in.data, exchange->in.length))
+	if (check->reply_pattern &&
+	    !udp_matches_hex(check->reply_pattern, exchange->in.data, exchange->in.length))
 		return exchange_finish(exchange, OUTCOME_MISMATCH,
 				       "the response does not match the expected pattern");
 	return exchange_succeed(exchange);
@@ -74,10 +74,10 @@ static enum exchange_progress udp_receive(struct exchange *exchange, bool end)
 
 static bool udp_reply_optional(const struct check_target *target)
 {
-	return !target->check->require_reply && !target->check->receive;
+	return !target->check->require_reply && !target->check->reply_pattern;
 }
 
-const struct kind kind_udp = {
+const struct check_type kind_udp = {
 	.name = "udp",
 	.transport = TRANSPORT_UDP,
 	.begin = udp_begin,

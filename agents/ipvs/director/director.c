@@ -35,42 +35,42 @@
 bool director_lacks_quorum(const struct director *d)
 {
 	return d->membership.quorum_state == QUORUM_STATE_LOST &&
-	       !(d->generation && d->generation->lb_config.ignores_quorum);
+	       !(d->generation && d->generation->lb_config.ignores_cluster_quorum);
 }
 
-static void director_update_server(struct director *d, size_t id, long long now)
+static void director_update_server_state(struct director *d, size_t id, long long now)
 {
-	struct generation *g = d->generation;
+	struct config_generation *g = d->generation;
 	const struct plan_server *server = &g->plan.servers[id];
 	struct server_state *state = &g->server_states[id];
 	const struct ipvs_server *real = &server->config->ipvs;
-	const struct override *override =
+	const struct server_override *override =
 		overrides_find(&d->overrides, &real->address, real->port) ?:
-			overrides_find(&d->maintenance_files, &real->address, real->port);
+			overrides_find(&d->maintenancedir_overrides, &real->address, real->port);
 	const bool first = !state->changed_at;
 	unsigned int changes;
 
-	state->missing_node = NULL;
-	if (!g->lb_config.ignores_membership && !server->is_fallback)
-		state->missing_node =
-			membership_missing_node(&d->membership, &g->lb_config, &real->address);
-	changes = server_state_update(server, g->results, override, now, state);
+	state->departed_node = NULL;
+	if (!g->lb_config.ignores_node_loss && !server->is_fallback)
+		state->departed_node =
+			membership_departed_node(&d->membership, &g->lb_config, &real->address);
+	changes = server_state_update(server, g->check_results, override, now, state);
 	if ((changes & SERVER_STATE_CHANGED) && (!first || !state->alive))
 		events_report_server_state(&d->notifier, g, server, state);
 	else if ((changes & SERVER_WEIGHT_CHANGED) && !first)
 		events_report_server_weight(&d->notifier, server, state);
 	g->availability[id] = (struct availability){
 		.alive = state->alive,
-		.omit_from_table = state->omit_from_table ||
-				   (!state->alive &&
-				    local_host_removes_failed_servers(&d->local_host, &g->lb_config,
-								      server->service)),
+		.omit_from_table =
+			state->omit_from_table ||
+			(!state->alive && must_remove_failed_servers(&d->local_host, &g->lb_config,
+								     server->service)),
 		.weight = state->weight};
 }
 
 int director_apply_table(struct director *d, struct fault *fault, size_t *ret_changes)
 {
-	struct generation *g = d->generation;
+	struct config_generation *g = d->generation;
 	const size_t services = g->lb_config.service_count;
 	AUTO_FREE bool *before = calloc(services + 1, sizeof(*before));
 	AUTO_IPVS_TABLE struct ipvs_table want = IPVS_TABLE_INIT;
@@ -82,14 +82,14 @@ int director_apply_table(struct director *d, struct fault *fault, size_t *ret_ch
 		return fault_errno(fault, -ENOMEM, "cannot compute the IPVS table");
 	(void)generation_read_results(g);
 	for (size_t i = 0; i < g->plan.server_count; i++)
-		director_update_server(d, i, now);
-	memcpy(before, g->has_quorum, services * sizeof(*before));
-	r = wanted_table_build(&g->lb_config, g->availability, g->has_quorum, &want);
+		director_update_server_state(d, i, now);
+	memcpy(before, g->service_has_quorum, services * sizeof(*before));
+	r = wanted_table_build(&g->lb_config, g->availability, g->service_has_quorum, &want);
 	if (!r)
-		r = local_host_make_sole_server(&d->local_host, &g->lb_config, &want);
+		r = standby_schedule_only_self(&d->local_host, &g->lb_config, &want);
 	if (r)
 		return fault_errno(fault, r, "cannot compute the IPVS table");
-	events_report_quorum(&d->notifier, g, before);
+	events_report_service_quorum(&d->notifier, g, before);
 	if (director_lacks_quorum(d))
 		ipvs_table_release(&want);
 	return table_apply(&d->table, &want, ret_changes ? ret_changes : &changes, fault);
@@ -102,17 +102,17 @@ int director_apply_table(struct director *d, struct fault *fault, size_t *ret_ch
  */
 static bool director_apply_server(struct director *d, size_t id)
 {
-	const struct generation *g = d->generation;
+	const struct config_generation *g = d->generation;
 	const struct plan_server *server = &g->plan.servers[id];
 	const struct lb_service *service = server->service;
 	struct ipvs_server wanted;
 	bool serves;
 
 	if (!d->table.kernel_in_sync || server->is_fallback ||
-	    !g->has_quorum[service - g->lb_config.services] ||
-	    local_host_is_standby_server(&d->local_host, service))
+	    !g->service_has_quorum[service - g->lb_config.services] ||
+	    standby_is_real_server(&d->local_host, service))
 		return false;
-	director_update_server(d, id, clock_ns(CLOCK_MONOTONIC));
+	director_update_server_state(d, id, clock_ns(CLOCK_MONOTONIC));
 	if (!service_has_quorum(service, g->availability, true))
 		return false;
 	serves = wanted_server_entry(server->config, &g->availability[id], &wanted);
@@ -120,12 +120,12 @@ static bool director_apply_server(struct director *d, size_t id)
 				  serves ? &wanted : NULL);
 }
 
-bool director_update_host(struct director *d)
+bool director_reread_local_host(struct director *d)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
 	const char *role = NULL;
 
-	if (d->call.promotable && !record_load(&record, d->call.record_path))
+	if (d->agent_call.promotable && !record_load(&record, d->agent_call.record_path))
 		role = record_get(&record, CLAIM_KEY_ROLE);
 	return local_host_update(&d->local_host, &d->generation->lb_config,
 				 role && strcmp(role, "active"));
@@ -133,13 +133,13 @@ bool director_update_host(struct director *d)
 
 int director_repair_table(struct director *d, struct fault *fault, size_t *ret_changes)
 {
-	(void)director_update_host(d);
+	(void)director_reread_local_host(d);
 	d->table.kernel_in_sync = false;
 	return director_apply_table(d, fault, ret_changes);
 }
 
 /* Reads the kernel's counters while a server is draining or a service uses balance=bytraffic. */
-static void director_read_traffic(struct director *d)
+static void director_poll_traffic(struct director *d)
 {
 	const bool rebalance = d->tick_count % (BALANCE_STEP_INTERVAL_MS / 1000) == 0 &&
 			       traffic_balancing_enabled(d->generation);
@@ -152,14 +152,14 @@ static void director_read_traffic(struct director *d)
 		log_line(&d->log, LOG_WARNING, "%s", fault.reason);
 		return;
 	}
-	traffic_end_drains(d->generation, &d->overrides, &kernel);
+	mark_completed_drains(d->generation, &d->overrides, &kernel);
 	if (rebalance)
 		traffic_rebalance(d->generation, &kernel);
 	(void)director_apply_table(d, &fault, NULL);
 }
 
 /* Resolves a file name in maintenancedir. "web1" also matches the server "web1.example.org". */
-static bool director_resolve_name(const char *name, struct inet *ret_address, void *data)
+static bool resolve_maintenance_file_name(const char *name, struct inet *ret_address, void *data)
 {
 	struct director *d = data;
 
@@ -169,15 +169,16 @@ static bool director_resolve_name(const char *name, struct inet *ret_address, vo
 }
 
 /* Rereads maintenancedir. Returns whether the set of disabled servers has changed. */
-static bool director_read_maintenance(struct director *d)
+static bool director_read_maintenancedir(struct director *d)
 {
 	const char *directory = d->generation->lb_config.maintenance_directory;
-	AUTO_OVERRIDES struct overrides before = d->maintenance_files;
+	AUTO_OVERRIDES struct overrides before = d->maintenancedir_overrides;
 
-	d->maintenance_files = OVERRIDES_INIT;
+	d->maintenancedir_overrides = OVERRIDES_INIT;
 	if (directory)
-		(void)maintenance_read(directory, director_resolve_name, d, &d->maintenance_files);
-	return !overrides_same(&before, &d->maintenance_files);
+		(void)maintenancedir_read(directory, resolve_maintenance_file_name, d,
+					  &d->maintenancedir_overrides);
+	return !overrides_same(&before, &d->maintenancedir_overrides);
 }
 
 /* Generations: start, reload, names, the cluster ----------------------------------------------- */
@@ -210,11 +211,11 @@ static void director_on_config_error(struct director *d, const struct fault *fau
  * Stops sending connection sync messages when cluster quorum is lost, because another node is then
  * active, and resumes when quorum returns.
  */
-static void director_update_sync(struct director *d)
+static void director_pause_or_resume_sync(struct director *d)
 {
-	struct call *call = &d->call;
-	const struct ipvs_config *config = call->started_config ? call->started_config :
-								  call->config;
+	struct call *call = &d->agent_call;
+	const struct ipvs_config *config = call->config_at_start ? call->config_at_start :
+								   call->config;
 	AUTO_IPVS struct ipvs ipvs = IPVS_INIT;
 	struct fault fault = FAULT_INIT;
 
@@ -236,7 +237,7 @@ static int director_replace_old_daemon(struct director *d, struct fault *fault)
 	int r = 0;
 
 	if (d->lock_fd < 0) {
-		r = server_open(d->loop, d->daemon_ctl.socket, d->answer_request, d,
+		r = server_open(d->loop, d->daemon_ctl.socket_path, d->answer_request, d,
 				&d->control_server, fault);
 		if (!r)
 			r = daemon_ctl_take_over(&d->daemon_ctl, &d->lock_fd, fault);
@@ -267,16 +268,16 @@ static void director_activate_next_config(struct director *d)
 		return;
 	}
 	generation_replace(&d->generation, TAKE(d->next_generation));
-	(void)director_read_maintenance(d);
+	(void)director_read_maintenancedir(d);
 	if (!reloaded)
 		r = table_read(&d->table, &kernel, &fault);
 	if (!reloaded && !r)
-		traffic_restore_drains(d->generation, &kernel);
+		restore_completed_drains(d->generation, &kernel);
 	/* A reload also reverts changes that other programs have made to the table. */
 	if (!r)
 		r = director_repair_table(d, &fault, &changes);
 	d->notifier.skip_notifications = false;
-	director_update_sync(d);
+	director_pause_or_resume_sync(d);
 	if (!r)
 		log_line(
 			&d->log, LOG_INFO,
@@ -284,8 +285,8 @@ static void director_activate_next_config(struct director *d)
 			d->generation->lb_config.service_count, d->generation->plan.server_count,
 			changes);
 	director_report_config_load(d, r ? &fault : NULL);
-	if (!r && d->generation->lb_config.reload_command && reloaded)
-		notify_run(&d->notifier, d->generation->lb_config.reload_command, NULL);
+	if (!r && d->generation->lb_config.after_reload_command && reloaded)
+		notify_run(&d->notifier, d->generation->lb_config.after_reload_command, NULL);
 }
 
 static void director_on_check_changed(void *data)
@@ -307,8 +308,8 @@ static void director_on_check_changed(void *data)
  */
 static int director_prepare_next_config(struct director *d, bool wait, struct fault *fault)
 {
-	const struct generation_owner owner = {d->loop, &d->log, director_on_check_changed, d};
-	struct generation *next = NULL;
+	const struct generation_context owner = {d->loop, &d->log, director_on_check_changed, d};
+	struct config_generation *next = NULL;
 	int r;
 
 	if (!resolver_fill_addresses(&d->resolver, &d->pending_config) && wait) {
@@ -344,9 +345,9 @@ static void director_on_initial_checks_timeout(void *data)
  * Hashes the inode, size and modification time of each file. Never returns 0. inotify(7) would need
  * special handling for files that are replaced, briefly missing, or on a network file system.
  */
-static uint64_t director_hash_files(const char *const *paths)
+static uint64_t director_hash_file_stats(const char *const *paths)
 {
-	uint64_t hash = HASH_INIT;
+	uint64_t hash = HASH_SEED;
 
 	for (; paths && *paths; paths++) {
 		struct stat st = {.st_ino = 0};
@@ -362,21 +363,21 @@ static uint64_t director_hash_files(const char *const *paths)
 int director_reload(struct director *d, struct fault *fault)
 {
 	struct lb_config pending_config = LB_CONFIG_INIT;
-	const struct ipvs_config *config = d->call.config;
+	const struct ipvs_config *config = d->agent_call.config;
 	int r;
 
-	if (d->params_from_record) {
-		call_load_record(&d->call);
-		config = d->call.started_config ?: config;
+	if (d->params_from_run_record) {
+		call_load_record(&d->agent_call);
+		config = d->agent_call.config_at_start ?: config;
 	}
-	d->params_from_record = true;
+	d->params_from_run_record = true;
 	r = configuration_read(config, &pending_config, fault);
 	if (r) {
 		lb_config_release(&pending_config);
 		return r;
 	}
-	if (!d->files_hash) /* record the files' initial state, for autoreload */
-		d->files_hash = director_hash_files(pending_config.files);
+	if (!d->config_files_hash) /* record the files' initial state, for autoreload */
+		d->config_files_hash = director_hash_file_stats(pending_config.files_read);
 	lb_config_release(&d->pending_config);
 	d->pending_config = pending_config;
 	d->has_pending_config = true;
@@ -387,13 +388,13 @@ int director_reload(struct director *d, struct fault *fault)
 static void director_autoreload(struct director *d)
 {
 	const struct lb_config *lb_config = &d->generation->lb_config;
-	const uint64_t before = d->files_hash;
+	const uint64_t before = d->config_files_hash;
 	struct fault fault = FAULT_INIT;
 
 	if (!lb_config->autoreload || d->next_generation || d->has_pending_config)
 		return;
-	d->files_hash = director_hash_files(lb_config->files);
-	if (d->files_hash == before)
+	d->config_files_hash = director_hash_file_stats(lb_config->files_read);
+	if (d->config_files_hash == before)
 		return;
 	log_line(&d->log, LOG_INFO, "the configuration file has changed; reloading");
 	if (director_reload(d, &fault))
@@ -401,7 +402,7 @@ static void director_autoreload(struct director *d)
 			 fault.reason);
 }
 
-static bool director_has_slow_start(const struct generation *generation)
+static bool any_server_in_slow_start(const struct config_generation *generation)
 {
 	for (size_t i = 0; i < generation->plan.server_count; i++)
 		if (generation->server_states[i].in_slow_start)
@@ -409,15 +410,15 @@ static bool director_has_slow_start(const struct generation *generation)
 	return false;
 }
 
-void director_publish_report(struct director *d, struct buf *report)
+void director_send_health_report(struct director *d, struct buf *report)
 {
 	size_t others;
 
 	(void)membership_get_reports(&d->membership, &others);
 	if (others)
-		ranking_build_report(d->generation, !d->local_host.standby, &d->client_links,
+		ranking_build_report(d->generation, !d->local_host.standby, &d->client_link_report,
 				     clock_ns(CLOCK_MONOTONIC), report);
-	membership_publish(&d->membership, report);
+	membership_send_report(&d->membership, report);
 }
 
 static void director_on_tick(void *data)
@@ -433,12 +434,12 @@ static void director_on_tick(void *data)
 	if (!d->generation)
 		return;
 	generation_restart_hung_prober(d->generation);
-	director_read_traffic(d);
+	director_poll_traffic(d);
 	director_autoreload(d);
-	if (director_read_maintenance(d) || !d->table.kernel_in_sync ||
-	    director_has_slow_start(d->generation))
+	if (director_read_maintenancedir(d) || !d->table.kernel_in_sync ||
+	    any_server_in_slow_start(d->generation))
 		(void)director_apply_table(d, &fault, NULL);
-	director_publish_report(d, &report);
+	director_send_health_report(d, &report);
 }
 
 /*
@@ -465,7 +466,7 @@ static void director_on_cluster_changed(void *data)
 
 	if (d->generation)
 		(void)director_apply_table(d, &fault, NULL);
-	director_update_sync(d);
+	director_pause_or_resume_sync(d);
 }
 
 /* Startup and shutdown ------------------------------------------------------------------------- */
@@ -498,22 +499,22 @@ static void director_stop(int signal_number, void *data)
 {
 	struct director *d = data;
 
-	if (d->notifier.stop_when_idle)
+	if (d->notifier.stop_loop_when_idle)
 		return;
 	if (d->generation)
 		events_report_shutdown(&d->notifier, d->generation);
-	d->notifier.stop_when_idle = true;
+	d->notifier.stop_loop_when_idle = true;
 	if (!d->notifier.running_count)
 		loop_stop(d->loop);
 }
 
 static int director_start(struct director *d, const char *base, struct fault *fault)
 {
-	int r = call_init(&d->call, &agent, "daemon");
+	int r = call_init(&d->agent_call, &agent, "daemon");
 
 	if (!r)
-		r = call_load_config(&d->call);
-	*fault = d->call.fault;
+		r = call_load_config(&d->agent_call);
+	*fault = d->agent_call.fault;
 	if (r)
 		return r;
 	director_set_paths(d, base);
@@ -523,7 +524,7 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 		return fault_set(fault, FAULT_GENERIC, r,
 				 "cannot start quorate-ipvsd: the path %s is too long", base);
 	r = daemon_ctl_lock(&d->daemon_ctl, &d->lock_fd, fault);
-	d->params_from_record = d->lock_fd < 0;
+	d->params_from_run_record = d->lock_fd < 0;
 	if (!r)
 		r = loop_new(&d->loop, fault);
 	if (r)
@@ -534,12 +535,12 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 		(struct membership){d->loop, &d->log, director_on_cluster_changed, .data = d};
 	loop_timer_init(&d->initial_checks_timer, d->loop, director_on_initial_checks_timeout, d);
 	loop_timer_init(&d->tick_timer, d->loop, director_on_tick, d);
-	r = membership_open(&d->membership, d->call.instance, fault);
+	r = membership_open(&d->membership, d->agent_call.instance, fault);
 	if (!r)
 		r = director_reload(d, fault);
 	loop_timer_set(&d->tick_timer, DIRECTOR_TICK_INTERVAL_MS);
 	if (!r && d->lock_fd >= 0)
-		r = server_open(d->loop, d->daemon_ctl.socket, d->answer_request, d,
+		r = server_open(d->loop, d->daemon_ctl.socket_path, d->answer_request, d,
 				&d->control_server, fault);
 	if (!r)
 		r = loop_on_signal(d->loop, SIGTERM, director_stop, d);
@@ -558,17 +559,17 @@ static void director_release(struct director *d)
 	resolver_release(&d->resolver);
 	membership_close(&d->membership);
 	overrides_release(&d->overrides);
-	overrides_release(&d->maintenance_files);
+	overrides_release(&d->maintenancedir_overrides);
 	table_close(&d->table);
 	addr_list_release(&d->local_host.addresses);
-	buf_release(&d->client_links);
+	buf_release(&d->client_link_report);
 	loop_free(&d->loop);
-	call_release(&d->call);
+	call_release(&d->agent_call);
 }
 
 int director_run(const char *base, request_handler *handler)
 {
-	struct director d = {.answer_request = handler, .table.kernel = IPVS_INIT};
+	struct director d = {.answer_request = handler, .table.ipvs_socket = IPVS_INIT};
 	struct fault fault = FAULT_INIT;
 
 	log_init(&d.log, "ipvs", getenv("OCF_RESOURCE_INSTANCE"));

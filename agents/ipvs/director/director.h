@@ -31,7 +31,7 @@ struct server_request;
 typedef void request_handler(struct server_request *request, const char *line, void *director);
 
 struct director {
-	struct call call;
+	struct call agent_call;
 	struct log log;
 	struct loop *loop;
 	struct daemon_ctl daemon_ctl;
@@ -39,16 +39,16 @@ struct director {
 	struct server *control_server;
 	request_handler *answer_request;
 	char overrides_path[DIRECTOR_PATH_MAX], table_path[DIRECTOR_PATH_MAX];
-	bool params_from_record; /* reload-agent updates that record */
+	bool params_from_run_record; /* reload-agent updates that record */
 	bool start_succeeded, start_failed;
 
 	/* A configuration moves from `pending_config` through `next_generation` to `generation`. */
 	struct lb_config pending_config; /* if `has_pending_config`: waits for name resolution */
 	bool has_pending_config;
-	struct generation *next_generation;    /* waits for its first health checks; or NULL */
-	struct generation *generation;	       /* in effect; NULL during the start */
+	struct config_generation *next_generation; /* waits for its first health checks; or NULL */
+	struct config_generation *generation;	   /* in effect; NULL during the start */
 	struct server_request *reload_request; /* answered when `next_generation` takes effect */
-	uint64_t files_hash;		       /* for autoreload */
+	uint64_t config_files_hash;	       /* for autoreload */
 	struct loop_timer initial_checks_timer, tick_timer;
 	unsigned int tick_count;
 
@@ -56,13 +56,13 @@ struct director {
 	struct membership membership;
 	struct notifier notifier;
 	struct overrides overrides;
-	struct overrides maintenance_files;
-	struct table table;
+	struct overrides maintenancedir_overrides;
+	struct table_manager table;
 	struct local_host local_host;
 	struct service_probe service_probe;
-	struct buf client_links;     /* entries for ranking_build_report() */
-	bool sync_paused;	     /* because cluster quorum is lost */
-	bool was_preferred_director; /* the last answer to the request "preferred" */
+	struct buf client_link_report; /* entries for ranking_build_report() */
+	bool sync_paused;	       /* because cluster quorum is lost */
+	bool was_preferred_director;   /* the last answer to the request "preferred" */
 };
 
 /* Runs the daemon whose files in the run directory start with `base`. Returns its exit status. */
@@ -74,7 +74,7 @@ bool director_lacks_quorum(const struct director *d);
 int director_apply_table(struct director *d, struct fault *fault, size_t *ret_changes);
 
 /* Rereads this node's role and addresses. Returns whether they changed. */
-bool director_update_host(struct director *d);
+bool director_reread_local_host(struct director *d);
 
 /* Like director_apply_table(), but first rereads the kernel's table and this node's role and addresses. */
 int director_repair_table(struct director *d, struct fault *fault, size_t *ret_changes);
@@ -83,7 +83,7 @@ int director_repair_table(struct director *d, struct fault *fault, size_t *ret_c
 int director_reload(struct director *d, struct fault *fault);
 
 /* Builds this director's report and sends it to the others. Leaves it empty if there are none. */
-void director_publish_report(struct director *d, struct buf *report);
+void director_send_health_report(struct director *d, struct buf *report);
 
 /*
  * Answers a control socket request, immediately or later (daemon/server.h). The replies are:

@@ -37,7 +37,7 @@ static void notify_on_exit(int status, bool timed_out, void *data)
 			 "notification program %s failed with status %d", notify->name,
 			 spawn_exit_code(status));
 	free(notify);
-	if (!--notifier->running_count && notifier->stop_when_idle)
+	if (!--notifier->running_count && notifier->stop_loop_when_idle)
 		loop_stop(notifier->loop);
 }
 
@@ -78,7 +78,7 @@ void notify_run(struct notifier *notifier, const char *const *argv, const char *
 /* Formats a server as "10.0.0.1:80", or "10.0.0.1:80 (web1)" if it is configured by name. */
 static const char *events_server_text(const struct plan_server *server, char *text, size_t size)
 {
-	const char *name = server->config->name;
+	const char *name = server->config->host_name;
 	char address[IPVS_KEY_TEXT_MAX];
 
 	(void)snprintf(text, size, "%s%s%.250s%s", ipvs_server_text(&server->config->ipvs, address),
@@ -87,7 +87,7 @@ static const char *events_server_text(const struct plan_server *server, char *te
 }
 
 /* Runs the programs for a change of the server or, if that is NULL, of the service's quorum. */
-static void events_notify(struct notifier *notifier, const struct generation *g,
+static void events_notify(struct notifier *notifier, const struct config_generation *g,
 			  const struct lb_service *service, const struct lb_server *server, bool up,
 			  const char *reason)
 {
@@ -104,7 +104,7 @@ static void events_notify(struct notifier *notifier, const struct generation *g,
 	notify_run(notifier, g->lb_config.notify_command, words);
 }
 
-void events_report_server_state(struct notifier *notifier, const struct generation *g,
+void events_report_server_state(struct notifier *notifier, const struct config_generation *g,
 				const struct plan_server *server, const struct server_state *state)
 {
 	char service[IPVS_KEY_TEXT_MAX], text[IPVS_KEY_TEXT_MAX + 256], reason[EVENTS_REASON_MAX];
@@ -125,7 +125,7 @@ void events_report_server_weight(const struct notifier *notifier, const struct p
 	char service[IPVS_KEY_TEXT_MAX], text[IPVS_KEY_TEXT_MAX + 256];
 
 	/* Slow start and balance=bytraffic change the weight too often to log it. */
-	if (!state->alive || state->in_slow_start || state->traffic_weight)
+	if (!state->alive || state->in_slow_start || state->bytraffic_weight)
 		return;
 	log_line(notifier->log, LOG_INFO, "%s: server %s %s %d%s%s",
 		 ipvs_key_text(&server->service->ipvs.key, service),
@@ -135,29 +135,31 @@ void events_report_server_weight(const struct notifier *notifier, const struct p
 		 state->override ? ": " : "", override_mode_text(state->override));
 }
 
-void events_report_quorum(struct notifier *notifier, const struct generation *g, const bool *before)
+void events_report_service_quorum(struct notifier *notifier, const struct config_generation *g,
+				  const bool *before)
 {
 	char text[IPVS_KEY_TEXT_MAX];
 
 	for (size_t i = 0; i < g->lb_config.service_count; i++) {
 		const struct lb_service *service = &g->lb_config.services[i];
 
-		if (g->has_quorum[i] == before[i])
+		if (g->service_has_quorum[i] == before[i])
 			continue;
-		log_line(notifier->log, g->has_quorum[i] ? LOG_INFO : LOG_WARNING,
+		log_line(notifier->log, g->service_has_quorum[i] ? LOG_INFO : LOG_WARNING,
 			 "%s: %s its quorum of real servers%s",
 			 ipvs_key_text(&service->ipvs.key, text),
-			 g->has_quorum[i] ? "reached" : "lost",
-			 !g->has_quorum[i] && service->fallback_count ? "; using the fallback" :
-									"");
-		events_notify(notifier, g, service, NULL, g->has_quorum[i],
-			      g->has_quorum[i]	      ? "enough servers are alive" :
-			      service->fallback_count ? "the fallback serves" :
-							"too few servers are alive");
+			 g->service_has_quorum[i] ? "reached" : "lost",
+			 !g->service_has_quorum[i] && service->fallback_count ?
+				 "; using the fallback" :
+				 "");
+		events_notify(notifier, g, service, NULL, g->service_has_quorum[i],
+			      g->service_has_quorum[i] ? "enough servers are alive" :
+			      service->fallback_count  ? "the fallback serves" :
+							 "too few servers are alive");
 	}
 }
 
-void events_report_shutdown(struct notifier *notifier, const struct generation *g)
+void events_report_shutdown(struct notifier *notifier, const struct config_generation *g)
 {
 	static const char reason[] = "the resource stops";
 
@@ -168,7 +170,7 @@ void events_report_shutdown(struct notifier *notifier, const struct generation *
 			if (g->server_states[service->servers[n].id].alive)
 				events_notify(notifier, g, service, &service->servers[n], false,
 					      reason);
-		if (service->omega && g->has_quorum[i])
+		if (service->omega && g->service_has_quorum[i])
 			events_notify(notifier, g, service, NULL, false, reason);
 	}
 }

@@ -8,7 +8,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-struct generation;
+struct config_generation;
 struct log;
 struct loop;
 struct plan_server;
@@ -19,10 +19,11 @@ struct notifier {
 	const struct log *log;
 	bool skip_notifications; /* run nothing: the previous daemon has already notified */
 	size_t running_count;
-	bool stop_when_idle; /* when the last program exits */
+	bool stop_loop_when_idle; /* when the last program exits */
 };
 
-void events_report_server_state(struct notifier *notifier, const struct generation *generation,
+void events_report_server_state(struct notifier *notifier,
+				const struct config_generation *generation,
 				const struct plan_server *server, const struct server_state *state);
 
 /* Logs that a server's weight has changed, or that it has left the table. */
@@ -33,11 +34,11 @@ void events_report_server_weight(const struct notifier *notifier, const struct p
  * Reports each virtual service whose healthy servers have reached or fallen below its `quorum`
  * weight. `before` holds each service's previous state.
  */
-void events_report_quorum(struct notifier *notifier, const struct generation *generation,
-			  const bool *before);
+void events_report_service_quorum(struct notifier *notifier,
+				  const struct config_generation *generation, const bool *before);
 
 /* Reports servers and services as down, but only for services with the `omega` option. */
-void events_report_shutdown(struct notifier *notifier, const struct generation *generation);
+void events_report_shutdown(struct notifier *notifier, const struct config_generation *generation);
 
 /*
  * Starts the program in the NULL-terminated argv, or does nothing if argv is NULL. `extra_args` is NULL

@@ -19,62 +19,63 @@
 
 static void on_prober_results(int fd, short events, void *data)
 {
-	const struct generation *generation = data;
+	const struct config_generation *generation = data;
 	eventfd_t count;
 
 	(void)eventfd_read(fd, &count);
-	generation->owner.on_result_change(generation->owner.data);
+	generation->context.on_result_change(generation->context.data);
 }
 
-static void generation_unwatch_prober(struct generation *generation)
+static void generation_unwatch_prober(struct config_generation *generation)
 {
-	loop_unwatch(generation->owner.loop, generation->prober.pidfd);
-	loop_unwatch(generation->owner.loop, generation->prober.change_eventfd);
+	loop_unwatch(generation->context.loop, generation->prober.pidfd);
+	loop_unwatch(generation->context.loop, generation->prober.change_eventfd);
 }
 
 /* The restart is delayed, so that a prober that crashes at startup cannot cause a busy loop. */
-static void generation_replace_prober(struct generation *generation, const char *cause)
+static void generation_restart_prober(struct config_generation *generation, const char *cause)
 {
 	(void)generation_read_results(generation);
 	generation_unwatch_prober(generation);
 	prober_stop(&generation->prober);
-	log_line(generation->owner.log, LOG_ERR, "%s; restarting it, the IPVS table is unchanged",
+	log_line(generation->context.log, LOG_ERR, "%s; restarting it, the IPVS table is unchanged",
 		 cause);
-	loop_timer_set(&generation->restart_timer, PROBER_RESTART_DELAY_MS);
+	loop_timer_set(&generation->prober_restart_timer, PROBER_RESTART_DELAY_MS);
 }
 
 static void on_prober_exit(int fd, short events, void *data)
 {
-	generation_replace_prober(data, "the health check process exited");
+	generation_restart_prober(data, "the health check process exited");
 }
 
-static void generation_watch_prober(struct generation *generation)
+static void generation_watch_prober(struct config_generation *generation)
 {
-	(void)loop_watch(generation->owner.loop, generation->prober.pidfd, POLLIN, on_prober_exit,
+	(void)loop_watch(generation->context.loop, generation->prober.pidfd, POLLIN, on_prober_exit,
 			 generation);
-	(void)loop_watch(generation->owner.loop, generation->prober.change_eventfd, POLLIN,
+	(void)loop_watch(generation->context.loop, generation->prober.change_eventfd, POLLIN,
 			 on_prober_results, generation);
 }
 
 static void generation_start_prober(void *data)
 {
-	struct generation *generation = data;
+	struct config_generation *generation = data;
 	struct fault fault = FAULT_INIT;
 
-	if (prober_start(&generation->plan, generation->results, &generation->prober, &fault)) {
-		generation_replace_prober(generation, fault.reason);
+	if (prober_start(&generation->plan, generation->check_results, &generation->prober,
+			 &fault)) {
+		generation_restart_prober(generation, fault.reason);
 		return;
 	}
-	memset(generation->read_change_counts, 0,
-	       generation->plan.check_count * sizeof(*generation->read_change_counts));
+	memset(generation->seen_change_counts, 0,
+	       generation->plan.check_count * sizeof(*generation->seen_change_counts));
 	generation_watch_prober(generation);
 }
 
-void generation_restart_hung_prober(struct generation *generation)
+void generation_restart_hung_prober(struct config_generation *generation)
 {
 	if (generation->prober.results &&
 	    prober_heartbeat_age(&generation->prober) > PROBER_HANG_TIMEOUT_MS)
-		generation_replace_prober(generation, "the health check process hangs");
+		generation_restart_prober(generation, "the health check process hangs");
 }
 
 static uint64_t generation_server_hash(const struct plan_server *server)
@@ -83,7 +84,7 @@ static uint64_t generation_server_hash(const struct plan_server *server)
 	const uint64_t hashes[] = {ipvs_key_hash(&server->service->ipvs.key),
 				   ipvs_server_hash(&s->address, s->port)};
 
-	return hash_update(HASH_INIT, hashes, sizeof(hashes));
+	return hash_update(HASH_SEED, hashes, sizeof(hashes));
 }
 
 static bool generation_same_server(const struct plan_server *a, const struct plan_server *b)
@@ -95,10 +96,10 @@ static bool generation_same_server(const struct plan_server *a, const struct pla
 	       ipvs_key_same(&a->service->ipvs.key, &b->service->ipvs.key);
 }
 
-static void generation_inherit_servers(struct generation *generation,
-				       const struct generation *before)
+static void generation_inherit_servers(struct config_generation *generation,
+				       const struct config_generation *before)
 {
-	const struct plan *old = &before->plan, *plan = &generation->plan;
+	const struct probe_plan *old = &before->plan, *plan = &generation->plan;
 	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;
 
 	hash_index_allocate(&lookup, old->server_count);
@@ -115,14 +116,16 @@ static void generation_inherit_servers(struct generation *generation,
 	}
 }
 
-static void generation_inherit_state(struct generation *generation, struct generation *before)
+static void generation_inherit_state(struct config_generation *generation,
+				     struct config_generation *before)
 {
 	for (size_t i = 0; i < generation->plan.check_count; i++) {
-		const struct plan_check *old =
-			plan_find(&before->plan, generation->plan.checks[i].key);
+		const struct planned_check *old =
+			plan_find(&before->plan, generation->plan.checks[i].dedup_key);
 
 		if (old)
-			generation->results[i] = before->results[old - before->plan.checks];
+			generation->check_results[i] =
+				before->check_results[old - before->plan.checks];
 	}
 	generation_inherit_servers(generation, before);
 	for (size_t i = 0; i < generation->lb_config.service_count; i++) {
@@ -130,26 +133,27 @@ static void generation_inherit_state(struct generation *generation, struct gener
 			lb_config_find_service(&before->lb_config, before->lb_config.service_count,
 					       &generation->lb_config.services[i].ipvs.key);
 
-		generation->has_quorum[i] = old &&
-					    before->has_quorum[old - before->lb_config.services];
+		generation->service_has_quorum[i] =
+			old && before->service_has_quorum[old - before->lb_config.services];
 	}
 }
 
-static int generation_allocate(struct generation *g)
+static int generation_allocate_arrays(struct config_generation *g)
 {
 	struct lb_config *pool = &g->lb_config;
 
-	g->results = pool_alloc(pool, g->plan.check_count * sizeof(*g->results));
-	g->read_change_counts =
-		pool_alloc(pool, g->plan.check_count * sizeof(*g->read_change_counts));
+	g->check_results = pool_alloc(pool, g->plan.check_count * sizeof(*g->check_results));
+	g->seen_change_counts =
+		pool_alloc(pool, g->plan.check_count * sizeof(*g->seen_change_counts));
 	g->server_states = pool_alloc(pool, g->plan.server_count * sizeof(*g->server_states));
 	g->availability = pool_alloc(pool, g->plan.server_count * sizeof(*g->availability));
-	g->has_quorum = pool_alloc(pool, g->lb_config.service_count * sizeof(*g->has_quorum));
-	if (!g->results || !g->read_change_counts || !g->server_states || !g->availability ||
-	    !g->has_quorum)
+	g->service_has_quorum =
+		pool_alloc(pool, g->lb_config.service_count * sizeof(*g->service_has_quorum));
+	if (!g->check_results || !g->seen_change_counts || !g->server_states || !g->availability ||
+	    !g->service_has_quorum)
 		return -ENOMEM;
 	for (size_t i = 0; i < g->plan.check_count; i++)
-		g->results[i].weight = OUTCOME_NO_WEIGHT;
+		g->check_results[i].weight = OUTCOME_NO_WEIGHT;
 	return 0;
 }
 
@@ -157,25 +161,26 @@ static int generation_allocate(struct generation *g)
  * Returns whether the previous generation's prober can be kept because it runs exactly the same
  * checks. It cannot if a check uses TLS, because a reload must reread the certificates.
  */
-static bool generation_same_checks(const struct generation *generation,
-				   const struct generation *before)
+static bool generation_same_checks(const struct config_generation *generation,
+				   const struct config_generation *before)
 {
-	const struct plan *old = &before->plan, *plan = &generation->plan;
+	const struct probe_plan *old = &before->plan, *plan = &generation->plan;
 
 	for (size_t i = 0; old->check_count == plan->check_count && i < plan->check_count; i++) {
-		const struct plan_check *a = &old->checks[i], *b = &plan->checks[i];
+		const struct planned_check *a = &old->checks[i], *b = &plan->checks[i];
 
-		if (!before->results[i].state_known || b->tls || strcmp(a->key, b->key) != 0 ||
+		if (!before->check_results[i].state_known || b->tls ||
+		    strcmp(a->dedup_key, b->dedup_key) != 0 ||
 		    a->target.server_has_vip != b->target.server_has_vip ||
-		    !ipvs_key_same(&a->target.service, &b->target.service))
+		    !ipvs_key_same(&a->target.service_key, &b->target.service_key))
 			return false;
 	}
 	return old->check_count == plan->check_count;
 }
 
 /* Fails if a reload would lose a working client certificate, which could mark every server down. */
-static int generation_check_certificate(const struct plan *plan, const struct plan *old,
-					struct fault *fault)
+static int refuse_broken_client_cert(const struct probe_plan *plan, const struct probe_plan *old,
+				     struct fault *fault)
 {
 	if (!plan->certificate_fault.kind || old->certificate_fault.kind)
 		return 0;
@@ -186,9 +191,9 @@ static int generation_check_certificate(const struct plan *plan, const struct pl
 	return 0;
 }
 
-void generation_replace(struct generation **current, struct generation *next)
+void generation_replace(struct config_generation **current, struct config_generation *next)
 {
-	struct generation *before = *current;
+	struct config_generation *before = *current;
 
 	if (next->inherits_prober && before->prober.results) {
 		generation_unwatch_prober(before);
@@ -196,101 +201,104 @@ void generation_replace(struct generation **current, struct generation *next)
 		before->prober = PROBER_INIT;
 		generation_watch_prober(next);
 	} else if (next->inherits_prober) {
-		loop_timer_set(&next->restart_timer, 0);
+		loop_timer_set(&next->prober_restart_timer, 0);
 	}
 	(void)generation_read_results(next);
 	generation_free(current);
 	*current = next;
 }
 
-int generation_new(const struct generation_owner *owner, struct lb_config *lb_config,
-		   struct generation *before, struct generation **ret_generation,
+int generation_new(const struct generation_context *owner, struct lb_config *lb_config,
+		   struct config_generation *before, struct config_generation **ret_generation,
 		   struct fault *fault)
 {
-	CLEANUP(generation_free) struct generation *generation = calloc(1, sizeof(*generation));
+	CLEANUP(generation_free)
+	struct config_generation *generation = calloc(1, sizeof(*generation));
 	int r;
 
 	if (!generation)
 		return fault_no_memory(fault);
-	*generation = (struct generation){
-		.owner = *owner, .lb_config = *lb_config, .prober = PROBER_INIT};
+	*generation = (struct config_generation){
+		.context = *owner, .lb_config = *lb_config, .prober = PROBER_INIT};
 	*lb_config = LB_CONFIG_INIT;
-	loop_timer_init(&generation->restart_timer, owner->loop, generation_start_prober,
+	loop_timer_init(&generation->prober_restart_timer, owner->loop, generation_start_prober,
 			generation);
 	r = plan_make(&generation->lb_config, fault, &generation->plan);
 	if (!r && before)
-		r = generation_check_certificate(&generation->plan, &before->plan, fault);
+		r = refuse_broken_client_cert(&generation->plan, &before->plan, fault);
 	if (r)
 		return r;
-	if (generation_allocate(generation))
+	if (generation_allocate_arrays(generation))
 		return fault_no_memory(fault);
 	if (before)
 		generation_inherit_state(generation, before);
 	generation->inherits_prober = before && generation_same_checks(generation, before);
 	if (!generation->inherits_prober) {
-		r = prober_start(&generation->plan, generation->results, &generation->prober,
+		r = prober_start(&generation->plan, generation->check_results, &generation->prober,
 				 fault);
 		if (r)
 			return r;
 		generation_watch_prober(generation);
 	}
-	generation->programs =
-		(struct programs){owner->loop, owner->on_result_change, .data = owner->data};
-	if (programs_start(&generation->programs, &generation->plan, generation->results))
+	generation->external_checks =
+		(struct external_checks){owner->loop, owner->on_result_change, .data = owner->data};
+	if (programs_start(&generation->external_checks, &generation->plan,
+			   generation->check_results))
 		return fault_no_memory(fault);
 	*ret_generation = TAKE(generation);
 	return 0;
 }
 
-void generation_free(struct generation **generation)
+void generation_free(struct config_generation **generation)
 {
-	struct generation *g = *generation;
+	struct config_generation *g = *generation;
 
 	if (!g)
 		return;
-	loop_timer_clear(&g->restart_timer);
+	loop_timer_clear(&g->prober_restart_timer);
 	generation_unwatch_prober(g);
 	prober_stop(&g->prober);
-	programs_stop(&g->programs);
+	programs_stop(&g->external_checks);
 	plan_release(&g->plan);
 	lb_config_release(&g->lb_config);
 	free(TAKE(*generation));
 }
 
-static uint32_t generation_change_count(const struct generation *generation, size_t check)
+static uint32_t check_result_change_count(const struct config_generation *generation, size_t check)
 {
 	return __atomic_load_n(&generation->prober.results->items[check].change_count,
 			       __ATOMIC_SEQ_CST);
 }
 
-static void generation_read_result(struct generation *generation, size_t check)
+static void generation_read_result(struct config_generation *generation, size_t check)
 {
-	const uint32_t changes = generation_change_count(generation, check);
+	const uint32_t changes = check_result_change_count(generation, check);
 
 	/* A result that is being written right now will be reported as changed again. */
-	if (results_read(&generation->prober.results->items[check], &generation->results[check]))
-		generation->read_change_counts[check] = changes;
+	if (results_read(&generation->prober.results->items[check],
+			 &generation->check_results[check]))
+		generation->seen_change_counts[check] = changes;
 }
 
-bool generation_read_results(struct generation *generation)
+bool generation_read_results(struct config_generation *generation)
 {
 	bool known = true;
 
 	for (size_t i = 0; i < generation->plan.check_count; i++) {
 		if (generation->prober.results && !generation->plan.checks[i].runs_program)
 			generation_read_result(generation, i);
-		known &= generation->results[i].state_known;
+		known &= generation->check_results[i].state_known;
 	}
 	return known;
 }
 
-bool generation_read_changes(struct generation *generation, size_t *ret_server)
+bool generation_read_changes(struct config_generation *generation, size_t *ret_server)
 {
-	const struct plan *plan = &generation->plan;
+	const struct probe_plan *plan = &generation->plan;
 	size_t servers = 0;
 
 	for (size_t i = 0; generation->prober.results && i < plan->check_count; i++) {
-		if (generation_change_count(generation, i) == generation->read_change_counts[i])
+		if (check_result_change_count(generation, i) == generation->seen_change_counts[i])
 			continue;
 		generation_read_result(generation, i);
 		/* Beyond one, the exact number of servers does not matter. */
@@ -304,7 +312,7 @@ bool generation_read_changes(struct generation *generation, size_t *ret_server)
 	return servers == 1;
 }
 
-long long generation_initial_checks_timeout_ms(const struct generation *generation)
+long long generation_initial_checks_timeout_ms(const struct config_generation *generation)
 {
 	long long longest = 0;
 
@@ -316,11 +324,11 @@ long long generation_initial_checks_timeout_ms(const struct generation *generati
 
 		longest = MAX(longest, time);
 	}
-	longest += check_state_first_delay((unsigned int)generation->plan.check_count);
+	longest += first_probe_delay_ms((unsigned int)generation->plan.check_count);
 	return MIN(longest, INITIAL_CHECKS_TIMEOUT_MS);
 }
 
-bool generation_has_server(const struct generation *generation, const struct inet *address,
+bool generation_has_server(const struct config_generation *generation, const struct inet *address,
 			   uint16_t port)
 {
 	for (size_t i = 0; i < generation->plan.server_count; i++) {
@@ -333,7 +341,7 @@ bool generation_has_server(const struct generation *generation, const struct ine
 	return false;
 }
 
-bool generation_find_server_by_name(const struct generation *generation, const char *name,
+bool generation_find_server_by_name(const struct config_generation *generation, const char *name,
 				    bool short_name, struct inet *ret_address)
 {
 	const size_t length = strlen(name);
@@ -341,9 +349,10 @@ bool generation_find_server_by_name(const struct generation *generation, const c
 	for (size_t i = 0; i < generation->plan.server_count; i++) {
 		const struct lb_server *server = generation->plan.servers[i].config;
 
-		if (!server->name || server->unresolved ||
-		    strncmp(server->name, name, length) != 0 ||
-		    (server->name[length] && !(short_name && server->name[length] == '.')))
+		if (!server->host_name || server->unresolved ||
+		    strncmp(server->host_name, name, length) != 0 ||
+		    (server->host_name[length] &&
+		     !(short_name && server->host_name[length] == '.')))
 			continue;
 		*ret_address = server->ipvs.address;
 		return true;

@@ -22,28 +22,28 @@
 
 struct log;
 
-struct generation_owner {
+struct generation_context {
 	struct loop *loop;
 	const struct log *log;
 	void (*on_result_change)(void *data);
 	void *data;
 };
 
-struct generation {
-	struct generation_owner owner;
+struct config_generation {
+	struct generation_context context;
 	struct lb_config lb_config; /* owned */
-	struct plan plan;
+	struct probe_plan plan;
 	struct prober prober;
 	/* the checks are unchanged, so the previous configuration's prober process is kept */
 	bool inherits_prober;
-	struct programs programs;
+	struct external_checks external_checks;
 	/* The arrays are allocated from the configuration's pool. */
-	struct check_result *results; /* indexed like plan.checks, as is the next */
-	uint32_t *read_change_counts;
+	struct check_result *check_results; /* indexed like plan.checks, as is the next */
+	uint32_t *seen_change_counts;
 	struct server_state *server_states; /* indexed by server id, as is `availability` */
 	struct availability *availability;
-	bool *has_quorum; /* indexed by service */
-	struct loop_timer restart_timer;
+	bool *service_has_quorum; /* indexed by service */
+	struct loop_timer prober_restart_timer;
 };
 
 /*
@@ -51,40 +51,40 @@ struct generation {
  * checks. Check results and server states are copied from the previous generation `before`, which
  * may be NULL. Returns 0, or -errno with the fault set.
  */
-int generation_new(const struct generation_owner *owner, struct lb_config *lb_config,
-		   struct generation *before, struct generation **ret_generation,
+int generation_new(const struct generation_context *owner, struct lb_config *lb_config,
+		   struct config_generation *before, struct config_generation **ret_generation,
 		   struct fault *fault);
-void generation_free(struct generation **generation);
+void generation_free(struct config_generation **generation);
 
 /*
  * Frees *current, which was passed to generation_new() as `before`, and puts `next` in its place.
  */
-void generation_replace(struct generation **current, struct generation *next);
+void generation_replace(struct config_generation **current, struct config_generation *next);
 
 /* Reads all check results. Returns whether every check has a result. */
-bool generation_read_results(struct generation *generation);
+bool generation_read_results(struct config_generation *generation);
 
 /*
  * Reads the changed check results. Returns true if they affect exactly one server, whose id is then
  * in *ret_server.
  */
-bool generation_read_changes(struct generation *generation, size_t *ret_server);
+bool generation_read_changes(struct config_generation *generation, size_t *ret_server);
 
 /*
  * Returns how long to wait for the first round of checks, in milliseconds. That is at most
  * INITIAL_CHECKS_TIMEOUT_MS, so that a real server that hangs cannot make a start time out.
  */
-long long generation_initial_checks_timeout_ms(const struct generation *generation);
+long long generation_initial_checks_timeout_ms(const struct config_generation *generation);
 
 /* Returns whether a server with that address and port is configured. Port 0 matches any. */
-bool generation_has_server(const struct generation *generation, const struct inet *address,
+bool generation_has_server(const struct config_generation *generation, const struct inet *address,
 			   uint16_t port);
 
 /* Finds the address of a server configured by name. With `short_name`, the domain is optional. */
-bool generation_find_server_by_name(const struct generation *generation, const char *name,
+bool generation_find_server_by_name(const struct config_generation *generation, const char *name,
 				    bool short_name, struct inet *ret_address);
 
 /* Restarts the health check process if it hangs. Call this about once a second. */
-void generation_restart_hung_prober(struct generation *generation);
+void generation_restart_hung_prober(struct config_generation *generation);
 
 #define INITIAL_CHECKS_TIMEOUT_MS 30000

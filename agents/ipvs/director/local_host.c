@@ -14,7 +14,7 @@
 
 #define LOCAL_HOST_NETLINK_TIMEOUT_MS 1000
 
-static bool local_host_has_direct_servers(const struct lb_config *lb_config)
+static bool has_non_nat_servers(const struct lb_config *lb_config)
 {
 	const struct lb_server *server;
 
@@ -36,14 +36,14 @@ static bool local_host_same_addresses(const struct addr_list *a, const struct ad
 bool local_host_update(struct local_host *host, const struct lb_config *lb_config, bool standby)
 {
 	const struct deadline deadline = deadline_in(LOCAL_HOST_NETLINK_TIMEOUT_MS);
-	const bool expires = kernel_setting_enabled("expire_quiescent_template");
+	const bool expires = ipvs_sysctl_enabled("expire_quiescent_template");
 	bool changed = standby != host->standby || expires != host->expire_quiescent_template;
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	AUTO_ADDR_LIST struct addr_list addresses = ADDR_LIST_INIT;
 
 	host->standby = standby;
 	host->expire_quiescent_template = expires;
-	if (standby && local_host_has_direct_servers(lb_config) &&
+	if (standby && has_non_nat_servers(lb_config) &&
 	    (netlink_open(&netlink, NETLINK_ROUTE, &deadline, NULL) ||
 	     addr_list(&netlink, AF_UNSPEC, NULL, &addresses)))
 		return changed;
@@ -51,7 +51,7 @@ bool local_host_update(struct local_host *host, const struct lb_config *lb_confi
 	addr_list_release(&host->addresses);
 	host->addresses = addresses;
 	addresses = ADDR_LIST_INIT;
-	addr_list_index(&host->addresses);
+	addr_list_build_index(&host->addresses);
 	return changed;
 }
 
@@ -66,10 +66,10 @@ static bool is_local_server(const struct local_host *host, const struct lb_servi
 
 	return server && !server->unresolved && server->ipvs.forward != IPVS_MASQ &&
 	       !(n >= service->server_count && inet_is_loopback(&server->ipvs.address)) &&
-	       addr_list_next(&host->addresses, &server->ipvs.address, 0, NULL);
+	       addr_next_match(&host->addresses, &server->ipvs.address, 0, NULL);
 }
 
-bool local_host_is_standby_server(const struct local_host *host, const struct lb_service *service)
+bool standby_is_real_server(const struct local_host *host, const struct lb_service *service)
 {
 	for (size_t n = 0; host->standby && host->addresses.count && service_server_at(service, n);
 	     n++)
@@ -78,19 +78,17 @@ bool local_host_is_standby_server(const struct local_host *host, const struct lb
 	return false;
 }
 
-bool local_host_is_any_standby_server(const struct local_host *host,
-				      const struct lb_config *lb_config)
+bool standby_is_any_real_server(const struct local_host *host, const struct lb_config *lb_config)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++)
-		if (local_host_is_standby_server(host, &lb_config->services[i]))
+		if (standby_is_real_server(host, &lb_config->services[i]))
 			return true;
 	return false;
 }
 
 /* The active director has chosen this node, so its health and connection limits are ignored. */
-static int local_host_make_sole_server_of(const struct local_host *host,
-					  const struct lb_service *service,
-					  struct ipvs_table *table)
+static int service_schedule_only_self(const struct local_host *host,
+				      const struct lb_service *service, struct ipvs_table *table)
 {
 	struct ipvs_service *entry = ipvs_table_find(table, &service->ipvs.key);
 	const struct lb_server *server;
@@ -104,8 +102,8 @@ static int local_host_make_sole_server_of(const struct local_host *host,
 
 		if (!is_local_server(host, service, n))
 			continue;
-		local = ipvs_service_find(entry, &server->ipvs.address, server->ipvs.port) ?:
-				ipvs_service_add(entry, &server->ipvs);
+		local = ipvs_service_find_server(entry, &server->ipvs.address, server->ipvs.port) ?:
+				ipvs_service_add_server(entry, &server->ipvs);
 		if (!local)
 			return -ENOMEM;
 		local->weight = 1;
@@ -116,19 +114,18 @@ static int local_host_make_sole_server_of(const struct local_host *host,
 	return 0;
 }
 
-int local_host_make_sole_server(const struct local_host *host, const struct lb_config *lb_config,
-				struct ipvs_table *table)
+int standby_schedule_only_self(const struct local_host *host, const struct lb_config *lb_config,
+			       struct ipvs_table *table)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++)
-		if (local_host_is_standby_server(host, &lb_config->services[i]) &&
-		    local_host_make_sole_server_of(host, &lb_config->services[i], table))
+		if (standby_is_real_server(host, &lb_config->services[i]) &&
+		    service_schedule_only_self(host, &lb_config->services[i], table))
 			return -ENOMEM;
 	return 0;
 }
 
-bool local_host_removes_failed_servers(const struct local_host *host,
-				       const struct lb_config *lb_config,
-				       const struct lb_service *service)
+bool must_remove_failed_servers(const struct local_host *host, const struct lb_config *lb_config,
+				const struct lb_service *service)
 {
 	return (service->ipvs.flags & IP_VS_SVC_F_PERSISTENT) && !host->expire_quiescent_template &&
 	       !lb_config->has_expire_quiescent_template;

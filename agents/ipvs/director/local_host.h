@@ -28,13 +28,12 @@ struct local_host {
 bool local_host_update(struct local_host *host, const struct lb_config *lb_config, bool standby);
 
 /* These count only servers that are reached by direct routing or a tunnel. */
-bool local_host_is_standby_server(const struct local_host *host, const struct lb_service *service);
-bool local_host_is_any_standby_server(const struct local_host *host,
-				      const struct lb_config *lb_config);
+bool standby_is_real_server(const struct local_host *host, const struct lb_service *service);
+bool standby_is_any_real_server(const struct local_host *host, const struct lb_config *lb_config);
 
 /* Applies to each service for which standby_is_real_server() is true. Returns 0 or -ENOMEM. */
-int local_host_make_sole_server(const struct local_host *host, const struct lb_config *lb_config,
-				struct ipvs_table *table);
+int standby_schedule_only_self(const struct local_host *host, const struct lb_config *lb_config,
+			       struct ipvs_table *table);
 
 /*
  * Returns whether a failed server must leave the table even if it is quiescent. The kernel keeps
@@ -42,6 +41,5 @@ int local_host_make_sole_server(const struct local_host *host, const struct lb_c
  * for the whole node, and also for servers that are being drained. If the administrator has set
  * that sysctl or parameter, this returns false.
  */
-bool local_host_removes_failed_servers(const struct local_host *host,
-				       const struct lb_config *lb_config,
-				       const struct lb_service *service);
+bool must_remove_failed_servers(const struct local_host *host, const struct lb_config *lb_config,
+				const struct lb_service *service);

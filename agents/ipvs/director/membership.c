@@ -21,16 +21,16 @@
 #define MEMBERSHIP_COROSYNC_TIMEOUT_MS 3000 /* time allowed for Corosync's first answer */
 
 /* A background job that reads Corosync's node list, because that may block. */
-struct membership_job {
+struct node_list_job {
 	struct membership *membership;
 	struct node_addresses addresses;
 	struct fault fault;
-	int result;
+	int error;
 };
 
 /* The nodes and their addresses ------------------------------------------------------------ */
 
-static int node_addresses_add(struct cluster_node *node, const char *text)
+static int cluster_node_add_address(struct cluster_node *node, const char *text)
 {
 	const int r = *text ? host_name_resolve(text, AF_UNSPEC, &node->addresses) : 0;
 
@@ -65,9 +65,9 @@ static int node_addresses_read(struct node_addresses *addresses, struct fault *f
 			(void)snprintf(to->name, sizeof(to->name), "%s", from->name);
 		else
 			(void)snprintf(to->name, sizeof(to->name), "node %u", from->id);
-		r = node_addresses_add(to, from->address);
+		r = cluster_node_add_address(to, from->address);
 		for (size_t n = 0; !r && n < NODE_EXTRA_LINKS; n++)
-			r = node_addresses_add(to, from->extra_addresses[n]);
+			r = cluster_node_add_address(to, from->extra_addresses[n]);
 	}
 	return r ? fault_no_memory(fault) : 0;
 }
@@ -88,58 +88,59 @@ static const struct cluster_node *node_addresses_find_by_name(
 	return NULL;
 }
 
-const struct cluster_node *node_addresses_find(const struct node_addresses *addresses,
-					       const struct lb_config *lb_config,
-					       const struct inet *address)
+const struct cluster_node *node_find_by_address(const struct node_addresses *addresses,
+						const struct lb_config *lb_config,
+						const struct inet *address)
 {
-	for (size_t i = 0; i < lb_config->node_count; i++)
-		if (inet_same(&lb_config->nodes[i].address, address))
-			return node_addresses_find_by_name(addresses, lb_config->nodes[i].name);
+	for (size_t i = 0; i < lb_config->node_mapping_count; i++)
+		if (inet_same(&lb_config->node_mappings[i].server_address, address))
+			return node_addresses_find_by_name(addresses,
+							   lb_config->node_mappings[i].node_name);
 	for (size_t i = 0; i < addresses->count; i++)
 		if (inet_list_find(&addresses->nodes[i].addresses, address))
 			return &addresses->nodes[i];
 	return NULL;
 }
 
-static void membership_job_run(void *data)
+static void node_list_job_run(void *data)
 {
-	struct membership_job *job = data;
+	struct node_list_job *job = data;
 
-	job->result = node_addresses_read(&job->addresses, &job->fault);
+	job->error = node_addresses_read(&job->addresses, &job->fault);
 }
 
-static void membership_job_free(void *data)
+static void node_list_job_free(void *data)
 {
-	struct membership_job *job = data;
+	struct node_list_job *job = data;
 
 	node_addresses_release(&job->addresses);
 	free(job);
 }
 
-static void membership_job_done(void *data)
+static void node_list_job_done(void *data)
 {
-	struct membership_job *job = data;
+	struct node_list_job *job = data;
 	struct membership *membership = job->membership;
 
 	membership->node_list_job = NULL;
-	if (job->result) {
+	if (job->error) {
 		log_line(membership->log, LOG_DEBUG, "%s", job->fault.reason);
-		loop_timer_set(&membership->retry_timer, MEMBERSHIP_RETRY_DELAY_MS);
+		loop_timer_set(&membership->node_list_retry, MEMBERSHIP_RETRY_DELAY_MS);
 	} else {
-		node_addresses_release(&membership->addresses);
-		membership->addresses = job->addresses;
+		node_addresses_release(&membership->node_addresses);
+		membership->node_addresses = job->addresses;
 		job->addresses = NODE_ADDRESSES_INIT;
 	}
-	membership_job_free(job);
+	node_list_job_free(job);
 	membership->on_change(membership->data);
 }
 
 static void membership_read_nodes(void *data)
 {
-	static const struct blocking_job_ops ops = {membership_job_run, membership_job_done,
-						    membership_job_free};
+	static const struct blocking_job_ops ops = {node_list_job_run, node_list_job_done,
+						    node_list_job_free};
 	struct membership *membership = data;
-	struct membership_job *job;
+	struct node_list_job *job;
 
 	if (membership->node_list_job)
 		return;
@@ -149,16 +150,16 @@ static void membership_read_nodes(void *data)
 	if (!job ||
 	    blocking_job_start(membership->loop, &ops, job, &membership->node_list_job, NULL)) {
 		free(job);
-		loop_timer_set(&membership->retry_timer, MEMBERSHIP_RETRY_DELAY_MS);
+		loop_timer_set(&membership->node_list_retry, MEMBERSHIP_RETRY_DELAY_MS);
 	}
 }
 
-const char *membership_missing_node(const struct membership *membership,
-				    const struct lb_config *lb_config, const struct inet *address)
+const char *membership_departed_node(const struct membership *membership,
+				     const struct lb_config *lb_config, const struct inet *address)
 {
-	const struct quorum_status *view = quorum_status(membership->quorum);
+	const struct quorum_status *view = quorum_status(membership->quorum_client);
 	const struct cluster_node *node =
-		node_addresses_find(&membership->addresses, lb_config, address);
+		node_find_by_address(&membership->node_addresses, lb_config, address);
 
 	/* Without quorum, report no node as missing: this node may be the one that is cut off. */
 	if (!node || !view->connected || !view->quorate)
@@ -184,21 +185,21 @@ enum quorum_state quorum_state_next(enum quorum_state before, const struct quoru
 									   QUORUM_STATE_UNCONFIRMED;
 }
 
-static void membership_update(struct membership *membership)
+static void membership_update_quorum(struct membership *membership)
 {
 	const unsigned int harmless = QUORUM_CONFIRMED | QUORUM_MEMBERS_JOINED |
 				      QUORUM_MEMBERS_LEFT;
-	const struct quorum_status *view = quorum_status(membership->quorum);
+	const struct quorum_status *view = quorum_status(membership->quorum_client);
 	const struct quorum_facts now = {view->connected, view->quorate,
-					 quorum_is_confirmed(membership->quorum),
-					 quorum_expired(membership->quorum)};
+					 quorum_is_confirmed(membership->quorum_client),
+					 quorum_expired(membership->quorum_client)};
 	const enum quorum_state before = membership->quorum_state;
 
 	membership->quorum_state = quorum_state_next(before, &now);
 	if (membership->quorum_state == before)
 		return;
 	if (membership->quorum_state == QUORUM_STATE_LOST) {
-		(void)quorum_events_text(membership->quorum_event_count & ~harmless,
+		(void)quorum_events_text(membership->quorum_event_mask & ~harmless,
 					 membership->quorum_loss_reason);
 		log_line(membership->log, LOG_WARNING, "this node lost cluster quorum: %s",
 			 membership->quorum_loss_reason);
@@ -214,9 +215,9 @@ static void membership_on_quorum_change(unsigned int events, const struct quorum
 	struct membership *membership = data;
 
 	if (events & QUORUM_CONFIRMED)
-		membership->quorum_event_count = 0;
-	membership->quorum_event_count |= events;
-	membership_update(membership);
+		membership->quorum_event_mask = 0;
+	membership->quorum_event_mask |= events;
+	membership_update_quorum(membership);
 	if (events & (QUORUM_CONFIRMED | QUORUM_MEMBERS_JOINED))
 		membership_read_nodes(membership);
 	membership->on_change(membership->data);
@@ -233,7 +234,7 @@ static void membership_on_corosync_timeout(void *data)
 
 /* Reports ----------------------------------------------------------------------------------- */
 
-void membership_publish(struct membership *membership, const struct buf *report)
+void membership_send_report(struct membership *membership, const struct buf *report)
 {
 	struct buf *published = &membership->sent_report;
 
@@ -252,7 +253,7 @@ const struct buf *membership_get_reports(const struct membership *membership, si
 	*ret_count = peers_state(membership->peers) == PEERS_DISCONNECTED ?
 			     0 :
 			     membership->remote_director_count;
-	return membership->reports;
+	return membership->remote_reports;
 }
 
 static void membership_on_message(struct peer from, const void *bytes, size_t length, void *data)
@@ -263,15 +264,15 @@ static void membership_on_message(struct peer from, const void *bytes, size_t le
 		if (membership->remote_directors[i].node != from.node ||
 		    membership->remote_directors[i].pid != from.pid)
 			continue;
-		buf_clear(&membership->reports[i]);
-		buf_add(&membership->reports[i], bytes, length);
+		buf_clear(&membership->remote_reports[i]);
+		buf_add(&membership->remote_reports[i], bytes, length);
 	}
 }
 
 static void membership_forget_reports(struct membership *membership)
 {
 	while (membership->remote_director_count)
-		buf_release(&membership->reports[--membership->remote_director_count]);
+		buf_release(&membership->remote_reports[--membership->remote_director_count]);
 }
 
 /* Whenever the group changes, every director discards all reports and sends its own again. */
@@ -288,10 +289,10 @@ static void membership_on_group_changed(const struct peers_change *changes, size
 		if (members[i].node == peers_self(membership->peers).node)
 			continue;
 		membership->remote_directors[membership->remote_director_count] = members[i];
-		membership->reports[membership->remote_director_count++] = BUF_INIT;
+		membership->remote_reports[membership->remote_director_count++] = BUF_INIT;
 	}
 	membership->sent_report = BUF_INIT;
-	membership_publish(membership, &own);
+	membership_send_report(membership, &own);
 }
 
 int membership_open(struct membership *membership, const char *instance, struct fault *fault)
@@ -300,32 +301,32 @@ int membership_open(struct membership *membership, const char *instance, struct 
 						   .on_members_changed =
 							   membership_on_group_changed};
 	static const struct quorum_ops quorum_ops = {.on_changed = membership_on_quorum_change};
-	char group[GROUP_NAME_MAX];
+	char group[CPG_GROUP_NAME_MAX];
 	int r;
 
 	membership->sent_report = BUF_INIT;
-	loop_timer_init(&membership->retry_timer, membership->loop, membership_read_nodes,
+	loop_timer_init(&membership->node_list_retry, membership->loop, membership_read_nodes,
 			membership);
-	loop_timer_init(&membership->corosync_timeout, membership->loop,
+	loop_timer_init(&membership->connect_timer, membership->loop,
 			membership_on_corosync_timeout, membership);
-	group_name("ipvs", instance, group);
+	cpg_group_name("ipvs", instance, group);
 	r = peers_open(membership->loop, group, &peers_ops, membership, &membership->peers, fault);
 	if (!r)
 		r = quorum_open(membership->loop, membership->peers, &quorum_ops, membership,
-				&membership->quorum, fault);
+				&membership->quorum_client, fault);
 	if (!r)
-		loop_timer_set(&membership->corosync_timeout, MEMBERSHIP_COROSYNC_TIMEOUT_MS);
+		loop_timer_set(&membership->connect_timer, MEMBERSHIP_COROSYNC_TIMEOUT_MS);
 	return r;
 }
 
 void membership_close(struct membership *membership)
 {
-	loop_timer_clear(&membership->retry_timer);
-	loop_timer_clear(&membership->corosync_timeout);
+	loop_timer_clear(&membership->node_list_retry);
+	loop_timer_clear(&membership->connect_timer);
 	blocking_job_abandon(&membership->node_list_job);
-	quorum_close(&membership->quorum);
+	quorum_close(&membership->quorum_client);
 	peers_close(&membership->peers);
 	membership_forget_reports(membership);
 	buf_release(&membership->sent_report);
-	node_addresses_release(&membership->addresses);
+	node_addresses_release(&membership->node_addresses);
 }

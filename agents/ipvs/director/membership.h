@@ -66,9 +66,9 @@ struct node_addresses {
  * Returns the node that the nodes parameter assigns to the address, otherwise the node that uses
  * the address for Corosync, otherwise NULL.
  */
-const struct cluster_node *node_addresses_find(const struct node_addresses *addresses,
-					       const struct lb_config *lb_config,
-					       const struct inet *address);
+const struct cluster_node *node_find_by_address(const struct node_addresses *addresses,
+						const struct lb_config *lb_config,
+						const struct inet *address);
 
 /* The owner sets the first four members, and zeroes the others. */
 struct membership {
@@ -79,14 +79,14 @@ struct membership {
 	enum quorum_state quorum_state;
 	char quorum_loss_reason[128];
 	struct peers *peers;
-	struct quorum *quorum;
-	struct node_addresses addresses;
+	struct quorum *quorum_client;
+	struct node_addresses node_addresses;
 	struct blocking_job *node_list_job;
-	struct loop_timer retry_timer, corosync_timeout;
-	unsigned int quorum_event_count;
+	struct loop_timer node_list_retry, connect_timer;
+	unsigned int quorum_event_mask;
 	struct buf sent_report; /* what the other directors have received; may be empty */
 	struct peer remote_directors[NODE_MAX];
-	struct buf reports[NODE_MAX]; /* indexed like `remote_directors` */
+	struct buf remote_reports[NODE_MAX]; /* indexed like `remote_directors` */
 	size_t remote_director_count;
 };
 
@@ -99,14 +99,14 @@ void membership_close(struct membership *membership);
  * Returns NULL if the node is a member, if the address belongs to no node, or if this node lacks
  * quorum.
  */
-const char *membership_missing_node(const struct membership *membership,
-				    const struct lb_config *lb_config, const struct inet *address);
+const char *membership_departed_node(const struct membership *membership,
+				     const struct lb_config *lb_config, const struct inet *address);
 
 /*
  * Sends this director's report to the others, unless they already have it. Call it periodically:
  * that also retries a failed transmission.
  */
-void membership_publish(struct membership *membership, const struct buf *report);
+void membership_send_report(struct membership *membership, const struct buf *report);
 
 /*
  * Returns the latest report of each director on another node. A report is empty until it has

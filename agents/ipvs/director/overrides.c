@@ -53,9 +53,9 @@ int override_parse_server(const char *text, struct inet *ret_address, uint16_t *
 	return 0;
 }
 
-int overrides_set(struct overrides *list, const struct override *override)
+int overrides_set(struct overrides *list, const struct server_override *override)
 {
-	struct override *added;
+	struct server_override *added;
 	size_t kept = 0;
 
 	for (size_t i = 0; i < list->count; i++)
@@ -74,13 +74,13 @@ int overrides_set(struct overrides *list, const struct override *override)
 	return 0;
 }
 
-const struct override *overrides_find(const struct overrides *list, const struct inet *address,
-				      uint16_t port)
+const struct server_override *overrides_find(const struct overrides *list,
+					     const struct inet *address, uint16_t port)
 {
-	const struct override *found = NULL;
+	const struct server_override *found = NULL;
 
 	for (size_t i = 0; i < list->count; i++) {
-		const struct override *item = &list->items[i];
+		const struct server_override *item = &list->items[i];
 
 		if (inet_same(&item->address, address) &&
 		    (item->port ? item->port == port : !found))
@@ -100,7 +100,7 @@ bool overrides_same(const struct overrides *a, const struct overrides *b)
 	return true;
 }
 
-static int override_parse_line(char *line, struct override *override)
+static int override_parse_line(char *line, struct server_override *override)
 {
 	char *words[5] = {NULL}, *next = NULL;
 	long long port;
@@ -110,12 +110,12 @@ static int override_parse_line(char *line, struct override *override)
 	/* A later release may add fields. */
 	if (!words[4] || (next && !line_is_key_value_list(next)))
 		return -EINVAL;
-	*override = (struct override){.mode = override_mode_parse(words[0])};
+	*override = (struct server_override){.mode = override_mode_parse(words[0])};
 	if (!override->mode ||
 	    !ipvs_parse_address(words[1], strlen(words[1]), &override->address) ||
 	    num_parse(words[2], 0, 65535, &port) ||
 	    num_parse(words[3], 0, 1LL << 40, &override->created_at) ||
-	    num_parse(words[4], 0, OVERRIDE_DURATION_MAX_S, &override->drain_limit_s))
+	    num_parse(words[4], 0, DRAIN_LIMIT_MAX_S, &override->drain_limit_s))
 		return -EINVAL;
 	override->port = (uint16_t)port;
 	return 0;
@@ -129,7 +129,7 @@ int overrides_parse(const char *text, struct overrides *ret_list)
 	while (*text) {
 		const size_t length = strcspn(text, "\n");
 		char line[OVERRIDE_LINE_MAX];
-		struct override override;
+		struct server_override override;
 		int error;
 
 		(void)snprintf(line, sizeof(line), "%.*s", (int)length, text);
@@ -148,7 +148,7 @@ void overrides_print(const struct overrides *list, struct buf *text)
 	char address[INET_TEXT_MAX];
 
 	for (size_t i = 0; i < list->count; i++) {
-		const struct override *item = &list->items[i];
+		const struct server_override *item = &list->items[i];
 
 		buf_addf(text, "%s %s %u %lld %lld\n", override_mode_text(item->mode),
 			 inet_host_text(&item->address, address), item->port, item->created_at,
@@ -198,7 +198,7 @@ int overrides_save(const struct overrides *list, const char *path, struct fault 
 
 /* Parses and resolves a file name such as "web1" or "web1:80". Returns whether that succeeded. */
 static bool maintenance_parse_name(const char *file, name_lookup_fn *lookup, void *data,
-				   struct override *override)
+				   struct server_override *override)
 {
 	char copy[256], *port_text = copy;
 	const char *name;
@@ -212,15 +212,16 @@ static bool maintenance_parse_name(const char *file, name_lookup_fn *lookup, voi
 	return lookup(name, &override->address, data);
 }
 
-int maintenance_read(const char *directory, name_lookup_fn *lookup, void *data,
-		     struct overrides *ret_list)
+int maintenancedir_read(const char *directory, name_lookup_fn *lookup, void *data,
+			struct overrides *ret_list)
 {
 	AUTO_DIR DIR *open = opendir(directory);
 	const struct dirent *entry;
 
 	*ret_list = OVERRIDES_INIT;
 	while (open && (entry = readdir(open))) {
-		struct override override = {.mode = OVERRIDE_MAINT, .from_maintenance_file = true};
+		struct server_override override = {.mode = OVERRIDE_MAINT,
+						   .from_maintenance_file = true};
 
 		if (entry->d_name[0] == '.')
 			continue;

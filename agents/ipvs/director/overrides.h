@@ -28,7 +28,7 @@ enum override_mode {
 	OVERRIDE_MAINT
 };
 
-struct override {
+struct server_override {
 	enum override_mode mode;
 	struct inet address;
 	uint16_t port;		 /* 0: all ports */
@@ -39,13 +39,13 @@ struct override {
 };
 
 struct overrides {
-	struct override *items; /* owned */
+	struct server_override *items; /* owned */
 	size_t count;
 };
 
 #define OVERRIDES_INIT ((struct overrides){.items = NULL})
 #define OVERRIDES_MAX 4096
-#define OVERRIDE_DURATION_MAX_S (366LL * 86400) /* seconds */
+#define DRAIN_LIMIT_MAX_S (366LL * 86400) /* seconds */
 
 /*
  * Parses "192.0.2.7", "192.0.2.7:80", "2001:db8::7", "[2001:db8::7]" or "[2001:db8::7]:80". Returns
@@ -57,11 +57,11 @@ int override_parse_server(const char *text, struct inet *ret_address, uint16_t *
  * Adds an override, replacing those for the same address and port (all ports if its port is 0).
  * With mode OVERRIDE_NONE, it only removes them. Returns 0, -ENOSPC or -ENOMEM.
  */
-int overrides_set(struct overrides *list, const struct override *override);
+int overrides_set(struct overrides *list, const struct server_override *override);
 
 /* Returns the server's override, preferring one for its port to one for all ports, or NULL. */
-const struct override *overrides_find(const struct overrides *list, const struct inet *address,
-				      uint16_t port);
+const struct server_override *overrides_find(const struct overrides *list,
+					     const struct inet *address, uint16_t port);
 
 bool overrides_same(const struct overrides *a, const struct overrides *b);
 
@@ -98,5 +98,5 @@ typedef bool name_lookup_fn(const char *name, struct inet *ret_address, void *da
  * Reads the directory into a list that the caller owns. An unreadable directory disables no server.
  * Returns 0 or -ENOMEM.
  */
-int maintenance_read(const char *directory, name_lookup_fn *lookup, void *data,
-		     struct overrides *ret_list);
+int maintenancedir_read(const char *directory, name_lookup_fn *lookup, void *data,
+			struct overrides *ret_list);

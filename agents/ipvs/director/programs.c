@@ -16,13 +16,13 @@
 
 #define SETPRIV_PATH "/usr/bin/setpriv"
 
-struct program {
-	struct programs *programs;
+struct external_check {
+	struct external_checks *owner;
 	const struct check_target *target;
 	struct check_state state;
 	struct check_result *result;
 	unsigned int check_index;
-	struct loop_timer timer;
+	struct loop_timer next_run_timer;
 	struct child *child; /* the running program, or NULL; only one runs at a time */
 };
 
@@ -51,11 +51,11 @@ void program_exit_to_outcome(const struct check_target *target, int status, bool
 static void format_ldirectord_arguments(const struct check_target *target,
 					char words[4][INET_TEXT_MAX])
 {
-	if (target->service.fwmark)
-		(void)snprintf(words[0], INET_TEXT_MAX, "%u", target->service.fwmark);
+	if (target->service_key.fwmark)
+		(void)snprintf(words[0], INET_TEXT_MAX, "%u", target->service_key.fwmark);
 	else
-		(void)ipvs_host_text(&target->service.address, words[0]);
-	(void)snprintf(words[1], INET_TEXT_MAX, "%u", target->service.port);
+		(void)ipvs_host_text(&target->service_key.address, words[0]);
+	(void)snprintf(words[1], INET_TEXT_MAX, "%u", target->service_key.port);
 	(void)ipvs_host_text(&target->server_address, words[2]);
 	(void)snprintf(words[3], INET_TEXT_MAX, "%u", target->port);
 }
@@ -63,16 +63,16 @@ static void format_ldirectord_arguments(const struct check_target *target,
 int program_build_argv(const struct check_target *target, const char ***ret_argv)
 {
 	const struct check *check = target->check;
-	const struct passwd *user = check->user ? getpwnam(check->user) : NULL;
-	const char *setpriv[] = {SETPRIV_PATH, "--init-groups", "--regid", NULL,
-				 "--reuid",    check->user,	"--"};
-	const size_t before = check->user ? ARRAY_SIZE(setpriv) : 0;
+	const struct passwd *user = check->run_as_user ? getpwnam(check->run_as_user) : NULL;
+	const char *setpriv[] = {SETPRIV_PATH, "--init-groups",	   "--regid", NULL,
+				 "--reuid",    check->run_as_user, "--"};
+	const size_t before = check->run_as_user ? ARRAY_SIZE(setpriv) : 0;
 	const size_t after = check->command_style == EXTERNAL_LDIRECTORD ? 4 : 0;
 	size_t count = 0;
 	char(*words)[INET_TEXT_MAX];
 	const char **argv;
 
-	if (check->user && !user)
+	if (check->run_as_user && !user)
 		return -ESRCH;
 	while (check->command[count])
 		count++;
@@ -94,27 +94,28 @@ int program_build_argv(const struct check_target *target, const char ***ret_argv
 }
 
 /* Places the check's next run within its interval, so that programs do not all start together. */
-static void program_stagger_next_run(struct program *program, long long now)
+static void program_stagger_next_run(struct external_check *program, long long now)
 {
 	const struct check *check = program->target->check;
 
-	program->state.started_at = now + check_state_stagger_delay(check, program->check_index) -
-				    check->interval * NS_PER_MS;
+	program->state.probe_started_at = now +
+					  check_state_stagger_delay(check, program->check_index) -
+					  check->interval * NS_PER_MS;
 }
 
-static void program_schedule(struct program *program)
+static void program_schedule(struct external_check *program)
 {
 	const long long wait =
 		check_state_next_probe_time(&program->state) - clock_ns(CLOCK_MONOTONIC);
 
-	loop_timer_set(&program->timer, wait < 0 ? 0 : wait / NS_PER_MS);
+	loop_timer_set(&program->next_run_timer, wait < 0 ? 0 : wait / NS_PER_MS);
 }
 
-static void program_record_outcome(struct program *program, const struct outcome *outcome)
+static void program_record_outcome(struct external_check *program, const struct outcome *outcome)
 {
 	struct check_state *state = &program->state;
 	const bool first = !state->result.state_known;
-	const long long now = clock_ns(CLOCK_MONOTONIC), duration = now - state->started_at;
+	const long long now = clock_ns(CLOCK_MONOTONIC), duration = now - state->probe_started_at;
 	enum check_state_change changed = check_state_update(state, now, duration, outcome);
 
 	if (first && state->result.state_known)
@@ -122,12 +123,12 @@ static void program_record_outcome(struct program *program, const struct outcome
 	*program->result = state->result;
 	program_schedule(program);
 	if (changed != CHECK_STATE_SAME)
-		program->programs->on_result_change(program->programs->data);
+		program->owner->on_result_change(program->owner->data);
 }
 
 static void program_on_exit(int status, bool timed_out, void *data)
 {
-	struct program *program = data;
+	struct external_check *program = data;
 	struct outcome outcome;
 
 	program->child = NULL;
@@ -138,7 +139,7 @@ static void program_on_exit(int status, bool timed_out, void *data)
 static void program_start(void *data)
 {
 	static const struct child_ops ops = {.done = program_on_exit};
-	struct program *program = data;
+	struct external_check *program = data;
 	AUTO_FREE const char **argv = NULL;
 	struct fault fault = FAULT_INIT;
 	struct outcome outcome = OUTCOME_INIT;
@@ -149,7 +150,7 @@ static void program_start(void *data)
 	check_state_probe_started(&program->state, clock_ns(CLOCK_MONOTONIC));
 	plan.argv = argv;
 	if (!r)
-		r = child_start(program->programs->loop, &plan, &program->child, &fault);
+		r = child_start(program->owner->loop, &plan, &program->child, &fault);
 	if (!r)
 		return;
 	outcome_set(&outcome, OUTCOME_PROGRAM_FAILED, "%s",
@@ -157,24 +158,26 @@ static void program_start(void *data)
 	program_record_outcome(program, &outcome);
 }
 
-int programs_start(struct programs *programs, const struct plan *plan, struct check_result *results)
+int programs_start(struct external_checks *programs, const struct probe_plan *plan,
+		   struct check_result *results)
 {
 	programs->items = calloc(plan->check_count + 1, sizeof(*programs->items));
 	if (!programs->items)
 		return -ENOMEM;
 	for (size_t i = 0; i < plan->check_count; i++) {
 		const struct check_target *target = &plan->checks[i].target;
-		struct program *program = &programs->items[programs->count];
+		struct external_check *program = &programs->items[programs->count];
 
 		if (!plan->checks[i].runs_program)
 			continue;
 		programs->count++;
-		*program = (struct program){.programs = programs,
-					    .target = target,
-					    .state = {.check = target->check, .result = results[i]},
-					    .result = &results[i],
-					    .check_index = (unsigned int)i};
-		loop_timer_init(&program->timer, programs->loop, program_start, program);
+		*program = (struct external_check){.owner = programs,
+						   .target = target,
+						   .state = {.check = target->check,
+							     .result = results[i]},
+						   .result = &results[i],
+						   .check_index = (unsigned int)i};
+		loop_timer_init(&program->next_run_timer, programs->loop, program_start, program);
 		if (results[i].state_known)
 			program_stagger_next_run(program, clock_ns(CLOCK_MONOTONIC));
 		program_schedule(program);
@@ -182,10 +185,10 @@ int programs_start(struct programs *programs, const struct plan *plan, struct ch
 	return 0;
 }
 
-void programs_stop(struct programs *programs)
+void programs_stop(struct external_checks *programs)
 {
 	for (size_t i = 0; i < programs->count; i++) {
-		loop_timer_clear(&programs->items[i].timer);
+		loop_timer_clear(&programs->items[i].next_run_timer);
 		child_kill(&programs->items[i].child);
 	}
 	free(programs->items);

@@ -9,15 +9,15 @@
 #include "ipvs/prober/check_state.h"
 
 struct loop;
-struct plan;
+struct probe_plan;
 struct check_target;
 
 /* The owner sets the first three members, and zeroes the others. */
-struct programs {
+struct external_checks {
 	struct loop *loop;
 	void (*on_result_change)(void *data); /* called when a state or weight changes */
 	void *data;
-	struct program *items; /* owned */
+	struct external_check *items; /* owned */
 	size_t count;
 };
 
@@ -25,11 +25,11 @@ struct programs {
  * Starts the plan's external checks. `results`, indexed like the plan's checks, holds their
  * previous state and is updated. Both `plan` and `results` are borrowed. Returns 0 or -ENOMEM.
  */
-int programs_start(struct programs *programs, const struct plan *plan,
+int programs_start(struct external_checks *programs, const struct probe_plan *plan,
 		   struct check_result *results);
 
 /* Kills the running programs and frees the set. */
-void programs_stop(struct programs *programs);
+void programs_stop(struct external_checks *programs);
 
 /* `status` is that of wait(2). */
 void program_exit_to_outcome(const struct check_target *target, int status, bool timed_out,

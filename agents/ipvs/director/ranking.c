@@ -18,10 +18,10 @@ struct ranking_header {
 
 struct __attribute__((packed)) ranking_entry {
 	uint64_t service_hash, server_hash; /* hashes, big-endian */
-	uint8_t state; /* enum service_level for a service, enum ranking_health for a server */
+	uint8_t state; /* enum service_health for a service, enum ranking_health for a server */
 };
 
-#define RANKING_KEY_SIZE offsetof(struct ranking_entry, state)
+#define RANKING_ENTRY_KEY_SIZE offsetof(struct ranking_entry, state)
 
 enum ranking_health {
 	RANKING_NOT_REPORTED, /* drained, of weight 0, or changed recently; not reported */
@@ -29,17 +29,17 @@ enum ranking_health {
 	RANKING_UP,
 };
 
-#define RANKING_STATE_INTERFACE 3 /* the state of an interface's entry */
+#define INTERFACE_ENTRY_MARKER 3 /* the state of an interface's entry */
 
-static int ranking_compare(const void *a, const void *b)
+static int compare_entry_keys(const void *a, const void *b)
 {
-	return memcmp(a, b, RANKING_KEY_SIZE);
+	return memcmp(a, b, RANKING_ENTRY_KEY_SIZE);
 }
 
 /* Writing a report ---------------------------------------------------------------------------- */
 
 /* Returns the time in which every director notices a change of the server's state, in ms. */
-static long long ranking_check_cycle_time(const struct lb_server *server)
+static long long health_check_cycle_ms(const struct lb_server *server)
 {
 	long long longest = RANKING_CHECK_CYCLE_MIN_MS;
 
@@ -58,7 +58,7 @@ static enum ranking_health ranking_server_health(const struct lb_server *server,
 						 const struct server_state *state, long long now)
 {
 	if (!state->state_known || state->override ||
-	    (now - state->changed_at) / NS_PER_MS < ranking_check_cycle_time(server))
+	    (now - state->changed_at) / NS_PER_MS < health_check_cycle_ms(server))
 		return RANKING_NOT_REPORTED;
 	if (!state->alive)
 		return RANKING_DOWN;
@@ -73,9 +73,9 @@ static uint64_t ranking_server_hash(const struct plan_server *planned)
 	const uint8_t rest[] = {(uint8_t)(server->ipvs.port >> 8), (uint8_t)server->ipvs.port,
 				planned->is_fallback};
 
-	return hash_update(server->name ? hash_text(server->name) :
-					  hash_update(HASH_INIT, address->bytes,
-						      inet_size(address->family)),
+	return hash_update(server->host_name ? hash_text(server->host_name) :
+					       hash_update(HASH_SEED, address->bytes,
+							   inet_size(address->family)),
 			   rest, sizeof(rest));
 }
 
@@ -86,7 +86,7 @@ static void ranking_add_entry(struct buf *report, uint64_t service, uint64_t ser
 	buf_add(report, &entry, sizeof(entry));
 }
 
-static void ranking_add_service(const struct generation *g, size_t index, long long now,
+static void ranking_add_service(const struct config_generation *g, size_t index, long long now,
 				struct buf *report)
 {
 	const struct lb_service *service = &g->lb_config.services[index];
@@ -95,7 +95,8 @@ static void ranking_add_service(const struct generation *g, size_t index, long l
 	const uint64_t hash = hash_text(ipvs_key_text(&service->ipvs.key, name));
 
 	ranking_add_entry(report, hash, 0,
-			  (uint8_t)service_level(service, g->availability, g->has_quorum[index]));
+			  (uint8_t)service_health(service, g->availability,
+						  g->service_has_quorum[index]));
 	for (size_t n = 0; (server = service_server_at(service, n)); n++) {
 		const enum ranking_health health =
 			ranking_server_health(server, &g->server_states[server->id], now);
@@ -107,17 +108,17 @@ static void ranking_add_service(const struct generation *g, size_t index, long l
 	}
 }
 
-static struct ranking_entry ranking_make_link_entry(const struct inet *address, const char *name)
+static struct ranking_entry ranking_interface_entry(const struct inet *address, const char *name)
 {
-	const uint64_t hash = hash_update(HASH_INIT, address->bytes, inet_size(address->family));
+	const uint64_t hash = hash_update(HASH_SEED, address->bytes, inet_size(address->family));
 
 	return (struct ranking_entry){htobe64(hash), htobe64(hash_text(name)),
-				      RANKING_STATE_INTERFACE};
+				      INTERFACE_ENTRY_MARKER};
 }
 
-void ranking_add_link(struct buf *links, const struct inet *address, const char *name)
+void ranking_add_interface(struct buf *links, const struct inet *address, const char *name)
 {
-	const struct ranking_entry entry = ranking_make_link_entry(address, name);
+	const struct ranking_entry entry = ranking_interface_entry(address, name);
 
 	buf_add(links, &entry, sizeof(entry));
 }
@@ -127,8 +128,8 @@ static size_t ranking_count_entries(const struct buf *report)
 	return (report->length - sizeof(struct ranking_header)) / sizeof(struct ranking_entry);
 }
 
-void ranking_build_report(const struct generation *generation, bool active, const struct buf *links,
-			  long long now, struct buf *report)
+void ranking_build_report(const struct config_generation *generation, bool active,
+			  const struct buf *links, long long now, struct buf *report)
 {
 	const struct ranking_header header = {.version = RANKING_VERSION, .role_is_active = active};
 
@@ -138,7 +139,7 @@ void ranking_build_report(const struct generation *generation, bool active, cons
 	buf_add(report, links->data, links->length);
 	if (!buf_error(report))
 		qsort(report->data + sizeof(header), ranking_count_entries(report),
-		      sizeof(struct ranking_entry), ranking_compare);
+		      sizeof(struct ranking_entry), compare_entry_keys);
 }
 
 /* Comparing reports --------------------------------------------------------------------------- */
@@ -153,7 +154,7 @@ static const struct ranking_entry *ranking_entries(const struct buf *report)
 	return (const struct ranking_entry *)(report->data + sizeof(struct ranking_header));
 }
 
-static bool ranking_is_valid(const struct buf *report)
+static bool report_is_valid(const struct buf *report)
 {
 	return !buf_error(report) &&
 	       report->length % sizeof(struct ranking_entry) == sizeof(struct ranking_header) &&
@@ -165,23 +166,23 @@ static uint8_t ranking_lookup_state(const struct buf *report, const struct ranki
 {
 	const struct ranking_entry *entry = bsearch(key, ranking_entries(report),
 						    ranking_count_entries(report), sizeof(*key),
-						    ranking_compare);
+						    compare_entry_keys);
 
 	return entry ? entry->state : 0;
 }
 
-bool ranking_lists_link(const struct buf *others, size_t count, const struct inet *address,
-			const char *name)
+bool reports_list_interface(const struct buf *others, size_t count, const struct inet *address,
+			    const char *name)
 {
-	const struct ranking_entry key = ranking_make_link_entry(address, name);
+	const struct ranking_entry key = ranking_interface_entry(address, name);
 	bool listed = false;
 
 	for (size_t i = 0; i < count; i++) {
-		if (!ranking_is_valid(&others[i]))
+		if (!report_is_valid(&others[i]))
 			continue;
 		if (ranking_header(&others[i])->role_is_active)
-			return ranking_lookup_state(&others[i], &key) == RANKING_STATE_INTERFACE;
-		listed |= ranking_lookup_state(&others[i], &key) == RANKING_STATE_INTERFACE;
+			return ranking_lookup_state(&others[i], &key) == INTERFACE_ENTRY_MARKER;
+		listed |= ranking_lookup_state(&others[i], &key) == INTERFACE_ENTRY_MARKER;
 	}
 	return listed;
 }
@@ -215,13 +216,13 @@ bool ranking_prefers_local_node(const struct buf *own, const struct buf *others,
 {
 	bool active, ahead = false;
 
-	if (!ranking_is_valid(own))
+	if (!report_is_valid(own))
 		return false;
 	active = ranking_header(own)->role_is_active;
 	for (size_t i = 0; i < count; i++) {
 		const struct buf *other = &others[i];
 
-		if (!ranking_is_valid(other)) {
+		if (!report_is_valid(other)) {
 			if (active)
 				continue;
 			return false;

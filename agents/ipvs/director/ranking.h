@@ -23,7 +23,7 @@
 #include <stddef.h>
 
 struct buf;
-struct generation;
+struct config_generation;
 struct inet;
 
 #define RANKING_VERSION 1
@@ -31,20 +31,20 @@ struct inet;
 
 /*
  * Appends this director's report to an empty buffer. `now` is in nanoseconds of CLOCK_MONOTONIC.
- * `links` contains entries from ranking_add_link(). The caller checks buf_error().
+ * `links` contains entries from ranking_add_interface(). The caller checks buf_error().
  */
-void ranking_build_report(const struct generation *generation, bool active, const struct buf *links,
-			  long long now, struct buf *report);
+void ranking_build_report(const struct config_generation *generation, bool active,
+			  const struct buf *links, long long now, struct buf *report);
 
 /* Appends an entry which states that this director uses the interface for the virtual address. */
-void ranking_add_link(struct buf *links, const struct inet *address, const char *name);
+void ranking_add_interface(struct buf *links, const struct inet *address, const char *name);
 
 /*
  * Returns whether the active director reports that interface for the virtual address. While none is
  * active, as during a move, any director's report counts.
  */
-bool ranking_lists_link(const struct buf *others, size_t count, const struct inet *address,
-			const char *name);
+bool reports_list_interface(const struct buf *others, size_t count, const struct inet *address,
+			    const char *name);
 
 /*
  * Returns whether the director with the report `own` is preferred. It must be ahead of some other

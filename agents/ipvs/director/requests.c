@@ -49,7 +49,7 @@ static const char *status_format_age(long long since, char text[32])
 	return text;
 }
 
-static void status_print_server(const struct generation *generation, size_t id,
+static void status_print_server(const struct config_generation *generation, size_t id,
 				const struct ipvs_table *kernel, struct buf *text)
 {
 	const struct plan_server *server = &generation->plan.servers[id];
@@ -72,20 +72,21 @@ static void status_print_server(const struct generation *generation, size_t id,
 	else
 		buf_adds(text, " not in the table");
 	buf_addf(text, "  %s%s%s%s%s\n", outcome_text(state->outcome), *state->reason ? " " : "",
-		 state->reason, server->config->name ? "  " : "",
-		 server->config->name ? server->config->name : "");
+		 state->reason, server->config->host_name ? "  " : "",
+		 server->config->host_name ? server->config->host_name : "");
 }
 
 /* Appends the text report. `kernel` is the kernel's table, for connection counts; it may be empty. */
-static void status_print_text(const struct generation *generation, const struct ipvs_table *kernel,
-			      struct buf *text)
+static void status_print_text(const struct config_generation *generation,
+			      const struct ipvs_table *kernel, struct buf *text)
 {
 	for (size_t i = 0; i < generation->lb_config.service_count; i++) {
 		const struct lb_service *service = &generation->lb_config.services[i];
 		char name[IPVS_KEY_TEXT_MAX];
 
 		buf_addf(text, "%s %s%s\n", ipvs_key_text(&service->ipvs.key, name),
-			 service->ipvs.scheduler, generation->has_quorum[i] ? "" : "  no quorum");
+			 service->ipvs.scheduler,
+			 generation->service_has_quorum[i] ? "" : "  no quorum");
 		for (size_t n = 0; service_server_at(service, n); n++)
 			status_print_server(generation, service_server_at(service, n)->id, kernel,
 					    text);
@@ -99,7 +100,7 @@ static void answer_monitor(const struct director *d, struct server_request *requ
 		[SERVICE_BELOW_QUORUM] = "few",
 		[SERVICE_ON_FALLBACK] = "fallback",
 	};
-	const struct generation *generation = d->generation;
+	const struct config_generation *generation = d->generation;
 	AUTO_BUF struct buf text = BUF_INIT;
 	size_t dead = 0, all = 0;
 	char name[IPVS_KEY_TEXT_MAX];
@@ -107,8 +108,8 @@ static void answer_monitor(const struct director *d, struct server_request *requ
 	buf_addf(&text, "services %zu\n", generation->lb_config.service_count);
 	for (size_t i = 0; i < generation->lb_config.service_count; i++) {
 		const struct lb_service *service = &generation->lb_config.services[i];
-		enum service_level level =
-			service_level(service, generation->availability, generation->has_quorum[i]);
+		enum service_health level = service_health(service, generation->availability,
+							   generation->service_has_quorum[i]);
 
 		if (level != SERVICE_UP)
 			buf_addf(&text, "%s %s\n", words[level],
@@ -120,7 +121,8 @@ static void answer_monitor(const struct director *d, struct server_request *requ
 		all++;
 		dead += !generation->server_states[i].alive;
 		if (generation->plan.servers[i].config->unresolved)
-			buf_addf(&text, "nameless %s\n", generation->plan.servers[i].config->name);
+			buf_addf(&text, "nameless %s\n",
+				 generation->plan.servers[i].config->host_name);
 	}
 	if (generation->plan.certificate_fault.kind)
 		buf_addf(&text, "certificate %s\n", generation->plan.certificate_fault.reason);
@@ -130,7 +132,8 @@ static void answer_monitor(const struct director *d, struct server_request *requ
 	server_answer(request, buf_error(&text), text.data);
 }
 
-static json_t *status_json_check(const struct plan_check *check, const struct check_result *result)
+static json_t *status_json_check(const struct planned_check *check,
+				 const struct check_result *result)
 {
 	const struct check_target *target = &check->target;
 	char address[INET_TEXT_MAX];
@@ -143,10 +146,10 @@ static json_t *status_json_check(const struct plan_check *check, const struct ch
 			 outcome_text(result->code), "reason", result->reason, "took_ms",
 			 (double)result->probe_duration / 1e6, "probes",
 			 (json_int_t)result->probe_count, "failures",
-			 (json_int_t)result->failure_count);
+			 (json_int_t)result->total_failures);
 }
 
-static json_t *status_json_server(const struct generation *generation, size_t id,
+static json_t *status_json_server(const struct config_generation *generation, size_t id,
 				  const struct ipvs_table *kernel)
 {
 	const struct plan_server *server = &generation->plan.servers[id];
@@ -160,10 +163,10 @@ static json_t *status_json_server(const struct generation *generation, size_t id
 		(void)json_array_append_new(
 			checks,
 			status_json_check(&generation->plan.checks[server->check_indices[i]],
-					  &generation->results[server->check_indices[i]]));
+					  &generation->check_results[server->check_indices[i]]));
 	return json_pack("{s:s, s:s*, s:b, s:s, s:I, s:s, s:s, s:s, s:b, s:i, s:o*, s:o}", "server",
 			 ipvs_server_text(&server->config->ipvs, name), "name",
-			 server->config->name, "fallback", server->is_fallback, "state",
+			 server->config->host_name, "fallback", server->is_fallback, "state",
 			 status_state_name(state->state_known, state->alive), "since",
 			 (json_int_t)((clock_ns(CLOCK_MONOTONIC) - state->changed_at) / NS_PER_SEC),
 			 "code", outcome_text(state->outcome), "reason", state->reason, "manual",
@@ -178,7 +181,7 @@ static json_t *status_json_server(const struct generation *generation, size_t id
 			 "checks", checks);
 }
 
-static json_t *status_json_service(const struct generation *generation, size_t index,
+static json_t *status_json_service(const struct config_generation *generation, size_t index,
 				   const struct ipvs_table *kernel)
 {
 	const struct lb_service *service = &generation->lb_config.services[index];
@@ -191,7 +194,7 @@ static json_t *status_json_service(const struct generation *generation, size_t i
 					    status_json_server(generation, server->id, kernel));
 	return json_pack("{s:s, s:s, s:b, s:o}", "service", ipvs_key_text(&service->ipvs.key, name),
 			 "scheduler", service->ipvs.scheduler, "quorum",
-			 generation->has_quorum[index], "servers", servers);
+			 generation->service_has_quorum[index], "servers", servers);
 }
 
 /*
@@ -203,15 +206,15 @@ static json_t *status_json_service(const struct generation *generation, size_t i
  * "checks": [{"kind", "address", "port", "path", "state", "code", "reason", "took_ms", "probes",
  * "failures"}]}]}]}
  */
-static void status_print_json(const struct generation *generation, bool quorum_lost,
+static void status_print_json(const struct config_generation *generation, bool quorum_lost,
 			      const struct ipvs_table *kernel, struct buf *text)
 {
 	json_t *services = json_array();
 
 	for (size_t i = 0; i < generation->lb_config.service_count; i++)
 		(void)json_array_append_new(services, status_json_service(generation, i, kernel));
-	json_print_and_free(json_pack("{s:b, s:o}", "cut_off", quorum_lost, "services", services),
-			    JSON_INDENT(1), text);
+	json_dump_and_free(json_pack("{s:b, s:o}", "cut_off", quorum_lost, "services", services),
+			   JSON_INDENT(1), text);
 }
 
 /* The client-side interface -------------------------------------------------------------------- */
@@ -236,7 +239,7 @@ struct host_network {
 	struct netlink netlink;
 	struct link_list links;
 	struct addr_list addresses;
-	bool *is_virtual; /* indexed like `addresses`: it belongs to a virtual service */
+	bool *address_is_vip; /* indexed like `addresses`: it belongs to a virtual service */
 };
 
 static void host_network_release(struct host_network *network)
@@ -244,11 +247,11 @@ static void host_network_release(struct host_network *network)
 	netlink_close(&network->netlink);
 	link_list_release(&network->links);
 	addr_list_release(&network->addresses);
-	free(network->is_virtual);
+	free(network->address_is_vip);
 }
 
 /* Returns the address of the i-th service, or NULL if it has none or repeats the previous one. */
-static const struct inet *distinct_service_address(const struct lb_config *lb_config, size_t i)
+static const struct inet *vip_unless_repeated(const struct lb_config *lb_config, size_t i)
 {
 	const struct ipvs_key *key = &lb_config->services[i].ipvs.key;
 	const struct ipvs_key *previous = i ? &lb_config->services[i - 1].ipvs.key : NULL;
@@ -271,16 +274,17 @@ static int host_network_load(struct host_network *network, const struct lb_confi
 		r = addr_list(&network->netlink, AF_UNSPEC, NULL, &network->addresses);
 	if (r)
 		return r;
-	addr_list_index(&network->addresses);
-	network->is_virtual = calloc(network->addresses.count + 1, sizeof(*network->is_virtual));
-	if (!network->is_virtual)
+	addr_list_build_index(&network->addresses);
+	network->address_is_vip =
+		calloc(network->addresses.count + 1, sizeof(*network->address_is_vip));
+	if (!network->address_is_vip)
 		return -ENOMEM;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
-		const struct inet *address = distinct_service_address(lb_config, i);
+		const struct inet *address = vip_unless_repeated(lb_config, i);
 		const struct addr *copy = NULL;
 
-		while (address && (copy = addr_list_next(&network->addresses, address, 0, copy)))
-			network->is_virtual[copy - network->addresses.items] = true;
+		while (address && (copy = addr_next_match(&network->addresses, address, 0, copy)))
+			network->address_is_vip[copy - network->addresses.items] = true;
 	}
 	return 0;
 }
@@ -299,7 +303,7 @@ static const struct link *client_link_by_subnet(const struct host_network *netwo
 		const struct addr *host = &network->addresses.items[i];
 		const struct link *link;
 
-		if (network->is_virtual[i] || host->inet.family != address->family ||
+		if (network->address_is_vip[i] || host->inet.family != address->family ||
 		    host->inet.prefix < bits ||
 		    !inet_in_net(address, &host->inet, host->inet.prefix))
 			continue;
@@ -321,7 +325,7 @@ static const struct link *client_link_by_address(const struct host_network *netw
 	const struct addr *copy = NULL;
 
 	while ((!link || (link->flags & IFF_LOOPBACK)) &&
-	       (copy = addr_list_next(&network->addresses, address, 0, copy)))
+	       (copy = addr_next_match(&network->addresses, address, 0, copy)))
 		link = link_list_find(&network->links, copy->ifindex);
 	return link;
 }
@@ -338,7 +342,7 @@ static void client_link_update_report(const struct lb_config *lb_config, struct 
 	if (host_network_load(&network, lb_config))
 		return;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
-		const struct inet *address = distinct_service_address(lb_config, i);
+		const struct inet *address = vip_unless_repeated(lb_config, i);
 		const struct link *holder = address ? client_link_by_address(&network, address) :
 						      NULL;
 
@@ -348,11 +352,11 @@ static void client_link_update_report(const struct lb_config *lb_config, struct 
 			buf_release(links);
 		cleared = true;
 		if (!client_link_by_subnet(&network, address))
-			ranking_add_link(links, address, holder->name);
+			ranking_add_interface(links, address, holder->name);
 	}
 }
 
-static bool client_link_is_routed(struct host_network *network, struct inet address)
+static bool route_has_carrier(struct host_network *network, struct inet address)
 {
 	const struct link *link;
 	struct route route;
@@ -365,17 +369,17 @@ static bool client_link_is_routed(struct host_network *network, struct inet addr
 }
 
 /* Returns whether the interface that the active director names for the address is usable here. */
-static bool named_client_link_is_usable(struct host_network *network, const struct inet *address,
-					const struct buf *others, size_t count)
+static bool reported_link_is_usable(struct host_network *network, const struct inet *address,
+				    const struct buf *others, size_t count)
 {
 	for (size_t i = 0; i < network->links.count; i++) {
 		const struct link *link = &network->links.items[i];
 
 		/* Packets for an address on the loopback arrive on some other interface. */
 		if (link_has_carrier(link) &&
-		    ranking_lists_link(others, count, address, link->name))
+		    reports_list_interface(others, count, address, link->name))
 			return !(link->flags & IFF_LOOPBACK) ||
-			       client_link_is_routed(network, *address);
+			       route_has_carrier(network, *address);
 	}
 	return false;
 }
@@ -393,7 +397,7 @@ static bool client_link_is_up(const struct lb_config *lb_config, bool active,
 	if (host_network_load(&network, lb_config))
 		return active;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
-		const struct inet *address = distinct_service_address(lb_config, i);
+		const struct inet *address = vip_unless_repeated(lb_config, i);
 		const struct link *link;
 
 		if (!address)
@@ -402,8 +406,7 @@ static bool client_link_is_up(const struct lb_config *lb_config, bool active,
 		if (!link && active)
 			link = client_link_by_address(&network, address);
 		if (link ? !link_has_carrier(link) :
-			   !active &&
-				    !named_client_link_is_usable(&network, address, others, count))
+			   !active && !reported_link_is_usable(&network, address, others, count))
 			return false;
 	}
 	return true;
@@ -423,12 +426,13 @@ static void answer_status(struct director *d, struct server_request *request, bo
 	(void)generation_read_results(d->generation);
 	/* The reason why a server is down may have changed since the last update. */
 	for (size_t i = 0; i < d->generation->plan.server_count; i++)
-		server_state_update_reason(&d->generation->plan.servers[i], d->generation->results,
+		server_state_update_reason(&d->generation->plan.servers[i],
+					   d->generation->check_results,
 					   &d->generation->server_states[i]);
 	if (!json && director_lacks_quorum(d))
 		buf_addf(&text, "no cluster quorum, virtual services withdrawn: %s\n",
 			 d->membership.quorum_loss_reason);
-	if (!json && local_host_is_any_standby_server(&d->local_host, &d->generation->lb_config))
+	if (!json && standby_is_any_real_server(&d->local_host, &d->generation->lb_config))
 		buf_adds(
 			&text,
 			"standby: until this node is promoted, each virtual service in which it is a real server sends new connections only to this node\n");
@@ -439,14 +443,14 @@ static void answer_status(struct director *d, struct server_request *request, bo
 	server_answer(request, buf_error(&text), buf_error(&text) ? "out of memory" : text.data);
 }
 
-static void answer_table(struct director *d, struct server_request *request)
+static void answer_desired_table(struct director *d, struct server_request *request)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct fault fault = FAULT_INIT;
 
-	if (director_update_host(d))
+	if (director_reread_local_host(d))
 		(void)director_apply_table(d, &fault, NULL);
-	ipvs_print(&d->table.desired, &text);
+	ipvs_table_print(&d->table.desired, &text);
 	server_answer(request, buf_error(&text), text.data);
 }
 
@@ -458,8 +462,8 @@ static void answer_is_preferred_director(struct director *d, struct server_reque
 	bool preferred;
 
 	if (count && !d->local_host.standby)
-		client_link_update_report(&d->generation->lb_config, &d->client_links);
-	director_publish_report(d, &own);
+		client_link_update_report(&d->generation->lb_config, &d->client_link_report);
+	director_send_health_report(d, &own);
 	preferred =
 		ranking_prefers_local_node(&own, others, count) &&
 		client_link_is_up(&d->generation->lb_config, !d->local_host.standby, others, count);
@@ -499,9 +503,10 @@ static void answer_reload(struct director *d, struct server_request *request)
 
 static int set_override(struct director *d, char *const *words, struct fault *fault)
 {
-	struct override override = {.mode = override_mode_parse(words[0]),
-				    .created_at = time(NULL),
-				    .drain_limit_s = d->generation->lb_config.drain_limit};
+	struct server_override override = {.mode = override_mode_parse(words[0]),
+					   .created_at = time(NULL),
+					   .drain_limit_s =
+						   d->generation->lb_config.drain_timeout_s};
 	int r;
 
 	if (!words[1] ||
@@ -513,7 +518,7 @@ static int set_override(struct director *d, char *const *words, struct fault *fa
 	if (!generation_has_server(d->generation, &override.address, override.port))
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
 				 "no such real server in this resource");
-	if (words[2] && num_parse(words[2], 0, OVERRIDE_DURATION_MAX_S, &override.drain_limit_s))
+	if (words[2] && num_parse(words[2], 0, DRAIN_LIMIT_MAX_S, &override.drain_limit_s))
 		return fault_set(fault, FAULT_GENERIC, -EINVAL,
 				 "invalid drain time limit: expected a number of seconds");
 	r = fault_errno(fault, overrides_set(&d->overrides, &override),
@@ -540,7 +545,7 @@ void requests_answer(struct server_request *request, const char *line, void *dir
 	else if (!strcmp(words[0], "status"))
 		answer_status(d, request, words[1] && !strcmp(words[1], "json"));
 	else if (!strcmp(words[0], "table"))
-		answer_table(d, request);
+		answer_desired_table(d, request);
 	else if (!strcmp(words[0], "monitor"))
 		answer_monitor(d, request);
 	else if (!strcmp(words[0], "preferred"))

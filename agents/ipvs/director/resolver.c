@@ -16,21 +16,21 @@
 
 /* One lookup. It runs in a thread, because it may hang. */
 struct name_query {
-	struct resolver_name *name;
+	struct resolver_entry *entry;
 	char host[HOST_NAME_LENGTH_MAX];
 	int family;
 	struct inet_list addresses;
-	int result;
+	int error;
 };
 
-struct resolver_name {
+struct resolver_entry {
 	struct resolver *resolver;
-	struct resolver_name *next;
+	struct resolver_entry *next;
 	char host[HOST_NAME_LENGTH_MAX];
 	struct inet address;	    /* all zeros, with the family set, while unknown */
 	bool lookup_done, resolved; /* a lookup has completed; one has succeeded */
 	bool in_config;		    /* used by the current configuration */
-	bool maintenance_only;	    /* requested only through resolver_lookup() */
+	bool for_maintenancedir;    /* requested only through resolver_lookup() */
 	struct blocking_job *job;
 	struct loop_timer refresh_timer;
 };
@@ -39,7 +39,7 @@ static void name_query_run(void *data)
 {
 	struct name_query *query = data;
 
-	query->result = host_name_resolve(query->host, query->family, &query->addresses);
+	query->error = host_name_resolve(query->host, query->family, &query->addresses);
 }
 
 static void name_query_free(void *data)
@@ -53,10 +53,10 @@ static void name_query_free(void *data)
 static void name_query_done(void *data)
 {
 	struct name_query *query = data;
-	struct resolver_name *item = query->name;
+	struct resolver_entry *item = query->entry;
 	const struct resolver *resolver = item->resolver;
 	const bool first = !item->lookup_done;
-	const bool changed = !query->result &&
+	const bool changed = !query->error &&
 			     !(item->resolved && inet_list_find(&query->addresses, &item->address));
 	char text[INET_TEXT_MAX];
 
@@ -67,15 +67,15 @@ static void name_query_done(void *data)
 		item->resolved = true;
 		log_line(resolver->log, LOG_INFO, "real server name %s resolves to %s", item->host,
 			 inet_host_text(&item->address, text));
-	} else if (query->result && first) {
+	} else if (query->error && first) {
 		log_line(resolver->log, LOG_WARNING, "cannot resolve real server name %s: %s",
 			 item->host,
-			 query->result == -EAGAIN ? "no name server responded" : "unknown name");
+			 query->error == -EAGAIN ? "no name server responded" : "unknown name");
 	}
 	loop_timer_set(&item->refresh_timer,
-		       query->result ? RESOLVER_RETRY_DELAY_MS : RESOLVER_REFRESH_INTERVAL_MS);
+		       query->error ? RESOLVER_RETRY_DELAY_MS : RESOLVER_REFRESH_INTERVAL_MS);
 	name_query_free(query);
-	if ((changed || first) && !item->maintenance_only)
+	if ((changed || first) && !item->for_maintenancedir)
 		resolver->on_change(resolver->data);
 }
 
@@ -83,14 +83,14 @@ static void resolver_start_query(void *data)
 {
 	static const struct blocking_job_ops ops = {name_query_run, name_query_done,
 						    name_query_free};
-	struct resolver_name *item = data;
+	struct resolver_entry *item = data;
 	struct name_query *query;
 
 	if (item->job)
 		return;
 	query = calloc(1, sizeof(*query));
 	if (query) {
-		query->name = item;
+		query->entry = item;
 		query->family = item->address.family;
 		memcpy(query->host, item->host, sizeof(query->host));
 	}
@@ -100,12 +100,12 @@ static void resolver_start_query(void *data)
 	}
 }
 
-static struct resolver_name *resolver_find_or_add(struct resolver *resolver, const char *host,
-						  int family)
+static struct resolver_entry *resolver_find_or_add(struct resolver *resolver, const char *host,
+						   int family)
 {
-	struct resolver_name *item;
+	struct resolver_entry *item;
 
-	for (item = resolver->names; item; item = item->next)
+	for (item = resolver->entries; item; item = item->next)
 		if (item->address.family == family && !strcmp(item->host, host))
 			return item;
 	item = calloc(1, sizeof(*item));
@@ -115,18 +115,18 @@ static struct resolver_name *resolver_find_or_add(struct resolver *resolver, con
 	(void)snprintf(item->host, sizeof(item->host), "%s", host);
 	item->address = (struct inet){.family = family, .prefix = INET_NO_PREFIX};
 	loop_timer_init(&item->refresh_timer, resolver->loop, resolver_start_query, item);
-	item->next = resolver->names;
-	resolver->names = item;
+	item->next = resolver->entries;
+	resolver->entries = item;
 	resolver_start_query(item);
 	return item;
 }
 
 /* A server configured by address takes precedence wherever it is listed; of two names, the first. */
-static bool resolver_is_duplicate(const struct lb_server *servers, size_t count, size_t index,
-				  const struct inet *address)
+static bool is_duplicate_server(const struct lb_server *servers, size_t count, size_t index,
+				const struct inet *address)
 {
 	for (size_t i = 0; i < count; i++)
-		if ((!servers[i].name || (i < index && !servers[i].unresolved)) &&
+		if ((!servers[i].host_name || (i < index && !servers[i].unresolved)) &&
 		    servers[i].ipvs.port == servers[index].ipvs.port &&
 		    inet_same(&servers[i].ipvs.address, address))
 			return true;
@@ -140,18 +140,19 @@ static bool resolver_fill_servers(struct resolver *resolver, struct lb_server *s
 
 	for (size_t i = 0; i < count; i++) {
 		struct lb_server *server = &servers[i];
-		struct resolver_name *item;
+		struct resolver_entry *item;
 
-		if (!server->name)
+		if (!server->host_name)
 			continue;
 		server->unresolved = true;
-		item = resolver_find_or_add(resolver, server->name, server->ipvs.address.family);
+		item = resolver_find_or_add(resolver, server->host_name,
+					    server->ipvs.address.family);
 		if (!item)
 			continue;
 		item->in_config = true;
-		item->maintenance_only = false;
+		item->for_maintenancedir = false;
 		complete &= item->lookup_done;
-		if (!item->resolved || resolver_is_duplicate(servers, count, i, &item->address))
+		if (!item->resolved || is_duplicate_server(servers, count, i, &item->address))
 			continue;
 		server->ipvs.address = item->address;
 		server->unresolved = false;
@@ -159,9 +160,9 @@ static bool resolver_fill_servers(struct resolver *resolver, struct lb_server *s
 	return complete;
 }
 
-static void resolver_remove_name(struct resolver_name **link)
+static void resolver_remove_name(struct resolver_entry **link)
 {
-	struct resolver_name *item = *link;
+	struct resolver_entry *item = *link;
 
 	*link = item->next;
 	blocking_job_abandon(&item->job);
@@ -173,7 +174,7 @@ bool resolver_fill_addresses(struct resolver *resolver, struct lb_config *lb_con
 {
 	bool complete = true;
 
-	for (struct resolver_name *item = resolver->names; item; item = item->next)
+	for (struct resolver_entry *item = resolver->entries; item; item = item->next)
 		item->in_config = false;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		struct lb_service *service = &lb_config->services[i];
@@ -183,8 +184,8 @@ bool resolver_fill_addresses(struct resolver *resolver, struct lb_config *lb_con
 		complete &= resolver_fill_servers(resolver, service->fallbacks,
 						  service->fallback_count);
 	}
-	for (struct resolver_name **link = &resolver->names; *link;) {
-		if ((*link)->in_config || (*link)->maintenance_only)
+	for (struct resolver_entry **link = &resolver->entries; *link;) {
+		if ((*link)->in_config || (*link)->for_maintenancedir)
 			link = &(*link)->next;
 		else
 			resolver_remove_name(link);
@@ -195,17 +196,17 @@ bool resolver_fill_addresses(struct resolver *resolver, struct lb_config *lb_con
 bool resolver_lookup(struct resolver *resolver, const char *host, int family,
 		     struct inet *ret_address)
 {
-	struct resolver_name *item = resolver_find_or_add(resolver, host, family);
+	struct resolver_entry *item = resolver_find_or_add(resolver, host, family);
 
 	if (!item)
 		return false;
-	item->maintenance_only |= !item->in_config;
+	item->for_maintenancedir |= !item->in_config;
 	*ret_address = item->address;
 	return item->resolved;
 }
 
 void resolver_release(struct resolver *resolver)
 {
-	while (resolver->names)
-		resolver_remove_name(&resolver->names);
+	while (resolver->entries)
+		resolver_remove_name(&resolver->entries);
 }

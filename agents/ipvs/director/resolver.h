@@ -26,7 +26,7 @@ struct resolver {
 	/* called when a name's first lookup ends, and when its address changes */
 	void (*on_change)(void *data);
 	void *data;
-	struct resolver_name *names; /* owned */
+	struct resolver_entry *entries; /* owned */
 };
 
 void resolver_release(struct resolver *resolver);

@@ -51,8 +51,9 @@ static bool service_probe_choose_check(const struct lb_service *service, struct 
 	const bool same_endpoint = check->port == first->ipvs.port && !check->address.family;
 
 	*ret_check = *check;
-	if (protocol == IPPROTO_TCP && (transport != TRANSPORT_TCP || !same_endpoint ||
-					check_kind_has_trait(check->kind, TRAIT_SEPARATE_AGENT)))
+	if (protocol == IPPROTO_TCP &&
+	    (transport != TRANSPORT_TCP || !same_endpoint ||
+	     check_kind_has_trait(check->kind, TRAIT_HAPROXY_AGENT_CHECK)))
 		*ret_check = (struct check){.kind = CHECK_CONNECT, .timeout = check->timeout};
 	else if (protocol == IPPROTO_SCTP)
 		*ret_check = (struct check){.kind = CHECK_SCTP, .timeout = check->timeout};
@@ -90,7 +91,7 @@ static int service_probe_add(struct service_probe *test, const struct lb_service
 
 void service_probe_release(struct service_probe *test)
 {
-	if (!TAKE(test->request))
+	if (!TAKE(test->control_request))
 		return;
 	loop_timer_clear(&test->timeout);
 	loop_unwatch(test->loop, test->prober.change_eventfd);
@@ -121,7 +122,7 @@ static void service_probe_send_reply(void *data)
 		}
 	}
 	buf_addf(&text, "asked %zu\n", test->lb_config.service_count);
-	server_answer(test->request, 0, buf_error(&text) ? "" : text.data);
+	server_answer(test->control_request, 0, buf_error(&text) ? "" : text.data);
 	service_probe_release(test);
 }
 
@@ -151,10 +152,9 @@ static int service_probe_start_prober(struct service_probe *test, struct fault *
 		r = loop_watch(test->loop, test->prober.change_eventfd, POLLIN,
 			       service_probe_on_results, test);
 	if (!r)
-		loop_timer_set(
-			&test->timeout,
-			longest + SERVICE_PROBE_TIMEOUT_MARGIN_MS +
-				check_state_first_delay((unsigned int)test->plan.check_count));
+		loop_timer_set(&test->timeout,
+			       longest + SERVICE_PROBE_TIMEOUT_MARGIN_MS +
+				       first_probe_delay_ms((unsigned int)test->plan.check_count));
 	return r;
 }
 
@@ -164,11 +164,12 @@ void service_probe_begin(struct service_probe *test, struct loop *loop,
 	struct fault fault = FAULT_INIT;
 	int r = 0;
 
-	if (test->request) {
+	if (test->control_request) {
 		server_answer(request, -EBUSY, "another monitor is already sending test requests");
 		return;
 	}
-	*test = (struct service_probe){.request = request, .loop = loop, .prober = PROBER_INIT};
+	*test = (struct service_probe){
+		.control_request = request, .loop = loop, .prober = PROBER_INIT};
 	loop_timer_init(&test->timeout, loop, service_probe_send_reply, test);
 	for (size_t i = 0; !r && i < lb_config->service_count; i++)
 		if (service_probe_add(test, &lb_config->services[i]))

@@ -16,10 +16,10 @@
 
 /* Starts zeroed. */
 struct service_probe {
-	struct server_request *request; /* NULL while no test is running */
+	struct server_request *control_request; /* NULL while no test is running */
 	struct loop *loop;
 	struct lb_config lb_config; /* one service per request, with itself as the server */
-	struct plan plan;
+	struct probe_plan plan;
 	struct prober prober;
 	struct loop_timer timeout;
 };

@@ -17,12 +17,14 @@
 #define TABLE_KERNEL_TIMEOUT_MS 5000 /* timeout of one exchange with the kernel */
 #define TABLE_STATUS_TIMEOUT_MS 1000
 
-int table_open(struct table *table, const char *path, const struct log *log, struct fault *fault)
+int table_open(struct table_manager *table, const char *path, const struct log *log,
+	       struct fault *fault)
 {
 	int r;
 
-	*table = (struct table){.path = path, .log = log, .kernel = IPVS_INIT};
-	r = ipvs_load(path, &table->owned_services);
+	*table = (struct table_manager){
+		.owned_services_path = path, .log = log, .ipvs_socket = IPVS_INIT};
+	r = ipvs_table_load(path, &table->owned_services);
 	if (r == -EINVAL) {
 		ipvs_table_release(&table->owned_services);
 		log_line(
@@ -34,27 +36,28 @@ int table_open(struct table *table, const char *path, const struct log *log, str
 	return r == -ENOENT ? 0 : fault_errno(fault, r, "cannot read %s", path);
 }
 
-void table_close(struct table *table)
+void table_close(struct table_manager *table)
 {
-	ipvs_close(&table->kernel);
+	ipvs_close(&table->ipvs_socket);
 	ipvs_table_release(&table->desired);
 	ipvs_table_release(&table->configured_services);
 	ipvs_table_release(&table->owned_services);
 }
 
-static int table_save_owned_services(const struct table *table)
+static int table_save_owned_services(const struct table_manager *table)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	ipvs_print(&table->owned_services, &text);
-	return buf_error(&text) ? -ENOMEM : file_replace(table->path, text.data, text.length);
+	ipvs_table_print(&table->owned_services, &text);
+	return buf_error(&text) ? -ENOMEM :
+				  file_replace(table->owned_services_path, text.data, text.length);
 }
 
 /*
  * Adds the services to the file that lists this resource's services, unless another resource owns
  * one of them.
  */
-static int table_claim_services(struct table *table, const struct ipvs_table *services,
+static int table_claim_services(struct table_manager *table, const struct ipvs_table *services,
 				struct fault *fault)
 {
 	const struct deadline deadline = deadline_in(TABLE_KERNEL_TIMEOUT_MS);
@@ -63,16 +66,17 @@ static int table_claim_services(struct table *table, const struct ipvs_table *se
 	int r = ipvs_table_add_missing(&added, services, &table->owned_services);
 
 	if (!r && added.count) {
-		r = claims_lock(table->path, &deadline, &lock, fault);
+		r = claims_lock(table->owned_services_path, &deadline, &lock, fault);
 		if (!r)
-			r = claims_read_services(table->path, &added, NULL, fault);
+			r = claims_read_other_services(table->owned_services_path, &added, NULL,
+						       fault);
 		if (r)
 			return r;
 		r = ipvs_table_add_missing(&table->owned_services, &added, &table->owned_services);
 		if (!r)
 			r = table_save_owned_services(table);
 	}
-	return fault_errno(fault, r, "cannot write %s", table->path);
+	return fault_errno(fault, r, "cannot write %s", table->owned_services_path);
 }
 
 static int table_from_lb_config(const struct lb_config *lb_config, struct ipvs_table *services,
@@ -84,15 +88,15 @@ static int table_from_lb_config(const struct lb_config *lb_config, struct ipvs_t
 	return 0;
 }
 
-int table_check_owners(const char *path, const struct lb_config *lb_config, struct fault *fault)
+int table_check_conflicts(const char *path, const struct lb_config *lb_config, struct fault *fault)
 {
 	AUTO_IPVS_TABLE struct ipvs_table services = IPVS_TABLE_INIT;
 	const int r = table_from_lb_config(lb_config, &services, fault);
 
-	return r ? r : claims_read_services(path, &services, NULL, fault);
+	return r ? r : claims_read_other_services(path, &services, NULL, fault);
 }
 
-int table_reserve_services(struct table *table, const struct lb_config *lb_config,
+int table_reserve_services(struct table_manager *table, const struct lb_config *lb_config,
 			   struct fault *fault)
 {
 	AUTO_IPVS_TABLE struct ipvs_table services = IPVS_TABLE_INIT;
@@ -109,7 +113,7 @@ int table_reserve_services(struct table *table, const struct lb_config *lb_confi
 }
 
 /* A claim is unused once its service is in neither the configuration nor the kernel's table. */
-static int table_release_claims(struct table *table)
+static int table_drop_unused_claims(struct table_manager *table)
 {
 	const struct ipvs_table *kept =
 		table->configured_services.count ? &table->configured_services : &table->desired;
@@ -122,34 +126,34 @@ static int table_release_claims(struct table *table)
 	return r ? r : table_save_owned_services(table);
 }
 
-static int table_connect(struct table *table, struct fault *fault)
+static int table_connect(struct table_manager *table, struct fault *fault)
 {
 	table->deadline = deadline_in(TABLE_KERNEL_TIMEOUT_MS);
-	if (table->kernel.netlink.fd >= 0)
+	if (table->ipvs_socket.netlink.fd >= 0)
 		return 0;
-	return ipvs_open(&table->kernel, &table->deadline, fault);
+	return ipvs_open(&table->ipvs_socket, &table->deadline, fault);
 }
 
-int table_read(struct table *table, struct ipvs_table *ret_have, struct fault *fault)
+int table_read(struct table_manager *table, struct ipvs_table *ret_have, struct fault *fault)
 {
 	int r;
 
 	*ret_have = IPVS_TABLE_INIT;
-	r = table_connect(table, fault) ?: ipvs_dump(&table->kernel, fault, ret_have);
+	r = table_connect(table, fault) ?: ipvs_dump(&table->ipvs_socket, fault, ret_have);
 	if (r)
-		ipvs_close(&table->kernel);
+		ipvs_close(&table->ipvs_socket);
 	return r;
 }
 
-void table_read_for_status(struct table *table, struct ipvs_table *ret_have)
+void table_read_for_status(struct table_manager *table, struct ipvs_table *ret_have)
 {
 	*ret_have = IPVS_TABLE_INIT;
 	table->deadline = deadline_in(TABLE_STATUS_TIMEOUT_MS);
-	if (table->kernel.netlink.fd >= 0 && ipvs_dump(&table->kernel, NULL, ret_have))
-		ipvs_close(&table->kernel);
+	if (table->ipvs_socket.netlink.fd >= 0 && ipvs_dump(&table->ipvs_socket, NULL, ret_have))
+		ipvs_close(&table->ipvs_socket);
 }
 
-static int table_apply_differences(struct table *table, const struct ipvs_table *have,
+static int table_apply_differences(struct table_manager *table, const struct ipvs_table *have,
 				   size_t *ret_changes, struct fault *fault)
 {
 	AUTO_IPVS_CHANGES struct ipvs_changes changes = IPVS_CHANGES_INIT;
@@ -159,13 +163,13 @@ static int table_apply_differences(struct table *table, const struct ipvs_table 
 		return fault_no_memory(fault);
 	*ret_changes = changes.count;
 	if (changes.count)
-		r = table_connect(table, fault) ?: ipvs_apply(&table->kernel, &changes, fault);
+		r = table_connect(table, fault) ?: ipvs_apply(&table->ipvs_socket, &changes, fault);
 	if (r)
-		ipvs_close(&table->kernel);
-	return r ? r : table_release_claims(table);
+		ipvs_close(&table->ipvs_socket);
+	return r ? r : table_drop_unused_claims(table);
 }
 
-int table_apply(struct table *table, struct ipvs_table *want, size_t *ret_changes,
+int table_apply(struct table_manager *table, struct ipvs_table *want, size_t *ret_changes,
 		struct fault *fault)
 {
 	AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT;
@@ -193,7 +197,7 @@ int table_apply(struct table *table, struct ipvs_table *want, size_t *ret_change
 	return r;
 }
 
-bool table_apply_server(struct table *table, const struct ipvs_key *key,
+bool table_apply_server(struct table_manager *table, const struct ipvs_key *key,
 			const struct ipvs_server *server, const struct ipvs_server *wanted)
 {
 	struct ipvs_service *service = ipvs_table_find(&table->desired, key);
@@ -203,20 +207,20 @@ bool table_apply_server(struct table *table, const struct ipvs_key *key,
 
 	if (!table->kernel_in_sync || !service)
 		return false;
-	current = ipvs_service_find(service, &server->address, server->port);
+	current = ipvs_service_find_server(service, &server->address, server->port);
 	if (current && wanted ? current->weight == wanted->weight : !current && !wanted)
 		return true;
 	change.command = !wanted ? IPVS_CMD_DEL_DEST :
 			 current ? IPVS_CMD_SET_DEST :
 				   IPVS_CMD_NEW_DEST;
 	change.server = wanted ? wanted : current;
-	if (table_connect(table, NULL) || ipvs_apply(&table->kernel, &changes, NULL))
+	if (table_connect(table, NULL) || ipvs_apply(&table->ipvs_socket, &changes, NULL))
 		table->kernel_in_sync = false;
 	else if (!current)
-		table->kernel_in_sync = ipvs_service_add(service, wanted) != NULL;
+		table->kernel_in_sync = ipvs_service_add_server(service, wanted) != NULL;
 	else if (wanted)
 		*current = *wanted;
 	else
-		ipvs_service_remove(service, current);
+		ipvs_service_remove_server(service, current);
 	return table->kernel_in_sync;
 }

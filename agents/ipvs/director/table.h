@@ -20,10 +20,10 @@ struct fault;
 struct lb_config;
 struct log;
 
-struct table {
-	const char *path;
+struct table_manager {
+	const char *owned_services_path;
 	const struct log *log;
-	struct ipvs kernel; /* connected when it is first needed */
+	struct ipvs ipvs_socket; /* connected when it is first needed */
 	struct deadline deadline;
 	struct ipvs_table desired, owned_services;
 	/*
@@ -38,38 +38,39 @@ struct table {
  * Loads the list of services that an earlier daemon of this resource owned. A damaged file is
  * logged and ignored. Borrows `path` and `log`.
  */
-int table_open(struct table *table, const char *path, const struct log *log, struct fault *fault);
-void table_close(struct table *table);
+int table_open(struct table_manager *table, const char *path, const struct log *log,
+	       struct fault *fault);
+void table_close(struct table_manager *table);
 
 /*
  * Registers this resource as the owner of all virtual services in the configuration. Fails with
  * -EBUSY, changing nothing, if another resource owns one of them.
  */
-int table_reserve_services(struct table *table, const struct lb_config *lb_config,
+int table_reserve_services(struct table_manager *table, const struct lb_config *lb_config,
 			   struct fault *fault);
 
 /* Fails if another resource owns a service. Reserves nothing. `path` is as for table_open(). */
-int table_check_owners(const char *path, const struct lb_config *lb_config, struct fault *fault);
+int table_check_conflicts(const char *path, const struct lb_config *lb_config, struct fault *fault);
 
 /* Reads the kernel's entire table, including foreign services. The caller releases it. */
-int table_read(struct table *table, struct ipvs_table *ret_have, struct fault *fault);
+int table_read(struct table_manager *table, struct ipvs_table *ret_have, struct fault *fault);
 
 /*
  * Like table_read(), for status output: waits at most a second, and returns an empty table if no
  * netlink connection is open.
  */
-void table_read_for_status(struct table *table, struct ipvs_table *ret_have);
+void table_read_for_status(struct table_manager *table, struct ipvs_table *ret_have);
 
 /*
  * Takes ownership of the table `want` and applies it to the kernel. Sets *ret_changes to the number
  * of kernel changes.
  */
-int table_apply(struct table *table, struct ipvs_table *want, size_t *ret_changes,
+int table_apply(struct table_manager *table, struct ipvs_table *want, size_t *ret_changes,
 		struct fault *fault);
 
 /*
  * Updates one server of an existing service to the settings in `wanted`, or removes it if `wanted`
  * is NULL. Returns false if a single change was not enough; table_apply() must follow then.
  */
-bool table_apply_server(struct table *table, const struct ipvs_key *key,
+bool table_apply_server(struct table_manager *table, const struct ipvs_key *key,
 			const struct ipvs_server *server, const struct ipvs_server *wanted);

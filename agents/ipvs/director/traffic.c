@@ -19,9 +19,9 @@ static double clamp(double value, double min, double max)
 }
 
 /* Updates the decayed totals. Returns the bytes transferred since the previous step. */
-static double balance_update_totals(struct balance_server *server)
+static double balance_update_totals(struct bytraffic_server *server)
 {
-	struct balance_state *b = server->balance;
+	struct bytraffic_state *b = server->state;
 	const uint64_t delta = server->byte_counter >= b->last_byte_counter ?
 				       server->byte_counter - b->last_byte_counter :
 				       server->byte_counter;
@@ -36,7 +36,7 @@ static double balance_update_totals(struct balance_server *server)
 	return bytes;
 }
 
-static bool balance_server_is_active(const struct balance_server *server)
+static bool balance_server_is_active(const struct bytraffic_server *server)
 {
 	return server->in_service && server->weight > 0;
 }
@@ -45,7 +45,7 @@ static bool balance_server_is_active(const struct balance_server *server)
  * Moves the factor halfway to the value at which the server would carry its share, estimated from
  * its recent traffic.
  */
-static void balance_adjust_factor(struct balance_state *b)
+static void balance_adjust_factor(struct bytraffic_state *b)
 {
 	const double load_ratio = b->expected_bytes > 0 ? b->recent_bytes / b->expected_bytes : 1;
 
@@ -55,9 +55,9 @@ static void balance_adjust_factor(struct balance_state *b)
 }
 
 /* Returns an integer weight whose average over successive steps is the exact weight. */
-static int balance_round_weight(struct balance_server *server, double scale)
+static int balance_round_weight(struct bytraffic_server *server, double scale)
 {
-	struct balance_state *b = server->balance;
+	struct bytraffic_state *b = server->state;
 	const double exact = b->weight_factor * server->weight * scale + b->rounding_remainder;
 	const int weight = (int)clamp(exact + 0.5, 1, BALANCE_WEIGHT_MAX);
 
@@ -67,7 +67,7 @@ static int balance_round_weight(struct balance_server *server, double scale)
 	return weight;
 }
 
-void balance_update_weights(struct balance_server *servers, size_t count)
+void balance_update_weights(struct bytraffic_server *servers, size_t count)
 {
 	double bytes = 0, recent_bytes = 0, weights = 0, adjusted_weights = 0, mean = 0,
 	       total_weight = 0, scale = 0;
@@ -82,12 +82,12 @@ void balance_update_weights(struct balance_server *servers, size_t count)
 		if (!balance_server_is_active(&servers[i]))
 			continue;
 		bytes += delta;
-		recent_bytes += servers[i].balance->recent_bytes;
+		recent_bytes += servers[i].state->recent_bytes;
 		weights += servers[i].weight;
-		adjusted_weights += servers[i].balance->weight_factor * servers[i].weight;
+		adjusted_weights += servers[i].state->weight_factor * servers[i].weight;
 	}
 	for (size_t i = 0; i < count; i++) {
-		struct balance_state *b = servers[i].balance;
+		struct bytraffic_state *b = servers[i].state;
 
 		if (!balance_server_is_active(&servers[i]))
 			continue;
@@ -101,23 +101,23 @@ void balance_update_weights(struct balance_server *servers, size_t count)
 	 * Only ratios matter. Normalize the mean to 1, so that the factors cannot drift to a limit.
 	 */
 	for (size_t i = 0; i < count; i++) {
-		struct balance_server *s = &servers[i];
+		struct bytraffic_server *s = &servers[i];
 
 		if (balance_server_is_active(s))
-			s->balance->weight_factor /= mean;
-		s->traffic_weight = balance_round_weight(s, scale / total_weight);
+			s->state->weight_factor /= mean;
+		s->adjusted_weight = balance_round_weight(s, scale / total_weight);
 	}
 }
 
 /* The kernel's counters ------------------------------------------------------------------------ */
 
-static bool traffic_is_draining(const struct generation *g, size_t server)
+static bool traffic_is_draining(const struct config_generation *g, size_t server)
 {
 	return g->server_states[server].override == OVERRIDE_DRAIN &&
 	       !g->server_states[server].drain_complete;
 }
 
-bool traffic_any_draining(const struct generation *g)
+bool traffic_any_draining(const struct config_generation *g)
 {
 	for (size_t i = 0; i < g->plan.server_count; i++)
 		if (traffic_is_draining(g, i))
@@ -125,13 +125,13 @@ bool traffic_any_draining(const struct generation *g)
 	return false;
 }
 
-void traffic_end_drains(struct generation *g, const struct overrides *overrides,
-			const struct ipvs_table *kernel)
+void mark_completed_drains(struct config_generation *g, const struct overrides *overrides,
+			   const struct ipvs_table *kernel)
 {
 	for (size_t i = 0; i < g->plan.server_count; i++) {
 		const struct plan_server *server = &g->plan.servers[i];
 		const struct ipvs_server *real = &server->config->ipvs, *entry;
-		const struct override *override =
+		const struct server_override *override =
 			traffic_is_draining(g, i) ?
 				overrides_find(overrides, &real->address, real->port) :
 				NULL;
@@ -146,25 +146,25 @@ void traffic_end_drains(struct generation *g, const struct overrides *overrides,
 	}
 }
 
-void traffic_restore_drains(struct generation *g, const struct ipvs_table *kernel)
+void restore_completed_drains(struct config_generation *g, const struct ipvs_table *kernel)
 {
 	for (size_t i = 0; i < g->plan.server_count; i++)
 		g->server_states[i].drain_complete =
 			!plan_server_find_in_table(kernel, &g->plan.servers[i]);
 }
 
-bool traffic_balancing_enabled(const struct generation *g)
+bool traffic_balancing_enabled(const struct config_generation *g)
 {
 	for (size_t i = 0; i < g->lb_config.service_count; i++)
-		if (g->lb_config.services[i].balance == BALANCE_TRAFFIC)
+		if (g->lb_config.services[i].balance_mode == BALANCE_BY_TRAFFIC)
 			return true;
 	return false;
 }
 
-static void rebalance_service(struct generation *g, const struct lb_service *service,
+static void rebalance_service(struct config_generation *g, const struct lb_service *service,
 			      const struct ipvs_table *kernel)
 {
-	AUTO_FREE struct balance_server *servers =
+	AUTO_FREE struct bytraffic_server *servers =
 		calloc(service->server_count + 1, sizeof(*servers));
 
 	if (!servers)
@@ -174,20 +174,21 @@ static void rebalance_service(struct generation *g, const struct lb_service *ser
 		const struct ipvs_server *entry =
 			plan_server_find_in_table(kernel, &g->plan.servers[id]);
 
-		servers[i] = (struct balance_server){
-			.balance = &g->server_states[id].traffic_balance,
+		servers[i] = (struct bytraffic_server){
+			.state = &g->server_states[id].bytraffic_state,
 			.weight = service->servers[i].ipvs.weight,
 			.in_service = g->server_states[id].alive && !g->server_states[id].override,
 			.byte_counter = entry ? entry->stats.bytes_in + entry->stats.bytes_out : 0};
 	}
 	balance_update_weights(servers, service->server_count);
 	for (size_t i = 0; i < service->server_count; i++)
-		g->server_states[service->servers[i].id].traffic_weight = servers[i].traffic_weight;
+		g->server_states[service->servers[i].id].bytraffic_weight =
+			servers[i].adjusted_weight;
 }
 
-void traffic_rebalance(struct generation *g, const struct ipvs_table *kernel)
+void traffic_rebalance(struct config_generation *g, const struct ipvs_table *kernel)
 {
 	for (size_t i = 0; i < g->lb_config.service_count; i++)
-		if (g->lb_config.services[i].balance == BALANCE_TRAFFIC)
+		if (g->lb_config.services[i].balance_mode == BALANCE_BY_TRAFFIC)
 			rebalance_service(g, &g->lb_config.services[i], kernel);
 }

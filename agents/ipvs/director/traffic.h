@@ -10,12 +10,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct generation;
+struct config_generation;
 struct ipvs_table;
 struct overrides;
 
 /* Controller state of one real server. Starts zeroed and persists between steps. */
-struct balance_state {
+struct bytraffic_state {
 	uint64_t last_byte_counter; /* the kernel's byte counter at the previous step */
 	double recent_bytes;	    /* bytes transferred recently, with exponential decay */
 	double expected_bytes; /* what `recent_bytes` would be if all connections carried equal traffic */
@@ -24,12 +24,12 @@ struct balance_state {
 	bool has_byte_counter;
 };
 
-struct balance_server {
-	struct balance_state *balance;
+struct bytraffic_server {
+	struct bytraffic_state *state;
 	int weight;	       /* the configured weight */
 	bool in_service;       /* up, and not being drained */
 	uint64_t byte_counter; /* current byte counter; a decrease means that it was reset */
-	int traffic_weight;    /* output: the weight to set in the kernel */
+	int adjusted_weight;   /* output: the weight to set in the kernel */
 };
 
 /*
@@ -42,18 +42,19 @@ struct balance_server {
 #define BALANCE_STEP_INTERVAL_MS 2000
 
 /* Computes new weights for all servers of one service. Call it every BALANCE_STEP_INTERVAL_MS. */
-void balance_update_weights(struct balance_server *servers, size_t count);
+void balance_update_weights(struct bytraffic_server *servers, size_t count);
 
-bool traffic_any_draining(const struct generation *generation);
+bool traffic_any_draining(const struct config_generation *generation);
 
 /* Marks a drain as complete if the server has no connections left or its time limit has passed. */
-void traffic_end_drains(struct generation *generation, const struct overrides *overrides,
-			const struct ipvs_table *kernel);
+void mark_completed_drains(struct config_generation *generation, const struct overrides *overrides,
+			   const struct ipvs_table *kernel);
 
 /* At daemon startup, marks the drain of each server that is not in the kernel as complete. */
-void traffic_restore_drains(struct generation *generation, const struct ipvs_table *kernel);
+void restore_completed_drains(struct config_generation *generation,
+			      const struct ipvs_table *kernel);
 
-bool traffic_balancing_enabled(const struct generation *generation);
+bool traffic_balancing_enabled(const struct config_generation *generation);
 
 /* Call it every BALANCE_STEP_INTERVAL_MS. */
-void traffic_rebalance(struct generation *generation, const struct ipvs_table *kernel);
+void traffic_rebalance(struct config_generation *generation, const struct ipvs_table *kernel);

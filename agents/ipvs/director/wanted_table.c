@@ -34,8 +34,8 @@ bool service_has_quorum(const struct lb_service *service, const struct availabil
 			    weight >= (long)service->quorum + service->hysteresis;
 }
 
-enum service_level service_level(const struct lb_service *service,
-				 const struct availability *available, bool quorum)
+enum service_health service_health(const struct lb_service *service,
+				   const struct availability *available, bool quorum)
 {
 	if (quorum)
 		return SERVICE_UP;
@@ -73,7 +73,7 @@ static int wanted_table_add_server(struct ipvs_service *to, const struct lb_serv
 
 	if (!wanted_server_entry(server, availability, &added))
 		return 0;
-	return ipvs_service_add(to, &added) ? 0 : -ENOMEM;
+	return ipvs_service_add_server(to, &added) ? 0 : -ENOMEM;
 }
 
 static int wanted_table_add_service(const struct lb_service *service,
@@ -85,7 +85,7 @@ static int wanted_table_add_service(const struct lb_service *service,
 	int r = 0;
 
 	*quorum = service_has_quorum(service, available, *quorum);
-	fallback = service_level(service, available, *quorum) == SERVICE_ON_FALLBACK;
+	fallback = service_health(service, available, *quorum) == SERVICE_ON_FALLBACK;
 	if (!*quorum && !fallback && service->withdraw_below_quorum)
 		return 0;
 	to = ipvs_table_add(table, &service->ipvs);
@@ -103,8 +103,8 @@ static int wanted_table_add_service(const struct lb_service *service,
 		r = wanted_table_add_server(to, server, &availability);
 	}
 	for (size_t i = 0; !r && fallback && i < service->fallback_count; i++)
-		if (!ipvs_service_find(to, &service->fallbacks[i].ipvs.address,
-				       service->fallbacks[i].ipvs.port))
+		if (!ipvs_service_find_server(to, &service->fallbacks[i].ipvs.address,
+					      service->fallbacks[i].ipvs.port))
 			r = wanted_table_add_server(to, &service->fallbacks[i],
 						    &available[service->fallbacks[i].id]);
 	return r;

@@ -24,15 +24,15 @@ bool service_has_quorum(const struct lb_service *service, const struct availabil
 			bool had_quorum);
 
 /* Which servers receive a service's traffic, from worst to best. Directors exchange these values. */
-enum service_level {
+enum service_health {
 	SERVICE_DOWN = 0,
 	SERVICE_ON_FALLBACK = 1,  /* only the fallback servers */
 	SERVICE_BELOW_QUORUM = 2, /* the remaining real servers, below quorum */
 	SERVICE_UP = 3,		  /* the real servers; quorum is met */
 };
 
-enum service_level service_level(const struct lb_service *service,
-				 const struct availability *available, bool quorum);
+enum service_health service_health(const struct lb_service *service,
+				   const struct availability *available, bool quorum);
 
 /* Computes a server's table entry. Returns false if it should not be in the table. */
 bool wanted_server_entry(const struct lb_server *server, const struct availability *availability,

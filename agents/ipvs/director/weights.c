@@ -20,11 +20,11 @@ static void combine_results(const struct plan_server *server, const struct check
 	const struct check_result *deciding = NULL;
 
 	state->state_known = true;
-	state->alive = !s->unresolved && !state->missing_node;
+	state->alive = !s->unresolved && !state->departed_node;
 	if (!state->alive) {
 		state->outcome = s->unresolved ? OUTCOME_UNRESOLVED : OUTCOME_NODE_LEFT;
 		(void)snprintf(state->reason, sizeof(state->reason), "%.60s %s",
-			       s->unresolved ? s->name : state->missing_node,
+			       s->unresolved ? s->host_name : state->departed_node,
 			       s->unresolved ? "cannot be resolved" : "is not a cluster member");
 		return;
 	}
@@ -90,7 +90,7 @@ static int apply_slow_start(const struct plan_server *server, long long now, int
 
 unsigned int server_state_update(const struct plan_server *server,
 				 const struct check_result *results,
-				 const struct override *override, long long now,
+				 const struct server_override *override, long long now,
 				 struct server_state *state)
 {
 	const struct server_state before = *state;
@@ -102,7 +102,7 @@ unsigned int server_state_update(const struct plan_server *server,
 		state->recovered_at = now;
 	if (!before.changed_at || !before.state_known || state->alive != before.alive)
 		state->changed_at = now;
-	weight = apply_reported_weights(server, results, state->traffic_weight);
+	weight = apply_reported_weights(server, results, state->bytraffic_weight);
 	weight = apply_slow_start(server, now, weight, state);
 	state->override = override ? override->mode : OVERRIDE_NONE;
 	state->drain_complete &= state->override == OVERRIDE_DRAIN;

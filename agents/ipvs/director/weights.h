@@ -25,10 +25,10 @@ struct server_state {
 	bool drain_complete;  /* set by the caller when the drain is complete */
 	bool omit_from_table; /* fully drained or in maintenance, so not in the table */
 	int weight;	      /* effective weight, or -1 for the configured one */
-	struct balance_state traffic_balance;
-	int traffic_weight; /* weight from balance=bytraffic, or 0 */
+	struct bytraffic_state bytraffic_state;
+	int bytraffic_weight; /* weight from balance=bytraffic, or 0 */
 	/* set by the caller: name of the server's cluster node if that has left, or NULL */
-	const char *missing_node;
+	const char *departed_node;
 	bool in_slow_start;
 };
 
@@ -51,5 +51,5 @@ void server_state_update_reason(const struct plan_server *server,
  */
 unsigned int server_state_update(const struct plan_server *server,
 				 const struct check_result *results,
-				 const struct override *override, long long now,
+				 const struct server_override *override, long long now,
 				 struct server_state *state);

@@ -9,15 +9,15 @@
 #include "base/deadline.h"
 
 #define RECHECK_DELAY_MIN_MS 20
-#define PROBES_WHILE_DOWN_MAX 12
+#define PARALLEL_PROBES_WHILE_DOWN_MAX 12
 
 void check_state_probe_started(struct check_state *state, long long now)
 {
-	state->started_at = now;
+	state->probe_started_at = now;
 	state->running_probes++;
 }
 
-static int check_state_change_threshold(const struct check_state *state)
+static int rise_or_fall_threshold(const struct check_state *state)
 {
 	const int needed = state->result.alive ? state->check->fall : state->check->rise;
 
@@ -35,10 +35,10 @@ enum check_state_change check_state_update(struct check_state *state, long long 
 
 	result->code = outcome->code;
 	memcpy(result->reason, outcome->reason, sizeof(result->reason));
-	result->ended_at = now;
+	result->probe_ended_at = now;
 	result->probe_duration = duration;
 	result->probe_count++;
-	result->failure_count += !alive;
+	result->total_failures += !alive;
 	state->running_probes = alive ? 0 : state->running_probes - 1;
 	if (outcome->code == OUTCOME_NONE)
 		return CHECK_STATE_SAME;
@@ -54,7 +54,7 @@ enum check_state_change check_state_update(struct check_state *state, long long 
 	}
 	/* A server in an unknown state is marked down by its first failure. */
 	if (++state->rise_fall_count <
-	    (result->state_known || alive ? check_state_change_threshold(state) : 1))
+	    (result->state_known || alive ? rise_or_fall_threshold(state) : 1))
 		return CHECK_STATE_SAME;
 	state->rise_fall_count = 0;
 	result->state_known = true;
@@ -63,14 +63,15 @@ enum check_state_change check_state_update(struct check_state *state, long long 
 	return CHECK_STATE_CHANGED;
 }
 
-static int check_state_probes_while_down(const struct check *check)
+static int parallel_probes_while_down(const struct check *check)
 {
-	return (int)MIN(1 + (check->timeout - 1) / DOWN_PROBE_INTERVAL_MS, PROBES_WHILE_DOWN_MAX);
+	return (int)MIN(1 + (check->timeout - 1) / DOWN_PROBE_INTERVAL_MS,
+			PARALLEL_PROBES_WHILE_DOWN_MAX);
 }
 
-int check_state_max_probes(const struct check *check)
+int max_parallel_probes(const struct check *check)
 {
-	return MAX(check->fall, check_state_probes_while_down(check));
+	return MAX(check->fall, parallel_probes_while_down(check));
 }
 
 long long check_state_next_probe_time(const struct check_state *state)
@@ -78,28 +79,28 @@ long long check_state_next_probe_time(const struct check_state *state)
 	const struct check *check = state->check;
 	const long long period = state->result.alive ? check->interval :
 						       MIN(check->interval, DOWN_PROBE_INTERVAL_MS);
-	const long long interval = state->started_at + period * NS_PER_MS;
+	const long long interval = state->probe_started_at + period * NS_PER_MS;
 	const long long overdue = MAX(check->timeout * NS_PER_MS / 4, 4 * state->mean_duration);
 	const long long recheck_ms =
 		MAX(MIN(check->retry_interval / 4, RECHECK_DELAY_MAX_MS), RECHECK_DELAY_MIN_MS);
 
-	if (!state->started_at)
+	if (!state->probe_started_at)
 		return 0;
 	if (state->running_probes && !state->result.alive)
-		return state->running_probes < check_state_probes_while_down(state->check) ?
-			       state->started_at + DOWN_PROBE_INTERVAL_MS * NS_PER_MS :
+		return state->running_probes < parallel_probes_while_down(state->check) ?
+			       state->probe_started_at + DOWN_PROBE_INTERVAL_MS * NS_PER_MS :
 			       PROBE_TIME_NEVER;
 	if (state->running_probes &&
-	    state->running_probes + state->rise_fall_count >= check_state_change_threshold(state))
+	    state->running_probes + state->rise_fall_count >= rise_or_fall_threshold(state))
 		return PROBE_TIME_NEVER;
 	if (state->running_probes)
-		return MIN(interval, state->started_at + overdue);
+		return MIN(interval, state->probe_started_at + overdue);
 	if (state->rise_fall_count)
-		return MIN(interval, state->result.ended_at + recheck_ms * NS_PER_MS);
+		return MIN(interval, state->result.probe_ended_at + recheck_ms * NS_PER_MS);
 	return interval;
 }
 
-long long check_state_first_delay(unsigned int index)
+long long first_probe_delay_ms(unsigned int index)
 {
 	return index < 500 ? index * 2LL : 1000;
 }

@@ -41,8 +41,8 @@ struct check_result {
 	int weight;		/* reported by the last successful probe (see struct outcome) */
 	enum outcome_code code; /* outcome of the last probe */
 	long long changed_at;	/* time of the last state change */
-	long long ended_at, probe_duration; /* of the last probe */
-	uint64_t probe_count, failure_count;
+	long long probe_ended_at, probe_duration; /* of the last probe */
+	uint64_t probe_count, total_failures;
 	char reason[OUTCOME_REASON_MAX];
 };
 
@@ -52,8 +52,8 @@ struct check_state {
 	struct check_result result;
 	int rise_fall_count; /* number of consecutive outcomes that contradict result.alive */
 	int running_probes;
-	long long started_at;	 /* start of the last probe */
-	long long mean_duration; /* smoothed duration of a successful probe */
+	long long probe_started_at; /* start of the last probe */
+	long long mean_duration;    /* smoothed duration of a successful probe */
 };
 
 enum check_state_change {
@@ -62,7 +62,7 @@ enum check_state_change {
 	CHECK_STATE_CHANGED,	    /* went up or down, or became known */
 };
 
-int check_state_max_probes(const struct check *check);
+int max_parallel_probes(const struct check *check);
 
 void check_state_probe_started(struct check_state *state, long long now);
 
@@ -77,7 +77,7 @@ enum check_state_change check_state_update(struct check_state *state, long long 
 long long check_state_next_probe_time(const struct check_state *state);
 
 /* Returns the delay of the index-th check's first probe in milliseconds, at most one second. */
-long long check_state_first_delay(unsigned int index);
+long long first_probe_delay_ms(unsigned int index);
 
 /*
  * Returns the delay, in nanoseconds, before probing the index-th check once its state is known. The

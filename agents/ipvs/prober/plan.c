@@ -52,10 +52,10 @@ static void plan_key_add_program(struct buf *key, const struct check_target *tar
 
 	for (const char *const *word = check->command; word && *word; word++)
 		plan_key_add_text(key, *word);
-	plan_key_add_text(key, check->user);
+	plan_key_add_text(key, check->run_as_user);
 	if (check->command_style != EXTERNAL_LDIRECTORD)
 		return;
-	plan_key_add_text(key, ipvs_key_text(&target->service, service));
+	plan_key_add_text(key, ipvs_key_text(&target->service_key, service));
 	plan_key_add_address(key, &target->server_address, target->port);
 }
 
@@ -72,13 +72,13 @@ static void plan_build_check_key(struct buf *key, const struct check_target *tar
 				     check->rise,
 				     check->tls,
 				     check->verify_tls,
-				     check->sni,
+				     check->send_sni,
 				     check->hex_payload,
 				     check->require_reply,
 				     check->alpha,
 				     check->lag_limit,
-				     check->read_only,
-				     check->lag_weight,
+				     check->wanted_read_only,
+				     check->weight_by_lag,
 				     check->command_style,
 				     check->no_line_ending,
 				     check->use_tcp,
@@ -91,19 +91,19 @@ static void plan_build_check_key(struct buf *key, const struct check_target *tar
 				     check->tls_name,
 				     check->http_method,
 				     check->http_version,
-				     check->host,
+				     check->vhost_or_helo,
 				     check->request,
-				     check->receive,
+				     check->reply_pattern,
 				     check->dns_type,
 				     check->login,
 				     check->password,
 				     check->database,
 				     check->radius_secret,
 				     url->path,
-				     url->host,
-				     url->digest,
+				     url->host_header,
+				     url->body_md5,
 				     url->status_codes,
-				     url->receive};
+				     url->body_regex};
 
 	plan_key_add_text(key, kind_for_check(check)->name);
 	plan_key_add_address(key, &target->address, target->port);
@@ -117,14 +117,15 @@ static void plan_build_check_key(struct buf *key, const struct check_target *tar
 		plan_key_add_program(key, target);
 }
 
-static int plan_add_check(struct plan *plan, const struct plan_server *server,
+static int plan_add_check(struct probe_plan *plan, const struct plan_server *server,
 			  const struct check *check, const struct check_url *url)
 {
 	const struct lb_server *s = server->config;
-	const struct kind *kind = kind_for_check(check);
-	const uint16_t default_port = check->tls && kind->tls_port ? kind->tls_port : kind->port;
+	const struct check_type *kind = kind_for_check(check);
+	const uint16_t default_port =
+		check->tls && kind->default_tls_port ? kind->default_tls_port : kind->default_port;
 	const uint16_t server_port = s->ipvs.port ?: default_port;
-	struct plan_check *added = ARRAY_APPEND(plan->checks, plan->check_count);
+	struct planned_check *added = ARRAY_APPEND(plan->checks, plan->check_count);
 	AUTO_BUF struct buf key = BUF_INIT;
 
 	if (!added)
@@ -136,16 +137,16 @@ static int plan_add_check(struct plan *plan, const struct plan_server *server,
 		.address = check->address.family ? check->address : s->ipvs.address,
 		.port = check->port ?: server_port,
 		.server_has_vip = s->ipvs.forward != IPVS_MASQ,
-		.service = server->service->ipvs.key,
+		.service_key = server->service->ipvs.key,
 		.server_address = s->ipvs.address,
 	};
 	plan_build_check_key(&key, &added->target);
-	added->key = buf_error(&key) ? NULL : strdup(key.data);
-	return added->key ? 0 : -ENOMEM;
+	added->dedup_key = buf_error(&key) ? NULL : strdup(key.data);
+	return added->dedup_key ? 0 : -ENOMEM;
 }
 
 /* Enters the service's servers in the plan, and lists their checks. Returns 0 or -ENOMEM. */
-static int plan_collect_checks(struct plan *plan, const struct lb_service *service)
+static int plan_collect_checks(struct probe_plan *plan, const struct lb_service *service)
 {
 	const struct lb_server *server;
 	int r = 0;
@@ -173,13 +174,15 @@ static int plan_collect_checks(struct plan *plan, const struct lb_service *servi
 
 static int plan_compare_checks(const void *a, const void *b)
 {
-	return strcmp(((const struct plan_check *)a)->key, ((const struct plan_check *)b)->key);
+	return strcmp(((const struct planned_check *)a)->dedup_key,
+		      ((const struct planned_check *)b)->dedup_key);
 }
 
-static int plan_prepare_check(struct plan *plan, struct plan_check *check, struct fault *fault)
+static int plan_load_pattern_and_tls(struct probe_plan *plan, struct planned_check *check,
+				     struct fault *fault)
 {
 	struct check_target *target = &check->target;
-	const char *receive = target->url ? target->url->receive : target->check->receive;
+	const char *receive = target->url ? target->url->body_regex : target->check->reply_pattern;
 	int r = 0;
 
 	if (receive && *receive && !target->check->hex_payload)
@@ -193,22 +196,22 @@ static int plan_prepare_check(struct plan *plan, struct plan_check *check, struc
 }
 
 /* Sorts the checks, keeps one of each key, and links the servers to them. Returns 0 or -ENOMEM. */
-static int plan_merge_equal_checks(struct plan *plan)
+static int plan_merge_equal_checks(struct probe_plan *plan)
 {
 	size_t kept = 0;
 
 	if (plan->check_count)
 		qsort(plan->checks, plan->check_count, sizeof(*plan->checks), plan_compare_checks);
 	for (size_t i = 0; i < plan->check_count; i++) {
-		struct plan_check check = plan->checks[i];
+		struct planned_check check = plan->checks[i];
 		struct plan_server *server = &plan->servers[check.server_id];
 		size_t *index = ARRAY_APPEND(server->check_indices, server->check_count);
 
 		if (!index)
 			return -ENOMEM;
-		plan->checks[i].key = NULL;
-		if (kept && !strcmp(plan->checks[kept - 1].key, check.key))
-			free(check.key);
+		plan->checks[i].dedup_key = NULL;
+		if (kept && !strcmp(plan->checks[kept - 1].dedup_key, check.dedup_key))
+			free(check.dedup_key);
 		else
 			plan->checks[kept++] = check;
 		*index = kept - 1;
@@ -218,11 +221,11 @@ static int plan_merge_equal_checks(struct plan *plan)
 	return 0;
 }
 
-int plan_make(const struct lb_config *lb_config, struct fault *fault, struct plan *ret_plan)
+int plan_make(const struct lb_config *lb_config, struct fault *fault, struct probe_plan *ret_plan)
 {
 	int r;
 
-	*ret_plan = (struct plan){.server_count = lb_config->server_count};
+	*ret_plan = (struct probe_plan){.server_count = lb_config->server_count};
 	ret_plan->servers = calloc(lb_config->server_count + 1, sizeof(*ret_plan->servers));
 	r = ret_plan->servers ? 0 : -ENOMEM;
 	for (size_t i = 0; !r && i < lb_config->service_count; i++)
@@ -230,16 +233,16 @@ int plan_make(const struct lb_config *lb_config, struct fault *fault, struct pla
 	if (r || plan_merge_equal_checks(ret_plan))
 		r = fault_no_memory(fault);
 	for (size_t i = 0; !r && i < ret_plan->check_count; i++)
-		r = plan_prepare_check(ret_plan, &ret_plan->checks[i], fault);
+		r = plan_load_pattern_and_tls(ret_plan, &ret_plan->checks[i], fault);
 	if (r)
 		plan_release(ret_plan);
 	return r;
 }
 
-void plan_release(struct plan *plan)
+void plan_release(struct probe_plan *plan)
 {
 	for (size_t i = 0; i < plan->check_count; i++) {
-		free(plan->checks[i].key);
+		free(plan->checks[i].dedup_key);
 		pattern_release(&plan->checks[i].pattern);
 		tls_free(&plan->checks[i].tls);
 	}
@@ -252,10 +255,10 @@ void plan_release(struct plan *plan)
 
 static int plan_compare_key(const void *key, const void *check)
 {
-	return strcmp(key, ((const struct plan_check *)check)->key);
+	return strcmp(key, ((const struct planned_check *)check)->dedup_key);
 }
 
-const struct plan_check *plan_find(const struct plan *plan, const char *key)
+const struct planned_check *plan_find(const struct probe_plan *plan, const char *key)
 {
 	if (!plan->check_count)
 		return NULL;
@@ -277,5 +280,5 @@ const struct ipvs_server *plan_server_find_in_table(const struct ipvs_table *tab
 	const struct ipvs_service *service = ipvs_table_find(table, &server->service->ipvs.key);
 	const struct ipvs_server *s = &server->config->ipvs;
 
-	return service ? ipvs_service_find(service, &s->address, s->port) : NULL;
+	return service ? ipvs_service_find_server(service, &s->address, s->port) : NULL;
 }

@@ -16,12 +16,12 @@
 #include "base/fault.h"
 #include "ipvs/check/exchange.h"
 
-struct plan_check {
+struct planned_check {
 	struct check_target target;
 	size_t server_id;	 /* one of the servers that use it */
-	char *key;		 /* owned; identifies the check, also across plans */
+	char *dedup_key;	 /* owned; identifies the check, also across plans */
 	struct pattern *pattern; /* owned, as is `tls`; `target` points to both */
-	struct tls *tls;
+	struct tls_context *tls;
 	bool runs_program; /* the director runs a program, and the prober skips this check */
 };
 
@@ -33,22 +33,22 @@ struct plan_server {
 	size_t check_count;
 };
 
-struct plan {
-	struct plan_check *checks; /* owned */
+struct probe_plan {
+	struct planned_check *checks; /* owned */
 	size_t check_count;
 	struct plan_server *servers; /* owned, by lb_server.id */
 	size_t server_count;
 	struct fault certificate_fault; /* set if a file of the client certificate is unusable */
 };
 
-#define PLAN_INIT ((struct plan){.checks = NULL})
+#define PLAN_INIT ((struct probe_plan){.checks = NULL})
 
 /* The plan borrows `lb_config`. Returns 0, or -errno with the fault set. */
-int plan_make(const struct lb_config *lb_config, struct fault *fault, struct plan *ret_plan);
-void plan_release(struct plan *plan);
+int plan_make(const struct lb_config *lb_config, struct fault *fault, struct probe_plan *ret_plan);
+void plan_release(struct probe_plan *plan);
 
 /* Returns the check with that key, or NULL. */
-const struct plan_check *plan_find(const struct plan *plan, const char *key);
+const struct planned_check *plan_find(const struct probe_plan *plan, const char *key);
 
 /* Returns the service's n-th server, counting the fallbacks after the real servers, or NULL. */
 const struct lb_server *service_server_at(const struct lb_service *service, size_t n);

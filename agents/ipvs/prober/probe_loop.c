@@ -41,7 +41,7 @@ struct probe {
 	probe_done_fn *on_done;
 	void *data;
 	const struct check_target *target;
-	const struct kind *kind;
+	const struct check_type *kind;
 	enum transport transport; /* the check type's transport, or TCP if it replaces UDP */
 	enum probe_stage stage;
 	int fd, data_conn_fd; /* the connection and FTP's data connection, or -1 */
@@ -98,7 +98,7 @@ static int probe_socket_new(int family, enum transport transport)
 }
 
 /* source_address.h gives the reason. */
-static bool probe_socket_picks_source(const struct check_target *target)
+static bool must_pick_source_address(const struct check_target *target)
 {
 	const struct check *check = target->check;
 
@@ -124,9 +124,9 @@ static int probe_socket_bind(struct probe_loop *loop, int fd, const struct check
 		return -errno;
 	if (check->bind_address.family == target->address.family)
 		source = &check->bind_address;
-	else if (probe_socket_picks_source(target))
+	else if (must_pick_source_address(target))
 		source = source_address_find(&loop->source_addresses, &target->address,
-					     &target->service.address);
+					     &target->service_key.address);
 	if (!source && !check->bind_port)
 		return 0;
 	if (check->bind_port)
@@ -143,7 +143,7 @@ static struct socket_pool *probe_socket_pool(const struct probe *probe)
 
 	if (probe->transport != TRANSPORT_TCP || target->tls || check->tls || check->fwmark ||
 	    check->bind_interface || check->bind_address.family || check->bind_port ||
-	    probe_socket_picks_source(target))
+	    must_pick_source_address(target))
 		return NULL;
 	return &probe->loop->socket_pools[target->address.family == AF_INET6];
 }
@@ -311,7 +311,7 @@ static enum exchange_progress probe_receive(struct probe *probe, uint32_t events
 		return EXCHANGE_IN_PROGRESS;
 	if (n < 0 && (probe->transport != TRANSPORT_TCP || !probe->tls.ssl))
 		return probe_fail(probe, errno, probe->transport == TRANSPORT_TCP);
-	exchange_end(&probe->exchange);
+	exchange_on_eof(&probe->exchange);
 	return EXCHANGE_DONE;
 }
 
@@ -429,7 +429,7 @@ int probe_loop_open(struct probe_loop *loop)
 	return loop->epoll < 0 ? -errno : 0;
 }
 
-static void probe_loop_queue(struct probe_loop *loop, struct probe *probe)
+static void probe_enqueue(struct probe_loop *loop, struct probe *probe)
 {
 	if (probe->in_ready_queue)
 		return;
@@ -440,7 +440,7 @@ static void probe_loop_queue(struct probe_loop *loop, struct probe *probe)
 }
 
 /* The probe is freed after the current step, because pending events may refer to it. */
-void probe_loop_cancel(struct probe *probe)
+void probe_cancel(struct probe *probe)
 {
 	struct probe_loop *loop = probe->loop;
 	const enum outcome_code code = probe->exchange.outcome.code;
@@ -455,18 +455,18 @@ void probe_loop_cancel(struct probe *probe)
 	cleanup_close(&probe->data_conn_fd);
 	probe_socket_close(probe, graceful);
 	exchange_release(&probe->exchange);
-	timer_heap_clear(&loop->timers, &probe->deadline);
+	timer_heap_remove(&loop->timers, &probe->deadline);
 	probe->in_removed_list = true;
 	LIST_REMOVE(probe, link);
 	probe->next_removed = loop->removed_probes;
 	loop->removed_probes = probe;
 }
 
-static void probe_loop_finish(struct probe *probe)
+static void probe_finish(struct probe *probe)
 {
 	const struct outcome outcome = probe->exchange.outcome;
 
-	probe_loop_cancel(probe);
+	probe_cancel(probe);
 	probe->on_done(probe, &outcome, probe->loop->now - probe->started_at, probe->data);
 }
 
@@ -484,23 +484,23 @@ static void probe_on_timeout(struct timer_heap_entry *timer)
 		outcome_set(outcome, OUTCOME_OK, "no response, and none is required");
 	else
 		outcome_set(outcome, OUTCOME_TIMEOUT, "no complete response in %lld ms", timeout);
-	probe_loop_finish(probe);
+	probe_finish(probe);
 }
 
-static void probe_loop_continue(struct probe *probe, uint32_t events)
+static void probe_take_turn(struct probe *probe, uint32_t events)
 {
 	bool more = false;
 
 	if (probe->in_removed_list)
 		return;
 	if (probe->finished_immediately || probe_continue(probe, events, &more) == EXCHANGE_DONE)
-		probe_loop_finish(probe);
+		probe_finish(probe);
 	else if (more)
-		probe_loop_queue(probe->loop, probe);
+		probe_enqueue(probe->loop, probe);
 }
 
-int probe_loop_start(struct probe_loop *loop, const struct check_target *target,
-		     probe_done_fn *done, void *data, struct probe **ret_probe)
+int probe_loop_add_probe(struct probe_loop *loop, const struct check_target *target,
+			 probe_done_fn *done, void *data, struct probe **ret_probe)
 {
 	const long long timeout = target->check->timeout * NS_PER_MS;
 	struct probe *probe = calloc(1, sizeof(*probe));
@@ -527,7 +527,7 @@ int probe_loop_start(struct probe_loop *loop, const struct check_target *target,
 	LIST_INSERT_HEAD(&loop->probes, probe, link);
 	probe->finished_immediately = probe_connect(probe) == EXCHANGE_DONE;
 	if (probe->finished_immediately)
-		probe_loop_queue(loop, probe);
+		probe_enqueue(loop, probe);
 	*ret_probe = probe;
 	return 0;
 }
@@ -541,7 +541,7 @@ static void probe_loop_run_queue(struct probe_loop *loop)
 	while ((probe = next)) {
 		next = probe->next_queued;
 		probe->in_ready_queue = false;
-		probe_loop_continue(probe, EPOLLIN | EPOLLOUT);
+		probe_take_turn(probe, EPOLLIN | EPOLLOUT);
 	}
 }
 
@@ -594,10 +594,10 @@ int probe_loop_step(struct probe_loop *loop, int milliseconds)
 					     MIN(probe->deadline.due_at + stall,
 						 probe->max_deadline));
 	for (int i = 0; i < count; i++)
-		probe_loop_continue(events[i].data.ptr, events[i].events);
+		probe_take_turn(events[i].data.ptr, events[i].events);
 	probe_loop_run_queue(loop);
 	while ((first = timer_heap_first(&loop->timers)) && first->due_at <= now) {
-		timer_heap_clear(&loop->timers, first);
+		timer_heap_remove(&loop->timers, first);
 		first->fire(first);
 	}
 	probe_loop_free_removed(loop);

@@ -36,7 +36,7 @@ struct probe_loop {
 	struct probe *ready_queue, **queue_tail;
 	struct probe *removed_probes; /* ended probes that pending events may still refer to */
 	struct socket_pool socket_pools[2]; /* IPv4 and IPv6 */
-	struct source_addresses source_addresses;
+	struct source_address_cache source_addresses;
 };
 
 typedef void probe_done_fn(struct probe *probe, const struct outcome *outcome, long long duration,
@@ -49,11 +49,11 @@ int probe_loop_open(struct probe_loop *loop);
  * Starts a probe. done() is called once, never from within this call, with the duration in
  * nanoseconds; the probe is invalid afterwards. Returns 0 or -ENOMEM.
  */
-int probe_loop_start(struct probe_loop *loop, const struct check_target *target,
-		     probe_done_fn *done, void *data, struct probe **ret_probe);
+int probe_loop_add_probe(struct probe_loop *loop, const struct check_target *target,
+			 probe_done_fn *done, void *data, struct probe **ret_probe);
 
 /* Cancels a probe without calling done(). */
-void probe_loop_cancel(struct probe *probe);
+void probe_cancel(struct probe *probe);
 
 /*
  * Waits up to milliseconds (-1: indefinitely) and handles the events and timers that are due.

@@ -82,9 +82,9 @@ bool results_read(const struct shared_result *cell, struct check_result *ret_res
 #define PROBER_EVENTFD STDIN_FILENO
 #define PROBER_HEARTBEAT_INTERVAL_MS 500
 #define TIME_SLOTS_PER_INTERVAL 16
-#define PROBER_JITTER_NS 20000000LL
+#define LATE_START_TOLERANCE_NS 20000000LL
 
-struct prober_check {
+struct scheduled_check {
 	struct timer_heap_entry timer; /* must be the first member */
 	struct check_state state;
 	struct probe_loop *loop;
@@ -92,39 +92,39 @@ struct prober_check {
 	struct shared_result *shared_result;
 	unsigned int check_index;
 	bool first_probe_scheduled;
-	struct probe **probes; /* owned; NULL in free slots */
+	struct probe **running_probes; /* owned; NULL in free slots */
 	size_t max_probes;
 };
 
-static void prober_schedule(struct prober_check *c);
+static void prober_schedule(struct scheduled_check *c);
 
 /*
  * Sets the check's start offset within its interval. The offset is rounded to a time slot, so that
  * one wake-up starts several checks.
  */
-static void prober_stagger_next_probe(struct prober_check *c, long long now)
+static void prober_stagger_next_probe(struct scheduled_check *c, long long now)
 {
 	const struct check *check = c->state.check;
 	const long long slot = check->interval * NS_PER_MS / TIME_SLOTS_PER_INTERVAL + 1;
 	long long at = now + check_state_stagger_delay(check, c->check_index);
 
 	at -= at % slot;
-	c->state.started_at = at - check->interval * NS_PER_MS;
+	c->state.probe_started_at = at - check->interval * NS_PER_MS;
 }
 
 static void prober_on_probe_done(struct probe *probe, const struct outcome *outcome,
 				 long long duration, void *data)
 {
-	struct prober_check *c = data;
+	struct scheduled_check *c = data;
 	const bool first = !c->state.result.state_known;
 	const long long now = c->loop->now;
 	enum check_state_change changes = check_state_update(&c->state, now, duration, outcome);
 
 	for (size_t i = 0; i < c->max_probes; i++) {
-		if (c->probes[i] == probe)
-			c->probes[i] = NULL;
-		else if (c->probes[i] && outcome->code == OUTCOME_OK)
-			probe_loop_cancel(TAKE(c->probes[i]));
+		if (c->running_probes[i] == probe)
+			c->running_probes[i] = NULL;
+		else if (c->running_probes[i] && outcome->code == OUTCOME_OK)
+			probe_cancel(TAKE(c->running_probes[i]));
 	}
 	/* The first probes start almost together; later ones are spread over the interval. */
 	if (first && c->state.result.state_known)
@@ -137,17 +137,17 @@ static void prober_on_probe_done(struct probe *probe, const struct outcome *outc
 	prober_schedule(c);
 }
 
-static bool prober_start_probe(struct prober_check *c)
+static bool prober_start_probe(struct scheduled_check *c)
 {
 	for (size_t i = 0; i < c->max_probes; i++)
-		if (!c->probes[i])
-			return !probe_loop_start(c->loop, c->target, prober_on_probe_done, c,
-						 &c->probes[i]);
+		if (!c->running_probes[i])
+			return !probe_loop_add_probe(c->loop, c->target, prober_on_probe_done, c,
+						     &c->running_probes[i]);
 	return false;
 }
 
 /* Starts a probe if one is due, and sets the timer for the next. */
-static void prober_schedule(struct prober_check *c)
+static void prober_schedule(struct scheduled_check *c)
 {
 	const long long now = c->loop->now;
 	long long next = check_state_next_probe_time(&c->state);
@@ -155,49 +155,50 @@ static void prober_schedule(struct prober_check *c)
 	/* Stagger the first probes, because servers may share a host. */
 	if (!next && !c->first_probe_scheduled) {
 		c->first_probe_scheduled = true;
-		next = now + check_state_first_delay(c->check_index) * NS_PER_MS;
+		next = now + first_probe_delay_ms(c->check_index) * NS_PER_MS;
 	}
 	if (next <= now) {
 		/*
 		 * Use the due time, not the current time, so that checks in the same slot do not
 		 * drift apart.
 		 */
-		check_state_probe_started(&c->state, now - next < PROBER_JITTER_NS ? next : now);
+		check_state_probe_started(&c->state,
+					  now - next < LATE_START_TOLERANCE_NS ? next : now);
 		if (!prober_start_probe(c))
 			c->state.running_probes--; /* out of memory: wait for the next probe */
 		next = check_state_next_probe_time(&c->state);
 	}
 	if (next == PROBE_TIME_NEVER)
-		timer_heap_clear(&c->loop->timers, &c->timer);
+		timer_heap_remove(&c->loop->timers, &c->timer);
 	else
 		(void)timer_heap_set(&c->loop->timers, &c->timer, next);
 }
 
 static void prober_on_timer(struct timer_heap_entry *timer)
 {
-	prober_schedule((struct prober_check *)timer);
+	prober_schedule((struct scheduled_check *)timer);
 }
 
 /* Runs the checks, continuing from their current results. Returns only on an error. */
-static void prober_run(struct shared_results *results, const struct plan *plan)
+static void prober_run(struct shared_results *results, const struct probe_plan *plan)
 {
-	struct prober_check *checks = calloc(plan->check_count + 1, sizeof(*checks));
+	struct scheduled_check *checks = calloc(plan->check_count + 1, sizeof(*checks));
 	struct probe_loop loop;
 
 	if (!checks || probe_loop_open(&loop))
 		return;
 	for (size_t i = 0; i < plan->check_count; i++) {
-		struct prober_check *c = &checks[i];
+		struct scheduled_check *c = &checks[i];
 		const struct check *check = plan->checks[i].target.check;
 
-		*c = (struct prober_check){.timer.fire = prober_on_timer,
-					   .loop = &loop,
-					   .target = &plan->checks[i].target,
-					   .shared_result = &results->items[i],
-					   .check_index = (unsigned int)i,
-					   .max_probes = (size_t)check_state_max_probes(check)};
-		c->probes = calloc(c->max_probes, sizeof(struct probe *));
-		if (!c->probes)
+		*c = (struct scheduled_check){.timer.fire = prober_on_timer,
+					      .loop = &loop,
+					      .target = &plan->checks[i].target,
+					      .shared_result = &results->items[i],
+					      .check_index = (unsigned int)i,
+					      .max_probes = (size_t)max_parallel_probes(check)};
+		c->running_probes = calloc(c->max_probes, sizeof(struct probe *));
+		if (!c->running_probes)
 			return;
 		c->state = (struct check_state){.check = check, .result = c->shared_result->result};
 		if (c->state.result.state_known)
@@ -211,7 +212,7 @@ static void prober_run(struct shared_results *results, const struct plan *plan)
 	while (!probe_loop_step(&loop, PROBER_HEARTBEAT_INTERVAL_MS));
 }
 
-static bool prober_needs_raw_socket(const struct plan *plan)
+static bool prober_needs_raw_socket(const struct probe_plan *plan)
 {
 	for (size_t i = 0; i < plan->check_count; i++) {
 		const struct check *check = plan->checks[i].target.check;
@@ -222,11 +223,11 @@ static bool prober_needs_raw_socket(const struct plan *plan)
 	return false;
 }
 
-static void prober_main(const struct prober *prober, const struct plan *plan, pid_t parent)
+static void prober_main(const struct prober *prober, const struct probe_plan *plan, pid_t parent)
 {
 	static const int signals[] = {SIGTERM, SIGINT, SIGHUP, SIGCHLD, SIGUSR1, SIGUSR2};
 	const struct privileges privileges = {
-		.capabilities = prober_needs_raw_socket(plan) ? PRIVILEGE(CAP_NET_RAW) : 0,
+		.capabilities = prober_needs_raw_socket(plan) ? CAP_BIT(CAP_NET_RAW) : 0,
 		.seccomp = true};
 	sigset_t none;
 
@@ -249,7 +250,7 @@ static void prober_main(const struct prober *prober, const struct plan *plan, pi
 	_exit(1);
 }
 
-static int prober_fork(struct prober *prober, const struct plan *plan,
+static int prober_fork(struct prober *prober, const struct probe_plan *plan,
 		       const struct check_result *before)
 {
 	struct shared_results *results = mmap(NULL, results_size(plan->check_count),
@@ -279,7 +280,7 @@ static int prober_fork(struct prober *prober, const struct plan *plan,
 	return prober->pidfd < 0 ? -errno : 0;
 }
 
-int prober_start(const struct plan *plan, const struct check_result *before,
+int prober_start(const struct probe_plan *plan, const struct check_result *before,
 		 struct prober *ret_prober, struct fault *fault)
 {
 	const int r = prober_fork(ret_prober, plan, before);

@@ -19,7 +19,7 @@
 #include "ipvs/prober/check_state.h"
 
 struct fault;
-struct plan;
+struct probe_plan;
 
 /*
  * The prober's results, one per check in plan order, in memory shared with the director. Once it
@@ -63,7 +63,7 @@ struct prober {
  * with a known state are spread over their interval, and the others start immediately. Returns 0,
  * or -errno with the fault set.
  */
-int prober_start(const struct plan *plan, const struct check_result *before,
+int prober_start(const struct probe_plan *plan, const struct check_result *before,
 		 struct prober *ret_prober, struct fault *fault);
 
 /* Kills the prober, waits for it, and frees the results. */

@@ -20,7 +20,7 @@
 const struct inet *source_address_choose(const struct addr_list *list, const struct inet *chosen,
 					 const struct inet *virtual)
 {
-	const struct addr *current = addr_list_next(list, chosen, 0, NULL);
+	const struct addr *current = addr_next_match(list, chosen, 0, NULL);
 	const struct inet *other_subnet = NULL;
 
 	/* The kernel lists an interface's addresses of one scope from newest to oldest. */
@@ -53,7 +53,7 @@ static bool kernel_source_address(const struct inet *destination, struct inet *r
 	return true;
 }
 
-const struct inet *source_address_find(struct source_addresses *addresses,
+const struct inet *source_address_find(struct source_address_cache *addresses,
 				       const struct inet *destination, const struct inet *virtual)
 {
 	const struct deadline deadline = deadline_in(SOURCE_NETLINK_TIMEOUT_MS);
@@ -63,7 +63,7 @@ const struct inet *source_address_find(struct source_addresses *addresses,
 	if (!kernel_source_address(destination, &chosen) || inet_same(&chosen, destination))
 		return NULL;
 	if (clock_ns(CLOCK_MONOTONIC) - addresses->read_at > SOURCE_CACHE_TTL_NS ||
-	    !addr_list_next(&addresses->list, &chosen, 0, NULL)) {
+	    !addr_next_match(&addresses->list, &chosen, 0, NULL)) {
 		addr_list_release(&addresses->list);
 		addresses->read_at = clock_ns(CLOCK_MONOTONIC);
 		if (!netlink_open(&netlink, NETLINK_ROUTE, &deadline, NULL))

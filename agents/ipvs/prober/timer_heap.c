@@ -48,7 +48,7 @@ int timer_heap_set(struct timer_heap *timers, struct timer_heap_entry *entry, lo
 	return 0;
 }
 
-void timer_heap_clear(struct timer_heap *timers, struct timer_heap_entry *entry)
+void timer_heap_remove(struct timer_heap *timers, struct timer_heap_entry *entry)
 {
 	const size_t position = entry->position;
 	struct timer_heap_entry *last;

@@ -18,7 +18,7 @@ struct timer_heap {
 
 /* Sets or resets a timer. Returns 0 or -ENOMEM; resetting never fails. */
 int timer_heap_set(struct timer_heap *timers, struct timer_heap_entry *entry, long long at);
-void timer_heap_clear(struct timer_heap *timers, struct timer_heap_entry *entry);
+void timer_heap_remove(struct timer_heap *timers, struct timer_heap_entry *entry);
 
 /* Returns the earliest timer, or NULL. */
 struct timer_heap_entry *timer_heap_first(const struct timer_heap *timers);

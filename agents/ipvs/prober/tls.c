@@ -12,20 +12,20 @@
 #include "base/openssl.h"
 #include "ipvs/check/exchange.h"
 
-struct tls {
-	struct openssl_tls ssl;
-	struct openssl_crypto crypto;
-	SSL_CTX *context;
+struct tls_context {
+	struct libssl_api libssl;
+	struct libcrypto_api libcrypto;
+	SSL_CTX *ssl_ctx;
 	const struct check *check;
 };
 
-static int tls_load_ca(const struct tls *tls, struct fault *fault)
+static int tls_load_ca(const struct tls_context *tls, struct fault *fault)
 {
 	const struct check *check = tls->check;
-	const int loaded =
-		check->ca_file ?
-			tls->ssl.SSL_CTX_load_verify_locations(tls->context, check->ca_file, NULL) :
-			tls->ssl.SSL_CTX_set_default_verify_paths(tls->context);
+	const int loaded = check->ca_file ?
+				   tls->libssl.SSL_CTX_load_verify_locations(tls->ssl_ctx,
+									     check->ca_file, NULL) :
+				   tls->libssl.SSL_CTX_set_default_verify_paths(tls->ssl_ctx);
 
 	if (loaded == 1)
 		return 0;
@@ -34,19 +34,20 @@ static int tls_load_ca(const struct tls *tls, struct fault *fault)
 }
 
 /* OpenSSL sends no certificate unless both the certificate and its key were loaded. */
-static int tls_load_client_cert(const struct tls *tls, struct fault *fault)
+static int tls_load_client_cert(const struct tls_context *tls, struct fault *fault)
 {
-	const struct check_certificate *client = &tls->check->client_cert;
+	const struct client_certificate *client = &tls->check->client_cert;
 	const char *key_file = client->key_file ? client->key_file : client->file;
 
 	/* Without a password, OpenSSL would prompt for one on the terminal. */
-	tls->ssl.SSL_CTX_set_default_passwd_cb_userdata(
-		tls->context, (void *)(uintptr_t)(client->password ? client->password : ""));
-	if (tls->ssl.SSL_CTX_use_certificate_chain_file(tls->context, client->file) != 1)
+	tls->libssl.SSL_CTX_set_default_passwd_cb_userdata(
+		tls->ssl_ctx, (void *)(uintptr_t)(client->password ? client->password : ""));
+	if (tls->libssl.SSL_CTX_use_certificate_chain_file(tls->ssl_ctx, client->file) != 1)
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
 				 "cannot load a PEM client certificate from %s", client->file);
-	if (tls->ssl.SSL_CTX_use_PrivateKey_file(tls->context, key_file, SSL_FILETYPE_PEM) != 1 ||
-	    tls->ssl.SSL_CTX_check_private_key(tls->context) != 1)
+	if (tls->libssl.SSL_CTX_use_PrivateKey_file(tls->ssl_ctx, key_file, SSL_FILETYPE_PEM) !=
+		    1 ||
+	    tls->libssl.SSL_CTX_check_private_key(tls->ssl_ctx) != 1)
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"cannot load the client key from %s: check the file, its password, and that it matches the certificate",
@@ -55,31 +56,31 @@ static int tls_load_client_cert(const struct tls *tls, struct fault *fault)
 }
 
 int tls_new(const struct check *check, struct fault *warning, struct fault *fault,
-	    struct tls **ret_tls)
+	    struct tls_context **ret_tls)
 {
-	AUTO_TLS struct tls *tls = calloc(1, sizeof(*tls));
-	int r = tls ? openssl_load_crypto(fault, &tls->crypto) : -ENOMEM;
+	AUTO_TLS struct tls_context *tls = calloc(1, sizeof(*tls));
+	int r = tls ? openssl_load_crypto(fault, &tls->libcrypto) : -ENOMEM;
 
 	if (!r)
-		r = openssl_load_tls(fault, &tls->ssl);
+		r = openssl_load_tls(fault, &tls->libssl);
 	if (r)
 		return r;
 	tls->check = check;
-	tls->context = tls->ssl.SSL_CTX_new(tls->ssl.TLS_client_method());
-	if (!tls->context)
+	tls->ssl_ctx = tls->libssl.SSL_CTX_new(tls->libssl.TLS_client_method());
+	if (!tls->ssl_ctx)
 		return fault_set(fault, FAULT_GENERIC, -ENOMEM, "cannot create an OpenSSL context");
 	/* A connection carries only one request, so release its buffers early. */
-	(void)tls->ssl.SSL_CTX_ctrl(tls->context, SSL_CTRL_MODE,
-				    SSL_MODE_RELEASE_BUFFERS | SSL_MODE_ENABLE_PARTIAL_WRITE |
-					    SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER,
-				    NULL);
-	(void)tls->ssl.SSL_CTX_ctrl(tls->context, SSL_CTRL_SET_SESS_CACHE_MODE, SSL_SESS_CACHE_OFF,
-				    NULL);
+	(void)tls->libssl.SSL_CTX_ctrl(tls->ssl_ctx, SSL_CTRL_MODE,
+				       SSL_MODE_RELEASE_BUFFERS | SSL_MODE_ENABLE_PARTIAL_WRITE |
+					       SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER,
+				       NULL);
+	(void)tls->libssl.SSL_CTX_ctrl(tls->ssl_ctx, SSL_CTRL_SET_SESS_CACHE_MODE,
+				       SSL_SESS_CACHE_OFF, NULL);
 	if (check->verify_tls) {
 		r = tls_load_ca(tls, fault);
 		if (r)
 			return r;
-		tls->ssl.SSL_CTX_set_verify(tls->context, SSL_VERIFY_PEER, NULL);
+		tls->libssl.SSL_CTX_set_verify(tls->ssl_ctx, SSL_VERIFY_PEER, NULL);
 	} else if (check->client_cert.file && check->ca_file) {
 		(void)tls_load_ca(tls, warning);
 	}
@@ -89,46 +90,47 @@ int tls_new(const struct check *check, struct fault *warning, struct fault *faul
 	return 0;
 }
 
-void tls_free(struct tls **tls)
+void tls_free(struct tls_context **tls)
 {
-	if (*tls && (*tls)->context)
-		(*tls)->ssl.SSL_CTX_free((*tls)->context);
+	if (*tls && (*tls)->ssl_ctx)
+		(*tls)->libssl.SSL_CTX_free((*tls)->ssl_ctx);
 	free(TAKE(*tls));
 }
 
-static bool tls_set_server_name(const struct tls *tls, SSL *ssl, const struct check_target *target)
+static bool tls_set_server_name(const struct tls_context *tls, SSL *ssl,
+				const struct check_target *target)
 {
 	const struct check *check = tls->check;
-	const char *url_host = target->url ? target->url->host : NULL;
-	const char *name = check->tls_name ?: url_host ?: check->host;
+	const char *url_host = target->url ? target->url->host_header : NULL;
+	const char *name = check->tls_name ?: url_host ?: check->vhost_or_helo;
 
-	if (check->sni && name &&
-	    tls->ssl.SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
-			      (void *)(uintptr_t)name) != 1)
+	if (check->send_sni && name &&
+	    tls->libssl.SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
+				 (void *)(uintptr_t)name) != 1)
 		return false;
 	if (!check->verify_tls)
 		return true;
 	if (name)
-		return tls->ssl.SSL_set1_host(ssl, name) == 1;
-	return tls->crypto.X509_VERIFY_PARAM_set1_ip(tls->ssl.SSL_get0_param(ssl),
-						     target->address.bytes,
-						     inet_size(target->address.family)) == 1;
+		return tls->libssl.SSL_set1_host(ssl, name) == 1;
+	return tls->libcrypto.X509_VERIFY_PARAM_set1_ip(tls->libssl.SSL_get0_param(ssl),
+							target->address.bytes,
+							inet_size(target->address.family)) == 1;
 }
 
 bool tls_begin(struct tls_session *session, const struct check_target *target, int fd)
 {
-	const struct tls *tls = target->tls;
+	const struct tls_context *tls = target->tls;
 
-	session->tls = tls;
-	session->ssl = tls->ssl.SSL_new(tls->context);
-	return session->ssl && tls->ssl.SSL_set_fd(session->ssl, fd) == 1 &&
+	session->context = tls;
+	session->ssl = tls->libssl.SSL_new(tls->ssl_ctx);
+	return session->ssl && tls->libssl.SSL_set_fd(session->ssl, fd) == 1 &&
 	       tls_set_server_name(tls, session->ssl, target);
 }
 
 void tls_end(struct tls_session *session)
 {
 	if (session->ssl)
-		session->tls->ssl.SSL_free(TAKE(session->ssl));
+		session->context->libssl.SSL_free(TAKE(session->ssl));
 }
 
 /* Translates the result of an SSL call. Returns 0 if the connection has closed, or -errno. */
@@ -136,7 +138,7 @@ static int tls_translate_error(const struct tls_session *session, int result)
 {
 	const int saved = errno;
 
-	switch (session->tls->ssl.SSL_get_error(session->ssl, result)) {
+	switch (session->context->libssl.SSL_get_error(session->ssl, result)) {
 	case SSL_ERROR_WANT_READ:
 	case SSL_ERROR_WANT_WRITE:
 		return -EAGAIN;
@@ -151,24 +153,24 @@ static int tls_translate_error(const struct tls_session *session, int result)
 
 int tls_handshake(struct tls_session *session, char reason[TLS_REASON_MAX])
 {
-	const struct tls *tls = session->tls;
+	const struct tls_context *tls = session->context;
 	const char *cause = NULL;
 	long verified;
 	int r;
 
-	tls->crypto.ERR_clear_error();
+	tls->libcrypto.ERR_clear_error();
 	errno = 0;
-	r = tls->ssl.SSL_connect(session->ssl);
+	r = tls->libssl.SSL_connect(session->ssl);
 	if (r == 1)
 		return 0;
 	r = tls_translate_error(session, r);
 	if (r == -EAGAIN)
 		return r;
-	verified = tls->ssl.SSL_get_verify_result(session->ssl);
+	verified = tls->libssl.SSL_get_verify_result(session->ssl);
 	if (tls->check->verify_tls && verified != X509_V_OK)
-		cause = tls->crypto.X509_verify_cert_error_string(verified);
+		cause = tls->libcrypto.X509_verify_cert_error_string(verified);
 	else if (r == -EPROTO)
-		cause = tls->crypto.ERR_reason_error_string(tls->crypto.ERR_get_error());
+		cause = tls->libcrypto.ERR_reason_error_string(tls->libcrypto.ERR_get_error());
 	else
 		cause = r ? strerror(-r) : "the connection closed during the TLS handshake";
 	(void)snprintf(reason, TLS_REASON_MAX, "%s", cause ? cause : "the TLS handshake failed");
@@ -185,15 +187,16 @@ static ssize_t tls_io_result(const struct tls_session *session, int result)
 
 ssize_t tls_send(struct tls_session *session, const void *bytes, size_t length)
 {
-	session->tls->crypto.ERR_clear_error();
+	session->context->libcrypto.ERR_clear_error();
 	errno = 0;
 	return tls_io_result(session,
-			     session->tls->ssl.SSL_write(session->ssl, bytes, (int)length));
+			     session->context->libssl.SSL_write(session->ssl, bytes, (int)length));
 }
 
 ssize_t tls_receive(struct tls_session *session, void *bytes, size_t size)
 {
-	session->tls->crypto.ERR_clear_error();
+	session->context->libcrypto.ERR_clear_error();
 	errno = 0;
-	return tls_io_result(session, session->tls->ssl.SSL_read(session->ssl, bytes, (int)size));
+	return tls_io_result(session,
+			     session->context->libssl.SSL_read(session->ssl, bytes, (int)size));
 }

@@ -16,11 +16,11 @@
 struct fault;
 struct check;
 struct check_target;
-struct tls; /* context shared by a check's connections */
+struct tls_context; /* context shared by a check's connections */
 
 /* One connection. `ssl` is NULL until tls_begin(). */
 struct tls_session {
-	const struct tls *tls;
+	const struct tls_context *context;
 	struct ssl_st *ssl;
 };
 
@@ -32,8 +32,8 @@ struct tls_session {
  * file. Returns 0, or -errno with the fault set.
  */
 int tls_new(const struct check *check, struct fault *warning, struct fault *fault,
-	    struct tls **ret_tls);
-void tls_free(struct tls **tls);
+	    struct tls_context **ret_tls);
+void tls_free(struct tls_context **tls);
 
 /* Creates a session with the target's context on fd, which the caller still owns. */
 bool tls_begin(struct tls_session *session, const struct check_target *target, int fd);

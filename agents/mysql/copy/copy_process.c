@@ -36,9 +36,9 @@
 static int copy_process_read_password(struct context *ctx)
 {
 	(void)setvbuf(stdin, NULL, _IONBF, 0);
-	if (!fgets(ctx->password, sizeof(ctx->password), stdin))
-		*ctx->password = '\0';
-	ctx->password[strcspn(ctx->password, "\r\n")] = '\0';
+	if (!fgets(ctx->repl_password, sizeof(ctx->repl_password), stdin))
+		*ctx->repl_password = '\0';
+	ctx->repl_password[strcspn(ctx->repl_password, "\r\n")] = '\0';
 	return ferror(stdin) ? -errno : 0;
 }
 
@@ -98,7 +98,7 @@ int copy_process_open_socket(const char *host, int port, bool listens)
 
 int copy_check_prerequisites(struct context *ctx, const struct dialect *dialect)
 {
-	const bool backup = ctx->config->resync == RESYNC_BACKUP;
+	const bool backup = ctx->config->resync == RESYNC_MARIABACKUP;
 	AUTO_STAGING struct staging staging = STAGING_INIT;
 	int r;
 
@@ -112,7 +112,7 @@ int copy_check_prerequisites(struct context *ctx, const struct dialect *dialect)
 	return r ? r : staging_check_installable(&staging);
 }
 
-int copy_process_connect(struct copy_process *process)
+int copy_connect_local_server(struct copy_process *process)
 {
 	struct context *ctx = &process->ctx;
 	const pid_t server = process_find(ctx->config);
@@ -135,7 +135,7 @@ void copy_process_report_progress(struct copy_process *process, bool force, cons
 		     process->bytes_total);
 }
 
-int copy_process_check_layout(struct copy_process *process)
+int copy_check_datadir_layout(struct copy_process *process)
 {
 	AUTO_STAGING struct staging staging = STAGING_INIT;
 	const int r = staging_open(&staging, &process->call, process->ctx.config);
@@ -194,15 +194,15 @@ int repair_replica(struct copy_process *process)
 	call->action = "start";
 	call->deadline = deadline_in(REPAIR_TIMEOUT_MS);
 	if (!ctx->config->replication_passwd_file)
-		((struct mysql_config *)call->config)->replication_passwd = ctx->password;
+		((struct mysql_config *)call->config)->replication_passwd = ctx->repl_password;
 	r = role_lock(call);
 	if (r || !context_is_repairing(call))
 		return r;
 	restart = repair_needs_restart(ctx);
 	stop = deadline_in(REPAIR_STOP_TIMEOUT_MS);
 	if (restart)
-		context_set_flag(ctx, RECORD_RESYNC, false);
-	context_set_flag(ctx, RECORD_REPAIR_ERROR, false);
+		context_record_flag(ctx, RECORD_RESYNC_REASON, false);
+	context_record_flag(ctx, RECORD_REPAIR_ERROR, false);
 	cleanup_close(&call->lock_fd);
 	call->lock_fd = -1;
 	r = restart ? process_stop(ctx->config, false, &stop, ctx->fault) : 0;
@@ -211,19 +211,19 @@ int repair_replica(struct copy_process *process)
 	/* The record is not reloaded: it holds changes that could not be saved without the lock. */
 	call->deadline = deadline_in(REPAIR_TIMEOUT_MS);
 	if (!lockfile_take(call->lock_path, &call->deadline, &call->lock_fd))
-		(void)call_store_in_record(call, RECORD_REPAIR, r ? "failed" : NULL);
+		(void)call_store_in_record(call, RECORD_REPAIR_STATUS, r ? "failed" : NULL);
 	return r;
 }
 
 /* Workers -------------------------------------------------------------------------------------- */
 
-int worker_start(struct worker *worker, const char *const argv[], enum worker_stream stream,
+int worker_start(struct worker *worker, const char *const argv[], enum worker_pipe_mode stream,
 		 const struct passwd *user, struct fault *fault)
 {
 	struct launch launch = LAUNCH_INIT;
 	int pipe_fds[2] = {-1, -1}, pidfd = -1, r = 0;
 
-	worker->name = argv[0];
+	worker->program = argv[0];
 	worker->stderr_fd = memfd_create("errors", MFD_CLOEXEC);
 	if (worker->stderr_fd < 0 || (stream != WORKER_NO_PIPE && pipe2(pipe_fds, O_CLOEXEC) < 0))
 		r = -errno;
@@ -276,8 +276,8 @@ int worker_finish(struct worker *worker, struct fault *fault)
 		return 0;
 	if (WIFSIGNALED(status))
 		return fault_set(fault, FAULT_GENERIC, -EIO, "%s was killed by signal %d",
-				 worker->name, WTERMSIG(status));
-	return fault_set(fault, FAULT_GENERIC, -EIO, "%s: %.180s", worker->name,
+				 worker->program, WTERMSIG(status));
+	return fault_set(fault, FAULT_GENERIC, -EIO, "%s: %.180s", worker->program,
 			 worker_error_line(worker, tail));
 }
 

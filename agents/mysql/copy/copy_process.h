@@ -59,19 +59,19 @@ int donor_estimate_size(const struct mysql_config *config, struct fault *fault,
 			long long *ret_size);
 
 /* Connects to the local server and reads its state. Returns 0 or -errno. */
-int copy_process_connect(struct copy_process *process);
+int copy_connect_local_server(struct copy_process *process);
 
 /* Writes a progress line to stdout: at most one per second, unless `force` is set. */
 void copy_process_report_progress(struct copy_process *process, bool force, const char *phase);
 
 int donor_listen(struct copy_process *process);
-int joiner_copy(struct copy_process *process);
-int joiner_request_copy(struct copy_process *process);
-int copy_process_check_layout(struct copy_process *process);
+int joiner_receive_copy(struct copy_process *process);
+int joiner_request_reinit(struct copy_process *process);
+int copy_check_datadir_layout(struct copy_process *process);
 
 /*
  * Does what a restart of the resource would, without a failure that Pacemaker would count, and without
- * its timeouts. RECORD_REPAIR keeps the agent's actions away instead of the instance lock, so that
+ * its timeouts. RECORD_REPAIR_STATUS keeps the agent's actions away instead of the instance lock, so that
  * none of them has to wait.
  */
 int repair_replica(struct copy_process *process);
@@ -88,7 +88,7 @@ int copy_process_parse_request(const char *text, struct copy_request *ret_reques
 
 /* A child that reads or writes a stream, and dies with its parent. Its stderr explains a failure. */
 struct worker {
-	const char *name;
+	const char *program;
 	pid_t pid;
 	int pipe_fd;   /* the parent's end of the pipe; -1 if there is none */
 	int stderr_fd; /* memfd that captures stderr */
@@ -96,7 +96,7 @@ struct worker {
 
 #define WORKER_INIT ((struct worker){.pipe_fd = -1, .stderr_fd = -1})
 
-enum worker_stream {
+enum worker_pipe_mode {
 	WORKER_NO_PIPE,
 	WORKER_PIPE_STDIN,
 	WORKER_PIPE_STDOUT,
@@ -106,7 +106,7 @@ enum worker_stream {
  * Starts the program in a WORKER_INIT as `user` (NULL: the current user). argv[0] must be absolute
  * and outlive the worker. Returns 0, or -errno with the fault set.
  */
-int worker_start(struct worker *worker, const char *const argv[], enum worker_stream stream,
+int worker_start(struct worker *worker, const char *const argv[], enum worker_pipe_mode stream,
 		 const struct passwd *user, struct fault *fault);
 
 /* Closes the stream and waits for the program to exit. Returns 0, or -EIO with the fault set. */

@@ -170,7 +170,7 @@ static int donor_read_request(struct copy_process *p, struct tls_psk *tls,
 		return context_fail(&p->ctx, -ENOENT,
 				    "the donor does not serve resource %.80s on this resync_port",
 				    request->resource);
-	return copy_process_connect(p);
+	return copy_connect_local_server(p);
 }
 
 static void donor_serve(struct copy_process *p, struct tls_psk *tls)
@@ -201,7 +201,7 @@ int donor_listen(struct copy_process *p)
 	AUTO_TLS_LISTENER struct tls_listener listener = {
 		.fd = self ? copy_process_open_socket(self->address, port, true) : -1,
 		.options = {.is_server = true,
-			    .secret = p->ctx.password,
+			    .secret = p->ctx.repl_password,
 			    .timeout_ms = COPY_HANDSHAKE_TIMEOUT_MS},
 		.log = &p->call.log,
 	};

@@ -21,7 +21,7 @@
 #include "ocf/role.h"
 
 #define DONOR_CATCH_UP_TIMEOUT_MS 60000 /* time for a donor to catch up with the primary */
-#define JOINER_LOCK_TIMEOUT_MS 60000
+#define INSTANCE_LOCK_TIMEOUT_MS 60000
 #define BACKUP_INFO_BYTES_MAX 65536
 #define CLONE_TIMEOUT_MS (7LL * 24 * 3600 * 1000)
 #define PROGRESS_QUERY_TIMEOUT_MS 5000
@@ -32,7 +32,7 @@ struct joiner {
 	struct staging staging;
 	char copy_path[PATH_MAX + 64];
 	const struct config_node *donor;
-	int socket; /* connected to the donor; -1 for CLONE, where the servers connect directly */
+	int donor_fd; /* connected to the donor; -1 for CLONE, where the servers connect directly */
 	struct server_status donor_status;   /* the donor before the copy started */
 	struct server_status primary_status; /* the primary after local replication stopped */
 };
@@ -40,14 +40,16 @@ struct joiner {
 static void joiner_release(struct joiner *j)
 {
 	staging_close(&j->staging);
-	cleanup_close(&j->socket);
+	cleanup_close(&j->donor_fd);
 	status_release(&j->donor_status);
 	status_release(&j->primary_status);
 }
 
 #define JOINER_INIT(owner)                                                                         \
-	((struct joiner){                                                                          \
-		.process = (owner), .ctx = &(owner)->ctx, .staging = STAGING_INIT, .socket = -1})
+	((struct joiner){.process = (owner),                                                       \
+			 .ctx = &(owner)->ctx,                                                     \
+			 .staging = STAGING_INIT,                                                  \
+			 .donor_fd = -1})
 #define AUTO_JOINER CLEANUP(joiner_release)
 
 /*
@@ -62,7 +64,7 @@ static int joiner_check_preconditions(struct joiner *j, bool check_only)
 
 	(void)snprintf(j->copy_path, sizeof(j->copy_path), "%s/data", j->staging.copy_dir);
 	if (!r)
-		r = copy_process_connect(j->process);
+		r = copy_connect_local_server(j->process);
 	if (!r && !check_only &&
 	    (!ctx->status.read_only || ctx->status.receiving || ctx->status.connecting))
 		r = context_fail(ctx, -ECANCELED,
@@ -121,8 +123,8 @@ static int joiner_find_donor(struct joiner *j)
 				continue;
 			ctx->deadline = deadline_in(DONOR_CATCH_UP_TIMEOUT_MS);
 			fd = joiner_check_donor(j, node);
-			if (!fd && ctx->config->resync == RESYNC_BACKUP)
-				fd = j->socket = copy_process_open_socket(
+			if (!fd && ctx->config->resync == RESYNC_MARIABACKUP)
+				fd = j->donor_fd = copy_process_open_socket(
 					node->address, ctx->config->resync_port, false);
 			if (fd >= 0) {
 				j->donor = node;
@@ -179,7 +181,7 @@ static int joiner_receive_message(struct joiner *j, struct tls_psk *tls, struct 
 		r = file_write_fd(unpack->pipe_fd, message, length);
 		if (r && worker_finish(unpack, fault)) /* mbstream's own message says more */
 			return -EIO;
-		return fault_errno(j->ctx->fault, r, "%s", unpack->name);
+		return fault_errno(j->ctx->fault, r, "%s", unpack->program);
 	case TLS_PSK_END:
 		copy_process_report_progress(j->process, true, "receive");
 		return 1;
@@ -216,7 +218,7 @@ static int joiner_fetch_backup(struct joiner *j)
 	AUTO_WORKER struct worker unpack = WORKER_INIT;
 	struct fault *fault = j->ctx->fault;
 	char request[300];
-	const struct tls_psk_options options = {.secret = j->ctx->password,
+	const struct tls_psk_options options = {.secret = j->ctx->repl_password,
 						.timeout_ms = COPY_IDLE_TIMEOUT_MS};
 	int r = joiner_drop_privileges(j);
 
@@ -224,7 +226,7 @@ static int joiner_fetch_backup(struct joiner *j)
 		       resource_name_length(j->process->call.instance), j->process->call.instance,
 		       j->ctx->self);
 	if (!r)
-		r = tls_psk_open(TAKE_FD(j->socket), &options, fault, &tls);
+		r = tls_psk_open(TAKE_FD(j->donor_fd), &options, fault, &tls);
 	if (!r)
 		r = worker_start(&unpack, argv, WORKER_PIPE_STDIN, NULL, fault);
 	if (!r)
@@ -238,7 +240,7 @@ static int joiner_fetch_backup(struct joiner *j)
 }
 
 /* Reads and verifies the backup's position, stored as tab-separated "FILE POSITION GTID". */
-static int joiner_read_position(struct joiner *j, struct buf *text)
+static int joiner_read_backup_gtids(struct joiner *j, struct buf *text)
 {
 	static const char *const names[] = {"mariadb_backup_binlog_info", "xtrabackup_binlog_info"};
 	AUTO_GTID struct gtid_set set = GTID_SET_INIT(GTID_MARIADB);
@@ -277,8 +279,8 @@ static int joiner_mark_copy_complete(struct joiner *j)
 	AUTO_CLOSE int root = -1, data = -1;
 	int r = 0;
 
-	if (ctx->config->resync == RESYNC_BACKUP) {
-		r = joiner_read_position(j, &position);
+	if (ctx->config->resync == RESYNC_MARIABACKUP) {
+		r = joiner_read_backup_gtids(j, &position);
 		if (r)
 			return r;
 		r = binlog_state_add_text(&j->donor_status.binlog_state, position.data);
@@ -297,7 +299,7 @@ static int joiner_mark_copy_complete(struct joiner *j)
 		   staging_mark_complete(&j->staging, &copied);
 }
 
-struct clone {
+struct clone_thread_args {
 	struct context *ctx;
 	const char *statement;
 	int result;
@@ -305,7 +307,7 @@ struct clone {
 
 static void *clone_thread(void *data)
 {
-	struct clone *clone = data;
+	struct clone_thread_args *clone = data;
 
 	clone->result = context_execute(clone->ctx, "%s", clone->statement);
 	return NULL;
@@ -314,7 +316,7 @@ static void *clone_thread(void *data)
 /* CLONE blocks its connection, so the progress is read over a second one. */
 static int clone_with_progress(struct copy_process *process, const char *statement)
 {
-	struct clone clone = {.ctx = &process->ctx, .statement = statement};
+	struct clone_thread_args clone = {.ctx = &process->ctx, .statement = statement};
 	struct context observer = {.config = process->ctx.config, .call = &process->call};
 	struct timespec until;
 	pthread_t thread;
@@ -356,7 +358,7 @@ static int clone_into_directory(struct copy_process *process, const struct confi
 	buf_adds(&statement, "@");
 	sql_quote(&statement, donor->address);
 	buf_addf(&statement, ":%d IDENTIFIED BY ", donor->port);
-	sql_quote(&statement, ctx->password);
+	sql_quote(&statement, ctx->repl_password);
 	buf_adds(&statement, " DATA DIRECTORY = ");
 	sql_quote(&statement, path);
 	if (ctx->config->replication_require_ssl)
@@ -395,12 +397,12 @@ static int joiner_clone(struct joiner *j)
 	if (!j->staging.is_mount_point)
 		return r;
 	if (!r)
-		r = staging_import_copy(&j->staging, &sibling);
+		r = staging_move_from_sibling(&j->staging, &sibling);
 	staging_discard(&sibling);
 	return r;
 }
 
-int joiner_copy(struct copy_process *process)
+int joiner_receive_copy(struct copy_process *process)
 {
 	AUTO_JOINER struct joiner j = JOINER_INIT(process);
 	int r = joiner_check_preconditions(&j, false);
@@ -412,8 +414,8 @@ int joiner_copy(struct copy_process *process)
 	if (!r)
 		r = staging_create_dirs(&j.staging);
 	if (!r)
-		r = process->ctx.config->resync == RESYNC_BACKUP ? joiner_fetch_backup(&j) :
-								   joiner_clone(&j);
+		r = process->ctx.config->resync == RESYNC_MARIABACKUP ? joiner_fetch_backup(&j) :
+									joiner_clone(&j);
 	if (!r)
 		r = joiner_mark_copy_complete(&j);
 	if (r)
@@ -422,7 +424,7 @@ int joiner_copy(struct copy_process *process)
 }
 
 /* Asks the agent for a copy, if there is a donor, and room for one that is as large as the local data. */
-int joiner_request_copy(struct copy_process *process)
+int joiner_request_reinit(struct copy_process *process)
 {
 	AUTO_JOINER struct joiner j = JOINER_INIT(process);
 	AUTO_STAGING struct staging sibling = STAGING_BESIDE_DATADIR_INIT;
@@ -434,13 +436,13 @@ int joiner_request_copy(struct copy_process *process)
 		r = joiner_find_donor(&j);
 	if (!r)
 		r = donor_estimate_size(process->ctx.config, &call->fault, &size);
-	call->deadline = deadline_in(JOINER_LOCK_TIMEOUT_MS);
+	call->deadline = deadline_in(INSTANCE_LOCK_TIMEOUT_MS);
 	if (!r)
 		r = staging_check_space(&j.staging, size);
-	if (!r && process->ctx.config->resync == RESYNC_CLONE &&
+	if (!r && process->ctx.config->resync == RESYNC_CLONE_PLUGIN &&
 	    !staging_open(&sibling, call, process->ctx.config))
 		r = staging_check_space(&sibling, size);
 	if (!r)
 		r = role_lock(call);
-	return r ? r : call_store_in_record(call, RECORD_REINIT, "yes");
+	return r ? r : call_store_in_record(call, RECORD_REINIT_REQUESTED, "yes");
 }

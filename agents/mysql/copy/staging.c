@@ -23,9 +23,9 @@
 #include "ocf/call.h"
 
 #define STAGING_HIDDEN_DIR ".quorate" /* MySQL does not search hidden directories for tablespaces */
-#define STAGING_PROGRESS_FILE "quorate.installing"
-#define STAGING_PARTIAL_FILE "quorate.part" /* a file that is being copied to another file system */
-#define STAGING_SWAP_MARKER_FILE "swapping" /* an earlier release was exchanging the directories */
+#define INSTALL_PHASE_FILE "quorate.installing"
+#define CROSS_FS_TEMP_FILE "quorate.part"  /* a file that is being copied to another file system */
+#define LEGACY_SWAP_MARKER_FILE "swapping" /* an earlier release was exchanging the directories */
 #define STAGING_NAME_MAX (NAME_MAX + 64)
 /* Spare space for crash recovery, and in case the estimate is low. */
 #define STAGING_SPARE_BYTES(size) ((size) / 20 + (64LL << 20))
@@ -37,17 +37,17 @@ static const char *const staging_kept_patterns[] = {STAGING_HIDDEN_DIR, "quorate
 						    "mysqld.my",	"component_keyring_*"};
 
 /* The options that move files out of the data directory, and patterns for those files. */
-static const struct staging_option {
+static const struct server_path_option {
 	const char *name;
-	bool names_file; /* the value is not a directory, and its stem precedes the patterns */
+	bool value_is_file; /* the value is not a directory, and its stem precedes the patterns */
 	const char *patterns[3];
-} staging_options[] = {
-	{"log_bin", .names_file = true, .patterns = {".[0-9][0-9][0-9]*", ".index", ".state"}},
-	{"relay_log", .names_file = true, .patterns = {".[0-9][0-9][0-9]*", ".index"}},
-	{"log_bin_index", .names_file = true, .patterns = {".index", ".idx"}},
-	{"relay_log_index", .names_file = true, .patterns = {".index", ".idx"}},
-	{"master_info_file", .names_file = true, .patterns = {".info"}},
-	{"relay_log_info_file", .names_file = true, .patterns = {".info"}},
+} server_path_options[] = {
+	{"log_bin", .value_is_file = true, .patterns = {".[0-9][0-9][0-9]*", ".index", ".state"}},
+	{"relay_log", .value_is_file = true, .patterns = {".[0-9][0-9][0-9]*", ".index"}},
+	{"log_bin_index", .value_is_file = true, .patterns = {".index", ".idx"}},
+	{"relay_log_index", .value_is_file = true, .patterns = {".index", ".idx"}},
+	{"master_info_file", .value_is_file = true, .patterns = {".info"}},
+	{"relay_log_info_file", .value_is_file = true, .patterns = {".info"}},
 	{"innodb_doublewrite_dir", .patterns = {"#ib_*"}},
 	{"innodb_data_home_dir", .patterns = {"ibdata*", "ib_buffer_pool", "#ib_*"}},
 	{"innodb_log_group_home_dir", .patterns = {"ib_logfile*", "#innodb_redo"}},
@@ -56,14 +56,14 @@ static const struct staging_option {
 };
 
 /* Where the server keeps its files. It is read from the options, which only root controls. */
-struct staging_layout {
+struct server_file_layout {
 	const struct staging *staging;
-	struct staging_location {
-		int dir; /* -1 if the files of this option are in the data directory */
+	struct option_location {
+		int dir_fd; /* -1 if the files of this option are in the data directory */
 		char file_prefix[NAME_MAX + 1];
-	} locations[ARRAY_SIZE(staging_options)];
+	} option_dirs[ARRAY_SIZE(server_path_options)];
 	struct buf kept_entries; /* more entries that stay in place, as "/NAME/NAME/" */
-	long long started_at;
+	long long install_began_at;
 	char backup_suffix[32]; /* ".before-TIME" */
 };
 
@@ -72,7 +72,7 @@ static int staging_set_fault(const struct staging *s, const char *path, int erro
 	return s->call->fault.kind ? error : fault_errno(&s->call->fault, error, "%s", path);
 }
 
-static bool staging_exists(int dir, const char *name)
+static bool entry_exists(int dir, const char *name)
 {
 	return !faccessat(dir, name, F_OK, AT_SYMLINK_NOFOLLOW);
 }
@@ -137,7 +137,7 @@ static int staging_resolve_paths(struct staging *s, const struct mysql_config *c
 	s->parent_fd = openat(s->datadir_fd, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (s->parent_fd < 0)
 		return -errno;
-	s->is_mount_point = !s->beside_datadir &&
+	s->is_mount_point = !s->force_sibling_dir &&
 			    staging_is_mount(s->parent_fd, basename(s->datadir));
 	(void)snprintf(s->base_name, sizeof(s->base_name), "%s",
 		       s->is_mount_point ? "data" : basename(s->datadir));
@@ -172,17 +172,17 @@ int staging_open_copy_dirs(const struct staging *s, int *ret_root, int *ret_data
 /* Returns whether the staging directory holds the previous data, after an interrupted exchange. */
 static bool staging_dirs_were_swapped(int root, int data)
 {
-	return staging_exists(root, STAGING_SWAP_MARKER_FILE) &&
-	       !staging_exists(data, STAGING_COPY_INFO_FILE);
+	return entry_exists(root, LEGACY_SWAP_MARKER_FILE) &&
+	       !entry_exists(data, STAGING_COPY_INFO_FILE);
 }
 
 static bool staging_install_is_pending(const struct staging *s)
 {
 	AUTO_CLOSE int root = -1, data = -1;
 
-	return staging_exists(s->datadir_fd, STAGING_PROGRESS_FILE) ||
+	return entry_exists(s->datadir_fd, INSTALL_PHASE_FILE) ||
 	       (!staging_open_copy_dirs(s, &root, &data) &&
-		(staging_exists(data, STAGING_COPY_INFO_FILE) ||
+		(entry_exists(data, STAGING_COPY_INFO_FILE) ||
 		 staging_dirs_were_swapped(root, data)));
 }
 
@@ -204,8 +204,7 @@ void staging_invalidate(const struct mysql_config *config)
 	AUTO_STAGING struct staging s = STAGING_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
 
-	if (staging_resolve_paths(&s, config) ||
-	    staging_exists(s.datadir_fd, STAGING_PROGRESS_FILE))
+	if (staging_resolve_paths(&s, config) || entry_exists(s.datadir_fd, INSTALL_PHASE_FILE))
 		return;
 	(void)staging_open_copy_dirs(&s, &root, &data);
 	/* Remove "wanted" first: a concurrent staging_mark_complete() renames it to the other file. */
@@ -256,7 +255,7 @@ int staging_create_dirs(struct staging *s)
 }
 
 /* The server's user may have replaced the marker file with a link or a pipe. */
-static int staging_write_marker(int root, const struct buf *text)
+static int staging_write_copy_info(int root, const struct buf *text)
 {
 	AUTO_CLOSE int fd =
 		openat(root, "wanted", O_WRONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
@@ -278,7 +277,7 @@ int staging_mark_complete(const struct staging *s, const struct record *copied)
 	if (!r)
 		r = staging_open_copy_dirs(s, &root, &data);
 	if (!r)
-		r = staging_write_marker(root, &text);
+		r = staging_write_copy_info(root, &text);
 	if (!r && (syncfs(root) < 0 || renameat(root, "wanted", data, STAGING_COPY_INFO_FILE) < 0 ||
 		   syncfs(root) < 0))
 		r = -errno;
@@ -290,17 +289,17 @@ int staging_mark_complete(const struct staging *s, const struct record *copied)
 
 /* The layout ------------------------------------------------------------------------------------ */
 
-static void staging_layout_release(struct staging_layout *layout)
+static void staging_layout_release(struct server_file_layout *layout)
 {
-	for (size_t i = 0; layout->staging && i < ARRAY_SIZE(layout->locations); i++)
-		cleanup_close(&layout->locations[i].dir);
+	for (size_t i = 0; layout->staging && i < ARRAY_SIZE(layout->option_dirs); i++)
+		cleanup_close(&layout->option_dirs[i].dir_fd);
 	buf_release(&layout->kept_entries);
 }
 
 #define AUTO_STAGING_LAYOUT CLEANUP(staging_layout_release)
 
 /* Keeps the entry of the data directory through which the path leads, if there is one. */
-static void staging_keep_in_place(struct staging_layout *layout, const char *path)
+static void staging_keep_in_place(struct server_file_layout *layout, const char *path)
 {
 	const char *const datadirs[] = {layout->staging->datadir, layout->staging->config->datadir};
 
@@ -316,7 +315,7 @@ static void staging_keep_in_place(struct staging_layout *layout, const char *pat
 	buf_addf(&layout->kept_entries, "%.*s/", (int)strcspn(path, "/"), path);
 }
 
-static bool staging_stays_in_place(const struct staging_layout *layout, const char *name)
+static bool staging_stays_in_place(const struct server_file_layout *layout, const char *name)
 {
 	char entry[STAGING_NAME_MAX];
 
@@ -328,27 +327,28 @@ static bool staging_stays_in_place(const struct staging_layout *layout, const ch
 }
 
 /* Returns whether the file is one of those that option number `i` places outside the data directory. */
-static bool staging_is_outside_datadir(const struct staging_layout *layout, size_t i,
+static bool staging_is_outside_datadir(const struct server_file_layout *layout, size_t i,
 				       const char *name)
 {
-	const char *const *files = staging_options[i].patterns;
-	const size_t length = strlen(layout->locations[i].file_prefix);
+	const char *const *files = server_path_options[i].patterns;
+	const size_t length = strlen(layout->option_dirs[i].file_prefix);
 
-	if (layout->locations[i].dir < 0 ||
-	    strncmp(name, layout->locations[i].file_prefix, length) != 0)
+	if (layout->option_dirs[i].dir_fd < 0 ||
+	    strncmp(name, layout->option_dirs[i].file_prefix, length) != 0)
 		return false;
-	for (size_t k = 0; k < ARRAY_SIZE(staging_options[i].patterns) && files[k]; k++)
+	for (size_t k = 0; k < ARRAY_SIZE(server_path_options[i].patterns) && files[k]; k++)
 		if (!fnmatch(files[k], name + length, 0))
 			return true;
 	return false;
 }
 
 /* Root moves files there, and the server's user may control the path, so that user must own it. */
-static int staging_open_location(struct staging_layout *layout, size_t i, const char *value)
+static int staging_open_option_dir(struct server_file_layout *layout, size_t i, const char *value)
 {
 	const struct staging *s = layout->staging;
-	struct staging_location *location = &layout->locations[i];
-	const char *stem = staging_options[i].names_file ? basename(value) : value + strlen(value);
+	struct option_location *location = &layout->option_dirs[i];
+	const char *stem = server_path_options[i].value_is_file ? basename(value) :
+								  value + strlen(value);
 	const char *extension = strchrnul(stem, '.');
 	AUTO_CLOSE int dir = -1;
 	char path[PATH_MAX];
@@ -362,16 +362,16 @@ static int staging_open_location(struct staging_layout *layout, size_t i, const 
 		return fault_set(
 			&s->call->fault, FAULT_ARGS, -EPERM,
 			"a full copy cannot be installed: %s requires that the owner of datadir also owns directory %.100s",
-			staging_options[i].name, path);
+			server_path_options[i].name, path);
 	if (st.st_dev == s->datadir_stat.st_dev && st.st_ino == s->datadir_stat.st_ino)
 		return 0;
-	location->dir = TAKE_FD(dir);
+	location->dir_fd = TAKE_FD(dir);
 	staging_keep_in_place(layout, path);
 	return 0;
 }
 
 /* Keeps key files, certificates and anything else that is configured to be in the data directory. */
-static void staging_keep_configured_paths(struct staging_layout *layout, struct rows *options)
+static void staging_keep_configured_paths(struct server_file_layout *layout, struct rows *options)
 {
 	const struct mysql_config *c = layout->staging->config;
 	const char *const own[] = {c->option_file,     c->error_log,
@@ -388,8 +388,8 @@ static void staging_keep_configured_paths(struct staging_layout *layout, struct 
 		bool path = *value == '/' ||
 			    !fnmatch("@(ssl|file?key|keyring)*", name, FNM_EXTMATCH);
 
-		for (size_t k = 0; k < ARRAY_SIZE(staging_options); k++)
-			path &= !settings_name_matches(name, staging_options[k].name);
+		for (size_t k = 0; k < ARRAY_SIZE(server_path_options); k++)
+			path &= !settings_name_matches(name, server_path_options[k].name);
 		if (path)
 			staging_keep_in_place(layout,
 					      strncmp(value, "FILE:", 5) ? value : value + 5);
@@ -404,7 +404,7 @@ static int staging_is_table_file(int dir, const char *name, void *data)
 /* Checks that an entry of the data directory can be moved, or else holds no tables. */
 static int staging_check_entry_movable(int dir, const char *name, void *data)
 {
-	const struct staging_layout *layout = data;
+	const struct server_file_layout *layout = data;
 	const bool kept = staging_stays_in_place(layout, name);
 	AUTO_CLOSE int fd = -1;
 
@@ -419,21 +419,21 @@ static int staging_check_entry_movable(int dir, const char *name, void *data)
 				"is a mount point; mount the data directory as a whole");
 }
 
-static int staging_read_layout(struct staging_layout *layout, const struct staging *s)
+static int staging_read_layout(struct server_file_layout *layout, const struct staging *s)
 {
 	AUTO_ROWS struct rows options = ROWS_INIT;
 	int r = settings_read(&options, s->config, &s->call->deadline, &s->call->fault);
 	const char *files = settings_get(&options, "innodb_data_file_path");
 
-	*layout = (struct staging_layout){.staging = s, .kept_entries = BUF_INIT};
+	*layout = (struct server_file_layout){.staging = s, .kept_entries = BUF_INIT};
 	buf_adds(&layout->kept_entries, "/");
 	staging_keep_configured_paths(layout, &options);
-	for (size_t i = 0; i < ARRAY_SIZE(staging_options); i++) {
-		const char *value = settings_get(&options, staging_options[i].name);
+	for (size_t i = 0; i < ARRAY_SIZE(server_path_options); i++) {
+		const char *value = settings_get(&options, server_path_options[i].name);
 
-		layout->locations[i].dir = -1;
+		layout->option_dirs[i].dir_fd = -1;
 		if (!r && value)
-			r = staging_open_location(layout, i, value);
+			r = staging_open_option_dir(layout, i, value);
 	}
 	if (r || buf_error(&layout->kept_entries))
 		return staging_set_fault(s, s->datadir, r ? r : -ENOMEM);
@@ -459,14 +459,14 @@ static int staging_copy_file(int from, const char *name, int to)
 
 	if (in < 0 || fstat(in, &st) < 0)
 		return -errno;
-	(void)unlinkat(to, STAGING_PARTIAL_FILE, 0);
-	r = S_ISREG(st.st_mode) ? owned_dir_create(to, STAGING_PARTIAL_FILE, &out) : -EINVAL;
+	(void)unlinkat(to, CROSS_FS_TEMP_FILE, 0);
+	r = S_ISREG(st.st_mode) ? owned_dir_create(to, CROSS_FS_TEMP_FILE, &out) : -EINVAL;
 	while (!r && n > 0)
 		n = sendfile(out, in, NULL, INT_MAX);
 	if (!r)
 		r = n < 0 ? -errno : staging_set_owner(out, &st);
 	if (!r &&
-	    (fsync(out) < 0 || renameat(to, STAGING_PARTIAL_FILE, to, name) < 0 || fsync(to) < 0))
+	    (fsync(out) < 0 || renameat(to, CROSS_FS_TEMP_FILE, to, name) < 0 || fsync(to) < 0))
 		r = -errno;
 	return r;
 }
@@ -494,7 +494,7 @@ static int staging_move(int from, const char *name, void *data)
 	return r || !unlinkat(from, name, source < 0 ? 0 : AT_REMOVEDIR) ? r : -errno;
 }
 
-int staging_import_copy(const struct staging *s, const struct staging *sibling)
+int staging_move_from_sibling(const struct staging *s, const struct staging *sibling)
 {
 	AUTO_CLOSE int root = -1, data = -1, other_root = -1, other_data = -1;
 	int r = staging_open_copy_dirs(s, &root, &data);
@@ -507,16 +507,16 @@ int staging_import_copy(const struct staging *s, const struct staging *sibling)
 }
 
 /* One directory whose previous files are moved aside. */
-struct staging_save_old_data {
-	const struct staging_layout *layout;
+struct old_data_backup {
+	const struct server_file_layout *layout;
 	size_t option_index; /* the number of an option, or SIZE_MAX for the data directory */
 	int backup_dir_fd;   /* receives the files */
 	char backup_name[STAGING_NAME_MAX]; /* of `backup_dir_fd` */
 };
 
-static int staging_save_entry(int dir, const char *name, void *data)
+static int back_up_old_entry(int dir, const char *name, void *data)
 {
-	struct staging_save_old_data *save = data;
+	struct old_data_backup *save = data;
 	int r;
 
 	if (save->option_index == SIZE_MAX ?
@@ -524,15 +524,14 @@ static int staging_save_entry(int dir, const char *name, void *data)
 		    !staging_is_outside_datadir(save->layout, save->option_index, name))
 		return 0;
 	/* The name exists twice if somebody has started a server on the incomplete directory. */
-	r = staging_exists(save->backup_dir_fd, name) ?
-		    -EEXIST :
-		    staging_move(dir, name, &save->backup_dir_fd);
+	r = entry_exists(save->backup_dir_fd, name) ? -EEXIST :
+						      staging_move(dir, name, &save->backup_dir_fd);
 	return staging_set_fault(save->layout->staging, name, r);
 }
 
 static int staging_prune_old_backup(int dir, const char *name, void *data)
 {
-	const struct staging_save_old_data *save = data;
+	const struct old_data_backup *save = data;
 	const size_t length =
 		strlen(save->backup_name) - strlen(strchr(save->layout->backup_suffix, '-'));
 
@@ -545,15 +544,15 @@ static int staging_prune_old_backup(int dir, const char *name, void *data)
 }
 
 /* Moves the previous files of one place aside or, with `prune`, removes those of earlier copies. */
-static int staging_back_up_directory(const struct staging_layout *layout, size_t location,
+static int staging_back_up_directory(const struct server_file_layout *layout, size_t location,
 				     bool prune)
 {
 	const struct staging *s = layout->staging;
 	const bool is_datadir = location == SIZE_MAX;
-	const int dir = is_datadir ? s->datadir_fd : layout->locations[location].dir;
+	const int dir = is_datadir ? s->datadir_fd : layout->option_dirs[location].dir_fd;
 	const char *owner = is_datadir ? s->base_name : s->call->instance;
 	AUTO_CLOSE int hidden = -1, saved = -1;
-	struct staging_save_old_data save = {.layout = layout, .option_index = location};
+	struct old_data_backup save = {.layout = layout, .option_index = location};
 	int r = is_datadir ?
 			0 :
 			staging_make_directory(dir, STAGING_HIDDEN_DIR, &s->datadir_stat, &hidden);
@@ -569,32 +568,32 @@ static int staging_back_up_directory(const struct staging_layout *layout, size_t
 	r = staging_make_directory(parent, save.backup_name, &s->datadir_stat, &saved);
 	save.backup_dir_fd = saved;
 	if (!r)
-		r = staging_for_each_entry(dir, staging_save_entry, &save);
+		r = staging_for_each_entry(dir, back_up_old_entry, &save);
 	return r || !syncfs(dir) ? r : -errno;
 }
 
-static int staging_save_old_data(const struct staging_layout *layout, bool prune)
+static int staging_save_old_data(const struct server_file_layout *layout, bool prune)
 {
 	int r = staging_back_up_directory(layout, SIZE_MAX, prune);
 
-	for (size_t i = 0; !r && i < ARRAY_SIZE(layout->locations); i++)
-		if (layout->locations[i].dir >= 0)
+	for (size_t i = 0; !r && i < ARRAY_SIZE(layout->option_dirs); i++)
+		if (layout->option_dirs[i].dir_fd >= 0)
 			r = staging_back_up_directory(layout, i, prune);
 	return r;
 }
 
-static int staging_destination_dir(const struct staging_layout *layout, const char *name)
+static int staging_destination_dir(const struct server_file_layout *layout, const char *name)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(layout->locations); i++)
+	for (size_t i = 0; i < ARRAY_SIZE(layout->option_dirs); i++)
 		if (staging_is_outside_datadir(layout, i, name))
-			return layout->locations[i].dir;
+			return layout->option_dirs[i].dir_fd;
 	return layout->staging->datadir_fd;
 }
 
 /* Checks that a file of the copy fits into its place, which may be on another file system. */
 static int staging_check_file_fits(int dir, const char *name, void *data)
 {
-	const struct staging_layout *layout = data;
+	const struct server_file_layout *layout = data;
 	const int to = staging_destination_dir(layout, name);
 	struct stat file, location;
 	struct statvfs disk;
@@ -611,19 +610,19 @@ static int staging_check_file_fits(int dir, const char *name, void *data)
 
 int staging_check_installable(const struct staging *s)
 {
-	AUTO_STAGING_LAYOUT struct staging_layout layout = {.staging = NULL};
+	AUTO_STAGING_LAYOUT struct server_file_layout layout = {.staging = NULL};
 	AUTO_CLOSE int root = -1, data = -1;
 	const int r = staging_read_layout(&layout, s);
 
 	if (r || staging_open_copy_dirs(s, &root, &data) ||
-	    !staging_exists(data, STAGING_COPY_INFO_FILE))
+	    !entry_exists(data, STAGING_COPY_INFO_FILE))
 		return r;
 	return staging_for_each_entry(data, staging_check_file_fits, &layout);
 }
 
 static int staging_install_entry(int dir, const char *name, void *data)
 {
-	const struct staging_layout *layout = data;
+	const struct server_file_layout *layout = data;
 	int to = staging_destination_dir(layout, name), r;
 
 	if (!strcmp(name, STAGING_COPY_INFO_FILE) || staging_stays_in_place(layout, name))
@@ -635,44 +634,43 @@ static int staging_install_entry(int dir, const char *name, void *data)
 }
 
 /* Durably records the phase that begins: "save" or "install". */
-static int staging_write_phase(const struct staging_layout *layout, const char *phase)
+static int staging_write_phase(const struct server_file_layout *layout, const char *phase)
 {
 	char text[80];
 
-	(void)snprintf(text, sizeof(text), "version=1\ntime=%lld\nphase=%s\n", layout->started_at,
-		       phase);
-	return owned_dir_replace(layout->staging->datadir_fd, STAGING_PROGRESS_FILE, text,
+	(void)snprintf(text, sizeof(text), "version=1\ntime=%lld\nphase=%s\n",
+		       layout->install_began_at, phase);
+	return owned_dir_replace(layout->staging->datadir_fd, INSTALL_PHASE_FILE, text,
 				 strlen(text));
 }
 
 /* Reads or starts the installation's record. Returns 1 if the previous files are saved, 0 or -errno. */
-static int staging_read_phase(struct staging_layout *layout)
+static int staging_read_phase(struct server_file_layout *layout)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
-	int r = owned_dir_read(layout->staging->datadir_fd, STAGING_PROGRESS_FILE,
+	int r = owned_dir_read(layout->staging->datadir_fd, INSTALL_PHASE_FILE,
 			       RECORD_FILE_SIZE_MAX, &text);
 	const char *phase;
 	struct tm tm;
 
-	layout->started_at = time(NULL);
+	layout->install_began_at = time(NULL);
 	if (!r)
 		r = record_parse(&record, text.data, text.length);
 	phase = record_get(&record, "phase");
 	if (!r && (!record_has_version(&record, "1") || !phase ||
-		   record_get_number(&record, "time", 0, UINT32_MAX, &layout->started_at)))
+		   record_get_number(&record, "time", 0, UINT32_MAX, &layout->install_began_at)))
 		r = -EINVAL;
 	(void)strftime(layout->backup_suffix, sizeof(layout->backup_suffix),
 		       ".before-%Y%m%dT%H%M%SZ",
-		       gmtime_r(&(time_t){(time_t)layout->started_at}, &tm));
+		       gmtime_r(&(time_t){(time_t)layout->install_began_at}, &tm));
 	if (r)
-		return r == -ENOENT ? 0 :
-				      staging_set_fault(layout->staging, STAGING_PROGRESS_FILE, r);
+		return r == -ENOENT ? 0 : staging_set_fault(layout->staging, INSTALL_PHASE_FILE, r);
 	return !strcmp(phase, "install");
 }
 
 /* quorate.copied moves last, so its place shows whether any part of the copy has been lost. */
-static int staging_replace_data(struct staging_layout *layout, int root, int data)
+static int staging_replace_data(struct server_file_layout *layout, int root, int data)
 {
 	const struct staging *s = layout->staging;
 	const int saved = staging_read_phase(layout);
@@ -680,32 +678,31 @@ static int staging_replace_data(struct staging_layout *layout, int root, int dat
 	int r = saved < 0 ? saved : 0;
 
 	(void)snprintf(name, sizeof(name), "%s%s", s->base_name, layout->backup_suffix);
-	if (!r && !staging_exists(s->datadir_fd, STAGING_PROGRESS_FILE) &&
+	if (!r && !entry_exists(s->datadir_fd, INSTALL_PHASE_FILE) &&
 	    staging_dirs_were_swapped(root, data))
 		return renameat(root, "data", s->parent_fd, name) < 0 ? -errno : 0;
-	if (!r && !staging_exists(data, STAGING_COPY_INFO_FILE) &&
-	    !(saved && staging_exists(s->datadir_fd, STAGING_COPY_INFO_FILE)))
+	if (!r && !entry_exists(data, STAGING_COPY_INFO_FILE) &&
+	    !(saved && entry_exists(s->datadir_fd, STAGING_COPY_INFO_FILE)))
 		return fault_set(
 			&s->call->fault, FAULT_GENERIC, -ENOENT,
-			"the copy is missing; restore the files in %s and remove " STAGING_PROGRESS_FILE,
+			"the copy is missing; restore the files in %s and remove " INSTALL_PHASE_FILE,
 			name);
-	(void)unlinkat(root, STAGING_SWAP_MARKER_FILE, 0);
+	(void)unlinkat(root, LEGACY_SWAP_MARKER_FILE, 0);
 	if (!r && !saved)
 		r = staging_write_phase(layout, "save");
 	if (!r && !saved)
 		r = staging_save_old_data(layout, false);
 	if (!r && !saved)
 		r = staging_write_phase(layout, "install");
-	if (!r && staging_exists(data, STAGING_COPY_INFO_FILE)) {
+	if (!r && entry_exists(data, STAGING_COPY_INFO_FILE)) {
 		r = staging_for_each_entry(data, staging_install_entry, layout);
 		if (!r && (syncfs(s->datadir_fd) < 0 ||
 			   renameat(data, STAGING_COPY_INFO_FILE, s->datadir_fd,
 				    STAGING_COPY_INFO_FILE) < 0))
 			r = -errno;
 	}
-	if (!r &&
-	    (syncfs(s->datadir_fd) < 0 || unlinkat(s->datadir_fd, STAGING_PROGRESS_FILE, 0) < 0 ||
-	     fsync(s->datadir_fd) < 0))
+	if (!r && (syncfs(s->datadir_fd) < 0 ||
+		   unlinkat(s->datadir_fd, INSTALL_PHASE_FILE, 0) < 0 || fsync(s->datadir_fd) < 0))
 		r = -errno;
 	return r;
 }
@@ -713,7 +710,7 @@ static int staging_replace_data(struct staging_layout *layout, int root, int dat
 int staging_install(struct call *call, const struct mysql_config *config)
 {
 	AUTO_STAGING struct staging s = STAGING_INIT;
-	AUTO_STAGING_LAYOUT struct staging_layout layout = {.staging = NULL};
+	AUTO_STAGING_LAYOUT struct server_file_layout layout = {.staging = NULL};
 	AUTO_CLOSE int root = -1, data = -1;
 	int r = staging_open(&s, call, config);
 
@@ -722,7 +719,7 @@ int staging_install(struct call *call, const struct mysql_config *config)
 		return r;
 	}
 	(void)staging_open_copy_dirs(&s, &root, &data);
-	if (!staging_exists(s.datadir_fd, STAGING_PROGRESS_FILE) && staging_check_installable(&s)) {
+	if (!entry_exists(s.datadir_fd, INSTALL_PHASE_FILE) && staging_check_installable(&s)) {
 		log_line(&call->log, LOG_WARNING, "%s", call->fault.reason);
 		call->fault = FAULT_INIT;
 		return 0;

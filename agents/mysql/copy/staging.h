@@ -41,7 +41,7 @@ struct staging {
 	int parent_fd; /* the directory of BASE; -1 if missing */
 	struct stat datadir_stat;
 	bool is_mount_point;	/* the data directory is a mount point */
-	bool beside_datadir;	/* use DATADIR.copy even then, as a temporary place for a copy */
+	bool force_sibling_dir; /* use DATADIR.copy even then, as a temporary place for a copy */
 	char datadir[PATH_MAX]; /* without symbolic links */
 	char base_name[NAME_MAX + 1]; /* the last component of BASE */
 	char copy_dir[PATH_MAX + 32]; /* BASE.copy */
@@ -49,14 +49,14 @@ struct staging {
 
 #define STAGING_INIT ((struct staging){.datadir_fd = -1, .parent_fd = -1})
 #define STAGING_BESIDE_DATADIR_INIT                                                                \
-	((struct staging){.datadir_fd = -1, .parent_fd = -1, .beside_datadir = true})
+	((struct staging){.datadir_fd = -1, .parent_fd = -1, .force_sibling_dir = true})
 #define AUTO_STAGING CLEANUP(staging_close)
 
 int staging_open(struct staging *staging, struct call *call, const struct mysql_config *config);
 void staging_close(struct staging *staging);
 
 /* Moves the copy from a STAGING_BESIDE_DATADIR_INIT into the staging directory. */
-int staging_import_copy(const struct staging *staging, const struct staging *sibling);
+int staging_move_from_sibling(const struct staging *staging, const struct staging *sibling);
 
 /* Checks that a copy can be installed, given the locations in the server's options. */
 int staging_check_installable(const struct staging *staging);

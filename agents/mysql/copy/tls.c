@@ -18,14 +18,14 @@
 #define TLS_PSK_IDENTITY "quorate-mysql"
 
 struct tls_psk {
-	struct openssl_tls libssl;
-	struct openssl_crypto libcrypto;
+	struct libssl_api libssl;
+	struct libcrypto_api libcrypto;
 	SSL_CTX *context;
 	SSL *ssl;
 	int fd;
 	struct tls_psk_options options;
 	short poll_events; /* the event of poll(2) that the handshake waits for */
-	struct deadline deadline;
+	struct deadline handshake_deadline;
 };
 
 /*
@@ -34,7 +34,7 @@ struct tls_psk {
  */
 static unsigned tls_psk_copy_key(SSL *ssl, unsigned char *key, unsigned key_size)
 {
-	struct openssl_tls lib;
+	struct libssl_api lib;
 	const char *secret = openssl_load_tls(NULL, &lib) ? NULL : lib.SSL_get_ex_data(ssl, 0);
 	const size_t length = secret ? strlen(secret) : 0;
 
@@ -44,8 +44,8 @@ static unsigned tls_psk_copy_key(SSL *ssl, unsigned char *key, unsigned key_size
 	return (unsigned)length;
 }
 
-static unsigned tls_psk_client_key(SSL *ssl, const char *hint, char *identity, unsigned size,
-				   unsigned char *key, unsigned key_size)
+static unsigned tls_psk_client_callback(SSL *ssl, const char *hint, char *identity, unsigned size,
+					unsigned char *key, unsigned key_size)
 {
 	if (size < sizeof(TLS_PSK_IDENTITY))
 		return 0;
@@ -53,8 +53,8 @@ static unsigned tls_psk_client_key(SSL *ssl, const char *hint, char *identity, u
 	return tls_psk_copy_key(ssl, key, key_size);
 }
 
-static unsigned tls_psk_server_key(SSL *ssl, const char *identity, unsigned char *key,
-				   unsigned key_size)
+static unsigned tls_psk_server_callback(SSL *ssl, const char *identity, unsigned char *key,
+					unsigned key_size)
 {
 	return strcmp(identity, TLS_PSK_IDENTITY) ? 0 : tls_psk_copy_key(ssl, key, key_size);
 }
@@ -110,8 +110,8 @@ static int tls_psk_configure(struct tls_psk *t)
 				     NULL);
 	if (!t->options.is_server) /* reject a server that offers a certificate instead */
 		t->libssl.SSL_CTX_set_verify(t->context, SSL_VERIFY_PEER, NULL);
-	t->libssl.SSL_CTX_set_psk_client_callback(t->context, tls_psk_client_key);
-	t->libssl.SSL_CTX_set_psk_server_callback(t->context, tls_psk_server_key);
+	t->libssl.SSL_CTX_set_psk_client_callback(t->context, tls_psk_client_callback);
+	t->libssl.SSL_CTX_set_psk_server_callback(t->context, tls_psk_server_callback);
 	t->ssl = t->libssl.SSL_new(t->context);
 	if (!t->ssl ||
 	    t->libssl.SSL_set_ex_data(t->ssl, 0, (void *)(uintptr_t)t->options.secret) != 1 ||
@@ -134,7 +134,7 @@ static int tls_psk_create(int fd, const struct tls_psk_options *options, struct 
 	*t = (struct tls_psk){.fd = fd,
 			      .options = *options,
 			      .poll_events = POLLIN,
-			      .deadline = deadline_in(options->timeout_ms)};
+			      .handshake_deadline = deadline_in(options->timeout_ms)};
 	r = openssl_load_tls(fault, &t->libssl);
 	if (!r)
 		r = openssl_load_crypto(fault, &t->libcrypto);
@@ -163,7 +163,7 @@ static int tls_psk_handshake(struct tls_psk *t, struct fault *fault)
 	error = t->libssl.SSL_get_error(t->ssl, r);
 	t->poll_events = error == SSL_ERROR_WANT_WRITE ? POLLOUT : POLLIN;
 	if ((error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE) &&
-	    !deadline_passed(&t->deadline))
+	    !deadline_passed(&t->handshake_deadline))
 		return 1;
 	if (r != 1)
 		return tls_psk_set_fault(t, r, "TLS handshake", fault);
@@ -187,7 +187,7 @@ int tls_psk_open(int fd, const struct tls_psk_options *options, struct fault *fa
 	int r = tls_psk_create(fd, options, fault, &t);
 
 	while (t && (r = tls_psk_handshake(t, fault)) > 0)
-		(void)deadline_poll(&t->deadline, fd, t->poll_events);
+		(void)deadline_poll(&t->handshake_deadline, fd, t->poll_events);
 	if (!r)
 		*ret_tls = TAKE(t);
 	return r;
@@ -254,7 +254,7 @@ int tls_psk_receive(struct tls_psk *tls, enum tls_psk_message_type *ret_kind,
 	return tls_psk_read(tls, bytes, *ret_length, fault);
 }
 
-static struct tls_psk *tls_listener_remove(struct tls_listener *listener, size_t index)
+static struct tls_psk *tls_listener_take_client(struct tls_listener *listener, size_t index)
 {
 	struct tls_psk *client = listener->clients[index];
 
@@ -266,7 +266,7 @@ static struct tls_psk *tls_listener_remove(struct tls_listener *listener, size_t
 /* Logs at info level only, because any host that reaches the port can cause this message. */
 static void tls_listener_close_client(struct tls_listener *listener, size_t index, const char *why)
 {
-	struct tls_psk *client = tls_listener_remove(listener, index);
+	struct tls_psk *client = tls_listener_take_client(listener, index);
 
 	log_line(listener->log, LOG_INFO, "%s", why);
 	tls_psk_close(&client);
@@ -306,18 +306,19 @@ int tls_listener_accept(struct tls_listener *listener, struct fault *fault,
 						.events = listener->clients[i]->poll_events};
 		/* The first client is the oldest, so it has the earliest deadline. */
 		if (poll(polled, count + 1,
-			 count ? deadline_left(&listener->clients[0]->deadline) : -1) < 0)
+			 count ? deadline_left(&listener->clients[0]->handshake_deadline) : -1) < 0)
 			continue;
 		for (size_t i = count; i > 0; i--) {
 			struct tls_psk *client = listener->clients[i - 1];
 			struct fault refusal = FAULT_INIT;
-			const bool due = polled[i].revents || deadline_passed(&client->deadline);
+			const bool due = polled[i].revents ||
+					 deadline_passed(&client->handshake_deadline);
 			const int result = due ? tls_psk_handshake(client, &refusal) : 1;
 
 			if (result < 0)
 				tls_listener_close_client(listener, i - 1, refusal.reason);
 			if (!result) {
-				*ret_tls = tls_listener_remove(listener, i - 1);
+				*ret_tls = tls_listener_take_client(listener, i - 1);
 				return 0;
 			}
 		}

@@ -30,9 +30,9 @@
 #define SYNTHETIC_SERVER_ID_BASE 0xf0000000U
 #define BOOTSTRAP_FINGERPRINT_MASK 0x0fffffffU
 
-#define BOOTSTRAP_ARCHIVE_PREFIX "quorate.before-"
+#define ARCHIVED_BINLOG_PREFIX "quorate.before-"
 #define BACKUP_INFO_BYTES_MAX 65536U
-#define BOOTSTRAP_PURGE_TRIES 100
+#define BINLOG_PURGE_TRIES 100
 #define PURGE_RETRY_INTERVAL_MS 20
 
 #define SYSTEM_SCHEMAS "('mysql', 'sys', 'information_schema', 'performance_schema')"
@@ -194,7 +194,7 @@ static int bootstrap_report_divergence(struct context *ctx, const char *other)
  * last transaction. Otherwise this node, once promoted, would mistake older copies of the same data
  * for unrelated data.
  */
-static int bootstrap_inherit_history(struct context *ctx, const struct binlog_state *primary)
+static int bootstrap_copy_gtid_history(struct context *ctx, const struct binlog_state *primary)
 {
 	AUTO_GTID struct gtid_set backup = GTID_SET_INIT(GTID_MARIADB);
 	struct binlog_state *history = &ctx->status.binlog_state;
@@ -225,7 +225,7 @@ int bootstrap_verify_replica(struct context *ctx, const struct config_node *prim
 	if (ctx->dialect->flavour == GTID_MARIADB ?
 		    bootstrap_history_contains(&theirs.binlog_state, &ctx->status.executed) :
 		    !status_has_errant(&ctx->status, &theirs))
-		return bootstrap_inherit_history(ctx, &theirs.binlog_state);
+		return bootstrap_copy_gtid_history(ctx, &theirs.binlog_state);
 	return context_is_dual_primary(ctx) ? 0 : bootstrap_report_divergence(ctx, primary->name);
 }
 
@@ -292,7 +292,7 @@ enum bootstrap_rank bootstrap_rank(struct context *ctx)
 }
 
 /* Another node needs them if it is behind, but not empty. */
-static bool bootstrap_peer_needs_logs(struct context *ctx)
+static bool bootstrap_peer_needs_binlogs(struct context *ctx)
 {
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		AUTO_STATUS struct server_status theirs = {.lag = 0};
@@ -309,9 +309,9 @@ static bool bootstrap_peer_needs_logs(struct context *ctx)
  * Returns 1 if the log covers the whole history, or if the server already refuses replicas that
  * need earlier transactions.
  */
-static int bootstrap_log_is_complete(struct context *ctx, const struct logfile_set *logs)
+static int bootstrap_binlog_is_complete(struct context *ctx, const struct logfile_set *logs)
 {
-	struct binlog_search search = {.database_count = 0};
+	struct db_creation_search search = {.database_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT, oldest = ROWS_INIT;
 	int r = context_query(ctx, &rows, USER_SCHEMAS_SQL);
 
@@ -325,11 +325,11 @@ static int bootstrap_log_is_complete(struct context *ctx, const struct logfile_s
 	search.database_count = MIN(rows_count(&rows), BINLOG_SEARCH_DATABASES_MAX);
 	for (size_t i = 0; i < search.database_count; i++)
 		search.databases[i] = rows_get(&rows, i, "name");
-	r = binlog_search(&search, logs, ctx->fault);
+	r = db_creation_search(&search, logs, ctx->fault);
 	if (r || search.files_purged || !search.database_count)
 		return r ? r : 1;
 	return binlog_creates_all_databases(&search) &&
-	       rows_number(&oldest, 0, "time", search.created_at) >= search.created_at;
+	       rows_number(&oldest, 0, "time", search.first_file_time) >= search.first_file_time;
 }
 
 /*
@@ -337,7 +337,7 @@ static int bootstrap_log_is_complete(struct context *ctx, const struct logfile_s
  * file is linked by its descriptor, and only if the server's user owns it: that user can replace
  * any name there.
  */
-static int bootstrap_archive_log(const char *path, uid_t user)
+static int bootstrap_archive_binlog(const char *path, uid_t user)
 {
 	const char *name = strrchr(path, '/') + 1;
 	AUTO_FREE char *directory = strndup(path, (size_t)(name - path));
@@ -353,7 +353,7 @@ static int bootstrap_archive_log(const char *path, uid_t user)
 	if (fstat(dir, &st) < 0 || st.st_uid != user)
 		return -EPERM;
 	(void)snprintf(fd_path, sizeof(fd_path), "/proc/self/fd/%d", file);
-	(void)snprintf(archive, sizeof(archive), BOOTSTRAP_ARCHIVE_PREFIX "%.200s", name);
+	(void)snprintf(archive, sizeof(archive), ARCHIVED_BINLOG_PREFIX "%.200s", name);
 	return linkat(AT_FDCWD, fd_path, dir, archive, AT_SYMLINK_FOLLOW) < 0 && errno != EEXIST ?
 		       -errno :
 		       0;
@@ -367,7 +367,7 @@ static int bootstrap_purge_logs(struct context *ctx)
 
 	if (!r)
 		r = context_query(ctx, &last, "SHOW MASTER STATUS");
-	for (int i = 0; !r && i < BOOTSTRAP_PURGE_TRIES && rows_count(&logs) != 1; i++) {
+	for (int i = 0; !r && i < BINLOG_PURGE_TRIES && rows_count(&logs) != 1; i++) {
 		if (i)
 			(void)poll(NULL, 0, PURGE_RETRY_INTERVAL_MS);
 		r = context_execute_quoted(ctx, "PURGE BINARY LOGS TO ",
@@ -378,7 +378,7 @@ static int bootstrap_purge_logs(struct context *ctx)
 	return r;
 }
 
-int bootstrap_archive_logs(struct context *ctx)
+int bootstrap_archive_binlogs(struct context *ctx)
 {
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
 	struct logfile_set logs;
@@ -386,13 +386,13 @@ int bootstrap_archive_logs(struct context *ctx)
 
 	if (ctx->dialect->flavour != GTID_MARIADB)
 		return 0;
-	r = context_find_logs(ctx, LOGFILE_BINARY, &logs);
+	r = context_find_log_index(ctx, LOGFILE_BINARY, &logs);
 	if (r || !*logs.index_path)
 		return r;
-	r = bootstrap_log_is_complete(ctx, &logs);
+	r = bootstrap_binlog_is_complete(ctx, &logs);
 	if (r)
 		return r < 0 ? r : 0;
-	if (bootstrap_peer_needs_logs(ctx)) {
+	if (bootstrap_peer_needs_binlogs(ctx)) {
 		context_log(
 			ctx, LOG_WARNING,
 			"existing databases predate the binary logs: an empty node needs a full copy");
@@ -403,7 +403,7 @@ int bootstrap_archive_logs(struct context *ctx)
 		AUTO_FREE char *path = logfile_path(&logs, files.names[i]);
 
 		if (path && *path == '/')
-			r = bootstrap_archive_log(path, logs.user);
+			r = bootstrap_archive_binlog(path, logs.server_uid);
 		r = fault_errno(ctx->fault, r, "cannot archive binary log %s", path);
 	}
 	if (!r)
@@ -411,7 +411,7 @@ int bootstrap_archive_logs(struct context *ctx)
 	if (!r)
 		context_log(
 			ctx, LOG_WARNING,
-			"existing databases predate the binary logs; started a new log and kept the previous ones as " BOOTSTRAP_ARCHIVE_PREFIX
+			"existing databases predate the binary logs; started a new log and kept the previous ones as " ARCHIVED_BINLOG_PREFIX
 			"*");
 	return r;
 }

@@ -108,7 +108,7 @@ int demote_publish_final_position(struct context *ctx)
 
 int demote_stop_writes(struct context *ctx, pid_t server)
 {
-	const struct deadline grace = deadline_within(&ctx->deadline, RUNNING_WRITES_GRACE_MS);
+	const struct deadline grace = deadline_capped(&ctx->deadline, RUNNING_WRITES_GRACE_MS);
 	int r = sql_query(ctx->sql, &grace, ctx->fault, NULL, "%s", ctx->dialect->disable_writes);
 
 	/* read_only may wait for a client's lock. A new connection kills the clients and tries again. */
@@ -137,7 +137,7 @@ static int demote_gracefully(struct context *ctx, pid_t server)
 	int r = context_update_status(ctx);
 
 	if (!r && context_is_clustered(ctx) && context_is_primary(ctx) &&
-	    primary_publish_events(ctx)) {
+	    primary_publish_disabled_events(ctx)) {
 		context_log_fault(ctx, LOG_WARNING);
 		r = context_connect(ctx, server);
 	}
@@ -154,13 +154,13 @@ int demote_server(struct context *ctx)
 {
 	const struct deadline action_deadline = ctx->deadline;
 	const pid_t server = process_find(ctx->config);
-	const bool unhealthy = watcher_client_query_bool(ctx->call, WATCHER_IS_UNHEALTHY);
+	const bool unhealthy = watcher_client_query_bool(ctx->call, QUERY_PRIMARY_UNHEALTHY);
 	int r;
 
-	ctx->deadline = deadline_within(&action_deadline, ctx->config->retire_timeout);
+	ctx->deadline = deadline_capped(&action_deadline, ctx->config->retire_timeout);
 	if (unhealthy) {
-		context_set_flag(ctx, RECORD_UNPROMOTABLE, true);
-		ctx->deadline = deadline_within(&ctx->deadline, DEMOTE_UNHEALTHY_TIMEOUT_MS);
+		context_record_flag(ctx, RECORD_UNPROMOTABLE, true);
+		ctx->deadline = deadline_capped(&ctx->deadline, DEMOTE_UNHEALTHY_TIMEOUT_MS);
 	}
 	r = ctx->sql ? demote_gracefully(ctx, server) : -ENOTCONN;
 	ctx->deadline = action_deadline;
@@ -170,12 +170,12 @@ int demote_server(struct context *ctx)
 		    ctx->fault->reason);
 	*ctx->fault = FAULT_INIT;
 	if (unhealthy)
-		return recovery_suspend_server(ctx);
+		return recovery_kill_until_repair(ctx);
 	sql_close(&ctx->sql);
 	r = process_stop(ctx->config, true, &ctx->deadline, ctx->fault);
 	if (!r)
 		r = context_read_repl_state(ctx);
-	return r || recovery_defer_to_watcher(ctx, false) || recovery_waits_for_start(ctx) ?
+	return r || recovery_defer_to_watcher(ctx, false) || recovery_needs_start_action(ctx) ?
 		       r :
-		       recovery_restart_primary(ctx);
+		       recovery_start_former_primary(ctx);
 }

@@ -42,7 +42,7 @@ static int dual_primary_block_writes(struct context *ctx, bool blocked)
 	int r;
 
 	if (blocked)
-		context_set_flag(ctx, RECORD_WRITES_BLOCKED, true);
+		context_record_flag(ctx, RECORD_WRITES_BLOCKED, true);
 	else if (!context_recorded_value(ctx, RECORD_WRITES_BLOCKED))
 		return 0;
 	r = context_execute(ctx, "SET GLOBAL TRANSACTION READ %s", blocked ? "ONLY" : "WRITE");
@@ -54,7 +54,7 @@ static int dual_primary_block_writes(struct context *ctx, bool blocked)
 	if (!r)
 		r = sessions_kill(ctx);
 	if (!r)
-		context_set_flag(ctx, RECORD_WRITES_BLOCKED, blocked);
+		context_record_flag(ctx, RECORD_WRITES_BLOCKED, blocked);
 	return r;
 }
 
@@ -85,7 +85,7 @@ bool dual_primary_peer_is_writable(struct context *ctx)
 	/* A lost node is not queried, which would delay the takeover. */
 	return context_is_dual_primary(ctx) && ctx->status.receiving &&
 	       !context_require_quorum(ctx) &&
-	       node_names_has(&ctx->members, dual_primary_peer(ctx)->name) &&
+	       node_names_has(&ctx->cluster_members, dual_primary_peer(ctx)->name) &&
 	       dual_primary_query_peer(ctx, &theirs);
 }
 
@@ -93,7 +93,7 @@ bool dual_primary_needs_peer_vote(const struct context *ctx)
 {
 	return context_is_dual_primary(ctx) &&
 	       context_recorded_value(ctx, RECORD_PRIMARY_CRASHED) &&
-	       ctx->state.state == STATE_PRIMARY && ctx->repl.sync_set.count > 1 &&
+	       ctx->saved_state.state == STATE_PRIMARY && ctx->repl.sync_set.count > 1 &&
 	       !ctx->repl.election_forced;
 }
 
@@ -129,13 +129,13 @@ int dual_primary_join(struct context *ctx)
 		return context_fail(ctx, -EINPROGRESS,
 				    "the transactions of %s are still being applied", other);
 	if (!r)
-		r = errant_save_index_path(ctx);
+		r = save_binlog_index_path(ctx);
 	if (!r)
 		r = dual_primary_set_variables(ctx);
 	if (!r)
 		r = sessions_set_semisync(ctx, true);
 	if (!r)
-		r = context_save_state(ctx, STATE_PRIMARY);
+		r = context_save_node_state(ctx, STATE_PRIMARY);
 	return r ? r : context_execute(ctx, "%s", ctx->dialect->enable_writes);
 }
 
@@ -166,8 +166,9 @@ int dual_primary_follow(struct context *ctx)
 	if (!context_is_dual_primary(ctx) || status_has_data_error(&ctx->status))
 		return 0;
 	if (ctx->status.receiving || status_is_reconnecting(&ctx->status))
-		return ctx->status.sql_error ? context_execute(ctx, "%s", ctx->dialect->start_sql) :
-					       0;
+		return ctx->status.sql_error ?
+			       context_execute(ctx, "%s", ctx->dialect->start_sql_thread) :
+			       0;
 	if (!dual_primary_query_peer(ctx, &theirs))
 		return 0;
 	r = context_read_repl_state(ctx);
@@ -198,7 +199,7 @@ bool dual_primary_must_detach(const struct context *ctx)
  */
 static int dual_primary_stop_receiver(struct context *ctx)
 {
-	const struct deadline grace = deadline_within(&ctx->deadline, CLIENT_DISCONNECT_DELAY_MS);
+	const struct deadline grace = deadline_capped(&ctx->deadline, CLIENT_DISCONNECT_DELAY_MS);
 	const struct server_status *status = &ctx->status;
 	int r = replica_stop_receiver(ctx);
 

@@ -17,21 +17,21 @@ long long eligibility_errant_count(const struct context *ctx)
 	const struct server_status *status = &ctx->status;
 
 	if (!ctx->watermark.position || !status->has_source ||
-	    ctx->state.state != STATE_FOLLOWING || context_is_dual_primary(ctx) ||
+	    ctx->saved_state.state != STATE_FOLLOWING || context_is_dual_primary(ctx) ||
 	    status->own_gtid_count <= ctx->watermark.own_gtid_count)
 		return status->errant_count;
 	return status->own_gtid_count - ctx->watermark.own_gtid_count;
 }
 
-struct data_facts eligibility_facts(const struct context *ctx)
+struct datadir_facts eligibility_facts(const struct context *ctx)
 {
-	const struct watermark *mark = &ctx->watermark;
-	struct data_facts facts = {.node = ctx->self,
-				   .cluster_state = &ctx->repl,
-				   .datadir_state = &ctx->state.repl,
-				   .has_errant_gtids = eligibility_errant_count(ctx) > 0,
-				   .data_tainted = ctx->data_tainted || ctx->status.filtered ||
-						   status_has_unlogged_statement(&ctx->status)};
+	const struct gtid_watermark *mark = &ctx->watermark;
+	struct datadir_facts facts = {.node = ctx->self,
+				      .cluster_repl = &ctx->repl,
+				      .datadir_repl = &ctx->saved_state.repl,
+				      .has_errant_gtids = eligibility_errant_count(ctx) > 0,
+				      .data_tainted = ctx->data_tainted || ctx->status.filtered ||
+						      status_has_unlogged_statement(&ctx->status)};
 	char id[DATADIR_IDENTITY_SIZE];
 
 	if (!mark->position)
@@ -40,29 +40,29 @@ struct data_facts eligibility_facts(const struct context *ctx)
 	facts.has_watermark = true;
 	facts.watermark_epoch = mark->epoch;
 	facts.same_datadir = !*mark->datadir_id || !strcmp(mark->datadir_id, id);
-	facts.reaches_watermark = status_contains_text(&ctx->status, mark->position);
+	facts.reaches_watermark = status_has_received_text(&ctx->status, mark->position);
 	return facts;
 }
 
 enum data_verdict eligibility_verdict(const struct context *ctx)
 {
-	const struct data_facts facts = eligibility_facts(ctx);
+	const struct datadir_facts facts = eligibility_facts(ctx);
 
 	return data_verdict(&facts);
 }
 
 bool eligibility_may_vote(const struct context *ctx)
 {
-	const struct data_facts facts = eligibility_facts(ctx);
+	const struct datadir_facts facts = eligibility_facts(ctx);
 
 	/* Crash recovery may have cut commits off that no election has collected yet. */
-	if (ctx->state.may_lack_commits && ctx->repl.epoch <= ctx->state.repl.epoch)
+	if (ctx->saved_state.may_lack_commits && ctx->repl.epoch <= ctx->saved_state.repl.epoch)
 		return false;
 	/*
 	 * No election needs the vote of a returning second primary. Without one it keeps its relay
 	 * logs, in which the watcher looks for conflicts (server/conflicts.h).
 	 */
-	if (context_is_dual_primary(ctx) && ctx->state.state == STATE_FOLLOWING &&
+	if (context_is_dual_primary(ctx) && ctx->saved_state.state == STATE_FOLLOWING &&
 	    !context_is_in_sync(ctx))
 		return false;
 	return data_may_vote(&facts);
@@ -81,9 +81,9 @@ int eligibility_require_verified(struct context *ctx)
 }
 
 /* If `durable` is NULL, the previous durable position is kept. */
-static int watermark_save_position(const struct context *ctx, struct watermark mark,
+static int watermark_save_position(const struct context *ctx, struct gtid_watermark mark,
 				   const struct gtid_set *position, const struct gtid_set *durable,
-				   const struct watermark *previous)
+				   const struct gtid_watermark *previous)
 {
 	AUTO_FREE char *position_text = gtid_text(position);
 	AUTO_FREE char *durable_text =
@@ -105,11 +105,11 @@ static void watermark_save_if_verified(const struct context *ctx, bool exact,
 				       const struct gtid_set *position,
 				       const struct gtid_set *durable)
 {
-	const struct watermark mark = {.epoch = ctx->state.repl.epoch,
-				       .own_gtid_count = ctx->watermark.position ?
-								 ctx->watermark.own_gtid_count :
-								 ctx->status.own_gtid_count,
-				       .datadir_id = exact ? "" : NULL};
+	const struct gtid_watermark mark = {
+		.epoch = ctx->saved_state.repl.epoch,
+		.own_gtid_count = ctx->watermark.position ? ctx->watermark.own_gtid_count :
+							    ctx->status.own_gtid_count,
+		.datadir_id = exact ? "" : NULL};
 
 	if (context_is_clustered(ctx) && mark.epoch && ctx->status.may_vote &&
 	    eligibility_verdict(ctx) == DATA_VERIFIED)
@@ -137,7 +137,7 @@ void watermark_save_exact(const struct context *ctx)
 	watermark_save_if_verified(ctx, true, &ctx->status.received, &ctx->status.received);
 }
 
-static int watermark_replace(struct context *ctx, struct watermark mark,
+static int watermark_replace(struct context *ctx, struct gtid_watermark mark,
 			     const struct gtid_set *position)
 {
 	const int r = watermark_save_position(ctx, mark, position, position, NULL);
@@ -150,7 +150,8 @@ static int watermark_replace(struct context *ctx, struct watermark mark,
 
 int watermark_mark_incomplete(struct context *ctx)
 {
-	const struct watermark mark = {.epoch = ctx->state.repl.epoch, .datadir_id = "incomplete"};
+	const struct gtid_watermark mark = {.epoch = ctx->saved_state.repl.epoch,
+					    .datadir_id = "incomplete"};
 
 	if (ctx->watermark.position &&
 	    (!*ctx->watermark.datadir_id || !strcmp(ctx->watermark.datadir_id, mark.datadir_id)))
@@ -158,10 +159,10 @@ int watermark_mark_incomplete(struct context *ctx)
 	return watermark_replace(ctx, mark, &ctx->status.executed);
 }
 
-int watermark_reset(struct context *ctx, const struct server_status *required,
-		    const struct server_status *primary)
+int watermark_set_required(struct context *ctx, const struct server_status *required,
+			   const struct server_status *primary)
 {
-	const struct watermark mark = {
+	const struct gtid_watermark mark = {
 		.epoch = ctx->repl.epoch,
 		.own_gtid_count = status_count_from_uuid(primary, ctx->status.server_id_or_uuid)};
 

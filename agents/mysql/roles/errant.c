@@ -30,15 +30,15 @@
 
 #define BINLOG_INDEX_PATH_FILE "quorate.binlog" /* holds the path of the binary log's index */
 #define FILE_NAME_COUNTER_MAX 99 /* limit of the counter in file names with the same timestamp */
-#define ERRANT_CRASH_SUFFIX "crash.binlog" /* suffix of a whole file that is saved after a crash */
+#define CRASH_BINLOG_SUFFIX "crash.binlog" /* suffix of a whole file that is saved after a crash */
 #define CRASH_BINLOG_COPIES_MAX 3
 #define ERRANT_SQL_BYTES_MAX (256U << 20)
-#define MARIADB_BINLOG "/usr/bin/mariadb-binlog"
+#define MARIADB_BINLOG_TOOL "/usr/bin/mariadb-binlog"
 #define MARIADB_CLIENT "/usr/bin/mariadb"
 #define ERRANT_BINLOG_FILES_MAX 60 /* binary log files that errant transactions may span */
 /* Newer clients verify the certificate by default, even on a UNIX socket. */
 #define CLIENT_NO_TLS_VERIFY_OPTION "--loose-skip-ssl-verify-server-cert"
-#define UNPRINTABLE_TABLE_MESSAGE "a table name contains control characters"
+#define UNSAFE_TABLE_NAME_MESSAGE "a table name contains control characters"
 #define ENCRYPTED_BINLOG_MESSAGE "the binary log is encrypted"
 #define MYSQL_UUID_FILE "auto.cnf" /* holds the server UUID; regenerated if missing */
 #define SQL_SYNTAX_ERROR 1064
@@ -49,10 +49,10 @@ struct errant_job {
 	struct context *ctx;
 	int datadir_fd;
 	gid_t datadir_gid;
-	struct logfile_set binlogs;
+	struct logfile_set binlog_location;
 	struct logfile_list binlog_files;
-	struct log_scan binlog_tail; /* MariaDB's errant transactions */
-	char saved_file[64];	     /* the name from the last errant_create_file() */
+	struct log_scan tail_scan; /* MariaDB's errant transactions */
+	char output_name[64];	   /* the name from the last errant_create_file() */
 };
 
 static void errant_job_release(struct errant_job *e)
@@ -80,28 +80,29 @@ static int errant_open_binlogs(struct errant_job *e, bool running)
 		return fault_errno(ctx->fault, r ? r : -errno, "%s", ctx->config->datadir);
 	e->datadir_gid = st.st_gid;
 	if (running) {
-		r = context_find_logs(ctx, LOGFILE_BINARY, &e->binlogs);
-		return r || !*e->binlogs.index_path ?
+		r = context_find_log_index(ctx, LOGFILE_BINARY, &e->binlog_location);
+		return r || !*e->binlog_location.index_path ?
 			       r :
-			       logfile_list_read(&e->binlog_files, &e->binlogs, ctx->fault);
+			       logfile_list_read(&e->binlog_files, &e->binlog_location, ctx->fault);
 	}
 	r = owned_dir_read(e->datadir_fd, BINLOG_INDEX_PATH_FILE, PATH_MAX, &index);
 	if (r)
 		return r == -ENOENT ? 0 : fault_errno(ctx->fault, r, BINLOG_INDEX_PATH_FILE);
-	(void)snprintf(e->binlogs.index_path, sizeof(e->binlogs.index_path), "%s", index.data);
-	e->binlogs.user = st.st_uid;
-	r = logfile_list_read(&e->binlog_files, &e->binlogs, ctx->fault);
+	(void)snprintf(e->binlog_location.index_path, sizeof(e->binlog_location.index_path), "%s",
+		       index.data);
+	e->binlog_location.server_uid = st.st_uid;
+	r = logfile_list_read(&e->binlog_files, &e->binlog_location, ctx->fault);
 	if (r == -ENOENT)
 		*ctx->fault = FAULT_INIT;
 	return r == -ENOENT ? 0 : r;
 }
 
-int errant_save_index_path(struct context *ctx)
+int save_binlog_index_path(struct context *ctx)
 {
 	AUTO_BUF struct buf kept = BUF_INIT;
 	AUTO_CLOSE int dir = -1;
 	struct logfile_set logs;
-	int r = context_find_logs(ctx, LOGFILE_BINARY, &logs);
+	int r = context_find_log_index(ctx, LOGFILE_BINARY, &logs);
 
 	if (r || !*logs.index_path)
 		return r;
@@ -124,11 +125,11 @@ static int errant_create_file(struct errant_job *e, const char *suffix, int *ret
 
 	(void)strftime(timestamp, sizeof(timestamp), "%Y%m%dT%H%M%SZ", gmtime_r(&now, &tm));
 	for (int n = 1; r == -EEXIST && n <= FILE_NAME_COUNTER_MAX; n++) {
-		(void)snprintf(e->saved_file, sizeof(e->saved_file), "quorate.errant-%s-%d.%s",
+		(void)snprintf(e->output_name, sizeof(e->output_name), "quorate.errant-%s-%d.%s",
 			       timestamp, n, suffix);
-		r = owned_dir_create(e->datadir_fd, e->saved_file, ret_fd);
+		r = owned_dir_create(e->datadir_fd, e->output_name, ret_fd);
 	}
-	return fault_errno(e->ctx->fault, r, "%s", e->saved_file);
+	return fault_errno(e->ctx->fault, r, "%s", e->output_name);
 }
 
 /* Syncs the file and logs that it holds `what`, or removes it if writing it failed with `error`. */
@@ -140,11 +141,11 @@ static int errant_finish_file(struct errant_job *e, int file, int error, const c
 		error = -errno;
 	if (!error) {
 		context_log(ctx, LOG_WARNING, "%s in %s/%s", what, ctx->config->datadir,
-			    e->saved_file);
+			    e->output_name);
 		return 0;
 	}
-	(void)unlinkat(e->datadir_fd, e->saved_file, 0);
-	return ctx->fault->kind ? error : fault_errno(ctx->fault, error, "%s", e->saved_file);
+	(void)unlinkat(e->datadir_fd, e->output_name, 0);
+	return ctx->fault->kind ? error : fault_errno(ctx->fault, error, "%s", e->output_name);
 }
 
 static int errant_finish_transaction_file(struct errant_job *e, int file, int error, uint64_t count,
@@ -158,7 +159,7 @@ static int errant_finish_transaction_file(struct errant_job *e, int file, int er
 }
 
 /* Appends a byte range of the log to fd. Returns 0, -EIO if the log has shrunk, or -errno. */
-static int errant_copy_range(int fd, int log, uint64_t from, uint64_t to)
+static int errant_copy_bytes(int fd, int log, uint64_t from, uint64_t to)
 {
 	for (off_t at = (off_t)from; at < (off_t)to;) {
 		const ssize_t n = sendfile(fd, log, &at, (size_t)((off_t)to - at));
@@ -170,8 +171,8 @@ static int errant_copy_range(int fd, int log, uint64_t from, uint64_t to)
 }
 
 /* Saves the binary log files from number `first` onwards as they are, for the reason `why`. */
-static int errant_copy_files(struct errant_job *e, size_t first, const char *suffix,
-			     const char *why)
+static int errant_copy_binlogs(struct errant_job *e, size_t first, const char *suffix,
+			       const char *why)
 {
 	char what[200];
 	int r = 0;
@@ -182,14 +183,14 @@ static int errant_copy_files(struct errant_job *e, size_t first, const char *suf
 		AUTO_CLOSE int log = -1;
 		struct stat st;
 
-		r = logfile_open(&e->binlogs, e->binlog_files.names[i], &log);
+		r = logfile_open(&e->binlog_location, e->binlog_files.names[i], &log);
 		if (r || fstat(log, &st) < 0)
 			return fault_errno(e->ctx->fault, r ? r : -errno, "%s",
 					   e->binlog_files.names[i]);
 		r = errant_create_file(e, suffix, &file);
 		if (!r)
 			r = errant_finish_file(
-				e, file, errant_copy_range(file, log, 0, (uint64_t)st.st_size),
+				e, file, errant_copy_bytes(file, log, 0, (uint64_t)st.st_size),
 				what);
 	}
 	return r;
@@ -202,7 +203,7 @@ static int errant_run_program(struct context *ctx, const struct spawn_options *p
 	AUTO_BUF struct buf output = BUF_INIT;
 	int status = 0, r;
 
-	call_hide_secrets(ctx->call);
+	call_unsetenv_secrets(ctx->call);
 	r = spawn_run_with(plan, &ctx->deadline, &output, &status);
 	if (r)
 		return fault_set(ctx->fault, r == -ETIMEDOUT ? FAULT_TIMEOUT : FAULT_GENERIC, r,
@@ -220,12 +221,12 @@ static int errant_run_program(struct context *ctx, const struct spawn_options *p
 static int errant_write_option_file(const struct context *ctx, int *ret_fd)
 {
 	const struct config_node *self = config_find_node(&ctx->nodes, ctx->self);
-	char password[2 * sizeof(ctx->password)], *end = password;
+	char password[2 * sizeof(ctx->repl_password)], *end = password;
 	int n = -1;
 
 	if (!self)
 		return -ENOENT;
-	for (const char *c = ctx->password; *c; *end++ = *c++)
+	for (const char *c = ctx->repl_password; *c; *end++ = *c++)
 		if (*c == '"' || *c == '\\')
 			*end++ = '\\';
 	*end = '\0';
@@ -246,32 +247,33 @@ static int errant_write_option_file(const struct context *ctx, int *ret_fd)
  */
 static int errant_dump_sql(struct errant_job *e, const char *option, int output)
 {
-	const size_t first = logfile_list_find(&e->binlog_files, e->binlog_tail.first_file);
+	const size_t first = logfile_list_find(&e->binlog_files, e->tail_scan.match_file);
 	char start[48], *paths[ERRANT_BINLOG_FILES_MAX] = {NULL};
-	const char *argv[ERRANT_BINLOG_FILES_MAX + 6] = {MARIADB_BINLOG, "--no-defaults", option,
-							 start, "--"};
+	const char *argv[ERRANT_BINLOG_FILES_MAX + 6] = {MARIADB_BINLOG_TOOL, "--no-defaults",
+							 option, start, "--"};
 	struct spawn_options plan = {.argv = argv,
 				     .stdout_fd = output,
-				     .user = e->binlogs.user,
+				     .user = e->binlog_location.server_uid,
 				     .group = e->datadir_gid};
 	AUTO_CLOSE int login = -1;
 	int r = e->binlog_files.count - first > ERRANT_BINLOG_FILES_MAX ? -E2BIG : 0;
 
 	(void)snprintf(start, sizeof(start), "--start-position=%" PRIu64,
-		       e->binlog_tail.first_offset);
-	if (e->binlog_tail.encrypted) {
+		       e->tail_scan.match_offset);
+	if (e->tail_scan.encrypted) {
 		argv[1] = "--defaults-file=/dev/stdin";
-		argv[5] = basename(e->binlog_tail.first_file);
+		argv[5] = basename(e->tail_scan.match_file);
 		r = errant_write_option_file(e->ctx, &login);
 	}
-	for (size_t i = 0; !r && !e->binlog_tail.encrypted && first + i < e->binlog_files.count;
+	for (size_t i = 0; !r && !e->tail_scan.encrypted && first + i < e->binlog_files.count;
 	     i++) {
 		argv[5 + i] = paths[i] =
-			logfile_path(&e->binlogs, e->binlog_files.names[first + i]);
+			logfile_path(&e->binlog_location, e->binlog_files.names[first + i]);
 		r = paths[i] ? 0 : -ENOMEM;
 	}
 	plan.stdin_fd = login;
-	r = r ? fault_errno(e->ctx->fault, r, MARIADB_BINLOG) : errant_run_program(e->ctx, &plan);
+	r = r ? fault_errno(e->ctx->fault, r, MARIADB_BINLOG_TOOL) :
+		errant_run_program(e->ctx, &plan);
 	for (size_t i = 0; i < ERRANT_BINLOG_FILES_MAX; i++)
 		free(paths[i]);
 	return r;
@@ -283,25 +285,25 @@ static int errant_dump_sql(struct errant_job *e, const char *option, int output)
  */
 static int errant_save_to_file(struct errant_job *e)
 {
-	const struct log_scan *tail = &e->binlog_tail;
+	const struct log_scan *tail = &e->tail_scan;
 	AUTO_CLOSE int file = -1;
 	int r;
 
 	if (tail->has_unsafe_table_name || tail->encrypted)
-		return errant_copy_files(
-			e, logfile_list_find(&e->binlog_files, tail->first_file), "binlog",
-			tail->encrypted ? ENCRYPTED_BINLOG_MESSAGE : UNPRINTABLE_TABLE_MESSAGE);
+		return errant_copy_binlogs(
+			e, logfile_list_find(&e->binlog_files, tail->match_file), "binlog",
+			tail->encrypted ? ENCRYPTED_BINLOG_MESSAGE : UNSAFE_TABLE_NAME_MESSAGE);
 	r = errant_create_file(e, "sql", &file);
 	/* --verbose adds the changed rows as comments */
 	return r ? r :
 		   errant_finish_transaction_file(e, file, errant_dump_sql(e, "--verbose", file),
-						  tail->transaction_count, tail->first_gtid,
-						  tail->last_gtid);
+						  tail->match_count, tail->first_match_gtid,
+						  tail->last_match_gtid);
 }
 
-static int errant_is_crash_copy(const struct dirent *entry)
+static int is_crash_binlog_copy(const struct dirent *entry)
 {
-	return !fnmatch("quorate.errant-*." ERRANT_CRASH_SUFFIX, entry->d_name, 0);
+	return !fnmatch("quorate.errant-*." CRASH_BINLOG_SUFFIX, entry->d_name, 0);
 }
 
 /*
@@ -312,7 +314,7 @@ static int errant_copy_last_binlog(struct errant_job *e, const char *why)
 {
 	struct dirent **entries = NULL;
 	const int count =
-		scandirat(e->datadir_fd, ".", &entries, errant_is_crash_copy, versionsort);
+		scandirat(e->datadir_fd, ".", &entries, is_crash_binlog_copy, versionsort);
 
 	for (int i = 0; i < count; i++) {
 		if (i <= count - CRASH_BINLOG_COPIES_MAX)
@@ -320,7 +322,7 @@ static int errant_copy_last_binlog(struct errant_job *e, const char *why)
 		free(entries[i]);
 	}
 	free(entries);
-	return errant_copy_files(e, e->binlog_files.count - 1, ERRANT_CRASH_SUFFIX, why);
+	return errant_copy_binlogs(e, e->binlog_files.count - 1, CRASH_BINLOG_SUFFIX, why);
 }
 
 int errant_save_offline(struct context *ctx, const struct binlog_state *theirs)
@@ -334,9 +336,9 @@ int errant_save_offline(struct context *ctx, const struct binlog_state *theirs)
 		return errant_copy_last_binlog(
 			&e,
 			"cannot identify errant transactions without the GTID history of another node");
-	r = log_scan_tail(&e.binlog_tail, &e.binlogs, theirs, ctx->fault);
+	r = log_scan_tail(&e.tail_scan, &e.binlog_location, theirs, ctx->fault);
 	if (r != -EOPNOTSUPP)
-		return r || !e.binlog_tail.transaction_count ? r : errant_save_to_file(&e);
+		return r || !e.tail_scan.match_count ? r : errant_save_to_file(&e);
 	*ctx->fault = FAULT_INIT;
 	return errant_copy_last_binlog(&e, ENCRYPTED_BINLOG_MESSAGE);
 }
@@ -373,7 +375,7 @@ static int errant_execute_script(struct context *ctx, int script)
  * does not contain those, so a flashback cannot restore them. The query opens all tables, which
  * would log the truncation of MEMORY tables.
  */
-static int errant_refuse_cascades(struct errant_job *e)
+static int errant_refuse_fk_cascades(struct errant_job *e)
 {
 	struct context *ctx = e->ctx;
 	AUTO_ROWS struct rows keys = ROWS_INIT;
@@ -447,10 +449,10 @@ static const char *errant_flashback_obstacle(const struct log_scan *tail, const 
 	if (tail->known_gtid_after_errant)
 		return "replicated transactions were applied after the errant ones";
 	if (tail->has_unsafe_table_name)
-		return UNPRINTABLE_TABLE_MESSAGE;
+		return UNSAFE_TABLE_NAME_MESSAGE;
 	if (tail->has_statements)
 		return "the transactions contain statements other than row changes";
-	if (tail->maintenance_count < tail->transaction_count && strcasecmp(image, "FULL") != 0)
+	if (tail->maintenance_count < tail->match_count && strcasecmp(image, "FULL") != 0)
 		return "binlog_row_image is not FULL";
 	return NULL;
 }
@@ -464,28 +466,28 @@ static int errant_save_online(struct errant_job *e)
 	struct context *ctx = e->ctx;
 	const bool monitor = context_is_action(ctx, "monitor");
 
-	if (!monitor && (context_is_repairing(ctx->call) || !watcher_client_is_installed()))
+	if (!monitor && (context_is_repairing(ctx->call) || !watcher_is_installed()))
 		return errant_save_to_file(e);
 	return context_fail(ctx, monitor ? -ESTALE : -EAGAIN,
 			    "errant transactions have changed data on this replica: %s to %s",
-			    e->binlog_tail.first_gtid, e->binlog_tail.last_gtid);
+			    e->tail_scan.first_match_gtid, e->tail_scan.last_match_gtid);
 }
 
 static int errant_save_and_undo(struct errant_job *e)
 {
 	struct context *ctx = e->ctx;
-	const struct log_scan *tail = &e->binlog_tail;
+	const struct log_scan *tail = &e->tail_scan;
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	int r = context_query(ctx, &rows, "SELECT @@global.binlog_row_image AS image");
 	const char *obstacle = errant_flashback_obstacle(tail, rows_text(&rows, 0, "image"));
 
-	if (r || (!obstacle && tail->maintenance_count == tail->transaction_count))
+	if (r || (!obstacle && tail->maintenance_count == tail->match_count))
 		return r;
 	if (!obstacle && ctx->config->rejoin != REJOIN_AUTO)
 		obstacle = "they change data, which requires rejoin=auto";
 	r = errant_save_online(e);
 	if (!r)
-		r = obstacle ? errant_refuse_rollback(ctx, obstacle) : errant_refuse_cascades(e);
+		r = obstacle ? errant_refuse_rollback(ctx, obstacle) : errant_refuse_fk_cascades(e);
 	return r ? r : errant_run_flashback(e);
 }
 
@@ -493,9 +495,10 @@ static int errant_scan_binlogs(struct errant_job *e, const struct server_status 
 {
 	const int r = errant_open_binlogs(e, true);
 
-	if (r || !*e->binlogs.index_path)
+	if (r || !*e->binlog_location.index_path)
 		return r ? r : errant_refuse_rollback(e->ctx, "the binary log is off");
-	return log_scan_tail(&e->binlog_tail, &e->binlogs, &primary->binlog_state, e->ctx->fault);
+	return log_scan_tail(&e->tail_scan, &e->binlog_location, &primary->binlog_state,
+			     e->ctx->fault);
 }
 
 int errant_export(struct context *ctx, const struct server_status *primary)
@@ -503,7 +506,7 @@ int errant_export(struct context *ctx, const struct server_status *primary)
 	AUTO_ERRANT_JOB struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
 	const int r = errant_scan_binlogs(&e, primary);
 
-	return r || e.binlog_tail.maintenance_count == e.binlog_tail.transaction_count ?
+	return r || e.tail_scan.maintenance_count == e.tail_scan.match_count ?
 		       r :
 		       errant_save_online(&e);
 }
@@ -516,7 +519,7 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
 	int r = 0;
 
 	/* Find the last position that this server shares with the primary. */
-	if (status->errant_count && status_contains(primary, &status->applied))
+	if (status->errant_count && status_has_received(primary, &status->applied))
 		r = gtid_merge(&common, &status->applied) ? fault_no_memory(ctx->fault) : 0;
 	else if (binlog_state_common_position(&status->binlog_state, &primary->binlog_state,
 					      &common))
@@ -524,8 +527,8 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
 			ctx, "the history of the primary does not go back far enough");
 	if (!r)
 		r = errant_scan_binlogs(e, primary);
-	if (!r && (!e->binlog_tail.transaction_count ||
-		   e->binlog_tail.transaction_count < (uint64_t)ctx->status.errant_count))
+	if (!r && (!e->tail_scan.match_count ||
+		   e->tail_scan.match_count < (uint64_t)ctx->status.errant_count))
 		r = errant_refuse_rollback(ctx, "the transactions were purged from the binary log");
 	if (!r)
 		r = errant_save_and_undo(e);
@@ -536,7 +539,7 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
 	if (!r)
 		context_log(ctx, LOG_WARNING,
 			    "rolled back errant transactions %s to %s on this node",
-			    e->binlog_tail.first_gtid, e->binlog_tail.last_gtid);
+			    e->tail_scan.first_match_gtid, e->tail_scan.last_match_gtid);
 	return r;
 }
 
@@ -555,7 +558,7 @@ static int errant_truncate_log(struct errant_job *e, int log, uint64_t length)
 
 	if (fstat(log, &st) < 0)
 		return -errno;
-	if (st.st_uid != e->binlogs.user || st.st_nlink != 1)
+	if (st.st_uid != e->binlog_location.server_uid || st.st_nlink != 1)
 		return -EPERM;
 	(void)snprintf(fd_path, sizeof(fd_path), "/proc/self/fd/%d", log);
 	fd = open(fd_path, O_WRONLY | O_CLOEXEC);
@@ -568,17 +571,17 @@ int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 {
 	AUTO_ERRANT_JOB struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
 	AUTO_CLOSE int log = -1, file = -1;
-	struct mysql_binlog_tail tail = {.transaction_count = 0};
+	struct mysql_errant_tail tail = {.transaction_count = 0};
 	const char *name;
 	int r = errant_open_binlogs(&e, false);
 
 	if (r || !e.binlog_files.count)
 		return r;
 	name = e.binlog_files.names[e.binlog_files.count - 1];
-	r = logfile_open(&e.binlogs, name, &log);
+	r = logfile_open(&e.binlog_location, name, &log);
 	/* The other primary's transactions queue behind an unacknowledged commit, and are sent again. */
 	if (!r)
-		r = mysql_binlog_tail_find(log, known, context_is_dual_primary(ctx), &tail);
+		r = mysql_errant_tail_find(log, known, context_is_dual_primary(ctx), &tail);
 	if (r)
 		return context_fail(
 			ctx, r, "cannot scan binary log %s for errant transactions: %s", name,
@@ -597,9 +600,9 @@ int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 	r = errant_create_file(&e, "binlog", &file);
 	if (r)
 		return r;
-	r = errant_copy_range(file, log, 0, tail.header_size);
+	r = errant_copy_bytes(file, log, 0, tail.header_size);
 	if (!r)
-		r = errant_copy_range(file, log, tail.start_offset, tail.file_size);
+		r = errant_copy_bytes(file, log, tail.start_offset, tail.file_size);
 	r = errant_finish_transaction_file(&e, file, r, tail.transaction_count, tail.first_gtid,
 					   tail.last_gtid);
 	return r ? r :
@@ -608,19 +611,19 @@ int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 }
 
 /* Counts the maintenance statements that are not in `known`, newest first and up to `wanted`. */
-static uint64_t errant_count_maintenance(struct errant_job *e, const struct gtid_set *known,
-					 uint64_t wanted)
+static uint64_t count_maintenance_statements(struct errant_job *e, const struct gtid_set *known,
+					     uint64_t wanted)
 {
 	uint64_t count = 0;
 
 	for (size_t i = 1;
 	     i <= e->binlog_files.count && i <= MYSQL_SCANNED_BINLOGS_MAX && count < wanted; i++) {
-		struct mysql_binlog_tail tail;
+		struct mysql_errant_tail tail;
 		AUTO_CLOSE int fd = -1;
 
-		if (logfile_open(&e->binlogs, e->binlog_files.names[e->binlog_files.count - i],
-				 &fd) ||
-		    mysql_binlog_tail_find(fd, known, false, &tail))
+		if (logfile_open(&e->binlog_location,
+				 e->binlog_files.names[e->binlog_files.count - i], &fd) ||
+		    mysql_errant_tail_find(fd, known, false, &tail))
 			break;
 		count += tail.maintenance_count;
 	}
@@ -641,7 +644,7 @@ static int errant_rollback_mysql(struct errant_job *e, const struct server_statu
 		return fault_no_memory(ctx->fault);
 	count = gtid_count_transactions(&errant);
 	r = errant_open_binlogs(e, true);
-	if (!r && errant_count_maintenance(e, &kept, count) != count)
+	if (!r && count_maintenance_statements(e, &kept, count) != count)
 		r = errant_refuse_rollback(ctx, "MySQL has no flashback");
 	if (r)
 		return r;
@@ -678,9 +681,9 @@ int errant_rollback(struct context *ctx, const struct server_status *primary)
 	 * Crash recovery has discarded every commit that was still waiting. One that remains had been
 	 * completed, so something other than a node of the cluster has acknowledged or released it.
 	 */
-	if (ctx->state.may_lack_commits &&
-	    (r == -ESTALE || e.binlog_tail.maintenance_count < e.binlog_tail.transaction_count))
-		context_raise_alert(
+	if (ctx->saved_state.may_lack_commits &&
+	    (r == -ESTALE || e.tail_scan.maintenance_count < e.tail_scan.match_count))
+		context_alert_data_loss(
 			ctx,
 			"commits of this former primary were lost in the failover, although they may have been acknowledged: see quorate.errant-* and its previous data");
 	return r ? r : context_update_status(ctx);

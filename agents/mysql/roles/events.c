@@ -37,13 +37,13 @@ static bool event_has_status(const struct rows *events, size_t i, const char *st
 	return !strcmp(rows_text(events, i, "status"), status);
 }
 
-static int events_read(struct context *ctx, struct rows *events)
+static int scheduled_events_query(struct context *ctx, struct rows *events)
 {
 	const int r = context_execute(ctx, "SET NAMES utf8mb4");
 
 	if (r || context_is_dual_primary(ctx))
 		return r;
-	return context_query(ctx, events, "%s", ctx->dialect->events_query);
+	return context_query(ctx, events, "%s", ctx->dialect->scheduler_events_query);
 }
 
 int events_list_disabled(struct context *ctx, struct repl_state *next)
@@ -51,7 +51,7 @@ int events_list_disabled(struct context *ctx, struct repl_state *next)
 	AUTO_ROWS struct rows events = ROWS_INIT;
 	AUTO_BUF struct buf list = BUF_INIT;
 	char hash[EVENT_HASH_TEXT_SIZE];
-	const int r = events_read(ctx, &events);
+	const int r = scheduled_events_query(ctx, &events);
 
 	if (r)
 		return r;
@@ -123,7 +123,7 @@ int events_enable(struct context *ctx)
 {
 	AUTO_ROWS struct rows events = ROWS_INIT;
 	char hash[EVENT_HASH_TEXT_SIZE];
-	int r = events_read(ctx, &events);
+	int r = scheduled_events_query(ctx, &events);
 
 	for (size_t i = 0; !r && i < rows_count(&events); i++) {
 		if (event_has_status(&events, i, "ENABLED") ||
@@ -146,7 +146,7 @@ int events_disable(struct context *ctx)
 {
 	AUTO_ROWS struct rows events = ROWS_INIT;
 	/* MySQL runs no event under super_read_only. */
-	int r = ctx->dialect->flavour == GTID_MARIADB ? events_read(ctx, &events) : 0;
+	int r = ctx->dialect->flavour == GTID_MARIADB ? scheduled_events_query(ctx, &events) : 0;
 
 	for (size_t i = 0; !r && i < rows_count(&events); i++)
 		if (event_has_status(&events, i, "ENABLED"))

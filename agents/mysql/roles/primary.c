@@ -20,7 +20,8 @@
 
 /* Keys of the resource's run record. Those that end in "_since" are timers (context.h). */
 #define RECORD_COMMITS_WAITING_SINCE "waiting_since" /* since when commits wait without progress */
-#define RECORD_ACK_COUNT "waiting_acked" /* epoch and count of acknowledged commits at that time */
+#define RECORD_ACKED_COMMITS                                                                       \
+	"waiting_acked" /* epoch and count of acknowledged commits at that time */
 #define RECORD_REPLICA_MISSING_SINCE "missing_since" /* an in-sync replica is disconnected */
 #define RECORD_COMMITS_RELEASED_AT "released_since"  /* when stalled commits were last released */
 /*
@@ -37,7 +38,7 @@
 /*
  * Extra wait on the second of two primaries, so that both do not react to a stall at the same time.
  */
-#define SECOND_PRIMARY_DELAY_MS 2000
+#define SECOND_PRIMARY_STALL_DELAY_MS 2000
 #define PRIMARY_CONNECT_TIMEOUT_MS 1000
 #define PRIMARY_POLL_INTERVAL_MS 20
 #define MONITOR_CATCH_UP_TIMEOUT_MS 1000 /* how long a monitor waits for a replica to catch up */
@@ -91,7 +92,7 @@ static int primary_poll_replica(struct context *ctx, const struct config_node *n
 				const struct gtid_set *position, long long timeout_ms,
 				struct server_status *theirs)
 {
-	const struct deadline wait = deadline_within(&ctx->deadline, timeout_ms);
+	const struct deadline wait = deadline_capped(&ctx->deadline, timeout_ms);
 	const int r = context_query_peer_status(ctx, node, deadline_left(&wait), theirs);
 
 	while (!r && peer_is_semisync_client(ctx, theirs) &&
@@ -111,8 +112,7 @@ static int primary_poll_replica(struct context *ctx, const struct config_node *n
 	return r;
 }
 
-static bool primary_has_replica_row(const struct rows *replicas, const char *column,
-				    const char *value)
+static bool replica_rows_contain(const struct rows *replicas, const char *column, const char *value)
 {
 	for (size_t i = 0; i < rows_count(replicas); i++)
 		if (rows_get(replicas, i, column) && !strcmp(rows_get(replicas, i, column), value))
@@ -122,26 +122,26 @@ static bool primary_has_replica_row(const struct rows *replicas, const char *col
 
 /* One round of queries to the replicas. */
 struct replica_snapshot {
-	struct gtid_set position;	  /* the primary's, taken first */
-	struct rows replicas;		  /* the server's list of connected replicas */
+	struct gtid_set primary_position; /* the primary's, taken first */
+	struct rows replica_rows;	  /* the server's list of connected replicas */
 	struct node_names semisync_nodes; /* nodes that may be among its semi-synchronous clients */
 };
 
 static void replica_snapshot_release(struct replica_snapshot *snapshot)
 {
-	gtid_release(&snapshot->position);
-	rows_release(&snapshot->replicas);
+	gtid_release(&snapshot->primary_position);
+	rows_release(&snapshot->replica_rows);
 }
 
 static int primary_observe_replica(struct context *ctx, const struct config_node *node,
 				   struct replica_snapshot *snapshot, long long timeout_ms,
-				   struct sync_facts *facts)
+				   struct sync_set_facts *facts)
 {
 	const char *identity = ctx->dialect->flavour == GTID_MARIADB ? "Server_id" : "Replica_UUID";
-	const struct gtid_set *position = &snapshot->position;
-	const bool member = node_names_has(&ctx->members, node->name);
+	const struct gtid_set *position = &snapshot->primary_position;
+	const bool member = node_names_has(&ctx->cluster_members, node->name);
 	AUTO_STATUS struct server_status theirs = {.lag = 0};
-	const bool down = node_names_has(&facts->down_nodes, node->name);
+	const bool down = node_names_has(&facts->server_down_nodes, node->name);
 	int r = primary_poll_replica(ctx, node, position,
 				     down ? DOWN_REPLICA_TIMEOUT_MS : timeout_ms, &theirs);
 
@@ -149,7 +149,7 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 		(void)node_names_add(&ctx->login_denied_by, node->name);
 	if (!r || r == -EUSERS || r == -EACCES || (r == -ETIMEDOUT && member))
 		(void)node_names_add(&facts->running_nodes, node->name);
-	else if (!member && !node_names_has(&facts->unfenced_nodes, node->name))
+	else if (!member && !node_names_has(&facts->unclean_nodes, node->name))
 		(void)node_names_add(&facts->stopped_nodes, node->name);
 	if (r)
 		return 0;
@@ -164,7 +164,7 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 		return 0;
 	(void)node_names_add(&facts->connected_nodes, node->name);
 	/* A promotion would have ended its replication from this node. */
-	(void)node_names_add(&ctx->confirming_nodes, node->name);
+	(void)node_names_add(&ctx->state_confirmed_by, node->name);
 	if (!replica_has_position(ctx, &theirs, position))
 		return 0;
 	(void)node_names_add(&facts->caught_up_nodes, node->name);
@@ -172,7 +172,7 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 	 * A server that the agent did not start is not listed under its node's name. Its ID proves
 	 * less, because a client with the same ID takes over its connection.
 	 */
-	if (primary_has_replica_row(&snapshot->replicas, identity, theirs.server_id_or_uuid))
+	if (replica_rows_contain(&snapshot->replica_rows, identity, theirs.server_id_or_uuid))
 		(void)node_names_add(&snapshot->semisync_nodes, node->name);
 	return 0;
 }
@@ -183,17 +183,17 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
  * the queries may prove nothing.
  */
 static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
-				    struct sync_facts *facts, struct replica_snapshot *snapshot)
+				    struct sync_set_facts *facts, struct replica_snapshot *snapshot)
 {
 	int r = context_update_status(ctx);
 	const long long clients = ctx->status.semisync_clients;
 	bool denied;
 
 	facts->requires_ack = ctx->status.semisync_source;
-	if (!r && gtid_copy(&snapshot->position, &ctx->status.executed))
+	if (!r && gtid_copy(&snapshot->primary_position, &ctx->status.executed))
 		r = fault_no_memory(ctx->fault);
 	if (!r && clients)
-		r = context_query(ctx, &snapshot->replicas, "%s", ctx->dialect->replicas_query);
+		r = context_query(ctx, &snapshot->replica_rows, "%s", ctx->dialect->replicas_query);
 	/* If sql_user lacks the privilege for that list, every node is assumed to be connected. */
 	denied = r == -EREMOTEIO;
 	if (denied) {
@@ -205,11 +205,11 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 
 		if (!strcmp(node->name, ctx->self))
 			continue;
-		if (denied || primary_has_replica_row(&snapshot->replicas, "Host", node->name))
+		if (denied || replica_rows_contain(&snapshot->replica_rows, "Host", node->name))
 			(void)node_names_add(&snapshot->semisync_nodes, node->name);
 		if (!node_names_has(&facts->stopped_nodes, node->name) &&
 		    !node_names_has(&facts->starting_nodes, node->name) &&
-		    (node_names_has(&ctx->members, node->name) ||
+		    (node_names_has(&ctx->cluster_members, node->name) ||
 		     node_names_has(&ctx->repl.ack_nodes, node->name)))
 			r = primary_observe_replica(ctx, node, snapshot, timeout_ms, facts);
 	}
@@ -225,21 +225,21 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 	return r;
 }
 
-static int primary_observe_membership(struct context *ctx, struct sync_facts *facts)
+static int primary_observe_membership(struct context *ctx, struct sync_set_facts *facts)
 {
 	const int r = context_require_quorum(ctx);
 
 	/* With two_node, both halves of a split cluster have quorum until one is fenced. */
-	facts->has_majority = ctx->members.count > 1;
-	facts->unfenced_nodes.count = 0;
+	facts->has_majority = ctx->cluster_members.count > 1;
+	facts->unclean_nodes.count = 0;
 	for (size_t i = 0; !r && i < ctx->repl.ack_nodes.count; i++) {
 		const char *node = ctx->repl.ack_nodes.names[i];
 
-		if (!node_names_has(&ctx->members, node) &&
+		if (!node_names_has(&ctx->cluster_members, node) &&
 		    strcmp(node, EXTERNAL_REPLICA_NAME) != 0 &&
 		    !node_names_has(&facts->stopped_nodes, node) &&
 		    !store_node_is_down(node, &ctx->deadline))
-			(void)node_names_add(&facts->unfenced_nodes, node);
+			(void)node_names_add(&facts->unclean_nodes, node);
 	}
 	return r;
 }
@@ -249,7 +249,7 @@ static int primary_observe_membership(struct context *ctx, struct sync_facts *fa
  * node_list and has no watcher. Such a node cannot vote, and would block every election if it stayed
  * in `ack_nodes`.
  */
-static void primary_observe_watchers(struct context *ctx, struct sync_facts *facts)
+static void primary_observe_watchers(struct context *ctx, struct sync_set_facts *facts)
 {
 	struct peer_report reports[NODE_NAMES_MAX] = {{.awaits_copy = false}};
 	const size_t count = watcher_client_query_votes(ctx->call, &ctx->deadline,
@@ -262,7 +262,7 @@ static void primary_observe_watchers(struct context *ctx, struct sync_facts *fac
 	for (size_t i = 0; i < count; i++) {
 		node_names_remove(&unlisted, reports[i].vote.node);
 		if (reports[i].state == STATE_DOWN)
-			(void)node_names_add(&facts->down_nodes, reports[i].vote.node);
+			(void)node_names_add(&facts->server_down_nodes, reports[i].vote.node);
 		if (reports[i].awaits_copy || (reports[i].state == STATE_DOWN &&
 					       reports[i].health.problem == PROBLEM_STORAGE))
 			(void)node_names_add(&facts->stopped_nodes, reports[i].vote.node);
@@ -274,7 +274,7 @@ static void primary_observe_watchers(struct context *ctx, struct sync_facts *fac
 }
 
 /* The cluster may have split while the state was written, so membership is checked again. */
-static int primary_stop_requiring_acks(struct context *ctx, struct sync_facts *facts)
+static int primary_stop_requiring_acks(struct context *ctx, struct sync_set_facts *facts)
 {
 	const int r = primary_observe_membership(ctx, facts);
 
@@ -293,7 +293,7 @@ static int primary_stop_requiring_acks(struct context *ctx, struct sync_facts *f
  * Plans and applies one update of the in-sync set. Returns 1 if commits have just started to wait
  * for acknowledgements, so that another pass can add replicas.
  */
-static int primary_apply_sync_plan(struct context *ctx, struct sync_facts facts,
+static int primary_apply_sync_plan(struct context *ctx, struct sync_set_facts facts,
 				   long long timeout_ms)
 {
 	CLEANUP(replica_snapshot_release)
@@ -310,7 +310,7 @@ static int primary_apply_sync_plan(struct context *ctx, struct sync_facts facts,
 		return r;
 	plan = sync_plan_make(&ctx->repl, &facts);
 	if (!node_names_has_all(&before, &plan.next_state.sync_set))
-		repl_state_set_min_position(&plan.next_state, &snapshot.position);
+		repl_state_set_min_position(&plan.next_state, &snapshot.primary_position);
 	r = context_write_repl_state(ctx, &plan.next_state);
 	node_names_print(&ctx->repl.sync_set, &names);
 	if (!node_names_equal(&before, &ctx->repl.sync_set))
@@ -330,7 +330,7 @@ static int primary_apply_sync_plan(struct context *ctx, struct sync_facts facts,
  * Only the first of two primaries maintains the in-sync set. The second takes that over, in a new
  * epoch, if the first has stopped writing or acknowledging.
  */
-static int primary_take_over_sync_set(struct context *ctx, struct sync_facts *facts)
+static int primary_take_over_sync_set(struct context *ctx, struct sync_set_facts *facts)
 {
 	const char *first = ctx->repl.primary;
 	struct repl_state next;
@@ -351,7 +351,7 @@ static int primary_take_over_sync_set(struct context *ctx, struct sync_facts *fa
  * Updates the in-sync set, and then turns semi-synchronous replication on or off. Stalled commits are
  * released even without ctx->sql, through the watcher.
  */
-static int primary_update_sync_set(struct context *ctx, struct sync_facts facts,
+static int primary_update_sync_set(struct context *ctx, struct sync_set_facts facts,
 				   long long timeout_ms)
 {
 	int r = context_read_repl_state(ctx);
@@ -374,7 +374,7 @@ static int primary_update_sync_set(struct context *ctx, struct sync_facts facts,
 	return r < 0 ? r : 0;
 }
 
-int primary_update_members(struct context *ctx, struct sync_facts facts)
+int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts)
 {
 	int r = 0;
 
@@ -396,7 +396,7 @@ int primary_update_members(struct context *ctx, struct sync_facts facts)
 static bool primary_ack_is_overdue(const struct context *ctx, long long elapsed)
 {
 	const long long limit = ctx->config->ack_timeout;
-	const long long extra = context_other_primary(ctx) ? SECOND_PRIMARY_DELAY_MS : 0;
+	const long long extra = context_other_primary(ctx) ? SECOND_PRIMARY_STALL_DELAY_MS : 0;
 
 	return limit && elapsed >= MAX(limit - ACK_TIMEOUT_MARGIN_MS, limit / 4) + extra;
 }
@@ -407,9 +407,9 @@ static const char *primary_format_ack_count(const struct context *ctx, char text
 	return text;
 }
 
-long long primary_stalled_for(const struct context *ctx)
+long long primary_commit_stall_ms(const struct context *ctx)
 {
-	const char *before = context_recorded_value(ctx, RECORD_ACK_COUNT);
+	const char *before = context_recorded_value(ctx, RECORD_ACKED_COMMITS);
 	char now[48];
 
 	if (ctx->status.waiting_commits <= 0 || !before ||
@@ -436,7 +436,7 @@ bool primary_needs_repair(const struct context *ctx)
 	       context_recorded_value(ctx, RECORD_REPLICA_MISSING_SINCE);
 }
 
-static bool primary_timer_is_recent(const struct context *ctx, const char *timer)
+static bool is_within_rejoin_delay(const struct context *ctx, const char *timer)
 {
 	const long long elapsed = timer_elapsed(ctx->call, timer);
 
@@ -444,22 +444,22 @@ static bool primary_timer_is_recent(const struct context *ctx, const char *timer
 }
 
 /* Updates the timers. Returns whether commits are stalled, but not yet for too long. */
-static bool primary_update_timers(struct context *ctx, struct sync_facts *facts)
+static bool primary_update_timers(struct context *ctx, struct sync_set_facts *facts)
 {
-	const long long stalled = primary_stalled_for(ctx);
+	const long long stalled = primary_commit_stall_ms(ctx);
 	const bool missing = ctx->status.semisync_clients + 1 < (long long)ctx->repl.sync_set.count;
 	char acked[48];
 
 	if (stalled < 0) {
-		(void)record_set(&ctx->call->run_record, RECORD_ACK_COUNT,
+		(void)record_set(&ctx->call->run_record, RECORD_ACKED_COMMITS,
 				 primary_format_ack_count(ctx, acked));
 		timer_restart(ctx->call, RECORD_COMMITS_WAITING_SINCE,
 			      ctx->status.waiting_commits > 0);
 	}
 	facts->commits_stalled = primary_ack_is_overdue(ctx, stalled);
-	facts->replica_overdue = primary_ack_is_overdue(
+	facts->reconnect_overdue = primary_ack_is_overdue(
 		ctx, timer_track_condition(ctx->call, RECORD_REPLICA_MISSING_SINCE, missing));
-	facts->joins_blocked = primary_timer_is_recent(ctx, RECORD_REJOIN_BLOCKED_SINCE);
+	facts->joins_blocked = is_within_rejoin_delay(ctx, RECORD_REJOIN_BLOCKED_SINCE);
 	return stalled >= 0 && !facts->commits_stalled && ctx->config->ack_timeout;
 }
 
@@ -468,7 +468,7 @@ static bool primary_update_timers(struct context *ctx, struct sync_facts *facts)
  * known. This logs a gap in the GTID history, which makes the server refuse every replica that has
  * not taken a full copy.
  */
-static int primary_log_gtid_gap(struct context *ctx)
+static int primary_create_gtid_gap(struct context *ctx)
 {
 	AUTO_GTID struct gtid_set lost = GTID_SET_INIT(ctx->dialect->flavour);
 	int r = gtid_parse(&lost, ctx->watermark.position);
@@ -492,23 +492,23 @@ static int primary_log_gtid_gap(struct context *ctx)
 static int primary_recover_from_gtid_reset(struct context *ctx)
 {
 	struct repl_state next;
-	int r = primary_update_sync_set(ctx, (struct sync_facts){.commits_stalled = true}, 0);
+	int r = primary_update_sync_set(ctx, (struct sync_set_facts){.commits_stalled = true}, 0);
 
 	context_log(ctx, LOG_ERR,
 		    "the GTID history of the primary was reset: every replica needs a full copy");
 	if (r || !context_is_primary(ctx) || ctx->repl.sync_set.count > 1)
 		return r;
-	r = primary_log_gtid_gap(ctx);
+	r = primary_create_gtid_gap(ctx);
 	if (!r)
 		r = context_update_status(ctx);
 	next = ctx->repl;
 	repl_state_set_min_position(&next, &ctx->status.executed);
 	if (!r)
 		r = context_write_repl_state(ctx, &next);
-	return r ? r : watermark_reset(ctx, &ctx->status, &ctx->status);
+	return r ? r : watermark_set_required(ctx, &ctx->status, &ctx->status);
 }
 
-int primary_publish_events(struct context *ctx)
+int primary_publish_disabled_events(struct context *ctx)
 {
 	const struct deadline action_deadline = ctx->deadline;
 	struct repl_state listed = ctx->repl, next;
@@ -518,7 +518,7 @@ int primary_publish_events(struct context *ctx)
 	 * Use a short timeout: the query can block on a CREATE EVENT, which may itself be waiting
 	 * for a replica.
 	 */
-	ctx->deadline = deadline_within(&action_deadline, PRIMARY_CONNECT_TIMEOUT_MS);
+	ctx->deadline = deadline_capped(&action_deadline, PRIMARY_CONNECT_TIMEOUT_MS);
 	r = events_list_disabled(ctx, &listed);
 	ctx->deadline = action_deadline;
 	if (r || !strcmp(listed.disabled_events, ctx->repl.disabled_events))
@@ -546,7 +546,7 @@ static int primary_connect(struct context *ctx)
 
 	if (ctx->sql)
 		return 0;
-	ctx->deadline = deadline_within(&action_deadline, PRIMARY_CONNECT_TIMEOUT_MS);
+	ctx->deadline = deadline_capped(&action_deadline, PRIMARY_CONNECT_TIMEOUT_MS);
 	r = context_connect(ctx, process_find(ctx->config));
 	ctx->deadline = action_deadline;
 	if (r)
@@ -556,15 +556,16 @@ static int primary_connect(struct context *ctx)
 
 int primary_reconcile(struct context *ctx, bool thorough)
 {
-	const bool reset = eligibility_verdict(ctx) == DATA_BEHIND && !context_is_dual_primary(ctx);
-	struct sync_facts facts = {.commits_stalled = false};
+	const bool reset = eligibility_verdict(ctx) == DATA_BELOW_WATERMARK &&
+			   !context_is_dual_primary(ctx);
+	struct sync_set_facts facts = {.commits_stalled = false};
 	int r;
 
 	/*
 	 * Commits are stalled, but not yet for too long. Querying a hung replica now would only
 	 * delay their release. If this node is at fault, the replicas stay in sync to take over.
 	 */
-	if ((primary_update_timers(ctx, &facts) || ctx->status.hold_sync_set) && !reset)
+	if ((primary_update_timers(ctx, &facts) || ctx->status.freeze_sync_set) && !reset)
 		return 0;
 	if (!thorough && !reset && !facts.commits_stalled && primary_has_all_replicas(ctx) &&
 	    !context_recorded_value(ctx, RECORD_REPAIR_ERROR))
@@ -576,7 +577,7 @@ int primary_reconcile(struct context *ctx, bool thorough)
 		if (r || ctx->repl.sync_set.count > 1)
 			return r;
 		timer_restart(ctx->call, RECORD_REJOIN_BLOCKED_SINCE,
-			      primary_timer_is_recent(ctx, RECORD_COMMITS_RELEASED_AT));
+			      is_within_rejoin_delay(ctx, RECORD_COMMITS_RELEASED_AT));
 		timer_restart(ctx->call, RECORD_COMMITS_RELEASED_AT, true);
 		timer_restart(ctx->call, RECORD_COMMITS_WAITING_SINCE, false);
 		return 0;
@@ -593,7 +594,7 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	else if (!r && ctx->status.semisync_source)
 		r = sessions_configure_semisync(ctx);
 	if (!r)
-		r = primary_publish_events(ctx);
+		r = primary_publish_disabled_events(ctx);
 	if (!r && ctx->nodes.count > 1 &&
 	    node_names_has(&ctx->repl.ack_nodes, EXTERNAL_REPLICA_NAME))
 		return context_fail(ctx, -EPERM, EXTERNAL_REPLICA_MESSAGE);

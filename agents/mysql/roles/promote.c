@@ -65,7 +65,7 @@ static struct election_vote *votes_add(const struct context *ctx, struct votes *
 	gtid_release(&vote->received_gtids);
 	*vote = (struct election_vote){.epoch = ctx->repl.epoch};
 	(void)snprintf(vote->node, sizeof(vote->node), "%s", node);
-	vote->is_final = !gtid_copy(&vote->received_gtids, received) && is_final;
+	vote->position_final = !gtid_copy(&vote->received_gtids, received) && is_final;
 	return vote;
 }
 
@@ -195,7 +195,7 @@ static bool votes_should_query(const struct context *ctx, const struct config_no
 
 	return strcmp(node->name, ctx->self) &&
 	       (!available || name_list_contains(available, node->name)) &&
-	       (!vote || !vote->is_final) &&
+	       (!vote || !vote->position_final) &&
 	       (!votes->report_count || (report && report->state != STATE_DOWN) ||
 		!votes_would_elect(ctx, votes, ctx->self, NULL));
 }
@@ -236,14 +236,14 @@ static void votes_collect(struct context *ctx, struct votes *votes)
 							 ctx->dialect->flavour, votes->reports);
 	votes->voter_timed_out = false;
 	votes_add(ctx, votes, ctx->self, !ctx->status.gtid_conflict, &ctx->status.received)
-		->may_lack_commits = ctx->state.may_lack_commits &&
-				     ctx->state.repl.epoch >= ctx->repl.epoch;
+		->may_lack_commits = ctx->saved_state.may_lack_commits &&
+				     ctx->saved_state.repl.epoch >= ctx->repl.epoch;
 	/* A report of a final position without errant transactions saves a query to that server. */
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		const char *node = ctx->nodes.nodes[i].name;
 		const struct peer_report *report = votes_find_report(votes, node);
 
-		if (!report || !report->vote.is_final || report->errant_count ||
+		if (!report || !report->vote.position_final || report->errant_count ||
 		    !strcmp(node, ctx->self))
 			continue;
 		votes_add(ctx, votes, node, true, &report->vote.received_gtids)->may_lack_commits =
@@ -278,8 +278,8 @@ static int promote_require_peer_vote(struct context *ctx, const struct votes *vo
 	const struct election_vote *theirs = &votes->list[1];
 
 	if (!dual_primary_needs_peer_vote(ctx) ||
-	    (votes->count > 1 &&
-	     (theirs->is_final || gtid_contains(&ctx->status.received, &theirs->received_gtids))))
+	    (votes->count > 1 && (theirs->position_final ||
+				  gtid_contains(&ctx->status.received, &theirs->received_gtids))))
 		return 0;
 	return context_fail(ctx, -EAGAIN, ELECTION_NOT_VOTED_MESSAGE, dual_primary_peer(ctx)->name);
 }
@@ -298,7 +298,7 @@ bool promote_is_possible(struct context *ctx)
 		if (promote_require_peer_vote(ctx, &votes))
 			return false;
 		gtid_release(&other->received_gtids);
-		if (dual_primary_is_promoted_second(ctx) && other->is_final &&
+		if (dual_primary_is_promoted_second(ctx) && other->position_final &&
 		    node_names_has(&ctx->repl.sync_set, other->node)) {
 			(void)context_fail(ctx, -EAGAIN, "%s must be promoted first", other->node);
 			return false;
@@ -312,15 +312,16 @@ bool promote_is_possible(struct context *ctx)
 /* The milliseconds of each phase so far, for quorate-mysql status: ",look=4,ledger=11". */
 struct promotion_timing {
 	long long phase_started_at; /* from clock_ns(CLOCK_MONOTONIC) */
-	char phases[PROMOTION_TIMING_TEXT_MAX];
+	char durations_text[PROMOTION_TIMING_TEXT_MAX];
 };
 
 static void promote_end_phase(struct promotion_timing *timing, const char *name)
 {
 	const long long now = clock_ns(CLOCK_MONOTONIC);
-	const size_t length = strlen(timing->phases);
+	const size_t length = strlen(timing->durations_text);
 
-	(void)snprintf(timing->phases + length, sizeof(timing->phases) - length, ",%s=%lld", name,
+	(void)snprintf(timing->durations_text + length, sizeof(timing->durations_text) - length,
+		       ",%s=%lld", name,
 		       (now - timing->phase_started_at + NS_PER_MS / 2) / NS_PER_MS);
 	timing->phase_started_at = now;
 }
@@ -331,8 +332,8 @@ static void promote_end_phase(struct promotion_timing *timing, const char *name)
  */
 static int promote_verify_data(struct context *ctx)
 {
-	const bool behind = eligibility_verdict(ctx) == DATA_BEHIND && !ctx->status.applying &&
-			    context_is_in_sync(ctx);
+	const bool behind = eligibility_verdict(ctx) == DATA_BELOW_WATERMARK &&
+			    !ctx->status.applying && context_is_in_sync(ctx);
 	const int r = behind || replica_is_replaying(ctx) ? replica_apply_relay_log(ctx) : 0;
 
 	return r ? r : eligibility_require_verified(ctx);
@@ -349,7 +350,7 @@ static int promote_fetch_other_domain(struct context *ctx, struct votes *votes)
 
 	if (!r)
 		r = promote_require_peer_vote(ctx, votes);
-	if (r || votes->count < 2 || !theirs->is_final)
+	if (r || votes->count < 2 || !theirs->position_final)
 		return r;
 	if (!node_names_has(&ctx->repl.sync_set, theirs->node))
 		gtid_release(&theirs->received_gtids);
@@ -396,9 +397,9 @@ static int promote_hold_election(struct context *ctx, struct votes *votes,
  * applied less, and refuses to act as a source until its binary log reaches this server's position,
  * which never happens if its applier has failed.
  */
-static int promote_await_voter(struct context *ctx, const struct config_node *voter)
+static int promote_await_voter_apply(struct context *ctx, const struct config_node *voter)
 {
-	const struct deadline limit = deadline_within(&ctx->deadline, ctx->apply_timeout_ms);
+	const struct deadline limit = deadline_capped(&ctx->deadline, ctx->apply_timeout_ms);
 
 	for (;;) {
 		AUTO_STATUS struct server_status theirs = {.lag = 0};
@@ -432,7 +433,7 @@ static int promote_catch_up(struct context *ctx, const struct election_vote *ahe
 
 		context_log(ctx, LOG_INFO, "fetching missing transactions from %s before promotion",
 			    ahead->node);
-		r = context_is_dual_primary(ctx) ? 0 : promote_await_voter(ctx, voter);
+		r = context_is_dual_primary(ctx) ? 0 : promote_await_voter_apply(ctx, voter);
 		if (!r)
 			r = replica_fetch_from_voter(ctx, voter, &ahead->received_gtids);
 	}
@@ -451,15 +452,15 @@ static int promote_catch_up(struct context *ctx, const struct election_vote *ahe
 static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 {
 	struct repl_state next;
-	int r = errant_save_index_path(ctx);
+	int r = save_binlog_index_path(ctx);
 
-	ctx->confirming_nodes.count = 0;
+	ctx->state_confirmed_by.count = 0;
 	for (size_t i = 0; i < votes->count; i++)
-		(void)node_names_add(&ctx->confirming_nodes, votes->list[i].node);
-	next = repl_state_next_epoch(&ctx->repl, ctx->self, &ctx->confirming_nodes);
+		(void)node_names_add(&ctx->state_confirmed_by, votes->list[i].node);
+	next = repl_state_next_epoch(&ctx->repl, ctx->self, &ctx->state_confirmed_by);
 	repl_state_set_min_position(&next, &ctx->status.executed);
 	staging_invalidate(ctx->config);
-	ctx->state.may_lack_commits = false;
+	ctx->saved_state.may_lack_commits = false;
 	if (!r && ctx->status.has_source) {
 		/* A crash during the purge leaves an index of missing files, which were all applied. */
 		if (ctx->dialect->flavour == GTID_MARIADB)
@@ -467,12 +468,12 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 		r = context_execute(ctx, "%s", ctx->dialect->reset_replica);
 	}
 	if (!r)
-		r = watermark_reset(ctx, &ctx->status, &ctx->status);
+		r = watermark_set_required(ctx, &ctx->status, &ctx->status);
 	if (!r && ctx->data_tainted) /* after force-election, this node's data is authoritative */
 		r = context_set_tainted(ctx, false);
 	if (!r)
 		r = context_execute(ctx, "SET GLOBAL relay_log_purge=1, GLOBAL %s_enabled=0",
-				    ctx->dialect->semisync_replica);
+				    ctx->dialect->semisync_replica_prefix);
 	if (!r)
 		r = context_write_repl_state(ctx, &next);
 	return r ? r : sessions_set_semisync(ctx, next.ack_nodes.count > 1);
@@ -482,7 +483,7 @@ static int promote_by_election(struct context *ctx, struct promotion_timing *tim
 {
 	AUTO_VOTES struct votes votes = {.count = 0};
 	const struct election_vote *ahead = NULL;
-	char text[sizeof(timing->phases) + 48];
+	char text[sizeof(timing->durations_text) + 48];
 	int r = replica_stop_receiver(ctx);
 
 	if (!r)
@@ -510,7 +511,7 @@ static int promote_by_election(struct context *ctx, struct promotion_timing *tim
 		context_log_fault(ctx, LOG_ERR);
 	/* "EPOCH@TIME:look=4,...", with the time in seconds since 1970. */
 	(void)snprintf(text, sizeof(text), "%lld@%lld:%s", ctx->repl.epoch, (long long)time(NULL),
-		       timing->phases + 1);
+		       timing->durations_text + 1);
 	call_store_in_record(ctx->call, "office", text);
 	return 0;
 }
@@ -525,7 +526,7 @@ int promote_server(struct context *ctx)
 	if (!r)
 		r = context_read_repl_state(ctx);
 	if (!r && !ctx->repl.epoch)
-		r = bootstrap_archive_logs(ctx);
+		r = bootstrap_archive_binlogs(ctx);
 	promote_end_phase(&timing, "ledger");
 	if (r)
 		return r;
@@ -534,15 +535,15 @@ int promote_server(struct context *ctx)
 		r = promote_by_election(ctx, &timing);
 	if (r)
 		return r;
-	context_set_flag(ctx, RECORD_PROMOTING, false);
-	context_set_flag(ctx, RECORD_PRIMARY_CRASHED, false);
-	context_set_flag(ctx, RECORD_WRITE_FENCED, false);
-	context_set_flag(ctx, RECORD_UNPROMOTABLE, false);
-	context_set_flag(ctx, RECORD_REPAIR_ERROR, false);
+	context_record_flag(ctx, RECORD_PROMOTING, false);
+	context_record_flag(ctx, RECORD_PRIMARY_CRASHED, false);
+	context_record_flag(ctx, RECORD_WRITE_FENCED, false);
+	context_record_flag(ctx, RECORD_UNPROMOTABLE, false);
+	context_record_flag(ctx, RECORD_REPAIR_ERROR, false);
 	return 0;
 }
 
-int promote_begin(struct context *ctx)
+int promote_or_defer(struct context *ctx)
 {
 	int r = 0;
 

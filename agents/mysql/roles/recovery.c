@@ -31,10 +31,10 @@
 
 static bool recovery_was_primary(const struct context *ctx)
 {
-	if (context_is_dual_primary(ctx) && ctx->state.state == STATE_PRIMARY)
+	if (context_is_dual_primary(ctx) && ctx->saved_state.state == STATE_PRIMARY)
 		return true;
-	return context_is_clustered(ctx) && !strcmp(ctx->state.repl.primary, ctx->self) &&
-	       ctx->state.state != STATE_FOLLOWING;
+	return context_is_clustered(ctx) && !strcmp(ctx->saved_state.repl.primary, ctx->self) &&
+	       ctx->saved_state.state != STATE_FOLLOWING;
 }
 
 /*
@@ -44,11 +44,12 @@ static bool recovery_was_primary(const struct context *ctx)
  */
 static bool recovery_primary_was_replaced(struct context *ctx)
 {
-	const bool later = ctx->repl.epoch > ctx->state.repl.epoch ||
-			   (context_is_dual_primary(ctx) &&
-			    ctx->repl.epoch == ctx->state.repl.epoch && !context_is_in_sync(ctx));
+	const bool later =
+		ctx->repl.epoch > ctx->saved_state.repl.epoch ||
+		(context_is_dual_primary(ctx) && ctx->repl.epoch == ctx->saved_state.repl.epoch &&
+		 !context_is_in_sync(ctx));
 	const bool replaced = later && strcmp(ctx->repl.primary, ctx->self) != 0 &&
-			      (repl_state_is_storable(&ctx->repl) || context_primary_answers(ctx));
+			      (repl_state_is_storable(&ctx->repl) || context_primary_is_live(ctx));
 
 	*ctx->fault = FAULT_INIT;
 	return replaced;
@@ -92,7 +93,7 @@ static int recovery_query_primary(struct context *ctx, struct gtid_set *known)
 {
 	const struct config_node *primary = config_find_node(&ctx->nodes, ctx->repl.primary);
 	const struct deadline wait =
-		deadline_within(&ctx->deadline, deadline_left(&ctx->deadline) / 2);
+		deadline_capped(&ctx->deadline, deadline_left(&ctx->deadline) / 2);
 	int r = primary ? -EAGAIN : -ENOENT;
 
 	while (primary && r) {
@@ -149,15 +150,15 @@ static void recovery_mark_discarded_commits(struct context *ctx, bool discards)
 	AUTO_CLOSE int dir = -1;
 
 	if (!ctx->watermark.position || !*ctx->watermark.datadir_id ||
-	    ctx->state.repl.sync_set.count < 2)
+	    ctx->saved_state.repl.sync_set.count < 2)
 		return;
-	ctx->state.may_lack_commits = discards;
+	ctx->saved_state.may_lack_commits = discards;
 	if (!owned_dir_open(ctx->config->datadir, &dir))
-		(void)node_state_save(&ctx->state, dir);
+		(void)node_state_save(&ctx->saved_state, dir);
 }
 
 /* A slow crash recovery is never killed. The first monitor that reaches the server takes over. */
-static int recovery_spawn_server(struct context *ctx, struct process_options *plan)
+static int recovery_spawn_server(struct context *ctx, struct server_start_options *plan)
 {
 	const long long half = deadline_left(&ctx->deadline) / 2;
 	int r;
@@ -170,10 +171,10 @@ static int recovery_spawn_server(struct context *ctx, struct process_options *pl
 		context_log(
 			ctx, LOG_WARNING,
 			"the server is not ready yet; its crash recovery continues in the background");
-		context_set_flag(ctx, RECORD_UNPROMOTABLE, true);
+		context_record_flag(ctx, RECORD_UNPROMOTABLE, true);
 	}
 	if (plan->ready_timeout_ms)
-		context_set_flag(ctx, RECORD_IN_CRASH_RECOVERY, r == -EINPROGRESS);
+		context_record_flag(ctx, RECORD_IN_CRASH_RECOVERY, r == -EINPROGRESS);
 	return r;
 }
 
@@ -189,12 +190,12 @@ static int recovery_check_space(struct context *ctx)
 int recovery_start_server(struct context *ctx)
 {
 	AUTO_ROWS struct rows options = ROWS_INIT;
-	struct process_options plan = {.server_options = &options,
-				       .log = &ctx->call->log,
-				       .node = ctx->self,
-				       .dual_primary_number =
-					       config_dual_primary_number(&ctx->nodes, ctx->self),
-				       .replicates = context_uses_replication(ctx)};
+	struct server_start_options plan = {
+		.configured_options = &options,
+		.agent_log = &ctx->call->log,
+		.node = ctx->self,
+		.dual_primary_number = config_dual_primary_number(&ctx->nodes, ctx->self),
+		.replicates = context_uses_replication(ctx)};
 	int r = recovery_check_space(ctx);
 
 	while (!r && peer_replicates_from_us(ctx)) {
@@ -212,29 +213,30 @@ int recovery_start_server(struct context *ctx)
 	/* Until an election has collected every acknowledged commit, this may be the only copy. */
 	if (recovery_was_primary(ctx) && recovery_primary_was_replaced(ctx) &&
 	    ctx->config->rejoin != REJOIN_MANUAL) {
-		plan.as_replica = !recovery_drop_errant(ctx);
-		if (!plan.as_replica) /* the data stays unchanged for the administrator */
+		plan.recover_as_replica = !recovery_drop_errant(ctx);
+		if (!plan.recover_as_replica) /* the data stays unchanged for the administrator */
 			context_log_fault(ctx, LOG_WARNING);
 	}
 	/* A crashed primary's events are still enabled. */
 	plan.event_scheduler_off = context_is_clustered(ctx) && !context_is_dual_primary(ctx) &&
-				   settings_enable_event_scheduler(&options);
-	context_log(ctx, LOG_INFO, "starting the server%s", plan.as_replica ? " as a replica" : "");
-	if (plan.as_replica)
+				   settings_event_scheduler_is_on(&options);
+	context_log(ctx, LOG_INFO, "starting the server%s",
+		    plan.recover_as_replica ? " as a replica" : "");
+	if (plan.recover_as_replica)
 		recovery_mark_discarded_commits(ctx, true);
 	r = recovery_spawn_server(ctx, &plan);
-	if (r != -ECHILD || !plan.as_replica || recovery_check_space(ctx))
+	if (r != -ECHILD || !plan.recover_as_replica || recovery_check_space(ctx))
 		return r;
 	/* MariaDB exits if it would have to cut off DDL or a non-transactional change. */
 	fault_prefix(ctx->fault, "starting again without discarding unacknowledged commits: ");
 	context_log_fault(ctx, LOG_WARNING);
-	plan.as_replica = false;
+	plan.recover_as_replica = false;
 	recovery_mark_discarded_commits(ctx, false);
 	return recovery_spawn_server(ctx, &plan);
 }
 
 /* A single primary has no relay logs, so its binary log determines its vote. */
-int recovery_restart_primary(struct context *ctx)
+int recovery_start_former_primary(struct context *ctx)
 {
 	int r = recovery_start_server(ctx);
 
@@ -262,7 +264,7 @@ static bool recovery_peer_needs_vote(struct context *ctx)
 
 bool recovery_defer_to_watcher(struct context *ctx, bool starts)
 {
-	const bool stuck = process_is_stuck(ctx->config);
+	const bool stuck = process_is_unkillable(ctx->config);
 	bool deferred;
 
 	if (!stuck && (!recovery_was_primary(ctx) || recovery_primary_was_replaced(ctx) ||
@@ -273,7 +275,7 @@ bool recovery_defer_to_watcher(struct context *ctx, bool starts)
 	deferred = (stuck || peer_replicates_from_us(ctx) ||
 		    (!recovery_peer_needs_vote(ctx) && peers_can_elect_primary(ctx))) &&
 		   (!starts || !watcher_client_ensure_running(ctx->call)) &&
-		   !watcher_client_request(ctx->call, &ctx->deadline, WATCHER_RECOVER);
+		   !watcher_client_request(ctx->call, &ctx->deadline, WATCHER_RECOVER_SERVER);
 	*ctx->fault = FAULT_INIT;
 	if (!deferred)
 		return false;
@@ -283,7 +285,7 @@ bool recovery_defer_to_watcher(struct context *ctx, bool starts)
 	return true;
 }
 
-int recovery_suspend_server(struct context *ctx)
+int recovery_kill_until_repair(struct context *ctx)
 {
 	int r;
 
@@ -293,12 +295,12 @@ int recovery_suspend_server(struct context *ctx)
 	r = process_stop(ctx->config, true, &ctx->call->deadline, ctx->fault);
 	if (r)
 		return r;
-	context_set_flag(ctx, RECORD_UNPROMOTABLE, true);
-	context_set_flag(ctx, RECORD_IN_CRASH_RECOVERY, false);
-	return call_store_in_record(ctx->call, RECORD_REPAIR, "yes");
+	context_record_flag(ctx, RECORD_UNPROMOTABLE, true);
+	context_record_flag(ctx, RECORD_IN_CRASH_RECOVERY, false);
+	return call_store_in_record(ctx->call, RECORD_REPAIR_STATUS, "yes");
 }
 
-bool recovery_waits_for_start(struct context *ctx)
+bool recovery_needs_start_action(struct context *ctx)
 {
 	const bool known = recovery_was_primary(ctx) && !recovery_choose_dialect(ctx);
 
@@ -324,7 +326,7 @@ int recovery_await_election_and_start(struct context *ctx)
 			r = context_read_repl_state(ctx);
 		if (!r && (recovery_primary_was_replaced(ctx) ||
 			   (alone && !recovery_peer_is_writable(ctx))))
-			return recovery_restart_primary(ctx);
+			return recovery_start_former_primary(ctx);
 		if (deadline_passed(&ctx->deadline))
 			return r ? r : -ETIMEDOUT;
 		*ctx->fault = FAULT_INIT;

@@ -84,7 +84,7 @@ static int replica_set_resume_position(struct context *ctx, const struct gtid_se
 		return r;
 	/* MySQL finds the position itself, but a restored backup names relay logs that it lacks. */
 	if (ctx->dialect->flavour != GTID_MARIADB)
-		return context_execute(ctx, "RESET REPLICA" DEFAULT_CHANNEL);
+		return context_execute(ctx, "RESET REPLICA" FOR_DEFAULT_CHANNEL);
 	if (gtid_copy(&position, &ctx->status.executed))
 		return fault_no_memory(ctx->fault);
 	if (theirs) {
@@ -128,7 +128,7 @@ static int replica_configure_source(struct context *ctx, const struct config_nod
 	buf_addf(&text, ", %s_PORT=%d, %s_USER=", word, node->port, word);
 	sql_quote(&text, ctx->config->replication_user);
 	buf_addf(&text, ", %s_PASSWORD=", word);
-	sql_quote(&text, ctx->password);
+	sql_quote(&text, ctx->repl_password);
 	buf_addf(&text, ", %s_CONNECT_RETRY=1, %s_HEARTBEAT_PERIOD=1, %s_DELAY=0", word, word,
 		 word);
 	buf_addf(&text, ", %s_SSL=%d", word, c->replication_require_ssl);
@@ -143,7 +143,7 @@ static int replica_configure_source(struct context *ctx, const struct config_nod
 			 c->ssl_verify == CONFIG_TRUE);
 	buf_adds(&text, mariadb ? ", MASTER_USE_GTID=slave_pos" :
 				  ", SOURCE_AUTO_POSITION=1, GET_SOURCE_PUBLIC_KEY=1, "
-				  "SOURCE_RETRY_COUNT=" SOURCE_RETRIES DEFAULT_CHANNEL);
+				  "SOURCE_RETRY_COUNT=" SOURCE_RETRIES FOR_DEFAULT_CHANNEL);
 	r = buf_error(&text) ? fault_no_memory(ctx->fault) : context_execute(ctx, "%s", text.data);
 	explicit_bzero(text.data, text.length);
 	return r;
@@ -159,8 +159,9 @@ int replica_stop_other_channels(struct context *ctx)
 		const char *name =
 			rows_text(&rows, i, mariadb ? "Connection_name" : "Channel_Name");
 
-		if (!*name || (!strcmp(rows_text(&rows, i, ctx->dialect->io_running), "No") &&
-			       !rows_is_true(&rows, i, ctx->dialect->sql_running)))
+		if (!*name ||
+		    (!strcmp(rows_text(&rows, i, ctx->dialect->io_running_column), "No") &&
+		     !rows_is_true(&rows, i, ctx->dialect->sql_running_column)))
 			continue;
 		context_log(
 			ctx, LOG_WARNING,
@@ -174,8 +175,8 @@ int replica_stop_other_channels(struct context *ctx)
 
 int replica_set_semisync(struct context *ctx, bool acknowledges)
 {
-	return context_execute(ctx, "SET GLOBAL %s_enabled=%d", ctx->dialect->semisync_replica,
-			       acknowledges);
+	return context_execute(ctx, "SET GLOBAL %s_enabled=%d",
+			       ctx->dialect->semisync_replica_prefix, acknowledges);
 }
 
 int replica_change_source(struct context *ctx, const struct config_node *node,
@@ -238,7 +239,7 @@ int replica_stop_receiver(struct context *ctx)
 	if (!status->has_source || (!status->receiving && !status->connecting))
 		return 0;
 	if (!status->applying && !status_has_unlogged_statement(status))
-		r = context_execute(ctx, "%s", ctx->dialect->start_sql);
+		r = context_execute(ctx, "%s", ctx->dialect->start_sql_thread);
 	if (!r)
 		r = replica_kill_receiver(ctx);
 	if (!r)
@@ -256,9 +257,10 @@ static void replica_record_target_position(struct context *ctx, const struct gti
 }
 
 /* Locates MariaDB's relay logs, and reads the number of parallel appliers into `settings`. */
-static int replica_find_logs(struct context *ctx, struct rows *settings, struct logfile_set *logs)
+static int replica_find_relay_logs(struct context *ctx, struct rows *settings,
+				   struct logfile_set *logs)
 {
-	const int r = context_find_logs(ctx, LOGFILE_RELAY, logs);
+	const int r = context_find_log_index(ctx, LOGFILE_RELAY, logs);
 
 	return r ? r :
 		   context_query(ctx, settings,
@@ -295,7 +297,7 @@ static int may_have_restarted_since_errant(struct context *ctx)
 
 int replica_taint_if_unlogged(struct context *ctx)
 {
-	AUTO_LOG_SCAN struct log_scan pending = {.transaction_count = 0};
+	AUTO_LOG_SCAN struct log_scan pending = {.match_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	struct logfile_set logs;
 	uint64_t appliers;
@@ -305,15 +307,15 @@ int replica_taint_if_unlogged(struct context *ctx)
 		r = may_have_restarted_since_errant(ctx);
 	if (r <= 0)
 		return r;
-	r = replica_find_logs(ctx, &rows, &logs);
+	r = replica_find_relay_logs(ctx, &rows, &logs);
 	if (r || !*logs.index_path)
 		return r;
 	/* No unapplied transaction can commit, so each applier has begun at most one. */
 	appliers = (uint64_t)rows_number(&rows, 0, "appliers", 0);
 	if (log_scan_tail(&pending, &logs, &ctx->status.binlog_state, ctx->fault))
 		context_log_fault(ctx, LOG_WARNING);
-	else if (!pending.first_irreversible ||
-		 pending.first_irreversible > (appliers ? appliers : 1))
+	else if (!pending.irreversible_ordinal ||
+		 pending.irreversible_ordinal > (appliers ? appliers : 1))
 		return 0;
 	context_log(
 		ctx, LOG_WARNING,
@@ -337,11 +339,11 @@ int replica_enforce_commit_order(struct context *ctx, const struct gtid_set *pos
  */
 static int replica_replay_relay_log(struct context *ctx)
 {
-	AUTO_LOG_SCAN struct log_scan relay = {.transaction_count = 0};
+	AUTO_LOG_SCAN struct log_scan relay = {.match_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	AUTO_BUF struct buf file = BUF_INIT;
 	struct logfile_set logs;
-	int r = replica_find_logs(ctx, &rows, &logs);
+	int r = replica_find_relay_logs(ctx, &rows, &logs);
 
 	if (r || !*logs.index_path)
 		return r;
@@ -351,11 +353,11 @@ static int replica_replay_relay_log(struct context *ctx)
 		context_log_fault(ctx, LOG_WARNING);
 		return watermark_mark_incomplete(ctx);
 	}
-	if (r || !relay.transaction_count)
+	if (r || !relay.match_count)
 		return r;
-	sql_quote(&file, basename(relay.first_file));
-	context_log(ctx, LOG_INFO, "replaying relay logs from %s:%" PRIu64, relay.first_file,
-		    relay.first_offset);
+	sql_quote(&file, basename(relay.match_file));
+	context_log(ctx, LOG_INFO, "replaying relay logs from %s:%" PRIu64, relay.match_file,
+		    relay.match_offset);
 	replica_record_target_position(ctx, &relay.received);
 	if (!replica_is_replaying(ctx))
 		context_record_number(ctx->call, RECORD_SAVED_APPLIER_THREADS,
@@ -365,9 +367,9 @@ static int replica_replay_relay_log(struct context *ctx)
 		r = context_execute(ctx,
 				    "CHANGE MASTER TO MASTER_USE_GTID=no, MASTER_DELAY=0, "
 				    "RELAY_LOG_FILE=%s, RELAY_LOG_POS=%" PRIu64,
-				    file.data, relay.first_offset);
+				    file.data, relay.match_offset);
 	if (!r)
-		r = context_execute(ctx, "%s", ctx->dialect->start_sql);
+		r = context_execute(ctx, "%s", ctx->dialect->start_sql_thread);
 	if (r)
 		return r;
 	ctx->status.applying = true;
@@ -461,8 +463,8 @@ int replica_stop_applier(struct context *ctx)
 		r = context_execute(ctx, "SET GLOBAL slave_parallel_threads=%lld", appliers);
 	if (r)
 		return r;
-	context_set_flag(ctx, RECORD_SAVED_APPLIER_THREADS, false);
-	context_set_flag(ctx, RECORD_CATCH_UP_POSITION, false);
+	context_record_flag(ctx, RECORD_SAVED_APPLIER_THREADS, false);
+	context_record_flag(ctx, RECORD_CATCH_UP_POSITION, false);
 	return context_update_status(ctx);
 }
 
@@ -473,7 +475,7 @@ int replica_stop_applier(struct context *ctx)
  */
 static int replica_await_position(struct context *ctx, const struct gtid_set *wanted, bool receives)
 {
-	const struct deadline limit = deadline_within(&ctx->deadline, ctx->apply_timeout_ms);
+	const struct deadline limit = deadline_capped(&ctx->deadline, ctx->apply_timeout_ms);
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(wanted->flavour);
 	int r = gtid_subtract(wanted, &ctx->status.executed, &position);
 
@@ -514,7 +516,7 @@ static int replica_start_applier(struct context *ctx)
 
 	if (ctx->dialect->flavour == GTID_MARIADB)
 		return replica_replay_relay_log(ctx);
-	r = context_execute(ctx, "%s", ctx->dialect->start_sql);
+	r = context_execute(ctx, "%s", ctx->dialect->start_sql_thread);
 	if (r != -EREMOTEIO || sql_error(ctx->sql) != SQL_RELAY_LOG_INIT_ERROR)
 		return r;
 	*ctx->fault = FAULT_INIT;
@@ -571,7 +573,7 @@ int replica_reset_former_primary(struct context *ctx)
 	const struct server_status *status = &ctx->status;
 	int r;
 
-	if (!context_is_dual_primary(ctx) || ctx->state.state != STATE_PRIMARY ||
+	if (!context_is_dual_primary(ctx) || ctx->saved_state.state != STATE_PRIMARY ||
 	    context_is_in_sync(ctx) || !status->has_source || status->applying ||
 	    status->receiving || status->connecting || status->may_vote)
 		return 0;
@@ -597,7 +599,7 @@ int replica_apply_relay_log(struct context *ctx)
 			ctx, -ESTALE,
 			"cannot apply the relay log: errant transactions were written on this replica");
 	if (!ctx->status.applying) /* the relay log itself shows what is left */
-		context_set_flag(ctx, RECORD_CATCH_UP_POSITION, false);
+		context_record_flag(ctx, RECORD_CATCH_UP_POSITION, false);
 	if (!ctx->status.has_source)
 		return replica_restore_durability(ctx);
 	if (!ctx->status.applying)

@@ -25,7 +25,7 @@ int promote_server(struct context *ctx);
  * ctx->apply_timeout_ms: after a failure, Pacemaker would restart the server and discard their work. The
  * promotion is then pending, and the next call continues it.
  */
-int promote_begin(struct context *ctx);
+int promote_or_defer(struct context *ctx);
 
 /* Returns whether a promotion is pending. A new epoch cancels it. No I/O. */
 bool promote_is_pending(const struct context *ctx);
@@ -68,7 +68,7 @@ int demote_publish_final_position(struct context *ctx);
 	"failover is not possible: a semi-synchronous replica outside node_list acknowledges commits; set rpl_semi_sync_slave_enabled=0 (MySQL: rpl_semi_sync_replica_enabled) there and restart its replication"
 
 /* Returns how long commits have waited without any acknowledgement, in milliseconds, or -1. */
-long long primary_stalled_for(const struct context *ctx);
+long long primary_commit_stall_ms(const struct context *ctx);
 
 /* Returns whether ctx->status or the stored state calls for primary_reconcile(). No I/O. */
 bool primary_needs_repair(const struct context *ctx);
@@ -81,10 +81,10 @@ bool primary_needs_repair(const struct context *ctx);
 int primary_reconcile(struct context *ctx, bool thorough);
 
 /* Updates the in-sync set after a notification, which names the stopped, starting and unfit nodes. */
-int primary_update_members(struct context *ctx, struct sync_facts facts);
+int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts);
 
 /* Stores the list of disabled events if it has changed. */
-int primary_publish_events(struct context *ctx);
+int primary_publish_disabled_events(struct context *ctx);
 
 /* replica.c ------------------------------------------------------------------------------------ */
 
@@ -273,13 +273,13 @@ bool recovery_defer_to_watcher(struct context *ctx, bool starts);
  * Kills the server, and leaves its start to a repair (see repair_replica()). A monitor requests that
  * when the storage works, and a primary that has stepped down has a successor.
  */
-int recovery_suspend_server(struct context *ctx);
+int recovery_kill_until_repair(struct context *ctx);
 
 /*
  * Returns whether a primary that demote killed stays down until the next start. MySQL's crash
  * recovery would commit unacknowledged transactions, so they must be truncated first.
  */
-bool recovery_waits_for_start(struct context *ctx);
+bool recovery_needs_start_action(struct context *ctx);
 
 /* Runs in a watcher thread: waits until the recovery mode is known, then starts the server. */
 int recovery_await_election_and_start(struct context *ctx);
@@ -291,11 +291,11 @@ int recovery_await_election_and_start(struct context *ctx);
 int recovery_start_server(struct context *ctx);
 
 /* Starts a former primary so that it can vote, and refreshes ctx->status. */
-int recovery_restart_primary(struct context *ctx);
+int recovery_start_former_primary(struct context *ctx);
 
 /* eligibility.c -------------------------------------------------------------------------------- */
 
-struct data_facts eligibility_facts(const struct context *ctx);
+struct datadir_facts eligibility_facts(const struct context *ctx);
 enum data_verdict eligibility_verdict(const struct context *ctx);
 bool eligibility_may_vote(const struct context *ctx);
 
@@ -326,13 +326,13 @@ int watermark_mark_incomplete(struct context *ctx);
  * Replaces the watermark: the current data files count as complete once they contain every
  * transaction in required->executed. `primary` is a snapshot of the primary's status.
  */
-int watermark_reset(struct context *ctx, const struct server_status *required,
-		    const struct server_status *primary);
+int watermark_set_required(struct context *ctx, const struct server_status *required,
+			   const struct server_status *primary);
 
 /* errant.c ------------------------------------------------------------------------------------- */
 
 /* Stores the path of the binary log index, for use while the server is stopped. */
-int errant_save_index_path(struct context *ctx);
+int save_binlog_index_path(struct context *ctx);
 
 /*
  * Saves those transactions of a stopped MariaDB server that are missing from `theirs`, the history
@@ -387,7 +387,7 @@ int bootstrap_verify_replica(struct context *ctx, const struct config_node *prim
  * Before the first promotion, archives binary logs that do not cover all databases, unless another
  * node needs them.
  */
-int bootstrap_archive_logs(struct context *ctx);
+int bootstrap_archive_binlogs(struct context *ctx);
 
 /* events.c ------------------------------------------------------------------------------------- */
 

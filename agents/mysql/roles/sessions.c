@@ -90,7 +90,7 @@ long long sessions_longest_write(struct context *ctx)
 
 int sessions_configure_semisync(struct context *ctx)
 {
-	const char *name = ctx->dialect->semisync_source;
+	const char *name = ctx->dialect->semisync_source_prefix;
 
 	return context_execute(ctx,
 			       "SET GLOBAL %s_wait_point='AFTER_SYNC', GLOBAL %s_timeout=%s, "
@@ -104,6 +104,6 @@ int sessions_set_semisync(struct context *ctx, bool requires_ack)
 	const int r = requires_ack ? sessions_configure_semisync(ctx) : 0;
 
 	return r ? r :
-		   context_execute(ctx, "SET GLOBAL %s_enabled=%d", ctx->dialect->semisync_source,
-				   requires_ack);
+		   context_execute(ctx, "SET GLOBAL %s_enabled=%d",
+				   ctx->dialect->semisync_source_prefix, requires_ack);
 }

@@ -34,24 +34,24 @@ static int standby_read_repl_state(struct context *ctx)
 {
 	const int r = context_read_repl_state(ctx);
 
-	if (r || ctx->state.repl.epoch <= ctx->repl.epoch)
+	if (r || ctx->saved_state.repl.epoch <= ctx->repl.epoch)
 		return r;
 	return fault_set(
 		ctx->fault, FAULT_ARGS, -EEXIST,
 		"cannot start: datadir is from epoch %lld, the cluster is at %lld; if another cluster or resource used it, remove its quorate.state",
-		ctx->state.repl.epoch, ctx->repl.epoch);
+		ctx->saved_state.repl.epoch, ctx->repl.epoch);
 }
 
 static int standby_join_cluster(struct context *ctx)
 {
 	int r = check_started_server(ctx);
 
-	if (!r && !ctx->state.repl.epoch)
+	if (!r && !ctx->saved_state.repl.epoch)
 		r = bootstrap_set_initial_gtid(ctx);
 	if (r || ctx->repl.epoch)
 		return r;
 	/* With a watermark, this node can vote even if it never connects to the first primary. */
-	r = watermark_reset(ctx, &ctx->status, &ctx->status);
+	r = watermark_set_required(ctx, &ctx->status, &ctx->status);
 	return !r && bootstrap_rank(ctx) == BOOTSTRAP_DIVERGED ? -EEXIST : r;
 }
 
@@ -102,8 +102,8 @@ int standby_start(struct context *ctx)
 	if (r >= 0 && clustered)
 		r = standby_read_repl_state(ctx);
 	if (!r && context_is_dual_primary(ctx)) /* a clean stop saves an exact watermark */
-		context_set_flag(ctx, RECORD_PRIMARY_CRASHED,
-				 ctx->watermark.position && *ctx->watermark.datadir_id);
+		context_record_flag(ctx, RECORD_PRIMARY_CRASHED,
+				    ctx->watermark.position && *ctx->watermark.datadir_id);
 	if (!r && clustered && recovery_defer_to_watcher(ctx, true))
 		return 0; /* the watcher starts the server after another node is elected */
 	if (!r)
@@ -129,7 +129,7 @@ int standby_finish_start(struct context *ctx)
 
 bool standby_waits_for_copy(const struct context *ctx)
 {
-	return context_recorded_value(ctx, RECORD_RESYNC);
+	return context_recorded_value(ctx, RECORD_RESYNC_REASON);
 }
 
 void standby_update_copy_job(struct context *ctx)
@@ -137,7 +137,7 @@ void standby_update_copy_job(struct context *ctx)
 	const bool follows = ctx->status.receiving;
 
 	if (follows)
-		call_store_in_record(ctx->call, RECORD_RESYNC, NULL);
+		call_store_in_record(ctx->call, RECORD_RESYNC_REASON, NULL);
 	if (watcher_client_request(ctx->call, &ctx->deadline,
 				   follows ? WATCHER_CANCEL_COPY : WATCHER_START_COPY))
 		context_log(ctx, LOG_WARNING,
@@ -149,7 +149,7 @@ void standby_update_copy_job(struct context *ctx)
 bool replication_is_configured(const struct context *ctx)
 {
 	return replicates_from(&ctx->status, context_other_primary(ctx)) &&
-	       ctx->state.repl.epoch == ctx->repl.epoch;
+	       ctx->saved_state.repl.epoch == ctx->repl.epoch;
 }
 
 static bool may_acknowledge_commits(const struct context *ctx)
@@ -175,14 +175,14 @@ static int follow_query_primary(struct context *ctx, const struct config_node *p
 			"not replicating from %s: it has lost transactions since its promotion",
 			primary->name);
 	/* A replaced primary may still be writable, and must get no acknowledgements. */
-	return context_confirm_repl_state(ctx);
+	return context_require_latest_state(ctx);
 }
 
 /* Refreshes ctx->status until the condition holds or the time is up. */
 static int follow_wait_until(struct context *ctx, bool (*holds)(const struct context *),
 			     long long ms)
 {
-	const struct deadline wait = deadline_within(&ctx->deadline, ms);
+	const struct deadline wait = deadline_capped(&ctx->deadline, ms);
 	int r = context_update_status(ctx);
 
 	while (!r && !holds(ctx) && !deadline_passed(&wait)) {
@@ -197,7 +197,7 @@ static bool follow_applier_is_idle(const struct context *ctx)
 	return !ctx->status.applying || !replica_backlog(ctx);
 }
 
-static bool follow_connect_has_ended(const struct context *ctx)
+static bool follow_connect_attempt_ended(const struct context *ctx)
 {
 	return !ctx->status.connecting;
 }
@@ -246,7 +246,7 @@ static int follow_stop_replication(struct context *ctx)
 	if (r)
 		return r;
 	if (ctx->status.delayed || ctx->status.errant_count ||
-	    !repl_state_needs_relay_log(&ctx->repl, ctx->self, &ctx->state.repl))
+	    !repl_state_needs_relay_log(&ctx->repl, ctx->self, &ctx->saved_state.repl))
 		return ctx->status.has_source ? replica_stop_applier(ctx) :
 						context_update_status(ctx);
 	r = replica_apply_relay_log(ctx);
@@ -272,14 +272,14 @@ static int follow_refuse_tainted(struct context *ctx, const struct server_status
 /* Removes errant transactions, and sets the position from which the data count as complete. */
 static int follow_verify_history(struct context *ctx, const struct server_status *theirs)
 {
-	const struct data_facts facts = eligibility_facts(ctx);
+	const struct datadir_facts facts = eligibility_facts(ctx);
 	const bool verified = data_verdict(&facts) == DATA_VERIFIED;
 	const bool errant = status_has_errant(&ctx->status, theirs);
 	const bool catches_up = data_must_catch_up(&facts, errant || ctx->status.delayed);
 	int r = 0;
 
-	if (errant && verified && ctx->state.state == STATE_FOLLOWING && ctx->status.has_source &&
-	    ctx->repl.revision && context_is_in_sync(ctx))
+	if (errant && verified && ctx->saved_state.state == STATE_FOLLOWING &&
+	    ctx->status.has_source && ctx->repl.revision && context_is_in_sync(ctx))
 		return context_fail(
 			ctx, -EAGAIN,
 			"not replicating from %s: it lacks transactions of this in-sync replica",
@@ -293,7 +293,7 @@ static int follow_verify_history(struct context *ctx, const struct server_status
 		r = context_execute(ctx, "SET GLOBAL relay_log_purge=0");
 	if (errant && !r)
 		r = errant_rollback(ctx, theirs);
-	return r ? r : watermark_reset(ctx, catches_up ? theirs : &ctx->status, theirs);
+	return r ? r : watermark_set_required(ctx, catches_up ? theirs : &ctx->status, theirs);
 }
 
 /*
@@ -304,15 +304,15 @@ static int follow_verify_history(struct context *ctx, const struct server_status
  */
 static int follow_await_ack_permission(struct context *ctx, const struct server_status *theirs)
 {
-	const struct deadline wait = deadline_within(
+	const struct deadline wait = deadline_capped(
 		&ctx->deadline, context_is_action(ctx, "notify") ? 0 : ACK_PERMISSION_TIMEOUT_MS);
 	const long long epoch = ctx->repl.epoch;
 	long long self = 0;
 	int r = 0;
 
 	if (num_parse(ctx->status.server_id_or_uuid, 0, UINT32_MAX, &self) ||
-	    !binlog_state_is_behind(&ctx->status.binlog_state, &theirs->binlog_state,
-				    (uint32_t)self))
+	    !binlog_state_lags_for_server(&ctx->status.binlog_state, &theirs->binlog_state,
+					  (uint32_t)self))
 		return 0;
 	while (!r && !may_acknowledge_commits(ctx)) {
 		if (deadline_passed(&wait))
@@ -361,14 +361,14 @@ static int follow_configure_source(struct context *ctx, const struct config_node
 		return r;
 	/* Discard a pending full copy: it may lack commits that this node acknowledges next. */
 	staging_invalidate(ctx->config);
-	ctx->state.may_lack_commits = false;
+	ctx->saved_state.may_lack_commits = false;
 	r = replica_change_source(ctx, primary, NULL);
 	/*
 	 * Save the new epoch before the receiver starts, so that after a crash the relay log is
 	 * known to belong to it.
 	 */
 	if (!r)
-		r = context_save_state(ctx, STATE_FOLLOWING);
+		r = context_save_node_state(ctx, STATE_FOLLOWING);
 	/* The relay log is purged. */
 	if (gtid_copy(&ctx->status.received, &ctx->status.executed) && !r)
 		r = fault_no_memory(ctx->fault);
@@ -389,7 +389,7 @@ static int follow_start_replication(struct context *ctx, const char *statement)
 	if (!r)
 		r = context_execute(ctx, "%s", statement);
 	if (!r)
-		r = follow_wait_until(ctx, follow_connect_has_ended, FOLLOW_CONNECT_TIMEOUT_MS);
+		r = follow_wait_until(ctx, follow_connect_attempt_ended, FOLLOW_CONNECT_TIMEOUT_MS);
 	if (!r && was_refused) /* the receiver shows as running until the refusal arrives */
 		r = follow_wait_until(ctx, follow_receiver_has_stopped,
 				      REPLICATION_THREAD_TIMEOUT_MS);
@@ -400,7 +400,7 @@ static int follow_start_replication(struct context *ctx, const char *statement)
 	if (r || status->receiving)
 		return r;
 	r = status->io_error == IO_ERROR_FATAL &&
-			    (ctx->config->resync != RESYNC_NONE || watcher_client_is_installed()) ?
+			    (ctx->config->resync != RESYNC_NONE || watcher_is_installed()) ?
 		    -ESTALE :
 		    -EIO;
 	(void)context_fail(ctx, r, "cannot replicate from %s: %s", ctx->repl.primary,
@@ -421,7 +421,8 @@ static bool replication_can_resume(const struct context *ctx, const struct serve
 
 	return !status_has_errant(&ctx->status, theirs) &&
 	       (verdict == DATA_VERIFIED ||
-		(verdict == DATA_BEHIND && status_contains_text(theirs, ctx->watermark.position)));
+		(verdict == DATA_BELOW_WATERMARK &&
+		 status_has_received_text(theirs, ctx->watermark.position)));
 }
 
 static int follow_set_up_replication(struct context *ctx, const struct config_node *primary)
@@ -435,7 +436,7 @@ static int follow_set_up_replication(struct context *ctx, const struct config_no
 	if (r)
 		return r;
 	if (status_may_reorder_commits(status))
-		context_raise_alert(
+		context_alert_data_loss(
 			ctx,
 			"several GTID domains were applied in parallel, so this replica may differ from the primary: verify it, and set slave_parallel_mode=minimal");
 	if (!replication_is_configured(ctx) || status->delayed || !status->applying ||
@@ -452,12 +453,12 @@ static int follow_set_up_replication(struct context *ctx, const struct config_no
 }
 
 /* Returns whether this empty server was refused because the primary's data predates its logs. */
-static bool replication_is_refused(const struct context *ctx)
+static bool empty_replica_is_refused(const struct context *ctx)
 {
 	const struct server_status *status = &ctx->status;
 
 	return status->io_error == IO_ERROR_FATAL && !status->executed.count &&
-	       !status->receiving && ctx->state.repl.epoch == ctx->repl.epoch;
+	       !status->receiving && ctx->saved_state.repl.epoch == ctx->repl.epoch;
 }
 
 /*
@@ -467,7 +468,7 @@ static bool replication_is_refused(const struct context *ctx)
  */
 static int follow_await_first_event(struct context *ctx)
 {
-	const struct deadline wait = deadline_within(&ctx->deadline, FOLLOW_CONNECT_TIMEOUT_MS);
+	const struct deadline wait = deadline_capped(&ctx->deadline, FOLLOW_CONNECT_TIMEOUT_MS);
 	int r = 0;
 
 	while (!r && ctx->status.receiving && !deadline_passed(&wait)) {
@@ -487,14 +488,14 @@ static int follow_await_first_event(struct context *ctx)
 
 int follow_primary(struct context *ctx, const struct config_node *primary)
 {
-	int r = ctx->state.repl.epoch ? 0 : bootstrap_verify_replica(ctx, primary);
+	int r = ctx->saved_state.repl.epoch ? 0 : bootstrap_verify_replica(ctx, primary);
 
-	if (!r && !replication_is_refused(ctx)) {
+	if (!r && !empty_replica_is_refused(ctx)) {
 		r = follow_set_up_replication(ctx, primary);
 		if (!r && !ctx->status.executed.count)
 			r = follow_await_first_event(ctx);
 	}
-	if ((!r || r == -EIO || r == -ESTALE) && replication_is_refused(ctx))
+	if ((!r || r == -EIO || r == -ESTALE) && empty_replica_is_refused(ctx))
 		return fault_set(
 			ctx->fault, FAULT_ARGS, -ESTALE,
 			"this server is empty and the data of %s predates its binary logs%s",

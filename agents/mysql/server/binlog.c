@@ -43,7 +43,7 @@
 int logfile_list_read(struct logfile_list *list, const struct logfile_set *set, struct fault *fault)
 {
 	AUTO_CLOSE int fd = -1;
-	int r = file_open_as_user(set->index_path, set->user, &fd);
+	int r = file_open_as_user(set->index_path, set->server_uid, &fd);
 
 	list->index_text = BUF_INIT;
 	if (!r)
@@ -87,7 +87,7 @@ int logfile_open(const struct logfile_set *set, const char *name, int *ret_fd)
 {
 	AUTO_FREE char *path = logfile_path(set, name);
 
-	return path ? file_open_as_user(path, set->user, ret_fd) : -ENOMEM;
+	return path ? file_open_as_user(path, set->server_uid, ret_fd) : -ENOMEM;
 }
 
 /* Events --------------------------------------------------------------------------------------- */
@@ -111,16 +111,17 @@ static int binlog_reader_peek(struct binlog_reader *reader, uint64_t position, s
 {
 	const uint64_t end = position + length;
 
-	if (reader->buffer_end < end || position < reader->buffer_start)
-		reader->buffer_start = reader->buffer_end = position;
-	*ret_bytes = reader->buffer + (position - reader->buffer_start);
-	while (reader->buffer_end < end) {
-		const size_t filled = (size_t)(reader->buffer_end - reader->buffer_start);
+	if (reader->buffer_file_end < end || position < reader->buffer_file_start)
+		reader->buffer_file_start = reader->buffer_file_end = position;
+	*ret_bytes = reader->buffer + (position - reader->buffer_file_start);
+	while (reader->buffer_file_end < end) {
+		const size_t filled = (size_t)(reader->buffer_file_end - reader->buffer_file_start);
 		const ssize_t n = pread(reader->fd, reader->buffer + filled,
-					BINLOG_BUFFER_SIZE - filled, (off_t)reader->buffer_end);
+					BINLOG_BUFFER_SIZE - filled,
+					(off_t)reader->buffer_file_end);
 
 		if (n > 0)
-			reader->buffer_end += (uint64_t)n;
+			reader->buffer_file_end += (uint64_t)n;
 		else if (!n || errno != EINTR)
 			return n ? -errno : -EIO;
 	}
@@ -139,9 +140,9 @@ static int binlog_reader_check_magic(struct binlog_reader *reader)
 		return -ENOMEM;
 	if (fstat(reader->fd, &st) < 0)
 		return -errno;
-	reader->size = (uint64_t)st.st_size;
-	if (reader->size < BINLOG_MAGIC_LENGTH)
-		return reader->size ? -EINVAL : 0;
+	reader->file_size = (uint64_t)st.st_size;
+	if (reader->file_size < BINLOG_MAGIC_LENGTH)
+		return reader->file_size ? -EINVAL : 0;
 	r = binlog_reader_peek(reader, 0, BINLOG_MAGIC_LENGTH, &magic);
 	if (r)
 		return r;
@@ -175,17 +176,17 @@ static int64_t binlog_reader_event_size(struct binlog_reader *reader, uint64_t p
 	uint32_t size;
 	int r;
 
-	if (reader->size - position < BINLOG_HEADER_SIZE)
+	if (reader->file_size - position < BINLOG_HEADER_SIZE)
 		return 0;
 	r = binlog_reader_peek(reader, position, BINLOG_HEADER_SIZE, &header);
 	if (r)
 		return r;
 	size = binlog_read_le32(header + 9);
-	return size < BINLOG_HEADER_SIZE || size > reader->size - position ? 0 : size;
+	return size < BINLOG_HEADER_SIZE || size > reader->file_size - position ? 0 : size;
 }
 
 /* Queries the next events. The limit excludes an incomplete one, at which the server would fail. */
-static int binlog_reader_query_events(struct binlog_reader *reader, int64_t size)
+static int binlog_reader_show_events(struct binlog_reader *reader, int64_t size)
 {
 	const struct logfile_set *logs = reader->logs;
 	AUTO_BUF struct buf name = BUF_INIT;
@@ -197,18 +198,18 @@ static int binlog_reader_query_events(struct binlog_reader *reader, int64_t size
 	       (bytes += (uint64_t)size) <= SHOW_EVENTS_BYTES_MAX)
 		count++;
 	sql_quote(&name, basename(reader->name));
-	rows_release(&reader->event_descriptions);
-	reader->description_row = 0;
+	rows_release(&reader->show_events_rows);
+	reader->show_events_index = 0;
 	if (buf_error(&name))
 		return -ENOMEM;
-	return sql_query(logs->sql, logs->deadline, &reader->fault, &reader->event_descriptions,
+	return sql_query(logs->sql, logs->deadline, &reader->fault, &reader->show_events_rows,
 			 "SHOW %s EVENTS IN %s FROM %" PRIu64 " LIMIT %u",
 			 logs->kind == LOGFILE_RELAY ? "RELAYLOG" : "BINLOG", name.data,
 			 reader->position, count);
 }
 
 /* Returns 0 or -errno. */
-static int binlog_reader_describe_event(struct binlog_reader *reader, int64_t size,
+static int binlog_reader_read_encrypted(struct binlog_reader *reader, int64_t size,
 					struct binlog_event *event)
 {
 	static const struct {
@@ -217,16 +218,16 @@ static int binlog_reader_describe_event(struct binlog_reader *reader, int64_t si
 	} types[] = {{"Gtid", BINLOG_MARIADB_GTID},	 {"Query", BINLOG_QUERY},
 		     {"Query_compressed", BINLOG_QUERY}, {"Xid", BINLOG_XID},
 		     {"Table_map", BINLOG_TABLE_MAP},	 {"XA_prepare", BINLOG_XA_PREPARE}};
-	const struct rows *rows = &reader->event_descriptions;
-	const int r = reader->description_row < rows_count(rows) ?
+	const struct rows *rows = &reader->show_events_rows;
+	const int r = reader->show_events_index < rows_count(rows) ?
 			      0 :
-			      binlog_reader_query_events(reader, size);
-	const size_t row = reader->description_row++;
+			      binlog_reader_show_events(reader, size);
+	const size_t row = reader->show_events_index++;
 	const char *type = rows_get(rows, row, "Event_type");
 
-	event->description = "";
+	event->info_column = "";
 	if (r == -E2BIG) { /* only the text of a statement can be that long */
-		rows_release(&reader->event_descriptions);
+		rows_release(&reader->show_events_rows);
 		event->type = BINLOG_QUERY;
 		return 0;
 	}
@@ -235,7 +236,7 @@ static int binlog_reader_describe_event(struct binlog_reader *reader, int64_t si
 	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
 		if (!strcmp(type, types[i].name))
 			event->type = types[i].type;
-	event->description = rows_text(rows, row, "Info");
+	event->info_column = rows_text(rows, row, "Info");
 	return 0;
 }
 
@@ -250,7 +251,7 @@ int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_ev
 		return (int)size;
 	*ret_event = (struct binlog_event){.position = reader->position};
 	length = MIN((size_t)size - BINLOG_HEADER_SIZE, BINLOG_BODY_MAX);
-	r = reader->encrypted ? binlog_reader_describe_event(reader, size, ret_event) :
+	r = reader->encrypted ? binlog_reader_read_encrypted(reader, size, ret_event) :
 				binlog_reader_peek(reader, reader->position,
 						   BINLOG_HEADER_SIZE + length, &header);
 	if (r)
@@ -261,7 +262,7 @@ int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_ev
 						   .type = header[4],
 						   .server_id = binlog_read_le32(header + 5),
 						   .body = header + BINLOG_HEADER_SIZE,
-						   .length = length};
+						   .body_size = length};
 	reader->encrypted |= ret_event->type == BINLOG_MARIADB_START_ENCRYPTION;
 	reader->position += (uint64_t)size;
 	return reader->encrypted && !(reader->logs && reader->logs->sql) ? -EOPNOTSUPP : 1;
@@ -271,8 +272,8 @@ void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset)
 {
 	if (offset <= reader->position)
 		return;
-	reader->position = MIN(offset, reader->size);
-	rows_release(&reader->event_descriptions);
+	reader->position = MIN(offset, reader->file_size);
+	rows_release(&reader->show_events_rows);
 }
 
 void binlog_reader_release(struct binlog_reader *reader)
@@ -280,20 +281,21 @@ void binlog_reader_release(struct binlog_reader *reader)
 	if (reader->logs)
 		cleanup_close(&reader->fd);
 	free(reader->buffer);
-	rows_release(&reader->event_descriptions);
+	rows_release(&reader->show_events_rows);
 	*reader = BINLOG_READER_INIT(-1);
 }
 
 /* A description is "GTID 0-1-5" if standalone; otherwise BEGIN or XA START precedes that. */
 bool binlog_gtid_parse(const struct binlog_event *event, struct binlog_gtid *ret_gtid)
 {
-	const char *text = event->description ? strstr(event->description, "GTID ") : NULL;
+	const char *text = event->info_column ? strstr(event->info_column, "GTID ") : NULL;
 
-	if (event->type != BINLOG_MARIADB_GTID || (!text && event->length < BINLOG_GTID_BODY_SIZE))
+	if (event->type != BINLOG_MARIADB_GTID ||
+	    (!text && event->body_size < BINLOG_GTID_BODY_SIZE))
 		return false;
 	if (text) {
-		*ret_gtid = (struct binlog_gtid){.standalone = text == event->description,
-						 .ddl = text == event->description,
+		*ret_gtid = (struct binlog_gtid){.standalone = text == event->info_column,
+						 .ddl = text == event->info_column,
 						 .transactional = true};
 		return sscanf(text, "GTID %10" SCNu32 "-%10" SCNu32 "-%20" SCNu64,
 			      &ret_gtid->domain, &ret_gtid->server, &ret_gtid->sequence) == 3;
@@ -315,12 +317,12 @@ bool binlog_table_name_is_unprintable(const struct binlog_event *event)
 
 	if (event->type != BINLOG_TABLE_MAP)
 		return false;
-	for (const char *c = event->description; c && *c; c++)
+	for (const char *c = event->info_column; c && *c; c++)
 		if (iscntrl((unsigned char)*c))
 			return true;
-	for (int name = 0; name < 2 && offset < event->length; name++, offset++)
+	for (int name = 0; name < 2 && offset < event->body_size; name++, offset++)
 		for (const size_t end = offset + 1 + event->body[offset];
-		     ++offset < MIN(end, event->length);)
+		     ++offset < MIN(end, event->body_size);)
 			if (iscntrl(event->body[offset]))
 				return true;
 	return false;
@@ -343,22 +345,22 @@ bool binlog_query_parse(const struct binlog_event *event, struct binlog_query *r
 	const uint8_t *body = event->body;
 	size_t database, text;
 
-	if (event->type == BINLOG_QUERY && event->description) {
+	if (event->type == BINLOG_QUERY && event->info_column) {
 		*ret_query = (struct binlog_query){
-			.text = binlog_skip_use_statement(event->description)};
+			.text = binlog_skip_use_statement(event->info_column)};
 		ret_query->text_length = strlen(ret_query->text);
 		return true;
 	}
-	if (event->type != BINLOG_QUERY || event->length < BINLOG_QUERY_HEADER_SIZE)
+	if (event->type != BINLOG_QUERY || event->body_size < BINLOG_QUERY_HEADER_SIZE)
 		return false;
 	database = BINLOG_QUERY_HEADER_SIZE + (size_t)(body[11] | body[12] << 8);
 	text = database + body[8] + 1;
-	if (text > event->length)
+	if (text > event->body_size)
 		return false;
 	*ret_query = (struct binlog_query){.database = (const char *)body + database,
 					   .database_length = body[8],
 					   .text = (const char *)body + text,
-					   .text_length = event->length - text};
+					   .text_length = event->body_size - text};
 	return true;
 }
 
@@ -426,7 +428,7 @@ bool binlog_query_is_maintenance(const struct binlog_event *event)
 
 /* Completeness --------------------------------------------------------------------------------- */
 
-bool binlog_creates_all_databases(const struct binlog_search *search)
+bool binlog_creates_all_databases(const struct db_creation_search *search)
 {
 	for (size_t i = 0; i < search->database_count; i++)
 		if (!search->has_create[i])
@@ -435,7 +437,8 @@ bool binlog_creates_all_databases(const struct binlog_search *search)
 }
 
 /* The server logs CREATE DATABASE with the new database as the default one. */
-static void binlog_mark_created_database(struct binlog_search *search, struct binlog_query *query)
+static void binlog_mark_created_database(struct db_creation_search *search,
+					 struct binlog_query *query)
 {
 	const size_t size = query->database_length;
 
@@ -452,7 +455,7 @@ static void binlog_mark_created_database(struct binlog_search *search, struct bi
 			search->has_create[i] = true;
 }
 
-int binlog_search_file(struct binlog_search *search, int fd)
+int db_creation_search_file(struct db_creation_search *search, int fd)
 {
 	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
 	struct binlog_event event;
@@ -461,10 +464,10 @@ int binlog_search_file(struct binlog_search *search, int fd)
 	while ((r = binlog_reader_next(&reader, &event)) > 0) {
 		struct binlog_query query;
 
-		if (!search->created_at)
-			search->created_at = event.time;
+		if (!search->first_file_time)
+			search->first_file_time = event.time;
 		if (event.type == BINLOG_MARIADB_GTID_LIST && !search->files_read &&
-		    event.length >= 4)
+		    event.body_size >= 4)
 			search->files_purged |=
 				(binlog_read_le32(event.body) & BINLOG_GTID_LIST_COUNT_MASK) != 0;
 		if (binlog_query_parse(&event, &query))
@@ -472,11 +475,12 @@ int binlog_search_file(struct binlog_search *search, int fd)
 	}
 	if (r && r != -EOPNOTSUPP)
 		return r;
-	search->files_read += reader.size > 0;
+	search->files_read += reader.file_size > 0;
 	return 0;
 }
 
-int binlog_search(struct binlog_search *search, const struct logfile_set *logs, struct fault *fault)
+int db_creation_search(struct db_creation_search *search, const struct logfile_set *logs,
+		       struct fault *fault)
 {
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
 	int r = logfile_list_read(&files, logs, fault);
@@ -488,7 +492,7 @@ int binlog_search(struct binlog_search *search, const struct logfile_set *logs, 
 
 		r = logfile_open(logs, files.names[i], &fd);
 		if (!r)
-			r = binlog_search_file(search, fd);
+			r = db_creation_search_file(search, fd);
 		r = fault_errno(fault, r, "cannot read binary log %s", files.names[i]);
 	}
 	return r;
@@ -496,12 +500,12 @@ int binlog_search(struct binlog_search *search, const struct logfile_set *logs, 
 
 static void binlog_gap_check_advance(struct binlog_gap_check *check, const struct binlog_gtid *gtid)
 {
-	for (size_t i = 0; i < check->position->count; i++) {
-		struct gtid_range *last = &check->position->ranges[i];
+	for (size_t i = 0; i < check->last_gtids->count; i++) {
+		struct gtid_range *last = &check->last_gtids->ranges[i];
 
 		if (last->domain != gtid->domain || gtid->sequence <= last->to)
 			continue;
-		check->position_advanced = true;
+		check->gtids_advanced = true;
 		check->found_gap |= gtid->sequence != last->to + 1;
 		last->to = gtid->sequence;
 	}

@@ -31,7 +31,7 @@ enum logfile_kind {
 
 struct logfile_set {
 	char index_path[PATH_MAX]; /* path of the index, which lists one file per line */
-	uid_t user;
+	uid_t server_uid;
 	enum logfile_kind kind;
 	struct sql *sql; /* reads encrypted files; NULL if the server is stopped */
 	const struct deadline *deadline;
@@ -101,22 +101,22 @@ struct binlog_event {
 	uint32_t server_id; /* server_id of its origin */
 	unsigned type;
 	const uint8_t *body; /* valid until the next call of the reader; may end in a checksum */
-	size_t length;	     /* at most BINLOG_BODY_MAX */
+	size_t body_size;    /* at most BINLOG_BODY_MAX */
 	/* From SHOW BINLOG EVENTS, for an encrypted event, which has no body or time; else NULL. */
-	const char *description;
+	const char *info_column;
 };
 
 struct binlog_reader {
-	int fd;		   /* borrowed; its file offset is not used */
-	uint64_t size;	   /* file size at the first read; later additions are ignored */
-	uint64_t position; /* offset of the next event; 0 before the first read */
+	int fd;		    /* borrowed; its file offset is not used */
+	uint64_t file_size; /* file size at the first read; later additions are ignored */
+	uint64_t position;  /* offset of the next event; 0 before the first read */
 	uint8_t *buffer;
-	uint64_t buffer_start, buffer_end;
+	uint64_t buffer_file_start, buffer_file_end;
 	const struct logfile_set *logs; /* set by binlog_reader_open(), which owns `fd` */
 	const char *name;
 	bool encrypted;
-	struct rows event_descriptions; /* for the next encrypted events */
-	size_t description_row;
+	struct rows show_events_rows; /* for the next encrypted events */
+	size_t show_events_index;
 	struct fault fault; /* the server's error */
 };
 
@@ -189,32 +189,32 @@ uint64_t binlog_read_le64(const uint8_t *bytes);
 
 #define BINLOG_SEARCH_DATABASES_MAX 1024
 
-struct binlog_search {
+struct db_creation_search {
 	const char *databases[BINLOG_SEARCH_DATABASES_MAX]; /* database names, borrowed */
 	bool has_create[BINLOG_SEARCH_DATABASES_MAX]; /* the log contains its CREATE DATABASE */
 	size_t database_count;
 	size_t files_read;
-	uint32_t created_at; /* seconds since 1970 */
+	uint32_t first_file_time; /* seconds since 1970 */
 	bool files_purged; /* earlier files were purged: the server refuses replicas that need them */
 };
 
 /* Scans one open file. Returns 0, -EINVAL if it is not a binary log, or another -errno. */
-int binlog_search_file(struct binlog_search *search, int fd);
+int db_creation_search_file(struct db_creation_search *search, int fd);
 
 /*
  * Scans the files in the index until all databases are found, skipping encrypted events. Returns 0,
  * or -errno with the fault set.
  */
-int binlog_search(struct binlog_search *search, const struct logfile_set *logs,
-		  struct fault *fault);
+int db_creation_search(struct db_creation_search *search, const struct logfile_set *logs,
+		       struct fault *fault);
 
-bool binlog_creates_all_databases(const struct binlog_search *search);
+bool binlog_creates_all_databases(const struct db_creation_search *search);
 
 struct binlog_gap_check {
 	/* Borrowed; advanced by each later transaction that is read in one of its domains. */
-	struct gtid_set *position;
-	bool position_advanced; /* at least one transaction has advanced `last_gtids` */
-	bool found_gap;		/* one of those transactions skipped a sequence number */
+	struct gtid_set *last_gtids;
+	bool gtids_advanced; /* at least one transaction has advanced `last_gtids` */
+	bool found_gap;	     /* one of those transactions skipped a sequence number */
 };
 
 /*

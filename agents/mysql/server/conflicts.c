@@ -20,23 +20,23 @@
 #define TWO_BYTE_COLUMN_COUNT_PREFIX 252 /* prefix of a column count above 250 */
 #define UUID_SIZE 16
 
-struct conflict_log {
+struct conflict_reader {
 	const struct logfile_set *logs;
 	struct conflict_cursor *cursor;
 	struct logfile_list files;
 	size_t file_index;
 	struct binlog_reader reader;
-	uint32_t server_id;
+	uint32_t own_server_id;
 };
 
-static void conflict_log_close(struct conflict_log *log)
+static void conflict_reader_close(struct conflict_reader *log)
 {
 	binlog_reader_release(&log->reader);
 	logfile_list_release(&log->files);
 }
 
 /* Opens the file at log->file_index, and returns to the cursor if that belongs to it. */
-static void conflict_log_open_file(struct conflict_log *log)
+static void conflict_reader_open_file(struct conflict_reader *log)
 {
 	struct conflict_cursor *cursor = log->cursor;
 	struct binlog_event first;
@@ -47,31 +47,31 @@ static void conflict_log_open_file(struct conflict_log *log)
 	if (binlog_reader_open(&log->reader, log->logs, log->files.names[log->file_index]) ||
 	    binlog_reader_next(&log->reader, &first) <= 0 || fstat(log->reader.fd, &st) < 0)
 		return;
-	log->server_id = first.server_id;
+	log->own_server_id = first.server_id;
 	identity = hash_update(hash_text(log->reader.name) ^ st.st_ino, &first.time,
 			       sizeof(first.time));
-	if (identity == cursor->file_hash && cursor->offset) {
+	if (identity == cursor->file_identity && cursor->offset) {
 		binlog_reader_skip_to(&log->reader, cursor->offset);
 		return;
 	}
-	if (identity != cursor->file_hash &&
+	if (identity != cursor->file_identity &&
 	    (log->file_index == 0 ||
 	     strcmp(cursor->file, basename(log->files.names[log->file_index - 1])) != 0))
 		cursor->transaction.source_hash = 0; /* its remainder was in a file that is gone */
 	(void)snprintf(cursor->file, sizeof(cursor->file), "%s", basename(log->reader.name));
-	cursor->file_hash = identity;
+	cursor->file_identity = identity;
 	cursor->offset = 0;
 	log->reader.position = first.position;
 }
 
-static bool conflict_log_open(struct conflict_log *log)
+static bool conflict_reader_open(struct conflict_reader *log)
 {
 	if (logfile_list_read(&log->files, log->logs, NULL) || !log->files.count)
 		return false;
 	log->file_index = logfile_list_find(&log->files, log->cursor->file);
 	if (log->file_index == log->files.count)
 		log->file_index = log->logs->kind == LOGFILE_RELAY ? 0 : log->files.count - 1;
-	conflict_log_open_file(log);
+	conflict_reader_open_file(log);
 	return true;
 }
 
@@ -84,37 +84,37 @@ static void conflict_hash_rows(struct conflict_cursor *cursor, const struct binl
 	const uint8_t *body = event->body;
 	size_t layout = ROWS_HEADER_SIZE, rows;
 
-	if (event->type >= EVENT_UPDATE_ROWS && event->length >= layout + 4)
+	if (event->type >= EVENT_UPDATE_ROWS && event->body_size >= layout + 4)
 		layout += binlog_read_le32(body + layout) & UINT16_MAX; /* extra data */
-	if (event->length < layout + 4)
+	if (event->body_size < layout + 4)
 		return;
 	rows = body[layout] == TWO_BYTE_COLUMN_COUNT_PREFIX ?
 		       3 + ((binlog_read_le32(body + layout) >> 8 & UINT16_MAX) + 7) / 8 * images :
 		       1 + (body[layout] + 7U) / 8 * images;
-	if (event->length < layout + rows + trailer)
+	if (event->body_size < layout + rows + trailer)
 		return;
-	cursor->transaction.row_layout_bits |= 1ULL
-					       << hash_update(HASH_INIT, body + layout, rows) % 61;
+	cursor->transaction.column_set_hashes |=
+		1ULL << hash_update(HASH_SEED, body + layout, rows) % 61;
 	rows += layout;
 	cursor->transaction.rows_hash = hash_update(cursor->transaction.rows_hash, body + rows,
-						    event->length - rows - trailer);
+						    event->body_size - rows - trailer);
 }
 
-static void conflict_add_event(struct conflict_cursor *cursor, const struct binlog_event *event,
-			       bool is_local)
+static void conflict_digest_event(struct conflict_cursor *cursor, const struct binlog_event *event,
+				  bool is_local)
 {
-	struct conflict_transaction *t = &cursor->transaction;
+	struct transaction_digest *t = &cursor->transaction;
 	struct binlog_gtid gtid;
 
-	if (event->type == EVENT_FORMAT_DESCRIPTION && event->length > CHECKSUM_SIZE)
-		cursor->has_checksums = event->body[event->length - CHECKSUM_SIZE - 1] == 1;
+	if (event->type == EVENT_FORMAT_DESCRIPTION && event->body_size > CHECKSUM_SIZE)
+		cursor->has_checksums = event->body[event->body_size - CHECKSUM_SIZE - 1] == 1;
 	else if (binlog_gtid_parse(event, &gtid))
-		*t = (struct conflict_transaction){.source_hash = is_local ? 0 : gtid.domain + 1ULL,
-						   .sequence = gtid.sequence};
-	else if (event->type == BINLOG_MYSQL_GTID && event->length >= 1 + UUID_SIZE + 8)
-		*t = (struct conflict_transaction){
+		*t = (struct transaction_digest){.source_hash = is_local ? 0 : gtid.domain + 1ULL,
+						 .sequence = gtid.sequence};
+	else if (event->type == BINLOG_MYSQL_GTID && event->body_size >= 1 + UUID_SIZE + 8)
+		*t = (struct transaction_digest){
 			.source_hash =
-				is_local ? 0 : hash_update(HASH_INIT, event->body + 1, UUID_SIZE),
+				is_local ? 0 : hash_update(HASH_SEED, event->body + 1, UUID_SIZE),
 			.sequence = binlog_read_le64(event->body + 1 + UUID_SIZE)};
 	else if (event->type == BINLOG_XID)
 		t->complete = true;
@@ -125,7 +125,7 @@ static void conflict_add_event(struct conflict_cursor *cursor, const struct binl
 }
 
 /* Reads until the cursor holds a complete transaction. Returns false if there is none yet. */
-static bool conflict_log_read_transaction(struct conflict_log *log, const struct deadline *deadline)
+static bool conflict_read_transaction(struct conflict_reader *log, const struct deadline *deadline)
 {
 	struct conflict_cursor *cursor = log->cursor;
 	struct binlog_event event;
@@ -136,9 +136,10 @@ static bool conflict_log_read_transaction(struct conflict_log *log, const struct
 		if (log->reader.position && binlog_reader_next(&log->reader, &event) > 0 &&
 		    !log->reader.encrypted) {
 			cursor->offset = log->reader.position;
-			conflict_add_event(cursor, &event, event.server_id == log->server_id);
+			conflict_digest_event(cursor, &event,
+					      event.server_id == log->own_server_id);
 		} else if (++log->file_index < log->files.count) {
-			conflict_log_open_file(log);
+			conflict_reader_open_file(log);
 		} else {
 			return false;
 		}
@@ -146,19 +147,19 @@ static bool conflict_log_read_transaction(struct conflict_log *log, const struct
 	return true;
 }
 
-uint64_t conflicts_find(struct conflicts *search, const struct logfile_set *relay,
+uint64_t conflicts_find(struct conflict_scan *search, const struct logfile_set *relay,
 			const struct logfile_set *binary, const struct deadline *deadline)
 {
-	CLEANUP(conflict_log_close)
-	struct conflict_log received = {.logs = relay, .cursor = &search->relay_cursor},
-			    applied = {.logs = binary, .cursor = &search->binlog_cursor};
-	struct conflict_transaction *theirs = &search->relay_cursor.transaction,
-				    *ours = &search->binlog_cursor.transaction;
+	CLEANUP(conflict_reader_close)
+	struct conflict_reader received = {.logs = relay, .cursor = &search->relay_cursor},
+			       applied = {.logs = binary, .cursor = &search->binlog_cursor};
+	struct transaction_digest *theirs = &search->relay_cursor.transaction,
+				  *ours = &search->binlog_cursor.transaction;
 
-	if (!conflict_log_open(&applied) || !conflict_log_open(&received))
+	if (!conflict_reader_open(&applied) || !conflict_reader_open(&received))
 		return 0;
-	while (conflict_log_read_transaction(&applied, deadline) &&
-	       conflict_log_read_transaction(&received, deadline)) {
+	while (conflict_read_transaction(&applied, deadline) &&
+	       conflict_read_transaction(&received, deadline)) {
 		const bool same_source = ours->source_hash == theirs->source_hash;
 
 		/* The applier does not log a transaction that changes nothing. */
@@ -170,7 +171,7 @@ uint64_t conflicts_find(struct conflicts *search, const struct logfile_set *rela
 		if (!same_source || theirs->sequence > ours->sequence)
 			continue;
 		theirs->source_hash = 0;
-		if (ours->row_layout_bits == theirs->row_layout_bits &&
+		if (ours->column_set_hashes == theirs->column_set_hashes &&
 		    ours->rows_hash != theirs->rows_hash)
 			return ours->sequence;
 	}

@@ -18,24 +18,24 @@ struct deadline;
 struct logfile_set;
 
 /* A transaction of another server. */
-struct conflict_transaction {
+struct transaction_digest {
 	uint64_t source_hash; /* of its GTID's source; 0 between transactions */
 	uint64_t sequence;
-	uint64_t rows_hash;	  /* hash of the updated and deleted rows */
-	uint64_t row_layout_bits; /* one bit per hash of a row layout; only equal sets compare */
+	uint64_t rows_hash;	    /* hash of the updated and deleted rows */
+	uint64_t column_set_hashes; /* one bit per hash of a row layout; only equal sets compare */
 	bool complete;
 };
 
 struct conflict_cursor {
 	char file[NAME_MAX + 1];
-	uint64_t file_hash; /* tells the file from a later one with the same name */
+	uint64_t file_identity; /* tells the file from a later one with the same name */
 	uint64_t offset;
 	bool has_checksums; /* events end in one */
-	struct conflict_transaction transaction;
+	struct transaction_digest transaction;
 };
 
 /* Where the previous search ended. Zero-initialize it. */
-struct conflicts {
+struct conflict_scan {
 	struct conflict_cursor relay_cursor, binlog_cursor;
 };
 
@@ -43,5 +43,5 @@ struct conflicts {
  * Continues the search until the end of a log, or the deadline. Returns the sequence number of a
  * conflicting transaction, or 0. A file that is purged or unreadable is skipped.
  */
-uint64_t conflicts_find(struct conflicts *search, const struct logfile_set *relay,
+uint64_t conflicts_find(struct conflict_scan *search, const struct logfile_set *relay,
 			const struct logfile_set *binary, const struct deadline *deadline);

@@ -44,13 +44,14 @@ const struct dialect dialect_mariadb = {
 		"@@global.gtid_binlog_state AS lineage, @@global.server_id AS identity, "
 		"@@global.slave_parallel_threads > 0 AND "
 		"@@global.slave_parallel_mode NOT IN ('none', 'minimal') AS unordered",
-	.events_query = "SELECT db, name, definer, status, character_set_client AS charset, "
-			"collation_connection AS collation_name FROM mysql.event ORDER BY db, name",
+	.scheduler_events_query =
+		"SELECT db, name, definer, status, character_set_client AS charset, "
+		"collation_connection AS collation_name FROM mysql.event ORDER BY db, name",
 	.channel_query = "SHOW SLAVE STATUS",
 	.all_channels_query = "SHOW ALL SLAVES STATUS",
 	.replicas_query = "SHOW SLAVE HOSTS",
 	.start_replica = "START SLAVE",
-	.start_sql = "START SLAVE SQL_THREAD",
+	.start_sql_thread = "START SLAVE SQL_THREAD",
 	.start_io = "START SLAVE IO_THREAD",
 	.stop_io = "STOP SLAVE IO_THREAD",
 	.stop_replica = "STOP SLAVE",
@@ -58,49 +59,51 @@ const struct dialect dialect_mariadb = {
 	.gtid_wait_function = "MASTER_GTID_WAIT",
 	.disable_writes = "SET GLOBAL read_only=1",
 	.enable_writes = "SET GLOBAL read_only=0",
-	.semisync_source = "rpl_semi_sync_master",
-	.semisync_replica = "rpl_semi_sync_slave",
+	.semisync_source_prefix = "rpl_semi_sync_master",
+	.semisync_replica_prefix = "rpl_semi_sync_slave",
 	.commit_probe_insert =
 		"mysql.gtid_slave_pos (domain_id, server_id, seq_no, sub_id) SELECT 4294967295, 0, 0",
 	.commit_probe_delete = "mysql.gtid_slave_pos WHERE domain_id = 4294967295 AND sub_id",
 	.max_semisync_timeout = "18446744073709551615",
-	.source_host = "Master_Host",
-	.source_port = "Master_Port",
-	.io_running = "Slave_IO_Running",
-	.sql_running = "Slave_SQL_Running",
+	.host_column = "Master_Host",
+	.port_column = "Master_Port",
+	.io_running_column = "Slave_IO_Running",
+	.sql_running_column = "Slave_SQL_Running",
 	.lag_column = "Seconds_Behind_Master",
 	.received_column = "Gtid_IO_Pos",
 };
 
 #define DIALECT_MYSQL(source, replica)                                                                        \
-	.semisync_source = "rpl_semi_sync_" source, .semisync_replica = "rpl_semi_sync_" replica,             \
-	.flavour = GTID_MYSQL, .auth_plugins = AUTH_PLUGINS_CHALLENGE AUTH_PLUGINS_RSA,                       \
+	.semisync_source_prefix = "rpl_semi_sync_" source,                                                    \
+	.semisync_replica_prefix = "rpl_semi_sync_" replica, .flavour = GTID_MYSQL,                           \
+	.auth_plugins = AUTH_PLUGINS_CHALLENGE AUTH_PLUGINS_RSA,                                              \
 	.position_query =                                                                                     \
 		"SELECT @@global.gtid_executed AS executed, '' AS applied, @@global.server_uuid AS identity", \
-	.events_query = "SELECT event_schema AS db, event_name AS name, definer, status, "                    \
-			"character_set_client AS charset, collation_connection AS collation_name "            \
-			"FROM information_schema.events ORDER BY 1, 2",                                       \
-	.channel_query = "SHOW REPLICA STATUS" DEFAULT_CHANNEL,                                               \
+	.scheduler_events_query =                                                                             \
+		"SELECT event_schema AS db, event_name AS name, definer, status, "                            \
+		"character_set_client AS charset, collation_connection AS collation_name "                    \
+		"FROM information_schema.events ORDER BY 1, 2",                                               \
+	.channel_query = "SHOW REPLICA STATUS" FOR_DEFAULT_CHANNEL,                                           \
 	.all_channels_query = "SHOW REPLICA STATUS", .replicas_query = "SHOW REPLICAS",                       \
-	.start_replica = "START REPLICA" DEFAULT_CHANNEL,                                                     \
-	.start_sql = "START REPLICA SQL_THREAD" DEFAULT_CHANNEL,                                              \
-	.start_io = "START REPLICA IO_THREAD" DEFAULT_CHANNEL,                                                \
-	.stop_io = "STOP REPLICA IO_THREAD" DEFAULT_CHANNEL,                                                  \
-	.stop_replica = "STOP REPLICA" DEFAULT_CHANNEL,                                                       \
-	.reset_replica = "RESET REPLICA ALL" DEFAULT_CHANNEL,                                                 \
+	.start_replica = "START REPLICA" FOR_DEFAULT_CHANNEL,                                                 \
+	.start_sql_thread = "START REPLICA SQL_THREAD" FOR_DEFAULT_CHANNEL,                                   \
+	.start_io = "START REPLICA IO_THREAD" FOR_DEFAULT_CHANNEL,                                            \
+	.stop_io = "STOP REPLICA IO_THREAD" FOR_DEFAULT_CHANNEL,                                              \
+	.stop_replica = "STOP REPLICA" FOR_DEFAULT_CHANNEL,                                                   \
+	.reset_replica = "RESET REPLICA ALL" FOR_DEFAULT_CHANNEL,                                             \
 	.gtid_wait_function = "WAIT_FOR_EXECUTED_GTID_SET",                                                   \
 	.disable_writes = "SET GLOBAL super_read_only=1",                                                     \
 	.enable_writes = "SET GLOBAL read_only=0",                                                            \
 	.commit_probe_insert =                                                                                \
 		"mysql.time_zone_leap_second (Correction, Transition_time) SELECT 0",                         \
 	.commit_probe_delete = "mysql.time_zone_leap_second WHERE Transition_time",                           \
-	.max_semisync_timeout = "4294967295", .source_host = "Source_Host",                                   \
-	.source_port = "Source_Port", .io_running = "Replica_IO_Running",                                     \
-	.sql_running = "Replica_SQL_Running", .lag_column = "Seconds_Behind_Source",                          \
+	.max_semisync_timeout = "4294967295", .host_column = "Source_Host",                                   \
+	.port_column = "Source_Port", .io_running_column = "Replica_IO_Running",                              \
+	.sql_running_column = "Replica_SQL_Running", .lag_column = "Seconds_Behind_Source",                   \
 	.received_column = "Retrieved_Gtid_Set"
 
-const struct dialect dialect_mysql = {DIALECT_MYSQL("source", "replica"), .major_version = 9,
-				      .server_options = dialect_mysql_options + 1};
+const struct dialect dialect_mysql_9 = {DIALECT_MYSQL("source", "replica"), .major_version = 9,
+					.server_options = dialect_mysql_options + 1};
 const struct dialect dialect_mysql_8 = {DIALECT_MYSQL("source", "replica"),
 					.server_options = dialect_mysql_options};
 const struct dialect dialect_mysql_legacy_plugins = {DIALECT_MYSQL("master", "slave"),
@@ -123,7 +126,7 @@ int dialect_choose(const char *version, struct fault *fault, const struct dialec
 	if (!maria && version_id < 8000026)
 		return fault_set(fault, FAULT_INSTALLED, -EINVAL,
 				 "MySQL %s is too old: 8.0.26 or later is needed", number);
-	*ret_dialect = maria ? &dialect_mariadb : major < 9 ? &dialect_mysql_8 : &dialect_mysql;
+	*ret_dialect = maria ? &dialect_mariadb : major < 9 ? &dialect_mysql_8 : &dialect_mysql_9;
 	return 0;
 }
 

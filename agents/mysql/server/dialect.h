@@ -17,7 +17,7 @@
 struct fault;
 
 /* Without this clause, a MySQL statement affects every channel. */
-#define DEFAULT_CHANNEL " FOR CHANNEL ''"
+#define FOR_DEFAULT_CHANNEL " FOR CHANNEL ''"
 
 struct dialect {
 	enum gtid_flavour flavour;
@@ -26,15 +26,17 @@ struct dialect {
 	/* Authentication plugins that are allowed when logging in to another node. */
 	const char *auth_plugins;
 	const char *position_query; /* columns: executed, applied, lineage, identity */
-	const char *events_query;  /* columns: db, name, definer, status, charset, collation_name */
-	const char *channel_query; /* status of the default channel; no row without a source */
+	const char *
+		scheduler_events_query; /* columns: db, name, definer, status, charset, collation_name */
+	const char *channel_query;	/* status of the default channel; no row without a source */
 	const char *all_channels_query; /* the same, with one row per channel */
 	const char *replicas_query;	/* the connected replicas, with the column Host */
-	const char *start_replica, *start_sql, *start_io, *stop_io, *stop_replica, *reset_replica;
+	const char *start_replica, *start_sql_thread, *start_io, *stop_io, *stop_replica,
+		*reset_replica;
 	const char *
 		gtid_wait_function; /* (position, seconds); returns 0 once the position is applied */
 	const char *disable_writes, *enable_writes;
-	const char *semisync_source, *semisync_replica; /* of variable names */
+	const char *semisync_source_prefix, *semisync_replica_prefix; /* of variable names */
 	/*
 	 * For the commit probe: the starts of an INSERT ... SELECT and of a DELETE on an InnoDB system
 	 * table. The server ID completes the key, which no real row has.
@@ -42,11 +44,11 @@ struct dialect {
 	const char *commit_probe_insert, *commit_probe_delete;
 	const char *max_semisync_timeout;
 	/* Names of columns in the result of the `channel_query` statement. */
-	const char *source_host, *source_port, *io_running, *sql_running, *lag_column,
+	const char *host_column, *port_column, *io_running_column, *sql_running_column, *lag_column,
 		*received_column;
 };
 
-extern const struct dialect dialect_mariadb, dialect_mysql, dialect_mysql_8,
+extern const struct dialect dialect_mariadb, dialect_mysql_9, dialect_mysql_8,
 	dialect_mysql_legacy_plugins;
 
 /*

@@ -91,7 +91,7 @@ static const char *gtid_parse_number(const char *text, uint64_t limit, uint64_t 
 }
 
 /* Parses "DOMAIN-SERVER-SEQUENCE". Returns the text after it, or NULL. */
-static const char *gtid_parse_id(const char *text, struct binlog_state_entry *ret_id)
+static const char *gtid_parse_triplet(const char *text, struct binlog_state_entry *ret_id)
 {
 	uint64_t domain = 0, server = 0, sequence = 0;
 
@@ -115,7 +115,7 @@ static const char *gtid_parse_mariadb(struct gtid_set *set, const char *text, in
 {
 	struct binlog_state_entry id;
 
-	text = gtid_parse_id(text, &id);
+	text = gtid_parse_triplet(text, &id);
 	if (!text || gtid_last_in_domain(set, id.domain).to)
 		return NULL;
 	if (id.sequence) /* 0 is the position before the domain's first transaction */
@@ -269,7 +269,7 @@ static const struct gtid_range *gtid_find(const struct gtid_set *set, struct gti
 }
 
 /* Returns whether both ranges end at the same sequence number, written by different servers. */
-static bool gtid_conflicts(const struct gtid_range *a, const struct gtid_range *b)
+static bool gtid_ranges_conflict(const struct gtid_range *a, const struct gtid_range *b)
 {
 	return a->to == b->to && a->server != b->server;
 }
@@ -280,7 +280,7 @@ bool gtid_contains(const struct gtid_set *a, const struct gtid_set *b)
 		const struct gtid_range *r = &b->ranges[i];
 		const struct gtid_range *found = gtid_find(a, *r, r->from);
 
-		if (!found || found->to < r->to || gtid_conflicts(found, r))
+		if (!found || found->to < r->to || gtid_ranges_conflict(found, r))
 			return false;
 	}
 	return true;
@@ -304,7 +304,7 @@ int gtid_merge(struct gtid_set *set, const struct gtid_set *other)
 		const struct gtid_range *found =
 			gtid_find(other, set->ranges[i], set->ranges[i].to);
 
-		if (found && gtid_conflicts(found, &set->ranges[i]))
+		if (found && gtid_ranges_conflict(found, &set->ranges[i]))
 			return -ESTALE;
 	}
 	for (size_t i = 0; !r && i < other->count; i++)
@@ -341,7 +341,7 @@ static int gtid_subtract_range(const struct gtid_range *range, const struct gtid
 			r = gtid_append(left, &piece);
 		}
 		piece.from = other->to + 1;
-		if (piece.from > range->to && gtid_conflicts(other, range))
+		if (piece.from > range->to && gtid_ranges_conflict(other, range))
 			piece.from = range->to;
 	}
 	piece.to = range->to;
@@ -426,7 +426,7 @@ int binlog_state_add_text(struct binlog_state *state, const char *text)
 	int r = 0;
 
 	for (const char *at = *text ? text : NULL; !r && at; at = *at ? at + 1 : NULL) {
-		at = gtid_parse_id(at + strspn(at, " \n"), &end);
+		at = gtid_parse_triplet(at + strspn(at, " \n"), &end);
 		if (!at || (*at && *at != ','))
 			return -EINVAL;
 		r = binlog_state_add_entry(&more, &end);
@@ -471,8 +471,8 @@ bool binlog_state_has_errant(const struct binlog_state *mine, const struct binlo
 	return false;
 }
 
-bool binlog_state_is_behind(const struct binlog_state *mine, const struct binlog_state *theirs,
-			    uint32_t server)
+bool binlog_state_lags_for_server(const struct binlog_state *mine,
+				  const struct binlog_state *theirs, uint32_t server)
 {
 	for (size_t i = 0; i < theirs->count; i++) {
 		const struct binlog_state_entry *end = &theirs->entries[i];
@@ -503,7 +503,7 @@ int binlog_state_common_position(const struct binlog_state *mine, const struct b
 	return 0;
 }
 
-static int binlog_state_compare(const void *a, const void *b)
+static int compare_state_entries(const void *a, const void *b)
 {
 	const struct binlog_state_entry *one = a, *other = b;
 
@@ -526,7 +526,7 @@ void binlog_state_print_common(const struct binlog_state *mine, const struct bin
 			text->error = -ENOMEM;
 	}
 	if (common.count)
-		qsort(common.entries, common.count, sizeof(*common.entries), binlog_state_compare);
+		qsort(common.entries, common.count, sizeof(*common.entries), compare_state_entries);
 	for (size_t i = 0; i < common.count; i++)
 		buf_addf(text, "%s%" PRIu32 "-%" PRIu32 "-%" PRIu64, text->length ? "," : "",
 			 common.entries[i].domain, common.entries[i].server,

@@ -137,8 +137,8 @@ uint64_t binlog_state_sequence(const struct binlog_state *state, uint32_t domain
 bool binlog_state_has_errant(const struct binlog_state *mine, const struct binlog_state *theirs);
 
 /* Returns whether `theirs` has later transactions from the server ID `server` than `mine`. */
-bool binlog_state_is_behind(const struct binlog_state *mine, const struct binlog_state *theirs,
-			    uint32_t server);
+bool binlog_state_lags_for_server(const struct binlog_state *mine,
+				  const struct binlog_state *theirs, uint32_t server);
 
 /*
  * Finds the last common position. Returns 0, -ENOMEM, or -ENODATA if `theirs` does not list a

@@ -36,22 +36,23 @@ static bool event_ends_transaction(const struct scan_transaction *transaction,
 	return false;
 }
 
-static void scan_add_to_tail(struct log_scan *scan, const char *text)
+static void scan_record_match(struct log_scan *scan, const char *text)
 {
 	const struct scan_transaction *transaction = &scan->transaction;
 
-	scan->transaction_count++;
+	scan->match_count++;
 	scan->maintenance_count += transaction->changes_no_data;
 	scan->has_statements |= transaction->has_statement && !transaction->changes_no_data;
 	scan->has_unsafe_table_name |= transaction->has_unsafe_table_name;
-	if (transaction->irreversible && !transaction->changes_no_data && !scan->first_irreversible)
-		scan->first_irreversible = scan->transaction_count;
-	(void)snprintf(scan->last_gtid, sizeof(scan->last_gtid), "%s", text);
-	if (scan->transaction_count > 1)
+	if (transaction->irreversible && !transaction->changes_no_data &&
+	    !scan->irreversible_ordinal)
+		scan->irreversible_ordinal = scan->match_count;
+	(void)snprintf(scan->last_match_gtid, sizeof(scan->last_match_gtid), "%s", text);
+	if (scan->match_count > 1)
 		return;
-	(void)snprintf(scan->first_gtid, sizeof(scan->first_gtid), "%s", text);
-	(void)snprintf(scan->first_file, sizeof(scan->first_file), "%s", transaction->file);
-	scan->first_offset = transaction->position;
+	(void)snprintf(scan->first_match_gtid, sizeof(scan->first_match_gtid), "%s", text);
+	(void)snprintf(scan->match_file, sizeof(scan->match_file), "%s", transaction->file);
+	scan->match_offset = transaction->position;
 }
 
 static bool history_contains(const struct binlog_state *history, const struct binlog_gtid *gtid)
@@ -72,8 +73,8 @@ static int scan_finish_transaction(struct log_scan *scan)
 		       transaction->gtid.server, transaction->gtid.sequence);
 	if (scan->known_history) {
 		if (!history_contains(scan->known_history, &transaction->gtid))
-			scan_add_to_tail(scan, text);
-		else if (scan->transaction_count)
+			scan_record_match(scan, text);
+		else if (scan->match_count)
 			scan->known_gtid_after_errant = true;
 		else
 			scan->known_gtid_before_errant = true;
@@ -85,17 +86,17 @@ static int scan_finish_transaction(struct log_scan *scan)
 	r = gtid_contains(&scan->received, &single) ? -ESTALE :
 						      gtid_merge(&scan->received, &single);
 	if (!r)
-		scan_add_to_tail(scan, text);
+		scan_record_match(scan, text);
 	if (r != -ESTALE)
 		return r;
 	/*
 	 * A transaction whose sequence number the server has already reached may be skipped only if the
 	 * server has executed that very transaction. Otherwise an errant one has taken its number.
 	 */
-	if (!scan->executed || scan->transaction_count ||
-	    history_contains(scan->executed, &transaction->gtid))
+	if (!scan->executed_history || scan->match_count ||
+	    history_contains(scan->executed_history, &transaction->gtid))
 		return 0;
-	(void)snprintf(scan->first_gtid, sizeof(scan->first_gtid), "%s", text);
+	(void)snprintf(scan->first_match_gtid, sizeof(scan->first_match_gtid), "%s", text);
 	return -ESTALE;
 }
 
@@ -117,8 +118,8 @@ static int scan_add_event(struct log_scan *scan, const struct binlog_event *even
 	transaction->changes_no_data = transaction->gtid.standalone &&
 				       binlog_query_is_maintenance(event);
 	/* In row format, only DDL and non-transactional changes include a query event. */
-	transaction->irreversible |= event->description && event->type == BINLOG_QUERY;
-	scan->encrypted |= event->description != NULL;
+	transaction->irreversible |= event->info_column && event->type == BINLOG_QUERY;
+	scan->encrypted |= event->info_column != NULL;
 	if (event_ends_transaction(transaction, event))
 		return scan_finish_transaction(scan);
 	transaction->has_unsafe_table_name |= binlog_table_name_is_unprintable(event);
@@ -149,7 +150,7 @@ static int scan_read_file(struct log_scan *scan, const struct logfile_set *logs,
 		return fault_set(
 			fault, FAULT_GENERIC, r,
 			"cannot apply transaction %s from the relay log: an errant transaction has taken its sequence number",
-			scan->first_gtid);
+			scan->first_match_gtid);
 	return binlog_reader_set_fault(&reader, r, fault);
 }
 
@@ -160,7 +161,8 @@ int log_scan_unapplied(struct log_scan *scan, const struct logfile_set *logs,
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
 	int r = logfile_list_read(&files, logs, fault);
 
-	*scan = (struct log_scan){.received = GTID_SET_INIT(GTID_MARIADB), .executed = history};
+	*scan = (struct log_scan){.received = GTID_SET_INIT(GTID_MARIADB),
+				  .executed_history = history};
 	if (r == -ENOENT)
 		*fault = FAULT_INIT;
 	if (!r || r == -ENOENT)
@@ -209,7 +211,7 @@ struct tail_transaction {
  * Starts a transaction, and returns whether it is errant. If it is in `known`, the errant transactions
  * found so far are forgotten, because the log must not be truncated before it.
  */
-static bool tail_begin_transaction(struct mysql_binlog_tail *tail, const struct binlog_event *event,
+static bool tail_begin_transaction(struct mysql_errant_tail *tail, const struct binlog_event *event,
 				   const struct gtid_set *known)
 {
 	const uint64_t high = bswap_64(binlog_read_le64(event->body + 1));
@@ -238,7 +240,7 @@ static bool tail_begin_transaction(struct mysql_binlog_tail *tail, const struct 
 }
 
 /* Processes one event. Returns 0, or -errno if it is malformed or unsupported. */
-static int tail_add_event(struct mysql_binlog_tail *tail, struct tail_transaction *current,
+static int tail_add_event(struct mysql_errant_tail *tail, struct tail_transaction *current,
 			  const struct binlog_event *event, const struct gtid_set *known)
 {
 	switch (event->type) {
@@ -246,7 +248,7 @@ static int tail_add_event(struct mysql_binlog_tail *tail, struct tail_transactio
 	case BINLOG_MYSQL_TAGGED_GTID:
 		return -EOPNOTSUPP;
 	case BINLOG_MYSQL_GTID:
-		if (event->length < MYSQL_GTID_BODY_SIZE)
+		if (event->body_size < MYSQL_GTID_BODY_SIZE)
 			return -EINVAL;
 		tail->irreversible |= current->errant && !current->committed;
 		current->errant = tail_begin_transaction(tail, event, known);
@@ -264,18 +266,18 @@ static int tail_add_event(struct mysql_binlog_tail *tail, struct tail_transactio
 	return 0;
 }
 
-int mysql_binlog_tail_find(int fd, const struct gtid_set *known, bool include_known,
-			   struct mysql_binlog_tail *ret_tail)
+int mysql_errant_tail_find(int fd, const struct gtid_set *known, bool include_known,
+			   struct mysql_errant_tail *ret_tail)
 {
 	struct tail_transaction current = {.errant = false};
 	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(fd);
 	struct binlog_event event;
 	int r = 0;
 
-	*ret_tail = (struct mysql_binlog_tail){.include_known_gtids = include_known};
+	*ret_tail = (struct mysql_errant_tail){.include_known_gtids = include_known};
 	while (!r && (r = binlog_reader_next(&reader, &event)) > 0)
 		r = tail_add_event(ret_tail, &current, &event, known);
-	ret_tail->file_size = reader.size;
+	ret_tail->file_size = reader.file_size;
 	/* The last transaction may be incomplete, in which case crash recovery truncates it. */
 	ret_tail->irreversible |= current.errant && !current.committed && current.has_statement;
 	return r;

@@ -34,16 +34,16 @@ struct scan_transaction {
 struct log_scan {
 	/* Owned; the executed transactions plus the complete ones in the files. */
 	struct gtid_set received;
-	uint64_t transaction_count; /* unapplied (or errant) transactions */
+	uint64_t match_count; /* unapplied (or errant) transactions */
 	/* Where the first of them starts; the file is named as in the index. */
-	char first_file[LOG_SCAN_FILE_NAME_MAX];
-	uint64_t first_offset;
+	char match_file[LOG_SCAN_FILE_NAME_MAX];
+	uint64_t match_offset;
 	struct scan_transaction transaction;
 	/*
 	 * The server's history. If set, the scan fails with -ESTALE when an errant transaction has
 	 * taken the sequence number of one in the relay log.
 	 */
-	const struct binlog_state *executed;
+	const struct binlog_state *executed_history;
 
 	/*
 	 * Set to find the transactions that this history lacks instead: errant ones in a binary log,
@@ -53,13 +53,13 @@ struct log_scan {
 	const struct binlog_state *known_history;
 	uint64_t maintenance_count; /* number of transactions that change no data */
 	/* The first one that a rollback would not undo (DDL, MyISAM), counted from 1; or 0. */
-	uint64_t first_irreversible;
+	uint64_t irreversible_ordinal;
 	bool known_gtid_after_errant; /* a transaction in `known_history` follows an errant one */
 	bool has_statements;	    /* the tail contains statements, which flashback cannot undo */
 	bool has_unsafe_table_name; /* control characters in a table name could inject SQL */
 	bool known_gtid_before_errant; /* a transaction in `known_history` precedes the first errant one */
 	bool encrypted;		       /* the server has described some of the events */
-	char first_gtid[64], last_gtid[64];
+	char first_match_gtid[64], last_match_gtid[64];
 };
 
 void log_scan_release(struct log_scan *scan);
@@ -102,7 +102,7 @@ int log_scan_tail(struct log_scan *scan, const struct logfile_set *logs,
 
 #define MYSQL_GTID_TEXT_MAX 64 /* "UUID:NUMBER" */
 
-struct mysql_binlog_tail {
+struct mysql_errant_tail {
 	uint64_t header_size; /* length of the file header, up to the first transaction */
 	uint64_t start_offset;
 	uint64_t file_size;
@@ -118,5 +118,5 @@ struct mysql_binlog_tail {
  * one that is not. Returns 0, -EINVAL if the file is not a binary log, -EOPNOTSUPP if it is encrypted
  * or contains anonymous or tagged GTIDs, or another -errno.
  */
-int mysql_binlog_tail_find(int fd, const struct gtid_set *known, bool include_known,
-			   struct mysql_binlog_tail *ret_tail);
+int mysql_errant_tail_find(int fd, const struct gtid_set *known, bool include_known,
+			   struct mysql_errant_tail *ret_tail);

@@ -51,11 +51,11 @@
 #define KILLED_EXIT_TIMEOUT_MS 2000 /* time for a killed server to finish its I/O */
 #define PROCESS_POLL_INTERVAL_MS 500
 #define SERVER_GREETING_TIMEOUT_MS 100
-#define NOTIFY_VARIABLE_MAX 128
+#define NOTIFY_SOCKET_ENV_MAX 128
 #define SERVER_OPEN_FILES_LIMIT 32768 /* LimitNOFILE of mariadb.service */
 #define SD_NOTIFY_STATUS_PREFIX "STATUS=Server "
-#define PROCESS_ACCESS_DENIED (-EBADE) /* distinct from the errors of the system calls in a start */
-#define CALLER_GROUPS_MAX 256
+#define WRAPPER_DENIED_ERROR (-EBADE) /* distinct from the errors of the system calls in a start */
+#define SAVED_GIDS_MAX 256
 #define SELINUX_RUN_TYPE "mysqld_var_run_t"
 #define SELINUX_LOG_TYPE "mysqld_log_t"
 
@@ -69,7 +69,7 @@
  * directories owned by root or the current user, because another owner could redirect root
  * anywhere. Returns 1 if it created the directory, 0 if it existed, or -errno.
  */
-static int directory_enter(int *dir, const char *name)
+static int descend_or_mkdir(int *dir, const char *name)
 {
 	const int flags = O_PATH | O_DIRECTORY | O_CLOEXEC;
 	const int created = !mkdirat(*dir, name, 0755);
@@ -117,7 +117,7 @@ static int directory_make(char *path, const struct passwd *user, const struct my
 		separator = *end;
 		*end = '\0';
 		if (*name)
-			r = directory_enter(&dir, name);
+			r = descend_or_mkdir(&dir, name);
 		if (r == 1)
 			set_selinux_label(dir, config, type);
 		if (r != -ENOTDIR && r < 0)
@@ -165,9 +165,9 @@ static int directories_make(const struct mysql_config *config, const struct pass
 /* Like access(2), as that user and its groups. Without root, checks the current user. */
 static int access_as_user(const char *path, int mode, const struct passwd *user)
 {
-	gid_t groups[CALLER_GROUPS_MAX];
+	gid_t groups[SAVED_GIDS_MAX];
 	const gid_t group = getegid();
-	const int count = geteuid() ? -1 : getgroups(CALLER_GROUPS_MAX, groups);
+	const int count = geteuid() ? -1 : getgroups(SAVED_GIDS_MAX, groups);
 	int r = 0;
 
 	if (count < 0)
@@ -321,7 +321,7 @@ void read_file_tail(int fd, off_t begin, char *text, size_t size)
 }
 
 /*
- * Sets the fault to that reason, from what was logged after `begin`. Returns -ECHILD, or PROCESS_ACCESS_DENIED if
+ * Sets the fault to that reason, from what was logged after `begin`. Returns -ECHILD, or WRAPPER_DENIED_ERROR if
  * a wrapper script lacked a permission.
  */
 static int error_log_explain_exit(int log, off_t begin, struct fault *fault)
@@ -335,7 +335,7 @@ static int error_log_explain_exit(int log, off_t begin, struct fault *fault)
 	read_file_tail(fd, begin, text, sizeof(text));
 	error_log_find_exit_reason(text, reason);
 	denied = !*reason && (strstr(text, "Permission denied") || strstr(text, "not permitted"));
-	return fault_set(fault, FAULT_GENERIC, denied ? PROCESS_ACCESS_DENIED : -ECHILD,
+	return fault_set(fault, FAULT_GENERIC, denied ? WRAPPER_DENIED_ERROR : -ECHILD,
 			 "the server exited during startup: %s",
 			 *reason ? reason : "no error was logged");
 }
@@ -356,7 +356,7 @@ bool process_has_event_scheduler_off(pid_t server)
  * Gets the resource name without the clone instance number, or "" for a manual call. The server
  * inherits it in its environment.
  */
-static void process_resource_name(char name[PROCESS_RESOURCE_NAME_MAX])
+static void own_resource_name(char name[PROCESS_RESOURCE_NAME_MAX])
 {
 	const char *instance = getenv("OCF_RESOURCE_INSTANCE");
 
@@ -376,7 +376,7 @@ static bool process_is_of_other_resource(pid_t pid, char owner[PROCESS_RESOURCE_
 	char own[PROCESS_RESOURCE_NAME_MAX];
 	const char *name;
 
-	process_resource_name(own);
+	own_resource_name(own);
 	name = !*own || proc_read(pid, "environ", &text) ?
 		       NULL :
 		       envz_get(text.data, text.length, RESOURCE_ENV_VARIABLE);
@@ -461,7 +461,7 @@ static bool process_cannot_exit(const struct mysql_config *config, pid_t pid)
 	return false;
 }
 
-bool process_is_stuck(const struct mysql_config *config)
+bool process_is_unkillable(const struct mysql_config *config)
 {
 	return process_cannot_exit(config, process_find_lock_holder(config));
 }
@@ -477,8 +477,8 @@ pid_t process_find(const struct mysql_config *config)
 		       pid;
 }
 
-pid_t process_find_foreign(const struct mysql_config *config,
-			   char resource[PROCESS_RESOURCE_NAME_MAX])
+pid_t process_of_other_resource(const struct mysql_config *config,
+				char resource[PROCESS_RESOURCE_NAME_MAX])
 {
 	const pid_t pid = process_find_of_any_resource(config);
 
@@ -501,7 +501,7 @@ int process_open_pidfd(const struct mysql_config *config)
 /* Starting and stopping ------------------------------------------------------------------------ */
 
 /* A missing executable is a permanent error. Other errors may be transient. */
-static enum fault_kind process_fault_kind(int error)
+static enum fault_kind exec_fault_kind(int error)
 {
 	if (error == -ENOENT || error == -ENOTDIR || error == -EACCES || error == -ENOEXEC)
 		return FAULT_INSTALLED;
@@ -513,11 +513,11 @@ int process_query_version(const struct mysql_config *config, const struct deadli
 {
 	const char *const argv[] = {config->binary, "--version", NULL};
 	AUTO_BUF struct buf output = BUF_INIT;
-	const int r = settings_query_binary(config, argv, deadline, &output);
+	const int r = settings_run_mysqld(config, argv, deadline, &output);
 	char *word = r ? NULL : strstr(output.data, "Ver ");
 
 	if (r)
-		return fault_set(fault, process_fault_kind(r), r, "binary: %s: %s", config->binary,
+		return fault_set(fault, exec_fault_kind(r), r, "binary: %s: %s", config->binary,
 				 strerror(-r));
 	if (!word)
 		return fault_set(fault, FAULT_INSTALLED, -EINVAL,
@@ -533,7 +533,8 @@ int process_query_version(const struct mysql_config *config, const struct deadli
 
 /* The options that the agent requires come last, and so override the others. */
 static int process_fill_arguments(struct buf *args, const struct mysql_config *c,
-				  const struct dialect *dialect, const struct process_options *plan)
+				  const struct dialect *dialect,
+				  const struct server_start_options *plan)
 {
 	const bool is_mariadb = dialect->flavour == GTID_MARIADB;
 	AUTO_FREE char *copy = strdup(c->additional_parameters ? c->additional_parameters : "");
@@ -543,10 +544,10 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 		return -ENOMEM;
 	process_add_argument(args, "%s", c->binary);
 	process_add_argument(args, "--defaults-file=%s", c->option_file);
-	if (is_mariadb && !settings_get(plan->server_options, "slave_parallel_threads") &&
-	    !settings_get(plan->server_options, "slave_parallel_workers"))
+	if (is_mariadb && !settings_get(plan->configured_options, "slave_parallel_threads") &&
+	    !settings_get(plan->configured_options, "slave_parallel_workers"))
 		process_add_argument(args, "--slave-parallel-threads=%d", DEFAULT_APPLIER_THREADS);
-	if (is_mariadb && !settings_get(plan->server_options, "slave_parallel_mode"))
+	if (is_mariadb && !settings_get(plan->configured_options, "slave_parallel_mode"))
 		process_add_argument(args, "--slave-parallel-mode=minimal"); /* keeps the order */
 	if (is_mariadb)
 		process_add_argument(args, "--ignore-db-dirs=.quorate"); /* see copy/staging.h */
@@ -565,9 +566,10 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 	for (const char *const *required = dialect->server_options; *required; required++)
 		process_add_argument(args, "%s", *required);
 	if (is_mariadb) {
-		process_add_argument(args, "--rpl-semi-sync-slave-enabled=%d", plan->as_replica);
+		process_add_argument(args, "--rpl-semi-sync-slave-enabled=%d",
+				     plan->recover_as_replica);
 		process_add_argument(args, "--init-rpl-role=%s",
-				     plan->as_replica ? "SLAVE" : "MASTER");
+				     plan->recover_as_replica ? "SLAVE" : "MASTER");
 	}
 	/*
 	 * An emptied former primary must apply the transactions that it once wrote. The GTIDs prevent
@@ -599,7 +601,7 @@ struct process_launch {
  * socket, so that the address exists for as long as the server: MySQL logs an error for each
  * message that it cannot send. The kernel chooses an abstract address, which needs no file.
  */
-static int process_open_notify_socket(char variable[NOTIFY_VARIABLE_MAX])
+static int process_open_notify_socket(char variable[NOTIFY_SOCKET_ENV_MAX])
 {
 	/*
 	 * Passes only two messages, each of which a server sends once: "READY=1...", and MySQL's
@@ -622,7 +624,7 @@ static int process_open_notify_socket(char variable[NOTIFY_VARIABLE_MAX])
 	    bind(fd, (struct sockaddr *)&address, sizeof(address.sun_family)) < 0 ||
 	    getsockname(fd, (struct sockaddr *)&address, &length) < 0)
 		return -1;
-	(void)snprintf(variable, NOTIFY_VARIABLE_MAX, "NOTIFY_SOCKET=@%.*s",
+	(void)snprintf(variable, NOTIFY_SOCKET_ENV_MAX, "NOTIFY_SOCKET=@%.*s",
 		       (int)(length - offsetof(struct sockaddr_un, sun_path) - 1),
 		       address.sun_path + 1);
 	return TAKE_FD(fd);
@@ -633,7 +635,7 @@ static int process_open_notify_socket(char variable[NOTIFY_VARIABLE_MAX])
  * its environment.
  */
 static int process_spawn(const struct buf *arguments, const char *notify_variable,
-			 const struct server_account *account, struct process_launch *launch)
+			 const struct server_os_user *account, struct process_launch *launch)
 {
 	char *argv[PROCESS_ARGUMENTS_MAX + 1];
 	char resource_variable[sizeof(RESOURCE_ENV_VARIABLE) + PROCESS_RESOURCE_NAME_MAX] =
@@ -646,14 +648,14 @@ static int process_spawn(const struct buf *arguments, const char *notify_variabl
 				    .stdout_fd = launch->log_fd,
 				    .stderr_fd = launch->log_fd,
 				    .extra_fd = launch->notify_fd,
-				    .user = account->user,
-				    .group = account->group,
+				    .user = account->uid,
+				    .group = account->gid,
 				    .groups = account->groups,
 				    .group_count = account->group_count,
 				    .new_session = true};
 
 	argz_extract(arguments->data, arguments->length, argv);
-	process_resource_name(resource_variable + strlen(resource_variable));
+	own_resource_name(resource_variable + strlen(resource_variable));
 	return launch_start(&plan, &launch->pid, &launch->pidfd);
 }
 
@@ -684,7 +686,7 @@ static void process_enter_systemd_scope(pid_t server, const struct log *log,
 	char resource[PROCESS_RESOURCE_NAME_MAX], description[PROCESS_RESOURCE_NAME_MAX + 48];
 	struct fault fault = FAULT_INIT;
 
-	process_resource_name(resource);
+	own_resource_name(resource);
 	(void)snprintf(description, sizeof(description), "Database server of cluster resource %s",
 		       resource);
 	if (systemd_scope_enter(server, "quorate-mysql", description, deadline, &fault))
@@ -740,7 +742,7 @@ static int process_await_ready(const struct mysql_config *c, struct process_laun
 				   {.fd = launch->pidfd, .events = POLLIN}};
 
 	while (!deadline_passed(deadline)) {
-		const struct deadline slice = deadline_within(deadline, PROCESS_POLL_INTERVAL_MS);
+		const struct deadline slice = deadline_capped(deadline, PROCESS_POLL_INTERVAL_MS);
 		const int ready = poll(polled, 2, deadline_left(&slice));
 
 		if (ready < 0 && errno != EINTR)
@@ -764,15 +766,15 @@ static void process_launch_release(struct process_launch *launch)
 }
 
 static int process_start_as_user(const struct mysql_config *config,
-				 const struct process_options *plan,
-				 const struct server_account *account,
+				 const struct server_start_options *plan,
+				 const struct server_os_user *account,
 				 const struct deadline *deadline, struct fault *fault)
 {
 	AUTO_BUF struct buf arguments = BUF_INIT;
 	CLEANUP(process_launch_release)
 	struct process_launch launch = {.pidfd = -1, .notify_fd = -1, .log_fd = -1};
 	const struct dialect *dialect = &dialect_mariadb;
-	char notify_variable[NOTIFY_VARIABLE_MAX];
+	char notify_variable[NOTIFY_SOCKET_ENV_MAX];
 	struct deadline wait;
 	int r = error_log_prepare(config, fault, &launch.log_fd, &launch.log_offset);
 
@@ -791,12 +793,12 @@ static int process_start_as_user(const struct mysql_config *config,
 			fault, -errno,
 			"cannot create the socket for the server's readiness notification");
 	process_raise_file_limit();
-	(void)unlink(config->pid_file); /* see process_has_started() */
+	(void)unlink(config->pid_file); /* see process_is_past_startup() */
 	r = process_spawn(&arguments, notify_variable, account, &launch);
 	if (r)
-		return fault_set(fault, process_fault_kind(r), r, "%s: %s", config->binary,
+		return fault_set(fault, exec_fault_kind(r), r, "%s: %s", config->binary,
 				 strerror(-r));
-	process_enter_systemd_scope(launch.pid, plan->log, deadline);
+	process_enter_systemd_scope(launch.pid, plan->agent_log, deadline);
 	wait = plan->ready_timeout_ms ? deadline_in(plan->ready_timeout_ms) : *deadline;
 	r = process_await_ready(config, &launch, &wait, fault);
 	if (r != -EINPROGRESS || plan->ready_timeout_ms)
@@ -808,36 +810,36 @@ static int process_start_as_user(const struct mysql_config *config,
 		"the server was not ready in time; crash recovery may need a longer start timeout");
 }
 
-int process_start(const struct mysql_config *config, const struct process_options *plan,
+int process_start(const struct mysql_config *config, const struct server_start_options *plan,
 		  const struct deadline *deadline, struct fault *fault)
 {
-	struct server_account account;
+	struct server_os_user account;
 	const char *root_reason;
 	int r = 0;
 
-	server_account_lookup(config, &account);
-	root_reason = account.user ?
-			      settings_need_root(plan->server_options, config, &account, deadline) :
-			      NULL;
+	server_os_user_lookup(config, &account);
+	root_reason = account.uid ? settings_why_root_needed(plan->configured_options, config,
+							     &account, deadline) :
+				    NULL;
 	if (!root_reason)
 		r = process_start_as_user(config, plan, &account, deadline, fault);
-	if (r == PROCESS_ACCESS_DENIED && account.user)
+	if (r == WRAPPER_DENIED_ERROR && account.uid)
 		root_reason = "a wrapper script lacked a permission";
 	if (root_reason) {
-		log_line(plan->log, LOG_WARNING,
+		log_line(plan->agent_log, LOG_WARNING,
 			 "starting the server as root, which SELinux does not allow, because %s",
 			 root_reason);
 		*fault = FAULT_INIT;
-		account.user = 0;
+		account.uid = 0;
 		r = process_start_as_user(config, plan, &account, deadline, fault);
-		if (r == -ECHILD || r == PROCESS_ACCESS_DENIED)
+		if (r == -ECHILD || r == WRAPPER_DENIED_ERROR)
 			fault_prefix(fault, "started as root: ");
 	}
-	return r == PROCESS_ACCESS_DENIED ? -ECHILD : r;
+	return r == WRAPPER_DENIED_ERROR ? -ECHILD : r;
 }
 
 /* RHEL's socket is in the data directory, where unlink(2) would block a stop while the storage hangs. */
-static void process_remove_file(const struct mysql_config *config, const char *path)
+static void remove_unless_in_datadir(const struct mysql_config *config, const char *path)
 {
 	size_t length = strlen(config->datadir);
 
@@ -847,14 +849,14 @@ static void process_remove_file(const struct mysql_config *config, const char *p
 }
 
 /* A killed server leaves them. They stay if another server uses them. */
-static int process_remove_files(const struct mysql_config *config)
+static int remove_socket_and_pid_file(const struct mysql_config *config)
 {
 	AUTO_CLOSE int fd = process_connect(config);
 	char owner[PROCESS_RESOURCE_NAME_MAX];
 
-	if (fd < 0 && !process_find_foreign(config, owner)) {
-		process_remove_file(config, config->socket);
-		process_remove_file(config, config->pid_file);
+	if (fd < 0 && !process_of_other_resource(config, owner)) {
+		remove_unless_in_datadir(config, config->socket);
+		remove_unless_in_datadir(config, config->pid_file);
 	}
 	return 0;
 }
@@ -864,7 +866,7 @@ static int process_remove_files(const struct mysql_config *config)
  * shutdown, and SIGTERM would wait for the recovery, and can then deadlock MariaDB. The PID file
  * distinguishes it from a server that is shutting down.
  */
-static bool process_has_started(const struct mysql_config *config)
+static bool process_is_past_startup(const struct mysql_config *config)
 {
 	const pid_t server = process_find_lock_holder(config);
 	const bool lacks_pid_file = server && process_started_by_agent(server) &&
@@ -884,22 +886,22 @@ int process_stop(const struct mysql_config *config, bool kill, const struct dead
 		return fault_set(fault, FAULT_GENERIC, -EPERM,
 				 "cannot open a pidfd for the server process");
 	if (fd < 0)
-		return process_remove_files(config);
-	if (!kill && process_has_started(config)) {
+		return remove_socket_and_pid_file(config);
+	if (!kill && process_is_past_startup(config)) {
 		const struct deadline grace =
 			deadline_in(MAX(left - SIGKILL_DEADLINE_MARGIN_MS, left / 2));
 
 		(void)syscall(SYS_pidfd_send_signal, fd, SIGTERM, NULL, 0);
 		if (!deadline_poll(&grace, fd, POLLIN))
-			return process_remove_files(config);
+			return remove_socket_and_pid_file(config);
 	}
 	(void)syscall(SYS_pidfd_send_signal, fd, SIGKILL, NULL, 0);
 	do {
-		const struct deadline slice = deadline_within(deadline, KILLED_EXIT_TIMEOUT_MS);
+		const struct deadline slice = deadline_capped(deadline, KILLED_EXIT_TIMEOUT_MS);
 
 		if (!deadline_poll(&slice, fd, POLLIN))
-			return process_remove_files(config);
-		if (process_is_stuck(config))
+			return remove_socket_and_pid_file(config);
+		if (process_is_unkillable(config))
 			return 0;
 	} while (!deadline_passed(deadline));
 	return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT,

@@ -31,13 +31,13 @@ pid_t process_find(const struct mysql_config *config);
  * instruction, but holds its files and ports. Servers that replicate share no storage, so with a
  * node_list, process_find() and process_stop() treat it as stopped.
  */
-bool process_is_stuck(const struct mysql_config *config);
+bool process_is_unkillable(const struct mysql_config *config);
 
 #define PROCESS_RESOURCE_NAME_MAX 256 /* bytes of a resource's name with its NUL */
 
 /* Returns the PID and resource name of another resource's server on the data directory, or 0. */
-pid_t process_find_foreign(const struct mysql_config *config,
-			   char resource[PROCESS_RESOURCE_NAME_MAX]);
+pid_t process_of_other_resource(const struct mysql_config *config,
+				char resource[PROCESS_RESOURCE_NAME_MAX]);
 
 /* Both describe how the server was started. */
 bool process_started_by_agent(pid_t server);
@@ -53,14 +53,14 @@ int process_open_pidfd(const struct mysql_config *config);
 int process_query_version(const struct mysql_config *config, const struct deadline *deadline,
 			  struct fault *fault, const struct dialect **ret_dialect);
 
-struct process_options {
+struct server_start_options {
 	const struct rows
-		*server_options; /* from settings_read(); they replace the agent's defaults */
-	const struct log *log;
+		*configured_options; /* from settings_read(); they replace the agent's defaults */
+	const struct log *agent_log;
 	const char *node;	 /* identifies this node in replica lists */
 	int dual_primary_number; /* see config_dual_primary_number() */
 	/* Recovery discards transactions that were never acknowledged (MariaDB's --init-rpl-role). */
-	bool as_replica;
+	bool recover_as_replica;
 	bool event_scheduler_off;
 	bool replicates; /* see context_uses_replication() */
 	/* If not 0, a server that is not ready after this long keeps running: -EINPROGRESS. */
@@ -74,7 +74,7 @@ struct process_options {
  * The server's user executes it, because SELinux does not let the server change its user. Root does
  * so only for a configuration that would not work otherwise.
  */
-int process_start(const struct mysql_config *config, const struct process_options *plan,
+int process_start(const struct mysql_config *config, const struct server_start_options *plan,
 		  const struct deadline *deadline, struct fault *fault);
 
 /*

@@ -31,56 +31,56 @@ static bool setting_matches(const char *value, const char *pattern)
 	return !value || !fnmatch(pattern, value, FNM_EXTMATCH | FNM_CASEFOLD);
 }
 
-#define SETTING_FILTER_RULE                                                                         \
+#define NO_REPL_FILTER_RULE                                                                         \
 	"filtered or skipped transactions are lost when a replica is promoted; remove this option", \
-		.valid_pattern = SETTING_OFF_PATTERN, .required = true
+		.valid_pattern = SETTING_OFF_PATTERN, .is_fatal = true
 
 static const struct setting_rule setting_rules[] = {
 	{"log_bin", "replication requires the binary log; set log_bin=binlog",
-	 .valid_pattern = SETTING_ON_PATTERN, .must_exist = true, .required = true,
+	 .valid_pattern = SETTING_ON_PATTERN, .must_exist = true, .is_fatal = true,
 	 .mariadb_default = "OFF", .mysql_default = "ON"},
 	{"log_slave_updates", "other nodes cannot catch up from a promoted replica; set it to ON",
-	 .valid_pattern = SETTING_ON_PATTERN, .must_exist = true, .required = true,
+	 .valid_pattern = SETTING_ON_PATTERN, .must_exist = true, .is_fatal = true,
 	 .mariadb_default = "OFF", .mysql_default = "ON", .alias = "log_replica_updates"},
 	{"server_id", "replication requires a unique, non-zero server_id",
-	 .valid_pattern = SETTING_ON_PATTERN, .must_exist = true, .required = true,
+	 .valid_pattern = SETTING_ON_PATTERN, .must_exist = true, .is_fatal = true,
 	 .mariadb_default = "1", .mysql_default = "1"},
 	{"skip_networking", "the other nodes cannot connect to this server; remove this option",
-	 .valid_pattern = SETTING_OFF_PATTERN, .required = true, .mariadb_default = "OFF",
+	 .valid_pattern = SETTING_OFF_PATTERN, .is_fatal = true, .mariadb_default = "OFF",
 	 .mysql_default = "OFF"},
 	{"bind_address",
 	 "the other nodes cannot connect to this server; bind to its address in node_list",
-	 .valid_pattern = "!(127.*|::1|localhost)", .required = true,
-	 .applies_to = APPLIES_TO_REMOTE_REPLICATION},
+	 .valid_pattern = "!(127.*|::1|localhost)", .is_fatal = true,
+	 .applies_to = APPLIES_TO_NON_LOOPBACK},
 	{"gtid_mode", "positions are compared by GTID; set gtid_mode=ON", .valid_pattern = "ON",
-	 .required = true, .applies_to = APPLIES_TO_GTID_REPLICATION, .mysql_default = "OFF"},
+	 .is_fatal = true, .applies_to = APPLIES_TO_GTID_REPLICATION, .mysql_default = "OFF"},
 	{"enforce_gtid_consistency", "gtid_mode=ON requires this option; set it to ON",
-	 .valid_pattern = "ON", .required = true, .applies_to = APPLIES_TO_GTID_REPLICATION,
+	 .valid_pattern = "ON", .is_fatal = true, .applies_to = APPLIES_TO_GTID_REPLICATION,
 	 .mysql_default = "OFF"},
 	{"rpl_semi_sync_source_enabled",
 	 "the semi-synchronous source plugin is required; set plugin_load_add=semisync_source.so",
-	 .must_exist = true, .required = true, .applies_to = APPLIES_TO_MYSQL_REPLICATION,
+	 .must_exist = true, .is_fatal = true, .applies_to = APPLIES_TO_MYSQL_REPLICATION,
 	 .alias = "rpl_semi_sync_master_enabled"},
 	{"rpl_semi_sync_replica_enabled",
 	 "the semi-synchronous replica plugin is required; set plugin_load_add=semisync_replica.so",
-	 .must_exist = true, .required = true, .applies_to = APPLIES_TO_MYSQL_REPLICATION,
+	 .must_exist = true, .is_fatal = true, .applies_to = APPLIES_TO_MYSQL_REPLICATION,
 	 .alias = "rpl_semi_sync_slave_enabled"},
 	{"clone_ddl_timeout",
 	 "resync=clone requires the clone plugin on every node; set plugin_load_add=mysql_clone.so",
 	 .must_exist = true, .applies_to = APPLIES_TO_CLONE_RESYNC},
 	{"innodb_force_recovery",
 	 "this mode is for data recovery and can block writes; remove this option",
-	 .valid_pattern = SETTING_OFF_PATTERN, .required = true,
+	 .valid_pattern = SETTING_OFF_PATTERN, .is_fatal = true,
 	 .applies_to = APPLIES_TO_ALL_SERVERS, .mariadb_default = "0", .mysql_default = "0"},
-	{"replicate_do_db", SETTING_FILTER_RULE},
-	{"replicate_do_table", SETTING_FILTER_RULE},
-	{"replicate_ignore_db", SETTING_FILTER_RULE},
-	{"replicate_ignore_table", SETTING_FILTER_RULE},
-	{"replicate_wild_do_table", SETTING_FILTER_RULE},
-	{"replicate_wild_ignore_table", SETTING_FILTER_RULE},
-	{"binlog_do_db", SETTING_FILTER_RULE},
-	{"binlog_ignore_db", SETTING_FILTER_RULE},
-	{"slave_skip_errors", SETTING_FILTER_RULE, .mariadb_default = "OFF", .mysql_default = "OFF",
+	{"replicate_do_db", NO_REPL_FILTER_RULE},
+	{"replicate_do_table", NO_REPL_FILTER_RULE},
+	{"replicate_ignore_db", NO_REPL_FILTER_RULE},
+	{"replicate_ignore_table", NO_REPL_FILTER_RULE},
+	{"replicate_wild_do_table", NO_REPL_FILTER_RULE},
+	{"replicate_wild_ignore_table", NO_REPL_FILTER_RULE},
+	{"binlog_do_db", NO_REPL_FILTER_RULE},
+	{"binlog_ignore_db", NO_REPL_FILTER_RULE},
+	{"slave_skip_errors", NO_REPL_FILTER_RULE, .mariadb_default = "OFF", .mysql_default = "OFF",
 	 .alias = "replica_skip_errors"},
 	{"slave_exec_mode", "a replica can diverge without an error; set it to STRICT",
 	 .valid_pattern = "!(IDEMPOTENT)", .mariadb_default = "STRICT", .mysql_default = "STRICT",
@@ -147,7 +147,7 @@ int settings_add_options(struct rows *settings, const char *text)
 {
 	int r = 0;
 
-	if (!settings->columns &&
+	if (!settings->column_count &&
 	    (rows_reset(settings, 2) || rows_add_cell(settings, "Variable_name", 13) ||
 	     rows_add_cell(settings, "Value", 5)))
 		return -ENOMEM;
@@ -164,18 +164,18 @@ int settings_add_options(struct rows *settings, const char *text)
 	return r;
 }
 
-void server_account_lookup(const struct mysql_config *config, struct server_account *ret_account)
+void server_os_user_lookup(const struct mysql_config *config, struct server_os_user *ret_account)
 {
 	struct passwd entry, *found = NULL;
-	int count = SERVER_GROUPS_MAX;
+	int count = SERVER_GIDS_MAX;
 	char strings[4096];
 
-	*ret_account = (struct server_account){.user = 0};
+	*ret_account = (struct server_os_user){.uid = 0};
 	if (geteuid() || getpwnam_r(config->user, &entry, strings, sizeof(strings), &found) ||
 	    !found || getgrouplist(entry.pw_name, entry.pw_gid, ret_account->groups, &count) < 0)
 		return;
-	ret_account->user = entry.pw_uid;
-	ret_account->group = entry.pw_gid;
+	ret_account->uid = entry.pw_uid;
+	ret_account->gid = entry.pw_gid;
 	ret_account->group_count = (size_t)count;
 }
 
@@ -183,7 +183,7 @@ void server_account_lookup(const struct mysql_config *config, struct server_acco
  * Runs the executable as that account (NULL: the caller), without the agent's environment, which
  * may contain a password. Returns its exit code or -errno.
  */
-static int settings_run_program(const char *const argv[], const struct server_account *account,
+static int settings_run_program(const char *const argv[], const struct server_os_user *account,
 				const struct deadline *deadline, struct buf *output)
 {
 	const char *const environment[] = {SERVER_ENV_PATH, NULL};
@@ -192,8 +192,8 @@ static int settings_run_program(const char *const argv[], const struct server_ac
 	int status = 0, r;
 
 	if (account) {
-		plan.user = account->user;
-		plan.group = account->group;
+		plan.user = account->uid;
+		plan.group = account->gid;
 		plan.groups = account->groups;
 		plan.group_count = account->group_count;
 	}
@@ -203,15 +203,15 @@ static int settings_run_program(const char *const argv[], const struct server_ac
 	return WIFSIGNALED(status) ? -EINTR : WEXITSTATUS(status);
 }
 
-int settings_query_binary(const struct mysql_config *config, const char *const argv[],
-			  const struct deadline *deadline, struct buf *output)
+int settings_run_mysqld(const struct mysql_config *config, const char *const argv[],
+			const struct deadline *deadline, struct buf *output)
 {
-	struct server_account account;
+	struct server_os_user account;
 	int r;
 
-	server_account_lookup(config, &account);
+	server_os_user_lookup(config, &account);
 	r = settings_run_program(argv, &account, deadline, output);
-	if (account.user && (r > 0 || r == -EACCES)) {
+	if (account.uid && (r > 0 || r == -EACCES)) {
 		buf_clear(output);
 		r = settings_run_program(argv, NULL, deadline, output);
 	}
@@ -220,7 +220,7 @@ int settings_query_binary(const struct mysql_config *config, const char *const a
 
 /* Reads the options that this account sees. Returns like settings_run_program(). */
 static int settings_read_as_user(struct rows *options, const struct mysql_config *config,
-				 const struct server_account *account,
+				 const struct server_os_user *account,
 				 const struct deadline *deadline)
 {
 	AUTO_BUF struct buf output = BUF_INIT;
@@ -260,9 +260,9 @@ static bool settings_keyring_may_need_root(const struct mysql_config *config)
 	       (file_read("/sys/fs/selinux/enforce", 8, &enforced) || *enforced.data != '1');
 }
 
-const char *settings_need_root(const struct rows *options, const struct mysql_config *config,
-			       const struct server_account *account,
-			       const struct deadline *deadline)
+const char *settings_why_root_needed(const struct rows *options, const struct mysql_config *config,
+				     const struct server_os_user *account,
+				     const struct deadline *deadline)
 {
 	AUTO_ROWS struct rows visible = ROWS_INIT;
 
@@ -291,7 +291,7 @@ bool settings_name_matches(const char *name, const char *wanted)
 
 /* Returns the effective value or NULL. As in the server, the last occurrence wins. */
 static const char *settings_find(const struct setting_rule *rule, const struct rows *settings,
-				 const struct settings_scope *scope)
+				 const struct settings_check_scope *scope)
 {
 	for (size_t i = rows_count(settings); i-- > 0;) {
 		const char *name = rows_text(settings, i, "Variable_name");
@@ -307,13 +307,13 @@ static const char *settings_find(const struct setting_rule *rule, const struct r
 }
 
 static bool setting_rule_applies(const struct setting_rule *rule,
-				 const struct settings_scope *scope)
+				 const struct settings_check_scope *scope)
 {
 	/*
 	 * The clone plugin is checked even if only required settings are: the earlier check of the
 	 * option file cannot detect that it is missing.
 	 */
-	if (scope->required_only && !rule->required && rule->applies_to != APPLIES_TO_CLONE_RESYNC)
+	if (scope->required_only && !rule->is_fatal && rule->applies_to != APPLIES_TO_CLONE_RESYNC)
 		return false;
 	if (rule->applies_to == APPLIES_TO_ALL_SERVERS)
 		return true;
@@ -322,9 +322,9 @@ static bool setting_rule_applies(const struct setting_rule *rule,
 	    (!scope->server_running || scope->flavour != GTID_MYSQL))
 		return false;
 	if (rule->applies_to == APPLIES_TO_CLONE_RESYNC)
-		return scope->uses_clone;
+		return scope->uses_clone_plugin;
 	return scope->replicates &&
-	       (rule->applies_to != APPLIES_TO_REMOTE_REPLICATION || scope->over_network);
+	       (rule->applies_to != APPLIES_TO_NON_LOOPBACK || scope->non_loopback);
 }
 
 static bool setting_is_valid(const struct setting_rule *rule, const char *value)
@@ -340,7 +340,7 @@ static bool setting_is_valid(const struct setting_rule *rule, const char *value)
 
 const struct setting_rule *settings_next_violation(const struct setting_rule *last,
 						   const struct rows *settings,
-						   const struct settings_scope *scope)
+						   const struct settings_check_scope *scope)
 {
 	for (const struct setting_rule *rule = last ? last + 1 : setting_rules;
 	     rule < setting_rules + ARRAY_SIZE(setting_rules); rule++)
@@ -351,7 +351,7 @@ const struct setting_rule *settings_next_violation(const struct setting_rule *la
 }
 
 void settings_explain_violation(const struct setting_rule *rule, const struct rows *settings,
-				const struct settings_scope *scope, struct buf *text)
+				const struct settings_check_scope *scope, struct buf *text)
 {
 	const char *value = settings_find(rule, settings, scope);
 
@@ -361,10 +361,10 @@ void settings_explain_violation(const struct setting_rule *rule, const struct ro
 const char *settings_get(const struct rows *settings, const char *name)
 {
 	return settings_find(&(struct setting_rule){.name = name}, settings,
-			     &(struct settings_scope){.server_running = true});
+			     &(struct settings_check_scope){.server_running = true});
 }
 
-bool settings_enable_event_scheduler(const struct rows *options)
+bool settings_event_scheduler_is_on(const struct rows *options)
 {
 	return !setting_matches(settings_get(options, "event_scheduler"),
 				"@(" SETTING_OFF_PATTERN "|DISABLED)");

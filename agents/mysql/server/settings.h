@@ -20,14 +20,14 @@
 
 struct mysql_config;
 
-struct settings_scope {
+struct settings_check_scope {
 	enum gtid_flavour flavour;
 	bool server_running; /* variables of a running server; otherwise options, with defaults */
 	bool required_only;  /* check only required settings and plugins */
 	bool replicates;     /* the resource has more than one node */
-	bool uses_clone;     /* resync=clone */
-	int major_version;   /* MySQL's major version, which determines option defaults */
-	bool over_network;   /* this node's address in node_list is not a loopback address */
+	bool uses_clone_plugin; /* resync=clone */
+	int major_version;	/* MySQL's major version, which determines option defaults */
+	bool non_loopback;	/* this node's address in node_list is not a loopback address */
 };
 
 struct setting_rule {
@@ -41,21 +41,21 @@ struct setting_rule {
 		APPLIES_TO_REPLICATION, /* servers that replicate */
 		APPLIES_TO_ALL_SERVERS,
 		APPLIES_TO_GTID_REPLICATION, /* servers that replicate; the default depends on the release */
-		APPLIES_TO_MYSQL_REPLICATION,  /* running MySQL servers that replicate */
-		APPLIES_TO_CLONE_RESYNC,       /* running MySQL servers with resync=clone */
-		APPLIES_TO_REMOTE_REPLICATION, /* servers that replicate over a network */
+		APPLIES_TO_MYSQL_REPLICATION, /* running MySQL servers that replicate */
+		APPLIES_TO_CLONE_RESYNC,      /* running MySQL servers with resync=clone */
+		APPLIES_TO_NON_LOOPBACK,      /* servers that replicate over a network */
 	} applies_to;
 	bool must_exist; /* otherwise a missing or unknown value meets the rule */
-	bool required;	 /* otherwise a violation is a warning */
+	bool is_fatal;	 /* otherwise a violation is a warning */
 };
 
 /* Returns the next violated rule after `last` (NULL: from the start), or NULL if there is none. */
 const struct setting_rule *settings_next_violation(const struct setting_rule *last,
 						   const struct rows *settings,
-						   const struct settings_scope *scope);
+						   const struct settings_check_scope *scope);
 
 void settings_explain_violation(const struct setting_rule *rule, const struct rows *settings,
-				const struct settings_scope *scope, struct buf *text);
+				const struct settings_check_scope *scope, struct buf *text);
 
 /*
  * Appends options from --print-defaults or additional_parameters. Each extends from its "--" to the
@@ -64,29 +64,29 @@ void settings_explain_violation(const struct setting_rule *rule, const struct ro
 int settings_add_options(struct rows *settings, const char *text);
 
 #define SERVER_ENV_PATH "PATH=/usr/sbin:/usr/bin:/sbin:/bin"
-#define SERVER_GROUPS_MAX 1024
+#define SERVER_GIDS_MAX 1024
 
 /* The account that executes the server. With uid 0, the caller's identity is kept. */
-struct server_account {
-	uid_t user;
-	gid_t group, groups[SERVER_GROUPS_MAX];
+struct server_os_user {
+	uid_t uid;
+	gid_t gid, groups[SERVER_GIDS_MAX];
 	size_t group_count;
 };
 
 /* Looks up the parameter `user`. Yields uid 0 if that fails, or if the caller is not root. */
-void server_account_lookup(const struct mysql_config *config, struct server_account *ret_account);
+void server_os_user_lookup(const struct mysql_config *config, struct server_os_user *ret_account);
 
 /*
  * Runs the server's executable for an option such as --version, and appends its output. It runs as
  * the server's user or, if that fails, as the caller. Returns 0 or -errno; -EINTR if it was killed.
  */
-int settings_query_binary(const struct mysql_config *config, const char *const argv[],
-			  const struct deadline *deadline, struct buf *output);
+int settings_run_mysqld(const struct mysql_config *config, const char *const argv[],
+			const struct deadline *deadline, struct buf *output);
 
 /* Returns why these options take effect only if root executes the server, or NULL. */
-const char *settings_need_root(const struct rows *options, const struct mysql_config *config,
-			       const struct server_account *account,
-			       const struct deadline *deadline);
+const char *settings_why_root_needed(const struct rows *options, const struct mysql_config *config,
+				     const struct server_os_user *account,
+				     const struct deadline *deadline);
 
 /*
  * Reads the options that the server would start with, including those in files that only root can
@@ -101,4 +101,4 @@ const char *settings_get(const struct rows *settings, const char *name);
 /* Returns whether `name` is a spelling of `wanted`. */
 bool settings_name_matches(const char *name, const char *wanted);
 
-bool settings_enable_event_scheduler(const struct rows *options);
+bool settings_event_scheduler_is_on(const struct rows *options);

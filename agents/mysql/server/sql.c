@@ -36,7 +36,7 @@ int rows_reset(struct rows *rows, size_t columns)
 	rows_release(rows);
 	if (!columns || columns > ROWS_CELLS_MAX)
 		return -EINVAL;
-	rows->columns = columns;
+	rows->column_count = columns;
 	return 0;
 }
 
@@ -56,16 +56,17 @@ int rows_add_cell(struct rows *rows, const char *text, size_t length)
 
 size_t rows_count(const struct rows *rows)
 {
-	return rows->cell_count > rows->columns ? rows->cell_count / rows->columns - 1 : 0;
+	return rows->cell_count > rows->column_count ? rows->cell_count / rows->column_count - 1 :
+						       0;
 }
 
 const char *rows_get(const struct rows *rows, size_t row, const char *column)
 {
 	if (row >= rows_count(rows))
 		return NULL;
-	for (size_t i = 0; i < rows->columns; i++)
+	for (size_t i = 0; i < rows->column_count; i++)
 		if (rows->cells[i] && !strcasecmp(rows->cells[i], column))
-			return rows->cells[(row + 1) * rows->columns + i];
+			return rows->cells[(row + 1) * rows->column_count + i];
 	return NULL;
 }
 
@@ -268,7 +269,7 @@ int sql_open(const struct sql_target *target, const struct deadline *deadline, s
 						   (unsigned)target->port, target->socket, 0);
 	if (target->connect_timeout_ms && status & MYSQL_WAIT_WRITE) {
 		const struct deadline handshake =
-			deadline_within(deadline, target->connect_timeout_ms);
+			deadline_capped(deadline, target->connect_timeout_ms);
 
 		(void)sql_wait(sql, status, &handshake);
 		unreachable = sql->closed;

@@ -25,7 +25,7 @@ struct sql;
 
 struct rows {
 	char **cells; /* owned, including the strings; the first row holds the column names */
-	size_t columns, cell_count, bytes;
+	size_t column_count, cell_count, bytes;
 };
 
 #define ROWS_INIT ((struct rows){.cells = NULL})

@@ -22,7 +22,7 @@
 #define SEMISYNC_SOURCE_PREFIX "rpl_semi_sync_@(source|master)_"
 #define SEMISYNC_REPLICA_PREFIX "rpl_semi_sync_@(replica|slave)_"
 
-#define STATUS_REQUIRED_FIELDS 33 /* a watcher of the previous release omits the later ones */
+#define REQUIRED_FIELD_COUNT 33 /* a watcher of the previous release omits the later ones */
 
 /* Querying and comparing ----------------------------------------------------------------------- */
 
@@ -36,7 +36,7 @@ void status_release(struct server_status *status)
 }
 
 /* Adds the position to the set, or marks a conflict if they have diverged. */
-static int status_add_position(struct server_status *status, struct gtid_set *set, const char *text)
+static int status_merge_gtids(struct server_status *status, struct gtid_set *set, const char *text)
 {
 	AUTO_GTID struct gtid_set added = GTID_SET_INIT(set->flavour);
 	int r = gtid_parse(&added, text);
@@ -68,13 +68,13 @@ static bool status_has_filter(const struct rows *channels)
 static void status_read_channel(struct server_status *status, const struct dialect *d,
 				const struct rows *rows)
 {
-	const char *io = rows_get(rows, 0, d->io_running);
+	const char *io = rows_get(rows, 0, d->io_running_column);
 	const char *error = rows_text(rows, 0, "Last_SQL_Error");
 
 	status->has_source = rows_count(rows) > 0;
-	status->receiving = rows_is_true(rows, 0, d->io_running);
+	status->receiving = rows_is_true(rows, 0, d->io_running_column);
 	status->connecting = io && !status->receiving && strcmp(io, "No") != 0;
-	status->applying = rows_is_true(rows, 0, d->sql_running);
+	status->applying = rows_is_true(rows, 0, d->sql_running_column);
 	status->filtered = status_has_filter(rows);
 	status->delayed = rows_number(rows, 0, "SQL_Delay", 0) > 0;
 	status->lag = rows_number(rows, 0, d->lag_column, STATUS_LAG_UNKNOWN);
@@ -82,9 +82,9 @@ static void status_read_channel(struct server_status *status, const struct diale
 	if (status->io_error == IO_ERROR_FATAL_MYSQL)
 		status->io_error = IO_ERROR_FATAL;
 	status->sql_error = rows_number(rows, 0, "Last_SQL_Errno", 0);
-	status->source_port = rows_number(rows, 0, d->source_port, 0);
+	status->source_port = rows_number(rows, 0, d->port_column, 0);
 	(void)snprintf(status->source_host, sizeof(status->source_host), "%s",
-		       rows_text(rows, 0, d->source_host));
+		       rows_text(rows, 0, d->host_column));
 	(void)snprintf(status->error, sizeof(status->error), "%s",
 		       *error ? error : rows_text(rows, 0, "Last_IO_Error"));
 }
@@ -138,11 +138,11 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 		status_read_counter(semisync, SEMISYNC_SOURCE_PREFIX "wait_sessions");
 	status->acked_commits = status_read_counter(semisync, SEMISYNC_SOURCE_PREFIX "yes_tx");
 
-	r = status_add_position(status, &status->executed, executed);
+	r = status_merge_gtids(status, &status->executed, executed);
 	if (!r)
-		r = status_add_position(status, &status->executed, applied);
+		r = status_merge_gtids(status, &status->executed, applied);
 	if (!r)
-		r = status_add_position(status, &status->applied, applied);
+		r = status_merge_gtids(status, &status->applied, applied);
 	if (!r)
 		r = gtid_merge(&status->received, &status->executed);
 	if (!r)
@@ -153,9 +153,9 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 	for (size_t i = 0; !r && i < rows_count(channels); i++) {
 		const char *received = rows_text(channels, i, dialect->received_column);
 
-		r = status_add_position(status, &status->received, received);
+		r = status_merge_gtids(status, &status->received, received);
 		if (!r)
-			r = status_add_position(status, &status->received_from_source, received);
+			r = status_merge_gtids(status, &status->received_from_source, received);
 	}
 	status->own_gtid_count = status_count_from_uuid(status, status->server_id_or_uuid);
 	return r == -E2BIG ? -EINVAL : r;
@@ -229,7 +229,7 @@ int status_exclude_errant_mysql(struct server_status *status, const struct gtid_
 	return r ? r : gtid_subtract(&status->received, &local, &status->received);
 }
 
-bool status_contains(const struct server_status *status, const struct gtid_set *position)
+bool status_has_received(const struct server_status *status, const struct gtid_set *position)
 {
 	if (!gtid_contains(&status->received, position))
 		return false;
@@ -244,11 +244,11 @@ bool status_contains(const struct server_status *status, const struct gtid_set *
 	return true;
 }
 
-bool status_contains_text(const struct server_status *status, const char *position)
+bool status_has_received_text(const struct server_status *status, const char *position)
 {
 	AUTO_GTID struct gtid_set set = GTID_SET_INIT(status->received.flavour);
 
-	return !gtid_parse(&set, position) && status_contains(status, &set);
+	return !gtid_parse(&set, position) && status_has_received(status, &set);
 }
 
 int status_find_errant(const struct server_status *replica, const struct server_status *primary,
@@ -272,7 +272,7 @@ bool status_has_errant(const struct server_status *replica, const struct server_
 	 * can miss its local writes; replica->errant_count reveals them.
 	 */
 	return (replica->errant_count && !replica->applying) ||
-	       !status_contains(primary, &replica->executed) ||
+	       !status_has_received(primary, &replica->executed) ||
 	       binlog_state_has_errant(&replica->binlog_state, &primary->binlog_state);
 }
 
@@ -341,7 +341,7 @@ enum status_field_type {
 	STATUS_BOOL,
 	STATUS_NUMBER,
 	STATUS_TEXT,
-	STATUS_POSITION,
+	STATUS_GTID_SET,
 	STATUS_BINLOG_STATE
 };
 
@@ -368,7 +368,7 @@ static const struct status_field {
 	STATUS_FIELD_AS(STATUS_BOOL, semisync_replica, "semi_replica"),
 	STATUS_FIELD_AS(STATUS_BOOL, legacy_semisync_plugins, "semi_old"),
 	STATUS_FIELD_AS(STATUS_BOOL, gtid_conflict, "conflict"),
-	STATUS_FIELD_AS(STATUS_BOOL, repl_outdated, "outdated"),
+	STATUS_FIELD_AS(STATUS_BOOL, repl_state_stale, "outdated"),
 	STATUS_FIELD_AS(STATUS_NUMBER, semisync_clients, "semi_clients"),
 	STATUS_FIELD_AS(STATUS_NUMBER, waiting_commits, "semi_waiting"),
 	STATUS_FIELD(STATUS_NUMBER, lag),
@@ -377,8 +377,8 @@ static const struct status_field {
 	STATUS_FIELD(STATUS_NUMBER, source_port),
 	STATUS_FIELD(STATUS_TEXT, source_host),
 	STATUS_FIELD(STATUS_TEXT, error),
-	STATUS_FIELD(STATUS_POSITION, executed),
-	STATUS_FIELD(STATUS_POSITION, received),
+	STATUS_FIELD(STATUS_GTID_SET, executed),
+	STATUS_FIELD(STATUS_GTID_SET, received),
 	STATUS_FIELD(STATUS_BINLOG_STATE, binlog_state),
 	STATUS_FIELD_AS(STATUS_BOOL, durable_commits, "durable"),
 	STATUS_FIELD_AS(STATUS_BOOL, connections_full, "saturated"),
@@ -392,7 +392,7 @@ static const struct status_field {
 	STATUS_FIELD(STATUS_BOOL, filtered),
 	STATUS_FIELD(STATUS_BOOL, delayed),
 	STATUS_FIELD_AS(STATUS_NUMBER, primary_problem, "problem"),
-	STATUS_FIELD_AS(STATUS_BOOL, hold_sync_set, "hold"),
+	STATUS_FIELD_AS(STATUS_BOOL, freeze_sync_set, "hold"),
 	STATUS_FIELD(STATUS_BOOL, step_down),
 	STATUS_FIELD_AS(STATUS_BOOL, domains_apply_unordered, "unordered"),
 	STATUS_FIELD(STATUS_BOOL, live_primary),
@@ -410,7 +410,7 @@ static void status_print_field(enum status_field_type kind, const void *member, 
 	case STATUS_TEXT:
 		buf_adds(text, member);
 		break;
-	case STATUS_POSITION:
+	case STATUS_GTID_SET:
 		gtid_print(member, text);
 		break;
 	case STATUS_BINLOG_STATE:
@@ -451,7 +451,7 @@ static int status_parse_field(const struct status_field *field, void *member, co
 	case STATUS_TEXT:
 		return (size_t)snprintf(member, field->size, "%s", value) < field->size ? 0 :
 											  -EINVAL;
-	case STATUS_POSITION:
+	case STATUS_GTID_SET:
 		return gtid_parse(member, value);
 	case STATUS_BINLOG_STATE:
 		return binlog_state_add_text(member, value);
@@ -477,7 +477,7 @@ int status_parse(struct server_status *status, const char *text, pid_t *ret_serv
 
 		if (value)
 			r = status_parse_field(field, (char *)status + field->offset, value);
-		else if (i < STATUS_REQUIRED_FIELDS)
+		else if (i < REQUIRED_FIELD_COUNT)
 			r = -EINVAL;
 	}
 	*ret_server = (pid_t)server;

@@ -48,8 +48,8 @@ struct server_status {
 	long long lag;		 /* seconds, or STATUS_LAG_UNKNOWN */
 	long long io_error, sql_error;
 	long long connections, max_connections;
-	long long event_ddl_count; /* CREATE, ALTER and DROP EVENT statements so far */
-	long long own_gtid_count;  /* MySQL: executed transactions that originated on this server */
+	long long scheduler_ddl_count; /* CREATE, ALTER and DROP EVENT statements so far */
+	long long own_gtid_count; /* MySQL: executed transactions that originated on this server */
 	/* Number of transactions written on this replica (status_exclude_errant()). */
 	long long errant_count;
 	char source_host[256];
@@ -63,14 +63,14 @@ struct server_status {
 	bool gtid_conflict;		      /* the server's positions contradict each other */
 
 	/* Known only to the watcher. */
-	long long peers_hash; /* config_replication_hash() of the watcher's parameters */
-	bool repl_outdated;   /* another node reports a different replication state */
-	bool no_primary;      /* the primary in the replication state accepts no writes */
-	bool live_primary;    /* it reports that it does; both are false without its report */
-	bool applier_blocked; /* the applier has a backlog and makes no progress */
+	long long peers_hash;  /* config_replication_hash() of the watcher's parameters */
+	bool repl_state_stale; /* another node reports a different replication state */
+	bool no_primary;       /* the primary in the replication state accepts no writes */
+	bool live_primary;     /* it reports that it does; both are false without its report */
+	bool applier_blocked;  /* the applier has a backlog and makes no progress */
 	/* The next three are from health_decide(). */
 	long long primary_problem; /* an enum primary_problem */
-	bool hold_sync_set;	   /* leave the in-sync set and waiting commits as they are */
+	bool freeze_sync_set;	   /* leave the in-sync set and waiting commits as they are */
 	bool step_down;		   /* this node must not be the primary */
 	char copy_error[256];	   /* why the last attempt at a full copy failed */
 };
@@ -105,10 +105,10 @@ int status_exclude_errant_mysql(struct server_status *status, const struct gtid_
  * Returns whether the server has received the transactions of `position`, and not different ones
  * with the same sequence numbers.
  */
-bool status_contains(const struct server_status *status, const struct gtid_set *position);
+bool status_has_received(const struct server_status *status, const struct gtid_set *position);
 
-/* Like status_contains(), for a position given as text. Returns false if the text is invalid. */
-bool status_contains_text(const struct server_status *status, const char *position);
+/* Like status_has_received(), for a position given as text. Returns false if the text is invalid. */
+bool status_has_received_text(const struct server_status *status, const char *position);
 
 /*
  * Returns whether the replica has executed transactions that the primary lacks. The snapshot

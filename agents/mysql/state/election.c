@@ -16,7 +16,7 @@ static const struct election_vote *election_find_vote(const struct repl_state *r
 		return NULL;
 	for (const struct election_vote *vote = votes; vote < votes + count; vote++)
 		if (!strcmp(vote->node, node))
-			return vote->is_final && vote->epoch == repl->epoch ? vote : NULL;
+			return vote->position_final && vote->epoch == repl->epoch ? vote : NULL;
 	return NULL;
 }
 
@@ -98,25 +98,25 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 
 /* Eligibility ---------------------------------------------------------------------------------- */
 
-enum data_verdict data_verdict(const struct data_facts *f)
+enum data_verdict data_verdict(const struct datadir_facts *f)
 {
 	const enum data_verdict complete = f->has_errant_gtids ? DATA_ERRANT : DATA_VERIFIED;
 
-	if (!f->cluster_state->epoch || (f->cluster_state->election_forced &&
-					 node_names_has(&f->cluster_state->ack_nodes, f->node)))
+	if (!f->cluster_repl->epoch || (f->cluster_repl->election_forced &&
+					node_names_has(&f->cluster_repl->ack_nodes, f->node)))
 		return complete;
 	if (f->data_tainted)
 		return DATA_TAINTED;
 	if (!f->has_watermark)
-		return f->datadir_state->epoch ? complete : DATA_UNKNOWN;
+		return f->datadir_repl->epoch ? complete : DATA_NEVER_REPLICATED;
 	if (!f->same_datadir)
 		return DATA_REPLACED;
-	return f->reaches_watermark ? complete : DATA_BEHIND;
+	return f->reaches_watermark ? complete : DATA_BELOW_WATERMARK;
 }
 
-bool data_may_vote(const struct data_facts *f)
+bool data_may_vote(const struct datadir_facts *f)
 {
-	struct data_facts voter = *f;
+	struct datadir_facts voter = *f;
 	enum data_verdict verdict;
 
 	/* An election fetches nothing from an errant voter, so only its position matters. */
@@ -128,26 +128,26 @@ bool data_may_vote(const struct data_facts *f)
 	 * A node that is behind may still vote if it last replicated in an earlier epoch: the
 	 * election that ended that epoch collected every commit that the node held.
 	 */
-	return verdict == DATA_BEHIND && f->datadir_state->epoch == f->watermark_epoch &&
-	       strcmp(f->cluster_state->primary, f->node) != 0 &&
-	       !repl_state_needs_relay_log(f->cluster_state, f->node, f->datadir_state);
+	return verdict == DATA_BELOW_WATERMARK && f->datadir_repl->epoch == f->watermark_epoch &&
+	       strcmp(f->cluster_repl->primary, f->node) != 0 &&
+	       !repl_state_needs_relay_log(f->cluster_repl, f->node, f->datadir_repl);
 }
 
-bool data_must_catch_up(const struct data_facts *f, bool rolls_back)
+bool data_must_catch_up(const struct datadir_facts *f, bool rolls_back)
 {
 	return !data_may_vote(f) ||
 	       (rolls_back &&
-		repl_state_needs_relay_log(f->cluster_state, f->node, f->datadir_state));
+		repl_state_needs_relay_log(f->cluster_repl, f->node, f->datadir_repl));
 }
 
 const char *data_verdict_message(enum data_verdict verdict)
 {
 	static const char *const messages[] = {
 		[DATA_VERIFIED] = "the data directory is complete",
-		[DATA_UNKNOWN] = "the data directory has never replicated in this cluster",
+		[DATA_NEVER_REPLICATED] = "the data directory has never replicated in this cluster",
 		[DATA_REPLACED] =
 			"the data directory was replaced or lost a relay log, and may lack acknowledged commits",
-		[DATA_BEHIND] =
+		[DATA_BELOW_WATERMARK] =
 			"the data directory lacks transactions (restored, reinstalled or still catching up)",
 		[DATA_ERRANT] = "errant transactions were written on this replica",
 		[DATA_TAINTED] =

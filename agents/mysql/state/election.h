@@ -29,8 +29,8 @@ struct fault;
 
 struct election_vote {
 	char node[NODE_NAME_MAX];
-	long long epoch; /* the latest epoch that the voter knows */
-	bool is_final;	 /* the voter cannot receive any more transactions */
+	long long epoch;     /* the latest epoch that the voter knows */
+	bool position_final; /* the voter cannot receive any more transactions */
 	/*
 	 * The voter was the last primary, but crash recovery may have discarded some of its
 	 * commits, so its vote alone does not complete an election.
@@ -63,36 +63,36 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
  */
 enum data_verdict {
 	DATA_VERIFIED,
-	DATA_UNKNOWN, /* has never replicated in this cluster */
+	DATA_NEVER_REPLICATED, /* has never replicated in this cluster */
 	/* Files were replaced or deleted, and the position that they had reached is unknown. */
 	DATA_REPLACED,
-	DATA_BEHIND,  /* lacks transactions that this node is expected to hold */
-	DATA_ERRANT,  /* complete, but also contains transactions written on this replica */
-	DATA_TAINTED, /* the tables may differ from the position (context_set_tainted()) */
+	DATA_BELOW_WATERMARK, /* lacks transactions that this node is expected to hold */
+	DATA_ERRANT,	      /* complete, but also contains transactions written on this replica */
+	DATA_TAINTED,	      /* the tables may differ from the position (context_set_tainted()) */
 };
 
-struct data_facts {
+struct datadir_facts {
 	const char *node;
-	const struct repl_state *cluster_state; /* the cluster's replication state */
-	const struct repl_state *datadir_state; /* from quorate.state; epoch 0 without that file */
+	const struct repl_state *cluster_repl; /* the cluster's replication state */
+	const struct repl_state *datadir_repl; /* from quorate.state; epoch 0 without that file */
 	bool has_watermark; /* the node has a watermark; the three fields below are then valid */
 	long long watermark_epoch;
 	bool same_datadir, reaches_watermark;
 	bool has_errant_gtids, data_tainted;
 };
 
-enum data_verdict data_verdict(const struct data_facts *facts);
+enum data_verdict data_verdict(const struct datadir_facts *facts);
 
 /*
  * Returns whether the node's position may count in an election: it includes every commit that the
  * node acknowledged in this epoch. Promotion requires DATA_VERIFIED.
  */
-bool data_may_vote(const struct data_facts *facts);
+bool data_may_vote(const struct datadir_facts *facts);
 
 /*
  * Returns whether a node that starts replicating must reach the primary's position before it votes:
  * it lacks commits that it may have acknowledged, or discards them with its errant transactions.
  */
-bool data_must_catch_up(const struct data_facts *facts, bool rolls_back);
+bool data_must_catch_up(const struct datadir_facts *facts, bool rolls_back);
 
 const char *data_verdict_message(enum data_verdict verdict);

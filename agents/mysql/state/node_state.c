@@ -21,7 +21,7 @@
 #define BOOT_ID_TEXT_MAX 64
 
 const char *const state_names[] = {
-	[STATE_DOWN] = "down",		 [STATE_DETACHED] = "detached",
+	[STATE_DOWN] = "down",		 [STATE_NOT_REPLICATING] = "detached",
 	[STATE_FOLLOWING] = "following", [STATE_RECEIVER_STOPPED] = "frozen",
 	[STATE_PRIMARY] = "writer",	 [STATE_DEMOTING] = "retiring",
 	[STATE_DIVERGED] = "diverged",	 NULL,
@@ -29,7 +29,7 @@ const char *const state_names[] = {
 
 bool state_may_vote(enum server_state state)
 {
-	return state == STATE_DETACHED || state == STATE_RECEIVER_STOPPED;
+	return state == STATE_NOT_REPLICATING || state == STATE_RECEIVER_STOPPED;
 }
 
 void node_state_print(const struct node_state *state, struct buf *text)
@@ -45,7 +45,7 @@ int node_state_parse(struct node_state *state, const char *text)
 	AUTO_FREE char *copy = strdup(text);
 	char *rest = copy;
 	const char *first = strsep(&rest, "\n");
-	struct fields f = {.unparsed_text = strsep(&rest, "\n")};
+	struct field_parser f = {.unparsed_text = strsep(&rest, "\n")};
 	struct node_state read;
 
 	if (!rest || text[strlen(text) - 1] != '\n' || repl_state_parse(&read.repl, first))
@@ -99,7 +99,7 @@ static int node_files_path(const char *instance, const char *suffix, char path[P
 	return 0;
 }
 
-static int node_files_prepare(const char *instance, const char *suffix, char path[PATH_MAX])
+static int node_files_prepare_path(const char *instance, const char *suffix, char path[PATH_MAX])
 {
 	const int r = node_files_path(instance, suffix, path);
 
@@ -120,7 +120,7 @@ static int node_files_write(const char *instance, const char *suffix, const stru
 {
 	AUTO_CLOSE int dir = -1;
 	char path[PATH_MAX];
-	int r = node_files_prepare(instance, suffix, path);
+	int r = node_files_prepare_path(instance, suffix, path);
 
 	if (!r)
 		r = buf_error(text);
@@ -130,7 +130,7 @@ static int node_files_write(const char *instance, const char *suffix, const stru
 	return r ? r : owned_dir_replace(dir, strrchr(path, '/') + 1, text->data, text->length);
 }
 
-int alert_save(const char *instance, const char *message)
+int data_loss_alert_save(const char *instance, const char *message)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	char path[PATH_MAX];
@@ -140,7 +140,7 @@ int alert_save(const char *instance, const char *message)
 	return r ? r : node_files_write(instance, "alert", &text, true);
 }
 
-void alert_load(const char *instance, char *message, size_t size)
+void data_loss_alert_load(const char *instance, char *message, size_t size)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -183,13 +183,13 @@ static void watermark_read_boot_id(struct buf *boot)
 		boot->data[--boot->length] = '\0';
 }
 
-void watermark_release(struct watermark *mark)
+void watermark_release(struct gtid_watermark *mark)
 {
 	record_release(&mark->parsed_file);
-	*mark = (struct watermark){.position = NULL};
+	*mark = (struct gtid_watermark){.position = NULL};
 }
 
-void watermark_load(struct watermark *mark, const char *instance)
+void watermark_load(struct gtid_watermark *mark, const char *instance)
 {
 	AUTO_BUF struct buf text = BUF_INIT, boot = BUF_INIT;
 	struct record *record = &mark->parsed_file;
@@ -211,7 +211,7 @@ void watermark_load(struct watermark *mark, const char *instance)
 						      record_get(record, "position");
 }
 
-static bool watermark_equal(const struct watermark *a, const struct watermark *b)
+static bool watermark_equal(const struct gtid_watermark *a, const struct gtid_watermark *b)
 {
 	if (!a->position || !b->position)
 		return !a->position && !b->position;
@@ -220,10 +220,10 @@ static bool watermark_equal(const struct watermark *a, const struct watermark *b
 	       !strcmp(a->durable_position, b->durable_position);
 }
 
-int watermark_save(const struct watermark *mark, const struct watermark *previous,
+int watermark_save(const struct gtid_watermark *mark, const struct gtid_watermark *previous,
 		   const char *instance, const struct deadline *deadline)
 {
-	CLEANUP(watermark_release) struct watermark stored = {.position = NULL};
+	CLEANUP(watermark_release) struct gtid_watermark stored = {.position = NULL};
 	AUTO_BUF struct buf text = BUF_INIT, boot = BUF_INIT;
 	AUTO_CLOSE int lock = -1;
 	char path[PATH_MAX];
@@ -232,7 +232,7 @@ int watermark_save(const struct watermark *mark, const struct watermark *previou
 	if (previous && watermark_equal(mark, previous))
 		return 0;
 	/* The watcher writes without the instance lock. */
-	r = node_files_prepare(instance, "lock", path);
+	r = node_files_prepare_path(instance, "lock", path);
 	if (!r)
 		r = lockfile_take(path, deadline, &lock);
 	if (r)

@@ -18,7 +18,7 @@
 /* The states of an instance, as named in reports, in quorate.state and in quorate-mysql status. */
 enum server_state {
 	STATE_DOWN,		/* no server */
-	STATE_DETACHED,		/* read-only; neither receives nor applies */
+	STATE_NOT_REPLICATING,	/* read-only; neither receives nor applies */
 	STATE_FOLLOWING,	/* replicates from the primary */
 	STATE_RECEIVER_STOPPED, /* applies its relay log, but receives and acknowledges nothing */
 	STATE_PRIMARY,		/* the primary */
@@ -70,7 +70,7 @@ int repl_state_save(const char *instance, const struct repl_state *repl);
  *
  * Its file consists of key=value lines, with the keys epoch, own, files, boot, position and durable.
  */
-struct watermark {
+struct gtid_watermark {
 	long long epoch; /* the epoch in which the node last replicated or was the primary */
 	/* MySQL: number of transactions that originated on this server, excluding errant ones. */
 	long long own_gtid_count;
@@ -85,14 +85,14 @@ struct watermark {
  * Loads the watermark; after a reboot, `position` is set to `durable_position`. A damaged file counts as
  * missing.
  */
-void watermark_load(struct watermark *mark, const char *instance);
-void watermark_release(struct watermark *mark);
+void watermark_load(struct gtid_watermark *mark, const char *instance);
+void watermark_release(struct gtid_watermark *mark);
 
 /*
  * Stores the watermark. If `previous` is not NULL, the file is replaced only if it still contains
  * `previous`, and is not synced to disk.
  */
-int watermark_save(const struct watermark *mark, const struct watermark *previous,
+int watermark_save(const struct gtid_watermark *mark, const struct gtid_watermark *previous,
 		   const char *instance, const struct deadline *deadline);
 
 /*
@@ -103,8 +103,8 @@ void datadir_identity(const char *datadir, char id[DATADIR_IDENTITY_SIZE]);
 
 /*
  * An alert is a sign of lost or differing data. It is stored as a record with the keys version (1) and message. Monitors
- * report it until the file is removed; a full copy does not remove it. alert_save() returns 0 or -errno,
- * and alert_load() gives "" if there is none.
+ * report it until the file is removed; a full copy does not remove it. data_loss_alert_save() returns 0 or -errno,
+ * and data_loss_alert_load() gives "" if there is none.
  */
-int alert_save(const char *instance, const char *message);
-void alert_load(const char *instance, char *message, size_t size);
+int data_loss_alert_save(const char *instance, const char *message);
+void data_loss_alert_load(const char *instance, char *message, size_t size);

@@ -63,9 +63,9 @@ void peer_report_print(const struct peer_report *report, struct buf *text)
 		 "node=%s state=%s epoch=%lld partial=%d settled=%d ring=%" PRIu32 ":%" PRIu64
 		 " asked=%" PRIu32 ":%lld lag=%lld semi=%s waiting=%lld sync=",
 		 vote->node, state_names[report->state], vote->epoch, vote->may_lack_commits,
-		 report->may_vote, report->ring_node_id, report->ring_seq, report->reply_to.node_id,
-		 report->reply_to.sequence, report->lag, semisync_role_names[report->semisync],
-		 report->waiting_commits);
+		 report->may_vote, report->ring_leader_id, report->ring_seq,
+		 report->reply_to.sender_id, report->reply_to.sequence, report->lag,
+		 semisync_role_names[report->semisync], report->waiting_commits);
 	node_names_print(&report->sync_set, text);
 	buf_addf(text, " office=%s received=",
 		 *report->promotion_timing ? report->promotion_timing : "-");
@@ -99,7 +99,7 @@ static char *peer_message_body(const char *text, size_t length)
 }
 
 /* Reads a field of the form NODE:NUMBER, where NODE is a Corosync node ID. Returns the number. */
-static long long parse_node_and_number(struct fields *f, const char *key, uint32_t *ret_node)
+static long long parse_node_and_number(struct field_parser *f, const char *key, uint32_t *ret_node)
 {
 	char *second = fields_next_text(f, key);
 	const char *first = strsep(&second, ":");
@@ -142,7 +142,7 @@ int peer_report_parse(struct peer_report *report, const char *text, size_t lengt
 {
 	AUTO_FREE char *body = peer_message_body(text, length);
 	struct election_vote *vote = &report->vote;
-	struct fields f = {.unparsed_text = body};
+	struct field_parser f = {.unparsed_text = body};
 	const char *position;
 
 	if (!body)
@@ -152,9 +152,10 @@ int peer_report_parse(struct peer_report *report, const char *text, size_t lengt
 	vote->epoch = fields_next_number(&f, "epoch=", 0, LLONG_MAX);
 	vote->may_lack_commits = fields_next_number(&f, "partial=", 0, 1);
 	report->may_vote = fields_next_number(&f, "settled=", 0, 1);
-	vote->is_final = report->may_vote && state_may_vote(report->state);
-	report->ring_seq = (uint64_t)parse_node_and_number(&f, "ring=", &report->ring_node_id);
-	report->reply_to.sequence = parse_node_and_number(&f, "asked=", &report->reply_to.node_id);
+	vote->position_final = report->may_vote && state_may_vote(report->state);
+	report->ring_seq = (uint64_t)parse_node_and_number(&f, "ring=", &report->ring_leader_id);
+	report->reply_to.sequence =
+		parse_node_and_number(&f, "asked=", &report->reply_to.sender_id);
 	report->lag = fields_next_number(&f, "lag=", PEER_REPORT_LAG_UNKNOWN, LLONG_MAX);
 	report->semisync = fields_next_choice(&f, "semi=", semisync_role_names);
 	report->waiting_commits = fields_next_number(&f, "waiting=", 0, LLONG_MAX);
@@ -190,17 +191,17 @@ size_t peer_report_parse_lines(char *text, enum gtid_flavour flavour,
 
 void peer_query_print(const struct peer_query *query, struct buf *text)
 {
-	buf_addf(text, PEER_REPORT_HEADER PEER_QUERY_PREFIX "%" PRIu32 ":%lld", query->node_id,
+	buf_addf(text, PEER_REPORT_HEADER PEER_QUERY_PREFIX "%" PRIu32 ":%lld", query->sender_id,
 		 query->sequence);
 }
 
 int peer_query_parse(struct peer_query *query, const char *text, size_t length)
 {
 	AUTO_FREE char *body = peer_message_body(text, length);
-	struct fields f = {.unparsed_text = body};
+	struct field_parser f = {.unparsed_text = body};
 
 	if (body)
-		query->sequence = parse_node_and_number(&f, PEER_QUERY_PREFIX, &query->node_id);
+		query->sequence = parse_node_and_number(&f, PEER_QUERY_PREFIX, &query->sender_id);
 	return !body || f.parse_failed || *f.unparsed_text ? -EINVAL : 0;
 }
 
@@ -228,30 +229,30 @@ int peer_reports_update(struct peer_reports *reports, uint32_t node, uint32_t pi
 	if (i == reports->count)
 		reports->entries[reports->count++] = (struct peer_entry){.node_id = node};
 	peer_report_release(&entry->report);
-	if (report->reply_to.node_id == reports->local_node_id &&
-	    report->reply_to.sequence > entry->answered_query)
-		entry->answered_query = report->reply_to.sequence;
-	entry->pid = pid;
+	if (report->reply_to.sender_id == reports->local_node_id &&
+	    report->reply_to.sequence > entry->last_answered_seq)
+		entry->last_answered_seq = report->reply_to.sequence;
+	entry->watcher_pid = pid;
 	entry->report = *report;
 	entry->received_at = clock_ms(CLOCK_MONOTONIC);
 	report->vote.received_gtids = GTID_SET_INIT(GTID_MARIADB);
 	return 0;
 }
 
-void peer_reports_save_baseline(struct peer_reports *reports)
+void peer_reports_snapshot_gtids(struct peer_reports *reports)
 {
 	for (struct peer_entry *e = reports->entries; e < reports->entries + reports->count; e++)
-		(void)gtid_copy(&e->earlier_position, &e->report.vote.received_gtids);
+		(void)gtid_copy(&e->gtids_snapshot, &e->report.vote.received_gtids);
 }
 
 void peer_reports_remove(struct peer_reports *reports, uint32_t node, uint32_t pid)
 {
 	const size_t i = peer_reports_index(reports, node);
 
-	if (i == reports->count || reports->entries[i].pid != pid)
+	if (i == reports->count || reports->entries[i].watcher_pid != pid)
 		return;
 	peer_report_release(&reports->entries[i].report);
-	gtid_release(&reports->entries[i].earlier_position);
+	gtid_release(&reports->entries[i].gtids_snapshot);
 	reports->count--;
 	memmove(&reports->entries[i], &reports->entries[i + 1],
 		(reports->count - i) * sizeof(reports->entries[0]));
@@ -260,7 +261,8 @@ void peer_reports_remove(struct peer_reports *reports, uint32_t node, uint32_t p
 void peer_reports_release(struct peer_reports *reports)
 {
 	while (reports->count)
-		peer_reports_remove(reports, reports->entries[0].node_id, reports->entries[0].pid);
+		peer_reports_remove(reports, reports->entries[0].node_id,
+				    reports->entries[0].watcher_pid);
 }
 
 const struct peer_entry *peer_reports_find(const struct peer_reports *reports, const char *name)

@@ -59,7 +59,7 @@ struct peer_health {
 };
 
 struct peer_query {
-	uint32_t node_id; /* Corosync ID of the node that asks; 0: no query */
+	uint32_t sender_id; /* Corosync ID of the node that asks; 0: no query */
 	long long sequence;
 };
 
@@ -69,7 +69,7 @@ struct peer_report {
 	enum server_state state;
 	/* The position includes every commit that the node acknowledged (server/status.h). */
 	bool may_vote;
-	uint32_t ring_node_id;
+	uint32_t ring_leader_id;
 	uint64_t ring_seq;
 	struct peer_query reply_to;
 	long long lag;		/* seconds, or PEER_REPORT_LAG_UNKNOWN */
@@ -107,11 +107,11 @@ int peer_query_parse(struct peer_query *query, const char *text, size_t length);
 #define AUTO_PEER_REPORT CLEANUP(peer_report_release)
 
 struct peer_entry {
-	uint32_t node_id, pid; /* Corosync's identifiers for the watcher */
+	uint32_t node_id, watcher_pid; /* Corosync's identifiers for the watcher */
 	struct peer_report report;
 	/* Identifies this node's latest request for a report that the peer has answered, or 0. */
-	long long answered_query;
-	struct gtid_set earlier_position; /* owned; see peer_reports_save_baseline() */
+	long long last_answered_seq;
+	struct gtid_set gtids_snapshot; /* owned; see peer_reports_snapshot_gtids() */
 	long long received_at; /* when the report arrived, in milliseconds of CLOCK_MONOTONIC */
 };
 
@@ -130,7 +130,7 @@ int peer_reports_update(struct peer_reports *reports, uint32_t node, uint32_t pi
  * Saves the nodes' current positions. A transaction in them that is missing from the primary's next
  * report is errant.
  */
-void peer_reports_save_baseline(struct peer_reports *reports);
+void peer_reports_snapshot_gtids(struct peer_reports *reports);
 
 /* Drops the report of a watcher that has ended. */
 void peer_reports_remove(struct peer_reports *reports, uint32_t node, uint32_t pid);

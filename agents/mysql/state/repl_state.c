@@ -11,7 +11,7 @@
 #include "base/num.h"
 #include "mysql/server/gtid.h"
 
-char *fields_next_text(struct fields *f, const char *key)
+char *fields_next_text(struct field_parser *f, const char *key)
 {
 	char *value = f->unparsed_text, *end;
 
@@ -26,12 +26,12 @@ char *fields_next_text(struct fields *f, const char *key)
 	return value;
 }
 
-void fields_copy_next(struct fields *f, const char *key, char *to, size_t size)
+void fields_copy_next(struct field_parser *f, const char *key, char *to, size_t size)
 {
 	f->parse_failed |= (size_t)snprintf(to, size, "%s", fields_next_text(f, key)) >= size;
 }
 
-long long fields_next_number(struct fields *f, const char *key, long long min, long long max)
+long long fields_next_number(struct field_parser *f, const char *key, long long min, long long max)
 {
 	long long number = 0;
 
@@ -39,7 +39,7 @@ long long fields_next_number(struct fields *f, const char *key, long long min, l
 	return number;
 }
 
-int fields_next_choice(struct fields *f, const char *key, const char *const names[])
+int fields_next_choice(struct field_parser *f, const char *key, const char *const names[])
 {
 	const char *value = fields_next_text(f, key);
 
@@ -59,7 +59,7 @@ static bool repl_state_is_valid(const struct repl_state *repl)
 int repl_state_parse(struct repl_state *repl, const char *text)
 {
 	AUTO_FREE char *copy = strdup(text);
-	struct fields f = {.unparsed_text = copy};
+	struct field_parser f = {.unparsed_text = copy};
 	struct repl_state read = {.epoch = 0};
 
 	if (!copy)
@@ -86,7 +86,7 @@ int repl_state_parse_full(struct repl_state *repl, const char *text)
 {
 	const char *version = strstr(text, " revision=");
 	AUTO_FREE char *copy = version ? strdup(version + 1) : NULL;
-	struct fields f = {.unparsed_text = copy};
+	struct field_parser f = {.unparsed_text = copy};
 	struct repl_state read;
 
 	if (!copy || repl_state_parse(&read, text))
@@ -207,22 +207,22 @@ bool repl_state_needs_relay_log(const struct repl_state *repl, const char *node,
 
 /* Choosing between copies ---------------------------------------------------------------------- */
 
-void repl_state_copies_add_announced(struct repl_state_copies *copies, const char *node,
-				     const struct repl_state *repl)
+void repl_state_copies_add_attrd(struct repl_state_copies *copies, const char *node,
+				 const struct repl_state *repl)
 {
 	if (repl_state_is_newer(repl, &copies->attrd_copy)) {
 		copies->attrd_copy = *repl;
-		copies->up_to_date_nodes.count = 0;
+		copies->attrd_copy_holders.count = 0;
 	}
 	if (!repl_state_is_newer(&copies->attrd_copy, repl))
-		(void)node_names_add(&copies->up_to_date_nodes, node);
+		(void)node_names_add(&copies->attrd_copy_holders, node);
 }
 
-void repl_state_copies_add_stored(struct repl_state_copies *copies, const char *node,
-				  const struct repl_state *repl)
+void repl_state_copies_add_disk(struct repl_state_copies *copies, const char *node,
+				const struct repl_state *repl)
 {
 	if (repl->revision)
-		(void)node_names_add(&copies->storing_nodes, node);
+		(void)node_names_add(&copies->nodes_with_disk_copy, node);
 	if (repl_state_is_newer(repl, &copies->disk_copy))
 		copies->disk_copy = *repl;
 }
@@ -237,10 +237,10 @@ static bool cib_option_is_contradicted(const struct repl_state_copies *copies,
 {
 	const char *claimed = copies->cib_option.primary;
 
-	return node_names_has(&copies->storing_nodes, claimed) ||
+	return node_names_has(&copies->nodes_with_disk_copy, claimed) ||
 	       !node_names_has(&copies->configured_nodes, claimed) ||
-	       (copies->primary && latest == &copies->attrd_copy &&
-		!strcmp(copies->primary, latest->primary));
+	       (copies->writable_node && latest == &copies->attrd_copy &&
+		!strcmp(copies->writable_node, latest->primary));
 }
 
 static struct repl_state repl_state_with_trust(const struct repl_state *repl,

@@ -23,15 +23,15 @@ struct gtid_set;
  * consumes the next field if it starts with `key`. After a missing field or an invalid value, it sets
  * `parse_failed` and returns "" or 0, so a parser checks once, before its optional fields.
  */
-struct fields {
+struct field_parser {
 	char *unparsed_text;
 	bool parse_failed;
 };
 
-char *fields_next_text(struct fields *f, const char *key);
-void fields_copy_next(struct fields *f, const char *key, char *to, size_t size);
-long long fields_next_number(struct fields *f, const char *key, long long min, long long max);
-int fields_next_choice(struct fields *f, const char *key,
+char *fields_next_text(struct field_parser *f, const char *key);
+void fields_copy_next(struct field_parser *f, const char *key, char *to, size_t size);
+long long fields_next_number(struct field_parser *f, const char *key, long long min, long long max);
+int fields_next_choice(struct field_parser *f, const char *key,
 		       const char *const names[]); /* ends with NULL */
 
 #define REPL_STATE_FIELD_MAX 2048
@@ -133,20 +133,20 @@ struct repl_state_copies {
 	struct repl_state attrd_copy; /* the latest copy in pacemaker-attrd's memory */
 	struct repl_state
 		disk_copy; /* the latest copy on the disk of a node that runs the resource */
-	struct repl_state cib_option;	    /* the CIB option */
-	struct repl_state datadir_copy;	    /* from this node's quorate.state */
-	struct node_names up_to_date_nodes; /* nodes that hold the announced version */
-	struct node_names storing_nodes;    /* nodes that store a versioned copy */
+	struct repl_state cib_option;		/* the CIB option */
+	struct repl_state datadir_copy;		/* from this node's quorate.state */
+	struct node_names attrd_copy_holders;	/* nodes that hold the announced version */
+	struct node_names nodes_with_disk_copy; /* nodes that store a versioned copy */
 	struct node_names configured_nodes;
-	const char *primary; /* a node that is known to accept writes, or NULL */
-	bool no_local_copy;  /* this node has stored no copy yet, as after an upgrade */
+	const char *writable_node; /* a node that is known to accept writes, or NULL */
+	bool no_local_copy;	   /* this node has stored no copy yet, as after an upgrade */
 };
 
 /* Add one node's copy of the replication state, read from its node attribute or from its disk. */
-void repl_state_copies_add_announced(struct repl_state_copies *copies, const char *node,
-				     const struct repl_state *repl);
-void repl_state_copies_add_stored(struct repl_state_copies *copies, const char *node,
-				  const struct repl_state *repl);
+void repl_state_copies_add_attrd(struct repl_state_copies *copies, const char *node,
+				 const struct repl_state *repl);
+void repl_state_copies_add_disk(struct repl_state_copies *copies, const char *node,
+				const struct repl_state *repl);
 
 /*
  * Returns the latest replication state. Its `freshness` says whether a later one may exist.
@@ -154,7 +154,7 @@ void repl_state_copies_add_stored(struct repl_state_copies *copies, const char *
  * Administrators and their tools can restore, edit or delete the CIB option, so it never overrides
  * a versioned copy of its epoch. The option is authoritative only if the primary runs an earlier
  * release, which writes no other copy. A node accepts such an epoch by storing it when it starts to
- * replicate from that primary (context_save_state()).
+ * replicate from that primary (context_save_node_state()).
  */
 struct repl_state repl_state_resolve(const struct repl_state_copies *copies);
 

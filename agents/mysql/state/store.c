@@ -28,7 +28,7 @@
 #define CRM_EX_NOSUCH 105
 #define CRM_EX_CONFIG 78
 
-struct tool {
+struct pcmk_tool {
 	const char *argv[10];
 	const char *name;   /* for messages; NULL: argv[0] */
 	bool missing_is_ok; /* treat "no such object" as success, with empty output */
@@ -37,20 +37,20 @@ struct tool {
 	int spawn_error;
 };
 
-struct tools {
-	struct tool list[NODE_NAMES_MAX];
+struct pcmk_tools {
+	struct pcmk_tool list[NODE_NAMES_MAX];
 	size_t count;
 };
 
 #define AUTO_TOOLS CLEANUP(tools_release)
 
-static int tool_finish(struct tool *tool, const struct deadline *deadline, struct fault *fault)
+static int tool_finish(struct pcmk_tool *tool, const struct deadline *deadline, struct fault *fault)
 {
 	const char *name = tool->name ? tool->name : tool->argv[0];
 	int status = 0, code, r = tool->spawn_error;
 
 	while (!r) {
-		const struct deadline attempt = deadline_within(deadline, TOOL_ATTEMPT_TIMEOUT_MS);
+		const struct deadline attempt = deadline_capped(deadline, TOOL_ATTEMPT_TIMEOUT_MS);
 
 		buf_clear(&tool->output);
 		r = spawn_finish(&tool->spawn, &attempt, &tool->output, &status);
@@ -73,11 +73,11 @@ static int tool_finish(struct tool *tool, const struct deadline *deadline, struc
  * Runs the tools concurrently. A tool that does not finish within TOOL_ATTEMPT_TIMEOUT_MS is run again until
  * the deadline, so each must be idempotent.
  */
-static int tools_run(struct tools *tools, const struct deadline *deadline, struct fault *fault)
+static int tools_run(struct pcmk_tools *tools, const struct deadline *deadline, struct fault *fault)
 {
 	int first = 0;
 
-	for (struct tool *tool = tools->list; tool < tools->list + tools->count; tool++) {
+	for (struct pcmk_tool *tool = tools->list; tool < tools->list + tools->count; tool++) {
 		tool->output = BUF_INIT;
 		tool->spawn_error = spawn_begin(tool->argv, &tool->spawn);
 	}
@@ -89,7 +89,7 @@ static int tools_run(struct tools *tools, const struct deadline *deadline, struc
 	return first;
 }
 
-static void tools_release(struct tools *tools)
+static void tools_release(struct pcmk_tools *tools)
 {
 	while (tools->count)
 		buf_release(&tools->list[--tools->count].output);
@@ -106,28 +106,28 @@ static const char *store_attribute_name(const struct repl_store *store, const ch
 	return name;
 }
 
-static struct tool attribute_query_tool(const char *name)
+static struct pcmk_tool attribute_query_tool(const char *name)
 {
-	return (struct tool){.argv = NODE_ATTRIBUTE_QUERY_ALL(name),
-			     .name = NODE_ATTRIBUTE_PROGRAM,
-			     .missing_is_ok = true};
+	return (struct pcmk_tool){.argv = NODE_ATTRIBUTE_QUERY_ALL(name),
+				  .name = NODE_ATTRIBUTE_PROGRAM,
+				  .missing_is_ok = true};
 }
 
-void store_parse_attributes(char *output, struct repl_state_copies *copies, store_add_copy *add)
+void store_parse_attributes(char *output, struct repl_state_copies *copies, store_add_copy_fn *add)
 {
 	const char *node, *value;
 	struct repl_state repl;
 
-	while (node_attribute_next(&output, &node, &value))
+	while (node_attribute_parse_next(&output, &node, &value))
 		if (!repl_state_parse_full(&repl, value))
 			add(copies, node, &repl);
 }
 
 static int store_read_attribute(const struct repl_store *store, const char *kind,
-				struct repl_state_copies *copies, store_add_copy *add)
+				struct repl_state_copies *copies, store_add_copy_fn *add)
 {
 	char name[STORE_ATTRIBUTE_NAME_MAX];
-	AUTO_TOOLS struct tools tools = {
+	AUTO_TOOLS struct pcmk_tools tools = {
 		{attribute_query_tool(store_attribute_name(store, kind, name))}, 1};
 	const int r = tools_run(&tools, store->deadline, store->fault);
 
@@ -139,7 +139,7 @@ static int store_read_attribute(const struct repl_store *store, const char *kind
 int store_read_copies(const struct repl_store *store, struct repl_state_copies *copies)
 {
 	char option[STORE_ATTRIBUTE_NAME_MAX], current[STORE_ATTRIBUTE_NAME_MAX];
-	AUTO_TOOLS struct tools tools = {
+	AUTO_TOOLS struct pcmk_tools tools = {
 		{{.argv = {CRM_ATTRIBUTE_PATH, "--type", "crm_config", "--name",
 			   store_attribute_name(store, "ledger", option), "-G", "-q"},
 		  .missing_is_ok = true},
@@ -155,30 +155,30 @@ int store_read_copies(const struct repl_store *store, struct repl_state_copies *
 	r = repl_state_load(store->instance, &own);
 	copies->no_local_copy = r == -ENOENT;
 	if (!r)
-		repl_state_copies_add_stored(copies, store->local_node, &own);
+		repl_state_copies_add_disk(copies, store->local_node, &own);
 	r = tools_run(&tools, store->deadline, store->fault);
 	if (r)
 		return r;
 	(void)repl_state_parse(&copies->cib_option, tools.list[0].output.data);
-	store_parse_attributes(tools.list[1].output.data, copies, repl_state_copies_add_announced);
+	store_parse_attributes(tools.list[1].output.data, copies, repl_state_copies_add_attrd);
 	if (copies->attrd_copy.epoch && copies->cib_option.epoch <= copies->attrd_copy.epoch &&
 	    !repl_state_is_newer(&copies->disk_copy, &copies->attrd_copy))
 		return 0;
-	return store_read_attribute(store, "stored", copies, repl_state_copies_add_stored);
+	return store_read_attribute(store, "stored", copies, repl_state_copies_add_disk);
 }
 
 /*
  * Polls until the node attributes of all members show the new state. attrd_updater returns before
  * its update is delivered to the cluster, and pacemaker-attrd applies it only on delivery.
  */
-static int store_await_delivery(const struct repl_store *store, const struct node_names *members,
-				const struct repl_state *repl)
+static int store_await_attrd(const struct repl_store *store, const struct node_names *members,
+			     const struct repl_state *repl)
 {
 	for (int pause = STORE_POLL_INTERVAL_MS;;
 	     pause *= pause < STORE_POLL_MAX_INTERVAL_MS ? 2 : 1) {
-		struct repl_state_copies seen = {.primary = NULL};
-		const int r = store_read_attribute(store, "current", &seen,
-						   repl_state_copies_add_announced);
+		struct repl_state_copies seen = {.writable_node = NULL};
+		const int r =
+			store_read_attribute(store, "current", &seen, repl_state_copies_add_attrd);
 
 		if (r)
 			return r;
@@ -187,7 +187,7 @@ static int store_await_delivery(const struct repl_store *store, const struct nod
 				return fault_set(
 					store->fault, FAULT_GENERIC, -ESTALE,
 					"cannot update the replication state: another node changed it concurrently");
-			if (node_names_has_all(&seen.up_to_date_nodes, members))
+			if (node_names_has_all(&seen.attrd_copy_holders, members))
 				return 0;
 			if (pause == STORE_POLL_MAX_INTERVAL_MS)
 				return fault_set(
@@ -203,7 +203,7 @@ static int store_await_delivery(const struct repl_store *store, const struct nod
 }
 
 /* Runs tools that have `text` among their arguments. */
-static int store_run_write_tools(const struct repl_store *store, struct tools *tools,
+static int store_run_write_tools(const struct repl_store *store, struct pcmk_tools *tools,
 				 const struct buf *text)
 {
 	return buf_error(text) ? fault_no_memory(store->fault) :
@@ -213,7 +213,7 @@ static int store_run_write_tools(const struct repl_store *store, struct tools *t
 int store_announce_repl_state(const struct repl_store *store, const struct node_names *members,
 			      struct repl_state *repl)
 {
-	AUTO_TOOLS struct tools tools = {.count = 0};
+	AUTO_TOOLS struct pcmk_tools tools = {.count = 0};
 	AUTO_BUF struct buf text = BUF_INIT;
 	char name[STORE_ATTRIBUTE_NAME_MAX];
 	int r;
@@ -224,36 +224,36 @@ int store_announce_repl_state(const struct repl_store *store, const struct node_
 	(void)store_attribute_name(store, "current", name);
 	for (; tools.count < members->count; tools.count++)
 		tools.list[tools.count] =
-			(struct tool){.argv = {NODE_ATTRIBUTE_PROGRAM, "-n", name, "-p", "-N",
-					       members->names[tools.count], "-U", text.data}};
+			(struct pcmk_tool){.argv = {NODE_ATTRIBUTE_PROGRAM, "-n", name, "-p", "-N",
+						    members->names[tools.count], "-U", text.data}};
 	r = store_run_write_tools(store, &tools, &text);
-	return r ? r : store_await_delivery(store, members, repl);
+	return r ? r : store_await_attrd(store, members, repl);
 }
 
 int store_write_cib_option(const struct repl_store *store, const struct repl_state *repl)
 {
-	AUTO_TOOLS struct tools tools = {.count = 1};
+	AUTO_TOOLS struct pcmk_tools tools = {.count = 1};
 	AUTO_BUF struct buf text = BUF_INIT;
 	char name[STORE_ATTRIBUTE_NAME_MAX];
 
 	repl_state_print(repl, &text);
-	tools.list[0] = (struct tool){.argv = {CRM_ATTRIBUTE_PATH, "--type", "crm_config", "--name",
-					       store_attribute_name(store, "ledger", name), "-v",
-					       text.data}};
+	tools.list[0] = (struct pcmk_tool){
+		.argv = {CRM_ATTRIBUTE_PATH, "--type", "crm_config", "--name",
+			 store_attribute_name(store, "ledger", name), "-v", text.data}};
 	return store_run_write_tools(store, &tools, &text);
 }
 
 int store_publish_local_copy(const struct repl_store *store, const struct repl_state *repl)
 {
-	AUTO_TOOLS struct tools tools = {.count = 1};
+	AUTO_TOOLS struct pcmk_tools tools = {.count = 1};
 	AUTO_BUF struct buf text = BUF_INIT;
 	char name[STORE_ATTRIBUTE_NAME_MAX];
 
 	if (repl)
 		repl_state_print_full(repl, &text);
-	tools.list[0] = (struct tool){.argv = {NODE_ATTRIBUTE_PROGRAM, "-n",
-					       store_attribute_name(store, "stored", name), "-p",
-					       repl ? "-U" : "-D", repl ? text.data : NULL}};
+	tools.list[0] = (struct pcmk_tool){
+		.argv = {NODE_ATTRIBUTE_PROGRAM, "-n", store_attribute_name(store, "stored", name),
+			 "-p", repl ? "-U" : "-D", repl ? text.data : NULL}};
 	return store_run_write_tools(store, &tools, &text);
 }
 
@@ -262,7 +262,7 @@ int store_publish_local_copy(const struct repl_store *store, const struct repl_s
 int store_read_members(const struct repl_store *store, const struct node_names *preferred,
 		       struct node_names *ret_members)
 {
-	AUTO_TOOLS struct tools tools = {
+	AUTO_TOOLS struct pcmk_tools tools = {
 		{{.argv = {CRM_NODE_PATH, "-q"}}, {.argv = {CRM_NODE_PATH, "-p"}}}, 2};
 	const int r = tools_run(&tools, store->deadline, store->fault);
 	char *members = tools.list[1].output.data;
@@ -284,7 +284,7 @@ int store_read_members(const struct repl_store *store, const struct node_names *
 bool store_node_is_down(const char *node, const struct deadline *deadline)
 {
 	char path[NODE_NAME_MAX + 64];
-	AUTO_TOOLS struct tools tools = {
+	AUTO_TOOLS struct pcmk_tools tools = {
 		{{.argv = {CIBADMIN_PATH, "--query", "--no-children", "--xpath", path}}}, 1};
 
 	(void)snprintf(path, sizeof(path), "//node_state[@uname='%s'][@expected='down']", node);

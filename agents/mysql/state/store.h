@@ -44,13 +44,13 @@ int store_write_cib_option(const struct repl_store *store, const struct repl_sta
  */
 int store_publish_local_copy(const struct repl_store *store, const struct repl_state *repl);
 
-typedef void store_add_copy(struct repl_state_copies *, const char *, const struct repl_state *);
+typedef void store_add_copy_fn(struct repl_state_copies *, const char *, const struct repl_state *);
 
 /*
  * Calls `add` for every valid replication state in the output of "attrd_updater -Q -A", which it
  * modifies.
  */
-void store_parse_attributes(char *output, struct repl_state_copies *copies, store_add_copy *add);
+void store_parse_attributes(char *output, struct repl_state_copies *copies, store_add_copy_fn *add);
 
 /*
  * Lists the members of this node's partition; in a cluster too large for the list, the nodes in

@@ -4,10 +4,10 @@
 
 #include <string.h>
 
-bool sync_plan_may_commit_alone(const struct repl_state *repl, const struct sync_facts *facts)
+bool sync_plan_may_commit_alone(const struct repl_state *repl, const struct sync_set_facts *facts)
 {
-	for (size_t i = 0; !facts->has_majority && i < facts->unfenced_nodes.count; i++)
-		if (node_names_has(&repl->ack_nodes, facts->unfenced_nodes.names[i]))
+	for (size_t i = 0; !facts->has_majority && i < facts->unclean_nodes.count; i++)
+		if (node_names_has(&repl->ack_nodes, facts->unclean_nodes.names[i]))
 			return false;
 	return true;
 }
@@ -16,7 +16,7 @@ bool sync_plan_may_commit_alone(const struct repl_state *repl, const struct sync
  * Every running server is added, because it may reconnect and acknowledge without any action of its
  * agent. Returns whether a node was removed.
  */
-static bool sync_plan_update_ack_set(struct repl_state *next, const struct sync_facts *facts)
+static bool sync_plan_update_ack_set(struct repl_state *next, const struct sync_set_facts *facts)
 {
 	const struct node_names before = next->ack_nodes;
 
@@ -29,7 +29,7 @@ static bool sync_plan_update_ack_set(struct repl_state *next, const struct sync_
 	return !node_names_has_all(&next->ack_nodes, &before);
 }
 
-struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync_facts *facts)
+struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync_set_facts *facts)
 {
 	struct sync_plan plan = {.next_state = *repl};
 	struct repl_state *next = &plan.next_state;
@@ -49,7 +49,7 @@ struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync
 		if (!strcmp(node, next->primary))
 			continue;
 		if (!usable || !facts->requires_ack ||
-		    ((left || facts->replica_overdue) && !caught_up))
+		    ((left || facts->reconnect_overdue) && !caught_up))
 			node_names_remove(&next->sync_set, node);
 		if (!usable || facts->joins_blocked)
 			continue;

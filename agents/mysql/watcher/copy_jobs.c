@@ -22,11 +22,10 @@
 
 /* Needed to read all of the server's files, and to switch to its user. */
 static const struct privileges copy_job_privileges = {
-	.capabilities = PRIVILEGE(CAP_CHOWN) | PRIVILEGE(CAP_DAC_OVERRIDE) |
-			PRIVILEGE(CAP_DAC_READ_SEARCH) | PRIVILEGE(CAP_FOWNER) |
-			PRIVILEGE(CAP_FSETID) | PRIVILEGE(CAP_SETGID) | PRIVILEGE(CAP_SETUID) |
-			PRIVILEGE(CAP_NET_BIND_SERVICE) | PRIVILEGE(CAP_IPC_LOCK) |
-			PRIVILEGE(CAP_SYS_PTRACE) | PRIVILEGE(CAP_SYS_RESOURCE),
+	.capabilities = CAP_BIT(CAP_CHOWN) | CAP_BIT(CAP_DAC_OVERRIDE) |
+			CAP_BIT(CAP_DAC_READ_SEARCH) | CAP_BIT(CAP_FOWNER) | CAP_BIT(CAP_FSETID) |
+			CAP_BIT(CAP_SETGID) | CAP_BIT(CAP_SETUID) | CAP_BIT(CAP_NET_BIND_SERVICE) |
+			CAP_BIT(CAP_IPC_LOCK) | CAP_BIT(CAP_SYS_PTRACE) | CAP_BIT(CAP_SYS_RESOURCE),
 	.no_new_privs = true};
 
 static void copy_job_print(const struct copy_job *job, struct buf *text)
@@ -37,7 +36,7 @@ static void copy_job_print(const struct copy_job *job, struct buf *text)
 	} else if (!strcmp(job->status.phase, COPY_PHASE_PREPARE)) {
 		buf_addf(text, "of %s: received, preparing the backup", job->status.peer);
 	} else {
-		buf_addf(text, "%s %s: ", job == &job->watcher->copies.donor ? "for" : "of",
+		buf_addf(text, "%s %s: ", job == &job->watcher->copy_jobs.donor ? "for" : "of",
 			 job->status.peer);
 		progress_print(&job->progress, clock_ns(CLOCK_MONOTONIC), text);
 	}
@@ -56,7 +55,7 @@ static void copy_job_read_line(struct copy_job *job, const char *text)
 	if (copy_process_parse_status(text, &status))
 		return;
 	if (!job->transferring || strcmp(status.phase, job->status.phase) != 0)
-		job->progress = (struct progress){.started_at = now, .logged_at = now};
+		job->progress = (struct copy_progress){.started_at = now, .logged_at = now};
 	job->transferring = true;
 	job->status = status;
 	job->progress.bytes_done = status.bytes_done;
@@ -84,16 +83,16 @@ static void copy_job_on_output(bool errors, const char *bytes, size_t length, vo
 /* A request and a repair are not retried: the administrator or a monitor repeats them. */
 static void copy_job_on_failure(struct copy_job *job, const char *error)
 {
-	log_line(&job->watcher->log, LOG_WARNING, "cannot %s %s: %s", job->name,
-		 job == &job->watcher->copies.repair ? "this replica" : "a full copy", error);
-	if (job == &job->watcher->copies.donor || job == &job->watcher->copies.joiner)
+	log_line(&job->watcher->log, LOG_WARNING, "cannot %s %s: %s", job->subcommand,
+		 job == &job->watcher->copy_jobs.repair ? "this replica" : "a full copy", error);
+	if (job == &job->watcher->copy_jobs.donor || job == &job->watcher->copy_jobs.joiner)
 		retry_later(&job->retry);
 }
 
 static void copy_job_on_exit(int status, bool timed_out, void *data)
 {
 	struct copy_job *job = data;
-	struct copy_jobs *jobs = &job->watcher->copies;
+	struct copy_jobs *jobs = &job->watcher->copy_jobs;
 
 	job->child = NULL;
 	job->transferring = false;
@@ -104,12 +103,12 @@ static void copy_job_on_exit(int status, bool timed_out, void *data)
 	}
 	if (job == &jobs->repair) {
 		jobs->copy_complete = false;
-		refresh_schedule(job->watcher);
-	} else if (!status && job == &jobs->reinit) {
+		background_monitor_schedule(job->watcher);
+	} else if (!status && job == &jobs->reinit_check) {
 		*jobs->joiner.error = '\0';
 		retry_reset(&jobs->joiner.retry);
 		loop_timer_set(&jobs->joiner.retry.timer, 0);
-		refresh_schedule(job->watcher);
+		background_monitor_schedule(job->watcher);
 	} else if (!status && job == &jobs->joiner) {
 		jobs->copy_requested = false;
 		jobs->copy_complete = true;
@@ -131,9 +130,9 @@ static int copy_job_start(struct copy_job *job)
 	AUTO_CONTEXT struct context ctx = {.config = w->config, .fault = &fault};
 	/* A repair starts the server, which needs the watcher's privileges. */
 	const struct child_options plan = {
-		.argv = (const char *const[]){job->name, NULL},
-		.input = ctx.password,
-		.max_privileges = job == &w->copies.repair ? NULL : &copy_job_privileges,
+		.argv = (const char *const[]){job->subcommand, NULL},
+		.input = ctx.repl_password,
+		.max_privileges = job == &w->copy_jobs.repair ? NULL : &copy_job_privileges,
 		.ops = &ops,
 		.data = job};
 	int r;
@@ -142,7 +141,7 @@ static int copy_job_start(struct copy_job *job)
 		return 0;
 	r = context_read_password(&ctx);
 	if (!r) {
-		job->password_hash = hash_text(ctx.password);
+		job->password_hash = hash_text(ctx.repl_password);
 		*job->error = '\0';
 		buf_clear(&job->partial_line);
 		r = watcher_spawn(w, plan, &job->child, &fault);
@@ -157,26 +156,26 @@ static void copy_job_on_retry(void *data)
 	struct copy_job *job = data;
 	const struct watcher *w = job->watcher;
 
-	if (job == &w->copies.donor ||
-	    (w->copies.copy_requested && w->config->resync != RESYNC_NONE))
+	if (job == &w->copy_jobs.donor ||
+	    (w->copy_jobs.copy_requested && w->config->resync != RESYNC_NONE))
 		(void)copy_job_start(job);
 }
 
 static void copy_job_init(struct copy_job *job, struct watcher *w, const char *name)
 {
-	*job = (struct copy_job){.watcher = w, .name = name, .partial_line = BUF_INIT};
+	*job = (struct copy_job){.watcher = w, .subcommand = name, .partial_line = BUF_INIT};
 	retry_init(&job->retry, w->loop, COPY_RETRY_DELAY_MS, COPY_RETRY_MAX_DELAY_MS,
 		   copy_job_on_retry, job);
 }
 
 void copy_jobs_open(struct watcher *w)
 {
-	copy_job_init(&w->copies.donor, w, "donate");
-	copy_job_init(&w->copies.joiner, w, "receive");
-	copy_job_init(&w->copies.reinit, w, "request");
-	copy_job_init(&w->copies.repair, w, "repair");
-	if (w->clustered && w->config->resync == RESYNC_BACKUP)
-		loop_timer_set(&w->copies.donor.retry.timer, 0);
+	copy_job_init(&w->copy_jobs.donor, w, "donate");
+	copy_job_init(&w->copy_jobs.joiner, w, "receive");
+	copy_job_init(&w->copy_jobs.reinit_check, w, "request");
+	copy_job_init(&w->copy_jobs.repair, w, "repair");
+	if (w->clustered && w->config->resync == RESYNC_MARIABACKUP)
+		loop_timer_set(&w->copy_jobs.donor.retry.timer, 0);
 }
 
 /* Does not wait for the process, which may be blocked on the data disk. */
@@ -189,7 +188,7 @@ static void copy_job_cancel(struct copy_job *job)
 
 int copy_jobs_set_requested(struct watcher *w, bool wanted)
 {
-	struct copy_jobs *jobs = &w->copies;
+	struct copy_jobs *jobs = &w->copy_jobs;
 
 	if (!w->clustered)
 		return -ENOENT;
@@ -199,20 +198,20 @@ int copy_jobs_set_requested(struct watcher *w, bool wanted)
 	jobs->copy_complete = false;
 	if (!wanted && jobs->joiner.child)
 		copy_job_cancel(&jobs->joiner);
-	else if (wanted && !jobs->joiner.child && !jobs->joiner.retry.timer.set)
+	else if (wanted && !jobs->joiner.child && !jobs->joiner.retry.timer.is_armed)
 		loop_timer_set(&jobs->joiner.retry.timer, 0);
 	return 0;
 }
 
 int copy_jobs_start_repair(struct watcher *w)
 {
-	const bool copied = copy_jobs_is_requested(&w->copies);
+	const bool copied = copy_jobs_is_requested(&w->copy_jobs);
 
-	if (!w->clustered || w->copies.repair.child)
+	if (!w->clustered || w->copy_jobs.repair.child)
 		return w->clustered ? 0 : -ENOENT;
 	(void)copy_jobs_set_requested(w, false);
-	w->copies.copy_complete = copied;
-	return copy_job_start(&w->copies.repair);
+	w->copy_jobs.copy_complete = copied;
+	return copy_job_start(&w->copy_jobs.repair);
 }
 
 void copy_jobs_update_password(struct copy_jobs *jobs, const char *password)
@@ -249,15 +248,15 @@ static int reinit_start(struct watcher *w, struct fault *fault)
 
 	if (!w->clustered || w->config->resync == RESYNC_NONE)
 		refusal = "set resync=backup (MariaDB) or resync=clone (MySQL) first";
-	else if (!s->has_status || s->poll_result)
+	else if (!s->has_status || s->poll_error)
 		refusal = "the local server does not answer";
-	else if (watcher_is_writable(w))
+	else if (server_is_writable(w))
 		refusal = "this node is the primary";
 	else if (!s->repl.epoch || s->status.no_primary)
 		refusal = "there is no primary to copy from";
-	else if (w->copies.repair.child)
+	else if (w->copy_jobs.repair.child)
 		refusal = "the replica is being repaired";
-	else if (copy_job_start(&w->copies.reinit))
+	else if (copy_job_start(&w->copy_jobs.reinit_check))
 		refusal = "the watcher cannot start a process; see its log";
 	return refusal ? fault_set(fault, FAULT_GENERIC, -ENOTSUP, "%s", refusal) : 0;
 }
@@ -267,16 +266,18 @@ static const char *reinit_stage(struct watcher *w, const struct buf *copy)
 	const struct local_server *s = &w->server;
 
 	call_load_record(&w->call);
-	if (w->copies.reinit.child)
+	if (w->copy_jobs.reinit_check.child)
 		return "checking that a copy is possible";
-	if (copy->length && copy_jobs_is_requested(&w->copies))
+	if (copy->length && copy_jobs_is_requested(&w->copy_jobs))
 		return copy->data;
-	if (copy_jobs_is_requested(&w->copies) || context_is_repairing(&w->call) || !s->has_status)
+	if (copy_jobs_is_requested(&w->copy_jobs) || context_is_repairing(&w->call) ||
+	    !s->has_status)
 		return "installing the copy";
-	if (record_get(&w->call.run_record, RECORD_REINIT) ||
-	    record_get(&w->call.run_record, RECORD_RESYNC))
+	if (record_get(&w->call.run_record, RECORD_REINIT_REQUESTED) ||
+	    record_get(&w->call.run_record, RECORD_RESYNC_REASON))
 		return "stopping replication";
-	if (s->results.data_verdict == DATA_VERIFIED && node_names_has(&s->repl.sync_set, w->self))
+	if (s->poll_results.data_verdict == DATA_VERIFIED &&
+	    node_names_has(&s->repl.sync_set, w->self))
 		return REINIT_IN_SYNC;
 	return REINIT_CATCHING_UP;
 }
@@ -291,18 +292,18 @@ void reinit_handle_request(struct watcher *w, struct server_request *request, bo
 	struct fault fault = FAULT_INIT;
 	int r = start ? reinit_start(w, &fault) : 0;
 
-	if (!r && *w->copies.reinit.error)
+	if (!r && *w->copy_jobs.reinit_check.error)
 		r = fault_set(&fault, FAULT_GENERIC, -EREMOTEIO, "%s; nothing was changed",
-			      w->copies.reinit.error);
-	if (!r && *copy_jobs_error(&w->copies) && !w->copies.reinit.child)
+			      w->copy_jobs.reinit_check.error);
+	if (!r && *copy_jobs_error(&w->copy_jobs) && !w->copy_jobs.reinit_check.child)
 		r = fault_set(&fault, FAULT_GENERIC, -EREMOTEIO,
 			      "the full copy failed and will be retried: %s",
-			      copy_jobs_error(&w->copies));
+			      copy_jobs_error(&w->copy_jobs));
 	if (r) {
 		server_answer_fault(request, r, &fault);
 		return;
 	}
-	copy_jobs_print(&w->copies, &copy);
-	buf_addf(&text, "%s %s", w->server.results.datadir_id, reinit_stage(w, &copy));
+	copy_jobs_print(&w->copy_jobs, &copy);
+	buf_addf(&text, "%s %s", w->server.poll_results.datadir_id, reinit_stage(w, &copy));
 	server_answer(request, buf_error(&text), text.data);
 }

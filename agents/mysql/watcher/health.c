@@ -19,8 +19,8 @@
 #include "mysql/watcher/private.h"
 #include "mysql/watcher/watcher.h"
 
-#define COMMIT_PROBE_DELAY_MS 2500 /* time without a commit */
-#define STORAGE_TEST_DELAY_MS 4500
+#define IDLE_BEFORE_COMMIT_PROBE_MS 2500 /* time without a commit */
+#define IDLE_BEFORE_STORAGE_TEST_MS 4500
 #define HEALTH_CHECK_INTERVAL_MS 1500  /* between the starts of two checks of one kind */
 #define HEALTH_CONNECT_TIMEOUT_MS 1500 /* for a TCP handshake, with one retransmission */
 #define SLOW_CHECK_THRESHOLD_MS 2500 /* a check that takes longer supersedes the previous result */
@@ -111,7 +111,7 @@ static int health_probe_commit(struct server_job *job)
 	return r ? r : context_execute(ctx, "COMMIT");
 }
 
-static enum probe_outcome health_probe_outcome(const struct server_job *job)
+static enum commit_probe_outcome classify_commit_probe(const struct server_job *job)
 {
 	const unsigned error = job->ctx.sql ? sql_error(job->ctx.sql) : 0;
 
@@ -142,10 +142,10 @@ void health_on_poll_done(struct watcher *w, const struct server_status *next)
 		health_record_commit(w);
 }
 
-static void health_on_probe_done(struct watcher *w, struct server_job *job)
+static void on_commit_probe_done(struct watcher *w, struct server_job *job)
 {
 	struct health *h = &w->health;
-	const enum probe_outcome outcome = health_probe_outcome(job);
+	const enum commit_probe_outcome outcome = classify_commit_probe(job);
 
 	if (outcome >= PROBE_STORAGE_ERROR && (int)outcome != h->commit_probe.result)
 		log_line(&w->log, LOG_WARNING, "the commit probe has failed: %s",
@@ -157,20 +157,21 @@ static void health_on_probe_done(struct watcher *w, struct server_job *job)
 
 static bool health_is_primary(const struct watcher *w)
 {
-	return w->peers && w->health.nodes.count > 1 && watcher_is_writable(w) &&
-	       w->server.state.state == STATE_PRIMARY && w->fence.stopping_since < 0;
+	return w->peers && w->health.nodes.count > 1 && server_is_writable(w) &&
+	       w->server.node_state.state == STATE_PRIMARY && w->fence.stopping_since < 0;
 }
 
 void health_start_commit_probe(struct watcher *w)
 {
 	struct health *h = &w->health;
-	const bool idle = clock_ms(CLOCK_MONOTONIC) - h->committed_at >= COMMIT_PROBE_DELAY_MS;
-	const struct server_job plan = {.run = health_probe_commit, .done = health_on_probe_done};
+	const bool idle = clock_ms(CLOCK_MONOTONIC) - h->committed_at >=
+			  IDLE_BEFORE_COMMIT_PROBE_MS;
+	const struct server_job plan = {.run = health_probe_commit, .done = on_commit_probe_done};
 
 	/* A probe that races with the write fence would become an errant transaction. */
 	if (w->config->commit_probe && idle && !write_fence_is_imminent(w) &&
-	    health_is_primary(w) && !w->server.poll_result &&
-	    w->server.results.data_verdict == DATA_VERIFIED && !w->server.commits_stalled &&
+	    health_is_primary(w) && !w->server.poll_error &&
+	    w->server.poll_results.data_verdict == DATA_VERIFIED && !w->server.commits_stalled &&
 	    health_check_is_due(&h->commit_probe))
 		health_check_begin(&h->commit_probe,
 				   server_job_start(w, &plan, HEALTH_JOB_TIMEOUT_MS, NULL));
@@ -186,7 +187,7 @@ static int health_test_peer_login(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
 
-	ctx->connect_timeout_ms = HEALTH_CONNECT_TIMEOUT_MS;
+	ctx->peer_connect_timeout_ms = HEALTH_CONNECT_TIMEOUT_MS;
 	return context_query_peer(ctx, &ctx->nodes.nodes[job->node_index], HEALTH_JOB_TIMEOUT_MS,
 				  "DO 0", NULL);
 }
@@ -296,8 +297,8 @@ static void health_report_crash_if_due(struct watcher *w)
 	if (health_storage_failed_recently(h))
 		log_line(&w->log, LOG_WARNING,
 			 "the server has died, and the storage hangs, fails or is full");
-	else if (!w->server_change_job && !process_find(w->config))
-		refresh_report_failure(w, "the server has died");
+	else if (!w->fence_or_start_job && !process_find(w->config))
+		report_resource_failure(w, "the server has died");
 }
 
 static void health_on_storage_test_done(int status, bool timed_out, void *data)
@@ -316,7 +317,7 @@ static void health_start_storage_test(struct watcher *w)
 {
 	static const struct child_ops ops = {.done = health_on_storage_test_done};
 	const char *const argv[] = {"test-storage", w->config->user, w->config->datadir,
-				    w->server.results.log_path_prefixes, NULL};
+				    w->server.poll_results.log_path_prefixes, NULL};
 	const struct child_options plan = {
 		.argv = argv, .environment = (const char *const[]){NULL}, .ops = &ops, .data = w};
 	struct child *child;
@@ -372,7 +373,7 @@ void health_add_to_report(const struct watcher *w, struct peer_health *report)
 
 	if (health_is_primary(w))
 		report->problem = h->decision.problem;
-	else if (s->poll_result == -ESRCH && health_storage_is_failing(h))
+	else if (s->poll_error == -ESRCH && health_storage_is_failing(h))
 		report->problem = PROBLEM_STORAGE;
 	for (size_t i = 0; i < h->nodes.count; i++) {
 		const char *node = h->nodes.nodes[i].name;
@@ -385,7 +386,7 @@ void health_add_to_report(const struct watcher *w, struct peer_health *report)
 	}
 	report->can_take_over = suspect && !health_check_result(&h->storage_test) &&
 				!report->problem && s->has_status &&
-				s->results.data_verdict == DATA_VERIFIED && s->status.applying;
+				s->poll_results.data_verdict == DATA_VERIFIED && s->status.applying;
 }
 
 static void health_evaluate(struct watcher *w)
@@ -400,16 +401,16 @@ static void health_evaluate(struct watcher *w)
 		.node_count = h->nodes.count,
 		.now = now,
 		.health_timeout_ms = w->config->health_timeout,
-		.idle_ms = now - h->committed_at,
-		.stalled_ms = w->server.commits_stalled ? now - w->server.acked_at : 0,
-		.probe = probe == CHECK_PENDING ? PROBE_PENDING :
-			 probe == CHECK_UNKNOWN ? PROBE_NONE :
-						  (enum probe_outcome)probe,
+		.since_commit_ms = now - h->committed_at,
+		.ack_wait_ms = w->server.commits_stalled ? now - w->server.acked_at : 0,
+		.commit_probe = probe == CHECK_PENDING ? PROBE_PENDING :
+				probe == CHECK_UNKNOWN ? PROBE_NONE :
+							 (enum commit_probe_outcome)probe,
 		.storage_failed = health_storage_is_failing(h),
 		.storage_untested = health_storage_is_untested(h),
 		.has_committed = !h->no_commit_yet,
-		.has_clients = h->baseline_client_id >= 0 &&
-			       w->server.results.last_client_id > h->baseline_client_id,
+		.has_new_clients = h->session_id_at_outage >= 0 &&
+				   w->server.poll_results.max_session_id > h->session_id_at_outage,
 	};
 	const struct health_decision next = health_decide(&facts, h->decision.problem_since);
 	const struct config_node *self = config_find_node(&h->nodes, w->self);
@@ -425,14 +426,14 @@ static void health_evaluate(struct watcher *w)
 			"giving up the primary role after health_timeout: an in-sync replica is healthy");
 	h->decision = next;
 	if (next.problem != PROBLEM_UNREACHABLE)
-		h->baseline_client_id = -1;
-	else if (h->baseline_client_id < 0)
-		h->baseline_client_id = w->server.results.last_client_id;
+		h->session_id_at_outage = -1;
+	else if (h->session_id_at_outage < 0)
+		h->session_id_at_outage = w->server.poll_results.max_session_id;
 	if (!next.problem_since || next.has_successor || h->primary_failed_at)
 		h->primary_failed_at = next.problem_since ? facts.now : 0;
-	if (facts.stalled_ms ||
-	    (facts.idle_ms >= STORAGE_TEST_DELAY_MS && facts.probe != PROBE_LOCK_TIMEOUT &&
-	     (h->commit_probe.running || facts.probe)))
+	if (facts.ack_wait_ms || (facts.since_commit_ms >= IDLE_BEFORE_STORAGE_TEST_MS &&
+				  facts.commit_probe != PROBE_LOCK_TIMEOUT &&
+				  (h->commit_probe.running || facts.commit_probe)))
 		health_start_storage_test(w);
 }
 
@@ -446,7 +447,7 @@ bool health_primary_has_failed(const struct watcher *w)
 bool health_awaits_successor(const struct watcher *w)
 {
 	return health_primary_has_failed(w) &&
-	       peer_reports_max_epoch(&w->reports) <= w->health.epoch;
+	       peer_reports_max_epoch(&w->reports) <= w->health.primary_epoch;
 }
 
 enum storage_state health_storage_state(const struct watcher *w)
@@ -455,7 +456,7 @@ enum storage_state health_storage_state(const struct watcher *w)
 
 	if (!health_storage_is_failing(h))
 		return health_storage_failed_recently(h) ? STORAGE_RECOVERED : STORAGE_OK;
-	return (watcher_is_writable(w) ? h->decision.step_down : !health_primary_is_suspect(w)) ?
+	return (server_is_writable(w) ? h->decision.step_down : !health_primary_is_suspect(w)) ?
 		       STORAGE_FAILING :
 		       STORAGE_FAILING_NO_SUCCESSOR;
 }
@@ -476,14 +477,14 @@ void health_tick(struct watcher *w)
 	health_start_login_tests(w, false);
 	health_test_suspect_primary(w);
 	if (health_is_primary(w)) {
-		h->epoch = w->server.state.repl.epoch;
+		h->primary_epoch = w->server.node_state.repl.epoch;
 		health_evaluate(w);
 	} else {
 		h->decision = (struct health_decision){.problem = PROBLEM_NONE};
 		h->committed_at = clock_ms(CLOCK_MONOTONIC);
 		h->no_commit_yet |= w->server.has_status;
 	}
-	if (watcher_server_hangs(w) || (w->server.poll_result && health_storage_failed_recently(h)))
+	if (watcher_server_hangs(w) || (w->server.poll_error && health_storage_failed_recently(h)))
 		health_start_storage_test(w);
 	health_report_crash_if_due(w);
 }
@@ -497,6 +498,6 @@ void health_add_to_status(struct watcher *w, struct server_status *status)
 	if (primary)
 		health_evaluate(w);
 	status->primary_problem = primary ? d->problem : PROBLEM_NONE;
-	status->hold_sync_set = primary && d->hold_sync_set;
+	status->freeze_sync_set = primary && d->freeze_sync_set;
 	status->step_down = primary ? d->step_down : health_awaits_successor(w);
 }

@@ -16,7 +16,7 @@
 #define EXIT_POLL_INTERVAL_MS 500 /* between checks for the exit of a killed server */
 #define WATCHER_ARGUMENTS_MAX 8
 
-bool watcher_is_writable(const struct watcher *w)
+bool server_is_writable(const struct watcher *w)
 {
 	return w->server.pid && w->server.has_status && !w->server.status.read_only;
 }
@@ -96,7 +96,7 @@ int server_job_start(struct watcher *w, const struct server_job *plan, long long
 	job->server_pid = w->server.pid;
 	job->call = w->call;
 	job->call.run_record = RECORD_INIT;
-	job->call.started_config = NULL;
+	job->call.config_at_start = NULL;
 	job->call.fault = FAULT_INIT;
 	job->call.lock_fd = job->pidfd = -1;
 	job->call.deadline = deadline_in(milliseconds);
@@ -137,14 +137,14 @@ static int server_job_start_server(struct server_job *job)
 		return context_fail(
 			ctx, r, "cannot start recovery: another operation holds the resource lock");
 	(void)close(lock); /* a stop must be able to end the server while it recovers */
-	while (process_is_stuck(ctx->config) && !deadline_passed(&ctx->deadline))
+	while (process_is_unkillable(ctx->config) && !deadline_passed(&ctx->deadline))
 		(void)poll(NULL, 0, EXIT_POLL_INTERVAL_MS);
 	return process_find(ctx->config) ? 0 : recovery_await_election_and_start(ctx);
 }
 
 void server_job_on_recovery_done(struct watcher *w, struct server_job *job)
 {
-	w->server_change_job = NULL;
+	w->fence_or_start_job = NULL;
 	if (job->result)
 		log_line(&w->log, LOG_WARNING, "cannot restart the database server: %s",
 			 job->call.fault.reason);
@@ -158,7 +158,7 @@ int server_job_recover(struct watcher *w, long long milliseconds,
 {
 	const struct server_job plan = {.run = server_job_start_server, .done = done};
 
-	return w->server_change_job ?
+	return w->fence_or_start_job ?
 		       0 :
-		       server_job_start(w, &plan, milliseconds, &w->server_change_job);
+		       server_job_start(w, &plan, milliseconds, &w->fence_or_start_job);
 }

@@ -18,10 +18,10 @@
  */
 static bool report_is_stale(const struct cluster_status *s, const struct peer_entry *entry)
 {
-	if (s->clustered && !s->last_query_id) /* the other nodes could not be queried */
+	if (s->clustered && !s->last_peer_query_id) /* the other nodes could not be queried */
 		return strcmp(entry->report.vote.node, s->self) != 0;
-	return entry->answered_query <
-	       (entry->report.may_vote ? s->first_query_id : s->last_query_id);
+	return entry->last_answered_seq <
+	       (entry->report.may_vote ? s->first_peer_query_id : s->last_peer_query_id);
 }
 
 /* What the table and the JSON object show about a node in addition to its report. */
@@ -46,7 +46,7 @@ static struct output_row output_row(const struct cluster_status *s, const struct
 	const struct peer_entry *sync_source = primary ? primary :
 							 peer_reports_find(s->reports, s->self);
 	const struct peer_report *r = &entry->report;
-	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(entry->earlier_position.flavour);
+	AUTO_GTID struct gtid_set errant = GTID_SET_INIT(entry->gtids_snapshot.flavour);
 	struct output_row row = {.stale = report_is_stale(s, entry),
 				 .in_sync = sync_source &&
 					    node_names_has(&sync_source->report.sync_set,
@@ -56,9 +56,9 @@ static struct output_row output_row(const struct cluster_status *s, const struct
 				 .errant_position = BUF_INIT};
 
 	/* The applier of a node that waits for a full copy still runs, but not for an election. */
-	row.role =
-		state_names[r->awaits_copy && r->state == STATE_RECEIVER_STOPPED ? STATE_DETACHED :
-										   r->state];
+	row.role = state_names[r->awaits_copy && r->state == STATE_RECEIVER_STOPPED ?
+				       STATE_NOT_REPLICATING :
+				       r->state];
 	row.lag = row.stale ? PEER_REPORT_LAG_UNKNOWN : r->lag;
 	gtid_print(&r->vote.received_gtids, &row.position);
 	/*
@@ -66,8 +66,8 @@ static struct output_row output_row(const struct cluster_status *s, const struct
 	 * ordinary transactions that replicas have received.
 	 */
 	if (!primary || primary == entry || !primary->report.may_vote ||
-	    primary->answered_query < s->last_query_id ||
-	    gtid_subtract(&entry->earlier_position, &primary->report.vote.received_gtids, &errant))
+	    primary->last_answered_seq < s->last_peer_query_id ||
+	    gtid_subtract(&entry->gtids_snapshot, &primary->report.vote.received_gtids, &errant))
 		return row;
 	gtid_print(&errant, &row.errant_position);
 	row.errant_count = MAX(row.errant_count, gtid_count_transactions(&errant));
@@ -75,18 +75,18 @@ static struct output_row output_row(const struct cluster_status *s, const struct
 }
 
 /* "7@1763790000:ledger=12,votes=3": the epoch, the time, and the milliseconds of each phase. */
-struct output_failover {
-	const char *node;
+struct last_failover {
+	const char *new_primary;
 	long long epoch;
 	long long promoted_at;
 	char phase_timings[PROMOTION_TIMING_TEXT_MAX];
 };
 
-static bool output_read_failover(const struct cluster_status *s, struct output_failover *failover)
+static bool output_read_failover(const struct cluster_status *s, struct last_failover *failover)
 {
 	const struct peer_entry *primary = peer_reports_primary(s->reports);
 
-	failover->node = primary ? primary->report.vote.node : NULL;
+	failover->new_primary = primary ? primary->report.vote.node : NULL;
 	return primary &&
 	       sscanf(primary->report.promotion_timing, "%lld@%lld:%199s", &failover->epoch,
 		      &failover->promoted_at, failover->phase_timings) == 3;
@@ -124,7 +124,7 @@ static void output_print_node(const struct cluster_status *s, const struct peer_
 		 semisync_labels[r->semisync], row.errant_count,
 		 row.position.length ? row.position.data : "-");
 	if (row.stale)
-		buf_addf(text, NOT_RESPONDING_TEXT "%s)", row.role);
+		buf_addf(text, NODE_NOT_RESPONDING_TEXT "%s)", row.role);
 	else if (r->state == STATE_FOLLOWING && r->lag == PEER_REPORT_LAG_UNKNOWN)
 		buf_adds(text, ", replication is interrupted");
 	if (r->health.problem)
@@ -147,7 +147,7 @@ static void output_print_node(const struct cluster_status *s, const struct peer_
 void cluster_status_print(const struct cluster_status *s, struct buf *text)
 {
 	const struct peer_entry *primary = peer_reports_primary(s->reports);
-	struct output_failover failover;
+	struct last_failover failover;
 	char when[40];
 
 	buf_addf(text, "%s: %s%s, epoch %lld%s%s\n", s->resource,
@@ -155,8 +155,8 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 		 primary ? primary->report.vote.node : "", peer_reports_max_epoch(s->reports),
 		 s->clustered && !s->quorate ? ", no quorum here" : "",
 		 s->write_fenced ? ", writes were stopped on this node after quorum loss" : "");
-	if (*s->error)
-		buf_addf(text, "  %s\n", s->error);
+	if (*s->poll_error)
+		buf_addf(text, "  %s\n", s->poll_error);
 	buf_addf(text, "  %-16s %-10s %5s %-7s %7s %-12s %6s  %s\n", "NODE", "ROLE", "EPOCH",
 		 "IN SYNC", "LAG", "SEMI-SYNC", "ERRANT", "POSITION");
 	for (size_t i = 0; i < s->reports->count; i++)
@@ -166,7 +166,7 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 			if (*c == ',' || *c == '=')
 				*c = *c == ',' ? ';' : ' ';
 		buf_addf(text, "last failover: %s became the primary of epoch %lld at %s; ms: %s\n",
-			 failover.node, failover.epoch,
+			 failover.new_primary, failover.epoch,
 			 output_format_time((time_t)failover.promoted_at, when),
 			 failover.phase_timings);
 	}
@@ -179,7 +179,7 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 
 static json_t *output_json_failover(const struct cluster_status *s)
 {
-	struct output_failover failover;
+	struct last_failover failover;
 	char *rest = failover.phase_timings;
 	json_t *phases;
 
@@ -193,9 +193,10 @@ static json_t *output_json_failover(const struct cluster_status *s)
 		if (number && !num_parse(number, 0, INT64_MAX, &milliseconds))
 			(void)json_object_set_new(phases, phase, json_integer(milliseconds));
 	}
-	return json_pack("{s:o, s:I, s:I, s:o}", "node", json_sanitized_string(failover.node),
-			 "epoch", (json_int_t)failover.epoch, "at",
-			 (json_int_t)failover.promoted_at, "milliseconds", phases);
+	return json_pack("{s:o, s:I, s:I, s:o}", "node",
+			 json_sanitized_string(failover.new_primary), "epoch",
+			 (json_int_t)failover.epoch, "at", (json_int_t)failover.promoted_at,
+			 "milliseconds", phases);
 }
 
 static json_t *output_json_node(const struct cluster_status *s, const struct peer_entry *entry)
@@ -219,7 +220,7 @@ static json_t *output_json_node(const struct cluster_status *s, const struct pee
 		"may_vote", r->may_vote);
 }
 
-static json_t *output_json_copy(const struct copy_status *copy)
+static json_t *output_json_full_copy(const struct copy_status *copy)
 {
 	if (!copy)
 		return json_null();
@@ -237,13 +238,13 @@ void cluster_status_print_json(const struct cluster_status *s, struct buf *text)
 	for (size_t i = 0; i < s->reports->count; i++)
 		if (json_array_append_new(nodes, output_json_node(s, &s->reports->entries[i])))
 			json_release(&nodes);
-	json_print_and_free(
+	json_dump_and_free(
 		json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:I, s:b, s:b, s:f, s:o, s:o}",
 			  "resource", json_sanitized_string(s->resource), "node",
 			  json_sanitized_string(s->self), "writer", json_sanitized_string(name),
-			  "error", json_sanitized_string(s->error), "copy",
+			  "error", json_sanitized_string(s->poll_error), "copy",
 			  json_sanitized_string(s->copy_progress), "copy_progress",
-			  output_json_copy(s->incoming_copy), "last_failover",
+			  output_json_full_copy(s->incoming_copy), "last_failover",
 			  output_json_failover(s), "epoch",
 			  (json_int_t)peer_reports_max_epoch(s->reports), "quorate", s->quorate,
 			  "fenced", s->write_fenced, "died", s->server_exited_at, "nodes", nodes,
@@ -259,7 +260,7 @@ void cluster_status_print_json(const struct cluster_status *s, struct buf *text)
 static const char *const progress_units[] = {"B", "kB", "MB", "GB", "TB"};
 
 /* Returns 0 to 100, or -1 while the total is unknown. */
-static int progress_percent(const struct progress *p)
+static int progress_percent(const struct copy_progress *p)
 {
 	if (p->bytes_total <= 0)
 		return -1;
@@ -278,7 +279,7 @@ static const char *progress_choose_unit(double number, double *ret_unit_bytes)
 	return progress_units[i];
 }
 
-void progress_print(const struct progress *p, long long now, struct buf *text)
+void progress_print(const struct copy_progress *p, long long now, struct buf *text)
 {
 	const double seconds = (double)(now - p->started_at) / (double)NS_PER_SEC;
 	const double rate = (double)p->bytes_done / MAX(seconds, 1);
@@ -296,7 +297,7 @@ void progress_print(const struct progress *p, long long now, struct buf *text)
 	buf_addf(text, ", %.1f %s/s", rate / rate_unit_bytes, rate_unit);
 }
 
-bool progress_log_is_due(struct progress *p, long long now)
+bool progress_log_is_due(struct copy_progress *p, long long now)
 {
 	const int percent = progress_percent(p);
 

@@ -22,7 +22,7 @@
 #define CONFLICT_SCAN_TIMEOUT_MS 200 /* for reading logs, in one poll */
 
 /* Adds the values of the status variables that match the pattern to *ret_count. */
-static int poll_sum_counters(struct context *ctx, const char *pattern, long long *ret_count)
+static int sum_status_vars(struct context *ctx, const char *pattern, long long *ret_count)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	const int r = context_query(ctx, &rows, SHOW_STATUS_LIKE, pattern);
@@ -48,7 +48,7 @@ static int poll_sum_counters(struct context *ctx, const char *pattern, long long
  * they include every statement that affected the position. Without row format, a replica does not
  * log a transaction that changes nothing, and gaps are normal.
  */
-static int skipped_gtid_check_read(struct context *ctx, struct skipped_gtid_check *now)
+static int gtid_skip_detector_read(struct context *ctx, struct gtid_skip_detector *now)
 {
 	AUTO_ROWS struct rows log = ROWS_INIT, variables = ROWS_INIT;
 	int r = context_query(ctx, &log, "SHOW MASTER STATUS");
@@ -59,39 +59,39 @@ static int skipped_gtid_check_read(struct context *ctx, struct skipped_gtid_chec
 			ctx, &variables,
 			"SELECT @@global.gtid_binlog_pos AS position, @@global.binlog_format = 'ROW' AS row_format");
 	if (!r)
-		r = poll_sum_counters(ctx, "Com_start%slave%", &now->start_slave_count);
+		r = sum_status_vars(ctx, "Com_start%slave%", &now->start_slave_count);
 	if (!r)
-		r = poll_sum_counters(ctx, "Com_reset", &now->reset_count);
+		r = sum_status_vars(ctx, "Com_reset", &now->com_reset_count);
 	position = rows_get(&variables, 0, "position");
-	if (r || !file || !position || strlen(position) >= sizeof(now->position) ||
+	if (r || !file || !position || strlen(position) >= sizeof(now->gtid_binlog_pos) ||
 	    !rows_is_true(&variables, 0, "row_format"))
 		return r;
 	(void)snprintf(now->file, sizeof(now->file), "%s", file);
-	(void)snprintf(now->position, sizeof(now->position), "%s", position);
+	(void)snprintf(now->gtid_binlog_pos, sizeof(now->gtid_binlog_pos), "%s", position);
 	now->offset = rows_number(&log, 0, "Position", 0);
 	return 0;
 }
 
 /* Reads the log from where the previous check ended, and updates now->scan_pending. */
-static int skipped_gtid_check_scan(const struct skipped_gtid_check *last,
-				   struct skipped_gtid_check *now, struct context *ctx)
+static int gtid_skip_detector_scan(const struct gtid_skip_detector *last,
+				   struct gtid_skip_detector *now, struct context *ctx)
 {
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(GTID_MARIADB);
-	struct binlog_gap_check sequence = {.position = &position};
+	struct binlog_gap_check sequence = {.last_gtids = &position};
 	struct logfile_set logs;
 	long long resets = 0;
-	int r = gtid_parse(&position, last->position);
+	int r = gtid_parse(&position, last->gtid_binlog_pos);
 
 	if (r)
 		return fault_errno(ctx->fault, r, "cannot check for skipped transactions");
-	r = context_find_logs(ctx, LOGFILE_BINARY, &logs);
+	r = context_find_log_index(ctx, LOGFILE_BINARY, &logs);
 	if (r || !*logs.index_path)
 		return r;
 	r = binlog_check_gaps(&sequence, &logs, last->file, (uint64_t)last->offset, ctx->fault);
 	if (r)
 		return r;
 	now->scan_pending = now->start_slave_count != last->start_slave_count ||
-			    !sequence.position_advanced;
+			    !sequence.gtids_advanced;
 	/* The applier logs a transaction before it updates gtid_slave_pos, so that is ahead only after a skip. */
 	for (size_t i = 0; i < position.count; i++)
 		sequence.found_gap |=
@@ -99,11 +99,11 @@ static int skipped_gtid_check_scan(const struct skipped_gtid_check *last,
 			position.ranges[i].to;
 	if (!sequence.found_gap)
 		return 0;
-	r = poll_sum_counters(ctx, "Com_reset", &resets);
-	if (r || resets != now->reset_count) /* the log was replaced while it was read */
+	r = sum_status_vars(ctx, "Com_reset", &resets);
+	if (r || resets != now->com_reset_count) /* the log was replaced while it was read */
 		return r;
 	context_log(ctx, LOG_ERR, "this replica has skipped transactions of the primary after %s",
-		    last->position);
+		    last->gtid_binlog_pos);
 	/* A running monitor may already have checked the taint marker. */
 	ctx->status.filtered = true;
 	return context_set_tainted(ctx, true);
@@ -113,18 +113,18 @@ static int skipped_gtid_check_scan(const struct skipped_gtid_check *last,
  * Compares the server with the previous check, and taints its data directory if it has skipped a
  * transaction. Returns 0, or -errno with the fault set.
  */
-static int detect_skipped_gtids(struct skipped_gtid_check *skipped_gtids, struct context *ctx,
+static int detect_skipped_gtids(struct gtid_skip_detector *skipped_gtids, struct context *ctx,
 				pid_t server)
 {
-	const struct skipped_gtid_check last = *skipped_gtids;
+	const struct gtid_skip_detector last = *skipped_gtids;
 	int r;
 
-	*skipped_gtids = (struct skipped_gtid_check){.server_pid = server};
+	*skipped_gtids = (struct gtid_skip_detector){.server_pid = server};
 	if (ctx->status.executed.flavour != GTID_MARIADB || !ctx->status.read_only ||
 	    ctx->data_tainted || !ctx->status.has_source || !context_is_clustered(ctx) ||
 	    context_is_dual_primary(ctx))
 		return 0;
-	r = skipped_gtid_check_read(ctx, skipped_gtids);
+	r = gtid_skip_detector_read(ctx, skipped_gtids);
 	if (r) {
 		*skipped_gtids = last;
 		return r;
@@ -134,18 +134,18 @@ static int detect_skipped_gtids(struct skipped_gtid_check *skipped_gtids, struct
 	 * status.may_vote is false. An offset and a position from that time may belong to different
 	 * files.
 	 */
-	if (!ctx->status.may_vote || last.reset_count != skipped_gtids->reset_count)
+	if (!ctx->status.may_vote || last.com_reset_count != skipped_gtids->com_reset_count)
 		*skipped_gtids->file = '\0';
 	if (!*last.file || !*skipped_gtids->file || last.server_pid != server ||
 	    (last.start_slave_count == skipped_gtids->start_slave_count && !last.scan_pending))
 		return 0;
-	return skipped_gtid_check_scan(&last, skipped_gtids, ctx);
+	return gtid_skip_detector_scan(&last, skipped_gtids, ctx);
 }
 
 /* The queries, which run in a thread ----------------------------------------------------------- */
 
 /* Reads the options, because a server that cannot start on its storage cannot be queried. */
-static void inspect_log_directories(struct server_job *job)
+static void collect_log_directories(struct server_job *job)
 {
 	static const char *const names[] = {"log_bin", "relay_log", "innodb_log_group_home_dir",
 					    "innodb_undo_directory", "innodb_data_home_dir"};
@@ -168,26 +168,26 @@ static void inspect_log_directories(struct server_job *job)
 	for (const char *c = tmpdir ? tmpdir : P_tmpdir; *c; c++)
 		buf_add(&paths, *c == ':' ? "/\n" : c, *c == ':' ? 2 : 1);
 	buf_adds(&paths, "/");
-	(void)snprintf(job->results.log_path_prefixes, sizeof(job->results.log_path_prefixes), "%s",
-		       paths.data);
+	(void)snprintf(job->poll_results.log_path_prefixes,
+		       sizeof(job->poll_results.log_path_prefixes), "%s", paths.data);
 }
 
 /*
  * Both nodes find a conflict. A returning node that finds it as a replica is rebuilt, so the primary
  * that has continued alone need not report it. Between two primaries, either may be right.
  */
-static int inspect_write_conflicts(struct context *ctx, struct conflicts *search)
+static int inspect_write_conflicts(struct context *ctx, struct conflict_scan *search)
 {
-	const struct deadline limit = deadline_within(&ctx->deadline, CONFLICT_SCAN_TIMEOUT_MS);
+	const struct deadline limit = deadline_capped(&ctx->deadline, CONFLICT_SCAN_TIMEOUT_MS);
 	struct logfile_set relay, binary;
 	uint64_t sequence;
 	int r;
 
 	if (!context_is_dual_primary(ctx) || !ctx->status.has_source || ctx->data_tainted)
 		return 0;
-	r = context_find_logs(ctx, LOGFILE_RELAY, &relay);
+	r = context_find_log_index(ctx, LOGFILE_RELAY, &relay);
 	if (!r)
-		r = context_find_logs(ctx, LOGFILE_BINARY, &binary);
+		r = context_find_log_index(ctx, LOGFILE_BINARY, &binary);
 	if (r || !*relay.index_path || !*binary.index_path)
 		return r;
 	sequence = conflicts_find(search, &relay, &binary, &limit);
@@ -197,11 +197,11 @@ static int inspect_write_conflicts(struct context *ctx, struct conflicts *search
 		    "transaction number %" PRIu64
 		    " of the other node has replaced a row that differed here",
 		    sequence);
-	if (ctx->state.state == STATE_FOLLOWING && ctx->config->resync != RESYNC_NONE)
+	if (ctx->saved_state.state == STATE_FOLLOWING && ctx->config->resync != RESYNC_NONE)
 		return context_set_tainted(ctx, true);
-	if (ctx->state.state == STATE_FOLLOWING ||
+	if (ctx->saved_state.state == STATE_FOLLOWING ||
 	    (!ctx->status.read_only && ctx->repl.sync_set.count > 1))
-		context_raise_alert(
+		context_alert_data_loss(
 			ctx,
 			"both primaries have changed the same row concurrently, so the servers may differ: verify them");
 	return 0;
@@ -210,13 +210,14 @@ static int inspect_write_conflicts(struct context *ctx, struct conflicts *search
 static int inspect_replication(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
-	struct poll_results *results = &job->results;
+	struct poll_results *results = &job->poll_results;
 	const long long limit = adjust_max_connections(&results->connection_headroom, &ctx->status);
 	AUTO_ROWS struct rows clients = ROWS_INIT;
 	int r = 0;
 
-	if (detect_skipped_gtids(&results->skipped_gtids, ctx, job->server_pid) ||
-	    (!job->options.query_count && inspect_write_conflicts(ctx, &results->conflicts)))
+	if (detect_skipped_gtids(&results->skip_detector, ctx, job->server_pid) ||
+	    (!job->poll_options.peer_query_count &&
+	     inspect_write_conflicts(ctx, &results->conflict_scan)))
 		context_log_fault(ctx, LOG_WARNING);
 	datadir_identity(ctx->config->datadir, results->datadir_id);
 	results->data_verdict = eligibility_verdict(ctx);
@@ -224,11 +225,11 @@ static int inspect_replication(struct server_job *job)
 	results->errant_count = eligibility_errant_count(ctx);
 	results->applier_backlog = replica_backlog(ctx);
 	results->applier_caught_up = !results->applier_backlog && replica_is_catching_up(ctx);
-	results->longest_write_s = job->options.query_count && !ctx->status.read_only ?
+	results->longest_write_s = job->poll_options.peer_query_count && !ctx->status.read_only ?
 					   sessions_longest_write(ctx) :
 					   0;
 	/* Writing the watermark file would delay a node that is waiting for this server's position. */
-	if (!job->options.query_count)
+	if (!job->poll_options.peer_query_count)
 		watermark_advance(ctx);
 	if (limit) {
 		context_log(
@@ -238,14 +239,14 @@ static int inspect_replication(struct server_job *job)
 		if (context_execute(ctx, "SET GLOBAL max_connections=%lld", limit))
 			context_log_fault(ctx, LOG_WARNING);
 	}
-	if (job->options.release_commits && ctx->repl.sync_set.count == 1)
+	if (job->poll_options.disable_semisync && ctx->repl.sync_set.count == 1)
 		r = sessions_set_semisync(ctx, false);
-	if (!r && job->options.read_last_client_id)
+	if (!r && job->poll_options.read_max_session_id)
 		r = context_query(
 			ctx, &clients,
 			"SELECT COALESCE(MAX(id), 0) AS id FROM information_schema.processlist "
 			"WHERE host LIKE '%%:%%' AND host NOT RLIKE '^(127[.]|::1:|localhost:)'");
-	results->last_client_id = rows_number(&clients, 0, "id", -1);
+	results->max_session_id = rows_number(&clients, 0, "id", -1);
 	return r;
 }
 
@@ -274,20 +275,20 @@ static int inspect_server(struct server_job *job)
 	if (job->server_pid && job->server_pid != known)
 		job->pidfd = process_open_pidfd(ctx->config);
 	if (!r)
-		r = poll_sum_counters(ctx, "Threads_connected", &status->connections);
+		r = sum_status_vars(ctx, "Threads_connected", &status->connections);
 	if (!r && !status->read_only)
-		r = poll_sum_counters(ctx, "Com%event", &status->event_ddl_count);
+		r = sum_status_vars(ctx, "Com%event", &status->scheduler_ddl_count);
 	status->connections_full = status->max_connections &&
 				   status->connections >= status->max_connections;
 	if (!r)
 		r = inspect_replication(job);
-	if (!*job->results.log_path_prefixes &&
-	    (job->server_pid || context_recorded_value(ctx, RECORD_REPAIR)))
-		inspect_log_directories(job);
+	if (!*job->poll_results.log_path_prefixes &&
+	    (job->server_pid || context_recorded_value(ctx, RECORD_REPAIR_STATUS)))
+		collect_log_directories(job);
 	if (r)
 		sql_close(&ctx->sql);
 	context_load_state(ctx);
-	if (!r && job->options.read_repl_state) {
+	if (!r && job->poll_options.read_repl_state) {
 		(void)context_read_repl_state(ctx);
 		job->call.fault = FAULT_INIT;
 	}
@@ -296,7 +297,7 @@ static int inspect_server(struct server_job *job)
 
 /* This node's report --------------------------------------------------------------------------- */
 
-static enum server_state poll_server_state(const struct watcher *w)
+static enum server_state classify_server_state(const struct watcher *w)
 {
 	const struct server_status *status = &w->server.status;
 
@@ -310,7 +311,8 @@ static enum server_state poll_server_state(const struct watcher *w)
 		return STATE_DIVERGED;
 	if (status->has_source && (status->receiving || status->connecting))
 		return STATE_FOLLOWING;
-	return status->has_source && status->applying ? STATE_RECEIVER_STOPPED : STATE_DETACHED;
+	return status->has_source && status->applying ? STATE_RECEIVER_STOPPED :
+							STATE_NOT_REPLICATING;
 }
 
 int poll_build_report(struct watcher *w, struct peer_report *report)
@@ -319,32 +321,32 @@ int poll_build_report(struct watcher *w, struct peer_report *report)
 	const struct server_status *status = &s->status;
 
 	*report = (struct peer_report){
-		.vote = {.epoch = s->state.repl.epoch,
-			 .may_lack_commits = s->state.may_lack_commits,
+		.vote = {.epoch = s->node_state.repl.epoch,
+			 .may_lack_commits = s->node_state.may_lack_commits,
 			 .received_gtids.flavour = status->received.flavour},
-		.state = poll_server_state(w),
+		.state = classify_server_state(w),
 		.lag = PEER_REPORT_LAG_UNKNOWN,
-		.awaits_copy = copy_jobs_is_requested(&w->copies) && !status->semisync_replica,
+		.awaits_copy = copy_jobs_is_requested(&w->copy_jobs) && !status->semisync_replica,
 		.sync_set = s->repl.sync_set,
 	};
 	(void)snprintf(report->vote.node, sizeof(report->vote.node), "%s", w->self);
 	(void)snprintf(report->promotion_timing, sizeof(report->promotion_timing), "%s",
 		       s->promotion_timing);
 	if (w->peers)
-		peers_get_ring_id(w->peers, &report->ring_node_id, &report->ring_seq);
+		peers_get_ring_id(w->peers, &report->ring_leader_id, &report->ring_seq);
 	health_add_to_report(w, &report->health);
 	if (!s->has_status)
 		return 0;
 	/* A server that no longer answers must not vote with its last known position. */
-	report->may_vote = !s->poll_result && s->results.may_vote && status->may_vote;
-	report->errant_count = s->results.errant_count;
-	report->lag = !s->poll_result && status->has_source ? status->lag : PEER_REPORT_LAG_UNKNOWN;
+	report->may_vote = !s->poll_error && s->poll_results.may_vote && status->may_vote;
+	report->errant_count = s->poll_results.errant_count;
+	report->lag = !s->poll_error && status->has_source ? status->lag : PEER_REPORT_LAG_UNKNOWN;
 	report->semisync = status->semisync_source  ? SEMISYNC_SOURCE :
 			   status->semisync_replica ? SEMISYNC_REPLICA :
 						      SEMISYNC_OFF;
 	report->apply_backlog =
-		status->applier_blocked || !status->receiving ? s->results.applier_backlog : 0;
-	report->longest_write_s = s->results.longest_write_s;
+		status->applier_blocked || !status->receiving ? s->poll_results.applier_backlog : 0;
+	report->longest_write_s = s->poll_results.longest_write_s;
 	report->waiting_commits = status->waiting_commits;
 	return gtid_merge(&report->vote.received_gtids, &status->received);
 }
@@ -403,9 +405,9 @@ static void poll_detect_stalls(struct local_server *s, struct server_status *nex
 		s->acked_at = now;
 	if (!s->has_status || gtid_contains(&last->executed, &last->received) ||
 	    gtid_compare(&next->executed, &last->executed) != GTID_EQUAL)
-		s->applied_at = now;
+		s->applier_progress_at = now;
 	s->commits_stalled = now - s->acked_at >= ACK_STALL_THRESHOLD_MS;
-	next->applier_blocked = now - s->applied_at >= APPLIER_BLOCKED_THRESHOLD_MS;
+	next->applier_blocked = now - s->applier_progress_at >= APPLIER_BLOCKED_THRESHOLD_MS;
 }
 
 static void poll_store_results(struct watcher *w, struct server_job *job)
@@ -416,17 +418,17 @@ static void poll_store_results(struct watcher *w, struct server_job *job)
 
 	(void)snprintf(s->promotion_timing, sizeof(s->promotion_timing), "%s",
 		       promotion ? promotion : "");
-	s->poll_result = job->result;
+	s->poll_error = job->result;
 	if (job->result != -ETIMEDOUT)
 		s->answered_at = clock_ms(CLOCK_MONOTONIC);
 	s->fault = job->call.fault;
-	s->state = ctx->state;
+	s->node_state = ctx->saved_state;
 	s->repl = ctx->repl;
-	s->results.connection_headroom = job->results.connection_headroom;
-	s->results.skipped_gtids = job->results.skipped_gtids;
-	s->results.conflicts = job->results.conflicts;
-	memcpy(s->results.log_path_prefixes, job->results.log_path_prefixes,
-	       sizeof(s->results.log_path_prefixes));
+	s->poll_results.connection_headroom = job->poll_results.connection_headroom;
+	s->poll_results.skip_detector = job->poll_results.skip_detector;
+	s->poll_results.conflict_scan = job->poll_results.conflict_scan;
+	memcpy(s->poll_results.log_path_prefixes, job->poll_results.log_path_prefixes,
+	       sizeof(s->poll_results.log_path_prefixes));
 	if (ctx->sql) {
 		sql_close(&s->sql);
 		s->sql = TAKE(ctx->sql);
@@ -437,7 +439,7 @@ static void poll_store_results(struct watcher *w, struct server_job *job)
 		return;
 	health_on_poll_done(w, &ctx->status);
 	poll_detect_stalls(s, &ctx->status);
-	s->results = job->results;
+	s->poll_results = job->poll_results;
 	status_release(&s->status);
 	s->status = ctx->status;
 	ctx->status = (struct server_status){.lag = STATUS_LAG_UNKNOWN};
@@ -445,7 +447,7 @@ static void poll_store_results(struct watcher *w, struct server_job *job)
 }
 
 /* Returns whether nodes may need new connections: a failover, a start or a repair is in progress. */
-static bool poll_expects_connections(const struct watcher *w)
+static bool cluster_needs_connections(const struct watcher *w)
 {
 	const struct peer_entry *primary = peer_reports_primary(&w->reports);
 	const struct local_server *s = &w->server;
@@ -453,7 +455,7 @@ static bool poll_expects_connections(const struct watcher *w)
 	if (!primary || s->commits_stalled || s->repl.ack_nodes.count > s->repl.sync_set.count)
 		return true;
 	return primary->report.sync_set.count != w->reports.count ||
-	       (watcher_is_writable(w) &&
+	       (server_is_writable(w) &&
 		s->status.semisync_clients + 1 < (long long)w->reports.count);
 }
 
@@ -464,15 +466,15 @@ static void poll_add_cluster_state(struct watcher *w)
 
 	s->status.no_primary = stored_primary && stored_primary->report.state != STATE_PRIMARY;
 	s->status.live_primary = stored_primary && !s->status.no_primary;
-	s->status.repl_outdated =
-		peer_reports_max_epoch(&w->reports) > s->state.repl.epoch ||
+	s->status.repl_state_stale =
+		peer_reports_max_epoch(&w->reports) > s->node_state.repl.epoch ||
 		(stored_primary &&
 		 !node_names_equal(&stored_primary->report.sync_set, &s->repl.sync_set));
 	health_add_to_status(w, &s->status);
 	s->status.peers_hash = config_replication_hash(w->config);
-	s->results.connection_headroom.wanted = poll_expects_connections(w);
+	s->poll_results.connection_headroom.wanted = cluster_needs_connections(w);
 	(void)snprintf(s->status.copy_error, sizeof(s->status.copy_error), "%s",
-		       copy_jobs_error(&w->copies));
+		       copy_jobs_error(&w->copy_jobs));
 }
 
 /*
@@ -484,12 +486,12 @@ static void poll_reply_all(struct watcher *w)
 	struct poll_queue *q = &w->polls;
 	const struct local_server *s = &w->server;
 	AUTO_BUF struct buf text = BUF_INIT;
-	const int r = s->poll_result || !q->request_count ? s->poll_result :
-							    status_print(&s->status, s->pid, &text);
+	const int r = s->poll_error || !q->request_count ? s->poll_error :
+							   status_print(&s->status, s->pid, &text);
 	size_t kept = 0;
 
 	for (size_t i = 0; i < q->request_count; i++)
-		if ((w->server.poll_result == -ETIMEDOUT || i >= q->requests_before_poll) &&
+		if ((w->server.poll_error == -ETIMEDOUT || i >= q->requests_before_poll) &&
 		    !deadline_passed(&q->requests[i].deadline))
 			q->requests[kept++] = q->requests[i];
 		else if (r)
@@ -519,15 +521,15 @@ static void poll_on_done(struct watcher *w, struct server_job *job)
 	(void)notify_ready(NULL); /* a server exit is detected from now on */
 	poll_reply_all(w);
 	write_fence_on_poll_done(w);
-	if (!job->options.query_count)
+	if (!job->poll_options.peer_query_count)
 		poll_broadcast_report(w, NULL);
-	for (size_t i = 0; i < job->options.query_count; i++)
-		poll_broadcast_report(w, &job->options.peer_queries[i]);
-	copy_jobs_update_password(&w->copies, job->ctx.password);
-	if (q->refresh_allowed && (w->server.pid || health_storage_state(w)) &&
-	    !w->server_change_job)
-		refresh_tick(w);
-	q->refresh_allowed = false;
+	for (size_t i = 0; i < job->poll_options.peer_query_count; i++)
+		poll_broadcast_report(w, &job->poll_options.peer_queries[i]);
+	copy_jobs_update_password(&w->copy_jobs, job->ctx.repl_password);
+	if (q->may_start_monitor && (w->server.pid || health_storage_state(w)) &&
+	    !w->fence_or_start_job)
+		background_monitor_tick(w);
+	q->may_start_monitor = false;
 	if (q->has_queued_poll || q->request_count)
 		poll_start(w, q->request_count ? deadline_left(&q->requests[0].deadline) :
 						 POLL_TIMEOUT_MS);
@@ -538,15 +540,15 @@ void poll_start(struct watcher *w, long long milliseconds)
 	struct poll_queue *q = &w->polls;
 	struct server_job plan = {.run = inspect_server,
 				  .done = poll_on_done,
-				  .options = q->next_options,
-				  .results = w->server.results};
+				  .poll_options = q->next_options,
+				  .poll_results = w->server.poll_results};
 
 	q->has_queued_poll = q->job != NULL;
 	if (q->job)
 		return;
-	plan.options.read_last_client_id = w->health.decision.problem == PROBLEM_UNREACHABLE;
+	plan.poll_options.read_max_session_id = w->health.decision.problem == PROBLEM_UNREACHABLE;
 	plan.ctx.sql = TAKE(w->server.sql);
-	q->next_options = (struct poll_options){.query_count = 0};
+	q->next_options = (struct poll_options){.peer_query_count = 0};
 	q->requests_before_poll = q->request_count;
 	if (server_job_start(w, &plan, milliseconds, &q->job))
 		log_line(&w->log, LOG_ERR, "cannot start a thread to query the server");
@@ -560,15 +562,15 @@ void poll_tick(struct watcher *w)
 {
 	struct poll_queue *q = &w->polls;
 
-	q->refresh_allowed = true;
+	q->may_start_monitor = true;
 	if (!q->job) {
 		poll_start(w, POLL_TIMEOUT_MS);
 		return;
 	}
 	if (!watcher_server_hangs(w))
 		return;
-	if (!w->server_change_job)
-		refresh_tick(w);
+	if (!w->fence_or_start_job)
+		background_monitor_tick(w);
 	if (health_storage_state(w) < STORAGE_FAILING)
 		return;
 	for (size_t i = 0; i < q->request_count; i++)
@@ -576,7 +578,7 @@ void poll_tick(struct watcher *w)
 	q->request_count = q->requests_before_poll = 0;
 }
 
-void poll_request(struct watcher *w, struct server_request *request, long long milliseconds)
+void poll_queue_request(struct watcher *w, struct server_request *request, long long milliseconds)
 {
 	struct poll_queue *q = &w->polls;
 

@@ -29,33 +29,33 @@ struct watcher;
 
 /* What a poll is asked to do in addition to reading the server's status. */
 struct poll_options {
-	bool release_commits;	  /* to release stalled commits */
-	bool read_last_client_id; /* fill in that result */
+	bool disable_semisync;	  /* to release stalled commits */
+	bool read_max_session_id; /* fill in that result */
 	bool read_repl_state;
 	struct peer_query peer_queries[WATCHER_QUEUE_MAX]; /* answer these with a report */
-	size_t query_count;
+	size_t peer_query_count;
 };
 
 /* The end of the binary log at the previous check for skipped transactions. */
-struct skipped_gtid_check {
+struct gtid_skip_detector {
 	pid_t server_pid;
 	char file[NAME_MAX + 1]; /* empty: unknown */
 	long long offset;
-	char position[1024];			  /* read after the offset */
-	long long start_slave_count, reset_count; /* START SLAVE and RESET statements so far */
+	char gtid_binlog_pos[1024];		      /* read after the offset */
+	long long start_slave_count, com_reset_count; /* START SLAVE and RESET statements so far */
 	bool scan_pending; /* no transaction was logged since the last START SLAVE */
 };
 
 /* What a poll derives from the server's status, and passes on to the next poll. */
 struct poll_results {
-	struct headroom connection_headroom;
-	struct skipped_gtid_check skipped_gtids;
-	struct conflicts conflicts;
+	struct connection_headroom connection_headroom;
+	struct gtid_skip_detector skip_detector;
+	struct conflict_scan conflict_scan;
 	enum data_verdict data_verdict; /* like the next two, from roles/eligibility.c */
 	bool may_vote;
 	long long errant_count;
 	char datadir_id[DATADIR_IDENTITY_SIZE]; /* datadir_identity() */
-	long long last_client_id;     /* highest ID of a remote session; -1 unless requested */
+	long long max_session_id;     /* highest ID of a remote session; -1 unless requested */
 	char log_path_prefixes[2048]; /* one path per line, of files that a commit may write */
 	long long applier_backlog;    /* replica_backlog() */
 	long long longest_write_s;    /* only queried to answer a query */
@@ -69,8 +69,8 @@ struct server_job {
 	pid_t server_pid;   /* updated by server_job_connect(); 0: none */
 	int pidfd;	    /* owned; set if a poll finds a new server, otherwise -1 */
 	size_t node_index;  /* index in node_list, for a job about another node */
-	struct poll_options options;
-	struct poll_results results;
+	struct poll_options poll_options;
+	struct poll_results poll_results;
 	int result;			    /* return value of run() */
 	int (*run)(struct server_job *job); /* runs in the thread */
 	/* Runs in the loop after run(). Whatever it does not take from the job is then freed. */
@@ -84,24 +84,24 @@ struct local_server {
 	pid_t pid;	 /* 0: no server */
 	int pidfd;
 	double exited_at;      /* when the server last exited, in seconds since 1970; 0: never */
-	int poll_result;       /* of the last poll */
+	int poll_error;	       /* of the last poll */
 	long long answered_at; /* when a poll last ended without a timeout */
 	struct fault fault;
-	struct node_state state;
+	struct node_state node_state;
 	struct repl_state repl; /* this node's copy of the replication state */
 	char promotion_timing[PROMOTION_TIMING_TEXT_MAX]; /* as in struct peer_report */
 	bool has_status; /* the remaining fields describe the current server process */
 	struct server_status status;
-	struct poll_results results;
+	struct poll_results poll_results;
 	bool commits_stalled; /* commits are waiting, and none was acknowledged for a while */
 	/* When a commit was last acknowledged, and when the applier last advanced or was idle. */
-	long long acked_at, applied_at;
+	long long acked_at, applier_progress_at;
 };
 
 struct poll_queue {
 	struct blocking_job *job; /* the running poll */
 	bool has_queued_poll;
-	bool refresh_allowed; /* when the next poll completes */
+	bool may_start_monitor; /* when the next poll completes */
 	struct poll_options next_options;
 	struct {
 		struct server_request *request;
@@ -119,9 +119,9 @@ struct write_fence {
 	bool fenced;		  /* writes were stopped, and quorum has not returned */
 	bool run_record_outdated; /* the run record does not show the fence yet */
 	long long stopping_since; /* when stopping writes started; -1: not in progress */
-	struct attribute score;
-	char low_score[24];	 /* its value after writes were stopped */
-	struct loop_timer timer; /* expires after retire_timeout */
+	struct attribute promotion_score;
+	char low_score[24];	      /* its value after writes were stopped */
+	struct loop_timer kill_timer; /* expires after retire_timeout */
 };
 
 struct health_check {
@@ -132,26 +132,26 @@ struct health_check {
 
 struct health {
 	struct config_nodes nodes;
-	struct health_check commit_probe;		 /* result: an enum probe_outcome */
+	struct health_check commit_probe;		 /* result: an enum commit_probe_outcome */
 	struct health_check storage_test;		 /* result: whether it failed */
 	struct health_check login_tests[NODE_NAMES_MAX]; /* likewise; indexed like `nodes` */
 	bool no_commit_yet; /* no commit was seen since the promotion */
 	long long committed_at;
-	long long baseline_client_id; /* max_session_id when this node became unreachable */
+	long long session_id_at_outage; /* max_session_id when this node became unreachable */
 	struct health_decision decision;
 	/* When this node was last a failing primary with a successor (0: it is not), and the epoch. */
-	long long primary_failed_at, epoch;
+	long long primary_failed_at, primary_epoch;
 	long long storage_failed_at; /* 0: never */
 	bool crash_unreported;	     /* the server has died, and the storage test is pending */
 };
 
-struct refresh {
+struct background_monitor {
 	struct child *child;
 	uint64_t state_hash_at_tick,
 		state_hash_at_run; /* the last hash_cluster_state() at those times */
 	long long started;
 	const char *pending_failure; /* is reported when `child` has ended */
-	struct child *report_child;
+	struct child *crm_resource_child;
 	struct child *fail_count_child; /* reads the fail count from before the report */
 	long long fail_count;
 };
@@ -159,32 +159,32 @@ struct refresh {
 struct copy_jobs {
 	struct copy_job {
 		struct watcher *watcher;
-		const char *name;
+		const char *subcommand;
 		struct child *child;
 		bool cancelled; /* the child was killed */
 		bool transferring;
 		struct copy_status status;
-		struct progress progress;
+		struct copy_progress progress;
 		struct buf partial_line;
 		char error[256];
 		struct retry retry;
 		uint64_t password_hash; /* hash of the password that the child was given */
-	} donor, joiner, reinit, repair;
+	} donor, joiner, reinit_check, repair;
 	bool copy_requested;
 	bool copy_complete; /* it has been received, and is not installed yet */
 };
 
 /* Requests that wait for new reports from all nodes. */
-struct report_round {
-	struct report_request {
+struct peer_query_round {
+	struct waiting_request {
 		struct server_request *request;
-		enum report_answer {
+		enum reply_format {
 			REPLY_WITH_VOTES,
 			REPLY_WITH_STATUS,
 			REPLY_WITH_JSON
-		} answer;
+		} reply_format;
 		bool query_sent; /* the outstanding query was sent after this request arrived */
-		long long first_query_id; /* the first query that was completed for it, or 0 */
+		long long first_round_id; /* the first query that was completed for it, or 0 */
 	} requests[WATCHER_QUEUE_MAX];
 	size_t request_count;
 	long long query_id;	 /* identifies the outstanding query; 0: none */
@@ -200,16 +200,16 @@ struct watcher {
 	char resource[200], self[NODE_NAME_MAX];
 	bool clustered; /* a promotable instance with a node_list */
 	struct daemon_ctl daemon_ctl;
-	int lock;
+	int lock_fd;
 	struct server *control_server;
 	struct loop_timer tick, defer_timer;
 	unsigned deferred_tasks; /* the tasks that `defer_timer` runs */
 
 	atomic_int job_count; /* server jobs that exist, including abandoned ones */
 	/* Only one job at a time may change the server. */
-	struct blocking_job *server_change_job;
-	struct refresh refresh;
-	struct copy_jobs copies;
+	struct blocking_job *fence_or_start_job;
+	struct background_monitor background_monitor;
+	struct copy_jobs copy_jobs;
 	struct write_fence fence;
 	struct health health;
 	struct local_server server;
@@ -218,12 +218,12 @@ struct watcher {
 	struct peers *peers;   /* NULL without a cluster */
 	struct quorum *quorum; /* NULL without a cluster */
 	struct peer_reports reports;
-	struct report_round report_round;
+	struct peer_query_round report_round;
 };
 
 /* jobs.c: work outside the event loop ---------------------------------------------------------- */
 
-bool watcher_is_writable(const struct watcher *w);
+bool server_is_writable(const struct watcher *w);
 
 /* Returns whether the server is running, but has not answered for longer than a poll waits. */
 bool watcher_server_hangs(const struct watcher *w);
@@ -269,23 +269,23 @@ void server_job_on_recovery_done(struct watcher *w, struct server_job *job);
 /* refresh.c: monitors and failure reports between Pacemaker's monitors ------------------------- */
 
 /* Called every second. Starts a refresh if one is due. */
-void refresh_tick(struct watcher *w);
+void background_monitor_tick(struct watcher *w);
 
 /* Makes the next refresh due. */
-void refresh_schedule(struct watcher *w);
+void background_monitor_schedule(struct watcher *w);
 
 /*
  * Ends a running refresh, and makes the next one due. Does not wait for the process, which may be
  * blocked on the data disk; it holds the instance lock until w->background_monitor.child is NULL.
  */
-void refresh_cancel(struct watcher *w);
+void background_monitor_cancel(struct watcher *w);
 
 /*
  * Reports a resource failure to Pacemaker without waiting for the next monitor. Does nothing if the
  * resource is not started on this node, or while an agent action is running: that action either
  * stopped the server or will detect the failure. `why` must be a string literal.
  */
-void refresh_report_failure(struct watcher *w, const char *why);
+void report_resource_failure(struct watcher *w, const char *why);
 
 /* copy_jobs.c: full copies and repairs --------------------------------------------------------- */
 
@@ -376,7 +376,7 @@ void poll_start(struct watcher *w, long long milliseconds);
 void poll_tick(struct watcher *w);
 
 /* Answers the agent's monitor with a status of the server that is read after the request. */
-void poll_request(struct watcher *w, struct server_request *request, long long milliseconds);
+void poll_queue_request(struct watcher *w, struct server_request *request, long long milliseconds);
 
 /* Builds this node's report, which the caller releases in any case. Returns 0 or -ENOMEM. */
 int poll_build_report(struct watcher *w, struct peer_report *ret_report);
@@ -387,6 +387,6 @@ void poll_broadcast_report(struct watcher *w, const struct peer_query *query);
 /* requests.c: the control socket --------------------------------------------------------------- */
 
 /* Returns 0, or -errno with the fault set. */
-int requests_open(struct watcher *w, struct fault *fault);
+int control_socket_open(struct watcher *w, struct fault *fault);
 
 void end_report_round_if_complete(struct watcher *w);

@@ -32,21 +32,21 @@
 #define FAILURE_REPORT_TIMEOUT_MS 30000
 
 /* Intervals between refreshes while nothing changes. */
-#define REFRESH_URGENT_INTERVAL_MS 1
-#define REFRESH_JOINING_INTERVAL_MS 1500
-#define REFRESH_REPLICA_INTERVAL_MS 30000
-#define REFRESH_PRIMARY_INTERVAL_MS 10000 /* only a query notices that the CIB option has changed */
+#define MONITOR_URGENT_INTERVAL_MS 1
+#define MONITOR_JOINING_INTERVAL_MS 1500
+#define MONITOR_REPLICA_INTERVAL_MS 30000
+#define MONITOR_PRIMARY_INTERVAL_MS 10000 /* only a query notices that the CIB option has changed */
 
 /* Returns a hash of everything that can change the result of the agent's monitor. */
 static uint64_t hash_cluster_state(const struct watcher *w)
 {
 	const struct local_server *s = &w->server;
 	const struct server_status *status = &s->status;
-	const int result = watcher_server_hangs(w) ? -ETIMEDOUT : s->poll_result;
+	const int result = watcher_server_hangs(w) ? -ETIMEDOUT : s->poll_error;
 	const bool step_down = status->step_down || w->health.decision.step_down;
 	const long long own[] = {s->pid,
 				 result,
-				 s->results.data_verdict,
+				 s->poll_results.data_verdict,
 				 s->repl.epoch,
 				 status->read_only,
 				 status->receiving,
@@ -55,13 +55,13 @@ static uint64_t hash_cluster_state(const struct watcher *w)
 				 status->connections_full,
 				 status->semisync_source,
 				 status->semisync_clients,
-				 status->event_ddl_count,
+				 status->scheduler_ddl_count,
 				 status->primary_problem,
-				 status->hold_sync_set,
+				 status->freeze_sync_set,
 				 step_down,
-				 status->repl_outdated,
+				 status->repl_state_stale,
 				 s->commits_stalled,
-				 s->results.applier_caught_up};
+				 s->poll_results.applier_caught_up};
 	uint64_t hash = hash_update(hash_text(status->copy_error), own, sizeof(own));
 
 	for (size_t i = 0; i < w->reports.count; i++) {
@@ -80,78 +80,80 @@ static uint64_t hash_cluster_state(const struct watcher *w)
 	return hash;
 }
 
-static long long refresh_interval(const struct watcher *w)
+static long long background_monitor_interval(const struct watcher *w)
 {
 	const struct local_server *s = &w->server;
 	const long long replicas = (long long)s->repl.sync_set.count - 1;
 
-	if (!watcher_is_writable(w))
-		return s->status.repl_outdated && s->repl.epoch == s->state.repl.epoch ?
-			       REFRESH_JOINING_INTERVAL_MS :
-			       REFRESH_REPLICA_INTERVAL_MS;
+	if (!server_is_writable(w))
+		return s->status.repl_state_stale && s->repl.epoch == s->node_state.repl.epoch ?
+			       MONITOR_JOINING_INTERVAL_MS :
+			       MONITOR_REPLICA_INTERVAL_MS;
 	if (s->commits_stalled || s->status.semisync_clients < replicas ||
 	    (replicas && !s->status.semisync_source))
-		return REFRESH_URGENT_INTERVAL_MS;
-	return s->status.semisync_clients > replicas ? REFRESH_JOINING_INTERVAL_MS :
-						       REFRESH_PRIMARY_INTERVAL_MS;
+		return MONITOR_URGENT_INTERVAL_MS;
+	return s->status.semisync_clients > replicas ? MONITOR_JOINING_INTERVAL_MS :
+						       MONITOR_PRIMARY_INTERVAL_MS;
 }
 
-static void refresh_on_exit(int status, bool timed_out, void *data)
+static void on_monitor_exit(int status, bool timed_out, void *data)
 {
 	struct watcher *w = data;
 
-	w->refresh.child = NULL;
+	w->background_monitor.child = NULL;
 	if (status)
-		refresh_schedule(w);
+		background_monitor_schedule(w);
 	watcher_defer(w, TASK_WRITE_FENCE); /* the instance lock is free */
-	if (w->refresh.pending_failure)
-		refresh_report_failure(w, TAKE(w->refresh.pending_failure));
+	if (w->background_monitor.pending_failure)
+		report_resource_failure(w, TAKE(w->background_monitor.pending_failure));
 }
 
 /* A change counts once it has lasted for one tick, which keeps a refresh out of a failover's way. */
-void refresh_tick(struct watcher *w)
+void background_monitor_tick(struct watcher *w)
 {
-	static const struct child_ops ops = {.done = refresh_on_exit};
+	static const struct child_ops ops = {.done = on_monitor_exit};
 	/* A pipe keeps the password out of /proc/PID/environ. */
-	const struct child_options plan = {.argv = (const char *const[]){REFRESH_ACTION_NAME, NULL},
+	const struct child_options plan = {.argv = (const char *const[]){WATCHER_MONITOR_ACTION,
+									 NULL},
 					   .input = w->config->replication_passwd,
 					   .timeout_ms = REFRESH_TIMEOUT_MS,
 					   .ops = &ops,
 					   .data = w};
 	struct fault fault = FAULT_INIT;
 	const uint64_t hash = hash_cluster_state(w);
-	const bool changed = hash != w->refresh.state_hash_at_run &&
-			     hash == w->refresh.state_hash_at_tick;
+	const bool changed = hash != w->background_monitor.state_hash_at_run &&
+			     hash == w->background_monitor.state_hash_at_tick;
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 
-	w->refresh.state_hash_at_tick = hash;
-	if (w->refresh.child || !(changed || now - w->refresh.started >= refresh_interval(w)))
+	w->background_monitor.state_hash_at_tick = hash;
+	if (w->background_monitor.child ||
+	    !(changed || now - w->background_monitor.started >= background_monitor_interval(w)))
 		return;
-	w->refresh.state_hash_at_run = hash;
-	w->refresh.started = now;
-	if (watcher_spawn(w, plan, &w->refresh.child, &fault))
+	w->background_monitor.state_hash_at_run = hash;
+	w->background_monitor.started = now;
+	if (watcher_spawn(w, plan, &w->background_monitor.child, &fault))
 		log_line(&w->log, LOG_WARNING,
 			 "cannot start the background monitor (quorate-mysql refresh): %s",
 			 fault.reason);
 }
 
-void refresh_schedule(struct watcher *w)
+void background_monitor_schedule(struct watcher *w)
 {
-	w->refresh.state_hash_at_run = 0;
+	w->background_monitor.state_hash_at_run = 0;
 }
 
-void refresh_cancel(struct watcher *w)
+void background_monitor_cancel(struct watcher *w)
 {
-	if (w->refresh.child)
-		(void)kill(-child_pid(w->refresh.child), SIGKILL);
-	refresh_schedule(w);
+	if (w->background_monitor.child)
+		(void)kill(-child_pid(w->background_monitor.child), SIGKILL);
+	background_monitor_schedule(w);
 }
 
-int refresh_run(const struct command_line *line)
+int background_monitor_run(const struct command_line *line)
 {
 	AUTO_BUF struct buf password = BUF_INIT;
 	struct call call;
-	int r = call_init(&call, &agent, REFRESH_ACTION_NAME);
+	int r = call_init(&call, &agent, WATCHER_MONITOR_ACTION);
 
 	call.deadline = deadline_in(REFRESH_TIMEOUT_MS);
 	if (!r)
@@ -177,7 +179,7 @@ static void on_failure_reported(int status, bool timed_out, void *data)
 {
 	struct watcher *w = data;
 
-	w->refresh.report_child = NULL;
+	w->background_monitor.crm_resource_child = NULL;
 	if (timed_out || status)
 		log_line(
 			&w->log, LOG_WARNING,
@@ -185,13 +187,13 @@ static void on_failure_reported(int status, bool timed_out, void *data)
 			CRM_RESOURCE_PATH);
 }
 
-static void refresh_read_fail_count(bool errors, const char *bytes, size_t length, void *data)
+static void on_fail_count_output(bool errors, const char *bytes, size_t length, void *data)
 {
 	AUTO_FREE char *text = errors ? NULL : strndup(bytes, length);
-	long long *count = &((struct watcher *)data)->refresh.fail_count;
+	long long *count = &((struct watcher *)data)->background_monitor.fail_count;
 	const char *node, *value;
 
-	if (node_attribute_next(&(char *){text}, &node, &value) && *value &&
+	if (node_attribute_parse_next(&(char *){text}, &node, &value) && *value &&
 	    num_parse(value, 0, UINT16_MAX, count))
 		*count = -1; /* INFINITY */
 }
@@ -200,9 +202,10 @@ static void refresh_record_fail_count(int status, bool timed_out, void *data)
 {
 	struct watcher *w = data;
 
-	w->refresh.fail_count_child = NULL;
-	if (!timed_out && w->refresh.fail_count >= 0)
-		context_record_number(&w->call, RECORD_FAIL_COUNT, w->refresh.fail_count);
+	w->background_monitor.fail_count_child = NULL;
+	if (!timed_out && w->background_monitor.fail_count >= 0)
+		context_record_number(&w->call, RECORD_PRIOR_FAIL_COUNT,
+				      w->background_monitor.fail_count);
 }
 
 /*
@@ -211,7 +214,7 @@ static void refresh_record_fail_count(int status, bool timed_out, void *data)
  */
 static void refresh_query_fail_count(struct watcher *w)
 {
-	static const struct child_ops ops = {.output = refresh_read_fail_count,
+	static const struct child_ops ops = {.output = on_fail_count_output,
 					     .done = refresh_record_fail_count};
 	char name[sizeof(w->resource) + 32];
 	const char *const argv[] = {NODE_ATTRIBUTE_PROGRAM, "-n", name, "-Q", "-N", w->self, NULL};
@@ -220,12 +223,12 @@ static void refresh_query_fail_count(struct watcher *w)
 
 	(void)snprintf(name, sizeof(name), FAIL_COUNT_ATTRIBUTE_FORMAT, (int)strlen(w->resource),
 		       w->resource);
-	w->refresh.fail_count = 0; /* a missing attribute prints nothing */
-	if (!w->refresh.fail_count_child)
-		(void)child_start(w->loop, &plan, &w->refresh.fail_count_child, NULL);
+	w->background_monitor.fail_count = 0; /* a missing attribute prints nothing */
+	if (!w->background_monitor.fail_count_child)
+		(void)child_start(w->loop, &plan, &w->background_monitor.fail_count_child, NULL);
 }
 
-void refresh_report_failure(struct watcher *w, const char *why)
+void report_resource_failure(struct watcher *w, const char *why)
 {
 	static const struct child_ops ops = {.done = on_failure_reported};
 	const char *const argv[] = {CRM_RESOURCE_PATH, "--fail", "--resource", w->resource,
@@ -236,13 +239,13 @@ void refresh_report_failure(struct watcher *w, const char *why)
 	AUTO_CLOSE int lock = -1;
 	struct fault fault = FAULT_INIT;
 
-	refresh_cancel(w);
-	if (w->refresh.child) {
-		w->refresh.pending_failure = why;
+	background_monitor_cancel(w);
+	if (w->background_monitor.child) {
+		w->background_monitor.pending_failure = why;
 		return;
 	}
 	call_load_record(&w->call);
-	if (w->refresh.report_child || !record_get(&w->call.run_record, "role") ||
+	if (w->background_monitor.crm_resource_child || !record_get(&w->call.run_record, "role") ||
 	    context_is_repairing(&w->call) || lockfile_take(w->call.lock_path, &now, &lock))
 		return;
 	/* crm_resource cannot pass an exit reason, so explain what crm_mon will show. */
@@ -250,6 +253,6 @@ void refresh_report_failure(struct watcher *w, const char *why)
 		 "%s: notifying Pacemaker, which shows it as %s_asyncmon_0, \"Simulated failure\"",
 		 why, w->resource);
 	refresh_query_fail_count(w);
-	if (child_start(w->loop, &plan, &w->refresh.report_child, &fault))
+	if (child_start(w->loop, &plan, &w->background_monitor.crm_resource_child, &fault))
 		log_line(&w->log, LOG_WARNING, "%s", fault.reason);
 }

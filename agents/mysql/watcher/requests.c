@@ -25,7 +25,7 @@ static bool requests_is_quorate(const struct watcher *w)
 	return w->quorum && quorum_is_confirmed(w->quorum);
 }
 
-static void requests_answer_status(struct watcher *w, const struct report_request *waiting)
+static void requests_answer_status(struct watcher *w, const struct waiting_request *waiting)
 {
 	AUTO_BUF struct buf copy = BUF_INIT, text = BUF_INIT;
 	struct cluster_status status = {
@@ -33,19 +33,20 @@ static void requests_answer_status(struct watcher *w, const struct report_reques
 		.self = w->self,
 		.nodes = &w->health.nodes,
 		.reports = &w->reports,
-		.first_query_id = waiting->first_query_id,
-		.last_query_id = waiting->first_query_id ? w->report_round.query_id : 0,
+		.first_peer_query_id = waiting->first_round_id,
+		.last_peer_query_id = waiting->first_round_id ? w->report_round.query_id : 0,
 		.clustered = w->clustered,
 		.quorate = requests_is_quorate(w),
 		.write_fenced = w->fence.fenced,
 		.server_exited_at = w->server.exited_at,
-		.error = w->server.poll_result ? w->server.fault.reason : "",
-		.incoming_copy = w->copies.joiner.transferring ? &w->copies.joiner.status : NULL,
+		.poll_error = w->server.poll_error ? w->server.fault.reason : "",
+		.incoming_copy = w->copy_jobs.joiner.transferring ? &w->copy_jobs.joiner.status :
+								    NULL,
 	};
 
-	copy_jobs_print(&w->copies, &copy);
+	copy_jobs_print(&w->copy_jobs, &copy);
 	status.copy_progress = copy.data;
-	if (waiting->answer == REPLY_WITH_STATUS)
+	if (waiting->reply_format == REPLY_WITH_STATUS)
 		cluster_status_print(&status, &text);
 	else
 		cluster_status_print_json(&status, &text);
@@ -63,8 +64,8 @@ static void requests_answer_votes(struct watcher *w, struct server_request *requ
 	for (size_t i = 0; i < w->reports.count; i++) {
 		const struct peer_report *report = &w->reports.entries[i].report;
 
-		if (w->reports.entries[i].answered_query != w->report_round.query_id ||
-		    report->ring_node_id != ring_node || report->ring_seq != ring_seq)
+		if (w->reports.entries[i].last_answered_seq != w->report_round.query_id ||
+		    report->ring_leader_id != ring_node || report->ring_seq != ring_seq)
 			continue;
 		peer_report_print(report, &text);
 		buf_adds(&text, "\n");
@@ -76,7 +77,7 @@ static void requests_answer_votes(struct watcher *w, struct server_request *requ
 static void start_report_round(struct watcher *w)
 {
 	const struct peer_query query = {peers_self(w->peers).node, clock_ms(CLOCK_MONOTONIC)};
-	struct report_round *r = &w->report_round;
+	struct peer_query_round *r = &w->report_round;
 	AUTO_BUF struct buf text = BUF_INIT;
 	bool sent;
 
@@ -95,18 +96,18 @@ static void start_report_round(struct watcher *w)
 static void end_report_round(void *data)
 {
 	struct watcher *w = data;
-	struct report_round *r = &w->report_round;
+	struct peer_query_round *r = &w->report_round;
 	size_t kept = 0;
 
 	loop_timer_clear(&r->timer);
 	for (size_t i = 0; i < r->request_count; i++) {
-		struct report_request *waiting = &r->requests[i];
+		struct waiting_request *waiting = &r->requests[i];
 
 		if (!waiting->query_sent ||
-		    (waiting->answer != REPLY_WITH_VOTES && !waiting->first_query_id)) {
-			waiting->first_query_id = waiting->query_sent ? r->query_id : 0;
+		    (waiting->reply_format != REPLY_WITH_VOTES && !waiting->first_round_id)) {
+			waiting->first_round_id = waiting->query_sent ? r->query_id : 0;
 			r->requests[kept++] = *waiting;
-		} else if (waiting->answer == REPLY_WITH_VOTES) {
+		} else if (waiting->reply_format == REPLY_WITH_VOTES) {
 			requests_answer_votes(w, waiting->request);
 		} else {
 			requests_answer_status(w, waiting);
@@ -114,7 +115,7 @@ static void end_report_round(void *data)
 	}
 	r->request_count = kept;
 	r->query_id = 0;
-	peer_reports_save_baseline(&w->reports);
+	peer_reports_snapshot_gtids(&w->reports);
 	if (r->request_count)
 		start_report_round(w);
 }
@@ -127,15 +128,15 @@ void end_report_round_if_complete(struct watcher *w)
 		return;
 	(void)peers_members(w->peers, &members);
 	for (size_t i = 0; i < w->reports.count; i++)
-		answers += w->reports.entries[i].answered_query == w->report_round.query_id;
+		answers += w->reports.entries[i].last_answered_seq == w->report_round.query_id;
 	if (answers >= members)
 		end_report_round(w);
 }
 
 static void requests_await_reports(struct watcher *w, struct server_request *request,
-				   enum report_answer answer)
+				   enum reply_format answer)
 {
-	const struct report_request waiting = {request, .answer = answer};
+	const struct waiting_request waiting = {request, .reply_format = answer};
 	const bool joined = w->peers && peers_state(w->peers) == PEERS_JOINED;
 
 	if (!joined && answer == REPLY_WITH_VOTES) {
@@ -160,34 +161,34 @@ static void requests_await_reports(struct watcher *w, struct server_request *req
 static void requests_on_request(struct server_request *request, const char *line, void *data)
 {
 	struct watcher *w = data;
-	const bool recovering = w->server_change_job || w->copies.repair.child ||
+	const bool recovering = w->fence_or_start_job || w->copy_jobs.repair.child ||
 				(!w->server.has_status && health_awaits_successor(w));
 	long long timeout_ms;
 
-	w->polls.next_options.release_commits |= !strcmp(line, "release");
+	w->polls.next_options.disable_semisync |= !strcmp(line, "release");
 	if (!strncmp(line, "look ", 5) && !num_parse(line + 5, 1, INT_MAX, &timeout_ms))
-		poll_request(w, request, timeout_ms);
+		poll_queue_request(w, request, timeout_ms);
 	else if (!strncmp(line, "look ", 5))
 		server_answer(request, -EINVAL, "look requires a timeout in milliseconds");
 	else if (!strcmp(line, WATCHER_START_COPY) || !strcmp(line, WATCHER_CANCEL_COPY))
 		server_answer(request,
 			      copy_jobs_set_requested(w, !strcmp(line, WATCHER_START_COPY)), "");
 	else if (!strcmp(line, "release"))
-		poll_request(w, request, POLL_TIMEOUT_MS);
+		poll_queue_request(w, request, POLL_TIMEOUT_MS);
 	else if (!strcmp(line, "reinit") || !strcmp(line, "reinit progress"))
 		reinit_handle_request(w, request, !strcmp(line, "reinit"));
-	else if (!strcmp(line, WATCHER_IS_QUORATE))
+	else if (!strcmp(line, QUERY_NODE_QUORATE))
 		server_answer(request, requests_is_quorate(w) ? 0 : -EPERM, "");
 	else if (!strcmp(line, "repair"))
 		server_answer(request, copy_jobs_start_repair(w), "");
-	else if (!strcmp(line, WATCHER_RECOVER))
+	else if (!strcmp(line, WATCHER_RECOVER_SERVER))
 		server_answer(request,
 			      server_job_recover(w, RECOVERY_JOB_TIMEOUT_MS,
 						 server_job_on_recovery_done),
 			      "");
-	else if (!strcmp(line, WATCHER_IS_RECOVERING))
+	else if (!strcmp(line, QUERY_SERVER_RECOVERING))
 		server_answer(request, recovering ? 0 : -ENOENT, "");
-	else if (!strcmp(line, WATCHER_IS_UNHEALTHY))
+	else if (!strcmp(line, QUERY_PRIMARY_UNHEALTHY))
 		server_answer(request, health_primary_has_failed(w) ? 0 : -ENOENT, "");
 	else if (!strcmp(line, WATCHER_QUERY_STORAGE))
 		health_reply_storage_state(w, request);
@@ -201,9 +202,9 @@ static void requests_on_request(struct server_request *request, const char *line
 		server_answer(request, -EINVAL, "unknown request");
 }
 
-int requests_open(struct watcher *w, struct fault *fault)
+int control_socket_open(struct watcher *w, struct fault *fault)
 {
 	loop_timer_init(&w->report_round.timer, w->loop, end_report_round, w);
-	return server_open(w->loop, w->daemon_ctl.socket, requests_on_request, w,
+	return server_open(w->loop, w->daemon_ctl.socket_path, requests_on_request, w,
 			   &w->control_server, fault);
 }

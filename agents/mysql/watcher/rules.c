@@ -21,12 +21,13 @@
 
 enum write_fence_decision write_fence_decide(const struct write_fence_facts *f)
 {
-	if (f->stopping_ms >= 0)
-		return f->stopping_ms >= f->retire_timeout_ms ? WRITE_FENCE_KILL : WRITE_FENCE_WAIT;
+	if (f->stopping_for_ms >= 0)
+		return f->stopping_for_ms >= f->kill_timeout_ms ? WRITE_FENCE_KILL :
+								  WRITE_FENCE_NO_ACTION;
 	return f->writable && f->enabled &&
 			       (f->quorum_lost || f->quorum_expired || f->primary_replaced) ?
 		       WRITE_FENCE_STOP_WRITES :
-		       WRITE_FENCE_WAIT;
+		       WRITE_FENCE_NO_ACTION;
 }
 
 static const struct peer_report *health_recent_report(const struct health_facts *f,
@@ -103,19 +104,20 @@ static bool primary_was_replaced(const struct health_facts *f)
  */
 static enum primary_problem diagnose_primary_problem(const struct health_facts *f)
 {
-	const bool overdue = f->idle_ms >= NO_COMMIT_TIMEOUT_MS;
+	const bool overdue = f->since_commit_ms >= NO_COMMIT_TIMEOUT_MS;
 
 	/* A snapshot backup freezes the filesystem while it holds a read lock. */
-	if (overdue && f->probe != PROBE_LOCK_TIMEOUT &&
-	    (f->storage_failed || f->probe == PROBE_STORAGE_ERROR))
+	if (overdue && f->commit_probe != PROBE_LOCK_TIMEOUT &&
+	    (f->storage_failed || f->commit_probe == PROBE_STORAGE_ERROR))
 		return PROBLEM_STORAGE;
 	if (primary_is_unreachable(f))
 		return PROBLEM_UNREACHABLE;
-	if (!overdue || f->stalled_ms || f->probe == PROBE_NONE) /* ack_timeout covers a stall */
+	if (!overdue || f->ack_wait_ms ||
+	    f->commit_probe == PROBE_NONE) /* ack_timeout covers a stall */
 		return PROBLEM_NONE;
-	return f->probe == PROBE_LOCK_TIMEOUT ? PROBLEM_LOCK_WAIT :
-	       f->probe == PROBE_FAILED	      ? PROBLEM_COMMIT_PROBE_FAILED :
-						PROBLEM_SLOW_COMMITS;
+	return f->commit_probe == PROBE_LOCK_TIMEOUT ? PROBLEM_LOCK_WAIT :
+	       f->commit_probe == PROBE_FAILED	     ? PROBLEM_COMMIT_PROBE_FAILED :
+						       PROBLEM_SLOW_COMMITS;
 }
 
 struct health_decision health_decide(const struct health_facts *f, long long since)
@@ -124,9 +126,9 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 	bool overdue, keeps_role;
 
 	/* A change of the in-sync set would block on failed storage, with the instance lock. */
-	d.hold_sync_set = d.problem == PROBLEM_STORAGE ||
-			  (f->stalled_ms && (f->stalled_ms < STALL_DIAGNOSIS_TIMEOUT_MS ||
-					     f->storage_untested || f->storage_failed));
+	d.freeze_sync_set = d.problem == PROBLEM_STORAGE ||
+			    (f->ack_wait_ms && (f->ack_wait_ms < STALL_DIAGNOSIS_TIMEOUT_MS ||
+						f->storage_untested || f->storage_failed));
 	if (d.problem != PROBLEM_STORAGE && d.problem != PROBLEM_UNREACHABLE)
 		return d;
 	d.problem_since = since ? since : f->now;
@@ -136,9 +138,9 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 	 * An unreachable primary that clients do reach stays if it still commits. It also stays if there
 	 * is only one other node, which may be the one at fault.
 	 */
-	keeps_role =
-		d.problem == PROBLEM_UNREACHABLE && f->has_clients &&
-		(f->idle_ms < NO_COMMIT_TIMEOUT_MS || f->node_count == 2 || !f->health_timeout_ms);
+	keeps_role = d.problem == PROBLEM_UNREACHABLE && f->has_new_clients &&
+		     (f->since_commit_ms < NO_COMMIT_TIMEOUT_MS || f->node_count == 2 ||
+		      !f->health_timeout_ms);
 	/* If the previous failover has not helped, neither would the next. */
 	keeps_role |= !d.has_successor || !f->has_committed;
 	/* On failed storage, this node may be unable to store that, and no monitor would notice. */
@@ -150,11 +152,11 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 		  f->now - d.problem_since >= f->health_timeout_ms + DEMOTION_TIMEOUT_MS;
 	d.step_down = !keeps_role && f->health_timeout_ms &&
 		      f->now - d.problem_since >= f->health_timeout_ms;
-	d.hold_sync_set |= !keeps_role && !overdue;
+	d.freeze_sync_set |= !keeps_role && !overdue;
 	return d;
 }
 
-long long adjust_max_connections(struct headroom *h, const struct server_status *status)
+long long adjust_max_connections(struct connection_headroom *h, const struct server_status *status)
 {
 	/* The limit was not raised, or the administrator has changed it. */
 	if (h->raised_limit != status->max_connections) {
@@ -201,7 +203,7 @@ static int force_election_check_necessary(const struct repl_state *repl,
 			(void)node_names_add(&errant, reports[i].vote.node);
 		votes[running] = reports[i].vote;
 		votes[running].epoch = repl->epoch;
-		votes[running++].is_final = reports[i].may_vote;
+		votes[running++].position_final = reports[i].may_vote;
 	}
 	for (size_t i = 0; i < count; i++) {
 		const char *node = reports[i].vote.node;

@@ -8,16 +8,16 @@ struct server_status;
 
 struct write_fence_facts {
 	bool writable;
-	bool enabled;		     /* write_fence is set, and this node is part of a cluster */
-	bool quorum_lost;	     /* Corosync reports quorate=0, or is gone */
-	bool quorum_expired;	     /* quorum has been unconfirmed for too long */
-	bool primary_replaced;	     /* another node is the primary of a later epoch */
-	long long stopping_ms;	     /* -1: not started */
-	long long retire_timeout_ms; /* the parameter retire_timeout */
+	bool enabled;		   /* write_fence is set, and this node is part of a cluster */
+	bool quorum_lost;	   /* Corosync reports quorate=0, or is gone */
+	bool quorum_expired;	   /* quorum has been unconfirmed for too long */
+	bool primary_replaced;	   /* another node is the primary of a later epoch */
+	long long stopping_for_ms; /* -1: not started */
+	long long kill_timeout_ms; /* the parameter retire_timeout */
 };
 
 enum write_fence_decision {
-	WRITE_FENCE_WAIT,
+	WRITE_FENCE_NO_ACTION,
 	WRITE_FENCE_STOP_WRITES, /* start refusing writes and disconnecting clients */
 	WRITE_FENCE_KILL,	 /* kill the server and restart it as a replica */
 };
@@ -25,7 +25,7 @@ enum write_fence_decision {
 enum write_fence_decision write_fence_decide(const struct write_fence_facts *facts);
 
 /* The last word of the commit probe since a commit was seen. */
-enum probe_outcome {
+enum commit_probe_outcome {
 	PROBE_NONE,    /* not tried, or there was no free connection */
 	PROBE_PENDING, /* the server has not answered */
 	PROBE_LOCK_TIMEOUT,
@@ -41,20 +41,20 @@ struct health_facts {
 	size_t node_count;	     /* in node_list */
 	long long now;		     /* comparable with the times of the reports */
 	long long health_timeout_ms; /* 0: only report */
-	long long idle_ms;
-	long long stalled_ms; /* how long commits have waited for an acknowledgement, or 0 */
-	enum probe_outcome probe;
+	long long since_commit_ms;
+	long long ack_wait_ms; /* how long commits have waited for an acknowledgement, or 0 */
+	enum commit_probe_outcome commit_probe;
 	bool storage_failed;   /* a test write fails or hangs */
 	bool storage_untested; /* the first test write is in progress */
 	bool has_committed;    /* since its promotion */
-	bool has_clients;      /* a remote client has connected while no node could */
+	bool has_new_clients;  /* a remote client has connected while no node could */
 };
 
 struct health_decision {
 	enum primary_problem problem;
 	long long problem_since; /* 0 without a problem that a failover would fix */
 	bool has_successor; /* another node can take over without loss, and is free of the problem */
-	bool hold_sync_set; /* the in-sync set must not change, and stalled commits must keep waiting */
+	bool freeze_sync_set; /* the in-sync set must not change, and stalled commits must keep waiting */
 	bool step_down;
 };
 
@@ -63,7 +63,7 @@ struct health_decision {
 /* Decides whether the primary is healthy and keeps its role. `since` is from the last decision. */
 struct health_decision health_decide(const struct health_facts *facts, long long since);
 
-struct headroom {
+struct connection_headroom {
 	bool wanted;		    /* a replica or an agent may need a new connection */
 	long long configured_limit; /* the administrator's limit, while it is raised */
 	long long raised_limit;	    /* the limit that was set; 0: none */
@@ -74,7 +74,8 @@ struct headroom {
  * restores it afterwards: the server reserves only one connection, and none for replicas. Returns the
  * new value, or 0 to leave it unchanged.
  */
-long long adjust_max_connections(struct headroom *headroom, const struct server_status *status);
+long long adjust_max_connections(struct connection_headroom *headroom,
+				 const struct server_status *status);
 
 /*
  * Computes a replication state in which the surviving nodes, which `reports` describes, can elect a

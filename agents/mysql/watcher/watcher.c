@@ -57,8 +57,8 @@ static void watcher_on_message(struct peer from, const void *bytes, size_t lengt
 	struct peer_report report = {.lag = 0};
 
 	if (!peer_query_parse(&query, bytes, length)) {
-		if (next->query_count < WATCHER_QUEUE_MAX)
-			next->peer_queries[next->query_count++] = query;
+		if (next->peer_query_count < WATCHER_QUEUE_MAX)
+			next->peer_queries[next->peer_query_count++] = query;
 		poll_start(w, POLL_TIMEOUT_MS);
 		return;
 	}
@@ -73,8 +73,8 @@ static void watcher_on_message(struct peer from, const void *bytes, size_t lengt
 	if (peer_reports_update(&w->reports, from.node, from.pid, &report))
 		return;
 	/* If another node reports a later epoch, this primary may have been replaced. */
-	if (watcher_is_writable(w) && !w->polls.job &&
-	    peer_reports_max_epoch(&w->reports) > w->server.state.repl.epoch)
+	if (server_is_writable(w) && !w->polls.job &&
+	    peer_reports_max_epoch(&w->reports) > w->server.node_state.repl.epoch)
 		poll_start(w, POLL_TIMEOUT_MS);
 	health_start_commit_probe(w);
 	health_test_suspect_primary(w);
@@ -86,13 +86,13 @@ static void watcher_on_members_changed(const struct peers_change *changes, size_
 	struct watcher *w = data;
 
 	for (size_t i = 0; i < count; i++)
-		if (changes[i].reason != PEERS_JOIN)
+		if (changes[i].reason != PEER_REASON_JOIN)
 			peer_reports_remove(&w->reports, changes[i].peer.node, changes[i].peer.pid);
 	poll_broadcast_report(w, NULL);
 	end_report_round_if_complete(w);
 }
 
-static void watcher_on_group_changed(enum peers_state state, void *data)
+static void watcher_on_cpg_state(enum peers_state state, void *data)
 {
 	struct watcher *w = data;
 
@@ -111,7 +111,7 @@ static void watcher_on_quorum_changed(unsigned events, const struct quorum_statu
 
 	log_line(&w->log, LOG_INFO, "cluster: %s", quorum_events_text(events, text));
 	write_fence_on_quorum_changed(w, events);
-	if (events & (QUORUM_CONFIRMED | QUORUM_MEMBERS_LEFT) && watcher_is_writable(w)) {
+	if (events & (QUORUM_CONFIRMED | QUORUM_MEMBERS_LEFT) && server_is_writable(w)) {
 		w->polls.next_options.read_repl_state = true;
 		poll_start(w, REPL_STATE_READ_TIMEOUT_MS);
 	}
@@ -122,15 +122,15 @@ static int watcher_join_cluster(struct watcher *w, struct fault *fault)
 {
 	static const struct peers_ops peers_ops = {.on_message = watcher_on_message,
 						   .on_members_changed = watcher_on_members_changed,
-						   .on_state_changed = watcher_on_group_changed};
+						   .on_state_changed = watcher_on_cpg_state};
 	static const struct quorum_ops quorum_ops = {.on_changed = watcher_on_quorum_changed};
-	char group[GROUP_NAME_MAX];
+	char group[CPG_GROUP_NAME_MAX];
 	int r;
 
 	if (!w->clustered)
 		return 0;
-	group_name("mysql", w->resource, group);
-	r = config_read_nodes(w->config, &w->health.nodes, fault);
+	cpg_group_name("mysql", w->resource, group);
+	r = config_parse_nodes(w->config, &w->health.nodes, fault);
 	if (!r)
 		r = peers_open(w->loop, group, &peers_ops, w, &w->peers, fault);
 	return r ? r : quorum_open(w->loop, w->peers, &quorum_ops, w, &w->quorum, fault);
@@ -141,13 +141,13 @@ static int watcher_join_cluster(struct watcher *w, struct fault *fault)
  * locked memory, priorities) and for the PAM plugin's setuid helper.
  */
 static const struct privileges watcher_privileges = {
-	.capabilities =
-		PRIVILEGE(CAP_CHOWN) | PRIVILEGE(CAP_DAC_OVERRIDE) |
-		PRIVILEGE(CAP_DAC_READ_SEARCH) | PRIVILEGE(CAP_FOWNER) | PRIVILEGE(CAP_FSETID) |
-		PRIVILEGE(CAP_KILL) | PRIVILEGE(CAP_SETGID) | PRIVILEGE(CAP_SETUID) |
-		PRIVILEGE(CAP_SETPCAP) | PRIVILEGE(CAP_NET_BIND_SERVICE) | PRIVILEGE(CAP_IPC_LOCK) |
-		PRIVILEGE(CAP_SYS_CHROOT) | PRIVILEGE(CAP_SYS_PTRACE) | PRIVILEGE(CAP_SYS_NICE) |
-		PRIVILEGE(CAP_SYS_RESOURCE) | PRIVILEGE(CAP_AUDIT_WRITE)};
+	.capabilities = CAP_BIT(CAP_CHOWN) | CAP_BIT(CAP_DAC_OVERRIDE) |
+			CAP_BIT(CAP_DAC_READ_SEARCH) | CAP_BIT(CAP_FOWNER) | CAP_BIT(CAP_FSETID) |
+			CAP_BIT(CAP_KILL) | CAP_BIT(CAP_SETGID) | CAP_BIT(CAP_SETUID) |
+			CAP_BIT(CAP_SETPCAP) | CAP_BIT(CAP_NET_BIND_SERVICE) |
+			CAP_BIT(CAP_IPC_LOCK) | CAP_BIT(CAP_SYS_CHROOT) | CAP_BIT(CAP_SYS_PTRACE) |
+			CAP_BIT(CAP_SYS_NICE) | CAP_BIT(CAP_SYS_RESOURCE) |
+			CAP_BIT(CAP_AUDIT_WRITE)};
 
 static int watcher_open(struct watcher *w, const char *base, struct fault *fault)
 {
@@ -160,7 +160,7 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
 		r = call_load_config(&w->call);
 	if (r)
 		return r;
-	call_hide_secrets(&w->call);
+	call_unsetenv_secrets(&w->call);
 	w->config = w->call.config;
 	w->clustered = w->call.promotable && w->config->node_list;
 	(void)snprintf(w->resource, sizeof(w->resource), "%.*s",
@@ -170,21 +170,21 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
 	r = daemon_ctl_init(&w->daemon_ctl, base);
 	if (r)
 		return fault_errno(fault, r, "%.80s", base);
-	r = daemon_ctl_lock(&w->daemon_ctl, &w->lock, fault);
+	r = daemon_ctl_lock(&w->daemon_ctl, &w->lock_fd, fault);
 	if (!r)
 		r = loop_new(&w->loop, fault);
 	if (r)
 		return r;
 	write_fence_open(w);
 	copy_jobs_open(w);
-	w->refresh.started = clock_ms(CLOCK_MONOTONIC);
+	w->background_monitor.started = clock_ms(CLOCK_MONOTONIC);
 	loop_timer_init(&w->tick, w->loop, watcher_on_tick, w);
 	loop_timer_init(&w->defer_timer, w->loop, watcher_run_deferred, w);
 	r = watcher_join_cluster(w, fault);
 	if (!r)
-		r = requests_open(w, fault);
+		r = control_socket_open(w, fault);
 	if (!r)
-		r = daemon_ctl_take_over(&w->daemon_ctl, &w->lock, fault);
+		r = daemon_ctl_take_over(&w->daemon_ctl, &w->lock_fd, fault);
 	if (!r)
 		r = loop_on_signal(w->loop, SIGTERM, watcher_on_sigterm, w);
 	loop_timer_set(&w->tick, 0);
@@ -197,7 +197,7 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
  */
 int watcher_run(const struct command_line *line)
 {
-	struct watcher w = {.lock = -1, .server.pidfd = -1, .health.baseline_client_id = -1};
+	struct watcher w = {.lock_fd = -1, .server.pidfd = -1, .health.session_id_at_outage = -1};
 	struct fault *fault = &w.call.fault;
 	const int r = watcher_open(&w, line->operands[0], fault);
 

@@ -24,4 +24,4 @@ int watcher_run(const struct command_line *line);
 int health_test_storage(const struct command_line *line);
 
 /* "refresh": the monitor that the watcher runs between Pacemaker's. */
-int refresh_run(const struct command_line *line);
+int background_monitor_run(const struct command_line *line);

@@ -62,7 +62,7 @@ static int write_fence_make_read_only(struct server_job *job)
 
 static void write_fence_on_writes_stopped(struct watcher *w, struct server_job *job)
 {
-	w->server_change_job = NULL;
+	w->fence_or_start_job = NULL;
 	if (w->fence.server_killed)
 		return; /* write_fence_restart_server() follows */
 	if (job->result == -ESRCH || job->server_pid != w->server.pid) {
@@ -87,8 +87,8 @@ static void write_fence_on_writes_stopped(struct watcher *w, struct server_job *
  */
 static void write_fence_lower_score(struct watcher *w)
 {
-	attribute_set(&w->fence.score, w->fence.low_score);
-	attribute_resend(&w->fence.score); /* the agent may have changed it meanwhile */
+	attribute_set(&w->fence.promotion_score, w->fence.low_score);
+	attribute_resend(&w->fence.promotion_score); /* the agent may have changed it meanwhile */
 }
 
 /*
@@ -121,15 +121,15 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 		 facts->quorum_lost	 ? "quorum is lost" :
 					   "quorum was not confirmed in time");
 	w->fence.stopping_since = clock_ms(CLOCK_MONOTONIC);
-	loop_timer_set(&w->fence.timer, facts->retire_timeout_ms);
+	loop_timer_set(&w->fence.kill_timer, facts->kill_timeout_ms);
 	/* With two primaries, any positive score would have a replaced one promoted again. */
 	(void)snprintf(w->fence.low_score, sizeof(w->fence.low_score), "%d",
 		       facts->primary_replaced ? SCORE_UNPROMOTABLE : SCORE_LAST_RESORT);
 	write_fence_lower_score(w);
 	plan.ctx.sql = TAKE(w->server.sql);
-	if (server_job_start(w, &plan, facts->retire_timeout_ms, &w->server_change_job))
+	if (server_job_start(w, &plan, facts->kill_timeout_ms, &w->fence_or_start_job))
 		write_fence_kill_server(w, "cannot start a thread");
-	refresh_cancel(w);
+	background_monitor_cancel(w);
 	w->fence.run_record_outdated = true;
 	watcher_defer(w, TASK_BROADCAST_REPORT);
 }
@@ -150,21 +150,21 @@ void write_fence_evaluate(struct watcher *w)
 	const struct quorum_status *quorum = w->quorum ? quorum_status(w->quorum) : NULL;
 	const struct write_fence *f = &w->fence;
 	const struct write_fence_facts facts = {
-		.writable = watcher_is_writable(w),
+		.writable = server_is_writable(w),
 		.enabled = write_fence_is_enabled(w),
 		.quorum_lost = f->corosync_gone ||
 			       (quorum && quorum->connected && !quorum->quorate),
 		.quorum_expired = w->quorum && quorum_expired(w->quorum),
 		.primary_replaced = f->primary_replaced,
-		.stopping_ms =
+		.stopping_for_ms =
 			f->stopping_since < 0 ? -1 : clock_ms(CLOCK_MONOTONIC) - f->stopping_since,
-		.retire_timeout_ms = w->config->retire_timeout,
+		.kill_timeout_ms = w->config->retire_timeout,
 	};
 	const enum write_fence_decision decision = write_fence_decide(&facts);
 
 	/* The server is a primary again, so cancel any pending update that lowers its score. */
-	if (facts.writable && facts.stopping_ms < 0) {
-		attribute_release(&w->fence.score);
+	if (facts.writable && facts.stopping_for_ms < 0) {
+		attribute_release(&w->fence.promotion_score);
 		w->fence.run_record_outdated = false;
 	}
 	if (decision == WRITE_FENCE_STOP_WRITES)
@@ -183,9 +183,9 @@ static void write_fence_on_timer(void *data)
 void write_fence_on_poll_done(struct watcher *w)
 {
 	const struct repl_state *repl = &w->server.repl;
-	const long long epoch = w->server.state.repl.epoch;
+	const long long epoch = w->server.node_state.repl.epoch;
 
-	w->fence.primary_replaced = watcher_is_writable(w) &&
+	w->fence.primary_replaced = server_is_writable(w) &&
 				    (peer_reports_max_epoch(&w->reports) > epoch ||
 				     (repl->epoch > epoch && strcmp(repl->primary, w->self) != 0));
 	write_fence_evaluate(w);
@@ -200,7 +200,7 @@ void write_fence_on_quorum_changed(struct watcher *w, unsigned events)
 	if (!(events & QUORUM_CONFIRMED))
 		return;
 	if (f->fenced)
-		refresh_report_failure(w, "this node was the primary when quorum was lost");
+		report_resource_failure(w, "this node was the primary when quorum was lost");
 	f->armed = true;
 	f->corosync_gone = f->fenced = false;
 }
@@ -215,7 +215,7 @@ static void write_fence_on_server_restarted(struct watcher *w, struct server_job
 void write_fence_restart_server(struct watcher *w)
 {
 	call_load_record(&w->call);
-	blocking_job_abandon(&w->server_change_job);
+	blocking_job_abandon(&w->fence_or_start_job);
 	if (!record_get(&w->call.run_record, "role") ||
 	    server_job_recover(w, SERVER_RESTART_TIMEOUT_MS, write_fence_on_server_restarted))
 		write_fence_mark_stopped(w);
@@ -229,6 +229,6 @@ void write_fence_open(struct watcher *w)
 	w->fence.armed = getenv("HA_cluster_type") || getenv("PCMK_cluster_type");
 	w->fence.stopping_since = -1;
 	(void)snprintf(name, sizeof(name), "master-%s", w->resource);
-	attribute_init(&w->fence.score, w->loop, name);
-	loop_timer_init(&w->fence.timer, w->loop, write_fence_on_timer, w);
+	attribute_init(&w->fence.promotion_score, w->loop, name);
+	loop_timer_init(&w->fence.kill_timer, w->loop, write_fence_on_timer, w);
 }

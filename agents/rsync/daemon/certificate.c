@@ -9,7 +9,7 @@
 #include "base/openssl.h"
 #include "rsync/state/message.h"
 
-static bool certificate_is_valid_name(const char *name)
+static bool is_shell_safe_name(const char *name)
 {
 	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 				    "0123456789.-_";
@@ -17,9 +17,9 @@ static bool certificate_is_valid_name(const char *name)
 	return *name && *name != '-' && !name[strspn(name, plain)];
 }
 
-uint32_t certificate_read(const char *path, const char *name, const struct inet *address)
+uint32_t certificate_identity_flags(const char *path, const char *name, const struct inet *address)
 {
-	struct openssl_crypto crypto;
+	struct libcrypto_api crypto;
 	FILE *file = fopen(path, "re");
 	char text[INET_TEXT_MAX];
 	X509 *certificate = NULL;
@@ -32,8 +32,7 @@ uint32_t certificate_read(const char *path, const char *name, const struct inet 
 	(void)fclose(file);
 	if (!certificate)
 		return 0;
-	if (certificate_is_valid_name(name) &&
-	    crypto.X509_check_host(certificate, name, 0, 0, NULL) == 1)
+	if (is_shell_safe_name(name) && crypto.X509_check_host(certificate, name, 0, 0, NULL) == 1)
 		flags |= MESSAGE_CERT_HAS_NAME;
 	if (crypto.X509_check_ip_asc(certificate, inet_host_text(address, text), 0) == 1)
 		flags |= MESSAGE_CERT_HAS_ADDRESS;
@@ -42,14 +41,14 @@ uint32_t certificate_read(const char *path, const char *name, const struct inet 
 }
 
 void certificate_format_verify_option(uint32_t flags, const char *name, const struct inet *address,
-				      char option[CERTIFICATE_OPTION_MAX])
+				      char option[TLS_VERIFY_OPTION_MAX])
 {
 	char text[INET_TEXT_MAX];
 
 	option[0] = '\0';
 	if (flags & MESSAGE_CERT_HAS_ADDRESS)
-		(void)snprintf(option, CERTIFICATE_OPTION_MAX, "-verify_ip %s",
+		(void)snprintf(option, TLS_VERIFY_OPTION_MAX, "-verify_ip %s",
 			       inet_host_text(address, text));
-	else if (flags & MESSAGE_CERT_HAS_NAME && certificate_is_valid_name(name))
-		(void)snprintf(option, CERTIFICATE_OPTION_MAX, "-verify_hostname %s", name);
+	else if (flags & MESSAGE_CERT_HAS_NAME && is_shell_safe_name(name))
+		(void)snprintf(option, TLS_VERIFY_OPTION_MAX, "-verify_hostname %s", name);
 }

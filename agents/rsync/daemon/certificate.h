@@ -13,11 +13,11 @@
 
 #include "base/inet.h"
 
-#define CERTIFICATE_OPTION_MAX 300
+#define TLS_VERIFY_OPTION_MAX 300
 
 /* Returns MESSAGE_CERT_HAS_NAME, MESSAGE_CERT_HAS_ADDRESS, or 0 if neither applies or the file cannot be read. */
-uint32_t certificate_read(const char *path, const char *name, const struct inet *address);
+uint32_t certificate_identity_flags(const char *path, const char *name, const struct inet *address);
 
 /* Builds the `openssl s_client` option that verifies the identity in these flags; "" if there is none. */
 void certificate_format_verify_option(uint32_t flags, const char *name, const struct inet *address,
-				      char option[CERTIFICATE_OPTION_MAX]);
+				      char option[TLS_VERIFY_OPTION_MAX]);

@@ -53,12 +53,12 @@ static void cluster_on_message(struct peer from, const void *bytes, size_t lengt
 	if (message.kind == MESSAGE_CHANGES) {
 		entry = node_table_find_source(&c->node_table);
 		if (entry && entry->node == from.node)
-			c->ops->on_changes(&message, c->data);
+			c->ops->on_file_changes(&message, c->data);
 		return;
 	}
 	/* This node's state was recorded when it was sent. */
 	if (from.node != c->instance->nodes.local_id &&
-	    !(message.state.flags & MESSAGE_DUPLICATE_STATE)) {
+	    !(message.state.flags & MESSAGE_LEGACY_DUPLICATE)) {
 		node_table_update(&c->node_table, from.node, from.pid, &message);
 		if ((entry = node_table_find(&c->node_table, from.node)))
 			c->ops->on_node_state(entry, c->data);
@@ -75,7 +75,7 @@ static void cluster_on_membership(const struct peers_change *changes, size_t cou
 
 	c->membership_changed_at = clock_sec(CLOCK_MONOTONIC);
 	for (size_t i = 0; i < count; i++) {
-		if (changes[i].reason == PEERS_JOIN ||
+		if (changes[i].reason == PEER_REASON_JOIN ||
 		    changes[i].peer.node == c->instance->nodes.local_id)
 			continue;
 		source_left |= changes[i].peer.node == source_node;
@@ -111,11 +111,11 @@ int cluster_open(struct cluster *c, struct instance *instance, const struct clus
 						   .on_members_changed = cluster_on_membership,
 						   .on_state_changed = cluster_on_connection};
 	static const struct quorum_ops quorum_ops = {.on_changed = cluster_on_quorum};
-	char name[GROUP_NAME_MAX];
+	char name[CPG_GROUP_NAME_MAX];
 	int r;
 
 	*c = (struct cluster){.instance = instance, .ops = ops, .data = data};
-	group_name("rsync", instance->resource, name);
+	cpg_group_name("rsync", instance->resource, name);
 	r = peers_open(instance->loop, name, &peers_ops, c, &c->peers, fault);
 	return r ? r : quorum_open(instance->loop, c->peers, &quorum_ops, c, &c->quorum, fault);
 }
@@ -123,18 +123,18 @@ int cluster_open(struct cluster *c, struct instance *instance, const struct clus
 int cluster_send_state(struct cluster *c, const struct lineage *lineage,
 		       const struct message_state *state)
 {
-	const struct message own = {.kind = MESSAGE_HISTORY, .state = *state, .lineage = *lineage};
+	const struct message own = {.kind = MESSAGE_LINEAGE, .state = *state, .lineage = *lineage};
 	AUTO_BUF struct buf history = BUF_INIT, plain = BUF_INIT;
 	struct message_state repeated = *state;
-	int r = message_print_history(lineage, state, &history);
+	int r = message_print_lineage(lineage, state, &history);
 
 	node_table_update(&c->node_table, c->instance->nodes.local_id, peers_self(c->peers).pid,
 			  &own);
-	repeated.flags |= MESSAGE_DUPLICATE_STATE;
+	repeated.flags |= MESSAGE_LEGACY_DUPLICATE;
 	if (!r)
 		r = message_print_state(lineage->position.generation, lineage->position.sequence,
 					&repeated, &plain);
 	if (!r)
-		r = peers_send_extension(c->peers, history.data, history.length);
+		r = peers_send_ignorable(c->peers, history.data, history.length);
 	return r ? r : peers_send(c->peers, plain.data, plain.length);
 }

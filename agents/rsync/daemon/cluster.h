@@ -17,7 +17,7 @@ struct cluster_ops {
 	/* Called when another node's state has arrived and is in the node table. */
 	void (*on_node_state)(const struct node_table_entry *entry, void *data);
 
-	void (*on_changes)(const struct message *changes, void *data);
+	void (*on_file_changes)(const struct message *changes, void *data);
 
 	/* Called when daemons have joined or left; `source_left` if the source was among them. */
 	void (*on_membership)(bool source_left, void *data);

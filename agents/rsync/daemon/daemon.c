@@ -30,8 +30,8 @@
 /* time for the other nodes to learn that the source is about to re-execute itself */
 #define DAEMON_REEXEC_DELAY_MS 100
 /* A renewed daemon polls until it has resumed its role, and after the last poll answers anyway. */
-#define DAEMON_RENEWAL_POLL_INTERVAL_MS 20
-#define DAEMON_RENEWAL_POLLS_MAX 500
+#define REEXEC_RESUME_POLL_INTERVAL_MS 20
+#define REEXEC_RESUME_POLLS_MAX 500
 #define STATUS_QUERY_TIMEOUT_MS 2000 /* timeout for the other nodes' states */
 
 static void daemon_check_local_copy(struct daemon *d)
@@ -97,7 +97,7 @@ static void requests_print_status(struct daemon *d, uint64_t updates, struct buf
 	for (size_t i = 0; i < d->cluster.node_table.count; i++) {
 		const struct node_table_entry *e = &d->cluster.node_table.entries[i];
 		const char *role = requests_role_name(e->state.role);
-		const bool stale = node_table_is_stale(e, updates);
+		const bool stale = node_table_awaits_reply(e, updates);
 		const struct position *at = &e->lineage.position;
 
 		buf_addf(text, "%c %-16s %-7s %10" PRIu64 " %10" PRIu64 " %7us %8u",
@@ -106,7 +106,7 @@ static void requests_print_status(struct daemon *d, uint64_t updates, struct buf
 			 at->generation, displayed_sequence(e), e->state.lag,
 			 e->state.pending_paths);
 		if (stale)
-			buf_addf(text, NOT_RESPONDING_TEXT "%s)", role);
+			buf_addf(text, NODE_NOT_RESPONDING_TEXT "%s)", role);
 		if (!at->generation && at->sequence)
 			buf_addf(text, ", %" PRIu64 " pre-existing files",
 				 CONTENT_SIZE_FILE_COUNT(at->sequence));
@@ -135,7 +135,7 @@ static json_t *requests_build_node_json(const struct daemon *d, const struct nod
 		!!(flags & MESSAGE_DELETIONS_HELD), "sick", !!(flags & MESSAGE_DIR_REJECTED),
 		"node", json_sanitized_string(instance_node_name(&d->instance, e->node)), "role",
 		requests_role_name(e->state.role), "error", json_sanitized_string(e->state.error),
-		"stale", node_table_is_stale(e, updates), "problem",
+		"stale", node_table_awaits_reply(e, updates), "problem",
 		json_sanitized_string(failing ? e->state.error : ""), "complete",
 		!!(flags & MESSAGE_COPY_COMPLETE), "rejected", !!(flags & MESSAGE_DIR_REJECTED));
 }
@@ -168,20 +168,20 @@ static void requests_print_status_json(struct daemon *d, uint64_t updates, struc
 		"pass", pass, "omitted",
 		json_sanitized_string(in->unreplicated_scan.omitted_text.data), "warning",
 		json_sanitized_string(in->unreplicated_scan.database_warning.data), "nodes", nodes);
-	json_print_and_free(status, JSON_COMPACT, text);
+	json_dump_and_free(status, JSON_COMPACT, text);
 }
 
 static bool status_request_must_wait(const struct daemon *d, const struct status_request *waiting)
 {
 	for (size_t i = 0; i < d->cluster.node_table.count; i++)
-		if (node_table_is_stale(&d->cluster.node_table.entries[i],
-					waiting->start_update_count))
+		if (node_table_awaits_reply(&d->cluster.node_table.entries[i],
+					    waiting->node_updates_at_start))
 			return !deadline_passed(&waiting->deadline);
 	return false;
 }
 
 /* Call it when the node table has changed. */
-static void requests_answer_waiting(void *data)
+static void requests_answer_due_status(void *data)
 {
 	struct daemon *d = data;
 
@@ -193,9 +193,9 @@ static void requests_answer_waiting(void *data)
 		memmove(d->status_requests, d->status_requests + 1,
 			--d->status_request_count * sizeof(*d->status_requests));
 		if (oldest.json)
-			requests_print_status_json(d, oldest.start_update_count, &text);
+			requests_print_status_json(d, oldest.node_updates_at_start, &text);
 		else
-			requests_print_status(d, oldest.start_update_count, &text);
+			requests_print_status(d, oldest.node_updates_at_start, &text);
 		requests_answer_text(oldest.request, &text);
 	}
 	if (d->status_request_count)
@@ -212,12 +212,12 @@ static void requests_handle_status(struct server_request *request, const char *l
 	d->status_requests[d->status_request_count++] = (struct status_request){
 		.request = request,
 		.json = strstr(line, "--json"),
-		.start_update_count = d->cluster.node_table.update_count,
+		.node_updates_at_start = d->cluster.node_table.update_count,
 		.deadline = deadline_in(STATUS_QUERY_TIMEOUT_MS),
 	};
 	unreplicated_scan_refresh(&d->instance.unreplicated_scan);
 	publish_state_query(d); /* also refreshes this node's own row */
-	requests_answer_waiting(d);
+	requests_answer_due_status(d);
 }
 
 static void requests_on_sync_done(int result, const struct fault *fault, void *data)
@@ -298,7 +298,7 @@ static void requests_handle_accept(struct server_request *request, struct daemon
 
 	daemon_check_local_copy(d);
 	answer_request(&request, r, fault.reason);
-	role_change_resume(d);
+	role_change_resume_serving(d);
 	publish_state(d);
 	follower_update_source(d);
 }
@@ -335,8 +335,8 @@ static void requests_handle_renew(struct server_request *request, const char *li
 	} else {
 		/* The request is not answered. The client repeats it, and the new program answers. */
 		(void)snprintf(d->new_program, sizeof(d->new_program), "%s", program + 1);
-		d->renew_id = number;
-		loop_timer_set(&d->renewal_timer, 0);
+		d->renew_request_id = number;
+		loop_timer_set(&d->reexec_timer, 0);
 	}
 }
 
@@ -383,10 +383,10 @@ static void daemon_on_tick(void *data)
 	cluster_check_states_received(&d->cluster);
 	election_gather_inputs(d);
 	follower_update_source(d);
-	private_dir_protect(d->instance.config->directory);
+	private_dir_restore_mode(d->instance.config->directory);
 	unreplicated_scan_run_if_due(&d->instance.unreplicated_scan);
 	trash_enforce_limits(&d->instance.ctx);
-	conflicts_find_newest(d->instance.config, d->local_copy.history.newest_conflicts);
+	conflicts_find_newest(d->instance.config, d->local_copy.pass_history.newest_conflict_dir);
 	publish_attributes(d);
 }
 
@@ -399,21 +399,21 @@ static void daemon_on_node_state(const struct node_table_entry *now, void *data)
 	if (source && source->node == now->node && follower_is_stalled(d))
 		d->local_copy.up_to_date = false;
 	election_on_node_state(d, now);
-	d->local_copy.history.source_refilled = source &&
-						source->state.flags & MESSAGE_DIR_REFILLED;
+	d->local_copy.pass_history.source_refilled = source &&
+						     source->state.flags & MESSAGE_DIR_REFILLED;
 	publish_score_soon(d);
 	role_change_step(d);
 	follower_update_source(d);
 	if (now->state.flags & MESSAGE_STATE_QUERY)
 		publish_state(d);
-	requests_answer_waiting(d);
+	requests_answer_due_status(d);
 }
 
 static void daemon_on_membership(bool source_left, void *data)
 {
 	struct daemon *d = data;
 
-	d->checkpoint_due = true;
+	d->checkpoint_on_change = true;
 	if (source_left)
 		follower_on_source_lost(d);
 	election_gather_inputs(d);
@@ -422,7 +422,7 @@ static void daemon_on_membership(bool source_left, void *data)
 	if (source_left || !node_table_find_source(&d->cluster.node_table))
 		publish_score(d);
 	follower_update_source(d);
-	requests_answer_waiting(d);
+	requests_answer_due_status(d);
 }
 
 static void daemon_on_connection(enum peers_state state, void *data)
@@ -456,8 +456,8 @@ static void daemon_on_quorum(unsigned events, void *data)
 {
 	struct daemon *d = data;
 
-	if (events & (QUORUM_LOST | QUORUM_DISCONNECTED | QUORUM_EXPIRED))
-		role_change_suspend(d);
+	if (events & (QUORUM_LOST | QUORUM_DISCONNECTED | QUORUM_GRACE_EXPIRED))
+		role_change_on_quorum_lost(d);
 	if (events & QUORUM_CONFIRMED) {
 		publish_ready_if_score_known(d);
 		publish_state(d);
@@ -467,35 +467,35 @@ static void daemon_on_quorum(unsigned events, void *data)
 	follower_update_source(d);
 }
 
-static void daemon_on_resume_timer(void *data)
+static void daemon_on_quorum_resume(void *data)
 {
 	struct daemon *d = data;
 
 	if (quorum_is_confirmed(d->cluster.quorum))
-		role_change_resume(d);
+		role_change_resume_serving(d);
 }
 
 /* Renewal -------------------------------------------------------------------------------------- */
 
 static int daemon_open_server(struct daemon *d, struct fault *fault)
 {
-	return server_open(d->instance.loop, d->instance.daemon_ctl.socket, requests_dispatch, d,
-			   &d->server, fault);
+	return server_open(d->instance.loop, d->instance.daemon_ctl.socket_path, requests_dispatch,
+			   d, &d->server, fault);
 }
 
 /*
  * After a re-exec, clients wait at the control socket until the daemon has resumed its role, so
  * monitors see no change.
  */
-static void daemon_finish_renewal(struct daemon *d)
+static void daemon_finish_reexec(struct daemon *d)
 {
 	struct fault fault = FAULT_INIT;
 	const bool ranked = quorum_is_confirmed(d->cluster.quorum) &&
 			    d->cluster.all_states_received;
 	const bool resumed = d->role == ROLE_SOURCE ? source_get_status(d->source).serving : ranked;
 
-	if (!resumed && d->renewal_polls++ < DAEMON_RENEWAL_POLLS_MAX) {
-		loop_timer_set(&d->renewal_timer, DAEMON_RENEWAL_POLL_INTERVAL_MS);
+	if (!resumed && d->reexec_resume_polls++ < REEXEC_RESUME_POLLS_MAX) {
+		loop_timer_set(&d->reexec_timer, REEXEC_RESUME_POLL_INTERVAL_MS);
 		return;
 	}
 	if (daemon_open_server(d, &fault)) {
@@ -508,12 +508,12 @@ static void daemon_finish_renewal(struct daemon *d)
 }
 
 /* A timer is needed because the control socket's server cannot be closed from within a request. */
-static void daemon_on_renewal_timer(void *data)
+static void daemon_on_reexec_timer(void *data)
 {
 	struct daemon *d = data;
 
 	if (!*d->new_program) {
-		daemon_finish_renewal(d);
+		daemon_finish_reexec(d);
 		return;
 	}
 	if (!d->server) {
@@ -528,13 +528,13 @@ static void daemon_on_renewal_timer(void *data)
 	 * The source first announces that there is no source, because the others would treat its
 	 * disappearance as a failure and save their files as conflicts.
 	 */
-	d->source_paused = d->role == ROLE_SOURCE;
-	if (d->source_paused) {
+	d->reexec_as_source = d->role == ROLE_SOURCE;
+	if (d->reexec_as_source) {
 		d->role = ROLE_TARGET;
 		publish_state(d);
 	}
 	publish_close(d); /* keeps the score in Pacemaker unchanged */
-	loop_timer_set(&d->renewal_timer, d->source_paused ? DAEMON_REEXEC_DELAY_MS : 0);
+	loop_timer_set(&d->reexec_timer, d->reexec_as_source ? DAEMON_REEXEC_DELAY_MS : 0);
 }
 
 /* Startup and shutdown ------------------------------------------------------------------------- */
@@ -548,7 +548,7 @@ static void daemon_on_term(int number, void *data)
 static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 {
 	static const struct cluster_ops cluster_ops = {.on_node_state = daemon_on_node_state,
-						       .on_changes = follower_on_changes,
+						       .on_file_changes = follower_on_changes,
 						       .on_membership = daemon_on_membership,
 						       .on_connection = daemon_on_connection,
 						       .on_quorum = daemon_on_quorum,
@@ -560,12 +560,12 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 	publish_open(d);
 	local_copy_open(&d->local_copy);
 	loop_timer_init(&d->tick_timer, loop, daemon_on_tick, d);
-	loop_timer_init(&d->status_timeout, loop, requests_answer_waiting, d);
+	loop_timer_init(&d->status_timeout, loop, requests_answer_due_status, d);
 	loop_timer_init(&d->hooks_timer, loop, follower_run_hooks, d);
 	loop_timer_init(&d->role_change_timer, loop, role_change_step, d);
-	loop_timer_init(&d->quorum_resume_timer, loop, daemon_on_resume_timer, d);
+	loop_timer_init(&d->quorum_resume_timer, loop, daemon_on_quorum_resume, d);
 	loop_timer_init(&d->ready_timeout, loop, publish_ready, d);
-	loop_timer_init(&d->renewal_timer, loop, daemon_on_renewal_timer, d);
+	loop_timer_init(&d->reexec_timer, loop, daemon_on_reexec_timer, d);
 	r = follower_start(d, fault);
 	if (!r)
 		r = cluster_open(&d->cluster, &d->instance, &cluster_ops, d, fault);
@@ -577,7 +577,7 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 	loop_timer_set(&d->ready_timeout, DAEMON_READY_TIMEOUT_MS);
 	if (!handover_was_received())
 		return daemon_open_server(d, fault);
-	loop_timer_set(&d->renewal_timer, 0);
+	loop_timer_set(&d->reexec_timer, 0);
 	return 0;
 }
 
@@ -602,13 +602,13 @@ static void daemon_reexec(struct daemon *d)
 	const char *record = d->instance.record_path;
 	int r;
 
-	if (d->source_paused) {
+	if (d->reexec_as_source) {
 		handover_add(&d->handover, "sequence",
 			     (long long)d->local_copy.state.lineage.position.sequence);
 		source_hand_over(&d->source, &d->handover);
 	}
 	handover_add_fd(&d->handover, "lock", d->instance.lock_fd);
-	handover_add(&d->handover, "number", d->renew_id);
+	handover_add(&d->handover, "number", d->renew_request_id);
 	daemon_shut_down(d);
 	r = handover_exec(&d->handover, d->new_program, record);
 	log_line(&log, LOG_ERR, "cannot execute the new daemon %s: %s", d->new_program,
@@ -623,9 +623,9 @@ int daemon_run(const char *record)
 	int r = instance_open(&d->instance, record, &fault);
 
 	if (!r)
-		r = local_copy_load(&d->local_copy, &d->instance, &fault);
+		r = local_copy_load_state(&d->local_copy, &d->instance, &fault);
 	if (!r)
-		r = instance_join_cluster(&d->instance, &fault);
+		r = instance_init_loop_and_nodes(&d->instance, &fault);
 	if (!r)
 		r = daemon_join_cluster(d, &fault);
 	if (r) {

@@ -39,7 +39,7 @@ enum daemon_attribute {
 struct status_request {
 	struct server_request *request;
 	bool json;
-	uint64_t start_update_count; /* see node_table_is_stale() */
+	uint64_t node_updates_at_start; /* see node_table_awaits_reply() */
 	struct deadline deadline;
 };
 
@@ -58,36 +58,36 @@ struct daemon {
 	struct loop_timer status_timeout;
 
 	/* State for replacing this executable, or for resuming after a replacement. */
-	struct loop_timer renewal_timer;
+	struct loop_timer reexec_timer;
 	struct handover handover;
 	char new_program[512]; /* the new executable, or "" if no renewal was requested */
-	long long renew_id;
+	long long renew_request_id;
 	/* the number of the request that started this program, or -1 */
 	long long completed_renew_id;
-	bool source_paused; /* the source announces itself as a target meanwhile */
+	bool reexec_as_source; /* the source announces itself as a target meanwhile */
 	bool reexec_due;
-	int renewal_polls;
+	int reexec_resume_polls;
 
 	/* role_change.c */
 	enum node_role role;
 	struct source *source;	    /* while the node is the source and there is quorum */
-	uint32_t certificate_flags; /* from certificate_read() */
-	bool checkpoint_due;	    /* because the membership has changed */
+	uint32_t certificate_flags; /* from certificate_identity_flags() */
+	bool checkpoint_on_change;  /* because the membership has changed */
 	bool source_failing; /* the source has a problem, described in local_copy.error_text */
 	struct loop_timer role_change_timer;
 	long long role_change_deadline; /* in monotonic seconds */
 	/* extends the demotion timeout; in monotonic seconds */
-	long long demote_deadline;
+	long long catch_up_deadline;
 	/* the sequence number that covers all writes before the demotion; 0: none yet */
-	uint64_t flushed_sequence;
+	uint64_t demote_sequence;
 	struct server_request *promote_request, *demote_request; /* pending requests */
 
 	/* follower.c */
 	struct target *target; /* NULL while the node is the source */
 	bool follows_source;
 	/* Sequence numbers that this copy had reached at least one and two announcement delays ago. */
-	uint64_t recent_sequence, confirmed_sequence;
-	long long recent_sequence_at;  /* in monotonic seconds */
+	uint64_t sampled_sequence, confirmed_sequence;
+	long long sequence_sampled_at; /* in monotonic seconds */
 	struct loop_timer hooks_timer; /* runs the hooks when a burst of passes has ended */
 	/* in monotonic seconds; 0 if no hook is due */
 	long long hooks_deadline;
@@ -99,10 +99,10 @@ struct daemon {
 	struct child *attribute_query;
 	struct buf attribute_query_output;
 	long long
-		queried_membership_time; /* cluster.membership_changed_at when the last query ended */
+		membership_at_last_query; /* cluster.membership_changed_at when the last query ended */
 
 	/* publish.c */
-	struct loop_timer state_timer, score_timer;
+	struct loop_timer state_send_timer, score_timer;
 	struct attribute attributes[DAEMON_ATTRIBUTE_COUNT];
 	unsigned int lagging_ticks; /* consecutive ticks with a lasting replication lag */
 	bool state_query_due;	    /* the next state message carries MESSAGE_STATE_QUERY */
@@ -120,8 +120,8 @@ void role_change_promote(struct daemon *d, struct server_request *request);
 void role_change_demote(struct daemon *d, struct server_request *request, long long seconds);
 void role_change_step(void *data);
 void role_change_after_reexec(struct daemon *d);
-void role_change_suspend(struct daemon *d);
-void role_change_resume(struct daemon *d);
+void role_change_on_quorum_lost(struct daemon *d);
+void role_change_resume_serving(struct daemon *d);
 void role_change_roll_back_snapshot(struct daemon *d, struct server_request *request);
 
 /* follower.c */

@@ -95,7 +95,7 @@ static void election_record_missed_change(struct local_copy *copy, uint32_t node
 	state->missed_change = *changed;
 	state->missed_change_node = node;
 	state->highest_generation = MAX(state->highest_generation, changed->generation);
-	local_copy_save(copy);
+	local_copy_save_state(copy);
 }
 
 static void election_on_query_output(bool errors, const char *bytes, size_t length, void *data)
@@ -115,8 +115,9 @@ static void election_on_query_done(int status, bool timed_out, void *data)
 	struct position changed;
 
 	d->attribute_query = NULL;
-	d->queried_membership_time = d->cluster.membership_changed_at;
-	while (election_may_have_missed_changes(d) && node_attribute_next(&output, &name, &value))
+	d->membership_at_last_query = d->cluster.membership_changed_at;
+	while (election_may_have_missed_changes(d) &&
+	       node_attribute_parse_next(&output, &name, &value))
 		for (const struct node *n = nodes->nodes; n < nodes->nodes + nodes->count; n++)
 			if (!strcmp(n->name, name) &&
 			    !node_table_find(&d->cluster.node_table, n->id) &&
@@ -158,7 +159,7 @@ void election_on_node_state(struct daemon *d, const struct node_table_entry *ent
 	if (state->missed_change.generation && state->missed_change_node == entry->node &&
 	    (rejected || position_is_after(&state->missed_change, &entry->lineage.position))) {
 		state->missed_change.generation = 0;
-		local_copy_save(&d->local_copy);
+		local_copy_save_state(&d->local_copy);
 	}
 	if (election_may_have_missed_changes(d) && !rejected)
 		election_record_missed_change(&d->local_copy, entry->node,

@@ -18,9 +18,9 @@
 #define FOLLOWER_HOOKS_DELAY_MS 500 /* idle time that ends a burst of passes */
 #define FOLLOWER_HOOKS_DELAY_MAX_S 10
 /* a source announces a write within this time after the debounce */
-#define FOLLOWER_ANNOUNCE_DELAY_MAX_S 3
+#define SOURCE_ANNOUNCE_DELAY_MAX_S 3
 /* time for Pacemaker to promote a node whose generation is higher than the source's */
-#define FOLLOWER_TAKEOVER_TIMEOUT_S 30
+#define NEWER_COPY_PROMOTE_TIMEOUT_S 30
 
 /* Logs each error once, since the target retries continuously. */
 static void follower_log_error(struct daemon *d, const struct target_status *status)
@@ -39,7 +39,7 @@ static void follower_log_error(struct daemon *d, const struct target_status *sta
 static void follower_record_complete_copy(struct daemon *d, uint64_t sequence)
 {
 	struct local_copy *copy = &d->local_copy;
-	struct lineage lineage = copy->receipts_basis.source_lineage;
+	struct lineage lineage = copy->receipt_validity.source_lineage;
 	const bool changed =
 		!position_same_generation(&copy->state.lineage.position, &lineage.position);
 	const bool urgent = changed || copy->state.missed_change.generation;
@@ -61,15 +61,14 @@ static void follower_record_complete_copy(struct daemon *d, uint64_t sequence)
 static void follower_set_sequence(struct daemon *d, uint64_t sequence)
 {
 	struct lineage *own = &d->local_copy.state.lineage;
-	const long long settle =
-		FOLLOWER_ANNOUNCE_DELAY_MAX_S + d->instance.config->debounce / 1000;
+	const long long settle = SOURCE_ANNOUNCE_DELAY_MAX_S + d->instance.config->debounce / 1000;
 
-	if (clock_sec(CLOCK_MONOTONIC) - d->recent_sequence_at >= settle) {
-		d->confirmed_sequence = d->recent_sequence;
-		d->recent_sequence = own->position.sequence;
-		d->recent_sequence_at = clock_sec(CLOCK_MONOTONIC);
+	if (clock_sec(CLOCK_MONOTONIC) - d->sequence_sampled_at >= settle) {
+		d->confirmed_sequence = d->sampled_sequence;
+		d->sampled_sequence = own->position.sequence;
+		d->sequence_sampled_at = clock_sec(CLOCK_MONOTONIC);
 	}
-	own->last_change = d->local_copy.receipts_basis.source_lineage.last_change;
+	own->last_change = d->local_copy.receipt_validity.source_lineage.last_change;
 	lineage_set_sequence(own, sequence);
 	if (position_is_after(&own->position, &d->local_copy.flushed_lineage.position))
 		local_copy_checkpoint_soon(&d->local_copy, false);
@@ -84,10 +83,10 @@ static void follower_record_pass(struct daemon *d, const struct target_status *s
 	struct local_copy *copy = &d->local_copy;
 	struct position *own = &copy->state.lineage.position, *missed = &copy->state.missed_change;
 	const bool same =
-		position_same_generation(own, &copy->receipts_basis.source_lineage.position);
+		position_same_generation(own, &copy->receipt_validity.source_lineage.position);
 
 	if (same)
-		follower_set_sequence(d, status->sequence);
+		follower_set_sequence(d, status->applied_sequence);
 	if (!status->only_blocked_paths &&
 	    !(missed->generation && same && !position_is_after(missed, own)))
 		return;
@@ -104,13 +103,13 @@ static void follower_on_pass_done(const struct target_status *status, bool compl
 	if (hooks_due(&d->instance.hooks)) {
 		if (!d->hooks_deadline)
 			d->hooks_deadline = clock_sec(CLOCK_MONOTONIC) + FOLLOWER_HOOKS_DELAY_MAX_S;
-		if (!d->hooks_timer.set || clock_sec(CLOCK_MONOTONIC) < d->hooks_deadline)
+		if (!d->hooks_timer.is_armed || clock_sec(CLOCK_MONOTONIC) < d->hooks_deadline)
 			loop_timer_set(&d->hooks_timer, FOLLOWER_HOOKS_DELAY_MS);
 	}
 	follower_log_error(d, status);
 	if (d->follows_source) { /* a pass that was stopped says nothing about the next source */
 		if (completed && status->copy_complete)
-			follower_record_complete_copy(d, status->sequence);
+			follower_record_complete_copy(d, status->applied_sequence);
 		follower_record_pass(d, status);
 	}
 	if (status->in_sync)
@@ -153,11 +152,11 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 	const struct state_file *state = &d->local_copy.state;
 	const struct position *own = &state->lineage.position, *position = &entry->lineage.position;
 	const enum lineage_relation relation =
-		lineage_compare(&state->lineage, &d->local_copy.receipts_basis.source_lineage);
-	const struct target_source source = {.generation = position->generation,
-					     .sequence = position->sequence,
-					     .address = entry->state.address,
-					     .port = entry->state.port};
+		lineage_compare(&state->lineage, &d->local_copy.receipt_validity.source_lineage);
+	const struct followed_source source = {.generation = position->generation,
+					       .sequence = position->sequence,
+					       .address = entry->state.address,
+					       .port = entry->state.port};
 	const bool same = position_same_generation(own, position);
 	const struct target_local_state basis = {
 		.local_generation = own->generation,
@@ -174,8 +173,8 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 		 instance_node_name(&d->instance, entry->node),
 		 (unsigned long long)position->generation, relations[relation]);
 	d->follows_source = true;
-	d->recent_sequence = d->confirmed_sequence = basis.sequence;
-	d->local_copy.receipts_basis.last_confirmed_position = state->last_confirmed_position;
+	d->sampled_sequence = d->confirmed_sequence = basis.sequence;
+	d->local_copy.receipt_validity.last_confirmed_position = state->last_confirmed_position;
 	target_follow(d->target, &source, &basis);
 }
 
@@ -191,14 +190,14 @@ static bool follower_accepts_source(const struct daemon *d, const struct node_ta
 	return !copy->accepted_by_admin &&
 	       (d->follows_source ||
 		clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at >=
-			FOLLOWER_TAKEOVER_TIMEOUT_S);
+			NEWER_COPY_PROMOTE_TIMEOUT_S);
 }
 
 /* The target follows no source without quorum, or if the state file is corrupt. */
 void follower_update_source(struct daemon *d)
 {
 	const struct node_table_entry *entry = node_table_find_source(&d->cluster.node_table);
-	struct lineage *source = &d->local_copy.receipts_basis.source_lineage;
+	struct lineage *source = &d->local_copy.receipt_validity.source_lineage;
 	struct state_file *state = &d->local_copy.state;
 	bool same;
 
@@ -212,7 +211,7 @@ void follower_update_source(struct daemon *d)
 	}
 	if (entry->lineage.position.generation > state->highest_generation) {
 		state->highest_generation = entry->lineage.position.generation;
-		local_copy_save(&d->local_copy);
+		local_copy_save_state(&d->local_copy);
 	}
 	certificate_format_verify_option(entry->state.flags,
 					 instance_node_name(&d->instance, entry->node),
@@ -248,21 +247,21 @@ void follower_on_source_lost(struct daemon *d)
 {
 	struct state_file *state = &d->local_copy.state;
 
-	if (!d->target || !d->local_copy.receipts_basis.source_lineage.position.generation)
+	if (!d->target || !d->local_copy.receipt_validity.source_lineage.position.generation)
 		return;
 	state->may_have_conflicts = true;
 	if (!state->last_confirmed_position.generation) {
 		state->last_confirmed_position =
-			d->local_copy.receipts_basis.source_lineage.position;
+			d->local_copy.receipt_validity.source_lineage.position;
 		state->last_confirmed_position.sequence = d->confirmed_sequence;
 	}
-	local_copy_save(&d->local_copy);
+	local_copy_save_state(&d->local_copy);
 }
 
 void follower_on_changes(const struct message *changes, void *data)
 {
 	struct daemon *d = data;
-	struct lineage *source = &d->local_copy.receipts_basis.source_lineage;
+	struct lineage *source = &d->local_copy.receipt_validity.source_lineage;
 
 	if (!d->target || !d->follows_source || changes->generation != source->position.generation)
 		return;

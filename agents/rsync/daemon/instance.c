@@ -85,8 +85,8 @@ static int instance_score_address(const struct node *own, const struct ifaddrs *
 	return other.bytes[inet_size(other.family) - 1] == 0xff ? 2 : 3;
 }
 
-static bool instance_address_in_network(const struct node *own, const struct inet *network,
-					struct inet *ret_address)
+static bool instance_pick_address_in(const struct node *own, const struct inet *network,
+				     struct inet *ret_address)
 {
 	struct ifaddrs *all = NULL;
 	int best = 0;
@@ -118,7 +118,7 @@ static int instance_find_address(struct instance *i, struct fault *fault)
 	bool known = false;
 
 	if (i->config->network.family) {
-		if (instance_address_in_network(own, &i->config->network, &i->address))
+		if (instance_pick_address_in(own, &i->config->network, &i->address))
 			return 0;
 		/* FAULT_GENERIC, since an interface or a lease may bring the address later. */
 		return fault_set(fault, FAULT_GENERIC, -EADDRNOTAVAIL,
@@ -174,7 +174,7 @@ int instance_open(struct instance *i, const char *record, struct fault *fault)
 	return r ? r : filter_read(i->config, &i->filter, fault);
 }
 
-int instance_join_cluster(struct instance *i, struct fault *fault)
+int instance_init_loop_and_nodes(struct instance *i, struct fault *fault)
 {
 	int r = loop_new(&i->loop, fault);
 

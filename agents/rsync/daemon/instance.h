@@ -27,13 +27,13 @@ struct instance {
 	struct record run_record; /* owns the strings of the configuration */
 	struct rsync_config *config;
 	struct filter filter;
-	struct hooks hooks;
+	struct hook_runner hooks;
 	struct daemon_ctl daemon_ctl;
 	int lock_fd;
 	struct loop *loop;
 	struct node_list nodes;
 	struct inet address; /* where this node serves */
-	char tls_verify_option[CERTIFICATE_OPTION_MAX];
+	char tls_verify_option[TLS_VERIFY_OPTION_MAX];
 	struct unreplicated_scan unreplicated_scan;
 	struct daemon_context ctx;
 };
@@ -45,7 +45,7 @@ struct instance {
 int instance_open(struct instance *instance, const char *record, struct fault *fault);
 
 /* Also determines the local address. Returns 0, or -errno with the fault set. */
-int instance_join_cluster(struct instance *instance, struct fault *fault);
+int instance_init_loop_and_nodes(struct instance *instance, struct fault *fault);
 void instance_close(struct instance *instance);
 
 /* If the parameters in the run record are invalid, the previous ones stay in effect. */

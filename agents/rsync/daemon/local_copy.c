@@ -29,7 +29,7 @@ struct checkpoint_job { /* owned by the thread until it is done */
 	int directory_fd, error;
 };
 
-int local_copy_load(struct local_copy *copy, struct instance *instance, struct fault *fault)
+int local_copy_load_state(struct local_copy *copy, struct instance *instance, struct fault *fault)
 {
 	const char *directory = state_file_directory();
 	const char *name = strrchr(instance->record_path, '/') + 1;
@@ -53,12 +53,12 @@ int local_copy_load(struct local_copy *copy, struct instance *instance, struct f
 		r = 0;
 	}
 	copy->flushed_lineage = copy->state.lineage;
-	copy->receipts_basis.flushed_position = copy->flushed_lineage.position;
-	copy->receipts_basis.unclean_shutdown = copy->state.unclean_shutdown;
+	copy->receipt_validity.flushed_position = copy->flushed_lineage.position;
+	copy->receipt_validity.unclean_shutdown = copy->state.unclean_shutdown;
 	return r;
 }
 
-static int local_copy_write(const struct local_copy *copy, struct fault *fault)
+static int local_copy_write_state(const struct local_copy *copy, struct fault *fault)
 {
 	struct state_file stored = copy->state;
 	int r;
@@ -71,11 +71,11 @@ static int local_copy_write(const struct local_copy *copy, struct fault *fault)
 	return fault_errno(fault, r, "cannot write state file %s", copy->state_path);
 }
 
-void local_copy_save(struct local_copy *copy)
+void local_copy_save_state(struct local_copy *copy)
 {
 	struct fault fault = FAULT_INIT;
 
-	if (local_copy_write(copy, &fault))
+	if (local_copy_write_state(copy, &fault))
 		log_line(&copy->instance->log, LOG_ERR, "%s", fault.reason);
 }
 
@@ -104,7 +104,7 @@ static int checkpoint_job_save_state(const struct checkpoint_job *flush, struct 
 		return fault_errno(fault, flush->error, "cannot flush %s to disk",
 				   flush->copy->instance->config->directory);
 	flush->copy->flushed_lineage = flush->lineage;
-	return local_copy_write(flush->copy, fault);
+	return local_copy_write_state(flush->copy, fault);
 }
 
 static void checkpoint_job_done(void *data)
@@ -148,29 +148,29 @@ int local_copy_checkpoint(struct local_copy *copy, struct fault *fault)
 
 void local_copy_checkpoint_soon(struct local_copy *copy, bool urgent)
 {
-	if (urgent || !copy->checkpoint_timer.set)
+	if (urgent || !copy->checkpoint_timer.is_armed)
 		loop_timer_set(&copy->checkpoint_timer, urgent ? 0 : CHECKPOINT_INTERVAL_MS);
 }
 
 void local_copy_open(struct local_copy *copy)
 {
 	loop_timer_init(&copy->checkpoint_timer, copy->instance->loop, checkpoint_job_start, copy);
-	copy->instance->ctx.history = &copy->history;
-	copy->instance->ctx.receipts_basis = &copy->receipts_basis;
+	copy->instance->ctx.pass_history = &copy->pass_history;
+	copy->instance->ctx.receipt_validity = &copy->receipt_validity;
 	copy->instance->ctx.lineage = &copy->state.lineage;
-	copy->history.was_source_until = copy->state.was_source_until;
+	copy->pass_history.was_source_until = copy->state.was_source_until;
 	copy->state.unclean_shutdown = true;
-	local_copy_save(copy);
+	local_copy_save_state(copy);
 }
 
 void local_copy_close(struct local_copy *copy)
 {
 	struct fault fault = FAULT_INIT;
 
-	history_release(&copy->history);
-	if (!copy->instance || !copy->instance->ctx.receipts_basis)
+	history_release(&copy->pass_history);
+	if (!copy->instance || !copy->instance->ctx.receipt_validity)
 		return;
-	copy->state.unclean_shutdown = copy->receipts_basis.unclean_shutdown;
+	copy->state.unclean_shutdown = copy->receipt_validity.unclean_shutdown;
 	if (local_copy_checkpoint(copy, &fault))
 		log_line(&copy->instance->log, LOG_ERR, "%s", fault.reason);
 }
@@ -181,7 +181,7 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 
 	state->lineage = *lineage;
 	state->last_confirmed_position = state->missed_change = (struct position){.generation = 0};
-	state->was_source = state->may_have_conflicts = copy->receipts_basis.unclean_shutdown =
+	state->was_source = state->may_have_conflicts = copy->receipt_validity.unclean_shutdown =
 		copy->accepted_by_admin = false;
 	copy->up_to_date = true;
 	state->highest_generation = MAX(state->highest_generation, lineage->position.generation);
@@ -262,7 +262,7 @@ bool local_copy_check_promotable(struct local_copy *copy)
 	struct directory_state dir;
 	int r = guard_inspect_directory(config, NULL, &dir, &fault);
 
-	dir.empty = guard_is_empty(config->directory, &copy->instance->filter);
+	dir.empty = guard_dir_is_empty(config->directory, &copy->instance->filter);
 	if (copy->state_file_damaged)
 		r = fault_set(
 			&fault, FAULT_GENERIC, -ESTALE,

@@ -23,12 +23,12 @@ struct local_copy {
 	struct lineage flushed_lineage; /* the history as of the last checkpoint */
 	struct loop_timer checkpoint_timer;
 	struct blocking_job *checkpoint_job;
-	struct receipts_basis receipts_basis;
+	struct receipt_validity receipt_validity;
 	/* it has been in sync or the source since the daemon last started, lost quorum or stalled */
 	bool up_to_date;
-	bool accepted_by_admin;	     /* the administrator has declared it valid */
-	struct pass_history history; /* used while this node is a target */
-	bool dir_rejected;	     /* the directory cannot be the source */
+	bool accepted_by_admin;		  /* the administrator has declared it valid */
+	struct pass_history pass_history; /* used while this node is a target */
+	bool dir_rejected;		  /* the directory cannot be the source */
 	/* the directory has never had content, so this node cannot be the source yet */
 	bool never_had_content;
 	bool state_file_damaged; /* the state file is unreadable, so the directory is left alone */
@@ -37,13 +37,13 @@ struct local_copy {
 };
 
 /* Returns 0, even if the state file is corrupt, or -errno with the fault set. */
-int local_copy_load(struct local_copy *copy, struct instance *instance, struct fault *fault);
+int local_copy_load_state(struct local_copy *copy, struct instance *instance, struct fault *fault);
 
 /* Call once the event loop exists, and before anything is written to the directory. */
 void local_copy_open(struct local_copy *copy);
 void local_copy_close(struct local_copy *copy); /* makes a last checkpoint */
 
-void local_copy_save(struct local_copy *copy); /* without a checkpoint */
+void local_copy_save_state(struct local_copy *copy); /* without a checkpoint */
 
 /* Makes a checkpoint now. Returns 0, or -errno with the fault set. */
 int local_copy_checkpoint(struct local_copy *copy, struct fault *fault);

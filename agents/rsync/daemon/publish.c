@@ -16,7 +16,7 @@
 
 #define PUBLISH_STATE_DELAY_MS 100  /* changes within this time are sent as one message */
 #define PUBLISH_SCORE_DELAY_MS 1000 /* the nodes' ranking fluctuates during a burst of changes */
-#define PUBLISH_LAG_AFTER_TICKS 6
+#define PUBLISH_LAG_EVERY_TICKS 6
 
 /* While there is a source, an outdated node simply catches up. */
 static bool daemon_awaits_newer_node(const struct daemon *d, struct fault *fault)
@@ -45,7 +45,7 @@ static void select_status_text(const struct daemon *d, const char *error, struct
 	else if (s->has_conflicts && !copy->dir_rejected && !(s->is_source && s->failing))
 		(void)snprintf(s->message, sizeof(s->message),
 			       "local files were saved as conflicts in %.120s",
-			       copy->history.newest_conflicts);
+			       copy->pass_history.newest_conflict_dir);
 	else
 		(void)snprintf(s->message, sizeof(s->message), "%.150s", copy->error_text);
 }
@@ -69,9 +69,9 @@ struct status daemon_status(const struct daemon *d)
 		.deletions_held = target.deletions_held && !refilling,
 		.failing = serves ? d->source_failing :
 				    (target.failing && !refilling) || *d->instance.hooks.error ||
-					    *copy->history.newest_conflicts ||
+					    *copy->pass_history.newest_conflict_dir ||
 					    daemon_awaits_newer_node(d, NULL),
-		.has_conflicts = *copy->history.newest_conflicts,
+		.has_conflicts = *copy->pass_history.newest_conflict_dir,
 		.generation = copy->state.lineage.position.generation,
 		.sequence = copy->state.lineage.position.sequence,
 		.lag = d->follows_source ? target.lag : 0,
@@ -103,7 +103,7 @@ void publish_score(void *data)
 
 void publish_score_soon(struct daemon *d)
 {
-	if (!d->score_timer.set)
+	if (!d->score_timer.is_armed)
 		loop_timer_set(&d->score_timer, PUBLISH_SCORE_DELAY_MS);
 }
 
@@ -117,7 +117,7 @@ void publish_attributes(struct daemon *d)
 	const bool lasting = status.lag >= LAG_TOLERANCE_S || !status.quorate;
 
 	d->lagging_ticks = lasting ? d->lagging_ticks + 1 : 0;
-	if (!lasting || d->lagging_ticks % PUBLISH_LAG_AFTER_TICKS == 1) {
+	if (!lasting || d->lagging_ticks % PUBLISH_LAG_EVERY_TICKS == 1) {
 		publish_numeric_attribute(d, ATTRIBUTE_LAG, lasting ? status.lag : 0);
 		publish_numeric_attribute(d, ATTRIBUTE_PENDING,
 					  lasting ? (long long)status.pending_paths : 0);
@@ -136,7 +136,7 @@ static uint32_t build_state_flags(const struct daemon *d, const struct status *s
 	       (status->deletions_held ? MESSAGE_DELETIONS_HELD : 0) |
 	       (status->dir_rejected ? MESSAGE_DIR_REJECTED : 0) |
 	       (target_get_status(d->target).failing ? MESSAGE_SYNC_STALLED : 0) |
-	       (d->local_copy.history.paths_under_mounts ? MESSAGE_HIDDEN_BY_MOUNT : 0) |
+	       (d->local_copy.pass_history.paths_under_mounts ? MESSAGE_PATHS_UNDER_MOUNT : 0) |
 	       (source.dir_refilling ? MESSAGE_DIR_REFILLING : 0) |
 	       (source.dir_refilled ? MESSAGE_DIR_REFILLED : 0) |
 	       (status->is_source ? d->certificate_flags : 0);
@@ -164,9 +164,9 @@ void publish_state(void *data)
 		       *status.message		 ? status.message :
 		       scan->omitted_text.length ? scan->omitted_text.data :
 						   scan->database_warning.data);
-	loop_timer_clear(&d->state_timer);
+	loop_timer_clear(&d->state_send_timer);
 	if (cluster_send_state(&d->cluster, &lineage, &state) == -ENOBUFS)
-		loop_timer_set(&d->state_timer, PUBLISH_SCORE_DELAY_MS);
+		loop_timer_set(&d->state_send_timer, PUBLISH_SCORE_DELAY_MS);
 	else
 		d->state_query_due = false;
 	publish_score_soon(d);
@@ -174,8 +174,8 @@ void publish_state(void *data)
 
 void publish_state_soon(struct daemon *d)
 {
-	if (!d->state_timer.set)
-		loop_timer_set(&d->state_timer, PUBLISH_STATE_DELAY_MS);
+	if (!d->state_send_timer.is_armed)
+		loop_timer_set(&d->state_send_timer, PUBLISH_STATE_DELAY_MS);
 }
 
 void publish_state_query(struct daemon *d)
@@ -190,7 +190,7 @@ void publish_ready(void *data)
 	struct daemon *d = data;
 
 	loop_timer_clear(&d->ready_timeout);
-	if (d->server) /* after a re-exec, daemon_finish_renewal() reports readiness */
+	if (d->server) /* after a re-exec, daemon_finish_reexec() reports readiness */
 		(void)notify_ready(NULL);
 }
 
@@ -207,7 +207,7 @@ void publish_state_and_score(struct daemon *d)
 {
 	publish_state(d);
 	publish_score(d);
-	if (d->ready_timeout.set)
+	if (d->ready_timeout.is_armed)
 		publish_ready_if_score_known(d);
 }
 
@@ -216,7 +216,7 @@ void publish_open(struct daemon *d)
 	static const char *const suffixes[] = {"", "-lag", "-pending", "-generation"};
 	char name[ATTRIBUTE_NAME_MAX];
 
-	loop_timer_init(&d->state_timer, d->instance.loop, publish_state, d);
+	loop_timer_init(&d->state_send_timer, d->instance.loop, publish_state, d);
 	loop_timer_init(&d->score_timer, d->instance.loop, publish_score, d);
 	for (size_t i = 0; i < ARRAY_SIZE(d->attributes); i++) {
 		(void)snprintf(name, sizeof(name), "%s%s%s", i == ATTRIBUTE_SCORE ? "master-" : "",
@@ -227,7 +227,7 @@ void publish_open(struct daemon *d)
 
 void publish_close(struct daemon *d)
 {
-	loop_timer_clear(&d->state_timer);
+	loop_timer_clear(&d->state_send_timer);
 	loop_timer_clear(&d->score_timer);
 	loop_timer_clear(&d->tick_timer);
 	for (size_t i = 0; i < ARRAY_SIZE(d->attributes); i++)

@@ -76,8 +76,8 @@ static bool role_change_announce_changes(const struct changes *changes, void *da
 	if (!changes->needs_full_sync)
 		state->lineage.last_change = *at;
 	/* After a power failure, the state file must show that a node which had left is outdated. */
-	local_copy_checkpoint_soon(&d->local_copy, d->checkpoint_due);
-	d->checkpoint_due = d->checkpoint_due && changes->needs_full_sync;
+	local_copy_checkpoint_soon(&d->local_copy, d->checkpoint_on_change);
+	d->checkpoint_on_change = d->checkpoint_on_change && changes->needs_full_sync;
 	publish_state_soon(d);
 	return true;
 }
@@ -101,7 +101,8 @@ static void role_change_read_certificate(struct daemon *d)
 
 	if (i->config->transport != CONFIG_TRANSPORT_TLS)
 		return;
-	d->certificate_flags = certificate_read(i->config->tls_certificate_file, name, &i->address);
+	d->certificate_flags =
+		certificate_identity_flags(i->config->tls_certificate_file, name, &i->address);
 	if (!d->certificate_flags)
 		log_line(
 			&i->log, LOG_WARNING,
@@ -173,14 +174,14 @@ static void on_source_directory_lost(const struct fault *fault, void *data)
 static int role_change_open_source(struct daemon *d, struct fault *fault)
 {
 	static const struct source_ops ops = {.announce = role_change_announce_changes,
-					      .found_changes = on_source_found_changes,
+					      .scan_found_changes = on_source_found_changes,
 					      .on_serving = on_source_serving,
 					      .on_failure = on_source_failing,
 					      .on_refill_change = on_source_refilling,
 					      .directory_lost = on_source_directory_lost};
 	struct instance *i = &d->instance;
 	int r = i->config->mode == CONFIG_MODE_SNAPSHOT ?
-			snapshot_prepare(i->config->directory, fault) :
+			snapshot_init_layout(i->config->directory, fault) :
 			0;
 
 	return r ? r : source_start(&i->ctx, &i->address, &ops, d, &d->source, fault);
@@ -191,8 +192,9 @@ static int role_change_open_source(struct daemon *d, struct fault *fault)
 static int role_change_write_token(struct daemon *d, uint64_t generation, struct fault *fault)
 {
 	const struct rsync_config *config = d->instance.config;
-	int r = config->mode == CONFIG_MODE_SNAPSHOT ? snapshot_prepare(config->directory, fault) :
-						       0;
+	int r = config->mode == CONFIG_MODE_SNAPSHOT ?
+			snapshot_init_layout(config->directory, fault) :
+			0;
 
 	return r ? r : guard_set_generation(config->directory, generation, fault);
 }
@@ -210,7 +212,7 @@ static int role_change_become_source(struct daemon *d, struct fault *fault)
 		return r;
 	follower_stop(d);
 	/* This copy lacks the paths that a mount covers, so it does not continue the history. */
-	if (d->local_copy.history.paths_under_mounts)
+	if (d->local_copy.pass_history.paths_under_mounts)
 		lineage = (struct lineage){.parent_count = 0};
 	lineage_start_generation(&lineage, generation);
 	local_copy_mark_complete(&d->local_copy, &lineage);
@@ -289,7 +291,7 @@ static void role_change_try_to_promote(struct daemon *d)
 }
 
 /* The server is restarted after a failure, but a promotion that waits for it gets its error in the end. */
-static void role_change_await_server(struct daemon *d)
+static void role_change_await_rsyncd(struct daemon *d)
 {
 	struct fault fault = FAULT_INIT;
 
@@ -338,7 +340,7 @@ static void role_change_become_target(struct daemon *d, bool conflicts)
 
 struct demote_target_counts {
 	size_t count;
-	size_t with_earlier_writes;
+	size_t have_pre_demote_writes;
 	size_t caught_up;   /* targets that also have all later changes */
 	size_t catching_up; /* targets that still lack earlier writes, but report no error */
 };
@@ -353,12 +355,12 @@ static struct demote_target_counts role_change_count_targets(const struct daemon
 		const struct position *at = &entry->lineage.position;
 		const bool flushed =
 			position_same_generation(at, &d->local_copy.state.lineage.position) &&
-			d->flushed_sequence && at->sequence >= d->flushed_sequence;
+			d->demote_sequence && at->sequence >= d->demote_sequence;
 
 		if (entry->node == d->instance.nodes.local_id)
 			continue;
 		targets.count++;
-		targets.with_earlier_writes += flushed;
+		targets.have_pre_demote_writes += flushed;
 		targets.caught_up += flushed &&
 				     at->sequence >= d->local_copy.state.lineage.position.sequence;
 		targets.catching_up +=
@@ -374,16 +376,16 @@ static void role_change_try_to_demote(struct daemon *d)
 	struct demote_target_counts targets;
 	bool waits, shared;
 
-	if (status.writes_announced && !d->flushed_sequence)
-		d->flushed_sequence = d->local_copy.state.lineage.position.sequence;
+	if (status.writes_announced && !d->demote_sequence)
+		d->demote_sequence = d->local_copy.state.lineage.position.sequence;
 	targets = role_change_count_targets(d);
 	if (clock_sec(CLOCK_MONOTONIC) < d->role_change_deadline)
 		waits = targets.count &&
 			(status.pending_paths || targets.caught_up < targets.count);
 	else
 		waits = targets.catching_up && (status.flushing || status.writes_announced) &&
-			clock_sec(CLOCK_MONOTONIC) < d->demote_deadline;
-	shared = d->source && targets.count && targets.with_earlier_writes == targets.count;
+			clock_sec(CLOCK_MONOTONIC) < d->catch_up_deadline;
+	shared = d->source && targets.count && targets.have_pre_demote_writes == targets.count;
 	if (waits && d->source && quorum_is_confirmed(d->cluster.quorum)) {
 		loop_timer_set(&d->role_change_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
 		return;
@@ -392,7 +394,7 @@ static void role_change_try_to_demote(struct daemon *d)
 	d->source_failing = false;
 	log_line(&d->instance.log, shared || !targets.count ? LOG_INFO : LOG_WARNING,
 		 "demoted: %zu of %zu targets have confirmed all earlier writes%s",
-		 targets.with_earlier_writes, targets.count,
+		 targets.have_pre_demote_writes, targets.count,
 		 shared ? "" : "; files that the next source lacks will be saved as conflicts");
 	role_change_start_target(d);
 	answer_request(&d->demote_request, 0, NULL);
@@ -417,8 +419,8 @@ void role_change_demote(struct daemon *d, struct server_request *request, long l
 	}
 	d->role = ROLE_DEMOTING;
 	d->role_change_deadline = clock_sec(CLOCK_MONOTONIC) + DEMOTE_TIMEOUT_S;
-	d->demote_deadline = clock_sec(CLOCK_MONOTONIC) + seconds;
-	d->flushed_sequence = 0;
+	d->catch_up_deadline = clock_sec(CLOCK_MONOTONIC) + seconds;
+	d->demote_sequence = 0;
 	if (d->source)
 		source_flush(d->source);
 	role_change_try_to_demote(d);
@@ -452,7 +454,7 @@ void role_change_step(void *data)
 			 d->local_copy.state.lineage.position.generation)
 		role_change_step_down(d);
 	else if (d->promote_request && d->source_failing)
-		role_change_await_server(d);
+		role_change_await_rsyncd(d);
 	else if (d->local_copy.dir_rejected && d->source)
 		source_stop(&d->source);
 	else if (d->role == ROLE_DEMOTING)
@@ -474,12 +476,12 @@ void role_change_after_reexec(struct daemon *d)
 		state->lineage.position.sequence = (uint64_t)sequence;
 	state->was_source = d->local_copy.up_to_date = true;
 	(void)role_change_write_token(d, state->lineage.position.generation, NULL);
-	local_copy_save(&d->local_copy);
+	local_copy_save_state(&d->local_copy);
 	follower_stop(d);
 	d->role = ROLE_SOURCE;
 }
 
-void role_change_suspend(struct daemon *d)
+void role_change_on_quorum_lost(struct daemon *d)
 {
 	rsyncd_kill_inherited(d->instance.loop);
 	d->local_copy.up_to_date = d->local_copy.up_to_date && d->role != ROLE_TARGET;
@@ -490,7 +492,7 @@ void role_change_suspend(struct daemon *d)
 }
 
 /* Call when quorum is back. Serves again, unless another node has become the source. */
-void role_change_resume(struct daemon *d)
+void role_change_resume_serving(struct daemon *d)
 {
 	struct fault fault = FAULT_INIT;
 
@@ -519,5 +521,5 @@ void role_change_roll_back_snapshot(struct daemon *d, struct server_request *req
 		r = role_change_write_token(d, d->local_copy.state.lineage.position.generation,
 					    &fault);
 	answer_request(&request, r, fault.reason);
-	role_change_resume(d);
+	role_change_resume_serving(d);
 }

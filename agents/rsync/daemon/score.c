@@ -15,7 +15,7 @@
  * After this time any node may be promoted, since constraints may exclude the one with the
  * most content.
  */
-#define PREFERRED_SOURCE_TIMEOUT_S 20
+#define FIRST_ELECTION_TIMEOUT_S 20
 
 /* Returns 0 if the local copy may be promoted, or -ESTALE with the fault (may be NULL) set. */
 int score_check_promotable(const struct daemon *d, struct fault *fault)
@@ -53,14 +53,14 @@ static bool score_is_undecided(const struct daemon *d)
 	const struct node_list *nodes = &d->instance.nodes;
 	const long long since = clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at;
 
-	if (d->attribute_query && d->queried_membership_time != d->cluster.membership_changed_at)
+	if (d->attribute_query && d->membership_at_last_query != d->cluster.membership_changed_at)
 		return true;
-	if (!score_is_first_election(d) || since >= PREFERRED_SOURCE_TIMEOUT_S)
+	if (!score_is_first_election(d) || since >= FIRST_ELECTION_TIMEOUT_S)
 		return false;
 	if (since < ELECTION_CONTENT_SIZE_TIMEOUT_S &&
 	    !node_table_has_content_sizes(&d->cluster.node_table, nodes->count))
 		return true;
-	return !node_table_is_first_source(&d->cluster.node_table, nodes->local_id);
+	return !node_table_wins_first_election(&d->cluster.node_table, nodes->local_id);
 }
 
 int score_calculate(const struct daemon *d)

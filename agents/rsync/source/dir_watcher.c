@@ -83,7 +83,7 @@ void top_level_entry_remove(struct dir_watcher *watcher, const char *path, bool 
 	if (appeared > e->baseline_number)
 		return;
 	e->baseline_remaining--;
-	e->baseline_deleted += directory ? 2 : 1;
+	e->deleted_weight += directory ? 2 : 1;
 }
 
 /* inotify -------------------------------------------------------------------------------------- */
@@ -97,7 +97,7 @@ void top_level_entry_remove(struct dir_watcher *watcher, const char *path, bool 
 struct watched_dir {
 	char *name; /* owned; NULL after it was dropped */
 	int wd, parent, first_child, next_sibling, previous_sibling;
-	bool queued;
+	bool needs_listing;
 	bool report_entries; /* when it is listed, its entries are reported as changes */
 };
 
@@ -165,7 +165,7 @@ static int inotify_resize(struct dir_watcher *watcher)
 	const size_t capacity = watcher->status.watches * 3 / 2 + 64, count = watcher->dir_count;
 	struct watched_dir *dirs;
 
-	watcher->dir_count = watcher->first_queued = 0;
+	watcher->dir_count = watcher->first_queued_index = 0;
 	for (size_t i = 0; i < count; i++)
 		if (watcher->dirs[i].name)
 			watcher->dirs[watcher->dir_count++] = watcher->dirs[i];
@@ -242,10 +242,10 @@ static void inotify_watch(struct dir_watcher *watcher, int parent, const char *p
 		watcher->status.watch_error = ENOMEM;
 		return;
 	}
-	w->report_entries = report_entries || (w->queued && w->report_entries);
-	w->queued = true;
-	if (w < watcher->dirs + watcher->first_queued)
-		watcher->first_queued = (size_t)(w - watcher->dirs);
+	w->report_entries = report_entries || (w->needs_listing && w->report_entries);
+	w->needs_listing = true;
+	if (w < watcher->dirs + watcher->first_queued_index)
+		watcher->first_queued_index = (size_t)(w - watcher->dirs);
 }
 
 static void inotify_free(struct dir_watcher *watcher)
@@ -253,7 +253,7 @@ static void inotify_free(struct dir_watcher *watcher)
 	for (size_t i = 0; i < watcher->dir_count; i++)
 		free(watcher->dirs[i].name);
 	free(TAKE(watcher->dirs));
-	watcher->dir_count = watcher->dir_capacity = watcher->first_queued = 0;
+	watcher->dir_count = watcher->dir_capacity = watcher->first_queued_index = 0;
 	watcher->status.watches = watcher->status.memory_bytes = 0;
 }
 
@@ -366,15 +366,15 @@ static int inotify_read_events(struct dir_watcher *watcher, struct changes *chan
 
 static int inotify_list_queued(struct dir_watcher *watcher, struct changes *changes)
 {
-	for (size_t done = 0;
-	     done < DIR_WATCHER_DIRS_PER_STEP && watcher->first_queued < watcher->dir_count;) {
-		struct watched_dir *w = &watcher->dirs[watcher->first_queued++];
+	for (size_t done = 0; done < DIR_WATCHER_DIRS_PER_STEP &&
+			      watcher->first_queued_index < watcher->dir_count;) {
+		struct watched_dir *w = &watcher->dirs[watcher->first_queued_index++];
 		AUTO_BUF struct buf path = BUF_INIT;
 		int r;
 
-		if (!w->queued)
+		if (!w->needs_listing)
 			continue;
-		w->queued = false;
+		w->needs_listing = false;
 		done++;
 		inotify_append_path(watcher, inotify_find(watcher, w->parent), &path);
 		buf_adds(&path, w->name);
@@ -387,7 +387,7 @@ static int inotify_list_queued(struct dir_watcher *watcher, struct changes *chan
 		if (r == -EXDEV && w->parent) /* another filesystem, which is not replicated */
 			inotify_drop_watch(watcher, w, true);
 	}
-	return watcher->first_queued < watcher->dir_count ? DIR_WATCHER_MORE_WORK : 0;
+	return watcher->first_queued_index < watcher->dir_count ? DIR_WATCHER_MORE_WORK : 0;
 }
 
 /* fanotify ------------------------------------------------------------------------------------- */
@@ -546,7 +546,7 @@ int dir_watcher_list_directory(struct dir_watcher *watcher, const char *path, in
 	/* Another filesystem is not replicated, but a bind mount of the same one is. */
 	if (fstat(directory, &st) < 0 || st.st_dev != watcher->root_stat.st_dev)
 		return -EXDEV;
-	walk_start_listing(&walk, TAKE_FD(directory), path, watcher->filter);
+	walk_start_single_dir(&walk, TAKE_FD(directory), path, watcher->filter);
 	for (; walk_next(&walk); walk.descend = false) {
 		if (walk.excluded)
 			continue;
@@ -631,8 +631,7 @@ struct dir_watcher_status dir_watcher_get_status(const struct dir_watcher *watch
 	struct dir_watcher_status status = watcher->status;
 
 	/* A single file does not count, because editors replace files that way. */
-	status.content_replaced = !e->overflowed && !e->baseline_remaining &&
-				  e->baseline_deleted > 1;
+	status.content_replaced = !e->overflowed && !e->baseline_remaining && e->deleted_weight > 1;
 	return status;
 }
 
@@ -640,5 +639,5 @@ void dir_watcher_set_baseline(struct dir_watcher *watcher)
 {
 	watcher->top_level_entries.baseline_number++;
 	watcher->top_level_entries.baseline_remaining = watcher->top_level_entries.count;
-	watcher->top_level_entries.baseline_deleted = 0;
+	watcher->top_level_entries.deleted_weight = 0;
 }

@@ -39,8 +39,8 @@ struct top_level_entries {
 	struct path_times names;
 	int64_t baseline_number;
 	size_t count, baseline_remaining; /* of all names, and of the last baseline's */
-	size_t baseline_deleted; /* names of that baseline that were deleted; a directory counts twice */
-	bool overflowed;	 /* `names` has overflowed */
+	size_t deleted_weight; /* names of that baseline that were deleted; a directory counts twice */
+	bool overflowed;       /* `names` has overflowed */
 };
 
 struct dir_watcher {
@@ -56,8 +56,8 @@ struct dir_watcher {
 	/* inotify: sorted by wd; the kernel assigns them in increasing order */
 	struct watched_dir *dirs;
 	size_t dir_count, dir_capacity;
-	size_t first_queued;	 /* no directory before this index is queued */
-	struct buf pending_dirs; /* fanotify: moved-in directories to list, each after a NUL */
+	size_t first_queued_index; /* no directory before this index is queued */
+	struct buf pending_dirs;   /* fanotify: moved-in directories to list, each after a NUL */
 };
 
 /*

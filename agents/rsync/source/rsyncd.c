@@ -46,8 +46,8 @@
 
 /* The server may read any file, but write only files that root owns. */
 #define RSYNCD_PRIVILEGES                                                                          \
-	(PRIVILEGE(CAP_DAC_READ_SEARCH) | PRIVILEGE(CAP_SYS_CHROOT) | PRIVILEGE(CAP_SETUID) |      \
-	 PRIVILEGE(CAP_SETGID) | PRIVILEGE(CAP_NET_BIND_SERVICE))
+	(CAP_BIT(CAP_DAC_READ_SEARCH) | CAP_BIT(CAP_SYS_CHROOT) | CAP_BIT(CAP_SETUID) |            \
+	 CAP_BIT(CAP_SETGID) | CAP_BIT(CAP_NET_BIND_SERVICE))
 
 struct rsyncd {
 	const struct daemon_context *ctx; /* a reload replaces its `config` */
@@ -355,7 +355,7 @@ static int rsyncd_chdir(struct rsyncd *server, struct fault *fault)
 
 static int rsyncd_spawn_or_adopt(struct rsyncd *server, struct fault *fault);
 
-static void rsyncd_on_timer(void *data)
+static void rsyncd_on_startup_timer(void *data)
 {
 	struct rsyncd *server = data;
 	struct fault fault = FAULT_INIT;
@@ -450,7 +450,7 @@ int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 	if (!server)
 		return -ENOMEM;
 	*server = (struct rsyncd){.ctx = ctx, .ops = *ops, .data = data, .address = *address};
-	loop_timer_init(&server->startup_timer, ctx->loop, rsyncd_on_timer, server);
+	loop_timer_init(&server->startup_timer, ctx->loop, rsyncd_on_startup_timer, server);
 	loop_timer_init(&server->poll_timer, ctx->loop, rsyncd_on_poll_timer, server);
 	(void)snprintf(server->conf_path, PATH_MAX, "%s" RSYNCD_CONF_SUFFIX, ctx->run_file_prefix);
 	(void)snprintf(server->tls_conf_path, PATH_MAX, "%s" RSYNCD_TLS_CONF_SUFFIX,
@@ -465,7 +465,7 @@ int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 
 bool rsyncd_is_serving(const struct rsyncd *rsyncd)
 {
-	return rsyncd && rsyncd->poll_timer.set;
+	return rsyncd && rsyncd->poll_timer.is_armed;
 }
 
 void rsyncd_kill_inherited(struct loop *loop)

@@ -36,9 +36,9 @@
 /* time to wait for more deletions, which may be the start of a deployment */
 #define SOURCE_DELETION_DELAY_MS 500
 #define SOURCE_DELETION_DELAY_MAX_S 5
-#define SOURCE_LISTING_TIMEOUT_S 2 /* longest wait for the listing of a renamed directory */
+#define WATCHER_LISTING_TIMEOUT_S 2 /* longest wait for the listing of a renamed directory */
 /* how long ongoing deletions may delay rewriting a missing generation token */
-#define SOURCE_TOKEN_DELAY_MAX_S 600
+#define TOKEN_RESTORE_DELAY_MAX_S 600
 
 #define OBSOLETE_RECEIPTS_TOLERATED 50000 /* obsolete receipts that never justify a scan */
 #define INVENTORY_RETRY_DELAY_MS 1000
@@ -60,7 +60,7 @@
  * receipts and drops obsolete ones. After a time without events (before the source's start, or a queue
  * overflow), it also finds the replaced files by their ctimes.
  */
-struct inventory {
+struct file_inventory {
 	const struct daemon_context *ctx;
 	/* a scan has issued receipts, so some file has changed */
 	void (*on_changes_found)(void *data);
@@ -69,14 +69,14 @@ struct inventory {
 	/* Files that are open for writing get no receipt: a write through a mapping would not invalidate it. */
 	bool demoting;
 
-	struct replaced_record replaced_files;
+	struct replaced_files replaced_files;
 	bool replaced_unsaved;
 	struct path_times new_directories; /* when directories have appeared */
 
 	struct loop_timer step_timer; /* set during a scan */
 	struct walk walk;
-	int receipts_fd;      /* open during a scan */
-	int64_t announced_at; /* ENTRY_CLOCK at the last full announcement */
+	int receipts_fd;	      /* open during a scan */
+	int64_t full_announcement_at; /* FILE_TIME_CLOCK at the last full announcement */
 	bool rescan_due, expires_receipts;
 	bool scans_for_replaced; /* the scan completes `replaced_files` */
 	bool scan_issued_receipt;
@@ -92,7 +92,7 @@ struct source {
 	struct dir_watcher *watcher; /* NULL: the directory was removed, and may come back */
 	struct rsyncd *rsyncd;
 	struct changes changes;
-	struct inventory inventory;
+	struct file_inventory inventory;
 	struct directory_state served_dir;
 	uint64_t generation;		  /* in the first directory's token */
 	struct loop_timer watcher_timer;  /* set while the directory watcher has more work */
@@ -103,33 +103,33 @@ struct source {
 	 */
 	struct loop_timer refill_timer;
 	/* fires once deletions have stopped */
-	struct loop_timer token_timer;
-	struct walk flush_walk;	   /* the scan before a demotion */
-	struct changes open_files; /* files open for writing, found by `open_files_walk` */
+	struct loop_timer token_restore_timer;
+	struct walk open_files_walk; /* the scan before a demotion */
+	struct changes open_files;   /* files open for writing, found by `open_files_walk` */
 	struct loop_timer flush_timer;
-	bool flushing, flushed;
+	bool flushing, writes_announced;
 	/* Times in monotonic seconds, 0 for none. */
 	long long token_missing_since;
 	long long emptied_at;  /* since when the directory has been empty */
 	long long refilled_at; /* when content reappeared */
 	long long deletions_held_since;
-	long long listing_wait_since; /* since when an announcement has waited for a listing */
+	long long watcher_wait_since; /* since when an announcement has waited for a listing */
 	bool refilling;
-	bool comparison_requested;
+	bool full_sync_requested;
 	size_t pending_deletions; /* number of unannounced deletions at the last check */
 	int watch_error;	  /* the last reported value of dir_watcher_status.watch_error */
 };
 
 /* The inventory -------------------------------------------------------------------------------- */
 
-static void inventory_save_replaced(struct inventory *i)
+static void inventory_save_replaced(struct file_inventory *i)
 {
 	i->replaced_unsaved = !replaced_save(&i->replaced_files, i->top_fd);
 }
 
-static void inventory_add_replaced(struct inventory *i, const char *path, long long time)
+static void inventory_add_replaced(struct file_inventory *i, const char *path, long long time)
 {
-	if (replaced_time(&i->replaced_files, path) >= time - REPLACED_TIME_TOLERANCE_S)
+	if (replaced_latest_time(&i->replaced_files, path) >= time - REPLACED_TIME_TOLERANCE_S)
 		return;
 	replaced_add(&i->replaced_files, path, time);
 	i->replaced_unsaved = true;
@@ -142,7 +142,7 @@ static bool inventory_is_backdated(const struct entry *e, long long arrived)
 }
 
 /* Records a backdated file under the topmost of its parents that has just appeared, if any. */
-static void inventory_add_backdated(struct inventory *i, const char *path, long long now)
+static void inventory_add_backdated(struct file_inventory *i, const char *path, long long now)
 {
 	char part[PATH_MAX];
 	size_t length = 0;
@@ -155,7 +155,7 @@ static void inventory_add_backdated(struct inventory *i, const char *path, long 
 	inventory_add_replaced(i, part, now);
 }
 
-static void inventory_record_events(struct inventory *i, const struct changes *changes)
+static void inventory_record_events(struct file_inventory *i, const struct changes *changes)
 {
 	const long long now = time(NULL);
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
@@ -176,12 +176,12 @@ static void inventory_record_events(struct inventory *i, const struct changes *c
 	}
 }
 
-static bool inventory_needs_expiry(const struct inventory *i)
+static bool inventory_must_expire_receipts(const struct file_inventory *i)
 {
 	return i->receipts_issued > i->entry_count + OBSOLETE_RECEIPTS_TOLERATED;
 }
 
-static void inventory_end_scan(struct inventory *i)
+static void inventory_end_scan(struct file_inventory *i)
 {
 	loop_timer_clear(&i->step_timer);
 	walk_release(&i->walk);
@@ -192,7 +192,7 @@ static void inventory_end_scan(struct inventory *i)
 	i->rescan_due = i->scan_issued_receipt = false;
 }
 
-static void inventory_start_scan(struct inventory *i)
+static void inventory_start_scan(struct file_inventory *i)
 {
 	const struct rsync_config *config = i->ctx->config;
 
@@ -205,7 +205,8 @@ static void inventory_start_scan(struct inventory *i)
 	}
 	receipts_set_position(i->receipts_fd, &i->ctx->lineage->position);
 	/* With mode=snapshot the receipts also cover older snapshots, so they stay as long as possible. */
-	i->expires_receipts = config->mode != CONFIG_MODE_SNAPSHOT || inventory_needs_expiry(i);
+	i->expires_receipts = config->mode != CONFIG_MODE_SNAPSHOT ||
+			      inventory_must_expire_receipts(i);
 	if (i->expires_receipts) {
 		receipts_begin_expiry(i->receipts_fd);
 		i->receipts_issued = 0;
@@ -216,7 +217,7 @@ static void inventory_start_scan(struct inventory *i)
 	loop_timer_set(&i->step_timer, 0);
 }
 
-static void inventory_scan_entry(struct inventory *i, const struct entry *e)
+static void inventory_scan_entry(struct file_inventory *i, const struct entry *e)
 {
 	struct position stamp;
 
@@ -230,7 +231,7 @@ static void inventory_scan_entry(struct inventory *i, const struct entry *e)
 	if (receipts_find(i->receipts_fd, e, &stamp) && stamp.generation &&
 	    lineage_contains(i->ctx->lineage, &stamp)) {
 		receipts_renew(i->receipts_fd, e, &stamp, i->ctx->lineage);
-	} else if (entry_time_ns(e->st.stx_ctime) <= i->announced_at &&
+	} else if (entry_time_ns(e->st.stx_ctime) <= i->full_announcement_at &&
 		   !(i->demoting && entry_has_writer(e))) {
 		receipts_add(i->receipts_fd, e);
 		i->scan_issued_receipt = true;
@@ -240,7 +241,7 @@ static void inventory_scan_entry(struct inventory *i, const struct entry *e)
 static void inventory_scan_step(void *data)
 {
 	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
-	struct inventory *i = data;
+	struct file_inventory *i = data;
 
 	if (i->receipts_fd < 0) {
 		inventory_start_scan(i);
@@ -265,7 +266,7 @@ static void inventory_scan_step(void *data)
 		inventory_end_scan(i);
 }
 
-static void inventory_issue_receipts(struct inventory *i, const struct changes *changes)
+static void inventory_issue_receipts(struct file_inventory *i, const struct changes *changes)
 {
 	AUTO_CLOSE int receipts = receipts_open(i->ctx->config->directory, false);
 	const bool scan = changes->needs_full_sync || receipts < 0;
@@ -273,7 +274,7 @@ static void inventory_issue_receipts(struct inventory *i, const struct changes *
 
 	receipts_set_position(receipts, &i->ctx->lineage->position);
 	if (scan)
-		i->announced_at = clock_ns(ENTRY_CLOCK);
+		i->full_announcement_at = clock_ns(FILE_TIME_CLOCK);
 	for (size_t n = 0; !scan && n < changes->count; n++) {
 		if (changes->items[n].kind == CHANGE_DELETED ||
 		    entry_open(i->top_fd, changes->items[n].path, &e))
@@ -284,14 +285,14 @@ static void inventory_issue_receipts(struct inventory *i, const struct changes *
 			receipts_add(receipts, &e);
 		i->receipts_issued++;
 	}
-	if (i->step_timer.set)
+	if (i->step_timer.is_armed)
 		i->rescan_due = i->rescan_due || scan;
-	else if (scan || inventory_needs_expiry(i))
+	else if (scan || inventory_must_expire_receipts(i))
 		inventory_start_scan(i);
 }
 
 /* Starts with the saved record of a directory. Another one than the first has replaced everything. */
-static void inventory_open_directory(struct inventory *i, bool first)
+static void inventory_init_replaced(struct file_inventory *i, bool first)
 {
 	struct stat st;
 
@@ -318,8 +319,8 @@ static void source_close_watcher(struct source *s)
 		loop_unwatch(s->ctx->loop, s->watcher->notify_fd);
 	dir_watcher_close(&s->watcher);
 	inventory_end_scan(&s->inventory);
-	walk_release(&s->flush_walk);
-	s->flush_walk.error = -ESTALE;
+	walk_release(&s->open_files_walk);
+	s->open_files_walk.error = -ESTALE;
 	cleanup_close(&s->inventory.top_fd);
 	s->inventory.top_fd = -1;
 }
@@ -327,7 +328,7 @@ static void source_close_watcher(struct source *s)
 static void source_end_flush(struct source *s)
 {
 	loop_timer_clear(&s->flush_timer);
-	walk_release(&s->flush_walk);
+	walk_release(&s->open_files_walk);
 	s->flushing = false;
 	changes_clear(&s->open_files);
 }
@@ -339,12 +340,12 @@ static void source_close(struct source *s)
 	source_end_flush(s);
 	loop_timer_clear(&s->announce_timer);
 	loop_timer_clear(&s->refill_timer);
-	loop_timer_clear(&s->token_timer);
+	loop_timer_clear(&s->token_restore_timer);
 	s->refilling = false;
 }
 
 /* Returns an enum guard_dir_status, or -errno with the fault set. */
-static int source_check_directory(const struct source *s, struct fault *fault)
+static int source_get_dir_status(const struct source *s, struct fault *fault)
 {
 	const struct rsync_config *config = s->ctx->config;
 	struct directory_state dir;
@@ -352,15 +353,15 @@ static int source_check_directory(const struct source *s, struct fault *fault)
 
 	if (r)
 		return r;
-	private_dir_protect(config->directory);
-	dir.empty = guard_is_empty(config->directory, s->ctx->filter);
+	private_dir_restore_mode(config->directory);
+	dir.empty = guard_dir_is_empty(config->directory, s->ctx->filter);
 	return guard_check_served_dir(config, &dir, s->generation, fault);
 }
 
 static void source_begin_refilling(struct source *s)
 {
 	s->refilling = true;
-	s->comparison_requested = false;
+	s->full_sync_requested = false;
 	s->refilled_at = clock_sec(CLOCK_MONOTONIC);
 	loop_timer_set(&s->refill_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
 	s->ops->on_refill_change(s->data);
@@ -371,10 +372,10 @@ static void source_schedule_token_restore(struct source *s)
 {
 	if (!s->token_missing_since)
 		s->token_missing_since = clock_sec(CLOCK_MONOTONIC);
-	if (!s->token_timer.set ||
+	if (!s->token_restore_timer.is_armed ||
 	    (changes_count_kind(&s->changes, CHANGE_DELETED) &&
-	     clock_sec(CLOCK_MONOTONIC) - s->token_missing_since < SOURCE_TOKEN_DELAY_MAX_S))
-		loop_timer_set(&s->token_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
+	     clock_sec(CLOCK_MONOTONIC) - s->token_missing_since < TOKEN_RESTORE_DELAY_MAX_S))
+		loop_timer_set(&s->token_restore_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
 }
 
 static void source_restore_token(void *data)
@@ -383,7 +384,7 @@ static void source_restore_token(void *data)
 	struct fault fault = FAULT_INIT;
 
 	s->token_missing_since = 0;
-	if (source_check_directory(s, &fault) == GUARD_TOKEN_MISSING &&
+	if (source_get_dir_status(s, &fault) == GUARD_TOKEN_MISSING &&
 	    guard_set_generation(s->ctx->config->directory, s->generation, &fault))
 		s->ops->on_failure(&fault, s->data);
 	inventory_save_replaced(&s->inventory);
@@ -393,7 +394,7 @@ static void source_restore_token(void *data)
 static bool source_can_announce(struct source *s)
 {
 	struct fault fault = FAULT_INIT;
-	int r = source_check_directory(s, &fault);
+	int r = source_get_dir_status(s, &fault);
 
 	if (r == GUARD_TOKEN_MISSING) {
 		source_schedule_token_restore(s);
@@ -441,7 +442,7 @@ void source_verify_directory(struct source *s)
 /* Announcing changes --------------------------------------------------------------------------- */
 
 /* Consecutive deletions may belong to a deployment, so they are announced only when they stop. */
-static bool source_expects_deletions(struct source *s)
+static bool source_awaits_more_deletions(struct source *s)
 {
 	const size_t deletions = changes_count_kind(&s->changes, CHANGE_DELETED);
 	const bool more = deletions > SOURCE_IMMEDIATE_DELETIONS_MAX &&
@@ -490,7 +491,7 @@ static bool source_announce_changes(struct source *s, const struct changes *chan
 		source_send_changes(s, &full_sync_request));
 }
 
-static void source_announce_existing_paths(struct source *s)
+static void source_announce_non_deletions(struct source *s)
 {
 	AUTO_CHANGES struct changes present = CHANGES_INIT(0);
 	AUTO_CHANGES struct changes gone = CHANGES_INIT(s->changes.limit);
@@ -517,17 +518,17 @@ static void source_on_announce_timer(void *data)
 
 	if (!source_can_announce(s) || !changes_has_any(&s->changes))
 		return;
-	if (!s->listing_wait_since)
-		s->listing_wait_since = clock_sec(CLOCK_MONOTONIC);
+	if (!s->watcher_wait_since)
+		s->watcher_wait_since = clock_sec(CLOCK_MONOTONIC);
 	/* Wait for the watcher if it is still listing new directories. */
-	if (s->watcher_timer.set &&
-	    clock_sec(CLOCK_MONOTONIC) - s->listing_wait_since < SOURCE_LISTING_TIMEOUT_S) {
+	if (s->watcher_timer.is_armed &&
+	    clock_sec(CLOCK_MONOTONIC) - s->watcher_wait_since < WATCHER_LISTING_TIMEOUT_S) {
 		loop_timer_set(&s->announce_timer, 1);
 		return;
 	}
-	s->listing_wait_since = 0;
-	if (source_expects_deletions(s)) {
-		source_announce_existing_paths(s);
+	s->watcher_wait_since = 0;
+	if (source_awaits_more_deletions(s)) {
+		source_announce_non_deletions(s);
 		return;
 	}
 	if (!source_announce_changes(s, &s->changes)) {
@@ -537,7 +538,7 @@ static void source_on_announce_timer(void *data)
 	changes_clear(&s->changes);
 	dir_watcher_set_baseline(s->watcher);
 	/* The wait is bounded, since a busy directory is never idle. */
-	if (s->refilling && !s->comparison_requested &&
+	if (s->refilling && !s->full_sync_requested &&
 	    clock_sec(CLOCK_MONOTONIC) - s->refilled_at < SOURCE_REFILL_TIMEOUT_S)
 		loop_timer_set(&s->refill_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
 }
@@ -550,12 +551,12 @@ static void source_finish_refill(void *data)
 {
 	struct source *s = data;
 
-	if (s->comparison_requested) {
+	if (s->full_sync_requested) {
 		s->refilling = false;
 		s->ops->on_refill_change(s->data);
 		return;
 	}
-	s->comparison_requested = true;
+	s->full_sync_requested = true;
 	s->ops->on_refill_change(s->data);
 	changes_require_full_sync(&s->changes);
 	loop_timer_set(&s->announce_timer, 0);
@@ -580,7 +581,7 @@ static void source_check_watcher(struct source *s)
 	}
 	s->watch_error = status.watch_error;
 	if (status.content_replaced && !s->emptied_at &&
-	    !guard_is_empty(directory, s->ctx->filter)) {
+	    !guard_dir_is_empty(directory, s->ctx->filter)) {
 		dir_watcher_set_baseline(s->watcher);
 		source_begin_refilling(s);
 	}
@@ -602,7 +603,7 @@ static void source_read_watcher(void *data)
 	source_check_watcher(s);
 	if (r == DIR_WATCHER_MORE_WORK)
 		loop_timer_set(&s->watcher_timer, 0);
-	if (!changes_has_any(&s->changes) || (s->announce_timer.set && !s->emptied_at))
+	if (!changes_has_any(&s->changes) || (s->announce_timer.is_armed && !s->emptied_at))
 		return;
 	if (s->ctx->config->debounce || r == DIR_WATCHER_MORE_WORK)
 		loop_timer_set(&s->announce_timer, s->ctx->config->debounce);
@@ -619,9 +620,9 @@ static void source_flush_step(void *data)
 	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
 	struct source *s = data;
 
-	while (walk_next_replicated(&s->flush_walk)) {
-		if (entry_has_writer(&s->flush_walk.entry))
-			changes_add(&s->open_files, CHANGE_FILE, s->flush_walk.entry.path);
+	while (walk_next_replicated(&s->open_files_walk)) {
+		if (entry_has_writer(&s->open_files_walk.entry))
+			changes_add(&s->open_files, CHANGE_FILE, s->open_files_walk.entry.path);
 		if (deadline_passed(&slice)) {
 			loop_timer_set(&s->flush_timer, 0);
 			return;
@@ -641,19 +642,19 @@ static void source_flush_step(void *data)
 		return;
 	}
 	changes_clear(&s->changes);
-	s->flushed = !s->flush_walk.error;
+	s->writes_announced = !s->open_files_walk.error;
 	source_end_flush(s);
 }
 
 void source_flush(struct source *s)
 {
 	source_end_flush(s);
-	s->flushed = false;
+	s->writes_announced = false;
 	s->inventory.demoting = true;
 	s->flushing = s->rsyncd && s->watcher;
 	if (!s->flushing)
 		return;
-	walk_start(&s->flush_walk, s->inventory.top_fd, "", s->ctx->filter);
+	walk_start(&s->open_files_walk, s->inventory.top_fd, "", s->ctx->filter);
 	loop_timer_set(&s->flush_timer, 0);
 }
 
@@ -682,7 +683,7 @@ static int source_open(struct source *s, struct fault *fault)
 		return r;
 	if (!s->refilling)
 		s->generation = s->served_dir.generation;
-	inventory_open_directory(&s->inventory, !s->refilling);
+	inventory_init_replaced(&s->inventory, !s->refilling);
 	r = dir_watcher_open(config->directory, s->ctx->filter, config->fanotify, &s->watcher,
 			     fault);
 	if (!r)
@@ -725,7 +726,7 @@ int source_start(const struct daemon_context *ctx, const struct inet *address,
 			     .ops = ops,
 			     .data = data,
 			     .inventory = {.ctx = ctx,
-					   .on_changes_found = ops->found_changes,
+					   .on_changes_found = ops->scan_found_changes,
 					   .data = data,
 					   .top_fd = -1,
 					   .receipts_fd = -1},
@@ -733,7 +734,7 @@ int source_start(const struct daemon_context *ctx, const struct inet *address,
 	loop_timer_init(&s->watcher_timer, ctx->loop, source_read_watcher, s);
 	loop_timer_init(&s->announce_timer, ctx->loop, source_on_announce_timer, s);
 	loop_timer_init(&s->flush_timer, ctx->loop, source_flush_step, s);
-	loop_timer_init(&s->token_timer, ctx->loop, source_restore_token, s);
+	loop_timer_init(&s->token_restore_timer, ctx->loop, source_restore_token, s);
 	loop_timer_init(&s->refill_timer, ctx->loop, source_finish_refill, s);
 	loop_timer_init(&s->inventory.step_timer, ctx->loop, inventory_scan_step, &s->inventory);
 	unreplicated_scan_set_role(ctx->unreplicated_scan, true);
@@ -775,9 +776,9 @@ struct source_status source_get_status(const struct source *s)
 		.serving = rsyncd_is_serving(s->rsyncd),
 		.dir_emptied = s->emptied_at != 0,
 		.dir_refilling = s->refilling,
-		.dir_refilled = s->refilling && s->comparison_requested,
+		.dir_refilled = s->refilling && s->full_sync_requested,
 		.flushing = s->flushing,
-		.writes_announced = s->flushed,
+		.writes_announced = s->writes_announced,
 		.pending_paths = s->changes.count + s->changes.needs_full_sync,
 		.watcher = s->watcher ? dir_watcher_get_status(s->watcher) : unwatched};
 }

@@ -32,7 +32,7 @@ struct source_ops {
 	bool (*announce)(const struct changes *changes, void *data);
 
 	/* A full announcement has turned out to cover changed files. */
-	void (*found_changes)(void *data);
+	void (*scan_found_changes)(void *data);
 
 	/* The server accepts connections. Called after the start and after each restart. */
 	void (*on_serving)(void *data);

@@ -25,7 +25,7 @@ int conflicts_open(const struct rsync_config *config, bool create, int *ret_stor
 {
 	if (!config->conflict_dir)
 		return private_dir_open(config->directory, GUARD_CONFLICTS_DIR, ret_store, fault);
-	return create ? trusted_path_make(config->conflict_dir, ret_store, fault) :
+	return create ? trusted_path_mkdirs(config->conflict_dir, ret_store, fault) :
 			trusted_path_open(config->conflict_dir, ret_store, fault);
 }
 
@@ -90,7 +90,7 @@ bool conflicts_set_is_legacy(const char *name)
 	return !fnmatch(CONFLICTS_SET_NAME_GLOB CONFLICTS_LEGACY_SET_SUFFIX, name, 0);
 }
 
-static int conflicts_is_set(const struct dirent *e)
+static int is_conflict_set_dir(const struct dirent *e)
 {
 	return !fnmatch(CONFLICTS_SET_NAME_GLOB, e->d_name, 0) ||
 	       conflicts_set_is_legacy(e->d_name);
@@ -100,7 +100,7 @@ struct conflicts_sets conflicts_list_sets(int store)
 {
 	struct conflicts_sets sets = {.items = NULL};
 
-	sets.count = scandirat(store, ".", &sets.items, conflicts_is_set, versionsort);
+	sets.count = scandirat(store, ".", &sets.items, is_conflict_set_dir, versionsort);
 	if (sets.count < 0)
 		sets.count = -errno;
 	return sets;
@@ -113,7 +113,7 @@ void conflicts_release_sets(struct conflicts_sets *sets)
 	free(TAKE(sets->items));
 }
 
-time_t conflicts_set_time(const char *name)
+time_t conflicts_time_of_set(const char *name)
 {
 	struct tm day = {.tm_isdst = 0};
 
@@ -122,7 +122,7 @@ time_t conflicts_set_time(const char *name)
 
 uint64_t conflicts_entry_usage(const struct entry *e)
 {
-	return MAX(e->st.stx_blocks * 512, CONFLICTS_BLOCK_SIZE);
+	return MAX(e->st.stx_blocks * 512, CONFLICTS_MIN_FILE_BYTES);
 }
 
 uint64_t conflicts_usage(int store)

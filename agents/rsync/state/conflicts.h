@@ -22,7 +22,7 @@ struct rsync_config;
 /* Earlier releases kept the content that a deployment had replaced in a set with this suffix. */
 #define CONFLICTS_LEGACY_SET_SUFFIX "-replaced"
 /* counted per file, so that a size limit also bounds the number of inodes */
-#define CONFLICTS_BLOCK_SIZE 4096
+#define CONFLICTS_MIN_FILE_BYTES 4096
 #define CONFLICTS_PATH_MAX 512
 
 struct conflicts_set {
@@ -55,7 +55,7 @@ struct conflicts_sets conflicts_list_sets(int store); /* includes legacy sets */
 void conflicts_release_sets(struct conflicts_sets *sets);
 #define AUTO_CONFLICTS_SETS CLEANUP(conflicts_release_sets)
 
-time_t conflicts_set_time(const char *name);
+time_t conflicts_time_of_set(const char *name);
 bool conflicts_set_is_legacy(const char *name);
 
 /* Return the bytes that count against conflict_limit. The second reads the whole store. */

@@ -73,7 +73,7 @@ void entry_close(struct entry *e)
 	e->parent_fd = -1;
 }
 
-static int entry_set_access(int fd, const struct entry *model)
+static int entry_copy_owner_and_mode(int fd, const struct entry *model)
 {
 	/*
 	 * If the owner cannot be set, as on some filesystems, keep only the owner's permissions: a
@@ -95,7 +95,7 @@ static int entry_make_directory(int top_fd, const char *path, int model)
 	r = owned_dir_make_subdir(made.parent_fd, made.name, &dir);
 	if (r || entry_open(model, path, &like) || !entry_is_directory(&like))
 		return r;
-	return entry_set_access(dir, &like);
+	return entry_copy_owner_and_mode(dir, &like);
 }
 
 int entry_open_with_parents(int top_fd, const char *path, int model, struct entry *e)
@@ -133,7 +133,7 @@ bool entry_is_file(const struct entry *e)
 	return S_ISREG(e->st.stx_mode);
 }
 
-bool entry_is_link(const struct entry *e)
+bool entry_is_symlink(const struct entry *e)
 {
 	return S_ISLNK(e->st.stx_mode);
 }
@@ -164,7 +164,7 @@ bool entry_same_content(const struct entry *a, const struct entry *b)
 
 	if (a->st.stx_size != b->st.stx_size || a->st.stx_size > ENTRY_COMPARE_BYTES_MAX)
 		return false;
-	if (entry_is_link(a)) {
+	if (entry_is_symlink(a)) {
 		n = readlinkat(a->parent_fd, a->name, one, sizeof(one));
 		return n > 0 && readlinkat(b->parent_fd, b->name, other, sizeof(other)) == n &&
 		       !memcmp(one, other, (size_t)n);
@@ -192,7 +192,7 @@ static int entry_copy_file(const struct entry *from, const struct entry *to, boo
 		return r;
 	while (n > 0)
 		n = sendfile(out, in, NULL, INT_MAX);
-	r = n < 0 ? -errno : entry_set_access(out, from);
+	r = n < 0 ? -errno : entry_copy_owner_and_mode(out, from);
 	if (!r &&
 	    (futimens(out, times) < 0 || (durable && (fsync(out) < 0 || fsync(to->parent_fd) < 0))))
 		r = -errno;
@@ -207,7 +207,7 @@ int entry_copy(const struct entry *from, const struct entry *to, bool durable)
 
 	if (entry_is_file(from))
 		return entry_copy_file(from, to, durable);
-	if (entry_is_link(from)) {
+	if (entry_is_symlink(from)) {
 		if (readlinkat(from->parent_fd, from->name, text, PATH_MAX) < 0 ||
 		    symlinkat(text, to->parent_fd, to->name) < 0)
 			return -errno;
@@ -256,11 +256,11 @@ static void walk_enter(struct walk *w, int directory, const char *path)
 {
 	AUTO_CLOSE int fd = directory;
 
-	buf_clear(&w->parent);
-	buf_addf(&w->parent, "%s%s", path, *path ? "/" : "");
-	walk_record_error(w, buf_error(&w->parent));
-	w->directory = fd < 0 ? NULL : fdopendir(fd);
-	if (w->directory)
+	buf_clear(&w->parent_path);
+	buf_addf(&w->parent_path, "%s%s", path, *path ? "/" : "");
+	walk_record_error(w, buf_error(&w->parent_path));
+	w->dir_stream = fd < 0 ? NULL : fdopendir(fd);
+	if (w->dir_stream)
 		w->entry.parent_fd = TAKE_FD(fd);
 	else if (fd >= 0)
 		walk_record_error(w, -ENOMEM);
@@ -282,16 +282,16 @@ static bool walk_read(struct walk *w)
 	int r;
 
 	errno = 0;
-	found = readdir(w->directory);
+	found = readdir(w->dir_stream);
 	if (!found) {
 		walk_record_error(w, -errno);
-		(void)closedir(TAKE(w->directory));
+		(void)closedir(TAKE(w->dir_stream));
 		return false;
 	}
 	if (!strcmp(found->d_name, ".") || !strcmp(found->d_name, ".."))
 		return false;
 	buf_clear(&w->path);
-	buf_adds(&w->path, w->parent.data);
+	buf_adds(&w->path, w->parent_path.data);
 	buf_adds(&w->path, found->d_name);
 	w->entry.path = w->path.data;
 	w->entry.name = found->d_name;
@@ -319,8 +319,8 @@ void walk_start(struct walk *w, int top_fd, const char *path, const struct filte
 	walk_push(w, path);
 }
 
-void walk_start_listing(struct walk *w, int directory, const char *path,
-			const struct filter *filter)
+void walk_start_single_dir(struct walk *w, int directory, const char *path,
+			   const struct filter *filter)
 {
 	walk_release(w);
 	w->top_fd = -1;
@@ -334,8 +334,8 @@ bool walk_next(struct walk *w)
 	if (w->descend)
 		walk_push(w, w->path.data);
 	w->descend = false;
-	while (w->error != -ENOMEM && (w->directory || w->pending_dirs.length)) {
-		if (!w->directory)
+	while (w->error != -ENOMEM && (w->dir_stream || w->pending_dirs.length)) {
+		if (!w->dir_stream)
 			walk_pop(w);
 		else if (walk_read(w))
 			return true;
@@ -353,8 +353,8 @@ bool walk_next_replicated(struct walk *w)
 
 void walk_release(struct walk *w)
 {
-	cleanup_closedir(&w->directory);
-	buf_release(&w->parent);
+	cleanup_closedir(&w->dir_stream);
+	buf_release(&w->parent_path);
 	buf_release(&w->path);
 	buf_release(&w->pending_dirs);
 	*w = WALK_INIT;

@@ -43,7 +43,7 @@ int entry_open_file(const struct entry *entry, int *ret_fd); /* a regular one, f
 
 bool entry_is_directory(const struct entry *entry);
 bool entry_is_file(const struct entry *entry); /* true only for a regular file */
-bool entry_is_link(const struct entry *entry);
+bool entry_is_symlink(const struct entry *entry);
 bool entry_same_inode(const struct entry *a, const struct entry *b);
 
 /* A mapping for writing counts too. Returns false on a filesystem without leases. */
@@ -60,7 +60,7 @@ int entry_copy(const struct entry *from, const struct entry *to, bool durable);
 
 int64_t entry_time_ns(struct statx_timestamp time); /* nanoseconds */
 /* The clock of file times: a file that changes later never gets an earlier time. */
-#define ENTRY_CLOCK CLOCK_REALTIME_COARSE
+#define FILE_TIME_CLOCK CLOCK_REALTIME_COARSE
 
 char *entry_parent_path(const char *path); /* "" at the top; the caller frees it */
 
@@ -88,18 +88,19 @@ struct walk {
 
 	int top_fd;
 	const struct filter *filter;
-	DIR *directory;
-	struct buf parent, path;
+	DIR *dir_stream;
+	struct buf parent_path, path;
 	struct buf pending_dirs; /* paths of directories still to be read, each preceded by a NUL */
 };
 
-#define WALK_INIT ((struct walk){.parent = BUF_INIT, .path = BUF_INIT, .pending_dirs = BUF_INIT})
+#define WALK_INIT                                                                                  \
+	((struct walk){.parent_path = BUF_INIT, .path = BUF_INIT, .pending_dirs = BUF_INIT})
 
 /* Starts below the path, "" for the top. Borrows the descriptor and the filter, which may be NULL. */
 void walk_start(struct walk *walk, int top_fd, const char *path, const struct filter *filter);
 /* Lists the types in one directory, whose descriptor it takes. The caller must clear `descend`. */
-void walk_start_listing(struct walk *walk, int directory, const char *path,
-			const struct filter *filter);
+void walk_start_single_dir(struct walk *walk, int directory, const char *path,
+			   const struct filter *filter);
 bool walk_next(struct walk *walk);	      /* false at the end */
 bool walk_next_replicated(struct walk *walk); /* skips mounts and excluded paths */
 void walk_release(struct walk *walk);

@@ -25,7 +25,7 @@
 #define GUARD_TOKEN_SIZE_MAX 64
 #define GUARD_DELETIONS_ALWAYS_ALLOWED 10 /* regardless of the percentage */
 
-bool guard_is_empty(const char *path, const struct filter *filter)
+bool guard_dir_is_empty(const char *path, const struct filter *filter)
 {
 	AUTO_WALK struct walk walk = WALK_INIT;
 	AUTO_CLOSE int top_fd = -1;
@@ -240,6 +240,6 @@ int guard_set_generation(const char *directory, uint64_t generation, struct faul
 	AUTO_CLOSE int receipts = r ? -1 : receipts_open(directory, true);
 
 	/* With a token but unused receipts, its files would count as copies made by an earlier release. */
-	receipts_set_generation(receipts, 0);
+	receipts_set_checked_generation(receipts, 0);
 	return r ? r : guard_write_token(directory, generation, fault);
 }

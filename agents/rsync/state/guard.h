@@ -43,7 +43,7 @@ int guard_inspect_directory(const struct rsync_config *config,
 			    struct fault *fault);
 
 /* Returns whether the directory is missing or contains only excluded entries. */
-bool guard_is_empty(const char *directory, const struct filter *filter);
+bool guard_dir_is_empty(const char *directory, const struct filter *filter);
 
 /*
  * guard_check_source() checks that the directory may be the source, and guard_check_target() that

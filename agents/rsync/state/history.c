@@ -9,12 +9,12 @@
 #include "daemon/blocking_job.h"
 
 /* a deployment may add this many paths to a directory of any size */
-#define DEPLOYMENT_EXTRA_PATHS_ALLOWED 10
+#define DEPLOYMENT_GROWTH_SLACK_PATHS 10
 
 void history_release(struct pass_history *history)
 {
 	path_times_release(&history->new_paths);
-	path_times_release(&history->grace_period_starts);
+	path_times_release(&history->cutover_grace_starts);
 	changes_clear(&history->deletions_held);
 	changes_clear(&history->approved_deletions);
 	changes_clear(&history->unverified_files);
@@ -48,11 +48,11 @@ size_t history_net_shrinkage(struct pass_history *history, size_t before, size_t
 
 	if (!history->path_count_before_hold) {
 		history->path_count_before_hold = before;
-		history->held_since = now;
+		history->deletions_held_since = now;
 	}
 	reference = history->path_count_before_hold;
-	if (now - history->held_since > DEPLOYMENT_REFILL_TIMEOUT_S ||
-	    after > reference + reference / 4 + DEPLOYMENT_EXTRA_PATHS_ALLOWED)
+	if (now - history->deletions_held_since > DEPLOYMENT_REFILL_TIMEOUT_S ||
+	    after > reference + reference / 4 + DEPLOYMENT_GROWTH_SLACK_PATHS)
 		return SIZE_MAX;
 	return reference > after ? reference - after : 0;
 }
@@ -60,9 +60,9 @@ size_t history_net_shrinkage(struct pass_history *history, size_t before, size_t
 void recent_deletions_add(struct recent_deletions *r, long long now, size_t count)
 {
 	for (long long s = MAX(r->newest_second, now - DELETION_WINDOW_S) + 1; s <= now; s++)
-		r->count[s % DELETION_WINDOW_S] = 0;
+		r->per_second[s % DELETION_WINDOW_S] = 0;
 	r->newest_second = now;
-	r->count[now % DELETION_WINDOW_S] += count;
+	r->per_second[now % DELETION_WINDOW_S] += count;
 }
 
 size_t recent_deletions_sum(const struct recent_deletions *r, long long now)
@@ -71,6 +71,6 @@ size_t recent_deletions_sum(const struct recent_deletions *r, long long now)
 	size_t sum = 0;
 
 	for (long long s = r->newest_second; s >= 0 && s > last_expired; s--)
-		sum += r->count[s % DELETION_WINDOW_S];
+		sum += r->per_second[s % DELETION_WINDOW_S];
 	return sum;
 }

@@ -21,21 +21,22 @@
 #define DEPLOYMENT_REFILL_TIMEOUT_S 600
 
 struct pass_history {
-	struct path_times new_paths;	       /* when new paths arrived, in monotonic seconds */
-	struct path_times grace_period_starts; /* of links and deletions, in monotonic ns */
-	struct changes deletions_held;	       /* deletions that wait for the administrator */
+	struct path_times new_paths;		/* when new paths arrived, in monotonic seconds */
+	struct path_times cutover_grace_starts; /* of links and deletions, in monotonic ns */
+	struct changes deletions_held;		/* deletions that wait for the administrator */
 	/* deletions that passed the deletion guard but were deferred */
 	struct changes approved_deletions;
 	/* existing files not yet proven to be copies (rsync/target/pass.c) */
 	struct changes unverified_files;
 	/* number of local paths before deletions were held; 0 if none are held */
 	size_t path_count_before_hold;
-	long long held_since;	    /* when deletions were first held, in monotonic seconds */
-	long long was_source_until; /* copy of state_file.was_source_until */
-	bool source_refilled;	    /* the source was emptied and has new content */
+	long long deletions_held_since; /* when deletions were first held, in monotonic seconds */
+	long long was_source_until;	/* copy of state_file.was_source_until */
+	bool source_refilled;		/* the source was emptied and has new content */
 	/* number of the source's paths that a local mount covers */
 	size_t paths_under_mounts;
-	char newest_conflicts[CONFLICTS_PATH_MAX]; /* path of the newest set of conflicts, or "" */
+	char newest_conflict_dir
+		[CONFLICTS_PATH_MAX]; /* path of the newest set of conflicts, or "" */
 	struct trash trash;
 };
 
@@ -57,8 +58,8 @@ size_t history_net_shrinkage(struct pass_history *history, size_t before, size_t
 
 /* Counts the deletions of the last minute. max_delete limits their sum, across all passes. */
 struct recent_deletions {
-	size_t count[DELETION_WINDOW_S]; /* a ring buffer with one count per second */
-	long long newest_second;	 /* the newest second that has a count */
+	size_t per_second[DELETION_WINDOW_S]; /* a ring buffer with one count per second */
+	long long newest_second;	      /* the newest second that has a count */
 };
 
 #define RECENT_DELETIONS_INIT ((struct recent_deletions){.newest_second = 0})

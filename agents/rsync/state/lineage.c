@@ -54,7 +54,7 @@ static bool lineage_has_assumed_ancestry(const struct lineage *l)
 				   l->position.generation_id);
 }
 
-void lineage_extend(struct lineage *l, uint64_t generation, uint32_t id)
+void lineage_push_generation(struct lineage *l, uint64_t generation, uint32_t id)
 {
 	if (l->position.generation) {
 		l->parent_count += l->parent_count < LINEAGE_PARENTS_MAX;
@@ -70,7 +70,7 @@ void lineage_start_generation(struct lineage *l, uint64_t generation)
 	uint32_t id = (uint32_t)clock_ns(CLOCK_MONOTONIC); /* if the kernel has no entropy yet */
 
 	(void)!getrandom(&id, sizeof(id), GRND_NONBLOCK);
-	lineage_extend(l, generation, id ? id : 1);
+	lineage_push_generation(l, generation, id ? id : 1);
 }
 
 void lineage_set_sequence(struct lineage *l, uint64_t sequence)

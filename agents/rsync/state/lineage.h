@@ -56,7 +56,7 @@ enum lineage_relation lineage_compare(const struct lineage *a, const struct line
 struct lineage lineage_from_legacy(uint64_t generation, uint64_t sequence);
 
 /* Makes the current position the parent of a new generation, with this ID or with a random one. */
-void lineage_extend(struct lineage *lineage, uint64_t generation, uint32_t id);
+void lineage_push_generation(struct lineage *lineage, uint64_t generation, uint32_t id);
 void lineage_start_generation(struct lineage *lineage, uint64_t generation);
 
 /* Moves to another position of the current generation. */

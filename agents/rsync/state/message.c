@@ -19,14 +19,14 @@ struct message_header {
 	uint8_t kind, flags;
 	uint16_t reserved;
 	uint64_t generation, sequence;
-	uint32_t count; /* number of paths that follow: each is a kind, the path and a NUL */
+	uint32_t path_count; /* number of paths that follow: each is a kind, the path and a NUL */
 } __attribute__((packed));
 
 /* Follows the header of a state message, and is followed by the error text without a NUL. */
-struct message_body {
+struct wire_state {
 	uint8_t role, family;
 	uint16_t port;
-	uint32_t flags, pending, lag;
+	uint32_t flags, pending_paths, lag;
 	uint8_t address[16];
 } __attribute__((packed));
 
@@ -51,7 +51,7 @@ int message_print_changes(uint64_t generation, uint64_t sequence, const struct c
 		length += strlen(changes->items[to++].path) + 2;
 	if (to < changes->count)
 		head.flags |= MESSAGE_MORE_FOLLOWS;
-	head.count = htobe32((uint32_t)(to - *from));
+	head.path_count = htobe32((uint32_t)(to - *from));
 	buf_add(bytes, &head, sizeof(head));
 	for (size_t i = *from; i < to; i++) {
 		const char mark = (char)changes->items[i].kind;
@@ -63,17 +63,17 @@ int message_print_changes(uint64_t generation, uint64_t sequence, const struct c
 	return buf_error(bytes);
 }
 
-static int message_print_body(struct message_header head, const struct message_state *state,
-			      struct buf *bytes)
+static int message_print_wire_state(struct message_header head, const struct message_state *state,
+				    struct buf *bytes)
 {
-	struct message_body body = {
+	struct wire_state body = {
 		.role = (uint8_t)state->role,
 		.family = state->address.family == AF_INET6 ? 6 :
 			  state->address.family		    ? 4 :
 							      0,
 		.port = htobe16(state->port),
 		.flags = htobe32(state->flags),
-		.pending = htobe32(state->pending_paths),
+		.pending_paths = htobe32(state->pending_paths),
 		.lag = htobe32(state->lag),
 	};
 
@@ -87,16 +87,16 @@ static int message_print_body(struct message_header head, const struct message_s
 int message_print_state(uint64_t generation, uint64_t sequence, const struct message_state *state,
 			struct buf *bytes)
 {
-	return message_print_body(message_header(MESSAGE_STATE, generation, sequence), state,
-				  bytes);
+	return message_print_wire_state(message_header(MESSAGE_STATE, generation, sequence), state,
+					bytes);
 }
 
-int message_print_history(const struct lineage *lineage, const struct message_state *state,
+int message_print_lineage(const struct lineage *lineage, const struct message_state *state,
 			  struct buf *bytes)
 {
-	(void)message_print_body(message_header(MESSAGE_HISTORY, lineage->position.generation,
-						lineage->position.sequence),
-				 state, bytes);
+	(void)message_print_wire_state(message_header(MESSAGE_LINEAGE, lineage->position.generation,
+						      lineage->position.sequence),
+				       state, bytes);
 	buf_add(bytes, "", 1);
 	lineage_print(lineage, bytes);
 	return buf_error(bytes);
@@ -104,7 +104,7 @@ int message_print_history(const struct lineage *lineage, const struct message_st
 
 static int message_read_state(const char *bytes, size_t length, struct message_state *state)
 {
-	struct message_body body;
+	struct wire_state body;
 
 	if (length < sizeof(body) || length - sizeof(body) >= sizeof(state->error))
 		return -EBADMSG;
@@ -114,7 +114,7 @@ static int message_read_state(const char *bytes, size_t length, struct message_s
 		return -EBADMSG;
 	state->role = body.role;
 	state->flags = be32toh(body.flags);
-	state->pending_paths = be32toh(body.pending);
+	state->pending_paths = be32toh(body.pending_paths);
 	state->lag = be32toh(body.lag);
 	state->port = be16toh(body.port);
 	if (body.family)
@@ -126,9 +126,9 @@ static int message_read_state(const char *bytes, size_t length, struct message_s
 	return 0;
 }
 
-static int message_read_history(const char *bytes, size_t length, struct message *m)
+static int message_read_lineage(const char *bytes, size_t length, struct message *m)
 {
-	const size_t body = sizeof(struct message_body);
+	const size_t body = sizeof(struct wire_state);
 	const char *end = length > body ? memchr(bytes + body, '\0', length - body) : NULL;
 	const size_t size = end ? (size_t)(end - bytes) : 0;
 
@@ -170,7 +170,7 @@ int message_read(const void *bytes, size_t length, struct message *ret_message)
 	m.sequence = be64toh(head.sequence);
 	m.paths = (const char *)bytes + sizeof(head);
 	m.paths_length = length - sizeof(head);
-	m.path_count = be32toh(head.count);
+	m.path_count = be32toh(head.path_count);
 	m.more_follows = head.flags & MESSAGE_MORE_FOLLOWS;
 	m.needs_full_sync = head.flags & MESSAGE_FULL_SYNC;
 	if (m.kind == MESSAGE_CHANGES)
@@ -179,8 +179,8 @@ int message_read(const void *bytes, size_t length, struct message *ret_message)
 			    message_check_paths(m.paths, m.paths_length, m.path_count);
 	else if (m.kind == MESSAGE_STATE && !m.path_count && !m.needs_full_sync)
 		r = message_read_state(m.paths, m.paths_length, &m.state);
-	else if (m.kind == MESSAGE_HISTORY && !m.path_count && !m.needs_full_sync)
-		r = message_read_history(m.paths, m.paths_length, &m);
+	else if (m.kind == MESSAGE_LINEAGE && !m.path_count && !m.needs_full_sync)
+		r = message_read_lineage(m.paths, m.paths_length, &m);
 	if (!r)
 		*ret_message = m;
 	return r;

@@ -8,7 +8,7 @@
  *		changed.
  *	state	a node's state, sent when it changes and in response to MESSAGE_STATE_QUERY.
  *	history	a state, a NUL, and the text of the node's history (rsync/state/lineage.h). It is sent
- *		with peers_send_extension(), and followed by a state for earlier releases.
+ *		with peers_send_ignorable(), and followed by a state for earlier releases.
  */
 #pragma once
 
@@ -27,7 +27,7 @@ struct changes;
 enum message_kind {
 	MESSAGE_CHANGES = 1,
 	MESSAGE_STATE = 2,
-	MESSAGE_HISTORY = 3
+	MESSAGE_LINEAGE = 3
 };
 enum message_role {
 	MESSAGE_ROLE_TARGET,
@@ -43,12 +43,12 @@ enum message_role {
 #define MESSAGE_DIR_REFILLING 16U /* the source's directory was emptied; new content is expected */
 #define MESSAGE_DIR_REFILLED 32U  /* the source's new content is complete */
 #define MESSAGE_CERT_HAS_NAME 64U /* the source's certificate was issued for its node name */
-#define MESSAGE_CERT_HAS_ADDRESS 128U /* the source's certificate was issued for its address */
-#define MESSAGE_SYNC_STALLED 256U     /* transfers to this target are failing */
-#define MESSAGE_HIDDEN_BY_MOUNT 512U  /* a mount on this target covers paths of the source */
-#define MESSAGE_STATE_QUERY 1024U     /* requests a state message from every other node */
-#define MESSAGE_SUPPORTS_QUERY 2048U  /* earlier releases do not respond to that */
-#define MESSAGE_DUPLICATE_STATE 4096U /* the state repeats a history message */
+#define MESSAGE_CERT_HAS_ADDRESS 128U  /* the source's certificate was issued for its address */
+#define MESSAGE_SYNC_STALLED 256U      /* transfers to this target are failing */
+#define MESSAGE_PATHS_UNDER_MOUNT 512U /* a mount on this target covers paths of the source */
+#define MESSAGE_STATE_QUERY 1024U      /* requests a state message from every other node */
+#define MESSAGE_SUPPORTS_QUERY 2048U   /* earlier releases do not respond to that */
+#define MESSAGE_LEGACY_DUPLICATE 4096U /* the state repeats a history message */
 
 struct message_state {
 	enum message_role role;
@@ -81,7 +81,7 @@ int message_print_changes(uint64_t generation, uint64_t sequence, const struct c
 			  size_t *from, struct buf *bytes);
 int message_print_state(uint64_t generation, uint64_t sequence, const struct message_state *state,
 			struct buf *bytes);
-int message_print_history(const struct lineage *lineage, const struct message_state *state,
+int message_print_lineage(const struct lineage *lineage, const struct message_state *state,
 			  struct buf *bytes);
 
 /* Parses a message, which borrows from the bytes. Returns 0 or -EBADMSG. */

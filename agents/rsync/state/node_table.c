@@ -2,7 +2,7 @@
 
 #include "rsync/state/node_table.h"
 
-#define SCORE_ACCEPTED_COPY 2000
+#define SCORE_ADMIN_ACCEPTED 2000
 #define SCORE_CURRENT_SOURCE 1000
 #define SCORE_TARGET_BASE 10
 #define SCORE_PER_RANK 5
@@ -14,14 +14,14 @@ static struct lineage node_table_derive_lineage(const struct node_table_entry *b
 {
 	struct lineage lineage;
 
-	if (now->kind == MESSAGE_HISTORY)
+	if (now->kind == MESSAGE_LINEAGE)
 		return now->lineage;
 	if (!before || (before->lineage.position.generation != now->generation &&
 			now->state.role != MESSAGE_ROLE_SOURCE))
 		return lineage_from_legacy(now->generation, now->sequence);
 	lineage = before->lineage;
 	if (lineage.position.generation != now->generation)
-		lineage_extend(&lineage, now->generation, 0);
+		lineage_push_generation(&lineage, now->generation, 0);
 	lineage_set_sequence(&lineage, now->sequence);
 	return lineage;
 }
@@ -43,7 +43,7 @@ void node_table_update(struct node_table *table, uint32_t node, uint32_t pid,
 							  .update_number = ++table->update_count};
 }
 
-bool node_table_is_stale(const struct node_table_entry *entry, uint64_t updates)
+bool node_table_awaits_reply(const struct node_table_entry *entry, uint64_t updates)
 {
 	return entry->state.flags & MESSAGE_SUPPORTS_QUERY && entry->update_number <= updates;
 }
@@ -118,8 +118,8 @@ static int node_table_compare_copies(const struct node_table_entry *a,
 }
 
 /* `direction` is below 0 for worse copies than this node's, and above 0 for better ones. */
-static size_t node_table_count_by_rank(const struct node_table *table, uint32_t node, int direction,
-				       bool by_lag)
+static size_t count_better_or_worse_copies(const struct node_table *table, uint32_t node,
+					   int direction, bool by_lag)
 {
 	const struct node_table_entry *own = node_table_find(table, node);
 	size_t count = 0;
@@ -133,7 +133,7 @@ static size_t node_table_count_by_rank(const struct node_table *table, uint32_t 
 
 size_t node_table_count_better_copies(const struct node_table *table, uint32_t node)
 {
-	return node_table_count_by_rank(table, node, 1, false);
+	return count_better_or_worse_copies(table, node, 1, false);
 }
 
 bool node_table_has_content_sizes(const struct node_table *table, size_t nodes)
@@ -146,7 +146,7 @@ bool node_table_has_content_sizes(const struct node_table *table, size_t nodes)
 	return known >= nodes;
 }
 
-bool node_table_is_first_source(const struct node_table *table, uint32_t node)
+bool node_table_wins_first_election(const struct node_table *table, uint32_t node)
 {
 	const struct node_table_entry *own = node_table_find(table, node);
 
@@ -172,11 +172,11 @@ int node_table_promotion_score(const struct node_table *table, uint32_t node)
 	if (own->state.role == MESSAGE_ROLE_SOURCE)
 		return SCORE_CURRENT_SOURCE;
 	if (source && own->lineage.position.generation > source->lineage.position.generation)
-		return SCORE_ACCEPTED_COPY;
+		return SCORE_ADMIN_ACCEPTED;
 	/*
 	 * While a source is being written to, its targets overtake each other all the time. Each new score would
 	 * abort Pacemaker's transition, so the exact order counts only when a source must be chosen.
 	 */
 	return SCORE_TARGET_BASE +
-	       SCORE_PER_RANK * (int)node_table_count_by_rank(table, node, -1, source != NULL);
+	       SCORE_PER_RANK * (int)count_better_or_worse_copies(table, node, -1, source != NULL);
 }

@@ -40,7 +40,7 @@ const struct node_table_entry *node_table_find(const struct node_table *table, u
  * `updates` is node_table.update_count when the MESSAGE_STATE_QUERY was sent.
  * A hung daemon stays in the node table, so its last state proves nothing.
  */
-bool node_table_is_stale(const struct node_table_entry *entry, uint64_t updates);
+bool node_table_awaits_reply(const struct node_table_entry *entry, uint64_t updates);
 
 /*
  * Returns the source with the highest generation. Returns NULL if there is none, or if two share that
@@ -55,11 +55,11 @@ size_t node_table_count_better_copies(const struct node_table *table, uint32_t n
 /*
  * Before the first promotion, the `sequence` field of a state message carries the content size of the
  * node's directory (guard_measure_content()), or 0 if it is not known yet. node_table_has_content_sizes() returns
- * whether the content sizes of that many nodes are known. node_table_is_first_source() returns whether the node
+ * whether the content sizes of that many nodes are known. node_table_wins_first_election() returns whether the node
  * should be the first source: the highest content size wins, and then the lowest node ID.
  */
 bool node_table_has_content_sizes(const struct node_table *table, size_t nodes);
-bool node_table_is_first_source(const struct node_table *table, uint32_t node);
+bool node_table_wins_first_election(const struct node_table *table, uint32_t node);
 
 /*
  * Returns the node's promotion score: 1000 for the source; for a target 10, plus 5 for each worse copy, so

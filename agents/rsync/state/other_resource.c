@@ -27,19 +27,19 @@ static int other_resource_check_each(const char *own_record, const struct rsync_
 						  const char *name, struct fault *fault),
 				     struct fault *fault)
 {
-	AUTO_SIBLINGS struct siblings records = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources records = SIBLINGS_INIT;
 	int r = 0;
 
 	(void)sibling_files_list(own_record, &records, NULL);
 	for (size_t i = 0; !r && i < records.count; i++) {
-		const struct sibling *other = &records.items[i];
+		const struct sibling_resource *other = &records.items[i];
 		AUTO_RECORD struct record record = RECORD_INIT;
 		struct rsync_config config = {.port = 0};
 		struct daemon_ctl ctl;
 		long long port = 0;
 
-		if (record_load(&record, other->path) || daemon_ctl_init(&ctl, other->path) ||
-		    daemon_ctl_pid(&ctl) <= 0)
+		if (record_load(&record, other->file_path) ||
+		    daemon_ctl_init(&ctl, other->file_path) || daemon_ctl_pid(&ctl) <= 0)
 			continue;
 		(void)record_get_number(&record, "param.port", 1, 65535, &port);
 		config.port = (int)port;
@@ -80,7 +80,7 @@ static char *other_resource_path_in_mount(const char *inner, const char *outer)
 }
 
 /* Returns whether `path` is `top`, or lies below it and is not excluded. */
-static bool other_resource_includes(const struct filter *filter, const char *top, const char *path)
+static bool directory_covers_path(const struct filter *filter, const char *top, const char *path)
 {
 	if (!top || !path || !entry_is_within(path, top))
 		return false;
@@ -97,9 +97,9 @@ static bool other_resource_replicates(const struct rsync_config *outer, const ch
 
 	(void)filter_read(outer, &filter, NULL);
 	if (!top || !real) /* mode=snapshot creates its directory later */
-		return other_resource_includes(&filter, outer->directory, directory);
-	return other_resource_includes(&filter, top, real) ||
-	       other_resource_includes(&filter, top, alias);
+		return directory_covers_path(&filter, outer->directory, directory);
+	return directory_covers_path(&filter, top, real) ||
+	       directory_covers_path(&filter, top, alias);
 }
 
 static int other_resource_check_overlap(const struct rsync_config *own,

@@ -29,16 +29,16 @@ struct receipts_slot {
 struct receipts_header {
 	uint64_t magic;
 	/* inode of this file; differs after a restore from backup, when no receipt is valid */
-	uint64_t inode;
-	uint64_t generation;
+	uint64_t own_inode;
+	uint64_t checked_generation;
 	struct receipts_slot slot_template; /* the stamp and round of new receipts */
 	uint64_t oldest_expiry_round; /* equals slot_template.expiry_round, except during a round */
 };
 
 struct receipts_bucket {
-	struct receipts_header header;
+	struct receipts_header file_header;
 	struct receipts_slot slots[RECEIPTS_SLOTS_PER_BUCKET];
-	uint64_t bucket_count; /* in the file */
+	uint64_t buckets_in_file; /* in the file */
 	off_t offset;
 };
 
@@ -86,9 +86,10 @@ static uint64_t receipts_count_buckets(int fd, off_t block)
 
 static bool receipts_read_bucket(int fd, uint64_t key, struct receipts_bucket *b)
 {
-	b->header = receipts_header(fd);
-	b->bucket_count = receipts_count_buckets(fd, RECEIPTS_BUCKET_SIZE);
-	b->offset = (off_t)(receipts_bucket_index(key, b->bucket_count) + 1) * RECEIPTS_BUCKET_SIZE;
+	b->file_header = receipts_header(fd);
+	b->buckets_in_file = receipts_count_buckets(fd, RECEIPTS_BUCKET_SIZE);
+	b->offset =
+		(off_t)(receipts_bucket_index(key, b->buckets_in_file) + 1) * RECEIPTS_BUCKET_SIZE;
 	return pread(fd, b->slots, sizeof(b->slots), b->offset) == RECEIPTS_BUCKET_SIZE;
 }
 
@@ -102,11 +103,11 @@ static void receipts_write_slot(int fd, const struct receipts_bucket *b, size_t 
 static bool receipts_is_live(const struct receipts_bucket *b, const struct receipts_slot *slot)
 {
 	return slot->key &&
-	       (off_t)(receipts_bucket_index(slot->key, b->bucket_count) + 1) *
+	       (off_t)(receipts_bucket_index(slot->key, b->buckets_in_file) + 1) *
 			       RECEIPTS_BUCKET_SIZE ==
 		       b->offset &&
-	       (slot->expiry_round == b->header.slot_template.expiry_round ||
-		slot->expiry_round == b->header.oldest_expiry_round);
+	       (slot->expiry_round == b->file_header.slot_template.expiry_round ||
+		slot->expiry_round == b->file_header.oldest_expiry_round);
 }
 
 /*
@@ -160,14 +161,14 @@ static void receipts_insert(int fd, uint64_t key, const struct position *stamp)
 			     i < RECEIPTS_SLOTS_PER_BUCKET && receipts_is_live(&b, &b.slots[i]);)
 				i++;
 		if (i < RECEIPTS_SLOTS_PER_BUCKET) {
-			b.slots[i] = b.header.slot_template;
+			b.slots[i] = b.file_header.slot_template;
 			b.slots[i].key = key & RECEIPTS_KEY_MASK;
 			if (stamp)
 				receipts_set_slot_position(&b.slots[i], stamp);
 			receipts_write_slot(fd, &b, i);
 			return;
 		}
-		if (!receipts_grow(fd, b.bucket_count))
+		if (!receipts_grow(fd, b.buckets_in_file))
 			return;
 	}
 }
@@ -215,17 +216,17 @@ int receipts_open(const char *directory, bool create)
 	if (fd < 0 && !create)
 		return -1;
 	old = receipts_header(fd);
-	if (fd < 0 || fstat(fd, &st) < 0 || old.inode != st.st_ino ||
+	if (fd < 0 || fstat(fd, &st) < 0 || old.own_inode != st.st_ino ||
 	    st.st_size > (off_t)(RECEIPTS_BUCKETS_MAX + 1) * RECEIPTS_BUCKET_SIZE)
 		old.magic = 0;
 	else if (old.magic == RECEIPTS_MAGIC && st.st_size >= 2 * RECEIPTS_BUCKET_SIZE)
 		return TAKE_FD(fd);
 	if (unlinkat(private_dir, RECEIPTS_FILE, 0) < 0 ||
-	    (old.magic == RECEIPTS_MAGIC_V1 && old.generation == RECEIPTS_NO_GENERATION))
-		header.generation = RECEIPTS_NO_GENERATION;
+	    (old.magic == RECEIPTS_MAGIC_V1 && old.checked_generation == RECEIPTS_NO_GENERATION))
+		header.checked_generation = RECEIPTS_NO_GENERATION;
 	if (owned_dir_create(private_dir, RECEIPTS_FILE, &created) || fstat(created, &st) < 0)
 		return -1;
-	header.inode = st.st_ino;
+	header.own_inode = st.st_ino;
 	if (!receipts_write_header(created, &header) ||
 	    ftruncate(created, 2 * RECEIPTS_BUCKET_SIZE) < 0)
 		return -1;
@@ -234,16 +235,16 @@ int receipts_open(const char *directory, bool create)
 	return TAKE_FD(created);
 }
 
-uint64_t receipts_generation(int fd)
+uint64_t receipts_checked_generation(int fd)
 {
-	return receipts_header(fd).generation;
+	return receipts_header(fd).checked_generation;
 }
 
-void receipts_set_generation(int fd, uint64_t generation)
+void receipts_set_checked_generation(int fd, uint64_t generation)
 {
 	struct receipts_header header = receipts_header(fd);
 
-	header.generation = generation;
+	header.checked_generation = generation;
 	(void)receipts_write_header(fd, &header);
 }
 

@@ -24,7 +24,7 @@ struct entry;
 #define RECEIPTS_FILE "receipts"
 
 /* What the daemon knows about the receipts of a target (rsync/target/pass.c). */
-struct receipts_basis {
+struct receipt_validity {
 	struct lineage source_lineage; /* its latest announcement stamps new receipts */
 	/* later versions may have been pulled before their source, now lost, could announce them */
 	struct position last_confirmed_position;
@@ -69,5 +69,5 @@ bool receipts_is_new_directory(int receipts, const char *path);
 
 /* The source generation against which existing files were last checked; 0: none. */
 #define RECEIPTS_NO_GENERATION UINT64_MAX /* the file was just created, as after an upgrade */
-uint64_t receipts_generation(int receipts);
-void receipts_set_generation(int receipts, uint64_t generation);
+uint64_t receipts_checked_generation(int receipts);
+void receipts_set_checked_generation(int receipts, uint64_t generation);

@@ -17,7 +17,7 @@
 #define REPLACED_HEADER_COMPLETE "replaced 1"
 #define REPLACED_HEADER_SCANNING "scanning 1"
 
-long long replaced_time(const struct replaced_record *r, const char *path)
+long long replaced_latest_time(const struct replaced_files *r, const char *path)
 {
 	AUTO_FREE char *part = strdup(path);
 	long long latest = part ? r->all_replaced_at : LLONG_MAX;
@@ -40,7 +40,7 @@ static int replaced_compare_times(const void *a, const void *b)
 }
 
 /* Merges the older half of the paths into the time for the whole directory. */
-static void replaced_shrink(struct replaced_record *r)
+static void replaced_shrink(struct replaced_files *r)
 {
 	AUTO_CHANGES struct changes old = CHANGES_INIT(0);
 	long long sorted[REPLACED_PATHS_MAX];
@@ -57,7 +57,7 @@ static void replaced_shrink(struct replaced_record *r)
 		}
 }
 
-void replaced_add(struct replaced_record *r, const char *path, long long time)
+void replaced_add(struct replaced_files *r, const char *path, long long time)
 {
 	const struct change *entry;
 
@@ -69,7 +69,7 @@ void replaced_add(struct replaced_record *r, const char *path, long long time)
 		r->times[entry - r->paths.items] = time;
 }
 
-int replaced_parse(struct replaced_record *r, const char *bytes, size_t length)
+int replaced_parse(struct replaced_files *r, const char *bytes, size_t length)
 {
 	const char *const end = bytes + length, *at = bytes + sizeof(REPLACED_HEADER_COMPLETE);
 	long long time;
@@ -91,7 +91,7 @@ int replaced_parse(struct replaced_record *r, const char *bytes, size_t length)
 	return r->paths.needs_full_sync ? -ENOMEM : 0;
 }
 
-int replaced_load(struct replaced_record *r, int top_fd)
+int replaced_load(struct replaced_files *r, int top_fd)
 {
 	AUTO_ENTRY struct entry file = ENTRY_INIT;
 	AUTO_BUF struct buf bytes = BUF_INIT;
@@ -106,7 +106,7 @@ int replaced_load(struct replaced_record *r, int top_fd)
 }
 
 /* The file is not flushed, since the scan after a restart finds recent entries again. */
-bool replaced_save(const struct replaced_record *r, int top_fd)
+bool replaced_save(const struct replaced_files *r, int top_fd)
 {
 	AUTO_ENTRY struct entry file = ENTRY_INIT;
 	AUTO_BUF struct buf bytes = BUF_INIT;

@@ -21,7 +21,7 @@
 #define REPLACED_RECORD_PATH CONFIG_PRIVATE_DIR "/replaced"
 #define REPLACED_PATHS_MAX 2048
 
-struct replaced_record {
+struct replaced_files {
 	long long all_replaced_at; /* the time for the whole directory */
 	struct changes paths;	   /* each covers everything below it */
 	long long times[REPLACED_PATHS_MAX];
@@ -29,12 +29,12 @@ struct replaced_record {
 };
 
 /* Returns the latest time at which the path may have been replaced, or 0. */
-long long replaced_time(const struct replaced_record *replaced, const char *path);
-void replaced_add(struct replaced_record *replaced, const char *path, long long time);
+long long replaced_latest_time(const struct replaced_files *replaced, const char *path);
+void replaced_add(struct replaced_files *replaced, const char *path, long long time);
 
 /* Adds the content of a record. Returns 0, or -EBADMSG, also for an unknown version. */
-int replaced_parse(struct replaced_record *replaced, const char *bytes, size_t length);
+int replaced_parse(struct replaced_files *replaced, const char *bytes, size_t length);
 
 /* Adds the record below a directory. Returns 0, also if there is none, or -errno. */
-int replaced_load(struct replaced_record *replaced, int top_fd);
-bool replaced_save(const struct replaced_record *replaced, int top_fd); /* true on success */
+int replaced_load(struct replaced_files *replaced, int top_fd);
+bool replaced_save(const struct replaced_files *replaced, int top_fd); /* true on success */

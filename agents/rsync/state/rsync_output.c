@@ -9,13 +9,13 @@
 #include "base/line.h"
 
 #define ITEMIZE_CODE_LENGTH 11 /* length of %i: "YXcstpoguax" */
-#define LIST_NAME_COLUMN 46
+#define LIST_ONLY_NAME_COLUMN 46
 
 void rsync_output_init(struct rsync_output *output,
 		       void (*on_item)(const struct rsync_output_item *, void *), void *data)
 {
 	*output = (struct rsync_output){
-		.on_item = on_item, .data = data, .line = {BUF_INIT, BUF_INIT}};
+		.on_item = on_item, .data = data, .partial_lines = {BUF_INIT, BUF_INIT}};
 }
 
 /* Decodes rsync's \#ooo escapes in place. */
@@ -93,7 +93,7 @@ static void rsync_output_parse_item(struct rsync_output *output, char *line)
 		end = strchr(name, '\0');
 	end[end - name > 1 && end[-1] == '/' ? -1 : 0] = '\0';
 	output->deleted += item.kind == CHANGE_DELETED;
-	output->transferred += item.kind != CHANGE_DELETED;
+	output->listed_count += item.kind != CHANGE_DELETED;
 	item.path = name;
 	if (output->on_item && !strcmp(name, "."))
 		output->on_item(&(struct rsync_output_item){.kind = CHANGE_DIRECTORY, .path = ""},
@@ -102,18 +102,18 @@ static void rsync_output_parse_item(struct rsync_output *output, char *line)
 }
 
 /* Passes a path on that rsync has printed outside of an itemized line. */
-static void rsync_output_parse_notice(struct rsync_output *output, char *line)
+static void rsync_output_parse_skipped(struct rsync_output *output, char *line)
 {
 	static const char end[] = " is over max-size";
 	const size_t length = strlen(line);
 
-	if (length > LIST_NAME_COLUMN && !strncmp(line, "*missing ", 9) &&
-	    strspn(line + 8, " ") >= LIST_NAME_COLUMN - 8) {
+	if (length > LIST_ONLY_NAME_COLUMN && !strncmp(line, "*missing ", 9) &&
+	    strspn(line + 8, " ") >= LIST_ONLY_NAME_COLUMN - 8) {
 		output->deleted++;
 		rsync_output_unescape(line);
 		rsync_output_emit_item(
 			output, &(struct rsync_output_item){.kind = CHANGE_DELETED,
-							    .path = line + LIST_NAME_COLUMN});
+							    .path = line + LIST_ONLY_NAME_COLUMN});
 	} else if (length >= sizeof(end) && !strcmp(line + length + 1 - sizeof(end), end)) {
 		line[length + 1 - sizeof(end)] = '\0';
 		rsync_output_unescape(line);
@@ -137,7 +137,7 @@ static void rsync_output_parse_message(struct rsync_output *output, bool errors,
 	if (strstr(line, "No space left on device") || strstr(line, "Disk quota exceeded"))
 		output->full_disk = true;
 	if (!errors)
-		rsync_output_parse_notice(output, line);
+		rsync_output_parse_skipped(output, line);
 	if (!errors || !*line || *output->error)
 		return;
 	/* Before an error, openssl prints the address (since OpenSSL 3.2) and the certificate. */
@@ -154,7 +154,7 @@ static void rsync_output_parse_message(struct rsync_output *output, bool errors,
 
 static void rsync_output_parse_line(struct rsync_output *output, bool errors)
 {
-	struct buf *line = &output->line[errors];
+	struct buf *line = &output->partial_lines[errors];
 
 	if (line->length <= RSYNC_OUTPUT_LINE_MAX && !line->error &&
 	    strlen(line->data) == line->length) {
@@ -168,7 +168,7 @@ static void rsync_output_parse_line(struct rsync_output *output, bool errors)
 
 void rsync_output_feed(struct rsync_output *output, bool errors, const char *bytes, size_t length)
 {
-	struct buf *line = &output->line[errors];
+	struct buf *line = &output->partial_lines[errors];
 
 	while (length) {
 		const char *end = memchr(bytes, '\n', length);
@@ -187,14 +187,14 @@ void rsync_output_feed(struct rsync_output *output, bool errors, const char *byt
 void rsync_output_end(struct rsync_output *output)
 {
 	for (int errors = 0; errors < 2; errors++)
-		if (output->line[errors].length)
+		if (output->partial_lines[errors].length)
 			rsync_output_parse_line(output, errors);
 }
 
 void rsync_output_release(struct rsync_output *output)
 {
-	buf_release(&output->line[0]);
-	buf_release(&output->line[1]);
+	buf_release(&output->partial_lines[0]);
+	buf_release(&output->partial_lines[1]);
 }
 
 /* The exit status ------------------------------------------------------------------------------ */
@@ -208,7 +208,7 @@ enum outcome outcome_from_status(int status, bool stopped, bool partial, bool fu
 {
 	static const enum outcome outcome_by_exit_code[] = {
 		[5] = OUTCOME_AUTH,	[10] = OUTCOME_NETWORK,	     [12] = OUTCOME_NETWORK,
-		[23] = OUTCOME_PARTIAL, [25] = OUTCOME_SAFETY_LIMIT, [30] = OUTCOME_NETWORK,
+		[23] = OUTCOME_PARTIAL, [25] = OUTCOME_DELETE_LIMIT, [30] = OUTCOME_NETWORK,
 		[35] = OUTCOME_NETWORK};
 	const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 
@@ -224,7 +224,7 @@ enum outcome outcome_from_status(int status, bool stopped, bool partial, bool fu
 		       OUTCOME_FAILED;
 }
 
-bool outcome_is_usable(enum outcome outcome)
+bool outcome_can_continue(enum outcome outcome)
 {
 	return outcome == OUTCOME_DONE || outcome == OUTCOME_PARTIAL ||
 	       outcome == OUTCOME_DISK_FULL;
@@ -237,7 +237,7 @@ const char *outcome_text(enum outcome outcome)
 		[OUTCOME_PARTIAL] = "some files could not be replicated",
 		[OUTCOME_NETWORK] = "the source does not answer",
 		[OUTCOME_AUTH] = "the source rejected the login",
-		[OUTCOME_SAFETY_LIMIT] = "a deletion limit was reached",
+		[OUTCOME_DELETE_LIMIT] = "a deletion limit was reached",
 		[OUTCOME_STOPPED] = "stopped",
 		[OUTCOME_DISK_FULL] = "the disk is full",
 		[OUTCOME_FAILED] = "rsync failed",

@@ -38,8 +38,8 @@ struct rsync_output {
 	void (*on_item)(const struct rsync_output_item *item, void *data); /* may be NULL */
 	void *data;
 	bool with_sizes; /* the format is RSYNC_OUTPUT_FORMAT_SIZED; set it after rsync_output_init() */
-	struct buf line[2]; /* of stdout and stderr */
-	size_t transferred; /* excluding deletions */
+	struct buf partial_lines[2]; /* of stdout and stderr */
+	size_t listed_count;	     /* excluding deletions */
 	size_t deleted;
 	uint64_t file_count;	/* "Number of files" from --stats, or 0 */
 	uint64_t created_count; /* "Number of created files" from --stats */
@@ -65,7 +65,7 @@ enum outcome {
 	 * exit status 25 (--max-delete, never set here), or a pass has refused to overwrite a
 	 * directory that was never a copy
 	 */
-	OUTCOME_SAFETY_LIMIT,
+	OUTCOME_DELETE_LIMIT,
 	OUTCOME_STOPPED, /* this daemon terminated rsync */
 	OUTCOME_DISK_FULL,
 	/* anything else: rsync crashed, was killed by another process, or is misconfigured */
@@ -80,7 +80,7 @@ enum outcome {
 enum outcome outcome_from_status(int status, bool stopped, bool partial, bool full);
 
 /* Returns whether the outcome concerns only some paths, so that the others can be used. */
-bool outcome_is_usable(enum outcome outcome);
+bool outcome_can_continue(enum outcome outcome);
 
 const char *outcome_text(enum outcome outcome);
 

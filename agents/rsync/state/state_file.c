@@ -24,7 +24,7 @@ static int state_file_get_position(const struct record *record, const char *key,
 	return text ? position_parse(text, strlen(text), ret_value) : -EBADMSG;
 }
 
-static int state_file_parse_history(const struct record *record, struct state_file *state)
+static int state_file_parse_v2_keys(const struct record *record, struct state_file *state)
 {
 	const char *history = record_get(record, "history");
 	long long unclean, node;
@@ -64,7 +64,7 @@ int state_file_parse(const char *text, size_t length, struct state_file *ret_sta
 		.last_in_sync = values[6],
 		.was_source_until = source_until,
 	};
-	if ((record_get(&record, "version") && state_file_parse_history(&record, &state)) ||
+	if ((record_get(&record, "version") && state_file_parse_v2_keys(&record, &state)) ||
 	    state.lineage.position.generation > state.highest_generation)
 		return -EBADMSG;
 	*ret_state = state;

@@ -28,8 +28,8 @@
 #define TRASH_COPY_BYTES_MAX (16U << 20) /* largest file copied; copying blocks the event loop */
 #define TRASH_DISCARD_TIMEOUT_MS 200	 /* how long discarding may block the event loop */
 #define TRASH_WARNING_INTERVAL_S 3600
-#define TRASH_COUNTED_SETS_MAX 64
-#define TRASH_PATH_COUNTER_SLOTS 16384
+#define TRASH_NEWER_SETS_MAX 64
+#define TRASH_PATH_USAGE_SLOTS 16384
 #define TRASH_EVICTION_RANKS 512
 
 struct trash_disk_space {
@@ -40,11 +40,11 @@ struct trash_disk_space {
 };
 
 /* The cost of the entries at or below one path, in the sets that a sweep has visited. */
-struct trash_path_counter {
+struct trash_path_usage {
 	uint64_t hash;
 	uint64_t cost, cost_in_newer_sets; /* the latter excludes set `last_set_index` */
-	int current_set;
-	unsigned newer_sets; /* up to TRASH_COUNTED_SETS_MAX */
+	int last_set_index;
+	unsigned newer_set_count; /* up to TRASH_NEWER_SETS_MAX */
 };
 
 struct trash_sweep { /* until the blocking job is done, only its thread uses this */
@@ -54,7 +54,7 @@ struct trash_sweep { /* until the blocking job is done, only its thread uses thi
 	uint64_t size_limit, bytes_needed;
 	struct trash_usage usage_before, usage;
 	uint64_t evicted_entries; /* entries discarded because the disk was short */
-	struct trash_path_counter counters[TRASH_PATH_COUNTER_SLOTS];
+	struct trash_path_usage path_usage[TRASH_PATH_USAGE_SLOTS];
 	uint64_t cost_by_rank[TRASH_EVICTION_RANKS]; /* see trash_eviction_rank() */
 };
 
@@ -87,7 +87,7 @@ int trash_open(const struct rsync_config *config, bool create, int *ret_store, s
 static struct trash_disk_space trash_measure_disk(int store, uint64_t limit)
 {
 	struct trash_disk_space d = {.spare_bytes = INT64_MAX / 2,
-				     .min_entry_cost = CONFLICTS_BLOCK_SIZE};
+				     .min_entry_cost = CONFLICTS_MIN_FILE_BYTES};
 	struct statvfs fs;
 
 	if (fstatvfs(store, &fs) < 0 || !fs.f_blocks)
@@ -144,7 +144,7 @@ static uint64_t trash_discard_oldest(int store, time_t expire_before, uint64_t b
 
 	for (int i = 0; i < sets.count; i++) {
 		const char *set = sets.items[i]->d_name;
-		const bool old = conflicts_set_time(set) < expire_before;
+		const bool old = conflicts_time_of_set(set) < expire_before;
 
 		for (walk_start(&walk, store, set, NULL); walk_next_replicated(&walk);) {
 			if ((!old && d.spare_bytes >= (int64_t)bytes_needed &&
@@ -171,27 +171,27 @@ static uint64_t trash_discard_oldest(int store, time_t expire_before, uint64_t b
  */
 static uint64_t trash_add_path_cost(struct trash_sweep *s, const char *path, int set, uint64_t cost)
 {
-	uint64_t newer_cost = 0, hash = HASH_INIT;
+	uint64_t newer_cost = 0, hash = HASH_SEED;
 
 	for (const char *end; *path; path = end) {
-		struct trash_path_counter *c;
+		struct trash_path_usage *c;
 
 		end = strchrnul(path + 1, '/');
 		hash = hash_update(hash, path, (size_t)(end - path));
-		c = &s->counters[(hash ^ hash >> 32) % TRASH_PATH_COUNTER_SLOTS];
+		c = &s->path_usage[(hash ^ hash >> 32) % TRASH_PATH_USAGE_SLOTS];
 		if (c->hash != hash && c->cost >= cost) {
 			c->cost -= cost;
 			continue;
 		}
 		if (c->hash != hash)
-			*c = (struct trash_path_counter){.hash = hash, .current_set = set};
-		if (c->current_set != set && c->cost_in_newer_sets != c->cost) {
+			*c = (struct trash_path_usage){.hash = hash, .last_set_index = set};
+		if (c->last_set_index != set && c->cost_in_newer_sets != c->cost) {
 			c->cost_in_newer_sets = c->cost;
-			c->newer_sets += c->newer_sets < TRASH_COUNTED_SETS_MAX;
+			c->newer_set_count += c->newer_set_count < TRASH_NEWER_SETS_MAX;
 		}
-		c->current_set = set;
+		c->last_set_index = set;
 		c->cost += cost;
-		newer_cost += c->cost_in_newer_sets * c->newer_sets;
+		newer_cost += c->cost_in_newer_sets * c->newer_set_count;
 	}
 	return newer_cost;
 }
@@ -218,7 +218,7 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflicts_s
 	AUTO_WALK struct walk walk = WALK_INIT;
 	bool discarded = false;
 
-	memset(s->counters, 0, sizeof(s->counters));
+	memset(s->path_usage, 0, sizeof(s->path_usage));
 	memset(s->cost_by_rank, 0, sizeof(s->cost_by_rank));
 	s->usage = (struct trash_usage){.charged_bytes = 0};
 	for (int i = sets->count - 1; i >= 0; i--) {
@@ -292,7 +292,7 @@ static void trash_sweep_free(void *data)
 
 static void trash_log_evicted(const struct daemon_context *ctx, uint64_t count)
 {
-	struct trash *t = &ctx->history->trash;
+	struct trash *t = &ctx->pass_history->trash;
 
 	if (!count || llabs(time(NULL) - t->warned_at) < TRASH_WARNING_INTERVAL_S)
 		return;
@@ -304,7 +304,7 @@ static void trash_log_evicted(const struct daemon_context *ctx, uint64_t count)
 static void trash_sweep_done(void *data)
 {
 	struct trash_sweep *s = data;
-	struct trash *t = &s->ctx->history->trash;
+	struct trash *t = &s->ctx->pass_history->trash;
 
 	t->sweep_job = NULL;
 	t->measured_at = time(NULL);
@@ -321,7 +321,7 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 						    trash_sweep_free};
 	const uint64_t limit = (uint64_t)ctx->config->trash_limit << 20;
 	const time_t now = time(NULL), age = (time_t)(ctx->config->trash_age / 1000);
-	struct trash *t = &ctx->history->trash;
+	struct trash *t = &ctx->pass_history->trash;
 	AUTO_CLOSE int store = -1;
 	struct trash_sweep *s;
 	struct trash_disk_space disk;
@@ -331,7 +331,7 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 		return;
 	disk = trash_measure_disk(store, limit);
 	due = llabs(now - t->measured_at) > age / 50 ||
-	      disk.spare_bytes < (int64_t)t->bytes_needed || disk.spare_inodes < 0 ||
+	      disk.spare_bytes < (int64_t)t->bytes_to_make_free || disk.spare_inodes < 0 ||
 	      trash_cost_over_limit(&t->usage, &disk, limit);
 	s = !t->measured_at || (t->usage.charged_bytes && due) ? calloc(1, sizeof(*s)) : NULL;
 	if (!s)
@@ -340,9 +340,9 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 	s->trash_fd = TAKE_FD(store);
 	s->expire_before = now - age;
 	s->size_limit = limit;
-	s->bytes_needed = t->bytes_needed;
+	s->bytes_needed = t->bytes_to_make_free;
 	s->usage_before = t->usage;
-	t->bytes_needed = 0;
+	t->bytes_to_make_free = 0;
 	if (blocking_job_start(ctx->loop, &ops, s, &t->sweep_job, NULL))
 		trash_sweep_free(s);
 }
@@ -350,7 +350,7 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 bool trash_make_room(const struct daemon_context *ctx, uint64_t bytes)
 {
 	const struct deadline deadline = deadline_in(TRASH_DISCARD_TIMEOUT_MS);
-	struct trash *t = &ctx->history->trash;
+	struct trash *t = &ctx->pass_history->trash;
 	AUTO_CLOSE int store = -1;
 	struct trash_disk_space disk;
 	uint64_t evicted;
@@ -364,7 +364,7 @@ bool trash_make_room(const struct daemon_context *ctx, uint64_t bytes)
 	evicted = trash_discard_oldest(store, 0, bytes, &deadline);
 	trash_log_evicted(ctx, evicted);
 	if (deadline_passed(&deadline))
-		t->bytes_needed = bytes;
+		t->bytes_to_make_free = bytes;
 	t->measured_at = 0;
 	trash_enforce_limits(ctx);
 	return evicted;
@@ -372,7 +372,7 @@ bool trash_make_room(const struct daemon_context *ctx, uint64_t bytes)
 
 bool trash_evict_quarter(const struct daemon_context *ctx)
 {
-	const struct trash *t = &ctx->history->trash;
+	const struct trash *t = &ctx->pass_history->trash;
 	AUTO_CLOSE int store = -1;
 
 	return !trash_open(ctx->config, false, &store, NULL) &&
@@ -388,7 +388,7 @@ int trash_put(const struct daemon_context *ctx, int *store, const struct conflic
 	const bool copy = config->hard_links && config->mode == CONFIG_MODE_LIVE &&
 			  entry_is_file(e) && e->st.stx_nlink > 1 &&
 			  e->st.stx_size <= TRASH_COPY_BYTES_MAX;
-	struct trash *t = &ctx->history->trash;
+	struct trash *t = &ctx->pass_history->trash;
 	int r = -ENOSPC;
 
 	if (!config->trash_age)

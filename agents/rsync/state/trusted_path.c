@@ -21,10 +21,10 @@
 #define TRUSTED_PATH_SYMLINKS_MAX 40 /* the kernel's limit for one path */
 
 struct path_resolution {
-	int directory;		    /* the directory reached so far */
+	int dir_fd;		    /* the directory reached so far */
 	bool replaceable_by_others; /* another user can replace one of the components so far */
 	unsigned links_followed;
-	char refused_name[NAME_MAX + 1];
+	char refused_link[NAME_MAX + 1];
 };
 
 static bool is_privileged_user(uid_t user)
@@ -47,7 +47,7 @@ static bool link_was_never_renamed(const struct statx *link)
 	       (link->stx_mask & STATX_BTIME ? link->stx_btime : link->stx_mtime).tv_sec;
 }
 
-static bool trusted_path_is_snapshot(const char *name, const char *text)
+static bool is_snapshot_link(const char *name, const char *text)
 {
 	static const char store[] = SNAPSHOTS_DIR_SUFFIX "/0";
 	const size_t length = strlen(name);
@@ -72,16 +72,16 @@ static int trusted_path_follow(struct path_resolution *at, const char *name, int
 		return -errno;
 	if (++at->links_followed > TRUSTED_PATH_SYMLINKS_MAX)
 		return -ELOOP;
-	trusted = !at->replaceable_by_others || trusted_path_is_snapshot(name, text);
+	trusted = !at->replaceable_by_others || is_snapshot_link(name, text);
 	if (trusted || is_privileged_user(st->stx_uid)) {
 		r = trusted_path_walk(at, text);
 		if (r || trusted || !is_replaceable_by_others(parent, st) ||
 		    link_was_never_renamed(st) ||
-		    (parent->st_uid && !fstat(at->directory, &reached) &&
+		    (parent->st_uid && !fstat(at->dir_fd, &reached) &&
 		     reached.st_uid == parent->st_uid))
 			return r;
 	}
-	(void)snprintf(at->refused_name, sizeof(at->refused_name), "%s", name);
+	(void)snprintf(at->refused_link, sizeof(at->refused_link), "%s", name);
 	return -ELOOP;
 }
 
@@ -89,22 +89,22 @@ static int trusted_path_follow(struct path_resolution *at, const char *name, int
 static int trusted_path_open_component(struct path_resolution *at, const char *name)
 {
 	AUTO_CLOSE int next =
-		openat(at->directory, name, O_PATH | O_NOFOLLOW | O_DIRECTORY | O_CLOEXEC);
+		openat(at->dir_fd, name, O_PATH | O_NOFOLLOW | O_DIRECTORY | O_CLOEXEC);
 	struct stat parent;
 	struct statx st;
 
 	/* The first attempt needs O_DIRECTORY to trigger an automount. */
 	if (next < 0 && errno == ENOTDIR)
-		next = openat(at->directory, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
-	if (next < 0 || fstat(at->directory, &parent) < 0 ||
+		next = openat(at->dir_fd, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+	if (next < 0 || fstat(at->dir_fd, &parent) < 0 ||
 	    statx(next, "", AT_EMPTY_PATH, STATX_BASIC_STATS | STATX_BTIME, &st) < 0)
 		return -errno;
 	at->replaceable_by_others = at->replaceable_by_others ||
 				    is_replaceable_by_others(&parent, &st);
 	if (S_ISLNK(st.stx_mode))
 		return trusted_path_follow(at, name, next, &st, &parent);
-	cleanup_close(&at->directory);
-	at->directory = TAKE_FD(next);
+	cleanup_close(&at->dir_fd);
+	at->dir_fd = TAKE_FD(next);
 	return S_ISDIR(st.stx_mode) ? 0 : -ENOTDIR;
 }
 
@@ -113,9 +113,9 @@ static int trusted_path_walk(struct path_resolution *at, const char *path)
 	AUTO_FREE char *copy = strdup(path);
 	int r = copy ? 0 : -ENOMEM;
 
-	if (*path == '/' || at->directory < 0) {
-		cleanup_close(&at->directory);
-		at->directory = open(*path == '/' ? "/" : ".", O_PATH | O_CLOEXEC);
+	if (*path == '/' || at->dir_fd < 0) {
+		cleanup_close(&at->dir_fd);
+		at->dir_fd = open(*path == '/' ? "/" : ".", O_PATH | O_CLOEXEC);
 	}
 	for (char *rest = copy, *name; !r && (name = strsep(&rest, "/"));)
 		r = *name ? trusted_path_open_component(at, name) : 0;
@@ -126,7 +126,7 @@ int trusted_path_open(const char *path, int *ret_dir, struct fault *fault)
 {
 	static const struct open_how direct = {.flags = O_RDONLY | O_DIRECTORY | O_CLOEXEC,
 					       .resolve = RESOLVE_NO_SYMLINKS};
-	struct path_resolution at = {.directory = -1};
+	struct path_resolution at = {.dir_fd = -1};
 	int r;
 
 	/* Most paths contain no link, and each pass resolves its directory several times. */
@@ -134,15 +134,15 @@ int trusted_path_open(const char *path, int *ret_dir, struct fault *fault)
 	if (*ret_dir >= 0)
 		return 0;
 	r = *path ? trusted_path_walk(&at, path) : -ENOENT;
-	*ret_dir = r ? -1 : openat(at.directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	*ret_dir = r ? -1 : openat(at.dir_fd, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (!r && *ret_dir < 0)
 		r = -errno;
-	cleanup_close(&at.directory);
-	if (*at.refused_name)
+	cleanup_close(&at.dir_fd);
+	if (*at.refused_link)
 		return fault_set(
 			fault, FAULT_GENERIC, r,
 			"refusing symbolic link %.40s in %.100s: a user other than root may have placed it; remove it, or recreate it as root",
-			at.refused_name, path);
+			at.refused_link, path);
 	return fault_errno(fault, r, "cannot open %s", path);
 }
 
@@ -161,14 +161,14 @@ int trusted_path_open_parent(const char *path, int *ret_dir, struct fault *fault
 	return trusted_path_apply_to_parent(path, trusted_path_open, ret_dir, fault);
 }
 
-int trusted_path_make(const char *path, int *ret_dir, struct fault *fault)
+int trusted_path_mkdirs(const char *path, int *ret_dir, struct fault *fault)
 {
 	AUTO_CLOSE int parent = -1;
 	int r = trusted_path_open(path, ret_dir, NULL);
 
 	if (!r)
 		return 0;
-	if (r == -ENOENT && !trusted_path_apply_to_parent(path, trusted_path_make, &parent, NULL))
+	if (r == -ENOENT && !trusted_path_apply_to_parent(path, trusted_path_mkdirs, &parent, NULL))
 		(void)mkdirat(parent, strrchr(path, '/') + 1, 0755);
 	return trusted_path_open(path, ret_dir, fault);
 }
@@ -209,7 +209,7 @@ static void private_dir_restrict(int private_dir)
 		(void)!fchown(private_dir, geteuid(), (gid_t)-1);
 }
 
-void private_dir_protect(const char *directory)
+void private_dir_restore_mode(const char *directory)
 {
 	AUTO_CLOSE int private_dir = -1;
 
@@ -231,7 +231,7 @@ int private_dir_open(const char *directory, const char *path, int *ret_dir, stru
 	return private_dir_fault(directory, private_dir < 0 ? "" : path, r, fault);
 }
 
-int private_dir_enter(int parent, const char *name, int *ret_dir)
+int private_dir_make_subdir(int parent, const char *name, int *ret_dir)
 {
 	const int r = owned_dir_make_subdir(parent, name, ret_dir);
 
@@ -247,6 +247,6 @@ int private_dir_make(const char *directory, int *ret_dir, struct fault *fault)
 
 	if (r)
 		return r;
-	r = private_dir_enter(top_fd, CONFIG_PRIVATE_DIR, ret_dir);
+	r = private_dir_make_subdir(top_fd, CONFIG_PRIVATE_DIR, ret_dir);
 	return private_dir_fault(directory, "", r, fault);
 }

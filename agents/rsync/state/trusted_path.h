@@ -25,7 +25,7 @@ int trusted_path_open(const char *path, int *ret_dir, struct fault *fault);
 int trusted_path_open_parent(const char *path, int *ret_dir, struct fault *fault);
 
 /* Opens a directory, after creating it and its missing parents with mode 0755. */
-int trusted_path_make(const char *path, int *ret_dir, struct fault *fault);
+int trusted_path_mkdirs(const char *path, int *ret_dir, struct fault *fault);
 
 /* Returns the directory's path without symbolic links, which the caller frees, or NULL. */
 char *trusted_path_resolve(const char *path);
@@ -50,10 +50,10 @@ int private_dir_make(const char *directory, int *ret_dir, struct fault *fault);
  * Opens a subdirectory, creating it if necessary, and makes it root's with mode 0700. That also
  * locks out a user who has it open. Returns 0 or -errno.
  */
-int private_dir_enter(int parent, const char *name, int *ret_dir);
+int private_dir_make_subdir(int parent, const char *name, int *ret_dir);
 
 /* Restores the owner and mode 0700 of .quorate, if it exists. */
-void private_dir_protect(const char *directory);
+void private_dir_restore_mode(const char *directory);
 
 /* Sets the fault for an error at a path below .quorate. Returns the error, which may be 0. */
 int private_dir_fault(const char *directory, const char *path, int error, struct fault *fault);

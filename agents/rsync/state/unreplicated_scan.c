@@ -15,8 +15,8 @@
 #include "rsync/state/trusted_path.h"
 
 #define SCAN_INTERVAL_MAX_MS 3600000
-#define REPORTED_PATHS_MAX 20		 /* further omitted paths are only counted */
-#define DATABASE_IDLE_TIMEOUT_MS 7200000 /* how long a database stays live after a write */
+#define REPORTED_PATHS_MAX 20		/* further omitted paths are only counted */
+#define DATABASE_WARNING_TTL_MS 7200000 /* how long a database stays live after a write */
 
 static bool is_sqlite_database(const struct daemon_context *ctx, const char *path)
 {
@@ -55,7 +55,7 @@ void unreplicated_scan_detect_database(struct unreplicated_scan *s, const char *
 	    (s->database_warning.length && !strstr(s->database_warning.data, database)) ||
 	    !is_sqlite_database(s->ctx, database))
 		return;
-	s->database_expiry = deadline_in(DATABASE_IDLE_TIMEOUT_MS);
+	s->db_warning_expiry = deadline_in(DATABASE_WARNING_TTL_MS);
 	buf_addf(&text, "%s is a live SQLite database, whose copies can be corrupt: exclude it",
 		 database);
 	unreplicated_scan_report(s, &s->database_warning, &text);
@@ -83,7 +83,7 @@ static void unreplicated_scan_end(struct unreplicated_scan *s)
 	walk_release(&s->walk);
 	cleanup_close(&s->top_fd);
 	s->top_fd = -1;
-	buf_clear(&s->omitted_so_far);
+	buf_clear(&s->omitted_text_draft);
 	s->omitted_count = 0;
 }
 
@@ -104,8 +104,8 @@ static void unreplicated_scan_step(void *data)
 
 		unreplicated_scan_detect_database(s, s->walk.entry.path);
 		if (reason && s->omitted_count++ < REPORTED_PATHS_MAX)
-			buf_addf(&s->omitted_so_far, "%s%s (%s)",
-				 s->omitted_so_far.length ? ", " : UNREPLICATED_MESSAGE_PREFIX,
+			buf_addf(&s->omitted_text_draft, "%s%s (%s)",
+				 s->omitted_text_draft.length ? ", " : UNREPLICATED_MESSAGE_PREFIX,
 				 s->walk.entry.path, reason);
 	}
 	s->elapsed_ns += clock_ns(CLOCK_MONOTONIC) - started;
@@ -114,10 +114,10 @@ static void unreplicated_scan_step(void *data)
 		return;
 	}
 	if (s->omitted_count > REPORTED_PATHS_MAX)
-		buf_addf(&s->omitted_so_far, " and %zu more",
+		buf_addf(&s->omitted_text_draft, " and %zu more",
 			 s->omitted_count - REPORTED_PATHS_MAX);
-	unreplicated_scan_report(s, &s->omitted_text, &s->omitted_so_far);
-	if (deadline_passed(&s->database_expiry))
+	unreplicated_scan_report(s, &s->omitted_text, &s->omitted_text_draft);
+	if (deadline_passed(&s->db_warning_expiry))
 		buf_clear(&s->database_warning);
 	unreplicated_scan_end(s);
 	/* Nanoseconds to milliseconds, times a thousand. */
@@ -153,7 +153,7 @@ void unreplicated_scan_open(struct unreplicated_scan *s, const struct daemon_con
 					.database_warning = BUF_INIT,
 					.ctx = ctx,
 					.top_fd = -1,
-					.omitted_so_far = BUF_INIT};
+					.omitted_text_draft = BUF_INIT};
 	loop_timer_init(&s->step_timer, ctx->loop, unreplicated_scan_step, s);
 }
 
@@ -163,7 +163,7 @@ void unreplicated_scan_close(struct unreplicated_scan *s)
 		return;
 	loop_timer_clear(&s->step_timer);
 	unreplicated_scan_end(s);
-	buf_release(&s->omitted_so_far);
+	buf_release(&s->omitted_text_draft);
 	buf_release(&s->omitted_text);
 	buf_release(&s->database_warning);
 }

@@ -28,10 +28,10 @@ struct unreplicated_scan {
 	struct deadline next_scan;
 	int top_fd; /* -1 between two scans */
 	struct walk walk;
-	struct buf omitted_so_far;
+	struct buf omitted_text_draft;
 	size_t omitted_count;
-	long long elapsed_ns;		 /* spent in the scan */
-	struct deadline database_expiry; /* until then, the database counts as live */
+	long long elapsed_ns;		   /* spent in the scan */
+	struct deadline db_warning_expiry; /* until then, the database counts as live */
 };
 
 void unreplicated_scan_open(struct unreplicated_scan *scan, const struct daemon_context *ctx);

@@ -31,7 +31,7 @@
 
 static enum deletion_class deletions_classify(const struct deletions *d, const struct entry *e)
 {
-	const struct pass_history *history = d->install->ctx->history;
+	const struct pass_history *history = d->install->ctx->pass_history;
 
 	if (changes_find(d->moved_files, e->path) ||
 	    changes_find(&history->approved_deletions, e->path))
@@ -82,7 +82,8 @@ static bool deletions_dir_resembles_sibling(const struct deletions *d, const cha
 }
 
 /* Appends "/TEXT/" for each symbolic link in the directory, both staged and installed. */
-static void deletions_read_links(const struct install *in, const char *directory, struct buf *texts)
+static void collect_link_targets(const struct installer *in, const char *directory,
+				 struct buf *texts)
 {
 	AUTO_WALK struct walk walk = WALK_INIT;
 	char text[PATH_MAX];
@@ -104,7 +105,7 @@ static void deletions_read_links(const struct install *in, const char *directory
 static enum deletion_class deletions_classify_old_release(const struct deletions *d,
 							  const char *root)
 {
-	const struct install *in = d->install;
+	const struct installer *in = d->install;
 	const size_t size = d->entries.count - d->root_first_entry;
 	const size_t limit = (size_t)in->ctx->config->max_delete;
 	AUTO_FREE char *parent = entry_parent_path(root);
@@ -117,8 +118,8 @@ static enum deletion_class deletions_classify_old_release(const struct deletions
 	if (!limit || !in->ctx->config->max_delete_percent || size < DEPLOYED_RELEASE_MIN_PATHS ||
 	    !grandparent)
 		return class;
-	deletions_read_links(in, parent, &links);
-	deletions_read_links(in, grandparent, &links);
+	collect_link_targets(in, parent, &links);
+	collect_link_targets(in, grandparent, &links);
 	walk_start(&siblings, in->top_fd, parent, in->ctx->filter);
 	for (size_t i = 0; i < SIBLINGS_SCANNED_MAX && walk_next_replicated(&siblings); i++) {
 		siblings.descend = false;
@@ -222,7 +223,8 @@ static bool deletions_exceed_limits(const struct deletions *d, size_t losses, si
 				    struct fault *fault)
 {
 	struct rsync_config limits = *d->install->ctx->config;
-	const size_t earlier = d->options->recent_deletion_count + d->options->recent_old_releases;
+	const size_t earlier =
+		d->options->recent_deletion_count + d->options->old_release_deletions;
 
 	if (losses &&
 	    guard_check_deletions(&limits, losses + d->options->recent_deletion_count,
@@ -253,8 +255,8 @@ bool deletions_evaluate_batch(struct deletions *d)
 	 * full comparison provides.
 	 */
 	return !d->old_release_entries && !deletions_count(d, DELETION_HELD) &&
-	       !deletions_exceed_limits(d, d->counted_deletions, (size_t)d->options->path_count,
-					NULL);
+	       !deletions_exceed_limits(d, d->counted_deletions,
+					(size_t)d->options->last_path_count, NULL);
 }
 
 /*
@@ -266,9 +268,9 @@ static bool deletions_is_deployment(const struct deletions *d, size_t local_path
 				    size_t source_paths)
 {
 	const struct rsync_config *config = d->install->ctx->config;
-	struct pass_history *history = d->install->ctx->history;
+	struct pass_history *history = d->install->ctx->pass_history;
 	const size_t before =
-		local_paths + d->options->recent_deletion_count + d->options->recent_old_releases;
+		local_paths + d->options->recent_deletion_count + d->options->old_release_deletions;
 	const size_t new_paths = history_count_new_paths(history);
 	const size_t shrinkage = history_net_shrinkage(
 		history, before > new_paths ? before - new_paths : 0, source_paths);
@@ -281,7 +283,7 @@ static bool deletions_is_deployment(const struct deletions *d, size_t local_path
 
 static void deletions_record_held(const struct deletions *d)
 {
-	struct pass_history *history = d->install->ctx->history;
+	struct pass_history *history = d->install->ctx->pass_history;
 
 	changes_clear(&history->deletions_held);
 	for (size_t i = 0; i < d->entries.count; i++)
@@ -349,7 +351,7 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 		d->counted_deletions = d->old_release_entries = 0;
 	deletions_reclassify(d, DELETION_HELD, DELETION_DATA_LOSS);
 	deletions_record_held(d);
-	d->install->ctx->history->path_count_before_hold = 0;
+	d->install->ctx->pass_history->path_count_before_hold = 0;
 }
 
 /* Returns whether the path or anything below it is withheld. */

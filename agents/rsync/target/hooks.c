@@ -14,9 +14,9 @@
 #include "rsync/state/trusted_path.h"
 
 #define HOOK_OUTPUT_MAX 4096 /* bytes kept from the end of a command's output */
-#define HOOK_CAUSE_MAX 120
+#define HOOK_ERROR_LINE_MAX 120
 
-void hooks_release(struct hooks *hooks)
+void hooks_release(struct hook_runner *hooks)
 {
 	child_kill(&hooks->child);
 	hook_list_release(&hooks->list);
@@ -24,7 +24,7 @@ void hooks_release(struct hooks *hooks)
 	*hooks->error = '\0';
 }
 
-void hooks_match_path(struct hooks *hooks, const char *path)
+void hooks_match_path(struct hook_runner *hooks, const char *path)
 {
 	for (size_t i = 0; i < hooks->list.count; i++)
 		if (!hooks->list.items[i].run_due &&
@@ -32,7 +32,7 @@ void hooks_match_path(struct hooks *hooks, const char *path)
 			hooks->list.items[i].run_due = true;
 }
 
-bool hooks_due(const struct hooks *hooks)
+bool hooks_due(const struct hook_runner *hooks)
 {
 	for (size_t i = 0; i < hooks->list.count; i++)
 		if (hooks->list.items[i].run_due)
@@ -42,7 +42,7 @@ bool hooks_due(const struct hooks *hooks)
 
 static void hooks_on_output(bool errors, const char *bytes, size_t length, void *data)
 {
-	struct hooks *hooks = data;
+	struct hook_runner *hooks = data;
 	struct buf *output = &hooks->output;
 
 	for (size_t i = 0; i < length; i++)
@@ -55,7 +55,7 @@ static void hooks_on_output(bool errors, const char *bytes, size_t length, void 
 }
 
 /* Logs the output, and extracts its last non-blank line, where most programs report why they failed. */
-static void hooks_log_output(struct hooks *hooks, int level, char cause[HOOK_CAUSE_MAX])
+static void hooks_log_output(struct hook_runner *hooks, int level, char cause[HOOK_ERROR_LINE_MAX])
 {
 	char *rest = hooks->output.length ? hooks->output.data : NULL;
 
@@ -64,18 +64,18 @@ static void hooks_log_output(struct hooks *hooks, int level, char cause[HOOK_CAU
 		if (!*line)
 			continue;
 		log_line(hooks->ctx->log, level, "hook: %s", line);
-		(void)snprintf(cause, HOOK_CAUSE_MAX, "%s", line);
+		(void)snprintf(cause, HOOK_ERROR_LINE_MAX, "%s", line);
 	}
 	buf_clear(&hooks->output);
 }
 
-static void hooks_run_next(struct hooks *hooks);
+static void hooks_run_next(struct hook_runner *hooks);
 
 static void hooks_on_exit(int status, bool timed_out, void *data)
 {
-	struct hooks *hooks = data;
+	struct hook_runner *hooks = data;
 	const char *command = hooks->list.items[hooks->running_index++].command;
-	char cause[HOOK_CAUSE_MAX] = "";
+	char cause[HOOK_ERROR_LINE_MAX] = "";
 
 	hooks->child = NULL;
 	hooks_log_output(hooks, timed_out || status ? LOG_WARNING : LOG_INFO, cause);
@@ -95,14 +95,14 @@ static void hooks_on_exit(int status, bool timed_out, void *data)
 	hooks_run_next(hooks);
 }
 
-static void hooks_start(struct hooks *hooks)
+static void hooks_start(struct hook_runner *hooks)
 {
 	static const struct child_ops ops = {.output = hooks_on_output, .done = hooks_on_exit};
 	const char *const argv[] = {"/bin/sh", "-c",
 				    hooks->list.items[hooks->running_index].command, NULL};
 	char directory[32];
 	const struct child_options plan = {.argv = argv,
-					   .directory = directory,
+					   .working_dir = directory,
 					   .timeout_ms = hooks->ctx->config->hook_timeout,
 					   .ops = &ops,
 					   .data = hooks};
@@ -118,7 +118,7 @@ static void hooks_start(struct hooks *hooks)
 }
 
 /* Starts the next hook that is due. One that became due after its turn runs in another round. */
-static void hooks_run_next(struct hooks *hooks)
+static void hooks_run_next(struct hook_runner *hooks)
 {
 	for (size_t i = 0; i < hooks->list.count && !hooks->child; i++) {
 		hooks->running_index %= hooks->list.count;
@@ -132,7 +132,7 @@ static void hooks_run_next(struct hooks *hooks)
 
 void hooks_run(const struct daemon_context *ctx)
 {
-	struct hooks *hooks = ctx->hooks;
+	struct hook_runner *hooks = ctx->hooks;
 
 	if (hooks->child)
 		return;

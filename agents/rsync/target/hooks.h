@@ -16,7 +16,7 @@
 #include "rsync/config.h"
 
 /* Zero is the initial value. The owner fills `list`. */
-struct hooks {
+struct hook_runner {
 	struct hook_list list;
 	size_t running_index; /* in `list` */
 	struct child *child;
@@ -25,11 +25,11 @@ struct hooks {
 	char error[FAULT_REASON_MAX + 16]; /* of the last hook, or "" */
 };
 
-void hooks_release(struct hooks *hooks); /* kills the running hook */
+void hooks_release(struct hook_runner *hooks); /* kills the running hook */
 
-void hooks_match_path(struct hooks *hooks, const char *path);
+void hooks_match_path(struct hook_runner *hooks, const char *path);
 /* true from a matching hooks_match_path() until the hooks have ended */
-bool hooks_due(const struct hooks *hooks);
+bool hooks_due(const struct hook_runner *hooks);
 
 /* Runs the hooks that are due. If hooks are already running, the due ones run after them. */
 void hooks_run(const struct daemon_context *ctx);

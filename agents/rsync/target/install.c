@@ -30,26 +30,26 @@
  * Overwriting gets more room than deleting, because a file that cannot be overwritten blocks its
  * replication.
  */
-enum install_quota {
-	INSTALL_QUOTA_UNLIMITED = 0,
-	INSTALL_QUOTA_DELETION = 1, /* up to conflict_limit */
-	INSTALL_QUOTA_OVERWRITE = 2,
+enum conflict_quota {
+	CONFLICT_QUOTA_UNLIMITED = 0,
+	CONFLICT_QUOTA_DELETION = 1, /* up to conflict_limit */
+	CONFLICT_QUOTA_OVERWRITE = 2,
 };
 
-enum install_phase {
-	INSTALL_PHASE_CHECK, /* saves conflicts and finds obstacles, so that retries do not fill the trash */
-	INSTALL_PHASE_PRESERVE,
-	INSTALL_PHASE_RECHECK,
+enum displace_phase {
+	DISPLACE_SAVE_CONFLICTS, /* saves conflicts and finds obstacles, so that retries do not fill the trash */
+	DISPLACE_SAVE_TO_TRASH,
+	DISPLACE_RECHECK,
 };
 
-struct install_xattrs {
+struct xattr_buffers {
 	char names[XATTR_LIST_MAX];
 	char source_value[XATTR_SIZE_MAX], target_value[XATTR_SIZE_MAX];
 };
 
 /* An empty directory that holds the space for STAGE_TEMP_DIR, so that a full disk can be cleaned. */
 #define STAGE_SPACE_RESERVE_DIR "../spare"
-#define STAGE_LEFTOVERS_DIR "leftovers"
+#define STAGE_UNREMOVABLE_DIR "leftovers"
 
 /* The staging directory and its disk space ----------------------------------------------------- */
 
@@ -71,10 +71,10 @@ static int stage_remove(int parent, const char *name)
 	struct stat st;
 	int r;
 
-	(void)owned_dir_remove(parent, STAGE_LEFTOVERS_DIR);
+	(void)owned_dir_remove(parent, STAGE_UNREMOVABLE_DIR);
 	r = owned_dir_remove(parent, name);
 	if (!r || fstatat(parent, name, &st, AT_SYMLINK_NOFOLLOW) < 0 ||
-	    owned_dir_make_subdir(parent, STAGE_LEFTOVERS_DIR, &aside))
+	    owned_dir_make_subdir(parent, STAGE_UNREMOVABLE_DIR, &aside))
 		return r;
 	return renameat(parent, name, aside, num_text(st.st_ino, number)) < 0 ? r : 0;
 }
@@ -91,11 +91,11 @@ static int stage_open(const char *directory, const char *slot, int *ret_stage, s
 
 	if (r)
 		return r;
-	r = private_dir_enter(private_dir, slot ? slot : ".", &parent);
+	r = private_dir_make_subdir(private_dir, slot ? slot : ".", &parent);
 	if (!r && slot) /* removes the temporary file of a killed rsync */
 		r = owned_dir_remove_files(parent);
 	if (!r)
-		r = private_dir_enter(parent, STAGE_PARTIAL_DIR, &partial);
+		r = private_dir_make_subdir(parent, STAGE_PARTIAL_DIR, &partial);
 	/* rsync addresses the stage by path. No other user can have a new directory open. */
 	if (!r)
 		r = stage_remove(parent, name);
@@ -108,7 +108,8 @@ static int stage_open(const char *directory, const char *slot, int *ret_stage, s
 	return private_dir_fault(directory, slot ? slot : STAGE_PASS_DIR, r, fault);
 }
 
-struct stage_seed stage_seed(const struct install *in, const struct entry *basis, const char *path)
+struct stage_seed stage_seed(const struct installer *in, const struct entry *basis,
+			     const char *path)
 {
 	AUTO_ENTRY struct entry staged = ENTRY_INIT;
 
@@ -182,7 +183,7 @@ const char *disk_size_text(uint64_t bytes, char text[DISK_SIZE_TEXT_MAX])
 
 /* Keeping displaced entries -------------------------------------------------------------------- */
 
-int install_set_error(struct install *in, const char *operation, const char *path, int error)
+int install_set_error(struct installer *in, const char *operation, const char *path, int error)
 {
 	const char *cause = strerror(-error);
 
@@ -196,32 +197,32 @@ int install_set_error(struct install *in, const char *operation, const char *pat
 	return error;
 }
 
-int install_open(struct install *in, const struct daemon_context *ctx, const char *directory,
+int install_open(struct installer *in, const struct daemon_context *ctx, const char *directory,
 		 const char *slot, uint64_t generation, struct fault *fault)
 {
 	int r;
 
 	install_close(in);
-	*in = (struct install){.ctx = ctx,
-			       .top_fd = -1,
-			       .staging_fd = -1,
-			       .conflict_store = -1,
-			       .trash_fd = -1,
-			       .receipts_fd = receipts_open(directory, true),
-			       .conflict_set = {.generation = generation},
-			       .conflict_bytes = UINT64_MAX,
-			       .fault = FAULT_INIT};
+	*in = (struct installer){.ctx = ctx,
+				 .top_fd = -1,
+				 .staging_fd = -1,
+				 .conflicts_fd = -1,
+				 .trash_fd = -1,
+				 .receipts_fd = receipts_open(directory, true),
+				 .conflict_set = {.generation = generation},
+				 .conflict_bytes = UINT64_MAX,
+				 .fault = FAULT_INIT};
 	r = trusted_path_open(directory, &in->top_fd, fault);
 	if (r)
 		return r;
 	trash_make_room(ctx, 0);
-	if (ctx->receipts_basis)
+	if (ctx->receipt_validity)
 		receipts_set_position(in->receipts_fd,
-				      &ctx->receipts_basis->source_lineage.position);
+				      &ctx->receipt_validity->source_lineage.position);
 	return stage_open(directory, slot, &in->staging_fd, fault);
 }
 
-void install_close(struct install *in)
+void install_close(struct installer *in)
 {
 	const struct daemon_context *ctx = TAKE(in->ctx);
 
@@ -231,8 +232,8 @@ void install_close(struct install *in)
 		log_line(ctx->log, LOG_WARNING,
 			 "saved %zu more local files as conflicts; see quorate-rsync conflicts",
 			 in->conflicts_saved - LOGGED_CONFLICTS_MAX);
-	if (in->conflict_store >= 0)
-		conflicts_find_newest(ctx->config, ctx->history->newest_conflicts);
+	if (in->conflicts_fd >= 0)
+		conflicts_find_newest(ctx->config, ctx->pass_history->newest_conflict_dir);
 	if (in->trash_fd >= 0)
 		trash_enforce_limits(ctx);
 	if (in->staging_fd >= 0)
@@ -240,12 +241,12 @@ void install_close(struct install *in)
 	cleanup_close(&in->top_fd);
 	cleanup_close(&in->staging_fd);
 	cleanup_close(&in->receipts_fd);
-	cleanup_close(&in->conflict_store);
+	cleanup_close(&in->conflicts_fd);
 	cleanup_close(&in->trash_fd);
 }
 
 /* Everything that one pass displaces is in one set, dated by its first entry. */
-static const struct conflicts_set *install_get_conflict_set(struct install *in)
+static const struct conflicts_set *install_get_conflict_set(struct installer *in)
 {
 	if (!in->conflict_set.time)
 		in->conflict_set.time = time(NULL);
@@ -253,23 +254,23 @@ static const struct conflicts_set *install_get_conflict_set(struct install *in)
 }
 
 /* Returns 0, -ENOBUFS if the quota is used up, or another -errno. */
-static int install_save_conflict(struct install *in, const struct entry *e,
-				 enum install_quota quota)
+static int install_save_conflict(struct installer *in, const struct entry *e,
+				 enum conflict_quota quota)
 {
 	const uint64_t limit = ((uint64_t)in->ctx->config->conflict_limit << 20) * quota;
-	int r = in->conflict_store >= 0 ? 0 :
-					  conflicts_open(in->ctx->config, true, &in->conflict_store,
-							 in->error ? NULL : &in->fault);
+	int r = in->conflicts_fd >= 0 ? 0 :
+					conflicts_open(in->ctx->config, true, &in->conflicts_fd,
+						       in->error ? NULL : &in->fault);
 
 	if (r) {
 		in->error = in->error ? in->error : r;
 		return r;
 	}
 	if (in->conflict_bytes == UINT64_MAX)
-		in->conflict_bytes = conflicts_usage(in->conflict_store);
+		in->conflict_bytes = conflicts_usage(in->conflicts_fd);
 	if (limit && !in->ignore_conflict_limit && in->conflict_bytes >= limit)
 		return -ENOBUFS;
-	r = conflicts_save(in->conflict_store, install_get_conflict_set(in), in->top_fd, e, false);
+	r = conflicts_save(in->conflicts_fd, install_get_conflict_set(in), in->top_fd, e, false);
 	if (r <= 0)
 		return r;
 	in->conflict_bytes += conflicts_entry_usage(e);
@@ -283,15 +284,15 @@ static int install_save_conflict(struct install *in, const struct entry *e,
 
 static bool is_file_or_link(const struct entry *e)
 {
-	return entry_is_file(e) || entry_is_link(e);
+	return entry_is_file(e) || entry_is_symlink(e);
 }
 
 /*
  * Saves a local file as a conflict, unless it equals `successor`, the entry that replaces it (may be
  * NULL). Returns 1 if it was saved, 0 if that is not needed, or -errno.
  */
-static int install_save_if_local(struct install *in, const struct entry *e,
-				 const struct entry *successor, enum install_quota quota)
+static int install_save_if_conflict(struct installer *in, const struct entry *e,
+				    const struct entry *successor, enum conflict_quota quota)
 {
 	bool differs;
 	int r;
@@ -305,7 +306,7 @@ static int install_save_if_local(struct install *in, const struct entry *e,
 	return r ? r : differs;
 }
 
-static int install_save_to_trash(struct install *in, int top_fd, const struct entry *e)
+static int install_save_to_trash(struct installer *in, int top_fd, const struct entry *e)
 {
 	return is_file_or_link(e) || entry_is_directory(e) ?
 		       trash_put(in->ctx, &in->trash_fd, install_get_conflict_set(in), top_fd, e) :
@@ -313,22 +314,22 @@ static int install_save_to_trash(struct install *in, int top_fd, const struct en
 }
 
 /* Keeps an entry that is about to be displaced, as a conflict or else in the trash. */
-static int install_back_up_entry(struct install *in, const struct entry *e,
-				 const struct entry *successor, enum install_quota quota)
+static int install_back_up_entry(struct installer *in, const struct entry *e,
+				 const struct entry *successor, enum conflict_quota quota)
 {
-	const int r = install_save_if_local(in, e, successor, quota);
+	const int r = install_save_if_conflict(in, e, successor, quota);
 
 	return r < 0 ? r : r ? 0 : install_save_to_trash(in, in->top_fd, e);
 }
 
-int install_save_snapshot_conflict(struct install *in, const struct entry *e)
+int install_save_snapshot_conflict(struct installer *in, const struct entry *e)
 {
-	const int r = install_save_if_local(in, e, NULL, INSTALL_QUOTA_UNLIMITED);
+	const int r = install_save_if_conflict(in, e, NULL, CONFLICT_QUOTA_UNLIMITED);
 
 	return r < 0 ? install_set_error(in, "save", e->path, r) : 0;
 }
 
-int install_prune_snapshot_file(struct install *in, int top_fd, const struct entry *e)
+int install_prune_snapshot_file(struct installer *in, int top_fd, const struct entry *e)
 {
 	int r = e->st.stx_nlink == 1 ? install_save_to_trash(in, top_fd, e) : 0;
 
@@ -341,14 +342,14 @@ int install_prune_snapshot_file(struct install *in, int top_fd, const struct ent
  * Checks an entry again after it was moved out of the replicated directory: a program may have
  * replaced it or written to it since install_back_up_entry(), or may still write to it.
  */
-static int install_recheck_displaced(struct install *in, struct entry *e)
+static int install_recheck_displaced(struct installer *in, struct entry *e)
 {
 	/* Check for writers first: once the last one is gone, the size and time are final. */
-	int r = entry_has_writer(e) ? install_save_conflict(in, e, INSTALL_QUOTA_UNLIMITED) :
+	int r = entry_has_writer(e) ? install_save_conflict(in, e, CONFLICT_QUOTA_UNLIMITED) :
 				      entry_stat(e);
 
 	if (!r)
-		r = install_save_if_local(in, e, NULL, INSTALL_QUOTA_UNLIMITED);
+		r = install_save_if_conflict(in, e, NULL, CONFLICT_QUOTA_UNLIMITED);
 	if (!r && e->st.stx_nlink == 1 && !entry_is_directory(e))
 		r = install_save_to_trash(in, in->top_fd, e);
 	/* With mode=snapshot a file keeps its receipt, because older snapshots still contain it. */
@@ -359,7 +360,7 @@ static int install_recheck_displaced(struct install *in, struct entry *e)
 
 /* Installing ----------------------------------------------------------------------------------- */
 
-static int install_trigger_hooks(const struct install *in, const char *path)
+static int install_mark_hooks_due(const struct installer *in, const char *path)
 {
 	if (in->ctx->hooks)
 		hooks_match_path(in->ctx->hooks, path);
@@ -367,22 +368,24 @@ static int install_trigger_hooks(const struct install *in, const char *path)
 }
 
 /* Applies one phase to the contents of a directory that a file replaces. Returns 0 or -errno. */
-static int install_displace_children(struct install *in, const char *path, enum install_phase phase)
+static int install_displace_children(struct installer *in, const char *path,
+				     enum displace_phase phase)
 {
 	AUTO_WALK struct walk walk = WALK_INIT;
 	int r = 0;
 
-	walk_start(&walk, phase == INSTALL_PHASE_RECHECK ? in->staging_fd : in->top_fd, path,
+	walk_start(&walk, phase == DISPLACE_RECHECK ? in->staging_fd : in->top_fd, path,
 		   in->ctx->filter);
 	while (r >= 0 && walk_next(&walk)) {
 		if (walk.is_mount || walk.excluded)
 			return -EBUSY;
-		if (phase == INSTALL_PHASE_CHECK)
-			r = install_save_if_local(in, &walk.entry, NULL, INSTALL_QUOTA_OVERWRITE);
-		else if (phase == INSTALL_PHASE_PRESERVE)
+		if (phase == DISPLACE_SAVE_CONFLICTS)
+			r = install_save_if_conflict(in, &walk.entry, NULL,
+						     CONFLICT_QUOTA_OVERWRITE);
+		else if (phase == DISPLACE_SAVE_TO_TRASH)
 			r = install_save_to_trash(in, in->top_fd, &walk.entry);
 		else if (!(r = install_recheck_displaced(in, &walk.entry)))
-			in->deleted_count += (size_t)install_trigger_hooks(in, walk.entry.path);
+			in->deleted_count += (size_t)install_mark_hooks_due(in, walk.entry.path);
 	}
 	return r < 0 ? r : walk.error;
 }
@@ -394,14 +397,14 @@ static int install_rename(const struct entry *from, const struct entry *to, unsi
 }
 
 /* Moves an entry to a free name. Returns -EEXIST if a program has taken the name meanwhile. */
-static int install_move(const struct entry *from, const struct entry *to)
+static int install_rename_noreplace(const struct entry *from, const struct entry *to)
 {
 	const int r = install_rename(from, to, RENAME_NOREPLACE);
 
 	return r == -EINVAL ? install_rename(from, to, 0) : r;
 }
 
-static int install_exchange(const struct install *in, const struct entry *staged,
+static int install_exchange(const struct installer *in, const struct entry *staged,
 			    const struct entry *live)
 {
 	const struct entry spare = {.parent_fd = in->staging_fd, .name = INSTALL_DISPLACED_PATH};
@@ -424,21 +427,21 @@ static int install_exchange(const struct install *in, const struct entry *staged
 	return r ? r : install_rename(&spare, staged, 0);
 }
 
-static int install_replace(struct install *in, struct entry *staged, const struct entry *live)
+static int install_replace(struct installer *in, struct entry *staged, const struct entry *live)
 {
 	int r = entry_is_directory(live) ?
-			install_displace_children(in, live->path, INSTALL_PHASE_CHECK) :
-			install_back_up_entry(in, live, staged, INSTALL_QUOTA_OVERWRITE);
+			install_displace_children(in, live->path, DISPLACE_SAVE_CONFLICTS) :
+			install_back_up_entry(in, live, staged, CONFLICT_QUOTA_OVERWRITE);
 
 	if (!r && entry_is_directory(live))
-		r = install_displace_children(in, live->path, INSTALL_PHASE_PRESERVE);
+		r = install_displace_children(in, live->path, DISPLACE_SAVE_TO_TRASH);
 	if (!r)
 		r = install_exchange(in, staged, live);
 	if (r)
 		return r;
 	r = entry_stat(staged); /* after the exchange, `staged` is the old entry */
 	if (!r && entry_is_directory(staged))
-		r = install_displace_children(in, staged->path, INSTALL_PHASE_RECHECK);
+		r = install_displace_children(in, staged->path, DISPLACE_RECHECK);
 	if (!r)
 		r = install_recheck_displaced(in, staged);
 	if (r)
@@ -449,7 +452,7 @@ static int install_replace(struct install *in, struct entry *staged, const struc
 }
 
 /* Like entry_open(), but also returns -EBUSY for an excluded entry. */
-static int install_lookup(const struct install *in, const char *path, struct entry *live)
+static int install_open_live(const struct installer *in, const char *path, struct entry *live)
 {
 	const int r = entry_open(in->top_fd, path, live);
 
@@ -467,7 +470,7 @@ static bool install_same_special_file(const struct entry *a, const struct entry 
 }
 
 /* Gives a FIFO or device new attributes but keeps its inode, which programs may have open. */
-static int install_update_special_file(struct install *in, const struct entry *staged,
+static int install_update_special_file(struct installer *in, const struct entry *staged,
 				       const struct entry *live)
 {
 	AUTO_CLOSE int fd = openat(live->parent_fd, live->name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
@@ -487,7 +490,7 @@ static int install_update_special_file(struct install *in, const struct entry *s
 	    chmod(path, to->stx_mode & 07777) < 0 || utimensat(AT_FDCWD, path, times, 0) < 0)
 		return install_set_error(in, "update", live->path, -errno);
 	receipts_remove(in->receipts_fd, live);
-	return install_trigger_hooks(in, live->path);
+	return install_mark_hooks_due(in, live->path);
 }
 
 /*
@@ -504,7 +507,7 @@ static void install_set_selinux_label(const struct entry *staged, const struct e
 	selinux_copy_label(fd, old < 0 ? live->parent_fd : old, NULL);
 }
 
-int install_entry(struct install *in, const char *path)
+int install_entry(struct installer *in, const char *path)
 {
 	AUTO_ENTRY struct entry staged = ENTRY_INIT, live = ENTRY_INIT;
 	int r = entry_open(in->staging_fd, path, &staged);
@@ -515,7 +518,7 @@ int install_entry(struct install *in, const char *path)
 	/* Nothing would listen on a copy of a socket, and it could never be removed again. */
 	if (S_ISSOCK(staged.st.stx_mode))
 		return install_remove(in, path, false);
-	r = install_lookup(in, path, &live);
+	r = install_open_live(in, path, &live);
 	if (r == -EXDEV && live.parent_fd < 0)
 		return 0;
 	if (!r && (entry_same_inode(&staged, &live) || S_ISSOCK(live.st.stx_mode)))
@@ -529,9 +532,9 @@ int install_entry(struct install *in, const char *path)
 	if (!r)
 		r = install_replace(in, &staged, &live);
 	else if (r == -ENOENT && live.parent_fd >= 0)
-		r = install_move(&staged, &live);
+		r = install_rename_noreplace(&staged, &live);
 	if (!r)
-		return install_trigger_hooks(in, path);
+		return install_mark_hooks_due(in, path);
 	receipts_remove(in->receipts_fd, &arriving);
 	return install_set_error(in, "install", path, r == -EXDEV ? -EBUSY : r);
 }
@@ -543,7 +546,7 @@ static bool install_replicates_xattr(const struct rsync_config *config, const ch
 	return config->xattrs && strncmp(name, "system.", strlen("system.")) != 0;
 }
 
-static int install_copy_xattr(struct install_xattrs *a, const char *name, int from, int to)
+static int install_copy_xattr(struct xattr_buffers *a, const char *name, int from, int to)
 {
 	const ssize_t present = fgetxattr(to, name, a->target_value, sizeof(a->target_value));
 	const ssize_t wanted = fgetxattr(from, name, a->source_value, sizeof(a->source_value));
@@ -557,7 +560,7 @@ static int install_copy_xattr(struct install_xattrs *a, const char *name, int fr
 
 static int install_copy_xattrs(const struct rsync_config *config, int from, int to)
 {
-	AUTO_FREE struct install_xattrs *a = malloc(sizeof(*a));
+	AUTO_FREE struct xattr_buffers *a = malloc(sizeof(*a));
 	int changed = 0;
 
 	if (!a)
@@ -599,10 +602,10 @@ int install_copy_attributes(const struct rsync_config *config, int from, int to)
 	return r ? r : owner || mode;
 }
 
-static int install_create_directory(struct install *in, const char *path)
+static int install_create_directory(struct installer *in, const char *path)
 {
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
-	int r = install_lookup(in, path, &live);
+	int r = install_open_live(in, path, &live);
 	const bool missing = r == -ENOENT && live.parent_fd >= 0;
 
 	if (missing)
@@ -615,7 +618,7 @@ static int install_create_directory(struct install *in, const char *path)
 	return missing;
 }
 
-int install_directory(struct install *in, const char *path)
+int install_directory(struct installer *in, const char *path)
 {
 	const int created = *path ? install_create_directory(in, path) : 0;
 	AUTO_CLOSE int staged = -1, live = -1;
@@ -629,10 +632,10 @@ int install_directory(struct install *in, const char *path)
 		return r == -EXDEV ?
 			       0 :
 			       install_set_error(in, "update directory", *path ? path : ".", r);
-	return *path && (r || created) ? install_trigger_hooks(in, path) : r;
+	return *path && (r || created) ? install_mark_hooks_due(in, path) : r;
 }
 
-void install_revoke_receipt(struct install *in, const struct entry *staged,
+void install_revoke_receipt(struct installer *in, const struct entry *staged,
 			    const struct entry *live)
 {
 	if (staged->st.stx_size == live->st.stx_size &&
@@ -640,8 +643,8 @@ void install_revoke_receipt(struct install *in, const struct entry *staged,
 		receipts_remove(in->receipts_fd, live);
 }
 
-void install_keep_existing_file(struct install *in, const struct stage_seed *seed,
-				const struct entry *staged, bool updated)
+void install_record_same_content(struct installer *in, const struct stage_seed *seed,
+				 const struct entry *staged, bool updated)
 {
 	/*
 	 * Detects a modification time that rsync has set. A local write would have set the
@@ -655,21 +658,21 @@ void install_keep_existing_file(struct install *in, const struct stage_seed *see
 				stage_seed_is_intact(seed, staged) && !entry_has_writer(staged))
 		receipts_add(in->receipts_fd, staged);
 	if (updated)
-		(void)install_trigger_hooks(in, staged->path);
+		(void)install_mark_hooks_due(in, staged->path);
 }
 
 /* Deleting ------------------------------------------------------------------------------------- */
 
-static int install_remove_file(struct install *in, const struct entry *live, bool renamed)
+static int install_remove_file(struct installer *in, const struct entry *live, bool renamed)
 {
 	struct entry displaced = {
 		.parent_fd = in->staging_fd, .name = INSTALL_DISPLACED_PATH, .path = live->path};
 	int r = renamed && live->st.stx_nlink > 1 ?
-			install_save_if_local(in, live, NULL, INSTALL_QUOTA_DELETION) :
-			install_back_up_entry(in, live, NULL, INSTALL_QUOTA_DELETION);
+			install_save_if_conflict(in, live, NULL, CONFLICT_QUOTA_DELETION) :
+			install_back_up_entry(in, live, NULL, CONFLICT_QUOTA_DELETION);
 
 	if (r >= 0)
-		r = install_move(live, &displaced);
+		r = install_rename_noreplace(live, &displaced);
 	if (r)
 		return r;
 	r = entry_stat(&displaced);
@@ -678,11 +681,11 @@ static int install_remove_file(struct install *in, const struct entry *live, boo
 	if (!r && unlinkat(displaced.parent_fd, displaced.name, 0) < 0)
 		r = -errno;
 	if (r)
-		(void)install_move(&displaced, live);
+		(void)install_rename_noreplace(&displaced, live);
 	return r;
 }
 
-static int install_remove_directory(struct install *in, const struct entry *live)
+static int install_remove_directory(struct installer *in, const struct entry *live)
 {
 	AUTO_WALK struct walk walk = WALK_INIT;
 
@@ -695,10 +698,10 @@ static int install_remove_directory(struct install *in, const struct entry *live
 	return unlinkat(live->parent_fd, live->name, AT_REMOVEDIR) < 0 ? -errno : 0;
 }
 
-int install_remove(struct install *in, const char *path, bool renamed)
+int install_remove(struct installer *in, const char *path, bool renamed)
 {
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
-	int r = install_lookup(in, path, &live);
+	int r = install_open_live(in, path, &live);
 
 	if (r == -ENOENT || r == -ENOTDIR || r == -EXDEV || r == -EBUSY ||
 	    S_ISSOCK(live.st.stx_mode))
@@ -712,5 +715,5 @@ int install_remove(struct install *in, const char *path, bool renamed)
 	if (r)
 		return install_set_error(in, "delete", path, r);
 	in->deleted_count++;
-	return install_trigger_hooks(in, path);
+	return install_mark_hooks_due(in, path);
 }

@@ -45,9 +45,9 @@ struct stage_seed {
 	bool had_receipt; /* the file had a receipt when it was linked */
 };
 
-struct install {
+struct installer {
 	const struct daemon_context *ctx; /* NULL while the installer is closed */
-	int top_fd, staging_fd, receipts_fd, conflict_store, trash_fd;
+	int top_fd, staging_fd, receipts_fd, conflicts_fd, trash_fd;
 	struct conflicts_set conflict_set;
 	uint64_t conflict_bytes; /* bytes in the conflict store; UINT64_MAX: not measured */
 
@@ -64,54 +64,55 @@ struct install {
 };
 
 /* Opens the installer; `slot` names a large-file slot, or is NULL. Returns 0, or -errno with the fault set. */
-int install_open(struct install *install, const struct daemon_context *ctx, const char *directory,
+int install_open(struct installer *install, const struct daemon_context *ctx, const char *directory,
 		 const char *slot, uint64_t generation, struct fault *fault);
-void install_close(struct install *install); /* empties the staging directory */
+void install_close(struct installer *install); /* empties the staging directory */
 
 /* Creates the directory if it is missing and gives it the attributes of the staged one. */
-int install_directory(struct install *install, const char *path);
+int install_directory(struct installer *install, const char *path);
 
 /* Moves the staged entry into place atomically, whatever the types of the old and the new one. */
-int install_entry(struct install *install, const char *path);
+int install_entry(struct installer *install, const char *path);
 
 /*
  * Removes one entry. A directory that is not empty stays, which is not an error. A `renamed` file
  * needs no place in the trash if it still has another name.
  */
-int install_remove(struct install *install, const char *path, bool renamed);
+int install_remove(struct installer *install, const char *path, bool renamed);
 
 /*
  * Records that rsync has found the existing file (the seed) equal to the
  * source's. `updated` is set if rsync has changed the file's attributes.
  */
-void install_keep_existing_file(struct install *install, const struct stage_seed *seed,
-				const struct entry *staged, bool updated);
+void install_record_same_content(struct installer *install, const struct stage_seed *seed,
+				 const struct entry *staged, bool updated);
 
 /*
  * Call for a file whose content differs from the source's although no change was announced. If the
  * staged version has the same size and time, nothing shows which side has changed, so the local
  * file loses its receipt and will be saved as a conflict.
  */
-void install_revoke_receipt(struct install *install, const struct entry *staged,
+void install_revoke_receipt(struct installer *install, const struct entry *staged,
 			    const struct entry *live);
 
 /* Saves an entry of an old snapshot as a conflict, unless it is a copy. Returns 0 or -errno. */
-int install_save_snapshot_conflict(struct install *install, const struct entry *entry);
+int install_save_snapshot_conflict(struct installer *install, const struct entry *entry);
 
 /* Removes a file from the old snapshot `top_fd`; its last name goes to the trash. 0 or -errno. */
-int install_prune_snapshot_file(struct install *install, int top_fd, const struct entry *entry);
+int install_prune_snapshot_file(struct installer *install, int top_fd, const struct entry *entry);
 
 /* Copies the configured attributes between two directories. Returns 1 if any differed, 0, or -errno. */
 int install_copy_attributes(const struct rsync_config *config, int from, int to);
 
 /* Records "cannot OPERATION PATH: ..." if it is the first error. Returns the error. */
-int install_set_error(struct install *install, const char *operation, const char *path, int error);
+int install_set_error(struct installer *install, const char *operation, const char *path,
+		      int error);
 
 /*
  * Hard-links the existing file `basis` to `path` in the staging directory. A failure only means
  * that the whole file is sent.
  */
-struct stage_seed stage_seed(const struct install *install, const struct entry *basis,
+struct stage_seed stage_seed(const struct installer *install, const struct entry *basis,
 			     const char *path);
 
 /*

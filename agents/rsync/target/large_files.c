@@ -32,11 +32,11 @@ struct large_file {
 		LARGE_FILE_NEW,
 		LARGE_FILE_SIZE_REQUESTED,
 		LARGE_FILE_SIZE_KNOWN
-	} stage;
+	} size_state;
 	uint64_t size;
 	bool needs_transfer; /* in size or time, so that its content must be transferred */
-	bool added_in_pass;
-	uint64_t sequence; /* large_files.applied_sequence when it was first added */
+	bool added_in_latest_pass;
+	uint64_t queued_sequence; /* large_files.applied_sequence when it was first added */
 	/* and when it was added during its transfer; otherwise UINT64_MAX */
 	uint64_t requeued_sequence;
 	unsigned failures;
@@ -49,7 +49,7 @@ struct large_files_slot {
 	struct large_files *queue;
 	const char *directory_name;
 	struct large_file *file; /* in transit, or NULL */
-	struct changes paths;
+	struct changes pass_paths;
 	struct pass *pass;
 };
 
@@ -57,8 +57,8 @@ struct large_files {
 	const struct daemon_context *ctx;
 	void (*on_change)(bool overflowed, void *data);
 	void *data;
-	struct pass_options options; /* of the latest pass */
-	uint64_t sequence;	     /* the last fully applied change message when it started */
+	struct pass_options pass_options; /* of the latest pass */
+	uint64_t applied_sequence; /* the last fully applied change message when it started */
 	bool paused, overflowed;
 	struct large_file *items[LARGE_FILES_QUEUED_MAX];
 	size_t count;
@@ -91,7 +91,7 @@ static uint64_t large_files_local_size(const struct large_files *queue, const ch
 }
 
 /* Also kills the file's transfer, so that it does not reappear after its deletion. */
-static void large_files_free(struct large_files *queue, size_t index)
+static void large_files_free_item(struct large_files *queue, size_t index)
 {
 	struct large_file *file = queue->items[index];
 
@@ -108,7 +108,7 @@ static void large_files_free(struct large_files *queue, size_t index)
 
 static void large_files_remove(struct large_files *queue, size_t index)
 {
-	large_files_free(queue, index);
+	large_files_free_item(queue, index);
 	for (size_t i = 0; !queue->count && i < LARGE_FILES_SLOT_COUNT; i++)
 		disk_remove_partial_files(queue->ctx->config->directory,
 					  queue->slots[i].directory_name);
@@ -134,8 +134,8 @@ static void large_files_on_query_done(const struct pull_result *result, void *da
 	queue->size_query = NULL;
 	changes_clear(&queue->queried_paths);
 	for (size_t i = 0; i < queue->count; i++)
-		if (queue->items[i]->stage == LARGE_FILE_SIZE_REQUESTED)
-			queue->items[i]->stage = LARGE_FILE_SIZE_KNOWN;
+		if (queue->items[i]->size_state == LARGE_FILE_SIZE_REQUESTED)
+			queue->items[i]->size_state = LARGE_FILE_SIZE_KNOWN;
 	loop_timer_set(&queue->timer, 0);
 }
 
@@ -144,7 +144,7 @@ static void large_files_query_sizes(struct large_files *queue)
 	static const struct pull_ops ops = {.on_item = large_files_on_size,
 					    .done = large_files_on_query_done};
 	const struct pull_options options = {.kind = PULL_MEASURE_SIZES,
-					     .pass = &queue->options,
+					     .pass = &queue->pass_options,
 					     .directory = queue->ctx->config->directory,
 					     .paths = &queue->queried_paths};
 
@@ -153,9 +153,9 @@ static void large_files_query_sizes(struct large_files *queue)
 	for (size_t i = 0; i < queue->count; i++) {
 		struct large_file *file = queue->items[i];
 
-		if (file->stage != LARGE_FILE_NEW || !deadline_passed(&file->retry_at))
+		if (file->size_state != LARGE_FILE_NEW || !deadline_passed(&file->retry_at))
 			continue;
-		file->stage = LARGE_FILE_SIZE_REQUESTED;
+		file->size_state = LARGE_FILE_SIZE_REQUESTED;
 		file->size = large_files_local_size(queue, file->path);
 		file->needs_transfer = false;
 		changes_add(&queue->queried_paths, CHANGE_FILE, file->path);
@@ -167,20 +167,20 @@ static void large_files_query_sizes(struct large_files *queue)
 
 static void large_files_postpone(struct large_file *file, const char *error, bool report)
 {
-	file->stage = LARGE_FILE_NEW;
+	file->size_state = LARGE_FILE_NEW;
 	file->retry_at = deadline_in(retry_delay_ms(++file->failures));
 	if (report)
 		(void)snprintf(file->error, sizeof(file->error), "%.150s", error);
 }
 
-static void large_files_on_pass_done(const struct pass_result *result, void *data)
+static void large_files_on_file_done(const struct pass_result *result, void *data)
 {
 	struct large_files_slot *slot = data;
 	struct large_file *file = TAKE(slot->file);
 	struct large_files *queue = slot->queue;
 
 	slot->pass = NULL;
-	if (outcome_is_usable(result->outcome))
+	if (outcome_can_continue(result->outcome))
 		free(TAKE(file->renamed_from));
 	/* The first failure is not reported: a file that changed while it was read arrives next time. */
 	if (result->outcome != OUTCOME_DONE)
@@ -190,8 +190,8 @@ static void large_files_on_pass_done(const struct pass_result *result, void *dat
 	else
 		*file = (struct large_file){.path = file->path,
 					    .queue_reason = file->queue_reason,
-					    .added_in_pass = file->added_in_pass,
-					    .sequence = file->requeued_sequence};
+					    .added_in_latest_pass = file->added_in_latest_pass,
+					    .queued_sequence = file->requeued_sequence};
 	loop_timer_set(&queue->timer, 0);
 	queue->on_change(false, queue->data);
 }
@@ -231,26 +231,26 @@ static int large_files_ensure_space(const struct large_files_slot *slot,
 			 disk_size_text(free_bytes > reserved ? free_bytes - reserved : 0, free));
 }
 
-static void large_files_start(struct large_files_slot *slot, struct large_file *file)
+static void large_files_start_transfer(struct large_files_slot *slot, struct large_file *file)
 {
-	struct pass_options options = slot->queue->options;
+	struct pass_options options = slot->queue->pass_options;
 	struct fault fault = FAULT_INIT;
 
 	options.full_pass = options.ignore_limits = options.break_hard_links = false;
 	options.idle_rsync = NULL;
 	options.large_files = NULL;
-	options.paths = &slot->paths;
+	options.paths = &slot->pass_paths;
 	options.large_file_slot = (struct pass_large_file_slot){
-		.name = slot->directory_name,
+		.dir_name = slot->directory_name,
 		.renamed_from = file->renamed_from,
 		.size = file->size,
 		.compare_checksum = file->queue_reason != LARGE_FILES_CAUSE_DIFFERS,
 		.unannounced = file->queue_reason == LARGE_FILES_CAUSE_VERIFY};
-	changes_clear(&slot->paths);
-	changes_add(&slot->paths, CHANGE_FILE, file->path);
+	changes_clear(&slot->pass_paths);
+	changes_add(&slot->pass_paths, CHANGE_FILE, file->path);
 	file->requeued_sequence = UINT64_MAX;
 	if (large_files_ensure_space(slot, file, &fault) ||
-	    pass_start(slot->queue->ctx, &options, large_files_on_pass_done, slot, &slot->pass,
+	    pass_start(slot->queue->ctx, &options, large_files_on_file_done, slot, &slot->pass,
 		       &fault)) {
 		large_files_postpone(file, fault.reason, true);
 		file->start_refused = true;
@@ -270,7 +270,7 @@ static struct large_file *large_files_choose_next(const struct large_files *queu
 	for (size_t i = 0; i < queue->count; i++) {
 		struct large_file *file = queue->items[i];
 
-		if (file->stage == LARGE_FILE_SIZE_KNOWN &&
+		if (file->size_state == LARGE_FILE_SIZE_KNOWN &&
 		    (file->size > LARGE_FILES_HUGE_THRESHOLD) == huge &&
 		    (!best || file->size < best->size))
 			best = file;
@@ -293,14 +293,14 @@ static void large_files_run_queue(void *data)
 	for (size_t i = 0; i < LARGE_FILES_SLOT_COUNT; i++)
 		for (struct large_file *file;
 		     !queue->slots[i].file && (file = large_files_choose_next(queue, i));) {
-			large_files_start(&queue->slots[i], file);
+			large_files_start_transfer(&queue->slots[i], file);
 			queue->next_report.at_ns = 0;
 		}
 	large_files_query_sizes(queue);
 	for (size_t i = 0; !queue->size_query && i < queue->count; i++)
-		if (queue->items[i]->stage == LARGE_FILE_NEW)
+		if (queue->items[i]->size_state == LARGE_FILE_NEW)
 			delay = MIN(delay, deadline_left(&queue->items[i]->retry_at));
-	if (!queue->timer.set)
+	if (!queue->timer.is_armed)
 		loop_timer_set(&queue->timer, delay);
 	if (!deadline_passed(&queue->next_report))
 		return;
@@ -333,9 +333,9 @@ void large_files_clear(struct large_files *queue)
 	pull_kill(&queue->size_query);
 	changes_clear(&queue->queried_paths);
 	while (queue->count)
-		large_files_free(queue, 0);
+		large_files_free_item(queue, 0);
 	for (size_t i = 0; i < LARGE_FILES_SLOT_COUNT; i++)
-		changes_clear(&queue->slots[i].paths);
+		changes_clear(&queue->slots[i].pass_paths);
 	queue->overflowed = false;
 }
 
@@ -375,16 +375,16 @@ void large_files_add(struct large_files *queue, const char *path, enum large_fil
 		*file = (struct large_file){.path = TAKE(copy),
 					    .renamed_from = origin ? strdup(origin) : NULL,
 					    .queue_reason = cause,
-					    .sequence = queue->sequence};
+					    .queued_sequence = queue->applied_sequence};
 		queue->items[queue->count++] = file;
 	}
 	if (file->queue_reason != cause)
-		file->queue_reason = LARGE_FILES_CAUSE_CHANGED;
-	if (file->stage == LARGE_FILE_SIZE_KNOWN && file != queue->slots[0].file &&
+		file->queue_reason = LARGE_FILES_CAUSE_ANNOUNCED;
+	if (file->size_state == LARGE_FILE_SIZE_KNOWN && file != queue->slots[0].file &&
 	    file != queue->slots[1].file)
-		file->stage = LARGE_FILE_NEW;
-	file->requeued_sequence = queue->sequence;
-	file->added_in_pass = true;
+		file->size_state = LARGE_FILE_NEW;
+	file->requeued_sequence = queue->applied_sequence;
+	file->added_in_latest_pass = true;
 	file->retry_at.at_ns = 0;
 	loop_timer_set(&queue->timer, 0);
 }
@@ -407,15 +407,15 @@ static void large_files_pause(struct large_files *queue, bool pause)
 	loop_timer_set(&queue->timer, 0);
 }
 
-void large_files_begin_pass(struct large_files *queue, const struct pass_options *options,
-			    uint64_t sequence)
+void large_files_before_pass(struct large_files *queue, const struct pass_options *options,
+			     uint64_t sequence)
 {
 	if (!queue)
 		return;
-	queue->options = *options;
-	queue->sequence = sequence;
+	queue->pass_options = *options;
+	queue->applied_sequence = sequence;
 	for (size_t i = queue->count; i--;) {
-		queue->items[i]->added_in_pass = false;
+		queue->items[i]->added_in_latest_pass = false;
 		if (changes_has(options->paths, CHANGE_DELETED, queue->items[i]->path) ||
 		    changes_find_removed_parent(options->paths, queue->items[i]->path))
 			large_files_remove(queue, i);
@@ -423,12 +423,12 @@ void large_files_begin_pass(struct large_files *queue, const struct pass_options
 	large_files_pause(queue, queue->ctx->config->bwlimit != 0);
 }
 
-void large_files_end_pass(struct large_files *queue, bool compared)
+void large_files_after_pass(struct large_files *queue, bool compared)
 {
 	if (!queue)
 		return;
 	for (size_t i = queue->count; compared && i--;)
-		if (!queue->items[i]->added_in_pass && queue->items[i]->needs_transfer)
+		if (!queue->items[i]->added_in_latest_pass && queue->items[i]->needs_transfer)
 			large_files_remove(queue, i);
 	large_files_pause(queue, false);
 }
@@ -459,11 +459,12 @@ struct large_files_status large_files_get_status(const struct large_files *queue
 						      NULL;
 	const struct large_file *file = slot ? slot->file : NULL;
 	struct large_files_status status = {.pending = large_files_pending(queue),
-					    .sequence = UINT64_MAX};
+					    .applied_sequence = UINT64_MAX};
 	char size[DISK_SIZE_TEXT_MAX];
 
 	for (size_t i = 0; queue && large_files_next_pending(queue, &i);)
-		status.sequence = MIN(status.sequence, queue->items[i - 1]->sequence);
+		status.applied_sequence =
+			MIN(status.applied_sequence, queue->items[i - 1]->queued_sequence);
 	if (file && file->needs_transfer && file->size)
 		(void)snprintf(status.text, sizeof(status.text), "transferring %.100s: %d %% of %s",
 			       file->path,

@@ -29,11 +29,12 @@ struct pass_options;
 #define LARGE_FILES_QUEUED_MAX 1000 /* after an overflow, a full pass finds the rest */
 
 struct large_files_status {
-	size_t pending;	    /* outstanding files */
-	uint64_t sequence;  /* if there are any: the last change message that is fully applied */
-	bool failing;	    /* a file cannot be transferred; see `text` */
-	bool start_refused; /* its transfer could not start, typically for lack of space */
-	char text[160];	    /* the progress or the error, or "" */
+	size_t pending; /* outstanding files */
+	uint64_t
+		applied_sequence; /* if there are any: the last change message that is fully applied */
+	bool failing;		  /* a file cannot be transferred; see `text` */
+	bool start_refused;	  /* its transfer could not start, typically for lack of space */
+	char text[160];		  /* the progress or the error, or "" */
 };
 
 /*
@@ -51,18 +52,18 @@ void large_files_clear(struct large_files *queue); /* also kills running transfe
  * back the reported sequence number at `sequence` until they have arrived. With bwlimit, transfers
  * are suspended until it ends.
  */
-void large_files_begin_pass(struct large_files *queue, const struct pass_options *options,
-			    uint64_t sequence);
+void large_files_before_pass(struct large_files *queue, const struct pass_options *options,
+			     uint64_t sequence);
 
 /* `compared`: it was a full pass, so the source lacks the queued files that it did not add again. */
-void large_files_end_pass(struct large_files *queue, bool compared);
+void large_files_after_pass(struct large_files *queue, bool compared);
 
 /* Returns the largest size that a pass transfers itself. It is lower with bwlimit or a nearly full disk. */
 uint64_t large_files_size_threshold(const struct large_files *queue);
 
 enum large_files_cause {
-	LARGE_FILES_CAUSE_DIFFERS, /* it differs from the source in size or time */
-	LARGE_FILES_CAUSE_CHANGED, /* it was announced, and may differ only in content */
+	LARGE_FILES_CAUSE_DIFFERS,   /* it differs from the source in size or time */
+	LARGE_FILES_CAUSE_ANNOUNCED, /* it was announced, and may differ only in content */
 	LARGE_FILES_CAUSE_VERIFY, /* a routine checksum comparison; the file does not count as outstanding */
 };
 /* `origin` is copied; see pass_large_file_slot.renamed_from. */

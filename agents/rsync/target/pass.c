@@ -24,8 +24,8 @@
 #include "rsync/target/pass_steps.h"
 
 /* While the source scans for replaced files, each poll waits this much longer, for about a minute in all. */
-#define PASS_POLL_INTERVAL_MS 20
-#define PASS_POLLS_MAX 80
+#define REPLACED_POLL_STEP_MS 20
+#define REPLACED_POLLS_MAX 80
 
 /* Why a file that looks equal is compared by content. */
 enum pass_checksum_reason {
@@ -40,7 +40,7 @@ static void pass_run(void *data);
 static void pass_set_outcome(struct pass *p, enum outcome outcome, const char *reason)
 {
 	if (outcome == OUTCOME_DONE || outcome == p->result.outcome ||
-	    !outcome_is_usable(p->result.outcome) ||
+	    !outcome_can_continue(p->result.outcome) ||
 	    (p->result.outcome == OUTCOME_DISK_FULL && outcome == OUTCOME_PARTIAL))
 		return;
 	p->result.outcome = outcome;
@@ -89,7 +89,7 @@ static void pass_on_pull_done(const struct pull_result *result, void *data)
 	struct pass *p = data;
 
 	p->pull = NULL;
-	p->transfer.pull_complete = outcome_is_usable(result->outcome);
+	p->transfer.pull_complete = outcome_can_continue(result->outcome);
 	p->transfer.pull_had_errors = result->outcome != OUTCOME_DONE;
 	pass_set_outcome(p, result->outcome, result->reason);
 	pass_run(p);
@@ -130,11 +130,10 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
  * each full pass, which left no local file behind. On the source, they replicated open files only
  * in the targets' periodic full passes, so two intervals are subtracted.
  */
-static int64_t adoption_replicated_before(const struct daemon_context *ctx,
-					  const struct entry *token)
+static int64_t adoption_legacy_cutoff(const struct daemon_context *ctx, const struct entry *token)
 {
 	const int64_t served =
-		ctx->history->was_source_until - 2 * ctx->config->full_sync_interval * 1000000;
+		ctx->pass_history->was_source_until - 2 * ctx->config->full_sync_interval * 1000000;
 
 	return MAX(served, entry_time_ns(token->st.stx_mtime));
 }
@@ -145,15 +144,15 @@ static bool adoption_start(struct pass *p)
 	AUTO_ENTRY struct entry token = ENTRY_INIT;
 	const bool has_token =
 		!entry_open(p->install.top_fd, CONFIG_PRIVATE_DIR "/" GUARD_TOKEN_FILE, &token);
-	const uint64_t generation = receipts_generation(p->install.receipts_fd);
-	static const struct receipts_basis none;
+	const uint64_t generation = receipts_checked_generation(p->install.receipts_fd);
+	static const struct receipt_validity none;
 
-	p->receipts_basis = p->ctx->receipts_basis ? p->ctx->receipts_basis : &none;
-	if (generation == p->options.generation && !p->options.may_have_conflicts &&
-	    !p->receipts_basis->unclean_shutdown)
+	p->receipt_validity = p->ctx->receipt_validity ? p->ctx->receipt_validity : &none;
+	if (generation == p->options.source_generation && !p->options.may_have_conflicts &&
+	    !p->receipt_validity->unclean_shutdown)
 		return false;
 	if (generation == RECEIPTS_NO_GENERATION && has_token && !p->options.may_have_conflicts)
-		p->replicated_before = adoption_replicated_before(p->ctx, &token);
+		p->legacy_sync_cutoff = adoption_legacy_cutoff(p->ctx, &token);
 	walk_start(&p->walk, p->install.top_fd, "", p->ctx->filter);
 	return true;
 }
@@ -167,17 +166,17 @@ static bool adoption_file_was_replicated(const struct pass *p, const struct entr
 	AUTO_ENTRY struct entry root = ENTRY_INIT;
 	const struct change *obsolete;
 
-	if (entry_time_ns(e->st.stx_ctime) > p->replicated_before)
+	if (entry_time_ns(e->st.stx_ctime) > p->legacy_sync_cutoff)
 		return false;
 	obsolete = changes_find_removed_parent(&p->differences, e->path);
 	return !obsolete || (!entry_open(p->install.top_fd, obsolete->path, &root) &&
-			     entry_time_ns(root.st.stx_ctime) <= p->replicated_before);
+			     entry_time_ns(root.st.stx_ctime) <= p->legacy_sync_cutoff);
 }
 
 /* Returns whether the source's history includes the version that a receipt was issued for. */
 static bool source_history_has_version(const struct pass *p, const struct position *stamp)
 {
-	const struct receipts_basis *basis = p->receipts_basis;
+	const struct receipt_validity *basis = p->receipt_validity;
 
 	if (!stamp->generation) /* it stands for the position of the whole copy */
 		return !p->options.may_have_conflicts;
@@ -188,18 +187,18 @@ static bool source_history_has_version(const struct pass *p, const struct positi
 	return lineage_contains(&basis->source_lineage, stamp);
 }
 
-static void adoption_keep_file(struct pass *p, const struct position *stamp, bool equal)
+static void adoption_keep_receipt(struct pass *p, const struct position *stamp, bool equal)
 {
 	const struct entry *e = &p->walk.entry;
 
 	if (stamp->generation)
 		receipts_renew(p->install.receipts_fd, e, stamp,
-			       &p->receipts_basis->source_lineage);
+			       &p->receipt_validity->source_lineage);
 	else if (equal)
 		receipts_add(p->install.receipts_fd, e);
-	if (equal && entry_is_file(e) && p->receipts_basis->unclean_shutdown &&
-	    !position_is_after(&p->receipts_basis->flushed_position, stamp)) {
-		changes_add(&p->ctx->history->unverified_files, CHANGE_FILE, e->path);
+	if (equal && entry_is_file(e) && p->receipt_validity->unclean_shutdown &&
+	    !position_is_after(&p->receipt_validity->flushed_position, stamp)) {
+		changes_add(&p->ctx->pass_history->unverified_files, CHANGE_FILE, e->path);
 		changes_add(&p->differences, CHANGE_FILE, e->path);
 	}
 }
@@ -208,8 +207,8 @@ static enum pass_step pass_adopt_local_files(struct pass *p)
 {
 	const struct entry *e = &p->walk.entry;
 	const int receipts = p->install.receipts_fd;
-	const bool suspect = p->options.local_generation &&
-			     (p->options.may_have_conflicts || p->receipts_basis->unclean_shutdown);
+	const bool suspect = p->options.local_generation && (p->options.may_have_conflicts ||
+							     p->receipt_validity->unclean_shutdown);
 	struct position stamp;
 	bool equal, proven;
 
@@ -217,13 +216,13 @@ static enum pass_step pass_adopt_local_files(struct pass *p)
 		return PASS_FETCH_REPLACED_LIST;
 	if (!walk_next_replicated(&p->walk)) {
 		if (!p->walk.error)
-			receipts_set_generation(receipts, p->options.generation);
+			receipts_set_checked_generation(receipts, p->options.source_generation);
 		return PASS_FETCH_REPLACED_LIST;
 	}
 	equal = pass_path_matches_source(p, e->path);
 	if (receipts_find(receipts, e, &stamp)) {
 		if (source_history_has_version(p, &stamp)) {
-			adoption_keep_file(p, &stamp, equal);
+			adoption_keep_receipt(p, &stamp, equal);
 			return PASS_ADOPT_LOCAL_FILES;
 		}
 		receipts_remove(receipts, e);
@@ -233,14 +232,14 @@ static enum pass_step pass_adopt_local_files(struct pass *p)
 	if ((proven || adoption_file_was_replicated(p, e)) && !entry_has_writer(e))
 		receipts_add(receipts, e);
 	else if (entry_is_file(e))
-		changes_add(&p->ctx->history->unverified_files, CHANGE_FILE, e->path);
+		changes_add(&p->ctx->pass_history->unverified_files, CHANGE_FILE, e->path);
 	return PASS_ADOPT_LOCAL_FILES;
 }
 
 /* Adds unverified files to `differences` for a checksum comparison, unless open for writing. */
 static void adoption_request_unverified(struct pass *p)
 {
-	struct pass_history *history = p->ctx->history;
+	struct pass_history *history = p->ctx->pass_history;
 	AUTO_CHANGES struct changes files = CHANGES_INIT(0);
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
 
@@ -297,21 +296,22 @@ static void pass_check_initial_sync(struct pass *p, size_t extra)
 		extra, p->local_path_count);
 	p->result.deletions_held = true;
 	p->result.withheld_deletions = extra;
-	pass_set_outcome(p, OUTCOME_SAFETY_LIMIT, reason);
+	pass_set_outcome(p, OUTCOME_DELETE_LIMIT, reason);
 }
 
 static void pass_on_scan_done(const struct pull_result *result, void *data)
 {
 	struct pass *p = data;
 	const size_t extra = p->local_path_count;
-	const bool complete = outcome_is_usable(result->outcome) && !p->differences.needs_full_sync;
+	const bool complete = outcome_can_continue(result->outcome) &&
+			      !p->differences.needs_full_sync;
 
 	p->paths_done = 0;
 	p->result.comparison_incomplete = result->outcome != OUTCOME_DONE;
 	/* rsync also counts the top directory */
-	p->result.path_count = result->source_path_count ? result->source_path_count - 1 : 0;
-	p->local_path_count += p->result.path_count > result->missing_path_count ?
-				       p->result.path_count - result->missing_path_count :
+	p->result.source_path_count = result->source_path_count ? result->source_path_count - 1 : 0;
+	p->local_path_count += p->result.source_path_count > result->locally_missing_count ?
+				       p->result.source_path_count - result->locally_missing_count :
 				       0;
 	if (complete) {
 		pass_check_initial_sync(p, extra);
@@ -325,35 +325,35 @@ static enum pass_step pass_scan_differences(struct pass *p)
 	static const struct pull_ops ops = {.on_item = pass_add_difference,
 					    .done = pass_on_scan_done};
 
-	p->compared_at = clock_ns(ENTRY_CLOCK);
+	p->compared_at = clock_ns(FILE_TIME_CLOCK);
 	pass_start_pull(p, PULL_SCAN_DIFFERENCES, NULL, &ops);
 	return PASS_ADOPT_LOCAL_FILES;
 }
 
-static void pass_on_fetch_done(const struct pull_result *result, void *data)
+static void pass_on_replaced_list_fetched(const struct pull_result *result, void *data)
 {
 	struct pass *p = data;
-	struct replaced_record *replaced = &p->replaced_files;
+	struct replaced_files *replaced = &p->replaced_files;
 
 	p->pull = NULL;
-	if (!outcome_is_usable(result->outcome))
+	if (!outcome_can_continue(result->outcome))
 		pass_set_outcome(p, result->outcome, result->reason);
 	if (result->outcome != OUTCOME_DONE || replaced_load(replaced, p->install.staging_fd) ||
-	    (replaced->scanning && ++p->replaced_polls == PASS_POLLS_MAX)) {
+	    (replaced->scanning && ++p->replaced_list_polls == REPLACED_POLLS_MAX)) {
 		replaced->all_replaced_at = LLONG_MAX;
 		replaced->scanning = false;
 	}
 	(void)unlinkat(p->install.staging_fd, REPLACED_RECORD_PATH, 0);
 	if (replaced->scanning)
 		p->step = PASS_FETCH_REPLACED_LIST;
-	loop_timer_set(&p->timer, replaced->scanning ?
-					  (long long)p->replaced_polls * PASS_POLL_INTERVAL_MS :
-					  0);
+	loop_timer_set(&p->step_timer, replaced->scanning ? (long long)p->replaced_list_polls *
+								    REPLACED_POLL_STEP_MS :
+							    0);
 }
 
 static enum pass_step pass_fetch_replaced_list(struct pass *p)
 {
-	static const struct pull_ops ops = {.done = pass_on_fetch_done};
+	static const struct pull_ops ops = {.done = pass_on_replaced_list_fetched};
 
 	if (p->options.changes_missed_since || p->ctx->config->checksum_percent)
 		walk_start(&p->walk, p->install.top_fd, "", p->ctx->filter);
@@ -371,7 +371,7 @@ static enum pass_checksum_reason pass_checksum_reason(const struct pass *p,
 	const long long since = p->options.changes_missed_since;
 
 	/* Pre-existing content never came from the source. */
-	if (since && replaced_time(&p->replaced_files, file->path) >= since)
+	if (since && replaced_latest_time(&p->replaced_files, file->path) >= since)
 		return p->options.may_have_conflicts && !p->options.local_generation ?
 			       CHECKSUM_MAYBE_CONFLICT :
 			       CHECKSUM_MAYBE_OUTDATED;
@@ -397,7 +397,7 @@ static enum pass_step pass_choose_checksum_files(struct pass *p)
 		return PASS_CHOOSE_CHECKSUM_FILES;
 	changes_add(&p->checksum_files, CHANGE_FILE, e->path);
 	if (reason == CHECKSUM_MAYBE_CONFLICT)
-		changes_add(&p->transfer.checksum_mismatches, CHANGE_FILE, e->path);
+		changes_add(&p->transfer.conflict_candidates, CHANGE_FILE, e->path);
 	return PASS_CHOOSE_CHECKSUM_FILES;
 }
 
@@ -407,9 +407,9 @@ static void pass_on_checksum_mismatch(const struct rsync_output_item *item, void
 
 	if (item->over_max_size)
 		large_files_add(p->options.large_files, item->path,
-				changes_find(&p->transfer.checksum_mismatches, item->path) ?
+				changes_find(&p->transfer.conflict_candidates, item->path) ?
 					LARGE_FILES_CAUSE_VERIFY :
-					LARGE_FILES_CAUSE_CHANGED,
+					LARGE_FILES_CAUSE_ANNOUNCED,
 				NULL);
 	/* Any other difference arose after the scan, so the source announces it. */
 	if (!item->only_checksum_differs ||
@@ -422,7 +422,7 @@ static void pass_on_checksum_mismatch(const struct rsync_output_item *item, void
 static enum pass_step pass_compare_checksums(struct pass *p)
 {
 	static const struct pull_ops ops = {.on_item = pass_on_checksum_mismatch,
-					    .on_path_failed = transfer_on_failed,
+					    .on_path_failed = transfer_on_path_failed,
 					    .done = pass_on_pull_done};
 
 	if (p->checksum_files.needs_full_sync)
@@ -449,13 +449,13 @@ static enum pass_step pass_merge_announced_paths(struct pass *p)
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
 	const char *path;
 
-	if (p->merge_index == p->options.paths->count) {
+	if (p->announced_index == p->options.paths->count) {
 		adoption_request_unverified(p);
 		if (p->top_dir_differs)
 			pass_request_root_attributes(p);
 		return PASS_SELECT_PATHS;
 	}
-	path = p->options.paths->items[p->merge_index++].path;
+	path = p->options.paths->items[p->announced_index++].path;
 	if (pass_path_matches_source(p, path) &&
 	    !filter_excludes_path(p->ctx->filter, path, false) &&
 	    !entry_open(p->install.top_fd, path, &live) && entry_is_file(&live))
@@ -465,11 +465,11 @@ static enum pass_step pass_merge_announced_paths(struct pass *p)
 
 /* Snapshots ------------------------------------------------------------------------------------ */
 
-static void pass_on_removal_done(int status, bool timed_out, void *data)
+static void pass_on_snapshot_removed(int status, bool timed_out, void *data)
 {
 	struct pass *p = data;
 
-	p->child = NULL;
+	p->rm_child = NULL;
 	if (status && !p->stopping)
 		pass_set_outcome(p, OUTCOME_FAILED, "cannot remove an old snapshot: rm failed");
 	pass_run(p);
@@ -477,15 +477,15 @@ static void pass_on_removal_done(int status, bool timed_out, void *data)
 
 static void pass_remove_snapshot(struct pass *p, const char *name)
 {
-	static const struct child_ops ops = {.done = pass_on_removal_done};
+	static const struct child_ops ops = {.done = pass_on_snapshot_removed};
 	const char *const argv[] = {"/bin/rm", "-rf", "--one-file-system", "--", name, NULL};
 	struct fault fault = FAULT_INIT;
 	AUTO_CLOSE int store = -1;
 	const int r = snapshot_open_store(p->ctx->config->directory, &store, &fault);
 	const struct child_options plan = {
-		.argv = argv, .writable_dir = &store, .ops = &ops, .data = p};
+		.argv = argv, .writable_dir_fd = &store, .ops = &ops, .data = p};
 
-	if (r || child_start(p->ctx->loop, &plan, &p->child, &fault))
+	if (r || child_start(p->ctx->loop, &plan, &p->rm_child, &fault))
 		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
 }
 
@@ -496,14 +496,15 @@ static enum pass_step pass_remove_new_snapshot(struct pass *p)
 	return p->in_new_snapshot ? PASS_END : PASS_COPY_SNAPSHOT;
 }
 
-static int pass_open_install(struct pass *p, struct fault *fault)
+static int pass_open_installer(struct pass *p, struct fault *fault)
 {
 	int r = buf_error(&p->directory) ? -ENOMEM :
 					   guard_create_private_dirs(p->directory.data, fault);
 
 	if (!r)
 		r = install_open(&p->install, p->ctx, p->directory.data,
-				 p->options.large_file_slot.name, p->options.generation, fault);
+				 p->options.large_file_slot.dir_name, p->options.source_generation,
+				 fault);
 	p->install.ignore_conflict_limit = p->options.ignore_limits;
 	p->install.initial_sync_done = p->options.local_generation || !p->options.full_pass;
 	return r;
@@ -513,7 +514,7 @@ static enum pass_step pass_copy_snapshot(struct pass *p)
 {
 	const char *directory = p->ctx->config->directory;
 	struct fault fault = FAULT_INIT;
-	const int r = snapshot_copy_step(&p->snapshot, directory, &fault);
+	const int r = snapshot_copy_step(&p->snapshot_walk, directory, &fault);
 
 	if (r > 0)
 		return PASS_COPY_SNAPSHOT;
@@ -525,7 +526,7 @@ static enum pass_step pass_copy_snapshot(struct pass *p)
 	}
 	buf_clear(&p->directory);
 	(void)snapshot_path(directory, SNAPSHOT_NEW_NAME, &p->directory);
-	if (r || pass_open_install(p, &fault))
+	if (r || pass_open_installer(p, &fault))
 		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
 	return PASS_SEED_STAGING_DIR;
 }
@@ -560,10 +561,10 @@ static enum pass_step pass_switch_snapshot(struct pass *p)
 	if (!p->install.deleted_count &&
 	    (p->result.outcome == OUTCOME_DISK_FULL || !p->result.transferred))
 		return PASS_REMOVE_NEW_SNAPSHOT;
-	if (snapshot_switch(config->directory, p->options.generation, &fault))
+	if (snapshot_switch(config->directory, p->options.source_generation, &fault))
 		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
 	else if (previous)
-		snapshot_rescue_start(&p->snapshot, &p->install, previous, false);
+		snapshot_rescue_start(&p->snapshot_walk, &p->install, previous, false);
 	p->snapshots_to_keep = p->result.outcome == OUTCOME_DISK_FULL ? 0 :
 									config->snapshots_to_keep;
 	return PASS_SAVE_SNAPSHOT_CONFLICTS;
@@ -571,7 +572,7 @@ static enum pass_step pass_switch_snapshot(struct pass *p)
 
 static enum pass_step pass_save_snapshot_conflicts(struct pass *p)
 {
-	if (snapshot_rescue_step(&p->snapshot))
+	if (snapshot_rescue_step(&p->snapshot_walk))
 		return PASS_SAVE_SNAPSHOT_CONFLICTS;
 	if (p->pruned_snapshot.length && !p->install.error)
 		pass_remove_snapshot(p, strrchr(p->pruned_snapshot.data, '/') + 1);
@@ -586,13 +587,13 @@ static enum pass_step pass_prune_snapshots(struct pass *p)
 		pass_set_outcome(p, OUTCOME_FAILED, "cannot list the old snapshots");
 	if (!p->pruned_snapshot.length)
 		return p->in_new_snapshot ? PASS_END : PASS_REMOVE_NEW_SNAPSHOT;
-	snapshot_rescue_start(&p->snapshot, &p->install, p->pruned_snapshot.data, true);
+	snapshot_rescue_start(&p->snapshot_walk, &p->install, p->pruned_snapshot.data, true);
 	return PASS_SAVE_SNAPSHOT_CONFLICTS;
 }
 
 /* Control -------------------------------------------------------------------------------------- */
 
-static void pass_on_files_delivered(void *data)
+static void pass_on_files_staged(void *data)
 {
 	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
 	struct pass *p = data;
@@ -606,8 +607,8 @@ static void pass_on_files_delivered(void *data)
 static enum pass_step pass_pull_chunk(struct pass *p)
 {
 	static const struct pull_ops ops = {.on_item = transfer_on_listed,
-					    .on_path_failed = transfer_on_failed,
-					    .on_files_staged = pass_on_files_delivered,
+					    .on_path_failed = transfer_on_path_failed,
+					    .on_files_staged = pass_on_files_staged,
 					    .done = pass_on_pull_done};
 
 	pass_start_pull(p, PULL_PATHS, &p->transfer.chunk, &ops);
@@ -620,15 +621,15 @@ static enum pass_step pass_confirm_deletions(struct pass *p)
 
 	if (t->changes->needs_full_sync || t->requested_paths.needs_full_sync ||
 	    t->chunk.needs_full_sync || t->listed_by_rsync.needs_full_sync ||
-	    t->skipped_large.needs_full_sync || t->checksum_mismatches.needs_full_sync ||
-	    t->staged_replacements.needs_full_sync || t->deleted.needs_full_sync ||
+	    t->skipped_large.needs_full_sync || t->conflict_candidates.needs_full_sync ||
+	    t->cutover_paths.needs_full_sync || t->to_delete.needs_full_sync ||
 	    t->blocked_paths.needs_full_sync)
 		pass_set_outcome(p, OUTCOME_FAILED, "out of memory");
-	if (p->options.large_file_slot.name &&
-	    (t->retry_paths.count || t->staged_replacements.count))
+	if (p->options.large_file_slot.dir_name && (t->retry_paths.count || t->cutover_paths.count))
 		(void)install_set_error(&p->install, "install", p->options.paths->items[0].path,
 					-EAGAIN);
-	if (p->options.large_file_slot.name || (p->in_new_snapshot && !pass_may_switch_snapshot(p)))
+	if (p->options.large_file_slot.dir_name ||
+	    (p->in_new_snapshot && !pass_may_switch_snapshot(p)))
 		return PASS_END;
 	return transfer_confirm_deletions(p);
 }
@@ -650,7 +651,7 @@ static enum pass_step pass_upgrade_to_full(struct pass *p)
 	transfer_init(p);
 	p->transfer.started_ns = started;
 	changes_move(&p->transfer.moved_files, &moved);
-	if (pass_open_install(p, &fault))
+	if (pass_open_installer(p, &fault))
 		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
 	return PASS_SCAN_DIFFERENCES;
 }
@@ -661,7 +662,7 @@ static enum pass_step pass_check_deletion_limits(struct pass *p)
 		return PASS_CHECK_DELETION_LIMITS;
 	if (p->options.full_pass)
 		deletions_evaluate_full_pass(&p->transfer.deletions, p->local_path_count,
-					     (size_t)p->result.path_count);
+					     (size_t)p->result.source_path_count);
 	else if (!deletions_evaluate_batch(&p->transfer.deletions))
 		return pass_upgrade_to_full(p);
 	p->result.counted_deletions = p->transfer.deletions.counted_deletions;
@@ -674,7 +675,7 @@ static bool pass_can_continue(const struct pass *p)
 {
 	/* Complete files are installed even after a failed pull, so that retries make progress. */
 	return !p->stopping && p->step != PASS_END &&
-	       (p->step == PASS_INSTALL || outcome_is_usable(p->result.outcome));
+	       (p->step == PASS_INSTALL || outcome_can_continue(p->result.outcome));
 }
 
 /* Runs steps until one waits for a child or the time slice ends. Each step returns the next one. */
@@ -703,9 +704,10 @@ static void pass_run(void *data)
 	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
 	struct pass *p = data;
 
-	while (!p->pull && !p->child && !p->timer.set) {
+	while (!p->pull && !p->rm_child && !p->step_timer.is_armed) {
 		if (!pass_can_continue(p) || deadline_passed(&slice)) {
-			loop_timer_set(pass_can_continue(p) ? &p->timer : &p->finish_timer, 0);
+			loop_timer_set(pass_can_continue(p) ? &p->step_timer : &p->deferred_finish,
+				       0);
 			return;
 		}
 		p->step = steps[p->step](p);
@@ -719,10 +721,10 @@ void pass_kill(struct pass **pass)
 	if (!p)
 		return;
 	pull_kill(&p->pull);
-	child_kill(&p->child);
-	loop_timer_clear(&p->timer);
-	loop_timer_clear(&p->finish_timer);
-	snapshot_walk_release(&p->snapshot);
+	child_kill(&p->rm_child);
+	loop_timer_clear(&p->step_timer);
+	loop_timer_clear(&p->deferred_finish);
+	snapshot_walk_release(&p->snapshot_walk);
 	transfer_release(&p->transfer);
 	install_close(&p->install);
 	changes_clear(&p->differences);
@@ -738,7 +740,7 @@ static void pass_report_held_deletions(struct pass *p)
 {
 	struct pass_result *result = &p->result;
 
-	if (!outcome_is_usable(result->outcome))
+	if (!outcome_can_continue(result->outcome))
 		return;
 	result->withheld_deletions =
 		p->transfer.deletions.withheld_deletions + p->install.local_files_kept;
@@ -762,7 +764,7 @@ static void pass_report_blocked_paths(struct pass *p)
 	const char *cause = strrchr(result->reason, ':');
 	char more[48] = "", reason[sizeof(result->reason)];
 
-	if (!outcome_is_usable(result->outcome) ||
+	if (!outcome_can_continue(result->outcome) ||
 	    (snapshots && result->outcome == OUTCOME_DISK_FULL))
 		return;
 	result->blocked_paths = snapshots && !p->snapshot_is_partial ? NULL : blocked;
@@ -789,21 +791,22 @@ static void pass_finish(void *data)
 		pass_set_outcome(p, OUTCOME_STOPPED, outcome_text(OUTCOME_STOPPED));
 	pass_report_install_error(p);
 	if (p->options.full_pass && result->outcome == OUTCOME_DONE) {
-		if (p->transfer.paths_under_mounts && !p->ctx->history->paths_under_mounts)
+		if (p->transfer.paths_under_mounts && !p->ctx->pass_history->paths_under_mounts)
 			log_line(
 				p->ctx->log, LOG_WARNING,
 				"%zu paths of the source are not replicated because a mount covers them on this node; exclude the mount point or unmount it",
 				p->transfer.paths_under_mounts);
-		p->ctx->history->paths_under_mounts = p->transfer.paths_under_mounts;
+		p->ctx->pass_history->paths_under_mounts = p->transfer.paths_under_mounts;
 	}
 	install_close(&p->install); /* done() may start the next pass */
 	/* Partial files may be obsolete or fill the disk, and some rsync releases cannot resume them. */
 	if (result->outcome == OUTCOME_DISK_FULL || result->outcome == OUTCOME_PARTIAL ||
 	    (p->options.full_pass && !result->found_differences && result->outcome == OUTCOME_DONE))
-		disk_remove_partial_files(
-			p->directory.data,
-			p->options.large_file_slot.name ? p->options.large_file_slot.name : ".");
-	result->freed_space = result->outcome == OUTCOME_DISK_FULL && trash_evict_quarter(p->ctx);
+		disk_remove_partial_files(p->directory.data,
+					  p->options.large_file_slot.dir_name ?
+						  p->options.large_file_slot.dir_name :
+						  ".");
+	result->trash_evicted = result->outcome == OUTCOME_DISK_FULL && trash_evict_quarter(p->ctx);
 	transfer_queue_large_files(p);
 	pass_report_held_deletions(p);
 	pass_report_blocked_paths(p);
@@ -831,18 +834,19 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 			   .step = options->full_pass ? PASS_SCAN_DIFFERENCES : PASS_SELECT_PATHS,
 			   .directory = BUF_INIT,
 			   .pruned_snapshot = BUF_INIT,
-			   .snapshot = SNAPSHOT_WALK_INIT};
+			   .snapshot_walk = SNAPSHOT_WALK_INIT};
 	transfer_init(p);
-	loop_timer_init(&p->timer, ctx->loop, pass_run, p);
-	loop_timer_init(&p->finish_timer, ctx->loop, pass_finish, p);
-	r = config->mode == CONFIG_MODE_SNAPSHOT ? snapshot_prepare(config->directory, fault) : 0;
+	loop_timer_init(&p->step_timer, ctx->loop, pass_run, p);
+	loop_timer_init(&p->deferred_finish, ctx->loop, pass_finish, p);
+	r = config->mode == CONFIG_MODE_SNAPSHOT ? snapshot_init_layout(config->directory, fault) :
+						   0;
 	if (!r)
 		r = guard_inspect_directory(config, NULL, &dir, fault);
 	if (!r)
 		r = guard_check_target(config, &dir, p->options.local_generation, fault);
 	buf_adds(&p->directory, config->directory);
 	if (!r)
-		r = pass_open_install(p, fault);
+		r = pass_open_installer(p, fault);
 	if (r)
 		return r;
 	*ret_pass = p;
@@ -861,8 +865,8 @@ void pass_stop(struct pass *pass)
 	pass->stopping = true;
 	if (pass->pull)
 		pull_stop(pass->pull);
-	if (pass->child)
-		child_terminate(pass->child);
+	if (pass->rm_child)
+		child_terminate(pass->rm_child);
 }
 
 void pass_progress(const struct pass *pass, size_t *ret_done, size_t *ret_total)

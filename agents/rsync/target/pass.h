@@ -22,7 +22,7 @@ struct pull;
 
 /* A batch of one large file, which runs in parallel with other passes and only installs that file. */
 struct pass_large_file_slot {
-	const char *name;	  /* as for install_open(); NULL for any other pass */
+	const char *dir_name;	  /* as for install_open(); NULL for any other pass */
 	const char *renamed_from; /* the deleted file that it was probably renamed from, or NULL */
 	uint64_t size;
 	bool compare_checksum; /* compare by checksum if size and time are equal */
@@ -39,13 +39,13 @@ struct pass_options {
 	bool allow_partial_snapshot; /* single paths have failed before, so they no longer hold back a snapshot */
 	bool low_space; /* the previous pass ran out of disk space */
 	/* totals of pass_result.counted_deletions and .old_release_entries over the last minute */
-	size_t recent_deletion_count, recent_old_releases;
+	size_t recent_deletion_count, old_release_deletions;
 	bool may_have_conflicts; /* this node may have the only copy of files that it once received */
 	/* names the conflicts and the snapshot */
-	uint64_t generation;
+	uint64_t source_generation;
 	uint64_t local_generation; /* the generation in the state file, for guard_check_target() */
-	uint64_t path_count;	   /* paths counted by the last full pass; 0: unknown */
-	struct inet source;
+	uint64_t last_path_count;  /* paths counted by the last full pass; 0: unknown */
+	struct inet source_address;
 	int port;
 	const struct changes *paths;	   /* the announced paths; borrowed until the pass ends */
 	const struct changes *newer_paths; /* paths announced while the pass runs; may be NULL */
@@ -65,7 +65,7 @@ struct pass_result {
 	enum outcome outcome; /* the first failure of the pass, or OUTCOME_DONE */
 	bool deletions_held;  /* deletions over the limit wait for the administrator */
 	bool was_full_pass;   /* it was a full pass, or became one */
-	bool freed_space;     /* the disk was full, and the trash has given way */
+	bool trash_evicted;   /* the disk was full, and the trash has given way */
 	size_t transferred, deleted;
 	size_t counted_deletions, old_release_entries; /* deletions that count against the limits */
 	size_t repaired_entries; /* entries replaced although they had not changed recently on the source */
@@ -78,7 +78,7 @@ struct pass_result {
 	bool comparison_incomplete; /* an error concerns paths that only a full pass can find again */
 	bool in_grace_period;	    /* a deferred path only waits for its grace period to end */
 	size_t withheld_deletions;  /* deletions that were not done */
-	uint64_t path_count;	    /* 0 if unknown */
+	uint64_t source_path_count; /* 0 if unknown */
 	bool found_differences;	    /* a full pass found something to do */
 	size_t checksum_mismatches; /* files that differ only in content */
 	char reason[256];	    /* the error, or "" */

@@ -23,10 +23,10 @@ struct rename_origin {
 	char *path; /* owned */
 	/* borrowed: the deleted file, or the deleted directory that contained it */
 	const char *deleted_root;
-	const char *path_suffix;
+	const char *match_suffix;
 };
 
-struct renames {
+struct rename_origins {
 	struct rename_origin *items;
 	size_t count, indexed_count;
 	struct hash_index lookup;
@@ -47,7 +47,7 @@ enum deletion_class {
 };
 
 struct deletions {
-	struct install *install;
+	struct installer *install;
 	const struct pass_options *options;
 	/*
 	 * The topmost paths to delete. CHANGE_FILE marks a directory that a file replaces, of which
@@ -75,7 +75,7 @@ struct deletions {
 struct transfer {
 	const struct daemon_context *ctx;
 	struct pass_history *history;
-	struct install *install;
+	struct installer *install;
 	const struct pass_options *options;
 	struct pass_result *result;
 	const struct changes *changes; /* the paths that were announced, or found by a comparison */
@@ -86,15 +86,15 @@ struct transfer {
 	struct changes listed_by_rsync;
 	struct changes attributes_updated;  /* listed, and rsync changed only their attributes */
 	struct changes skipped_large;	    /* listed, but too large for a pass */
-	struct changes checksum_mismatches; /* a difference in checksum makes them conflicts */
+	struct changes conflict_candidates; /* a difference in checksum makes them conflicts */
 	bool has_hard_links; /* the comparison has found names that must share an inode */
 	bool top_dir_listed;
 	bool pull_complete; /* the last pull has handled every path that is not in `blocked_paths` */
 	bool pull_had_errors;
 
 	/* Results. */
-	struct changes staged_replacements; /* staged symbolic links and changes of type */
-	struct changes deleted;	    /* confirmed deletions, and directories that a file replaces */
+	struct changes cutover_paths; /* staged symbolic links and changes of type */
+	struct changes to_delete;   /* confirmed deletions, and directories that a file replaces */
 	struct changes moved_files; /* local files that also exist under a new name now */
 	struct changes retry_paths;
 	struct changes blocked_paths; /* paths that have failed */
@@ -105,25 +105,25 @@ struct transfer {
 	struct changes deferred_paths; /* links and deletions that are left to a later pass */
 
 	long long started_ns;		    /* from clock_ns(CLOCK_MONOTONIC) */
-	char *real_path;		    /* of the directory; owned */
+	char *real_dir;			    /* of the directory; owned */
 	struct changes incomplete_paths;    /* paths that have not arrived yet, and their parents */
 	struct changes link_targets_in_use; /* by links that are still to be switched */
-	struct changes switched_paths;
+	struct changes cutover_done_paths;
 	/* deletions (CHANGE_DELETED) and their parents (CHANGE_DIRECTORY) */
-	struct changes unannounced_paths;
+	struct changes unannounced_deletions;
 	/* destinations of links that unannounced deletions would break */
-	struct changes link_destinations;
+	struct changes link_targets_at_risk;
 	bool searching_links; /* `walk` searches for such links */
 	bool expects_more_files; /* more additions may follow from the same operation, such as a rename */
 	bool large_files_outstanding;
 
-	struct renames renames;
+	struct rename_origins renames;
 	struct walk walk;
 	const char *walk_root; /* the path below which `walk` runs; NULL if it is not running */
-	bool adds_files;
+	bool has_new_files;
 	size_t select_index, expand_index, rename_match_index, seed_index, confirm_index,
-		switch_index, remove_index;
-	size_t add_index, overwrite_index; /* positions in `listed_by_rsync` */
+		cutover_index, remove_index;
+	size_t install_new_index, overwrite_index; /* positions in `listed_by_rsync` */
 };
 
 /* A full pass starts at PASS_SCAN_DIFFERENCES, and a batch of announced paths at PASS_SELECT_PATHS. */
@@ -159,30 +159,30 @@ struct pass {
 	bool in_new_snapshot;
 	bool snapshot_is_partial; /* some paths have failed, but the current snapshot contains all others */
 	bool adopts_local_files;
-	const struct receipts_basis *receipts_basis; /* set if it does */
+	const struct receipt_validity *receipt_validity; /* set if it does */
 	/* files older than this were replicated by an earlier Quorate release; 0 if unknown */
-	int64_t replicated_before;
+	int64_t legacy_sync_cutoff;
 	struct buf directory; /* path of the directory that it works on */
 
 	struct changes differences; /* found by a comparison */
 	struct changes checksum_files;
-	struct walk walk;		       /* for adoption, and then to find the sample */
-	struct replaced_record replaced_files; /* only if options.changes_missed_since is set */
-	unsigned replaced_polls;
-	size_t merge_index;	 /* position in options.paths */
+	struct walk walk;		      /* for adoption, and then to find the sample */
+	struct replaced_files replaced_files; /* only if options.changes_missed_since is set */
+	unsigned replaced_list_polls;
+	size_t announced_index;	 /* position in options.paths */
 	size_t local_path_count; /* number of local paths, according to the comparison */
-	int64_t compared_at;	 /* ENTRY_CLOCK before the comparison */
+	int64_t compared_at;	 /* FILE_TIME_CLOCK before the comparison */
 	bool top_dir_differs;
 
-	struct install install;
+	struct installer install;
 	struct transfer transfer;
-	struct snapshot_walk snapshot;
+	struct snapshot_walk snapshot_walk;
 	long snapshots_to_keep;	    /* old snapshots; 0 to free space */
 	struct buf pruned_snapshot; /* path of the snapshot that is being pruned, or "" */
 
 	struct pull *pull;
-	struct child *child;
-	struct loop_timer timer, finish_timer;
+	struct child *rm_child;
+	struct loop_timer step_timer, deferred_finish;
 	size_t paths_done;
 	struct pass_result result;
 };
@@ -193,7 +193,7 @@ void transfer_release(struct transfer *t);
 uint64_t transfer_max_file_size(const struct transfer *t);
 enum pass_step transfer_select_paths(struct pass *p);
 enum pass_step transfer_seed_staging_dir(struct pass *p);
-void transfer_on_failed(const struct change *c, void *data);
+void transfer_on_path_failed(const struct change *c, void *data);
 void transfer_on_listed(const struct rsync_output_item *item, void *data);
 enum pass_step transfer_install(struct pass *p);
 enum pass_step transfer_confirm_deletions(struct pass *p);

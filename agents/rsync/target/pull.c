@@ -29,10 +29,11 @@
 #include "rsync/target/install.h"
 #include "rsync/target/pass.h"
 
-#define PULL_LIST_BLOCK_SIZE 2048	     /* rsync reads its list in blocks of this size */
+#define FILES_FROM_BLOCK_SIZE 2048	     /* rsync reads its list in blocks of this size */
 #define PULL_MIN_DISK_SPEED (2ULL << 20)     /* lowest assumed disk speed, in bytes per second */
 #define PULL_ASSUMED_FILE_BYTES (1ULL << 30) /* if the size is unknown */
-#define PULL_CHUNK_BYTES (256ULL << 20) /* bytes checksummed per run; a larger file gets its own */
+#define CHECKSUM_CHUNK_BYTES                                                                       \
+	(256ULL << 20) /* bytes checksummed per run; a larger file gets its own */
 #define PULL_CONNECT_TIMEOUT_S 10
 #define PULL_IO_TIMEOUT_S 60 /* I/O timeout for both ends */
 /* before the source closes an idle connection */
@@ -40,9 +41,9 @@
 
 /* Includes CAP_SYS_RESOURCE, so that quotas do not limit replication. */
 #define PULL_PRIVILEGES                                                                            \
-	(PRIVILEGE(CAP_CHOWN) | PRIVILEGE(CAP_DAC_OVERRIDE) | PRIVILEGE(CAP_DAC_READ_SEARCH) |     \
-	 PRIVILEGE(CAP_FOWNER) | PRIVILEGE(CAP_FSETID) | PRIVILEGE(CAP_MKNOD) |                    \
-	 PRIVILEGE(CAP_SETFCAP) | PRIVILEGE(CAP_SYS_RESOURCE))
+	(CAP_BIT(CAP_CHOWN) | CAP_BIT(CAP_DAC_OVERRIDE) | CAP_BIT(CAP_DAC_READ_SEARCH) |           \
+	 CAP_BIT(CAP_FOWNER) | CAP_BIT(CAP_FSETID) | CAP_BIT(CAP_MKNOD) | CAP_BIT(CAP_SETFCAP) |   \
+	 CAP_BIT(CAP_SYS_RESOURCE))
 
 /* The rsync runs of a pull, in order. Only PULL_RUN_BY_MTIME always runs. */
 enum pull_run {
@@ -56,7 +57,7 @@ enum pull_run {
 #define ARGV_ADD(argv, ...) argv_add_all(argv, (const char *const[]){__VA_ARGS__, NULL})
 #define ARGV_ADDF(argv, format, ...) buf_addf(argv, format "%c", __VA_ARGS__, '\0')
 
-enum pull_progress {
+enum pull_path_state {
 	PULL_PATH_UNLISTED,
 	PULL_PATH_LOOKS_EQUAL,
 	PULL_PATH_HANDLED,
@@ -74,7 +75,7 @@ struct pull {
 	struct buf argv, environment;
 	const char *secret_password_warning; /* a likely mistake in secrets_file, or NULL */
 	int work_dir; /* rsync's working directory, outside which it cannot write */
-	struct buf input;
+	struct buf file_list;
 	struct rsync_output output;
 	size_t next_checksum_index;
 	bool checksums_pending; /* a file waits for its checksum */
@@ -83,7 +84,7 @@ struct pull {
 	bool prewarmed;	   /* the running rsync was started before its list was known */
 	bool unresponsive; /* it is being ended because it has not responded to the list */
 	struct loop_timer idle_restart_timer, response_timer;
-	uint8_t path_states[]; /* one enum pull_progress for each path of the list */
+	uint8_t path_states[]; /* one enum pull_path_state for each path of the list */
 };
 
 /* The command line ----------------------------------------------------------------------------- */
@@ -227,12 +228,12 @@ static void pull_add_run_args(const struct pull *pull, struct buf *argv)
 		ARGV_ADD(argv, "--dry-run");
 	} else {
 		/* A pass's --temp-dir is relative, because rsync resolves an absolute one four times per file. */
-		ARGV_ADD(argv, options->pass->large_file_slot.name ?
-				       "--temp-dir=" CHILD_EXTRA_DIR_FD_PATH :
+		ARGV_ADD(argv, options->pass->large_file_slot.dir_name ?
+				       "--temp-dir=" CHILD_WRITABLE_DIR_PATH :
 				       "--temp-dir=" STAGE_TEMP_DIR);
 		if (config->keep_partial_files)
 			ARGV_ADD(argv,
-				 "--partial-dir=" CHILD_EXTRA_DIR_FD_PATH "/" STAGE_PARTIAL_DIR);
+				 "--partial-dir=" CHILD_WRITABLE_DIR_PATH "/" STAGE_PARTIAL_DIR);
 	}
 	if (pull->current_run == PULL_RUN_BY_CHECKSUM)
 		ARGV_ADD(argv, "--checksum");
@@ -272,10 +273,10 @@ static int pull_build_argv(struct pull *pull, uint64_t bytes)
 	}
 	pull_add_source_args(pull, bytes, argv);
 	/* rsync before 3.5 would prefix a relative destination with its working directory's path. */
-	ARGV_ADDF(argv, CHILD_EXTRA_DIR_FD_PATH "/%s/",
-		  pull->options.kind != PULL_PATHS	   ? "." :
-		  pull->options.pass->large_file_slot.name ? STAGE_LARGE_FILE_DIR :
-							     STAGE_PASS_DIR);
+	ARGV_ADDF(argv, CHILD_WRITABLE_DIR_PATH "/%s/",
+		  pull->options.kind != PULL_PATHS	       ? "." :
+		  pull->options.pass->large_file_slot.dir_name ? STAGE_LARGE_FILE_DIR :
+								 STAGE_PASS_DIR);
 	return buf_error(argv);
 }
 
@@ -290,7 +291,7 @@ static void pull_on_item(const struct rsync_output_item *item, void *data)
 	/* Two edits within one tick of the kernel's clock can have the same size and time. */
 	const bool checksum =
 		pull->options.kind == PULL_COMPARE_CHECKSUMS ||
-		(pull->options.kind == PULL_PATHS && (!slot->name || slot->compare_checksum));
+		(pull->options.kind == PULL_PATHS && (!slot->dir_name || slot->compare_checksum));
 	const bool compare = checksum && pull->current_run == PULL_RUN_BY_MTIME &&
 			     item->kind == CHANGE_FILE && !item->needs_transfer &&
 			     !item->over_max_size;
@@ -353,9 +354,9 @@ static int pull_spawn(struct pull *pull, const struct child_ops *ops, struct fau
 	const struct child_options plan = {
 		.argv = argv,
 		.environment = environment,
-		.writable_dir = &pull->work_dir,
-		.input = pull->input.length ? pull->input.data : NULL,
-		.input_length = pull->input.length,
+		.writable_dir_fd = &pull->work_dir,
+		.input = pull->file_list.length ? pull->file_list.data : NULL,
+		.input_length = pull->file_list.length,
 		.deferred_input = pull->prewarmed,
 		.max_privileges = ssh ? &all : &privileges,
 		.ops = ops,
@@ -369,15 +370,15 @@ static int pull_spawn(struct pull *pull, const struct child_ops *ops, struct fau
 
 static void pull_request_path(struct pull *pull, const char *path)
 {
-	static const char padding[PULL_LIST_BLOCK_SIZE];
-	const size_t offset = pull->input.length % PULL_LIST_BLOCK_SIZE;
+	static const char padding[FILES_FROM_BLOCK_SIZE];
+	const size_t offset = pull->file_list.length % FILES_FROM_BLOCK_SIZE;
 
 	/* rsync aborts with "rejecting unrequested file-list name" if a path spans three blocks. */
-	if (offset && offset + strlen(path) + 3 > (size_t)2 * PULL_LIST_BLOCK_SIZE)
-		buf_add(&pull->input, padding, PULL_LIST_BLOCK_SIZE - offset);
+	if (offset && offset + strlen(path) + 3 > (size_t)2 * FILES_FROM_BLOCK_SIZE)
+		buf_add(&pull->file_list, padding, FILES_FROM_BLOCK_SIZE - offset);
 	/* Without the prefix, a leading '#' or ';' would start a comment. */
-	buf_add(&pull->input, "./", 2);
-	buf_add(&pull->input, path, strlen(path) + 1);
+	buf_add(&pull->file_list, "./", 2);
+	buf_add(&pull->file_list, path, strlen(path) + 1);
 }
 
 static void pull_request_remaining(struct pull *pull)
@@ -388,7 +389,7 @@ static void pull_request_remaining(struct pull *pull)
 }
 
 /* Requests the next chunk of the files that look equal. Returns their total size. */
-static uint64_t pull_request_chunk(struct pull *pull)
+static uint64_t pull_request_checksum_chunk(struct pull *pull)
 {
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
 	const int top_fd = pull->options.kind == PULL_PATHS ? pull->options.staging_fd :
@@ -408,7 +409,7 @@ static uint64_t pull_request_chunk(struct pull *pull)
 								 .path = path,
 								 .over_max_size = true},
 				     pull);
-		} else if (bytes && bytes + e.st.stx_size > PULL_CHUNK_BYTES) {
+		} else if (bytes && bytes + e.st.stx_size > CHECKSUM_CHUNK_BYTES) {
 			break;
 		} else {
 			bytes += e.st.stx_size;
@@ -437,13 +438,13 @@ static bool pull_fits_on_disk(struct pull *pull)
 }
 
 /* Prepares the next run. Returns 1, 0 if the pull is finished, or -ENOMEM. */
-static int pull_prepare_next(struct pull *pull)
+static int pull_prepare_next_run(struct pull *pull)
 {
 	uint64_t bytes = PULL_ASSUMED_FILE_BYTES;
 
-	if (!outcome_is_usable(pull->outcome) || pull->current_run == PULL_RUN_LIST_MISSING)
+	if (!outcome_can_continue(pull->outcome) || pull->current_run == PULL_RUN_LIST_MISSING)
 		return 0;
-	buf_clear(&pull->input);
+	buf_clear(&pull->file_list);
 	if (pull->current_run == PULL_RUN_SUM_SIZES) {
 		pull->outcome = OUTCOME_DONE;
 		pull->current_run = PULL_RUN_BY_MTIME;
@@ -451,18 +452,18 @@ static int pull_prepare_next(struct pull *pull)
 		pull_request_remaining(pull);
 		if (!pull_fits_on_disk(pull))
 			pull->current_run = PULL_RUN_LIST_MISSING;
-	} else if ((bytes = pull_request_chunk(pull))) {
+	} else if ((bytes = pull_request_checksum_chunk(pull))) {
 		pull->current_run = PULL_RUN_BY_CHECKSUM;
 	} else if (pull->outcome != OUTCOME_DONE && pull->ops->on_path_failed) {
 		pull->current_run = PULL_RUN_LIST_MISSING;
 		pull_request_remaining(pull);
 	}
-	if (buf_error(&pull->input) || pull_build_argv(pull, bytes))
+	if (buf_error(&pull->file_list) || pull_build_argv(pull, bytes))
 		return -ENOMEM;
-	return pull->input.length != 0;
+	return pull->file_list.length != 0;
 }
 
-static void pull_report_failed(const struct pull *pull)
+static void pull_report_failed_paths(const struct pull *pull)
 {
 	const struct changes *paths = pull->options.paths;
 
@@ -480,7 +481,7 @@ static void pull_finish(struct pull *pull)
 	void *data = pull->data;
 	struct pull_result result = {.outcome = pull->outcome,
 				     .source_path_count = pull->output.file_count,
-				     .missing_path_count = pull->output.created_count};
+				     .locally_missing_count = pull->output.created_count};
 	const char *cause = result.outcome == OUTCOME_AUTH && pull->secret_password_warning ?
 				    pull->secret_password_warning :
 				    pull->output.error;
@@ -494,9 +495,9 @@ static void pull_finish(struct pull *pull)
 	if (result.outcome != OUTCOME_DONE)
 		(void)snprintf(result.reason, sizeof(result.reason), "%s%s%s%s",
 			       outcome_text(result.outcome), port, *cause ? ": " : "", cause);
-	if (result.outcome != OUTCOME_DONE && outcome_is_usable(result.outcome) &&
+	if (result.outcome != OUTCOME_DONE && outcome_can_continue(result.outcome) &&
 	    ops->on_path_failed)
-		pull_report_failed(pull);
+		pull_report_failed_paths(pull);
 	pull_kill(&pull);
 	ops->done(&result, data);
 }
@@ -522,14 +523,14 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 		timed_out = false;
 	}
 	/* A prewarmed rsync may find its connection closed, which does not mean that the source is down. */
-	if (pull->prewarmed && outcome == OUTCOME_NETWORK && !output->transferred) {
+	if (pull->prewarmed && outcome == OUTCOME_NETWORK && !output->listed_count) {
 		pull_reset_output(pull);
 	} else {
 		if (outcome != OUTCOME_DONE)
 			pull->outcome = outcome;
 		if (timed_out)
 			pull->outcome = OUTCOME_STOPPED;
-		r = pull_prepare_next(pull);
+		r = pull_prepare_next_run(pull);
 	}
 	pull->prewarmed = pull->unresponsive = false;
 	if (r > 0 && !pull_spawn(pull, &pull_child_ops, &fault))
@@ -579,7 +580,7 @@ static void pull_restart_idle_rsync(void *data)
  * If a firewall has cut a prewarmed connection, rsync would wait for its I/O timeout. A new
  * connection either works or fails with the reason.
  */
-static void pull_reconnect(void *data)
+static void pull_on_response_timeout(void *data)
 {
 	struct pull *pull = data;
 
@@ -620,12 +621,12 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 			      .current_run = snapshot ? PULL_RUN_SUM_SIZES : PULL_RUN_BY_MTIME,
 			      .work_dir = -1,
 			      .environment = BUF_INIT,
-			      .input = BUF_INIT};
+			      .file_list = BUF_INIT};
 	(void)snprintf(pull->host, sizeof(pull->host),
-		       options->pass->source.family == AF_INET6 ? "[%s]" : "%s",
-		       inet_host_text(&options->pass->source, address));
+		       options->pass->source_address.family == AF_INET6 ? "[%s]" : "%s",
+		       inet_host_text(&options->pass->source_address, address));
 	loop_timer_init(&pull->idle_restart_timer, ctx->loop, pull_restart_idle_rsync, pull);
-	loop_timer_init(&pull->response_timer, ctx->loop, pull_reconnect, pull);
+	loop_timer_init(&pull->response_timer, ctx->loop, pull_on_response_timeout, pull);
 	pull_reset_output(pull);
 	if (!stages)
 		r = trusted_path_open(options->directory, &pull->work_dir, fault);
@@ -639,7 +640,7 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 		pull_request_path(pull, REPLACED_RECORD_PATH);
 	pull_request_remaining(pull);
 	/* The sender may compare a whole large file before it sends anything. */
-	if (buf_error(&pull->input) ||
+	if (buf_error(&pull->file_list) ||
 	    pull_build_argv(pull,
 			    stages && !options->max_size && !size ? PULL_ASSUMED_FILE_BYTES : size))
 		return fault_no_memory(fault);
@@ -665,7 +666,7 @@ int pull_start(const struct daemon_context *ctx, const struct pull_options *opti
 		pull->child = TAKE(idle->child);
 		child_set_callbacks(pull->child, &pull_child_ops, pull);
 		loop_timer_set(&pull->response_timer, PULL_CONNECT_TIMEOUT_S * 1000LL);
-		r = child_write_input(pull->child, pull->input.data, pull->input.length);
+		r = child_write_input(pull->child, pull->file_list.data, pull->file_list.length);
 	} else {
 		r = pull_spawn(pull, &pull_child_ops, fault);
 	}
@@ -710,7 +711,7 @@ void pull_kill(struct pull **pull)
 	buf_release(&p->argv);
 	buf_release(&p->environment);
 	cleanup_close(&p->work_dir);
-	buf_release(&p->input);
+	buf_release(&p->file_list);
 	rsync_output_release(&p->output);
 	free(p);
 }

@@ -37,9 +37,9 @@ struct pull_options {
 
 struct pull_result {
 	enum outcome outcome;
-	uint64_t source_path_count;  /* PULL_SCAN_DIFFERENCES: paths in the source's directory */
-	uint64_t missing_path_count; /* of those paths */
-	char reason[256];	     /* the error, or "" */
+	uint64_t source_path_count;	/* PULL_SCAN_DIFFERENCES: paths in the source's directory */
+	uint64_t locally_missing_count; /* of those paths */
+	char reason[256];		/* the error, or "" */
 };
 
 /* Only done() is required. */

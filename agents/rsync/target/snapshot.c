@@ -60,7 +60,7 @@ int snapshot_open_store(const char *directory, int *ret_store, struct fault *fau
 	AUTO_BUF struct buf path = BUF_INIT;
 
 	buf_addf(&path, "%s" SNAPSHOTS_DIR_SUFFIX, directory);
-	return buf_error(&path) ? -ENOMEM : trusted_path_make(path.data, ret_store, fault);
+	return buf_error(&path) ? -ENOMEM : trusted_path_mkdirs(path.data, ret_store, fault);
 }
 
 static int snapshot_open(const char *directory, struct snapshots *s, struct fault *fault)
@@ -100,7 +100,7 @@ static int snapshot_set_link(const struct snapshots *s, const char *name)
 	return 0;
 }
 
-int snapshot_prepare(const char *directory, struct fault *fault)
+int snapshot_init_layout(const char *directory, struct fault *fault)
 {
 	static const char first[] = "000000000.000000000";
 	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
@@ -222,9 +222,9 @@ static int snapshot_copy_entry(const struct snapshot_walk *s, const struct entry
 
 	if (s->walk.is_mount)
 		return -EXDEV;
-	if (s->entries_linked)
+	if (s->linking_done)
 		return entry_is_directory(e) ? snapshot_copy_attributes(s, e->path) : 0;
-	r = entry_open_directory(s->successor_fd, s->walk.parent.data, &to);
+	r = entry_open_directory(s->successor_fd, s->walk.parent_path.data, &to);
 	if (!r && (entry_is_directory(e) ? mkdirat(to, e->name, 0700) :
 					   linkat(e->parent_fd, e->name, to, e->name, 0)) < 0)
 		r = -errno;
@@ -242,7 +242,7 @@ static int snapshot_copy_open(struct snapshot_walk *s, const char *directory, st
 		return r;
 	walk_start(&s->walk, s->top_fd, "", NULL);
 	s->walk.types_only = true;
-	r = private_dir_enter(store, SNAPSHOT_NEW_NAME, &s->successor_fd);
+	r = private_dir_make_subdir(store, SNAPSHOT_NEW_NAME, &s->successor_fd);
 	return r ? fault_errno(fault, r, "cannot create a snapshot of %s", directory) : 1;
 }
 
@@ -258,8 +258,8 @@ int snapshot_copy_step(struct snapshot_walk *s, const char *directory, struct fa
 		r = snapshot_copy_entry(s, &s->walk.entry);
 	} else if (s->walk.error) {
 		r = s->walk.error;
-	} else if (!s->entries_linked) {
-		s->entries_linked = true;
+	} else if (!s->linking_done) {
+		s->linking_done = true;
 		walk_start(&s->walk, s->top_fd, "", NULL);
 		s->walk.types_only = true;
 	} else if (!(r = snapshot_copy_attributes(s, ""))) { /* only now can other users enter */
@@ -294,7 +294,7 @@ static int64_t snapshot_rescue_cutoff(const struct snapshot_walk *s, const char 
 	return entry_time_ns(private_dir.st.stx_mtime);
 }
 
-static void snapshot_rescue_open_next(struct snapshot_walk *s, const char *snapshot)
+static void snapshot_open_successor(struct snapshot_walk *s, const char *snapshot)
 {
 	AUTO_SNAPSHOTS struct snapshots all = SNAPSHOTS_INIT;
 
@@ -306,7 +306,7 @@ static void snapshot_rescue_open_next(struct snapshot_walk *s, const char *snaps
 						    &s->successor_fd);
 }
 
-void snapshot_rescue_start(struct snapshot_walk *s, struct install *in, const char *snapshot,
+void snapshot_rescue_start(struct snapshot_walk *s, struct installer *in, const char *snapshot,
 			   bool pruning)
 {
 	AUTO_ENTRY struct entry receipts = ENTRY_INIT;
@@ -316,7 +316,7 @@ void snapshot_rescue_start(struct snapshot_walk *s, struct install *in, const ch
 	s->install = in;
 	s->pruning = pruning;
 	if (pruning)
-		snapshot_rescue_open_next(s, snapshot);
+		snapshot_open_successor(s, snapshot);
 	r = trusted_path_open(snapshot, &s->top_fd, NULL);
 	if (r)
 		(void)install_set_error(in, "open snapshot", snapshot, r);
@@ -326,7 +326,7 @@ void snapshot_rescue_start(struct snapshot_walk *s, struct install *in, const ch
 	 */
 	else if (entry_open(s->top_fd, CONFIG_PRIVATE_DIR "/" RECEIPTS_FILE, &receipts) != -ENOENT)
 		walk_start(&s->walk, s->top_fd, "", NULL);
-	s->created_since = r ? 0 : snapshot_rescue_cutoff(s, snapshot);
+	s->min_birth_time = r ? 0 : snapshot_rescue_cutoff(s, snapshot);
 }
 
 /*
@@ -355,7 +355,7 @@ static bool snapshot_contains(int top_fd, const struct entry *e)
 
 static void snapshot_rescue_file(const struct snapshot_walk *s, struct entry *old)
 {
-	struct install *in = s->install;
+	struct installer *in = s->install;
 
 	if (filter_excludes_path(in->ctx->filter, old->path, false)) {
 		snapshot_rescue_excluded(s, old);
@@ -363,7 +363,7 @@ static void snapshot_rescue_file(const struct snapshot_walk *s, struct entry *ol
 	}
 	if (snapshot_contains(in->top_fd, old))
 		return;
-	if (entry_time_ns(old->st.stx_btime) >= s->created_since)
+	if (entry_time_ns(old->st.stx_btime) >= s->min_birth_time)
 		(void)install_save_snapshot_conflict(in, old);
 	/*
 	 * Delete the file before its receipt. Otherwise, a pruning that is interrupted and repeated

@@ -21,14 +21,14 @@
 struct fault;
 
 /* Turns the directory into a link to a first snapshot, which takes over any existing content. */
-int snapshot_prepare(const char *directory, struct fault *fault);
+int snapshot_init_layout(const char *directory, struct fault *fault);
 
 #define SNAPSHOT_NEW_NAME "new"
 
 /* Appends the path DIRECTORY.snapshots/NAME. Returns 0 or -ENOMEM. */
 int snapshot_path(const char *directory, const char *name, struct buf *path);
 
-/* Opens DIRECTORY.snapshots. Returns like trusted_path_make(). */
+/* Opens DIRECTORY.snapshots. Returns like trusted_path_mkdirs(). */
 int snapshot_open_store(const char *directory, int *ret_store, struct fault *fault);
 
 /* Gives the new snapshot its name and switches to it. Returns 0, or -errno with the fault set. */
@@ -44,10 +44,10 @@ int snapshot_roll_back(const char *directory, struct fault *fault);
 struct snapshot_walk {
 	int top_fd, successor_fd; /* the snapshot, -1 if no walk is running, and its successor */
 	struct walk walk;
-	bool entries_linked; /* the copy has all entries, and its directories now get their attributes */
-	struct install *install; /* the installer of the current snapshot; receives the errors */
+	bool linking_done; /* the copy has all entries, and its directories now get their attributes */
+	struct installer *install; /* the installer of the current snapshot; receives the errors */
 	bool pruning;
-	int64_t created_since; /* files created before this time (ns) are skipped; 0 skips none */
+	int64_t min_birth_time; /* files created before this time (ns) are skipped; 0 skips none */
 };
 
 #define SNAPSHOT_WALK_INIT ((struct snapshot_walk){.top_fd = -1, .successor_fd = -1})
@@ -63,7 +63,7 @@ int snapshot_copy_step(struct snapshot_walk *walk, const char *directory, struct
  * its successor is being prepared, and later through directories that they hold open. Each snapshot
  * is searched when it stops being the current one, and again before it is pruned.
  */
-void snapshot_rescue_start(struct snapshot_walk *walk, struct install *install,
+void snapshot_rescue_start(struct snapshot_walk *walk, struct installer *install,
 			   const char *snapshot, bool pruning);
 bool snapshot_rescue_step(struct snapshot_walk *walk); /* handles one entry; false at the end */
 void snapshot_walk_release(struct snapshot_walk *walk);

@@ -19,12 +19,12 @@
 #include "rsync/target/pass.h"
 #include "rsync/target/pull.h"
 
-#define TARGET_FAILURES_MAX 3  /* consecutive failed batches before a full pass */
+#define BATCH_FAILURES_MAX 3   /* consecutive failed batches before a full pass */
 #define TARGET_DEFERRALS_MAX 3 /* consecutive passes that may defer links and deletions */
 #define TARGET_DEFER_DELAY_MS 200
 /* consecutive full passes with unannounced repairs that are a failure */
 #define TARGET_REPAIR_PASSES_MAX 4
-#define TARGET_REJECTED_RETRY_DELAY_MS 10000
+#define DIR_REJECTED_RETRY_DELAY_MS 10000
 #define CLOCK_SKEW_MARGIN_S 60	  /* seconds; exceeds any clock difference between nodes */
 #define TARGET_SYNC_REPEATS_MAX 2 /* of a requested pass, for changes announced meanwhile */
 
@@ -53,7 +53,7 @@ enum target_due_work {
 };
 
 /* The administrator's request for a full pass. */
-struct target_sync {
+struct manual_sync {
 	enum {
 		TARGET_SYNC_NONE,
 		TARGET_SYNC_WAITING,
@@ -62,24 +62,24 @@ struct target_sync {
 	} stage;
 	void (*done)(int result, const struct fault *fault, void *data);
 	void *data;
-	bool force;
-	uint64_t sequence; /* the latest change message when its pass started */
+	bool ignore_limits;
+	uint64_t start_sequence; /* the latest change message when its pass started */
 	unsigned repeats;
 };
 
 struct target {
 	const struct daemon_context *ctx;
-	target_status_callback *on_pass;
+	target_status_callback *on_status;
 	void *data;
-	struct target_source source;
+	struct followed_source source;
 	struct target_local_state local_state;
 	enum target_state state;
 	enum target_copy_state copy_state;
 	unsigned due_work; /* bits of enum target_due_work */
-	struct target_sync sync_request;
+	struct manual_sync sync_request;
 
 	struct changes pending_paths; /* announced, but not yet part of a pass */
-	struct changes running_paths;
+	struct changes paths_in_pass;
 	struct changes deferred_paths; /* links and deletions that wait (rsync/target/transfer.c) */
 	struct changes blocked_paths;  /* paths that could not be replicated */
 	bool missed_announcements; /* paths that `pending_paths` does not list may have changed too */
@@ -87,7 +87,7 @@ struct target {
 	uint64_t latest_sequence;	/* sequence number of the latest change message */
 	uint64_t applied_sequence;	/* sequence number of the last fully applied one */
 	/* the value that `applied_sequence` gets if the running pass succeeds */
-	uint64_t running_sequence;
+	uint64_t pass_sequence;
 
 	struct pass *pass;
 	struct pass_options options;	/* of the running or last pass */
@@ -99,7 +99,7 @@ struct target {
 	unsigned failures, blocked_passes, deferrals, repair_passes;
 	uint64_t path_count;
 	unsigned checksum_round;
-	struct recent_deletions recent_deletions, recent_old_releases;
+	struct recent_deletions recent_deletions, old_release_deletions;
 
 	struct pull *idle_rsync;	 /* an idle rsync for the next batch */
 	struct large_files *large_files; /* NULL with mode=snapshot */
@@ -149,10 +149,10 @@ static void target_schedule_comparison(struct target *t, enum target_due_work du
 
 static void target_answer_sync(struct target *t, int error, const char *reason)
 {
-	const struct target_sync sync = t->sync_request;
+	const struct manual_sync sync = t->sync_request;
 	struct fault fault = FAULT_INIT;
 
-	t->sync_request = (struct target_sync){.stage = TARGET_SYNC_NONE};
+	t->sync_request = (struct manual_sync){.stage = TARGET_SYNC_NONE};
 	if (error)
 		(void)fault_set(&fault, FAULT_GENERIC, error, "%s", reason);
 	if (sync.stage != TARGET_SYNC_NONE)
@@ -160,7 +160,7 @@ static void target_answer_sync(struct target *t, int error, const char *reason)
 }
 
 /* Answers the request when its pass has ended and nothing is outstanding, or at the first error. */
-static void target_update_sync(struct target *t, const struct target_status *status)
+static void target_advance_manual_sync(struct target *t, const struct target_status *status)
 {
 	const bool outstanding = target_has_postponed_paths(t) ||
 				 large_files_pending(t->large_files);
@@ -172,10 +172,10 @@ static void target_update_sync(struct target *t, const struct target_status *sta
 	} else if (t->deletions_held) {
 		target_answer_sync(t, -EDQUOT, t->hold_reason);
 	} else if (t->repair_passes ||
-		   (!outstanding && t->sync_request.sequence != t->latest_sequence &&
+		   (!outstanding && t->sync_request.start_sequence != t->latest_sequence &&
 		    t->sync_request.repeats++ < TARGET_SYNC_REPEATS_MAX)) {
 		t->sync_request.stage = TARGET_SYNC_WAITING;
-		t->sync_request.force = false;
+		t->sync_request.ignore_limits = false;
 	} else if (!outstanding) {
 		target_answer_sync(t, 0, NULL);
 	}
@@ -194,8 +194,8 @@ static void target_report_status(struct target *t)
 		t->copy_state = TARGET_COPY_COMPLETE;
 		t->local_state.local_generation = t->source.generation;
 	}
-	t->on_pass(&status, completed, t->data);
-	target_update_sync(t, &status);
+	t->on_status(&status, completed, t->data);
+	target_advance_manual_sync(t, &status);
 }
 
 struct target_status target_get_status(const struct target *t)
@@ -221,11 +221,11 @@ struct target_status target_get_status(const struct target *t)
 			   large.start_refused,
 		.only_blocked_paths = t->blocked_passes > 1 && !t->failures && !t->low_space &&
 				      !large.pending,
-		.sequence = large.pending && large.sequence < t->applied_sequence ?
-				    large.sequence :
-				    t->applied_sequence,
+		.applied_sequence = large.pending && large.applied_sequence < t->applied_sequence ?
+					    large.applied_sequence :
+					    t->applied_sequence,
 		.pending_paths = t->pending_paths.count +
-				 (t->pass ? t->running_paths.count : t->deferred_paths.count) +
+				 (t->pass ? t->paths_in_pass.count : t->deferred_paths.count) +
 				 t->blocked_paths.count + large.pending +
 				 (t->due_work & TARGET_DUE_FULL_PASS ||
 				  t->pending_paths.needs_full_sync || t->comparison_incomplete),
@@ -247,8 +247,8 @@ struct target_status target_get_status(const struct target *t)
 /* Makes the work of the pass due again. Later messages about its paths take precedence. */
 static void target_requeue_paths(struct target *t)
 {
-	changes_add_all(&t->running_paths, &t->pending_paths);
-	changes_move(&t->pending_paths, &t->running_paths);
+	changes_add_all(&t->paths_in_pass, &t->pending_paths);
+	changes_move(&t->pending_paths, &t->paths_in_pass);
 	if (t->options.full_pass)
 		t->due_work |= TARGET_DUE_FULL_PASS;
 	if (t->options.changes_missed_since)
@@ -261,7 +261,7 @@ static void target_on_pass_failed(struct target *t)
 
 	target_requeue_paths(t);
 	(void)snprintf(t->failure_reason, sizeof(t->failure_reason), "%s", t->last_result.reason);
-	if (++t->failures >= TARGET_FAILURES_MAX)
+	if (++t->failures >= BATCH_FAILURES_MAX)
 		t->due_work |= TARGET_DUE_FULL_PASS;
 	/* A file that was renamed during the pass fails under its old name, and is pending under its new one. */
 	if (t->last_result.outcome == OUTCOME_PARTIAL && t->failures == 1 && changed)
@@ -279,8 +279,8 @@ static void target_update_blocked(struct target *t, const struct pass_result *re
 	for (size_t i = 0; !t->options.full_pass && i < t->blocked_paths.count; i++) {
 		const struct change *c = &t->blocked_paths.items[i];
 
-		if (!changes_find(&t->running_paths, c->path) &&
-		    !changes_find_removed_parent(&t->running_paths, c->path))
+		if (!changes_find(&t->paths_in_pass, c->path) &&
+		    !changes_find_removed_parent(&t->paths_in_pass, c->path))
 			changes_add(&blocked, c->kind, c->path);
 	}
 	if (t->options.full_pass || result->was_full_pass || result->comparison_incomplete)
@@ -300,11 +300,11 @@ static void target_update_blocked(struct target *t, const struct pass_result *re
 				    t->blocked_passes + (again || !t->blocked_passes) :
 				    0;
 	/* Repeating a comparison that keeps missing some paths is left to `interval`. */
-	if (t->blocked_passes && !t->retry_timer.set &&
-	    (t->blocked_paths.count || t->blocked_passes <= TARGET_FAILURES_MAX))
+	if (t->blocked_passes && !t->retry_timer.is_armed &&
+	    (t->blocked_paths.count || t->blocked_passes <= BATCH_FAILURES_MAX))
 		loop_timer_set(&t->retry_timer, retry_delay_ms(t->blocked_passes));
 	/* The deletions or the trash may have made room. */
-	if (t->blocked_passes && (result->deleted || result->freed_space) && t->low_space)
+	if (t->blocked_passes && (result->deleted || result->trash_evicted) && t->low_space)
 		t->due_work |= TARGET_DUE_BLOCKED_PATHS;
 }
 
@@ -312,7 +312,7 @@ static void target_on_pass_succeeded(struct target *t, const struct pass_result 
 {
 	t->failures = 0;
 	target_update_blocked(t, result);
-	changes_clear(&t->running_paths);
+	changes_clear(&t->paths_in_pass);
 	changes_clear(&t->deferred_paths);
 	if (result->deferred_paths)
 		changes_add_all(&t->deferred_paths, result->deferred_paths);
@@ -320,9 +320,9 @@ static void target_on_pass_succeeded(struct target *t, const struct pass_result 
 			       t->deferrals + 1 :
 			       0;
 	if (!target_has_postponed_paths(t))
-		t->applied_sequence = t->running_sequence;
+		t->applied_sequence = t->pass_sequence;
 	if (result->was_full_pass)
-		t->path_count = result->path_count;
+		t->path_count = result->source_path_count;
 	/* A batch does not examine the deletions that an earlier pass has held. */
 	t->deletions_held = result->deletions_held ||
 			    (t->deletions_held && !t->options.full_pass && !result->was_full_pass);
@@ -345,8 +345,8 @@ static bool target_check_convergence(struct target *t)
 	if (!t->options.full_pass)
 		return true;
 	t->repair_passes = t->last_result.repaired_entries &&
-					   t->latest_sequence == t->running_sequence &&
-					   !changes_has_any(&t->running_paths) ?
+					   t->latest_sequence == t->pass_sequence &&
+					   !changes_has_any(&t->paths_in_pass) ?
 				   t->repair_passes + 1 :
 				   0;
 	if (t->repair_passes)
@@ -372,13 +372,13 @@ static void target_on_pass_done(const struct pass_result *result, void *data)
 	t->last_result = *result;
 	t->low_space = result->outcome == OUTCOME_DISK_FULL || (t->low_space && t->blocked_passes);
 	t->last_result.deferred_paths = t->last_result.blocked_paths = NULL;
-	large_files_end_pass(t->large_files, t->options.full_pass && applied);
+	large_files_after_pass(t->large_files, t->options.full_pass && applied);
 	recent_deletions_add(&t->recent_deletions, clock_sec(CLOCK_MONOTONIC),
 			     result->counted_deletions);
-	recent_deletions_add(&t->recent_old_releases, clock_sec(CLOCK_MONOTONIC),
+	recent_deletions_add(&t->old_release_deletions, clock_sec(CLOCK_MONOTONIC),
 			     result->old_release_entries);
 	if (t->options.ignore_limits)
-		t->recent_deletions = t->recent_old_releases = RECENT_DELETIONS_INIT;
+		t->recent_deletions = t->old_release_deletions = RECENT_DELETIONS_INIT;
 	if (t->sync_request.stage == TARGET_SYNC_RUNNING)
 		t->sync_request.stage = TARGET_SYNC_FINISHING;
 	if (t->state != TARGET_RUNNING) { /* another node is the source now, or none is */
@@ -396,15 +396,15 @@ static void target_on_pass_done(const struct pass_result *result, void *data)
 
 /* The next pass -------------------------------------------------------------------------------- */
 
-static void target_set_options(struct target *t, bool full)
+static void target_set_pass_options(struct target *t, bool full)
 {
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 
 	t->options = (struct pass_options){
 		.full_pass = full,
 		.ignore_limits = t->sync_request.stage == TARGET_SYNC_WAITING &&
-				 t->sync_request.force,
-		.may_defer_cutover = t->failures < TARGET_FAILURES_MAX &&
+				 t->sync_request.ignore_limits,
+		.may_defer_cutover = t->failures < BATCH_FAILURES_MAX &&
 				     t->deferrals < TARGET_DEFERRALS_MAX,
 		.break_hard_links = t->repair_passes != 0,
 		.allow_partial_snapshot =
@@ -412,14 +412,14 @@ static void target_set_options(struct target *t, bool full)
 			(t->failures && t->last_result.outcome == OUTCOME_PARTIAL),
 		.low_space = t->low_space,
 		.recent_deletion_count = recent_deletions_sum(&t->recent_deletions, now),
-		.recent_old_releases = recent_deletions_sum(&t->recent_old_releases, now),
+		.old_release_deletions = recent_deletions_sum(&t->old_release_deletions, now),
 		.may_have_conflicts = t->local_state.may_have_conflicts,
-		.generation = t->source.generation,
+		.source_generation = t->source.generation,
 		.local_generation = t->local_state.local_generation,
-		.path_count = t->path_count,
-		.source = t->source.address,
+		.last_path_count = t->path_count,
+		.source_address = t->source.address,
 		.port = t->source.port,
-		.paths = &t->running_paths,
+		.paths = &t->paths_in_pass,
 		.newer_paths = &t->pending_paths,
 		.newer_paths_incomplete = &t->missed_announcements,
 		.blocked_paths = &t->blocked_paths,
@@ -436,33 +436,33 @@ static void target_start_pass(struct target *t, bool full)
 
 	/* Later messages take precedence. A first failure is often explained by one of them. */
 	if (full || t->due_work & TARGET_DUE_BLOCKED_PATHS || t->blocked_passes == 1)
-		changes_add_all(&t->running_paths, &t->blocked_paths);
-	changes_add_all(&t->running_paths, &t->deferred_paths);
-	changes_add_all(&t->running_paths, &t->pending_paths);
+		changes_add_all(&t->paths_in_pass, &t->blocked_paths);
+	changes_add_all(&t->paths_in_pass, &t->deferred_paths);
+	changes_add_all(&t->paths_in_pass, &t->pending_paths);
 	changes_clear(&t->pending_paths);
-	if (t->running_paths.needs_full_sync)
+	if (t->paths_in_pass.needs_full_sync)
 		target_schedule_comparison(t, TARGET_DUE_FULL_PASS);
-	target_set_options(t, full || t->running_paths.needs_full_sync);
+	target_set_pass_options(t, full || t->paths_in_pass.needs_full_sync);
 	if (t->options.full_pass)
 		t->changes_missed_since = 0;
 	if (t->sync_request.stage == TARGET_SYNC_WAITING) {
 		t->sync_request.stage = TARGET_SYNC_RUNNING;
-		t->sync_request.sequence = t->latest_sequence;
+		t->sync_request.start_sequence = t->latest_sequence;
 	}
 	t->due_work = 0;
 	t->missed_announcements = false;
-	t->running_sequence = t->latest_sequence;
+	t->pass_sequence = t->latest_sequence;
 	t->state = TARGET_RUNNING;
 	loop_timer_clear(&t->defer_timer);
-	large_files_begin_pass(t->large_files, &t->options, t->applied_sequence);
+	large_files_before_pass(t->large_files, &t->options, t->applied_sequence);
 	if (!pass_start(t->ctx, &t->options, target_on_pass_done, t, &t->pass, &fault))
 		return;
-	large_files_end_pass(t->large_files, false);
+	large_files_after_pass(t->large_files, false);
 	target_requeue_paths(t);
 	t->state = TARGET_DIR_REJECTED;
 	t->due_work |= TARGET_DUE_FULL_PASS;
 	(void)snprintf(t->failure_reason, sizeof(t->failure_reason), "%.250s", fault.reason);
-	loop_timer_set(&t->retry_timer, TARGET_REJECTED_RETRY_DELAY_MS);
+	loop_timer_set(&t->retry_timer, DIR_REJECTED_RETRY_DELAY_MS);
 	target_answer_sync(t, -EIO, fault.reason);
 	target_report_status(t);
 }
@@ -485,11 +485,11 @@ static void target_start_next_pass(struct target *t)
 	} else {
 		t->due_work = 0;
 		/* After TARGET_DEFERRALS_MAX, paths that wait for a file are retried when that file is. */
-		if (t->deferred_paths.count && !t->defer_timer.set &&
+		if (t->deferred_paths.count && !t->defer_timer.is_armed &&
 		    (t->deferrals || t->last_result.in_grace_period ||
 		     !(t->blocked_paths.count || large_files_pending(t->large_files))))
 			loop_timer_set(&t->defer_timer, TARGET_DEFER_DELAY_MS);
-		target_set_options(t, false);
+		target_set_pass_options(t, false);
 		pass_prewarm_rsync(t->ctx, &t->options);
 	}
 	target_update_lag(t);
@@ -511,7 +511,7 @@ static void target_on_retry_timer(void *data)
 
 	target_end_backoff(t);
 	t->due_work |= TARGET_DUE_BLOCKED_PATHS;
-	if (t->comparison_incomplete && t->blocked_passes <= TARGET_FAILURES_MAX)
+	if (t->comparison_incomplete && t->blocked_passes <= BATCH_FAILURES_MAX)
 		t->due_work |= TARGET_DUE_VERIFY;
 	target_start_next_pass(t);
 }
@@ -551,10 +551,10 @@ int target_start(const struct daemon_context *ctx, target_status_callback *on_pa
 	if (!t)
 		return fault_no_memory(fault);
 	*t = (struct target){.ctx = ctx,
-			     .on_pass = on_pass,
+			     .on_status = on_pass,
 			     .data = data,
 			     .pending_paths = CHANGES_INIT(limit),
-			     .running_paths = CHANGES_INIT(limit)};
+			     .paths_in_pass = CHANGES_INIT(limit)};
 	loop_timer_init(&t->retry_timer, ctx->loop, target_on_retry_timer, t);
 	loop_timer_init(&t->verify_timer, ctx->loop, target_on_verify_timer, t);
 	loop_timer_init(&t->defer_timer, ctx->loop, target_resume_deferred, t);
@@ -570,7 +570,7 @@ static void target_unfollow(struct target *t)
 	const struct target_status status = target_get_status(t);
 
 	/* The queue of large files is dropped, so first record that this copy still lacks them. */
-	t->applied_sequence = status.sequence;
+	t->applied_sequence = status.applied_sequence;
 	if (!status.copy_complete)
 		t->copy_state = TARGET_COPY_UNCOMPARED;
 	t->state = TARGET_NO_SOURCE;
@@ -597,13 +597,13 @@ void target_stop(struct target **target)
 	target_unfollow(t);
 	large_files_close(&t->large_files);
 	changes_clear(&t->pending_paths);
-	changes_clear(&t->running_paths);
+	changes_clear(&t->paths_in_pass);
 	changes_clear(&t->deferred_paths);
 	changes_clear(&t->blocked_paths);
 	free(t);
 }
 
-void target_follow(struct target *t, const struct target_source *source,
+void target_follow(struct target *t, const struct followed_source *source,
 		   const struct target_local_state *local)
 {
 	const bool same = source && t->source.generation == source->generation &&
@@ -675,8 +675,8 @@ int target_sync(struct target *target, bool force,
 	if (target->sync_request.stage != TARGET_SYNC_NONE)
 		return fault_set(fault, FAULT_GENERIC, -EBUSY,
 				 "another sync request is already running");
-	target->sync_request = (struct target_sync){
-		.stage = TARGET_SYNC_WAITING, .done = done, .data = data, .force = force};
+	target->sync_request = (struct manual_sync){
+		.stage = TARGET_SYNC_WAITING, .done = done, .data = data, .ignore_limits = force};
 	target_end_backoff(target);
 	target_start_next_pass(target);
 	return 0;
@@ -684,7 +684,7 @@ int target_sync(struct target *target, bool force,
 
 void target_reload(struct target *target)
 {
-	if (target->verify_timer.set)
+	if (target->verify_timer.is_armed)
 		loop_timer_set(&target->verify_timer, target->ctx->config->full_sync_interval);
 	/* The new parameters may allow what the old ones refused. */
 	target_end_backoff(target);

@@ -24,7 +24,7 @@ struct fault;
 struct message;
 struct target;
 
-struct target_source {
+struct followed_source {
 	uint64_t generation;
 	uint64_t sequence; /* sequence number of its last change message, from its state message */
 	struct inet address;
@@ -40,9 +40,9 @@ struct target_status {
 	bool failing; /* the last pass failed, and not because files had vanished meanwhile */
 	bool stalled; /* passes fail as a whole, or the disk is full; not just single paths */
 	bool only_blocked_paths; /* the last pass has applied everything except paths that keep failing */
-	uint64_t sequence;	 /* sequence number of the last fully applied change message */
-	size_t pending_paths; /* pending paths; a full pass that is due counts as one */
-	long long lag;	      /* seconds since it was last in sync; 0: in sync */
+	uint64_t applied_sequence; /* sequence number of the last fully applied change message */
+	size_t pending_paths;	   /* pending paths; a full pass that is due counts as one */
+	long long lag;		   /* seconds since it was last in sync; 0: in sync */
 	/* progress of the running pass: paths listed so far, and their total */
 	size_t paths_done, paths_total;
 	char error[256]; /* the current error, or "" */
@@ -73,7 +73,7 @@ struct target_local_state {
 };
 
 /* Follows a source, or none if `source` is NULL. Stops a pass from another source. */
-void target_follow(struct target *target, const struct target_source *source,
+void target_follow(struct target *target, const struct followed_source *source,
 		   const struct target_local_state *local);
 
 /* Queues the changes that the followed source has announced. */

@@ -32,7 +32,7 @@
 
 #define TRANSFER_CHUNK_PATHS 2500
 /* replacing a file that was modified more recently on the source does not count as a repair */
-#define RECENT_MTIME_WINDOW_NS 60000000000LL
+#define REPAIR_MIN_FILE_AGE_NS 60000000000LL
 #define CUTOVER_GRACE_PERIOD_MS 2000
 #define RENAME_CANDIDATES_MAX 64 /* most deleted files examined per path suffix */
 /* A deleted file of at least this size is tried as the origin of a new file of any name. */
@@ -43,7 +43,7 @@ void transfer_init(struct pass *p)
 	struct transfer *t = &p->transfer;
 
 	*t = (struct transfer){.ctx = p->ctx,
-			       .history = p->ctx->history,
+			       .history = p->ctx->pass_history,
 			       .install = &p->install,
 			       .options = &p->options,
 			       .result = &p->result,
@@ -51,7 +51,7 @@ void transfer_init(struct pass *p)
 			       .started_ns = clock_ns(CLOCK_MONOTONIC)};
 	t->deletions = (struct deletions){.install = &p->install,
 					  .options = &p->options,
-					  .roots = &t->deleted,
+					  .roots = &t->to_delete,
 					  .moved_files = &t->moved_files,
 					  .classes = BUF_INIT};
 }
@@ -63,23 +63,23 @@ void transfer_release(struct transfer *t)
 	changes_clear(&t->listed_by_rsync);
 	changes_clear(&t->attributes_updated);
 	changes_clear(&t->skipped_large);
-	changes_clear(&t->staged_replacements);
-	changes_clear(&t->deleted);
+	changes_clear(&t->cutover_paths);
+	changes_clear(&t->to_delete);
 	changes_clear(&t->moved_files);
 	changes_clear(&t->retry_paths);
-	changes_clear(&t->checksum_mismatches);
+	changes_clear(&t->conflict_candidates);
 	changes_clear(&t->blocked_paths);
 	changes_clear(&t->deferred_paths);
 	changes_clear(&t->incomplete_paths);
 	changes_clear(&t->link_targets_in_use);
-	changes_clear(&t->switched_paths);
-	changes_clear(&t->unannounced_paths);
-	changes_clear(&t->link_destinations);
+	changes_clear(&t->cutover_done_paths);
+	changes_clear(&t->unannounced_deletions);
+	changes_clear(&t->link_targets_at_risk);
 	changes_clear(&t->deletions.entries);
 	buf_release(&t->deletions.classes);
 	filter_release(&t->deletions.exempt_filter);
 	walk_release(&t->deletions.walk);
-	free(TAKE(t->real_path));
+	free(TAKE(t->real_dir));
 	free(TAKE(t->items));
 	for (size_t i = 0; i < t->renames.count; i++)
 		free(t->renames.items[i].path);
@@ -107,7 +107,8 @@ uint64_t transfer_max_file_size(const struct transfer *t)
  * longest suffix. The guess only seeds the transfer, and rsync verifies it by checksum, so a wrong one
  * costs time but cannot deliver wrong content. All files are offered before the first is taken.
  */
-static void renames_add_candidate(struct renames *r, const char *root, const struct entry *file)
+static void renames_add_candidate(struct rename_origins *r, const char *root,
+				  const struct entry *file)
 {
 	const size_t length = strlen(file->path);
 	size_t key = strlen(root) + 1;
@@ -141,35 +142,36 @@ static bool renames_have_same_parent(const char *root, const char *path, const c
 	       strchrnul(path + parent, '/') == key - (*key && key != path);
 }
 
-static const struct rename_origin *renames_take_origin_by_key(struct renames *r, const char *path,
-							      const char *key, bool in_place)
+static const struct rename_origin *renames_take_origin_by_key(struct rename_origins *r,
+							      const char *path, const char *key,
+							      bool in_place)
 {
 	const uint64_t hash = hash_text(key);
 	size_t examined = 0;
 
 	for (size_t i = hash_index_first(&r->lookup, hash); i < r->count;
 	     i = hash_index_next(&r->lookup, i)) {
-		if (!r->items[i].path_suffix || strcmp(r->items[i].path_suffix, key) != 0)
+		if (!r->items[i].match_suffix || strcmp(r->items[i].match_suffix, key) != 0)
 			continue;
 		if (examined++ == RENAME_CANDIDATES_MAX)
 			break;
 		if (in_place && !renames_have_same_parent(r->items[i].deleted_root, path, key))
 			continue;
 		hash_index_remove(&r->lookup, hash, i);
-		r->items[i].path_suffix = NULL;
+		r->items[i].match_suffix = NULL;
 		return &r->items[i];
 	}
 	return NULL;
 }
 
 /* Returns each origin at most once. With `in_place`, only renames within one parent match. */
-static const struct rename_origin *renames_take_origin(struct renames *r, const char *path,
+static const struct rename_origin *renames_take_origin(struct rename_origins *r, const char *path,
 						       bool in_place)
 {
 	if (r->indexed_count != r->count) {
 		hash_index_allocate(&r->lookup, r->count);
 		for (size_t i = r->count; i--;)
-			hash_index_add(&r->lookup, hash_text(r->items[i].path_suffix), i);
+			hash_index_add(&r->lookup, hash_text(r->items[i].match_suffix), i);
 		r->indexed_count = r->count;
 	}
 	for (const char *key = path;; key += *key == '/') {
@@ -207,7 +209,7 @@ static void transfer_select_path(struct transfer *t, const struct change *c)
 	}
 	if (gone && (r == -ENOENT || r == -ENOTDIR || r == -EBUSY))
 		return;
-	t->adds_files = t->adds_files || (r == -ENOENT && c->kind == CHANGE_FILE);
+	t->has_new_files = t->has_new_files || (r == -ENOENT && c->kind == CHANGE_FILE);
 	changes_add(&t->requested_paths, c->kind, c->path);
 	if (t->options->large_file_slot.renamed_from &&
 	    !entry_open(t->install->top_fd, t->options->large_file_slot.renamed_from, &live))
@@ -222,7 +224,7 @@ static void transfer_select_path(struct transfer *t, const struct change *c)
 static void transfer_expand_path(struct transfer *t, const struct change *c)
 {
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
-	const bool renamed = c->kind == CHANGE_DELETED && t->adds_files &&
+	const bool renamed = c->kind == CHANGE_DELETED && t->has_new_files &&
 			     changes_find(t->changes, c->path);
 	const bool replaced = c->kind == CHANGE_DIRECTORY && !t->options->full_pass;
 
@@ -292,7 +294,7 @@ enum pass_step transfer_select_paths(struct pass *p)
 static void transfer_seed_path(struct transfer *t, const struct change *c,
 			       struct transfer_item *item)
 {
-	const struct install *in = t->install;
+	const struct installer *in = t->install;
 	AUTO_ENTRY struct entry basis = ENTRY_INIT;
 	const struct rename_origin *matched = TAKE(item->renamed_from);
 	int r = entry_open(in->top_fd, c->path, &basis);
@@ -348,7 +350,7 @@ void transfer_on_listed(const struct rsync_output_item *item, void *data)
 
 	/* rsync deletes only in the staging directory. A slot leaves the parents to other passes. */
 	if (item->kind == CHANGE_DELETED ||
-	    (t->options->large_file_slot.name && item->kind != CHANGE_FILE))
+	    (t->options->large_file_slot.dir_name && item->kind != CHANGE_FILE))
 		return;
 	t->top_dir_listed = t->top_dir_listed || !*item->path;
 	changes_add(&t->listed_by_rsync, item->kind, item->path);
@@ -361,7 +363,7 @@ void transfer_on_listed(const struct rsync_output_item *item, void *data)
 		t->items[wanted - t->requested_paths.items].content_sent = true;
 }
 
-void transfer_on_failed(const struct change *c, void *data)
+void transfer_on_path_failed(const struct change *c, void *data)
 {
 	struct pass *p = data;
 	struct transfer *t = &p->transfer;
@@ -384,7 +386,7 @@ static const struct transfer_item *transfer_item(const struct transfer *t, const
 	return c ? &t->items[c - t->requested_paths.items] : &none;
 }
 
-static bool transfer_is_missing(const struct transfer *t, const char *path)
+static bool transfer_source_lacks(const struct transfer *t, const char *path)
 {
 	return !changes_find(&t->listed_by_rsync, path) && !changes_find(&t->blocked_paths, path);
 }
@@ -398,7 +400,7 @@ static const char *transfer_rename_origin(const struct transfer *t, const char *
 	 * If the old name still exists on the source, the file was not renamed, and the two names
 	 * must not share an inode.
 	 */
-	return origin && t->pull_complete && transfer_is_missing(t, origin->deleted_root) ?
+	return origin && t->pull_complete && transfer_source_lacks(t, origin->deleted_root) ?
 		       origin->path :
 		       NULL;
 }
@@ -411,7 +413,7 @@ static void transfer_record_result(struct transfer *t, enum change_kind kind,
 	if (result <= 0)
 		return;
 	t->result->transferred++;
-	if (!live->st.stx_mode && !t->options->full_pass && !t->options->large_file_slot.name)
+	if (!live->st.stx_mode && !t->options->full_pass && !t->options->large_file_slot.dir_name)
 		history_record_new_path(t->history, live->path);
 }
 
@@ -425,7 +427,7 @@ static void transfer_install_directory(struct transfer *t, const struct entry *l
 		 * symbolic links on the source. Only a requested directory changes the type.
 		 */
 		if (changes_has(&t->requested_paths, CHANGE_DIRECTORY, live->path))
-			changes_add(&t->staged_replacements, CHANGE_DIRECTORY, live->path);
+			changes_add(&t->cutover_paths, CHANGE_DIRECTORY, live->path);
 		return;
 	}
 	r = install_directory(t->install, live->path);
@@ -433,14 +435,14 @@ static void transfer_install_directory(struct transfer *t, const struct entry *l
 	transfer_record_result(t, CHANGE_DIRECTORY, live, r);
 }
 
-static void transfer_add_large_file(struct transfer *t, const struct entry *live)
+static void transfer_prepare_large_file(struct transfer *t, const struct entry *live)
 {
 	const char *origin = transfer_rename_origin(t, live->path);
 
 	if (origin)
 		changes_add(&t->moved_files, CHANGE_FILE, origin);
 	if (entry_is_directory(live))
-		changes_add(&t->deleted, CHANGE_DELETED, live->path);
+		changes_add(&t->to_delete, CHANGE_DELETED, live->path);
 }
 
 /* rsync keeps a seed (the hard link to the local version) if the source has the same content. */
@@ -458,7 +460,7 @@ static void transfer_install_kept_seed(struct transfer *t, const struct entry *s
 		const bool updated = changes_find(&t->attributes_updated, live->path);
 
 		if (t->pull_complete || item->seed.had_receipt)
-			install_keep_existing_file(t->install, &item->seed, staged, updated);
+			install_record_same_content(t->install, &item->seed, staged, updated);
 		t->result->transferred += updated;
 		t->result->repaired_entries += updated;
 		(void)unlinkat(staged->parent_fd, staged->name, 0);
@@ -483,7 +485,7 @@ static bool transfer_is_unchanged(const struct transfer *t, const struct entry *
 	       a->stx_uid == b->stx_uid && a->stx_gid == b->stx_gid &&
 	       a->stx_rdev_major == b->stx_rdev_major && a->stx_rdev_minor == b->stx_rdev_minor &&
 	       entry_time_ns(a->stx_mtime) == entry_time_ns(b->stx_mtime) &&
-	       (!entry_is_link(staged) || entry_same_content(staged, live));
+	       (!entry_is_symlink(staged) || entry_same_content(staged, live));
 }
 
 static void transfer_install_file(struct transfer *t, const struct entry *staged,
@@ -493,18 +495,19 @@ static void transfer_install_file(struct transfer *t, const struct entry *staged
 	if (staged->st.stx_ino == transfer_item(t, live->path)->seed.inode) {
 		transfer_install_kept_seed(t, staged, live);
 	} else if (transfer_is_unchanged(t, staged, live)) {
-		path_times_drop(&t->history->grace_period_starts, live->path);
-	} else if (entry_is_link(staged) || entry_is_directory(live)) {
-		changes_add(&t->staged_replacements, CHANGE_FILE, live->path);
+		path_times_drop(&t->history->cutover_grace_starts, live->path);
+	} else if (entry_is_symlink(staged) || entry_is_directory(live)) {
+		changes_add(&t->cutover_paths, CHANGE_FILE, live->path);
 		if (entry_is_directory(live))
-			changes_add(&t->deleted, CHANGE_FILE, live->path);
+			changes_add(&t->to_delete, CHANGE_FILE, live->path);
 	} else {
 		if (t->options->large_file_slot.unannounced ||
-		    changes_find(&t->checksum_mismatches, live->path))
+		    changes_find(&t->conflict_candidates, live->path))
 			install_revoke_receipt(t->install, staged, live);
 		t->result->repaired_entries +=
-			live->st.stx_mode && entry_time_ns(staged->st.stx_mtime) <
-						     clock_ns(ENTRY_CLOCK) - RECENT_MTIME_WINDOW_NS;
+			live->st.stx_mode &&
+			entry_time_ns(staged->st.stx_mtime) <
+				clock_ns(FILE_TIME_CLOCK) - REPAIR_MIN_FILE_AGE_NS;
 		transfer_record_result(t, CHANGE_FILE, live, install_entry(t->install, live->path));
 	}
 }
@@ -515,7 +518,7 @@ static void transfer_install_path(struct transfer *t, const struct change *c, bo
 	const struct transfer_item *item = transfer_item(t, c->path);
 	const bool directory = c->kind == CHANGE_DIRECTORY;
 	AUTO_ENTRY struct entry staged = ENTRY_INIT, live = ENTRY_INIT;
-	struct install *in = t->install;
+	struct installer *in = t->install;
 	int r, found;
 
 	if (overwrite != (item->seed.inode && !item->renamed_from && !directory) ||
@@ -525,8 +528,9 @@ static void transfer_install_path(struct transfer *t, const struct change *c, bo
 	r = entry_open(in->staging_fd, c->path, &staged);
 	found = entry_open(in->top_fd, c->path, &live);
 	if (changes_find(&t->skipped_large, c->path))
-		transfer_add_large_file(t, &live);
-	else if ((r && t->pull_complete) || (found == -ENOTDIR && t->options->large_file_slot.name))
+		transfer_prepare_large_file(t, &live);
+	else if ((r && t->pull_complete) ||
+		 (found == -ENOTDIR && t->options->large_file_slot.dir_name))
 		changes_add(t->pull_had_errors ? &t->blocked_paths : &t->retry_paths, c->kind,
 			    c->path);
 	else if (r)
@@ -544,8 +548,8 @@ enum pass_step transfer_install(struct pass *p)
 {
 	struct transfer *t = &p->transfer;
 
-	if (t->add_index < t->listed_by_rsync.count) {
-		transfer_install_path(t, &t->listed_by_rsync.items[t->add_index++], false);
+	if (t->install_new_index < t->listed_by_rsync.count) {
+		transfer_install_path(t, &t->listed_by_rsync.items[t->install_new_index++], false);
 	} else if (t->overwrite_index < t->listed_by_rsync.count) {
 		transfer_install_path(t, &t->listed_by_rsync.items[t->overwrite_index++], true);
 	} else {
@@ -570,7 +574,7 @@ enum pass_step transfer_confirm_deletions(struct pass *p)
 	if (t->confirm_index >= t->requested_paths.count)
 		return PASS_CHECK_DELETION_LIMITS;
 	c = &t->requested_paths.items[t->confirm_index++];
-	if (!transfer_is_missing(t, c->path))
+	if (!transfer_source_lacks(t, c->path))
 		return PASS_CONFIRM_DELETIONS;
 	/* The source has changes that it has not announced yet. */
 	if (c->kind != CHANGE_DELETED || !changes_find(t->changes, c->path))
@@ -583,8 +587,8 @@ enum pass_step transfer_confirm_deletions(struct pass *p)
 	parent = entry_parent_path(c->path);
 	if ((c->kind == CHANGE_DELETED || t->listed_by_rsync.count) &&
 	    !(parent && changes_find(&t->requested_paths, parent) &&
-	      transfer_is_missing(t, parent)))
-		changes_add(&t->deleted, CHANGE_DELETED, c->path);
+	      transfer_source_lacks(t, parent)))
+		changes_add(&t->to_delete, CHANGE_DELETED, c->path);
 	return PASS_CONFIRM_DELETIONS;
 }
 
@@ -619,7 +623,7 @@ enum cutover_phase {
 	CUTOVER_DIRECTORIES, /* directories that replace a file or a link */
 	CUTOVER_NEW_LINKS,
 	CUTOVER_REMAINING_PATHS,
-	CUTOVER_ROUND_COUNT,
+	CUTOVER_PHASE_COUNT,
 };
 
 static void cutover_add_parents(struct changes *set, const char *path)
@@ -665,14 +669,14 @@ static char *cutover_link_destination(const struct transfer *t, const struct ent
 	AUTO_FREE char *real = NULL;
 	const char *missing = NULL;
 
-	if (!t->real_path || !entry_is_link(link) ||
+	if (!t->real_dir || !entry_is_symlink(link) ||
 	    readlinkat(link->parent_fd, link->name, text, PATH_MAX) < 0)
 		return NULL;
 	if (*text != '/')
-		buf_addf(&path, "%s/%.*s%s", t->real_path,
+		buf_addf(&path, "%s/%.*s%s", t->real_dir,
 			 (int)(strlen(link->path) - strlen(link->name)), link->path, text);
 	else if (entry_is_within(text, directory)) /* real_dir may be the next snapshot */
-		buf_addf(&path, "%s%s", t->real_path, text + strlen(directory));
+		buf_addf(&path, "%s%s", t->real_dir, text + strlen(directory));
 	else
 		buf_adds(&path, text);
 	while (!(real = realpath(path.data, NULL))) {
@@ -685,10 +689,9 @@ static char *cutover_link_destination(const struct transfer *t, const struct ent
 	}
 	*ret_dangling = missing != NULL;
 	buf_addf(&resolved, "%s%s%s", real, missing ? "/" : "", missing ? missing : "");
-	if (!entry_is_within(resolved.data, t->real_path) ||
-	    resolved.length == strlen(t->real_path))
+	if (!entry_is_within(resolved.data, t->real_dir) || resolved.length == strlen(t->real_dir))
 		return NULL;
-	return strdup(resolved.data + strlen(t->real_path) + 1);
+	return strdup(resolved.data + strlen(t->real_dir) + 1);
 }
 
 /*
@@ -704,12 +707,12 @@ static char *cutover_path_needed_by_link(const struct transfer *t, const struct 
 
 	if (!destination || dangling)
 		return NULL;
-	root = changes_find_topmost_ancestor(&t->deleted, destination);
+	root = changes_find_topmost_ancestor(&t->to_delete, destination);
 	return root ? strdup(root->path) : TAKE(destination);
 }
 
 /* Defers the deletions that would break the installed entry, if it is a symbolic link. */
-static void cutover_keep_destination(struct transfer *t, const struct entry *live)
+static void cutover_keep_link_target(struct transfer *t, const struct entry *live)
 {
 	AUTO_FREE char *needed = cutover_path_needed_by_link(t, live);
 
@@ -722,9 +725,9 @@ static void cutover_keep_destination(struct transfer *t, const struct entry *liv
  * pass would apply them differently: without the administrator's permission, or without knowing that
  * a deployment has replaced the content.
  */
-static void cutover_find_unannounced(struct transfer *t)
+static void find_unannounced_deletions(struct transfer *t)
 {
-	const struct changes *roots = &t->deleted;
+	const struct changes *roots = &t->to_delete;
 
 	if (!t->options->newer_paths || t->options->ignore_limits || t->deletions.content_replaced)
 		return;
@@ -737,10 +740,10 @@ static void cutover_find_unannounced(struct transfer *t)
 		    changes_find(&t->history->approved_deletions, path) ||
 		    !changes_find(&t->deletions.entries, path))
 			continue;
-		changes_add(&t->unannounced_paths, CHANGE_DELETED, path);
-		cutover_add_parents(&t->unannounced_paths, path);
+		changes_add(&t->unannounced_deletions, CHANGE_DELETED, path);
+		cutover_add_parents(&t->unannounced_deletions, path);
 	}
-	t->searching_links = t->options->full_pass && t->unannounced_paths.count;
+	t->searching_links = t->options->full_pass && t->unannounced_deletions.count;
 	if (t->searching_links)
 		walk_start(&t->walk, t->install->top_fd, "", t->ctx->filter);
 }
@@ -753,16 +756,16 @@ void transfer_start_cutover(struct transfer *t, const char *directory)
 	struct large_files_status large;
 	const char *path;
 
-	cutover_find_unannounced(t);
+	find_unannounced_deletions(t);
 	changes_clear(&t->history->approved_deletions);
 	changes_add_all(&t->deferred_paths, &t->retry_paths);
-	if (!t->staged_replacements.count && !t->deletions.entries.count)
+	if (!t->cutover_paths.count && !t->deletions.entries.count)
 		return;
-	t->real_path = trusted_path_resolve(directory);
+	t->real_dir = trusted_path_resolve(directory);
 	/* Links that were announced during the pass keep their destinations until the next one. */
 	for (size_t i = 0; options->newer_paths && i < options->newer_paths->count; i++)
 		if (!entry_open(t->install->top_fd, options->newer_paths->items[i].path, &live))
-			cutover_keep_destination(t, &live);
+			cutover_keep_link_target(t, &live);
 	if (options->may_defer_cutover && options->newer_paths)
 		cutover_mark_all_incomplete(t, options->newer_paths);
 	cutover_mark_all_incomplete(t, &t->retry_paths);
@@ -786,17 +789,17 @@ static void cutover_start_grace_period(const struct transfer *t, const char *pat
 {
 	const struct changes *paths = t->options->paths;
 
-	if (!path_times_get(&t->history->grace_period_starts, path) ||
+	if (!path_times_get(&t->history->cutover_grace_starts, path) ||
 	    !(paths->needs_full_sync || changes_find(paths, path)))
-		path_times_set(&t->history->grace_period_starts, path, clock_ns(CLOCK_MONOTONIC),
+		path_times_set(&t->history->cutover_grace_starts, path, clock_ns(CLOCK_MONOTONIC),
 			       clock_ns(CLOCK_MONOTONIC) -
 				       DEPLOYMENT_REFILL_TIMEOUT_S * 1000000000LL);
 }
 
 /* Returns whether the path's grace period had not ended when the pass started, and reports that. */
-static bool cutover_grace_period_lasts(const struct transfer *t, const char *path)
+static bool cutover_grace_period_active(const struct transfer *t, const char *path)
 {
-	const long long start = path_times_get(&t->history->grace_period_starts, path);
+	const long long start = path_times_get(&t->history->cutover_grace_starts, path);
 	const bool lasts = start && t->started_ns < start + CUTOVER_GRACE_PERIOD_MS * 1000000LL;
 
 	t->result->in_grace_period = t->result->in_grace_period || lasts;
@@ -807,8 +810,8 @@ static bool cutover_grace_period_lasts(const struct transfer *t, const char *pat
  * Returns whether a working link keeps its old destination for now. A batch with may_defer_cutover needs no grace
  * period for an announced link, because the source announces a release before the link to it.
  */
-static bool cutover_in_grace_period(const struct transfer *t, const struct entry *live,
-				    const char *destination)
+static bool cutover_link_in_grace_period(const struct transfer *t, const struct entry *live,
+					 const char *destination)
 {
 	const struct pass_options *options = t->options;
 	bool dangling = false;
@@ -818,7 +821,7 @@ static bool cutover_in_grace_period(const struct transfer *t, const struct entry
 		return false;
 	if (options->full_pass || !options->may_defer_cutover)
 		cutover_start_grace_period(t, live->path);
-	return cutover_grace_period_lasts(t, live->path);
+	return cutover_grace_period_active(t, live->path);
 }
 
 static bool cutover_must_wait(struct transfer *t, const struct entry *staged,
@@ -832,7 +835,7 @@ static bool cutover_must_wait(struct transfer *t, const struct entry *staged,
 		return true;
 	if (!destination)
 		return false;
-	if (cutover_in_grace_period(t, live, destination))
+	if (cutover_link_in_grace_period(t, live, destination))
 		return true;
 	/*
 	 * A full comparison may see the link to a newly deployed directory although it has listed
@@ -850,29 +853,29 @@ static void cutover_switch_path(struct transfer *t, const struct change *change,
 	bool exists;
 	int r;
 
-	if (changes_find(&t->switched_paths, change->path) ||
+	if (changes_find(&t->cutover_done_paths, change->path) ||
 	    (round == CUTOVER_DIRECTORIES && change->kind != CHANGE_DIRECTORY))
 		return;
 	exists = entry_open(t->install->top_fd, change->path, &live) != -ENOENT;
 	if (round == CUTOVER_NEW_LINKS && exists)
 		return;
-	changes_add(&t->switched_paths, change->kind, change->path);
+	changes_add(&t->cutover_done_paths, change->kind, change->path);
 	if (entry_is_directory(&live) && deletions_is_path_held(&t->deletions, change->path))
 		return;
 	if (!entry_open(t->install->staging_fd, change->path, &staged) &&
 	    cutover_must_wait(t, &staged, &live)) {
 		changes_add(&t->deferred_paths, CHANGE_FILE, change->path);
 		cutover_mark_incomplete(t, change->path);
-		cutover_keep_destination(t, &live);
+		cutover_keep_link_target(t, &live);
 		return;
 	}
 	r = install_entry(t->install, change->path);
 	transfer_record_result(t, change->kind, &live, r);
 	if (r < 0) {
 		cutover_mark_incomplete(t, change->path);
-		cutover_keep_destination(t, &live);
+		cutover_keep_link_target(t, &live);
 	} else if (r) {
-		path_times_drop(&t->history->grace_period_starts, change->path);
+		path_times_drop(&t->history->cutover_grace_starts, change->path);
 	}
 }
 
@@ -881,13 +884,13 @@ static void cutover_defer_broken_link(struct transfer *t, const struct entry *li
 {
 	AUTO_FREE char *needed = NULL;
 
-	if (!entry_is_link(live) || changes_find_topmost_ancestor(&t->deleted, live->path))
+	if (!entry_is_symlink(live) || changes_find_topmost_ancestor(&t->to_delete, live->path))
 		return;
 	needed = cutover_path_needed_by_link(t, live);
-	if (!needed || !changes_find(&t->unannounced_paths, needed))
+	if (!needed || !changes_find(&t->unannounced_deletions, needed))
 		return;
 	cutover_start_grace_period(t, live->path);
-	changes_add(&t->link_destinations, CHANGE_DIRECTORY, needed);
+	changes_add(&t->link_targets_at_risk, CHANGE_DIRECTORY, needed);
 	changes_add(&t->deferred_paths, CHANGE_FILE, live->path);
 }
 
@@ -897,9 +900,9 @@ static void cutover_defer_broken_link(struct transfer *t, const struct entry *li
  */
 static bool cutover_may_break_link(const struct transfer *t, const char *root)
 {
-	return changes_has(&t->unannounced_paths, CHANGE_DELETED, root) &&
+	return changes_has(&t->unannounced_deletions, CHANGE_DELETED, root) &&
 	       (!t->options->full_pass ||
-		changes_find_topmost_ancestor(&t->link_destinations, root));
+		changes_find_topmost_ancestor(&t->link_targets_at_risk, root));
 }
 
 static bool cutover_awaits_rename(const struct transfer *t, const char *root)
@@ -910,7 +913,7 @@ static bool cutover_awaits_rename(const struct transfer *t, const char *root)
 		return false;
 	if (!changes_has(&t->requested_paths, CHANGE_DELETED, root))
 		cutover_start_grace_period(t, root);
-	return cutover_grace_period_lasts(t, root);
+	return cutover_grace_period_active(t, root);
 }
 
 static bool cutover_is_large_file(const struct transfer *t, const char *path)
@@ -923,8 +926,8 @@ static bool cutover_is_large_file(const struct transfer *t, const char *path)
 
 static void cutover_remove(struct transfer *t, const char *path)
 {
-	struct install *in = t->install;
-	const struct change *root = changes_find_topmost_ancestor(&t->deleted, path);
+	struct installer *in = t->install;
+	const struct change *root = changes_find_topmost_ancestor(&t->to_delete, path);
 	int r;
 
 	if (!root)
@@ -948,13 +951,13 @@ static void cutover_remove(struct transfer *t, const char *path)
 enum pass_step transfer_cutover(struct pass *p)
 {
 	struct transfer *t = &p->transfer;
-	const size_t count = t->staged_replacements.count;
+	const size_t count = t->cutover_paths.count;
 	const struct deletions *d = &t->deletions;
 
-	if (count && t->switch_index < CUTOVER_ROUND_COUNT * count) {
-		cutover_switch_path(t, &t->staged_replacements.items[t->switch_index % count],
-				    (enum cutover_phase)(t->switch_index / count));
-		t->switch_index++;
+	if (count && t->cutover_index < CUTOVER_PHASE_COUNT * count) {
+		cutover_switch_path(t, &t->cutover_paths.items[t->cutover_index % count],
+				    (enum cutover_phase)(t->cutover_index / count));
+		t->cutover_index++;
 	} else if (t->searching_links) {
 		t->searching_links = walk_next_replicated(&t->walk);
 		if (t->searching_links)
@@ -979,10 +982,11 @@ void transfer_queue_large_files(const struct pass *p)
 		const char *path = t->skipped_large.items[i].path;
 		const char *origin = transfer_rename_origin(t, path);
 		const bool by_content = origin || changes_find(p->options.paths, path) ||
-					changes_find(&p->ctx->history->unverified_files, path);
+					changes_find(&p->ctx->pass_history->unverified_files, path);
 
 		large_files_add(p->options.large_files, path,
-				by_content ? LARGE_FILES_CAUSE_CHANGED : LARGE_FILES_CAUSE_DIFFERS,
+				by_content ? LARGE_FILES_CAUSE_ANNOUNCED :
+					     LARGE_FILES_CAUSE_DIFFERS,
 				origin);
 	}
 }
