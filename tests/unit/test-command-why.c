@@ -129,11 +129,13 @@ static void expect_of_daemon(const struct planted *planted)
 	AUTO_BUF struct buf text = BUF_INIT, reports = BUF_INIT;
 	const struct findings *findings = &explanation.findings;
 	AUTO_CIB struct cib cib = CIB_INIT;
+	AUTO_JSON json_t *statuses = NULL;
 
 	planted_read("sound.xml", NULL, &text);
 	planted_read("status.json", planted, &reports);
 	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
-	assert_int_equal(json_read(reports.data, reports.length, NULL, &daemons.by_instance_id), 0);
+	assert_int_equal(json_read(reports.data, reports.length, NULL, &statuses), 0);
+	daemons.by_instance_id = statuses;
 	assert_int_equal(explain_resources(&cib, planted->subject, &daemons, &deadline, NULL,
 					   &explanation),
 			 0);
