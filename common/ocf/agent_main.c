@@ -10,8 +10,10 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/time.h>
 #include <unistd.h>
 
+#include "base/line.h"
 #include "base/version.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
@@ -25,6 +27,31 @@
 
 /* The rendered metadata, embedded byte for byte (ocf/metadata.S). */
 extern const char agent_metadata[], agent_metadata_end[];
+
+static char alarm_exit_reason[256];
+
+/*
+ * Normal waits end at the deadline. If a system call blocks beyond it, this handler reports an exit
+ * reason before Pacemaker kills the agent.
+ */
+static void on_deadline_alarm(int signal_number)
+{
+	(void)!write(STDERR_FILENO, alarm_exit_reason, strlen(alarm_exit_reason));
+	_exit(OCF_ERR_GENERIC);
+}
+
+static void main_set_alarm(const struct call *call)
+{
+	const char *prefix = getenv("OCF_EXIT_REASON_PREFIX");
+	long long left = deadline_left(&call->deadline) + DEADLINE_ALARM_DELAY_MS;
+	struct itimerval timer = {.it_value = {left / 1000, left % 1000 * 1000}};
+
+	(void)LINE_JOIN(alarm_exit_reason,
+			prefix && *prefix ? prefix : "ocf-exit-reason:", call->action,
+			" timed out in a blocked system call\n");
+	(void)signal(SIGALRM, on_deadline_alarm);
+	(void)setitimer(ITIMER_REAL, &timer, NULL);
+}
 
 /*
  * Reopens closed standard streams on /dev/null; otherwise a socket could get their descriptor and
@@ -108,14 +135,11 @@ static int main_validate(struct call *call)
 
 static int main_run_action(struct call *call, const struct action *action)
 {
-	const char *prefix = getenv("OCF_EXIT_REASON_PREFIX");
 	int r = call_init(call, &agent, action->name);
 
 	if (r)
 		return r;
-	exit_set_alarm(deadline_left(&call->deadline) + DEADLINE_ALARM_DELAY_MS,
-		       prefix && *prefix ? prefix : "ocf-exit-reason:", call->action,
-		       " timed out in a blocked system call\n");
+	main_set_alarm(call);
 	r = call_load_config(call);
 	if (r && !call_tolerates_invalid_params(call))
 		return r;

@@ -2,11 +2,9 @@
 
 #include "ocf/exit.h"
 
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/time.h>
 #include <unistd.h>
 
 #include "base/fault.h"
@@ -56,21 +54,4 @@ void exit_reason_print(const struct log *log, const struct fault *fault, int cod
 	(void)fprintf(stderr, "%s%.*s\n", prefix,
 		      (int)line_truncated_length(reason, OCF_REASON_MAX), reason);
 	log_line_no_stderr(log, level, "%s", fault->reason);
-}
-
-static char alarm_exit_reason[256];
-
-static void on_deadline_alarm(int signal_number)
-{
-	(void)!write(STDERR_FILENO, alarm_exit_reason, strlen(alarm_exit_reason));
-	_exit(OCF_ERR_GENERIC);
-}
-
-void exit_set_alarm(long long delay_ms, const char *prefix, const char *action, const char *suffix)
-{
-	const struct itimerval timer = {.it_value = {delay_ms / 1000, delay_ms % 1000 * 1000}};
-
-	(void)LINE_JOIN(alarm_exit_reason, prefix, action, suffix);
-	(void)signal(SIGALRM, on_deadline_alarm);
-	(void)setitimer(ITIMER_REAL, &timer, NULL);
 }

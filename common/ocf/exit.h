@@ -51,9 +51,3 @@ int exit_code(const struct call *call, int result);
  * terminal) and in the log. Prints nothing on success (0 or 8).
  */
 void exit_reason_print(const struct log *log, const struct fault *fault, int code);
-
-/*
- * In case a system call blocks beyond the deadline, sets an alarm that prints the three texts and
- * exits with 1, the generic error of both kinds of agents.
- */
-void exit_set_alarm(long long delay_ms, const char *prefix, const char *action, const char *suffix);

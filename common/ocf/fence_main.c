@@ -10,11 +10,11 @@
 #include <string.h>
 #include <sys/param.h>
 #include <sys/resource.h>
+#include <sys/time.h>
 #include <unistd.h>
 
 #include "base/version.h"
 #include "ocf/agent.h"
-#include "ocf/exit.h"
 #include "ocf/fence.h"
 #include "ocf/fence_input.h"
 #include "ocf/fence_map.h"
@@ -30,6 +30,26 @@
 
 /* The rendered metadata for all names of the program (ocf/fence_metadata.S). */
 extern const char fence_metadata[];
+
+static char alarm_exit_reason[128];
+
+static void on_deadline_alarm(int signal_number)
+{
+	(void)!write(STDERR_FILENO, alarm_exit_reason, strlen(alarm_exit_reason));
+	_exit(FENCE_EXIT_FAILED);
+}
+
+/* Sets an alarm in case a system call hangs. Normal waits end at the deadline. */
+static void main_set_alarm(const struct fence *fence, long long timeout_ms)
+{
+	long long left = timeout_ms + DEADLINE_ALARM_DELAY_MS;
+	struct itimerval timer = {.it_value = {left / 1000, left % 1000 * 1000}};
+
+	(void)snprintf(alarm_exit_reason, sizeof(alarm_exit_reason), "%.20s timed out\n",
+		       fence->action);
+	(void)signal(SIGALRM, on_deadline_alarm);
+	(void)setitimer(ITIMER_REAL, &timer, NULL);
+}
 
 static int main_print_metadata(const char *name)
 {
@@ -162,9 +182,7 @@ static int main_run_action(struct fence *fence, const struct fence_input *input)
 		return FENCE_EXIT_FAILED;
 	if (!strcmp(fence->action, "validate-all"))
 		return main_validate(fence, input);
-	exit_set_alarm(fence_config(fence)->delay + main_timeout_ms(fence, input) +
-			       DEADLINE_ALARM_DELAY_MS,
-		       "", fence->action, " timed out\n");
+	main_set_alarm(fence, fence_config(fence)->delay + main_timeout_ms(fence, input));
 	delay_end = deadline_in(fence_config(fence)->delay);
 	if (!strcmp(fence->action, "off") || !strcmp(fence->action, "reboot"))
 		(void)deadline_poll(&delay_end, -1, 0); /* only sleeps */
