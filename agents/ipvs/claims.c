@@ -136,7 +136,7 @@ static void claims_add_sibling(struct kernel_claims *claims, const struct agent 
 int claims_read_others(const struct agent *agent, const char *record_path,
 		       struct kernel_claims *ret_claims, struct fault *fault)
 {
-	AUTO_SIBLINGS struct sibling_resources records = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
 	const int r = sibling_files_list(record_path, &records, fault);
 
 	*ret_claims = CLAIMS_INIT;
@@ -159,7 +159,7 @@ void claims_release(struct kernel_claims *claims)
 int claims_read_other_services(const char *table_path, const struct ipvs_table *needed,
 			       struct ipvs_table *foreign, struct fault *fault)
 {
-	AUTO_SIBLINGS struct sibling_resources tables = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources tables = SIBLING_RESOURCES_INIT;
 	char text[IPVS_KEY_TEXT_MAX];
 	int r = sibling_files_list(table_path, &tables, fault);
 

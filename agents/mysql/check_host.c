@@ -163,7 +163,7 @@ static int check_node_is_listed(struct context *ctx)
 /* Compares resync_port with that of the other resources on this node, from their run records. */
 static int check_resync_port_is_unique(struct call *call, const struct mysql_config *config)
 {
-	AUTO_SIBLINGS struct sibling_resources others = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources others = SIBLING_RESOURCES_INIT;
 
 	(void)sibling_files_list(call->record_path, &others, NULL);
 	for (size_t i = 0; i < others.count; i++) {

@@ -15,7 +15,7 @@
 int other_resources_list_active(struct call *call, struct snapshot *snapshot,
 				struct other_resources *others)
 {
-	AUTO_SIBLINGS struct sibling_resources records = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
 	const char *netns = snapshot->config->network_namespace ?: "";
 	int r = snapshot_reread_addrs(snapshot, call);
 

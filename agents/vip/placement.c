@@ -143,7 +143,7 @@ static bool placement_load_sibling(const char *path, const struct vip_config *co
 bool placement_held_by_other(const struct call *call, const struct vip_config *config,
 			     const struct inet *address, const struct link *link)
 {
-	AUTO_SIBLINGS struct sibling_resources records = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
 
 	(void)sibling_files_list(call->record_path, &records, NULL);
 	for (size_t i = 0; i < records.count; i++) {
@@ -173,7 +173,7 @@ static bool record_lists_address(const struct record *record, const struct vip_c
 int placement_check_owner(const struct call *call, const struct vip_config *config,
 			  struct fault *fault)
 {
-	AUTO_SIBLINGS struct sibling_resources records = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
 	char nic[128], text[INET_TEXT_MAX];
 
 	if (record_lists_address(&call->run_record, config, NULL) ||

@@ -37,11 +37,11 @@ struct plan_resource *balancer_add(struct plan *plan, const char *path)
 }
 
 /* Adds the position of the line and of all lines in its block to the set. */
-static void collect_line_positions(const json_t *line, json_t *positions)
+static void collect_block_line_numbers(const json_t *line, json_t *positions)
 {
 	json_add_key(positions, block_position(line));
 	JSON_EACH(inner, block_children(line))
-		collect_line_positions(inner, positions);
+		collect_block_line_numbers(inner, positions);
 }
 
 /* A file name may itself contain a colon. */
@@ -112,7 +112,7 @@ static void add_parser_warnings(struct plan *plan, const json_t *lines,
 
 	JSON_EACH(line, lines) {
 		if (block_children(line) && !is_balancer_block(line))
-			collect_line_positions(line, foreign);
+			collect_block_line_numbers(line, foreign);
 		blocks = blocks || block_children(line);
 		owned = owned || is_balancer_block(line);
 	}

@@ -36,7 +36,7 @@ int control_temporary_path(const char *path, char temporary[CONTROL_PATH_MAX]);
 
 /*
  * Sends a request and appends the answer. Retries once if the daemon exits before answering,
- * because a successor may have replaced it (daemon_ctl_take_over()).
+ * because a successor may have replaced it (daemon_ctl_kill_predecessor()).
  *
  * Returns 0, or with the fault set: -ESRCH if no process listens, -ETIMEDOUT, -EPERM if another
  * user's process listens, -EPROTO if the answer is malformed or too long, or the server's -errno

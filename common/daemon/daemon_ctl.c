@@ -218,7 +218,7 @@ int daemon_ctl_stop(const struct daemon_ctl *ctl, const struct deadline *deadlin
 }
 
 /* The holder is the daemon that is being replaced, or another replacement that was faster. */
-int daemon_ctl_take_over(const struct daemon_ctl *ctl, int *fd, struct fault *fault)
+int daemon_ctl_kill_predecessor(const struct daemon_ctl *ctl, int *fd, struct fault *fault)
 {
 	const struct deadline deadline = deadline_in(DAEMON_TAKEOVER_TIMEOUT_MS);
 	const pid_t pid = *fd < 0 ? daemon_ctl_pid(ctl) : 0;

@@ -15,7 +15,7 @@
  *	daemon:  daemon_ctl_lock(&ctl, &fd, &fault)		before anything else
  *
  * A running daemon can be replaced after an upgrade or a parameter change. daemon_ctl_replace() starts
- * the successor, which initializes, opens its socket and then calls daemon_ctl_take_over(). One of the
+ * the successor, which initializes, opens its socket and then calls daemon_ctl_kill_predecessor(). One of the
  * two answers at all times.
  *
  * The agent's side needs only libc.
@@ -49,7 +49,7 @@ int daemon_ctl_init(struct daemon_ctl *ctl, const char *base);
 /*
  * Called by the daemon to take its lock. Keep *ret_fd open and never reopen the file: closing any
  * descriptor of it releases the lock. A daemon that was started to replace a running one gets -1 in
- * *ret_fd, and calls daemon_ctl_take_over() later. Returns 0, or -EBUSY with the fault naming the holder.
+ * *ret_fd, and calls daemon_ctl_kill_predecessor() later. Returns 0, or -EBUSY with the fault naming the holder.
  */
 int daemon_ctl_lock(const struct daemon_ctl *ctl, int *ret_fd, struct fault *fault);
 
@@ -58,7 +58,7 @@ int daemon_ctl_lock(const struct daemon_ctl *ctl, int *ret_fd, struct fault *fau
  * The daemon calls it after opening its control socket. It uses SIGKILL, because on SIGTERM a
  * daemon shuts the resource down. Returns 0, or -errno with the fault set.
  */
-int daemon_ctl_take_over(const struct daemon_ctl *ctl, int *fd, struct fault *fault);
+int daemon_ctl_kill_predecessor(const struct daemon_ctl *ctl, int *fd, struct fault *fault);
 
 /* Returns the PID of the lock holder, 0 if there is none, or -errno. */
 pid_t daemon_ctl_pid(const struct daemon_ctl *ctl);

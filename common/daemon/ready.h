@@ -34,7 +34,7 @@ int daemon_find_program(const char *name, char path[DAEMON_PROGRAM_PATH_MAX], st
 /*
  * Starts the daemon and waits until it is ready. argv[0] is an absolute path, and `lock` is the
  * path of the daemon's lock file (daemon/daemon_ctl.h). Unless `predecessor` is 0, it is the PID of a
- * running daemon, which the new one replaces (daemon_ctl_take_over()) before it reports ready.
+ * running daemon, which the new one replaces (daemon_ctl_kill_predecessor()) before it reports ready.
  *
  * Returns 0, or -errno with the fault set: the daemon's own error, -EIO if it exited without
  * reporting one, or -ETIMEDOUT. On failure, all started processes have been killed, and the

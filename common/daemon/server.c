@@ -312,7 +312,7 @@ void server_answer(struct server_request *request, int code, const char *text)
 	server_send(client);
 }
 
-void server_answer_fault(struct server_request *request, int code, const struct fault *fault)
+void server_answer_with_error(struct server_request *request, int code, const struct fault *fault)
 {
 	server_answer(request, code, fault->reason);
 }

@@ -29,7 +29,7 @@ struct server_request;
 
 /*
  * Opens the socket, atomically replacing that of another daemon, so that no connection is refused.
- * Take the daemon's lock (daemon_ctl_lock()) first, or call daemon_ctl_take_over() afterwards. Returns 0, or
+ * Take the daemon's lock (daemon_ctl_lock()) first, or call daemon_ctl_kill_predecessor() afterwards. Returns 0, or
  * -errno with the fault set.
  */
 int server_open(struct loop *loop, const char *path,
@@ -50,4 +50,4 @@ void server_hand_over(struct server **server, struct handover *handover);
  * the client has disconnected. `code` is 0, or -errno with the error message in `text`.
  */
 void server_answer(struct server_request *request, int code, const char *text);
-void server_answer_fault(struct server_request *request, int code, const struct fault *fault);
+void server_answer_with_error(struct server_request *request, int code, const struct fault *fault);

@@ -56,7 +56,7 @@ int sibling_files_list(const char *own, struct sibling_resources *ret_siblings, 
 	struct siblings_scan scan = {own, dash ? dash + 1 : strchr(file, '\0'), ret_siblings};
 	char directory[sizeof(ret_siblings->items->file_path)], prefix[sizeof(directory)];
 
-	*ret_siblings = SIBLINGS_INIT;
+	*ret_siblings = SIBLING_RESOURCES_INIT;
 	(void)snprintf(directory, sizeof(directory), "%.*s.", (int)(file - own), own);
 	(void)snprintf(prefix, sizeof(prefix), "%.*s", (int)(scan.own_name - file), file);
 	return fault_errno(fault, for_each_instance_file(directory, prefix, siblings_add, &scan),
@@ -66,5 +66,5 @@ int sibling_files_list(const char *own, struct sibling_resources *ret_siblings, 
 void siblings_release(struct sibling_resources *siblings)
 {
 	free(siblings->items);
-	*siblings = SIBLINGS_INIT;
+	*siblings = SIBLING_RESOURCES_INIT;
 }

@@ -27,7 +27,7 @@ struct sibling_resources {
 	size_t count;
 };
 
-#define SIBLINGS_INIT ((struct sibling_resources){.items = NULL})
+#define SIBLING_RESOURCES_INIT ((struct sibling_resources){.items = NULL})
 #define AUTO_SIBLINGS CLEANUP(siblings_release)
 
 /*

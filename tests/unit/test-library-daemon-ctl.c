@@ -72,7 +72,7 @@ static void be_daemon(const struct daemon_ctl *daemon_ctl, int manner, int ready
 	if (!(manner & MUTE) &&
 	    server_open(loop, daemon_ctl->socket_path, handle, NULL, &server, &fault))
 		_exit(2);
-	if (daemon_ctl_take_over(daemon_ctl, &fd, &fault))
+	if (daemon_ctl_kill_predecessor(daemon_ctl, &fd, &fault))
 		_exit(5);
 	if (manner & DEAF)
 		(void)signal(SIGTERM, SIG_IGN);

@@ -18,7 +18,7 @@ static void test_lists_state_files_of_other_resources_of_same_agent(void **state
 	static const char *const files[] = {"vip-web.state", "vip-web.prod.state", "vip-db-1.state",
 					    "vip-db-1.lock", "vip-a.state.daemon", "ipvs-lb.state",
 					    "vip.lock",	     "vip-state"};
-	AUTO_SIBLINGS struct sibling_resources found = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources found = SIBLING_RESOURCES_INIT;
 
 	for (size_t i = 0; i < ARRAY_SIZE(files); i++)
 		scratch_write(*state, files[i], "");
@@ -32,7 +32,7 @@ static void test_lists_state_files_of_other_resources_of_same_agent(void **state
 
 static void test_only_a_missing_directory_counts_as_empty(void **state)
 {
-	AUTO_SIBLINGS struct sibling_resources found = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources found = SIBLING_RESOURCES_INIT;
 	struct fault fault = FAULT_INIT;
 
 	assert_int_equal(

@@ -98,7 +98,7 @@ static void test_migrated_script_gets_same_arguments_as_in_keepalived(void **sta
 	}
 }
 
-static void test_shell_commands_are_unchanged(void **state)
+static void test_migration_preserves_commands_with_shell_syntax(void **state)
 {
 	static const char *const commands[] = {"pidof a&&ls /run/*.pid", "</dev/tcp/127.0.0.1/22",
 					       "probe ? >/dev/null 2>&1", "probe * &"};
@@ -119,7 +119,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_script_attribute_avoids_names_reserved_by_pacemaker),
 		cmocka_unit_test(test_migrated_script_gets_same_arguments_as_in_keepalived),
-		cmocka_unit_test(test_shell_commands_are_unchanged),
+		cmocka_unit_test(test_migration_preserves_commands_with_shell_syntax),
 		cmocka_unit_test(test_broken_commands_are_dropped),
 	};
 

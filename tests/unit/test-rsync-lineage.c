@@ -93,7 +93,7 @@ struct model_copy {
 };
 
 /* Nodes are promoted, written to and copied at random. A history must order them as their events do. */
-static void test_random_histories_order_copies_by_their_writes(void **state)
+static void test_lineage_contains_a_copy_only_with_all_its_writes(void **state)
 {
 	for (unsigned seed = 1; seed <= 300; seed++) {
 		struct model_copy copies[4] = {{.events = 0}};
@@ -182,7 +182,7 @@ int main(void)
 		cmocka_unit_test(test_classifies_copies_as_older_newer_or_diverged),
 		cmocka_unit_test(test_rejects_malformed_history),
 		cmocka_unit_test(test_copy_older_than_retained_history_counts_as_diverged),
-		cmocka_unit_test(test_random_histories_order_copies_by_their_writes),
+		cmocka_unit_test(test_lineage_contains_a_copy_only_with_all_its_writes),
 		cmocka_unit_test_setup_teardown(test_record_of_received_file_survives_promotions,
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_reads_receipts_in_version_1_format,

@@ -598,7 +598,7 @@ static void deletes(size_t losses, size_t pruned)
 {
 	const struct pass_result result = {.outcome = OUTCOME_DONE,
 					   .counted_deletions = losses,
-					   .old_release_entries = pruned};
+					   .old_deployment_count = pruned};
 
 	assert_true(the_pass.runs);
 	the_pass.runs = false;

@@ -240,7 +240,7 @@ static int director_replace_old_daemon(struct director *d, struct fault *fault)
 		r = server_open(d->loop, d->daemon_ctl.socket_path, d->answer_request, d,
 				&d->control_server, fault);
 		if (!r)
-			r = daemon_ctl_take_over(&d->daemon_ctl, &d->lock_fd, fault);
+			r = daemon_ctl_kill_predecessor(&d->daemon_ctl, &d->lock_fd, fault);
 		d->notifier.skip_notifications = !r;
 	}
 	if (!r)

@@ -496,7 +496,7 @@ static void answer_reload(struct director *d, struct server_request *request)
 			      "reload superseded by a newer one");
 	r = director_reload(d, &fault);
 	if (r)
-		server_answer_fault(request, r, &fault);
+		server_answer_with_error(request, r, &fault);
 	else
 		d->reload_request = request;
 }
@@ -557,7 +557,7 @@ void requests_answer(struct server_request *request, const char *line, void *dir
 	else if (!strcmp(words[0], "through"))
 		service_probe_begin(&d->service_probe, d->loop, &d->generation->lb_config, request);
 	else if (override_mode_parse(words[0]) || !strcmp(words[0], "undrain"))
-		server_answer_fault(request, set_override(d, words, &fault), &fault);
+		server_answer_with_error(request, set_override(d, words, &fault), &fault);
 	else
 		server_answer(request, -EINVAL, "unknown request");
 }

@@ -177,7 +177,7 @@ void service_probe_begin(struct service_probe *test, struct loop *loop,
 	if (!r && test->lb_config.service_count)
 		r = service_probe_start_prober(test, &fault);
 	if (r) {
-		server_answer_fault(request, r, &fault);
+		server_answer_with_error(request, r, &fault);
 		service_probe_release(test);
 	} else if (!test->lb_config.service_count) {
 		service_probe_send_reply(test);

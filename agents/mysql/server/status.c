@@ -338,11 +338,11 @@ bool status_is_reconnecting(const struct server_status *status)
 /* The text form -------------------------------------------------------------------------------- */
 
 enum status_field_type {
-	STATUS_BOOL,
-	STATUS_NUMBER,
-	STATUS_TEXT,
-	STATUS_GTID_SET,
-	STATUS_BINLOG_STATE
+	FIELD_TYPE_BOOL,
+	FIELD_TYPE_NUMBER,
+	FIELD_TYPE_TEXT,
+	FIELD_TYPE_GTID_SET,
+	FIELD_TYPE_BINLOG_STATE
 };
 
 /* The keys are part of the protocol, so a member that is renamed needs STATUS_FIELD_AS. */
@@ -358,62 +358,62 @@ static const struct status_field {
 	enum status_field_type kind;
 	size_t offset, size;
 } status_fields[] = {
-	STATUS_FIELD(STATUS_BOOL, read_only),
-	STATUS_FIELD_AS(STATUS_BOOL, may_vote, "settled"),
-	STATUS_FIELD(STATUS_BOOL, has_source),
-	STATUS_FIELD(STATUS_BOOL, receiving),
-	STATUS_FIELD(STATUS_BOOL, connecting),
-	STATUS_FIELD(STATUS_BOOL, applying),
-	STATUS_FIELD_AS(STATUS_BOOL, semisync_source, "semi_writer"),
-	STATUS_FIELD_AS(STATUS_BOOL, semisync_replica, "semi_replica"),
-	STATUS_FIELD_AS(STATUS_BOOL, legacy_semisync_plugins, "semi_old"),
-	STATUS_FIELD_AS(STATUS_BOOL, gtid_conflict, "conflict"),
-	STATUS_FIELD_AS(STATUS_BOOL, repl_state_stale, "outdated"),
-	STATUS_FIELD_AS(STATUS_NUMBER, semisync_clients, "semi_clients"),
-	STATUS_FIELD_AS(STATUS_NUMBER, waiting_commits, "semi_waiting"),
-	STATUS_FIELD(STATUS_NUMBER, lag),
-	STATUS_FIELD(STATUS_NUMBER, io_error),
-	STATUS_FIELD(STATUS_NUMBER, sql_error),
-	STATUS_FIELD(STATUS_NUMBER, source_port),
-	STATUS_FIELD(STATUS_TEXT, source_host),
-	STATUS_FIELD(STATUS_TEXT, error),
-	STATUS_FIELD(STATUS_GTID_SET, executed),
-	STATUS_FIELD(STATUS_GTID_SET, received),
-	STATUS_FIELD(STATUS_BINLOG_STATE, binlog_state),
-	STATUS_FIELD_AS(STATUS_BOOL, durable_commits, "durable"),
-	STATUS_FIELD_AS(STATUS_BOOL, connections_full, "saturated"),
-	STATUS_FIELD(STATUS_BOOL, no_primary),
-	STATUS_FIELD_AS(STATUS_BOOL, applier_blocked, "blocked"),
-	STATUS_FIELD_AS(STATUS_NUMBER, acked_commits, "semi_acked"),
-	STATUS_FIELD_AS(STATUS_NUMBER, own_gtid_count, "own"),
-	STATUS_FIELD_AS(STATUS_NUMBER, errant_count, "errant"),
-	STATUS_FIELD_AS(STATUS_TEXT, copy_error, "copy"),
-	STATUS_FIELD(STATUS_NUMBER, peers_hash),
-	STATUS_FIELD(STATUS_BOOL, filtered),
-	STATUS_FIELD(STATUS_BOOL, delayed),
-	STATUS_FIELD_AS(STATUS_NUMBER, primary_problem, "problem"),
-	STATUS_FIELD_AS(STATUS_BOOL, freeze_sync_set, "hold"),
-	STATUS_FIELD(STATUS_BOOL, step_down),
-	STATUS_FIELD_AS(STATUS_BOOL, domains_apply_unordered, "unordered"),
-	STATUS_FIELD(STATUS_BOOL, live_primary),
+	STATUS_FIELD(FIELD_TYPE_BOOL, read_only),
+	STATUS_FIELD_AS(FIELD_TYPE_BOOL, may_vote, "settled"),
+	STATUS_FIELD(FIELD_TYPE_BOOL, has_source),
+	STATUS_FIELD(FIELD_TYPE_BOOL, receiving),
+	STATUS_FIELD(FIELD_TYPE_BOOL, connecting),
+	STATUS_FIELD(FIELD_TYPE_BOOL, applying),
+	STATUS_FIELD_AS(FIELD_TYPE_BOOL, semisync_source, "semi_writer"),
+	STATUS_FIELD_AS(FIELD_TYPE_BOOL, semisync_replica, "semi_replica"),
+	STATUS_FIELD_AS(FIELD_TYPE_BOOL, legacy_semisync_plugins, "semi_old"),
+	STATUS_FIELD_AS(FIELD_TYPE_BOOL, gtid_conflict, "conflict"),
+	STATUS_FIELD_AS(FIELD_TYPE_BOOL, repl_state_stale, "outdated"),
+	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, semisync_clients, "semi_clients"),
+	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, waiting_commits, "semi_waiting"),
+	STATUS_FIELD(FIELD_TYPE_NUMBER, lag),
+	STATUS_FIELD(FIELD_TYPE_NUMBER, io_error),
+	STATUS_FIELD(FIELD_TYPE_NUMBER, sql_error),
+	STATUS_FIELD(FIELD_TYPE_NUMBER, source_port),
+	STATUS_FIELD(FIELD_TYPE_TEXT, source_host),
+	STATUS_FIELD(FIELD_TYPE_TEXT, error),
+	STATUS_FIELD(FIELD_TYPE_GTID_SET, executed),
+	STATUS_FIELD(FIELD_TYPE_GTID_SET, received),
+	STATUS_FIELD(FIELD_TYPE_BINLOG_STATE, binlog_state),
+	STATUS_FIELD_AS(FIELD_TYPE_BOOL, durable_commits, "durable"),
+	STATUS_FIELD_AS(FIELD_TYPE_BOOL, connections_full, "saturated"),
+	STATUS_FIELD(FIELD_TYPE_BOOL, no_primary),
+	STATUS_FIELD_AS(FIELD_TYPE_BOOL, applier_blocked, "blocked"),
+	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, acked_commits, "semi_acked"),
+	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, own_gtid_count, "own"),
+	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, errant_count, "errant"),
+	STATUS_FIELD_AS(FIELD_TYPE_TEXT, copy_error, "copy"),
+	STATUS_FIELD(FIELD_TYPE_NUMBER, peers_hash),
+	STATUS_FIELD(FIELD_TYPE_BOOL, filtered),
+	STATUS_FIELD(FIELD_TYPE_BOOL, delayed),
+	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, primary_problem, "problem"),
+	STATUS_FIELD_AS(FIELD_TYPE_BOOL, freeze_sync_set, "hold"),
+	STATUS_FIELD(FIELD_TYPE_BOOL, step_down),
+	STATUS_FIELD_AS(FIELD_TYPE_BOOL, domains_apply_unordered, "unordered"),
+	STATUS_FIELD(FIELD_TYPE_BOOL, live_primary),
 };
 
 static void status_print_field(enum status_field_type kind, const void *member, struct buf *text)
 {
 	switch (kind) {
-	case STATUS_BOOL:
+	case FIELD_TYPE_BOOL:
 		buf_addf(text, "%d", *(const bool *)member);
 		break;
-	case STATUS_NUMBER:
+	case FIELD_TYPE_NUMBER:
 		buf_addf(text, "%lld", *(const long long *)member);
 		break;
-	case STATUS_TEXT:
+	case FIELD_TYPE_TEXT:
 		buf_adds(text, member);
 		break;
-	case STATUS_GTID_SET:
+	case FIELD_TYPE_GTID_SET:
 		gtid_print(member, text);
 		break;
-	case STATUS_BINLOG_STATE:
+	case FIELD_TYPE_BINLOG_STATE:
 		binlog_state_print_common(member, member, text);
 		break;
 	}
@@ -441,19 +441,19 @@ static int status_parse_field(const struct status_field *field, void *member, co
 	long long flag = 0;
 
 	switch (field->kind) {
-	case STATUS_BOOL:
+	case FIELD_TYPE_BOOL:
 		if (num_parse(value, 0, 1, &flag))
 			return -EINVAL;
 		*(bool *)member = flag;
 		return 0;
-	case STATUS_NUMBER:
+	case FIELD_TYPE_NUMBER:
 		return num_parse(value, LLONG_MIN, LLONG_MAX, member);
-	case STATUS_TEXT:
+	case FIELD_TYPE_TEXT:
 		return (size_t)snprintf(member, field->size, "%s", value) < field->size ? 0 :
 											  -EINVAL;
-	case STATUS_GTID_SET:
+	case FIELD_TYPE_GTID_SET:
 		return gtid_parse(member, value);
-	case STATUS_BINLOG_STATE:
+	case FIELD_TYPE_BINLOG_STATE:
 		return binlog_state_add_text(member, value);
 	}
 	return -EINVAL;

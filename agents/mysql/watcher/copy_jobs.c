@@ -300,7 +300,7 @@ void reinit_handle_request(struct watcher *w, struct server_request *request, bo
 			      "the full copy failed and will be retried: %s",
 			      copy_jobs_error(&w->copy_jobs));
 	if (r) {
-		server_answer_fault(request, r, &fault);
+		server_answer_with_error(request, r, &fault);
 		return;
 	}
 	copy_jobs_print(&w->copy_jobs, &copy);

@@ -495,7 +495,7 @@ static void poll_reply_all(struct watcher *w)
 		    !deadline_passed(&q->requests[i].deadline))
 			q->requests[kept++] = q->requests[i];
 		else if (r)
-			server_answer_fault(q->requests[i].request, r, &s->fault);
+			server_answer_with_error(q->requests[i].request, r, &s->fault);
 		else
 			server_answer(q->requests[i].request, 0, text.data);
 	q->request_count = kept;

@@ -184,7 +184,7 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
 	if (!r)
 		r = control_socket_open(w, fault);
 	if (!r)
-		r = daemon_ctl_take_over(&w->daemon_ctl, &w->lock_fd, fault);
+		r = daemon_ctl_kill_predecessor(&w->daemon_ctl, &w->lock_fd, fault);
 	if (!r)
 		r = loop_on_signal(w->loop, SIGTERM, watcher_on_sigterm, w);
 	loop_timer_set(&w->tick, 0);

@@ -27,7 +27,7 @@ static int other_resource_check_each(const char *own_record, const struct rsync_
 						  const char *name, struct fault *fault),
 				     struct fault *fault)
 {
-	AUTO_SIBLINGS struct sibling_resources records = SIBLINGS_INIT;
+	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
 	int r = 0;
 
 	(void)sibling_files_list(own_record, &records, NULL);

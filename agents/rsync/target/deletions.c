@@ -231,8 +231,8 @@ static bool deletions_exceed_limits(const struct deletions *d, size_t losses, si
 				  paths ? paths + d->options->recent_deletion_count : 0, fault))
 		return true;
 	limits.max_delete = INT32_MAX;
-	return d->old_release_entries &&
-	       guard_check_deletions(&limits, losses + d->old_release_entries + earlier,
+	return d->old_deployment_count &&
+	       guard_check_deletions(&limits, losses + d->old_deployment_count + earlier,
 				     paths + earlier, fault);
 }
 
@@ -240,7 +240,7 @@ static bool deletions_exceed_limits(const struct deletions *d, size_t losses, si
 bool deletions_evaluate_batch(struct deletions *d)
 {
 	d->counted_deletions = deletions_count(d, DELETION_DATA_LOSS);
-	d->old_release_entries = deletions_count(d, DELETION_OLD_RELEASE);
+	d->old_deployment_count = deletions_count(d, DELETION_OLD_RELEASE);
 	/* A full comparison must confirm more than a few unannounced deletions. */
 	for (size_t i = 0; d->counted_deletions > MASS_DELETION_THRESHOLD && i < d->roots->count;
 	     i++) {
@@ -254,7 +254,7 @@ bool deletions_evaluate_batch(struct deletions *d)
 	 * Pruned releases are checked as a percentage of the directory's current size, which only a
 	 * full comparison provides.
 	 */
-	return !d->old_release_entries && !deletions_count(d, DELETION_HELD) &&
+	return !d->old_deployment_count && !deletions_count(d, DELETION_HELD) &&
 	       !deletions_exceed_limits(d, d->counted_deletions,
 					(size_t)d->options->last_path_count, NULL);
 }
@@ -296,7 +296,7 @@ static void deletions_mark_held(struct deletions *d)
 {
 	deletions_reclassify(d, DELETION_DATA_LOSS, DELETION_HELD);
 	deletions_reclassify(d, DELETION_OLD_RELEASE, DELETION_HELD);
-	d->counted_deletions = d->old_release_entries = 0;
+	d->counted_deletions = d->old_deployment_count = 0;
 }
 
 /* Paths that were held before stay held; the new deletions are evaluated without them. */
@@ -308,7 +308,7 @@ static void deletions_hold(struct deletions *d, size_t remaining, const char *re
 	 * A small number of new deletions is held only for this pass. They are not added to
 	 * history.deletions_held, so the next full pass evaluates them again.
 	 */
-	if (exceeded && d->counted_deletions + d->old_release_entries > MASS_DELETION_THRESHOLD)
+	if (exceeded && d->counted_deletions + d->old_deployment_count > MASS_DELETION_THRESHOLD)
 		deletions_mark_held(d);
 	deletions_record_held(d);
 	if (exceeded)
@@ -324,7 +324,7 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 	struct fault fault = FAULT_INIT;
 
 	d->counted_deletions = deletions_count(d, DELETION_DATA_LOSS);
-	d->old_release_entries = deletions_count(d, DELETION_OLD_RELEASE);
+	d->old_deployment_count = deletions_count(d, DELETION_OLD_RELEASE);
 	if (!d->options->ignore_limits && !source_paths && d->entries.count) {
 		/* This only records the number of paths before the source was emptied. */
 		(void)deletions_is_deployment(d, local_paths, source_paths);
@@ -348,7 +348,7 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 	}
 	d->counted_deletions += deletions_held;
 	if (d->content_replaced)
-		d->counted_deletions = d->old_release_entries = 0;
+		d->counted_deletions = d->old_deployment_count = 0;
 	deletions_reclassify(d, DELETION_HELD, DELETION_DATA_LOSS);
 	deletions_record_held(d);
 	d->install->ctx->pass_history->path_count_before_hold = 0;

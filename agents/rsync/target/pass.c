@@ -666,7 +666,7 @@ static enum pass_step pass_check_deletion_limits(struct pass *p)
 	else if (!deletions_evaluate_batch(&p->transfer.deletions))
 		return pass_upgrade_to_full(p);
 	p->result.counted_deletions = p->transfer.deletions.counted_deletions;
-	p->result.old_release_entries = p->transfer.deletions.old_release_entries;
+	p->result.old_deployment_count = p->transfer.deletions.old_deployment_count;
 	transfer_start_cutover(&p->transfer, p->directory.data);
 	return PASS_CUTOVER;
 }

@@ -38,7 +38,7 @@ struct pass_options {
 	bool break_hard_links;
 	bool allow_partial_snapshot; /* single paths have failed before, so they no longer hold back a snapshot */
 	bool low_space; /* the previous pass ran out of disk space */
-	/* totals of pass_result.counted_deletions and .old_release_entries over the last minute */
+	/* totals of pass_result.counted_deletions and .old_deployment_count over the last minute */
 	size_t recent_deletion_count, old_release_deletions;
 	bool may_have_conflicts; /* this node may have the only copy of files that it once received */
 	/* names the conflicts and the snapshot */
@@ -67,7 +67,8 @@ struct pass_result {
 	bool was_full_pass;   /* it was a full pass, or became one */
 	bool trash_evicted;   /* the disk was full, and the trash has given way */
 	size_t transferred, deleted;
-	size_t counted_deletions, old_release_entries; /* deletions that count against the limits */
+	size_t counted_deletions,
+		old_deployment_count; /* deletions that count against the limits */
 	size_t repaired_entries; /* entries replaced although they had not changed recently on the source */
 	const struct changes *deferred_paths; /* paths deferred to a later pass; may be NULL */
 	/*

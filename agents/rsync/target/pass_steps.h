@@ -58,9 +58,9 @@ struct deletions {
 	/* receipts were only just issued, so a missing one does not prove that a file is local */
 	bool count_local_files;
 
-	struct changes entries;			       /* parents before their children */
-	struct buf classes;			       /* one enum deletion_class per entry */
-	size_t counted_deletions, old_release_entries; /* approved ones */
+	struct changes entries;				/* parents before their children */
+	struct buf classes;				/* one enum deletion_class per entry */
+	size_t counted_deletions, old_deployment_count; /* approved ones */
 	size_t withheld_deletions;
 	bool content_replaced; /* approved because a deployment has replaced the content */
 	char hold_reason[256]; /* why entries are withheld */

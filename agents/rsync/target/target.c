@@ -376,7 +376,7 @@ static void target_on_pass_done(const struct pass_result *result, void *data)
 	recent_deletions_add(&t->recent_deletions, clock_sec(CLOCK_MONOTONIC),
 			     result->counted_deletions);
 	recent_deletions_add(&t->old_release_deletions, clock_sec(CLOCK_MONOTONIC),
-			     result->old_release_entries);
+			     result->old_deployment_count);
 	if (t->options.ignore_limits)
 		t->recent_deletions = t->old_release_deletions = RECENT_DELETIONS_INIT;
 	if (t->sync_request.stage == TARGET_SYNC_RUNNING)
