@@ -389,6 +389,7 @@ int parse_block_body(struct parser *p, const struct block_type *type)
 	const struct keepalived_line *line;
 	int r = 0;
 
+	/* cppcheck-suppress autoVariables ; reset before the function returns */
 	p->open_block = &level;
 	/* Mark the opening brace as consumed, even if no line of the block is read. */
 	if (level.parent)

@@ -60,7 +60,7 @@ struct peers {
 	uint32_t ring_nodeid;
 	uint64_t ring_seq;
 
-	STAILQ_HEAD(, queued_message) queue;
+	STAILQ_HEAD(message_queue, queued_message) queue;
 	size_t queued_bytes;
 	struct loop_timer flush_timer;
 	struct loop_timer ping_timer;

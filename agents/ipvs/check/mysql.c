@@ -294,6 +294,7 @@ static void mysql_login(struct exchange *exchange, uint8_t sequence)
 	const struct mysql_state *state = exchange->private_state;
 	const char *plugin = state->greeting.auth_plugin;
 	AUTO_BUF struct buf payload = BUF_INIT, auth = BUF_INIT;
+	uint8_t auth_length;
 
 	/* If the account uses another plugin, the server asks to switch. */
 	if (!mysql_add_auth(&auth, plugin, check->password, state->greeting.scramble)) {
@@ -302,7 +303,8 @@ static void mysql_login(struct exchange *exchange, uint8_t sequence)
 	}
 	mysql_add_capabilities(exchange, &payload);
 	buf_add(&payload, check->login, strlen(check->login) + 1);
-	buf_add(&payload, &(uint8_t){(uint8_t)auth.length}, 1);
+	auth_length = (uint8_t)auth.length;
+	buf_add(&payload, &auth_length, 1);
 	buf_add(&payload, auth.data, auth.length);
 	if (check->database)
 		buf_add(&payload, check->database, strlen(check->database) + 1);

@@ -32,7 +32,7 @@ struct probe_loop {
 	int epoll;
 	struct timer_heap timers; /* the caller may add its own */
 	long long now; /* when the last wait ended; steps are too short to reread the clock */
-	LIST_HEAD(, probe) probes;
+	LIST_HEAD(probe_list, probe) probes;
 	struct probe *ready_queue, **queue_tail;
 	struct probe *removed_probes; /* ended probes that pending events may still refer to */
 	struct socket_pool socket_pools[2]; /* IPv4 and IPv6 */

@@ -219,7 +219,7 @@ int staging_check_space(const struct staging *s, long long size)
 	long long available = 0;
 
 	if (!fstatvfs(s->is_mount_point ? s->datadir_fd : s->parent_fd, &disk))
-		available = (long long)(disk.f_bavail * disk.f_frsize);
+		available = (long long)disk.f_bavail * (long long)disk.f_frsize;
 	if (available >= needed)
 		return 0;
 	return fault_set(

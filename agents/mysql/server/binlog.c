@@ -50,6 +50,7 @@ int logfile_list_read(struct logfile_list *list, const struct logfile_set *set, 
 		r = file_read_fd(fd, LOGFILE_INDEX_BYTES_MAX, &list->index_text);
 	if (r)
 		return fault_errno(fault, r, "cannot read log index %s", set->index_path);
+	list->count = 0;
 	list->names = calloc(list->index_text.length + 1, sizeof(*list->names));
 	if (!list->names)
 		return fault_no_memory(fault);

@@ -96,7 +96,7 @@ static void large_files_free_item(struct large_files *queue, size_t index)
 	struct large_file *file = queue->items[index];
 
 	for (size_t i = 0; i < LARGE_FILES_SLOT_COUNT; i++)
-		if (queue->slots[i].file == file) {
+		if (queue->slots[i].file && queue->slots[i].file == file) {
 			pass_kill(&queue->slots[i].pass);
 			queue->slots[i].file = NULL;
 		}
