@@ -368,7 +368,8 @@ int director_reload(struct director *d, struct fault *fault)
 
 	if (d->params_from_run_record) {
 		call_load_record(&d->agent_call);
-		config = d->agent_call.config_at_start ?: config;
+		if (d->agent_call.config_at_start)
+			config = d->agent_call.config_at_start;
 	}
 	d->params_from_run_record = true;
 	r = configuration_read(config, &pending_config, fault);
