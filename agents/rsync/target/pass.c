@@ -308,6 +308,7 @@ static void pass_on_scan_done(const struct pull_result *result, void *data)
 
 	p->paths_done = 0;
 	p->result.comparison_incomplete = result->outcome != OUTCOME_DONE;
+	p->transfer.comparison_skipped_paths = result->paths_skipped;
 	/* rsync also counts the top directory */
 	p->result.source_path_count = result->source_path_count ? result->source_path_count - 1 : 0;
 	p->local_path_count += p->result.source_path_count > result->locally_missing_count ?

@@ -88,6 +88,8 @@ struct transfer {
 	struct changes skipped_large;	    /* listed, but too large for a pass */
 	struct changes conflict_candidates; /* a difference in checksum makes them conflicts */
 	bool has_hard_links; /* the comparison has found names that must share an inode */
+	/* the comparison may have listed the contents of a renamed directory as deleted */
+	bool comparison_skipped_paths;
 	bool top_dir_listed;
 	bool pull_complete; /* the last pull has handled every path that is not in `blocked_paths` */
 	bool pull_had_errors;

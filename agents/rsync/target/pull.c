@@ -70,6 +70,7 @@ struct pull {
 	void *data;
 	enum pull_run current_run;
 	enum outcome outcome; /* of the runs so far */
+	bool paths_skipped;   /* see pull_result */
 	struct child *child;
 	char host[INET_TEXT_MAX + 2]; /* the source; an IPv6 address is in brackets */
 	struct buf argv, environment;
@@ -481,7 +482,8 @@ static void pull_finish(struct pull *pull)
 	void *data = pull->data;
 	struct pull_result result = {.outcome = pull->outcome,
 				     .source_path_count = pull->output.file_count,
-				     .locally_missing_count = pull->output.created_count};
+				     .locally_missing_count = pull->output.created_count,
+				     .paths_skipped = pull->paths_skipped};
 	const char *cause = result.outcome == OUTCOME_AUTH && pull->secret_password_warning ?
 				    pull->secret_password_warning :
 				    pull->output.error;
@@ -526,6 +528,9 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 	if (pull->prewarmed && outcome == OUTCOME_NETWORK && !output->listed_count) {
 		pull_reset_output(pull);
 	} else {
+		/* The exit status for failed paths takes precedence over that for vanished ones. */
+		if (status && outcome_can_continue(outcome))
+			pull->paths_skipped = true;
 		if (outcome != OUTCOME_DONE)
 			pull->outcome = outcome;
 		if (timed_out)

@@ -39,6 +39,7 @@ struct pull_result {
 	enum outcome outcome;
 	uint64_t source_path_count;	/* PULL_SCAN_DIFFERENCES: paths in the source's directory */
 	uint64_t locally_missing_count; /* of those paths */
+	bool paths_skipped;		/* rsync has skipped paths that vanished or failed */
 	char reason[256];		/* the error, or "" */
 };
 

@@ -612,7 +612,8 @@ enum pass_step transfer_confirm_deletions(struct pass *p)
  *  - A working link whose change is found by a full pass, or past that bound, has a grace period. It
  *    is not switched for CUTOVER_GRACE_PERIOD_MS, so that the announcements of its new destination can arrive.
  *  - So has the deletion of a path that vanished before it could be pulled, since a parent may have been
- *    renamed.
+ *    renamed. If paths vanished or failed during a comparison, this applies to all unannounced deletions:
+ *    rsync takes a directory that vanishes before it is read for an empty one.
  */
 
 /*
@@ -911,7 +912,9 @@ static bool cutover_awaits_rename(const struct transfer *t, const char *root)
 	if (!t->options->newer_paths || t->options->ignore_limits ||
 	    t->deletions.content_replaced || changes_find(&t->skipped_large, root))
 		return false;
-	if (!changes_has(&t->requested_paths, CHANGE_DELETED, root))
+	if (!changes_has(&t->requested_paths, CHANGE_DELETED, root) ||
+	    (t->comparison_skipped_paths &&
+	     changes_has(&t->unannounced_deletions, CHANGE_DELETED, root)))
 		cutover_start_grace_period(t, root);
 	return cutover_grace_period_active(t, root);
 }
