@@ -358,9 +358,11 @@ static long long resend_delay_ms(const struct fence_run *run, unsigned int accep
 	return first << MIN(accepted, 4);
 }
 
+/* An attempt that the deadline has cut short says less about the cause than an earlier error. */
 static void save_last_error(struct fence_run *run)
 {
-	if (run->fence->fault.kind)
+	if (run->fence->fault.kind &&
+	    !(run->last_error.kind && deadline_passed(&run->fence->deadline)))
 		run->last_error = run->fence->fault;
 	run->fence->fault = FAULT_INIT;
 }

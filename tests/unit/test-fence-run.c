@@ -224,6 +224,23 @@ static void test_busy_device_is_retried_until_timeout(void **state)
 	assert_string_equal(device.fence.fault.reason, "too busy");
 }
 
+static int refuse_then_hang(struct fence *fence, const char *name, enum fence_state wanted)
+{
+	if (!find(name)->asked++)
+		return fault_set(&fence->fault, FAULT_GENERIC, FENCE_BUSY, "server is locked");
+	simulated_wait(deadline_left(&fence->deadline));
+	return fault_set(&fence->fault, FAULT_TIMEOUT, FENCE_UNCONFIRMED, "no time left");
+}
+
+static void test_timeout_message_quotes_the_last_refusal(void **state)
+{
+	device.ops.set_power = refuse_then_hang;
+	assert_int_equal(act("off", "a", 300), FENCE_EXIT_FAILED);
+	assert_int_equal(device.plugs[0].asked, 2);
+	assert_string_equal(device.fence.fault.reason,
+			    "timed out waiting for a to go off: server is locked");
+}
+
 static void test_reboot_powers_off_then_on(void **state)
 {
 	assert_int_equal(act("reboot", "a,b", 2000), FENCE_EXIT_OK);
@@ -436,6 +453,7 @@ int main(void)
 		cmocka_unit_test_setup(test_fencing_fails_if_first_plug_stays_on, setup),
 		cmocka_unit_test_setup(test_fencing_fails_if_accepted_request_has_no_effect, setup),
 		cmocka_unit_test_setup(test_busy_device_is_retried_until_timeout, setup),
+		cmocka_unit_test_setup(test_timeout_message_quotes_the_last_refusal, setup),
 		cmocka_unit_test_setup(test_aborted_power_request_is_repeated, setup),
 		cmocka_unit_test_setup(test_reboot_powers_off_then_on, setup),
 		cmocka_unit_test_setup(test_reboot_succeeds_even_if_power_on_fails, setup),
