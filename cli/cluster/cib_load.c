@@ -167,11 +167,18 @@ static const char *find_xml_tag_end(const char *text, long long *ret_attributes)
 	return text;
 }
 
-int check_xml_limits(const char *text, struct fault *fault)
+int check_xml_limits(const char *bytes, size_t length, struct fault *fault)
 {
+	AUTO_FREE char *text = calloc(length + 1, 1);
 	long long depth = 0, attributes;
 	int r = 0;
 
+	if (!text)
+		return fault_no_memory(fault);
+	/* Without its NUL bytes, the markup of UTF-16 is ASCII. */
+	for (size_t from = 0, to = 0; from < length; from++)
+		if (bytes[from])
+			text[to++] = bytes[from];
 	for (const char *tag = strchr(text, '<'); !r && tag;) {
 		const char *end = find_xml_tag_end(tag, &attributes);
 		const struct size_limit limits[] = {
@@ -319,7 +326,7 @@ int cib_load(const char *file, const struct deadline *deadline, struct fault *fa
 		       query_cib(NULL, deadline, fault, &text);
 
 	if (!r)
-		r = check_xml_limits(text.data, fault);
+		r = check_xml_limits(text.data, text.length, fault);
 	if (r)
 		return r;
 	if (ret_time)

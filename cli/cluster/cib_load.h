@@ -9,10 +9,10 @@
 struct deadline;
 
 /*
- * Checks the shape of the XML, on which the parser's own time depends. Returns 0, or -E2BIG with the fault
- * set. Invalid XML is left to the parser.
+ * Checks the shape of the XML, on which the parser's own time depends. Returns 0, or -E2BIG or -ENOMEM with
+ * the fault set. Invalid XML is left to the parser.
  */
-int check_xml_limits(const char *text, struct fault *fault);
+int check_xml_limits(const char *bytes, size_t length, struct fault *fault);
 
 /*
  * Disables probes in this copy of the CIB if thousands are outstanding, as in a large cluster that has just

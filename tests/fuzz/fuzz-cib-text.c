@@ -15,9 +15,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	AUTO_FREE char *text = strndup((const char *)data, size);
 	struct fault fault = FAULT_INIT;
-	const int r = text ? check_xml_limits(text, &fault) : 0;
+	const int r = check_xml_limits((const char *)data, size, &fault);
 
 	if (r && (r != -E2BIG || !strstr(fault.reason, "exceeds the limit")))
 		abort();
