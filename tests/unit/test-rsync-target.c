@@ -274,6 +274,20 @@ static void test_full_sync_runs_in_every_interval(void **state)
 	assert_waits(verify, 10);
 }
 
+static void test_reload_applies_new_list_max(void **state)
+{
+	struct world *w = *state;
+
+	w->config.max_queued_paths = 1;
+	target_reload(w->target);
+	announce(w, "one");
+	assert_false(the_pass.options.full_pass);
+	announce(w, "two");
+	announce(w, "three");
+	ends_with(OUTCOME_DONE);
+	assert_true(the_pass.runs && the_pass.options.full_pass);
+}
+
 /* After a loss of quorum the source is the same, but changes may have been missed. */
 static void test_reconnecting_to_same_source_starts_full_sync(void **state)
 {
@@ -638,6 +652,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		WITH_WORLD(test_target_transfers_announced_changes_in_batches),
 		WITH_WORLD(test_full_sync_runs_in_every_interval),
+		WITH_WORLD(test_reload_applies_new_list_max),
 		WITH_WORLD(test_reconnecting_to_same_source_starts_full_sync),
 		WITH_WORLD(test_file_renamed_during_sync_is_not_a_failure),
 		WITH_WORLD(test_failed_pass_waits_for_retry),

@@ -593,6 +593,7 @@ static void source_read_watcher(void *data)
 	AUTO_CHANGES struct changes seen = CHANGES_INIT(0);
 	int r = dir_watcher_step(s->watcher, &seen);
 
+	s->changes.limit = (size_t)s->ctx->config->max_queued_paths; /* a reload can change it */
 	changes_add_all(&s->changes, &seen);
 	if (r == DIR_WATCHER_ROOT_LOST) { /* unmounted, moved or removed */
 		source_close_watcher(s);

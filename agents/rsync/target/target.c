@@ -684,6 +684,8 @@ int target_sync(struct target *target, bool force,
 
 void target_reload(struct target *target)
 {
+	target->pending_paths.limit = (size_t)target->ctx->config->max_queued_paths;
+	target->paths_in_pass.limit = target->pending_paths.limit;
 	if (target->verify_timer.is_armed)
 		loop_timer_set(&target->verify_timer, target->ctx->config->full_sync_interval);
 	/* The new parameters may allow what the old ones refused. */
