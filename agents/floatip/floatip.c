@@ -297,7 +297,7 @@ static int floatip_open(struct floatip *f, struct call *call, const struct float
 {
 	int r;
 
-	f->deadline.at_ns = call->deadline.at_ns - DEADLINE_MARGIN_MS * 1000000LL;
+	f->deadline = deadline_before(&call->deadline, DEADLINE_MARGIN_MS);
 	f->cloud_config = floatip_cloud_config(config);
 	if (!config->cloud.nic && !record_get(&call->run_record, "server"))
 		f->cloud_config.mac = local_interface_mac(call, config, f->mac);

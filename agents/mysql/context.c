@@ -152,7 +152,7 @@ int context_open(struct context *ctx, struct call *call, const struct mysql_conf
 	int r;
 
 	*ctx = (struct context){.config = config, .call = call, .fault = &call->fault};
-	ctx->deadline.at_ns = call->deadline.at_ns - CONTEXT_DEADLINE_MARGIN_MS * 1000000LL;
+	ctx->deadline = deadline_before(&call->deadline, CONTEXT_DEADLINE_MARGIN_MS);
 	ctx->apply_timeout_ms = DEFAULT_APPLY_TIMEOUT_MS;
 	config_local_node_name(ctx->self);
 	r = config->node_list ? config_parse_nodes(config, &ctx->nodes, ctx->fault) : 0;

@@ -80,8 +80,7 @@ static bool notify_query_health(struct call *call, const struct notify_config *c
 static int notify_launch_script(const struct call *call, const char *command, const char *user,
 				long long wait, struct fault *fault)
 {
-	const struct deadline end = {.at_ns = call->deadline.at_ns -
-					      NOTIFY_DEADLINE_MARGIN_MS * 1000000LL};
+	const struct deadline end = deadline_before(&call->deadline, NOTIFY_DEADLINE_MARGIN_MS);
 	const struct deadline deadline = deadline_capped(&end, wait);
 	struct launch launch = LAUNCH_INIT;
 	struct script_command script;

@@ -40,8 +40,7 @@ static struct track_health track_recorded_health(const struct call *call)
 static int track_run_script(const struct call *call, const struct track_config *config,
 			    struct fault *fault)
 {
-	const struct deadline end = {.at_ns = call->deadline.at_ns -
-					      TRACK_DEADLINE_MARGIN_MS * 1000000LL};
+	const struct deadline end = deadline_before(&call->deadline, TRACK_DEADLINE_MARGIN_MS);
 	const struct deadline deadline = deadline_capped(&end, config->timeout);
 	struct spawn_options options = {.stdin_fd = -1, .stdout_fd = -1, .may_daemonize = true};
 	AUTO_BUF struct buf output = BUF_INIT;

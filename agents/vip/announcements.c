@@ -148,7 +148,7 @@ static void announcements_send_repeats(struct announcements *announcements, long
 
 	for (long n = 1; n < count; n++) {
 		struct deadline due = {.at_ns = first +
-						announcement_offset_ms(config, n) * 1000000LL};
+						announcement_offset_ms(config, n) * NS_PER_MS};
 		AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 		struct deadline send_deadline;
 		int r;

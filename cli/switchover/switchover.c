@@ -151,7 +151,7 @@ static void report_role_changes(const struct switchover *s, const struct placeme
  */
 static int poll_cluster(struct switchover *s, const char *timeout_reason)
 {
-	const struct timespec pause = {.tv_nsec = PROGRESS_POLL_INTERVAL_MS * 1000000L};
+	const struct timespec pause = {.tv_nsec = PROGRESS_POLL_INTERVAL_MS * NS_PER_MS};
 	const int number = sigtimedwait(&s->interrupt_signals, NULL, &pause);
 	AUTO_PLACEMENT struct placement now = PLACEMENT_INIT;
 	struct placement previous = s->last_placement;

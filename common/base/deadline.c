@@ -42,6 +42,11 @@ struct deadline deadline_capped(const struct deadline *deadline, long long milli
 	return deadline->at_ns < near.at_ns ? *deadline : near;
 }
 
+struct deadline deadline_before(const struct deadline *deadline, long long milliseconds)
+{
+	return (struct deadline){.at_ns = deadline->at_ns - milliseconds * NS_PER_MS};
+}
+
 bool deadline_passed(const struct deadline *deadline)
 {
 	return clock_ns(CLOCK_MONOTONIC) >= deadline->at_ns;

@@ -28,6 +28,9 @@ struct deadline deadline_in(long long milliseconds);
 /* Returns the earlier of deadline and this many milliseconds from now. */
 struct deadline deadline_capped(const struct deadline *deadline, long long milliseconds);
 
+/* Returns the deadline this many milliseconds before another. */
+struct deadline deadline_before(const struct deadline *deadline, long long milliseconds);
+
 bool deadline_passed(const struct deadline *deadline);
 
 /* Returns the remaining milliseconds for poll(2): rounded up, from 0 to INT_MAX. */

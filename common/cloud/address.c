@@ -364,7 +364,7 @@ static int address_send_change(struct cloud *cloud, const struct cloud_request *
 static bool address_change_is_pending(const struct address_change *change)
 {
 	return change->sent_at &&
-	       clock_ns(CLOCK_MONOTONIC) - change->sent_at < ADDRESS_RESEND_DELAY_MS * 1000000LL;
+	       clock_ns(CLOCK_MONOTONIC) - change->sent_at < ADDRESS_RESEND_DELAY_MS * NS_PER_MS;
 }
 
 /* Returns whether to send the change now: no operation is in progress, and the last request is old enough. */
@@ -672,7 +672,7 @@ static enum metadata_listing query_release_metadata(struct cloud *cloud)
 	const struct cloud_address_api *api = cloud->address_api;
 	const struct deadline *outer = cloud->deadline;
 	const struct deadline limit = {.at_ns = outer->at_ns +
-						RELEASE_METADATA_TIMEOUT_MS * 1000000LL};
+						RELEASE_METADATA_TIMEOUT_MS * NS_PER_MS};
 	enum metadata_listing response;
 
 	cloud->deadline = &limit;
@@ -687,9 +687,9 @@ bool address_appears_released(const struct cloud *cloud, enum metadata_listing m
 {
 	const struct release_progress *release = &cloud->release_progress;
 	/* After a permanent error, the API counts as silent for the remaining time. */
-	const long long silence = (clock_ns(CLOCK_MONOTONIC) - cloud->last_response_at) / 1000000 -
-				  2 * cloud->latency_ms +
-				  (last ? deadline_left(cloud->deadline) : 0);
+	const long long silence =
+		(clock_ns(CLOCK_MONOTONIC) - cloud->last_response_at) / NS_PER_MS -
+		2 * cloud->latency_ms + (last ? deadline_left(cloud->deadline) : 0);
 
 	if (!release->request_sent || metadata == METADATA_LISTS_IP ||
 	    (metadata == METADATA_UNKNOWN && release->still_in_metadata))

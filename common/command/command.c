@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/deadline.h"
 #include "base/line.h"
 #include "base/num.h"
 
@@ -128,7 +129,8 @@ int command_watch(const struct command_line *line, long long default_ms, int sto
 			line,
 			"invalid interval '%s' for --watch: use seconds, or a unit as in 500ms",
 			given);
-	pause = (struct timespec){.tv_sec = interval / 1000, .tv_nsec = interval % 1000 * 1000000};
+	pause = (struct timespec){.tv_sec = interval / 1000,
+				  .tv_nsec = interval % 1000 * NS_PER_MS};
 	do {
 		if (command_has_option(line, "watch") && !command_has_option(line, "json"))
 			(void)fputs("\033[H\033[J", stdout);

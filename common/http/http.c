@@ -460,7 +460,7 @@ static void http_trace(const struct http *http, const struct http_request *reque
 		       const char *error, long long started_at)
 {
 	char line[512];
-	const int elapsed_ms = (int)((clock_ns(CLOCK_MONOTONIC) - started_at) / 1000000);
+	const int elapsed_ms = (int)((clock_ns(CLOCK_MONOTONIC) - started_at) / NS_PER_MS);
 
 	if (!http->options.trace)
 		return;
@@ -583,7 +583,8 @@ static struct deadline http_transfer_deadline(const struct http *http,
 	if (!connected)
 		max_ms = MIN(max_ms, o->connect_timeout_ms ?: HTTP_CONNECT_TIMEOUT_MS);
 	max_ms = MAX(max_ms, http->latency_ms * 3 / 2) * (repeated ? 2 : 1);
-	return (struct deadline){.at_ns = MIN(t->started_at + max_ms * 1000000, t->deadline.at_ns)};
+	return (struct deadline){
+		.at_ns = MIN(t->started_at + max_ms * NS_PER_MS, t->deadline.at_ns)};
 }
 
 /* Waits for a result as http_poll_transfers() defines it. Returns NULL after the timeout. */
@@ -611,7 +612,7 @@ static void http_accept_response(struct http *http, struct http_transfer *ended,
 {
 	const uint64_t key = ended->request_hash;
 
-	http->latency_ms = (clock_ns(CLOCK_MONOTONIC) - ended->started_at) / 1000000;
+	http->latency_ms = (clock_ns(CLOCK_MONOTONIC) - ended->started_at) / NS_PER_MS;
 	*ret_response = ended->response;
 	ended->response = HTTP_RESPONSE_INIT;
 	for (struct http_transfer *t = http->transfers; t < http->transfers + HTTP_TRANSFERS_MAX;

@@ -73,8 +73,7 @@ static void attribute_cache_store(struct attribute_cache *cache, const char *ent
 
 static struct deadline attribute_update_deadline(const struct call *call)
 {
-	const struct deadline end = {.at_ns = call->deadline.at_ns -
-					      SPAWN_TERM_GRACE_MS * 1000000LL};
+	const struct deadline end = deadline_before(&call->deadline, SPAWN_TERM_GRACE_MS);
 
 	return deadline_capped(&end, ATTRIBUTE_UPDATE_TIMEOUT_MS);
 }

@@ -14,6 +14,7 @@
 #include <sys/param.h>
 #include <sys/utsname.h>
 
+#include "base/deadline.h"
 #include "base/buf.h"
 #include "base/file.h"
 #include "base/hash.h"
@@ -148,7 +149,7 @@ static bool pending_power_on_exists(struct fence *fence, const char *plug)
 	if (!pending_power_on_path(fence, plug, path) || file_read(path, 64, &text))
 		return false;
 	now = clock_ns(CLOCK_MONOTONIC);
-	return !num_parse(text.data, now - PENDING_POWER_ON_TIMEOUT_MS * 1000000LL, now, &sent);
+	return !num_parse(text.data, now - PENDING_POWER_ON_TIMEOUT_MS * NS_PER_MS, now, &sent);
 }
 
 static bool plug_selects_machine(const struct fence *fence)
@@ -321,7 +322,7 @@ static int plug_read_state(struct fence_run *run, struct plug_progress *plug,
 	const long long started_at = clock_ns(CLOCK_MONOTONIC);
 	int r = run->ops->read_power(fence, plug->name, ret_state);
 
-	run->status_latency_ms = (clock_ns(CLOCK_MONOTONIC) - started_at) / 1000000;
+	run->status_latency_ms = (clock_ns(CLOCK_MONOTONIC) - started_at) / NS_PER_MS;
 	if (!r && fence->target_node && !plug->target_verified)
 		r = fence_target_verify(fence, plug->name, run->plug_count == 1);
 	if (r)
@@ -441,7 +442,7 @@ static bool power_request_is_due(struct fence_run *run, struct plug_progress *pl
 			plug_schedule_resend(run, plug, FENCE_UNCONFIRMED);
 		}
 	}
-	return (clock_ns(CLOCK_MONOTONIC) - plug->sent_at) / 1000000 >=
+	return (clock_ns(CLOCK_MONOTONIC) - plug->sent_at) / NS_PER_MS >=
 	       plug->resend_ms * (in_transition ? 2 : 1);
 }
 

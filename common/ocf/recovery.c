@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/deadline.h"
 #include "base/file.h"
 #include "base/line.h"
 #include "base/num.h"
@@ -280,7 +281,7 @@ static void failure_cleaner_loop(struct failure_cleaner *recovery)
 		/* Only a lasting fault slows the polls down; its end is confirmed quickly. */
 		const long long runtime_ns =
 			readiness < 0 && previous < 0 ? clock_ns(CLOCK_MONOTONIC) - start_time : 0;
-		const long long pause = MAX(runtime_ns * POLL_DELAY_TO_RUNTIME_RATIO / 1000000,
+		const long long pause = MAX(runtime_ns * POLL_DELAY_TO_RUNTIME_RATIO / NS_PER_MS,
 					    READY_POLL_INTERVAL_MS);
 
 		/* A new result must hold for two polls, since a network comes up in steps. */

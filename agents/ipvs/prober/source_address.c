@@ -12,7 +12,7 @@
 #include "base/deadline.h"
 #include "net/netlink.h"
 
-#define SOURCE_CACHE_TTL_NS 1000000000LL
+#define SOURCE_CACHE_TTL_NS NS_PER_SEC
 #define SOURCE_NETLINK_TIMEOUT_MS 1000
 #define UNUSABLE_ADDRESS_FLAGS                                                                     \
 	(IFA_F_TENTATIVE | IFA_F_DADFAILED | IFA_F_DEPRECATED | IFA_F_TEMPORARY)

@@ -16,6 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/deadline.h"
 #include "base/num.h"
 #include "host/launch.h"
 #include "host/lockfile.h"
@@ -25,7 +26,7 @@
 #include "ocf/role.h"
 
 #define COPY_QUERY_TIMEOUT_MS 20000 /* timeout of one exchange with a server */
-#define PROGRESS_REPORT_INTERVAL_NS 1000000000LL
+#define PROGRESS_REPORT_INTERVAL_NS NS_PER_SEC
 #define COPY_CONNECT_TIMEOUT_S 5
 #define COPY_LISTEN_BACKLOG 64
 #define REPAIR_TIMEOUT_MS (24 * 3600 * 1000LL)

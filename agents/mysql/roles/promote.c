@@ -21,7 +21,7 @@
 #include "mysql/watcher_client.h"
 
 #define PROMOTE_POLL_INTERVAL_MS 20
-#define MEMBERSHIP_MAX_AGE_NS 1000000000LL /* after this long, the membership is read again */
+#define MEMBERSHIP_MAX_AGE_NS NS_PER_SEC /* after this long, the membership is read again */
 
 /* Votes ---------------------------------------------------------------------------------------- */
 

@@ -13,6 +13,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/deadline.h"
 #include "base/owned_dir.h"
 #include "rsync/state/filter.h"
 
@@ -225,7 +226,7 @@ int entry_copy(const struct entry *from, const struct entry *to, bool durable)
 int64_t entry_time_ns(struct statx_timestamp time)
 {
 	/* Calculated unsigned, because a user may set a file time that overflows. */
-	return (int64_t)((uint64_t)time.tv_sec * 1000000000 + time.tv_nsec);
+	return (int64_t)((uint64_t)time.tv_sec * NS_PER_SEC + time.tv_nsec);
 }
 
 bool entry_is_within(const char *path, const char *above)

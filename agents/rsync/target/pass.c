@@ -132,8 +132,8 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
  */
 static int64_t adoption_legacy_cutoff(const struct daemon_context *ctx, const struct entry *token)
 {
-	const int64_t served =
-		ctx->pass_history->was_source_until - 2 * ctx->config->full_sync_interval * 1000000;
+	const int64_t served = ctx->pass_history->was_source_until -
+			       2 * ctx->config->full_sync_interval * NS_PER_MS;
 
 	return MAX(served, entry_time_ns(token->st.stx_mtime));
 }

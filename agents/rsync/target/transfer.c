@@ -794,14 +794,14 @@ static void cutover_start_grace_period(const struct transfer *t, const char *pat
 	    !(paths->needs_full_sync || changes_find(paths, path)))
 		path_times_set(&t->history->cutover_grace_starts, path, clock_ns(CLOCK_MONOTONIC),
 			       clock_ns(CLOCK_MONOTONIC) -
-				       DEPLOYMENT_REFILL_TIMEOUT_S * 1000000000LL);
+				       DEPLOYMENT_REFILL_TIMEOUT_S * NS_PER_SEC);
 }
 
 /* Returns whether the path's grace period had not ended when the pass started, and reports that. */
 static bool cutover_grace_period_active(const struct transfer *t, const char *path)
 {
 	const long long start = path_times_get(&t->history->cutover_grace_starts, path);
-	const bool lasts = start && t->started_ns < start + CUTOVER_GRACE_PERIOD_MS * 1000000LL;
+	const bool lasts = start && t->started_ns < start + CUTOVER_GRACE_PERIOD_MS * NS_PER_MS;
 
 	t->result->in_grace_period = t->result->in_grace_period || lasts;
 	return lasts;
