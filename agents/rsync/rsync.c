@@ -214,8 +214,8 @@ static void rsync_publish_last_change(const struct call *call, const struct rsyn
 	if (!node_attribute_attrd_pid())
 		return;
 	position_print(&state.lineage.last_change, &value);
-	(void)spawn_run((const char *const[]){NODE_ATTRIBUTE_PROGRAM, "-p", "-n", basename(path),
-					      "-U", value.data, NULL},
+	(void)spawn_run((const char *const[]){ATTRD_UPDATER_PATH, "-p", "-n", basename(path), "-U",
+					      value.data, NULL},
 			&deadline, NULL, &status);
 }
 

@@ -37,7 +37,7 @@ void node_attribute_build_argv(const char *name, const char *value,
 {
 	const bool set = value && *value;
 
-	argv[0] = NODE_ATTRIBUTE_PROGRAM;
+	argv[0] = ATTRD_UPDATER_PATH;
 	argv[1] = "-n";
 	argv[2] = name;
 	argv[3] = set ? "-U" : "-D";
@@ -68,7 +68,7 @@ static int run_attrd_updater(const char *const argv[], int tolerated,
 
 	if (!r && spawn_exit_code(status) == tolerated)
 		return 0;
-	return spawn_check_exit_status(NODE_ATTRIBUTE_PROGRAM, r, status, output, fault);
+	return spawn_check_exit_status(ATTRD_UPDATER_PATH, r, status, output, fault);
 }
 
 int node_attribute_set(const char *name, const char *value, const struct deadline *deadline,
@@ -85,8 +85,8 @@ int node_attribute_set(const char *name, const char *value, const struct deadlin
 int node_attribute_set_private(const char *name, const char *value, const struct deadline *deadline)
 {
 	char sanitized[FAULT_REASON_MAX];
-	const char *const argv[] = {
-		NODE_ATTRIBUTE_PROGRAM, "--private", "-n", name, "-U", sanitized, NULL};
+	const char *const argv[] = {ATTRD_UPDATER_PATH, "--private", "-n", name, "-U",
+				    sanitized,		NULL};
 	AUTO_BUF struct buf output = BUF_INIT;
 
 	(void)node_attribute_sanitize(value, sanitized);
@@ -98,7 +98,7 @@ int node_attribute_get(const char *name, const struct deadline *deadline, struct
 		       struct buf *value)
 {
 	static const char marker[] = "\" value=\"";
-	const char *const argv[] = {NODE_ATTRIBUTE_PROGRAM, "-n", name, "-Q", NULL};
+	const char *const argv[] = {ATTRD_UPDATER_PATH, "-n", name, "-Q", NULL};
 	AUTO_BUF struct buf output = BUF_INIT;
 	const int r = run_attrd_updater(argv, ATTRD_EXIT_NOT_FOUND, deadline, fault, &output);
 	const char *start = r ? NULL : strstr(output.data, marker);

@@ -10,6 +10,8 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
+#include "cluster/tools.h"
+
 struct buf;
 struct deadline;
 struct fault;
@@ -26,10 +28,9 @@ void node_attribute_build_argv(const char *name, const char *value,
  * The command line that queries an attribute on all nodes. It unsets OCF_RESKEY_CRM_meta_on_node, with
  * which attrd_updater of Pacemaker 2.1.5 ignores -A.
  */
-#define NODE_ATTRIBUTE_PROGRAM "/usr/sbin/attrd_updater"
 #define NODE_ATTRIBUTE_QUERY_ALL(name)                                                             \
 	{                                                                                          \
-		"/usr/bin/env", "-u", "OCF_RESKEY_CRM_meta_on_node", NODE_ATTRIBUTE_PROGRAM, "-n", \
+		"/usr/bin/env", "-u", "OCF_RESKEY_CRM_meta_on_node", ATTRD_UPDATER_PATH, "-n",     \
 			(name), "-Q", "-A", NULL                                                   \
 	}
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
+#include "cluster/tools.h"
 #include "command/lookup.h"
 
 #include <ctype.h>
@@ -12,7 +13,6 @@
 #include "ocf/call.h"
 #include "ocf/siblings.h"
 
-#define CIBADMIN_PATH "/usr/sbin/cibadmin"
 #define CIB_QUERY_TIMEOUT_MS 5000
 
 static bool strip_suffix(char *text, const char *suffix)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
+#include "cluster/tools.h"
 #include "ocf/fence_map.h"
 
 #include <errno.h>
@@ -15,7 +16,6 @@
 #include "ocf/fence.h"
 #include "ocf/fence_input.h"
 
-#define CIBADMIN_PATH "/usr/sbin/cibadmin"
 #define CIB_QUERY_TIMEOUT_MS 5000
 #define CIBADMIN_EXIT_NOT_FOUND 105 /* cibadmin's exit code: no such object */
 #define HOST_MAP_SEPARATORS "; \t"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
+#include "cluster/tools.h"
 #include "ocf/recovery.h"
 
 #include <errno.h>
@@ -23,7 +24,6 @@
 #include "ocf/exit.h"
 #include "ocf/role.h"
 
-#define CRM_RESOURCE_PATH "/usr/sbin/crm_resource"
 #define CRM_RESOURCE_EXIT_NOT_FOUND 105 /* CRM_EX_NOSUCH */
 
 #define RECOVERY_FILE_HEADER "version=1\n" /* the first line of each file */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
+#include "cluster/tools.h"
 #include "mysql/state/store.h"
 
 #include <errno.h>
@@ -13,9 +14,6 @@
 #include "mysql/state/node_state.h"
 #include "ocf/call.h"
 
-#define CRM_ATTRIBUTE_PATH "/usr/sbin/crm_attribute"
-#define CRM_NODE_PATH "/usr/sbin/crm_node"
-#define CIBADMIN_PATH "/usr/sbin/cibadmin"
 #define STORE_ATTRIBUTE_NAME_MAX 300
 #define STORE_POLL_INTERVAL_MS 5
 #define STORE_POLL_MAX_INTERVAL_MS 320
@@ -109,7 +107,7 @@ static const char *store_attribute_name(const struct repl_store *store, const ch
 static struct pcmk_tool attribute_query_tool(const char *name)
 {
 	return (struct pcmk_tool){.argv = NODE_ATTRIBUTE_QUERY_ALL(name),
-				  .name = NODE_ATTRIBUTE_PROGRAM,
+				  .name = ATTRD_UPDATER_PATH,
 				  .missing_is_ok = true};
 }
 
@@ -224,7 +222,7 @@ int store_announce_repl_state(const struct repl_store *store, const struct node_
 	(void)store_attribute_name(store, "current", name);
 	for (; tools.count < members->count; tools.count++)
 		tools.list[tools.count] =
-			(struct pcmk_tool){.argv = {NODE_ATTRIBUTE_PROGRAM, "-n", name, "-p", "-N",
+			(struct pcmk_tool){.argv = {ATTRD_UPDATER_PATH, "-n", name, "-p", "-N",
 						    members->names[tools.count], "-U", text.data}};
 	r = store_run_write_tools(store, &tools, &text);
 	return r ? r : store_await_attrd(store, members, repl);
@@ -252,7 +250,7 @@ int store_publish_local_copy(const struct repl_store *store, const struct repl_s
 	if (repl)
 		repl_state_print_full(repl, &text);
 	tools.list[0] = (struct pcmk_tool){
-		.argv = {NODE_ATTRIBUTE_PROGRAM, "-n", store_attribute_name(store, "stored", name),
+		.argv = {ATTRD_UPDATER_PATH, "-n", store_attribute_name(store, "stored", name),
 			 "-p", repl ? "-U" : "-D", repl ? text.data : NULL}};
 	return store_run_write_tools(store, &tools, &text);
 }

@@ -15,6 +15,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cluster/tools.h"
 #include "base/file.h"
 #include "base/hash.h"
 #include "base/num.h"
@@ -28,7 +29,6 @@
 
 #define REFRESH_TIMEOUT_MS 15000
 #define REFRESH_PASSWORD_MAX 4096
-#define CRM_RESOURCE_PATH "/usr/sbin/crm_resource"
 #define FAILURE_REPORT_TIMEOUT_MS 30000
 
 /* Intervals between refreshes while nothing changes. */
@@ -217,7 +217,7 @@ static void refresh_query_fail_count(struct watcher *w)
 	static const struct child_ops ops = {.output = on_fail_count_output,
 					     .done = refresh_record_fail_count};
 	char name[sizeof(w->resource) + 32];
-	const char *const argv[] = {NODE_ATTRIBUTE_PROGRAM, "-n", name, "-Q", "-N", w->self, NULL};
+	const char *const argv[] = {ATTRD_UPDATER_PATH, "-n", name, "-Q", "-N", w->self, NULL};
 	const struct child_options plan = {
 		.argv = argv, .timeout_ms = FAILURE_REPORT_TIMEOUT_MS, .ops = &ops, .data = w};
 
