@@ -156,7 +156,7 @@ ask_for_fencing()
 	now_ms
 	of_today "$REPLY"
 	since=$REPLY
-	check "$1 is fenced on request while its Pacemaker hangs" at stonith_admin --reboot "$1" --timeout 40
+	check "node $1 is fenced by stonith_admin --reboot while its Pacemaker hangs" at stonith_admin --reboot "$1" --timeout 40
 }
 
 nobody_answers()
@@ -175,10 +175,10 @@ fault_round()
 	now_ms
 	of_today "$REPLY"
 	since=$REPLY
-	check "$fault: the fault is injected on $broken" break_node "$fault" "$broken"
+	check "fault $fault is injected on node $broken, which has the floating IP" break_node "$fault" "$broken"
 	[[ $fault != pacemaker ]] || ask_for_fencing "$broken"
 	check "fault $fault: the floating IP fails over to another node" listen_for 90 another_answers "$broken"
 	measure_phases "$broken" "$since"
-	check "fault $fault: $broken rejoins the cluster" listen_while 100 is_back "$broken"
-	check "fault $fault: exactly one node has the floating IP afterwards" one_owner
+	check "fault $fault: the failed node $broken rejoins the cluster" listen_while 100 is_back "$broken"
+	check "fault $fault: exactly one node has the floating IP after the failed node rejoins" one_owner
 }

@@ -187,8 +187,8 @@ rounds()
 		((fine)) || round_failed "$name" "$n" "$prepare" || break
 		((!fine || silent < long_silence)) || keep_evidence "$name" "$n"
 	done
-	check "$name: all nodes have identical tables after the last round" same_everywhere
-	check_is "$name: the database recovers correctly in all $wanted rounds" "$good" "$wanted"
+	check "fault $name: all nodes have identical tables after the last round" same_everywhere
+	check_is "fault $name: the database recovers correctly in all $wanted rounds" "$good" "$wanted"
 	awk -f "$TOP/tests/cluster/mysql-table.awk" "$results" | tail -n 1 | sed 's/^/# /'
 }
 

@@ -56,6 +56,6 @@ operations_up()
 {
 	database_up
 	need "a virtual IP and a replicated directory are configured" add_services
-	need "the directory is replicated" eventually 120 reports n1 'rsync_in_sync_replicas{resource="www"} 2'
-	need "the cluster is idle" lab wait idle 120
+	need "the replicated directory is in sync on both rsync targets after setup" eventually 120 reports n1 'rsync_in_sync_replicas{resource="www"} 2'
+	need "the cluster settles after the virtual IP and the replicated directory are added" lab wait idle 120
 }

@@ -78,8 +78,8 @@ cluster_start() {
 	on n1 sh -c "mkdir -p $tree/sub; for i in \$(seq 0 199); do echo 0 >$tree/f\$i; done; echo deep >$tree/sub/deep"
 	check "the rsync resource is created" on n1 cibadmin --create --scope resources \
 		--xml-text "$(resource "$@")"
-	check "the node with the content is promoted" eventually 120 promoted n1
-	check "all targets complete the initial sync" eventually 120 confirmed "${nodes[@]}"
+	check "the only node with files in the replicated directory becomes the rsync source" eventually 120 promoted n1
+	check "all rsync targets complete the initial sync" eventually 120 confirmed "${nodes[@]}"
 	((check_failed == 0)) || {
 		on n1 crm_mon -1
 		check_done
@@ -204,7 +204,7 @@ failover_round() {
 		[[ $node == "$old" ]] || left+=("$node")
 	done
 	writer_start "$old"
-	check "writes on $old are replicated" eventually 90 writing "${left[0]}" 400
+	check "writes on the rsync source $old reach a target before the power failure" eventually 90 writing "${left[0]}" 400
 	copy_of "$old"
 	generation=${REPLY%% *}
 	lab poweroff "$old"
@@ -217,7 +217,7 @@ failover_round() {
 		copy_of "$node"
 		copies[$node]=$REPLY
 	done
-	check "a target is promoted after the source loses power" eventually 180 find_promoted "$old"
+	check "an rsync target is promoted after the source loses power" eventually 180 find_promoted "$old"
 	find_promoted "$old"
 	new=$REPLY
 	# On a slow machine, a new source may be promoted before the nodes can be queried.
@@ -237,5 +237,5 @@ failover_round() {
 	check "the former source $old boots again" lab boot "$old"
 	check "all nodes are in sync after the former source rejoins" eventually 180 level n1 n2 n3
 	all_numbers "$old" "$work/kept"
-	check "no data that existed only on $old is lost" nothing_lost "$work/had.old" "$work/kept"
+	check "no data that existed only on the former rsync source $old is lost" nothing_lost "$work/had.old" "$work/kept"
 }

@@ -20,7 +20,7 @@ runbook()
 	(cd "$TOP" && python3 tests/cluster/examples.py blocks "$work/runbook" "$1") |
 		awk -F '|' -v tool="$tool" '$6 == "" && ($4 == tool || $4 == "any" || $4 == "both") { print $1, $2 }' \
 			>"$work/runbook/index"
-	need "$1 contains commands" test -s "$work/runbook/index"
+	need "the runbook $1 contains command blocks" test -s "$work/runbook/index"
 }
 
 runbook_type()
@@ -39,7 +39,7 @@ step()
 	done <"$work/runbook/index"
 	((${#found[@]} == 1)) || need "$runbook_page: one block contains \"$2\" (found ${#found[@]})" false
 	touch "$work/runbook/${found[0]}.run"
-	need "$place on $1: $2" runbook_type "$1" "${found[0]}"
+	need "$place: the command block with '$2' succeeds on node $1" runbook_type "$1" "${found[0]}"
 }
 
 runbook_done()

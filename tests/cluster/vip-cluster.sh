@@ -266,15 +266,15 @@ print_gaps()
 # recovered WHAT NODE: one node other than NODE holds all addresses and answers on them.
 recovered()
 {
-	check "$1: another node answers on the virtual IP" listen_for 40 answered_without "$2"
+	check "step '$1': another node answers on the virtual IP" listen_for 40 answered_without "$2"
 	print_gaps "$1"
 }
 
 at_rest()
 {
-	check "$1: the cluster settles" rest
-	check "$1: exactly one node holds the address" held_alone
-	check "$1: the node that holds the address answers the client" listen_for 5 answered_by "$active"
+	check "step '$1': the cluster settles" rest
+	check "step '$1': exactly one node holds the address" held_alone
+	check "step '$1': the node that holds the address answers the client" listen_for 5 answered_by "$active"
 }
 
 # Translates Pacemaker 3's result names to those of Pacemaker 2.

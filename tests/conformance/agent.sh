@@ -48,7 +48,7 @@ agent_load() {
 	fi
 	# shellcheck disable=SC1090
 	. "$TABLES/$NAME.conf"
-	check "$NAME: the fixture is set up" scene
+	check "the test environment for agent $NAME is set up" scene
 }
 
 # Prints the advertised actions, one per line.

@@ -33,12 +33,12 @@ END
 
 set_variable()
 {
-	edit_inventory vars "$@" || need "$1 is set in the inventory" false
+	edit_inventory vars "$@" || need "the variable $1 is set in the Ansible inventory" false
 }
 
 set_host()
 {
-	edit_inventory hosts "$@" || need "$1 is set in the inventory" false
+	edit_inventory hosts "$@" || need "the variable $1 is set in the Ansible inventory" false
 }
 
 # Moves the fence device's credentials from the nodes to the controller.

@@ -151,8 +151,8 @@ check "a cluster of one node starts" eval 'plug_in && start_cluster'
 check "the README's first commands succeed" "${node[@]}" bash -e "$here/first-address"
 check "the README's virtual IP starts" eventually 60 has_address
 check_is "no operation fails after the README's commands" "$("${node[@]}" crm_mon -1 | grep -A 9 'Failed')" ""
-check_is "Pacemaker has read the metadata without an error" "$(grep -ci 'fatal assertion' /var/log/pacemaker/pacemaker.log)" 0
-check_is "an upgrade prints no warning" "$(warnings dpkg --install ./quorate_*.deb)" ""
+check_is "Pacemaker logs no fatal assertion after reading the agents' metadata" "$(grep -ci 'fatal assertion' /var/log/pacemaker/pacemaker.log)" 0
+check_is "a package upgrade prints no warning about running resources" "$(warnings dpkg --install ./quorate_*.deb)" ""
 check "the virtual IP stays up during a package upgrade" has_address
 check "maintenance mode is enabled" maintenance true
 check_is "removing the package warns about the running resource" "$(warnings dpkg --remove quorate)" web-ip
@@ -163,7 +163,7 @@ check "the virtual IP resource is deleted" remove_address
 check_is "removing the package without resources prints no warning" "$(warnings dpkg --remove quorate)" ""
 check "the package is reinstalled after its removal without resources" dpkg --install ./quorate_*.deb
 stop_cluster
-check "apt installs the manual" install_others
+check "apt installs the quorate-doc package" install_others
 check "the demo fails over addresses, with and without fencing" demo
 rm -rf /run/quorate-lab
 check "ocf-tester passes on the installed agents" ocf_tester

@@ -85,7 +85,7 @@ phase()
 		echo "# $name: $kind paused for at most $pause ms; $(grep -c . <<<"$refused") requests failed"
 		[[ " ${*:2} " != *" $kind "* ]] || continue
 		check_is "$name: no client request to write $kind fails" "$refused" ""
-		check "$name: client writes of $kind never pause longer than the limit" test "$pause" -lt "$longest_stall_ms"
+		check "$name: client writes of $kind never pause for $longest_stall_ms ms or longer" test "$pause" -lt "$longest_stall_ms"
 	done
 	phase_start=$(now_ms)
 }

@@ -103,8 +103,8 @@ run_recipe()
 
 	shift
 	printf '%s\n' "$@" | on n1 sh -c "cp -rT $installed_recipes/$name /root/$name && cat >>/root/$name/settings"
-	need "$name: $tool.sh runs" on n1 bash "/root/$name/$tool.sh"
-	need "$name: the cluster settles" rest
+	need "recipe $name: its script $tool.sh succeeds" on n1 bash "/root/$name/$tool.sh"
+	need "recipe $name: the cluster settles after the recipe's script has run" rest
 }
 
 # replace_program PATH SCRIPT: the package's program goes to /opt, also if it is installed or updated later.

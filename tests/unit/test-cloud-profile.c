@@ -44,7 +44,7 @@ static void test_selects_named_or_default_credentials_profile(void **state)
 }
 
 /* Earlier releases ignored the parameter profile. */
-static void test_single_profile_is_used_regardless_of_name(void **state)
+static void test_sole_credentials_profile_is_used_regardless_of_name(void **state)
 {
 	selects(KEY("1") TOKEN, "cluster", "1", 0);
 	selects("[default]\n" KEY("1"), "cluster", "1", -ENOENT);
@@ -54,7 +54,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_selects_named_or_default_credentials_profile),
-		cmocka_unit_test(test_single_profile_is_used_regardless_of_name),
+		cmocka_unit_test(test_sole_credentials_profile_is_used_regardless_of_name),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

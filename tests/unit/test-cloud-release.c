@@ -39,7 +39,7 @@ static void test_accepted_release_counts_as_done_unless_address_is_still_held(vo
 }
 
 /* An API that is only slow has not failed, even at the deadline. */
-static void test_slow_api_is_not_evidence_of_release(void **state)
+static void test_slow_api_is_not_evidence_of_address_release(void **state)
 {
 	struct cloud cloud = accepted();
 
@@ -65,7 +65,7 @@ static void test_api_refusal_after_accepted_release_counts_as_released(void **st
 	assert_true(address_appears_released(&cloud, METADATA_UNKNOWN, true));
 }
 
-static void test_release_with_lost_response_needs_confirmation(void **state)
+static void test_address_release_with_lost_response_needs_metadata_proof(void **state)
 {
 	struct cloud cloud = {.deadline = &passed,
 			      .release_progress = {.request_sent = true, .was_in_metadata = true}};
@@ -79,7 +79,7 @@ static void test_release_with_lost_response_needs_confirmation(void **state)
 	assert_false(address_appears_released(&cloud, METADATA_LACKS_IP, true));
 }
 
-static void test_metadata_timeout_does_not_override_a_listed_address(void **state)
+static void test_address_last_seen_in_metadata_is_not_counted_as_released(void **state)
 {
 	struct cloud cloud = accepted();
 
@@ -91,11 +91,11 @@ static void test_metadata_timeout_does_not_override_a_listed_address(void **stat
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_metadata_timeout_does_not_override_a_listed_address),
+		cmocka_unit_test(test_address_last_seen_in_metadata_is_not_counted_as_released),
 		cmocka_unit_test(test_accepted_release_counts_as_done_unless_address_is_still_held),
-		cmocka_unit_test(test_slow_api_is_not_evidence_of_release),
+		cmocka_unit_test(test_slow_api_is_not_evidence_of_address_release),
 		cmocka_unit_test(test_api_refusal_after_accepted_release_counts_as_released),
-		cmocka_unit_test(test_release_with_lost_response_needs_confirmation),
+		cmocka_unit_test(test_address_release_with_lost_response_needs_metadata_proof),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

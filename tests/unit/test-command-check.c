@@ -100,7 +100,7 @@ static void expect(const struct planted *mistake)
 	planted_expect_remedy(mistake, &findings.items[0].fixes);
 }
 
-static void test_each_rule_reports_its_mistake(void **state)
+static void test_each_check_rule_reports_its_misconfiguration(void **state)
 {
 	assert_true(planted_each("mistakes", expect) > 40);
 }
@@ -199,7 +199,7 @@ static void test_warns_if_networkd_would_drop_virtual_ip(void **state)
 	expect_network(PARAMETER("rules", "from 192.0.2.10 table 100"), "", "");
 }
 
-static void test_lists_addresses_with_alias_labels(void **state)
+static void test_interface_address_list_includes_alias_labeled_addresses(void **state)
 {
 	struct addr items[] = {{.ifindex = 2, .label = "eth0"},
 			       {.ifindex = 2, .label = "eth0:1"},
@@ -371,14 +371,14 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_no_findings_in_valid_cib),
-		cmocka_unit_test(test_each_rule_reports_its_mistake),
+		cmocka_unit_test(test_each_check_rule_reports_its_misconfiguration),
 		cmocka_unit_test(test_recognizes_secret_file_parameters_of_all_agents),
 		cmocka_unit_test(test_prints_findings_as_json),
 		cmocka_unit_test(test_computes_effective_corosync_timeouts),
 		cmocka_unit_test(test_rejects_input_that_is_not_a_cib),
 		cmocka_unit_test(test_recommended_monitor_timeout_depends_on_depth),
 		cmocka_unit_test(test_warns_if_networkd_would_drop_virtual_ip),
-		cmocka_unit_test(test_lists_addresses_with_alias_labels),
+		cmocka_unit_test(test_interface_address_list_includes_alias_labeled_addresses),
 		cmocka_unit_test_setup_teardown(
 			test_inaccessible_secret_file_is_not_reported_as_missing, scratch_setup,
 			scratch_teardown),

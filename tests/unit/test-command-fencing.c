@@ -75,7 +75,7 @@ static void expect(const char *text, const char *part)
 		fail_msg("there is no '%s' in\n%s", part, text);
 }
 
-static void test_reports_device_errors_on_executing_node(void **state)
+static void test_reports_fence_device_errors_from_executing_node_log(void **state)
 {
 	AUTO_STAGE struct stage stage = stage_read("fencing/levels.xml", "fencing/n1.log");
 
@@ -88,7 +88,7 @@ static void test_reports_device_errors_on_executing_node(void **state)
 	expect(stage.text.data, "Connection refused");
 }
 
-static void test_reports_fencing_errors_seen_on_other_node(void **state)
+static void test_reports_fencing_errors_from_non_executing_node_log(void **state)
 {
 	AUTO_STAGE struct stage stage = stage_read("fencing/levels.xml", "fencing/n2.log");
 	AUTO_STAGE struct stage unlogged = stage_read("fencing/levels.xml", NULL);
@@ -263,8 +263,8 @@ static void test_timeline_shows_failed_fence_devices(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_reports_device_errors_on_executing_node),
-		cmocka_unit_test(test_reports_fencing_errors_seen_on_other_node),
+		cmocka_unit_test(test_reports_fence_device_errors_from_executing_node_log),
+		cmocka_unit_test(test_reports_fencing_errors_from_non_executing_node_log),
 		cmocka_unit_test(test_reports_why_fencing_failed),
 		cmocka_unit_test(test_successful_fencing_supersedes_earlier_failure),
 		cmocka_unit_test(test_parses_failed_list_action_of_fence_device),

@@ -55,7 +55,7 @@ static void test_prints_status_of_healthy_cluster(void **state)
 	assert_true(json_is_true(json_object_get(summary, "well")));
 }
 
-static void test_lines_fit_80_columns(void **state)
+static void test_status_lines_fit_80_columns(void **state)
 {
 	AUTO_JSON json_t *summary = summarize(NULL);
 	AUTO_BUF struct buf screen = BUF_INIT;
@@ -186,7 +186,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_prints_status_of_healthy_cluster),
-		cmocka_unit_test(test_lines_fit_80_columns),
+		cmocka_unit_test(test_status_lines_fit_80_columns),
 		cmocka_unit_test(test_status_reports_abnormal_states),
 		cmocka_unit_test(test_prints_status_in_nagios_format),
 		cmocka_unit_test(test_long_nagios_reason_is_truncated),

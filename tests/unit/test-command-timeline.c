@@ -355,7 +355,7 @@ static void test_reads_rotated_and_compressed_logs(void **state)
 	assert_int_equal(fchdir(top), 0);
 }
 
-static void test_unrelated_lines_are_ignored(void **state)
+static void test_timeline_ignores_unrelated_log_lines(void **state)
 {
 	AUTO_EVENTS struct events events = EVENTS_INIT;
 	char text[] =
@@ -397,7 +397,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_reads_rotated_and_compressed_logs,
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test(test_draws_failover_as_svg_chart),
-		cmocka_unit_test(test_unrelated_lines_are_ignored),
+		cmocka_unit_test(test_timeline_ignores_unrelated_log_lines),
 	};
 
 	if (setenv("TZ", "CET-1", 1))

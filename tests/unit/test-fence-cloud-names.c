@@ -39,7 +39,7 @@ static void accepted(const struct agent *table, const char *const *values)
 	params_release(table, config);
 }
 
-static void test_new_provider_is_selectable(void **state)
+static void test_fence_cloud_accepts_newly_registered_provider(void **state)
 {
 	assert_ptr_equal(params_find(&agent, "provider")->choices, cloud_provider_names);
 	accepted(&agent, VALUES("provider", "newcloud", "token", "t", "zone", "z"));
@@ -90,7 +90,7 @@ static void test_agent_parameters_are_derived_from_provider_table(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_new_provider_is_selectable),
+		cmocka_unit_test(test_fence_cloud_accepts_newly_registered_provider),
 		cmocka_unit_test(test_new_provider_table_defines_its_own_fence_agent),
 		cmocka_unit_test(test_agent_parameters_are_derived_from_provider_table),
 	};

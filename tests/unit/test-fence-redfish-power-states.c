@@ -63,7 +63,7 @@ static enum fence_state read_state(const char *action, const char *reported)
 	return state;
 }
 
-static void test_only_off_is_off(void **state)
+static void test_only_redfish_power_state_off_counts_as_off(void **state)
 {
 	static const char *const actions[] = {"off", "reboot", "on", "status", "monitor"};
 
@@ -92,7 +92,7 @@ static void test_overloaded_bmc_cannot_confirm_off(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_only_off_is_off),
+		TEST(test_only_redfish_power_state_off_counts_as_off),
 		TEST(test_overloaded_bmc_cannot_confirm_off),
 	};
 

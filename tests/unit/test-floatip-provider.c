@@ -32,7 +32,7 @@ static void refused(const char *const *values, const char *reason)
 	assert_string_equal(fault.reason, reason);
 }
 
-static void test_new_provider_is_selectable(void **state)
+static void test_floatip_accepts_newly_registered_provider(void **state)
 {
 	struct fault fault = FAULT_INIT;
 	void *config = NULL;
@@ -99,7 +99,7 @@ static void test_derives_address_mode_from_parameters(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_new_provider_is_selectable),
+		cmocka_unit_test(test_floatip_accepts_newly_registered_provider),
 		cmocka_unit_test(test_provider_parameters_are_validated),
 		cmocka_unit_test(test_derives_address_mode_from_parameters),
 	};

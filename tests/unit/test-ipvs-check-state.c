@@ -90,7 +90,7 @@ static void test_alpha_mode_needs_rise_successes_at_startup(void **state)
 }
 
 /* As many confirmations as keepalived's four, in at most half of its time. */
-static void test_refused_connection_is_rechecked(void **state)
+static void test_refused_connection_is_retried_before_server_is_down(void **state)
 {
 	struct check_state tested;
 	long long at = 5000;
@@ -175,7 +175,7 @@ static void test_server_recovers_after_rise_successes(void **state)
 	assert_true(tested.result.alive);
 }
 
-static void test_single_failure_can_mark_server_down(void **state)
+static void test_one_failed_check_marks_server_down_if_fall_is_1(void **state)
 {
 	const struct check hasty = {
 		.interval = 5000, .timeout = 3000, .retry_interval = 1000, .fall = 1, .rise = 1};
@@ -266,7 +266,7 @@ static void test_timer_heap_returns_earliest_timer_first(void **state)
 	free(timers.heap);
 }
 
-static void test_long_interval_does_not_delay_recovery(void **state)
+static void test_long_check_interval_does_not_delay_server_recovery(void **state)
 {
 	static const struct check slow = {.interval = 60000, .timeout = 3000, .fall = 1, .rise = 1};
 	struct check_state tested;
@@ -281,7 +281,7 @@ static void test_long_interval_does_not_delay_recovery(void **state)
 }
 
 /* A probe whose packets were lost during the fault may stay unanswered until its timeout. */
-static void test_long_timeout_does_not_delay_recovery(void **state)
+static void test_long_check_timeout_does_not_delay_server_recovery(void **state)
 {
 	static const struct check slow = {.interval = 5000, .timeout = 30000, .fall = 1, .rise = 1};
 	struct check_state tested;
@@ -305,14 +305,14 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_first_health_check_sets_server_state),
 		cmocka_unit_test(test_alpha_mode_needs_rise_successes_at_startup),
-		cmocka_unit_test(test_refused_connection_is_rechecked),
+		cmocka_unit_test(test_refused_connection_is_retried_before_server_is_down),
 		cmocka_unit_test(test_retries_start_before_unanswered_check_times_out),
 		cmocka_unit_test(test_usually_slow_server_gets_no_early_retry),
 		cmocka_unit_test(test_successful_check_cancels_pending_retries),
 		cmocka_unit_test(test_server_recovers_after_rise_successes),
-		cmocka_unit_test(test_long_interval_does_not_delay_recovery),
-		cmocka_unit_test(test_long_timeout_does_not_delay_recovery),
-		cmocka_unit_test(test_single_failure_can_mark_server_down),
+		cmocka_unit_test(test_long_check_interval_does_not_delay_server_recovery),
+		cmocka_unit_test(test_long_check_timeout_does_not_delay_server_recovery),
+		cmocka_unit_test(test_one_failed_check_marks_server_down_if_fall_is_1),
 		cmocka_unit_test(test_successful_check_resets_failure_count),
 		cmocka_unit_test(test_stores_weight_reported_by_health_check),
 		cmocka_unit_test(test_health_checks_are_spread_over_the_interval),

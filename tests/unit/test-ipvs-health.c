@@ -111,7 +111,7 @@ static const struct {
 	 "1 of 3 real servers are down"},
 };
 
-static void test_monitor_maps_director_state_to_result(void **state)
+static void test_ipvs_monitor_maps_director_state_to_resource_state(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(health_rows); i++) {
 		struct fault fault = FAULT_INIT;
@@ -122,7 +122,7 @@ static void test_monitor_maps_director_state_to_result(void **state)
 	}
 }
 
-static void test_monitor_restarts_dead_daemon(void **state)
+static void test_ipvs_monitor_restarts_dead_daemon(void **state)
 {
 	static const struct {
 		struct health_facts facts;
@@ -274,8 +274,8 @@ static void test_server_quorum_applies_hysteresis(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_monitor_maps_director_state_to_result),
-		cmocka_unit_test(test_monitor_restarts_dead_daemon),
+		cmocka_unit_test(test_ipvs_monitor_maps_director_state_to_resource_state),
+		cmocka_unit_test(test_ipvs_monitor_restarts_dead_daemon),
 		cmocka_unit_test(test_ipvs_table_follows_server_states),
 		cmocka_unit_test(test_classifies_service_as_up_degraded_or_down),
 		cmocka_unit_test(test_server_quorum_applies_hysteresis),

@@ -104,7 +104,7 @@ static void read_taken(const struct accepted_case *rows, size_t count)
 #define USUAL "tcp 192.0.2.10:80 rr > 10.0.0.21:80*1"
 
 /* A keyword that keepalived does not know is skipped, together with its block. */
-static void test_unknown_keywords_are_skipped_with_warning(void **state)
+static void test_unknown_keepalived_keywords_are_skipped_with_warning(void **state)
 {
 	static const struct accepted_case rows[] = {
 		{SERVICE " net_mask 255.255.255.0\n" SERVER "}\n", USUAL,
@@ -126,7 +126,7 @@ static void test_unknown_keywords_are_skipped_with_warning(void **state)
 }
 
 /* The defaults that apply if a setting is missing or invalid. */
-static void test_missing_or_invalid_settings_get_defaults(void **state)
+static void test_missing_or_invalid_keepalived_settings_get_defaults(void **state)
 {
 	static const struct accepted_case rows[] = {
 		{"virtual_server 192.0.2.10 53 {\n" SERVER "}\n",
@@ -251,7 +251,7 @@ static void test_conditional_lines_apply_only_to_named_host(void **state)
 }
 
 /* Variations in formatting and line endings. */
-static void test_accepts_formatting_variants(void **state)
+static void test_accepts_keepalived_formatting_variants(void **state)
 {
 	static const struct accepted_case rows[] = {
 		{"\xef\xbb\xbf" SERVICE SERVER "}\n", USUAL, NULL},
@@ -286,7 +286,7 @@ static void test_accepts_formatting_variants(void **state)
 }
 
 /* Duplicates are merged, and incompatible entries are skipped. */
-static void test_duplicates_are_merged(void **state)
+static void test_duplicate_keepalived_services_and_servers_are_merged(void **state)
 {
 	static const struct accepted_case rows[] = {
 		{SERVICE SERVER "}\nvirtual_server 192.0.2.10 80 {\n lb_algo wrr\n protocol TCP\n"
@@ -312,7 +312,7 @@ static void test_duplicates_are_merged(void **state)
 }
 
 /* Among many services and servers, each is found by its key, even after a skipped one. */
-static void test_finds_duplicates_in_large_file(void **state)
+static void test_finds_duplicate_servers_in_large_keepalived_file(void **state)
 {
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -484,7 +484,7 @@ static void test_include_resolves_globs_and_relative_paths(void **state)
 }
 
 /* Settings that keepalived rejects, and unsupported ones, are all reported together. */
-static void test_all_errors_are_reported(void **state)
+static void test_all_keepalived_syntax_errors_are_reported(void **state)
 {
 	static const char text[] = SERVICE " delay_loop\n quorum\n"
 					   " real_server 10.0.0.21 80 {\n weight\n }\n}\n"
@@ -572,14 +572,14 @@ static void test_script_user_is_default_user_of_misc_check(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_unknown_keywords_are_skipped_with_warning),
-		cmocka_unit_test(test_missing_or_invalid_settings_get_defaults),
+		cmocka_unit_test(test_unknown_keepalived_keywords_are_skipped_with_warning),
+		cmocka_unit_test(test_missing_or_invalid_keepalived_settings_get_defaults),
 		cmocka_unit_test(test_expands_virtual_server_groups),
 		cmocka_unit_test(test_expands_keepalived_variables),
 		cmocka_unit_test(test_conditional_lines_apply_only_to_named_host),
-		cmocka_unit_test(test_accepts_formatting_variants),
-		cmocka_unit_test(test_duplicates_are_merged),
-		cmocka_unit_test(test_finds_duplicates_in_large_file),
+		cmocka_unit_test(test_accepts_keepalived_formatting_variants),
+		cmocka_unit_test(test_duplicate_keepalived_services_and_servers_are_merged),
+		cmocka_unit_test(test_finds_duplicate_servers_in_large_keepalived_file),
 		cmocka_unit_test(test_parses_health_check_blocks),
 		cmocka_unit_test(test_ssl_block_applies_to_tls_checks),
 		cmocka_unit_test(test_parses_misc_check_command_and_timeout),
@@ -588,7 +588,7 @@ int main(void)
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_include_resolves_globs_and_relative_paths,
 						scratch_setup, scratch_teardown),
-		cmocka_unit_test(test_all_errors_are_reported),
+		cmocka_unit_test(test_all_keepalived_syntax_errors_are_reported),
 		cmocka_unit_test(test_lists_known_keepalived_keywords),
 	};
 

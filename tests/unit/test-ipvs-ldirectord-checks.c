@@ -275,7 +275,7 @@ static void test_http_redirect_passes_only_if_redirects_are_enabled(void **state
 }
 
 /* If the content is checked, a redirect to the same server is followed over a new connection. */
-static void test_redirect_is_followed(void **state)
+static void test_http_content_check_follows_redirect_to_same_server(void **state)
 {
 	static const char *const places[] = {"/a/login?x", "http://www.example.org/a/login?x",
 					     "http://WWW.example.org:8080/a/login?x"};
@@ -330,7 +330,7 @@ int main(void)
 		cmocka_unit_test(test_pgsql_check_negotiates_tls_first),
 		cmocka_unit_test(test_computes_pgsql_scram_and_md5_responses),
 		cmocka_unit_test(test_http_redirect_passes_only_if_redirects_are_enabled),
-		cmocka_unit_test(test_redirect_is_followed),
+		cmocka_unit_test(test_http_content_check_follows_redirect_to_same_server),
 		cmocka_unit_test(test_http_proxy_check_requests_absolute_url),
 	};
 

@@ -314,7 +314,7 @@ static void test_parses_virtual_service_lines(void **state)
 }
 
 /* Variations in line endings, indentation and comments. */
-static void test_accepts_formatting_variants(void **state)
+static void test_accepts_ldirectord_formatting_variants(void **state)
 {
 	static const char *const texts[] = {
 		"virtual=10.0.0.1:80\r\n\treal=10.0.0.2:80 masq\r\n",
@@ -334,7 +334,7 @@ static void test_accepts_formatting_variants(void **state)
 	      "f:1: checktimeout: 'seconds' is ignored");
 }
 
-static void test_all_errors_are_reported(void **state)
+static void test_all_ldirectord_syntax_errors_are_reported(void **state)
 {
 	static const char text[] = "checktimeout=0\n"
 				   "connecttimeout=3\n"
@@ -377,7 +377,7 @@ static void test_all_errors_are_reported(void **state)
 }
 
 /* execute= names another configuration. Files that refer to each other are read only once. */
-static void test_execute_option_reads_each_file_once(void **state)
+static void test_ldirectord_execute_option_reads_each_file_once(void **state)
 {
 	const struct scratch *scratch = *state;
 	char path[300], text[700];
@@ -450,7 +450,7 @@ static void visit_keyword(const struct keyword_doc *keyword, void *data)
 }
 
 /* Every listed keyword is parsed, and belongs to a block. */
-static void test_every_listed_keyword_is_parsed(void **state)
+static void test_every_listed_ldirectord_keyword_is_parsed(void **state)
 {
 	struct seen seen = {.count = 0};
 
@@ -479,13 +479,13 @@ int main(void)
 		cmocka_unit_test(test_parses_health_check_types),
 		cmocka_unit_test(test_parses_real_server_lines),
 		cmocka_unit_test(test_parses_virtual_service_lines),
-		cmocka_unit_test(test_accepts_formatting_variants),
-		cmocka_unit_test(test_all_errors_are_reported),
-		cmocka_unit_test_setup_teardown(test_execute_option_reads_each_file_once,
+		cmocka_unit_test(test_accepts_ldirectord_formatting_variants),
+		cmocka_unit_test(test_all_ldirectord_syntax_errors_are_reported),
+		cmocka_unit_test_setup_teardown(test_ldirectord_execute_option_reads_each_file_once,
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test(test_fallbackcommand_becomes_quorum_down_command),
 		cmocka_unit_test(test_resolves_names_from_hosts_file),
-		cmocka_unit_test(test_every_listed_keyword_is_parsed),
+		cmocka_unit_test(test_every_listed_ldirectord_keyword_is_parsed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

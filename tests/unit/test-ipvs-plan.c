@@ -96,7 +96,7 @@ static void test_ldirectord_external_checks_run_once_per_service(void **state)
 	assert_int_equal(planned(&scene), 2);
 }
 
-static void test_rejects_invalid_regular_expression(void **state)
+static void test_rejects_invalid_regular_expression_in_health_check(void **state)
 {
 	AUTO_PLAN struct probe_plan plan = PLAN_INIT;
 	struct fault fault = FAULT_INIT;
@@ -199,7 +199,7 @@ int main(void)
 		cmocka_unit_test(test_identical_health_checks_run_once),
 		cmocka_unit_test(test_each_distinct_url_gets_its_own_health_check),
 		cmocka_unit_test(test_ldirectord_external_checks_run_once_per_service),
-		cmocka_unit_test(test_rejects_invalid_regular_expression),
+		cmocka_unit_test(test_rejects_invalid_regular_expression_in_health_check),
 		cmocka_unit_test(test_builds_command_line_of_external_check),
 		cmocka_unit_test(test_restarted_prober_keeps_previous_check_results),
 		cmocka_unit_test(test_external_check_exit_status_sets_state_and_weight),

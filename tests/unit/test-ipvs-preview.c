@@ -151,7 +151,7 @@ static void test_previews_table_changes_of_reload(void **state)
 		check_difference(&rows[i]);
 }
 
-static void test_reload_preview_does_not_add_evicted_server(void **state)
+static void test_reload_preview_does_not_add_dead_real_server(void **state)
 {
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT;
@@ -177,7 +177,7 @@ int main(void)
 		cmocka_unit_test(test_prints_table_in_ipvsadm_syntax),
 		cmocka_unit_test(test_previews_ipvs_table_of_configuration),
 		cmocka_unit_test(test_previews_table_changes_of_reload),
-		cmocka_unit_test(test_reload_preview_does_not_add_evicted_server),
+		cmocka_unit_test(test_reload_preview_does_not_add_dead_real_server),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

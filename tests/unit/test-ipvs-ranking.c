@@ -144,7 +144,7 @@ static void test_ranks_directors_by_reachable_servers(void **state)
 	}
 }
 
-static void test_unreadable_report_is_ignored(void **state)
+static void test_malformed_director_report_is_ignored_in_ranking(void **state)
 {
 	AUTO_BUF struct buf own = BUF_INIT;
 	AUTO_BUF struct buf other = BUF_INIT;
@@ -198,7 +198,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_ranks_directors_by_reachable_servers),
-		cmocka_unit_test(test_unreadable_report_is_ignored),
+		cmocka_unit_test(test_malformed_director_report_is_ignored_in_ranking),
 		cmocka_unit_test(test_director_report_lists_client_side_interface),
 		cmocka_unit_test(test_director_report_format_is_stable),
 	};

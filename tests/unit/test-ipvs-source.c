@@ -210,7 +210,7 @@ static void test_ldirectord_errors_name_their_location(void **state)
 }
 
 /* A server may be given by name, and has no address until that is resolved. */
-static void test_accepts_servers_given_by_name(void **state)
+static void test_accepts_real_servers_given_by_host_name(void **state)
 {
 	static const char *const texts[] = {
 		"virtual=10.0.0.1:80\n real=web1.example.org:8080 masq 2\n fallback=sorry masq\n",
@@ -237,7 +237,7 @@ static void test_accepts_servers_given_by_name(void **state)
 }
 
 /* A file that includes itself does not loop. */
-static void test_rejects_recursive_include(void **state)
+static void test_rejects_keepalived_file_that_includes_itself(void **state)
 {
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
@@ -252,7 +252,7 @@ static void test_rejects_recursive_include(void **state)
 }
 
 /* Files as editors save them: with a byte-order mark, in UTF-16, and with any line endings. */
-static void test_accepts_common_encodings_and_line_endings(void **state)
+static void test_ipvs_config_accepts_common_encodings_and_line_endings(void **state)
 {
 	static const struct {
 		const char *bytes;
@@ -307,7 +307,7 @@ static void test_accepts_common_encodings_and_line_endings(void **state)
 }
 
 /* UTF-16 without a byte-order mark is indistinguishable from a damaged file. */
-static void test_binary_file_is_rejected(void **state)
+static void test_binary_ipvs_config_file_is_rejected(void **state)
 {
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
@@ -350,7 +350,7 @@ static void test_detects_keepalived_or_ldirectord_format(void **state)
 }
 
 /* The administrator gets a list of all problems, and the log gets one message. */
-static void test_all_errors_are_reported(void **state)
+static void test_all_inconsistent_ipvs_settings_are_reported(void **state)
 {
 	static const char text[] =
 		"virtual=10.0.0.1:80\n real=10.0.0.2 masq <l:5> <u:1>\n"
@@ -382,15 +382,16 @@ int main(void)
 		cmocka_unit_test(test_parses_keepalived_file),
 		cmocka_unit_test(test_parses_ldirectord_file),
 		cmocka_unit_test(test_ldirectord_errors_name_their_location),
-		cmocka_unit_test(test_accepts_servers_given_by_name),
-		cmocka_unit_test_setup_teardown(test_rejects_recursive_include, scratch_setup,
-						scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_accepts_common_encodings_and_line_endings,
+		cmocka_unit_test(test_accepts_real_servers_given_by_host_name),
+		cmocka_unit_test_setup_teardown(test_rejects_keepalived_file_that_includes_itself,
 						scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_binary_file_is_rejected, scratch_setup,
-						scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_ipvs_config_accepts_common_encodings_and_line_endings, scratch_setup,
+			scratch_teardown),
+		cmocka_unit_test_setup_teardown(test_binary_ipvs_config_file_is_rejected,
+						scratch_setup, scratch_teardown),
 		cmocka_unit_test(test_detects_keepalived_or_ldirectord_format),
-		cmocka_unit_test(test_all_errors_are_reported),
+		cmocka_unit_test(test_all_inconsistent_ipvs_settings_are_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

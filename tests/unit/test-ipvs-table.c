@@ -151,7 +151,7 @@ static void end(struct table_manager *table)
 	ipvs_table_release(&kernel.has);
 }
 
-static void test_update_leaves_foreign_services_unchanged(void **state)
+static void test_ipvs_update_leaves_foreign_services_unchanged(void **state)
 {
 	struct table_manager table;
 	size_t changes;
@@ -205,7 +205,7 @@ static void test_updates_single_real_server_in_table(void **state)
 	end(&table);
 }
 
-static void test_kernel_error_forces_reread(void **state)
+static void test_ipvs_table_is_reread_after_kernel_error(void **state)
 {
 	struct capture capture = capture_begin();
 	struct table_manager table;
@@ -227,7 +227,7 @@ static void test_kernel_error_forces_reread(void **state)
 }
 
 /* A killed daemon has left its services, and the file that lists them. */
-static void test_leftover_services_are_removed(void **state)
+static void test_ipvs_services_of_killed_daemon_are_removed(void **state)
 {
 	struct table_manager table;
 	size_t changes;
@@ -242,14 +242,14 @@ static void test_leftover_services_are_removed(void **state)
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(test_update_leaves_foreign_services_unchanged,
+		cmocka_unit_test_setup_teardown(test_ipvs_update_leaves_foreign_services_unchanged,
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_updates_single_real_server_in_table,
 						scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_kernel_error_forces_reread, scratch_setup,
-						scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_leftover_services_are_removed, scratch_setup,
-						scratch_teardown),
+		cmocka_unit_test_setup_teardown(test_ipvs_table_is_reread_after_kernel_error,
+						scratch_setup, scratch_teardown),
+		cmocka_unit_test_setup_teardown(test_ipvs_services_of_killed_daemon_are_removed,
+						scratch_setup, scratch_teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

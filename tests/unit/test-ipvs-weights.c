@@ -54,7 +54,7 @@ static unsigned int look(struct scene *scene, const struct server_override *over
 	return server_state_update(&scene->planned, scene->results, override, now, &scene->state);
 }
 
-static void test_new_failure_reason_keeps_time_of_failure(void **state)
+static void test_new_check_failure_reason_keeps_time_server_went_down(void **state)
 {
 	struct scene scene;
 
@@ -74,7 +74,7 @@ static void test_new_failure_reason_keeps_time_of_failure(void **state)
 	assert_false(scene.state.alive);
 }
 
-static void test_all_checks_must_succeed(void **state)
+static void test_real_server_is_up_only_if_all_its_checks_succeed(void **state)
 {
 	struct scene scene;
 
@@ -348,8 +348,8 @@ static void test_traffic_based_weights_are_stable(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_new_failure_reason_keeps_time_of_failure),
-		cmocka_unit_test(test_all_checks_must_succeed),
+		cmocka_unit_test(test_new_check_failure_reason_keeps_time_server_went_down),
+		cmocka_unit_test(test_real_server_is_up_only_if_all_its_checks_succeed),
 		cmocka_unit_test(test_server_without_health_checks_is_up),
 		cmocka_unit_test(test_server_without_node_or_address_is_down),
 		cmocka_unit_test(test_derives_server_weight_from_check_results),

@@ -85,7 +85,7 @@ static void timer_lets_it_go(void *data)
 	(void)!write(scene->go[1], "", 1);
 }
 
-static void test_loop_runs_while_job_blocks(void **state)
+static void test_event_loop_runs_while_worker_job_blocks(void **state)
 {
 	struct loop_timer timer;
 	struct scene scene;
@@ -101,7 +101,7 @@ static void test_loop_runs_while_job_blocks(void **state)
 	close_scene(&scene);
 }
 
-static void test_abandoned_job_reports_no_result(void **state)
+static void test_abandoned_worker_job_reports_no_result(void **state)
 {
 	struct blocking_job *job;
 	struct scene scene;
@@ -121,7 +121,7 @@ static void test_abandoned_job_reports_no_result(void **state)
 }
 
 /* A job that is abandoned around its completion, before the loop is notified, is released once. */
-static void test_job_can_be_abandoned_as_it_finishes(void **state)
+static void test_worker_job_can_be_abandoned_as_it_finishes(void **state)
 {
 	for (int i = 0; i < 200; i++) {
 		struct blocking_job *job;
@@ -144,9 +144,9 @@ static void test_job_can_be_abandoned_as_it_finishes(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_loop_runs_while_job_blocks),
-		cmocka_unit_test(test_abandoned_job_reports_no_result),
-		cmocka_unit_test(test_job_can_be_abandoned_as_it_finishes),
+		cmocka_unit_test(test_event_loop_runs_while_worker_job_blocks),
+		cmocka_unit_test(test_abandoned_worker_job_reports_no_result),
+		cmocka_unit_test(test_worker_job_can_be_abandoned_as_it_finishes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

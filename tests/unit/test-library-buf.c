@@ -31,7 +31,7 @@ static void test_empty_buffer_is_an_empty_string(void **state)
 	assert_string_equal(buf.data, "");
 }
 
-static void test_appends_strings_bytes_and_formats(void **state)
+static void test_buffer_appends_strings_bytes_and_formats(void **state)
 {
 	AUTO_BUF struct buf buf = BUF_INIT;
 
@@ -51,7 +51,7 @@ static void test_appends_strings_bytes_and_formats(void **state)
 }
 
 /* Every length around the sizes at which the buffer grows. */
-static void test_stays_terminated_while_growing(void **state)
+static void test_buffer_stays_nul_terminated_while_growing(void **state)
 {
 	AUTO_BUF struct buf one = BUF_INIT, formatted = BUF_INIT;
 	char text[600];
@@ -71,7 +71,7 @@ static void test_stays_terminated_while_growing(void **state)
 	}
 }
 
-static void test_failed_allocation_keeps_contents(void **state)
+static void test_buffer_keeps_contents_after_failed_allocation(void **state)
 {
 	AUTO_BUF struct buf buf = BUF_INIT;
 
@@ -123,9 +123,9 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_array_keeps_its_elements_while_growing_and_shrinking),
 		cmocka_unit_test(test_empty_buffer_is_an_empty_string),
-		cmocka_unit_test(test_appends_strings_bytes_and_formats),
-		cmocka_unit_test(test_stays_terminated_while_growing),
-		cmocka_unit_test(test_failed_allocation_keeps_contents),
+		cmocka_unit_test(test_buffer_appends_strings_bytes_and_formats),
+		cmocka_unit_test(test_buffer_stays_nul_terminated_while_growing),
+		cmocka_unit_test(test_buffer_keeps_contents_after_failed_allocation),
 		cmocka_unit_test(test_take_macros_transfer_ownership),
 	};
 

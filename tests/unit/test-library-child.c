@@ -85,7 +85,7 @@ static void begin(struct scene *scene, const char *script, long long millisecond
 	assert_int_equal(child_start(scene->loop, &plan, &scene->child, &fault), 0);
 }
 
-static void test_captures_output_and_exit_status(void **state)
+static void test_async_child_reports_output_and_exit_status(void **state)
 {
 	struct scene scene;
 
@@ -104,7 +104,7 @@ static void test_captures_output_and_exit_status(void **state)
 }
 
 /* A child that waits for its input, and changes its owner in the meantime. */
-static void test_accepts_input_after_start(void **state)
+static void test_async_child_accepts_input_after_start(void **state)
 {
 	static char input[200001];
 	const char *const argv[] = {"/bin/sh", "-c", "echo before; cat", NULL};
@@ -145,7 +145,7 @@ static void test_accepts_input_after_start(void **state)
 }
 
 /* More data than the pipes hold, in both directions; and a child that does not read all of it. */
-static void test_passes_large_input(void **state)
+static void test_async_child_receives_input_larger_than_pipe(void **state)
 {
 	static char input[700001];
 	struct scene scene;
@@ -179,7 +179,7 @@ static void test_timeout_terminates_child(void **state)
 	close_scene(&scene);
 }
 
-static void test_kill_skips_completion_callback(void **state)
+static void test_killing_async_child_skips_completion_callback(void **state)
 {
 	struct scene scene;
 
@@ -192,7 +192,7 @@ static void test_kill_skips_completion_callback(void **state)
 	close_scene(&scene);
 }
 
-static void test_missing_program_fails_start(void **state)
+static void test_async_child_start_fails_for_missing_program(void **state)
 {
 	const char *const argv[] = {"/nowhere/at/all", NULL};
 	const struct child_options plan = {.argv = argv, .ops = &ops};
@@ -239,12 +239,12 @@ static void test_child_dies_with_parent(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_captures_output_and_exit_status),
-		cmocka_unit_test(test_accepts_input_after_start),
-		cmocka_unit_test(test_passes_large_input),
+		cmocka_unit_test(test_async_child_reports_output_and_exit_status),
+		cmocka_unit_test(test_async_child_accepts_input_after_start),
+		cmocka_unit_test(test_async_child_receives_input_larger_than_pipe),
 		cmocka_unit_test(test_timeout_terminates_child),
-		cmocka_unit_test(test_kill_skips_completion_callback),
-		cmocka_unit_test(test_missing_program_fails_start),
+		cmocka_unit_test(test_killing_async_child_skips_completion_callback),
+		cmocka_unit_test(test_async_child_start_fails_for_missing_program),
 		cmocka_unit_test(test_child_dies_with_parent),
 	};
 

@@ -53,7 +53,7 @@ static void *read_nodes(void *data)
 }
 
 /* An ipvs daemon can start all three after a membership change. */
-static void test_concurrent_sessions_are_serialized(void **state)
+static void test_concurrent_corosync_cmap_sessions_are_serialized(void **state)
 {
 	static void *(*const jobs[])(void *) = {ask, read_timing, read_nodes};
 	pthread_t threads[ARRAY_SIZE(jobs)];
@@ -69,7 +69,7 @@ static void test_concurrent_sessions_are_serialized(void **state)
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_concurrent_sessions_are_serialized),
+		cmocka_unit_test(test_concurrent_corosync_cmap_sessions_are_serialized),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -125,7 +125,7 @@ static int connect_raw(const char *path, const char *bytes)
 	return fd;
 }
 
-static void test_server_answers_requests(void **state)
+static void test_control_server_answers_requests(void **state)
 {
 	const char *path = scratch_path(*state, "socket");
 	AUTO_BUF struct buf answer = BUF_INIT;
@@ -151,7 +151,7 @@ static void test_server_answers_requests(void **state)
 	end(pid);
 }
 
-static void test_dead_or_frozen_server_is_an_error(void **state)
+static void test_request_to_dead_or_frozen_control_server_fails(void **state)
 {
 	const char *path = scratch_path(*state, "socket");
 	AUTO_BUF struct buf answer = BUF_INIT;
@@ -172,7 +172,7 @@ static void test_dead_or_frozen_server_is_an_error(void **state)
 }
 
 /* When the backlog of a stopped server is full, connecting also times out at the deadline. */
-static void test_server_recovers_from_full_backlog(void **state)
+static void test_control_server_recovers_from_full_backlog(void **state)
 {
 	const char *path = scratch_path(*state, "socket");
 	AUTO_BUF struct buf answer = BUF_INIT;
@@ -188,7 +188,7 @@ static void test_server_recovers_from_full_backlog(void **state)
 }
 
 /* Stalled clients do not delay the others until they occupy every slot. */
-static void test_serves_clients_up_to_the_limit(void **state)
+static void test_control_server_serves_clients_up_to_the_limit(void **state)
 {
 	const char *path = scratch_path(*state, "socket");
 	AUTO_BUF struct buf answer = BUF_INIT;
@@ -209,7 +209,7 @@ static void test_serves_clients_up_to_the_limit(void **state)
 }
 
 /* A client that disconnects while its response is being prepared does no harm. */
-static void test_server_survives_client_disconnect(void **state)
+static void test_control_server_survives_client_disconnect(void **state)
 {
 	const char *path = scratch_path(*state, "socket");
 	AUTO_BUF struct buf answer = BUF_INIT;
@@ -226,7 +226,7 @@ static void test_server_survives_client_disconnect(void **state)
 	end(pid);
 }
 
-static void test_rejects_empty_and_oversized_requests(void **state)
+static void test_control_server_rejects_empty_and_oversized_requests(void **state)
 {
 	static char long_line[CONTROL_REQUEST_MAX + 3];
 	const char *path = scratch_path(*state, "socket");
@@ -260,7 +260,7 @@ static void expect_answer(const char *bytes, int result, int code, const char *t
 	assert_string_equal(bytes + offset, text);
 }
 
-static void test_parses_requests_and_responses(void **state)
+static void test_parses_control_socket_requests_and_responses(void **state)
 {
 	size_t length = 0;
 
@@ -285,13 +285,13 @@ static void test_parses_requests_and_responses(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_server_answers_requests),
-		TEST(test_dead_or_frozen_server_is_an_error),
-		TEST(test_server_recovers_from_full_backlog),
-		TEST(test_serves_clients_up_to_the_limit),
-		TEST(test_server_survives_client_disconnect),
-		TEST(test_rejects_empty_and_oversized_requests),
-		cmocka_unit_test(test_parses_requests_and_responses),
+		TEST(test_control_server_answers_requests),
+		TEST(test_request_to_dead_or_frozen_control_server_fails),
+		TEST(test_control_server_recovers_from_full_backlog),
+		TEST(test_control_server_serves_clients_up_to_the_limit),
+		TEST(test_control_server_survives_client_disconnect),
+		TEST(test_control_server_rejects_empty_and_oversized_requests),
+		cmocka_unit_test(test_parses_control_socket_requests_and_responses),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

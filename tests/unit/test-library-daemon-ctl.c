@@ -191,7 +191,7 @@ static void test_kills_daemon_that_ignores_sigterm(void **state)
 }
 
 /* The daemon was killed, and a process that it started still runs in its own session. */
-static void test_stop_kills_orphaned_children(void **state)
+static void test_daemon_stop_kills_orphaned_children(void **state)
 {
 	struct daemon_ctl daemon_ctl;
 	struct fault fault;
@@ -212,7 +212,7 @@ static void test_stop_kills_orphaned_children(void **state)
 }
 
 /* During a renewal, a daemon answers at every moment, whenever a monitor runs. */
-static void test_replacing_daemon_leaves_no_gap(void **state)
+static void test_daemon_stays_responsive_while_it_is_replaced(void **state)
 {
 	struct daemon_ctl daemon_ctl;
 	struct fault fault;
@@ -266,7 +266,7 @@ static void test_stale_pid_does_not_kill_unrelated_process(void **state)
 }
 
 /* The daemon is a script that records its arguments, reports readiness and exits. */
-static void test_ensure_starts_missing_daemon(void **state)
+static void test_daemon_is_started_if_not_running(void **state)
 {
 	const struct deadline deadline = deadline_in(20000);
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -301,7 +301,7 @@ static void test_ensure_starts_missing_daemon(void **state)
 }
 
 /* A daemon was killed between binding its socket and renaming it. */
-static void test_stop_removes_temporary_socket(void **state)
+static void test_daemon_stop_removes_temporary_socket(void **state)
 {
 	char draft[CONTROL_PATH_MAX];
 	struct daemon_ctl daemon_ctl;
@@ -314,7 +314,7 @@ static void test_stop_removes_temporary_socket(void **state)
 	assert_int_equal(access(draft, F_OK), -1);
 }
 
-static void test_derives_lock_and_socket_paths(void **state)
+static void test_derives_daemon_lock_and_socket_paths(void **state)
 {
 	char base[400] = "/run/quorate/";
 	struct daemon_ctl daemon_ctl, other;
@@ -339,12 +339,12 @@ int main(void)
 		TEST(test_tracks_daemon_from_start_to_stop),
 		TEST(test_detects_and_stops_unresponsive_daemon),
 		TEST(test_kills_daemon_that_ignores_sigterm),
-		TEST(test_stop_kills_orphaned_children),
-		TEST(test_replacing_daemon_leaves_no_gap),
+		TEST(test_daemon_stop_kills_orphaned_children),
+		TEST(test_daemon_stays_responsive_while_it_is_replaced),
 		TEST(test_stale_pid_does_not_kill_unrelated_process),
-		TEST(test_ensure_starts_missing_daemon),
-		TEST(test_stop_removes_temporary_socket),
-		cmocka_unit_test(test_derives_lock_and_socket_paths),
+		TEST(test_daemon_is_started_if_not_running),
+		TEST(test_daemon_stop_removes_temporary_socket),
+		cmocka_unit_test(test_derives_daemon_lock_and_socket_paths),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

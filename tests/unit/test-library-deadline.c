@@ -28,7 +28,7 @@ static void test_deadline_expires_on_time(void **state)
 }
 
 /* Rounding down would cause a busy loop during the last fraction of a millisecond. */
-static void test_remaining_time_rounds_up(void **state)
+static void test_time_left_until_deadline_rounds_up(void **state)
 {
 	struct deadline deadline = {.at_ns = clock_ns(CLOCK_MONOTONIC) + 900000};
 
@@ -63,7 +63,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_deadline_expires_on_time),
-		cmocka_unit_test(test_remaining_time_rounds_up),
+		cmocka_unit_test(test_time_left_until_deadline_rounds_up),
 		cmocka_unit_test(test_distant_deadline_does_not_overflow),
 		cmocka_unit_test(test_nested_deadline_is_capped_by_parent),
 	};

@@ -11,7 +11,7 @@
 
 #include "base/fault.h"
 
-static void test_set_stores_kind_and_reason(void **state)
+static void test_fault_set_stores_kind_and_reason(void **state)
 {
 	struct fault fault = FAULT_INIT;
 
@@ -26,7 +26,7 @@ static void test_set_stores_kind_and_reason(void **state)
 	assert_int_equal(fault_set(NULL, FAULT_ARGS, -EIO, "no such device"), -EIO);
 }
 
-static void test_join_concatenates_reason(void **state)
+static void test_fault_set_joined_concatenates_reason(void **state)
 {
 	const char *const pieces[] = {"192.0.2.1", " is not\n", "here", NULL};
 	struct fault fault = FAULT_INIT;
@@ -37,7 +37,7 @@ static void test_join_concatenates_reason(void **state)
 	assert_int_equal(fault_set_joined(NULL, FAULT_ARGS, -EIO, pieces), -EIO);
 }
 
-static void test_reason_is_sanitized_to_one_line(void **state)
+static void test_fault_reason_is_sanitized_to_one_line(void **state)
 {
 	struct fault fault = FAULT_INIT;
 
@@ -48,7 +48,7 @@ static void test_reason_is_sanitized_to_one_line(void **state)
 	assert_string_equal(fault.reason, "a b c d?e");
 }
 
-static void test_long_reason_is_cut_between_characters(void **state)
+static void test_long_fault_reason_is_cut_between_characters(void **state)
 {
 	struct fault fault = FAULT_INIT;
 	char text[2 * FAULT_REASON_MAX + 1] = "";
@@ -64,7 +64,7 @@ static void test_long_reason_is_cut_between_characters(void **state)
 	assert_memory_equal(fault.reason, text, FAULT_REASON_MAX - 2);
 }
 
-static void test_prefix_is_prepended_to_reason(void **state)
+static void test_fault_prefix_is_prepended_to_reason(void **state)
 {
 	struct fault fault = FAULT_INIT;
 	char text[2 * FAULT_REASON_MAX + 1] = "";
@@ -86,7 +86,7 @@ static void test_prefix_is_prepended_to_reason(void **state)
 	assert_memory_equal(fault.reason, "before xxx", 10);
 }
 
-static void test_errno_is_appended_unless_it_is_zero(void **state)
+static void test_fault_errno_appends_error_text_unless_zero(void **state)
 {
 	struct fault fault = FAULT_INIT;
 
@@ -100,12 +100,12 @@ static void test_errno_is_appended_unless_it_is_zero(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_errno_is_appended_unless_it_is_zero),
-		cmocka_unit_test(test_set_stores_kind_and_reason),
-		cmocka_unit_test(test_join_concatenates_reason),
-		cmocka_unit_test(test_reason_is_sanitized_to_one_line),
-		cmocka_unit_test(test_long_reason_is_cut_between_characters),
-		cmocka_unit_test(test_prefix_is_prepended_to_reason),
+		cmocka_unit_test(test_fault_errno_appends_error_text_unless_zero),
+		cmocka_unit_test(test_fault_set_stores_kind_and_reason),
+		cmocka_unit_test(test_fault_set_joined_concatenates_reason),
+		cmocka_unit_test(test_fault_reason_is_sanitized_to_one_line),
+		cmocka_unit_test(test_long_fault_reason_is_cut_between_characters),
+		cmocka_unit_test(test_fault_prefix_is_prepended_to_reason),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -16,7 +16,7 @@
 #include "base/file.h"
 #include "scratch.h"
 
-static void test_read_appends_within_size_limit(void **state)
+static void test_file_read_appends_within_size_limit(void **state)
 {
 	AUTO_BUF struct buf buf = BUF_INIT;
 
@@ -33,7 +33,7 @@ static void test_read_appends_within_size_limit(void **state)
 }
 
 /* Each read(2) of this socket returns one piece, as that of a slow pipe would. */
-static void test_read_continues_after_short_reads(void **state)
+static void test_file_read_continues_after_short_reads(void **state)
 {
 	AUTO_BUF struct buf buf = BUF_INIT;
 	int ends[2];
@@ -47,7 +47,7 @@ static void test_read_continues_after_short_reads(void **state)
 	cleanup_close(&ends[0]);
 }
 
-static void test_create_is_exclusive_and_private(void **state)
+static void test_file_create_is_exclusive_and_private(void **state)
 {
 	const char *path = scratch_path(*state, "file");
 	AUTO_BUF struct buf buf = BUF_INIT;
@@ -62,7 +62,7 @@ static void test_create_is_exclusive_and_private(void **state)
 	assert_int_equal(file_create(scratch_path(*state, "none/file"), "new", 3), -ENOENT);
 }
 
-static void test_replace_overwrites_contents(void **state)
+static void test_file_replace_overwrites_contents(void **state)
 {
 	AUTO_BUF struct buf buf = BUF_INIT;
 	char path[SCRATCH_PATH_MAX], big[10000];
@@ -84,7 +84,7 @@ static void test_replace_overwrites_contents(void **state)
 	assert_int_equal(scratch_count(*state, ""), 1);
 }
 
-static void test_failed_replace_leaves_no_file(void **state)
+static void test_failed_file_replace_leaves_no_file(void **state)
 {
 	assert_int_equal(file_replace(scratch_path(*state, "none/file"), "new", 3), -ENOENT);
 	assert_int_equal(mkdir(scratch_path(*state, "directory"), 0700), 0);
@@ -94,7 +94,7 @@ static void test_failed_replace_leaves_no_file(void **state)
 }
 
 /* The temporary file of a killed writer does no harm, and is removed with the file. */
-static void test_remove_also_deletes_temporary_file(void **state)
+static void test_file_remove_also_deletes_temporary_file(void **state)
 {
 	scratch_write(*state, "file" FILE_TEMP_SUFFIX, "half of it");
 	assert_int_equal(file_replace(scratch_path(*state, "file"), "new", 3), 0);
@@ -105,7 +105,7 @@ static void test_remove_also_deletes_temporary_file(void **state)
 	file_remove(scratch_path(*state, "file"));
 }
 
-static void test_write_existing_does_not_create_missing_file(void **state)
+static void test_file_write_existing_does_not_create_missing_file(void **state)
 {
 	AUTO_BUF struct buf buf = BUF_INIT;
 
@@ -133,13 +133,13 @@ static void test_directory_creation_is_idempotent(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_read_appends_within_size_limit),
-		TEST(test_read_continues_after_short_reads),
-		TEST(test_create_is_exclusive_and_private),
-		TEST(test_replace_overwrites_contents),
-		TEST(test_failed_replace_leaves_no_file),
-		TEST(test_remove_also_deletes_temporary_file),
-		TEST(test_write_existing_does_not_create_missing_file),
+		TEST(test_file_read_appends_within_size_limit),
+		TEST(test_file_read_continues_after_short_reads),
+		TEST(test_file_create_is_exclusive_and_private),
+		TEST(test_file_replace_overwrites_contents),
+		TEST(test_failed_file_replace_leaves_no_file),
+		TEST(test_file_remove_also_deletes_temporary_file),
+		TEST(test_file_write_existing_does_not_create_missing_file),
 		TEST(test_directory_creation_is_idempotent),
 	};
 

@@ -29,7 +29,7 @@ static const struct row {
 	{"rsync", HUNDRED "x", "rsync/" FORTY FORTY "-99d15cdde4fc1fbf"},
 };
 
-static void test_derives_name_from_agent_and_resource(void **state)
+static void test_derives_cpg_group_name_from_agent_and_resource(void **state)
 {
 	char name[CPG_GROUP_NAME_MAX];
 
@@ -39,7 +39,7 @@ static void test_derives_name_from_agent_and_resource(void **state)
 	}
 }
 
-static void test_long_names_do_not_collide(void **state)
+static void test_long_cpg_group_names_do_not_collide(void **state)
 {
 	char one[CPG_GROUP_NAME_MAX], other[CPG_GROUP_NAME_MAX];
 
@@ -51,8 +51,8 @@ static void test_long_names_do_not_collide(void **state)
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_derives_name_from_agent_and_resource),
-		cmocka_unit_test(test_long_names_do_not_collide),
+		cmocka_unit_test(test_derives_cpg_group_name_from_agent_and_resource),
+		cmocka_unit_test(test_long_cpg_group_names_do_not_collide),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

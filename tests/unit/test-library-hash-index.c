@@ -25,7 +25,7 @@ static size_t named(const struct hash_index *lookup, uint64_t hash, size_t wante
 	return steps;
 }
 
-static void test_small_index_scans_without_allocating(void **state)
+static void test_small_hash_index_scans_without_allocating(void **state)
 {
 	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;
 
@@ -37,7 +37,7 @@ static void test_small_index_scans_without_allocating(void **state)
 	assert_int_equal(lookup.capacity, 0);
 }
 
-static void test_large_index_needs_few_probes(void **state)
+static void test_large_hash_index_needs_few_probes(void **state)
 {
 	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;
 	size_t steps = 0;
@@ -52,7 +52,7 @@ static void test_large_index_needs_few_probes(void **state)
 	assert_int_equal(named(&lookup, 0, SIZE_MAX, MANY), 0);
 }
 
-static void test_removal_keeps_collision_order(void **state)
+static void test_hash_index_removal_keeps_order_of_colliding_items(void **state)
 {
 	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;
 
@@ -73,7 +73,7 @@ static void test_removal_keeps_collision_order(void **state)
 }
 
 /* Positions shift as in an array from which an item is removed. */
-static void test_removing_an_array_item_shifts_later_positions(void **state)
+static void test_hash_index_shifts_positions_after_array_item_removal(void **state)
 {
 	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;
 
@@ -93,10 +93,10 @@ static void test_removing_an_array_item_shifts_later_positions(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_small_index_scans_without_allocating),
-		cmocka_unit_test(test_large_index_needs_few_probes),
-		cmocka_unit_test(test_removal_keeps_collision_order),
-		cmocka_unit_test(test_removing_an_array_item_shifts_later_positions),
+		cmocka_unit_test(test_small_hash_index_scans_without_allocating),
+		cmocka_unit_test(test_large_hash_index_needs_few_probes),
+		cmocka_unit_test(test_hash_index_removal_keeps_order_of_colliding_items),
+		cmocka_unit_test(test_hash_index_shifts_positions_after_array_item_removal),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

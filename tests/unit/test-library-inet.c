@@ -114,7 +114,7 @@ static void test_parses_address_lists(void **state)
 	assert_int_equal(list.count, 0);
 }
 
-static void test_list_error_locates_invalid_item(void **state)
+static void test_address_list_error_locates_invalid_item(void **state)
 {
 	static const char input[] = "192.0.2.1, web.example 192.0.2.2";
 	struct inet_list list = {.count = 5};
@@ -145,7 +145,7 @@ static void test_builds_address_from_bytes(void **state)
 	assert_int_equal(inet_bits(AF_INET6), 128);
 }
 
-static void test_compares_family_and_address(void **state)
+static void test_address_comparison_includes_family_but_not_prefix(void **state)
 {
 	struct inet a = inet_of("::1"), b = inet_of("::1/128"), c = inet_of("::2");
 
@@ -269,9 +269,9 @@ int main(void)
 		cmocka_unit_test(test_parses_and_formats_addresses),
 		cmocka_unit_test(test_rejects_invalid_addresses),
 		cmocka_unit_test(test_parses_address_lists),
-		cmocka_unit_test(test_list_error_locates_invalid_item),
+		cmocka_unit_test(test_address_list_error_locates_invalid_item),
 		cmocka_unit_test(test_builds_address_from_bytes),
-		cmocka_unit_test(test_compares_family_and_address),
+		cmocka_unit_test(test_address_comparison_includes_family_but_not_prefix),
 		cmocka_unit_test(test_checks_subnet_membership),
 		cmocka_unit_test(test_computes_broadcast_address),
 		cmocka_unit_test(test_detects_ipv6_link_local),

@@ -27,7 +27,7 @@ static json_t *read_it(const char *text)
 	return json;
 }
 
-static void test_path_selects_scalar_as_text(void **state)
+static void test_json_path_selects_scalar_as_text(void **state)
 {
 	static const struct {
 		const char *path, *text;
@@ -101,7 +101,7 @@ static void test_finds_json_value_at_path(void **state)
 	assert_null(json_at(json, path));
 }
 
-static void test_rejects_value_larger_than_buffer(void **state)
+static void test_rejects_json_value_larger_than_buffer(void **state)
 {
 	AUTO_JSON json_t *json = read_it("{\"a\":\"1234567\",\"n\":1234567}");
 	char text[8];
@@ -147,9 +147,9 @@ static void test_rejects_invalid_json(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_path_selects_scalar_as_text),
+		cmocka_unit_test(test_json_path_selects_scalar_as_text),
 		cmocka_unit_test(test_finds_json_value_at_path),
-		cmocka_unit_test(test_rejects_value_larger_than_buffer),
+		cmocka_unit_test(test_rejects_json_value_larger_than_buffer),
 		cmocka_unit_test(test_rejects_invalid_json),
 	};
 

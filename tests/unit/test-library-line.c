@@ -51,7 +51,7 @@ static void test_sanitizes_controls_and_invalid_utf8(void **state)
 	}
 }
 
-static void test_apostrophes_become_typographic(void **state)
+static void test_replaces_ascii_apostrophes_with_typographic_ones(void **state)
 {
 	char text[16];
 
@@ -61,7 +61,7 @@ static void test_apostrophes_become_typographic(void **state)
 	assert_string_equal(text, "");
 }
 
-static void test_cut_keeps_whole_characters(void **state)
+static void test_line_truncation_keeps_whole_utf8_characters(void **state)
 {
 	static const char text[] = "aé漢🙂";
 	static const size_t ends[] = {0, 1, 1, 3, 3, 3, 6, 6, 6, 6, 10, 10, 10};
@@ -73,7 +73,7 @@ static void test_cut_keeps_whole_characters(void **state)
 	assert_int_equal(line_truncated_length("abc", 3), 3);
 }
 
-static void test_join_truncates_and_returns_full_length(void **state)
+static void test_line_join_truncates_and_returns_full_length(void **state)
 {
 	char text[6];
 
@@ -93,9 +93,9 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_sanitizes_controls_and_invalid_utf8),
-		cmocka_unit_test(test_apostrophes_become_typographic),
-		cmocka_unit_test(test_cut_keeps_whole_characters),
-		cmocka_unit_test(test_join_truncates_and_returns_full_length),
+		cmocka_unit_test(test_replaces_ascii_apostrophes_with_typographic_ones),
+		cmocka_unit_test(test_line_truncation_keeps_whole_utf8_characters),
+		cmocka_unit_test(test_line_join_truncates_and_returns_full_length),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

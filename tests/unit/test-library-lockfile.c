@@ -46,7 +46,7 @@ static void test_lock_is_exclusive_and_private(void **state)
 	assert_int_equal(scratch_count(*state, ""), 1);
 }
 
-static void test_waits_until_the_deadline(void **state)
+static void test_waiting_for_held_lock_times_out_at_deadline(void **state)
 {
 	const char *path = scratch_path(*state, "lock");
 	const long long before = clock_ns(CLOCK_MONOTONIC);
@@ -115,7 +115,7 @@ static void test_killed_holder_releases_lock(void **state)
 }
 
 /* The lock uses the process's last free descriptor, so that none is left for inotify. */
-static void test_waiting_works_without_inotify(void **state)
+static void test_waiting_for_lock_works_without_inotify(void **state)
 {
 	const char *path = scratch_path(*state, "lock");
 	struct rlimit before, none;
@@ -137,7 +137,7 @@ static void test_waiting_works_without_inotify(void **state)
 	assert_int_equal(waitpid(child, NULL, 0), child);
 }
 
-static void test_rejects_missing_directory_and_symlink(void **state)
+static void test_lock_file_rejects_missing_directory_and_symlink(void **state)
 {
 	int fd = -1;
 
@@ -154,11 +154,11 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(test_lock_is_exclusive_and_private),
-		TEST(test_waits_until_the_deadline),
+		TEST(test_waiting_for_held_lock_times_out_at_deadline),
 		TEST(test_lock_is_released_when_holder_exits),
 		TEST(test_killed_holder_releases_lock),
-		TEST(test_waiting_works_without_inotify),
-		TEST(test_rejects_missing_directory_and_symlink),
+		TEST(test_waiting_for_lock_works_without_inotify),
+		TEST(test_lock_file_rejects_missing_directory_and_symlink),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

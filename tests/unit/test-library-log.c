@@ -113,7 +113,7 @@ static void test_unusable_log_file_prints_nothing(void **state)
 	assert_int_equal(target.st_size, 0);
 }
 
-static void test_message_is_one_bounded_line(void **state)
+static void test_log_message_is_one_bounded_line(void **state)
 {
 	struct capture capture = capture_begin();
 	char text[8192], big[5000];
@@ -129,7 +129,7 @@ static void test_message_is_one_bounded_line(void **state)
 	assert_in_range(strlen(text), 1024, 1024 + 128);
 }
 
-static void test_tag_is_truncated_and_sanitized(void **state)
+static void test_log_tag_is_truncated_and_sanitized(void **state)
 {
 	char name[1000];
 	struct log log;
@@ -177,8 +177,8 @@ int main(void)
 		TEST(test_debug_messages_need_ha_debug),
 		TEST(test_logs_to_configured_files),
 		TEST(test_unusable_log_file_prints_nothing),
-		TEST(test_message_is_one_bounded_line),
-		TEST(test_tag_is_truncated_and_sanitized),
+		TEST(test_log_message_is_one_bounded_line),
+		TEST(test_log_tag_is_truncated_and_sanitized),
 		TEST(test_terminal_shows_all_but_quiet_messages),
 	};
 

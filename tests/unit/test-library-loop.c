@@ -115,7 +115,7 @@ static void read_one(int fd, short events, void *data)
 	loop_stop(scene->loop);
 }
 
-static void test_watch_reports_only_requested_events(void **state)
+static void test_event_loop_watch_reports_only_requested_events(void **state)
 {
 	struct scene *scene = *state;
 
@@ -230,7 +230,7 @@ static void unwatch(void *data)
 }
 
 /* Both are due in the same iteration. A handler that the first one removes must not be called. */
-static void test_watch_can_be_removed_with_event_pending(void **state)
+static void test_event_loop_watch_can_be_removed_with_event_pending(void **state)
 {
 	struct scene *scene = *state;
 
@@ -255,10 +255,10 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(test_timer_fires_once_after_delay),
 		TEST(test_timer_can_be_reset_and_cancelled),
-		TEST(test_watch_reports_only_requested_events),
+		TEST(test_event_loop_watch_reports_only_requested_events),
 		TEST(test_signal_reaches_its_handler),
 		TEST(test_detects_process_stall),
-		TEST(test_watch_can_be_removed_with_event_pending),
+		TEST(test_event_loop_watch_can_be_removed_with_event_pending),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

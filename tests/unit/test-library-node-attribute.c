@@ -24,7 +24,7 @@ static void expect_fault(int r, const struct fault *fault, enum fault_kind kind)
 	assert_null(strchr(fault->reason, '\n'));
 }
 
-static void test_failed_update_reports_error_or_timeout(void **state)
+static void test_failed_node_attribute_update_reports_error_or_timeout(void **state)
 {
 	struct deadline deadline = deadline_in(10000);
 	struct fault fault = FAULT_INIT;
@@ -43,7 +43,7 @@ static void test_failed_update_reports_error_or_timeout(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_failed_update_reports_error_or_timeout),
+		cmocka_unit_test(test_failed_node_attribute_update_reports_error_or_timeout),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -29,7 +29,7 @@ static int open_scratch(struct scratch *scratch)
 	return dir;
 }
 
-static void test_read_accepts_only_regular_files(void **state)
+static void test_read_in_user_directory_accepts_only_regular_files(void **state)
 {
 	AUTO_CLOSE int dir = open_scratch(*state);
 	AUTO_BUF struct buf buf = BUF_INIT;
@@ -46,7 +46,7 @@ static void test_read_accepts_only_regular_files(void **state)
 	assert_int_equal(owned_dir_read(dir, ".", 4, &buf), -EISDIR);
 }
 
-static void test_write_does_not_follow_symlinks(void **state)
+static void test_write_in_user_directory_does_not_follow_symlinks(void **state)
 {
 	AUTO_CLOSE int dir = open_scratch(*state);
 	AUTO_BUF struct buf buf = BUF_INIT;
@@ -88,7 +88,7 @@ static void test_opening_subdirectory_rejects_symlinks_and_dot_dot(void **state)
 	assert_int_equal(owned_dir_open_subdir(dir, "none", &entered), -ENOENT);
 }
 
-static void test_remove_files_keeps_subdirectories(void **state)
+static void test_removing_files_of_directory_keeps_subdirectories(void **state)
 {
 	AUTO_CLOSE int dir = open_scratch(*state);
 
@@ -101,7 +101,7 @@ static void test_remove_files_keeps_subdirectories(void **state)
 	assert_int_equal(owned_dir_remove_files(-1), -EBADF);
 }
 
-static void test_remove_does_not_follow_symlinks(void **state)
+static void test_removal_in_user_directory_does_not_follow_symlinks(void **state)
 {
 	AUTO_CLOSE int dir = open_scratch(*state);
 	AUTO_CLOSE int deep = -1;
@@ -140,7 +140,7 @@ static void test_removes_deeply_nested_directories(void **state)
 	assert_int_equal(faccessat(dir, "d", F_OK, 0), -1);
 }
 
-static void test_rejects_file_the_user_cannot_read(void **state)
+static void test_open_as_user_rejects_file_the_user_cannot_read(void **state)
 {
 	char path[SCRATCH_PATH_MAX];
 	int fd = -1;
@@ -157,7 +157,7 @@ static void test_rejects_file_the_user_cannot_read(void **state)
 	(void)close(fd);
 }
 
-static void test_rejects_link_into_inaccessible_directory(void **state)
+static void test_open_as_user_rejects_link_into_inaccessible_directory(void **state)
 {
 	int fd = -1, death_signal = 0;
 
@@ -184,22 +184,27 @@ static void test_rejects_link_into_inaccessible_directory(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(test_rejects_link_into_inaccessible_directory,
-						scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_read_accepts_only_regular_files, scratch_setup,
-						scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_write_does_not_follow_symlinks, scratch_setup,
-						scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_open_as_user_rejects_link_into_inaccessible_directory, scratch_setup,
+			scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_read_in_user_directory_accepts_only_regular_files, scratch_setup,
+			scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_write_in_user_directory_does_not_follow_symlinks, scratch_setup,
+			scratch_teardown),
 		cmocka_unit_test_setup_teardown(
 			test_opening_subdirectory_rejects_symlinks_and_dot_dot, scratch_setup,
 			scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_remove_files_keeps_subdirectories,
-						scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_remove_does_not_follow_symlinks, scratch_setup,
-						scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_removing_files_of_directory_keeps_subdirectories, scratch_setup,
+			scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_removal_in_user_directory_does_not_follow_symlinks, scratch_setup,
+			scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_removes_deeply_nested_directories,
 						scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_rejects_file_the_user_cannot_read,
+		cmocka_unit_test_setup_teardown(test_open_as_user_rejects_file_the_user_cannot_read,
 						scratch_setup, scratch_teardown),
 	};
 

@@ -67,7 +67,7 @@ static void test_child_keeps_only_allowed_capabilities(void **state)
 		assert_int_equal(told(after.data, "CapBnd:"), told(before.data, "CapBnd:") & SOME);
 }
 
-static void test_sealed_child_has_no_new_privs(void **state)
+static void test_child_gets_no_new_privs_if_requested(void **state)
 {
 	const struct privileges most = {.capabilities = SOME, .no_new_privs = true};
 	AUTO_BUF struct buf status = BUF_INIT;
@@ -111,7 +111,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_child_keeps_only_allowed_capabilities),
-		cmocka_unit_test(test_sealed_child_has_no_new_privs),
+		cmocka_unit_test(test_child_gets_no_new_privs_if_requested),
 		cmocka_unit_test(test_sandboxed_process_cannot_exec),
 	};
 

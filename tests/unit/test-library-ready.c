@@ -80,7 +80,7 @@ static void test_daemon_starts_detached_and_reports_ready(void **state)
 	expect_no_children();
 }
 
-static void test_start_returns_error_from_daemon(void **state)
+static void test_daemon_launch_returns_error_from_daemon(void **state)
 {
 	struct fault fault;
 
@@ -92,7 +92,7 @@ static void test_start_returns_error_from_daemon(void **state)
 	expect_no_children();
 }
 
-static void test_start_fails_without_valid_notification(void **state)
+static void test_daemon_launch_fails_without_valid_ready_notification(void **state)
 {
 	struct fault fault;
 
@@ -116,7 +116,7 @@ static void test_start_fails_without_valid_notification(void **state)
 }
 
 /* On a timeout its children are terminated too, even in their own session. */
-static void test_timeout_kills_daemon_and_children(void **state)
+static void test_launch_timeout_kills_daemon_and_children(void **state)
 {
 	struct fault fault;
 
@@ -131,7 +131,7 @@ static void test_timeout_kills_daemon_and_children(void **state)
 	expect_no_children();
 }
 
-static void test_missing_program_fails_start(void **state)
+static void test_daemon_launch_fails_for_missing_program(void **state)
 {
 	const char *const argv[] = {"/nowhere/daemon", NULL};
 	struct deadline deadline = deadline_in(1000);
@@ -191,10 +191,10 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(test_daemon_starts_detached_and_reports_ready),
-		TEST(test_start_returns_error_from_daemon),
-		TEST(test_start_fails_without_valid_notification),
-		TEST(test_timeout_kills_daemon_and_children),
-		TEST(test_missing_program_fails_start),
+		TEST(test_daemon_launch_returns_error_from_daemon),
+		TEST(test_daemon_launch_fails_without_valid_ready_notification),
+		TEST(test_launch_timeout_kills_daemon_and_children),
+		TEST(test_daemon_launch_fails_for_missing_program),
 		TEST(test_formats_readiness_notification),
 	};
 

@@ -16,7 +16,7 @@
 #include "ocf/record.h"
 #include "scratch.h"
 
-static void test_set_adds_replaces_and_deletes_values(void **state)
+static void test_record_set_adds_replaces_and_deletes_values(void **state)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
 
@@ -40,7 +40,7 @@ static void test_set_adds_replaces_and_deletes_values(void **state)
 	assert_int_equal(record.count, 0);
 }
 
-static void test_accepts_only_valid_keys(void **state)
+static void test_record_accepts_only_valid_keys(void **state)
 {
 	static const char *const good[] = {"a", "param.ip", "home.2001:db8::1", "arp.x:br~1+2@3",
 					   "under_score-dash"};
@@ -56,7 +56,7 @@ static void test_accepts_only_valid_keys(void **state)
 	assert_int_equal(record.count, ARRAY_SIZE(good));
 }
 
-static void test_drop_removes_keys_by_prefix(void **state)
+static void test_record_removes_keys_by_prefix(void **state)
 {
 	static const char *const keys[] = {"param.a", "x", "param.b", "paramount", "param.c"};
 	AUTO_RECORD struct record record = RECORD_INIT;
@@ -74,7 +74,7 @@ static void test_drop_removes_keys_by_prefix(void **state)
 }
 
 /* More entries than the linear search handles. */
-static void test_holds_a_thousand_keys(void **state)
+static void test_record_holds_a_thousand_keys(void **state)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
 	char key[32];
@@ -98,7 +98,7 @@ static void test_holds_a_thousand_keys(void **state)
 	}
 }
 
-static void test_escaped_values_round_trip(void **state)
+static void test_escaped_record_values_round_trip(void **state)
 {
 	static const char awkward[] = "a=b\\n\n\r \\\\ é\x01 end\\";
 	AUTO_RECORD struct record record = RECORD_INIT, again = RECORD_INIT;
@@ -118,7 +118,7 @@ static void test_escaped_values_round_trip(void **state)
 }
 
 /* Complete lines are kept among damaged ones. A truncated value could be a different address. */
-static void test_parser_skips_corrupt_lines(void **state)
+static void test_record_parser_skips_corrupt_lines(void **state)
 {
 	static const char text[] = "\n=\n=value\nno equals sign\nbad key=1\nfirst=1\nfirst=2\n"
 				   "has\0nul=1\nvalue=a\0b\nafter=ok\n\\=back\nhalf=192.0.2.1";
@@ -137,7 +137,7 @@ static void test_parser_skips_corrupt_lines(void **state)
 	assert_int_equal(record.count, 3);
 }
 
-static void test_saves_and_loads_private_file(void **state)
+static void test_record_is_saved_to_and_loaded_from_private_file(void **state)
 {
 	AUTO_RECORD struct record record = RECORD_INIT, again = RECORD_INIT;
 	const char *path = scratch_path(*state, "state");
@@ -163,7 +163,7 @@ static void test_saves_and_loads_private_file(void **state)
 	assert_int_equal(record_load(&again, scratch_path(*state, "")), -EISDIR);
 }
 
-static void test_oversized_file_counts_as_missing(void **state)
+static void test_oversized_record_file_counts_as_missing(void **state)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_FREE char *text = malloc(RECORD_FILE_SIZE_MAX + 2);
@@ -182,7 +182,7 @@ static void test_oversized_file_counts_as_missing(void **state)
 
 #define TEST(function) cmocka_unit_test_setup_teardown(function, scratch_setup, scratch_teardown)
 
-static void test_missing_or_invalid_number_keeps_the_default(void **state)
+static void test_missing_or_invalid_record_number_keeps_the_default(void **state)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
 	long long value = 7;
@@ -198,15 +198,15 @@ static void test_missing_or_invalid_number_keeps_the_default(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_missing_or_invalid_number_keeps_the_default),
-		TEST(test_set_adds_replaces_and_deletes_values),
-		TEST(test_accepts_only_valid_keys),
-		TEST(test_drop_removes_keys_by_prefix),
-		TEST(test_escaped_values_round_trip),
-		TEST(test_parser_skips_corrupt_lines),
-		TEST(test_saves_and_loads_private_file),
-		TEST(test_oversized_file_counts_as_missing),
-		TEST(test_holds_a_thousand_keys),
+		cmocka_unit_test(test_missing_or_invalid_record_number_keeps_the_default),
+		TEST(test_record_set_adds_replaces_and_deletes_values),
+		TEST(test_record_accepts_only_valid_keys),
+		TEST(test_record_removes_keys_by_prefix),
+		TEST(test_escaped_record_values_round_trip),
+		TEST(test_record_parser_skips_corrupt_lines),
+		TEST(test_record_is_saved_to_and_loaded_from_private_file),
+		TEST(test_oversized_record_file_counts_as_missing),
+		TEST(test_record_holds_a_thousand_keys),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

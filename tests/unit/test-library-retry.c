@@ -16,7 +16,7 @@ static void nothing(void *data)
 	(void)data;
 }
 
-static void test_delay_doubles_to_limit_and_resets(void **state)
+static void test_retry_delay_doubles_to_limit_and_resets(void **state)
 {
 	static const long long pauses[] = {1000, 2000, 4000, 5000, 5000};
 	AUTO_LOOP struct loop *loop = NULL;
@@ -40,7 +40,7 @@ static void test_delay_doubles_to_limit_and_resets(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_delay_doubles_to_limit_and_resets)};
+		cmocka_unit_test(test_retry_delay_doubles_to_limit_and_resets)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

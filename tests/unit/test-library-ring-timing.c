@@ -85,7 +85,7 @@ static const struct row {
 	 -1},
 };
 
-static void test_computes_time_until_expiry(void **state)
+static void test_computes_time_until_quorum_expiry(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		const struct row *row = &rows[i];
@@ -122,7 +122,7 @@ static void test_only_a_long_stall_may_hide_a_membership_change(void **state)
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_computes_time_until_expiry),
+		cmocka_unit_test(test_computes_time_until_quorum_expiry),
 		cmocka_unit_test(test_quorum_expiry_needs_at_most_three_wakeups),
 		cmocka_unit_test(test_only_a_long_stall_may_hide_a_membership_change),
 	};

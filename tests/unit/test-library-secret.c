@@ -17,7 +17,7 @@
 #include "base/secret.h"
 #include "tests/unit/scratch.h"
 
-static void test_token_is_first_word_without_quotes(void **state)
+static void test_secret_token_is_first_word_without_quotes(void **state)
 {
 	static const struct {
 		const char *text, *token;
@@ -43,7 +43,7 @@ static void test_token_is_first_word_without_quotes(void **state)
 	assert_null(secret_first_word(&SECRET_INIT));
 }
 
-static void test_finds_value_by_key(void **state)
+static void test_finds_value_by_key_in_secret_file(void **state)
 {
 	static const struct {
 		const char *text, *name, *value;
@@ -104,7 +104,7 @@ static int read_with(struct scratch *scratch, mode_t mode, struct fault *fault)
 	return r;
 }
 
-static void test_read_requires_private_file(void **state)
+static void test_reading_secret_requires_private_file(void **state)
 {
 	static const mode_t open_modes[] = {0640, 0604, 0620, 0602, 0610, 0601, 0666, 0644};
 	AUTO_SECRET struct secret secret = SECRET_INIT;
@@ -203,7 +203,7 @@ static void test_key_file_with_byte_order_mark_is_rejected(void **state)
 	}
 }
 
-static void test_rejects_oversized_file(void **state)
+static void test_rejects_oversized_secret_file(void **state)
 {
 	AUTO_SECRET struct secret secret = SECRET_INIT;
 	AUTO_FREE char *text = calloc(1, SECRET_MAX + 2);
@@ -222,15 +222,15 @@ static void test_rejects_oversized_file(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_token_is_first_word_without_quotes),
-		cmocka_unit_test(test_finds_value_by_key),
-		cmocka_unit_test_setup_teardown(test_read_requires_private_file, scratch_setup,
-						scratch_teardown),
+		cmocka_unit_test(test_secret_token_is_first_word_without_quotes),
+		cmocka_unit_test(test_finds_value_by_key_in_secret_file),
+		cmocka_unit_test_setup_teardown(test_reading_secret_requires_private_file,
+						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_password_file_is_decoded_and_validated,
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_key_file_with_byte_order_mark_is_rejected,
 						scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_rejects_oversized_file, scratch_setup,
+		cmocka_unit_test_setup_teardown(test_rejects_oversized_secret_file, scratch_setup,
 						scratch_teardown),
 	};
 

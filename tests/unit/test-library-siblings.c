@@ -30,7 +30,7 @@ static void test_lists_state_files_of_other_resources_of_same_agent(void **state
 	assert_string_equal(found.items[1].file_path, scratch_path(*state, "vip-web.prod.state"));
 }
 
-static void test_only_a_missing_directory_counts_as_empty(void **state)
+static void test_state_file_list_is_empty_if_directory_is_missing(void **state)
 {
 	AUTO_SIBLINGS struct sibling_resources found = SIBLING_RESOURCES_INIT;
 	struct fault fault = FAULT_INIT;
@@ -51,7 +51,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(test_lists_state_files_of_other_resources_of_same_agent),
-		TEST(test_only_a_missing_directory_counts_as_empty),
+		TEST(test_state_file_list_is_empty_if_directory_is_missing),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -39,7 +39,7 @@ static void expect_no_children(void)
 	assert_int_equal(errno, ECHILD);
 }
 
-static void test_returns_output_and_exit_status(void **state)
+static void test_spawn_returns_output_and_exit_status(void **state)
 {
 	AUTO_BUF struct buf output = BUF_INIT;
 	int status = -1;
@@ -55,7 +55,7 @@ static void test_returns_output_and_exit_status(void **state)
 }
 
 /* stdout goes to a file and stderr is returned. As root, the child runs as another user. */
-static void test_plan_sets_user_and_output_file(void **state)
+static void test_spawn_options_set_user_and_output_file(void **state)
 {
 	static const char *const argv[] = {"/bin/sh", "-c", "id -u; id -G; echo said >&2", NULL};
 	const struct deadline deadline = deadline_in(5000);
@@ -77,7 +77,7 @@ static void test_plan_sets_user_and_output_file(void **state)
 		assert_string_equal(file.data, "65534\n65533\n");
 }
 
-static void test_missing_or_unexecutable_program_fails(void **state)
+static void test_spawn_fails_for_missing_or_unexecutable_program(void **state)
 {
 	const char *const argv[] = {scratch_path(*state, "none"), NULL};
 	struct deadline deadline = deadline_in(5000);
@@ -91,7 +91,7 @@ static void test_missing_or_unexecutable_program_fails(void **state)
 }
 
 /* All output is read, even if the exit is noticed first. */
-static void test_large_output_is_capped(void **state)
+static void test_spawn_caps_large_output(void **state)
 {
 	AUTO_BUF struct buf output = BUF_INIT;
 	int status = -1;
@@ -133,7 +133,7 @@ static void test_kills_child_that_ignores_sigterm(void **state)
 }
 
 /* Endless output must not delay the deadline. */
-static void test_endless_output_still_times_out(void **state)
+static void test_spawn_times_out_despite_endless_output(void **state)
 {
 	AUTO_BUF struct buf output = BUF_INIT;
 	int status = -1;
@@ -208,7 +208,7 @@ static void test_child_gets_clean_descriptors_and_signals(void **state)
 }
 
 /* With SIGCHLD ignored, the exit status is lost. That must not count as success. */
-static void test_fails_when_sigchld_is_ignored(void **state)
+static void test_spawn_fails_when_sigchld_is_ignored(void **state)
 {
 	int status = 0;
 
@@ -251,17 +251,17 @@ static void test_two_children_run_concurrently(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_returns_output_and_exit_status),
-		TEST(test_plan_sets_user_and_output_file),
-		TEST(test_missing_or_unexecutable_program_fails),
-		TEST(test_large_output_is_capped),
+		TEST(test_spawn_returns_output_and_exit_status),
+		TEST(test_spawn_options_set_user_and_output_file),
+		TEST(test_spawn_fails_for_missing_or_unexecutable_program),
+		TEST(test_spawn_caps_large_output),
 		TEST(test_deadline_terminates_child),
 		TEST(test_kills_child_that_ignores_sigterm),
-		TEST(test_endless_output_still_times_out),
+		TEST(test_spawn_times_out_despite_endless_output),
 		TEST(test_does_not_wait_for_grandchild_holding_pipe),
 		TEST(test_waits_for_child_that_closed_its_output),
 		TEST(test_child_gets_clean_descriptors_and_signals),
-		TEST(test_fails_when_sigchld_is_ignored),
+		TEST(test_spawn_fails_when_sigchld_is_ignored),
 		TEST(test_two_children_run_concurrently),
 	};
 

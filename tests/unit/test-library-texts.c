@@ -314,7 +314,7 @@ static void test_health_checks_prevent_line_injection(void **state)
 }
 
 /* ldirectord's callback receives the file name as one argument, whatever it contains. */
-static void test_callback_gets_file_name_as_one_argument(void **state)
+static void test_ldirectord_callback_gets_file_name_as_one_argument(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(awkward); i++) {
 		struct fault fault = FAULT_INIT;
@@ -345,7 +345,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_file_names_escape_special_characters,
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test(test_health_checks_prevent_line_injection),
-		cmocka_unit_test(test_callback_gets_file_name_as_one_argument),
+		cmocka_unit_test(test_ldirectord_callback_gets_file_name_as_one_argument),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

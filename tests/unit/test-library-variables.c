@@ -53,7 +53,7 @@ static void test_expands_variables_in_templates(void **state)
 	}
 }
 
-static void test_rejects_long_values_and_control_characters(void **state)
+static void test_template_variable_rejects_long_value_and_control_chars(void **state)
 {
 	char value[VARIABLE_SIZE] = "before", text[VARIABLE_SIZE + 1];
 
@@ -74,7 +74,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_expands_variables_in_templates),
-		cmocka_unit_test(test_rejects_long_values_and_control_characters),
+		cmocka_unit_test(test_template_variable_rejects_long_value_and_control_chars),
 	};
 
 	return cmocka_run_group_tests_name("variables", tests, NULL, NULL);

@@ -183,7 +183,7 @@ static int check_sample(const struct sample *sample, unsigned seed)
 	return carried;
 }
 
-static void test_every_line_is_carried_over_or_reported(void **state)
+static void test_migration_converts_or_reports_every_input_line(void **state)
 {
 	int carried = 0;
 
@@ -200,7 +200,7 @@ static void test_every_line_is_carried_over_or_reported(void **state)
 		    10 * SEEDS); /* reporting everything would also satisfy the property */
 }
 
-static void test_unknown_formats_are_refused(void **state)
+static void test_migration_refuses_unknown_file_formats(void **state)
 {
 	static const char *const texts[] = {
 		"global\n daemon\n node lb1\nbackend b\n server s 192.0.2.1\n",
@@ -218,8 +218,8 @@ static void test_unknown_formats_are_refused(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_every_line_is_carried_over_or_reported),
-		cmocka_unit_test(test_unknown_formats_are_refused),
+		cmocka_unit_test(test_migration_converts_or_reports_every_input_line),
+		cmocka_unit_test(test_migration_refuses_unknown_file_formats),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

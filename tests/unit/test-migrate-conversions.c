@@ -120,7 +120,7 @@ static void test_converts_heartbeat(void **state)
 	expect("directors");
 }
 
-static void test_reports_rejected_settings(void **state)
+static void test_migration_reports_rejected_settings(void **state)
 {
 	expect("refused");
 }
@@ -147,7 +147,7 @@ int main(void)
 		cmocka_unit_test(test_converts_keepalived),
 		cmocka_unit_test(test_converts_ldirectord),
 		cmocka_unit_test(test_converts_heartbeat),
-		cmocka_unit_test(test_reports_rejected_settings),
+		cmocka_unit_test(test_migration_reports_rejected_settings),
 		cmocka_unit_test(test_quotes_words_for_the_shell),
 	};
 

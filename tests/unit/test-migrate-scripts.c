@@ -108,7 +108,7 @@ static void test_migration_preserves_commands_with_shell_syntax(void **state)
 }
 
 /* keepalived drops such a check. In a shell it would always fail, and ban the address everywhere. */
-static void test_broken_commands_are_dropped(void **state)
+static void test_migration_drops_script_with_invalid_shell_syntax(void **state)
 {
 	expect("a", "echo it's", "script", "");
 	expect("a", "echo \\", "script", "");
@@ -120,7 +120,7 @@ int main(void)
 		cmocka_unit_test(test_script_attribute_avoids_names_reserved_by_pacemaker),
 		cmocka_unit_test(test_migrated_script_gets_same_arguments_as_in_keepalived),
 		cmocka_unit_test(test_migration_preserves_commands_with_shell_syntax),
-		cmocka_unit_test(test_broken_commands_are_dropped),
+		cmocka_unit_test(test_migration_drops_script_with_invalid_shell_syntax),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -63,7 +63,7 @@ static void test_replication_state_is_flushed_to_disk(void **state)
 	assert_string_equal(sync_log(), "fsync(mysql-db.ledger.new) fsync(.)+");
 }
 
-static void test_watermark_is_flushed_to_disk(void **state)
+static void test_gtid_watermark_file_is_flushed_to_disk(void **state)
 {
 	const struct gtid_watermark mark = {
 		.datadir_id = "", .position = "0-1-5", .durable_position = "0-1-5"};
@@ -131,7 +131,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(test_node_state_is_flushed_to_disk),
 		TEST(test_replication_state_is_flushed_to_disk),
-		TEST(test_watermark_is_flushed_to_disk),
+		TEST(test_gtid_watermark_file_is_flushed_to_disk),
 		TEST(test_full_copy_is_flushed_before_marked_complete),
 		TEST(test_cross_filesystem_move_flushes_before_deleting),
 	};

@@ -195,7 +195,7 @@ static void test_parses_only_consistent_replication_state(void **state)
 }
 
 /* The absent member may have continued alone, and the option may have been rolled back since. */
-static void test_cold_start_needs_every_member(void **state)
+static void test_election_after_cold_start_needs_every_member(void **state)
 {
 	static const char *const texts[] = {"b 0-1-5", "c 0-1-5", "a 0-1-9"};
 	struct repl_state_copies copies = {.writable_node = NULL};
@@ -302,7 +302,7 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_election_picks_most_advanced_voter_or_refuses),
 		cmocka_unit_test(test_first_election_tolerates_one_missing_node),
-		cmocka_unit_test(test_cold_start_needs_every_member),
+		cmocka_unit_test(test_election_after_cold_start_needs_every_member),
 		cmocka_unit_test(test_returning_primary_yields_to_newer_epoch_in_cib),
 		cmocka_unit_test(test_cib_state_from_older_release_needs_local_confirmation),
 		cmocka_unit_test(test_validates_changes_to_in_sync_set),

@@ -66,7 +66,7 @@ static void test_reads_released_state_file_formats(void **state)
 }
 
 /* The released versions define "drained" and "elected" too, but never store or send them. */
-static void test_state_names_match_released_versions(void **state)
+static void test_mysql_node_state_names_match_released_versions(void **state)
 {
 	static const char *const names[] = {"down",   "detached", "following", "frozen",
 					    "writer", "retiring", "diverged"};
@@ -98,7 +98,7 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_reads_released_replication_state_formats),
 		cmocka_unit_test(test_reads_released_state_file_formats),
-		cmocka_unit_test(test_state_names_match_released_versions),
+		cmocka_unit_test(test_mysql_node_state_names_match_released_versions),
 		cmocka_unit_test(test_reads_released_peer_report_formats),
 	};
 

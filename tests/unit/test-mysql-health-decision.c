@@ -89,7 +89,7 @@ static void close_port(struct scene *s, const char *nodes)
 		assert_int_equal(d.step_down, wanted_step_down);                                   \
 	} while (0)
 
-static void test_commits_outweigh_a_failed_storage_test(void **state)
+static void test_failed_storage_test_is_ignored_while_commits_succeed(void **state)
 {
 	struct scene s;
 
@@ -131,7 +131,7 @@ static void test_failed_storage_demotes_one_of_two_primaries(void **state)
 	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, false);
 }
 
-static void test_locks_and_overload_are_only_reported(void **state)
+static void test_lock_waits_and_slow_commits_cause_no_failover(void **state)
 {
 	struct scene s;
 
@@ -173,7 +173,7 @@ static void test_stalled_primary_keeps_replicas_if_its_storage_is_suspect(void *
 	expect(&s, 0, PROBLEM_NONE, true, false);
 }
 
-static void test_a_cut_off_primary_keeps_its_replicas_in_sync(void **state)
+static void test_unreachable_primary_keeps_replicas_in_sync_set(void **state)
 {
 	struct scene s;
 
@@ -233,7 +233,7 @@ static void test_fault_on_all_nodes_causes_no_failover(void **state)
 	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, false);
 }
 
-static void test_a_failover_needs_a_complete_election(void **state)
+static void test_health_failover_needs_all_voters_to_be_available(void **state)
 {
 	struct scene s;
 
@@ -261,7 +261,7 @@ static void test_peer_without_health_report_causes_no_failover(void **state)
 	expect(&s, TIMEOUT, PROBLEM_NONE, false, false);
 }
 
-static void test_reports_carry_health_only_when_needed(void **state)
+static void test_peer_report_includes_health_field_only_when_needed(void **state)
 {
 	struct peer_report sent = {.vote.node = "b"};
 	AUTO_PEER_REPORT struct peer_report read = {.lag = 0};
@@ -283,18 +283,18 @@ static void test_reports_carry_health_only_when_needed(void **state)
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_commits_outweigh_a_failed_storage_test),
+		cmocka_unit_test(test_failed_storage_test_is_ignored_while_commits_succeed),
 		cmocka_unit_test(test_failed_storage_causes_failover_after_timeout),
 		cmocka_unit_test(test_failed_storage_demotes_one_of_two_primaries),
-		cmocka_unit_test(test_locks_and_overload_are_only_reported),
+		cmocka_unit_test(test_lock_waits_and_slow_commits_cause_no_failover),
 		cmocka_unit_test(test_stalled_primary_may_drop_replicas_if_any_node_reaches_it),
 		cmocka_unit_test(test_stalled_primary_keeps_replicas_if_its_storage_is_suspect),
-		cmocka_unit_test(test_a_cut_off_primary_keeps_its_replicas_in_sync),
+		cmocka_unit_test(test_unreachable_primary_keeps_replicas_in_sync_set),
 		cmocka_unit_test(test_unreachable_primary_stays_while_it_serves_clients),
 		cmocka_unit_test(test_fault_on_all_nodes_causes_no_failover),
-		cmocka_unit_test(test_a_failover_needs_a_complete_election),
+		cmocka_unit_test(test_health_failover_needs_all_voters_to_be_available),
 		cmocka_unit_test(test_peer_without_health_report_causes_no_failover),
-		cmocka_unit_test(test_reports_carry_health_only_when_needed),
+		cmocka_unit_test(test_peer_report_includes_health_field_only_when_needed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

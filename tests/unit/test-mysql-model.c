@@ -202,7 +202,7 @@ static void start_in_sync(struct world *w)
 }
 
 /* It returns unfenced, and only the disk of its stopped successor records the later epoch. */
-static void test_replaced_primary_acknowledges_nothing(void **state)
+static void test_replaced_primary_acknowledges_no_commit(void **state)
 {
 	static struct world w;
 	struct node *old = &w.nodes[0], *successor = &w.nodes[1], *voter = &w.nodes[2];
@@ -325,7 +325,7 @@ static void test_restored_node_cannot_vote_despite_edited_cib_state(void **state
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_replaced_primary_acknowledges_nothing),
+		cmocka_unit_test(test_replaced_primary_acknowledges_no_commit),
 		cmocka_unit_test(test_copied_datadir_does_not_prove_node_is_in_sync),
 		cmocka_unit_test(test_vote_includes_relay_log_despite_edited_cib_state),
 		cmocka_unit_test(test_restored_node_cannot_vote_despite_edited_cib_state),

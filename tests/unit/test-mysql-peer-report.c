@@ -22,7 +22,7 @@
 	"quorate-mysql 1 node=db2 state=frozen epoch=7 partial=1 settled=1 ring=1:1234 asked=3:9 " \
 	"lag=-1 semi=replica waiting=0 sync=db1,db2 office=7@1763790000:ledger=12,votes=3 received=0-1-100,3-2-7"
 
-static void test_report_round_trip(void **state)
+static void test_peer_report_round_trip(void **state)
 {
 	AUTO_PEER_REPORT struct peer_report report = {.lag = 0};
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -44,7 +44,7 @@ static void test_report_round_trip(void **state)
 	assert_string_equal(text.data, REPORT);
 }
 
-static void test_peer_report_carries_backlog_and_long_write(void **state)
+static void test_peer_report_carries_backlog_and_longest_write_time(void **state)
 {
 	static const char line[] = REPORT " errant=0 copying=0 backlog=12 longest_write=340";
 	AUTO_PEER_REPORT struct peer_report report = {.lag = 0};
@@ -137,7 +137,7 @@ static void test_node_with_unread_relay_logs_cannot_vote(void **state)
 	assert_false(report.vote.position_final);
 }
 
-static void test_query_round_trip(void **state)
+static void test_peer_query_round_trip(void **state)
 {
 	static const char text[] = "quorate-mysql 1 ask 2:77";
 	struct peer_query query = {.sender_id = 0};
@@ -203,12 +203,12 @@ static void test_state_file_follows_renamed_data_directory(void **state)
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_report_round_trip),
-		cmocka_unit_test(test_peer_report_carries_backlog_and_long_write),
+		cmocka_unit_test(test_peer_report_round_trip),
+		cmocka_unit_test(test_peer_report_carries_backlog_and_longest_write_time),
 		cmocka_unit_test(test_detects_mariadb_or_mysql_from_reported_gtid),
 		cmocka_unit_test(test_rejects_invalid_peer_reports),
 		cmocka_unit_test(test_node_with_unread_relay_logs_cannot_vote),
-		cmocka_unit_test(test_query_round_trip),
+		cmocka_unit_test(test_peer_query_round_trip),
 		cmocka_unit_test_setup_teardown(test_saves_and_loads_node_state_file, scratch_setup,
 						scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_state_file_follows_renamed_data_directory,

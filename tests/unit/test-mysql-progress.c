@@ -11,7 +11,7 @@
 
 #define SECOND 1000000000LL
 
-static void test_formats_progress_with_size_and_rate(void **state)
+static void test_formats_copy_progress_with_size_and_rate(void **state)
 {
 	static const struct {
 		struct copy_progress progress;
@@ -47,7 +47,7 @@ static void test_progress_logging_is_rate_limited(void **state)
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_formats_progress_with_size_and_rate),
+		cmocka_unit_test(test_formats_copy_progress_with_size_and_rate),
 		cmocka_unit_test(test_progress_logging_is_rate_limited),
 	};
 

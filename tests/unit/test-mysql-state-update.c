@@ -90,7 +90,7 @@ static void test_unconfirmed_replication_state_update_times_out(void **state)
 	assert_int_equal(update("1", "epoch=7 writer=b sync=a,b acks=a,b"), -ETIMEDOUT);
 }
 
-static void test_fails_after_concurrent_update(void **state)
+static void test_replication_state_update_fails_after_concurrent_update(void **state)
 {
 	assert_int_equal(update("1", "epoch=8 writer=b sync=a,b acks=a,b"), -ESTALE);
 	assert_int_equal(update("1", "epoch=9 writer=b sync=a,b acks=a,b"), -ESTALE);
@@ -103,7 +103,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(test_replication_state_update_needs_quorum),
 		TEST(test_unconfirmed_replication_state_update_times_out),
-		TEST(test_fails_after_concurrent_update),
+		TEST(test_replication_state_update_fails_after_concurrent_update),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -35,7 +35,7 @@ static void assert_plan(const char *before, const struct sync_set_facts *facts, 
 }
 
 /* The peer may have quorum too, and would then be promoted without the later commits. */
-static void test_keeps_waiting_for_unfenced_peer(void **state)
+static void test_primary_keeps_waiting_for_acks_of_unfenced_peer(void **state)
 {
 	struct sync_set_facts facts = {
 		.requires_ack = true, .commits_stalled = true, .unclean_nodes = nodes("b")};
@@ -45,7 +45,7 @@ static void test_keeps_waiting_for_unfenced_peer(void **state)
 	assert_plan(PAIR, &facts, "a", false);
 }
 
-static void test_commits_alone_after_peer_has_stopped(void **state)
+static void test_primary_commits_without_acks_after_peer_has_stopped(void **state)
 {
 	const struct sync_set_facts facts = {.requires_ack = true, .stopped_nodes = nodes("b")};
 
@@ -53,7 +53,7 @@ static void test_commits_alone_after_peer_has_stopped(void **state)
 }
 
 /* The stopped replica may have been the only one to acknowledge a commit. */
-static void test_remaining_replica_must_have_caught_up(void **state)
+static void test_remaining_replica_stays_in_sync_set_only_if_caught_up(void **state)
 {
 	struct sync_set_facts facts = {
 		.requires_ack = true, .stopped_nodes = nodes("c"), .connected_nodes = nodes("b")};
@@ -79,9 +79,9 @@ static void test_replica_joins_sync_set_only_once_commits_require_acks(void **st
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_keeps_waiting_for_unfenced_peer),
-		TEST(test_commits_alone_after_peer_has_stopped),
-		TEST(test_remaining_replica_must_have_caught_up),
+		TEST(test_primary_keeps_waiting_for_acks_of_unfenced_peer),
+		TEST(test_primary_commits_without_acks_after_peer_has_stopped),
+		TEST(test_remaining_replica_stays_in_sync_set_only_if_caught_up),
 		TEST(test_replica_joins_sync_set_only_once_commits_require_acks),
 	};
 

@@ -41,7 +41,7 @@ static void test_write_fence_spares_healthy_or_read_only_server(void **state)
 	expect(&v, WRITE_FENCE_NO_ACTION);
 }
 
-static void test_write_fence_stops_writes(void **state)
+static void test_write_fence_triggers_on_quorum_loss_or_new_primary(void **state)
 {
 	struct write_fence_facts v = healthy;
 
@@ -56,7 +56,7 @@ static void test_write_fence_stops_writes(void **state)
 }
 
 /* Once the fence has started, it completes even if quorum returns. */
-static void test_write_fence_kills_after_timeout(void **state)
+static void test_write_fence_kills_server_after_timeout(void **state)
 {
 	struct write_fence_facts v = healthy;
 
@@ -311,8 +311,8 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_max_connections_is_raised_and_restored),
 		cmocka_unit_test(test_write_fence_spares_healthy_or_read_only_server),
-		cmocka_unit_test(test_write_fence_stops_writes),
-		cmocka_unit_test(test_write_fence_kills_after_timeout),
+		cmocka_unit_test(test_write_fence_triggers_on_quorum_loss_or_new_primary),
+		cmocka_unit_test(test_write_fence_kills_server_after_timeout),
 		cmocka_unit_test(test_watcher_keeps_latest_report_of_each_node),
 		cmocka_unit_test(test_later_peer_report_does_not_erase_answer_to_our_query),
 		cmocka_unit_test(test_status_table_shows_primary_and_gtid_positions),

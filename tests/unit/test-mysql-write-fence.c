@@ -193,7 +193,7 @@ static void end_job(int result)
 	simulated_end_job(false);
 }
 
-static void test_read_only_server_survives(void **state)
+static void test_write_fence_spares_server_that_became_read_only(void **state)
 {
 	lose_quorum();
 	simulated_wait(RETIRE_MS - 1);
@@ -204,21 +204,21 @@ static void test_read_only_server_survives(void **state)
 	assert_false(server_was_killed());
 }
 
-static void test_kills_server_that_stays_writable(void **state)
+static void test_write_fence_kills_server_that_stays_writable(void **state)
 {
 	lose_quorum();
 	end_job(-EIO);
 	assert_true(server_was_killed());
 }
 
-static void test_kills_server_after_retire_timeout(void **state)
+static void test_write_fence_kills_server_if_stopping_writes_times_out(void **state)
 {
 	lose_quorum();
 	simulated_wait(RETIRE_MS);
 	assert_true(server_was_killed());
 }
 
-static void test_kills_server_if_no_worker_thread_can_start(void **state)
+static void test_write_fence_kills_server_if_no_worker_thread_can_start(void **state)
 {
 	simulated_refuse_jobs(true);
 	world.quorum.status.quorate = false;
@@ -226,7 +226,7 @@ static void test_kills_server_if_no_worker_thread_can_start(void **state)
 	assert_true(server_was_killed());
 }
 
-static void test_spares_server_that_started_meanwhile(void **state)
+static void test_write_fence_spares_server_that_restarted_meanwhile(void **state)
 {
 	lose_quorum();
 	w->server.pid++;
@@ -249,7 +249,7 @@ static void test_exit_of_corosync_stops_writes(void **state)
 	assert_stops_writes(SCORE_LAST_RESORT);
 }
 
-static void test_report_of_next_epoch_stops_writes(void **state)
+static void test_peer_report_with_newer_epoch_stops_writes(void **state)
 {
 	w->reports.count = 1;
 	w->reports.entries[0].report.vote.epoch = EPOCH;
@@ -260,7 +260,7 @@ static void test_report_of_next_epoch_stops_writes(void **state)
 	assert_stops_writes(SCORE_UNPROMOTABLE);
 }
 
-static void test_state_with_another_primary_stops_writes(void **state)
+static void test_replication_state_with_another_primary_stops_writes(void **state)
 {
 	assert_int_equal(repl_state_parse(&w->server.repl, "epoch=8 writer=a sync=a,b acks=a,b"),
 			 0);
@@ -272,7 +272,7 @@ static void test_state_with_another_primary_stops_writes(void **state)
 	assert_stops_writes(SCORE_UNPROMOTABLE);
 }
 
-static void test_reports_failure_once_when_quorum_returns(void **state)
+static void test_write_fence_reports_failure_once_when_quorum_returns(void **state)
 {
 	lose_quorum();
 	end_job(0);
@@ -282,7 +282,7 @@ static void test_reports_failure_once_when_quorum_returns(void **state)
 	assert_int_equal(world.failure_reports, 1);
 }
 
-static void test_restarts_killed_server(void **state)
+static void test_write_fence_restarts_killed_server(void **state)
 {
 	lose_quorum();
 	end_job(-EIO);
@@ -290,7 +290,7 @@ static void test_restarts_killed_server(void **state)
 	assert_non_null(simulated_job());
 }
 
-static void test_does_not_restart_stopped_resource(void **state)
+static void test_write_fence_does_not_restart_stopped_resource(void **state)
 {
 	lose_quorum();
 	end_job(-EIO);
@@ -299,7 +299,7 @@ static void test_does_not_restart_stopped_resource(void **state)
 	assert_null(simulated_job());
 }
 
-static void test_fence_may_act_without_quorum_and_until_writes_stop(void **state)
+static void test_write_fence_is_imminent_from_expiry_until_writes_stop(void **state)
 {
 	assert_false(write_fence_is_imminent(w));
 	world.quorum.expired = true;
@@ -319,19 +319,19 @@ static void test_fence_may_act_without_quorum_and_until_writes_stop(void **state
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_read_only_server_survives),
-		TEST(test_kills_server_that_stays_writable),
-		TEST(test_kills_server_after_retire_timeout),
-		TEST(test_kills_server_if_no_worker_thread_can_start),
-		TEST(test_spares_server_that_started_meanwhile),
+		TEST(test_write_fence_spares_server_that_became_read_only),
+		TEST(test_write_fence_kills_server_that_stays_writable),
+		TEST(test_write_fence_kills_server_if_stopping_writes_times_out),
+		TEST(test_write_fence_kills_server_if_no_worker_thread_can_start),
+		TEST(test_write_fence_spares_server_that_restarted_meanwhile),
 		TEST(test_expired_quorum_stops_writes),
 		TEST(test_exit_of_corosync_stops_writes),
-		TEST(test_report_of_next_epoch_stops_writes),
-		TEST(test_state_with_another_primary_stops_writes),
-		TEST(test_reports_failure_once_when_quorum_returns),
-		TEST(test_restarts_killed_server),
-		TEST(test_does_not_restart_stopped_resource),
-		TEST(test_fence_may_act_without_quorum_and_until_writes_stop),
+		TEST(test_peer_report_with_newer_epoch_stops_writes),
+		TEST(test_replication_state_with_another_primary_stops_writes),
+		TEST(test_write_fence_reports_failure_once_when_quorum_returns),
+		TEST(test_write_fence_restarts_killed_server),
+		TEST(test_write_fence_does_not_restart_stopped_resource),
+		TEST(test_write_fence_is_imminent_from_expiry_until_writes_stop),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

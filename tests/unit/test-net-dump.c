@@ -131,7 +131,7 @@ static void test_reads_netlink_dump_split_over_two_datagrams(void **state)
 }
 
 /* An interrupted dump is repeated, and its partial results are discarded. */
-static void test_interrupted_dump_is_retried(void **state)
+static void test_interrupted_netlink_dump_is_retried(void **state)
 {
 	static const struct move moves[] = {
 		{.addresses = 3},
@@ -146,7 +146,7 @@ static void test_interrupted_dump_is_retried(void **state)
 	assert_int_equal(play.requests, 2);
 }
 
-static void test_inconsistent_dump_times_out(void **state)
+static void test_netlink_dump_that_stays_inconsistent_times_out(void **state)
 {
 	static const struct move moves[] = {
 		{.addresses = 1, .flags = NLM_F_DUMP_INTR, .done = true},
@@ -163,7 +163,7 @@ static void test_inconsistent_dump_times_out(void **state)
 		"cannot list the addresses: the kernel's tables kept changing until the timeout");
 }
 
-static void test_dump_ignores_other_senders_and_requests(void **state)
+static void test_netlink_dump_ignores_other_senders_and_requests(void **state)
 {
 	static const struct move moves[] = {
 		{.error = EINTR},
@@ -196,7 +196,7 @@ static void test_socket_error_fails_netlink_dump(void **state)
 	assert_string_equal(fault.reason, "cannot list the addresses: No buffer space available");
 }
 
-static void test_no_reply_times_out(void **state)
+static void test_netlink_dump_without_reply_times_out(void **state)
 {
 	static const struct move moves[] = {{.error = EAGAIN}};
 	struct fault fault = FAULT_INIT;
@@ -210,12 +210,12 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_reads_netlink_dump_split_over_two_datagrams),
-		cmocka_unit_test(test_interrupted_dump_is_retried),
-		cmocka_unit_test(test_inconsistent_dump_times_out),
-		cmocka_unit_test(test_dump_ignores_other_senders_and_requests),
+		cmocka_unit_test(test_interrupted_netlink_dump_is_retried),
+		cmocka_unit_test(test_netlink_dump_that_stays_inconsistent_times_out),
+		cmocka_unit_test(test_netlink_dump_ignores_other_senders_and_requests),
 		cmocka_unit_test(test_oversized_datagram_fails_netlink_dump),
 		cmocka_unit_test(test_socket_error_fails_netlink_dump),
-		cmocka_unit_test(test_no_reply_times_out),
+		cmocka_unit_test(test_netlink_dump_without_reply_times_out),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -102,7 +102,7 @@ static void test_computes_minimal_changes_between_ipvs_tables(void **state)
 }
 
 /* For any two random tables, applying the changes turns the first into the second. */
-static void test_changes_produce_wanted_table(void **state)
+static void test_computed_changes_produce_wanted_ipvs_table(void **state)
 {
 	srand(7);
 	for (int round = 0; round < 500; round++) {
@@ -135,7 +135,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_computes_minimal_changes_between_ipvs_tables),
-		cmocka_unit_test(test_changes_produce_wanted_table),
+		cmocka_unit_test(test_computed_changes_produce_wanted_ipvs_table),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -57,7 +57,7 @@ static void put_message(struct netlink_bytes *bytes, unsigned int type, unsigned
 	bytes->length += message->nlmsg_len;
 }
 
-static void test_ack_completes_only_matching_request(void **state)
+static void test_netlink_ack_completes_only_matching_request(void **state)
 {
 	struct netlink_bytes bytes;
 	bool interrupted = false;
@@ -67,7 +67,7 @@ static void test_ack_completes_only_matching_request(void **state)
 	assert_int_equal(read_all(&bytes, 2, NULL, &interrupted, NULL), NETLINK_MORE);
 }
 
-static void test_kernel_error_is_returned_with_reason(void **state)
+static void test_netlink_error_is_returned_with_reason(void **state)
 {
 	struct fault fault = FAULT_INIT;
 	struct netlink_bytes bytes;
@@ -120,7 +120,7 @@ static void test_eperm_is_reported_as_permission_error(void **state)
 	assert_int_equal(fault.kind, FAULT_PERM);
 }
 
-static void test_rejects_error_code_out_of_range(void **state)
+static void test_rejects_netlink_error_code_out_of_range(void **state)
 {
 	const struct nlmsgerr payload = {.error = -100000};
 	struct netlink_bytes bytes = {.length = 0};
@@ -145,7 +145,7 @@ static void test_reads_netlink_dump_until_done(void **state)
 	assert_false(interrupted);
 }
 
-static void test_returns_error_at_end_of_dump(void **state)
+static void test_returns_error_at_end_of_netlink_dump(void **state)
 {
 	const int error = -ENOENT;
 	struct netlink_bytes bytes = {.length = 0};
@@ -156,7 +156,7 @@ static void test_returns_error_at_end_of_dump(void **state)
 	assert_int_equal(read_all(&bytes, 1, &tally, &interrupted, NULL), -ENOENT);
 }
 
-static void test_detects_interrupted_dump(void **state)
+static void test_detects_interrupted_netlink_dump(void **state)
 {
 	const int none = 0;
 	struct netlink_bytes bytes = {.length = 0};
@@ -172,7 +172,7 @@ static void test_detects_interrupted_dump(void **state)
 	assert_int_equal(read_all(&bytes, 1, &tally, &interrupted, NULL), NETLINK_DUMP_INTR);
 }
 
-static void test_callback_error_aborts_dump(void **state)
+static void test_callback_error_aborts_netlink_dump(void **state)
 {
 	struct netlink_bytes bytes;
 	struct tally tally = {.answer = -ENOMEM};
@@ -183,7 +183,7 @@ static void test_callback_error_aborts_dump(void **state)
 	assert_int_equal(tally.taken, 1);
 }
 
-static void test_ignores_messages_of_another_request(void **state)
+static void test_ignores_netlink_messages_of_another_request(void **state)
 {
 	struct netlink_bytes bytes;
 	struct tally tally = {.taken = 0};
@@ -194,7 +194,7 @@ static void test_ignores_messages_of_another_request(void **state)
 	assert_int_equal(tally.taken, 0);
 }
 
-static void test_survives_replies_truncated_at_any_length(void **state)
+static void test_survives_netlink_replies_truncated_at_any_length(void **state)
 {
 	static const char *const names[] = {"link", "addresses", "routes-4", "explained-error"};
 	struct netlink_bytes bytes;
@@ -212,7 +212,7 @@ static void test_survives_replies_truncated_at_any_length(void **state)
 	}
 }
 
-static void test_rejects_invalid_message_lengths(void **state)
+static void test_rejects_invalid_netlink_message_lengths(void **state)
 {
 	static const uint32_t hostile[] = {0,	 1,	     15,	 17,	     1000,
 					   4097, 0x7fffffff, 0x80000000, 0x80000010, 0xffffffff};
@@ -253,7 +253,7 @@ static void test_parses_and_validates_netlink_attributes(void **state)
 	assert_int_equal(netlink_parse_attrs(message, 4000, minimums, 3, table), -EBADMSG);
 }
 
-static void test_string_attributes_are_always_terminated(void **state)
+static void test_netlink_string_attributes_are_always_terminated(void **state)
 {
 	struct netlink_bytes bytes;
 	const struct nlattr *attr;
@@ -294,7 +294,7 @@ static void test_unanswered_netlink_request_times_out(void **state)
 }
 
 /* A reply that is already queued is read even after the deadline. */
-static void test_queued_reply_is_read_after_deadline(void **state)
+static void test_queued_netlink_reply_is_read_after_deadline(void **state)
 {
 	const struct deadline deadline = {.at_ns = 1};
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
@@ -324,7 +324,7 @@ static void test_unknown_netlink_protocol_is_an_installation_error(void **state)
 	assert_int_equal(netlink.fd, -1);
 }
 
-static void test_a_request_is_encoded_as_by_libmnl(void **state)
+static void test_netlink_request_is_encoded_as_by_libmnl(void **state)
 {
 	struct netlink netlink = NETLINK_INIT;
 	struct netlink_bytes ours, theirs = {.length = 0};
@@ -358,24 +358,24 @@ static void test_a_request_is_encoded_as_by_libmnl(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_ack_completes_only_matching_request),
-		cmocka_unit_test(test_kernel_error_is_returned_with_reason),
+		cmocka_unit_test(test_netlink_ack_completes_only_matching_request),
+		cmocka_unit_test(test_netlink_error_is_returned_with_reason),
 		cmocka_unit_test(test_error_includes_extended_ack_message),
 		cmocka_unit_test(test_malformed_extended_ack_falls_back_to_errno),
 		cmocka_unit_test(test_eperm_is_reported_as_permission_error),
-		cmocka_unit_test(test_rejects_error_code_out_of_range),
+		cmocka_unit_test(test_rejects_netlink_error_code_out_of_range),
 		cmocka_unit_test(test_reads_netlink_dump_until_done),
-		cmocka_unit_test(test_returns_error_at_end_of_dump),
-		cmocka_unit_test(test_detects_interrupted_dump),
-		cmocka_unit_test(test_callback_error_aborts_dump),
-		cmocka_unit_test(test_ignores_messages_of_another_request),
-		cmocka_unit_test(test_survives_replies_truncated_at_any_length),
-		cmocka_unit_test(test_rejects_invalid_message_lengths),
+		cmocka_unit_test(test_returns_error_at_end_of_netlink_dump),
+		cmocka_unit_test(test_detects_interrupted_netlink_dump),
+		cmocka_unit_test(test_callback_error_aborts_netlink_dump),
+		cmocka_unit_test(test_ignores_netlink_messages_of_another_request),
+		cmocka_unit_test(test_survives_netlink_replies_truncated_at_any_length),
+		cmocka_unit_test(test_rejects_invalid_netlink_message_lengths),
 		cmocka_unit_test(test_parses_and_validates_netlink_attributes),
-		cmocka_unit_test(test_string_attributes_are_always_terminated),
-		cmocka_unit_test(test_a_request_is_encoded_as_by_libmnl),
+		cmocka_unit_test(test_netlink_string_attributes_are_always_terminated),
+		cmocka_unit_test(test_netlink_request_is_encoded_as_by_libmnl),
 		cmocka_unit_test(test_unanswered_netlink_request_times_out),
-		cmocka_unit_test(test_queued_reply_is_read_after_deadline),
+		cmocka_unit_test(test_queued_netlink_reply_is_read_after_deadline),
 		cmocka_unit_test(test_unknown_netlink_protocol_is_an_installation_error),
 	};
 

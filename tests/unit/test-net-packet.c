@@ -205,7 +205,7 @@ static void test_builds_neighbor_solicitation(void **state)
 		   "0101020000005301");
 }
 
-static void test_computes_checksum_of_odd_lengths(void **state)
+static void test_computes_packet_checksum_of_odd_lengths(void **state)
 {
 	const struct inet address = inet_of("2001:db8::10");
 	unsigned char longer[PACKET_BYTES_MAX + 1];
@@ -272,7 +272,7 @@ int main(void)
 		cmocka_unit_test(test_announcement_rejects_wrong_address_family),
 		cmocka_unit_test(test_builds_arp_probe),
 		cmocka_unit_test(test_builds_neighbor_solicitation),
-		cmocka_unit_test(test_computes_checksum_of_odd_lengths),
+		cmocka_unit_test(test_computes_packet_checksum_of_odd_lengths),
 		cmocka_unit_test(test_detects_links_that_use_arp),
 		cmocka_unit_test(test_multicast_uses_broadcast_on_unknown_link_types),
 		cmocka_unit_test(test_longest_hardware_address_fits_in_packet),

@@ -57,7 +57,7 @@ static void test_instance_name_falls_back_to_parameter_or_agent(void **state)
 	assert_string_equal(call.instance, "by its older name");
 }
 
-static void test_file_names_are_percent_encoded(void **state)
+static void test_instance_file_names_are_percent_encoded(void **state)
 {
 	static const char *const cases[][2] = {
 		{"web", "fake-web.state"},
@@ -78,7 +78,7 @@ static void test_file_names_are_percent_encoded(void **state)
 }
 
 /* Different instance names map to different, valid file names. */
-static void test_long_names_get_distinct_short_file_names(void **state)
+static void test_long_instance_names_get_distinct_short_file_names(void **state)
 {
 	static const char fill[] = "x/";
 	char instance[4002] = "", name[512], before[512] = "", first[512] = "";
@@ -99,7 +99,7 @@ static void test_long_names_get_distinct_short_file_names(void **state)
 		}
 }
 
-static void test_long_instance_is_cut_between_characters(void **state)
+static void test_long_instance_name_is_cut_between_characters(void **state)
 {
 	struct fake *fake = *state;
 	char instance[1001] = "";
@@ -210,7 +210,7 @@ static void test_detects_probe_and_promotable_clone(void **state)
 	assert_true(call.promotable);
 }
 
-static void test_load_parses_and_validates_parameters(void **state)
+static void test_loading_config_parses_and_validates_parameters(void **state)
 {
 	struct fake *fake = *state;
 	struct call call = begin(fake, "start");
@@ -265,7 +265,7 @@ static void expect_change(struct call *call, const char *name)
 	assert_string_equal(p ? p->name : "", name);
 }
 
-static void test_detects_non_reloadable_changes(void **state)
+static void test_detects_non_reloadable_parameter_changes(void **state)
 {
 	struct fake *fake = *state;
 	struct call call = begin(fake, "start");
@@ -311,16 +311,16 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(test_instance_name_falls_back_to_parameter_or_agent),
-		TEST(test_file_names_are_percent_encoded),
-		TEST(test_long_names_get_distinct_short_file_names),
-		TEST(test_long_instance_is_cut_between_characters),
+		TEST(test_instance_file_names_are_percent_encoded),
+		TEST(test_long_instance_names_get_distinct_short_file_names),
+		TEST(test_long_instance_name_is_cut_between_characters),
 		TEST(test_deadline_precedes_operation_timeout),
 		TEST(test_invalid_timeout_fails_start_but_not_monitor),
 		TEST(test_parses_ocf_check_level),
 		TEST(test_detects_probe_and_promotable_clone),
-		TEST(test_load_parses_and_validates_parameters),
+		TEST(test_loading_config_parses_and_validates_parameters),
 		TEST(test_record_stores_start_parameters),
-		TEST(test_detects_non_reloadable_changes),
+		TEST(test_detects_non_reloadable_parameter_changes),
 		TEST(test_run_directory_defaults_to_run_quorate),
 	};
 

@@ -47,7 +47,7 @@ static void test_maps_fault_kinds_to_exit_codes(void **state)
 	}
 }
 
-static void test_actions_after_start_return_only_soft_errors(void **state)
+static void test_only_start_promote_and_validate_return_hard_errors(void **state)
 {
 	static const char *const actions[] = {"stop", "demote", "monitor", "reload-agent",
 					      "notify"};
@@ -114,7 +114,7 @@ static void test_exit_reason_is_printed_and_logged(void **state)
 	assert_string_equal(said, "");
 }
 
-static void test_success_is_silent(void **state)
+static void test_successful_action_prints_no_exit_reason(void **state)
 {
 	char said[1024];
 
@@ -149,7 +149,7 @@ static void test_log_level_depends_on_exit_code(void **state)
 }
 
 /* Pacemaker keeps 128 bytes, and a partial character would corrupt its XML. */
-static void test_long_reason_is_cut_between_characters(void **state)
+static void test_long_exit_reason_is_cut_between_characters(void **state)
 {
 	const size_t prefix = strlen("ocf-exit-reason:");
 	char said[1024], reason[201];
@@ -168,7 +168,7 @@ static void test_long_reason_is_cut_between_characters(void **state)
 	assert_string_equal(said + strlen(said) - 4, "xé\n");
 }
 
-static void test_terminal_shows_reason_without_prefix(void **state)
+static void test_terminal_shows_exit_reason_without_prefix(void **state)
 {
 	AUTO_CLOSE int terminal = posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC);
 	AUTO_CLOSE int saved = dup(STDERR_FILENO);
@@ -194,13 +194,13 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(test_maps_fault_kinds_to_exit_codes),
-		TEST(test_actions_after_start_return_only_soft_errors),
+		TEST(test_only_start_promote_and_validate_return_hard_errors),
 		TEST(test_probe_maps_setup_errors_to_not_running),
 		TEST(test_exit_reason_is_printed_and_logged),
-		TEST(test_success_is_silent),
+		TEST(test_successful_action_prints_no_exit_reason),
 		TEST(test_log_level_depends_on_exit_code),
-		TEST(test_long_reason_is_cut_between_characters),
-		TEST(test_terminal_shows_reason_without_prefix),
+		TEST(test_long_exit_reason_is_cut_between_characters),
+		TEST(test_terminal_shows_exit_reason_without_prefix),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -20,7 +20,7 @@ static void expect(const char *text, const char *markdown)
 	assert_string_equal(page.data, markdown);
 }
 
-static void test_paragraphs_are_unwrapped(void **state)
+static void test_markdown_paragraphs_are_unwrapped(void **state)
 {
 	expect("", "");
 	expect("one\ntwo  three\n\nfour", "\none two three\n\nfour\n");
@@ -40,7 +40,7 @@ static void test_block_markup_is_escaped_at_line_starts(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_paragraphs_are_unwrapped),
+		cmocka_unit_test(test_markdown_paragraphs_are_unwrapped),
 		cmocka_unit_test(test_inline_markup_is_escaped),
 		cmocka_unit_test(test_block_markup_is_escaped_at_line_starts),
 	};

@@ -191,7 +191,7 @@ static void test_accepts_all_boolean_spellings(void **state)
 	}
 }
 
-static void test_invalid_values_get_specific_errors(void **state)
+static void test_invalid_parameter_values_get_specific_errors(void **state)
 {
 	static const char *const cases[][3] = {
 		{"integer", "-6", "integer must be a whole number from -5 to 100, not '-6'"},
@@ -233,7 +233,7 @@ static void test_invalid_values_get_specific_errors(void **state)
 }
 
 /* For any value, the error message is one line of complete characters. */
-static void test_error_sanitizes_quoted_value(void **state)
+static void test_parameter_error_sanitizes_quoted_value(void **state)
 {
 	read_badly(VALUES("string", "x", "integer", "a\nb\x1b[31m\xff"),
 		   "integer must be a whole number from -5 to 100, not 'a b [31m?'");
@@ -242,7 +242,7 @@ static void test_error_sanitizes_quoted_value(void **state)
 		   "integer must be a whole number from -5 to 100, not 'xäöüäöüäöüäöüäöüäöüä?'");
 }
 
-static void test_deprecated_names_work_with_a_warning(void **state)
+static void test_deprecated_parameter_names_work_with_a_warning(void **state)
 {
 	struct every *every = read_well(&every_agent, VALUES("cord", "c"));
 	const char *const *values = VALUES("word", "w", "string", "", "useless", "1", "cord", "c");
@@ -338,9 +338,9 @@ int main(void)
 		TEST(test_defaults_apply_to_empty_parameters),
 		TEST(test_parses_every_parameter_type),
 		TEST(test_accepts_all_boolean_spellings),
-		TEST(test_invalid_values_get_specific_errors),
-		TEST(test_error_sanitizes_quoted_value),
-		TEST(test_deprecated_names_work_with_a_warning),
+		TEST(test_invalid_parameter_values_get_specific_errors),
+		TEST(test_parameter_error_sanitizes_quoted_value),
+		TEST(test_deprecated_parameter_names_work_with_a_warning),
 		TEST(test_finds_parameter_by_exact_name),
 		TEST(test_reads_ocf_reskey_variables),
 		TEST(test_secret_files_must_be_private),

@@ -96,7 +96,7 @@ static void live(struct fake *fake)
 	expect_told(fake, "");
 }
 
-static void test_lifecycle_works_with_standby_process(void **state)
+static void test_clone_lifecycle_works_with_standby_process(void **state)
 {
 	struct fake *fake = *state;
 
@@ -105,7 +105,7 @@ static void test_lifecycle_works_with_standby_process(void **state)
 	expect(fake, "monitor", OCF_NOT_RUNNING, "a is not here");
 }
 
-static void test_lifecycle_works_without_standby_process(void **state)
+static void test_clone_lifecycle_works_without_standby_process(void **state)
 {
 	struct fake *fake = *state;
 
@@ -263,7 +263,7 @@ static void test_monitor_skips_repair_while_locked(void **state)
 }
 
 /* From any state, a start results in an unpromoted instance. */
-static void test_actions_succeed_from_every_state(void **state)
+static void test_clone_actions_succeed_from_every_state(void **state)
 {
 	struct fake *fake = *state;
 
@@ -285,7 +285,7 @@ static void test_actions_succeed_from_every_state(void **state)
 	}
 }
 
-static void test_score_is_sent_only_on_change_or_probe(void **state)
+static void test_promotion_score_is_sent_only_on_change_or_probe(void **state)
 {
 	struct fake *fake = *state;
 
@@ -310,7 +310,7 @@ static void test_score_is_sent_only_on_change_or_probe(void **state)
 	expect_told(fake, "web=-960 web=-960 ");
 }
 
-static void test_failed_score_update_is_retried(void **state)
+static void test_failed_promotion_score_update_is_retried(void **state)
 {
 	struct fake *fake = *state;
 
@@ -404,7 +404,7 @@ static void test_failed_demote_keeps_active_role(void **state)
 	expect_told(fake, "");
 }
 
-static void test_demote_handles_missing_service_or_record(void **state)
+static void test_demote_succeeds_without_service_or_run_record(void **state)
 {
 	struct fake *fake = *state;
 
@@ -445,22 +445,22 @@ static void test_master_max_marks_clone_as_promotable(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_lifecycle_works_with_standby_process),
-		TEST(test_lifecycle_works_without_standby_process),
+		TEST(test_clone_lifecycle_works_with_standby_process),
+		TEST(test_clone_lifecycle_works_without_standby_process),
 		TEST(test_monitor_maps_role_and_state_to_exit_code),
 		TEST(test_lagging_standby_sets_degraded_attribute),
 		TEST(test_promoted_warning_sets_degraded_attribute),
 		TEST(test_clears_attributes_of_an_earlier_release),
 		TEST(test_monitor_repairs_broken_instance),
 		TEST(test_monitor_skips_repair_while_locked),
-		TEST(test_actions_succeed_from_every_state),
-		TEST(test_score_is_sent_only_on_change_or_probe),
-		TEST(test_failed_score_update_is_retried),
+		TEST(test_clone_actions_succeed_from_every_state),
+		TEST(test_promotion_score_is_sent_only_on_change_or_probe),
+		TEST(test_failed_promotion_score_update_is_retried),
 		TEST(test_monitor_does_not_write_record_while_locked),
 		TEST(test_failed_start_is_rolled_back),
 		TEST(test_failed_promote_returns_to_standby),
 		TEST(test_failed_demote_keeps_active_role),
-		TEST(test_demote_handles_missing_service_or_record),
+		TEST(test_demote_succeeds_without_service_or_run_record),
 		TEST(test_stop_of_an_orphan_deletes_its_score),
 		TEST(test_master_max_marks_clone_as_promotable),
 	};

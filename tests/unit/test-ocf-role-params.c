@@ -55,7 +55,7 @@ static void test_invalid_parameters_fail_start_but_not_stop(void **state)
 }
 
 /* A running instance is identified by its record. */
-static void test_invalid_change_falls_back_to_record(void **state)
+static void test_invalid_parameter_change_falls_back_to_run_record(void **state)
 {
 	struct fake *fake = *state;
 
@@ -202,7 +202,7 @@ static void test_failed_start_leaves_old_instance_stopped(void **state)
 	assert_int_equal(scratch_count(fake->scratch, ".state"), 0);
 }
 
-static void test_stop_covers_old_and_new_parameters(void **state)
+static void test_stop_stops_instances_with_old_and_new_parameters(void **state)
 {
 	struct fake *fake = *state;
 
@@ -322,7 +322,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(test_invalid_parameters_fail_start_but_not_stop),
-		TEST(test_invalid_change_falls_back_to_record),
+		TEST(test_invalid_parameter_change_falls_back_to_run_record),
 		TEST(test_stop_fails_if_record_and_parameters_are_invalid),
 		TEST(test_monitor_accepts_record_of_a_later_release),
 		TEST(test_stop_uses_only_valid_parameters),
@@ -330,7 +330,7 @@ int main(void)
 		TEST(test_reloadable_change_does_not_restart),
 		TEST(test_start_fails_if_old_instance_keeps_running),
 		TEST(test_failed_start_leaves_old_instance_stopped),
-		TEST(test_stop_covers_old_and_new_parameters),
+		TEST(test_stop_stops_instances_with_old_and_new_parameters),
 		TEST(test_stop_tries_both_instances_if_one_fails),
 		TEST(test_demote_with_new_parameters_stops_old_instance),
 		TEST(test_monitor_reloads_parameters_after_demote),

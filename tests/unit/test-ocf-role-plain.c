@@ -55,7 +55,7 @@ static void test_primitive_starts_monitors_and_stops(void **state)
 /*
  * The view of check_host is passed to the steps that directly follow, and discarded after a change.
  */
-static void test_cached_state_is_dropped_after_changes(void **state)
+static void test_host_check_cache_is_dropped_before_stop_or_standby(void **state)
 {
 	struct fake *fake = *state;
 
@@ -174,7 +174,7 @@ static void test_reload_rejects_non_reloadable_change(void **state)
 }
 
 /* Warnings during a successful action do not become its exit reason. */
-static void test_success_gives_no_reason(void **state)
+static void test_warnings_of_successful_action_set_no_exit_reason(void **state)
 {
 	static const char *const actions[] = {"start",	 "monitor", "reload-agent",
 					      "promote", "demote",  "stop"};
@@ -187,7 +187,7 @@ static void test_success_gives_no_reason(void **state)
 	}
 }
 
-static void test_optional_callbacks_may_be_null(void **state)
+static void test_optional_role_callbacks_may_be_null(void **state)
 {
 	static const char *const actions[] = {"start", "monitor", "reload-agent", "stop"};
 	struct fake *fake = *state;
@@ -221,7 +221,7 @@ static void test_promote_and_demote_are_idempotent(void **state)
 	assert_string_equal(fake_scores(fake, text), "");
 }
 
-static void test_instances_are_independent(void **state)
+static void test_stopping_one_resource_leaves_another_running(void **state)
 {
 	struct fake *fake = *state;
 
@@ -243,16 +243,16 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(test_primitive_starts_monitors_and_stops),
-		TEST(test_cached_state_is_dropped_after_changes),
+		TEST(test_host_check_cache_is_dropped_before_stop_or_standby),
 		TEST(test_monitor_maps_state_to_exit_code),
 		TEST(test_start_succeeds_from_every_state),
 		TEST(test_stop_succeeds_from_every_state),
 		TEST(test_reload_applies_and_records_parameters),
 		TEST(test_reload_rejects_non_reloadable_change),
-		TEST(test_success_gives_no_reason),
-		TEST(test_optional_callbacks_may_be_null),
+		TEST(test_warnings_of_successful_action_set_no_exit_reason),
+		TEST(test_optional_role_callbacks_may_be_null),
 		TEST(test_promote_and_demote_are_idempotent),
-		TEST(test_instances_are_independent),
+		TEST(test_stopping_one_resource_leaves_another_running),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

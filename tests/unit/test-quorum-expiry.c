@@ -94,7 +94,7 @@ static void test_quorum_expires_after_one_ring_timeout_if_corosync_hangs(void **
 	assert_expires_at(RING_MS);
 }
 
-static void test_refused_connection_is_no_response(void **state)
+static void test_refused_corosync_connection_counts_as_no_response(void **state)
 {
 	world.corosync = COROSYNC_REFUSES;
 	assert_expires_at(RING_MS);
@@ -107,7 +107,7 @@ static void test_failure_to_start_query_thread_counts_as_no_response(void **stat
 }
 
 /* The other nodes may have formed a ring meanwhile. */
-static void test_late_response_does_not_undo_a_freeze(void **state)
+static void test_late_corosync_response_does_not_delay_quorum_expiry(void **state)
 {
 	world.corosync = COROSYNC_FROZEN;
 	run_until(RING_MS - 1000);
@@ -115,28 +115,28 @@ static void test_late_response_does_not_undo_a_freeze(void **state)
 	assert_expires_at(RING_MS);
 }
 
-static void test_restarting_running_timer_does_not_delay_expiry(void **state)
+static void test_restarting_running_timer_does_not_delay_quorum_expiry(void **state)
 {
 	run_until(RING_MS);
 	quorum_expiry_start_timer(&world.expiry, simulated_now());
 	assert_expires_at(HEALTHY_LIMIT_MS);
 }
 
-static void test_long_stall_leaves_only_the_grace_period(void **state)
+static void test_quorum_expires_one_grace_period_after_long_stall(void **state)
 {
 	simulated_stall(RING_MS);
 	quorum_expiry_record_stall(&world.expiry, RING_MS);
 	assert_expires_at(1000 + RING_MS + POST_STALL_GRACE_MS);
 }
 
-static void test_short_stall_changes_nothing(void **state)
+static void test_short_process_stall_does_not_change_quorum_expiry(void **state)
 {
 	simulated_stall(1000);
 	quorum_expiry_record_stall(&world.expiry, 1000);
 	assert_expires_at(HEALTHY_LIMIT_MS);
 }
 
-static void test_confirmation_resets_the_timer(void **state)
+static void test_quorum_confirmation_resets_expiry_timer(void **state)
 {
 	quorum_expiry_record_stall(&world.expiry, RING_MS);
 	quorum_expiry_stop_timer(&world.expiry);
@@ -153,13 +153,13 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(test_quorum_lasts_two_ring_timeouts_if_corosync_responds),
 		TEST(test_quorum_expires_after_one_ring_timeout_if_corosync_hangs),
-		TEST(test_refused_connection_is_no_response),
+		TEST(test_refused_corosync_connection_counts_as_no_response),
 		TEST(test_failure_to_start_query_thread_counts_as_no_response),
-		TEST(test_late_response_does_not_undo_a_freeze),
-		TEST(test_restarting_running_timer_does_not_delay_expiry),
-		TEST(test_long_stall_leaves_only_the_grace_period),
-		TEST(test_short_stall_changes_nothing),
-		TEST(test_confirmation_resets_the_timer),
+		TEST(test_late_corosync_response_does_not_delay_quorum_expiry),
+		TEST(test_restarting_running_timer_does_not_delay_quorum_expiry),
+		TEST(test_quorum_expires_one_grace_period_after_long_stall),
+		TEST(test_short_process_stall_does_not_change_quorum_expiry),
+		TEST(test_quorum_confirmation_resets_expiry_timer),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

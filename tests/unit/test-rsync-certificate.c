@@ -78,7 +78,7 @@ static void test_identity_is_read_from_certificate(void **state)
 	assert_int_equal(certificate_identity_flags("/no/such/file", "n1", &address), 0);
 }
 
-static void test_verify_option_matches_identity(void **state)
+static void test_openssl_verify_option_matches_certificate_identity(void **state)
 {
 	static const struct {
 		uint32_t flags;
@@ -108,7 +108,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_identity_is_read_from_certificate,
 						scratch_setup, scratch_teardown),
-		cmocka_unit_test(test_verify_option_matches_identity),
+		cmocka_unit_test(test_openssl_verify_option_matches_certificate_identity),
 	};
 
 	return cmocka_run_group_tests_name("rsync-certificate", tests, NULL, NULL);

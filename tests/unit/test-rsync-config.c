@@ -24,7 +24,7 @@ static int read_config(const char *text, struct rsync_config **config, struct re
 	return config_read(record, config, fault);
 }
 
-static void test_omitted_parameters_get_defaults(void **state)
+static void test_omitted_rsync_parameters_get_defaults(void **state)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_CONFIG struct rsync_config *c = NULL;
@@ -43,7 +43,7 @@ static void test_omitted_parameters_get_defaults(void **state)
 	assert_true(c->preserve_owner && c->keep_partial_files);
 }
 
-static void test_invalid_parameters_are_refused(void **state)
+static void test_invalid_rsync_parameters_are_refused(void **state)
 {
 	static const char *const rows[][2] = {
 		{"", "secrets_file"},
@@ -81,7 +81,7 @@ static void test_invalid_parameters_are_refused(void **state)
 	}
 }
 
-static void test_hooks_are_parsed(void **state)
+static void test_parses_hook_patterns_and_commands(void **state)
 {
 	AUTO_HOOK_LIST struct hook_list list = HOOK_LIST_INIT;
 	struct fault fault = FAULT_INIT;
@@ -101,9 +101,9 @@ static void test_hooks_are_parsed(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_omitted_parameters_get_defaults),
-		cmocka_unit_test(test_invalid_parameters_are_refused),
-		cmocka_unit_test(test_hooks_are_parsed),
+		cmocka_unit_test(test_omitted_rsync_parameters_get_defaults),
+		cmocka_unit_test(test_invalid_rsync_parameters_are_refused),
+		cmocka_unit_test(test_parses_hook_patterns_and_commands),
 	};
 
 	return cmocka_run_group_tests_name("rsync-config", tests, NULL, NULL);

@@ -466,7 +466,7 @@ static void test_queued_events_use_new_path_of_renamed_directory(void **state)
 }
 
 /* A directory that has become a link is not followed. */
-static void test_links_are_not_followed(void **state)
+static void test_directory_watcher_does_not_follow_symlinks(void **state)
 {
 	AUTO_CHANGES struct changes found = CHANGES_INIT(0);
 	struct watch *w = *state;
@@ -502,7 +502,7 @@ int main(void)
 		OF_BOTH(test_detects_replacement_of_all_directory_content),
 		OF_BOTH(test_queued_events_use_new_path_of_renamed_directory),
 		OF_KIND(inotify, test_event_queue_overflow_requests_full_sync),
-		OF_KIND(inotify, test_links_are_not_followed),
+		OF_KIND(inotify, test_directory_watcher_does_not_follow_symlinks),
 		cmocka_unit_test(test_too_many_top_level_entries_disable_replacement_detection),
 	};
 

@@ -30,7 +30,7 @@ static uint64_t stored_sequence(const struct local_copy *copy)
 	return state_file.lineage.position.sequence;
 }
 
-static void test_position_is_stored_after_its_files(void **state)
+static void test_sync_position_is_saved_after_files_are_flushed(void **state)
 {
 	struct scratch *scratch = *state;
 	struct rsync_config config = {.directory = scratch->directory};
@@ -88,7 +88,7 @@ static void test_conflict_copy_is_flushed_to_disk(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(test_position_is_stored_after_its_files),
+		TEST(test_sync_position_is_saved_after_files_are_flushed),
 		TEST(test_generation_token_is_flushed_to_disk),
 		TEST(test_conflict_copy_is_flushed_to_disk),
 	};

@@ -123,7 +123,7 @@ static void test_matches_paths_against_hook_patterns(void **state)
 }
 
 /* Patterns with many stars take no exponential time. */
-static void test_backtracking_is_bounded(void **state)
+static void test_pattern_with_many_wildcards_matches_in_bounded_time(void **state)
 {
 	char path[4001];
 
@@ -147,8 +147,9 @@ int main(void)
 						scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_matches_paths_against_hook_patterns,
 						scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_backtracking_is_bounded, scratch_setup,
-						scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_pattern_with_many_wildcards_matches_in_bounded_time, scratch_setup,
+			scratch_teardown),
 	};
 
 	return cmocka_run_group_tests_name("rsync-filter", tests, NULL, NULL);

@@ -143,7 +143,7 @@ static void test_refuses_target_that_lost_its_generation_token(void **state)
 	assert_int_equal(guard_check_target(&limits, &view, 0, &fault), 0);
 }
 
-static void test_inspection_reports_token_and_mount_state(void **state)
+static void test_directory_inspection_reports_generation_and_mount_state(void **state)
 {
 	static const char *const damaged[] = {
 		"",
@@ -235,7 +235,7 @@ static void test_directory_ranking_ignores_excluded_files(void **state)
 	assert_true(guard_measure_content(scratch->directory, &filter) > stock);
 }
 
-static void test_saves_and_loads_state_file(void **state)
+static void test_saves_and_loads_rsync_state_file(void **state)
 {
 	struct scratch *scratch = *state;
 	const struct state_file told = {.lineage = {.position = {7, 77, 8},
@@ -302,14 +302,15 @@ int main(void)
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_refuses_target_that_lost_its_generation_token,
 						scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_inspection_reports_token_and_mount_state,
-						scratch_setup, scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_directory_inspection_reports_generation_and_mount_state, scratch_setup,
+			scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_refuses_symlink_in_place_of_private_directory,
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_directory_ranking_ignores_excluded_files,
 						scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_saves_and_loads_state_file, scratch_setup,
-						scratch_teardown),
+		cmocka_unit_test_setup_teardown(test_saves_and_loads_rsync_state_file,
+						scratch_setup, scratch_teardown),
 	};
 
 	return cmocka_run_group_tests_name("rsync-guard", tests, NULL, NULL);

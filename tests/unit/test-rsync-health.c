@@ -14,7 +14,7 @@
 #include "rsync/config.h"
 #include "rsync/health.h"
 
-static void test_status_round_trip(void **state)
+static void test_rsync_daemon_status_round_trip(void **state)
 {
 	const struct status printed = {.is_source = true,
 				       .quorate = true,
@@ -102,7 +102,7 @@ static void test_daemon_status_maps_to_resource_state(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_status_round_trip),
+		cmocka_unit_test(test_rsync_daemon_status_round_trip),
 		cmocka_unit_test(test_daemon_status_maps_to_resource_state),
 	};
 

@@ -302,7 +302,7 @@ static void test_reported_sync_position_waits_for_pending_large_file(void **stat
 }
 
 /* A file that is gone at the source must not appear here. */
-static void test_deleted_file_leaves_queue(void **state)
+static void test_deleted_large_file_leaves_transfer_queue(void **state)
 {
 	static const struct measured film = {"d/film", 700 * MB};
 	struct world *w = *state;
@@ -382,7 +382,7 @@ int main(void)
 		WITH_WORLD(test_large_file_waits_for_free_space),
 		WITH_WORLD(test_space_is_reserved_for_running_transfer),
 		WITH_WORLD(test_reported_sync_position_waits_for_pending_large_file),
-		WITH_WORLD(test_deleted_file_leaves_queue),
+		WITH_WORLD(test_deleted_large_file_leaves_transfer_queue),
 		WITH_WORLD(test_large_file_queue_overflow_requests_another_sync),
 		WITH_WORLD(test_computes_large_file_size_threshold),
 		WITH_WORLD(test_bandwidth_limit_pauses_transfers),

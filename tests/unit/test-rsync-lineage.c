@@ -59,7 +59,7 @@ static void test_classifies_copies_as_older_newer_or_diverged(void **state)
 	}
 }
 
-static void test_rejects_malformed_history(void **state)
+static void test_rejects_malformed_generation_history(void **state)
 {
 	static const char *const texts[] = {"",
 					    "1:1:1",
@@ -93,7 +93,7 @@ struct model_copy {
 };
 
 /* Nodes are promoted, written to and copied at random. A history must order them as their events do. */
-static void test_lineage_contains_a_copy_only_with_all_its_writes(void **state)
+static void test_history_includes_other_copy_only_with_all_its_writes(void **state)
 {
 	for (unsigned seed = 1; seed <= 300; seed++) {
 		struct model_copy copies[4] = {{.events = 0}};
@@ -155,7 +155,7 @@ static void test_record_of_received_file_survives_promotions(void **state)
 }
 
 /* Version 1 has a header and buckets of 512 bytes. A hash in the wrong bucket is not a receipt. */
-static void test_reads_receipts_in_version_1_format(void **state)
+static void test_reads_received_file_records_in_version_1_format(void **state)
 {
 	struct scratch *scratch = *state;
 	const uint64_t valid = hash_text("valid"), stale = hash_text("stale");
@@ -180,13 +180,14 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_classifies_copies_as_older_newer_or_diverged),
-		cmocka_unit_test(test_rejects_malformed_history),
+		cmocka_unit_test(test_rejects_malformed_generation_history),
 		cmocka_unit_test(test_copy_older_than_retained_history_counts_as_diverged),
-		cmocka_unit_test(test_lineage_contains_a_copy_only_with_all_its_writes),
+		cmocka_unit_test(test_history_includes_other_copy_only_with_all_its_writes),
 		cmocka_unit_test_setup_teardown(test_record_of_received_file_survives_promotions,
 						scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_reads_receipts_in_version_1_format,
-						scratch_setup, scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_reads_received_file_records_in_version_1_format, scratch_setup,
+			scratch_teardown),
 	};
 
 	return cmocka_run_group_tests_name("rsync-lineage", tests, NULL, NULL);

@@ -15,7 +15,7 @@
 #include "rsync/state/changes.h"
 #include "rsync/state/message.h"
 
-static void test_changes_round_trip(void **state)
+static void test_change_list_message_round_trip(void **state)
 {
 	AUTO_CHANGES struct changes sent = CHANGES_INIT(10), received = CHANGES_INIT(10);
 	AUTO_BUF struct buf bytes = BUF_INIT;
@@ -78,7 +78,7 @@ static void test_large_change_list_is_split_into_messages(void **state)
 	assert_in_range(pieces, 18, 20);
 }
 
-static void test_state_round_trip(void **state)
+static void test_node_state_message_round_trip(void **state)
 {
 	AUTO_BUF struct buf bytes = BUF_INIT;
 	struct message_state sent = {.role = MESSAGE_ROLE_SOURCE,
@@ -104,7 +104,7 @@ static void test_state_round_trip(void **state)
 	assert_string_equal(d.state.error, "no   way");
 }
 
-static void test_history_round_trip(void **state)
+static void test_generation_history_message_round_trip(void **state)
 {
 	const struct message_state sent = {.role = MESSAGE_ROLE_SOURCE, .error = "text"};
 	struct lineage lineage = {.parent_count = 0};
@@ -125,7 +125,7 @@ static void test_history_round_trip(void **state)
 }
 
 /* A truncated or modified message is rejected, unless its paths are still valid. */
-static void test_rejects_malformed_messages(void **state)
+static void test_rejects_malformed_rsync_cluster_messages(void **state)
 {
 	AUTO_CHANGES struct changes sent = CHANGES_INIT(10);
 	AUTO_BUF struct buf bytes = BUF_INIT;
@@ -148,12 +148,12 @@ static void test_rejects_malformed_messages(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_changes_round_trip),
+		cmocka_unit_test(test_change_list_message_round_trip),
 		cmocka_unit_test(test_full_sync_announcement_round_trips),
 		cmocka_unit_test(test_large_change_list_is_split_into_messages),
-		cmocka_unit_test(test_state_round_trip),
-		cmocka_unit_test(test_rejects_malformed_messages),
-		cmocka_unit_test(test_history_round_trip),
+		cmocka_unit_test(test_node_state_message_round_trip),
+		cmocka_unit_test(test_rejects_malformed_rsync_cluster_messages),
+		cmocka_unit_test(test_generation_history_message_round_trip),
 	};
 
 	return cmocka_run_group_tests_name("rsync-message", tests, NULL, NULL);

@@ -126,7 +126,7 @@ static void test_node_with_most_content_becomes_first_source(void **state)
 }
 
 /* The administrator has accepted this directory, so it gets a higher score than the source. */
-static void test_accepted_copy_scores_higher_than_source(void **state)
+static void test_copy_accepted_by_administrator_scores_higher_than_source(void **state)
 {
 	struct node_table node_table = {.count = 0};
 
@@ -163,7 +163,7 @@ static void test_member_list_ignores_nodes_beyond_limit(void **state)
 	assert_int_equal(node_table_highest_generation(&node_table), NODE_TABLE_ENTRIES_MAX);
 }
 
-static void test_member_that_misses_a_query_is_stale(void **state)
+static void test_node_table_tracks_members_that_owe_a_query_reply(void **state)
 {
 	struct node_table node_table = {.count = 0};
 	uint64_t queried;
@@ -186,10 +186,10 @@ int main(void)
 		cmocka_unit_test(test_source_with_highest_generation_is_selected),
 		cmocka_unit_test(test_promotion_score_prefers_newest_complete_copy),
 		cmocka_unit_test(test_node_with_most_content_becomes_first_source),
-		cmocka_unit_test(test_accepted_copy_scores_higher_than_source),
+		cmocka_unit_test(test_copy_accepted_by_administrator_scores_higher_than_source),
 		cmocka_unit_test(test_member_list_ignores_nodes_beyond_limit),
 		cmocka_unit_test(test_target_scores_stay_constant_while_source_runs),
-		cmocka_unit_test(test_member_that_misses_a_query_is_stale),
+		cmocka_unit_test(test_node_table_tracks_members_that_owe_a_query_reply),
 		cmocka_unit_test(test_infers_history_of_source_running_older_release),
 	};
 

@@ -35,7 +35,7 @@ static void test_replacement_time_of_directory_applies_to_its_files(void **state
 	changes_clear(&r.paths);
 }
 
-static void test_malformed_records_are_rejected(void **state)
+static void test_malformed_replaced_file_records_are_rejected(void **state)
 {
 	struct replaced_files r = {.all_replaced_at = 0};
 
@@ -47,7 +47,7 @@ static void test_malformed_records_are_rejected(void **state)
 	assert_true(r.scanning);
 }
 
-static void test_overflow_still_reports_oldest_paths_as_replaced(void **state)
+static void test_full_replaced_file_list_still_covers_oldest_paths(void **state)
 {
 	const int count = 3 * REPLACED_PATHS_MAX;
 	struct replaced_files r = {.all_replaced_at = 0};
@@ -69,8 +69,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_replacement_time_of_directory_applies_to_its_files),
-		cmocka_unit_test(test_malformed_records_are_rejected),
-		cmocka_unit_test(test_overflow_still_reports_oldest_paths_as_replaced),
+		cmocka_unit_test(test_malformed_replaced_file_records_are_rejected),
+		cmocka_unit_test(test_full_replaced_file_list_still_covers_oldest_paths),
 	};
 
 	return cmocka_run_group_tests_name("rsync-replaced-record", tests, NULL, NULL);

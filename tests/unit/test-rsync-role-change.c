@@ -108,7 +108,7 @@ static void test_promotion_starts_source_with_highest_generation(void **state)
  * A daemon that is killed between the two writes leaves a token that is newer than the state file,
  * never older.
  */
-static void test_promotion_writes_token_before_state_file(void **state)
+static void test_promotion_writes_generation_token_before_state_file(void **state)
 {
 	struct world *w = *state;
 
@@ -144,7 +144,7 @@ static void test_promotion_waits_for_quorum_old_source_and_running_sync(void **s
 	assert_null(w->daemon.target);
 }
 
-static void test_promotion_times_out(void **state)
+static void test_promotion_times_out_without_quorum_or_with_old_source(void **state)
 {
 	struct world *w = *state;
 
@@ -163,7 +163,7 @@ static void test_promotion_times_out(void **state)
 	assert_int_equal(token(w), 0);
 }
 
-static void test_unfit_copy_is_not_promoted(void **state)
+static void test_unmounted_empty_or_older_copy_is_not_promoted(void **state)
 {
 	struct world *w = *state;
 
@@ -216,7 +216,7 @@ static void test_directory_hidden_by_mount_starts_new_history(void **state)
 		lineage_contains(&w->daemon.local_copy.state.lineage, &(struct position){5, 0, 1}));
 }
 
-static void test_outdated_copy_is_refused(void **state)
+static void test_copy_that_missed_a_change_is_not_promoted(void **state)
 {
 	struct world *w = *state;
 
@@ -257,7 +257,7 @@ static void test_demotion_cancels_starting_source(void **state)
 	be_source(w);
 }
 
-static void test_announcements_advance_sequence(void **state)
+static void test_change_announcements_advance_sequence_number(void **state)
 {
 	struct world *w = *state;
 	AUTO_CHANGES struct changes changes = CHANGES_INIT(100000);
@@ -317,7 +317,7 @@ static void test_demotion_waits_for_targets_to_catch_up(void **state)
 	assert_true(w->demote.answered && !w->demote.result);
 }
 
-static void test_demotion_times_out(void **state)
+static void test_demotion_stops_waiting_for_lagging_target_at_timeout(void **state)
 {
 	struct world *w = *state;
 
@@ -442,7 +442,7 @@ static void test_quorum_loss_suspends_source(void **state)
 	assert_int_equal(w->daemon.role, ROLE_TARGET);
 }
 
-static void test_lost_directory_stops_source(void **state)
+static void test_source_stops_when_its_directory_is_unmounted(void **state)
 {
 	struct world *w = *state;
 	struct fault fault = FAULT_INIT;
@@ -460,7 +460,7 @@ static void test_lost_directory_stops_source(void **state)
 	assert_null(w->daemon.source);
 }
 
-static void test_rollback_needs_snapshot_source(void **state)
+static void test_rollback_needs_snapshot_mode_and_source_role(void **state)
 {
 	struct world *w = *state;
 
@@ -481,26 +481,26 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WITH_WORLD(test_promotion_starts_source_with_highest_generation),
-		WITH_WORLD(test_promotion_writes_token_before_state_file),
+		WITH_WORLD(test_promotion_writes_generation_token_before_state_file),
 		WITH_WORLD(test_promotion_waits_for_quorum_old_source_and_running_sync),
-		WITH_WORLD(test_promotion_times_out),
-		WITH_WORLD(test_unfit_copy_is_not_promoted),
+		WITH_WORLD(test_promotion_times_out_without_quorum_or_with_old_source),
+		WITH_WORLD(test_unmounted_empty_or_older_copy_is_not_promoted),
 		WITH_WORLD(test_promotion_records_parent_generation),
 		WITH_WORLD(test_directory_hidden_by_mount_starts_new_history),
-		WITH_WORLD(test_outdated_copy_is_refused),
+		WITH_WORLD(test_copy_that_missed_a_change_is_not_promoted),
 		WITH_WORLD(test_promotion_fails_if_rsync_server_cannot_start),
 		WITH_WORLD(test_demotion_cancels_starting_source),
-		WITH_WORLD(test_announcements_advance_sequence),
+		WITH_WORLD(test_change_announcements_advance_sequence_number),
 		WITH_WORLD(test_demotion_waits_for_targets_to_catch_up),
-		WITH_WORLD(test_demotion_times_out),
+		WITH_WORLD(test_demotion_stops_waiting_for_lagging_target_at_timeout),
 		WITH_WORLD(test_demotion_with_lagging_target_enables_conflict_saving),
 		WITH_WORLD(test_demotion_without_quorum_enables_conflict_saving),
 		WITH_WORLD(test_demotion_without_targets_enables_conflict_saving),
 		WITH_WORLD(test_demotion_cancels_pending_promotion),
 		WITH_WORLD(test_source_steps_down_for_newer_generation),
 		WITH_WORLD(test_quorum_loss_suspends_source),
-		WITH_WORLD(test_lost_directory_stops_source),
-		WITH_WORLD(test_rollback_needs_snapshot_source),
+		WITH_WORLD(test_source_stops_when_its_directory_is_unmounted),
+		WITH_WORLD(test_rollback_needs_snapshot_mode_and_source_role),
 	};
 
 	return cmocka_run_group_tests_name("rsync-role-change", tests, NULL, NULL);

@@ -319,7 +319,7 @@ static void test_file_renamed_during_sync_is_not_a_failure(void **state)
 }
 
 /* After repeated failures, new changes are delayed too: by 1, 2 and 4 s. */
-static void test_failed_pass_waits_for_retry(void **state)
+static void test_failed_sync_is_retried_with_backoff(void **state)
 {
 	static const enum outcome outcomes[] = {OUTCOME_PARTIAL, OUTCOME_NETWORK};
 	struct world *w = *state;
@@ -344,7 +344,7 @@ static void test_failed_pass_waits_for_retry(void **state)
 	assert_waits(retry, 1000);
 }
 
-static void test_three_failures_cause_full_pass(void **state)
+static void test_three_failed_syncs_cause_full_sync(void **state)
 {
 	struct world *w = *state;
 
@@ -521,7 +521,7 @@ static void ends_blocked(enum outcome outcome, const char *path)
 	the_pass.done(&result, the_pass.data);
 }
 
-static void test_blocked_path_blocks_only_itself(void **state)
+static void test_failing_path_does_not_block_sync_of_other_paths(void **state)
 {
 	struct world *w = *state;
 
@@ -547,7 +547,7 @@ static void test_blocked_path_blocks_only_itself(void **state)
 	assert_int_equal(facts(w).applied_sequence, w->sequence);
 }
 
-static void test_deletion_retries_full_disk(void **state)
+static void test_deletion_triggers_retry_of_sync_failed_on_full_disk(void **state)
 {
 	const struct pass_result deleted = {.deleted = 1};
 	struct world *w = *state;
@@ -655,16 +655,16 @@ int main(void)
 		WITH_WORLD(test_reload_applies_new_list_max),
 		WITH_WORLD(test_reconnecting_to_same_source_starts_full_sync),
 		WITH_WORLD(test_file_renamed_during_sync_is_not_a_failure),
-		WITH_WORLD(test_failed_pass_waits_for_retry),
-		WITH_WORLD(test_three_failures_cause_full_pass),
+		WITH_WORLD(test_failed_sync_is_retried_with_backoff),
+		WITH_WORLD(test_three_failed_syncs_cause_full_sync),
 		WITH_WORLD(test_missed_announcement_causes_full_sync),
 		WITH_WORLD(test_unmounted_target_reports_error_and_recovers),
 		WITH_WORLD(test_pending_large_file_keeps_target_out_of_sync),
 		WITH_WORLD(test_copy_is_complete_after_large_files_arrive),
 		WITH_WORLD(test_sync_request_waits_for_large_files),
 		WITH_WORLD(test_sync_that_never_converges_reports_failure),
-		WITH_WORLD(test_blocked_path_blocks_only_itself),
-		WITH_WORLD(test_deletion_retries_full_disk),
+		WITH_WORLD(test_failing_path_does_not_block_sync_of_other_paths),
+		WITH_WORLD(test_deletion_triggers_retry_of_sync_failed_on_full_disk),
 		WITH_WORLD(test_unreadable_paths_are_retried_once_per_interval),
 		WITH_WORLD(test_missed_changes_are_rechecked_until_full_sync_succeeds),
 		WITH_WORLD(test_new_changes_do_not_reset_retry_backoff),

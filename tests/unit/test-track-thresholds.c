@@ -33,7 +33,7 @@ static void test_first_script_result_sets_initial_state(void **state)
 	expect(&config, "0111", "0001");
 }
 
-static void test_only_consecutive_results_count(void **state)
+static void test_rise_and_fall_count_only_consecutive_results(void **state)
 {
 	expect(&(struct track_config){.rise = 3, .fall = 2}, "10101001101110", "11111100000011");
 	expect(&(struct track_config){.rise = 1, .fall = 1}, "101100", "101100");
@@ -49,7 +49,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_first_script_result_sets_initial_state),
-		cmocka_unit_test(test_only_consecutive_results_count),
+		cmocka_unit_test(test_rise_and_fall_count_only_consecutive_results),
 		cmocka_unit_test(test_init_fail_starts_failed_until_rise_successes),
 	};
 

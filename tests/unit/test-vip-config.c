@@ -49,7 +49,7 @@ static void refused(const char *const *values, const char *reason)
 	assert_int_equal(params_read(&table, values_source, values, &config, NULL), -EINVAL);
 }
 
-static void test_omitted_parameters_get_defaults(void **state)
+static void test_omitted_vip_parameters_get_defaults(void **state)
 {
 	struct vip_config *config = good(VALUES("ip", "192.0.2.10"));
 	char name[128];
@@ -285,7 +285,7 @@ static void test_validates_every_route_and_rule(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_omitted_parameters_get_defaults),
+		cmocka_unit_test(test_omitted_vip_parameters_get_defaults),
 		cmocka_unit_test(test_ipaddr2_params_accepted),
 		cmocka_unit_test(test_parses_nic_and_label),
 		cmocka_unit_test(test_rejects_invalid_nic_and_label),

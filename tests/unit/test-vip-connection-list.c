@@ -24,7 +24,7 @@ static struct socket_endpoints random_connection(int family, unsigned short seed
 					 (uint16_t)nrand48(seed), (uint16_t)nrand48(seed)};
 }
 
-static void test_random_lists_survive_encoding(void **state)
+static void test_random_connection_lists_survive_encoding(void **state)
 {
 	unsigned short seed[3] = {1, 2, 3};
 
@@ -53,7 +53,7 @@ static void test_random_lists_survive_encoding(void **state)
 	}
 }
 
-static void test_full_list_fits_into_a_message(void **state)
+static void test_full_connection_list_fits_into_a_message(void **state)
 {
 	AUTO_CONNECTION_LIST struct connection_list list = CONNECTION_LIST_INIT;
 	AUTO_BUF struct buf message = BUF_INIT;
@@ -80,8 +80,8 @@ static void test_rejects_connection_list_of_unknown_version(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_random_lists_survive_encoding),
-		cmocka_unit_test(test_full_list_fits_into_a_message),
+		cmocka_unit_test(test_random_connection_lists_survive_encoding),
+		cmocka_unit_test(test_full_connection_list_fits_into_a_message),
 		cmocka_unit_test(test_rejects_connection_list_of_unknown_version),
 	};
 

@@ -262,7 +262,7 @@ static void test_monitor_fails_without_carrier(void **state)
 	expect(&scene, config, ROLE_ACTIVE, "");
 }
 
-static void test_loopback_never_has_carrier(void **state)
+static void test_monitor_needs_no_carrier_on_loopback(void **state)
 {
 	AUTO_VIP struct vip_config *config = vip_given(VALUES("ip", "192.0.2.10", "nic", "lo"));
 	struct scene scene;
@@ -309,7 +309,7 @@ int main(void)
 		cmocka_unit_test(test_monitor_fails_for_wrong_prefix_or_label),
 		cmocka_unit_test(test_unexpectedly_deprecated_address_is_degraded),
 		cmocka_unit_test(test_monitor_fails_without_carrier),
-		cmocka_unit_test(test_loopback_never_has_carrier),
+		cmocka_unit_test(test_monitor_needs_no_carrier_on_loopback),
 		cmocka_unit_test(test_lvs_standby_must_hold_addresses_on_loopback),
 		cmocka_unit_test(test_monitor_expects_prefix_chosen_at_start),
 		cmocka_unit_test(test_missing_address_error_names_down_or_deleted_interface),
