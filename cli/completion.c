@@ -10,8 +10,8 @@
 #define COMPLETION_TIMEOUT_MS 3000
 
 /* Lists one attribute of the named elements in a section of the CIB. */
-static void completion_list(const char *section, const char *elements, const char *attribute,
-			    struct buf *candidates)
+static void completion_list_from_cib(const char *section, const char *elements,
+				     const char *attribute, struct buf *candidates)
 {
 	const char *const argv[] = {"cibadmin", "--query", "--scope", section, NULL};
 	const struct deadline deadline = deadline_in(COMPLETION_TIMEOUT_MS);
@@ -23,15 +23,15 @@ static void completion_list(const char *section, const char *elements, const cha
 		return;
 	XML_EACH_IN_TREE(node, xmlDocGetRootElement(document))
 		if (word_is_in((const char *)node->name, elements))
-			buf_addf(candidates, "%s\n", xml_attr(node, attribute));
+			buf_addf(candidates, "%s\n", xml_attr_or_empty(node, attribute));
 }
 
-void completion_nodes(const struct command_line *line, struct buf *candidates)
+void complete_node_names(const struct command_line *line, struct buf *candidates)
 {
-	completion_list("nodes", "node", "uname", candidates);
+	completion_list_from_cib("nodes", "node", "uname", candidates);
 }
 
-void completion_resources(const struct command_line *line, struct buf *candidates)
+void complete_resource_ids(const struct command_line *line, struct buf *candidates)
 {
-	completion_list("resources", "primitive group clone master", "id", candidates);
+	completion_list_from_cib("resources", "primitive group clone master", "id", candidates);
 }

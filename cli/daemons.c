@@ -50,7 +50,7 @@ const struct local_daemon *daemon_find(const struct local_daemons *daemons, cons
 	const struct local_daemon *found = NULL;
 
 	for (size_t i = 0; i < daemons->count; i++) {
-		const char *name = daemons->items[i].name;
+		const char *name = daemons->items[i].resource_name;
 
 		if (!strcmp(name, resource))
 			return &daemons->items[i];
@@ -70,14 +70,14 @@ static int daemon_query(enum daemon_agent agent, const char *resource, long long
 	const struct local_daemon *daemon = daemon_find(&daemons, resource);
 
 	if (r)
-		return fault_errno(fault, r, "cannot read the run directory");
+		return fault_set_errno(fault, r, "cannot read the run directory");
 	if (!daemon)
 		return fault_set(fault, FAULT_GENERIC, -ESRCH,
 				 "the resource's daemon is not running on this node");
 	r = control_query(daemon->daemon_ctl.socket_path, daemon_agents[agent].status_request,
 			  &deadline, &answer, fault);
 	if (!r)
-		r = json_read(answer.data, answer.length, fault, ret_status);
+		r = json_parse(answer.data, answer.length, fault, ret_status);
 	if (r || json_is_object(*ret_status))
 		return r;
 	json_release(ret_status);
@@ -98,7 +98,7 @@ static const json_t *find_node_report(const json_t *status, const char *key, con
 	return NULL;
 }
 
-const json_t *daemon_node_report(const json_t *status, const char *node)
+const json_t *node_report_by_name(const json_t *status, const char *node)
 {
 	return find_node_report(status, "node", node);
 }
@@ -111,7 +111,7 @@ const json_t *daemon_primary_report(enum daemon_agent agent, const json_t *statu
 /* A database reports no lag while its applier is stopped. Each of two primaries reports one. */
 bool daemon_status_is_replicating(enum daemon_agent agent, const json_t *status, const json_t *node)
 {
-	const char *role = json_get_text(node, "role");
+	const char *role = json_string_or_empty(node, "role");
 
 	if (agent == DAEMON_MYSQL)
 		return daemon_primary_report(agent, status) &&
@@ -131,7 +131,7 @@ static const char *mysql_replica_problem(const json_t *status, const json_t *nod
 		return "it has errant transactions";
 	/* A switchover is the way to leave a primary that its replicas cannot reach. */
 	if (!daemon_status_is_replicating(DAEMON_MYSQL, status, node) &&
-	    !*json_get_text(daemon_primary_report(DAEMON_MYSQL, status), "problem"))
+	    !*json_string_or_empty(daemon_primary_report(DAEMON_MYSQL, status), "problem"))
 		return "it is not replicating from the primary";
 	return json_get_bool(node, "in_sync") ? NULL : "it is not in the in-sync set";
 }
@@ -163,7 +163,7 @@ const char *daemon_status_replica_problem(enum daemon_agent agent, const json_t 
 
 bool real_server_is_drained(const json_t *server)
 {
-	const char *manual = json_get_text(server, "manual");
+	const char *manual = json_string_or_empty(server, "manual");
 
 	return !strcmp(manual, "drain") || !strcmp(manual, "maint");
 }
@@ -191,8 +191,8 @@ static json_t *query_daemon_health(const struct state_instance *instance, enum d
 	return check_allocation(status);
 }
 
-void daemon_reports_query(struct daemon_reports *reports, const struct state_resource *resource,
-			  const struct deadline *deadline)
+void daemon_statuses_query(struct daemon_statuses *reports, const struct state_resource *resource,
+			   const struct deadline *deadline)
 {
 	STATE_EACH_INSTANCE(instance, resource) {
 		const enum daemon_agent agent = daemon_agent_of(instance->agent);
@@ -209,16 +209,16 @@ void daemon_reports_query(struct daemon_reports *reports, const struct state_res
 }
 
 /* rsync takes node names from corosync.conf, which need not contain any. It also reports node IDs. */
-const json_t *find_node_status(const json_t *status, const xmlNode *node)
+const json_t *node_report_by_id_or_name(const json_t *status, const xmlNode *node)
 {
 	JSON_EACH(report, json_object_get(status, "nodes")) {
 		const json_t *id = json_object_get(report, "id");
 		char text[24];
 
-		if (id && xml_attr_equals(node, "id", num_text(json_integer_value(id), text)))
+		if (id && xml_attr_equals(node, "id", num_format(json_integer_value(id), text)))
 			return report;
 	}
-	return daemon_node_report(status, xml_attr(node, "name"));
+	return node_report_by_name(status, xml_attr_or_empty(node, "name"));
 }
 
 #define add_problem(problems, ...) json_append(problems, json_sprintf(__VA_ARGS__))
@@ -235,15 +235,16 @@ static void add_node_problems(const struct state_resource *resource, const char 
 		add_problem(problems, "quorum is not confirmed on this node");
 	STATE_EACH_INSTANCE(instance, reports ? resource : NULL)
 		if (instance->running && !strcmp(instance->id, id) &&
-		    !find_node_status(status, xml_first(instance->element, "node")))
+		    !node_report_by_id_or_name(status, xml_child(instance->element, "node")))
 			add_problem(problems, "no status report from %s", instance->node);
 	JSON_EACH(report, reports) {
-		const char *node = json_get_text(report, "node");
+		const char *node = json_string_or_empty(report, "node");
 
 		if (json_get_number(report, "errant") > 0)
 			add_problem(problems, "errant transactions on %s", node);
-		if (*json_get_text(report, "problem"))
-			add_problem(problems, "%s: %s", node, json_get_text(report, "problem"));
+		if (*json_string_or_empty(report, "problem"))
+			add_problem(problems, "%s: %s", node,
+				    json_string_or_empty(report, "problem"));
 		if (json_get_bool(report, "stale"))
 			add_problem(problems, "not responding on %s", node);
 		else if (primary && report != primary && !json_get_bool(primary, "stale") &&
@@ -252,7 +253,7 @@ static void add_node_problems(const struct state_resource *resource, const char 
 	}
 }
 
-static bool has_available_server(const json_t *service)
+static bool has_enough_live_servers(const json_t *service)
 {
 	JSON_EACH(server, json_object_get(service, "servers"))
 		if (!json_get_bool(server, "fallback") &&
@@ -266,9 +267,9 @@ static void add_balancer_problems(const json_t *status, json_t *problems)
 	if (json_get_bool(status, "cut_off"))
 		add_problem(problems, "this node cannot reach any real server");
 	JSON_EACH(service, json_object_get(status, "services"))
-		if (!has_available_server(service))
+		if (!has_enough_live_servers(service))
 			add_problem(problems, "too few real servers for %s",
-				    json_get_text(service, "service"));
+				    json_string_or_empty(service, "service"));
 }
 
 json_t *daemon_health_problems(const struct state_resource *resource, const char *id,
@@ -284,8 +285,8 @@ json_t *daemon_health_problems(const struct state_resource *resource, const char
 		add_balancer_problems(status, problems);
 	else
 		add_node_problems(resource, id, agent, status, problems);
-	if (agent == DAEMON_MYSQL && *json_get_text(status, "error"))
-		add_problem(problems, "local server: %s", json_get_text(status, "error"));
+	if (agent == DAEMON_MYSQL && *json_string_or_empty(status, "error"))
+		add_problem(problems, "local server: %s", json_string_or_empty(status, "error"));
 	if (agent == DAEMON_MYSQL && json_get_bool(status, "fenced"))
 		add_problem(problems, "writes are blocked on this node");
 	return problems;

@@ -35,7 +35,7 @@ int daemon_status_read(enum daemon_agent agent, const char *resource, struct fau
 		       json_t **ret_status);
 
 /* Returns the first element of the status's "nodes" with that name, or NULL. */
-const json_t *daemon_node_report(const json_t *status, const char *node);
+const json_t *node_report_by_name(const json_t *status, const char *node);
 
 /* Returns the report of the mysql primary or the rsync source, or NULL if there is none. */
 const json_t *daemon_primary_report(enum daemon_agent agent, const json_t *status);
@@ -57,18 +57,18 @@ bool real_server_is_drained(const json_t *server);
 /* Returns whether an ipvs real server can receive new connections and is not a fallback. */
 bool real_server_is_available(const json_t *server);
 
-struct daemon_reports {
+struct daemon_statuses {
 	/* By instance id: the local daemon's status, or a string with the reason why it is unavailable. Borrowed. */
 	json_t *by_instance_id;
 	char local_node[256]; /* the local node; "" until it is needed */
 };
 
 /* Queries the resource's daemons on this node, if it has any, unless they are already listed. */
-void daemon_reports_query(struct daemon_reports *reports, const struct state_resource *resource,
-			  const struct deadline *deadline);
+void daemon_statuses_query(struct daemon_statuses *reports, const struct state_resource *resource,
+			   const struct deadline *deadline);
 
 /* Returns what a status reports about the node that a <node> of crm_mon names, or NULL. */
-const json_t *find_node_status(const json_t *status, const xmlNode *node);
+const json_t *node_report_by_id_or_name(const json_t *status, const xmlNode *node);
 
 /*
  * Returns a new array with one string for each problem that a value of by_instance_id (which may be NULL) reveals

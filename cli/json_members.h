@@ -16,7 +16,7 @@ static inline const char *json_get_string(const json_t *object, const char *key)
 }
 
 /* These return a member's value; "", false or 0 if it is absent. */
-static inline const char *json_get_text(const json_t *object, const char *key)
+static inline const char *json_string_or_empty(const json_t *object, const char *key)
 {
 	return json_get_string(object, key) ?: "";
 }
@@ -38,7 +38,7 @@ static inline double json_get_number(const json_t *object, const char *key)
 
 static inline bool json_member_equals(const json_t *object, const char *key, const char *value)
 {
-	return !strcmp(json_get_text(object, key), value);
+	return !strcmp(json_string_or_empty(object, key), value);
 }
 
 /* These take over a new value. They exit if it is NULL, so that no output is silently incomplete. */
@@ -62,7 +62,7 @@ static inline void json_join(const json_t *array, const char *before, const char
 }
 
 /* Adds a key to an object that serves as a set. Returns false if it was already there. Ignores NULL. */
-static inline bool json_add_key(json_t *set, const char *key)
+static inline bool json_add_to_set(json_t *set, const char *key)
 {
 	if (!key || json_object_get(set, key))
 		return false;

@@ -19,7 +19,7 @@
 static inline _Noreturn void memory_exhausted(void)
 {
 	(void)fputs("quorate: out of memory\n", stderr);
-	exit(OUTCOME_CLUSTER_UNREADABLE);
+	exit(CLI_EXIT_CLUSTER_UNREADABLE);
 }
 
 /* Returns the result of an allocation, as in check_allocation(strndup(...)), or exits if it is NULL. */

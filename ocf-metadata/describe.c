@@ -52,7 +52,7 @@ static void describe_unique_group(const struct agent *agent, const struct param 
 	}
 }
 
-void describe_properties(const struct agent *agent, const struct param *param, struct buf *text)
+void describe_type_and_flags(const struct agent *agent, const struct param *param, struct buf *text)
 {
 	buf_adds(text, type_names[param->type]);
 	if (param->required)
@@ -86,7 +86,7 @@ static void describe_range_bound(const struct param *param, const char *prefix, 
 }
 
 /* Appends the syntax of the value, unless the type makes it obvious. */
-static void describe_syntax(const struct param *param, struct buf *text)
+static void describe_value_syntax(const struct param *param, struct buf *text)
 {
 	static const char *const hints[ARRAY_SIZE(type_names)] = {
 		[PARAM_CHOICE] = "One of:",
@@ -110,7 +110,7 @@ static void describe_syntax(const struct param *param, struct buf *text)
 		buf_addf(text,
 			 "An absolute path. The file must be a regular file of at most %d KiB, "
 			 "owned and readable only by root.",
-			 SECRET_MAX / 1024);
+			 SECRET_FILE_SIZE_MAX / 1024);
 	}
 }
 
@@ -131,7 +131,7 @@ void describe_longdesc(const struct agent *agent, const struct param *param, str
 	describe_deprecation(param, text);
 	buf_addf(text, " %s ", param->help ?: "");
 	if (param->support == PARAM_SUPPORTED || param->support == PARAM_ALIAS)
-		describe_syntax(resolve_alias(agent, param), text);
+		describe_value_syntax(resolve_alias(agent, param), text);
 }
 
 void describe_manual_entry(const struct agent *agent, const struct param *param, struct buf *text)

@@ -108,8 +108,8 @@ static void roff_entry(struct buf *page, const char *term, const char *remark, c
 }
 
 /* Appends a bold line of the synopsis. Only the arguments are escaped. */
-static void roff_usage(struct buf *page, const char *environment, const char *name,
-		       const char *arguments)
+static void roff_synopsis_line(struct buf *page, const char *environment, const char *name,
+			       const char *arguments)
 {
 	roff_start_paragraph(page);
 	buf_addf(page, ".B \"%s%s", environment, name);
@@ -280,7 +280,7 @@ static void print_exit_codes(const struct agent *agent, struct buf *page)
 			     "Pacemaker shows as the exit reason.");
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
 		if (!rows[i].promotable_only || agent_find_action(agent, "promote"))
-			roff_entry(page, num_text(rows[i].code, code), "", rows[i].text);
+			roff_entry(page, num_format(rows[i].code, code), "", rows[i].text);
 }
 
 /* Appends the title line and NAME. The page is named after the agent, with a prefix. */
@@ -328,7 +328,7 @@ static void print_parameters(const struct agent *agent, struct buf *page)
 		if (agent->fence_ops)
 			fence_format_option(p, option);
 		buf_addf(&remark, "%s%s(", option, *option ? " " : "");
-		describe_properties(agent, p, &remark);
+		describe_type_and_flags(agent, p, &remark);
 		buf_adds(&remark, ")");
 		describe_manual_entry(agent, p, &text);
 		roff_entry(page, p->name, remark.data, text.data);
@@ -343,9 +343,9 @@ static void print_resource_agent_page(const struct agent *agent, struct buf *pag
 
 	print_title(agent, "ocf_" QUORATE_PROVIDER "_", 7, "OCF resource agents", page);
 	roff_section(page, "SYNOPSIS");
-	roff_usage(page, "OCF_RESKEY_parameter=value ... ", agent->name, " action");
-	roff_usage(page, "", agent->name, " action [parameter=value ...]");
-	roff_usage(page, "", agent->name, " --help");
+	roff_synopsis_line(page, "OCF_RESKEY_parameter=value ... ", agent->name, " action");
+	roff_synopsis_line(page, "", agent->name, " action [parameter=value ...]");
+	roff_synopsis_line(page, "", agent->name, " --help");
 
 	roff_section(page, "DESCRIPTION");
 	roff_paragraph(page, agent->help);
@@ -442,8 +442,8 @@ static void print_fence_agent_page(const struct agent *agent, struct buf *page)
 
 	print_title(agent, "", 8, "Fence agents", page);
 	roff_section(page, "SYNOPSIS");
-	roff_usage(page, "", agent->name, "");
-	roff_usage(page, "", agent->name, " -o action [option ...]");
+	roff_synopsis_line(page, "", agent->name, "");
+	roff_synopsis_line(page, "", agent->name, " -o action [option ...]");
 
 	roff_section(page, "DESCRIPTION");
 	roff_paragraph(page, agent->help);

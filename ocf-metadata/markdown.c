@@ -54,7 +54,7 @@ static void print_parameter(const struct agent *agent, const struct param *param
 
 	buf_addf(page, "\n### %s\n", param->name);
 	buf_adds(&text, "Type: ");
-	describe_properties(agent, param, &text);
+	describe_type_and_flags(agent, param, &text);
 	if (agent->fence_ops) {
 		fence_format_option(param, option);
 		buf_addf(&text, ". Command line: %s", option);

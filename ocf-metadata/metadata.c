@@ -27,7 +27,7 @@ struct xml_builder {
 	int error;
 };
 
-#define DOCUMENT_COLUMNS 78
+#define DESCRIPTION_COLUMNS 78
 #define ATTRIBUTES(...) ((const char *const[]){__VA_ARGS__, NULL})
 
 static const xmlChar *validate_utf8(struct xml_builder *document, const char *text)
@@ -69,7 +69,7 @@ static void add_description(struct xml_builder *document, xmlNodePtr parent, con
 {
 	AUTO_BUF struct buf lines = BUF_INIT;
 
-	usage_wrap(&lines, text, 0, DOCUMENT_COLUMNS);
+	usage_wrap(&lines, text, 0, DESCRIPTION_COLUMNS);
 	document->error = document->error ?: buf_error(&lines);
 	add_element(document, parent, name, lines.data,
 		    ATTRIBUTES("lang", document->agent->fence_ops ? NULL : "en"));

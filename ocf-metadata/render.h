@@ -37,7 +37,8 @@ const struct param *resolve_alias(const struct agent *agent, const struct param 
 const char *describe_shortdesc(const struct param *param);
 
 /* Appends the type and the flags, for example "path, required, unique". */
-void describe_properties(const struct agent *agent, const struct param *param, struct buf *text);
+void describe_type_and_flags(const struct agent *agent, const struct param *param,
+			     struct buf *text);
 
 /* Appends why the parameter is deprecated. Appends nothing for a current parameter. */
 void describe_deprecation(const struct param *param, struct buf *text);

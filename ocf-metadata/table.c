@@ -20,12 +20,12 @@ static int table_error(struct fault *fault, const char *what, const char *name, 
 	return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s %s: %s", what, name, why);
 }
 
-static bool is_phrase(const char *text)
+static bool is_valid_shortdesc(const char *text)
 {
 	return text && *text && !strchr(".\n", text[strlen(text) - 1]);
 }
 
-static bool is_sentence(const char *text)
+static bool is_valid_longdesc(const char *text)
 {
 	return text && *text && strchr(".!?", text[strlen(text) - 1]);
 }
@@ -40,9 +40,9 @@ static const char *supported_param_error(const struct agent *agent, const struct
 {
 	if (p->alias_or_reason)
 		return ".alias_or_reason is only for deprecated parameters";
-	if (!is_phrase(p->brief))
+	if (!is_valid_shortdesc(p->brief))
 		return ".brief must be a phrase without a full stop";
-	if (!is_sentence(p->help))
+	if (!is_valid_longdesc(p->help))
 		return ".help must consist of complete sentences";
 	if (p->required && p->default_value)
 		return "a required parameter cannot have a default";
@@ -114,7 +114,7 @@ static const char *action_row_error(const struct action *action)
 }
 
 /* Pacemaker identifies a recurring action by its name and interval alone. */
-static bool same_interval(const struct action *a, const struct action *b)
+static bool same_name_and_interval(const struct action *a, const struct action *b)
 {
 	long long first, second;
 
@@ -155,7 +155,7 @@ static int table_check_actions(const struct agent *agent, struct fault *fault)
 		const char *why = action_row_error(a);
 
 		for (const struct action *b = agent->actions; !why && b != a; b++)
-			if (same_interval(a, b))
+			if (same_name_and_interval(a, b))
 				why = "two rows have the same interval";
 		if (why)
 			return table_error(fault, "action", a->name, why);
@@ -211,10 +211,10 @@ int agent_table_check(const struct agent *agent, struct fault *fault)
 	if (!agent->name || !is_valid_name(agent->name, false))
 		return table_error(fault, "agent", "name",
 				   "use only lowercase letters, digits and underscores");
-	if (!is_phrase(agent->brief))
+	if (!is_valid_shortdesc(agent->brief))
 		return table_error(fault, "agent", agent->name,
 				   ".brief must be a phrase without a full stop");
-	if (!is_sentence(agent->help))
+	if (!is_valid_longdesc(agent->help))
 		return table_error(fault, "agent", agent->name,
 				   ".help must consist of complete sentences");
 	r = table_check_params(agent, fault);

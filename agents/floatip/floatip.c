@@ -48,7 +48,7 @@
 #define STOP_API_QUERY_TIMEOUT_MS 8000
 
 /* State shared by the requests of one action. It borrows the configuration's strings. */
-struct floatip {
+struct floatip_session {
 	struct deadline deadline;
 	char login_cache_path[PATH_MAX];
 	char mac[LINK_ADDRESS_TEXT_MAX];
@@ -56,12 +56,12 @@ struct floatip {
 	struct cloud cloud;
 };
 
-static void floatip_close(struct floatip *f)
+static void floatip_session_close(struct floatip_session *f)
 {
 	cloud_close(&f->cloud);
 }
 
-#define AUTO_FLOATIP CLEANUP(floatip_close)
+#define AUTO_FLOATIP_SESSION CLEANUP(floatip_session_close)
 
 /* The address on a host interface, for providers that do not translate it (NAT). */
 
@@ -90,7 +90,7 @@ static int local_address_add(struct call *call, const struct floatip_config *con
 		return r;
 	addr.ifindex = link.index;
 	addr.inet = config->ip;
-	addr.inet.prefix = inet_bits(config->ip.family);
+	addr.inet.prefix = inet_address_bits(config->ip.family);
 	addr.flags = config->ip.family == AF_INET6 ? IFA_F_NODAD : 0;
 	if (config->iflabel && config->ip.family == AF_INET)
 		(void)snprintf(addr.label, sizeof(addr.label), "%s:%s", floatip_interface(config),
@@ -141,7 +141,7 @@ static int local_address_remove(struct call *call, const struct floatip_config *
 	r = netlink_open(&netlink, NETLINK_ROUTE, &call->deadline, &call->fault);
 	if (!r)
 		r = addr_list(&netlink, config->ip.family, &call->fault, &list);
-	while (r >= 0 && (a = addr_next_match(&list, &config->ip, 0, a)))
+	while (r >= 0 && (a = addr_list_find_next(&list, &config->ip, 0, a)))
 		r = addr_delete(&netlink, a, &call->fault);
 	return r < 0 ? r : 0;
 }
@@ -164,7 +164,7 @@ static int local_address_is_present(struct call *call, const struct floatip_conf
 	if (!r)
 		r = addr_list(&netlink, config->ip.family, &call->fault, &list);
 	if (!r)
-		*ret_present = addr_next_match(&list, &config->ip, 0, NULL) != NULL;
+		*ret_present = addr_list_find_next(&list, &config->ip, 0, NULL) != NULL;
 	return r;
 }
 
@@ -192,7 +192,7 @@ static void unassigned_marker_create(const struct call *call, const struct float
 {
 	char path[PATH_MAX], ip[INET_TEXT_MAX];
 
-	(void)inet_host_text(&config->ip, ip);
+	(void)inet_text_no_prefix(&config->ip, ip);
 	if (floatip_state_file_path(call, "unassigned", path))
 		(void)file_replace(path, ip, strlen(ip));
 }
@@ -204,7 +204,7 @@ static bool unassigned_marker_exists(const struct call *call, const struct float
 
 	return floatip_state_file_path(call, "unassigned", path) &&
 	       !file_read(path, INET_TEXT_MAX, &text) &&
-	       !strcmp(text.data, inet_host_text(&config->ip, ip));
+	       !strcmp(text.data, inet_text_no_prefix(&config->ip, ip));
 }
 
 static void unassigned_marker_remove(const struct call *call, const struct floatip_config *config)
@@ -225,7 +225,7 @@ static const char *floatip_record_key(const struct floatip_config *config, const
 {
 	char ip[INET_TEXT_MAX];
 
-	(void)snprintf(key, RECORD_KEY_SIZE, "%s.%s", prefix, inet_host_text(&config->ip, ip));
+	(void)snprintf(key, RECORD_KEY_SIZE, "%s.%s", prefix, inet_text_no_prefix(&config->ip, ip));
 	return key;
 }
 
@@ -241,7 +241,7 @@ static const char *floatip_record_get(const struct call *call, const struct floa
  * This server's IDs do not change while the resource is started, so they are cached in the run
  * record.
  */
-static void floatip_load_server_ids(struct floatip *f, const struct call *call)
+static void floatip_load_server_ids(struct floatip_session *f, const struct call *call)
 {
 	struct cloud_config *c = &f->cloud_config;
 
@@ -257,7 +257,7 @@ static void floatip_load_server_ids(struct floatip *f, const struct call *call)
 	c->project = c->project ?: record_get(&call->run_record, "project");
 }
 
-static void floatip_save_server_ids(const struct floatip *f, struct call *call)
+static void floatip_save_server_ids(const struct floatip_session *f, struct call *call)
 {
 	const struct template_vars *v = &f->cloud.variables;
 
@@ -293,7 +293,8 @@ static int floatip_metadata_timeout_ms(const struct call *call)
 	return call->probe ? METADATA_SHORT_TIMEOUT_MS : FLOATIP_METADATA_TIMEOUT_MS;
 }
 
-static int floatip_open(struct floatip *f, struct call *call, const struct floatip_config *config)
+static int floatip_session_open(struct floatip_session *f, struct call *call,
+				const struct floatip_config *config)
 {
 	int r;
 
@@ -310,13 +311,13 @@ static int floatip_open(struct floatip *f, struct call *call, const struct float
 	r = cloud_open(&f->cloud, floatip_provider(config), &f->cloud_config, &f->deadline,
 		       &call->fault);
 	f->cloud.address_api = floatip_address_api(config);
-	address_set_variables(&f->cloud, &config->ip);
+	address_set_template_vars(&f->cloud, &config->ip);
 	f->cloud.metadata_retry_limit_ms = floatip_metadata_timeout_ms(call);
 	return r;
 }
 
 /* Determines this server's IDs, and the address's ID (cached in the run record). */
-static int floatip_resolve_ids(struct floatip *f, struct call *call,
+static int floatip_resolve_ids(struct floatip_session *f, struct call *call,
 			       const struct floatip_config *config)
 {
 	char key[RECORD_KEY_SIZE];
@@ -357,19 +358,19 @@ static void floatip_load_owner(const struct call *call, const struct floatip_con
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 	long long when;
 
-	observed->last_response_age_ms = -1;
+	observed->api_response_age_ms = -1;
 	if (!space || num_parse(space + 1, 0, now, &when))
 		return;
 	observed->was_assigned_here = strncmp(text, "other ", 6) != 0;
 	if (strncmp(text, "asked ", 6))
-		observed->last_response_age_ms = (now - when) * 1000;
+		observed->api_response_age_ms = (now - when) * 1000;
 }
 
 /*
  * An address that was deleted from the account has no owner, so stop and demote succeed. After a failed
  * stop Pacemaker would fence the node.
  */
-static bool stop_ignores_deleted_address(struct call *call, int result)
+static bool ignore_deleted_address_error(struct call *call, int result)
 {
 	if (result != -EADDRNOTAVAIL || !action_is_either(call, "stop", "demote"))
 		return false;
@@ -408,7 +409,7 @@ static bool unassigned_marker_applies(const struct call *call, const struct floa
 #define FLOATIP_NOT_ASSIGNED_HERE 1
 
 /*
- * Reads the owner of the address from the API. `open_result` is the result of floatip_open(). Returns 0
+ * Reads the owner of the address from the API. `open_result` is the result of floatip_session_open(). Returns 0
  * or -errno.
  *
  * A failed stop or demote gets the node fenced. For these actions it therefore returns
@@ -416,9 +417,9 @@ static bool unassigned_marker_applies(const struct call *call, const struct floa
  * such address, this node has not moved it here, or no start can have succeeded with these
  * parameters. The same applies if unassigned_marker_applies().
  */
-static int floatip_read_owner(struct floatip *f, struct call *call,
-			      const struct floatip_config *config, int open_result,
-			      bool expect_ours, enum address_owner *ret_owner)
+static int floatip_query_owner(struct floatip_session *f, struct call *call,
+			       const struct floatip_config *config, int open_result,
+			       bool expect_ours, enum address_owner *ret_owner)
 {
 	const bool stopping = action_is_either(call, "stop", "demote");
 	const bool stopped = unassigned_marker_applies(call, config);
@@ -429,7 +430,7 @@ static int floatip_read_owner(struct floatip *f, struct call *call,
 
 	if (unassigned && address_query_metadata(&f->cloud, query) != METADATA_LISTS_IP)
 		f->deadline =
-			deadline_in(MIN(deadline_left(&outer) / 3, STOP_API_QUERY_TIMEOUT_MS));
+			deadline_in(MIN(deadline_left_ms(&outer) / 3, STOP_API_QUERY_TIMEOUT_MS));
 	if (!r)
 		r = floatip_resolve_ids(f, call, config);
 	if (!r)
@@ -439,7 +440,7 @@ static int floatip_read_owner(struct floatip *f, struct call *call,
 	f->deadline = outer;
 	if (!r || !(stopping || stopped))
 		return r;
-	if (stop_ignores_deleted_address(call, r)) {
+	if (ignore_deleted_address_error(call, r)) {
 		unassigned_marker_remove(call, config);
 		return FLOATIP_NOT_ASSIGNED_HERE;
 	}
@@ -456,13 +457,13 @@ static int floatip_read_owner(struct floatip *f, struct call *call,
 	return FLOATIP_NOT_ASSIGNED_HERE;
 }
 
-static void floatip_query_api(struct floatip *f, struct call *call,
+static void floatip_query_api(struct floatip_session *f, struct call *call,
 			      const struct floatip_config *config, int open_result,
 			      struct health_observation *observed)
 {
 	enum address_owner owner = ADDRESS_ELSEWHERE;
-	const int r = floatip_read_owner(f, call, config, open_result,
-					 health_expects_assigned_here(observed), &owner);
+	const int r = floatip_query_owner(f, call, config, open_result,
+					  health_expects_assigned_here(observed), &owner);
 
 	observed->api_result = r < 0			   ? HEALTH_API_FAILED :
 			       !r && owner == ADDRESS_OURS ? HEALTH_API_ASSIGNED_HERE :
@@ -473,13 +474,13 @@ static void floatip_query_api(struct floatip *f, struct call *call,
 	 * Do not update the time of the last API response, so that each monitor queries the API
 	 * until traffic arrives again.
 	 */
-	if (owner == ADDRESS_OURS && f->cloud.traffic_state >= TRAFFIC_BROKEN &&
+	if (owner == ADDRESS_OURS && f->cloud.traffic_state >= TRAFFIC_NEEDS_REASSIGN &&
 	    observed->was_assigned_here)
 		return;
 	floatip_save_owner(call, config, owner == ADDRESS_OURS ? "ours" : "other");
 }
 
-static enum role_state state_of_assigned_address(const struct floatip *f, struct call *call)
+static enum role_state state_of_assigned_address(const struct floatip_session *f, struct call *call)
 {
 	const struct cloud *cloud = &f->cloud;
 
@@ -492,7 +493,7 @@ static enum role_state state_of_assigned_address(const struct floatip *f, struct
 				       !cloud->address_api->verify_assignment ?
 			       ROLE_ACTIVE :
 			       ROLE_FAILED;
-	if (cloud->traffic_state < TRAFFIC_BROKEN)
+	if (cloud->traffic_state < TRAFFIC_NEEDS_REASSIGN)
 		return ROLE_ACTIVE;
 	call->fault = cloud->traffic_problem;
 	/*
@@ -500,7 +501,7 @@ static enum role_state state_of_assigned_address(const struct floatip *f, struct
 	 * and a failed update at Azure leaves the previous configuration in effect.
 	 */
 	return cloud->traffic_state == TRAFFIC_BLOCKED ||
-			       cloud->address_api->reports_unapplied_changes ?
+			       cloud->address_api->shows_change_before_applied ?
 		       ROLE_DEGRADED :
 		       ROLE_FAILED;
 }
@@ -521,11 +522,11 @@ static int owner_unknown_error(struct call *call)
 static int floatip_observe_cloud(struct call *call, const struct floatip_config *config,
 				 enum role_state *ret_state)
 {
-	AUTO_FLOATIP struct floatip f = {.cloud = {.provider = NULL}};
+	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	struct health_observation observed = {.api_grace_ms = config->api_grace_ms,
 					      .metadata_result = METADATA_UNKNOWN};
 	const bool recurring = !strcmp(call->action, "monitor") && !call->probe;
-	int r = floatip_open(&f, call, config);
+	int r = floatip_session_open(&f, call, config);
 
 	if (r && recurring)
 		return owner_unknown_error(call);
@@ -605,7 +606,7 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 		file_remove(login);
 	if (r || stopped)
 		return r;
-	(void)inet_host_text(&c->ip, ip);
+	(void)inet_text_no_prefix(&c->ip, ip);
 	if (*ret_state == ROLE_ABSENT && interface && present) {
 		*ret_state = ROLE_FAILED;
 		(void)fault_set(&call->fault, FAULT_GENERIC, 0,
@@ -627,7 +628,7 @@ static int floatip_observe(struct call *call, const void *config, void *observat
 
 static int floatip_activate(struct call *call, const void *config)
 {
-	AUTO_FLOATIP struct floatip f = {.cloud = {.provider = NULL}};
+	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	const struct floatip_config *c = config;
 	const bool unassigned = !stop_leaves_assigned(c) && floatip_known_not_here(call, c);
 	const char *known = floatip_record_get(call, c, RECORD_KEY_OWNER);
@@ -636,7 +637,7 @@ static int floatip_activate(struct call *call, const void *config)
 	int r = local_interface_check_up(call, c);
 
 	if (!r)
-		r = floatip_open(&f, call, c);
+		r = floatip_session_open(&f, call, c);
 	if (!r)
 		r = floatip_resolve_ids(&f, call, c);
 	if (!r) {
@@ -654,12 +655,12 @@ static int floatip_activate(struct call *call, const void *config)
 		return r;
 	floatip_save_owner(call, c, "ours");
 	log_line(&call->log, LOG_INFO, "%s is assigned to this server (%s) now",
-		 inet_host_text(&c->ip, ip), f.cloud.variables.server);
+		 inet_text_no_prefix(&c->ip, ip), f.cloud.variables.server);
 	return 0;
 }
 
 /* Releases the address and records that. `ours` is set if the last read has shown it here. */
-static int floatip_release(struct floatip *f, struct call *call,
+static int floatip_release(struct floatip_session *f, struct call *call,
 			   const struct floatip_config *config, bool ours)
 {
 	const int r = release_with_metadata_fallback(&f->cloud, ours, &call->fault);
@@ -681,7 +682,7 @@ static int floatip_release(struct floatip *f, struct call *call,
 
 static int floatip_halt(struct call *call, const void *config)
 {
-	AUTO_FLOATIP struct floatip f = {.cloud = {.provider = NULL}};
+	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	const struct floatip_config *c = config;
 	struct health_observation observed = {.metadata_result = METADATA_UNKNOWN};
 	enum address_owner owner = ADDRESS_OURS;
@@ -690,8 +691,8 @@ static int floatip_halt(struct call *call, const void *config)
 	if (r || stop_leaves_assigned(c))
 		return r;
 	floatip_load_owner(call, c, &observed);
-	r = floatip_read_owner(&f, call, c, floatip_open(&f, call, c),
-			       health_expects_assigned_here(&observed), &owner);
+	r = floatip_query_owner(&f, call, c, floatip_session_open(&f, call, c),
+				health_expects_assigned_here(&observed), &owner);
 	if (r)
 		return r < 0 ? r : 0;
 	if (owner == ADDRESS_OURS || !floatip_known_not_here(call, c)) {
@@ -704,7 +705,7 @@ static int floatip_halt(struct call *call, const void *config)
 	/* The rollback of a failed start deletes the run record, so leave a marker for stop. */
 	if (!r && !strcmp(call->action, "start"))
 		unassigned_marker_create(call, c);
-	return stop_ignores_deleted_address(call, r) ? 0 : r;
+	return ignore_deleted_address_error(call, r) ? 0 : r;
 }
 
 /*
@@ -713,14 +714,14 @@ static int floatip_halt(struct call *call, const void *config)
  */
 static int floatip_make_standby(struct call *call, const void *config)
 {
-	AUTO_FLOATIP struct floatip f = {.cloud = {.provider = NULL}};
+	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	const struct floatip_config *c = config;
 	enum address_owner owner;
 	int r;
 
 	if (action_is_either(call, "demote", "promote"))
 		return floatip_halt(call, config);
-	r = floatip_open(&f, call, c);
+	r = floatip_session_open(&f, call, c);
 	if (!r)
 		r = floatip_resolve_ids(&f, call, c);
 	if (!r)
@@ -735,14 +736,14 @@ static int floatip_make_standby(struct call *call, const void *config)
 
 static int floatip_check_host(struct call *call, const void *config)
 {
-	AUTO_FLOATIP struct floatip f = {.cloud = {.provider = NULL}};
+	AUTO_FLOATIP_SESSION struct floatip_session f = {.cloud = {.provider = NULL}};
 	int r = local_interface_check_up(call, config);
 
 	if (!strcmp(call->action, "start") && !stop_leaves_assigned(config) &&
 	    !floatip_record_get(call, config, RECORD_KEY_OWNER))
 		unassigned_marker_create(call, config);
 	if (!r)
-		r = floatip_open(&f, call, config);
+		r = floatip_session_open(&f, call, config);
 	return r ? r : metadata_resolve_server_ids(&f.cloud, &call->fault);
 }
 

@@ -7,7 +7,7 @@ bool health_needs_api(const struct health_observation *observed, long long inter
 	if (observed->metadata_result != METADATA_UNKNOWN &&
 	    (observed->metadata_result == METADATA_LISTS_IP) != observed->was_assigned_here)
 		return true;
-	return observed->last_response_age_ms < 0 || observed->last_response_age_ms >= interval;
+	return observed->api_response_age_ms < 0 || observed->api_response_age_ms >= interval;
 }
 
 bool health_expects_assigned_here(const struct health_observation *observed)
@@ -26,8 +26,8 @@ int health_state(const struct health_observation *observed, enum role_state *ret
 										ROLE_ABSENT;
 	else if (observed->metadata_result == METADATA_LISTS_IP)
 		*ret_state = ROLE_ACTIVE;
-	else if (observed->api_grace_ms && observed->last_response_age_ms >= 0 &&
-		 observed->last_response_age_ms <= observed->api_grace_ms)
+	else if (observed->api_grace_ms && observed->api_response_age_ms >= 0 &&
+		 observed->api_response_age_ms <= observed->api_grace_ms)
 		*ret_state = observed->was_assigned_here ? ROLE_DEGRADED : ROLE_ABSENT;
 	else
 		return HEALTH_UNKNOWN;

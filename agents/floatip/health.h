@@ -21,7 +21,7 @@ struct health_observation {
 	enum health_api_result api_result;
 	/* the API last reported the address here, or this node has since requested it */
 	bool was_assigned_here;
-	long long last_response_age_ms; /* of the API; -1 if there was none */
+	long long api_response_age_ms; /* of the API; -1 if there was none */
 	long long api_grace_ms;
 };
 

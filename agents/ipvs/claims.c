@@ -35,9 +35,9 @@ static void claim_read_timeouts(const struct ipvs_config *config, const struct r
 		 */
 		if (config->config_file && configuration_read(config, &lb_config, &fault))
 			lb_config_release(&lb_config);
-		ret_seconds[0] = lb_config.timeout_tcp;
-		ret_seconds[1] = lb_config.timeout_fin;
-		ret_seconds[2] = lb_config.timeout_udp;
+		ret_seconds[0] = lb_config.timeout_tcp_s;
+		ret_seconds[1] = lb_config.timeout_fin_s;
+		ret_seconds[2] = lb_config.timeout_udp_s;
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(configured); i++) {
 		if (configured[i])
@@ -103,7 +103,7 @@ int claims_lock(const char *path, const struct deadline *deadline, int *ret_fd, 
 			fault, FAULT_TIMEOUT, r,
 			"cannot lock %s: another ipvs operation on this node has not finished",
 			lock);
-	return fault_errno(fault, r, "cannot lock %s", lock);
+	return fault_set_errno(fault, r, "cannot lock %s", lock);
 }
 
 static const char *lookup_recorded_param(const char *name, const void *record)
@@ -114,8 +114,8 @@ static const char *lookup_recorded_param(const char *name, const void *record)
 	return record_get(record, key);
 }
 
-static void claims_add_sibling(struct kernel_claims *claims, const struct agent *agent,
-			       const struct sibling_resource *sibling)
+static void claims_add_other_resource(struct kernel_claims *claims, const struct agent *agent,
+				      const struct sibling_resource *sibling)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
 	const char *role = record_load(&record, sibling->file_path) ?
@@ -146,11 +146,11 @@ int claims_read_others(const struct agent *agent, const char *record_path,
 	if (!ret_claims->items)
 		return fault_no_memory(fault);
 	for (size_t i = 0; i < records.count; i++)
-		claims_add_sibling(ret_claims, agent, &records.items[i]);
+		claims_add_other_resource(ret_claims, agent, &records.items[i]);
 	return 0;
 }
 
-void claims_release(struct kernel_claims *claims)
+void claim_list_release(struct kernel_claims *claims)
 {
 	free(claims->items);
 	*claims = CLAIMS_INIT;

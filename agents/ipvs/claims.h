@@ -32,7 +32,7 @@ struct record;
 #define CLAIM_KEY_TIMEOUTS "timeouts"
 #define CLAIM_KEY_USES_SYNC "sync" /* set while the resource uses the sync daemon of its role */
 
-#define CLAIM_NAME_MAX 64
+#define CLAIM_RESOURCE_NAME_MAX 64
 #define CLAIM_ANY_VALUE (-1L)
 
 enum claim_setting {
@@ -47,13 +47,13 @@ enum claim_setting {
 };
 
 struct kernel_claim {
-	char resource_name[CLAIM_NAME_MAX]; /* the resource's name, for messages */
+	char resource_name[CLAIM_RESOURCE_NAME_MAX]; /* the resource's name, for messages */
 	bool role_is_active;
 	bool ignores_quorum;
 	/* required values; CLAIM_ANY_VALUE if the resource accepts any value */
 	long settings[CLAIM_SETTING_COUNT];
 	/* the sync daemon that the role needs; its interface is empty if connection sync is off */
-	struct ipvs_sync sync;
+	struct ipvs_sync_daemon sync;
 };
 
 struct kernel_claims {
@@ -83,7 +83,7 @@ int claims_lock(const char *path, const struct deadline *deadline, int *ret_fd,
 /* Reads the claims of all other resources. Returns 0, or -errno with the fault set. */
 int claims_read_others(const struct agent *agent, const char *record_path,
 		       struct kernel_claims *ret_claims, struct fault *fault);
-void claims_release(struct kernel_claims *claims);
+void claim_list_release(struct kernel_claims *claims);
 
 /*
  * Appends the virtual services of the other resources to `foreign`, unless that is NULL. Returns 0,
@@ -92,4 +92,4 @@ void claims_release(struct kernel_claims *claims);
 int claims_read_other_services(const char *table_path, const struct ipvs_table *needed,
 			       struct ipvs_table *foreign, struct fault *fault);
 
-#define AUTO_CLAIMS CLEANUP(claims_release)
+#define AUTO_CLAIMS CLEANUP(claim_list_release)

@@ -13,7 +13,7 @@ struct fault;
 struct lb_config;
 
 struct ipvs_config {
-	struct inet vip; /* exactly one of vip, fwmark and file is set */
+	struct inet vip; /* exactly one of vip, fwmark and config_file is set */
 	long fwmark;
 	const char *port, *config_file;
 	bool autoreload;

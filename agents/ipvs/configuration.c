@@ -21,10 +21,10 @@ static long long value_or_default(long long value, long long unset)
 	return value == PARAM_UNSET ? unset : value;
 }
 
-static int read_password(const struct reader *at, const char *path, const char **ret_secret)
+static int read_password(const struct config_reader *at, const char *path, const char **ret_secret)
 {
 	AUTO_SECRET struct secret password = SECRET_INIT;
-	struct reader reader = *at;
+	struct config_reader reader = *at;
 	const char *warning;
 	int r;
 
@@ -44,8 +44,8 @@ static int read_password(const struct reader *at, const char *path, const char *
 }
 
 /* Adds the settings that depend on the type and the request, which a real server can override. */
-static int check_add_url_from_params(const struct reader *at, const struct ipvs_config *c,
-				     struct check *check)
+static int add_check_url_from_params(const struct config_reader *at, const struct ipvs_config *c,
+				     struct lb_check *check)
 {
 	struct check_url *url;
 
@@ -66,18 +66,18 @@ static int check_add_url_from_params(const struct reader *at, const struct ipvs_
 	return 0;
 }
 
-static int check_from_params(const struct reader *at, const struct ipvs_config *c,
-			     struct check *ret_check)
+static int health_check_from_params(const struct config_reader *at, const struct ipvs_config *c,
+				    struct lb_check *ret_check)
 {
-	struct check check = default_health_check(CHECK_CONNECT);
-	struct reader command = *at;
+	struct lb_check check = default_health_check(CHECK_CONNECT);
+	struct config_reader command = *at;
 	int r;
 
 	(void)check_kind_find(check_kind_names[c->check], &check.kind, &check.tls);
 	check.verify_tls = c->check_verify;
 	check.ca_file = pool_strdup(at->lb_config, c->check_ca_file);
 	check.vhost_or_helo = pool_strdup(at->lb_config, c->check_host);
-	check.tls_name = check.vhost_or_helo;
+	check.tls_server_name = check.vhost_or_helo;
 	check.http_method = pool_strdup(at->lb_config, c->check_method);
 	check.request = pool_strdup(at->lb_config, c->check_request);
 	check.reply_pattern = pool_strdup(at->lb_config, c->check_receive);
@@ -87,16 +87,16 @@ static int check_from_params(const struct reader *at, const struct ipvs_config *
 	check.run_as_user = pool_strdup(at->lb_config, c->check_user);
 	check.address = c->check_address;
 	check.port = (uint16_t)c->check_port;
-	check.interval = c->check_interval;
-	check.timeout = c->check_timeout;
-	check.retry_interval = value_or_default(c->check_retry_interval, c->check_interval);
-	check.warmup = value_or_default(c->check_warmup, c->check_interval);
+	check.interval_ms = c->check_interval;
+	check.timeout_ms = c->check_timeout;
+	check.retry_interval_ms = value_or_default(c->check_retry_interval, c->check_interval);
+	check.warmup_ms = value_or_default(c->check_warmup, c->check_interval);
 	check.fall = 1 + (int)c->check_retries;
 	check.rise = (int)c->check_rise;
-	check.lag_limit = value_or_default(c->check_lag, -1);
+	check.max_lag_ms = value_or_default(c->check_lag, -1);
 	check.weight_by_lag = c->check_lag_weight;
 	check.wanted_read_only = c->check_read_only == 0 ? -1 : c->check_read_only == 1;
-	check.command_style = EXTERNAL_MISC_DYNAMIC;
+	check.external_style = EXTERNAL_MISC_DYNAMIC;
 	check.require_reply = check.reply_pattern != NULL;
 	r = read_password(at, c->check_password_file, &check.password);
 	command.param_name = "check_command";
@@ -106,8 +106,8 @@ static int check_from_params(const struct reader *at, const struct ipvs_config *
 	return r;
 }
 
-static int parse_server_option(const struct reader *at, const char *name, const char *value,
-			       struct lb_server *server, struct check *check)
+static int parse_server_option(const struct config_reader *at, const char *name, const char *value,
+			       struct lb_server *server, struct lb_check *check)
 {
 	long number = 0;
 
@@ -135,8 +135,8 @@ static int parse_server_option(const struct reader *at, const char *name, const 
 	return 0;
 }
 
-static int parse_server_argument(const struct reader *at, const char *word,
-				 struct lb_server *server, struct check *check)
+static int parse_server_argument(const struct config_reader *at, const char *word,
+				 struct lb_server *server, struct lb_check *check)
 {
 	const char *equals = strchr(word, '=');
 	char name[32];
@@ -158,13 +158,13 @@ static int parse_server_argument(const struct reader *at, const char *word,
 }
 
 /* Parses "ADDRESS[:PORT] [masq|gate|ipip|gue|gre] [WEIGHT] [NAME=VALUE...]". */
-static int parse_server_entry(const struct reader *at, const struct ipvs_config *c,
+static int parse_server_entry(const struct config_reader *at, const struct ipvs_config *c,
 			      const char *text, struct lb_service *service,
-			      const struct check *check, bool fallback)
+			      const struct lb_check *check, bool fallback)
 {
 	struct lb_server *server;
 	const char *const *words = pool_split_words(at->lb_config, text);
-	struct check server_check = *check;
+	struct lb_check server_check = *check;
 	int r;
 
 	if (!words)
@@ -174,18 +174,18 @@ static int parse_server_entry(const struct reader *at, const struct ipvs_config 
 		return -ENOMEM;
 	server->ipvs.port = service->ipvs.key.port;
 	server->quiescent = c->quiescent && !fallback;
-	server->alpha = c->alpha && !fallback;
+	server->needs_rise_at_start = c->alpha && !fallback;
 	r = reader_parse_server(at, words[0], service->ipvs.key.protocol, server);
 	for (words++; !r && *words; words++)
 		r = parse_server_argument(at, *words, server, &server_check);
 	if (r || fallback || server_check.kind == CHECK_ON)
 		return r;
-	r = check_add_url_from_params(at, c, &server_check);
+	r = add_check_url_from_params(at, c, &server_check);
 	return r ? r : reader_add_check(at, server, &server_check);
 }
 
-static int parse_server_list(struct reader *at, const struct ipvs_config *c, bool fallback,
-			     struct lb_service *service, const struct check *check)
+static int parse_server_list(struct config_reader *at, const struct ipvs_config *c, bool fallback,
+			     struct lb_service *service, const struct lb_check *check)
 {
 	const char *text = fallback ? c->fallback : c->realservers;
 	int r = 0;
@@ -205,7 +205,7 @@ static int parse_server_list(struct reader *at, const struct ipvs_config *c, boo
 }
 
 /* Parses a scheduler name with optional flags, for example "mh mh-port mh-fallback ops". */
-static int parse_scheduler(struct reader *at, const char *text, struct ipvs_service *service)
+static int parse_scheduler(struct config_reader *at, const char *text, struct ipvs_service *service)
 {
 	const char *const *words = pool_split_words(at->lb_config, text);
 
@@ -220,8 +220,8 @@ static int parse_scheduler(struct reader *at, const char *text, struct ipvs_serv
 	return 0;
 }
 
-static int service_from_params(struct reader *at, const struct ipvs_config *c,
-			       struct ipvs_service *service)
+static int ipvs_service_from_params(struct config_reader *at, const struct ipvs_config *c,
+				    struct ipvs_service *service)
 {
 	static const int protocols[] = {IPPROTO_TCP, IPPROTO_UDP, IPPROTO_SCTP};
 
@@ -247,8 +247,9 @@ static int service_from_params(struct reader *at, const struct ipvs_config *c,
 	return parse_scheduler(at, c->scheduler, service);
 }
 
-static int add_service_for_port(struct reader *at, const struct ipvs_config *c, uint16_t port,
-				const struct ipvs_service *kernel, const struct check *check)
+static int add_service_for_port(struct config_reader *at, const struct ipvs_config *c,
+				uint16_t port, const struct ipvs_service *kernel,
+				const struct lb_check *check)
 {
 	struct lb_service *service = reader_add_service(at);
 	int r;
@@ -257,11 +258,11 @@ static int add_service_for_port(struct reader *at, const struct ipvs_config *c, 
 		return -ENOMEM;
 	service->ipvs = *kernel;
 	service->ipvs.key.port = port;
-	service->quorum = (int)c->quorum;
+	service->quorum_weight = (int)c->quorum;
 	service->hysteresis = (int)c->hysteresis;
 	service->withdraw_below_quorum = c->withdraw;
 	service->balance_mode = (enum lb_balance_mode)c->balance;
-	service->slow_start = c->slow_start;
+	service->slow_start_ms = c->slow_start;
 	r = parse_server_list(at, c, false, service, check);
 	return r ? r : parse_server_list(at, c, true, service, check);
 }
@@ -270,16 +271,16 @@ static int add_service_for_port(struct reader *at, const struct ipvs_config *c, 
  * Adds the virtual services that the parameters describe to reader->lb_config. Returns 0, -ENOMEM, or
  * -EINVAL with the fault naming the parameter.
  */
-static int services_from_params(struct reader *reader, const struct ipvs_config *c)
+static int services_from_params(struct config_reader *reader, const struct ipvs_config *c)
 {
 	struct ipvs_service kernel = {.servers = NULL};
 	const char *ports = c->port;
-	struct check check;
-	int r = service_from_params(reader, c, &kernel);
+	struct lb_check check;
+	int r = ipvs_service_from_params(reader, c, &kernel);
 
 	reader->param_name = "check";
 	if (!r)
-		r = check_from_params(reader, c, &check);
+		r = health_check_from_params(reader, c, &check);
 	if (!r && !ports)
 		r = add_service_for_port(reader, c, 0, &kernel, &check);
 	while (!r && ports && *ports) {
@@ -304,7 +305,7 @@ static int services_from_params(struct reader *reader, const struct ipvs_config 
 /* The whole configuration ---------------------------------------------------------------------- */
 
 /* Parses the nodes parameter, for example "10.0.0.1=web1, 10.0.0.2=web2". */
-static int parse_nodes(const struct reader *at, const char *text)
+static int parse_nodes(const struct config_reader *at, const char *text)
 {
 	while (text && *(text += strspn(text, ", \n"))) {
 		const size_t length = strcspn(text, ", \n");
@@ -332,7 +333,7 @@ static int parse_nodes(const struct reader *at, const char *text)
 }
 
 /* Adds the parameters that apply both with and without a configuration file. */
-static int apply_common_params(const struct ipvs_config *config, struct reader *at)
+static int apply_common_params(const struct ipvs_config *config, struct config_reader *at)
 {
 	struct lb_config *lb_config = at->lb_config;
 	int r;
@@ -342,7 +343,7 @@ static int apply_common_params(const struct ipvs_config *config, struct reader *
 	lb_config->has_expire_quiescent_template = config->expire_quiescent_template != PARAM_UNSET;
 	lb_config->drain_timeout_s = config->drain_limit / 1000;
 	for (size_t i = 0; i < lb_config->service_count; i++)
-		lb_config->services[i].omega |= config->omega;
+		lb_config->services[i].notify_on_stop |= config->omega;
 	at->file = NULL;
 	at->param_name = "nodes";
 	r = parse_nodes(at, config->nodes);
@@ -355,7 +356,7 @@ static int apply_common_params(const struct ipvs_config *config, struct reader *
 int configuration_read(const struct ipvs_config *config, struct lb_config *ret_lb_config,
 		       struct fault *fault)
 {
-	struct reader reader = {.lb_config = ret_lb_config, .fault = fault};
+	struct config_reader reader = {.lb_config = ret_lb_config, .fault = fault};
 	int r;
 
 	*ret_lb_config = LB_CONFIG_INIT;

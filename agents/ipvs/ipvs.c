@@ -94,8 +94,8 @@ static int ipvs_make_paths(struct call *call, struct ipvs_paths *ret_paths)
 	(void)snprintf(ret_paths->owned_services_file, sizeof(ret_paths->owned_services_file),
 		       "%.590s.table", ret_paths->path_prefix);
 	r = daemon_ctl_init(&ret_paths->daemon_ctl, ret_paths->path_prefix);
-	return fault_errno(&call->fault, r, "cannot use %s for the daemon's files",
-			   ret_paths->path_prefix);
+	return fault_set_errno(&call->fault, r, "cannot use %s for the daemon's files",
+			       ret_paths->path_prefix);
 }
 
 /*
@@ -103,9 +103,9 @@ static int ipvs_make_paths(struct call *call, struct ipvs_paths *ret_paths)
  * it reads into `have`. Those are the services in the daemon's file at `path` or in the
  * configuration, except those that another resource owns. Returns 0, or -errno with the fault set.
  */
-static int ipvs_plan_removal(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
-			     const char *path, struct ipvs_table *have,
-			     struct ipvs_changes *ret_removals)
+static int ipvs_plan_service_removal(struct call *call, struct ipvs *ipvs,
+				     const struct ipvs_config *config, const char *path,
+				     struct ipvs_table *have, struct ipvs_changes *ret_removals)
 {
 	AUTO_IPVS_TABLE struct ipvs_table listed = IPVS_TABLE_INIT, foreign = IPVS_TABLE_INIT;
 	AUTO_IPVS_TABLE struct ipvs_table owned = IPVS_TABLE_INIT;
@@ -131,7 +131,7 @@ static int ipvs_plan_removal(struct call *call, struct ipvs *ipvs, const struct 
 	if (!r)
 		r = ipvs_dump(ipvs, &call->fault, have);
 	if (!r)
-		r = ipvs_difference(have, &IPVS_TABLE_INIT, &owned, ret_removals);
+		r = ipvs_table_diff(have, &IPVS_TABLE_INIT, &owned, ret_removals);
 	return r == -ENOMEM ? fault_no_memory(&call->fault) : r;
 }
 
@@ -175,7 +175,7 @@ static int ipvs_probe_services(struct call *call, const struct ipvs_paths *paths
 			       struct health_facts *facts, struct buf *answer)
 {
 	const struct deadline limit =
-		deadline_capped(&call->deadline, deadline_left(&call->deadline) / 2);
+		deadline_capped(&call->deadline, deadline_left_ms(&call->deadline) / 2);
 	struct fault fault = FAULT_INIT;
 	char *line;
 
@@ -257,7 +257,7 @@ static int ipvs_observe_running(struct call *call, const void *config, struct ip
 	if (!r)
 		r = ipvs_dump(ipvs, &call->fault, &have);
 	if (!r)
-		r = ipvs_difference(&have, &want, NULL, &changes);
+		r = ipvs_table_diff(&have, &want, NULL, &changes);
 	facts->table_diff_count = changes.count;
 	if (changes.count)
 		facts->first_table_diff =
@@ -320,7 +320,7 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 				    16 :
 				    4;
 	const struct deadline timeout =
-		deadline_capped(&call->deadline, deadline_left(&call->deadline) / divisor);
+		deadline_capped(&call->deadline, deadline_left_ms(&call->deadline) / divisor);
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 	long long restarted_at;
 	struct fault fault = FAULT_INIT;
@@ -352,8 +352,8 @@ static int ipvs_observe(struct call *call, const void *config, void *observation
 		AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT;
 		AUTO_IPVS_CHANGES struct ipvs_changes removals = IPVS_CHANGES_INIT;
 
-		r = ipvs_plan_removal(call, &ipvs, config, paths.owned_services_file, &have,
-				      &removals);
+		r = ipvs_plan_service_removal(call, &ipvs, config, paths.owned_services_file, &have,
+					      &removals);
 		facts->services_in_kernel = removals.count;
 	} else if (!r) {
 		r = ipvs_observe_running(call, config, &ipvs, &paths, findings);
@@ -375,7 +375,7 @@ static struct role_decision ipvs_decide(const void *config, const void *observat
 static int ipvs_promotion_score(struct call *call, const void *config, enum role_state state)
 {
 	const struct deadline limit =
-		deadline_capped(&call->deadline, deadline_left(&call->deadline) / 4);
+		deadline_capped(&call->deadline, deadline_left_ms(&call->deadline) / 4);
 	const int score = state == ROLE_ACTIVE || state == ROLE_DEGRADED ? IPVS_SCORE_ACTIVE :
 									   IPVS_SCORE_STANDBY;
 	AUTO_BUF struct buf answer = BUF_INIT;
@@ -543,7 +543,7 @@ static int ipvs_clean_up_kernel(struct call *call, struct ipvs *ipvs,
 				const struct ipvs_config *config, const struct ipvs_paths *paths)
 {
 	const struct deadline timeout =
-		deadline_capped(&call->deadline, deadline_left(&call->deadline) / 2);
+		deadline_capped(&call->deadline, deadline_left_ms(&call->deadline) / 2);
 	struct fault fault = FAULT_INIT;
 	AUTO_IPVS_TABLE struct ipvs_table have = IPVS_TABLE_INIT;
 	AUTO_IPVS_CHANGES struct ipvs_changes removals = IPVS_CHANGES_INIT;
@@ -555,9 +555,10 @@ static int ipvs_clean_up_kernel(struct call *call, struct ipvs *ipvs,
 			&call->log, LOG_WARNING,
 			"removing the virtual services without the lock that ipvs resources share: %s",
 			fault.reason);
-	r = ipvs_plan_removal(call, ipvs, config, paths->owned_services_file, &have, &removals);
+	r = ipvs_plan_service_removal(call, ipvs, config, paths->owned_services_file, &have,
+				      &removals);
 	if (!r)
-		r = ipvs_apply(ipvs, &removals, &call->fault);
+		r = ipvs_apply_changes(ipvs, &removals, &call->fault);
 	if (!r)
 		r = shared_state_release(call, ipvs, config);
 	if (!r)
@@ -610,7 +611,7 @@ static int ipvs_check_sync_interface(struct call *call, const struct ipvs_config
 static bool warn_if_cert_unreadable(struct call *call, const struct lb_server *server)
 {
 	for (size_t n = 0; n < server->check_count; n++) {
-		const struct check *check = server->checks[n];
+		const struct lb_check *check = server->checks[n];
 		const char *const files[] = {check->client_cert.file, check->client_cert.key_file,
 					     check->ca_file};
 

@@ -96,9 +96,9 @@ static void ipvsadm_print_tunnel(const struct ipvs_server *server, struct buf *t
 void ipvsadm_print_server(const struct ipvs_key *key, const struct ipvs_server *server,
 			  const char *name, struct buf *text)
 {
-	const char *option = server->forward == IPVS_MASQ   ? "-m" :
-			     server->forward == IPVS_TUNNEL ? "-i" :
-							      "-g";
+	const char *option = server->forward_method == IPVS_MASQ   ? "-m" :
+			     server->forward_method == IPVS_TUNNEL ? "-i" :
+								     "-g";
 	char address[IPVS_KEY_TEXT_MAX];
 
 	buf_adds(text, "-a ");
@@ -112,7 +112,7 @@ void ipvsadm_print_server(const struct ipvs_key *key, const struct ipvs_server *
 		buf_addf(text, " -x %u", server->upper_threshold);
 	if (server->lower_threshold)
 		buf_addf(text, " -y %u", server->lower_threshold);
-	if (server->forward == IPVS_TUNNEL)
+	if (server->forward_method == IPVS_TUNNEL)
 		ipvsadm_print_tunnel(server, text);
 }
 
@@ -124,13 +124,13 @@ void ipvsadm_print_server(const struct ipvs_key *key, const struct ipvs_server *
  */
 
 /* Returns the assumed state of a server without check results: up, unless its check is "off". */
-static struct availability assumed_availability(const struct lb_server *server)
+static struct server_availability assumed_availability(const struct lb_server *server)
 {
 	bool off = false;
 
 	for (size_t i = 0; i < server->check_count; i++)
 		off |= server->checks[i]->kind == CHECK_OFF;
-	return (struct availability){.alive = !off, .weight = -1};
+	return (struct server_availability){.alive = !off, .weight = -1};
 }
 
 static const char *next_line(const char *line)
@@ -185,7 +185,7 @@ static bool status_read_resolved_address(const char *line, const char *address,
 }
 
 static void status_read_server(const char *service, struct lb_server *server,
-			       struct availability *available)
+			       struct server_availability *available)
 {
 	char text[IPVS_KEY_TEXT_MAX], address[IPVS_KEY_TEXT_MAX], state[16];
 
@@ -201,7 +201,7 @@ static void status_read_server(const char *service, struct lb_server *server,
 		available->alive = !strcmp(state, "alive");
 		available->omit_from_table = !strcmp(state, "maint");
 		if (!strcmp(state, "drain"))
-			*available = (struct availability){
+			*available = (struct server_availability){
 				.alive = true,
 				.omit_from_table = line_contains(line, " not in the table"),
 				.weight = 0};
@@ -216,7 +216,7 @@ static void status_read_server(const char *service, struct lb_server *server,
  * that the daemon has resolved.
  */
 static void parse_daemon_status(const char *status, struct lb_config *lb_config,
-				struct availability *available, bool *quorum)
+				struct server_availability *available, bool *quorum)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		struct lb_service *s = &lb_config->services[i];
@@ -232,7 +232,7 @@ static void parse_daemon_status(const char *status, struct lb_config *lb_config,
 
 /* Previews ------------------------------------------------------------------------------------- */
 
-static void preview_print_check(const struct check *check, const struct lb_server *server,
+static void preview_print_check(const struct lb_check *check, const struct lb_server *server,
 				struct buf *text)
 {
 	const struct inet *address = check->address.family ? &check->address :
@@ -242,9 +242,9 @@ static void preview_print_check(const struct check *check, const struct lb_serve
 	buf_addf(text, "# check %s %s %u every %lld within %lld fall %d\n",
 		 check_kind_name(check->kind, check->tls),
 		 server->unresolved && !check->address.family ? server->host_name :
-								inet_host_text(address, host),
-		 check->port ? check->port : server->ipvs.port, check->interval, check->timeout,
-		 check->fall);
+								inet_text_no_prefix(address, host),
+		 check->port ? check->port : server->ipvs.port, check->interval_ms,
+		 check->timeout_ms, check->fall);
 }
 
 /* Prints the servers. Returns whether any of them would receive traffic. */
@@ -254,7 +254,7 @@ static bool preview_print_servers(const struct lb_service *service, const struct
 	bool serves = false;
 
 	for (size_t i = 0; i < count; i++) {
-		const struct availability available = assumed_availability(&servers[i]);
+		const struct server_availability available = assumed_availability(&servers[i]);
 		struct lb_server server = servers[i];
 		struct ipvs_server entry;
 
@@ -322,7 +322,7 @@ static void preview_print_change(const struct ipvs_change *change, const struct 
 
 /* The daemon removes failed servers from a persistent service, and a reload does not add them back. */
 static void omit_failed_servers(const struct lb_config *lb_config, const struct ipvs_table *have,
-				struct availability *available)
+				struct server_availability *available)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		const struct lb_service *service = &lb_config->services[i];
@@ -345,7 +345,7 @@ int preview_difference(struct lb_config *lb_config, const struct ipvs_table *hav
 {
 	AUTO_IPVS_CHANGES struct ipvs_changes changes = IPVS_CHANGES_INIT;
 	AUTO_IPVS_TABLE struct ipvs_table want = IPVS_TABLE_INIT;
-	AUTO_FREE struct availability *available =
+	AUTO_FREE struct server_availability *available =
 		calloc(lb_config->server_count + 1, sizeof(*available));
 	AUTO_FREE bool *quorum = calloc(lb_config->service_count + 1, sizeof(*quorum));
 	int r;
@@ -356,7 +356,7 @@ int preview_difference(struct lb_config *lb_config, const struct ipvs_table *hav
 	omit_failed_servers(lb_config, have, available);
 	r = wanted_table_build(lb_config, available, quorum, &want);
 	if (!r)
-		r = ipvs_difference(have, &want, owned, &changes);
+		r = ipvs_table_diff(have, &want, owned, &changes);
 	for (size_t i = 0; !r && i < changes.count; i++)
 		preview_print_change(&changes.items[i], have, text);
 	return r ? r : buf_error(text);

@@ -74,10 +74,10 @@ static int tool_print_keywords(const struct command_line *line)
 
 	buf_adds(&text, keyword_page_intro);
 	buf_adds(&text, "\n## keepalived\n");
-	keepalived_keywords(print_keyword_row, &keyword_page);
+	keepalived_visit_keywords(print_keyword_row, &keyword_page);
 	keyword_page.previous_block = "";
 	buf_adds(&text, "\n## ldirectord\n");
-	ldirectord_keywords(print_keyword_row, &keyword_page);
+	ldirectord_visit_keywords(print_keyword_row, &keyword_page);
 	return command_print(line, &text);
 }
 
@@ -99,7 +99,8 @@ static int tool_status_once(const struct command_line *line)
 
 static int tool_status(const struct command_line *line)
 {
-	return command_watch(line, TOOL_WATCH_INTERVAL_MS, COMMAND_FAILED, tool_status_once);
+	return command_show_or_watch(line, TOOL_WATCH_INTERVAL_MS, COMMAND_FAILED,
+				     tool_status_once);
 }
 
 static int tool_send_request(const struct command_line *line, const char *resource,
@@ -134,7 +135,7 @@ static int tool_set_override(const struct command_line *line)
 					   duration);
 	(void)snprintf(request, sizeof(request), "%s %s%s%s", line->command->name, server,
 		       duration ? " " : "",
-		       duration ? num_text((limit + 999) / 1000, seconds) : "");
+		       duration ? num_format((limit + 999) / 1000, seconds) : "");
 	return tool_send_request(line, NULL, request, DAEMON_QUERY_TIMEOUT_MS);
 }
 
@@ -155,7 +156,7 @@ static void tool_print_messages(const char **notes, size_t count)
 		(void)fprintf(stderr, "%s\n", notes[i]);
 }
 
-static int tool_read_file(const struct command_line *line, struct lb_config *ret_lb_config)
+static int tool_read_config_file(const struct command_line *line, struct lb_config *ret_lb_config)
 {
 	const char *path = line->operands[0];
 	struct fault fault = FAULT_INIT;
@@ -180,8 +181,8 @@ static int tool_query_daemon(const struct local_daemon *daemon, struct ipvs_tabl
 
 	buf_addf(&path, "%s.table", daemon->path_prefix);
 	return r ? r :
-		   fault_errno(fault, ipvs_table_load(path.data, ret_owned), "cannot read %s",
-			       path.data);
+		   fault_set_errno(fault, ipvs_table_load(path.data, ret_owned), "cannot read %s",
+				   path.data);
 }
 
 /* Prints what a reload would change in the kernel's table. `daemon` is NULL if none is running. */
@@ -227,7 +228,7 @@ static int tool_print_table(const struct command_line *line)
 		return command_usage_error(line, "--checks cannot be combined with --diff");
 	r = running ? lookup_one_daemon(line, NULL, &daemon) : COMMAND_OK;
 	if (!r)
-		r = tool_read_file(line, &lb_config);
+		r = tool_read_config_file(line, &lb_config);
 	if (r)
 		return r;
 	if (difference)
@@ -306,11 +307,11 @@ static const struct command *const commands[] = {
 	NULL,
 };
 
-static const struct daemon_kind kind = {
+static const struct daemon_kind ipvs_daemon_kind = {
 	.program = "quorate-ipvsd",
 	.file_prefix = "ipvs-",
 	.file_suffix = "",
-	.ambiguous_exit_code = COMMAND_FAILED,
+	.ambiguous_name_exit_code = COMMAND_FAILED,
 	.json_status_request = "status json",
 	.json_dump_flags = JSON_INDENT(1),
 };
@@ -320,7 +321,7 @@ static const struct command_program program = {
 	.summary = "Inspect and control ocf:quorate:ipvs resources.",
 	.options = COMMAND_OPTIONS(RESOURCE_NAME_OPTION),
 	.commands = commands,
-	.daemon_kind = &kind,
+	.daemon_kind = &ipvs_daemon_kind,
 	.print_versions = query_print_versions,
 };
 

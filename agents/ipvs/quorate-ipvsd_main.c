@@ -28,7 +28,7 @@ static int daemon_check_config(const char *base)
 	struct call call;
 	int r = call_init(&call, &agent, "daemon");
 
-	(void)snprintf(table, sizeof(table), DIRECTOR_TABLE_PATH_FORMAT, base);
+	(void)snprintf(table, sizeof(table), OWNED_SERVICES_PATH_FORMAT, base);
 	if (!r)
 		r = call_load_config(&call);
 	if (!r)

@@ -38,7 +38,7 @@
 static const struct kernel_setting {
 	const char *parameter;
 	const char *path; /* NULL for a timeout */
-} settings[CLAIM_SETTING_COUNT] = {
+} kernel_settings[CLAIM_SETTING_COUNT] = {
 	[CLAIM_IP_FORWARD] = {"ip_forward", "/proc/sys/net/ipv4/ip_forward"},
 	[CLAIM_EXPIRE_NODEST_CONN] = {"expire_nodest_conn", IPVS_SYSCTL_DIR "expire_nodest_conn"},
 	[CLAIM_EXPIRE_QUIESCENT_TEMPLATE] = {"expire_quiescent_template",
@@ -61,14 +61,14 @@ static int setting_read_file(const char *path, long *ret_value)
 static uint32_t *timeout_field(struct ipvs_timeouts *timeouts, size_t id)
 {
 	if (id == CLAIM_TIMEOUT_TCP)
-		return &timeouts->tcp;
-	return id == CLAIM_TIMEOUT_FIN ? &timeouts->fin : &timeouts->udp;
+		return &timeouts->tcp_s;
+	return id == CLAIM_TIMEOUT_FIN ? &timeouts->tcp_fin_s : &timeouts->udp_s;
 }
 
 static int setting_read(struct ipvs *ipvs, size_t id, long *ret_value, struct fault *fault)
 {
-	const char *path = settings[id].path;
-	struct ipvs_timeouts timeouts = {.tcp = 0};
+	const char *path = kernel_settings[id].path;
+	struct ipvs_timeouts timeouts = {.tcp_s = 0};
 	int r;
 
 	if (!path) {
@@ -77,13 +77,13 @@ static int setting_read(struct ipvs *ipvs, size_t id, long *ret_value, struct fa
 		return r;
 	}
 	r = setting_read_file(path, ret_value);
-	return fault_errno(fault, r, "cannot read %s", path);
+	return fault_set_errno(fault, r, "cannot read %s", path);
 }
 
 static int setting_write(struct ipvs *ipvs, size_t id, long value, struct fault *fault)
 {
-	const struct kernel_setting *setting = &settings[id];
-	struct ipvs_timeouts timeouts = {.tcp = 0};
+	const struct kernel_setting *setting = &kernel_settings[id];
+	struct ipvs_timeouts timeouts = {.tcp_s = 0};
 	char text[24];
 	int r;
 
@@ -93,7 +93,7 @@ static int setting_write(struct ipvs *ipvs, size_t id, long value, struct fault 
 	}
 	(void)snprintf(text, sizeof(text), "%ld", value);
 	r = file_write_existing(setting->path, text);
-	return fault_errno(fault, r, "%s: cannot write %s", setting->parameter, setting->path);
+	return fault_set_errno(fault, r, "%s: cannot write %s", setting->parameter, setting->path);
 }
 
 /* Returns 0, or -EBUSY with the fault set if another resource requires a different value. */
@@ -108,7 +108,7 @@ static int kernel_settings_conflict(const struct kernel_claim *own,
 				return fault_set(
 					fault, FAULT_GENERIC, -EBUSY,
 					"%s=%ld conflicts with the value %ld of resource %s: resources on a node must use the same value",
-					settings[i].parameter, ours, theirs,
+					kernel_settings[i].parameter, ours, theirs,
 					others->items[n].resource_name);
 		}
 	return 0;
@@ -163,7 +163,8 @@ static int kernel_settings_check(struct ipvs *ipvs, const struct kernel_claim *o
 		r = setting_read(ipvs, i, &value, fault);
 		if (!r && value != own->settings[i])
 			r = fault_set(fault, FAULT_GENERIC, 1, "%s is %ld and should be %ld",
-				      settings[i].path ? settings[i].path : settings[i].parameter,
+				      kernel_settings[i].path ? kernel_settings[i].path :
+								kernel_settings[i].parameter,
 				      value, own->settings[i]);
 	}
 	return r;
@@ -207,7 +208,8 @@ static const char *sync_binding_path(enum ipvs_sync_role role, char path[PATH_MA
  * Describes what a daemon would be bound to if it started now: the interface's index and, for the
  * master, its first IPv4 address. Either is 0 if it does not exist.
  */
-static void sync_format_binding(const struct ipvs_sync *sync, char text[SYNC_BINDING_TEXT_MAX])
+static void sync_format_binding(const struct ipvs_sync_daemon *sync,
+				char text[SYNC_BINDING_TEXT_MAX])
 {
 	AUTO_CLOSE int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	struct sockaddr_in source = {.sin_family = AF_INET};
@@ -224,7 +226,7 @@ static void sync_format_binding(const struct ipvs_sync *sync, char text[SYNC_BIN
  * Returns whether the running daemon's interface has changed since it started. Without a record,
  * as for a daemon that an earlier release started, the current state is recorded.
  */
-static bool sync_binding_is_stale(const struct ipvs_sync *running)
+static bool sync_binding_is_stale(const struct ipvs_sync_daemon *running)
 {
 	char path[PATH_MAX], binding[SYNC_BINDING_TEXT_MAX];
 	AUTO_BUF struct buf recorded = BUF_INIT;
@@ -248,7 +250,7 @@ static int sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *
 }
 
 /* Starts a daemon in place of any that runs in the same role. */
-static int sync_start(struct ipvs *ipvs, const struct ipvs_sync *sync, struct fault *fault)
+static int sync_start(struct ipvs *ipvs, const struct ipvs_sync_daemon *sync, struct fault *fault)
 {
 	char path[PATH_MAX], binding[SYNC_BINDING_TEXT_MAX];
 	int r = sync_stop(ipvs, sync->role, fault);
@@ -262,13 +264,14 @@ static int sync_start(struct ipvs *ipvs, const struct ipvs_sync *sync, struct fa
 	return r;
 }
 
-static bool sync_satisfies_claim(const struct ipvs_sync *running, const struct kernel_claim *claim)
+static bool sync_satisfies_claim(const struct ipvs_sync_daemon *running,
+				 const struct kernel_claim *claim)
 {
-	return claim->sync.interface[0] && ipvs_sync_matches(running, &claim->sync);
+	return claim->sync.interface[0] && ipvs_sync_runs_as_wanted(running, &claim->sync);
 }
 
 /* Returns a resource that requires the running sync daemon, or NULL. */
-static const struct kernel_claim *sync_find_claim(const struct ipvs_sync *running,
+static const struct kernel_claim *sync_find_claim(const struct ipvs_sync_daemon *running,
 						  const struct kernel_claims *claims)
 {
 	for (size_t i = 0; i < claims->count; i++)
@@ -301,7 +304,7 @@ static int sync_check_conflict(const struct kernel_claim *own, const struct kern
 static int sync_respect_backup_only(struct ipvs *ipvs, const struct kernel_claim *own,
 				    const struct kernel_claims *others, struct fault *fault)
 {
-	struct ipvs_sync backup;
+	struct ipvs_sync_daemon backup;
 	int r;
 
 	if (!ipvs_sysctl_enabled("backup_only"))
@@ -314,7 +317,7 @@ static int sync_respect_backup_only(struct ipvs *ipvs, const struct kernel_claim
 				others->items[i].resource_name);
 	if (!own->role_is_active)
 		return 0;
-	r = ipvs_sync_get(ipvs, IPVS_SYNC_BACKUP, &backup, fault);
+	r = ipvs_sync_read_settings(ipvs, IPVS_SYNC_BACKUP, &backup, fault);
 	if (r || !backup.interface[0])
 		return r;
 	if (sync_find_claim(&backup, others))
@@ -333,12 +336,12 @@ static int sync_ensure_running(struct ipvs *ipvs, const struct kernel_claim *own
 			       const struct kernel_claims *others, struct fault *fault)
 {
 	const struct kernel_claim *user;
-	struct ipvs_sync running;
+	struct ipvs_sync_daemon running;
 	int r = sync_respect_backup_only(ipvs, own, others, fault);
 
 	if (r || !own->sync.interface[0])
 		return r;
-	r = ipvs_sync_get(ipvs, own->sync.role, &running, fault);
+	r = ipvs_sync_read_settings(ipvs, own->sync.role, &running, fault);
 	if (r)
 		return r;
 	if (sync_satisfies_claim(&running, own))
@@ -357,13 +360,13 @@ static int sync_stop_if_unused(struct ipvs *ipvs, const struct kernel_claim *own
 			       const struct kernel_claims *others, struct fault *fault)
 {
 	struct kernel_claim in_role = *own;
-	struct ipvs_sync running;
+	struct ipvs_sync_daemon running;
 	int r;
 
 	if (!used && !own->sync.interface[0])
 		return 0;
 	in_role.sync.role = role;
-	r = ipvs_sync_get(ipvs, role, &running, fault);
+	r = ipvs_sync_read_settings(ipvs, role, &running, fault);
 	if (r || !running.interface[0] || sync_find_claim(&running, others))
 		return r;
 	return used || sync_satisfies_claim(&running, &in_role) ? sync_stop(ipvs, role, fault) : 0;
@@ -373,8 +376,8 @@ static int sync_stop_if_unused(struct ipvs *ipvs, const struct kernel_claim *own
 static int sync_pause(struct ipvs *ipvs, const struct kernel_claim *own,
 		      const struct kernel_claims *others, struct fault *fault)
 {
-	struct ipvs_sync master;
-	const int r = ipvs_sync_get(ipvs, IPVS_SYNC_MASTER, &master, fault);
+	struct ipvs_sync_daemon master;
+	const int r = ipvs_sync_read_settings(ipvs, IPVS_SYNC_MASTER, &master, fault);
 
 	if (r || !sync_satisfies_claim(&master, own))
 		return r;
@@ -392,18 +395,18 @@ static int sync_pause(struct ipvs *ipvs, const struct kernel_claim *own,
 static int sync_check(struct ipvs *ipvs, const struct kernel_claim *own,
 		      char text[IPVS_CHANGE_TEXT_MAX], struct fault *fault)
 {
-	struct ipvs_sync running = {.interface = ""};
+	struct ipvs_sync_daemon running = {.interface = ""};
 	int r = 0;
 
 	text[0] = '\0';
 	if (own->role_is_active && ipvs_sysctl_enabled("backup_only"))
-		r = ipvs_sync_get(ipvs, IPVS_SYNC_BACKUP, &running, fault);
+		r = ipvs_sync_read_settings(ipvs, IPVS_SYNC_BACKUP, &running, fault);
 	if (running.interface[0])
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
 			       "net.ipv4.vs.backup_only=1 and a backup sync daemon disable IPVS");
 	if (r || text[0] || !own->sync.interface[0])
 		return r;
-	r = ipvs_sync_get(ipvs, own->sync.role, &running, fault);
+	r = ipvs_sync_read_settings(ipvs, own->sync.role, &running, fault);
 	if (!r && !sync_satisfies_claim(&running, own))
 		(void)snprintf(text, IPVS_CHANGE_TEXT_MAX,
 			       "no %s sync daemon is running on %s with id %u",
@@ -481,7 +484,7 @@ int shared_state_claim(struct call *call, struct ipvs *ipvs, const struct ipvs_c
 	r = claim_store(&own, &call->run_record);
 	if (!r)
 		r = record_save(&call->run_record, call->record_path);
-	return fault_errno(&call->fault, r, "cannot write %s", call->record_path);
+	return fault_set_errno(&call->fault, r, "cannot write %s", call->record_path);
 }
 
 int shared_state_restore(struct call *call, struct ipvs *ipvs, const struct ipvs_config *config,
@@ -572,12 +575,13 @@ static bool forwarding_is_off(const char *link)
 }
 
 /* Adds the interface that leads to the server, unless the server is local or has no route. */
-static int add_link_to_server(struct netlink *netlink, struct inet server, struct link_list *links)
+static int add_link_toward_server(struct netlink *netlink, struct inet server,
+				  struct link_list *links)
 {
 	struct route route;
 	struct link link;
 
-	server.prefix = inet_bits(AF_INET);
+	server.prefix = inet_address_bits(AF_INET);
 	if (route_lookup(netlink, &server, &route) || route.type != RTN_UNICAST ||
 	    link_list_find(links, route.ifindex) ||
 	    link_by_index(netlink, route.ifindex, NULL, &link))
@@ -596,8 +600,9 @@ static int collect_nat_server_links(const struct ipvs_table *table, const struct
 		for (size_t n = 0; n < table->services[i].server_count; n++) {
 			const struct ipvs_server *server = &table->services[i].servers[n];
 
-			if (server->forward == IPVS_MASQ && server->address.family == AF_INET &&
-			    add_link_to_server(&netlink, server->address, links))
+			if (server->forward_method == IPVS_MASQ &&
+			    server->address.family == AF_INET &&
+			    add_link_toward_server(&netlink, server->address, links))
 				return fault_no_memory(fault);
 		}
 	return r;

@@ -57,7 +57,7 @@ static int check_server_id_is_unique(struct context *ctx, const struct config_no
 	if (context_query_peer(ctx, node, PEER_QUERY_TIMEOUT_MS,
 			       "SELECT @@global.server_id AS number", &rows)) {
 		fault_prefix(ctx->fault, "cannot verify that server_id is unique: ");
-		context_log_fault(ctx, LOG_INFO);
+		context_log_and_clear_fault(ctx, LOG_INFO);
 		return 0;
 	}
 	if (!own || strcmp(rows_text(&rows, 0, "number"), own) != 0)
@@ -88,7 +88,7 @@ static struct settings_check_scope make_settings_scope(const struct context *ctx
 		.major_version = dialect->major_version,
 		.replicates = context_uses_replication(ctx),
 		.uses_clone_plugin = ctx->config->resync == RESYNC_CLONE_PLUGIN,
-		.non_loopback = self && strncmp(self->address, "127.", 4) != 0,
+		.non_loopback_address = self && strncmp(self->address, "127.", 4) != 0,
 	};
 }
 
@@ -98,11 +98,11 @@ static int check_server_variables(struct context *ctx, bool required_only, struc
 	int r = context_query(ctx, variables, "SHOW GLOBAL VARIABLES");
 
 	scope.server_running = true;
-	scope.required_only = required_only;
+	scope.fatal_rules_only = required_only;
 	return r ? r : report_setting_violations(ctx->call, variables, &scope);
 }
 
-int check_started_server(struct context *ctx)
+int check_settings_after_start(struct context *ctx)
 {
 	AUTO_ROWS struct rows variables = ROWS_INIT;
 
@@ -144,7 +144,7 @@ static int check_running_server(struct context *ctx, pid_t server)
  */
 static int check_node_is_listed(struct context *ctx)
 {
-	const struct repl_state *known = &ctx->saved_state.repl;
+	const struct repl_state *known = &ctx->datadir_state.repl;
 
 	if (!context_is_clustered(ctx) || config_find_node(&ctx->nodes, ctx->self))
 		return 0;
@@ -219,7 +219,7 @@ static int check_server_config(struct call *call, const struct mysql_config *con
 		r = check_resync_port_is_unique(call, config);
 	/* Only validate-all fails if full copies cannot work: the server runs without them. */
 	if (!context_is_action(&ctx, "validate-all")) {
-		context_log_fault(&ctx, LOG_WARNING);
+		context_log_and_clear_fault(&ctx, LOG_WARNING);
 		return 0;
 	}
 	server = process_find(config);
@@ -227,7 +227,7 @@ static int check_server_config(struct call *call, const struct mysql_config *con
 }
 
 /* Rejects parameter combinations that cannot work on any node. */
-static int check_clone_parameters(struct call *call, const struct mysql_config *c)
+static int check_promotable_params(struct call *call, const struct mysql_config *c)
 {
 	const char *max = call_get_meta("promoted_max");
 	struct config_nodes nodes = {.count = 0};
@@ -272,7 +272,7 @@ static bool directory_is_empty(const char *path)
 static int check_host_datadir(struct call *call, const struct mysql_config *c)
 {
 	char resource[PROCESS_RESOURCE_NAME_MAX], tables[PATH_MAX + 8];
-	const pid_t other = process_of_other_resource(c, resource);
+	const pid_t other = process_find_of_other_resource(c, resource);
 	struct stat st;
 
 	if (other)
@@ -296,7 +296,7 @@ int check_host(struct call *call, const void *config)
 {
 	const struct mysql_config *c = config;
 	const struct passwd *user = getpwnam(c->user);
-	int r = check_clone_parameters(call, c);
+	int r = check_promotable_params(call, c);
 
 	if (!r)
 		r = check_file_access(call, "binary", c->binary, X_OK);
@@ -337,7 +337,7 @@ static const char *option_if_absolute_path(const struct rows *options, const cha
 	return value && *value == '/' ? value : NULL;
 }
 
-static void paths_default_from_options(struct call *call, const struct rows *options)
+static void set_default_paths_from_options(struct call *call, const struct rows *options)
 {
 	(void)call_set_param_default(call, "socket", option_if_absolute_path(options, "socket"));
 	(void)call_set_param_default(call, "pid", option_if_absolute_path(options, "pid_file"));
@@ -345,7 +345,7 @@ static void paths_default_from_options(struct call *call, const struct rows *opt
 }
 
 /* A server that the agent has started keeps its paths, even if the run record is lost. */
-static void paths_default_from_process(struct call *call, const struct mysql_config *c)
+static void set_default_paths_from_process(struct call *call, const struct mysql_config *c)
 {
 	AUTO_ROWS struct rows arguments = ROWS_INIT;
 	AUTO_BUF struct buf line = BUF_INIT;
@@ -355,11 +355,11 @@ static void paths_default_from_process(struct call *call, const struct mysql_con
 		return;
 	argz_stringify(line.data, line.length, ' ');
 	if (!settings_add_options(&arguments, line.data))
-		paths_default_from_options(call, &arguments);
+		set_default_paths_from_options(call, &arguments);
 }
 
 /* SUSE's option file names no socket: the server and its clients use the one that is compiled in. */
-static int paths_default_to_builtin_socket(struct call *call, const struct mysql_config *c)
+static int set_default_socket_from_binary(struct call *call, const struct mysql_config *c)
 {
 	/* Even with --help, some releases open files in the data directory. */
 	const char *const argv[] = {c->binary, "--no-defaults", "--datadir=/nonexistent",
@@ -370,8 +370,8 @@ static int paths_default_to_builtin_socket(struct call *call, const struct mysql
 	char path[108];
 
 	if (r)
-		return fault_errno(&call->fault, r, "cannot query the default socket of %s",
-				   c->binary);
+		return fault_set_errno(&call->fault, r, "cannot query the default socket of %s",
+				       c->binary);
 	if (row && sscanf(row, " socket %107s", path) == 1 && *path == '/')
 		(void)call_set_param_default(call, "socket", path);
 	return 0;
@@ -400,10 +400,10 @@ int find_default_paths(struct call *call, void *config)
 	}
 	if (r || debian)
 		return r;
-	paths_default_from_process(call, c);
+	set_default_paths_from_process(call, c);
 	if (!options.column_count && !(call_has_param(call, "socket") &&
 				       call_has_param(call, "pid") && call_has_param(call, "log")))
 		r = settings_read(&options, c, &call->deadline, &call->fault);
-	paths_default_from_options(call, &options);
-	return r || call_has_param(call, "socket") ? r : paths_default_to_builtin_socket(call, c);
+	set_default_paths_from_options(call, &options);
+	return r || call_has_param(call, "socket") ? r : set_default_socket_from_binary(call, c);
 }

@@ -18,10 +18,10 @@ int check_host(struct call *call, const void *config);
  * Checks a newly started MySQL server for what its option file does not show: version defaults, and
  * the plugins that promotion requires.
  */
-int check_started_server(struct context *ctx);
+int check_settings_after_start(struct context *ctx);
 
 /*
- * The agent's find_host_defaults callback. The table's paths are Debian's; on other layouts, the server's
+ * The agent's choose_host_defaults callback. The table's paths are Debian's; on other layouts, the server's
  * configuration decides. Nothing in /run affects the choice, so a reboot does not change it.
  */
 int find_default_paths(struct call *call, void *config);

@@ -81,7 +81,7 @@ bool name_list_contains(const char *list, const char *name);
  * Returns the node's number (1 or 2) with promoted-max=2, otherwise 0. It selects the GTID domain
  * and auto-increment offset, which are set at startup because sessions keep their initial values.
  */
-int config_dual_primary_number(const struct config_nodes *nodes, const char *node);
+int config_dual_primary_id(const struct config_nodes *nodes, const char *node);
 
 /* Gets the name by which Pacemaker knows this node. */
 void config_local_node_name(char name[NODE_NAME_MAX]);

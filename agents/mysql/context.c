@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 
 #include "base/num.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "base/secret.h"
 #include "mysql/state/store.h"
 
@@ -42,22 +42,22 @@ void context_load_state(struct context *ctx)
 {
 	AUTO_CLOSE int dir = -1;
 	struct stat st;
-	int r = owned_dir_open(ctx->config->datadir, &dir);
+	int r = untrusted_dir_open(ctx->config->datadir, &dir);
 
 	if (!r)
-		r = node_state_load(&ctx->saved_state, dir);
+		r = node_state_load(&ctx->datadir_state, dir);
 	if (r && r != -ENOENT)
 		context_log(ctx, LOG_WARNING, "cannot read state file %s/" NODE_STATE_FILE ": %s",
 			    ctx->config->datadir, strerror(-r));
 	if (r)
-		ctx->saved_state = (struct node_state){.state = STATE_DOWN};
+		ctx->datadir_state = (struct node_state){.server_state = STATE_DOWN};
 	if (!context_is_clustered(ctx))
 		return;
 	ctx->data_tainted = dir >= 0 && !fstatat(dir, CONTEXT_TAINT_FILE, &st, AT_SYMLINK_NOFOLLOW);
 	watermark_load(&ctx->watermark, ctx->call->instance);
 	if (repl_state_load(ctx->call->instance, &ctx->repl) ||
-	    ctx->repl.epoch < ctx->saved_state.repl.epoch)
-		ctx->repl = ctx->saved_state.repl;
+	    ctx->repl.epoch < ctx->datadir_state.repl.epoch)
+		ctx->repl = ctx->datadir_state.repl;
 }
 
 bool context_is_action(const struct context *ctx, const char *action)
@@ -101,22 +101,22 @@ void context_record_number(struct call *call, const char *key, long long number)
 {
 	char text[24];
 
-	call_store_in_record(call, key, number < 0 ? NULL : num_text((uint64_t)number, text));
+	call_store_in_record(call, key, number < 0 ? NULL : num_format((uint64_t)number, text));
 }
 
 void context_set_apply_timeout(struct context *ctx, long long ms)
 {
-	ctx->apply_timeout_ms = MIN(ms, deadline_left(&ctx->deadline) / 4);
+	ctx->apply_timeout_ms = MIN(ms, deadline_left_ms(&ctx->deadline) / 4);
 }
 
-void context_log_fault(struct context *ctx, int priority)
+void context_log_and_clear_fault(struct context *ctx, int priority)
 {
 	if (ctx->fault->kind != FAULT_NONE)
 		context_log(ctx, priority, "%s", ctx->fault->reason);
 	*ctx->fault = FAULT_INIT;
 }
 
-const struct config_node *context_other_primary(const struct context *ctx)
+const struct config_node *context_remote_primary(const struct context *ctx)
 {
 	return strcmp(ctx->repl.primary, ctx->self) ?
 		       config_find_node(&ctx->nodes, ctx->repl.primary) :
@@ -130,10 +130,10 @@ bool context_is_in_sync(const struct context *ctx)
 
 bool context_is_primary(const struct context *ctx)
 {
-	const long long ahead = ctx->repl.epoch - ctx->saved_state.repl.epoch;
+	const long long ahead = ctx->repl.epoch - ctx->datadir_state.repl.epoch;
 	const bool named = !strcmp(ctx->repl.primary, ctx->self);
 
-	if (ctx->saved_state.state != STATE_PRIMARY)
+	if (ctx->datadir_state.server_state != STATE_PRIMARY)
 		return false;
 	if (!context_is_dual_primary(ctx))
 		return named && !ahead;
@@ -163,7 +163,7 @@ int context_open(struct context *ctx, struct call *call, const struct mysql_conf
 		 * must not stop a running server, so only start and promote fail without it.
 		 */
 		if (r && !context_is_action(ctx, "start") && !context_is_action(ctx, "promote")) {
-			context_log_fault(ctx, LOG_WARNING);
+			context_log_and_clear_fault(ctx, LOG_WARNING);
 			r = 0;
 		}
 	}
@@ -193,7 +193,7 @@ bool context_uses_replication(const struct context *ctx)
 
 bool context_is_dual_primary(const struct context *ctx)
 {
-	return context_is_clustered(ctx) && config_dual_primary_number(&ctx->nodes, ctx->self);
+	return context_is_clustered(ctx) && config_dual_primary_id(&ctx->nodes, ctx->self);
 }
 
 int context_connect(struct context *ctx, pid_t server)
@@ -239,16 +239,16 @@ static int context_query_status(struct context *ctx, struct server_status *statu
 int context_set_tainted(struct context *ctx, bool tainted)
 {
 	AUTO_CLOSE int dir = -1;
-	int r = owned_dir_open(ctx->config->datadir, &dir);
+	int r = untrusted_dir_open(ctx->config->datadir, &dir);
 
 	if (!r)
-		r = tainted ? owned_dir_replace(dir, CONTEXT_TAINT_FILE, "", 0) :
-			      owned_dir_remove(dir, CONTEXT_TAINT_FILE);
+		r = tainted ? untrusted_dir_replace(dir, CONTEXT_TAINT_FILE, "", 0) :
+			      untrusted_dir_remove(dir, CONTEXT_TAINT_FILE);
 	if (!r)
 		ctx->data_tainted = tainted;
-	return fault_errno(ctx->fault, r,
-			   "cannot create or remove quorate.tainted in data directory %s",
-			   ctx->config->datadir);
+	return fault_set_errno(ctx->fault, r,
+			       "cannot create or remove quorate.tainted in data directory %s",
+			       ctx->config->datadir);
 }
 
 void context_alert_data_loss(struct context *ctx, const char *message)
@@ -258,7 +258,7 @@ void context_alert_data_loss(struct context *ctx, const char *message)
 		context_log(ctx, LOG_ERR, "cannot store that alert in /var/lib/quorate");
 }
 
-int context_update_status(struct context *ctx)
+int context_read_server_status(struct context *ctx)
 {
 	const struct server_status *status = &ctx->status;
 	const int r =
@@ -269,13 +269,14 @@ int context_update_status(struct context *ctx)
 	ctx->dialect = dialect_for_semisync_plugins(ctx->dialect, status->legacy_semisync_plugins);
 	/* A restart erases the applier's error and removes the filter, but not their effect. */
 	if ((status_has_unlogged_statement(status) ||
-	     (status->filtered && (status->applying || status->receiving))) &&
+	     (status->has_filter && (status->applying || status->receiving))) &&
 	    !ctx->data_tainted && context_is_clustered(ctx) && context_set_tainted(ctx, true))
-		context_log_fault(ctx, LOG_ERR);
+		context_log_and_clear_fault(ctx, LOG_ERR);
 	return 0;
 }
 
-int context_find_log_index(struct context *ctx, enum logfile_kind kind, struct logfile_set *logs)
+int context_find_log_index(struct context *ctx, enum logfile_kind kind,
+			   struct logfile_location *logs)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	const int r = context_query(ctx, &rows, "SELECT NULLIF(@@global.%s_index, '') AS path",
@@ -283,11 +284,12 @@ int context_find_log_index(struct context *ctx, enum logfile_kind kind, struct l
 	const char *path = rows_get(&rows, 0, "path");
 	struct stat home;
 
-	*logs = (struct logfile_set){.kind = kind, .sql = ctx->sql, .deadline = &ctx->deadline};
+	*logs = (struct logfile_location){
+		.kind = kind, .sql = ctx->sql, .deadline = &ctx->deadline};
 	if (r || !path)
 		return r;
 	if (stat(ctx->config->datadir, &home) < 0)
-		return fault_errno(ctx->fault, -errno, "%s", ctx->config->datadir);
+		return fault_set_errno(ctx->fault, -errno, "%s", ctx->config->datadir);
 	(void)snprintf(logs->index_path, sizeof(logs->index_path), "%s", path);
 	logs->server_uid = home.st_uid;
 	return 0;
@@ -297,7 +299,7 @@ int context_reconnect(struct context *ctx, pid_t server)
 {
 	const int r = context_connect(ctx, server);
 
-	return r ? r : context_update_status(ctx);
+	return r ? r : context_read_server_status(ctx);
 }
 
 int context_reconnect_within(struct context *ctx, pid_t server, long long ms)
@@ -340,15 +342,15 @@ int context_read_repl_state(struct context *ctx)
 {
 	const bool writes = ctx->status.may_vote && !ctx->status.read_only &&
 			    context_is_primary(ctx);
-	struct repl_state_copies copies = {.datadir_copy = ctx->saved_state.repl,
+	struct repl_state_copies copies = {.datadir_copy = ctx->datadir_state.repl,
 					   .configured_nodes = ctx->nodes.names,
 					   .writable_node = writes ? ctx->self : NULL};
 	const int r = store_read_copies(MAKE_REPL_STORE(ctx), &copies);
 
 	if (r)
 		return r;
-	ctx->repl = repl_state_resolve(&copies);
-	ctx->cib_option_stale = !repl_state_equal(&ctx->repl, &copies.cib_option);
+	ctx->repl = repl_state_select_latest(&copies);
+	ctx->cib_option_stale = !repl_state_same_topology(&ctx->repl, &copies.cib_option);
 	ctx->state_confirmed_by = copies.nodes_with_disk_copy;
 	(void)node_names_add(&ctx->state_confirmed_by, ctx->self);
 	ctx->latest_state_holders = copies.attrd_copy_holders;
@@ -372,7 +374,7 @@ int context_read_repl_state(struct context *ctx)
 
 int context_require_latest_state(struct context *ctx)
 {
-	const char *absent = repl_state_unconfirmed_node(&ctx->repl, &ctx->state_confirmed_by);
+	const char *absent = repl_state_node_to_wait_for(&ctx->repl, &ctx->state_confirmed_by);
 
 	/* A state without a revision is from an earlier release, whose nodes show no stored copy. */
 	if (!absent || !ctx->repl.revision)
@@ -385,31 +387,32 @@ int context_require_latest_state(struct context *ctx)
 
 int context_require_quorum(struct context *ctx)
 {
-	return store_read_members(MAKE_REPL_STORE(ctx), &ctx->nodes.names, &ctx->cluster_members);
+	return store_read_partition_members(MAKE_REPL_STORE(ctx), &ctx->nodes.names,
+					    &ctx->cluster_members);
 }
 
 void context_unpublish_repl_state(struct context *ctx)
 {
 	if (store_publish_local_copy(MAKE_REPL_STORE(ctx), NULL))
-		context_log_fault(ctx, LOG_INFO);
+		context_log_and_clear_fault(ctx, LOG_INFO);
 }
 
 int context_save_node_state(struct context *ctx, enum server_state state)
 {
 	AUTO_CLOSE int dir = -1;
-	int r = owned_dir_open(ctx->config->datadir, &dir);
+	int r = untrusted_dir_open(ctx->config->datadir, &dir);
 
 	/* The node has found the option's primary writable, and takes part in its epoch from now on. */
-	if (ctx->repl.freshness == TRUST_CIB_ONLY) {
-		ctx->repl.freshness = TRUST_CURRENT;
+	if (ctx->repl.freshness == FRESHNESS_CIB_ONLY) {
+		ctx->repl.freshness = FRESHNESS_CURRENT;
 		(void)context_save_local_repl_state(ctx);
 	}
-	ctx->saved_state.repl = ctx->repl;
-	ctx->saved_state.state = state;
+	ctx->datadir_state.repl = ctx->repl;
+	ctx->datadir_state.server_state = state;
 	if (!r)
-		r = node_state_save(&ctx->saved_state, dir);
-	return fault_errno(ctx->fault, r, "cannot write state file %s/" NODE_STATE_FILE,
-			   ctx->config->datadir);
+		r = node_state_save(&ctx->datadir_state, dir);
+	return fault_set_errno(ctx->fault, r, "cannot write state file %s/" NODE_STATE_FILE,
+			       ctx->config->datadir);
 }
 
 int context_write_repl_state(struct context *ctx, const struct repl_state *next)
@@ -419,9 +422,9 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 
 	if (r)
 		return r;
-	if (!repl_state_equal(next, &ctx->repl) ||
-	    strcmp(next->min_position, ctx->repl.min_position) ||
-	    next->min_transactions != ctx->repl.min_transactions ||
+	if (!repl_state_same_topology(next, &ctx->repl) ||
+	    strcmp(next->promotion_min_position, ctx->repl.promotion_min_position) ||
+	    next->promotion_min_transactions != ctx->repl.promotion_min_transactions ||
 	    strcmp(next->disabled_events, ctx->repl.disabled_events) ||
 	    !node_names_has_all(&ctx->latest_state_holders, &ctx->cluster_members)) {
 		struct repl_state announced = *next;
@@ -430,7 +433,7 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 					      &announced);
 		if (r)
 			return r;
-		ctx->cib_option_stale |= !repl_state_equal(&announced, &ctx->repl);
+		ctx->cib_option_stale |= !repl_state_same_topology(&announced, &ctx->repl);
 		ctx->repl = announced;
 		ctx->latest_state_holders = ctx->cluster_members;
 		(void)context_save_local_repl_state(ctx);
@@ -442,7 +445,7 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 	if (r)
 		return r;
 	ctx->cib_option_stale = false;
-	return repl_state_equal(&ctx->repl, &ctx->saved_state.repl) ?
+	return repl_state_same_topology(&ctx->repl, &ctx->datadir_state.repl) ?
 		       0 :
 		       context_save_node_state(ctx, STATE_PRIMARY);
 }
@@ -507,13 +510,13 @@ bool context_peer_answers(struct context *ctx, const struct config_node *node,
 
 bool context_peer_has_min_position(const struct context *ctx, const struct server_status *theirs)
 {
-	return status_has_received_text(theirs, ctx->repl.min_position) &&
+	return status_has_received_gtid_text(theirs, ctx->repl.promotion_min_position) &&
 	       repl_state_min_position_reached(&ctx->repl, &theirs->received);
 }
 
 bool context_primary_is_live(struct context *ctx)
 {
-	const struct config_node *primary = context_other_primary(ctx);
+	const struct config_node *primary = context_remote_primary(ctx);
 	AUTO_STATUS struct server_status theirs = {.lag = 0};
 	const int r =
 		primary ? context_query_peer_status(ctx, primary, PEER_QUERY_TIMEOUT_MS, &theirs) :
@@ -544,7 +547,7 @@ int context_await_position(struct context *ctx, const struct config_node *node,
 			   const struct gtid_set *position, long long ms)
 {
 	const struct deadline wait = deadline_capped(&ctx->deadline, ms);
-	const int left = deadline_left(&wait) * 9 / 10;
+	const int left = deadline_left_ms(&wait) * 9 / 10;
 	AUTO_BUF struct buf text = BUF_INIT, query = BUF_INIT;
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	int r;
@@ -566,7 +569,7 @@ int context_await_position(struct context *ctx, const struct config_node *node,
 
 /* Timers --------------------------------------------------------------------------------------- */
 
-long long timer_elapsed(const struct call *call, const char *key)
+long long timer_elapsed_ms(const struct call *call, const char *key)
 {
 	const long long since = context_recorded_number(call, key);
 
@@ -575,7 +578,7 @@ long long timer_elapsed(const struct call *call, const char *key)
 
 long long timer_track_condition(struct call *call, const char *key, bool holds)
 {
-	const long long elapsed = timer_elapsed(call, key);
+	const long long elapsed = timer_elapsed_ms(call, key);
 
 	if (holds == (elapsed >= 0))
 		return elapsed;

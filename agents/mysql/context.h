@@ -28,9 +28,9 @@ struct context {
 	long long peer_connect_timeout_ms; /* for other nodes; see struct sql_target */
 	struct sql *sql;		   /* local connection; NULL before context_connect() */
 	const struct dialect *dialect;
-	struct server_status status;   /* from context_update_status() */
-	struct node_state saved_state; /* read from the state file */
-	bool data_tainted;	       /* see context_set_tainted() */
+	struct server_status status;	 /* from context_read_server_status() */
+	struct node_state datadir_state; /* read from the state file */
+	bool data_tainted;		 /* see context_set_tainted() */
 	/* The position that the data must contain; loaded before `status`, so never newer. */
 	struct gtid_watermark watermark;
 	/* The replication state: the local copy, or the cluster's after context_read_repl_state(). */
@@ -55,7 +55,8 @@ struct context {
 #define RECORD_UNRESPONSIVE_SINCE "silent_since" /* a timer: the server does not answer */
 #define RECORD_IN_CRASH_RECOVERY "starting"	 /* a start has left the server in crash recovery */
 #define RECORD_CATCH_UP_POSITION "catch_up"	 /* the applier must reach it before a promotion */
-#define RECORD_PROMOTING "promoting" /* the epoch in which a promotion waits for the applier */
+#define RECORD_PENDING_PROMOTION                                                                   \
+	"promoting" /* the epoch in which a promotion waits for the applier */
 
 /*
  * Reads node_list, the password and the state file, without connecting. Returns 0, or -errno with
@@ -94,10 +95,10 @@ void context_set_apply_timeout(struct context *ctx, long long ms);
 #define context_log(ctx, ...) log_line(&(ctx)->call->log, __VA_ARGS__)
 
 /* Logs the fault and clears it, for a failure that does not end the action. */
-void context_log_fault(struct context *ctx, int priority);
+void context_log_and_clear_fault(struct context *ctx, int priority);
 
 /* Returns the node that ctx->repl names as primary; NULL if that is this node or none. */
-const struct config_node *context_other_primary(const struct context *ctx);
+const struct config_node *context_remote_primary(const struct context *ctx);
 
 bool context_is_in_sync(const struct context *ctx);
 
@@ -128,12 +129,13 @@ int context_set_tainted(struct context *ctx, bool tainted);
 void context_alert_data_loss(struct context *ctx, const char *message);
 
 /* Reads the local server's state into ctx->status, and taints the data if that state requires it. */
-int context_update_status(struct context *ctx);
+int context_read_server_status(struct context *ctx);
 
 /* Locates the running server's logs; logs->index_path is empty if it has none. Returns 0 or -errno. */
-int context_find_log_index(struct context *ctx, enum logfile_kind kind, struct logfile_set *logs);
+int context_find_log_index(struct context *ctx, enum logfile_kind kind,
+			   struct logfile_location *logs);
 
-/* context_connect(), then context_update_status(). The second allows at most `ms` for both. */
+/* context_connect(), then context_read_server_status(). The second allows at most `ms` for both. */
 int context_reconnect(struct context *ctx, pid_t server);
 int context_reconnect_within(struct context *ctx, pid_t server, long long ms);
 
@@ -171,7 +173,7 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 
 /*
  * Writes `state` and ctx->repl to quorate.state in the data directory. This accepts a
- * TRUST_CIB_ONLY state, and stores it: first verify that its primary accepts writes.
+ * FRESHNESS_CIB_ONLY state, and stores it: first verify that its primary accepts writes.
  */
 int context_save_node_state(struct context *ctx, enum server_state state);
 
@@ -216,9 +218,9 @@ bool replicates_from(const struct server_status *status, const struct config_nod
  * A timer measures across actions how long a condition has held; the run record keeps its start under
  * `key`. Returns the milliseconds since it started, or -1 if it is not running.
  */
-long long timer_elapsed(const struct call *call, const char *key);
+long long timer_elapsed_ms(const struct call *call, const char *key);
 
-/* If `holds`, starts the timer unless it runs; otherwise clears it. Returns timer_elapsed(). */
+/* If `holds`, starts the timer unless it runs; otherwise clears it. Returns timer_elapsed_ms(). */
 long long timer_track_condition(struct call *call, const char *key, bool holds);
 
 /* If `holds`, restarts the timer from zero; otherwise clears it. */

@@ -6,8 +6,8 @@
 
 #include "mysql/roles/roles.h"
 
-#define BACKLOG_SCORE_LAG_S 3
-#define LONG_BACKLOG_SCORE_LAG_S 30
+#define BACKLOG_LAG_MIN_S 3
+#define LONG_BACKLOG_LAG_MIN_S 30
 
 /* Sets the fault's message, and evaluates to true. */
 #define REPORT_FAULT(fault, ...) (fault_set(fault, FAULT_GENERIC, 1, __VA_ARGS__) > 0)
@@ -92,7 +92,7 @@ static bool decide_primary_failed(const struct observation *o, struct fault *fau
 	const struct context *ctx = &o->ctx;
 
 	if (is_unexpectedly_writable(o) && context_has_role(ctx, "active") &&
-	    context_other_primary(ctx))
+	    context_remote_primary(ctx))
 		return REPORT_FAULT(fault, "primary %s has continued without this node",
 				    ctx->repl.primary);
 	if (is_unexpectedly_writable(o))
@@ -106,7 +106,7 @@ static bool decide_primary_failed(const struct observation *o, struct fault *fau
 	    !(o->started_by_agent && o->data_verdict == DATA_BELOW_WATERMARK))
 		return REPORT_FAULT(fault, "%s", data_verdict_message(o->data_verdict));
 	/* Only the first of two primaries can record such a client in the replication state. */
-	if (context_other_primary(ctx) && ctx->status.semisync_clients > 1)
+	if (context_remote_primary(ctx) && ctx->status.semisync_clients > 1)
 		return REPORT_FAULT(fault, EXTERNAL_REPLICA_MESSAGE);
 	return false;
 }
@@ -117,7 +117,7 @@ static bool decide_primary_degraded(const struct observation *o, struct fault *f
 
 	if (status->has_source && status_has_data_error(status))
 		return REPORT_FAULT(fault, "write conflict with the other primary: %s",
-				    status->error);
+				    status->error_message);
 	if (o->disk_full)
 		return REPORT_FAULT(
 			fault,
@@ -137,8 +137,9 @@ static bool decide_primary_warning(const struct observation *o, struct fault *fa
 		return REPORT_FAULT(
 			fault,
 			"the server was found accepting writes and is not replicated; restart the resource");
-	if (ctx->status.has_source && ctx->status.sql_error)
-		return REPORT_FAULT(fault, "the applier has stopped: %s", ctx->status.error);
+	if (ctx->status.has_source && ctx->status.sql_errno)
+		return REPORT_FAULT(fault, "the applier has stopped: %s",
+				    ctx->status.error_message);
 	if (o->commits_stalled)
 		return REPORT_FAULT(fault, "commits are stalled: no replica acknowledges them");
 	if (problem)
@@ -174,7 +175,7 @@ static struct role_decision decide_primary_state(const struct observation *o, st
 
 		health.warning_only = REPORT_FAULT(
 			fault, "%s",
-			primary_problem_describe(o->ctx.status.primary_problem, self, text));
+			primary_problem_text_with_port(o->ctx.status.primary_problem, self, text));
 		return health;
 	}
 	if (decide_primary_degraded(o, fault))
@@ -190,7 +191,7 @@ static bool applier_needs_restart(const struct observation *o)
 {
 	const struct server_status *status = &o->ctx.status;
 
-	return status->has_source && !status->applying && status->sql_error &&
+	return status->has_source && !status->applying && status->sql_errno &&
 	       !status->errant_count &&
 	       !(context_is_clustered(&o->ctx) && replica_has_data_error(status, o->data_verdict));
 }
@@ -222,11 +223,11 @@ static bool decide_replica_failed(const struct observation *o, struct fault *fau
 	if (status->errant_count || standby_waits_for_copy(ctx) ||
 	    context_recorded_value(ctx, RECORD_REINIT_REQUESTED))
 		return false;
-	if (status->gtid_conflict)
+	if (status->gtids_inconsistent)
 		return REPORT_FAULT(fault,
 				    "the GTID positions of the server contradict each other");
 	if (applier_needs_restart(o) && !(o->watcher_answered && decide_may_repair(o)))
-		return REPORT_FAULT(fault, "the applier has stopped: %s", status->error);
+		return REPORT_FAULT(fault, "the applier has stopped: %s", status->error_message);
 	if (lag_exceeds_limit(ctx) && ctx->config->evict_outdated_slaves &&
 	    !observed_pending_promotion(o))
 		return REPORT_FAULT(fault, "replication lag is %lld s, more than max_slave_lag",
@@ -254,8 +255,8 @@ static bool replica_needs_repair(const struct observation *o, struct fault *faul
 			       REPORT_FAULT(fault,
 					    "waiting for a full copy; see quorate-mysql status");
 	if (replica_has_data_error(status, o->data_verdict) || applier_needs_restart(o))
-		return REPORT_FAULT(fault, "the applier has stopped: %s", status->error);
-	if (replica_is_catching_up(ctx) && status->applying)
+		return REPORT_FAULT(fault, "the applier has stopped: %s", status->error_message);
+	if (replica_catch_up_pending(ctx) && status->applying)
 		return REPORT_FAULT(
 			fault,
 			"applying the relay log; this node can be promoted afterwards (see quorate-mysql status)");
@@ -263,13 +264,13 @@ static bool replica_needs_repair(const struct observation *o, struct fault *faul
 		return REPORT_FAULT(fault, "%s", problem);
 	if (o->data_verdict != DATA_VERIFIED)
 		return REPORT_FAULT(fault, "%s", data_verdict_message(o->data_verdict));
-	if (!context_other_primary(ctx) || status->no_primary)
+	if (!context_remote_primary(ctx) || status->no_primary)
 		return REPORT_FAULT(fault, "there is no primary");
 	if (!receives_from_primary(ctx))
 		return REPORT_FAULT(fault, "not replicating from primary %s, port %d%s%s",
-				    ctx->repl.primary, context_other_primary(ctx)->port,
-				    *status->error ? ": " : "", status->error);
-	if (status->delayed)
+				    ctx->repl.primary, context_remote_primary(ctx)->port,
+				    *status->error_message ? ": " : "", status->error_message);
+	if (status->has_apply_delay)
 		return REPORT_FAULT(fault,
 				    "a replication delay is set, which would hold up a failover");
 	if (status_may_reorder_commits(status))
@@ -317,7 +318,7 @@ static struct role_decision decide_replica_state(const struct observation *o, st
 		decision.state = ROLE_STANDBY_DEGRADED;
 	decision.needs_repair |=
 		ctx->status.repl_state_stale || ctx->status.may_vote != o->may_vote ||
-		context_recorded_value(ctx, RECORD_UNPROMOTABLE) || replica_is_catching_up(ctx);
+		context_recorded_value(ctx, RECORD_UNPROMOTABLE) || replica_catch_up_pending(ctx);
 	return decision;
 }
 
@@ -351,8 +352,9 @@ static bool needs_to_follow_primary(const struct observation *o)
 	const struct context *ctx = &o->ctx;
 	const struct server_status *status = &ctx->status;
 
-	if (!replication_is_configured(ctx) || status->delayed || replica_is_catching_up(ctx) ||
-	    status_may_reorder_commits(status) || o->data_verdict != DATA_VERIFIED)
+	if (!replication_is_configured(ctx) || status->has_apply_delay ||
+	    replica_catch_up_pending(ctx) || status_may_reorder_commits(status) ||
+	    o->data_verdict != DATA_VERIFIED)
 		return true;
 	if (!status->receiving)
 		return !status_is_reconnecting(status);
@@ -366,7 +368,7 @@ static bool needs_relay_log_replay(const struct context *ctx)
 
 	return !status->may_vote && status->has_source && !status->applying && !status->receiving &&
 	       !status->connecting &&
-	       repl_state_needs_relay_log(&ctx->repl, ctx->self, &ctx->saved_state.repl);
+	       repl_state_needs_relay_log(&ctx->repl, ctx->self, &ctx->datadir_state.repl);
 }
 
 static struct decision decide_at_start(const struct observation *o)
@@ -375,9 +377,9 @@ static struct decision decide_at_start(const struct observation *o)
 
 	switch (o->follow_result) {
 	case FOLLOW_UNTRIED:
-		return context_other_primary(ctx) ?
+		return context_remote_primary(ctx) ?
 			       DECISION(FOLLOW, "the server has started") :
-			       DECISION(PREPARE_ELECTION, "there is no primary");
+			       DECISION(PREPARE_CANDIDACY, "there is no primary");
 	case FOLLOW_OK:
 		if (context_is_dual_primary(ctx) || !context_is_in_sync(ctx) ||
 		    o->data_verdict != DATA_VERIFIED)
@@ -388,10 +390,10 @@ static struct decision decide_at_start(const struct observation *o)
 			break;
 		return decide_may_discard_data(o) ?
 			       DECISION(REQUEST_COPY, "the replica cannot be repaired") :
-			       DECISION(PREPARE_ELECTION, "the primary may have lost data");
+			       DECISION(PREPARE_CANDIDACY, "the primary may have lost data");
 	case FOLLOW_NOT_READY:
 	case FOLLOW_NO_ANSWER:
-		return DECISION(PREPARE_ELECTION, "the primary is not available");
+		return DECISION(PREPARE_CANDIDACY, "the primary is not available");
 	case FOLLOW_PREEXISTING_DATA:
 	case FOLLOW_FAILED:
 		break;
@@ -417,7 +419,7 @@ static struct decision decide_at_notification(const struct observation *o)
 	}
 	if (!action_was_run(o, ACTION_READ_REPL_STATE))
 		return DECISION(READ_REPL_STATE, "a node was promoted");
-	if (!o->follow_result && context_other_primary(ctx) && !standby_waits_for_copy(ctx))
+	if (!o->follow_result && context_remote_primary(ctx) && !standby_waits_for_copy(ctx))
 		return DECISION(FOLLOW, "another node was promoted");
 	/* If either node is not ready yet, the next monitor retries. */
 	return o->follow_result <= FOLLOW_NOT_READY ? NO_ACTION :
@@ -435,16 +437,16 @@ static struct decision decide_candidacy(const struct observation *o)
 	const bool replicates = !o->no_primary && replication_is_configured(ctx) &&
 				ctx->status.receiving;
 
-	if (replica_is_catching_up(ctx) && !ctx->status.receiving && !applied &&
-	    (ctx->status.applying ? !replica_backlog(ctx) : o->trigger == TRIGGER_MONITOR))
+	if (replica_catch_up_pending(ctx) && !ctx->status.receiving && !applied &&
+	    (ctx->status.applying ? !replica_unapplied_count(ctx) : o->trigger == TRIGGER_MONITOR))
 		return DECISION(APPLY_RELAY_LOG, "the applier has finished or stopped");
-	if (replicates && ctx->repl.freshness == TRUST_CURRENT && context_is_in_sync(ctx) &&
+	if (replicates && ctx->repl.freshness == FRESHNESS_CURRENT && context_is_in_sync(ctx) &&
 	    o->data_verdict == DATA_VERIFIED)
 		return DECISION(ALLOW_CANDIDACY, "the replica is in sync");
 	if (o->trigger != TRIGGER_MONITOR && !applied && !action_was_run(o, ACTION_FINISH_START))
 		return NO_ACTION;
 	if (context_is_in_sync(ctx) && !context_recorded_value(ctx, RECORD_UNPROMOTABLE) &&
-	    !replica_is_catching_up(ctx))
+	    !replica_catch_up_pending(ctx))
 		return DECISION(ALLOW_CANDIDACY, "the replica is still in the in-sync set");
 	return DECISION(CHECK_CANDIDACY, "a promotion may not be possible");
 }
@@ -464,7 +466,7 @@ static struct decision decide_after_follow(const struct observation *o)
 		return DECISION(FAIL, "the server holds databases that the primary lacks");
 	if (o->follow_result == FOLLOW_DIVERGED &&
 	    !replica_has_data_error(status, o->data_verdict)) {
-		if (status->io_error != IO_ERROR_FATAL || status->errant_count)
+		if (status->io_errno != IO_ERROR_FATAL || status->errant_count)
 			return decide_repair(o, "the replica has diverged from the primary");
 		if (!decide_may_await_copy(o))
 			return DECISION(FAIL, "the replica needs a full copy");
@@ -526,7 +528,7 @@ static struct decision decide_replica_action(const struct observation *o)
 			       DECISION(STOP_RECEIVER, "the applier cannot apply what it receives");
 	if (o->trigger == TRIGGER_MONITOR && applier_needs_restart(o))
 		return decide_repair(o, "the applier has stopped with a temporary error");
-	if (o->trigger == TRIGGER_MONITOR && context_other_primary(ctx) &&
+	if (o->trigger == TRIGGER_MONITOR && context_remote_primary(ctx) &&
 	    needs_to_follow_primary(o))
 		return DECISION(FOLLOW, "the replica is not in sync with the primary");
 	return decide_candidacy(o);
@@ -570,19 +572,19 @@ static struct decision decide_on_failed_storage(const struct observation *o, str
 	const bool needs_restart =
 		normal.state == ROLE_ABSENT || normal.state == ROLE_FAILED ||
 		normal.action == ACTION_FAIL ||
-		(answers && !status->applying && status->sql_error && !status->errant_count);
+		(answers && !status->applying && status->sql_errno && !status->errant_count);
 	struct decision decision = NO_ACTION;
 
 	if (answers ? promoted || !status->read_only || !needs_restart :
-		      !needs_restart && !promoted && o->storage == STORAGE_RECOVERED)
+		      !needs_restart && !promoted && o->storage_state == STORAGE_RECOVERED)
 		return normal;
-	if (needs_restart || o->storage != STORAGE_RECOVERED)
+	if (needs_restart || o->storage_state != STORAGE_RECOVERED)
 		(void)REPORT_FAULT(problem, "%s",
 				   promoted ? primary_problem_text(PROBLEM_STORAGE) :
 					      "the storage hangs, fails or is full");
 	if (needs_restart && !promoted && !repairing && o->trigger == TRIGGER_MONITOR &&
-	    !action_was_run(o, ACTION_KILL_UNTIL_REPAIR))
-		decision = DECISION(KILL_UNTIL_REPAIR, "the storage has failed");
+	    !action_was_run(o, ACTION_KILL_AND_DEFER_START))
+		decision = DECISION(KILL_AND_DEFER_START, "the storage has failed");
 	decision.state = promoted ? ROLE_DEGRADED : ROLE_STANDBY_DEGRADED;
 	decision.warning_only = true;
 	return decision;
@@ -616,7 +618,7 @@ struct decision decide(const struct observation *o, struct fault *problem)
 	}
 	decision.state = health.state;
 	decision.warning_only = health.warning_only;
-	return o->storage ? decide_on_failed_storage(o, decision, problem) : decision;
+	return o->storage_state ? decide_on_failed_storage(o, decision, problem) : decision;
 }
 
 /* The score and the readers -------------------------------------------------------------------- */
@@ -626,19 +628,19 @@ enum decide_score decide_score(const struct observation *o, enum role_state stat
 	const struct context *ctx = &o->ctx;
 	const struct server_status *status = &ctx->status;
 
-	if (status->step_down ||
-	    (o->storage && (!o->server_pid || o->query_error) && !o->timeout_tolerated))
+	if (status->must_step_down ||
+	    (o->storage_state && (!o->server_pid || o->query_error) && !o->timeout_tolerated))
 		return SCORE_UNPROMOTABLE;
 	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		return SCORE_PRIMARY;
-	if (o->storage >= STORAGE_FAILING) /* a promotion would fail */
+	if (o->storage_state >= STORAGE_FAILING) /* a promotion would fail */
 		return SCORE_UNPROMOTABLE;
 	if (!o->server_pid || o->query_error)
 		return SCORE_LAST_RESORT;
 	if (o->data_verdict != DATA_VERIFIED || (ctx->repl.epoch && !context_is_in_sync(ctx)) ||
 	    replica_has_data_error(status, o->data_verdict))
 		return SCORE_UNPROMOTABLE;
-	if (ctx->saved_state.may_lack_commits || o->disk_full)
+	if (ctx->datadir_state.may_lack_commits || o->disk_full)
 		return SCORE_LAST_RESORT;
 	if (lag_exceeds_limit(ctx))
 		return SCORE_LAG_EXCEEDED;
@@ -646,11 +648,11 @@ enum decide_score decide_score(const struct observation *o, enum role_state stat
 		return SCORE_REPLICA;
 	if (status->applier_blocked || !status->applying)
 		return SCORE_APPLIER_BLOCKED;
-	if (status->lag >= LONG_BACKLOG_SCORE_LAG_S)
+	if (status->lag >= LONG_BACKLOG_LAG_MIN_S)
 		return SCORE_LONG_BACKLOG;
 	/* The server reports no lag once the primary is gone. */
-	return status->lag >= BACKLOG_SCORE_LAG_S || !status->receiving ? SCORE_BACKLOG :
-									  SCORE_REPLICA;
+	return status->lag >= BACKLOG_LAG_MIN_S || !status->receiving ? SCORE_BACKLOG :
+									SCORE_REPLICA;
 }
 
 enum decide_readable decide_readable(const struct observation *o, enum role_state state)

@@ -54,9 +54,9 @@ struct observation {
 	 */
 	bool watcher_config_stale;
 	bool disk_full;
-	enum storage_state storage; /* only examined by a monitor that has found a problem */
-	bool full_copy_ready;	    /* the requested full copy can be installed */
-	bool test_table_failed;	    /* test_table cannot be read; the fault is set */
+	enum storage_state storage_state; /* only examined by a monitor that has found a problem */
+	bool full_copy_ready;		  /* the requested full copy can be installed */
+	bool test_table_failed;		  /* test_table cannot be read; the fault is set */
 	bool commits_stalled; /* commits have been waiting for a replica since an earlier monitor */
 	enum data_verdict data_verdict;
 	bool may_vote;
@@ -109,14 +109,14 @@ enum decide_action {
 	ACTION_REPAIR, /* hand the replica over to the watcher; see repair_replica() */
 	/* Actions that end a run. */
 	ACTION_FAIL,
-	ACTION_KILL_UNTIL_REPAIR, /* see recovery_kill_until_repair() */
+	ACTION_KILL_AND_DEFER_START, /* see recovery_kill_and_defer_start() */
 	ACTION_MAINTAIN_PRIMARY,
 	ACTION_UPDATE_SYNC_SET,
 	ACTION_FINISH_PROMOTION,
 	ACTION_LIFT_WRITE_FENCE,
 	ACTION_STOP_RECEIVER,
 	ACTION_PREPARE_VOTE,
-	ACTION_PREPARE_ELECTION,
+	ACTION_PREPARE_CANDIDACY,
 	ACTION_REQUEST_COPY,
 	ACTION_AWAIT_COPY,
 	ACTION_CHECK_CANDIDACY,

@@ -3,10 +3,10 @@
  * A monitor and its repair, in the order in which ocf/role.c runs them:
  *
  * 1. observe_instance() collects the facts. It does not change the server, but may mark the data as
- *    tainted (see context_update_status()) and keeps its timers in the run record.
+ *    tainted (see context_read_server_status()) and keeps its timers in the run record.
  * 2. If decide() asks for an action, reconcile_instance() executes one after the other under the instance
  *    lock. Starts and notifications use the same loop, decide_and_act().
- * 3. publish_result() sets the reader attribute, the promotion score and the watermark.
+ * 3. publish_monitor_result() sets the reader attribute, the promotion score and the watermark.
  */
 
 #include "mysql/monitor.h"
@@ -65,7 +65,7 @@ void observation_release(void *observation)
  * and keep the rest to deal with a hung server. Clients wait for a primary that is known to be silent,
  * so its demotion gives it little more than retire_timeout.
  */
-static long long server_query_timeout(const struct observation *o)
+static long long server_query_timeout_ms(const struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
 	const bool unresponsive = context_recorded_value(ctx, RECORD_UNRESPONSIVE_SINCE);
@@ -73,10 +73,10 @@ static long long server_query_timeout(const struct observation *o)
 	if (o->trigger == TRIGGER_OTHER_ACTION)
 		return unresponsive && context_is_action(ctx, "demote") ?
 			       UNRESPONSIVE_QUERY_TIMEOUT_MS :
-			       deadline_left(&ctx->deadline) / 4;
+			       deadline_left_ms(&ctx->deadline) / 4;
 	if (o->trigger != TRIGGER_WATCHER_MONITOR &&
 	    !(context_is_clustered(ctx) && context_has_role(ctx, "standby")))
-		return deadline_left(&ctx->deadline);
+		return deadline_left_ms(&ctx->deadline);
 	return unresponsive ? UNRESPONSIVE_QUERY_TIMEOUT_MS : REPLICA_QUERY_TIMEOUT_MS;
 }
 
@@ -87,7 +87,7 @@ static long long server_query_timeout(const struct observation *o)
 static int observe_server(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
-	const struct deadline wait = deadline_capped(&ctx->deadline, server_query_timeout(o));
+	const struct deadline wait = deadline_capped(&ctx->deadline, server_query_timeout_ms(o));
 	const int r =
 		o->trigger != TRIGGER_OTHER_ACTION && context_is_clustered(ctx) ?
 			watcher_client_query_server(ctx->call, &wait, o->server_pid, &ctx->status) :
@@ -97,7 +97,7 @@ static int observe_server(struct observation *o)
 	if (o->watcher_answered)
 		return r;
 	*ctx->fault = FAULT_INIT;
-	return context_reconnect_within(ctx, o->server_pid, deadline_left(&wait));
+	return context_reconnect_within(ctx, o->server_pid, deadline_left_ms(&wait));
 }
 
 static bool test_table_is_unreadable(struct observation *o)
@@ -121,7 +121,7 @@ static bool startup_makes_progress(struct call *call, pid_t server)
 
 	if (proc_read(server, "io", &io))
 		return true;
-	(void)num_text(hash_text(io.data), text);
+	(void)num_format(hash_text(io.data), text);
 	if (!strcmp(text, record_get(&call->run_record, RECORD_IN_CRASH_RECOVERY)))
 		return timer_track_condition(call, RECORD_STARTUP_IDLE_SINCE, true) <
 		       STARTUP_IDLE_TIMEOUT_MS;
@@ -153,20 +153,20 @@ static void observe_unresponsive(struct observation *o)
 	else if (!o->server_pid || o->query_error == -ECONNREFUSED)
 		o->recovering = watcher_client_query_bool(call, QUERY_SERVER_RECOVERING);
 	if (o->query_error != -EUSERS)
-		o->storage = observe_storage(o);
+		o->storage_state = observe_storage(o);
 	if (o->query_error != -ETIMEDOUT || o->trigger == TRIGGER_OTHER_ACTION ||
 	    !context_is_clustered(ctx))
 		return;
-	if (o->storage == STORAGE_FAILING_NO_SUCCESSOR)
+	if (o->storage_state == STORAGE_FAILING_NO_SUCCESSOR)
 		timer_restart(call, RECORD_UNRESPONSIVE_SINCE, true);
 	if (context_has_role(ctx, "standby"))
 		o->timeout_tolerated = !deadline_passed(&ctx->deadline) &&
-				       timer_elapsed(call, RECORD_UNRESPONSIVE_SINCE) +
+				       timer_elapsed_ms(call, RECORD_UNRESPONSIVE_SINCE) +
 						       UNRESPONSIVE_QUERY_TIMEOUT_MS <
-					       deadline_left(&ctx->deadline);
-	else if (context_has_role(ctx, "active") && o->storage != STORAGE_FAILING)
-		o->timeout_tolerated = o->storage == STORAGE_FAILING_NO_SUCCESSOR ||
-				       deadline_left(&ctx->deadline) >
+					       deadline_left_ms(&ctx->deadline);
+	else if (context_has_role(ctx, "active") && o->storage_state != STORAGE_FAILING)
+		o->timeout_tolerated = o->storage_state == STORAGE_FAILING_NO_SUCCESSOR ||
+				       deadline_left_ms(&ctx->deadline) >
 					       UNRESPONSIVE_QUERY_TIMEOUT_MS;
 }
 
@@ -187,7 +187,7 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	if (context_is_repairing(call)) {
 		o->server_pid = 0;
 		o->recovering = watcher_client_query_bool(call, QUERY_SERVER_RECOVERING);
-		o->storage = observe_storage(o);
+		o->storage_state = observe_storage(o);
 		return context_open(ctx, call, config);
 	}
 	if (o->server_pid) {
@@ -203,19 +203,19 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	}
 	if (!o->server_pid || o->query_error) {
 		observe_unresponsive(o);
-		return o->storage && !o->server_pid ? context_open(ctx, call, config) : 0;
+		return o->storage_state && !o->server_pid ? context_open(ctx, call, config) : 0;
 	}
 	o->watcher_config_stale = o->watcher_answered && call->config &&
-				  ctx->status.peers_hash != config_replication_hash(config);
+				  ctx->status.config_hash != config_replication_hash(config);
 	o->no_primary = ctx->status.no_primary;
-	o->primary_is_live = ctx->status.live_primary;
+	o->primary_is_live = ctx->status.primary_is_live;
 	o->full_copy_ready = record_get(&call->run_record, RECORD_RESYNC_REASON) &&
 			     staging_is_complete(config);
 	o->started_by_agent = process_started_by_agent(o->server_pid);
 	o->disk_full = disk_is_full(ctx->config->datadir, 0);
-	if (o->disk_full || ctx->status.sql_error ||
+	if (o->disk_full || ctx->status.sql_errno ||
 	    record_get(&call->run_record, RECORD_REPAIR_STATUS))
-		o->storage = observe_storage(o);
+		o->storage_state = observe_storage(o);
 	o->commits_stalled = primary_commit_stall_ms(ctx) >= COMMIT_STALL_THRESHOLD_MS;
 	o->data_verdict = eligibility_verdict(ctx);
 	o->may_vote = eligibility_may_vote(ctx);
@@ -284,7 +284,7 @@ static int act_read_repl_state(struct observation *o)
 
 static enum follow_result act_follow_primary(struct context *ctx)
 {
-	switch (follow_primary(ctx, context_other_primary(ctx))) {
+	switch (follow_primary(ctx, context_remote_primary(ctx))) {
 	case 0:
 		return FOLLOW_OK;
 	case -EAGAIN:
@@ -366,7 +366,7 @@ static int act_prepare_vote(struct observation *o)
 	if (r || o->trigger != TRIGGER_PRE_PROMOTE || !candidate_needs_relay_log(o))
 		return r;
 	r = sessions_unblock_applier(ctx);
-	if (r || !ctx->status.applying || ctx->status.delayed ||
+	if (r || !ctx->status.applying || ctx->status.has_apply_delay ||
 	    !node_names_has(&o->nodes_to_promote, ctx->self))
 		return r;
 	/* The promote action would wait for the applier anyway, but could no longer decline. */
@@ -376,7 +376,7 @@ static int act_prepare_vote(struct observation *o)
 	if (r != -EINPROGRESS)
 		return r;
 	fault_prefix(ctx->fault, "declining the promotion for now: ");
-	context_log_fault(ctx, LOG_WARNING);
+	context_log_and_clear_fault(ctx, LOG_WARNING);
 	/* The new score aborts the transition before the promote action, unless it arrives too late. */
 	if (set_promotion_score(ctx->call, SCORE_UNPROMOTABLE) == ATTRIBUTE_RESULT_SENT)
 		(void)poll(NULL, 0, ATTRIBUTE_DELIVERY_DELAY_MS);
@@ -404,14 +404,14 @@ static bool is_promotion_candidate(struct context *ctx)
 }
 
 /* Without a primary: applies the relay log, and finds out whether this node can be elected. */
-static int act_prepare_election(struct context *ctx)
+static int act_prepare_candidacy(struct context *ctx)
 {
 	const struct fault replication = *ctx->fault;
 	int r;
 
 	*ctx->fault = FAULT_INIT;
-	r = context_update_status(ctx);
-	if (!r && repl_state_needs_relay_log(&ctx->repl, ctx->self, &ctx->saved_state.repl))
+	r = context_read_server_status(ctx);
+	if (!r && repl_state_needs_relay_log(&ctx->repl, ctx->self, &ctx->datadir_state.repl))
 		r = replica_apply_relay_log(ctx);
 	if (!r)
 		r = replica_publish_may_vote(ctx);
@@ -424,8 +424,7 @@ static int act_prepare_election(struct context *ctx)
 	 * unelectable until its next monitor, so that the first is promoted first.
 	 */
 	context_record_flag(ctx, RECORD_UNPROMOTABLE,
-			    r || dual_primary_is_promoted_second(ctx) ||
-				    !is_promotion_candidate(ctx));
+			    r || dual_primary_is_second_node(ctx) || !is_promotion_candidate(ctx));
 	if (ctx->fault->kind != FAULT_NONE) {
 		const struct fault election = *ctx->fault;
 
@@ -460,7 +459,7 @@ static int act_request_copy(struct observation *o, const char *reason)
 	call_store_in_record(ctx->call, RECORD_RESYNC_REASON, why);
 	context_record_flag(ctx, RECORD_REINIT_REQUESTED, false);
 	if (o->trigger != TRIGGER_START) /* a start has not launched the watcher yet */
-		standby_update_copy_job(ctx);
+		standby_start_or_cancel_copy(ctx);
 	return 0;
 }
 
@@ -477,7 +476,7 @@ static int act_await_copy(struct observation *o)
 		context_record_flag(ctx, RECORD_RESYNC_REASON, false);
 		(void)watcher_client_request(ctx->call, &ctx->deadline, WATCHER_CANCEL_COPY);
 	} else {
-		standby_update_copy_job(ctx);
+		standby_start_or_cancel_copy(ctx);
 	}
 	return 0;
 }
@@ -495,7 +494,7 @@ static int act_check_candidacy(struct context *ctx, bool live_primary)
 		return 0;
 	}
 	*ctx->fault = FAULT_INIT;
-	if (replica_is_catching_up(ctx))
+	if (replica_catch_up_pending(ctx))
 		return sessions_unblock_applier(ctx);
 	context_record_flag(ctx, RECORD_UNPROMOTABLE, !is_promotion_candidate(ctx));
 	if (live_primary)
@@ -512,7 +511,7 @@ static int act_repair(struct context *ctx, const char *reason)
 	if (!r)
 		r = watcher_client_ensure_running(ctx->call);
 	if (!r)
-		r = watcher_client_repair(ctx->call);
+		r = watcher_client_request_repair(ctx->call);
 	*ctx->fault = cause;
 	if (r && r != -ETIMEDOUT) { /* without an answer, the next monitor asks again */
 		call_store_in_record(ctx->call, RECORD_REPAIR_STATUS, "failed");
@@ -553,8 +552,8 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 		return act_repair(ctx, decision->reason);
 	case ACTION_FAIL:
 		return ctx->fault->kind ? -EIO : context_fail(ctx, -EIO, "%s", decision->reason);
-	case ACTION_KILL_UNTIL_REPAIR:
-		return recovery_kill_until_repair(ctx);
+	case ACTION_KILL_AND_DEFER_START:
+		return recovery_kill_and_defer_start(ctx);
 	case ACTION_MAINTAIN_PRIMARY:
 		return primary_reconcile(ctx, o->trigger != TRIGGER_MONITOR);
 	case ACTION_UPDATE_SYNC_SET:
@@ -567,8 +566,8 @@ static int execute_decision(struct observation *o, const struct decision *decisi
 		return replica_stop_receiver(ctx);
 	case ACTION_PREPARE_VOTE:
 		return act_prepare_vote(o);
-	case ACTION_PREPARE_ELECTION:
-		return act_prepare_election(ctx);
+	case ACTION_PREPARE_CANDIDACY:
+		return act_prepare_candidacy(ctx);
 	case ACTION_REQUEST_COPY:
 		return act_request_copy(o, decision->reason);
 	case ACTION_AWAIT_COPY:
@@ -612,7 +611,7 @@ int reconcile_instance(struct call *call, const void *config, void *observation)
 	int r;
 
 	/* Keep a third of the remaining time, to observe the server again after the repair. */
-	ctx->deadline = deadline_capped(&ctx->deadline, deadline_left(&ctx->deadline) * 2LL / 3);
+	ctx->deadline = deadline_capped(&ctx->deadline, deadline_left_ms(&ctx->deadline) * 2LL / 3);
 	r = decide_and_act(o);
 	if (r && (action_was_run(o, ACTION_FAIL) || action_was_run(o, ACTION_FINISH_PROMOTION)))
 		return r;
@@ -637,10 +636,11 @@ static void publish_reader_attribute(struct call *call, const struct mysql_confi
 	(void)cached_attribute_set(call, config->reader_attribute, value);
 }
 
-void publish_unreadable(struct call *call, const struct mysql_config *config)
+void reset_reader_attribute(struct call *call, const struct mysql_config *config)
 {
 	if (record_get(&call->run_record, RECORD_READER_ATTRIBUTE) ||
-	    (config->reader_attribute && cached_attribute_is_set(call, config->reader_attribute)))
+	    (config->reader_attribute &&
+	     cached_attribute_may_be_set(call, config->reader_attribute)))
 		publish_reader_attribute(call, config, false);
 }
 
@@ -659,7 +659,7 @@ static bool should_serve_reads(struct call *call, enum decide_readable readers)
 static void keep_first_failover_warning(struct call *call)
 {
 	const char *first = record_get(&call->run_record, RECORD_FAILOVER_WARNING);
-	const long long grace = timer_elapsed(call, RECORD_READER_GRACE_SINCE);
+	const long long grace = timer_elapsed_ms(call, RECORD_READER_GRACE_SINCE);
 	const bool steady = call->fault.kind && grace >= 0 && grace < FAILOVER_WARNING_HOLD_MS;
 
 	if (steady && first)
@@ -673,21 +673,21 @@ static void keep_first_failover_warning(struct call *call)
 static bool watcher_may_set_attributes(const struct observation *o, enum role_state state)
 {
 	if (o->ctx.call->lock_fd < 0 && !o->timeout_tolerated &&
-	    (!o->storage || (o->server_pid && !o->query_error)))
+	    (!o->storage_state || (o->server_pid && !o->query_error)))
 		return false;
 	return context_has_role(
 		&o->ctx, state == ROLE_ACTIVE || state == ROLE_DEGRADED ? "active" : "standby");
 }
 
-int publish_result(struct call *call, const void *config, const void *observation,
-		   enum role_state state)
+int publish_monitor_result(struct call *call, const void *config, const void *observation,
+			   enum role_state state)
 {
 	const struct observation *o = observation;
 
 	if (o->trigger == TRIGGER_WATCHER_MONITOR && !watcher_may_set_attributes(o, state))
 		return -EBUSY;
 	if (state == ROLE_ABSENT) {
-		publish_unreadable(call, config);
+		reset_reader_attribute(call, config);
 		return 0;
 	}
 	/* Resend the attributes in case they were changed by hand: reading them would need a fork. */

@@ -23,12 +23,12 @@ int decide_and_act(struct observation *observation);
 int reconcile_instance(struct call *call, const void *config, void *observation);
 
 /* The role_ops.publish and role_ops.promotion_score callbacks. */
-int publish_result(struct call *call, const void *config, const void *observation,
-		   enum role_state state);
+int publish_monitor_result(struct call *call, const void *config, const void *observation,
+			   enum role_state state);
 int promotion_score(struct call *call, const void *config, enum role_state state);
 
 /* Sets the reader attribute to 0, if it was ever set. */
-void publish_unreadable(struct call *call, const struct mysql_config *config);
+void reset_reader_attribute(struct call *call, const struct mysql_config *config);
 
 /*
  * Sets the score outside a monitor, and returns the result of cached_attribute_set(). A promoted node

@@ -36,7 +36,7 @@ static int mysql_open_context(struct context *ctx, struct call *call,
 static void mysql_start_watcher(struct context *ctx)
 {
 	if (context_is_clustered(ctx) && watcher_client_ensure_running(ctx->call))
-		context_log_fault(ctx, LOG_WARNING);
+		context_log_and_clear_fault(ctx, LOG_WARNING);
 }
 
 /* Starts or adopts the server with `prepare`, and then lets it join the cluster. */
@@ -67,7 +67,7 @@ static int mysql_become_replica(struct observation *o, struct call *call,
 	if (!start && context_is_repairing(call))
 		return 0;
 	context_record_flag(ctx, RECORD_WRITE_FENCED, false);
-	context_record_flag(ctx, RECORD_PROMOTING, false);
+	context_record_flag(ctx, RECORD_PENDING_PROMOTION, false);
 	context_record_flag(ctx, RECORD_UNRESPONSIVE_SINCE, false);
 	/* A demote does not restart a crashed primary: Pacemaker's stop and start follow. */
 	if (!server && !r && !(demote && context_has_role(ctx, "active")))
@@ -75,7 +75,7 @@ static int mysql_become_replica(struct observation *o, struct call *call,
 	if (!r)
 		mysql_start_watcher(ctx);
 	if (!r && standby_waits_for_copy(ctx))
-		standby_update_copy_job(ctx);
+		standby_start_or_cancel_copy(ctx);
 	if (!server)
 		return r;
 	/*
@@ -113,13 +113,13 @@ static int mysql_make_standby(struct call *call, const void *config)
 		call_store_in_record(call, RECORD_REPAIR_STATUS, "failed");
 	(void)watcher_client_ensure_running(call);
 	call->fault = cause;
-	return watcher_client_query_storage(call) ? recovery_kill_until_repair(&o.ctx) : r;
+	return watcher_client_query_storage(call) ? recovery_kill_and_defer_start(&o.ctx) : r;
 }
 
 static int mysql_activate(struct call *call, const void *config)
 {
 	AUTO_CONTEXT struct context ctx = {.sql = NULL};
-	int r = mysql_open_context(&ctx, call, config, deadline_left(&call->deadline));
+	int r = mysql_open_context(&ctx, call, config, deadline_left_ms(&call->deadline));
 
 	if (context_is_repairing(call))
 		return context_fail(&ctx, -EBUSY, "cannot promote: the replica is being repaired");
@@ -146,22 +146,22 @@ static int mysql_activate(struct call *call, const void *config)
 	return r ? r : context_execute(&ctx, "%s", ctx.dialect->enable_writes);
 }
 
-static long long mysql_stop_step_timeout(const struct call *call)
+static long long mysql_stop_step_timeout_ms(const struct call *call)
 {
-	return MIN(deadline_left(&call->deadline) / 8, STOP_STEP_TIMEOUT_MS);
+	return MIN(deadline_left_ms(&call->deadline) / 8, STOP_STEP_TIMEOUT_MS);
 }
 
 /* Stores what later elections need to know about this node. No step may fail the stop. */
-static void mysql_leave_cluster(struct context *ctx, bool answers)
+static void mysql_save_state_before_stop(struct context *ctx, bool answers)
 {
-	ctx->deadline = deadline_in(mysql_stop_step_timeout(ctx->call));
+	ctx->deadline = deadline_in(mysql_stop_step_timeout_ms(ctx->call));
 	if (answers && ctx->status.read_only && !replica_stop_receiver(ctx)) {
 		if (!dual_primary_needs_peer_vote(ctx)) /* the next start must know of the crash */
 			watermark_save_exact(ctx);
 		if (demote_publish_final_position(ctx))
-			context_log_fault(ctx, LOG_INFO);
+			context_log_and_clear_fault(ctx, LOG_INFO);
 	}
-	ctx->deadline = deadline_in(mysql_stop_step_timeout(ctx->call));
+	ctx->deadline = deadline_in(mysql_stop_step_timeout_ms(ctx->call));
 	context_unpublish_repl_state(ctx);
 }
 
@@ -172,14 +172,14 @@ static int mysql_halt(struct call *call, const void *config)
 	bool hung = false;
 	int r;
 
-	publish_unreadable(call, config);
+	reset_reader_attribute(call, config);
 	watcher_client_correct_fail_count(call);
 	if (call->promotable) {
-		r = mysql_open_context(&ctx, call, config, mysql_stop_step_timeout(call));
+		r = mysql_open_context(&ctx, call, config, mysql_stop_step_timeout_ms(call));
 		/* A hung server ignores SIGTERM, and the whole cluster would wait for the timeout. */
 		hung = r == -ETIMEDOUT && context_is_clustered(&ctx);
 		if (context_is_clustered(&ctx) && ctx.repl.epoch)
-			mysql_leave_cluster(&ctx, !r && ctx.sql);
+			mysql_save_state_before_stop(&ctx, !r && ctx.sql);
 	}
 	context_close(&ctx);
 	call->fault = FAULT_INIT;
@@ -204,8 +204,7 @@ static int mysql_check_node_order(struct call *call, const struct mysql_config *
 	r = context_connect(&ctx, process_find(config));
 	if (!r)
 		r = context_query(&ctx, &rows, "SELECT @@global.auto_increment_offset AS number");
-	if (r ||
-	    rows_number(&rows, 0, "number", 0) == config_dual_primary_number(&ctx.nodes, ctx.self))
+	if (r || rows_number(&rows, 0, "number", 0) == config_dual_primary_id(&ctx.nodes, ctx.self))
 		return r;
 	return context_fail(&ctx, -EINVAL,
 			    "changing the order of node_list in dual-primary mode needs a restart");
@@ -375,7 +374,7 @@ static int mysql_notify(struct call *call)
 	o.server_pid = process_find(call->config);
 	if (!o.server_pid || record_get(&call->run_record, RECORD_IN_CRASH_RECOVERY))
 		return 0;
-	r = role_lock(call);
+	r = role_lock_and_load_record(call);
 	context_load_state(ctx);
 	if (!r)
 		r = notify_connect(ctx, o.server_pid);
@@ -386,7 +385,7 @@ static int mysql_notify(struct call *call)
 	if (!r)
 		r = decide_and_act(&o);
 	if (!r && o.follow_result) {
-		context_log_fault(ctx, LOG_INFO);
+		context_log_and_clear_fault(ctx, LOG_INFO);
 		context_record_flag(ctx, RECORD_REPAIR_ERROR, false);
 	}
 	if (r)
@@ -413,13 +412,13 @@ static const struct role_ops mysql_role_ops = {
 	.observe = observe_instance,
 	.decide = mysql_decide,
 	.reconcile = reconcile_instance,
-	.publish = publish_result,
+	.publish = publish_monitor_result,
 	.activate = mysql_activate,
 	.make_standby = mysql_make_standby,
 	.halt = mysql_halt,
 	.reload = mysql_reload,
 	.promotion_score = promotion_score,
-	.promote_skips_score = true,
+	.promote_skips_score_update = true,
 	.standby_has_process = true,
 };
 
@@ -468,5 +467,5 @@ const struct agent agent = {
 	.role_ops = &mysql_role_ops,
 	.check_config = config_check,
 	.check_host = check_host,
-	.find_host_defaults = find_default_paths,
+	.choose_host_defaults = find_default_paths,
 };

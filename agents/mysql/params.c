@@ -454,7 +454,7 @@ const struct config_node *config_find_node(const struct config_nodes *nodes, con
 
 void config_local_node_name(char name[NODE_NAME_MAX])
 {
-	const char *given = call_cluster_node();
+	const char *given = call_local_node_name();
 
 	if (given)
 		(void)snprintf(name, NODE_NAME_MAX, "%s", given);
@@ -475,7 +475,7 @@ bool name_list_contains(const char *list, const char *name)
 	return false;
 }
 
-int config_dual_primary_number(const struct config_nodes *nodes, const char *node)
+int config_dual_primary_id(const struct config_nodes *nodes, const char *node)
 {
 	const char *max = call_get_meta("promoted_max");
 

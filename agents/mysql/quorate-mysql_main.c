@@ -27,7 +27,8 @@
  * Sends a request to the watcher. It is retried while the watcher is restarting or, in an earlier
  * release, finds the instance lock busy.
  */
-static int reinit_query(const char *socket, bool start, struct buf *answer, struct fault *fault)
+static int reinit_query_watcher(const char *socket, bool start, struct buf *answer,
+				struct fault *fault)
 {
 	const struct deadline timeout = deadline_in(WATCHER_RESTART_TIMEOUT_MS);
 
@@ -44,12 +45,12 @@ static int reinit_query(const char *socket, bool start, struct buf *answer, stru
 	}
 }
 
-static int reinit_show_progress(const char *socket, struct fault *fault)
+static int reinit_start_and_wait(const char *socket, struct fault *fault)
 {
 	AUTO_BUF struct buf first = BUF_INIT, answer = BUF_INIT, shown = BUF_INIT;
-	int r = reinit_query(socket, true, &first, fault);
+	int r = reinit_query_watcher(socket, true, &first, fault);
 
-	while (!r && !(r = reinit_query(socket, false, &answer, fault))) {
+	while (!r && !(r = reinit_query_watcher(socket, false, &answer, fault))) {
 		const size_t length = strcspn(answer.data, " ");
 		const char *stage = answer.data + length + (answer.data[length] == ' ');
 		const bool in_sync = !strcmp(stage, REINIT_IN_SYNC);
@@ -79,7 +80,7 @@ static int reinit_run(const struct command_line *line)
 	struct local_daemon daemon;
 	const int status = lookup_one_daemon(line, line->operands[0], &daemon);
 
-	if (status || !reinit_show_progress(daemon.daemon_ctl.socket_path, &fault))
+	if (status || !reinit_start_and_wait(daemon.daemon_ctl.socket_path, &fault))
 		return status;
 	(void)fprintf(stderr, "quorate-mysql: cannot reinitialize the replica: %s\n", fault.reason);
 	return EXIT_FAILURE;
@@ -141,7 +142,7 @@ static int force_election_read_state(const struct repl_store *store, struct repl
 	const int r = store_read_copies(store, &copies);
 
 	copies.configured_nodes = copies.cib_option.ack_nodes;
-	*ret_repl = repl_state_resolve(&copies);
+	*ret_repl = repl_state_select_latest(&copies);
 	return r;
 }
 
@@ -154,18 +155,18 @@ static int force_election_write_state(const struct repl_store *store,
 {
 	struct node_names members;
 	struct repl_state now;
-	int r = store_read_members(store, &next->ack_nodes, &members);
+	int r = store_read_partition_members(store, &next->ack_nodes, &members);
 
 	if (!r)
 		r = force_election_read_state(store, &now);
-	if (!r && !repl_state_equal(before, &now))
+	if (!r && !repl_state_same_topology(before, &now))
 		r = fault_set(store->fault, FAULT_GENERIC, -ESTALE,
 			      "another node was promoted in the meantime: nothing was changed");
 	/*
 	 * The missing nodes may have stored a later epoch. Skip far ahead, so that the new one is
 	 * later still.
 	 */
-	if (before->freshness != TRUST_CURRENT)
+	if (before->freshness != FRESHNESS_CURRENT)
 		next->epoch += FORCE_ELECTION_EPOCH_GAP;
 	if (!r)
 		r = store_announce_repl_state(store, &members, next);
@@ -179,7 +180,7 @@ static int force_election_run(const struct command_line *line)
 	struct deadline deadline = deadline_in(FORCE_ELECTION_TIMEOUT_MS);
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct fault fault = FAULT_INIT;
-	const struct repl_store store = {daemon.name, "", &deadline, &fault};
+	const struct repl_store store = {daemon.resource_name, "", &deadline, &fault};
 	struct repl_state repl, next = {.epoch = 0};
 	struct peer_report reports[NODE_NAMES_MAX];
 	size_t count = 0;
@@ -196,7 +197,8 @@ static int force_election_run(const struct command_line *line)
 		r = force_election_plan(&repl, reports, count, &next, &fault);
 	}
 	if (!r)
-		r = force_election_confirm(daemon.name, &repl, &next, reports, count, &fault);
+		r = force_election_confirm(daemon.resource_name, &repl, &next, reports, count,
+					   &fault);
 	while (count)
 		peer_report_release(&reports[--count]);
 	deadline = deadline_in(FORCE_ELECTION_TIMEOUT_MS);
@@ -276,7 +278,7 @@ static const struct daemon_kind mysql_daemon_kind = {
 	.program = "quorate-mysql",
 	.file_prefix = "mysql-",
 	.file_suffix = ".state",
-	.ambiguous_exit_code = COMMAND_USAGE,
+	.ambiguous_name_exit_code = COMMAND_USAGE_ERROR,
 	.json_status_request = "status --json",
 	.json_dump_flags = JSON_COMPACT,
 };

@@ -38,7 +38,7 @@ static int watcher_client_start(struct call *call, __typeof__(daemon_ctl_start) 
 		return 0;
 	r = daemon_ctl_init(&daemon_ctl, call->record_path);
 	if (r)
-		return fault_errno(&call->fault, r, "%s", call->record_path);
+		return fault_set_errno(&call->fault, r, "%s", call->record_path);
 	/*
 	 * The watcher is the only child that needs the password, so put it back into the
 	 * environment temporarily.
@@ -117,7 +117,7 @@ enum storage_state watcher_client_query_storage(const struct call *call)
 int watcher_client_query_server(struct call *call, const struct deadline *deadline, pid_t server,
 				struct server_status *status)
 {
-	const int left = deadline_left(deadline) - REPLY_DEADLINE_MARGIN_MS;
+	const int left = deadline_left_ms(deadline) - REPLY_DEADLINE_MARGIN_MS;
 	AUTO_BUF struct buf answer = BUF_INIT;
 	char request[64], number[24];
 	pid_t seen = 0;
@@ -125,7 +125,7 @@ int watcher_client_query_server(struct call *call, const struct deadline *deadli
 
 	if (left <= 0)
 		return -ESRCH;
-	(void)LINE_JOIN(request, "look ", num_text((unsigned)left, number));
+	(void)LINE_JOIN(request, "look ", num_format((unsigned)left, number));
 	r = watcher_client_query(call, request, *deadline, &answer, &call->fault);
 	if (r == -ETIMEDOUT) /* the watcher has just answered a ping */
 		return fault_set(&call->fault, FAULT_TIMEOUT, r,
@@ -137,14 +137,14 @@ int watcher_client_query_server(struct call *call, const struct deadline *deadli
 	return status_parse(status, answer.data, &seen) || seen != server ? -ESRCH : 0;
 }
 
-int watcher_client_repair(const struct call *call)
+int watcher_client_request_repair(const struct call *call)
 {
 	return watcher_client_query(call, "repair",
 				    deadline_capped(&call->deadline, SLOW_REQUEST_TIMEOUT_MS), NULL,
 				    NULL);
 }
 
-int watcher_client_release_commits(struct call *call, const struct deadline *deadline)
+int watcher_client_disable_semisync(struct call *call, const struct deadline *deadline)
 {
 	const int r = watcher_client_query(call, "release", *deadline, NULL, &call->fault);
 
@@ -181,6 +181,6 @@ void watcher_client_correct_fail_count(struct call *call)
 		       resource_name_length(call->instance), call->instance);
 	if (!node_attribute_get(name, &wait, NULL, &count) &&
 	    !num_parse(count.data, 0, UINT16_MAX, &now) && now == before + 2)
-		(void)node_attribute_set(name, num_text((unsigned long long)now - 1, text), &wait,
+		(void)node_attribute_set(name, num_format((unsigned long long)now - 1, text), &wait,
 					 NULL);
 }

@@ -45,7 +45,7 @@ int watcher_client_request(const struct call *call, const struct deadline *deadl
 bool watcher_client_query_bool(const struct call *call, const char *query);
 #define QUERY_SERVER_RECOVERING                                                                    \
 	"recovering"			    /* it restarts or repairs the server, or stops writes */
-#define QUERY_PRIMARY_UNHEALTHY "unhealthy" /* see health_primary_has_failed() */
+#define QUERY_PRIMARY_UNHEALTHY "unhealthy" /* see health_local_primary_has_failed() */
 #define QUERY_NODE_QUORATE "quorum"
 
 /* The result of the watcher's write tests. The numbers are sent to the agent. */
@@ -64,10 +64,10 @@ enum storage_state watcher_client_query_storage(const struct call *call);
  * Turns semi-synchronous replication off over the watcher's connection, when no new one can be opened.
  * Returns 0, or -errno with the call's fault set.
  */
-int watcher_client_release_commits(struct call *call, const struct deadline *deadline);
+int watcher_client_disable_semisync(struct call *call, const struct deadline *deadline);
 
 /* Requests a repair of the replica (see repair_replica()); idempotent. Returns 0 or -errno, without a fault. */
-int watcher_client_repair(const struct call *call);
+int watcher_client_request_repair(const struct call *call);
 
 /*
  * Pacemaker counts a failure that the watcher reports twice, once for each of the two history entries

@@ -86,7 +86,7 @@ void notify_health_add_result(struct notify_health *health,
 		health->priority += tracker->reverse ? -tracker->weight : tracker->weight;
 }
 
-int notify_health_priority(const struct notify_health *health)
+int notify_clamped_priority(const struct notify_health *health)
 {
 	return MAX(1, MIN(health->priority, NOTIFY_PRIORITY_MAX));
 }

@@ -41,4 +41,4 @@ void notify_health_add_result(struct notify_health *health,
 			      const struct track_script_entry *tracker, bool passing);
 
 /* Returns the priority limited to 1..254, which is what keepalived reports. */
-int notify_health_priority(const struct notify_health *health);
+int notify_clamped_priority(const struct notify_health *health);

@@ -33,7 +33,7 @@ struct notify_observation {
 
 static const char *notify_local_node_name(void)
 {
-	return call_cluster_node() ?: "";
+	return call_local_node_name() ?: "";
 }
 
 static enum notify_state notify_recorded_state(const struct call *call)
@@ -85,7 +85,7 @@ static int notify_launch_script(const struct call *call, const char *command, co
 	struct launch launch = LAUNCH_INIT;
 	struct script_command script;
 	AUTO_CLOSE int child = -1;
-	int status = 0, r = script_prepare(command, user, &script, fault);
+	int status = 0, r = script_prepare_shell_command(command, user, &script, fault);
 	pid_t pid;
 
 	if (r)
@@ -97,7 +97,7 @@ static int notify_launch_script(const struct call *call, const char *command, co
 	r = launch_start(&launch, &pid, &child);
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "%s", strerror(-r));
-	(void)deadline_poll(&deadline, child, POLLIN);
+	(void)deadline_poll_fd(&deadline, child, POLLIN);
 	if (waitpid(pid, &status, WNOHANG) <= 0 || !status)
 		return 0;
 	if (WIFSIGNALED(status))
@@ -126,7 +126,7 @@ static int notify_effective_priority(struct call *call, const struct notify_conf
 	if (notify_base_priority(config->priority, notify_local_node_name()) == VRRP_OWNER_PRIORITY)
 		return VRRP_OWNER_PRIORITY;
 	(void)notify_query_health(call, config, &health);
-	return notify_health_priority(&health);
+	return notify_clamped_priority(&health);
 }
 
 /*
@@ -161,8 +161,9 @@ static void notify_enter_state(struct call *call, const struct notify_config *co
  * Returns the state of an unpromoted instance: FAULT if a mandatory health check fails, `fallback`
  * if a check could not be queried, and otherwise BACKUP.
  */
-static enum notify_state notify_standby_state(struct call *call, const struct notify_config *config,
-					      enum notify_state fallback)
+static enum notify_state notify_query_standby_state(struct call *call,
+						    const struct notify_config *config,
+						    enum notify_state fallback)
 {
 	struct notify_health health;
 	const bool complete = notify_query_health(call, config, &health);
@@ -181,18 +182,18 @@ static int notify_observe(struct call *call, const void *config, void *observati
 	     observed->recorded_state == NOTIFY_FAULT) &&
 	    !strcmp(call->action, "monitor"))
 		observed->wanted_state =
-			notify_standby_state(call, config, observed->recorded_state);
+			notify_query_standby_state(call, config, observed->recorded_state);
 	return 0;
 }
 
 static struct role_decision notify_decide(const void *config, const void *observation,
 					  struct fault *fault)
 {
-	static const enum role_state roles[NOTIFY_STATE_COUNT] = {ROLE_ABSENT, ROLE_STANDBY,
-								  ROLE_STANDBY, ROLE_ACTIVE};
+	static const enum role_state role_by_state[NOTIFY_STATE_COUNT] = {
+		ROLE_ABSENT, ROLE_STANDBY, ROLE_STANDBY, ROLE_ACTIVE};
 	const struct notify_observation *observed = observation;
 
-	return (struct role_decision){.state = roles[observed->recorded_state],
+	return (struct role_decision){.state = role_by_state[observed->recorded_state],
 				      .needs_repair = observed->wanted_state !=
 						      observed->recorded_state};
 }
@@ -215,7 +216,7 @@ static int notify_activate(struct call *call, const void *config)
 
 static int notify_make_standby(struct call *call, const void *config)
 {
-	notify_enter_state(call, config, notify_standby_state(call, config, NOTIFY_BACKUP));
+	notify_enter_state(call, config, notify_query_standby_state(call, config, NOTIFY_BACKUP));
 	return 0;
 }
 

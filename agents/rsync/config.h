@@ -81,8 +81,8 @@ extern const struct param rsync_params[];
 int rsync_check_config(const void *config, struct fault *fault);
 
 /* Checks each file that ssh or openssl reads, up to the first error. `path` is NULL if it is not set. */
-typedef int config_file_check(const char *parameter, const char *path, struct fault *fault);
-int config_check_transport_files(const struct rsync_config *config, config_file_check *check,
+typedef int transport_file_check_fn(const char *parameter, const char *path, struct fault *fault);
+int config_check_transport_files(const struct rsync_config *config, transport_file_check_fn *check,
 				 struct fault *fault);
 
 /*

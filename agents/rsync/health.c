@@ -12,19 +12,19 @@
 #include "ocf/record.h"
 #include "rsync/config.h"
 
-int status_print(const struct status *s, struct buf *text)
+int rsync_status_print(const struct rsync_status *s, struct buf *text)
 {
 	buf_addf(text,
 		 "source=%d quorate=%d serving=%d sick=%d held=%d failing=%d generation=%llu "
 		 "sequence=%llu lag=%lld pending=%llu score=%d conflicts=%d\n%s\n",
 		 s->is_source, s->quorate, s->serving, s->dir_rejected, s->deletions_held,
 		 s->failing, (unsigned long long)s->generation, (unsigned long long)s->sequence,
-		 s->lag, (unsigned long long)s->pending_paths, s->score, s->has_conflicts,
+		 s->lag_s, (unsigned long long)s->pending_paths, s->score, s->has_conflicts,
 		 s->message);
 	return buf_error(text);
 }
 
-int status_read(const char *text, struct status *ret_status)
+int rsync_status_parse(const char *text, struct rsync_status *ret_status)
 {
 	static const char *const keys[] = {"source", "quorate", "serving",    "sick",
 					   "held",   "failing", "generation", "sequence",
@@ -47,18 +47,18 @@ int status_read(const char *text, struct status *ret_status)
 	if (r || values[10] > 1000000)
 		return -EPROTO;
 	(void)record_get_number(&record, "conflicts", 0, INT64_MAX, &conflicts);
-	*ret_status = (struct status){.is_source = values[0],
-				      .quorate = values[1],
-				      .serving = values[2],
-				      .dir_rejected = values[3],
-				      .deletions_held = values[4],
-				      .failing = values[5],
-				      .has_conflicts = conflicts,
-				      .generation = (uint64_t)values[6],
-				      .sequence = (uint64_t)values[7],
-				      .lag = values[8],
-				      .pending_paths = (uint64_t)values[9],
-				      .score = (int)values[10]};
+	*ret_status = (struct rsync_status){.is_source = values[0],
+					    .quorate = values[1],
+					    .serving = values[2],
+					    .dir_rejected = values[3],
+					    .deletions_held = values[4],
+					    .failing = values[5],
+					    .has_conflicts = conflicts,
+					    .generation = (uint64_t)values[6],
+					    .sequence = (uint64_t)values[7],
+					    .lag_s = values[8],
+					    .pending_paths = (uint64_t)values[9],
+					    .score = (int)values[10]};
 	if (text[length])
 		(void)snprintf(ret_status->message, sizeof(ret_status->message), "%.*s",
 			       (int)strcspn(text + length + 1, "\n"), text + length + 1);
@@ -66,7 +66,7 @@ int status_read(const char *text, struct status *ret_status)
 	return 0;
 }
 
-static enum role_state health_evaluate_source(const struct status *s, struct fault *fault)
+static enum role_state health_evaluate_source(const struct rsync_status *s, struct fault *fault)
 {
 	if (s->dir_rejected) {
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->message);
@@ -85,15 +85,15 @@ static enum role_state health_evaluate_source(const struct status *s, struct fau
 	return ROLE_DEGRADED;
 }
 
-enum role_state health_evaluate(const struct rsync_config *config, const struct status *s,
+enum role_state health_evaluate(const struct rsync_config *config, const struct rsync_status *s,
 				struct fault *fault)
 {
-	const long long lag = s->lag * 1000;
+	const long long lag = s->lag_s * 1000;
 
 	if (s->is_source)
 		return health_evaluate_source(s, fault);
 	if (lag > config->lag_degraded) /* lag_fail is never shorter */
-		(void)fault_set(fault, FAULT_GENERIC, 0, "out of sync for %lld s%s%s", s->lag,
+		(void)fault_set(fault, FAULT_GENERIC, 0, "out of sync for %lld s%s%s", s->lag_s,
 				*s->message ? ": " : "", s->message);
 	else if (s->deletions_held || s->dir_rejected || s->failing)
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->message);

@@ -16,7 +16,7 @@ struct buf;
 struct fault;
 struct rsync_config;
 
-struct status {
+struct rsync_status {
 	bool is_source;	     /* false: a target */
 	bool quorate;	     /* without quorum nothing is pulled and nothing is served */
 	bool serving;	     /* the source's rsync server accepts connections */
@@ -25,15 +25,16 @@ struct status {
 	bool failing;	     /* the last pass, the watcher or a hook failed; see `message` */
 	bool has_conflicts;  /* the conflict store is not empty; earlier releases omit this key */
 	uint64_t generation, sequence;
-	long long lag;		/* seconds since this node was last in sync; 0: in sync */
+	long long lag_s;	/* seconds since this node was last in sync; 0: in sync */
 	uint64_t pending_paths; /* changed paths that are not here yet */
 	int score;		/* promotion score */
 	char message[160];
 };
 
-int status_print(const struct status *status, struct buf *text);
-int status_read(const char *text, struct status *ret_status); /* returns 0 or -EPROTO */
+int rsync_status_print(const struct rsync_status *status, struct buf *text);
+int rsync_status_parse(const char *text,
+		       struct rsync_status *ret_status); /* returns 0 or -EPROTO */
 
 /* If the instance needs the administrator's attention, the fault contains the reason. */
-enum role_state health_evaluate(const struct rsync_config *config, const struct status *status,
-				struct fault *fault);
+enum role_state health_evaluate(const struct rsync_config *config,
+				const struct rsync_status *status, struct fault *fault);

@@ -343,7 +343,7 @@ const struct param rsync_params[] = {
 #define HOOK_SEPARATOR "=>"
 
 /* Returns a copy without leading and trailing blanks. */
-static char *hook_trim(const char *text, size_t length)
+static char *strndup_trimmed(const char *text, size_t length)
 {
 	static const char blanks[] = " \t\r";
 
@@ -363,9 +363,9 @@ static int hook_add(struct hook_list *list, const char *entry, size_t length, st
 	if (!arrow)
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "hooks: '%.60s' is not of the form PATTERN => COMMAND", entry);
-	pattern = hook_trim(entry, (size_t)(arrow - entry));
+	pattern = strndup_trimmed(entry, (size_t)(arrow - entry));
 	arrow += strlen(HOOK_SEPARATOR);
-	command = hook_trim(arrow, length - (size_t)(arrow - entry));
+	command = strndup_trimmed(arrow, length - (size_t)(arrow - entry));
 	if (!pattern || !command)
 		return -ENOMEM;
 	if (!*pattern || !*command || strpbrk(pattern, " \t"))
@@ -443,7 +443,7 @@ static int config_check_shell_safe(const char *name, const char *path, struct fa
 			 "%s may contain only letters, digits and /._+-, not '%.60s'", name, path);
 }
 
-int config_check_transport_files(const struct rsync_config *c, config_file_check *check,
+int config_check_transport_files(const struct rsync_config *c, transport_file_check_fn *check,
 				 struct fault *fault)
 {
 	int r = check("ssh_key_file", c->ssh_key_file, fault);
@@ -504,7 +504,7 @@ int rsync_check_config(const void *config, struct fault *fault)
 		r = config_check_path("conflict_dir", c->conflict_dir, fault);
 	if (!r)
 		r = config_check_path("secrets_file", c->secrets_file, fault);
-	if (!r && c->conflict_dir && entry_is_within(c->conflict_dir, c->directory))
+	if (!r && c->conflict_dir && path_is_within(c->conflict_dir, c->directory))
 		r = config_fail_if("conflict_dir must be outside the replicated directory", fault);
 	if (!r)
 		r = config_fail_if(config_transport_error(c), fault);

@@ -44,7 +44,7 @@ struct cli_conflicts_context {
 	int destination_fd;
 	struct changes restored_paths; /* original paths, oldest version first */
 	struct fault *fault;
-	int error;
+	int first_error;
 };
 
 /*
@@ -66,7 +66,7 @@ static int cli_restart_daemon(const struct local_daemon *daemon, const struct de
 	if (!r)
 		r = daemon_ctl_stop(daemon_ctl, deadline, fault);
 	if (!r && source)
-		(void)setenv(HANDOVER_VARIABLE, "sequence=0", 1);
+		(void)setenv(HANDOVER_ENV_VAR, "sequence=0", 1);
 	return r ? r :
 		   daemon_ctl_start(daemon_ctl, CLI_PROGRAM, daemon->path_prefix, deadline, fault);
 }
@@ -83,14 +83,14 @@ static int cli_upgrade_daemon(const struct local_daemon *daemon, const struct de
 	if (!r)
 		r = buf_error(&request);
 	if (r)
-		return fault_errno(fault, r, "cannot prepare the renew request");
+		return fault_set_errno(fault, r, "cannot prepare the renew request");
 	r = control_query(daemon->daemon_ctl.socket_path, request.data, deadline, &answer, fault);
 	if (r != -EINVAL)
 		return r;
 	*fault = FAULT_INIT;
 	r = restart_lock_take(daemon->path_prefix, deadline, &pause);
 	if (r)
-		return fault_errno(fault, r, "cannot lock the daemon for its restart");
+		return fault_set_errno(fault, r, "cannot lock the daemon for its restart");
 	r = cli_restart_daemon(daemon, deadline, fault);
 	restart_lock_release(daemon->path_prefix, pause);
 	return r;
@@ -179,7 +179,7 @@ static int cli_conflicts_restore_entry(int store, const struct entry *saved, int
 	buf_addf(&inside, "%s%s", path, entry_is_directory(saved) ? "/." : "");
 	if (r || buf_error(&inside))
 		return r ? r : -ENOMEM;
-	r = entry_open_with_parents(destination, inside.data, set, &to);
+	r = entry_open_creating_parents(destination, inside.data, set, &to);
 	if (!r && entry_is_directory(saved)) {
 		(void)conflicts_remove(store, saved);
 		return 0;
@@ -201,20 +201,20 @@ static int cli_conflicts_restore_entry(int store, const struct entry *saved, int
 }
 
 /* Also matches the sanitized path that cli_print_sanitized() shows. */
-static bool cli_conflicts_matches(const char *path, const char *name)
+static bool cli_path_matches(const char *path, const char *name)
 {
 	AUTO_FREE char *listed = strdup(path);
 
 	if (listed)
 		line_sanitize(listed);
-	return entry_is_within(path, name) || (listed && entry_is_within(listed, name));
+	return path_is_within(path, name) || (listed && path_is_within(listed, name));
 }
 
 /* Detects a write through another name of the file. A time from the source's clock may be ahead. */
-static bool cli_conflicts_was_modified(const struct entry *e)
+static bool cli_trash_entry_was_modified(const struct entry *e)
 {
 	return e->st.stx_mtime.tv_sec > conflicts_time_of_set(e->path) + 1 &&
-	       entry_time_ns(e->st.stx_mtime) <= entry_time_ns(e->st.stx_ctime);
+	       statx_time_ns(e->st.stx_mtime) <= statx_time_ns(e->st.stx_ctime);
 }
 
 static void cli_conflicts_visit_entry(struct cli_conflicts_context *v, int store,
@@ -226,12 +226,12 @@ static void cli_conflicts_visit_entry(struct cli_conflicts_context *v, int store
 	int r;
 
 	if (v->restore_path && !(v->since && !strcmp(v->restore_path, ".")) &&
-	    !cli_conflicts_matches(v->since ? path : e->path, v->restore_path))
+	    !cli_path_matches(v->since ? path : e->path, v->restore_path))
 		return;
 	if ((directory && !(v->use_trash && v->restore_path)) ||
 	    changes_find(&v->restored_paths, path))
 		return;
-	if (v->use_trash && !directory && cli_conflicts_was_modified(e))
+	if (v->use_trash && !directory && cli_trash_entry_was_modified(e))
 		cli_print_sanitized(
 			stderr,
 			"warning: modified through a hard link while in the trash:", e->path);
@@ -242,10 +242,10 @@ static void cli_conflicts_visit_entry(struct cli_conflicts_context *v, int store
 	}
 	changes_add(&v->restored_paths, CHANGE_FILE, path);
 	r = cli_conflicts_restore_entry(store, e, v->destination_fd);
-	if (r && !v->error)
-		v->error = fault_set(v->fault, FAULT_GENERIC, r, "cannot restore %s: %s%s", e->path,
-				     strerror(-r),
-				     r == -EEXIST ? "; restore it elsewhere with --to" : "");
+	if (r && !v->first_error)
+		v->first_error = fault_set(v->fault, FAULT_GENERIC, r, "cannot restore %s: %s%s",
+					   e->path, strerror(-r),
+					   r == -EEXIST ? "; restore it elsewhere with --to" : "");
 }
 
 /* Visits either the CONFLICTS_LEGACY_SET_SUFFIX sets or the others, oldest first. */
@@ -265,9 +265,9 @@ static void cli_conflicts_visit_store(struct cli_conflicts_context *v, int store
 			cli_conflicts_visit_entry(v, store, &walk.entry);
 		r = r ? r : walk.error;
 	}
-	if (r && !v->error)
-		v->error = fault_errno(v->fault, r, "cannot read the %s",
-				       v->use_trash ? "trash" : "conflict store");
+	if (r && !v->first_error)
+		v->first_error = fault_set_errno(v->fault, r, "cannot read the %s",
+						 v->use_trash ? "trash" : "conflict store");
 }
 
 static int cli_conflicts_list_or_restore(const struct rsync_config *config,
@@ -292,8 +292,8 @@ static int cli_conflicts_list_or_restore(const struct rsync_config *config,
 		cli_conflicts_visit_store(v, store, v->use_trash);
 	if (trash >= 0)
 		cli_conflicts_visit_store(v, trash, false);
-	if (!v->restore_path || v->restored_paths.count || v->error)
-		return v->error;
+	if (!v->restore_path || v->restored_paths.count || v->first_error)
+		return v->first_error;
 	return fault_set(
 		v->fault, FAULT_GENERIC, -ENOENT,
 		v->use_trash ?
@@ -316,7 +316,7 @@ static int cli_require_source(const struct local_daemon *daemon, struct fault *f
 		"cannot restore in place on a target: promote this node first, or use --to DIRECTORY and copy the files to the source");
 }
 
-static bool cli_is_time(const char *text)
+static bool cli_is_valid_timestamp(const char *text)
 {
 	const char *time = text + strspn(text, "0123456789");
 	const size_t digits = *time == '-' ? strspn(time + 1, "0123456789") : 0;
@@ -326,7 +326,7 @@ static bool cli_is_time(const char *text)
 }
 
 /* Runs "restore CONFLICT [RESOURCE]" or "conflicts [RESOURCE]". */
-static int cli_conflicts(const struct command_line *line)
+static int cli_run_conflicts_or_restore(const struct command_line *line)
 {
 	const bool restores = !strcmp(line->command->name, "restore");
 	const char *conflict = restores ? line->operands[0] : NULL;
@@ -342,7 +342,7 @@ static int cli_conflicts(const struct command_line *line)
 	struct local_daemon daemon;
 	int r;
 
-	if (v.since && !cli_is_time(v.since))
+	if (v.since && !cli_is_valid_timestamp(v.since))
 		return command_usage_error(line,
 					   "--since needs a time in UTC as YYYYMMDD[-HH[MM[SS]]]");
 	if (name && *name && name[strlen(name) - 1] == '/')
@@ -402,7 +402,7 @@ static const struct command restore_command = {
 		"CONFLICT is a name that 'conflicts' lists, or a directory above it.\n"
 		"With --since it is an original path, or . for all; the oldest version is restored.",
 	.options = restore_options,
-	.run = cli_conflicts,
+	.run = cli_run_conflicts_or_restore,
 };
 
 static const struct command *const commands[] = {
@@ -420,7 +420,7 @@ static const struct command *const commands[] = {
 	RESOURCE_COMMAND("rollback", cli_send_request,
 			 "return to the previous snapshot (mode=snapshot, on the source)",
 			 ignored_options),
-	RESOURCE_COMMAND("conflicts", cli_conflicts,
+	RESOURCE_COMMAND("conflicts", cli_run_conflicts_or_restore,
 			 "list the local files that were saved as conflicts", restore_options + 1),
 	&restore_command,
 	&renewal_command,
@@ -436,7 +436,7 @@ static const struct daemon_kind rsync_daemon_kind = {
 	.program = CLI_PROGRAM,
 	.file_prefix = "rsync-",
 	.file_suffix = ".state",
-	.ambiguous_exit_code = COMMAND_USAGE,
+	.ambiguous_name_exit_code = COMMAND_USAGE_ERROR,
 	.json_status_request = "status --json",
 	.json_dump_flags = JSON_COMPACT,
 	.replace_daemon = cli_upgrade_daemon,

@@ -38,18 +38,18 @@ static int rsync_init_daemon_ctl(struct call *call, struct daemon_ctl *ret_ctl)
 {
 	int r = daemon_ctl_init(ret_ctl, call->record_path);
 
-	return fault_errno(&call->fault, r, "cannot derive the daemon's socket path from %s",
-			   call->record_path);
+	return fault_set_errno(&call->fault, r, "cannot derive the daemon's socket path from %s",
+			       call->record_path);
 }
 
 static int rsync_query_status(struct call *call, const struct daemon_ctl *ctl,
-			      struct status *ret_status)
+			      struct rsync_status *ret_status)
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
 	int r = control_query(ctl->socket_path, "monitor", &call->deadline, &answer, &call->fault);
 
 	if (!r)
-		r = status_read(answer.data, ret_status);
+		r = rsync_status_parse(answer.data, ret_status);
 	if (r == -EPROTO)
 		(void)fault_set(
 			&call->fault, FAULT_GENERIC, r,
@@ -72,7 +72,7 @@ static enum role_state rsync_evaluate_health(struct call *call, const struct rsy
 					     const struct daemon_ctl *ctl)
 {
 	const bool runs = daemon_ctl_pid(ctl);
-	struct status status;
+	struct rsync_status status;
 
 	if (runs && !rsync_query_status(call, ctl, &status))
 		return health_evaluate(config, &status, &call->fault);
@@ -155,7 +155,7 @@ static int rsync_make_standby(struct call *call, const void *config)
 
 	/* The daemon may wait for the targets for three quarters of the remaining time. */
 	(void)snprintf(request, sizeof(request), "demote %d",
-		       deadline_left(&call->deadline) / 1000 * 3 / 4);
+		       deadline_left_ms(&call->deadline) / 1000 * 3 / 4);
 	r = rsync_send_request(call, request);
 	/* Two resources that start concurrently find each other only once their daemons run. */
 	if (!r && !strcmp(call->action, "start"))
@@ -179,16 +179,16 @@ static void recover_killed_source_position(const char *directory, const char *pa
 					   struct state_file *state)
 {
 	AUTO_CLOSE int top_fd = -1, receipts = receipts_open(directory, false);
-	struct position last = receipts_position(receipts);
+	struct position last = receipts_current_position(receipts);
 
 	if (!position_same_generation(&last, &state->lineage.position) ||
 	    trusted_path_open(directory, &top_fd, NULL))
 		return;
 	last.sequence++;
-	receipts_set_position(receipts, &last);
+	receipts_set_current_position(receipts, &last);
 	if (syncfs(top_fd) < 0)
 		return;
-	state->lineage.position = state->lineage.last_change = last;
+	state->lineage.position = state->lineage.last_file_change = last;
 	(void)state_file_save(path, state);
 }
 
@@ -213,7 +213,7 @@ static void rsync_publish_last_change(const struct call *call, const struct rsyn
 		recover_killed_source_position(config->directory, path, &state);
 	if (!node_attribute_attrd_pid())
 		return;
-	position_print(&state.lineage.last_change, &value);
+	position_print(&state.lineage.last_file_change, &value);
 	(void)spawn_run((const char *const[]){ATTRD_UPDATER_PATH, "-p", "-n", basename(path), "-U",
 					      value.data, NULL},
 			&deadline, NULL, &status);
@@ -250,10 +250,10 @@ static int rsync_halt(struct call *call, const void *config)
 	return 0;
 }
 
-static int rsync_score(struct call *call, const void *config, enum role_state state)
+static int rsync_promotion_score(struct call *call, const void *config, enum role_state state)
 {
 	struct fault fault = call->fault;
-	struct status status = {.score = 1};
+	struct rsync_status status = {.score = 1};
 	struct daemon_ctl ctl;
 
 	if (!rsync_init_daemon_ctl(call, &ctl))
@@ -320,7 +320,7 @@ static int rsync_check_host(struct call *call, const void *config)
 		r = other_resource_check_directory(call->record_path, c, &call->fault);
 	if (!r)
 		r = config_check_transport_files(c, check_transport_file, &call->fault);
-	return r ? r : filter_read(c, &filter, &call->fault);
+	return r ? r : filter_load_from_config(c, &filter, &call->fault);
 }
 
 static const struct role_ops rsync_role_ops = {
@@ -332,7 +332,7 @@ static const struct role_ops rsync_role_ops = {
 	.make_standby = rsync_make_standby,
 	.halt = rsync_halt,
 	.reload = rsync_reload,
-	.promotion_score = rsync_score,
+	.promotion_score = rsync_promotion_score,
 };
 
 static const struct action rsync_actions[] = {

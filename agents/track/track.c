@@ -19,7 +19,7 @@
 
 /* Keys under which the run record stores the fields of struct track_health. */
 #define TRACK_PASSING_KEY "passing"
-#define TRACK_STREAK_KEY "streak"
+#define TRACK_CONTRARY_RESULTS_KEY "streak"
 
 #define ATTRIBUTE_NAME_LENGTH_MAX 200
 #define ATTRIBUTE_NAME_CHARACTERS                                                                  \
@@ -32,7 +32,8 @@ static struct track_health track_recorded_health(const struct call *call)
 	const char *passing = record_get(&call->run_record, TRACK_PASSING_KEY);
 	long long streak = 0;
 
-	(void)record_get_number(&call->run_record, TRACK_STREAK_KEY, 0, INT_MAX - 1, &streak);
+	(void)record_get_number(&call->run_record, TRACK_CONTRARY_RESULTS_KEY, 0, INT_MAX - 1,
+				&streak);
 	return (struct track_health){passing, passing && !strcmp(passing, "1"), (long)streak};
 }
 
@@ -45,14 +46,15 @@ static int track_run_script(const struct call *call, const struct track_config *
 	struct spawn_options options = {.stdin_fd = -1, .stdout_fd = -1, .may_daemonize = true};
 	AUTO_BUF struct buf output = BUF_INIT;
 	struct script_command script;
-	int status = 0, r = script_prepare(config->script, config->user, &script, fault);
+	int status = 0,
+	    r = script_prepare_shell_command(config->script, config->user, &script, fault);
 
 	if (r)
 		return r;
 	options.argv = script.argv;
 	options.user = script.user;
 	options.group = script.group;
-	r = spawn_run_with(&options, &deadline, &output, &status);
+	r = spawn_run_with_options(&options, &deadline, &output, &status);
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r, "%s",
 				 r == -ETIMEDOUT ? "the script timed out" : strerror(-r));
@@ -73,9 +75,10 @@ static void track_update_health(struct call *call, const struct track_config *co
 		track_health_add_result(config, before, !track_run_script(call, config, &fault));
 	char streak[24];
 
-	(void)num_text((unsigned long long)now.contrary_results, streak);
+	(void)num_format((unsigned long long)now.contrary_results, streak);
 	if (now.contrary_results != before.contrary_results)
-		call_store_in_record(call, TRACK_STREAK_KEY, now.contrary_results ? streak : NULL);
+		call_store_in_record(call, TRACK_CONTRARY_RESULTS_KEY,
+				     now.contrary_results ? streak : NULL);
 	if (before.has_result && now.passing == before.passing)
 		return;
 	call_store_in_record(call, TRACK_PASSING_KEY, now.passing ? "1" : "0");
@@ -101,8 +104,8 @@ static int track_observe(struct call *call, const void *config, void *observatio
  * Runs the script and publishes the node attribute. A probe only publishes: it does not run at the
  * check interval, so it must not count towards `rise` and `fall`.
  */
-static int track_publish(struct call *call, const void *config, const void *observation,
-			 enum role_state state)
+static int track_check_and_publish(struct call *call, const void *config, const void *observation,
+				   enum role_state state)
 {
 	const struct track_config *c = config;
 
@@ -117,7 +120,7 @@ static int track_publish(struct call *call, const void *config, const void *obse
 
 static int track_activate(struct call *call, const void *config)
 {
-	return track_publish(call, config, NULL, ROLE_ACTIVE);
+	return track_check_and_publish(call, config, NULL, ROLE_ACTIVE);
 }
 
 static int track_halt(struct call *call, const void *config)
@@ -125,7 +128,7 @@ static int track_halt(struct call *call, const void *config)
 	const struct track_config *c = config;
 
 	(void)record_set(&call->run_record, TRACK_PASSING_KEY, NULL);
-	(void)record_set(&call->run_record, TRACK_STREAK_KEY, NULL);
+	(void)record_set(&call->run_record, TRACK_CONTRARY_RESULTS_KEY, NULL);
 	if (c->attribute)
 		(void)cached_attribute_set(call, c->attribute, NULL);
 	return 0;
@@ -159,7 +162,7 @@ static int track_check_user(struct call *call, const void *config)
 
 static const struct role_ops track_role_ops = {
 	.observe = track_observe,
-	.publish = track_publish,
+	.publish = track_check_and_publish,
 	.activate = track_activate,
 	.make_standby = track_halt,
 	.halt = track_halt,

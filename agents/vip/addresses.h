@@ -14,7 +14,7 @@ struct vip_config;
 int start_addresses(struct call *call, const struct vip_config *config);
 
 /* Checks that an interface and a prefix can be selected for each address. Does not change the host. */
-int start_check_link_selection(struct call *call, const struct vip_config *config);
+int start_select_and_cache_links(struct call *call, const struct vip_config *config);
 
 /* Adds the addresses to lo, for an unpromoted instance with lvs_support. */
 int start_standby_on_lo(struct call *call, const struct vip_config *config);

@@ -35,14 +35,14 @@ struct announcements {
 	const struct wanted_addr_list *wanted_addrs;
 	int packet_fd, addr_event_fd;
 	bool *addr_deleted; /* parallel to `wanted_addrs` */
-	size_t undeleted_count;
+	size_t remaining_addr_count;
 	struct inet *scratch_addrs; /* space for the addresses of one interface */
 	int router_send_count;	    /* advertisements sent to the all-routers group so far */
 	struct deadline next_router_announcement; /* not before this time */
 };
 
 /* Returns whether the next announcement also goes to the IPv6 all-routers group, and counts it if so. */
-static bool router_announcement_is_due(struct announcements *announcements)
+static bool claim_router_announcement(struct announcements *announcements)
 {
 	if (announcements->router_send_count == ROUTER_ANNOUNCE_COUNT_MAX ||
 	    !deadline_passed(&announcements->next_router_announcement))
@@ -60,7 +60,7 @@ static int announcements_send_once(struct announcements *announcements, struct n
 				   const struct deadline *deadline, struct fault *fault)
 {
 	const struct wanted_addr_list *wanted = announcements->wanted_addrs;
-	const bool to_routers = router_announcement_is_due(announcements);
+	const bool to_routers = claim_router_announcement(announcements);
 	struct link_list *links = &announcements->snapshot->links;
 	struct inet *addresses = announcements->scratch_addrs;
 	int r = 0;
@@ -104,7 +104,7 @@ static void announcements_drop_deleted(const struct addr *addr, void *data)
 
 	if (!ours || announcements->wanted_addrs->items[ours - ip->items].ifindex != addr->ifindex)
 		return;
-	announcements->undeleted_count -= !announcements->addr_deleted[ours - ip->items];
+	announcements->remaining_addr_count -= !announcements->addr_deleted[ours - ip->items];
 	announcements->addr_deleted[ours - ip->items] = true;
 }
 
@@ -119,11 +119,11 @@ static bool announcements_wait(struct announcements *announcements, const struct
 
 	do {
 		passed = deadline_passed(due);
-		if (!deadline_poll(due, announcements->addr_event_fd, POLLIN) &&
+		if (!deadline_poll_fd(due, announcements->addr_event_fd, POLLIN) &&
 		    addr_watch_read(announcements->addr_event_fd, announcements_drop_deleted,
 				    announcements))
 			return false;
-		if (!announcements->undeleted_count)
+		if (!announcements->remaining_addr_count)
 			return false;
 	} while (!passed);
 	return true;
@@ -166,7 +166,7 @@ static int announcements_start_repeats(struct announcements *announcements, stru
 {
 	const struct vip_config *config = announcements->snapshot->config;
 	const bool fits_timeout = announcement_offset_ms(config, config->arp_count - 1) <
-				  deadline_left(&call->deadline);
+				  deadline_left_ms(&call->deadline);
 	static const struct privileges no_privileges = {.seccomp = true};
 	const long count = announcements_planned_count(call, config);
 	pid_t child;
@@ -184,12 +184,12 @@ static int announcements_start_repeats(struct announcements *announcements, stru
 			"arp_bg: the announcements would exceed the operation's timeout; sending the rest in the background");
 	child = fork();
 	if (child < 0)
-		return fault_errno(
+		return fault_set_errno(
 			&call->fault, -errno,
 			"cannot fork the process that repeats the address announcements");
 	if (child)
 		return 0;
-	detach_child("vip-announce", announcements->packet_fd, announcements->addr_event_fd);
+	detach_this_process("vip-announce", announcements->packet_fd, announcements->addr_event_fd);
 	(void)privileges_limit(&no_privileges); /* the sockets are already open */
 	announcements_send_repeats(announcements, count);
 	_exit(0);
@@ -204,7 +204,7 @@ int announcements_send(struct call *call, struct snapshot *snapshot,
 					      .wanted_addrs = wanted,
 					      .addr_event_fd = -1,
 					      .addr_deleted = deleted,
-					      .undeleted_count = wanted->count,
+					      .remaining_addr_count = wanted->count,
 					      .scratch_addrs = addresses};
 	int r;
 

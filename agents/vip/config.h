@@ -69,7 +69,7 @@ uint32_t vip_preferred_lft(const struct vip_config *config);
 int vip_route_protocol(const struct vip_config *config);
 
 /* Returns whether one of the resource's addresses is in the list, not counting standby addresses on lo. */
-bool vip_is_active(const struct vip_config *config, const struct addr_list *addrs);
+bool vip_has_active_address(const struct vip_config *config, const struct addr_list *addrs);
 
 /* Returns whether `routes`, `rules` or `src` is set. */
 bool vip_has_routing(const struct vip_config *config);

@@ -39,8 +39,8 @@ void connection_list_encode(const struct connection_list *list, struct buf *mess
 		const uint16_t ports[] = {htons(c->local_port), htons(c->remote_port)};
 
 		buf_add(message, &ip_version, 1);
-		buf_add(message, c->local.bytes, inet_size(c->local.family));
-		buf_add(message, c->remote.bytes, inet_size(c->local.family));
+		buf_add(message, c->local.bytes, inet_address_size(c->local.family));
+		buf_add(message, c->remote.bytes, inet_address_size(c->local.family));
 		buf_add(message, ports, sizeof(ports));
 	}
 }
@@ -55,7 +55,7 @@ int connection_list_decode(const void *bytes, size_t length, struct connection_l
 	for (size_t at = 1; at < length;) {
 		const unsigned char ip_version = message[at], *addresses = message + at + 1;
 		const int family = ip_version == 4 ? AF_INET : AF_INET6;
-		const size_t size = inet_size(family);
+		const size_t size = inet_address_size(family);
 		struct socket_endpoints connection;
 		uint16_t ports[2];
 

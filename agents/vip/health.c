@@ -36,7 +36,7 @@ static int health_expected_link(const struct vip_config *config, const struct he
 
 	if (input->nic_index || !input->placements || !*input->placements[i].link_name)
 		return input->nic_index;
-	while ((a = addr_next_match(input->addrs, &config->ip.items[i], 0, a))) {
+	while ((a = addr_list_find_next(input->addrs, &config->ip.items[i], 0, a))) {
 		const struct link *link = link_list_find(input->links, a->ifindex);
 
 		if (link && !strcmp(link->name, input->placements[i].link_name))
@@ -50,7 +50,7 @@ static int health_expected_link(const struct vip_config *config, const struct he
 
 static bool health_is_standby_addr(const struct health_input *input, const struct addr *addr)
 {
-	return input->lo_holds_standby && addr->ifindex == LOOPBACK_LINK_INDEX &&
+	return input->lo_addr_is_standby && addr->ifindex == LOOPBACK_LINK_INDEX &&
 	       input->nic_index != LOOPBACK_LINK_INDEX;
 }
 
@@ -63,7 +63,7 @@ static const struct addr *health_find_addr(const struct health_input *input,
 {
 	const struct addr *found = NULL;
 
-	for (const struct addr *a = NULL; (a = addr_next_match(input->addrs, address, 0, a));) {
+	for (const struct addr *a = NULL; (a = addr_list_find_next(input->addrs, address, 0, a));) {
 		if (health_is_standby_addr(input, a))
 			continue;
 		if (!found || a->ifindex == expected)
@@ -79,7 +79,7 @@ static enum role_state health_of_placement(const struct health_input *input,
 					   struct fault *fault)
 {
 	char text[INET_TEXT_MAX], link_name[32], other_name[32];
-	const char *name = inet_host_text(&addr->inet, text);
+	const char *name = inet_text_no_prefix(&addr->inet, text);
 
 	if (expected < 0)
 		return REPORT_FAILED(
@@ -89,7 +89,8 @@ static enum role_state health_of_placement(const struct health_input *input,
 		return REPORT_FAILED("%s is on %s, not on %s", name,
 				     health_link_name(input, addr->ifindex, link_name),
 				     health_link_name(input, expected, other_name));
-	for (const struct addr *a = NULL; (a = addr_next_match(input->addrs, &addr->inet, 0, a));) {
+	for (const struct addr *a = NULL;
+	     (a = addr_list_find_next(input->addrs, &addr->inet, 0, a));) {
 		if (health_is_standby_addr(input, a) || a == addr)
 			continue;
 		if (a->ifindex != addr->ifindex)
@@ -101,13 +102,13 @@ static enum role_state health_of_placement(const struct health_input *input,
 	return ROLE_ACTIVE;
 }
 
-static enum role_state health_of_attributes(const struct vip_config *config,
-					    const struct addr *addr, const struct link *link,
-					    int prefix, struct fault *fault)
+static enum role_state health_of_addr_attributes(const struct vip_config *config,
+						 const struct addr *addr, const struct link *link,
+						 int prefix, struct fault *fault)
 {
 	const char *label = vip_label(config);
 	char text[INET_TEXT_MAX], wanted[160];
-	const char *name = inet_host_text(&addr->inet, text);
+	const char *name = inet_text_no_prefix(&addr->inet, text);
 
 	if (prefix != INET_NO_PREFIX && addr->inet.prefix != prefix)
 		return REPORT_FAILED("%s has prefix length /%d instead of /%d", name,
@@ -144,7 +145,7 @@ enum role_state health_of_link(const struct vip_config *config, const struct lin
 		return REPORT_FAILED("%s is down", link->name);
 	if (!config->check_link_status || (link->flags & IFF_LOOPBACK))
 		return ROLE_ACTIVE;
-	vrf = link->vrf ? link_list_find(links, link->vrf) : NULL;
+	vrf = link->vrf_index ? link_list_find(links, link->vrf_index) : NULL;
 	if (vrf && !link_is_up(vrf))
 		return REPORT_FAILED("%s is unusable: its VRF %s is down", link->name, vrf->name);
 	lower = link->parent_index ? link_list_find(links, link->parent_index) : NULL;
@@ -161,7 +162,7 @@ static enum role_state health_of_address(const struct vip_config *config,
 					 struct fault *fault)
 {
 	const struct inet *address = &config->ip.items[i];
-	const bool present = addr_next_match(input->addrs, address, 0, NULL);
+	const bool present = addr_list_find_next(input->addrs, address, 0, NULL);
 	const int expected = present ? health_expected_link(config, input, i) : 0;
 	const struct addr *addr = present ? health_find_addr(input, address, expected) : NULL;
 	const struct link *link;
@@ -175,7 +176,7 @@ static enum role_state health_of_address(const struct vip_config *config,
 		prefix = input->placements[i].prefix_length;
 	state = health_of_placement(input, addr, expected, fault);
 	if (state == ROLE_ACTIVE)
-		state = health_of_attributes(config, addr, link, prefix, fault);
+		state = health_of_addr_attributes(config, addr, link, prefix, fault);
 	if (state == ROLE_FAILED)
 		return state;
 	link_state = health_of_link(config, input->links, link, fault);
@@ -193,12 +194,13 @@ static enum role_state health_of_standby(const struct vip_config *config,
 	char text[INET_TEXT_MAX];
 
 	for (size_t i = 0; i < config->ip.count; i++)
-		if (addr_next_match(input->addrs, &config->ip.items[i], LOOPBACK_LINK_INDEX, NULL))
+		if (addr_list_find_next(input->addrs, &config->ip.items[i], LOOPBACK_LINK_INDEX,
+					NULL))
 			state = ROLE_STANDBY;
-		else if (input->recorded_standby)
+		else if (input->recorded_as_unpromoted)
 			return REPORT_FAILED(
 				"%s is missing from lo, where an unpromoted instance with lvs_support must hold it",
-				inet_host_text(&config->ip.items[i], text));
+				inet_text_no_prefix(&config->ip.items[i], text));
 	return state;
 }
 
@@ -213,7 +215,7 @@ static void health_report_missing(const struct vip_config *config, const struct 
 	const struct link *link = expected > 0 ? link_list_find(input->links, expected) : NULL;
 	char text[INET_TEXT_MAX], nic[128];
 
-	(void)inet_host_text(&config->ip.items[first], text);
+	(void)inet_text_no_prefix(&config->ip.items[first], text);
 	if (config->ip.count == 1)
 		(void)fault_set_joined(fault, FAULT_GENERIC, 0,
 				       (const char *const[]){text, " is missing from this node",
@@ -248,8 +250,8 @@ enum role_state health_of_resource(const struct vip_config *config,
 			first = current;
 		}
 	}
-	if (missing == config->ip.count && input->lo_holds_standby &&
-	    (input->recorded_standby || input->promotable)) {
+	if (missing == config->ip.count && input->lo_addr_is_standby &&
+	    (input->recorded_as_unpromoted || input->promotable)) {
 		worst = health_of_standby(config, input, fault);
 		if (worst != ROLE_ABSENT)
 			return worst;

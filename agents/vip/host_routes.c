@@ -16,12 +16,13 @@
 #include "vip/wanted_addr.h"
 
 #define ROUTE_KEY_PREFIX "route."
-#define START_ONLY_KEY_PREFIX "start." /* precedes the key of a route that only a start checks */
+#define START_CHECK_ONLY_KEY_PREFIX                                                                \
+	"start." /* precedes the key of a route that only a start checks */
 #define HOST_ROUTES_FORMAT_VERSION PLACEMENT_FORMAT_VERSION /* they share the run record */
 #define HOST_ROUTES_MAX 8				    /* each costs the monitor one request */
 #define HOST_ROUTES_PATH_MAX 520
-#define REQUIRED_FILE_SUFFIX ".lost"
-#define WAIVED_FILE_SUFFIX ".waived"
+#define REQUIRED_ROUTES_FILE_SUFFIX ".lost"
+#define WAIVED_ROUTES_FILE_SUFFIX ".waived"
 
 /* Leaves *routes empty if the file is missing or has another version. */
 static void host_routes_load_file(const struct call *call, const char *suffix,
@@ -41,7 +42,7 @@ static void host_routes_load_file(const struct call *call, const char *suffix,
 static bool lookup_kernel_route(struct snapshot *snapshot, const struct inet *network,
 				const struct link *link, struct route *ret_route)
 {
-	const int vrf = link ? link->vrf : 0;
+	const int vrf = link ? link->vrf_index : 0;
 
 	/* A lookup that fails in a VRF continues in the main table. */
 	return !route_lookup_on_link(&snapshot->netlink, network, vrf, ret_route) &&
@@ -61,7 +62,7 @@ static bool route_is_in_main_table(struct snapshot *snapshot, const struct inet 
 		return false;
 	for (size_t i = 0; i < list.count; i++)
 		if (list.items[i].to.prefix == network->prefix && !list.items[i].expired &&
-		    inet_same(&list.items[i].to, network))
+		    inet_same_address(&list.items[i].to, network))
 			return true;
 	return false;
 }
@@ -171,7 +172,7 @@ static bool host_routes_record_route(struct call *call, struct snapshot *snapsho
 	const struct link *link = snapshot_link(snapshot, addr->ifindex);
 	struct route route;
 
-	if (!link || (bits && link->vrf))
+	if (!link || (bits && link->vrf_index))
 		return false;
 	(void)LINE_JOIN(key, ROUTE_KEY_PREFIX, inet_text(&network, text));
 	return !record_get(&call->run_record, key) &&
@@ -185,7 +186,7 @@ static bool host_routes_record_route(struct call *call, struct snapshot *snapsho
 static const struct addr *find_addr_providing_subnet(const struct snapshot *snapshot,
 						     const struct addr *addr)
 {
-	const int full = inet_bits(addr->inet.family);
+	const int full = inet_address_bits(addr->inet.family);
 
 	for (size_t i = 0; addr->inet.prefix == full && i < snapshot->addrs.count; i++) {
 		const struct addr *other = &snapshot->addrs.items[i];
@@ -210,20 +211,21 @@ static void record_ipv6_subnet_route(struct call *call, struct snapshot *snapsho
 	const struct link *link = snapshot_link(snapshot, host->ifindex);
 	char key[VIP_RECORD_KEY_MAX], text[INET_TEXT_MAX];
 
-	(void)LINE_JOIN(key, START_ONLY_KEY_PREFIX ROUTE_KEY_PREFIX, inet_text(&route.to, text));
+	(void)LINE_JOIN(key, START_CHECK_ONLY_KEY_PREFIX ROUTE_KEY_PREFIX,
+			inet_text(&route.to, text));
 	if (link && route_is_in_main_table(snapshot, &route.to, link) &&
 	    !vip_stop_may_remove_route(call, snapshot->config, &route))
 		(void)record_set(&call->run_record, key, link->name);
 }
 
-void host_routes_collect(struct call *call, struct snapshot *snapshot,
-			 const struct wanted_addr_list *wanted)
+void host_routes_record_current(struct call *call, struct snapshot *snapshot,
+				const struct wanted_addr_list *wanted)
 {
 	size_t count = 0;
 
 	(void)record_set(&call->run_record, RECORD_VERSION_KEY, HOST_ROUTES_FORMAT_VERSION);
 	record_remove_by_prefix(&call->run_record, ROUTE_KEY_PREFIX);
-	record_remove_by_prefix(&call->run_record, START_ONLY_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, START_CHECK_ONLY_KEY_PREFIX);
 	for (size_t i = 0; snapshot->config->check_link_status && i < wanted->count; i++) {
 		const struct addr *addr = &wanted->items[i], *provider;
 		size_t first = wanted_addr_first_on_link(wanted, i);
@@ -253,9 +255,9 @@ void host_routes_record_at_start(struct call *call, struct snapshot *snapshot,
 	if (host_routes_verify_required(call, snapshot->config, snapshot))
 		host_routes_set_waived(call, true);
 	call->fault = fault;
-	(void)LINE_JOIN(path, call->record_path, REQUIRED_FILE_SUFFIX);
+	(void)LINE_JOIN(path, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
 	file_remove(path);
-	host_routes_collect(call, snapshot, wanted);
+	host_routes_record_current(call, snapshot, wanted);
 }
 
 int host_routes_verify(struct call *call, struct snapshot *snapshot)
@@ -276,7 +278,7 @@ int host_routes_verify(struct call *call, struct snapshot *snapshot)
 static bool route_needed_for_start(const struct call *call, const struct vip_config *config,
 				   const struct inet *network)
 {
-	return call_cluster_node() &&
+	return call_local_node_name() &&
 	       (!network->prefix || (!call->promotable && !network_is_vip_subnet(config, network)));
 }
 
@@ -286,24 +288,24 @@ void host_routes_save_at_stop(struct call *call, struct snapshot *snapshot)
 	char path[HOST_ROUTES_PATH_MAX];
 	struct inet network;
 
-	host_routes_load_file(call, REQUIRED_FILE_SUFFIX, &lost);
+	host_routes_load_file(call, REQUIRED_ROUTES_FILE_SUFFIX, &lost);
 	for (size_t i = 0; i < call->run_record.count; i++) {
 		const struct record_entry *entry = &call->run_record.entries[i];
 		const char *key = entry->key;
 
-		if (!strncmp(key, START_ONLY_KEY_PREFIX, strlen(START_ONLY_KEY_PREFIX)))
-			key += strlen(START_ONLY_KEY_PREFIX);
+		if (!strncmp(key, START_CHECK_ONLY_KEY_PREFIX, strlen(START_CHECK_ONLY_KEY_PREFIX)))
+			key += strlen(START_CHECK_ONLY_KEY_PREFIX);
 		if (host_routes_parse_key(&call->run_record, key, &network) &&
 		    (route_needed_for_start(call, snapshot->config, &network) ||
 		     host_routes_is_missing(snapshot, &network, entry->value)))
 			(void)record_set(&lost, key, entry->value);
 	}
-	(void)LINE_JOIN(path, call->record_path, REQUIRED_FILE_SUFFIX);
+	(void)LINE_JOIN(path, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
 	if (lost.count && !record_set(&lost, RECORD_VERSION_KEY, HOST_ROUTES_FORMAT_VERSION) &&
 	    !file_ensure_directory(call_run_directory()))
 		(void)record_save(&lost, path);
 	record_remove_by_prefix(&call->run_record, ROUTE_KEY_PREFIX);
-	record_remove_by_prefix(&call->run_record, START_ONLY_KEY_PREFIX);
+	record_remove_by_prefix(&call->run_record, START_CHECK_ONLY_KEY_PREFIX);
 }
 
 /*
@@ -332,7 +334,7 @@ int host_routes_verify_required(struct call *call, const struct vip_config *conf
 	int r = 0;
 
 	if (config->check_link_status)
-		host_routes_load_file(call, REQUIRED_FILE_SUFFIX, &lost);
+		host_routes_load_file(call, REQUIRED_ROUTES_FILE_SUFFIX, &lost);
 	for (size_t next = 0;
 	     (name = host_routes_next_missing(&lost, snapshot, &next, &network));) {
 		const struct link *link = snapshot_link_named(snapshot, name);
@@ -342,7 +344,7 @@ int host_routes_verify_required(struct call *call, const struct vip_config *conf
 			return fault_set(&call->fault, FAULT_GENERIC, -ENETDOWN,
 					 "%s is down, and has lost its default route", name);
 		/* Bringing it up restores a connected route, but in a cluster an intact node goes first. */
-		if (down ? call_cluster_node() != NULL :
+		if (down ? call_local_node_name() != NULL :
 			   !start_creates_subnet_route(config, snapshot, &network))
 			r = host_routes_report_lost(call, &network, name);
 	}
@@ -353,8 +355,8 @@ void host_routes_set_waived(struct call *call, bool waived)
 {
 	char required[HOST_ROUTES_PATH_MAX], optional[HOST_ROUTES_PATH_MAX];
 
-	(void)LINE_JOIN(required, call->record_path, REQUIRED_FILE_SUFFIX);
-	(void)LINE_JOIN(optional, call->record_path, WAIVED_FILE_SUFFIX);
+	(void)LINE_JOIN(required, call->record_path, REQUIRED_ROUTES_FILE_SUFFIX);
+	(void)LINE_JOIN(optional, call->record_path, WAIVED_ROUTES_FILE_SUFFIX);
 	(void)(waived ? rename(required, optional) : rename(optional, required));
 }
 
@@ -365,7 +367,7 @@ bool host_routes_waived_are_missing(struct call *call, const struct vip_config *
 	struct inet network;
 
 	if (config->check_link_status)
-		host_routes_load_file(call, WAIVED_FILE_SUFFIX, &waived);
+		host_routes_load_file(call, WAIVED_ROUTES_FILE_SUFFIX, &waived);
 	if (!waived.count || netlink_open(&snapshot.netlink, NETLINK_ROUTE, &call->deadline, NULL))
 		return false;
 	for (size_t next = 0; host_routes_next_missing(&waived, &snapshot, &next, &network);)

@@ -33,8 +33,8 @@ int host_routes_verify(struct call *call, struct snapshot *snapshot);
 void host_routes_save_at_stop(struct call *call, struct snapshot *snapshot);
 
 /* Replaces the routes in the in-memory run record with the present ones. */
-void host_routes_collect(struct call *call, struct snapshot *snapshot,
-			 const struct wanted_addr_list *wanted);
+void host_routes_record_current(struct call *call, struct snapshot *snapshot,
+				const struct wanted_addr_list *wanted);
 
 /*
  * Checks the routes that a start requires. Returns 0, HOST_ROUTES_LOST, or -ENETDOWN if the interface of a

@@ -36,8 +36,8 @@ int other_resources_list_active(struct call *call, struct snapshot *snapshot,
 		call_load_record(other);
 		theirs = other->config_at_start;
 		if (theirs && !strcmp(netns, theirs->network_namespace ?: "") &&
-		    (vip_is_active(theirs, &snapshot->addrs) ||
-		     vip_is_active(theirs, &snapshot->foreign_vip_copies)))
+		    (vip_has_active_address(theirs, &snapshot->addrs) ||
+		     vip_has_active_address(theirs, &snapshot->foreign_vip_copies)))
 			others->count++;
 		else
 			call_release(other);
@@ -56,7 +56,7 @@ void other_resources_release(struct other_resources *others)
 int node_lock_take(struct call *call, int *ret_fd)
 {
 	const struct deadline limit =
-		deadline_capped(&call->deadline, deadline_left(&call->deadline) / 2);
+		deadline_capped(&call->deadline, deadline_left_ms(&call->deadline) / 2);
 	char path[sizeof(call->lock_path)];
 	int r;
 
@@ -67,5 +67,5 @@ int node_lock_take(struct call *call, int *ret_fd)
 			&call->fault, FAULT_TIMEOUT, r,
 			"cannot lock %s: an operation of another vip resource holds the lock",
 			path);
-	return fault_errno(&call->fault, r, "cannot lock %s", path);
+	return fault_set_errno(&call->fault, r, "cannot lock %s", path);
 }

@@ -365,7 +365,7 @@ int vip_route_protocol(const struct vip_config *config)
 	return ROUTE_PROTOCOL_ANY;
 }
 
-bool vip_is_active(const struct vip_config *config, const struct addr_list *addrs)
+bool vip_has_active_address(const struct vip_config *config, const struct addr_list *addrs)
 {
 	const bool skip_loopback = config->lvs_support &&
 				   (!config->nic || strcmp(config->nic, "lo") != 0);
@@ -373,7 +373,7 @@ bool vip_is_active(const struct vip_config *config, const struct addr_list *addr
 	for (size_t i = 0; i < config->ip.count; i++) {
 		const struct addr *a = NULL;
 
-		while ((a = addr_next_match(addrs, &config->ip.items[i], 0, a)))
+		while ((a = addr_list_find_next(addrs, &config->ip.items[i], 0, a)))
 			if (!skip_loopback || a->ifindex != LOOPBACK_LINK_INDEX)
 				return true;
 	}
@@ -483,7 +483,7 @@ int vip_check_params(const void *config, struct fault *fault)
 		if (inet_is_link_local(&c->ip.items[i]) && !c->nic)
 			return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 					 "nic must be given: %s is link-local",
-					 inet_host_text(&c->ip.items[i], text));
+					 inet_text_no_prefix(&c->ip.items[i], text));
 	r = check_netmask(c, fault);
 	if (!r)
 		r = check_label(c, fault);

@@ -24,7 +24,7 @@ const char *addr_record_key(const char *prefix, const struct inet *address,
 	char text[INET_TEXT_MAX];
 
 	(void)line_join(key, VIP_RECORD_KEY_MAX,
-			(const char *const[]){prefix, inet_host_text(address, text), NULL});
+			(const char *const[]){prefix, inet_text_no_prefix(address, text), NULL});
 	return key;
 }
 
@@ -49,8 +49,8 @@ static const char *placement_format_link(const struct link *link, char value[PLA
 	char index[24], vrf[24], hardware[LINK_ADDRESS_TEXT_MAX];
 	const char *const pieces[] = {index, " ", vrf, " ", hardware, NULL};
 
-	(void)num_text((unsigned int)link->index, index);
-	(void)num_text((unsigned int)link->vrf, vrf);
+	(void)num_format((unsigned int)link->index, index);
+	(void)num_format((unsigned int)link->vrf_index, vrf);
 	(void)link_mac_text(link->mac, link->mac_length, hardware);
 	(void)line_join(value, PLACEMENT_VALUE_MAX, pieces);
 	return value;
@@ -63,7 +63,7 @@ int placement_record(struct call *call, const struct addr *addr, const struct li
 
 	if (!link)
 		return 0;
-	(void)LINE_JOIN(value, link->name, "/", num_text((unsigned int)addr->inet.prefix, text));
+	(void)LINE_JOIN(value, link->name, "/", num_format((unsigned int)addr->inet.prefix, text));
 	r = record_set(&call->run_record, addr_record_key(PLACEMENT_KEY_PREFIX, &addr->inet, key),
 		       value);
 	if (!r)
@@ -101,7 +101,7 @@ bool placement_read_link(const struct record *record, const char *name, struct l
 	if (num_parse(strsep(&rest, " "), 1, INT_MAX, &index) || !rest ||
 	    num_parse(strsep(&rest, " "), 0, INT_MAX, &vrf))
 		return false;
-	*ret_link = (struct link){.index = (int)index, .vrf = (int)vrf};
+	*ret_link = (struct link){.index = (int)index, .vrf_index = (int)vrf};
 	return true;
 }
 
@@ -132,16 +132,16 @@ bool placement_is_on_link(const struct record *record, const struct inet *addres
 }
 
 /* Loads another resource's run record. Returns whether it belongs to our network namespace. */
-static bool placement_load_sibling(const char *path, const struct vip_config *config,
-				   struct record *ret_record)
+static bool placement_load_other_record(const char *path, const struct vip_config *config,
+					struct record *ret_record)
 {
 	return !record_load(ret_record, path) &&
 	       !strcmp(record_get(ret_record, "param.network_namespace") ?: "",
 		       config->network_namespace ?: "");
 }
 
-bool placement_held_by_other(const struct call *call, const struct vip_config *config,
-			     const struct inet *address, const struct link *link)
+bool placement_in_other_resource(const struct call *call, const struct vip_config *config,
+				 const struct inet *address, const struct link *link)
 {
 	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
 
@@ -149,7 +149,7 @@ bool placement_held_by_other(const struct call *call, const struct vip_config *c
 	for (size_t i = 0; i < records.count; i++) {
 		AUTO_RECORD struct record other = RECORD_INIT;
 
-		if (placement_load_sibling(records.items[i].file_path, config, &other) &&
+		if (placement_load_other_record(records.items[i].file_path, config, &other) &&
 		    placement_is_on_link(&other, address, link))
 			return true;
 	}
@@ -170,8 +170,8 @@ static bool record_lists_address(const struct record *record, const struct vip_c
 	return false;
 }
 
-int placement_check_owner(const struct call *call, const struct vip_config *config,
-			  struct fault *fault)
+int placement_check_no_other_owner(const struct call *call, const struct vip_config *config,
+				   struct fault *fault)
 {
 	AUTO_SIBLINGS struct sibling_resources records = SIBLING_RESOURCES_INIT;
 	char nic[128], text[INET_TEXT_MAX];
@@ -182,12 +182,12 @@ int placement_check_owner(const struct call *call, const struct vip_config *conf
 	for (size_t i = 0; i < records.count; i++) {
 		AUTO_RECORD struct record record = RECORD_INIT;
 
-		if (placement_load_sibling(records.items[i].file_path, config, &record) &&
+		if (placement_load_other_record(records.items[i].file_path, config, &record) &&
 		    record_lists_address(&record, config, vip_nic_name(config, nic)))
 			return fault_set(
 				fault, FAULT_GENERIC, -EADDRINUSE,
 				"ip: %s%s is already held on this node by resource %s; give each resource its own addresses",
-				inet_host_text(&config->ip.items[0], text),
+				inet_text_no_prefix(&config->ip.items[0], text),
 				config->ip.count > 1 ? " or another address in the list" : "",
 				records.items[i].name);
 	}

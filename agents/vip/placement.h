@@ -50,8 +50,8 @@ bool placement_is_on_link(const struct record *record, const struct inet *addres
 			  const struct link *link);
 
 /* Returns whether the run record of another resource in this network namespace does so. */
-bool placement_held_by_other(const struct call *call, const struct vip_config *config,
-			     const struct inet *address, const struct link *link);
+bool placement_in_other_resource(const struct call *call, const struct vip_config *config,
+				 const struct inet *address, const struct link *link);
 
 /* Reads the index and the VRF that an interface had at the start. Returns whether they are recorded. */
 bool placement_read_link(const struct record *record, const char *name, struct link *ret_link);
@@ -70,5 +70,5 @@ void placement_record_link(struct call *call, const struct link *link);
  *
  * Returns 0, or -EADDRINUSE with the fault set. Reads no other record if our own lists the address.
  */
-int placement_check_owner(const struct call *call, const struct vip_config *config,
-			  struct fault *fault);
+int placement_check_no_other_owner(const struct call *call, const struct vip_config *config,
+				   struct fault *fault);

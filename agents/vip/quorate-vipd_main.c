@@ -150,13 +150,13 @@ static int tickle_ack_send(const struct connection_list *connections, const stru
 
 	for (size_t i = 0; i < connections->count; i++) {
 		const struct socket_endpoints *c = &connections->items[i];
-		const struct addr *local = addr_next_match(addrs, &c->local, 0, NULL);
+		const struct addr *local = addr_list_find_next(addrs, &c->local, 0, NULL);
 		int *fd = c->local.family == AF_INET ? &fd4 : &fd6;
 		const int r = local ? tickle_ack_send_one(fd, c, local->ifindex) : 0;
 
 		if (r)
-			error = fault_errno(fault, r, "cannot send a tickle ACK to %s",
-					    inet_host_text(&c->remote, text));
+			error = fault_set_errno(fault, r, "cannot send a tickle ACK to %s",
+						inet_text_no_prefix(&c->remote, text));
 	}
 	return error;
 }
@@ -209,8 +209,8 @@ static void tracker_publish_connections(struct tcp_tracker *tracker)
 		r = peers_send(tracker->peers, message.data, message.length);
 	buf_release(&tracker->last_sent_list);
 	if (r)
-		(void)fault_errno(&tracker->poll_fault, r,
-				  "cannot send the connection list to the other nodes");
+		(void)fault_set_errno(&tracker->poll_fault, r,
+				      "cannot send the connection list to the other nodes");
 	else
 		buf_add(&tracker->last_sent_list, message.data, message.length);
 }
@@ -244,7 +244,7 @@ static void tracker_poll_addresses(void *data)
 		tracker->poll_fault = tracker->call.fault;
 		return;
 	}
-	tracker->holds_vips = vip_is_active(config, &snapshot.addrs);
+	tracker->holds_vips = vip_has_active_address(config, &snapshot.addrs);
 	if (tracker->holds_vips && !was_active)
 		buf_release(&tracker->last_sent_list);
 	if (tracker->holds_vips && !was_active && tracker->inherited_connections.count) {
@@ -267,14 +267,14 @@ static void tracker_on_message(struct peer from, const void *bytes, size_t lengt
 {
 	struct tcp_tracker *tracker = data;
 
-	if (tracker->holds_vips && from.node != peers_self(tracker->peers).node)
+	if (tracker->holds_vips && from.nodeid != peers_self(tracker->peers).nodeid)
 		/* Resend our list: the other nodes have replaced it with this delayed one. */
 		buf_release(&tracker->last_sent_list);
 	else if (!tracker->holds_vips &&
 		 connection_list_decode(bytes, length, &tracker->inherited_connections))
 		log_line(&tracker->call.log, LOG_WARNING,
 			 "tickle_ack: ignoring an unreadable connection list from node %u",
-			 from.node);
+			 from.nodeid);
 }
 
 /* A node that joins the group lacks the connection list, so make the next poll send it again. */
@@ -288,7 +288,7 @@ static void tracker_report_ready(void *data)
 	struct tcp_tracker *tracker = data;
 
 	if (!tracker->reported_ready)
-		(void)notify_ready(NULL);
+		(void)report_startup_status(NULL);
 	tracker->reported_ready = true;
 }
 
@@ -351,8 +351,8 @@ static int tracker_init(struct tcp_tracker *tracker, const char *base)
 	if (!r)
 		r = privileges_limit(&needed);
 	if (r)
-		return fault_errno(fault, r, "cannot initialize quorate-vipd");
-	r = daemon_ctl_lock(&daemon_ctl, &tracker->lock_fd, fault);
+		return fault_set_errno(fault, r, "cannot initialize quorate-vipd");
+	r = daemon_ctl_lock_at_startup(&daemon_ctl, &tracker->lock_fd, fault);
 	if (!r)
 		r = loop_new(&tracker->loop, fault);
 	if (r)
@@ -370,8 +370,8 @@ static int tracker_init(struct tcp_tracker *tracker, const char *base)
 		return r;
 	loop_timer_init(&tracker->cpg_join_timeout, tracker->loop, tracker_report_ready, tracker);
 	loop_timer_set(&tracker->cpg_join_timeout, COROSYNC_JOIN_TIMEOUT_MS);
-	r = loop_on_signal(tracker->loop, SIGTERM, tracker_on_sigterm, tracker->loop);
-	return fault_errno(fault, r, "cannot set up the event loop");
+	r = loop_add_signal_handler(tracker->loop, SIGTERM, tracker_on_sigterm, tracker->loop);
+	return fault_set_errno(fault, r, "cannot set up the event loop");
 }
 
 int main(int argc, char **argv)
@@ -389,7 +389,7 @@ int main(int argc, char **argv)
 	r = tracker_init(&tracker, argv[2]);
 	if (!r)
 		loop_run(tracker.loop);
-	else if (!notify_ready(&tracker.call.fault))
+	else if (!report_startup_status(&tracker.call.fault))
 		(void)fprintf(stderr, "quorate-vipd: %s\n", tracker.call.fault.reason);
 	server_close(&tracker.control_server);
 	if (tracker.peers) {

@@ -49,8 +49,8 @@ static const struct arp_setting {
 	int value;
 } arp_settings[] = {{"arp_ignore", 1}, {"arp_announce", 2}};
 
-static void arp_originals_load(const struct vip_config *config, char path[ARP_SETTINGS_PATH_MAX],
-			       struct record *originals)
+static void arp_settings_load_originals(const struct vip_config *config,
+					char path[ARP_SETTINGS_PATH_MAX], struct record *originals)
 {
 	(void)snprintf(path, ARP_SETTINGS_PATH_MAX, "%s/vip.%016" PRIx64 ".sysctl",
 		       call_run_directory(),
@@ -75,13 +75,13 @@ static int arp_settings_apply(struct call *call, const struct vip_config *config
 		r = sysctl_link_read(AF_INET, link, setting->name, &call->fault, &current);
 		if (r || current >= setting->value)
 			continue;
-		arp_originals_load(config, path, &originals);
+		arp_settings_load_originals(config, path, &originals);
 		(void)snprintf(key, sizeof(key), ARP_KEY_PREFIX "%s:%s", setting->name, link);
 		r = record_set_number(&originals, key, current);
 		if (!r)
 			r = record_save(&originals, path);
 		if (r)
-			return fault_errno(&call->fault, r, "cannot write %s", path);
+			return fault_set_errno(&call->fault, r, "cannot write %s", path);
 		r = sysctl_link_write(AF_INET, link, setting->name, setting->value, &call->fault);
 	}
 	return r;
@@ -140,7 +140,7 @@ void arp_settings_restore_if_unused(struct call *call, struct snapshot *snapshot
 	char path[ARP_SETTINGS_PATH_MAX];
 	int r;
 
-	arp_originals_load(snapshot->config, path, &originals);
+	arp_settings_load_originals(snapshot->config, path, &originals);
 	/* Earlier releases stored the original values in the instance's run record. */
 	for (size_t i = 0; i < call->run_record.count; i++) {
 		const struct record_entry *entry = &call->run_record.entries[i];
@@ -200,8 +200,8 @@ int realserver_remove_from_lo(struct call *call, struct snapshot *snapshot)
 	if (!selected)
 		return fault_no_memory(&call->fault);
 	for (size_t i = 0; i < config->ip.count; i++) {
-		const struct addr *a = addr_next_match(&snapshot->addrs, &config->ip.items[i],
-						       LOOPBACK_LINK_INDEX, NULL);
+		const struct addr *a = addr_list_find_next(&snapshot->addrs, &config->ip.items[i],
+							   LOOPBACK_LINK_INDEX, NULL);
 
 		if (a)
 			selected[a - snapshot->addrs.items] = true;
@@ -225,7 +225,7 @@ static struct addr realserver_standby_addr(const struct inet *address)
 
 	addr.ifindex = LOOPBACK_LINK_INDEX;
 	addr.inet = *address;
-	addr.inet.prefix = inet_bits(address->family);
+	addr.inet.prefix = inet_address_bits(address->family);
 	addr.scope = address->family == AF_INET ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE;
 	addr.flags = address->family == AF_INET6 ? IFA_F_NODAD : 0;
 	return addr;
@@ -243,7 +243,7 @@ int realserver_restore_on_lo(struct call *call, struct snapshot *snapshot)
 
 		if (record_get_number(&call->run_record,
 				      addr_record_key(LOOPBACK_KEY_PREFIX, address, key), 0,
-				      inet_bits(address->family), &number))
+				      inet_address_bits(address->family), &number))
 			continue;
 		addr.inet.prefix = (int)number;
 		if (!record_get_number(&call->run_record,
@@ -259,8 +259,8 @@ int realserver_restore_on_lo(struct call *call, struct snapshot *snapshot)
 	return 0;
 }
 
-int realserver_make_standby(struct call *call, struct snapshot *snapshot,
-			    const struct wanted_addr_list *wanted)
+int realserver_add_standby_addrs(struct call *call, struct snapshot *snapshot,
+				 const struct wanted_addr_list *wanted)
 {
 	AUTO_CLOSE int lock = -1;
 	int previous = 0;
@@ -316,7 +316,7 @@ static bool ipv6_addrlabel_is_ours(const struct call *call, const struct vip_con
 static int vip_addrlabel_change(struct call *call, struct snapshot *snapshot, struct inet address,
 				bool add)
 {
-	address.prefix = inet_bits(AF_INET6);
+	address.prefix = inet_address_bits(AF_INET6);
 	return addrlabel_change(&snapshot->netlink, &address,
 				(uint32_t)snapshot->config->lvs_ipv6_addrlabel_value, add,
 				&call->fault);
@@ -368,7 +368,7 @@ int ipv6_addrlabel_verify(struct call *call, struct snapshot *snapshot)
 		if (r == ADDR_ABSENT)
 			return fault_set(&call->fault, FAULT_GENERIC, 1,
 					 "lvs_ipv6_addrlabel: the address label of %s is missing",
-					 inet_host_text(address, text));
+					 inet_text_no_prefix(address, text));
 	}
 	return r;
 }

@@ -29,8 +29,8 @@ int realserver_restore_on_lo(struct call *call, struct snapshot *snapshot);
  * Sets up an unpromoted instance: raises the ARP settings of the addresses' interfaces, then adds
  * the addresses to lo. Returns 0, or -errno with the call's fault set.
  */
-int realserver_make_standby(struct call *call, struct snapshot *snapshot,
-			    const struct wanted_addr_list *wanted);
+int realserver_add_standby_addrs(struct call *call, struct snapshot *snapshot,
+				 const struct wanted_addr_list *wanted);
 
 /*
  * Checks the ARP settings that an unpromoted instance depends on, whichever resource set them.

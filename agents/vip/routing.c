@@ -78,7 +78,7 @@ static int routing_resolve_table(void *data, const char *name, uint32_t *ret_tab
 }
 
 static int routing_parse_params(struct call *call, const struct vip_config *config,
-				struct routing_list *list)
+				struct routes_and_rules *list)
 {
 	const struct route_parse_context context = {config->ip.items[0].family,
 						    routing_resolve_table, call};
@@ -96,7 +96,7 @@ static int routing_resolve_link(struct call *call, const struct vip_config *conf
 	const struct placement placement =
 		placement_of_address(&call->run_record, &config->ip.items[0]);
 	const struct addr *assigned =
-		addr_next_match(&snapshot->addrs, &config->ip.items[0], 0, NULL);
+		addr_list_find_next(&snapshot->addrs, &config->ip.items[0], 0, NULL);
 	char name[128];
 	const char *device = *route->device ? route->device : vip_nic_name(config, name);
 	struct link link;
@@ -123,11 +123,13 @@ static bool route_matches_wanted(const struct route *wanted, const struct route 
 {
 	uint32_t table = wanted->table ? wanted->table : RT_TABLE_MAIN;
 
-	return inet_same(&wanted->to, &existing->to) && wanted->to.prefix == existing->to.prefix &&
-	       table == existing->table && wanted->type == existing->type &&
+	return inet_same_address(&wanted->to, &existing->to) &&
+	       wanted->to.prefix == existing->to.prefix && table == existing->table &&
+	       wanted->type == existing->type &&
 	       (!wanted->ifindex || wanted->ifindex == existing->ifindex) &&
-	       (!wanted->gateway.family || inet_same(&wanted->gateway, &existing->gateway)) &&
-	       (!wanted->source.family || inet_same(&wanted->source, &existing->source)) &&
+	       (!wanted->gateway.family ||
+		inet_same_address(&wanted->gateway, &existing->gateway)) &&
+	       (!wanted->source.family || inet_same_address(&wanted->source, &existing->source)) &&
 	       (!wanted->metric || wanted->metric == existing->metric);
 }
 
@@ -179,14 +181,14 @@ static uint32_t route_effective_metric(const struct route *route)
 static bool routes_collide(const struct route *a, const struct route *b)
 {
 	/* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): a list with entries is allocated */
-	return inet_same(&a->to, &b->to) && a->to.prefix == b->to.prefix &&
+	return inet_same_address(&a->to, &b->to) && a->to.prefix == b->to.prefix &&
 	       (a->table ? a->table : RT_TABLE_MAIN) == (b->table ? b->table : RT_TABLE_MAIN) &&
 	       route_effective_metric(a) == route_effective_metric(b);
 }
 
 int routing_check_tables(struct call *call, const void *config)
 {
-	struct routing_list list;
+	struct routes_and_rules list;
 	char text[INET_TEXT_MAX];
 	const int r = routing_parse_params(call, config, &list);
 
@@ -195,7 +197,7 @@ int routing_check_tables(struct call *call, const void *config)
 			const struct route *a = &list.routes[i].route, *b = &list.routes[k].route;
 
 			if (routes_collide(a, b) && a->gateway.family &&
-			    !inet_same(&a->gateway, &b->gateway))
+			    !inet_same_address(&a->gateway, &b->gateway))
 				return fault_set(
 					&call->fault, FAULT_CONFIGURED, -EINVAL,
 					"routes: two routes to %s have the same table and metric; give them different metrics",
@@ -223,7 +225,7 @@ static int routing_save_original_route(struct call *call, size_t n,
 				       const struct route_snapshot *image)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	const uint32_t lifetime = image->route.lifetime;
+	const uint32_t lifetime = image->route.lifetime_s;
 	const long long expiry = clock_sec(CLOCK_MONOTONIC) + lifetime;
 	char key[32], number[24];
 	int r;
@@ -234,7 +236,7 @@ static int routing_save_original_route(struct call *call, size_t n,
 		r = record_set(&call->run_record, routing_src_record_key(n, "", key), text.data);
 	if (!r)
 		r = record_set(&call->run_record, routing_src_record_key(n, EXPIRY_KEY_SUFFIX, key),
-			       lifetime ? num_text((unsigned long long)expiry, number) : NULL);
+			       lifetime ? num_format((unsigned long long)expiry, number) : NULL);
 	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "out of memory") :
 		   call_save_record(call);
 }
@@ -262,7 +264,7 @@ static enum original_route routing_load_original_route(const struct call *call, 
 			      0, LLONG_MAX, &end))
 		return ORIGINAL_ROUTE_VALID;
 	end -= clock_sec(CLOCK_MONOTONIC);
-	ret_image->route.lifetime = end > 0 ? (uint32_t)end : 1;
+	ret_image->route.lifetime_s = end > 0 ? (uint32_t)end : 1;
 	return end > 0 ? ORIGINAL_ROUTE_VALID : ORIGINAL_ROUTE_EXPIRED;
 }
 
@@ -351,7 +353,7 @@ static int routing_add_route(struct call *call, struct snapshot *snapshot,
 int routing_add(struct call *call, struct snapshot *snapshot)
 {
 	const size_t recorded = call->run_record.count;
-	struct routing_list list;
+	struct routes_and_rules list;
 	int r = routing_parse_params(call, snapshot->config, &list);
 
 	if (!r && call->run_record.count != recorded)
@@ -372,8 +374,8 @@ int routing_add(struct call *call, struct snapshot *snapshot)
  * original, only removes the source address from the route, because the kernel would otherwise
  * delete the route together with that address. Returns 0 or -errno.
  */
-static int routing_restore_source(struct call *call, struct snapshot *snapshot, size_t n,
-				  const struct configured_route *wanted)
+static int routing_restore_original_route(struct call *call, struct snapshot *snapshot, size_t n,
+					  const struct configured_route *wanted)
 {
 	AUTO_ROUTE_LIST struct route_list list = ROUTE_LIST_INIT;
 	AUTO_ROUTE_SNAPSHOT struct route_snapshot image = ROUTE_SNAPSHOT_INIT;
@@ -396,8 +398,8 @@ static int routing_restore_source(struct call *call, struct snapshot *snapshot, 
 	for (size_t i = 0; !existing && i < list.count; i++)
 		if (routes_collide(&list.items[i], &image.route))
 			return 0;
-	if (existing && existing->lifetime)
-		image.route.lifetime = existing->lifetime;
+	if (existing && existing->lifetime_s)
+		image.route.lifetime_s = existing->lifetime_s;
 	r = route_snapshot_restore(&snapshot->netlink, &image, NULL, &call->fault);
 	/* The original source may be the address of a resource that has stopped since. */
 	if (r == -EINVAL && image.route.source.family)
@@ -413,7 +415,7 @@ static bool rule_needed_by_others(const struct other_resources *others, struct r
 				  size_t i)
 {
 	const struct rule_list only = {.items = &kernel->items[i], .count = 1};
-	struct routing_list theirs;
+	struct routes_and_rules theirs;
 
 	for (size_t k = 0; k < others->count; k++) {
 		if (routing_parse_params(&others->items[k], others->items[k].config_at_start,
@@ -451,7 +453,7 @@ static bool routing_find_shared_route(const struct other_resources *others,
 				      struct snapshot *snapshot, const struct route *ours,
 				      struct route *ret_theirs)
 {
-	struct routing_list theirs;
+	struct routes_and_rules theirs;
 
 	for (size_t k = 0; k < others->count; k++) {
 		struct call *other = &others->items[k];
@@ -507,7 +509,7 @@ static int remove_unshared_route(struct call *call, struct snapshot *snapshot,
 	const bool shared = routing_find_shared_route(others, snapshot, ours, &theirs);
 	int r;
 
-	if (shared && (!ours->source.family || inet_same(&ours->source, &theirs.source)) &&
+	if (shared && (!ours->source.family || inet_same_address(&ours->source, &theirs.source)) &&
 	    !routing_verify_route(call, snapshot, &theirs))
 		return 0;
 	r = delete_exact_route(call, snapshot, ours);
@@ -545,7 +547,7 @@ int routing_remove(struct call *call, struct snapshot *snapshot)
 {
 	const struct vip_config *config = snapshot->config;
 	AUTO_OTHER_RESOURCES struct other_resources others = OTHER_RESOURCES_INIT;
-	struct routing_list list;
+	struct routes_and_rules list;
 	struct configured_route source;
 	size_t sources = 0;
 	char key[32];
@@ -555,7 +557,7 @@ int routing_remove(struct call *call, struct snapshot *snapshot)
 		sources++;
 	while (sources-- > 0) {
 		(void)routing_parse_src(config, sources, &source);
-		r = routing_restore_source(call, snapshot, sources, &source);
+		r = routing_restore_original_route(call, snapshot, sources, &source);
 		/* The addresses must still be removed. -ENODEV: the route went with its interface. */
 		if (r && r != -ENODEV)
 			log_line(&call->log, LOG_WARNING,
@@ -582,7 +584,7 @@ int routing_remove(struct call *call, struct snapshot *snapshot)
 int routing_verify(struct call *call, struct snapshot *snapshot)
 {
 	const struct vip_config *config = snapshot->config;
-	struct routing_list list;
+	struct routes_and_rules list;
 	struct configured_route source;
 	AUTO_BUF struct buf text = BUF_INIT;
 	char to[INET_TEXT_MAX], from[INET_TEXT_MAX];
@@ -614,7 +616,7 @@ int routing_verify(struct call *call, struct snapshot *snapshot)
 			(void)fault_set(&call->fault, FAULT_GENERIC, 0,
 					"src: no route to %s has the source address %s",
 					routing_destination_text(&source.route, to),
-					inet_host_text(&source.route.source, from));
+					inet_text_no_prefix(&source.route.source, from));
 	}
 	return r;
 }

@@ -13,7 +13,7 @@
 #include "base/num.h"
 #include "vip/config.h"
 
-#define ITEM_LENGTH_MAX 512
+#define ROUTE_OR_RULE_LENGTH_MAX 512
 #define TABLE_NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 
 /* Each list of keywords ends with a NULL name. */
@@ -64,9 +64,9 @@ static char *next_word(char **rest)
 	return word;
 }
 
-static int copy_text(const char *text, size_t length, char copy[ITEM_LENGTH_MAX])
+static int copy_text(const char *text, size_t length, char copy[ROUTE_OR_RULE_LENGTH_MAX])
 {
-	if (length >= ITEM_LENGTH_MAX || memchr(text, '\0', length))
+	if (length >= ROUTE_OR_RULE_LENGTH_MAX || memchr(text, '\0', length))
 		return -EINVAL;
 	memcpy(copy, text, length);
 	copy[length] = '\0';
@@ -126,7 +126,7 @@ static int parse_table(const struct route_parse_context *context, const char *wo
 int rt_tables_search_text(const char *text, const char *name, uint32_t *ret_table)
 {
 	for (size_t length; *text; text += length + !!text[length]) {
-		char copy[ITEM_LENGTH_MAX], *rest = copy;
+		char copy[ROUTE_OR_RULE_LENGTH_MAX], *rest = copy;
 		const char *number, *word;
 
 		length = strcspn(text, "\n");
@@ -151,7 +151,7 @@ static int parse_network(const char *word, struct inet *ret_net)
 	if (inet_parse(word, ret_net))
 		return -EINVAL;
 	if (ret_net->prefix == INET_NO_PREFIX)
-		ret_net->prefix = inet_bits(ret_net->family);
+		ret_net->prefix = inet_address_bits(ret_net->family);
 	return 0;
 }
 
@@ -206,10 +206,10 @@ static int routing_apply_defaults(struct configured_route *r, int family)
 	if (route->gateway.family == AF_INET && route->to.family != AF_INET)
 		return -EINVAL; /* the reverse, IPv4 via IPv6, is valid (RFC 5549) */
 	/* The route must equal the one that the kernel lists, or monitor and stop cannot find it. */
-	if (inet_same(&route->gateway, &unspecified))
+	if (inet_same_address(&route->gateway, &unspecified))
 		route->gateway.family = 0;
 	network = inet_subnet(&route->to, route->to.prefix);
-	if (network.family == AF_INET && !inet_same(&network, &route->to))
+	if (network.family == AF_INET && !inet_same_address(&network, &route->to))
 		return -EDOM;
 	route->to = network;
 	if (route->scope == RT_SCOPE_NOWHERE || route->to.family != AF_INET)
@@ -231,7 +231,7 @@ int routing_parse_route(const char *text, size_t length, const struct route_pars
 			struct configured_route *ret_route)
 {
 	struct configured_route route = {.route = ROUTE_INIT};
-	char copy[ITEM_LENGTH_MAX], *rest = copy, *key;
+	char copy[ROUTE_OR_RULE_LENGTH_MAX], *rest = copy, *key;
 	int r = 0;
 
 	if (copy_text(text, length, copy))
@@ -272,7 +272,7 @@ void routing_print_route(const struct configured_route *r, struct buf *text)
 	routing_print_keyword(text, "", route_type_keywords, r->route.type, " ");
 	buf_adds(text, plain ? "default" : inet_text(&r->route.to, address));
 	if (r->route.gateway.family)
-		buf_addf(text, " via %s", inet_host_text(&r->route.gateway, address));
+		buf_addf(text, " via %s", inet_text_no_prefix(&r->route.gateway, address));
 	if (*r->device)
 		buf_addf(text, " dev %s", r->device);
 	if (r->route.table)
@@ -280,7 +280,7 @@ void routing_print_route(const struct configured_route *r, struct buf *text)
 	if (r->route.metric)
 		buf_addf(text, " metric %u", r->route.metric);
 	if (r->route.source.family)
-		buf_addf(text, " src %s", inet_host_text(&r->route.source, address));
+		buf_addf(text, " src %s", inet_text_no_prefix(&r->route.source, address));
 	if (r->route.scope != routing_default_scope(&r->route))
 		routing_print_keyword(text, " scope ", scope_keywords, r->route.scope, "");
 	if (r->route.mtu)
@@ -370,7 +370,7 @@ int routing_parse_rule(const char *text, size_t length, const struct route_parse
 		       struct rule *ret_rule)
 {
 	struct rule rule = {.protocol = RTPROT_STATIC, .fully_parsed = true};
-	char copy[ITEM_LENGTH_MAX], *rest = copy, *key;
+	char copy[ROUTE_OR_RULE_LENGTH_MAX], *rest = copy, *key;
 	bool selects = false;
 	int r = copy_text(text, length, copy);
 
@@ -413,7 +413,7 @@ static const char *routing_next_item(const char *text, const char *separators, s
 }
 
 int routing_parse(const struct vip_config *config, const struct route_parse_context *context,
-		  struct routing_list *list, struct fault *fault)
+		  struct routes_and_rules *list, struct fault *fault)
 {
 	const char *at;
 	size_t length;
@@ -421,7 +421,7 @@ int routing_parse(const struct vip_config *config, const struct route_parse_cont
 
 	list->route_count = list->rule_count = 0;
 	for (at = config->routes, length = 0; at && (at = routing_next_item(at, ",", &length));) {
-		r = list->route_count == ROUTING_ITEMS_MAX ?
+		r = list->route_count == ROUTES_OR_RULES_MAX ?
 			    -EINVAL :
 			    routing_parse_route(at, length, context,
 						&list->routes[list->route_count]);
@@ -438,7 +438,7 @@ int routing_parse(const struct vip_config *config, const struct route_parse_cont
 		outcome = r ? r : outcome;
 	}
 	for (at = config->rules, length = 0; at && (at = routing_next_item(at, ",", &length));) {
-		r = list->rule_count == ROUTING_ITEMS_MAX ?
+		r = list->rule_count == ROUTES_OR_RULES_MAX ?
 			    -EINVAL :
 			    routing_parse_rule(at, length, context, &list->rules[list->rule_count]);
 		if (r == -EINVAL)
@@ -474,7 +474,7 @@ int routing_parse_src(const struct vip_config *config, size_t n, struct configur
 int routing_check_syntax(const struct vip_config *config, struct fault *fault)
 {
 	const struct route_parse_context context = {.default_family = config->ip.items[0].family};
-	struct routing_list list;
+	struct routes_and_rules list;
 	struct configured_route route;
 	int r = routing_parse(config, &context, &list, fault);
 

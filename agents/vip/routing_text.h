@@ -12,7 +12,7 @@ struct buf;
 struct fault;
 struct vip_config;
 
-#define ROUTING_ITEMS_MAX 64 /* maximum number of routes, and of rules */
+#define ROUTES_OR_RULES_MAX 64 /* maximum number of routes, and of rules */
 #define ROUTING_DEVICE_NAME_MAX 128
 #define ROUTING_TABLE_NAME_MAX 64 /* bytes of a table name, with its NUL */
 
@@ -21,10 +21,10 @@ struct configured_route {
 	char device[ROUTING_DEVICE_NAME_MAX]; /* "" if not specified */
 };
 
-struct routing_list {
-	struct configured_route routes[ROUTING_ITEMS_MAX];
+struct routes_and_rules {
+	struct configured_route routes[ROUTES_OR_RULES_MAX];
 	size_t route_count;
-	struct rule rules[ROUTING_ITEMS_MAX];
+	struct rule rules[ROUTES_OR_RULES_MAX];
 	size_t rule_count;
 };
 
@@ -61,7 +61,7 @@ int rt_tables_search_text(const char *text, const char *name, uint32_t *ret_tabl
  * or -ENOENT if there is such an item.
  */
 int routing_parse(const struct vip_config *config, const struct route_parse_context *context,
-		  struct routing_list *list, struct fault *fault);
+		  struct routes_and_rules *list, struct fault *fault);
 
 /*
  * Parses the n-th destination in the `src` parameter into a route whose source is the resource's

@@ -47,7 +47,7 @@ static bool addr_is_foreign_vip_copy(struct snapshot *snapshot, const struct cal
 				     const struct addr *addr)
 {
 	const struct vip_config *config = snapshot->config;
-	struct link expected = {.vrf = 0}, link;
+	struct link expected = {.vrf_index = 0}, link;
 
 	if (addr->ifindex == snapshot->nic_index || !inet_list_find(&config->ip, &addr->inet) ||
 	    (addr->ifindex == LOOPBACK_LINK_INDEX && config->lvs_support) ||
@@ -58,9 +58,9 @@ static bool addr_is_foreign_vip_copy(struct snapshot *snapshot, const struct cal
 		return false;
 	/* Without `nic` and `table`, start selects no interface in a VRF. */
 	if (!snapshot_expected_link(snapshot, call, &addr->inet, &expected) && !snapshot->nic_index)
-		return link.vrf && config->table == PARAM_UNSET;
-	return inet_is_link_local(&addr->inet) || link.vrf != expected.vrf ||
-	       placement_held_by_other(call, config, &addr->inet, &link);
+		return link.vrf_index && config->table == PARAM_UNSET;
+	return inet_is_link_local(&addr->inet) || link.vrf_index != expected.vrf_index ||
+	       placement_in_other_resource(call, config, &addr->inet, &link);
 }
 
 static int snapshot_read_addrs(struct snapshot *snapshot, struct call *call, int family)
@@ -120,7 +120,7 @@ const struct link *snapshot_link(struct snapshot *snapshot, int index)
 const struct link *snapshot_link_with_parent(struct snapshot *snapshot, int index)
 {
 	const struct link *link = snapshot_link(snapshot, index);
-	const int lower = link ? link->parent_index : 0, vrf = link ? link->vrf : 0;
+	const int lower = link ? link->parent_index : 0, vrf = link ? link->vrf_index : 0;
 
 	(void)snapshot_link(snapshot, lower);
 	(void)snapshot_link(snapshot, vrf);
@@ -148,8 +148,8 @@ static uint64_t subnet_hash(const struct addr *addr)
 }
 
 /* Returns whether this primary address has secondaries that must remain. */
-static bool primary_has_secondaries(const struct addr_list *addrs, const bool *selected,
-				    const struct hash_index *subnets, const struct addr *addr)
+static bool primary_has_kept_secondaries(const struct addr_list *addrs, const bool *selected,
+					 const struct hash_index *subnets, const struct addr *addr)
 {
 	size_t i = hash_index_first(subnets, subnet_hash(addr));
 
@@ -212,7 +212,8 @@ int snapshot_delete_addrs(struct snapshot *snapshot, const bool *selected, struc
 
 			if (!selected[i] || primary != primaries)
 				continue;
-			if (primary && primary_has_secondaries(addrs, selected, &subnets, addr))
+			if (primary &&
+			    primary_has_kept_secondaries(addrs, selected, &subnets, addr))
 				r = delete_primary_addr(snapshot, addr, fault);
 			else
 				r = addr_delete(&snapshot->netlink, addr, fault);

@@ -33,21 +33,21 @@ struct start_context {
 	struct call *call;
 	const struct vip_config *config;
 	struct snapshot snapshot;
-	struct wanted_addr_list wanted;
+	struct wanted_addr_list wanted_addrs;
 	struct conflict_probe
 		conflict_probe; /* closing it takes 16 ms, so that follows the announcement */
 	size_t src_route_index; /* the current destination in `src` */
 };
 
-static void start_release(struct start_context *start)
+static void start_context_release(struct start_context *start)
 {
 	snapshot_release(&start->snapshot);
-	wanted_addr_list_release(&start->wanted);
+	wanted_addr_list_release(&start->wanted_addrs);
 	probe_close(&start->conflict_probe);
 }
 
-#define AUTO_START CLEANUP(start_release)
-#define START_INIT(call, config)                                                                   \
+#define AUTO_START_CONTEXT CLEANUP(start_context_release)
+#define START_CONTEXT_INIT(call, config)                                                           \
 	((struct start_context){call, config, SNAPSHOT_INIT, .conflict_probe = PROBE_INIT})
 
 /*
@@ -85,8 +85,8 @@ static long long join_shared_network_wait(const char *path, long long limit)
  * Runs a step. In a start or promote, repeats it after each network change while it fails with
  * -ENODEV or -ENETUNREACH, for at most `network_wait`. Returns the step's last result.
  */
-static int start_wait_for_network(struct start_context *start,
-				  int (*step)(struct start_context *start))
+static int start_retry_until_network_up(struct start_context *start,
+					int (*step)(struct start_context *start))
 {
 	const struct call *call = start->call;
 	long long limit = start->config->network_wait;
@@ -99,14 +99,14 @@ static int start_wait_for_network(struct start_context *start,
 	    (strcmp(call->action, "start") && strcmp(call->action, "promote")))
 		return r;
 	(void)LINE_JOIN(path, call_run_directory(), "/vip.wait");
-	if (call_cluster_node() && !strcmp(call_get_meta("on_fail") ?: "restart", "restart"))
+	if (call_local_node_name() && !strcmp(call_get_meta("on_fail") ?: "restart", "restart"))
 		limit = join_shared_network_wait(path, limit);
 	until = deadline_capped(&call->deadline, limit);
 	if (limit)
 		watch = addr_watch_open(RTMGRP_LINK | RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_ROUTE, NULL);
 	/* Retry before waiting: the network may have changed before the subscription. */
 	while (watch >= 0 && ((r = step(start)) == -ENODEV || r == -ENETUNREACH) &&
-	       !deadline_poll(&until, watch, POLLIN)) {
+	       !deadline_poll_fd(&until, watch, POLLIN)) {
 		/* Only the wake-up matters, because the step rereads the kernel's state. */
 		const int error = addr_watch_read(watch, NULL, NULL);
 
@@ -118,7 +118,7 @@ static int start_wait_for_network(struct start_context *start,
 	return r;
 }
 
-/* Selects the interface and prefix of each address, from start_check_link_selection()'s snapshot if it left one. */
+/* Selects the interface and prefix of each address, from start_select_and_cache_links()'s snapshot if it left one. */
 static int start_select_links(struct start_context *start)
 {
 	const struct vip_config *config = start->config;
@@ -127,7 +127,7 @@ static int start_select_links(struct start_context *start)
 	struct snapshot *snapshot = &start->snapshot;
 	struct fault *fault = &start->call->fault;
 	AUTO_FREE struct snapshot *cached = TAKE(start->call->host_check_cache);
-	const bool needs_routes = !cached && wanted_addr_needs_routes(config);
+	const bool needs_routes = !cached && wanted_addr_needs_route_lookup(config);
 	int r = 0;
 
 	snapshot_release(snapshot);
@@ -139,18 +139,18 @@ static int start_select_links(struct start_context *start)
 		r = route_list(&snapshot->netlink, AF_INET, table, fault, &snapshot->routes4);
 	if (!r && needs_routes)
 		r = route_list(&snapshot->netlink, AF_INET6, table, fault, &snapshot->routes6);
-	return r ? r : wanted_addr_list_build(config, snapshot, fault, &start->wanted);
+	return r ? r : wanted_addr_list_build(config, snapshot, fault, &start->wanted_addrs);
 }
 
 static int start_prepare(struct start_context *start, struct call *call,
 			 const struct vip_config *config)
 {
-	*start = START_INIT(call, config);
+	*start = START_CONTEXT_INIT(call, config);
 	if (!strcmp(call_get_meta("globally_unique") ?: "", "true"))
 		return fault_set(
 			&call->fault, FAULT_CONFIGURED, -EINVAL,
 			"globally-unique must be false: a cluster IP is not supported; to distribute load, use ocf:quorate:ipvs");
-	return start_wait_for_network(start, start_select_links);
+	return start_retry_until_network_up(start, start_select_links);
 }
 
 /* Stores the placements in the in-memory run record. Returns 0 or -errno. */
@@ -159,17 +159,17 @@ static int start_record_placements(struct start_context *start)
 	int r = 0;
 
 	placement_clear(start->call);
-	for (size_t i = 0; !r && i < start->wanted.count; i++)
-		r = placement_record(start->call, &start->wanted.items[i],
+	for (size_t i = 0; !r && i < start->wanted_addrs.count; i++)
+		r = placement_record(start->call, &start->wanted_addrs.items[i],
 				     snapshot_link(&start->snapshot,
-						   start->wanted.items[i].ifindex));
+						   start->wanted_addrs.items[i].ifindex));
 	return r;
 }
 
 static const struct addr *start_find_addr(const struct start_context *start,
 					  const struct addr *wanted)
 {
-	return addr_next_match(&start->snapshot.addrs, &wanted->inet, wanted->ifindex, NULL);
+	return addr_list_find_next(&start->snapshot.addrs, &wanted->inet, wanted->ifindex, NULL);
 }
 
 /*
@@ -181,12 +181,13 @@ static int start_check_links(struct start_context *start)
 	struct fault fault = FAULT_INIT;
 	int r = 0;
 
-	for (size_t i = 0; i < start->wanted.count; i++) {
+	for (size_t i = 0; i < start->wanted_addrs.count; i++) {
 		const struct link *link;
 
-		if (wanted_addr_first_on_link(&start->wanted, i) != i)
+		if (wanted_addr_first_on_link(&start->wanted_addrs, i) != i)
 			continue;
-		link = snapshot_link_with_parent(&start->snapshot, start->wanted.items[i].ifindex);
+		link = snapshot_link_with_parent(&start->snapshot,
+						 start->wanted_addrs.items[i].ifindex);
 		if (health_of_link(start->config, &start->snapshot.links, link, &fault) ==
 		    ROLE_ACTIVE)
 			continue;
@@ -210,11 +211,12 @@ static int start_bring_up_links(struct start_context *start)
 	/* An instance that has lost a route has a low score, so its promotion is the last resort. */
 	if (r == HOST_ROUTES_LOST && !call->promotable)
 		return -ENETUNREACH;
-	for (size_t i = 0; r >= 0 && i < start->wanted.count; i++) {
+	for (size_t i = 0; r >= 0 && i < start->wanted_addrs.count; i++) {
 		const struct link *link =
-			snapshot_link(&start->snapshot, start->wanted.items[i].ifindex);
+			snapshot_link(&start->snapshot, start->wanted_addrs.items[i].ifindex);
 
-		if (link && wanted_addr_first_on_link(&start->wanted, i) == i && !link_is_up(link))
+		if (link && wanted_addr_first_on_link(&start->wanted_addrs, i) == i &&
+		    !link_is_up(link))
 			r = link_set_up(&start->snapshot.netlink, link, &call->fault);
 	}
 	return r < 0 ? r : 0;
@@ -231,8 +233,8 @@ static int start_check_conflicts(struct start_context *start)
 	const struct address_claim *owner;
 	int r = 0;
 
-	for (size_t i = 0; !r && config->conflict_wait && i < start->wanted.count; i++) {
-		const struct addr *wanted = &start->wanted.items[i];
+	for (size_t i = 0; !r && config->conflict_wait && i < start->wanted_addrs.count; i++) {
+		const struct addr *wanted = &start->wanted_addrs.items[i];
 		const struct addr *existing = start_find_addr(start, wanted);
 		const bool enabled = wanted->inet.family == AF_INET ? config->run_arping :
 								      !config->nodad;
@@ -246,8 +248,8 @@ static int start_check_conflicts(struct start_context *start)
 			probe->local_links = links;
 		}
 		if (!r)
-			r = probe_add(probe, link_list_find(links, wanted->ifindex), &wanted->inet,
-				      NULL, fault);
+			r = probe_add_target(probe, link_list_find(links, wanted->ifindex),
+					     &wanted->inet, NULL, fault);
 	}
 	if (!r)
 		r = probe_run(probe, config->conflict_wait, &start->call->deadline, fault);
@@ -255,7 +257,7 @@ static int start_check_conflicts(struct start_context *start)
 		return r < 0 ? r : 0;
 	owner = &probe->first_conflict->first_claim;
 	return fault_set(fault, FAULT_GENERIC, -EADDRINUSE, "%s is in use on %s: %s answers for it",
-			 inet_host_text(&owner->claimed_ip, address),
+			 inet_text_no_prefix(&owner->claimed_ip, address),
 			 probe->first_conflict->link->name,
 			 link_mac_text(owner->mac, owner->mac_length, hardware));
 }
@@ -270,10 +272,10 @@ static int start_delete_mismatched_addrs(struct start_context *start)
 
 	if (!wrong)
 		return fault_no_memory(&call->fault);
-	for (size_t i = 0; i < start->wanted.count; i++) {
-		const struct addr *wanted = &start->wanted.items[i], *a = NULL;
+	for (size_t i = 0; i < start->wanted_addrs.count; i++) {
+		const struct addr *wanted = &start->wanted_addrs.items[i], *a = NULL;
 
-		while ((a = addr_next_match(addrs, &wanted->inet, 0, a))) {
+		while ((a = addr_list_find_next(addrs, &wanted->inet, 0, a))) {
 			const bool standby = start->config->lvs_support &&
 					     a->ifindex == LOOPBACK_LINK_INDEX &&
 					     wanted->ifindex != LOOPBACK_LINK_INDEX;
@@ -294,8 +296,8 @@ static int start_add_addrs(struct start_context *start)
 {
 	int r = 0;
 
-	for (size_t i = 0; r >= 0 && i < start->wanted.count; i++) {
-		const struct addr *wanted = &start->wanted.items[i];
+	for (size_t i = 0; r >= 0 && i < start->wanted_addrs.count; i++) {
+		const struct addr *wanted = &start->wanted_addrs.items[i];
 		const struct addr *existing = start_find_addr(start, wanted);
 
 		r = ipv6_addrlabel_add(start->call, &start->snapshot, &wanted->inet);
@@ -321,13 +323,14 @@ static int start_recheck_addr_owner(struct start_context *start)
 
 	start->snapshot.addrs = ADDR_LIST_INIT;
 	r = snapshot_reread_addrs(&start->snapshot, call);
-	for (size_t i = 0; !r && !appeared && i < start->wanted.count; i++)
-		appeared = start_find_addr(start, &start->wanted.items[i]) &&
-			   !addr_next_match(&before, &start->wanted.items[i].inet, 0, NULL);
+	for (size_t i = 0; !r && !appeared && i < start->wanted_addrs.count; i++)
+		appeared =
+			start_find_addr(start, &start->wanted_addrs.items[i]) &&
+			!addr_list_find_next(&before, &start->wanted_addrs.items[i].inet, 0, NULL);
 	if (!appeared)
 		return r;
 	placement_clear(call);
-	r = placement_check_owner(call, start->config, &call->fault);
+	r = placement_check_no_other_owner(call, start->config, &call->fault);
 	return r ? r : start_record_placements(start);
 }
 
@@ -362,7 +365,7 @@ static int start_announce(struct start_context *start)
 	int r = 0;
 
 	if (start->config->arp_count)
-		r = announcements_send(start->call, &start->snapshot, &start->wanted);
+		r = announcements_send(start->call, &start->snapshot, &start->wanted_addrs);
 	if (r)
 		fault_prefix(&start->call->fault, "announcement failed: ");
 	return r;
@@ -370,21 +373,21 @@ static int start_announce(struct start_context *start)
 
 static void start_log_addresses(struct start_context *start)
 {
-	const struct addr *first = &start->wanted.items[0];
+	const struct addr *first = &start->wanted_addrs.items[0];
 	char address[INET_TEXT_MAX], link[LINK_NAME_MAX + 8];
 
 	(void)inet_text(&first->inet, address);
 	(void)ifindex_to_name(first->ifindex, link);
-	if (start->wanted.count == 1)
+	if (start->wanted_addrs.count == 1)
 		log_line(&start->call->log, LOG_INFO, "added %s to %s", address, link);
 	else
 		log_line(&start->call->log, LOG_INFO, "added %zu addresses (the first is %s on %s)",
-			 start->wanted.count, address, link);
+			 start->wanted_addrs.count, address, link);
 }
 
 int start_addresses(struct call *call, const struct vip_config *config)
 {
-	AUTO_START struct start_context start;
+	AUTO_START_CONTEXT struct start_context start;
 	int r = start_prepare(&start, call, config);
 
 	if (!r)
@@ -395,12 +398,12 @@ int start_addresses(struct call *call, const struct vip_config *config)
 		r = start_record_placements(&start);
 	if (r)
 		return r;
-	host_routes_record_at_start(call, &start.snapshot, &start.wanted);
+	host_routes_record_at_start(call, &start.snapshot, &start.wanted_addrs);
 	r = call_save_record(call);
 	if (!r)
 		r = start_add_addrs_and_routes(&start);
 	for (; !r; start.src_route_index++)
-		r = start_wait_for_network(&start, start_set_route_source);
+		r = start_retry_until_network_up(&start, start_set_route_source);
 	if (r == ROUTING_END_OF_SRC_LIST)
 		r = start_announce(&start);
 	if (!r)
@@ -410,7 +413,7 @@ int start_addresses(struct call *call, const struct vip_config *config)
 
 int start_check_network_ready(struct call *call, const void *config)
 {
-	AUTO_START struct start_context start = START_INIT(call, config);
+	AUTO_START_CONTEXT struct start_context start = START_CONTEXT_INIT(call, config);
 	int r = start_select_links(&start), lost;
 
 	if (!r)
@@ -427,11 +430,11 @@ int start_check_network_ready(struct call *call, const void *config)
 
 void remember_routes_for_start(struct call *call, const struct vip_config *config)
 {
-	AUTO_START struct start_context start = START_INIT(call, config);
+	AUTO_START_CONTEXT struct start_context start = START_CONTEXT_INIT(call, config);
 	const struct fault fault = call->fault;
 
 	if (!start_select_links(&start)) {
-		host_routes_collect(call, &start.snapshot, &start.wanted);
+		host_routes_record_current(call, &start.snapshot, &start.wanted_addrs);
 		host_routes_save_at_stop(call, &start.snapshot);
 	}
 	call->fault = fault;
@@ -443,9 +446,9 @@ static void start_free_snapshot(void *snapshot)
 	free(snapshot);
 }
 
-int start_check_link_selection(struct call *call, const struct vip_config *config)
+int start_select_and_cache_links(struct call *call, const struct vip_config *config)
 {
-	AUTO_START struct start_context start;
+	AUTO_START_CONTEXT struct start_context start;
 	int r = start_prepare(&start, call, config);
 
 	if (!r)
@@ -461,15 +464,15 @@ int start_check_link_selection(struct call *call, const struct vip_config *confi
 
 int start_standby_on_lo(struct call *call, const struct vip_config *config)
 {
-	AUTO_START struct start_context start;
+	AUTO_START_CONTEXT struct start_context start;
 	int r = start_prepare(&start, call, config);
 
-	return r ? r : realserver_make_standby(call, &start.snapshot, &start.wanted);
+	return r ? r : realserver_add_standby_addrs(call, &start.snapshot, &start.wanted_addrs);
 }
 
 int start_announce_again(struct call *call, const struct vip_config *config)
 {
-	AUTO_START struct start_context start;
+	AUTO_START_CONTEXT struct start_context start;
 	int r = start_prepare(&start, call, config);
 
 	return r ? r : start_announce(&start);

@@ -39,10 +39,10 @@ static int socket_filter_ifindex(const struct call *call, struct snapshot *snaps
 {
 	struct link expected = {.index = 0};
 
-	if (!addr_next_match(&snapshot->foreign_vip_copies, address, 0, NULL))
+	if (!addr_list_find_next(&snapshot->foreign_vip_copies, address, 0, NULL))
 		return SOCKETS_ANY_DEVICE;
 	(void)snapshot_expected_link(snapshot, call, address, &expected);
-	return inet_is_link_local(address) ? expected.index : expected.vrf;
+	return inet_is_link_local(address) ? expected.index : expected.vrf_index;
 }
 
 /* Closes the connections of the addresses and logs the result. Returns 0 on success. */
@@ -62,7 +62,7 @@ static int stop_kill_connections(struct call *call, const struct vip_config *con
 				    socket_filter_ifindex(call, &snapshot, address), &fault,
 				    &count);
 	}
-	if (r == SOCKETS_UNSUPPORTED)
+	if (r == SOCKETS_DESTROY_UNSUPPORTED)
 		log_line(
 			&call->log, LOG_WARNING,
 			"kill_connections: cannot close connections: the kernel lacks CONFIG_INET_DIAG_DESTROY");
@@ -124,7 +124,7 @@ int stop_addresses(struct call *call, const struct vip_config *config)
 
 	if (killed) /* a server may have accepted more connections in the meantime */
 		(void)stop_kill_connections(call, config);
-	(void)inet_host_text(&config->ip.items[0], text);
+	(void)inet_text_no_prefix(&config->ip.items[0], text);
 	if (count && config->ip.count == 1)
 		log_line(&call->log, LOG_INFO, "removed %s", text);
 	else if (count)

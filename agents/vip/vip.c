@@ -67,7 +67,7 @@ static int vipd_client_init(const struct call *call, struct daemon_ctl *daemon_c
 /* Returns a deadline that leaves the operation time for its other steps. */
 static struct deadline vipd_request_deadline(const struct call *call, int fraction)
 {
-	return deadline_capped(&call->deadline, deadline_left(&call->deadline) / fraction);
+	return deadline_capped(&call->deadline, deadline_left_ms(&call->deadline) / fraction);
 }
 
 /* Starts the daemon unless it is running and responsive. Returns 0, or -errno with the fault set. */
@@ -134,11 +134,11 @@ static void monitor_query_links(struct snapshot *snapshot, const struct placemen
 		const struct addr *a = NULL;
 
 		if (!skip_missing && *placements[i].link_name &&
-		    !addr_next_match(&snapshot->addrs, &config->ip.items[i], 0, NULL)) {
+		    !addr_list_find_next(&snapshot->addrs, &config->ip.items[i], 0, NULL)) {
 			(void)snapshot_link_named(snapshot, placements[i].link_name);
 			skip_missing = true;
 		}
-		while ((a = addr_next_match(&snapshot->addrs, &config->ip.items[i], 0, a)))
+		while ((a = addr_list_find_next(&snapshot->addrs, &config->ip.items[i], 0, a)))
 			(void)snapshot_link_with_parent(snapshot, a->ifindex);
 	}
 }
@@ -177,14 +177,14 @@ static int monitor_check_conflicts(struct call *call, const struct vip_config *c
 		const struct inet *address = &config->ip.items[i];
 		const struct addr *a = NULL;
 
-		while (!r && (a = addr_next_match(&snapshot->addrs, address, 0, a))) {
+		while (!r && (a = addr_list_find_next(&snapshot->addrs, address, 0, a))) {
 			const struct link *link = link_list_find(&snapshot->links, a->ifindex);
 			const struct inet *source = link ? locals[link - snapshot->links.items] :
 							   NULL;
 
 			if (a->ifindex != LOOPBACK_LINK_INDEX &&
 			    (address->family == AF_INET || source))
-				r = probe_add(&probe, link, address, source, &call->fault);
+				r = probe_add_target(&probe, link, address, source, &call->fault);
 		}
 	}
 	if (!r)
@@ -194,7 +194,7 @@ static int monitor_check_conflicts(struct call *call, const struct vip_config *c
 	owner = &probe.first_conflict->first_claim;
 	return fault_set(&call->fault, FAULT_GENERIC, 1,
 			 "%s is also in use on another host: %s answers for it on %s (split-brain)",
-			 inet_host_text(&owner->claimed_ip, text),
+			 inet_text_no_prefix(&owner->claimed_ip, text),
 			 link_mac_text(owner->mac, owner->mac_length, hardware),
 			 probe.first_conflict->link->name);
 }
@@ -212,7 +212,7 @@ static bool present_addrs_need_start(const struct vip_config *config,
 
 		if (!input->nic_index && (!input->placements || !*input->placements[i].link_name))
 			return true;
-		while ((a = addr_next_match(input->addrs, &config->ip.items[i], 0, a)))
+		while ((a = addr_list_find_next(input->addrs, &config->ip.items[i], 0, a)))
 			if (!wanted_addr_lifetime_ok(config, a))
 				return true;
 	}
@@ -223,19 +223,19 @@ static bool present_addrs_need_start(const struct vip_config *config,
  * Observes and evaluates the resource. Returns 0 with *ret_state set, or -errno with the call's fault
  * set. Appends the interfaces that differ from the run record to `changed`, unless that is NULL.
  */
-static int monitor_observe(struct call *call, const struct vip_config *config,
-			   enum role_state *ret_state, struct link_list *changed)
+static int observe_role_state(struct call *call, const struct vip_config *config,
+			      enum role_state *ret_state, struct link_list *changed)
 {
 	AUTO_SNAPSHOT struct snapshot own = SNAPSHOT_INIT;
-	/* start_check_link_selection() leaves a snapshot of the same configuration. */
+	/* start_select_and_cache_links() leaves a snapshot of the same configuration. */
 	struct snapshot *snapshot = call->host_check_cache ?: &own;
 	AUTO_FREE struct placement *placements = calloc(config->ip.count, sizeof(*placements));
 	const char *role = record_get(&call->run_record, "role");
 	struct health_input input = {
 		.addrs = &snapshot->addrs,
 		.links = &snapshot->links,
-		.lo_holds_standby = config->lvs_support,
-		.recorded_standby = role && call->promotable && !strcmp(role, "standby"),
+		.lo_addr_is_standby = config->lvs_support,
+		.recorded_as_unpromoted = role && call->promotable && !strcmp(role, "standby"),
 		.promotable = call->promotable,
 		.placements = placements,
 	};
@@ -301,11 +301,11 @@ static void vip_release_observation(void *observation)
 static int vip_observe(struct call *call, const void *config, void *observation)
 {
 	struct vip_observation *observed = observation;
-	const int r = monitor_observe(call, config, &observed->state, &observed->changed_links);
+	const int r = observe_role_state(call, config, &observed->state, &observed->changed_links);
 
 	if (r)
 		return r;
-	if (observed->state != ROLE_ABSENT && placement_check_owner(call, config, NULL)) {
+	if (observed->state != ROLE_ABSENT && placement_check_no_other_owner(call, config, NULL)) {
 		call->fault = FAULT_INIT;
 		observed->state = ROLE_ABSENT;
 	}
@@ -373,7 +373,7 @@ static int monitor_refresh_arp(struct call *call, const struct vip_config *confi
 		r = fd = announce_open(&call->fault);
 	for (size_t i = 0; r >= 0 && i < config->ip.count; i++) {
 		const struct addr *a =
-			addr_next_match(&snapshot.addrs, &config->ip.items[i], 0, NULL);
+			addr_list_find_next(&snapshot.addrs, &config->ip.items[i], 0, NULL);
 		const struct link *link = a ? snapshot_link(&snapshot, a->ifindex) : NULL;
 
 		for (long n = 0; r >= 0 && link && n < config->arp_count_refresh; n++)
@@ -389,7 +389,7 @@ static int vip_publish(struct call *call, const void *config, const void *observ
 	const struct vip_config *c = config;
 	const struct vip_observation *observed = observation;
 
-	if (state == ROLE_ABSENT && call->probe && call_cluster_node())
+	if (state == ROLE_ABSENT && call->probe && call_local_node_name())
 		remember_routes_for_start(call, c);
 	if (state == ROLE_ACTIVE || state == ROLE_DEGRADED)
 		monitor_announce_link_changes(call, c, &observed->changed_links);
@@ -449,8 +449,8 @@ static int vip_check_addr_owner(struct call *call, const void *config, struct fa
 {
 	enum role_state state = ROLE_ABSENT;
 	struct fault conflict = FAULT_INIT;
-	const bool taken = placement_check_owner(call, config, &conflict) &&
-			   !monitor_observe(call, config, &state, NULL) && state != ROLE_ABSENT;
+	const bool taken = placement_check_no_other_owner(call, config, &conflict) &&
+			   !observe_role_state(call, config, &state, NULL) && state != ROLE_ABSENT;
 
 	call->fault = FAULT_INIT;
 	return taken ? fault_set(fault, conflict.kind, -EADDRINUSE, "%s", conflict.reason) : 0;
@@ -551,7 +551,7 @@ static int vip_check_host(struct call *call, const void *config)
 	r = routing_check_tables(call, c);
 	if (!r && starting)
 		r = vip_check_addr_owner(call, c, &call->fault);
-	return r ? r : start_check_link_selection(call, c);
+	return r ? r : start_select_and_cache_links(call, c);
 }
 
 static const struct role_ops vip_role_ops = {
@@ -567,7 +567,7 @@ static const struct role_ops vip_role_ops = {
 	.reload = vip_reload,
 	.promotion_score = vip_promotion_score,
 	.check_ready = start_check_network_ready,
-	.allow_last_resort = host_routes_set_waived,
+	.allow_serving_impaired = host_routes_set_waived,
 };
 
 static const struct action vip_actions[] = {

@@ -27,8 +27,8 @@ static int wanted_addr_infer_prefix(const struct snapshot *snapshot, const struc
 		const struct addr *addr = &snapshot->addrs.items[i];
 
 		if (addr->ifindex == wanted->ifindex && addr->inet.prefix > bits &&
-		    addr->inet.prefix < inet_bits(addr->inet.family) &&
-		    !inet_same(&addr->inet, &wanted->inet) &&
+		    addr->inet.prefix < inet_address_bits(addr->inet.family) &&
+		    !inet_same_address(&addr->inet, &wanted->inet) &&
 		    inet_in_net(&wanted->inet, &addr->inet, addr->inet.prefix))
 			bits = addr->inet.prefix;
 	}
@@ -43,7 +43,7 @@ static void wanted_addr_place_on_loopback(const struct snapshot *snapshot, struc
 		wanted->inet.prefix = wanted_addr_infer_prefix(snapshot, wanted);
 	if (wanted->inet.prefix == INET_NO_PREFIX)
 		wanted->inet.prefix = wanted->inet.family == AF_INET ? LOOPBACK_NET_PREFIX_LENGTH :
-								       inet_bits(AF_INET6);
+								       inet_address_bits(AF_INET6);
 }
 
 static int wanted_addr_place_by_route(const struct vip_config *config, struct snapshot *snapshot,
@@ -56,7 +56,7 @@ static int wanted_addr_place_by_route(const struct vip_config *config, struct sn
 		.protocol = vip_route_protocol(config),
 		.metric = config->metric == PARAM_UNSET ? ROUTE_METRIC_ANY : config->metric,
 	};
-	struct route_choice choice;
+	struct route_link_choice choice;
 	char name[INET_TEXT_MAX], link_name[LINK_NAME_MAX + 8], other_name[LINK_NAME_MAX + 8];
 	int r = route_choose_link(routes, &wanted->inet, &filter, &choice);
 
@@ -65,7 +65,7 @@ static int wanted_addr_place_by_route(const struct vip_config *config, struct sn
 		if (wanted->inet.prefix != INET_NO_PREFIX)
 			return 0;
 	}
-	(void)inet_host_text(&wanted->inet, name);
+	(void)inet_text_no_prefix(&wanted->inet, name);
 	if (r == ROUTE_AMBIGUOUS)
 		return fault_set(
 			fault, FAULT_GENERIC, -EINVAL,
@@ -136,7 +136,7 @@ static int wanted_addr_build(const struct vip_config *config, struct snapshot *s
 	return 0;
 }
 
-bool wanted_addr_needs_routes(const struct vip_config *config)
+bool wanted_addr_needs_route_lookup(const struct vip_config *config)
 {
 	for (size_t i = 0; i < config->ip.count; i++)
 		if (vip_prefix_length(config, &config->ip.items[i]) == INET_NO_PREFIX)
@@ -212,7 +212,8 @@ bool wanted_addr_lifetime_ok(const struct vip_config *config, const struct addr 
 
 bool wanted_addr_matches(const struct addr *wanted, const struct addr *existing)
 {
-	return inet_same(&wanted->inet, &existing->inet) && wanted->ifindex == existing->ifindex &&
+	return inet_same_address(&wanted->inet, &existing->inet) &&
+	       wanted->ifindex == existing->ifindex &&
 	       wanted->inet.prefix == existing->inet.prefix &&
 	       (wanted->inet.family == AF_INET6 || !strcmp(wanted->label, existing->label)) &&
 	       !(existing->flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE));

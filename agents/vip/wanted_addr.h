@@ -20,7 +20,7 @@ struct wanted_addr_list {
 #define WANTED_ADDR_LIST_INIT ((struct wanted_addr_list){.items = NULL})
 
 /* Returns whether routes are needed to determine the interface or prefix length of an address. */
-bool wanted_addr_needs_routes(const struct vip_config *config);
+bool wanted_addr_needs_route_lookup(const struct vip_config *config);
 
 /*
  * Computes the desired state. Returns 0; -EINVAL if two interfaces match equally well or the label is

@@ -25,10 +25,11 @@
 static int check_read_cib(const char *file, struct check_input *input, struct findings *findings,
 			  struct fault *fault)
 {
-	int r = cib_load(file, &input->deadline, fault, &input->cib, &input->cib_time);
+	int r = cib_load(file, &input->deadline, fault, &input->cib, &input->cib_timestamp_s);
 
 	if (r != -ENOTCONN || file ||
-	    cib_load(ON_DISK_CIB_PATH, &input->deadline, NULL, &input->cib, &input->cib_time))
+	    cib_load(ON_DISK_CIB_PATH, &input->deadline, NULL, &input->cib,
+		     &input->cib_timestamp_s))
 		return r;
 	findings->current_rule = "cluster-stopped";
 	findings_add(
@@ -114,22 +115,23 @@ static int check_run(const struct command_line *line)
 	findings.use_crmsh = prefers_crm_shell(command_option_value(line, "tool"));
 	r = check_read_input(line, &input, &findings, &fault);
 	if (r)
-		return fail_unreadable("quorate check", fault.kind ? fault.reason : strerror(-r));
+		return fail_cluster_unreadable("quorate check",
+					       fault.kind ? fault.reason : strerror(-r));
 	if (facts) {
 		r = record_format(&input.host_facts, &text);
 	} else {
 		rules_run(&input, &findings);
 		if (json)
-			r = report_json(&findings, &input.corosync, &text);
+			r = check_report_json(&findings, &input.corosync, &text);
 		else
-			report_text(&findings, &input.corosync, &text);
+			check_report_text(&findings, &input.corosync, &text);
 	}
 	if (r || buf_error(&text))
-		return fail_unreadable("quorate check", strerror(ENOMEM));
+		return fail_cluster_unreadable("quorate check", strerror(ENOMEM));
 	(void)fputs(text.data, stdout);
 	if (fflush(stdout) || ferror(stdout))
-		return fail_unreadable("quorate check", strerror(errno));
-	return findings.count && !facts ? OUTCOME_PROBLEM : OUTCOME_OK;
+		return fail_cluster_unreadable("quorate check", strerror(errno));
+	return findings.count && !facts ? CLI_EXIT_PROBLEM : CLI_EXIT_OK;
 }
 
 const struct command check_command = {
@@ -144,6 +146,6 @@ const struct command check_command = {
 		 0},
 		{"corosync", "FILE", "read this corosync.conf", command_complete_files, 0},
 		{"facts", NULL, "print the facts about this host as NAME=VALUE lines", NULL, 0}),
-	.complete_operand = completion_nodes,
+	.complete_operand = complete_node_names,
 	.run = check_run,
 };

@@ -13,18 +13,18 @@
 #include "cli/memory.h"
 #include "cli/text.h"
 
-enum new_order_verdict {
-	NEW_ORDER_UNTESTED, /* the scheduler could not be run */
-	NEW_ORDER_SAFE,
-	NEW_ORDER_BLOCKS_START, /* with this constraint, fewer resources can start or be promoted */
+enum order_verdict {
+	ORDER_UNTESTED, /* the scheduler could not be run */
+	ORDER_SAFE,
+	ORDER_BLOCKS_START, /* with this constraint, fewer resources can start or be promoted */
 };
 
-struct new_order {
+struct proposed_order {
 	const char *first, *then;
 	const char *first_action, *then_action; /* "start" or "promote" */
 	bool optional;
-	const xmlNode *replaced_order; /* an existing constraint, or NULL */
-	enum new_order_verdict simulation_result;
+	const xmlNode *order_to_modify; /* an existing constraint, or NULL */
+	enum order_verdict simulation_result;
 };
 
 #define SIMULATED_NODE_COUNT 3
@@ -34,7 +34,8 @@ static bool cold_start_omits_element(const xmlNode *element, const void *context
 {
 	return xml_is(element, "rsc_location") || xml_is(element, "rsc_ticket") ||
 	       (xml_is(element->parent, "meta_attributes") &&
-		word_is_in(xml_attr(element, "name"), "target-role is-managed maintenance"));
+		word_is_in(xml_attr_or_empty(element, "name"),
+			   "target-role is-managed maintenance"));
 }
 
 static void cold_start_print_node_states(const struct cib *cib, struct buf *text)
@@ -57,7 +58,8 @@ static void cold_start_print_node_states(const struct cib *cib, struct buf *text
 	buf_adds(text, "</status>");
 }
 
-static void cold_start_print_order(const struct new_order *order, size_t number, struct buf *text)
+static void cold_start_print_order(const struct proposed_order *order, size_t number,
+				   struct buf *text)
 {
 	buf_addf(
 		text,
@@ -72,16 +74,16 @@ static void cold_start_print_order(const struct new_order *order, size_t number,
 
 /*
  * Prints a CIB for simulating a cold start: idle nodes, the configured resources and constraints,
- * and those new ordering constraints that are marked NEW_ORDER_SAFE.
+ * and those new ordering constraints that are marked ORDER_SAFE.
  */
-static void cold_start_print_cib(const struct cib *cib, const struct new_order *orders,
+static void cold_start_print_cib(const struct cib *cib, const struct proposed_order *orders,
 				 size_t count, struct buf *text)
 {
 	static const char *const sections[] = {"resources", "tags", "rsc_defaults", "op_defaults"};
 
 	buf_adds(text,
 		 "<cib admin_epoch='0' epoch='1' num_updates='0' have-quorum='1' validate-with=\"");
-	xml_escape(text, xml_get_or(cib->root, "validate-with", "none"));
+	xml_escape(text, xml_attr_or(cib->root, "validate-with", "none"));
 	buf_adds(
 		text,
 		"\"><configuration><crm_config><cluster_property_set id='quorate.options'><nvpair id='quorate.fencing' name='stonith-enabled' value='false'/><nvpair id='quorate.probes' name='enable-startup-probes' value='false'/></cluster_property_set></crm_config><nodes>");
@@ -94,7 +96,7 @@ static void cold_start_print_cib(const struct cib *cib, const struct new_order *
 	XML_EACH(constraint, cib_section(cib, "constraints"), NULL)
 		xml_print(constraint, cold_start_omits_element, NULL, text);
 	for (size_t i = 0; i < count; i++)
-		if (orders[i].simulation_result == NEW_ORDER_SAFE)
+		if (orders[i].simulation_result == ORDER_SAFE)
 			cold_start_print_order(&orders[i], i, text);
 	buf_adds(text, "</constraints></configuration>");
 	cold_start_print_node_states(cib, text);
@@ -102,7 +104,7 @@ static void cold_start_print_cib(const struct cib *cib, const struct new_order *
 }
 
 /* Returns the number of actions that cannot run, or -1 if the simulation fails. */
-static long cold_start_count_blocked(const struct cib *cib, const struct new_order *orders,
+static long cold_start_count_blocked(const struct cib *cib, const struct proposed_order *orders,
 				     size_t count, const struct deadline *deadline)
 {
 	AUTO_SCHEDULE struct schedule schedule = SCHEDULE_INIT;
@@ -110,10 +112,10 @@ static long cold_start_count_blocked(const struct cib *cib, const struct new_ord
 	long blocked = 0;
 
 	cold_start_print_cib(cib, orders, count, &text);
-	if (schedule_run(&text, deadline, NULL, &schedule))
+	if (schedule_simulate(&text, deadline, NULL, &schedule))
 		return -1;
 	for (size_t i = 0; i < schedule.actions.count; i++)
-		blocked += xml_is_true(schedule.actions.elements[i], "blocked");
+		blocked += xml_attr_is_true(schedule.actions.elements[i], "blocked");
 	return blocked + (long)schedule.deadlocked_count;
 }
 
@@ -122,13 +124,13 @@ static long cold_start_count_blocked(const struct cib *cib, const struct new_ord
  * simulation starts all resources from scratch on idle nodes, because an ordering loop has no
  * effect on resources that are already running.
  */
-static void new_orders_simulate(const struct cib *cib, struct new_order *orders, size_t count,
-				const struct deadline *deadline)
+static void simulate_proposed_orders(const struct cib *cib, struct proposed_order *orders,
+				     size_t count, const struct deadline *deadline)
 {
 	long with_all, before, blocked;
 
 	for (size_t i = 0; i < count; i++)
-		orders[i].simulation_result = NEW_ORDER_SAFE;
+		orders[i].simulation_result = ORDER_SAFE;
 	with_all = count ? cold_start_count_blocked(cib, orders, count, deadline) : 0;
 	if (!with_all)
 		return;
@@ -139,9 +141,9 @@ static void new_orders_simulate(const struct cib *cib, struct new_order *orders,
 		if (blocked >= 0)
 			blocked = cold_start_count_blocked(cib, orders, i + 1, deadline);
 		if (blocked < 0)
-			orders[i].simulation_result = NEW_ORDER_UNTESTED;
+			orders[i].simulation_result = ORDER_UNTESTED;
 		else if (blocked > before)
-			orders[i].simulation_result = NEW_ORDER_BLOCKS_START;
+			orders[i].simulation_result = ORDER_BLOCKS_START;
 	}
 }
 
@@ -213,12 +215,12 @@ static bool have_same_agent(const struct cib *cib, const char *a, const char *b)
  * promotion.
  */
 static const xmlNode *find_start_only_order(const struct check_input *input,
-					    const struct new_order *wanted)
+					    const struct proposed_order *wanted)
 {
 	const xmlNode *early = NULL;
 
-	for (size_t i = 0; i < input->resource_links.count; i++) {
-		const struct resource_link *link = &input->resource_links.items[i];
+	for (size_t i = 0; i < input->dependencies.count; i++) {
+		const struct dependency *link = &input->dependencies.items[i];
 
 		if (!xml_is(link->constraint_or_group, "rsc_order") ||
 		    strcmp(cib_top_resource_id(&input->cib, link->primary), wanted->first) != 0 ||
@@ -226,8 +228,8 @@ static const xmlNode *find_start_only_order(const struct check_input *input,
 			continue;
 		if (link->primary_promoted)
 			return NULL;
-		if (xml_get(link->constraint_or_group, "first") &&
-		    !strcmp(xml_get_or(link->constraint_or_group, "first-action", "start"),
+		if (xml_get_attr(link->constraint_or_group, "first") &&
+		    !strcmp(xml_attr_or(link->constraint_or_group, "first-action", "start"),
 			    "start"))
 			early = link->constraint_or_group;
 	}
@@ -239,9 +241,9 @@ static const xmlNode *find_start_only_order(const struct check_input *input,
  * constraint is added to the graph, so that later suggestions cannot contradict it.
  */
 static size_t find_missing_orders(const struct check_input *input, struct order_graph *graph,
-				  struct new_order *orders)
+				  struct proposed_order *orders)
 {
-	const struct resource_links *links = &input->resource_links;
+	const struct dependencies *links = &input->dependencies;
 	size_t count = 0;
 
 	for (size_t i = 0; i < links->count; i++)
@@ -249,8 +251,8 @@ static size_t find_missing_orders(const struct check_input *input, struct order_
 			order_graph_add_edge(graph, links->items[i].primary,
 					     links->items[i].dependent);
 	for (size_t i = 0; i < links->count; i++) {
-		const struct resource_link *link = &links->items[i];
-		struct new_order order = {
+		const struct dependency *link = &links->items[i];
+		struct proposed_order order = {
 			.first = cib_top_resource_id(&input->cib, link->primary),
 			.then = cib_top_resource_id(&input->cib, link->dependent),
 			.first_action = link->primary_promoted ? "promote" : "start",
@@ -263,8 +265,8 @@ static size_t find_missing_orders(const struct check_input *input, struct order_
 			continue;
 		/* A clone starts on every node long before one instance is promoted. */
 		if (link->primary_promoted && !link->dependent_promoted)
-			order.replaced_order = find_start_only_order(input, &order);
-		if (order.replaced_order && link->mandatory) {
+			order.order_to_modify = find_start_only_order(input, &order);
+		if (order.order_to_modify && link->mandatory) {
 			orders[count++] = order;
 		} else if (!have_same_agent(&input->cib, order.first, order.then) &&
 			   !order_graph_has_path(graph, order.first, order.then) &&
@@ -276,7 +278,7 @@ static size_t find_missing_orders(const struct check_input *input, struct order_
 	return count;
 }
 
-static void constraint_suggest_order(const struct cib *cib, const struct new_order *order,
+static void constraint_suggest_order(const struct cib *cib, const struct proposed_order *order,
 				     struct findings *findings)
 {
 	AUTO_BUF struct buf id = BUF_INIT;
@@ -299,12 +301,12 @@ static void constraint_suggest_order(const struct cib *cib, const struct new_ord
 		order->first_action, order->then, order->then_action);
 }
 
-static void constraint_report_order(const struct cib *cib, const struct new_order *order,
-				    struct findings *findings)
+static void report_missing_order(const struct cib *cib, const struct proposed_order *order,
+				 struct findings *findings)
 {
-	findings->current_rule = order->replaced_order ? "order-before-promotion" :
-							 "colocation-without-order";
-	if (order->replaced_order)
+	findings->current_rule = order->order_to_modify ? "order-before-promotion" :
+							  "colocation-without-order";
+	if (order->order_to_modify)
 		findings_add(
 			findings,
 			"%s is colocated with the promoted instance of %s, but is ordered only after its start: it may start before the promotion",
@@ -314,15 +316,15 @@ static void constraint_report_order(const struct cib *cib, const struct new_orde
 			findings,
 			"%s is colocated with %s, but no ordering constraint starts it after %s",
 			order->then, order->first, order->first);
-	if (order->simulation_result == NEW_ORDER_UNTESTED)
-		findings_add_text(
+	if (order->simulation_result == ORDER_UNTESTED)
+		findings_append_text(
 			findings,
 			" (the fix could not be simulated; test it with crm_simulate first)");
-	if (order->replaced_order)
+	if (order->order_to_modify)
 		findings_add_fix(
 			findings,
 			"cibadmin --modify --scope constraints --xml-text '<rsc_order id=\"%s\" first-action=\"promote\" then-action=\"start\"/>'",
-			xml_attr(order->replaced_order, "id"));
+			xml_attr_or_empty(order->order_to_modify, "id"));
 	else
 		constraint_suggest_order(cib, order, findings);
 }
@@ -330,19 +332,19 @@ static void constraint_report_order(const struct cib *cib, const struct new_orde
 static void rule_colocation_without_order(const struct check_input *input,
 					  struct findings *findings)
 {
-	const size_t capacity = input->resource_links.count + 1;
-	AUTO_FREE struct new_order *orders = xcalloc(capacity, sizeof(*orders));
+	const size_t capacity = input->dependencies.count + 1;
+	AUTO_FREE struct proposed_order *orders = xcalloc(capacity, sizeof(*orders));
 	AUTO_FREE struct order_edge *edges = xcalloc(capacity, sizeof(*edges));
 	AUTO_FREE struct order_vertex *vertices =
 		xcalloc(input->cib.element_count + 1, sizeof(*vertices));
 	struct order_graph graph = {.cib = &input->cib, .vertices = vertices, .edges = edges};
 	const size_t count = find_missing_orders(input, &graph, orders);
 
-	new_orders_simulate(&input->cib, orders, count, &input->deadline);
+	simulate_proposed_orders(&input->cib, orders, count, &input->deadline);
 	/* An order that would block resources contradicts one that Pacemaker applies implicitly. */
 	for (size_t i = 0; i < count; i++)
-		if (orders[i].simulation_result != NEW_ORDER_BLOCKS_START)
-			constraint_report_order(&input->cib, &orders[i], findings);
+		if (orders[i].simulation_result != ORDER_BLOCKS_START)
+			report_missing_order(&input->cib, &orders[i], findings);
 }
 
 static const xmlNode *enclosing_clone(const struct cib *cib, const char *id)
@@ -357,17 +359,17 @@ static void rule_clone_not_interleaved(const struct check_input *input, struct f
 	const struct cib *cib = &input->cib;
 
 	XML_EACH(order, cib_section(cib, "constraints"), "rsc_order") {
-		const xmlNode *first = enclosing_clone(cib, xml_get(order, "first"));
-		const xmlNode *then = enclosing_clone(cib, xml_get(order, "then"));
+		const xmlNode *first = enclosing_clone(cib, xml_get_attr(order, "first"));
+		const xmlNode *then = enclosing_clone(cib, xml_get_attr(order, "then"));
 
 		if (!first || !then || first == then ||
-		    cib_parse_bool(xml_get(cib_meta_nvpair(cib, then, "interleave"), "value"),
+		    cib_parse_bool(xml_get_attr(cib_meta_nvpair(cib, then, "interleave"), "value"),
 				   false))
 			continue;
 		findings_add(
 			findings,
 			"%s is ordered after %s but is not interleaved: when a node rejoins, it restarts on the other nodes",
-			xml_get(then, "id"), xml_get(first, "id"));
+			xml_get_attr(then, "id"), xml_get_attr(first, "id"));
 		findings_suggest_meta(findings, then, "interleave", "true");
 	}
 }

@@ -21,7 +21,7 @@ static void rule_watchdog_missing(const struct check_input *input, struct findin
 {
 	if (!uses_watchdog_fencing(&input->cib) ||
 	    cib_parse_bool(cib_option(&input->cib, "have-watchdog"),
-			   !xml_first(input->cib.status, "node_state")))
+			   !xml_child(input->cib.status, "node_state")))
 		return;
 	findings_add(
 		findings,
@@ -48,12 +48,12 @@ static void rule_fencing_off(const struct check_input *input, struct findings *f
 {
 	const xmlNode *pair = cib_fencing_nvpair(&input->cib, "enabled");
 
-	if (cib_parse_bool(xml_get(pair, "value"), true))
+	if (cib_parse_bool(xml_get_attr(pair, "value"), true))
 		return;
 	findings_add(
 		findings,
 		"fencing is disabled: the resources of an unresponsive node are started elsewhere while they may still be running on it");
-	findings_suggest_value(findings, pair, "true");
+	findings_suggest_nvpair(findings, pair, "true");
 }
 
 static void rule_fence_device_failed(const struct resource_check *check)
@@ -66,7 +66,7 @@ static void rule_fence_device_failed(const struct resource_check *check)
 	if (!failure || state_is_serving(state_resource(state, device->id)))
 		return;
 	findings_add(check->findings, "fence device %s failed on %s: %s", device->id,
-		     xml_attr(failure, "node"), state_failure_reason(failure));
+		     xml_attr_or_empty(failure, "node"), state_failure_reason(failure));
 	findings_add_fix(check->findings, "crm_resource --cleanup --resource %s", device->id);
 }
 
@@ -75,7 +75,8 @@ static void rule_fence_device_disabled(const struct resource_check *check)
 	const struct cib_resource *device = check->resource;
 	const xmlNode *role = cib_meta_nvpair(check->cib, device->element, "target-role");
 
-	if (!device->is_fence_device || strcasecmp(xml_attr(role, "value"), "Stopped") != 0)
+	if (!device->is_fence_device ||
+	    strcasecmp(xml_attr_or_empty(role, "value"), "Stopped") != 0)
 		return;
 	findings_add(check->findings, "fence device %s is disabled and will not be used",
 		     device->id);
@@ -87,8 +88,9 @@ static const xmlNode *find_device_ban(const struct check_input *input,
 {
 	XML_EACH(ban, state_section(&input->state, "bans"), "ban")
 		if (xml_attr_equals(ban, "node", node) &&
-		    cib_is_in_resource(device->element, xml_attr(ban, "resource")) &&
-		    cib_parse_score(xml_get(ban, "weight")) == -CIB_INFINITY)
+		    resource_or_ancestor_has_id(device->element,
+						xml_attr_or_empty(ban, "resource")) &&
+		    cib_parse_score(xml_get_attr(ban, "weight")) == -CIB_INFINITY)
 			return ban;
 	return NULL;
 }
@@ -102,21 +104,21 @@ static void rule_fence_device_banned(const struct resource_check *check)
 	XML_EACH(node, state_section(&check->input->state, "nodes"), "node") {
 		if (usable || !xml_attr_equals(node, "type", "member"))
 			continue;
-		ban = find_device_ban(check->input, device, xml_attr(node, "name"));
+		ban = find_device_ban(check->input, device, xml_attr_or_empty(node, "name"));
 		usable = !ban;
 	}
 	if (!ban)
 		return;
 	findings_add(check->findings,
 		     "fence device %s is banned from every node and cannot be used", device->id);
-	location = xml_enclosing(cib_element(check->cib, xml_get(ban, "id")), "rsc_location");
+	location = xml_enclosing(cib_element(check->cib, xml_get_attr(ban, "id")), "rsc_location");
 	findings_suggest_deletion(check->findings, location);
 }
 
 static void rule_fence_level_invalid(const struct check_input *input, struct findings *findings)
 {
 	XML_EACH(level, cib_section(&input->cib, "fencing-topology"), "fencing-level") {
-		AUTO_FREE char *devices = xstrdup(xml_attr(level, "devices"));
+		AUTO_FREE char *devices = xstrdup(xml_attr_or_empty(level, "devices"));
 		char *rest = devices, *id;
 
 		while ((id = strsep(&rest, ", "))) {
@@ -127,11 +129,11 @@ static void rule_fence_level_invalid(const struct check_input *input, struct fin
 			findings_add(
 				findings,
 				"fencing level %s names %s, which is not a fence device: that level always fails",
-				xml_attr(level, "id"), id);
+				xml_attr_or_empty(level, "id"), id);
 			findings_add_fix(
 				findings,
 				"cibadmin --modify --xml-text '<fencing-level id=\"%s\" devices=\"DEVICE\"/>'",
-				xml_attr(level, "id"));
+				xml_attr_or_empty(level, "id"));
 		}
 	}
 }
@@ -175,12 +177,12 @@ static void rule_node_without_fencing(const struct check_input *input, struct fi
 	const struct cib_resource *example = cib_any_fence_device(cib);
 
 	XML_EACH(node, cib_section(cib, "nodes"), "node") {
-		const char *name = xml_attr(node, "uname");
+		const char *name = xml_attr_or_empty(node, "uname");
 		/* A guest node is fenced by restarting the resource that contains it. */
 		bool covered = !example || uses_watchdog_fencing(cib) ||
 			       (xml_attr_equals(node, "type", "remote") &&
 				!cib_find_primitive(cib, name)) ||
-			       xml_get(state_node(&input->state, name), "id_as_resource");
+			       xml_get_attr(state_node(&input->state, name), "id_as_resource");
 
 		for (size_t i = 0; !covered && i < cib->resource_count; i++)
 			covered = device_can_fence(cib, &cib->resources[i], name);
@@ -252,7 +254,7 @@ static const struct plug_mapping *find_plug_conflict(const struct fence_map *map
 
 	for (const struct plug_mapping *other = map->mappings; other < mapping; other++)
 		if (other->can_fence_node &&
-		    other->device->endpoint_params_hash == mapping->device->endpoint_params_hash &&
+		    other->device->plug_scope_hash == mapping->device->plug_scope_hash &&
 		    strcasecmp(other->node, mapping->node) != 0 &&
 		    (fixed || lists_overlap(other->plug, mapping->plug, ",", ",")))
 			return other;
@@ -279,11 +281,11 @@ static void rule_nodes_share_fence_plug(const struct check_input *input, struct 
 		findings_add(findings, "fence device %s powers off the same machine for %s as ",
 			     device->id.data, mapping->node);
 		if (other->device != device)
-			findings_add_text(findings, "%s does ", other->device->id.data);
-		findings_add_text(findings,
-				  "for %s: one of them would count as fenced while it is running",
-				  other->node);
-		findings_add_text(
+			findings_append_text(findings, "%s does ", other->device->id.data);
+		findings_append_text(
+			findings, "for %s: one of them would count as fenced while it is running",
+			other->node);
+		findings_append_text(
 			findings,
 			device_ignores_plug(device) ?
 				"; give each BMC its own device and pcmk_host_list, or replace ip with port_as_ip" :
@@ -310,7 +312,7 @@ static void rule_stop_failure_ignored(const struct resource_check *check)
 		findings_add_fix(
 			check->findings,
 			"cibadmin --modify --scope resources --xml-text '<op id=\"%s\" on-fail=\"fence\"/>'",
-			xml_attr(op, "id"));
+			xml_attr_or_empty(op, "id"));
 	}
 }
 

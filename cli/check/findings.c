@@ -87,7 +87,7 @@ void fixes_release(struct fixes *fixes)
 
 static enum fix_kind fix_kind_of_nvpair(const xmlNode *pair)
 {
-	const char *name = xml_attr(pair, "name");
+	const char *name = xml_attr_or_empty(pair, "name");
 
 	/* An agent's parameter means nothing to Pacemaker, whatever its name. */
 	if (xml_is(pair->parent, "instance_attributes") && xml_enclosing(pair, "resources"))
@@ -104,9 +104,9 @@ static enum fix_kind fix_kind_of_nvpair(const xmlNode *pair)
 static bool has_negative_score(const xmlNode *constraint)
 {
 	XML_EACH(set, constraint, "resource_set")
-		if (cib_parse_score(xml_get(set, "score")) < 0)
+		if (cib_parse_score(xml_get_attr(set, "score")) < 0)
 			return true;
-	return cib_parse_score(xml_get(constraint, "score")) < 0;
+	return cib_parse_score(xml_get_attr(constraint, "score")) < 0;
 }
 
 enum fix_kind fix_kind_of_deletion(const xmlNode *element)
@@ -118,13 +118,13 @@ enum fix_kind fix_kind_of_deletion(const xmlNode *element)
 						     FIX_REMOVE_COLOCATION;
 	if (xml_is(element, "rsc_order"))
 		return FIX_REMOVE_ORDER;
-	if (starts_with(xml_attr(element, "id"), "cli-ban-"))
+	if (starts_with(xml_attr_or_empty(element, "id"), "cli-ban-"))
 		return FIX_CLEAR_MOVE_BAN;
-	if (starts_with(xml_attr(element, "id"), "cli-prefer-"))
+	if (starts_with(xml_attr_or_empty(element, "id"), "cli-prefer-"))
 		return FIX_RETURN_TO_SERVICE;
 	/* Only a plain preference for a node is known to exclude none. */
-	return xml_get(element, "score") && !has_negative_score(element) &&
-			       !xml_get(element, "resource-discovery") ?
+	return xml_get_attr(element, "score") && !has_negative_score(element) &&
+			       !xml_get_attr(element, "resource-discovery") ?
 		       FIX_OTHER :
 		       FIX_REMOVE_BAN;
 }
@@ -135,7 +135,7 @@ enum fix_kind fix_kind_of_deletion(const xmlNode *element)
  */
 static bool nvpair_name_is_unique(const xmlNode *pair)
 {
-	const char *name = xml_get_or(pair, "name", "'");
+	const char *name = xml_attr_or(pair, "name", "'");
 	const xmlNode *top = pair->parent->parent;
 
 	if (cib_is_resource(top->parent) && !xml_is(top->parent, "group"))
@@ -145,7 +145,7 @@ static bool nvpair_name_is_unique(const xmlNode *pair)
 		    xml_attr_equals(other, "name", name))
 			return false;
 	/* The tools put the name into an XPath expression without escaping it. */
-	return xml_get(pair, "id") && !strpbrk(name, "'\"");
+	return xml_get_attr(pair, "id") && !strpbrk(name, "'\"");
 }
 
 /*
@@ -155,13 +155,13 @@ static bool nvpair_name_is_unique(const xmlNode *pair)
 static bool format_nvpair_command(const xmlNode *pair, const char *value, struct buf *command)
 {
 	const xmlNode *owner = pair->parent->parent;
-	const char *name = xml_attr(pair, "name");
+	const char *name = xml_attr_or_empty(pair, "name");
 	const bool transient = xml_is(owner, "transient_attributes");
 
 	if (!transient && !nvpair_name_is_unique(pair))
 		return false;
 	if (cib_is_resource(owner)) {
-		shell_format(command, "crm_resource --resource %s", xml_attr(owner, "id"));
+		shell_format(command, "crm_resource --resource %s", xml_attr_or_empty(owner, "id"));
 		buf_adds(command, xml_is(pair->parent, "meta_attributes") ? " --meta" : "");
 		if (value)
 			shell_format(command, " --set-parameter %s --parameter-value %s", name,
@@ -175,7 +175,7 @@ static bool format_nvpair_command(const xmlNode *pair, const char *value, struct
 	buf_adds(command, "crm_attribute");
 	if (!xml_is(owner, "crm_config"))
 		shell_format(command, " --node %s",
-			     xml_attr(transient ? owner->parent : owner, "uname"));
+			     xml_attr_or_empty(transient ? owner->parent : owner, "uname"));
 	if (value)
 		shell_format(command, " --name %s --update %s", name, value);
 	else
@@ -188,22 +188,23 @@ static bool format_nvpair_command(const xmlNode *pair, const char *value, struct
  * Returns whether `crm_resource --clear` deletes this constraint and no other. It deletes the resource's
  * move and all its bans, whose ids it derives from known names.
  */
-static bool location_is_clearable(const xmlNode *location)
+static bool clear_deletes_only_this_location(const xmlNode *location)
 {
-	const char *resource = xml_attr(location, "rsc");
-	const xmlNode *nodes = xml_first(location->parent->parent, "nodes");
+	const char *resource = xml_attr_or_empty(location, "rsc");
+	const xmlNode *nodes = xml_child(location->parent->parent, "nodes");
 	AUTO_BUF struct buf id = BUF_INIT;
 
 	buf_addf(&id, "cli-prefer-%s", resource);
-	for (const xmlNode *node = xml_first(nodes, "node");
-	     node && !xml_attr_equals(location, "id", id.data); node = xml_next(node, "node")) {
+	for (const xmlNode *node = xml_child(nodes, "node");
+	     node && !xml_attr_equals(location, "id", id.data);
+	     node = xml_next_sibling(node, "node")) {
 		buf_clear(&id);
-		buf_addf(&id, "cli-ban-%s-on-%s", resource, xml_attr(node, "uname"));
+		buf_addf(&id, "cli-ban-%s-on-%s", resource, xml_attr_or_empty(node, "uname"));
 	}
 	if (!xml_attr_equals(location, "id", id.data))
 		return false;
 	XML_EACH(other, location->parent, "rsc_location")
-		if (other != location && starts_with(xml_attr(other, "id"), "cli-") &&
+		if (other != location && starts_with(xml_attr_or_empty(other, "id"), "cli-") &&
 		    xml_attr_equals(other, "rsc", resource))
 			return false;
 	return true;
@@ -220,7 +221,7 @@ static const xmlNode *find_referenced_element(const xmlNode *element)
 
 void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 {
-	const char *id = xml_attr(element, "id");
+	const char *id = xml_attr_or_empty(element, "id");
 	const xmlNode *shared = find_referenced_element(element);
 	const bool pair = xml_is(element, "nvpair");
 	AUTO_BUF struct buf command = BUF_INIT;
@@ -232,26 +233,28 @@ void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 		shell_format(
 			&command,
 			"cibadmin --query --xpath '//*[@id-ref=\"%s\" or @reference=\"%s\"]'   # replace these references, then delete %s",
-			xml_get(shared, "id"), xml_get(shared, "id"), id);
+			xml_get_attr(shared, "id"), xml_get_attr(shared, "id"), id);
 	else if (shared)
 		shell_format(
 			&command,
 			"cibadmin --delete-all --force --xpath '//nvpair[@id=\"%s\" or @id-ref=\"%s\"]'",
 			id, id);
-	else if (xml_get(element, "id-ref"))
+	else if (xml_get_attr(element, "id-ref"))
 		shell_format(&command,
 			     "cibadmin --delete --xpath '//*[@id=\"%s\"]/nvpair[@id-ref=\"%s\"]'",
-			     xml_attr(element->parent, "id"), xml_get(element, "id-ref"));
-	else if (starts_with(xml_attr(element, "id"), "cli-") && location_is_clearable(element))
+			     xml_attr_or_empty(element->parent, "id"),
+			     xml_get_attr(element, "id-ref"));
+	else if (starts_with(xml_attr_or_empty(element, "id"), "cli-") &&
+		 clear_deletes_only_this_location(element))
 		shell_format(&command, "crm_resource --clear --resource %s",
-			     xml_attr(element, "rsc"));
+			     xml_attr_or_empty(element, "rsc"));
 	else if (!pair || !format_nvpair_command(element, NULL, &command))
 		shell_format(&command, "cibadmin --delete --xml-text '<%s id=\"%s\"/>'",
 			     (const char *)element->name, id);
 	fixes_insert(fixes, fix_kind_of_deletion(element), buf_text_or_exit(&command));
 }
 
-void findings_suggest_value(struct findings *findings, const xmlNode *pair, const char *value)
+void findings_suggest_nvpair(struct findings *findings, const xmlNode *pair, const char *value)
 {
 	AUTO_BUF struct buf command = BUF_INIT, escaped = BUF_INIT;
 
@@ -259,7 +262,7 @@ void findings_suggest_value(struct findings *findings, const xmlNode *pair, cons
 	if (!format_nvpair_command(pair, value, &command))
 		shell_format(&command,
 			     "cibadmin --modify --xml-text '<nvpair id=\"%s\" value=\"%s\"/>'",
-			     xml_attr(pair, "id"), escaped.data);
+			     xml_attr_or_empty(pair, "id"), escaped.data);
 	fixes_insert(last_finding_fixes(findings), fix_kind_of_deletion(pair),
 		     buf_text_or_exit(&command));
 }
@@ -269,15 +272,15 @@ void findings_suggest_setting(struct findings *findings, bool meta, const xmlNod
 {
 	XML_EACH(own, resource, meta ? "meta_attributes" : "instance_attributes")
 		XML_EACH(pair, own, "nvpair")
-			if (xml_attr_equals(pair, "name", name) && xml_get(pair, "id")) {
-				findings_suggest_value(findings, pair, value);
+			if (xml_attr_equals(pair, "name", name) && xml_get_attr(pair, "id")) {
+				findings_suggest_nvpair(findings, pair, value);
 				return;
 			}
 	findings_add_fix(
 		findings,
 		meta ? "crm_resource --resource %s --meta --set-parameter %s --parameter-value %s" :
 		       "crm_resource --resource %s --set-parameter %s --parameter-value %s",
-		xml_attr(resource, "id"), name, value);
+		xml_attr_or_empty(resource, "id"), name, value);
 }
 
 bool prefers_crm_shell(const char *tool)
@@ -297,7 +300,7 @@ struct findings *findings_add_empty(struct findings *findings)
 }
 
 /* A line break in a name must not start a line that looks like a suggested command. */
-void findings_add_text(struct findings *findings, const char *format, ...)
+void findings_append_text(struct findings *findings, const char *format, ...)
 {
 	AUTO_FREE char *text = NULL;
 	va_list arguments;
@@ -352,7 +355,8 @@ void report_finding_count(size_t count, const char *not_examined, struct buf *te
 		buf_addf(text, "%s\n", not_examined);
 }
 
-void report_text(const struct findings *findings, const struct record *corosync, struct buf *text)
+void check_report_text(const struct findings *findings, const struct record *corosync,
+		       struct buf *text)
 {
 	const struct corosync_timeouts timeouts = corosync_effective_timeouts(corosync);
 	const struct corosync_timeouts recommended = corosync_recommended_timeouts(corosync);
@@ -362,15 +366,15 @@ void report_text(const struct findings *findings, const struct record *corosync,
 	if (!corosync_node_count(corosync))
 		return;
 	buf_addf(text, "A node failure is detected after %.1f s",
-		 (double)timeouts.failure_detection / 1000);
-	if (timeouts.qdevice_sync)
+		 (double)timeouts.failure_detection_ms / 1000);
+	if (timeouts.qdevice_sync_ms)
 		buf_addf(text, " (plus up to %.0f s for the quorum device)",
-			 (double)timeouts.qdevice_sync / 1000);
+			 (double)timeouts.qdevice_sync_ms / 1000);
 	buf_adds(text, "; fencing and recovery follow.\n");
-	if (recommended.token >= timeouts.token)
+	if (recommended.token_ms >= timeouts.token_ms)
 		return;
 	buf_addf(text, "A token timeout of %lld ms would reduce that to %.1f s:\n    %s\n",
-		 recommended.token, (double)recommended.failure_detection / 1000,
+		 recommended.token_ms, (double)recommended.failure_detection_ms / 1000,
 		 findings->use_crmsh ? SET_TOKEN_CRM_COMMAND : SET_TOKEN_PCS_COMMAND);
 }
 
@@ -405,16 +409,18 @@ json_t *findings_to_json(const struct findings *findings)
 	return list;
 }
 
-int report_json(const struct findings *findings, const struct record *corosync, struct buf *text)
+int check_report_json(const struct findings *findings, const struct record *corosync,
+		      struct buf *text)
 {
 	const struct corosync_timeouts timeouts = corosync_effective_timeouts(corosync);
 	json_t *report = json_pack("{s:o, s:s*}", "findings", findings_to_json(findings),
 				   "not_examined", findings->not_examined_note);
 
 	if (corosync_node_count(corosync)) {
-		json_put(report, "failure_detection_ms", json_integer(timeouts.failure_detection));
+		json_put(report, "failure_detection_ms",
+			 json_integer(timeouts.failure_detection_ms));
 		json_put(report, "loss_noticed_ms",
-			 json_integer(timeouts.failure_detection)); /* older name */
+			 json_integer(timeouts.failure_detection_ms)); /* older name */
 	}
 	json_dump_and_free(report, JSON_INDENT(2), text);
 	return buf_error(text);

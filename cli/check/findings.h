@@ -84,16 +84,16 @@ struct findings {
 /* Returns whether the tool is "crm" or, if it is NULL, whether crm is installed and pcs is not. */
 bool prefers_crm_shell(const char *tool);
 
-#define findings_add(findings, ...) findings_add_text(findings_add_empty(findings), __VA_ARGS__)
+#define findings_add(findings, ...) findings_append_text(findings_add_empty(findings), __VA_ARGS__)
 struct findings *findings_add_empty(struct findings *findings); /* returns its argument */
 
 /* Appends to the text of the last finding, with control characters replaced by spaces. */
-void findings_add_text(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
+void findings_append_text(struct findings *findings, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /* These add one command, quoted by shell_format(), to the last finding. The default kind is FIX_OTHER. */
-#define findings_suggest_fix(findings, kind, ...)                                                  \
+#define findings_add_fix_of_kind(findings, kind, ...)                                              \
 	fixes_add(last_finding_fixes(findings), kind, __VA_ARGS__)
-#define findings_add_fix(findings, ...) findings_suggest_fix(findings, FIX_OTHER, __VA_ARGS__)
+#define findings_add_fix(findings, ...) findings_add_fix_of_kind(findings, FIX_OTHER, __VA_ARGS__)
 
 struct fixes *last_finding_fixes(struct findings *findings);
 
@@ -101,7 +101,7 @@ struct fixes *last_finding_fixes(struct findings *findings);
 	fixes_add_deletion(last_finding_fixes(findings), __VA_ARGS__)
 
 /* Adds the command that changes the value of an <nvpair>. */
-void findings_suggest_value(struct findings *findings, const xmlNode *pair, const char *value);
+void findings_suggest_nvpair(struct findings *findings, const xmlNode *pair, const char *value);
 
 #define findings_suggest_meta(findings, ...) findings_suggest_setting(findings, true, __VA_ARGS__)
 #define findings_suggest_parameter(findings, ...)                                                  \
@@ -121,7 +121,9 @@ void report_finding_count(size_t count, const char *not_examined, struct buf *te
 json_t *findings_to_json(const struct findings *findings);
 
 /* The output of `quorate check`. The Corosync settings, which may be empty, give the detection time. */
-void report_text(const struct findings *findings, const struct record *corosync, struct buf *text);
+void check_report_text(const struct findings *findings, const struct record *corosync,
+		       struct buf *text);
 
 /* Returns 0 or -ENOMEM. */
-int report_json(const struct findings *findings, const struct record *corosync, struct buf *text);
+int check_report_json(const struct findings *findings, const struct record *corosync,
+		      struct buf *text);

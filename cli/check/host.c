@@ -39,7 +39,7 @@ static const struct cib_resource *find_resource_by_agent(const struct check_inpu
 							 const char *agent)
 {
 	CIB_EACH_PRIMITIVE(primitive, &input->cib)
-		if (cib_has_agent(primitive, agent))
+		if (resource_has_agent(primitive, agent))
 			return primitive;
 	return NULL;
 }
@@ -102,8 +102,8 @@ static void rule_backup_tool_missing(const struct check_input *input, struct fin
 	CIB_EACH_PRIMITIVE(database, &input->cib) {
 		const char *resync = cib_parameter(&input->cib, database, "resync");
 
-		if (!missing.length || !cib_has_agent(database, "ocf:quorate:mysql") || !resync ||
-		    strcasecmp(resync, "backup"))
+		if (!missing.length || !resource_has_agent(database, "ocf:quorate:mysql") ||
+		    !resync || strcasecmp(resync, "backup"))
 			continue;
 		findings_add(findings,
 			     "%s: %s uses resync=backup, but cannot make a full copy without %s",
@@ -142,7 +142,8 @@ static void rule_ip_forwarding_off(const struct resource_check *check)
 	const bool ipv6 = vip && strchr(vip, ':');
 	const char *setting = ipv6 ? "net.ipv6.conf.all.forwarding" : "net.ipv4.ip_forward";
 
-	if (!cib_has_agent(balancer, "ocf:quorate:ipvs") || !servers || !strstr(servers, "masq") ||
+	if (!resource_has_agent(balancer, "ocf:quorate:ipvs") || !servers ||
+	    !strstr(servers, "masq") ||
 	    (!ipv6 && cib_parse_bool(cib_parameter(check->cib, balancer, "ip_forward"), false)) ||
 	    strcmp(host_fact(check->input, "setting.", setting) ?: "", "0") != 0)
 		return;
@@ -183,7 +184,8 @@ static long long latest_operation_time(const xmlNode *node)
 	long long latest = 0;
 
 	XML_EACH_IN_TREE(operation, node) {
-		const long long at = strtoll(xml_attr(operation, "last-rc-change"), NULL, 10);
+		const long long at =
+			strtoll(xml_attr_or_empty(operation, "last-rc-change"), NULL, 10);
 
 		if (xml_is(operation, "lrm_rsc_op") && at > latest)
 			latest = at;
@@ -194,14 +196,14 @@ static long long latest_operation_time(const xmlNode *node)
 static void rule_future_timestamps(const struct check_input *input, struct findings *findings)
 {
 	XML_EACH(node, input->cib.status, "node_state") {
-		const long long ahead = latest_operation_time(node) - input->cib_time;
+		const long long ahead = latest_operation_time(node) - input->cib_timestamp_s;
 
-		if (!input->cib_time || ahead <= CLOCK_SKEW_MAX_S)
+		if (!input->cib_timestamp_s || ahead <= CLOCK_SKEW_MAX_S)
 			continue;
 		findings_add(
 			findings,
 			"the clock on %s is at least %lld s ahead: its operation history contains future timestamps",
-			xml_get_or(node, "uname", "a node"), ahead);
+			xml_attr_or(node, "uname", "a node"), ahead);
 		findings_add_fix(findings, "chronyc makestep   # on every node");
 	}
 }
@@ -246,11 +248,11 @@ static bool resource_uses_interface(const struct check_input *input,
 				    const struct cib_resource *resource, const char *interface)
 {
 	const struct cib *cib = &input->cib;
-	const bool floating = cib_has_agent(resource, "ocf:quorate:floatip");
+	const bool floating = resource_has_agent(resource, "ocf:quorate:floatip");
 	const char *nic = cib_parameter(cib, resource, floating ? "interface" : "nic");
 
-	if (!floating && !cib_has_agent(resource, "ocf:quorate:vip") &&
-	    !cib_has_agent(resource, "ocf:heartbeat:IPaddr2"))
+	if (!floating && !resource_has_agent(resource, "ocf:quorate:vip") &&
+	    !resource_has_agent(resource, "ocf:heartbeat:IPaddr2"))
 		return false;
 	if (!strcmp(interface, "lo") &&
 	    cib_parse_bool(cib_parameter(cib, resource, "lvs_support"), false))
@@ -299,7 +301,7 @@ static void rule_networkd_removes_rules(const struct check_input *input, struct 
 	CIB_EACH_PRIMITIVE(address, &input->cib) {
 		const char *rules = cib_parameter(&input->cib, address, "rules");
 
-		if (!cib_has_agent(address, "ocf:quorate:vip") || !rules || !*rules)
+		if (!resource_has_agent(address, "ocf:quorate:vip") || !rules || !*rules)
 			continue;
 		findings_add(
 			findings,
@@ -405,9 +407,9 @@ static bool conflicts_with_systemd_unit(const struct cib *cib, const struct cib_
 	const char *nginx_config = cib_parameter(cib, resource, "configfile");
 
 	if (!strcmp(service, "nginx"))
-		return cib_has_agent(resource, "ocf:heartbeat:nginx") &&
+		return resource_has_agent(resource, "ocf:heartbeat:nginx") &&
 		       (!nginx_config || !strcmp(nginx_config, "/etc/nginx/nginx.conf"));
-	return cib_has_agent(resource, "ocf:quorate:mysql") &&
+	return resource_has_agent(resource, "ocf:quorate:mysql") &&
 	       (!datadir || !strcmp(datadir, DEFAULT_MYSQL_DATADIR) || !config ||
 		!strcmp(config, "/etc/mysql/my.cnf") || !strcmp(config, "/etc/my.cnf"));
 }

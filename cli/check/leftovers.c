@@ -20,7 +20,7 @@ static void rule_option_left_enabled(const struct check_input *input, struct fin
 		     !strcmp(name, "maintenance-mode") ?
 			     "Pacemaker does not start, stop or monitor any resource" :
 			     "Pacemaker keeps all resources stopped");
-	findings_suggest_value(findings, cib_option_nvpair(&input->cib, name), "false");
+	findings_suggest_nvpair(findings, cib_option_nvpair(&input->cib, name), "false");
 }
 
 static bool node_mode_is_permanent(const struct cib *cib, const xmlNode *node, const char *mode)
@@ -35,7 +35,7 @@ static void report_standby_or_maint(const struct cib *cib, const char *node, con
 
 	findings_add(findings, "node %s is in %s: resources cannot fail over to it", node, mode);
 	/* The mode may be set both until the next reboot and permanently. */
-	findings_suggest_deletion(findings, cib_node_flag_nvpair(cib, node, mode));
+	findings_suggest_deletion(findings, cib_true_node_attr_nvpair(cib, node, mode));
 	if (node_mode_is_permanent(cib, entry, mode))
 		findings_suggest_deletion(findings,
 					  cib_find_nvpair(cib, entry, "instance_attributes", mode));
@@ -49,21 +49,22 @@ static void rule_standby_or_maintenance(const struct check_input *input, struct 
 
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
 		if (node_mode_is_permanent(cib, node, mode))
-			report_standby_or_maint(cib, xml_attr(node, "uname"), mode, findings);
+			report_standby_or_maint(cib, xml_attr_or_empty(node, "uname"), mode,
+						findings);
 	XML_EACH(node, state_section(&input->state, "nodes"), "node") {
-		const char *name = xml_attr(node, "name");
+		const char *name = xml_attr_or_empty(node, "name");
 
-		if (!xml_is_true(node, mode) ||
+		if (!xml_attr_is_true(node, mode) ||
 		    node_mode_is_permanent(cib, cib_node(cib, name), mode))
 			continue;
-		if (!xml_is_true(node, "standby_onfail") || strcmp(mode, "standby") != 0) {
+		if (!xml_attr_is_true(node, "standby_onfail") || strcmp(mode, "standby") != 0) {
 			report_standby_or_maint(cib, name, mode, findings);
 			continue;
 		}
 		findings_add(findings, "node %s is in standby after a failure (on-fail=standby)",
 			     name);
-		findings_suggest_fix(findings, FIX_CLEANUP, "crm_resource --cleanup --node %s",
-				     name);
+		findings_add_fix_of_kind(findings, FIX_CLEANUP, "crm_resource --cleanup --node %s",
+					 name);
 	}
 }
 
@@ -95,17 +96,17 @@ static void rule_resource_unmanaged(const struct check_input *input, struct find
 static void rule_leftover_move(const struct check_input *input, struct findings *findings)
 {
 	XML_EACH(location, cib_section(&input->cib, "constraints"), "rsc_location") {
-		const char *id = xml_attr(location, "id");
-		const char *resource = xml_attr(location, "rsc");
+		const char *id = xml_attr_or_empty(location, "id");
+		const char *resource = xml_attr_or_empty(location, "rsc");
 		const bool ban = starts_with(id, "cli-ban-");
 
-		if ((!ban && !starts_with(id, "cli-prefer-")) || xml_first(location, "rule"))
+		if ((!ban && !starts_with(id, "cli-prefer-")) || xml_child(location, "rule"))
 			continue;
 		findings_add(
 			findings,
 			ban ? "%s is banned from %s by an earlier move or ban" :
 			      "%s is pinned to %s by an earlier move, and returns there after each failover",
-			resource, xml_get_or(location, "node", "a node"));
+			resource, xml_attr_or(location, "node", "a node"));
 		findings_suggest_deletion(findings, location);
 	}
 }
@@ -115,24 +116,24 @@ static void rule_location_node_unknown(const struct check_input *input, struct f
 	const struct cib *cib = &input->cib;
 	AUTO_JSON json_t *names = json_object();
 
-	if (!xml_first(cib_section(cib, "nodes"), "node"))
+	if (!xml_child(cib_section(cib, "nodes"), "node"))
 		return;
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
-		json_add_key(names, xml_get(node, "uname"));
+		json_add_to_set(names, xml_get_attr(node, "uname"));
 	XML_EACH(node, state_section(&input->state, "nodes"), "node")
-		json_add_key(names, xml_get(node, "name"));
+		json_add_to_set(names, xml_get_attr(node, "name"));
 	/* A remote node is defined by a resource, and a guest node by a resource's remote-node option. */
 	CIB_EACH_PRIMITIVE(primitive, cib)
-		json_add_key(names, cib_has_agent(primitive, "ocf:pacemaker:remote") ?
-					    primitive->id :
-					    cib_meta(cib, primitive, "remote-node"));
+		json_add_to_set(names, resource_has_agent(primitive, "ocf:pacemaker:remote") ?
+					       primitive->id :
+					       cib_meta(cib, primitive, "remote-node"));
 	XML_EACH(location, cib_section(cib, "constraints"), "rsc_location") {
-		const char *node = xml_get(location, "node");
+		const char *node = xml_get_attr(location, "node");
 
 		if (!node || json_object_get(names, node))
 			continue;
 		findings_add(findings, "constraint %s names %s, which is not a node of the cluster",
-			     xml_attr(location, "id"), node);
+			     xml_attr_or_empty(location, "id"), node);
 		findings_suggest_deletion(findings, location);
 	}
 }

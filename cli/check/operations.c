@@ -16,19 +16,19 @@
 
 static const char *promoted_role_or_null(const xmlNode *op)
 {
-	return role_is_promoted(xml_get(op, "role")) ? "Promoted" : NULL;
+	return role_is_promoted(xml_get_attr(op, "role")) ? "Promoted" : NULL;
 }
 
-/* Pacemaker accepts more notations than duration_parse(), so an unknown one does not prove a missing monitor. */
+/* Pacemaker accepts more notations than duration_parse_ms(), so an unknown one does not prove a missing monitor. */
 static bool is_recurring_monitor(const xmlNode *op)
 {
 	return xml_attr_equals(op, "name", "monitor") &&
-	       duration_parse(xml_get_or(op, "interval", "0")) != 0;
+	       duration_parse_ms(xml_attr_or(op, "interval", "0")) != 0;
 }
 
 static bool operation_is_enabled(const struct cib *cib, const xmlNode *op)
 {
-	const char *enabled = xml_get(op, "enabled");
+	const char *enabled = xml_get_attr(op, "enabled");
 
 	if (!enabled && cib_meta_has_rule(cib, op, "enabled"))
 		return true;
@@ -51,7 +51,7 @@ static bool reserve_interval(json_t *intervals, long long interval)
 {
 	char key[24];
 
-	return json_add_key(intervals, num_text(interval, key));
+	return json_add_to_set(intervals, num_format(interval, key));
 }
 
 /* Appends the first interval, from the wanted one up, that no monitor of the resource uses. */
@@ -71,7 +71,7 @@ static void suggest_op_change(const struct resource_check *check, const xmlNode 
 	findings_add_fix(
 		check->findings,
 		"cibadmin --modify --scope resources --xml-text '<op id=\"%s\" %s=\"%s\"/>'",
-		xml_attr(op, "id"), name, value);
+		xml_attr_or_empty(op, "id"), name, value);
 }
 
 /* Returns whether `pcs resource op add` accepts a further operation of that name and role. */
@@ -82,14 +82,14 @@ static bool pcs_can_add_op(const struct resource_check *check, const char *name,
 			return false;
 	/* pcs 0.11 deprecates its resource commands for fence devices. */
 	return !check->resource->is_fence_device &&
-	       !xml_get(xml_first(check->resource->element, "operations"), "id-ref");
+	       !xml_get_attr(xml_child(check->resource->element, "operations"), "id-ref");
 }
 
 static void suggest_new_op(const struct resource_check *check, const char *name, const char *role,
 			   const char *interval, const char *timeout, bool restart)
 {
 	const xmlNode *list =
-		cib_resolve_id_ref(check->cib, xml_first(check->resource->element, "operations"));
+		cib_resolve_id_ref(check->cib, xml_child(check->resource->element, "operations"));
 	const xmlNode *owner = list ? list->parent : check->resource->element;
 	AUTO_BUF struct buf id = BUF_INIT, op = BUF_INIT;
 
@@ -103,7 +103,7 @@ static void suggest_new_op(const struct resource_check *check, const char *name,
 			check->resource->id, name, interval, timeout);
 		return;
 	}
-	buf_addf(&id, "%s-%s-%s", xml_attr(owner, "id"), name, interval);
+	buf_addf(&id, "%s-%s-%s", xml_attr_or_empty(owner, "id"), name, interval);
 	cib_make_id_unique(check->cib, &id);
 	buf_addf(&op, "id=\"%s\" name=\"%s\" interval=\"%s\" timeout=\"%s\"%s", id.data, name,
 		 interval, timeout, restart ? " on-fail=\"restart\"" : "");
@@ -112,14 +112,14 @@ static void suggest_new_op(const struct resource_check *check, const char *name,
 	findings_add_fix(
 		check->findings,
 		"cibadmin --modify --scope resources --xml-text '<%s id=\"%s\"><operations><op %s/></operations></%s>'",
-		(const char *)owner->name, xml_attr(owner, "id"), op.data,
+		(const char *)owner->name, xml_attr_or_empty(owner, "id"), op.data,
 		(const char *)owner->name);
 }
 
 static void suggest_monitor(const struct resource_check *check, json_t *intervals, const char *role)
 {
 	const xmlNode *recommended = agent_metadata_action(check->metadata, "monitor", role);
-	const char *wanted = xml_get_or(recommended, "interval", role ? "11s" : "10s");
+	const char *wanted = xml_attr_or(recommended, "interval", role ? "11s" : "10s");
 	const xmlNode *disabled = find_monitor(check, role, false);
 	AUTO_BUF struct buf interval = BUF_INIT;
 
@@ -128,10 +128,10 @@ static void suggest_monitor(const struct resource_check *check, json_t *interval
 		return;
 	}
 	pick_unused_interval(intervals,
-			     duration_parse(check->resource->is_fence_device ? "60s" : wanted),
+			     duration_parse_ms(check->resource->is_fence_device ? "60s" : wanted),
 			     &interval);
 	suggest_new_op(check, "monitor", role, interval.data,
-		       xml_get_or(recommended, "timeout", DEFAULT_OP_TIMEOUT), false);
+		       xml_attr_or(recommended, "timeout", DEFAULT_OP_TIMEOUT), false);
 }
 
 /* One pass makes all suggestions about intervals, so that they do not collide with each other. */
@@ -141,7 +141,8 @@ static void rule_monitor_operations(const struct resource_check *check)
 
 	CIB_EACH_OPERATION(op, check->cib, check->resource)
 		if (is_recurring_monitor(op))
-			(void)reserve_interval(intervals, duration_parse(xml_get(op, "interval")));
+			(void)reserve_interval(intervals,
+					       duration_parse_ms(xml_get_attr(op, "interval")));
 	check->findings->current_rule = "monitor-missing";
 	if (!find_monitor(check, NULL, true)) {
 		findings_add(check->findings,
@@ -159,14 +160,14 @@ static void rule_monitor_operations(const struct resource_check *check)
 	}
 	check->findings->current_rule = "monitor-interval-twice";
 	CIB_EACH_OPERATION(op, check->cib, check->resource) {
-		const long long interval = duration_parse(xml_get(op, "interval"));
+		const long long interval = duration_parse_ms(xml_get_attr(op, "interval"));
 		AUTO_BUF struct buf unused = BUF_INIT;
 
 		if (!is_recurring_monitor(op) || interval < 0 || reserve_interval(seen, interval))
 			continue;
 		findings_add(check->findings,
 			     "two monitors of %s have the interval %s: Pacemaker runs only one",
-			     check->resource->id, xml_get(op, "interval"));
+			     check->resource->id, xml_get_attr(op, "interval"));
 		pick_unused_interval(intervals, interval, &unused);
 		suggest_op_change(check, op, "interval", unused.data);
 	}
@@ -174,13 +175,13 @@ static void rule_monitor_operations(const struct resource_check *check)
 
 static bool same_name_and_role(const xmlNode *a, const xmlNode *b)
 {
-	return xml_attr_equals(a, "name", xml_attr(b, "name")) &&
+	return xml_attr_equals(a, "name", xml_attr_or_empty(b, "name")) &&
 	       !promoted_role_or_null(a) == !promoted_role_or_null(b);
 }
 
 static long operation_depth(const xmlNode *recommended)
 {
-	return strtol(xml_get_or(recommended, "depth", "0"), NULL, 10);
+	return strtol(xml_attr_or(recommended, "depth", "0"), NULL, 10);
 }
 
 /* An agent recommends a timeout for each monitor depth. The deepest one up to OCF_CHECK_LEVEL applies. */
@@ -190,7 +191,7 @@ static bool matches_check_level(const struct resource_check *check, const xmlNod
 	const char *text = cib_own_instance_attr(check->cib, op, "OCF_CHECK_LEVEL");
 	const long level = text ? strtol(text, NULL, 10) : 0, depth = operation_depth(recommended);
 
-	XML_EACH(other, xml_first(check->metadata, "actions"), "action")
+	XML_EACH(other, xml_child(check->metadata, "actions"), "action")
 		if (same_name_and_role(other, recommended) && operation_depth(other) > depth &&
 		    operation_depth(other) <= level)
 			return false;
@@ -215,7 +216,7 @@ static const xmlNode *find_configured_op(const struct resource_check *check,
 static const char *operation_timeout(const struct cib *cib, const xmlNode *op)
 {
 	const xmlNode *const owners[] = {op, cib_section(cib, "op_defaults")};
-	const char *timeout = xml_get(op, "timeout");
+	const char *timeout = xml_get_attr(op, "timeout");
 
 	for (size_t i = 0; !timeout && i < ARRAY_SIZE(owners); i++) {
 		if (cib_meta_has_rule(cib, owners[i], "timeout"))
@@ -227,7 +228,7 @@ static const char *operation_timeout(const struct cib *cib, const xmlNode *op)
 
 static bool resource_uses_action(const struct resource_check *check, const xmlNode *recommended)
 {
-	const char *name = xml_attr(recommended, "name");
+	const char *name = xml_attr_or_empty(recommended, "name");
 
 	if (word_is_in(name, "start stop monitor"))
 		return !promoted_role_or_null(recommended) || check->resource->promotable;
@@ -241,24 +242,25 @@ static void rule_timeout_short(const struct resource_check *check)
 {
 	size_t count = 0;
 
-	XML_EACH(recommended, xml_first(check->metadata, "actions"), "action") {
+	XML_EACH(recommended, xml_child(check->metadata, "actions"), "action") {
 		const xmlNode *op = find_configured_op(check, recommended);
 		const char *timeout = operation_timeout(check->cib, op);
-		const char *wanted = xml_attr(recommended, "timeout");
-		const char *name = xml_attr(recommended, "name");
+		const char *wanted = xml_attr_or_empty(recommended, "timeout");
+		const char *name = xml_attr_or_empty(recommended, "name");
 		const bool recurs = !strcmp(name, "monitor");
 
 		if (!resource_uses_action(check, recommended) || (recurs && !op) || !timeout ||
-		    duration_parse(timeout) < 0 ||
-		    duration_parse(timeout) >= duration_parse(wanted))
+		    duration_parse_ms(timeout) < 0 ||
+		    duration_parse_ms(timeout) >= duration_parse_ms(wanted))
 			continue;
 		if (!count)
 			findings_add(check->findings,
 				     "%s has shorter timeouts than its agent recommends:",
 				     check->resource->id);
-		findings_add_text(check->findings, "%s %s%s %s instead of %s", count++ ? "," : "",
-				  name, promoted_role_or_null(recommended) ? " (Promoted)" : "",
-				  timeout, wanted);
+		findings_append_text(check->findings, "%s %s%s %s instead of %s",
+				     count++ ? "," : "", name,
+				     promoted_role_or_null(recommended) ? " (Promoted)" : "",
+				     timeout, wanted);
 		if (op)
 			suggest_op_change(check, op, "timeout", wanted);
 		else
@@ -268,27 +270,27 @@ static void rule_timeout_short(const struct resource_check *check)
 
 static void rule_notify_missing(const struct resource_check *check)
 {
-	const char *clone = xml_get(check->resource->clone, "id");
+	const char *clone = xml_get_attr(check->resource->clone, "id");
 	const xmlNode *pair = cib_meta_nvpair(check->cib, check->resource->element, "notify");
 
 	if (!clone || !agent_metadata_action(check->metadata, "notify", NULL) ||
-	    cib_parse_bool(xml_get(pair, "value"), false))
+	    cib_parse_bool(xml_get_attr(pair, "value"), false))
 		return;
 	findings_add(check->findings,
 		     "%s does not set notify=true, although its agent uses notifications", clone);
 	if (xml_enclosing(pair, "resources"))
-		findings_suggest_value(check->findings, pair, "true");
+		findings_suggest_nvpair(check->findings, pair, "true");
 	else
 		findings_suggest_meta(check->findings, check->resource->clone, "notify", "true");
 }
 
 /* An operation that is not configured still runs, with the settings of op_defaults. */
-static void check_inherited_on_fail(const struct resource_check *check, const char *name,
-				    const char *on_fail)
+static void check_unconfigured_op_on_fail(const struct resource_check *check, const char *name,
+					  const char *on_fail)
 {
 	const char *timeout = operation_timeout(check->cib, NULL);
-	const char *wanted = xml_get_or(agent_metadata_action(check->metadata, name, NULL),
-					"timeout", DEFAULT_OP_TIMEOUT);
+	const char *wanted = xml_attr_or(agent_metadata_action(check->metadata, name, NULL),
+					 "timeout", DEFAULT_OP_TIMEOUT);
 
 	if (!on_fail_is_manual(on_fail) ||
 	    cib_meta_has_rule(check->cib, cib_section(check->cib, "op_defaults"), "on-fail"))
@@ -300,7 +302,7 @@ static void check_inherited_on_fail(const struct resource_check *check, const ch
 		check->findings,
 		"%s inherits on-fail=%s from op_defaults for its %s operation: after a transient failure on every node, it stays down until a manual cleanup",
 		check->resource->id, on_fail, name);
-	if (timeout && duration_parse(timeout) > duration_parse(wanted))
+	if (timeout && duration_parse_ms(timeout) > duration_parse_ms(wanted))
 		wanted = timeout;
 	suggest_new_op(check, name, NULL, "0s", wanted, true);
 }
@@ -313,24 +315,25 @@ static void check_on_fail(const struct resource_check *check)
 	CIB_EACH_OPERATION(op, check->cib, check->resource) {
 		const xmlNode *pair =
 			cib_find_nvpair(check->cib, op, "meta_attributes", "on-fail") ?: inherited;
-		const char *own = xml_get(op, "on-fail"), *on_fail = own ?: xml_get(pair, "value");
+		const char *own = xml_get_attr(op, "on-fail"),
+			   *on_fail = own ?: xml_get_attr(pair, "value");
 
 		if (!on_fail_is_manual(on_fail) || !operation_is_enabled(check->cib, op) ||
 		    !(is_recurring_monitor(op) ||
-		      word_is_in(xml_attr(op, "name"), "start promote")))
+		      word_is_in(xml_attr_or_empty(op, "name"), "start promote")))
 			continue;
 		findings_add(
 			check->findings,
 			"%s has on-fail=%s for its %s operation: after a transient failure on every node, it stays down until a manual cleanup",
-			check->resource->id, on_fail, xml_get(op, "name"));
+			check->resource->id, on_fail, xml_get_attr(op, "name"));
 		if (own || pair == inherited)
 			suggest_op_change(check, op, "on-fail", "restart");
 		else
-			findings_suggest_value(check->findings, pair, "restart");
+			findings_suggest_nvpair(check->findings, pair, "restart");
 	}
-	check_inherited_on_fail(check, "start", xml_get(inherited, "value"));
+	check_unconfigured_op_on_fail(check, "start", xml_get_attr(inherited, "value"));
 	if (check->resource->promotable)
-		check_inherited_on_fail(check, "promote", xml_get(inherited, "value"));
+		check_unconfigured_op_on_fail(check, "promote", xml_get_attr(inherited, "value"));
 }
 
 static bool has_migration_threshold(const struct resource_check *check)
@@ -379,7 +382,7 @@ static bool precedes_vip_in_group(const struct resource_check *check)
 
 	for (const struct cib_resource *later = check->resource + 1;
 	     later < end && later->group && later->group == check->resource->group; later++)
-		if (cib_has_agent(later, "ocf:quorate:vip"))
+		if (resource_has_agent(later, "ocf:quorate:vip"))
 			return true;
 	return false;
 }
@@ -390,11 +393,11 @@ static bool precedes_vip_in_group(const struct resource_check *check)
  */
 static void rule_no_auto_recovery(const struct resource_check *check)
 {
-	const bool moves = cib_has_agent(check->resource, "ocf:quorate:vip") ||
-			   cib_has_agent(check->resource, "ocf:quorate:ipvs") ||
+	const bool moves = resource_has_agent(check->resource, "ocf:quorate:vip") ||
+			   resource_has_agent(check->resource, "ocf:quorate:ipvs") ||
 			   precedes_vip_in_group(check);
 
-	if (!moves && !cib_has_agent(check->resource, "ocf:quorate:track"))
+	if (!moves && !resource_has_agent(check->resource, "ocf:quorate:track"))
 		return;
 	check_on_fail(check);
 	if (moves)

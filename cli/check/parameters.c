@@ -19,14 +19,14 @@
 static void rule_parameter_unknown(const struct resource_check *check)
 {
 	const struct cib_resource *resource = check->resource;
-	const xmlNode *defined = xml_first(check->metadata, "parameters");
+	const xmlNode *defined = xml_child(check->metadata, "parameters");
 
 	XML_EACH(set, check->metadata ? resource->element : NULL, "instance_attributes") {
 		XML_EACH(pair, cib_resolve_id_ref(check->cib, set), "nvpair") {
-			const char *name = xml_get(pair, "name");
+			const char *name = xml_get_attr(pair, "name");
 
 			/* crm sets trace_* for any agent, so no metadata lists them. */
-			if (!name || xml_find(defined, "parameter", "name", name) ||
+			if (!name || xml_find_child(defined, "parameter", "name", name) ||
 			    starts_with(name, "trace_"))
 				continue;
 			findings_add(
@@ -42,11 +42,11 @@ static void rule_parameter_missing(const struct resource_check *check)
 {
 	const struct cib_resource *resource = check->resource;
 
-	XML_EACH(parameter, xml_first(check->metadata, "parameters"), "parameter") {
-		const char *name = xml_attr(parameter, "name");
+	XML_EACH(parameter, xml_child(check->metadata, "parameters"), "parameter") {
+		const char *name = xml_attr_or_empty(parameter, "name");
 
 		if (!xml_attr_equals(parameter, "required", "1") ||
-		    xml_first(parameter, "deprecated") || cib_parameter(check->cib, resource, name))
+		    xml_child(parameter, "deprecated") || cib_parameter(check->cib, resource, name))
 			continue;
 		findings_add(check->findings, "%s lacks required parameter %s and cannot start",
 			     resource->id, name);
@@ -60,8 +60,8 @@ static void rule_parameter_missing(const struct resource_check *check)
  */
 static const char *unique_group(const xmlNode *parameter)
 {
-	return xml_get_or(parameter, "unique-group",
-			  xml_attr_equals(parameter, "unique", "1") ? "" : NULL);
+	return xml_attr_or(parameter, "unique-group",
+			   xml_attr_equals(parameter, "unique", "1") ? "" : NULL);
 }
 
 /*
@@ -75,13 +75,13 @@ static const char *build_unique_key(const struct cib *cib, const struct cib_reso
 
 	buf_addf(key, "%s:%s\n%s", resource->provider, resource->type, group);
 	XML_EACH(parameter, first->parent, "parameter") {
-		const char *name = xml_attr(parameter, "name"), *own;
+		const char *name = xml_attr_or_empty(parameter, "name"), *own;
 
 		if (!unique_group(parameter) || strcmp(unique_group(parameter), group) != 0)
 			continue;
 		own = cib_parameter(cib, resource, name);
 		buf_addf(key, "\n%s",
-			 own ? own : xml_attr(xml_first(parameter, "content"), "default"));
+			 own ? own : xml_attr_or_empty(xml_child(parameter, "content"), "default"));
 		if (own && !set && !strstr(name, "pass"))
 			set = name;
 	}
@@ -99,7 +99,7 @@ static void report_duplicate_values(const struct check_input *input,
 	const xmlNode *metadata = agent_catalog_find(&input->agent_catalog, resource->agent);
 	const char *checked = NULL;
 
-	XML_EACH(parameter, xml_first(metadata, "parameters"), "parameter") {
+	XML_EACH(parameter, xml_child(metadata, "parameters"), "parameter") {
 		const char *group = unique_group(parameter), *name, *owner;
 		AUTO_BUF struct buf key = BUF_INIT;
 
@@ -133,7 +133,7 @@ static long long parameter_rsync_port(const struct cib *cib, const struct cib_re
 	const char *text = cib_parameter(cib, resource, "port");
 	long long port = RSYNC_AGENT_DEFAULT_PORT;
 
-	if (!cib_has_agent(resource, "ocf:quorate:rsync") ||
+	if (!resource_has_agent(resource, "ocf:quorate:rsync") ||
 	    (transport && !strcmp(transport, "ssh")))
 		return 0;
 	if (text && *text && num_parse(text, 1, TCP_PORT_COUNT - 1, &port))
@@ -165,7 +165,7 @@ static void rule_rsync_port_conflict(const struct check_input *input, struct fin
 			"rsync resources %s and %s both use port %lld: only one of them can be promoted on a node",
 			users[port], resource->id, port);
 		findings_suggest_parameter(findings, resource->element, "port",
-					   num_text(unused, text));
+					   num_format(unused, text));
 	}
 }
 
@@ -194,7 +194,7 @@ static bool may_exclude_path(const char *list, const char *path)
 static const char *parameter_rsync_directory(const struct cib *cib,
 					     const struct cib_resource *resource)
 {
-	return cib_has_agent(resource, "ocf:quorate:rsync") ?
+	return resource_has_agent(resource, "ocf:quorate:rsync") ?
 		       cib_parameter(cib, resource, "directory") :
 		       NULL;
 }
@@ -236,8 +236,9 @@ static const char *parameter_or_default(const struct cib *cib, const struct cib_
 }
 
 /* Reports what two databases on one node must not share, apart from the unique parameters. */
-static void compare_mysql_settings(const struct cib *cib, const struct cib_resource *first,
-				   const struct cib_resource *second, struct findings *findings)
+static void report_shared_mysql_settings(const struct cib *cib, const struct cib_resource *first,
+					 const struct cib_resource *second,
+					 struct findings *findings)
 {
 	static const struct mysql_setting {
 		const char *name, *default_value, *conflict_effect;
@@ -277,15 +278,15 @@ static void rule_mysql_setting_shared(const struct resource_check *check)
 	const struct cib *cib = check->cib;
 	const size_t before = check->findings->count;
 
-	if (!cib_has_agent(check->resource, "ocf:quorate:mysql"))
+	if (!resource_has_agent(check->resource, "ocf:quorate:mysql"))
 		return;
 	for (const struct cib_resource *first = cib->resources;
 	     first < check->resource && check->findings->count == before; first++)
-		if (cib_has_agent(first, "ocf:quorate:mysql") &&
+		if (resource_has_agent(first, "ocf:quorate:mysql") &&
 		    lists_overlap(cib_parameter(cib, first, "node_list"),
 				  cib_parameter(cib, check->resource, "node_list"), " ,\t\n",
 				  "= ,\t\n"))
-			compare_mysql_settings(cib, first, check->resource, check->findings);
+			report_shared_mysql_settings(cib, first, check->resource, check->findings);
 }
 
 /* Pacemaker 2 prints a line break as "\n" and computes the CIB's checksum over that form; 3.0 does not. */
@@ -302,16 +303,16 @@ static void rule_nvpair_breaks_upgrade(const struct check_input *input, struct f
 		return;
 	XML_EACH_IN_TREE(node, input->cib.configuration) {
 		if (!xml_is(node, "nvpair") ||
-		    !checksum_differs_in_pacemaker3(xml_attr(node, "value")))
+		    !checksum_differs_in_pacemaker3(xml_attr_or_empty(node, "value")))
 			continue;
 		findings_add(
 			findings,
 			"%s contains an apostrophe or a line break: during an upgrade from Pacemaker 2 to 3 the nodes will reject each other's CIB",
-			xml_attr(node, "id"));
+			xml_attr_or_empty(node, "id"));
 		findings_add_fix(
 			findings,
 			"cibadmin --query --xpath '//nvpair[@id=\"%s\"]'   # then remove the character",
-			xml_attr(node, "id"));
+			xml_attr_or_empty(node, "id"));
 	}
 }
 

@@ -28,12 +28,12 @@ static void suggest_quorum_option(struct findings *findings, const char *option,
 									  FIX_OTHER;
 
 	if (findings->use_crmsh)
-		findings_suggest_fix(
+		findings_add_fix_of_kind(
 			findings, kind,
 			"crm corosync set quorum.%s %d && crm corosync push && crm corosync reload",
 			option, value);
 	else
-		findings_suggest_fix(
+		findings_add_fix_of_kind(
 			findings, kind,
 			"sed -i -e '/^[[:space:]]*%s:/d' -e '/^quorum/a %s: %d' " COROSYNC_CONF_PATH
 			" && pcs cluster sync corosync && pcs cluster reload corosync",
@@ -124,7 +124,7 @@ static void rule_quorum_ignored(const struct check_input *input, struct findings
 		quorum_option_enabled(input, "two_node") ?
 			"; with two_node, the surviving node keeps quorum anyway" :
 			"");
-	findings_suggest_value(findings, policy, "stop");
+	findings_suggest_nvpair(findings, policy, "stop");
 }
 
 static void rule_failover_slow(const struct check_input *input, struct findings *findings)
@@ -134,13 +134,13 @@ static void rule_failover_slow(const struct check_input *input, struct findings 
 		corosync_recommended_timeouts(&input->corosync);
 
 	if (!corosync_node_count(&input->corosync) ||
-	    timeouts.failure_detection <= SLOW_DETECTION_THRESHOLD_MS)
+	    timeouts.failure_detection_ms <= SLOW_DETECTION_THRESHOLD_MS)
 		return;
 	findings_add(
 		findings,
 		"detecting a node failure takes %.1f s (Corosync's token and consensus timeouts), which delays every failover; a token timeout of %lld ms reduces it to %.1f s",
-		(double)timeouts.failure_detection / 1000, recommended.token,
-		(double)recommended.failure_detection / 1000);
+		(double)timeouts.failure_detection_ms / 1000, recommended.token_ms,
+		(double)recommended.failure_detection_ms / 1000);
 	findings_add_fix(findings,
 			 findings->use_crmsh ? SET_TOKEN_CRM_COMMAND : SET_TOKEN_PCS_COMMAND);
 }

@@ -42,7 +42,7 @@ void check_input_run_tools(struct check_input *input)
 	/* An older crm_verify would report valid new syntax as errors. */
 	if (input->cib.tool_support == CIB_TOOLS_COMPATIBLE)
 		run_crm_verify(input);
-	resource_links_read(&input->cib, &input->resource_links);
+	dependencies_read(&input->cib, &input->dependencies);
 }
 
 static void rule_tools_unavailable(const struct check_input *input, struct findings *findings)
@@ -79,7 +79,7 @@ static void rule_configuration_invalid(const struct check_input *input, struct f
 			continue;
 		/* fence-device-missing and monitor-interval-twice report these, with a fix. */
 		if (!error || strstr(error, "STONITH") || strstr(error, " fencing ") ||
-		    strstr(error, " is duplicate of ") || !json_add_key(reported, error))
+		    strstr(error, " is duplicate of ") || !json_add_to_set(reported, error))
 			continue;
 		findings_add(findings, "crm_verify reports an error: %s",
 			     error + strlen("error: "));
@@ -127,7 +127,7 @@ void check_input_release(struct check_input *input)
 	agent_catalog_release(&input->agent_catalog);
 	record_release(&input->corosync);
 	record_release(&input->host_facts);
-	resource_links_release(&input->resource_links);
+	dependencies_release(&input->dependencies);
 	state_release(&input->state);
 	buf_release(&input->crm_verify_output);
 }

@@ -16,11 +16,11 @@
 struct check_input {
 	struct cib cib;
 	struct agent_catalog agent_catalog;
-	struct record corosync;	  /* Corosync's settings (cluster/corosync_conf.h) */
-	struct record host_facts; /* facts about one node's host (host/host.h) */
-	long long cib_time;	  /* when the configuration was read, in seconds since 1970 */
-	struct deadline deadline; /* for Pacemaker's tools */
-	struct resource_links resource_links;
+	struct record corosync;	   /* Corosync's settings (cluster/corosync_conf.h) */
+	struct record host_facts;  /* facts about one node's host (host/host.h) */
+	long long cib_timestamp_s; /* when the configuration was read, in seconds since 1970 */
+	struct deadline deadline;  /* for Pacemaker's tools */
+	struct dependencies dependencies;
 	struct cluster_state state;
 	struct buf crm_verify_output; /* from crm_verify */
 	struct fault tool_fault;      /* why crm_mon or crm_verify could not be run */

@@ -15,17 +15,17 @@
 
 const xmlNode *cib_section(const struct cib *cib, const char *name)
 {
-	return xml_first(cib->configuration, name);
+	return xml_child(cib->configuration, name);
 }
 
 const xmlNode *cib_node(const struct cib *cib, const char *name)
 {
-	return xml_find(cib_section(cib, "nodes"), "node", "uname", name);
+	return xml_find_child(cib_section(cib, "nodes"), "node", "uname", name);
 }
 
 const char *cib_promoted_role_name(const struct cib *cib)
 {
-	const char *schema = xml_attr(cib->root, "validate-with");
+	const char *schema = xml_attr_or_empty(cib->root, "validate-with");
 	const bool old = strstr(schema, "pacemaker-") && strverscmp(schema, "pacemaker-3.7") < 0;
 
 	return old ? "Master" : "Promoted";
@@ -51,7 +51,7 @@ const xmlNode *cib_element(const struct cib *cib, const char *id)
 
 const xmlNode *cib_resolve_id_ref(const struct cib *cib, const xmlNode *node)
 {
-	const char *id = xml_get(node, "id-ref");
+	const char *id = xml_get_attr(node, "id-ref");
 
 	return id ? cib_element(cib, id) : node;
 }
@@ -82,7 +82,7 @@ static const xmlNode *cib_nvpair_in_set(const struct cib *cib, const xmlNode *se
 		const xmlNode *target = cib_resolve_id_ref(cib, pair);
 
 		/* A reference may give the value another name. */
-		if (xml_attr_equals(xml_get(pair, "name") ? pair : target, "name", name))
+		if (xml_attr_equals(xml_get_attr(pair, "name") ? pair : target, "name", name))
 			return target;
 	}
 	return NULL;
@@ -99,7 +99,7 @@ const xmlNode *cib_find_nvpair(const struct cib *cib, const xmlNode *node, const
 		const xmlNode *pair = cib_nvpair_in_set(cib, one, name);
 		const long score = xml_attr_equals(one, "id", "cib-bootstrap-options") ?
 					   CIB_INFINITY + 1 :
-					   cib_parse_score(xml_get(one, "score"));
+					   cib_parse_score(xml_get_attr(one, "score"));
 
 		if (pair && (!best || score > best_score)) {
 			best = pair;
@@ -111,12 +111,12 @@ const xmlNode *cib_find_nvpair(const struct cib *cib, const xmlNode *node, const
 
 const char *cib_own_meta(const struct cib *cib, const xmlNode *node, const char *name)
 {
-	return xml_get(cib_find_nvpair(cib, node, "meta_attributes", name), "value");
+	return xml_get_attr(cib_find_nvpair(cib, node, "meta_attributes", name), "value");
 }
 
 const char *cib_own_instance_attr(const struct cib *cib, const xmlNode *node, const char *name)
 {
-	return xml_get(cib_find_nvpair(cib, node, "instance_attributes", name), "value");
+	return xml_get_attr(cib_find_nvpair(cib, node, "instance_attributes", name), "value");
 }
 
 bool cib_meta_has_rule(const struct cib *cib, const xmlNode *node, const char *name)
@@ -124,26 +124,26 @@ bool cib_meta_has_rule(const struct cib *cib, const xmlNode *node, const char *n
 	XML_EACH(reference, node, "meta_attributes") {
 		const xmlNode *one = cib_resolve_id_ref(cib, reference);
 
-		if (xml_first(one, "rule") && cib_nvpair_in_set(cib, one, name))
+		if (xml_child(one, "rule") && cib_nvpair_in_set(cib, one, name))
 			return true;
 	}
 	return false;
 }
 
-const xmlNode *cib_node_flag_nvpair(const struct cib *cib, const char *node, const char *name)
+const xmlNode *cib_true_node_attr_nvpair(const struct cib *cib, const char *node, const char *name)
 {
 	const xmlNode *owners[2] = {NULL, NULL};
 
 	XML_EACH(state, cib->status, "node_state")
 		if (xml_attr_equals(state, "uname", node))
-			owners[0] = xml_first(state, "transient_attributes");
+			owners[0] = xml_child(state, "transient_attributes");
 	XML_EACH(entry, cib_section(cib, "nodes"), "node")
 		if (xml_attr_equals(entry, "uname", node))
 			owners[1] = entry;
 	for (size_t i = 0; i < ARRAY_SIZE(owners); i++) {
 		const xmlNode *pair = cib_find_nvpair(cib, owners[i], "instance_attributes", name);
 
-		if (cib_parse_bool(xml_get(pair, "value"), false))
+		if (cib_parse_bool(xml_get_attr(pair, "value"), false))
 			return pair;
 	}
 	return NULL;
@@ -156,7 +156,7 @@ const xmlNode *cib_option_nvpair(const struct cib *cib, const char *name)
 
 const char *cib_option(const struct cib *cib, const char *name)
 {
-	return xml_get(cib_option_nvpair(cib, name), "value");
+	return xml_get_attr(cib_option_nvpair(cib, name), "value");
 }
 
 void cib_set_option(struct cib *cib, const char *name, const char *value)
@@ -177,7 +177,7 @@ void cib_set_option(struct cib *cib, const char *name, const char *value)
 	xml_set_attr(pair, "value", value);
 }
 
-const xmlNode *cib_placement_strategy(const struct cib *cib)
+const xmlNode *cib_nondefault_placement_nvpair(const struct cib *cib)
 {
 	const xmlNode *pair = cib_option_nvpair(cib, "placement-strategy");
 
@@ -195,7 +195,7 @@ const xmlNode *cib_fencing_nvpair(const struct cib *cib, const char *name)
 
 const char *cib_fencing_option(const struct cib *cib, const char *name)
 {
-	return xml_get(cib_fencing_nvpair(cib, name), "value");
+	return xml_get_attr(cib_fencing_nvpair(cib, name), "value");
 }
 
 bool cib_is_resource(const xmlNode *node)
@@ -208,7 +208,7 @@ bool cib_is_resource(const xmlNode *node)
 static const xmlNode *cib_inherited_nvpair(const struct cib *cib, const xmlNode *resource,
 					   const char *set, const char *name)
 {
-	const xmlNode *template = cib_element(cib, xml_get(resource, "template"));
+	const xmlNode *template = cib_element(cib, xml_get_attr(resource, "template"));
 	const xmlNode *pair = cib_find_nvpair(cib, resource, set, name) ?:
 				      cib_find_nvpair(cib, template, set, name);
 
@@ -228,7 +228,7 @@ const char *cib_nvpair_owner(const xmlNode *pair)
 {
 	const xmlNode *owner = pair->parent->parent;
 
-	return xml_get_or(owner, "id", (const char *)owner->name);
+	return xml_attr_or(owner, "id", (const char *)owner->name);
 }
 
 const xmlNode *cib_unmanaged_nvpair(const struct cib *cib, const xmlNode *resource)
@@ -236,23 +236,23 @@ const xmlNode *cib_unmanaged_nvpair(const struct cib *cib, const xmlNode *resour
 	const xmlNode *managed = cib_meta_nvpair(cib, resource, "is-managed");
 	const xmlNode *maintenance = cib_meta_nvpair(cib, resource, "maintenance");
 
-	if (cib_parse_bool(xml_get(maintenance, "value"), false))
+	if (cib_parse_bool(xml_get_attr(maintenance, "value"), false))
 		return maintenance;
 	if (xml_attr_equals(managed, "value", "default"))
 		return NULL;
-	return cib_parse_bool(xml_get(managed, "value"), true) ? NULL : managed;
+	return cib_parse_bool(xml_get_attr(managed, "value"), true) ? NULL : managed;
 }
 
 const char *cib_parameter(const struct cib *cib, const struct cib_resource *resource,
 			  const char *name)
 {
-	return xml_get(cib_inherited_nvpair(cib, resource->element, "instance_attributes", name),
-		       "value");
+	return xml_get_attr(
+		cib_inherited_nvpair(cib, resource->element, "instance_attributes", name), "value");
 }
 
 const char *cib_meta(const struct cib *cib, const struct cib_resource *resource, const char *name)
 {
-	return xml_get(cib_meta_nvpair(cib, resource->element, name), "value");
+	return xml_get_attr(cib_meta_nvpair(cib, resource->element, name), "value");
 }
 
 const char *cib_promoted_max(const struct cib *cib, const struct cib_resource *resource)
@@ -262,15 +262,15 @@ const char *cib_promoted_max(const struct cib *cib, const struct cib_resource *r
 
 static const xmlNode *cib_operations(const struct cib *cib, const xmlNode *resource)
 {
-	return cib_resolve_id_ref(cib, xml_first(resource, "operations"));
+	return cib_resolve_id_ref(cib, xml_child(resource, "operations"));
 }
 
 static bool overrides_operation(const xmlNode *own, const xmlNode *inherited)
 {
 	XML_EACH(op, own, "op")
-		if (xml_attr_equals(op, "name", xml_attr(inherited, "name")) &&
-		    role_is_promoted(xml_get(op, "role")) ==
-			    role_is_promoted(xml_get(inherited, "role")))
+		if (xml_attr_equals(op, "name", xml_attr_or_empty(inherited, "name")) &&
+		    role_is_promoted(xml_get_attr(op, "role")) ==
+			    role_is_promoted(xml_get_attr(inherited, "role")))
 			return true;
 	return false;
 }
@@ -279,15 +279,15 @@ const xmlNode *cib_next_operation(const struct cib *cib, const struct cib_resour
 				  const xmlNode *after)
 {
 	const xmlNode *own = cib_operations(cib, resource->element);
-	const xmlNode *op = after ? xml_next(after, "op") : xml_first(own, "op");
+	const xmlNode *op = after ? xml_next_sibling(after, "op") : xml_child(own, "op");
 
 	if (!after || after->parent == own) {
 		if (op || own == cib_operations(cib, resource->template))
 			return op;
-		op = xml_first(cib_operations(cib, resource->template), "op");
+		op = xml_child(cib_operations(cib, resource->template), "op");
 	}
 	while (op && overrides_operation(own, op))
-		op = xml_next(op, "op");
+		op = xml_next_sibling(op, "op");
 	return op;
 }
 
@@ -316,10 +316,10 @@ const char *cib_top_resource_id(const struct cib *cib, const char *id)
 
 	while (node && cib_is_resource(node->parent))
 		node = node->parent;
-	return xml_get_or(node, "id", id);
+	return xml_attr_or(node, "id", id);
 }
 
-bool cib_is_in_resource(const xmlNode *resource, const char *id)
+bool resource_or_ancestor_has_id(const xmlNode *resource, const char *id)
 {
 	for (; cib_is_resource(resource); resource = resource->parent)
 		if (xml_attr_equals(resource, "id", id))
@@ -337,20 +337,20 @@ bool cib_parse_bool(const char *text, bool fallback)
 	return text ? word_is_in_nocase(text, "true yes on 1 y t") : fallback;
 }
 
-bool cib_has_agent(const struct cib_resource *resource, const char *agent)
+bool resource_has_agent(const struct cib_resource *resource, const char *agent)
 {
 	return !strcmp(resource->agent, agent);
 }
 
 static int cib_add_primitive(struct cib *cib, const xmlNode *node)
 {
-	const xmlNode *template = cib_element(cib, xml_get(node, "template"));
+	const xmlNode *template = cib_element(cib, xml_get_attr(node, "template"));
 	const xmlNode *agent = template ? template : node;
 	struct cib_resource resource = {
-		.id = xml_attr(node, "id"),
-		.class = xml_attr(agent, "class"),
-		.provider = xml_attr(agent, "provider"),
-		.type = xml_attr(agent, "type"),
+		.id = xml_attr_or_empty(node, "id"),
+		.class = xml_attr_or_empty(agent, "class"),
+		.provider = xml_attr_or_empty(agent, "provider"),
+		.type = xml_attr_or_empty(agent, "type"),
 		.element = node,
 		.template = template,
 		.group = xml_enclosing(node, "group"),
@@ -362,8 +362,8 @@ static int cib_add_primitive(struct cib *cib, const xmlNode *node)
 		xml_is(resource.clone, "master") ||
 		cib_parse_bool(cib_own_meta(cib, resource.clone, "promotable"), false);
 	XML_EACH(container, xml_enclosing(node, "bundle"), NULL)
-		if (cib_parse_score(
-			    xml_get_or(container, "promoted-max", xml_get(container, "masters"))))
+		if (cib_parse_score(xml_attr_or(container, "promoted-max",
+						xml_get_attr(container, "masters"))))
 			resource.promotable = true;
 	if (asprintf(&resource.agent, "%s:%s:%s", resource.class, resource.provider,
 		     resource.type) < 0)
@@ -379,15 +379,15 @@ static int cib_add_primitive(struct cib *cib, const xmlNode *node)
  */
 static bool cib_defines_id(const xmlNode *node)
 {
-	return xml_get(node, "id") && !xml_is(node, "node") && !xml_is(node, "resource_ref") &&
+	return xml_get_attr(node, "id") && !xml_is(node, "node") && !xml_is(node, "resource_ref") &&
 	       !xml_is(node, "obj_ref") && !xml_enclosing(node, "acls");
 }
 
 static int cib_build_index(struct cib *cib)
 {
 	const xmlNode *top = cib_section(cib, "resources");
-	const size_t count = xml_count(cib->configuration, NULL);
-	const size_t primitives = xml_count(top, "primitive");
+	const size_t count = xml_count_in_tree(cib->configuration, NULL);
+	const size_t primitives = xml_count_in_tree(top, "primitive");
 
 	cib->elements = calloc(count + 1, sizeof(const xmlNode *));
 	cib->resources = calloc(primitives + 1, sizeof(*cib->resources));
@@ -397,13 +397,13 @@ static int cib_build_index(struct cib *cib)
 	XML_EACH_IN_TREE(node, cib->configuration) {
 		if (!cib_defines_id(node))
 			continue;
-		hash_index_add(&cib->elements_by_id, hash_text(xml_get(node, "id")),
+		hash_index_add(&cib->elements_by_id, hash_text(xml_get_attr(node, "id")),
 			       cib->element_count);
 		cib->elements[cib->element_count++] = node;
 	}
 	XML_EACH_IN_TREE(node, cib->configuration) {
-		const xmlNode *target =
-			cib_element(cib, xml_get_or(node, "id-ref", xml_get(node, "reference")));
+		const xmlNode *target = cib_element(
+			cib, xml_attr_or(node, "id-ref", xml_get_attr(node, "reference")));
 
 		if (target)
 			((xmlNode *)target)->_private = cib->document;
@@ -423,8 +423,8 @@ int cib_parse(const char *text, size_t length, struct fault *fault, struct cib *
 	if (r)
 		return r;
 	cib.root = xmlDocGetRootElement(cib.document);
-	cib.configuration = xml_is(cib.root, "cib") ? xml_first(cib.root, "configuration") : NULL;
-	cib.status = xml_first(cib.root, "status");
+	cib.configuration = xml_is(cib.root, "cib") ? xml_child(cib.root, "configuration") : NULL;
+	cib.status = xml_child(cib.root, "status");
 	if (!cib.configuration)
 		return fault_set(
 			fault, FAULT_GENERIC, -EBADMSG,
@@ -469,7 +469,7 @@ static long long duration_parse_iso8601(const char *text)
 	return total * 1000;
 }
 
-long long duration_parse(const char *text)
+long long duration_parse_ms(const char *text)
 {
 	long long milliseconds;
 

@@ -69,7 +69,7 @@ const char *cib_fencing_option(const struct cib *cib, const char *name);
 /* Return the <nvpair> of such an option, and that which enables placement by utilization; or NULL. */
 const xmlNode *cib_option_nvpair(const struct cib *cib, const char *name);
 const xmlNode *cib_fencing_nvpair(const struct cib *cib, const char *name);
-const xmlNode *cib_placement_strategy(const struct cib *cib);
+const xmlNode *cib_nondefault_placement_nvpair(const struct cib *cib);
 
 /* Sets a cluster option in this copy of the CIB, unless the value is NULL. */
 void cib_set_option(struct cib *cib, const char *name, const char *value);
@@ -99,7 +99,7 @@ const char *cib_own_instance_attr(const struct cib *cib, const xmlNode *node, co
 bool cib_meta_has_rule(const struct cib *cib, const xmlNode *node, const char *name);
 
 /* Returns the <nvpair> that sets a node's boolean attribute to true, preferring a transient one; or NULL. */
-const xmlNode *cib_node_flag_nvpair(const struct cib *cib, const char *node, const char *name);
+const xmlNode *cib_true_node_attr_nvpair(const struct cib *cib, const char *node, const char *name);
 
 #define CIB_EACH_PRIMITIVE(primitive, cib)                                                         \
 	for (const struct cib_resource *(primitive) = (cib)->resources;                            \
@@ -136,7 +136,7 @@ const char *cib_top_resource_id(const struct cib *cib, const char *id);
 bool cib_is_resource(const xmlNode *node);
 
 /* Returns whether the resource element, or a resource that contains it, has that id. */
-bool cib_is_in_resource(const xmlNode *resource, const char *id);
+bool resource_or_ancestor_has_id(const xmlNode *resource, const char *id);
 
 /* Parse a boolean, a score and a role as Pacemaker does. NULL gives `fallback`, 0 and false. */
 bool cib_parse_bool(const char *text, bool fallback);
@@ -146,7 +146,7 @@ bool role_is_promoted(const char *role);
 /* Returns the first fence device, or NULL. */
 const struct cib_resource *cib_any_fence_device(const struct cib *cib);
 
-bool cib_has_agent(const struct cib_resource *resource, const char *agent);
+bool resource_has_agent(const struct cib_resource *resource, const char *agent);
 
 /* Parses "90s", "2min" or "PT1M30S". Returns milliseconds, or -1 if the text is NULL or invalid. */
-long long duration_parse(const char *text);
+long long duration_parse_ms(const char *text);

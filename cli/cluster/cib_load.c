@@ -49,7 +49,7 @@ struct cib_size {
 	const struct cib *cib;
 	long long
 		*tag_member_counts; /* by cib_element_index(): the resources of a tag or template */
-	long long elements, nodes, instances, max_instances_per_resource, constraint_pairs,
+	long long elements, nodes, instances, max_instances_per_resource, expanded_constraints,
 		status_entries;
 };
 
@@ -59,10 +59,10 @@ static long long bundle_replicas(const xmlNode *bundle)
 
 	XML_EACH(container, bundle, NULL) {
 		const char *promoted =
-			xml_get_or(container, "promoted-max", xml_get(container, "masters"));
+			xml_attr_or(container, "promoted-max", xml_get_attr(container, "masters"));
 
-		replicas =
-			MAX(replicas, cib_parse_score(xml_get_or(container, "replicas", promoted)));
+		replicas = MAX(replicas,
+			       cib_parse_score(xml_attr_or(container, "replicas", promoted)));
 	}
 	return replicas;
 }
@@ -71,19 +71,20 @@ static long long bundle_replicas(const xmlNode *bundle)
 static long long clone_max(const struct cib_size *size, const xmlNode *clone)
 {
 	const xmlNode *pair = cib_meta_nvpair(size->cib, clone, "clone-max");
-	long long copies = pair ? cib_parse_score(xml_get(pair, "value")) : size->nodes;
+	long long copies = pair ? cib_parse_score(xml_get_attr(pair, "value")) : size->nodes;
 
 	XML_EACH(set, clone, "meta_attributes")
 		XML_EACH(other, cib_resolve_id_ref(size->cib, set), "nvpair")
 			if (xml_attr_equals(other, "name", "clone-max"))
-				copies = MAX(copies, cib_parse_score(xml_get(other, "value")));
+				copies = MAX(copies, cib_parse_score(xml_get_attr(other, "value")));
 	return MAX(copies, 1);
 }
 
 static void count_instances(struct cib_size *size)
 {
 	XML_EACH(top, cib_section(size->cib, "resources"), NULL) {
-		long long count = xml_is(top, "primitive") + (long long)xml_count(top, "primitive");
+		long long count =
+			xml_is(top, "primitive") + (long long)xml_count_in_tree(top, "primitive");
 
 		if (xml_is(top, "bundle"))
 			count = bundle_replicas(top);
@@ -99,9 +100,10 @@ static void count_instances(struct cib_size *size)
 static void count_status_entries(struct cib_size *size)
 {
 	XML_EACH(node, size->cib->status, "node_state") {
-		size->status_entries +=
-			(long long)(xml_count(node, "lrm_rsc_op") + xml_count(node, "nvpair"));
-		size->instances = MAX(size->instances, (long long)xml_count(node, "lrm_resource"));
+		size->status_entries += (long long)(xml_count_in_tree(node, "lrm_rsc_op") +
+						    xml_count_in_tree(node, "nvpair"));
+		size->instances =
+			MAX(size->instances, (long long)xml_count_in_tree(node, "lrm_resource"));
 	}
 }
 
@@ -111,26 +113,28 @@ static long long tag_member_count(const struct cib_size *size, const char *id)
 }
 
 /* Returns an upper bound for the pairs into which Pacemaker expands a constraint. */
-static long long count_constraint_pairs(const struct cib_size *size, const xmlNode *constraint)
+static long long count_expanded_constraints(const struct cib_size *size, const xmlNode *constraint)
 {
-	const char *dependent = xml_get_or(constraint, "rsc", xml_get(constraint, "then"));
-	const char *primary = xml_get_or(constraint, "with-rsc", xml_get(constraint, "first"));
+	const char *dependent = xml_attr_or(constraint, "rsc", xml_get_attr(constraint, "then"));
+	const char *primary =
+		xml_attr_or(constraint, "with-rsc", xml_get_attr(constraint, "first"));
 	long long pairs = tag_member_count(size, dependent) * tag_member_count(size, primary),
 		  previous = 0;
 
-	if (xml_get(constraint, "rsc-pattern"))
+	if (xml_get_attr(constraint, "rsc-pattern"))
 		pairs = size->instances;
 	XML_EACH(reference, constraint, "resource_set") {
 		const xmlNode *set = cib_resolve_id_ref(size->cib, reference);
 		long long members = 0;
 
 		XML_EACH(member, set, "resource_ref")
-			members += tag_member_count(size, xml_get(member, "id"));
+			members += tag_member_count(size, xml_get_attr(member, "id"));
 		pairs += members * MAX(previous, 1);
 		/* These relate every member to every other one. */
 		if (xml_attr_equals(constraint, "kind", "Serialize") ||
 		    (xml_is(constraint, "rsc_colocation") &&
-		     cib_parse_score(xml_get_or(set, "score", xml_get(constraint, "score"))) < 0))
+		     cib_parse_score(xml_attr_or(set, "score", xml_get_attr(constraint, "score"))) <
+			     0))
 			pairs += members * members / 2;
 		previous = members;
 		if (members > EXPANDED_CONSTRAINTS_MAX || pairs > EXPANDED_CONSTRAINTS_MAX)
@@ -198,7 +202,7 @@ int check_xml_limits(const char *bytes, size_t length, struct fault *fault)
 	return r;
 }
 
-static int check_cib_size(const struct cib_size *size, struct fault *fault)
+static int check_measured_size(const struct cib_size *size, struct fault *fault)
 {
 	const struct size_limit limits[] = {
 		{size->nodes, NODES_MAX, "nodes"},
@@ -207,7 +211,7 @@ static int check_cib_size(const struct cib_size *size, struct fault *fault)
 		 "instances in one group, clone or bundle"},
 		{size->instances > INSTANCES_MAX ? 0 : size->instances * size->nodes,
 		 INSTANCE_NODE_PAIRS_MAX, "combinations of an instance and a node"},
-		{size->constraint_pairs, EXPANDED_CONSTRAINTS_MAX,
+		{size->expanded_constraints, EXPANDED_CONSTRAINTS_MAX,
 		 "constraints, with sets, tags and patterns expanded"},
 		{size->status_entries, STATUS_ENTRIES_MAX, "operation results and node attributes"},
 		{size->elements, XML_ELEMENTS_MAX, "configuration elements"},
@@ -228,9 +232,10 @@ static int check_cib_limits(const struct cib *cib, struct fault *fault)
 	XML_EACH_IN_TREE(element, cib->configuration) {
 		size.elements++;
 		if (xml_is(element, "obj_ref"))
-			tagged_counts[cib_element_index(cib, xml_get(element->parent, "id"))]++;
-		if (xml_get(element, "template"))
-			tagged_counts[cib_element_index(cib, xml_get(element, "template"))]++;
+			tagged_counts[cib_element_index(cib,
+							xml_get_attr(element->parent, "id"))]++;
+		if (xml_get_attr(element, "template"))
+			tagged_counts[cib_element_index(cib, xml_get_attr(element, "template"))]++;
 		if (xml_is(element, "bundle"))
 			remote += bundle_replicas(element);
 		else if (xml_attr_equals(element, "name", "remote-node") ||
@@ -242,21 +247,21 @@ static int check_cib_limits(const struct cib *cib, struct fault *fault)
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
 		size.nodes += !xml_attr_equals(node, "type", "remote");
 	size.nodes = MAX(MAX(size.nodes + remote,
-			     (long long)xml_count(cib_section(cib, "nodes"), "node")),
-			 (long long)xml_count(cib->status, "node_state"));
+			     (long long)xml_count_in_tree(cib_section(cib, "nodes"), "node")),
+			 (long long)xml_count_in_tree(cib->status, "node_state"));
 	count_instances(&size);
 	count_status_entries(&size);
 	XML_EACH(constraint, cib_section(cib, "constraints"), NULL)
-		if (size.constraint_pairs <= EXPANDED_CONSTRAINTS_MAX)
-			size.constraint_pairs += count_constraint_pairs(&size, constraint);
-	return check_cib_size(&size, fault);
+		if (size.expanded_constraints <= EXPANDED_CONSTRAINTS_MAX)
+			size.expanded_constraints += count_expanded_constraints(&size, constraint);
+	return check_measured_size(&size, fault);
 }
 
 void skip_probes_if_too_many(struct cib *cib)
 {
-	const size_t needed = cib->resource_count * xml_count(cib->status, "node_state");
+	const size_t needed = cib->resource_count * xml_count_in_tree(cib->status, "node_state");
 
-	if (needed > xml_count(cib->status, "lrm_resource") + SIMULATED_PROBES_MAX)
+	if (needed > xml_count_in_tree(cib->status, "lrm_resource") + SIMULATED_PROBES_MAX)
 		cib_set_option(cib, "enable-startup-probes", "false");
 }
 

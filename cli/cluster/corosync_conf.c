@@ -146,13 +146,14 @@ static struct corosync_timeouts compute_timeouts(const struct record *settings, 
 						 long long coefficient)
 {
 	const long long more = (long long)corosync_node_count(settings) - 2;
-	struct corosync_timeouts timeouts = {.token = token + (more > 0 ? more * coefficient : 0)};
+	struct corosync_timeouts timeouts = {.token_ms =
+						     token + (more > 0 ? more * coefficient : 0)};
 
-	timeouts.consensus = timeouts.token * 6 / 5;
-	timeouts.failure_detection = timeouts.token + timeouts.consensus;
+	timeouts.consensus_ms = timeouts.token_ms * 6 / 5;
+	timeouts.failure_detection_ms = timeouts.token_ms + timeouts.consensus_ms;
 	if (record_get(settings, "quorum.device.model"))
-		timeouts.qdevice_sync = corosync_get_number(settings, "quorum.device.sync_timeout",
-							    DEFAULT_QDEVICE_SYNC_MS);
+		timeouts.qdevice_sync_ms = corosync_get_number(
+			settings, "quorum.device.sync_timeout", DEFAULT_QDEVICE_SYNC_MS);
 	return timeouts;
 }
 
@@ -168,12 +169,13 @@ struct corosync_timeouts corosync_effective_timeouts(const struct record *settin
 		corosync_get_number(settings, "totem.token_coefficient",
 				    DEFAULT_TOKEN_COEFFICIENT_MS));
 
-	timeouts.consensus = corosync_get_number(settings, "totem.consensus", timeouts.consensus);
-	timeouts.token =
-		corosync_get_number(settings, "runtime.config.totem.token", timeouts.token);
-	timeouts.consensus =
-		corosync_get_number(settings, "runtime.config.totem.consensus", timeouts.consensus);
-	timeouts.failure_detection = timeouts.token + timeouts.consensus;
+	timeouts.consensus_ms =
+		corosync_get_number(settings, "totem.consensus", timeouts.consensus_ms);
+	timeouts.token_ms =
+		corosync_get_number(settings, "runtime.config.totem.token", timeouts.token_ms);
+	timeouts.consensus_ms = corosync_get_number(settings, "runtime.config.totem.consensus",
+						    timeouts.consensus_ms);
+	timeouts.failure_detection_ms = timeouts.token_ms + timeouts.consensus_ms;
 	return timeouts;
 }
 

@@ -37,9 +37,10 @@ long long corosync_total_votes(const struct record *settings);
 
 /* Corosync's membership timeouts, in milliseconds. */
 struct corosync_timeouts {
-	long long token, consensus;  /* effective values, including token_coefficient */
-	long long failure_detection; /* their sum: the time until a node failure is detected */
-	long long qdevice_sync; /* how long a quorum device may take to vote; 0 without a device */
+	long long token_ms, consensus_ms; /* effective values, including token_coefficient */
+	long long failure_detection_ms;	  /* their sum: the time until a node failure is detected */
+	long long
+		qdevice_sync_ms; /* how long a quorum device may take to vote; 0 without a device */
 };
 
 struct corosync_timeouts corosync_effective_timeouts(const struct record *settings);

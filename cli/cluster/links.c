@@ -23,7 +23,7 @@ static const char *next_referenced_resource(const struct cib *cib, const char *i
 	const xmlNode *element = cib_element(cib, id), *top = cib_section(cib, "resources");
 
 	if (xml_is(element, "tag")) {
-		*at = *at ? xml_next(*at, "obj_ref") : xml_first(element, "obj_ref");
+		*at = *at ? xml_next_sibling(*at, "obj_ref") : xml_child(element, "obj_ref");
 	} else if (xml_is(element, "template")) {
 		do
 			*at = xml_next_in_tree(top, *at ? *at : top);
@@ -31,7 +31,7 @@ static const char *next_referenced_resource(const struct cib *cib, const char *i
 	} else {
 		*at = *at ? NULL : element;
 	}
-	return xml_get(*at, "id");
+	return xml_get_attr(*at, "id");
 }
 
 static bool is_start_or_promote(const char *action)
@@ -48,24 +48,24 @@ static bool is_promoted_or_promote(const char *role)
  * Adds the links between two sides of a constraint. `set` is the primary's resource set, whose
  * options override the constraint's; it may be NULL.
  */
-static void resource_links_add(const struct cib *cib, struct resource_links *links,
-			       const xmlNode *source, const xmlNode *set,
-			       struct constraint_side dependent, struct constraint_side primary)
+static void dependencies_add(const struct cib *cib, struct dependencies *links,
+			     const xmlNode *source, const xmlNode *set,
+			     struct constraint_side dependent, struct constraint_side primary)
 {
-	const char *kind = xml_get_or(set, "kind", xml_get(source, "kind"));
-	struct resource_link link = {
+	const char *kind = xml_attr_or(set, "kind", xml_get_attr(source, "kind"));
+	struct dependency link = {
 		.constraint_or_group = source,
 		.dependent_promoted = is_promoted_or_promote(dependent.role_or_action),
 		.primary_promoted = is_promoted_or_promote(primary.role_or_action),
 		.score = cib_parse_score(
-			xml_get_or(set, "score", xml_get_or(source, "score", "INFINITY"))),
+			xml_attr_or(set, "score", xml_attr_or(source, "score", "INFINITY"))),
 	};
 	const xmlNode *one = NULL;
 
 	link.mandatory = link.score == CIB_INFINITY;
 	if (xml_is(source, "rsc_order"))
 		link.mandatory = (kind ? !strcmp(kind, "Mandatory") : link.score != 0) &&
-				 cib_parse_bool(xml_get(set, "require-all"), true) &&
+				 cib_parse_bool(xml_get_attr(set, "require-all"), true) &&
 				 is_start_or_promote(dependent.role_or_action) &&
 				 is_start_or_promote(primary.role_or_action);
 	while ((link.dependent = next_referenced_resource(cib, dependent.id, &one)))
@@ -78,36 +78,37 @@ static struct constraint_side side_of_resource_ref(const xmlNode *reference)
 {
 	const xmlNode *set = reference->parent;
 
-	return (struct constraint_side){xml_get(reference, "id"),
-					xml_get_or(set, "role", xml_get(set, "action"))};
+	return (struct constraint_side){xml_get_attr(reference, "id"),
+					xml_attr_or(set, "role", xml_get_attr(set, "action"))};
 }
 
 static bool set_is_sequential(const xmlNode *set)
 {
-	return cib_parse_bool(xml_get(set, "sequential"), true);
+	return cib_parse_bool(xml_get_attr(set, "sequential"), true);
 }
 
 /*
  * Links two resource sets. In a sequential set, only the first member depends on the other set, and
  * only the last member is depended on.
  */
-static void links_add_between_sets(const struct cib *cib, struct resource_links *links,
-				   const xmlNode *source, const xmlNode *dependents,
-				   const xmlNode *primaries)
+static void dependencies_add_set_pair(const struct cib *cib, struct dependencies *links,
+				      const xmlNode *source, const xmlNode *dependents,
+				      const xmlNode *primaries)
 {
 	XML_EACH(dependent, dependents, "resource_ref") {
 		XML_EACH(primary, primaries, "resource_ref")
-			if (!set_is_sequential(primaries) || !xml_next(primary, "resource_ref"))
-				resource_links_add(cib, links, source, primaries,
-						   side_of_resource_ref(dependent),
-						   side_of_resource_ref(primary));
+			if (!set_is_sequential(primaries) ||
+			    !xml_next_sibling(primary, "resource_ref"))
+				dependencies_add(cib, links, source, primaries,
+						 side_of_resource_ref(dependent),
+						 side_of_resource_ref(primary));
 		if (set_is_sequential(dependents))
 			break;
 	}
 }
 
-static void links_add_resource_sets(const struct cib *cib, struct resource_links *links,
-				    const xmlNode *source)
+static void dependencies_add_sets(const struct cib *cib, struct dependencies *links,
+				  const xmlNode *source)
 {
 	const xmlNode *previous = NULL;
 
@@ -115,43 +116,43 @@ static void links_add_resource_sets(const struct cib *cib, struct resource_links
 		const xmlNode *set = cib_resolve_id_ref(cib, reference);
 
 		XML_EACH(member, set_is_sequential(set) ? set : NULL, "resource_ref")
-			if (xml_next(member, "resource_ref"))
-				resource_links_add(
-					cib, links, source, set,
-					side_of_resource_ref(xml_next(member, "resource_ref")),
-					side_of_resource_ref(member));
+			if (xml_next_sibling(member, "resource_ref"))
+				dependencies_add(cib, links, source, set,
+						 side_of_resource_ref(
+							 xml_next_sibling(member, "resource_ref")),
+						 side_of_resource_ref(member));
 		/* Colocated sets depend on the next set, ordered sets on the previous one. */
 		if (xml_is(source, "rsc_order"))
-			links_add_between_sets(cib, links, source, set, previous);
+			dependencies_add_set_pair(cib, links, source, set, previous);
 		else
-			links_add_between_sets(cib, links, source, previous, set);
+			dependencies_add_set_pair(cib, links, source, previous, set);
 		previous = set;
 	}
 }
 
-static void links_add_constraint(const struct cib *cib, struct resource_links *links,
-				 const xmlNode *source)
+static void dependencies_add_constraint(const struct cib *cib, struct dependencies *links,
+					const xmlNode *source)
 {
-	const char *action = xml_get(source, "first-action");
+	const char *action = xml_get_attr(source, "first-action");
 
 	if (xml_is(source, "rsc_order"))
-		resource_links_add(
+		dependencies_add(
 			cib, links, source, NULL,
-			(struct constraint_side){xml_get(source, "then"),
-						 xml_get_or(source, "then-action", action)},
-			(struct constraint_side){xml_get(source, "first"), action});
+			(struct constraint_side){xml_get_attr(source, "then"),
+						 xml_attr_or(source, "then-action", action)},
+			(struct constraint_side){xml_get_attr(source, "first"), action});
 	else if (xml_is(source, "rsc_colocation"))
-		resource_links_add(cib, links, source, NULL,
-				   (struct constraint_side){xml_get(source, "rsc"),
-							    xml_get(source, "rsc-role")},
-				   (struct constraint_side){xml_get(source, "with-rsc"),
-							    xml_get(source, "with-rsc-role")});
+		dependencies_add(cib, links, source, NULL,
+				 (struct constraint_side){xml_get_attr(source, "rsc"),
+							  xml_get_attr(source, "rsc-role")},
+				 (struct constraint_side){xml_get_attr(source, "with-rsc"),
+							  xml_get_attr(source, "with-rsc-role")});
 	else
 		return;
-	links_add_resource_sets(cib, links, source);
+	dependencies_add_sets(cib, links, source);
 }
 
-void resource_links_read(const struct cib *cib, struct resource_links *links)
+void dependencies_read(const struct cib *cib, struct dependencies *links)
 {
 	for (size_t i = 1; i < cib->resource_count; i++) {
 		const struct cib_resource *member = &cib->resources[i];
@@ -160,27 +161,26 @@ void resource_links_read(const struct cib *cib, struct resource_links *links)
 		if (group && group == member[-1].group &&
 		    (cib_parse_bool(cib_own_meta(cib, group, "ordered"), true) ||
 		     cib_parse_bool(cib_own_meta(cib, group, "collocated"), true)))
-			resource_links_add(cib, links, group, NULL,
-					   (struct constraint_side){member->id, NULL},
-					   (struct constraint_side){member[-1].id, NULL});
+			dependencies_add(cib, links, group, NULL,
+					 (struct constraint_side){member->id, NULL},
+					 (struct constraint_side){member[-1].id, NULL});
 	}
 	XML_EACH(constraint, cib_section(cib, "constraints"), NULL)
-		links_add_constraint(cib, links, constraint);
+		dependencies_add_constraint(cib, links, constraint);
 	hash_index_allocate(&links->by_dependent, links->count);
 	for (size_t i = links->count; i--;)
 		hash_index_add(&links->by_dependent, hash_text(links->items[i].dependent), i);
 }
 
-void resource_links_release(struct resource_links *links)
+void dependencies_release(struct dependencies *links)
 {
 	free(links->items);
 	hash_index_release(&links->by_dependent);
-	*links = RESOURCE_LINKS_INIT;
+	*links = DEPENDENCIES_INIT;
 }
 
-const struct resource_link *resource_links_next(const struct resource_links *links,
-						const char *dependent,
-						const struct resource_link *after)
+const struct dependency *dependencies_next(const struct dependencies *links, const char *dependent,
+					   const struct dependency *after)
 {
 	size_t i = after ? hash_index_next(&links->by_dependent, (size_t)(after - links->items)) :
 			   hash_index_first(&links->by_dependent, hash_text(dependent));

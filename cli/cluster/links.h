@@ -10,7 +10,7 @@
 #include "cli/cluster/cib.h"
 
 /* The dependent is ordered after the primary, or placed relative to it. */
-struct resource_link {
+struct dependency {
 	const xmlNode *constraint_or_group; /* <rsc_order>, <rsc_colocation> or <group> */
 	const char *dependent, *primary;
 	bool dependent_promoted, primary_promoted; /* the link applies to that role or action */
@@ -18,18 +18,17 @@ struct resource_link {
 	bool mandatory; /* the dependent cannot be active unless the primary is */
 };
 
-struct resource_links {
-	struct resource_link *items; /* owned */
+struct dependencies {
+	struct dependency *items; /* owned */
 	size_t count;
 	struct hash_index by_dependent;
 };
 
-#define RESOURCE_LINKS_INIT ((struct resource_links){.items = NULL})
+#define DEPENDENCIES_INIT ((struct dependencies){.items = NULL})
 
-void resource_links_read(const struct cib *cib, struct resource_links *links);
-void resource_links_release(struct resource_links *links);
+void dependencies_read(const struct cib *cib, struct dependencies *links);
+void dependencies_release(struct dependencies *links);
 
 /* Returns the first link with that dependent after the given one (NULL: from the start), or NULL. */
-const struct resource_link *resource_links_next(const struct resource_links *links,
-						const char *dependent,
-						const struct resource_link *after);
+const struct dependency *dependencies_next(const struct dependencies *links, const char *dependent,
+					   const struct dependency *after);

@@ -69,9 +69,9 @@ void agent_catalog_release(struct agent_catalog *catalog)
 
 const xmlNode *agent_metadata_action(const xmlNode *metadata, const char *name, const char *role)
 {
-	XML_EACH(action, xml_first(metadata, "actions"), "action")
+	XML_EACH(action, xml_child(metadata, "actions"), "action")
 		if (xml_attr_equals(action, "name", name) &&
-		    role_is_promoted(xml_get(action, "role")) == (role != NULL))
+		    role_is_promoted(xml_get_attr(action, "role")) == (role != NULL))
 			return action;
 	return NULL;
 }

@@ -106,7 +106,7 @@ int temp_file_create(const struct buf *content, struct fault *fault, char path[T
 	if (!r && readlink("/proc/self", pid, sizeof(pid) - 1) < 0)
 		r = -errno;
 	if (r)
-		return fault_errno(fault, r, "cannot create a temporary file");
+		return fault_set_errno(fault, r, "cannot create a temporary file");
 	(void)snprintf(path, TEMP_FILE_PATH_MAX, "/proc/%s/fd/%d", pid, file);
 	return TAKE_FD(file);
 }
@@ -129,7 +129,7 @@ static int capture_output(const char *const argv[], size_t limit, const struct d
 	if (file < 0 || (limit && (ftruncate(file, (off_t)limit) < 0 ||
 				   fcntl(file, F_ADD_SEALS, F_SEAL_GROW) < 0)))
 		return -errno;
-	r = spawn_run_with(&plan, deadline, errors, ret_status);
+	r = spawn_run_with_options(&plan, deadline, errors, ret_status);
 	if (!r && limit) {
 		const off_t written = lseek(file, 0, SEEK_CUR);
 

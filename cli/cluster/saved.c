@@ -24,7 +24,7 @@ static void set_bool_attribute(const xmlNode *element, const char *name, bool va
 static void node_timestamp_to_flag(const xmlNode *node, const char *name, const char *yes,
 				   const char *no)
 {
-	const char *value = xml_attr(node, name);
+	const char *value = xml_attr_or_empty(node, name);
 
 	if (isdigit((unsigned char)*value))
 		xml_set_attr(node, name, cib_parse_score(value) ? yes : no);
@@ -37,13 +37,13 @@ static bool cib_version_is_supported(const xmlNode *root, const struct deadline 
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	buf_adds(&text, "<cib admin_epoch='0' epoch='1' num_updates='0' validate-with=\"");
-	xml_escape(&text, xml_get_or(root, "validate-with", "none"));
+	xml_escape(&text, xml_attr_or(root, "validate-with", "none"));
 	buf_adds(&text, "\" crm_feature_set=\"");
-	xml_escape(&text, xml_get_or(root, "crm_feature_set", FALLBACK_FEATURE_SET));
+	xml_escape(&text, xml_attr_or(root, "crm_feature_set", FALLBACK_FEATURE_SET));
 	buf_adds(
 		&text,
 		"\"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>");
-	return !schedule_run(&text, deadline, NULL, &schedule);
+	return !schedule_simulate(&text, deadline, NULL, &schedule);
 }
 
 void saved_cib_adapt_to_tools(struct cib *cib, const struct deadline *deadline)
@@ -84,7 +84,7 @@ static const xmlNode *crm_mon_add_instance(const struct crm_mon_document *to,
 					   const struct cib_resource *resource)
 {
 	const xmlNode *instance =
-		xml_add_child(xml_first(to->root, "resources"), "resource", "id", resource->id);
+		xml_add_child(xml_child(to->root, "resources"), "resource", "id", resource->id);
 	AUTO_BUF struct buf agent = BUF_INIT;
 
 	buf_addf(&agent, "%s:%s%s%s", resource->class, resource->provider,
@@ -102,18 +102,18 @@ static const struct cib_resource *find_primitive_by_key(const struct cib *cib, c
 	return cib_find_primitive(cib, id);
 }
 
-static long xml_number(const xmlNode *element, const char *name)
+static long xml_attr_number(const xmlNode *element, const char *name)
 {
-	return strtol(xml_get_or(element, name, "0"), NULL, 10);
+	return strtol(xml_attr_or(element, name, "0"), NULL, 10);
 }
 
 static bool operation_has_failed(const xmlNode *operation)
 {
-	const long code = xml_number(operation, "rc-code");
+	const long code = xml_attr_number(operation, "rc-code");
 
 	if (code == OCF_NOT_RUNNING)
 		return !xml_attr_equals(operation, "operation", "monitor") ||
-		       xml_number(operation, "interval");
+		       xml_attr_number(operation, "interval");
 	return code && code != OCF_RUNNING_PROMOTED && code != OCF_DEGRADED &&
 	       code != OCF_DEGRADED_PROMOTED;
 }
@@ -122,41 +122,42 @@ static void crm_mon_add_failure(const struct crm_mon_document *to, const char *i
 				const xmlNode *operation)
 {
 	const xmlNode *failure =
-		xml_add_child(xml_first(to->root, "failures"), "failure", "node", node);
-	const char *task = xml_attr(operation, "operation");
+		xml_add_child(xml_child(to->root, "failures"), "failure", "node", node);
+	const char *task = xml_attr_or_empty(operation, "operation");
 	AUTO_BUF struct buf key = BUF_INIT, result = BUF_INIT;
 
 	buf_addf(&key, "%s_%s_0", id, task);
-	buf_addf(&result, "exit code %ld", xml_number(operation, "rc-code"));
+	buf_addf(&result, "exit code %ld", xml_attr_number(operation, "rc-code"));
 	xml_set_attr(failure, "op_key", key.data);
 	xml_set_attr(failure, "task", task);
-	xml_set_attr(failure, "exitcode", xml_get(operation, "rc-code"));
+	xml_set_attr(failure, "exitcode", xml_get_attr(operation, "rc-code"));
 	xml_set_attr(failure, "exitstatus", result.data);
-	xml_set_attr(failure, "exitreason", xml_get(operation, "exit-reason"));
+	xml_set_attr(failure, "exitreason", xml_get_attr(operation, "exit-reason"));
 }
 
 static void crm_mon_add_history(const struct crm_mon_document *to, const char *node,
 				const xmlNode *history)
 {
 	const struct cib_resource *resource =
-		find_primitive_by_key(to->cib, xml_attr(history, "id"));
+		find_primitive_by_key(to->cib, xml_attr_or_empty(history, "id"));
 	const xmlNode *last = NULL, *instance;
 	long code;
 
 	/* An operation in progress has the call-id -1. A failure shares its call-id with an earlier success. */
 	XML_EACH(operation, resource ? history : NULL, "lrm_rsc_op") {
-		const long later = xml_number(operation, "call-id") - xml_number(last, "call-id");
+		const long later =
+			xml_attr_number(operation, "call-id") - xml_attr_number(last, "call-id");
 
-		if (xml_number(operation, "call-id") < 0)
+		if (xml_attr_number(operation, "call-id") < 0)
 			continue;
 		if (operation_has_failed(operation))
 			crm_mon_add_failure(to, resource->id, node, operation);
 		if (!last || later > 0 ||
-		    (!later &&
-		     xml_number(operation, "last-rc-change") >= xml_number(last, "last-rc-change")))
+		    (!later && xml_attr_number(operation, "last-rc-change") >=
+				       xml_attr_number(last, "last-rc-change")))
 			last = operation;
 	}
-	code = xml_number(last, "rc-code");
+	code = xml_attr_number(last, "rc-code");
 	if (!last || (!operation_has_failed(last) &&
 		      (code == OCF_NOT_RUNNING || xml_attr_equals(last, "operation", "stop") ||
 		       xml_attr_equals(last, "operation", "migrate_to"))))
@@ -175,15 +176,15 @@ static void crm_mon_add_attributes(const struct crm_mon_document *to, const char
 				   const xmlNode *state)
 {
 	const xmlNode *attributes =
-		xml_add_child(xml_first(to->root, "node_attributes"), "node", "name", node);
+		xml_add_child(xml_child(to->root, "node_attributes"), "node", "name", node);
 	const xmlNode *histories =
-		xml_add_child(xml_first(to->root, "node_history"), "node", "name", node);
+		xml_add_child(xml_child(to->root, "node_history"), "node", "name", node);
 
-	XML_EACH_IN_TREE(pair, xml_first(state, "transient_attributes")) {
-		const char *name = xml_attr(pair, "name");
+	XML_EACH_IN_TREE(pair, xml_child(state, "transient_attributes")) {
+		const char *name = xml_attr_or_empty(pair, "name");
 		const char *id = skip_prefix(name, "fail-count-");
 		const struct cib_resource *failed = id ? find_primitive_by_key(to->cib, id) : NULL;
-		const char *value = xml_get(pair, "value");
+		const char *value = xml_get_attr(pair, "value");
 		const xmlNode *history;
 
 		xml_set_attr(xml_add_child(attributes, "attribute", "name", name), "value", value);
@@ -200,10 +201,10 @@ static void crm_mon_add_attributes(const struct crm_mon_document *to, const char
 static void crm_mon_add_node(const struct crm_mon_document *to, const char *name,
 			     const xmlNode *state)
 {
-	const xmlNode *node = xml_add_child(xml_first(to->root, "nodes"), "node", "name", name);
-	const xmlNode *histories = xml_first(xml_first(state, "lrm"), "lrm_resources");
-	const bool remote = cib_parse_bool(xml_get(state, "remote_node"), false);
-	const bool online = cib_parse_bool(xml_get(state, "in_ccm"), remote) &&
+	const xmlNode *node = xml_add_child(xml_child(to->root, "nodes"), "node", "name", name);
+	const xmlNode *histories = xml_child(xml_child(state, "lrm"), "lrm_resources");
+	const bool remote = cib_parse_bool(xml_get_attr(state, "remote_node"), false);
+	const bool online = cib_parse_bool(xml_get_attr(state, "in_ccm"), remote) &&
 			    (remote || xml_attr_equals(state, "crmd", "online"));
 	const bool unclean = !online && to->fencing_enabled &&
 			     xml_attr_equals(state, "expected", "member");
@@ -211,8 +212,9 @@ static void crm_mon_add_node(const struct crm_mon_document *to, const char *name
 	xml_set_attr(node, "type", remote ? "remote" : "member");
 	set_bool_attribute(node, "online", online);
 	set_bool_attribute(node, "unclean", unclean);
-	set_bool_attribute(node, "standby", cib_node_flag_nvpair(to->cib, name, "standby"));
-	set_bool_attribute(node, "maintenance", cib_node_flag_nvpair(to->cib, name, "maintenance"));
+	set_bool_attribute(node, "standby", cib_true_node_attr_nvpair(to->cib, name, "standby"));
+	set_bool_attribute(node, "maintenance",
+			   cib_true_node_attr_nvpair(to->cib, name, "maintenance"));
 	crm_mon_add_attributes(to, name, state);
 	XML_EACH(history, online || unclean ? histories : NULL, "lrm_resource")
 		crm_mon_add_history(to, name, history);
@@ -235,15 +237,15 @@ static void crm_mon_add_configuration(const struct crm_mon_document *to)
 		(void)crm_mon_add_instance(to, primitive);
 	XML_EACH(location, cib_section(cib, "constraints"), "rsc_location") {
 		const xmlNode *ban =
-			cib_parse_score(xml_get(location, "score")) == -CIB_INFINITY ?
-				xml_add_child(bans, "ban", "id", xml_get(location, "id")) :
+			cib_parse_score(xml_get_attr(location, "score")) == -CIB_INFINITY ?
+				xml_add_child(bans, "ban", "id", xml_get_attr(location, "id")) :
 				NULL;
 
-		xml_set_attr(ban, "resource", xml_get(location, "rsc"));
-		xml_set_attr(ban, "node", xml_get(location, "node"));
+		xml_set_attr(ban, "resource", xml_get_attr(location, "rsc"));
+		xml_set_attr(ban, "node", xml_get_attr(location, "node"));
 		xml_set_attr(ban, "weight", "-INFINITY");
 		set_bool_attribute(ban, "promoted-only",
-				   role_is_promoted(xml_get(location, "role")));
+				   role_is_promoted(xml_get_attr(location, "role")));
 	}
 }
 
@@ -263,10 +265,11 @@ int state_from_saved_cib(const struct cib *cib, struct fault *fault,
 		return r;
 	crm_mon_add_configuration(&to);
 	XML_EACH(state, cib->status, "node_state")
-		crm_mon_add_node(&to, xml_attr(state, "uname"), state);
+		crm_mon_add_node(&to, xml_attr_or_empty(state, "uname"), state);
 	XML_EACH(node, cib_section(cib, "nodes"), "node")
-		if (!xml_find(xml_first(root, "nodes"), "node", "name", xml_attr(node, "uname")))
-			crm_mon_add_node(&to, xml_attr(node, "uname"), NULL);
+		if (!xml_find_child(xml_child(root, "nodes"), "node", "name",
+				    xml_attr_or_empty(node, "uname")))
+			crm_mon_add_node(&to, xml_attr_or_empty(node, "uname"), NULL);
 	xml_print(root, NULL, NULL, &text);
 	if (buf_error(&text))
 		return fault_no_memory(fault);

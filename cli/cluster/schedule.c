@@ -24,12 +24,12 @@ struct graph_edge {
 
 static size_t graph_action_id(const xmlNode *action)
 {
-	return strtoul(xml_get_or(action, "id", "0"), NULL, 10);
+	return strtoul(xml_attr_or(action, "id", "0"), NULL, 10);
 }
 
 static const xmlNode *action_of_synapse(const xmlNode *synapse)
 {
-	return xml_first(xml_first(synapse, "action_set"), NULL);
+	return xml_child(xml_child(synapse, "action_set"), NULL);
 }
 
 /* Simulates running every action whose inputs have run, as the controller would. */
@@ -53,7 +53,7 @@ static void schedule_find_deadlocked(struct schedule *schedule)
 	const xmlNode *graph = xmlDocGetRootElement(schedule->transition_graph);
 	AUTO_FREE struct graph_action *actions = NULL;
 	AUTO_FREE struct graph_edge *edges = NULL;
-	size_t count = 1, edge_count = xml_count(graph, "trigger") + 1;
+	size_t count = 1, edge_count = xml_count_in_tree(graph, "trigger") + 1;
 
 	XML_EACH(synapse, graph, "synapse")
 		if (graph_action_id(action_of_synapse(synapse)) >= count)
@@ -64,8 +64,8 @@ static void schedule_find_deadlocked(struct schedule *schedule)
 		const size_t to = graph_action_id(action_of_synapse(synapse));
 
 		actions[to].element = action_of_synapse(synapse);
-		XML_EACH(trigger, xml_first(synapse, "inputs"), "trigger") {
-			const size_t from = graph_action_id(xml_first(trigger, NULL));
+		XML_EACH(trigger, xml_child(synapse, "inputs"), "trigger") {
+			const size_t from = graph_action_id(xml_child(trigger, NULL));
 
 			if (from >= count)
 				continue;
@@ -77,16 +77,16 @@ static void schedule_find_deadlocked(struct schedule *schedule)
 	graph_simulate(actions, count, edges);
 	for (size_t i = 0; i < count; i++) {
 		const xmlNode *action = actions[i].element;
-		const char *resource = xml_get(xml_first(action, "primitive"), "id");
+		const char *resource = xml_get_attr(xml_child(action, "primitive"), "id");
 
 		if (actions[i].pending_inputs && resource &&
-		    word_is_in(xml_attr(action, "operation"), "start promote"))
+		    word_is_in(xml_attr_or_empty(action, "operation"), "start promote"))
 			ARRAY_PUSH(schedule->deadlocked_ids, schedule->deadlocked_count, resource);
 	}
 }
 
-int schedule_run(const struct buf *cib, const struct deadline *deadline, struct fault *fault,
-		 struct schedule *ret_schedule)
+int schedule_simulate(const struct buf *cib, const struct deadline *deadline, struct fault *fault,
+		      struct schedule *ret_schedule)
 {
 	AUTO_SCHEDULE struct schedule schedule = SCHEDULE_INIT;
 	AUTO_BUF struct buf output = BUF_INIT, graph = BUF_INIT;
@@ -108,7 +108,7 @@ int schedule_run(const struct buf *cib, const struct deadline *deadline, struct 
 		return r;
 	r = temp_file_read(graph_file, &graph);
 	if (r)
-		return fault_errno(fault, r, "cannot read the transition graph");
+		return fault_set_errno(fault, r, "cannot read the transition graph");
 	r = xml_parse("the output of crm_simulate", output.data, output.length, fault,
 		      &schedule.simulate_output);
 	if (!r)
@@ -117,8 +117,8 @@ int schedule_run(const struct buf *cib, const struct deadline *deadline, struct 
 	if (r)
 		return r;
 	root = xmlDocGetRootElement(schedule.simulate_output);
-	xml_index_build(xml_first(root, "actions"), "rsc_action", "resource", &schedule.actions);
-	xml_index_build(xml_first(root, "allocations"), "node_weight", "id", &schedule.scores);
+	xml_index_build(xml_child(root, "actions"), "rsc_action", "resource", &schedule.actions);
+	xml_index_build(xml_child(root, "allocations"), "node_weight", "id", &schedule.scores);
 	schedule_find_deadlocked(&schedule);
 	*ret_schedule = schedule;
 	schedule = SCHEDULE_INIT;
@@ -141,9 +141,10 @@ const xmlNode *schedule_find_activation(const struct schedule *schedule, const c
 	const xmlNode *action;
 
 	for (size_t at = 0; (action = xml_index_next(&schedule->actions, resource, &at));) {
-		const char *role = xml_get_or(action, "next-role", xml_get(action, "role"));
+		const char *role = xml_attr_or(action, "next-role", xml_get_attr(action, "role"));
 
-		if (!xml_is_true(action, "blocked") && !xml_attr_equals(action, "action", "stop") &&
+		if (!xml_attr_is_true(action, "blocked") &&
+		    !xml_attr_equals(action, "action", "stop") &&
 		    (!promoted || role_is_promoted(role)))
 			return action;
 	}
@@ -155,14 +156,15 @@ const xmlNode *schedule_find_blocked_action(const struct schedule *schedule, con
 	const xmlNode *action;
 
 	for (size_t at = 0; (action = xml_index_next(&schedule->actions, resource, &at));)
-		if (xml_is_true(action, "blocked"))
+		if (xml_attr_is_true(action, "blocked"))
 			break;
 	return action;
 }
 
 const char *schedule_action_node(const xmlNode *action)
 {
-	return xml_get_or(action, "dest", xml_get_or(action, "node", xml_attr(action, "source")));
+	return xml_attr_or(action, "dest",
+			   xml_attr_or(action, "node", xml_attr_or_empty(action, "source")));
 }
 
 bool schedule_is_deadlocked(const struct schedule *schedule, const char *resource)
@@ -173,19 +175,19 @@ bool schedule_is_deadlocked(const struct schedule *schedule, const char *resourc
 	return false;
 }
 
-long schedule_score(const struct schedule *schedule, const char *resource, const char *node)
+long schedule_node_score(const struct schedule *schedule, const char *resource, const char *node)
 {
 	long best = -CIB_INFINITY;
 	const xmlNode *weight;
 
 	for (size_t at = 0; (weight = xml_index_next(&schedule->scores, resource, &at));) {
-		const char *stage = xml_attr(weight, "function");
+		const char *stage = xml_attr_or_empty(weight, "function");
 
 		/* Groups and clones also print their members' scores before colocations apply. */
 		if (xml_attr_equals(weight, "node", node) &&
 		    (strstr(stage, "primitive") || strstr(stage, "native")) &&
-		    cib_parse_score(xml_get(weight, "score")) > best)
-			best = cib_parse_score(xml_get(weight, "score"));
+		    cib_parse_score(xml_get_attr(weight, "score")) > best)
+			best = cib_parse_score(xml_get_attr(weight, "score"));
 	}
 	return best;
 }

@@ -22,8 +22,8 @@ struct schedule {
 #define SCHEDULE_INIT ((struct schedule){.simulate_output = NULL})
 
 /* Runs the scheduler on the text of a CIB. Returns 0, or -errno with the fault set. */
-int schedule_run(const struct buf *cib, const struct deadline *deadline, struct fault *fault,
-		 struct schedule *ret_schedule);
+int schedule_simulate(const struct buf *cib, const struct deadline *deadline, struct fault *fault,
+		      struct schedule *ret_schedule);
 void schedule_release(struct schedule *schedule);
 
 #define AUTO_SCHEDULE CLEANUP(schedule_release)
@@ -45,4 +45,4 @@ const char *schedule_action_node(const xmlNode *action);
 bool schedule_is_deadlocked(const struct schedule *schedule, const char *resource);
 
 /* Returns the highest final score of the resource's instances on the node; -INFINITY if there is none. */
-long schedule_score(const struct schedule *schedule, const char *resource, const char *node);
+long schedule_node_score(const struct schedule *schedule, const char *resource, const char *node);

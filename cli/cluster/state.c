@@ -14,56 +14,57 @@
 
 #define STATE_QUERY_TIMEOUT_MS 5000
 
-bool xml_is_true(const xmlNode *element, const char *name)
+bool xml_attr_is_true(const xmlNode *element, const char *name)
 {
 	return xml_attr_equals(element, name, "true");
 }
 
 const xmlNode *state_section(const struct cluster_state *state, const char *name)
 {
-	return xml_first(state->root, name);
+	return xml_child(state->root, name);
 }
 
 const xmlNode *state_node(const struct cluster_state *state, const char *name)
 {
-	return xml_find(state_section(state, "nodes"), "node", "name", name);
+	return xml_find_child(state_section(state, "nodes"), "node", "name", name);
 }
 
 const char *state_node_status(const xmlNode *node)
 {
-	if (xml_is_true(node, "unclean"))
+	if (xml_attr_is_true(node, "unclean"))
 		return "unclean";
-	if (xml_is_true(node, "pending"))
+	if (xml_attr_is_true(node, "pending"))
 		return "pending";
-	if (!xml_is_true(node, "online"))
+	if (!xml_attr_is_true(node, "online"))
 		return "offline";
-	if (xml_is_true(node, "shutdown"))
+	if (xml_attr_is_true(node, "shutdown"))
 		return "shutdown";
-	if (xml_is_true(node, "maintenance"))
+	if (xml_attr_is_true(node, "maintenance"))
 		return "maintenance";
-	return xml_is_true(node, "standby") || xml_is_true(node, "standby_onfail") ? "standby" :
-										     "online";
+	return xml_attr_is_true(node, "standby") || xml_attr_is_true(node, "standby_onfail") ?
+		       "standby" :
+		       "online";
 }
 
 bool state_node_is_online(const struct cluster_state *state, const char *name)
 {
 	const xmlNode *node = state_node(state, name);
 
-	return xml_is_true(node, "online") && !xml_is_true(node, "unclean");
+	return xml_attr_is_true(node, "online") && !xml_attr_is_true(node, "unclean");
 }
 
 bool state_fencing_enabled(const struct cluster_state *state)
 {
-	return xml_is_true(state->options, "stonith-enabled") ||
-	       xml_is_true(state->options, "fencing-enabled");
+	return xml_attr_is_true(state->cluster_options, "stonith-enabled") ||
+	       xml_attr_is_true(state->cluster_options, "fencing-enabled");
 }
 
 const char *state_node_attr(const struct cluster_state *state, const char *node, const char *name)
 {
 	const xmlNode *entry =
-		xml_find(state_section(state, "node_attributes"), "node", "name", node);
+		xml_find_child(state_section(state, "node_attributes"), "node", "name", node);
 
-	return xml_get(xml_find(entry, "attribute", "name", name), "value");
+	return xml_get_attr(xml_find_child(entry, "attribute", "name", name), "value");
 }
 
 const struct state_resource *state_resource(const struct cluster_state *state, const char *id)
@@ -95,20 +96,21 @@ bool state_is_multiply_active(const struct cluster_state *state, const struct ci
 	STATE_EACH_INSTANCE(instance, resource)
 		if (primitive->clone ? instance->promoted : !instance->pending_op)
 			XML_EACH(node, instance->element, "node")
-				count += state_node_is_online(state, xml_attr(node, "name"));
+				count += state_node_is_online(state,
+							      xml_attr_or_empty(node, "name"));
 	return count > 1 && count > cib_parse_score(limit);
 }
 
 const char *state_failure_op_key(const xmlNode *failure)
 {
-	return xml_get_or(failure, "op_key", xml_attr(failure, "id"));
+	return xml_attr_or(failure, "op_key", xml_attr_or_empty(failure, "id"));
 }
 
 size_t failed_resource_id_length(const xmlNode *failure)
 {
 	const char *key = state_failure_op_key(failure);
 	/* The name of an action may contain an underscore, as in migrate_to. */
-	int suffixes = strchr(xml_attr(failure, "task"), '_') ? 3 : 2;
+	int suffixes = strchr(xml_attr_or_empty(failure, "task"), '_') ? 3 : 2;
 	size_t length = strlen(key);
 
 	for (const char *last; suffixes-- && (last = memrchr(key, '_', length));)
@@ -135,14 +137,14 @@ const xmlNode *state_last_failure(const struct cluster_state *state, const char 
 		    (key[length] != ':' && failed_resource_id_length(failure) != length) ||
 		    (node && !xml_attr_equals(failure, "node", node)))
 			continue;
-		if (!latest || strcmp(xml_attr(failure, "last-rc-change"),
-				      xml_attr(latest, "last-rc-change")) > 0)
+		if (!latest || strcmp(xml_attr_or_empty(failure, "last-rc-change"),
+				      xml_attr_or_empty(latest, "last-rc-change")) > 0)
 			latest = failure;
 	}
 	return latest;
 }
 
-const char *state_unescape(const char *value, struct buf *plain)
+const char *unescape_xml_entities(const char *value, struct buf *plain)
 {
 	static const struct xml_entity {
 		const char *name, *text;
@@ -166,12 +168,12 @@ static bool failed_resource_is_promotable(const xmlNode *failure)
 	const char *key = state_failure_op_key(failure);
 	const size_t length = failed_resource_id_length(failure);
 
-	XML_EACH_IN_TREE(element, xml_first(xmlDocGetRootElement(failure->doc), "resources")) {
-		const char *id = xml_attr(element, "id");
+	XML_EACH_IN_TREE(element, xml_child(xmlDocGetRootElement(failure->doc), "resources")) {
+		const char *id = xml_attr_or_empty(element, "id");
 
 		if (xml_is(element, "resource") && strlen(id) == length &&
 		    !strncmp(id, key, length))
-			return xml_is_true(xml_enclosing(element, "clone"), "multi_state");
+			return xml_attr_is_true(xml_enclosing(element, "clone"), "multi_state");
 	}
 	return false;
 }
@@ -187,13 +189,13 @@ static const char *describe_exit_status(const xmlNode *failure)
 		return failed_resource_is_promotable(failure) ?
 			       "was unexpectedly running unpromoted" :
 			       "was unexpectedly running";
-	return xml_get_or(failure, "exitstatus", "failed");
+	return xml_attr_or(failure, "exitstatus", "failed");
 }
 
 const char *state_failure_reason(const xmlNode *failure)
 {
-	const char *own = xml_attr(failure, "exitreason");
-	const char *status = xml_get_or(failure, "status", "complete");
+	const char *own = xml_attr_or_empty(failure, "exitreason");
+	const char *status = xml_attr_or(failure, "status", "complete");
 
 	if (*own && strcmp(own, "none") != 0)
 		return own;
@@ -206,19 +208,20 @@ static struct state_instance instance_from_xml(const struct cluster_state *state
 {
 	struct state_instance instance = {
 		.element = element,
-		.id = xml_attr(element, "id"),
-		.agent = xml_attr(element, "resource_agent"),
-		.role = xml_get_or(element, "role", "Stopped"),
-		.node = xml_get(xml_first(element, "node"), "name"),
-		.pending_op = xml_get(element, "pending"),
-		.failed = xml_is_true(element, "failed"),
-		.managed = xml_is_true(element, "managed"),
-		.orphaned = xml_is_true(element, "orphaned") || xml_is_true(element, "removed"),
-		.promotable = xml_is_true(xml_enclosing(element, "clone"), "multi_state"),
+		.id = xml_attr_or_empty(element, "id"),
+		.agent = xml_attr_or_empty(element, "resource_agent"),
+		.role = xml_attr_or(element, "role", "Stopped"),
+		.node = xml_get_attr(xml_child(element, "node"), "name"),
+		.pending_op = xml_get_attr(element, "pending"),
+		.failed = xml_attr_is_true(element, "failed"),
+		.managed = xml_attr_is_true(element, "managed"),
+		.orphaned = xml_attr_is_true(element, "orphaned") ||
+			    xml_attr_is_true(element, "removed"),
+		.promotable = xml_attr_is_true(xml_enclosing(element, "clone"), "multi_state"),
 	};
 
 	XML_EACH(on, element, "node")
-		instance.running |= state_node_is_online(state, xml_attr(on, "name"));
+		instance.running |= state_node_is_online(state, xml_attr_or_empty(on, "name"));
 	/* While an operation is pending, crm_mon prints its name ("Promoting") in place of the role. */
 	instance.running &=
 		!instance.failed &&
@@ -234,7 +237,7 @@ static struct state_instance instance_from_xml(const struct cluster_state *state
 static int state_build_index(struct cluster_state *state)
 {
 	const xmlNode *top = state_section(state, "resources");
-	const size_t count = xml_count(top, "resource");
+	const size_t count = xml_count_in_tree(top, "resource");
 
 	state->instances = calloc(count + 1, sizeof(*state->instances));
 	state->resources = calloc(count + 1, sizeof(*state->resources));
@@ -242,7 +245,7 @@ static int state_build_index(struct cluster_state *state)
 		return -ENOMEM;
 	hash_index_allocate(&state->resources_by_id, count);
 	XML_EACH_IN_TREE(element, top) {
-		const char *id = xml_attr(element, "id");
+		const char *id = xml_attr_or_empty(element, "id");
 
 		if (!xml_is(element, "resource"))
 			continue;
@@ -280,18 +283,19 @@ int state_parse(const char *text, size_t length, struct fault *fault,
 		return r;
 	state.root = xmlDocGetRootElement(state.document);
 	summary = state_section(&state, "summary");
-	state.options = xml_first(summary, "cluster_options");
-	if (!state.options)
+	state.cluster_options = xml_child(summary, "cluster_options");
+	if (!state.cluster_options)
 		return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 				 "crm_mon reported no cluster status");
-	dc = xml_first(summary, "current_dc");
-	state.dc = xml_get(dc, "name");
-	state.has_quorum = xml_is_true(dc, "with_quorum");
+	dc = xml_child(summary, "current_dc");
+	state.dc = xml_get_attr(dc, "name");
+	state.has_quorum = xml_attr_is_true(dc, "with_quorum");
 	XML_EACH(failure, state_section(&state, "failures"), "failure") {
 		AUTO_BUF struct buf reason = BUF_INIT;
 
 		xml_set_attr(failure, "exitreason",
-			     state_unescape(xml_attr(failure, "exitreason"), &reason));
+			     unescape_xml_entities(xml_attr_or_empty(failure, "exitreason"),
+						   &reason));
 	}
 	if (state_build_index(&state))
 		return fault_no_memory(fault);
@@ -309,10 +313,10 @@ static int report_crm_mon_error(const struct buf *text, int error, struct fault 
 
 	if (error != -EIO || xml_parse("", text->data, text->length, NULL, &document))
 		return error;
-	status = xml_first(xmlDocGetRootElement(document), "status");
-	detail = xml_first(xml_first(status, "errors"), "error");
+	status = xml_child(xmlDocGetRootElement(document), "status");
+	detail = xml_child(xml_child(status, "errors"), "error");
 	reason = detail && detail->children ? (const char *)detail->children->content :
-					      xml_get(status, "message");
+					      xml_get_attr(status, "message");
 	return reason ? fault_set(fault, FAULT_GENERIC, error, "crm_mon failed: %s", reason) :
 			error;
 }
@@ -348,7 +352,7 @@ static bool query_times_out(const char *const argv[], const struct deadline *dea
 	return program_read_output(argv, &answer, NULL, NULL) == -ETIMEDOUT;
 }
 
-void state_check_stale(struct cluster_state *state, const struct deadline *deadline)
+void state_set_stale_reason(struct cluster_state *state, const struct deadline *deadline)
 {
 	static const char *const corosync[] = {"corosync-cmapctl", "-g", "totem.version", NULL};
 	const char *const controller[] = {"crmadmin", "--status", state->dc, NULL};

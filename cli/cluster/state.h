@@ -35,10 +35,10 @@ struct state_resource {
 
 struct cluster_state {
 	xmlDoc *document;
-	const xmlNode *root;	  /* <pacemaker-result>; NULL until the state has been read */
-	const xmlNode *options;	  /* <cluster_options> */
-	const char *dc;		  /* NULL if there is none */
-	const char *stale_reason; /* NULL unless state_check_stale() finds it out of date */
+	const xmlNode *root;		/* <pacemaker-result>; NULL until the state has been read */
+	const xmlNode *cluster_options; /* <cluster_options> */
+	const char *dc;			/* NULL if there is none */
+	const char *stale_reason; /* NULL unless state_set_stale_reason() finds it out of date */
 	bool has_quorum;
 	struct state_instance *instances; /* owned, in crm_mon's order */
 	size_t instance_count;
@@ -65,7 +65,7 @@ void state_release(struct cluster_state *state);
  * Sets `stale_reason` in a state of the running cluster if a daemon that keeps it current hangs. crm_mon
  * reads only the local copy of the CIB, which then still reports quorum and online nodes.
  */
-void state_check_stale(struct cluster_state *state, const struct deadline *deadline);
+void state_set_stale_reason(struct cluster_state *state, const struct deadline *deadline);
 
 /* Returns the resource with that id, or NULL. An instance number in the id is ignored. */
 const struct state_resource *state_resource(const struct cluster_state *state, const char *id);
@@ -108,7 +108,7 @@ bool state_node_is_online(const struct cluster_state *state, const char *name);
 
 bool state_fencing_enabled(const struct cluster_state *state);
 
-bool xml_is_true(const xmlNode *element, const char *name);
+bool xml_attr_is_true(const xmlNode *element, const char *name);
 
 /* Returns a node attribute's value, or NULL. */
 const char *state_node_attr(const struct cluster_state *state, const char *node, const char *name);
@@ -128,4 +128,4 @@ bool state_failure_is_degraded(const xmlNode *failure);
 const char *state_failure_reason(const xmlNode *failure);
 
 /* Appends an XML attribute's value, decoding the entities that Pacemaker 2.1 escapes twice. Returns the text. */
-const char *state_unescape(const char *value, struct buf *plain);
+const char *unescape_xml_entities(const char *value, struct buf *plain);

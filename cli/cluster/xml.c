@@ -43,7 +43,7 @@ void xml_release(xmlDoc **document)
 	*document = NULL;
 }
 
-const char *xml_get(const xmlNode *node, const char *name)
+const char *xml_get_attr(const xmlNode *node, const char *name)
 {
 	for (const xmlAttr *a = node ? node->properties : NULL; a; a = a->next)
 		if (!strcmp((const char *)a->name, name))
@@ -53,14 +53,14 @@ const char *xml_get(const xmlNode *node, const char *name)
 	return NULL;
 }
 
-const char *xml_get_or(const xmlNode *node, const char *name, const char *fallback)
+const char *xml_attr_or(const xmlNode *node, const char *name, const char *fallback)
 {
-	return xml_get(node, name) ?: fallback;
+	return xml_get_attr(node, name) ?: fallback;
 }
 
-const char *xml_attr(const xmlNode *node, const char *name)
+const char *xml_attr_or_empty(const xmlNode *node, const char *name)
 {
-	return xml_get(node, name) ?: "";
+	return xml_get_attr(node, name) ?: "";
 }
 
 bool xml_is(const xmlNode *node, const char *name)
@@ -70,7 +70,7 @@ bool xml_is(const xmlNode *node, const char *name)
 
 bool xml_attr_equals(const xmlNode *node, const char *name, const char *value)
 {
-	const char *got = xml_get(node, name);
+	const char *got = xml_get_attr(node, name);
 
 	return got && !strcmp(got, value);
 }
@@ -82,18 +82,18 @@ static const xmlNode *xml_skip_to_element(const xmlNode *node, const char *name)
 	return node;
 }
 
-const xmlNode *xml_first(const xmlNode *parent, const char *name)
+const xmlNode *xml_child(const xmlNode *parent, const char *name)
 {
 	return parent ? xml_skip_to_element(parent->children, name) : NULL;
 }
 
-const xmlNode *xml_next(const xmlNode *node, const char *name)
+const xmlNode *xml_next_sibling(const xmlNode *node, const char *name)
 {
 	return xml_skip_to_element(node->next, name);
 }
 
-const xmlNode *xml_find(const xmlNode *parent, const char *name, const char *attribute,
-			const char *value)
+const xmlNode *xml_find_child(const xmlNode *parent, const char *name, const char *attribute,
+			      const char *value)
 {
 	XML_EACH(child, parent, name)
 		if (xml_attr_equals(child, attribute, value))
@@ -103,16 +103,16 @@ const xmlNode *xml_find(const xmlNode *parent, const char *name, const char *att
 
 const xmlNode *xml_next_in_tree(const xmlNode *top, const xmlNode *node)
 {
-	const xmlNode *next = xml_first(node, NULL);
+	const xmlNode *next = xml_child(node, NULL);
 
 	while (!next && node && node != top) {
-		next = xml_next(node, NULL);
+		next = xml_next_sibling(node, NULL);
 		node = node->parent;
 	}
 	return next;
 }
 
-size_t xml_count(const xmlNode *top, const char *name)
+size_t xml_count_in_tree(const xmlNode *top, const char *name)
 {
 	size_t count = 0;
 
@@ -168,7 +168,8 @@ void xml_index_build(const xmlNode *top, const char *name, const char *attribute
 	hash_index_allocate(&index.by_resource, index.count);
 	for (size_t i = index.count; i--;)
 		hash_index_add(&index.by_resource,
-			       hash_resource_id(xml_attr(index.elements[i], attribute)), i);
+			       hash_resource_id(xml_attr_or_empty(index.elements[i], attribute)),
+			       i);
 	*ret_index = index;
 }
 
@@ -186,7 +187,8 @@ const xmlNode *xml_index_next(const struct xml_index *index, const char *resourc
 				hash_index_first(&index->by_resource, hash_resource_id(resource));
 	     i < index->count; i = hash_index_next(&index->by_resource, i)) {
 		*position = i + 1;
-		if (is_instance_of(xml_attr(index->elements[i], index->key_attribute), resource))
+		if (is_instance_of(xml_attr_or_empty(index->elements[i], index->key_attribute),
+				   resource))
 			return index->elements[i];
 	}
 	return NULL;
@@ -209,7 +211,7 @@ static void xml_print_start_tag(const xmlNode *node, struct buf *text)
 	buf_addf(text, "<%s", node->name);
 	for (const xmlAttr *a = node->properties; a; a = a->next) {
 		buf_addf(text, " %s=\"", a->name);
-		xml_escape(text, xml_attr(node, (const char *)a->name));
+		xml_escape(text, xml_attr_or_empty(node, (const char *)a->name));
 		buf_adds(text, "\"");
 	}
 	buf_adds(text, ">");
@@ -222,16 +224,16 @@ void xml_print(const xmlNode *top, xml_filter *omit, const void *context, struct
 
 		if (printed)
 			xml_print_start_tag(node, text);
-		if (printed && xml_first(node, NULL)) {
-			node = xml_first(node, NULL);
+		if (printed && xml_child(node, NULL)) {
+			node = xml_child(node, NULL);
 			continue;
 		}
 		if (printed)
 			buf_addf(text, "</%s>", node->name);
-		while (node != top && !xml_next(node, NULL)) {
+		while (node != top && !xml_next_sibling(node, NULL)) {
 			node = node->parent;
 			buf_addf(text, "</%s>", node->name);
 		}
-		node = node == top ? NULL : xml_next(node, NULL);
+		node = node == top ? NULL : xml_next_sibling(node, NULL);
 	}
 }

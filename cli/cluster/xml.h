@@ -25,24 +25,24 @@ void xml_release(xmlDoc **document);
 
 #define AUTO_XML CLEANUP(xml_release)
 
-/* If the attribute is missing, xml_get() returns NULL and xml_get_or() returns `fallback`. */
-const char *xml_get(const xmlNode *node, const char *name);
-const char *xml_get_or(const xmlNode *node, const char *name, const char *fallback);
+/* If the attribute is missing, xml_get_attr() returns NULL and xml_attr_or() returns `fallback`. */
+const char *xml_get_attr(const xmlNode *node, const char *name);
+const char *xml_attr_or(const xmlNode *node, const char *name, const char *fallback);
 
 /* Returns the attribute's value, or "" if it is missing. */
-const char *xml_attr(const xmlNode *node, const char *name);
+const char *xml_attr_or_empty(const xmlNode *node, const char *name);
 
 bool xml_is(const xmlNode *node, const char *name);
 
 bool xml_attr_equals(const xmlNode *node, const char *name, const char *value);
 
 /* Return the first child or the next sibling element with that name (NULL: any name), or NULL. */
-const xmlNode *xml_first(const xmlNode *parent, const char *name);
-const xmlNode *xml_next(const xmlNode *node, const char *name);
+const xmlNode *xml_child(const xmlNode *parent, const char *name);
+const xmlNode *xml_next_sibling(const xmlNode *node, const char *name);
 
 #define XML_EACH(child, parent, name)                                                              \
-	for (const xmlNode *(child) = xml_first(parent, name); child;                              \
-	     (child) = xml_next(child, name))
+	for (const xmlNode *(child) = xml_child(parent, name); child;                              \
+	     (child) = xml_next_sibling(child, name))
 
 /* Returns the next descendant of top in document order. Pass top as the first node. */
 const xmlNode *xml_next_in_tree(const xmlNode *top, const xmlNode *node);
@@ -52,11 +52,11 @@ const xmlNode *xml_next_in_tree(const xmlNode *top, const xmlNode *node);
 	     (node) = xml_next_in_tree(top, node))
 
 /* Returns the number of descendants with that name (NULL: any name). */
-size_t xml_count(const xmlNode *top, const char *name);
+size_t xml_count_in_tree(const xmlNode *top, const char *name);
 
 /* Returns the first child with that name whose attribute has that value, or NULL. */
-const xmlNode *xml_find(const xmlNode *parent, const char *name, const char *attribute,
-			const char *value);
+const xmlNode *xml_find_child(const xmlNode *parent, const char *name, const char *attribute,
+			      const char *value);
 
 /* Returns the node itself or its nearest ancestor with that name, or NULL. */
 const xmlNode *xml_enclosing(const xmlNode *node, const char *name);

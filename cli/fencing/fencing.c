@@ -23,7 +23,7 @@ static long long fencing_completion_time(const xmlNode *attempt)
 {
 	struct timestamp stamp;
 
-	return timestamp_parse(xml_attr(attempt, "completed"), 0, &stamp) ?
+	return timestamp_parse(xml_attr_or_empty(attempt, "completed"), 0, &stamp) ?
 		       timestamp_epoch_ms(&stamp) :
 		       0;
 }
@@ -38,7 +38,7 @@ static bool attempt_is_later(const xmlNode *attempt, const xmlNode *listed_befor
 /* Returns the last completed attempt of the same kind, and counts the failures since the last success. */
 static const xmlNode *fencing_last_attempt(const xmlNode *example, int *ret_failures)
 {
-	const char *target = xml_attr(example, "target");
+	const char *target = xml_attr_or_empty(example, "target");
 	const xmlNode *last = NULL, *success = NULL;
 
 	*ret_failures = 0;
@@ -72,12 +72,12 @@ static void fencing_log_add_error(struct fencing_log *log, const struct event *e
 	struct event merged = *error;
 	size_t i = 0;
 
-	while (i < log->error_count && !event_is_same_device(&log->errors[i], error))
+	while (i < log->error_count && !event_is_same_fence_device(&log->errors[i], error))
 		i++;
 	if (i == FENCING_ERRORS_MAX)
 		return;
-	if (i < log->error_count && !*error->fence_source.device)
-		merged.fence_source = log->errors[i].fence_source;
+	if (i < log->error_count && !*error->error_source.device)
+		merged.error_source = log->errors[i].error_source;
 	log->errors[i] = merged;
 	log->error_count += i == log->error_count;
 }
@@ -125,7 +125,7 @@ static void fencing_log_read(struct fencing_log *log, const struct events *event
 static json_t *failure_to_json(const struct cluster_state *state, const struct events *events,
 			       const xmlNode *last, int attempts)
 {
-	const char *node = xml_attr(last, "target");
+	const char *node = xml_attr_or_empty(last, "target");
 	struct fencing_log log = {.last_result = NULL};
 	AUTO_BUF struct buf reason = BUF_INIT;
 	json_t *errors = json_array();
@@ -139,9 +139,9 @@ static json_t *failure_to_json(const struct cluster_state *state, const struct e
 		json_append(errors,
 			    json_pack("{s:o, s:o, s:o}", "device",
 				      json_sanitized_string(event_fence_device(error)), "node",
-				      json_sanitized_string(error->fence_source.node), "error",
+				      json_sanitized_string(error->error_source.node), "error",
 				      json_sanitized_string(error->detail)));
-	state_unescape(xml_attr(last, "exit-reason"), &reason);
+	unescape_xml_entities(xml_attr_or_empty(last, "exit-reason"), &reason);
 	/* The logged result adds a status such as "No fence device", unless that is only "Error". */
 	if (log.last_result && strncasecmp(log.last_result, "error", strlen("error")) != 0 &&
 	    strstr(log.last_result, reason.data)) {
@@ -149,15 +149,15 @@ static json_t *failure_to_json(const struct cluster_state *state, const struct e
 		buf_adds(&reason, log.last_result);
 	}
 	return json_pack("{s:s, s:s, s:i, s:s, s:o?, s:o, s:b}", "node", node, "action",
-			 xml_attr(last, "action"), "attempts", attempts ? attempts : 1, "time",
-			 xml_get_or(last, "completed", "an unknown time"), "reason",
+			 xml_attr_or_empty(last, "action"), "attempts", attempts ? attempts : 1,
+			 "time", xml_attr_or(last, "completed", "an unknown time"), "reason",
 			 reason.length ? json_sanitized_string(reason.data) : NULL, "errors",
 			 errors, "blocking",
 			 !attempt_is_unfencing(last) &&
-				 xml_is_true(state_node(state, node), "unclean"));
+				 xml_attr_is_true(state_node(state, node), "unclean"));
 }
 
-json_t *fencing_failures(const struct cluster_state *state, const struct events *events)
+json_t *fencing_failures_to_json(const struct cluster_state *state, const struct events *events)
 {
 	json_t *list = json_array();
 
@@ -165,7 +165,7 @@ json_t *fencing_failures(const struct cluster_state *state, const struct events 
 		int attempts;
 
 		if (xml_attr_equals(attempt, "status", "failed") &&
-		    !fencing_find_failure(list, xml_attr(attempt, "target"),
+		    !fencing_find_failure(list, xml_attr_or_empty(attempt, "target"),
 					  attempt_is_unfencing(attempt)) &&
 		    fencing_last_attempt(attempt, &attempts) == attempt)
 			json_append(list, failure_to_json(state, events, attempt, attempts));
@@ -176,13 +176,13 @@ json_t *fencing_failures(const struct cluster_state *state, const struct events 
 json_t *fencing_read_failures(const struct cluster_state *state, const struct deadline *deadline)
 {
 	AUTO_EVENTS struct events events = EVENTS_INIT;
-	AUTO_JSON json_t *failures = fencing_failures(state, &events);
+	AUTO_JSON json_t *failures = fencing_failures_to_json(state, &events);
 
 	if (!json_array_size(failures))
 		return TAKE(failures);
-	logs_read_recent(deadline, &events);
+	logs_read_recent_fencing(deadline, &events);
 	events_sort(&events);
-	return fencing_failures(state, &events);
+	return fencing_failures_to_json(state, &events);
 }
 
 const json_t *fencing_find_failure(const json_t *failures, const char *node, bool unfencing)
@@ -194,19 +194,20 @@ const json_t *fencing_find_failure(const json_t *failures, const char *node, boo
 	return NULL;
 }
 
-const char *fencing_describe(const json_t *failure, struct buf *text)
+const char *fencing_describe_failure(const json_t *failure, struct buf *text)
 {
 	const json_t *errors = json_object_get(failure, "errors");
 	const long long attempts = json_get_integer(failure, "attempts");
-	const char *reason = json_get_text(failure, "reason");
+	const char *reason = json_string_or_empty(failure, "reason");
 
-	buf_addf(text, "fencing (%s) failed", json_get_text(failure, "action"));
+	buf_addf(text, "fencing (%s) failed", json_string_or_empty(failure, "action"));
 	if (attempts > 1)
 		buf_addf(text, " %lld times, last", attempts);
-	buf_addf(text, " at %s%s%s", json_get_text(failure, "time"), *reason ? ": " : "", reason);
+	buf_addf(text, " at %s%s%s", json_string_or_empty(failure, "time"), *reason ? ": " : "",
+		 reason);
 	JSON_EACH(error, errors)
-		buf_addf(text, "; %s on %s: %s", json_get_text(error, "device"),
-			 json_get_text(error, "node"), json_get_text(error, "error"));
+		buf_addf(text, "; %s on %s: %s", json_string_or_empty(error, "device"),
+			 json_string_or_empty(error, "node"), json_string_or_empty(error, "error"));
 	/* The history's "delegate" is no help: it can name a node that has no device. */
 	if (!json_array_size(errors) && !*reason)
 		buf_adds(

@@ -21,7 +21,7 @@
 #include "cli/timeline/events.h"
 
 /* Returns a new array of the objects above. The events must be sorted. */
-json_t *fencing_failures(const struct cluster_state *state, const struct events *events);
+json_t *fencing_failures_to_json(const struct cluster_state *state, const struct events *events);
 
 /* The same for a state of the running cluster. Reads the log only if fencing has failed. */
 json_t *fencing_read_failures(const struct cluster_state *state, const struct deadline *deadline);
@@ -30,4 +30,4 @@ json_t *fencing_read_failures(const struct cluster_state *state, const struct de
 const json_t *fencing_find_failure(const json_t *failures, const char *node, bool unfencing);
 
 /* Appends a description such as "fencing (reboot) failed at TIME: power on n1: ERROR". Returns the text. */
-const char *fencing_describe(const json_t *failure, struct buf *text);
+const char *fencing_describe_failure(const json_t *failure, struct buf *text);

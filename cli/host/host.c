@@ -16,7 +16,7 @@
 #include "base/inet.h"
 #include "base/line.h"
 #include "base/num.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "cli/cluster/cib.h"
 #include "cli/host/unit_file.h"
 #include "cli/json_members.h"
@@ -50,7 +50,8 @@ static const char needrestart_perl_script[] =
 	"print 'units: ', join(' and ', @units) if @units;";
 
 /* Sets the fact whose key is the prefix followed by the name. A name that is not ASCII cannot be a key. */
-static void fact_set(struct record *facts, const char *prefix, const char *name, const char *value)
+static void set_host_fact(struct record *facts, const char *prefix, const char *name,
+			  const char *value)
 {
 	char key[320];
 
@@ -76,13 +77,13 @@ static void systemd_read_services(const struct deadline *deadline, struct record
 		AUTO_BUF struct buf state = BUF_INIT;
 
 		if (program_succeeds(argv, deadline, &state) && !strcmp(state.data, "enabled\n"))
-			fact_set(facts, "service.", services[i], "enabled");
+			set_host_fact(facts, "service.", services[i], "enabled");
 	}
 }
 
 /* Reads a setting from a file below /etc/systemd and its drop-ins, as the daemon would at its next start. */
-static bool systemd_read_setting(const char *file, const char *key, const struct deadline *deadline,
-				 char value[UNIT_FILE_VALUE_MAX])
+static bool networkd_read_setting(const char *file, const char *key,
+				  const struct deadline *deadline, char value[UNIT_FILE_VALUE_MAX])
 {
 	const char *const argv[] = {"/usr/bin/systemd-analyze", "cat-config", file, NULL};
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -119,12 +120,12 @@ static void networkd_read_link(const struct if_nameindex *link, const struct add
 	if (!file++)
 		return;
 	(void)snprintf(path, sizeof(path), "systemd/network/%s", file);
-	if (!systemd_read_setting(path, "KeepConfiguration", deadline, keep) ||
+	if (!networkd_read_setting(path, "KeepConfiguration", deadline, keep) ||
 	    !strcmp(keep, "static") || unit_file_bool_equals(keep, true))
 		return;
 	host_list_link_addresses(addresses, (int)link->if_index, &networks);
-	fact_set(facts, "networkd-drops.", link->if_name, file);
-	fact_set(facts, "networks.", link->if_name, networks.data);
+	set_host_fact(facts, "networkd-drops.", link->if_name, file);
+	set_host_fact(facts, "networks.", link->if_name, networks.data);
 }
 
 static void systemd_read_networkd(const struct deadline *deadline, struct record *facts)
@@ -144,10 +145,10 @@ static void systemd_read_networkd(const struct deadline *deadline, struct record
 		networkd_read_link(link, &addresses, deadline, facts);
 	if (links)
 		if_freenameindex(links);
-	if (systemd_read_setting("systemd/networkd.conf", "ManageForeignRoutingPolicyRules",
-				 deadline, value) &&
+	if (networkd_read_setting("systemd/networkd.conf", "ManageForeignRoutingPolicyRules",
+				  deadline, value) &&
 	    !unit_file_bool_equals(value, false))
-		fact_set(facts, "networkd-rules", "", "drops");
+		set_host_fact(facts, "networkd-rules", "", "drops");
 }
 
 static void read_needrestart_units(const struct deadline *deadline, struct record *facts)
@@ -160,7 +161,7 @@ static void read_needrestart_units(const struct deadline *deadline, struct recor
 		return;
 	units = text_after(output.data, "units: ");
 	if (units)
-		fact_set(facts, "needrestart", "", units);
+		set_host_fact(facts, "needrestart", "", units);
 }
 
 /* Returns the version number at the start of the text, which is truncated in place. */
@@ -176,9 +177,10 @@ static bool database_read_upgrade_info(const char *datadir, struct buf *info)
 {
 	AUTO_CLOSE int directory = -1;
 
-	return !owned_dir_open(datadir, &directory) &&
-	       (!owned_dir_read(directory, "mariadb_upgrade_info", UPGRADE_INFO_SIZE_MAX, info) ||
-		!owned_dir_read(directory, "mysql_upgrade_info", UPGRADE_INFO_SIZE_MAX, info));
+	return !untrusted_dir_open(datadir, &directory) &&
+	       (!untrusted_dir_read(directory, "mariadb_upgrade_info", UPGRADE_INFO_SIZE_MAX,
+				    info) ||
+		!untrusted_dir_read(directory, "mysql_upgrade_info", UPGRADE_INFO_SIZE_MAX, info));
 }
 
 /* MySQL upgrades its data directory at startup, so only MariaDB is recorded. */
@@ -198,8 +200,9 @@ static void database_read_versions(const struct cib *cib, const struct cib_resou
 	version = strstr(output.data, "Ver ");
 	if (!version || !strstr(version, "MariaDB"))
 		return;
-	fact_set(facts, "data-version.", database->id, extract_version(info.data));
-	fact_set(facts, "server-version.", database->id, extract_version(version + strlen("Ver ")));
+	set_host_fact(facts, "data-version.", database->id, extract_version(info.data));
+	set_host_fact(facts, "server-version.", database->id,
+		      extract_version(version + strlen("Ver ")));
 }
 
 /* Sets the parameters that locate the server's files in the environment, or with NULL removes them. */
@@ -235,7 +238,7 @@ static void probe_mysql_resync(const struct cib *cib, const struct cib_resource 
 	export_mysql_parameters(cib, NULL);
 	text = r ? NULL : (char *)text_after(output.data, FULL_COPY_ERROR_PREFIX);
 	if (text)
-		fact_set(facts, "copy-obstacle.", database->id, strsep(&text, "\n"));
+		set_host_fact(facts, "copy-obstacle.", database->id, strsep(&text, "\n"));
 }
 
 const char *const secret_file_parameters[] = {
@@ -264,7 +267,7 @@ static void stat_secret_file(const char *path, size_t index, struct record *fact
 		(void)snprintf(value, sizeof(value), "missing 0 %s", path);
 	else
 		return;
-	fact_set(facts, "file.", num_text(index, number), value);
+	set_host_fact(facts, "file.", num_format(index, number), value);
 }
 
 static void stat_secret_files(const struct cib *cib, struct record *facts)
@@ -275,7 +278,7 @@ static void stat_secret_files(const struct cib *cib, struct record *facts)
 		for (size_t j = 0; secret_file_parameters[j]; j++) {
 			const char *path = cib_parameter(cib, primitive, secret_file_parameters[j]);
 
-			if (path && *path == '/' && json_add_key(paths, path))
+			if (path && *path == '/' && json_add_to_set(paths, path))
 				stat_secret_file(path, json_object_size(paths) - 1, facts);
 		}
 }
@@ -311,7 +314,7 @@ static void host_read_sysctl(const char *name, struct record *facts)
 	if (file_read(path, 64, &value))
 		return;
 	line_sanitize(value.data);
-	fact_set(facts, "setting.", name, value.data);
+	set_host_fact(facts, "setting.", name, value.data);
 }
 
 /* Processes in containers do not belong to this node's cluster. */
@@ -343,7 +346,7 @@ static int record_replaced_daemon(pid_t pid, void *facts)
 	name = strrchr(program, '/');
 	for (size_t i = 0; name && i < ARRAY_SIZE(prefixes); i++)
 		if (starts_with(name + 1, prefixes[i]) && shares_our_pid_namespace(pid))
-			fact_set(facts, "old.", num_text(pid, number), name + 1);
+			set_host_fact(facts, "old.", num_format(pid, number), name + 1);
 	return 0;
 }
 
@@ -354,27 +357,27 @@ void host_read_facts(const struct cib *cib, const char *node, struct record *fac
 	struct timex state = {.modes = 0};
 	char text[24];
 
-	fact_set(facts, "name", "", node);
+	set_host_fact(facts, "name", "", node);
 	stat_secret_files(cib, facts);
-	fact_set(facts, "module.", "ip_vs", host_has_ipvs_module() ? "there" : "missing");
+	set_host_fact(facts, "module.", "ip_vs", host_has_ipvs_module() ? "there" : "missing");
 	host_read_sysctl("net.ipv4.ip_forward", facts);
 	host_read_sysctl("net.ipv6.conf.all.forwarding", facts);
 	host_read_sysctl("net.ipv6.conf.all.disable_ipv6", facts);
 	for (size_t i = 0; i < ARRAY_SIZE(programs); i++)
-		fact_set(facts, "program.", programs[i],
-			 access(programs[i], X_OK) ? "missing" : "there");
-	(void)proc_each(record_replaced_daemon, facts);
+		set_host_fact(facts, "program.", programs[i],
+			      access(programs[i], X_OK) ? "missing" : "there");
+	(void)proc_for_each_pid(record_replaced_daemon, facts);
 	if (systemd_scope_available()) {
 		systemd_read_services(&deadline, facts);
 		systemd_read_networkd(&deadline, facts);
 		read_needrestart_units(&deadline, facts);
 	}
 	CIB_EACH_PRIMITIVE(primitive, cib) {
-		if (!cib_has_agent(primitive, "ocf:quorate:mysql"))
+		if (!resource_has_agent(primitive, "ocf:quorate:mysql"))
 			continue;
 		database_read_versions(cib, primitive, &deadline, facts);
 		probe_mysql_resync(cib, primitive, &deadline, facts);
 	}
-	fact_set(facts, "clock", "", num_text(clock_ms(CLOCK_REALTIME), text));
-	fact_set(facts, "synchronised", "", adjtimex(&state) == TIME_ERROR ? "no" : "yes");
+	set_host_fact(facts, "clock", "", num_format(clock_ms(CLOCK_REALTIME), text));
+	set_host_fact(facts, "synchronised", "", adjtimex(&state) == TIME_ERROR ? "no" : "yes");
 }

@@ -31,8 +31,8 @@ struct metrics {
 };
 
 /* Also prints the error. The sample ensures that a missing value cannot be mistaken for a good one. */
-static void metrics_add_source_up(struct metrics *m, const char *source, const char *resource,
-				  int result, const struct fault *fault)
+static void metrics_record_query_result(struct metrics *m, const char *source, const char *resource,
+					int result, const struct fault *fault)
 {
 	exposition_add(m->exposition, "source_up", LABELS("source", source, "resource", resource),
 		       !result, "Whether this source of metrics could be queried.");
@@ -45,12 +45,12 @@ static void metrics_add_source_up(struct metrics *m, const char *source, const c
 static void metrics_collect_fencing(struct metrics *m)
 {
 	const struct deadline deadline = deadline_in(COLLECT_TIMEOUT_MS);
-	const char *error = xml_get(state_section(&m->state, "fence_history"), "status");
+	const char *error = xml_get_attr(state_section(&m->state, "fence_history"), "status");
 	AUTO_JSON json_t *failures = fencing_read_failures(&m->state, &deadline);
 	struct fault fault = FAULT_INIT;
 	const int r = error ? fault_set(&fault, FAULT_GENERIC, -EIO, "%s", error) : 0;
 
-	metrics_add_source_up(m, "fencing", "", r, &fault);
+	metrics_record_query_result(m, "fencing", "", r, &fault);
 	if (!r)
 		samples_add_fencing(m->exposition, &m->state, failures);
 }
@@ -68,10 +68,10 @@ static void metrics_collect_cluster(struct metrics *m)
 		r = state_read(NULL, &deadline, &fault, &m->state);
 	}
 	if (!r)
-		state_check_stale(&m->state, &deadline);
+		state_set_stale_reason(&m->state, &deadline);
 	if (!r && m->state.stale_reason)
 		r = fault_set(&fault, FAULT_TIMEOUT, -ETIMEDOUT, "%s", m->state.stale_reason);
-	metrics_add_source_up(m, "pacemaker", "", r, &fault);
+	metrics_record_query_result(m, "pacemaker", "", r, &fault);
 	if (r) {
 		state_release(&m->state);
 		return;
@@ -94,7 +94,7 @@ static void metrics_count_rsync_conflicts(struct metrics *m, const char *resourc
 
 	if (!r)
 		r = program_read_output(argv, &deadline, &fault, &list);
-	metrics_add_source_up(m, "conflicts", resource, r, &fault);
+	metrics_record_query_result(m, "conflicts", resource, r, &fault);
 	if (r)
 		return;
 	for (const char *end = list.data; (end = strchr(end, '\n')); end++)
@@ -109,7 +109,7 @@ static void metrics_collect_daemon(struct metrics *m, enum daemon_agent agent, c
 	struct fault fault = FAULT_INIT;
 	const int r = daemon_status_read(agent, resource, &fault, &status);
 
-	metrics_add_source_up(m, daemon_agent_type(agent), resource, r, &fault);
+	metrics_record_query_result(m, daemon_agent_type(agent), resource, r, &fault);
 	/* An rsync daemon of an older release may omit its node name. */
 	if (!r && !json_object_get(status, "node"))
 		json_put(status, "node", json_sanitized_string(m->local_node));
@@ -126,9 +126,9 @@ static void metrics_collect_agent(struct metrics *m, enum daemon_agent agent)
 	const int r = daemon_list_local(agent, &daemons);
 
 	if (r)
-		metrics_add_source_up(m, daemon_agent_type(agent), "", r, &FAULT_INIT);
+		metrics_record_query_result(m, daemon_agent_type(agent), "", r, &FAULT_INIT);
 	for (size_t i = 0; i < daemons.count; i++)
-		metrics_collect_daemon(m, agent, daemons.items[i].name);
+		metrics_collect_daemon(m, agent, daemons.items[i].resource_name);
 	for (size_t i = 0; i < m->state.instance_count; i++) {
 		const struct state_instance *instance = &m->state.instances[i];
 
@@ -173,7 +173,7 @@ static void metrics_on_exit(int status, void *path)
 {
 	struct stat old;
 
-	if (status != OUTCOME_CLUSTER_UNREADABLE)
+	if (status != CLI_EXIT_CLUSTER_UNREADABLE)
 		return;
 	if (path && !lstat(path, &old) && S_ISREG(old.st_mode))
 		(void)unlink(path);

@@ -94,9 +94,10 @@ static void add_resource_samples(json_t *out, const struct cluster_state *state,
 
 	STATE_EACH_INSTANCE(instance, resource) {
 		enabled |= !instance->orphaned &&
-			   strcasecmp(xml_attr(instance->element, "target_role"), "Stopped") != 0;
+			   strcasecmp(xml_attr_or_empty(instance->element, "target_role"),
+				      "Stopped") != 0;
 		XML_EACH(node, instance->element, "node")
-			add_instance_samples(out, state, instance, xml_attr(node, "name"));
+			add_instance_samples(out, state, instance, xml_attr_or_empty(node, "name"));
 	}
 	exposition_add(out, "resource_enabled", labels, enabled,
 		       "Whether the resource is configured to run.");
@@ -113,7 +114,7 @@ void samples_add_cluster(json_t *out, const struct cluster_state *state)
 		return;
 	XML_EACH(node, state_section(state, "nodes"), "node")
 		exposition_add(out, "node_status",
-			       LABELS("node", xml_attr(node, "name"), "status",
+			       LABELS("node", xml_attr_or_empty(node, "name"), "status",
 				      state_node_status(node)),
 			       1, "The status of a cluster node.");
 	for (size_t i = 0; i < state->resource_count; i++)
@@ -123,7 +124,7 @@ void samples_add_cluster(json_t *out, const struct cluster_state *state)
 void samples_add_fencing(json_t *out, const struct cluster_state *state, const json_t *failures)
 {
 	XML_EACH(node, state_section(state, "nodes"), "node") {
-		const char *name = xml_attr(node, "name");
+		const char *name = xml_attr_or_empty(node, "name");
 		const json_t *failure = fencing_find_failure(failures, name, false);
 		const bool blocking = json_get_bool(failure, "blocking");
 		const json_t *errors = blocking ? json_object_get(failure, "errors") : NULL;
@@ -132,28 +133,30 @@ void samples_add_fencing(json_t *out, const struct cluster_state *state, const j
 			out, "fencing_failed", LABELS("node", name), blocking,
 			"Whether the node is unclean and the last attempt to fence it failed.");
 		JSON_EACH(error, errors)
-			exposition_add(
-				out, "fencing_error",
-				LABELS("node", name, "device", json_get_text(error, "device"),
-				       "error", json_get_text(error, "error")),
-				1, "The last error of a device that failed to fence the node.");
+			exposition_add(out, "fencing_error",
+				       LABELS("node", name, "device",
+					      json_string_or_empty(error, "device"), "error",
+					      json_string_or_empty(error, "error")),
+				       1,
+				       "The last error of a device that failed to fence the node.");
 	}
 }
 
-static void samples_add(const struct daemon_sampler *s, const char *name, double value,
-			const char *help)
+static void add_daemon_sample(const struct daemon_sampler *s, const char *name, double value,
+			      const char *help)
 {
 	exposition_add(s->exposition, name, LABELS("resource", s->resource), value, help);
 }
 
 /* Adds a number or a boolean of the status, if it is present. */
-static void samples_add_from_json(const struct daemon_sampler *s, const char *name,
-				  const json_t *object, const char *key, const char *help)
+static void add_sample_from_json(const struct daemon_sampler *s, const char *name,
+				 const json_t *object, const char *key, const char *help)
 {
 	const json_t *value = json_object_get(object, key);
 
 	if (json_is_number(value) || json_is_boolean(value))
-		samples_add(s, name, json_is_true(value) ? 1 : json_number_value(value), help);
+		add_daemon_sample(s, name, json_is_true(value) ? 1 : json_number_value(value),
+				  help);
 }
 
 /* Returns whether the primary or source has stopped reporting, so that nothing can be compared with it. */
@@ -180,50 +183,50 @@ static double samples_count_in_sync(const struct daemon_sampler *s)
 static void add_mysql_server_samples(const struct daemon_sampler *s, const json_t *local)
 {
 	if (json_member_equals(local, "role", "writer")) {
-		samples_add_from_json(s, "mysql_waiting_commits", local, "waiting",
-				      "Commits on the primary that wait for an acknowledgement.");
+		add_sample_from_json(s, "mysql_waiting_commits", local, "waiting",
+				     "Commits on the primary that wait for an acknowledgement.");
 	} else {
-		samples_add(
+		add_daemon_sample(
 			s, "mysql_replicating",
 			daemon_status_is_replicating(s->agent, s->status, local),
 			"Whether this replica receives and applies the primary's transactions.");
-		samples_add(s, "mysql_in_sync", node_is_in_sync(s, local),
-			    "Whether this replica is replicating and in the in-sync set.");
+		add_daemon_sample(s, "mysql_in_sync", node_is_in_sync(s, local),
+				  "Whether this replica is replicating and in the in-sync set.");
 		if (!samples_primary_is_stale(s))
-			samples_add_from_json(s, "mysql_replication_lag_seconds", local, "lag",
-					      "Replication lag of this replica.");
+			add_sample_from_json(s, "mysql_replication_lag_seconds", local, "lag",
+					     "Replication lag of this replica.");
 	}
-	samples_add_from_json(s, "mysql_transactions_total", local, "transactions",
-			      "Transactions that this server has written or received.");
-	samples_add_from_json(s, "mysql_errant_transactions", local, "errant",
-			      "Transactions on this server that the primary lacks.");
+	add_sample_from_json(s, "mysql_transactions_total", local, "transactions",
+			     "Transactions that this server has written or received.");
+	add_sample_from_json(s, "mysql_errant_transactions", local, "errant",
+			     "Transactions on this server that the primary lacks.");
 }
 
 static void add_mysql_samples(const struct daemon_sampler *s, const json_t *local)
 {
 	const json_t *copy = json_object_get(s->status, "copy_progress");
-	const char *role = json_get_text(local, "role");
+	const char *role = json_string_or_empty(local, "role");
 	const bool up = local && strcmp(role, "down") != 0 && !json_get_bool(local, "stale") &&
-			!*json_get_text(s->status, "error");
+			!*json_string_or_empty(s->status, "error");
 
-	samples_add(s, "mysql_server_up", up, "Whether the local database server responds.");
-	samples_add(s, "mysql_primary", up && !strcmp(role, "writer"),
-		    "Whether the local server responds and is the primary.");
-	samples_add(s, "mysql_in_sync_replicas", samples_count_in_sync(s),
-		    "Replicas that are replicating and in the in-sync set.");
-	samples_add_from_json(s, "mysql_writes_fenced", s->status, "fenced",
-			      "Whether writes were stopped on this node after a loss of quorum.");
-	samples_add_from_json(s, "mysql_epoch", s->status, "epoch",
-			      "The replication epoch, which each promotion increments.");
+	add_daemon_sample(s, "mysql_server_up", up, "Whether the local database server responds.");
+	add_daemon_sample(s, "mysql_primary", up && !strcmp(role, "writer"),
+			  "Whether the local server responds and is the primary.");
+	add_daemon_sample(s, "mysql_in_sync_replicas", samples_count_in_sync(s),
+			  "Replicas that are replicating and in the in-sync set.");
+	add_sample_from_json(s, "mysql_writes_fenced", s->status, "fenced",
+			     "Whether writes were stopped on this node after a loss of quorum.");
+	add_sample_from_json(s, "mysql_epoch", s->status, "epoch",
+			     "The replication epoch, which each promotion increments.");
 	if (up)
 		add_mysql_server_samples(s, local);
-	samples_add_from_json(s, "mysql_copy_wanted", local, "copying",
-			      "Whether this node waits for a full copy or receives one.");
-	samples_add_from_json(s, "mysql_copy_done_bytes", copy, "done",
-			      "Progress of the current phase of the full copy.");
+	add_sample_from_json(s, "mysql_copy_wanted", local, "copying",
+			     "Whether this node waits for a full copy or receives one.");
+	add_sample_from_json(s, "mysql_copy_done_bytes", copy, "done",
+			     "Progress of the current phase of the full copy.");
 	if (json_get_number(copy, "total") > 0)
-		samples_add_from_json(s, "mysql_copy_size_bytes", copy, "total",
-				      "Estimated size of the current phase of the full copy.");
+		add_sample_from_json(s, "mysql_copy_size_bytes", copy, "total",
+				     "Estimated size of the current phase of the full copy.");
 }
 
 static void add_rsync_samples(const struct daemon_sampler *s, const json_t *local)
@@ -233,29 +236,29 @@ static void add_rsync_samples(const struct daemon_sampler *s, const json_t *loca
 
 	if (json_get_bool(local, "stale"))
 		local = NULL;
-	samples_add(s, "rsync_source", source && json_get_bool(s->status, "serving"),
-		    "Whether this node is the source and accepts connections.");
-	samples_add(s, "rsync_in_sync_replicas", samples_count_in_sync(s),
-		    "Targets that follow the source and have a complete copy.");
-	samples_add_from_json(s, "rsync_deletions_held", s->status, "held",
-			      "Whether deletions wait for the administrator.");
-	samples_add_from_json(
+	add_daemon_sample(s, "rsync_source", source && json_get_bool(s->status, "serving"),
+			  "Whether this node is the source and accepts connections.");
+	add_daemon_sample(s, "rsync_in_sync_replicas", samples_count_in_sync(s),
+			  "Targets that follow the source and have a complete copy.");
+	add_sample_from_json(s, "rsync_deletions_held", s->status, "held",
+			     "Whether deletions wait for the administrator.");
+	add_sample_from_json(
 		s, "rsync_directory_rejected", s->status, "sick",
 		"Whether the safety checks reject the local directory until `quorate rsync accept`.");
-	samples_add_from_json(s, "rsync_pending_paths", local, "pending",
-			      "Changed paths that have not been replicated yet.");
+	add_sample_from_json(s, "rsync_pending_paths", local, "pending",
+			     "Changed paths that have not been replicated yet.");
 	if (source)
 		return;
-	samples_add(s, "rsync_in_sync", node_is_in_sync(s, local),
-		    "Whether this target follows the source and has a complete copy.");
+	add_daemon_sample(s, "rsync_in_sync", node_is_in_sync(s, local),
+			  "Whether this target follows the source and has a complete copy.");
 	if (daemon_primary_report(DAEMON_RSYNC, s->status) && !samples_primary_is_stale(s))
-		samples_add_from_json(s, "rsync_replication_lag_seconds", local, "lag",
-				      "Time since this target last matched the source.");
-	samples_add_from_json(s, "rsync_pass_done_paths", pass, "done",
-			      "Paths that the running pass has processed.");
+		add_sample_from_json(s, "rsync_replication_lag_seconds", local, "lag",
+				     "Time since this target last matched the source.");
+	add_sample_from_json(s, "rsync_pass_done_paths", pass, "done",
+			     "Paths that the running pass has processed.");
 	if (json_get_number(pass, "total") > 0)
-		samples_add_from_json(s, "rsync_pass_size_paths", pass, "total",
-				      "Estimated number of paths in the running pass.");
+		add_sample_from_json(s, "rsync_pass_size_paths", pass, "total",
+				     "Estimated number of paths in the running pass.");
 }
 
 /* Returns whether the server can receive new connections. */
@@ -265,7 +268,7 @@ static bool add_ipvs_server_samples(const struct daemon_sampler *s, const char *
 	const json_t *connections = json_object_get(server, "connections");
 	const bool fallback = json_get_bool(server, "fallback");
 	const char *const *labels = LABELS("resource", s->resource, "service", service, "server",
-					   json_get_text(server, "server"), "fallback",
+					   json_string_or_empty(server, "server"), "fallback",
 					   fallback ? "true" : "false");
 	const bool up = json_member_equals(server, "state", "alive");
 
@@ -283,7 +286,7 @@ static bool add_ipvs_server_samples(const struct daemon_sampler *s, const char *
 static void add_ipvs_samples(const struct daemon_sampler *s)
 {
 	JSON_EACH(service, json_object_get(s->status, "services")) {
-		const char *name = json_get_text(service, "service");
+		const char *name = json_string_or_empty(service, "service");
 		size_t available = 0;
 
 		JSON_EACH(server, json_object_get(service, "servers"))
@@ -299,7 +302,7 @@ void samples_add_daemon(json_t *out, enum daemon_agent agent, const char *resour
 			const json_t *status)
 {
 	const struct daemon_sampler s = {out, agent, resource, status};
-	const json_t *local = daemon_node_report(status, json_get_text(status, "node"));
+	const json_t *local = node_report_by_name(status, json_string_or_empty(status, "node"));
 
 	if (agent == DAEMON_MYSQL)
 		add_mysql_samples(&s, local);

@@ -20,9 +20,9 @@
 #define BALANCER_AGENT "ocf:quorate:ipvs"
 #define LO_IFINDEX 1 /* interface index */
 #define NETLINK_TIMEOUT_MS 5000
-#define LOCATION_SCORE_FACTOR 10
+#define BALANCER_SCORE_FACTOR 10
 
-struct plan_resource *balancer_add(struct plan *plan, const char *path)
+struct plan_resource *balancer_find_or_add(struct plan *plan, const char *path)
 {
 	struct plan_resource *balancer;
 
@@ -39,7 +39,7 @@ struct plan_resource *balancer_add(struct plan *plan, const char *path)
 /* Adds the position of the line and of all lines in its block to the set. */
 static void collect_block_line_numbers(const json_t *line, json_t *positions)
 {
-	json_add_key(positions, block_position(line));
+	json_add_to_set(positions, line_file_position(line));
 	JSON_EACH(inner, block_children(line))
 		collect_block_line_numbers(inner, positions);
 }
@@ -62,24 +62,23 @@ static void convert_sync_daemon(struct plan *plan, const json_t *line,
 	struct plan_resource wanted = *balancer;
 
 	wanted.param_count = 1;
-	plan_set_parameter(plan, &wanted, "sync_interface", block_word(line, 1));
+	plan_set_parameter(plan, &wanted, "sync_interface", line_word(line, 1));
 	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
 		plan_set_parameter(plan, &wanted, plan_sprintf(plan, "sync_%s", options[i]),
-				   block_word_after(line, options[i]));
+				   line_word_after(line, options[i]));
 	if (balancer->param_count == 1)
 		*balancer = wanted;
-	if (plan_same_resource(&wanted, balancer))
+	if (plan_resources_equivalent(&wanted, balancer))
 		mark_converted(line);
 	else
-		report_line(
-			plan, line,
-			"%s is not carried over: it differs from an earlier sync daemon setting",
-			block_word(line, 0));
+		line_warnf(plan, line,
+			   "%s is not carried over: it differs from an earlier sync daemon setting",
+			   line_word(line, 0));
 }
 
 bool is_balancer_block(const json_t *line)
 {
-	return block_keyword_is(line, "virtual_server virtual_server_group SSL track_file");
+	return line_keyword_is(line, "virtual_server virtual_server_group SSL track_file");
 }
 
 /* ocf:quorate:ipvs reads these lines from the file itself, and its parser reports those that it ignores. */
@@ -92,10 +91,9 @@ static void mark_balancer_lines(struct plan *plan, const json_t *lines,
 			continue;
 		}
 		JSON_EACH(line, block_children(block))
-			if (block_keyword_is(line, "lvs_timeouts script_user"))
+			if (line_keyword_is(line, "lvs_timeouts script_user"))
 				mark_converted(line);
-			else if (block_keyword_is(line,
-						  "lvs_sync_daemon lvs_sync_daemon_interface"))
+			else if (line_keyword_is(line, "lvs_sync_daemon lvs_sync_daemon_interface"))
 				convert_sync_daemon(plan, line, balancer);
 	}
 }
@@ -130,25 +128,26 @@ static void balancer_add_service(struct plan *plan, const struct plan_resource *
 {
 	const struct ipvs_key *key = &service->ipvs.key;
 	char text[INET_TEXT_MAX];
-	const char *address = key->fwmark ? NULL :
-					    plan_intern(plan, inet_host_text(&key->address, text));
+	const char *address =
+		key->fwmark ? NULL : plan_intern(plan, inet_text_no_prefix(&key->address, text));
 
 	for (size_t i = 0; i < service->server_count; i++) {
 		const struct lb_server *real = &service->servers[i];
 
-		if (real->ipvs.forward == IPVS_MASQ)
-			json_add_key(json_object_get(plan->nat_real_servers, balancer->id),
-				     real->host_name ?: inet_host_text(&real->ipvs.address, text));
+		if (real->ipvs.forward_method == IPVS_MASQ)
+			json_add_to_set(json_object_get(plan->nat_real_servers, balancer->id),
+					real->host_name ?:
+						inet_text_no_prefix(&real->ipvs.address, text));
 	}
-	if (plan_first_occurrence(plan, "service",
-				  plan_join_words(plan, balancer->id, address ?: "")))
+	if (plan_record_if_new(plan, "service",
+			       plan_append_word(plan, balancer->id, address ?: "")))
 		ARRAY_PUSH(plan->ipvs_services, plan->ipvs_service_count,
 			   (struct plan_ipvs_service){balancer->id, balancer->params[0].value,
 						      address});
 }
 
-void balancer_read(struct plan *plan, const struct lb_config *lb_config, const json_t *lines,
-		   const char *path, bool config_from_copy)
+void balancer_convert(struct plan *plan, const struct lb_config *lb_config, const json_t *lines,
+		      const char *path, bool config_from_copy)
 {
 	struct plan_resource *balancer;
 
@@ -157,7 +156,7 @@ void balancer_read(struct plan *plan, const struct lb_config *lb_config, const j
 		plan_record_problem(plan, plan_sanitize(plan, lb_config->errors[i]));
 	if (lb_config->error_count || !lb_config->service_count)
 		return;
-	balancer = balancer_add(plan, path);
+	balancer = balancer_find_or_add(plan, path);
 	balancer->config_read_from_copy |= config_from_copy ||
 					   strcmp(balancer->params[0].value, path);
 	mark_balancer_lines(plan, lines, balancer);
@@ -203,20 +202,20 @@ static void add_host_address(const char *word, json_t *hosts)
 	struct inet address;
 
 	if (!inet_parse(word, &address))
-		json_add_key(hosts, inet_host_text(&address, text));
+		json_add_to_set(hosts, inet_text_no_prefix(&address, text));
 }
 
 /* Adds the addresses that keepalived.conf attributes to a host to the set. */
 static void add_configured_host_addresses(const json_t *lines, json_t *hosts)
 {
 	JSON_EACH(line, lines) {
-		if (block_keyword_is(line, "vrrp_instance"))
+		if (line_keyword_is(line, "vrrp_instance"))
 			add_configured_host_addresses(block_children(line), hosts);
-		if (block_keyword_is(line, "unicast_src_ip mcast_src_ip"))
-			add_host_address(block_word(line, 1), hosts);
-		if (block_keyword_is(line, "unicast_peer static_ipaddress"))
+		if (line_keyword_is(line, "unicast_src_ip mcast_src_ip"))
+			add_host_address(line_word(line, 1), hosts);
+		if (line_keyword_is(line, "unicast_peer static_ipaddress"))
 			JSON_EACH(inner, block_children(line))
-				add_host_address(block_word(inner, 0), hosts);
+				add_host_address(line_word(inner, 0), hosts);
 	}
 }
 
@@ -228,7 +227,8 @@ static bool is_primary_address(const struct addr_list *list, size_t i)
 	while (addr->inet.family == AF_INET6 && ++i < list->count)
 		if (inet_in_net(&list->items[i].inet, &addr->inet, addr->inet.prefix))
 			return false;
-	return addr->inet.prefix < inet_bits(addr->inet.family) && !(addr->flags & IFA_F_SECONDARY);
+	return addr->inet.prefix < inet_address_bits(addr->inet.family) &&
+	       !(addr->flags & IFA_F_SECONDARY);
 }
 
 /* Adds this host's primary addresses, and those on lo, to the set. Any other may be an active virtual IP. */
@@ -254,7 +254,7 @@ static void index_address_owners(const struct plan_resource *resource, json_t *o
 	char text[INET_TEXT_MAX];
 
 	for (size_t i = 0; i < list.count; i++)
-		if (!json_object_get(owners, inet_host_text(&list.items[i], text)))
+		if (!json_object_get(owners, inet_text_no_prefix(&list.items[i], text)))
 			json_object_set_new(owners, text,
 					    json_string(plan_top_resource_id(resource)));
 }
@@ -350,7 +350,7 @@ void balancer_scale_scores(struct plan *plan, size_t first)
 			continue;
 		for (size_t n = first; n < plan->constraint_count; n++)
 			if (!strcmp(plan->constraints[n].rsc, rsc))
-				plan->constraints[n].score *= LOCATION_SCORE_FACTOR;
+				plan->constraints[n].score *= BALANCER_SCORE_FACTOR;
 	}
 }
 

@@ -59,22 +59,22 @@ json_t *block_build_tree(struct lb_config *pool, const struct keepalived_lines *
 	return blocks[0];
 }
 
-const char *block_word(const json_t *line, size_t index)
+const char *line_word(const json_t *line, size_t index)
 {
 	return json_string_value(json_array_get(json_object_get(line, "words"), index)) ?: "";
 }
 
-const char *block_script_arg(const json_t *line, size_t index)
+const char *line_script_arg(const json_t *line, size_t index)
 {
 	return json_string_value(json_array_get(json_object_get(line, "arguments"), index)) ?: "";
 }
 
-bool block_keyword_is(const json_t *line, const char *keywords)
+bool line_keyword_is(const json_t *line, const char *keywords)
 {
-	return word_is_in(block_word(line, 0), keywords);
+	return word_is_in(line_word(line, 0), keywords);
 }
 
-const char *block_position(const json_t *line)
+const char *line_file_position(const json_t *line)
 {
 	return json_get_string(line, "place") ?: ":0";
 }
@@ -84,34 +84,33 @@ const json_t *block_children(const json_t *line)
 	return json_object_get(line, "block");
 }
 
-const json_t *block_find(const json_t *lines, const char *keyword, const char *name)
+const json_t *find_last_line(const json_t *lines, const char *keyword, const char *name)
 {
 	const json_t *found = NULL;
 
 	JSON_EACH(line, lines)
-		if (block_keyword_is(line, keyword) &&
-		    (!name || !strcmp(block_word(line, 1), name)))
+		if (line_keyword_is(line, keyword) && (!name || !strcmp(line_word(line, 1), name)))
 			found = line;
 	return found;
 }
 
-const json_t *block_setting(const json_t *parent, const char *keyword)
+const json_t *block_line(const json_t *parent, const char *keyword)
 {
-	return block_find(block_children(parent), keyword, NULL);
+	return find_last_line(block_children(parent), keyword, NULL);
 }
 
 const char *block_value(const json_t *parent, const char *keyword)
 {
-	return block_word(block_setting(parent, keyword), 1);
+	return line_word(block_line(parent, keyword), 1);
 }
 
-const json_t *block_global_setting(const json_t *lines, const char *keyword)
+const json_t *global_defs_line(const json_t *lines, const char *keyword)
 {
 	const json_t *found = NULL;
 
 	JSON_EACH(line, lines)
-		if (block_keyword_is(line, "global_defs") && block_setting(line, keyword))
-			found = block_setting(line, keyword);
+		if (line_keyword_is(line, "global_defs") && block_line(line, keyword))
+			found = block_line(line, keyword);
 	return found;
 }
 
@@ -123,20 +122,20 @@ int block_vrrp_priority(const json_t *instance)
 	return (int)priority;
 }
 
-const char *block_word_after(const json_t *line, const char *word)
+const char *line_word_after(const json_t *line, const char *word)
 {
 	const size_t count = json_array_size(json_object_get(line, "words"));
 
 	for (size_t i = 0; i + 1 < count; i++)
-		if (!strcmp(block_word(line, i), word))
-			return block_word(line, i + 1);
+		if (!strcmp(line_word(line, i), word))
+			return line_word(line, i + 1);
 	return NULL;
 }
 
-bool block_has_flag(const json_t *line, const char *flag)
+bool line_has_flag(const json_t *line, const char *flag)
 {
-	for (size_t i = 1; *block_word(line, i); i++)
-		if (!strcmp(block_word(line, i), flag))
+	for (size_t i = 1; *line_word(line, i); i++)
+		if (!strcmp(line_word(line, i), flag))
 			return true;
 	return false;
 }
@@ -203,16 +202,16 @@ void mark_block_converted(const json_t *line)
 	set_line_mark(line, MARK_BLOCK_CONVERTED);
 }
 
-void warn_about_line(struct plan *plan, const json_t *line, const char *text)
+void line_warn(struct plan *plan, const json_t *line, const char *text)
 {
-	plan_record_warning(plan, block_position(line), text);
+	plan_record_warning(plan, line_file_position(line), text);
 	set_line_mark(line, MARK_REPORTED);
 }
 
 void report_invalid_value(struct plan *plan, const json_t *line)
 {
-	report_line(plan, line, "%s is not carried over: invalid value '%s'", block_word(line, 0),
-		    block_word(line, 1));
+	line_warnf(plan, line, "%s is not carried over: invalid value '%s'", line_word(line, 0),
+		   line_word(line, 1));
 }
 
 bool line_is_marked(const json_t *line)
@@ -225,8 +224,8 @@ void inherit_line_mark(struct plan *plan, const json_t *line, const json_t *orig
 	if (get_line_mark(original) == MARK_CONVERTED)
 		mark_converted(line);
 	else
-		report_line(plan, line, "%s is not fully carried over: see %s", block_word(line, 0),
-			    block_position(original));
+		line_warnf(plan, line, "%s is not fully carried over: see %s", line_word(line, 0),
+			   line_file_position(original));
 }
 
 json_t *collect_block_lines(const json_t *parent, const char *keyword)
@@ -234,7 +233,7 @@ json_t *collect_block_lines(const json_t *parent, const char *keyword)
 	json_t *all = json_array();
 
 	JSON_EACH(line, block_children(parent)) {
-		if (!block_keyword_is(line, keyword) || !block_children(line))
+		if (!line_keyword_is(line, keyword) || !block_children(line))
 			continue;
 		json_array_extend(all, json_object_get(line, "block"));
 		mark_converted(line);
@@ -249,7 +248,7 @@ static const char *skip_reason(const json_t *line, const json_t *last)
 		return "a later line overrides it";
 	for (size_t i = 0; i < ARRAY_SIZE(skip_reasons); i++)
 		for (const char *const *pattern = skip_reasons[i].patterns; *pattern; pattern++)
-			if (!fnmatch(*pattern, block_word(line, 0), 0))
+			if (!fnmatch(*pattern, line_word(line, 0), 0))
 				return skip_reasons[i].reason;
 	return "it has no equivalent in the cluster";
 }
@@ -259,13 +258,13 @@ void report_unconverted(struct plan *plan, const json_t *lines)
 	AUTO_JSON json_t *last = json_object();
 
 	JSON_EACH(line, lines)
-		json_object_set(last, block_word(line, 0), (json_t *)line);
+		json_object_set(last, line_word(line, 0), (json_t *)line);
 	JSON_EACH(line, lines) {
 		const enum line_mark mark = get_line_mark(line);
 
 		if (mark == MARK_NONE)
-			report_line(plan, line, "%s is not carried over: %s", block_word(line, 0),
-				    skip_reason(line, json_object_get(last, block_word(line, 0))));
+			line_warnf(plan, line, "%s is not carried over: %s", line_word(line, 0),
+				   skip_reason(line, json_object_get(last, line_word(line, 0))));
 		else if (mark == MARK_CONVERTED)
 			report_unconverted(plan, block_children(line));
 	}

@@ -20,34 +20,34 @@ struct keepalived_lines;
 json_t *block_build_tree(struct lb_config *pool, const struct keepalived_lines *lines);
 
 /* Returns a word of the line, or "". */
-const char *block_word(const json_t *line, size_t index);
+const char *line_word(const json_t *line, size_t index);
 
-/* Like block_word(), with the quoting rules that keepalived applies to lines that name a script. */
-const char *block_script_arg(const json_t *line, size_t index);
+/* Like line_word(), with the quoting rules that keepalived applies to lines that name a script. */
+const char *line_script_arg(const json_t *line, size_t index);
 
-bool block_keyword_is(const json_t *line, const char *keywords); /* any of these words */
-const char *block_position(const json_t *line);			 /* "FILE:LINE" */
+bool line_keyword_is(const json_t *line, const char *keywords); /* any of these words */
+const char *line_file_position(const json_t *line);		/* "FILE:LINE" */
 
 /* Returns the lines between the line's braces, or NULL. */
 const json_t *block_children(const json_t *line);
 
 /* Returns the last line with that keyword and that second word (NULL: any), or NULL. */
-const json_t *block_find(const json_t *lines, const char *keyword, const char *name);
+const json_t *find_last_line(const json_t *lines, const char *keyword, const char *name);
 
 /* Returns the effective line with that keyword in the parent's block, or NULL. */
-const json_t *block_setting(const json_t *parent, const char *keyword);
+const json_t *block_line(const json_t *parent, const char *keyword);
 
-/* Returns the value of block_setting(), or "". */
+/* Returns the value of block_line(), or "". */
 const char *block_value(const json_t *parent, const char *keyword);
 
-/* Like block_setting(), for the global_defs blocks among a file's top-level lines. */
-const json_t *block_global_setting(const json_t *lines, const char *keyword);
+/* Like block_line(), for the global_defs blocks among a file's top-level lines. */
+const json_t *global_defs_line(const json_t *lines, const char *keyword);
 
 /* Returns the word after an option such as "dev" or "weight", or NULL. */
-const char *block_word_after(const json_t *line, const char *word);
+const char *line_word_after(const json_t *line, const char *word);
 
 /* Returns whether the flag appears after the first word. */
-bool block_has_flag(const json_t *line, const char *flag);
+bool line_has_flag(const json_t *line, const char *flag);
 
 /* Returns the priority of a vrrp_instance, or keepalived's default if it is missing or invalid. */
 int block_vrrp_priority(const json_t *instance);
@@ -60,8 +60,8 @@ void mark_block_converted(const json_t *line);
 /*
  * Reports a line as "FILE:LINE: message". The lines in its block are then not reported separately.
  */
-void warn_about_line(struct plan *plan, const json_t *line, const char *text);
-#define report_line(plan, line, ...) warn_about_line(plan, line, plan_sprintf(plan, __VA_ARGS__))
+void line_warn(struct plan *plan, const json_t *line, const char *text);
+#define line_warnf(plan, line, ...) line_warn(plan, line, plan_sprintf(plan, __VA_ARGS__))
 void report_invalid_value(struct plan *plan, const json_t *line);
 
 /* Returns whether the line has been marked or reported. */

@@ -137,13 +137,13 @@ static void print_crm_operation(const xmlNode *metadata, const char *name, const
 	const xmlNode *action = agent_metadata_action(metadata, name, role);
 	const bool monitor = !strcmp(name, "monitor");
 
-	if (metadata && !monitor && !xml_get(action, "timeout"))
+	if (metadata && !monitor && !xml_get_attr(action, "timeout"))
 		return;
 	buf_addf(text, " op %s", name);
 	if (monitor)
 		buf_addf(text, " interval=%s",
-			 xml_get_or(action, "interval", role ? "11s" : "10s"));
-	buf_addf(text, " timeout=%s%s", xml_get_or(action, "timeout", FALLBACK_OP_TIMEOUT),
+			 xml_attr_or(action, "interval", role ? "11s" : "10s"));
+	buf_addf(text, " timeout=%s%s", xml_attr_or(action, "timeout", FALLBACK_OP_TIMEOUT),
 		 role ? " role=Promoted" : "");
 }
 

@@ -14,17 +14,17 @@ struct lb_config;
 struct input_file {
 	const char *name; /* for messages and relative includes */
 	const char *text;
-	/* absolute path; ocf:quorate:ipvs is configured to read it, unless `source_node` is set */
+	/* absolute path; ocf:quorate:ipvs is configured to read it, unless `copied_from_node` is set */
 	const char *absolute_path;
 	/* the node that the file was copied from and where it has its standard path; or NULL */
-	const char *source_node;
+	const char *copied_from_node;
 };
 
 /*
  * Returns 0, plan->error, or with the fault set -EINVAL for an unknown format and -E2BIG for a file that
  * exceeds a limit. Never prints authkeys.
  */
-int files_read(struct plan *plan, const struct input_file *input, struct fault *fault);
+int convert_input_file(struct plan *plan, const struct input_file *input, struct fault *fault);
 
 /* Completes the plan after the last file. */
 void files_finish_plan(struct plan *plan);
@@ -47,8 +47,8 @@ void ha_cf_apply_to_groups(struct plan *plan);
  * converted. Adds a warning to the plan for each parameter that is not carried over, and a problem for each
  * resource that is left unchanged. Loads the agents' metadata into `catalog`. Returns 0, -E2BIG or -ENOMEM.
  */
-int stock_convert(struct plan *plan, const struct cib *cib, const struct deadline *deadline,
-		  struct agent_catalog *catalog, bool crm, struct buf *text);
+int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct deadline *deadline,
+			 struct agent_catalog *catalog, bool crm, struct buf *text);
 
 /*
  * validate.c: returns whether ocf:quorate:TYPE accepts the parameters. Otherwise adds a problem to the plan.
@@ -72,15 +72,15 @@ int commands_print(const struct plan *plan, const struct agent_catalog *catalog,
 		   struct buf *text);
 
 /* balancer.c: returns the resource that reads a file of that name, adding it if necessary. */
-struct plan_resource *balancer_add(struct plan *plan, const char *path);
+struct plan_resource *balancer_find_or_add(struct plan *plan, const char *path);
 
 /*
  * Adds an ocf:quorate:ipvs resource for the virtual servers of a file, given as its configuration and
  * its top-level lines. `path` is the file's location on the cluster nodes; `config_from_copy` means that
  * the file on this host may differ.
  */
-void balancer_read(struct plan *plan, const struct lb_config *lb_config, const json_t *lines,
-		   const char *path, bool config_from_copy);
+void balancer_convert(struct plan *plan, const struct lb_config *lb_config, const json_t *lines,
+		      const char *path, bool config_from_copy);
 
 /*
  * Colocates the addresses with their balancer, and adds a vip resource for service addresses that

@@ -27,9 +27,9 @@ static bool is_number(const char *word)
 /* Heartbeat's authkeys contains "auth NUMBER" and "NUMBER METHOD KEY" lines. One such line is enough. */
 static bool is_authkeys(const char *text)
 {
-	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(text);
+	AUTO_LINE_TOKENIZER struct line_tokenizer lines = LINE_TOKENIZER_INIT(text);
 
-	while (text_lines_next(&lines)) {
+	while (line_tokenizer_next(&lines)) {
 		const char *first = lines.words[0], *second = lines.words[1];
 
 		if (!second)
@@ -43,11 +43,11 @@ static bool is_authkeys(const char *text)
 }
 
 /* Returns whether the text is a keepalived.conf or an ldirectord.cf. */
-static bool is_balancer_config(const char *text)
+static bool is_keepalived_or_ldirectord(const char *text)
 {
-	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(text);
+	AUTO_LINE_TOKENIZER struct line_tokenizer lines = LINE_TOKENIZER_INIT(text);
 
-	while (text_lines_next(&lines)) {
+	while (line_tokenizer_next(&lines)) {
 		const char *first = lines.words[0];
 
 		if (!strcmp(first, "include") || starts_with(first, "virtual=") ||
@@ -78,8 +78,8 @@ static void files_check_includes(struct plan *plan, const struct input_file *inp
 {
 	for (size_t i = 0; i < lines->missing_include_count; i++)
 		plan_record_problem(plan, plan_sanitize(plan, lines->missing_include_warnings[i]));
-	for (size_t i = 0; input->source_node && i < lines->file_count; i++) {
-		const char *path = plan_sanitize(plan, lines->files[i]);
+	for (size_t i = 0; input->copied_from_node && i < lines->autoreload_path_count; i++) {
+		const char *path = plan_sanitize(plan, lines->autoreload_paths[i]);
 		const char *below = plan_sprintf(plan, "%s/", path);
 
 		if (*path == '/' && !is_in_directory_of(below, input->name) &&
@@ -87,7 +87,7 @@ static void files_check_includes(struct plan *plan, const struct input_file *inp
 			plan_warn(
 				plan, NULL,
 				"%s: %s was read from this host, not from node %s; if they differ, copy it and include it by a relative path",
-				input->name, path, input->source_node);
+				input->name, path, input->copied_from_node);
 	}
 }
 
@@ -130,49 +130,49 @@ static int check_size_limits(const struct input_file *input, const json_t *lines
 	return total > FILE_LINES_MAX ? reject_too_large(input, FILE_LINES_MAX, "lines", fault) : 0;
 }
 
-static int files_read_balancer(struct plan *plan, const struct input_file *input,
-			       struct fault *fault)
+static int read_keepalived_or_ldirectord(struct plan *plan, const struct input_file *input,
+					 struct fault *fault)
 {
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT, syntax = LB_CONFIG_INIT;
 	struct fault ignored = FAULT_INIT; /* the configuration lists all errors */
-	struct reader reading = {.lb_config = &syntax,
-				 .file = input->name,
-				 .keepalived_config_id = input->source_node};
+	struct config_reader reading = {.lb_config = &syntax,
+					.file = input->name,
+					.keepalived_config_id = input->copied_from_node};
 	AUTO_JSON json_t *blocks = NULL;
 	const char *path = input->absolute_path;
 	bool keepalived = false;
 	struct keepalived_lines lines;
 
 	if (keepalived_lines_read(&reading, input->text, &lines) == -ENOMEM ||
-	    lb_config_parse_as_host(input->source_node, input->name, input->text, &lb_config,
-				    &ignored) == -ENOMEM)
+	    lb_config_parse_text(input->copied_from_node, input->name, input->text, &lb_config,
+				 &ignored) == -ENOMEM)
 		memory_exhausted();
 	blocks = block_build_tree(&syntax, &lines);
 	JSON_EACH(line, blocks)
 		keepalived = keepalived || block_children(line);
 	if (keepalived && check_size_limits(input, blocks, fault))
 		return -E2BIG;
-	if (input->source_node)
+	if (input->copied_from_node)
 		path = keepalived ? "/etc/keepalived/keepalived.conf" : "/etc/ha.d/ldirectord.cf";
 	files_check_includes(plan, input, &lines);
-	balancer_read(plan, &lb_config, blocks, path, input->source_node);
-	json_add_key(plan->units_to_disable, keepalived ? "keepalived" : "ldirectord");
+	balancer_convert(plan, &lb_config, blocks, path, input->copied_from_node);
+	json_add_to_set(plan->units_to_disable, keepalived ? "keepalived" : "ldirectord");
 	if (!keepalived)
 		return plan->error;
 	for (size_t i = 0; i < syntax.warning_count; i++)
 		plan_record_warning(plan, NULL, plan_sanitize(plan, syntax.warnings[i]));
 	JSON_EACH(line, blocks)
-		if (block_keyword_is(line, "global_defs"))
+		if (line_keyword_is(line, "global_defs"))
 			mark_converted(line);
 	json_array_append_new(plan->keepalived_files,
 			      json_pack("{s:O, s:o*}", "blocks", blocks, "node",
-					json_string_nocheck(input->source_node)));
+					json_string_nocheck(input->copied_from_node)));
 	return plan->error;
 }
 
-int files_read(struct plan *plan, const struct input_file *input, struct fault *fault)
+int convert_input_file(struct plan *plan, const struct input_file *input, struct fault *fault)
 {
-	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(input->text);
+	AUTO_LINE_TOKENIZER struct line_tokenizer lines = LINE_TOKENIZER_INIT(input->text);
 	void (*reader)(struct plan * plan, const char *name, const char *text);
 
 	if (is_authkeys(input->text)) {
@@ -182,8 +182,8 @@ int files_read(struct plan *plan, const struct input_file *input, struct fault *
 			input->name);
 		return plan->error;
 	}
-	if (!looks_like_ha_cf(input->text) && is_balancer_config(input->text))
-		return files_read_balancer(plan, input, fault);
+	if (!looks_like_ha_cf(input->text) && is_keepalived_or_ldirectord(input->text))
+		return read_keepalived_or_ldirectord(plan, input, fault);
 	if (looks_like_ha_cf(input->text) || strstr(basename(input->name), "ha.cf"))
 		reader = ha_cf_read;
 	else if (looks_like_haresources(plan, input->text) ||
@@ -194,11 +194,11 @@ int files_read(struct plan *plan, const struct input_file *input, struct fault *
 			fault, FAULT_ARGS, -EINVAL,
 			"%s: unrecognized format; expected keepalived.conf, ldirectord.cf, haresources, ha.cf or a CIB",
 			input->name);
-	for (size_t count = 0; text_lines_next(&lines);)
+	for (size_t count = 0; line_tokenizer_next(&lines);)
 		if (++count > BLOCK_LINES_MAX)
 			return reject_too_large(input, BLOCK_LINES_MAX, "lines", fault);
 	reader(plan, input->name, input->text);
-	json_add_key(plan->units_to_disable, "heartbeat");
+	json_add_to_set(plan->units_to_disable, "heartbeat");
 	return plan->error;
 }
 

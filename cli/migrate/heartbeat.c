@@ -23,7 +23,7 @@ static bool line_is_repeated(struct plan *plan, char *const *words)
 
 	for (; *words; words++)
 		buf_addf(&line, " %s", *words);
-	return !plan_first_occurrence(plan, "line", buf_text_or_exit(&line));
+	return !plan_record_if_new(plan, "line", buf_text_or_exit(&line));
 }
 
 /* ha.cf: the nodes, the failure timeout, ping hosts and automatic failback --------------------- */
@@ -34,14 +34,14 @@ static bool line_is_repeated(struct plan *plan, char *const *words)
 struct ha_line {
 	struct plan *plan;
 	const char *file_position;
-	const struct text_lines *tokens;
+	const struct line_tokenizer *tokens;
 	const char *value; /* the first argument, or "" */
 };
 
 static void convert_node(const struct ha_line *line)
 {
 	for (size_t i = 1; i < line->tokens->word_count; i++)
-		json_add_key(line->plan->ha_cf_nodes, line->tokens->words[i]);
+		json_add_to_set(line->plan->ha_cf_nodes, line->tokens->words[i]);
 }
 
 /*
@@ -133,10 +133,10 @@ static const struct ha_keyword *find_ha_keyword(const char *name)
 
 bool looks_like_ha_cf(const char *text)
 {
-	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(text);
+	AUTO_LINE_TOKENIZER struct line_tokenizer lines = LINE_TOKENIZER_INIT(text);
 	int score = 0;
 
-	while (text_lines_next(&lines))
+	while (line_tokenizer_next(&lines))
 		score += find_ha_keyword(lines.words[0]) && !strstr(lines.words[1] ?: "", "::") ?
 				 1 :
 				 -1;
@@ -145,9 +145,9 @@ bool looks_like_ha_cf(const char *text)
 
 void ha_cf_read(struct plan *plan, const char *name, const char *text)
 {
-	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(text);
+	AUTO_LINE_TOKENIZER struct line_tokenizer lines = LINE_TOKENIZER_INIT(text);
 
-	while (text_lines_next(&lines)) {
+	while (line_tokenizer_next(&lines)) {
 		const char *position = plan_sprintf(plan, "%s:%d", name, lines.line_number);
 		const struct ha_keyword *key = find_ha_keyword(lines.words[0]);
 		const struct ha_line line = {plan, position, &lines, lines.words[1] ?: ""};
@@ -207,7 +207,7 @@ struct haresource {
 static const struct ha_script {
 	const char *names, *agent; /* names are separated by spaces */
 	const char *parameters[RESOURCE_ARGUMENTS_MAX];
-} scripts[] = {
+} ha_scripts[] = {
 	{"Filesystem", "ocf:heartbeat:Filesystem", {"device", "directory", "fstype", "options"}},
 	{"apache apache2 httpd", "ocf:heartbeat:apache", {"configfile"}},
 	{"mysql mysqld mariadb", "ocf:heartbeat:mysql", {NULL}},
@@ -310,8 +310,8 @@ static void convert_ldirectord(const struct haresource *resource)
 	const char *path = *file == '/' ? file :
 					  plan_sprintf(plan, HA_CONFIG_DIRECTORY "/%s", file);
 
-	plan_constrain(plan, resource->group, COLOCATE_WITH_PROMOTED, balancer_add(plan, path)->id,
-		       0);
+	plan_constrain(plan, resource->group, COLOCATE_WITH_PROMOTED,
+		       balancer_find_or_add(plan, path)->id, 0);
 }
 
 /* Returns whether the word is a valid host or script name. */
@@ -330,9 +330,9 @@ static void convert_script(const struct haresource *resource)
 	const struct ha_script *script = NULL;
 	struct plan_resource *added;
 
-	for (size_t i = 0; i < ARRAY_SIZE(scripts); i++)
-		if (word_is_in(resource->name, scripts[i].names))
-			script = &scripts[i];
+	for (size_t i = 0; i < ARRAY_SIZE(ha_scripts); i++)
+		if (word_is_in(resource->name, ha_scripts[i].names))
+			script = &ha_scripts[i];
 	added = haresource_add_to_plan(resource, resource->name,
 				       script ? script->agent :
 						plan_sprintf(plan, "systemd:%s", resource->name));
@@ -413,9 +413,9 @@ static void convert_haresources_line(struct plan *plan, const char *position, ch
 		return;
 	}
 	group = plan_unique_id(plan, "%s-group", node);
-	if (count == TEXT_WORDS_MAX)
+	if (count == LINE_WORDS_MAX)
 		plan_warn(plan, position, "only the first %d words of this line are carried over",
-			  TEXT_WORDS_MAX);
+			  LINE_WORDS_MAX);
 	while (*++words)
 		haresource_convert(&(struct haresource){.plan = plan,
 							.file_position = position,
@@ -436,10 +436,10 @@ static void convert_haresources_line(struct plan *plan, const char *position, ch
 
 bool looks_like_haresources(struct plan *plan, const char *text)
 {
-	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(text);
+	AUTO_LINE_TOKENIZER struct line_tokenizer lines = LINE_TOKENIZER_INIT(text);
 	int score = 0;
 
-	while (text_lines_next(&lines)) {
+	while (line_tokenizer_next(&lines)) {
 		bool typical = false;
 
 		for (size_t i = 1; i < lines.word_count; i++)
@@ -453,9 +453,9 @@ bool looks_like_haresources(struct plan *plan, const char *text)
 
 void haresources_read(struct plan *plan, const char *name, const char *text)
 {
-	AUTO_TEXT_LINES struct text_lines lines = TEXT_LINES_INIT(text);
+	AUTO_LINE_TOKENIZER struct line_tokenizer lines = LINE_TOKENIZER_INIT(text);
 
-	while (text_lines_next(&lines))
+	while (line_tokenizer_next(&lines))
 		if (!line_is_repeated(plan, lines.words))
 			convert_haresources_line(
 				plan, plan_sprintf(plan, "%s:%d", name, lines.line_number),

@@ -59,8 +59,8 @@ static int migrate_cib(struct migration *m, const char *file)
 
 	if (r)
 		return r;
-	return stock_convert(&m->plan, &cib, &m->deadline, &m->agent_catalog,
-			     command_has_option(m->command_line, "crm"), &m->commands);
+	return convert_stock_agents(&m->plan, &cib, &m->deadline, &m->agent_catalog,
+				    command_has_option(m->command_line, "crm"), &m->commands);
 }
 
 static int migrate_file(struct migration *m, const char *file, const char *node)
@@ -83,11 +83,11 @@ static int migrate_file(struct migration *m, const char *file, const char *node)
 		return fault_set(&m->fault, FAULT_ARGS, -EINVAL,
 				 "cannot use a name with control characters in a command: %s",
 				 node ?: input.absolute_path);
-	return files_read(&m->plan, &input, &m->fault);
+	return convert_input_file(&m->plan, &input, &m->fault);
 }
 
 /* crm needs the operations of all agents, and validate_plan() the parameters of other OCF agents. */
-static void migrate_load_agent(struct migration *m, const char *agent, bool crm)
+static void migrate_load_metadata(struct migration *m, const char *agent, bool crm)
 {
 	if (crm || (starts_with(agent, "ocf:") && !starts_with(agent, "ocf:quorate:")))
 		agent_catalog_load(&m->agent_catalog, agent, &m->deadline);
@@ -123,7 +123,7 @@ static int migrate_files(struct migration *m)
 	if (plan->error || (!plan->resource_count && !json_object_size(plan->ha_cf_nodes)))
 		return plan->error;
 	for (size_t i = 0; i < plan->resource_count; i++)
-		migrate_load_agent(m, plan->resources[i].agent, crm);
+		migrate_load_metadata(m, plan->resources[i].agent, crm);
 	validate_plan(plan, &m->agent_catalog);
 	return commands_print(plan, &m->agent_catalog, crm, &m->commands);
 }
@@ -143,12 +143,12 @@ static int migrate_print(const struct migration *m)
 			plan->problem_count);
 	if (!m->commands.length) {
 		(void)fputs("quorate migrate: found nothing to convert\n", stderr);
-		return OUTCOME_PROBLEM;
+		return CLI_EXIT_PROBLEM;
 	}
 	(void)fputs(m->commands.data, stdout);
 	if (fflush(stdout) || ferror(stdout))
-		return fail_unreadable("quorate migrate", strerror(errno));
-	return plan->problem_count ? OUTCOME_PROBLEM : OUTCOME_OK;
+		return fail_cluster_unreadable("quorate migrate", strerror(errno));
+	return plan->problem_count ? CLI_EXIT_PROBLEM : CLI_EXIT_OK;
 }
 
 static int migrate_run(const struct command_line *line)
@@ -178,8 +178,8 @@ static int migrate_run(const struct command_line *line)
 			"too large to convert: the result would contain more than %d resources",
 			PLAN_RESOURCES_MAX);
 	if (r)
-		return fail_unreadable("quorate migrate",
-				       m.fault.kind ? m.fault.reason : strerror(-r));
+		return fail_cluster_unreadable("quorate migrate",
+					       m.fault.kind ? m.fault.reason : strerror(-r));
 	return migrate_print(&m);
 }
 

@@ -17,7 +17,7 @@ void plan_init(struct plan *plan)
 	*plan = (struct plan){.interned_strings = json_object(),
 			      .keepalived_files = json_array(),
 			      .units_to_disable = json_object(),
-			      .trackers_by_node = json_object(),
+			      .tracker_node_keys = json_object(),
 			      .nat_real_servers = json_object(),
 			      .dedup_keys = json_object(),
 			      .used_ids = json_object(),
@@ -30,7 +30,7 @@ void plan_release(struct plan *plan)
 	json_decref(plan->interned_strings);
 	json_decref(plan->keepalived_files);
 	json_decref(plan->units_to_disable);
-	json_decref(plan->trackers_by_node);
+	json_decref(plan->tracker_node_keys);
 	json_decref(plan->nat_real_servers);
 	json_decref(plan->dedup_keys);
 	json_decref(plan->used_ids);
@@ -47,7 +47,7 @@ void plan_release(struct plan *plan)
 
 const char *plan_intern(struct plan *plan, const char *text)
 {
-	json_add_key(plan->interned_strings, text);
+	json_add_to_set(plan->interned_strings, text);
 	return json_object_iter_key(json_object_iter_at(plan->interned_strings, text));
 }
 
@@ -70,14 +70,14 @@ const char *plan_sanitize(struct plan *plan, const char *text)
 	return plan_intern(plan, clean);
 }
 
-const char *plan_join_words(struct plan *plan, const char *list, const char *word)
+const char *plan_append_word(struct plan *plan, const char *list, const char *word)
 {
 	return plan_sprintf(plan, "%s%s%s", list, *list ? " " : "", word);
 }
 
-bool plan_first_occurrence(struct plan *plan, const char *list, const char *text)
+bool plan_record_if_new(struct plan *plan, const char *list, const char *text)
 {
-	return json_add_key(plan->dedup_keys, plan_sprintf(plan, "%s %s", list, text));
+	return json_add_to_set(plan->dedup_keys, plan_sprintf(plan, "%s %s", list, text));
 }
 
 const char *plan_reserve_id(struct plan *plan, const char *name)
@@ -102,7 +102,7 @@ const char *plan_reserve_id(struct plan *plan, const char *name)
 
 struct plan_resource *plan_add_resource(struct plan *plan, const char *id, const char *agent)
 {
-	struct plan_resource *resource = &plan->overflow_resource;
+	struct plan_resource *resource = &plan->dummy_resource;
 
 	if (plan->resource_count == PLAN_RESOURCES_MAX)
 		plan->error = -E2BIG;
@@ -124,7 +124,8 @@ void plan_set_parameter(struct plan *plan, struct plan_resource *resource, const
 			(struct plan_parameter){name, plan_intern(plan, value)};
 }
 
-bool plan_same_resource(const struct plan_resource *resource, const struct plan_resource *other)
+bool plan_resources_equivalent(const struct plan_resource *resource,
+			       const struct plan_resource *other)
 {
 	size_t count = other->param_count;
 
@@ -172,9 +173,9 @@ void plan_report_duplicate_ips(struct plan *plan)
 		for (size_t n = 0; n < list.count; n++) {
 			char text[INET_TEXT_MAX];
 			/* A link-local address identifies a host only together with its interface. */
-			const char *key =
-				plan_sprintf(plan, "%s %s", inet_host_text(&list.items[n], text),
-					     inet_is_link_local(&list.items[n]) ? nic : "");
+			const char *key = plan_sprintf(
+				plan, "%s %s", inet_text_no_prefix(&list.items[n], text),
+				inet_is_link_local(&list.items[n]) ? nic : "");
 			const char *owner = json_get_string(owners, key);
 
 			if (owner && strcmp(owner, resource->id))
@@ -211,7 +212,7 @@ bool plan_add_constraint(struct plan *plan, const struct constraint *constraint)
 				       constraint->rsc, constraint->target,
 				       constraint->only_node ?: "");
 
-	if (!plan_first_occurrence(plan, "link", key))
+	if (!plan_record_if_new(plan, "link", key))
 		return false;
 	ARRAY_PUSH(plan->constraints, plan->constraint_count, *constraint);
 	return true;
@@ -229,15 +230,15 @@ void plan_record_warning(struct plan *plan, const char *position, const char *te
 {
 	if (position)
 		text = plan_sprintf(plan, "%s: %s", position, text);
-	if (plan_first_occurrence(plan, "message", text))
+	if (plan_record_if_new(plan, "message", text))
 		ARRAY_PUSH(plan->warnings, plan->warning_count, text);
 }
 
 void plan_record_problem(struct plan *plan, const char *message)
 {
 	/* A later warning with the same text is dropped, but an earlier one must not hide a problem. */
-	(void)plan_first_occurrence(plan, "message", message);
-	if (plan_first_occurrence(plan, "problem", message))
+	(void)plan_record_if_new(plan, "message", message);
+	if (plan_record_if_new(plan, "problem", message))
 		ARRAY_PUSH(plan->problems, plan->problem_count, message);
 }
 

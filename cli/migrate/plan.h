@@ -73,7 +73,7 @@ struct plan_ipvs_service {
 struct plan {
 	json_t *interned_strings; /* its keys are the plan's strings */
 	json_t *keepalived_files; /* parsed keepalived.conf files, each with "blocks" and perhaps "node" */
-	json_t *trackers_by_node; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
+	json_t *tracker_node_keys; /* the checks that the nodes' files need, as keys "ID" and "ID NODE" */
 	json_t *nat_real_servers; /* by balancer: its real servers that use NAT, as keys */
 	json_t *dedup_keys;	  /* the entries of the lists that omit duplicates */
 	json_t *used_ids; /* the ids in use, each with the last number that was appended to it */
@@ -90,21 +90,21 @@ struct plan {
 	bool no_failback, uses_ipfail; /* ha.cf turns auto_failback off; it runs ipfail */
 	struct buf ping_hosts;	       /* from ha.cf */
 	const char *ping_file_position;
-	struct plan_resource overflow_resource; /* receives the resources beyond the limit */
-	int error;				/* 0 or -E2BIG */
+	struct plan_resource dummy_resource; /* receives the resources beyond the limit */
+	int error;			     /* 0 or -E2BIG */
 };
 
 void plan_init(struct plan *plan);
 void plan_release(struct plan *plan);
 
 /* Returns true the first time that it is called with this text for this list. */
-bool plan_first_occurrence(struct plan *plan, const char *list, const char *text);
+bool plan_record_if_new(struct plan *plan, const char *list, const char *text);
 
 /* These return a string that the plan owns. */
 const char *plan_sprintf(struct plan *plan, const char *format, ...) PRINTF_LIKE(2, 3);
 const char *plan_intern(struct plan *plan, const char *text);
 const char *plan_sanitize(struct plan *plan, const char *text); /* see line_sanitize() */
-const char *plan_join_words(struct plan *plan, const char *list, const char *word);
+const char *plan_append_word(struct plan *plan, const char *list, const char *word);
 
 /* These derive a valid, unused id from the name. */
 const char *plan_reserve_id(struct plan *plan, const char *name);
@@ -118,7 +118,8 @@ void plan_set_parameter(struct plan *plan, struct plan_resource *resource, const
 			const char *value);
 
 /* Compares agent, monitor interval and parameters, except the parameter "attribute" of `other`. */
-bool plan_same_resource(const struct plan_resource *resource, const struct plan_resource *other);
+bool plan_resources_equivalent(const struct plan_resource *resource,
+			       const struct plan_resource *other);
 
 /* Returns a new list with the addresses of an ocf:quorate:vip resource; empty for any other agent. */
 struct inet_list plan_vip_addresses(const struct plan_resource *resource);

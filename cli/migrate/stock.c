@@ -36,7 +36,7 @@ struct stock_agent {
 	 * The other known parameters, with the reason why they are dropped; ends with NULL
 	 * names. A NULL reason means that adjust_params() translates the parameter.
 	 */
-	const struct stock_parameter {
+	const struct dropped_parameter {
 		const char *names, *drop_reason;
 	} * dropped_parameters;
 
@@ -51,7 +51,7 @@ struct stock_agent {
 /* The patch for one resource ------------------------------------------------------------------- */
 
 /* Adds a warning that starts with the resource's id. */
-#define stock_warn(change, ...) plan_warn((change)->plan, (change)->resource->id, __VA_ARGS__)
+#define conversion_warn(change, ...) plan_warn((change)->plan, (change)->resource->id, __VA_ARGS__)
 
 static void set_xml_attr(xmlNode *node, const char *name, const char *value)
 {
@@ -63,7 +63,7 @@ static void set_xml_attr(xmlNode *node, const char *name, const char *value)
 static xmlNode *find_or_add_child(xmlNode *parent, const char *name, const char *id)
 {
 	xmlNode *child =
-		(xmlNode *)(id ? xml_find(parent, name, "id", id) : xml_first(parent, name));
+		(xmlNode *)(id ? xml_find_child(parent, name, "id", id) : xml_child(parent, name));
 
 	if (child)
 		return child;
@@ -91,9 +91,9 @@ static void agent_conversion_release(struct agent_conversion *change)
 static const char *parameter_default(const xmlNode *metadata, const char *name)
 {
 	const xmlNode *parameter =
-		xml_find(xml_first(metadata, "parameters"), "parameter", "name", name);
+		xml_find_child(xml_child(metadata, "parameters"), "parameter", "name", name);
 
-	return xml_get(xml_first(parameter, "content"), "default");
+	return xml_get_attr(xml_child(parameter, "content"), "default");
 }
 
 /* Returns a parameter's value before the change: as configured, or the old agent's default, or NULL. */
@@ -111,10 +111,11 @@ static void set_parameter(struct agent_conversion *change, const char *name, con
 {
 	const xmlNode *node = change->resource->element;
 	const xmlNode *old = cib_find_nvpair(change->cib, node, "instance_attributes", name);
-	const char *current = old ? xml_get(old, "value") :
+	const char *current = old ? xml_get_attr(old, "value") :
 				    parameter_default(change->new_metadata, name);
-	const xmlNode *parent_set = old ? old->parent : xml_first(node, "instance_attributes");
-	const char *set = old || !xml_first(parent_set, "rule") ? xml_get(parent_set, "id") : NULL;
+	const xmlNode *parent_set = old ? old->parent : xml_child(node, "instance_attributes");
+	const char *set = old || !xml_child(parent_set, "rule") ? xml_get_attr(parent_set, "id") :
+								  NULL;
 	const char *id;
 	xmlNode *pair;
 
@@ -122,7 +123,7 @@ static void set_parameter(struct agent_conversion *change, const char *name, con
 		return;
 	if (!set)
 		set = unique_cib_id(change, "instance_attributes");
-	id = old ? xml_get(old, "id") :
+	id = old ? xml_get_attr(old, "id") :
 		   unique_cib_id(change, plan_sprintf(change->plan, "params-%s", name));
 	pair = find_or_add_child(find_or_add_child(change->cib_patch, "instance_attributes", set),
 				 "nvpair", id);
@@ -151,9 +152,9 @@ static bool timeout_is_too_short(const struct agent_conversion *change, const ch
 	if (!num_parse_duration(timeout, &milliseconds))
 		return milliseconds < parse_ms(advised);
 	if (advised)
-		stock_warn(change,
-			   "cannot interpret the timeout of %s; check that it is at least %s", name,
-			   advised);
+		conversion_warn(change,
+				"cannot interpret the timeout of %s; check that it is at least %s",
+				name, advised);
 	return false;
 }
 
@@ -165,8 +166,8 @@ static const char *unused_interval(const struct agent_conversion *change, const 
 
 	while (used) {
 		used = false;
-		XML_EACH(op, xml_first(change->resource->element, "operations"), "op")
-			used = used || parse_ms(xml_get(op, "interval")) == seconds * 1000;
+		XML_EACH(op, xml_child(change->resource->element, "operations"), "op")
+			used = used || parse_ms(xml_get_attr(op, "interval")) == seconds * 1000;
 		seconds += used ? 2 : 0; /* the advised intervals of the two roles differ by 1 */
 	}
 	return plan_sprintf(change->plan, "%llds", seconds);
@@ -185,25 +186,26 @@ static xmlNode *add_op_to_patch(struct agent_conversion *change, const char *id,
 static void adjust_operation(struct agent_conversion *change, const char *name, const char *role)
 {
 	const xmlNode *action = agent_metadata_action(change->new_metadata, name, role);
-	const char *advised = xml_get(action, "timeout"), *interval = xml_get(action, "interval");
+	const char *advised = xml_get_attr(action, "timeout"),
+		   *interval = xml_get_attr(action, "interval");
 	const char *fallback =
 		cib_own_meta(change->cib, cib_section(change->cib, "op_defaults"), "timeout") ?:
 			DEFAULT_OP_TIMEOUT;
 	bool found = false, too_short;
 	xmlNode *added;
 
-	XML_EACH(op, xml_first(change->resource->element, "operations"), "op") {
+	XML_EACH(op, xml_child(change->resource->element, "operations"), "op") {
 		const char *timeout = cib_own_meta(change->cib, op, "timeout") ?: fallback;
 
 		if (!xml_attr_equals(op, "name", name) ||
-		    role_is_promoted(xml_get(op, "role")) != !!role)
+		    role_is_promoted(xml_get_attr(op, "role")) != !!role)
 			continue;
 		found = true;
-		if (!timeout_is_too_short(change, name, xml_get_or(op, "timeout", timeout),
+		if (!timeout_is_too_short(change, name, xml_attr_or(op, "timeout", timeout),
 					  advised))
 			continue;
-		(void)add_op_to_patch(change, xml_get(op, "id"), advised);
-		stock_warn(change, "the timeout of %s is raised to %s", name, advised);
+		(void)add_op_to_patch(change, xml_get_attr(op, "id"), advised);
+		conversion_warn(change, "the timeout of %s is raised to %s", name, advised);
 	}
 	too_short = !found && timeout_is_too_short(change, name, fallback, advised);
 	if (found || (!interval && !too_short))
@@ -221,7 +223,7 @@ static void adjust_operation(struct agent_conversion *change, const char *name, 
 static void adjust_operations(struct agent_conversion *change)
 {
 	if (!change->new_metadata) {
-		stock_warn(
+		conversion_warn(
 			change,
 			"operations are not adjusted, because the new agent is not installed on this host; run quorate check after the conversion");
 		return;
@@ -247,7 +249,7 @@ static const char ipaddr2_kept_params[] =
 	"arp_bg flush_routes run_arping nodad noprefixroute preferred_lft network_namespace "
 	"check_link_status proto table metric";
 
-static const struct stock_parameter ipaddr2_dropped_params[] = {
+static const struct dropped_parameter ipaddr2_dropped_params[] = {
 	{"mac clusterip_hash", REASON_NO_CLUSTERIP},
 	{"arp_sender send_arp_opts", "the agent sends its own announcements"},
 	{NULL, NULL},
@@ -272,16 +274,16 @@ static void adjust_vip_parameters(struct agent_conversion *change)
 	if (cib_parse_bool(label, true))
 		set_parameter(change, "lvs_ipv6_addrlabel", "true");
 	if (!label)
-		stock_warn(
+		conversion_warn(
 			change,
 			"lvs_ipv6_addrlabel is set to true, as in recent releases of IPaddr2, which is not installed on this host; remove it if outgoing connections must use the address");
 	else if (!cib_parse_bool(label, true))
-		stock_warn(
+		conversion_warn(
 			change,
 			"outgoing connections may use the IPv6 address, as with the IPaddr2 on this host; if the nodes have a release in which lvs_ipv6_addrlabel defaults to true, set that parameter");
 }
 
-static const struct stock_parameter ldirectord_dropped_params[] = {
+static const struct dropped_parameter ldirectord_dropped_params[] = {
 	{"configfile", NULL},
 	{"ldirectord", "the agent runs its own daemon"},
 	{NULL, NULL},
@@ -306,7 +308,7 @@ static const char mysql_kept_params[] =
 	"replication_master_ssl_ca replication_master_ssl_cert replication_master_ssl_key "
 	"max_slave_lag evict_outdated_slaves reader_attribute";
 
-static const struct stock_parameter mysql_dropped_params[] = {
+static const struct dropped_parameter mysql_dropped_params[] = {
 	{"group", "the server runs with the groups of its user"},
 	{"client_binary", "the agent connects without a client program"},
 	{"test_user test_passwd",
@@ -344,12 +346,13 @@ static bool may_run_on_node(const struct agent_conversion *change, const char *n
 	bool allowed = cib_parse_bool(cib_option(change->cib, "symmetric-cluster"), true);
 
 	XML_EACH(location, cib_section(change->cib, "constraints"), "rsc_location") {
-		const long score = cib_parse_score(xml_get(location, "score"));
+		const long score = cib_parse_score(xml_get_attr(location, "score"));
 
 		if (!xml_attr_equals(location, "node", node) ||
-		    role_is_promoted(xml_get(location, "role")) ||
-		    !cib_is_in_resource(change->resource->element, xml_attr(location, "rsc")) ||
-		    starts_with(xml_attr(location, "id"), "cli-ban-"))
+		    role_is_promoted(xml_get_attr(location, "role")) ||
+		    !resource_or_ancestor_has_id(change->resource->element,
+						 xml_attr_or_empty(location, "rsc")) ||
+		    starts_with(xml_attr_or_empty(location, "id"), "cli-ban-"))
 			continue;
 		if (score <= -CIB_INFINITY)
 			return false;
@@ -381,9 +384,10 @@ static void set_mysql_node_list(struct agent_conversion *change)
 	if (!names) {
 		names = "";
 		XML_EACH(node, cib_section(change->cib, "nodes"), "node")
-			if (may_run_on_node(change, xml_attr(node, "uname")))
-				names = plan_join_words(plan, names, xml_attr(node, "uname"));
-		stock_warn(
+			if (may_run_on_node(change, xml_attr_or_empty(node, "uname")))
+				names = plan_append_word(plan, names,
+							 xml_attr_or_empty(node, "uname"));
+		conversion_warn(
 			change,
 			"node_list is derived from the cluster's nodes (%s); check that each has a database",
 			names);
@@ -391,7 +395,7 @@ static void set_mysql_node_list(struct agent_conversion *change)
 	for (names += strspn(names, " \t\n"); *names; names += strspn(names, " \t\n")) {
 		const char *name = plan_sprintf(plan, "%.*s", (int)strcspn(names, " \t\n"), names);
 
-		list = plan_join_words(plan, list, format_node_list_entry(change, name));
+		list = plan_append_word(plan, list, format_node_list_entry(change, name));
 		names += strcspn(names, " \t\n");
 	}
 	set_parameter(change, "node_list", list);
@@ -406,7 +410,7 @@ static void adjust_mysql_parameters(struct agent_conversion *change)
 	if (!binary || *binary != '/' || strcasestr(strrchr(binary, '/'), "safe")) {
 		binary = strcmp(change->resource->type, "mysql") ? "/usr/sbin/mariadbd" :
 								   "/usr/sbin/mysqld";
-		stock_warn(
+		conversion_warn(
 			change,
 			"binary is set to %s, because the agent runs the server without mysqld_safe; options in the [mysqld_safe] section no longer apply",
 			binary);
@@ -417,7 +421,7 @@ static void adjust_mysql_parameters(struct agent_conversion *change)
 
 		set_parameter(change, pinned[i], value);
 		if (!value)
-			stock_warn(
+			conversion_warn(
 				change,
 				"cannot determine the default of %s, because the old agent is not installed on this host; set the parameter or run this command on a cluster node",
 				pinned[i]);
@@ -442,7 +446,7 @@ static const struct stock_agent stock_agents[] = {
 static const struct stock_agent *stock_agent_of(const struct cib_resource *resource)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(stock_agents); i++)
-		if (cib_has_agent(resource, stock_agents[i].old_agent))
+		if (resource_has_agent(resource, stock_agents[i].old_agent))
 			return &stock_agents[i];
 	return NULL;
 }
@@ -451,8 +455,9 @@ static const struct stock_agent *stock_agent_of(const struct cib_resource *resou
 
 /* Every converted resource adds commands to several steps of the script. */
 struct migration_procedure {
-	struct buf prepare_step, validate_step, stop_step, assert_stopped, change_step, start_step;
-	json_t *id_ref_targets; /* see id_ref_target_primitives() */
+	struct buf prepare_step, validate_step, stop_step, verify_stopped_step, change_step,
+		start_step;
+	json_t *referenced_primitives; /* see find_referenced_primitives() */
 	bool use_crmsh;
 };
 
@@ -461,21 +466,21 @@ static void procedure_release(struct migration_procedure *procedure)
 	buf_release(&procedure->prepare_step);
 	buf_release(&procedure->validate_step);
 	buf_release(&procedure->stop_step);
-	buf_release(&procedure->assert_stopped);
+	buf_release(&procedure->verify_stopped_step);
 	buf_release(&procedure->change_step);
 	buf_release(&procedure->start_step);
-	json_release(&procedure->id_ref_targets);
+	json_release(&procedure->referenced_primitives);
 }
 
 /* Returns a new set of the primitives into whose definitions an id-ref points. */
-static json_t *id_ref_target_primitives(const struct cib *cib)
+static json_t *find_referenced_primitives(const struct cib *cib)
 {
 	json_t *ids = json_object();
 
 	XML_EACH_IN_TREE(node, cib->configuration) {
-		const xmlNode *target = cib_element(cib, xml_get(node, "id-ref"));
+		const xmlNode *target = cib_element(cib, xml_get_attr(node, "id-ref"));
 
-		json_add_key(ids, xml_get(xml_enclosing(target, "primitive"), "id"));
+		json_add_to_set(ids, xml_get_attr(xml_enclosing(target, "primitive"), "id"));
 	}
 	return ids;
 }
@@ -499,13 +504,13 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 	XML_EACH(set, resource->element, NULL) {
 		if (!agent->needs_stop || xml_is(set, "meta_attributes"))
 			continue;
-		if (xml_get(set, "id-ref") || xml_first(set, "rule"))
+		if (xml_get_attr(set, "id-ref") || xml_child(set, "rule"))
 			return "its parameters or operations use rules or references";
 		XML_EACH(pair, set, "nvpair")
-			if (xml_get(pair, "id-ref"))
+			if (xml_get_attr(pair, "id-ref"))
 				return "its parameters or operations use rules or references";
 	}
-	if (xml_get(xml_first(resource->element, "operations"), "id-ref"))
+	if (xml_get_attr(xml_child(resource->element, "operations"), "id-ref"))
 		return "its operations are shared with another resource";
 	if (agent->needs_stop && json_object_get(referenced, resource->id))
 		return "another resource refers to its settings with id-ref, and would change with it";
@@ -520,8 +525,8 @@ static const char *conversion_blocker(const struct agent_conversion *change,
 static void convert_parameter(struct agent_conversion *change, const struct stock_agent *agent,
 			      const xmlNode *pair)
 {
-	const char *name = xml_attr(pair, "name");
-	const struct stock_parameter *dropped = agent->dropped_parameters;
+	const char *name = xml_attr_or_empty(pair, "name");
+	const struct dropped_parameter *dropped = agent->dropped_parameters;
 
 	if (word_is_in(name, agent->kept_parameters)) {
 		(void)json_object_set_new(
@@ -532,10 +537,11 @@ static void convert_parameter(struct agent_conversion *change, const struct stoc
 	while (dropped->names && !word_is_in(name, dropped->names))
 		dropped++;
 	if (!dropped->names || dropped->drop_reason)
-		stock_warn(change, "parameter %s is not carried over: %s", name,
-			   dropped->drop_reason ?: "the new agent has no equivalent");
+		conversion_warn(change, "parameter %s is not carried over: %s", name,
+				dropped->drop_reason ?: "the new agent has no equivalent");
 	if (agent->needs_stop)
-		json_array_append_new(change->removed_nvpairs, json_string(xml_attr(pair, "id")));
+		json_array_append_new(change->removed_nvpairs,
+				      json_string(xml_attr_or_empty(pair, "id")));
 }
 
 /*
@@ -557,7 +563,7 @@ static const char *options_without_secrets(struct plan *plan, const char *option
 		for (size_t i = 0; *word == '-' && i < ARRAY_SIZE(marks); i++)
 			secret = secret || strcasestr(name, marks[i]);
 		if (!secret)
-			kept = plan_join_words(plan, kept, word);
+			kept = plan_append_word(plan, kept, word);
 		options += length;
 	}
 	return kept;
@@ -604,10 +610,10 @@ static void add_restart_commands(const struct agent_conversion *change,
 				 struct migration_procedure *procedure)
 {
 	const struct cib_resource *resource = change->resource;
-	const char *id = resource->clone ? xml_attr(resource->clone, "id") : resource->id;
+	const char *id = resource->clone ? xml_attr_or_empty(resource->clone, "id") : resource->id;
 	const char *role = cib_meta(change->cib, resource, "target-role");
 
-	shell_format(&procedure->assert_stopped, "stopped %s\n", id);
+	shell_format(&procedure->verify_stopped_step, "stopped %s\n", id);
 	if (role && !strcasecmp(role, "Stopped"))
 		return;
 	shell_format(&procedure->stop_step,
@@ -621,7 +627,7 @@ static void add_restart_commands(const struct agent_conversion *change,
 static void convert_resource(struct agent_conversion *change, const struct stock_agent *agent,
 			     struct migration_procedure *procedure)
 {
-	const char *obstacle = conversion_blocker(change, agent, procedure->id_ref_targets);
+	const char *obstacle = conversion_blocker(change, agent, procedure->referenced_primitives);
 
 	if (obstacle) {
 		plan_add_problem(change->plan, "%s: not converted: %s", change->resource->id,
@@ -640,11 +646,11 @@ static void convert_resource(struct agent_conversion *change, const struct stock
 	for (const xmlNode *up = change->resource->element->parent; cib_is_resource(up);
 	     up = up->parent)
 		XML_EACH(set, up, "instance_attributes")
-			if (xml_first(cib_resolve_id_ref(change->cib, set), "nvpair"))
-				stock_warn(
+			if (xml_child(cib_resolve_id_ref(change->cib, set), "nvpair"))
+				conversion_warn(
 					change,
 					"the parameters that it inherits from %s are neither converted nor validated",
-					xml_attr(up, "id"));
+					xml_attr_or_empty(up, "id"));
 	agent->adjust_params(change);
 	if (!validate_parameters(change->plan, change->resource->id, agent->new_type,
 				 change->new_params, false))
@@ -683,7 +689,7 @@ static void print_procedure(const struct migration_procedure *procedure, struct 
 	buf_adds(
 		text,
 		"saved=$(mktemp /var/lib/pacemaker/before-quorate.XXXXXX)\ncibadmin --query >\"$saved\"\necho \"saved the CIB as $saved\"\n");
-	if (procedure->assert_stopped.length) {
+	if (procedure->verify_stopped_step.length) {
 		print_step(
 			text, &number,
 			"Stop with the old agents. The outage starts here, also for dependent resources.",
@@ -691,7 +697,7 @@ static void print_procedure(const struct migration_procedure *procedure, struct 
 		buf_addf(
 			text,
 			"crm_resource --wait\nstopped() {\n\tnodes=$(crm_resource --locate --quiet --resource \"$1\")\n\t[ -z \"$nodes\" ] || { echo \"$1 is still active on: $nodes\" >&2; false; }\n}\n%s",
-			procedure->assert_stopped.data);
+			procedure->verify_stopped_step.data);
 	}
 	print_step(
 		text, &number,
@@ -704,17 +710,18 @@ static void print_procedure(const struct migration_procedure *procedure, struct 
 		 ")\n\n# Follow the result with `quorate status`, then run `quorate check`.\n");
 }
 
-int stock_convert(struct plan *plan, const struct cib *cib, const struct deadline *deadline,
-		  struct agent_catalog *catalog, bool crm, struct buf *text)
+int convert_stock_agents(struct plan *plan, const struct cib *cib, const struct deadline *deadline,
+			 struct agent_catalog *catalog, bool crm, struct buf *text)
 {
 	CLEANUP(procedure_release)
 	struct migration_procedure procedure = {.prepare_step = BUF_INIT,
 						.validate_step = BUF_INIT,
 						.stop_step = BUF_INIT,
-						.assert_stopped = BUF_INIT,
+						.verify_stopped_step = BUF_INIT,
 						.change_step = BUF_INIT,
 						.start_step = BUF_INIT,
-						.id_ref_targets = id_ref_target_primitives(cib),
+						.referenced_primitives =
+							find_referenced_primitives(cib),
 						.use_crmsh = crm};
 	size_t count = 0;
 
@@ -745,7 +752,7 @@ int stock_convert(struct plan *plan, const struct cib *cib, const struct deadlin
 			catalog, plan_sprintf(plan, "ocf:quorate:%s", agent->new_type));
 		convert_resource(&change, agent, &procedure);
 	}
-	if (buf_error(&procedure.prepare_step) || buf_error(&procedure.assert_stopped) ||
+	if (buf_error(&procedure.prepare_step) || buf_error(&procedure.verify_stopped_step) ||
 	    buf_error(&procedure.change_step) || buf_error(&procedure.start_step))
 		return -ENOMEM;
 	if (procedure.change_step.length)

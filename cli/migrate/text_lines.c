@@ -7,7 +7,7 @@
 #include "cli/memory.h"
 
 /* Appends one physical line. Returns whether the next one continues it. */
-static bool append_physical_line(struct text_lines *lines)
+static bool append_physical_line(struct line_tokenizer *lines)
 {
 	const char *line = lines->unread_text;
 	const size_t length = strcspn(line, "\n");
@@ -24,7 +24,7 @@ static bool append_physical_line(struct text_lines *lines)
 	return continues && *lines->unread_text;
 }
 
-bool text_lines_next(struct text_lines *lines)
+bool line_tokenizer_next(struct line_tokenizer *lines)
 {
 	while (*lines->unread_text) {
 		char *rest, *word;
@@ -35,7 +35,7 @@ bool text_lines_next(struct text_lines *lines)
 		while (append_physical_line(lines))
 			;
 		rest = buf_text_or_exit(&lines->word_storage);
-		while (lines->word_count < TEXT_WORDS_MAX && (word = strsep(&rest, " \t\r")))
+		while (lines->word_count < LINE_WORDS_MAX && (word = strsep(&rest, " \t\r")))
 			if (*word)
 				lines->words[lines->word_count++] = word;
 		lines->words[lines->word_count] = NULL;
@@ -45,7 +45,7 @@ bool text_lines_next(struct text_lines *lines)
 	return false;
 }
 
-void text_lines_release(struct text_lines *lines)
+void line_tokenizer_release(struct line_tokenizer *lines)
 {
 	buf_release(&lines->word_storage);
 }

@@ -9,23 +9,23 @@
 
 #include "base/buf.h"
 
-#define TEXT_WORDS_MAX 256 /* per line; further words are ignored */
+#define LINE_WORDS_MAX 256 /* per line; further words are ignored */
 
-struct text_lines {
+struct line_tokenizer {
 	const char *unread_text;
 	struct buf word_storage;
-	char *words[TEXT_WORDS_MAX + 1];
+	char *words[LINE_WORDS_MAX + 1];
 	size_t word_count;
 	int line_number;      /* number of the physical line on which the current line starts */
 	int next_line_number; /* number of the next line */
 };
 
-#define TEXT_LINES_INIT(text)                                                                      \
-	((struct text_lines){                                                                      \
+#define LINE_TOKENIZER_INIT(text)                                                                  \
+	((struct line_tokenizer){                                                                  \
 		.unread_text = (text), .word_storage = BUF_INIT, .next_line_number = 1})
 
 /* Reads the next non-empty line. Returns false at the end. */
-bool text_lines_next(struct text_lines *lines);
-void text_lines_release(struct text_lines *lines);
+bool line_tokenizer_next(struct line_tokenizer *lines);
+void line_tokenizer_release(struct line_tokenizer *lines);
 
-#define AUTO_TEXT_LINES CLEANUP(text_lines_release)
+#define AUTO_LINE_TOKENIZER CLEANUP(line_tokenizer_release)

@@ -51,7 +51,7 @@ static int run_validate_all(struct plan *plan, json_t *values, const char *progr
 		environment[count++] = plan_sprintf(plan, "OCF_RESKEY_%s=%s",
 						    json_object_iter_key(at),
 						    json_string_value(json_object_iter_value(at)));
-	return spawn_run_with(&spawn, &deadline, output, ret_status);
+	return spawn_run_with_options(&spawn, &deadline, output, ret_status);
 }
 
 /* Returns whether the agent has refused only a configuration file that is not the node's. */
@@ -95,8 +95,8 @@ bool validate_parameters(struct plan *plan, const char *id, const char *type, js
 static void check_required_params(struct plan *plan, const struct plan_resource *resource,
 				  const json_t *values, const xmlNode *metadata)
 {
-	XML_EACH(parameter, xml_first(metadata, "parameters"), "parameter") {
-		const char *name = xml_attr(parameter, "name");
+	XML_EACH(parameter, xml_child(metadata, "parameters"), "parameter") {
+		const char *name = xml_attr_or_empty(parameter, "name");
 
 		if (xml_attr_equals(parameter, "required", "1") && !json_object_get(values, name))
 			plan_add_problem(plan,

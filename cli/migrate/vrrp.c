@@ -30,9 +30,9 @@ static const json_t *vrrp_index_get(struct plan *plan, const json_t *index, cons
 /* One line of a group's list may name several instances. */
 static void index_sync_group(struct plan *plan, json_t *index, const json_t *group)
 {
-	JSON_EACH(line, block_children(block_setting(group, "group")))
-		for (size_t i = 0; *block_word(line, i); i++)
-			vrrp_index_add(plan, index, "group", block_word(line, i), group);
+	JSON_EACH(line, block_children(block_line(group, "group")))
+		for (size_t i = 0; *line_word(line, i); i++)
+			vrrp_index_add(plan, index, "group", line_word(line, i), group);
 }
 
 /*
@@ -47,17 +47,17 @@ static void vrrp_build_index(struct plan *plan, json_t *file)
 	json_object_set_new(file, "index", index);
 	vrrp_assign_rule_priorities(json_object_get(file, "blocks"));
 	JSON_EACH(line, json_object_get(file, "blocks")) {
-		const char *name = block_word(line, 1);
+		const char *name = line_word(line, 1);
 		AUTO_JSON json_t *addresses = NULL;
 
 		if (!is_balancer_block(line))
 			vrrp_index_add(plan, index, "all", "", line);
-		if (block_keyword_is(line, "vrrp_sync_group"))
+		if (line_keyword_is(line, "vrrp_sync_group"))
 			index_sync_group(plan, index, line);
-		if (!block_keyword_is(line, "vrrp_instance"))
+		if (!line_keyword_is(line, "vrrp_instance"))
 			continue;
 		if (vrrp_index_get(plan, index, "name", name))
-			report_line(
+			line_warnf(
 				plan, line,
 				"a second definition of vrrp_instance %s is not carried over: keepalived ignores it",
 				name);
@@ -69,16 +69,16 @@ static void vrrp_build_index(struct plan *plan, json_t *file)
 }
 
 /* Returns the first vrrp_sync_group that lists the instance, or NULL. */
-static const json_t *vrrp_group_of(struct plan *plan, const struct vrrp_peer *peer,
-				   const json_t *instance)
+static const json_t *vrrp_sync_group_of(struct plan *plan, const struct vrrp_peer *peer,
+					const json_t *instance)
 {
 	return json_array_get(
-		vrrp_index_get(plan, peer->lines_by_key, "group", block_word(instance, 1)), 0);
+		vrrp_index_get(plan, peer->lines_by_key, "group", line_word(instance, 1)), 0);
 }
 
 static bool is_unconverted_instance(const json_t *line)
 {
-	return block_keyword_is(line, "vrrp_instance") && !line_is_marked(line);
+	return line_keyword_is(line, "vrrp_instance") && !line_is_marked(line);
 }
 
 /* Finds another node's definition of an instance: by a common address, or by name and router ID. */
@@ -86,7 +86,7 @@ static const json_t *find_peer_instance(struct plan *plan, const json_t *instanc
 					const struct vrrp_peer *peer)
 {
 	const json_t *named = json_array_get(
-		vrrp_index_get(plan, peer->lines_by_key, "name", block_word(instance, 1)), 0);
+		vrrp_index_get(plan, peer->lines_by_key, "name", line_word(instance, 1)), 0);
 	AUTO_JSON json_t *addresses = vrrp_address_keys(plan, instance);
 
 	JSON_EACH(address, addresses)
@@ -115,21 +115,21 @@ static void add_first_peer(struct vrrp_failover_unit *unit, const json_t *file,
 	struct vrrp_peer *peer = unit->peers;
 
 	*peer = peer_of_file(unit->plan, file);
-	peer->sync_group = vrrp_group_of(unit->plan, peer, instance);
+	peer->sync_group = vrrp_sync_group_of(unit->plan, peer, instance);
 	JSON_EACH(line, peer->file_lines) {
 		AUTO_JSON json_t *addresses = NULL;
 
 		if ((line != instance &&
 		     (!peer->sync_group ||
-		      vrrp_group_of(unit->plan, peer, line) != peer->sync_group)) ||
+		      vrrp_sync_group_of(unit->plan, peer, line) != peer->sync_group)) ||
 		    !is_unconverted_instance(line) || unit->instance_count == VRRP_INSTANCES_MAX)
 			continue;
 		addresses = vrrp_address_keys(unit->plan, line);
 		if (!json_array_size(addresses)) {
-			report_line(
+			line_warnf(
 				unit->plan, line,
 				"vrrp_instance %s is not carried over: it has no valid virtual_ipaddress",
-				block_word(line, 1));
+				line_word(line, 1));
 			continue;
 		}
 		mark_converted(line);
@@ -156,15 +156,15 @@ static void add_other_peer(struct vrrp_failover_unit *unit, const json_t *file)
 		const json_t *line = find_peer_instance(unit->plan, first, &peer);
 
 		if (line && !can_add_peer(unit, peer.node)) {
-			report_line(
+			line_warnf(
 				unit->plan, line,
 				"vrrp_instance %s is not carried over: %s defines the same instance; to merge them, precede each file with --node and its node's name",
-				block_word(line, 1), block_position(first));
+				line_word(line, 1), line_file_position(first));
 		} else if (line) {
 			mark_converted(line);
 			peer.instances[i] = line;
 			if (unit->peers[0].sync_group && !peer.sync_group)
-				peer.sync_group = vrrp_group_of(unit->plan, &peer, line);
+				peer.sync_group = vrrp_sync_group_of(unit->plan, &peer, line);
 			found = true;
 		}
 	}
@@ -176,7 +176,7 @@ static bool peer_has_instance(const struct vrrp_failover_unit *unit, const struc
 			      const char *name)
 {
 	for (size_t i = 0; i < unit->instance_count; i++)
-		if (peer->instances[i] && !strcmp(block_word(peer->instances[i], 1), name))
+		if (peer->instances[i] && !strcmp(line_word(peer->instances[i], 1), name))
 			return true;
 	return false;
 }
@@ -184,23 +184,23 @@ static bool peer_has_instance(const struct vrrp_failover_unit *unit, const struc
 static void mark_sync_group_converted(const struct vrrp_failover_unit *unit,
 				      const struct vrrp_peer *peer)
 {
-	const json_t *list = block_setting(peer->sync_group, "group");
+	const json_t *list = block_line(peer->sync_group, "group");
 
 	mark_converted(peer->sync_group);
 	mark_converted(list);
 	JSON_EACH(line, block_children(list)) {
 		mark_converted(line);
-		for (size_t i = 0; *block_word(line, i); i++)
-			if (!peer_has_instance(unit, peer, block_word(line, i)))
-				report_line(
+		for (size_t i = 0; *line_word(line, i); i++)
+			if (!peer_has_instance(unit, peer, line_word(line, i)))
+				line_warnf(
 					unit->plan, line,
 					"group member %s is not carried over: it is not a converted vrrp_instance of this group in the first file",
-					block_word(line, i));
+					line_word(line, i));
 	}
 }
 
 /* Returns the interface if all nodes use the same one, otherwise "". */
-static const char *common_interface(const struct vrrp_failover_unit *unit, size_t member)
+static const char *convert_common_interface(const struct vrrp_failover_unit *unit, size_t member)
 {
 	const char *name = block_value(unit->peers[0].instances[member], "interface");
 	bool same = true;
@@ -211,15 +211,15 @@ static const char *common_interface(const struct vrrp_failover_unit *unit, size_
 		same = same && (!other || !strcmp(name, block_value(other, "interface")));
 	}
 	for (size_t i = 0; i < unit->peer_count; i++) {
-		const json_t *line = block_setting(unit->peers[i].instances[member], "interface");
+		const json_t *line = block_line(unit->peers[i].instances[member], "interface");
 
 		if (same)
 			mark_converted(line);
 		else if (line)
-			report_line(
+			line_warnf(
 				unit->plan, line,
 				"interface %s is not carried over: the nodes use different interfaces, so ocf:quorate:vip selects the one on the address's subnet",
-				block_word(line, 1));
+				line_word(line, 1));
 	}
 	return same ? name : "";
 }
@@ -230,26 +230,27 @@ static void convert_addresses(struct vrrp_failover_unit *unit)
 	const json_t *named = first->sync_group ? first->sync_group : first->instances[0];
 
 	if (first->sync_group)
-		unit->rsc = plan_reserve_id(unit->plan, block_word(named, 1));
+		unit->rsc = plan_reserve_id(unit->plan, line_word(named, 1));
 	for (size_t member = 0; member < unit->instance_count; member++) {
 		const size_t position = unit->plan->resource_count;
 
 		unit->rsc = vrrp_address_convert(unit->plan, first->instances[member],
-						 common_interface(unit, member), unit->rsc);
+						 convert_common_interface(unit, member), unit->rsc);
 		vrrp_garp_convert(unit, member, position);
 		for (size_t i = 1; i < unit->peer_count; i++)
 			vrrp_report_address_diffs(unit->plan, first->instances[member],
 						  unit->peers[i].instances[member],
 						  unit->peers[i].node);
 	}
-	plan_add_top_resource(unit->plan, unit->rsc, block_word(named, 1), block_position(named));
+	plan_add_top_resource(unit->plan, unit->rsc, line_word(named, 1),
+			      line_file_position(named));
 }
 
 /* A Pacemaker group has one location score per node, so a sync group uses its first instance's priority. */
 static void vrrp_read_priority(const struct vrrp_failover_unit *unit, struct vrrp_peer *peer)
 {
 	for (size_t i = 0; i < unit->instance_count; i++) {
-		const json_t *line = block_setting(peer->instances[i], "priority");
+		const json_t *line = block_line(peer->instances[i], "priority");
 		long long value;
 
 		if (peer->instances[i] && !peer->priority)
@@ -257,13 +258,13 @@ static void vrrp_read_priority(const struct vrrp_failover_unit *unit, struct vrr
 		if (!line)
 			continue;
 		if (unit->peer_count == 1)
-			report_line(
+			line_warnf(
 				unit->plan, line,
 				"priority does not affect placement: pass the files of all nodes, each preceded by --node NAME");
-		else if (num_parse(block_word(line, 1), peer->priority, peer->priority, &value))
-			report_line(unit->plan, line,
-				    "priority %s is not carried over: node %s uses priority %d",
-				    block_word(line, 1), peer->node, peer->priority);
+		else if (num_parse(line_word(line, 1), peer->priority, peer->priority, &value))
+			line_warnf(unit->plan, line,
+				   "priority %s is not carried over: node %s uses priority %d",
+				   line_word(line, 1), peer->node, peer->priority);
 		mark_converted(line);
 	}
 }
@@ -272,18 +273,18 @@ static void vrrp_read_priority(const struct vrrp_failover_unit *unit, struct vrr
  * Returns whether nopreempt is in effect in one node's file. If `reason` is not NULL, reports the
  * nopreempt lines as not carried over for that reason.
  */
-static bool uses_nopreempt(const struct vrrp_failover_unit *unit, const struct vrrp_peer *peer,
-			   const char *reason)
+static bool read_and_mark_nopreempt(const struct vrrp_failover_unit *unit,
+				    const struct vrrp_peer *peer, const char *reason)
 {
 	bool found = false;
 
 	for (size_t i = 0; i < unit->instance_count; i++) {
-		const json_t *line = block_setting(peer->instances[i], "nopreempt");
+		const json_t *line = block_line(peer->instances[i], "nopreempt");
 		const bool master = !strcmp(block_value(peer->instances[i], "state"), "MASTER");
 
 		if (line && (master || reason))
-			report_line(unit->plan, line, "nopreempt is not carried over: %s",
-				    master ? "keepalived ignores it with state MASTER" : reason);
+			line_warnf(unit->plan, line, "nopreempt is not carried over: %s",
+				   master ? "keepalived ignores it with state MASTER" : reason);
 		mark_converted(line);
 		found = found || (line && !master);
 	}
@@ -302,13 +303,13 @@ static void convert_nopreempt(const struct vrrp_failover_unit *unit)
 	for (const struct vrrp_peer *peer = unit->peers; peer < end; peer++)
 		if (peer->priority > top->priority)
 			top = peer;
-	if (uses_nopreempt(unit, top, NULL))
+	if (read_and_mark_nopreempt(unit, top, NULL))
 		plan_set_stickiness(unit->plan, unit->rsc, STICKINESS_NO_FAILBACK);
 	else
 		reason = "the node with the highest priority preempts";
 	for (const struct vrrp_peer *peer = unit->peers; peer < end; peer++)
-		if (!uses_nopreempt(unit, peer, reason) && !reason)
-			plan_warn(unit->plan, block_position(top->instances[0]),
+		if (!read_and_mark_nopreempt(unit, peer, reason) && !reason)
+			plan_warn(unit->plan, line_file_position(top->instances[0]),
 				  "nopreempt now also applies to node %s", peer->node);
 }
 
@@ -334,7 +335,7 @@ static void add_node_preferences(const struct vrrp_failover_unit *unit)
 	}
 }
 
-static void vrrp_convert_unit(struct plan *plan, const json_t *file, const json_t *instance)
+static void convert_failover_unit(struct plan *plan, const json_t *file, const json_t *instance)
 {
 	AUTO_FREE struct vrrp_failover_unit *unit = xcalloc(1, sizeof(*unit));
 
@@ -363,6 +364,6 @@ void vrrp_convert(struct plan *plan)
 	JSON_EACH(file, plan->keepalived_files)
 		JSON_EACH(line, json_object_get(file, "blocks"))
 			if (!plan->error && is_unconverted_instance(line))
-				vrrp_convert_unit(plan, file, line);
+				convert_failover_unit(plan, file, line);
 	vrrp_ban_unused_trackers(plan);
 }

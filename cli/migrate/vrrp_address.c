@@ -19,8 +19,8 @@
 #define ADDRESS_FLAGS "noprefixroute home -nodad mngtmpaddr autojoin no_track use_vmac"
 
 #define ADDRESS_BLOCK_COUNT 2 /* the first blocks of this list contain addresses */
-static const char *const block_keywords[] = {"virtual_ipaddress", "virtual_ipaddress_excluded",
-					     "virtual_routes", "virtual_rules"};
+static const char *const address_and_routing_blocks[] = {
+	"virtual_ipaddress", "virtual_ipaddress_excluded", "virtual_routes", "virtual_rules"};
 
 /* Addresses that differ in these settings need separate resources. */
 struct address_settings {
@@ -35,35 +35,34 @@ static struct inet address_of_line(const json_t *line)
 {
 	struct inet address;
 
-	if (inet_parse(block_word(line, 0), &address))
+	if (inet_parse(line_word(line, 0), &address))
 		return (struct inet){.family = 0};
 	if (address.prefix == INET_NO_PREFIX)
-		address.prefix = inet_bits(address.family);
+		address.prefix = inet_address_bits(address.family);
 	return address;
 }
 
 /* keepalived deprecates an IPv6 host address by default, so that outgoing connections do not use it. */
-static const char *address_lifetime(const json_t *line)
+static const char *address_preferred_lft(const json_t *line)
 {
 	const struct inet address = address_of_line(line);
 
 	if (address.family != AF_INET6)
 		return NULL;
-	return block_word_after(line, "preferred_lft")	     ?:
-		       address.prefix == inet_bits(AF_INET6) ? "0" :
-							       "forever";
+	return line_word_after(line, "preferred_lft")		     ?:
+		       address.prefix == inet_address_bits(AF_INET6) ? "0" :
+								       "forever";
 }
 
 static struct address_settings settings_of_address(const char *interface, const json_t *line)
 {
-	const char *label = block_word_after(line, "label"),
-		   *device = block_word_after(line, "dev");
-	const char *broadcast = block_word_after(line, "brd") ?:
-								block_word_after(line, "broadcast");
+	const char *label = line_word_after(line, "label"), *device = line_word_after(line, "dev");
+	const char *broadcast = line_word_after(line, "brd") ?: line_word_after(line, "broadcast");
 
 	return (struct address_settings){device ?: interface, broadcast ?: "",
-					 label ? strchrnul(label, ':') : "", address_lifetime(line),
-					 block_has_flag(line, "noprefixroute")};
+					 label ? strchrnul(label, ':') : "",
+					 address_preferred_lft(line),
+					 line_has_flag(line, "noprefixroute")};
 }
 
 /* Returns whether an address fits into a resource of this kind, and if so adds its settings to the kind. */
@@ -83,16 +82,15 @@ static bool merge_address_settings(struct address_settings *kind,
 /* Returns the lines of a block that contains addresses, otherwise NULL. */
 static const json_t *address_lines(const json_t *block)
 {
-	return block_keyword_is(block, "virtual_ipaddress virtual_ipaddress_excluded") ?
+	return line_keyword_is(block, "virtual_ipaddress virtual_ipaddress_excluded") ?
 		       block_children(block) :
 		       NULL;
 }
 
 static const char *address_device(struct plan *plan, const json_t *instance, const json_t *line)
 {
-	return vrrp_resolve_vmac(plan, instance,
-				 block_word_after(line, "dev") ?:
-								 block_value(instance, "interface"));
+	return vrrp_resolve_vmac(
+		plan, instance, line_word_after(line, "dev") ?: block_value(instance, "interface"));
 }
 
 json_t *vrrp_address_keys(struct plan *plan, const json_t *instance)
@@ -105,9 +103,9 @@ json_t *vrrp_address_keys(struct plan *plan, const json_t *instance)
 
 	JSON_EACH(block, block_children(instance))
 		JSON_EACH(line, address_lines(block)) {
-			if (inet_parse(block_word(line, 0), &address))
+			if (inet_parse(line_word(line, 0), &address))
 				continue;
-			(void)inet_host_text(&address, text);
+			(void)inet_text_no_prefix(&address, text);
 			if (inet_is_link_local(&address))
 				json_array_append_new(
 					list, json_sprintf("%s%%%s", text,
@@ -125,7 +123,7 @@ void vrrp_collect_interfaces(struct plan *plan, const json_t *instance, json_t *
 	JSON_EACH(block, block_children(instance))
 		JSON_EACH(line, address_lines(block))
 			if (address_of_line(line).family)
-				json_add_key(devices, address_device(plan, instance, line));
+				json_add_to_set(devices, address_device(plan, instance, line));
 }
 
 /* Marks a line as carried over, and reports its unsupported options. */
@@ -134,12 +132,12 @@ static void report_unsupported_options(struct plan *plan, const json_t *line)
 	const char *word;
 
 	mark_converted(line);
-	for (size_t i = 1; *(word = block_word(line, i)); i++) {
-		const char *value = word_is_in(word, ADDRESS_FLAGS) ? word : block_word(line, ++i);
+	for (size_t i = 1; *(word = line_word(line, i)); i++) {
+		const char *value = word_is_in(word, ADDRESS_FLAGS) ? word : line_word(line, ++i);
 
 		if ((!word_is_in(word, SUPPORTED_ADDRESS_OPTIONS) || !*value) &&
 		    (strcmp(word, "scope") || strcmp(value, "global")))
-			report_line(
+			line_warnf(
 				plan, line,
 				"option %s is not carried over: ocf:quorate:vip does not support it",
 				word);
@@ -152,20 +150,21 @@ static json_t *collect_valid_addresses(struct plan *plan, const json_t *instance
 	json_t *valid = json_array();
 
 	for (size_t i = 0; i < ADDRESS_BLOCK_COUNT; i++) {
-		AUTO_JSON json_t *lines = collect_block_lines(instance, block_keywords[i]);
+		AUTO_JSON json_t *lines =
+			collect_block_lines(instance, address_and_routing_blocks[i]);
 
 		JSON_EACH(line, lines) {
-			const char *label = block_word_after(line, "label");
+			const char *label = line_word_after(line, "label");
 
 			if (address_of_line(line).family) {
 				report_unsupported_options(plan, line);
 				json_array_append(valid, (json_t *)line);
 			} else {
-				report_line(plan, line, "%s is not carried over: invalid address",
-					    block_word(line, 0));
+				line_warnf(plan, line, "%s is not carried over: invalid address",
+					   line_word(line, 0));
 			}
 			if (label && !strchr(label, ':'))
-				report_line(
+				line_warnf(
 					plan, line,
 					"label %s is not carried over: ocf:quorate:vip requires the form INTERFACE:NAME",
 					label);
@@ -178,11 +177,11 @@ static json_t *collect_valid_addresses(struct plan *plan, const json_t *instance
 static void report_label_change(struct plan *plan, const json_t *line, const char *device,
 				const char *suffix)
 {
-	const char *label = block_word_after(line, "label");
+	const char *label = line_word_after(line, "label");
 	const char *new_label = plan_sprintf(plan, "%s%s", *device ? device : "INTERFACE", suffix);
 
 	if (*suffix && strcmp(label, new_label))
-		report_line(
+		line_warnf(
 			plan, line,
 			"label %s becomes %s: ocf:quorate:vip starts a label with the interface's name",
 			label, new_label);
@@ -191,11 +190,11 @@ static void report_label_change(struct plan *plan, const json_t *line, const cha
 static void report_scope_change(struct plan *plan, const json_t *line, const char *device)
 {
 	if (!strcmp(device, "lo") && address_of_line(line).family == AF_INET &&
-	    strcmp(block_word_after(line, "scope") ?: "", "host"))
-		report_line(
+	    strcmp(line_word_after(line, "scope") ?: "", "host"))
+		line_warnf(
 			plan, line,
 			"%s gets scope host on lo, while keepalived's default is global; if a routing daemon announces it, use a dummy interface",
-			block_word(line, 0));
+			line_word(line, 0));
 }
 
 /* Returns a key for the line's IPv4 subnet, or NULL if it cannot contain a second address. */
@@ -204,7 +203,7 @@ static const char *address_subnet(struct plan *plan, const json_t *line, const c
 	char text[INET_TEXT_MAX];
 	struct inet address, subnet;
 
-	if (inet_parse(block_word(line, 0), &address) || address.family != AF_INET ||
+	if (inet_parse(line_word(line, 0), &address) || address.family != AF_INET ||
 	    address.prefix == INET_NO_PREFIX)
 		return NULL;
 	subnet = inet_subnet(&address, address.prefix);
@@ -216,13 +215,13 @@ static const char *address_subnet(struct plan *plan, const json_t *line, const c
  * and removes them from `lines`. The first IPv4 address of a subnet becomes its primary, so the others
  * must not precede it: `pending` holds that line for each subnet, and JSON null once it is converted.
  */
-static struct plan_resource *address_add_resource(struct plan *plan, const json_t *instance,
-						  const char *interface, json_t *lines,
-						  json_t *pending)
+static struct plan_resource *add_vip_for_addresses(struct plan *plan, const json_t *instance,
+						   const char *interface, json_t *lines,
+						   json_t *pending)
 {
 	struct address_settings kind = settings_of_address(interface, json_array_get(lines, 0));
 	struct plan_resource *resource = plan_add_resource(
-		plan, plan_unique_id(plan, "%s-ip", block_word(instance, 1)), "ocf:quorate:vip");
+		plan, plan_unique_id(plan, "%s-ip", line_word(instance, 1)), "ocf:quorate:vip");
 	const char *device = vrrp_resolve_vmac(plan, instance, kind.interface);
 	AUTO_BUF struct buf addresses = BUF_INIT;
 	char text[INET_TEXT_MAX];
@@ -266,15 +265,15 @@ const char *vrrp_address_convert(struct plan *plan, const json_t *instance, cons
 				 const char *group)
 {
 	AUTO_JSON json_t *lines = collect_valid_addresses(plan, instance), *pending = json_object();
-	struct plan_resource *resource = &plan->overflow_resource;
+	struct plan_resource *resource = &plan->dummy_resource;
 	AUTO_INET_LIST struct inet_list addresses = INET_LIST_INIT;
 
 	JSON_EACH(line, lines)
 		ARRAY_PUSH(addresses.items, addresses.count, address_of_line(line));
 	while (json_array_size(lines) && !plan->error) {
-		resource = address_add_resource(plan, instance, interface, lines, pending);
+		resource = add_vip_for_addresses(plan, instance, interface, lines, pending);
 		if (!group && json_array_size(lines))
-			group = plan_reserve_id(plan, block_word(instance, 1));
+			group = plan_reserve_id(plan, line_word(instance, 1));
 		resource->group = group;
 	}
 	if (plan->error)
@@ -306,9 +305,11 @@ static json_t *index_config_lines(struct plan *plan, const json_t *lines)
 void vrrp_report_address_diffs(struct plan *plan, const json_t *instance, const json_t *other,
 			       const char *node)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(block_keywords); i++) {
-		AUTO_JSON json_t *ours = collect_block_lines(instance, block_keywords[i]);
-		AUTO_JSON json_t *theirs = collect_block_lines(other, block_keywords[i]);
+	for (size_t i = 0; i < ARRAY_SIZE(address_and_routing_blocks); i++) {
+		AUTO_JSON json_t *ours =
+			collect_block_lines(instance, address_and_routing_blocks[i]);
+		AUTO_JSON json_t *theirs =
+			collect_block_lines(other, address_and_routing_blocks[i]);
 		AUTO_JSON json_t *our_index = index_config_lines(plan, ours);
 		AUTO_JSON json_t *their_index = index_config_lines(plan, theirs);
 
@@ -319,15 +320,15 @@ void vrrp_report_address_diffs(struct plan *plan, const json_t *instance, const 
 			if (original)
 				inherit_line_mark(plan, line, original);
 			else
-				report_line(
+				line_warnf(
 					plan, line,
 					"%s is not carried over as written: all nodes use the %s of %s",
-					block_word(line, 0), block_keywords[i],
-					block_position(instance));
+					line_word(line, 0), address_and_routing_blocks[i],
+					line_file_position(instance));
 		}
 		JSON_EACH(line, ours)
 			if (!json_object_get(their_index, config_line_key(plan, line)))
-				plan_warn(plan, block_position(line),
+				plan_warn(plan, line_file_position(line),
 					  "this line now also applies to node %s", node);
 	}
 }
@@ -349,11 +350,11 @@ void vrrp_report_address_diffs(struct plan *plan, const json_t *instance, const 
 static const json_t *find_garp_line(struct plan *plan, const struct vrrp_peer *peer, size_t member,
 				    const char *keyword)
 {
-	const json_t *line = block_setting(peer->instances[member], keyword);
+	const json_t *line = block_line(peer->instances[member], keyword);
 
 	if (line || !peer->instances[member])
 		return line;
-	return block_global_setting(peer->file_lines, plan_sprintf(plan, "vrrp_%s", keyword));
+	return global_defs_line(peer->file_lines, plan_sprintf(plan, "vrrp_%s", keyword));
 }
 
 /* Returns the setting in the first node's file, and reports where the other nodes' differ. */
@@ -365,23 +366,23 @@ static long long read_garp_setting(const struct vrrp_failover_unit *unit, size_t
 	long long value = fallback;
 
 	mark_converted(line);
-	if (line && num_parse(block_word(line, 1), 0, UINT_MAX, &value))
+	if (line && num_parse(line_word(line, 1), 0, UINT_MAX, &value))
 		report_invalid_value(plan, line);
 	else if (value > max)
-		report_line(plan, line, "%s is lowered to %lld, the maximum of ocf:quorate:vip",
-			    block_word(line, 0), max);
+		line_warnf(plan, line, "%s is lowered to %lld, the maximum of ocf:quorate:vip",
+			   line_word(line, 0), max);
 	for (const struct vrrp_peer *peer = unit->peers + 1; peer < unit->peers + unit->peer_count;
 	     peer++) {
 		const json_t *other = find_garp_line(plan, peer, member, keyword);
 
-		if (!strcmp(block_word(other, 1), block_word(line, 1)))
+		if (!strcmp(line_word(other, 1), line_word(line, 1)))
 			mark_converted(other);
 		else if (other)
-			report_line(plan, other,
-				    "%s is not carried over: all nodes use the setting of node %s",
-				    block_word(other, 0), unit->peers->node);
+			line_warnf(plan, other,
+				   "%s is not carried over: all nodes use the setting of node %s",
+				   line_word(other, 0), unit->peers->node);
 		else if (peer->instances[member])
-			plan_warn(plan, block_position(line),
+			plan_warn(plan, line_file_position(line),
 				  "this line now also applies to node %s", peer->node);
 	}
 	return MIN(value, max);
@@ -390,16 +391,15 @@ static long long read_garp_setting(const struct vrrp_failover_unit *unit, size_t
 /* Returns whether vrrp_min_garp changes the defaults to a single announcement. */
 static bool uses_min_garp(const struct vrrp_failover_unit *unit)
 {
-	const json_t *line = block_global_setting(unit->peers->file_lines, "vrrp_min_garp");
+	const json_t *line = global_defs_line(unit->peers->file_lines, "vrrp_min_garp");
 
 	for (size_t i = 0; i < unit->peer_count; i++) {
-		const json_t *other =
-			block_global_setting(unit->peers[i].file_lines, "vrrp_min_garp");
+		const json_t *other = global_defs_line(unit->peers[i].file_lines, "vrrp_min_garp");
 
-		if (line && !strcmp(block_word(other, 1), block_word(line, 1)))
+		if (line && !strcmp(line_word(other, 1), line_word(line, 1)))
 			mark_converted(other);
 	}
-	return line && !word_is_in(block_word(line, 1), "false no off");
+	return line && !word_is_in(line_word(line, 1), "false no off");
 }
 
 /*
@@ -424,8 +424,8 @@ static void set_initial_garp(struct plan *plan, struct plan_resource *resource, 
 void vrrp_garp_convert(const struct vrrp_failover_unit *unit, size_t member, size_t first)
 {
 	struct plan *plan = unit->plan;
-	const char *position =
-		block_position(find_garp_line(plan, unit->peers, member, "garp_master_refresh"));
+	const char *position = line_file_position(
+		find_garp_line(plan, unit->peers, member, "garp_master_refresh"));
 	const bool minimal = uses_min_garp(unit);
 	const long long repeat = read_garp_setting(unit, member, "garp_master_repeat",
 						   minimal ? 1 : GARP_REPEAT_DEFAULT,

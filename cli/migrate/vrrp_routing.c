@@ -87,7 +87,7 @@ static bool routing_is_ipv6(const json_t *line)
 	struct inet address;
 	const char *word;
 
-	for (size_t i = 0; *(word = block_word(line, i)); i++)
+	for (size_t i = 0; *(word = line_word(line, i)); i++)
 		if (word_is_in(word, "inet6 default6") ||
 		    (!inet_parse(word, &address) && address.family == AF_INET6))
 			return true;
@@ -104,8 +104,8 @@ static const char *translate_network(const struct routing_parser *r, const char 
 
 const char *vrrp_resolve_vmac(struct plan *plan, const json_t *instance, const char *name)
 {
-	const json_t *vmac = block_setting(instance, "use_vmac");
-	const char *own = block_word(vmac, 1);
+	const json_t *vmac = block_line(instance, "use_vmac");
+	const char *own = line_word(vmac, 1);
 
 	if (vmac && !*own)
 		own = plan_sprintf(plan, "vrrp.%s", block_value(instance, "virtual_router_id"));
@@ -114,20 +114,20 @@ const char *vrrp_resolve_vmac(struct plan *plan, const json_t *instance, const c
 
 static void report_unsupported(const struct routing_parser *r, const char *option)
 {
-	report_line(r->plan, r->line,
-		    "option %s is not carried over: ocf:quorate:vip does not support it", option);
+	line_warnf(r->plan, r->line,
+		   "option %s is not carried over: ocf:quorate:vip does not support it", option);
 }
 
 /* Returns the value of an option, without the family of a gateway or the "lock" of a route's metric. */
 static const char *next_option_value(struct routing_parser *r)
 {
-	const char *value = block_word(r->line, r->next_word++);
+	const char *value = line_word(r->line, r->next_word++);
 
 	if (!strcmp(value, "lock"))
 		report_unsupported(r, value);
 	else if (!word_is_in(value, "inet inet6"))
 		return value;
-	return block_word(r->line, r->next_word++);
+	return line_word(r->line, r->next_word++);
 }
 
 static void translate_option(struct routing_parser *r, const struct routing_option *option,
@@ -154,7 +154,7 @@ static void translate_option(struct routing_parser *r, const struct routing_opti
 		return;
 	case OPTION_NEXTHOP:
 		if (r->has_nexthop) {
-			report_line(
+			line_warnf(
 				r->plan, r->line,
 				"only the first nexthop is carried over: ocf:quorate:vip does not support multipath routes");
 			r->next_word = json_array_size(json_object_get(r->line, "words"));
@@ -176,17 +176,17 @@ static void translate_option(struct routing_parser *r, const struct routing_opti
 	else if (!strcmp(word, "via"))
 		r->via = value;
 	else if (!strcmp(word, "priority") && value && !strcmp(value, "0"))
-		report_line(
+		line_warnf(
 			r->plan, r->line,
 			"priority 0 is not carried over: ocf:quorate:vip then lets the kernel choose a priority; use priority 1");
-	r->output_options = plan_join_words(r->plan, r->output_options, word);
+	r->output_options = plan_append_word(r->plan, r->output_options, word);
 	if (value)
-		r->output_options = plan_join_words(r->plan, r->output_options, value);
+		r->output_options = plan_append_word(r->plan, r->output_options, value);
 }
 
 static const char *report_untranslatable(const struct routing_parser *r, const char *reason)
 {
-	plan_add_problem(r->plan, "%s: the %s is not carried over: %s", block_position(r->line),
+	plan_add_problem(r->plan, "%s: the %s is not carried over: %s", line_file_position(r->line),
 			 r->is_rule ? "rule" : "route", reason);
 	return NULL;
 }
@@ -198,7 +198,7 @@ static bool may_collide_with_host_route(const struct routing_parser *r)
 	struct inet net;
 
 	if (inet_parse(r->network, &net) || net.prefix == INET_NO_PREFIX ||
-	    net.prefix == inet_bits(net.family) || !strcmp(r->route_type, "local") ||
+	    net.prefix == inet_address_bits(net.family) || !strcmp(r->route_type, "local") ||
 	    (r->table && !word_is_in(r->table, "main 254")))
 		return false;
 	/* In IPv6, the default metric is 1024, and that of a connected route is 256. */
@@ -212,7 +212,8 @@ static bool may_collide_with_host_route(const struct routing_parser *r)
 		/* The subnet of a host address is unknown, but it needs no gateway. */
 		if (inet_in_net(address, &net, net.prefix) &&
 		    (address->prefix == net.prefix ||
-		     (address->prefix == inet_bits(net.family) && !r->via && !*r->route_type)))
+		     (address->prefix == inet_address_bits(net.family) && !r->via &&
+		      !*r->route_type)))
 			return true;
 	}
 	return false;
@@ -227,11 +228,11 @@ static const char *format_route(struct routing_parser *r)
 		return report_untranslatable(r, "it has no destination");
 	if (may_collide_with_host_route(r))
 		plan_warn(
-			r->plan, block_position(r->line),
+			r->plan, line_file_position(r->line),
 			"ocf:quorate:vip does not start on a node that already has a route to %s with the same metric, while keepalived adds a second one; give the route a different metric or, if it only selects the source address, replace it with the parameter src=%s",
 			r->network, r->network);
-	word = plan_join_words(r->plan, r->route_type, r->network);
-	return *r->output_options ? plan_join_words(r->plan, word, r->output_options) : word;
+	word = plan_append_word(r->plan, r->route_type, r->network);
+	return *r->output_options ? plan_append_word(r->plan, word, r->output_options) : word;
 }
 
 static const char *format_rule(struct routing_parser *r)
@@ -252,7 +253,7 @@ static const char *routing_translate(struct routing_parser *r)
 	struct inet address;
 	const char *word;
 
-	while (*(word = block_word(r->line, r->next_word++))) {
+	while (*(word = line_word(r->line, r->next_word++))) {
 		const struct routing_option *option = r->is_rule ? rule_options : route_options;
 
 		while (option->keepalived_words && !word_is_in(word, option->keepalived_words))
@@ -305,8 +306,8 @@ void vrrp_routing_convert(struct plan *plan, const json_t *instance,
 static void assign_rule_priorities(const json_t *block, int priorities[2])
 {
 	JSON_EACH(line, block_children(block))
-		if (!block_word_after(line, "priority") && !block_word_after(line, "preference") &&
-		    !block_word_after(line, "order") && !block_word_after(line, "pref"))
+		if (!line_word_after(line, "priority") && !line_word_after(line, "preference") &&
+		    !line_word_after(line, "order") && !line_word_after(line, "pref"))
 			json_object_set_new((json_t *)line, "priority",
 					    json_integer(priorities[routing_is_ipv6(line)]--));
 }
@@ -316,11 +317,11 @@ void vrrp_assign_rule_priorities(const json_t *lines)
 	int priorities[2] = {FIRST_RULE_PRIORITY, FIRST_RULE_PRIORITY};
 
 	JSON_EACH(line, lines) {
-		if (block_keyword_is(line, "static_rules"))
+		if (line_keyword_is(line, "static_rules"))
 			assign_rule_priorities(line, priorities);
 		JSON_EACH(block,
-			  block_keyword_is(line, "vrrp_instance") ? block_children(line) : NULL)
-			if (block_keyword_is(block, "virtual_rules"))
+			  line_keyword_is(line, "vrrp_instance") ? block_children(line) : NULL)
+			if (line_keyword_is(block, "virtual_rules"))
 				assign_rule_priorities(block, priorities);
 	}
 }

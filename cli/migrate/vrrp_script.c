@@ -96,13 +96,13 @@ static const char *vrrp_script_command(struct plan *plan, const json_t *line)
 		[SCRIPT_UNPRINTABLE] =
 			"is not carried over: the command contains a control character; move it into a script file",
 	};
-	const char *command = block_script_arg(line, 1);
+	const char *command = line_script_arg(line, 1);
 	AUTO_BUF struct buf quoted = BUF_INIT;
 	const enum script_syntax syntax =
 		shell_can_quote(command) ? script_split(command, &quoted) : SCRIPT_UNPRINTABLE;
 
 	if (syntax != SCRIPT_PLAIN)
-		report_line(plan, line, "%s %s", block_word(line, 0), remarks[syntax]);
+		line_warnf(plan, line, "%s %s", line_word(line, 0), remarks[syntax]);
 	if (syntax >= SCRIPT_MALFORMED || !*command)
 		return "";
 	mark_converted(line);
@@ -117,14 +117,14 @@ static const char *vrrp_script_command(struct plan *plan, const json_t *line)
 static const char *vrrp_script_user(struct plan *plan, const json_t *line, size_t index,
 				    const json_t *lines)
 {
-	if (!*block_script_arg(line, index)) {
-		line = block_global_setting(lines, "script_user");
+	if (!*line_script_arg(line, index)) {
+		line = global_defs_line(lines, "script_user");
 		index = 1;
 	}
 	mark_converted(line);
-	return plan_sprintf(plan, "%s%s%s", block_script_arg(line, index),
-			    *block_script_arg(line, index + 1) ? " " : "",
-			    block_script_arg(line, index + 1));
+	return plan_sprintf(plan, "%s%s%s", line_script_arg(line, index),
+			    *line_script_arg(line, index + 1) ? " " : "",
+			    line_script_arg(line, index + 1));
 }
 
 /* Checks --------------------------------------------------------------------------------------- */
@@ -153,12 +153,12 @@ static const char *format_duration(struct plan *plan, long long milliseconds)
 }
 
 /* Returns a setting in milliseconds. keepalived uses the default for 0. */
-static long long read_duration(const struct track_conversion *track, const char *keyword,
-			       long long fallback)
+static long long read_duration_ms(const struct track_conversion *track, const char *keyword,
+				  long long fallback)
 {
-	const json_t *line = block_setting(track->definition, keyword);
+	const json_t *line = block_line(track->definition, keyword);
 	char *end;
-	const double seconds = strtod(block_word(line, 1), &end);
+	const double seconds = strtod(line_word(line, 1), &end);
 
 	mark_converted(line);
 	if (!*end && seconds >= 0.001 && seconds <= TRACK_DURATION_MAX_S)
@@ -170,11 +170,11 @@ static long long read_duration(const struct track_conversion *track, const char 
 
 static void convert_rise_or_fall(struct track_conversion *track, const char *keyword)
 {
-	const json_t *line = block_setting(track->definition, keyword);
+	const json_t *line = block_line(track->definition, keyword);
 	long long count;
 
 	mark_converted(line);
-	if (!num_parse(block_word(line, 1), 1, INT_MAX, &count))
+	if (!num_parse(line_word(line, 1), 1, INT_MAX, &count))
 		plan_set_parameter(track->plan, &track->resource, keyword,
 				   plan_sprintf(track->plan, "%lld", count));
 	else if (line)
@@ -197,27 +197,27 @@ static void track_set_command(struct track_conversion *track, const char *comman
 static const char *convert_track_script(struct track_conversion *track)
 {
 	struct plan *plan = track->plan;
-	const json_t *script = block_setting(track->definition, "script");
-	const json_t *init_fail = block_setting(track->definition, "init_fail");
+	const json_t *script = block_line(track->definition, "script");
+	const json_t *init_fail = block_line(track->definition, "init_fail");
 	const char *command = vrrp_script_command(plan, script);
 	long long interval;
 
 	if (!*command)
 		return NULL;
-	if (*block_script_arg(script, 2))
-		report_line(
+	if (*line_script_arg(script, 2))
+		line_warnf(
 			plan, script,
 			"the arguments of script are not carried over: keepalived ignores them unless the whole command is quoted");
-	interval = read_duration(track, "interval", TRACK_INTERVAL_MS);
-	track_set_command(track, command, interval, read_duration(track, "timeout", interval));
+	interval = read_duration_ms(track, "interval", TRACK_INTERVAL_MS);
+	track_set_command(track, command, interval, read_duration_ms(track, "timeout", interval));
 	convert_rise_or_fall(track, "rise");
 	convert_rise_or_fall(track, "fall");
 	plan_set_parameter(plan, &track->resource, "user",
-			   vrrp_script_user(plan, block_setting(track->definition, "user"), 1,
+			   vrrp_script_user(plan, block_line(track->definition, "user"), 1,
 					    track->peer->file_lines));
 	plan_set_parameter(plan, &track->resource, "init_fail", init_fail ? "true" : NULL);
 	mark_converted(init_fail);
-	return block_word(track->line, 0);
+	return line_word(track->line, 0);
 }
 
 /* keepalived receives kernel events for interfaces and processes. These checks poll instead. */
@@ -241,13 +241,13 @@ static const char *track_set_link_command(struct track_conversion *track, const 
 
 static const char *convert_track_interface(struct track_conversion *track)
 {
-	return track_set_link_command(track, block_word(track->line, 0));
+	return track_set_link_command(track, line_word(track->line, 0));
 }
 
 static const char *convert_track_process(struct track_conversion *track)
 {
-	const json_t *process = block_setting(track->definition, "process");
-	const char *name = block_word(process, 1), *slash = strrchr(name, '/');
+	const json_t *process = block_line(track->definition, "process");
+	const char *name = line_word(process, 1), *slash = strrchr(name, '/');
 
 	if (!*name)
 		return NULL;
@@ -255,11 +255,11 @@ static const char *convert_track_process(struct track_conversion *track)
 			       plan_sprintf(track->plan, "%.*s", TRACK_PROCESS_NAME_MAX,
 					    slash ? slash + 1 : name));
 	mark_converted(process);
-	if (slash || *block_word(process, 2))
-		report_line(
+	if (slash || *line_word(process, 2))
+		line_warnf(
 			track->plan, process,
 			"the path and arguments of process are not carried over: the check matches the process name");
-	return block_word(track->line, 0);
+	return line_word(track->line, 0);
 }
 
 static const struct track_kind {
@@ -276,32 +276,32 @@ static const struct track_kind {
 /* Reads "weight N [reverse|noreverse]" from the tracking line, or else from the definition. */
 static void convert_track_weight(const struct track_conversion *track, struct vrrp_tracker *tracker)
 {
-	const json_t *line = track->line, *own = block_setting(track->definition, "weight");
-	const char *text = block_word_after(line, "weight"), *direction;
+	const json_t *line = track->line, *own = block_line(track->definition, "weight");
+	const char *text = line_word_after(line, "weight"), *direction;
 	long long weight = 0;
 
 	if (!text && own) {
 		line = own;
-		text = block_word(own, 1);
+		text = line_word(own, 1);
 		mark_converted(own);
 	}
 	if (text && num_parse(text, -TRACK_WEIGHT_MAX, TRACK_WEIGHT_MAX, &weight))
-		report_line(track->plan, line, "weight is not carried over: invalid value '%s'",
-			    text);
-	direction = text ? block_word_after(line, text) : NULL;
+		line_warnf(track->plan, line, "weight is not carried over: invalid value '%s'",
+			   text);
+	direction = text ? line_word_after(line, text) : NULL;
 	tracker->weight = (int)weight;
 	tracker->reverse = direction && !strcmp(direction, "reverse");
-	if (*block_word(track->line, 1) && strcmp(block_word(track->line, 1), "weight"))
-		report_line(track->plan, track->line,
-			    "%s is not carried over: each line must name one check",
-			    block_word(track->line, 1));
+	if (*line_word(track->line, 1) && strcmp(line_word(track->line, 1), "weight"))
+		line_warnf(track->plan, track->line,
+			   "%s is not carried over: each line must name one check",
+			   line_word(track->line, 1));
 }
 
 static bool track_ignores_weights(const struct track_conversion *track)
 {
 	const json_t *group = track->peer->sync_group;
-	const json_t *allowed = block_setting(group, "sync_group_tracking_weight") ?:
-					block_setting(group, "global_tracking");
+	const json_t *allowed = block_line(group, "sync_group_tracking_weight") ?:
+					block_line(group, "global_tracking");
 
 	mark_converted(allowed);
 	return track->peer->priority == VRRP_PRIORITY_OWNER ||
@@ -328,7 +328,7 @@ static const char *find_or_add_track_resource(struct track_conversion *track, co
 	struct plan_resource *resource;
 
 	for (size_t i = 0; i < plan->resource_count; i++)
-		if (plan_same_resource(&track->resource, &plan->resources[i]) &&
+		if (plan_resources_equivalent(&track->resource, &plan->resources[i]) &&
 		    !used_by_other_weighted_check(track, plan->resources[i].id))
 			return plan->resources[i].id;
 	track->resource.id = plan_reserve_id(plan, name);
@@ -355,9 +355,9 @@ static void add_tracker(const struct track_conversion *track, const struct vrrp_
 	struct vrrp_peer *peer = track->peer;
 
 	if (peer->node) {
-		json_add_key(track->plan->trackers_by_node, tracker->id);
-		json_add_key(track->plan->trackers_by_node,
-			     plan_join_words(track->plan, tracker->id, peer->node));
+		json_add_to_set(track->plan->tracker_node_keys, tracker->id);
+		json_add_to_set(track->plan->tracker_node_keys,
+				plan_append_word(track->plan, tracker->id, peer->node));
 	}
 	if (!has_tracker(peer, tracker))
 		peer->trackers[peer->tracker_count++] = *tracker;
@@ -366,17 +366,18 @@ static void add_tracker(const struct track_conversion *track, const struct vrrp_
 static void convert_track_line(struct track_conversion *track, const struct track_kind *kind)
 {
 	struct vrrp_peer *peer = track->peer;
-	const char *name = block_word(track->line, 0), *id;
+	const char *name = line_word(track->line, 0), *id;
 	struct vrrp_tracker tracker;
 
 	if (peer->tracker_count == VRRP_TRACKERS_MAX)
 		return;
-	track->definition = kind->definition_keyword ?
-				    block_find(peer->file_lines, kind->definition_keyword, name) :
-				    NULL;
+	track->definition =
+		kind->definition_keyword ?
+			find_last_line(peer->file_lines, kind->definition_keyword, name) :
+			NULL;
 	convert_track_weight(track, &tracker);
 	if (tracker.weight && track_ignores_weights(track)) {
-		report_line(
+		line_warnf(
 			track->plan, track->line,
 			"the weight of %s is not carried over: keepalived ignores it with priority 255, and in a sync group without sync_group_tracking_weight",
 			name);
@@ -387,21 +388,21 @@ static void convert_track_line(struct track_conversion *track, const struct trac
 	mark_converted(track->line);
 	if (!kind->definition_keyword && !tracker.weight &&
 	    !strcmp(name, block_value(track->vrrp_block, "interface")))
-		return; /* keepalived ignores the line; see track_implied_interfaces() */
+		return; /* keepalived ignores the line; see add_implicit_link_trackers() */
 	id = kind->convert(track);
 	if (!id) {
-		report_line(track->plan, track->line,
-			    "%s is not carried over: there is no usable %s of that name", name,
-			    kind->definition_keyword);
+		line_warnf(track->plan, track->line,
+			   "%s is not carried over: there is no usable %s of that name", name,
+			   kind->definition_keyword);
 		return;
 	}
 	mark_converted(track->definition);
 	tracker.definition = track->definition;
 	tracker.id = find_or_add_track_resource(track, id);
 	if (tracker.reverse)
-		report_line(track->plan, track->line,
-			    "%s has a reverse weight: its rule favors nodes where the check fails",
-			    name);
+		line_warnf(track->plan, track->line,
+			   "%s has a reverse weight: its rule favors nodes where the check fails",
+			   name);
 	add_tracker(track, &tracker);
 }
 
@@ -418,21 +419,21 @@ static void convert_track_blocks(struct plan *plan, struct vrrp_peer *peer, cons
 }
 
 /* Requires the link that the line names after `option`, unless it is a key of `covered`. */
-static void track_named_interface(const struct track_conversion *instance, const json_t *line,
-				  const char *option, json_t *covered)
+static void add_link_tracker_for_option(const struct track_conversion *instance, const json_t *line,
+					const char *option, json_t *covered)
 {
 	struct track_conversion track = *instance;
-	const char *name = block_word_after(line, option);
+	const char *name = line_word_after(line, option);
 
-	if (!name || block_has_flag(line, "no_track"))
+	if (!name || line_has_flag(line, "no_track"))
 		return;
 	name = vrrp_resolve_vmac(track.plan, track.vrrp_block, name);
-	if (!strcmp(name, "lo") || !json_add_key(covered, name))
+	if (!strcmp(name, "lo") || !json_add_to_set(covered, name))
 		return;
 	if (track.peer->tracker_count == VRRP_TRACKERS_MAX)
-		report_line(track.plan, line,
-			    "tracking of %s is not carried over: the limit is %d checks", name,
-			    VRRP_TRACKERS_MAX);
+		line_warnf(track.plan, line,
+			   "tracking of %s is not carried over: the limit is %d checks", name,
+			   VRRP_TRACKERS_MAX);
 	else
 		add_tracker(&track, &(struct vrrp_tracker){
 					    .id = find_or_add_track_resource(
@@ -443,7 +444,8 @@ static void track_named_interface(const struct track_conversion *instance, const
  * keepalived also tracks an instance's own interface, and those of its routes and rules. ocf:quorate:vip
  * monitors only the links of its addresses, so the others need a check.
  */
-static void track_implied_interfaces(const struct vrrp_failover_unit *unit, struct vrrp_peer *peer)
+static void add_implicit_link_trackers(const struct vrrp_failover_unit *unit,
+				       struct vrrp_peer *peer)
 {
 	AUTO_JSON json_t *covered = json_object();
 	struct plan *plan = unit->plan;
@@ -451,23 +453,23 @@ static void track_implied_interfaces(const struct vrrp_failover_unit *unit, stru
 	for (size_t i = 0; i < unit->instance_count; i++)
 		vrrp_collect_interfaces(plan, peer->instances[i], covered);
 	for (size_t i = 0; i < unit->instance_count; i++) {
-		const json_t *owner = peer->instances[i], *own = block_setting(owner, "interface");
-		const json_t *untracked = block_setting(owner, "dont_track_primary");
+		const json_t *owner = peer->instances[i], *own = block_line(owner, "interface");
+		const json_t *untracked = block_line(owner, "dont_track_primary");
 		const struct track_conversion track = {plan, peer, .vrrp_block = owner};
 		AUTO_JSON json_t *routes = collect_block_lines(owner, "virtual_routes");
 		AUTO_JSON json_t *rules = collect_block_lines(owner, "virtual_rules");
 
 		JSON_EACH(line, routes) {
-			track_named_interface(&track, line, "dev", covered);
-			track_named_interface(&track, line, "oif", covered);
+			add_link_tracker_for_option(&track, line, "dev", covered);
+			add_link_tracker_for_option(&track, line, "oif", covered);
 		}
 		JSON_EACH(line, rules) {
-			track_named_interface(&track, line, "dev", covered);
-			track_named_interface(&track, line, "iif", covered);
+			add_link_tracker_for_option(&track, line, "dev", covered);
+			add_link_tracker_for_option(&track, line, "iif", covered);
 		}
 		if (!untracked)
-			track_named_interface(&track, own, "interface", covered);
-		else if (!json_object_get(covered, block_word(own, 1)))
+			add_link_tracker_for_option(&track, own, "interface", covered);
+		else if (!json_object_get(covered, line_word(own, 1)))
 			mark_converted(untracked);
 	}
 }
@@ -503,7 +505,7 @@ void vrrp_track_convert(struct vrrp_failover_unit *unit)
 		for (size_t i = 0; i < unit->instance_count; i++)
 			convert_track_blocks(unit->plan, peer, peer->instances[i]);
 		convert_track_blocks(unit->plan, peer, peer->sync_group);
-		track_implied_interfaces(unit, peer);
+		add_implicit_link_trackers(unit, peer);
 	}
 	for (struct vrrp_peer *peer = unit->peers; peer < end; peer++)
 		for (size_t i = 0; i < peer->tracker_count; i++)
@@ -515,13 +517,13 @@ void vrrp_ban_unused_trackers(struct plan *plan)
 	for (size_t i = 0; i < plan->resource_count; i++) {
 		const char *id = plan->resources[i].id;
 
-		if (!json_object_get(plan->trackers_by_node, id))
+		if (!json_object_get(plan->tracker_node_keys, id))
 			continue;
 		JSON_EACH(file, plan->keepalived_files) {
 			const char *node = json_get_string(file, "node");
 
-			if (node && !json_object_get(plan->trackers_by_node,
-						     plan_join_words(plan, id, node)))
+			if (node && !json_object_get(plan->tracker_node_keys,
+						     plan_append_word(plan, id, node)))
 				plan_constrain(plan, plan_sprintf(plan, "%s-clone", id),
 					       LOCATION_AVOIDS, node, 0);
 		}
@@ -558,17 +560,17 @@ static const char *format_tracker_list(struct plan *plan, const struct vrrp_peer
 	for (const struct vrrp_tracker *t = peer->trackers;
 	     t < peer->trackers + peer->tracker_count; t++)
 		if (!t->weight && !t->reverse)
-			list = plan_join_words(plan, list, t->id);
+			list = plan_append_word(plan, list, t->id);
 		else if (!t->weight || weights)
-			list = plan_join_words(plan, list,
-					       plan_sprintf(plan, "%s:%d%s", t->id, t->weight,
-							    t->reverse ? ":reverse" : ""));
+			list = plan_append_word(plan, list,
+						plan_sprintf(plan, "%s:%d%s", t->id, t->weight,
+							     t->reverse ? ":reverse" : ""));
 	return list;
 }
 
 static bool notify_needs_priority(const json_t *owner)
 {
-	return block_keyword_is(owner, "vrrp_instance") && block_setting(owner, "notify");
+	return line_keyword_is(owner, "vrrp_instance") && block_line(owner, "notify");
 }
 
 /*
@@ -584,7 +586,7 @@ static struct plan_resource build_notify_resource(struct plan *plan, const struc
 					 .starts_disabled = true};
 
 	for (size_t i = 0; i < ARRAY_SIZE(notify_keywords); i++) {
-		const json_t *line = block_setting(owner, notify_keywords[i]);
+		const json_t *line = block_line(owner, notify_keywords[i]);
 		const char *command = vrrp_script_command(plan, line);
 
 		if (!*command)
@@ -593,15 +595,15 @@ static struct plan_resource build_notify_resource(struct plan *plan, const struc
 		plan_set_parameter(plan, &resource,
 				   plan_sprintf(plan, "%s_user", notify_keywords[i]),
 				   vrrp_script_user(plan, line, 2, peer->file_lines));
-		if (*block_script_arg(line, 2))
-			report_line(
+		if (*line_script_arg(line, 2))
+			line_warnf(
 				plan, line,
 				"%s runs as user '%s', as with keepalived; to pass arguments, quote the whole command",
-				notify_keywords[i], block_script_arg(line, 2));
+				notify_keywords[i], line_script_arg(line, 2));
 	}
 	if (!resource.param_count)
 		return resource;
-	plan_set_parameter(plan, &resource, "name", block_word(owner, 1));
+	plan_set_parameter(plan, &resource, "name", line_word(owner, 1));
 	plan_set_parameter(plan, &resource, "type", owner == peer->sync_group ? "GROUP" : NULL);
 	plan_set_parameter(plan, &resource, "track",
 			   format_tracker_list(plan, peer, notify_needs_priority(owner)));
@@ -625,12 +627,12 @@ static void add_notify_resource(const struct vrrp_failover_unit *unit, size_t in
 		const char *node = unit->peers[i].node;
 
 		if (wanted[i].param_count != resource.param_count ||
-		    !plan_same_resource(&wanted[i], &resource))
+		    !plan_resources_equivalent(&wanted[i], &resource))
 			continue;
 		wanted[i].param_count = 0;
 		count++;
-		nodes = plan_join_words(plan, nodes, node ?: "");
-		priorities = plan_join_words(
+		nodes = plan_append_word(plan, nodes, node ?: "");
+		priorities = plan_append_word(
 			plan, priorities,
 			plan_sprintf(plan, "%s%s%d", node ?: "", node ? "=" : "",
 				     block_vrrp_priority(find_notify_block(unit, i, index))));
@@ -640,7 +642,7 @@ static void add_notify_resource(const struct vrrp_failover_unit *unit, size_t in
 	plan_set_parameter(plan, &resource, "priority",
 			   notify_needs_priority(owner) ? priorities : NULL);
 	plan_set_parameter(plan, &resource, "nodes", count < named ? nodes : NULL);
-	resource.id = plan_unique_id(plan, "%s-notify", block_word(owner, 1));
+	resource.id = plan_unique_id(plan, "%s-notify", line_word(owner, 1));
 	*plan_add_resource(plan, resource.id, NOTIFY_AGENT) = resource;
 	plan_constrain(plan, unit->rsc, COLOCATE_NOTIFY_CLONE, resource.id, 0);
 	for (size_t i = 0; i < unit->peers[first].tracker_count; i++)

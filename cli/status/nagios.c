@@ -39,7 +39,7 @@ static enum nagios_state nagios_state_of_balancer(struct nagios_report *n, const
 			available |= real_server_is_available(server);
 			if (real_server_is_drained(server))
 				buf_addf(&n->problems[NAGIOS_WARNING], "%s: %s is drained. ", id,
-					 json_get_text(server, "server"));
+					 json_string_or_empty(server, "server"));
 			else if (state == NAGIOS_OK && !json_get_bool(server, "fallback") &&
 				 !json_member_equals(server, "state", "alive"))
 				state = NAGIOS_WARNING;
@@ -47,7 +47,7 @@ static enum nagios_state nagios_state_of_balancer(struct nagios_report *n, const
 		if (available)
 			continue;
 		buf_addf(&n->problems[NAGIOS_CRITICAL], "%s: no real server is available for %s. ",
-			 id, json_get_text(service, "service"));
+			 id, json_string_or_empty(service, "service"));
 		state = NAGIOS_CRITICAL;
 	}
 	return state;
@@ -61,10 +61,10 @@ static enum nagios_state nagios_state_of_database(struct nagios_report *n,
 	enum nagios_state state = NAGIOS_CRITICAL;
 
 	if (!resource->promotable)
-		return *json_get_text(status, "error") ? NAGIOS_CRITICAL : NAGIOS_OK;
+		return *json_string_or_empty(status, "error") ? NAGIOS_CRITICAL : NAGIOS_OK;
 	STATE_EACH_INSTANCE(instance, resource) {
 		const json_t *report =
-			find_node_status(status, xml_first(instance->element, "node"));
+			node_report_by_id_or_name(status, xml_child(instance->element, "node"));
 
 		if (!instance->promoted)
 			continue;
@@ -72,7 +72,7 @@ static enum nagios_state nagios_state_of_database(struct nagios_report *n,
 			state = NAGIOS_UNKNOWN;
 		else if (json_member_equals(report, "role", "writer") &&
 			 !json_get_bool(report, "stale") &&
-			 !strstr(json_get_text(report, "problem"), "cannot commit"))
+			 !strstr(json_string_or_empty(report, "problem"), "cannot commit"))
 			return NAGIOS_OK;
 	}
 	if (state == NAGIOS_CRITICAL)
@@ -80,7 +80,7 @@ static enum nagios_state nagios_state_of_database(struct nagios_report *n,
 	return state;
 }
 
-static bool nagios_has_outdated_copy(const json_t *item)
+static bool nagios_has_replica_out_of_sync(const json_t *item)
 {
 	JSON_EACH(copy, json_object_get(item, "replicas") ?: json_object_get(item, "copies"))
 		if (json_is_false(json_object_get(copy, "in_sync")))
@@ -109,7 +109,7 @@ static enum nagios_state nagios_state_of_resource(struct nagios_report *n, const
 		state = nagios_state_of_database(n, resource, status);
 	else if (daemon_agent_of(resource->instances->agent) == DAEMON_IPVS)
 		state = nagios_state_of_balancer(n, id, status);
-	if (state == NAGIOS_OK && nagios_has_outdated_copy(item))
+	if (state == NAGIOS_OK && nagios_has_replica_out_of_sync(item))
 		state = NAGIOS_WARNING;
 	n->serving_count += state <= NAGIOS_WARNING;
 	n->down_count += state == NAGIOS_CRITICAL;
@@ -120,7 +120,7 @@ static void nagios_add_section(struct nagios_report *n, const json_t *summary,
 			       const struct screen_section *list)
 {
 	JSON_EACH(item, json_at(summary, list->json_path)) {
-		const char *name = json_get_text(item, list->name_key);
+		const char *name = json_string_or_empty(item, list->name_key);
 		const bool healthy = json_get_bool(item, "healthy");
 		enum nagios_state state = NAGIOS_OK;
 		AUTO_BUF struct buf text = BUF_INIT;
@@ -128,7 +128,7 @@ static void nagios_add_section(struct nagios_report *n, const json_t *summary,
 		if (!strcmp(list->json_path, "nodes")) {
 			n->online_nodes += json_member_equals(item, "state", "online");
 			/* A guest node is offline, and healthy, while its resource is disabled. */
-			if (!word_is_in(json_get_text(item, "state"), "online offline"))
+			if (!word_is_in(json_string_or_empty(item, "state"), "online offline"))
 				state = NAGIOS_WARNING;
 		} else if (!strcmp(list->json_path, "failures")) {
 			n->failure_count += !healthy;

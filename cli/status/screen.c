@@ -98,27 +98,28 @@ static void print_promoted(const json_t *item, struct buf *text)
 static void print_other_resource(const json_t *item, struct buf *text)
 {
 	print_nodes_or_reason(item, json_object_get(item, "nodes"), text);
-	buf_addf(text, " %s", json_get_text(item, "agent"));
+	buf_addf(text, " %s", json_string_or_empty(item, "agent"));
 	print_promoted(item, text);
 }
 
-static void print_address(const json_t *item, struct buf *text)
+static void print_vip_resource(const json_t *item, struct buf *text)
 {
 	print_nodes_or_reason(item, serving_nodes(item), text);
-	buf_addf(text, " %s", json_get_text(item, "ip"));
+	buf_addf(text, " %s", json_string_or_empty(item, "ip"));
 	print_promoted(item, text);
 	print_unpromoted(item, NULL, text);
 }
 
-static void print_balancer(const json_t *item, struct buf *text)
+static void print_ipvs_resource(const json_t *item, struct buf *text)
 {
 	print_nodes_or_reason(item, serving_nodes(item), text);
 	JSON_EACH(service, json_object_get(item, "services")) {
-		buf_addf(text, "; %s: %lld of %lld servers up", json_get_text(service, "service"),
+		buf_addf(text, "; %s: %lld of %lld servers up",
+			 json_string_or_empty(service, "service"),
 			 json_get_integer(service, "alive"), json_get_integer(service, "count"));
 		JSON_EACH(server, json_object_get(service, "dead"))
-			buf_addf(text, ", %s is down: %s", json_get_text(server, "server"),
-				 json_get_text(server, "reason"));
+			buf_addf(text, ", %s is down: %s", json_string_or_empty(server, "server"),
+				 json_string_or_empty(server, "reason"));
 	}
 	print_promoted(item, text);
 	print_unpromoted(item, NULL, text);
@@ -131,7 +132,7 @@ static void print_replicas(const json_t *copies, struct buf *text)
 		const long long seconds = json_integer_value(lag);
 		const long long pending = json_get_integer(copy, "pending");
 
-		buf_addf(text, "%s %s", i ? "," : ";", json_get_text(copy, "node"));
+		buf_addf(text, "%s %s", i ? "," : ";", json_string_or_empty(copy, "node"));
 		if (!json_is_integer(lag))
 			buf_adds(text, " lag unknown");
 		else if (seconds || pending || json_is_false(json_object_get(copy, "in_sync")))
@@ -144,20 +145,20 @@ static void print_replicas(const json_t *copies, struct buf *text)
 	}
 }
 
-static void print_directory(const json_t *item, struct buf *text)
+static void print_rsync_resource(const json_t *item, struct buf *text)
 {
 	print_nodes_or_reason(item, serving_nodes(item), text);
-	buf_addf(text, " %s", json_get_text(item, "directory"));
+	buf_addf(text, " %s", json_string_or_empty(item, "directory"));
 	print_replicas(json_object_get(item, "copies"), text);
 	print_unpromoted(item, json_object_get(item, "copies"), text);
 	JSON_EACH(omission, json_object_get(item, "omitted"))
-		buf_addf(text, "; not replicated on %s: %s", json_get_text(omission, "node"),
-			 json_get_text(omission, "paths"));
+		buf_addf(text, "; not replicated on %s: %s", json_string_or_empty(omission, "node"),
+			 json_string_or_empty(omission, "paths"));
 }
 
-static void print_database(const json_t *item, struct buf *text)
+static void print_mysql_resource(const json_t *item, struct buf *text)
 {
-	buf_adds(text, *json_get_text(item, "node") ? "primary " : "");
+	buf_adds(text, *json_string_or_empty(item, "node") ? "primary " : "");
 	print_nodes_or_reason(item, serving_nodes(item), text);
 	print_replicas(json_object_get(item, "replicas"), text);
 	print_unpromoted(item, json_object_get(item, "replicas"), text);
@@ -165,17 +166,17 @@ static void print_database(const json_t *item, struct buf *text)
 
 static void print_failure(const json_t *item, struct buf *text)
 {
-	buf_addf(text, "%s on %s: %s", json_get_text(item, "task"), json_get_text(item, "node"),
-		 json_get_text(item, "reason"));
+	buf_addf(text, "%s on %s: %s", json_string_or_empty(item, "task"),
+		 json_string_or_empty(item, "node"), json_string_or_empty(item, "reason"));
 }
 
 const struct screen_section screen_sections[] = {
 	{"Nodes", "nodes", "name", .text_key = "state"},
 	{"Fencing", "fencing.devices", "resource", .print = print_other_resource},
-	{"Addresses", "addresses", "resource", .print = print_address},
-	{"Balancers", "balancers", "resource", .print = print_balancer},
-	{"Directories", "directories", "resource", .print = print_directory},
-	{"Databases", "databases", "resource", .print = print_database},
+	{"Addresses", "addresses", "resource", .print = print_vip_resource},
+	{"Balancers", "balancers", "resource", .print = print_ipvs_resource},
+	{"Directories", "directories", "resource", .print = print_rsync_resource},
+	{"Databases", "databases", "resource", .print = print_mysql_resource},
 	{"Others", "others", "resource", .print = print_other_resource},
 	{"Failures", "failures", "resource", .print = print_failure},
 	{"Notices", "notices", "subject", .text_key = "text"},
@@ -190,9 +191,9 @@ const char *screen_item_text(const json_t *summary, const struct screen_section 
 	if (list->print)
 		list->print(item, text);
 	else
-		buf_adds(text, json_get_text(item, list->text_key));
+		buf_adds(text, json_string_or_empty(item, list->text_key));
 	if (!strcmp(list->json_path, "nodes") &&
-	    json_member_equals(item, "name", json_get_text(summary, "dc")))
+	    json_member_equals(item, "name", json_string_or_empty(summary, "dc")))
 		buf_adds(text, ", DC");
 	json_join(conditions, " (", "; ", text);
 	buf_adds(text, json_array_size(conditions) ? ")" : "");
@@ -204,7 +205,7 @@ void screen_print(const json_t *summary, bool colours, struct buf *text)
 	const bool quorum = json_get_bool(summary, "quorum");
 	struct screen screen = {text, colours, "Quorum"};
 
-	print_row(&screen, quorum ? "yes" : "no", json_get_text(summary, "time"), !quorum);
+	print_row(&screen, quorum ? "yes" : "no", json_string_or_empty(summary, "time"), !quorum);
 	for (const struct screen_section *list = screen_sections; list->heading; list++) {
 		const json_t *items = json_at(summary, list->json_path);
 		const bool fencing = !strcmp(list->heading, "Fencing");
@@ -217,7 +218,7 @@ void screen_print(const json_t *summary, bool colours, struct buf *text)
 		JSON_EACH(item, items) {
 			AUTO_BUF struct buf row = BUF_INIT;
 
-			print_row(&screen, json_get_text(item, list->name_key),
+			print_row(&screen, json_string_or_empty(item, list->name_key),
 				  screen_item_text(summary, list, item, &row),
 				  !json_get_bool(item, "healthy"));
 		}

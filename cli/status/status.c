@@ -44,7 +44,7 @@ static int status_fail(const struct command_line *line, const char *reason)
 {
 	if (command_has_option(line, "nagios"))
 		return status_fail_nagios(reason);
-	return fail_unreadable("quorate status", reason);
+	return fail_cluster_unreadable("quorate status", reason);
 }
 
 static int status_print(const struct command_line *line, const struct status_input *input)
@@ -66,7 +66,7 @@ static int status_print(const struct command_line *line, const struct status_inp
 		      command_has_option(line, "watch") && !json ? "\033[H\033[J" : "", text.data);
 	if (fflush(stdout) || ferror(stdout))
 		return status_fail(line, "cannot write to standard output");
-	return json_get_bool(summary, "healthy") ? OUTCOME_OK : OUTCOME_PROBLEM;
+	return json_get_bool(summary, "healthy") ? CLI_EXIT_OK : CLI_EXIT_PROBLEM;
 }
 
 static int status_query_and_print(const struct command_line *line)
@@ -75,7 +75,7 @@ static int status_query_and_print(const struct command_line *line)
 	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
 	AUTO_JSON json_t *statuses = json_object();
-	struct daemon_reports daemons = {.by_instance_id = statuses};
+	struct daemon_statuses daemons = {.by_instance_id = statuses};
 	AUTO_JSON json_t *fencing = NULL;
 	struct fault fault = FAULT_INIT;
 	int r = cib_load(NULL, &deadline, &fault, &cib, NULL);
@@ -86,10 +86,10 @@ static int status_query_and_print(const struct command_line *line)
 		fault_prefix(&fault, "cannot determine the state of the cluster: ");
 		return status_fail(line, fault.kind ? fault.reason : strerror(-r));
 	}
-	state_check_stale(&state, &deadline);
+	state_set_stale_reason(&state, &deadline);
 	fencing = fencing_read_failures(&state, &deadline);
 	for (size_t i = 0; i < state.resource_count; i++)
-		daemon_reports_query(&daemons, &state.resources[i], &deadline);
+		daemon_statuses_query(&daemons, &state.resources[i], &deadline);
 	return status_print(line, &(const struct status_input){&state, &cib, statuses, fencing});
 }
 
@@ -112,8 +112,8 @@ static void status_on_exit(void)
 static int status_run(const struct command_line *line)
 {
 	if (!command_has_option(line, "nagios"))
-		return command_watch(line, WATCH_INTERVAL_MS, OUTCOME_USAGE,
-				     status_query_and_print);
+		return command_show_or_watch(line, WATCH_INTERVAL_MS, CLI_EXIT_USAGE,
+					     status_query_and_print);
 	if (command_has_option(line, "json") || command_has_option(line, "watch"))
 		return status_fail_nagios("--nagios cannot be combined with --json or --watch");
 	(void)atexit(status_on_exit);

@@ -35,18 +35,18 @@ static void summary_add(struct summary *summary, const char *list, bool healthy,
 }
 
 /* One line of the status: the instances that crm_mon prints with the same id. */
-struct resource_entry {
+struct resource_row {
 	const struct status_input *input;
 	const struct state_resource *resource;
 	const struct cib_resource *primitive; /* NULL for an orphan or a bundle's own resource */
 	const char *id, *agent;
 	const json_t *daemon_status; /* see status_input */
-	json_t *conditions;
+	json_t *status_notes;
 	bool healthy;
 };
 
 PRINTF_LIKE(3, 4)
-static void entry_add_condition(struct resource_entry *entry, bool healthy, const char *format, ...)
+static void row_add_status_note(struct resource_row *entry, bool healthy, const char *format, ...)
 {
 	va_list arguments;
 	AUTO_JSON json_t *text = NULL;
@@ -55,10 +55,10 @@ static void entry_add_condition(struct resource_entry *entry, bool healthy, cons
 	text = json_vsprintf(format, arguments);
 	va_end(arguments);
 	entry->healthy &= healthy;
-	JSON_EACH(condition, entry->conditions)
+	JSON_EACH(condition, entry->status_notes)
 		if (json_equal(text, condition))
 			return;
-	json_append(entry->conditions, json_incref(text));
+	json_append(entry->status_notes, json_incref(text));
 }
 
 static bool role_is_unpromoted(const char *role)
@@ -67,33 +67,34 @@ static bool role_is_unpromoted(const char *role)
 }
 
 /* Returns the nodes on which the entry is active in a role that passes the test (NULL: any). */
-static json_t *active_nodes(const struct resource_entry *entry, bool (*test)(const char *role))
+static json_t *active_nodes(const struct resource_row *entry, bool (*test)(const char *role))
 {
 	json_t *list = json_array();
 
 	STATE_EACH_INSTANCE(instance, entry->resource)
-		if (!strcmp(instance->id, entry->id) && xml_is_true(instance->element, "active") &&
+		if (!strcmp(instance->id, entry->id) &&
+		    xml_attr_is_true(instance->element, "active") &&
 		    (!test || test(instance->role)))
 			XML_EACH(node, instance->element, "node")
-				json_append(list, json_string(xml_attr(node, "name")));
+				json_append(list, json_string(xml_attr_or_empty(node, "name")));
 	return list;
 }
 
-static bool entry_is_promotable(const struct resource_entry *entry)
+static bool row_is_promotable(const struct resource_row *entry)
 {
 	return entry->resource->promotable || (entry->primitive && entry->primitive->promotable);
 }
 
 /* Returns the node on which the resource is active, or promoted if it is promotable; or null. */
-static json_t *serving_node(const struct resource_entry *entry)
+static json_t *serving_node(const struct resource_row *entry)
 {
 	AUTO_JSON json_t *nodes =
-		active_nodes(entry, entry_is_promotable(entry) ? role_is_promoted : NULL);
+		active_nodes(entry, row_is_promotable(entry) ? role_is_promoted : NULL);
 
 	return json_incref(json_array_get(nodes, 0)) ?: json_null();
 }
 
-static const char *entry_parameter(const struct resource_entry *entry, const char *name)
+static const char *row_resource_parameter(const struct resource_row *entry, const char *name)
 {
 	if (!entry->primitive)
 		return "";
@@ -101,8 +102,8 @@ static const char *entry_parameter(const struct resource_entry *entry, const cha
 }
 
 /* Returns a number that the resource's daemon publishes as a node attribute, or null. */
-static json_t *entry_attribute_number(const struct resource_entry *entry, const char *node,
-				      const char *suffix)
+static json_t *row_node_attr_number(const struct resource_row *entry, const char *node,
+				    const char *suffix)
 {
 	AUTO_BUF struct buf name = BUF_INIT;
 	const char *value;
@@ -116,10 +117,10 @@ static json_t *entry_attribute_number(const struct resource_entry *entry, const 
 	return json_integer(number);
 }
 
-static json_t *summarize_address(struct resource_entry *entry)
+static json_t *summarize_address(struct resource_row *entry)
 {
 	return json_pack("{s:s, s:s, s:o}", "resource", entry->id, "ip",
-			 entry_parameter(entry, "ip"), "node", serving_node(entry));
+			 row_resource_parameter(entry, "ip"), "node", serving_node(entry));
 }
 
 /* Counts a service's real servers and lists those that are down. */
@@ -145,7 +146,7 @@ static json_t *summarize_ipvs_service(const json_t *service)
 			 (int)count, "dead", dead);
 }
 
-static json_t *summarize_balancer(struct resource_entry *entry)
+static json_t *summarize_balancer(struct resource_row *entry)
 {
 	json_t *list = json_array();
 
@@ -159,16 +160,16 @@ static json_t *summarize_balancer(struct resource_entry *entry)
  * A hung daemon leaves its node attributes unchanged, so they never prove that a copy is in sync. They are
  * the only source of the lag on a node that runs no daemon.
  */
-static json_t *summarize_rsync_target(const struct resource_entry *entry, const char *node)
+static json_t *summarize_rsync_target(const struct resource_row *entry, const char *node)
 {
-	const json_t *report =
-		find_node_status(entry->daemon_status, state_node(entry->input->state, node));
+	const json_t *report = node_report_by_id_or_name(entry->daemon_status,
+							 state_node(entry->input->state, node));
 	const json_t *current = json_get_bool(report, "stale") ? NULL : report;
 
 	if (!entry->daemon_status)
 		return json_pack("{s:s, s:o, s:o, s:n}", "node", node, "lag",
-				 entry_attribute_number(entry, node, "-lag"), "pending",
-				 entry_attribute_number(entry, node, "-pending"), "in_sync");
+				 row_node_attr_number(entry, node, "-lag"), "pending",
+				 row_node_attr_number(entry, node, "-pending"), "in_sync");
 	return json_pack("{s:s, s:O?, s:O?, s:o}", "node", node, "lag",
 			 json_object_get(current, "lag"), "pending",
 			 json_object_get(current, "pending"), "in_sync",
@@ -178,22 +179,23 @@ static json_t *summarize_rsync_target(const struct resource_entry *entry, const 
 }
 
 /* Returns the nodes' reports of paths that are not replicated, or NULL if there are none. */
-static json_t *entry_unreplicated_paths(const struct resource_entry *entry)
+static json_t *row_unreplicated_paths(const struct resource_row *entry)
 {
 	AUTO_JSON json_t *omissions = json_array();
 
 	JSON_EACH(report, json_object_get(entry->daemon_status, "nodes")) {
-		const char *paths = skip_prefix(json_get_text(report, "error"), "not replicated: ");
+		const char *paths =
+			skip_prefix(json_string_or_empty(report, "error"), "not replicated: ");
 
 		if (paths)
-			json_append(omissions,
-				    json_pack("{s:s, s:s}", "node", json_get_text(report, "node"),
-					      "paths", paths));
+			json_append(omissions, json_pack("{s:s, s:s}", "node",
+							 json_string_or_empty(report, "node"),
+							 "paths", paths));
 	}
 	return json_array_size(omissions) ? TAKE(omissions) : NULL;
 }
 
-static json_t *summarize_directory(struct resource_entry *entry)
+static json_t *summarize_directory(struct resource_row *entry)
 {
 	AUTO_JSON json_t *nodes = active_nodes(entry, role_is_unpromoted);
 	json_t *copies = json_array();
@@ -201,20 +203,20 @@ static json_t *summarize_directory(struct resource_entry *entry)
 	JSON_EACH(node, nodes)
 		json_append(copies, summarize_rsync_target(entry, json_string_value(node)));
 	return json_pack("{s:s, s:s, s:o, s:o, s:o*}", "resource", entry->id, "directory",
-			 entry_parameter(entry, "directory"), "node", serving_node(entry), "copies",
-			 copies, "omitted", entry_unreplicated_paths(entry));
+			 row_resource_parameter(entry, "directory"), "node", serving_node(entry),
+			 "copies", copies, "omitted", row_unreplicated_paths(entry));
 }
 
 /* The local daemon receives the reports of all nodes, so its status includes each replica's lag. */
-static json_t *summarize_database(struct resource_entry *entry)
+static json_t *summarize_database(struct resource_row *entry)
 {
-	const char *copy = json_get_text(entry->daemon_status, "copy");
+	const char *copy = json_string_or_empty(entry->daemon_status, "copy");
 	AUTO_JSON json_t *nodes = active_nodes(entry, role_is_unpromoted);
 	json_t *replicas = json_array();
 
 	JSON_EACH(name, nodes) {
 		const char *node = json_string_value(name);
-		const json_t *report = daemon_node_report(entry->daemon_status, node);
+		const json_t *report = node_report_by_name(entry->daemon_status, node);
 
 		if (json_get_bool(report, "stale"))
 			report = NULL;
@@ -223,18 +225,18 @@ static json_t *summarize_database(struct resource_entry *entry)
 						json_object_get(report, "in_sync")));
 	}
 	if (*copy)
-		entry_add_condition(entry, true, "copy: %s", copy);
+		row_add_status_note(entry, true, "copy: %s", copy);
 	return json_pack("{s:s, s:o, s:o}", "resource", entry->id, "node", serving_node(entry),
 			 "replicas", replicas);
 }
 
-static json_t *summarize_fence_device(struct resource_entry *entry)
+static json_t *summarize_fence_device(struct resource_row *entry)
 {
 	return json_pack("{s:s, s:s, s:o}", "resource", entry->id, "agent", entry->agent, "node",
 			 serving_node(entry));
 }
 
-static json_t *summarize_other_resource(struct resource_entry *entry)
+static json_t *summarize_other_resource(struct resource_row *entry)
 {
 	return json_pack("{s:s, s:s}", "resource", entry->id, "agent", entry->agent);
 }
@@ -242,7 +244,7 @@ static json_t *summarize_other_resource(struct resource_entry *entry)
 /* The first prefix that matches the agent's name applies. */
 static const struct resource_kind {
 	const char *agent_prefix, *json_path;
-	json_t *(*summarize)(struct resource_entry *entry);
+	json_t *(*summarize)(struct resource_row *entry);
 } resource_kinds[] = {
 	{"ocf:quorate:vip", "addresses", summarize_address},
 	{"ocf:quorate:floatip", "addresses", summarize_address},
@@ -254,47 +256,48 @@ static const struct resource_kind {
 	{"", "others", summarize_other_resource},
 };
 
-static void add_instance_conditions(struct resource_entry *entry,
-				    const struct state_instance *instance)
+static void add_instance_status_notes(struct resource_row *entry,
+				      const struct state_instance *instance)
 {
 	const xmlNode *element = instance->element;
 	AUTO_BUF struct buf nodes = BUF_INIT;
 	const char *node;
 
 	XML_EACH(on, element, "node") {
-		const char *name = xml_attr(on, "name");
+		const char *name = xml_attr_or_empty(on, "name");
 
 		buf_addf(&nodes, "%s%s", nodes.length ? " " : "", name);
 		if (!state_node_is_online(entry->input->state, name))
-			entry_add_condition(
+			row_add_status_note(
 				entry, false, "%s is %s", name,
 				state_node_status(state_node(entry->input->state, name)));
 	}
 	node = nodes.length ? nodes.data : "no node";
 	if (instance->failed)
-		entry_add_condition(entry, false, "failed on %s", node);
-	if (xml_is_true(element, "failure_ignored"))
-		entry_add_condition(entry, false, "failure ignored on %s", node);
-	if (xml_is_true(element, "blocked"))
-		entry_add_condition(entry, false, "blocked");
+		row_add_status_note(entry, false, "failed on %s", node);
+	if (xml_attr_is_true(element, "failure_ignored"))
+		row_add_status_note(entry, false, "failure ignored on %s", node);
+	if (xml_attr_is_true(element, "blocked"))
+		row_add_status_note(entry, false, "blocked");
 	else if (!instance->managed)
-		entry_add_condition(entry, false, "%s",
-				    xml_is_true(element, "maintenance") ? "maintenance" :
-									  "unmanaged");
+		row_add_status_note(entry, false, "%s",
+				    xml_attr_is_true(element, "maintenance") ? "maintenance" :
+									       "unmanaged");
 	if (instance->orphaned && instance->node)
-		entry_add_condition(entry, false, "orphaned on %s", node);
-	if (cib_parse_score(xml_get(element, "nodes_running_on")) > 1)
-		entry_add_condition(entry, false, "active on more than one node");
-	if (xml_get(element, "locked_to"))
-		entry_add_condition(entry, false, "locked to %s", xml_get(element, "locked_to"));
+		row_add_status_note(entry, false, "orphaned on %s", node);
+	if (cib_parse_score(xml_get_attr(element, "nodes_running_on")) > 1)
+		row_add_status_note(entry, false, "active on more than one node");
+	if (xml_get_attr(element, "locked_to"))
+		row_add_status_note(entry, false, "locked to %s",
+				    xml_get_attr(element, "locked_to"));
 	if (instance->pending_op || (strstr(instance->role, "ing") && instance->node))
-		entry_add_condition(entry, true, "%s on %s",
+		row_add_status_note(entry, true, "%s on %s",
 				    instance->pending_op ? instance->pending_op : instance->role,
 				    node);
 }
 
 /* Adds the conditions of all instances. Returns whether the entry is disabled. */
-static bool add_resource_conditions(struct resource_entry *entry)
+static bool add_resource_status_notes(struct resource_row *entry)
 {
 	AUTO_JSON json_t *problems =
 		daemon_health_problems(entry->resource, entry->id, entry->daemon_status);
@@ -305,8 +308,8 @@ static bool add_resource_conditions(struct resource_entry *entry)
 	STATE_EACH_INSTANCE(instance, entry->resource) {
 		if (strcmp(instance->id, entry->id) != 0 || (instance->orphaned && !instance->node))
 			continue;
-		add_instance_conditions(entry, instance);
-		role = xml_get_or(instance->element, "target_role", role);
+		add_instance_status_notes(entry, instance);
+		role = xml_attr_or(instance->element, "target_role", role);
 		running |= instance->running;
 		stopped += !instance->node;
 		count++;
@@ -315,36 +318,36 @@ static bool add_resource_conditions(struct resource_entry *entry)
 		role = cib_meta(entry->input->cib, entry->primitive, "target-role");
 	disabled = !count || (role && !strcasecmp(role, "Stopped"));
 	if (disabled && running)
-		entry_add_condition(entry, true, "disabled");
+		row_add_status_note(entry, true, "disabled");
 	if (stopped && stopped < count)
-		entry_add_condition(entry, true, "%zu of %zu instances stopped", stopped, count);
-	if (!disabled && running && entry_is_promotable(entry) && !entry->resource->promoted)
-		entry_add_condition(entry, false, "not promoted");
-	if (entry_is_promotable(entry) &&
+		row_add_status_note(entry, true, "%zu of %zu instances stopped", stopped, count);
+	if (!disabled && running && row_is_promotable(entry) && !entry->resource->promoted)
+		row_add_status_note(entry, false, "not promoted");
+	if (row_is_promotable(entry) &&
 	    state_is_multiply_active(entry->input->state, entry->input->cib, entry->resource))
-		entry_add_condition(entry, false,
+		row_add_status_note(entry, false,
 				    "promoted on more nodes than promoted-max allows");
 	JSON_EACH(problem, problems)
-		entry_add_condition(entry, false, "%s", json_string_value(problem));
+		row_add_status_note(entry, false, "%s", json_string_value(problem));
 	entry->healthy &= running || disabled;
 	return disabled;
 }
 
-static void summary_add_entry(struct summary *summary, const struct state_instance *first)
+static void summary_add_resource(struct summary *summary, const struct state_instance *first)
 {
 	const struct status_input *input = summary->input;
 	const struct state_resource *resource = state_resource(input->state, first->id);
-	struct resource_entry entry = {
+	struct resource_row entry = {
 		.input = input,
 		.resource = resource,
 		.primitive = cib_find_primitive(input->cib, resource->id),
 		.id = first->id,
 		.agent = first->agent,
 		.daemon_status = json_object_get(input->daemon_statuses, first->id),
-		.conditions = json_array(),
+		.status_notes = json_array(),
 		.healthy = true,
 	};
-	const bool disabled = add_resource_conditions(&entry);
+	const bool disabled = add_resource_status_notes(&entry);
 	size_t kind = 0;
 	json_t *item;
 
@@ -353,10 +356,9 @@ static void summary_add_entry(struct summary *summary, const struct state_instan
 	item = resource_kinds[kind].summarize(&entry);
 	json_put(item, "nodes", active_nodes(&entry, NULL));
 	json_put(item, "promoted",
-		 entry_is_promotable(&entry) ? active_nodes(&entry, role_is_promoted) :
-					       json_null());
+		 row_is_promotable(&entry) ? active_nodes(&entry, role_is_promoted) : json_null());
 	json_put(item, "disabled", json_boolean(disabled));
-	json_put(item, "conditions", entry.conditions);
+	json_put(item, "conditions", entry.status_notes);
 	summary_add(summary, resource_kinds[kind].json_path, entry.healthy, item);
 }
 
@@ -378,27 +380,29 @@ static void add_notice(struct summary *summary, const char *subject, bool health
 
 static void add_cluster_notices(const struct cluster_state *state, struct summary *summary)
 {
-	const xmlNode *dc = xml_first(state_section(state, "summary"), "current_dc");
+	const xmlNode *dc = xml_child(state_section(state, "summary"), "current_dc");
 
 	if (state->stale_reason)
 		add_notice(summary, "cluster", false, "%s", state->stale_reason);
 	if (!state->dc)
 		add_notice(summary, "cluster", false, "no DC has been elected");
-	if (xml_is_true(dc, "mixed_version"))
+	if (xml_attr_is_true(dc, "mixed_version"))
 		add_notice(summary, "cluster", true, "the nodes run different Pacemaker versions");
-	if (xml_is_true(state->options, "maintenance-mode"))
+	if (xml_attr_is_true(state->cluster_options, "maintenance-mode"))
 		add_notice(summary, "cluster", false,
 			   "maintenance-mode: resources are not monitored or recovered");
-	if (xml_is_true(state->options, "stop-all-resources"))
+	if (xml_attr_is_true(state->cluster_options, "stop-all-resources"))
 		add_notice(summary, "cluster", false, "stop-all-resources is enabled");
 	XML_EACH(ticket, state_section(state, "tickets"), "ticket")
-		if (!xml_attr_equals(ticket, "status", "granted") || xml_is_true(ticket, "standby"))
-			add_notice(summary, xml_attr(ticket, "id"), true, "ticket is %s",
-				   xml_is_true(ticket, "standby") ? "in standby" : "not granted");
+		if (!xml_attr_equals(ticket, "status", "granted") ||
+		    xml_attr_is_true(ticket, "standby"))
+			add_notice(summary, xml_attr_or_empty(ticket, "id"), true, "ticket is %s",
+				   xml_attr_is_true(ticket, "standby") ? "in standby" :
+									 "not granted");
 	XML_EACH(ban, state_section(state, "bans"), "ban")
-		if (starts_with(xml_attr(ban, "id"), "cli-ban-"))
-			add_notice(summary, xml_attr(ban, "resource"), true, "banned from %s",
-				   xml_attr(ban, "node"));
+		if (starts_with(xml_attr_or_empty(ban, "id"), "cli-ban-"))
+			add_notice(summary, xml_attr_or_empty(ban, "resource"), true,
+				   "banned from %s", xml_attr_or_empty(ban, "node"));
 }
 
 /* A failure stays in the history, so it counts as a current problem only while its target is unclean. */
@@ -406,41 +410,42 @@ static void add_fencing_notices(const struct status_input *input, struct summary
 {
 	const xmlNode *history = state_section(input->state, "fence_history");
 
-	if (xml_get(history, "status"))
+	if (xml_get_attr(history, "status"))
 		add_notice(summary, "fencing", false, "cannot read the fencing history: %s",
-			   xml_get(history, "status"));
+			   xml_get_attr(history, "status"));
 	JSON_EACH(failure, input->fencing_failures) {
 		AUTO_BUF struct buf text = BUF_INIT;
 
-		add_notice(summary, json_get_text(failure, "node"),
+		add_notice(summary, json_string_or_empty(failure, "node"),
 			   !json_get_bool(failure, "blocking"), "%s",
-			   fencing_describe(failure, &text));
+			   fencing_describe_failure(failure, &text));
 	}
 	XML_EACH(event, history, "fence_event")
 		if (xml_attr_equals(event, "status", "pending"))
-			add_notice(summary, xml_attr(event, "target"), false,
-				   "fencing (%s) is pending", xml_attr(event, "action"));
+			add_notice(summary, xml_attr_or_empty(event, "target"), false,
+				   "fencing (%s) is pending", xml_attr_or_empty(event, "action"));
 }
 
 static void add_node_notices(const struct cluster_state *state, struct summary *summary)
 {
 	XML_EACH(node, state_section(state, "node_history"), "node")
 		XML_EACH(history, node, "resource_history")
-			if (cib_parse_score(xml_get(history, "fail-count")) > 0)
-				add_notice(summary, xml_attr(history, "id"), true,
-					   "fail count on %s is %s", xml_attr(node, "name"),
-					   xml_get(history, "fail-count"));
+			if (cib_parse_score(xml_get_attr(history, "fail-count")) > 0)
+				add_notice(summary, xml_attr_or_empty(history, "id"), true,
+					   "fail count on %s is %s",
+					   xml_attr_or_empty(node, "name"),
+					   xml_get_attr(history, "fail-count"));
 	/* crm_mon adds the expected value to the attributes of ping resources. */
 	XML_EACH(node, state_section(state, "node_attributes"), "node")
 		XML_EACH(attribute, node, "attribute")
-			if (xml_get(attribute, "expected") &&
-			    cib_parse_score(xml_get(attribute, "value")) <
-				    cib_parse_score(xml_get(attribute, "expected")))
-				add_notice(summary, xml_attr(node, "name"), false,
+			if (xml_get_attr(attribute, "expected") &&
+			    cib_parse_score(xml_get_attr(attribute, "value")) <
+				    cib_parse_score(xml_get_attr(attribute, "expected")))
+				add_notice(summary, xml_attr_or_empty(node, "name"), false,
 					   "connectivity is degraded: %s is %s, expected %s",
-					   xml_attr(attribute, "name"),
-					   xml_attr(attribute, "value"),
-					   xml_get(attribute, "expected"));
+					   xml_attr_or_empty(attribute, "name"),
+					   xml_attr_or_empty(attribute, "value"),
+					   xml_get_attr(attribute, "expected"));
 }
 
 static void summary_add_nodes(const struct cluster_state *state, struct summary *summary)
@@ -459,8 +464,10 @@ static void summary_add_nodes(const struct cluster_state *state, struct summary 
 	XML_EACH(node, state_section(state, "nodes"), "node") {
 		const char *status = state_node_status(node);
 		/* A guest node is offline if its resource is stopped, which that resource's line covers. */
-		bool healthy = (xml_is_true(node, "online") || xml_get(node, "id_as_resource")) &&
-			       !xml_is_true(node, "unclean") && !xml_is_true(node, "pending");
+		bool healthy = (xml_attr_is_true(node, "online") ||
+				xml_get_attr(node, "id_as_resource")) &&
+			       !xml_attr_is_true(node, "unclean") &&
+			       !xml_attr_is_true(node, "pending");
 		json_t *texts = json_array();
 
 		for (size_t i = 0; i < ARRAY_SIZE(conditions); i++) {
@@ -471,8 +478,8 @@ static void summary_add_nodes(const struct cluster_state *state, struct summary 
 			json_append(texts, json_string(conditions[i].label));
 		}
 		summary_add(summary, "nodes", healthy,
-			    json_pack("{s:s, s:s, s:o}", "name", xml_attr(node, "name"), "state",
-				      status, "conditions", texts));
+			    json_pack("{s:s, s:s, s:o}", "name", xml_attr_or_empty(node, "name"),
+				      "state", status, "conditions", texts));
 	}
 }
 
@@ -485,24 +492,24 @@ static json_t *failure_to_json(const char *id, size_t id_length, const char *nod
 }
 
 /* Lists the node attributes RESOURCE-degraded, which are current problems. */
-static void summary_add_degraded(const struct cluster_state *state, struct summary *summary)
+static void summary_add_degraded_attrs(const struct cluster_state *state, struct summary *summary)
 {
 	static const char suffix[] = "-degraded";
 
 	XML_EACH(node, state_section(state, "node_attributes"), "node") {
 		XML_EACH(attribute, node, "attribute") {
-			const char *name = xml_attr(attribute, "name");
+			const char *name = xml_attr_or_empty(attribute, "name");
 			const size_t length = strlen(name);
 			AUTO_BUF struct buf plain = BUF_INIT;
 
-			if (!*xml_attr(attribute, "value") || length < sizeof(suffix) ||
+			if (!*xml_attr_or_empty(attribute, "value") || length < sizeof(suffix) ||
 			    strcmp(name + length - strlen(suffix), suffix) != 0)
 				continue;
-			state_unescape(xml_attr(attribute, "value"), &plain);
+			unescape_xml_entities(xml_attr_or_empty(attribute, "value"), &plain);
 			summary_add(summary, "failures", false,
 				    failure_to_json(name, length - strlen(suffix),
-						    xml_attr(node, "name"), "monitor", plain.data,
-						    true));
+						    xml_attr_or_empty(node, "name"), "monitor",
+						    plain.data, true));
 		}
 	}
 }
@@ -516,7 +523,8 @@ static void summary_add_failures(const struct cluster_state *state, struct summa
 		summary_add(summary, "failures", degraded,
 			    failure_to_json(state_failure_op_key(failure),
 					    failed_resource_id_length(failure),
-					    xml_attr(failure, "node"), xml_attr(failure, "task"),
+					    xml_attr_or_empty(failure, "node"),
+					    xml_attr_or_empty(failure, "task"),
 					    state_failure_reason(failure), degraded));
 	}
 }
@@ -524,16 +532,17 @@ static void summary_add_failures(const struct cluster_state *state, struct summa
 json_t *summary_make(const struct status_input *input)
 {
 	const struct cluster_state *state = input->state;
-	const xmlNode *update = xml_first(state_section(state, "summary"), "last_update");
+	const xmlNode *update = xml_child(state_section(state, "summary"), "last_update");
 	json_t *directories = json_array();
 	json_t *fencing = json_pack("{s:b, s:[], s:o}", "enabled", state_fencing_enabled(state),
 				    "devices", "failures",
 				    json_incref(input->fencing_failures) ?: json_array());
 	json_t *json = json_pack(
 		"{s:b, s:s?, s:s, s:[], s:[], s:[], s:O, s:[], s:[], s:o, s:o, s:[], s:[]}",
-		"quorum", state->has_quorum, "dc", state->dc, "time", xml_attr(update, "time"),
-		"nodes", "addresses", "balancers", "trees", directories, "databases", "others",
-		"directories", directories, "fencing", fencing, "failures", "notices");
+		"quorum", state->has_quorum, "dc", state->dc, "time",
+		xml_attr_or_empty(update, "time"), "nodes", "addresses", "balancers", "trees",
+		directories, "databases", "others", "directories", directories, "fencing", fencing,
+		"failures", "notices");
 	struct summary summary = {input, json, state->has_quorum};
 
 	summary_add_nodes(state, &summary);
@@ -544,10 +553,10 @@ json_t *summary_make(const struct status_input *input)
 		while (strcmp(first->id, instance->id) != 0)
 			first = first->next;
 		if (first == instance)
-			summary_add_entry(&summary, instance);
+			summary_add_resource(&summary, instance);
 	}
 	summary_add_failures(state, &summary);
-	summary_add_degraded(state, &summary);
+	summary_add_degraded_attrs(state, &summary);
 	add_cluster_notices(state, &summary);
 	add_fencing_notices(input, &summary);
 	add_node_notices(state, &summary);

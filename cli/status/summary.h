@@ -30,7 +30,7 @@
 struct status_input {
 	const struct cluster_state *state;
 	const struct cib *cib;
-	const json_t *daemon_statuses; /* by_instance_id of struct daemon_reports */
+	const json_t *daemon_statuses; /* by_instance_id of struct daemon_statuses */
 	json_t *fencing_failures;      /* the result of fencing_read_failures(), or NULL */
 };
 

@@ -20,7 +20,7 @@
 #include "cli/switchover/constraint.h"
 
 /* most constraints to test as the cause of a refusal, at two simulations each */
-#define SUSPECT_CONSTRAINTS_MAX 12
+#define TESTED_CONSTRAINTS_MAX 12
 /* time for an rsync target to report its progress, in addition to --max-lag */
 #define RSYNC_REPORT_GRACE_MS 3000
 #define RSYNC_POLL_INTERVAL_MS 200
@@ -38,13 +38,13 @@ enum candidate_result {
  * therefore waits until the target reaches the change sequence number that the source had when the
  * check started.
  */
-static int await_rsync_target(const struct move *move, const char *id, const char *node,
-			      const json_t *status, struct fault *fault)
+static int await_rsync_target_in_sync(const struct move *move, const char *id, const char *node,
+				      const json_t *status, struct fault *fault)
 {
 	const struct deadline deadline = deadline_in(move->max_lag_ms + RSYNC_REPORT_GRACE_MS);
 	const double wanted =
 		json_get_number(daemon_primary_report(DAEMON_RSYNC, status), "sequence");
-	double reached = json_get_number(daemon_node_report(status, node), "sequence");
+	double reached = json_get_number(node_report_by_name(status, node), "sequence");
 
 	while (reached < wanted) {
 		AUTO_JSON json_t *later = NULL;
@@ -56,7 +56,7 @@ static int await_rsync_target(const struct move *move, const char *id, const cha
 				id, node);
 		(void)poll(NULL, 0, RSYNC_POLL_INTERVAL_MS);
 		if (!daemon_status_read(DAEMON_RSYNC, id, NULL, &later))
-			reached = json_get_number(daemon_node_report(later, node), "sequence");
+			reached = json_get_number(node_report_by_name(later, node), "sequence");
 	}
 	return 0;
 }
@@ -80,7 +80,7 @@ static int candidate_check_replica(const struct move *move, enum daemon_agent ag
 			fault,
 			"%s is not responding on its current primary, which therefore cannot hand over; see quorate why %s",
 			id, id);
-	replica = daemon_node_report(status, node);
+	replica = node_report_by_name(status, node);
 	problem = daemon_status_replica_problem(agent, status, replica);
 	if (problem)
 		return candidate_reject(fault, "%s is not in sync on %s: %s", id, node, problem);
@@ -89,7 +89,8 @@ static int candidate_check_replica(const struct move *move, enum daemon_agent ag
 		return candidate_reject(
 			fault, "%s has a replication lag of %.0f s on %s; wait, or raise --max-lag",
 			id, lag, node);
-	return agent == DAEMON_RSYNC ? await_rsync_target(move, id, node, status, fault) : 0;
+	return agent == DAEMON_RSYNC ? await_rsync_target_in_sync(move, id, node, status, fault) :
+				       0;
 }
 
 /*
@@ -101,8 +102,9 @@ static int candidate_check_replica(const struct move *move, enum daemon_agent ag
 static int candidate_check_promotion(const struct move *move, const char *id, const char *node,
 				     struct fault *fault)
 {
-	const struct cluster_state *state = &move->snapshot->state;
-	const char *from = placement_node(state, id), *score = promotion_score_on(state, id, node);
+	const struct cluster_state *state = &move->cluster_before->state;
+	const char *from = first_serving_node(state, id),
+		   *score = promotion_score_on(state, id, node);
 	const struct state_instance *standby = NULL;
 	enum daemon_agent agent;
 	char degraded[300];
@@ -131,7 +133,7 @@ static int candidate_check_promotion(const struct move *move, const char *id, co
 static int check_dependent_promotions(const struct move *move,
 				      const struct cluster_state *predicted, struct fault *fault)
 {
-	const struct cib *cib = &move->snapshot->cib;
+	const struct cib *cib = &move->cluster_before->cib;
 	const char *stopped = find_stopped_resource(move, predicted);
 	int r = 0;
 
@@ -140,24 +142,24 @@ static int check_dependent_promotions(const struct move *move,
 			fault, "%s would be left stopped or unpromoted; check its constraints",
 			stopped);
 	for (size_t i = 0; !r && i < cib->resource_count; i++) {
-		const char *id = cib->resources[i].id, *to = placement_node(predicted, id);
+		const char *id = cib->resources[i].id, *to = first_serving_node(predicted, id);
 
 		if (cib->resources[i].promotable && !move_includes(move, &cib->resources[i]) &&
-		    to && placement_node(&move->snapshot->state, id) &&
-		    !is_serving_on(&move->snapshot->state, id, to))
+		    to && first_serving_node(&move->cluster_before->state, id) &&
+		    !is_serving_on(&move->cluster_before->state, id, to))
 			r = candidate_check_promotion(move, id, to, fault);
 	}
 	return r;
 }
 
 /* Simulates adding and then removing the constraint. Returns an enum candidate_result, or -errno. */
-static int candidate_simulate(const struct move *move, const struct constraint *constraint,
+static int candidate_simulate(const struct move *move, const struct move_constraint *constraint,
 			      const char *without, struct fault *fault, struct placement *ret_end)
 {
-	const struct placement_change add = {constraint->xml.data, {CONSTRAINT_ID, without}};
-	const struct placement_change remove = {NULL, {CONSTRAINT_ID, NULL}};
+	const struct placement_change add = {constraint->xml.data, {MOVE_CONSTRAINT_ID, without}};
+	const struct placement_change remove = {NULL, {MOVE_CONSTRAINT_ID, NULL}};
 	AUTO_PLACEMENT struct placement moved = PLACEMENT_INIT;
-	int r = placement_simulate(move->snapshot, &add, fault, &moved);
+	int r = placement_simulate(move->cluster_before, &add, fault, &moved);
 
 	if (r)
 		return r;
@@ -170,12 +172,12 @@ static int candidate_simulate(const struct move *move, const struct constraint *
 							 RESOURCE_MOVES_AWAY_AGAIN;
 }
 
-static bool constraint_refers_to(const struct move *move, const xmlNode *constraint,
-				 const char *key)
+static bool refers_to_moved_resource(const struct move *move, const xmlNode *constraint,
+				     const char *key)
 {
-	const char *id = xml_get(constraint, key);
+	const char *id = xml_get_attr(constraint, key);
 
-	return id && !strcmp(cib_top_resource_id(&move->snapshot->cib, id), move->resource);
+	return id && !strcmp(cib_top_resource_id(&move->cluster_before->cib, id), move->resource);
 }
 
 /*
@@ -183,29 +185,29 @@ static bool constraint_refers_to(const struct move *move, const xmlNode *constra
  * simulating the move without each of the resource's constraints in turn.
  */
 static const char *find_blocking_constraint(const struct move *move,
-					    const struct constraint *constraint, int result)
+					    const struct move_constraint *constraint, int result)
 {
 	size_t tested = 0;
 
-	XML_EACH(suspect, cib_section(&move->snapshot->cib, "constraints"), NULL) {
+	XML_EACH(suspect, cib_section(&move->cluster_before->cib, "constraints"), NULL) {
 		AUTO_PLACEMENT struct placement end = PLACEMENT_INIT;
 		int r;
 
-		if (!constraint_refers_to(move, suspect, "rsc") &&
-		    !xml_get(suspect, "rsc-pattern") &&
-		    !constraint_refers_to(move, suspect, "with-rsc"))
+		if (!refers_to_moved_resource(move, suspect, "rsc") &&
+		    !xml_get_attr(suspect, "rsc-pattern") &&
+		    !refers_to_moved_resource(move, suspect, "with-rsc"))
 			continue;
-		if (tested++ == SUSPECT_CONSTRAINTS_MAX)
+		if (tested++ == TESTED_CONSTRAINTS_MAX)
 			break;
-		r = candidate_simulate(move, constraint, xml_get(suspect, "id"), NULL, &end);
+		r = candidate_simulate(move, constraint, xml_get_attr(suspect, "id"), NULL, &end);
 		if (r == RESOURCE_STAYS_ON_CANDIDATE ||
 		    (r == RESOURCE_MOVES_AWAY_AGAIN && r != result))
-			return xml_get(suspect, "id");
+			return xml_get_attr(suspect, "id");
 	}
 	return NULL;
 }
 
-static int explain_rejection(const struct move *move, const struct constraint *constraint,
+static int explain_rejection(const struct move *move, const struct move_constraint *constraint,
 			     int result, struct fault *fault)
 {
 	const char *obstacle = find_blocking_constraint(move, constraint, result);
@@ -227,11 +229,11 @@ static int explain_rejection(const struct move *move, const struct constraint *c
 		fault, "Pacemaker would move it away again; set a higher resource-stickiness");
 }
 
-int candidate_check(const struct move *move, struct constraint *constraint, struct fault *fault,
-		    struct placement *ret_predicted)
+int candidate_check(const struct move *move, struct move_constraint *constraint,
+		    struct fault *fault, struct placement *ret_predicted)
 {
-	const xmlNode *node = state_node(&move->snapshot->state, move->to);
-	const struct cib *cib = &move->snapshot->cib;
+	const xmlNode *node = state_node(&move->cluster_before->state, move->to);
+	const struct cib *cib = &move->cluster_before->cib;
 	int r = 0;
 
 	if (!node)
@@ -251,30 +253,31 @@ int candidate_check(const struct move *move, struct constraint *constraint, stru
 	return r ? r : check_dependent_promotions(move, &ret_predicted->state, fault);
 }
 
-static long candidate_score(const struct move *move, const char *node)
+static long total_promotion_score(const struct move *move, const char *node)
 {
 	long score = 0;
 
-	CIB_EACH_PRIMITIVE(primitive, &move->snapshot->cib)
+	CIB_EACH_PRIMITIVE(primitive, &move->cluster_before->cib)
 		if (move_includes(move, primitive))
-			score += cib_parse_score(
-				promotion_score_on(&move->snapshot->state, primitive->id, node));
+			score += cib_parse_score(promotion_score_on(&move->cluster_before->state,
+								    primitive->id, node));
 	return score;
 }
 
-const char **candidate_list(const struct move *move)
+const char **candidate_nodes_by_score(const struct move *move)
 {
-	const xmlNode *section = state_section(&move->snapshot->state, "nodes");
+	const xmlNode *section = state_section(&move->cluster_before->state, "nodes");
 	const char **nodes = xcalloc(xmlChildElementCount((xmlNode *)section) + 1, sizeof(*nodes));
 	size_t count = 0;
 
 	XML_EACH(node, section, "node") {
-		const char *name = xml_attr(node, "name");
+		const char *name = xml_attr_or_empty(node, "name");
 		size_t at = count;
 
 		if (!strcmp(name, move->from))
 			continue;
-		for (; at && candidate_score(move, nodes[at - 1]) < candidate_score(move, name);
+		for (; at && total_promotion_score(move, nodes[at - 1]) <
+				     total_promotion_score(move, name);
 		     at--)
 			nodes[at] = nodes[at - 1];
 		nodes[at] = name;

@@ -38,7 +38,7 @@ static void format_utc_date(time_t when, char text[DATE_TEXT_MAX])
 }
 
 /* Resource ids are XML names, which need no escaping. */
-void constraint_build(struct constraint *constraint, const struct move *move)
+void constraint_build(struct move_constraint *constraint, const struct move *move)
 {
 	const time_t now = time(NULL);
 	struct buf *xml = &constraint->xml, *rule = &constraint->rule_id;
@@ -47,11 +47,11 @@ void constraint_build(struct constraint *constraint, const struct move *move)
 	constraint_free(constraint);
 	constraint->expiry = now + (time_t)(move->timeout_ms / 1000) + EXPIRY_MARGIN_S;
 	format_utc_date(constraint->expiry, end);
-	buf_addf(rule, "%s-%lld-%d", CONSTRAINT_ID, (long long)now, (int)getpid());
+	buf_addf(rule, "%s-%lld-%d", MOVE_CONSTRAINT_ID, (long long)now, (int)getpid());
 	buf_addf(xml, "<rsc_location id=\"%s\" rsc=\"%s\"><rule id=\"%s\" score=\"INFINITY\"",
-		 CONSTRAINT_ID, move->resource, rule->data);
+		 MOVE_CONSTRAINT_ID, move->resource, rule->data);
 	if (move->promotable)
-		buf_addf(xml, " role=\"%s\"", cib_promoted_role_name(&move->snapshot->cib));
+		buf_addf(xml, " role=\"%s\"", cib_promoted_role_name(&move->cluster_before->cib));
 	buf_addf(
 		xml,
 		" boolean-op=\"and\"><expression id=\"%s-node\" attribute=\"#uname\" operation=\"eq\" value=\"",
@@ -68,11 +68,11 @@ void constraint_build(struct constraint *constraint, const struct move *move)
 /* Returns the <rule> of a switchover's constraint, or NULL, and stores its expiry, or NULL. */
 static const xmlNode *constraint_find_rule(const struct cib *cib, const char **ret_expiry)
 {
-	const xmlNode *rule = xml_first(xml_find(cib_section(cib, "constraints"), "rsc_location",
-						 "id", CONSTRAINT_ID),
+	const xmlNode *rule = xml_child(xml_find_child(cib_section(cib, "constraints"),
+						       "rsc_location", "id", MOVE_CONSTRAINT_ID),
 					"rule");
 
-	*ret_expiry = xml_get(xml_first(rule, "date_expression"), "end");
+	*ret_expiry = xml_get_attr(xml_child(rule, "date_expression"), "end");
 	return rule;
 }
 
@@ -94,7 +94,7 @@ int check_no_other_switchover(const struct cib *cib, struct fault *fault)
 	return fault_set(
 		fault, FAULT_GENERIC, -EBUSY,
 		"another switchover is in progress; it moves %s. If its node has crashed, delete constraint %s or wait until %s",
-		xml_attr(rule->parent, "rsc"), CONSTRAINT_ID, expiry);
+		xml_attr_or_empty(rule->parent, "rsc"), MOVE_CONSTRAINT_ID, expiry);
 }
 
 int constraint_remove(const char *rule, struct fault *fault)
@@ -105,16 +105,16 @@ int constraint_remove(const char *rule, struct fault *fault)
 
 	(void)snprintf(xpath, sizeof(xpath),
 		       "/cib/configuration/constraints/rsc_location[@id='%s'][rule/@id='%.256s']",
-		       CONSTRAINT_ID, rule);
+		       MOVE_CONSTRAINT_ID, rule);
 	return program_read_output(argv, &deadline, fault, NULL);
 }
 
-static bool constraint_exists(const struct constraint *constraint, const struct cib *cib)
+static bool constraint_exists(const struct move_constraint *constraint, const struct cib *cib)
 {
 	return cib_element(cib, constraint->rule_id.data);
 }
 
-int constraint_create(const struct constraint *constraint, const struct move *move,
+int constraint_create(const struct move_constraint *constraint, const struct move *move,
 		      struct fault *fault)
 {
 	const struct deadline deadline = deadline_in(CIBADMIN_TIMEOUT_MS);
@@ -122,11 +122,11 @@ int constraint_create(const struct constraint *constraint, const struct move *mo
 				    "--xml-text", constraint->xml.data, NULL};
 	AUTO_PLACEMENT struct placement now = PLACEMENT_INIT;
 	const char *expiry;
-	const xmlNode *earlier = constraint_find_rule(&move->snapshot->cib, &expiry);
+	const xmlNode *earlier = constraint_find_rule(&move->cluster_before->cib, &expiry);
 	int r = 0;
 
 	if (expiry && is_expired(expiry))
-		r = constraint_remove(xml_attr(earlier, "id"), fault);
+		r = constraint_remove(xml_attr_or_empty(earlier, "id"), fault);
 	if (!r)
 		r = program_read_output(argv, &deadline, fault, NULL);
 	/* Another switchover may have started since the checks. */
@@ -137,7 +137,7 @@ int constraint_create(const struct constraint *constraint, const struct move *mo
 }
 
 /* Postpones the expiry if it is near. After a failure the next call tries again. */
-static void constraint_renew(struct constraint *constraint)
+static void constraint_extend_expiry(struct move_constraint *constraint)
 {
 	const struct deadline deadline = deadline_in(CIBADMIN_TIMEOUT_MS);
 	const time_t expiry = time(NULL) + EXPIRY_MARGIN_S;
@@ -155,7 +155,7 @@ static void constraint_renew(struct constraint *constraint)
 		constraint->expiry = expiry;
 }
 
-void constraint_free(struct constraint *constraint)
+void constraint_free(struct move_constraint *constraint)
 {
 	buf_release(&constraint->xml);
 	buf_release(&constraint->rule_id);
@@ -171,9 +171,9 @@ void constraint_free(struct constraint *constraint)
  */
 
 /* Returns whether the constraint must stay, and postpones its expiry while the move is under way. */
-static bool constraint_is_needed(const struct move *move, struct constraint *constraint,
-				 const struct deadline *creation, const struct deadline *renewal,
-				 struct move_watch *watch)
+static bool constraint_keep_if_needed(const struct move *move, struct move_constraint *constraint,
+				      const struct deadline *creation,
+				      const struct deadline *renewal, struct move_watch *watch)
 {
 	AUTO_PLACEMENT struct placement now = PLACEMENT_INIT;
 
@@ -182,21 +182,21 @@ static bool constraint_is_needed(const struct move *move, struct constraint *con
 	if (!constraint_exists(constraint, &now.cib))
 		return !deadline_passed(creation);
 	if (move_started_on_target(move, &now.state))
-		return move_predict_arrival(move, &now, CONSTRAINT_ID, NULL) != 1;
+		return move_would_reach_target(move, &now, MOVE_CONSTRAINT_ID, NULL) != 1;
 	if (!deadline_passed(renewal))
-		constraint_renew(constraint);
+		constraint_extend_expiry(constraint);
 	return move_has_failed(move, &now, watch, NULL) != 1;
 }
 
 /* Returns 0 once the constraint is removed, or -errno. */
-static int remove_constraint_after_move(const struct move *move, struct constraint *constraint)
+static int remove_constraint_after_move(const struct move *move, struct move_constraint *constraint)
 {
 	const struct deadline creation = deadline_in(PENDING_CREATION_WAIT_MS);
 	const struct deadline renewal = deadline_in(EXPIRY_EXTENSION_MAX_MS);
 	struct move_watch watch = MOVE_WATCH_INIT;
 	int r = -EAGAIN;
 
-	while (constraint_is_needed(move, constraint, &creation, &renewal, &watch) &&
+	while (constraint_keep_if_needed(move, constraint, &creation, &renewal, &watch) &&
 	       time(NULL) < constraint->expiry)
 		(void)poll(NULL, 0, MOVE_POLL_INTERVAL_MS);
 	for (int attempt = 0; r && attempt < REMOVAL_ATTEMPTS_MAX; attempt++) {
@@ -207,7 +207,8 @@ static int remove_constraint_after_move(const struct move *move, struct constrai
 }
 
 /* Leaves the terminal, reports that to the command, and waits. One byte from the command dismisses it. */
-static int cleanup_guard_main(const struct move *move, struct constraint *constraint, int command)
+static int cleanup_guard_main(const struct move *move, struct move_constraint *constraint,
+			      int command)
 {
 	const int null = open("/dev/null", O_RDWR | O_CLOEXEC);
 	char byte;
@@ -220,7 +221,7 @@ static int cleanup_guard_main(const struct move *move, struct constraint *constr
 }
 
 static int cleanup_guard_fork(struct cleanup_guard *guard, const struct move *move,
-			      struct constraint *constraint)
+			      struct move_constraint *constraint)
 {
 	int ends[2], r;
 	char byte;
@@ -240,9 +241,9 @@ static int cleanup_guard_fork(struct cleanup_guard *guard, const struct move *mo
 }
 
 int cleanup_guard_start(struct cleanup_guard *guard, const struct move *move,
-			struct constraint *constraint, struct fault *fault)
+			struct move_constraint *constraint, struct fault *fault)
 {
-	return fault_errno(
+	return fault_set_errno(
 		fault, cleanup_guard_fork(guard, move, constraint),
 		"cannot start the process that removes the temporary constraint if this command is killed");
 }
@@ -259,14 +260,14 @@ bool cleanup_guard_await(struct cleanup_guard *guard, const sigset_t *interrupts
 	const struct timespec pause = {.tv_nsec = GUARD_EXIT_POLL_NS};
 	int status = -1;
 
-	cleanup_guard_release(guard);
+	cleanup_guard_hand_over(guard);
 	while (!waitpid(guard->pid, &status, WNOHANG))
 		if (deadline_passed(deadline) || sigtimedwait(interrupts, NULL, &pause) > 0)
 			return false;
 	return status == 0;
 }
 
-void cleanup_guard_release(struct cleanup_guard *guard)
+void cleanup_guard_hand_over(struct cleanup_guard *guard)
 {
 	cleanup_close(&guard->socket);
 	guard->socket = -1;

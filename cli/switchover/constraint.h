@@ -15,20 +15,20 @@
 #include "cli/switchover/move.h"
 
 /* The CIB rejects a second element with this id, so switchovers exclude each other atomically. */
-#define CONSTRAINT_ID "quorate-switchover"
+#define MOVE_CONSTRAINT_ID "quorate-switchover"
 
-struct constraint {
+struct move_constraint {
 	struct buf xml;
 	struct buf rule_id; /* the id of its rule, which is unique to this process */
 	time_t expiry;
 };
 
-#define CONSTRAINT_INIT ((struct constraint){BUF_INIT, BUF_INIT, 0})
+#define MOVE_CONSTRAINT_INIT ((struct move_constraint){BUF_INIT, BUF_INIT, 0})
 
 /* The functions that return an int return 0, or -errno with the fault set. */
 
 /* Builds the constraint for move->to, replacing any previous content. Does not change the cluster. */
-void constraint_build(struct constraint *constraint, const struct move *move);
+void constraint_build(struct move_constraint *constraint, const struct move *move);
 
 /* Fails if the cluster contains an unexpired constraint of another switchover. */
 int check_no_other_switchover(const struct cib *cib, struct fault *fault);
@@ -37,12 +37,12 @@ int check_no_other_switchover(const struct cib *cib, struct fault *fault);
  * Removes expired constraints of earlier switchovers and creates this one. After a failure other than
  * -EBUSY, the request may have taken effect.
  */
-int constraint_create(const struct constraint *constraint, const struct move *move,
+int constraint_create(const struct move_constraint *constraint, const struct move *move,
 		      struct fault *fault);
 
 /* Deletes the constraint only if its rule has that id. Also succeeds if there is none. */
 int constraint_remove(const char *rule, struct fault *fault);
-void constraint_free(struct constraint *constraint);
+void constraint_free(struct move_constraint *constraint);
 
 struct cleanup_guard {
 	pid_t pid;
@@ -53,7 +53,7 @@ struct cleanup_guard {
 
 /* Starts the guard, before the constraint is created. Returns 0, or -errno with the fault set. */
 int cleanup_guard_start(struct cleanup_guard *guard, const struct move *move,
-			struct constraint *constraint, struct fault *fault);
+			struct move_constraint *constraint, struct fault *fault);
 
 /* Ends the guard, because the command has removed the constraint. */
 void cleanup_guard_cancel(struct cleanup_guard *guard);
@@ -66,6 +66,6 @@ bool cleanup_guard_await(struct cleanup_guard *guard, const sigset_t *interrupts
 			 const struct deadline *deadline);
 
 /* A guard that has not been dismissed takes over. */
-void cleanup_guard_release(struct cleanup_guard *guard);
+void cleanup_guard_hand_over(struct cleanup_guard *guard);
 
-#define AUTO_CLEANUP_GUARD CLEANUP(cleanup_guard_release)
+#define AUTO_CLEANUP_GUARD CLEANUP(cleanup_guard_hand_over)

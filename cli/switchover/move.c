@@ -21,7 +21,7 @@ static bool instance_is_serving(const struct state_instance *instance)
 	return instance->promotable ? instance->promoted : instance->running;
 }
 
-const char *placement_node(const struct cluster_state *state, const char *primitive)
+const char *first_serving_node(const struct cluster_state *state, const char *primitive)
 {
 	STATE_EACH_INSTANCE(instance, state_resource(state, primitive))
 		if (instance_is_serving(instance))
@@ -71,7 +71,7 @@ static void set_cib_promotion_score(struct cib *cib, const char *primitive, cons
 
 	(void)LINE_JOIN(name, "master-", primitive);
 	XML_EACH(state, cib->status, "node_state") {
-		const xmlNode *pair = cib_find_nvpair(cib, xml_first(state, "transient_attributes"),
+		const xmlNode *pair = cib_find_nvpair(cib, xml_child(state, "transient_attributes"),
 						      "instance_attributes", name);
 
 		if (xml_attr_equals(state, "uname", node))
@@ -87,8 +87,8 @@ static void swap_promotion_scores(const struct cluster_state *before, struct pla
 {
 	for (size_t i = 0; i < before->resource_count; i++) {
 		const char *id = before->resources[i].id;
-		const char *from = placement_node(before, id);
-		const char *to = placement_node(&after->state, id);
+		const char *from = first_serving_node(before, id);
+		const char *to = first_serving_node(&after->state, id);
 		const char *high = from ? promotion_score_on(before, id, from) : NULL;
 		const char *low = to ? promotion_score_on(before, id, to) : NULL;
 
@@ -99,7 +99,7 @@ static void swap_promotion_scores(const struct cluster_state *before, struct pla
 	}
 }
 
-static bool placement_omits_element(const xmlNode *node, const void *context)
+static bool change_omits_constraint(const xmlNode *node, const void *context)
 {
 	const struct placement_change *change = context;
 
@@ -116,7 +116,7 @@ static int print_changed_cib(const struct cib *cib, const struct placement_chang
 	AUTO_BUF struct buf copy = BUF_INIT;
 	const char *end;
 
-	xml_print(cib->root, placement_omits_element, change, change->added_xml ? &copy : text);
+	xml_print(cib->root, change_omits_constraint, change, change->added_xml ? &copy : text);
 	if (!change->added_xml)
 		return 0;
 	/* xml_print() writes every end tag, and escapes "<" elsewhere. */
@@ -151,7 +151,7 @@ int placement_simulate(const struct placement *from, const struct placement_chan
 		return r;
 	r = temp_file_read(output, &result);
 	if (r)
-		return fault_errno(fault, r, "cannot read the result of crm_simulate");
+		return fault_set_errno(fault, r, "cannot read the result of crm_simulate");
 	r = cib_parse(result.data, result.length, fault, &ret_placement->cib);
 	if (!r)
 		r = state_read(&ret_placement->cib, &deadline, fault, &ret_placement->state);
@@ -168,13 +168,13 @@ void placement_release(struct placement *placement)
 
 bool move_includes(const struct move *move, const struct cib_resource *primitive)
 {
-	return cib_is_in_resource(primitive->element, move->resource) &&
-	       placement_node(&move->snapshot->state, primitive->id);
+	return resource_or_ancestor_has_id(primitive->element, move->resource) &&
+	       first_serving_node(&move->cluster_before->state, primitive->id);
 }
 
 bool move_has_arrived(const struct move *move, const struct cluster_state *state)
 {
-	CIB_EACH_PRIMITIVE(primitive, &move->snapshot->cib)
+	CIB_EACH_PRIMITIVE(primitive, &move->cluster_before->cib)
 		if (move_includes(move, primitive) &&
 		    !is_serving_on(state, primitive->id, move->to))
 			return false;
@@ -183,7 +183,7 @@ bool move_has_arrived(const struct move *move, const struct cluster_state *state
 
 const char *find_stopped_resource(const struct move *move, const struct cluster_state *state)
 {
-	const struct cluster_state *start = &move->snapshot->state;
+	const struct cluster_state *start = &move->cluster_before->state;
 
 	for (size_t i = 0; i < start->resource_count; i++) {
 		const char *id = start->resources[i].id;
@@ -210,10 +210,10 @@ bool move_started_on_target(const struct move *move, const struct cluster_state 
 {
 	bool begun = false;
 
-	CIB_EACH_PRIMITIVE(primitive, &move->snapshot->cib) {
+	CIB_EACH_PRIMITIVE(primitive, &move->cluster_before->cib) {
 		if (primitive->promotable &&
 		    serving_instance_count(state, primitive->id) <
-			    serving_instance_count(&move->snapshot->state, primitive->id))
+			    serving_instance_count(&move->cluster_before->state, primitive->id))
 			return false;
 		begun |= move_includes(move, primitive) &&
 			 is_assigned_to_target(move, state, primitive->id);
@@ -221,8 +221,8 @@ bool move_started_on_target(const struct move *move, const struct cluster_state 
 	return begun;
 }
 
-int move_predict_arrival(const struct move *move, const struct placement *now, const char *without,
-			 struct fault *fault)
+int move_would_reach_target(const struct move *move, const struct placement *now,
+			    const char *without, struct fault *fault)
 {
 	const struct placement_change change = {NULL, {without, NULL}};
 	AUTO_PLACEMENT struct placement next = PLACEMENT_INIT;
@@ -230,7 +230,7 @@ int move_predict_arrival(const struct move *move, const struct placement *now, c
 
 	if (r)
 		return r;
-	CIB_EACH_PRIMITIVE(primitive, &move->snapshot->cib)
+	CIB_EACH_PRIMITIVE(primitive, &move->cluster_before->cib)
 		if (move_includes(move, primitive) &&
 		    !is_assigned_to_target(move, &next.state, primitive->id))
 			return 0;
@@ -244,7 +244,7 @@ int move_has_failed(const struct move *move, const struct placement *now, struct
 
 	if (!deadline_passed(&watch->next_simulation))
 		return 0;
-	r = move_predict_arrival(move, now, NULL, fault);
+	r = move_would_reach_target(move, now, NULL, fault);
 	if (r < 0)
 		return r;
 	watch->simulated_rejections = r ? 0 : watch->simulated_rejections + 1;
@@ -258,20 +258,21 @@ static int move_check_cluster(const struct cluster_state *state, struct fault *f
 		return fault_set(
 			fault, FAULT_GENERIC, -EAGAIN,
 			"the cluster has no designated controller; wait until one is elected");
-	if (!state->has_quorum && !xml_attr_equals(state->options, "no-quorum-policy", "ignore"))
+	if (!state->has_quorum &&
+	    !xml_attr_equals(state->cluster_options, "no-quorum-policy", "ignore"))
 		return fault_set(fault, FAULT_GENERIC, -EAGAIN, "this partition has no quorum");
 	XML_EACH(node, state_section(state, "nodes"), "node")
-		if (xml_is_true(node, "unclean"))
+		if (xml_attr_is_true(node, "unclean"))
 			return fault_set(fault, FAULT_GENERIC, -EAGAIN,
 					 "node %s is unclean; wait until it has been fenced",
-					 xml_attr(node, "name"));
+					 xml_attr_or_empty(node, "name"));
 	return 0;
 }
 
 static int move_check_primitive(struct move *move, const struct cib_resource *primitive,
 				struct fault *fault)
 {
-	const struct cluster_state *state = &move->snapshot->state;
+	const struct cluster_state *state = &move->cluster_before->state;
 
 	if (primitive->clone && !primitive->promotable)
 		return fault_set(
@@ -296,7 +297,7 @@ static int move_check_primitive(struct move *move, const struct cib_resource *pr
 			primitive->id);
 	move->promotable = primitive->promotable;
 	if (!move->from)
-		move->from = placement_node(state, primitive->id);
+		move->from = first_serving_node(state, primitive->id);
 	return 0;
 }
 
@@ -307,15 +308,15 @@ static int move_check_primitive(struct move *move, const struct cib_resource *pr
 static int refuse_dual_primary(const struct move *move, const struct cib_resource *database,
 			       struct fault *fault)
 {
-	const struct cib *cib = &move->snapshot->cib;
+	const struct cib *cib = &move->cluster_before->cib;
 
-	if (!cib_has_agent(database, "ocf:quorate:mysql") || !database->promotable ||
-	    serving_instance_count(&move->snapshot->state, database->id) < 2)
+	if (!resource_has_agent(database, "ocf:quorate:mysql") || !database->promotable ||
+	    serving_instance_count(&move->cluster_before->state, database->id) < 2)
 		return 0;
 	XML_EACH(c, cib_section(cib, "constraints"), "rsc_colocation") {
-		const char *id = xml_get(c, "rsc"), *with = xml_get(c, "with-rsc");
+		const char *id = xml_get_attr(c, "rsc"), *with = xml_get_attr(c, "with-rsc");
 
-		if (id && with && xml_get(c, "with-rsc-role") &&
+		if (id && with && xml_get_attr(c, "with-rsc-role") &&
 		    !strcmp(cib_top_resource_id(cib, id), move->resource) &&
 		    !strcmp(cib_top_resource_id(cib, with), cib_top_resource_id(cib, database->id)))
 			return fault_set(
@@ -328,19 +329,19 @@ static int refuse_dual_primary(const struct move *move, const struct cib_resourc
 
 int move_resolve_resource(struct move *move, const char *id, struct fault *fault)
 {
-	const struct cib *cib = &move->snapshot->cib;
-	const struct state_resource *instance = state_resource(&move->snapshot->state, id);
+	const struct cib *cib = &move->cluster_before->cib;
+	const struct state_resource *instance = state_resource(&move->cluster_before->state, id);
 	const xmlNode *element = cib_element(cib, instance ? instance->id : id);
 	int r;
 
 	if (!cib_is_resource(element))
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "no such resource");
-	move->resource = cib_top_resource_id(cib, xml_get(element, "id"));
+	move->resource = cib_top_resource_id(cib, xml_get_attr(element, "id"));
 	if (xml_is(cib_element(cib, move->resource), "bundle"))
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "bundles are not supported");
-	r = move_check_cluster(&move->snapshot->state, fault);
+	r = move_check_cluster(&move->cluster_before->state, fault);
 	for (size_t i = 0; !r && i < cib->resource_count; i++)
-		if (cib_is_in_resource(cib->resources[i].element, move->resource))
+		if (resource_or_ancestor_has_id(cib->resources[i].element, move->resource))
 			r = move_check_primitive(move, &cib->resources[i], fault);
 		else
 			r = refuse_dual_primary(move, &cib->resources[i], fault);

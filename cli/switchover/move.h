@@ -9,7 +9,7 @@
 #include "base/deadline.h"
 #include "cli/cluster/state.h"
 
-struct constraint;
+struct move_constraint;
 
 /* A CIB and the state that Pacemaker derives from it. */
 struct placement {
@@ -40,7 +40,7 @@ void placement_release(struct placement *placement);
 #define AUTO_PLACEMENT CLEANUP(placement_release)
 
 /* Returns the node on which the primitive serves, or NULL. If it serves on several, returns the first. */
-const char *placement_node(const struct cluster_state *state, const char *primitive);
+const char *first_serving_node(const struct cluster_state *state, const char *primitive);
 
 /* Returns the number of nodes on which the primitive serves. */
 size_t serving_instance_count(const struct cluster_state *state, const char *primitive);
@@ -53,8 +53,8 @@ const char *promotion_score_on(const struct cluster_state *state, const char *pr
 			       const char *node);
 
 struct move {
-	const struct placement *snapshot; /* the cluster before the move; owns the strings */
-	const char *resource;		  /* id of the top-level resource */
+	const struct placement *cluster_before; /* the cluster before the move; owns the strings */
+	const char *resource;			/* id of the top-level resource */
 	bool promotable;
 	const char *from, *to; /* nodes; to is NULL until one is chosen */
 	long long timeout_ms, max_lag_ms;
@@ -95,8 +95,8 @@ bool move_started_on_target(const struct move *move, const struct cluster_state 
  * Returns 1 if Pacemaker, without the constraint of that id (may be NULL), would place the resource on the
  * destination; 0 if not; or -errno with the fault set.
  */
-int move_predict_arrival(const struct move *move, const struct placement *now, const char *without,
-			 struct fault *fault);
+int move_would_reach_target(const struct move *move, const struct placement *now,
+			    const char *without, struct fault *fault);
 
 struct move_watch {
 	struct deadline next_simulation;
@@ -117,8 +117,8 @@ int move_has_failed(const struct move *move, const struct placement *now, struct
  * candidate.c checks move->to. Returns 0 with the constraint built and the predicted placement, -EPERM with the reason
  * in the fault if the node is unsuitable, or another -errno with the fault set.
  */
-int candidate_check(const struct move *move, struct constraint *constraint, struct fault *fault,
-		    struct placement *ret_predicted);
+int candidate_check(const struct move *move, struct move_constraint *constraint,
+		    struct fault *fault, struct placement *ret_predicted);
 
 /* Returns the other nodes by descending promotion score, followed by NULL. The caller frees the array. */
-const char **candidate_list(const struct move *move);
+const char **candidate_nodes_by_score(const struct move *move);

@@ -25,8 +25,8 @@
 #define SIGNAL_CLEANUP_TIMEOUT_MS 30000
 #define ERROR_CLEANUP_TIMEOUT_MS 10000
 
-#define SWITCHOVER_TIMEOUT_MS 300000
-#define SWITCHOVER_MAX_LAG_MS 10000
+#define DEFAULT_MOVE_TIMEOUT_MS 300000
+#define DEFAULT_MAX_LAG_MS 10000
 #define DURATION_OPTION_MAX_MS 86400000
 
 enum switchover_result {
@@ -39,8 +39,9 @@ enum switchover_result {
 
 struct switchover {
 	struct move move;
-	struct constraint constraint;
-	struct placement snapshot, prediction, last_placement; /* the snapshot precedes the move */
+	struct move_constraint constraint;
+	struct placement initial_placement, predicted_placement,
+		last_placement; /* the snapshot precedes the move */
 	struct fault fault;
 	sigset_t interrupt_signals;
 	struct deadline deadline;
@@ -53,16 +54,16 @@ struct switchover {
 static void switchover_release(struct switchover *s)
 {
 	constraint_free(&s->constraint);
-	placement_release(&s->snapshot);
-	placement_release(&s->prediction);
+	placement_release(&s->initial_placement);
+	placement_release(&s->predicted_placement);
 	placement_release(&s->last_placement);
 	json_release(&s->json_report);
 }
 
 /* Adds the item to that list of the report, and releases it. Without --json, prints the text instead. */
 PRINTF_LIKE(4, 5)
-static void report_add(const struct switchover *s, const char *list, json_t *item,
-		       const char *format, ...)
+static void report_add_or_print(const struct switchover *s, const char *list, json_t *item,
+				const char *format, ...)
 {
 	va_list arguments;
 
@@ -81,24 +82,24 @@ static void report_add(const struct switchover *s, const char *list, json_t *ite
 static void report_plan(struct switchover *s)
 {
 	const struct move *move = &s->move;
-	const struct cluster_state *start = &move->snapshot->state;
+	const struct cluster_state *start = &move->cluster_before->state;
 
 	if (!s->json_report)
 		(void)printf("Switchover of %s from %s to %s:\n", move->resource, move->from,
 			     move->to);
 	for (size_t i = 0; i < start->resource_count; i++) {
 		const char *id = start->resources[i].id;
-		const char *from = placement_node(start, id),
-			   *to = placement_node(&s->prediction.state, id);
+		const char *from = first_serving_node(start, id),
+			   *to = first_serving_node(&s->predicted_placement.state, id);
 		const char *action = start->resources[i].promotable ? "promote" : "move";
 
 		if (from && to && serving_instance_count(start, id) == 1 && strcmp(from, to) != 0)
-			report_add(s, "plan",
-				   json_pack("{s:s, s:o, s:o, s:o}", "action", action, "resource",
-					     json_sanitized_string(id), "from",
-					     json_sanitized_string(from), "to",
-					     json_sanitized_string(to)),
-				   "  %s %s: %s -> %s\n", action, id, from, to);
+			report_add_or_print(s, "plan",
+					    json_pack("{s:s, s:o, s:o, s:o}", "action", action,
+						      "resource", json_sanitized_string(id), "from",
+						      json_sanitized_string(from), "to",
+						      json_sanitized_string(to)),
+					    "  %s %s: %s -> %s\n", action, id, from, to);
 	}
 	(void)fflush(stdout);
 }
@@ -106,14 +107,14 @@ static void report_plan(struct switchover *s)
 static const char *instance_role(const struct placement *placement, const char *id,
 				 const char *node)
 {
-	const xmlNode *state = xml_find(placement->cib.status, "node_state", "uname", node);
-	const xmlNode *histories = xml_first(xml_first(state, "lrm"), "lrm_resources");
+	const xmlNode *state = xml_find_child(placement->cib.status, "node_state", "uname", node);
+	const xmlNode *histories = xml_child(xml_child(state, "lrm"), "lrm_resources");
 
 	STATE_EACH_INSTANCE(instance, state_resource(&placement->state, id))
 		if (instance->node && !strcmp(instance->node, node))
 			return instance->failed ? "FAILED" : instance->role;
 	/* Pacemaker 2.1 can report a resource as stopped while it is being demoted or stopped. */
-	XML_EACH(op, xml_find(histories, "lrm_resource", "id", id), "lrm_rsc_op") {
+	XML_EACH(op, xml_find_child(histories, "lrm_resource", "id", id), "lrm_rsc_op") {
 		if (!xml_attr_equals(op, "op-status", "-1"))
 			continue;
 		if (xml_attr_equals(op, "operation", "demote"))
@@ -132,12 +133,12 @@ static void report_role_changes(const struct switchover *s, const struct placeme
 	for (size_t i = 0; i < now->state.resource_count; i++)
 		XML_EACH(element, state_section(&now->state, "nodes"), "node") {
 			const char *id = now->state.resources[i].id,
-				   *node = xml_attr(element, "name");
+				   *node = xml_attr_or_empty(element, "name");
 			const char *role = instance_role(now, id, node);
 
 			if (!strcmp(role, instance_role(before, id, node)))
 				continue;
-			report_add(
+			report_add_or_print(
 				s, "steps",
 				json_pack("{s:I, s:s, s:s, s:s}", "after_ms", (json_int_t)elapsed,
 					  "resource", id, "node", node, "role", role),
@@ -167,7 +168,7 @@ static int poll_cluster(struct switchover *s, const char *timeout_reason)
 	r = placement_read(&s->fault, &now);
 	if (r)
 		return r;
-	report_role_changes(s, previous.state.root ? &previous : &s->snapshot, &now);
+	report_role_changes(s, previous.state.root ? &previous : &s->initial_placement, &now);
 	s->last_placement = now;
 	now = previous;
 	return 0;
@@ -176,7 +177,7 @@ static int poll_cluster(struct switchover *s, const char *timeout_reason)
 static int explain_failed_move(struct switchover *s)
 {
 	const struct move *move = &s->move;
-	const struct cib *cib = &move->snapshot->cib;
+	const struct cib *cib = &move->cluster_before->cib;
 	AUTO_BUF struct buf reason = BUF_INIT;
 
 	for (size_t i = 0; !reason.length && i < cib->resource_count; i++) {
@@ -187,8 +188,8 @@ static int explain_failed_move(struct switchover *s)
 				state_last_failure(&s->last_placement.state, id, move->from);
 
 		if (failure && move_includes(move, &cib->resources[i]))
-			buf_addf(&reason, " (%s on %s: %s)", xml_attr(failure, "op_key"),
-				 xml_attr(failure, "node"), state_failure_reason(failure));
+			buf_addf(&reason, " (%s on %s: %s)", xml_attr_or_empty(failure, "op_key"),
+				 xml_attr_or_empty(failure, "node"), state_failure_reason(failure));
 	}
 	return fault_set(&s->fault, FAULT_GENERIC, -ECANCELED,
 			 "Pacemaker no longer places it on %s%s; see quorate status", move->to,
@@ -224,8 +225,8 @@ static int await_stable_placement(struct switchover *s)
 		int r = 0;
 
 		if (!stopped && move_has_arrived(&s->move, &s->last_placement.state))
-			r = move_predict_arrival(&s->move, &s->last_placement, CONSTRAINT_ID,
-						 &s->fault);
+			r = move_would_reach_target(&s->move, &s->last_placement,
+						    MOVE_CONSTRAINT_ID, &s->fault);
 		if (r)
 			return r < 0 ? r : 0;
 		if (stopped)
@@ -277,7 +278,7 @@ static void await_background_move(const struct switchover *s, struct cleanup_gua
 		(void)fprintf(
 			stderr,
 			"The move to %s continues in the background. Constraint %s will be removed when it ends.\n",
-			to, CONSTRAINT_ID);
+			to, MOVE_CONSTRAINT_ID);
 }
 
 /*
@@ -315,7 +316,7 @@ static int move_resource(struct switchover *s)
 			(void)fprintf(stderr, "%s\n", s->fault.reason);
 		return fault_set(&s->fault, FAULT_GENERIC, removed,
 				 "cannot remove constraint %s, which will expire: %s",
-				 CONSTRAINT_ID, removal.reason);
+				 MOVE_CONSTRAINT_ID, removal.reason);
 	}
 	cleanup_guard_cancel(&guard);
 	s->deadline = deadline_in(VERIFY_TIMEOUT_MS);
@@ -342,19 +343,19 @@ static int parse_duration_option(const struct command_line *line, const char *op
 static int choose_destination(struct switchover *s)
 {
 	struct move *move = &s->move;
-	AUTO_FREE const char **nodes = candidate_list(move);
+	AUTO_FREE const char **nodes = candidate_nodes_by_score(move);
 	int r;
 
 	for (const char **node = nodes; *node; node++) {
 		move->to = *node;
-		r = candidate_check(move, &s->constraint, &s->fault, &s->prediction);
+		r = candidate_check(move, &s->constraint, &s->fault, &s->predicted_placement);
 		if (r != -EPERM)
 			return r;
-		report_add(s, "skipped",
-			   json_pack("{s:o, s:o}", "node", json_sanitized_string(*node), "reason",
-				     json_sanitized_string(s->fault.reason)),
-			   "Skipping %s: %s\n", *node, s->fault.reason);
-		placement_release(&s->prediction);
+		report_add_or_print(s, "skipped",
+				    json_pack("{s:o, s:o}", "node", json_sanitized_string(*node),
+					      "reason", json_sanitized_string(s->fault.reason)),
+				    "Skipping %s: %s\n", *node, s->fault.reason);
+		placement_release(&s->predicted_placement);
 	}
 	move->to = NULL;
 	return fault_set(&s->fault, FAULT_GENERIC, -EPERM, "no other node is suitable");
@@ -363,27 +364,27 @@ static int choose_destination(struct switchover *s)
 /* Warns about long writes on every database whose primary moves, also through a colocation. */
 static void warn_about_long_writes(struct switchover *s)
 {
-	const struct cluster_state *start = &s->snapshot.state;
+	const struct cluster_state *start = &s->initial_placement.state;
 
 	for (size_t i = 0; i < start->resource_count; i++) {
-		const char *id = start->resources[i].id, *from = placement_node(start, id);
+		const char *id = start->resources[i].id, *from = first_serving_node(start, id);
 		AUTO_JSON json_t *status = NULL;
 		AUTO_BUF struct buf text = BUF_INIT;
 		double seconds;
 
 		if (!start->resources[i].promotable || !from ||
-		    is_serving_on(&s->prediction.state, id, from) ||
+		    is_serving_on(&s->predicted_placement.state, id, from) ||
 		    daemon_status_read(DAEMON_MYSQL, id, NULL, &status))
 			continue;
-		seconds = json_get_number(daemon_node_report(status, from), "longest_write");
+		seconds = json_get_number(node_report_by_name(status, from), "longest_write");
 		if (seconds <= 0)
 			continue;
 		buf_addf(
 			&text,
 			"a write to %s has been running on %s for %.0f s; the switchover rolls it back, which can take as long",
 			id, from, seconds);
-		report_add(s, "warnings", json_sanitized_string(text.data), "Warning: %s\n",
-			   text.data);
+		report_add_or_print(s, "warnings", json_sanitized_string(text.data),
+				    "Warning: %s\n", text.data);
 	}
 }
 
@@ -396,16 +397,16 @@ static int switchover_perform(struct switchover *s, const struct command_line *l
 	 * Report another switchover first: it may be the reason why the resource is not active
 	 * anywhere.
 	 */
-	if (move->resource && check_no_other_switchover(&move->snapshot->cib, &s->fault))
+	if (move->resource && check_no_other_switchover(&move->cluster_before->cib, &s->fault))
 		return -EBUSY;
 	if (r)
 		return r;
 	move->to = command_option_value(line, "to");
-	if (move->to && move_has_arrived(move, &move->snapshot->state)) {
+	if (move->to && move_has_arrived(move, &move->cluster_before->state)) {
 		s->result = SWITCHOVER_UNCHANGED;
 		return 0;
 	}
-	r = move->to ? candidate_check(move, &s->constraint, &s->fault, &s->prediction) :
+	r = move->to ? candidate_check(move, &s->constraint, &s->fault, &s->predicted_placement) :
 		       choose_destination(s);
 	if (r)
 		return r;
@@ -439,7 +440,8 @@ static json_t *report_json(const struct switchover *s, const char *error)
 }
 
 /* The exit status tells where the resource is, even if the output cannot be written. */
-static int switchover_finish(const struct command_line *line, const struct switchover *s, int r)
+static int switchover_report_result(const struct command_line *line, const struct switchover *s,
+				    int r)
 {
 	const char *error = !r ? NULL : s->fault.kind ? s->fault.reason : strerror(-r);
 	const struct move *move = &s->move;
@@ -457,7 +459,7 @@ static int switchover_finish(const struct command_line *line, const struct switc
 			 state, move->to, (double)s->duration_ms / 1000);
 	(void)command_print(line, &text);
 	if (!error)
-		return OUTCOME_OK;
+		return CLI_EXIT_OK;
 	return command_fail(line, "cannot switch over %s%s%s: %s", line->operands[0],
 			    to ? " to " : "", to ? to : "", error);
 }
@@ -465,7 +467,7 @@ static int switchover_finish(const struct command_line *line, const struct switc
 /* After memory_exhausted(), the switchover has failed; the guard finishes a move that has begun. */
 static void switchover_on_exit(int status, void *unused)
 {
-	if (status == OUTCOME_CLUSTER_UNREADABLE)
+	if (status == CLI_EXIT_CLUSTER_UNREADABLE)
 		_exit(COMMAND_FAILED);
 }
 
@@ -473,27 +475,27 @@ static int switchover_run(const struct command_line *line)
 {
 	CLEANUP(switchover_release)
 	struct switchover s = {
-		.move = {.timeout_ms = SWITCHOVER_TIMEOUT_MS, .max_lag_ms = SWITCHOVER_MAX_LAG_MS},
-		.constraint = CONSTRAINT_INIT,
+		.move = {.timeout_ms = DEFAULT_MOVE_TIMEOUT_MS, .max_lag_ms = DEFAULT_MAX_LAG_MS},
+		.constraint = MOVE_CONSTRAINT_INIT,
 		.result = SWITCHOVER_REFUSED,
 	};
 	int r;
 
 	if (parse_duration_option(line, "timeout", 1, &s.move.timeout_ms) ||
 	    parse_duration_option(line, "max-lag", 0, &s.move.max_lag_ms))
-		return OUTCOME_USAGE;
+		return CLI_EXIT_USAGE;
 	if (command_has_option(line, "json"))
 		s.json_report = json_pack("{s:[], s:[], s:[], s:[]}", "skipped", "warnings", "plan",
 					  "steps");
-	r = placement_read(&s.fault, &s.snapshot);
+	r = placement_read(&s.fault, &s.initial_placement);
 	if (r) {
 		(void)command_fail(line, "cannot read the cluster state: %s",
 				   s.fault.kind ? s.fault.reason : strerror(-r));
-		return OUTCOME_CLUSTER_UNREADABLE;
+		return CLI_EXIT_CLUSTER_UNREADABLE;
 	}
-	s.move.snapshot = &s.snapshot;
+	s.move.cluster_before = &s.initial_placement;
 	(void)on_exit(switchover_on_exit, NULL);
-	return switchover_finish(line, &s, switchover_perform(&s, line));
+	return switchover_report_result(line, &s, switchover_perform(&s, line));
 }
 
 const struct command switchover_command = {
@@ -507,11 +509,11 @@ const struct command switchover_command = {
 	.options = COMMAND_OPTIONS(
 		COMMAND_JSON_OPTION,
 		{"to", "NODE", "the destination (default: the best suitable node)",
-		 completion_nodes, 0},
+		 complete_node_names, 0},
 		{"dry-run", NULL, "check and print the plan, but change nothing", NULL, 0},
 		{"max-lag", "DURATION", "the highest acceptable replication lag (default: 10s)",
 		 NULL, 0},
 		{"timeout", "DURATION", "how long to wait for the move (default: 5min)", NULL, 0}),
-	.complete_operand = completion_resources,
+	.complete_operand = complete_resource_ids,
 	.run = switchover_run,
 };

@@ -19,7 +19,7 @@
 #define FUTURE_TIMESTAMP_TOLERANCE_S (2 * 24 * 3600)
 #define TIMESTAMP_UNIX_DIGITS 10
 
-#define FENCE_OUTPUT_AGE_MAX_MS 60000
+#define FENCE_ERROR_AGE_MAX_MS 60000
 #define SILENT_AGENT_ERROR_PREFIX                                                                  \
 	"the agent " /* precedes the result of an agent that printed no error */
 
@@ -132,28 +132,28 @@ const char *timestamp_format(const struct timestamp *stamp, char text[TIMESTAMP_
  * the private node attribute fencing-error, whose changes every node logs.
  */
 
-static struct fence_output *fence_output_find(struct fence_outputs *outputs,
-					      const struct fence_error_source *source)
+static struct fence_agent_error *fence_error_find(struct fence_agent_errors *outputs,
+						  const struct fence_error_source *source)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(outputs->items); i++)
-		if (!strcmp(outputs->items[i].error.fence_source.pid, source->pid) &&
-		    !strcmp(outputs->items[i].error.fence_source.node, source->node))
+		if (!strcmp(outputs->items[i].event.error_source.pid, source->pid) &&
+		    !strcmp(outputs->items[i].event.error_source.node, source->node))
 			return &outputs->items[i];
 	return NULL;
 }
 
 /* Replaces the oldest entry if the process is not known yet. */
-static struct fence_output *fence_output_find_or_add(struct fence_outputs *outputs,
-						     const struct event *event)
+static struct fence_agent_error *fence_error_find_or_add(struct fence_agent_errors *outputs,
+							 const struct event *event)
 {
-	struct fence_output *output = fence_output_find(outputs, &event->fence_source);
+	struct fence_agent_error *output = fence_error_find(outputs, &event->error_source);
 
 	if (!output) {
 		output = &outputs->items[outputs->next_slot++ % ARRAY_SIZE(outputs->items)];
-		*output = (struct fence_output){.error = *event};
-		*output->error.detail = '\0';
+		*output = (struct fence_agent_error){.event = *event};
+		*output->event.detail = '\0';
 	}
-	output->error.timestamp = event->timestamp;
+	output->event.timestamp = event->timestamp;
 	return output;
 }
 
@@ -171,38 +171,38 @@ static void copy_until_last(const char *text, const char *end, char to[EVENT_DET
  * "fence_ipmilan[7] stderr: [ TEXT ]". A stock agent states the cause in its first line that is marked
  * "ERROR:". Without such a mark, the last line counts.
  */
-static bool parse_fence_agent_stderr(struct fence_outputs *outputs, const char *line,
+static bool parse_fence_agent_stderr(struct fence_agent_errors *outputs, const char *line,
 				     struct event *event)
 {
 	static const char marker[] = "] stderr: [ ";
 	const char *text = strstr(line, marker), *start = text, *error_marker;
-	struct fence_output *output;
+	struct fence_agent_error *output;
 
 	while (start && start > line && start[-1] != ' ' && start[-1] != '\t')
 		start--;
-	if (!start || sscanf(start, "%63[^[][%11[0-9]]", event->fence_source.agent,
-			     event->fence_source.pid) != 2)
+	if (!start || sscanf(start, "%63[^[][%11[0-9]]", event->error_source.agent,
+			     event->error_source.pid) != 2)
 		return false;
 	text += strlen(marker);
 	error_marker = text_after(text, "ERROR: ");
 	copy_until_last(error_marker ?: text, " ]", event->detail);
-	output = fence_output_find_or_add(outputs, event);
+	output = fence_error_find_or_add(outputs, event);
 	/* Stock agents warn about the options that Pacemaker adds, whether or not they fail. */
-	if (!output->has_error_marker && event->detail[strspn(event->detail, " ]")] &&
+	if (!output->has_error_prefix && event->detail[strspn(event->detail, " ]")] &&
 	    !strstr(event->detail, "Ignoring unknown option")) {
-		memcpy(output->error.detail, event->detail, sizeof(event->detail));
-		output->has_error_marker = error_marker;
+		memcpy(output->event.detail, event->detail, sizeof(event->detail));
+		output->has_error_prefix = error_marker;
 	}
 	return true;
 }
 
 /* "Setting fencing-error[n1]: OLD -> v1 fence_hetzner[7] n3: TEXT | from n1 ..."; "*" is no target. */
-static bool parse_fence_error_attr(struct fence_outputs *outputs, const char *line,
+static bool parse_fence_error_attr(struct fence_agent_errors *outputs, const char *line,
 				   struct event *event)
 {
 	const char *name = strstr(line, "Setting fencing-error["),
 		   *value = name ? strstr(name, " -> v1 ") : NULL;
-	struct fence_error_source *source = &event->fence_source;
+	struct fence_error_source *source = &event->error_source;
 	int start = 0;
 
 	if (!value || sscanf(name, "Setting fencing-error[%127[^]]", source->node) != 1 ||
@@ -214,19 +214,19 @@ static bool parse_fence_error_attr(struct fence_outputs *outputs, const char *li
 			event->detail);
 	if (strcmp(event->subject, "*") != 0)
 		event->kind = EVENT_FENCE_DEVICE_ERROR;
-	*fence_output_find_or_add(outputs, event) = (struct fence_output){
-		.error = *event, .event_emitted = event->kind == EVENT_FENCE_DEVICE_ERROR};
+	*fence_error_find_or_add(outputs, event) = (struct fence_agent_error){
+		.event = *event, .event_emitted = event->kind == EVENT_FENCE_DEVICE_ERROR};
 	return true;
 }
 
 /* "Operation 'off' [7] targeting n3 using power returned 1", or "... could not be executed: REASON" */
-static bool parse_fence_agent_result(struct fence_outputs *outputs, const char *line,
+static bool parse_fence_agent_result(struct fence_agent_errors *outputs, const char *line,
 				     struct event *event)
 {
 	static const char unfinished[] = "could not be executed: ";
 	const char *rest = strstr(line, "Operation '");
-	struct fence_error_source *source = &event->fence_source;
-	struct fence_output *output;
+	struct fence_error_source *source = &event->error_source;
+	struct fence_agent_error *output;
 	char action[16], result[EVENT_DETAIL_MAX];
 	int start = 0;
 
@@ -238,16 +238,16 @@ static bool parse_fence_agent_result(struct fence_outputs *outputs, const char *
 	    !word_is_in(action, "off reboot"))
 		return false;
 	rest += start;
-	output = *source->pid ? fence_output_find(outputs, source) : NULL;
+	output = *source->pid ? fence_error_find(outputs, source) : NULL;
 	if (output) {
 		output->event_emitted = true;
-		memcpy(source->agent, output->error.fence_source.agent, sizeof(source->agent));
-		memcpy(event->detail, output->error.detail, sizeof(event->detail));
+		memcpy(source->agent, output->event.error_source.agent, sizeof(source->agent));
+		memcpy(event->detail, output->event.detail, sizeof(event->detail));
 	}
 	if (starts_with(rest, unfinished)) {
 		copy_until_last(rest + strlen(unfinished), " | ", result);
 		(void)LINE_JOIN(event->detail, result, output ? ": " : "",
-				output ? output->error.detail : "");
+				output ? output->event.detail : "");
 	} else if (!starts_with(rest, "returned ") || rest[strlen("returned ")] == '0') {
 		return true;
 	} else if (!output || !*event->detail) {
@@ -270,7 +270,7 @@ static bool fill_fence_error_text(const char *line, struct event *error)
 	if (error->kind != EVENT_FENCE_DEVICE_ERROR ||
 	    !starts_with(error->detail, SILENT_AGENT_ERROR_PREFIX))
 		return false;
-	(void)LINE_JOIN(prefix, " ", error->fence_source.device, "[", error->fence_source.pid,
+	(void)LINE_JOIN(prefix, " ", error->error_source.device, "[", error->error_source.pid,
 			"] [ ");
 	text = strstr(line, prefix);
 	if (!text)
@@ -284,13 +284,13 @@ static bool fill_fence_error_text(const char *line, struct event *error)
  * Reads a line from its host name on. Returns whether it concerns a fence agent. If it also completes an
  * error, the event's kind becomes EVENT_FENCE_DEVICE_ERROR.
  */
-static bool fence_output_parse_line(struct fence_outputs *outputs, const char *line,
-				    struct event *event)
+static bool fence_error_parse_line(struct fence_agent_errors *outputs, const char *line,
+				   struct event *event)
 {
 	struct event found = *event;
 
 	if ((!strstr(line, "pacemaker-fenced") && !strstr(line, "fencing-error")) ||
-	    sscanf(line, "%127s", found.fence_source.node) != 1 ||
+	    sscanf(line, "%127s", found.error_source.node) != 1 ||
 	    (!parse_fence_error_attr(outputs, line, &found) &&
 	     !parse_fence_agent_stderr(outputs, line, &found) &&
 	     !parse_fence_agent_result(outputs, line, &found)))
@@ -303,18 +303,18 @@ static bool fence_output_parse_line(struct fence_outputs *outputs, const char *l
  * Takes one recent error that belongs to no target, such as that of a failed `list`. It explains why
  * Pacemaker found no device for the attempt that failed. Returns false if there is none.
  */
-static bool pop_untargeted_fence_error(struct fence_outputs *outputs, const struct event *failure,
-				       struct event *ret_error)
+static bool pop_untargeted_fence_error(struct fence_agent_errors *outputs,
+				       const struct event *failure, struct event *ret_error)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(outputs->items); i++) {
-		struct fence_output *output = &outputs->items[i];
+		struct fence_agent_error *output = &outputs->items[i];
 
-		if (output->event_emitted || !*output->error.detail ||
+		if (output->event_emitted || !*output->event.detail ||
 		    llabs(failure->timestamp.local_time_ms -
-			  output->error.timestamp.local_time_ms) > FENCE_OUTPUT_AGE_MAX_MS)
+			  output->event.timestamp.local_time_ms) > FENCE_ERROR_AGE_MAX_MS)
 			continue;
 		output->event_emitted = true;
-		*ret_error = output->error;
+		*ret_error = output->event;
 		ret_error->kind = EVENT_FENCE_DEVICE_ERROR;
 		ret_error->timestamp = failure->timestamp;
 		memcpy(ret_error->subject, failure->subject, sizeof(failure->subject));
@@ -324,25 +324,25 @@ static bool pop_untargeted_fence_error(struct fence_outputs *outputs, const stru
 }
 
 /* Log messages about a node. Each has the form `prefix` NODE `suffix`. */
-static const struct node_message {
+static const struct node_log_pattern {
 	const char *prefix, *suffix;
 	enum event_kind kind;
-} node_messages[] = {
+} node_log_patterns[] = {
 	{"Node ", " state is now lost", EVENT_NODE_LOST},
 	{"Node ", " state is now member", EVENT_NODE_JOINED},
 	{" node ", " will be fenced: ", EVENT_UNCLEAN},
-	{"Scheduling shutdown of node ", "", EVENT_SHUTDOWN},
-	{"* Shutdown ", "", EVENT_SHUTDOWN},
-	{"Creating shutdown request for ", "", EVENT_SHUTDOWN},
-	{"do_shutdown of peer ", " is in progress", EVENT_SHUTDOWN},
+	{"Scheduling shutdown of node ", "", EVENT_SHUTDOWN_REQUESTED},
+	{"* Shutdown ", "", EVENT_SHUTDOWN_REQUESTED},
+	{"Creating shutdown request for ", "", EVENT_SHUTDOWN_REQUESTED},
+	{"do_shutdown of peer ", " is in progress", EVENT_SHUTDOWN_REQUESTED},
 };
 
 /* Messages about the node that logged them. */
-static const struct local_message {
+static const struct local_log_pattern {
 	const char *text;
 	enum event_kind kind;
-} local_messages[] = {
-	{"Shutting down Pacemaker", EVENT_SHUTDOWN},
+} local_log_patterns[] = {
+	{"Shutting down Pacemaker", EVENT_SHUTDOWN_REQUESTED},
 	{"Quorum lost", EVENT_NO_QUORUM},
 	{"Calculated transition ", EVENT_TRANSITION},
 	{"-> S_IDLE", EVENT_CONTROLLER_IDLE},
@@ -374,7 +374,7 @@ static bool parse_operation_key(const char *key, struct event *event, char task[
  * Takes the first word of a result; Pacemaker 2 writes "ok", Pacemaker 3 "OK". A cancelled monitor and a
  * degraded result are not failures.
  */
-static bool classify_result(const char *task, const char *result, struct event *event)
+static bool classify_op_result(const char *task, const char *result, struct event *event)
 {
 	const bool succeeded = word_is_in_nocase(result, "ok promoted");
 
@@ -399,12 +399,12 @@ static bool parse_op_result(const char *line, struct event *event)
 
 	if (local && sscanf(local, "Result of %127s operation for %127s on %127[^:]: %31s", task,
 			    event->subject, event->detail, result) == 4)
-		return classify_result(task, result, event);
+		return classify_op_result(task, result, event);
 	if (!remote || (!strstr(remote, ") confirmed: ") && !strstr(remote, "): expected ")))
 		return false;
 	return sscanf(remote, "Transition %*d action %*d (%127s on %127[^)]) confirmed: %31s", key,
 		      event->detail, result) >= 2 &&
-	       parse_operation_key(key, event, task) && classify_result(task, result, event);
+	       parse_operation_key(key, event, task) && classify_op_result(task, result, event);
 }
 
 static bool parse_op_request(const char *line, struct event *event)
@@ -466,22 +466,22 @@ static bool parse_shutdown_attribute(const char *line, struct event *event)
 	const char *rest = text_after(line, "Setting shutdown[");
 	const char *value = rest ? text_after(copy_until(rest, "]", event->subject), "-> ") : NULL;
 
-	event->kind = EVENT_SHUTDOWN;
+	event->kind = EVENT_SHUTDOWN_REQUESTED;
 	return value && *value >= '1' && *value <= '9';
 }
 
 static bool parse_node_message(const char *line, struct event *event)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(node_messages); i++) {
-		const char *rest = text_after(line, node_messages[i].prefix);
-		const size_t length = strlen(node_messages[i].suffix);
+	for (size_t i = 0; i < ARRAY_SIZE(node_log_patterns); i++) {
+		const char *rest = text_after(line, node_log_patterns[i].prefix);
+		const size_t length = strlen(node_log_patterns[i].suffix);
 
 		if (!rest)
 			continue;
 		rest = copy_until(rest, " \t\r\n", event->subject);
-		if (strncmp(rest, node_messages[i].suffix, length))
+		if (strncmp(rest, node_log_patterns[i].suffix, length))
 			continue;
-		event->kind = node_messages[i].kind;
+		event->kind = node_log_patterns[i].kind;
 		(void)copy_until(rest + length, "|", event->detail);
 		/* A starting daemon marks the nodes that it has never seen as lost. */
 		return event->kind != EVENT_NODE_LOST || !strstr(rest, "previous=unknown");
@@ -492,9 +492,9 @@ static bool parse_node_message(const char *line, struct event *event)
 /* The host name follows the timestamp. */
 static bool parse_local_message(const char *line, struct event *event)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(local_messages); i++)
-		if (strstr(line, local_messages[i].text)) {
-			event->kind = local_messages[i].kind;
+	for (size_t i = 0; i < ARRAY_SIZE(local_log_patterns); i++)
+		if (strstr(line, local_log_patterns[i].text)) {
+			event->kind = local_log_patterns[i].kind;
 			(void)copy_until(line + strspn(line, " "), " ", event->subject);
 			return true;
 		}
@@ -506,15 +506,15 @@ static void events_append(struct events *events, struct event *event)
 	event->time_ms = timestamp_epoch_ms(&event->timestamp);
 	line_sanitize(event->subject);
 	line_sanitize(event->detail);
-	line_sanitize(event->fence_source.device);
-	line_sanitize(event->fence_source.node);
-	line_sanitize(event->fence_source.agent);
+	line_sanitize(event->error_source.device);
+	line_sanitize(event->error_source.node);
+	line_sanitize(event->error_source.agent);
 	ARRAY_PUSH(events->items, events->count, *event);
 }
 
 const char *event_fence_device(const struct event *error)
 {
-	return *error->fence_source.device ? error->fence_source.device : error->fence_source.agent;
+	return *error->error_source.device ? error->error_source.device : error->error_source.agent;
 }
 
 bool event_lacks_fence_device(const struct event *event)
@@ -522,9 +522,9 @@ bool event_lacks_fence_device(const struct event *event)
 	return event->kind == EVENT_FENCE_FAILED && strcasestr(event->detail, "no fence device");
 }
 
-bool event_is_same_device(const struct event *one, const struct event *other)
+bool event_is_same_fence_device(const struct event *one, const struct event *other)
 {
-	const struct fence_error_source *a = &one->fence_source, *b = &other->fence_source;
+	const struct fence_error_source *a = &one->error_source, *b = &other->error_source;
 
 	return !strcmp(a->node, b->node) &&
 	       (*a->device && *b->device ? !strcmp(a->device, b->device) :
@@ -540,15 +540,15 @@ void events_parse_line(struct events *events, const char *line, long long log_mt
 	line = timestamp_parse(line, log_mtime, &event.timestamp);
 	if (!line)
 		return;
-	if (!events->message_count ||
+	if (!events->log_message_count ||
 	    event.timestamp.local_time_ms < events->first_timestamp.local_time_ms)
 		events->first_timestamp = event.timestamp;
-	if (!events->message_count++ ||
+	if (!events->log_message_count++ ||
 	    event.timestamp.local_time_ms > events->last_timestamp.local_time_ms)
 		events->last_timestamp = event.timestamp;
 	if (events->count && fill_fence_error_text(line, &events->items[events->count - 1]))
 		return;
-	if (fence_output_parse_line(&events->fence_outputs, line, &event)) {
+	if (fence_error_parse_line(&events->fence_agent_errors, line, &event)) {
 		if (event.kind == EVENT_FENCE_DEVICE_ERROR)
 			events_append(events, &event);
 		return;
@@ -559,7 +559,7 @@ void events_parse_line(struct events *events, const char *line, long long log_mt
 	    parse_local_message(line, &event))
 		events_append(events, &event);
 	while (event_lacks_fence_device(&event) &&
-	       pop_untargeted_fence_error(&events->fence_outputs, &event, &error))
+	       pop_untargeted_fence_error(&events->fence_agent_errors, &event, &error))
 		events_append(events, &error);
 }
 

@@ -37,7 +37,7 @@ const char *timestamp_format(const struct timestamp *stamp, char text[TIMESTAMP_
 /* Events with equal timestamps are sorted in this order. */
 enum event_kind {
 	/* The subject is a node. */
-	EVENT_SHUTDOWN,		  /* the node requested an orderly shutdown */
+	EVENT_SHUTDOWN_REQUESTED, /* the node requested an orderly shutdown */
 	EVENT_NODE_LOST,	  /* the node left the cluster membership */
 	EVENT_NO_QUORUM,	  /* the node lost quorum */
 	EVENT_UNCLEAN,		  /* the scheduler decided to fence it; detail: the reason */
@@ -68,14 +68,14 @@ struct event {
 	struct timestamp timestamp;
 	enum event_kind kind;
 	char subject[EVENT_NAME_MAX], detail[EVENT_DETAIL_MAX];
-	struct fence_error_source fence_source; /* only for EVENT_FENCE_DEVICE_ERROR */
+	struct fence_error_source error_source; /* only for EVENT_FENCE_DEVICE_ERROR */
 };
 
 /* The errors of the latest fence agents, until their results are logged. */
-struct fence_outputs {
-	struct fence_output {
-		struct event error;
-		bool has_error_marker, event_emitted;
+struct fence_agent_errors {
+	struct fence_agent_error {
+		struct event event;
+		bool has_error_prefix, event_emitted;
 	} items[8];
 	size_t next_slot;
 };
@@ -87,15 +87,15 @@ const char *event_fence_device(const struct event *error);
 bool event_lacks_fence_device(const struct event *event);
 
 /* Returns whether two errors come from the same device on the same node, as far as that is known. */
-bool event_is_same_device(const struct event *one, const struct event *other);
+bool event_is_same_fence_device(const struct event *one, const struct event *other);
 
 struct events {
 	struct event *items; /* owned */
 	size_t count;
-	size_t message_count; /* Pacemaker messages with a timestamp, events or not */
+	size_t log_message_count; /* Pacemaker messages with a timestamp, events or not */
 	/* timestamps of the earliest and the latest Pacemaker message */
 	struct timestamp first_timestamp, last_timestamp;
-	struct fence_outputs fence_outputs;
+	struct fence_agent_errors fence_agent_errors;
 };
 
 #define EVENTS_INIT ((struct events){.items = NULL})

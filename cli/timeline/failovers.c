@@ -62,7 +62,7 @@ static bool failover_has_step(const struct failover *failover, enum event_kind k
 	return false;
 }
 
-static bool failover_has_recovered(const struct failover *failover, const char *resource)
+static bool failover_recovered_resource(const struct failover *failover, const char *resource)
 {
 	return failover_has_step(failover, EVENT_STARTED, resource) ||
 	       failover_has_step(failover, EVENT_PROMOTED, resource);
@@ -89,17 +89,17 @@ static bool failover_merge_step(struct failover *failover, const struct event *e
 	for (struct event *step = failover->steps; step < failover->steps + failover->step_count;
 	     step++) {
 		if (step->kind != event->kind || strcmp(step->subject, event->subject) != 0 ||
-		    (error && !event_is_same_device(step, event)))
+		    (error && !event_is_same_fence_device(step, event)))
 			continue;
 		if ((!error && event->kind != EVENT_FENCE_FAILED) ||
 		    failover->step_count >= FENCING_RETRY_STEPS_MAX)
 			return true;
 		if (!is_same_error_text(step->detail, event->detail) &&
-		    (!*event->fence_source.pid ||
-		     strcmp(step->fence_source.pid, event->fence_source.pid) != 0))
+		    (!*event->error_source.pid ||
+		     strcmp(step->error_source.pid, event->error_source.pid) != 0))
 			continue;
-		if (error && !*step->fence_source.device) {
-			step->fence_source = event->fence_source;
+		if (error && !*step->error_source.device) {
+			step->error_source = event->error_source;
 			memcpy(step->detail, event->detail, sizeof(step->detail));
 		}
 		return true;
@@ -117,9 +117,9 @@ static void failover_add_step(struct failover *failover, const struct event *eve
 		failover->steps[failover->step_count++] = *event;
 	if (event->kind == EVENT_MONITOR_OK)
 		return;
-	failover->last_step_ms = event->time_ms;
+	failover->last_step_at_ms = event->time_ms;
 	failover->controller_idle = false;
-	failover->unrelated_failure_ms = 0;
+	failover->unrelated_failure_at_ms = 0;
 }
 
 /* Records an event that is not a step, but helps to determine the end of the recovery. */
@@ -127,10 +127,10 @@ static void failover_track_recovery(struct failover *failover, const struct even
 {
 	failover->controller_idle |= event->kind == EVENT_CONTROLLER_IDLE;
 	failover->has_dc_log |= event->kind == EVENT_TRANSITION;
-	if (event->kind == EVENT_MONITOR_FAILED && !failover->unrelated_failure_ms &&
-	    (failover_has_recovered(failover, NULL) ||
-	     event->time_ms - failover->last_step_ms >= RELATED_FAILURE_WINDOW_MS))
-		failover->unrelated_failure_ms = event->time_ms;
+	if (event->kind == EVENT_MONITOR_FAILED && !failover->unrelated_failure_at_ms &&
+	    (failover_recovered_resource(failover, NULL) ||
+	     event->time_ms - failover->last_step_at_ms >= RELATED_FAILURE_WINDOW_MS))
+		failover->unrelated_failure_at_ms = event->time_ms;
 }
 
 /* Returns when an operation began, or the time of its result if that is not logged since the failure. */
@@ -157,15 +157,16 @@ static bool failover_has_ended(const struct failover *failover, const struct eve
 	if (failover->controller_idle || failover->has_dc_log)
 		return failover->controller_idle;
 	began = operation_start_time(failover, events, result);
-	return (failover->unrelated_failure_ms && began >= failover->unrelated_failure_ms) ||
-	       (failover->step_count && began - failover->last_step_ms >= RECOVERY_IDLE_TIMEOUT_MS);
+	return (failover->unrelated_failure_at_ms && began >= failover->unrelated_failure_at_ms) ||
+	       (failover->step_count &&
+		began - failover->last_step_at_ms >= RECOVERY_IDLE_TIMEOUT_MS);
 }
 
 /* Returns whether a resource event or a loss of quorum is part of the response to this failure. */
 static bool failover_includes_event(const struct failover *failover, const struct events *events,
 				    const struct event *event)
 {
-	const long long pause = event->time_ms - failover->last_step_ms;
+	const long long pause = event->time_ms - failover->last_step_at_ms;
 
 	if (event->kind == EVENT_NO_QUORUM)
 		return !failover->node_rejoined && pause < LATE_EVENT_WINDOW_MS;
@@ -173,7 +174,7 @@ static bool failover_includes_event(const struct failover *failover, const struc
 	    !strcmp(event->detail, failover->first_event.subject))
 		return false;
 	if (event->kind == EVENT_MONITOR_OK)
-		return failover_has_recovered(failover, event->subject);
+		return failover_recovered_resource(failover, event->subject);
 	if (!failover_has_ended(failover, events, event))
 		return true;
 	return !failover->node_rejoined && pause < LATE_EVENT_WINDOW_MS &&
@@ -181,19 +182,19 @@ static bool failover_includes_event(const struct failover *failover, const struc
 		event->kind == EVENT_PROMOTE_FAILED);
 }
 
-static void start_failover(struct failover_search *search, struct cluster_member *member,
-			   const struct event *event)
+static void failover_add_for_node(struct failover_search *search, struct cluster_member *member,
+				  const struct event *event)
 {
 	/* A node that is fenced after a seemingly planned departure crashed during its shutdown. */
 	const bool crashed = member->membership == MEMBERSHIP_LEFT && event->kind == EVENT_UNCLEAN;
 	struct failovers *failovers = search->failovers;
 
-	failovers->planned_shutdowns -= crashed;
+	failovers->planned_shutdown_count -= crashed;
 	member->membership = MEMBERSHIP_FAILED;
 	member->failover_index = failovers->count;
 	ARRAY_PUSH(failovers->items, failovers->count,
 		   (struct failover){.first_event = *event,
-				     .last_step_ms = event->time_ms,
+				     .last_step_at_ms = event->time_ms,
 				     .node_lost = crashed});
 }
 
@@ -207,9 +208,9 @@ static struct failover *member_failover(const struct failover_search *search,
 }
 
 /* A node can rejoin before it is fenced, or before the result of the fencing is logged. */
-static bool failover_continues(const struct failover *failover, const struct event *event)
+static bool event_continues_failover(const struct failover *failover, const struct event *event)
 {
-	const long long pause = event->time_ms - failover->last_step_ms;
+	const long long pause = event->time_ms - failover->last_step_at_ms;
 
 	if (!failover->node_rejoined)
 		return true;
@@ -226,12 +227,13 @@ static void track_node_failure(struct failover_search *search, struct cluster_me
 
 	if (event->kind == EVENT_NODE_LOST &&
 	    (member->membership == MEMBERSHIP_LEAVING || member->membership == MEMBERSHIP_LEFT)) {
-		search->failovers->planned_shutdowns += member->membership == MEMBERSHIP_LEAVING;
+		search->failovers->planned_shutdown_count += member->membership ==
+							     MEMBERSHIP_LEAVING;
 		member->membership = MEMBERSHIP_LEFT;
 		return;
 	}
-	if (!failover || !failover_continues(failover, event))
-		start_failover(search, member, event);
+	if (!failover || !event_continues_failover(failover, event))
+		failover_add_for_node(search, member, event);
 	failover = &search->failovers->items[member->failover_index];
 	if (event->kind == EVENT_NODE_LOST) {
 		failover->node_lost = true;
@@ -251,7 +253,7 @@ static void track_node_membership(struct failover_search *search, const char *na
 	struct cluster_member *member = find_or_add_member(search, name);
 	struct failover *failover = member_failover(search, member);
 
-	if (event->kind == EVENT_SHUTDOWN) {
+	if (event->kind == EVENT_SHUTDOWN_REQUESTED) {
 		if (member->membership == MEMBERSHIP_MEMBER ||
 		    (failover && failover->node_rejoined))
 			member->membership = MEMBERSHIP_LEAVING;
@@ -274,8 +276,8 @@ static struct failover *current_failover(const struct failover_search *search)
 
 	for (size_t i = 0; current && i < search->member_count; i++)
 		if (search->members[i].membership == MEMBERSHIP_FAILED &&
-		    failovers->items[search->members[i].failover_index].last_step_ms >
-			    current->last_step_ms)
+		    failovers->items[search->members[i].failover_index].last_step_at_ms >
+			    current->last_step_at_ms)
 			current = &failovers->items[search->members[i].failover_index];
 	return current;
 }
@@ -336,7 +338,7 @@ const char *failover_closing_remark(const struct failover *failover)
 		return "These logs show no successful fencing. The node's resources are not recovered without it.";
 	if (failover->steps_truncated)
 		return "Further steps are omitted.";
-	if (failover_has_recovered(failover, NULL))
+	if (failover_recovered_resource(failover, NULL))
 		return NULL;
 	return "These logs show no resource that was started or promoted on another node.";
 }

@@ -26,7 +26,7 @@
 #define JOURNAL_TAIL_TIMEOUT_MS 5000
 
 static const struct unsupported_format {
-	const char *magic, *description, *converter;
+	const char *magic, *description, *convert_command;
 } unsupported_formats[] = {
 	{"\3757zXZ", "compressed with xz", "xzcat"},
 	{"\x28\xb5\x2f\xfd", "compressed with zstd", "zstdcat"},
@@ -44,7 +44,7 @@ static int logs_check_format(const char *name, const char *start, struct fault *
 				fault, FAULT_ARGS, -EILSEQ,
 				"cannot read %s: it is %s; use `%s FILE | quorate timeline -`",
 				name, unsupported_formats[i].description,
-				unsupported_formats[i].converter);
+				unsupported_formats[i].convert_command);
 	return 0;
 }
 
@@ -127,7 +127,7 @@ int logs_read_journal(struct events *events, struct fault *fault)
 	return logs_query_journal("--lines=100000", &deadline, events, fault);
 }
 
-void logs_read_recent(const struct deadline *deadline, struct events *events)
+void logs_read_recent_fencing(const struct deadline *deadline, struct events *events)
 {
 	const struct deadline journal = deadline_capped(deadline, JOURNAL_TAIL_TIMEOUT_MS);
 

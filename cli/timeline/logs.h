@@ -3,7 +3,7 @@
  * Reads Pacemaker's messages from log files, standard input and the journal.
  *
  * Each function with a result returns 0, or -errno with the fault set. Input without Pacemaker messages is not an error
- * here; the caller checks events->message_count.
+ * here; the caller checks events->log_message_count.
  */
 #pragma once
 
@@ -29,4 +29,4 @@ int logs_read_journal(struct events *events, struct fault *fault);
 int logs_read_rotated(const char *path, size_t wanted, struct events *events, struct fault *fault);
 
 /* Reads the end of this node's log or, if that shows no failed fencing, of the journal. Ignores errors. */
-void logs_read_recent(const struct deadline *deadline, struct events *events);
+void logs_read_recent_fencing(const struct deadline *deadline, struct events *events);

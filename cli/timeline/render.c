@@ -19,9 +19,9 @@
 
 /* How each kind of step is presented. */
 static const struct step_format {
-	const char *json_name, *subject_key, *detail_key;
-	const char *phrase; /* between the subject and the detail */
-	const char *colour; /* NULL: black */
+	const char *json_event_name, *json_subject_key, *json_detail_key;
+	const char *text_after_subject; /* between the subject and the detail */
+	const char *colour;		/* NULL: black */
 } step_formats[] = {
 	[EVENT_NO_QUORUM] = {"quorum-lost", "node", NULL, " lost quorum", NULL},
 	[EVENT_UNCLEAN] = {"fencing-scheduled", "node", "reason", " scheduled for fencing: ", NULL},
@@ -42,25 +42,25 @@ void describe_failover_step(const struct event *step, struct buf *text)
 
 	if (step->kind == EVENT_FENCE_DEVICE_ERROR)
 		buf_addf(text, "%s on %s failed to fence %s: %s", event_fence_device(step),
-			 step->fence_source.node, step->subject, step->detail);
+			 step->error_source.node, step->subject, step->detail);
 	else
-		buf_addf(text, "%s%s%s", step->subject, step_formats[step->kind].phrase,
+		buf_addf(text, "%s%s%s", step->subject, step_formats[step->kind].text_after_subject,
 			 detailed ? step->detail : "");
 }
 
 static json_t *step_to_json(const struct event *step, long long start)
 {
-	const char *detail = step_formats[step->kind].detail_key;
+	const char *detail = step_formats[step->kind].json_detail_key;
 	json_t *json = json_pack("{s:I, s:s, s:o}", "after_ms", (json_int_t)(step->time_ms - start),
-				 "event", step_formats[step->kind].json_name,
-				 step_formats[step->kind].subject_key,
+				 "event", step_formats[step->kind].json_event_name,
+				 step_formats[step->kind].json_subject_key,
 				 json_sanitized_string(step->subject));
 
 	if (detail)
 		json_put(json, detail, json_sanitized_string(step->detail));
 	if (step->kind == EVENT_FENCE_DEVICE_ERROR) {
 		json_put(json, "device", json_sanitized_string(event_fence_device(step)));
-		json_put(json, "by", json_sanitized_string(step->fence_source.node));
+		json_put(json, "by", json_sanitized_string(step->error_source.node));
 	}
 	return json;
 }
@@ -90,7 +90,7 @@ json_t *timeline_to_json(const struct events *events, const struct failovers *fa
 	return json_pack("{s:I, s:I, s:I, s:I, s:o}", "from_ms",
 			 (json_int_t)timestamp_epoch_ms(&events->first_timestamp), "to_ms",
 			 (json_int_t)timestamp_epoch_ms(&events->last_timestamp),
-			 "planned_shutdowns", (json_int_t)failovers->planned_shutdowns,
+			 "planned_shutdowns", (json_int_t)failovers->planned_shutdown_count,
 			 "earlier_failovers", (json_int_t)first, "failovers", list);
 }
 
@@ -99,7 +99,7 @@ struct chart {
 	int current_row;
 };
 
-static void chart_set_attribute(xmlNode *node, const char *name, long long value)
+static void svg_set_int_attribute(xmlNode *node, const char *name, long long value)
 {
 	char text[24];
 
@@ -111,8 +111,8 @@ static void chart_draw_text(const struct chart *chart, long long x, const char *
 {
 	xmlNode *node = xmlNewTextChild(chart->svg_root, NULL, BAD_CAST "text", BAD_CAST text);
 
-	chart_set_attribute(node, "x", x);
-	chart_set_attribute(node, "y", (chart->current_row + 1) * CHART_ROW_HEIGHT - 6);
+	svg_set_int_attribute(node, "x", x);
+	svg_set_int_attribute(node, "y", (chart->current_row + 1) * CHART_ROW_HEIGHT - 6);
 }
 
 /* Times are milliseconds since the loss was detected; `last` is the right edge of the chart. */
@@ -127,10 +127,10 @@ static void chart_draw_step(const struct chart *chart, const struct event *step,
 
 	describe_failover_step(step, &label);
 	chart_draw_text(chart, CHART_LABEL_X, label.data);
-	chart_set_attribute(bar, "x", CHART_BARS_X + left);
-	chart_set_attribute(bar, "y", chart->current_row * CHART_ROW_HEIGHT + 4);
-	chart_set_attribute(bar, "width", right > left ? right - left : 1);
-	chart_set_attribute(bar, "height", CHART_ROW_HEIGHT - 8);
+	svg_set_int_attribute(bar, "x", CHART_BARS_X + left);
+	svg_set_int_attribute(bar, "y", chart->current_row * CHART_ROW_HEIGHT + 4);
+	svg_set_int_attribute(bar, "width", right > left ? right - left : 1);
+	svg_set_int_attribute(bar, "height", CHART_ROW_HEIGHT - 8);
 	xml_set_attr(bar, "fill", step_formats[step->kind].colour ?: "black");
 	(void)snprintf(time, sizeof(time), "%lld.%02lld s", to / 1000, to % 1000 / 10);
 	chart_draw_text(chart, CHART_BARS_X + right + 6, time);
@@ -175,11 +175,12 @@ int chart_draw(const struct failovers *failovers, size_t max_count, struct buf *
 		(void)xmlDocSetRootElement(document, chart.svg_root);
 		xml_set_attr(chart.svg_root, "xmlns", "http://www.w3.org/2000/svg");
 		xml_set_attr(chart.svg_root, "font-family", "sans-serif");
-		chart_set_attribute(chart.svg_root, "font-size", 13);
+		svg_set_int_attribute(chart.svg_root, "font-size", 13);
 		for (size_t i = first; i < failovers->count; i++)
 			chart_draw_failover(&chart, &failovers->items[i]);
-		chart_set_attribute(chart.svg_root, "width", CHART_WIDTH);
-		chart_set_attribute(chart.svg_root, "height", chart.current_row * CHART_ROW_HEIGHT);
+		svg_set_int_attribute(chart.svg_root, "width", CHART_WIDTH);
+		svg_set_int_attribute(chart.svg_root, "height",
+				      chart.current_row * CHART_ROW_HEIGHT);
 		xmlDocDumpFormatMemory(document, &text, &length, 1);
 	}
 	if (text)

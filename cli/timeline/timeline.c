@@ -15,30 +15,31 @@
 #include "cli/timeline/render.h"
 #include "text/json.h"
 
-#define TIMELINE_FAILOVERS_MAX 5
+#define SHOWN_FAILOVERS_MAX 5
 
-static int timeline_read(const struct command_line *line, struct events *events,
-			 struct fault *fault)
+static int timeline_read_logs(const struct command_line *line, struct events *events,
+			      struct fault *fault)
 {
 	const bool journal = command_has_option(line, "journal");
 	int r = 0;
 
 	for (const char **log = line->operands; !r && *log; log++) {
-		const size_t before = events->message_count;
+		const size_t before = events->log_message_count;
 
 		r = logs_read_file(*log, events, fault);
-		if (!r && events->message_count == before && (journal || line->operand_count > 1))
+		if (!r && events->log_message_count == before &&
+		    (journal || line->operand_count > 1))
 			(void)fprintf(
 				stderr,
 				"quorate timeline: warning: %s contains no Pacemaker messages\n",
 				*log);
 	}
 	if (!journal && !line->operand_count)
-		r = logs_read_rotated(PACEMAKER_LOG_PATH, TIMELINE_FAILOVERS_MAX, events, fault);
-	if (!r && (journal || (!line->operand_count && !events->message_count &&
+		r = logs_read_rotated(PACEMAKER_LOG_PATH, SHOWN_FAILOVERS_MAX, events, fault);
+	if (!r && (journal || (!line->operand_count && !events->log_message_count &&
 			       program_is_installed("journalctl"))))
 		r = logs_read_journal(events, fault);
-	if (!r && !events->message_count)
+	if (!r && !events->log_message_count)
 		r = fault_set(
 			fault, FAULT_ARGS, -ENOMSG,
 			"cannot determine whether a node was lost: found no Pacemaker message with a recognizable timestamp in %s",
@@ -69,9 +70,8 @@ static void timeline_print_failover(const struct failover *failover, struct buf 
 static void timeline_print(const struct events *events, const struct failovers *failovers,
 			   bool json, struct buf *text)
 {
-	const size_t first = failovers->count > TIMELINE_FAILOVERS_MAX ?
-				     failovers->count - TIMELINE_FAILOVERS_MAX :
-				     0;
+	const size_t first =
+		failovers->count > SHOWN_FAILOVERS_MAX ? failovers->count - SHOWN_FAILOVERS_MAX : 0;
 	char from[TIMESTAMP_TEXT_MAX], to[TIMESTAMP_TEXT_MAX];
 
 	if (json) {
@@ -87,22 +87,23 @@ static void timeline_print(const struct events *events, const struct failovers *
 		 timestamp_format(&events->last_timestamp, to));
 	if (first)
 		buf_addf(text, " Earlier failovers: %zu.", first);
-	if (failovers->planned_shutdowns)
-		buf_addf(text, " Planned shutdowns: %zu.", failovers->planned_shutdowns);
+	if (failovers->planned_shutdown_count)
+		buf_addf(text, " Planned shutdowns: %zu.", failovers->planned_shutdown_count);
 	buf_adds(text, "\n");
 }
 
-static int timeline_draw(const struct failovers *failovers, const char *path, struct fault *fault)
+static int timeline_write_svg(const struct failovers *failovers, const char *path,
+			      struct fault *fault)
 {
 	AUTO_BUF struct buf svg = BUF_INIT;
-	int r = chart_draw(failovers, TIMELINE_FAILOVERS_MAX, &svg);
+	int r = chart_draw(failovers, SHOWN_FAILOVERS_MAX, &svg);
 	FILE *file = r ? NULL : fopen(path, "we");
 
 	if (!r && (!file || fwrite(svg.data, 1, svg.length, file) != svg.length))
 		r = -errno;
 	if (file && fclose(file) && !r)
 		r = -errno;
-	return fault_errno(fault, r, "cannot write %s", path);
+	return fault_set_errno(fault, r, "cannot write %s", path);
 }
 
 static int timeline_run(const struct command_line *line)
@@ -112,16 +113,16 @@ static int timeline_run(const struct command_line *line)
 	AUTO_BUF struct buf text = BUF_INIT;
 	const char *chart = command_option_value(line, "svg");
 	struct fault fault = FAULT_INIT;
-	int r = timeline_read(line, &events, &fault);
+	int r = timeline_read_logs(line, &events, &fault);
 
 	events_sort(&events);
 	failovers_find(&events, &failovers);
 	if (!r && chart && failovers.count)
-		r = timeline_draw(&failovers, chart, &fault);
+		r = timeline_write_svg(&failovers, chart, &fault);
 	if (r)
-		return fail_unreadable("quorate", fault.reason);
+		return fail_cluster_unreadable("quorate", fault.reason);
 	timeline_print(&events, &failovers, command_has_option(line, "json"), &text);
-	return command_print(line, &text) ? OUTCOME_CLUSTER_UNREADABLE : OUTCOME_OK;
+	return command_print(line, &text) ? CLI_EXIT_CLUSTER_UNREADABLE : CLI_EXIT_OK;
 }
 
 const struct command timeline_command = {

@@ -30,9 +30,10 @@ static void append_failed_fence_devices(const struct evidence *evidence, struct 
 
 		if (!failure)
 			continue;
-		findings_add_text(findings, "; fence device %s failed on %s (%s: %s)", id,
-				  xml_attr(failure, "node"), xml_attr(failure, "task"),
-				  state_failure_reason(failure));
+		findings_append_text(findings, "; fence device %s failed on %s (%s: %s)", id,
+				     xml_attr_or_empty(failure, "node"),
+				     xml_attr_or_empty(failure, "task"),
+				     state_failure_reason(failure));
 		findings_add_fix(
 			findings,
 			"crm_resource --cleanup --resource %s   # after repairing the device", id);
@@ -40,22 +41,22 @@ static void append_failed_fence_devices(const struct evidence *evidence, struct 
 }
 
 /* Offers to declare the node powered off, unless something suggests that it is running. */
-static void suggest_manual_confirmation(const struct evidence *evidence, const char *node,
-					struct findings *findings)
+static void suggest_manual_fencing(const struct evidence *evidence, const char *node,
+				   struct findings *findings)
 {
-	if (xml_is_true(state_node(&evidence->state, node), "online")) {
-		findings_add_text(findings, "; %s is still running as a member of the cluster",
-				  node);
+	if (xml_attr_is_true(state_node(&evidence->state, node), "online")) {
+		findings_append_text(findings, "; %s is still running as a member of the cluster",
+				     node);
 	} else if (evidence_lacks_quorum(evidence)) {
-		findings_add_text(
+		findings_append_text(
 			findings,
 			"; this partition does not have quorum, so it cannot fence, and %s may be running resources in another one",
 			node);
-		findings_suggest_fix(
+		findings_add_fix_of_kind(
 			findings, FIX_RETURN_TO_SERVICE,
 			"corosync-quorumtool -s   # start more nodes or restore the network between them");
 	} else {
-		findings_suggest_fix(
+		findings_add_fix_of_kind(
 			findings, FIX_CONFIRM_FENCED,
 			"stonith_admin --confirm %s   # only if you are certain that it is powered off",
 			node);
@@ -70,7 +71,7 @@ void append_fencing_advice(const struct evidence *evidence, const char *node,
 
 	findings_add_fix(findings, "stonith_admin --history %s --verbose", node);
 	if (failure) {
-		findings_add_text(findings, "; %s", fencing_describe(failure, &text));
+		findings_append_text(findings, "; %s", fencing_describe_failure(failure, &text));
 		findings_add_fix(
 			findings,
 			"stonith_admin --list %s   # the devices that can fence it; repair or add one first",
@@ -79,7 +80,7 @@ void append_fencing_advice(const struct evidence *evidence, const char *node,
 	append_failed_fence_devices(evidence, findings);
 	if (!cib_any_fence_device(evidence->cib) &&
 	    !cib_parse_bool(cib_option(evidence->cib, "have-watchdog"), false)) {
-		findings_add_text(findings, "; no fence device is configured");
+		findings_append_text(findings, "; no fence device is configured");
 		findings_add_fix(findings, "quorate check");
 	}
 	/* Pacemaker gives up after stonith-max-attempts. stonith_admin would fence even without quorum. */
@@ -88,14 +89,14 @@ void append_fencing_advice(const struct evidence *evidence, const char *node,
 				 "stonith_admin --%s %s   # tries again, after the repair",
 				 json_member_equals(failure, "action", "off") ? "fence" : "reboot",
 				 node);
-	suggest_manual_confirmation(evidence, node, findings);
+	suggest_manual_fencing(evidence, node, findings);
 }
 
-static bool diagnose_on_unclean_node(const struct diagnosis *diagnosis)
+static bool diagnose_instance_on_unclean(const struct diagnosis *diagnosis)
 {
 	STATE_EACH_INSTANCE(instance, diagnosis->resource) {
 		if (!instance->node ||
-		    !xml_is_true(state_node(diagnosis->state, instance->node), "unclean") ||
+		    !xml_attr_is_true(state_node(diagnosis->state, instance->node), "unclean") ||
 		    (diagnosis->about_promotion && !role_is_promoted(instance->role)))
 			continue;
 		findings_add(
@@ -109,12 +110,12 @@ static bool diagnose_on_unclean_node(const struct diagnosis *diagnosis)
 }
 
 /* Applies if any cluster node is waiting to be fenced. */
-static bool diagnose_unclean_node(const struct diagnosis *diagnosis)
+static bool diagnose_any_unclean_node(const struct diagnosis *diagnosis)
 {
 	XML_EACH(node, state_section(diagnosis->state, "nodes"), "node") {
-		const char *name = xml_attr(node, "name");
+		const char *name = xml_attr_or_empty(node, "name");
 
-		if (!xml_is_true(node, "unclean") || !xml_attr_equals(node, "type", "member"))
+		if (!xml_attr_is_true(node, "unclean") || !xml_attr_equals(node, "type", "member"))
 			continue;
 		diagnosis->findings->current_rule = "fencing-pending";
 		findings_add(
@@ -127,7 +128,7 @@ static bool diagnose_unclean_node(const struct diagnosis *diagnosis)
 	return false;
 }
 
-static const xmlNode *scheduled_activation(const struct diagnosis *diagnosis)
+static const xmlNode *scheduled_start_or_promote(const struct diagnosis *diagnosis)
 {
 	return schedule_find_activation(diagnosis->schedule, diagnosis->rsc_id,
 					diagnosis->about_promotion);
@@ -137,7 +138,7 @@ static const xmlNode *scheduled_activation(const struct diagnosis *diagnosis)
 static bool diagnose_pending_fencing(const struct diagnosis *diagnosis)
 {
 	return !starts_with(diagnosis->resource->instances->agent, "stonith:") &&
-	       scheduled_activation(diagnosis) && diagnose_unclean_node(diagnosis);
+	       scheduled_start_or_promote(diagnosis) && diagnose_any_unclean_node(diagnosis);
 }
 
 static bool diagnose_ordering_loop(const struct diagnosis *diagnosis)
@@ -155,7 +156,7 @@ static bool diagnose_ordering_loop(const struct diagnosis *diagnosis)
 /* A failed instance that is still recorded as active: its recovery is under way, or blocked. */
 static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 {
-	const xmlNode *action = scheduled_activation(diagnosis);
+	const xmlNode *action = scheduled_start_or_promote(diagnosis);
 
 	STATE_EACH_INSTANCE(instance, diagnosis->resource) {
 		const xmlNode *failure;
@@ -167,15 +168,18 @@ static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 		findings_add(diagnosis->findings, "%s failed on %s", diagnosis->rsc_id,
 			     instance->node);
 		if (failure)
-			findings_add_text(diagnosis->findings, " (%s: %s)",
-					  xml_attr(failure, "task"), state_failure_reason(failure));
-		if (xml_is_true(instance->element, "blocked") || !instance->managed)
-			findings_add_text(diagnosis->findings,
-					  "; recovery is blocked until the failure is cleaned up");
+			findings_append_text(diagnosis->findings, " (%s: %s)",
+					     xml_attr_or_empty(failure, "task"),
+					     state_failure_reason(failure));
+		if (xml_attr_is_true(instance->element, "blocked") || !instance->managed)
+			findings_append_text(
+				diagnosis->findings,
+				"; recovery is blocked until the failure is cleaned up");
 		else if (action)
-			findings_add_text(diagnosis->findings, "; Pacemaker is recovering it on %s",
-					  schedule_action_node(action));
-		findings_suggest_fix(
+			findings_append_text(diagnosis->findings,
+					     "; Pacemaker is recovering it on %s",
+					     schedule_action_node(action));
+		findings_add_fix_of_kind(
 			diagnosis->findings, FIX_CLEANUP,
 			"crm_resource --cleanup --resource %s   # after fixing the cause",
 			diagnosis->rsc_id);
@@ -187,7 +191,7 @@ static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 bool diagnose_lost_instance(const struct diagnosis *diagnosis)
 {
 	diagnosis->findings->current_rule = "fencing-pending";
-	if (diagnose_on_unclean_node(diagnosis))
+	if (diagnose_instance_on_unclean(diagnosis))
 		return true;
 	diagnosis->findings->current_rule = "failed";
 	return diagnose_failed_instance(diagnosis);
@@ -207,9 +211,9 @@ bool diagnose_multiply_active(const struct diagnosis *diagnosis)
 		     promotable ? "promoted" : "active");
 	STATE_EACH_INSTANCE(instance, diagnosis->resource)
 		XML_EACH(node, !promotable || instance->promoted ? instance->element : NULL, "node")
-			findings_add_text(findings, "%s %s", count++ ? "," : "",
-					  xml_attr(node, "name"));
-	findings_add_text(
+			findings_append_text(findings, "%s %s", count++ ? "," : "",
+					     xml_attr_or_empty(node, "name"));
+	findings_append_text(
 		findings,
 		" at the same time, which its configuration does not allow; data may be corrupted");
 	/* A cleanup would change nothing while the instances run, and either may hold the newer data. */
@@ -222,7 +226,7 @@ bool diagnose_multiply_active(const struct diagnosis *diagnosis)
 
 static bool diagnose_starting(const struct diagnosis *diagnosis)
 {
-	const xmlNode *action = scheduled_activation(diagnosis);
+	const xmlNode *action = scheduled_start_or_promote(diagnosis);
 	const struct state_instance *pending = NULL;
 	const json_t *unfencing = fencing_find_failure(diagnosis->evidence->fencing_failures,
 						       schedule_action_node(action), true);
@@ -241,8 +245,8 @@ static bool diagnose_starting(const struct diagnosis *diagnosis)
 	else
 		return false;
 	if (!pending && unfencing) {
-		findings_add_text(diagnosis->findings, "; on that node, %s",
-				  fencing_describe(unfencing, &text));
+		findings_append_text(diagnosis->findings, "; on that node, %s",
+				     fencing_describe_failure(unfencing, &text));
 		findings_add_fix(diagnosis->findings, "stonith_admin --history %s --verbose",
 				 schedule_action_node(action));
 	}
@@ -256,11 +260,11 @@ static bool diagnose_cluster_option(const struct diagnosis *diagnosis)
 	const char *option = diagnosis->findings->current_rule;
 	const xmlNode *pair = cib_option_nvpair(diagnosis->cib, option);
 
-	if (!pair || !xml_is_true(diagnosis->state->options, option))
+	if (!pair || !xml_attr_is_true(diagnosis->state->cluster_options, option))
 		return false;
 	findings_add(diagnosis->findings, "%s cannot %s: the cluster option %s is true",
 		     diagnosis->rsc_id, diagnosis->goal_verb, option);
-	findings_suggest_value(diagnosis->findings, pair, "false");
+	findings_suggest_nvpair(diagnosis->findings, pair, "false");
 	blocking_settings_add(diagnosis->blockers, pair);
 	return true;
 }
@@ -295,7 +299,7 @@ static bool diagnose_no_fence_device(const struct diagnosis *diagnosis)
 static bool diagnose_unfenceable_node(const struct diagnosis *diagnosis)
 {
 	return schedule_find_blocked_action(diagnosis->schedule, diagnosis->rsc_id) &&
-	       diagnose_unclean_node(diagnosis);
+	       diagnose_any_unclean_node(diagnosis);
 }
 
 /* Returns true, because the cause applies. */
@@ -303,7 +307,8 @@ static bool report_blocking_option(const struct diagnosis *diagnosis, const char
 				   const xmlNode *pair)
 {
 	findings_add(diagnosis->findings, "%s %s: %s is %s in %s", diagnosis->rsc_id, effect,
-		     xml_attr(pair, "name"), xml_attr(pair, "value"), cib_nvpair_owner(pair));
+		     xml_attr_or_empty(pair, "name"), xml_attr_or_empty(pair, "value"),
+		     cib_nvpair_owner(pair));
 	findings_suggest_deletion(diagnosis->findings, pair);
 	blocking_settings_add(diagnosis->blockers, pair);
 	return true;
@@ -311,8 +316,9 @@ static bool report_blocking_option(const struct diagnosis *diagnosis, const char
 
 static bool diagnose_disabled(const struct diagnosis *diagnosis)
 {
-	const xmlNode *pair = cib_meta_nvpair(diagnosis->cib, diagnosis->element, "target-role");
-	const char *role = xml_attr(pair, "value");
+	const xmlNode *pair =
+		cib_meta_nvpair(diagnosis->cib, diagnosis->rsc_element, "target-role");
+	const char *role = xml_attr_or_empty(pair, "value");
 
 	if (!strcasecmp(role, "Stopped"))
 		return report_blocking_option(diagnosis, "is disabled", pair);
@@ -322,7 +328,7 @@ static bool diagnose_disabled(const struct diagnosis *diagnosis)
 
 static bool diagnose_unmanaged(const struct diagnosis *diagnosis)
 {
-	const xmlNode *pair = cib_unmanaged_nvpair(diagnosis->cib, diagnosis->element);
+	const xmlNode *pair = cib_unmanaged_nvpair(diagnosis->cib, diagnosis->rsc_element);
 
 	STATE_EACH_INSTANCE(instance, diagnosis->resource)
 		if (instance->managed)
@@ -334,7 +340,7 @@ static const struct direct_cause {
 	const char *rule_name;
 	bool (*diagnose)(const struct diagnosis *diagnosis);
 } direct_causes[] = {
-	{"fencing-pending", diagnose_on_unclean_node},
+	{"fencing-pending", diagnose_instance_on_unclean},
 	{"fencing-pending", diagnose_pending_fencing},
 	{"ordering-loop", diagnose_ordering_loop},
 	{"failed", diagnose_failed_instance},
@@ -369,17 +375,17 @@ static bool diagnose_direct_cause(const struct diagnosis *diagnosis)
  */
 
 /* An inactive resource that the search has reached. */
-struct dependency_step {
+struct queued_dependency {
 	const struct state_resource *resource;
-	const struct state_resource *first_hop; /* the one that leads to it */
-	const struct resource_link
-		*first_hop_link; /* to that dependency; NULL within a bundle's replica */
+	const struct state_resource *direct_dependency; /* the one that leads to it */
+	const struct dependency
+		*direct_link; /* to that dependency; NULL within a bundle's replica */
 };
 
 struct dependency_search {
 	const struct evidence *evidence;
-	struct dependency_step *steps;
-	size_t step_count;
+	struct queued_dependency *queue;
+	size_t queue_length;
 	bool *is_queued; /* by resource */
 };
 
@@ -406,23 +412,24 @@ static const struct dependency_result *examine_dependency(const struct evidence 
  * Queues a dependency that is not in the required role and is not about to be. Returns true for
  * such a dependency, even if it was queued before.
  */
-static bool queue_dependency(struct dependency_search *search, const struct dependency_step *from,
-			     const char *id, const struct resource_link *link)
+static bool queue_dependency(struct dependency_search *search, const struct queued_dependency *from,
+			     const char *id, const struct dependency *link)
 {
 	const struct state_resource *resource = state_resource(&search->evidence->state, id);
 	const struct dependency_result *result =
 		resource ? examine_dependency(search->evidence, resource) : NULL;
-	struct dependency_step step = *from;
+	struct queued_dependency step = *from;
 
 	if (!result ||
 	    (link && link->primary_promoted && resource->promotable ? result->will_promote :
 								      result->will_run))
 		return false;
-	if (!from->first_hop)
-		step = (struct dependency_step){.first_hop = resource, .first_hop_link = link};
+	if (!from->direct_dependency)
+		step = (struct queued_dependency){.direct_dependency = resource,
+						  .direct_link = link};
 	step.resource = resource;
 	if (!search->is_queued[resource - search->evidence->state.resources])
-		search->steps[search->step_count++] = step;
+		search->queue[search->queue_length++] = step;
 	search->is_queued[resource - search->evidence->state.resources] = true;
 	return true;
 }
@@ -430,16 +437,18 @@ static bool queue_dependency(struct dependency_search *search, const struct depe
 /* The parts of a replica start in this order: address, container, connection, primitive. */
 static int bundle_start_order(const struct cib *cib, const xmlNode *instance)
 {
-	const char *agent = xml_attr(instance, "resource_agent");
+	const char *agent = xml_attr_or_empty(instance, "resource_agent");
 
-	if (!strstr(xml_attr(instance, "id"), xml_attr(instance->parent->parent, "id")) ||
-	    cib_find_primitive(cib, xml_get(instance, "id")))
+	if (!strstr(xml_attr_or_empty(instance, "id"),
+		    xml_attr_or_empty(instance->parent->parent, "id")) ||
+	    cib_find_primitive(cib, xml_get_attr(instance, "id")))
 		return 3;
 	return strstr(agent, ":IPaddr") ? 0 : strstr(agent, ":remote") ? 2 : 1;
 }
 
 /* Queues the inactive dependencies of a resource. Returns whether it has any. */
-static bool queue_dependencies(struct dependency_search *search, const struct dependency_step *from)
+static bool queue_dependencies(struct dependency_search *search,
+			       const struct queued_dependency *from)
 {
 	const struct evidence *evidence = search->evidence;
 	const struct diagnosis diagnosis = diagnosis_of(evidence, from->resource, NULL);
@@ -451,12 +460,13 @@ static bool queue_dependencies(struct dependency_search *search, const struct de
 		 "resource")
 		if (bundle_start_order(evidence->cib, part) <
 		    bundle_start_order(evidence->cib, own))
-			waits |= queue_dependency(search, from, xml_attr(part, "id"), NULL);
-	for (const xmlNode *up = diagnosis.element; cib_is_resource(up); up = up->parent) {
-		const struct resource_link *link = NULL;
+			waits |=
+				queue_dependency(search, from, xml_attr_or_empty(part, "id"), NULL);
+	for (const xmlNode *up = diagnosis.rsc_element; cib_is_resource(up); up = up->parent) {
+		const struct dependency *link = NULL;
 
-		while ((link = resource_links_next(&evidence->resource_links, xml_attr(up, "id"),
-						   link))) {
+		while ((link = dependencies_next(&evidence->resource_links,
+						 xml_attr_or_empty(up, "id"), link))) {
 			const xmlNode *primary = cib_element(evidence->cib, link->primary);
 
 			if (!link->mandatory ||
@@ -465,36 +475,37 @@ static bool queue_dependencies(struct dependency_search *search, const struct de
 			for (const xmlNode *node = primary; node;
 			     node = xml_next_in_tree(primary, node))
 				if (xml_is(node, "primitive"))
-					waits |= queue_dependency(search, from,
-								  xml_attr(node, "id"), link);
+					waits |= queue_dependency(
+						search, from, xml_attr_or_empty(node, "id"), link);
 		}
 	}
 	return waits;
 }
 
-static void report_dependency(const struct diagnosis *diagnosis, const struct dependency_step *root)
+static void report_dependency(const struct diagnosis *diagnosis,
+			      const struct queued_dependency *root)
 {
-	const xmlNode *source = root->first_hop_link ? root->first_hop_link->constraint_or_group :
-						       NULL;
+	const xmlNode *source = root->direct_link ? root->direct_link->constraint_or_group : NULL;
 	const bool colocation = xml_is(source, "rsc_colocation");
 	struct findings *findings = diagnosis->findings;
 
 	findings->current_rule = colocation ? "colocation" : "order";
 	findings_add(findings, "%s cannot %s: ", diagnosis->rsc_id, diagnosis->goal_verb);
 	if (!source)
-		findings_add_text(findings, "its bundle requires");
+		findings_append_text(findings, "its bundle requires");
 	else if (xml_is(source, "group"))
-		findings_add_text(findings, "in group %s it follows", xml_attr(source, "id"));
+		findings_append_text(findings, "in group %s it follows",
+				     xml_attr_or_empty(source, "id"));
 	else
-		findings_add_text(findings, "constraint %s %s", xml_attr(source, "id"),
-				  colocation ? "colocates it with" : "orders it after");
-	findings_add_text(findings, " %s, which is not %s", root->first_hop->id,
-			  root->first_hop->running ? "promoted" : "running");
-	if (root->resource != root->first_hop)
-		findings_add_text(findings, " because of %s", root->resource->id);
+		findings_append_text(findings, "constraint %s %s", xml_attr_or_empty(source, "id"),
+				     colocation ? "colocates it with" : "orders it after");
+	findings_append_text(findings, " %s, which is not %s", root->direct_dependency->id,
+			     root->direct_dependency->running ? "promoted" : "running");
+	if (root->resource != root->direct_dependency)
+		findings_append_text(findings, " because of %s", root->resource->id);
 	if (!root->resource->running &&
 	    examine_dependency(diagnosis->evidence, root->resource)->will_run)
-		findings_add_text(findings, "; %s is scheduled to start", root->resource->id);
+		findings_append_text(findings, "; %s is scheduled to start", root->resource->id);
 	findings_add_fix(findings, "quorate why %s", root->resource->id);
 }
 
@@ -502,16 +513,16 @@ static void report_dependency(const struct diagnosis *diagnosis, const struct de
 static bool diagnose_dependency(const struct diagnosis *diagnosis)
 {
 	const struct cluster_state *state = diagnosis->state;
-	AUTO_FREE struct dependency_step *steps = xcalloc(state->resource_count, sizeof(*steps));
+	AUTO_FREE struct queued_dependency *steps = xcalloc(state->resource_count, sizeof(*steps));
 	AUTO_FREE bool *seen = xcalloc(state->resource_count, sizeof(*seen));
 	struct dependency_search search = {diagnosis->evidence, steps, 0, seen};
 
 	if (deadline_passed(diagnosis->evidence->deadline))
 		return false;
 	seen[diagnosis->resource - state->resources] = true;
-	(void)queue_dependencies(&search,
-				 &(const struct dependency_step){.resource = diagnosis->resource});
-	for (size_t i = 0; i < search.step_count; i++) {
+	(void)queue_dependencies(
+		&search, &(const struct queued_dependency){.resource = diagnosis->resource});
+	for (size_t i = 0; i < search.queue_length; i++) {
 		if (!examine_dependency(search.evidence, steps[i].resource)->has_direct_cause &&
 		    queue_dependencies(&search, &steps[i]))
 			continue;
@@ -521,20 +532,21 @@ static bool diagnose_dependency(const struct diagnosis *diagnosis)
 	return false;
 }
 
-void diagnosis_explain(const struct diagnosis *diagnosis)
+void diagnose_first_cause(const struct diagnosis *diagnosis)
 {
 	const xmlNode *blocked =
 		schedule_find_blocked_action(diagnosis->schedule, diagnosis->rsc_id);
 	struct findings *findings = diagnosis->findings;
 
 	if (diagnose_direct_cause(diagnosis) || diagnose_dependency(diagnosis) ||
-	    diagnose_by_simulation(diagnosis) || diagnose_unclean_node(diagnosis))
+	    diagnose_by_simulation(diagnosis) || diagnose_any_unclean_node(diagnosis))
 		return;
-	if (xml_get(blocked, "reason")) {
+	if (xml_get_attr(blocked, "reason")) {
 		findings->current_rule = "blocked";
 		findings_add(findings, "%s cannot %s: Pacemaker blocks its %s on %s (%s)",
-			     diagnosis->rsc_id, diagnosis->goal_verb, xml_attr(blocked, "action"),
-			     schedule_action_node(blocked), xml_get(blocked, "reason"));
+			     diagnosis->rsc_id, diagnosis->goal_verb,
+			     xml_attr_or_empty(blocked, "action"), schedule_action_node(blocked),
+			     xml_get_attr(blocked, "reason"));
 	} else {
 		findings->current_rule = "unexplained";
 		findings_add(findings, "%s is not %s; cannot determine why%s", diagnosis->rsc_id,
@@ -569,7 +581,7 @@ static int append_remaining_causes(const struct diagnosis *diagnosis, int simula
 		return fault_set(fault, FAULT_GENERIC, -E2BIG,
 				 "too many separate causes keep the resource inactive");
 	print_cib_after_fix(diagnosis, &text);
-	r = schedule_run(&text, evidence.deadline, fault, &evidence.schedule);
+	r = schedule_simulate(&text, evidence.deadline, fault, &evidence.schedule);
 	if (r || (schedule_find_activation(&evidence.schedule, diagnosis->rsc_id,
 					   diagnosis->about_promotion) &&
 		  !schedule_is_deadlocked(&evidence.schedule, diagnosis->rsc_id)))
@@ -586,20 +598,21 @@ static int append_remaining_causes(const struct diagnosis *diagnosis, int simula
 	after_fix =
 		diagnosis_of(&evidence, state_resource(&evidence.state, diagnosis->rsc_id), &next);
 	after_fix.blockers = &blockers;
-	diagnosis_explain(&after_fix);
-	findings_add_text(diagnosis->findings, ". After that is fixed, %s", next.items->text.data);
+	diagnose_first_cause(&after_fix);
+	findings_append_text(diagnosis->findings, ". After that is fixed, %s",
+			     next.items->text.data);
 	fixes_merge(last_finding_fixes(diagnosis->findings), &next.items->fixes);
 	after_fix.findings = diagnosis->findings;
 	return blockers.count ? append_remaining_causes(&after_fix, simulations_left - 1, fault) :
 				0;
 }
 
-void verify_fix(const struct diagnosis *diagnosis)
+void simulate_suggested_fix(const struct diagnosis *diagnosis)
 {
 	struct fault fault = FAULT_INIT;
 
 	if (append_remaining_causes(diagnosis, FIX_SIMULATIONS_MAX, &fault))
-		findings_add_text(diagnosis->findings,
-				  "; cannot determine whether this fix is sufficient: %s",
-				  fault.reason);
+		findings_append_text(diagnosis->findings,
+				     "; cannot determine whether this fix is sufficient: %s",
+				     fault.reason);
 }

@@ -21,7 +21,7 @@ int evidence_read(struct evidence *evidence, struct fault *fault)
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		xml_print(cib->root, NULL, NULL, &text);
-		r = schedule_run(&text, evidence->deadline, fault, &evidence->schedule);
+		r = schedule_simulate(&text, evidence->deadline, fault, &evidence->schedule);
 	}
 	if (r)
 		return r;
@@ -29,7 +29,7 @@ int evidence_read(struct evidence *evidence, struct fault *fault)
 		xcalloc(evidence->state.resource_count + 1, sizeof(*evidence->dependency_cache));
 	evidence->schedule_without_utilization =
 		xcalloc(1, sizeof(*evidence->schedule_without_utilization));
-	resource_links_read(cib, &evidence->resource_links);
+	dependencies_read(cib, &evidence->resource_links);
 	xml_index_build(state_section(&evidence->state, "bans"), "ban", "resource",
 			&evidence->bans);
 	xml_index_build(state_section(&evidence->state, "node_history"), "resource_history", "id",
@@ -50,7 +50,7 @@ void evidence_release(struct evidence *evidence)
 {
 	state_release(&evidence->state);
 	schedule_release(&evidence->schedule);
-	resource_links_release(&evidence->resource_links);
+	dependencies_release(&evidence->resource_links);
 	xml_index_release(&evidence->bans);
 	xml_index_release(&evidence->fail_counts);
 	xml_index_release(&evidence->op_histories);
@@ -66,9 +66,9 @@ void evidence_release(struct evidence *evidence)
  */
 bool evidence_lacks_quorum(const struct evidence *evidence)
 {
-	return !cib_parse_bool(xml_get(evidence->cib->root, "have-quorum"),
+	return !cib_parse_bool(xml_get_attr(evidence->cib->root, "have-quorum"),
 			       evidence->cib->tool_support == CIB_NO_TOOLS) &&
-	       !xml_attr_equals(evidence->state.options, "no-quorum-policy", "ignore");
+	       !xml_attr_equals(evidence->state.cluster_options, "no-quorum-policy", "ignore");
 }
 
 void blocking_settings_add(struct blocking_settings *settings, const xmlNode *element)
@@ -90,15 +90,15 @@ struct diagnosis diagnosis_of(const struct evidence *evidence,
 		.schedule = &evidence->schedule,
 		.resource = resource,
 		.rsc_id = resource->id,
-		.element = primitive ? primitive->element :
-				       cib_element(evidence->cib, xml_get(bundle, "id")),
+		.rsc_element = primitive ? primitive->element :
+					   cib_element(evidence->cib, xml_get_attr(bundle, "id")),
 		.about_promotion = resource->running,
 		.goal_verb = resource->running ? "be promoted" : "start",
 		.findings = findings,
 	};
 }
 
-void reason_release(struct inactive_reason *reason)
+void inactive_reason_release(struct inactive_reason *reason)
 {
 	buf_release(&reason->text);
 	fixes_release(&reason->fixes);
@@ -110,8 +110,8 @@ void append_degraded_reasons(const struct diagnosis *diagnosis, struct buf *reas
 
 	XML_EACH(node, state_section(diagnosis->state, "node_attributes"), "node") {
 		XML_EACH(attribute, node, "attribute") {
-			const char *name = xml_attr(attribute, "name");
-			const char *reason = xml_attr(attribute, "value");
+			const char *name = xml_attr_or_empty(attribute, "name");
+			const char *reason = xml_attr_or_empty(attribute, "value");
 
 			if (!*reason || strncmp(name, diagnosis->rsc_id, length) != 0)
 				continue;
@@ -121,8 +121,8 @@ void append_degraded_reasons(const struct diagnosis *diagnosis, struct buf *reas
 			if (strcmp(name, "-degraded") != 0)
 				continue;
 			buf_addf(reasons, "%s %s: ", reasons->length ? ";" : "",
-				 xml_attr(node, "name"));
-			state_unescape(reason, reasons);
+				 xml_attr_or_empty(node, "name"));
+			unescape_xml_entities(reason, reasons);
 		}
 	}
 }

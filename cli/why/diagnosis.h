@@ -19,7 +19,7 @@ struct evidence {
 	const struct cib *cib;
 	struct cluster_state state;
 	struct schedule schedule;
-	struct resource_links resource_links;
+	struct dependencies resource_links;
 	struct xml_index bans, fail_counts;	       /* crm_mon's <ban> and <resource_history> */
 	struct xml_index op_histories;		       /* the CIB's <lrm_resource> */
 	const struct deadline *deadline;	       /* for further simulations */
@@ -57,7 +57,7 @@ struct inactive_reason {
 	const xmlNode *blocking_setting; /* the CIB element that the fix removes, or NULL */
 };
 
-void reason_release(struct inactive_reason *reason);
+void inactive_reason_release(struct inactive_reason *reason);
 
 /* What the search through dependencies has learned about a resource. */
 struct dependency_result {
@@ -76,7 +76,7 @@ struct diagnosis {
 
 	const struct state_resource *resource;
 	const char *rsc_id;
-	const xmlNode *element; /* its <primitive>, or the <bundle> that creates it */
+	const xmlNode *rsc_element; /* its <primitive>, or the <bundle> that creates it */
 	bool about_promotion;  /* the resource is running; the question is why it is not promoted */
 	const char *goal_verb; /* "start" or "be promoted" */
 	struct findings *findings;
@@ -100,13 +100,13 @@ void append_degraded_reasons(const struct diagnosis *diagnosis, struct buf *reas
 bool suggest_status_command(const struct diagnosis *diagnosis);
 
 /* Adds exactly one finding: the first cause that applies, or that none can be determined. */
-void diagnosis_explain(const struct diagnosis *diagnosis);
+void diagnose_first_cause(const struct diagnosis *diagnosis);
 
 /*
  * Runs the scheduler without diagnosis->blockers. As long as the resource stays inactive, it appends the next
  * cause and its fix to the last finding, and repeats. If a simulation fails, the finding says so.
  */
-void verify_fix(const struct diagnosis *diagnosis);
+void simulate_suggested_fix(const struct diagnosis *diagnosis);
 
 /* Adds to the last finding why the node has not been fenced, and what to do about it. */
 void append_fencing_advice(const struct evidence *evidence, const char *node,

@@ -14,12 +14,13 @@ static bool excluded_by_node_state(const struct diagnosis *diagnosis, const xmlN
 
 	if (!strcmp(status, "online"))
 		return false;
-	if (xml_is_true(node, "standby_onfail")) {
+	if (xml_attr_is_true(node, "standby_onfail")) {
 		buf_adds(&exclusion->text, "in standby after a failure (on-fail=standby)");
 		fixes_add(&exclusion->fixes, FIX_CLEANUP, "crm_resource --cleanup --node %s", name);
 	} else if (!strcmp(status, "standby") || !strcmp(status, "maintenance")) {
 		buf_addf(&exclusion->text, "in %s", status);
-		exclusion->blocking_setting = cib_node_flag_nvpair(diagnosis->cib, name, status);
+		exclusion->blocking_setting =
+			cib_true_node_attr_nvpair(diagnosis->cib, name, status);
 		fixes_add_deletion(&exclusion->fixes, exclusion->blocking_setting);
 	} else if (!strcmp(status, "offline") && xml_attr_equals(node, "type", "member")) {
 		buf_adds(&exclusion->text, status);
@@ -27,7 +28,7 @@ static bool excluded_by_node_state(const struct diagnosis *diagnosis, const xmlN
 			  diagnosis->findings->use_crmsh ? "crm" : "pcs", name);
 	} else {
 		buf_adds(&exclusion->text, !strcmp(status, "shutdown") ? "shutting down" : status);
-		if (xml_is_true(node, "unclean"))
+		if (xml_attr_is_true(node, "unclean"))
 			fixes_add(&exclusion->fixes, FIX_RETURN_TO_SERVICE,
 				  "stonith_admin --history %s", name);
 	}
@@ -38,13 +39,13 @@ static bool excluded_by_node_state(const struct diagnosis *diagnosis, const xmlN
 static void exclusion_describe_ban(const struct diagnosis *diagnosis, const xmlNode *ban,
 				   struct inactive_reason *exclusion)
 {
-	const xmlNode *element = cib_element(diagnosis->cib, xml_get(ban, "id"));
+	const xmlNode *element = cib_element(diagnosis->cib, xml_get_attr(ban, "id"));
 	const xmlNode *location = xml_enclosing(element, "rsc_location");
-	const char *id = xml_attr(location ? location : ban, "id");
+	const char *id = xml_attr_or_empty(location ? location : ban, "id");
 
 	buf_addf(&exclusion->text, "banned by %s", id);
 	XML_EACH_IN_TREE(expression, element) {
-		const char *name = xml_get_or(expression, "attribute", "#");
+		const char *name = xml_attr_or(expression, "attribute", "#");
 
 		if (*name == '#')
 			continue;
@@ -58,18 +59,19 @@ static void exclusion_describe_ban(const struct diagnosis *diagnosis, const xmlN
 	fixes_add_deletion(&exclusion->fixes, location);
 }
 
-static bool excluded_by_resource_ban(const struct diagnosis *diagnosis, const char *resource,
-				     struct inactive_reason *exclusion)
+static bool excluded_by_ban_on_id(const struct diagnosis *diagnosis, const char *resource,
+				  struct inactive_reason *exclusion)
 {
 	const xmlNode *ban;
 
 	for (size_t at = 0; (ban = xml_index_next(&diagnosis->evidence->bans, resource, &at));) {
 		if (!xml_attr_equals(ban, "node", exclusion->node) ||
-		    (xml_is_true(ban, "promoted-only") && !diagnosis->about_promotion))
+		    (xml_attr_is_true(ban, "promoted-only") && !diagnosis->about_promotion))
 			continue;
 		/* Other scores may outweigh a finite one. */
-		if (cib_parse_score(xml_get(ban, "weight")) > -CIB_INFINITY &&
-		    schedule_score(diagnosis->schedule, diagnosis->rsc_id, exclusion->node) >= 0)
+		if (cib_parse_score(xml_get_attr(ban, "weight")) > -CIB_INFINITY &&
+		    schedule_node_score(diagnosis->schedule, diagnosis->rsc_id, exclusion->node) >=
+			    0)
 			continue;
 		exclusion_describe_ban(diagnosis, ban, exclusion);
 		return true;
@@ -79,15 +81,15 @@ static bool excluded_by_resource_ban(const struct diagnosis *diagnosis, const ch
 
 static bool excluded_by_ban(const struct diagnosis *diagnosis, struct inactive_reason *exclusion)
 {
-	for (const xmlNode *up = diagnosis->element; cib_is_resource(up); up = up->parent)
-		if (excluded_by_resource_ban(diagnosis, xml_attr(up, "id"), exclusion))
+	for (const xmlNode *up = diagnosis->rsc_element; cib_is_resource(up); up = up->parent)
+		if (excluded_by_ban_on_id(diagnosis, xml_attr_or_empty(up, "id"), exclusion))
 			return true;
 	/* The resources that a bundle creates have no element of their own. */
-	return xml_is(diagnosis->element, "bundle") &&
-	       excluded_by_resource_ban(diagnosis, diagnosis->rsc_id, exclusion);
+	return xml_is(diagnosis->rsc_element, "bundle") &&
+	       excluded_by_ban_on_id(diagnosis, diagnosis->rsc_id, exclusion);
 }
 
-static const xmlNode *find_fail_count(const struct diagnosis *diagnosis, const char *node)
+static const xmlNode *find_resource_history(const struct diagnosis *diagnosis, const char *node)
 {
 	const xmlNode *history;
 
@@ -104,10 +106,10 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis,
 {
 	const xmlNode *failure =
 		state_last_failure(diagnosis->state, diagnosis->rsc_id, exclusion->node);
-	const xmlNode *history = find_fail_count(diagnosis, exclusion->node);
-	const long code = cib_parse_score(xml_get(failure, "exitcode"));
-	const long count = cib_parse_score(xml_get(history, "fail-count"));
-	const long threshold = cib_parse_score(xml_get(history, "migration-threshold"));
+	const xmlNode *history = find_resource_history(diagnosis, exclusion->node);
+	const long code = cib_parse_score(xml_get_attr(failure, "exitcode"));
+	const long count = cib_parse_score(xml_get_attr(history, "fail-count"));
+	const long threshold = cib_parse_score(xml_get_attr(history, "migration-threshold"));
 	const bool hard = code >= OCF_ERR_ARGS && code <= OCF_ERR_INSTALLED;
 
 	if (!hard && (threshold <= 0 || count < threshold))
@@ -117,7 +119,7 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis,
 		buf_addf(&exclusion->text, "fail count %ld reached migration-threshold %ld", count,
 			 threshold);
 	else if (failure)
-		buf_addf(&exclusion->text, "%s failed", xml_attr(failure, "task"));
+		buf_addf(&exclusion->text, "%s failed", xml_attr_or_empty(failure, "task"));
 	else
 		buf_adds(&exclusion->text, "fail count is INFINITY");
 	if (failure)
@@ -135,7 +137,7 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis,
 const xmlNode *find_hard_probe_failure(const xmlNode *history)
 {
 	XML_EACH(operation, history, "lrm_rsc_op") {
-		const long code = cib_parse_score(xml_get(operation, "rc-code"));
+		const long code = cib_parse_score(xml_get_attr(operation, "rc-code"));
 
 		if (xml_attr_equals(operation, "operation", "monitor") &&
 		    xml_attr_equals(operation, "interval", "0") &&
@@ -147,9 +149,9 @@ const xmlNode *find_hard_probe_failure(const xmlNode *history)
 
 const char *describe_probe_failure(const xmlNode *probe, struct buf *reason)
 {
-	if (*xml_attr(probe, "exit-reason"))
-		return state_unescape(xml_get(probe, "exit-reason"), reason);
-	return cib_parse_score(xml_get(probe, "rc-code")) == OCF_ERR_INSTALLED ?
+	if (*xml_attr_or_empty(probe, "exit-reason"))
+		return unescape_xml_entities(xml_get_attr(probe, "exit-reason"), reason);
+	return cib_parse_score(xml_get_attr(probe, "rc-code")) == OCF_ERR_INSTALLED ?
 		       "not installed" :
 		       "invalid parameter";
 }
@@ -163,7 +165,8 @@ static bool excluded_by_probe(const struct diagnosis *diagnosis, struct inactive
 								diagnosis->rsc_id, &at));)
 		if (xml_attr_equals(xml_enclosing(history, "node_state"), "uname", exclusion->node))
 			probe = find_hard_probe_failure(history);
-	if (!probe || schedule_score(diagnosis->schedule, diagnosis->rsc_id, exclusion->node) >= 0)
+	if (!probe ||
+	    schedule_node_score(diagnosis->schedule, diagnosis->rsc_id, exclusion->node) >= 0)
 		return false;
 	exclusion->rule_name = "failed";
 	buf_addf(&exclusion->text, "probe failed (%s)", describe_probe_failure(probe, &reason));
@@ -177,14 +180,15 @@ static bool excluded_by_probe(const struct diagnosis *diagnosis, struct inactive
 static bool is_candidate_node(const struct diagnosis *diagnosis, const xmlNode *node)
 {
 	const struct state_instance *instance = diagnosis->resource->instances;
-	const char *container = xml_get(node, "id_as_resource");
+	const char *container = xml_get_attr(node, "id_as_resource");
 	const struct state_resource *host =
 		container ? state_resource(diagnosis->state, container) : NULL;
 	const xmlNode *bundle = host ? xml_enclosing(host->instances->element, "bundle") : NULL;
 
-	if (xml_is(diagnosis->element, "primitive") && xml_is(diagnosis->element->parent, "bundle"))
+	if (xml_is(diagnosis->rsc_element, "primitive") &&
+	    xml_is(diagnosis->rsc_element->parent, "bundle"))
 		return bundle == xml_enclosing(instance->element, "bundle") &&
-		       xml_is_true(node, "online");
+		       xml_attr_is_true(node, "online");
 	if (starts_with(instance->agent, "stonith:") ||
 	    !strcmp(instance->agent, "ocf:pacemaker:remote"))
 		return xml_attr_equals(node, "type", "member");
@@ -198,8 +202,9 @@ static bool collect_exclusions(const struct diagnosis *diagnosis, struct inactiv
 	size_t candidates = 0, excluded = 0;
 
 	XML_EACH(node, state_section(diagnosis->state, "nodes"), "node") {
-		CLEANUP(reason_release)
-		struct inactive_reason reason = {.node = xml_attr(node, "name"), .text = BUF_INIT};
+		CLEANUP(inactive_reason_release)
+		struct inactive_reason reason = {.node = xml_attr_or_empty(node, "name"),
+						 .text = BUF_INIT};
 
 		if (!is_candidate_node(diagnosis, node))
 			continue;
@@ -220,18 +225,18 @@ static bool collect_exclusions(const struct diagnosis *diagnosis, struct inactiv
 
 void append_excluded_nodes(const struct diagnosis *diagnosis)
 {
-	CLEANUP(reason_release) struct inactive_reason all = {.text = BUF_INIT};
+	CLEANUP(inactive_reason_release) struct inactive_reason all = {.text = BUF_INIT};
 
 	(void)collect_exclusions(diagnosis, &all, NULL);
 	if (!all.text.length)
 		return;
-	findings_add_text(diagnosis->findings, ". Excluded nodes:%s", all.text.data);
+	findings_append_text(diagnosis->findings, ". Excluded nodes:%s", all.text.data);
 	fixes_merge(last_finding_fixes(diagnosis->findings), &all.fixes);
 }
 
 /* Returns whether the node has no instance for a known reason, which it stores in the exclusion. */
-static bool find_instance_exclusion(const struct diagnosis *diagnosis, const xmlNode *node,
-				    struct inactive_reason *exclusion)
+static bool explain_missing_instance(const struct diagnosis *diagnosis, const xmlNode *node,
+				     struct inactive_reason *exclusion)
 {
 	const struct schedule *schedule = diagnosis->schedule;
 	const xmlNode *action;
@@ -241,11 +246,11 @@ static bool find_instance_exclusion(const struct diagnosis *diagnosis, const xml
 			return false;
 	for (size_t at = 0; (action = xml_index_next(&schedule->actions, diagnosis->rsc_id, &at));)
 		if (!strcmp(schedule_action_node(action), exclusion->node) &&
-		    !xml_is_true(action, "blocked")) {
+		    !xml_attr_is_true(action, "blocked")) {
 			buf_adds(&exclusion->text, "it is scheduled to start");
 			return true;
 		}
-	if (xml_is_true(node, "standby_onfail"))
+	if (xml_attr_is_true(node, "standby_onfail"))
 		exclusion->rule_name = "failed";
 	/* Failures come first: they persist when a standby or a ban ends. */
 	return excluded_by_failure(diagnosis, exclusion) ||
@@ -263,12 +268,13 @@ void diagnose_stopped_instances(const struct diagnosis *diagnosis, const char *r
 		stopped += !instance->node && !instance->orphaned &&
 			   xml_enclosing(instance->element, "clone");
 	XML_EACH(node, stopped ? state_section(diagnosis->state, "nodes") : NULL, "node") {
-		CLEANUP(reason_release)
-		struct inactive_reason reason = {.node = xml_attr(node, "name"), .text = BUF_INIT};
+		CLEANUP(inactive_reason_release)
+		struct inactive_reason reason = {.node = xml_attr_or_empty(node, "name"),
+						 .text = BUF_INIT};
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		if (!is_candidate_node(diagnosis, node) ||
-		    !find_instance_exclusion(diagnosis, node, &reason))
+		    !explain_missing_instance(diagnosis, node, &reason))
 			continue;
 		explained++;
 		buf_addf(&text, " %s: %s", reason.node, reason.text.data);
@@ -293,11 +299,11 @@ void diagnose_stopped_instances(const struct diagnosis *diagnosis, const char *r
 
 bool diagnose_no_eligible_node(const struct diagnosis *diagnosis)
 {
-	CLEANUP(reason_release)
+	CLEANUP(inactive_reason_release)
 	struct inactive_reason all = {.rule_name = "no-node", .text = BUF_INIT};
 	struct blocking_settings settings = {.count = 0};
 
-	if (!xml_first(state_section(diagnosis->state, "nodes"), "node"))
+	if (!xml_child(state_section(diagnosis->state, "nodes"), "node"))
 		buf_adds(&all.text, " The cluster has no nodes");
 	else if (!collect_exclusions(diagnosis, &all, &settings))
 		return false;
@@ -313,18 +319,18 @@ bool diagnose_no_eligible_node(const struct diagnosis *diagnosis)
 bool diagnose_ocf_err_configured(const struct diagnosis *diagnosis)
 {
 	XML_EACH(node, state_section(diagnosis->state, "nodes"), "node") {
-		const char *name = xml_attr(node, "name");
+		const char *name = xml_attr_or_empty(node, "name");
 		const xmlNode *failure =
 			state_last_failure(diagnosis->state, diagnosis->rsc_id, name);
 
-		if (cib_parse_score(xml_get(failure, "exitcode")) != OCF_ERR_CONFIGURED)
+		if (cib_parse_score(xml_get_attr(failure, "exitcode")) != OCF_ERR_CONFIGURED)
 			continue;
 		findings_add(
 			diagnosis->findings,
 			"%s cannot %s on any node: its agent reported an invalid configuration on %s (%s)",
 			diagnosis->rsc_id, diagnosis->goal_verb, name,
 			state_failure_reason(failure));
-		findings_suggest_fix(
+		findings_add_fix_of_kind(
 			diagnosis->findings, FIX_CLEANUP,
 			"crm_resource --cleanup --resource %s   # after fixing the cause",
 			diagnosis->rsc_id);
@@ -337,7 +343,7 @@ bool diagnose_ocf_err_configured(const struct diagnosis *diagnosis)
 static bool is_promotion_score(const struct diagnosis *diagnosis, const xmlNode *attribute)
 {
 	const struct cib *cib = diagnosis->cib;
-	const char *id = skip_prefix(xml_attr(attribute, "name"), "master-");
+	const char *id = skip_prefix(xml_attr_or_empty(attribute, "name"), "master-");
 	const struct state_resource *owner = id ? state_resource(diagnosis->state, id) : NULL;
 
 	return owner && !strcmp(cib_top_resource_id(cib, owner->id),
@@ -350,12 +356,12 @@ static void append_latest_failures(const struct diagnosis *diagnosis, struct buf
 	const struct cluster_state *state = diagnosis->state;
 
 	XML_EACH(node, state_section(state, "nodes"), "node") {
-		const char *name = xml_attr(node, "name");
+		const char *name = xml_attr_or_empty(node, "name");
 		const xmlNode *failure = state_last_failure(state, diagnosis->rsc_id, name);
 
 		if (failure)
 			buf_addf(reasons, "%s %s: %s failed (%s)", reasons->length ? ";" : "", name,
-				 xml_attr(failure, "task"), state_failure_reason(failure));
+				 xml_attr_or_empty(failure, "task"), state_failure_reason(failure));
 	}
 }
 
@@ -369,13 +375,13 @@ bool diagnose_no_promotion_score(const struct diagnosis *diagnosis)
 		return false;
 	XML_EACH(node, state_section(state, "node_attributes"), "node") {
 		/* A bundle's scores may be stored on the host instead of the bundle node. */
-		bool hosts = xml_enclosing(diagnosis->element, "bundle") != NULL;
+		bool hosts = xml_enclosing(diagnosis->rsc_element, "bundle") != NULL;
 
 		STATE_EACH_INSTANCE(instance, diagnosis->resource)
 			hosts |= instance->running && xml_attr_equals(node, "name", instance->node);
 		XML_EACH(attribute, hosts ? node : NULL, "attribute")
 			if (is_promotion_score(diagnosis, attribute) &&
-			    cib_parse_score(xml_get(attribute, "value")) >= 0)
+			    cib_parse_score(xml_get_attr(attribute, "value")) >= 0)
 				return false;
 	}
 	append_degraded_reasons(diagnosis, &reasons);

@@ -41,7 +41,7 @@ static size_t scope_find_root(const struct simulation_scope *scope, const xmlNod
 
 	while (element && !is_top_level_object(element))
 		element = element->parent;
-	set = cib_element_index(scope->cib, xml_get(element, "id"));
+	set = cib_element_index(scope->cib, xml_get_attr(element, "id"));
 	while (scope->union_find[set] != set) {
 		scope->union_find[set] = scope->union_find[scope->union_find[set]];
 		set = scope->union_find[set];
@@ -49,19 +49,20 @@ static size_t scope_find_root(const struct simulation_scope *scope, const xmlNod
 	return set;
 }
 
-static void scope_connect(const struct simulation_scope *scope, const xmlNode *element,
-			  const xmlNode *other)
+static void scope_union(const struct simulation_scope *scope, const xmlNode *element,
+			const xmlNode *other)
 {
 	const size_t set = scope_find_root(scope, element);
 
 	scope->union_find[set] = scope_find_root(scope, other);
 }
 
-static bool scope_is_always_included(const xmlNode *element)
+static bool is_always_in_scope(const xmlNode *element)
 {
 	return xml_attr_equals(element, "class", "stonith") || xml_is(element, "bundle") ||
-	       (xml_get(element, "class") && xml_attr_equals(element, "type", "remote")) ||
-	       xml_attr_equals(element, "name", "remote-node") || xml_get(element, "rsc-pattern");
+	       (xml_get_attr(element, "class") && xml_attr_equals(element, "type", "remote")) ||
+	       xml_attr_equals(element, "name", "remote-node") ||
+	       xml_get_attr(element, "rsc-pattern");
 }
 
 static struct simulation_scope scope_of_resource(const struct cib *cib, const xmlNode *resource)
@@ -73,18 +74,19 @@ static struct simulation_scope scope_of_resource(const struct cib *cib, const xm
 
 	for (size_t i = 0; i <= cib->element_count; i++)
 		scope.union_find[i] = i;
-	scope_connect(&scope, resource, NULL);
+	scope_union(&scope, resource, NULL);
 	XML_EACH_IN_TREE(element, cib->configuration) {
 		for (size_t i = 0; i < ARRAY_SIZE(references); i++)
-			if (xml_get(element, references[i]))
-				scope_connect(&scope, element,
-					      cib_element(cib, xml_get(element, references[i])));
+			if (xml_get_attr(element, references[i]))
+				scope_union(&scope, element,
+					    cib_element(cib, xml_get_attr(element, references[i])));
 		if (xml_is(element, "resource_ref") || xml_is(element, "obj_ref"))
-			scope_connect(&scope, element, cib_element(cib, xml_get(element, "id")));
+			scope_union(&scope, element, cib_element(cib, xml_get_attr(element, "id")));
 		else if (xml_attr_equals(element, "name", "container"))
-			scope_connect(&scope, element, cib_element(cib, xml_get(element, "value")));
-		else if (scope_is_always_included(element))
-			scope_connect(&scope, element, NULL);
+			scope_union(&scope, element,
+				    cib_element(cib, xml_get_attr(element, "value")));
+		else if (is_always_in_scope(element))
+			scope_union(&scope, element, NULL);
 	}
 	return scope;
 }
@@ -104,7 +106,7 @@ static bool scope_excludes(const struct simulation_scope *scope, const xmlNode *
 	if (xml_is(element, "acls"))
 		return true;
 	if (xml_is(element, "lrm_resource")) {
-		const char *instance = xml_attr(element, "id");
+		const char *instance = xml_attr_or_empty(element, "id");
 		AUTO_FREE char *id = strndup(instance, resource_name_length(instance));
 
 		element = cib_element(scope->cib, id);
@@ -120,7 +122,7 @@ static bool scope_uses_utilization(const struct simulation_scope *scope)
 	XML_EACH(resource, cib_section(scope->cib, "resources"), NULL)
 		XML_EACH_IN_TREE(element, scope_excludes(scope, resource) ? NULL : resource)
 			if (xml_is(element, "utilization"))
-				return cib_placement_strategy(scope->cib) != NULL;
+				return cib_nondefault_placement_nvpair(scope->cib) != NULL;
 	return false;
 }
 
@@ -148,7 +150,7 @@ struct simulation_trial {
 	struct simulation_scope scope;
 	const xmlNode **suspects; /* owned */
 	size_t suspect_count;
-	struct hash_index suspect_lookup; /* over the suspects */
+	struct hash_index suspect_index; /* over the suspects */
 	size_t omitted_suspect_count; /* this many leading suspects are omitted, in addition to the obstacles */
 	/* constraints, <nvpair> elements, and <lrm_resource> elements that record a failure */
 	struct blocking_settings obstacles;
@@ -159,18 +161,18 @@ struct simulation_trial {
 static bool constraint_names_resource(const struct simulation_trial *trial,
 				      const xmlNode *constraint)
 {
-	const xmlNode *resource = trial->diagnosis->element;
+	const xmlNode *resource = trial->diagnosis->rsc_element;
 
 	XML_EACH_IN_TREE(reference, constraint)
-		if (cib_is_in_resource(resource, xml_attr(reference, "id")))
+		if (resource_or_ancestor_has_id(resource, xml_attr_or_empty(reference, "id")))
 			return true;
-	return cib_is_in_resource(resource,
-				  xml_get_or(constraint, "rsc", xml_attr(constraint, "then")));
+	return resource_or_ancestor_has_id(
+		resource, xml_attr_or(constraint, "rsc", xml_attr_or_empty(constraint, "then")));
 }
 
 static int rank_nvpair(const xmlNode *pair)
 {
-	const char *name = xml_attr(pair, "name");
+	const char *name = xml_attr_or_empty(pair, "name");
 	const enum fix_kind kind = fix_kind_of_deletion(pair);
 
 	if (starts_with(name, "fail-count-"))
@@ -186,8 +188,8 @@ static int rank_nvpair(const xmlNode *pair)
 static bool history_records_failure(const struct simulation_trial *trial, const xmlNode *history)
 {
 	const struct cluster_state *state = trial->diagnosis->state;
-	const char *node = xml_get(xml_enclosing(history, "node_state"), "uname");
-	const char *id = xml_attr(history, "id");
+	const char *node = xml_get_attr(xml_enclosing(history, "node_state"), "uname");
+	const char *id = xml_attr_or_empty(history, "id");
 
 	if (!node || (!find_hard_probe_failure(history) && !state_last_failure(state, id, node)))
 		return false;
@@ -218,7 +220,7 @@ static uint64_t hash_element(const xmlNode *element)
 	return hash_update(HASH_SEED, &address, sizeof(address));
 }
 
-static bool trial_is_in_scope(const struct simulation_trial *trial, const xmlNode *element)
+static bool trial_scope_contains(const struct simulation_trial *trial, const xmlNode *element)
 {
 	for (; element; element = element->parent)
 		if (scope_excludes(&trial->scope, element))
@@ -233,15 +235,16 @@ static void trial_collect_suspects(struct simulation_trial *trial)
 	size_t count = 0;
 
 	XML_EACH_IN_TREE(element, trial->diagnosis->cib->root)
-		if (rank_suspect(trial, element) != RANK_NONE && trial_is_in_scope(trial, element))
+		if (rank_suspect(trial, element) != RANK_NONE &&
+		    trial_scope_contains(trial, element))
 			ARRAY_PUSH(unsorted, count, element);
 	for (int rank = 0; rank < RANK_NONE; rank++)
 		for (size_t i = 0; i < count; i++)
 			if (rank_suspect(trial, unsorted[i]) == rank)
 				ARRAY_PUSH(trial->suspects, trial->suspect_count, unsorted[i]);
-	hash_index_allocate(&trial->suspect_lookup, trial->suspect_count);
+	hash_index_allocate(&trial->suspect_index, trial->suspect_count);
 	for (size_t i = 0; i < trial->suspect_count; i++)
-		hash_index_add(&trial->suspect_lookup, hash_element(trial->suspects[i]), i);
+		hash_index_add(&trial->suspect_index, hash_element(trial->suspects[i]), i);
 }
 
 static bool trial_omits_element(const xmlNode *element, const void *context)
@@ -253,8 +256,8 @@ static bool trial_omits_element(const xmlNode *element, const void *context)
 	for (size_t i = 0; i < trial->obstacles.count; i++)
 		if (target == trial->obstacles.items[i])
 			return true;
-	for (size_t i = hash_index_first(&trial->suspect_lookup, hash_element(target));
-	     i < trial->suspect_count; i = hash_index_next(&trial->suspect_lookup, i))
+	for (size_t i = hash_index_first(&trial->suspect_index, hash_element(target));
+	     i < trial->suspect_count; i = hash_index_next(&trial->suspect_index, i))
 		if (target == trial->suspects[i])
 			return i < trial->omitted_suspect_count;
 	return scope_excludes(&trial->scope, element);
@@ -264,7 +267,7 @@ void print_cib_after_fix(const struct diagnosis *diagnosis, struct buf *text)
 {
 	struct simulation_trial trial = {.diagnosis = diagnosis, .obstacles = *diagnosis->blockers};
 
-	trial.scope = scope_of_resource(diagnosis->cib, diagnosis->element);
+	trial.scope = scope_of_resource(diagnosis->cib, diagnosis->rsc_element);
 	/* Without a scope, everything is printed. */
 	if (scope_uses_utilization(&trial.scope))
 		scope_release(&trial.scope);
@@ -291,7 +294,7 @@ static bool trial_simulate(struct simulation_trial *trial, size_t omitted,
 		return false;
 	trial->omitted_suspect_count = omitted;
 	xml_print(evidence->cib->root, trial_omits_element, trial, &text);
-	return !schedule_run(&text, evidence->deadline, NULL, schedule) &&
+	return !schedule_simulate(&text, evidence->deadline, NULL, schedule) &&
 	       trial_succeeded(trial, schedule);
 }
 
@@ -305,7 +308,7 @@ static bool trial_activates_resource(struct simulation_trial *trial, size_t omit
 /* A lack of capacity usually stops many resources at once, so the last simulation is reused. */
 static bool trial_lacks_capacity(struct simulation_trial *trial)
 {
-	const xmlNode *strategy = cib_placement_strategy(trial->diagnosis->cib);
+	const xmlNode *strategy = cib_nondefault_placement_nvpair(trial->diagnosis->cib);
 	struct schedule *last_schedule = trial->diagnosis->evidence->schedule_without_utilization;
 
 	if (!strategy)
@@ -348,7 +351,7 @@ static size_t count_suspects_to_omit(struct simulation_trial *trial, size_t limi
 static void trial_release(struct simulation_trial *trial)
 {
 	scope_release(&trial->scope);
-	hash_index_release(&trial->suspect_lookup);
+	hash_index_release(&trial->suspect_index);
 	free(trial->suspects);
 }
 
@@ -364,7 +367,7 @@ static bool trial_find_obstacles(struct simulation_trial *trial)
 	    deadline_passed(diagnosis->evidence->deadline))
 		return false;
 	trial->has_ordering_loop = schedule_is_deadlocked(diagnosis->schedule, diagnosis->rsc_id);
-	trial->scope = scope_of_resource(diagnosis->cib, diagnosis->element);
+	trial->scope = scope_of_resource(diagnosis->cib, diagnosis->rsc_element);
 	if (trial_lacks_capacity(trial))
 		return true;
 	/*
@@ -392,17 +395,18 @@ static bool trial_find_obstacles(struct simulation_trial *trial)
 static void describe_constraint(const struct diagnosis *diagnosis, const xmlNode *constraint,
 				struct inactive_reason *to)
 {
-	const struct resource_links *links = &diagnosis->evidence->resource_links;
+	const struct dependencies *links = &diagnosis->evidence->resource_links;
 	const bool order = xml_is(constraint, "rsc_order");
-	const struct resource_link *best = NULL;
+	const struct dependency *best = NULL;
 
 	for (size_t i = 0; i < links->count; i++)
 		if (links->items[i].constraint_or_group == constraint &&
-		    (!best || cib_is_in_resource(diagnosis->element, links->items[i].dependent)))
+		    (!best || resource_or_ancestor_has_id(diagnosis->rsc_element,
+							  links->items[i].dependent)))
 			best = &links->items[i];
 	to->rule_name = order ? "order" : "colocation";
 	buf_addf(&to->text, "%s constraint %s", order ? "ordering" : "colocation",
-		 xml_attr(constraint, "id"));
+		 xml_attr_or_empty(constraint, "id"));
 	if (best)
 		buf_addf(&to->text, " (%s %s %s)", best->dependent,
 			 order		 ? "after" :
@@ -422,10 +426,10 @@ static void describe_constraint(const struct diagnosis *diagnosis, const xmlNode
 static void describe_failure(const struct diagnosis *diagnosis, const xmlNode *element,
 			     struct inactive_reason *to)
 {
-	const char *node = xml_attr(xml_enclosing(element, "node_state"), "uname");
+	const char *node = xml_attr_or_empty(xml_enclosing(element, "node_state"), "uname");
 	const char *name = xml_is(element, "nvpair") ?
-				   xml_attr(element, "name") + strlen("fail-count-") :
-				   xml_attr(element, "id");
+				   xml_attr_or_empty(element, "name") + strlen("fail-count-") :
+				   xml_attr_or_empty(element, "id");
 	AUTO_BUF struct buf id = BUF_INIT, reason = BUF_INIT;
 	const xmlNode *failure, *probe = find_hard_probe_failure(element);
 
@@ -434,7 +438,7 @@ static void describe_failure(const struct diagnosis *diagnosis, const xmlNode *e
 	to->rule_name = "failed";
 	buf_addf(&to->text, "%s failed on %s", id.data, node);
 	if (failure)
-		buf_addf(&to->text, " (%s: %s)", xml_get_or(failure, "task", "operation"),
+		buf_addf(&to->text, " (%s: %s)", xml_attr_or(failure, "task", "operation"),
 			 state_failure_reason(failure));
 	else if (probe)
 		buf_addf(&to->text, " (probe: %s)", describe_probe_failure(probe, &reason));
@@ -446,9 +450,10 @@ static void describe_failure(const struct diagnosis *diagnosis, const xmlNode *e
 static void describe_option(const struct diagnosis *diagnosis, const xmlNode *pair,
 			    struct inactive_reason *to)
 {
-	const char *name = xml_attr(pair, "name"), *value = xml_attr(pair, "value");
-	const char *node = xml_get_or(xml_enclosing(pair, "node"), "uname",
-				      xml_get(xml_enclosing(pair, "node_state"), "uname"));
+	const char *name = xml_attr_or_empty(pair, "name"),
+		   *value = xml_attr_or_empty(pair, "value");
+	const char *node = xml_attr_or(xml_enclosing(pair, "node"), "uname",
+				       xml_get_attr(xml_enclosing(pair, "node_state"), "uname"));
 
 	to->rule_name = "no-node";
 	if (node) {
@@ -469,7 +474,8 @@ static void describe_option(const struct diagnosis *diagnosis, const xmlNode *pa
 			  diagnosis->findings->use_crmsh ?
 				  "crm configure location NAME %s 0: NODE" :
 				  "pcs constraint location %s prefers NODE=0",
-			  cib_top_resource_id(diagnosis->cib, xml_attr(diagnosis->element, "id")));
+			  cib_top_resource_id(diagnosis->cib,
+					      xml_attr_or_empty(diagnosis->rsc_element, "id")));
 	} else if (!strcmp(name, "node-health-strategy")) {
 		buf_addf(&to->text, "the eligible nodes are unhealthy (node-health-strategy is %s)",
 			 value);
@@ -486,26 +492,26 @@ static void describe_obstacle(const struct diagnosis *diagnosis, const xmlNode *
 			      struct inactive_reason *to)
 {
 	if (xml_is(element, "rsc_ticket")) {
-		const char *ticket = xml_attr(element, "ticket");
+		const char *ticket = xml_attr_or_empty(element, "ticket");
 
 		to->rule_name = "ticket";
 		buf_addf(&to->text,
 			 "constraint %s requires ticket %s, which is not granted or is in standby",
-			 xml_attr(element, "id"), ticket);
+			 xml_attr_or_empty(element, "id"), ticket);
 		fixes_add(&to->fixes, FIX_OTHER, "crm_ticket --info --ticket %s", ticket);
 	} else if (xml_is(element, "rsc_location")) {
 		to->rule_name = "no-node";
 		buf_addf(
 			&to->text,
-			cib_parse_score(xml_get(element, "score")) > 0 ?
+			cib_parse_score(xml_get_attr(element, "score")) > 0 ?
 				"location constraint %s keeps another resource on a required node" :
 				"location constraint %s excludes a required node",
-			xml_attr(element, "id"));
+			xml_attr_or_empty(element, "id"));
 		fixes_add_deletion(&to->fixes, element);
 	} else if (xml_is(element->parent, "constraints")) {
 		describe_constraint(diagnosis, element, to);
 	} else if (xml_is(element, "lrm_resource") ||
-		   starts_with(xml_attr(element, "name"), "fail-count-")) {
+		   starts_with(xml_attr_or_empty(element, "name"), "fail-count-")) {
 		describe_failure(diagnosis, element, to);
 	} else {
 		describe_option(diagnosis, element, to);
@@ -517,19 +523,20 @@ static void describe_colocations(const struct diagnosis *diagnosis)
 {
 	size_t count = 0;
 
-	for (const xmlNode *up = diagnosis->element; cib_is_resource(up); up = up->parent) {
-		const struct resource_link *link = NULL;
+	for (const xmlNode *up = diagnosis->rsc_element; cib_is_resource(up); up = up->parent) {
+		const struct dependency *link = NULL;
 
-		while ((link = resource_links_next(&diagnosis->evidence->resource_links,
-						   xml_attr(up, "id"), link)))
+		while ((link = dependencies_next(&diagnosis->evidence->resource_links,
+						 xml_attr_or_empty(up, "id"), link)))
 			if (xml_is(link->constraint_or_group, "rsc_colocation") &&
 			    labs(link->score) == CIB_INFINITY && count++ < OBSTACLES_MAX)
-				findings_add_text(diagnosis->findings, "%s constraint %s %s %s",
-						  count > 1 ? "," : ", and",
-						  xml_attr(link->constraint_or_group, "id"),
-						  link->score < 0 ? "keeps it apart from" :
-								    "colocates it with",
-						  link->primary);
+				findings_append_text(diagnosis->findings, "%s constraint %s %s %s",
+						     count > 1 ? "," : ", and",
+						     xml_attr_or_empty(link->constraint_or_group,
+								       "id"),
+						     link->score < 0 ? "keeps it apart from" :
+								       "colocates it with",
+						     link->primary);
 	}
 }
 
@@ -541,7 +548,7 @@ bool diagnose_by_simulation(const struct diagnosis *diagnosis)
 	if (!trial_find_obstacles(&trial))
 		return false;
 	for (size_t i = trial.obstacles.count; i--;) {
-		CLEANUP(reason_release) struct inactive_reason reason = {.text = BUF_INIT};
+		CLEANUP(inactive_reason_release) struct inactive_reason reason = {.text = BUF_INIT};
 
 		describe_obstacle(diagnosis, trial.obstacles.items[i], &reason);
 		if (strstr(described.data, reason.text.data))
@@ -551,8 +558,8 @@ bool diagnose_by_simulation(const struct diagnosis *diagnosis)
 			findings_add(diagnosis->findings, "%s cannot %s", diagnosis->rsc_id,
 				     diagnosis->goal_verb);
 		}
-		findings_add_text(diagnosis->findings, "%s %s", described.length ? ";" : ":",
-				  reason.text.data);
+		findings_append_text(diagnosis->findings, "%s %s", described.length ? ";" : ":",
+				     reason.text.data);
 		fixes_merge(last_finding_fixes(diagnosis->findings), &reason.fixes);
 		buf_adds(&described, reason.text.data);
 	}

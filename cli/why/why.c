@@ -37,9 +37,9 @@ static const xmlNode *find_stop_of_last_instance(const struct diagnosis *diagnos
 			continue;
 		do
 			stop = xml_index_next(&schedule->actions, diagnosis->rsc_id, &at);
-		while (stop && strcmp(xml_get_or(stop, "source", schedule_action_node(stop)),
+		while (stop && strcmp(xml_attr_or(stop, "source", schedule_action_node(stop)),
 				      instance->node) != 0);
-		if (!stop || xml_is_true(stop, "blocked"))
+		if (!stop || xml_attr_is_true(stop, "blocked"))
 			return NULL;
 	}
 	return stop;
@@ -57,7 +57,7 @@ static void explain_active(const struct diagnosis *diagnosis, struct explanation
 		if (promotable ? instance->promoted : instance->running)
 			XML_EACH(node, instance->element, "node")
 				buf_addf(&where, "%s %s%s", count++ ? "," : "",
-					 xml_attr(node, "name"),
+					 xml_attr_or_empty(node, "name"),
 					 instance->managed ? "" : " (unmanaged)");
 	if (!stop) {
 		buf_addf(&explanation->running_on_text, "%s.\n", where.data);
@@ -67,15 +67,15 @@ static void explain_active(const struct diagnosis *diagnosis, struct explanation
 	explanation->stopping_findings.current_resource = diagnosis->findings->current_resource;
 	findings_add(&explanation->stopping_findings, "%s, but Pacemaker is about to %s it",
 		     where.data, xml_attr_equals(stop, "action", "stop") ? "stop" : "demote");
-	if (xml_get(stop, "reason"))
-		findings_add_text(&explanation->stopping_findings, " (%s)",
-				  xml_get(stop, "reason"));
+	if (xml_get_attr(stop, "reason"))
+		findings_append_text(&explanation->stopping_findings, " (%s)",
+				     xml_get_attr(stop, "reason"));
 	findings_add_fix(&explanation->stopping_findings, "crm_resource --wait && quorate why %s",
 			 diagnosis->rsc_id);
 }
 
 /* The state of a clone as a whole says nothing about its individual instances. */
-static void explain_instances(struct diagnosis diagnosis, struct explanation *explanation)
+static void explain_instance_problems(struct diagnosis diagnosis, struct explanation *explanation)
 {
 	const bool serving = state_is_serving(diagnosis.resource);
 	const struct findings *earlier = diagnosis.findings;
@@ -100,11 +100,11 @@ static void explain_inactive(struct diagnosis diagnosis, struct explanation *exp
 	struct blocking_settings settings = {.count = 0};
 
 	diagnosis.blockers = &settings;
-	diagnosis_explain(&diagnosis);
+	diagnose_first_cause(&diagnosis);
 	if (!settings.count || diagnosis.evidence->cib->tool_support == CIB_NO_TOOLS)
 		return;
 	if (explanation->verified_fix_count++ < VERIFIED_FIXES_MAX)
-		verify_fix(&diagnosis);
+		simulate_suggested_fix(&diagnosis);
 	else
 		findings_add_fix(diagnosis.findings, "quorate why %s   # checks for further causes",
 				 diagnosis.rsc_id);
@@ -119,7 +119,7 @@ static void explain_resource(const struct diagnosis *diagnosis, struct explanati
 		explain_active(diagnosis, explanation);
 	else
 		explain_inactive(*diagnosis, explanation);
-	explain_instances(*diagnosis, explanation);
+	explain_instance_problems(*diagnosis, explanation);
 	append_degraded_reasons(diagnosis, &reasons);
 	if (!reasons.length)
 		return;
@@ -130,15 +130,15 @@ static void explain_resource(const struct diagnosis *diagnosis, struct explanati
 }
 
 /* Pacemaker regards a hung instance as running until its monitor fails. */
-static void explain_daemons(const struct diagnosis *diagnosis, struct daemon_reports *daemons,
-			    struct buf *notes)
+static void explain_daemon_problems(const struct diagnosis *diagnosis,
+				    struct daemon_statuses *daemons, struct buf *notes)
 {
 	const struct state_resource *resource = diagnosis->resource;
 	const json_t *last = NULL;
 
 	if (!resource->running || daemon_agent_of(resource->instances->agent) == DAEMON_NONE)
 		return;
-	daemon_reports_query(daemons, resource, diagnosis->evidence->deadline);
+	daemon_statuses_query(daemons, resource, diagnosis->evidence->deadline);
 	STATE_EACH_INSTANCE(instance, resource) {
 		const json_t *status = json_object_get(daemons->by_instance_id, instance->id);
 		AUTO_JSON json_t *problems = NULL;
@@ -172,7 +172,7 @@ static size_t explain_ignored_resources(const struct evidence *evidence, const c
 
 	CIB_EACH_PRIMITIVE(resource, evidence->cib) {
 		if (state_resource(&evidence->state, resource->id) ||
-		    (name && !cib_is_in_resource(resource->element, name)))
+		    (name && !resource_or_ancestor_has_id(resource->element, name)))
 			continue;
 		count++;
 		findings->current_resource = resource->id;
@@ -203,8 +203,8 @@ static bool findings_mention(const struct findings *findings, const char *text)
 	return false;
 }
 
-static void explain_unclean(const struct evidence *evidence, const char *node,
-			    struct findings *findings)
+static void explain_unclean_node(const struct evidence *evidence, const char *node,
+				 struct findings *findings)
 {
 	findings->current_rule = "fencing-pending";
 	findings_add(findings,
@@ -213,17 +213,17 @@ static void explain_unclean(const struct evidence *evidence, const char *node,
 }
 
 /* Failed fencing blocks the next recovery even if no resource waits for it yet. */
-static void explain_fencing(const struct evidence *evidence, struct explanation *explanation)
+static void explain_failed_fencing(const struct evidence *evidence, struct explanation *explanation)
 {
 	JSON_EACH(failure, evidence->fencing_failures) {
-		const char *node = json_get_text(failure, "node");
+		const char *node = json_string_or_empty(failure, "node");
 		AUTO_BUF struct buf text = BUF_INIT;
 
-		fencing_describe(failure, &text);
+		fencing_describe_failure(failure, &text);
 		if (json_get_bool(failure, "blocking") &&
 		    !findings_mention(&explanation->findings, text.data) &&
 		    !findings_mention(&explanation->instance_findings, text.data))
-			explain_unclean(evidence, node, &explanation->findings);
+			explain_unclean_node(evidence, node, &explanation->findings);
 	}
 }
 
@@ -231,8 +231,8 @@ static void explain_fencing(const struct evidence *evidence, struct explanation 
 static void explain_blocked_recovery(const struct evidence *evidence, struct findings *findings)
 {
 	XML_EACH(node, state_section(&evidence->state, "nodes"), "node")
-		if (xml_is_true(node, "unclean") && xml_attr_equals(node, "type", "member"))
-			explain_unclean(evidence, xml_attr(node, "name"), findings);
+		if (xml_attr_is_true(node, "unclean") && xml_attr_equals(node, "type", "member"))
+			explain_unclean_node(evidence, xml_attr_or_empty(node, "name"), findings);
 	if (findings->count || !evidence->state.dc || !evidence_lacks_quorum(evidence))
 		return;
 	findings->current_rule = "no-quorum";
@@ -243,7 +243,7 @@ static void explain_blocked_recovery(const struct evidence *evidence, struct fin
 
 static void explain_stale_state(struct evidence *evidence, struct findings *findings)
 {
-	state_check_stale(&evidence->state, evidence->deadline);
+	state_set_stale_reason(&evidence->state, evidence->deadline);
 	if (!evidence->state.stale_reason)
 		return;
 	findings->current_rule = "cannot-determine";
@@ -251,7 +251,7 @@ static void explain_stale_state(struct evidence *evidence, struct findings *find
 	findings_add_fix(findings, "quorate status   # on another node");
 }
 
-int explain_resources(const struct cib *cib, const char *name, struct daemon_reports *daemons,
+int explain_resources(const struct cib *cib, const char *name, struct daemon_statuses *daemons,
 		      const struct deadline *deadline, struct fault *fault,
 		      struct explanation *explanation)
 {
@@ -280,17 +280,18 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_rep
 		const struct diagnosis diagnosis =
 			diagnosis_of(&evidence, &evidence.state.resources[i], findings);
 
-		if (!diagnosis.element || (name && !is_instance_of(name, diagnosis.rsc_id) &&
-					   !cib_is_in_resource(diagnosis.element, name)))
+		if (!diagnosis.rsc_element ||
+		    (name && !is_instance_of(name, diagnosis.rsc_id) &&
+		     !resource_or_ancestor_has_id(diagnosis.rsc_element, name)))
 			continue;
 		count++;
 		explain_resource(&diagnosis, explanation);
 		if (daemons)
-			explain_daemons(&diagnosis, daemons, &explanation->running_on_text);
+			explain_daemon_problems(&diagnosis, daemons, &explanation->running_on_text);
 	}
 	count += explain_ignored_resources(&evidence, name, findings);
 	findings->current_resource = explanation->stopping_findings.current_resource = NULL;
-	explain_fencing(&evidence, explanation);
+	explain_failed_fencing(&evidence, explanation);
 	if (!name && count && !findings->count && !explanation->instance_findings.count)
 		explain_blocked_recovery(&evidence, findings);
 	if (name && !count)
@@ -330,8 +331,8 @@ static int why_print(const struct command_line *line, const struct explanation *
 		report_finding_count(count, explanation->findings.not_examined_note, &text);
 	}
 	if (command_print(line, &text))
-		return OUTCOME_CLUSTER_UNREADABLE;
-	return count ? OUTCOME_PROBLEM : OUTCOME_OK;
+		return CLI_EXIT_CLUSTER_UNREADABLE;
+	return count ? CLI_EXIT_PROBLEM : CLI_EXIT_OK;
 }
 
 static int why_run(const struct command_line *line)
@@ -340,7 +341,7 @@ static int why_run(const struct command_line *line)
 	CLEANUP(explanation_release) struct explanation explanation = EXPLANATION_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
 	AUTO_JSON json_t *statuses = json_object();
-	struct daemon_reports daemons = {.by_instance_id = statuses};
+	struct daemon_statuses daemons = {.by_instance_id = statuses};
 	const char *file = command_option_value(line, "cib");
 	struct fault fault = FAULT_INIT;
 	int r = cib_load(file, &deadline, &fault, &cib, NULL);
@@ -352,7 +353,7 @@ static int why_run(const struct command_line *line)
 	explanation.findings.use_crmsh = prefers_crm_shell(command_option_value(line, "tool"));
 	if (r || explain_resources(&cib, line->operands[0], file ? NULL : &daemons, &deadline,
 				   &fault, &explanation))
-		return fail_unreadable("quorate", fault.reason);
+		return fail_cluster_unreadable("quorate", fault.reason);
 	return why_print(line, &explanation);
 }
 
@@ -365,6 +366,6 @@ const struct command why_command = {
 				   {"tool", "pcs|crm", "suggest commands for this tool", NULL, 0},
 				   {"cib", "FILE", "read a saved CIB instead of the cluster",
 				    command_complete_files, 0}),
-	.complete_operand = completion_resources,
+	.complete_operand = complete_resource_ids,
 	.run = why_run,
 };

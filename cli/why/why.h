@@ -7,7 +7,7 @@
 #include "cli/check/findings.h"
 #include "cli/cluster/cib.h"
 
-struct daemon_reports;
+struct daemon_statuses;
 struct deadline;
 
 struct explanation {
@@ -25,7 +25,7 @@ struct explanation {
  * The local daemons are queried into daemons, which is NULL for a saved CIB.
  * Returns 0, or -errno with the fault set if the resource is unknown or Pacemaker's tools fail.
  */
-int explain_resources(const struct cib *cib, const char *name, struct daemon_reports *daemons,
+int explain_resources(const struct cib *cib, const char *name, struct daemon_statuses *daemons,
 		      const struct deadline *deadline, struct fault *fault,
 		      struct explanation *explanation);
 void explanation_release(struct explanation *explanation);

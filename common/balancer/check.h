@@ -21,7 +21,7 @@ struct check_url {
 	const char *body_md5;	  /* MD5 of the body, 32 lower-case hexadecimal digits, or NULL */
 	const char *status_codes; /* "200-299,302"; NULL: 200 to 299 */
 	const char *body_regex;	  /* regular expression (PCRE) that the body must match, or NULL */
-	bool must_not_match;	  /* the body must not match `body_regex` */
+	bool negate_body_regex;	  /* the body must not match `body_regex` */
 };
 
 /* How external programs are called. */
@@ -39,7 +39,7 @@ struct client_certificate {
 	const char *password; /* of an encrypted key, or NULL */
 };
 
-struct check {
+struct lb_check {
 	enum check_kind kind;
 	struct inet address;	    /* address to connect to; family 0: the real server's */
 	uint16_t port;		    /* 0: the real server's port, or the protocol's default */
@@ -48,23 +48,23 @@ struct check {
 	const char *bind_interface; /* outgoing interface, or NULL */
 	uint32_t fwmark;	    /* mark for the check's packets; 0: none */
 
-	long long interval; /* from the start of one check to the next */
-	long long timeout;  /* for a whole check, including TLS and the body */
+	long long interval_ms; /* from the start of one check to the next */
+	long long timeout_ms;  /* for a whole check, including TLS and the body */
 	/*
 	 * A result that contradicts the server's state is rechecked after a quarter of this time,
 	 * limited to 20 to 500 ms.
 	 */
-	long long retry_interval;
-	/* after the first round, checks are staggered over this time; 0: over `interval` */
-	long long warmup;
+	long long retry_interval_ms;
+	/* after the first round, checks are staggered over this time; 0: over `interval_ms` */
+	long long warmup_ms;
 	int fall; /* consecutive failures that mark the server down: 1 + retries */
 	int rise; /* consecutive successes that mark the server up again */
 	/* also require `rise` successes before the server is first used */
-	bool alpha;
+	bool needs_rise_at_start;
 
 	bool tls, verify_tls, send_sni;
-	const char *ca_file;  /* CAs for `verify_tls`, and for the chain of `client_cert` */
-	const char *tls_name; /* name for SNI and verification */
+	const char *ca_file;	     /* CAs for `verify_tls`, and for the chain of `client_cert` */
+	const char *tls_server_name; /* name for SNI and verification */
 	struct client_certificate client_cert;
 	const char *http_method, *http_version; /* HTTP: GET or HEAD; "1.0", "1.1" */
 	const char *vhost_or_helo;		/* HTTP virtual host, or SMTP HELO name */
@@ -80,20 +80,20 @@ struct check {
 	/* UDP: `request` and `reply_pattern` are hexadecimal; ?? in `reply_pattern` matches any byte */
 	bool hex_payload;
 	bool require_reply;    /* UDP: no reply counts as a failure */
-	bool no_line_ending;   /* TEXT: send the request without appending a line ending */
+	bool omit_line_ending; /* TEXT: send the request without appending a line ending */
 	bool use_tcp;	       /* use TCP for a protocol that defaults to UDP */
 	bool follow_redirects; /* HTTP: follow redirects; one to another host counts as healthy */
 	const char *login, *password, *database;
 	const char *radius_secret; /* RADIUS: shared secret */
-	long long lag_limit;	   /* MySQL: maximum replication lag; -1: no limit */
+	long long max_lag_ms;	   /* MySQL: maximum replication lag; -1: no limit */
 	int wanted_read_only;	   /* MySQL: required value of read_only (0 or 1); -1: either */
-	bool weight_by_lag; /* MySQL: reduce the weight as the lag grows, to 1 at lag_limit */
-	enum external_check_style command_style;
+	bool weight_by_lag; /* MySQL: reduce the weight as the lag grows, to 1 at max_lag_ms */
+	enum external_check_style external_style;
 	const char *const *command; /* argv, ends with NULL */
 	const char *run_as_user;    /* user that runs the external program, or NULL */
 };
 
-static inline const char *check_password_or_empty(const struct check *check)
+static inline const char *check_password_or_empty(const struct lb_check *check)
 {
 	return check->password ? check->password : "";
 }

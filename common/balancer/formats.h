@@ -12,13 +12,13 @@
  */
 #pragma once
 
-struct reader;
+struct config_reader;
 
 /* Parse `text`, the contents of reader->file. Return 0, -EINVAL with the fault set, or -ENOMEM. */
-int keepalived_read(struct reader *reader, const char *text);
-int ldirectord_read(struct reader *reader, const char *text);
+int keepalived_read(struct config_reader *reader, const char *text);
+int ldirectord_read(struct config_reader *reader, const char *text);
 
-#define NOTE_USE_NOTIFY "use the notify parameter to run a program on every change"
+#define NOTE_USE_NOTIFY_PARAM "use the notify parameter to run a program on every change"
 
 enum keyword_support {
 	KEYWORD_SUPPORTED,
@@ -37,5 +37,5 @@ struct keyword_doc {
 typedef void (*keyword_visitor)(const struct keyword_doc *keyword, void *data);
 
 /* Both functions call visit() for every keyword, block by block, for the documentation. */
-void keepalived_keywords(keyword_visitor visit, void *data);
-void ldirectord_keywords(keyword_visitor visit, void *data);
+void keepalived_visit_keywords(keyword_visitor visit, void *data);
+void ldirectord_visit_keywords(keyword_visitor visit, void *data);

@@ -17,9 +17,9 @@ static int read_lvs_timeouts(struct parser *p, const struct keepalived_line *lin
 	for (size_t i = 1; i < line->word_count; i += 2) {
 		const struct keyword_def word = {.name = line->words[i]};
 		const char *value = line->words[i + 1];
-		long *to = !strcmp(word.name, "tcp")	? &lb_config->timeout_tcp :
-			   !strcmp(word.name, "tcpfin") ? &lb_config->timeout_fin :
-			   !strcmp(word.name, "udp")	? &lb_config->timeout_udp :
+		long *to = !strcmp(word.name, "tcp")	? &lb_config->timeout_tcp_s :
+			   !strcmp(word.name, "tcpfin") ? &lb_config->timeout_fin_s :
+			   !strcmp(word.name, "udp")	? &lb_config->timeout_udp_s :
 							  NULL;
 		long long seconds;
 
@@ -59,25 +59,25 @@ static const struct keyword_def global_keywords[] = {
 	{"lvs_flush_onstop", .read_line = warn_and_skip, .note = NOTE_LVS_FLUSH},
 	{"lvs_sync_daemon", .read_line = warn_and_skip,
 	 .note = "use the resource's sync_* parameters"},
-	{"lvs_notify_fifo", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY},
-	{"lvs_notify_fifo_script", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY},
-	{"rs_init_notifies", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY},
+	{"lvs_notify_fifo", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
+	{"lvs_notify_fifo_script", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
+	{"rs_init_notifies", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
 	SKIPPED_KEYWORD("checker_log_all_failures", "quorate-ipvs status shows failed checks"),
 	SKIPPED_KEYWORD("nftables_ipvs", NOTE_SERVER_GROUPS),
 	SKIPPED_KEYWORD("nftables_ipvs_priority", NOTE_SERVER_GROUPS),
 	SKIPPED_KEYWORD("nftables_ipvs_start_fwmark", NOTE_SERVER_GROUPS),
-	SKIPPED_KEYWORD("notification_email", NOTE_USE_NOTIFY),
-	SKIPPED_KEYWORD("notification_email_from", NOTE_USE_NOTIFY),
-	SKIPPED_KEYWORD("smtp_server", NOTE_USE_NOTIFY),
-	SKIPPED_KEYWORD("smtp_helo_name", NOTE_USE_NOTIFY),
-	SKIPPED_KEYWORD("smtp_connect_timeout", NOTE_USE_NOTIFY),
-	SKIPPED_KEYWORD("smtp_alert", NOTE_USE_NOTIFY),
-	SKIPPED_KEYWORD("smtp_alert_vrrp", NOTE_USE_NOTIFY),
-	SKIPPED_KEYWORD("smtp_alert_checker", NOTE_USE_NOTIFY),
-	SKIPPED_KEYWORD("no_checker_emails", NOTE_USE_NOTIFY),
-	SKIPPED_KEYWORD("no_email_faults", NOTE_USE_NOTIFY),
-	SKIPPED_KEYWORD("notify_fifo", NOTE_USE_NOTIFY),
-	SKIPPED_KEYWORD("notify_fifo_script", NOTE_USE_NOTIFY),
+	SKIPPED_KEYWORD("notification_email", NOTE_USE_NOTIFY_PARAM),
+	SKIPPED_KEYWORD("notification_email_from", NOTE_USE_NOTIFY_PARAM),
+	SKIPPED_KEYWORD("smtp_server", NOTE_USE_NOTIFY_PARAM),
+	SKIPPED_KEYWORD("smtp_helo_name", NOTE_USE_NOTIFY_PARAM),
+	SKIPPED_KEYWORD("smtp_connect_timeout", NOTE_USE_NOTIFY_PARAM),
+	SKIPPED_KEYWORD("smtp_alert", NOTE_USE_NOTIFY_PARAM),
+	SKIPPED_KEYWORD("smtp_alert_vrrp", NOTE_USE_NOTIFY_PARAM),
+	SKIPPED_KEYWORD("smtp_alert_checker", NOTE_USE_NOTIFY_PARAM),
+	SKIPPED_KEYWORD("no_checker_emails", NOTE_USE_NOTIFY_PARAM),
+	SKIPPED_KEYWORD("no_email_faults", NOTE_USE_NOTIFY_PARAM),
+	SKIPPED_KEYWORD("notify_fifo", NOTE_USE_NOTIFY_PARAM),
+	SKIPPED_KEYWORD("notify_fifo_script", NOTE_USE_NOTIFY_PARAM),
 	SKIPPED_KEYWORD("snmp_socket", NOTE_SNMP),
 	SKIPPED_KEYWORD("enable_traps", NOTE_SNMP),
 	SKIPPED_KEYWORD("enable_snmp_vrrp", NOTE_SNMP),
@@ -251,7 +251,7 @@ static const struct keyword_def ssl_keywords[] = {
 
 static const struct block_type ssl_block_type = {"SSL", {ssl_keywords}};
 
-static const struct keyword_def top_level_keys[] = {
+static const struct keyword_def top_level_keywords[] = {
 	{"global_defs", .child_block = &global_defs_block_type},
 	{"virtual_server", .read_line = read_virtual_server},
 	{"virtual_server_group", .read_line = read_server_group},
@@ -282,7 +282,7 @@ static const struct keyword_def top_level_keys[] = {
 	{.name = NULL},
 };
 
-static const struct block_type top_level_block_type = {NULL, {top_level_keys}};
+static const struct block_type top_level_block_type = {NULL, {top_level_keywords}};
 
 const struct block_type *const all_block_types[] = {&top_level_block_type,
 						    &global_defs_block_type,
@@ -303,13 +303,13 @@ const struct block_type *const all_block_types[] = {&top_level_block_type,
 						    &check_block_types[BLOCK_FILE_CHECK],
 						    NULL};
 
-int keepalived_read(struct reader *reader, const char *text)
+int keepalived_read(struct config_reader *reader, const char *text)
 {
 	struct global_options globals = {.script_user = NULL};
 	struct parser p = {.reader = reader, .globals = &globals};
 	int r = keepalived_lines_read(reader, text, &p.lines);
 
-	reader->lb_config->files_read = p.lines.files;
+	reader->lb_config->files_read = p.lines.autoreload_paths;
 	if (!r)
 		r = parse_block_body(&p, &top_level_block_type);
 	return r ? r : keepalived_build_services(&p);

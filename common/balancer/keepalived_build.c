@@ -49,7 +49,7 @@ static const char *pad_reply_pattern(const struct check_block *from)
  * Implements FILE_CHECK as an external check: the file's value times the factor is added to the
  * weight. With factor 0, any value except 0 marks the server down; with -0 (reverse), only 0 does.
  */
-static int build_file_check(const struct check_block *from, int weight, struct check *check)
+static int build_file_check(const struct check_block *from, int weight, struct lb_check *check)
 {
 	static const char script[] =
 		"n=0; [ ! -r \"$1\" ] || read -r n rest <\"$1\"; "
@@ -59,21 +59,22 @@ static int build_file_check(const struct check_block *from, int weight, struct c
 		"[ $n -ge 0 ] || n=0; [ $n -le 253 ] || n=253; exit $((n + 2))";
 	const char *base_weight = pool_format(from->position.lb_config, "%d", weight);
 	const char *argv[] = {
-		"/bin/sh",	     "-c",	  script, "track_file", from->tracked_path,
+		"/bin/sh",	     "-c",	  script, "track_file", from->track_file_path,
 		from->weight_factor, base_weight, NULL};
 
 	check->command = pool_memdup(from->position.lb_config, argv, sizeof(argv));
-	check->command_style = EXTERNAL_MISC_DYNAMIC;
-	check->interval = TRACK_FILE_POLL_MS;
-	check->warmup = 0;
-	check->retry_interval = TRACK_FILE_POLL_MS;
-	check->timeout = 5000;
+	check->external_style = EXTERNAL_MISC_DYNAMIC;
+	check->interval_ms = TRACK_FILE_POLL_MS;
+	check->warmup_ms = 0;
+	check->retry_interval_ms = TRACK_FILE_POLL_MS;
+	check->timeout_ms = 5000;
 	check->fall = 1;
 	return base_weight && check->command ? 0 : -ENOMEM;
 }
 
-static void apply_connect_options(const struct check *connection, const struct real_server *server,
-				  const struct virtual_server *virtual, struct check *check)
+static void apply_connect_options(const struct lb_check *connection,
+				  const struct real_server *server,
+				  const struct virtual_server *virtual, struct lb_check *check)
 {
 	check->address = connection->address;
 	check->port = connection->port;
@@ -81,32 +82,34 @@ static void apply_connect_options(const struct check *connection, const struct r
 	check->bind_port = connection->bind_port;
 	check->bind_interface = connection->bind_interface;
 	check->fwmark = connection->fwmark;
-	check->timeout = inherited_value(connection->timeout, server->inherited.connect_timeout,
-					 virtual->inherited.connect_timeout, 5000);
+	check->timeout_ms = inherited_value(connection->timeout_ms,
+					    server->inherited.connect_timeout_ms,
+					    virtual->inherited.connect_timeout_ms, 5000);
 }
 
 static int build_check(const struct check_block *from, const struct real_server *server,
-		       const struct virtual_server *virtual, struct check *check)
+		       const struct virtual_server *virtual, struct lb_check *check)
 {
 	const struct inherited_options *c = &from->inherited, *s = &server->inherited,
 				       *v = &virtual->inherited;
 	const long long retry =
 		inherited_value(c->retry, s->retry, v->retry, from->default_retries);
 	const long long interval =
-		inherited_value(c->delay_loop, s->delay_loop, v->delay_loop, 60000);
+		inherited_value(c->delay_loop_ms, s->delay_loop_ms, v->delay_loop_ms, 60000);
 
 	*check = from->config;
-	check->interval = MAX(interval, CHECK_INTERVAL_MIN_MS);
-	check->retry_interval = inherited_value(c->delay_before_retry, s->delay_before_retry,
-						v->delay_before_retry,
-						from->default_retry_delay ?: check->interval);
-	check->warmup = inherited_value(c->warmup, s->warmup, v->warmup, check->interval);
+	check->interval_ms = MAX(interval, CHECK_INTERVAL_MIN_MS);
+	check->retry_interval_ms = inherited_value(
+		c->delay_before_retry_ms, s->delay_before_retry_ms, v->delay_before_retry_ms,
+		from->default_retry_delay_ms ?: check->interval_ms);
+	check->warmup_ms =
+		inherited_value(c->warmup_ms, s->warmup_ms, v->warmup_ms, check->interval_ms);
 	check->fall = 1 + (int)MIN(retry, 1000000);
 	check->reply_pattern = pad_reply_pattern(from);
 	apply_connect_options(&from->config, server, virtual, check);
 	if (check_kind_has_trait(check->kind, TRAIT_MULTIPLE_URLS)) {
 		check->vhost_or_helo = c->virtualhost ?: s->virtualhost ?: v->virtualhost;
-		check->tls_name = check->tls_name ?: check->vhost_or_helo;
+		check->tls_server_name = check->tls_server_name ?: check->vhost_or_helo;
 	}
 	if (check->tls) {
 		check->client_cert = virtual->globals->client_cert;
@@ -114,34 +117,35 @@ static int build_check(const struct check_block *from, const struct real_server 
 	}
 	if (check->command && !check->run_as_user)
 		check->run_as_user = virtual->globals->script_user;
-	if (from->tracked_path)
+	if (from->track_file_path)
 		return build_file_check(from, server->config.ipvs.weight, check);
 	if (check_kind_has_trait(check->kind, TRAIT_NEEDS_COMMAND))
-		check->timeout = from->misc_timeout ? from->misc_timeout * 1000 :
-						      inherited_value(v->delay_loop, VALUE_UNSET,
-								      VALUE_UNSET, 60000);
+		check->timeout_ms =
+			from->misc_timeout_s ?
+				from->misc_timeout_s * 1000 :
+				inherited_value(v->delay_loop_ms, VALUE_UNSET, VALUE_UNSET, 60000);
 	return 0;
 }
 
 static bool targets_real_server(const struct check_block *from)
 {
-	const struct check *connection = &from->config;
+	const struct lb_check *connection = &from->config;
 
 	return !from->smtp_host_count || connection->address.family || connection->port ||
 	       connection->bind_address.family || connection->bind_port ||
 	       connection->bind_interface || connection->fwmark ||
-	       connection->timeout != VALUE_UNSET;
+	       connection->timeout_ms != VALUE_UNSET;
 }
 
 /* Adds the check to the configuration's server, once for each address to be checked. */
 static int add_checks(const struct check_block *from, const struct real_server *server,
 		      const struct virtual_server *virtual, struct lb_server *to)
 {
-	struct check check;
+	struct lb_check check;
 	int r = build_check(from, server, virtual, &check);
 
-	to->alpha |= inherited_value(from->inherited.alpha, server->inherited.alpha,
-				     virtual->inherited.alpha, 0) == 1;
+	to->needs_rise_at_start |= inherited_value(from->inherited.alpha, server->inherited.alpha,
+						   virtual->inherited.alpha, 0) == 1;
 	if (!r && targets_real_server(from))
 		r = reader_add_check(&from->position, to, &check);
 	for (size_t i = 0; !r && i < from->smtp_host_count; i++) {
@@ -161,30 +165,30 @@ static int add_checks(const struct check_block *from, const struct real_server *
 struct service_build {
 	const struct virtual_server *virtual_server;
 	struct lb_service *service;
-	bool first_of_group; /* warn about the servers only for the first service */
+	bool is_first_service; /* warn about the servers only for the first service */
 };
 
 static void copy_forwarding(const struct ipvs_server *method, struct ipvs_server *server)
 {
-	server->forward = method->forward;
+	server->forward_method = method->forward_method;
 	server->tunnel_type = method->tunnel_type;
 	server->tunnel_port = method->tunnel_port;
 	server->tunnel_flags = method->tunnel_flags;
 }
 
-static bool family_matches(const struct service_build *build, const struct reader *at,
+static bool family_matches(const struct service_build *build, const struct config_reader *at,
 			   const struct lb_server *server)
 {
 	char text[INET_TEXT_MAX];
 
-	if (server->host_name || server->ipvs.forward == IPVS_TUNNEL ||
+	if (server->host_name || server->ipvs.forward_method == IPVS_TUNNEL ||
 	    server->ipvs.address.family == build->service->ipvs.key.family)
 		return true;
-	if (build->first_of_group)
+	if (build->is_first_service)
 		reader_warn(
 			at,
 			"%s is ignored: its address family differs from the service's, which requires lb_kind TUN",
-			inet_host_text(&server->ipvs.address, text));
+			inet_text_no_prefix(&server->ipvs.address, text));
 	return false;
 }
 
@@ -202,7 +206,7 @@ static int add_real_server(const struct service_build *build, const struct real_
 	if (!family_matches(build, &from->position, &server))
 		return 0;
 	if (s->lower_threshold > s->upper_threshold) {
-		if (build->first_of_group)
+		if (build->is_first_service)
 			reader_warn(
 				&from->position,
 				"lthreshold %u is ignored: the kernel requires it to be below uthreshold",
@@ -217,7 +221,7 @@ static int add_real_server(const struct service_build *build, const struct real_
 		if (!to)
 			return -ENOMEM;
 		*to = server;
-	} else if (build->first_of_group) {
+	} else if (build->is_first_service) {
 		reader_warn(
 			&from->position,
 			"duplicate real_server: using the first one's weight and forwarding method, and the checks of both");
@@ -276,11 +280,11 @@ static int add_service(struct service_build *build, const struct ipvs_key *key)
 		/* It was just added, so it is not indexed yet. */
 		lb_config->service_count--;
 	}
-	build->first_of_group = false;
+	build->is_first_service = false;
 	return r;
 }
 
-static int fwmark_family(const struct virtual_server *virtual)
+static int fwmark_address_family(const struct virtual_server *virtual)
 {
 	for (size_t i = 0; !virtual->family && i < virtual->server_count; i++)
 		if (virtual->servers[i].config.ipvs.address.family)
@@ -300,16 +304,16 @@ static void apply_weights_and_quorum(struct virtual_server *virtual)
 			server->config.ipvs.weight = (int)virtual->default_weight;
 		sum += server->config.ipvs.weight;
 	}
-	if (service->quorum > sum && service->quorum > 1) {
+	if (service->quorum_weight > sum && service->quorum_weight > 1) {
 		reader_warn(&virtual->position,
 			    "quorum %d exceeds the total weight of the real servers: using %lld",
-			    service->quorum, sum);
-		service->quorum = sum ? (int)sum : 1;
+			    service->quorum_weight, sum);
+		service->quorum_weight = sum ? (int)sum : 1;
 	}
-	if (service->hysteresis >= service->quorum) {
+	if (service->hysteresis >= service->quorum_weight) {
 		reader_warn(&virtual->position, "hysteresis %d must be below quorum: using %d",
-			    service->hysteresis, service->quorum - 1);
-		service->hysteresis = service->quorum - 1;
+			    service->hysteresis, service->quorum_weight - 1);
+		service->hysteresis = service->quorum_weight - 1;
 	}
 }
 
@@ -357,7 +361,7 @@ static const struct virtual_server_group *find_group(const struct parser *p,
 static int build_virtual_server(struct parser *p, struct virtual_server *virtual)
 {
 	struct ipvs_service *s = &virtual->config.ipvs;
-	struct service_build build = {.virtual_server = virtual, .first_of_group = true};
+	struct service_build build = {.virtual_server = virtual, .is_first_service = true};
 	const struct virtual_server_group *group = virtual->group_name ? find_group(p, virtual) :
 									 NULL;
 	const struct ipvs_key own = s->key, *keys = group ? group->service_keys : &own;
@@ -389,7 +393,7 @@ static int build_virtual_server(struct parser *p, struct virtual_server *virtual
 
 		key.protocol = key.fwmark ? 0 : s->key.protocol;
 		if (!key.family)
-			key.family = fwmark_family(virtual);
+			key.family = fwmark_address_family(virtual);
 		r = add_service(&build, &key);
 	}
 	return r;

@@ -121,7 +121,7 @@ static const struct keyword_def url_keywords[] = {
 	{"virtualhost", "inherited from the check", .read_line = read_string_value,
 	 FIELD_OF(url, host_header)},
 	{"regex", "none", .read_line = read_regex},
-	{"regex_no_match", "off", .read_line = read_flag, FIELD_OF(url, must_not_match)},
+	{"regex_no_match", "off", .read_line = enable_flag, FIELD_OF(url, negate_body_regex)},
 	{"regex_options", "none", .read_line = read_regex_options},
 	{"regex_min_offset", "0", NUMBER_FIELD(regex, min_offset, 0, REGEX_OFFSET_MAX)},
 	{"regex_max_offset", "any", NUMBER_FIELD(regex, max_offset, 0, REGEX_OFFSET_MAX)},
@@ -142,7 +142,7 @@ static int build_url_pattern(struct parser *p)
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	if (!regex->pattern) {
-		p->url->must_not_match = false;
+		p->url->negate_body_regex = false;
 		return 0;
 	}
 	buf_adds(&text, regex->pcre_verbs);
@@ -161,9 +161,9 @@ static int build_url_pattern(struct parser *p)
 
 static int read_url_block(struct parser *p, const struct keepalived_line *line)
 {
-	struct check *check = &p->check->config;
+	struct lb_check *check = &p->check->config;
 	struct url_regex regex = {.max_offset = VALUE_UNSET};
-	const struct reader at = *p->reader;
+	const struct config_reader at = *p->reader;
 	int r;
 
 	if (pool_grow_array(at.lb_config, &check->urls, check->url_count, sizeof(*check->urls)))
@@ -184,7 +184,7 @@ static int read_url_block(struct parser *p, const struct keepalived_line *line)
 
 /* The check blocks ----------------------------------------------------------------------------- */
 
-static int set_address(struct parser *p, const char *value)
+static int set_check_address(struct parser *p, const char *value)
 {
 	struct inet address;
 
@@ -200,9 +200,10 @@ static int set_address(struct parser *p, const char *value)
 
 static const struct keyword_def any_check_keywords[] = {
 	{"retry", INHERITED_DOC_TEXT, NUMBER_FIELD(inherited, retry, 0, UINT32_MAX)},
-	{"delay_before_retry", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, delay_before_retry)},
-	{"warmup", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, warmup)},
-	{"delay_loop", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, delay_loop), .min = 1},
+	{"delay_before_retry", INHERITED_DOC_TEXT,
+	 DURATION_FIELD(inherited, delay_before_retry_ms)},
+	{"warmup", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, warmup_ms)},
+	{"delay_loop", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, delay_loop_ms), .min = 1},
 	{"alpha", INHERITED_DOC_TEXT, .read_line = read_boolean, FIELD_OF(inherited, alpha)},
 	{"log_all_failures", .read_line = skip_silently,
 	 .note = "quorate-ipvs status shows failed checks"},
@@ -210,14 +211,15 @@ static const struct keyword_def any_check_keywords[] = {
 };
 
 static const struct keyword_def connect_keywords[] = {
-	{"connect_ip", "the real server", .set_value = set_address,
+	{"connect_ip", "the real server", .set_value = set_check_address,
 	 FIELD_OF(connect_options, address)},
 	{"connect_port", "the real server's port",
 	 NUMBER_FIELD(connect_options, port, 1, UINT16_MAX)},
-	{"bindto", "any", .set_value = set_address, FIELD_OF(connect_options, bind_address)},
+	{"bindto", "any", .set_value = set_check_address, FIELD_OF(connect_options, bind_address)},
 	{"bind_port", "any", NUMBER_FIELD(connect_options, bind_port, 1, UINT16_MAX)},
 	{"bind_if", "any", .set_value = store_string, FIELD_OF(connect_options, bind_interface)},
-	{"connect_timeout", INHERITED_DOC_TEXT, DURATION_FIELD(connect_options, timeout), .min = 1},
+	{"connect_timeout", INHERITED_DOC_TEXT, DURATION_FIELD(connect_options, timeout_ms),
+	 .min = 1},
 	{"fwmark", "0: none", NUMBER_FIELD(connect_options, fwmark, 0, UINT32_MAX)},
 	{.name = NULL},
 };
@@ -246,7 +248,7 @@ static const struct keyword_def http_keywords[] = {
 	{"http_protocol", "1.0", .read_line = read_http_protocol},
 	{"enable_sni", "off", .read_line = read_boolean, FIELD_OF(check, config.send_sni)},
 	{"sni_name", "virtualhost", .read_line = read_string_value,
-	 FIELD_OF(check, config.tls_name)},
+	 FIELD_OF(check, config.tls_server_name)},
 	{"fast_recovery", .read_line = skip_silently, .note = "all URLs are checked concurrently"},
 	{"tls_compliant", .read_line = skip_silently,
 	 .note = "closing the connection without a TLS shutdown is accepted"},
@@ -259,7 +261,7 @@ static const struct keyword_def http_keywords[] = {
  */
 static int read_smtp_host(struct parser *p, const struct keepalived_line *line)
 {
-	const struct check host = {.timeout = VALUE_UNSET};
+	const struct lb_check host = {.timeout_ms = VALUE_UNSET};
 	struct check_block *check = p->check;
 	int r;
 
@@ -384,8 +386,8 @@ static int read_misc_check_user(struct parser *p, const struct keepalived_line *
 static const struct keyword_def misc_check_keywords[] = {
 	{"misc_path", .read_line = read_misc_path},
 	{"misc_timeout", "virtual_server's delay_loop",
-	 NUMBER_FIELD(check, misc_timeout, 0, 86400)},
-	{"misc_dynamic", "off", .read_line = read_flag, FIELD_OF(check, misc_dynamic)},
+	 NUMBER_FIELD(check, misc_timeout_s, 0, 86400)},
+	{"misc_dynamic", "off", .read_line = enable_flag, FIELD_OF(check, misc_dynamic)},
 	{"user", "script_user, or root", .read_line = read_misc_check_user},
 	{.name = NULL},
 };
@@ -394,11 +396,11 @@ static int set_track_file(struct parser *p, const char *value)
 {
 	for (size_t i = 0; i < p->track_file_count; i++)
 		if (!strcmp(p->track_files[i].name, value)) {
-			p->check->tracked_path = p->track_files[i].path;
+			p->check->track_file_path = p->track_files[i].path;
 			p->check->weight_factor = p->check->weight_factor ?:
 							  p->track_files[i].weight_factor;
 		}
-	if (!p->check->tracked_path)
+	if (!p->check->track_file_path)
 		reader_warn(p->reader, "track_file %.40s is not defined before this line", value);
 	return 0;
 }
@@ -427,7 +429,8 @@ const struct block_type smtp_host_block_type = {"SMTP_CHECK host",
 
 static const struct check_defaults {
 	enum check_kind kind;
-	long long retries, retry_delay; /* number of retries; ms between them (0: delay_loop) */
+	long long retries,
+		retry_delay_ms; /* number of retries; ms between them (0: delay_loop_ms) */
 } check_defaults[CHECK_BLOCK_TYPE_COUNT] = {
 	[BLOCK_HTTP_GET] = {CHECK_HTTP, 1, 3000},
 	[BLOCK_SSL_GET] = {CHECK_HTTP, 1, 3000},
@@ -446,7 +449,7 @@ static int read_check_block(struct parser *p, const struct keepalived_line *line
 		(enum check_block_type)(p->keyword - check_block_keywords);
 	const struct check_defaults *defaults = &check_defaults[type];
 	struct real_server *server = p->server;
-	const struct reader at = *p->reader;
+	const struct config_reader at = *p->reader;
 	const char *missing = NULL;
 	int r;
 
@@ -459,11 +462,11 @@ static int read_check_block(struct parser *p, const struct keepalived_line *line
 		.config = default_health_check(defaults->kind),
 		.inherited = INHERITED_OPTIONS_INIT,
 		.default_retries = defaults->retries,
-		.default_retry_delay = defaults->retry_delay,
+		.default_retry_delay_ms = defaults->retry_delay_ms,
 	};
 	p->connect_options = &p->check->config;
 	p->inherited = &p->check->inherited;
-	p->check->config.timeout = VALUE_UNSET;
+	p->check->config.timeout_ms = VALUE_UNSET;
 	p->check->config.tls = type == BLOCK_SSL_GET;
 	if (type == BLOCK_FILE_CHECK)
 		p->check->inherited.alpha = 0;
@@ -471,13 +474,13 @@ static int read_check_block(struct parser *p, const struct keepalived_line *line
 	p->check->config.allow_empty_answer = type == BLOCK_DNS_CHECK;
 	p->check->config.dns_type = type == BLOCK_DNS_CHECK ? "SOA" : NULL;
 	r = parse_block(p, &check_block_types[type], line);
-	p->check->config.command_style = p->check->misc_dynamic ? EXTERNAL_MISC_DYNAMIC :
-								  EXTERNAL_MISC_CHECK;
+	p->check->config.external_style = p->check->misc_dynamic ? EXTERNAL_MISC_DYNAMIC :
+								   EXTERNAL_MISC_CHECK;
 	if (defaults->kind == CHECK_HTTP && !p->check->config.url_count)
 		missing = "url";
 	else if (type == BLOCK_MISC_CHECK && !p->check->config.command)
 		missing = "misc_path";
-	else if (type == BLOCK_FILE_CHECK && !p->check->tracked_path)
+	else if (type == BLOCK_FILE_CHECK && !p->check->track_file_path)
 		missing = "track_file";
 	if (!r && missing)
 		reader_warn(&at, "%s is ignored, as in keepalived: it has no %s", line->words[0],

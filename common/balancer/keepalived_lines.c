@@ -35,7 +35,7 @@ struct variable {
 };
 
 struct lexer {
-	struct reader *reader;
+	struct config_reader *reader;
 	struct keepalived_lines *lines;
 	int include_depth, expansion_depth;
 	struct stat include_stack[INCLUDE_DEPTH_MAX + 1]; /* the open file at each depth */
@@ -236,8 +236,8 @@ struct word_list {
 	size_t count;
 };
 
-static int add_trimmed_word(const struct reader *at, struct word_list *words, const char *text,
-			    size_t length)
+static int add_trimmed_word(const struct config_reader *at, struct word_list *words,
+			    const char *text, size_t length)
 {
 	while (length && strchr(" \t", text[length - 1]))
 		length--;
@@ -246,7 +246,8 @@ static int add_trimmed_word(const struct reader *at, struct word_list *words, co
 }
 
 /* Parses one value or a set such as {A, B}, and advances *text past it. */
-static int parse_lst_tuple(const struct reader *at, const char **text, struct word_list *words)
+static int parse_lst_tuple(const struct config_reader *at, const char **text,
+			   struct word_list *words)
 {
 	const bool set = **text == '{';
 	size_t length;
@@ -267,7 +268,7 @@ static int parse_lst_tuple(const struct reader *at, const char **text, struct wo
 }
 
 /* Generates the values of ~SEQ: "TO", "FROM, TO" or "FROM, STEP, TO". */
-static int parse_seq_values(const struct reader *at, const char **text, bool hex,
+static int parse_seq_values(const struct config_reader *at, const char **text, bool hex,
 			    struct word_list *values)
 {
 	long numbers[3] = {0, 0, 0}, from, step, to;
@@ -296,7 +297,7 @@ static int parse_seq_values(const struct reader *at, const char **text, bool hex
 }
 
 /* Parses the values of ~LST, and pads each set to the number of names. */
-static int parse_lst_values(const struct reader *at, const char **text, size_t name_count,
+static int parse_lst_values(const struct config_reader *at, const char **text, size_t name_count,
 			    struct word_list *values)
 {
 	int r = 0;
@@ -317,8 +318,8 @@ static int parse_lst_values(const struct reader *at, const char **text, size_t n
 /* Includes, lines and words -------------------------------------------------------------------- */
 
 /* Includes and expansions recurse into these. */
-static int process_text(struct lexer *lexer, const char *text);
-static int process_line(struct lexer *lexer, const char *line);
+static int lex_file_text(struct lexer *lexer, const char *text);
+static int lex_line(struct lexer *lexer, const char *line);
 
 /* Makes an exceeded limit fatal, because every following line would only hit it again. */
 static int make_error_fatal(int r)
@@ -330,11 +331,12 @@ static int add_autoreload_path(struct lexer *lexer, const char *path)
 {
 	struct keepalived_lines *lines = lexer->lines;
 
-	if (lines->file_count == INCLUDED_FILES_MAX)
+	if (lines->autoreload_path_count == INCLUDED_FILES_MAX)
 		return make_error_fatal(
 			reader_error(lexer->reader, "the configuration includes more than %d files",
 				     INCLUDED_FILES_MAX));
-	return pool_list_add(lexer->reader->lb_config, &lines->files, &lines->file_count, path);
+	return pool_list_add(lexer->reader->lb_config, &lines->autoreload_paths,
+			     &lines->autoreload_path_count, path);
 }
 
 /* Only a warning, because keepalived also continues without the file. Returns 0 or -ENOMEM. */
@@ -367,7 +369,7 @@ static int define_pwd(struct lexer *lexer)
 static int include_file(struct lexer *lexer, const char *path)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	struct reader before = *lexer->reader;
+	struct config_reader before = *lexer->reader;
 	struct stat *st = &lexer->include_stack[lexer->include_depth];
 	char reason[FILE_ERROR_TEXT_MAX];
 	int r;
@@ -402,7 +404,7 @@ static int include_file(struct lexer *lexer, const char *path)
 		return -ENOMEM;
 	r = add_autoreload_path(lexer, lexer->reader->file);
 	if (!r)
-		r = process_text(lexer, text.data);
+		r = lex_file_text(lexer, text.data);
 	if (r)
 		return r;
 	*lexer->reader = before;
@@ -425,7 +427,7 @@ static int watch_pattern_directory(struct lexer *lexer, const char *path)
 }
 
 /* Returns whether the path is a wildcard pattern for the files of a readable directory. */
-static bool glob_may_match_nothing(const struct lexer *lexer, const char *path)
+static bool is_glob_in_readable_dir(const struct lexer *lexer, const char *path)
 {
 	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
 	const char *directory =
@@ -460,7 +462,7 @@ static int include_pattern(struct lexer *lexer, const char *pattern, bool strict
 		if (pattern[0] == '"')
 			return warn_missing_include(lexer, path,
 						    "no such file (write the name without quotes)");
-		if (!glob_may_match_nothing(lexer, path))
+		if (!is_glob_in_readable_dir(lexer, path))
 			return warn_missing_include(lexer, path, "no such file");
 		reader_warn(lexer->reader, "cannot include '%.160s': no file matches", path);
 		return 0;
@@ -484,7 +486,7 @@ static int add_line(struct lexer *lexer, struct keepalived_line line)
 }
 
 /* Splits text into words at whitespace and double quotes. Quoted words may contain whitespace. */
-static int split_words(struct lexer *lexer, const char *text, size_t length)
+static int add_line_from_text(struct lexer *lexer, const char *text, size_t length)
 {
 	struct lb_config *lb_config = lexer->reader->lb_config;
 	struct keepalived_line line = {.text = pool_strndup(lb_config, text, length)};
@@ -548,7 +550,7 @@ static int split_at_braces(struct lexer *lexer, const char *line)
 		const size_t length = length_to_brace(line);
 
 		if (length)
-			r = split_words(lexer, line, length);
+			r = add_line_from_text(lexer, line, length);
 		line += length;
 		if (!r && *line)
 			r = add_brace(lexer, *line++);
@@ -591,7 +593,7 @@ static bool strip_line(char *line)
  * 2}, {3, 4}) TEXT". References in the parentheses are expanded once, and those in the text on
  * every iteration.
  */
-static int process_seq_or_lst(struct lexer *lexer, const char *line)
+static int expand_seq_or_lst(struct lexer *lexer, const char *line)
 {
 	struct word_list names = {.count = 0}, values = {.count = 0};
 	const bool list = !strncmp(line, "~LST", 4);
@@ -631,12 +633,12 @@ static int process_seq_or_lst(struct lexer *lexer, const char *line)
 		for (size_t i = 0; !r && i < name_count; i++)
 			r = define_variable(lexer, names.items[i], values.items[first + i]);
 		if (!r)
-			r = process_line(lexer, text);
+			r = lex_line(lexer, text);
 	}
 	return r;
 }
 
-static int process_expanded_text(struct lexer *lexer, const char *lines)
+static int lex_expanded_text(struct lexer *lexer, const char *lines)
 {
 	int r = 0;
 
@@ -647,7 +649,7 @@ static int process_expanded_text(struct lexer *lexer, const char *lines)
 		if (!line)
 			return -ENOMEM;
 		(void)strip_line(line);
-		r = process_line(lexer, line);
+		r = lex_line(lexer, line);
 		lines += length + (lines[length] == '\n');
 	}
 	return r;
@@ -668,10 +670,10 @@ static int expand_or_split_line(struct lexer *lexer, const char *line)
 	if (r)
 		return r < 0 ? r : 0;
 	if (!strncmp(line, "~SEQ", 4) || !strncmp(line, "~LST", 4))
-		return process_seq_or_lst(lexer, line);
+		return expand_seq_or_lst(lexer, line);
 	r = expand_references(lexer, line, &expanded);
 	if (r)
-		return r < 0 ? r : process_expanded_text(lexer, expanded.data);
+		return r < 0 ? r : lex_expanded_text(lexer, expanded.data);
 	if (strncmp(line, "include", 7) != 0)
 		return split_at_braces(lexer, line);
 	strict = line[7] && strchr("rmwba", line[7]); /* includer, includem and so on */
@@ -681,7 +683,7 @@ static int expand_or_split_line(struct lexer *lexer, const char *line)
 	return include_pattern(lexer, pattern + strspn(pattern, " \t"), strict);
 }
 
-static int process_line(struct lexer *lexer, const char *line)
+static int lex_line(struct lexer *lexer, const char *line)
 {
 	int r;
 
@@ -700,7 +702,7 @@ static int process_line(struct lexer *lexer, const char *line)
 	return r;
 }
 
-static int process_raw_line(struct lexer *lexer, char *raw)
+static int lex_raw_line(struct lexer *lexer, char *raw)
 {
 	const bool blank = !raw[strspn(raw, " \t")], continues = strip_line(raw);
 	const char *line = raw;
@@ -720,10 +722,10 @@ static int process_raw_line(struct lexer *lexer, char *raw)
 		reader_warn(
 			lexer->reader,
 			"the trailing \\ is ignored: only definitions can continue on the next line");
-	return process_line(lexer, line);
+	return lex_line(lexer, line);
 }
 
-static int process_text(struct lexer *lexer, const char *text)
+static int lex_file_text(struct lexer *lexer, const char *text)
 {
 	const int expansion_depth = lexer->expansion_depth;
 	int r = define_pwd(lexer);
@@ -737,7 +739,7 @@ static int process_text(struct lexer *lexer, const char *text)
 
 		if (!line)
 			return -ENOMEM;
-		r = reader_continue_after_error(lexer->reader, process_raw_line(lexer, line));
+		r = reader_continue_after_error(lexer->reader, lex_raw_line(lexer, line));
 		text += length;
 		text += text[0] == '\r' && text[1] == '\n' ? 2 : *text != '\0';
 	}
@@ -745,7 +747,7 @@ static int process_text(struct lexer *lexer, const char *text)
 	return r;
 }
 
-int keepalived_lines_read(struct reader *reader, const char *text,
+int keepalived_lines_read(struct config_reader *reader, const char *text,
 			  struct keepalived_lines *ret_lines)
 {
 	struct lexer lexer = {.reader = reader, .lines = ret_lines};
@@ -765,7 +767,7 @@ int keepalived_lines_read(struct reader *reader, const char *text,
 		return -ENOMEM;
 	r = add_autoreload_path(&lexer, reader->file);
 	if (!r)
-		r = process_text(&lexer, text);
+		r = lex_file_text(&lexer, text);
 	return r == -E2BIG ? -EINVAL : r;
 }
 

@@ -30,14 +30,14 @@ struct keepalived_line {
 struct keepalived_lines {
 	struct keepalived_line *items; /* owned by the configuration */
 	size_t count;
-	const char **files; /* files read, NULL-terminated */
-	size_t file_count;
+	const char **autoreload_paths; /* files read, NULL-terminated */
+	size_t autoreload_path_count;
 	const char **missing_include_warnings;
 	size_t missing_include_count;
 };
 
 /* Parses `text`, the contents of reader->file, and its includes. Returns 0, -EINVAL or -ENOMEM. */
-int keepalived_lines_read(struct reader *reader, const char *text,
+int keepalived_lines_read(struct config_reader *reader, const char *text,
 			  struct keepalived_lines *ret_lines);
 
 /*

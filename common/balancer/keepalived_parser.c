@@ -23,7 +23,7 @@ void *keyword_field(const struct parser *p)
 {
 	char *object;
 
-	memcpy(&object, (const char *)p + p->keyword->parser_member_offset, sizeof(object));
+	memcpy(&object, (const char *)p + p->keyword->object_pointer_offset, sizeof(object));
 	return object + p->keyword->field_offset;
 }
 
@@ -162,7 +162,7 @@ int read_boolean(struct parser *p, const struct keepalived_line *line)
 	return 0;
 }
 
-int read_flag(struct parser *p, const struct keepalived_line *line)
+int enable_flag(struct parser *p, const struct keepalived_line *line)
 {
 	store_integer(p, true);
 	return 0;
@@ -385,7 +385,7 @@ static int parse_line(struct parser *p, const struct keepalived_line *line)
 int parse_block_body(struct parser *p, const struct block_type *type)
 {
 	const struct open_block level = {.type = type, .parent = p->open_block};
-	const struct reader begin = *p->reader;
+	const struct config_reader begin = *p->reader;
 	const struct keepalived_line *line;
 	int r = 0;
 
@@ -457,7 +457,7 @@ int skip_silently(struct parser *p, const struct keepalived_line *line)
 	return 0;
 }
 
-void keepalived_keywords(keyword_visitor visit, void *data)
+void keepalived_visit_keywords(keyword_visitor visit, void *data)
 {
 	for (const struct block_type *const *type = all_block_types; *type; type++)
 		for (const struct keyword_def *const *keys = (*type)->keyword_tables; *keys; keys++)

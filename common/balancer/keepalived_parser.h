@@ -29,14 +29,14 @@ struct keyword_def {
 	value_handler *set_value;
 	line_handler *read_line;
 	const struct block_type *child_block; /* instead of a handler: the block that it opens */
-	size_t parser_member_offset, field_offset, field_size; /* the field to set; see FIELD_OF */
+	size_t object_pointer_offset, field_offset, field_size; /* the field to set; see FIELD_OF */
 	long long min, max; /* of a number; a duration has only a minimum, in ms */
 	const char *note;   /* for a keyword without effect: the reason; otherwise NULL */
 };
 
 /* In a row of a table: names the field p->pointer->member, which keyword_field() then returns. */
 #define FIELD_OF(pointer, member)                                                                  \
-	.parser_member_offset = offsetof(struct parser, pointer),                                  \
+	.object_pointer_offset = offsetof(struct parser, pointer),                                 \
 	.field_offset = offsetof(__typeof__(*((struct parser *)NULL)->pointer), member),           \
 	.field_size = sizeof(((struct parser *)NULL)->pointer->member)
 #define NUMBER_FIELD(pointer, member, lowest, highest)                                             \
@@ -69,7 +69,8 @@ enum check_block_type {
 };
 
 struct inherited_options {
-	long long delay_loop, connect_timeout, delay_before_retry, warmup; /* ms or VALUE_UNSET */
+	long long delay_loop_ms, connect_timeout_ms, delay_before_retry_ms,
+		warmup_ms; /* ms or VALUE_UNSET */
 	long long retry;
 	const char *virtualhost;
 	int alpha, inhibit_on_failure; /* 0, 1 or VALUE_UNSET */
@@ -80,22 +81,22 @@ struct inherited_options {
 				    VALUE_UNSET, NULL, VALUE_UNSET, VALUE_UNSET})
 
 struct check_block {
-	struct reader position;
-	struct check config; /* its timeout may be VALUE_UNSET */
+	struct config_reader position;
+	struct lb_check config; /* its timeout may be VALUE_UNSET */
 	struct inherited_options inherited;
-	struct check
+	struct lb_check
 		*smtp_hosts; /* SMTP_CHECK's host blocks; only the connection fields are used */
 	size_t smtp_host_count;
 	long long default_retries;
-	long long default_retry_delay; /* ms before a retry; 0: delay_loop */
-	long long misc_timeout;	       /* seconds; 0: the service's delay_loop */
+	long long default_retry_delay_ms; /* ms before a retry; 0: delay_loop_ms */
+	long long misc_timeout_s;	  /* seconds; 0: the service's delay_loop_ms */
 	bool misc_dynamic;
-	long long min_reply_length;		  /* UDP_CHECK, in bytes */
-	const char *tracked_path, *weight_factor; /* of a FILE_CHECK */
+	long long min_reply_length;		     /* UDP_CHECK, in bytes */
+	const char *track_file_path, *weight_factor; /* of a FILE_CHECK */
 };
 
 struct real_server {
-	struct reader position;
+	struct config_reader position;
 	struct lb_server config; /* still without checks; its weight may be VALUE_UNSET */
 	struct inherited_options inherited;
 	bool has_lvs_method; /* the block sets its own forwarding method */
@@ -104,7 +105,7 @@ struct real_server {
 };
 
 struct virtual_server {
-	struct reader position; /* position of its first line */
+	struct config_reader position; /* position of its first line */
 	struct lb_service config;
 	const char *group_name;	       /* may be NULL */
 	int family;		       /* 0: derived from the servers */
@@ -146,7 +147,7 @@ struct global_options {
 
 /* virtual_server, server, check and the like point to the blocks that are open. */
 struct parser {
-	struct reader *reader; /* the current file and line */
+	struct config_reader *reader; /* the current file and line */
 	struct keepalived_lines lines;
 	size_t next_line_index;
 	const struct keyword_def *keyword; /* of the current line */
@@ -155,7 +156,7 @@ struct parser {
 	size_t virtual_server_count;
 	struct real_server *server;
 	struct check_block *check;
-	struct check *connect_options; /* the check itself, or one of its host blocks */
+	struct lb_check *connect_options; /* the check itself, or one of its host blocks */
 	struct check_url *url;
 	struct url_regex *regex;
 	struct inherited_options *inherited; /* of the innermost open block */
@@ -167,7 +168,7 @@ struct parser {
 	size_t real_server_total;
 	/* why a virtual_server was ignored; reported as an error if no service remains */
 	char bad_service_reason[200];
-	struct reader bad_service_position;
+	struct config_reader bad_service_position;
 };
 
 void *keyword_field(const struct parser *p);
@@ -177,7 +178,7 @@ value_handler store_number, store_string;
 value_handler store_duration;	/* fractional seconds to milliseconds, capped at one day */
 line_handler read_string_value; /* a missing value is only a warning, as in keepalived */
 line_handler read_boolean;	/* true, on, yes or no value; false, off or no */
-line_handler read_flag; /* always enables its option, even if a value such as "off" follows */
+line_handler enable_flag; /* always enables its option, even if a value such as "off" follows */
 line_handler read_weight_factor; /* the multiplier of a tracked file: "N" or "N reverse" */
 
 extern const struct block_type virtual_server_block_type, real_server_block_type;
@@ -190,7 +191,7 @@ line_handler read_virtual_server, read_server_group;
 /* Adds the collected services to the configuration. Returns 0 or -errno. */
 int keepalived_build_services(struct parser *p);
 
-/* All block types, NULL-terminated, for keepalived_keywords(). */
+/* All block types, NULL-terminated, for keepalived_visit_keywords(). */
 extern const struct block_type *const all_block_types[];
 
 /*

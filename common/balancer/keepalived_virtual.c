@@ -55,11 +55,11 @@ static int read_forwarding_method(struct parser *p, const struct keepalived_line
 		return 0;
 	}
 	if (!strcmp(value, "NAT")) {
-		to->forward = IPVS_MASQ;
+		to->forward_method = IPVS_MASQ;
 	} else if (!strcmp(value, "DR")) {
-		to->forward = IPVS_DIRECT;
+		to->forward_method = IPVS_DIRECT;
 	} else if (!strcmp(value, "TUN")) {
-		to->forward = IPVS_TUNNEL;
+		to->forward_method = IPVS_TUNNEL;
 		parse_tunnel_options(p, line, to);
 	} else {
 		reader_warn(
@@ -94,7 +94,7 @@ static int read_notify_script(struct parser *p, const struct keepalived_line *li
 #define NOTE_NO_SNMP "SNMP is not supported"
 #define INHERITED_DOC_TEXT "inherited from virtual_server"
 
-static const struct keyword_def real_server_keys[] = {
+static const struct keyword_def real_server_keywords[] = {
 	{"weight", "inherited from virtual_server, or 1",
 	 NUMBER_FIELD(server, config.ipvs.weight, 0, INT32_MAX)},
 	{"lvs_method", INHERITED_DOC_TEXT, .read_line = read_forwarding_method,
@@ -103,16 +103,18 @@ static const struct keyword_def real_server_keys[] = {
 	{"lthreshold", "0: none", NUMBER_FIELD(server, config.ipvs.lower_threshold, 0, UINT32_MAX)},
 	{"inhibit_on_failure", INHERITED_DOC_TEXT, .read_line = read_boolean,
 	 FIELD_OF(inherited, inhibit_on_failure)},
-	{"notify_up", .read_line = read_notify_script, FIELD_OF(server, config.notify_up)},
-	{"notify_down", .read_line = read_notify_script, FIELD_OF(server, config.notify_down)},
+	{"notify_up", .read_line = read_notify_script, FIELD_OF(server, config.notify_up_command)},
+	{"notify_down", .read_line = read_notify_script,
+	 FIELD_OF(server, config.notify_down_command)},
 	{"alpha", INHERITED_DOC_TEXT, .read_line = read_boolean, FIELD_OF(inherited, alpha)},
 	{"retry", INHERITED_DOC_TEXT, NUMBER_FIELD(inherited, retry, 1, UINT32_MAX)},
-	{"delay_before_retry", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, delay_before_retry)},
-	{"warmup", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, warmup)},
-	{"connect_timeout", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, connect_timeout),
+	{"delay_before_retry", INHERITED_DOC_TEXT,
+	 DURATION_FIELD(inherited, delay_before_retry_ms)},
+	{"warmup", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, warmup_ms)},
+	{"connect_timeout", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, connect_timeout_ms),
 	 .min = 1},
-	{"delay_loop", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, delay_loop), .min = 1},
-	{"smtp_alert", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY},
+	{"delay_loop", INHERITED_DOC_TEXT, DURATION_FIELD(inherited, delay_loop_ms), .min = 1},
+	{"smtp_alert", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
 	{"virtualhost", INHERITED_DOC_TEXT, .read_line = read_string_value,
 	 FIELD_OF(inherited, virtualhost)},
 	{"snmp_name", .read_line = warn_and_skip, .note = NOTE_NO_SNMP},
@@ -120,7 +122,7 @@ static const struct keyword_def real_server_keys[] = {
 };
 
 const struct block_type real_server_block_type = {"real_server",
-						  {real_server_keys, check_block_keywords}};
+						  {real_server_keywords, check_block_keywords}};
 
 /* Parses a server's address and port. Unlike keepalived, this also accepts a host name. */
 static bool parse_server_address(struct parser *p, const struct keepalived_line *line,
@@ -259,7 +261,7 @@ static int set_persistence_granularity(struct parser *p, const char *value)
 
 	if (!family)
 		family = strchr(value, '.') ? AF_INET : AF_INET6;
-	if (host_mask_parse(value, family, &v->config.ipvs.client_host_mask)) {
+	if (netmask_to_host_mask(value, family, &v->config.ipvs.client_host_mask)) {
 		reader_warn(p->reader, "persistence_granularity '%.40s' is ignored: it must be %s",
 			    value, family == AF_INET ? "a netmask" : "a prefix length");
 		return 0;
@@ -297,16 +299,16 @@ static int set_quorum(struct parser *p, const char *value)
 
 #define PER_CHECK_DEFAULT_TEXT "depends on the check type"
 
-static const struct keyword_def virtual_server_keys[] = {
+static const struct keyword_def virtual_server_keywords[] = {
 	{"real_server", .read_line = read_real_server},
 	{"ip_family", "derived from the addresses", .set_value = set_ip_family},
 	{"retry", PER_CHECK_DEFAULT_TEXT, NUMBER_FIELD(inherited, retry, 1, UINT32_MAX)},
 	{"delay_before_retry", PER_CHECK_DEFAULT_TEXT,
-	 DURATION_FIELD(inherited, delay_before_retry)},
-	{"warmup", "delay_loop", DURATION_FIELD(inherited, warmup)},
-	{"connect_timeout", "5 s", DURATION_FIELD(inherited, connect_timeout), .min = 1},
-	{"delay_loop", "60 s", DURATION_FIELD(inherited, delay_loop), .min = 1},
-	{"inhibit_on_failure", "off", .read_line = read_flag,
+	 DURATION_FIELD(inherited, delay_before_retry_ms)},
+	{"warmup", "delay_loop", DURATION_FIELD(inherited, warmup_ms)},
+	{"connect_timeout", "5 s", DURATION_FIELD(inherited, connect_timeout_ms), .min = 1},
+	{"delay_loop", "60 s", DURATION_FIELD(inherited, delay_loop_ms), .min = 1},
+	{"inhibit_on_failure", "off", .read_line = enable_flag,
 	 FIELD_OF(inherited, inhibit_on_failure)},
 	{"lb_algo", "wlc", .set_value = set_scheduler},
 	{"lvs_sched", "wlc", .set_value = set_scheduler},
@@ -329,15 +331,17 @@ static const struct keyword_def virtual_server_keys[] = {
 	{"protocol", "UDP", .set_value = set_protocol},
 	{"ha_suspend", .read_line = warn_and_skip,
 	 .note = "standby nodes keep running health checks, to be ready for a failover"},
-	{"smtp_alert", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY},
+	{"smtp_alert", .read_line = warn_and_skip, .note = NOTE_USE_NOTIFY_PARAM},
 	{"virtualhost", .read_line = read_string_value, FIELD_OF(inherited, virtualhost)},
 	{"snmp_name", .read_line = warn_and_skip, .note = NOTE_NO_SNMP},
-	{"alpha", "off", .read_line = read_flag, FIELD_OF(inherited, alpha)},
-	{"omega", "off", .read_line = read_flag, FIELD_OF(virtual_server, config.omega)},
-	{"quorum_up", .read_line = read_notify_script, FIELD_OF(virtual_server, config.quorum_up)},
+	{"alpha", "off", .read_line = enable_flag, FIELD_OF(inherited, alpha)},
+	{"omega", "off", .read_line = enable_flag, FIELD_OF(virtual_server, config.notify_on_stop)},
+	{"quorum_up", .read_line = read_notify_script,
+	 FIELD_OF(virtual_server, config.quorum_up_command)},
 	{"quorum_down", .read_line = read_notify_script,
-	 FIELD_OF(virtual_server, config.quorum_down)},
-	{"quorum", "1", .set_value = set_quorum, FIELD_OF(virtual_server, config.quorum), .min = 1},
+	 FIELD_OF(virtual_server, config.quorum_down_command)},
+	{"quorum", "1", .set_value = set_quorum, FIELD_OF(virtual_server, config.quorum_weight),
+	 .min = 1},
 	{"hysteresis", "0", .set_value = set_quorum, FIELD_OF(virtual_server, config.hysteresis)},
 	{"weight", "1", NUMBER_FIELD(virtual_server, default_weight, 1, INT32_MAX)},
 	{"sorry_server", "none", .read_line = read_sorry_server},
@@ -348,7 +352,7 @@ static const struct keyword_def virtual_server_keys[] = {
 	{.name = NULL},
 };
 
-const struct block_type virtual_server_block_type = {"virtual_server", {virtual_server_keys}};
+const struct block_type virtual_server_block_type = {"virtual_server", {virtual_server_keywords}};
 
 static bool parse_fwmark(struct parser *p, const char *text, struct ipvs_key *key)
 {
@@ -362,7 +366,7 @@ static bool parse_fwmark(struct parser *p, const char *text, struct ipvs_key *ke
 }
 
 /* Parses "ADDRESS PORT", "fwmark N" or "group NAME". Returns whether it is valid. */
-static bool parse_service_key(struct parser *p, const struct keepalived_line *line)
+static bool parse_service_address(struct parser *p, const struct keepalived_line *line)
 {
 	struct ipvs_key *key = &p->virtual_server->config.ipvs.key;
 	const char *first = line->words[1], *value = line->word_count > 2 ? line->words[2] : "";
@@ -402,10 +406,12 @@ int read_virtual_server(struct parser *p, const struct keepalived_line *line)
 						     .inherited = INHERITED_OPTIONS_INIT,
 						     .globals = p->globals,
 						     .default_weight = 1};
-	p->virtual_server->config = (struct lb_service){
-		.ipvs.scheduler = "wlc", .quorum = 1, .file = line->file, .line = line->line};
+	p->virtual_server->config = (struct lb_service){.ipvs.scheduler = "wlc",
+							.quorum_weight = 1,
+							.file = line->file,
+							.line = line->line};
 	p->inherited = &p->virtual_server->inherited;
-	if (!parse_service_key(p, line))
+	if (!parse_service_address(p, line))
 		return skip_silently(p, line);
 	p->virtual_server_count++;
 	return parse_block(p, &virtual_server_block_type, line);
@@ -415,8 +421,8 @@ int read_virtual_server(struct parser *p, const struct keepalived_line *line)
 
 #define GROUP_ADDRESSES_MAX 4096
 
-static int group_add(struct parser *p, struct virtual_server_group *group,
-		     const struct ipvs_key *key)
+static int group_add_service_key(struct parser *p, struct virtual_server_group *group,
+				 const struct ipvs_key *key)
 {
 	if (group->key_count == GROUP_ADDRESSES_MAX)
 		return reader_error(
@@ -457,9 +463,9 @@ static bool network_last_address(const char *text, const struct inet *first, str
 		return false;
 	network = inet_subnet(first, bits);
 	*ret_last = *first;
-	for (int bit = bits; bit < inet_bits(first->family); bit++)
+	for (int bit = bits; bit < inet_address_bits(first->family); bit++)
 		ret_last->bytes[bit / 8] |= (unsigned char)(0x80U >> (bit % 8));
-	return inet_same(&network, first);
+	return inet_same_address(&network, first);
 }
 
 /* Parses "ADDRESS PORT", "ADDRESS-END PORT", "NET/LENGTH PORT" or "fwmark N inet6". */
@@ -475,7 +481,9 @@ static int parse_group_entry(struct parser *p, struct virtual_server_group *grou
 	if (!strcmp(text, "fwmark")) {
 		if (line->word_count > 2 && *line->words[2])
 			key.family = strcmp(line->words[2], "inet6") ? AF_INET : AF_INET6;
-		return parse_fwmark(p, line->words[1], &key) ? group_add(p, group, &key) : 0;
+		return parse_fwmark(p, line->words[1], &key) ?
+			       group_add_service_key(p, group, &key) :
+			       0;
 	}
 	valid = parse_lenient_address(text, &key.address) &&
 		parse_lenient_port(p, line->words[1], &key.port);
@@ -493,11 +501,11 @@ static int parse_group_entry(struct parser *p, struct virtual_server_group *grou
 	}
 	key.family = key.address.family;
 	for (;;) {
-		const int r = group_add(p, group, &key);
+		const int r = group_add_service_key(p, group, &key);
 
-		if (r || inet_same(&key.address, &last))
+		if (r || inet_same_address(&key.address, &last))
 			return r;
-		for (size_t i = inet_size(key.family); i-- && !++key.address.bytes[i];)
+		for (size_t i = inet_address_size(key.family); i-- && !++key.address.bytes[i];)
 			;
 	}
 }

@@ -23,13 +23,13 @@ struct lb_server {
 	const char *host_name; /* host name if configured by name, otherwise NULL */
 	/* `host_name` is not resolved yet, so the address is zero and the server gets no traffic */
 	bool unresolved;
-	struct ipvs_server ipvs; /* address, port, forwarding, weight, thresholds, tunnel */
-	bool quiescent;		 /* when down, stay in the table with weight 0 */
-	bool alpha;		 /* needs check->rise successful checks before it is first used */
+	struct ipvs_server ipvs;  /* address, port, forwarding, weight, thresholds, tunnel */
+	bool quiescent;		  /* when down, stay in the table with weight 0 */
+	bool needs_rise_at_start; /* needs check->rise successful checks before it is first used */
 	/* health checks, all of which must succeed; without any, the server is always up */
-	struct check **checks;
+	struct lb_check **checks;
 	size_t check_count;
-	const char *const *notify_up, *const *notify_down; /* argv or NULL */
+	const char *const *notify_up_command, *const *notify_down_command; /* argv or NULL */
 };
 
 /* Maps a real server to its cluster node, if the address is not one of that node's own. */
@@ -51,18 +51,18 @@ struct lb_service {
 	/*
 	 * the fallbacks are used if the total weight of healthy servers is below this; at least 1
 	 */
-	int quorum;
+	int quorum_weight;
 	/*
 	 * quorum is regained at a weight of quorum + hysteresis, and lost below quorum - hysteresis
 	 */
 	int hysteresis;
-	/* remove the service from the kernel while it is below `quorum` and has no fallback */
+	/* remove the service from the kernel while it is below `quorum_weight` and has no fallback */
 	bool withdraw_below_quorum;
-	bool omega;		       /* also run notify_down and quorum_down at shutdown */
+	bool notify_on_stop; /* also run notify_down_command and quorum_down_command at shutdown */
 	bool fwmark_uses_server_ports; /* in a firewall mark service, servers keep their configured ports */
 	enum lb_balance_mode balance_mode;
-	long long slow_start; /* ramp-up time for the weight of a recovered server; 0: none */
-	const char *const *quorum_up, *const *quorum_down;
+	long long slow_start_ms; /* ramp-up time for the weight of a recovered server; 0: none */
+	const char *const *quorum_up_command, *const *quorum_down_command;
 	/* file that defines the service; NULL if it comes from the resource's parameters */
 	const char *file;
 	int line;
@@ -84,7 +84,7 @@ struct lb_config {
 	/* server_count is the total over all services, including fallbacks */
 	size_t service_count, server_count;
 	/* IPVS connection timeouts in seconds; 0: keep the kernel's value */
-	long timeout_tcp, timeout_fin, timeout_udp;
+	long timeout_tcp_s, timeout_fin_s, timeout_udp_s;
 	bool autoreload;		    /* reload when one of `files_read` changes */
 	bool has_expire_quiescent_template; /* the parameter expire_quiescent_template is set */
 	/* NULL-terminated list of the configuration files read, or NULL */
@@ -103,7 +103,7 @@ struct lb_config {
 	struct lb_config_position *error_positions;
 	struct lb_config_index service_index, server_index; /* built on demand */
 	const struct lb_server *indexed_servers;	    /* the list that server_index covers */
-	struct pool_chunk *pool;			    /* allocation pool (balancer/pool.h) */
+	struct pool_chunk *memory_pool;			    /* allocation pool (balancer/pool.h) */
 	bool out_of_memory; /* an allocation from the pool has failed */
 	/* ldirectord's maintenancedir, whose files name the servers to disable; or NULL */
 	const char *maintenance_directory;

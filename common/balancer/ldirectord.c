@@ -30,7 +30,7 @@ enum option_scope {
 };
 
 struct parser {
-	struct reader *reader;
+	struct config_reader *reader;
 	struct inheritable_options global_options;
 	struct virtual_section section;
 	bool in_virtual_section;
@@ -40,7 +40,7 @@ struct parser {
 
 #define BLANKS " \t\r"
 
-static void warn_trailing_text(const struct reader *at, const char *name, const char *rest)
+static void warn_trailing_text(const struct config_reader *at, const char *name, const char *rest)
 {
 	rest += strspn(rest, BLANKS);
 	if (*rest)
@@ -48,8 +48,8 @@ static void warn_trailing_text(const struct reader *at, const char *name, const 
 }
 
 /* Parses the first number in text. */
-static int parse_number(const struct reader *at, const char *name, const char *text, long min,
-			long max, long *ret_value)
+static int parse_number(const struct config_reader *at, const char *name, const char *text,
+			long min, long max, long *ret_value)
 {
 	const char *digits = text + strcspn(text, DIGITS);
 	const size_t length = strspn(digits, DIGITS);
@@ -64,7 +64,7 @@ static int parse_number(const struct reader *at, const char *name, const char *t
 }
 
 /* Returns the first word and warns about any others. */
-static char *first_word(const struct reader *at, const char *name, char *text)
+static char *first_word(const struct config_reader *at, const char *name, char *text)
 {
 	const size_t length = strcspn(text, BLANKS);
 
@@ -76,7 +76,7 @@ static char *first_word(const struct reader *at, const char *name, char *text)
 /*
  * Extracts the text between the outermost quotes, or all of it if unquoted. Empty text gives NULL.
  */
-static int parse_quoted(const struct reader *at, const char *name, char *text,
+static int parse_quoted(const struct config_reader *at, const char *name, char *text,
 			const char **ret_value)
 {
 	char *end = text + strlen(text);
@@ -92,7 +92,8 @@ static int parse_quoted(const struct reader *at, const char *name, char *text,
 	return 0;
 }
 
-static int parse_boolean(const struct reader *at, const char *name, char *text, bool *ret_value)
+static int parse_boolean(const struct config_reader *at, const char *name, char *text,
+			 bool *ret_value)
 {
 	static const char *const words[] = {"no", "yes", "false", "true", "off", "on", "0", "1"};
 	const char *word = first_word(at, name, text);
@@ -317,26 +318,28 @@ static int set_httpmethod(struct parser *p, const struct option_def *option, cha
 	return 0;
 }
 
-#define OPTIONS_OFFSET(member) offsetof(struct inheritable_options, member)
-#define VIRTUAL_OFFSET(member) offsetof(struct virtual_section, member)
+#define INHERITABLE_OFFSET(member) offsetof(struct inheritable_options, member)
+#define SECTION_OFFSET(member) offsetof(struct virtual_section, member)
 
 #define NOTE_PACEMAKER_SUPERVISES "Pacemaker starts, stops and monitors the daemon"
 #define NOTE_OBSOLETE_TIMEOUT "use checktimeout and negotiatetimeout"
 #define NOTE_ONLY_A_COMMENT "it is a comment"
 
 static const struct option_def option_table[] = {
-	{"checktimeout", SCOPE_BOTH, set_seconds, OPTIONS_OFFSET(checktimeout),
+	{"checktimeout", SCOPE_BOTH, set_seconds, INHERITABLE_OFFSET(checktimeout),
 	 "negotiatetimeout, or 5", "seconds"},
-	{"negotiatetimeout", SCOPE_BOTH, set_seconds, OPTIONS_OFFSET(negotiatetimeout),
+	{"negotiatetimeout", SCOPE_BOTH, set_seconds, INHERITABLE_OFFSET(negotiatetimeout),
 	 "checktimeout, or 30", "seconds"},
-	{"checkinterval", SCOPE_BOTH, set_seconds, OPTIONS_OFFSET(checkinterval), "10", "seconds"},
-	{"checkcount", SCOPE_BOTH, set_count, OPTIONS_OFFSET(pings_per_check), "1",
+	{"checkinterval", SCOPE_BOTH, set_seconds, INHERITABLE_OFFSET(checkinterval), "10",
+	 "seconds"},
+	{"checkcount", SCOPE_BOTH, set_count, INHERITABLE_OFFSET(pings_per_check), "1",
 	 "pings per check"},
-	{"failurecount", SCOPE_BOTH, set_count, OPTIONS_OFFSET(failurecount), "1", NULL},
-	{"quiescent", SCOPE_BOTH, set_boolean, OPTIONS_OFFSET(quiescent), "no", NULL},
-	{"fallback", SCOPE_BOTH, set_string, OPTIONS_OFFSET(fallback), NULL, NULL},
-	{"fallback6", SCOPE_BOTH, set_string, OPTIONS_OFFSET(fallback6), NULL, NULL},
-	{"fallbackcommand", SCOPE_BOTH, set_string, OPTIONS_OFFSET(fallbackcommand), NULL, NULL},
+	{"failurecount", SCOPE_BOTH, set_count, INHERITABLE_OFFSET(failurecount), "1", NULL},
+	{"quiescent", SCOPE_BOTH, set_boolean, INHERITABLE_OFFSET(quiescent), "no", NULL},
+	{"fallback", SCOPE_BOTH, set_string, INHERITABLE_OFFSET(fallback), NULL, NULL},
+	{"fallback6", SCOPE_BOTH, set_string, INHERITABLE_OFFSET(fallback6), NULL, NULL},
+	{"fallbackcommand", SCOPE_BOTH, set_string, INHERITABLE_OFFSET(fallbackcommand), NULL,
+	 NULL},
 	{"autoreload", SCOPE_GLOBAL, set_autoreload, 0, "no", NULL},
 	{"callback", SCOPE_GLOBAL, set_reload_callback, 0, NULL, NULL},
 	{"maintenancedir", SCOPE_GLOBAL, set_maintenancedir, 0, NULL, NULL},
@@ -349,42 +352,42 @@ static const struct option_def option_table[] = {
 	 "messages go to the cluster's log"},
 	{"supervised", SCOPE_GLOBAL, ignore_option, 0, "no", NOTE_PACEMAKER_SUPERVISES},
 	{"fork", SCOPE_GLOBAL, set_fork, 0, "no", "checks always run concurrently"},
-	{"emailalert", SCOPE_BOTH, ignore_option, 0, NULL, NOTE_USE_NOTIFY},
-	{"emailalertfreq", SCOPE_BOTH, ignore_option, 0, "0", NOTE_USE_NOTIFY},
-	{"emailalertstatus", SCOPE_BOTH, ignore_option, 0, "all", NOTE_USE_NOTIFY},
-	{"emailalertfrom", SCOPE_GLOBAL, ignore_option, 0, NULL, NOTE_USE_NOTIFY},
-	{"smtp", SCOPE_BOTH, ignore_option, 0, NULL, NOTE_USE_NOTIFY},
+	{"emailalert", SCOPE_BOTH, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
+	{"emailalertfreq", SCOPE_BOTH, ignore_option, 0, "0", NOTE_USE_NOTIFY_PARAM},
+	{"emailalertstatus", SCOPE_BOTH, ignore_option, 0, "all", NOTE_USE_NOTIFY_PARAM},
+	{"emailalertfrom", SCOPE_GLOBAL, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
+	{"smtp", SCOPE_BOTH, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
 	{"timeout", SCOPE_GLOBAL, reject_option, 0, NULL, NOTE_OBSOLETE_TIMEOUT},
 	{"connecttimeout", SCOPE_BOTH, reject_option, 0, NULL, NOTE_OBSOLETE_TIMEOUT},
-	{"monitorfile", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_USE_NOTIFY},
+	{"monitorfile", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_USE_NOTIFY_PARAM},
 	{"servicename", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_ONLY_A_COMMENT},
 	{"comment", SCOPE_SERVICE, ignore_option, 0, NULL, NOTE_ONLY_A_COMMENT},
 	{"load", SCOPE_SERVICE, ignore_option, 0, NULL, "ldirectord ignores it too"},
 	{"real", SCOPE_SERVICE, add_real_server, 0, NULL, NULL},
 	{"real6", SCOPE_SERVICE, add_real_server, 0, NULL, NULL},
-	{"checktype", SCOPE_SERVICE, set_word, VIRTUAL_OFFSET(checktype), "negotiate", NULL},
-	{"service", SCOPE_SERVICE, set_word, VIRTUAL_OFFSET(checked_protocol),
+	{"checktype", SCOPE_SERVICE, set_word, SECTION_OFFSET(checktype), "negotiate", NULL},
+	{"service", SCOPE_SERVICE, set_word, SECTION_OFFSET(checked_protocol),
 	 "derived from the port", NULL},
-	{"checkcommand", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(checkcommand), "/bin/true",
+	{"checkcommand", SCOPE_SERVICE, set_string, SECTION_OFFSET(checkcommand), "/bin/true",
 	 NULL},
 	{"checkport", SCOPE_SERVICE, set_checkport, 0, "the real server's port", NULL},
-	{"request", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(request), "/", NULL},
-	{"receive", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(receive), NULL,
+	{"request", SCOPE_SERVICE, set_string, SECTION_OFFSET(request), "/", NULL},
+	{"receive", SCOPE_SERVICE, set_string, SECTION_OFFSET(receive), NULL,
 	 "a regular expression"},
-	{"virtualhost", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(virtualhost),
+	{"virtualhost", SCOPE_SERVICE, set_string, SECTION_OFFSET(virtualhost),
 	 "the server's address", NULL},
 	{"httpmethod", SCOPE_SERVICE, set_httpmethod, 0, "GET", "GET or HEAD"},
-	{"login", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(login), "anonymous for ftp", NULL},
-	{"passwd", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(passwd), NULL, NULL},
-	{"database", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(database), NULL, NULL},
-	{"secret", SCOPE_SERVICE, set_string, VIRTUAL_OFFSET(radius_secret), NULL,
+	{"login", SCOPE_SERVICE, set_string, SECTION_OFFSET(login), "anonymous for ftp", NULL},
+	{"passwd", SCOPE_SERVICE, set_string, SECTION_OFFSET(passwd), NULL, NULL},
+	{"database", SCOPE_SERVICE, set_string, SECTION_OFFSET(database), NULL, NULL},
+	{"secret", SCOPE_SERVICE, set_string, SECTION_OFFSET(radius_secret), NULL,
 	 "RADIUS shared secret"},
 	{"scheduler", SCOPE_SERVICE, set_scheduler, 0, "wrr", NULL},
 	{"schedflags", SCOPE_SERVICE, set_schedflags, 0, NULL, NULL},
 	{"persistent", SCOPE_SERVICE, set_persistent, 0, NULL, "seconds"},
 	{"netmask", SCOPE_SERVICE, set_netmask, 0, "a single address", NULL},
 	{"protocol", SCOPE_SERVICE, set_protocol, 0, "tcp, and udp for port 53", "tcp, udp or fwm"},
-	{"ops", SCOPE_SERVICE, set_boolean, VIRTUAL_OFFSET(one_packet), "no", "UDP only"},
+	{"ops", SCOPE_SERVICE, set_boolean, SECTION_OFFSET(one_packet), "no", "UDP only"},
 };
 
 static const struct option_def *find_option(const char *name)
@@ -414,7 +417,7 @@ static void visit_option(const struct option_def *option, const char *block, key
 	visit(&keyword, data);
 }
 
-void ldirectord_keywords(keyword_visitor visit, void *data)
+void ldirectord_visit_keywords(keyword_visitor visit, void *data)
 {
 	static const struct keyword_doc services[] = {
 		{NULL, "virtual", KEYWORD_SUPPORTED, NULL, "ADDRESS:PORT, or a firewall mark"},
@@ -575,7 +578,7 @@ static int add_autoreload_file(struct lb_config *lb_config, const char *name)
 }
 
 /* Reads the file of an execute= option into `text`, and points `at` to it. */
-static int read_nested_config(struct reader *at, const struct option_value *executed,
+static int read_nested_config(struct config_reader *at, const struct option_value *executed,
 			      struct buf *text)
 {
 	static const char *const directories[] = {"/etc/ha.d/", "/etc/ha.d/conf/", ""};
@@ -595,7 +598,7 @@ static int read_nested_config(struct reader *at, const struct option_value *exec
 			    executed->text);
 }
 
-static int parse_file(struct reader *at, const char *text)
+static int parse_file(struct config_reader *at, const char *text)
 {
 	struct parser p = {.reader = at};
 	int r = add_autoreload_file(at->lb_config, at->file);
@@ -608,7 +611,7 @@ static int parse_file(struct reader *at, const char *text)
 	/* ldirectord starts a separate process for each execute= file. Here their services are merged. */
 	for (size_t i = 0; !r && i < p.nested_config_count; i++) {
 		AUTO_BUF struct buf contents = BUF_INIT;
-		struct reader file = *at;
+		struct config_reader file = *at;
 
 		r = read_nested_config(&file, &p.nested_configs[i], &contents);
 		r = reader_continue_after_error(at, r ? r : parse_file(&file, contents.data));
@@ -620,7 +623,7 @@ static int parse_file(struct reader *at, const char *text)
  * Drops services without servers, which ldirectord accepts although they cannot serve clients.
  * After an error, a service may be empty only because its lines could not be parsed.
  */
-static void drop_empty_services(const struct reader *at)
+static void drop_empty_services(const struct config_reader *at)
 {
 	struct lb_config *lb_config = at->lb_config;
 	size_t kept = 0;
@@ -633,7 +636,7 @@ static void drop_empty_services(const struct reader *at)
 	kept = 0;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		const struct lb_service *service = &lb_config->services[i];
-		struct reader line = *at;
+		struct config_reader line = *at;
 
 		if (service->server_count || service->fallback_count) {
 			lb_config->services[kept++] = *service;
@@ -646,7 +649,7 @@ static void drop_empty_services(const struct reader *at)
 	lb_config->service_count = kept;
 }
 
-int ldirectord_read(struct reader *reader, const char *text)
+int ldirectord_read(struct config_reader *reader, const char *text)
 {
 	const int r = parse_file(reader, text);
 

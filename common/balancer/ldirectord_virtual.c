@@ -71,10 +71,10 @@ static const struct known_protocol *find_protocol(const struct virtual_section *
 	return NULL;
 }
 
-static struct reader option_position(const struct virtual_section *v,
-				     const struct option_value *option)
+static struct config_reader option_position(const struct virtual_section *v,
+					    const struct option_value *option)
 {
-	struct reader at = v->position;
+	struct config_reader at = v->position;
 
 	if (option->line)
 		at.line = option->line;
@@ -86,10 +86,10 @@ static bool is_udp(const struct virtual_section *v)
 	return v->ipvs.key.protocol == IPPROTO_UDP;
 }
 
-static int use_negotiate_check(const struct virtual_section *v, struct check *check)
+static int use_negotiate_check(const struct virtual_section *v, struct lb_check *check)
 {
 	const struct known_protocol *service = find_protocol(v);
-	const struct reader at = option_position(v, &v->checked_protocol);
+	const struct config_reader at = option_position(v, &v->checked_protocol);
 
 	if (!service && v->checked_protocol.text)
 		return reader_error(
@@ -122,9 +122,9 @@ static int use_negotiate_check(const struct virtual_section *v, struct check *ch
 	return 0;
 }
 
-static int use_external_check(const struct virtual_section *v, bool perl, struct check *check)
+static int use_external_check(const struct virtual_section *v, bool perl, struct lb_check *check)
 {
-	const struct reader at = option_position(v, &v->checkcommand);
+	const struct config_reader at = option_position(v, &v->checkcommand);
 	const char *command = v->checkcommand.text ? v->checkcommand.text : "/bin/true";
 	const char *const *words = pool_split_words(at.lb_config, command);
 	const char **argv = NULL;
@@ -138,15 +138,15 @@ static int use_external_check(const struct virtual_section *v, bool perl, struct
 	for (; !r && *words; words++)
 		r = pool_list_add(at.lb_config, &argv, &count, *words);
 	check->kind = CHECK_EXTERNAL;
-	check->command_style = EXTERNAL_LDIRECTORD;
+	check->external_style = EXTERNAL_LDIRECTORD;
 	check->command = argv;
 	return r;
 }
 
-static int select_check_type(const struct virtual_section *v, struct check *check)
+static int select_check_type(const struct virtual_section *v, struct lb_check *check)
 {
 	const char *type = v->checktype.text ? v->checktype.text : "negotiate";
-	const struct reader at = option_position(v, &v->checktype);
+	const struct config_reader at = option_position(v, &v->checktype);
 	const bool numeric = strpbrk(type, DIGITS);
 
 	/* With a number, ldirectord negotiates only after that many connect checks. */
@@ -192,11 +192,11 @@ static long check_timeout_s(const struct inheritable_options *own,
 }
 
 static void set_check_timing(const struct virtual_section *v,
-			     const struct inheritable_options *global, struct check *check)
+			     const struct inheritable_options *global, struct lb_check *check)
 {
-	check->interval = 1000LL * (v->options.checkinterval ?: global->checkinterval ?: 10);
-	check->retry_interval = check->interval;
-	check->timeout = 1000LL * check_timeout_s(&v->options, global, check->kind);
+	check->interval_ms = 1000LL * (v->options.checkinterval ?: global->checkinterval ?: 10);
+	check->retry_interval_ms = check->interval_ms;
+	check->timeout_ms = 1000LL * check_timeout_s(&v->options, global, check->kind);
 	check->fall = (int)(v->options.failurecount ?: global->failurecount ?: 1);
 	if (check->kind == CHECK_PING)
 		check->fall *= (int)(v->options.pings_per_check ?: global->pings_per_check ?: 1);
@@ -225,7 +225,8 @@ static const char *unescape_newlines(struct lb_config *lb_config, const char *te
  * Handles a server's request that is a URL, such as "http://10.0.0.5:8080/alive": that address is
  * checked instead.
  */
-static int set_check_url(const struct reader *at, const char *url, struct check *check)
+static int set_check_target_from_url(const struct config_reader *at, const char *url,
+				     struct lb_check *check)
 {
 	const char *host = strstr(url, "://") + 3;
 	const size_t length = strcspn(host, "/");
@@ -256,8 +257,8 @@ static const char *add_leading_slash(struct lb_config *lb_config, const char *re
 	return *request == '/' ? request : pool_format(lb_config, "/%s", request);
 }
 
-static int set_http_request(const struct virtual_section *v, const struct reader *at,
-			    const char *request, struct check *check)
+static int set_http_request(const struct virtual_section *v, const struct config_reader *at,
+			    const char *request, struct lb_check *check)
 {
 	check->follow_redirects = true;
 	check->http_version = "1.1";
@@ -270,14 +271,14 @@ static int set_http_request(const struct virtual_section *v, const struct reader
 		return 0;
 	}
 	if (request && at->line != v->request.line && strstr(request, "://"))
-		return set_check_url(at, request, check);
+		return set_check_target_from_url(at, request, check);
 	check->request = request ? add_leading_slash(at->lb_config, request) : "/";
 	return 0;
 }
 
 /* A real server may override the request and the response. Returns 0 or -errno. */
-static int set_check_request(const struct virtual_section *v, const struct reader *at,
-			     const char *request, const char *receive, struct check *check)
+static int set_check_request(const struct virtual_section *v, const struct config_reader *at,
+			     const char *request, const char *receive, struct lb_check *check)
 {
 	const char *relative = request ? request + (*request == '/') : NULL;
 
@@ -307,7 +308,7 @@ static int set_check_request(const struct virtual_section *v, const struct reade
 			check->reply_pattern = NULL;
 			return 0;
 		}
-		check->no_line_ending = true;
+		check->omit_line_ending = true;
 		check->request = relative ? unescape_newlines(at->lb_config, relative) : "";
 		return 0;
 	case CHECK_DNS:
@@ -321,8 +322,8 @@ static int set_check_request(const struct virtual_section *v, const struct reade
 }
 
 /* Sets the port to check. `port` is the real server's, or 0 if it has none. */
-static void set_check_port(const struct virtual_section *v, const struct reader *at, uint16_t port,
-			   struct check *check)
+static void set_check_port(const struct virtual_section *v, const struct config_reader *at,
+			   uint16_t port, struct lb_check *check)
 {
 	const struct known_protocol *service = find_protocol(v);
 	const uint16_t own = v->ipvs.key.port;
@@ -353,9 +354,9 @@ static void set_check_port(const struct virtual_section *v, const struct reader 
 
 /* Yields CHECK_ON if the service's servers are not checked. Returns 0 or -errno. */
 static int build_check(const struct virtual_section *v, const struct inheritable_options *global,
-		       struct check *check)
+		       struct lb_check *check)
 {
-	const struct reader at = option_position(v, &v->request);
+	const struct config_reader at = option_position(v, &v->request);
 	const int r = select_check_type(v, check);
 
 	if (r)
@@ -366,7 +367,7 @@ static int build_check(const struct virtual_section *v, const struct inheritable
 	check->database = v->database.text;
 	check->radius_secret = v->radius_secret.text ?: "";
 	check->vhost_or_helo = v->virtualhost.text;
-	check->tls_name = v->virtualhost.text;
+	check->tls_server_name = v->virtualhost.text;
 	check->http_method = v->httpmethod;
 	if (check->kind == CHECK_SIP && !check->login) {
 		char host[128] = "";
@@ -385,10 +386,10 @@ static int build_check(const struct virtual_section *v, const struct inheritable
 
 struct real_server_line {
 	const struct virtual_section *section;
-	struct reader position;
+	struct config_reader position;
 	struct lb_service *service;
 	struct lb_server server;
-	struct check check;
+	struct lb_check check;
 	uint16_t port; /* as configured; 0 if omitted */
 };
 
@@ -605,7 +606,8 @@ static int add_name_range(struct real_server_line *real, const char *first, cons
 }
 
 /* Parses a port number or a name from /etc/services, preferring the entry for `protocol`. */
-static int parse_port(const struct reader *at, const char *text, int protocol, uint16_t *ret_port)
+static int parse_port(const struct config_reader *at, const char *text, int protocol,
+		      uint16_t *ret_port)
 {
 	const struct servent *found = NULL;
 
@@ -667,7 +669,7 @@ static int add_server_or_range(struct real_server_line *real, char *text)
 
 /* `check` is the virtual service's health check. Returns 0 or -errno. */
 static int parse_real_server(const struct virtual_section *virtual, const struct option_value *line,
-			     const struct check *check, struct lb_service *service)
+			     const struct lb_check *check, struct lb_service *service)
 {
 	const size_t length = strcspn(line->text, BLANKS);
 	struct real_server_line real = {.section = virtual,
@@ -759,7 +761,7 @@ static void set_service_flags(struct virtual_section *v)
 static int add_fallback(const struct virtual_section *v, const struct option_value *fallback,
 			struct lb_service *service)
 {
-	const struct reader at = option_position(v, fallback);
+	const struct config_reader at = option_position(v, fallback);
 	struct lb_server *server;
 	char address[300], forward[16] = "gate", rest[2] = "";
 	int r;
@@ -812,16 +814,16 @@ static int configure_fallback(const struct virtual_section *v,
 	const struct option_value *command = v->options.fallbackcommand.text ?
 						     &v->options.fallbackcommand :
 						     &global->fallbackcommand;
-	const struct reader at = option_position(v, command);
+	const struct config_reader at = option_position(v, command);
 	const int r = fallback->text ?
 			      reader_continue_after_error(&at, add_fallback(v, fallback, service)) :
 			      0;
 
 	if (r || !command->text)
 		return r;
-	service->quorum_up = fallback_command_argv(v, command->text, "stop");
-	service->quorum_down = fallback_command_argv(v, command->text, "start");
-	if (service->quorum_up && service->quorum_down)
+	service->quorum_up_command = fallback_command_argv(v, command->text, "stop");
+	service->quorum_down_command = fallback_command_argv(v, command->text, "start");
+	if (service->quorum_up_command && service->quorum_down_command)
 		return 0;
 	return reader_error(&at, INVALID_COMMAND_MESSAGE, command->text);
 }
@@ -829,7 +831,7 @@ static int configure_fallback(const struct virtual_section *v,
 int ldirectord_build_service(struct virtual_section *v, const struct inheritable_options *global)
 {
 	struct lb_service *service;
-	struct check check = default_health_check(CHECK_CONNECT);
+	struct lb_check check = default_health_check(CHECK_CONNECT);
 	const bool fwmark = *v->address && !v->address[strspn(v->address, DIGITS)];
 	int r = fwmark ? parse_fwmark(v, v->address) : parse_virtual_address(v, v->address);
 

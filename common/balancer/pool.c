@@ -23,8 +23,8 @@ void *pool_alloc(struct lb_config *lb_config, size_t size)
 		lb_config->out_of_memory = true;
 		return NULL;
 	}
-	chunk->next = lb_config->pool;
-	lb_config->pool = chunk;
+	chunk->next = lb_config->memory_pool;
+	lb_config->memory_pool = chunk;
 	return chunk->bytes;
 }
 
@@ -125,7 +125,7 @@ const char *const *pool_split_words(struct lb_config *lb_config, const char *tex
 
 void lb_config_release(struct lb_config *lb_config)
 {
-	for (struct pool_chunk *chunk = lb_config->pool, *next; chunk; chunk = next) {
+	for (struct pool_chunk *chunk = lb_config->memory_pool, *next; chunk; chunk = next) {
 		next = chunk->next;
 		free(chunk);
 	}

@@ -22,7 +22,7 @@
 #define READER_ERRORS_MAX 1000
 
 /* Adds "FILE:LINE: text" to one of the configuration's lists. */
-static void add_message(const struct reader *reader, const char *text, const char ***list,
+static void add_message(const struct config_reader *reader, const char *text, const char ***list,
 			size_t *count)
 {
 	struct lb_config *lb_config = reader->lb_config;
@@ -34,7 +34,7 @@ static void add_message(const struct reader *reader, const char *text, const cha
 	(void)pool_list_add(lb_config, list, count, message);
 }
 
-int reader_error(const struct reader *reader, const char *format, ...)
+int reader_error(const struct config_reader *reader, const char *format, ...)
 {
 	struct lb_config *lb_config = reader->lb_config;
 	const size_t count = lb_config->error_count;
@@ -61,7 +61,7 @@ int reader_error(const struct reader *reader, const char *format, ...)
 			 reader->line, text);
 }
 
-void reader_warn(const struct reader *reader, const char *format, ...)
+void reader_warn(const struct config_reader *reader, const char *format, ...)
 {
 	char text[FAULT_REASON_MAX];
 	va_list arguments;
@@ -72,7 +72,7 @@ void reader_warn(const struct reader *reader, const char *format, ...)
 	add_message(reader, text, &reader->lb_config->warnings, &reader->lb_config->warning_count);
 }
 
-int reader_continue_after_error(const struct reader *reader, int r)
+int reader_continue_after_error(const struct config_reader *reader, int r)
 {
 	const size_t problems = reader->lb_config->error_count;
 
@@ -81,8 +81,8 @@ int reader_continue_after_error(const struct reader *reader, int r)
 
 /* Values --------------------------------------------------------------------------------------- */
 
-int reader_parse_number(const struct reader *reader, const char *name, const char *text, long min,
-			long max, long *ret_value)
+int reader_parse_number(const struct config_reader *reader, const char *name, const char *text,
+			long min, long max, long *ret_value)
 {
 	long long value;
 
@@ -93,7 +93,8 @@ int reader_parse_number(const struct reader *reader, const char *name, const cha
 	return 0;
 }
 
-int reader_parse_address(const struct reader *reader, const char *text, struct inet *ret_address)
+int reader_parse_address(const struct config_reader *reader, const char *text,
+			 struct inet *ret_address)
 {
 	if (ipvs_parse_address(text, strlen(text), ret_address))
 		return 0;
@@ -103,7 +104,7 @@ int reader_parse_address(const struct reader *reader, const char *text, struct i
 		text);
 }
 
-int reader_parse_port(const struct reader *reader, const char *text, int protocol,
+int reader_parse_port(const struct config_reader *reader, const char *text, int protocol,
 		      uint16_t *ret_port)
 {
 	const struct servent *found;
@@ -121,7 +122,8 @@ int reader_parse_port(const struct reader *reader, const char *text, int protoco
 	return 0;
 }
 
-int reader_parse_host(const struct reader *reader, const char *text, struct lb_server *server)
+int reader_parse_host(const struct config_reader *reader, const char *text,
+		      struct lb_server *server)
 {
 	if (ipvs_parse_address(text, strlen(text), &server->ipvs.address))
 		return 0;
@@ -133,7 +135,7 @@ int reader_parse_host(const struct reader *reader, const char *text, struct lb_s
 	return server->host_name ? 0 : -ENOMEM;
 }
 
-int reader_parse_server(const struct reader *reader, const char *text, int protocol,
+int reader_parse_server(const struct config_reader *reader, const char *text, int protocol,
 			struct lb_server *server)
 {
 	char host[HOST_NAME_LENGTH_MAX];
@@ -173,7 +175,7 @@ bool scheduler_is_known(const char *name)
 	return false;
 }
 
-int reader_parse_scheduler(const struct reader *reader, const char *text,
+int reader_parse_scheduler(const struct config_reader *reader, const char *text,
 			   struct ipvs_service *service)
 {
 	size_t length = strlen(text);
@@ -185,7 +187,7 @@ int reader_parse_scheduler(const struct reader *reader, const char *text,
 	return 0;
 }
 
-int reader_parse_service_flag(const struct reader *reader, const char *text,
+int reader_parse_service_flag(const struct config_reader *reader, const char *text,
 			      struct ipvs_service *service)
 {
 	static const struct {
@@ -206,7 +208,7 @@ int reader_parse_service_flag(const struct reader *reader, const char *text,
 	return reader_error(reader, "unknown scheduler flag '%.40s'", text);
 }
 
-int host_mask_parse(const char *text, int family, uint32_t *ret_mask)
+int netmask_to_host_mask(const char *text, int family, uint32_t *ret_mask)
 {
 	struct in_addr mask;
 	int bits;
@@ -214,7 +216,7 @@ int host_mask_parse(const char *text, int family, uint32_t *ret_mask)
 	if (!inet_prefix_parse(text, family, &bits)) {
 		if (family == AF_INET6 && !bits)
 			return -EINVAL;
-		*ret_mask = ipvs_host_mask(family, bits);
+		*ret_mask = ipvs_host_mask_from_prefix(family, bits);
 		return 0;
 	}
 	if (family != AF_INET || inet_pton(AF_INET, text, &mask) != 1)
@@ -223,20 +225,20 @@ int host_mask_parse(const char *text, int family, uint32_t *ret_mask)
 	return 0;
 }
 
-int reader_parse_netmask(const struct reader *reader, const char *text,
+int reader_parse_netmask(const struct config_reader *reader, const char *text,
 			 struct ipvs_service *service)
 {
-	if (host_mask_parse(text, service->key.family, &service->client_host_mask))
+	if (netmask_to_host_mask(text, service->key.family, &service->client_host_mask))
 		return reader_error(reader, "'%.40s' must be a netmask or a prefix length", text);
 	return 0;
 }
 
-int reader_parse_forwarding(const struct reader *reader, const char *text,
+int reader_parse_forwarding(const struct config_reader *reader, const char *text,
 			    struct ipvs_server *server)
 {
 	static const struct {
 		const char *name;
-		enum ipvs_forward forward;
+		enum ipvs_forward_method forward;
 		uint8_t tunnel;
 	} rows[] = {
 		{"masq", IPVS_MASQ, 0},
@@ -251,7 +253,7 @@ int reader_parse_forwarding(const struct reader *reader, const char *text,
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
 		if (!strcasecmp(text, rows[i].name)) {
-			server->forward = rows[i].forward;
+			server->forward_method = rows[i].forward;
 			server->tunnel_type = rows[i].tunnel;
 			return 0;
 		}
@@ -267,7 +269,7 @@ int protocol_from_name(const char *text)
 	return strcasecmp(text, "sctp") ? 0 : IPPROTO_SCTP;
 }
 
-int reader_parse_command(const struct reader *reader, const char *text,
+int reader_parse_command(const struct config_reader *reader, const char *text,
 			 const char *const **ret_command)
 {
 	const char *const *words = pool_split_words(reader->lb_config, text);
@@ -283,15 +285,16 @@ int reader_parse_command(const struct reader *reader, const char *text,
 
 /* Adding and finding services and servers ------------------------------------------------------ */
 
-struct lb_service *reader_add_service(const struct reader *reader)
+struct lb_service *reader_add_service(const struct config_reader *reader)
 {
-	const struct lb_service service = {.quorum = 1, .file = reader->file, .line = reader->line};
+	const struct lb_service service = {
+		.quorum_weight = 1, .file = reader->file, .line = reader->line};
 	struct lb_config *lb_config = reader->lb_config;
 
 	return POOL_PUSH(lb_config, lb_config->services, lb_config->service_count, service);
 }
 
-struct lb_server *reader_add_server(const struct reader *reader, struct lb_service *service,
+struct lb_server *reader_add_server(const struct config_reader *reader, struct lb_service *service,
 				    bool fallback)
 {
 	const struct lb_server server = {.ipvs.weight = 1};
@@ -302,24 +305,24 @@ struct lb_server *reader_add_server(const struct reader *reader, struct lb_servi
 	return POOL_PUSH(reader->lb_config, service->servers, service->server_count, server);
 }
 
-struct check default_health_check(enum check_kind kind)
+struct lb_check default_health_check(enum check_kind kind)
 {
-	return (struct check){
+	return (struct lb_check){
 		.kind = kind,
-		.interval = 10000,
-		.timeout = 5000,
-		.retry_interval = 1000,
+		.interval_ms = 10000,
+		.timeout_ms = 5000,
+		.retry_interval_ms = 1000,
 		.fall = 1,
 		.rise = 1,
-		.lag_limit = -1,
+		.max_lag_ms = -1,
 		.wanted_read_only = -1,
 	};
 }
 
-int reader_add_check(const struct reader *reader, struct lb_server *server,
-		     const struct check *check)
+int reader_add_check(const struct config_reader *reader, struct lb_server *server,
+		     const struct lb_check *check)
 {
-	struct check *copy = pool_memdup(reader->lb_config, check, sizeof(*check));
+	struct lb_check *copy = pool_memdup(reader->lb_config, check, sizeof(*check));
 
 	return copy && POOL_PUSH(reader->lb_config, server->checks, server->check_count, copy) ?
 		       0 :
@@ -331,7 +334,7 @@ static uint16_t effective_server_port(const struct lb_service *service,
 				      const struct ipvs_server *server)
 {
 	const struct ipvs_key *key = &service->ipvs.key;
-	const bool keeps_port = server->forward == IPVS_MASQ ||
+	const bool keeps_port = server->forward_method == IPVS_MASQ ||
 				(key->fwmark && service->fwmark_uses_server_ports);
 
 	return keeps_port && server->port ? server->port : key->port;
@@ -345,7 +348,7 @@ static bool is_same_server(const struct lb_service *service, const struct lb_ser
 	    effective_server_port(service, &a->ipvs) != effective_server_port(service, &b->ipvs))
 		return false;
 	return a->host_name ? !strcmp(a->host_name, b->host_name) :
-			      inet_same(&a->ipvs.address, &b->ipvs.address);
+			      inet_same_address(&a->ipvs.address, &b->ipvs.address);
 }
 
 /* Returns a hash that is equal whenever is_same_server() is true. */
@@ -357,7 +360,7 @@ static uint64_t server_hash(const struct lb_service *service, const struct lb_se
 }
 
 /* Empties the index if it is too small for `count` items, or contains more. */
-static void index_reserve(struct lb_config_index *table, size_t count)
+static void index_reset_if_needed(struct lb_config_index *table, size_t count)
 {
 	if (count <= table->capacity && count >= table->count)
 		return;
@@ -372,7 +375,7 @@ struct lb_service *lb_config_find_service(struct lb_config *lb_config, size_t co
 	struct lb_service *services = lb_config->services;
 	struct lb_config_index *table = &lb_config->service_index;
 
-	index_reserve(table, count);
+	index_reset_if_needed(table, count);
 	for (; table->count < count; table->count++)
 		hash_index_add(&table->hash_table, ipvs_key_hash(&services[table->count].ipvs.key),
 			       table->count);
@@ -383,16 +386,16 @@ struct lb_service *lb_config_find_service(struct lb_config *lb_config, size_t co
 	return NULL;
 }
 
-struct lb_server *reader_find_server(const struct reader *reader, const struct lb_service *service,
-				     struct lb_server *list, size_t count,
-				     const struct lb_server *server)
+struct lb_server *reader_find_server(const struct config_reader *reader,
+				     const struct lb_service *service, struct lb_server *list,
+				     size_t count, const struct lb_server *server)
 {
 	struct lb_config_index *table = &reader->lb_config->server_index;
 
 	if (reader->lb_config->indexed_servers != list)
 		table->capacity = 0;
 	reader->lb_config->indexed_servers = list;
-	index_reserve(table, count);
+	index_reset_if_needed(table, count);
 	for (; table->count < count; table->count++)
 		hash_index_add(&table->hash_table, server_hash(service, &list[table->count]),
 			       table->count);
@@ -411,7 +414,7 @@ static bool has_line_break(const char *text)
 }
 
 /* Returns whether a value that is sent within a protocol line would end that line. */
-static bool check_has_line_break(const struct check *check)
+static bool check_has_line_break(const struct lb_check *check)
 {
 	for (size_t i = 0; i < check->url_count; i++)
 		if (has_line_break(check->urls[i].path) ||
@@ -422,10 +425,10 @@ static bool check_has_line_break(const struct check *check)
 	       has_line_break(check->http_method) || has_line_break(check->http_version);
 }
 
-static int finish_check(const struct reader *at, struct check *check)
+static int finish_check(const struct config_reader *at, struct lb_check *check)
 {
 	const bool queries = check->request || check->database || check->wanted_read_only >= 0 ||
-			     check->lag_limit >= 0;
+			     check->max_lag_ms >= 0;
 
 	if (check_kind_has_trait(check->kind, TRAIT_NEEDS_COMMAND) && !check->command)
 		return reader_error(at, "an external check needs a program");
@@ -438,9 +441,9 @@ static int finish_check(const struct reader *at, struct check *check)
 		return reader_error(
 			at,
 			"a simpletcp check needs a request to send or a pattern for the response");
-	if (check->interval < 10)
+	if (check->interval_ms < 10)
 		return reader_error(at, "the check interval must be at least 10 ms");
-	if (check->timeout < 1)
+	if (check->timeout_ms < 1)
 		return reader_error(at, "the timeout of a check must not be 0");
 	if (check_kind_has_trait(check->kind, TRAIT_LINE_BASED) && check_has_line_break(check))
 		return reader_error(
@@ -457,7 +460,7 @@ static int finish_check(const struct reader *at, struct check *check)
 	return 0;
 }
 
-static int finish_server(const struct reader *at, struct lb_service *service,
+static int finish_server(const struct config_reader *at, struct lb_service *service,
 			 struct lb_server *server)
 {
 	const struct ipvs_key *key = &service->ipvs.key;
@@ -467,7 +470,7 @@ static int finish_server(const struct reader *at, struct lb_service *service,
 	server->id = at->lb_config->server_count++;
 	if (server->host_name)
 		s->address = (struct inet){.family = key->family, .prefix = INET_NO_PREFIX};
-	if (s->address.family != key->family && s->forward != IPVS_TUNNEL)
+	if (s->address.family != key->family && s->forward_method != IPVS_TUNNEL)
 		return reader_error(
 			at,
 			"server %s: its address family differs from the service's, which requires a tunnel",
@@ -479,7 +482,7 @@ static int finish_server(const struct reader *at, struct lb_service *service,
 	for (size_t i = 0; i < server->check_count; i++) {
 		if (!server->checks[i]->port)
 			server->checks[i]->port = s->port;
-		server->checks[i]->alpha = server->alpha;
+		server->checks[i]->needs_rise_at_start = server->needs_rise_at_start;
 		if (finish_check(at, server->checks[i]))
 			return -EINVAL;
 	}
@@ -487,7 +490,7 @@ static int finish_server(const struct reader *at, struct lb_service *service,
 	return 0;
 }
 
-static int finish_servers(const struct reader *at, struct lb_service *service,
+static int finish_servers(const struct config_reader *at, struct lb_service *service,
 			  struct lb_server *list, size_t count)
 {
 	char text[IPVS_KEY_TEXT_MAX];
@@ -505,7 +508,7 @@ static int finish_servers(const struct reader *at, struct lb_service *service,
 	return 0;
 }
 
-static int finish_service(const struct reader *at, struct lb_service *service)
+static int finish_service(const struct config_reader *at, struct lb_service *service)
 {
 	struct ipvs_service *s = &service->ipvs;
 	char text[IPVS_KEY_TEXT_MAX];
@@ -549,7 +552,7 @@ static bool service_has_error(const struct lb_config *lb_config, const struct lb
 	return false;
 }
 
-int reader_finish(const struct reader *reader)
+int reader_finish(const struct config_reader *reader)
 {
 	struct lb_config *lb_config = reader->lb_config;
 	const size_t problems = lb_config->error_count;
@@ -557,7 +560,7 @@ int reader_finish(const struct reader *reader)
 	lb_config->server_count = 0;
 	for (size_t i = 0; i < lb_config->service_count; i++) {
 		struct lb_service *service = &lb_config->services[i];
-		struct reader at = *reader;
+		struct config_reader at = *reader;
 		int r = 0;
 
 		at.file = service->file;

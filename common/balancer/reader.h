@@ -16,7 +16,7 @@ struct fault;
 #define INVALID_COMMAND_MESSAGE                                                                    \
 	"'%.80s' is not a valid command: it is empty or has an unclosed quote"
 
-struct reader {
+struct config_reader {
 	struct lb_config *lb_config;
 	const char *file; /* NULL while parsing the parameter named by `param_name` */
 	int line;
@@ -26,7 +26,7 @@ struct reader {
 		keepalived_config_id; /* host name for keepalived's @ conditions; NULL means this host */
 };
 
-int reader_error(const struct reader *reader, const char *format, ...) PRINTF_LIKE(2, 3);
+int reader_error(const struct config_reader *reader, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /*
  * Lets a parser continue after an error, so that all errors in a file are reported together.
@@ -34,19 +34,20 @@ int reader_error(const struct reader *reader, const char *format, ...) PRINTF_LI
  * each line or block through this function: it returns 0 for a recorded error, and `r` unchanged
  * otherwise. reader_finish() then rejects the file.
  */
-int reader_continue_after_error(const struct reader *reader, int r);
+int reader_continue_after_error(const struct config_reader *reader, int r);
 
 /* Adds a warning to the configuration: a setting has no effect, or perhaps not the intended one. */
-void reader_warn(const struct reader *reader, const char *format, ...) PRINTF_LIKE(2, 3);
+void reader_warn(const struct config_reader *reader, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /* Parsers for single values. `name` is the setting's name, for the error message. */
-int reader_parse_number(const struct reader *reader, const char *name, const char *text, long min,
-			long max, long *ret_value);
+int reader_parse_number(const struct config_reader *reader, const char *name, const char *text,
+			long min, long max, long *ret_value);
 
-int reader_parse_address(const struct reader *reader, const char *text, struct inet *ret_address);
+int reader_parse_address(const struct config_reader *reader, const char *text,
+			 struct inet *ret_address);
 
 /* Parses a port number or a name from /etc/services. protocol is an IPPROTO_* value. */
-int reader_parse_port(const struct reader *reader, const char *text, int protocol,
+int reader_parse_port(const struct config_reader *reader, const char *text, int protocol,
 		      uint16_t *ret_port);
 
 /*
@@ -54,56 +55,57 @@ int reader_parse_port(const struct reader *reader, const char *text, int protoco
  * brackets are optional and the server's port is left unchanged. Names are resolved later
  * (ipvs/director/resolver.h).
  */
-int reader_parse_server(const struct reader *reader, const char *text, int protocol,
+int reader_parse_server(const struct config_reader *reader, const char *text, int protocol,
 			struct lb_server *server);
 
 /* Like reader_parse_server(), for an address or name without a port. */
-int reader_parse_host(const struct reader *reader, const char *text, struct lb_server *server);
+int reader_parse_host(const struct config_reader *reader, const char *text,
+		      struct lb_server *server);
 
 /* Sets the scheduler, such as "wrr". Only the syntax is checked; the kernel validates the name. */
-int reader_parse_scheduler(const struct reader *reader, const char *text,
+int reader_parse_scheduler(const struct config_reader *reader, const char *text,
 			   struct ipvs_service *service);
 
 /* Adds a flag to the service, such as "mh-port", "sh-fallback", "flag-1" or "ops". */
-int reader_parse_service_flag(const struct reader *reader, const char *text,
+int reader_parse_service_flag(const struct config_reader *reader, const char *text,
 			      struct ipvs_service *service);
-int reader_parse_netmask(const struct reader *reader, const char *text,
+int reader_parse_netmask(const struct config_reader *reader, const char *text,
 			 struct ipvs_service *service);
 
 /*
  * Converts a netmask (which may be non-contiguous) or a prefix length to ipvs_service.client_host_mask.
  * Returns 0, or -EINVAL without setting a fault.
  */
-int host_mask_parse(const char *text, int family, uint32_t *ret_mask);
+int netmask_to_host_mask(const char *text, int family, uint32_t *ret_mask);
 
 /* Parses a forwarding method, ignoring case: masq, nat, gate, dr, ipip, tun, gue or gre. */
-int reader_parse_forwarding(const struct reader *reader, const char *text,
+int reader_parse_forwarding(const struct config_reader *reader, const char *text,
 			    struct ipvs_server *server);
 int protocol_from_name(const char *text); /* returns IPPROTO_TCP, _UDP, _SCTP, or 0 if unknown */
-int reader_parse_command(const struct reader *reader, const char *text,
+int reader_parse_command(const struct config_reader *reader, const char *text,
 			 const char *const **ret_command);
 
 /* These return NULL or -ENOMEM if memory is exhausted. */
-struct lb_service *reader_add_service(const struct reader *reader);
-struct lb_server *reader_add_server(const struct reader *reader, struct lb_service *service,
+struct lb_service *reader_add_service(const struct config_reader *reader);
+struct lb_server *reader_add_server(const struct config_reader *reader, struct lb_service *service,
 				    bool fallback);
-int reader_add_check(const struct reader *reader, struct lb_server *server,
-		     const struct check *check);
+int reader_add_check(const struct config_reader *reader, struct lb_server *server,
+		     const struct lb_check *check);
 
 /* Return the match among the first `count` services, or servers of `list`; NULL if there is none. */
 struct lb_service *lb_config_find_service(struct lb_config *lb_config, size_t count,
 					  const struct ipvs_key *key);
-struct lb_server *reader_find_server(const struct reader *reader, const struct lb_service *service,
-				     struct lb_server *list, size_t count,
-				     const struct lb_server *server);
+struct lb_server *reader_find_server(const struct config_reader *reader,
+				     const struct lb_service *service, struct lb_server *list,
+				     size_t count, const struct lb_server *server);
 
 bool scheduler_is_known(const char *name);
 
-struct check default_health_check(enum check_kind kind);
+struct lb_check default_health_check(enum check_kind kind);
 
 /*
  * Completes and validates the parsed configuration. Assigns server IDs, and gives servers without
  * NAT the service's port. Rejects duplicate services and servers, mismatched address families and
  * incomplete checks. Skips services that already had a parse error, to avoid follow-up errors.
  */
-int reader_finish(const struct reader *reader);
+int reader_finish(const struct config_reader *reader);

@@ -2,7 +2,7 @@
 /*
  * The registry of health check types, one row each.
  *
- * To add a type, add a row here and a file that defines kind_NAME (ipvs/check/kind.h). The row
+ * To add a type, add a row here and a file that defines check_type_NAME (ipvs/check/kind.h). The row
  * lists the traits used to validate its configuration, and its values for the check parameter,
  * without and with TLS. The agent's metadata lists them in this order.
  *

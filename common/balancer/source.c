@@ -53,10 +53,10 @@ static bool is_keepalived_format(const char *text)
 	return blocks;
 }
 
-int lb_config_parse_as_host(const char *host, const char *name, const char *text,
-			    struct lb_config *ret_lb_config, struct fault *fault)
+int lb_config_parse_text(const char *host, const char *name, const char *text,
+			 struct lb_config *ret_lb_config, struct fault *fault)
 {
-	struct reader reader = {
+	struct config_reader reader = {
 		.lb_config = ret_lb_config, .fault = fault, .keepalived_config_id = host};
 	int r;
 
@@ -97,6 +97,5 @@ int lb_config_read_file(const char *path, struct lb_config *ret_lb_config, struc
 	if (r)
 		return fault_set(fault, FAULT_ARGS, r, "%s: %s", path,
 				 file_error_text(r, LB_CONFIG_FILE_SIZE_MAX, reason));
-	return lb_config_parse_as_host(NULL, input ? "input" : path, text.data, ret_lb_config,
-				       fault);
+	return lb_config_parse_text(NULL, input ? "input" : path, text.data, ret_lb_config, fault);
 }

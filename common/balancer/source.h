@@ -20,5 +20,5 @@ int lb_config_read_file(const char *path, struct lb_config *ret_lb_config, struc
  * Like lb_config_read_file(), for a text. The name is used in messages and to resolve relative includes.
  * keepalived's @ conditions are evaluated for the name `host`, or for this host if that is NULL.
  */
-int lb_config_parse_as_host(const char *host, const char *name, const char *text,
-			    struct lb_config *ret_lb_config, struct fault *fault);
+int lb_config_parse_text(const char *host, const char *name, const char *text,
+			 struct lb_config *ret_lb_config, struct fault *fault);

@@ -52,7 +52,7 @@ bool deadline_passed(const struct deadline *deadline)
 	return clock_ns(CLOCK_MONOTONIC) >= deadline->at_ns;
 }
 
-int deadline_left(const struct deadline *deadline)
+int deadline_left_ms(const struct deadline *deadline)
 {
 	long long left = deadline->at_ns - clock_ns(CLOCK_MONOTONIC);
 
@@ -62,11 +62,11 @@ int deadline_left(const struct deadline *deadline)
 	return left > INT_MAX ? INT_MAX : (int)left;
 }
 
-int deadline_poll(const struct deadline *deadline, int fd, short events)
+int deadline_poll_fd(const struct deadline *deadline, int fd, short events)
 {
 	struct pollfd polled = {.fd = fd, .events = events};
 
-	while (poll(&polled, 1, deadline_left(deadline)) < 1)
+	while (poll(&polled, 1, deadline_left_ms(deadline)) < 1)
 		if (deadline_passed(deadline))
 			return -ETIMEDOUT;
 	return 0;

@@ -34,7 +34,7 @@ struct deadline deadline_before(const struct deadline *deadline, long long milli
 bool deadline_passed(const struct deadline *deadline);
 
 /* Returns the remaining milliseconds for poll(2): rounded up, from 0 to INT_MAX. */
-int deadline_left(const struct deadline *deadline);
+int deadline_left_ms(const struct deadline *deadline);
 
 /* Waits for poll(2) events, an error or a hangup on the descriptor. Returns 0 or -ETIMEDOUT. */
-int deadline_poll(const struct deadline *deadline, int fd, short events);
+int deadline_poll_fd(const struct deadline *deadline, int fd, short events);

@@ -20,7 +20,7 @@ static bool encoding_starts_with(const char *bytes, size_t length, const char *m
 }
 
 /* Returns the code unit at an offset, or 0 if the text ends before it is complete. */
-static uint32_t utf16_unit(const uint8_t *bytes, size_t length, size_t at, bool big_endian)
+static uint32_t utf16_code_unit_at(const uint8_t *bytes, size_t length, size_t at, bool big_endian)
 {
 	if (at + 2 > length)
 		return 0;
@@ -42,8 +42,8 @@ static char *utf8_encode(char *to, uint32_t code)
 static int utf16_decode(const uint8_t *bytes, size_t length, bool big_endian, char *text)
 {
 	for (size_t at = 0; at < length; at += 2) {
-		uint32_t code = utf16_unit(bytes, length, at, big_endian);
-		const uint32_t next = utf16_unit(bytes, length, at + 2, big_endian);
+		uint32_t code = utf16_code_unit_at(bytes, length, at, big_endian);
+		const uint32_t next = utf16_code_unit_at(bytes, length, at + 2, big_endian);
 
 		if (code >= 0xd800 && code <= 0xdbff && next >= 0xdc00 && next <= 0xdfff) {
 			code = 0x10000 + ((code - 0xd800) << 10) + (next - 0xdc00);

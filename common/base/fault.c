@@ -22,7 +22,7 @@ int fault_set(struct fault *fault, enum fault_kind kind, int error, const char *
 	return error;
 }
 
-int fault_errno(struct fault *fault, int error, const char *format, ...)
+int fault_set_errno(struct fault *fault, int error, const char *format, ...)
 {
 	char message[FAULT_REASON_MAX];
 	va_list args;

@@ -38,7 +38,7 @@ int fault_set(struct fault *fault, enum fault_kind kind, int error, const char *
 	PRINTF_LIKE(4, 5);
 
 /* Sets FAULT_GENERIC with the message, ": " and strerror(-error), unless error is 0. Returns error. */
-int fault_errno(struct fault *fault, int error, const char *format, ...) PRINTF_LIKE(3, 4);
+int fault_set_errno(struct fault *fault, int error, const char *format, ...) PRINTF_LIKE(3, 4);
 
 static inline int fault_no_memory(struct fault *fault)
 {

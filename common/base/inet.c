@@ -12,12 +12,12 @@
 #include "base/line.h"
 #include "base/num.h"
 
-size_t inet_size(int family)
+size_t inet_address_size(int family)
 {
 	return family == AF_INET ? 4 : 16;
 }
 
-int inet_bits(int family)
+int inet_address_bits(int family)
 {
 	return family == AF_INET ? 32 : 128;
 }
@@ -26,7 +26,7 @@ struct inet inet_from_bytes(int family, const void *bytes)
 {
 	struct inet inet = {.family = family, .prefix = INET_NO_PREFIX};
 
-	memcpy(inet.bytes, bytes, inet_size(family));
+	memcpy(inet.bytes, bytes, inet_address_size(family));
 	return inet;
 }
 
@@ -49,7 +49,7 @@ static int inet_parse_span(const char *text, size_t length, struct inet *ret_ine
 	if (inet_pton(inet.family, copy, inet.bytes) != 1)
 		return -EINVAL;
 	if (slash) {
-		if (num_parse(slash + 1, 0, inet_bits(inet.family), &bits))
+		if (num_parse(slash + 1, 0, inet_address_bits(inet.family), &bits))
 			return -EINVAL;
 		inet.prefix = (int)bits;
 	}
@@ -102,17 +102,17 @@ const struct inet *inet_list_find(const struct inet_list *list, const struct ine
 
 	for (size_t i = hash_index_first(lookup, inet_hash(inet)); i < list->count;
 	     i = hash_index_next(lookup, i))
-		if (inet_same(&list->items[i], inet))
+		if (inet_same_address(&list->items[i], inet))
 			return &list->items[i];
 	return NULL;
 }
 
 uint64_t inet_hash(const struct inet *inet)
 {
-	return hash_update(HASH_SEED, inet->bytes, inet_size(inet->family));
+	return hash_update(HASH_SEED, inet->bytes, inet_address_size(inet->family));
 }
 
-bool inet_same(const struct inet *a, const struct inet *b)
+bool inet_same_address(const struct inet *a, const struct inet *b)
 {
 	return a->family == b->family && !memcmp(a->bytes, b->bytes, sizeof(a->bytes));
 }
@@ -122,7 +122,7 @@ bool inet_in_net(const struct inet *address, const struct inet *net, int bits)
 	int full_bytes = bits / 8, rest = bits % 8;
 	unsigned char mask;
 
-	if (address->family != net->family || bits < 0 || bits > inet_bits(net->family))
+	if (address->family != net->family || bits < 0 || bits > inet_address_bits(net->family))
 		return false;
 	mask = (unsigned char)(0xff00 >> rest);
 	if (memcmp(address->bytes, net->bytes, (size_t)full_bytes))
@@ -135,7 +135,7 @@ struct inet inet_subnet(const struct inet *address, int bits)
 	struct inet network = *address;
 
 	network.prefix = bits;
-	for (int bit = bits; bit < inet_bits(network.family); bit++)
+	for (int bit = bits; bit < inet_address_bits(network.family); bit++)
 		network.bytes[bit / 8] &= (unsigned char)~(0x80U >> (bit % 8));
 	return network;
 }
@@ -159,18 +159,19 @@ bool inet_is_loopback(const struct inet *inet)
 {
 	static const struct inet loopback6 = {.family = AF_INET6, .bytes[15] = 1};
 
-	return inet->family == AF_INET ? inet->bytes[0] == 127 : inet_same(inet, &loopback6);
+	return inet->family == AF_INET ? inet->bytes[0] == 127 :
+					 inet_same_address(inet, &loopback6);
 }
 
 /* Formats an IPv4 address without inet_ntop(3), which calls sprintf(3); see line_join(). */
-const char *inet_host_text(const struct inet *inet, char text[INET_TEXT_MAX])
+const char *inet_text_no_prefix(const struct inet *inet, char text[INET_TEXT_MAX])
 {
 	char n[4][24];
 	const char *const ipv4[] = {n[0], ".", n[1], ".", n[2], ".", n[3], NULL};
 
 	if (inet->family == AF_INET) {
 		for (size_t i = 0; i < ARRAY_SIZE(n); i++)
-			(void)num_text(inet->bytes[i], n[i]);
+			(void)num_format(inet->bytes[i], n[i]);
 		(void)line_join(text, INET_TEXT_MAX, ipv4);
 	} else if (!inet_ntop(inet->family, inet->bytes, text, INET_TEXT_MAX)) {
 		text[0] = '\0';
@@ -180,7 +181,7 @@ const char *inet_host_text(const struct inet *inet, char text[INET_TEXT_MAX])
 
 const char *inet_text(const struct inet *inet, char text[INET_TEXT_MAX])
 {
-	size_t used = strlen(inet_host_text(inet, text));
+	size_t used = strlen(inet_text_no_prefix(inet, text));
 
 	if (inet->prefix != INET_NO_PREFIX)
 		(void)snprintf(text + used, INET_TEXT_MAX - used, "/%d", inet->prefix);
@@ -193,7 +194,7 @@ int inet_prefix_parse(const char *text, int family, int *ret_bits)
 	long long bits;
 	uint32_t word;
 
-	if (!num_parse(text, 0, inet_bits(family), &bits)) {
+	if (!num_parse(text, 0, inet_address_bits(family), &bits)) {
 		*ret_bits = (int)bits;
 		return 0;
 	}

@@ -2,7 +2,7 @@
 /*
  * IPv4 and IPv6 addresses with an optional prefix length, and lists of them.
  *
- * bytes is in network order. Only the first inet_size() bytes are used and the rest are 0, so whole
+ * bytes is in network order. Only the first inet_address_size() bytes are used and the rest are 0, so whole
  * arrays can be compared. The text form is that of inet_pton(3) (no leading zeros in IPv4) and
  * inet_ntop(3) (RFC 5952).
  */
@@ -52,11 +52,11 @@ uint64_t inet_hash(const struct inet *inet);
 /* Returns the address, without a prefix, for 4 or 16 bytes in network order. */
 struct inet inet_from_bytes(int family, const void *bytes);
 
-size_t inet_size(int family); /* bytes: 4 or 16 */
-int inet_bits(int family);    /* 32 or 128 */
+size_t inet_address_size(int family); /* bytes: 4 or 16 */
+int inet_address_bits(int family);    /* 32 or 128 */
 
 /* Returns whether the addresses are equal, ignoring the prefixes. */
-bool inet_same(const struct inet *a, const struct inet *b);
+bool inet_same_address(const struct inet *a, const struct inet *b);
 
 /* Returns whether both addresses have the same family and the same leading bits. */
 bool inet_in_net(const struct inet *address, const struct inet *net, int bits);
@@ -74,7 +74,7 @@ bool inet_is_loopback(const struct inet *inet); /* 127.0.0.0/8, ::1 */
 const char *inet_text(const struct inet *inet, char text[INET_TEXT_MAX]);
 
 /* Like inet_text(), without the prefix. */
-const char *inet_host_text(const struct inet *inet, char text[INET_TEXT_MAX]);
+const char *inet_text_no_prefix(const struct inet *inet, char text[INET_TEXT_MAX]);
 
 /* Parses "255.255.255.0" or "24". Returns 0, or -EINVAL if non-contiguous or out of range. */
 int inet_prefix_parse(const char *text, int family, int *ret_bits);

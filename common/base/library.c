@@ -16,8 +16,8 @@ int library_load(const char *soname, const struct library_symbol *symbols, size_
 		return fault_set(fault, FAULT_INSTALLED, -ENOENT, "cannot load %s: install it",
 				 soname);
 	for (size_t i = 0; i < count; i++) {
-		*symbols[i].ret_address = dlsym(library, symbols[i].name);
-		if (!*symbols[i].ret_address)
+		*symbols[i].pointer_to_set = dlsym(library, symbols[i].name);
+		if (!*symbols[i].pointer_to_set)
 			return fault_set(fault, FAULT_INSTALLED, -ENOENT,
 					 "%s is too old: it lacks the function %s", soname,
 					 symbols[i].name);

@@ -13,7 +13,7 @@ struct fault;
 
 struct library_symbol {
 	const char *name;
-	void **ret_address;
+	void **pointer_to_set;
 };
 
 /*

@@ -24,7 +24,7 @@ void log_init(struct log *log, const char *program, const char *instance)
 	(void)LINE_JOIN(name, instance ? instance : "");
 	name[line_truncated_length(name, LOG_INSTANCE_MAX)] = '\0';
 	(void)LINE_JOIN(log->tag, program, *name ? "(" : "", name, *name ? ")[" : "[",
-			num_text((unsigned long long)getpid(), pid), "]");
+			num_format((unsigned long long)getpid(), pid), "]");
 	line_sanitize(log->tag);
 }
 

@@ -24,7 +24,7 @@ static int num_parse_leading(const char *text, long long *ret_value, const char 
 	return at == digits ? -EINVAL : r;
 }
 
-const char *num_text(unsigned long long number, char text[24])
+const char *num_format(unsigned long long number, char text[24])
 {
 	char digits[24] = "";
 	size_t first = sizeof(digits) - 1;

@@ -8,7 +8,7 @@
 #pragma once
 
 /* Formats the number in decimal. Returns text. */
-const char *num_text(unsigned long long number, char text[24]);
+const char *num_format(unsigned long long number, char text[24]);
 
 /* Parses a decimal number with an optional sign. min and max are inclusive. */
 int num_parse(const char *text, long long min, long long max, long long *ret_value);

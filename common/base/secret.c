@@ -59,15 +59,15 @@ static int secret_read_error(const char *path, int error, struct fault *fault)
 static int secret_too_long_error(const char *path, struct fault *fault)
 {
 	return fault_set(fault, FAULT_ARGS, -EFBIG, "secret file %s is longer than %d bytes", path,
-			 SECRET_MAX);
+			 SECRET_FILE_SIZE_MAX);
 }
 
-static int secret_check_private(const char *path, const struct stat *st, struct fault *fault)
+static int secret_check_mode_and_size(const char *path, const struct stat *st, struct fault *fault)
 {
 	if (!file_is_private(st))
 		return fault_set(fault, FAULT_PERM, -EPERM,
 				 "%s must be a regular file owned by root, mode 0600", path);
-	return st->st_size > SECRET_MAX ? secret_too_long_error(path, fault) : 0;
+	return st->st_size > SECRET_FILE_SIZE_MAX ? secret_too_long_error(path, fault) : 0;
 }
 
 int secret_check_permissions(const char *path, struct fault *fault)
@@ -75,18 +75,19 @@ int secret_check_permissions(const char *path, struct fault *fault)
 	struct stat st;
 
 	return stat(path, &st) < 0 ? secret_read_error(path, errno, fault) :
-				     secret_check_private(path, &st, fault);
+				     secret_check_mode_and_size(path, &st, fault);
 }
 
-/* Reads the file into `bytes`, which has room for SECRET_MAX + 1, and adds to *length. */
+/* Reads the file into `bytes`, which has room for SECRET_FILE_SIZE_MAX + 1, and adds to *length. */
 static int secret_read_fd(int fd, const char *path, struct fault *fault, char *bytes,
 			  size_t *length)
 {
 	ssize_t n;
 
-	while ((n = TEMP_FAILURE_RETRY(read(fd, bytes + *length, SECRET_MAX + 1 - *length))) > 0) {
+	while ((n = TEMP_FAILURE_RETRY(
+			read(fd, bytes + *length, SECRET_FILE_SIZE_MAX + 1 - *length))) > 0) {
 		*length += (size_t)n;
-		if (*length > SECRET_MAX)
+		if (*length > SECRET_FILE_SIZE_MAX)
 			return secret_too_long_error(path, fault);
 	}
 	return n < 0 ? secret_read_error(path, errno, fault) : 0;
@@ -102,9 +103,9 @@ int secret_read(const char *path, struct fault *fault, struct secret *ret_secret
 
 	if (fd < 0 || fstat(fd, &st) < 0)
 		return secret_read_error(path, errno, fault);
-	r = secret_check_private(path, &st, fault);
+	r = secret_check_mode_and_size(path, &st, fault);
 	if (!r)
-		r = secret_allocate(SECRET_MAX, fault, &raw);
+		r = secret_allocate(SECRET_FILE_SIZE_MAX, fault, &raw);
 	if (!r)
 		r = secret_read_fd(fd, path, fault, raw.text, &length);
 	if (!r)
@@ -173,7 +174,7 @@ int secret_check_no_bom(const char *path, struct fault *fault)
 			 utf16 ? "is saved as UTF-16" : "begins with a byte-order mark");
 }
 
-const char *secret_first_word(struct secret *secret)
+const char *secret_keep_first_word(struct secret *secret)
 {
 	const char *begin = secret->text ? secret->text + strspn(secret->text, " \t\r\n") : NULL;
 	size_t length;

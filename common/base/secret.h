@@ -11,7 +11,7 @@
 
 struct fault;
 
-#define SECRET_MAX 65536 /* maximum file size in bytes */
+#define SECRET_FILE_SIZE_MAX 65536 /* maximum file size in bytes */
 
 struct secret {
 	char *text; /* owned; NULL: none */
@@ -52,7 +52,7 @@ int secret_copy(const char *text, struct fault *fault, struct secret *ret_secret
 void secret_wipe(struct secret *secret);
 
 /* Reduces the text, in place, to its first word without quotes. Returns it, or NULL if empty. */
-const char *secret_first_word(struct secret *secret);
+const char *secret_keep_first_word(struct secret *secret);
 
 /*
  * Copies the value of a NAME=VALUE line. The name is case-insensitive, and "export " and quotes are

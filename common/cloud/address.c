@@ -15,7 +15,7 @@
 #include "cloud/page.h"
 #include "text/json.h"
 
-#define ADDRESS_PAGES_MAX 100
+#define ADDRESS_LIST_PAGES_MAX 100
 #define STALE_READ_RETRIES 2
 #define ADDRESS_RESEND_DELAY_MS 4000 /* until a change without visible effect is repeated */
 /*
@@ -39,26 +39,26 @@ static int address_not_found_error(const struct cloud *cloud, struct fault *faul
 }
 
 /* Looks up the provider's ID for the address in all pages of the provider's `find_id` request. */
-static int address_find_id(struct cloud *cloud, struct fault *fault)
+static int address_find_id_in_list(struct cloud *cloud, struct fault *fault)
 {
 	const struct cloud_address_api *api = cloud->address_api;
 	const struct cloud_request *request = &api->find_id;
 	char id[VARIABLE_SIZE];
 	int r = 0;
 
-	(void)variables_set_page(&cloud->variables, api->first_page_token);
-	for (int page = 0; page < ADDRESS_PAGES_MAX; page++) {
+	(void)variables_set_page_token(&cloud->variables, api->first_page_token);
+	for (int page = 0; page < ADDRESS_LIST_PAGES_MAX; page++) {
 		AUTO_JSON json_t *response = NULL;
 
 		r = api_request(cloud, request, fault, &response);
 		if (r)
 			break;
-		if (!json_at(response, api->find_id_required_field))
+		if (!json_at(response, api->find_id_response_required_field))
 			return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 					 "%s: the API's list of addresses lacks the field %s",
 					 cloud->provider->display_name,
-					 api->find_id_required_field);
-		if (cloud_json_text(cloud, response, api->ip_id_field, id) && *id)
+					 api->find_id_response_required_field);
+		if (cloud_json_text_at(cloud, response, api->ip_id_field, id) && *id)
 			return variables_set(cloud->variables.ip_id, id);
 		if (api->next_page_field)
 			r = page_advance(cloud, response, api->next_page_field, fault);
@@ -70,18 +70,18 @@ static int address_find_id(struct cloud *cloud, struct fault *fault)
 	return r < 0 ? r : address_not_found_error(cloud, fault);
 }
 
-void address_set_variables(struct cloud *cloud, const struct inet *ip)
+void address_set_template_vars(struct cloud *cloud, const struct inet *ip)
 {
 	struct template_vars *v = &cloud->variables;
 	const struct inet network = inet_subnet(ip, MAX(ip->prefix, 0));
 	struct inet range = *ip;
 
-	if (ip->prefix == INET_NO_PREFIX || !inet_same(&network, ip))
-		range.prefix = inet_bits(ip->family);
-	(void)inet_host_text(ip, v->ip);
-	(void)inet_text(&range, v->range);
-	(void)inet_host_text(ip, v->label);
-	for (char *c = v->label; *c; c++)
+	if (ip->prefix == INET_NO_PREFIX || !inet_same_address(&network, ip))
+		range.prefix = inet_address_bits(ip->family);
+	(void)inet_text_no_prefix(ip, v->ip);
+	(void)inet_text(&range, v->ip_cidr);
+	(void)inet_text_no_prefix(ip, v->ip_with_dashes);
+	for (char *c = v->ip_with_dashes; *c; c++)
 		*c = *c == '.' || *c == ':' ? '-' : *c;
 }
 
@@ -116,7 +116,7 @@ int address_resolve_id(struct cloud *cloud, struct fault *fault)
 	r = api->find_nic ? api->find_nic(cloud, fault) : 0;
 	if (r || id || !api->find_id.method)
 		return r;
-	return address_find_id(cloud, fault);
+	return address_find_id_in_list(cloud, fault);
 }
 
 /*
@@ -153,7 +153,7 @@ static bool response_field_equals(const struct cloud *cloud, const json_t *respo
 {
 	char text[VARIABLE_SIZE];
 
-	return value && cloud_json_text(cloud, response, path, text) && !strcasecmp(text, value);
+	return value && cloud_json_text_at(cloud, response, path, text) && !strcasecmp(text, value);
 }
 
 static void address_update_traffic_state(struct cloud *cloud, const json_t *response,
@@ -168,19 +168,19 @@ static void address_update_traffic_state(struct cloud *cloud, const json_t *resp
 		(void)set_traffic_problem(cloud, TRAFFIC_BLOCKED, "%s has blocked %s", title, ip);
 	else if (owner != ADDRESS_OURS)
 		return;
-	else if (response_field_equals(cloud, response, api->status_field, api->status_failed))
-		(void)set_traffic_problem(cloud, TRAFFIC_BROKEN,
+	else if (response_field_equals(cloud, response, api->status_field, api->failed_status))
+		(void)set_traffic_problem(cloud, TRAFFIC_NEEDS_REASSIGN,
 					  "%s reports the state %s for address %s", title,
-					  api->status_failed, ip);
-	else if (wanted && cloud_json_text(cloud, response, api->private_ip_field, target) &&
+					  api->failed_status, ip);
+	else if (wanted && cloud_json_text_at(cloud, response, api->private_ip_field, target) &&
 		 *target && strcmp(target, wanted) != 0)
-		(void)set_traffic_problem(cloud, TRAFFIC_BROKEN,
+		(void)set_traffic_problem(cloud, TRAFFIC_NEEDS_REASSIGN,
 					  "%s is translated to %.50s, not to private_ip %.50s", ip,
 					  target, wanted);
-	else if (response_field_equals(cloud, response, api->status_field, api->status_pending))
+	else if (response_field_equals(cloud, response, api->status_field, api->pending_status))
 		(void)set_traffic_problem(cloud, TRAFFIC_PENDING,
 					  "%s reports the state %s for address %s", title,
-					  api->status_pending, ip);
+					  api->pending_status, ip);
 }
 
 /* If `shown` is false, the response does not list the address, so no server has it. */
@@ -190,7 +190,8 @@ static int address_parse_response(struct cloud *cloud, const json_t *response, b
 	const struct cloud_address_api *api = cloud->address_api;
 	struct template_vars *v = &cloud->variables;
 	char text[VARIABLE_SIZE];
-	const char *owner = shown ? cloud_json_text(cloud, response, api->owner_field, text) : NULL,
+	const char *owner = shown ? cloud_json_text_at(cloud, response, api->owner_field, text) :
+				    NULL,
 		   *after;
 	int r;
 
@@ -198,10 +199,10 @@ static int address_parse_response(struct cloud *cloud, const json_t *response, b
 		response_field_equals(cloud, response, api->locked_flag_field, "true");
 	cloud->traffic_state = TRAFFIC_OK;
 	cloud->api_lists_address = shown;
-	if (!cloud_json_text(cloud, response, api->unassign_id_field, v->action))
-		*v->action = '\0';
-	if (!cloud_json_text(cloud, response, api->detail_variable_field, v->detail))
-		*v->detail = '\0';
+	if (!cloud_json_text_at(cloud, response, api->assignment_id_field, v->operation_id))
+		*v->operation_id = '\0';
+	if (!cloud_json_text_at(cloud, response, api->assign_property_field, v->assign_property))
+		*v->assign_property = '\0';
 	after = owner && api->owner_prefix ? strstr(owner, api->owner_prefix) : NULL;
 	if (after)
 		owner = after + strlen(api->owner_prefix);
@@ -220,7 +221,7 @@ static bool address_is_in_response(const struct cloud *cloud, const json_t *resp
 {
 	const struct cloud_address_api *api = cloud->address_api;
 	char text[VARIABLE_SIZE];
-	const char *shown = cloud_json_text(cloud, response, api->address_field, text);
+	const char *shown = cloud_json_text_at(cloud, response, api->address_field, text);
 	struct inet ours, reported;
 
 	if (!shown || !strcmp(shown, cloud->variables.ip))
@@ -254,17 +255,18 @@ static int address_read_owner(struct cloud *cloud, struct fault *fault,
 			return address_not_found_error(cloud, fault);
 		if (r)
 			return r;
-		if (cloud_json_text(cloud, response, api->primary_ip_owner_field, server) &&
+		if (cloud_json_text_at(cloud, response, api->primary_ip_owner_field, server) &&
 		    *server)
 			return fault_set(fault, FAULT_ARGS, -EADDRNOTAVAIL,
 					 "%s is the primary address of %.80s and cannot be moved",
 					 cloud->variables.ip, server);
 		if (address_is_in_response(cloud, response))
 			return address_parse_response(cloud, response, true, fault, ret_owner);
-		if (api->unlisted_is_unassigned && json_at(response, api->read_required_field))
+		if (api->unlisted_is_unassigned &&
+		    json_at(response, api->read_response_required_field))
 			return address_parse_response(cloud, response, false, fault, ret_owner);
-		omissions += api->read_required_field &&
-			     json_at(response, api->read_required_field) != NULL;
+		omissions += api->read_response_required_field &&
+			     json_at(response, api->read_response_required_field) != NULL;
 		if (omissions > STALE_READ_RETRIES)
 			return address_not_found_error(cloud, fault);
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s: the response does not contain %s",
@@ -294,7 +296,7 @@ int address_confirm_owner(struct cloud *cloud, bool will_reread, struct fault *f
 		int r = address_query_owner(cloud, fault, ret_owner);
 
 		if (r || *ret_owner == ADDRESS_OURS || polls == STALE_READ_RETRIES ||
-		    (will_reread && deadline_left(cloud->deadline) < 3 * cloud->latency_ms))
+		    (will_reread && deadline_left_ms(cloud->deadline) < 3 * cloud->latency_ms))
 			return r;
 		r = cloud_sleep(cloud, cloud->provider->poll_interval_ms, fault);
 		if (r)
@@ -304,8 +306,8 @@ int address_confirm_owner(struct cloud *cloud, bool will_reread, struct fault *f
 
 /* The state of an assign or unassign request that may have to be repeated. */
 struct address_change {
-	long long sent_at; /* CLOCK_MONOTONIC ns when last sent or accepted; 0: send it now */
-	unsigned int busy_refusals;
+	long long sent_at_ns; /* CLOCK_MONOTONIC ns when last sent or accepted; 0: send it now */
+	unsigned int busy_response_count;
 	bool operation_failed; /* the last request was accepted, but its operation failed */
 	struct fault last_error;
 };
@@ -319,7 +321,7 @@ static void record_unassign_result(struct cloud *cloud, int result)
 		return;
 	release->request_sent = true;
 	release->request_accepted |= !result;
-	release->last_response_at = cloud->last_response_at;
+	release->saved_last_success_at = cloud->last_success_at;
 }
 
 /*
@@ -345,12 +347,13 @@ static int address_send_change(struct cloud *cloud, const struct cloud_request *
 				 "%s: cannot find the floating address, or this node's server %s",
 				 cloud->provider->display_name, cloud->variables.server);
 	if (r == API_BUSY) {
-		change->sent_at = 0;
-		return cloud_sleep(cloud, cloud_backoff_ms(cloud, change->busy_refusals++), fault);
+		change->sent_at_ns = 0;
+		return cloud_sleep(
+			cloud, cloud_busy_backoff_ms(cloud, change->busy_response_count++), fault);
 	}
 	if (r)
 		return r < 0 ? r : 0;
-	change->sent_at = clock_ns(CLOCK_MONOTONIC);
+	change->sent_at_ns = clock_ns(CLOCK_MONOTONIC);
 	r = api_await_operation(cloud, &api->poll_operation, response, fault);
 	change->operation_failed = r == API_OPERATION_FAILED;
 	if (change->operation_failed) {
@@ -363,8 +366,8 @@ static int address_send_change(struct cloud *cloud, const struct cloud_request *
 /* Returns whether the change was sent so recently that it may still take effect. */
 static bool address_change_is_pending(const struct address_change *change)
 {
-	return change->sent_at &&
-	       clock_ns(CLOCK_MONOTONIC) - change->sent_at < ADDRESS_RESEND_DELAY_MS * NS_PER_MS;
+	return change->sent_at_ns &&
+	       clock_ns(CLOCK_MONOTONIC) - change->sent_at_ns < ADDRESS_RESEND_DELAY_MS * NS_PER_MS;
 }
 
 /* Returns whether to send the change now: no operation is in progress, and the last request is old enough. */
@@ -372,7 +375,7 @@ static bool address_change_is_due(struct address_change *change, bool locked)
 {
 	if (locked || address_change_is_pending(change))
 		return false;
-	change->sent_at = clock_ns(CLOCK_MONOTONIC);
+	change->sent_at_ns = clock_ns(CLOCK_MONOTONIC);
 	return true;
 }
 
@@ -392,7 +395,7 @@ static int address_timeout_error(const struct cloud *cloud, const char *relation
 
 /*
  * Checks the provider's precondition for assigning the address (struct assign_precondition). Returns 1
- * with the offending value in {found} if it is violated, 0 if it is met or cannot be read, or
+ * with the offending value in {found_value} if it is violated, 0 if it is met or cannot be read, or
  * -errno.
  */
 static int precondition_is_violated(struct cloud *cloud, struct fault *fault)
@@ -411,14 +414,14 @@ static int precondition_is_violated(struct cloud *cloud, struct fault *fault)
 	if (r) /* the credentials need not permit this read */
 		return r > 0 || r == -EACCES ? 0 : r;
 	if (precondition->nic_exists_field &&
-	    !cloud_json_text(cloud, response, precondition->nic_exists_field, v->found))
+	    !cloud_json_text_at(cloud, response, precondition->nic_exists_field, v->found_value))
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
 				 "%s does not show the interface %.40s on this server",
 				 cloud->provider->display_name, v->nic);
-	if (!cloud_json_text(cloud, response, precondition->json_path, v->found))
-		(void)variables_set(v->found, precondition->value_if_omitted);
-	return *v->found && !variables_expand(v, precondition->expected, &expected) &&
-	       strcasecmp(v->found, expected.data) != 0;
+	if (!cloud_json_text_at(cloud, response, precondition->json_path, v->found_value))
+		(void)variables_set(v->found_value, precondition->value_if_omitted);
+	return *v->found_value && !variables_expand(v, precondition->expected, &expected) &&
+	       strcasecmp(v->found_value, expected.data) != 0;
 }
 
 /*
@@ -477,7 +480,7 @@ static int address_poll_during_move(struct cloud *cloud, bool first,
 	if (!r && *owner == ADDRESS_OURS)
 		cloud->assign_request_sent = true;
 	if (!r && first && cloud->traffic_state != TRAFFIC_BLOCKED &&
-	    (*owner != ADDRESS_OURS || cloud->traffic_state == TRAFFIC_BROKEN ||
+	    (*owner != ADDRESS_OURS || cloud->traffic_state == TRAFFIC_NEEDS_REASSIGN ||
 	     api->precondition.check_even_if_assigned))
 		r = address_check_assignable(cloud, fault);
 	if (!r && cloud->traffic_state != TRAFFIC_BLOCKED && *owner == ADDRESS_UNASSIGNED &&
@@ -494,15 +497,16 @@ static int address_poll_during_move(struct cloud *cloud, bool first,
 				 cloud->traffic_problem.reason);
 	if (*owner != ADDRESS_OURS || cloud->traffic_state != TRAFFIC_OK)
 		return 0;
-	if (api->reports_unapplied_changes && assign->operation_failed)
-		return set_traffic_problem(cloud, TRAFFIC_BROKEN, "%s", assign->last_error.reason);
+	if (api->shows_change_before_applied && assign->operation_failed)
+		return set_traffic_problem(cloud, TRAFFIC_NEEDS_REASSIGN, "%s",
+					   assign->last_error.reason);
 	return api->verify_assignment ? api->verify_assignment(cloud, fault) : 0;
 }
 
 static int address_move_here(struct cloud *cloud, struct fault *fault)
 {
 	enum address_owner owner = ADDRESS_ELSEWHERE;
-	struct address_change assign = {.sent_at = 0}, unassign = {.sent_at = 0}, *change;
+	struct address_change assign = {.sent_at_ns = 0}, unassign = {.sent_at_ns = 0}, *change;
 	bool detach, unassigning, wait;
 
 	for (unsigned int polls = 0;; polls++) {
@@ -513,14 +517,14 @@ static int address_move_here(struct cloud *cloud, struct fault *fault)
 		 * An unassign that was based on a stale response may still remove the address from this
 		 * server.
 		 */
-		unassigning = unassign.sent_at > assign.sent_at &&
+		unassigning = unassign.sent_at_ns > assign.sent_at_ns &&
 			      address_change_is_pending(&unassign);
 		if (r ||
 		    (owner == ADDRESS_OURS && cloud->traffic_state == TRAFFIC_OK && !unassigning))
 			return r;
-		detach = owner == ADDRESS_ELSEWHERE && cloud->address_api->detach_first;
+		detach = owner == ADDRESS_ELSEWHERE && cloud->address_api->must_unassign_first;
 		change = detach ? &unassign : &assign;
-		wait = owner == ADDRESS_OURS && cloud->traffic_state != TRAFFIC_BROKEN;
+		wait = owner == ADDRESS_OURS && cloud->traffic_state != TRAFFIC_NEEDS_REASSIGN;
 		if (wait || !address_change_is_due(change, cloud->address_is_locked))
 			r = cloud_sleep(cloud, cloud_poll_interval_ms(cloud, polls), &error);
 		else
@@ -584,7 +588,7 @@ bool address_can_release(const struct cloud_address_api *api)
 int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
 {
 	enum address_owner owner = ADDRESS_OURS;
-	struct address_change change = {.sent_at = 0};
+	struct address_change change = {.sent_at_ns = 0};
 	bool sent = false;
 	int refused = 0;
 
@@ -593,7 +597,7 @@ int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
 		int r = just_read && !polls ? 0 : address_read_owner(cloud, fault, &owner);
 
 		if (!r && owner == ADDRESS_UNASSIGNED && change.operation_failed &&
-		    cloud->address_api->reports_unapplied_changes) {
+		    cloud->address_api->shows_change_before_applied) {
 			owner = ADDRESS_OURS;
 			r = variables_set(cloud->variables.owner, cloud->variables.nic);
 		}
@@ -612,7 +616,7 @@ int address_release(struct cloud *cloud, bool just_read, struct fault *fault)
 		if (address_change_is_due(&change, cloud->address_is_locked)) {
 			r = refused = address_send_change(cloud, &cloud->address_api->unassign,
 							  &change, &error);
-			sent |= !r && change.sent_at;
+			sent |= !r && change.sent_at_ns;
 			if (r && r != -ETIMEDOUT)
 				change.last_error = error;
 		} else {
@@ -647,8 +651,8 @@ static enum metadata_listing address_read_metadata(struct cloud *cloud,
 	    (variables_expand(&cloud->variables, api->expected_metadata_value, &wanted) ||
 	     strcmp(value, wanted.data)))
 		return METADATA_LACKS_IP;
-	if (!r && api->active_metadata_query.path) {
-		r = metadata_get(cloud, &api->active_metadata_query, NULL, value);
+	if (!r && api->ip_is_active_query.path) {
+		r = metadata_get(cloud, &api->ip_is_active_query, NULL, value);
 		if (!r && strcmp(value, "true"))
 			return METADATA_LACKS_IP;
 	}
@@ -676,8 +680,8 @@ static enum metadata_listing query_release_metadata(struct cloud *cloud)
 	enum metadata_listing response;
 
 	cloud->deadline = &limit;
-	response = address_query_metadata(cloud, api->release_metadata_query.path ?
-							 &api->release_metadata_query :
+	response = address_query_metadata(cloud, api->release_check_query.path ?
+							 &api->release_check_query :
 							 &api->ip_metadata_query);
 	cloud->deadline = outer;
 	return response;
@@ -687,15 +691,15 @@ bool address_appears_released(const struct cloud *cloud, enum metadata_listing m
 {
 	const struct release_progress *release = &cloud->release_progress;
 	/* After a permanent error, the API counts as silent for the remaining time. */
-	const long long silence =
-		(clock_ns(CLOCK_MONOTONIC) - cloud->last_response_at) / NS_PER_MS -
-		2 * cloud->latency_ms + (last ? deadline_left(cloud->deadline) : 0);
+	const long long silence = (clock_ns(CLOCK_MONOTONIC) - cloud->last_success_at) / NS_PER_MS -
+				  2 * cloud->latency_ms +
+				  (last ? deadline_left_ms(cloud->deadline) : 0);
 
 	if (!release->request_sent || metadata == METADATA_LISTS_IP ||
 	    (metadata == METADATA_UNKNOWN && release->still_in_metadata))
 		return false;
 	/* An API that still responds would have confirmed the release. */
-	if (last && cloud->last_response_at != release->last_response_at &&
+	if (last && cloud->last_success_at != release->saved_last_success_at &&
 	    silence < API_UNREACHABLE_AT_DEADLINE_MS)
 		return false;
 	/* A service that never listed the address may describe another interface. */

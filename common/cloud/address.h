@@ -19,10 +19,10 @@ enum address_owner {
 };
 
 /*
- * Stores the address in the variables {ip}, {range} and {label}. Its prefix length is used only if
+ * Stores the address in the variables {ip}, {ip_cidr} and {ip_with_dashes}. Its prefix length is used only if
  * it is a network address, such as "192.0.2.16/28".
  */
-void address_set_variables(struct cloud *cloud, const struct inet *ip);
+void address_set_template_vars(struct cloud *cloud, const struct inet *ip);
 
 /*
  * Looks up the address's ID if the API needs one and none is configured. Returns 0; -EADDRNOTAVAIL with

@@ -64,13 +64,13 @@ static long long api_rate_limit_wait_ms(const struct cloud *cloud,
 {
 	const char *name = cloud->provider->rate_reset_header;
 	const long long now = time(NULL);
-	long seconds = http_retry_after(response, now);
+	long seconds = http_retry_after_s(response, now);
 	char text[64];
 	long long reset;
 
 	if (seconds >= 0)
 		return seconds * 1000LL + API_BACKOFF_MS;
-	if (name && http_header(response, name, text, sizeof(text)) &&
+	if (name && http_response_header(response, name, text, sizeof(text)) &&
 	    !num_parse(text, 0, now + 86400, &reset))
 		return (reset > now ? reset - now : 0) * 1000LL + API_RATE_LIMIT_DELAY_MS;
 	return API_RATE_LIMIT_DELAY_MS;
@@ -81,12 +81,12 @@ static int api_build_request(struct cloud *cloud, const struct cloud_request *re
 {
 	const bool form = cloud->provider->uses_form_encoding;
 	const char *missing = NULL;
-	int r = auth_base_url(cloud, request->service, fault, url);
+	int r = append_api_base_url(cloud, request->service, fault, url);
 
 	if (!r)
 		r = variables_expand_escaped(&cloud->variables, request->path, VARIABLES_ESCAPE_URL,
 					     url, &missing);
-	if (!r && request->body && request->literal_body)
+	if (!r && request->body && request->body_is_literal)
 		buf_adds(body, request->body);
 	else if (!r && request->body)
 		r = variables_expand_escaped(&cloud->variables, request->body,
@@ -151,7 +151,7 @@ static int api_parse_response(const struct http_response *response, struct fault
 		return 0;
 	if (bytes[strspn(bytes, " \t\r\n")] == '<')
 		return xml_to_json(bytes, response->body.length, fault, ret_json);
-	return json_read(bytes, response->body.length, fault, ret_json);
+	return json_parse(bytes, response->body.length, fault, ret_json);
 }
 
 static bool api_status_is_ok(const struct cloud_request *request, long status)
@@ -163,9 +163,9 @@ static bool api_status_is_ok(const struct cloud_request *request, long status)
 }
 
 /* Reacts to an error response. Returns like api_request_once(). */
-static int api_handle_error(struct cloud *cloud, const struct cloud_request *request,
-			    const struct http_response *response, struct fault *fault,
-			    long long *delay_ms)
+static int api_evaluate_error_response(struct cloud *cloud, const struct cloud_request *request,
+				       const struct http_response *response, struct fault *fault,
+				       long long *delay_ms)
 {
 	const struct cloud_provider *provider = cloud->provider;
 	AUTO_JSON json_t *json = NULL;
@@ -174,8 +174,8 @@ static int api_handle_error(struct cloud *cloud, const struct cloud_request *req
 	enum cloud_error_class class;
 
 	(void)api_parse_response(response, NULL, &json);
-	error_code = cloud_json_text(cloud, json, provider->error_code_field, code);
-	message = cloud_json_text(cloud, json, provider->error_text_field, text);
+	error_code = cloud_json_text_at(cloud, json, provider->error_code_field, code);
+	message = cloud_json_text_at(cloud, json, provider->error_text_field, text);
 	class = api_classify_error(cloud, response->status, error_code, message);
 	(void)fault_set(fault, FAULT_GENERIC, 0, "%s returned HTTP %ld%s%.40s%s%.120s",
 			provider->display_name, response->status, error_code ? " " : "",
@@ -210,16 +210,17 @@ static int api_handle_error(struct cloud *cloud, const struct cloud_request *req
 }
 
 /*
- * Stores the status URL of an asynchronous operation in {operation}, without its host, so that the
+ * Stores the status URL of an asynchronous operation in {operation_url}, without its host, so that the
  * token is sent only to the API's host.
  */
 static void api_save_operation_url(struct cloud *cloud, const struct http_response *response)
 {
-	char *url = cloud->variables.operation;
+	char *url = cloud->variables.operation_url;
 	const char *base = cloud->variables.audience, *path = "";
 	const size_t length = strlen(base);
 
-	if (http_header(response, cloud->provider->operation_url_header, url, OPERATION_URL_SIZE)) {
+	if (http_response_header(response, cloud->provider->operation_url_header, url,
+				 OPERATION_URL_SIZE)) {
 		if (!strncmp(url, base, length) && url[length] == '/')
 			path = url + length;
 		else if (!strncmp(url, "https://", 8))
@@ -246,11 +247,11 @@ static int api_request_once(struct cloud *cloud, const struct cloud_request *req
 	if (changes && cloud->provider->operation_url_header)
 		api_save_operation_url(cloud, &response);
 	if (!r && !api_status_is_ok(request, response.status))
-		return api_handle_error(cloud, request, &response, fault, delay_ms);
+		return api_evaluate_error_response(cloud, request, &response, fault, delay_ms);
 	if (!r)
 		r = api_parse_response(&response, fault, &json);
 	if (!r) {
-		cloud->last_response_at = clock_ns(CLOCK_MONOTONIC);
+		cloud->last_success_at = clock_ns(CLOCK_MONOTONIC);
 		*fault = FAULT_INIT;
 		if (ret_json)
 			*ret_json = TAKE(json);
@@ -298,9 +299,9 @@ enum api_progress api_progress(const struct cloud *cloud, const json_t *response
 	const struct cloud_provider *provider = cloud->provider;
 	char state[VARIABLE_SIZE], error[VARIABLE_SIZE];
 
-	if (!cloud_json_text(cloud, response, provider->operation_state_field, state))
+	if (!cloud_json_text_at(cloud, response, provider->operation_state_field, state))
 		return API_PROGRESS_UNKNOWN;
-	if (!cloud_json_text(cloud, response, provider->operation_error_field, error))
+	if (!cloud_json_text_at(cloud, response, provider->operation_error_field, error))
 		*error = '\0';
 	if (*error || state_is_one_of(provider->failed_states, state)) {
 		(void)fault_set(fault, FAULT_GENERIC, 0,
@@ -321,12 +322,12 @@ bool api_save_operation_id(struct cloud *cloud, const json_t *response)
 	const char *zone = NULL;
 
 	if (provider->operation_url_header)
-		return *v->operation != '\0';
-	if (cloud_json_text(cloud, response, provider->operation_zone_field, url))
+		return *v->operation_url != '\0';
+	if (cloud_json_text_at(cloud, response, provider->operation_zone_field, url))
 		zone = strrchr(url, '/');
-	(void)variables_set(v->action_zone, zone ? zone + 1 : v->zone);
-	return cloud_json_text(cloud, response, provider->operation_id_field, url) && *url &&
-	       !variables_set(v->action, url);
+	(void)variables_set(v->operation_zone, zone ? zone + 1 : v->zone);
+	return cloud_json_text_at(cloud, response, provider->operation_id_field, url) && *url &&
+	       !variables_set(v->operation_id, url);
 }
 
 int api_await_operation(struct cloud *cloud, const struct cloud_request *poll_request,

@@ -87,10 +87,10 @@ void login_cache_save(const struct cloud *cloud, long long until)
 	explicit_bzero(text, (size_t)length);
 }
 
-int auth_login_error(const struct cloud *cloud, const struct http_response *response,
-		     bool permanent, const char *message, struct fault *fault)
+int auth_fail_login_and_back_off(const struct cloud *cloud, const struct http_response *response,
+				 bool permanent, const char *message, struct fault *fault)
 {
-	const long seconds = http_retry_after(response, time(NULL));
+	const long seconds = http_retry_after_s(response, time(NULL));
 
 	if (permanent)
 		return fault_set(fault, FAULT_PERM, -EACCES,
@@ -115,7 +115,7 @@ static int oauth_save_token(struct cloud *cloud, const json_t *json, struct faul
 				 "%s: the login response contains no token",
 				 cloud->provider->display_name);
 	r = secret_copy(token, fault, &cloud->session_token);
-	if (!r && json_text_at(json, "expires_in", seconds, sizeof(seconds)) &&
+	if (!r && json_scalar_text_at(json, "expires_in", seconds, sizeof(seconds)) &&
 	    !num_parse(seconds, 0, 86400, &lifetime))
 		login_cache_save(cloud, time(NULL) + lifetime);
 	return r;
@@ -144,18 +144,18 @@ int oauth_login(struct cloud *cloud, const char *url, struct buf *form, struct f
 	explicit_bzero(form->data, form->length);
 	if (r)
 		return r;
-	r = json_read(response.body.data, response.body.length, fault, &json);
+	r = json_parse(response.body.data, response.body.length, fault, &json);
 	if (response.status == 200)
 		return r ? r : oauth_save_token(cloud, json, fault);
-	if (!json_text_at(json, "error_description", message, sizeof(message)) &&
-	    !json_text_at(json, "error", message, sizeof(message)))
+	if (!json_scalar_text_at(json, "error_description", message, sizeof(message)) &&
+	    !json_scalar_text_at(json, "error", message, sizeof(message)))
 		*message = '\0';
 	permanent = response.status / 100 == 4 && response.status != 408 && response.status != 429;
-	return auth_login_error(cloud, &response, permanent, message, fault);
+	return auth_fail_login_and_back_off(cloud, &response, permanent, message, fault);
 }
 
 /* Returns whether the text is visible ASCII, and so cannot break out of an HTTP header. */
-static bool auth_is_printable(const char *text)
+static bool is_visible_ascii(const char *text)
 {
 	while (*text >= '!' && *text <= '~')
 		text++;
@@ -167,14 +167,14 @@ static int copy_json_secret(const json_t *response, const char *path, struct fau
 {
 	const char *value = json_string_at(response, path);
 
-	if (!value || !auth_is_printable(value))
+	if (!value || !is_visible_ascii(value))
 		return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 				 "the metadata service's credentials lack %s", path);
 	return secret_copy(value, fault, ret_secret);
 }
 
 /* The metadata request was already retried, so only a malformed response is worth another try. */
-static int auth_metadata_error(int error, struct fault *fault)
+static int auth_wrap_metadata_error(int error, struct fault *fault)
 {
 	fault_prefix(fault, "cannot get the instance's credentials: ");
 	return error == -EBADMSG ? error : -ENOENT;
@@ -192,12 +192,12 @@ static int auth_fetch_iam_role_keys(struct cloud *cloud, struct fault *fault)
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
 				 "token_file must be given: this instance has no IAM role");
 	if (r)
-		return auth_metadata_error(r, fault);
+		return auth_wrap_metadata_error(r, fault);
 	buf_addf(&path, IAM_ROLE_METADATA_PATH "%s", role);
 	query.path = path.data;
 	r = metadata_get_json(cloud, &query, fault, &response);
 	if (r)
-		return auth_metadata_error(r, fault);
+		return auth_wrap_metadata_error(r, fault);
 	r = copy_json_secret(response, "AccessKeyId", fault, &cloud->aws_key_id);
 	if (!r)
 		r = copy_json_secret(response, "SecretAccessKey", fault, &cloud->aws_secret_key);
@@ -236,7 +236,7 @@ static bool profile_has_name(const char *header, const char *name)
 	       header[length + strspn(header + length, PROFILE_BLANKS)] == ']';
 }
 
-int profile_select(struct secret *credentials, const char *name)
+int profile_keep_only(struct secret *credentials, const char *name)
 {
 	char *text = credentials->text, *first = profile_find_header(text), *chosen = first, *end;
 
@@ -264,7 +264,7 @@ static int auth_prepare_aws_keys(struct cloud *cloud, struct fault *fault)
 		return 0;
 	if (!cloud->credentials.text)
 		return auth_fetch_iam_role_keys(cloud, fault);
-	if (profile_select(&cloud->credentials, cloud->config->credentials_profile))
+	if (profile_keep_only(&cloud->credentials, cloud->config->credentials_profile))
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
 				 "token_file contains no profile '%.60s'",
 				 cloud->config->credentials_profile);
@@ -283,7 +283,7 @@ int auth_fetch_instance_token(struct cloud *cloud, const struct metadata_query *
 	AUTO_JSON json_t *response = NULL;
 	int r = metadata_get_json(cloud, query, fault, &response);
 
-	return r ? auth_metadata_error(r, fault) :
+	return r ? auth_wrap_metadata_error(r, fault) :
 		   copy_json_secret(response, "access_token", fault, &cloud->session_token);
 }
 
@@ -296,22 +296,22 @@ static int auth_ensure_token(struct cloud *cloud, struct fault *fault)
 	r = cloud->credentials.text ? cloud->provider->login(cloud, fault) : LOGIN_NOT_NEEDED;
 	if (r != LOGIN_NOT_NEEDED)
 		return r;
-	if (secret_first_word(&cloud->credentials))
+	if (secret_keep_first_word(&cloud->credentials))
 		return 0;
 	return auth_fetch_instance_token(cloud, &cloud->provider->metadata.access_token, fault);
 }
 
 static int auth_check_token(struct cloud *cloud, struct fault *fault)
 {
-	if (!secret_first_word(&cloud->credentials) && cloud->config->token_file)
+	if (!secret_keep_first_word(&cloud->credentials) && cloud->config->token_file)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "token_file: %s is empty",
 				 cloud->config->token_file);
-	if (!secret_first_word(&cloud->credentials))
+	if (!secret_keep_first_word(&cloud->credentials))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "token_file or token must be given: the API token of %s",
 				 cloud->provider->display_name);
 	/* The API would reject typographic quotes and non-breaking spaces without naming the cause. */
-	if (!auth_is_printable(cloud->credentials.text))
+	if (!is_visible_ascii(cloud->credentials.text))
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"token_file: the token contains a character that is not printable ASCII: copy it again");
@@ -382,7 +382,8 @@ void url_trim_suffix(struct buf *url, const char *suffix)
 	}
 }
 
-int auth_base_url(struct cloud *cloud, const char *service, struct fault *fault, struct buf *url)
+int append_api_base_url(struct cloud *cloud, const char *service, struct fault *fault,
+			struct buf *url)
 {
 	const char *missing = NULL;
 	int r;
@@ -395,7 +396,7 @@ int auth_base_url(struct cloud *cloud, const char *service, struct fault *fault,
 		return buf_error(url);
 	}
 	if (cloud->provider->domain_of_region)
-		(void)variables_set(cloud->variables.domain,
+		(void)variables_set(cloud->variables.api_domain,
 				    cloud->provider->domain_of_region(cloud->variables.region));
 	r = variables_expand_escaped(&cloud->variables, cloud->provider->base_url,
 				     VARIABLES_ESCAPE_URL, url, &missing);

@@ -38,7 +38,8 @@ void auth_add_to_request(const struct cloud *cloud, struct http_request *request
  * Appends the base URL of a service (NULL: the default). Returns 0, or -ENOENT if the service catalog lacks
  * it.
  */
-int auth_base_url(struct cloud *cloud, const char *service, struct fault *fault, struct buf *url);
+int append_api_base_url(struct cloud *cloud, const char *service, struct fault *fault,
+			struct buf *url);
 
 /*
  * An OAuth 2.0 login (RFC 6749).
@@ -51,8 +52,8 @@ int oauth_login(struct cloud *cloud, const char *url, struct buf *form, struct f
  * Reports a failed login with the server's message, which may be empty. Returns -EACCES if it is
  * `permanent`. Otherwise obeys Retry-After and returns -EIO, or -EAGAIN if that exceeds the deadline.
  */
-int auth_login_error(const struct cloud *cloud, const struct http_response *response,
-		     bool permanent, const char *message, struct fault *fault);
+int auth_fail_login_and_back_off(const struct cloud *cloud, const struct http_response *response,
+				 bool permanent, const char *message, struct fault *fault);
 
 /* Caches the current login. The expiry time is in seconds since the epoch. */
 void login_cache_save(const struct cloud *cloud, long long until);
@@ -67,4 +68,4 @@ void url_trim_suffix(struct buf *url, const char *suffix);
  * profile is used whatever the name. Returns 0, or -ENOENT if none of several profiles has the
  * name. Pure.
  */
-int profile_select(struct secret *credentials, const char *name);
+int profile_keep_only(struct secret *credentials, const char *name);

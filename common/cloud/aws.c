@@ -25,8 +25,8 @@
 #define NIC_METADATA_PATH "/latest/meta-data/network/interfaces/macs/{mac}/"
 #define INTERFACE_LIST_XML_PATH "DescribeNetworkInterfacesResponse.networkInterfaceSet.item"
 #define ROUTE_TABLE_XML_PATH "DescribeRouteTablesResponse.routeTableSet.item[0]"
-#define ROUTE_XML_PATH ROUTE_TABLE_XML_PATH ".routeSet.item[destinationCidrBlock={range}]"
-#define ROUTE_ARGS "&RouteTableId={ip_id}&DestinationCidrBlock={range}&NetworkInterfaceId={nic}"
+#define ROUTE_XML_PATH ROUTE_TABLE_XML_PATH ".routeSet.item[destinationCidrBlock={ip_cidr}]"
+#define ROUTE_ARGS "&RouteTableId={ip_id}&DestinationCidrBlock={ip_cidr}&NetworkInterfaceId={nic}"
 
 static const struct cloud_error_rule error_rules[] = {
 	{0, "RequestLimitExceeded", CLOUD_RATE_LIMITED},
@@ -54,7 +54,7 @@ static const struct cloud_error_rule error_rules[] = {
  * Returns the API's domain for a region. Each AWS partition has its own domain, except that
  * GovCloud shares the commercial one.
  */
-static const char *aws_domain(const char *region)
+static const char *aws_domain_of_region(const char *region)
 {
 	static const char *const partitions[][2] = {
 		{"cn-", "amazonaws.com.cn"},	{"eusc-", "amazonaws.eu"},
@@ -81,7 +81,7 @@ static int aws_list_regions(struct cloud *cloud, struct fault *fault, struct buf
 		return r > 0 ? -EIO : r;
 	}
 	JSON_EACH(region, json_at(response, "DescribeRegionsResponse.regionInfo.item"))
-		if (json_text_at(region, "regionName", name, sizeof(name)))
+		if (json_scalar_text_at(region, "regionName", name, sizeof(name)))
 			buf_addf(names, "%s\n", name);
 	return names->length ? 0 :
 			       fault_set(fault, FAULT_GENERIC, -EBADMSG,
@@ -102,7 +102,7 @@ static const struct cloud_address_api aws_private_ip_api = {
 							      "&PrivateIpAddress.1={ip}"),
 	.address_field = INTERFACE_LIST_XML_PATH
 	"[0].privateIpAddressesSet.item[privateIpAddress={ip}].privateIpAddress",
-	.read_required_field = "DescribeNetworkInterfacesResponse.requestId",
+	.read_response_required_field = "DescribeNetworkInterfacesResponse.requestId",
 	.unlisted_is_unassigned = true,
 	.primary_ip_owner_field = INTERFACE_LIST_XML_PATH
 	"[privateIpAddress={ip}].networkInterfaceId",
@@ -121,7 +121,7 @@ static int aws_check_more_specific_routes(struct cloud *cloud, const json_t *res
 {
 	struct inet range, part;
 
-	if (inet_parse(cloud->variables.range, &range))
+	if (inet_parse(cloud->variables.ip_cidr, &range))
 		return 0;
 	JSON_EACH(route, json_at(response, ROUTE_TABLE_XML_PATH ".routeSet.item")) {
 		const char *destination = json_string_at(route, "destinationCidrBlock");
@@ -133,7 +133,7 @@ static int aws_check_more_specific_routes(struct cloud *cloud, const json_t *res
 			(void)set_traffic_problem(
 				cloud, TRAFFIC_BLOCKED,
 				"the more specific route %.50s in %.50s diverts traffic for %s; delete it",
-				destination, cloud->variables.ip_id, cloud->variables.range);
+				destination, cloud->variables.ip_id, cloud->variables.ip_cidr);
 	}
 	return 0;
 }
@@ -159,9 +159,9 @@ static const struct cloud_address_api aws_route_api = {
 		},
 	.parse_response = aws_check_more_specific_routes,
 	.status_field = ROUTE_XML_PATH ".state",
-	.status_failed = "blackhole",
+	.failed_status = "blackhole",
 	.address_field = ROUTE_XML_PATH ".destinationCidrBlock",
-	.read_required_field = ROUTE_TABLE_XML_PATH ".routeTableId",
+	.read_response_required_field = ROUTE_TABLE_XML_PATH ".routeTableId",
 	.unlisted_is_unassigned = true,
 	.owner_field = ROUTE_XML_PATH ".networkInterfaceId",
 	.self_owner_template = "{nic}",
@@ -172,7 +172,7 @@ static const struct cloud_address_api aws_route_api = {
 static const struct cloud_address_api aws_floating_api = {
 	.find_id = EC2_REQUEST("DescribeAddresses", "&PublicIp.1={ip}"),
 	.ip_id_field = ADDRESS_XML_PATH ".allocationId",
-	.find_id_required_field = "DescribeAddressesResponse.requestId",
+	.find_id_response_required_field = "DescribeAddressesResponse.requestId",
 	.read_address = EC2_REQUEST("DescribeAddresses", "&AllocationId.1={ip_id}"),
 	.assign = EC2_REQUEST("AssociateAddress", ASSOCIATE_ARGS),
 	.assign_to_private_ip =
@@ -184,32 +184,34 @@ static const struct cloud_address_api aws_floating_api = {
 			"[privateIpAddress={private_ip}].publicIp",
 			.expected = "{ip}",
 			.error_message =
-				"{ip} would replace {found} on this server; set private_ip to another address",
+				"{ip} would replace {found_value} on this server; set private_ip to another address",
 		},
-	.unassign = EC2_REQUEST("DisassociateAddress", "&AssociationId={action}"),
+	.unassign = EC2_REQUEST("DisassociateAddress", "&AssociationId={operation_id}"),
 	.address_field = ADDRESS_XML_PATH ".publicIp",
 	.owner_field = ADDRESS_XML_PATH ".networkInterfaceId",
 	.self_owner_template = "{nic}",
 	.private_ip_field = ADDRESS_XML_PATH ".privateIpAddress",
-	.unassign_id_field = ADDRESS_XML_PATH ".associationId",
+	.assignment_id_field = ADDRESS_XML_PATH ".associationId",
 	.ip_metadata_query = {.path = NIC_METADATA_PATH "ipv4-associations/{ip}"},
 };
 
 static const struct cloud_power_api aws_power_api = {
 	.id_format = CLOUD_ID_AWS,
-	.find_by_name = EC2_REQUEST("DescribeInstances",
-				    "&Filter.1.Name=tag%3AName"
-				    "&Filter.1.Value.1={name}&Filter.2.Name=instance-state-name"
-				    "&Filter.2.Value.1=pending&Filter.2.Value.2=running"
-				    "&Filter.2.Value.3=stopping&Filter.2.Value.4=stopped"
-				    "&Filter.2.Value.5=shutting-down"),
+	.find_by_name =
+		EC2_REQUEST("DescribeInstances",
+			    "&Filter.1.Name=tag%3AName"
+			    "&Filter.1.Value.1={server_name}&Filter.2.Name=instance-state-name"
+			    "&Filter.2.Value.1=pending&Filter.2.Value.2=running"
+			    "&Filter.2.Value.3=stopping&Filter.2.Value.4=stopped"
+			    "&Filter.2.Value.5=shutting-down"),
 	.list = EC2_REQUEST("DescribeInstances", "&MaxResults=500"),
-	.next_page_request = EC2_REQUEST("DescribeInstances", "&MaxResults=500&NextToken={page}"),
+	.next_page_request =
+		EC2_REQUEST("DescribeInstances", "&MaxResults=500&NextToken={page_token}"),
 	.next_page_field = "DescribeInstancesResponse.nextToken",
 	.list_items_field = "DescribeInstancesResponse.reservationSet.item[*].instancesSet.item",
 	.id_field = "instanceId",
 	.name_field = "tagSet.item[key=Name].value",
-	.list_required_field = "DescribeInstancesResponse.requestId",
+	.list_response_required_field = "DescribeInstancesResponse.requestId",
 	.check_login = EC2_REQUEST("DescribeInstances", "&MaxResults=5"),
 	.status = EC2_REQUEST("DescribeInstances", "&InstanceId.1={server}"),
 	.on = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
@@ -223,7 +225,7 @@ static const struct cloud_power_api aws_power_api = {
 	.paused_states = CLOUD_STRING_LIST("Client.UserInitiatedHibernate"),
 	.stop_reason_field = "stateReason.code",
 	/* Only a start discards the memory image of a hibernated instance. */
-	.unpause = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
+	.leave_paused_state = EC2_REQUEST("StartInstances", "&InstanceId.1={server}"),
 	.stopping_states = CLOUD_STRING_LIST("stopping", "shutting-down"),
 	.list_scope = CLOUD_SCOPE_REGION,
 	.own_location_query = {.path = "/latest/meta-data/placement/region"},
@@ -234,8 +236,8 @@ static const struct cloud_power_api aws_power_api = {
 const struct cloud_provider cloud_aws = {
 	.name = "aws",
 	.display_name = "Amazon EC2",
-	.base_url = "https://ec2.{region}.{domain}",
-	.domain_of_region = aws_domain,
+	.base_url = "https://ec2.{region}.{api_domain}",
+	.domain_of_region = aws_domain_of_region,
 	.auth_method = CLOUD_SIGV4,
 	.uses_form_encoding = true,
 	.metadata =

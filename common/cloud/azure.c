@@ -71,7 +71,7 @@ static bool read_login_setting(const struct cloud *cloud, const char *variable, 
 	AUTO_JSON json_t *json = NULL;
 	const char *text = cloud->credentials.text;
 
-	if (json_read(text, strlen(text), NULL, &json))
+	if (json_parse(text, strlen(text), NULL, &json))
 		return !secret_find_value(&cloud->credentials, variable, ret_value) &&
 		       *ret_value->text;
 	text = json_string_value(json_object_get(json, member)) ?: json_string_at(json, sdk_member);
@@ -82,9 +82,10 @@ static bool read_login_setting(const struct cloud *cloud, const char *variable, 
 static int azure_login_managed_identity(struct cloud *cloud, const char *client,
 					struct fault *fault)
 {
-	static const struct metadata_query chosen = {
-		.path = IDENTITY_TOKEN_PATH "&client_id={client}", .retry_not_found = true};
-	int r = variables_set(cloud->variables.client, client);
+	static const struct metadata_query chosen = {.path = IDENTITY_TOKEN_PATH
+						     "&client_id={identity_client_id}",
+						     .retry_not_found = true};
+	int r = variables_set(cloud->variables.identity_client_id, client);
 
 	if (r)
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
@@ -137,15 +138,15 @@ static int azure_login(struct cloud *cloud, struct fault *fault)
 }
 
 /*
- * Searches all readable resource groups of the subscription for the virtual machine {name}, and
- * sets {found} to its location.
+ * Searches all readable resource groups of the subscription for the virtual machine {server_name}, and
+ * sets {found_value} to its location.
  */
-static int azure_search_vm(struct cloud *cloud, struct fault *fault)
+static int azure_find_vm_location(struct cloud *cloud, struct fault *fault)
 {
 	static const struct cloud_request first = {"GET", .path = SUBSCRIPTION_VMS_PATH};
 	static const struct cloud_request more = {"GET", .path = SUBSCRIPTION_VMS_PATH
-							 "&$skiptoken={page}"};
-	int r = variables_set_page(&cloud->variables, "");
+							 "&$skiptoken={page_token}"};
+	int r = variables_set_page_token(&cloud->variables, "");
 
 	for (int page = 0; page < PAGES_MAX && r >= 0; page++) {
 		AUTO_JSON json_t *response = NULL;
@@ -161,8 +162,8 @@ static int azure_search_vm(struct cloud *cloud, struct fault *fault)
 			const char *id = json_string_at(machine, "id");
 			const char *group = id ? strcasestr(id, "resourceGroups/") : NULL;
 
-			if (name && !strcasecmp(name, cloud->variables.name))
-				return variables_set(cloud->variables.found,
+			if (name && !strcasecmp(name, cloud->variables.server_name))
+				return variables_set(cloud->variables.found_value,
 						     group ?: "another resource group");
 		}
 		r = page_advance(cloud, response, "nextLink", fault);
@@ -184,7 +185,7 @@ static bool patterns_allow_vm_read(const json_t *patterns)
 }
 
 /* The subscription's list silently omits the resource groups that the identity may not read. */
-static int azure_check_lists_all_vms(struct cloud *cloud, struct fault *fault)
+static int azure_check_can_list_all_vms(struct cloud *cloud, struct fault *fault)
 {
 	static const struct cloud_request request = {
 		"GET",
@@ -295,7 +296,7 @@ static int azure_choose_interface(struct cloud *cloud, const json_t *all, struct
 		if (r)
 			return r;
 		if (c->private_ip ?
-			    cloud_json_text(cloud, interface, IP_CONFIG_ID_JSON_PATH, text) !=
+			    cloud_json_text_at(cloud, interface, IP_CONFIG_ID_JSON_PATH, text) !=
 				    NULL :
 			    azure_mac_equals(json_string_at(interface, "properties.macAddress"),
 					     c->mac))
@@ -335,10 +336,10 @@ static int azure_find_ip_config(struct cloud *cloud, struct fault *fault)
 				&interface);
 	if (r)
 		return r;
-	if (!cloud_json_text(cloud, interface,
-			     wanted ? IP_CONFIG_ID_JSON_PATH :
-				      "properties.ipConfigurations[properties.primary=true].id",
-			     id))
+	if (!cloud_json_text_at(cloud, interface,
+				wanted ? IP_CONFIG_ID_JSON_PATH :
+					 "properties.ipConfigurations[properties.primary=true].id",
+				id))
 		return fault_set(fault, FAULT_ARGS, -ENOENT,
 				 "private_ip: the interface %.80s has no address %s", v->nic,
 				 wanted ? wanted : "that is marked as primary");
@@ -369,8 +370,8 @@ static const char *azure_other_public_ip(const struct cloud *cloud, const json_t
 }
 
 /* Checks that this server's IP configuration has no other public address; it can hold only one. */
-static int azure_check_attachable(const struct cloud *cloud, const json_t *interface,
-				  struct fault *fault)
+static int azure_check_ip_config_usable(const struct cloud *cloud, const json_t *interface,
+					struct fault *fault)
 {
 	const struct template_vars *v = &cloud->variables;
 	const json_t *properties = azure_ip_config_properties(interface, v->nic);
@@ -385,19 +386,19 @@ static int azure_check_attachable(const struct cloud *cloud, const json_t *inter
 			fault, FAULT_ARGS, -EADDRINUSE,
 			"%s would replace %.80s on this server; set private_ip to another address",
 			v->ip, other);
-	if (location && *v->detail && strcasecmp(location, v->detail) != 0)
+	if (location && *v->assign_property && strcasecmp(location, v->assign_property) != 0)
 		return fault_set(fault, FAULT_ARGS, -EADDRINUSE,
 				 "cannot attach %s: it is in %.40s, and this server is in %.40s",
-				 v->ip, v->detail, location);
+				 v->ip, v->assign_property, location);
 	return 0;
 }
 
-static int azure_check_assign(struct cloud *cloud, struct fault *fault)
+static int azure_check_assignable(struct cloud *cloud, struct fault *fault)
 {
 	AUTO_JSON json_t *interface = NULL;
 	const int r = azure_get_interface(cloud, cloud->variables.nic, fault, &interface);
 
-	return r ? r : azure_check_attachable(cloud, interface, fault);
+	return r ? r : azure_check_ip_config_usable(cloud, interface, fault);
 }
 
 static bool has_provisioning_state(const json_t *interface, const char *wanted)
@@ -418,8 +419,8 @@ static int azure_check_provisioning_state(struct cloud *cloud, struct fault *fau
 		return set_traffic_problem(cloud, TRAFFIC_PENDING, "Azure is still updating %.160s",
 					   nic);
 	if (!r && has_provisioning_state(interface, "Failed"))
-		return set_traffic_problem(cloud, TRAFFIC_BROKEN, "Azure failed to update %.160s",
-					   nic);
+		return set_traffic_problem(cloud, TRAFFIC_NEEDS_REASSIGN,
+					   "Azure failed to update %.160s", nic);
 	return r;
 }
 
@@ -430,7 +431,7 @@ static int azure_update_interface(struct cloud *cloud, const char *configuration
 	const char *etag = json_string_at(interface, "etag");
 	AUTO_FREE char *text = json_dumps(interface, JSON_COMPACT);
 	AUTO_BUF struct buf header = BUF_INIT;
-	struct cloud_request request = {"PUT", .body = text, .literal_body = true,
+	struct cloud_request request = {"PUT", .body = text, .body_is_literal = true,
 					.ok_statuses = {200, 201, 202}};
 
 	if (!etag || strpbrk(etag, "\r\n"))
@@ -468,7 +469,7 @@ static int azure_change_assignment(struct cloud *cloud, bool assign, struct faul
 		(void)json_object_del(properties, "publicIPAddress");
 		return azure_update_interface(cloud, configuration, interface, fault);
 	}
-	r = azure_check_attachable(cloud, interface, fault);
+	r = azure_check_ip_config_usable(cloud, interface, fault);
 	if (!r)
 		r = variables_expand(v, PUBLIC_IPS_PATH "/{ip_id}", &id);
 	if (!r &&
@@ -479,31 +480,31 @@ static int azure_change_assignment(struct cloud *cloud, bool assign, struct faul
 
 static const struct cloud_address_api azure_floating_api = {
 	.find_id = {"GET", .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION},
-	.next_page_request = {"GET",
-			      .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION "&$skiptoken={page}"},
+	.next_page_request = {"GET", .path = PUBLIC_IPS_PATH "?" NETWORK_API_VERSION
+							     "&$skiptoken={page_token}"},
 	.ip_id_field = "value[properties.ipAddress={ip}].name",
-	.find_id_required_field = "value",
+	.find_id_response_required_field = "value",
 	.next_page_field = "nextLink",
 	.read_address = {"GET", .path = PUBLIC_IPS_PATH "/{ip_id}?" NETWORK_API_VERSION},
 	.find_nic = azure_find_ip_config,
-	.check_assignable = azure_check_assign,
+	.check_assignable = azure_check_assignable,
 	.change_assignment = azure_change_assignment,
 	.address_field = "properties.ipAddress",
 	.owner_field = "properties.ipConfiguration.id",
 	.parse_response = azure_shorten_owner_id,
 	.verify_assignment = azure_check_provisioning_state,
-	.poll_operation = {"GET", .path = "{operation}", .ok_statuses = {200, 202}},
+	.poll_operation = {"GET", .path = "{operation_url}", .ok_statuses = {200, 202}},
 	.status_field = "properties.provisioningState",
-	.status_pending = "Updating",
-	.status_failed = "Failed",
-	.detail_variable_field = "location",
-	.reports_unapplied_changes = true,
+	.pending_status = "Updating",
+	.failed_status = "Failed",
+	.assign_property_field = "location",
+	.shows_change_before_applied = true,
 	.self_owner_template = "{nic}",
-	.release_metadata_query =
+	.release_check_query =
 		{.path = "/metadata/loadbalancer?api-version=2020-10-01",
 		 .json_path =
 			 "loadbalancer.publicIpAddresses[frontendIpAddress={ip}].frontendIpAddress"},
-	.detach_first = true,
+	.must_unassign_first = true,
 	.required_params = "project group",
 };
 
@@ -511,8 +512,8 @@ static const struct cloud_power_api azure_power_api = {
 	.id_format = CLOUD_ID_NAME,
 	.ignore_case = true,
 	.list = {"GET", .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION},
-	.next_page_request = {"GET",
-			      .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION "&$skiptoken={page}"},
+	.next_page_request = {"GET", .path = GROUP_VMS_PATH "?" COMPUTE_API_VERSION
+							    "&$skiptoken={page_token}"},
 	.list_items_field = "value",
 	.next_page_field = "nextLink",
 	.id_field = "name",
@@ -529,8 +530,9 @@ static const struct cloud_power_api azure_power_api = {
 	.off_states = CLOUD_STRING_LIST("PowerState/stopped", "PowerState/deallocated"),
 	.paused_states = CLOUD_STRING_LIST("HibernationState/Hibernated"),
 	.stop_reason_field = "statuses[code=HibernationState/*].code",
-	.unpause = {"POST", .path = GROUP_VMS_PATH "/{server}/deallocate?" COMPUTE_API_VERSION,
-		    .ok_statuses = {200, 202}},
+	.leave_paused_state = {"POST",
+			       .path = GROUP_VMS_PATH "/{server}/deallocate?" COMPUTE_API_VERSION,
+			       .ok_statuses = {200, 202}},
 	.stopping_states = CLOUD_STRING_LIST("PowerState/stopping", "PowerState/deallocating"),
 	.busy_field = "statuses[code=ProvisioningState/updating].code",
 	/* Per machine, Azure refills 12 reads and 4 changes a minute. */
@@ -539,9 +541,9 @@ static const struct cloud_power_api azure_power_api = {
 	.list_scope = CLOUD_SCOPE_RESOURCE_GROUP,
 	.own_location_query = {.path = VM_METADATA_PATH("resourceGroupName")},
 	.own_project_query = {.path = VM_METADATA_PATH("subscriptionId")},
-	.search_all_locations = azure_search_vm,
-	.check_lists_all_servers = azure_check_lists_all_vms,
-	.poll_operation = {"GET", .path = "{operation}", .ok_statuses = {200, 202}},
+	.search_all_locations = azure_find_vm_location,
+	.check_can_list_all_servers = azure_check_can_list_all_vms,
+	.poll_operation = {"GET", .path = "{operation_url}", .ok_statuses = {200, 202}},
 	.required_params = "project group",
 };
 

@@ -63,8 +63,8 @@ static void cloud_set_token_audience(struct cloud *cloud)
 static int cloud_read_openrc(struct cloud *cloud, struct fault *fault)
 {
 	const int r = openrc_parse(cloud->credentials.text, cloud->config->credentials_profile,
-				   fault, &cloud->openrc);
-	const char *ca_file = openrc_get(cloud->openrc, "OS_CACERT");
+				   fault, &cloud->openrc_settings);
+	const char *ca_file = openrc_get(cloud->openrc_settings, "OS_CACERT");
 
 	if (!cloud->http_options.ca_file && ca_file && *ca_file == '/' && !access(ca_file, R_OK))
 		cloud->http_options.ca_file = ca_file;
@@ -96,11 +96,11 @@ int cloud_open(struct cloud *cloud, const struct cloud_provider *provider,
 	if (variables_set(cloud->variables.zone, config->zone) ||
 	    variables_set(cloud->variables.region, config->region) ||
 	    variables_set(cloud->variables.project, config->project) ||
-	    variables_set(cloud->variables.group, config->resource_group))
+	    variables_set(cloud->variables.resource_group, config->resource_group))
 		return fault_set(fault, FAULT_CONFIGURED, -EINVAL,
 				 "zone, region, project or group is too long");
 	cloud_set_token_audience(cloud);
-	(void)variables_set(cloud->variables.slot,
+	(void)variables_set(cloud->variables.nic_index,
 			    config->nic && !strncmp(config->nic, "nic", 3) ? config->nic + 3 : "0");
 	return 0;
 }
@@ -113,7 +113,7 @@ void cloud_close(struct cloud *cloud)
 	secret_wipe(&cloud->aws_secret_key);
 	secret_wipe(&cloud->aws_key_id);
 	secret_wipe(&cloud->metadata_token);
-	json_decref(TAKE(cloud->openrc));
+	json_decref(TAKE(cloud->openrc_settings));
 	free(TAKE(cloud->service_catalog));
 	free(TAKE(cloud->openstack_regions));
 }
@@ -123,10 +123,10 @@ long long cloud_poll_interval_ms(const struct cloud *cloud, unsigned int polls)
 	return MIN(CLOUD_FIRST_POLL_DELAY_MS << MIN(polls, 8), cloud->provider->poll_interval_ms);
 }
 
-long long cloud_backoff_ms(const struct cloud *cloud, unsigned int refusals)
+long long cloud_busy_backoff_ms(const struct cloud *cloud, unsigned int refusals)
 {
 	const long long shortest = cloud->provider->poll_interval_ms;
-	const long long left = deadline_left(cloud->deadline);
+	const long long left = deadline_left_ms(cloud->deadline);
 	const long long wait = MIN(shortest << MIN(refusals, 8), CLOUD_BACKOFF_MAX_MS);
 
 	return wait >= left && left / 2 > shortest ? left / 2 : wait;
@@ -136,21 +136,21 @@ int cloud_sleep(const struct cloud *cloud, long long milliseconds, struct fault 
 {
 	struct deadline until = deadline_in(milliseconds);
 
-	if (deadline_left(cloud->deadline) <= milliseconds) {
+	if (deadline_left_ms(cloud->deadline) <= milliseconds) {
 		if (fault && fault->kind == FAULT_NONE)
 			(void)fault_set(fault, FAULT_TIMEOUT, 0, "no response before the timeout");
 		return -ETIMEDOUT;
 	}
-	(void)deadline_poll(&until, -1, 0);
+	(void)deadline_poll_fd(&until, -1, 0);
 	return 0;
 }
 
-const char *cloud_json_text(const struct cloud *cloud, const json_t *response, const char *path,
-			    char text[VARIABLE_SIZE])
+const char *cloud_json_text_at(const struct cloud *cloud, const json_t *response, const char *path,
+			       char text[VARIABLE_SIZE])
 {
 	AUTO_BUF struct buf filled = BUF_INIT;
 
 	if (!path || variables_expand(&cloud->variables, path, &filled))
 		return NULL;
-	return json_text_at(response, filled.data, text, VARIABLE_SIZE);
+	return json_scalar_text_at(response, filled.data, text, VARIABLE_SIZE);
 }

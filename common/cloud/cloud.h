@@ -40,19 +40,19 @@ struct cloud_config {
 /* Whether traffic for an address reaches the server to which it is assigned. */
 enum cloud_traffic_state {
 	TRAFFIC_OK,
-	TRAFFIC_PENDING, /* the provider is still applying the assignment */
-	TRAFFIC_BROKEN,	 /* the assignment has failed or is wrong; assigning again may fix it */
-	TRAFFIC_BLOCKED, /* traffic does not arrive, and assigning again cannot fix that */
+	TRAFFIC_PENDING,	/* the provider is still applying the assignment */
+	TRAFFIC_NEEDS_REASSIGN, /* the assignment has failed or is wrong; assigning again may fix it */
+	TRAFFIC_BLOCKED,	/* traffic does not arrive, and assigning again cannot fix that */
 };
 
 struct release_progress {
-	bool request_sent;	    /* the provider may have received an unassign request */
-	bool request_accepted;	    /* it has accepted one */
-	long long last_response_at; /* cloud->last_response_at right after the last one */
-	bool request_had_no_effect; /* an accepted request has failed, or had to be repeated */
-	bool was_in_metadata;	    /* before, the metadata service listed the address */
-	bool still_in_metadata;	    /* so did its latest response after the request */
-	bool appears_released;	    /* address_appears_released() has returned true */
+	bool request_sent;		 /* the provider may have received an unassign request */
+	bool request_accepted;		 /* it has accepted one */
+	long long saved_last_success_at; /* cloud->last_success_at right after the last one */
+	bool request_had_no_effect;	 /* an accepted request has failed, or had to be repeated */
+	bool was_in_metadata;		 /* before, the metadata service listed the address */
+	bool still_in_metadata;		 /* so did its latest response after the request */
+	bool appears_released;		 /* address_appears_released() has returned true */
 };
 
 struct cloud {
@@ -64,9 +64,10 @@ struct cloud {
 	char route_table_ids[VARIABLE_SIZE]; /* for has_route_tables */
 	struct http *http;		     /* opened with the first request to the API */
 	struct secret credentials;
-	json_t *openrc;			  /* OpenStack: the settings in `credentials`; owned */
-	struct http_options http_options; /* the configured ones, with the CA file of `openrc` */
-	struct secret session_token;	  /* a login's token, or AWS's session token */
+	json_t *openrc_settings; /* OpenStack: the settings in `credentials`; owned */
+	struct http_options
+		http_options; /* the configured ones, with the CA file of `openrc_settings` */
+	struct secret session_token;		  /* a login's token, or AWS's session token */
 	struct secret aws_secret_key, aws_key_id; /* AWS */
 	char *service_catalog; /* base URLs by service name, NAME=URL lines; owned */
 	char *openstack_regions; /* OpenStack regions with a compute service, one per line, after a new login; owned */
@@ -78,10 +79,10 @@ struct cloud {
 	bool api_lists_address;	      /* as of the last read, with or without an owner */
 	bool acquiring_address;	      /* the address is being read in order to move it here */
 	bool assign_request_sent; /* the provider may have accepted a request to assign the address here */
-	bool login_renewed;	    /* a rejected login has already been discarded once */
-	long long latency_ms;	    /* how many milliseconds the API's last response took */
-	long long last_response_at; /* CLOCK_MONOTONIC ns of the API's last successful response */
-	bool address_is_locked;	    /* the last read showed an operation on the address */
+	bool login_renewed;	   /* a rejected login has already been discarded once */
+	long long latency_ms;	   /* how many milliseconds the API's last response took */
+	long long last_success_at; /* CLOCK_MONOTONIC ns of the API's last successful response */
+	bool address_is_locked;	   /* the last read showed an operation on the address */
 	struct release_progress release_progress;
 	/* Called before a failed request is retried. If it returns true, the request fails. May be NULL. */
 	bool (*should_give_up)(struct cloud *cloud);
@@ -123,10 +124,10 @@ long long cloud_poll_interval_ms(const struct cloud *cloud, unsigned int polls);
  * Returns the delay before repeating a change that was refused as busy. It doubles each time, since the
  * refusal may be permanent, but leaves time for another attempt before the deadline.
  */
-long long cloud_backoff_ms(const struct cloud *cloud, unsigned int refusals);
+long long cloud_busy_backoff_ms(const struct cloud *cloud, unsigned int refusals);
 
-/* Like json_text_at(), for a path that may contain variables. */
-const char *cloud_json_text(const struct cloud *cloud, const json_t *response, const char *path,
-			    char text[VARIABLE_SIZE]);
+/* Like json_scalar_text_at(), for a path that may contain variables. */
+const char *cloud_json_text_at(const struct cloud *cloud, const json_t *response, const char *path,
+			       char text[VARIABLE_SIZE]);
 
 #define AUTO_CLOUD CLEANUP(cloud_close)

@@ -20,7 +20,7 @@ static const struct cloud_address_api digitalocean_ipv6_api = {
 	.owner_field = "reserved_ipv6.droplet.id",
 	.ip_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv6/ip_address"},
 	.expected_metadata_value = "{ip}",
-	.active_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv6/active"},
+	.ip_is_active_query = {.path = "/metadata/v1/reserved_ip/ipv6/active"},
 };
 
 static const struct cloud_address_api digitalocean_floating_api = {
@@ -29,20 +29,21 @@ static const struct cloud_address_api digitalocean_floating_api = {
 		   .body = "{\"type\":\"assign\",\"droplet_id\":{server}}", .ok_statuses = {201}},
 	.unassign = {"POST", .path = "/v2/reserved_ips/{ip}/actions",
 		     .body = "{\"type\":\"unassign\"}", .ok_statuses = {201}},
-	.poll_operation = {"GET", .path = "/v2/reserved_ips/{ip}/actions/{action}"},
+	.poll_operation = {"GET", .path = "/v2/reserved_ips/{ip}/actions/{operation_id}"},
 	.address_field = "reserved_ip.ip",
 	.owner_field = "reserved_ip.droplet.id",
 	.locked_flag_field = "reserved_ip.locked",
 	.ip_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv4/ip_address"},
 	.expected_metadata_value = "{ip}",
-	.active_metadata_query = {.path = "/metadata/v1/reserved_ip/ipv4/active"},
+	.ip_is_active_query = {.path = "/metadata/v1/reserved_ip/ipv4/active"},
 };
 
 static const struct cloud_power_api digitalocean_power_api = {
 	.id_format = CLOUD_ID_NUMBER,
-	.find_by_name = {"GET",
-			 .path = "/v2/droplets?type={kind}&name={name}&per_page=200&page={page}"},
-	.list = {"GET", .path = "/v2/droplets?type={kind}&per_page=200&page={page}"},
+	.find_by_name =
+		{"GET",
+		 .path = "/v2/droplets?type={server_kind}&name={server_name}&per_page=200&page={page_token}"},
+	.list = {"GET", .path = "/v2/droplets?type={server_kind}&per_page=200&page={page_token}"},
 	/* each list request covers only one of these kinds */
 	.server_kinds = CLOUD_STRING_LIST("droplets", "gpus"),
 	.ignore_case = true,
@@ -60,7 +61,7 @@ static const struct cloud_power_api digitalocean_power_api = {
 		.ok_statuses = {201}},
 	.reset = {"POST", .path = "/v2/droplets/{server}/actions",
 		  .body = "{\"type\":\"power_cycle\"}", .ok_statuses = {201}},
-	.poll_operation = {"GET", .path = "/v2/actions/{action}"},
+	.poll_operation = {"GET", .path = "/v2/actions/{operation_id}"},
 	.server_object_field = "droplet",
 	.state_field = "status",
 	.on_states = CLOUD_STRING_LIST("active"),

@@ -44,7 +44,7 @@
 	PROJECT_PATH                                                                               \
 	"/aggregated/instances?returnPartialSuccess=true&fields=kind,nextPageToken,"               \
 	"items/*/instances(selfLink,networkInterfaces(name,network,subnetwork,aliasIpRanges))"
-#define ALIAS_RANGE_JSON_PATH "aliasIpRanges[ipCidrRange={range}]"
+#define ALIAS_RANGE_JSON_PATH "aliasIpRanges[ipCidrRange={ip_cidr}]"
 #define API_BASE_URL "https://www.googleapis.com/compute/v1"
 #define NETWORK_URL API_BASE_URL "/projects/{network_project}/global/networks/{network}"
 #define ROUTES_PATH "/projects/{network_project}/global/routes"
@@ -124,7 +124,7 @@ static int google_login(struct cloud *cloud, struct fault *fault)
 
 	if (text[strspn(text, " \t\r\n")] != '{') /* an access token */
 		return LOGIN_NOT_NEEDED;
-	r = json_read(text, strlen(text), NULL, &key);
+	r = json_parse(text, strlen(text), NULL, &key);
 	email = json_string_at(key, "client_email");
 	pem = json_string_at(key, "private_key");
 	url = json_string_at(key, "token_uri");
@@ -201,10 +201,10 @@ static int gcp_list(struct cloud *cloud, const char *path, struct fault *fault, 
 	AUTO_JSON json_t *all = json_pack("{s:s,s:[]}", "kind", "list", "items");
 	AUTO_BUF struct buf more = BUF_INIT;
 
-	buf_addf(&more, "%s&pageToken={page}", path);
+	buf_addf(&more, "%s&pageToken={page_token}", path);
 	if (!all || buf_error(&more))
 		return -ENOMEM;
-	(void)variables_set_page(&cloud->variables, "");
+	(void)variables_set_page_token(&cloud->variables, "");
 	for (int number = 0; number < GCP_PAGES_MAX; number++) {
 		AUTO_JSON json_t *page = NULL;
 		int r = gcp_get(cloud, number ? more.data : path, fault, &page);
@@ -241,18 +241,18 @@ static int gcp_fetch_address(struct cloud *cloud, struct fault *fault, json_t **
 	return r || json_at(*ret_json, "items[0]") ? r : gcp_check_list_complete(*ret_json, fault);
 }
 
-/* Sets {slot} to the interface with the configured MAC address, or to the first one. */
+/* Sets {nic_index} to the interface with the configured MAC address, or to the first one. */
 static int gcp_find_nic_index(struct cloud *cloud, struct fault *fault)
 {
 	static const struct metadata_query query = {.path = INSTANCE_METADATA_PATH
-						    "/network-interfaces/{slot}/mac"};
+						    "/network-interfaces/{nic_index}/mac"};
 	struct template_vars *v = &cloud->variables;
 	char mac[VARIABLE_SIZE];
 
 	for (int slot = 0; cloud->config->mac && slot < NICS_MAX; slot++) {
 		int r;
 
-		(void)snprintf(v->slot, sizeof(v->slot), "%d", slot);
+		(void)snprintf(v->nic_index, sizeof(v->nic_index), "%d", slot);
 		r = metadata_get(cloud, &query, fault, mac);
 		if (r == -ENOENT)
 			break;
@@ -260,7 +260,7 @@ static int gcp_find_nic_index(struct cloud *cloud, struct fault *fault)
 			return r;
 	}
 	*fault = FAULT_INIT;
-	return variables_set(v->slot, "0");
+	return variables_set(v->nic_index, "0");
 }
 
 static int gcp_derive_region_and_nic(struct cloud *cloud, struct fault *fault)
@@ -275,7 +275,7 @@ static int gcp_derive_region_and_nic(struct cloud *cloud, struct fault *fault)
 	if (!strncmp(v->nic, "nic", 3))
 		return 0;
 	r = gcp_find_nic_index(cloud, fault);
-	(void)snprintf(v->nic, sizeof(v->nic), "nic%.8s", v->slot);
+	(void)snprintf(v->nic, sizeof(v->nic), "nic%.8s", v->nic_index);
 	return r;
 }
 
@@ -286,9 +286,9 @@ static int gcp_check_attachable(struct cloud *cloud, const json_t *response, str
 	const size_t length = strlen(v->region);
 	char type[VARIABLE_SIZE];
 
-	if (!*v->detail)
-		(void)variables_set(v->detail, "PREMIUM");
-	if (cloud_json_text(cloud, response, ADDRESS_JSON_PATH ".addressType", type) &&
+	if (!*v->assign_property)
+		(void)variables_set(v->assign_property, "PREMIUM");
+	if (cloud_json_text_at(cloud, response, ADDRESS_JSON_PATH ".addressType", type) &&
 	    !strcmp(type, "INTERNAL"))
 		return set_traffic_problem(cloud, TRAFFIC_BLOCKED,
 					   "%s is an internal address; use mode=private", v->ip);
@@ -321,7 +321,8 @@ static int gcp_change_external_ip(struct cloud *cloud, bool assign, struct fault
 	if (r < 0)
 		return r;
 	JSON_EACH(nic, json_at(holder, "networkInterfaces"))
-		if (cloud_json_text(cloud, nic, "accessConfigs[natIP={ip}].name", v->action) &&
+		if (cloud_json_text_at(cloud, nic, "accessConfigs[natIP={ip}].name",
+				       v->operation_id) &&
 		    !variables_set(v->owner_nic, gcp_json_string(nic, "name")))
 			return api_request(cloud, &cloud->address_api->unassign, fault, ret_json);
 	return fault_set(fault, FAULT_GENERIC, API_BUSY,
@@ -346,9 +347,9 @@ static int gcp_read_nic_subnet(struct cloud *cloud, const json_t *response, stru
 {
 	struct template_vars *v = &cloud->variables;
 
-	if (!cloud_json_text(cloud, response, NIC_JSON_PATH ".subnetwork", v->subnet))
+	if (!cloud_json_text_at(cloud, response, NIC_JSON_PATH ".subnetwork", v->subnet))
 		*v->subnet = '\0';
-	if (!*v->detail)
+	if (!*v->assign_property)
 		return set_traffic_problem(
 			cloud, TRAFFIC_BLOCKED,
 			"Google Compute Engine does not show the interface %.40s on this server",
@@ -368,16 +369,16 @@ static int gcp_set_alias_owner(struct cloud *cloud, const json_t *instance, cons
 	struct template_vars *v = &cloud->variables;
 	char range[VARIABLE_SIZE];
 
-	if (!cloud_json_text(cloud, nic, ALIAS_RANGE_JSON_PATH ".subnetworkRangeName", range))
+	if (!cloud_json_text_at(cloud, nic, ALIAS_RANGE_JSON_PATH ".subnetworkRangeName", range))
 		*range = '\0';
 	if (*subnet && *v->subnet && strcmp(subnet, v->subnet) != 0)
 		return set_traffic_problem(cloud, TRAFFIC_BLOCKED,
 					   "cannot move %s: it belongs to another subnet, %.80s",
-					   v->range, url_part_after(subnet, "/regions/"));
+					   v->ip_cidr, url_part_after(subnet, "/regions/"));
 	if (strcmp(range, wanted) != 0)
 		return set_traffic_problem(
 			cloud, TRAFFIC_BLOCKED,
-			"cannot move %s: alias_range_name must be '%.63s', not '%.63s'", v->range,
+			"cannot move %s: alias_range_name must be '%.63s', not '%.63s'", v->ip_cidr,
 			range, wanted);
 	if (variables_set(v->owner_nic, gcp_json_string(nic, "name")))
 		return -EMSGSIZE;
@@ -385,7 +386,7 @@ static int gcp_set_alias_owner(struct cloud *cloud, const json_t *instance, cons
 			     url_part_after(gcp_json_string(instance, "selfLink"), "/zones/"));
 }
 
-/* Sets {owner} to the instance that holds the range in this server's network ({detail}). */
+/* Sets {owner} to the instance that holds the range in this server's network ({assign_property}). */
 static int gcp_find_alias_owner(struct cloud *cloud, struct fault *fault)
 {
 	AUTO_JSON json_t *all = NULL;
@@ -394,9 +395,10 @@ static int gcp_find_alias_owner(struct cloud *cloud, struct fault *fault)
 
 	JSON_EACH(instance, json_at(all, "items"))
 		JSON_EACH(nic, json_at(instance, "networkInterfaces"))
-			if (!strcmp(gcp_json_string(nic, "network"), cloud->variables.detail) &&
-			    cloud_json_text(cloud, nic, ALIAS_RANGE_JSON_PATH ".ipCidrRange",
-					    range))
+			if (!strcmp(gcp_json_string(nic, "network"),
+				    cloud->variables.assign_property) &&
+			    cloud_json_text_at(cloud, nic, ALIAS_RANGE_JSON_PATH ".ipCidrRange",
+					       range))
 				return gcp_set_alias_owner(cloud, instance, nic);
 	return r > 0 ? -EIO : r;
 }
@@ -407,11 +409,11 @@ static json_t *gcp_build_alias_ranges(const struct cloud *cloud, const json_t *n
 	json_t *ranges = json_array();
 
 	JSON_EACH(item, json_at(nic, "aliasIpRanges"))
-		if (strcmp(gcp_json_string(item, "ipCidrRange"), cloud->variables.range) != 0)
+		if (strcmp(gcp_json_string(item, "ipCidrRange"), cloud->variables.ip_cidr) != 0)
 			(void)json_array_append(ranges, (json_t *)item);
 	if (assign)
 		(void)json_array_append_new(
-			ranges, json_pack("{s:s,s:s*}", "ipCidrRange", cloud->variables.range,
+			ranges, json_pack("{s:s,s:s*}", "ipCidrRange", cloud->variables.ip_cidr,
 					  "subnetworkRangeName", cloud->config->subnet_range_name));
 	return ranges;
 }
@@ -420,15 +422,15 @@ static json_t *gcp_build_alias_ranges(const struct cloud *cloud, const json_t *n
  * Adds the range to this instance, or removes it from {owner}. The API replaces all ranges of an interface
  * together.
  */
-static int gcp_change_alias(struct cloud *cloud, bool assign, struct fault *fault,
-			    json_t **ret_json)
+static int gcp_change_alias_range(struct cloud *cloud, bool assign, struct fault *fault,
+				  json_t **ret_json)
 {
 	struct template_vars *v = &cloud->variables;
 	struct cloud_request update = {
 		"PATCH",
 		.path = PROJECT_PATH
 		"/zones/{owner}/updateNetworkInterface?networkInterface={owner_nic}",
-		.literal_body = true};
+		.body_is_literal = true};
 	AUTO_JSON json_t *instance = NULL, *interface = NULL;
 	AUTO_FREE char *text = NULL;
 	char path[VARIABLE_SIZE];
@@ -461,19 +463,20 @@ static const struct cloud_address_api gcp_alias_ip_api = {
 	.read_address = {"GET", .path = INSTANCE_PATH},
 	.parse_response = gcp_read_nic_subnet,
 	.find_owner = gcp_find_alias_owner,
-	.change_assignment = gcp_change_alias,
-	.poll_operation = {"GET", .path = PROJECT_PATH "/zones/{action_zone}/operations/{action}"},
+	.change_assignment = gcp_change_alias_range,
+	.poll_operation = {"GET", .path = PROJECT_PATH
+				  "/zones/{operation_zone}/operations/{operation_id}"},
 	.address_field = NIC_JSON_PATH "." ALIAS_RANGE_JSON_PATH ".ipCidrRange",
-	.detail_variable_field = NIC_JSON_PATH ".network",
-	.read_required_field = "kind",
+	.assign_property_field = NIC_JSON_PATH ".network",
+	.read_response_required_field = "kind",
 	.unlisted_is_unassigned = true,
 	.owner_field = "selfLink",
 	.owner_prefix = "/zones/",
 	.self_owner_template = SELF_OWNER_TEMPLATE,
-	.detach_first = true,
+	.must_unassign_first = true,
 	.ip_metadata_query = {.path = INSTANCE_METADATA_PATH
-			      "/network-interfaces/{slot}/?recursive=true",
-			      .json_path = "ipAliases[={range}]"},
+			      "/network-interfaces/{nic_index}/?recursive=true",
+			      .json_path = "ipAliases[={ip_cidr}]"},
 };
 
 /* The project of {network} holds its routes. In a shared VPC that is the host project. */
@@ -540,18 +543,18 @@ static bool gcp_next_hop_is_self(const struct cloud *cloud, const json_t *route)
  * conflicts with it (`conflict`). A route conflicts if its priority is equal or better, or if it uses
  * the name that our new route needs.
  */
-static void find_own_and_rival_route(const struct cloud *cloud, const json_t *routes,
-				     const json_t **ours, const json_t **conflict)
+static void find_own_and_conflicting_route(const struct cloud *cloud, const json_t *routes,
+					   const json_t **ours, const json_t **conflict)
 {
 	const struct template_vars *v = &cloud->variables;
 
 	JSON_EACH(route, routes)
-		if (!strcmp(gcp_json_string(route, "destRange"), v->range) &&
+		if (!strcmp(gcp_json_string(route, "destRange"), v->ip_cidr) &&
 		    gcp_next_hop_is_self(cloud, route) &&
 		    (!*ours || gcp_route_priority(route) < gcp_route_priority(*ours)))
 			*ours = route;
 	JSON_EACH(route, routes)
-		if (!strcmp(gcp_json_string(route, "destRange"), v->range) &&
+		if (!strcmp(gcp_json_string(route, "destRange"), v->ip_cidr) &&
 		    !gcp_next_hop_is_self(cloud, route) &&
 		    (gcp_route_priority(route) <= gcp_route_priority(*ours) ||
 		     (!*ours && !strcmp(gcp_json_string(route, "name"), v->ip_id))) &&
@@ -570,12 +573,12 @@ static int gcp_owner_from_routes(struct cloud *cloud, const json_t *response, st
 	const json_t *ours = NULL, *conflict = NULL, *route;
 	bool removable;
 
-	find_own_and_rival_route(cloud, json_at(response, "items"), &ours, &conflict);
+	find_own_and_conflicting_route(cloud, json_at(response, "items"), &ours, &conflict);
 	removable = *gcp_json_string(conflict, "nextHopInstance");
 	route = removable && (!ours || cloud->acquiring_address) ? conflict : ours;
 	if (conflict && (ours || !removable))
 		(void)set_traffic_problem(
-			cloud, removable ? TRAFFIC_BROKEN : TRAFFIC_BLOCKED,
+			cloud, removable ? TRAFFIC_NEEDS_REASSIGN : TRAFFIC_BLOCKED,
 			"the route %.63s (priority %lld) sends traffic for %s elsewhere",
 			gcp_json_string(conflict, "name"), gcp_route_priority(conflict), v->ip);
 	if (route && route == ours)
@@ -583,7 +586,7 @@ static int gcp_owner_from_routes(struct cloud *cloud, const json_t *response, st
 			       v->server);
 	else if (variables_set(v->owner, gcp_json_string(route, "nextHopInstance")))
 		return -EMSGSIZE;
-	return variables_set(v->action, gcp_json_string(route, "name"));
+	return variables_set(v->operation_id, gcp_json_string(route, "name"));
 }
 
 /*
@@ -610,9 +613,9 @@ static int gcp_check_route_name(struct cloud *cloud, struct fault *fault)
 	r = gcp_list(cloud, ROUTES_PATH "?filter=name%3D{ip_id}", fault, &routes);
 	if (r)
 		return r > 0 ? -EIO : r;
-	if (cloud_json_text(cloud, routes, "items[name={ip_id}].destRange", range) &&
-	    (strcmp(range, v->range) != 0 ||
-	     (cloud_json_text(cloud, routes, "items[name={ip_id}].network", network) &&
+	if (cloud_json_text_at(cloud, routes, "items[name={ip_id}].destRange", range) &&
+	    (strcmp(range, v->ip_cidr) != 0 ||
+	     (cloud_json_text_at(cloud, routes, "items[name={ip_id}].network", network) &&
 	      strcmp(url_part_after(network, "/networks/"), v->network) != 0)))
 		return fault_set(
 			fault, FAULT_ARGS, -EADDRINUSE,
@@ -622,16 +625,18 @@ static int gcp_check_route_name(struct cloud *cloud, struct fault *fault)
 }
 
 static const struct cloud_address_api gcp_route_api = {
-	.default_ip_id = "quorate-{label}",
-	.read_address = {"GET", .path = ROUTES_PATH
-				"?filter=(destRange=%22{range}%22)%20AND%20(network=%22" NETWORK_URL
-				"%22)"},
+	.default_ip_id = "quorate-{ip_with_dashes}",
+	.read_address = {"GET",
+			 .path = ROUTES_PATH
+			 "?filter=(destRange=%22{ip_cidr}%22)%20AND%20(network=%22" NETWORK_URL
+			 "%22)"},
 	.assign =
 		{"POST", .path = ROUTES_PATH,
-		 .body = "{\"name\":\"{ip_id}\",\"destRange\":\"{range}\",\"network\":\"" NETWORK_URL
+		 .body = "{\"name\":\"{ip_id}\",\"destRange\":\"{ip_cidr}\",\"network\":\"" NETWORK_URL
 			 "\",\"nextHopInstance\":\"" API_BASE_URL INSTANCE_PATH "\"}"},
-	.unassign = {"DELETE", .path = ROUTES_PATH "/{action}"},
-	.poll_operation = {"GET", .path = "/projects/{network_project}/global/operations/{action}"},
+	.unassign = {"DELETE", .path = ROUTES_PATH "/{operation_id}"},
+	.poll_operation = {"GET",
+			   .path = "/projects/{network_project}/global/operations/{operation_id}"},
 	.precondition =
 		{
 			.request = {"GET", .path = INSTANCE_PATH},
@@ -646,19 +651,20 @@ static const struct cloud_address_api gcp_route_api = {
 	.check_assignable = gcp_check_route_name,
 	.read_address_hook = gcp_fetch_address,
 	.parse_response = gcp_owner_from_routes,
-	.address_field = "items[destRange={range}].destRange",
-	.read_required_field = "kind",
+	.address_field = "items[destRange={ip_cidr}].destRange",
+	.read_response_required_field = "kind",
 	.unlisted_is_unassigned = true,
 	.self_owner_template = SELF_OWNER_TEMPLATE,
-	.detach_first = true,
-	.vpc_metadata_query = {.path = INSTANCE_METADATA_PATH "/network-interfaces/{slot}/network",
+	.must_unassign_first = true,
+	.vpc_metadata_query = {.path = INSTANCE_METADATA_PATH
+			       "/network-interfaces/{nic_index}/network",
 			       .value_prefix = "/networks/"},
 	.default_interface = "eth0",
 };
 
-static int gcp_search_instance(struct cloud *cloud, struct fault *fault)
+static int gcp_find_instance_zone(struct cloud *cloud, struct fault *fault)
 {
-	const char *name = cloud->variables.name;
+	const char *name = cloud->variables.server_name;
 	AUTO_JSON json_t *all = NULL;
 	const int r = gcp_list(
 		cloud,
@@ -672,7 +678,8 @@ static int gcp_search_instance(struct cloud *cloud, struct fault *fault)
 
 		if (!strcasecmp(gcp_json_string(item, "name"), name) ||
 		    !strcmp(gcp_json_string(item, "id"), name))
-			return variables_set(cloud->variables.found, zone ? zone : "another zone");
+			return variables_set(cloud->variables.found_value,
+					     zone ? zone : "another zone");
 	}
 	return r ? r : gcp_check_list_complete(all, fault);
 }
@@ -682,7 +689,7 @@ static const struct cloud_address_api gcp_floating_api = {
 			 .path = PROJECT_PATH "/regions/{region}/addresses?filter=address%3D{ip}"},
 	.assign = {"POST", .path = INSTANCE_PATH "/addAccessConfig?networkInterface={nic}",
 		   .body = "{\"name\":\"External NAT\",\"type\":\"ONE_TO_ONE_NAT\","
-			   "\"natIP\":\"{ip}\",\"networkTier\":\"{detail}\"}"},
+			   "\"natIP\":\"{ip}\",\"networkTier\":\"{assign_property}\"}"},
 	.precondition =
 		{
 			.request = {"GET", .path = INSTANCE_PATH},
@@ -690,24 +697,25 @@ static const struct cloud_address_api gcp_floating_api = {
 			.expected = "{ip}",
 			.nic_exists_field = NIC_JSON_PATH ".name",
 			.error_message =
-				"{ip} would replace {found} on this server; remove that address, because an interface can have only one",
+				"{ip} would replace {found_value} on this server; remove that address, because an interface can have only one",
 		},
 	.unassign = {"POST", .path = PROJECT_PATH
 			     "/zones/{owner}/deleteAccessConfig"
-			     "?accessConfig={action}&networkInterface={owner_nic}"},
+			     "?accessConfig={operation_id}&networkInterface={owner_nic}"},
 	.read_address_hook = gcp_fetch_address,
 	.parse_response = gcp_check_attachable,
 	.change_assignment = gcp_change_external_ip,
-	.detail_variable_field = ADDRESS_JSON_PATH ".networkTier",
-	.poll_operation = {"GET", .path = PROJECT_PATH "/zones/{action_zone}/operations/{action}"},
+	.assign_property_field = ADDRESS_JSON_PATH ".networkTier",
+	.poll_operation = {"GET", .path = PROJECT_PATH
+				  "/zones/{operation_zone}/operations/{operation_id}"},
 	.address_field = ADDRESS_JSON_PATH ".address",
-	.read_required_field = "kind",
+	.read_response_required_field = "kind",
 	.owner_field = ADDRESS_JSON_PATH ".users[0]",
 	.owner_prefix = "/zones/",
 	.self_owner_template = SELF_OWNER_TEMPLATE,
-	.detach_first = true,
+	.must_unassign_first = true,
 	.ip_metadata_query = {.path = INSTANCE_METADATA_PATH
-			      "/network-interfaces/{slot}/access-configs/0/external-ip"},
+			      "/network-interfaces/{nic_index}/access-configs/0/external-ip"},
 	.expected_metadata_value = "{ip}",
 };
 
@@ -715,8 +723,8 @@ static const struct cloud_power_api gcp_power_api = {
 	.id_format = CLOUD_ID_NAME,
 	.list = {"GET", .path = ZONE_PATH "/instances?maxResults=500"},
 	.next_page_request = {"GET",
-			      .path = ZONE_PATH "/instances?maxResults=500&pageToken={page}"},
-	.list_required_field = "kind",
+			      .path = ZONE_PATH "/instances?maxResults=500&pageToken={page_token}"},
+	.list_response_required_field = "kind",
 	.next_page_field = "nextPageToken",
 	.check_login = {"GET", .path = ZONE_PATH "/instances?maxResults=1"},
 	.list_items_field = "items",
@@ -726,7 +734,7 @@ static const struct cloud_power_api gcp_power_api = {
 	.on = {"POST", .path = INSTANCE_PATH "/start"},
 	.off = {"POST", .path = INSTANCE_PATH "/stop?discardLocalSsd=true"},
 	.reset = {"POST", .path = INSTANCE_PATH "/reset"},
-	.poll_operation = {"GET", .path = ZONE_PATH "/operations/{action}"},
+	.poll_operation = {"GET", .path = ZONE_PATH "/operations/{operation_id}"},
 	.state_field = "status",
 	.off_is_idempotent = true,
 	.on_states = CLOUD_STRING_LIST("RUNNING"),
@@ -737,7 +745,7 @@ static const struct cloud_power_api gcp_power_api = {
 	.list_scope = CLOUD_SCOPE_ZONE,
 	.own_location_query = {.path = INSTANCE_METADATA_PATH "/zone", .value_prefix = "/zones/"},
 	.own_project_query = {.path = "/computeMetadata/v1/project/project-id"},
-	.search_all_locations = gcp_search_instance,
+	.search_all_locations = gcp_find_instance_zone,
 	.required_params = "project zone",
 };
 

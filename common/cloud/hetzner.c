@@ -20,9 +20,9 @@ static const struct cloud_error_rule error_rules[] = {
 };
 
 static const struct cloud_address_api hetzner_floating_api = {
-	.find_id = {"GET", .path = "/floating_ips?per_page=50&page={page}"},
+	.find_id = {"GET", .path = "/floating_ips?per_page=50&page={page_token}"},
 	.ip_id_field = "floating_ips[ip={ip}].id",
-	.find_id_required_field = "floating_ips",
+	.find_id_response_required_field = "floating_ips",
 	.first_page_token = "1",
 	.next_page_field = "meta.pagination.next_page",
 	.read_address = {"GET", .path = "/floating_ips/{ip_id}"},
@@ -30,7 +30,7 @@ static const struct cloud_address_api hetzner_floating_api = {
 		   .body = "{\"server\":{server}}", .ok_statuses = {201}},
 	.unassign = {"POST", .path = "/floating_ips/{ip_id}/actions/unassign",
 		     .ok_statuses = {201}},
-	.poll_operation = {"GET", .path = "/actions/{action}"},
+	.poll_operation = {"GET", .path = "/actions/{operation_id}"},
 	.address_field = "floating_ip.ip",
 	.blocked_flag_field = "floating_ip.blocked",
 	.owner_field = "floating_ip.server",
@@ -38,8 +38,8 @@ static const struct cloud_address_api hetzner_floating_api = {
 
 static const struct cloud_power_api hetzner_power_api = {
 	.id_format = CLOUD_ID_NUMBER,
-	.find_by_name = {"GET", .path = "/servers?name={name}"},
-	.list = {"GET", .path = "/servers?per_page=50&page={page}"},
+	.find_by_name = {"GET", .path = "/servers?name={server_name}"},
+	.list = {"GET", .path = "/servers?per_page=50&page={page_token}"},
 	.list_items_field = "servers",
 	.id_field = "id",
 	.name_field = "name",
@@ -51,7 +51,7 @@ static const struct cloud_power_api hetzner_power_api = {
 	.on = {"POST", .path = "/servers/{server}/actions/poweron", .ok_statuses = {201}},
 	.off = {"POST", .path = "/servers/{server}/actions/poweroff", .ok_statuses = {201}},
 	.reset = {"POST", .path = "/servers/{server}/actions/reset", .ok_statuses = {201}},
-	.poll_operation = {"GET", .path = "/actions/{action}"},
+	.poll_operation = {"GET", .path = "/actions/{operation_id}"},
 	.server_object_field = "server",
 	.state_field = "status",
 	.on_states = CLOUD_STRING_LIST("running"),

@@ -50,10 +50,11 @@ static int metadata_ensure_token(struct cloud *cloud, int timeout_ms, struct fau
 		return metadata_http_error(m->token_path, status, fault) == -EAGAIN ? -EAGAIN :
 										      -EIO;
 	r = secret_copy(body.data, fault, &response);
-	if (!r && !secret_first_word(&response))
+	if (!r && !secret_keep_first_word(&response))
 		return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 				 "the metadata service returned an empty session token");
-	return r ? r : secret_copy(secret_first_word(&response), fault, &cloud->metadata_token);
+	return r ? r :
+		   secret_copy(secret_keep_first_word(&response), fault, &cloud->metadata_token);
 }
 
 static int metadata_fetch_once(struct cloud *cloud, const struct metadata_query *query,
@@ -118,7 +119,7 @@ static int metadata_fetch(struct cloud *cloud, const struct metadata_query *quer
 		if (r == -ENETUNREACH &&
 		    cloud->metadata_retry_limit_ms != METADATA_RETRY_UNTIL_DEADLINE)
 			return r;
-		if (deadline_left(&until) <= wait || cloud_sleep(cloud, wait, fault))
+		if (deadline_left_ms(&until) <= wait || cloud_sleep(cloud, wait, fault))
 			return r;
 	}
 }
@@ -129,7 +130,7 @@ int metadata_get_json(struct cloud *cloud, const struct metadata_query *query, s
 	AUTO_BUF struct buf body = BUF_INIT;
 	int r = metadata_fetch(cloud, query, fault, &body);
 
-	return r ? r : json_read(body.data, body.length, fault, ret_json);
+	return r ? r : json_parse(body.data, body.length, fault, ret_json);
 }
 
 /* Returns the start of the matching line, or NULL. */
@@ -161,10 +162,10 @@ int metadata_get(struct cloud *cloud, const struct metadata_query *query, struct
 	int r = metadata_fetch(cloud, query, fault, &body);
 
 	if (!r && query->json_path)
-		r = json_read(body.data, body.length, fault, &json);
+		r = json_parse(body.data, body.length, fault, &json);
 	if (r)
 		return r;
-	found = query->json_path   ? cloud_json_text(cloud, json, query->json_path, text) :
+	found = query->json_path   ? cloud_json_text_at(cloud, json, query->json_path, text) :
 		query->wanted_line ? metadata_select_line(cloud, query->wanted_line, body.data) :
 				     body.data;
 	if (!found)

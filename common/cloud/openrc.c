@@ -24,7 +24,8 @@ const char *openrc_get(const json_t *settings, const char *name)
 	return value && *value ? value : NULL;
 }
 
-static void openrc_set(json_t *settings, const char *prefix, const char *name, struct buf *value)
+static void openrc_set_if_unset(json_t *settings, const char *prefix, const char *name,
+				struct buf *value)
 {
 	char key[OPENRC_NAME_MAX];
 
@@ -117,9 +118,9 @@ static void openrc_parse_assignment(json_t *settings, const char *line)
 		buf_adds(&value, literal.data);
 	}
 	if (!is_prompt_placeholder(literal.data))
-		openrc_set(settings, OPENRC_RAW_KEY_PREFIX, name, &literal);
+		openrc_set_if_unset(settings, OPENRC_LITERAL_PREFIX, name, &literal);
 	if (!is_prompt_placeholder(value.data))
-		openrc_set(settings, "", name, &value);
+		openrc_set_if_unset(settings, "", name, &value);
 }
 
 /* Appends a YAML scalar that fits on its line: plain, or in single or double quotes. */
@@ -146,7 +147,7 @@ struct clouds_yaml_parser {
 	bool in_clouds_section; /* below "clouds:" */
 	size_t cloud_indent;	/* of the clouds' names */
 	bool in_wanted_cloud;	/* the current cloud */
-	unsigned int matching_clouds;
+	unsigned int matching_cloud_count;
 };
 
 /* The keys of a cloud, at any depth, are the openrc names in lower case and without "OS_". */
@@ -170,10 +171,10 @@ static void openrc_parse_yaml_line(json_t *settings, struct clouds_yaml_parser *
 		yaml->cloud_indent = indentation;
 		yaml->in_wanted_cloud = !yaml->wanted_cloud ||
 					!strcmp(value.data, yaml->wanted_cloud);
-		yaml->matching_clouds += yaml->in_wanted_cloud;
+		yaml->matching_cloud_count += yaml->in_wanted_cloud;
 	} else if (yaml->in_wanted_cloud) {
 		openrc_parse_yaml_scalar(colon + 1 + strspn(colon + 1, OPENRC_BLANKS), &value);
-		openrc_set(settings, "OS_", key, &value);
+		openrc_set_if_unset(settings, "OS_", key, &value);
 	}
 }
 
@@ -198,10 +199,10 @@ int openrc_parse(const char *text, const char *cloud, struct fault *fault, json_
 	}
 	if (!settings || *text)
 		return fault_no_memory(fault);
-	if (is_yaml && yaml.matching_clouds > 1)
+	if (is_yaml && yaml.matching_cloud_count > 1)
 		return fault_set(fault, FAULT_ARGS, -EINVAL,
 				 "token_file lists several clouds: select one with profile");
-	if (is_yaml && cloud && !yaml.matching_clouds)
+	if (is_yaml && cloud && !yaml.matching_cloud_count)
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "token_file lists no cloud '%.60s'",
 				 cloud);
 	*ret_settings = TAKE(settings);

@@ -34,9 +34,9 @@ static const struct cloud_error_rule error_rules[] = {
 /* Returns the setting `name`, or else `other`, as a new JSON string; or NULL. */
 static json_t *keystone_setting_json(const struct cloud *cloud, const char *name, const char *other)
 {
-	const char *value = openrc_get(cloud->openrc, name);
+	const char *value = openrc_get(cloud->openrc_settings, name);
 
-	return json_string(value || !other ? value : openrc_get(cloud->openrc, other));
+	return json_string(value || !other ? value : openrc_get(cloud->openrc_settings, other));
 }
 
 /* Returns a reference to a domain, by ID or by name. */
@@ -53,7 +53,7 @@ static json_t *keystone_domain_json(const struct cloud *cloud, const char *id, c
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(settings); i++) {
-		const char *value = openrc_get(cloud->openrc, settings[i][0]);
+		const char *value = openrc_get(cloud->openrc_settings, settings[i][0]);
 
 		if (value)
 			return json_pack("{s:s}", settings[i][1], value);
@@ -64,7 +64,7 @@ static json_t *keystone_domain_json(const struct cloud *cloud, const char *id, c
 /* Returns a reference to the project: its ID, or its name and domain. "Tenant" is the old term. */
 static json_t *keystone_project_json(const struct cloud *cloud)
 {
-	const bool named = openrc_get(cloud->openrc, "OS_PROJECT_NAME");
+	const bool named = openrc_get(cloud->openrc_settings, "OS_PROJECT_NAME");
 	json_t *id = keystone_setting_json(cloud, "OS_PROJECT_ID", named ? NULL : "OS_TENANT_ID");
 
 	if (id)
@@ -128,16 +128,17 @@ static int keystone_save_catalog(struct cloud *cloud, const json_t *response)
 	AUTO_BUF struct buf services = BUF_INIT;
 	AUTO_BUF struct buf regions = BUF_INIT;
 	char type[64], interface[32], id[128], url[512];
-	const char *wanted = cloud->config->region ?: openrc_get(cloud->openrc, "OS_REGION_NAME");
+	const char *wanted = cloud->config->region ?:
+				     openrc_get(cloud->openrc_settings, "OS_REGION_NAME");
 
 	JSON_EACH(service, json_at(response, "token.catalog")) {
 		JSON_EACH(e, json_object_get(service, "endpoints")) {
-			if (!json_text_at(service, "type", type, sizeof(type)) ||
-			    !json_text_at(e, "interface", interface, sizeof(interface)) ||
-			    !json_text_at(e, "url", url, sizeof(url)) || strchr(type, '\n') ||
-			    strchr(url, '\n'))
+			if (!json_scalar_text_at(service, "type", type, sizeof(type)) ||
+			    !json_scalar_text_at(e, "interface", interface, sizeof(interface)) ||
+			    !json_scalar_text_at(e, "url", url, sizeof(url)) ||
+			    strchr(type, '\n') || strchr(url, '\n'))
 				continue;
-			if (!json_text_at(e, "region", id, sizeof(id)))
+			if (!json_scalar_text_at(e, "region", id, sizeof(id)))
 				*id = '\0';
 			if (*id && !strcmp(type, "compute")) /* a search must cover every region */
 				keystone_add_region(&regions, id);
@@ -165,13 +166,13 @@ static int keystone_save_login(struct cloud *cloud, const struct http_response *
 	int r;
 
 	if (response->status != 201)
-		return auth_login_error(cloud, response,
-					response->status == 401 || response->status == 403, "",
-					fault);
-	if (!token || !http_header(response, "x-subject-token", token, KEYSTONE_TOKEN_MAX))
+		return auth_fail_login_and_back_off(
+			cloud, response, response->status == 401 || response->status == 403, "",
+			fault);
+	if (!token || !http_response_header(response, "x-subject-token", token, KEYSTONE_TOKEN_MAX))
 		return fault_set(fault, FAULT_GENERIC, -EBADMSG,
 				 "OpenStack: the login response contains no token");
-	r = json_read(response->body.data, response->body.length, fault, &json);
+	r = json_parse(response->body.data, response->body.length, fault, &json);
 	if (!r && !json_array_size(json_at(json, "token.catalog")))
 		r = fault_set(fault, FAULT_GENERIC, -EBADMSG,
 			      "OpenStack: the login response contains no service catalog");
@@ -179,7 +180,7 @@ static int keystone_save_login(struct cloud *cloud, const struct http_response *
 		r = keystone_save_catalog(cloud, json);
 	if (!r)
 		r = secret_copy(token, fault, &cloud->session_token);
-	if (!r && json_text_at(json, "token.expires_at", until, sizeof(until)) &&
+	if (!r && json_scalar_text_at(json, "token.expires_at", until, sizeof(until)) &&
 	    strptime(until, "%Y-%m-%dT%H:%M:%S", &tm))
 		login_cache_save(cloud, timegm(&tm));
 	explicit_bzero(token, KEYSTONE_TOKEN_MAX);
@@ -189,7 +190,7 @@ static int keystone_save_login(struct cloud *cloud, const struct http_response *
 static int keystone_request_token(struct cloud *cloud, struct fault *fault)
 {
 	static const char *const headers[] = {"Content-Type: application/json", NULL};
-	const char *auth_url = openrc_get(cloud->openrc, "OS_AUTH_URL");
+	const char *auth_url = openrc_get(cloud->openrc_settings, "OS_AUTH_URL");
 	AUTO_HTTP_RESPONSE struct http_response response = HTTP_RESPONSE_INIT;
 	AUTO_BUF struct buf url = BUF_INIT;
 	AUTO_JSON json_t *body = keystone_app_credential_auth(cloud);
@@ -198,8 +199,8 @@ static int keystone_request_token(struct cloud *cloud, struct fault *fault)
 	int r;
 
 	/* An unedited file from the dashboard prompts for the password or omits it. */
-	if (!body && openrc_get(cloud->openrc, "OS_USERNAME") &&
-	    !openrc_get(cloud->openrc, "OS_PASSWORD"))
+	if (!body && openrc_get(cloud->openrc_settings, "OS_USERNAME") &&
+	    !openrc_get(cloud->openrc_settings, "OS_PASSWORD"))
 		return fault_set(
 			fault, FAULT_ARGS, -EINVAL,
 			"token_file: OS_PASSWORD must be the password itself, not $OS_PASSWORD_INPUT; in clouds.yaml, add password");
@@ -232,23 +233,24 @@ static int keystone_request_token(struct cloud *cloud, struct fault *fault)
  */
 static int keystone_login(struct cloud *cloud, struct fault *fault)
 {
-	const bool application = openrc_get(cloud->openrc, APP_SECRET_VARIABLE);
+	const bool application = openrc_get(cloud->openrc_settings, APP_SECRET_VARIABLE);
 	const char *name = application ? APP_SECRET_VARIABLE : "OS_PASSWORD";
-	json_t *literal = json_object_get(cloud->openrc,
-					  application ? OPENRC_RAW_KEY_PREFIX APP_SECRET_VARIABLE :
-							OPENRC_RAW_KEY_PREFIX "OS_PASSWORD");
+	json_t *literal = json_object_get(cloud->openrc_settings,
+					  application ? OPENRC_LITERAL_PREFIX APP_SECRET_VARIABLE :
+							OPENRC_LITERAL_PREFIX "OS_PASSWORD");
 	const int r = keystone_request_token(cloud, fault);
 
-	if (r != -EACCES || !literal || json_equal(literal, json_object_get(cloud->openrc, name)) ||
-	    json_object_set(cloud->openrc, name, literal))
+	if (r != -EACCES || !literal ||
+	    json_equal(literal, json_object_get(cloud->openrc_settings, name)) ||
+	    json_object_set(cloud->openrc_settings, name, literal))
 		return r;
 	*fault = FAULT_INIT;
 	return keystone_request_token(cloud, fault);
 }
 
 /* Appends the public endpoint of a service type (NULL: "compute"). Returns 0 or -ENOENT. */
-static int keystone_endpoint(const struct cloud *cloud, const char *type, struct fault *fault,
-			     struct buf *url)
+static int keystone_append_endpoint(const struct cloud *cloud, const char *type,
+				    struct fault *fault, struct buf *url)
 {
 	const char *service = type ? type : "compute";
 	const size_t length = strlen(service);
@@ -290,7 +292,7 @@ static const struct cloud_address_api openstack_floating_api = {
 	.find_id = {"GET", .service = "network",
 		    .path = "/v2.0/floatingips?floating_ip_address={ip}"},
 	.ip_id_field = "floatingips[floating_ip_address={ip}].id",
-	.find_id_required_field = "floatingips",
+	.find_id_response_required_field = "floatingips",
 	.read_address = {"GET", .service = "network", .path = "/v2.0/floatingips/{ip_id}"},
 	.assign = {"PUT", .service = "network", .path = "/v2.0/floatingips/{ip_id}",
 		   .body = "{\"floatingip\":{\"port_id\":\"{nic}\"}}"},
@@ -299,23 +301,23 @@ static const struct cloud_address_api openstack_floating_api = {
 					 "\"fixed_ip_address\":\"{private_ip}\"}}"},
 	.unassign = {"PUT", .service = "network", .path = "/v2.0/floatingips/{ip_id}",
 		     .body = "{\"floatingip\":{\"port_id\":null}}",
-		     .extra_header = "If-Match: revision_number={action}"},
-	.unassign_id_field = "floatingip.revision_number",
+		     .extra_header = "If-Match: revision_number={operation_id}"},
+	.assignment_id_field = "floatingip.revision_number",
 	.status_field = "floatingip.status",
-	.status_pending = "DOWN",
-	.status_failed = "ERROR",
+	.pending_status = "DOWN",
+	.failed_status = "ERROR",
 	.private_ip_field = "floatingip.fixed_ip_address",
 	.address_field = "floatingip.floating_ip_address",
 	.owner_field = "floatingip.port_id",
 	.self_owner_template = "{nic}",
-	.release_metadata_query = {.path = "/latest/meta-data/public-ipv4", .wanted_line = "{ip}"},
+	.release_check_query = {.path = "/latest/meta-data/public-ipv4", .wanted_line = "{ip}"},
 };
 
 static const struct cloud_power_api openstack_power_api = {
 	.id_format = CLOUD_ID_UUID,
-	.find_by_name = {"GET", .path = "/servers/detail?name=%5E{name}%24"},
+	.find_by_name = {"GET", .path = "/servers/detail?name=%5E{server_name}%24"},
 	.list = {"GET", .path = "/servers/detail?limit=500"},
-	.next_page_request = {"GET", .path = "/servers/detail?limit=500&marker={page}"},
+	.next_page_request = {"GET", .path = "/servers/detail?limit=500&marker={page_token}"},
 	/* Only without filters, limit and marker does Nova list the servers of a down cell. */
 	.list_with_unreachable = {"GET", .path = "/servers/detail",
 				  .extra_header = "OpenStack-API-Version: compute 2.69"},
@@ -330,8 +332,8 @@ static const struct cloud_power_api openstack_power_api = {
 	.off = {"POST", .path = "/servers/{server}/action", .body = "{\"os-stop\":null}",
 		.ok_statuses = {202}},
 	/* Nova refuses to stop a paused server. Unlike unpause, this discards its memory. */
-	.unpause = {"POST", .path = "/servers/{server}/action",
-		    .body = "{\"reboot\":{\"type\":\"HARD\"}}", .ok_statuses = {202}},
+	.leave_paused_state = {"POST", .path = "/servers/{server}/action",
+			       .body = "{\"reboot\":{\"type\":\"HARD\"}}", .ok_statuses = {202}},
 	.server_object_field = "server",
 	.state_field = "status",
 	.on_states = CLOUD_STRING_LIST("ACTIVE"),
@@ -349,7 +351,7 @@ const struct cloud_provider cloud_openstack = {
 	.display_name = "OpenStack",
 	.auth_method = CLOUD_KEYSTONE,
 	.login = keystone_login,
-	.append_service_url = keystone_endpoint,
+	.append_service_url = keystone_append_endpoint,
 	.auth_header = "X-Auth-Token",
 	.metadata =
 		{

@@ -55,7 +55,7 @@ int page_advance(struct cloud *cloud, const json_t *response, const char *path, 
 	char next[PAGE_TOKEN_SIZE] = "";
 	const char *token;
 
-	if (json_at(response, path) && !json_text_at(response, path, next, sizeof(next)))
+	if (json_at(response, path) && !json_scalar_text_at(response, path, next, sizeof(next)))
 		return fault_set(fault, FAULT_GENERIC, -EMSGSIZE,
 				 "%s: the list's pagination token is too long",
 				 cloud->provider->display_name);
@@ -67,12 +67,12 @@ int page_advance(struct cloud *cloud, const json_t *response, const char *path, 
 			cloud->provider->display_name);
 	if (!*token)
 		return 0;
-	if (!strcmp(token, cloud->variables.page))
+	if (!strcmp(token, cloud->variables.page_token))
 		return fault_set(
 			fault, FAULT_GENERIC, -ELOOP,
 			"%s: cannot read the whole list: the API's link to the next page points to the current page",
 			cloud->provider->display_name);
-	return variables_set_page(&cloud->variables, token) ? -EMSGSIZE : 1;
+	return variables_set_page_token(&cloud->variables, token) ? -EMSGSIZE : 1;
 }
 
 int page_get_until_valid(struct cloud *cloud, const struct cloud_request *request,

@@ -7,7 +7,7 @@
 #include "cloud/cloud.h"
 
 /*
- * Sets {page} to the next page's number or cursor, which is read from the JSON path `path` and may
+ * Sets {page_token} to the next page's number or cursor, which is read from the JSON path `path` and may
  * be part of a URL. Returns 1; 0 after the last page; -ELOOP if the page repeats; -EBADMSG if the
  * URL contains no cursor; or -EMSGSIZE if the cursor is too long, since truncating it would end the
  * list early.

@@ -14,13 +14,13 @@
 #include "cloud/page.h"
 #include "text/json.h"
 
-#define POWER_PAGES_MAX 1000
+#define SERVER_LIST_PAGES_MAX 1000
 /* limit for the optional poll of an operation, beyond the API's response time */
 #define POWER_PROGRESS_TIMEOUT_MS 2000
 
 struct server_scan {
 	const struct cloud_request *request;
-	power_list_fn callback;
+	listed_server_fn callback;
 	void *callback_data;
 	const char *plug_to_prove_absent; /* or NULL */
 	char first_id_on_page[VARIABLE_SIZE];
@@ -40,9 +40,10 @@ static enum power_state power_parse_state(const struct cloud *cloud, const json_
 {
 	const struct cloud_power_api *api = cloud->provider->power;
 	char texts[3][VARIABLE_SIZE];
-	const char *status = cloud_json_text(cloud, server, api->state_field, texts[0]);
-	const char *task = cloud_json_text(cloud, server, api->busy_field, texts[1]);
-	const char *stop_reason = cloud_json_text(cloud, server, api->stop_reason_field, texts[2]);
+	const char *status = cloud_json_text_at(cloud, server, api->state_field, texts[0]);
+	const char *task = cloud_json_text_at(cloud, server, api->busy_field, texts[1]);
+	const char *stop_reason =
+		cloud_json_text_at(cloud, server, api->stop_reason_field, texts[2]);
 	const bool busy = task && *task && strcmp(task, "false") != 0;
 
 	if (state_is_one_of(api->paused_states, status) ||
@@ -50,12 +51,12 @@ static enum power_state power_parse_state(const struct cloud *cloud, const json_
 	     state_is_one_of(api->paused_states, stop_reason)))
 		return busy ? POWER_IN_TRANSITION : POWER_PAUSED;
 	if (state_is_one_of(api->off_states, status))
-		return busy ? POWER_OFF_BUSY : POWER_OFF;
+		return busy ? POWER_OFF_BUT_BUSY : POWER_OFF;
 	if (state_is_one_of(api->stopping_states, status) ||
 	    state_is_one_of(api->stopping_states, task))
 		return POWER_STOPPING;
 	if (state_is_one_of(api->on_states, status))
-		return busy ? POWER_ON_BUSY : POWER_ON;
+		return busy ? POWER_ON_BUT_BUSY : POWER_ON;
 	return POWER_IN_TRANSITION;
 }
 
@@ -90,8 +91,8 @@ static bool scan_needs_server_names(const struct cloud *cloud, const struct serv
  * Calls `callback` for each server on a page, and returns the number of items. "[*]" in the provider's
  * list_items_field matches every element of an array.
  */
-static size_t power_visit_servers(struct cloud *cloud, const json_t *response,
-				  struct server_scan *walk)
+static size_t server_scan_visit_page(struct cloud *cloud, const json_t *response,
+				     struct server_scan *walk)
 {
 	const struct cloud_power_api *api = cloud->provider->power;
 	const char *star = strstr(api->list_items_field, "[*]");
@@ -107,9 +108,10 @@ static size_t power_visit_servers(struct cloud *cloud, const json_t *response,
 
 		for (size_t i = 0; i < json_array_size(items); i++, count++) {
 			const json_t *item = json_array_get(items, i);
-			const char *item_name = cloud_json_text(cloud, item, api->name_field, name);
+			const char *item_name =
+				cloud_json_text_at(cloud, item, api->name_field, name);
 
-			if (!cloud_json_text(cloud, item, api->id_field, id) || !*id) {
+			if (!cloud_json_text_at(cloud, item, api->id_field, id) || !*id) {
 				walk->has_unidentified_server = true;
 				continue;
 			}
@@ -124,28 +126,29 @@ static size_t power_visit_servers(struct cloud *cloud, const json_t *response,
 	return count;
 }
 
-/* Sets {page} to the next page. Returns 1, 0 after the last page, or -errno. */
-static int power_next_page(struct cloud *cloud, struct server_scan *walk, const json_t *response,
-			   size_t items, struct fault *fault)
+/* Sets {page_token} to the next page. Returns 1, 0 after the last page, or -errno. */
+static int server_scan_next_page(struct cloud *cloud, struct server_scan *walk,
+				 const json_t *response, size_t items, struct fault *fault)
 {
 	const struct cloud_power_api *api = cloud->provider->power;
 	char next[24];
 
 	if (walk->request != &api->find_by_name && api->next_page_request.method)
 		walk->request = &api->next_page_request;
-	if (!strstr(walk->request->path, "{page}") &&
-	    !(walk->request->body && strstr(walk->request->body, "{page}")))
+	if (!strstr(walk->request->path, "{page_token}") &&
+	    !(walk->request->body && strstr(walk->request->body, "{page_token}")))
 		return 0;
 	if (api->next_page_field)
 		return page_advance(cloud, response, api->next_page_field, fault);
 	if (!items)
 		return 0;
-	(void)snprintf(next, sizeof(next), "%ld", strtol(cloud->variables.page, NULL, 10) + 1);
-	return variables_set_page(&cloud->variables, next) ? -EMSGSIZE : 1;
+	(void)snprintf(next, sizeof(next), "%ld",
+		       strtol(cloud->variables.page_token, NULL, 10) + 1);
+	return variables_set_page_token(&cloud->variables, next) ? -EMSGSIZE : 1;
 }
 
-static int power_read_page(struct cloud *cloud, struct server_scan *walk, int page,
-			   struct fault *fault)
+static int server_scan_read_page(struct cloud *cloud, struct server_scan *walk, int page,
+				 struct fault *fault)
 {
 	const struct cloud_power_api *api = cloud->provider->power;
 	AUTO_JSON json_t *response = NULL;
@@ -153,7 +156,7 @@ static int power_read_page(struct cloud *cloud, struct server_scan *walk, int pa
 	const bool needs_names = scan_needs_server_names(cloud, walk);
 	size_t items;
 	int r = page_get_until_valid(cloud, walk->request,
-				     api->list_required_field ?: api->list_items_field,
+				     api->list_response_required_field ?: api->list_items_field,
 				     "the response is not a list of servers", fault, &response);
 
 	/* Past the last page. A proof accepts that only if the total shows that no page is missing. */
@@ -165,16 +168,16 @@ static int power_read_page(struct cloud *cloud, struct server_scan *walk, int pa
 	if (r)
 		return r < 0 ? r : -EIO;
 	(void)snprintf(previous_first, sizeof(previous_first), "%s", walk->first_id_on_page);
-	items = power_visit_servers(cloud, response, walk);
+	items = server_scan_visit_page(cloud, response, walk);
 	walk->listed_count += (long long)items;
-	if (!page && cloud_json_text(cloud, response, api->list_total_field, total))
+	if (!page && cloud_json_text_at(cloud, response, api->list_total_field, total))
 		(void)num_parse(total, 0, LLONG_MAX, &walk->reported_total);
 	if (items && !strcmp(previous_first, walk->first_id_on_page))
 		return fault_set(
 			fault, FAULT_GENERIC, -ELOOP,
 			"%s: cannot list all servers: the API returned the same page twice",
 			cloud->provider->display_name);
-	r = power_next_page(cloud, walk, response, items, fault);
+	r = server_scan_next_page(cloud, walk, response, items, fault);
 	if (r > 0 && needs_names)
 		return fault_set(
 			fault, FAULT_GENERIC, -E2BIG,
@@ -183,15 +186,15 @@ static int power_read_page(struct cloud *cloud, struct server_scan *walk, int pa
 	return r;
 }
 
-/* Reads all pages for one {kind}. Fails if a list that must prove a server's absence is incomplete. */
+/* Reads all pages for one {server_kind}. Fails if a list that must prove a server's absence is incomplete. */
 static int scan_servers_of_kind(struct cloud *cloud, struct server_scan walk, struct fault *fault)
 {
 	const char *title = cloud->provider->display_name;
 	int r = 1;
 
-	(void)variables_set_page(&cloud->variables, cloud->provider->power->first_page_token);
-	for (int page = 0; r > 0 && page < POWER_PAGES_MAX; page++)
-		r = power_read_page(cloud, &walk, page, fault);
+	(void)variables_set_page_token(&cloud->variables, cloud->provider->power->first_page_token);
+	for (int page = 0; r > 0 && page < SERVER_LIST_PAGES_MAX; page++)
+		r = server_scan_read_page(cloud, &walk, page, fault);
 	if (r > 0)
 		return fault_set(fault, FAULT_GENERIC, -E2BIG,
 				 "%s: the list of servers has too many pages", title);
@@ -215,14 +218,14 @@ static int server_scan(struct cloud *cloud, const struct server_scan *walk, stru
 	int r;
 
 	do {
-		(void)variables_set(cloud->variables.kind, kind ? *kind : "");
+		(void)variables_set(cloud->variables.server_kind, kind ? *kind : "");
 		r = scan_servers_of_kind(cloud, *walk, fault);
 	} while (!r && kind && *++kind);
 	return r;
 }
 
 int power_list_servers(struct cloud *cloud, const char *missing, struct fault *fault,
-		       power_list_fn callback, void *data)
+		       listed_server_fn callback, void *data)
 {
 	const struct cloud_power_api *api = cloud->provider->power;
 	const struct server_scan walk = {missing && api->list_with_unreachable.method ?
@@ -251,11 +254,11 @@ int power_read_state(struct cloud *cloud, struct fault *fault, enum power_state 
 			*ret_state = POWER_NOT_FOUND;
 			return 0;
 		}
-		if (cloud_json_text(cloud, server, api->state_field, text) && *text) {
+		if (cloud_json_text_at(cloud, server, api->state_field, text) && *text) {
 			*ret_state = power_parse_state(cloud, server);
 			/* Google Cloud also accepts an instance's number, but identifies it by name. */
 			if (api->id_format == CLOUD_ID_NAME &&
-			    cloud_json_text(cloud, server, api->id_field, text))
+			    cloud_json_text_at(cloud, server, api->id_field, text))
 				return variables_set(cloud->variables.server, text);
 			return 0;
 		}
@@ -301,7 +304,7 @@ static int power_find_server(struct cloud *cloud, bool by_id, struct fault *faul
 			     enum power_state *ret_state)
 {
 	const struct cloud_power_api *api = cloud->provider->power;
-	struct server_match match = {.wanted_name = cloud->variables.name,
+	struct server_match match = {.wanted_name = cloud->variables.server_name,
 				     .name_may_be_id = by_id,
 				     .ignore_case = api->ignore_case};
 	const struct server_scan walk = {by_id ? &api->list : &api->find_by_name,
@@ -327,7 +330,7 @@ int power_resolve_plug(struct cloud *cloud, const char *plug, struct fault *faul
 	int r;
 
 	if (variables_set(cloud->variables.server, plug) ||
-	    variables_set(cloud->variables.name, plug))
+	    variables_set(cloud->variables.server_name, plug))
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "plug is too long");
 	if (is_id) {
 		r = power_read_state(cloud, fault, ret_state);
@@ -350,8 +353,8 @@ enum api_progress power_query_progress(struct cloud *cloud, const struct power_o
 
 	if (!action->can_be_polled)
 		return API_PROGRESS_UNKNOWN;
-	memcpy(v->action, action->id, sizeof(v->action));
-	memcpy(v->operation, action->status_url, sizeof(v->operation));
+	memcpy(v->operation_id, action->id, sizeof(v->operation_id));
+	memcpy(v->operation_url, action->status_url, sizeof(v->operation_url));
 	cloud->deadline = &limit;
 	if (!api_request(cloud, &cloud->provider->power->poll_operation, &ignored, &response))
 		progress = api_progress(cloud, response, fault);
@@ -366,19 +369,21 @@ int power_request_state(struct cloud *cloud, enum power_state wanted,
 	AUTO_JSON json_t *response = NULL;
 	int r = api_request(cloud, wanted == POWER_OFF ? &api->off : &api->on, fault, &response);
 	char text[VARIABLE_SIZE];
-	const char *state = cloud_json_text(cloud, response, api->off_response_state_field, text);
+	const char *state =
+		cloud_json_text_at(cloud, response, api->off_response_state_field, text);
 
 	ret_action->server_not_off_yet = state && !state_is_one_of(api->off_states, state);
 	ret_action->can_be_polled = !r && api->poll_operation.method &&
 				    api_save_operation_id(cloud, response);
-	memcpy(ret_action->id, cloud->variables.action, sizeof(ret_action->id));
-	memcpy(ret_action->status_url, cloud->variables.operation, sizeof(ret_action->status_url));
+	memcpy(ret_action->id, cloud->variables.operation_id, sizeof(ret_action->id));
+	memcpy(ret_action->status_url, cloud->variables.operation_url,
+	       sizeof(ret_action->status_url));
 	return r == API_NOT_FOUND ? API_UNCONFIRMED : r;
 }
 
-int power_unpause(struct cloud *cloud, struct fault *fault)
+int power_leave_paused_state(struct cloud *cloud, struct fault *fault)
 {
-	const struct cloud_request *request = &cloud->provider->power->unpause;
+	const struct cloud_request *request = &cloud->provider->power->leave_paused_state;
 	int r;
 
 	if (!request->method)
@@ -405,7 +410,7 @@ int power_cycle(struct cloud *cloud, struct fault *fault)
 		r = power_read_state(cloud, fault, &state);
 		if (r)
 			return r;
-		if (state == POWER_OFF || state == POWER_OFF_BUSY || state == POWER_PAUSED ||
+		if (state == POWER_OFF || state == POWER_OFF_BUT_BUSY || state == POWER_PAUSED ||
 		    state == POWER_NOT_FOUND)
 			return -ENOTSUP;
 		r = api_request(cloud, &api->reset, fault, &response);

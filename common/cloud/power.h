@@ -15,10 +15,10 @@ enum power_state {
 	POWER_OFF,
 	POWER_IN_TRANSITION, /* starting, migrating, or an unknown state */
 	POWER_STOPPING,
-	POWER_ON_BUSY,	 /* on, but an operation is in progress, which may be a power-off */
-	POWER_OFF_BUSY,	 /* off, but an operation is in progress, which may be a power-on */
-	POWER_NOT_FOUND, /* the account is readable and has no such server */
-	POWER_PAUSED,	 /* paused, suspended or hibernated: it would resume with its memory */
+	POWER_ON_BUT_BUSY,  /* on, but an operation is in progress, which may be a power-off */
+	POWER_OFF_BUT_BUSY, /* off, but an operation is in progress, which may be a power-on */
+	POWER_NOT_FOUND,    /* the account is readable and has no such server */
+	POWER_PAUSED,	    /* paused, suspended or hibernated: it would resume with its memory */
 };
 
 struct power_operation {
@@ -48,7 +48,7 @@ int power_request_state(struct cloud *cloud, enum power_state wanted,
  * Prepares a paused server for a power-off. Returns 0 if the provider needs no preparation; API_BUSY
  * with the fault set if it was requested; or -errno.
  */
-int power_unpause(struct cloud *cloud, struct fault *fault);
+int power_leave_paused_state(struct cloud *cloud, struct fault *fault);
 
 /* Polls the operation briefly. The fault is set only for API_PROGRESS_FAILED. */
 enum api_progress power_query_progress(struct cloud *cloud, const struct power_operation *action,
@@ -60,11 +60,12 @@ enum api_progress power_query_progress(struct cloud *cloud, const struct power_o
  */
 int power_cycle(struct cloud *cloud, struct fault *fault);
 
-typedef void (*power_list_fn)(const char *id, const char *name, enum power_state state, void *data);
+typedef void (*listed_server_fn)(const char *id, const char *name, enum power_state state,
+				 void *data);
 
 /*
  * Calls `callback` for every server of the account. `missing` is NULL, or a plug whose absence the list
  * must prove; the call then fails if the list may lack that server.
  */
 int power_list_servers(struct cloud *cloud, const char *missing, struct fault *fault,
-		       power_list_fn callback, void *data);
+		       listed_server_fn callback, void *data);

@@ -27,7 +27,7 @@ struct cloud_request {
 	const char *service; /* service in the catalog ("network"), or NULL for the default */
 	const char *path;
 	const char *body;
-	bool literal_body;	  /* send the body without substituting variables */
+	bool body_is_literal;	  /* send the body without substituting variables */
 	int ok_statuses[4];	  /* successful HTTP statuses, ending with 0; default: only 200 */
 	const char *extra_header; /* an extra header, or NULL; variables are JSON-escaped */
 };
@@ -68,7 +68,7 @@ struct assign_precondition {
 	struct cloud_request request; /* reads the value; without this request there is no check */
 	const char *json_path;	   /* JSON path of the value; if it is absent, the check passes */
 	const char *expected;	   /* the value that passes the check */
-	const char *error_message; /* the error message; {found} is the value */
+	const char *error_message; /* the error message; {found_value} is the value */
 	const char *value_if_omitted; /* the value to assume if the response omits it, or NULL */
 	const char *nic_exists_field; /* if it is absent, this server has no {nic}; or NULL */
 	bool check_even_if_assigned;  /* also checked if the address is already assigned here */
@@ -78,8 +78,9 @@ struct assign_precondition {
 struct cloud_address_api {
 	struct cloud_request find_id; /* looks up {ip_id} by {ip}; may be paged */
 	const char *ip_id_field; /* path of the ID in the response: "floating_ips[ip={ip}].id" */
-	const char *find_id_required_field; /* JSON path that every valid response contains */
-	const char *first_page_token;	    /* initial {page}; NULL means "" */
+	const char
+		*find_id_response_required_field; /* JSON path that every valid response contains */
+	const char *first_page_token;		  /* initial {page_token}; NULL means "" */
 	const char *next_page_field; /* path of the next page's number, cursor or URL, or NULL */
 	struct cloud_request next_page_request; /* if `find_id` cannot request later pages */
 	const char *default_ip_id; /* default {ip_id} if there is no `find_id` request, or NULL */
@@ -110,7 +111,7 @@ struct cloud_address_api {
 	int (*read_address_hook)(struct cloud *cloud, struct fault *fault, json_t **ret_json);
 	/*
 	 * Optional. Applies provider-specific rules to the response to the `read_address` request. May
-	 * change {owner}, {action} and cloud->traffic_state.
+	 * change {owner}, {operation_id} and cloud->traffic_state.
 	 */
 	int (*parse_response)(struct cloud *cloud, const json_t *response, struct fault *fault);
 	/*
@@ -120,18 +121,18 @@ struct cloud_address_api {
 	int (*verify_assignment)(struct cloud *cloud, struct fault *fault);
 
 	const char *status_field;		    /* path of the assignment's state, or NULL */
-	const char *status_pending, *status_failed; /* states in which traffic does not arrive */
+	const char *pending_status, *failed_status; /* states in which traffic does not arrive */
 	const char *blocked_flag_field; /* set if the provider drops the traffic; or NULL */
 	/* the private address that the floating IP is translated to, or NULL */
 	const char *private_ip_field;
-	const char *detail_variable_field; /* of the value for {detail}, or NULL */
+	const char *assign_property_field; /* of the value for {assign_property}, or NULL */
 	/* `read_address` reports a change as soon as it is accepted, even if it fails later */
-	bool reports_unapplied_changes;
+	bool shows_change_before_applied;
 
 	const char *address_field;
 	int ipv6_prefix_length; /* implied prefix length of an IPv6 network; 0 if none */
 	/* JSON path that identifies a response to `read_address` as a valid list, or NULL */
-	const char *read_required_field;
+	const char *read_response_required_field;
 	/* an address that `read_address` does not list is unassigned, not missing from the account */
 	bool unlisted_is_unassigned;
 	/* names the server whose primary, and thus immovable, address this is; or NULL */
@@ -140,20 +141,20 @@ struct cloud_address_api {
 	const char *self_owner_template; /* the owner if it is this server; NULL: "{server}" */
 	const char *owner_prefix;	 /* the owner's name follows this prefix, or NULL */
 	const char *locked_flag_field;	 /* path of a flag for an operation in progress, or NULL */
-	/* JSON path of the ID that the `unassign` request needs as its {action} variable */
-	const char *unassign_id_field;
-	bool detach_first; /* the `assign` request does not take the address from its owner */
+	/* JSON path of the ID that the `unassign` request needs as its {operation_id} variable */
+	const char *assignment_id_field;
+	bool must_unassign_first; /* the `assign` request does not take the address from its owner */
 
 	struct metadata_query vpc_metadata_query; /* this server's {network}, if requests need it */
 	struct metadata_query ip_metadata_query;  /* its path may use variables */
 	/* of `ip_metadata_query` ("{ip}"); NULL accepts any value */
 	const char *expected_metadata_value;
-	struct metadata_query active_metadata_query; /* optional; must also return "true" */
+	struct metadata_query ip_is_active_query; /* optional; must also return "true" */
 	/*
 	 * Replaces `ip_metadata_query` if the metadata service lists only some addresses. It is used only to see
 	 * an address disappear during a release.
 	 */
-	struct metadata_query release_metadata_query;
+	struct metadata_query release_check_query;
 	const char *default_interface; /* default host interface for the address, or NULL */
 	const char *required_params;   /* required parameters, such as "zone region", or NULL */
 };
@@ -200,16 +201,16 @@ enum cloud_list_scope {
 
 struct cloud_power_api {
 	enum cloud_id_format id_format;
-	struct cloud_request find_by_name;	/* lists at least the servers named {name} */
+	struct cloud_request find_by_name;	/* lists at least the servers named {server_name} */
 	struct cloud_request list;		/* one page of the account's servers */
 	struct cloud_request next_page_request; /* if `list` cannot request later pages */
-	/* server kinds; `find_by_name` and `list` are sent once for each {kind}; or NULL */
+	/* server kinds; `find_by_name` and `list` are sent once for each {server_kind}; or NULL */
 	const char *const *server_kinds;
 	bool ignore_case; /* the `find_by_name` request ignores case in names */
 	/* the array of servers, and the ID and name within each server */
 	const char *list_items_field, *id_field, *name_field;
-	const char *list_required_field; /* in every valid list; NULL: list_items_field */
-	const char *first_page_token;	 /* initial {page}; NULL means "" */
+	const char *list_response_required_field; /* in every valid list; NULL: list_items_field */
+	const char *first_page_token;		  /* initial {page_token}; NULL means "" */
 	/* path of the next page's number, cursor or URL; NULL: pages are counted */
 	const char *next_page_field;
 	struct cloud_request check_login; /* a cheap request that verifies the credentials */
@@ -236,7 +237,7 @@ struct cloud_power_api {
 	const char *const *paused_states;
 	const char *stop_reason_field;
 	/* takes a paused server to a state in which `off` works; not needed if it works anyway */
-	struct cloud_request unpause;
+	struct cloud_request leave_paused_state;
 	int min_read_interval_ms, min_change_interval_ms; /* under a per-server rate limit, or 0 */
 
 	/* For searching other locations in fence_cloud. Not needed if the provider's lists are global. */
@@ -245,7 +246,7 @@ struct cloud_power_api {
 	struct metadata_query own_project_query;  /* its project, if the IDs are names */
 	/* Appends the names of all zones or regions, one per line. */
 	int (*list_locations)(struct cloud *cloud, struct fault *fault, struct buf *names);
-	/* Replaces list_locations(): sets {found} to the location of the server {name}, if it exists. */
+	/* Replaces list_locations(): sets {found_value} to the location of the server {server_name}, if it exists. */
 	int (*search_all_locations)(struct cloud *cloud, struct fault *fault);
 	const char *list_total_field; /* counts the servers on all pages; or NULL */
 	/*
@@ -254,7 +255,7 @@ struct cloud_power_api {
 	 */
 	struct cloud_request list_with_unreachable;
 	/* Returns 0 unless the credentials are known to see only some of the servers. May be NULL. */
-	int (*check_lists_all_servers)(struct cloud *cloud, struct fault *fault);
+	int (*check_can_list_all_servers)(struct cloud *cloud, struct fault *fault);
 	const char *required_params; /* required parameters, such as "project zone", or NULL */
 };
 
@@ -273,7 +274,7 @@ struct cloud_provider {
 	const char *name;	  /* "digitalocean" */
 	const char *display_name; /* "DigitalOcean" */
 	const char *base_url;	  /* may contain {region}; NULL: taken from a parameter */
-	const char *(*domain_of_region)(const char *region); /* {domain} in base_url; or NULL */
+	const char *(*domain_of_region)(const char *region); /* {api_domain} in base_url; or NULL */
 	enum cloud_auth auth_method;
 	const char *auth_header; /* carries the token; NULL: "Authorization: Bearer" */
 	bool uses_form_encoding; /* request bodies are URL-encoded forms instead of JSON */

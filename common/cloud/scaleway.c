@@ -38,8 +38,8 @@ static const struct cloud_address_api scaleway_ipv6_api = {
 	.unassign = {"PATCH", .path = ZONE_PATH "/ips/{ip_id}", .body = "{\"server\":null}"},
 	.address_field = "ip.prefix",
 	.status_field = "ip.state",
-	.status_pending = "pending",
-	.status_failed = "error",
+	.pending_status = "pending",
+	.failed_status = "error",
 	.owner_field = "ip.server.id",
 };
 
@@ -49,8 +49,8 @@ static const struct cloud_address_api scaleway_floating_api = {
 	.unassign = {"PATCH", .path = ZONE_PATH "/ips/{ip}", .body = "{\"server\":null}"},
 	.address_field = "ip.address",
 	.status_field = "ip.state",
-	.status_pending = "pending",
-	.status_failed = "error",
+	.pending_status = "pending",
+	.failed_status = "error",
 	.owner_field = "ip.server.id",
 	.ip_metadata_query = {.path = "/conf?format=json",
 			      .json_path = "public_ips_v4[address={ip}].address"},
@@ -59,8 +59,9 @@ static const struct cloud_address_api scaleway_floating_api = {
 
 static const struct cloud_power_api scaleway_power_api = {
 	.id_format = CLOUD_ID_UUID,
-	.find_by_name = {"GET", .path = ZONE_PATH "/servers?name={name}&per_page=100&page={page}"},
-	.list = {"GET", .path = ZONE_PATH "/servers?per_page=100&page={page}"},
+	.find_by_name = {"GET", .path = ZONE_PATH
+				"/servers?name={server_name}&per_page=100&page={page_token}"},
+	.list = {"GET", .path = ZONE_PATH "/servers?per_page=100&page={page_token}"},
 	.list_items_field = "servers",
 	.id_field = "id",
 	.name_field = "name",

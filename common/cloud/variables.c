@@ -13,23 +13,41 @@
 #member, offsetof(struct template_vars, member)                                    \
 	}
 
-static const struct variable {
+static const struct template_variable {
 	const char *name;
 	size_t offset;
 } variable_table[] = {
-	VARIABLE(ip),	     VARIABLE(ip_id),	    VARIABLE(server),
-	VARIABLE(name),	     VARIABLE(nic),	    VARIABLE(mac),
-	VARIABLE(zone),	     VARIABLE(region),	    VARIABLE(project),
-	VARIABLE(action),    VARIABLE(owner),	    VARIABLE(private_ip),
-	VARIABLE(group),     VARIABLE(kind),	    VARIABLE(page),
-	VARIABLE(range),     VARIABLE(label),	    VARIABLE(network),
-	VARIABLE(found),     VARIABLE(slot),	    VARIABLE(network_project),
-	VARIABLE(domain),    VARIABLE(audience),    VARIABLE(detail),
-	VARIABLE(owner_nic), VARIABLE(action_zone), VARIABLE(operation),
-	VARIABLE(client),
+	VARIABLE(ip),
+	VARIABLE(ip_id),
+	VARIABLE(server),
+	VARIABLE(server_name),
+	VARIABLE(nic),
+	VARIABLE(mac),
+	VARIABLE(zone),
+	VARIABLE(region),
+	VARIABLE(project),
+	VARIABLE(operation_id),
+	VARIABLE(owner),
+	VARIABLE(private_ip),
+	{"group", offsetof(struct template_vars, resource_group)},
+	VARIABLE(server_kind),
+	VARIABLE(page_token),
+	VARIABLE(ip_cidr),
+	VARIABLE(ip_with_dashes),
+	VARIABLE(network),
+	VARIABLE(found_value),
+	VARIABLE(nic_index),
+	VARIABLE(network_project),
+	VARIABLE(api_domain),
+	VARIABLE(audience),
+	VARIABLE(assign_property),
+	VARIABLE(owner_nic),
+	VARIABLE(operation_zone),
+	VARIABLE(operation_url),
+	VARIABLE(identity_client_id),
 };
 
-static const struct variable *variable_find(const char *name, size_t length)
+static const struct template_variable *variable_find(const char *name, size_t length)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(variable_table); i++)
 		if (strlen(variable_table[i].name) == length &&
@@ -38,10 +56,10 @@ static const struct variable *variable_find(const char *name, size_t length)
 	return NULL;
 }
 
-static void variable_append(const struct variable *variable, const char *value,
+static void variable_append(const struct template_variable *variable, const char *value,
 			    enum variables_escaping escaping, struct buf *text)
 {
-	if (escaping == VARIABLES_ESCAPE_URL && strcmp(variable->name, "operation") != 0) {
+	if (escaping == VARIABLES_ESCAPE_URL && strcmp(variable->name, "operation_url") != 0) {
 		percent_encode(text, value, strcmp(variable->name, "owner") ? "" : "/");
 		return;
 	}
@@ -60,7 +78,7 @@ int variables_expand_escaped(const struct template_vars *variables, const char *
 {
 	while (*template) {
 		size_t plain = strcspn(template, "{"), length;
-		const struct variable *variable;
+		const struct template_variable *variable;
 		const char *value;
 
 		buf_add(text, template, plain);
@@ -75,7 +93,7 @@ int variables_expand_escaped(const struct template_vars *variables, const char *
 		}
 		value = (const char *)variables + variable->offset;
 		/* An empty page number or cursor selects the first page. */
-		if (!*value && value != variables->page) {
+		if (!*value && value != variables->page_token) {
 			*missing = variable->name;
 			return -ENODATA;
 		}
@@ -110,7 +128,7 @@ int variables_set(char value[VARIABLE_SIZE], const char *text)
 	return variable_copy(value, VARIABLE_SIZE, text ?: "");
 }
 
-int variables_set_page(struct template_vars *variables, const char *text)
+int variables_set_page_token(struct template_vars *variables, const char *text)
 {
-	return variable_copy(variables->page, sizeof(variables->page), text ?: "");
+	return variable_copy(variables->page_token, sizeof(variables->page_token), text ?: "");
 }

@@ -11,37 +11,38 @@
 #define OPERATION_URL_SIZE 8192 /* Azure signs these URLs */
 
 struct template_vars {
-	char ip[VARIABLE_SIZE];	   /* the floating address */
-	char range[VARIABLE_SIZE]; /* the address with its prefix length: "192.0.2.7/32" */
-	char label[VARIABLE_SIZE]; /* the address for use in names: "192-0-2-7" */
+	char ip[VARIABLE_SIZE];		    /* the floating address */
+	char ip_cidr[VARIABLE_SIZE];	    /* the address with its prefix length: "192.0.2.7/32" */
+	char ip_with_dashes[VARIABLE_SIZE]; /* the address for use in names: "192-0-2-7" */
 	char ip_id[VARIABLE_SIZE]; /* the provider's ID for the address, if the API needs one */
-	char server[VARIABLE_SIZE], name[VARIABLE_SIZE];
+	char server[VARIABLE_SIZE], server_name[VARIABLE_SIZE];
 	char nic[VARIABLE_SIZE]; /* a port, an interface or a MAC */
 	char mac[VARIABLE_SIZE];
-	char slot[VARIABLE_SIZE]; /* index of {nic} in the metadata service */
+	char nic_index[VARIABLE_SIZE]; /* index of {nic} in the metadata service */
 	/* project that owns {network}; differs from {project} in a shared VPC */
 	char network_project[VARIABLE_SIZE];
-	char subnet[VARIABLE_SIZE];   /* subnet of {nic} */
-	char domain[VARIABLE_SIZE];   /* domain of the API in {region} */
-	char audience[VARIABLE_SIZE]; /* the API that a token is requested for */
-	char client[VARIABLE_SIZE];   /* the managed identity that a token is requested for */
+	char subnet[VARIABLE_SIZE];	/* subnet of {nic} */
+	char api_domain[VARIABLE_SIZE]; /* domain of the API in {region} */
+	char audience[VARIABLE_SIZE];	/* the API that a token is requested for */
+	char identity_client_id
+		[VARIABLE_SIZE]; /* the managed identity that a token is requested for */
 	/*
 	 * A provider-specific property that an assignment depends on, such as the address's region
 	 * or network tier.
 	 */
-	char detail[VARIABLE_SIZE];
-	char owner_nic[VARIABLE_SIZE];	 /* the interface of {owner} that holds the address */
-	char action_zone[VARIABLE_SIZE]; /* zone in which the operation {action} runs */
+	char assign_property[VARIABLE_SIZE];
+	char owner_nic[VARIABLE_SIZE];	    /* the interface of {owner} that holds the address */
+	char operation_zone[VARIABLE_SIZE]; /* zone in which the operation {operation_id} runs */
 	/* URL-encoded path and query for polling the status of the last operation */
-	char operation[OPERATION_URL_SIZE];
+	char operation_url[OPERATION_URL_SIZE];
 	char private_ip[VARIABLE_SIZE]; /* a permanent address of {nic} */
 	char zone[VARIABLE_SIZE], region[VARIABLE_SIZE], project[VARIABLE_SIZE];
-	char group[VARIABLE_SIZE], network[VARIABLE_SIZE];
-	char action[VARIABLE_SIZE]; /* ID of an asynchronous operation */
-	char owner[VARIABLE_SIZE];  /* current owner of the address */
-	char found[VARIABLE_SIZE];  /* the value that a check or search found */
+	char resource_group[VARIABLE_SIZE], network[VARIABLE_SIZE];
+	char operation_id[VARIABLE_SIZE]; /* ID of an asynchronous operation */
+	char owner[VARIABLE_SIZE];	  /* current owner of the address */
+	char found_value[VARIABLE_SIZE];  /* the value that a check or search found */
 	/* server kind and page of a list request */
-	char kind[VARIABLE_SIZE], page[PAGE_TOKEN_SIZE];
+	char server_kind[VARIABLE_SIZE], page_token[PAGE_TOKEN_SIZE];
 };
 
 enum variables_escaping {
@@ -64,4 +65,4 @@ int variables_expand(const struct template_vars *variables, const char *template
 
 /* Sets a value; NULL clears it. Returns 0, or -EMSGSIZE if it is too long or contains a control character. */
 int variables_set(char value[VARIABLE_SIZE], const char *text);
-int variables_set_page(struct template_vars *variables, const char *text);
+int variables_set_page_token(struct template_vars *variables, const char *text);

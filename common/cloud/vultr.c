@@ -12,9 +12,9 @@ static const struct cloud_error_rule error_rules[] = {
 };
 
 static const struct cloud_address_api vultr_floating_api = {
-	.find_id = {"GET", .path = "/v2/reserved-ips?per_page=500&cursor={page}"},
+	.find_id = {"GET", .path = "/v2/reserved-ips?per_page=500&cursor={page_token}"},
 	.ip_id_field = "reserved_ips[subnet={ip}].id",
-	.find_id_required_field = "reserved_ips",
+	.find_id_response_required_field = "reserved_ips",
 	.next_page_field = "meta.links.next",
 	.read_address = {"GET", .path = "/v2/reserved-ips/{ip_id}"},
 	.assign = {"POST", .path = "/v2/reserved-ips/{ip_id}/attach",
@@ -24,22 +24,22 @@ static const struct cloud_address_api vultr_floating_api = {
 		{
 			.request = {"GET", .path = "/v2/instances/{server}"},
 			.json_path = "instance.region",
-			.expected = "{detail}",
+			.expected = "{assign_property}",
 			.error_message =
-				"cannot attach {ip}: it is reserved in {detail}, and this server is in {found}",
+				"cannot attach {ip}: it is reserved in {assign_property}, and this server is in {found_value}",
 		},
-	.detail_variable_field = "reserved_ip.region",
+	.assign_property_field = "reserved_ip.region",
 	.address_field = "reserved_ip.subnet",
 	.owner_field = "reserved_ip.instance_id",
 	.ipv6_prefix_length = 64,
-	.detach_first = true,
+	.must_unassign_first = true,
 };
 
 static const struct cloud_power_api vultr_power_api = {
 	.id_format = CLOUD_ID_UUID,
-	.find_by_name = {"GET", .path = "/v2/instances?label={name}&per_page=500"},
+	.find_by_name = {"GET", .path = "/v2/instances?label={server_name}&per_page=500"},
 	.list = {"GET", .path = "/v2/instances?per_page=500"},
-	.next_page_request = {"GET", .path = "/v2/instances?per_page=500&cursor={page}"},
+	.next_page_request = {"GET", .path = "/v2/instances?per_page=500&cursor={page_token}"},
 	.list_items_field = "instances",
 	.id_field = "id",
 	.name_field = "label",

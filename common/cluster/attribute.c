@@ -24,7 +24,7 @@ static void attribute_on_updater_exit(int status, bool timed_out, void *data)
 		return;
 	}
 	retry_reset(&attribute->retry);
-	attribute->attrd_has_sent_value = true;
+	attribute->attrd_holds_sent_value = true;
 	memcpy(attribute->sent_value, attribute->in_flight_value, sizeof(attribute->sent_value));
 	attribute_run_updater(attribute);
 }
@@ -42,10 +42,10 @@ static void attribute_run_updater(void *data)
 	if (attribute->updater || attribute->retry.timer.is_armed)
 		return;
 	attrd_pid = node_attribute_attrd_pid();
-	if (attribute->attrd_has_sent_value && attrd_pid == attribute->attrd_pid &&
+	if (attribute->attrd_holds_sent_value && attrd_pid == attribute->attrd_pid &&
 	    !strcmp(attribute->sent_value, attribute->wanted_value))
 		return;
-	attribute->attrd_has_sent_value = false; /* an update that fails may still take effect */
+	attribute->attrd_holds_sent_value = false; /* an update that fails may still take effect */
 	attribute->attrd_pid = attrd_pid;
 	memcpy(attribute->in_flight_value, attribute->wanted_value,
 	       sizeof(attribute->in_flight_value));
@@ -71,7 +71,7 @@ void attribute_set(struct attribute *attribute, const char *value)
 
 void attribute_resend(struct attribute *attribute)
 {
-	attribute->attrd_has_sent_value = false;
+	attribute->attrd_holds_sent_value = false;
 	attribute_run_updater(attribute);
 }
 

@@ -27,8 +27,8 @@ struct attribute {
 	char name[ATTRIBUTE_NAME_MAX];
 	char wanted_value[ATTRIBUTE_VALUE_MAX], sent_value[ATTRIBUTE_VALUE_MAX],
 		in_flight_value[ATTRIBUTE_VALUE_MAX];
-	bool attrd_has_sent_value; /* Pacemaker is known to hold the value in `sent_value` */
-	pid_t attrd_pid;	   /* the pacemaker-attrd that the last value was sent to */
+	bool attrd_holds_sent_value; /* Pacemaker is known to hold the value in `sent_value` */
+	pid_t attrd_pid;	     /* the pacemaker-attrd that the last value was sent to */
 	struct child *updater;
 	struct retry retry;
 };

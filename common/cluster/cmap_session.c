@@ -7,7 +7,7 @@
 /* Its holder blocks only while corosync does not answer, when every other session would, too. */
 static pthread_mutex_t session_mutex = PTHREAD_MUTEX_INITIALIZER;
 
-cs_error_t cmap_session(cs_error_t (*read)(cmap_handle_t cmap, void *data), void *data)
+cs_error_t cmap_run_in_session(cs_error_t (*read)(cmap_handle_t cmap, void *data), void *data)
 {
 	cmap_handle_t cmap;
 	cs_error_t error;

@@ -12,4 +12,4 @@
  * connection, or else the result of `read`. Sessions run one at a time, and block while corosync is
  * frozen.
  */
-cs_error_t cmap_session(cs_error_t (*read)(cmap_handle_t cmap, void *data), void *data);
+cs_error_t cmap_run_in_session(cs_error_t (*read)(cmap_handle_t cmap, void *data), void *data);

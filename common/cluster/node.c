@@ -14,13 +14,13 @@
 
 #define NODE_CMAP_KEY_MAX 64
 
-static int node_list_fault(cs_error_t error, struct fault *fault)
+static int node_list_set_fault(cs_error_t error, struct fault *fault)
 {
 	const bool missing = error == CS_ERR_NOT_EXIST;
 
 	if (error == CS_ERR_NO_MEMORY || error == CS_ERR_ACCESS)
-		return fault_errno(fault, error == CS_ERR_ACCESS ? -EACCES : -ENOMEM,
-				   "cannot read the corosync node list");
+		return fault_set_errno(fault, error == CS_ERR_ACCESS ? -EACCES : -ENOMEM,
+				       "cannot read the corosync node list");
 	return fault_set(fault, FAULT_GENERIC, missing ? -ENOENT : -ENOTCONN,
 			 "cannot read the corosync node list: %s",
 			 missing ? "corosync.conf needs a nodelist with a nodeid for each node" :
@@ -44,7 +44,7 @@ static bool node_read(cmap_handle_t cmap, unsigned index, struct node *node)
 		return false;
 	(void)snprintf(key, sizeof(key), "nodelist.node.%u.name", index);
 	node_read_cmap_string(cmap, key, node->name);
-	for (unsigned int link = 0; link <= NODE_EXTRA_LINKS; link++) {
+	for (unsigned int link = 0; link <= NODE_EXTRA_LINKS_MAX; link++) {
 		(void)snprintf(key, sizeof(key), "nodelist.node.%u.ring%u_addr", index, link);
 		node_read_cmap_string(cmap, key,
 				      link ? node->extra_addresses[link - 1] : node->address);
@@ -55,13 +55,13 @@ static bool node_read(cmap_handle_t cmap, unsigned index, struct node *node)
 static cs_error_t node_list_fill(cmap_handle_t cmap, void *data)
 {
 	struct node_list *list = data;
-	uint32_t local = NODE_MAX;
+	uint32_t local = COROSYNC_NODES_MAX;
 
-	list->nodes = calloc(NODE_MAX, sizeof(struct node));
+	list->nodes = calloc(COROSYNC_NODES_MAX, sizeof(struct node));
 	if (!list->nodes)
 		return CS_ERR_NO_MEMORY;
 	(void)cmap_get_uint32(cmap, "nodelist.local_node_pos", &local);
-	for (unsigned index = 0; index < NODE_MAX; index++) {
+	for (unsigned index = 0; index < COROSYNC_NODES_MAX; index++) {
 		struct node *node = &list->nodes[list->count];
 
 		if (!node_read(cmap, index, node))
@@ -79,10 +79,10 @@ static cs_error_t node_list_fill(cmap_handle_t cmap, void *data)
 int node_list_read(struct node_list *list, struct fault *fault)
 {
 	AUTO_NODE_LIST struct node_list found = NODE_LIST_INIT;
-	const cs_error_t error = cmap_session(node_list_fill, &found);
+	const cs_error_t error = cmap_run_in_session(node_list_fill, &found);
 
 	if (error != CS_OK)
-		return node_list_fault(error, fault);
+		return node_list_set_fault(error, fault);
 	node_list_release(list);
 	*list = found;
 	found = NODE_LIST_INIT;

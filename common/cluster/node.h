@@ -11,8 +11,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define NODE_MAX 128
-#define NODE_EXTRA_LINKS 7 /* number of corosync links in addition to ring0 */
+#define COROSYNC_NODES_MAX 128
+#define NODE_EXTRA_LINKS_MAX 7 /* number of corosync links in addition to ring0 */
 
 struct fault;
 
@@ -20,7 +20,7 @@ struct node {
 	uint32_t id;	   /* never 0 */
 	char name[256];	   /* "" if not configured; the local node falls back to its host name */
 	char address[256]; /* ring0_addr: an address or a host name */
-	char extra_addresses[NODE_EXTRA_LINKS][256]; /* ring1_addr to ring7_addr, or "" */
+	char extra_addresses[NODE_EXTRA_LINKS_MAX][256]; /* ring1_addr to ring7_addr, or "" */
 };
 
 struct node_list {

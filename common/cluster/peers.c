@@ -22,8 +22,8 @@
  * Back-off between join attempts. Each costs a thread and several sockets, and corosync may be
  * permanently absent.
  */
-#define PEERS_RETRY_DELAY_MS 1000
-#define PEERS_RETRY_DELAY_MAX_MS 5000
+#define PEERS_JOIN_RETRY_DELAY_MS 1000
+#define PEERS_JOIN_RETRY_DELAY_MAX_MS 5000
 #define PEERS_SEND_RETRY_DELAY_MS 10 /* retry interval for messages that corosync did not accept */
 #define PEERS_STALL_THRESHOLD_MS 1000
 /* Corosync returns "try again" while a membership forms, and sends no event when it is ready. */
@@ -72,7 +72,7 @@ struct peers {
 	bool send_failed;  /* the connection is closed after the next cpg_dispatch() */
 };
 
-static void peers_notify_listener(struct peers *peers)
+static void peers_notify_quorum_listener(struct peers *peers)
 {
 	if (peers->quorum_listener)
 		peers->quorum_listener(peers->listener_data);
@@ -85,7 +85,7 @@ static void peers_set_state(struct peers *peers, enum peers_state state)
 	peers->state = state;
 	if (peers->ops->on_state_changed)
 		peers->ops->on_state_changed(state, peers->ops_data);
-	peers_notify_listener(peers);
+	peers_notify_quorum_listener(peers);
 }
 
 /* Sending ---------------------------------------------------------------------------------- */
@@ -159,7 +159,7 @@ static void peers_set_ping_overdue(struct peers *peers, bool ping_overdue)
 	if (peers->ping_overdue == ping_overdue)
 		return;
 	peers->ping_overdue = ping_overdue;
-	peers_notify_listener(peers);
+	peers_notify_quorum_listener(peers);
 }
 
 /* Sends a ping, unless one is outstanding: a second one would prove nothing more. */
@@ -185,7 +185,7 @@ static void peers_on_stall(long long milliseconds, void *data)
 {
 	struct peers *peers = data;
 
-	if (peers->fd < 0 || !peers->local_peer.node)
+	if (peers->fd < 0 || !peers->local_peer.nodeid)
 		return;
 	peers_send_ping(peers);
 	if (peers->state == PEERS_JOINED)
@@ -206,7 +206,7 @@ static void peers_receive_ping(struct peers *peers, struct peer from, const char
 {
 	uint64_t number;
 
-	if (length != sizeof(number) || from.node != peers->local_peer.node ||
+	if (length != sizeof(number) || from.nodeid != peers->local_peer.nodeid ||
 	    from.pid != peers->local_peer.pid)
 		return;
 	memcpy(&number, bytes, sizeof(number));
@@ -236,8 +236,8 @@ static void peers_on_cpg_deliver(cpg_handle_t handle, const struct cpg_name *gro
 				       peers->ops_data);
 }
 
-static void peers_copy_changes(struct peers_change *changes, const struct cpg_address *list,
-			       size_t count)
+static void peers_changes_from_cpg(struct peers_change *changes, const struct cpg_address *list,
+				   size_t count)
 {
 	/* Any other reason is PEER_REASON_JOIN, including CPG_REASON_NODEUP: two partitions have merged. */
 	static const enum peers_change_reason reasons[] = {
@@ -267,11 +267,11 @@ static void peers_on_cpg_confchg(cpg_handle_t handle, const struct cpg_name *gro
 	for (size_t i = 0; i < member_count; i++) {
 		peers->members[i] = (struct peer){members[i].nodeid, members[i].pid};
 		member |= members[i].pid == (uint32_t)getpid() &&
-			  members[i].nodeid == peers->local_peer.node;
+			  members[i].nodeid == peers->local_peer.nodeid;
 	}
 	peers->member_count = member_count;
-	peers_copy_changes(changes, left, left_count);
-	peers_copy_changes(changes + left_count, joined, joined_count);
+	peers_changes_from_cpg(changes, left, left_count);
+	peers_changes_from_cpg(changes + left_count, joined, joined_count);
 	if (peers->ops->on_members_changed)
 		peers->ops->on_members_changed(changes, left_count + joined_count, peers->ops_data);
 	if (member && peers->state == PEERS_DISCONNECTED &&
@@ -288,7 +288,7 @@ static void peers_on_new_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint
 		return;
 	peers->ring_nodeid = ring.nodeid;
 	peers->ring_seq = ring.seq;
-	peers_notify_listener(peers);
+	peers_notify_quorum_listener(peers);
 }
 
 /* Joining and leaving ---------------------------------------------------------------------- */
@@ -428,15 +428,16 @@ int peers_open(struct loop *loop, const char *group, const struct peers_ops *ops
 		return fault_set(fault, FAULT_GENERIC, -EINVAL, "invalid cpg group name '%.40s'",
 				 group);
 	peers = calloc(1, sizeof(*peers));
-	if (!peers || loop_on_stall(loop, PEERS_STALL_THRESHOLD_MS, peers_on_stall, peers)) {
+	if (!peers ||
+	    loop_add_stall_handler(loop, PEERS_STALL_THRESHOLD_MS, peers_on_stall, peers)) {
 		free(peers);
-		return fault_errno(fault, -ENOMEM, "cannot join the cpg group");
+		return fault_set_errno(fault, -ENOMEM, "cannot join the cpg group");
 	}
 	*peers = (struct peers){.loop = loop, .ops = ops, .ops_data = data, .fd = -1};
 	STAILQ_INIT(&peers->queue);
 	peers->group.length = (uint32_t)LINE_JOIN(peers->group.value, group);
-	retry_init(&peers->join_retry, loop, PEERS_RETRY_DELAY_MS, PEERS_RETRY_DELAY_MAX_MS,
-		   peers_try_join, peers);
+	retry_init(&peers->join_retry, loop, PEERS_JOIN_RETRY_DELAY_MS,
+		   PEERS_JOIN_RETRY_DELAY_MAX_MS, peers_try_join, peers);
 	loop_timer_init(&peers->flush_timer, loop, peers_flush_queue, peers);
 	loop_timer_init(&peers->ping_timer, loop, peers_on_ping_timer, peers);
 	peers_try_join(peers);
@@ -489,7 +490,7 @@ enum peers_state peers_state(const struct peers *peers)
 	return peers->state;
 }
 
-bool peers_ping_on_time(const struct peers *peers, long long *ret_confirmed_at)
+bool peers_ping_is_on_time(const struct peers *peers, long long *ret_confirmed_at)
 {
 	*ret_confirmed_at = peers->echoed_ping_sent_at;
 	return !peers->ping_overdue;
@@ -512,7 +513,7 @@ void peers_get_ring_id(const struct peers *peers, uint32_t *ret_node, uint64_t *
 	*ret_seq = peers->ring_seq;
 }
 
-void peers_set_listener(struct peers *peers, void (*changed)(void *data), void *data)
+void peers_set_quorum_listener(struct peers *peers, void (*changed)(void *data), void *data)
 {
 	peers->quorum_listener = changed;
 	peers->listener_data = data;

@@ -28,7 +28,7 @@ struct loop;
 struct peers;
 
 struct peer {
-	uint32_t node;
+	uint32_t nodeid;
 	uint32_t pid;
 };
 
@@ -98,13 +98,13 @@ void peers_get_ring_id(const struct peers *peers, uint32_t *ret_node, uint64_t *
  * time of the last ping that corosync delivered back, in milliseconds of CLOCK_MONOTONIC, or 0 if
  * there was none.
  */
-bool peers_ping_on_time(const struct peers *peers, long long *ret_confirmed_at);
+bool peers_ping_is_on_time(const struct peers *peers, long long *ret_confirmed_at);
 
 /*
  * Registers a listener (NULL: none) for cluster/quorum.h. It is called after the state callback
- * whenever the state, the ring or the result of peers_ping_on_time() changes.
+ * whenever the state, the ring or the result of peers_ping_is_on_time() changes.
  */
-void peers_set_listener(struct peers *peers, void (*changed)(void *data), void *data);
+void peers_set_quorum_listener(struct peers *peers, void (*changed)(void *data), void *data);
 
 #define CPG_GROUP_NAME_MAX 121 /* 120 bytes, the limit of peers_open(), plus the NUL */
 

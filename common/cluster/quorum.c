@@ -69,7 +69,7 @@ bool quorum_is_confirmed(const struct quorum *quorum)
 	return !quorum->grace_timer.has_expired && quorum_holds_in_current_ring(quorum);
 }
 
-bool quorum_expired(const struct quorum *quorum)
+bool quorum_grace_is_expired(const struct quorum *quorum)
 {
 	return quorum->grace_timer.has_expired;
 }
@@ -100,11 +100,11 @@ const char *quorum_events_text(unsigned quorum_events, char text[128])
  * Runs the timer for QUORUM_GRACE_EXPIRED while quorum is unconfirmed. An overdue ping starts the timer
  * even before QUORUM_PING_TIMEOUT is reported.
  */
-static void quorum_update_expiry(struct quorum *quorum)
+static void quorum_update_grace_timer(struct quorum *quorum)
 {
 	long long confirmed_at;
 
-	if (peers_ping_on_time(quorum->peers, &confirmed_at) &&
+	if (peers_ping_is_on_time(quorum->peers, &confirmed_at) &&
 	    quorum_holds_in_current_ring(quorum))
 		quorum_expiry_stop_timer(&quorum->grace_timer);
 	else
@@ -117,7 +117,7 @@ static void quorum_report_events(struct quorum *quorum)
 	unsigned quorum_events = quorum->unreported_events;
 	bool confirmed;
 
-	quorum_update_expiry(quorum);
+	quorum_update_grace_timer(quorum);
 	confirmed = quorum_is_confirmed(quorum);
 	if (confirmed && !quorum->was_confirmed)
 		quorum_events |= QUORUM_CONFIRMED;
@@ -143,7 +143,7 @@ static struct quorum *quorum_from_handle(quorum_handle_t handle)
 static void quorum_set_members(struct quorum_status *status, const uint32_t *members,
 			       uint32_t count)
 {
-	status->member_count = count < NODE_MAX ? count : NODE_MAX;
+	status->member_count = count < COROSYNC_NODES_MAX ? count : COROSYNC_NODES_MAX;
 	if (count)
 		memcpy(status->members, members, status->member_count * sizeof(*members));
 }
@@ -360,18 +360,19 @@ int quorum_open(struct loop *loop, struct peers *peers, const struct quorum_ops 
 {
 	struct quorum *quorum = calloc(1, sizeof(*quorum));
 
-	if (!quorum || loop_on_stall(loop, QUORUM_STALL_THRESHOLD_MS, quorum_on_stall, quorum)) {
+	if (!quorum ||
+	    loop_add_stall_handler(loop, QUORUM_STALL_THRESHOLD_MS, quorum_on_stall, quorum)) {
 		free(quorum);
-		return fault_errno(fault, -ENOMEM, "cannot track quorum");
+		return fault_set_errno(fault, -ENOMEM, "cannot track quorum");
 	}
 	*quorum = (struct quorum){
 		.loop = loop, .peers = peers, .ops = ops, .ops_data = data, .fd = -1};
 	retry_init(&quorum->connect_retry, loop, QUORUM_RETRY_DELAY_MS, QUORUM_RETRY_DELAY_MAX_MS,
 		   quorum_try_connect, quorum);
 	quorum->last_peers_state = peers_state(peers);
-	peers_set_listener(peers, quorum_on_peers_changed, quorum);
+	peers_set_quorum_listener(peers, quorum_on_peers_changed, quorum);
 	quorum_expiry_init(&quorum->grace_timer, loop, quorum_on_expiry, quorum);
-	quorum_update_expiry(quorum);
+	quorum_update_grace_timer(quorum);
 	quorum_try_connect(quorum);
 	*ret_quorum = quorum;
 	return 0;
@@ -387,7 +388,7 @@ void quorum_close(struct quorum **quorum)
 	loop_remove_stall_handler(self->loop, self);
 	loop_timer_clear(&self->connect_retry.timer);
 	quorum_expiry_release(&self->grace_timer);
-	peers_set_listener(self->peers, NULL, NULL);
+	peers_set_quorum_listener(self->peers, NULL, NULL);
 	if (self->fd >= 0) {
 		loop_unwatch(self->loop, self->fd);
 		(void)quorum_finalize(self->handle);

@@ -56,7 +56,7 @@ struct quorum_status {
 	/* ring_nodeid and ring_seq form the ring ID, which identifies a membership */
 	uint32_t ring_nodeid; /* 0 before corosync 3.1 */
 	uint64_t ring_seq;
-	uint32_t members[NODE_MAX]; /* node ids */
+	uint32_t members[COROSYNC_NODES_MAX]; /* node ids */
 	size_t member_count;
 };
 
@@ -81,7 +81,7 @@ void quorum_close(struct quorum **quorum);
 bool quorum_is_confirmed(const struct quorum *quorum);
 
 /* Returns true between QUORUM_GRACE_EXPIRED and QUORUM_CONFIRMED. */
-bool quorum_expired(const struct quorum *quorum);
+bool quorum_grace_is_expired(const struct quorum *quorum);
 const struct quorum_status *quorum_status(const struct quorum *quorum);
 
 /*

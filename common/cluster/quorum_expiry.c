@@ -32,15 +32,15 @@ static bool corosync_query_start(struct quorum_expiry *expiry, const struct bloc
 	return false;
 }
 
-static void check_quorum_expired(void *data)
+static void quorum_expire_if_due(void *data)
 {
 	struct quorum_expiry *expiry = data;
 	long long wait;
 
 	if (!expiry->timer_running || expiry->has_expired)
 		return;
-	if (!quorum_grace_expired(&expiry->ring_timing, &expiry->unconfirmed_state,
-				  clock_ms(CLOCK_MONOTONIC), &wait)) {
+	if (!quorum_unconfirmed_too_long(&expiry->ring_timing, &expiry->unconfirmed_state,
+					 clock_ms(CLOCK_MONOTONIC), &wait)) {
 		loop_timer_set(&expiry->expiry_timer, wait);
 		return;
 	}
@@ -70,7 +70,7 @@ static void on_corosync_ping_done(void *data)
 		expiry->unconfirmed_state.ping_sent_at = 0;
 	}
 	loop_timer_set(&expiry->ping_timer, COROSYNC_PING_INTERVAL_MS);
-	check_quorum_expired(expiry);
+	quorum_expire_if_due(expiry);
 }
 
 /* A check that cannot be started counts as unanswered. */
@@ -83,7 +83,7 @@ static void corosync_ping_start(void *data)
 		expiry->unconfirmed_state.ping_sent_at = clock_ms(CLOCK_MONOTONIC);
 	if (!corosync_query_start(expiry, &ops, &expiry->ping_job))
 		loop_timer_set(&expiry->ping_timer, COROSYNC_PING_INTERVAL_MS);
-	check_quorum_expired(expiry);
+	quorum_expire_if_due(expiry);
 }
 
 /* Reading corosync's timeouts -------------------------------------------------------------- */
@@ -107,9 +107,9 @@ static void on_timing_refresh_done(void *data)
 		expiry->ring_timing = query->timing;
 		retry_reset(&expiry->timing_retry);
 		loop_timer_set(&expiry->timing_retry.timer,
-			       expiry->reread_timing ? 0 : TIMING_REFRESH_INTERVAL_MS);
+			       expiry->must_reread_timing ? 0 : TIMING_REFRESH_INTERVAL_MS);
 	}
-	check_quorum_expired(expiry);
+	quorum_expire_if_due(expiry);
 }
 
 static void timing_refresh_start(void *data)
@@ -118,8 +118,8 @@ static void timing_refresh_start(void *data)
 						    free};
 	struct quorum_expiry *expiry = data;
 
-	expiry->reread_timing = expiry->timing_job != NULL;
-	if (!expiry->reread_timing && !corosync_query_start(expiry, &ops, &expiry->timing_job))
+	expiry->must_reread_timing = expiry->timing_job != NULL;
+	if (!expiry->must_reread_timing && !corosync_query_start(expiry, &ops, &expiry->timing_job))
 		retry_later(&expiry->timing_retry);
 }
 
@@ -161,7 +161,7 @@ void quorum_expiry_init(struct quorum_expiry *expiry, struct loop *loop, void (*
 {
 	*expiry = (struct quorum_expiry){
 		.on_expired = expired, .data = data, .ring_timing = RING_TIMING_FALLBACK};
-	loop_timer_init(&expiry->expiry_timer, loop, check_quorum_expired, expiry);
+	loop_timer_init(&expiry->expiry_timer, loop, quorum_expire_if_due, expiry);
 	loop_timer_init(&expiry->ping_timer, loop, corosync_ping_start, expiry);
 	retry_init(&expiry->timing_retry, loop, TIMING_RETRY_DELAY_MS, TIMING_RETRY_DELAY_MAX_MS,
 		   timing_refresh_start, expiry);

@@ -22,9 +22,9 @@ struct quorum_expiry {
 	void *data;
 	struct ring_timing ring_timing;
 	struct unconfirmed_quorum unconfirmed_state;
-	bool timer_running; /* quorum is unconfirmed */
-	bool has_expired;   /* the time limit for that has passed */
-	bool reread_timing; /* corosync's timeouts must be read again after the read in progress */
+	bool timer_running;	 /* quorum is unconfirmed */
+	bool has_expired;	 /* the time limit for that has passed */
+	bool must_reread_timing; /* corosync's timeouts must be read again after the read in progress */
 	struct blocking_job *ping_job, *timing_job;
 	struct loop_timer expiry_timer, ping_timer;
 	struct retry timing_retry;

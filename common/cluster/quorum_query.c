@@ -26,7 +26,7 @@ struct query_result {
 	struct fault fault;
 };
 
-static int query_corosync(int *ret_quorate, struct fault *fault)
+static int query_corosync_quorate(int *ret_quorate, struct fault *fault)
 {
 	__typeof__(quorum_initialize) *initialize;
 	__typeof__(quorum_getquorate) *getquorate;
@@ -72,19 +72,19 @@ int quorum_query(const struct deadline *deadline, bool *ret_quorate, struct faul
 
 	*ret_quorate = false;
 	if (pipe2(ends, O_CLOEXEC) < 0)
-		return fault_errno(fault, -errno, "cannot query quorum");
+		return fault_set_errno(fault, -errno, "cannot query quorum");
 	read_end = ends[0];
 	write_end = ends[1];
 	pid = fork();
 	if (pid < 0)
-		return fault_errno(fault, -errno, "cannot query quorum");
+		return fault_set_errno(fault, -errno, "cannot query quorum");
 	if (!pid) {
-		answer.error = query_corosync(&answer.quorate, &answer.fault);
+		answer.error = query_corosync_quorate(&answer.quorate, &answer.fault);
 		(void)!write(write_end, &answer, sizeof(answer));
 		_exit(0);
 	}
 	(void)close(TAKE_FD(write_end));
-	r = deadline_poll(deadline, read_end, POLLIN);
+	r = deadline_poll_fd(deadline, read_end, POLLIN);
 	if (!r && read(read_end, &answer, sizeof(answer)) != sizeof(answer))
 		r = -EIO;
 	(void)kill(pid, SIGKILL);

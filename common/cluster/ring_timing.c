@@ -14,9 +14,9 @@ bool ring_may_have_changed(const struct ring_timing *timing, long long pause)
 	return pause >= timing->formation_ms / 2;
 }
 
-bool quorum_grace_expired(const struct ring_timing *timing,
-			  const struct unconfirmed_quorum *unconfirmed, long long now,
-			  long long *ret_wait)
+bool quorum_unconfirmed_too_long(const struct ring_timing *timing,
+				 const struct unconfirmed_quorum *unconfirmed, long long now,
+				 long long *ret_wait)
 {
 	/* Long ring timeouts allow corosync more time to respond. */
 	const long long due = unconfirmed->ping_sent_at +
@@ -63,10 +63,10 @@ static cs_error_t ring_timing_read_cmap(cmap_handle_t cmap, void *data)
 
 bool ring_timing_read(struct ring_timing *timing)
 {
-	return cmap_session(ring_timing_read_cmap, timing) == CS_OK;
+	return cmap_run_in_session(ring_timing_read_cmap, timing) == CS_OK;
 }
 
 bool corosync_responds(void)
 {
-	return cmap_session(NULL, NULL) == CS_OK;
+	return cmap_run_in_session(NULL, NULL) == CS_OK;
 }

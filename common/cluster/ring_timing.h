@@ -42,9 +42,9 @@ bool ring_may_have_changed(const struct ring_timing *timing, long long pause);
  * Returns true if quorum has been unconfirmed for too long. Otherwise sets *ret_wait to the
  * milliseconds after which to call it again, unless its input changes earlier.
  */
-bool quorum_grace_expired(const struct ring_timing *timing,
-			  const struct unconfirmed_quorum *unconfirmed, long long now,
-			  long long *ret_wait);
+bool quorum_unconfirmed_too_long(const struct ring_timing *timing,
+				 const struct unconfirmed_quorum *unconfirmed, long long now,
+				 long long *ret_wait);
 
 /*
  * Reads the current timeouts. libcmap blocks while corosync is frozen, so call this only in a

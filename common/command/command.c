@@ -92,7 +92,7 @@ int command_usage_error(const struct command_line *line, const char *format, ...
 	(void)fprintf(stderr, "%sRun '%s%s%s --help' for more information.\n", usage.data,
 		      line->program->name, line->command ? " " : "",
 		      line->command ? line->command->name : "");
-	return COMMAND_USAGE;
+	return COMMAND_USAGE_ERROR;
 }
 
 int command_fail(const struct command_line *line, const char *format, ...)
@@ -115,8 +115,8 @@ int command_print(const struct command_line *line, const struct buf *text)
 	return COMMAND_OK;
 }
 
-int command_watch(const struct command_line *line, long long default_ms, int stop_status,
-		  int (*show)(const struct command_line *line))
+int command_show_or_watch(const struct command_line *line, long long default_ms, int stop_status,
+			  int (*show)(const struct command_line *line))
 {
 	const char *given = command_option_value(line, "watch");
 	const sigset_t none = {{0}};
@@ -136,7 +136,7 @@ int command_watch(const struct command_line *line, long long default_ms, int sto
 			(void)fputs("\033[H\033[J", stdout);
 		status = show(line);
 	} while (command_has_option(line, "watch") && status != stop_status &&
-		 status != COMMAND_USAGE && !ferror(stdout) &&
+		 status != COMMAND_USAGE_ERROR && !ferror(stdout) &&
 		 sigtimedwait(&none, NULL, &pause) < 0);
 	return status;
 }

@@ -6,7 +6,7 @@
  * (command/dispatch.h), so a command only reads its arguments:
  *
  *	const struct command why_command = {
- *		.name = "why", .operands = "[RESOURCE]", .max_operands = 1, .summary = "explain ...", .run = why_run,
+ *		.name = "why", .operand_usage = "[RESOURCE]", .max_operands = 1, .summary = "explain ...", .run = why_run,
  *		.options = COMMAND_OPTIONS(COMMAND_JSON_OPTION, {"cib", "FILE", "read a saved CIB", command_complete_files, 0}),
  *	};
  */
@@ -26,7 +26,7 @@ struct daemon_kind;
 enum {
 	COMMAND_OK = 0,
 	COMMAND_FAILED = 1,
-	COMMAND_USAGE = 2,
+	COMMAND_USAGE_ERROR = 2,
 };
 
 /* Appends the candidates for an argument, one per line. */
@@ -104,7 +104,7 @@ bool option_has_choices(const struct command_option *option);
 /* Appends "usage: PROGRAM COMMAND [OPTION]... OPERANDS" and a newline. */
 void command_synopsis(const struct command_line *line, struct buf *text);
 
-/* Prints the message and the usage line to standard error. Returns COMMAND_USAGE. */
+/* Prints the message and the usage line to standard error. Returns COMMAND_USAGE_ERROR. */
 int command_usage_error(const struct command_line *line, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /* Prints "PROGRAM: MESSAGE" to standard error. Returns COMMAND_FAILED. */
@@ -114,11 +114,11 @@ int command_fail(const struct command_line *line, const char *format, ...) PRINT
 int command_print(const struct command_line *line, const struct buf *text);
 
 /*
- * Implements COMMAND_WATCH_OPTION: calls show once, or with --watch repeatedly until it returns stop_status or COMMAND_USAGE, or
+ * Implements COMMAND_WATCH_OPTION: calls show once, or with --watch repeatedly until it returns stop_status or COMMAND_USAGE_ERROR, or
  * standard output fails, clearing the screen unless --json is given. Returns the last exit status.
  */
-int command_watch(const struct command_line *line, long long default_ms, int stop_status,
-		  int (*show)(const struct command_line *line));
+int command_show_or_watch(const struct command_line *line, long long default_ms, int stop_status,
+			  int (*show)(const struct command_line *line));
 
 /* Completes file names. The shell does so when it reads the candidate COMPLETE_FILES_MARKER. */
 #define COMPLETE_FILES_MARKER "/"

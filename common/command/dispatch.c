@@ -11,7 +11,7 @@
 
 #define COMPLETION_SUBCOMMAND "__complete"
 
-static void help_print_options(const struct command_option *option, struct buf *text)
+static void help_add_options(const struct command_option *option, struct buf *text)
 {
 	for (; option && option->name; option++) {
 		char letter[8] = "", form[64];
@@ -26,18 +26,18 @@ static void help_print_options(const struct command_option *option, struct buf *
 	}
 }
 
-static void help_print_program(const struct command_program *program, struct buf *text)
+static void help_add_program(const struct command_program *program, struct buf *text)
 {
 	buf_addf(text, "\n%s\n\nCommands:\n", program->summary);
 	for (const struct command *const *command = program->commands; *command; command++)
 		if ((*command)->summary)
 			buf_addf(text, "  %-15s %s\n", (*command)->name, (*command)->summary);
 	buf_adds(text, "\nOptions:\n");
-	help_print_options(program->options, text);
-	help_print_options(COMMAND_OPTIONS({"help", NULL,
-					    "show this help, or after COMMAND its help", NULL, 'h'},
-					   {.name = "version", .help = "show the version"}),
-			   text);
+	help_add_options(program->options, text);
+	help_add_options(COMMAND_OPTIONS({"help", NULL, "show this help, or after COMMAND its help",
+					  NULL, 'h'},
+					 {.name = "version", .help = "show the version"}),
+			 text);
 }
 
 static void complete_options(const struct command_option *option, struct buf *candidates)
@@ -62,7 +62,7 @@ static void complete_value(const struct command_line *line, const struct command
 void complete_word(const struct command_line *line, const char *previous, const char *word,
 		   struct buf *candidates)
 {
-	const struct command_option *option = parse_find_option(line, previous);
+	const struct command_option *option = find_option_by_word(line, previous);
 	const struct command *command = line->command;
 
 	if (option && option->placeholder && *option->placeholder != '[') {
@@ -131,14 +131,14 @@ static int dispatch_help(const struct command_line *line)
 		return exec_delegate_program(line, "--help", NULL);
 	command_synopsis(line, &text);
 	if (!command) {
-		help_print_program(line->program, &text);
+		help_add_program(line->program, &text);
 	} else {
 		buf_addf(&text, "\n%s: %s\n", command->name,
 			 command->summary ?: "for internal use");
 		if (command->options || line->program->options)
 			buf_adds(&text, "\nOptions:\n");
-		help_print_options(command->options, &text);
-		help_print_options(line->program->options, &text);
+		help_add_options(command->options, &text);
+		help_add_options(line->program->options, &text);
 	}
 	if (details)
 		buf_addf(&text, "\n%s\n", details);
@@ -156,7 +156,7 @@ static int dispatch_version(const struct command_line *line)
 
 int dispatch_main(const struct command_program *program, int argc, char **argv)
 {
-	CLEANUP(parse_release) struct command_line line = {.program = program};
+	CLEANUP(command_line_release) struct command_line line = {.program = program};
 	struct fault fault = FAULT_INIT;
 
 	if (argc > 2 && !strcmp(argv[1], COMPLETION_SUBCOMMAND))

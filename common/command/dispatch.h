@@ -34,7 +34,7 @@ enum parse_outcome {
  * fault set; the line then holds what preceded the error.
  */
 int parse_command_line(struct command_line *line, int argc, char **argv, struct fault *fault);
-void parse_release(struct command_line *line);
+void command_line_release(struct command_line *line);
 
 /* Returns the option that the word ("--name" or "-x") names for this program and command, or NULL. */
-const struct command_option *parse_find_option(const struct command_line *line, const char *word);
+const struct command_option *find_option_by_word(const struct command_line *line, const char *word);

@@ -49,14 +49,15 @@ static void decode_resource_name(char *name)
 static bool daemon_from_file_name(const struct daemon_kind *kind, const char *rest,
 				  struct local_daemon *daemon)
 {
-	(void)LINE_JOIN(daemon->name, rest);
-	if ((!strip_suffix(daemon->name, ".sock") && !strip_suffix(daemon->name, ".daemon")) ||
-	    !strip_suffix(daemon->name, kind->file_suffix))
+	(void)LINE_JOIN(daemon->resource_name, rest);
+	if ((!strip_suffix(daemon->resource_name, ".sock") &&
+	     !strip_suffix(daemon->resource_name, ".daemon")) ||
+	    !strip_suffix(daemon->resource_name, kind->file_suffix))
 		return false;
 	if (LINE_JOIN(daemon->path_prefix, call_run_directory(), "/", kind->file_prefix,
-		      daemon->name, kind->file_suffix) >= sizeof(daemon->path_prefix))
+		      daemon->resource_name, kind->file_suffix) >= sizeof(daemon->path_prefix))
 		return false;
-	decode_resource_name(daemon->name);
+	decode_resource_name(daemon->resource_name);
 	return !daemon_ctl_init(&daemon->daemon_ctl, daemon->path_prefix) &&
 	       !access(daemon->daemon_ctl.socket_path, F_OK);
 }
@@ -66,7 +67,7 @@ struct daemon_scan {
 	struct local_daemons *daemons;
 };
 
-static int on_daemon_found(const char *rest, void *data)
+static int daemon_scan_visit_file(const char *rest, void *data)
 {
 	struct daemon_scan *scan = data;
 	struct local_daemons *daemons = scan->daemons;
@@ -75,9 +76,10 @@ static int on_daemon_found(const char *rest, void *data)
 
 	if (!daemon_from_file_name(scan->kind, rest, &daemon))
 		return 0;
-	while (at < daemons->count && strcmp(daemons->items[at].name, daemon.name) < 0)
+	while (at < daemons->count &&
+	       strcmp(daemons->items[at].resource_name, daemon.resource_name) < 0)
 		at++;
-	if (at < daemons->count && !strcmp(daemons->items[at].name, daemon.name))
+	if (at < daemons->count && !strcmp(daemons->items[at].resource_name, daemon.resource_name))
 		return 0;
 	if (!ARRAY_APPEND(daemons->items, daemons->count))
 		return -ENOMEM;
@@ -89,7 +91,8 @@ static int on_daemon_found(const char *rest, void *data)
 
 int lookup_all_daemons(const struct daemon_kind *kind, struct local_daemons *ret_daemons)
 {
-	return for_each_instance_file(call_run_directory(), kind->file_prefix, on_daemon_found,
+	return for_each_instance_file(call_run_directory(), kind->file_prefix,
+				      daemon_scan_visit_file,
 				      &(struct daemon_scan){kind, ret_daemons});
 }
 
@@ -142,7 +145,7 @@ static void filter_daemons_by_name(struct local_daemons *daemons, const char *na
 
 	for (size_t rule = 0; !kept && rule < ARRAY_SIZE(rules); rule++)
 		for (size_t i = 0; i < daemons->count; i++)
-			if (rules[rule](name, daemons->items[i].name))
+			if (rules[rule](name, daemons->items[i].resource_name))
 				daemons->items[kept++] = daemons->items[i];
 	daemons->count = kept;
 }
@@ -190,8 +193,8 @@ int lookup_one_daemon(const struct command_line *line, const char *operand,
 	}
 	(void)command_fail(line, "several instances are running; name one of them:");
 	for (size_t i = 0; i < daemons.count; i++)
-		(void)fprintf(stderr, "  %s\n", daemons.items[i].name);
-	return line->program->daemon_kind->ambiguous_exit_code;
+		(void)fprintf(stderr, "  %s\n", daemons.items[i].resource_name);
+	return line->program->daemon_kind->ambiguous_name_exit_code;
 }
 
 void complete_daemon_names(const struct command_line *line, struct buf *candidates)
@@ -200,10 +203,10 @@ void complete_daemon_names(const struct command_line *line, struct buf *candidat
 
 	(void)lookup_all_daemons(line->program->daemon_kind, &daemons);
 	for (size_t i = 0; i < daemons.count; i++)
-		buf_addf(candidates, "%s\n", daemons.items[i].name);
+		buf_addf(candidates, "%s\n", daemons.items[i].resource_name);
 }
 
-void lookup_release(struct local_daemons *daemons)
+void local_daemons_release(struct local_daemons *daemons)
 {
 	free(TAKE(daemons->items));
 	daemons->count = 0;

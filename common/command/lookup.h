@@ -11,7 +11,7 @@
 #include "command/command.h"
 #include "daemon/daemon_ctl.h"
 
-#define LOOKUP_NAME_MAX 256
+#define LOOKUP_RESOURCE_NAME_MAX 256
 
 /* The option with which any command of such a program can name the resource. */
 #define RESOURCE_NAME_OPTION                                                                       \
@@ -21,7 +21,7 @@
 	}
 
 struct local_daemon {
-	char name[LOOKUP_NAME_MAX];	    /* of the resource */
+	char resource_name[LOOKUP_RESOURCE_NAME_MAX]; /* of the resource */
 	char path_prefix[COMMAND_PATH_MAX]; /* of the daemon's files (daemon/daemon_ctl.h) */
 	struct daemon_ctl daemon_ctl;
 };
@@ -34,7 +34,7 @@ struct local_daemons {
 struct daemon_kind {
 	const char *program;		       /* the daemon's executable */
 	const char *file_prefix, *file_suffix; /* of the base name, around the resource's name */
-	int ambiguous_exit_code; /* exit status if several daemons match but a command needs one */
+	int ambiguous_name_exit_code; /* exit status if several daemons match but a command needs one */
 	const char *json_status_request; /* the request that returns the status as a JSON object */
 	size_t json_dump_flags;		 /* for json_dumps() */
 	/*
@@ -61,6 +61,6 @@ int lookup_one_daemon(const struct command_line *line, const char *operand,
 const char *run_as_root_hint(int error);
 
 void complete_daemon_names(const struct command_line *line, struct buf *candidates);
-void lookup_release(struct local_daemons *daemons);
+void local_daemons_release(struct local_daemons *daemons);
 
-#define AUTO_DAEMONS CLEANUP(lookup_release)
+#define AUTO_DAEMONS CLEANUP(local_daemons_release)

@@ -73,7 +73,7 @@ static const struct command_option *option_table_find(const struct option_table 
 	return NULL;
 }
 
-const struct command_option *parse_find_option(const struct command_line *line, const char *word)
+const struct command_option *find_option_by_word(const struct command_line *line, const char *word)
 {
 	struct option_table table;
 
@@ -219,7 +219,7 @@ int parse_command_line(struct command_line *line, int argc, char **argv, struct 
 	return r ? r : parse_arguments(line, argc - first, argv + first, fault);
 }
 
-void parse_release(struct command_line *line)
+void command_line_release(struct command_line *line)
 {
 	free(TAKE(line->arguments));
 	free(TAKE(line->operands));

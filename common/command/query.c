@@ -64,7 +64,7 @@ static void query_describe_version(const struct command_line *line,
 		buf_addf(text, "version %s\n", version);
 	} else if (*version) {
 		buf_addf(text, "version: %s runs, %s is installed: ", version, version_text);
-		shell_format(text, "%s renew %s\n", line->program->name, daemon->name);
+		shell_format(text, "%s renew %s\n", line->program->name, daemon->resource_name);
 	} else {
 		buf_adds(text, "version: the daemon does not respond\n");
 	}
@@ -74,7 +74,7 @@ void query_print_version(const struct command_line *line, const struct local_dae
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	buf_addf(&text, "%s: ", daemon->name);
+	buf_addf(&text, "%s: ", daemon->resource_name);
 	query_describe_version(line, daemon, &text);
 	(void)command_print(line, &text);
 }
@@ -93,7 +93,7 @@ static int fail_node_not_responding(const struct command_line *line,
 {
 	return command_fail(
 		line, "cannot determine the state of %s on all nodes: a node is not responding",
-		daemon->name);
+		daemon->resource_name);
 }
 
 static int query_print_json(const struct command_line *line, const struct local_daemon *daemon,
@@ -104,15 +104,15 @@ static int query_print_json(const struct command_line *line, const struct local_
 	struct fault fault = FAULT_INIT;
 	char version[VERSION_TEXT_MAX];
 
-	if (json_read(answer->data, answer->length, &fault, &status))
-		return command_fail(line, "cannot parse the status of %s: %s", daemon->name,
-				    fault.reason);
+	if (json_parse(answer->data, answer->length, &fault, &status))
+		return command_fail(line, "cannot parse the status of %s: %s",
+				    daemon->resource_name, fault.reason);
 	query_version(daemon, version);
 	json = json_pack("{s:o, s:s}", "version", json_sanitized_string(version), "installed",
 			 version_text);
 	if (json_object_update(json, status))
 		return command_fail(line, "cannot parse the status of %s: not a JSON object",
-				    daemon->name);
+				    daemon->resource_name);
 	json_dump_and_free(TAKE(json), line->program->daemon_kind->json_dump_flags, &text);
 	if (command_print(line, &text))
 		return COMMAND_FAILED;
@@ -142,7 +142,7 @@ int query_print_status(const struct command_line *line, const struct local_daemo
 		       COMMAND_OK;
 }
 
-static int query_status_once(const struct command_line *line)
+static int query_print_status_once(const struct command_line *line)
 {
 	AUTO_DAEMONS struct local_daemons daemons = {NULL, 0};
 	int status = lookup_matching_daemons(line, line->operands[0], &daemons);
@@ -157,5 +157,6 @@ const struct command_option query_status_options[] = {
 
 int query_status_command(const struct command_line *line)
 {
-	return command_watch(line, WATCH_INTERVAL_MS, COMMAND_USAGE, query_status_once);
+	return command_show_or_watch(line, WATCH_INTERVAL_MS, COMMAND_USAGE_ERROR,
+				     query_print_status_once);
 }

@@ -26,7 +26,7 @@ int adopt_daemon_context(const struct local_daemon *daemon, struct fault *fault)
 		*strrchr(directory, '/') = '\0';
 		r = setenv("QUORATE_LIBEXECDIR", directory, 1) ? -errno : 0;
 	}
-	return fault_errno(
+	return fault_set_errno(
 		fault, r,
 		"cannot adopt the environment, limits, control group and network namespace of the running daemon (process %d)",
 		(int)pid);
@@ -69,8 +69,8 @@ static int run_renew_command(const struct command_line *line)
 		struct fault fault = FAULT_INIT;
 
 		if (replace_daemon(line->program->daemon_kind, &daemons.items[i], &fault))
-			status = command_fail(line, "cannot renew %s: %s", daemons.items[i].name,
-					      fault.reason);
+			status = command_fail(line, "cannot renew %s: %s",
+					      daemons.items[i].resource_name, fault.reason);
 		else
 			query_print_version(line, &daemons.items[i]);
 	}

@@ -85,7 +85,7 @@ int blocking_job_start(struct loop *loop, const struct blocking_job_ops *ops, vo
 		r = blocking_job_create_thread(job);
 	if (r) {
 		loop_unwatch(loop, event);
-		return fault_errno(fault, r, "cannot start a thread");
+		return fault_set_errno(fault, r, "cannot start a thread");
 	}
 	(void)TAKE_FD(event);
 	*ret_job = TAKE(job);

@@ -37,7 +37,7 @@ struct child {
 	int pidfd;
 	int stream_fds[CHILD_STREAM_COUNT]; /* the parent's pipe ends; -1 if absent or closed */
 	struct buf input;
-	size_t input_sent;
+	size_t input_bytes_sent;
 	/* expires at the time limit, and again after CHILD_TERM_GRACE_MS */
 	struct loop_timer timeout_timer;
 	bool timed_out;
@@ -64,14 +64,14 @@ static void child_release(struct child *child)
 static void child_on_stdin_writable(int fd, short events, void *data)
 {
 	struct child *child = data;
-	ssize_t n = write(fd, child->input.data + child->input_sent,
-			  child->input.length - child->input_sent);
+	ssize_t n = write(fd, child->input.data + child->input_bytes_sent,
+			  child->input.length - child->input_bytes_sent);
 
 	if (n < 0 && (errno == EAGAIN || errno == EINTR))
 		return;
 	if (n > 0)
-		child->input_sent += (size_t)n;
-	if (n < 0 || child->input_sent == child->input.length)
+		child->input_bytes_sent += (size_t)n;
+	if (n < 0 || child->input_bytes_sent == child->input.length)
 		child_close_fd(child, &child->stream_fds[CHILD_STDIN]);
 }
 
@@ -152,7 +152,7 @@ static int child_launch(struct child *child, const struct child_options *options
 	struct launch launch = LAUNCH_INIT;
 	char directory[32];
 	const char *const writable_paths[] = {directory, NULL};
-	int r = child_open_streams(child, &launch, options->input || options->deferred_input);
+	int r = child_open_streams(child, &launch, options->input || options->input_is_deferred);
 
 	launch.argv = options->argv;
 	launch.environment = options->environment;
@@ -251,7 +251,7 @@ void child_hand_over(struct child **child, struct handover *handover)
 
 	if (!self)
 		return;
-	handover_add(handover, "child", self->pid);
+	handover_add_number(handover, "child", self->pid);
 	for (enum child_stream s = CHILD_STDOUT; s < CHILD_STREAM_COUNT; s++) {
 		const int fd = TAKE_FD(self->stream_fds[s]); /* stays open across the exec */
 
@@ -264,7 +264,7 @@ void child_hand_over(struct child **child, struct handover *handover)
 int child_adopt(struct loop *loop, const struct child_ops *ops, void *data,
 		struct child **ret_child)
 {
-	const long long pid = handover_take("child");
+	const long long pid = handover_take_number("child");
 	struct child *child = pid > 0 ? child_new(loop, ops, data) : NULL;
 	int r;
 

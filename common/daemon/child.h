@@ -50,8 +50,8 @@ struct child_options {
 	bool nosymfollow;  /* as in struct launch (host/launch.h) */
 	const void *input; /* data for its stdin, copied; NULL: /dev/null */
 	size_t input_length;
-	bool deferred_input;  /* stdin is a pipe that child_write_input() fills later */
-	long long timeout_ms; /* time limit; 0: none */
+	bool input_is_deferred; /* stdin is a pipe that child_write_input() fills later */
+	long long timeout_ms;	/* time limit; 0: none */
 	const struct privileges *max_privileges; /* see host/privileges.h; NULL: all */
 	const struct child_ops *ops;
 	void *data;
@@ -62,7 +62,7 @@ int child_start(struct loop *loop, const struct child_options *options, struct c
 		struct fault *fault);
 
 /*
- * Copies data to the stdin of a child that was started with `deferred_input`, then closes it. Call it only
+ * Copies data to the stdin of a child that was started with `input_is_deferred`, then closes it. Call it only
  * once. Returns 0 or -ENOMEM. If the child has closed its stdin, only its exit is reported.
  */
 int child_write_input(struct child *child, const void *bytes, size_t length);

@@ -81,7 +81,7 @@ void control_append_header(struct buf *buf, int code, size_t length)
 /* Applies the deadline as SO_SNDTIMEO, which limits connect(2) and send(2) on a full queue. */
 static int control_set_send_timeout(int fd, const struct deadline *deadline)
 {
-	const int left = deadline_left(deadline);
+	const int left = deadline_left_ms(deadline);
 	struct timeval time = {left / 1000, left % 1000 * 1000};
 
 	if (!left)
@@ -157,7 +157,7 @@ static int control_explain_error(const char *path, int error, struct fault *faul
 		return fault_set(fault, FAULT_GENERIC, error,
 				 "malformed answer from control socket %s", path);
 	default:
-		return fault_errno(fault, error, "cannot query control socket %s", path);
+		return fault_set_errno(fault, error, "cannot query control socket %s", path);
 	}
 }
 
@@ -178,7 +178,7 @@ static int control_query_once(const char *path, const char *request,
 	while (!r) {
 		ssize_t n;
 
-		if (deadline_poll(deadline, fd, POLLIN))
+		if (deadline_poll_fd(deadline, fd, POLLIN))
 			return -ETIMEDOUT;
 		n = recv(fd, chunk, sizeof(chunk), MSG_DONTWAIT);
 		if (n < 0 && (errno == EINTR || errno == EAGAIN))

@@ -68,7 +68,8 @@ static int daemon_ctl_try_lock(const struct daemon_ctl *ctl, int *ret_fd)
 	}
 }
 
-static int daemon_ctl_take_lock(const struct daemon_ctl *ctl, int *ret_fd, struct fault *fault)
+static int daemon_ctl_lock_or_set_fault(const struct daemon_ctl *ctl, int *ret_fd,
+					struct fault *fault)
 {
 	int r = daemon_ctl_try_lock(ctl, ret_fd);
 
@@ -76,10 +77,10 @@ static int daemon_ctl_take_lock(const struct daemon_ctl *ctl, int *ret_fd, struc
 		return fault_set(fault, FAULT_GENERIC, r,
 				 "the daemon is already running as process %d",
 				 (int)daemon_ctl_pid(ctl));
-	return fault_errno(fault, r, "cannot lock %s", ctl->lock_path);
+	return fault_set_errno(fault, r, "cannot lock %s", ctl->lock_path);
 }
 
-int daemon_ctl_lock(const struct daemon_ctl *ctl, int *ret_fd, struct fault *fault)
+int daemon_ctl_lock_at_startup(const struct daemon_ctl *ctl, int *ret_fd, struct fault *fault)
 {
 	struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
 
@@ -90,7 +91,9 @@ int daemon_ctl_lock(const struct daemon_ctl *ctl, int *ret_fd, struct fault *fau
 	*ret_fd = handover_take_fd("lock");
 	if (*ret_fd >= 0 && !fcntl(*ret_fd, F_SETLK, &lock))
 		return 0;
-	return getenv(DAEMON_PREDECESSOR_VARIABLE) ? 0 : daemon_ctl_take_lock(ctl, ret_fd, fault);
+	return getenv(DAEMON_PREDECESSOR_ENV_VAR) ?
+		       0 :
+		       daemon_ctl_lock_or_set_fault(ctl, ret_fd, fault);
 }
 
 pid_t daemon_ctl_pid(const struct daemon_ctl *ctl)
@@ -157,7 +160,7 @@ enum daemon_ctl_state daemon_ctl_ping(const struct daemon_ctl *ctl, const struct
 static int daemon_ctl_terminate(const struct daemon_ctl *ctl, pid_t pid, bool graceful,
 				const struct deadline *deadline)
 {
-	struct deadline limit = deadline_capped(deadline, deadline_left(deadline) / 2);
+	struct deadline limit = deadline_capped(deadline, deadline_left_ms(deadline) / 2);
 	AUTO_CLOSE int pidfd = (int)syscall(SYS_pidfd_open, pid, 0);
 
 	if (pidfd < 0)
@@ -167,12 +170,12 @@ static int daemon_ctl_terminate(const struct daemon_ctl *ctl, pid_t pid, bool gr
 	if (graceful) {
 		(void)syscall(SYS_pidfd_send_signal, pidfd, SIGTERM, NULL, 0);
 		(void)syscall(SYS_pidfd_send_signal, pidfd, SIGCONT, NULL, 0);
-		if (!deadline_poll(&limit, pidfd, POLLIN))
+		if (!deadline_poll_fd(&limit, pidfd, POLLIN))
 			return 0;
 	}
 	if (syscall(SYS_pidfd_send_signal, pidfd, SIGKILL, NULL, 0) < 0 && errno != ESRCH)
 		return -errno;
-	return deadline_poll(deadline, pidfd, POLLIN);
+	return deadline_poll_fd(deadline, pidfd, POLLIN);
 }
 
 /*
@@ -185,7 +188,7 @@ static int daemon_ctl_clean_up(const struct daemon_ctl *ctl, const struct deadli
 	char mark[600], temporary[CONTROL_PATH_MAX];
 	int r;
 
-	(void)snprintf(mark, sizeof(mark), DAEMON_LOCK_VARIABLE "=%s", ctl->lock_path);
+	(void)snprintf(mark, sizeof(mark), DAEMON_LOCK_ENV_VAR "=%s", ctl->lock_path);
 	r = proc_kill_by_env(mark, deadline);
 	if (!r)
 		r = daemon_ctl_try_lock(ctl, &lock);
@@ -214,7 +217,7 @@ int daemon_ctl_stop(const struct daemon_ctl *ctl, const struct deadline *deadlin
 	if (r == -ETIMEDOUT)
 		return fault_set(fault, FAULT_TIMEOUT, r,
 				 "timed out waiting for the daemon to exit");
-	return fault_errno(fault, r, "cannot stop the daemon");
+	return fault_set_errno(fault, r, "cannot stop the daemon");
 }
 
 /* The holder is the daemon that is being replaced, or another replacement that was faster. */
@@ -225,10 +228,10 @@ int daemon_ctl_kill_predecessor(const struct daemon_ctl *ctl, int *fd, struct fa
 	int r = pid > 0 ? daemon_ctl_terminate(ctl, pid, false, &deadline) : pid;
 
 	if (r)
-		return fault_errno(fault, r, "cannot stop the previous daemon, process %d",
-				   (int)pid);
-	(void)unsetenv(DAEMON_PREDECESSOR_VARIABLE);
-	return *fd < 0 ? daemon_ctl_take_lock(ctl, fd, fault) : 0;
+		return fault_set_errno(fault, r, "cannot stop the previous daemon, process %d",
+				       (int)pid);
+	(void)unsetenv(DAEMON_PREDECESSOR_ENV_VAR);
+	return *fd < 0 ? daemon_ctl_lock_or_set_fault(ctl, fd, fault) : 0;
 }
 
 int daemon_ctl_replace(const struct daemon_ctl *ctl, const char *name, const char *base,
@@ -250,7 +253,7 @@ int daemon_ctl_start(const struct daemon_ctl *ctl, const char *name, const char 
 {
 	char program[DAEMON_PROGRAM_PATH_MAX];
 	const char *const argv[] = {program, "daemon", base, NULL};
-	const struct deadline limit = deadline_capped(deadline, deadline_left(deadline) / 4);
+	const struct deadline limit = deadline_capped(deadline, deadline_left_ms(deadline) / 4);
 	struct fault ignored = FAULT_INIT;
 	int r;
 

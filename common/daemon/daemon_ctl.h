@@ -5,14 +5,14 @@
  * The daemon holds a POSIX record lock (fcntl(2)) for its lifetime. The kernel reports the holder,
  * so there is no PID file that could be stale. Signals are sent only through a pidfd whose process
  * was verified to hold the lock after the pidfd was opened. The daemon's children inherit the
- * lock's path in DAEMON_LOCK_VARIABLE, which is how they are found and killed after the daemon has
+ * lock's path in DAEMON_LOCK_ENV_VAR, which is how they are found and killed after the daemon has
  * died.
  *
  *	daemon_ctl_init(&ctl, call->record_path);
  *	agent:   daemon_ctl_start(&ctl, "quorate-rsync", call->record_path, &deadline, &fault)
  *	         daemon_ctl_ping(&ctl, &deadline, &fault) == DAEMON_RESPONSIVE
  *	         daemon_ctl_stop(&ctl, &deadline, &fault)
- *	daemon:  daemon_ctl_lock(&ctl, &fd, &fault)		before anything else
+ *	daemon:  daemon_ctl_lock_at_startup(&ctl, &fd, &fault)		before anything else
  *
  * A running daemon can be replaced after an upgrade or a parameter change. daemon_ctl_replace() starts
  * the successor, which initializes, opens its socket and then calls daemon_ctl_kill_predecessor(). One of the
@@ -51,7 +51,7 @@ int daemon_ctl_init(struct daemon_ctl *ctl, const char *base);
  * descriptor of it releases the lock. A daemon that was started to replace a running one gets -1 in
  * *ret_fd, and calls daemon_ctl_kill_predecessor() later. Returns 0, or -EBUSY with the fault naming the holder.
  */
-int daemon_ctl_lock(const struct daemon_ctl *ctl, int *ret_fd, struct fault *fault);
+int daemon_ctl_lock_at_startup(const struct daemon_ctl *ctl, int *ret_fd, struct fault *fault);
 
 /*
  * Kills the daemon that is being replaced and takes its lock; does nothing if *fd is already open.

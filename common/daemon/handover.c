@@ -16,7 +16,7 @@
 
 #define HANDOVER_CLOSE_RANGE_CLOEXEC (1U << 2) /* CLOSE_RANGE_CLOEXEC */
 
-void handover_add(struct handover *handover, const char *key, long long value)
+void handover_add_number(struct handover *handover, const char *key, long long value)
 {
 	buf_addf(&handover->values, "%s=%lld ", key, value);
 }
@@ -26,7 +26,7 @@ void handover_add_fd(struct handover *handover, const char *key, int fd)
 	if (fd < 0 || handover->fd_count == HANDOVER_FDS_MAX)
 		return;
 	handover->fds[handover->fd_count++] = fd;
-	handover_add(handover, key, fd);
+	handover_add_number(handover, key, fd);
 }
 
 int handover_exec(struct handover *handover, const char *program, const char *base)
@@ -35,7 +35,7 @@ int handover_exec(struct handover *handover, const char *program, const char *ba
 	sigset_t none;
 	int r = buf_error(&handover->values);
 
-	if (!r && setenv(HANDOVER_VARIABLE, handover->values.data, 1))
+	if (!r && setenv(HANDOVER_ENV_VAR, handover->values.data, 1))
 		r = -errno;
 	buf_release(&handover->values);
 	if (r)
@@ -51,13 +51,13 @@ int handover_exec(struct handover *handover, const char *program, const char *ba
 
 bool handover_was_received(void)
 {
-	return getenv(HANDOVER_VARIABLE);
+	return getenv(HANDOVER_ENV_VAR);
 }
 
 /* The KEY=VALUE word is removed by overwriting it with spaces in the environment. */
-long long handover_take(const char *key)
+long long handover_take_number(const char *key)
 {
-	char *at = getenv(HANDOVER_VARIABLE), text[32];
+	char *at = getenv(HANDOVER_ENV_VAR), text[32];
 	const size_t length = strlen(key);
 	long long value;
 
@@ -79,7 +79,7 @@ long long handover_take(const char *key)
 
 int handover_take_fd(const char *key)
 {
-	const long long value = handover_take(key);
+	const long long value = handover_take_number(key);
 
 	if (value <= STDERR_FILENO || value > INT_MAX || fcntl((int)value, F_SETFD, FD_CLOEXEC) < 0)
 		return -1;

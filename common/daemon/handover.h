@@ -8,7 +8,7 @@
  *
  * 	old:	struct handover handover = HANDOVER_INIT;
  * 		handover_add_fd(&handover, "socket", fd);
- * 		handover_add(&handover, "child", pid);
+ * 		handover_add_number(&handover, "child", pid);
  * 		r = handover_exec(&handover, program, base);	returns only on failure
  * 	new:	fd = handover_take_fd("socket");		-1 if not passed
  */
@@ -28,7 +28,7 @@ struct handover {
 
 #define HANDOVER_INIT ((struct handover){.values = BUF_INIT})
 
-void handover_add(struct handover *handover, const char *key, long long value);
+void handover_add_number(struct handover *handover, const char *key, long long value);
 void handover_add_fd(struct handover *handover, const char *key, int fd); /* ignores an fd of -1 */
 
 /*
@@ -38,11 +38,11 @@ void handover_add_fd(struct handover *handover, const char *key, int fd); /* ign
 int handover_exec(struct handover *handover, const char *program, const char *base);
 
 /* The environment variable that carries the values, such as "sequence=0". */
-#define HANDOVER_VARIABLE "QUORATE_HANDOVER"
+#define HANDOVER_ENV_VAR "QUORATE_HANDOVER"
 
 /* Returns whether this daemon was started by a handover, even if all values have been taken. */
 bool handover_was_received(void);
 
 /* Returns the value that was passed under `key` and removes it, or returns -1 if there is none. */
-long long handover_take(const char *key);
+long long handover_take_number(const char *key);
 int handover_take_fd(const char *key); /* also sets FD_CLOEXEC again */

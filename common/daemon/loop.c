@@ -117,7 +117,7 @@ int loop_new(struct loop **ret_loop, struct fault *fault)
 	}
 	if (!loop || !loop->qb || loop->timer_fd < 0 ||
 	    loop_watch(loop, loop->timer_fd, POLLIN, loop_fire_timers, loop))
-		return fault_errno(fault, -ENOMEM, "cannot create the event loop");
+		return fault_set_errno(fault, -ENOMEM, "cannot create the event loop");
 	(void)signal(SIGPIPE, SIG_IGN);
 	loop->last_run_ms = clock_ms(CLOCK_BOOTTIME);
 	*ret_loop = TAKE(loop);
@@ -224,7 +224,8 @@ static int loop_dispatch_signal(int number, void *data)
 	return 0;
 }
 
-int loop_on_signal(struct loop *loop, int number, void (*on_signal)(int, void *), void *data)
+int loop_add_signal_handler(struct loop *loop, int number, void (*on_signal)(int, void *),
+			    void *data)
 {
 	struct loop_signal *handler = &loop->signals[number];
 
@@ -233,8 +234,8 @@ int loop_on_signal(struct loop *loop, int number, void (*on_signal)(int, void *)
 				  &handler->handle);
 }
 
-int loop_on_stall(struct loop *loop, long long milliseconds, void (*stall)(long long, void *),
-		  void *data)
+int loop_add_stall_handler(struct loop *loop, long long milliseconds,
+			   void (*stall)(long long, void *), void *data)
 {
 	for (size_t i = 0; i < LOOP_STALL_HANDLERS_MAX; i++)
 		if (!loop->stall_handlers[i].on_stall) {

@@ -4,7 +4,7 @@
  *
  *	struct loop *loop;
  *	loop_new(&loop, &fault);
- *	loop_on_signal(loop, SIGTERM, on_term, daemon);
+ *	loop_add_signal_handler(loop, SIGTERM, on_term, daemon);
  *	loop_run(loop);				returns after loop_stop()
  *	loop_free(&loop);
  *
@@ -39,7 +39,8 @@ int loop_modify_watch(struct loop *loop, int fd, short events);
 void loop_unwatch(struct loop *loop, int fd);
 
 /* Handles the signal on the loop. Call it at most once per signal. Returns 0 or -errno. */
-int loop_on_signal(struct loop *loop, int number, void (*on_signal)(int, void *), void *data);
+int loop_add_signal_handler(struct loop *loop, int number, void (*on_signal)(int, void *),
+			    void *data);
 
 /*
  * Registers a callback for stalls of at least this many milliseconds; it receives the actual
@@ -47,8 +48,8 @@ int loop_on_signal(struct loop *loop, int number, void (*on_signal)(int, void *)
  * LOOP_STALL_HANDLERS_MAX callbacks are already registered.
  */
 #define LOOP_STALL_HANDLERS_MAX 8
-int loop_on_stall(struct loop *loop, long long milliseconds, void (*stall)(long long, void *),
-		  void *data);
+int loop_add_stall_handler(struct loop *loop, long long milliseconds,
+			   void (*stall)(long long, void *), void *data);
 void loop_remove_stall_handler(struct loop *loop, void *data);
 
 /*

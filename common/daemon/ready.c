@@ -23,8 +23,8 @@
 
 static bool is_daemon_env_variable(const char *variable)
 {
-	static const char *const ours[] = {READY_VARIABLE "=", DAEMON_LOCK_VARIABLE "=",
-					   DAEMON_PREDECESSOR_VARIABLE "="};
+	static const char *const ours[] = {READY_ENV_VAR "=", DAEMON_LOCK_ENV_VAR "=",
+					   DAEMON_PREDECESSOR_ENV_VAR "="};
 
 	for (size_t i = 0; i < ARRAY_SIZE(ours); i++)
 		if (!strncmp(variable, ours[i], strlen(ours[i])))
@@ -59,7 +59,7 @@ static const char **build_daemon_environment(const char *lock_mark, const char *
 	for (size_t i = 0; i < count; i++)
 		if (!is_daemon_env_variable(environ[i]))
 			list[kept++] = environ[i];
-	list[kept++] = READY_VARIABLE "=1";
+	list[kept++] = READY_ENV_VAR "=1";
 	list[kept++] = lock_mark;
 	list[kept] = successor_mark; /* may be NULL */
 	return list;
@@ -73,7 +73,7 @@ static int read_startup_status(int fd, char line[READY_LINE_MAX], const struct d
 	while (length < READY_LINE_MAX - 1) {
 		ssize_t n;
 
-		if (deadline_poll(deadline, fd, POLLIN))
+		if (deadline_poll_fd(deadline, fd, POLLIN))
 			return -ETIMEDOUT;
 		n = read(fd, line + length, READY_LINE_MAX - 1 - length);
 		if (n < 0 && errno == EINTR)
@@ -140,12 +140,12 @@ int daemon_launch(const char *const argv[], const char *lock, pid_t predecessor,
 	int ends[2], r;
 	pid_t pid;
 
-	(void)snprintf(lock_mark, sizeof(lock_mark), DAEMON_LOCK_VARIABLE "=%s", lock);
-	(void)snprintf(successor_mark, sizeof(successor_mark), DAEMON_PREDECESSOR_VARIABLE "=%d",
+	(void)snprintf(lock_mark, sizeof(lock_mark), DAEMON_LOCK_ENV_VAR "=%s", lock);
+	(void)snprintf(successor_mark, sizeof(successor_mark), DAEMON_PREDECESSOR_ENV_VAR "=%d",
 		       (int)predecessor);
 	environment = build_daemon_environment(lock_mark, predecessor ? successor_mark : NULL);
 	if (!environment || pipe2(ends, O_CLOEXEC) < 0)
-		return fault_errno(fault, -errno, "cannot start %s", argv[0]);
+		return fault_set_errno(fault, -errno, "cannot start %s", argv[0]);
 	status_fd = ends[0];
 	launch.argv = argv;
 	launch.environment = environment;
@@ -173,15 +173,15 @@ int daemon_launch(const char *const argv[], const char *lock, pid_t predecessor,
 	return r;
 }
 
-bool notify_ready(const struct fault *fault)
+bool report_startup_status(const struct fault *fault)
 {
 	const int kind = !fault ? FAULT_NONE : fault->kind ? (int)fault->kind : FAULT_GENERIC;
 	char line[READY_LINE_MAX];
 	int length;
 
-	if (!getenv(READY_VARIABLE))
+	if (!getenv(READY_ENV_VAR))
 		return false;
-	(void)unsetenv(READY_VARIABLE);
+	(void)unsetenv(READY_ENV_VAR);
 	length = snprintf(line, sizeof(line), "%d 0 %s\n", kind, fault ? fault->reason : "");
 	(void)!write(READY_FD, line, (size_t)length);
 	(void)close(READY_FD);

@@ -4,7 +4,7 @@
  * it failed.
  *
  *	agent:   r = daemon_launch(argv, lock, 0, &call->deadline, &call->fault);
- *	daemon:  ... initialize ...; notify_ready(NULL);  or  notify_ready(&fault); return 1;
+ *	daemon:  ... initialize ...; report_startup_status(NULL);  or  report_startup_status(&fault); return 1;
  *
  * The status is sent over a pipe on descriptor READY_FD. The daemon inherits the environment (log,
  * OCF and Pacemaker variables) and no other descriptor. It runs in its own session, in /, with its
@@ -19,9 +19,9 @@ struct deadline;
 struct fault;
 
 #define READY_FD 3
-#define READY_VARIABLE "QUORATE_READY"	      /* set if an agent waits for the status on READY_FD */
-#define DAEMON_LOCK_VARIABLE "QUORATE_DAEMON" /* path of the lock file; children inherit it */
-#define DAEMON_PREDECESSOR_VARIABLE "QUORATE_SUCCEEDS" /* PID of the daemon to be replaced */
+#define READY_ENV_VAR "QUORATE_READY"	     /* set if an agent waits for the status on READY_FD */
+#define DAEMON_LOCK_ENV_VAR "QUORATE_DAEMON" /* path of the lock file; children inherit it */
+#define DAEMON_PREDECESSOR_ENV_VAR "QUORATE_SUCCEEDS" /* PID of the daemon to be replaced */
 
 #define DAEMON_PROGRAM_PATH_MAX 512
 
@@ -36,8 +36,8 @@ int daemon_find_program(const char *name, char path[DAEMON_PROGRAM_PATH_MAX], st
  * path of the daemon's lock file (daemon/daemon_ctl.h). Unless `predecessor` is 0, it is the PID of a
  * running daemon, which the new one replaces (daemon_ctl_kill_predecessor()) before it reports ready.
  *
- * Returns 0, or -errno with the fault set: the daemon's own error, -EIO if it exited without
- * reporting one, or -ETIMEDOUT. On failure, all started processes have been killed, and the
+ * Returns 0, or -errno with the fault set: -ETIMEDOUT, or -EIO if the daemon exited or reported a
+ * fault, which is passed on. On failure, all started processes have been killed, and the
  * predecessor keeps running.
  */
 int daemon_launch(const char *const argv[], const char *lock, pid_t predecessor,
@@ -48,4 +48,4 @@ int daemon_launch(const char *const argv[], const char *lock, pid_t predecessor,
  * calls it once. Returns false if no agent is waiting (a manual start); the daemon should then
  * print to stderr.
  */
-bool notify_ready(const struct fault *fault);
+bool report_startup_status(const struct fault *fault);

@@ -223,7 +223,7 @@ int server_open(struct loop *loop, const char *path,
 	if (!r)
 		r = loop_watch(loop, fd, POLLIN, server_accept, server);
 	if (r)
-		return fault_errno(fault, r, "cannot listen on %s", path);
+		return fault_set_errno(fault, r, "cannot listen on %s", path);
 	server->loop = loop;
 	(void)snprintf(server->socket_path, sizeof(server->socket_path), "%s", path);
 	server->listen_fd = TAKE_FD(fd);

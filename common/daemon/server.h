@@ -29,7 +29,7 @@ struct server_request;
 
 /*
  * Opens the socket, atomically replacing that of another daemon, so that no connection is refused.
- * Take the daemon's lock (daemon_ctl_lock()) first, or call daemon_ctl_kill_predecessor() afterwards. Returns 0, or
+ * Take the daemon's lock (daemon_ctl_lock_at_startup()) first, or call daemon_ctl_kill_predecessor() afterwards. Returns 0, or
  * -errno with the fault set.
  */
 int server_open(struct loop *loop, const char *path,

@@ -138,7 +138,7 @@ int launch_start(const struct launch *launch, pid_t *ret_pid, int *ret_pidfd)
 	return 0;
 }
 
-void detach_child(const char *name, int keep, int keep_too)
+void detach_this_process(const char *name, int keep, int keep_too)
 {
 	const int last = keep > keep_too ? keep : keep_too;
 	const int null = open("/dev/null", O_RDWR | O_CLOEXEC);

@@ -43,4 +43,4 @@ int launch_start(const struct launch *launch, pid_t *ret_pid, int *ret_pidfd);
  * Starts a new session, sets the process name (at most 15 characters), redirects the standard streams to
  * /dev/null, and closes all other descriptors except the two given, which may be -1.
  */
-void detach_child(const char *name, int keep, int keep_too);
+void detach_this_process(const char *name, int keep, int keep_too);

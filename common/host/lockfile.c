@@ -32,7 +32,7 @@ static int lockfile_wait(int fd, const char *path, const struct deadline *deadli
 			return -errno;
 		if (deadline_passed(deadline))
 			return -ETIMEDOUT;
-		if (poll(&polled, 1, deadline_left(&retry)) > 0)
+		if (poll(&polled, 1, deadline_left_ms(&retry)) > 0)
 			(void)!read(watch, events, sizeof(events));
 	}
 	return 0;

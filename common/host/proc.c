@@ -38,7 +38,7 @@ bool proc_file_has_entry(pid_t pid, const char *file, const char *entry)
 	return false;
 }
 
-int proc_each(int (*visit)(pid_t pid, void *data), void *data)
+int proc_for_each_pid(int (*visit)(pid_t pid, void *data), void *data)
 {
 	AUTO_DIR DIR *processes = opendir("/proc");
 	long long pid;
@@ -73,7 +73,7 @@ static int proc_kill_if_env_matches(pid_t pid, void *data)
 		return 0;
 	if (syscall(SYS_pidfd_send_signal, pidfd, SIGKILL, NULL, 0) < 0 && errno != ESRCH)
 		return -errno;
-	return deadline_poll(scan->deadline, pidfd, POLLIN);
+	return deadline_poll_fd(scan->deadline, pidfd, POLLIN);
 }
 
 /* Repeats until a scan finds nothing, because a process may fork before it is killed. */
@@ -81,7 +81,7 @@ int proc_kill_by_env(const char *mark, const struct deadline *deadline)
 {
 	for (;;) {
 		struct env_marker_scan scan = {mark, deadline, false};
-		const int r = proc_each(proc_kill_if_env_matches, &scan);
+		const int r = proc_for_each_pid(proc_kill_if_env_matches, &scan);
 
 		if (r || !scan.found_process)
 			return r;

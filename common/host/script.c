@@ -44,8 +44,8 @@ int script_account_find(const char *names, struct script_command *script, struct
 	return 0;
 }
 
-int script_prepare(const char *command, const char *names, struct script_command *script,
-		   struct fault *fault)
+int script_prepare_shell_command(const char *command, const char *names,
+				 struct script_command *script, struct fault *fault)
 {
 	/* The command may contain a password, which a service that it starts must not inherit. */
 	static const char *const argv[] = {"/bin/sh", "-c",

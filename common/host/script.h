@@ -29,5 +29,5 @@ int script_account_find(const char *names, struct script_command *script, struct
  * in this process's environment, so it is not thread-safe. In the shell's arguments, a command such as
  * `pgrep -f NAME` would match its own parent.
  */
-int script_prepare(const char *command, const char *names, struct script_command *script,
-		   struct fault *fault);
+int script_prepare_shell_command(const char *command, const char *names,
+				 struct script_command *script, struct fault *fault);

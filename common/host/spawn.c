@@ -43,7 +43,7 @@ static bool spawn_wait(int child, int fd, const struct deadline *deadline, struc
 
 	while (!polled[0].revents) {
 		if (deadline_passed(deadline) ||
-		    (poll(polled, 2, deadline_left(deadline)) < 0 && errno != EINTR))
+		    (poll(polled, 2, deadline_left_ms(deadline)) < 0 && errno != EINTR))
 			return false;
 		if (polled[1].revents && !spawn_read_output(fd, output))
 			polled[1].fd = -1;
@@ -96,7 +96,7 @@ static void spawn_release(struct spawn *spawn)
 	(void)close(spawn->output_fd);
 }
 
-static int spawn_start(const struct spawn_options *options, struct spawn *ret_spawn)
+static int spawn_begin_with_options(const struct spawn_options *options, struct spawn *ret_spawn)
 {
 	struct launch launch = {.argv = options->argv,
 				.environment = options->environment,
@@ -133,7 +133,7 @@ int spawn_begin(const char *const argv[], struct spawn *ret_spawn)
 {
 	const struct spawn_options options = {.argv = argv, .stdin_fd = -1, .stdout_fd = -1};
 
-	return spawn_start(&options, ret_spawn);
+	return spawn_begin_with_options(&options, ret_spawn);
 }
 
 int spawn_finish(struct spawn *spawn, const struct deadline *deadline, struct buf *output,
@@ -156,11 +156,11 @@ int spawn_finish(struct spawn *spawn, const struct deadline *deadline, struct bu
 	return r;
 }
 
-int spawn_run_with(const struct spawn_options *options, const struct deadline *deadline,
-		   struct buf *output, int *ret_status)
+int spawn_run_with_options(const struct spawn_options *options, const struct deadline *deadline,
+			   struct buf *output, int *ret_status)
 {
 	struct spawn spawn;
-	int r = spawn_start(options, &spawn);
+	int r = spawn_begin_with_options(options, &spawn);
 
 	return r ? r : spawn_finish(&spawn, deadline, output, ret_status);
 }
@@ -170,7 +170,7 @@ int spawn_run(const char *const argv[], const struct deadline *deadline, struct 
 {
 	const struct spawn_options options = {.argv = argv, .stdin_fd = -1, .stdout_fd = -1};
 
-	return spawn_run_with(&options, deadline, output, ret_status);
+	return spawn_run_with_options(&options, deadline, output, ret_status);
 }
 
 int spawn_exit_code(int status)
@@ -186,7 +186,7 @@ int spawn_check_exit_status(const char *program, int result, int status, const s
 	if (result == -ETIMEDOUT)
 		return fault_set(fault, FAULT_TIMEOUT, result, "%s timed out", program);
 	if (result || !status)
-		return fault_errno(fault, result, "cannot run %s", program);
+		return fault_set_errno(fault, result, "cannot run %s", program);
 	return fault_set(fault, FAULT_GENERIC, -EIO, "%s exited with status %d%s%.*s", program,
 			 spawn_exit_code(status), *reason ? ": " : "", (int)strcspn(reason, "\n"),
 			 reason);

@@ -48,8 +48,8 @@ struct spawn_options {
 	bool may_daemonize;
 };
 
-int spawn_run_with(const struct spawn_options *options, const struct deadline *deadline,
-		   struct buf *output, int *ret_status);
+int spawn_run_with_options(const struct spawn_options *options, const struct deadline *deadline,
+			   struct buf *output, int *ret_status);
 
 /* spawn_run() in two steps, to run programs concurrently. */
 struct spawn {

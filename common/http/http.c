@@ -22,7 +22,7 @@
 #include "base/openssl.h"
 #include "http/proxy.h"
 
-#define HTTP_SONAME "libcurl.so.4"
+#define LIBCURL_SONAME "libcurl.so.4"
 #define HTTP_CA_DIRECTORY "/etc/ssl/certs"
 #define HASHED_CA_LINKS_MIN 50	    /* there are more than 100 public CAs */
 #define HTTP_HEADER_BYTES_MAX 65536 /* bytes */
@@ -86,7 +86,7 @@ static int http_load_libcurl(struct http *http, struct fault *fault)
 {
 	const struct library_symbol symbols[] = {LIBCURL_FUNCTIONS(LIBCURL_SYMBOL)};
 
-	return library_load(HTTP_SONAME, symbols, ARRAY_SIZE(symbols), fault);
+	return library_load(LIBCURL_SONAME, symbols, ARRAY_SIZE(symbols), fault);
 }
 
 /*
@@ -193,7 +193,7 @@ static size_t http_on_header(char *bytes, size_t size, size_t count, void *heade
 	return append_within_limit(headers, bytes, size * count, HTTP_HEADER_BYTES_MAX);
 }
 
-static int http_errno(CURLcode code)
+static int errno_from_curl_code(CURLcode code)
 {
 	switch (code) {
 	case CURLE_OPERATION_TIMEDOUT:
@@ -441,7 +441,7 @@ static void http_set_curl_options(struct http *http, const struct http_request *
 static int http_set_fault(struct http *http, const struct http_request *request, CURLcode code,
 			  const char *error, struct fault *fault)
 {
-	const int r = http_errno(code);
+	const int r = errno_from_curl_code(code);
 	char too_large[64];
 
 	/* A malformed proxy URL, such as one without its "@HOST", may still contain the password. */
@@ -598,7 +598,7 @@ static struct http_transfer *http_wait(struct http *http, struct http_transfer *
 
 		if (ended || deadline_passed(&until))
 			return ended;
-		(void)http->libcurl.multi_poll(http->curl_multi, NULL, 0, deadline_left(&until),
+		(void)http->libcurl.multi_poll(http->curl_multi, NULL, 0, deadline_left_ms(&until),
 					       NULL);
 	}
 }
@@ -679,8 +679,8 @@ void http_response_release(struct http_response *response)
 	buf_release(&response->body);
 }
 
-const char *http_header(const struct http_response *response, const char *name, char *text,
-			size_t size)
+const char *http_response_header(const struct http_response *response, const char *name, char *text,
+				 size_t size)
 {
 	const size_t length = strlen(name);
 
@@ -705,13 +705,13 @@ const char *http_header(const struct http_response *response, const char *name, 
 	return NULL;
 }
 
-long http_retry_after(const struct http_response *response, long long now)
+long http_retry_after_s(const struct http_response *response, long long now)
 {
 	char text[64];
 	struct tm when = {.tm_isdst = 0};
 	long long seconds;
 
-	if (!http_header(response, "retry-after", text, sizeof(text)))
+	if (!http_response_header(response, "retry-after", text, sizeof(text)))
 		return -1;
 	if (!num_parse(text, 0, 86400, &seconds))
 		return (long)seconds;

@@ -84,10 +84,10 @@ void http_response_release(struct http_response *response);
 long long http_latency_ms(const struct http *http);
 
 /* `name` is case-insensitive. Returns text, or NULL if the header is absent or too long. */
-const char *http_header(const struct http_response *response, const char *name, char *text,
-			size_t size);
+const char *http_response_header(const struct http_response *response, const char *name, char *text,
+				 size_t size);
 
 /* Returns the delay in seconds from Retry-After (seconds or a date; RFC 9110, 10.2.3), or -1. */
-long http_retry_after(const struct http_response *response, long long now);
+long http_retry_after_s(const struct http_response *response, long long now);
 
 #define AUTO_HTTP_RESPONSE CLEANUP(http_response_release)

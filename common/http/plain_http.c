@@ -96,7 +96,7 @@ static int plain_http_send(int fd, const struct plain_http_request *request,
 		if (n > 0)
 			sent += (size_t)n;
 		else if (errno == EAGAIN)
-			r = deadline_poll(deadline, fd, POLLOUT);
+			r = deadline_poll_fd(deadline, fd, POLLOUT);
 		else if (errno != EINTR)
 			r = -errno;
 	}
@@ -116,7 +116,7 @@ static int plain_http_receive(int fd, const struct deadline *deadline, struct bu
 		if (n > 0)
 			buf_add(response, bytes, (size_t)n);
 		else if (errno == EAGAIN)
-			r = deadline_poll(deadline, fd, POLLIN);
+			r = deadline_poll_fd(deadline, fd, POLLIN);
 		else if (errno != EINTR)
 			r = -errno;
 		if (r)
@@ -144,7 +144,7 @@ static int plain_http_exchange(const struct plain_http_request *request,
 				       *deadline;
 			r = plain_http_connect(request->host, &connections);
 		}
-		if (!r && poll(connections.fds, connections.count, deadline_left(&next)) < 0 &&
+		if (!r && poll(connections.fds, connections.count, deadline_left_ms(&next)) < 0 &&
 		    errno != EINTR)
 			r = -errno;
 		for (struct pollfd *p = connections.fds;

@@ -111,7 +111,7 @@ struct ipvs_server *ipvs_service_find_server(const struct ipvs_service *service,
 	for (size_t i = hash_index_first(lookup, ipvs_server_hash(address, port));
 	     i < service->server_count; i = hash_index_next(lookup, i))
 		if (service->servers[i].port == port &&
-		    inet_same(&service->servers[i].address, address))
+		    inet_same_address(&service->servers[i].address, address))
 			return &service->servers[i];
 	return NULL;
 }
@@ -130,7 +130,7 @@ bool ipvs_key_same(const struct ipvs_key *a, const struct ipvs_key *b)
 	if (a->family != b->family || a->fwmark != b->fwmark)
 		return false;
 	return a->fwmark || (a->protocol == b->protocol && a->port == b->port &&
-			     inet_same(&a->address, &b->address));
+			     inet_same_address(&a->address, &b->address));
 }
 
 static const char *ipvs_protocol_text(int protocol)
@@ -147,8 +147,8 @@ const char *ipvs_host_text(const struct inet *address, char text[INET_TEXT_MAX])
 	char plain[INET_TEXT_MAX];
 
 	if (address->family != AF_INET6)
-		return inet_host_text(address, text);
-	(void)snprintf(text, INET_TEXT_MAX, "[%.47s]", inet_host_text(address, plain));
+		return inet_text_no_prefix(address, text);
+	(void)snprintf(text, INET_TEXT_MAX, "[%.47s]", inet_text_no_prefix(address, plain));
 	return text;
 }
 

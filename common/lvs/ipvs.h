@@ -34,10 +34,10 @@ struct ipvs_key {
 /* Totals since the server was created, and current rates. */
 struct ipvs_stats {
 	uint64_t connections, bytes_in, bytes_out;
-	uint64_t connections_rate, bytes_in_rate, bytes_out_rate; /* per second */
+	uint64_t connections_per_s, bytes_in_per_s, bytes_out_per_s; /* per second */
 };
 
-enum ipvs_forward {
+enum ipvs_forward_method {
 	IPVS_MASQ = 0,
 	IPVS_LOCAL = 1, /* set by the kernel: the server is this host */
 	IPVS_TUNNEL = 2,
@@ -47,7 +47,7 @@ enum ipvs_forward {
 struct ipvs_server {
 	struct inet address; /* its family may differ from the service's with IPVS_TUNNEL */
 	uint16_t port;	     /* host order */
-	enum ipvs_forward forward;
+	enum ipvs_forward_method forward_method;
 	int weight;
 	/*
 	 * A server with `upper_threshold` connections gets no new ones until the number falls below
@@ -86,7 +86,7 @@ struct ipvs_table {
 #define IPVS_TABLE_INIT ((struct ipvs_table){.services = NULL})
 
 /* The service flags that can be configured. The kernel manages the others. */
-#define IPVS_SERVICE_FLAGS_MASK 0x3d
+#define IPVS_CONFIGURABLE_FLAGS 0x3d
 
 enum ipvs_sync_role {
 	IPVS_SYNC_MASTER = 1,
@@ -94,7 +94,7 @@ enum ipvs_sync_role {
 };
 
 /* A kernel sync daemon. A master sends connections to other directors; a backup receives them. */
-struct ipvs_sync {
+struct ipvs_sync_daemon {
 	enum ipvs_sync_role role;
 	char interface[IPVS_NAME_MAX];
 	uint32_t id; /* 0 to 255; a backup accepts masters with its id, or all if its id is 0 */
@@ -106,7 +106,7 @@ struct ipvs_sync {
 
 /* Idle connection timeouts in seconds. ipvs_set_timeouts() leaves a value of 0 unchanged. */
 struct ipvs_timeouts {
-	uint32_t tcp, fin, udp;
+	uint32_t tcp_s, tcp_fin_s, udp_s;
 };
 
 /*

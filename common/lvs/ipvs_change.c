@@ -28,7 +28,7 @@ static bool same_service_settings(const struct ipvs_service *a, const struct ipv
 	/* The kernel manages the HASHED flag, and the netmask matters only with persistence. */
 	return !strcmp(a->scheduler, b->scheduler) &&
 	       !strcmp(a->persistence_engine, b->persistence_engine) &&
-	       !((a->flags ^ b->flags) & IPVS_SERVICE_FLAGS_MASK) &&
+	       !((a->flags ^ b->flags) & IPVS_CONFIGURABLE_FLAGS) &&
 	       (!persistent || (a->persistence_s == b->persistence_s &&
 				a->client_host_mask == b->client_host_mask));
 }
@@ -36,10 +36,12 @@ static bool same_service_settings(const struct ipvs_service *a, const struct ipv
 static bool same_server_settings(const struct ipvs_server *have, const struct ipvs_server *want)
 {
 	/* The kernel may report a server on this host as IPVS_LOCAL, whatever was configured. */
-	bool forward = have->forward == want->forward || have->forward == IPVS_LOCAL;
-	bool tunnel = want->forward != IPVS_TUNNEL || (have->tunnel_type == want->tunnel_type &&
-						       have->tunnel_port == want->tunnel_port &&
-						       have->tunnel_flags == want->tunnel_flags);
+	bool forward = have->forward_method == want->forward_method ||
+		       have->forward_method == IPVS_LOCAL;
+	bool tunnel =
+		want->forward_method != IPVS_TUNNEL ||
+		(have->tunnel_type == want->tunnel_type && have->tunnel_port == want->tunnel_port &&
+		 have->tunnel_flags == want->tunnel_flags);
 
 	return forward && tunnel && have->weight == want->weight &&
 	       have->upper_threshold == want->upper_threshold &&
@@ -60,7 +62,7 @@ static const struct ipvs_server *find_server_with_hint(const struct ipvs_service
 	for (size_t i = 0; i < ARRAY_SIZE(candidates); i++)
 		if (candidates[i] < service->server_count &&
 		    service->servers[candidates[i]].port == server->port &&
-		    inet_same(&service->servers[candidates[i]].address, &server->address)) {
+		    inet_same_address(&service->servers[candidates[i]].address, &server->address)) {
 			*at = candidates[i];
 			return &service->servers[candidates[i]];
 		}
@@ -91,7 +93,7 @@ static void diff_servers(const struct ipvs_service *have, const struct ipvs_serv
 			add_change(changes, IPVS_CMD_DEL_DEST, have, &have->servers[i]);
 }
 
-int ipvs_difference(const struct ipvs_table *have, const struct ipvs_table *want,
+int ipvs_table_diff(const struct ipvs_table *have, const struct ipvs_table *want,
 		    const struct ipvs_table *owned, struct ipvs_changes *ret_changes)
 {
 	*ret_changes = IPVS_CHANGES_INIT;

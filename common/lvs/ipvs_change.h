@@ -9,7 +9,7 @@
 
 struct ipvs_change {
 	int command; /* IPVS_CMD_NEW_SERVICE ... IPVS_CMD_DEL_DEST */
-	/* points into one of the tables passed to ipvs_difference() */
+	/* points into one of the tables passed to ipvs_table_diff() */
 	const struct ipvs_service *service;
 	const struct ipvs_server *server; /* also borrowed; NULL for a change of the service */
 	int error;			  /* the kernel's answer: 0 or -errno */
@@ -28,7 +28,7 @@ struct ipvs_changes {
  * removals. A service missing from `want` is removed only if it is in `owned`, which may be NULL.
  * The changes point into both tables. Returns 0 or -ENOMEM.
  */
-int ipvs_difference(const struct ipvs_table *have, const struct ipvs_table *want,
+int ipvs_table_diff(const struct ipvs_table *have, const struct ipvs_table *want,
 		    const struct ipvs_table *owned, struct ipvs_changes *ret_changes);
 
 void ipvs_changes_release(struct ipvs_changes *changes);

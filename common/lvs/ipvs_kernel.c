@@ -23,7 +23,7 @@ static struct nlmsghdr *begin_request(struct ipvs *ipvs, uint8_t command)
 
 	header->cmd = command;
 	header->version = IPVS_GENL_VERSION;
-	return netlink_request_msg(&ipvs->netlink);
+	return netlink_current_request(&ipvs->netlink);
 }
 
 int ipvs_open(struct ipvs *ipvs, const struct deadline *deadline, struct fault *fault)
@@ -93,7 +93,7 @@ static int ipvs_dump_servers(struct ipvs *ipvs, struct ipvs_service *service, st
 	char text[IPVS_KEY_TEXT_MAX];
 	int r;
 
-	ipvs_put_key(begin_request(ipvs, IPVS_CMD_GET_DEST), &service->key);
+	ipvs_put_service_key(begin_request(ipvs, IPVS_CMD_GET_DEST), &service->key);
 	r = netlink_dump(&ipvs->netlink, &sink, fault);
 	if (r)
 		fault_prefix(fault, "cannot list the real servers of %s: ",
@@ -133,7 +133,7 @@ static int batch_add_change(struct netlink_batch *batch, int family,
 	header->cmd = (uint8_t)change->command;
 	header->version = IPVS_GENL_VERSION;
 	if (change->server || change->command == IPVS_CMD_DEL_SERVICE)
-		ipvs_put_key(message, &change->service->key);
+		ipvs_put_service_key(message, &change->service->key);
 	else
 		ipvs_put_service(message, change->service);
 	if (change->server)
@@ -141,8 +141,8 @@ static int batch_add_change(struct netlink_batch *batch, int family,
 	return 0;
 }
 
-static int change_send(struct ipvs *ipvs, struct ipvs_change *changes, size_t count,
-		       struct fault *fault)
+static int send_change_batch(struct ipvs *ipvs, struct ipvs_change *changes, size_t count,
+			     struct fault *fault)
 {
 	AUTO_NETLINK_BATCH struct netlink_batch batch = NETLINK_BATCH_INIT(&ipvs->netlink);
 	int errors[NETLINK_BATCH_MAX];
@@ -190,7 +190,7 @@ static int explain_change_error(const struct ipvs_change *change, struct fault *
  * Handles a change that failed because another program changed the table first: sends the command
  * that now has the intended effect, or accepts that the entry is already gone.
  */
-static int change_retry(struct ipvs *ipvs, struct ipvs_change *change, struct fault *fault)
+static int resolve_change_race(struct ipvs *ipvs, struct ipvs_change *change, struct fault *fault)
 {
 	static const struct {
 		int command, error, retry_command;
@@ -205,7 +205,7 @@ static int change_retry(struct ipvs *ipvs, struct ipvs_change *change, struct fa
 		if (change->command == races[i].command && change->error == races[i].error) {
 			change->command = races[i].retry_command;
 			change->error = 0;
-			return change_send(ipvs, change, 1, fault);
+			return send_change_batch(ipvs, change, 1, fault);
 		}
 	if ((change->command == IPVS_CMD_DEL_SERVICE || change->command == IPVS_CMD_DEL_DEST) &&
 	    (change->error == -ESRCH || change->error == -ENOENT))
@@ -213,18 +213,18 @@ static int change_retry(struct ipvs *ipvs, struct ipvs_change *change, struct fa
 	return 0;
 }
 
-int ipvs_apply(struct ipvs *ipvs, struct ipvs_changes *changes, struct fault *fault)
+int ipvs_apply_changes(struct ipvs *ipvs, struct ipvs_changes *changes, struct fault *fault)
 {
 	int first = 0;
 
 	for (size_t done = 0; done < changes->count; done += NETLINK_BATCH_MAX) {
 		struct ipvs_change *items = &changes->items[done];
 		const size_t count = MIN(changes->count - done, NETLINK_BATCH_MAX);
-		int r = change_send(ipvs, items, count, fault);
+		int r = send_change_batch(ipvs, items, count, fault);
 
 		for (size_t i = 0; !r && i < count; i++) {
 			if (items[i].error)
-				r = change_retry(ipvs, &items[i], fault);
+				r = resolve_change_race(ipvs, &items[i], fault);
 			if (items[i].error && !first)
 				first = explain_change_error(&items[i], fault);
 		}
@@ -238,7 +238,7 @@ int ipvs_apply(struct ipvs *ipvs, struct ipvs_changes *changes, struct fault *fa
 
 static int on_sync_daemon(const struct nlmsghdr *message, void *data)
 {
-	struct ipvs_sync sync, *wanted = data;
+	struct ipvs_sync_daemon sync, *wanted = data;
 	const int r = ipvs_read_sync(message, &sync);
 
 	if (!r && sync.role == wanted->role)
@@ -248,19 +248,19 @@ static int on_sync_daemon(const struct nlmsghdr *message, void *data)
 
 static void on_sync_dump_restart(void *data)
 {
-	struct ipvs_sync *sync = data;
+	struct ipvs_sync_daemon *sync = data;
 
-	*sync = (struct ipvs_sync){.role = sync->role};
+	*sync = (struct ipvs_sync_daemon){.role = sync->role};
 }
 
-int ipvs_sync_get(struct ipvs *ipvs, enum ipvs_sync_role role, struct ipvs_sync *ret_sync,
-		  struct fault *fault)
+int ipvs_sync_read_settings(struct ipvs *ipvs, enum ipvs_sync_role role,
+			    struct ipvs_sync_daemon *ret_sync, struct fault *fault)
 {
 	const struct netlink_reply_handler sink = {
 		.on_message = on_sync_daemon, .on_restart = on_sync_dump_restart, .data = ret_sync};
 	int r;
 
-	*ret_sync = (struct ipvs_sync){.role = role};
+	*ret_sync = (struct ipvs_sync_daemon){.role = role};
 	begin_request(ipvs, IPVS_CMD_GET_DAEMON);
 	r = netlink_dump(&ipvs->netlink, &sink, fault);
 	if (r)
@@ -268,9 +268,9 @@ int ipvs_sync_get(struct ipvs *ipvs, enum ipvs_sync_role role, struct ipvs_sync 
 	return r;
 }
 
-static struct ipvs_sync ipvs_sync_with_defaults(const struct ipvs_sync *sync)
+static struct ipvs_sync_daemon ipvs_sync_with_defaults(const struct ipvs_sync_daemon *sync)
 {
-	struct ipvs_sync full = *sync;
+	struct ipvs_sync_daemon full = *sync;
 
 	if (!full.mcast_group.family)
 		(void)inet_parse(SYNC_MULTICAST_GROUP, &full.mcast_group);
@@ -279,18 +279,20 @@ static struct ipvs_sync ipvs_sync_with_defaults(const struct ipvs_sync *sync)
 	return full;
 }
 
-bool ipvs_sync_same_settings(const struct ipvs_sync *a, const struct ipvs_sync *b)
+bool ipvs_sync_same_settings(const struct ipvs_sync_daemon *a, const struct ipvs_sync_daemon *b)
 {
-	const struct ipvs_sync one = ipvs_sync_with_defaults(a), two = ipvs_sync_with_defaults(b);
+	const struct ipvs_sync_daemon one = ipvs_sync_with_defaults(a),
+				      two = ipvs_sync_with_defaults(b);
 
 	return !strcmp(one.interface, two.interface) && one.id == two.id &&
 	       one.max_packet_size == two.max_packet_size && one.port == two.port &&
-	       one.ttl == two.ttl && inet_same(&one.mcast_group, &two.mcast_group);
+	       one.ttl == two.ttl && inet_same_address(&one.mcast_group, &two.mcast_group);
 }
 
-bool ipvs_sync_matches(const struct ipvs_sync *running, const struct ipvs_sync *wanted)
+bool ipvs_sync_runs_as_wanted(const struct ipvs_sync_daemon *running,
+			      const struct ipvs_sync_daemon *wanted)
 {
-	struct ipvs_sync exact = *wanted;
+	struct ipvs_sync_daemon exact = *wanted;
 
 	if (!exact.max_packet_size)
 		exact.max_packet_size = running->max_packet_size;
@@ -302,7 +304,7 @@ const char *ipvs_sync_role_text(enum ipvs_sync_role role)
 	return role == IPVS_SYNC_MASTER ? "master" : "backup";
 }
 
-int ipvs_sync_start(struct ipvs *ipvs, const struct ipvs_sync *sync, struct fault *fault)
+int ipvs_sync_start(struct ipvs *ipvs, const struct ipvs_sync_daemon *sync, struct fault *fault)
 {
 	int r = ipvs_sync_stop(ipvs, sync->role, fault);
 
@@ -326,7 +328,7 @@ int ipvs_sync_start(struct ipvs *ipvs, const struct ipvs_sync *sync, struct faul
 int ipvs_sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fault)
 {
 	static const int absent[] = {ESRCH, 0};
-	const struct ipvs_sync sync = {.role = role};
+	const struct ipvs_sync_daemon sync = {.role = role};
 	int r;
 
 	ipvs_put_sync(begin_request(ipvs, IPVS_CMD_DEL_DAEMON), &sync);
@@ -354,9 +356,9 @@ int ipvs_set_timeouts(struct ipvs *ipvs, const struct ipvs_timeouts *timeouts, s
 	struct nlmsghdr *message = begin_request(ipvs, IPVS_CMD_SET_CONFIG);
 	int r;
 
-	NETLINK_PUT(message, IPVS_CMD_ATTR_TIMEOUT_TCP, uint32_t, timeouts->tcp);
-	NETLINK_PUT(message, IPVS_CMD_ATTR_TIMEOUT_TCP_FIN, uint32_t, timeouts->fin);
-	NETLINK_PUT(message, IPVS_CMD_ATTR_TIMEOUT_UDP, uint32_t, timeouts->udp);
+	NETLINK_PUT(message, IPVS_CMD_ATTR_TIMEOUT_TCP, uint32_t, timeouts->tcp_s);
+	NETLINK_PUT(message, IPVS_CMD_ATTR_TIMEOUT_TCP_FIN, uint32_t, timeouts->tcp_fin_s);
+	NETLINK_PUT(message, IPVS_CMD_ATTR_TIMEOUT_UDP, uint32_t, timeouts->udp_s);
 	r = netlink_request(&ipvs->netlink, fault);
 	if (r)
 		fault_prefix(fault, "cannot set the IPVS timeouts: ");

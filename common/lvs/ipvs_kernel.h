@@ -31,24 +31,25 @@ int ipvs_dump(struct ipvs *ipvs, struct fault *fault, struct ipvs_table *ret_tab
  * other programs: adding an existing entry updates it, and removing a missing one succeeds. All
  * changes are attempted. Returns 0, or the first error with the fault set.
  */
-int ipvs_apply(struct ipvs *ipvs, struct ipvs_changes *changes, struct fault *fault);
+int ipvs_apply_changes(struct ipvs *ipvs, struct ipvs_changes *changes, struct fault *fault);
 
 /* Reads the settings of the sync daemon of that role. Its interface is empty if none runs. */
-int ipvs_sync_get(struct ipvs *ipvs, enum ipvs_sync_role role, struct ipvs_sync *ret_sync,
-		  struct fault *fault);
+int ipvs_sync_read_settings(struct ipvs *ipvs, enum ipvs_sync_role role,
+			    struct ipvs_sync_daemon *ret_sync, struct fault *fault);
 
 /* Starting replaces any sync daemon of the same role. Stopping succeeds if none runs. */
-int ipvs_sync_start(struct ipvs *ipvs, const struct ipvs_sync *sync, struct fault *fault);
+int ipvs_sync_start(struct ipvs *ipvs, const struct ipvs_sync_daemon *sync, struct fault *fault);
 int ipvs_sync_stop(struct ipvs *ipvs, enum ipvs_sync_role role, struct fault *fault);
 
 /* Returns "master" or "backup". */
 const char *ipvs_sync_role_text(enum ipvs_sync_role role);
 
 /* In `wanted`, 0 stands for the kernel's default. */
-bool ipvs_sync_matches(const struct ipvs_sync *running, const struct ipvs_sync *wanted);
+bool ipvs_sync_runs_as_wanted(const struct ipvs_sync_daemon *running,
+			      const struct ipvs_sync_daemon *wanted);
 
 /* Returns whether two requested daemons have the same settings, whatever their roles. */
-bool ipvs_sync_same_settings(const struct ipvs_sync *a, const struct ipvs_sync *b);
+bool ipvs_sync_same_settings(const struct ipvs_sync_daemon *a, const struct ipvs_sync_daemon *b);
 
 int ipvs_get_timeouts(struct ipvs *ipvs, struct ipvs_timeouts *ret_timeouts, struct fault *fault);
 int ipvs_set_timeouts(struct ipvs *ipvs, const struct ipvs_timeouts *timeouts, struct fault *fault);

@@ -17,7 +17,7 @@ static void put_inet(struct nlmsghdr *message, uint16_t type, const struct inet 
 	netlink_put(message, type, sizeof(inet->bytes), inet->bytes);
 }
 
-static void put_key(struct nlmsghdr *message, const struct ipvs_key *key)
+static void put_service_key_attrs(struct nlmsghdr *message, const struct ipvs_key *key)
 {
 	NETLINK_PUT(message, IPVS_SVC_ATTR_AF, uint16_t, key->family);
 	if (key->fwmark) {
@@ -29,23 +29,23 @@ static void put_key(struct nlmsghdr *message, const struct ipvs_key *key)
 	NETLINK_PUT(message, IPVS_SVC_ATTR_PORT, uint16_t, htons(key->port));
 }
 
-void ipvs_put_key(struct nlmsghdr *message, const struct ipvs_key *key)
+void ipvs_put_service_key(struct nlmsghdr *message, const struct ipvs_key *key)
 {
 	struct nlattr *nest = netlink_nest_begin(message, IPVS_CMD_ATTR_SERVICE);
 
-	put_key(message, key);
+	put_service_key_attrs(message, key);
 	netlink_nest_end(message, nest);
 }
 
 void ipvs_put_service(struct nlmsghdr *message, const struct ipvs_service *service)
 {
 	struct nlattr *nest = netlink_nest_begin(message, IPVS_CMD_ATTR_SERVICE);
-	const struct ip_vs_flags flags = {.flags = service->flags, .mask = IPVS_SERVICE_FLAGS_MASK};
+	const struct ip_vs_flags flags = {.flags = service->flags, .mask = IPVS_CONFIGURABLE_FLAGS};
 	const uint32_t netmask = service->key.family == AF_INET6 ?
 					 128 - service->client_host_mask :
 					 htonl(~service->client_host_mask);
 
-	put_key(message, &service->key);
+	put_service_key_attrs(message, &service->key);
 	netlink_put_string(message, IPVS_SVC_ATTR_SCHED_NAME, service->scheduler);
 	if (service->persistence_engine[0])
 		netlink_put_string(message, IPVS_SVC_ATTR_PE_NAME, service->persistence_engine);
@@ -63,13 +63,13 @@ void ipvs_put_server(struct nlmsghdr *message, const struct ipvs_server *server,
 	NETLINK_PUT(message, IPVS_DEST_ATTR_PORT, uint16_t, htons(server->port));
 	NETLINK_PUT(message, IPVS_DEST_ATTR_ADDR_FAMILY, uint16_t, server->address.family);
 	if (with_settings) {
-		NETLINK_PUT(message, IPVS_DEST_ATTR_FWD_METHOD, uint32_t, server->forward);
+		NETLINK_PUT(message, IPVS_DEST_ATTR_FWD_METHOD, uint32_t, server->forward_method);
 		NETLINK_PUT(message, IPVS_DEST_ATTR_WEIGHT, uint32_t, server->weight);
 		NETLINK_PUT(message, IPVS_DEST_ATTR_U_THRESH, uint32_t, server->upper_threshold);
 		NETLINK_PUT(message, IPVS_DEST_ATTR_L_THRESH, uint32_t, server->lower_threshold);
 	}
 	/* The kernel treats omitted attributes as zero. */
-	if (with_settings && server->forward == IPVS_TUNNEL) {
+	if (with_settings && server->forward_method == IPVS_TUNNEL) {
 		NETLINK_PUT(message, IPVS_DEST_ATTR_TUN_TYPE, uint8_t, server->tunnel_type);
 		NETLINK_PUT(message, IPVS_DEST_ATTR_TUN_PORT, uint16_t, htons(server->tunnel_port));
 		NETLINK_PUT(message, IPVS_DEST_ATTR_TUN_FLAGS, uint16_t, server->tunnel_flags);
@@ -77,7 +77,7 @@ void ipvs_put_server(struct nlmsghdr *message, const struct ipvs_server *server,
 	netlink_nest_end(message, nest);
 }
 
-void ipvs_put_sync(struct nlmsghdr *message, const struct ipvs_sync *sync)
+void ipvs_put_sync(struct nlmsghdr *message, const struct ipvs_sync_daemon *sync)
 {
 	struct nlattr *nest = netlink_nest_begin(message, IPVS_CMD_ATTR_DAEMON);
 
@@ -148,7 +148,7 @@ static int read_nested(const struct nlmsghdr *message, unsigned int type,
 static int read_inet(const struct nlattr *attr, int family, struct inet *ret_inet)
 {
 	if ((family != AF_INET && family != AF_INET6) || !attr ||
-	    NLATTR_SIZE(attr) < inet_size(family))
+	    NLATTR_SIZE(attr) < inet_address_size(family))
 		return -EBADMSG;
 	*ret_inet = inet_from_bytes(family, NLATTR_DATA(attr));
 	return 0;
@@ -173,14 +173,14 @@ static int read_statistics(const struct nlattr *attr, struct ipvs_stats *ret_sta
 		.connections = read_u64(table[IPVS_STATS_ATTR_CONNS]),
 		.bytes_in = read_u64(table[IPVS_STATS_ATTR_INBYTES]),
 		.bytes_out = read_u64(table[IPVS_STATS_ATTR_OUTBYTES]),
-		.connections_rate = read_u64(table[IPVS_STATS_ATTR_CPS]),
-		.bytes_in_rate = read_u64(table[IPVS_STATS_ATTR_INBPS]),
-		.bytes_out_rate = read_u64(table[IPVS_STATS_ATTR_OUTBPS]),
+		.connections_per_s = read_u64(table[IPVS_STATS_ATTR_CPS]),
+		.bytes_in_per_s = read_u64(table[IPVS_STATS_ATTR_INBPS]),
+		.bytes_out_per_s = read_u64(table[IPVS_STATS_ATTR_OUTBPS]),
 	};
 	return 0;
 }
 
-static int read_key(const struct nlattr *const *table, struct ipvs_key *ret_key)
+static int read_service_key(const struct nlattr *const *table, struct ipvs_key *ret_key)
 {
 	struct ipvs_key key = {
 		.family = NLATTR_GET(table[IPVS_SVC_ATTR_AF], uint16_t),
@@ -206,13 +206,13 @@ int ipvs_read_service(const struct nlmsghdr *message, struct ipvs_service *ret_s
 
 	if (read_nested(message, IPVS_CMD_ATTR_SERVICE, service_attr_sizes, IPVS_SVC_ATTR_MAX,
 			table) ||
-	    read_key(table, &service.key))
+	    read_service_key(table, &service.key))
 		return -EBADMSG;
 	nlattr_string(table[IPVS_SVC_ATTR_SCHED_NAME], sizeof(service.scheduler),
 		      service.scheduler);
 	nlattr_string(table[IPVS_SVC_ATTR_PE_NAME], sizeof(service.persistence_engine),
 		      service.persistence_engine);
-	service.flags = NLATTR_GET(table[IPVS_SVC_ATTR_FLAGS], uint32_t) & IPVS_SERVICE_FLAGS_MASK;
+	service.flags = NLATTR_GET(table[IPVS_SVC_ATTR_FLAGS], uint32_t) & IPVS_CONFIGURABLE_FLAGS;
 	service.persistence_s = nlattr_u32(table[IPVS_SVC_ATTR_TIMEOUT], 0);
 	/* The kernel uses one attribute for an IPv4 netmask and for an IPv6 prefix length. */
 	mask = nlattr_u32(table[IPVS_SVC_ATTR_NETMASK],
@@ -237,7 +237,8 @@ int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_ser
 	    !table[IPVS_DEST_ATTR_PORT])
 		return -EBADMSG;
 	server.port = ntohs(NLATTR_GET(table[IPVS_DEST_ATTR_PORT], uint16_t));
-	server.forward = nlattr_u32(table[IPVS_DEST_ATTR_FWD_METHOD], 0) & IP_VS_CONN_F_FWD_MASK;
+	server.forward_method = nlattr_u32(table[IPVS_DEST_ATTR_FWD_METHOD], 0) &
+				IP_VS_CONN_F_FWD_MASK;
 	server.weight = (int)nlattr_u32(table[IPVS_DEST_ATTR_WEIGHT], 0);
 	server.upper_threshold = nlattr_u32(table[IPVS_DEST_ATTR_U_THRESH], 0);
 	server.lower_threshold = nlattr_u32(table[IPVS_DEST_ATTR_L_THRESH], 0);
@@ -250,10 +251,10 @@ int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_ser
 	return read_statistics(table[IPVS_DEST_ATTR_STATS64], &ret_server->stats);
 }
 
-int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync *ret_sync)
+int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync_daemon *ret_sync)
 {
 	const struct nlattr *table[IPVS_DAEMON_ATTR_MAX + 1];
-	struct ipvs_sync sync = {.id = 0};
+	struct ipvs_sync_daemon sync = {.id = 0};
 
 	if (read_nested(message, IPVS_CMD_ATTR_DAEMON, daemon_attr_sizes, IPVS_DAEMON_ATTR_MAX,
 			table))
@@ -284,9 +285,9 @@ int ipvs_read_timeouts(const struct nlmsghdr *message, void *ret_timeouts)
 
 	if (!r)
 		*(struct ipvs_timeouts *)ret_timeouts = (struct ipvs_timeouts){
-			.tcp = nlattr_u32(top[IPVS_CMD_ATTR_TIMEOUT_TCP], 0),
-			.fin = nlattr_u32(top[IPVS_CMD_ATTR_TIMEOUT_TCP_FIN], 0),
-			.udp = nlattr_u32(top[IPVS_CMD_ATTR_TIMEOUT_UDP], 0),
+			.tcp_s = nlattr_u32(top[IPVS_CMD_ATTR_TIMEOUT_TCP], 0),
+			.tcp_fin_s = nlattr_u32(top[IPVS_CMD_ATTR_TIMEOUT_TCP_FIN], 0),
+			.udp_s = nlattr_u32(top[IPVS_CMD_ATTR_TIMEOUT_UDP], 0),
 		};
 	return r;
 }

@@ -13,12 +13,12 @@ struct nlmsghdr;
 
 #define IPVS_ATTRIBUTES_SIZE_MAX 512
 
-void ipvs_put_key(struct nlmsghdr *message, const struct ipvs_key *key);
+void ipvs_put_service_key(struct nlmsghdr *message, const struct ipvs_key *key);
 void ipvs_put_service(struct nlmsghdr *message, const struct ipvs_service *service);
 
 void ipvs_put_server(struct nlmsghdr *message, const struct ipvs_server *server,
 		     bool with_settings);
-void ipvs_put_sync(struct nlmsghdr *message, const struct ipvs_sync *sync);
+void ipvs_put_sync(struct nlmsghdr *message, const struct ipvs_sync_daemon *sync);
 
 /*
  * Parses IPVS netlink replies, one message per call. The input is not trusted.
@@ -31,7 +31,7 @@ int ipvs_read_service(const struct nlmsghdr *message, struct ipvs_service *ret_s
 
 /* `family` is the service's, and is used if the kernel does not report the server's own. */
 int ipvs_read_server(const struct nlmsghdr *message, int family, struct ipvs_server *ret_server);
-int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync *ret_sync);
+int ipvs_read_sync(const struct nlmsghdr *message, struct ipvs_sync_daemon *ret_sync);
 /* Reply handlers that fill a struct ipvs_timeouts, and an int with the id from CTRL_CMD_GETFAMILY. */
 int ipvs_read_timeouts(const struct nlmsghdr *message, void *ret_timeouts);
 int ipvs_read_genl_family(const struct nlmsghdr *message, void *ret_family);

@@ -18,7 +18,7 @@
  * A service line stores the persistence mask as a prefix length. A non-contiguous mask cannot be
  * written that way, so it is appended in this named field.
  */
-#define HOST_MASK_KEY " host_mask="
+#define HOST_MASK_FIELD_PREFIX " host_mask="
 
 int ipvs_persistence_prefix_length(const struct ipvs_service *service)
 {
@@ -27,7 +27,7 @@ int ipvs_persistence_prefix_length(const struct ipvs_service *service)
 	return 32 - __builtin_popcount(service->client_host_mask);
 }
 
-uint32_t ipvs_host_mask(int family, int bits)
+uint32_t ipvs_host_mask_from_prefix(int family, int bits)
 {
 	if (family == AF_INET6)
 		return 128U - (unsigned)bits;
@@ -45,19 +45,20 @@ void ipvs_table_print(const struct ipvs_table *table, struct buf *text)
 
 		buf_addf(text, "service %d %" PRIu32 " %d %s %u %s %s %" PRIx32 " %" PRIu32 " %d",
 			 k->family == AF_INET6 ? 6 : 4, k->fwmark, k->protocol,
-			 k->fwmark ? "-" : inet_host_text(&k->address, address), k->port,
+			 k->fwmark ? "-" : inet_text_no_prefix(&k->address, address), k->port,
 			 s->scheduler, s->persistence_engine[0] ? s->persistence_engine : "-",
 			 s->flags, s->persistence_s, bits);
-		if (s->client_host_mask != ipvs_host_mask(k->family, bits))
-			buf_addf(text, HOST_MASK_KEY "%08" PRIx32, s->client_host_mask);
+		if (s->client_host_mask != ipvs_host_mask_from_prefix(k->family, bits))
+			buf_addf(text, HOST_MASK_FIELD_PREFIX "%08" PRIx32, s->client_host_mask);
 		buf_adds(text, "\n");
 		for (size_t n = 0; n < s->server_count; n++) {
 			const struct ipvs_server *d = &s->servers[n];
 
 			buf_addf(text, "server %s %u %d %d %" PRIu32 " %" PRIu32 " %u %u %u\n",
-				 inet_host_text(&d->address, address), d->port, d->forward,
-				 d->weight, d->upper_threshold, d->lower_threshold, d->tunnel_type,
-				 d->tunnel_port, d->tunnel_flags);
+				 inet_text_no_prefix(&d->address, address), d->port,
+				 d->forward_method, d->weight, d->upper_threshold,
+				 d->lower_threshold, d->tunnel_type, d->tunnel_port,
+				 d->tunnel_flags);
 		}
 	}
 }
@@ -83,12 +84,12 @@ static int parse_service(const char *line, struct ipvs_table *table)
 	    !has_only_named_fields(line + end) || (family != 4 && family != 6))
 		return -EINVAL;
 	s.key.family = family == 6 ? AF_INET6 : AF_INET;
-	if (bits < 0 || bits > inet_bits(s.key.family) ||
-	    s.flags & ~(uint32_t)IPVS_SERVICE_FLAGS_MASK)
+	if (bits < 0 || bits > inet_address_bits(s.key.family) ||
+	    s.flags & ~(uint32_t)IPVS_CONFIGURABLE_FLAGS)
 		return -EINVAL;
-	s.client_host_mask = ipvs_host_mask(s.key.family, bits);
-	mask = family == 4 ? strstr(line + end, HOST_MASK_KEY) : NULL;
-	if (mask && sscanf(mask, HOST_MASK_KEY "%8" SCNx32, &s.client_host_mask) != 1)
+	s.client_host_mask = ipvs_host_mask_from_prefix(s.key.family, bits);
+	mask = family == 4 ? strstr(line + end, HOST_MASK_FIELD_PREFIX) : NULL;
+	if (mask && sscanf(mask, HOST_MASK_FIELD_PREFIX "%8" SCNx32, &s.client_host_mask) != 1)
 		return -EINVAL;
 	if (!s.key.fwmark && (!ipvs_parse_address(address, strlen(address), &s.key.address) ||
 			      s.key.address.family != s.key.family))
@@ -112,7 +113,7 @@ static int parse_server(const char *line, struct ipvs_table *table)
 	    !has_only_named_fields(line + end) || !table->count || forward < IPVS_MASQ ||
 	    forward > IPVS_DIRECT || !ipvs_parse_address(address, strlen(address), &d.address))
 		return -EINVAL;
-	d.forward = (enum ipvs_forward)forward;
+	d.forward_method = (enum ipvs_forward_method)forward;
 	return ipvs_service_add_server(&table->services[table->count - 1], &d) ? 0 : -ENOMEM;
 }
 

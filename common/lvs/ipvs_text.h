@@ -15,7 +15,7 @@ void ipvs_table_print(const struct ipvs_table *table, struct buf *text);
 int ipvs_persistence_prefix_length(const struct ipvs_service *service);
 
 /* Returns the client_host_mask that corresponds to that prefix length. */
-uint32_t ipvs_host_mask(int family, int bits);
+uint32_t ipvs_host_mask_from_prefix(int family, int bits);
 
 /*
  * Parses the output of ipvs_table_print(). The caller releases the table. Returns 0, -EINVAL or -ENOMEM.

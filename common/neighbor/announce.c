@@ -31,7 +31,7 @@ int announce_build_packet(const struct link *link, const struct inet *address,
 		.type = ND_NEIGHBOR_ADVERT,
 		.flags = to_routers ? 0 : ND_NA_FLAG_OVERRIDE,
 		.source = address,
-		.to = &group,
+		.destination = &group,
 		.target = address,
 	};
 
@@ -58,7 +58,7 @@ static int announce_flush(struct packet_batch *batch, struct fault *fault)
 		return 0;
 	return fault_set(fault, error == -ETIMEDOUT ? FAULT_TIMEOUT : FAULT_GENERIC, error,
 			 "%s: cannot announce %s: %s", failed->link->name,
-			 inet_host_text(failed->target_ip, text), strerror(-error));
+			 inet_text_no_prefix(failed->target_ip, text), strerror(-error));
 }
 
 /* Adds an announcement to the batch, unless the type is for the other address family. */
@@ -78,7 +78,7 @@ int announce_send(int fd, const struct link *link, const struct inet *addresses,
 	/* Without the Router flag, hosts would stop using this node as a router (RFC 4861, 7.2.5). */
 	enum announce_type advert = link->ipv6_forwarding ? ANNOUNCE_NA_AS_ROUTER : ANNOUNCE_NA;
 
-	if (!packet_link_uses_arp(link))
+	if (!link_uses_arp_or_ndp(link))
 		return ANNOUNCE_SKIPPED;
 	/* Send all requests before any reply, which halves the delay for the last address. */
 	for (size_t i = 0; i < count; i++)
@@ -95,7 +95,7 @@ int announce_send_to_routers(int fd, const struct link *link, const struct inet 
 {
 	struct packet_batch batch = {.fd = fd, .deadline = deadline};
 
-	if (!packet_link_uses_arp(link))
+	if (!link_uses_arp_or_ndp(link))
 		return ANNOUNCE_SKIPPED;
 	for (size_t i = 0; i < count; i++)
 		if (!inet_is_link_local(&addresses[i]))

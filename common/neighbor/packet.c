@@ -18,7 +18,7 @@
 /* Milliseconds to wait when an interface's queue is full. No event signals that it has drained. */
 #define TX_QUEUE_RETRY_MS 1
 
-bool packet_link_uses_arp(const struct link *link)
+bool link_uses_arp_or_ndp(const struct link *link)
 {
 	return link->mac_length && !(link->flags & (IFF_LOOPBACK | IFF_NOARP));
 }
@@ -64,8 +64,8 @@ uint16_t packet_checksum_payload(const struct inet *source, const struct inet *d
 	/* The pseudo-header contains both addresses, the payload's length and the protocol. */
 	uint32_t sum = (uint32_t)length + protocol;
 
-	sum = packet_checksum_add(sum, source->bytes, inet_size(source->family));
-	sum = packet_checksum_add(sum, destination->bytes, inet_size(destination->family));
+	sum = packet_checksum_add(sum, source->bytes, inet_address_size(source->family));
+	sum = packet_checksum_add(sum, destination->bytes, inet_address_size(destination->family));
 	sum = packet_checksum_add(sum, payload, length);
 	while (sum >> 16)
 		sum = (sum & 0xffff) + (sum >> 16);
@@ -103,10 +103,10 @@ void packet_build_ndp(const struct link *link, const struct ndp_message *neighbo
 	struct packet packet = {
 		.link = link, .target_ip = neighbor->target, .ethertype = ETH_P_IPV6};
 
-	packet_multicast_mac(link, neighbor->to, packet.destination_mac);
+	packet_multicast_mac(link, neighbor->destination, packet.destination_mac);
 	packet_append(&packet, &ip, sizeof(ip));
 	packet_append(&packet, neighbor->source ? neighbor->source->bytes : NULL, 16);
-	packet_append(&packet, neighbor->to->bytes, 16);
+	packet_append(&packet, neighbor->destination->bytes, 16);
 	packet_append(&packet, &icmp, sizeof(icmp));
 	packet_append(&packet, neighbor->target->bytes, 16);
 	if (neighbor->source) {
@@ -120,7 +120,7 @@ void packet_build_ndp(const struct link *link, const struct ndp_message *neighbo
 	*ret_packet = packet;
 }
 
-struct inet packet_solicited_node(const struct inet *address)
+struct inet packet_solicited_node_group(const struct inet *address)
 {
 	unsigned char bytes[16] = {0xff, 0x02, [11] = 0x01, [12] = 0xff};
 
@@ -180,7 +180,7 @@ int packet_batch_flush(struct packet_batch *batch)
 		else if (deadline_passed(batch->deadline))
 			batch->error = -ETIMEDOUT;
 		else if (error == EAGAIN)
-			(void)poll(&writable, 1, deadline_left(batch->deadline));
+			(void)poll(&writable, 1, deadline_left_ms(batch->deadline));
 		else if (error == ENOBUFS)
 			(void)poll(NULL, 0, TX_QUEUE_RETRY_MS);
 	}

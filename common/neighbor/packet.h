@@ -29,7 +29,7 @@ struct packet {
 	unsigned char destination_mac[LINK_ADDRESS_MAX];
 };
 
-bool packet_link_uses_arp(const struct link *link);
+bool link_uses_arp_or_ndp(const struct link *link);
 
 /*
  * Builds a broadcast ARPOP_REQUEST or ARPOP_REPLY from the interface's hardware address, which is also
@@ -42,7 +42,7 @@ struct ndp_message {
 	unsigned char type;	   /* ND_NEIGHBOR_SOLICIT, ND_NEIGHBOR_ADVERT of netinet/icmp6.h */
 	uint32_t flags;		   /* ND_NA_FLAG_*, network order */
 	const struct inet *source; /* NULL: ::, and the hardware address is omitted too */
-	const struct inet *to;	   /* a multicast address */
+	const struct inet *destination; /* a multicast address */
 	const struct inet *target;
 };
 
@@ -53,7 +53,7 @@ void packet_build_ndp(const struct link *link, const struct ndp_message *neighbo
 /* The multicast groups ff02::1, ff02::2 and ff02::1:ffXX:XXXX (RFC 4291, section 2.7.1). */
 #define PACKET_ALL_NODES ((struct inet){AF_INET6, {0xff, 0x02, [15] = 1}, INET_NO_PREFIX})
 #define PACKET_ALL_ROUTERS ((struct inet){AF_INET6, {0xff, 0x02, [15] = 2}, INET_NO_PREFIX})
-struct inet packet_solicited_node(const struct inet *address);
+struct inet packet_solicited_node_group(const struct inet *address);
 
 /* Maps an IPv6 multicast group to its hardware address on this interface (RFC 2464, RFC 4391). */
 void packet_multicast_mac(const struct link *link, const struct inet *group,

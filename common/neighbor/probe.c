@@ -63,9 +63,11 @@ static int probe_open(struct conflict_probe *probe, struct fault *fault)
 void probe_build_packet(const struct link *link, const struct inet *address,
 			const struct inet *source, struct packet *ret_packet)
 {
-	const struct inet group = packet_solicited_node(address);
-	const struct ndp_message solicitation = {
-		.type = ND_NEIGHBOR_SOLICIT, .source = source, .to = &group, .target = address};
+	const struct inet group = packet_solicited_node_group(address);
+	const struct ndp_message solicitation = {.type = ND_NEIGHBOR_SOLICIT,
+						 .source = source,
+						 .destination = &group,
+						 .target = address};
 
 	if (address->family == AF_INET)
 		packet_build_arp(link, ARPOP_REQUEST, NULL, address, ret_packet);
@@ -86,7 +88,7 @@ static void probe_build_indexes(struct conflict_probe *probe)
 	for (size_t i = probe->count; i-- > 0;) {
 		const struct probe_target *target = &probe->targets[i];
 
-		probe->unanswered_count += packet_link_uses_arp(target->link);
+		probe->unanswered_count += link_uses_arp_or_ndp(target->link);
 		hash_index_add(&probe->by_address,
 			       probe_target_hash(target->link->index, target->address), i);
 	}
@@ -121,8 +123,8 @@ static int probe_bind(struct conflict_probe *probe)
 }
 
 /* Joins a multicast group, or all of them if it is NULL. */
-static int probe_add_membership(struct conflict_probe *probe, const struct link *link,
-				const struct inet *group)
+static int probe_join_multicast_group(struct conflict_probe *probe, const struct link *link,
+				      const struct inet *group)
 {
 	struct {
 		struct packet_mreq request;
@@ -145,7 +147,7 @@ static int probe_add_membership(struct conflict_probe *probe, const struct link 
 }
 
 /* Joins the addresses' solicited-node groups, to see other hosts' duplicate address detection. */
-static int probe_join_groups(struct conflict_probe *probe)
+static int probe_join_solicited_node_groups(struct conflict_probe *probe)
 {
 	const struct inet all_nodes = PACKET_ALL_NODES;
 	int previous = 0;
@@ -156,16 +158,16 @@ static int probe_join_groups(struct conflict_probe *probe)
 		groups += probe->targets[i].address->family == AF_INET6;
 	for (size_t i = 0; i < probe->count && !error; i++) {
 		const struct probe_target *target = &probe->targets[i];
-		const struct inet group = packet_solicited_node(target->address);
+		const struct inet group = packet_solicited_node_group(target->address);
 		const bool allmulti = groups > MULTICAST_GROUPS_MAX;
 
-		if (target->address->family != AF_INET6 || !packet_link_uses_arp(target->link))
+		if (target->address->family != AF_INET6 || !link_uses_arp_or_ndp(target->link))
 			continue;
 		if (target->link->index != previous)
-			error = probe_add_membership(probe, target->link,
-						     allmulti ? NULL : &all_nodes);
+			error = probe_join_multicast_group(probe, target->link,
+							   allmulti ? NULL : &all_nodes);
 		if (!error && !allmulti)
-			error = probe_add_membership(probe, target->link, &group);
+			error = probe_join_multicast_group(probe, target->link, &group);
 		previous = target->link->index;
 	}
 	return error;
@@ -179,7 +181,7 @@ static int probe_send(struct conflict_probe *probe, const struct deadline *deadl
 	for (size_t i = 0; i < probe->count; i++) {
 		const struct probe_target *target = &probe->targets[i];
 
-		if (target->first_claim.mac_length || !packet_link_uses_arp(target->link))
+		if (target->first_claim.mac_length || !link_uses_arp_or_ndp(target->link))
 			continue;
 		probe_build_packet(target->link, target->address, target->source, &packet);
 		packet_batch_add(&batch, &packet);
@@ -215,7 +217,7 @@ static void probe_record_claim(struct conflict_probe *probe, const struct link *
 		struct probe_target *target = &probe->targets[i];
 
 		if (target->link->index != link->index ||
-		    !inet_same(target->address, &claim->claimed_ip) ||
+		    !inet_same_address(target->address, &claim->claimed_ip) ||
 		    target->first_claim.mac_length)
 			continue;
 		target->first_claim = *claim;
@@ -265,12 +267,12 @@ static int probe_run_round(struct conflict_probe *probe, const struct deadline *
 
 	while (!error && !(error = probe_receive(probe)) && probe->unanswered_count &&
 	       !deadline_passed(end))
-		(void)deadline_poll(end, probe->fd, POLLIN);
+		(void)deadline_poll_fd(end, probe->fd, POLLIN);
 	return error;
 }
 
-int probe_add(struct conflict_probe *probe, const struct link *link, const struct inet *address,
-	      const struct inet *source, struct fault *fault)
+int probe_add_target(struct conflict_probe *probe, const struct link *link,
+		     const struct inet *address, const struct inet *source, struct fault *fault)
 {
 	if (!link)
 		return 0;
@@ -293,7 +295,7 @@ int probe_run(struct conflict_probe *probe, long long milliseconds, const struct
 		return PROBE_SKIPPED;
 	error = probe_bind(probe);
 	if (!error && !probe->already_assigned)
-		error = probe_join_groups(probe);
+		error = probe_join_solicited_node_groups(probe);
 	half = deadline_capped(deadline, milliseconds / 2);
 	end = deadline_capped(deadline, milliseconds);
 	if (!error)

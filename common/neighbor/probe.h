@@ -55,8 +55,8 @@ struct conflict_probe {
 #define PROBE_SKIPPED 1 /* all interfaces are loopback, NOARP or lack an address */
 
 /* Adds an address to the check, unless link is NULL. Returns 0, or -ENOMEM with the fault set. */
-int probe_add(struct conflict_probe *probe, const struct link *link, const struct inet *address,
-	      const struct inet *source, struct fault *fault);
+int probe_add_target(struct conflict_probe *probe, const struct link *link,
+		     const struct inet *address, const struct inet *source, struct fault *fault);
 
 /*
  * Probes all addresses concurrently, and repeats unanswered probes after half of the time. Listens

@@ -35,14 +35,14 @@ int addr_decode(const struct nlmsghdr *message, struct addr *ret_addr)
 	if (header->ifa_family != AF_INET && header->ifa_family != AF_INET6)
 		return -EBADMSG;
 	/* IFA_ADDRESS is the peer if it differs from IFA_LOCAL, and otherwise the local address. */
-	if (header->ifa_prefixlen > inet_bits(header->ifa_family) ||
+	if (header->ifa_prefixlen > inet_address_bits(header->ifa_family) ||
 	    nlattr_inet(table[IFA_LOCAL] ?: table[IFA_ADDRESS], header->ifa_family, &addr.inet) ||
 	    nlattr_inet(table[IFA_ADDRESS], header->ifa_family, &peer) ||
 	    nlattr_inet(table[IFA_BROADCAST], header->ifa_family, &addr.broadcast) ||
 	    !addr.inet.family)
 		return -EBADMSG;
 	addr.inet.prefix = peer.prefix = header->ifa_prefixlen;
-	if (peer.family && !inet_same(&addr.inet, &peer))
+	if (peer.family && !inet_same_address(&addr.inet, &peer))
 		addr.peer = peer;
 	addr.ifindex = (int)header->ifa_index;
 	addr.scope = header->ifa_scope;
@@ -66,7 +66,7 @@ static int addr_parse_dump_item(const struct nlmsghdr *message, const void *filt
 	/* A dump of all families also includes non-IP addresses, such as MCTP. */
 	if (NLMSG_PAYLOAD(message, 0) >= sizeof(*header) && header->ifa_family != AF_INET &&
 	    header->ifa_family != AF_INET6)
-		return NETLINK_SKIP;
+		return NETLINK_SKIP_ITEM;
 	return addr_decode(message, ret_item);
 }
 
@@ -99,8 +99,8 @@ void addr_list_build_index(struct addr_list *list)
 		hash_index_add(&list->by_address, inet_hash(&list->items[i].inet), i);
 }
 
-const struct addr *addr_next_match(const struct addr_list *list, const struct inet *inet, int index,
-				   const struct addr *previous)
+const struct addr *addr_list_find_next(const struct addr_list *list, const struct inet *inet,
+				       int index, const struct addr *previous)
 {
 	const struct hash_index *lookup = &list->by_address;
 	size_t i = previous ? hash_index_next(lookup, (size_t)(previous - list->items)) :
@@ -109,7 +109,7 @@ const struct addr *addr_next_match(const struct addr_list *list, const struct in
 	for (; i < list->count; i = hash_index_next(lookup, i)) {
 		const struct addr *addr = &list->items[i];
 
-		if (inet_same(&addr->inet, inet) && (!index || addr->ifindex == index))
+		if (inet_same_address(&addr->inet, inet) && (!index || addr->ifindex == index))
 			return addr;
 	}
 	return NULL;
@@ -138,7 +138,7 @@ static int addr_change(struct netlink *netlink, unsigned int type, unsigned int 
 	static const int exists[] = {EEXIST, 0}, absent[] = {EADDRNOTAVAIL, ENODEV, ENXIO, 0};
 	const bool add = type == RTM_NEWADDR;
 	struct ifaddrmsg *header = netlink_begin(netlink, type, flags, sizeof(*header));
-	struct nlmsghdr *message = netlink_request_msg(netlink);
+	struct nlmsghdr *message = netlink_current_request(netlink);
 	char link[LINK_NAME_MAX + 8], text[INET_TEXT_MAX];
 	int error, disabled = 0;
 
@@ -196,8 +196,8 @@ int addrlabel_change(struct netlink *netlink, const struct inet *network, uint32
 
 	header->ifal_family = AF_INET6;
 	header->ifal_prefixlen =
-		netlink_put_inet(netlink_request_msg(netlink), IFAL_ADDRESS, network);
-	NETLINK_PUT(netlink_request_msg(netlink), IFAL_LABEL, uint32_t, label);
+		netlink_put_inet(netlink_current_request(netlink), IFAL_ADDRESS, network);
+	NETLINK_PUT(netlink_current_request(netlink), IFAL_LABEL, uint32_t, label);
 	error = netlink_request_idempotent(netlink, add ? exists : absent,
 					   add ? ADDR_EXISTS : ADDR_ABSENT, fault);
 	if (error < 0)
@@ -225,14 +225,14 @@ int addrlabel_check_exists(struct netlink *netlink, const struct inet *address, 
 
 	/* The kernel replies with the longest matching entry. */
 	header->ifal_family = AF_INET6;
-	header->ifal_prefixlen = (unsigned char)inet_bits(AF_INET6);
-	netlink_put(netlink_request_msg(netlink), IFAL_ADDRESS, 16, address->bytes);
+	header->ifal_prefixlen = (unsigned char)inet_address_bits(AF_INET6);
+	netlink_put(netlink_current_request(netlink), IFAL_ADDRESS, 16, address->bytes);
 	error = netlink_query(netlink, &sink, fault);
 	if (error && error != -ESRCH) {
 		fault_prefix(fault, "cannot query the address labels: ");
 		return error;
 	}
-	return prefix == inet_bits(AF_INET6) ? 0 : ADDR_ABSENT;
+	return prefix == inet_address_bits(AF_INET6) ? 0 : ADDR_ABSENT;
 }
 
 int addr_watch_open(unsigned int groups, struct fault *fault)
@@ -242,7 +242,7 @@ int addr_watch_open(unsigned int groups, struct fault *fault)
 	AUTO_CLOSE int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
 
 	if (fd < 0 || bind(fd, (struct sockaddr *)&name, sizeof(name)) < 0)
-		return fault_errno(fault, -errno, "cannot subscribe to network changes");
+		return fault_set_errno(fault, -errno, "cannot subscribe to network changes");
 	return TAKE_FD(fd);
 }
 

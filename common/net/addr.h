@@ -59,15 +59,15 @@ enum addr_outcome {
 int addr_list(struct netlink *netlink, int family, struct fault *fault, struct addr_list *ret_list);
 void addr_list_release(struct addr_list *list);
 
-/* Builds a hash index that speeds up addr_next_match(). Worthwhile for many lookups. */
+/* Builds a hash index that speeds up addr_list_find_next(). Worthwhile for many lookups. */
 void addr_list_build_index(struct addr_list *list);
 
 /*
  * Iterates over the copies of an address, ignoring prefix lengths. `index` selects an interface, or
  * all if 0; `previous` is NULL for the first call. Returns the next copy, or NULL at the end.
  */
-const struct addr *addr_next_match(const struct addr_list *list, const struct inet *inet, int index,
-				   const struct addr *previous);
+const struct addr *addr_list_find_next(const struct addr_list *list, const struct inet *inet,
+				       int index, const struct addr *previous);
 
 /*
  * Adds an address with all attributes in addr. Returns 0, ADDR_EXISTS, or -errno with the kernel's

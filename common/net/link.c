@@ -64,9 +64,9 @@ static int link_read_vrf(const struct nlattr *info, struct link *link)
 	nlattr_string(nested[IFLA_INFO_KIND], sizeof(kind), kind);
 	nlattr_string(nested[IFLA_INFO_SLAVE_KIND], sizeof(master_kind), master_kind);
 	if (!strcmp(kind, "vrf"))
-		link->vrf = link->index;
+		link->vrf_index = link->index;
 	else if (!strcmp(master_kind, "vrf"))
-		link->vrf = link->master;
+		link->vrf_index = link->master_index;
 	return 0;
 }
 
@@ -87,7 +87,7 @@ int link_decode(const struct nlmsghdr *message, struct link *ret_link)
 	link.arphrd_type = header->ifi_type;
 	nlattr_string(table[IFLA_IFNAME], sizeof(link.name), link.name);
 	link.mtu = nlattr_u32(table[IFLA_MTU], 0);
-	link.master = (int)nlattr_u32(table[IFLA_MASTER], 0);
+	link.master_index = (int)nlattr_u32(table[IFLA_MASTER], 0);
 	link.parent_in_other_netns = table[IFLA_LINK_NETNSID];
 	if (!link.parent_in_other_netns)
 		link.parent_index = (int)nlattr_u32(table[IFLA_LINK], 0);
@@ -113,7 +113,8 @@ static void link_begin_request(struct netlink *netlink, int index)
 	struct ifinfomsg *header = netlink_begin(netlink, RTM_GETLINK, 0, sizeof(*header));
 
 	header->ifi_index = index;
-	NETLINK_PUT(netlink_request_msg(netlink), IFLA_EXT_MASK, uint32_t, RTEXT_FILTER_SKIP_STATS);
+	NETLINK_PUT(netlink_current_request(netlink), IFLA_EXT_MASK, uint32_t,
+		    RTEXT_FILTER_SKIP_STATS);
 }
 
 static int link_on_reply(const struct nlmsghdr *message, void *data)
@@ -150,7 +151,7 @@ int link_by_name(struct netlink *netlink, const char *name, struct fault *fault,
 	 * Both attributes match primary and alternative names, but kernels before 5.5 know only
 	 * IFLA_IFNAME.
 	 */
-	netlink_put_string(netlink_request_msg(netlink),
+	netlink_put_string(netlink_current_request(netlink),
 			   length < LINK_NAME_MAX ? IFLA_IFNAME : IFLA_ALT_IFNAME, name);
 	error = link_query(netlink, fault, ret_link);
 	if (error)

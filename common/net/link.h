@@ -28,8 +28,8 @@ struct link {
 	int parent_index;	    /* index of the parent device or veth peer, or 0 */
 	/* The parent or peer is in another network namespace; `parent_index` is then 0. */
 	bool parent_in_other_netns;
-	int master; /* index of the bridge, bond or VRF that it belongs to, or 0 */
-	int vrf;    /* index of the VRF that it is or belongs to, or 0 */
+	int master_index; /* index of the bridge, bond or VRF that it belongs to, or 0 */
+	int vrf_index;	  /* index of the VRF that it is or belongs to, or 0 */
 	bool ipv6_forwarding;
 	unsigned int mtu;
 	/* Bytes used in `mac` and `broadcast_mac`; 0 without a hardware address. */

@@ -67,11 +67,11 @@ void *netlink_begin_in_buffer(struct netlink *netlink, struct nlmsghdr *message,
 void *netlink_begin(struct netlink *netlink, unsigned int type, unsigned int flags,
 		    size_t header_size)
 {
-	return netlink_begin_in_buffer(netlink, netlink_request_msg(netlink), type, flags,
+	return netlink_begin_in_buffer(netlink, netlink_current_request(netlink), type, flags,
 				       header_size);
 }
 
-struct nlmsghdr *netlink_request_msg(const struct netlink *netlink)
+struct nlmsghdr *netlink_current_request(const struct netlink *netlink)
 {
 	return (struct nlmsghdr *)netlink->buffer;
 }
@@ -96,8 +96,8 @@ unsigned char netlink_put_inet(struct nlmsghdr *message, unsigned int type, cons
 {
 	if (!inet->family)
 		return 0;
-	netlink_put(message, type, inet_size(inet->family), inet->bytes);
-	return (unsigned char)(inet->prefix == INET_NO_PREFIX ? inet_bits(inet->family) :
+	netlink_put(message, type, inet_address_size(inet->family), inet->bytes);
+	return (unsigned char)(inet->prefix == INET_NO_PREFIX ? inet_address_bits(inet->family) :
 								inet->prefix);
 }
 
@@ -141,7 +141,7 @@ int netlink_receive(struct netlink *netlink, size_t *ret_length)
 			continue;
 		if (errno != EAGAIN)
 			return -errno;
-		if (deadline_poll(netlink->deadline, netlink->fd, POLLIN))
+		if (deadline_poll_fd(netlink->deadline, netlink->fd, POLLIN))
 			return -ETIMEDOUT;
 	}
 }
@@ -231,7 +231,7 @@ int netlink_parse_reply(const void *bytes, size_t length, uint32_t sequence,
 static int netlink_exchange(struct netlink *netlink, unsigned int flags,
 			    const struct netlink_reply_handler *sink, struct fault *fault)
 {
-	struct nlmsghdr *message = netlink_request_msg(netlink);
+	struct nlmsghdr *message = netlink_current_request(netlink);
 	bool interrupted = false;
 	size_t length = 0;
 	int result;
@@ -261,7 +261,7 @@ static void netlink_enable_option(const struct netlink *netlink, int option, boo
 
 int netlink_request(struct netlink *netlink, struct fault *fault)
 {
-	netlink_enable_option(netlink, NETLINK_EXT_ACK, &netlink->ext_ack);
+	netlink_enable_option(netlink, NETLINK_EXT_ACK, &netlink->ext_ack_enabled);
 	return netlink_exchange(netlink, NLM_F_ACK, NULL, fault);
 }
 
@@ -288,7 +288,7 @@ int netlink_query(struct netlink *netlink, const struct netlink_reply_handler *s
 int netlink_dump(struct netlink *netlink, const struct netlink_reply_handler *sink,
 		 struct fault *fault)
 {
-	struct nlmsghdr *message = netlink_request_msg(netlink);
+	struct nlmsghdr *message = netlink_current_request(netlink);
 	unsigned char request[256];
 	size_t size = message->nlmsg_len;
 	int result;
@@ -309,18 +309,18 @@ int netlink_dump(struct netlink *netlink, const struct netlink_reply_handler *si
 	return result;
 }
 
-static int netlink_array_add(const struct nlmsghdr *message, void *data)
+static int dump_collector_add(const struct nlmsghdr *message, void *data)
 {
 	struct dump_collector *array = data;
 	void *item = array_append(&array->items, &array->count, array->item_size);
 	const int r = item ? array->parse(message, array->parse_arg, item) : -ENOMEM;
 
-	if (r == NETLINK_SKIP)
+	if (r == NETLINK_SKIP_ITEM)
 		array->count--;
 	return r < 0 ? r : 0;
 }
 
-static void netlink_array_clear(void *data)
+static void dump_collector_clear(void *data)
 {
 	struct dump_collector *array = data;
 
@@ -330,17 +330,17 @@ static void netlink_array_clear(void *data)
 
 int netlink_dump_array(struct netlink *netlink, struct dump_collector *array, struct fault *fault)
 {
-	const struct netlink_reply_handler sink = {netlink_array_add, netlink_array_clear, array};
+	const struct netlink_reply_handler sink = {dump_collector_add, dump_collector_clear, array};
 	const int error = netlink_dump(netlink, &sink, fault);
 
 	if (error)
-		netlink_array_clear(array);
+		dump_collector_clear(array);
 	return error;
 }
 
 void netlink_enable_dump_filter(struct netlink *netlink)
 {
-	netlink_enable_option(netlink, NETLINK_GET_STRICT_CHK, &netlink->strict_check);
+	netlink_enable_option(netlink, NETLINK_GET_STRICT_CHK, &netlink->strict_check_enabled);
 }
 
 /* Takes the next item, whose header states this length. Returns NULL if that length is invalid. */
@@ -429,7 +429,7 @@ int nlattr_inet(const struct nlattr *attr, int family, struct inet *ret_inet)
 {
 	if (!attr)
 		return 0;
-	if (NLATTR_SIZE(attr) != inet_size(family))
+	if (NLATTR_SIZE(attr) != inet_address_size(family))
 		return -EBADMSG;
 	*ret_inet = inet_from_bytes(family, NLATTR_DATA(attr));
 	return 0;

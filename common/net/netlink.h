@@ -28,8 +28,8 @@ struct inet;
 struct netlink {
 	int fd;
 	uint32_t sequence;		 /* sequence number of the most recent request */
-	bool ext_ack;			 /* extended ACKs are enabled */
-	bool strict_check;		 /* dump filtering is enabled */
+	bool ext_ack_enabled;		 /* extended ACKs are enabled */
+	bool strict_check_enabled;	 /* dump filtering is enabled */
 	const struct deadline *deadline; /* borrowed; must stay valid while the socket is used */
 	unsigned char *buffer;		 /* owned */
 };
@@ -60,7 +60,7 @@ void *netlink_begin(struct netlink *netlink, unsigned int type, unsigned int fla
 void *netlink_begin_in_buffer(struct netlink *netlink, struct nlmsghdr *message, unsigned int type,
 			      unsigned int flags, size_t header_size);
 
-struct nlmsghdr *netlink_request_msg(const struct netlink *netlink);
+struct nlmsghdr *netlink_current_request(const struct netlink *netlink);
 
 /* Appends an attribute to a message whose buffer has room for it. Returns the attribute. */
 struct nlattr *netlink_put(struct nlmsghdr *message, unsigned int type, size_t size,
@@ -98,12 +98,12 @@ int netlink_query(struct netlink *netlink, const struct netlink_reply_handler *s
 int netlink_dump(struct netlink *netlink, const struct netlink_reply_handler *sink,
 		 struct fault *fault);
 
-#define NETLINK_SKIP 1
+#define NETLINK_SKIP_ITEM 1
 
 /* Collects the messages of a dump in an array. The caller sets the first three members. */
 struct dump_collector {
 	size_t item_size;
-	/* Parses one message. Returns 0, NETLINK_SKIP to omit it, or -errno. */
+	/* Parses one message. Returns 0, NETLINK_SKIP_ITEM to omit it, or -errno. */
 	int (*parse)(const struct nlmsghdr *message, const void *filter, void *ret_item);
 	const void *parse_arg;
 	void *items; /* owned by the caller */

@@ -16,8 +16,8 @@ struct nlmsghdr *netlink_batch_begin(struct netlink_batch *batch, unsigned int t
 	if (batch->count == NETLINK_BATCH_MAX)
 		return NULL;
 	if (batch->count) {
-		message = (struct nlmsghdr *)(batch->bytes + batch->last_offset);
-		begin = batch->last_offset + NLMSG_ALIGN(message->nlmsg_len);
+		message = (struct nlmsghdr *)(batch->bytes + batch->last_request_offset);
+		begin = batch->last_request_offset + NLMSG_ALIGN(message->nlmsg_len);
 	}
 	if (begin + space > batch->capacity) {
 		size_t room = 2 * (begin + space);
@@ -32,7 +32,7 @@ struct nlmsghdr *netlink_batch_begin(struct netlink_batch *batch, unsigned int t
 	(void)netlink_begin_in_buffer(batch->netlink, message, type, flags, header_size);
 	if (!batch->count++)
 		batch->first_sequence = message->nlmsg_seq;
-	batch->last_offset = begin;
+	batch->last_request_offset = begin;
 	return message;
 }
 
@@ -66,13 +66,13 @@ int netlink_batch_parse_acks(const void *bytes, size_t length, uint32_t first, u
 int netlink_batch_send(struct netlink_batch *batch, struct fault *fault, int *ret_errors)
 {
 	struct netlink *netlink = batch->netlink;
-	struct nlmsghdr *last = (struct nlmsghdr *)(batch->bytes + batch->last_offset);
+	struct nlmsghdr *last = (struct nlmsghdr *)(batch->bytes + batch->last_request_offset);
 	size_t length;
 	int r;
 
 	memset(ret_errors, 0, batch->count * sizeof(ret_errors[0]));
 	last->nlmsg_flags |= NLM_F_ACK;
-	r = netlink_send(netlink, batch->bytes, batch->last_offset + last->nlmsg_len);
+	r = netlink_send(netlink, batch->bytes, batch->last_request_offset + last->nlmsg_len);
 	while (!r) {
 		r = netlink_receive(netlink, &length);
 		if (!r)

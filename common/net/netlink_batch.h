@@ -15,7 +15,7 @@ struct netlink_batch {
 	struct netlink *netlink; /* borrowed; replies are read into its buffer */
 	unsigned char *bytes;	 /* owned */
 	size_t capacity;
-	size_t last_offset; /* offset of the most recent request */
+	size_t last_request_offset; /* offset of the most recent request */
 	unsigned int count;
 	uint32_t first_sequence; /* sequence number of the first request */
 };

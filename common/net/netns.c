@@ -26,8 +26,8 @@ static int netns_fault(struct fault *fault, const char *name, int error)
 		return fault_set(fault, FAULT_PERM, error,
 				 "no permission to enter the network namespace \"%.100s\"", name);
 	default:
-		return fault_errno(fault, error, "cannot enter the network namespace \"%.100s\"",
-				   name);
+		return fault_set_errno(fault, error,
+				       "cannot enter the network namespace \"%.100s\"", name);
 	}
 }
 

@@ -29,7 +29,7 @@ static void route_read_lifetime(const struct nlattr *attr, struct route *route)
 	const long left = info ? info->rta_expires : 0;
 	const long ticks = left > 0 ? sysconf(_SC_CLK_TCK) : 0;
 
-	route->lifetime = ticks > 0 ? (uint32_t)((left + ticks - 1) / ticks) : 0;
+	route->lifetime_s = ticks > 0 ? (uint32_t)((left + ticks - 1) / ticks) : 0;
 	route->expired = left < 0;
 }
 
@@ -43,7 +43,7 @@ static int route_read_via(const struct nlattr *attr, struct inet *ret_inet)
 		return -EBADMSG;
 	if (via->rtvia_family != AF_INET && via->rtvia_family != AF_INET6)
 		return 0;
-	if (NLATTR_SIZE(attr) < sizeof(*via) + inet_size(via->rtvia_family))
+	if (NLATTR_SIZE(attr) < sizeof(*via) + inet_address_size(via->rtvia_family))
 		return -EBADMSG;
 	*ret_inet = inet_from_bytes(via->rtvia_family, via->rtvia_addr);
 	return 0;
@@ -79,7 +79,7 @@ int route_decode(const struct nlmsghdr *message, struct route *ret_route)
 	    netlink_parse_attrs(message, sizeof(*header), route_attr_min_sizes, RTA_NH_ID, table))
 		return -EBADMSG;
 	if ((header->rtm_family != AF_INET && header->rtm_family != AF_INET6) ||
-	    header->rtm_dst_len > inet_bits(header->rtm_family))
+	    header->rtm_dst_len > inet_address_bits(header->rtm_family))
 		return -EBADMSG;
 	route.to.family = header->rtm_family;
 	if (nlattr_inet(table[RTA_DST], header->rtm_family, &route.to) ||
@@ -164,10 +164,10 @@ static int route_parse_dump_item(const struct nlmsghdr *message, const void *fil
 	if (NLMSG_PAYLOAD(message, 0) >= sizeof(*header) &&
 	    ((header->rtm_family != AF_INET && header->rtm_family != AF_INET6) ||
 	     (header->rtm_flags & RTM_F_CLONED)))
-		return NETLINK_SKIP;
+		return NETLINK_SKIP_ITEM;
 	if (route_decode(message, route))
 		return -EBADMSG;
-	return !pattern->table || route->table == pattern->table ? 0 : NETLINK_SKIP;
+	return !pattern->table || route->table == pattern->table ? 0 : NETLINK_SKIP_ITEM;
 }
 
 /*
@@ -211,10 +211,10 @@ static void route_begin_dump(struct netlink *netlink, const struct route *patter
 	header->rtm_protocol = pattern->protocol;
 	if (pattern->table) {
 		netlink_enable_dump_filter(netlink);
-		NETLINK_PUT(netlink_request_msg(netlink), RTA_TABLE, uint32_t, pattern->table);
+		NETLINK_PUT(netlink_current_request(netlink), RTA_TABLE, uint32_t, pattern->table);
 	}
 	if (pattern->ifindex)
-		NETLINK_PUT(netlink_request_msg(netlink), RTA_OIF, uint32_t, pattern->ifindex);
+		NETLINK_PUT(netlink_current_request(netlink), RTA_OIF, uint32_t, pattern->ifindex);
 }
 
 int route_list_matching(struct netlink *netlink, const struct route *pattern, struct fault *fault,
@@ -269,13 +269,13 @@ int route_lookup_on_link(struct netlink *netlink, const struct inet *to, int ind
 	struct rtmsg *header = netlink_begin(netlink, RTM_GETROUTE, 0, sizeof(*header));
 
 	header->rtm_family = (unsigned char)to->family;
-	header->rtm_dst_len = (unsigned char)inet_bits(to->family);
+	header->rtm_dst_len = (unsigned char)inet_address_bits(to->family);
 	/* IPv6 always reports the table, and rejects that flag after netlink_enable_dump_filter(). */
 	header->rtm_flags = RTM_F_FIB_MATCH | (v4 ? RTM_F_LOOKUP_TABLE : 0);
-	netlink_put(netlink_request_msg(netlink), RTA_DST, inet_size(to->family),
+	netlink_put(netlink_current_request(netlink), RTA_DST, inet_address_size(to->family),
 		    to->prefix ? to->bytes : anywhere);
 	if (index)
-		NETLINK_PUT(netlink_request_msg(netlink), RTA_OIF, uint32_t, index);
+		NETLINK_PUT(netlink_current_request(netlink), RTA_OIF, uint32_t, index);
 	*ret_route = (struct route){.ifindex = 0};
 	return netlink_query(netlink, &sink, NULL);
 }
@@ -295,7 +295,7 @@ static void route_put_gateway(struct nlmsghdr *message, const struct route *rout
 {
 	unsigned char bytes[sizeof(struct rtvia) + 16];
 	const struct rtvia via = {.rtvia_family = (unsigned short)route->gateway.family};
-	size_t size = inet_size(route->gateway.family);
+	size_t size = inet_address_size(route->gateway.family);
 
 	if (!route->gateway.family || route->gateway.family == route->to.family) {
 		netlink_put_inet(message, RTA_GATEWAY, &route->gateway);
@@ -312,7 +312,7 @@ static int route_change(struct netlink *netlink, const struct route *route, bool
 	static const int exists[] = {EEXIST, 0}, absent[] = {ESRCH, ENODEV, 0};
 	struct rtmsg *header = netlink_begin(netlink, add ? RTM_NEWROUTE : RTM_DELROUTE,
 					     add ? NLM_F_CREATE | NLM_F_EXCL : 0, sizeof(*header));
-	struct nlmsghdr *message = netlink_request_msg(netlink);
+	struct nlmsghdr *message = netlink_current_request(netlink);
 	char link[LINK_NAME_MAX + 8], text[INET_TEXT_MAX];
 	int error;
 
@@ -375,9 +375,9 @@ static bool route_matches_filter(const struct route *route, const struct route_f
 }
 
 int route_choose_link(const struct route_list *list, const struct inet *address,
-		      const struct route_filter *filter, struct route_choice *ret_choice)
+		      const struct route_filter *filter, struct route_link_choice *ret_choice)
 {
-	struct route_choice best = {.prefix_length = -1};
+	struct route_link_choice best = {.prefix_length = -1};
 
 	for (size_t i = 0; i < list->count; i++) {
 		const struct route *route = &list->items[i];
@@ -388,9 +388,9 @@ int route_choose_link(const struct route_list *list, const struct inet *address,
 			continue;
 		if (bits > best.prefix_length ||
 		    (bits == best.prefix_length && route->metric < best.metric))
-			best = (struct route_choice){.ifindex = route->ifindex,
-						     .prefix_length = bits,
-						     .metric = route->metric};
+			best = (struct route_link_choice){.ifindex = route->ifindex,
+							  .prefix_length = bits,
+							  .metric = route->metric};
 		else if (bits == best.prefix_length && route->metric == best.metric &&
 			 route->ifindex != best.ifindex && !best.tied_ifindex)
 			best.tied_ifindex = route->ifindex;
@@ -411,12 +411,12 @@ static bool route_equal(const struct route *a, const struct route *b)
 	/* A struct route may lack the contents of its next hop object, so compare the IDs. */
 	const bool same_hop = a->nexthop_id ? a->nexthop_id == b->nexthop_id :
 					      a->ifindex == b->ifindex &&
-						      inet_same(&a->gateway, &b->gateway);
+						      inet_same_address(&a->gateway, &b->gateway);
 
 	return same_hop && a->metric == b->metric && a->table == b->table &&
 	       a->protocol == b->protocol && a->scope == b->scope && a->type == b->type &&
-	       inet_same(&a->to, &b->to) && a->to.prefix == b->to.prefix &&
-	       inet_same(&a->source, &b->source);
+	       inet_same_address(&a->to, &b->to) && a->to.prefix == b->to.prefix &&
+	       inet_same_address(&a->source, &b->source);
 }
 
 static int route_snapshot_copy_if_equal(const struct nlmsghdr *message, void *data)
@@ -508,7 +508,7 @@ int route_snapshot_restore(struct netlink *netlink, const struct route_snapshot 
 	const struct nlmsghdr *from = snapshot->message;
 	struct rtmsg *header =
 		netlink_begin(netlink, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, sizeof(*header));
-	struct nlmsghdr *message = netlink_request_msg(netlink);
+	struct nlmsghdr *message = netlink_current_request(netlink);
 	struct netlink_walk walk = netlink_walk_attributes(from, sizeof(*header));
 	const struct nlattr *attr;
 	int error;
@@ -526,8 +526,8 @@ int route_snapshot_restore(struct netlink *netlink, const struct route_snapshot 
 	}
 	if (source)
 		netlink_put_inet(message, RTA_PREFSRC, source);
-	if (snapshot->route.lifetime)
-		NETLINK_PUT(message, RTA_EXPIRES, uint32_t, snapshot->route.lifetime);
+	if (snapshot->route.lifetime_s)
+		NETLINK_PUT(message, RTA_EXPIRES, uint32_t, snapshot->route.lifetime_s);
 	error = netlink_request(netlink, fault);
 	if (error)
 		fault_prefix(fault, "the kernel refused to set a route: ");

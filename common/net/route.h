@@ -35,7 +35,7 @@ struct route {
 	uint32_t metric;	/* 0: unspecified, for which IPv6 uses 1024 */
 	uint32_t table;		/* table ID; 0 in a request means the main table */
 	uint32_t nexthop_id;	/* ID of its next hop object (ip-nexthop(8)), or 0 */
-	uint32_t lifetime;	/* remaining seconds (IPv6); 0: never expires */
+	uint32_t lifetime_s;	/* remaining seconds (IPv6); 0: never expires */
 	unsigned char protocol; /* RTPROT_KERNEL, RTPROT_STATIC ... */
 	unsigned char scope;	/* RT_SCOPE_UNIVERSE, RT_SCOPE_LINK ... */
 	unsigned char type;	/* RTN_UNICAST, RTN_LOCAL, RTN_UNREACHABLE ... */
@@ -106,7 +106,7 @@ struct route_filter {
 	uint32_t table;	  /* routing table, or 0 for any */
 };
 
-struct route_choice {
+struct route_link_choice {
 	int ifindex;
 	int tied_ifindex; /* with ROUTE_AMBIGUOUS, the competing interface; otherwise 0 */
 	int prefix_length;
@@ -124,7 +124,7 @@ struct route_choice {
  * Returns 0, ROUTE_NO_MATCH, or ROUTE_AMBIGUOUS with *ret_choice filled in.
  */
 int route_choose_link(const struct route_list *list, const struct inet *address,
-		      const struct route_filter *filter, struct route_choice *ret_choice);
+		      const struct route_filter *filter, struct route_link_choice *ret_choice);
 
 /* Parses one RTM_NEWROUTE message, without I/O. Returns 0 or -EBADMSG. */
 int route_decode(const struct nlmsghdr *message, struct route *ret_route);

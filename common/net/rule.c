@@ -29,7 +29,7 @@ static int rule_read_inet(const struct nlattr *attr, int family, int bits, struc
 	/* A prefix length of 0 has no address attribute and matches everything. */
 	if (!attr)
 		return bits ? -EBADMSG : 0;
-	if (bits > inet_bits(family) || nlattr_inet(attr, family, ret_inet))
+	if (bits > inet_address_bits(family) || nlattr_inet(attr, family, ret_inet))
 		return -EBADMSG;
 	ret_inet->prefix = bits;
 	return 0;
@@ -98,7 +98,7 @@ static int rule_parse_dump_item(const struct nlmsghdr *message, const void *filt
 	/* If the requested family has no rule support, the kernel dumps the other families. */
 	if (NLMSG_PAYLOAD(message, 0) >= sizeof(*header) && header->family != AF_INET &&
 	    header->family != AF_INET6)
-		return NETLINK_SKIP;
+		return NETLINK_SKIP_ITEM;
 	return rule_decode(message, ret_item);
 }
 
@@ -197,7 +197,7 @@ static int rule_change(struct netlink *netlink, const struct rule *rule, bool ad
 	struct fib_rule_hdr *header = netlink_begin(netlink, add ? RTM_NEWRULE : RTM_DELRULE,
 						    add ? NLM_F_CREATE | NLM_F_EXCL : 0,
 						    sizeof(*header));
-	struct nlmsghdr *message = netlink_request_msg(netlink);
+	struct nlmsghdr *message = netlink_current_request(netlink);
 	AUTO_BUF struct buf text = BUF_INIT;
 	int error;
 
@@ -238,13 +238,13 @@ static int rule_prefix_length(const struct inet *inet)
 {
 	if (!inet->family)
 		return 0;
-	return inet->prefix == INET_NO_PREFIX ? inet_bits(inet->family) : inet->prefix;
+	return inet->prefix == INET_NO_PREFIX ? inet_address_bits(inet->family) : inet->prefix;
 }
 
 static bool rule_same_net(const struct inet *a, const struct inet *b)
 {
 	return rule_prefix_length(a) == rule_prefix_length(b) &&
-	       (!rule_prefix_length(a) || inet_same(a, b));
+	       (!rule_prefix_length(a) || inet_same_address(a, b));
 }
 
 static bool rule_same_selectors(const struct rule_selectors *a, const struct rule_selectors *b)

@@ -46,34 +46,36 @@ static struct inet sockets_unmap_ipv4(struct inet address)
 	return address;
 }
 
-static int sockets_parse(const struct nlmsghdr *message, const void *locals, void *ret_item)
+static int sockets_parse_dump_item(const struct nlmsghdr *message, const void *locals,
+				   void *ret_item)
 {
 	struct socket_info *found = ret_item;
 
 	if (socket_info_decode(message, found))
 		return -EBADMSG;
 	found->local = sockets_unmap_ipv4(found->local);
-	return inet_list_find(locals, &found->local) ? 0 : NETLINK_SKIP;
+	return inet_list_find(locals, &found->local) ? 0 : NETLINK_SKIP_ITEM;
 }
 
 /* Adds a filter program to the request, so that the kernel reports only this local address. */
-static void sockets_put_filter(struct nlmsghdr *message, const struct inet *local)
+static void sockets_put_address_filter(struct nlmsghdr *message, const struct inet *local)
 {
 	const struct inet_diag_hostcond condition = {
 		.family = (unsigned char)local->family,
-		.prefix_len = (unsigned char)inet_bits(local->family),
+		.prefix_len = (unsigned char)inet_address_bits(local->family),
 		.port = -1,
 	};
 	struct inet_diag_bc_op op = {.code = INET_DIAG_BC_S_COND};
 	unsigned char program[sizeof(op) + sizeof(condition) + sizeof(local->bytes)];
-	size_t size = sizeof(op) + sizeof(condition) + inet_size(local->family);
+	size_t size = sizeof(op) + sizeof(condition) + inet_address_size(local->family);
 
 	/* Jump offsets: the end of the program accepts a socket, and anything beyond rejects it. */
 	op.yes = (unsigned char)size;
 	op.no = (unsigned short)(size + sizeof(op));
 	memcpy(program, &op, sizeof(op));
 	memcpy(program + sizeof(op), &condition, sizeof(condition));
-	memcpy(program + sizeof(op) + sizeof(condition), local->bytes, inet_size(local->family));
+	memcpy(program + sizeof(op) + sizeof(condition), local->bytes,
+	       inet_address_size(local->family));
 	netlink_put(message, INET_DIAG_REQ_BYTECODE, size, program);
 }
 
@@ -86,14 +88,14 @@ static int sockets_dump(struct netlink *netlink, const struct inet_diag_req_v2 *
 
 	*request = *kind;
 	if (locals->count == 1)
-		sockets_put_filter(netlink_request_msg(netlink), locals->items);
+		sockets_put_address_filter(netlink_current_request(netlink), locals->items);
 	*ret_sockets = (struct dump_collector){.item_size = sizeof(struct socket_info),
-					       .parse = sockets_parse,
+					       .parse = sockets_parse_dump_item,
 					       .parse_arg = locals};
 	return netlink_dump_array(netlink, ret_sockets, fault);
 }
 
-/* Closes the sockets of one family and protocol. Returns 0, SOCKETS_UNSUPPORTED or -errno. */
+/* Closes the sockets of one family and protocol. Returns 0, SOCKETS_DESTROY_UNSUPPORTED or -errno. */
 static int sockets_destroy_protocol(struct netlink *netlink, const struct inet_diag_req_v2 *kind,
 				    struct inet local, int device, struct fault *fault,
 				    size_t *count)
@@ -105,7 +107,7 @@ static int sockets_destroy_protocol(struct netlink *netlink, const struct inet_d
 
 	/* -ENOENT means that the kernel lacks diagnostics for this family or protocol. */
 	if (error == -ENOENT)
-		return SOCKETS_UNSUPPORTED;
+		return SOCKETS_DESTROY_UNSUPPORTED;
 	for (size_t i = 0; i < list.count && !error; i++) {
 		struct inet_diag_req_v2 *request;
 
@@ -124,7 +126,7 @@ static int sockets_destroy_protocol(struct netlink *netlink, const struct inet_d
 		else if (error == -EOPNOTSUPP && sockets[i].state == TCP_FIN_WAIT2)
 			error = 0; /* a timewait socket, which older kernels cannot destroy */
 		else if (error == -EOPNOTSUPP)
-			return SOCKETS_UNSUPPORTED;
+			return SOCKETS_DESTROY_UNSUPPORTED;
 	}
 	return error;
 }
@@ -152,14 +154,14 @@ int sockets_destroy(struct netlink *netlink, const struct inet *local, int devic
 						 ret_count);
 		if (error < 0) {
 			fault_prefix(&local_fault, "cannot close the connections of %s: ",
-				     inet_host_text(local, text));
+				     inet_text_no_prefix(local, text));
 			if (fault)
 				*fault = local_fault;
 			return error;
 		}
 		supported = supported || !error;
 	}
-	return supported ? 0 : SOCKETS_UNSUPPORTED;
+	return supported ? 0 : SOCKETS_DESTROY_UNSUPPORTED;
 }
 
 int sockets_each_tcp(struct netlink *netlink, const struct inet_list *locals,

@@ -16,12 +16,12 @@ struct fault;
 struct netlink;
 struct nlmsghdr;
 
-#define SOCKETS_UNSUPPORTED 1 /* the kernel lacks CONFIG_INET_DIAG_DESTROY or INET_DIAG */
+#define SOCKETS_DESTROY_UNSUPPORTED 1 /* the kernel lacks CONFIG_INET_DIAG_DESTROY or INET_DIAG */
 
 /*
  * Closes the connected UDP sockets of an address, and its TCP sockets in every state except LISTEN and
  * TIME-WAIT. The owning process gets ECONNABORTED, and a TCP peer receives a reset. Returns 0 with the
- * number closed in *ret_count, SOCKETS_UNSUPPORTED, or -errno.
+ * number closed in *ret_count, SOCKETS_DESTROY_UNSUPPORTED, or -errno.
  *
  * `device` selects the sockets that are bound to this interface or VRF, or with 0 the unbound ones.
  */

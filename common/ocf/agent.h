@@ -75,7 +75,7 @@ struct agent {
 	 * configuration with the table's defaults. The run record keeps the choice, so this is not
 	 * called for a started instance. Returns 0, or -errno with the fault set. May be NULL.
 	 */
-	int (*find_host_defaults)(struct call *call, void *config);
+	int (*choose_host_defaults)(struct call *call, void *config);
 
 	/* Enters the resource's namespace before other callbacks access the host. May be NULL. */
 	int (*enter_namespace)(struct call *call, const void *config);

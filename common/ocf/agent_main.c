@@ -43,7 +43,7 @@ static void on_deadline_alarm(int signal_number)
 static void main_set_alarm(const struct call *call)
 {
 	const char *prefix = getenv("OCF_EXIT_REASON_PREFIX");
-	long long left = deadline_left(&call->deadline) + DEADLINE_ALARM_DELAY_MS;
+	long long left = deadline_left_ms(&call->deadline) + DEADLINE_ALARM_DELAY_MS;
 	struct itimerval timer = {.it_value = {left / 1000, left % 1000 * 1000}};
 
 	(void)LINE_JOIN(alarm_exit_reason,
@@ -179,7 +179,7 @@ int main(int argc, char **argv)
 			return OCF_ERR_ARGS;
 	if (strcmp(action->name, "monitor"))
 		reopen_closed_std_streams();
-	code = exit_code(&call, main_run_action(&call, action));
+	code = exit_code_for_result(&call, main_run_action(&call, action));
 	exit_reason_print(&call.log, &call.fault, code);
 	recovery_on_action_exit(&call, code);
 	call_release(&call);

@@ -23,7 +23,7 @@
 
 struct attribute_cache {
 	const char *path;
-	char name_hash[17];
+	char attribute_name_hash[17];
 	struct record entries;
 	int lock_fd;
 };
@@ -42,7 +42,7 @@ static struct attribute_cache attribute_cache_open(const struct call *call, cons
 	const uint64_t hash = hash_text(name);
 
 	for (size_t i = 0; i < 16; i++) /* every monitor gets here; see line_join() */
-		cache.name_hash[i] = "0123456789abcdef"[hash >> (60 - 4 * i) & 15];
+		cache.attribute_name_hash[i] = "0123456789abcdef"[hash >> (60 - 4 * i) & 15];
 	(void)record_load(&cache.entries, cache.path);
 	return cache;
 }
@@ -65,7 +65,7 @@ static void attribute_cache_store(struct attribute_cache *cache, const char *ent
 	AUTO_BUF struct buf text = BUF_INIT;
 	AUTO_CLOSE int fd = open(cache->path, O_WRONLY | O_CLOEXEC | O_NOFOLLOW);
 
-	if (fd < 0 || record_set(&cache->entries, cache->name_hash, entry) ||
+	if (fd < 0 || record_set(&cache->entries, cache->attribute_name_hash, entry) ||
 	    record_format(&cache->entries, &text) || file_write_fd(fd, text.data, text.length) ||
 	    ftruncate(fd, (off_t)text.length) < 0)
 		(void)unlink(cache->path);
@@ -88,7 +88,7 @@ static int cached_attribute_send(struct call *call, struct attribute_cache *cach
 	const struct deadline deadline = attribute_update_deadline(call);
 	struct fault fault = FAULT_INIT;
 	int r = attribute_cache_lock(cache, &deadline);
-	const bool was_set = record_get(&cache->entries, cache->name_hash);
+	const bool was_set = record_get(&cache->entries, cache->attribute_name_hash);
 
 	if (r == -ETIMEDOUT) {
 		(void)fault_set(&fault, FAULT_GENERIC, r,
@@ -110,7 +110,7 @@ int cached_attribute_set(struct call *call, const char *name, const char *value)
 {
 	AUTO_CACHE struct attribute_cache cache = attribute_cache_open(call, name);
 	AUTO_BUF struct buf entry = BUF_INIT;
-	const char *cached = record_get(&cache.entries, cache.name_hash);
+	const char *cached = record_get(&cache.entries, cache.attribute_name_hash);
 
 	call_leave_namespace(call);
 	if (!value || !*value)
@@ -135,11 +135,11 @@ void cached_attribute_invalidate(struct call *call, const char *name)
 		attribute_cache_store(&cache, CACHED_VALUE_UNKNOWN);
 }
 
-bool cached_attribute_is_set(const struct call *call, const char *name)
+bool cached_attribute_may_be_set(const struct call *call, const char *name)
 {
 	AUTO_CACHE struct attribute_cache cache = attribute_cache_open(call, name);
 
-	return record_get(&cache.entries, cache.name_hash);
+	return record_get(&cache.entries, cache.attribute_name_hash);
 }
 
 void attribute_cache_unlink(const struct call *call)

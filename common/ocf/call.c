@@ -23,7 +23,8 @@
 #define DEFAULT_TIMEOUT_MS 20000LL
 #define CALL_TIMEOUT_MAX_MS (365 * 86400000LL)
 #define RECORD_PARAM_PREFIX "param."
-#define RECORD_DEFAULT_PREFIX "default." /* prefix of the defaults that were chosen for this host */
+#define RECORD_HOST_DEFAULT_PREFIX                                                                 \
+	"default." /* prefix of the defaults that were chosen for this host */
 #define CALL_FILE_NAME_MAX 160
 
 const char *call_run_directory(void)
@@ -41,7 +42,7 @@ const char *call_get_meta(const char *name)
 	return param_supplied_value(key, params_getenv, NULL);
 }
 
-const char *call_cluster_node(void)
+const char *call_local_node_name(void)
 {
 	return call_get_meta("on_node");
 }
@@ -52,8 +53,8 @@ bool call_tolerates_invalid_params(const struct call *call)
 	       !strcmp(call->action, "monitor");
 }
 
-static int call_report_invalid_variable(struct call *call, const char *name, const char *wanted,
-					const char *text)
+static int call_report_invalid_env_var(struct call *call, const char *name, const char *wanted,
+				       const char *text)
 {
 	if (!call_tolerates_invalid_params(call))
 		return fault_set(&call->fault, FAULT_ARGS, -EINVAL, "%s must be %s, not '%.40s'",
@@ -70,7 +71,7 @@ static int call_set_deadline(struct call *call)
 	long long timeout = 0;
 
 	if (text && num_parse(text, 0, CALL_TIMEOUT_MAX_MS, &timeout) &&
-	    call_report_invalid_variable(call, "CRM_meta_timeout", "milliseconds", text))
+	    call_report_invalid_env_var(call, "CRM_meta_timeout", "milliseconds", text))
 		return -EINVAL;
 	/* It is unset, or 0, which means no limit to Pacemaker. */
 	if (!timeout && (!action || num_parse_duration(action->timeout, &timeout)))
@@ -88,7 +89,7 @@ static int call_set_check_level(struct call *call)
 	if (strcmp(call->action, "monitor") && strcmp(call->action, "validate-all"))
 		return 0;
 	if (text && *text && num_parse(text, 0, 1000, &level) &&
-	    call_report_invalid_variable(call, "OCF_CHECK_LEVEL", "a whole number", text))
+	    call_report_invalid_env_var(call, "OCF_CHECK_LEVEL", "a whole number", text))
 		return -EINVAL;
 	call->check_level = (int)level;
 	return 0;
@@ -166,7 +167,7 @@ int call_init(struct call *call, const struct agent *agent, const char *action)
 			      .action = action,
 			      .fault = FAULT_INIT,
 			      .run_record = RECORD_INIT,
-			      .start_time = clock_ns(CLOCK_MONOTONIC),
+			      .started_at_ns = clock_ns(CLOCK_MONOTONIC),
 			      .lock_fd = -1,
 			      .original_netns = -1};
 	call->probe = !strcmp(action, "monitor") && (!interval || !strcmp(interval, "0"));
@@ -220,8 +221,8 @@ static const char *call_recorded_param(const char *name, const void *context)
  * Returns a parameter's value for comparing the current and the recorded configuration. An unset
  * boolean yields "false", because it is parsed as false and may have been recorded that way.
  */
-static const char *call_param_value(const struct call *call, const struct param *p,
-				    param_source source, const void *context)
+static const char *call_comparable_param(const struct call *call, const struct param *p,
+					 param_source source, const void *context)
 {
 	const char *text = param_effective_value(call->agent, p, source, context);
 
@@ -237,8 +238,8 @@ static const struct param *call_find_changed_param(const struct call *call, bool
 		if (p->support != PARAM_SUPPORTED || p->secret ||
 		    (skip_reloadable && p->reloadable))
 			continue;
-		now = call_param_value(call, p, call_current_param, call);
-		then = call_param_value(call, p, call_recorded_param, &call->run_record);
+		now = call_comparable_param(call, p, call_current_param, call);
+		then = call_comparable_param(call, p, call_recorded_param, &call->run_record);
 		if (!now != !then || (now && strcmp(now, then)))
 			return p;
 	}
@@ -255,7 +256,7 @@ bool call_params_differ_from_record(const struct call *call)
 	return call_find_changed_param(call, false);
 }
 
-static void call_parse_start_config(struct call *call)
+static void call_parse_config_at_start(struct call *call)
 {
 	if (call->run_record.count)
 		(void)params_read(call->agent, call_recorded_param, &call->run_record,
@@ -267,7 +268,7 @@ void call_load_record(struct call *call)
 	params_release(call->agent, TAKE(call->config_at_start));
 	record_release(&call->run_record);
 	(void)record_load(&call->run_record, call->record_path);
-	call_parse_start_config(call);
+	call_parse_config_at_start(call);
 }
 
 /*
@@ -282,16 +283,18 @@ static int call_load_host_defaults(struct call *call)
 	for (size_t i = 0; i < call->run_record.count; i++) {
 		const struct record_entry *entry = &call->run_record.entries[i];
 
-		if (!strncmp(entry->key, RECORD_DEFAULT_PREFIX, strlen(RECORD_DEFAULT_PREFIX)))
+		if (!strncmp(entry->key, RECORD_HOST_DEFAULT_PREFIX,
+			     strlen(RECORD_HOST_DEFAULT_PREFIX)))
 			(void)record_set(&call->host_defaults,
-					 entry->key + strlen(RECORD_DEFAULT_PREFIX), entry->value);
+					 entry->key + strlen(RECORD_HOST_DEFAULT_PREFIX),
+					 entry->value);
 	}
 	if (record_get(&call->run_record, "role") && !call_find_changed_param(call, true))
 		return 0;
 	record_release(&call->host_defaults);
 	if (params_read(call->agent, params_getenv, NULL, &config, NULL))
 		return 0; /* the caller reports the invalid parameter */
-	r = call->agent->find_host_defaults(call, config);
+	r = call->agent->choose_host_defaults(call, config);
 	params_release(call->agent, config);
 	return r;
 }
@@ -301,7 +304,7 @@ int call_load_config(struct call *call)
 	int defaults, r;
 
 	(void)record_load(&call->run_record, call->record_path);
-	defaults = call->agent->find_host_defaults ? call_load_host_defaults(call) : 0;
+	defaults = call->agent->choose_host_defaults ? call_load_host_defaults(call) : 0;
 	r = params_read(call->agent, call_current_param, call, &call->config, &call->fault);
 	/*
 	 * A monitor needs only the current parameters, and a reload parses the recorded ones later,
@@ -309,11 +312,11 @@ int call_load_config(struct call *call)
 	 */
 	if (r ||
 	    (strcmp(call->action, "monitor") != 0 && strcmp(call->action, "reload-agent") != 0))
-		call_parse_start_config(call);
+		call_parse_config_at_start(call);
 	return r ? r : defaults;
 }
 
-void call_load_valid_params(struct call *call)
+void call_load_valid_param_subset(struct call *call)
 {
 	(void)params_read_valid_subset(call->agent, call_current_param, call, &call->config);
 	if (call->run_record.count)
@@ -325,7 +328,7 @@ int call_save_record(struct call *call)
 {
 	const int r = record_save(&call->run_record, call->record_path);
 
-	return fault_errno(&call->fault, r, "cannot write %s", call->record_path);
+	return fault_set_errno(&call->fault, r, "cannot write %s", call->record_path);
 }
 
 void call_delete_record(struct call *call)
@@ -342,9 +345,10 @@ int call_copy_params_to_record(struct call *call)
 
 	params_release(call->agent, TAKE(call->config_at_start));
 	record_remove_by_prefix(&call->run_record, RECORD_PARAM_PREFIX);
-	record_remove_by_prefix(&call->run_record, RECORD_DEFAULT_PREFIX);
+	record_remove_by_prefix(&call->run_record, RECORD_HOST_DEFAULT_PREFIX);
 	for (size_t i = 0; !r && i < call->host_defaults.count; i++) {
-		(void)LINE_JOIN(key, RECORD_DEFAULT_PREFIX, call->host_defaults.entries[i].key);
+		(void)LINE_JOIN(key, RECORD_HOST_DEFAULT_PREFIX,
+				call->host_defaults.entries[i].key);
 		r = record_set(&call->run_record, key, call->host_defaults.entries[i].value);
 	}
 	for (const struct param *p = call->agent->params; !r && p->name; p++) {

@@ -27,7 +27,7 @@ struct call {
 	bool promotable;    /* an instance of a promotable clone */
 	int check_level;
 	struct deadline deadline; /* the action's timeout, less a safety margin */
-	long long start_time;	  /* clock_ns(CLOCK_MONOTONIC) at the start of the call */
+	long long started_at_ns;  /* clock_ns(CLOCK_MONOTONIC) at the start of the call */
 	struct log log;
 	struct fault fault;
 
@@ -59,7 +59,7 @@ int call_init(struct call *call, const struct agent *agent, const char *action);
 
 /*
  * Reads the parameters and the run record. Returns 0, or -errno with the fault set. `config` is then
- * NULL, unless only the agent's find_host_defaults() has failed.
+ * NULL, unless only the agent's choose_host_defaults() has failed.
  */
 int call_load_config(struct call *call);
 
@@ -88,7 +88,7 @@ void call_load_record(struct call *call);
  * Fills `config` and `config_at_start` from the valid subset of the current and the recorded
  * parameters (ocf/params.h). Used when neither can be parsed completely.
  */
-void call_load_valid_params(struct call *call);
+void call_load_valid_param_subset(struct call *call);
 
 /*
  * Returns the first non-reloadable parameter that has changed since the start, or NULL if none has
@@ -136,7 +136,7 @@ const char *call_run_directory(void);
 const char *call_get_meta(const char *name);
 
 /* Returns the node on which Pacemaker runs this action, or NULL if the agent was run by hand. */
-const char *call_cluster_node(void);
+const char *call_local_node_name(void);
 
 /* Returns the length of the resource's name in an instance name such as "db:0", for "%.*s". */
 static inline int resource_name_length(const char *instance)

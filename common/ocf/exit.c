@@ -21,7 +21,7 @@ static const enum ocf_code exit_codes[] = {
 	[FAULT_CONFIGURED] = OCF_ERR_CONFIGURED,
 };
 
-int exit_code(const struct call *call, int result)
+int exit_code_for_result(const struct call *call, int result)
 {
 	const int code = result < 0 ? (int)exit_codes[call->fault.kind] : result;
 	const bool validates = !strcmp(call->action, "start") || !strcmp(call->action, "promote") ||

@@ -44,7 +44,7 @@ enum ocf_code {
  * resource cannot run without its prerequisites. A probe that could not determine the state still
  * returns 1 (failed), because the resource may be running.
  */
-int exit_code(const struct call *call, int result);
+int exit_code_for_result(const struct call *call, int result);
 
 /*
  * Reports the fault's message, if any, as the exit reason on stderr (without the prefix on a

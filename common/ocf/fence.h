@@ -67,12 +67,12 @@ struct fence {
 	void *agent_session;   /* private to the agent, between open and close */
 	long long min_poll_ms; /* minimum ms between status requests, to respect an API quota */
 	bool operation_may_be_pending; /* set by set_power() if another power operation may still be pending */
-	unsigned int failures_to_log;	    /* see fence_trace_request() */
+	unsigned int failure_logs_left;	    /* see fence_trace_request() */
 	const struct fence_map *device_map; /* the cluster's devices and their nodes, or NULL */
 	const char *target_node;	    /* the node that the plugs must belong to, or NULL */
 	/* The target for fence_publish_error(): "*" for no particular node, NULL to report nothing. */
-	const char *published_error_target;
-	struct deadline publish_failures_after; /* a request that fails later is reported, once */
+	const char *error_report_node;
+	struct deadline error_report_not_before; /* a request that fails later is reported, once */
 };
 
 enum fence_request_result {
@@ -99,7 +99,7 @@ struct fence_ops {
 	bool needs_plug;
 
 	/* Whether the plug selects the machine in this configuration. NULL: the same as needs_plug. */
-	bool (*selects_by_plug)(const struct fence *fence);
+	bool (*selects_machine_by_plug)(const struct fence *fence);
 
 	int (*open)(struct fence *fence); /* may be NULL */
 	void (*close)(struct fence *fence);
@@ -164,7 +164,7 @@ int fence_run_action(struct fence *fence);
 void fence_trace(const struct fence *fence, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /*
- * Traces a request; data is the struct fence. The first failures_to_log failures also go to the log,
+ * Traces a request; data is the struct fence. The first failure_logs_left failures also go to the log,
  * because an agent that Pacemaker kills cannot report its last error.
  */
 void fence_trace_request(const char *line, bool failed, void *data);

@@ -14,8 +14,8 @@
 #include "ocf/agent.h"
 
 #define FENCE_PARAM_NAME_MAX 64
-#define FENCE_BLANKS " \t\r\f\v"
-#define FENCE_BUFFER_SIZE ENCODING_DECODED_SIZE(FENCE_INPUT_MAX)
+#define INPUT_WHITESPACE " \t\r\f\v"
+#define INPUT_BUFFER_SIZE ENCODING_DECODED_SIZE(FENCE_INPUT_MAX)
 
 static int input_allocate(struct fence_input *input)
 {
@@ -23,11 +23,11 @@ static int input_allocate(struct fence_input *input)
 
 	if (input->pairs)
 		return 0;
-	pairs = mmap(NULL, FENCE_BUFFER_SIZE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS,
+	pairs = mmap(NULL, INPUT_BUFFER_SIZE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS,
 		     -1, 0);
 	if (pairs == MAP_FAILED)
 		return -ENOMEM;
-	(void)madvise(pairs, FENCE_BUFFER_SIZE, MADV_DONTDUMP);
+	(void)madvise(pairs, INPUT_BUFFER_SIZE, MADV_DONTDUMP);
 	input->pairs = pairs;
 	return 0;
 }
@@ -58,7 +58,7 @@ int fence_input_add(struct fence_input *input, const char *name, const char *val
 
 static size_t input_trimmed_length(const char *text, size_t length)
 {
-	while (length && strchr(FENCE_BLANKS, text[length - 1]))
+	while (length && strchr(INPUT_WHITESPACE, text[length - 1]))
 		length--;
 	return length;
 }
@@ -70,7 +70,7 @@ static int input_parse_line(struct fence_input *input, const char *line, size_t 
 	char name[FENCE_PARAM_NAME_MAX];
 	size_t name_length, rest;
 
-	for (; length && *line && strchr(FENCE_BLANKS, *line); length--)
+	for (; length && *line && strchr(INPUT_WHITESPACE, *line); length--)
 		line++;
 	length = input_trimmed_length(line, length);
 	if (!length || *line == '#')
@@ -120,7 +120,7 @@ static int input_read_all(char *text, int fd, const struct deadline *deadline, s
 	while (used < FENCE_INPUT_MAX) {
 		ssize_t n;
 
-		if (!poll(&pollfd, 1, deadline_left(deadline)))
+		if (!poll(&pollfd, 1, deadline_left_ms(deadline)))
 			return fault_set(fault, FAULT_TIMEOUT, -ETIMEDOUT,
 					 "timed out waiting for the end of the input");
 		n = read(fd, text + used, FENCE_INPUT_MAX - used);
@@ -200,8 +200,8 @@ const char *fence_input_get(const char *name, const void *context)
 void fence_input_release(struct fence_input *input)
 {
 	if (input->pairs) {
-		explicit_bzero(input->pairs, FENCE_BUFFER_SIZE);
-		(void)munmap(input->pairs, FENCE_BUFFER_SIZE);
+		explicit_bzero(input->pairs, INPUT_BUFFER_SIZE);
+		(void)munmap(input->pairs, INPUT_BUFFER_SIZE);
 	}
 	*input = FENCE_INPUT_INIT;
 }

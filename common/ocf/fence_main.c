@@ -22,11 +22,11 @@
 
 #define STDIN_TIMEOUT_MS 10000
 #define STDIN_TTY_TIMEOUT_MS 600000
-#define QUERY_TIMEOUT_MIN_MS 15000 /* below the 20 s that Pacemaker gives a monitor */
+#define NON_POWER_TIMEOUT_MIN_MS 15000 /* below the 20 s that Pacemaker gives a monitor */
 #define UNLIMITED_TIMEOUT_MS 3600000
 #define DEADLINE_ALARM_DELAY_MS (FENCE_DEADLINE_GRACE_MS + 2000)
 #define LOGGED_FAILURES_MAX 10
-#define FAILURE_REPORT_DELAY_MS 3000 /* earlier failures of single requests are often transient */
+#define ERROR_REPORT_DELAY_MS 3000 /* earlier failures of single requests are often transient */
 
 /* The rendered metadata for all names of the program (ocf/fence_metadata.S). */
 extern const char fence_metadata[];
@@ -126,7 +126,7 @@ static long long main_timeout_ms(const struct fence *fence, const struct fence_i
 		return UNLIMITED_TIMEOUT_MS;
 	if (main_is_power_action(fence->action))
 		return c->power_wait + c->power_timeout;
-	return MAX(c->login_timeout + c->shell_timeout, QUERY_TIMEOUT_MIN_MS);
+	return MAX(c->login_timeout + c->shell_timeout, NON_POWER_TIMEOUT_MIN_MS);
 }
 
 static int main_validate(struct fence *fence, const struct fence_input *input)
@@ -185,9 +185,9 @@ static int main_run_action(struct fence *fence, const struct fence_input *input)
 	main_set_alarm(fence, fence_config(fence)->delay + main_timeout_ms(fence, input));
 	delay_end = deadline_in(fence_config(fence)->delay);
 	if (!strcmp(fence->action, "off") || !strcmp(fence->action, "reboot"))
-		(void)deadline_poll(&delay_end, -1, 0); /* only sleeps */
+		(void)deadline_poll_fd(&delay_end, -1, 0); /* only sleeps */
 	fence->deadline = deadline_in(main_timeout_ms(fence, input));
-	fence->failures_to_log = main_timeout_is_disabled(fence, input) ? LOGGED_FAILURES_MAX : 0;
+	fence->failure_logs_left = main_timeout_is_disabled(fence, input) ? LOGGED_FAILURES_MAX : 0;
 	/* Only a node that the action takes down must be verified. */
 	if (main_is_power_action(fence->action) && strcmp(fence->action, "on") != 0)
 		fence->target_node = main_param_value(input, "nodename");
@@ -215,7 +215,7 @@ static void main_report_error(struct fence *fence, int code)
 }
 
 /* Pacemaker runs list and status to find a device for a node, so their errors prevent fencing too. */
-static const char *error_report_target(const char *action, const struct fence_input *input)
+static const char *choose_error_report_node(const char *action, const struct fence_input *input)
 {
 	if (!main_under_pacemaker())
 		return NULL;
@@ -257,8 +257,8 @@ int main(int argc, char **argv)
 		main_set_action(&fence, &input, action);
 		if (!strcmp(fence.action, "metadata"))
 			return main_print_metadata(fence.agent->name);
-		fence.published_error_target = error_report_target(fence.action, &input);
-		fence.publish_failures_after = deadline_in(FAILURE_REPORT_DELAY_MS);
+		fence.error_report_node = choose_error_report_node(fence.action, &input);
+		fence.error_report_not_before = deadline_in(ERROR_REPORT_DELAY_MS);
 		code = main_run_action(&fence, &input);
 	}
 	main_report_error(&fence, code);

@@ -21,7 +21,7 @@
 #define HOST_MAP_SEPARATORS "; \t"
 #define HOST_MAP_NO_ESCAPES_VERSION "3.0.2" /* this Pacemaker splits at the first colon */
 /* The parameters that have no influence on which machine a plug stands for. */
-#define NON_ENDPOINT_PARAMS                                                                        \
+#define NON_PLUG_SCOPE_PARAMS                                                                      \
 	"plug port delay method missing_as_off power_timeout power_wait shell_timeout "            \
 	"login_timeout disable_timeout stonith_status_sleep retry_on quiet verbose verbose_level " \
 	"debug_file ca_file ssl_insecure password password_file password_script"
@@ -89,8 +89,8 @@ static void map_add_param(struct fence_device *device, const char *name, const c
 		return;
 	name = device->params.data + start;
 	if (*value && param_is_passed_to_agent(name) &&
-	    !word_list_contains(NON_ENDPOINT_PARAMS, name))
-		device->endpoint_params_hash += hash_update(hash_text(name), value, strlen(value));
+	    !word_list_contains(NON_PLUG_SCOPE_PARAMS, name))
+		device->plug_scope_hash += hash_update(hash_text(name), value, strlen(value));
 }
 
 static struct fence_device *map_add_device(struct fence_map *map)
@@ -420,7 +420,7 @@ static bool map_read_device(const char *at, struct fence_device *device)
 
 	read_xml_attribute(at, "id", &device->id);
 	read_xml_attribute(at, "type", &device->type);
-	device->endpoint_params_hash = hash_text(device->type.data);
+	device->plug_scope_hash = hash_text(device->type.data);
 	while ((at = strchr(at + 1, '<')) && !xml_is_element(at, "/primitive") &&
 	       !xml_is_element(at, "primitive")) {
 		AUTO_BUF struct buf pair = BUF_INIT;
@@ -549,10 +549,10 @@ static bool device_matches_input(const struct fence_device *device, const struct
 	return true;
 }
 
-void fence_map_mark_invoked(struct fence_map *map, const struct fence_input *input)
+void fence_map_mark_own_devices(struct fence_map *map, const struct fence_input *input)
 {
 	for (size_t i = 0; i < map->device_count; i++)
-		map->devices[i].is_invoked_device = device_matches_input(&map->devices[i], input);
+		map->devices[i].is_own_device = device_matches_input(&map->devices[i], input);
 }
 
 /* Without a CIB, each name is a node, unless it differs from an earlier one only by a domain. */
@@ -564,7 +564,7 @@ static int map_read_input(struct fence_map *map, const struct fence_input *input
 
 	if (!device)
 		return -ENOMEM;
-	device->is_invoked_device = true;
+	device->is_own_device = true;
 	FOR_EACH_PACKED_STRING(name, input->pairs, input->length, 2)
 		if (!has_target || strcmp(name, "port") != 0) /* the target's, not a fixed one */
 			map_add_param(device, name, skip_packed_strings(name, 1));
@@ -593,7 +593,7 @@ static int map_read_cib(struct fence_map *map, struct fence *fence, const struct
 		r = -EIO;
 	if (!r)
 		r = fence_map_parse_cib(map, xml.data);
-	fence_map_mark_invoked(map, input);
+	fence_map_mark_own_devices(map, input);
 	explicit_bzero(xml.data, xml.length);
 	return r;
 }

@@ -29,10 +29,9 @@ struct fence_input;
 /* A fence device that is not disabled. */
 struct fence_device {
 	struct buf id, type;
-	struct buf params; /* a sequence of NAME NUL VALUE NUL */
-	uint64_t
-		endpoint_params_hash; /* devices with the same scope interpret a plug in the same way */
-	bool is_invoked_device;	      /* its parameters are the agent's input */
+	struct buf params;	  /* a sequence of NAME NUL VALUE NUL */
+	uint64_t plug_scope_hash; /* devices with the same scope interpret a plug in the same way */
+	bool is_own_device;	  /* its parameters are the agent's input */
 	struct fault host_map_error; /* why Pacemaker misreads its pcmk_host_map */
 };
 
@@ -59,7 +58,7 @@ struct fence_map {
 int fence_map_parse_cib(struct fence_map *map, const char *xml);
 
 /* Marks the devices whose parameters equal the agent's input as its own. */
-void fence_map_mark_invoked(struct fence_map *map, const struct fence_input *input);
+void fence_map_mark_own_devices(struct fence_map *map, const struct fence_input *input);
 
 /*
  * Takes the agent's own device from its input, if that contains pcmk_host_map or pcmk_host_list.

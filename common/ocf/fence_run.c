@@ -29,11 +29,11 @@
 #define PLUGS_MAX 32
 #define PLUG_NAME_MAX 128
 #define FIRST_POLL_DELAY_MS 250 /* the time between two polls doubles, up to stonith_status_sleep */
-#define LAST_POLL_MARGIN_MS 1000    /* the final poll is this long before the deadline */
-#define RETRY_DELAY_MS 1000LL	    /* first retry delay after a lost or failed request */
-#define RETRY_DELAY_MAX_MS 16000LL  /* the retry delay doubles up to this limit */
-#define RESEND_DELAY_MIN_MS 10000LL /* minimum wait before repeating an accepted request */
-#define RESEND_DELAY_MAX_MS 30000LL
+#define LAST_POLL_MARGIN_MS 1000	  /* the final poll is this long before the deadline */
+#define UNCONFIRMED_RESEND_MS 1000LL	  /* first retry delay after a lost or failed request */
+#define UNCONFIRMED_RESEND_MAX_MS 16000LL /* the retry delay doubles up to this limit */
+#define ACCEPTED_RESEND_MIN_MS 10000LL	  /* minimum wait before repeating an accepted request */
+#define ACCEPTED_RESEND_MAX_MS 30000LL
 #define PROGRESS_POLL_INTERVAL_MS 500LL /* first interval between progress queries */
 /* The interval between progress queries doubles up to this limit. */
 #define PROGRESS_POLL_INTERVAL_MAX_MS 5000LL
@@ -47,8 +47,8 @@
  * another operation may be pending.
  */
 #define POWER_OFF_CONFIRM_DELAY_MS 10000
-#define POWER_ON_TIMEOUT_MIN_MS 5000  /* for a reboot's power-on, even past the deadline */
-#define POWER_ON_TIMEOUT_MAX_MS 10000 /* its maximum time, unless the device is slower */
+#define REBOOT_POWER_ON_TIMEOUT_MIN_MS 5000  /* for a reboot's power-on, even past the deadline */
+#define REBOOT_POWER_ON_TIMEOUT_MAX_MS 10000 /* its maximum time, unless the device is slower */
 
 static const char *const power_state_names[] = {
 	[FENCE_ON] = "on",
@@ -76,12 +76,13 @@ struct plug_progress {
 	bool off_sent_while_off; /* an off request was sent although the machine was off */
 	enum fence_request_result request_result; /* answer to the last request */
 	enum fence_state state_at_request;	  /* state when the last request was sent */
-	long long sent_at;   /* clock_ns(CLOCK_MONOTONIC) of the last request */
-	long long resend_ms; /* ms after sent_at until the request may be repeated */
+	long long request_sent_at_ns; /* clock_ns(CLOCK_MONOTONIC) of the last request */
+	long long
+		resend_after_ms; /* ms after request_sent_at_ns until the request may be repeated */
 	/* These counts determine the exponential back-off. */
-	unsigned int accepted_count, failed_count, progress_queries;
+	unsigned int accepted_requests, unconfirmed_requests, progress_queries;
 	struct deadline next_progress_query;
-	struct deadline stay_off_until; /* see POWER_OFF_CONFIRM_DELAY_MS */
+	struct deadline off_confirmed_after; /* see POWER_OFF_CONFIRM_DELAY_MS */
 };
 
 struct fence_run {
@@ -156,14 +157,14 @@ static bool plug_selects_machine(const struct fence *fence)
 {
 	const struct fence_ops *ops = fence->agent->fence_ops;
 
-	return ops->selects_by_plug ? ops->selects_by_plug(fence) : ops->needs_plug;
+	return ops->selects_machine_by_plug ? ops->selects_machine_by_plug(fence) : ops->needs_plug;
 }
 
-static bool controls_same_machines(const struct fence_map *map, const struct fence_device *device)
+static bool shares_own_plug_scope(const struct fence_map *map, const struct fence_device *device)
 {
 	for (size_t i = 0; i < map->device_count; i++)
-		if (map->devices[i].is_invoked_device &&
-		    map->devices[i].endpoint_params_hash == device->endpoint_params_hash)
+		if (map->devices[i].is_own_device &&
+		    map->devices[i].plug_scope_hash == device->plug_scope_hash)
 			return true;
 	return false;
 }
@@ -202,7 +203,7 @@ static int verify_machine_not_shared(struct fence *fence, const char *node, cons
 		const struct plug_mapping *mapping = &fence->device_map->mappings[i];
 
 		if (!mapping->can_fence_node || !strcasecmp(mapping->node, node) ||
-		    !controls_same_machines(fence->device_map, mapping->device) ||
+		    !shares_own_plug_scope(fence->device_map, mapping->device) ||
 		    !mapping_uses_same_machine(fence, plug, mapping))
 			continue;
 		if (!plug_selects_machine(fence))
@@ -264,10 +265,10 @@ static bool fence_sleep(const struct fence *fence, long long milliseconds)
 {
 	const struct deadline until = deadline_in(milliseconds);
 
-	if (deadline_left(&fence->deadline) <= milliseconds)
+	if (deadline_left_ms(&fence->deadline) <= milliseconds)
 		return false;
 	while (!deadline_passed(&until))
-		(void)poll(NULL, 0, deadline_left(&until));
+		(void)poll(NULL, 0, deadline_left_ms(&until));
 	return true;
 }
 
@@ -351,10 +352,10 @@ static long long backoff_ms(long long first, unsigned int times, long long max_m
  * on some BMCs and consumes a cloud's quota, so the first request gets most of the remaining time.
  * The rest allows a retry if the device dropped the request.
  */
-static long long resend_delay_ms(const struct fence_run *run, unsigned int accepted)
+static long long accepted_resend_delay_ms(const struct fence_run *run, unsigned int accepted)
 {
-	const long long share = deadline_left(&run->fence->deadline) * 2LL / 3;
-	const long long first = MIN(MAX(share, RESEND_DELAY_MIN_MS), RESEND_DELAY_MAX_MS);
+	const long long share = deadline_left_ms(&run->fence->deadline) * 2LL / 3;
+	const long long first = MIN(MAX(share, ACCEPTED_RESEND_MIN_MS), ACCEPTED_RESEND_MAX_MS);
 
 	return first << MIN(accepted, 4);
 }
@@ -375,12 +376,13 @@ static void plug_schedule_resend(const struct fence_run *run, struct plug_progre
 	plug->progress_queries = 0;
 	plug->next_progress_query = deadline_in(PROGRESS_POLL_INTERVAL_MS);
 	if (result == FENCE_ACCEPTED)
-		plug->resend_ms = resend_delay_ms(run, plug->accepted_count++);
+		plug->resend_after_ms = accepted_resend_delay_ms(run, plug->accepted_requests++);
 	else if (result == FENCE_UNCONFIRMED)
-		plug->resend_ms =
-			backoff_ms(RETRY_DELAY_MS, plug->failed_count++, RETRY_DELAY_MAX_MS);
+		plug->resend_after_ms = backoff_ms(UNCONFIRMED_RESEND_MS,
+						   plug->unconfirmed_requests++,
+						   UNCONFIRMED_RESEND_MAX_MS);
 	else
-		plug->resend_ms = 0;
+		plug->resend_after_ms = 0;
 }
 
 static int plug_request_power(struct fence_run *run, struct plug_progress *plug,
@@ -407,7 +409,7 @@ static int plug_request_power(struct fence_run *run, struct plug_progress *plug,
 		    r == FENCE_BUSY	? "busy" :
 					  "outcome unknown",
 		    run->last_error.kind ? ": " : "", run->last_error.reason);
-	plug->sent_at = clock_ns(CLOCK_MONOTONIC);
+	plug->request_sent_at_ns = clock_ns(CLOCK_MONOTONIC);
 	/* "busy" in reply to a repeat means that the accepted request is still running. */
 	if (!repeats || r != FENCE_BUSY)
 		plug_schedule_resend(run, plug, (enum fence_request_result)r);
@@ -435,15 +437,15 @@ static bool power_request_is_due(struct fence_run *run, struct plug_progress *pl
 			deadline_in(backoff_ms(PROGRESS_POLL_INTERVAL_MS, ++plug->progress_queries,
 					       PROGRESS_POLL_INTERVAL_MAX_MS));
 		if (progress == FENCE_IN_PROGRESS)
-			plug->sent_at = clock_ns(CLOCK_MONOTONIC);
+			plug->request_sent_at_ns = clock_ns(CLOCK_MONOTONIC);
 		if (progress == FENCE_REQUEST_FAILED) {
 			plug->state_at_request = FENCE_IN_TRANSITION;
-			plug->accepted_count--;
+			plug->accepted_requests--;
 			plug_schedule_resend(run, plug, FENCE_UNCONFIRMED);
 		}
 	}
-	return (clock_ns(CLOCK_MONOTONIC) - plug->sent_at) / NS_PER_MS >=
-	       plug->resend_ms * (in_transition ? 2 : 1);
+	return (clock_ns(CLOCK_MONOTONIC) - plug->request_sent_at_ns) / NS_PER_MS >=
+	       plug->resend_after_ms * (in_transition ? 2 : 1);
 }
 
 /*
@@ -452,7 +454,7 @@ static bool power_request_is_due(struct fence_run *run, struct plug_progress *pl
  * power-off request is sent to supersede it. If the answer suggests that another operation may be
  * pending, the machine must keep reporting "off" for a while.
  */
-static bool plug_stays_off(struct fence_run *run, struct plug_progress *plug)
+static bool plug_ensure_stays_off(struct fence_run *run, struct plug_progress *plug)
 {
 	struct fence *fence = run->fence;
 	const struct deadline outer = fence->deadline;
@@ -470,7 +472,7 @@ static bool plug_stays_off(struct fence_run *run, struct plug_progress *plug)
 			run->ops->query_progress(fence, plug->name) == FENCE_IN_PROGRESS;
 
 		save_last_error(run);
-		return !queued && deadline_passed(&plug->stay_off_until);
+		return !queued && deadline_passed(&plug->off_confirmed_after);
 	}
 	if (plug->power_requested && plug->request_result != FENCE_BUSY)
 		return true;
@@ -482,9 +484,9 @@ static bool plug_stays_off(struct fence_run *run, struct plug_progress *plug)
 	if (plug_request_power(run, plug, FENCE_OFF, FENCE_OFF))
 		fence->fault = FAULT_INIT;
 	fence->deadline = outer;
-	plug->stay_off_until =
+	plug->off_confirmed_after =
 		deadline_in(fence->operation_may_be_pending ?
-				    MIN(POWER_OFF_CONFIRM_DELAY_MS, deadline_left(&outer) / 2) :
+				    MIN(POWER_OFF_CONFIRM_DELAY_MS, deadline_left_ms(&outer) / 2) :
 				    0);
 	return false;
 }
@@ -498,7 +500,8 @@ static enum fence_state power_goal_state(enum power_goal goal)
  * Polls one plug and sends the power request if that is due. Returns 1 if it sent one, 0 if not, or
  * -errno.
  */
-static int plug_poll(struct fence_run *run, struct plug_progress *plug, enum power_goal goal)
+static int plug_poll_and_request_power(struct fence_run *run, struct plug_progress *plug,
+				       enum power_goal goal)
 {
 	/* A reboot has just seen the machine off, and a slow device leaves no time to read that again. */
 	const bool known = goal == GOAL_ON_AFTER_REBOOT && !plug->power_requested;
@@ -508,7 +511,7 @@ static int plug_poll(struct fence_run *run, struct plug_progress *plug, enum pow
 	if (r)
 		return r;
 	if (state == power_goal_state(goal)) {
-		plug->goal_reached = goal != GOAL_POWER_OFF || plug_stays_off(run, plug);
+		plug->goal_reached = goal != GOAL_POWER_OFF || plug_ensure_stays_off(run, plug);
 		return 0;
 	}
 	if (plug->machine_missing)
@@ -542,7 +545,7 @@ static int power_timeout_error(struct fence_run *run, enum fence_state wanted)
 static long long poll_interval_ms(const struct fence_run *run, unsigned int polls, bool sent)
 {
 	const struct fence_config *c = fence_config(run->fence);
-	const long long last = deadline_left(&run->fence->deadline) - LAST_POLL_MARGIN_MS;
+	const long long last = deadline_left_ms(&run->fence->deadline) - LAST_POLL_MARGIN_MS;
 	long long interval = backoff_ms(FIRST_POLL_DELAY_MS, polls, c->status_sleep_ms);
 
 	if (polls && interval < run->fence->min_poll_ms && interval < last)
@@ -558,14 +561,15 @@ static int poll_until_goal(struct fence_run *run, enum power_goal goal)
 	run->last_error = FAULT_INIT;
 	for (struct plug_progress *p = run->plugs; p < run->plugs + run->plug_count; p++) {
 		p->goal_reached = p->power_requested = p->off_sent_while_off = false;
-		p->accepted_count = p->failed_count = 0;
+		p->accepted_requests = p->unconfirmed_requests = 0;
 		p->request_result = FENCE_BUSY;
 	}
 	for (unsigned int polls = 0;; polls++) {
 		bool sent = false, all_reached = true;
 
 		for (struct plug_progress *p = run->plugs; p < run->plugs + run->plug_count; p++) {
-			const int r = p->goal_reached ? 0 : plug_poll(run, p, goal);
+			const int r = p->goal_reached ? 0 :
+							plug_poll_and_request_power(run, p, goal);
 
 			if (r == -ETIMEDOUT && run->last_error.kind)
 				return power_timeout_error(run, power_goal_state(goal));
@@ -578,7 +582,7 @@ static int poll_until_goal(struct fence_run *run, enum power_goal goal)
 			return 0;
 		/* a poll that cannot finish would only delay recovery */
 		if (goal == GOAL_ON_AFTER_REBOOT &&
-		    deadline_left(&run->fence->deadline) < run->status_latency_ms)
+		    deadline_left_ms(&run->fence->deadline) < run->status_latency_ms)
 			return power_timeout_error(run, FENCE_ON);
 		/* poll again immediately: recovery waits for this action */
 		if (goal == GOAL_ON_AFTER_REBOOT && !polls)
@@ -622,9 +626,9 @@ static int request_for_each_plug(struct fence_run *run,
 static void power_back_on(struct fence_run *run)
 {
 	struct fence *fence = run->fence;
-	const struct deadline earliest = deadline_in(POWER_ON_TIMEOUT_MIN_MS);
+	const struct deadline earliest = deadline_in(REBOOT_POWER_ON_TIMEOUT_MIN_MS);
 
-	fence->deadline = deadline_capped(&fence->deadline, MAX(POWER_ON_TIMEOUT_MAX_MS,
+	fence->deadline = deadline_capped(&fence->deadline, MAX(REBOOT_POWER_ON_TIMEOUT_MAX_MS,
 								run->status_latency_ms * 3 / 2));
 	if (fence->deadline.at_ns < earliest.at_ns)
 		fence->deadline = earliest;
@@ -717,14 +721,14 @@ static int action_monitor(struct fence_run *run)
 	int r = 0;
 
 	for (size_t i = 0; map && i < map->device_count; i++)
-		if (map->devices[i].is_invoked_device && map->devices[i].host_map_error.kind) {
+		if (map->devices[i].is_own_device && map->devices[i].host_map_error.kind) {
 			fence->fault = map->devices[i].host_map_error;
 			return -EINVAL;
 		}
 	for (size_t i = 0; !r && map && i < map->mapping_count; i++) {
 		const struct plug_mapping *mapping = &map->mappings[i];
 
-		if (!mapping->device->is_invoked_device ||
+		if (!mapping->device->is_own_device ||
 		    (!mapping->in_host_list && !mapping->can_fence_node))
 			continue;
 		r = verify_plug_mapping(run, mapping);

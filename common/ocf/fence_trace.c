@@ -53,11 +53,11 @@ void fence_publish_error(const struct fence *fence, const char *error)
 	const struct deadline deadline = deadline_in(ERROR_REPORT_TIMEOUT_MS);
 	char value[FAULT_REASON_MAX];
 
-	if (!fence->published_error_target || !node_attribute_attrd_pid())
+	if (!fence->error_report_node || !node_attribute_attrd_pid())
 		return;
 	/* Only a change is logged. The process ID makes a repeated error a new value. */
 	(void)snprintf(value, sizeof(value), "v1 %s[%d] %s: %s", fence->agent->name, (int)getpid(),
-		       fence->published_error_target, error);
+		       fence->error_report_node, error);
 	(void)node_attribute_set_private("fencing-error", value, &deadline);
 }
 
@@ -66,12 +66,12 @@ void fence_trace_request(const char *line, bool failed, void *data)
 	struct fence *fence = data;
 
 	fence_trace(fence, "%s", line);
-	if (failed && fence->failures_to_log) {
-		fence->failures_to_log--;
+	if (failed && fence->failure_logs_left) {
+		fence->failure_logs_left--;
 		log_line_no_stderr(&fence->log, LOG_WARNING, "%s", line);
 	}
-	if (failed && deadline_passed(&fence->publish_failures_after)) {
-		fence->publish_failures_after = deadline_in(LLONG_MAX);
+	if (failed && deadline_passed(&fence->error_report_not_before)) {
+		fence->error_report_not_before = deadline_in(LLONG_MAX);
 		fence_publish_error(fence, line);
 	}
 }

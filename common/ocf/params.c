@@ -135,7 +135,7 @@ static int param_parse_addresses(const struct param *p, const char *text, struct
 	for (size_t i = 0; i < list->count; i++)
 		if (inet_list_find(list, &list->items[i]) != &list->items[i])
 			return fault_set(fault, FAULT_CONFIGURED, -EINVAL, "%s lists %s twice",
-					 p->name, inet_host_text(&list->items[i], shown));
+					 p->name, inet_text_no_prefix(&list->items[i], shown));
 	return 0;
 }
 

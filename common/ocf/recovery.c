@@ -33,12 +33,13 @@
 #define READY_POLL_INTERVAL_MS 250	/* between calls of role_ops.check_ready */
 #define READY_POLL_INTERVAL_MAX_MS 2000 /* the limit of that pause, if the calls are expensive */
 #define POLL_DELAY_TO_RUNTIME_RATIO 50	/* the pause is this many times as long as the call */
-#define RECOVERY_CONFIRM_DELAY_MS 1000	/* before a query that confirms the previous one */
+#define CONFIRMING_QUERY_DELAY_MS 1000	/* before a query that confirms the previous one */
 #define PACEMAKER_POLL_INTERVAL_MS 5000 /* between queries of Pacemaker */
-#define UNREADY_QUERY_INTERVAL_MS 60000 /* the same, while the node cannot serve */
-#define PACEMAKER_TIMEOUT_MS 30000  /* limit of a query, and for Pacemaker to count the failure */
-#define YIELD_TO_PEER_DELAY_MS 8000 /* longer than another node waits between two retries */
-#define YIELD_TO_PEER_TIMEOUT_MS 600000	 /* after this time, a node no longer yields */
+#define UNREADY_PACEMAKER_POLL_MS 60000 /* the same, while the node cannot serve */
+#define RECOVERY_STEP_TIMEOUT_MS                                                                   \
+	30000			/* limit of a query, and for Pacemaker to count the failure */
+#define PEER_RETRY_WAIT_MS 8000 /* longer than another node waits between two retries */
+#define PEER_RETRIES_TIMEOUT_MS 600000	 /* after this time, a node no longer yields */
 #define HARD_ERROR_RETRY_DELAY_MS 600000 /* between retries after hard errors of unknown cause */
 
 struct failure_cleaner {
@@ -46,22 +47,23 @@ struct failure_cleaner {
 	const char *node;
 	int recovery_file_fd; /* a successful start adds a line */
 	pid_t attrd_pid;      /* fail counts do not outlive this process */
-	struct deadline fail_count_wait_end, next_query;
-	struct deadline yield_to_peer_until, yield_to_peer_limit;
-	struct deadline next_retry; /* before it, only the end of an outage clears the failure */
+	struct deadline fail_count_deadline, next_pacemaker_query;
+	struct deadline peer_retries_until, peer_retries_deadline;
+	struct deadline
+		retry_not_before; /* before it, only the end of an outage clears the failure */
 	bool is_hard_error; /* the action exited with 2 to 6, so a retry is unlikely to succeed */
 	unsigned long long
 		peer_failure_time_sum; /* the previous result of sum_peer_failure_times() */
 	unsigned long long
 		peer_ready_time_sum; /* the previous sum of the other nodes' announcements */
-	bool is_last_resort;	     /* the node may serve although it is impaired */
+	bool may_serve_impaired;     /* the node may serve although it is impaired */
 	bool ready_announced;	     /* the other nodes know that this node is ready again */
 	bool node_was_unready; /* the node has not been ready at some time since the last cleanup */
-	bool resource_was_stopped; /* the previous query found the resource on no node */
+	bool ran_nowhere_at_last_query; /* the previous query found the resource on no node */
 };
 
 /* Creates a file in the run directory, in place of an existing one. */
-static void recovery_create_file(const char *path)
+static void recovery_create_marker(const char *path)
 {
 	(void)file_ensure_directory(call_run_directory());
 	(void)unlink(path);
@@ -141,10 +143,10 @@ static void recovery_announce_ready(struct failure_cleaner *recovery)
 	const struct call *call = recovery->call;
 	char name[sizeof(call->instance) + 64], text[24];
 
-	if (recovery->ready_announced || !call->agent->role_ops->allow_last_resort)
+	if (recovery->ready_announced || !call->agent->role_ops->allow_serving_impaired)
 		return;
 	(void)LINE_JOIN(name, call->instance, RECOVERED_ATTRIBUTE_SUFFIX);
-	(void)num_text((unsigned long long)clock_sec(CLOCK_REALTIME), text);
+	(void)num_format((unsigned long long)clock_sec(CLOCK_REALTIME), text);
 	recovery->ready_announced = !node_attribute_set_private(name, text, &call->deadline);
 }
 
@@ -158,25 +160,25 @@ static bool recovery_peer_has_recovered(struct failure_cleaner *recovery)
 	return recovery->peer_ready_time_sum > previous;
 }
 
-static void recovery_set_last_resort(struct failure_cleaner *recovery, bool allowed)
+static void recovery_allow_serving_impaired(struct failure_cleaner *recovery, bool allowed)
 {
-	recovery->is_last_resort = allowed;
-	recovery->call->agent->role_ops->allow_last_resort(recovery->call, allowed);
+	recovery->may_serve_impaired = allowed;
+	recovery->call->agent->role_ops->allow_serving_impaired(recovery->call, allowed);
 }
 
 /*
  * Returns whether to leave the retries to a node that has failed more recently. If the nodes took turns,
  * each retry would also move the resources that this one is colocated with, such as a primary database.
  */
-static bool recovery_yields_to_peer(struct failure_cleaner *recovery)
+static bool recovery_leaves_retries_to_peer(struct failure_cleaner *recovery)
 {
 	const unsigned long long peer_failures = sum_peer_failure_times(recovery);
 
 	if (peer_failures != recovery->peer_failure_time_sum)
-		recovery->yield_to_peer_until = deadline_in(YIELD_TO_PEER_DELAY_MS);
+		recovery->peer_retries_until = deadline_in(PEER_RETRY_WAIT_MS);
 	recovery->peer_failure_time_sum = peer_failures;
-	return !deadline_passed(&recovery->yield_to_peer_until) &&
-	       !deadline_passed(&recovery->yield_to_peer_limit);
+	return !deadline_passed(&recovery->peer_retries_until) &&
+	       !deadline_passed(&recovery->peer_retries_deadline);
 }
 
 static void recovery_clear_failures(struct failure_cleaner *recovery, const char *reason)
@@ -191,8 +193,8 @@ static void recovery_clear_failures(struct failure_cleaner *recovery, const char
 		return;
 	}
 	recovery->node_was_unready = false;
-	recovery->resource_was_stopped = false;
-	recovery->fail_count_wait_end = deadline_in(0);
+	recovery->ran_nowhere_at_last_query = false;
+	recovery->fail_count_deadline = deadline_in(0);
 }
 
 /* Returns whether the output of crm_resource --locate shows an instance that serves. */
@@ -204,52 +206,52 @@ static bool resource_has_active_instance(const struct call *call, const char *lo
 }
 
 /* Queries Pacemaker, and clears the failures if that is due. Returns whether to continue. */
-static bool recovery_poll_pacemaker(struct failure_cleaner *recovery, int readiness)
+static bool recovery_clear_failures_if_due(struct failure_cleaner *recovery, int readiness)
 {
 	struct call *call = recovery->call;
 	AUTO_BUF struct buf located = BUF_INIT;
-	const bool was_stopped = recovery->resource_was_stopped;
+	const bool was_stopped = recovery->ran_nowhere_at_last_query;
 	char path[RECOVERY_PATH_MAX];
 	int r;
 
-	recovery->resource_was_stopped = false;
-	recovery->next_query =
-		deadline_in(readiness < 0 ? UNREADY_QUERY_INTERVAL_MS : PACEMAKER_POLL_INTERVAL_MS);
+	recovery->ran_nowhere_at_last_query = false;
+	recovery->next_pacemaker_query =
+		deadline_in(readiness < 0 ? UNREADY_PACEMAKER_POLL_MS : PACEMAKER_POLL_INTERVAL_MS);
 	if (node_attribute_attrd_pid() != recovery->attrd_pid)
 		return false;
-	if (recovery->is_last_resort &&
+	if (recovery->may_serve_impaired &&
 	    (readiness ? recovery_peer_has_recovered(recovery) : recovery->node_was_unready))
-		recovery_set_last_resort(recovery, false);
+		recovery_allow_serving_impaired(recovery, false);
 	if (!readiness && !recovery_has_fail_count(call)) {
 		if (recovery->node_was_unready)
 			recovery_announce_ready(recovery);
-		recovery->next_query = deadline_in(RECOVERY_CONFIRM_DELAY_MS);
-		return !deadline_passed(&recovery->fail_count_wait_end);
+		recovery->next_pacemaker_query = deadline_in(CONFIRMING_QUERY_DELAY_MS);
+		return !deadline_passed(&recovery->fail_count_deadline);
 	}
 	if (!readiness && recovery->node_was_unready) {
 		recovery_clear_failures(recovery, "the fault has ended");
 		recovery_announce_ready(recovery);
 		return true;
 	}
-	if (!readiness && recovery_yields_to_peer(recovery))
+	if (!readiness && recovery_leaves_retries_to_peer(recovery))
 		return true;
 	r = recovery_run_crm_resource(recovery, false, &located);
-	if (r || readiness < 0 || !deadline_passed(&recovery->next_retry) ||
+	if (r || readiness < 0 || !deadline_passed(&recovery->retry_not_before) ||
 	    resource_has_active_instance(call, located.data) ||
 	    (readiness && !recovery_has_fail_count(call)))
 		return r != CRM_RESOURCE_EXIT_NOT_FOUND;
 	/* A resource that is moving also runs on no node for a moment. */
 	if (!was_stopped) {
-		recovery->resource_was_stopped = true;
-		recovery->next_query = deadline_in(RECOVERY_CONFIRM_DELAY_MS);
+		recovery->ran_nowhere_at_last_query = true;
+		recovery->next_pacemaker_query = deadline_in(CONFIRMING_QUERY_DELAY_MS);
 		return true;
 	}
-	if (readiness && call->agent->role_ops->allow_last_resort) {
+	if (readiness && call->agent->role_ops->allow_serving_impaired) {
 		(void)recovery_peer_has_recovered(recovery);
-		recovery_set_last_resort(recovery, true);
+		recovery_allow_serving_impaired(recovery, true);
 	}
 	if (recovery->is_hard_error)
-		recovery_create_file(recovery_marker_path(call, call->action, "-retried", path));
+		recovery_create_marker(recovery_marker_path(call, call->action, "-retried", path));
 	recovery_clear_failures(recovery, "no other node provides the service");
 	return true;
 }
@@ -259,7 +261,7 @@ static int recovery_check_readiness(struct call *call)
 {
 	int r;
 
-	call->deadline = deadline_in(PACEMAKER_TIMEOUT_MS);
+	call->deadline = deadline_in(RECOVERY_STEP_TIMEOUT_MS);
 	call->fault = FAULT_INIT;
 	call_load_record(call);
 	r = call->agent->enter_namespace ? call->agent->enter_namespace(call, call->config) : 0;
@@ -286,14 +288,14 @@ static void failure_cleaner_loop(struct failure_cleaner *recovery)
 
 		/* A new result must hold for two polls, since a network comes up in steps. */
 		if (readiness != previous)
-			recovery->next_query = deadline_in(readiness ? PACEMAKER_POLL_INTERVAL_MS :
-								       READY_POLL_INTERVAL_MS);
+			recovery->next_pacemaker_query = deadline_in(
+				readiness ? PACEMAKER_POLL_INTERVAL_MS : READY_POLL_INTERVAL_MS);
 		previous = readiness;
 		recovery->node_was_unready = recovery->node_was_unready || readiness;
 		recovery->ready_announced = recovery->ready_announced && !readiness;
 		if ((started && !recovery->node_was_unready) ||
-		    (deadline_passed(&recovery->next_query) &&
-		     !recovery_poll_pacemaker(recovery, readiness)))
+		    (deadline_passed(&recovery->next_pacemaker_query) &&
+		     !recovery_clear_failures_if_due(recovery, readiness)))
 			break;
 		(void)poll(NULL, 0, (int)MIN(pause, READY_POLL_INTERVAL_MAX_MS));
 	}
@@ -308,16 +310,16 @@ static void fork_failure_cleaner(struct call *call, const char *action, bool har
 		hard && !access(recovery_marker_path(call, call->action, "-retried", path), F_OK);
 	struct failure_cleaner recovery = {
 		.call = call,
-		.node = call_cluster_node(),
-		.fail_count_wait_end = deadline_in(PACEMAKER_TIMEOUT_MS),
-		.next_query = deadline_in(PACEMAKER_POLL_INTERVAL_MS),
-		.yield_to_peer_limit = deadline_in(YIELD_TO_PEER_TIMEOUT_MS),
-		.next_retry = deadline_in(retried ? HARD_ERROR_RETRY_DELAY_MS : 0),
+		.node = call_local_node_name(),
+		.fail_count_deadline = deadline_in(RECOVERY_STEP_TIMEOUT_MS),
+		.next_pacemaker_query = deadline_in(PACEMAKER_POLL_INTERVAL_MS),
+		.peer_retries_deadline = deadline_in(PEER_RETRIES_TIMEOUT_MS),
+		.retry_not_before = deadline_in(retried ? HARD_ERROR_RETRY_DELAY_MS : 0),
 		.is_hard_error = hard};
 	pid_t child;
 
 	call_leave_namespace(call);
-	recovery_create_file(call->recovery_marker_file);
+	recovery_create_marker(call->recovery_marker_file);
 	recovery.recovery_file_fd = open(call->recovery_marker_file, O_RDONLY | O_CLOEXEC);
 	child = recovery.recovery_file_fd < 0 ? -1 : fork();
 	if (child < 0)
@@ -332,9 +334,9 @@ static void fork_failure_cleaner(struct call *call, const char *action, bool har
 	call->action = action;
 	call_drop_host_check_cache(call);
 	call_unsetenv_secrets(call);
-	detach_child("quorate-recover", recovery.recovery_file_fd, call->original_netns);
+	detach_this_process("quorate-recover", recovery.recovery_file_fd, call->original_netns);
 	recovery.attrd_pid = node_attribute_attrd_pid();
-	call->deadline = deadline_in(PACEMAKER_TIMEOUT_MS);
+	call->deadline = deadline_in(RECOVERY_STEP_TIMEOUT_MS);
 	recovery.peer_failure_time_sum = sum_peer_failure_times(&recovery);
 	failure_cleaner_loop(&recovery);
 	_exit(0);
@@ -344,7 +346,7 @@ static void fork_failure_cleaner(struct call *call, const char *action, bool har
 static bool failure_cleanup_applies(const struct call *call)
 {
 	return call->agent->role_ops && call->agent->role_ops->check_ready && call->config &&
-	       call_cluster_node();
+	       call_local_node_name();
 }
 
 void recovery_create_start_marker(const struct call *call)
@@ -353,7 +355,7 @@ void recovery_create_start_marker(const struct call *call)
 
 	if (!strcmp(call->action, "start") && failure_cleanup_applies(call) &&
 	    !on_fail_is_manual(call_get_meta("on_fail")))
-		recovery_create_file(recovery_marker_path(call, "start", "", path));
+		recovery_create_marker(recovery_marker_path(call, "start", "", path));
 }
 
 void recovery_on_action_exit(struct call *call, int code)

@@ -43,27 +43,27 @@ static void role_assessment_release(struct role_assessment *check)
 
 #define AUTO_ROLE_ASSESSMENT CLEANUP(role_assessment_release)
 
-static int role_take_lock(struct call *call, const struct deadline *deadline)
+static int role_lock_until(struct call *call, const struct deadline *deadline)
 {
 	int r = lockfile_take(call->lock_path, deadline, &call->lock_fd);
 
 	if (r == -ENOENT) {
 		r = file_ensure_directory(call_run_directory());
 		if (r)
-			return fault_errno(&call->fault, r, "cannot create directory %s",
-					   call_run_directory());
+			return fault_set_errno(&call->fault, r, "cannot create directory %s",
+					       call_run_directory());
 		r = lockfile_take(call->lock_path, deadline, &call->lock_fd);
 	}
 	if (r == -ETIMEDOUT)
 		return fault_set(&call->fault, FAULT_TIMEOUT, r,
 				 "timed out waiting for another action of %s to finish",
 				 call->instance);
-	return fault_errno(&call->fault, r, "cannot lock %s", call->lock_path);
+	return fault_set_errno(&call->fault, r, "cannot lock %s", call->lock_path);
 }
 
-int role_lock(struct call *call)
+int role_lock_and_load_record(struct call *call)
 {
-	const int r = role_take_lock(call, &call->deadline);
+	const int r = role_lock_until(call, &call->deadline);
 
 	if (!r)
 		call_load_record(call);
@@ -75,7 +75,8 @@ static int role_enter_namespace(struct call *call, const void *config)
 	return call->agent->enter_namespace ? call->agent->enter_namespace(call, config) : 0;
 }
 
-static int role_observe(struct call *call, const void *config, struct role_assessment *check)
+static int role_observe_and_decide(struct call *call, const void *config,
+				   struct role_assessment *check)
 {
 	const struct role_ops *ops = check->ops;
 	int r;
@@ -96,7 +97,7 @@ static int role_observe(struct call *call, const void *config, struct role_asses
 static int role_get_state(struct call *call, const void *config, enum role_state *ret_state)
 {
 	AUTO_ROLE_ASSESSMENT struct role_assessment check = {.ops = call->agent->role_ops};
-	const int r = role_observe(call, config, &check);
+	const int r = role_observe_and_decide(call, config, &check);
 
 	*ret_state = check.decision.state;
 	return r;
@@ -107,7 +108,7 @@ static int role_reconcile(struct call *call, const void *config, struct role_ass
 {
 	const struct deadline no_wait = deadline_in(0);
 	const struct fault observed = call->fault;
-	int r = role_take_lock(call, &no_wait);
+	int r = role_lock_until(call, &no_wait);
 
 	if (r) {
 		if (r != -ETIMEDOUT)
@@ -119,12 +120,12 @@ static int role_reconcile(struct call *call, const void *config, struct role_ass
 	check->record_before_lock = call->run_record;
 	call->run_record = RECORD_INIT;
 	(void)record_load(&call->run_record, call->record_path);
-	r = role_observe(call, config, check);
+	r = role_observe_and_decide(call, config, check);
 	if (r || !check->decision.needs_repair)
 		return r;
 	call->fault = FAULT_INIT;
 	if (!check->ops->reconcile(call, config, check->observation))
-		return role_observe(call, config, check);
+		return role_observe_and_decide(call, config, check);
 	check->decision = (struct role_decision){.state = ROLE_FAILED};
 	return 0;
 }
@@ -236,7 +237,7 @@ static int role_stop_and_verify(struct call *call, const void *config)
  * Like role_stop_and_verify(), but also treats the instance as promotable if the run record says so.
  * Pacemaker does not pass that setting when it stops an orphaned resource.
  */
-static int role_halt(struct call *call, const void *config)
+static int role_stop_instance(struct call *call, const void *config)
 {
 	const bool promotable = call->promotable;
 	int r;
@@ -263,7 +264,7 @@ static int role_stop_if_params_changed(struct call *call)
 	log_line(
 		&call->log, LOG_WARNING,
 		"the instance was started with other parameters and never stopped; stopping it first");
-	r = role_halt(call, call->config_at_start);
+	r = role_stop_instance(call, call->config_at_start);
 	if (!r)
 		call_delete_record(call);
 	return r;
@@ -274,7 +275,7 @@ static void role_roll_back(struct call *call, enum role_state before)
 {
 	const struct fault fault = call->fault;
 
-	if (before == ROLE_ABSENT && !role_halt(call, call->config))
+	if (before == ROLE_ABSENT && !role_stop_instance(call, call->config))
 		call_delete_record(call);
 	if (before == ROLE_STANDBY && !call->agent->role_ops->make_standby(call, call->config))
 		(void)role_save_in_record(call, ROLE_STANDBY);
@@ -300,7 +301,7 @@ static int role_activate(struct call *call, enum role_state before)
 
 int role_start(struct call *call)
 {
-	int r = role_lock(call);
+	int r = role_lock_and_load_record(call);
 
 	if (!r)
 		r = role_stop_if_params_changed(call);
@@ -328,7 +329,7 @@ int role_start(struct call *call)
 
 int role_promote(struct call *call)
 {
-	int r = role_lock(call);
+	int r = role_lock_and_load_record(call);
 
 	if (!r)
 		r = role_stop_if_params_changed(call);
@@ -336,7 +337,7 @@ int role_promote(struct call *call)
 		r = role_enter_namespace(call, call->config);
 	if (!r)
 		r = role_activate(call, ROLE_STANDBY);
-	if (!r && !call->agent->role_ops->promote_skips_score)
+	if (!r && !call->agent->role_ops->promote_skips_score_update)
 		role_publish_score(call, call->config, ROLE_ACTIVE);
 	return r;
 }
@@ -348,7 +349,7 @@ int role_promote(struct call *call)
  */
 static int role_switch_to_new_params(struct call *call)
 {
-	int r = role_halt(call, call->config_at_start);
+	int r = role_stop_instance(call, call->config_at_start);
 
 	if (!r)
 		r = role_save_in_record(call, ROLE_STANDBY);
@@ -359,7 +360,7 @@ int role_demote(struct call *call)
 {
 	enum role_state state = ROLE_ABSENT;
 	const void *config;
-	int r = role_lock(call);
+	int r = role_lock_and_load_record(call);
 
 	config = role_params_changed(call) ? call->config_at_start : call->config;
 	if (!r && !config)
@@ -411,7 +412,7 @@ int role_demote(struct call *call)
  */
 static int role_load_params_for_stop(struct call *call)
 {
-	call_load_valid_params(call);
+	call_load_valid_param_subset(call);
 	if (call->config || call->config_at_start) {
 		log_line(&call->log, LOG_WARNING, "stopping with only the valid parameters: %s",
 			 call->fault.reason);
@@ -431,7 +432,7 @@ static int role_load_params_for_stop(struct call *call)
 int role_stop(struct call *call)
 {
 	struct fault params_fault = call->fault;
-	int r = role_lock(call), other = 0;
+	int r = role_lock_and_load_record(call), other = 0;
 
 	if (r == -ETIMEDOUT)
 		return r;
@@ -443,11 +444,11 @@ int role_stop(struct call *call)
 		return r;
 	call->fault = FAULT_INIT;
 	if (role_params_changed(call))
-		other = role_halt(call, call->config_at_start);
+		other = role_stop_instance(call, call->config_at_start);
 	if (call->config) {
 		struct fault fault = call->fault;
 
-		r = role_halt(call, call->config);
+		r = role_stop_instance(call, call->config);
 		if (!r)
 			call->fault = fault;
 	}
@@ -496,7 +497,7 @@ static const void *role_monitored_config(struct call *call)
 	if (call->config)
 		return call->config;
 	if (!call->config_at_start && recorded_role(call) != ROLE_ABSENT)
-		call_load_valid_params(call);
+		call_load_valid_param_subset(call);
 	return call->config_at_start ? call->config_at_start : call->config;
 }
 
@@ -537,7 +538,7 @@ static int role_report_monitor_result(struct call *call, const void *config,
  * reloads the instance or, if a parameter is not reloadable, fails so that Pacemaker restarts the
  * instance.
  */
-static int role_apply_param_change(struct call *call)
+static int role_reload_if_demoted(struct call *call)
 {
 	int r;
 
@@ -558,7 +559,7 @@ int role_monitor(struct call *call)
 
 	if (!config) /* the fault names the invalid parameter */
 		return recorded_role(call) == ROLE_ABSENT ? OCF_NOT_RUNNING : -EINVAL;
-	r = role_apply_param_change(call);
+	r = role_reload_if_demoted(call);
 	if (r)
 		return r;
 	r = role_enter_namespace(call, config);
@@ -568,7 +569,7 @@ int role_monitor(struct call *call)
 		return OCF_NOT_RUNNING;
 	}
 	if (!r)
-		r = role_observe(call, config, &check);
+		r = role_observe_and_decide(call, config, &check);
 	if (!r && check.decision.needs_repair && check.ops->reconcile)
 		r = role_reconcile(call, config, &check);
 	if (r)
@@ -583,7 +584,7 @@ int role_reload(struct call *call)
 {
 	enum role_state state = ROLE_ABSENT;
 	const struct param *changed;
-	int r = role_lock(call);
+	int r = role_lock_and_load_record(call);
 
 	changed = r ? NULL : call_param_needing_restart(call);
 	if (changed)

@@ -116,7 +116,7 @@ struct role_ops {
 	 * If set, promote does not update the promotion score, because clients are waiting for it
 	 * to finish. The next monitor updates the score.
 	 */
-	bool promote_skips_score;
+	bool promote_skips_score_update;
 
 	/*
 	 * Checks whether this node could serve now, and changes nothing. Returns 0, READY_BUT_IMPAIRED or
@@ -128,7 +128,7 @@ struct role_ops {
 	 * Allows an impaired node to serve, because no other node does, or withdraws that permission, so
 	 * that its next monitor fails. `check_ready` reports the impairment in both cases. May be NULL.
 	 */
-	void (*allow_last_resort)(struct call *call, bool allowed);
+	void (*allow_serving_impaired)(struct call *call, bool allowed);
 };
 
 int role_start(struct call *call);
@@ -142,4 +142,4 @@ int role_reload(struct call *call);
  * Takes the instance lock and rereads the record, for an agent's own action that changes something.
  * Returns 0, or -errno with the call's fault set.
  */
-int role_lock(struct call *call);
+int role_lock_and_load_record(struct call *call);

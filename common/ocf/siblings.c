@@ -32,7 +32,7 @@ struct siblings_scan {
 	struct sibling_resources *siblings;
 };
 
-static int siblings_add(const char *rest, void *data)
+static int siblings_add_if_match(const char *rest, void *data)
 {
 	struct siblings_scan *scan = data;
 	const char *suffix = strrchr(scan->own_name, '.'), *end = strrchr(rest, '.');
@@ -59,8 +59,9 @@ int sibling_files_list(const char *own, struct sibling_resources *ret_siblings, 
 	*ret_siblings = SIBLING_RESOURCES_INIT;
 	(void)snprintf(directory, sizeof(directory), "%.*s.", (int)(file - own), own);
 	(void)snprintf(prefix, sizeof(prefix), "%.*s", (int)(scan.own_name - file), file);
-	return fault_errno(fault, for_each_instance_file(directory, prefix, siblings_add, &scan),
-			   "cannot list %s", directory);
+	return fault_set_errno(
+		fault, for_each_instance_file(directory, prefix, siblings_add_if_match, &scan),
+		"cannot list %s", directory);
 }
 
 void siblings_release(struct sibling_resources *siblings)

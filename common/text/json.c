@@ -15,7 +15,7 @@
 
 #define JSON_PATH_SEGMENT_MAX 128 /* maximum size of a name or selector in a path */
 
-int json_read(const char *bytes, size_t length, struct fault *fault, json_t **ret_json)
+int json_parse(const char *bytes, size_t length, struct fault *fault, json_t **ret_json)
 {
 	json_error_t error;
 	json_t *json = json_loadb(bytes, length, JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, &error);
@@ -105,7 +105,7 @@ const char *json_string_at(const json_t *json, const char *path)
 	return json_string_value(json_at(json, path));
 }
 
-const char *json_text_at(const json_t *json, const char *path, char *text, size_t size)
+const char *json_scalar_text_at(const json_t *json, const char *path, char *text, size_t size)
 {
 	return json_scalar_text(json_at(json, path), text, size);
 }

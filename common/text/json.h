@@ -18,7 +18,7 @@ struct buf;
 struct fault;
 
 /* Parses JSON. Returns 0 and a new reference, or -EBADMSG with the position in the fault. */
-int json_read(const char *bytes, size_t length, struct fault *fault, json_t **ret_json);
+int json_parse(const char *bytes, size_t length, struct fault *fault, json_t **ret_json);
 void json_release(json_t **json);
 
 /* Returns a borrowed reference to the value at path, or NULL. */
@@ -31,7 +31,7 @@ const char *json_string_at(const json_t *json, const char *path);
  * Formats the scalar at path: a string as is, an integer in decimal, "true", "false", or "" for
  * null. Returns text, or NULL if the value is missing, is not a scalar, or does not fit.
  */
-const char *json_text_at(const json_t *json, const char *path, char *text, size_t size);
+const char *json_scalar_text_at(const json_t *json, const char *path, char *text, size_t size);
 
 /*
  * Returns a new JSON string sanitized by line_sanitize(), because invalid UTF-8 would make a whole

@@ -174,7 +174,7 @@ static int local_instance_power_state(struct cloud *cloud, const struct local_in
 struct instance_search {
 	const char *plug;
 	const char *ignored_id; /* NULL if the search must prove that there is no server */
-	bool found;
+	bool found_not_off;
 };
 
 static void match_listed_instance(const char *id, const char *name, enum power_state state,
@@ -185,11 +185,11 @@ static void match_listed_instance(const char *id, const char *name, enum power_s
 	if (match->ignored_id && !strcasecmp(id, match->ignored_id))
 		return;
 	if (state != POWER_OFF && (!strcasecmp(id, match->plug) || !strcasecmp(name, match->plug)))
-		match->found = true;
+		match->found_not_off = true;
 }
 
 /*
- * Searches one location for a server that matches the plug and is not off, and sets {found} if
+ * Searches one location for a server that matches the plug and is not off, and sets {found_value} if
  * there is one. It reads the whole list, because a provider's name filter may miss a server.
  */
 static int instance_search_location(struct cloud *cloud, struct instance_search match,
@@ -205,8 +205,8 @@ static int instance_search_location(struct cloud *cloud, struct instance_search 
 				       match_listed_instance, &match);
 	if (r && location)
 		fault_prefix(fault, "%.40s: ", location);
-	if (match.found)
-		(void)variables_set(cloud->variables.found,
+	if (match.found_not_off)
+		(void)variables_set(cloud->variables.found_value,
 				    location ?: "this account, with a different spelling");
 	return r;
 }
@@ -227,13 +227,13 @@ static int instance_search_all_locations(struct cloud *cloud, struct instance_se
 	if (!names.length)
 		return instance_search_location(cloud, match, NULL, fault);
 	for (const char *name = strtok_r(names.data, "\n", &rest);
-	     name && !r && !*cloud->variables.found; name = strtok_r(NULL, "\n", &rest))
+	     name && !r && !*cloud->variables.found_value; name = strtok_r(NULL, "\n", &rest))
 		r = instance_search_location(cloud, match, name, fault);
 	return r;
 }
 
-static int verify_account_has_self(struct cloud *cloud, const struct local_instance *self,
-				   struct fault *fault)
+static int verify_local_instance_in_account(struct cloud *cloud, const struct local_instance *self,
+					    struct fault *fault)
 {
 	enum power_state state = self->in_other_project ? POWER_NOT_FOUND : POWER_ON;
 	int r = *self->id && !self->in_other_project ?
@@ -268,16 +268,16 @@ static int instance_require_unique_name(struct fence *fence, const char *plug)
 			deadline_capped(&fence->deadline, REGION_SEARCH_TIMEOUT_MS);
 	if (!first || !strstr(first, "\ncompute=") || plug_is_server_id(cloud, plug))
 		return 0;
-	*cloud->variables.found = '\0';
+	*cloud->variables.found_value = '\0';
 	cloud->deadline = &session->region_search_deadline;
 	(void)instance_search_all_locations(cloud, match, &ignored);
 	cloud->deadline = &fence->deadline;
-	if (!*cloud->variables.found)
+	if (!*cloud->variables.found_value)
 		return 0;
 	return fault_set(
 		&fence->fault, FAULT_ARGS, -EEXIST,
 		"another server named '%.60s' is running in region %.60s; set region, or use the ID as plug",
-		plug, cloud->variables.found);
+		plug, cloud->variables.found_value);
 }
 
 /*
@@ -291,7 +291,7 @@ static void session_set_login_cache_path(struct session *session, const struct f
 	char key[1024], hash[24];
 
 	(void)LINE_JOIN(key, c->token_file ?: "", " ", c->api_url ?: "", " ", c->region ?: "");
-	(void)num_text(hash_text(key), hash);
+	(void)num_format(hash_text(key), hash);
 	if (!file_ensure_directory(directory) &&
 	    LINE_JOIN(session->login_cache_path, directory, "/", fence->agent->name, "-", hash,
 		      ".login") < sizeof(session->login_cache_path))
@@ -329,9 +329,9 @@ static void session_close(struct fence *fence)
 
 static const enum fence_state fence_state_by_power_state[] = {
 	[POWER_ON] = FENCE_ON,
-	[POWER_ON_BUSY] = FENCE_ON,
+	[POWER_ON_BUT_BUSY] = FENCE_ON,
 	[POWER_OFF] = FENCE_OFF,
-	[POWER_OFF_BUSY] = FENCE_IN_TRANSITION,
+	[POWER_OFF_BUT_BUSY] = FENCE_IN_TRANSITION,
 	[POWER_IN_TRANSITION] = FENCE_IN_TRANSITION,
 	[POWER_STOPPING] = FENCE_IN_TRANSITION,
 	[POWER_PAUSED] = FENCE_PAUSED,
@@ -380,13 +380,13 @@ static int session_read_power(struct fence *fence, const char *name, enum fence_
 		(void)variables_set(plug->server_id, session->cloud.variables.server);
 	if (session_find_plug(session, name))
 		session_find_plug(session, name)->is_paused = state == POWER_PAUSED;
-	if (state == POWER_OFF_BUSY && plug && plug->requested_state == FENCE_OFF &&
+	if (state == POWER_OFF_BUT_BUSY && plug && plug->requested_state == FENCE_OFF &&
 	    plug->operation_done)
 		state = POWER_OFF; /* our power-off ran after any earlier power-on */
 	else if (state == POWER_OFF && plug && plug->requested_state == FENCE_OFF &&
 		 plug->busy_refusals && !plug->request_accepted &&
 		 session->cloud.provider->power->off_is_idempotent)
-		state = POWER_OFF_BUSY;
+		state = POWER_OFF_BUT_BUSY;
 	*ret_state = fence_state_by_power_state[state];
 	return r;
 }
@@ -429,7 +429,7 @@ static bool local_node_may_fence(struct fence *fence)
 			    fault.reason);
 	if (r || state == POWER_ON || state == POWER_NOT_FOUND)
 		return true;
-	if (state == POWER_ON_BUSY || state == POWER_IN_TRANSITION) {
+	if (state == POWER_ON_BUT_BUSY || state == POWER_IN_TRANSITION) {
 		if (!session->fence_delayed_until.at_ns)
 			session->fence_delayed_until = deadline_in(LOCAL_BUSY_FENCE_DELAY_MS);
 		if (deadline_passed(&session->fence_delayed_until))
@@ -462,7 +462,7 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_s
 	(void)variables_set(session->cloud.variables.server, plug->server_id);
 	if (wanted == FENCE_ON || local_node_may_fence(fence))
 		r = wanted == FENCE_OFF && plug->is_paused ?
-			    power_unpause(&session->cloud, &fence->fault) :
+			    power_leave_paused_state(&session->cloud, &fence->fault) :
 			    0;
 	if (!r)
 		r = power_request_state(&session->cloud, wanted == FENCE_OFF ? POWER_OFF : POWER_ON,
@@ -479,7 +479,8 @@ static int session_set_power(struct fence *fence, const char *name, enum fence_s
 		(r == API_BUSY && !session->cloud.provider->power->busy_field);
 	if (r == API_BUSY) {
 		const long long gap = session->cloud.provider->power->min_change_interval_ms;
-		const long long wait = cloud_backoff_ms(&session->cloud, plug->busy_refusals++);
+		const long long wait =
+			cloud_busy_backoff_ms(&session->cloud, plug->busy_refusals++);
 
 		plug->retry_at = deadline_in(
 			plug->busy_refusals > FAST_BUSY_RETRIES_MAX ? MAX(gap, wait) : wait);
@@ -514,7 +515,7 @@ static void session_append_machine_id(struct fence *fence, const char *name, str
 
 	if (plug)
 		buf_addf(identity, "%s %s %s %s %s %s", session->cloud.provider->name, v->audience,
-			 v->project, v->group, v->zone, plug->server_id);
+			 v->project, v->resource_group, v->zone, plug->server_id);
 	for (size_t i = 0; i < identity->length; i++)
 		identity->data[i] = (char)tolower((unsigned char)identity->data[i]);
 }
@@ -568,21 +569,21 @@ static int session_confirm_absent(struct fence *fence, const char *plug)
 	const struct cloud_power_api *api = cloud->provider->power;
 	const struct instance_search match = {.plug = plug};
 	struct template_vars *v = &cloud->variables;
-	int r = verify_account_has_self(cloud, session_local_instance(fence), fault);
+	int r = verify_local_instance_in_account(cloud, session_local_instance(fence), fault);
 
-	*v->found = '\0';
-	(void)variables_set(v->name, plug);
+	*v->found_value = '\0';
+	(void)variables_set(v->server_name, plug);
 	if (!r)
 		r = api->search_all_locations ? api->search_all_locations(cloud, fault) :
 		    api->list_locations	      ? instance_search_all_locations(cloud, match, fault) :
 						instance_search_location(cloud, match, NULL, fault);
-	if (*v->found)
+	if (*v->found_value)
 		return fault_set(
 			fault, FAULT_ARGS, -EEXIST,
 			"missing_as_off does not apply: '%.60s' exists in %.80s; correct the device's parameters",
-			plug, v->found);
-	if (!r && api->check_lists_all_servers)
-		r = api->check_lists_all_servers(cloud, fault);
+			plug, v->found_value);
+	if (!r && api->check_can_list_all_servers)
+		r = api->check_can_list_all_servers(cloud, fault);
 	if (r)
 		fault_prefix(fault, "cannot confirm that '%.60s' does not exist: ", plug);
 	return r > 0 ? -EIO : r;
@@ -624,7 +625,7 @@ static void forward_listed_server(const char *id, const char *name, enum power_s
 	list->callback(id, name, fence_state_by_power_state[state], list->data);
 }
 
-static int session_list(struct fence *fence, fence_list_fn callback, void *data)
+static int session_list_plugs(struct fence *fence, fence_list_fn callback, void *data)
 {
 	struct session *session = fence->agent_session;
 	struct plug_list_receiver list = {callback, data};
@@ -646,7 +647,7 @@ static const struct fence_ops fence_cloud_ops = {
 	.is_local_machine = plug_is_local_machine,
 	.confirm_absent = session_confirm_absent,
 	.power_cycle = session_power_cycle,
-	.list_plugs = session_list,
+	.list_plugs = session_list_plugs,
 };
 
 const struct agent agent = {

@@ -121,7 +121,7 @@ static int bmc_save_session(struct bmc *bmc, const struct http_response *respons
 	int r;
 
 	session_uri_from_login(response, sessions, bmc->session.session_uri);
-	if (!http_header(response, "x-auth-token", token, sizeof(token)) || !*token) {
+	if (!http_response_header(response, "x-auth-token", token, sizeof(token)) || !*token) {
 		bmc->connection.uses_basic_auth = true;
 		return 0;
 	}
@@ -173,8 +173,9 @@ static int bmc_login(struct bmc *bmc, const char *sessions, struct fault *fault)
 	if (response.status == 200 || response.status == 201)
 		return bmc_save_session(bmc, &response, sessions, fault);
 	bmc->connection.uses_basic_auth = true;
-	bmc->login_postponed = response.status == 409 || response_says_not_ready(&response) ||
-			       (response.status >= 500 && response.status != 501);
+	bmc->login_failed_temporarily = response.status == 409 ||
+					response_says_not_ready(&response) ||
+					(response.status >= 500 && response.status != 501);
 	return 0;
 }
 
@@ -183,7 +184,7 @@ static int bmc_find_system(struct bmc *bmc, const char *systems, struct fault *f
 {
 	AUTO_JSON json_t *json = NULL;
 	const json_t *members;
-	int r = connection_get(&bmc->connection, systems, fault, &json);
+	int r = connection_get_json(&bmc->connection, systems, fault, &json);
 
 	if (r)
 		return r;
@@ -211,7 +212,7 @@ static int bmc_login_and_find_system(struct bmc *bmc, struct fault *fault)
 	if (bmc->config->systems_uri &&
 	    connection_parse_uri(&bmc->connection, bmc->config->systems_uri, bmc->system_uri))
 		return fault_set(fault, FAULT_ARGS, -EINVAL, "systems_uri must begin with a slash");
-	r = connection_get(&bmc->connection, bmc->config->redfish_uri, fault, &root);
+	r = connection_get_json(&bmc->connection, bmc->config->redfish_uri, fault, &root);
 	if (r)
 		return r;
 	if (bmc_read_odata_uri(bmc, json_at(root, "Links.Sessions"), NULL, sessions))
@@ -255,7 +256,7 @@ static int bmc_read_reset_action(struct bmc *bmc, const json_t *system, struct f
 
 	if (*bmc->reset_uri)
 		return 0;
-	if (!json_text_at(system, "UUID", bmc->system_uuid, sizeof(bmc->system_uuid)))
+	if (!json_scalar_text_at(system, "UUID", bmc->system_uuid, sizeof(bmc->system_uuid)))
 		bmc->system_uuid[0] = '\0';
 	if (!target || connection_parse_uri(&bmc->connection, target, bmc->reset_uri))
 		return 0;
@@ -263,37 +264,39 @@ static int bmc_read_reset_action(struct bmc *bmc, const json_t *system, struct f
 	if (types || !info || connection_parse_uri(&bmc->connection, info, uri))
 		return 0;
 	/* A separate ActionInfo resource lists the types. */
-	r = connection_get(&bmc->connection, uri, fault, &json);
+	r = connection_get_json(&bmc->connection, uri, fault, &json);
 	if (!r)
 		bmc_save_reset_types(bmc,
 				     json_at(json, "Parameters[Name=ResetType].AllowableValues"));
 	return r;
 }
 
-static void bmc_forget_session(struct bmc *bmc)
+static void bmc_logout(struct bmc *bmc)
 {
 	redfish_logout(&bmc->session, &bmc->connection);
-	bmc->is_logged_in = bmc->login_postponed = bmc->connection.uses_basic_auth = false;
+	bmc->is_logged_in = bmc->login_failed_temporarily = bmc->connection.uses_basic_auth = false;
 }
 
-int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_ENUM_TEXT_MAX])
+int bmc_read_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_ENUM_TEXT_MAX])
 {
 	for (bool renewed = false;;) {
 		AUTO_JSON json_t *json = NULL;
 		int r = bmc_login_and_find_system(bmc, fault);
 
 		if (!r)
-			r = connection_get(&bmc->connection, bmc->system_uri, fault, &json);
+			r = connection_get_json(&bmc->connection, bmc->system_uri, fault, &json);
 		if (r == -EKEYEXPIRED && !renewed) {
 			renewed = true;
-			bmc_forget_session(bmc);
+			bmc_logout(bmc);
 			continue;
 		}
-		if (r == -EACCES && bmc->login_postponed) /* this BMC accepts only sessions */
-			bmc_forget_session(bmc);
+		if (r == -EACCES &&
+		    bmc->login_failed_temporarily) /* this BMC accepts only sessions */
+			bmc_logout(bmc);
 		else if (r)
 			return r;
-		else if (json_text_at(json, "PowerState", power, BMC_ENUM_TEXT_MAX) && *power)
+		else if (json_scalar_text_at(json, "PowerState", power, BMC_ENUM_TEXT_MAX) &&
+			 *power)
 			return bmc_read_reset_action(bmc, json, fault);
 		else
 			(void)fault_set(fault, FAULT_GENERIC, 0,
@@ -310,10 +313,10 @@ static int bmc_parse_reset_response(struct bmc *bmc, const struct http_response 
 	const long status = response->status >= 400 && response_says_not_ready(response) ?
 				    503 :
 				    response->status;
-	const long seconds = http_retry_after(response, time(NULL));
+	const long seconds = http_retry_after_s(response, time(NULL));
 
-	bmc->reset_accepted = bmc->reset_accepted || (status >= 200 && status < 300);
-	bmc->refused_as_not_ready = !bmc->reset_accepted && status == 503;
+	bmc->any_reset_accepted = bmc->any_reset_accepted || (status >= 200 && status < 300);
+	bmc->refused_as_not_ready = !bmc->any_reset_accepted && status == 503;
 	bmc->reset_is_queued = status == 202;
 	if (status >= 200 && status < 300)
 		return 0;
@@ -322,14 +325,14 @@ static int bmc_parse_reset_response(struct bmc *bmc, const struct http_response 
 	case 401: /* the session has expired */
 		if (!bmc->connection.session_token.text)
 			return -EACCES;
-		bmc_forget_session(bmc);
+		bmc_logout(bmc);
 		return FENCE_BUSY;
 	case 403:
 		return -EACCES;
 	case 409:
 	case 503:
 		/* Obey Retry-After, unless that would leave no time for another attempt. */
-		if (seconds > 0 && seconds < deadline_left(bmc->connection.deadline) / 1000) {
+		if (seconds > 0 && seconds < deadline_left_ms(bmc->connection.deadline) / 1000) {
 			bmc->retry_at = deadline_in(seconds * 1000LL);
 			bmc->last_refusal = *fault;
 		}

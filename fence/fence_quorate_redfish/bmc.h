@@ -24,14 +24,14 @@ struct bmc {
 	char host[CONNECTION_BASE_URL_MAX];
 	struct connection connection;
 	bool is_logged_in; /* logged in, and the system is found */
-	bool login_postponed; /* basic authentication is used only because the login failed temporarily */
+	bool login_failed_temporarily; /* basic authentication is used only because the login failed temporarily */
 	bool reset_is_queued; /* the last reset was accepted as a task */
 	/*
 	 * The last reset was refused as not ready, and none was accepted before. HTTP 409
 	 * does not count, because it may mean "already off".
 	 */
 	bool refused_as_not_ready;
-	bool reset_accepted; /* an earlier reset was accepted, which explains a later refusal */
+	bool any_reset_accepted; /* an earlier reset was accepted, which explains a later refusal */
 	struct deadline retry_at;  /* no reset is sent before this time */
 	struct fault last_refusal; /* the response that set retry_at */
 	struct redfish_session session;
@@ -50,7 +50,7 @@ void bmc_close(struct bmc *bmc);
  * Reads the system's PowerState. Returns 0; -ENOTUNIQ if there are several systems and none was selected;
  * -EACCES; or -errno.
  */
-int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_ENUM_TEXT_MAX]);
+int bmc_read_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_ENUM_TEXT_MAX]);
 
 /*
  * Returns whether `host` is another spelling of this BMC's address. `known` is that host's BMC, or
@@ -60,7 +60,7 @@ int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_ENUM_TE
 bool bmc_is_same_host(const struct bmc *bmc, const char *host, const struct bmc *known);
 
 /*
- * Chooses the first supported reset type of a list such as "On ForceOn". Call bmc_power_state() first.
+ * Chooses the first supported reset type of a list such as "On ForceOn". Call bmc_read_power_state() first.
  * Returns 0 or -ENOTSUP.
  */
 int bmc_choose_reset_type(const struct bmc *bmc, const char *types, struct fault *fault,

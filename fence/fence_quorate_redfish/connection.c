@@ -65,7 +65,7 @@ int connection_sleep(const struct connection *connection, long long milliseconds
 {
 	const struct deadline until = deadline_in(milliseconds);
 
-	if (deadline_left(connection->deadline) <= milliseconds) {
+	if (deadline_left_ms(connection->deadline) <= milliseconds) {
 		if (fault)
 			fault->kind = FAULT_TIMEOUT;
 		return -ETIMEDOUT;
@@ -75,7 +75,7 @@ int connection_sleep(const struct connection *connection, long long milliseconds
 
 		if (connection_check_signals(connection, fault))
 			return -EINTR;
-		(void)poll(NULL, 0, deadline_left(&slice));
+		(void)poll(NULL, 0, deadline_left_ms(&slice));
 	}
 	return 0;
 }
@@ -141,7 +141,7 @@ int connection_send(struct connection *connection, const char *method, const cha
 	const long status = r ? 0 : ret_response->status;
 
 	if ((status != 301 && status != 302 && status != 307 && status != 308) ||
-	    !http_header(ret_response, "location", location, sizeof(location)) ||
+	    !http_response_header(ret_response, "location", location, sizeof(location)) ||
 	    connection_parse_uri(connection, location, other))
 		return r;
 	http_response_release(ret_response);
@@ -149,7 +149,7 @@ int connection_send(struct connection *connection, const char *method, const cha
 }
 
 /* Returns whether a message ID, "REGISTRY.VERSION.KEY", or a message's text says to retry later. */
-static bool connection_is_retry_message(const char *id, const char *text)
+static bool message_says_not_ready(const char *id, const char *text)
 {
 	static const char *const keys[] = {
 		/* DMTF's Base registry */
@@ -179,14 +179,14 @@ bool response_says_not_ready(const struct http_response *response)
 
 	if (response->status == 429 || response->status == 503)
 		return true;
-	if (json_read(response->body.data, response->body.length, NULL, &json))
+	if (json_parse(response->body.data, response->body.length, NULL, &json))
 		return false;
 	JSON_EACH(info, json_object_get(json_at(json, "error"), "@Message.ExtendedInfo"))
-		if (connection_is_retry_message(json_string_at(info, "MessageId"),
-						json_string_at(info, "Message")))
+		if (message_says_not_ready(json_string_at(info, "MessageId"),
+					   json_string_at(info, "Message")))
 			return true;
-	return connection_is_retry_message(json_string_at(json, "error.code"),
-					   json_string_at(json, "error.message"));
+	return message_says_not_ready(json_string_at(json, "error.code"),
+				      json_string_at(json, "error.message"));
 }
 
 void fault_from_response(const struct http_response *response, struct fault *fault)
@@ -195,7 +195,7 @@ void fault_from_response(const struct http_response *response, struct fault *fau
 	const json_t *info;
 	const char *message;
 
-	(void)json_read(response->body.data, response->body.length, NULL, &json);
+	(void)json_parse(response->body.data, response->body.length, NULL, &json);
 	info = json_at(json_object_get(json_at(json, "error"), "@Message.ExtendedInfo"), "[0]");
 	/* iLO sends only the ID. */
 	message = json_string_value(json_at(info, "Message")	       ?:
@@ -210,7 +210,7 @@ void fault_from_response(const struct http_response *response, struct fault *fau
 static long long connection_retry_ms(struct connection *connection,
 				     const struct http_response *response, struct fault *fault)
 {
-	const long seconds = http_retry_after(response, time(NULL));
+	const long seconds = http_retry_after_s(response, time(NULL));
 	const long long wait = seconds > 0 && seconds < CONNECTION_RETRY_AFTER_MAX_S ?
 				       seconds * 1000LL :
 				       CONNECTION_RETRY_DELAY_MS;
@@ -234,8 +234,8 @@ static long long connection_retry_ms(struct connection *connection,
 		       -EIO;
 }
 
-int connection_get(struct connection *connection, const char *uri, struct fault *fault,
-		   json_t **ret_json)
+int connection_get_json(struct connection *connection, const char *uri, struct fault *fault,
+			json_t **ret_json)
 {
 	for (;;) {
 		AUTO_HTTP_RESPONSE struct http_response response = HTTP_RESPONSE_INIT;
@@ -248,7 +248,7 @@ int connection_get(struct connection *connection, const char *uri, struct fault 
 		if (r == -ETIMEDOUT)
 			wait = 0;
 		if (!r && response.status == 200 && !response_says_not_ready(&response)) {
-			r = json_read(response.body.data, response.body.length, fault, ret_json);
+			r = json_parse(response.body.data, response.body.length, fault, ret_json);
 			if (!r) {
 				*fault = FAULT_INIT;
 				return 0;
@@ -286,10 +286,10 @@ void session_uri_from_login(const struct http_response *response, const char *se
 	AUTO_JSON json_t *body = NULL;
 
 	*uri = '\0';
-	if (url_extract_path(http_header(response, "location", text, sizeof(text)), uri) ||
-	    json_read(response->body.data, response->body.length, NULL, &body) ||
+	if (url_extract_path(http_response_header(response, "location", text, sizeof(text)), uri) ||
+	    json_parse(response->body.data, response->body.length, NULL, &body) ||
 	    url_extract_path(json_string_value(json_object_get(body, "@odata.id")), uri) ||
-	    !json_text_at(body, "Id", id, sizeof(id)) || !*id)
+	    !json_scalar_text_at(body, "Id", id, sizeof(id)) || !*id)
 		return;
 	(void)snprintf(text, sizeof(text), "%s%s%s", sessions,
 		       length && sessions[length - 1] == '/' ? "" : "/", id);

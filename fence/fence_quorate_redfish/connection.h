@@ -50,8 +50,8 @@ int connection_send(struct connection *connection, const char *method, const cha
  * Reads a resource, and retries transient failures until the deadline. Returns 0; -EKEYEXPIRED if the
  * session has expired; -EACCES; or -errno.
  */
-int connection_get(struct connection *connection, const char *uri, struct fault *fault,
-		   json_t **ret_json);
+int connection_get_json(struct connection *connection, const char *uri, struct fault *fault,
+			json_t **ret_json);
 
 /*
  * Returns whether an error response says that the BMC is not ready: by its status, or by one of the

@@ -85,7 +85,7 @@ static int session_read_power(struct fence *fence, const char *plug, enum fence_
 	int r = session_get_bmc(fence, plug, &bmc);
 
 	if (!r)
-		r = bmc_power_state(bmc, &fence->fault, power);
+		r = bmc_read_power_state(bmc, &fence->fault, power);
 	/* A system that is off may list only the types that power it on. */
 	if (!r && !strcmp(fence->action, "monitor") && !strcmp(power, "On"))
 		r = bmc_choose_reset_type(bmc, "ForceOff", &fence->fault, type);
@@ -139,7 +139,7 @@ static int session_check_access(struct fence *fence)
 	return c->port_as_ip ? 0 : session_read_power(fence, "", &state);
 }
 
-static bool session_uses_plug(const struct fence *fence)
+static bool session_selects_machine_by_plug(const struct fence *fence)
 {
 	const struct redfish_config *c = fence->config;
 
@@ -163,7 +163,7 @@ static bool session_same_machine(struct fence *fence, const char *plug, const ch
 
 static const struct fence_ops redfish_ops = {
 	.is_same_machine = session_same_machine,
-	.selects_by_plug = session_uses_plug,
+	.selects_machine_by_plug = session_selects_machine_by_plug,
 	.append_machine_id = session_append_machine_id,
 	.open = session_open,
 	.close = session_close,

@@ -125,7 +125,7 @@ static void take(struct hearing *hearing, const struct inet *inet, long long at)
 	for (size_t i = 0; i < hearing->count; i++) {
 		struct watched *watched = &hearing->addresses[i];
 
-		if (watched->heard || !inet_same(&watched->inet, inet))
+		if (watched->heard || !inet_same_address(&watched->inet, inet))
 			continue;
 		watched->heard = at;
 		hearing->missing--;

@@ -46,10 +46,10 @@ static void take(struct peer from, const void *bytes, size_t length, void *data)
 	const unsigned char *c = bytes;
 
 	if (length && *c != 'b') {
-		printf("message n%u %.*s\n", from.node, (int)length, (const char *)bytes);
+		printf("message n%u %.*s\n", from.nodeid, (int)length, (const char *)bytes);
 		return;
 	}
-	member->digest ^= from.node;
+	member->digest ^= from.nodeid;
 	for (size_t i = 0; i < length; i++)
 		member->digest = (member->digest ^ c[i]) * 0x100000001b3ULL;
 	member->count++;
@@ -63,7 +63,7 @@ static void changed(const struct peers_change *changes, size_t count, void *data
 
 	(void)peers_members(member->peers, &members);
 	for (size_t i = 0; i < count; i++)
-		printf("peer n%u %s\n", changes[i].peer.node, words[changes[i].reason]);
+		printf("peer n%u %s\n", changes[i].peer.nodeid, words[changes[i].reason]);
 	printf("peers %zu\n", members);
 }
 
@@ -157,7 +157,7 @@ static int serve(const char *group, const char *path)
 
 	(void)setvbuf(stdout, NULL, _IOLBF, 0);
 	if (loop_new(&member.loop, &fault) ||
-	    loop_on_signal(member.loop, SIGTERM, on_term, &member) ||
+	    loop_add_signal_handler(member.loop, SIGTERM, on_term, &member) ||
 	    peers_open(member.loop, group, &peers_ops, &member, &member.peers, &fault) ||
 	    quorum_open(member.loop, member.peers, &quorum_ops, &member, &member.quorum, &fault) ||
 	    server_open(member.loop, path, handle, &member, &member.server, &fault)) {

@@ -23,7 +23,7 @@ int main(void)
 					    .run_record = RECORD_INIT,
 					    .probe = !strcmp(actions[i], "probe")};
 
-			(void)printf("%s %d\n", actions[i], exit_code(&call, -EIO));
+			(void)printf("%s %d\n", actions[i], exit_code_for_result(&call, -EIO));
 		}
 	return 0;
 }

@@ -32,7 +32,7 @@ static const struct command_program program = {
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	CLEANUP(parse_release) struct command_line line = {.program = &program};
+	CLEANUP(command_line_release) struct command_line line = {.program = &program};
 	AUTO_FREE char *text = strndup((const char *)data, size);
 	AUTO_BUF struct buf candidates = BUF_INIT;
 	struct fault fault = FAULT_INIT;

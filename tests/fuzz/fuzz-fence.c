@@ -130,7 +130,7 @@ static void fuzz_map(const char *text, bool is_xml)
 	struct fence fence = {.agent = NULL};
 
 	if (is_xml && !fence_map_parse_cib(&map, text))
-		fence_map_mark_invoked(&map, &input);
+		fence_map_mark_own_devices(&map, &input);
 	if (!is_xml && !fence_input_add(&input, "pcmk_host_map", text, length) &&
 	    !fence_input_add(&input, "pcmk_host_list", text, length / 2))
 		fence_map_load(&map, &fence, &input, false);
@@ -145,8 +145,8 @@ static void fuzz_profile(const char *text)
 
 	if (secret_copy(text, NULL, &file))
 		return;
-	(void)profile_select(&file, "other");
-	if (profile_select(&file, NULL))
+	(void)profile_keep_only(&file, "other");
+	if (profile_keep_only(&file, NULL))
 		abort();
 }
 

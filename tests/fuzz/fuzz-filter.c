@@ -38,14 +38,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		demand(*hooks.items[i].pattern && *hooks.items[i].command);
 	if (path)
 		*path++ = '\0';
-	if (filter_read(&config, &filter, &fault)) {
+	if (filter_load_from_config(&config, &filter, &fault)) {
 		demand(*fault.reason);
 		return 0;
 	}
 	demand(filter_excludes_path(&filter, CONFIG_PRIVATE_DIR "/x", false));
 	if (path && *path) {
-		(void)filter_matches(pattern, path);
-		demand(!filter_excludes_entry(&filter, path, false) ||
+		(void)filter_pattern_covers_path(pattern, path);
+		demand(!filter_excludes_leaf(&filter, path, false) ||
 		       filter_excludes_path(&filter, path, false));
 	}
 	return 0;

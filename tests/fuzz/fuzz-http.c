@@ -42,12 +42,12 @@ static void fuzz_headers(const char *bytes, size_t size)
 	buf_add(&response.headers, bytes, size);
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
 		char text[32];
-		const char *value = http_header(&response, names[i], text, sizeof(text));
+		const char *value = http_response_header(&response, names[i], text, sizeof(text));
 
 		demand(!value || (value == text && strlen(text) < sizeof(text)));
 		demand(!value || !strpbrk(text, "\r\n"));
 	}
-	seconds = http_retry_after(&response, 1785000000);
+	seconds = http_retry_after_s(&response, 1785000000);
 	demand(seconds >= -1 && seconds <= 86400);
 }
 

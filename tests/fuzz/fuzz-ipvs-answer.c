@@ -22,7 +22,7 @@ static const struct check_url fuzz_digest = {
 static const struct check_url fuzz_match = {.path = "/", .body_regex = "h(el)+lo$"};
 
 static const struct {
-	struct check check;
+	struct lb_check check;
 	const struct check_url *url;
 } fuzz_checks[] = {
 	{{.kind = CHECK_HTTP}, NULL},
@@ -38,18 +38,18 @@ static const struct {
 	{{.kind = CHECK_DNS, .request = "a.b", .reply_pattern = "192"}, NULL},
 	{{.kind = CHECK_UDP, .hex_payload = true, .reply_pattern = "4? 0?"}, NULL},
 	{{.kind = CHECK_PING}, NULL},
-	{{.kind = CHECK_MYSQL, .wanted_read_only = -1, .lag_limit = -1}, NULL},
+	{{.kind = CHECK_MYSQL, .wanted_read_only = -1, .max_lag_ms = -1}, NULL},
 	{{.kind = CHECK_MYSQL,
 	  .login = "a",
 	  .password = "b",
 	  .database = "c",
 	  .wanted_read_only = 0,
-	  .lag_limit = 10000,
+	  .max_lag_ms = 10000,
 	  .weight_by_lag = true,
 	  .request = "SELECT 1",
 	  .reply_pattern = "1"},
 	 NULL},
-	{{.kind = CHECK_MYSQL, .login = "a", .tls = true, .wanted_read_only = -1, .lag_limit = 0},
+	{{.kind = CHECK_MYSQL, .login = "a", .tls = true, .wanted_read_only = -1, .max_lag_ms = 0},
 	 NULL},
 	{{.kind = CHECK_FTP,
 	  .login = "a",
@@ -67,7 +67,7 @@ static const struct {
 	{{.kind = CHECK_PGSQL, .login = "a", .password = "b", .request = "c", .tls = true}, NULL},
 	{{.kind = CHECK_PGSQL}, NULL},
 	{{.kind = CHECK_HTTP, .follow_redirects = true, .reply_pattern = "a"}, NULL},
-	{{.kind = CHECK_TEXT, .no_line_ending = true, .request = "x", .reply_pattern = "^b$"},
+	{{.kind = CHECK_TEXT, .omit_line_ending = true, .request = "x", .reply_pattern = "^b$"},
 	 NULL},
 	{{.kind = CHECK_DNS, .use_tcp = true, .request = "192.0.2.1", .reply_pattern = "a"}, NULL},
 	{{.kind = CHECK_DNS}, NULL},
@@ -83,16 +83,16 @@ static void demand(bool holds)
 static enum exchange_progress fuzz_carry(struct exchange *exchange, enum exchange_progress progress)
 {
 	buf_clear(&exchange->out);
-	if (progress == EXCHANGE_DONE || !exchange->start_tls)
+	if (progress == EXCHANGE_DONE || !exchange->wants_tls)
 		return progress;
-	exchange->start_tls = false;
+	exchange->wants_tls = false;
 	return fuzz_carry(exchange, exchange_receive(exchange, "", 0));
 }
 
 /* Copies the ID of the DNS query into the response, which is otherwise ignored. */
 static void fuzz_echo_id(const struct exchange *exchange, uint8_t *bytes, size_t size)
 {
-	if (exchange->kind == &kind_dns && size >= 2)
+	if (exchange->check_type == &check_type_dns && size >= 2)
 		memcpy(bytes, exchange->private_state, 2);
 }
 
@@ -124,7 +124,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		demand(!pattern_compile(receive, &fault, &pattern));
 	target.pattern = pattern;
 	progress = fuzz_carry(&exchange,
-			      exchange_begin(&exchange, kind_for_check(target.check), &target));
+			      exchange_begin(&exchange, check_type_of(target.check), &target));
 	fuzz_echo_id(&exchange, copy, size);
 	for (size_t at = 0; progress == EXCHANGE_IN_PROGRESS && at < size; at += piece) {
 		const size_t length = size - at < piece ? size - at : piece;

@@ -18,12 +18,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void fuzz_want(const struct lb_config *lb_config)
 {
-	struct availability *available = calloc(lb_config->server_count + 1, sizeof(*available));
+	struct server_availability *available =
+		calloc(lb_config->server_count + 1, sizeof(*available));
 	bool *quorum = calloc(lb_config->service_count + 1, sizeof(*quorum));
 	AUTO_IPVS_TABLE struct ipvs_table table = IPVS_TABLE_INIT;
 
 	for (size_t i = 0; available && i < lb_config->server_count; i++)
-		available[i] = (struct availability){.alive = i % 3, .weight = (int)(i % 4) - 1};
+		available[i] =
+			(struct server_availability){.alive = i % 3, .weight = (int)(i % 4) - 1};
 	if (available && quorum)
 		(void)wanted_table_build(lb_config, available, quorum, &table);
 	free(available);
@@ -42,7 +44,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (strstr(text.data, "include") || strstr(text.data, "execute") ||
 	    strlen(text.data) != size)
 		return 0;
-	r = lb_config_parse_as_host(NULL, "f", text.data, &lb_config, &fault);
+	r = lb_config_parse_text(NULL, "f", text.data, &lb_config, &fault);
 	if (r && !fault.reason[0])
 		abort();
 	if (!r)

@@ -29,8 +29,8 @@ static void fuzz_gauge(const uint8_t *data, size_t size)
 
 	memset(&result, 0, sizeof(result));
 	memcpy(&result, data, size < sizeof(result) ? size : sizeof(result));
-	results_sanitize(&result);
-	demand((unsigned int)result.code < OUTCOME_COUNT);
+	check_result_sanitize(&result);
+	demand((unsigned int)result.last_outcome < OUTCOME_COUNT);
 	demand(result.weight >= OUTCOME_NO_WEIGHT && result.weight <= OUTCOME_WEIGHT_MAX);
 	demand(!result.weight_is_percent || result.weight <= 100);
 	demand(strlen(result.reason) < sizeof(result.reason));
@@ -64,7 +64,7 @@ static void fuzz_reports(const uint8_t *data, size_t size)
 	buf_add(&other, data + size / 2, size - size / 2);
 	demand(ranking_prefers_local_node(&own, &other, 1) ==
 	       ranking_prefers_local_node(&own, (const struct buf[]){other, other}, 2));
-	(void)reports_list_interface(&other, 1, &(struct inet){.family = AF_INET}, "eth0");
+	(void)reports_contain_interface(&other, 1, &(struct inet){.family = AF_INET}, "eth0");
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

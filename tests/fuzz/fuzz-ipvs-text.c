@@ -27,6 +27,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	ipvs_table_print(&again, &same);
 	if (r || strcmp(out.data, same.data))
 		abort();
-	(void)ipvs_difference(&table, &again, &table, &changes);
+	(void)ipvs_table_diff(&table, &again, &table, &changes);
 	return 0;
 }

@@ -26,15 +26,15 @@ static void fuzz_path(const json_t *json, const char *path)
 {
 	char text[FUZZ_TEXT_MAX], small[FUZZ_TEXT_MAX];
 	const json_t *found = json_at(json, path);
-	const char *scalar = json_text_at(json, path, text, sizeof(text));
+	const char *scalar = json_scalar_text_at(json, path, text, sizeof(text));
 
 	demand(*path || found == json);
 	if (!scalar)
 		return;
 	demand(found && !json_is_object(found) && !json_is_array(found) && !json_is_real(found));
 	demand(scalar == text && strlen(text) < sizeof(text));
-	demand(json_text_at(json, path, small, strlen(text) + 1) && !strcmp(small, text));
-	demand(!json_text_at(json, path, small, strlen(text)));
+	demand(json_scalar_text_at(json, path, small, strlen(text) + 1) && !strcmp(small, text));
+	demand(!json_scalar_text_at(json, path, small, strlen(text)));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -46,7 +46,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (!end)
 		return 0;
 	path = strdup((const char *)data);
-	if (!path || json_read((const char *)end + 1, size - (size_t)(end + 1 - data), NULL, &json))
+	if (!path ||
+	    json_parse((const char *)end + 1, size - (size_t)(end + 1 - data), NULL, &json))
 		return 0;
 	fuzz_path(json, path);
 	return 0;

@@ -30,10 +30,10 @@ static void write_again(const struct message *received, struct changes *changes)
 		AUTO_BUF struct buf bytes = BUF_INIT;
 		struct message d;
 
-		demand(!message_print_changes(received->generation, received->sequence, changes,
-					      &from, &bytes));
+		demand(!message_encode_changes(received->generation, received->sequence, changes,
+					       &from, &bytes));
 		demand(bytes.length <= MESSAGE_SIZE_MAX);
-		demand(!message_read(bytes.data, bytes.length, &d));
+		demand(!message_decode(bytes.data, bytes.length, &d));
 		demand(d.generation == received->generation && d.sequence == received->sequence);
 		message_get_changes(&d, &again);
 	} while (from < changes->count);
@@ -50,7 +50,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	AUTO_CHANGES struct changes changes = CHANGES_INIT(1000);
 	struct message received;
 
-	if (message_read(data, size, &received))
+	if (message_decode(data, size, &received))
 		return 0;
 	if (received.kind != MESSAGE_CHANGES) {
 		demand(received.kind == MESSAGE_STATE || received.kind == MESSAGE_LINEAGE);

@@ -58,14 +58,15 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	buf_add(&text, data, size);
 	plan_init(&plan);
-	if (files_read(&plan,
-		       &(struct input_file){"file", text.data, "/etc/file", size % 2 ? "n1" : NULL},
-		       NULL))
+	if (convert_input_file(&plan,
+			       &(struct input_file){"file", text.data, "/etc/file",
+						    size % 2 ? "n1" : NULL},
+			       NULL))
 		return 0;
 	/* The second half serves as the file of another node. */
-	(void)files_read(&plan,
-			 &(struct input_file){"other", text.data + size / 2, "/etc/file", "n2"},
-			 NULL);
+	(void)convert_input_file(
+		&plan, &(struct input_file){"other", text.data + size / 2, "/etc/file", "n2"},
+		NULL);
 	files_finish_plan(&plan);
 	if (plan.error == -E2BIG)
 		return 0;

@@ -64,7 +64,7 @@ static void read_as_relay_log(int fd)
 		return;
 	(void)log_scan_file(&relay, "relay.000002", &second);
 	demand(gtid_count_transactions(&relay.received) >= 3);
-	demand(!relay.match_count || (*relay.match_file && relay.match_offset >= 4));
+	demand(!relay.missing_count || (*relay.first_gtid_file && relay.first_gtid_offset >= 4));
 }
 
 static void read_sequence(int fd, size_t offset)
@@ -96,7 +96,7 @@ static void compare_with_itself(int fd)
 {
 	const struct deadline deadline = deadline_in(600000);
 	AUTO_CLOSE int index = memfd_create("index", MFD_CLOEXEC);
-	struct logfile_set logs = {.server_uid = geteuid()};
+	struct logfile_location logs = {.server_uid = geteuid()};
 	struct conflict_scan search = {.relay_cursor.offset = 0};
 
 	demand(dprintf(index, "/proc/self/fd/%d\n", fd) > 0);

@@ -47,7 +47,7 @@ static void try_question(const uint8_t *data, size_t size)
 		return;
 	peer_query_print(&query, &text);
 	demand(!peer_query_parse(&again, text.data, text.length));
-	demand(again.sender_id == query.sender_id && again.sequence == query.sequence);
+	demand(again.sender_id == query.sender_id && again.query_id == query.query_id);
 }
 
 static void try_versioned(const char *text)
@@ -102,7 +102,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (!node_state_parse(&state, text)) {
 		node_state_print(&state, &printed);
 		demand(!node_state_parse(&again, printed.data));
-		demand(again.state == state.state &&
+		demand(again.server_state == state.server_state &&
 		       again.may_lack_commits == state.may_lack_commits);
 	}
 	return 0;

@@ -42,7 +42,7 @@ static int fuzz_take(const struct nlmsghdr *message, void *data)
 	struct link link;
 	struct addr addr;
 	struct rule rule;
-	struct ipvs_sync sync;
+	struct ipvs_sync_daemon sync;
 	struct ipvs_timeouts timeouts;
 	int *read = data;
 	int family;

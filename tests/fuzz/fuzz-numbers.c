@@ -53,11 +53,12 @@ static void fuzz_address(const struct inet *inet)
 	char text[INET_TEXT_MAX];
 	struct inet again;
 
-	demand(inet->prefix >= INET_NO_PREFIX && inet->prefix <= inet_bits(inet->family));
+	demand(inet->prefix >= INET_NO_PREFIX && inet->prefix <= inet_address_bits(inet->family));
 	demand(!inet_parse(inet_text(inet, text), &again));
-	demand(inet_same(inet, &again) && inet->prefix == again.prefix);
-	demand(!inet_parse(inet_host_text(inet, text), &again) && again.prefix == INET_NO_PREFIX);
-	demand(inet_in_net(inet, &again, inet_bits(inet->family)));
+	demand(inet_same_address(inet, &again) && inet->prefix == again.prefix);
+	demand(!inet_parse(inet_text_no_prefix(inet, text), &again) &&
+	       again.prefix == INET_NO_PREFIX);
+	demand(inet_in_net(inet, &again, inet_address_bits(inet->family)));
 	(void)inet_is_link_local(inet);
 	if (inet->family != AF_INET || inet->prefix == INET_NO_PREFIX)
 		return;
@@ -85,7 +86,7 @@ static void fuzz_prefix(const char *text, int family)
 	int bits = INT_MIN, r = inet_prefix_parse(text, family, &bits);
 
 	demand(r == 0 || r == -EINVAL);
-	demand(r ? bits == INT_MIN : bits >= 0 && bits <= inet_bits(family));
+	demand(r ? bits == INT_MIN : bits >= 0 && bits <= inet_address_bits(family));
 }
 
 static void fuzz_line(char *text, size_t size)
@@ -110,7 +111,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	memcpy(text, data, size);
 	text[size] = '\0';
 	fuzz_number(text);
-	demand(duration_parse(text) >= -1);
+	demand(duration_parse_ms(text) >= -1);
 	if (!inet_parse(text, &inet))
 		fuzz_address(&inet);
 	fuzz_list(text);

@@ -73,9 +73,10 @@ static void use(const struct vip_config *config)
 		const struct inet *address = &config->ip.items[i];
 		int bits = vip_prefix_length(config, address);
 
-		demand(bits == INET_NO_PREFIX || (bits >= 0 && bits <= inet_bits(address->family)));
+		demand(bits == INET_NO_PREFIX ||
+		       (bits >= 0 && bits <= inet_address_bits(address->family)));
 		demand(!inet_parse(inet_text(address, text), &again));
-		demand(inet_same(address, &again) && again.prefix == address->prefix);
+		demand(inet_same_address(address, &again) && again.prefix == address->prefix);
 	}
 	demand(!config->nic == !vip_nic_name(config, name));
 	demand(!vip_label(config) || *vip_label(config));

@@ -14,7 +14,7 @@
 
 #include "base/attr.h"
 #include "base/buf.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "rsync/config.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/receipts.h"
@@ -107,13 +107,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	buf_addf(&directory, "%s/fuzz-receipts.XXXXXX",
 		 getenv("TMPDIR") ? getenv("TMPDIR") : "/tmp");
-	demand(mkdtemp(directory.data) && !owned_dir_open(directory.data, &top));
+	demand(mkdtemp(directory.data) && !untrusted_dir_open(directory.data, &top));
 	demand(!mkdirat(top, CONFIG_PRIVATE_DIR, 0700));
 	fresh = receipts_open(directory.data, true);
-	demand(fresh >= 0 && receipts_checked_generation(fresh) == RECEIPTS_NO_GENERATION);
+	demand(fresh >= 0 && receipts_verified_generation(fresh) == RECEIPTS_NO_GENERATION);
 	exercise(fresh, data, size, RECEIPT_ABSENT);
 	damage(directory.data, data, size, IDENTITY);
 	damage(directory.data, data, size, 0);
-	demand(!owned_dir_remove(top, CONFIG_PRIVATE_DIR) && !rmdir(directory.data));
+	demand(!untrusted_dir_remove(top, CONFIG_PRIVATE_DIR) && !rmdir(directory.data));
 	return 0;
 }

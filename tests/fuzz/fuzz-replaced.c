@@ -12,9 +12,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct replaced_files replaced = {.all_replaced_at = 0};
 
-	(void)replaced_parse(&replaced, (const char *)data, size);
+	(void)replaced_list_parse(&replaced, (const char *)data, size);
 	for (size_t i = 0; i < replaced.paths.count; i++)
-		if (replaced_latest_time(&replaced, replaced.paths.items[i].path) <
+		if (replaced_list_latest_time(&replaced, replaced.paths.items[i].path) <
 		    replaced.times[i])
 			abort();
 	changes_clear(&replaced.paths);

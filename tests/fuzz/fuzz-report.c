@@ -40,8 +40,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		rsync_output_feed(&pieces, errors, (const char *)data + i, 1);
 	rsync_output_end(&pieces);
 	demand(a == b && whole.listed_count == pieces.listed_count &&
-	       whole.deleted == pieces.deleted);
-	demand(a <= whole.listed_count + whole.deleted);
+	       whole.deleted_count == pieces.deleted_count);
+	demand(a <= whole.listed_count + whole.deleted_count);
 	demand(whole.file_count == pieces.file_count && whole.full_disk == pieces.full_disk);
 	demand(!strcmp(whole.error, pieces.error));
 	rsync_output_release(&whole);

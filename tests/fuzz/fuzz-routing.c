@@ -38,7 +38,7 @@ static void fuzz_route(const char *text, size_t size, const struct route_parse_c
 		return;
 	demand(route.route.to.family == AF_INET || route.route.to.family == AF_INET6);
 	demand(route.route.to.prefix >= 0 &&
-	       route.route.to.prefix <= inet_bits(route.route.to.family));
+	       route.route.to.prefix <= inet_address_bits(route.route.to.family));
 	routing_print_route(&route, &first);
 	demand(!routing_parse_route(first.data, first.length, context == &ipv4 ? &ipv6 : &ipv4,
 				    &again));

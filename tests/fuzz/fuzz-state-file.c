@@ -39,15 +39,15 @@ static void fuzz_state_file(const char *text, size_t size)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO_BUF struct buf text = BUF_INIT, first = BUF_INIT, second = BUF_INIT;
-	struct status status, again;
+	struct rsync_status status, again;
 
 	fuzz_state_file((const char *)data, size);
 	buf_add(&text, data, size);
-	if (status_read(text.data, &status))
+	if (rsync_status_parse(text.data, &status))
 		return 0;
-	demand(!status_print(&status, &first));
-	demand(!status_read(first.data, &again));
-	demand(!status_print(&again, &second));
+	demand(!rsync_status_print(&status, &first));
+	demand(!rsync_status_parse(first.data, &again));
+	demand(!rsync_status_print(&again, &second));
 	demand(!strcmp(first.data, second.data));
 	return 0;
 }

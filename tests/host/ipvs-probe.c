@@ -21,7 +21,7 @@
 #include "ipvs/prober/tls.h"
 
 struct asked {
-	struct check check;
+	struct lb_check check;
 	struct check_url url;
 	struct check_target target;
 	long long times;
@@ -61,7 +61,7 @@ static bool set_text(struct asked *asked, const char *name, const char *value)
 		{"password", &asked->check.password},
 		{"database", &asked->check.database},
 		{"ca", &asked->check.ca_file},
-		{"name", &asked->check.tls_name},
+		{"name", &asked->check.tls_server_name},
 		{"secret", &asked->check.radius_secret},
 		{"cert", &asked->check.client_cert.file},
 		{"key", &asked->check.client_cert.key_file},
@@ -88,7 +88,7 @@ static bool set_flag(struct asked *asked, const char *name)
 		{"hex", &asked->check.hex_payload},
 		{"reply", &asked->check.require_reply},
 		{"lag_weight", &asked->check.weight_by_lag},
-		{"no_match", &asked->url.must_not_match},
+		{"no_match", &asked->url.negate_body_regex},
 		{"follow", &asked->check.follow_redirects},
 		{"stream", &asked->check.use_tcp},
 	};
@@ -112,13 +112,13 @@ static bool set(struct asked *asked, char *word)
 	if (num_parse(value, -1, 1000000, &number))
 		return false;
 	if (!strcmp(word, "timeout"))
-		asked->check.timeout = number;
+		asked->check.timeout_ms = number;
 	else if (!strcmp(word, "times"))
 		asked->times = number;
 	else if (!strcmp(word, "read_only"))
 		asked->check.wanted_read_only = (int)number;
 	else if (!strcmp(word, "lag"))
-		asked->check.lag_limit = number;
+		asked->check.max_lag_ms = number;
 	else
 		return false;
 	return true;
@@ -127,9 +127,9 @@ static bool set(struct asked *asked, char *word)
 static bool kind_named(const char *name, enum check_kind *ret_kind)
 {
 	for (int kind = 0; kind < CHECK_KINDS; kind++) {
-		const struct check check = {.kind = (enum check_kind)kind};
+		const struct lb_check check = {.kind = (enum check_kind)kind};
 
-		if (!strcmp(kind_for_check(&check)->name, name)) {
+		if (!strcmp(check_type_of(&check)->name, name)) {
 			*ret_kind = (enum check_kind)kind;
 			return true;
 		}
@@ -172,7 +172,7 @@ static int ask(const struct asked *asked)
 		if (probe_loop_step(&loop, -1))
 			return 1;
 	if (asked->times == 1) {
-		(void)printf("%s", outcome_text(answered.last.code));
+		(void)printf("%s", outcome_code_text(answered.last.code));
 		if (answered.last.weight != OUTCOME_NO_WEIGHT)
 			(void)printf(" %d%s", answered.last.weight,
 				     answered.last.weight_is_percent ? "%" : "");
@@ -181,7 +181,7 @@ static int ask(const struct asked *asked)
 	}
 	for (int code = 0; code < OUTCOME_COUNT; code++)
 		if (answered.codes[code])
-			(void)printf("%s %u\n", outcome_text((enum outcome_code)code),
+			(void)printf("%s %u\n", outcome_code_text((enum outcome_code)code),
 				     answered.codes[code]);
 	(void)printf("took %lld\n", (clock_ns(CLOCK_MONOTONIC) - since) / 1000000);
 	return 0;
@@ -189,8 +189,9 @@ static int ask(const struct asked *asked)
 
 int main(int argc, char **argv)
 {
-	struct asked asked = {.check = {.timeout = 2000, .wanted_read_only = -1, .lag_limit = -1},
-			      .times = 1};
+	struct asked asked = {
+		.check = {.timeout_ms = 2000, .wanted_read_only = -1, .max_lag_ms = -1},
+		.times = 1};
 	AUTO_PATTERN struct pattern *pattern = NULL;
 	AUTO_TLS struct tls_context *tls = NULL;
 	long long port;

@@ -87,7 +87,7 @@ static int call_link(struct scene *scene)
 	if (!r)
 		printf("%s index %d up %d carrier %d lower %d elsewhere %d master %d mtu %u %s\n",
 		       link.name, link.index, link_is_up(&link), link_has_carrier(&link),
-		       link.parent_index, link.parent_in_other_netns, link.master, link.mtu,
+		       link.parent_index, link.parent_in_other_netns, link.master_index, link.mtu,
 		       link_mac_text(link.mac, link.mac_length, text));
 	return r;
 }
@@ -204,7 +204,7 @@ static int call_choose(struct scene *scene)
 	const struct route_filter filter = {.protocol = ROUTE_PROTOCOL_ANY,
 					    .metric = ROUTE_METRIC_ANY};
 	const struct inet address = scene_inet(scene, 1);
-	struct route_choice choice = {.ifindex = 0};
+	struct route_link_choice choice = {.ifindex = 0};
 	char text[LINK_NAME_MAX + 8];
 	int r = route_list(&scene->netlink, address.family, (uint32_t)scene_number(scene, 0, 0),
 			   &scene->fault, &list);
@@ -319,7 +319,7 @@ static int scene_questions(struct scene *scene, const struct link_list *links,
 		if (!link)
 			return fault_set(&scene->fault, FAULT_ARGS, -ENODEV, "no link %s", name);
 		for (size_t i = 0; i < count; i++)
-			if (probe_add(probe, link, &addresses[i], source, &scene->fault))
+			if (probe_add_target(probe, link, &addresses[i], source, &scene->fault))
 				return -ENOMEM;
 	}
 	return 0;

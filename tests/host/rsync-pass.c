@@ -86,7 +86,7 @@ static int serve(struct here *here, struct fault *fault)
 	CLEANUP(rsyncd_stop) struct rsyncd *module = NULL;
 	int r;
 
-	(void)loop_on_signal(here->ctx.loop, SIGTERM, stop, here);
+	(void)loop_add_signal_handler(here->ctx.loop, SIGTERM, stop, here);
 	r = rsyncd_start(&here->ctx, &here->address, &ops, here, &module, fault);
 	if (!r)
 		loop_run(here->ctx.loop);
@@ -139,15 +139,15 @@ static void look_at_source(void *data)
 static int watch(struct here *here, struct fault *fault)
 {
 	static const struct source_ops ops = {.announce = tell_ring,
-					      .scan_found_changes = ignore,
+					      .on_scan_found_changes = ignore,
 					      .on_serving = say_ready,
 					      .on_failure = say_fault,
 					      .on_refill_change = tell_refilling,
-					      .directory_lost = tell_lost};
+					      .on_directory_lost = tell_lost};
 	static const struct lineage lineage = {.position = {.generation = 7, .generation_id = 1}};
-	int r = guard_set_generation(here->config->directory, 7, fault);
+	int r = guard_init_dir_for_generation(here->config->directory, 7, fault);
 
-	(void)loop_on_signal(here->ctx.loop, SIGTERM, stop, here);
+	(void)loop_add_signal_handler(here->ctx.loop, SIGTERM, stop, here);
 	here->ctx.lineage = &lineage;
 	loop_timer_init(&here->poll, here->ctx.loop, look_at_source, here);
 	if (!r)
@@ -164,7 +164,7 @@ static void hooks_poll(void *data)
 {
 	struct here *here = data;
 
-	if (hooks_due(here->ctx.hooks))
+	if (hooks_due_or_running(here->ctx.hooks))
 		loop_timer_set(&here->poll, 20);
 	else
 		loop_stop(here->ctx.loop);
@@ -177,10 +177,11 @@ static void say_result(const struct pass_result *result, void *data)
 	(void)printf(
 		"outcome=%d held=%d brought=%zu deleted=%zu withheld=%zu files=%llu differed=%d "
 		"rotten=%zu: %s\n",
-		result->outcome, result->deletions_held, result->transferred, result->deleted,
-		result->withheld_deletions, (unsigned long long)result->source_path_count,
-		result->found_differences, result->checksum_mismatches,
-		*result->reason ? result->reason : result->hold_reason);
+		result->outcome, result->deletions_held, result->transferred_count,
+		result->deleted_count, result->withheld_deletions,
+		(unsigned long long)result->source_path_count, result->found_differences,
+		result->checksum_mismatches,
+		*result->failure_reason ? result->failure_reason : result->hold_reason);
 	here->status = result->outcome != OUTCOME_DONE;
 	hooks_run(&here->ctx);
 	loop_timer_set(&here->poll, 0);
@@ -209,7 +210,7 @@ static void pass_by_prewarmed(int number, void *data)
 
 static int pass_with_prewarmed(struct here *here)
 {
-	const int r = loop_on_signal(here->ctx.loop, SIGUSR1, pass_by_prewarmed, here);
+	const int r = loop_add_signal_handler(here->ctx.loop, SIGUSR1, pass_by_prewarmed, here);
 
 	here->options.idle_rsync = &here->idle;
 	if (!r)
@@ -233,7 +234,7 @@ static int pass(struct here *here, const char *kind, struct fault *fault)
 		.recent_deletion_count = (size_t)here->gone,
 		.source_address = here->address,
 		.port = here->config->port,
-		.paths = &here->paths,
+		.announced_paths = &here->paths,
 	};
 	r = prewarmed ? pass_with_prewarmed(here) : pass_run(here, fault);
 	if (!r)
@@ -285,7 +286,7 @@ static int prepare(struct here *here, char **words, struct fault *fault)
 	if (!r)
 		r = config_read(&here->record, &here->config, fault);
 	if (!r)
-		r = filter_read(here->config, &here->filter, fault);
+		r = filter_load_from_config(here->config, &here->filter, fault);
 	if (!r)
 		r = hook_list_read(here->config->hooks, &here->hooks.list, fault);
 	here->ctx.hooks = &here->hooks;

@@ -47,7 +47,7 @@ static void passed(const struct target_status *facts, bool full, void *data)
 	const struct here *here = data;
 
 	if (full && facts->copy_complete)
-		(void)guard_write_token(here->config->directory, GENERATION, NULL);
+		(void)guard_write_generation_token(here->config->directory, GENERATION, NULL);
 }
 
 static void tell(const struct here *here)
@@ -73,9 +73,9 @@ static void announce(struct here *here, char *line)
 		changes_require_full_sync(&changes);
 	for (const char *change; (change = strsep(&line, "\t"));)
 		changes_add(&changes, (enum change_kind)change[0], change + 1);
-	if (!message_print_changes(GENERATION, ++here->sequence, &changes, &from, &bytes) &&
-	    !message_read(bytes.data, bytes.length, &message))
-		target_notify_changes(here->target, &message);
+	if (!message_encode_changes(GENERATION, ++here->sequence, &changes, &from, &bytes) &&
+	    !message_decode(bytes.data, bytes.length, &message))
+		target_on_source_changes(here->target, &message);
 }
 
 static void allowed(int result, const struct fault *fault, void *data)
@@ -88,7 +88,7 @@ static void allow(const struct here *here)
 {
 	struct fault fault = FAULT_INIT;
 
-	allowed(target_sync(here->target, true, allowed, NULL, &fault), &fault, NULL);
+	allowed(target_start_manual_sync(here->target, true, allowed, NULL, &fault), &fault, NULL);
 }
 
 static void readable(int fd, short events, void *data)
@@ -128,7 +128,7 @@ static int prepare(struct here *here, char **words, struct fault *fault)
 	if (!r)
 		r = config_read(&here->record, &here->config, fault);
 	if (!r)
-		r = filter_read(here->config, &here->filter, fault);
+		r = filter_load_from_config(here->config, &here->filter, fault);
 	here->ctx.config = here->config;
 	here->ctx.filter = &here->filter;
 	here->ctx.pass_history = &here->history;

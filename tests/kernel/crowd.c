@@ -113,7 +113,7 @@ static nfds_t crowd_ask(struct crowd *crowd)
 		(void)send(crowd->polls[n].fd, "x", 1, MSG_NOSIGNAL);
 	}
 	while (alive < crowd->count &&
-	       poll(crowd->polls, crowd->count, deadline_left(&deadline)) > 0)
+	       poll(crowd->polls, crowd->count, deadline_left_ms(&deadline)) > 0)
 		for (nfds_t n = 0; n < crowd->count; n++) {
 			char byte;
 

@@ -91,11 +91,11 @@ static int call_apply(struct call *call)
 	if (!r && strcmp(call->argv[1], "force"))
 		r = ipvs_dump(&call->ipvs, &call->fault, &have);
 	if (!r)
-		r = ipvs_difference(&have, &want, &owned, &changes);
+		r = ipvs_table_diff(&have, &want, &owned, &changes);
 	for (size_t i = 0; !r && i < changes.count; i++)
 		puts(ipvs_change_text(&changes.items[i], text));
 	if (!r)
-		r = ipvs_apply(&call->ipvs, &changes, &call->fault);
+		r = ipvs_apply_changes(&call->ipvs, &changes, &call->fault);
 	printf("%zu changes\n", changes.count);
 	return r;
 }
@@ -123,8 +123,8 @@ static int call_stats(struct call *call)
 
 static int call_sync(struct call *call)
 {
-	struct ipvs_sync sync = {.role = call_argument(call, 2)[0] == 'm' ? IPVS_SYNC_MASTER :
-									    IPVS_SYNC_BACKUP};
+	struct ipvs_sync_daemon sync = {
+		.role = call_argument(call, 2)[0] == 'm' ? IPVS_SYNC_MASTER : IPVS_SYNC_BACKUP};
 
 	if (!strcmp(call->argv[1], "unsync"))
 		return ipvs_sync_stop(&call->ipvs, sync.role, &call->fault);
@@ -140,11 +140,11 @@ static int call_syncs(struct call *call)
 {
 	static const enum ipvs_sync_role roles[] = {IPVS_SYNC_MASTER, IPVS_SYNC_BACKUP};
 	char group[INET_TEXT_MAX];
-	struct ipvs_sync sync;
+	struct ipvs_sync_daemon sync;
 	int r = 0;
 
 	for (size_t i = 0; !r && i < ARRAY_SIZE(roles); i++) {
-		r = ipvs_sync_get(&call->ipvs, roles[i], &sync, &call->fault);
+		r = ipvs_sync_read_settings(&call->ipvs, roles[i], &sync, &call->fault);
 		if (!r && sync.interface[0])
 			printf("%s %s %u %s %u %u\n", ipvs_sync_role_text(sync.role),
 			       sync.interface, sync.id, inet_text(&sync.mcast_group, group),
@@ -156,9 +156,9 @@ static int call_syncs(struct call *call)
 static int call_timeouts(struct call *call)
 {
 	struct ipvs_timeouts t = {
-		.tcp = (uint32_t)call_number(call, 2),
-		.fin = (uint32_t)call_number(call, 3),
-		.udp = (uint32_t)call_number(call, 4),
+		.tcp_s = (uint32_t)call_number(call, 2),
+		.tcp_fin_s = (uint32_t)call_number(call, 3),
+		.udp_s = (uint32_t)call_number(call, 4),
 	};
 
 	return ipvs_set_timeouts(&call->ipvs, &t, &call->fault);
@@ -212,10 +212,10 @@ static void call_weigh(struct call *call, const char *name, struct ipvs_table *h
 {
 	AUTO_IPVS_CHANGES struct ipvs_changes changes = IPVS_CHANGES_INIT;
 	long long before = call_spent();
-	int r = ipvs_difference(have, want, NULL, &changes);
+	int r = ipvs_table_diff(have, want, NULL, &changes);
 
 	if (!r)
-		r = ipvs_apply(&call->ipvs, &changes, &call->fault);
+		r = ipvs_apply_changes(&call->ipvs, &changes, &call->fault);
 	printf("%s %zu %lld %d\n", name, changes.count,
 	       (call_spent() - before) / (long long)(changes.count ? changes.count : 1), r);
 }
@@ -236,7 +236,7 @@ static int call_single(struct call *call, struct ipvs_service *service)
 
 		server->weight = i % 2 ? 1 : 0;
 		change.server = server;
-		r = ipvs_apply(&call->ipvs, &changes, &call->fault);
+		r = ipvs_apply_changes(&call->ipvs, &changes, &call->fault);
 	}
 	printf("single %zu %lld %d\n", turns, (call_spent() - before) / (long long)turns, r);
 	return r;

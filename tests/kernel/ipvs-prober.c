@@ -33,7 +33,7 @@ struct bench {
 	struct lb_config lb_config;
 	struct lb_service service;
 	struct lb_server *servers;
-	struct check check, *checks[1];
+	struct lb_check check, *checks[1];
 	struct check_url url;
 	struct probe_plan plan;
 	struct prober prober;
@@ -43,13 +43,13 @@ struct bench {
 
 static bool set_number(struct bench *bench, const char *name, const char *text)
 {
-	struct check *check = &bench->check;
+	struct lb_check *check = &bench->check;
 	const struct {
 		const char *name;
 		long long *field;
-	} times[] = {{"interval", &check->interval},
-		     {"timeout", &check->timeout},
-		     {"retry", &check->retry_interval}};
+	} times[] = {{"interval", &check->interval_ms},
+		     {"timeout", &check->timeout_ms},
+		     {"retry", &check->retry_interval_ms}};
 	long long number;
 
 	if (num_parse(text, 0, 1000000, &number))
@@ -89,9 +89,9 @@ static bool set(struct bench *bench, char *word)
 static bool kind_named(const char *name, enum check_kind *ret_kind)
 {
 	for (int kind = 0; kind < CHECK_KINDS; kind++) {
-		const struct check check = {.kind = (enum check_kind)kind};
+		const struct lb_check check = {.kind = (enum check_kind)kind};
 
-		if (!strcmp(kind_for_check(&check)->name, name)) {
+		if (!strcmp(check_type_of(&check)->name, name)) {
 			*ret_kind = (enum check_kind)kind;
 			return true;
 		}
@@ -136,13 +136,14 @@ static void tell(struct bench *bench)
 	for (size_t i = 0; i < bench->plan.check_count; i++) {
 		struct check_result result;
 
-		if (!results_read(&bench->prober.results->items[i], &result) ||
+		if (!shared_result_read(&bench->prober.results->items[i], &result) ||
 		    !result.state_known || result.alive == bench->alive[i])
 			continue;
 		bench->alive[i] = result.alive;
 		(void)printf("%lld %s %s %s\n", (result.changed_at - bench->since) / 1000000,
-			     inet_host_text(&bench->plan.checks[i].target.address, text),
-			     result.alive ? "alive" : "dead", outcome_text(result.code));
+			     inet_text_no_prefix(&bench->plan.checks[i].target.address, text),
+			     result.alive ? "alive" : "dead",
+			     outcome_code_text(result.last_outcome));
 		(void)fflush(stdout);
 	}
 }
@@ -172,7 +173,7 @@ static void sum_up(const struct bench *bench)
 	for (size_t i = 0; i < bench->plan.check_count; i++) {
 		struct check_result result;
 
-		if (!results_read(&bench->prober.results->items[i], &result))
+		if (!shared_result_read(&bench->prober.results->items[i], &result))
 			continue;
 		probes += result.probe_count;
 		failures += result.total_failures;
@@ -200,7 +201,7 @@ static int run(struct bench *bench, long long seconds)
 	while (!deadline_passed(&end)) {
 		eventfd_t count;
 
-		if (poll(&polled, 1, deadline_left(&end)) > 0)
+		if (poll(&polled, 1, deadline_left_ms(&end)) > 0)
 			(void)eventfd_read(polled.fd, &count);
 		tell(bench);
 	}
@@ -215,13 +216,13 @@ static int run(struct bench *bench, long long seconds)
 int main(int argc, char **argv)
 {
 	struct bench bench = {
-		.check = {.interval = 1000,
-			  .timeout = 1000,
-			  .retry_interval = 1000,
+		.check = {.interval_ms = 1000,
+			  .timeout_ms = 1000,
+			  .retry_interval_ms = 1000,
 			  .fall = 1,
 			  .rise = 1,
 			  .wanted_read_only = -1,
-			  .lag_limit = -1},
+			  .max_lag_ms = -1},
 		.prober = PROBER_INIT,
 	};
 	long long count, port, seconds;

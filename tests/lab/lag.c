@@ -91,7 +91,7 @@ static bool holds(const char *path, const char *text)
 static void pause_until(const struct deadline *deadline)
 {
 	while (!deadline_passed(deadline))
-		(void)poll(NULL, 0, deadline_left(deadline));
+		(void)poll(NULL, 0, deadline_left_ms(deadline));
 }
 
 /* Waits until the file has this content. Uses inotify, because polling would distort the result. */
@@ -107,7 +107,7 @@ static int await(const char *directory, const char *path, const char *text)
 	while (!holds(path, text)) {
 		if (deadline_passed(&deadline))
 			return -1;
-		(void)poll(&polled, 1, deadline_left(&deadline));
+		(void)poll(&polled, 1, deadline_left_ms(&deadline));
 		(void)!read(fd, events, sizeof(events));
 	}
 	return 0;

@@ -239,7 +239,7 @@ int fake_act(struct fake *fake, const char *action)
 		a++;
 	fake->doings[0] = '\0';
 	code = a->name ? fake_run(&call, &fake->agent, a) : OCF_ERR_UNIMPLEMENTED;
-	code = exit_code(&call, code);
+	code = exit_code_for_result(&call, code);
 	exit_reason_print(&call.log, &call.fault, code);
 	call_release(&call);
 	capture_end(&capture, fake->said, sizeof(fake->said));

@@ -19,8 +19,8 @@ static enum exchange_progress scripted_collect(struct exchange *exchange,
 {
 	buf_add(&scripted->sent, exchange->out.data, exchange->out.length);
 	buf_clear(&exchange->out);
-	if (progress == EXCHANGE_IN_PROGRESS && exchange->start_tls) {
-		exchange->start_tls = false;
+	if (progress == EXCHANGE_IN_PROGRESS && exchange->wants_tls) {
+		exchange->wants_tls = false;
 		scripted->secured = true;
 		return scripted_collect(exchange, exchange_receive(exchange, "", 0), scripted);
 	}
@@ -44,7 +44,7 @@ static enum exchange_progress scripted_second(struct exchange *exchange, const c
 		       progress;
 }
 
-void scripted_run(const struct check *check, const struct check_url *url, const void *bytes,
+void scripted_run(const struct lb_check *check, const struct check_url *url, const void *bytes,
 		  size_t length, struct scripted_manner manner, struct scripted *ret_scripted)
 {
 	size_t piece = manner.piece;
@@ -61,7 +61,7 @@ void scripted_run(const struct check *check, const struct check_url *url, const 
 		assert_int_equal(pattern_compile(receive, &fault, &pattern), 0);
 	target.pattern = pattern;
 	progress = scripted_collect(
-		&exchange, exchange_begin(&exchange, kind_for_check(check), &target), ret_scripted);
+		&exchange, exchange_begin(&exchange, check_type_of(check), &target), ret_scripted);
 	if (!piece)
 		piece = length ? length : 1;
 	for (size_t at = 0; progress == EXCHANGE_IN_PROGRESS && at < length; at += piece) {

@@ -24,6 +24,6 @@ struct scripted_manner {
 };
 
 /* Runs the check against the bytes. Compiles the pattern of the check or of url (may be NULL). */
-void scripted_run(const struct check *check, const struct check_url *url, const void *bytes,
+void scripted_run(const struct lb_check *check, const struct check_url *url, const void *bytes,
 		  size_t length, struct scripted_manner manner, struct scripted *ret_scripted);
 void scripted_release(struct scripted *scripted);

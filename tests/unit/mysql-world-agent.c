@@ -37,8 +37,8 @@ static struct repl_state agent_read_repl_state(struct world *w, struct node *n)
 		if (agent_answers(n, o))
 			repl_state_copies_add_disk(&copies, o->name, &o->stored);
 	}
-	repl = repl_state_resolve(&copies);
-	w->counts.stale_reads += !repl_state_equal(&w->option, &w->latest);
+	repl = repl_state_select_latest(&copies);
+	w->counts.stale_reads += !repl_state_same_topology(&w->option, &w->latest);
 	if (repl_state_is_storable(&repl))
 		n->stored = repl;
 	return repl;
@@ -53,7 +53,7 @@ static bool agent_confirms(const struct world *w, const struct node *n,
 	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++)
 		if (agent_answers(n, o))
 			(void)node_names_add(&answered, o->name);
-	return !repl->revision || !repl_state_unconfirmed_node(repl, &answered);
+	return !repl->revision || !repl_state_node_to_wait_for(repl, &answered);
 }
 
 static void agent_write_repl_state(struct world *w, struct node *n, const struct repl_state *next)
@@ -62,7 +62,7 @@ static void agent_write_repl_state(struct world *w, struct node *n, const struct
 
 	n->stored = *next;
 	n->stored.revision++;
-	n->stored.freshness = TRUST_CURRENT;
+	n->stored.freshness = FRESHNESS_CURRENT;
 	n->data.known = n->stored;
 	for (struct node *o = w->nodes; o < w->nodes + w->count; o++) {
 		if (node_reaches(n, o))
@@ -75,7 +75,7 @@ static void agent_write_repl_state(struct world *w, struct node *n, const struct
 	assert_true(n->stored.epoch >= w->latest.epoch);
 	w->option = w->latest = n->stored;
 	w->option.revision = 0;
-	*w->option.min_position = '\0';
+	*w->option.promotion_min_position = '\0';
 }
 
 static struct datadir_facts agent_facts(const struct world *w, const struct node *n,
@@ -91,7 +91,7 @@ static struct datadir_facts agent_facts(const struct world *w, const struct node
 		.has_watermark = n->mark.set,
 		.watermark_epoch = n->mark.epoch,
 		.same_datadir = !n->mark.files || n->mark.files == n->data.files,
-		.reaches_watermark = status_has_received_text(&status, n->mark.position),
+		.reaches_watermark = status_has_received_gtid_text(&status, n->mark.position),
 		.has_errant_gtids = status.errant_count > 0};
 }
 
@@ -246,7 +246,7 @@ void event_follow(struct world *w, struct node *n)
 	agent_mark(n, repl.epoch, &primary->data.received,
 		   catches_up ? primary->data.applied : d->applied);
 	d->received.length = d->applied; /* the relay log is purged */
-	if (repl.freshness == TRUST_CIB_ONLY)
+	if (repl.freshness == FRESHNESS_CIB_ONLY)
 		n->stored = repl;
 	d->known = repl;
 	d->source = (int)(primary - w->nodes);
@@ -278,7 +278,7 @@ static void agent_become_primary(struct world *w, struct node *n, const struct r
 	if (!world_random(w, 10))
 		return;
 	assert_int_equal(repl->epoch, w->latest.epoch);
-	history_position(&n->data.received, n->data.applied, next.min_position);
+	history_position(&n->data.received, n->data.applied, next.promotion_min_position);
 	agent_write_repl_state(w, n, &next);
 	if (!world_random(w, 10))
 		return;
@@ -286,7 +286,7 @@ static void agent_become_primary(struct world *w, struct node *n, const struct r
 	n->requires_ack = next.ack_nodes.count > 1;
 	n->data.unacked_from = n->data.applied;
 	w->counts.promotions++;
-	w->counts.cold_promotions += repl->freshness != TRUST_CURRENT;
+	w->counts.cold_promotions += repl->freshness != FRESHNESS_CURRENT;
 }
 
 static bool agent_fetch(struct node *n, const struct node *voter)
@@ -321,7 +321,7 @@ void event_promote(struct world *w, struct node *n)
 		node_status(w, o, &status);
 		memcpy(vote->node, o->name, sizeof(o->name));
 		vote->epoch = repl.epoch;
-		vote->position_final = o == n || (o->may_vote && state_may_vote(o->state));
+		vote->position_final = o == n || (o->may_vote && server_state_may_vote(o->state));
 		assert_int_equal(gtid_merge(&vote->received_gtids, &status.received), 0);
 		voting[voters.count] = o;
 		(void)node_names_add(&voters, o->name);
@@ -406,7 +406,8 @@ void event_reconcile(struct world *w, struct node *n)
 			agent_observe_replica(w, n, o, &facts);
 	plan = sync_plan_make(&repl, &facts);
 	if (!node_names_has_all(&repl.sync_set, &plan.next_state.sync_set))
-		history_position(&n->data.received, n->data.applied, plan.next_state.min_position);
+		history_position(&n->data.received, n->data.applied,
+				 plan.next_state.promotion_min_position);
 	agent_write_repl_state(w, n, &plan.next_state);
 	if (!world_random(w, 10))
 		return;

@@ -87,7 +87,7 @@ void node_status(const struct world *w, const struct node *n, struct server_stat
 
 	*status = (struct server_status){.has_source = d->source >= 0};
 	(void)snprintf(status->server_id_or_uuid, sizeof(status->server_id_or_uuid), "%d", self);
-	history_parse(&d->received, d->applied, &status->applied);
+	history_parse(&d->received, d->applied, &status->slave_pos);
 	history_parse(&d->received, n->relay_hidden ? d->applied : d->received.length,
 		      &status->received_from_source);
 	history_position(&d->received, d->applied, last);
@@ -101,7 +101,8 @@ void node_status(const struct world *w, const struct node *n, struct server_stat
 			&(struct binlog_state_entry){0, (uint32_t)d->received.commits[i].server,
 						     (uint64_t)i + 1});
 	assert_int_equal(gtid_merge(&status->received, &status->executed), 0);
-	status->gtid_conflict = gtid_merge(&status->received, &status->received_from_source) != 0;
+	status->gtids_inconsistent = gtid_merge(&status->received, &status->received_from_source) !=
+				     0;
 	assert_int_equal(status_exclude_errant(status), 0);
 }
 

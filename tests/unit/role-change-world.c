@@ -71,9 +71,9 @@ int snapshot_roll_back(const char *directory, struct fault *fault)
 	return -ENOTSUP;
 }
 
-void source_flush(struct source *source)
+void source_prepare_demotion(struct source *source)
 {
-	source->facts.flushing = true;
+	source->facts.scanning_open_files = true;
 }
 
 struct source_status source_get_status(const struct source *source)
@@ -106,13 +106,13 @@ void follower_update_source(struct daemon *d)
 
 int follower_start(struct daemon *d, struct fault *fault)
 {
-	d->target = &the_world->target;
+	d->local_target = &the_world->target;
 	return 0;
 }
 
 void follower_stop(struct daemon *d)
 {
-	d->target = NULL;
+	d->local_target = NULL;
 }
 
 void local_copy_save_state(struct local_copy *copy)
@@ -139,7 +139,7 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 					  .highest_generation = lineage->position.generation};
 }
 
-bool local_copy_check_promotable(struct local_copy *copy)
+bool local_copy_update_promotable(struct local_copy *copy)
 {
 	return false;
 }
@@ -174,7 +174,7 @@ int world_setup(void **state)
 	w->daemon.instance.config = &w->config;
 	w->daemon.instance.ctx.config = &w->config;
 	w->daemon.instance.nodes.local_id = WORLD_OWN;
-	w->daemon.target = &w->target;
+	w->daemon.local_target = &w->target;
 	w->daemon.cluster.membership_changed_at = 900;
 	(void)snprintf(w->daemon.local_copy.state_path, sizeof(w->daemon.local_copy.state_path),
 		       "%s", scratch_path(scratch, "ledger"));
@@ -199,7 +199,7 @@ void world_other(struct world *w, enum message_role role, uint64_t generation, u
 				     .sequence = sequence,
 				     .state = {.role = role, .flags = MESSAGE_COPY_COMPLETE}};
 
-	node_table_update(&w->daemon.cluster.node_table, WORLD_OTHER, 7, &said);
+	node_table_store_state(&w->daemon.cluster.node_table, WORLD_OTHER, 7, &said);
 }
 
 void world_own(struct world *w, uint64_t generation, uint64_t sequence)
@@ -212,5 +212,5 @@ void world_own(struct world *w, uint64_t generation, uint64_t sequence)
 	w->daemon.local_copy.state =
 		(struct state_file){.lineage = lineage_from_legacy(generation, sequence),
 				    .highest_generation = generation};
-	node_table_update(&w->daemon.cluster.node_table, WORLD_OWN, 6, &said);
+	node_table_store_state(&w->daemon.cluster.node_table, WORLD_OWN, 6, &said);
 }

@@ -29,9 +29,9 @@ void large_files_after_pass(struct large_files *large_files, bool compared)
 {
 }
 
-size_t large_files_pending(const struct large_files *large_files)
+size_t large_files_pending_count(const struct large_files *large_files)
 {
-	return scripted_large_files.facts.pending;
+	return scripted_large_files.facts.pending_count;
 }
 
 struct large_files_status large_files_get_status(const struct large_files *large_files)

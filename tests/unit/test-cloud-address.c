@@ -50,7 +50,7 @@ int api_request(struct cloud *cloud, const struct cloud_request *request, struct
 				     &missing))
 		fail_msg("%s lacks %s", request->path, missing);
 	buf_adds(&asked, " ");
-	if (request->body && request->literal_body)
+	if (request->body && request->body_is_literal)
 		buf_adds(&asked, request->body);
 	else if (request->body && variables_expand_escaped(&cloud->variables, request->body,
 							   VARIABLES_ESCAPE_JSON, &asked, &missing))
@@ -60,8 +60,8 @@ int api_request(struct cloud *cloud, const struct cloud_request *request, struct
 	if (!strstr(asked.data, response->asked))
 		fail_msg("%s, not %s", asked.data, response->asked);
 	if (response->text && ret_json)
-		assert_int_equal(json_read(response->text, strlen(response->text), fault, ret_json),
-				 0);
+		assert_int_equal(
+			json_parse(response->text, strlen(response->text), fault, ret_json), 0);
 	return 0;
 }
 
@@ -81,13 +81,13 @@ long long cloud_poll_interval_ms(const struct cloud *cloud, unsigned int polls)
 	return 1;
 }
 
-long long cloud_backoff_ms(const struct cloud *cloud, unsigned int refusals)
+long long cloud_busy_backoff_ms(const struct cloud *cloud, unsigned int refusals)
 {
 	return 1;
 }
 
-const char *cloud_json_text(const struct cloud *cloud, const json_t *response, const char *path,
-			    char text[VARIABLE_SIZE])
+const char *cloud_json_text_at(const struct cloud *cloud, const json_t *response, const char *path,
+			       char text[VARIABLE_SIZE])
 {
 	AUTO_BUF struct buf filled = BUF_INIT;
 	const char *missing;
@@ -95,7 +95,7 @@ const char *cloud_json_text(const struct cloud *cloud, const json_t *response, c
 	if (!path || variables_expand_escaped(&cloud->variables, path, VARIABLES_ESCAPE_NONE,
 					      &filled, &missing))
 		return NULL;
-	return json_text_at(response, filled.data, text, VARIABLE_SIZE);
+	return json_scalar_text_at(response, filled.data, text, VARIABLE_SIZE);
 }
 
 /* Returns a cloud that has already identified this server as n1, and resolved the address. */
@@ -110,7 +110,7 @@ static struct cloud with(const struct cloud_provider *provider,
 	struct inet inet;
 
 	assert_int_equal(inet_parse(ip, &inet), 0);
-	address_set_variables(&cloud, &inet);
+	address_set_template_vars(&cloud, &inet);
 	(void)variables_set(cloud.variables.server, "n1");
 	(void)variables_set(cloud.variables.nic, provider == &cloud_gcp ? "nic0" : "eni-1");
 	(void)variables_set(cloud.variables.zone, "z");
@@ -256,7 +256,7 @@ static void test_finds_owner_among_competing_gcp_routes(void **state)
 		{ROUTES(",\"items\":[" HOP("backup", "2000", "p", "n2") "]"), ADDRESS_UNASSIGNED,
 		 TRAFFIC_OK},
 		{ROUTES(",\"items\":[" HERE "," HOP("equal", "1000", "p", "n2") "]"), ADDRESS_OURS,
-		 TRAFFIC_BROKEN},
+		 TRAFFIC_NEEDS_REASSIGN},
 		{ROUTES(",\"items\":[" HERE
 			",{\"destRange\":\"10.9.0.7/32\",\"nextHopIlb\":\"x\"}]"),
 		 ADDRESS_OURS, TRAFFIC_BLOCKED},
@@ -296,7 +296,7 @@ static void test_detects_owner_of_azure_address(void **state)
 
 	(void)variables_set(cloud.variables.ip, "203.0.113.7");
 	(void)variables_set(cloud.variables.project, "p");
-	(void)variables_set(cloud.variables.group, "g");
+	(void)variables_set(cloud.variables.resource_group, "g");
 	(void)variables_set(cloud.variables.nic, "nic/ipConfigurations/c");
 	assert_int_equal(address_resolve_id(&cloud, &fault), 0);
 	SCRIPT({"/publicIPAddresses/web", PUBLIC("G", "NIC")},
@@ -416,8 +416,8 @@ static void test_derives_address_range_from_prefix(void **state)
 		struct inet inet;
 
 		assert_int_equal(inet_parse(cases[i].ip, &inet), 0);
-		address_set_variables(&cloud, &inet);
-		assert_string_equal(cloud.variables.range, cases[i].range);
+		address_set_template_vars(&cloud, &inet);
+		assert_string_equal(cloud.variables.ip_cidr, cases[i].range);
 	}
 }
 

@@ -78,8 +78,8 @@ int api_request(struct cloud *cloud, const struct cloud_request *request, struct
 	if (response->result)
 		return fault_set(fault, FAULT_GENERIC, response->result, "fake fault");
 	if (response->text && ret_json)
-		assert_int_equal(json_read(response->text, strlen(response->text), fault, ret_json),
-				 0);
+		assert_int_equal(
+			json_parse(response->text, strlen(response->text), fault, ret_json), 0);
 	return 0;
 }
 
@@ -88,10 +88,10 @@ int cloud_sleep(const struct cloud *cloud, long long milliseconds, struct fault 
 	return ++script.pauses > 3 ? -ETIMEDOUT : 0;
 }
 
-const char *cloud_json_text(const struct cloud *cloud, const json_t *response, const char *path,
-			    char text[VARIABLE_SIZE])
+const char *cloud_json_text_at(const struct cloud *cloud, const json_t *response, const char *path,
+			       char text[VARIABLE_SIZE])
 {
-	return path ? json_text_at(response, path, text, VARIABLE_SIZE) : NULL;
+	return path ? json_scalar_text_at(response, path, text, VARIABLE_SIZE) : NULL;
 }
 
 enum api_progress api_progress(const struct cloud *cloud, const json_t *response,
@@ -99,7 +99,7 @@ enum api_progress api_progress(const struct cloud *cloud, const json_t *response
 {
 	char word[VARIABLE_SIZE];
 
-	if (!json_text_at(response, "action.status", word, sizeof(word)))
+	if (!json_scalar_text_at(response, "action.status", word, sizeof(word)))
 		return API_PROGRESS_UNKNOWN;
 	if (!strcmp(word, "errored")) {
 		(void)fault_set(fault, FAULT_GENERIC, 0, "the action ended with '%s'", word);
@@ -110,7 +110,8 @@ enum api_progress api_progress(const struct cloud *cloud, const json_t *response
 
 bool api_save_operation_id(struct cloud *cloud, const json_t *response)
 {
-	return json_text_at(response, "action.id", cloud->variables.action, VARIABLE_SIZE) != NULL;
+	return json_scalar_text_at(response, "action.id", cloud->variables.operation_id,
+				   VARIABLE_SIZE) != NULL;
 }
 
 int api_await_operation(struct cloud *cloud, const struct cloud_request *poll,
@@ -405,21 +406,21 @@ static void test_classifies_transitional_power_states(void **state)
 		enum power_state is;
 	} cases[] = {
 		{&cloud_digitalocean, "{\"droplet\":{\"status\":\"off\",\"locked\":true}}",
-		 POWER_OFF_BUSY},
+		 POWER_OFF_BUT_BUSY},
 		{&cloud_digitalocean, "{\"droplet\":{\"status\":\"off\",\"locked\":false}}",
 		 POWER_OFF},
 		{&cloud_hetzner, "{\"server\":{\"status\":\"running\",\"locked\":true}}",
-		 POWER_ON_BUSY},
+		 POWER_ON_BUT_BUSY},
 		{&cloud_linode, "{\"status\":\"stopped\"}", POWER_IN_TRANSITION},
 		{&cloud_openstack,
 		 "{\"server\":{\"status\":\"SHUTOFF\",\"OS-EXT-STS:task_state\":\"powering-on\"}}",
-		 POWER_OFF_BUSY},
+		 POWER_OFF_BUT_BUSY},
 		{&cloud_openstack,
 		 "{\"server\":{\"status\":\"ACTIVE\",\"OS-EXT-STS:task_state\":\"powering-off\"}}",
 		 POWER_STOPPING},
 		{&cloud_azure,
 		 "{\"statuses\":[{\"code\":\"ProvisioningState/updating\"},{\"code\":\"PowerState/stopped\"}]}",
-		 POWER_OFF_BUSY},
+		 POWER_OFF_BUT_BUSY},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -428,7 +429,7 @@ static void test_classifies_transitional_power_states(void **state)
 
 		(void)variables_set(cloud.variables.server, "42");
 		(void)variables_set(cloud.variables.project, "p");
-		(void)variables_set(cloud.variables.group, "g");
+		(void)variables_set(cloud.variables.resource_group, "g");
 		SCRIPT({"42", 0, cases[i].text});
 		assert_int_equal(power_read_state(&cloud, NULL, &is), 0);
 		assert_int_equal(is, cases[i].is);
@@ -494,7 +495,7 @@ static void test_recognizes_server_id_formats(void **state)
 		SCRIPT({"", -EIO, NULL});
 		assert_int_equal(power_resolve_plug(&cloud, cases[i].plug, NULL, &is), -EIO);
 		assert_int_equal(
-			!strcmp(cloud.variables.page, "") && !strstr(script.last, "name=") &&
+			!strcmp(cloud.variables.page_token, "") && !strstr(script.last, "name=") &&
 				!strstr(script.last, "Filter") && !strstr(script.last, "label=") &&
 				strcmp(script.last, "/linode/instances"),
 			cases[i].id);

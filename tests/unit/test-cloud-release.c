@@ -22,10 +22,10 @@ static struct cloud accepted(void)
 	const long long then = clock_ns(CLOCK_MONOTONIC) - MINUTE;
 
 	return (struct cloud){.deadline = &passed,
-			      .last_response_at = then,
+			      .last_success_at = then,
 			      .release_progress = {.request_sent = true,
 						   .request_accepted = true,
-						   .last_response_at = then}};
+						   .saved_last_success_at = then}};
 }
 
 static void test_accepted_release_counts_as_done_unless_address_is_still_held(void **state)
@@ -48,7 +48,7 @@ static void test_slow_api_is_not_evidence_of_address_release(void **state)
 	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, true));
 	cloud.release_progress.was_in_metadata = true;
 	assert_true(address_appears_released(&cloud, METADATA_LACKS_IP, true));
-	cloud.last_response_at++; /* it has responded since, and has not confirmed the release */
+	cloud.last_success_at++; /* it has responded since, and has not confirmed the release */
 	assert_false(address_appears_released(&cloud, METADATA_LACKS_IP, true));
 	assert_false(address_appears_released(&cloud, METADATA_UNKNOWN, true));
 }
@@ -60,7 +60,7 @@ static void test_api_refusal_after_accepted_release_counts_as_released(void **st
 	struct cloud cloud = accepted();
 
 	cloud.deadline = &later;
-	cloud.last_response_at = cloud.release_progress.last_response_at =
+	cloud.last_success_at = cloud.release_progress.saved_last_success_at =
 		clock_ns(CLOCK_MONOTONIC);
 	assert_true(address_appears_released(&cloud, METADATA_UNKNOWN, true));
 }

@@ -54,7 +54,7 @@ static void read_metadata(struct agent_catalog *catalog)
 static void check(const struct planted *mistake, struct findings *findings)
 {
 	CLEANUP(check_input_release)
-	struct check_input input = {.cib_time = NOW, .deadline = deadline_in(TIME_MS)};
+	struct check_input input = {.cib_timestamp_s = NOW, .deadline = deadline_in(TIME_MS)};
 	struct buf texts[ARRAY_SIZE(sound)] = {BUF_INIT, BUF_INIT, BUF_INIT};
 	struct fault fault = FAULT_INIT;
 
@@ -131,9 +131,10 @@ static void expect_level(const char *level, const char *timeout, const char *fin
 		 timeout, level);
 	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
 	assert_int_equal(agent_catalog_add(&catalog, "ocf:other:proxy", DEEP, strlen(DEEP)), 0);
-	rules_run(
-		&(const struct check_input){.cib = cib, .agent_catalog = catalog, .cib_time = NOW},
-		&findings);
+	rules_run(&(const struct check_input){.cib = cib,
+					      .agent_catalog = catalog,
+					      .cib_timestamp_s = NOW},
+		  &findings);
 	for (size_t i = 0; i < findings.count; i++)
 		if (!strcmp(findings.items[i].rule_name, "timeout-short"))
 			found = findings.items[i].text.data;
@@ -270,8 +271,8 @@ static void test_recognizes_secret_file_parameters_of_all_agents(void **state)
 				*c = *c == '\n' ? ' ' : *c;
 			secret = words && (strstr((const char *)words, "readable only by root") ||
 					   strstr((const char *)words, "root, mode 0600"));
-			if (words && is_secret(xml_get(node, "name")) != secret)
-				fail_msg("%s: %s", agents[i], xml_get(node, "name"));
+			if (words && is_secret(xml_get_attr(node, "name")) != secret)
+				fail_msg("%s: %s", agents[i], xml_get_attr(node, "name"));
 			count += secret;
 			xmlFree(words);
 		}
@@ -289,18 +290,18 @@ static void test_prints_findings_as_json(void **state)
 
 	findings.current_rule = "some-rule";
 	findings_add(&findings, "\"it\" is %d", 1);
-	findings_suggest_fix(&findings, FIX_REMOVE_BAN, "three");
+	findings_add_fix_of_kind(&findings, FIX_REMOVE_BAN, "three");
 	findings_add_fix(&findings, "one");
 	findings_add_fix(&findings, "two");
 	assert_int_equal(record_set(&corosync, "nodelist.node.0.ring0_addr", "n1"), 0);
-	assert_int_equal(report_json(&findings, &corosync, &text), 0);
-	assert_int_equal(json_read(text.data, text.length, NULL, &json), 0);
-	assert_string_equal(json_text_at(json, "findings[0].rule", value, sizeof(value)),
+	assert_int_equal(check_report_json(&findings, &corosync, &text), 0);
+	assert_int_equal(json_parse(text.data, text.length, NULL, &json), 0);
+	assert_string_equal(json_scalar_text_at(json, "findings[0].rule", value, sizeof(value)),
 			    "some-rule");
-	assert_string_equal(json_text_at(json, "findings[0].text", value, sizeof(value)),
+	assert_string_equal(json_scalar_text_at(json, "findings[0].text", value, sizeof(value)),
 			    "\"it\" is 1");
-	assert_string_equal(json_text_at(json, "findings[0].remedy[1]", value, sizeof(value)),
-			    "two");
+	assert_string_equal(
+		json_scalar_text_at(json, "findings[0].remedy[1]", value, sizeof(value)), "two");
 	assert_non_null(strstr(json_string_value(json_at(json, "findings[0].remedy[2]")),
 			       "three   # warning: "));
 	assert_null(json_at(json, "findings[0].remedy[3]"));
@@ -320,9 +321,9 @@ static void expect_ring(const char *settings, long long token, long long consens
 
 	assert_int_equal(corosync_parse_conf(settings, &corosync), 0);
 	timeouts = corosync_effective_timeouts(&corosync);
-	assert_int_equal(timeouts.token, token);
-	assert_int_equal(timeouts.consensus, consensus);
-	assert_int_equal(timeouts.qdevice_sync, device);
+	assert_int_equal(timeouts.token_ms, token);
+	assert_int_equal(timeouts.consensus_ms, consensus);
+	assert_int_equal(timeouts.qdevice_sync_ms, device);
 }
 
 #define THREE                                                                                      \
@@ -346,7 +347,7 @@ static void test_computes_effective_corosync_timeouts(void **state)
 					     "nodelist.node.0.name (str) = n 1 (a)\n",
 					     &running),
 			 0);
-	assert_int_equal(corosync_effective_timeouts(&running).token, 1650);
+	assert_int_equal(corosync_effective_timeouts(&running).token_ms, 1650);
 	assert_string_equal(record_get(&running, "nodelist.node.0.name"), "n 1 (a)");
 }
 

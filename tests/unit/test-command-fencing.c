@@ -55,17 +55,19 @@ static struct stage stage_read(const char *monitor, const char *log)
 
 	planted_read(monitor, NULL, &xml);
 	assert_int_equal(state_parse(xml.data, xml.length, NULL, &stage.state), 0);
-	now = xml_get(xml_first(state_section(&stage.state, "summary"), "last_update"), "time");
+	now = xml_get_attr(xml_child(state_section(&stage.state, "summary"), "last_update"),
+			   "time");
 	if (log)
 		planted_read(log, NULL, &lines);
 	for (char *rest = log ? lines.data : NULL, *line; (line = strsep(&rest, "\n"));)
 		if (strncmp(line, now + strlen("Sun "), strlen("Dec 27 00:00:00")) <= 0)
 			events_parse_line(&stage.events, line, WRITTEN);
 	events_sort(&stage.events);
-	stage.failures = fencing_failures(&stage.state, &stage.events);
+	stage.failures = fencing_failures_to_json(&stage.state, &stage.events);
 	assert_non_null(stage.failures);
 	if (json_array_size(stage.failures))
-		fencing_describe(fencing_find_failure(stage.failures, "n3", false), &stage.text);
+		fencing_describe_failure(fencing_find_failure(stage.failures, "n3", false),
+					 &stage.text);
 	return stage;
 }
 
@@ -240,10 +242,10 @@ static void expect_steps(const char *log, const char *expected)
 	steps = json_object_get(json_array_get(json_object_get(document, "failovers"), 0), "steps");
 	for (size_t i = 0; i < json_array_size(steps); i++) {
 		const json_t *step = json_array_get(steps, i);
-		const char *reason = json_get_text(step, "reason");
+		const char *reason = json_string_or_empty(step, "reason");
 
-		buf_addf(&stage.text, "%s %s %.*s;", json_get_text(step, "event"),
-			 json_get_text(step, "device"), (int)strcspn(reason, " "), reason);
+		buf_addf(&stage.text, "%s %s %.*s;", json_string_or_empty(step, "event"),
+			 json_string_or_empty(step, "device"), (int)strcspn(reason, " "), reason);
 	}
 	assert_string_equal(stage.text.data, expected);
 }

@@ -39,7 +39,7 @@ static void expect(enum daemon_agent agent, const char *status, const char *cons
 
 	for (const char *c = status; *c; c++)
 		buf_add(&quoted, *c == '\'' ? "\"" : c, 1);
-	assert_int_equal(json_read(quoted.data, quoted.length, NULL, &json), 0);
+	assert_int_equal(json_parse(quoted.data, quoted.length, NULL, &json), 0);
 	samples_add_daemon(out, agent, "r", json);
 	expect_output(out, expected);
 }

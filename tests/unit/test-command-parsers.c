@@ -70,7 +70,7 @@ static void test_parses_options_and_operands(void **state)
 	unsigned int seed = 1;
 
 	for (int round = 0; round < ROUNDS; round++) {
-		CLEANUP(parse_release) struct command_line line = {.program = &program};
+		CLEANUP(command_line_release) struct command_line line = {.program = &program};
 		struct generated g = {.words = BUF_INIT};
 		struct fault fault = FAULT_INIT;
 		char *argv[20] = {NULL};
@@ -102,10 +102,10 @@ static void test_parses_plain_and_iso_8601_durations(void **state)
 		buf_addf(&plain, "%ds", seconds);
 		buf_addf(&iso, "P%dDT%dH%dM%dS", seconds / 86400, seconds / 3600 % 24,
 			 seconds / 60 % 60, seconds % 60);
-		assert_int_equal(duration_parse(plain.data), seconds * 1000LL);
-		assert_int_equal(duration_parse(iso.data), seconds * 1000LL);
+		assert_int_equal(duration_parse_ms(plain.data), seconds * 1000LL);
+		assert_int_equal(duration_parse_ms(iso.data), seconds * 1000LL);
 		buf_adds(&iso, "1H");
-		assert_int_equal(duration_parse(iso.data), -1);
+		assert_int_equal(duration_parse_ms(iso.data), -1);
 	}
 }
 

@@ -37,8 +37,8 @@ static json_t *summarize(const struct planted *planted)
 	planted_read("status.json", of_daemon ? planted : NULL, &daemons);
 	assert_int_equal(state_parse(monitor.data, monitor.length, NULL, &state), 0);
 	assert_int_equal(cib_parse(configuration.data, configuration.length, NULL, &cib), 0);
-	assert_int_equal(json_read(daemons.data, daemons.length, NULL, &json), 0);
-	fencing = fencing_failures(&state, &EVENTS_INIT);
+	assert_int_equal(json_parse(daemons.data, daemons.length, NULL, &json), 0);
+	fencing = fencing_failures_to_json(&state, &EVENTS_INIT);
 	summary = summary_make(&(const struct status_input){&state, &cib, json, fencing});
 	assert_non_null(summary);
 	return summary;
@@ -155,7 +155,7 @@ static void expect_nagios(const struct nagios_case *c)
 		    replace(&daemons, c->from, c->to));
 	assert_int_equal(state_parse(monitor.data, monitor.length, NULL, &state), 0);
 	assert_int_equal(cib_parse(configuration.data, configuration.length, NULL, &cib), 0);
-	assert_int_equal(json_read(daemons.data, daemons.length, NULL, &json), 0);
+	assert_int_equal(json_parse(daemons.data, daemons.length, NULL, &json), 0);
 	state.stale_reason = c->from ? NULL : "Corosync hangs";
 	input.daemon_statuses = json;
 	summary = summary_make(&input);

@@ -262,7 +262,7 @@ static void summarize(const struct failovers *failovers, struct buf *text)
 		}
 		buf_adds(text, failover_closing_remark(failover) ? " !" : "");
 	}
-	for (size_t i = 0; i < failovers->planned_shutdowns; i++)
+	for (size_t i = 0; i < failovers->planned_shutdown_count; i++)
 		buf_adds(text, " planned");
 }
 
@@ -367,7 +367,7 @@ static void test_timeline_ignores_unrelated_log_lines(void **state)
 
 	read_text(&events, text);
 	assert_int_equal(events.count, 0);
-	assert_int_equal(events.message_count, 3);
+	assert_int_equal(events.log_message_count, 3);
 }
 
 static void test_draws_failover_as_svg_chart(void **state)

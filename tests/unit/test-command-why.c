@@ -124,7 +124,7 @@ static void test_explains_state_of_clone_instances(void **state)
 static void expect_of_daemon(const struct planted *planted)
 {
 	const struct deadline deadline = deadline_in(TIME_MS);
-	struct daemon_reports daemons = {.local_node = "elsewhere"};
+	struct daemon_statuses daemons = {.local_node = "elsewhere"};
 	CLEANUP(explanation_release) struct explanation explanation = EXPLANATION_INIT;
 	AUTO_BUF struct buf text = BUF_INIT, reports = BUF_INIT;
 	const struct findings *findings = &explanation.findings;
@@ -134,7 +134,7 @@ static void expect_of_daemon(const struct planted *planted)
 	planted_read("sound.xml", NULL, &text);
 	planted_read("status.json", planted, &reports);
 	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
-	assert_int_equal(json_read(reports.data, reports.length, NULL, &statuses), 0);
+	assert_int_equal(json_parse(reports.data, reports.length, NULL, &statuses), 0);
 	daemons.by_instance_id = statuses;
 	assert_int_equal(explain_resources(&cib, planted->subject, &daemons, &deadline, NULL,
 					   &explanation),

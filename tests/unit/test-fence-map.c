@@ -38,10 +38,10 @@ static void has_claims(const char *xml, const char *given, const char *wanted)
 	assert_int_equal(fence_map_parse_cib(&map, xml), 0);
 	if (given) {
 		assert_int_equal(fence_input_parse(&input, given, strlen(given)), 0);
-		fence_map_mark_invoked(&map, &input);
+		fence_map_mark_own_devices(&map, &input);
 	}
 	for (size_t i = 0; i < map.mapping_count; i++)
-		if (!given || map.mappings[i].device->is_invoked_device)
+		if (!given || map.mappings[i].device->is_own_device)
 			buf_addf(&text, map.mappings[i].can_fence_node ? "%s>%s|" : "[%s>%s]",
 				 map.mappings[i].node, map.mappings[i].plug);
 	if (map.device_count && map.devices[0].host_map_error.kind)
@@ -163,9 +163,8 @@ static void test_devices_with_the_same_ip_share_plug_names(void **state)
 		   "");
 	add_device(&xml, PAIR("ip", "b") PAIR("password_file", "one") LIST("n2"), "");
 	assert_int_equal(fence_map_parse_cib(&map, xml.data), 0);
-	assert_int_equal(map.devices[0].endpoint_params_hash, map.devices[1].endpoint_params_hash);
-	assert_int_not_equal(map.devices[0].endpoint_params_hash,
-			     map.devices[2].endpoint_params_hash);
+	assert_int_equal(map.devices[0].plug_scope_hash, map.devices[1].plug_scope_hash);
+	assert_int_not_equal(map.devices[0].plug_scope_hash, map.devices[2].plug_scope_hash);
 }
 
 int main(void)

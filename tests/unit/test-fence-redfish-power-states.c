@@ -28,7 +28,7 @@ void bmc_close(struct bmc *bmc)
 {
 }
 
-int bmc_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_ENUM_TEXT_MAX])
+int bmc_read_power_state(struct bmc *bmc, struct fault *fault, char power[BMC_ENUM_TEXT_MAX])
 {
 	(void)snprintf(power, BMC_ENUM_TEXT_MAX, "%s", power_state);
 	return 0;

@@ -228,7 +228,7 @@ static int refuse_then_hang(struct fence *fence, const char *name, enum fence_st
 {
 	if (!find(name)->asked++)
 		return fault_set(&fence->fault, FAULT_GENERIC, FENCE_BUSY, "server is locked");
-	simulated_wait(deadline_left(&fence->deadline));
+	simulated_wait(deadline_left_ms(&fence->deadline));
 	return fault_set(&fence->fault, FAULT_TIMEOUT, FENCE_UNCONFIRMED, "no time left");
 }
 

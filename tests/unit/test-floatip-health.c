@@ -67,7 +67,7 @@ static void test_derives_resource_state_from_api_and_metadata(void **state)
 			.metadata_result = rows[i].metadata,
 			.api_result = rows[i].api,
 			.was_assigned_here = rows[i].was_assigned_here,
-			.last_response_age_ms = rows[i].last_response_age_ms,
+			.api_response_age_ms = rows[i].last_response_age_ms,
 			.api_grace_ms = GRACE,
 		};
 		enum role_state reached = ROLE_FAILED;
@@ -83,7 +83,7 @@ static void test_zero_api_grace_tolerates_no_api_failure(void **state)
 	const struct health_observation view = {.api_result = HEALTH_API_FAILED,
 						.metadata_result = METADATA_UNKNOWN,
 						.was_assigned_here = true,
-						.last_response_age_ms = 0};
+						.api_response_age_ms = 0};
 	enum role_state reached = ROLE_FAILED;
 
 	assert_int_equal(health_state(&view, &reached), HEALTH_UNKNOWN);
@@ -117,7 +117,7 @@ static void test_monitor_queries_api_only_when_needed(void **state)
 		const struct health_observation view = {
 			.metadata_result = rows[i].metadata,
 			.was_assigned_here = rows[i].was_assigned_here,
-			.last_response_age_ms = rows[i].last_response_age_ms};
+			.api_response_age_ms = rows[i].last_response_age_ms};
 
 		assert_int_equal(health_needs_api(&view, INTERVAL), rows[i].needs);
 		assert_int_equal(health_expects_assigned_here(&view), rows[i].expects);

@@ -16,10 +16,10 @@
 #define AT(ms) (1000000000LL + (ms)*MS)
 
 /* keepalived's delay_loop 5, connect_timeout 3, retry 3, delay_before_retry 2. */
-static const struct check seed = {
-	.interval = 5000, .timeout = 3000, .retry_interval = 2000, .fall = 4, .rise = 2};
+static const struct lb_check seed = {
+	.interval_ms = 5000, .timeout_ms = 3000, .retry_interval_ms = 2000, .fall = 4, .rise = 2};
 
-static struct check_state initial_state(const struct check *check)
+static struct check_state initial_state(const struct lb_check *check)
 {
 	return (struct check_state){.check = check, .result.weight = OUTCOME_NO_WEIGHT};
 }
@@ -40,7 +40,7 @@ static enum check_state_change hear(struct check_state *tested, long long ms, lo
 	return check_state_update(tested, AT(ms), took * MS, &outcome);
 }
 
-static void begin_alive(struct check_state *tested, const struct check *check)
+static void begin_alive(struct check_state *tested, const struct lb_check *check)
 {
 	*tested = initial_state(check);
 	assert_int_equal(check_state_next_probe_time(tested), 0);
@@ -69,10 +69,10 @@ static void test_first_health_check_sets_server_state(void **state)
  */
 static void test_alpha_mode_needs_rise_successes_at_startup(void **state)
 {
-	struct check alpha = seed;
+	struct lb_check alpha = seed;
 	struct check_state tested;
 
-	alpha.alpha = true;
+	alpha.needs_rise_at_start = true;
 	tested = initial_state(&alpha);
 	check_state_probe_started(&tested, AT(0));
 	assert_int_equal(hear(&tested, 1, 1, OUTCOME_OK), CHECK_STATE_SAME);
@@ -124,7 +124,7 @@ static void test_retries_start_before_unanswered_check_times_out(void **state)
 				 i < 3 ? CHECK_STATE_SAME : CHECK_STATE_CHANGED);
 	/* dead 5250 ms after the first silent probe began: mean 7.75 s against 20.5 s */
 	assert_false(tested.result.alive);
-	assert_int_equal(tested.running_probes, 0);
+	assert_int_equal(tested.running_probe_count, 0);
 }
 
 static void test_usually_slow_server_gets_no_early_retry(void **state)
@@ -153,7 +153,7 @@ static void test_successful_check_cancels_pending_retries(void **state)
 	check_state_probe_started(&tested, AT(5000));
 	check_state_probe_started(&tested, AT(5750));
 	assert_int_equal(hear(&tested, 5800, 50, OUTCOME_OK), CHECK_STATE_SAME);
-	assert_int_equal(tested.running_probes, 0);
+	assert_int_equal(tested.running_probe_count, 0);
 	assert_int_equal(tested.rise_fall_count, 0);
 	assert_int_equal(check_state_next_probe_time(&tested), AT(5750 + 5000));
 }
@@ -177,8 +177,11 @@ static void test_server_recovers_after_rise_successes(void **state)
 
 static void test_one_failed_check_marks_server_down_if_fall_is_1(void **state)
 {
-	const struct check hasty = {
-		.interval = 5000, .timeout = 3000, .retry_interval = 1000, .fall = 1, .rise = 1};
+	const struct lb_check hasty = {.interval_ms = 5000,
+				       .timeout_ms = 3000,
+				       .retry_interval_ms = 1000,
+				       .fall = 1,
+				       .rise = 1};
 	struct check_state tested;
 
 	begin_alive(&tested, &hasty);
@@ -225,11 +228,11 @@ static void test_stores_weight_reported_by_health_check(void **state)
 /* With 1000 checks per second, no 10 ms slot gets more than twice its share. */
 static void test_health_checks_are_spread_over_the_interval(void **state)
 {
-	const struct check check = {.interval = 1000};
+	const struct lb_check check = {.interval_ms = 1000};
 	int slots[100] = {0};
 
 	for (unsigned int i = 0; i < 1000; i++) {
-		const long long at = check_state_stagger_delay(&check, i);
+		const long long at = check_state_stagger_delay_ns(&check, i);
 
 		assert_true(at >= 0 && at < 1000 * MS);
 		slots[at / (10 * MS)]++;
@@ -268,7 +271,8 @@ static void test_timer_heap_returns_earliest_timer_first(void **state)
 
 static void test_long_check_interval_does_not_delay_server_recovery(void **state)
 {
-	static const struct check slow = {.interval = 60000, .timeout = 3000, .fall = 1, .rise = 1};
+	static const struct lb_check slow = {
+		.interval_ms = 60000, .timeout_ms = 3000, .fall = 1, .rise = 1};
 	struct check_state tested;
 
 	tested = initial_state(&slow);
@@ -283,7 +287,8 @@ static void test_long_check_interval_does_not_delay_server_recovery(void **state
 /* A probe whose packets were lost during the fault may stay unanswered until its timeout. */
 static void test_long_check_timeout_does_not_delay_server_recovery(void **state)
 {
-	static const struct check slow = {.interval = 5000, .timeout = 30000, .fall = 1, .rise = 1};
+	static const struct lb_check slow = {
+		.interval_ms = 5000, .timeout_ms = 30000, .fall = 1, .rise = 1};
 	struct check_state tested;
 
 	tested = initial_state(&slow);

@@ -14,7 +14,7 @@
 #include "ipvs/check/pattern.h"
 
 struct checks_case {
-	struct check check;
+	struct lb_check check;
 	const char *answer;
 	bool ends;
 	enum outcome_code want;
@@ -122,11 +122,11 @@ static void test_ftp_check_fetches_file_over_data_connection(void **state)
 
 	for (size_t i = 0; i < 2 * ARRAY_SIZE(rows); i++) {
 		const size_t row = i / 2;
-		const struct check check = {.kind = CHECK_FTP,
-					    .login = "joe",
-					    .password = "x",
-					    .request = "/a",
-					    .reply_pattern = rows[row].receive};
+		const struct lb_check check = {.kind = CHECK_FTP,
+					       .login = "joe",
+					       .password = "x",
+					       .request = "/a",
+					       .reply_pattern = rows[row].receive};
 		AUTO_BUF struct buf bytes = BUF_INIT;
 		struct scripted scripted;
 
@@ -205,7 +205,7 @@ static void test_simpletcp_check_matches_expected_reply(void **state)
 static void test_text_check_matches_short_reply_after_banner(void **state)
 {
 	static const char response[] = "a long banner\r\npong";
-	const struct check check = TALK;
+	const struct lb_check check = TALK;
 	struct scripted scripted;
 
 	scripted_run(&check, NULL, response, strlen(response),
@@ -243,7 +243,7 @@ static void test_agent_check_parses_state_and_weight(void **state)
 	run(cases, ARRAY_SIZE(cases));
 }
 
-static void answer_bytes(const struct check *check, const void *bytes, size_t length,
+static void answer_bytes(const struct lb_check *check, const void *bytes, size_t length,
 			 enum outcome_code want)
 {
 	struct scripted scripted;
@@ -255,8 +255,8 @@ static void answer_bytes(const struct check *check, const void *bytes, size_t le
 
 static void test_udp_check_sends_payload_and_accepts_reply(void **state)
 {
-	const struct check any = {.kind = CHECK_UDP, .hex_payload = true, .request = "48 656C"};
-	const struct check strict = {
+	const struct lb_check any = {.kind = CHECK_UDP, .hex_payload = true, .request = "48 656C"};
+	const struct lb_check strict = {
 		.kind = CHECK_UDP, .hex_payload = true, .request = "", .reply_pattern = "0? ff ?1"};
 	const struct check_target silent = {.check = &any}, loud = {.check = &strict};
 	struct scripted scripted;
@@ -269,8 +269,8 @@ static void test_udp_check_sends_payload_and_accepts_reply(void **state)
 	answer_bytes(&strict, "\x15\xff\xa1", 3, OUTCOME_MISMATCH);
 	answer_bytes(&strict, "\x05\xfe\xa1", 3, OUTCOME_MISMATCH);
 	answer_bytes(&strict, "\x05\xff", 2, OUTCOME_MISMATCH);
-	assert_true(kind_udp.reply_optional(&silent));
-	assert_false(kind_udp.reply_optional(&loud));
+	assert_true(check_type_udp.reply_optional(&silent));
+	assert_false(check_type_udp.reply_optional(&loud));
 }
 
 #define ENTRY                                                                                      \
@@ -281,8 +281,8 @@ static void test_udp_check_sends_payload_and_accepts_reply(void **state)
 
 static void test_ldap_check_binds_anonymously(void **state)
 {
-	const struct check bind = {.kind = CHECK_LDAP};
-	const struct check search = {
+	const struct lb_check bind = {.kind = CHECK_LDAP};
+	const struct lb_check search = {
 		.kind = CHECK_LDAP, .request = "dc=example", .reply_pattern = "hello"};
 	struct scripted scripted;
 
@@ -315,14 +315,14 @@ static void dns_on_response(struct buf *answer, const char *query, size_t length
 	buf_add(answer, record, record_length);
 }
 
-static void dns_receives(const struct check *check, const char *flags, const void *record,
+static void dns_receives(const struct lb_check *check, const char *flags, const void *record,
 			 size_t length, enum outcome_code want)
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
 	AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;
 	const struct check_target target = {.check = check};
 
-	assert_int_equal(exchange_begin(&exchange, &kind_dns, &target), EXCHANGE_IN_PROGRESS);
+	assert_int_equal(exchange_begin(&exchange, &check_type_dns, &target), EXCHANGE_IN_PROGRESS);
 	dns_on_response(&answer, exchange.out.data, exchange.out.length, flags, record, length);
 	(void)exchange_receive(&exchange, answer.data, answer.length);
 	assert_int_equal(exchange.outcome.code, want);
@@ -331,8 +331,8 @@ static void dns_receives(const struct check *check, const char *flags, const voi
 static void test_dns_check_validates_response(void **state)
 {
 	static const char a[] = "\xc0\x0c\0\1\0\1\0\0\0\x3c\0\4\xc0\0\2\1";
-	const struct check check = {.kind = CHECK_DNS, .request = "www.example.com"};
-	const struct check allow_empty_answer = {.kind = CHECK_DNS, .allow_empty_answer = true};
+	const struct lb_check check = {.kind = CHECK_DNS, .request = "www.example.com"};
+	const struct lb_check allow_empty_answer = {.kind = CHECK_DNS, .allow_empty_answer = true};
 
 	dns_receives(&check, "\x81\x80", a, sizeof(a) - 1, OUTCOME_OK);
 	dns_receives(&check, "\x81\x80", "", 0, OUTCOME_MISMATCH);
@@ -352,7 +352,7 @@ static void test_truncated_dns_response_is_retried_over_tcp(void **state)
 	static const char txt[] = "\xc0\x0c\x00\x10\x00\x01\x00\x00\x00\x00\x00\x04\x03"
 				  "end";
 	AUTO_PATTERN struct pattern *pattern = NULL;
-	const struct check check = {.kind = CHECK_DNS, .request = "a.b", .reply_pattern = "end"};
+	const struct lb_check check = {.kind = CHECK_DNS, .request = "a.b", .reply_pattern = "end"};
 	struct check_target target = {.check = &check};
 	AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;
 	AUTO_BUF struct buf answer = BUF_INIT;
@@ -361,14 +361,14 @@ static void test_truncated_dns_response_is_retried_over_tcp(void **state)
 
 	assert_int_equal(pattern_compile("end", &fault, &pattern), 0);
 	target.pattern = pattern;
-	assert_int_equal(exchange_begin(&exchange, &kind_dns, &target), EXCHANGE_IN_PROGRESS);
+	assert_int_equal(exchange_begin(&exchange, &check_type_dns, &target), EXCHANGE_IN_PROGRESS);
 	dns_on_response(&answer, exchange.out.data, exchange.out.length, "\x83\x80", "", 0);
 	assert_int_equal(exchange_receive(&exchange, answer.data, answer.length),
 			 EXCHANGE_IN_PROGRESS);
-	assert_true(exchange.reconnect);
+	assert_true(exchange.wants_reconnect);
 	buf_clear(&exchange.out);
 	buf_clear(&answer);
-	assert_int_equal(exchange_begin(&exchange, &kind_dns, &target), EXCHANGE_IN_PROGRESS);
+	assert_int_equal(exchange_begin(&exchange, &check_type_dns, &target), EXCHANGE_IN_PROGRESS);
 	query = exchange.out.data + 2;
 	assert_int_equal(exchange.out.length - 2, (unsigned char)exchange.out.data[1]);
 	dns_on_response(&answer, query, exchange.out.length - 2, "\x81\x80", txt, sizeof(txt) - 1);
@@ -389,7 +389,7 @@ static void test_dns_check_rejects_invalid_names(void **state)
 		"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa.example"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++) {
-		const struct check check = {.kind = CHECK_DNS, .request = bad[i]};
+		const struct lb_check check = {.kind = CHECK_DNS, .request = bad[i]};
 
 		answer_bytes(&check, "", 0, OUTCOME_UNREACHABLE);
 	}
@@ -397,13 +397,14 @@ static void test_dns_check_rejects_invalid_names(void **state)
 
 static void test_ping_check_accepts_only_matching_echo_reply(void **state)
 {
-	const struct check check = {.kind = CHECK_PING};
+	const struct lb_check check = {.kind = CHECK_PING};
 	struct check_target target = {.check = &check};
 	AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;
 	char reply[16];
 
 	assert_int_equal(inet_parse("192.0.2.1", &target.address), 0);
-	assert_int_equal(exchange_begin(&exchange, &kind_ping, &target), EXCHANGE_IN_PROGRESS);
+	assert_int_equal(exchange_begin(&exchange, &check_type_ping, &target),
+			 EXCHANGE_IN_PROGRESS);
 	assert_int_equal(exchange.out.length, 16);
 	memcpy(reply, exchange.out.data, 16);
 	assert_int_equal(exchange_receive(&exchange, reply, 16),

@@ -164,7 +164,7 @@ static void test_ipvs_monitor_restarts_dead_daemon(void **state)
 	assert_string_equal(fault.reason, "it died, and restarting it failed: no memory");
 }
 
-static const char *want(struct lb_service *service, const struct availability *available,
+static const char *want(struct lb_service *service, const struct server_availability *available,
 			bool *quorum, struct buf *text)
 {
 	const struct lb_config lb_config = {.services = service, .service_count = 1};
@@ -199,13 +199,13 @@ static void test_ipvs_table_follows_server_states(void **state)
 	struct lb_server servers[] = {SERVER(1, 2), SERVER(2, 1)};
 	struct lb_server fallback = SERVER(3, 1);
 	struct lb_service service = {
-		.servers = servers, .server_count = 2, .fallbacks = &fallback, .quorum = 1};
-	struct availability all[] = {ALIVE, ALIVE, ALIVE}, one[] = {ALIVE, DEAD, ALIVE},
-			    none[] = {DEAD, DEAD, ALIVE},
-			    drained[] = {ALIVE, {.alive = true, .weight = 0}, ALIVE},
-			    out[] = {ALIVE,
-				     {.alive = true, .omit_from_table = true, .weight = -1},
-				     ALIVE};
+		.servers = servers, .server_count = 2, .fallbacks = &fallback, .quorum_weight = 1};
+	struct server_availability all[] = {ALIVE, ALIVE, ALIVE}, one[] = {ALIVE, DEAD, ALIVE},
+				   none[] = {DEAD, DEAD, ALIVE},
+				   drained[] = {ALIVE, {.alive = true, .weight = 0}, ALIVE},
+				   out[] = {ALIVE,
+					    {.alive = true, .omit_from_table = true, .weight = -1},
+					    ALIVE};
 	AUTO_BUF struct buf text = BUF_INIT;
 	bool quorum = true;
 
@@ -221,7 +221,7 @@ static void test_ipvs_table_follows_server_states(void **state)
 	assert_string_equal(want(&service, one, &quorum, &text), "service 1:2 2:0");
 	assert_string_equal(want(&service, out, &quorum, &text), "service 1:2");
 	/* Only the fallback serves. */
-	service.quorum = 3;
+	service.quorum_weight = 3;
 	assert_string_equal(want(&service, one, &quorum, &text), "service 2:0 3:1");
 	service.fallback_count = 0;
 	service.withdraw_below_quorum = true;
@@ -233,11 +233,11 @@ static void test_classifies_service_as_up_degraded_or_down(void **state)
 	struct lb_server servers[] = {SERVER(1, 1), SERVER(2, 1)};
 	struct lb_server fallback = SERVER(3, 1);
 	struct lb_service service = {
-		.servers = servers, .server_count = 2, .fallbacks = &fallback, .quorum = 2};
-	struct availability one[] = {ALIVE, DEAD, ALIVE}, none[] = {DEAD, DEAD, ALIVE},
-			    out[] = {ALIVE,
-				     DEAD,
-				     {.alive = true, .omit_from_table = true, .weight = -1}};
+		.servers = servers, .server_count = 2, .fallbacks = &fallback, .quorum_weight = 2};
+	struct server_availability one[] = {ALIVE, DEAD, ALIVE}, none[] = {DEAD, DEAD, ALIVE},
+				   out[] = {ALIVE,
+					    DEAD,
+					    {.alive = true, .omit_from_table = true, .weight = -1}};
 
 	assert_int_equal(service_health(&service, one, true), SERVICE_UP);
 	assert_int_equal(service_health(&service, one, false), SERVICE_BELOW_QUORUM);
@@ -256,11 +256,11 @@ static void test_server_quorum_applies_hysteresis(void **state)
 	struct lb_server servers[] = {SERVER(1, 1), SERVER(2, 1), SERVER(3, 1)};
 	struct lb_service service = {.servers = servers,
 				     .server_count = 3,
-				     .quorum = 2,
+				     .quorum_weight = 2,
 				     .hysteresis = 1,
 				     .withdraw_below_quorum = true};
-	struct availability three[] = {ALIVE, ALIVE, ALIVE}, two[] = {ALIVE, ALIVE, DEAD},
-			    one[] = {ALIVE, DEAD, DEAD}, none[] = {DEAD, DEAD, DEAD};
+	struct server_availability three[] = {ALIVE, ALIVE, ALIVE}, two[] = {ALIVE, ALIVE, DEAD},
+				   one[] = {ALIVE, DEAD, DEAD}, none[] = {DEAD, DEAD, DEAD};
 	AUTO_BUF struct buf text = BUF_INIT;
 	bool quorum = false;
 

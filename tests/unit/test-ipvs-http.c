@@ -20,7 +20,7 @@ static const size_t pieces[] = {0, 1, 2, 7};
 static void check_answer(const struct check_url *url, const char *method, const char *answer,
 			 bool ends, enum outcome_code want)
 {
-	const struct check check = {.kind = CHECK_HTTP, .http_method = method};
+	const struct lb_check check = {.kind = CHECK_HTTP, .http_method = method};
 
 	for (size_t i = 0; i < ARRAY_SIZE(pieces); i++) {
 		struct scripted scripted;
@@ -138,8 +138,8 @@ static void test_http_check_matches_pattern_only_in_body(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		const struct check_url url = {.path = "/",
 					      .body_regex = cases[i].receive,
-					      .must_not_match = cases[i].no_match};
-		const struct check check = {.kind = CHECK_HTTP};
+					      .negate_body_regex = cases[i].no_match};
+		const struct lb_check check = {.kind = CHECK_HTTP};
 		struct scripted scripted;
 
 		scripted_run(&check, &url, cases[i].answer, strlen(cases[i].answer),
@@ -154,9 +154,9 @@ static void test_http_check_matches_pattern_only_in_body(void **state)
 static void test_builds_http_request_line_and_headers(void **state)
 {
 	const struct check_url url = {.path = "/health?a=b", .host_header = "www.example.com"};
-	const struct check check = {
+	const struct lb_check check = {
 		.kind = CHECK_HTTP, .http_version = "1.1", .http_method = "HEAD"};
-	const struct check bare = {.kind = CHECK_HTTP, .request = "index.html"};
+	const struct lb_check bare = {.kind = CHECK_HTTP, .request = "index.html"};
 	struct scripted scripted;
 
 	scripted_run(&check, &url, "", 0, (struct scripted_manner){.piece = 0}, &scripted);
@@ -173,7 +173,7 @@ static void test_builds_http_request_line_and_headers(void **state)
 /* Endless headers, endless interim responses, and an endless line. */
 static void test_rejects_endless_http_headers(void **state)
 {
-	const struct check check = {.kind = CHECK_HTTP};
+	const struct lb_check check = {.kind = CHECK_HTTP};
 	const struct check_url url = {.path = "/", .body_md5 = HELLO};
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct scripted scripted;
@@ -206,7 +206,7 @@ static void test_rejects_endless_http_headers(void **state)
 
 static void test_rejects_oversized_http_body(void **state)
 {
-	const struct check check = {.kind = CHECK_HTTP};
+	const struct lb_check check = {.kind = CHECK_HTTP};
 	const struct check_url url = {.path = "/", .body_md5 = HELLO};
 	static const char head[] = "HTTP/1.1 200 OK\r\n\r\n";
 	const size_t length = 17U << 20;
@@ -224,7 +224,7 @@ static void test_rejects_oversized_http_body(void **state)
 
 static bool accepts_status(int status, const char *list)
 {
-	const struct check check = {.kind = CHECK_HTTP};
+	const struct lb_check check = {.kind = CHECK_HTTP};
 	const struct check_url url = {.path = "/", .status_codes = list};
 	AUTO_BUF struct buf response = BUF_INIT;
 	struct scripted scripted;

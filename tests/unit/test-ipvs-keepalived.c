@@ -51,15 +51,15 @@ static void print_table(struct buf *out, const struct lb_config *lb_config)
 }
 
 /* "connect :80 60000/5000/1000*2": interval, timeout, wait before a retry, failures. */
-static void print_check(struct buf *out, const struct check *c)
+static void print_check(struct buf *out, const struct lb_check *c)
 {
 	buf_clear(out);
-	buf_addf(out, "%s :%u %lld/%lld/%lld*%d", kind_for_check(c)->name, c->port, c->interval,
-		 c->timeout, c->retry_interval, c->fall);
+	buf_addf(out, "%s :%u %lld/%lld/%lld*%d", check_type_of(c)->name, c->port, c->interval_ms,
+		 c->timeout_ms, c->retry_interval_ms, c->fall);
 	for (size_t i = 0; i < c->url_count; i++)
 		buf_addf(out, " %s %s %s%s", c->urls[i].path,
 			 c->urls[i].status_codes ? c->urls[i].status_codes : "-",
-			 c->urls[i].must_not_match ? "!" : "",
+			 c->urls[i].negate_body_regex ? "!" : "",
 			 c->urls[i].body_regex ? c->urls[i].body_regex : "-");
 	if (c->request || c->reply_pattern || c->dns_type)
 		buf_addf(out, " %s %s %s", c->dns_type ? c->dns_type : "-",
@@ -93,7 +93,7 @@ static void read_taken(const struct accepted_case *rows, size_t count)
 		AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 		struct fault fault = FAULT_INIT;
 
-		if (lb_config_parse_as_host(NULL, "f", rows[i].text, &lb_config, &fault))
+		if (lb_config_parse_text(NULL, "f", rows[i].text, &lb_config, &fault))
 			fail_msg("%s: %s", rows[i].text, fault.reason);
 		print_table(&out, &lb_config);
 		assert_string_equal(out.data, rows[i].table);
@@ -245,7 +245,7 @@ static void test_conditional_lines_apply_only_to_named_host(void **state)
 			       "@%s-2 real_server 10.0.0.3 80 { }\n"
 			       "@^%s-2 real_server 10.0.0.4 80 { }\n}\n",
 		       host, host, host, host);
-	assert_int_equal(lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault), 0);
+	assert_int_equal(lb_config_parse_text(NULL, "f", text, &lb_config, &fault), 0);
 	print_table(&out, &lb_config);
 	assert_string_equal(out.data, "tcp 192.0.2.10:80 rr > 10.0.0.1:80*1 10.0.0.4:80*1");
 }
@@ -324,7 +324,7 @@ static void test_finds_duplicate_servers_in_large_keepalived_file(void **state)
 			buf_addf(&text, " real_server 10.0.0.%d 80 {\n }\n", 1 + n % 40);
 		buf_adds(&text, "}\n");
 	}
-	if (lb_config_parse_as_host(NULL, "f", text.data, &lb_config, &fault))
+	if (lb_config_parse_text(NULL, "f", text.data, &lb_config, &fault))
 		fail_msg("%s", fault.reason);
 	assert_int_equal(lb_config.service_count, 39);
 	for (size_t i = 0; i < lb_config.service_count; i++)
@@ -341,7 +341,7 @@ static void read_checks(const char *text, const char *const *checks, const char 
 	size_t count = 0;
 
 	buf_addf(&whole, "track_file load {\n file /run/load\n weight 2\n}\n" CHECK("%s"), text);
-	if (lb_config_parse_as_host(NULL, "f", whole.data, &lb_config, &fault))
+	if (lb_config_parse_text(NULL, "f", whole.data, &lb_config, &fault))
 		fail_msg("%s: %s", text, fault.reason);
 	server = &lb_config.services[0].servers[0];
 	while (checks[count])
@@ -433,7 +433,7 @@ static void test_tracked_file_sets_server_state_and_weight(void **state)
 		AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 		AUTO_BUF struct buf text = BUF_INIT;
 		struct fault fault = FAULT_INIT;
-		const struct check *check;
+		const struct lb_check *check;
 		const char *path = scratch_path(*state, rows[i].text ? "load" : "none");
 
 		if (rows[i].text)
@@ -442,8 +442,7 @@ static void test_tracked_file_sets_server_state_and_weight(void **state)
 			 "track_file load {\n file %s\n}\n" CHECK(
 				 "weight 10\nFILE_CHECK {\ntrack_file load\n%s\n}"),
 			 scratch_path(*state, rows[i].text ? "load" : "none"), rows[i].weight);
-		assert_int_equal(lb_config_parse_as_host(NULL, "f", text.data, &lb_config, &fault),
-				 0);
+		assert_int_equal(lb_config_parse_text(NULL, "f", text.data, &lb_config, &fault), 0);
 		check = lb_config.services[0].servers[0].checks[0];
 		assert_string_equal(check->command[4], path);
 		assert_int_equal(run(check->command), rows[i].status);
@@ -472,9 +471,9 @@ static void test_include_resolves_globs_and_relative_paths(void **state)
 	(void)snprintf(run, sizeof(run), "%s", scratch_path(*state, "run"));
 	assert_int_equal(chmod(run, 0700), 0);
 	(void)snprintf(name, sizeof(name), "%s", scratch_path(*state, "main.conf"));
-	assert_int_equal(lb_config_parse_as_host(NULL, name,
-						 "include part-*\ninclude run\ninclude none\n",
-						 &lb_config, &fault),
+	assert_int_equal(lb_config_parse_text(NULL, name,
+					      "include part-*\ninclude run\ninclude none\n",
+					      &lb_config, &fault),
 			 0);
 	assert_int_equal(lb_config.service_count, 100);
 	assert_int_equal(lb_config.warning_count, 2);
@@ -498,7 +497,7 @@ static void test_all_keepalived_syntax_errors_are_reported(void **state)
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault), -EINVAL);
+	assert_int_equal(lb_config_parse_text(NULL, "f", text, &lb_config, &fault), -EINVAL);
 	assert_int_equal(lb_config.error_count, ARRAY_SIZE(problems));
 	for (size_t i = 0; i < ARRAY_SIZE(problems); i++)
 		assert_string_equal(lb_config.errors[i], problems[i]);
@@ -525,7 +524,7 @@ static void test_lists_known_keepalived_keywords(void **state)
 {
 	struct keywords keywords = {.count = 0};
 
-	keepalived_keywords(visit_keyword, &keywords);
+	keepalived_visit_keywords(visit_keyword, &keywords);
 	assert_true(keywords.found);
 	assert_true(keywords.count > 300);
 }
@@ -536,9 +535,9 @@ static void test_ssl_block_applies_to_tls_checks(void **state)
 		" SSL_GET {\n url {\n path /\n }\n }\n TCP_CHECK {\n }") "SSL {\n ca /ca\n certificate /cert\n key /key\n password open sesame\n}\n";
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
-	struct check *const *checks;
+	struct lb_check *const *checks;
 
-	assert_int_equal(lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault), 0);
+	assert_int_equal(lb_config_parse_text(NULL, "f", text, &lb_config, &fault), 0);
 	checks = lb_config.services[0].servers[0].checks;
 	assert_string_equal(checks[0]->client_cert.file, "/cert");
 	assert_string_equal(checks[0]->client_cert.key_file, "/key");
@@ -559,9 +558,9 @@ static void test_script_user_is_default_user_of_misc_check(void **state)
 					   "FILE_CHECK {\n track_file f\n}");
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
-	struct check *const *checks;
+	struct lb_check *const *checks;
 
-	assert_int_equal(lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault), 0);
+	assert_int_equal(lb_config_parse_text(NULL, "f", text, &lb_config, &fault), 0);
 	checks = lb_config.services[0].servers[0].checks;
 	assert_non_null(checks[0]->run_as_user);
 	assert_string_equal(checks[0]->run_as_user, "monitor");

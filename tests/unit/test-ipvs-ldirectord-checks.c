@@ -18,7 +18,7 @@
 #include "ipvs/check/sql_auth.h"
 
 struct talk {
-	struct check check;
+	struct lb_check check;
 	const char *answer;
 	size_t length; /* 0: the length of the text */
 	bool ends;
@@ -40,18 +40,18 @@ static void run(const struct talk *talks, size_t count)
 			     &scripted);
 		if (scripted.outcome.code != talk->want)
 			fail_msg("%zu, '%s': %s %s", i, talk->answer,
-				 outcome_text(scripted.outcome.code), scripted.outcome.reason);
+				 outcome_code_text(scripted.outcome.code), scripted.outcome.reason);
 		scripted_release(&scripted);
 	}
 }
 
 static void test_nntp_sip_and_text_checks_evaluate_replies(void **state)
 {
-	static const struct check nntp = {.kind = CHECK_NNTP},
-				  sip = {.kind = CHECK_SIP, .use_tcp = true},
-				  text = {.kind = CHECK_TEXT,
-					  .no_line_ending = true,
-					  .reply_pattern = "^ok$"};
+	static const struct lb_check nntp = {.kind = CHECK_NNTP},
+				     sip = {.kind = CHECK_SIP, .use_tcp = true},
+				     text = {.kind = CHECK_TEXT,
+					     .omit_line_ending = true,
+					     .reply_pattern = "^ok$"};
 	const struct talk talks[] = {
 		{nntp, "200 hi\r\n", 0, false, OUTCOME_OK},
 		{nntp, "201 read\r\n", 0, false, OUTCOME_OK},
@@ -75,13 +75,13 @@ static void test_nntp_sip_and_text_checks_evaluate_replies(void **state)
 /* A datagram is a response only if it has the request's Call-ID. */
 static void test_sip_response_must_match_call_id(void **state)
 {
-	const struct check check = {.kind = CHECK_SIP, .login = "joe@example.org"};
+	const struct lb_check check = {.kind = CHECK_SIP, .login = "joe@example.org"};
 	struct check_target target = {.check = &check};
 	AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;
 	char answer[200], call[17];
 
 	assert_int_equal(inet_parse("2001:db8::1", &target.address), 0);
-	assert_int_equal(exchange_begin(&exchange, &kind_sip, &target), EXCHANGE_IN_PROGRESS);
+	assert_int_equal(exchange_begin(&exchange, &check_type_sip, &target), EXCHANGE_IN_PROGRESS);
 	assert_memory_equal(exchange.out.data, "OPTIONS sip:joe@example.org SIP/2.0\r\n", 37);
 	assert_int_equal(sscanf(strstr(exchange.out.data, "Call-ID: "), "Call-ID: %16s", call), 1);
 	assert_int_equal(exchange_receive(&exchange, "SIP/2.0 200 OK\r\n", 16),
@@ -123,16 +123,16 @@ static void test_radius_check_validates_response(void **state)
 
 	for (size_t i = 0; i < 2 * ARRAY_SIZE(rows); i++) {
 		const bool status = i % 2; /* Status-Server: only the secret */
-		const struct check check = {.kind = CHECK_RADIUS,
-					    .login = status ? NULL : "joe",
-					    .password = status ? "shared" :
-								 "a password of two blocks",
-					    .radius_secret = status ? NULL : "shared"};
+		const struct lb_check check = {.kind = CHECK_RADIUS,
+					       .login = status ? NULL : "joe",
+					       .password = status ? "shared" :
+								    "a password of two blocks",
+					       .radius_secret = status ? NULL : "shared"};
 		struct check_target target = {.check = &check};
 		AUTO_EXCHANGE struct exchange exchange = EXCHANGE_INIT;
 		uint8_t answer[20];
 
-		assert_int_equal(exchange_begin(&exchange, &kind_radius, &target),
+		assert_int_equal(exchange_begin(&exchange, &check_type_radius, &target),
 				 EXCHANGE_IN_PROGRESS);
 		assert_int_equal(exchange.out.data[0], status ? 12 : 1);
 		assert_int_equal(exchange.out.data[3], exchange.out.length);
@@ -153,15 +153,15 @@ static void test_radius_check_validates_response(void **state)
 
 static void test_pgsql_check_evaluates_login_and_query(void **state)
 {
-	static const struct check plain = {.kind = CHECK_PGSQL},
-				  login = {.kind = CHECK_PGSQL, .login = "joe", .password = "x"},
-				  asks = {.kind = CHECK_PGSQL,
-					  .login = "joe",
-					  .request = "SELECT 1"},
-				  finds = {.kind = CHECK_PGSQL,
-					   .login = "joe",
-					   .request = "SELECT 1",
-					   .reply_pattern = "^x\ny"};
+	static const struct lb_check plain = {.kind = CHECK_PGSQL},
+				     login = {.kind = CHECK_PGSQL, .login = "joe", .password = "x"},
+				     asks = {.kind = CHECK_PGSQL,
+					     .login = "joe",
+					     .request = "SELECT 1"},
+				     finds = {.kind = CHECK_PGSQL,
+					      .login = "joe",
+					      .request = "SELECT 1",
+					      .reply_pattern = "^x\ny"};
 	const struct talk talks[] = {
 		{plain, BYTES(LOGIN_OK), false, OUTCOME_OK},
 		{plain, BYTES(M("R", "\10", "\0\0\0\3")), false, OUTCOME_OK},
@@ -204,10 +204,10 @@ static void test_pgsql_check_negotiates_tls_first(void **state)
 		    {false, "E", false, OUTCOME_MALFORMED}};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		const struct check check = {.kind = CHECK_PGSQL,
-					    .tls = true,
-					    .verify_tls = rows[i].verify,
-					    .login = "joe"};
+		const struct lb_check check = {.kind = CHECK_PGSQL,
+					       .tls = true,
+					       .verify_tls = rows[i].verify,
+					       .login = "joe"};
 		struct scripted scripted;
 
 		scripted_run(&check, NULL, rows[i].answer, strlen(rows[i].answer),
@@ -255,11 +255,11 @@ static void test_computes_pgsql_scram_and_md5_responses(void **state)
 
 static void test_http_redirect_passes_only_if_redirects_are_enabled(void **state)
 {
-	static const struct check any = {.kind = CHECK_HTTP, .follow_redirects = true},
-				  some = {.kind = CHECK_HTTP,
-					  .follow_redirects = true,
-					  .reply_pattern = "ok"},
-				  strict = {.kind = CHECK_HTTP};
+	static const struct lb_check any = {.kind = CHECK_HTTP, .follow_redirects = true},
+				     some = {.kind = CHECK_HTTP,
+					     .follow_redirects = true,
+					     .reply_pattern = "ok"},
+				     strict = {.kind = CHECK_HTTP};
 	const struct talk talks[] = {
 		{any, MOVED "/login\r\n\r\n", 0, false, OUTCOME_OK},
 		{strict, MOVED "/login\r\n\r\n", 0, false, OUTCOME_BAD_STATUS},
@@ -279,7 +279,7 @@ static void test_http_content_check_follows_redirect_to_same_server(void **state
 {
 	static const char *const places[] = {"/a/login?x", "http://www.example.org/a/login?x",
 					     "http://WWW.example.org:8080/a/login?x"};
-	const struct check check = {
+	const struct lb_check check = {
 		.kind = CHECK_HTTP, .follow_redirects = true, .vhost_or_helo = "www.example.org"};
 	const struct check_url url = {.path = "/", .body_regex = "ok"};
 
@@ -290,17 +290,17 @@ static void test_http_content_check_follows_redirect_to_same_server(void **state
 
 		/* Not dereferenced before the body arrives; it only enables the content check. */
 		target.pattern = (const struct pattern *)&check;
-		assert_int_equal(exchange_begin(&exchange, &kind_http, &target),
+		assert_int_equal(exchange_begin(&exchange, &check_type_http, &target),
 				 EXCHANGE_IN_PROGRESS);
 		(void)snprintf(answer, sizeof(answer), MOVED "%s\r\n\r\n", places[i]);
 		for (int moves = 0; moves < 7; moves++) {
 			assert_int_equal(exchange_receive(&exchange, answer, strlen(answer)),
 					 EXCHANGE_IN_PROGRESS);
-			assert_true(exchange.reconnect);
-			exchange.reconnect = false;
+			assert_true(exchange.wants_reconnect);
+			exchange.wants_reconnect = false;
 			buf_clear(&exchange.in);
 			buf_clear(&exchange.out);
-			assert_int_equal(exchange_begin(&exchange, &kind_http, &target),
+			assert_int_equal(exchange_begin(&exchange, &check_type_http, &target),
 					 EXCHANGE_IN_PROGRESS);
 			assert_memory_equal(exchange.out.data, "GET /a/login?x HTTP/", 20);
 		}
@@ -312,7 +312,7 @@ static void test_http_content_check_follows_redirect_to_same_server(void **state
 
 static void test_http_proxy_check_requests_absolute_url(void **state)
 {
-	const struct check check = {.kind = CHECK_HTTP, .request = "http://example.org/a"};
+	const struct lb_check check = {.kind = CHECK_HTTP, .request = "http://example.org/a"};
 	struct scripted scripted;
 
 	scripted_run(&check, NULL, "", 0, (struct scripted_manner){.piece = 0}, &scripted);

@@ -25,10 +25,10 @@
 #include "lvs/ipvs_text.h"
 
 /* "http:80 5000/10000x1 /index.html ~ok" */
-static void print_check(struct buf *out, const struct check *c)
+static void print_check(struct buf *out, const struct lb_check *c)
 {
-	buf_addf(out, " %s%s:%u %lld/%lldx%d", kind_for_check(c)->name, c->tls ? "+tls" : "",
-		 c->port, c->timeout, c->interval, c->fall);
+	buf_addf(out, " %s%s:%u %lld/%lldx%d", check_type_of(c)->name, c->tls ? "+tls" : "",
+		 c->port, c->timeout_ms, c->interval_ms, c->fall);
 	for (size_t i = 0; c->command && c->command[i]; i++)
 		buf_addf(out, " <%s>", c->command[i]);
 	if (c->request)
@@ -48,7 +48,7 @@ static void print_server(struct buf *out, const struct lb_server *s)
 		buf_addf(out, " %s:%u", s->host_name, s->ipvs.port);
 	else
 		buf_addf(out, " %s", ipvs_server_text(&s->ipvs, text));
-	buf_addf(out, " %s %d", ways[s->ipvs.forward], s->ipvs.weight);
+	buf_addf(out, " %s %d", ways[s->ipvs.forward_method], s->ipvs.weight);
 	if (s->ipvs.lower_threshold || s->ipvs.upper_threshold)
 		buf_addf(out, " l%u u%u", s->ipvs.lower_threshold, s->ipvs.upper_threshold);
 	buf_adds(out, s->quiescent ? " quiescent" : "");
@@ -88,7 +88,7 @@ static void reads(const char *text, const char *want, const char *warning)
 	struct fault fault = FAULT_INIT;
 	bool found = !warning && !lb_config.warning_count;
 
-	if (lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault))
+	if (lb_config_parse_text(NULL, "f", text, &lb_config, &fault))
 		fail_msg("%s\n%s", text, fault.reason);
 	print_lb_config(&out, &lb_config);
 	assert_string_equal(out.data, want);
@@ -158,7 +158,7 @@ static void test_port_selects_default_health_check(void **state)
 		(void)snprintf(text, sizeof(text), "virtual=10.0.0.1:%s\n\treal=10.0.0.2:%s masq\n",
 			       rows[i].port, rows[i].port);
 		(void)snprintf(want, sizeof(want), " masq 1 %s ", rows[i].check);
-		assert_int_equal(lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault), 0);
+		assert_int_equal(lb_config_parse_text(NULL, "f", text, &lb_config, &fault), 0);
 		print_lb_config(&out, &lb_config);
 		if (!strstr(out.data, want))
 			fail_msg("%s instead of %s", out.data, rows[i].check);
@@ -369,7 +369,7 @@ static void test_all_ldirectord_syntax_errors_are_reported(void **state)
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault), -EINVAL);
+	assert_int_equal(lb_config_parse_text(NULL, "f", text, &lb_config, &fault), -EINVAL);
 	assert_memory_equal(fault.reason, want[0], strlen(want[0]));
 	for (size_t i = 0; i < ARRAY_SIZE(want) && i < lb_config.error_count; i++)
 		assert_string_equal(lb_config.errors[i], want[i]);
@@ -411,9 +411,10 @@ static void test_fallbackcommand_becomes_quorum_down_command(void **state)
 		char text[200];
 
 		(void)snprintf(text, sizeof(text), "fallbackcommand=\"%s\"\n" WEB, rows[i].command);
-		assert_int_equal(lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault), 0);
+		assert_int_equal(lb_config_parse_text(NULL, "f", text, &lb_config, &fault), 0);
 		for (size_t k = 0; k < ARRAY_SIZE(rows[i].words) && rows[i].words[k]; k++)
-			assert_string_equal(lb_config.services[0].quorum_down[k], rows[i].words[k]);
+			assert_string_equal(lb_config.services[0].quorum_down_command[k],
+					    rows[i].words[k]);
 	}
 }
 
@@ -425,9 +426,9 @@ static void test_resolves_names_from_hosts_file(void **state)
 	char host[INET_TEXT_MAX];
 
 	assert_int_equal(hosts_text_find(text, "A", AF_INET, &address), 0);
-	assert_string_equal(inet_host_text(&address, host), "10.0.0.2");
+	assert_string_equal(inet_text_no_prefix(&address, host), "10.0.0.2");
 	assert_int_equal(hosts_text_find(text, "a", AF_INET6, &address), 0);
-	assert_string_equal(inet_host_text(&address, host), "::1");
+	assert_string_equal(inet_text_no_prefix(&address, host), "::1");
 	assert_int_equal(hosts_text_find(text, "d", AF_INET, &address), 0);
 	assert_int_equal(hosts_text_find(text, "c", AF_INET, &address), -ENOENT);
 }
@@ -454,7 +455,7 @@ static void test_every_listed_ldirectord_keyword_is_parsed(void **state)
 {
 	struct seen seen = {.count = 0};
 
-	ldirectord_keywords(visit_keyword, &seen);
+	ldirectord_visit_keywords(visit_keyword, &seen);
 	assert_int_equal(seen.count, 66);
 	for (size_t i = 0; i < seen.count; i++) {
 		const char *name = strchr(seen.names[i], '/') + 1;
@@ -464,7 +465,7 @@ static void test_every_listed_ldirectord_keyword_is_parsed(void **state)
 
 		(void)snprintf(text, sizeof(text), "%s%s=\n", *seen.names[i] == '/' ? "" : WEB "\t",
 			       name);
-		(void)lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault);
+		(void)lb_config_parse_text(NULL, "f", text, &lb_config, &fault);
 		assert_null(strstr(fault.reason, "unknown option"));
 		assert_null(strstr(fault.reason, "unknown global option"));
 		assert_null(strstr(fault.reason, "indent"));

@@ -61,8 +61,8 @@ static void test_maintenancedir_keeps_quiescent_server_at_weight_0(void **state)
 {
 	for (int i = 0; i < 4; i++) {
 		const struct lb_server server = {.quiescent = i % 2, .ipvs = {.weight = 3}};
-		const struct lb_service service = {.slow_start = 0};
-		const struct plan_server planned = {.config = &server, .service = &service};
+		const struct lb_service service = {.slow_start_ms = 0};
+		const struct planned_server planned = {.config = &server, .service = &service};
 		const struct server_override override = {.mode = OVERRIDE_MAINT,
 							 .from_maintenance_file = i / 2};
 		struct server_state state_of = {.state_known = false};

@@ -86,7 +86,7 @@ static void result(struct buf *to, const char *column, const char *value)
 	packet(to, sequence, "\xfe\0\0\2\0", 5);
 }
 
-static void hear(const struct check *check, const struct buf *answer, enum outcome_code want,
+static void hear(const struct lb_check *check, const struct buf *answer, enum outcome_code want,
 		 struct scripted *ret_scripted)
 {
 	static const size_t pieces[] = {1, 5, 0};
@@ -103,7 +103,7 @@ static void hear(const struct check *check, const struct buf *answer, enum outco
 	}
 }
 
-static void expect(const struct check *check, const struct buf *answer, enum outcome_code want)
+static void expect(const struct lb_check *check, const struct buf *answer, enum outcome_code want)
 {
 	struct scripted scripted;
 
@@ -111,11 +111,11 @@ static void expect(const struct check *check, const struct buf *answer, enum out
 	scripted_release(&scripted);
 }
 
-#define CHECK .kind = CHECK_MYSQL, .wanted_read_only = -1, .lag_limit = -1
+#define CHECK .kind = CHECK_MYSQL, .wanted_read_only = -1, .max_lag_ms = -1
 
 static void test_mysql_check_validates_server_greeting(void **state)
 {
-	const struct check check = {CHECK};
+	const struct lb_check check = {CHECK};
 	AUTO_BUF struct buf answer = BUF_INIT;
 
 	greeting(&answer, "8.0.36", false);
@@ -136,7 +136,7 @@ static void test_mysql_check_validates_server_greeting(void **state)
 
 static void test_mysql_check_logs_in_or_reports_denial(void **state)
 {
-	const struct check check = {CHECK, .login = "joe", .password = "secret"};
+	const struct lb_check check = {CHECK, .login = "joe", .password = "secret"};
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct scripted scripted;
 
@@ -157,7 +157,7 @@ static void test_mysql_check_logs_in_or_reports_denial(void **state)
 
 static void test_mysql_check_accepts_only_supported_auth_plugins(void **state)
 {
-	const struct check check = {CHECK, .login = "joe", .password = "secret"};
+	const struct lb_check check = {CHECK, .login = "joe", .password = "secret"};
 	AUTO_BUF struct buf answer = BUF_INIT;
 	AUTO_BUF struct buf ed = BUF_INIT;
 	AUTO_BUF struct buf full = BUF_INIT;
@@ -182,7 +182,7 @@ static void test_mysql_check_accepts_only_supported_auth_plugins(void **state)
 
 static void test_mysql_check_starts_tls_before_login(void **state)
 {
-	const struct check check = {CHECK, .login = "joe", .password = "x", .tls = true};
+	const struct lb_check check = {CHECK, .login = "joe", .password = "x", .tls = true};
 	AUTO_BUF struct buf answer = BUF_INIT;
 	struct scripted scripted;
 
@@ -202,13 +202,13 @@ static void test_mysql_check_starts_tls_before_login(void **state)
 
 static void test_mysql_check_evaluates_role_and_replication_lag(void **state)
 {
-	const struct check primary = {
-		.kind = CHECK_MYSQL, .login = "j", .wanted_read_only = 0, .lag_limit = -1};
-	const struct check replica = {.kind = CHECK_MYSQL,
-				      .login = "j",
-				      .wanted_read_only = -1,
-				      .lag_limit = 10000,
-				      .weight_by_lag = true};
+	const struct lb_check primary = {
+		.kind = CHECK_MYSQL, .login = "j", .wanted_read_only = 0, .max_lag_ms = -1};
+	const struct lb_check replica = {.kind = CHECK_MYSQL,
+					 .login = "j",
+					 .wanted_read_only = -1,
+					 .max_lag_ms = 10000,
+					 .weight_by_lag = true};
 	static const struct {
 		const char *lag;
 		enum outcome_code want;
@@ -243,8 +243,8 @@ static void test_mysql_check_evaluates_role_and_replication_lag(void **state)
 
 static void test_mysql_check_evaluates_query_result(void **state)
 {
-	const struct check check = {CHECK, .login = "j", .request = "SELECT 1, 2",
-				    .reply_pattern = "1\tyes"};
+	const struct lb_check check = {CHECK, .login = "j", .request = "SELECT 1, 2",
+				       .reply_pattern = "1\tyes"};
 	AUTO_BUF struct buf head = BUF_INIT;
 	AUTO_BUF struct buf answer = BUF_INIT;
 	static const struct {
@@ -273,17 +273,17 @@ static void test_computes_mysql_auth_responses(void **state)
 	static const uint8_t scramble[] = SCRAMBLE;
 	AUTO_BUF struct buf proof = BUF_INIT;
 
-	assert_true(mysql_add_auth(&proof, MYSQL_PLUGIN_NATIVE, "secret", scramble));
+	assert_true(mysql_add_auth_response(&proof, MYSQL_PLUGIN_NATIVE, "secret", scramble));
 	assert_int_equal(proof.length, 20);
 	assert_memory_equal(proof.data, NATIVE_PROOF, 20);
 	buf_clear(&proof);
-	assert_true(mysql_add_auth(&proof, MYSQL_PLUGIN_CACHING_SHA2, "secret", scramble));
+	assert_true(mysql_add_auth_response(&proof, MYSQL_PLUGIN_CACHING_SHA2, "secret", scramble));
 	assert_int_equal(proof.length, 32);
 	assert_memory_equal(proof.data, CACHING_PROOF, 32);
 	buf_clear(&proof);
-	assert_true(mysql_add_auth(&proof, MYSQL_PLUGIN_CACHING_SHA2, "", scramble));
+	assert_true(mysql_add_auth_response(&proof, MYSQL_PLUGIN_CACHING_SHA2, "", scramble));
 	assert_int_equal(proof.length, 0);
-	assert_false(mysql_add_auth(&proof, "sha256_password", "secret", scramble));
+	assert_false(mysql_add_auth_response(&proof, "sha256_password", "secret", scramble));
 }
 
 int main(void)

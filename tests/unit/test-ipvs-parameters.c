@@ -39,7 +39,7 @@ static void read_parameters(const char *text, struct lb_config *ret_lb_config)
 
 static void expect_url(const struct lb_config *lb_config, size_t server, const char *path)
 {
-	const struct check *check = lb_config->services[0].servers[server].checks[0];
+	const struct lb_check *check = lb_config->services[0].servers[server].checks[0];
 
 	assert_int_equal(check->url_count, 1);
 	assert_string_equal(check->urls[0].path, path);

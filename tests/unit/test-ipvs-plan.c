@@ -16,19 +16,19 @@
 #include "ipvs/prober/prober.h"
 
 struct scene {
-	struct check check;
-	struct check *checks[1];
+	struct lb_check check;
+	struct lb_check *checks[1];
 	struct lb_server servers[2][2];
 	struct lb_service services[2];
 	struct lb_config lb_config;
 };
 
 /* Two services on the same two real servers, with one check each. */
-static void scene_set(struct scene *scene, struct check check)
+static void scene_set(struct scene *scene, struct lb_check check)
 {
 	*scene = (struct scene){.check = check};
 	scene->checks[0] = &scene->check;
-	scene->check.timeout = 1000;
+	scene->check.timeout_ms = 1000;
 	for (size_t i = 0; i < 4; i++) {
 		struct lb_server *server = &scene->servers[i / 2][i % 2];
 
@@ -53,8 +53,8 @@ static size_t planned(struct scene *scene)
 
 	assert_int_equal(plan_make(&scene->lb_config, &fault, &plan), 0);
 	for (size_t i = 0; i < plan.check_count; i++)
-		assert_ptr_equal(plan_find(&plan, plan.checks[i].dedup_key), &plan.checks[i]);
-	assert_null(plan_find(&plan, "no such check"));
+		assert_ptr_equal(plan_find_check(&plan, plan.checks[i].dedup_key), &plan.checks[i]);
+	assert_null(plan_find_check(&plan, "no such check"));
 	return plan.check_count;
 }
 
@@ -62,7 +62,7 @@ static void test_identical_health_checks_run_once(void **state)
 {
 	struct scene scene;
 
-	scene_set(&scene, (struct check){.kind = CHECK_CONNECT});
+	scene_set(&scene, (struct lb_check){.kind = CHECK_CONNECT});
 	assert_int_equal(planned(&scene), 2);
 	scene.servers[1][0].ipvs.port = 81;
 	assert_int_equal(planned(&scene), 3);
@@ -76,7 +76,7 @@ static void test_each_distinct_url_gets_its_own_health_check(void **state)
 	struct check_url urls[] = {{.path = "/a"}, {.path = "/b"}};
 	struct scene scene;
 
-	scene_set(&scene, (struct check){.kind = CHECK_HTTP, .urls = urls, .url_count = 2});
+	scene_set(&scene, (struct lb_check){.kind = CHECK_HTTP, .urls = urls, .url_count = 2});
 	assert_int_equal(planned(&scene), 4);
 	urls[1].path = "/a";
 	assert_int_equal(planned(&scene), 2);
@@ -89,10 +89,10 @@ static void test_ldirectord_external_checks_run_once_per_service(void **state)
 	static const char *const command[] = {"/bin/true", NULL};
 	struct scene scene;
 
-	scene_set(&scene, (struct check){.kind = CHECK_EXTERNAL, .command = command});
+	scene_set(&scene, (struct lb_check){.kind = CHECK_EXTERNAL, .command = command});
 	/* ldirectord's programs get the service as arguments, keepalived's do not */
 	assert_int_equal(planned(&scene), 4);
-	scene.check.command_style = EXTERNAL_MISC_CHECK;
+	scene.check.external_style = EXTERNAL_MISC_CHECK;
 	assert_int_equal(planned(&scene), 2);
 }
 
@@ -102,17 +102,17 @@ static void test_rejects_invalid_regular_expression_in_health_check(void **state
 	struct fault fault = FAULT_INIT;
 	struct scene scene;
 
-	scene_set(&scene, (struct check){.kind = CHECK_TEXT, .reply_pattern = "a(b"});
+	scene_set(&scene, (struct lb_check){.kind = CHECK_TEXT, .reply_pattern = "a(b"});
 	assert_int_equal(plan_make(&scene.lb_config, &fault, &plan), -EINVAL);
 	assert_non_null(strstr(fault.reason, "invalid regular expression \"a(b\""));
 }
 
-static struct check_target target_of(struct check *check)
+static struct check_target target_of(struct lb_check *check)
 {
 	struct check_target target = {.check = check, .port = 8080};
 
 	assert_int_equal(inet_parse("192.0.2.1", &target.service_key.address), 0);
-	assert_int_equal(inet_parse("2001:db8::7", &target.server_address), 0);
+	assert_int_equal(inet_parse("2001:db8::7", &target.real_server_address), 0);
 	target.service_key.port = 80;
 	return target;
 }
@@ -120,27 +120,27 @@ static struct check_target target_of(struct check *check)
 static void test_builds_command_line_of_external_check(void **state)
 {
 	static const char *const command[] = {"/opt/check", "-x", NULL};
-	struct check check = {.kind = CHECK_EXTERNAL, .command = command};
+	struct lb_check check = {.kind = CHECK_EXTERNAL, .command = command};
 	struct check_target target = target_of(&check);
 	static const char *const want[] = {"/opt/check",    "-x",  "192.0.2.1", "80",
 					   "[2001:db8::7]", "8080"};
 	const char **argv;
 
-	assert_int_equal(program_build_argv(&target, &argv), 0);
+	assert_int_equal(external_check_build_argv(&target, &argv), 0);
 	for (size_t i = 0; i < ARRAY_SIZE(want); i++)
 		assert_string_equal(argv[i], want[i]);
 	assert_null(argv[ARRAY_SIZE(want)]);
 	free(argv);
-	check.command_style = EXTERNAL_MISC_DYNAMIC;
+	check.external_style = EXTERNAL_MISC_DYNAMIC;
 	check.run_as_user = "root";
-	assert_int_equal(program_build_argv(&target, &argv), 0);
+	assert_int_equal(external_check_build_argv(&target, &argv), 0);
 	assert_string_equal(argv[0], "/usr/bin/setpriv");
 	assert_string_equal(argv[3], "0");
 	assert_string_equal(argv[7], "/opt/check");
 	assert_null(argv[9]);
 	free(argv);
 	check.run_as_user = "nobody-of-that-name";
-	assert_int_equal(program_build_argv(&target, &argv), -ESRCH);
+	assert_int_equal(external_check_build_argv(&target, &argv), -ESRCH);
 }
 
 static void test_external_check_exit_status_sets_state_and_weight(void **state)
@@ -165,11 +165,11 @@ static void test_external_check_exit_status_sets_state_and_weight(void **state)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct check check = {.kind = CHECK_EXTERNAL, .command_style = cases[i].style};
+		struct lb_check check = {.kind = CHECK_EXTERNAL, .external_style = cases[i].style};
 		struct check_target target = {.check = &check};
 		struct outcome outcome;
 
-		program_exit_to_outcome(&target, cases[i].status, cases[i].late, &outcome);
+		external_check_exit_to_outcome(&target, cases[i].status, cases[i].late, &outcome);
 		assert_int_equal(outcome.code, cases[i].want);
 		assert_int_equal(outcome.weight, cases[i].weight);
 	}
@@ -185,10 +185,10 @@ static void test_restarted_prober_keeps_previous_check_results(void **state)
 	struct prober prober;
 	struct scene scene;
 
-	scene_set(&scene, (struct check){.kind = CHECK_ON, .interval = 60000});
+	scene_set(&scene, (struct lb_check){.kind = CHECK_ON, .interval_ms = 60000});
 	assert_int_equal(plan_make(&scene.lb_config, &fault, &plan), 0);
 	assert_int_equal(prober_start(&plan, before, &prober, &fault), 0);
-	(void)results_read(&prober.results->items[0], &result);
+	(void)shared_result_read(&prober.results->items[0], &result);
 	prober_stop(&prober);
 	assert_true(result.state_known && result.alive);
 }

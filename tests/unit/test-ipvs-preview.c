@@ -20,7 +20,7 @@ static void read_text(const char *text, struct lb_config *ret_lb_config)
 {
 	struct fault fault = FAULT_INIT;
 
-	if (lb_config_parse_as_host(NULL, "f", text, ret_lb_config, &fault))
+	if (lb_config_parse_text(NULL, "f", text, ret_lb_config, &fault))
 		fail_msg("%s", fault.reason);
 }
 

@@ -75,7 +75,7 @@ static void test_maps_real_servers_to_nodes_by_address(void **state)
 		{.id = 1, .name = "web1", .addresses = {.items = one, .count = 2}},
 		{.id = 7, .name = "web2", .addresses = {.items = two, .count = 1}},
 	};
-	const struct node_addresses addresses = {.nodes = nodes, .count = 2};
+	const struct cluster_nodes addresses = {.nodes = nodes, .count = 2};
 	struct server_node_mapping said[] = {{inet("10.5.0.1"), "web2"},
 					     {inet("10.5.0.2"), "1"},
 					     {inet("10.0.0.2"), ""},

@@ -31,8 +31,8 @@
  */
 static void report(const char *view, int quorum, struct buf *text)
 {
-	struct check check = {.interval = 10000, .timeout = 5000, .fall = 2, .rise = 1};
-	struct check *checks[] = {&check};
+	struct lb_check check = {.interval_ms = 10000, .timeout_ms = 5000, .fall = 2, .rise = 1};
+	struct lb_check *checks[] = {&check};
 	struct lb_server servers[SERVERS];
 	struct lb_service services[] = {
 		{.ipvs.key = {.family = AF_INET, .fwmark = 80},
@@ -40,21 +40,21 @@ static void report(const char *view, int quorum, struct buf *text)
 		 .server_count = 2,
 		 .fallbacks = &servers[2],
 		 .fallback_count = 1,
-		 .quorum = quorum},
+		 .quorum_weight = quorum},
 		{.ipvs.key = {.family = AF_INET, .fwmark = 25},
 		 .servers = &servers[3],
 		 .server_count = 1,
-		 .quorum = 1},
+		 .quorum_weight = 1},
 	};
-	struct plan_server planned[SERVERS];
+	struct planned_server planned[SERVERS];
 	struct server_state states[SERVERS];
-	struct availability available[SERVERS];
+	struct server_availability available[SERVERS];
 	bool met[ARRAY_SIZE(services)];
 	const struct config_generation generation = {
 		.lb_config = {.services = services, .service_count = ARRAY_SIZE(services)},
 		.plan = {.servers = planned, .server_count = SERVERS},
 		.server_states = states,
-		.availability = available,
+		.server_availability = available,
 		.service_has_quorum = met};
 
 	*text = BUF_INIT;
@@ -70,15 +70,15 @@ static void report(const char *view, int quorum, struct buf *text)
 				 .weight = 1},
 			.checks = checks,
 			.check_count = 1};
-		planned[i] = (struct plan_server){.config = &servers[i], .is_fallback = i == 2};
+		planned[i] = (struct planned_server){.config = &servers[i], .is_fallback = i == 2};
 		states[i] = (struct server_state){
 			.state_known = true,
 			.alive = strchr("UuM", letter),
 			.changed_at = NOW - (strchr("ud", letter) ? CYCLE - 1 : CYCLE) * SECOND,
 			.override = drained ? OVERRIDE_DRAIN : OVERRIDE_NONE,
 			.weight = drained ? 0 : -1};
-		available[i] =
-			(struct availability){.alive = states[i].alive, .weight = states[i].weight};
+		available[i] = (struct server_availability){.alive = states[i].alive,
+							    .weight = states[i].weight};
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(services); i++)
 		met[i] = service_has_quorum(&services[i], available, true);
@@ -167,13 +167,13 @@ static void test_director_report_lists_client_side_interface(void **state)
 	AUTO_BUF struct buf links = BUF_INIT;
 	struct buf reports[2] = {BUF_INIT};
 
-	ranking_add_interface(&links, &address, "eth0");
+	health_report_add_interface(&links, &address, "eth0");
 	ranking_build_report(&empty, false, &links, NOW, &reports[0]);
 	report("A DDDD", 1, &reports[1]);
-	assert_true(reports_list_interface(reports, 1, &address, "eth0"));
-	assert_false(reports_list_interface(reports, 1, &address, "eth1"));
-	assert_false(
-		reports_list_interface(reports, 2, &address, "eth0")); /* the active one decides */
+	assert_true(reports_contain_interface(reports, 1, &address, "eth0"));
+	assert_false(reports_contain_interface(reports, 1, &address, "eth1"));
+	assert_false(reports_contain_interface(reports, 2, &address,
+					       "eth0")); /* the active one decides */
 	assert_false(ranking_prefers_local_node(&reports[0], &reports[1], 1));
 	buf_release(&reports[0]);
 	buf_release(&reports[1]);

@@ -48,7 +48,7 @@ static void test_name_that_duplicates_another_server_stays_unresolved(void **sta
 
 	log_init(&log, "test", NULL);
 	assert_int_equal(loop_new(&loop, NULL), 0);
-	resolver = (struct resolver){loop, &log, stop_loop, .data = loop};
+	resolver = (struct resolver){loop, &log, stop_loop, .callback_data = loop};
 	assert_false(resolver_fill_addresses(&resolver, &lb_config));
 	loop_run(loop);
 	/* A pending configuration is filled again whenever one of its names resolves. */

@@ -55,7 +55,7 @@ static void test_selects_source_address_for_health_checks(void **state)
 			list.count++;
 		}
 		source = source_address_choose(&list, &items[0].inet, &virtual);
-		assert_string_equal(source ? inet_host_text(source, text) : "unchanged",
+		assert_string_equal(source ? inet_text_no_prefix(source, text) : "unchanged",
 				    row->wanted);
 	}
 }

@@ -19,11 +19,11 @@
 #include "ipvs/check/kind.h"
 #include "lvs/ipvs_text.h"
 
-static void print_check(struct buf *out, const struct check *c)
+static void print_check(struct buf *out, const struct lb_check *c)
 {
 	buf_addf(out, "    %s%s port %u every %lld within %lld again %lld fall %d rise %d",
-		 kind_for_check(c)->name, c->tls ? "s" : "", c->port, c->interval, c->timeout,
-		 c->retry_interval, c->fall, c->rise);
+		 check_type_of(c)->name, c->tls ? "s" : "", c->port, c->interval_ms, c->timeout_ms,
+		 c->retry_interval_ms, c->fall, c->rise);
 	for (size_t i = 0; i < c->url_count; i++)
 		buf_addf(out, " url %s digest %.6s status %s", c->urls[i].path,
 			 c->urls[i].body_md5 ? c->urls[i].body_md5 : "-",
@@ -46,7 +46,7 @@ static void print_server(struct buf *out, const char *what, const struct lb_serv
 	char text[IPVS_KEY_TEXT_MAX];
 
 	buf_addf(out, "  %s %s way %d/%u/%u weight %d thresholds %u %u%s\n", what,
-		 ipvs_server_text(&s->ipvs, text), s->ipvs.forward, s->ipvs.tunnel_type,
+		 ipvs_server_text(&s->ipvs, text), s->ipvs.forward_method, s->ipvs.tunnel_type,
 		 s->ipvs.tunnel_port, s->ipvs.weight, s->ipvs.upper_threshold,
 		 s->ipvs.lower_threshold, s->quiescent ? " quiescent" : "");
 	for (size_t i = 0; i < s->check_count; i++)
@@ -63,8 +63,8 @@ static void print_lb_config(struct buf *out, const struct lb_config *lb_config)
 
 		buf_addf(out, "%s %s flags %x persistence %u/%d quorum %d/%d\n",
 			 ipvs_key_text(&s->ipvs.key, text), s->ipvs.scheduler, s->ipvs.flags,
-			 s->ipvs.persistence_s, ipvs_persistence_prefix_length(&s->ipvs), s->quorum,
-			 s->hysteresis);
+			 s->ipvs.persistence_s, ipvs_persistence_prefix_length(&s->ipvs),
+			 s->quorum_weight, s->hysteresis);
 		for (size_t n = 0; n < s->server_count; n++)
 			print_server(out, "server", &s->servers[n]);
 		for (size_t n = 0; n < s->fallback_count; n++)
@@ -78,7 +78,7 @@ static void read_file(const char *path, struct lb_config *ret_lb_config, struct 
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	assert_int_equal(file_read(path, LB_CONFIG_FILE_SIZE_MAX, &text), 0);
-	if (lb_config_parse_as_host(NULL, path, text.data, ret_lb_config, &fault))
+	if (lb_config_parse_text(NULL, path, text.data, ret_lb_config, &fault))
 		fail_msg("%s", fault.reason);
 	print_lb_config(out, ret_lb_config);
 }
@@ -107,11 +107,11 @@ static void test_parses_keepalived_file(void **state)
 		"    http port 80 every 5000 within 3000 again 2000 fall 4 rise 1 url / digest - "
 		"status 200-200\n"
 		"  fallback 10.2.3.2:80 way 0/0/0 weight 1 thresholds 0 0\n");
-	assert_int_equal(lb_config.timeout_tcp, 7200);
+	assert_int_equal(lb_config.timeout_tcp_s, 7200);
 	assert_string_equal(lb_config.services[0].file,
 			    "tests/kernel/configs/keepalived.d/mail.conf");
 	assert_int_equal(lb_config.services[0].line, 2);
-	assert_string_equal(lb_config.services[0].quorum_down[0], "/bin/echo");
+	assert_string_equal(lb_config.services[0].quorum_down_command[0], "/bin/echo");
 	/* the directory is tracked too, because a file may be added */
 	assert_string_equal(lb_config.files_read[1], "tests/kernel/configs/keepalived.d");
 	assert_string_equal(lb_config.files_read[2], "tests/kernel/configs/keepalived.d/mail.conf");
@@ -158,8 +158,8 @@ static void test_parses_ldirectord_file(void **state)
 		"host www.example.com\n"
 		"  fallback 127.0.0.1:80 way 3/0/0 weight 1 thresholds 0 0\n");
 	assert_true(lb_config.autoreload);
-	assert_string_equal(lb_config.services[2].quorum_down[2], "start");
-	assert_string_equal(lb_config.services[2].quorum_up[2], "stop");
+	assert_string_equal(lb_config.services[2].quorum_down_command[2], "start");
+	assert_string_equal(lb_config.services[2].quorum_up_command[2], "stop");
 }
 
 struct rejected_case {
@@ -172,8 +172,7 @@ static void read_wrong(const struct rejected_case *rows, size_t count)
 		AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 		struct fault fault = FAULT_INIT;
 
-		assert_int_equal(lb_config_parse_as_host(NULL, "f", rows[i].text, &lb_config,
-							 &fault),
+		assert_int_equal(lb_config_parse_text(NULL, "f", rows[i].text, &lb_config, &fault),
 				 -EINVAL);
 		assert_string_equal(fault.reason, rows[i].reason);
 	}
@@ -223,7 +222,7 @@ static void test_accepts_real_servers_given_by_host_name(void **state)
 		struct fault fault = FAULT_INIT;
 		const struct lb_server *server, *sorry;
 
-		if (lb_config_parse_as_host(NULL, "f", texts[i], &lb_config, &fault))
+		if (lb_config_parse_text(NULL, "f", texts[i], &lb_config, &fault))
 			fail_msg("%s", fault.reason);
 		server = &lb_config.services[0].servers[0];
 		sorry = &lb_config.services[0].fallbacks[0];
@@ -247,7 +246,7 @@ static void test_rejects_keepalived_file_that_includes_itself(void **state)
 	(void)snprintf(path, sizeof(path), "%s/self.conf", scratch->directory);
 	(void)snprintf(text, sizeof(text), "include %s\ninclude %s\nx {\n}\n", path, path);
 	assert_int_equal(file_replace(path, text, strlen(text)), 0);
-	assert_int_equal(lb_config_parse_as_host(NULL, path, text, &lb_config, &fault), -EINVAL);
+	assert_int_equal(lb_config_parse_text(NULL, path, text, &lb_config, &fault), -EINVAL);
 	assert_non_null(strstr(fault.reason, "the file includes itself"));
 }
 
@@ -337,14 +336,14 @@ static void test_detects_keepalived_or_ldirectord_format(void **state)
 	struct fault fault = FAULT_INIT;
 
 	for (size_t i = 0; i < ARRAY_SIZE(keepalived); i++) {
-		if (lb_config_parse_as_host(NULL, "f", keepalived[i], &lb_config, &fault))
+		if (lb_config_parse_text(NULL, "f", keepalived[i], &lb_config, &fault))
 			fail_msg("%s", fault.reason);
 		lb_config_release(&lb_config);
 	}
-	if (lb_config_parse_as_host(NULL, "f", ldirectord[0], &lb_config, &fault))
+	if (lb_config_parse_text(NULL, "f", ldirectord[0], &lb_config, &fault))
 		fail_msg("%s", fault.reason);
 	lb_config_release(&lb_config);
-	assert_int_equal(lb_config_parse_as_host(NULL, "f", ldirectord[1], &lb_config, &fault),
+	assert_int_equal(lb_config_parse_text(NULL, "f", ldirectord[1], &lb_config, &fault),
 			 -EINVAL);
 	assert_string_equal(lb_config.errors[0], "f:5: 'include that\"' is not NAME = VALUE");
 }
@@ -359,7 +358,7 @@ static void test_all_inconsistent_ipvs_settings_are_reported(void **state)
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(lb_config_parse_as_host(NULL, "f", text, &lb_config, &fault), -EINVAL);
+	assert_int_equal(lb_config_parse_text(NULL, "f", text, &lb_config, &fault), -EINVAL);
 	assert_string_equal(
 		fault.reason,
 		"f:2: the lower threshold l:5 is above the upper threshold u:1 (3 more: "

@@ -105,7 +105,7 @@ static void kernel_change(const struct ipvs_change *change)
 	}
 }
 
-int ipvs_apply(struct ipvs *ipvs, struct ipvs_changes *changes, struct fault *fault)
+int ipvs_apply_changes(struct ipvs *ipvs, struct ipvs_changes *changes, struct fault *fault)
 {
 	if (kernel.error)
 		return fault_set(fault, FAULT_GENERIC, kernel.error, "the kernel refuses");
@@ -142,12 +142,12 @@ static void begin(void **state, const char *has, struct table_manager *table)
 	kernel.path = scratch_path(*state, "web.table");
 	assert_int_equal(ipvs_table_parse(has, &kernel.has), 0);
 	log_init(&kernel.log, "ipvs", "web");
-	assert_int_equal(table_open(table, kernel.path, &kernel.log, &fault), 0);
+	assert_int_equal(table_manager_open(table, kernel.path, &kernel.log, &fault), 0);
 }
 
 static void end(struct table_manager *table)
 {
-	table_close(table);
+	table_manager_close(table);
 	ipvs_table_release(&kernel.has);
 }
 
@@ -178,25 +178,25 @@ static void test_updates_single_real_server_in_table(void **state)
 	assert_int_equal(ipvs_table_parse(WEB HEAVY, &heavy), 0);
 	assert_int_equal(ipvs_table_parse(OTHER TWO, &two), 0);
 	begin(state, "", &table);
-	assert_false(table_apply_server(&table, &heavy.services->key, heavy.services->servers,
-					heavy.services->servers));
+	assert_false(table_apply_server_change(&table, &heavy.services->key,
+					       heavy.services->servers, heavy.services->servers));
 	assert_int_equal(set(&table, WEB ONE, &changes), 0);
-	assert_true(table_apply_server(&table, &heavy.services->key, heavy.services->servers,
-				       heavy.services->servers));
+	assert_true(table_apply_server_change(&table, &heavy.services->key, heavy.services->servers,
+					      heavy.services->servers));
 	expect(WEB HEAVY, WEB);
-	assert_true(table_apply_server(&table, &heavy.services->key, two.services->servers,
-				       two.services->servers));
+	assert_true(table_apply_server_change(&table, &heavy.services->key, two.services->servers,
+					      two.services->servers));
 	expect(WEB HEAVY TWO, WEB);
-	assert_true(
-		table_apply_server(&table, &heavy.services->key, heavy.services->servers, NULL));
+	assert_true(table_apply_server_change(&table, &heavy.services->key, heavy.services->servers,
+					      NULL));
 	expect(WEB TWO, WEB);
 	assert_int_equal(kernel.changes, 2 + 3);
 	/* Setting the current value is not a change. An unwanted service accepts no servers. */
-	assert_true(
-		table_apply_server(&table, &heavy.services->key, heavy.services->servers, NULL));
+	assert_true(table_apply_server_change(&table, &heavy.services->key, heavy.services->servers,
+					      NULL));
 	assert_int_equal(kernel.changes, 2 + 3);
-	assert_false(table_apply_server(&table, &two.services->key, two.services->servers,
-					two.services->servers));
+	assert_false(table_apply_server_change(&table, &two.services->key, two.services->servers,
+					       two.services->servers));
 	/* The desired table was updated too. */
 	assert_int_equal(set(&table, WEB TWO, &changes), 0);
 	assert_int_equal(changes, 0);

@@ -23,14 +23,14 @@ static struct check_result result_of(bool known, bool alive, int weight, bool pe
 				     .alive = alive,
 				     .weight = weight,
 				     .weight_is_percent = percent,
-				     .code = alive ? OUTCOME_OK : OUTCOME_REFUSED};
+				     .last_outcome = alive ? OUTCOME_OK : OUTCOME_REFUSED};
 }
 
 struct scene {
 	struct lb_server server;
 	struct lb_service service;
 	size_t checks[2];
-	struct plan_server planned;
+	struct planned_server planned;
 	struct check_result results[2];
 	struct server_state state;
 };
@@ -39,10 +39,10 @@ static void scene_set(struct scene *scene, size_t checks)
 {
 	*scene = (struct scene){.checks = {0, 1}};
 	scene->server.ipvs.weight = 10;
-	scene->planned = (struct plan_server){.config = &scene->server,
-					      .service = &scene->service,
-					      .check_indices = scene->checks,
-					      .check_count = checks};
+	scene->planned = (struct planned_server){.config = &scene->server,
+						 .service = &scene->service,
+						 .check_indices = scene->checks,
+						 .check_count = checks};
 	for (size_t i = 0; i < 2; i++)
 		scene->results[i] = result_of(true, true, OUTCOME_NO_WEIGHT, false);
 }
@@ -63,7 +63,7 @@ static void test_new_check_failure_reason_keeps_time_server_went_down(void **sta
 	(void)look(&scene, NULL, false, MS);
 	assert_int_equal(scene.state.outcome, OUTCOME_REFUSED);
 	/* The server is now down for another reason; the time at which it went down is kept. */
-	scene.results[0].code = OUTCOME_CONNECT_TIMEOUT;
+	scene.results[0].last_outcome = OUTCOME_CONNECT_TIMEOUT;
 	server_state_update_reason(&scene.planned, scene.results, &scene.state);
 	assert_int_equal(scene.state.outcome, OUTCOME_CONNECT_TIMEOUT);
 	assert_int_equal(scene.state.changed_at, MS);
@@ -84,7 +84,7 @@ static void test_real_server_is_up_only_if_all_its_checks_succeed(void **state)
 	assert_true(scene.state.alive);
 	assert_int_equal(look(&scene, NULL, false, 2), SERVER_UNCHANGED);
 	scene.results[1].alive = false;
-	scene.results[1].code = OUTCOME_TIMEOUT;
+	scene.results[1].last_outcome = OUTCOME_TIMEOUT;
 	assert_int_equal(look(&scene, NULL, false, 3), SERVER_STATE_CHANGED);
 	assert_false(scene.state.alive);
 	assert_int_equal(scene.state.outcome, OUTCOME_TIMEOUT);
@@ -170,7 +170,7 @@ static void test_slow_start_ramps_up_recovered_server_weight(void **state)
 	struct scene scene;
 
 	scene_set(&scene, 1);
-	scene.service.slow_start = 10000;
+	scene.service.slow_start_ms = 10000;
 	(void)look(&scene, NULL, false, 1 * MS);
 	/* up from the start, so there is no slow start */
 	assert_int_equal(scene.state.weight, -1);

@@ -113,7 +113,7 @@ static void test_async_child_accepts_input_after_start(void **state)
 					   .ops = &ops,
 					   .data = &scene,
 					   .timeout_ms = LIMIT_MS,
-					   .deferred_input = true};
+					   .input_is_deferred = true};
 	struct fault fault = FAULT_INIT;
 
 	memset(input, 'x', sizeof(input) - 1);

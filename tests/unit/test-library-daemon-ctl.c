@@ -53,7 +53,7 @@ static void start_loose(const struct daemon_ctl *daemon_ctl)
 	int pidfd;
 	pid_t pid;
 
-	(void)setenv(DAEMON_LOCK_VARIABLE, daemon_ctl->lock_path, 1);
+	(void)setenv(DAEMON_LOCK_ENV_VAR, daemon_ctl->lock_path, 1);
 	launch.argv = argv;
 	launch.new_session = true;
 	if (launch_start(&launch, &pid, &pidfd))
@@ -67,7 +67,7 @@ static void be_daemon(const struct daemon_ctl *daemon_ctl, int manner, int ready
 	struct loop *loop = NULL;
 	int fd = -1;
 
-	if (daemon_ctl_lock(daemon_ctl, &fd, &fault) || loop_new(&loop, &fault))
+	if (daemon_ctl_lock_at_startup(daemon_ctl, &fd, &fault) || loop_new(&loop, &fault))
 		_exit(1);
 	if (!(manner & MUTE) &&
 	    server_open(loop, daemon_ctl->socket_path, handle, NULL, &server, &fault))
@@ -76,7 +76,7 @@ static void be_daemon(const struct daemon_ctl *daemon_ctl, int manner, int ready
 		_exit(5);
 	if (manner & DEAF)
 		(void)signal(SIGTERM, SIG_IGN);
-	else if (loop_on_signal(loop, SIGTERM, on_term, loop))
+	else if (loop_add_signal_handler(loop, SIGTERM, on_term, loop))
 		_exit(3);
 	if (manner & LOOSE)
 		start_loose(daemon_ctl);
@@ -148,7 +148,7 @@ static void test_tracks_daemon_from_start_to_stop(void **state)
 	pid = begin(&daemon_ctl, 0);
 	assert_int_equal(daemon_ctl_pid(&daemon_ctl), pid);
 	assert_int_equal(look(&daemon_ctl, 20000, &fault), DAEMON_RESPONSIVE);
-	assert_int_equal(daemon_ctl_lock(&daemon_ctl, &fd, &fault), -EBUSY);
+	assert_int_equal(daemon_ctl_lock_at_startup(&daemon_ctl, &fd, &fault), -EBUSY);
 	(void)snprintf(text, sizeof(text), "the daemon is already running as process %d", (int)pid);
 	assert_string_equal(fault.reason, text);
 	assert_int_equal(end(&daemon_ctl, 20000), 0);
@@ -225,14 +225,14 @@ static void test_daemon_stays_responsive_while_it_is_replaced(void **state)
 	while (!looker)
 		if (look(&daemon_ctl, 20000, &fault) != DAEMON_RESPONSIVE)
 			_exit(1);
-	(void)setenv(DAEMON_PREDECESSOR_VARIABLE, "1", 1);
+	(void)setenv(DAEMON_PREDECESSOR_ENV_VAR, "1", 1);
 	second = begin(&daemon_ctl, 0);
 	assert_int_equal(daemon_ctl_pid(&daemon_ctl), second);
 	assert_int_equal(WTERMSIG(reap(first)), SIGKILL);
 	third = begin(&daemon_ctl, 0);
 	assert_int_equal(daemon_ctl_pid(&daemon_ctl), third);
 	assert_int_equal(WTERMSIG(reap(second)), SIGKILL);
-	(void)unsetenv(DAEMON_PREDECESSOR_VARIABLE);
+	(void)unsetenv(DAEMON_PREDECESSOR_ENV_VAR);
 	assert_int_equal(kill(looker, SIGKILL), 0);
 	assert_true(WIFSIGNALED(reap(looker)));
 	assert_int_equal(end(&daemon_ctl, 20000), 0);

@@ -90,9 +90,9 @@ static void test_fault_errno_appends_error_text_unless_zero(void **state)
 {
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(fault_errno(&fault, 0, "cannot open %s", "a"), 0);
+	assert_int_equal(fault_set_errno(&fault, 0, "cannot open %s", "a"), 0);
 	assert_int_equal(fault.kind, FAULT_NONE);
-	assert_int_equal(fault_errno(&fault, -EACCES, "cannot open %s", "%s"), -EACCES);
+	assert_int_equal(fault_set_errno(&fault, -EACCES, "cannot open %s", "%s"), -EACCES);
 	assert_int_equal(fault.kind, FAULT_GENERIC);
 	assert_string_equal(fault.reason, "cannot open %s: Permission denied");
 }

@@ -48,7 +48,8 @@ static void test_finds_http_header_by_name(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		AUTO_HTTP_RESPONSE struct http_response response = answer_of(cases[i].headers);
 		char text[8];
-		const char *got = http_header(&response, cases[i].name, text, sizeof(text));
+		const char *got =
+			http_response_header(&response, cases[i].name, text, sizeof(text));
 
 		if (cases[i].value)
 			assert_string_equal(got ? got : "(none)", cases[i].value);
@@ -82,7 +83,7 @@ static void test_parses_retry_after_header(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		AUTO_HTTP_RESPONSE struct http_response response = answer_of(cases[i].headers);
 
-		assert_int_equal(http_retry_after(&response, EXAMPLE - 10), cases[i].seconds);
+		assert_int_equal(http_retry_after_s(&response, EXAMPLE - 10), cases[i].seconds);
 	}
 }
 

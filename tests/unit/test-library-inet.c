@@ -45,7 +45,7 @@ static void test_parses_and_formats_addresses(void **state)
 		assert_string_equal(inet_text(&inet, text), cases[i].to);
 		assert_int_equal(inet_parse(text, &again), 0);
 		assert_memory_equal(&inet, &again, sizeof(inet));
-		assert_string_equal(inet_host_text(&inet, text), cases[i].host);
+		assert_string_equal(inet_text_no_prefix(&inet, text), cases[i].host);
 	}
 }
 
@@ -135,26 +135,26 @@ static void test_builds_address_from_bytes(void **state)
 
 	assert_int_equal(inet.prefix, INET_NO_PREFIX);
 	assert_int_equal(inet.bytes[4], 0);
-	assert_true(inet_same(&inet, &same));
+	assert_true(inet_same_address(&inet, &same));
 	inet = inet_from_bytes(AF_INET6, bytes);
 	assert_int_equal(inet.bytes[5], 9);
-	assert_false(inet_same(&inet, &same));
-	assert_int_equal(inet_size(AF_INET), 4);
-	assert_int_equal(inet_size(AF_INET6), 16);
-	assert_int_equal(inet_bits(AF_INET), 32);
-	assert_int_equal(inet_bits(AF_INET6), 128);
+	assert_false(inet_same_address(&inet, &same));
+	assert_int_equal(inet_address_size(AF_INET), 4);
+	assert_int_equal(inet_address_size(AF_INET6), 16);
+	assert_int_equal(inet_address_bits(AF_INET), 32);
+	assert_int_equal(inet_address_bits(AF_INET6), 128);
 }
 
 static void test_address_comparison_includes_family_but_not_prefix(void **state)
 {
 	struct inet a = inet_of("::1"), b = inet_of("::1/128"), c = inet_of("::2");
 
-	assert_true(inet_same(&a, &b));
-	assert_false(inet_same(&a, &c));
+	assert_true(inet_same_address(&a, &b));
+	assert_false(inet_same_address(&a, &c));
 	/* 0.0.0.0 and :: have the same bytes, but are different addresses. */
 	a = inet_of("::");
 	b = inet_of("0.0.0.0");
-	assert_false(inet_same(&a, &b));
+	assert_false(inet_same_address(&a, &b));
 }
 
 static void test_checks_subnet_membership(void **state)

@@ -23,7 +23,7 @@ static json_t *read_it(const char *text)
 {
 	json_t *json = NULL;
 
-	assert_int_equal(json_read(text, strlen(text), NULL, &json), 0);
+	assert_int_equal(json_parse(text, strlen(text), NULL, &json), 0);
 	return json;
 }
 
@@ -75,7 +75,7 @@ static void test_json_path_selects_scalar_as_text(void **state)
 	char text[64];
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		const char *got = json_text_at(json, cases[i].path, text, sizeof(text));
+		const char *got = json_scalar_text_at(json, cases[i].path, text, sizeof(text));
 
 		if (cases[i].text)
 			assert_string_equal(got ? got : "(none)", cases[i].text);
@@ -106,11 +106,11 @@ static void test_rejects_json_value_larger_than_buffer(void **state)
 	AUTO_JSON json_t *json = read_it("{\"a\":\"1234567\",\"n\":1234567}");
 	char text[8];
 
-	assert_string_equal(json_text_at(json, "a", text, 8), "1234567");
-	assert_string_equal(json_text_at(json, "n", text, 8), "1234567");
-	assert_null(json_text_at(json, "a", text, 7));
-	assert_null(json_text_at(json, "n", text, 7));
-	assert_null(json_text_at(json, "a", text, 0));
+	assert_string_equal(json_scalar_text_at(json, "a", text, 8), "1234567");
+	assert_string_equal(json_scalar_text_at(json, "n", text, 8), "1234567");
+	assert_null(json_scalar_text_at(json, "a", text, 7));
+	assert_null(json_scalar_text_at(json, "n", text, 7));
+	assert_null(json_scalar_text_at(json, "a", text, 0));
 }
 
 static void test_rejects_invalid_json(void **state)
@@ -133,12 +133,12 @@ static void test_rejects_invalid_json(void **state)
 	json_t *json = NULL;
 
 	for (size_t i = 0; i < ARRAY_SIZE(damaged); i++) {
-		assert_int_equal(json_read(damaged[i], strlen(damaged[i]), &fault, &json),
+		assert_int_equal(json_parse(damaged[i], strlen(damaged[i]), &fault, &json),
 				 -EBADMSG);
 		assert_null(json);
 		assert_non_null(strstr(fault.reason, "not valid JSON"));
 	}
-	assert_int_equal(json_read("3", 1, NULL, &json), 0);
+	assert_int_equal(json_parse("3", 1, NULL, &json), 0);
 	json_release(&json);
 	assert_null(json);
 	json_release(&json);

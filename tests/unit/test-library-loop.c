@@ -147,7 +147,7 @@ static void test_signal_reaches_its_handler(void **state)
 {
 	struct scene *scene = *state;
 
-	assert_int_equal(loop_on_signal(scene->loop, SIGUSR1, signalled, scene), 0);
+	assert_int_equal(loop_add_signal_handler(scene->loop, SIGUSR1, signalled, scene), 0);
 	assert_int_equal(kill(getpid(), SIGUSR1), 0);
 	loop_run(scene->loop);
 	assert_int_equal(scene->signalled, SIGUSR1);
@@ -200,7 +200,7 @@ static void test_detects_process_stall(void **state)
 	struct scene *scene = *state;
 	pid_t pid;
 
-	assert_int_equal(loop_on_stall(scene->loop, 300, gap, scene), 0);
+	assert_int_equal(loop_add_stall_handler(scene->loop, 300, gap, scene), 0);
 	/* Being idle for longer than the threshold is not a stall. */
 	loop_timer_set(&scene->timer, 400);
 	loop_run(scene->loop);
@@ -217,8 +217,8 @@ static void test_detects_process_stall(void **state)
 	assert_int_equal(waitpid(pid, NULL, 0), pid);
 	loop_remove_stall_handler(scene->loop, scene);
 	for (size_t i = 0; i < LOOP_STALL_HANDLERS_MAX; i++)
-		assert_int_equal(loop_on_stall(scene->loop, 60000, gap, scene), 0);
-	assert_int_equal(loop_on_stall(scene->loop, 60000, gap, scene), -ENOSPC);
+		assert_int_equal(loop_add_stall_handler(scene->loop, 60000, gap, scene), 0);
+	assert_int_equal(loop_add_stall_handler(scene->loop, 60000, gap, scene), -ENOSPC);
 }
 
 static void unwatch(void *data)

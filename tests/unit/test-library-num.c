@@ -114,9 +114,9 @@ static void test_formats_unsigned_integers(void **state)
 {
 	char text[24];
 
-	assert_string_equal(num_text(0, text), "0");
-	assert_string_equal(num_text(1090, text), "1090");
-	assert_string_equal(num_text(18446744073709551615ULL, text), "18446744073709551615");
+	assert_string_equal(num_format(0, text), "0");
+	assert_string_equal(num_format(1090, text), "1090");
+	assert_string_equal(num_format(18446744073709551615ULL, text), "18446744073709551615");
 }
 
 int main(void)

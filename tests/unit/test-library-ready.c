@@ -73,7 +73,7 @@ static void test_daemon_starts_detached_and_reports_ready(void **state)
 	 * by it.
 	 */
 	assert_int_equal(waitpid(-1, NULL, WNOHANG), 0);
-	(void)snprintf(mark, sizeof(mark), DAEMON_LOCK_VARIABLE "=%s", lock);
+	(void)snprintf(mark, sizeof(mark), DAEMON_LOCK_ENV_VAR "=%s", lock);
 	assert_int_equal(proc_kill_by_env(mark, &deadline), 0);
 	while (waitpid(-1, NULL, 0) > 0)
 		;
@@ -152,10 +152,11 @@ static void say(const struct fault *fault, char word[400])
 	pid = fork();
 	assert_true(pid >= 0);
 	if (!pid) {
-		(void)setenv(READY_VARIABLE, "1", 1);
+		(void)setenv(READY_ENV_VAR, "1", 1);
 		if (dup2(ends[1], READY_FD) < 0)
 			_exit(1);
-		if (!notify_ready(fault) || notify_ready(fault) || close(READY_FD) == 0)
+		if (!report_startup_status(fault) || report_startup_status(fault) ||
+		    close(READY_FD) == 0)
 			_exit(2);
 		_exit(0);
 	}
@@ -177,7 +178,7 @@ static void test_formats_readiness_notification(void **state)
 	struct fault fault = FAULT_INIT;
 	char word[400];
 
-	assert_false(notify_ready(NULL));
+	assert_false(report_startup_status(NULL));
 	say(NULL, word);
 	assert_string_equal(word, "0 0 \n");
 	(void)fault_set(&fault, FAULT_PERM, -EPERM, "not\nallowed");

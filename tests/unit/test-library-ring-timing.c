@@ -90,8 +90,8 @@ static void test_computes_time_until_quorum_expiry(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		const struct row *row = &rows[i];
 		long long wait = -2;
-		const bool over =
-			quorum_grace_expired(row->timing, &row->doubt, PROOF + row->now, &wait);
+		const bool over = quorum_unconfirmed_too_long(row->timing, &row->doubt,
+							      PROOF + row->now, &wait);
 
 		print_message("%s\n", row->what);
 		assert_int_equal(over ? -1 : wait, row->wait);
@@ -105,7 +105,7 @@ static void test_quorum_expiry_needs_at_most_three_wakeups(void **state)
 		long long now = PROOF, wait = 0;
 		int looks = 0;
 
-		while (!quorum_grace_expired(rows[i].timing, &rows[i].doubt, now, &wait)) {
+		while (!quorum_unconfirmed_too_long(rows[i].timing, &rows[i].doubt, now, &wait)) {
 			assert_true(wait > 0);
 			assert_true(++looks <= 3);
 			now += wait;

@@ -32,7 +32,7 @@ static void test_secret_token_is_first_word_without_quotes(void **state)
 
 		assert_int_equal(secret_copy(cases[i].text, NULL, &secret), 0);
 		for (int again = 0; again < 2; again++) {
-			const char *token = secret_first_word(&secret);
+			const char *token = secret_keep_first_word(&secret);
 
 			if (cases[i].token)
 				assert_string_equal(token ? token : "(none)", cases[i].token);
@@ -40,7 +40,7 @@ static void test_secret_token_is_first_word_without_quotes(void **state)
 				assert_null(token);
 		}
 	}
-	assert_null(secret_first_word(&SECRET_INIT));
+	assert_null(secret_keep_first_word(&SECRET_INIT));
 }
 
 static void test_finds_value_by_key_in_secret_file(void **state)
@@ -206,17 +206,17 @@ static void test_key_file_with_byte_order_mark_is_rejected(void **state)
 static void test_rejects_oversized_secret_file(void **state)
 {
 	AUTO_SECRET struct secret secret = SECRET_INIT;
-	AUTO_FREE char *text = calloc(1, SECRET_MAX + 2);
+	AUTO_FREE char *text = calloc(1, SECRET_FILE_SIZE_MAX + 2);
 	const char *path = scratch_path(*state, "long");
 	struct fault fault = FAULT_INIT;
 
 	assert_non_null(text);
-	memset(text, 'x', SECRET_MAX + 1);
-	assert_int_equal(file_create(path, text, SECRET_MAX + 1), 0);
+	memset(text, 'x', SECRET_FILE_SIZE_MAX + 1);
+	assert_int_equal(file_create(path, text, SECRET_FILE_SIZE_MAX + 1), 0);
 	assert_int_equal(secret_read(path, &fault, &secret), -EFBIG);
-	assert_int_equal(truncate(path, SECRET_MAX), 0);
+	assert_int_equal(truncate(path, SECRET_FILE_SIZE_MAX), 0);
 	assert_int_equal(secret_read(path, &fault, &secret), 0);
-	assert_int_equal(strlen(secret.text), SECRET_MAX);
+	assert_int_equal(strlen(secret.text), SECRET_FILE_SIZE_MAX);
 }
 
 int main(void)

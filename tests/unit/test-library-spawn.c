@@ -66,7 +66,7 @@ static void test_spawn_options_set_user_and_output_file(void **state)
 
 	scratch_write(*state, "out", "");
 	plan.stdout_fd = open(scratch_path(*state, "out"), O_WRONLY | O_CLOEXEC);
-	assert_int_equal(spawn_run_with(&plan, &deadline, &output, &status), 0);
+	assert_int_equal(spawn_run_with_options(&plan, &deadline, &output, &status), 0);
 	(void)close(plan.stdout_fd);
 	assert_int_equal(status, 0);
 	assert_string_equal(output.data, "said\n");

@@ -196,7 +196,7 @@ static void test_cloud_templates_escape_special_characters(void **state)
 				 url.length);
 		if (!line_is_utf8(awkward[i]))
 			continue;
-		assert_int_equal(json_read(text.data, text.length, NULL, &json), 0);
+		assert_int_equal(json_parse(text.data, text.length, NULL, &json), 0);
 		assert_string_equal(json_string_value(json_object_get(json, "a")), awkward[i]);
 	}
 }
@@ -209,7 +209,7 @@ static void test_json_output_sanitizes_special_characters(void **state)
 		AUTO_JSON json_t *again = NULL;
 		AUTO_FREE char *text = json ? json_dumps(json, 0) : NULL;
 
-		assert_int_equal(text ? json_read(text, strlen(text), NULL, &again) : -ENOMEM, 0);
+		assert_int_equal(text ? json_parse(text, strlen(text), NULL, &again) : -ENOMEM, 0);
 		expect_sentence("JSON", json_string_value(json_object_get(again, "a")));
 	}
 }
@@ -241,11 +241,11 @@ static void test_file_names_escape_special_characters(void **state)
 }
 
 /* Returns whether a configuration with that check is accepted. */
-static bool is_taken(const struct check *check)
+static bool is_taken(const struct lb_check *check)
 {
 	struct lb_config lb_config = LB_CONFIG_INIT;
 	struct fault fault = FAULT_INIT;
-	const struct reader reading = {
+	const struct config_reader reading = {
 		.lb_config = &lb_config, .param_name = "check", .fault = &fault};
 	struct lb_service *service = reader_add_service(&reading);
 	struct lb_server *server = reader_add_server(&reading, service, false);
@@ -292,7 +292,7 @@ static void test_health_checks_prevent_line_injection(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(kinds) * ARRAY_SIZE(awkward); i++) {
 		const char *text = awkward[i % ARRAY_SIZE(awkward)];
 		const size_t kind = i / ARRAY_SIZE(awkward);
-		struct check check = default_health_check(kinds[kind].kind), plain;
+		struct lb_check check = default_health_check(kinds[kind].kind), plain;
 		struct scripted scripted, usual;
 
 		plain = check;
@@ -320,13 +320,12 @@ static void test_ldirectord_callback_gets_file_name_as_one_argument(void **state
 		struct fault fault = FAULT_INIT;
 		struct lb_config lb_config;
 
-		assert_int_equal(
-			lb_config_parse_as_host(NULL, awkward[i],
-						"callback=\"/bin/tell it\"\n"
-						"virtual=192.0.2.1:80\n"
-						"  real=192.0.2.2:80 masq\n  checktype=on\n",
-						&lb_config, &fault),
-			0);
+		assert_int_equal(lb_config_parse_text(NULL, awkward[i],
+						      "callback=\"/bin/tell it\"\n"
+						      "virtual=192.0.2.1:80\n"
+						      "  real=192.0.2.2:80 masq\n  checktype=on\n",
+						      &lb_config, &fault),
+				 0);
 		assert_string_equal(lb_config.after_reload_command[1], "it");
 		assert_string_equal(lb_config.after_reload_command[2], awkward[i]);
 		assert_null(lb_config.after_reload_command[3]);

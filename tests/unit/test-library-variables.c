@@ -33,7 +33,7 @@ static void test_expands_variables_in_templates(void **state)
 		{"?a={server}", VARIABLES_ESCAPE_URL, "?a=a%22b%2F%20%26%5C"},
 		{"/{owner}", VARIABLES_ESCAPE_URL, "/z/instances/n%201"},
 		{"/{server}", VARIABLES_ESCAPE_NONE, "/a\"b/ &\\"},
-		{"?page={page}", VARIABLES_ESCAPE_URL, "?page="},
+		{"?page={page_token}", VARIABLES_ESCAPE_URL, "?page="},
 		{"{zone}", VARIABLES_ESCAPE_NONE, NULL},
 	};
 	struct template_vars v = {

@@ -26,7 +26,7 @@ static void expect(const char *xml, const char *path, const char *wanted)
 {
 	AUTO_JSON json_t *json = read_it(xml);
 	char text[256];
-	const char *got = json_text_at(json, path, text, sizeof(text));
+	const char *got = json_scalar_text_at(json, path, text, sizeof(text));
 
 	if (wanted)
 		assert_string_equal(got ? got : "(none)", wanted);
@@ -99,7 +99,7 @@ static void test_entities_are_not_expanded(void **state)
 
 		if (xml_to_json(hostile[i], strlen(hostile[i]), NULL, &json))
 			continue;
-		assert_non_null(json_text_at(json, "a", text, sizeof(text)));
+		assert_non_null(json_scalar_text_at(json, "a", text, sizeof(text)));
 		assert_null(strstr(text, "root"));
 		assert_null(strstr(text, "0123456789"));
 	}

@@ -119,10 +119,11 @@ static void convert(const struct sample *sample, size_t file, size_t changed, st
 									    lines[i].text);
 			buf_adds(&text, "\n");
 		}
-		assert_int_equal(
-			files_read(plan, &(struct input_file){nodes[f], text.data, "/f", nodes[f]},
-				   NULL),
-			0);
+		assert_int_equal(convert_input_file(plan,
+						    &(struct input_file){nodes[f], text.data, "/f",
+									 nodes[f]},
+						    NULL),
+				 0);
 	}
 	files_finish_plan(plan);
 	assert_int_equal(commands_print(plan, &AGENT_CATALOG_INIT, false, commands), 0);
@@ -210,8 +211,9 @@ static void test_migration_refuses_unknown_file_formats(void **state)
 		CLEANUP(plan_release) struct plan plan = {.interned_strings = NULL};
 
 		plan_init(&plan);
-		assert_true(files_read(&plan, &(struct input_file){"f", texts[i], "/f", NULL},
-				       NULL) < 0);
+		assert_true(convert_input_file(&plan,
+					       &(struct input_file){"f", texts[i], "/f", NULL},
+					       NULL) < 0);
 	}
 }
 

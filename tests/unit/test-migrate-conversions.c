@@ -45,7 +45,8 @@ static void read_one(struct plan *plan, const char *name, const char *node)
 	if (file_read_text(name, 1U << 20, &text))
 		fail_msg("there is no %s", name);
 	(void)snprintf(path, sizeof(path), "/etc/%s", name);
-	assert_int_equal(files_read(plan, &(struct input_file){name, text.data, path, node}, NULL),
+	assert_int_equal(convert_input_file(plan, &(struct input_file){name, text.data, path, node},
+					    NULL),
 			 0);
 }
 

@@ -32,7 +32,8 @@ static const char *convert(struct plan *plan, const char *name, const char *comm
 	buf_addf(&text, "\"\n}\nvrrp_instance a {\ntrack_script {\n%s\n}\n", name);
 	buf_adds(&text, "virtual_ipaddress {\n192.0.2.1\n}\n}\n");
 	plan_init(plan);
-	assert_int_equal(files_read(plan, &(struct input_file){"f", text.data, "/f", NULL}, NULL),
+	assert_int_equal(convert_input_file(plan, &(struct input_file){"f", text.data, "/f", NULL},
+					    NULL),
 			 0);
 	files_finish_plan(plan);
 	for (size_t i = 0; !check && i < plan->resource_count; i++)

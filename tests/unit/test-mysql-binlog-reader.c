@@ -20,12 +20,12 @@
 
 static size_t body_length(size_t i)
 {
-	return i % 500 == 7 ? 3 * BINLOG_BODY_MAX : i;
+	return i % 500 == 7 ? 3 * BINLOG_EVENT_BODY_MAX : i;
 }
 
 static int open_large_log(void)
 {
-	static uint8_t body[3 * BINLOG_BODY_MAX];
+	static uint8_t body[3 * BINLOG_EVENT_BODY_MAX];
 	AUTO_BUF struct buf log = BUF_INIT;
 
 	binlog_file_start(&log);
@@ -65,7 +65,7 @@ static void reads_events_across_buffer_boundaries(void **state)
 	for (size_t i = 0; i < EVENTS; i++) {
 		assert_int_equal(binlog_reader_next(&reader, &event), 1);
 		assert_int_equal(event.position, position);
-		assert_int_equal(event.body_size, MIN(body_length(i), BINLOG_BODY_MAX));
+		assert_int_equal(event.body_size, MIN(body_length(i), BINLOG_EVENT_BODY_MAX));
 		for (size_t k = 0; k < event.body_size; k++)
 			assert_int_equal(event.body[k], (uint8_t)i);
 		position += 19 + body_length(i);

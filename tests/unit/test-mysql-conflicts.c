@@ -17,7 +17,7 @@
 #include "mysql/server/conflicts.h"
 
 struct log {
-	struct logfile_set set;
+	struct logfile_location set;
 	int index, file;
 	bool checksums;
 };

@@ -86,7 +86,7 @@ int library_load(const char *soname, const struct library_symbol *symbols, size_
 	for (size_t i = 0; i < count; i++)
 		for (size_t k = 0; k < ARRAY_SIZE(fakes); k++)
 			if (!strcmp(symbols[i].name, fakes[k].name))
-				*symbols[i].ret_address = fakes[k].address;
+				*symbols[i].pointer_to_set = fakes[k].address;
 	return 0;
 }
 

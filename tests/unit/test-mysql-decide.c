@@ -52,8 +52,8 @@ static void describe_server(struct server_status *v, unsigned facts)
 				    .semisync_replica = !(facts & PRIMARY),
 				    .semisync_source = facts & PRIMARY,
 				    .semisync_clients = facts & PRIMARY ? 1 : 0,
-				    .io_error = facts & PURGED ? IO_ERROR_FATAL : 0,
-				    .sql_error = facts & DATA_ERROR ? 1062 : 0,
+				    .io_errno = facts & PURGED ? IO_ERROR_FATAL : 0,
+				    .sql_errno = facts & DATA_ERROR ? 1062 : 0,
 				    .source_host = "n2",
 				    .executed = GTID_SET_INIT(GTID_MARIADB),
 				    .received = GTID_SET_INIT(GTID_MARIADB)};
@@ -87,9 +87,9 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 				  .trigger = row->trigger,
 				  .server_pid = 1,
 				  .query_error = facts & NO_ANSWER ? -ECONNREFUSED : 0,
-				  .storage = facts & STORAGE_BAD  ? STORAGE_FAILING :
-					     facts & STORAGE_BACK ? STORAGE_RECOVERED :
-								    STORAGE_OK,
+				  .storage_state = facts & STORAGE_BAD	? STORAGE_FAILING :
+						   facts & STORAGE_BACK ? STORAGE_RECOVERED :
+									  STORAGE_OK,
 				  .started_by_agent = true,
 				  .watcher_answered = !(facts & UNWATCHED),
 				  .may_vote = true};
@@ -100,9 +100,9 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 							"epoch=3 writer=n2 sync=n1,n2 acks=n1,n2"),
 			 0);
 	ctx->repl.revision = 7;
-	ctx->repl.freshness = TRUST_CURRENT;
-	ctx->saved_state = (struct node_state){
-		.repl = ctx->repl, .state = was_primary ? STATE_PRIMARY : STATE_FOLLOWING};
+	ctx->repl.freshness = FRESHNESS_CURRENT;
+	ctx->datadir_state = (struct node_state){
+		.repl = ctx->repl, .server_state = was_primary ? STATE_PRIMARY : STATE_FOLLOWING};
 	describe_server(&ctx->status, facts);
 }
 
@@ -190,13 +190,13 @@ static const struct row starts[] = {
 	{"out of sync", TRIGGER_START, RESTARTED | OUT_OF_SYNC, ROLE_STANDBY_DEGRADED,
 	 {ACTION_FOLLOW, ACTION_DENY_CANDIDACY}, .follow = FOLLOW_OK},
 	{"primary down", TRIGGER_START, RESTARTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_FOLLOW, ACTION_PREPARE_ELECTION}, .follow = FOLLOW_NOT_READY},
+	 {ACTION_FOLLOW, ACTION_PREPARE_CANDIDACY}, .follow = FOLLOW_NOT_READY},
 	{"last primary", TRIGGER_START, RESTARTED | PROMOTED, ROLE_STANDBY_DEGRADED,
-	 .actions = {ACTION_PREPARE_ELECTION}},
+	 .actions = {ACTION_PREPARE_CANDIDACY}},
 	{"diverged", TRIGGER_START, RESTARTED | OUT_OF_SYNC, ROLE_STANDBY_DEGRADED,
 	 {ACTION_FOLLOW, ACTION_REQUEST_COPY}, .follow = FOLLOW_DIVERGED},
 	{"diverged, but in sync", TRIGGER_START, RESTARTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_FOLLOW, ACTION_PREPARE_ELECTION}, .follow = FOLLOW_DIVERGED},
+	 {ACTION_FOLLOW, ACTION_PREPARE_CANDIDACY}, .follow = FOLLOW_DIVERGED},
 	{"diverged, resync=none", TRIGGER_START, RESTARTED | OUT_OF_SYNC | NO_RESYNC, ROLE_STANDBY_DEGRADED,
 	 {ACTION_FOLLOW, ACTION_REQUEST_COPY}, .follow = FOLLOW_DIVERGED},
 	{"diverged, resync=none, no watcher", TRIGGER_START, RESTARTED | NO_RESYNC | UNWATCHED, ROLE_STANDBY_DEGRADED,
@@ -230,26 +230,26 @@ static const struct row catch_ups[] = {
 	 {ACTION_READ_REPL_STATE, ACTION_APPLY_RELAY_LOG, ACTION_CHECK_CANDIDACY},
 	 .flag = RECORD_CATCH_UP_POSITION},
 	{"pending promotion", TRIGGER_MONITOR, PROMOTED | DISCONNECTED, ROLE_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_FINISH_PROMOTION}, .flag = RECORD_PROMOTING},
+	 {ACTION_READ_REPL_STATE, ACTION_FINISH_PROMOTION}, .flag = RECORD_PENDING_PROMOTION},
 	{"pending promotion", TRIGGER_WATCHER_MONITOR, PROMOTED | DISCONNECTED, ROLE_DEGRADED,
-	 {ACTION_READ_REPL_STATE}, .flag = RECORD_PROMOTING},
+	 {ACTION_READ_REPL_STATE}, .flag = RECORD_PENDING_PROMOTION},
 	{"pending promotion", TRIGGER_POST_PROMOTE, PROMOTED | DISCONNECTED, ROLE_DEGRADED,
-	 {ACTION_NONE}, .flag = RECORD_PROMOTING},
+	 {ACTION_NONE}, .flag = RECORD_PENDING_PROMOTION},
 	{"pending promotion", TRIGGER_PROBE, PROMOTED | DISCONNECTED, ROLE_STANDBY_DEGRADED,
-	 {ACTION_READ_REPL_STATE, ACTION_RECORD_DEMOTION}, .flag = RECORD_PROMOTING},
+	 {ACTION_READ_REPL_STATE, ACTION_RECORD_DEMOTION}, .flag = RECORD_PENDING_PROMOTION},
 	{"recovery finished", TRIGGER_MONITOR, RESTARTED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_FINISH_START, ACTION_READ_REPL_STATE, ACTION_FOLLOW, ACTION_ALLOW_CANDIDACY}, FOLLOW_OK,
 	 RECORD_IN_CRASH_RECOVERY},
 };
 
 static const struct row storage_faults[] = {
-	{"crashed replica", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_KILL_UNTIL_REPAIR}},
+	{"crashed replica", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_KILL_AND_DEFER_START}},
 	{"crashed replica", TRIGGER_WATCHER_MONITOR, NO_ANSWER | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_NONE}},
 	{"crashed before the space returned", TRIGGER_MONITOR, NO_ANSWER | STORAGE_BACK, ROLE_STANDBY_DEGRADED,
-	 .actions = {ACTION_KILL_UNTIL_REPAIR}},
+	 .actions = {ACTION_KILL_AND_DEFER_START}},
 	{"crashed primary", TRIGGER_MONITOR, PRIMARY | NO_ANSWER | STORAGE_BAD, ROLE_DEGRADED,
 	 .actions = {ACTION_NONE}},
-	{"stopped applier", TRIGGER_MONITOR, DATA_ERROR | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_KILL_UNTIL_REPAIR}},
+	{"stopped applier", TRIGGER_MONITOR, DATA_ERROR | STORAGE_BAD, ROLE_STANDBY_DEGRADED, .actions = {ACTION_KILL_AND_DEFER_START}},
 	{"working replica", TRIGGER_MONITOR, STORAGE_BAD, ROLE_STANDBY, .actions = {ACTION_NONE}},
 	{"writable replica", TRIGGER_MONITOR, WRITABLE | STORAGE_BAD, ROLE_FAILED,
 	 .actions = {ACTION_STOP_WRITES, ACTION_READ_REPL_STATE, ACTION_ALLOW_CANDIDACY}},
@@ -300,14 +300,15 @@ static void test_silent_primary_keeps_its_role_until_the_timeout(void **state)
 	describe(&o, &call, &config, &(struct row){.trigger = TRIGGER_MONITOR, .facts = PRIMARY});
 	o.query_error = -ETIMEDOUT;
 	o.timeout_tolerated = true;
-	for (o.storage = STORAGE_OK; o.storage <= STORAGE_RECOVERED; o.storage++) {
+	for (o.storage_state = STORAGE_OK; o.storage_state <= STORAGE_RECOVERED;
+	     o.storage_state++) {
 		assert_int_equal(decide(&o, &problem).state, ROLE_DEGRADED);
 		assert_int_equal(decide_score(&o, ROLE_DEGRADED), SCORE_PRIMARY);
 	}
 	o.timeout_tolerated = false;
 	assert_int_equal(decide(&o, &problem).state, ROLE_DEGRADED);
 	assert_int_equal(decide_score(&o, ROLE_DEGRADED), SCORE_UNPROMOTABLE);
-	o.storage = STORAGE_OK;
+	o.storage_state = STORAGE_OK;
 	assert_int_equal(decide(&o, &problem).state, ROLE_FAILED);
 	record_release(&call.run_record);
 }

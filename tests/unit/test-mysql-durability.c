@@ -13,7 +13,7 @@
 
 #include <cmocka.h>
 
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "mysql/config.h"
 #include "mysql/copy/staging.h"
 #include "mysql/state/node_state.h"
@@ -37,11 +37,11 @@ int renameat(int from, const char *old, int to, const char *new)
 static void test_node_state_is_flushed_to_disk(void **state)
 {
 	const struct scratch *scratch = *state;
-	struct node_state node = {.state = STATE_FOLLOWING};
+	struct node_state node = {.server_state = STATE_FOLLOWING};
 	AUTO_CLOSE int dir = -1;
 
 	assert_int_equal(repl_state_parse(&node.repl, STATE), 0);
-	assert_int_equal(owned_dir_open(scratch->directory, &dir), 0);
+	assert_int_equal(untrusted_dir_open(scratch->directory, &dir), 0);
 	sync_log_begin(scratch->directory, NODE_STATE_FILE);
 	assert_int_equal(node_state_save(&node, dir), 0);
 	assert_string_equal(sync_log(), "fsync(quorate.state.new) fsync(.)+");
@@ -120,7 +120,7 @@ static void test_cross_filesystem_move_flushes_before_deleting(void **state)
 	}
 	scratch_write(scratch, "from.copy/data/table", "rows");
 	sync_log_begin(scratch->directory, "from.copy/data/table");
-	assert_int_equal(staging_move_from_sibling(&to, &from), 0);
+	assert_int_equal(staging_move_from_sibling_dir(&to, &from), 0);
 	assert_string_equal(sync_log(), "fsync(to.copy/data/quorate.part)+ fsync(to.copy/data)+");
 }
 

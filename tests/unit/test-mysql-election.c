@@ -114,7 +114,7 @@ static void test_first_election_tolerates_one_missing_node(void **state)
 	struct repl_state repl;
 
 	assert_int_equal(node_names_parse(&nodes, "a,b,c"), 0);
-	repl = repl_state_resolve(&(struct repl_state_copies){.configured_nodes = nodes});
+	repl = repl_state_select_latest(&(struct repl_state_copies){.configured_nodes = nodes});
 	vote(&votes[0], "a -");
 	vote(&votes[1], "b 0-1-1");
 	votes[0].epoch = votes[1].epoch = 0;
@@ -209,7 +209,7 @@ static void test_election_after_cold_start_needs_every_member(void **state)
 	repl.revision = 3;
 	repl_state_copies_add_disk(&copies, "b", &repl);
 	repl_state_copies_add_disk(&copies, "c", &repl);
-	repl = repl_state_resolve(&copies);
+	repl = repl_state_select_latest(&copies);
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
 		vote(&votes[i], texts[i]);
 	assert_int_equal(election_decide(&repl, "b", votes, 2, &best, &fault), ELECTION_INCOMPLETE);
@@ -231,9 +231,9 @@ static void test_returning_primary_yields_to_newer_epoch_in_cib(void **state)
 	own.revision = 3;
 	copies.configured_nodes = own.ack_nodes;
 	repl_state_copies_add_disk(&copies, "a", &own);
-	assert_int_equal(repl_state_resolve(&copies).epoch, 8);
+	assert_int_equal(repl_state_select_latest(&copies).epoch, 8);
 	repl_state_copies_add_attrd(&copies, "a", &own);
-	assert_int_equal(repl_state_resolve(&copies).epoch, 7);
+	assert_int_equal(repl_state_select_latest(&copies).epoch, 7);
 }
 
 /* "b" runs an earlier release, was promoted, and has failed. Epoch 7 is still announced. */
@@ -248,19 +248,19 @@ static void test_cib_state_from_older_release_needs_local_confirmation(void **st
 	previous.revision = 3;
 	copies.configured_nodes = previous.ack_nodes;
 	repl_state_copies_add_attrd(&copies, "a", &previous);
-	assert_int_equal(repl_state_resolve(&copies).freshness, TRUST_CIB_ONLY);
+	assert_int_equal(repl_state_select_latest(&copies).freshness, FRESHNESS_CIB_ONLY);
 
 	/* "c" replicated from it before its own upgrade. */
 	copies.datadir_copy = copies.cib_option;
-	assert_int_equal(repl_state_resolve(&copies).freshness, TRUST_CURRENT);
+	assert_int_equal(repl_state_select_latest(&copies).freshness, FRESHNESS_CURRENT);
 
 	/* After the upgrade, only its stored copy proves that it has replicated in that epoch. */
 	copies.no_local_copy = false;
 	repl_state_copies_add_disk(&copies, "c", &previous);
-	assert_int_equal(repl_state_resolve(&copies).freshness, TRUST_CIB_ONLY);
+	assert_int_equal(repl_state_select_latest(&copies).freshness, FRESHNESS_CIB_ONLY);
 	repl_state_copies_add_disk(&copies, "c", &copies.cib_option);
-	assert_int_equal(repl_state_resolve(&copies).freshness, TRUST_CURRENT);
-	assert_int_equal(repl_state_resolve(&copies).epoch, 8);
+	assert_int_equal(repl_state_select_latest(&copies).freshness, FRESHNESS_CURRENT);
+	assert_int_equal(repl_state_select_latest(&copies).epoch, 8);
 }
 
 /* 100 former primaries, of which the last one has written `last` transactions. */

@@ -24,7 +24,7 @@ static void report(struct peer_report *report, const char *text)
 	assert_true(sscanf(text, "%15s %63s %15s", node, position, state) >= 2);
 	*report = (struct peer_report){.may_vote = true, .errant_count = strchr(text, '!') != NULL};
 	(void)snprintf(report->vote.node, sizeof(report->vote.node), "%s", node);
-	report->state = fields_next_choice(&f, "", state_names);
+	report->state = fields_next_choice(&f, "", server_state_names);
 	assert_false(f.parse_failed);
 	assert_int_equal(gtid_parse(&report->vote.received_gtids, position), 0);
 }

@@ -58,7 +58,7 @@ static void test_reads_released_state_file_formats(void **state)
 		struct node_state read;
 
 		assert_int_equal(node_state_parse(&read, files[i].text), 0);
-		assert_int_equal(read.state, files[i].state);
+		assert_int_equal(read.server_state, files[i].state);
 		assert_int_equal(read.repl.epoch, 1);
 		assert_int_equal(read.repl.ack_nodes.count, 3);
 		assert_false(read.may_lack_commits);
@@ -72,11 +72,11 @@ static void test_mysql_node_state_names_match_released_versions(void **state)
 					    "writer", "retiring", "diverged"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
-		assert_string_equal(state_names[i], names[i]);
-		assert_int_equal(state_may_vote(i),
+		assert_string_equal(server_state_names[i], names[i]);
+		assert_int_equal(server_state_may_vote(i),
 				 !strcmp(names[i], "detached") || !strcmp(names[i], "frozen"));
 	}
-	assert_null(state_names[ARRAY_SIZE(names)]);
+	assert_null(server_state_names[ARRAY_SIZE(names)]);
 }
 
 static void test_reads_released_peer_report_formats(void **state)
@@ -84,7 +84,7 @@ static void test_reads_released_peer_report_formats(void **state)
 	static const char *const texts[] = {REPORT, REPORT " version=2 uuid=3f-1"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
-		AUTO_PEER_REPORT struct peer_report report = {.lag = 0};
+		AUTO_PEER_REPORT struct peer_report report = {.lag_s = 0};
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		assert_int_equal(peer_report_parse(&report, texts[i], strlen(texts[i])), 0);

@@ -49,7 +49,7 @@ static void set_up(struct scene *s, const char *nodes)
 					 .node_count = s->reports.count,
 					 .now = NOW,
 					 .health_timeout_ms = TIMEOUT,
-					 .has_committed = true};
+					 .committed_since_promotion = true};
 }
 
 static struct peer_report *report(struct scene *s, char node)
@@ -67,7 +67,7 @@ static void hang_storage(struct scene *s, const char *nodes)
 {
 	set_up(s, nodes);
 	s->facts.since_commit_ms = 30000;
-	s->facts.commit_probe = PROBE_PENDING;
+	s->facts.commit_probe = COMMIT_PROBE_OVERDUE;
 	s->facts.storage_failed = true;
 }
 
@@ -108,7 +108,7 @@ static void test_failed_storage_causes_failover_after_timeout(void **state)
 	expect(&s, TIMEOUT - 1, PROBLEM_STORAGE, true, false);
 	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, true);
 	s.facts.storage_failed = false;
-	s.facts.commit_probe = PROBE_STORAGE_ERROR;
+	s.facts.commit_probe = COMMIT_PROBE_STORAGE_ERROR;
 	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, true);
 	s.facts.health_timeout_ms = 0;
 	expect(&s, 10 * TIMEOUT, PROBLEM_STORAGE, true, false);
@@ -119,7 +119,7 @@ static void test_failed_storage_demotes_one_of_two_primaries(void **state)
 	struct scene s;
 
 	hang_storage(&s, "a,b");
-	s.facts.has_committed = false;
+	s.facts.committed_since_promotion = false;
 	report(&s, 'b')->health.can_take_over = false;
 	report(&s, 'b')->state = STATE_PRIMARY;
 	report(&s, 'b')->sync_set = names("a,b");
@@ -136,14 +136,14 @@ static void test_lock_waits_and_slow_commits_cause_no_failover(void **state)
 	struct scene s;
 
 	hang_storage(&s, "a,b,c");
-	s.facts.commit_probe = PROBE_LOCK_TIMEOUT;
+	s.facts.commit_probe = COMMIT_PROBE_LOCK_TIMEOUT;
 	expect(&s, 10 * TIMEOUT, PROBLEM_LOCK_WAIT, false, false);
 	s.facts.storage_failed = false;
-	s.facts.commit_probe = PROBE_PENDING;
+	s.facts.commit_probe = COMMIT_PROBE_OVERDUE;
 	expect(&s, 10 * TIMEOUT, PROBLEM_SLOW_COMMITS, false, false);
-	s.facts.commit_probe = PROBE_FAILED;
+	s.facts.commit_probe = COMMIT_PROBE_OTHER_ERROR;
 	expect(&s, 10 * TIMEOUT, PROBLEM_COMMIT_PROBE_FAILED, false, false);
-	s.facts.commit_probe = PROBE_NONE;
+	s.facts.commit_probe = COMMIT_PROBE_NO_ERROR;
 	expect(&s, 10 * TIMEOUT, PROBLEM_NONE, false, false);
 }
 
@@ -153,7 +153,7 @@ static void test_stalled_primary_may_drop_replicas_if_any_node_reaches_it(void *
 
 	set_up(&s, "a,b,c");
 	block(&s, 'b', "a");
-	s.facts.commit_probe = PROBE_PENDING;
+	s.facts.commit_probe = COMMIT_PROBE_OVERDUE;
 	s.facts.since_commit_ms = s.facts.ack_wait_ms = 1000;
 	expect(&s, 0, PROBLEM_NONE, true, false);
 	s.facts.since_commit_ms = s.facts.ack_wait_ms = 6000;
@@ -166,9 +166,9 @@ static void test_stalled_primary_keeps_replicas_if_its_storage_is_suspect(void *
 
 	set_up(&s, "a,b,c");
 	s.facts.since_commit_ms = s.facts.ack_wait_ms = NO_COMMIT_TIMEOUT_MS - 1;
-	s.facts.storage_untested = true;
+	s.facts.storage_test_pending = true;
 	expect(&s, 0, PROBLEM_NONE, true, false);
-	s.facts.storage_untested = false;
+	s.facts.storage_test_pending = false;
 	s.facts.storage_failed = true;
 	expect(&s, 0, PROBLEM_NONE, true, false);
 }
@@ -229,7 +229,7 @@ static void test_fault_on_all_nodes_causes_no_failover(void **state)
 	expect(&s, TIMEOUT, PROBLEM_UNREACHABLE, false, false);
 
 	hang_storage(&s, "a,b,c");
-	s.facts.has_committed = false;
+	s.facts.committed_since_promotion = false;
 	expect(&s, TIMEOUT, PROBLEM_STORAGE, true, false);
 }
 
@@ -264,7 +264,7 @@ static void test_peer_without_health_report_causes_no_failover(void **state)
 static void test_peer_report_includes_health_field_only_when_needed(void **state)
 {
 	struct peer_report sent = {.vote.node = "b"};
-	AUTO_PEER_REPORT struct peer_report read = {.lag = 0};
+	AUTO_PEER_REPORT struct peer_report read = {.lag_s = 0};
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	peer_report_print(&sent, &text);

@@ -33,9 +33,9 @@ static int setup(void **state)
 	return r ? r : chmod(scratch_path(*state, "."), 0755);
 }
 
-static void make_index(struct scratch *scratch, const char *lines, struct logfile_set *logs)
+static void make_index(struct scratch *scratch, const char *lines, struct logfile_location *logs)
 {
-	*logs = (struct logfile_set){.server_uid = user};
+	*logs = (struct logfile_location){.server_uid = user};
 	scratch_write(scratch, "relay.index", lines);
 	(void)snprintf(logs->index_path, sizeof(logs->index_path), "%s",
 		       scratch_path(scratch, "relay.index"));
@@ -44,8 +44,8 @@ static void make_index(struct scratch *scratch, const char *lines, struct logfil
 
 static void log_names_are_resolved_relative_to_index_file(void **state)
 {
-	const struct logfile_set logs = {.index_path = "/srv/logs/relay.index"},
-				 bare = {.index_path = "relay.index"};
+	const struct logfile_location logs = {.index_path = "/srv/logs/relay.index"},
+				      bare = {.index_path = "relay.index"};
 	AUTO_FREE char *beside = logfile_path(&logs, "./relay.000001");
 	AUTO_FREE char *absolute = logfile_path(&logs, "/var/relay.000001");
 	AUTO_FREE char *here = logfile_path(&bare, "relay.000001");
@@ -60,7 +60,7 @@ static void rejects_another_users_file(void **state)
 {
 	struct scratch *scratch = *state;
 	AUTO_CLOSE int file = -1, secret = -1;
-	struct logfile_set logs;
+	struct logfile_location logs;
 
 	make_index(scratch, "relay.1\n", &logs);
 	scratch_write(scratch, "relay.1", LOG);
@@ -79,9 +79,9 @@ static void relay_log_scan_terminates(void **state)
 {
 	struct scratch *scratch = *state;
 	AUTO_GTID struct gtid_set none = GTID_SET_INIT(GTID_MARIADB);
-	AUTO_LOG_SCAN struct log_scan relay = {.match_count = 0};
+	AUTO_LOG_SCAN struct log_scan relay = {.missing_count = 0};
 	struct fault fault = FAULT_INIT;
-	struct logfile_set logs;
+	struct logfile_location logs;
 
 	make_index(scratch, "relay.1\n", &logs);
 	assert_int_equal(mkfifo(scratch_path(scratch, "relay.1"), 0644), 0);
@@ -93,15 +93,15 @@ static void missing_index_means_empty_log(void **state)
 {
 	struct scratch *scratch = *state;
 	AUTO_GTID struct gtid_set none = GTID_SET_INIT(GTID_MARIADB);
-	AUTO_LOG_SCAN struct log_scan relay = {.match_count = 1};
-	struct logfile_set logs = {.server_uid = user};
+	AUTO_LOG_SCAN struct log_scan relay = {.missing_count = 1};
+	struct logfile_location logs = {.server_uid = user};
 	struct fault fault = FAULT_INIT;
 
 	(void)snprintf(logs.index_path, sizeof(logs.index_path), "%s",
 		       scratch_path(scratch, "relay.index"));
 	assert_int_equal(log_scan_unapplied(&relay, &logs, &none, NULL, &fault), 0);
 	assert_int_equal(fault.kind, FAULT_NONE);
-	assert_false(relay.match_count);
+	assert_false(relay.missing_count);
 }
 
 int main(void)

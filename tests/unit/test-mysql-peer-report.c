@@ -13,7 +13,7 @@
 #include <cmocka.h>
 
 #include "base/attr.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "mysql/state/node_state.h"
 #include "mysql/state/peer_report.h"
 #include "scratch.h"
@@ -24,7 +24,7 @@
 
 static void test_peer_report_round_trip(void **state)
 {
-	AUTO_PEER_REPORT struct peer_report report = {.lag = 0};
+	AUTO_PEER_REPORT struct peer_report report = {.lag_s = 0};
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	assert_int_equal(peer_report_parse(&report, REPORT, strlen(REPORT)), 0);
@@ -35,11 +35,11 @@ static void test_peer_report_round_trip(void **state)
 	assert_int_equal(report.vote.epoch, 7);
 	assert_int_equal(report.ring_leader_id, 1);
 	assert_int_equal(report.ring_seq, 1234);
-	assert_int_equal(report.reply_to.sender_id, 3);
-	assert_int_equal(report.reply_to.sequence, 9);
+	assert_int_equal(report.in_reply_to.sender_id, 3);
+	assert_int_equal(report.in_reply_to.query_id, 9);
 	assert_int_equal(report.semisync, SEMISYNC_REPLICA);
 	assert_string_equal(report.promotion_timing, "7@1763790000:ledger=12,votes=3");
-	assert_int_equal(report.lag, PEER_REPORT_LAG_UNKNOWN);
+	assert_int_equal(report.lag_s, PEER_REPORT_LAG_UNKNOWN);
 	peer_report_print(&report, &text);
 	assert_string_equal(text.data, REPORT);
 }
@@ -47,11 +47,11 @@ static void test_peer_report_round_trip(void **state)
 static void test_peer_report_carries_backlog_and_longest_write_time(void **state)
 {
 	static const char line[] = REPORT " errant=0 copying=0 backlog=12 longest_write=340";
-	AUTO_PEER_REPORT struct peer_report report = {.lag = 0};
+	AUTO_PEER_REPORT struct peer_report report = {.lag_s = 0};
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	assert_int_equal(peer_report_parse(&report, line, strlen(line)), 0);
-	assert_int_equal(report.apply_backlog, 12);
+	assert_int_equal(report.unapplied_transactions, 12);
 	assert_int_equal(report.longest_write_s, 340);
 	peer_report_print(&report, &text);
 	assert_string_equal(text.data, line);
@@ -70,7 +70,7 @@ static void replaced(char text[600], const char *word, const char *by)
 static void test_detects_mariadb_or_mysql_from_reported_gtid(void **state)
 {
 	static const char uuid[] = "received=3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5";
-	AUTO_PEER_REPORT struct peer_report report = {.lag = 0};
+	AUTO_PEER_REPORT struct peer_report report = {.lag_s = 0};
 	char text[600];
 
 	replaced(text, "received=0-1-100,3-2-7", uuid);
@@ -113,7 +113,7 @@ static void test_rejects_invalid_peer_reports(void **state)
 	};
 
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
-		struct peer_report report = {.lag = 0};
+		struct peer_report report = {.lag_s = 0};
 		char text[600];
 
 		replaced(text, bad[i][0], bad[i][1]);
@@ -121,15 +121,16 @@ static void test_rejects_invalid_peer_reports(void **state)
 		assert_int_equal(peer_report_parse(&report, text, strlen(text)), -EINVAL);
 		assert_null(report.vote.received_gtids.ranges);
 	}
-	assert_int_equal(peer_report_parse(&(struct peer_report){.lag = 0}, "", 0), -EINVAL);
-	assert_int_equal(peer_report_parse(&(struct peer_report){.lag = 0}, REPORT, sizeof(REPORT)),
+	assert_int_equal(peer_report_parse(&(struct peer_report){.lag_s = 0}, "", 0), -EINVAL);
+	assert_int_equal(peer_report_parse(&(struct peer_report){.lag_s = 0}, REPORT,
+					   sizeof(REPORT)),
 			 -EINVAL); /* with the NUL */
 }
 
 /* Unread relay logs may hold more than the node reports. */
 static void test_node_with_unread_relay_logs_cannot_vote(void **state)
 {
-	AUTO_PEER_REPORT struct peer_report report = {.lag = 0};
+	AUTO_PEER_REPORT struct peer_report report = {.lag_s = 0};
 	char text[600];
 
 	replaced(text, "settled=1", "settled=0");
@@ -141,12 +142,12 @@ static void test_peer_query_round_trip(void **state)
 {
 	static const char text[] = "quorate-mysql 1 ask 2:77";
 	struct peer_query query = {.sender_id = 0};
-	AUTO_PEER_REPORT struct peer_report report = {.lag = 0};
+	AUTO_PEER_REPORT struct peer_report report = {.lag_s = 0};
 	AUTO_BUF struct buf again = BUF_INIT;
 
 	assert_int_equal(peer_query_parse(&query, text, strlen(text)), 0);
 	assert_int_equal(query.sender_id, 2);
-	assert_int_equal(query.sequence, 77);
+	assert_int_equal(query.query_id, 77);
 	peer_query_print(&query, &again);
 	assert_string_equal(again.data, text);
 	assert_int_equal(peer_query_parse(&query, REPORT, strlen(REPORT)), -EINVAL);
@@ -156,16 +157,16 @@ static void test_peer_query_round_trip(void **state)
 
 static void test_saves_and_loads_node_state_file(void **state)
 {
-	struct node_state kept = {.state = STATE_PRIMARY, .may_lack_commits = true}, read;
+	struct node_state kept = {.server_state = STATE_PRIMARY, .may_lack_commits = true}, read;
 	AUTO_CLOSE int dir = -1;
 	char damaged[] = "epoch=1 writer=a sync=a acks=a\nstate=writer partial=0";
 
-	assert_int_equal(owned_dir_open(((struct scratch *)*state)->directory, &dir), 0);
+	assert_int_equal(untrusted_dir_open(((struct scratch *)*state)->directory, &dir), 0);
 	assert_int_equal(node_state_load(&read, dir), -ENOENT);
 	assert_int_equal(repl_state_parse(&kept.repl, "epoch=3 writer=a sync=a acks=a,b"), 0);
 	assert_int_equal(node_state_save(&kept, dir), 0);
 	assert_int_equal(node_state_load(&read, dir), 0);
-	assert_int_equal(read.state, STATE_PRIMARY);
+	assert_int_equal(read.server_state, STATE_PRIMARY);
 	assert_true(read.may_lack_commits);
 	assert_int_equal(read.repl.epoch, 3);
 	assert_string_equal(read.repl.ack_nodes.names[1], "b");
@@ -176,7 +177,7 @@ static void test_saves_and_loads_node_state_file(void **state)
 /* The administrator may move the data while an action runs. */
 static void test_state_file_follows_renamed_data_directory(void **state)
 {
-	const struct node_state kept = {.state = STATE_PRIMARY};
+	const struct node_state kept = {.server_state = STATE_PRIMARY};
 	struct scratch *scratch = *state;
 	char moved[SCRATCH_PATH_MAX];
 	struct node_state read;
@@ -184,8 +185,8 @@ static void test_state_file_follows_renamed_data_directory(void **state)
 
 	assert_int_equal(mkdir(scratch_path(scratch, "data"), 0700), 0);
 	assert_int_equal(mkdir(scratch_path(scratch, "other"), 0700), 0);
-	assert_int_equal(owned_dir_open(scratch_path(scratch, "other"), &other), 0);
-	assert_int_equal(owned_dir_open(scratch_path(scratch, "data"), &dir), 0);
+	assert_int_equal(untrusted_dir_open(scratch_path(scratch, "other"), &other), 0);
+	assert_int_equal(untrusted_dir_open(scratch_path(scratch, "data"), &dir), 0);
 	(void)snprintf(moved, sizeof(moved), "%s", scratch_path(scratch, "moved"));
 	assert_int_equal(rename(scratch_path(scratch, "data"), moved), 0);
 	assert_int_equal(symlink("other", scratch_path(scratch, "data")), 0);

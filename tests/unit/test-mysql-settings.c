@@ -73,7 +73,7 @@ static void gtid_default_depends_on_version(void **state)
 	       "--gtid_mode=OFF --log_bin=ON --log_replica_updates=ON --server_id=2 "
 	       "--rpl_semi_sync_source_enabled=OFF --innodb_doublewrite=ON --sync_binlog=0",
 	       "gtid_mode is OFF|rpl_semi_sync_replica_enabled is missing|sync_binlog is 0");
-	later.required_only = true;
+	later.fatal_rules_only = true;
 	expect(&later,
 	       "--log_bin=ON --log_replica_updates=ON --server_id=2 --sync_binlog=0 "
 	       "--rpl_semi_sync_source_enabled=OFF --rpl_semi_sync_replica_enabled=OFF",
@@ -103,7 +103,7 @@ static void rejects_loopback_bind_address(void **state)
 	struct settings_check_scope remote = maria;
 
 	expect(&remote, GOOD "--bind-address=127.0.0.1", "");
-	remote.non_loopback = true;
+	remote.non_loopback_address = true;
 	expect(&remote, GOOD "--bind-address=127.0.0.1", "bind_address is 127.0.0.1");
 	expect(&remote, GOOD "--bind-address=0.0.0.0", "");
 }

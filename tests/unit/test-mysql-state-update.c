@@ -74,7 +74,7 @@ static int update(const char *quorum, const char *shown)
 	assert_int_equal(repl_state_parse(&own, OWN_STATE), 0);
 	assert_int_equal(repl_state_parse(&delivered, shown), 0);
 	delivered.revision = own.revision + 1;
-	r = store_read_members(&store, &preferred, &members);
+	r = store_read_partition_members(&store, &preferred, &members);
 	return r ? r : store_announce_repl_state(&store, &members, &own);
 }
 

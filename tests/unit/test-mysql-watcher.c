@@ -19,7 +19,7 @@
 static const struct write_fence_facts healthy = {
 	.writable = true,
 	.enabled = true,
-	.stopping_for_ms = -1,
+	.stopping_writes_for_ms = -1,
 	.kill_timeout_ms = 10000,
 };
 
@@ -33,7 +33,7 @@ static void test_write_fence_spares_healthy_or_read_only_server(void **state)
 	struct write_fence_facts v = healthy;
 
 	expect(&v, WRITE_FENCE_NO_ACTION);
-	v.quorum_lost = v.primary_replaced = v.quorum_expired = true;
+	v.quorum_lost = v.primary_replaced = v.quorum_grace_expired = true;
 	v.writable = false;
 	expect(&v, WRITE_FENCE_NO_ACTION);
 	v.writable = true;
@@ -51,7 +51,7 @@ static void test_write_fence_triggers_on_quorum_loss_or_new_primary(void **state
 	v.primary_replaced = true; /* also with quorum */
 	expect(&v, WRITE_FENCE_STOP_WRITES);
 	v = healthy;
-	v.quorum_expired = true;
+	v.quorum_grace_expired = true;
 	expect(&v, WRITE_FENCE_STOP_WRITES);
 }
 
@@ -61,18 +61,18 @@ static void test_write_fence_kills_server_after_timeout(void **state)
 	struct write_fence_facts v = healthy;
 
 	v.quorum_lost = true;
-	v.stopping_for_ms = 0;
+	v.stopping_writes_for_ms = 0;
 	expect(&v, WRITE_FENCE_NO_ACTION);
 	v.quorum_lost = false;
-	v.stopping_for_ms = 9999;
+	v.stopping_writes_for_ms = 9999;
 	expect(&v, WRITE_FENCE_NO_ACTION);
-	v.stopping_for_ms = 10000;
+	v.stopping_writes_for_ms = 10000;
 	expect(&v, WRITE_FENCE_KILL);
 }
 
 static void take(struct peer_reports *reports, uint32_t node, uint32_t pid, const char *text)
 {
-	struct peer_report report = {.lag = 0};
+	struct peer_report report = {.lag_s = 0};
 	char line[600];
 
 	(void)snprintf(line, sizeof(line), "quorate-mysql 1 %s", text);
@@ -131,7 +131,7 @@ static void test_later_peer_report_does_not_erase_answer_to_our_query(void **sta
 	take(&reports, 1, 11,
 	     "node=db1 state=writer epoch=7 partial=0 settled=1 ring=1:8 asked=3:9 "
 	     "lag=-1 semi=off waiting=0 sync= office=- received=");
-	assert_int_equal(reports.entries[0].last_answered_seq, 5);
+	assert_int_equal(reports.entries[0].last_answered_query_id, 5);
 	peer_reports_release(&reports);
 }
 
@@ -142,13 +142,13 @@ static void test_status_shows_node_awaiting_full_copy_as_detached(void **state)
 					      .self = "",
 					      .reports = &reports,
 					      .poll_error = "",
-					      .copy_progress = ""};
+					      .copy_progress_text = ""};
 
 	for (int copying = 0; copying <= 1; copying++) {
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		reports.entries[0].report = (struct peer_report){.state = STATE_RECEIVER_STOPPED,
-								 .awaits_copy = copying};
+								 .awaits_full_copy = copying};
 		cluster_status_print(&status, &text);
 		assert_non_null(strstr(text.data, copying ? " detached " : " frozen "));
 		cluster_status_print_json(&status, &text);
@@ -167,12 +167,12 @@ static void test_status_table_shows_primary_and_gtid_positions(void **state)
 					.clustered = true,
 					.quorate = true,
 					.poll_error = "",
-					.copy_progress = ""};
+					.copy_progress_text = ""};
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	fill(&reports);
 	for (uint32_t node = 1; node <= 3; node++)
-		reports.entries[node - 1].last_answered_seq = 60;
+		reports.entries[node - 1].last_answered_query_id = 60;
 	peer_reports_snapshot_gtids(&reports);
 	cluster_status_print(&status, &text);
 	print_message("%s", text.data);
@@ -220,24 +220,24 @@ static void test_status_shows_stale_peer_as_not_responding(void **state)
 					      .first_peer_query_id = 50,
 					      .last_peer_query_id = 60,
 					      .poll_error = "",
-					      .copy_progress = ""};
+					      .copy_progress_text = ""};
 
 	fill(&reports);
 	assert_int_equal(gtid_parse(&reports.entries[1].gtids_snapshot, "0-1-101"), 0);
-	reports.entries[0].last_answered_seq = 50;
-	reports.entries[1].last_answered_seq = 49;
-	reports.entries[2].last_answered_seq = 60;
+	reports.entries[0].last_answered_query_id = 50;
+	reports.entries[1].last_answered_query_id = 49;
+	reports.entries[2].last_answered_query_id = 60;
 	assert_true(shows(&status, "db2              unknown "));
 	assert_true(shows(&status, "0-1-99, not responding (last role: following)\n"));
 	assert_true(shows(&status, "\"transactions\":99,\"stale\":true"));
 	assert_false(shows(&status, "\"lag\":0,"));
 	/* The primary's position is older than the baseline. */
 	assert_false(shows(&status, "errant: "));
-	reports.entries[0].last_answered_seq = 60;
+	reports.entries[0].last_answered_query_id = 60;
 	assert_true(shows(&status, "errant: 0-1-101"));
 
 	/* An answer to another node's question does not hide the answer to ours. */
-	reports.entries[1].last_answered_seq = 60;
+	reports.entries[1].last_answered_query_id = 60;
 	take(&reports, 2, 22,
 	     "node=db2 state=following epoch=7 partial=0 settled=1 ring=1:8 asked=1:7 "
 	     "lag=-1 semi=replica waiting=0 sync=db2 office=- received=0-1-99");
@@ -254,7 +254,7 @@ static void test_server_status_round_trip(void **state)
 				       .waiting_commits = 3,
 				       .source_port = 3306,
 				       .source_host = "192.0.2.1",
-				       .error = "a \\ and\na line",
+				       .error_message = "a \\ and\na line",
 				       .executed = GTID_SET_INIT(GTID_MARIADB),
 				       .received = GTID_SET_INIT(GTID_MARIADB)};
 	CLEANUP(status_release) struct server_status read = {.lag = 0}, none = {.lag = 0};
@@ -266,10 +266,10 @@ static void test_server_status_round_trip(void **state)
 	assert_int_equal(status_print(&status, 4711, &text), 0);
 	assert_int_equal(status_parse(&read, text.data, &server), 0);
 	assert_int_equal(server, 4711);
-	assert_true(read.read_only && read.receiving && !read.applying && !read.gtid_conflict);
+	assert_true(read.read_only && read.receiving && !read.applying && !read.gtids_inconsistent);
 	assert_int_equal(read.waiting_commits, 3);
 	assert_int_equal(read.lag, STATUS_LAG_UNKNOWN);
-	assert_string_equal(read.error, status.error);
+	assert_string_equal(read.error_message, status.error_message);
 	assert_int_equal(status_print(&read, 4711, &queued), 0);
 	assert_string_equal(queued.data, text.data);
 	assert_int_equal(status_parse(&none, "server=1\nmysql=0\n", &server), -EINVAL);
@@ -284,7 +284,7 @@ static long long headroom_step(struct connection_headroom *headroom, long long l
 	const struct server_status status = {.max_connections = limit,
 					     .connections = connections,
 					     .connections_full = connections >= limit};
-	const long long next = adjust_max_connections(headroom, &status);
+	const long long next = plan_max_connections(headroom, &status);
 
 	return next ? next : limit;
 }

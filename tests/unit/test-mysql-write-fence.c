@@ -53,7 +53,7 @@ const struct quorum_status *quorum_status(const struct quorum *quorum)
 	return &quorum->status;
 }
 
-bool quorum_expired(const struct quorum *quorum)
+bool quorum_grace_is_expired(const struct quorum *quorum)
 {
 	return quorum->expired;
 }
@@ -152,7 +152,7 @@ static int setup(void **state)
 	log_init(&w->log, "test", NULL);
 	loop_timer_init(&w->defer_timer, NULL, ignore_deferred_tasks, NULL);
 	start_server();
-	write_fence_open(w);
+	write_fence_init(w);
 	write_fence_on_quorum_changed(w, QUORUM_CONFIRMED);
 	write_fence_on_poll_done(w);
 	assert_null(simulated_job());

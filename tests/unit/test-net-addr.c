@@ -55,29 +55,29 @@ static void test_parses_captured_address_dump(void **state)
 	const struct inet wanted = inet_of("192.0.2.1"), peered = inet_of("192.0.2.3"),
 			  six = inet_of("2001:db8::1"), absent = inet_of("192.0.2.99"),
 			  broadcast = inet_of("192.0.2.255"), peer = inet_of("192.0.2.4");
-	const struct addr *addr = addr_next_match(&list, &wanted, 0, NULL);
+	const struct addr *addr = addr_list_find_next(&list, &wanted, 0, NULL);
 
 	assert_non_null(addr);
 	assert_int_equal(addr->inet.prefix, 24);
 	assert_string_equal(addr->label, "eth0:web");
-	assert_true(inet_same(&addr->broadcast, &broadcast));
+	assert_true(inet_same_address(&addr->broadcast, &broadcast));
 	assert_int_equal(addr->peer.family, 0);
 	assert_int_equal(addr->preferred_lft, ADDR_FOREVER);
-	assert_null(addr_next_match(&list, &wanted, 0, addr));
-	assert_null(addr_next_match(&list, &wanted, addr->ifindex + 77, NULL));
-	assert_ptr_equal(addr_next_match(&list, &wanted, addr->ifindex, NULL), addr);
+	assert_null(addr_list_find_next(&list, &wanted, 0, addr));
+	assert_null(addr_list_find_next(&list, &wanted, addr->ifindex + 77, NULL));
+	assert_ptr_equal(addr_list_find_next(&list, &wanted, addr->ifindex, NULL), addr);
 
-	addr = addr_next_match(&list, &peered, 0, NULL);
+	addr = addr_list_find_next(&list, &peered, 0, NULL);
 	assert_non_null(addr);
-	assert_true(inet_same(&addr->peer, &peer));
+	assert_true(inet_same_address(&addr->peer, &peer));
 	assert_int_equal(addr->inet.prefix, 32);
 
-	addr = addr_next_match(&list, &six, 0, NULL);
+	addr = addr_list_find_next(&list, &six, 0, NULL);
 	assert_non_null(addr);
 	assert_int_equal(addr->inet.prefix, 64);
 	assert_true(addr->flags & IFA_F_NODAD);
 	assert_string_equal(addr->label, "");
-	assert_null(addr_next_match(&list, &absent, 0, NULL));
+	assert_null(addr_list_find_next(&list, &absent, 0, NULL));
 }
 
 static void test_finds_every_copy_of_an_address(void **state)
@@ -92,9 +92,9 @@ static void test_finds_every_copy_of_an_address(void **state)
 	const struct addr *addr = NULL;
 	int seen = 0, seen_on_2 = 0;
 
-	while ((addr = addr_next_match(&list, &wanted, 0, addr)))
+	while ((addr = addr_list_find_next(&list, &wanted, 0, addr)))
 		seen++;
-	while ((addr = addr_next_match(&list, &wanted, 2, addr)))
+	while ((addr = addr_list_find_next(&list, &wanted, 2, addr)))
 		seen_on_2++;
 	assert_int_equal(seen, 3);
 	assert_int_equal(seen_on_2, 2);

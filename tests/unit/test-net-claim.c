@@ -65,7 +65,7 @@ static void assert_claim(const struct link *link, const struct packet *packet, c
 	struct address_claim claim;
 
 	assert_int_equal(read_packet(link, packet, packet->length, &claim), 0);
-	assert_true(inet_same(&claim.claimed_ip, &wanted));
+	assert_true(inet_same_address(&claim.claimed_ip, &wanted));
 	assert_int_equal(claim.is_probe, is_probe);
 	assert_int_equal(claim.mac_length, link->mac_length);
 	assert_memory_equal(claim.mac, hardware, link->mac_length);

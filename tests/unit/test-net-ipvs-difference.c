@@ -31,7 +31,7 @@ static const char *changes_of(const char *have, const char *want, const char *ow
 	assert_int_equal(ipvs_table_parse(have, &from), 0);
 	assert_int_equal(ipvs_table_parse(want, &to), 0);
 	assert_int_equal(ipvs_table_parse(owned, &ours), 0);
-	assert_int_equal(ipvs_difference(&from, &to, &ours, &changes), 0);
+	assert_int_equal(ipvs_table_diff(&from, &to, &ours, &changes), 0);
 	buf_clear(text);
 	for (size_t i = 0; i < changes.count; i++)
 		buf_addf(text, "%s\n", ipvs_change_text(&changes.items[i], line));
@@ -123,7 +123,7 @@ static void test_computed_changes_produce_wanted_ipvs_table(void **state)
 							      &server);
 			*there = true;
 		}
-		assert_int_equal(ipvs_difference(&from, &to, NULL, &changes), 0);
+		assert_int_equal(ipvs_table_diff(&from, &to, NULL, &changes), 0);
 		for (size_t i = 0; i < changes.count; i++)
 			has[changes.items[i].server->port] = changes.items[i].command ==
 							     IPVS_CMD_NEW_DEST;

@@ -35,7 +35,7 @@ static int read_server(const struct nlmsghdr *message)
 
 static int read_sync(const struct nlmsghdr *message)
 {
-	struct ipvs_sync sync;
+	struct ipvs_sync_daemon sync;
 
 	return ipvs_read_sync(message, &sync);
 }
@@ -98,7 +98,7 @@ static void test_parses_captured_ipvs_table(void **state)
 
 static int take_sync(const struct nlmsghdr *message, void *data)
 {
-	struct ipvs_sync *syncs = data;
+	struct ipvs_sync_daemon *syncs = data;
 
 	assert_int_equal(ipvs_read_sync(message, &syncs[syncs[0].role ? 1 : 0]), 0);
 	return 0;
@@ -106,7 +106,7 @@ static int take_sync(const struct nlmsghdr *message, void *data)
 
 static void test_parses_captured_sync_daemon_list(void **state)
 {
-	struct ipvs_sync syncs[2] = {{.id = 0}};
+	struct ipvs_sync_daemon syncs[2] = {{.id = 0}};
 
 	assert_int_equal(recorded("ipvs-syncs", read_sync, take_sync, syncs), 2);
 	assert_int_equal(syncs[0].role, IPVS_SYNC_MASTER);
@@ -118,19 +118,20 @@ static void test_parses_captured_sync_daemon_list(void **state)
 
 static void test_compares_sync_daemon_settings(void **state)
 {
-	const struct ipvs_sync wanted = {.role = IPVS_SYNC_MASTER, .interface = "d0", .id = 7};
-	struct ipvs_sync runs = wanted;
+	const struct ipvs_sync_daemon wanted = {
+		.role = IPVS_SYNC_MASTER, .interface = "d0", .id = 7};
+	struct ipvs_sync_daemon runs = wanted;
 
 	runs.max_packet_size = 1472;
 	runs.port = 8848;
 	runs.ttl = 1;
 	assert_int_equal(inet_parse("224.0.0.81", &runs.mcast_group), 0);
-	assert_true(ipvs_sync_matches(&runs, &wanted));
+	assert_true(ipvs_sync_runs_as_wanted(&runs, &wanted));
 	runs.id = 8;
-	assert_false(ipvs_sync_matches(&runs, &wanted));
+	assert_false(ipvs_sync_runs_as_wanted(&runs, &wanted));
 	runs.id = 7;
 	runs.ttl = 2;
-	assert_false(ipvs_sync_matches(&runs, &wanted));
+	assert_false(ipvs_sync_runs_as_wanted(&runs, &wanted));
 }
 
 static int take_family(const struct nlmsghdr *message, void *data)

@@ -48,7 +48,7 @@ static void test_parses_captured_link_message(void **state)
 	/* Its peer, in the same namespace. */
 	assert_true(link.parent_index > 0);
 	assert_false(link.parent_in_other_netns);
-	assert_int_equal(link.master, 0);
+	assert_int_equal(link.master_index, 0);
 	bytes_shorten(&bytes.message, read_link);
 }
 

@@ -44,7 +44,7 @@ static void test_parses_nexthop_gateway(void **state)
 	assert_int_equal(hop.id, 7);
 	assert_int_equal(hop.ifindex, 2);
 	assert_int_equal(hop.first_member_id, 0);
-	assert_true(inet_same(&hop.gateway, &wanted));
+	assert_true(inet_same_address(&hop.gateway, &wanted));
 	bytes_shorten(message, read_nexthop);
 	message = begin(&bytes, AF_INET6, 7);
 	mnl_attr_put(message, NHA_GATEWAY, 4, wanted.bytes);

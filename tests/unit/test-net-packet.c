@@ -227,14 +227,14 @@ static void test_detects_links_that_use_arp(void **state)
 {
 	struct link link = ethernet;
 
-	assert_true(packet_link_uses_arp(&link));
+	assert_true(link_uses_arp_or_ndp(&link));
 	link.flags = IFF_LOOPBACK;
-	assert_false(packet_link_uses_arp(&link));
+	assert_false(link_uses_arp_or_ndp(&link));
 	link.flags = IFF_UP | IFF_NOARP;
-	assert_false(packet_link_uses_arp(&link));
+	assert_false(link_uses_arp_or_ndp(&link));
 	link = ethernet;
 	link.mac_length = 0;
-	assert_false(packet_link_uses_arp(&link));
+	assert_false(link_uses_arp_or_ndp(&link));
 }
 
 /* On an unknown link type, multicast falls back to the broadcast address. */

@@ -199,7 +199,7 @@ static void check_case(const struct choice_case *wanted)
 {
 	struct route items[ARRAY_SIZE(wanted->rows)];
 	struct route_list list = {.items = items};
-	struct route_choice choice = {.ifindex = 0};
+	struct route_link_choice choice = {.ifindex = 0};
 	const struct inet address = inet_of(wanted->address);
 	int r;
 
@@ -251,7 +251,7 @@ static const struct route *find(const struct route *routes, size_t count, const 
 	const struct inet inet = inet_of(to);
 
 	for (size_t i = 0; i < count; i++)
-		if (inet_same(&routes[i].to, &inet) && routes[i].to.prefix == inet.prefix &&
+		if (inet_same_address(&routes[i].to, &inet) && routes[i].to.prefix == inet.prefix &&
 		    routes[i].type != RTN_LOCAL && routes[i].type != RTN_BROADCAST)
 			return &routes[i];
 	fail_msg("no route to %s", to);
@@ -273,7 +273,7 @@ static void test_parses_captured_ipv4_routes(void **state)
 	assert_int_equal(route->table, RT_TABLE_MAIN);
 	assert_int_equal(route->source.family, AF_INET);
 	route = find(routes, count, "0.0.0.0/0");
-	assert_true(inet_same(&route->gateway, &gateway));
+	assert_true(inet_same_address(&route->gateway, &gateway));
 	route = find(routes, count, "203.0.113.0/24");
 	assert_int_equal(route->type, RTN_BLACKHOLE);
 	route = find(routes, count, "10.0.0.0/8");
@@ -282,10 +282,10 @@ static void test_parses_captured_ipv4_routes(void **state)
 	/* The first of two next hops. */
 	route = find(routes, count, "198.51.101.0/24");
 	assert_int_equal(route->ifindex, eth0);
-	assert_true(inet_same(&route->gateway, &gateway));
+	assert_true(inet_same_address(&route->gateway, &gateway));
 	/* A gateway of the other family, in a table whose ID is passed as an attribute. */
 	route = find(routes, count, "198.51.102.0/24");
-	assert_true(inet_same(&route->gateway, &six));
+	assert_true(inet_same_address(&route->gateway, &six));
 	assert_int_equal(route->table, 77);
 }
 
@@ -300,7 +300,7 @@ static void test_parses_captured_ipv6_routes(void **state)
 	assert_int_equal(route->gateway.family, 0);
 	route = find(routes, count, "2001:db8:1::/64");
 	assert_int_equal(route->metric, 1024);
-	assert_true(inet_same(&route->gateway, &gateway));
+	assert_true(inet_same_address(&route->gateway, &gateway));
 }
 
 static const struct rtmsg header = {

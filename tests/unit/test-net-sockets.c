@@ -38,7 +38,7 @@ static void test_parses_captured_socket_dump(void **state)
 			continue;
 		assert_int_equal(socket_info_decode(message, &found), 0);
 		assert_int_equal(found.family, AF_INET);
-		assert_true(inet_same(&found.local, &local));
+		assert_true(inet_same_address(&found.local, &local));
 		connected += found.state == TCP_ESTABLISHED;
 	}
 	assert_true(connected > 0);

@@ -23,7 +23,7 @@ static void expect(const char *entry, bool passing, bool fault, int priority)
 	assert_int_equal(notify_next_track_entry(&entry, &tracker), 1);
 	notify_health_add_result(&health, &tracker, passing);
 	assert_int_equal(health.in_fault_state, fault);
-	assert_int_equal(notify_health_priority(&health), priority);
+	assert_int_equal(notify_clamped_priority(&health), priority);
 }
 
 static void test_track_weights_adjust_priority(void **state)

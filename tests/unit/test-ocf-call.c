@@ -119,7 +119,7 @@ static int allowed(struct fake *fake, const char *action, const char *timeout)
 
 	fake_let("CRM_meta_timeout", timeout);
 	call = begin(fake, action);
-	return deadline_left(&call.deadline);
+	return deadline_left_ms(&call.deadline);
 }
 
 static void test_deadline_precedes_operation_timeout(void **state)

@@ -26,10 +26,10 @@ static int end_of(struct call *call, const char *action, enum fault_kind kind)
 {
 	call->action = action;
 	call->fault.kind = kind;
-	assert_int_equal(exit_code(call, OCF_SUCCESS), OCF_SUCCESS);
-	assert_int_equal(exit_code(call, OCF_DEGRADED), OCF_DEGRADED);
-	assert_int_equal(exit_code(call, OCF_FAILED_PROMOTED), OCF_FAILED_PROMOTED);
-	return exit_code(call, -EIO);
+	assert_int_equal(exit_code_for_result(call, OCF_SUCCESS), OCF_SUCCESS);
+	assert_int_equal(exit_code_for_result(call, OCF_DEGRADED), OCF_DEGRADED);
+	assert_int_equal(exit_code_for_result(call, OCF_FAILED_PROMOTED), OCF_FAILED_PROMOTED);
+	return exit_code_for_result(call, -EIO);
 }
 
 /* Actions that validate the configuration may ban a node, or stop the resource everywhere. */
@@ -57,7 +57,7 @@ static void test_only_start_promote_and_validate_return_hard_errors(void **state
 		for (size_t k = 0; k < ARRAY_SIZE(actions); k++)
 			assert_int_equal(end_of(&call, actions[k], kinds[i]), OCF_ERR_GENERIC);
 	for (int code = OCF_ERR_ARGS; code <= OCF_ERR_CONFIGURED; code++)
-		assert_int_equal(exit_code(&call, code), OCF_ERR_GENERIC);
+		assert_int_equal(exit_code_for_result(&call, code), OCF_ERR_GENERIC);
 }
 
 /*
@@ -73,7 +73,7 @@ static void test_probe_maps_setup_errors_to_not_running(void **state)
 	assert_int_equal(end_of(&call, "monitor", FAULT_TIMEOUT), OCF_ERR_GENERIC);
 	for (int kind = FAULT_ARGS; kind <= FAULT_INSTALLED; kind++)
 		assert_int_equal(end_of(&call, "monitor", (enum fault_kind)kind), OCF_NOT_RUNNING);
-	assert_int_equal(exit_code(&call, OCF_ERR_GENERIC), OCF_ERR_GENERIC);
+	assert_int_equal(exit_code_for_result(&call, OCF_ERR_GENERIC), OCF_ERR_GENERIC);
 	assert_int_equal(record_set(&call.run_record, "role", "active"), 0);
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
 		assert_int_equal(end_of(&call, "monitor", kinds[i]), OCF_ERR_GENERIC);

@@ -31,7 +31,7 @@ static struct {
 
 SIMULATED_CLOCK
 
-cs_error_t cmap_session(cs_error_t (*read)(cmap_handle_t, void *), void *data)
+cs_error_t cmap_run_in_session(cs_error_t (*read)(cmap_handle_t, void *), void *data)
 {
 	if (world.corosync == COROSYNC_REFUSES)
 		return CS_ERR_LIBRARY;

@@ -122,8 +122,8 @@ static int setup(void **state)
 {
 	static const struct cluster_ops ops = {.on_node_state = on_state,
 					       .on_membership = on_members,
-					       .on_connection = on_connection,
-					       .all_states_received = on_introduced};
+					       .on_corosync_connection = on_connection,
+					       .on_all_states_received = on_introduced};
 	struct world *w = calloc(1, sizeof(*w));
 
 	assert_non_null(w);
@@ -157,8 +157,8 @@ static void sends_state(struct world *w, uint32_t node, uint32_t pid)
 	AUTO_BUF struct buf bytes = BUF_INIT;
 	struct message message;
 
-	assert_int_equal(message_print_state(0, 0, &state, &bytes), 0);
-	assert_int_equal(message_read(bytes.data, bytes.length, &message), 0);
+	assert_int_equal(message_encode_state(0, 0, &state, &bytes), 0);
+	assert_int_equal(message_decode(bytes.data, bytes.length, &message), 0);
 	if (node == OWN)
 		assert_int_equal(cluster_send_state(&w->cluster, &message.lineage, &state), 0);
 	w->ops->on_message((struct peer){node, pid}, bytes.data, bytes.length, &w->cluster);
@@ -174,7 +174,7 @@ static void test_node_table_is_complete_once_every_member_has_reported(void **st
 {
 	struct world *w = *state;
 
-	cluster_check_states_received(&w->cluster);
+	cluster_update_states_received(&w->cluster);
 	assert_false(w->cluster.all_states_received);
 	joins(w, OWN);
 	joins(w, 2);
@@ -205,7 +205,7 @@ static void test_lost_corosync_connection_clears_member_list(void **state)
 	assert_false(w->cluster.all_states_received);
 	assert_int_equal(w->cluster.node_table.count, 0);
 	w->now += 60;
-	cluster_check_states_received(&w->cluster);
+	cluster_update_states_received(&w->cluster);
 	assert_false(w->cluster.all_states_received);
 }
 
@@ -219,10 +219,10 @@ static void test_silent_member_delays_member_list_only_temporarily(void **state)
 	connection(w, PEERS_JOINED);
 	sends_state(w, OWN, OWN * 100);
 	w->now += 4;
-	cluster_check_states_received(&w->cluster);
+	cluster_update_states_received(&w->cluster);
 	assert_false(w->cluster.all_states_received);
 	w->now++;
-	cluster_check_states_received(&w->cluster);
+	cluster_update_states_received(&w->cluster);
 	assert_true(w->cluster.all_states_received);
 }
 

@@ -74,7 +74,7 @@ static void watch_open(struct watch *w, const char *exclude)
 	struct dir_watcher_status facts;
 	int r;
 
-	assert_int_equal(filter_read(&config, &w->filter, &fault), 0);
+	assert_int_equal(filter_load_from_config(&config, &w->filter, &fault), 0);
 	r = dir_watcher_open(w->scratch->directory, &w->filter, w->fanotify, &w->tree, &fault);
 	if (r == -EPERM && w->fanotify)
 		skip(); /* needs CAP_SYS_ADMIN */

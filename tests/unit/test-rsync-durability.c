@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "rsync/config.h"
 #include "rsync/daemon/instance.h"
 #include "rsync/daemon/local_copy.h"
@@ -59,7 +59,7 @@ static void test_generation_token_is_flushed_to_disk(void **state)
 
 	assert_int_equal(guard_create_private_dirs(scratch->directory, NULL), 0);
 	sync_log_begin(scratch->directory, ".quorate/generation");
-	assert_int_equal(guard_write_token(scratch->directory, 3, NULL), 0);
+	assert_int_equal(guard_write_generation_token(scratch->directory, 3, NULL), 0);
 	assert_string_equal(sync_log(), "fsync(.quorate/generation.new) fsync(.quorate)+");
 }
 
@@ -71,7 +71,7 @@ static void test_conflict_copy_is_flushed_to_disk(void **state)
 	AUTO_CLOSE int top = -1;
 
 	scratch_write(scratch, "original", "the only copy");
-	assert_int_equal(owned_dir_open(scratch->directory, &top), 0);
+	assert_int_equal(untrusted_dir_open(scratch->directory, &top), 0);
 	assert_int_equal(entry_open(top, "original", &original), 0);
 	assert_int_equal(entry_open(top, "saved", &saved), -ENOENT);
 	sync_log_begin(scratch->directory, NULL);

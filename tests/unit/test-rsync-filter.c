@@ -59,8 +59,8 @@ static void test_matches_paths_against_exclude_patterns(void **state)
 		const struct rsync_config config = {.exclude = rows[i].pattern};
 		struct fault fault = FAULT_INIT;
 
-		assert_int_equal(filter_read(&config, &filter, &fault), 0);
-		if (filter_excludes_entry(&filter, rows[i].path, rows[i].directory) !=
+		assert_int_equal(filter_load_from_config(&config, &filter, &fault), 0);
+		if (filter_excludes_leaf(&filter, rows[i].path, rows[i].directory) !=
 		    rows[i].excluded)
 			fail_msg("%s against %s", rows[i].pattern, rows[i].path);
 	}
@@ -72,7 +72,7 @@ static void test_excludes_contents_of_excluded_and_private_directories(void **st
 	const struct rsync_config config = {.exclude = " cache/  *.o\n"};
 	struct fault fault = FAULT_INIT;
 
-	assert_int_equal(filter_read(&config, &filter, &fault), 0);
+	assert_int_equal(filter_load_from_config(&config, &filter, &fault), 0);
 	assert_int_equal(filter.count, 3);
 	assert_true(filter_excludes_path(&filter, "a/cache/b/c", false));
 	assert_false(filter_excludes_path(&filter, "a/cache", false));
@@ -91,7 +91,7 @@ static void test_applies_rules_from_filter_file(void **state)
 
 	scratch_write(scratch, "rules", "# keep these\n+ keep.log\n\n- /tmp/\n");
 	config.filter_file = scratch_path(scratch, "rules");
-	assert_int_equal(filter_read(&config, &filter, &fault), 0);
+	assert_int_equal(filter_load_from_config(&config, &filter, &fault), 0);
 	assert_false(filter_excludes_path(&filter, "a/keep.log", false));
 	assert_true(filter_excludes_path(&filter, "a/other.log", false));
 	assert_true(filter_excludes_path(&filter, "tmp/x", false));
@@ -106,20 +106,20 @@ static void test_applies_rules_from_filter_file(void **state)
 	}
 	scratch_write(scratch, "rules", "keep.log\n");
 	filter_release(&filter);
-	assert_int_equal(filter_read(&config, &filter, &fault), -EINVAL);
+	assert_int_equal(filter_load_from_config(&config, &filter, &fault), -EINVAL);
 	assert_non_null(strstr(fault.reason, "line 1"));
 	config.filter_file = scratch_path(scratch, "nosuch");
-	assert_int_equal(filter_read(&config, &filter, &fault), -ENOENT);
+	assert_int_equal(filter_load_from_config(&config, &filter, &fault), -ENOENT);
 	assert_int_equal(fault.kind, FAULT_ARGS);
 }
 
 static void test_matches_paths_against_hook_patterns(void **state)
 {
-	assert_true(filter_matches("*.conf", "etc/a.conf"));
-	assert_true(filter_matches("conf.d/", "etc/conf.d/x/y"));
-	assert_false(filter_matches("conf.d/", "etc/conf.d"));
-	assert_false(filter_matches("/conf.d/", "etc/conf.d/x"));
-	assert_false(filter_matches("*.conf", "a.config"));
+	assert_true(filter_pattern_covers_path("*.conf", "etc/a.conf"));
+	assert_true(filter_pattern_covers_path("conf.d/", "etc/conf.d/x/y"));
+	assert_false(filter_pattern_covers_path("conf.d/", "etc/conf.d"));
+	assert_false(filter_pattern_covers_path("/conf.d/", "etc/conf.d/x"));
+	assert_false(filter_pattern_covers_path("*.conf", "a.config"));
 }
 
 /* Patterns with many stars take no exponential time. */
@@ -131,8 +131,8 @@ static void test_pattern_with_many_wildcards_matches_in_bounded_time(void **stat
 	for (int i = 100; i < 4000; i += 100)
 		path[i] = '/';
 	path[4000] = '\0';
-	assert_false(filter_matches("/**a**a**a**a**a**a**a**a**b", path));
-	assert_false(filter_matches("*a*a*a*a*a*a*a*a*a*a*a*a*a*b", path));
+	assert_false(filter_pattern_covers_path("/**a**a**a**a**a**a**a**a**b", path));
+	assert_false(filter_pattern_covers_path("*a*a*a*a*a*a*a*a*a*a*a*a*a*b", path));
 }
 
 int main(void)

@@ -37,7 +37,8 @@ static void test_deletions_above_limit_need_approval(void **state)
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		struct fault fault = FAULT_INIT;
-		int r = guard_check_deletions(&limits, rows[i].deletions, rows[i].paths, &fault);
+		int r = guard_check_deletion_limits(&limits, rows[i].deletions, rows[i].paths,
+						    &fault);
 
 		if (r != (rows[i].deletions_held ? -EDQUOT : 0))
 			fail_msg("%zu of %zu: %d", rows[i].deletions, rows[i].paths, r);
@@ -56,28 +57,46 @@ static void test_refuses_unsafe_source_directory(void **state)
 	} rows[] = {
 		{{.exists = true}, 0, false, false, ""},
 		{{.exists = true, .empty = true}, 0, false, false, ""},
-		{{.exists = true, .has_token = true, .generation = 5}, 5, false, false, ""},
-		{{.exists = true, .has_token = true, .generation = 6}, 5, false, false, ""},
+		{{.exists = true, .has_generation_token = true, .generation = 5},
+		 5,
+		 false,
+		 false,
+		 ""},
+		{{.exists = true, .has_generation_token = true, .generation = 6},
+		 5,
+		 false,
+		 false,
+		 ""},
 		{{.exists = false}, 0, false, true, "does not exist"},
-		{{.exists = true, .was_replaced = true, .has_token = true, .generation = 5},
+		{{.exists = true,
+		  .was_replaced = true,
+		  .has_generation_token = true,
+		  .generation = 5},
 		 5,
 		 false,
 		 true,
 		 "unmounted or replaced"},
 		{{.exists = true}, 5, false, true, "token"},
 		{{.exists = true, .empty = true}, 5, false, true, "token"},
-		{{.exists = true, .empty = true, .has_token = true, .generation = 5},
+		{{.exists = true, .empty = true, .has_generation_token = true, .generation = 5},
 		 5,
 		 false,
 		 true,
 		 "empty"},
-		{{.exists = true, .has_token = true, .generation = 4},
+		{{.exists = true, .has_generation_token = true, .generation = 4},
 		 5,
 		 false,
 		 true,
 		 "older copy"},
-		{{.exists = true, .has_token = true, .generation = 5}, 5, true, true, "mounted"},
-		{{.exists = true, .is_mountpoint = true, .has_token = true, .generation = 5},
+		{{.exists = true, .has_generation_token = true, .generation = 5},
+		 5,
+		 true,
+		 true,
+		 "mounted"},
+		{{.exists = true,
+		  .is_mountpoint = true,
+		  .has_generation_token = true,
+		  .generation = 5},
 		 5,
 		 true,
 		 false,
@@ -89,8 +108,8 @@ static void test_refuses_unsafe_source_directory(void **state)
 		struct fault fault = FAULT_INIT;
 
 		config.require_mountpoint = rows[i].mountpoint;
-		assert_int_equal(guard_check_source(&config, &rows[i].view, rows[i].generation,
-						    &fault) != 0,
+		assert_int_equal(guard_check_source_dir(&config, &rows[i].view, rows[i].generation,
+							&fault) != 0,
 				 rows[i].refused);
 		assert_non_null(strstr(fault.reason, rows[i].word));
 	}
@@ -103,19 +122,26 @@ static void test_source_may_be_emptied_but_not_unmounted(void **state)
 		struct directory_state view;
 		int result;
 	} rows[] = {
-		{{.exists = true, .has_token = true, .generation = 5}, GUARD_DIR_UNCHANGED},
-		{{.exists = true, .has_token = true, .generation = 5, .empty = true},
+		{{.exists = true, .has_generation_token = true, .generation = 5},
+		 GUARD_DIR_UNCHANGED},
+		{{.exists = true, .has_generation_token = true, .generation = 5, .empty = true},
 		 GUARD_DIR_EMPTIED},
-		{{.exists = true, .has_token = true, .generation = 4}, -ESTALE},
-		{{.exists = true}, GUARD_TOKEN_MISSING},
+		{{.exists = true, .has_generation_token = true, .generation = 4}, -ESTALE},
+		{{.exists = true}, GUARD_GENERATION_TOKEN_MISSING},
 		{{.exists = true, .empty = true}, GUARD_DIR_EMPTIED},
 		{{.was_replaced = true}, GUARD_DIR_EMPTIED},
 		{{.was_replaced = true, .remounted = true}, -ENOENT},
 		{{.exists = true, .was_replaced = true}, GUARD_DIR_REPLACED},
 		{{.exists = true, .was_replaced = true, .empty = true}, GUARD_DIR_EMPTIED},
-		{{.exists = true, .was_replaced = true, .has_token = true, .generation = 5},
+		{{.exists = true,
+		  .was_replaced = true,
+		  .has_generation_token = true,
+		  .generation = 5},
 		 GUARD_DIR_REPLACED},
-		{{.exists = true, .was_replaced = true, .has_token = true, .generation = 4},
+		{{.exists = true,
+		  .was_replaced = true,
+		  .has_generation_token = true,
+		  .generation = 4},
 		 -ESTALE},
 		{{.exists = true, .was_replaced = true, .remounted = true}, -ESTALE},
 		{{.exists = true, .was_replaced = true, .remounted = true, .empty = true}, -ESTALE},
@@ -133,14 +159,14 @@ static void test_source_may_be_emptied_but_not_unmounted(void **state)
 static void test_refuses_target_that_lost_its_generation_token(void **state)
 {
 	struct directory_state view = {
-		.exists = true, .empty = true, .has_token = true, .generation = 4};
+		.exists = true, .empty = true, .has_generation_token = true, .generation = 4};
 	struct fault fault = FAULT_INIT;
 
 	/* A pass repairs an older or empty copy. A directory without its token is not that copy. */
-	assert_int_equal(guard_check_target(&limits, &view, 5, &fault), 0);
-	view.has_token = false;
-	assert_int_equal(guard_check_target(&limits, &view, 5, &fault), -ESTALE);
-	assert_int_equal(guard_check_target(&limits, &view, 0, &fault), 0);
+	assert_int_equal(guard_check_target_dir(&limits, &view, 5, &fault), 0);
+	view.has_generation_token = false;
+	assert_int_equal(guard_check_target_dir(&limits, &view, 5, &fault), -ESTALE);
+	assert_int_equal(guard_check_target_dir(&limits, &view, 0, &fault), 0);
 }
 
 static void test_directory_inspection_reports_generation_and_mount_state(void **state)
@@ -162,13 +188,14 @@ static void test_directory_inspection_reports_generation_and_mount_state(void **
 	assert_int_equal(guard_create_private_dirs(scratch->directory, &fault), 0);
 	assert_int_equal(guard_create_private_dirs(scratch->directory, &fault), 0);
 	assert_int_equal(guard_inspect_directory(&config, NULL, &view, &fault), 0);
-	assert_true(view.exists && !view.has_token && !view.was_replaced && !view.is_mountpoint);
+	assert_true(view.exists && !view.has_generation_token && !view.was_replaced &&
+		    !view.is_mountpoint);
 	assert_true(guard_dir_is_empty(scratch->directory, &nothing));
-	assert_int_equal(guard_write_token(scratch->directory, 12, &fault), 0);
+	assert_int_equal(guard_write_generation_token(scratch->directory, 12, &fault), 0);
 	scratch_write(scratch, "a", "");
 	assert_int_equal(guard_inspect_directory(&config, NULL, &anchor, &fault), 0);
 	assert_int_equal(guard_inspect_directory(&config, &anchor, &view, &fault), 0);
-	assert_true(view.has_token && view.generation == 12 && !view.was_replaced);
+	assert_true(view.has_generation_token && view.generation == 12 && !view.was_replaced);
 	assert_false(guard_dir_is_empty(scratch->directory, &nothing));
 	anchor.inode++;
 	assert_int_equal(guard_inspect_directory(&config, &anchor, &view, &fault), 0);
@@ -177,12 +204,12 @@ static void test_directory_inspection_reports_generation_and_mount_state(void **
 	for (size_t i = 0; i < ARRAY_SIZE(damaged); i++) {
 		scratch_write(scratch, ".quorate/generation", damaged[i]);
 		assert_int_equal(guard_inspect_directory(&config, &anchor, &view, &fault), 0);
-		assert_false(view.has_token);
+		assert_false(view.has_generation_token);
 	}
 	/* A later release may add fields. */
 	scratch_write(scratch, ".quorate/generation", "generation=12 tree=3f-1\n");
 	assert_int_equal(guard_inspect_directory(&config, &anchor, &view, &fault), 0);
-	assert_true(view.has_token && view.generation == 12);
+	assert_true(view.has_generation_token && view.generation == 12);
 	config.directory = scratch_path(scratch, "nosuch");
 	assert_int_equal(guard_inspect_directory(&config, &anchor, &view, &fault), 0);
 	assert_false(view.exists);
@@ -202,7 +229,7 @@ static void test_refuses_symlink_in_place_of_private_directory(void **state)
 	assert_int_equal(symlink("..", scratch_path(scratch, "tree/.quorate")), 0);
 	assert_int_equal(guard_create_private_dirs(tree, &fault), -ELOOP);
 	assert_non_null(strstr(fault.reason, "tree/.quorate is a symbolic link"));
-	assert_int_equal(guard_write_token(tree, 12, &fault), -ELOOP);
+	assert_int_equal(guard_write_generation_token(tree, 12, &fault), -ELOOP);
 	assert_int_equal(guard_inspect_directory(&config, NULL, &view, &fault), -ELOOP);
 	assert_int_equal(scratch_count(scratch, ""), 1);
 }
@@ -216,41 +243,41 @@ static void test_directory_ranking_ignores_excluded_files(void **state)
 	struct fault fault = FAULT_INIT;
 	uint64_t stock;
 
-	assert_int_equal(filter_read(&config, &filter, &fault), 0);
+	assert_int_equal(filter_load_from_config(&config, &filter, &fault), 0);
 	assert_int_equal(mkdir(scratch_path(scratch, "cache"), 0755), 0);
 	assert_int_equal(mkdir(scratch_path(scratch, ".quorate"), 0755), 0);
 	scratch_write(scratch, "cache/a", "12345");
 	scratch_write(scratch, ".quorate/generation", "1");
 	scratch_write(scratch, "a.local", "12345");
 	assert_true(guard_dir_is_empty(scratch->directory, &filter));
-	assert_int_equal(guard_measure_content(scratch->directory, &filter), 0);
+	assert_int_equal(guard_measure_content_size(scratch->directory, &filter), 0);
 	scratch_write(scratch, "index.html", "stock");
 	assert_false(guard_dir_is_empty(scratch->directory, &filter));
-	stock = guard_measure_content(scratch->directory, &filter);
+	stock = guard_measure_content_size(scratch->directory, &filter);
 	assert_int_equal(CONTENT_SIZE_FILE_COUNT(stock), 1);
 	scratch_write(scratch, "index.html", "edited");
-	assert_true(guard_measure_content(scratch->directory, &filter) > stock);
+	assert_true(guard_measure_content_size(scratch->directory, &filter) > stock);
 	scratch_write(scratch, "index.html", "");
 	scratch_write(scratch, "page", "");
-	assert_true(guard_measure_content(scratch->directory, &filter) > stock);
+	assert_true(guard_measure_content_size(scratch->directory, &filter) > stock);
 }
 
 static void test_saves_and_loads_rsync_state_file(void **state)
 {
 	struct scratch *scratch = *state;
 	const struct state_file told = {.lineage = {.position = {7, 77, 8},
-						    .last_change = {6, 66, 3},
+						    .last_file_change = {6, 66, 3},
 						    .parents = {{6, 66, 4}},
 						    .parent_count = 1},
 					.last_confirmed_position = {7, 77, 5},
 					.unclean_shutdown = true,
 					.missed_change = {9, 99, 1},
-					.missed_change_node = 3,
+					.node_with_missed_change = 3,
 					.highest_generation = 9,
 					.was_source = true,
 					.may_have_conflicts = true,
-					.last_in_sync = 1700000000,
-					.was_source_until = 1700000001};
+					.last_in_sync_at = 1700000000,
+					.legacy_source_until_ns = 1700000001};
 	struct state_file read = {.lineage.position.generation = 1};
 	struct fault fault = FAULT_INIT;
 	const char *path = scratch_path(scratch, "ledger");
@@ -263,20 +290,20 @@ static void test_saves_and_loads_rsync_state_file(void **state)
 	assert_int_equal(read.lineage.position.sequence, 8);
 	assert_int_equal(read.highest_generation, 9);
 	assert_true(read.was_source && read.may_have_conflicts);
-	assert_int_equal(read.last_in_sync, 1700000000);
-	assert_int_equal(read.was_source_until, 1700000001);
+	assert_int_equal(read.last_in_sync_at, 1700000000);
+	assert_int_equal(read.legacy_source_until_ns, 1700000001);
 	assert_true(read.lineage.position.generation_id == 77 && read.lineage.parent_count == 1 &&
 		    !read.lineage.ancestry_assumed);
-	assert_true(read.lineage.last_change.sequence == 3 &&
+	assert_true(read.lineage.last_file_change.sequence == 3 &&
 		    read.lineage.parents[0].sequence == 4);
 	assert_true(read.last_confirmed_position.sequence == 5 && read.unclean_shutdown);
-	assert_true(read.missed_change.generation_id == 99 && read.missed_change_node == 3);
+	assert_true(read.missed_change.generation_id == 99 && read.node_with_missed_change == 3);
 	/* The original format. */
 	scratch_write(scratch, "ledger",
 		      "generation=7\nsequence=8\nhighest=9\nsource=0\nwhole=1\nconflicts=0\n"
 		      "in_step=1700000000\nend=1\n");
 	assert_int_equal(state_file_load(scratch_path(scratch, "ledger"), &read, &fault), 0);
-	assert_true(read.lineage.position.generation == 7 && !read.was_source_until);
+	assert_true(read.lineage.position.generation == 7 && !read.legacy_source_until_ns);
 	assert_true(read.lineage.position.sequence == 8 && read.lineage.ancestry_assumed &&
 		    !read.unclean_shutdown);
 	scratch_write(scratch, "ledger",

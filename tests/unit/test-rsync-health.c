@@ -16,36 +16,36 @@
 
 static void test_rsync_daemon_status_round_trip(void **state)
 {
-	const struct status printed = {.is_source = true,
-				       .quorate = true,
-				       .generation = 1ULL << 40,
-				       .sequence = 2,
-				       .lag = 3,
-				       .pending_paths = 4,
-				       .score = -5,
-				       .deletions_held = true,
-				       .has_conflicts = true,
-				       .message = "a sentence"};
+	const struct rsync_status printed = {.is_source = true,
+					     .quorate = true,
+					     .generation = 1ULL << 40,
+					     .sequence = 2,
+					     .lag_s = 3,
+					     .pending_paths = 4,
+					     .score = -5,
+					     .deletions_held = true,
+					     .has_conflicts = true,
+					     .message = "a sentence"};
 	AUTO_BUF struct buf text = BUF_INIT;
-	struct status read;
+	struct rsync_status read;
 
-	assert_int_equal(status_print(&printed, &text), 0);
-	assert_int_equal(status_read(text.data, &read), 0);
+	assert_int_equal(rsync_status_print(&printed, &text), 0);
+	assert_int_equal(rsync_status_parse(text.data, &read), 0);
 	assert_true(read.is_source && read.quorate && read.deletions_held && read.has_conflicts);
 	assert_false(read.serving || read.dir_rejected || read.failing);
 	assert_int_equal(read.generation, 1ULL << 40);
-	assert_int_equal(read.lag, 3);
+	assert_int_equal(read.lag_s, 3);
 	assert_int_equal(read.score, -5);
 	assert_string_equal(read.message, "a sentence");
-	assert_int_equal(status_read("", &read), -EPROTO);
-	assert_int_equal(status_read("source=1 quorate=x", &read), -EPROTO);
+	assert_int_equal(rsync_status_parse("", &read), -EPROTO);
+	assert_int_equal(rsync_status_parse("source=1 quorate=x", &read), -EPROTO);
 }
 
 static void test_daemon_status_maps_to_resource_state(void **state)
 {
 	const struct rsync_config config = {.lag_degraded = 300000, .lag_fail = 600000};
 	static const struct {
-		struct status status;
+		struct rsync_status status;
 		enum role_state wanted;
 		bool explained;
 	} rows[] = {
@@ -75,13 +75,13 @@ static void test_daemon_status_maps_to_resource_state(void **state)
 		 ROLE_DEGRADED,
 		 true},
 		{{.quorate = true}, ROLE_STANDBY, false},
-		{{.quorate = true, .lag = 300}, ROLE_STANDBY, false},
-		{{.quorate = true, .lag = 300, .failing = true, .message = "x"},
+		{{.quorate = true, .lag_s = 300}, ROLE_STANDBY, false},
+		{{.quorate = true, .lag_s = 300, .failing = true, .message = "x"},
 		 ROLE_STANDBY_DEGRADED,
 		 true},
 		{{.quorate = true, .failing = true, .message = "x"}, ROLE_STANDBY_DEGRADED, true},
-		{{.quorate = true, .lag = 301}, ROLE_STANDBY_DEGRADED, true},
-		{{.quorate = true, .lag = 601}, ROLE_FAILED, true},
+		{{.quorate = true, .lag_s = 301}, ROLE_STANDBY_DEGRADED, true},
+		{{.quorate = true, .lag_s = 601}, ROLE_FAILED, true},
 		{{.quorate = true, .deletions_held = true, .message = "x"},
 		 ROLE_STANDBY_DEGRADED,
 		 true},

@@ -22,10 +22,10 @@ static void test_stores_and_expires_timestamps_per_path(void **state)
 	}
 	assert_int_equal(path_times_get(&times, "p1"), 1);
 	assert_int_equal(path_times_get(&times, "p5000"), 5000);
-	assert_int_equal(path_times_count(&times, 4001), 1000);
+	assert_int_equal(path_times_count_since(&times, 4001), 1000);
 	path_times_drop(&times, "p5000");
 	assert_int_equal(path_times_get(&times, "p5000"), 0);
-	assert_int_equal(path_times_count(&times, 0), 4999);
+	assert_int_equal(path_times_count_since(&times, 0), 4999);
 	/* Expired entries make room. */
 	for (int i = 0; i < 2 * PATH_TIMES_ENTRIES_MAX; i++) {
 		(void)snprintf(path, sizeof(path), "q%d", i);
@@ -44,14 +44,14 @@ static void test_stores_and_expires_timestamps_per_path(void **state)
 
 static void test_tracks_recently_received_files(void **state)
 {
-	struct pass_history history = {.was_source_until = 0};
+	struct pass_history history = {.legacy_source_until_ns = 0};
 
 	assert_false(history_is_new_path(&history, "a"));
 	history_record_new_path(&history, "a");
 	history_record_new_path(&history, "b");
 	assert_true(history_is_new_path(&history, "a"));
 	assert_int_equal(history_count_new_paths(&history), 2);
-	path_times_drop(&history.new_paths, "a");
+	path_times_drop(&history.new_path_arrivals, "a");
 	assert_false(history_is_new_path(&history, "a"));
 	assert_int_equal(history_count_new_paths(&history), 1);
 	history_release(&history);
@@ -60,16 +60,16 @@ static void test_tracks_recently_received_files(void **state)
 /* The limit uses the directory's size before the deletions were held, not later additions. */
 static void test_directory_shrinkage_counts_from_size_before_deletions(void **state)
 {
-	struct pass_history history = {.was_source_until = 0};
+	struct pass_history history = {.legacy_source_until_ns = 0};
 
-	assert_int_equal(history_net_shrinkage(&history, 100, 3), 97);
-	assert_int_equal(history_net_shrinkage(&history, 190, 95), 5);
-	assert_int_equal(history_net_shrinkage(&history, 190, 120), 0);
-	assert_int_equal(history_net_shrinkage(&history, 190, 2000), SIZE_MAX);
+	assert_int_equal(history_track_net_shrinkage(&history, 100, 3), 97);
+	assert_int_equal(history_track_net_shrinkage(&history, 190, 95), 5);
+	assert_int_equal(history_track_net_shrinkage(&history, 190, 120), 0);
+	assert_int_equal(history_track_net_shrinkage(&history, 190, 2000), SIZE_MAX);
 	history.deletions_held_since -= DEPLOYMENT_REFILL_TIMEOUT_S + 1;
-	assert_int_equal(history_net_shrinkage(&history, 190, 120), SIZE_MAX);
+	assert_int_equal(history_track_net_shrinkage(&history, 190, 120), SIZE_MAX);
 	history.path_count_before_hold = 0;
-	assert_int_equal(history_net_shrinkage(&history, 190, 120), 70);
+	assert_int_equal(history_track_net_shrinkage(&history, 190, 120), 70);
 }
 
 int main(void)

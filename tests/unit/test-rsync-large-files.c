@@ -153,14 +153,15 @@ static void go(void)
 static struct pass *running(const char *path)
 {
 	for (size_t i = 0; i < SLOTS; i++)
-		if (passes[i].runs && changes_find(passes[i].options.paths, path))
+		if (passes[i].runs && changes_find(passes[i].options.announced_paths, path))
 			return &passes[i];
 	return NULL;
 }
 
 static void end(struct pass *pass, enum outcome outcome)
 {
-	const struct pass_result result = {.outcome = outcome, .reason = "as the test says"};
+	const struct pass_result result = {.outcome = outcome,
+					   .failure_reason = "as the test says"};
 
 	assert_non_null(pass);
 	pass->runs = false;
@@ -174,9 +175,9 @@ static void begin_pass(const struct world *w, uint64_t sequence, const char *gon
 	AUTO_CHANGES struct changes paths = CHANGES_INIT(1);
 
 	changes_add(&paths, CHANGE_DELETED, gone);
-	large_files_before_pass(w->large_files,
-				&(struct pass_options){.full_pass = true, .paths = &paths},
-				sequence);
+	large_files_before_pass(
+		w->large_files,
+		&(struct pass_options){.full_pass = true, .announced_paths = &paths}, sequence);
 }
 
 struct measured {
@@ -243,11 +244,11 @@ static void test_smallest_queued_file_is_transferred_first(void **state)
 	assert_non_null(running("photo"));
 	assert_non_null(running("image"));
 	assert_null(running("film"));
-	assert_int_equal(facts(w).pending, 3);
+	assert_int_equal(facts(w).pending_count, 3);
 	end(running("photo"), OUTCOME_DONE);
 	end(running("film"), OUTCOME_DONE);
 	end(running("image"), OUTCOME_DONE);
-	assert_int_equal(facts(w).pending, 0);
+	assert_int_equal(facts(w).pending_count, 0);
 }
 
 static void test_large_file_waits_for_free_space(void **state)
@@ -263,7 +264,8 @@ static void test_large_file_waits_for_free_space(void **state)
 	end(running("photo"), OUTCOME_DONE);
 	assert_null(running("film"));
 	assert_true(facts(w).failing);
-	assert_string_equal(facts(w).text, "no space for film: 700 MB needed, 100 MB free");
+	assert_string_equal(facts(w).progress_or_error,
+			    "no space for film: 700 MB needed, 100 MB free");
 	assert_in_range(timer->due_ns, 1, 1000);
 }
 
@@ -297,7 +299,7 @@ static void test_reported_sync_position_waits_for_pending_large_file(void **stat
 	large_files_add(w->large_files, "film", LARGE_FILES_CAUSE_ANNOUNCED, NULL);
 	assert_int_equal(facts(w).applied_sequence, 5);
 	end(running("film"), OUTCOME_DONE);
-	assert_int_equal(facts(w).pending, 1);
+	assert_int_equal(facts(w).pending_count, 1);
 	assert_int_equal(facts(w).applied_sequence, 9);
 }
 
@@ -310,11 +312,11 @@ static void test_deleted_large_file_leaves_transfer_queue(void **state)
 	large_files_add(w->large_files, "d/film", LARGE_FILES_CAUSE_DIFFERS, NULL);
 	measure(&film, 1);
 	assert_non_null(running("d/film"));
-	large_files_forget(w->large_files, "d/fil");
+	large_files_cancel_path(w->large_files, "d/fil");
 	assert_non_null(running("d/film"));
 	begin_pass(w, 0, "d");
 	assert_null(running("d/film"));
-	assert_int_equal(facts(w).pending, 0);
+	assert_int_equal(facts(w).pending_count, 0);
 	large_files_add(w->large_files, "d/film", LARGE_FILES_CAUSE_DIFFERS, NULL);
 	measure(&film, 1);
 	begin_pass(w, 0, "");
@@ -335,12 +337,12 @@ static void test_large_file_queue_overflow_requests_another_sync(void **state)
 		(void)snprintf(name, sizeof(name), "%d", i);
 		large_files_add(w->large_files, name, LARGE_FILES_CAUSE_DIFFERS, NULL);
 	}
-	assert_int_equal(facts(w).pending, LARGE_FILES_QUEUED_MAX + 1);
+	assert_int_equal(facts(w).pending_count, LARGE_FILES_QUEUED_MAX + 1);
 	measure(NULL, 0);
 	for (int i = 0; i < LARGE_FILES_QUEUED_MAX; i++)
 		end(&passes[0], OUTCOME_DONE);
 	assert_int_equal(again, 1);
-	assert_int_equal(facts(w).pending, 0);
+	assert_int_equal(facts(w).pending_count, 0);
 }
 
 static void test_computes_large_file_size_threshold(void **state)

@@ -136,7 +136,7 @@ static void test_record_of_received_file_survives_promotions(void **state)
 	struct lineage lineage = parse("0:0:0 1:11:5");
 	struct position stamp;
 
-	receipts_set_position(receipts, &lineage.position);
+	receipts_set_current_position(receipts, &lineage.position);
 	receipts_add(receipts, &kept);
 	receipts_add(receipts, &dropped);
 	receipts_begin_expiry(receipts);
@@ -144,7 +144,7 @@ static void test_record_of_received_file_survives_promotions(void **state)
 	/* A receipt outlives any number of promotions. */
 	for (uint64_t generation = 2; generation < 100; generation++) {
 		lineage_start_generation(&lineage, generation);
-		assert_true(receipts_find(receipts, &kept, &stamp));
+		assert_true(receipts_get_entry_position(receipts, &kept, &stamp));
 		assert_true(lineage_contains(&lineage, &stamp));
 		assert_true(generation > 10 || (stamp.generation_id == 11 && stamp.sequence == 5));
 		receipts_renew(receipts, &kept, &stamp, &lineage);
@@ -173,7 +173,7 @@ static void test_reads_received_file_records_in_version_1_format(void **state)
 	receipts = open_receipts(scratch);
 	assert_true(receipts_is_new_directory(receipts, "valid"));
 	assert_false(receipts_is_new_directory(receipts, "stale"));
-	assert_int_equal(receipts_checked_generation(receipts), 0);
+	assert_int_equal(receipts_verified_generation(receipts), 0);
 }
 
 int main(void)

@@ -25,9 +25,9 @@ static void test_change_list_message_round_trip(void **state)
 	changes_add(&sent, CHANGE_FILE, "a/b");
 	changes_add(&sent, CHANGE_DELETED, "c\nd");
 	changes_add(&sent, CHANGE_DIRECTORY, "e");
-	assert_int_equal(message_print_changes(7, 1ULL << 40, &sent, &from, &bytes), 0);
+	assert_int_equal(message_encode_changes(7, 1ULL << 40, &sent, &from, &bytes), 0);
 	assert_int_equal(from, 3);
-	assert_int_equal(message_read(bytes.data, bytes.length, &d), 0);
+	assert_int_equal(message_decode(bytes.data, bytes.length, &d), 0);
 	assert_int_equal(d.kind, MESSAGE_CHANGES);
 	assert_int_equal(d.generation, 7);
 	assert_int_equal(d.sequence, 1ULL << 40);
@@ -48,8 +48,8 @@ static void test_full_sync_announcement_round_trips(void **state)
 	size_t from = 0;
 
 	changes_require_full_sync(&sent);
-	assert_int_equal(message_print_changes(1, 2, &sent, &from, &bytes), 0);
-	assert_int_equal(message_read(bytes.data, bytes.length, &d), 0);
+	assert_int_equal(message_encode_changes(1, 2, &sent, &from, &bytes), 0);
+	assert_int_equal(message_decode(bytes.data, bytes.length, &d), 0);
 	assert_true(d.needs_full_sync);
 	message_get_changes(&d, &received);
 	assert_true(received.needs_full_sync);
@@ -69,9 +69,9 @@ static void test_large_change_list_is_split_into_messages(void **state)
 		AUTO_BUF struct buf bytes = BUF_INIT;
 		struct message d;
 
-		assert_int_equal(message_print_changes(1, pieces++, &sent, &from, &bytes), 0);
+		assert_int_equal(message_encode_changes(1, pieces++, &sent, &from, &bytes), 0);
 		assert_true(bytes.length <= MESSAGE_SIZE_MAX);
-		assert_int_equal(message_read(bytes.data, bytes.length, &d), 0);
+		assert_int_equal(message_decode(bytes.data, bytes.length, &d), 0);
 		message_get_changes(&d, &received);
 	}
 	assert_int_equal(received.count, 3000);
@@ -84,23 +84,23 @@ static void test_node_state_message_round_trip(void **state)
 	struct message_state sent = {.role = MESSAGE_ROLE_SOURCE,
 				     .flags = MESSAGE_DELETIONS_HELD,
 				     .pending_paths = 3,
-				     .lag = 4,
+				     .lag_s = 4,
 				     .port = 1873,
 				     .error = "no \x01 way"};
 	struct message d;
 
 	assert_int_equal(inet_parse("2001:db8::7", &sent.address), 0);
-	assert_int_equal(message_print_state(5, 6, &sent, &bytes), 0);
-	assert_int_equal(message_read(bytes.data, bytes.length, &d), 0);
+	assert_int_equal(message_encode_state(5, 6, &sent, &bytes), 0);
+	assert_int_equal(message_decode(bytes.data, bytes.length, &d), 0);
 	assert_int_equal(d.kind, MESSAGE_STATE);
 	assert_int_equal(d.generation, 5);
 	assert_int_equal(d.sequence, 6);
 	assert_int_equal(d.state.role, MESSAGE_ROLE_SOURCE);
 	assert_int_equal(d.state.flags, MESSAGE_DELETIONS_HELD);
 	assert_int_equal(d.state.pending_paths, 3);
-	assert_int_equal(d.state.lag, 4);
+	assert_int_equal(d.state.lag_s, 4);
 	assert_int_equal(d.state.port, 1873);
-	assert_true(inet_same(&d.state.address, &sent.address));
+	assert_true(inet_same_address(&d.state.address, &sent.address));
 	assert_string_equal(d.state.error, "no   way");
 }
 
@@ -115,8 +115,8 @@ static void test_generation_history_message_round_trip(void **state)
 		lineage_push_generation(&lineage, generation, UINT32_MAX);
 		lineage_set_sequence(&lineage, INT64_MAX);
 	}
-	assert_int_equal(message_print_lineage(&lineage, &sent, &bytes), 0);
-	assert_int_equal(message_read(bytes.data, bytes.length, &d), 0);
+	assert_int_equal(message_encode_lineage(&lineage, &sent, &bytes), 0);
+	assert_int_equal(message_decode(bytes.data, bytes.length, &d), 0);
 	assert_int_equal(d.kind, MESSAGE_LINEAGE);
 	assert_int_equal(d.state.role, MESSAGE_ROLE_SOURCE);
 	assert_string_equal(d.state.error, "text");
@@ -133,16 +133,16 @@ static void test_rejects_malformed_rsync_cluster_messages(void **state)
 	size_t from = 0;
 
 	changes_add(&sent, CHANGE_FILE, "a/b");
-	assert_int_equal(message_print_changes(7, 8, &sent, &from, &bytes), 0);
+	assert_int_equal(message_encode_changes(7, 8, &sent, &from, &bytes), 0);
 	for (size_t n = 0; n < bytes.length; n++)
-		assert_int_equal(message_read(bytes.data, n, &d), -EBADMSG);
+		assert_int_equal(message_decode(bytes.data, n, &d), -EBADMSG);
 	bytes.data[bytes.length - 2] = '/';
-	assert_int_equal(message_read(bytes.data, bytes.length, &d), -EBADMSG);
+	assert_int_equal(message_decode(bytes.data, bytes.length, &d), -EBADMSG);
 	bytes.data[bytes.length - 2] = 'b';
 	bytes.data[bytes.length - 5] = '!';
-	assert_int_equal(message_read(bytes.data, bytes.length, &d), -EBADMSG);
+	assert_int_equal(message_decode(bytes.data, bytes.length, &d), -EBADMSG);
 	bytes.data[0] ^= 1;
-	assert_int_equal(message_read(bytes.data, bytes.length, &d), -EBADMSG);
+	assert_int_equal(message_decode(bytes.data, bytes.length, &d), -EBADMSG);
 }
 
 int main(void)

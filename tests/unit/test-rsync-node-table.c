@@ -17,7 +17,7 @@ static void send_state(struct node_table *node_table, uint32_t node, enum messag
 					.sequence = sequence,
 					.state = {.role = role, .flags = flags}};
 
-	node_table_update(node_table, node, node * 100, &message);
+	node_table_store_state(node_table, node, node * 100, &message);
 }
 
 static void test_source_with_highest_generation_is_selected(void **state)
@@ -80,7 +80,7 @@ static void test_target_scores_stay_constant_while_source_runs(void **state)
 				  .sequence = 48,
 				  .state = {.role = MESSAGE_ROLE_TARGET,
 					    .flags = MESSAGE_COPY_COMPLETE,
-					    .lag = LAG_TOLERANCE_S}};
+					    .lag_s = LAG_TOLERANCE_S}};
 
 	for (uint64_t sequence = 10; sequence < 50; sequence++) {
 		send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 7, sequence, MESSAGE_COPY_COMPLETE);
@@ -91,7 +91,7 @@ static void test_target_scores_stay_constant_while_source_runs(void **state)
 		assert_int_equal(node_table_promotion_score(&node_table, 2), 10);
 		assert_int_equal(node_table_promotion_score(&node_table, 3), 10);
 	}
-	node_table_update(&node_table, 3, 300, &lagging);
+	node_table_store_state(&node_table, 3, 300, &lagging);
 	assert_true(node_table_promotion_score(&node_table, 2) >
 		    node_table_promotion_score(&node_table, 3));
 	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 7, 49,
@@ -168,16 +168,16 @@ static void test_node_table_tracks_members_that_owe_a_query_reply(void **state)
 	struct node_table node_table = {.count = 0};
 	uint64_t queried;
 
-	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 1, 5, MESSAGE_SUPPORTS_QUERY);
+	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 1, 5, MESSAGE_SUPPORTS_STATE_QUERY);
 	send_state(&node_table, 2, MESSAGE_ROLE_TARGET, 1, 5, 0); /* an earlier release */
-	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 1, 5, MESSAGE_SUPPORTS_QUERY);
+	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 1, 5, MESSAGE_SUPPORTS_STATE_QUERY);
 	queried = node_table.update_count;
-	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 1, 5, MESSAGE_SUPPORTS_QUERY);
-	assert_false(node_table_awaits_reply(node_table_find(&node_table, 1), queried));
-	assert_false(node_table_awaits_reply(node_table_find(&node_table, 2), queried));
-	assert_true(node_table_awaits_reply(node_table_find(&node_table, 3), queried));
-	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 1, 5, MESSAGE_SUPPORTS_QUERY);
-	assert_false(node_table_awaits_reply(node_table_find(&node_table, 3), queried));
+	send_state(&node_table, 1, MESSAGE_ROLE_SOURCE, 1, 5, MESSAGE_SUPPORTS_STATE_QUERY);
+	assert_false(node_table_entry_owes_reply(node_table_find(&node_table, 1), queried));
+	assert_false(node_table_entry_owes_reply(node_table_find(&node_table, 2), queried));
+	assert_true(node_table_entry_owes_reply(node_table_find(&node_table, 3), queried));
+	send_state(&node_table, 3, MESSAGE_ROLE_TARGET, 1, 5, MESSAGE_SUPPORTS_STATE_QUERY);
+	assert_false(node_table_entry_owes_reply(node_table_find(&node_table, 3), queried));
 }
 
 int main(void)

@@ -65,7 +65,7 @@ static void test_parses_itemized_rsync_output(void **state)
 		hear(look, false, &report, &heard, piece);
 		assert_string_equal(heard.text, "-sp ace|-new\nline|-d/e|/|+d/f|/g|+ln|"
 						"+back\\#101slash|");
-		assert_int_equal(report.deleted, 3);
+		assert_int_equal(report.deleted_count, 3);
 		assert_int_equal(report.listed_count, 5);
 		assert_int_equal(report.file_count, 1234);
 		assert_int_equal(report.created_count, 3);
@@ -90,7 +90,7 @@ static void told_seen(const struct rsync_output_item *item, void *data)
 		       item->path);
 }
 
-/* With RSYNC_OUTPUT_FORMAT_SIZED and --info=skip1, as rsync 3.5.0 wrote it. */
+/* With RSYNC_OUTPUT_FORMAT_WITH_SIZE and --info=skip1, as rsync 3.5.0 wrote it. */
 static void test_parses_file_sizes_in_rsync_output(void **state)
 {
 	static const struct {
@@ -191,11 +191,11 @@ static void test_classifies_rsync_exit_status(void **state)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
-		assert_int_equal(outcome_from_status(rows[i].code << 8, rows[i].stopped,
-						     rows[i].partial, rows[i].full),
+		assert_int_equal(outcome_from_wait_status(rows[i].code << 8, rows[i].stopped,
+							  rows[i].partial, rows[i].full),
 				 rows[i].wanted);
-	assert_int_equal(outcome_from_status(9, false, false, false), OUTCOME_FAILED);
-	assert_int_equal(outcome_from_status(9, true, false, false), OUTCOME_STOPPED);
+	assert_int_equal(outcome_from_wait_status(9, false, false, false), OUTCOME_FAILED);
+	assert_int_equal(outcome_from_wait_status(9, true, false, false), OUTCOME_STOPPED);
 }
 
 static void test_retry_delay_grows_to_30_seconds(void **state)

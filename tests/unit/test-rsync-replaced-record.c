@@ -20,7 +20,7 @@ static int parse(struct replaced_files *replaced, const char *text)
 
 	for (; text[length]; length++)
 		bytes[length] = (char)(text[length] == '|' ? '\0' : text[length]);
-	return replaced_parse(replaced, bytes, length);
+	return replaced_list_parse(replaced, bytes, length);
 }
 
 static void test_replacement_time_of_directory_applies_to_its_files(void **state)
@@ -29,9 +29,9 @@ static void test_replacement_time_of_directory_applies_to_its_files(void **state
 
 	assert_int_equal(parse(&r, "replaced 1|10|30|app|20|app/old|40|app/new|"), 0);
 	assert_false(r.scanning);
-	assert_int_equal(replaced_latest_time(&r, "application"), 10);
-	assert_int_equal(replaced_latest_time(&r, "app/old/file"), 30);
-	assert_int_equal(replaced_latest_time(&r, "app/new/file"), 40);
+	assert_int_equal(replaced_list_latest_time(&r, "application"), 10);
+	assert_int_equal(replaced_list_latest_time(&r, "app/old/file"), 30);
+	assert_int_equal(replaced_list_latest_time(&r, "app/new/file"), 40);
 	changes_clear(&r.paths);
 }
 
@@ -55,13 +55,14 @@ static void test_full_replaced_file_list_still_covers_oldest_paths(void **state)
 
 	for (int i = 1; i <= count; i++) {
 		(void)snprintf(path, sizeof(path), "%d", i);
-		replaced_add(&r, path, i);
+		replaced_list_add(&r, path, i);
 	}
 	for (int i = 1; i <= count; i++) {
 		(void)snprintf(path, sizeof(path), "%d", i);
-		assert_true(replaced_latest_time(&r, path) >= i);
+		assert_true(replaced_list_latest_time(&r, path) >= i);
 	}
-	assert_in_range(replaced_latest_time(&r, "other"), 1, count - REPLACED_PATHS_MAX / 2 + 1);
+	assert_in_range(replaced_list_latest_time(&r, "other"), 1,
+			count - REPLACED_PATHS_MAX / 2 + 1);
 	changes_clear(&r.paths);
 }
 

@@ -74,8 +74,8 @@ static void assert_refused(const struct world *w, int result, const char *why)
 	if (!strstr(w->promote.text, why))
 		fail_msg("%s", w->promote.text);
 	assert_int_equal(w->daemon.role, ROLE_TARGET);
-	assert_non_null(w->daemon.target);
-	assert_null(w->daemon.source);
+	assert_non_null(w->daemon.local_target);
+	assert_null(w->daemon.local_source);
 }
 
 /*
@@ -94,7 +94,7 @@ static void test_promotion_starts_source_with_highest_generation(void **state)
 	assert_int_equal(w->daemon.local_copy.state.lineage.position.generation, 9);
 	assert_int_equal(token(w), 9);
 	assert_true(kept(w).was_source && kept(w).lineage.position.generation == 9);
-	assert_null(w->daemon.target);
+	assert_null(w->daemon.local_target);
 	assert_false(w->promote.answered);
 	w->source.facts.serving = true;
 	w->source.ops->on_serving(w->source.data);
@@ -129,19 +129,19 @@ static void test_promotion_waits_for_quorum_old_source_and_running_sync(void **s
 	promote(w);
 	assert_int_equal(w->daemon.role, ROLE_PROMOTING);
 	assert_true(w->daemon.role_change_timer.is_armed && !w->promote.answered &&
-		    !w->daemon.source);
+		    !w->daemon.local_source);
 	w->quorate = true;
 	world_other(w, MESSAGE_ROLE_SOURCE, 5, 40);
-	role_change_step(&w->daemon);
+	role_change_advance(&w->daemon);
 	assert_int_equal(w->daemon.role, ROLE_PROMOTING);
 	world_other(w, MESSAGE_ROLE_TARGET, 5, 40);
 	w->target.facts.pass_running = true;
-	role_change_step(&w->daemon);
+	role_change_advance(&w->daemon);
 	assert_int_equal(w->daemon.role, ROLE_PROMOTING);
 	world_now = 1003; /* the running pass is abandoned */
-	role_change_step(&w->daemon);
+	role_change_advance(&w->daemon);
 	assert_int_equal(w->daemon.role, ROLE_SOURCE);
-	assert_null(w->daemon.target);
+	assert_null(w->daemon.local_target);
 }
 
 static void test_promotion_times_out_without_quorum_or_with_old_source(void **state)
@@ -152,13 +152,13 @@ static void test_promotion_times_out_without_quorum_or_with_old_source(void **st
 	w->quorate = false;
 	promote(w);
 	world_now = 1010;
-	role_change_step(&w->daemon);
+	role_change_advance(&w->daemon);
 	assert_refused(w, -EAGAIN, "no quorum");
 	w->quorate = true;
 	world_other(w, MESSAGE_ROLE_SOURCE, 5, 40);
 	promote(w);
 	world_now = 1020;
-	role_change_step(&w->daemon);
+	role_change_advance(&w->daemon);
 	assert_refused(w, -EAGAIN, "other is still the source");
 	assert_int_equal(token(w), 0);
 }
@@ -222,7 +222,7 @@ static void test_copy_that_missed_a_change_is_not_promoted(void **state)
 
 	world_own(w, 5, 40);
 	w->daemon.local_copy.state.missed_change = (struct position){5, 0, 41};
-	w->daemon.local_copy.state.missed_change_node = WORLD_OTHER;
+	w->daemon.local_copy.state.node_with_missed_change = WORLD_OTHER;
 	promote(w);
 	assert_refused(w, -ESTALE, "waiting for other");
 	assert_int_equal(token(w), 0);
@@ -237,10 +237,10 @@ static void test_promotion_fails_if_rsync_server_cannot_start(void **state)
 	promote(w);
 	(void)fault_set(&fault, FAULT_GENERIC, -EIO, "stunnel rejects the key");
 	w->source.ops->on_failure(&fault, w->source.data);
-	role_change_step(&w->daemon);
+	role_change_advance(&w->daemon);
 	assert_true(w->daemon.role_change_timer.is_armed && !w->promote.answered);
 	world_now = 1010;
-	role_change_step(&w->daemon);
+	role_change_advance(&w->daemon);
 	assert_refused(w, -EIO, "stunnel rejects the key");
 	be_source(w);
 }
@@ -296,22 +296,22 @@ static void test_demotion_waits_for_targets_to_catch_up(void **state)
 	w->source.facts.pending_paths = 1;
 	demote(w);
 	assert_int_equal(w->daemon.role, ROLE_DEMOTING);
-	assert_non_null(w->daemon.source);
+	assert_non_null(w->daemon.local_source);
 	w->source.facts.pending_paths = 0;
-	role_change_step(&w->daemon);
+	role_change_advance(&w->daemon);
 	assert_false(w->demote.answered);
 	world_other(w, MESSAGE_ROLE_TARGET, 6, 12);
-	role_change_step(&w->daemon);
+	role_change_advance(&w->daemon);
 	assert_false(w->demote.answered); /* open files have not been announced yet */
-	w->source.facts.writes_announced = true;
+	w->source.facts.pre_demote_writes_announced = true;
 	w->daemon.local_copy.state.lineage.position.sequence = 13;
-	role_change_step(&w->daemon);
+	role_change_advance(&w->daemon);
 	assert_false(w->demote.answered);
 	world_other(w, MESSAGE_ROLE_TARGET, 6, 13);
-	role_change_step(&w->daemon);
+	role_change_advance(&w->daemon);
 	assert_true(w->demote.answered && !w->demote.result);
-	assert_null(w->daemon.source);
-	assert_non_null(w->daemon.target);
+	assert_null(w->daemon.local_source);
+	assert_non_null(w->daemon.local_target);
 	assert_false(kept(w).may_have_conflicts || kept(w).was_source);
 	demote(w);
 	assert_true(w->demote.answered && !w->demote.result);
@@ -329,13 +329,13 @@ static void test_demotion_stops_waiting_for_lagging_target_at_timeout(void **sta
 	promote(w);
 	assert_int_equal(w->promote.result, -EBUSY);
 	world_now = 1039;
-	role_change_step(&w->daemon);
+	role_change_advance(&w->daemon);
 	assert_false(w->demote.answered);
 	world_now = 1040;
-	role_change_step(&w->daemon);
+	role_change_advance(&w->daemon);
 	assert_true(w->demote.answered && !w->demote.result);
 	assert_true(kept(w).may_have_conflicts);
-	assert_null(w->daemon.source);
+	assert_null(w->daemon.local_source);
 }
 
 /* Pacemaker may promote the target that lacks the last changes. */
@@ -352,13 +352,13 @@ static void test_demotion_with_lagging_target_enables_conflict_saving(void **sta
 	be_source(w);
 	w->daemon.local_copy.state.lineage.position.sequence = 12;
 	world_other(w, MESSAGE_ROLE_TARGET, 6, 11);
-	node_table_update(&w->daemon.cluster.node_table, WORLD_OTHER + 1, 8, &in_sync);
+	node_table_store_state(&w->daemon.cluster.node_table, WORLD_OTHER + 1, 8, &in_sync);
 	demote(w);
-	w->source.facts.writes_announced = true;
-	role_change_step(&w->daemon);
+	w->source.facts.pre_demote_writes_announced = true;
+	role_change_advance(&w->daemon);
 	assert_false(w->demote.answered);
 	world_now = 1040;
-	role_change_step(&w->daemon);
+	role_change_advance(&w->daemon);
 	assert_true(w->demote.answered && !w->demote.result);
 	assert_true(kept(w).may_have_conflicts);
 }
@@ -410,13 +410,13 @@ static void test_source_steps_down_for_newer_generation(void **state)
 	be_source(w);
 	world_other(w, MESSAGE_ROLE_SOURCE, 6,
 		    1); /* same generation: neither source steps down automatically */
-	role_change_step(&w->daemon);
+	role_change_advance(&w->daemon);
 	assert_int_equal(w->daemon.role, ROLE_SOURCE);
 	world_other(w, MESSAGE_ROLE_SOURCE, 7, 1);
-	role_change_step(&w->daemon);
+	role_change_advance(&w->daemon);
 	assert_int_equal(w->daemon.role, ROLE_TARGET);
-	assert_null(w->daemon.source);
-	assert_non_null(w->daemon.target);
+	assert_null(w->daemon.local_source);
+	assert_non_null(w->daemon.local_target);
 	assert_true(kept(w).may_have_conflicts && !kept(w).was_source);
 }
 
@@ -428,17 +428,17 @@ static void test_quorum_loss_suspends_source(void **state)
 	be_source(w);
 	w->quorate = false;
 	role_change_on_quorum_lost(&w->daemon);
-	assert_null(w->daemon.source);
+	assert_null(w->daemon.local_source);
 	assert_int_equal(w->daemon.role, ROLE_SOURCE);
 	w->quorate = true;
 	role_change_resume_serving(&w->daemon);
-	assert_non_null(w->daemon.source);
+	assert_non_null(w->daemon.local_source);
 	assert_int_equal(w->daemon.local_copy.state.lineage.position.generation, 6);
 	/* Meanwhile another node has become the source. */
 	role_change_on_quorum_lost(&w->daemon);
 	world_other(w, MESSAGE_ROLE_SOURCE, 7, 0);
 	role_change_resume_serving(&w->daemon);
-	assert_null(w->daemon.source);
+	assert_null(w->daemon.local_source);
 	assert_int_equal(w->daemon.role, ROLE_TARGET);
 }
 
@@ -450,14 +450,14 @@ static void test_source_stops_when_its_directory_is_unmounted(void **state)
 	world_own(w, 5, 40);
 	be_source(w);
 	(void)fault_set(&fault, FAULT_GENERIC, -ESTALE, "the tree was unmounted");
-	w->source.ops->directory_lost(&fault, w->source.data);
+	w->source.ops->on_directory_lost(&fault, w->source.data);
 	assert_true(w->daemon.local_copy.dir_rejected && w->daemon.source_failing &&
 		    w->daemon.role_change_timer.is_armed);
 	assert_string_equal(w->daemon.local_copy.error_text, "the tree was unmounted");
-	role_change_step(&w->daemon);
-	assert_null(w->daemon.source);
+	role_change_advance(&w->daemon);
+	assert_null(w->daemon.local_source);
 	role_change_resume_serving(&w->daemon); /* a lost directory is not served again */
-	assert_null(w->daemon.source);
+	assert_null(w->daemon.local_source);
 }
 
 static void test_rollback_needs_snapshot_mode_and_source_role(void **state)

@@ -54,9 +54,9 @@ static void test_creates_and_switches_snapshots(void **state)
 	make_new(scratch, "2");
 	assert_int_equal(snapshot_switch(www, 12, &fault), 0);
 	assert_string_equal(current(scratch, "www"), "000000012.000000002");
-	assert_int_equal(snapshot_find_surplus(www, 2, &surplus), 0);
+	assert_int_equal(snapshot_find_next_to_prune(www, 2, &surplus), 0);
 	assert_string_equal(surplus.data, "");
-	assert_int_equal(snapshot_find_surplus(www, 1, &surplus), 0);
+	assert_int_equal(snapshot_find_next_to_prune(www, 1, &surplus), 0);
 	assert_string_equal(strrchr(surplus.data, '/'), "/000000000.000000000");
 	assert_int_equal(snapshot_roll_back(www, &fault), 0);
 	assert_string_equal(current(scratch, "www"), "000000012.000000001");
@@ -65,7 +65,7 @@ static void test_creates_and_switches_snapshots(void **state)
 	assert_string_equal(current(scratch, "www"), "000000000.000000000");
 	buf_clear(&surplus);
 	/* The current snapshot is never pruned, even if it is the oldest. */
-	assert_int_equal(snapshot_find_surplus(www, 0, &surplus), 0);
+	assert_int_equal(snapshot_find_next_to_prune(www, 0, &surplus), 0);
 	assert_string_equal(strrchr(surplus.data, '/'), "/000000012.000000001");
 	/* The next snapshot gets a number above all others. */
 	make_new(scratch, "3");

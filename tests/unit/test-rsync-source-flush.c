@@ -90,7 +90,8 @@ static char *map_file(const char *path)
 /* A write through a mapping causes no event, and a full comparison may see the same size and time. */
 static void test_source_flush_announces_files_open_for_writing(void **state)
 {
-	static const struct source_ops ops = {.announce = announce, .scan_found_changes = ignore};
+	static const struct source_ops ops = {.announce = announce,
+					      .on_scan_found_changes = ignore};
 	struct scratch *scratch = *state;
 	const struct rsync_config config = {.directory = scratch->directory,
 					    .max_queued_paths = 100};
@@ -108,18 +109,18 @@ static void test_source_flush_announces_files_open_for_writing(void **state)
 	scratch_write(scratch, "mapped", "old");
 	scratch_write(scratch, "closed", "old");
 	mapping = map_file(scratch_path(scratch, "mapped"));
-	assert_int_equal(guard_set_generation(scratch->directory, 3, NULL), 0);
+	assert_int_equal(guard_init_dir_for_generation(scratch->directory, 3, NULL), 0);
 	assert_int_equal(source_start(&ctx, &(struct inet){.family = 0}, &ops, NULL, &source,
 				      &FAULT_INIT),
 			 0);
 	simulated_wait(5000);
 	announced.mapped = announced.closed = announced.full = false;
 	*mapping = 'n';
-	source_flush(source);
+	source_prepare_demotion(source);
 	simulated_wait(5000);
 	facts = source_get_status(source);
 	assert_int_equal(munmap(mapping, 1), 0);
-	assert_true(facts.writes_announced && announced.full);
+	assert_true(facts.pre_demote_writes_announced && announced.full);
 	assert_true(announced.mapped);
 	assert_false(announced.closed);
 }

@@ -135,7 +135,8 @@ static void assert_waits(const struct loop_timer *timer, long long milliseconds)
 /* The running pass ends with this outcome. */
 static void ends_with(enum outcome outcome)
 {
-	const struct pass_result result = {.outcome = outcome, .reason = "as the test says"};
+	const struct pass_result result = {.outcome = outcome,
+					   .failure_reason = "as the test says"};
 
 	assert_true(the_pass.runs);
 	the_pass.runs = false;
@@ -150,10 +151,10 @@ static void announce_kind(struct world *w, enum change_kind kind, const char *pa
 	size_t from = 0;
 
 	changes_add(&changes, kind, path);
-	assert_int_equal(message_print_changes(GENERATION, ++w->sequence, &changes, &from, &bytes),
+	assert_int_equal(message_encode_changes(GENERATION, ++w->sequence, &changes, &from, &bytes),
 			 0);
-	assert_int_equal(message_read(bytes.data, bytes.length, &message), 0);
-	target_notify_changes(w->target, &message);
+	assert_int_equal(message_decode(bytes.data, bytes.length, &message), 0);
+	target_on_source_changes(w->target, &message);
 }
 
 static void announce(struct world *w, const char *path)
@@ -219,10 +220,10 @@ static void assert_brings(const char *path, const char *other)
 {
 	assert_true(the_pass.runs);
 	assert_false(the_pass.options.full_pass);
-	assert_int_equal(the_pass.options.paths->count, other ? 2 : 1);
-	assert_non_null(changes_find(the_pass.options.paths, path));
+	assert_int_equal(the_pass.options.announced_paths->count, other ? 2 : 1);
+	assert_non_null(changes_find(the_pass.options.announced_paths, path));
 	if (other)
-		assert_non_null(changes_find(the_pass.options.paths, other));
+		assert_non_null(changes_find(the_pass.options.announced_paths, other));
 }
 
 static void test_target_transfers_announced_changes_in_batches(void **state)
@@ -368,7 +369,7 @@ static void test_new_changes_do_not_reset_retry_backoff(void **state)
 	for (int i = 0; i < 5; i++) {
 		ends_with(OUTCOME_FAILED);
 		announce(w, "busy");
-		target_notify_sequence(w->target, ++w->sequence);
+		target_on_source_sequence(w->target, ++w->sequence);
 		assert_waits(retry, 1000 << i);
 		fire(retry);
 	}
@@ -411,8 +412,10 @@ static void test_pending_large_file_keeps_target_out_of_sync(void **state)
 
 	announce(w, "image");
 	ends_with(OUTCOME_DONE);
-	scripted_large_files.facts = (struct large_files_status){
-		.pending = 1, .applied_sequence = 0, .text = "transferring image"};
+	scripted_large_files.facts =
+		(struct large_files_status){.pending_count = 1,
+					    .applied_sequence = 0,
+					    .progress_or_error = "transferring image"};
 	announce(w, "small");
 	assert_brings("small", NULL);
 	ends_with(OUTCOME_DONE);
@@ -421,7 +424,7 @@ static void test_pending_large_file_keeps_target_out_of_sync(void **state)
 	assert_int_equal(facts(w).pending_paths, 1);
 	assert_string_equal(facts(w).error, "transferring image");
 	announce_kind(w, CHANGE_DELETED, "image");
-	scripted_large_files.facts.pending = 0;
+	scripted_large_files.facts.pending_count = 0;
 	ends_with(OUTCOME_DONE);
 	assert_true(facts(w).in_sync && facts(w).copy_complete);
 	assert_int_equal(facts(w).applied_sequence, 3);
@@ -432,13 +435,13 @@ static void test_copy_is_complete_after_large_files_arrive(void **state)
 {
 	whole_copies = 0;
 	fire(verify);
-	scripted_large_files.facts.pending = 2;
+	scripted_large_files.facts.pending_count = 2;
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(whole_copies, 0);
-	scripted_large_files.facts.pending = 1;
+	scripted_large_files.facts.pending_count = 1;
 	scripted_large_files.changed(false, scripted_large_files.data);
 	assert_int_equal(whole_copies, 0);
-	scripted_large_files.facts.pending = 0;
+	scripted_large_files.facts.pending_count = 0;
 	scripted_large_files.changed(false, scripted_large_files.data);
 	assert_int_equal(whole_copies, 1);
 	scripted_large_files.changed(false, scripted_large_files.data);
@@ -461,23 +464,23 @@ static void test_sync_request_waits_for_large_files(void **state)
 	struct fault fault = FAULT_INIT;
 	int result = 1;
 
-	assert_int_equal(target_sync(w->target, true, answered, &result, &fault), 0);
+	assert_int_equal(target_start_manual_sync(w->target, true, answered, &result, &fault), 0);
 	assert_true(the_pass.options.full_pass && the_pass.options.ignore_limits);
-	scripted_large_files.facts.pending = 1;
+	scripted_large_files.facts.pending_count = 1;
 	ends_with(OUTCOME_DONE);
 	announce(w, "small");
 	assert_false(the_pass.options.full_pass || the_pass.options.ignore_limits);
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, 1);
-	scripted_large_files.facts.pending = 0;
+	scripted_large_files.facts.pending_count = 0;
 	scripted_large_files.changed(false, scripted_large_files.data);
 	/* A message has overtaken the comparison, which is repeated with the limits in force. */
 	assert_true(the_pass.options.full_pass && !the_pass.options.ignore_limits);
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, 0);
-	assert_int_equal(target_sync(w->target, false, answered, &result, &fault), 0);
-	scripted_large_files.facts =
-		(struct large_files_status){.pending = 1, .failing = true, .text = "no space"};
+	assert_int_equal(target_start_manual_sync(w->target, false, answered, &result, &fault), 0);
+	scripted_large_files.facts = (struct large_files_status){
+		.pending_count = 1, .failing = true, .progress_or_error = "no space"};
 	ends_with(OUTCOME_DONE);
 	assert_int_equal(result, -EIO);
 }
@@ -490,7 +493,7 @@ static void test_sync_that_never_converges_reports_failure(void **state)
 	struct fault fault = FAULT_INIT;
 	int result = 1;
 
-	assert_int_equal(target_sync(w->target, false, answered, &result, &fault), 0);
+	assert_int_equal(target_start_manual_sync(w->target, false, answered, &result, &fault), 0);
 	for (int i = 0; i < 4; i++) {
 		assert_true(the_pass.runs && the_pass.options.full_pass && result == 1);
 		the_pass.runs = false;
@@ -512,7 +515,7 @@ static void ends_blocked(enum outcome outcome, const char *path)
 					   .blocked_paths = &blocked,
 					   .comparison_incomplete = !path,
 					   .was_full_pass = the_pass.options.full_pass,
-					   .reason = "blocked"};
+					   .failure_reason = "blocked"};
 
 	if (path)
 		changes_add(&blocked, CHANGE_FILE, path);
@@ -549,7 +552,7 @@ static void test_failing_path_does_not_block_sync_of_other_paths(void **state)
 
 static void test_deletion_triggers_retry_of_sync_failed_on_full_disk(void **state)
 {
-	const struct pass_result deleted = {.deleted = 1};
+	const struct pass_result deleted = {.deleted_count = 1};
 	struct world *w = *state;
 
 	announce(w, "new");
@@ -612,7 +615,7 @@ static void deletes(size_t losses, size_t pruned)
 {
 	const struct pass_result result = {.outcome = OUTCOME_DONE,
 					   .counted_deletions = losses,
-					   .old_deployment_count = pruned};
+					   .old_release_deletions = pruned};
 
 	assert_true(the_pass.runs);
 	the_pass.runs = false;
@@ -623,7 +626,7 @@ static void assert_recent_deletions(size_t losses, size_t pruned)
 {
 	assert_true(the_pass.runs);
 	assert_int_equal(the_pass.options.recent_deletion_count, losses);
-	assert_int_equal(the_pass.options.old_release_deletions, pruned);
+	assert_int_equal(the_pass.options.recent_old_release_count, pruned);
 }
 
 /* Otherwise a slow wipe would stay below the deletion guard's limits in every pass. */

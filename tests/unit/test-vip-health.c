@@ -175,7 +175,7 @@ static void test_address_left_on_loopback_is_not_active(void **state)
 
 	scene_make(&scene);
 	scene_add(&scene, vip_addr(1, "192.0.2.10/32", "lo"));
-	scene.view.lo_holds_standby = true;
+	scene.view.lo_addr_is_standby = true;
 	expect(&scene, config, ROLE_ABSENT, "192.0.2.10 is missing from this node");
 	scene.view.promotable = true;
 	expect(&scene, config, ROLE_STANDBY, "");
@@ -270,7 +270,7 @@ static void test_monitor_needs_no_carrier_on_loopback(void **state)
 	scene_make(&scene);
 	scene_add(&scene, vip_addr(1, "192.0.2.10/32", "lo"));
 	scene.view.nic_index = 1;
-	scene.view.lo_holds_standby = true;
+	scene.view.lo_addr_is_standby = true;
 	scene.link_items[0].flags = IFF_UP | IFF_LOOPBACK;
 	expect(&scene, config, ROLE_ACTIVE, "");
 }
@@ -283,10 +283,10 @@ static void test_lvs_standby_must_hold_addresses_on_loopback(void **state)
 	struct scene scene;
 
 	scene_make(&scene);
-	scene.view.lo_holds_standby = true;
+	scene.view.lo_addr_is_standby = true;
 	scene_add(&scene, vip_addr(1, "192.0.2.10/32", "lo"));
 	expect(&scene, config, ROLE_ABSENT, "2 of 2 addresses are missing: 192.0.2.10 ...");
-	scene.view.recorded_standby = true;
+	scene.view.recorded_as_unpromoted = true;
 	expect(&scene, config, ROLE_FAILED,
 	       "192.0.2.11 is missing from lo, where an unpromoted instance with lvs_support must hold it");
 	scene_add(&scene, vip_addr(1, "192.0.2.11/32", "lo"));
@@ -295,7 +295,7 @@ static void test_lvs_standby_must_hold_addresses_on_loopback(void **state)
 	expect(&scene, config, ROLE_FAILED, "1 of 2 addresses are missing: 192.0.2.11");
 	scene_add(&scene, vip_addr(2, "192.0.2.11/24", "eth0"));
 	expect(&scene, config, ROLE_ACTIVE, "");
-	scene.view.lo_holds_standby = false;
+	scene.view.lo_addr_is_standby = false;
 	expect(&scene, config, ROLE_FAILED, "192.0.2.10 is also on eth0");
 }
 

@@ -11,9 +11,9 @@
 #include "base/num.h"
 #include "ipvs/check/kind.h"
 
-#define AGENT_LINE_MAX 1024 /* bytes */
+#define AGENT_CHECK_LINE_MAX 1024 /* bytes */
 
-static enum exchange_progress agent_begin(struct exchange *exchange)
+static enum exchange_progress agent_check_begin(struct exchange *exchange)
 {
 	const char *request = exchange->target->check->request;
 
@@ -23,7 +23,7 @@ static enum exchange_progress agent_begin(struct exchange *exchange)
 }
 
 /* Applies one word of the reply. Returns false if it is unknown. */
-static bool agent_parse_word(struct exchange *exchange, char *word)
+static bool agent_check_parse_word(struct exchange *exchange, char *word)
 {
 	const size_t length = strlen(word);
 	struct outcome *outcome = &exchange->outcome;
@@ -49,7 +49,7 @@ static bool agent_parse_word(struct exchange *exchange, char *word)
 	return true;
 }
 
-static enum exchange_progress agent_parse_line(struct exchange *exchange, char *line)
+static enum exchange_progress agent_check_parse_line(struct exchange *exchange, char *line)
 {
 	static const char separators[] = " ,\t\r";
 	char *reason = strchr(line, '#');
@@ -60,7 +60,7 @@ static enum exchange_progress agent_parse_line(struct exchange *exchange, char *
 	exchange->outcome = (struct outcome){.code = OUTCOME_OK, .weight = OUTCOME_NO_WEIGHT};
 	for (char *next = NULL, *word = strtok_r(line, separators, &next); word;
 	     word = strtok_r(NULL, separators, &next), words++)
-		if (!agent_parse_word(exchange, word)) {
+		if (!agent_check_parse_word(exchange, word)) {
 			exchange->outcome = OUTCOME_INIT;
 			return exchange_finish(exchange, OUTCOME_MALFORMED,
 					       "unknown word \"%s\" in the agent's response", word);
@@ -71,23 +71,24 @@ static enum exchange_progress agent_parse_line(struct exchange *exchange, char *
 	return exchange_finish(exchange, exchange->outcome.code, "%s", reason ? reason : "");
 }
 
-static enum exchange_progress agent_receive(struct exchange *exchange, bool end)
+static enum exchange_progress agent_check_receive(struct exchange *exchange, bool end)
 {
 	size_t length = exchange->in.length, total;
 
-	if (!exchange_find_line(exchange, 0, &length, &total) && !end && length < AGENT_LINE_MAX)
+	if (!exchange_find_line(exchange, 0, &length, &total) && !end &&
+	    length < AGENT_CHECK_LINE_MAX)
 		return EXCHANGE_IN_PROGRESS;
-	if (length >= AGENT_LINE_MAX || memchr(exchange->in.data, '\0', length))
+	if (length >= AGENT_CHECK_LINE_MAX || memchr(exchange->in.data, '\0', length))
 		return exchange_finish(exchange, OUTCOME_MALFORMED,
 				       "the agent's response is too long or contains a NUL");
 	if (length < exchange->in.length)
 		exchange->in.data[length] = '\0';
-	return agent_parse_line(exchange, exchange->in.data);
+	return agent_check_parse_line(exchange, exchange->in.data);
 }
 
-const struct check_type kind_agent = {
+const struct check_type check_type_agent = {
 	.name = "agent",
 	.transport = TRANSPORT_TCP,
-	.begin = agent_begin,
-	.receive = agent_receive,
+	.begin = agent_check_begin,
+	.receive = agent_check_receive,
 };

@@ -103,11 +103,11 @@ static enum exchange_progress smtp_receive(struct exchange *exchange, bool end)
 	return dialogue_receive(steps, REPLY_MULTILINE, exchange);
 }
 
-const struct check_type kind_smtp = {.name = "smtp",
-				     .default_port = 25,
-				     .default_tls_port = 465,
-				     .transport = TRANSPORT_TCP,
-				     .receive = smtp_receive};
+const struct check_type check_type_smtp = {.name = "smtp",
+					   .default_port = 25,
+					   .default_tls_port = 465,
+					   .transport = TRANSPORT_TCP,
+					   .receive = smtp_receive};
 
 /* NNTP (RFC 3977) ------------------------------------------------------------------------------ */
 
@@ -118,17 +118,17 @@ static enum exchange_progress nntp_receive(struct exchange *exchange, bool end)
 	return dialogue_receive(steps, REPLY_SINGLE_LINE, exchange);
 }
 
-const struct check_type kind_nntp = {.name = "nntp",
-				     .default_port = 119,
-				     .default_tls_port = 563,
-				     .transport = TRANSPORT_TCP,
-				     .receive = nntp_receive};
+const struct check_type check_type_nntp = {.name = "nntp",
+					   .default_port = 119,
+					   .default_tls_port = 563,
+					   .transport = TRANSPORT_TCP,
+					   .receive = nntp_receive};
 
 /* POP3 (RFC 1939) ------------------------------------------------------------------------------ */
 
 static enum exchange_progress pop_receive(struct exchange *exchange, bool end)
 {
-	const struct check *check = exchange->target->check;
+	const struct lb_check *check = exchange->target->check;
 	const struct dialogue_step greeting[] = {{"+OK", .command = "QUIT"}, {0}};
 	const struct dialogue_step login[] = {{"+OK", "USER", .argument = check->login},
 					      {"+OK", "PASS",
@@ -139,11 +139,11 @@ static enum exchange_progress pop_receive(struct exchange *exchange, bool end)
 	return dialogue_receive(check->login ? login : greeting, REPLY_SINGLE_LINE, exchange);
 }
 
-const struct check_type kind_pop = {.name = "pop",
-				    .default_port = 110,
-				    .default_tls_port = 995,
-				    .transport = TRANSPORT_TCP,
-				    .receive = pop_receive};
+const struct check_type check_type_pop = {.name = "pop",
+					  .default_port = 110,
+					  .default_tls_port = 995,
+					  .transport = TRANSPORT_TCP,
+					  .receive = pop_receive};
 
 /* IMAP4 (RFC 9051) ----------------------------------------------------------------------------- */
 
@@ -174,11 +174,11 @@ static enum exchange_progress imap_receive(struct exchange *exchange, bool end)
 				exchange);
 }
 
-const struct check_type kind_imap = {.name = "imap",
-				     .default_port = 143,
-				     .default_tls_port = 993,
-				     .transport = TRANSPORT_TCP,
-				     .receive = imap_receive};
+const struct check_type check_type_imap = {.name = "imap",
+					   .default_port = 143,
+					   .default_tls_port = 993,
+					   .transport = TRANSPORT_TCP,
+					   .receive = imap_receive};
 
 /* FTP (RFC 959, RFC 2428) ---------------------------------------------------------------------- */
 
@@ -244,7 +244,7 @@ static enum exchange_progress ftp_on_transfer_complete(struct exchange *exchange
 
 static enum exchange_progress ftp_receive(struct exchange *exchange, bool end)
 {
-	const struct check *check = exchange->target->check;
+	const struct lb_check *check = exchange->target->check;
 	const bool ipv6 = exchange->target->address.family == AF_INET6;
 	const struct dialogue_step greeting[] = {{"220", .command = "QUIT"}, {0}};
 	const struct dialogue_step login[] = {
@@ -283,7 +283,7 @@ static enum exchange_progress ftp_receive_data_conn(struct exchange *exchange, c
 		       EXCHANGE_IN_PROGRESS;
 }
 
-const struct check_type kind_ftp = {
+const struct check_type check_type_ftp = {
 	.name = "ftp",
 	.default_port = 21,
 	.default_tls_port = 990,

@@ -51,7 +51,7 @@ static bool dns_make_reverse_name(const char *text, char name[NS_MAXDNAME])
 
 	if (!ipvs_parse_address(text, strlen(text), &address))
 		return false;
-	for (size_t i = inet_size(address.family); i--;) {
+	for (size_t i = inet_address_size(address.family); i--;) {
 		const unsigned int byte = address.bytes[i];
 
 		at += (size_t)(address.family == AF_INET ?
@@ -65,7 +65,7 @@ static bool dns_make_reverse_name(const char *text, char name[NS_MAXDNAME])
 
 static enum exchange_progress dns_begin(struct exchange *exchange)
 {
-	const struct check *check = exchange->target->check;
+	const struct lb_check *check = exchange->target->check;
 	const char *name = check->request ? check->request : ".";
 	struct __res_state resolver = {.options = RES_RECURSE};
 	ns_type type = dns_parse_type(check->dns_type);
@@ -152,7 +152,7 @@ static enum exchange_progress dns_on_response(struct exchange *exchange, const u
 {
 	static const char *const errors[] = {"no error",     "format error",	"server failure",
 					     "no such name", "not implemented", "refused"};
-	const struct check *check = exchange->target->check;
+	const struct lb_check *check = exchange->target->check;
 	HEADER header;
 
 	/* Ignore datagrams that are not a response to this query: anyone could have sent them. */
@@ -171,7 +171,7 @@ static enum exchange_progress dns_on_response(struct exchange *exchange, const u
 		return exchange_succeed(exchange);
 	if (header.tc && exchange->target->pattern && exchange->stage == DNS_OVER_UDP) {
 		exchange->stage = DNS_OVER_TCP;
-		exchange->reconnect = true;
+		exchange->wants_reconnect = true;
 		return EXCHANGE_IN_PROGRESS;
 	}
 	return dns_match_records(exchange, bytes, length, header.tc);
@@ -196,7 +196,7 @@ static enum exchange_progress dns_receive(struct exchange *exchange, bool end)
 	return progress;
 }
 
-const struct check_type kind_dns = {
+const struct check_type check_type_dns = {
 	.name = "dns",
 	.default_port = NS_DEFAULTPORT,
 	.transport = TRANSPORT_UDP,

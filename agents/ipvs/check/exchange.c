@@ -32,7 +32,7 @@ enum exchange_progress exchange_succeed(struct exchange *exchange)
 enum exchange_progress exchange_begin(struct exchange *exchange, const struct check_type *kind,
 				      const struct check_target *target)
 {
-	exchange->kind = kind;
+	exchange->check_type = kind;
 	exchange->target = target;
 	if (kind->state_size && !exchange->private_state) {
 		exchange->private_state = calloc(1, kind->state_size);
@@ -44,7 +44,7 @@ enum exchange_progress exchange_begin(struct exchange *exchange, const struct ch
 	return kind->begin ? kind->begin(exchange) : EXCHANGE_IN_PROGRESS;
 }
 
-static enum exchange_progress exchange_check_size(struct exchange *exchange)
+static enum exchange_progress exchange_check_buffers(struct exchange *exchange)
 {
 	if (buf_error(&exchange->in) || buf_error(&exchange->out))
 		return exchange_finish(exchange, OUTCOME_NONE, "out of memory");
@@ -58,22 +58,24 @@ static enum exchange_progress exchange_check_size(struct exchange *exchange)
 enum exchange_progress exchange_receive(struct exchange *exchange, const void *bytes, size_t length)
 {
 	buf_add(&exchange->in, bytes, length);
-	if (!buf_error(&exchange->in) && exchange->kind->receive(exchange, false) == EXCHANGE_DONE)
+	if (!buf_error(&exchange->in) &&
+	    exchange->check_type->receive(exchange, false) == EXCHANGE_DONE)
 		return EXCHANGE_DONE;
-	return exchange_check_size(exchange);
+	return exchange_check_buffers(exchange);
 }
 
 enum exchange_progress exchange_receive_data_conn(struct exchange *exchange, const void *bytes,
 						  size_t length, int error)
 {
-	if (exchange->kind->receive_data_conn(exchange, bytes, length, error) == EXCHANGE_DONE)
+	if (exchange->check_type->receive_data_conn(exchange, bytes, length, error) ==
+	    EXCHANGE_DONE)
 		return EXCHANGE_DONE;
-	return exchange_check_size(exchange);
+	return exchange_check_buffers(exchange);
 }
 
 void exchange_on_eof(struct exchange *exchange)
 {
-	const struct check_type *kind = exchange->kind;
+	const struct check_type *kind = exchange->check_type;
 
 	if (kind->transport != TRANSPORT_TCP || kind->receive(exchange, true) != EXCHANGE_DONE)
 		(void)exchange_finish(exchange, OUTCOME_CLOSED,
@@ -119,7 +121,7 @@ enum exchange_progress exchange_match_pattern(struct exchange *exchange, const c
 					      size_t length, bool more)
 {
 	const struct check_target *target = exchange->target;
-	const bool unwanted = target->url && target->url->must_not_match;
+	const bool unwanted = target->url && target->url->negate_body_regex;
 	int r;
 
 	if (!target->pattern)
@@ -146,9 +148,9 @@ enum exchange_progress exchange_match_content(struct exchange *exchange, bool mo
 	if (buf_error(content))
 		return exchange_finish(exchange, OUTCOME_NONE, "out of memory");
 	/* Match again only when the data has doubled, to avoid quadratic work on slow input. */
-	if (more && (!content->length || content->length < 2 * exchange->length_at_last_match))
+	if (more && (!content->length || content->length < 2 * exchange->last_match_attempt_length))
 		return EXCHANGE_IN_PROGRESS;
-	exchange->length_at_last_match = content->length;
+	exchange->last_match_attempt_length = content->length;
 	return exchange_match_pattern(exchange, content->data, content->length,
 				      more && content->length < EXCHANGE_CONTENT_MAX);
 }
@@ -161,7 +163,7 @@ void exchange_add_content(struct exchange *exchange, const char *bytes, size_t l
 		buf_add(content, bytes, MIN(length, EXCHANGE_CONTENT_MAX - content->length));
 }
 
-int exchange_hex_digit(char c)
+int hex_digit_value(char c)
 {
 	if (c >= '0' && c <= '9')
 		return c - '0';

@@ -26,7 +26,7 @@ struct tls_context;
 
 /* The subject of a probe: one check of one server. All pointers are borrowed. */
 struct check_target {
-	const struct check *check;
+	const struct lb_check *check;
 	const struct check_url *url;   /* the URL that an HTTP check requests, or NULL */
 	const struct tls_context *tls; /* TLS context; NULL if the check does not use TLS */
 	const struct pattern *pattern; /* compiled pattern that the response must match, or NULL */
@@ -35,23 +35,23 @@ struct check_target {
 	bool server_has_vip; /* the server holds the virtual address: direct routing or a tunnel */
 	/* Arguments of an external program, with `port`. */
 	struct ipvs_key service_key;
-	struct inet server_address;
+	struct inet real_server_address;
 };
 
 struct exchange {
-	const struct check_type *kind;
+	const struct check_type *check_type;
 	const struct check_target *target;
-	struct buf in;		     /* received and not consumed */
-	struct buf out;		     /* data to send; the caller empties it */
-	struct buf content;	     /* the page, file or rows received so far, for the pattern */
-	size_t length_at_last_match; /* length of the data at the last match attempt */
-	int stage;		     /* private to the check type: its protocol state */
-	bool reconnect;		     /* the check type asks to restart on a new TCP connection */
+	struct buf in;	    /* received and not consumed */
+	struct buf out;	    /* data to send; the caller empties it */
+	struct buf content; /* the page, file or rows received so far, for the pattern */
+	size_t last_match_attempt_length; /* length of the data at the last match attempt */
+	int stage;			  /* private to the check type: its protocol state */
+	bool wants_reconnect; /* the check type asks to restart on a new TCP connection */
 	/*
 	 * Set by the check type to start TLS once `out` has been sent. After the handshake, its
 	 * receive() is called without data.
 	 */
-	bool start_tls;
+	bool wants_tls;
 	uint16_t data_conn_port; /* the check type asks for a second connection to this port */
 	void *private_state;	 /* private: kind->state_size zeroed bytes, or NULL */
 	struct outcome outcome;
@@ -127,6 +127,6 @@ enum exchange_progress exchange_match_content(struct exchange *exchange, bool mo
 void exchange_add_content(struct exchange *exchange, const char *bytes, size_t length);
 
 /* Returns the value of a hexadecimal digit, or -1. */
-int exchange_hex_digit(char c);
+int hex_digit_value(char c);
 
 #define AUTO_EXCHANGE CLEANUP(exchange_release)

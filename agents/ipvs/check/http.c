@@ -109,7 +109,7 @@ static size_t http_parse_number(const char *text, size_t length, int base, long 
 	size_t i = 0;
 
 	for (*ret_value = 0; i < length; i++) {
-		const int digit = exchange_hex_digit(text[i]);
+		const int digit = hex_digit_value(text[i]);
 
 		if (digit < 0 || digit >= base)
 			break;
@@ -120,7 +120,7 @@ static size_t http_parse_number(const char *text, size_t length, int base, long 
 	return i;
 }
 
-static int http_parse_header(struct http_framing *framing, const char *line, size_t length)
+static int http_parse_framing_header(struct http_framing *framing, const char *line, size_t length)
 {
 	const char *value;
 	size_t n;
@@ -145,8 +145,8 @@ static int http_parse_header(struct http_framing *framing, const char *line, siz
  * PARSE_COMPLETE with their length in *ret_length, PARSE_PARTIAL if more input is
  * needed, or -EBADMSG.
  */
-static int http_parse_head(const struct exchange *exchange, struct http_framing *framing,
-			   size_t *ret_length)
+static int http_parse_header_section(const struct exchange *exchange, struct http_framing *framing,
+				     size_t *ret_length)
 {
 	struct http_framing parsed = *framing;
 	size_t line, total;
@@ -162,7 +162,7 @@ static int http_parse_head(const struct exchange *exchange, struct http_framing 
 			*ret_length = at + total;
 			return PARSE_COMPLETE;
 		}
-		if (at && http_parse_header(&parsed, exchange->in.data + at, line))
+		if (at && http_parse_framing_header(&parsed, exchange->in.data + at, line))
 			return -EBADMSG;
 	}
 	return PARSE_PARTIAL;
@@ -282,7 +282,7 @@ static void http_add_path(struct buf *out, const char *path)
 static enum exchange_progress http_begin(struct exchange *exchange)
 {
 	const struct check_target *target = exchange->target;
-	const struct check *check = target->check;
+	const struct lb_check *check = target->check;
 	struct http_state *state = exchange->private_state;
 	const char *configured = target->url ? target->url->path : check->request;
 	const char *path = state->redirect_count ? state->redirect_path : configured ?: "";
@@ -368,7 +368,7 @@ static enum exchange_progress http_follow_redirect(struct exchange *exchange, si
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS,
 				       "too many redirects, last to %s", location);
 	memcpy(state->redirect_path, path, strlen(path) + 1);
-	exchange->reconnect = true;
+	exchange->wants_reconnect = true;
 	return EXCHANGE_IN_PROGRESS;
 }
 
@@ -397,13 +397,13 @@ static enum exchange_progress http_check_status(struct exchange *exchange, int s
 	return EXCHANGE_IN_PROGRESS;
 }
 
-static enum exchange_progress http_receive_head(struct exchange *exchange)
+static enum exchange_progress http_receive_headers(struct exchange *exchange)
 {
 	struct http_state *state = exchange->private_state;
 
 	for (int responses = 0; responses <= HTTP_1XX_RESPONSES_MAX; responses++) {
 		size_t head = 0;
-		const int r = http_parse_head(exchange, &state->framing, &head);
+		const int r = http_parse_header_section(exchange, &state->framing, &head);
 		const int status = state->framing.status;
 
 		if (r < 0)
@@ -446,13 +446,14 @@ static enum exchange_progress http_receive_body(struct exchange *exchange, bool 
 
 static enum exchange_progress http_receive(struct exchange *exchange, bool end)
 {
-	if (exchange->stage == HTTP_STAGE_HEADERS && http_receive_head(exchange) == EXCHANGE_DONE)
+	if (exchange->stage == HTTP_STAGE_HEADERS &&
+	    http_receive_headers(exchange) == EXCHANGE_DONE)
 		return EXCHANGE_DONE;
 	return exchange->stage == HTTP_STAGE_BODY ? http_receive_body(exchange, end) :
 						    EXCHANGE_IN_PROGRESS;
 }
 
-const struct check_type kind_http = {
+const struct check_type check_type_http = {
 	.name = "http",
 	.default_port = 80,
 	.default_tls_port = 443,

@@ -29,7 +29,7 @@ struct check_type {
 	uint16_t
 		default_port; /* default port if neither the check nor the server has one; 0: none */
 	uint16_t default_tls_port; /* default port with TLS; 0: the same */
-	bool starttls;		   /* TLS is negotiated within the protocol (exchange->start_tls) */
+	bool starttls;		   /* TLS is negotiated within the protocol (exchange->wants_tls) */
 	bool graceful_close; /* close the connection normally, because the server would log a reset */
 	size_t state_size;   /* size of exchange->private_state in bytes */
 
@@ -49,8 +49,8 @@ struct check_type {
 	bool (*reply_optional)(const struct check_target *target);
 };
 
-#define KIND_DECLARE(ID, table, ...) extern const struct check_type kind_##table;
-FOR_EACH_CHECK_KIND(KIND_DECLARE)
+#define CHECK_TYPE_DECLARE(ID, table, ...) extern const struct check_type check_type_##table;
+FOR_EACH_CHECK_KIND(CHECK_TYPE_DECLARE)
 
 /* Returns the table of the check's type; never NULL. */
-const struct check_type *kind_for_check(const struct check *check);
+const struct check_type *check_type_of(const struct lb_check *check);

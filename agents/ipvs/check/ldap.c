@@ -74,7 +74,7 @@ static const char *ldap_base_dn(const struct exchange *exchange)
 
 static enum exchange_progress ldap_begin(struct exchange *exchange)
 {
-	const struct check *check = exchange->target->check;
+	const struct lb_check *check = exchange->target->check;
 	AUTO_BUF struct buf bind = BUF_INIT;
 
 	ldap_append_element(&bind, LDAP_INTEGER, "\3", 1);
@@ -184,7 +184,7 @@ static enum exchange_progress ldap_receive(struct exchange *exchange, bool end)
 	}
 }
 
-const struct check_type kind_ldap = {
+const struct check_type check_type_ldap = {
 	.name = "ldap",
 	.default_port = 389,
 	.default_tls_port = 636,

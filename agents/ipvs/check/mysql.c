@@ -118,7 +118,7 @@ static void mysql_parse_version(const char *text, struct mysql_greeting *greetin
 }
 
 /* Parses the server's greeting. Returns false if it is malformed, or from a server before 4.1. */
-static bool mysql_greeting_read(const struct mysql_packet *packet, struct mysql_greeting *greeting)
+static bool mysql_parse_greeting(const struct mysql_packet *packet, struct mysql_greeting *greeting)
 {
 	struct mysql_reader reader = {packet->bytes, packet->length};
 	const uint8_t *bytes = mysql_read_bytes(&reader, 1);
@@ -143,7 +143,7 @@ static bool mysql_greeting_read(const struct mysql_packet *packet, struct mysql_
 	return true;
 }
 
-static void mysql_packet_add(struct buf *out, uint8_t sequence, const struct buf *payload)
+static void mysql_add_packet(struct buf *out, uint8_t sequence, const struct buf *payload)
 {
 	const uint8_t head[MYSQL_HEADER_SIZE] = {(uint8_t)payload->length,
 						 (uint8_t)(payload->length >> 8),
@@ -164,7 +164,7 @@ enum mysql_result_stage {
 /* Its parsers return PARSE_COMPLETE after the last packet, PARSE_PARTIAL, -EBADMSG or -ENOMEM. */
 struct mysql_result {
 	enum mysql_result_stage stage;
-	size_t column_count, definitions_read; /* number of columns, and of definitions received */
+	size_t column_count, column_defs_read; /* number of columns, and of definitions received */
 	size_t lag_column; /* index of the lag column; column_count + 1 if none */
 	size_t row_count;
 	/* highest replication lag of all rows in seconds; -1 if absent, or NULL in any row */
@@ -202,7 +202,7 @@ static int mysql_parse_column_definition(struct mysql_result *result,
 	const char *text = NULL;
 	size_t length = 0;
 
-	if (result->definitions_read == result->column_count) {
+	if (result->column_defs_read == result->column_count) {
 		result->stage = MYSQL_EXPECT_ROWS;
 		return mysql_is_eof(packet) ? PARSE_PARTIAL : -EBADMSG;
 	}
@@ -213,8 +213,8 @@ static int mysql_parse_column_definition(struct mysql_result *result,
 	if (text && length == 21 &&
 	    (!memcmp(text, "Seconds_Behind_Master", 21) ||
 	     !memcmp(text, "Seconds_Behind_Source", 21)))
-		result->lag_column = result->definitions_read;
-	result->definitions_read++;
+		result->lag_column = result->column_defs_read;
+	result->column_defs_read++;
 	return PARSE_PARTIAL;
 }
 
@@ -277,7 +277,7 @@ struct mysql_state {
 /* Appends the fields that start both the TLS request and the login packet. */
 static void mysql_add_capabilities(const struct exchange *exchange, struct buf *payload)
 {
-	const struct check *check = exchange->target->check;
+	const struct lb_check *check = exchange->target->check;
 	const uint32_t capabilities = CLIENT_LONG_PASSWORD | CLIENT_PROTOCOL_41 |
 				      CLIENT_SECURE_CONNECTION | CLIENT_PLUGIN_AUTH |
 				      (check->tls ? CLIENT_SSL : 0) |
@@ -290,16 +290,17 @@ static void mysql_add_capabilities(const struct exchange *exchange, struct buf *
 
 static void mysql_login(struct exchange *exchange, uint8_t sequence)
 {
-	const struct check *check = exchange->target->check;
+	const struct lb_check *check = exchange->target->check;
 	const struct mysql_state *state = exchange->private_state;
 	const char *plugin = state->greeting.auth_plugin;
 	AUTO_BUF struct buf payload = BUF_INIT, auth = BUF_INIT;
 	uint8_t auth_length;
 
 	/* If the account uses another plugin, the server asks to switch. */
-	if (!mysql_add_auth(&auth, plugin, check->password, state->greeting.scramble)) {
+	if (!mysql_add_auth_response(&auth, plugin, check->password, state->greeting.scramble)) {
 		plugin = MYSQL_PLUGIN_NATIVE;
-		(void)mysql_add_auth(&auth, plugin, check->password, state->greeting.scramble);
+		(void)mysql_add_auth_response(&auth, plugin, check->password,
+					      state->greeting.scramble);
 	}
 	mysql_add_capabilities(exchange, &payload);
 	buf_add(&payload, check->login, strlen(check->login) + 1);
@@ -309,7 +310,7 @@ static void mysql_login(struct exchange *exchange, uint8_t sequence)
 	if (check->database)
 		buf_add(&payload, check->database, strlen(check->database) + 1);
 	buf_add(&payload, plugin, strlen(plugin) + 1);
-	mysql_packet_add(&exchange->out, sequence, &payload);
+	mysql_add_packet(&exchange->out, sequence, &payload);
 	exchange->stage = MYSQL_STAGE_LOGIN;
 }
 
@@ -319,7 +320,7 @@ static enum exchange_progress mysql_on_greeting(struct exchange *exchange,
 	struct mysql_state *state = exchange->private_state;
 	AUTO_BUF struct buf payload = BUF_INIT;
 
-	if (!mysql_greeting_read(packet, &state->greeting))
+	if (!mysql_parse_greeting(packet, &state->greeting))
 		return exchange_finish(exchange, OUTCOME_MALFORMED,
 				       "the greeting is not from a MySQL server");
 	if (!exchange->target->check->login)
@@ -333,8 +334,8 @@ static enum exchange_progress mysql_on_greeting(struct exchange *exchange,
 		return exchange_finish(exchange, OUTCOME_TLS_FAILED,
 				       "the server does not offer TLS");
 	mysql_add_capabilities(exchange, &payload);
-	mysql_packet_add(&exchange->out, 1, &payload);
-	exchange->start_tls = true;
+	mysql_add_packet(&exchange->out, 1, &payload);
+	exchange->wants_tls = true;
 	exchange->stage = MYSQL_STAGE_TLS;
 	return EXCHANGE_IN_PROGRESS;
 }
@@ -347,20 +348,20 @@ static void mysql_send_query(struct exchange *exchange, enum mysql_stage stage, 
 	state->result = (struct mysql_result){.lag_s = -1};
 	buf_clear(&exchange->content);
 	buf_addf(&payload, "%c%s", COM_QUERY, query);
-	mysql_packet_add(&exchange->out, 0, &payload);
+	mysql_add_packet(&exchange->out, 0, &payload);
 	exchange->stage = (int)stage;
 }
 
 static enum exchange_progress mysql_finish_check(struct exchange *exchange)
 {
-	const struct check *check = exchange->target->check;
+	const struct lb_check *check = exchange->target->check;
 	const struct mysql_state *state = exchange->private_state;
 
 	if (state->lag_s < 0)
 		return exchange_succeed(exchange);
-	if (check->weight_by_lag && check->lag_limit > 0) {
+	if (check->weight_by_lag && check->max_lag_ms > 0) {
 		exchange->outcome.weight =
-			(int)MAX(100 - 100 * (state->lag_s * 1000) / check->lag_limit, 1);
+			(int)MAX(100 - 100 * (state->lag_s * 1000) / check->max_lag_ms, 1);
 		exchange->outcome.weight_is_percent = true;
 	}
 	return exchange_finish(exchange, OUTCOME_OK, "lag %lld s", state->lag_s);
@@ -369,13 +370,13 @@ static enum exchange_progress mysql_finish_check(struct exchange *exchange)
 /* Sends the next query after the completed stage `done`, or finishes the check. */
 static enum exchange_progress mysql_next_query(struct exchange *exchange, enum mysql_stage done)
 {
-	const struct check *check = exchange->target->check;
+	const struct lb_check *check = exchange->target->check;
 	const struct mysql_state *state = exchange->private_state;
 	const bool old_syntax = state->greeting.is_mariadb || state->greeting.version < 80022;
 
 	if (done < MYSQL_STAGE_READ_ONLY && check->wanted_read_only >= 0)
 		mysql_send_query(exchange, MYSQL_STAGE_READ_ONLY, "SELECT @@global.read_only");
-	else if (done < MYSQL_STAGE_LAG && (check->lag_limit >= 0 || check->weight_by_lag))
+	else if (done < MYSQL_STAGE_LAG && (check->max_lag_ms >= 0 || check->weight_by_lag))
 		mysql_send_query(exchange, MYSQL_STAGE_LAG,
 				 old_syntax ? "SHOW SLAVE STATUS" : "SHOW REPLICA STATUS");
 	else if (done < MYSQL_STAGE_CUSTOM_QUERY && check->request && *check->request)
@@ -408,18 +409,18 @@ static enum exchange_progress mysql_on_auth_switch(struct exchange *exchange,
 		return exchange_finish(exchange, OUTCOME_MALFORMED,
 				       "malformed authentication response");
 	memcpy(state->greeting.scramble, reader.bytes, MYSQL_SCRAMBLE_SIZE);
-	if (!mysql_add_auth(&auth, plugin, exchange->target->check->password,
-			    state->greeting.scramble))
+	if (!mysql_add_auth_response(&auth, plugin, exchange->target->check->password,
+				     state->greeting.scramble))
 		return exchange_finish(exchange, OUTCOME_BAD_STATUS,
 				       "unsupported authentication plugin %s", plugin);
-	mysql_packet_add(&exchange->out, (uint8_t)(packet->sequence + 1), &auth);
+	mysql_add_packet(&exchange->out, (uint8_t)(packet->sequence + 1), &auth);
 	return EXCHANGE_IN_PROGRESS;
 }
 
 static enum exchange_progress mysql_on_auth_reply(struct exchange *exchange,
 						  const struct mysql_packet *packet)
 {
-	const struct check *check = exchange->target->check;
+	const struct lb_check *check = exchange->target->check;
 	AUTO_BUF struct buf payload = BUF_INIT;
 
 	if (packet->bytes[0] == 0x00)
@@ -437,13 +438,13 @@ static enum exchange_progress mysql_on_auth_reply(struct exchange *exchange,
 				       "the account's authentication method requires TLS");
 	buf_add(&payload, check_password_or_empty(check),
 		strlen(check_password_or_empty(check)) + 1);
-	mysql_packet_add(&exchange->out, (uint8_t)(packet->sequence + 1), &payload);
+	mysql_add_packet(&exchange->out, (uint8_t)(packet->sequence + 1), &payload);
 	return EXCHANGE_IN_PROGRESS;
 }
 
 static enum exchange_progress mysql_evaluate_result(struct exchange *exchange)
 {
-	const struct check *check = exchange->target->check;
+	const struct lb_check *check = exchange->target->check;
 	struct mysql_state *state = exchange->private_state;
 	const struct mysql_result *result = &state->result;
 
@@ -459,7 +460,7 @@ static enum exchange_progress mysql_evaluate_result(struct exchange *exchange)
 			return exchange_finish(exchange, OUTCOME_MISMATCH,
 					       "replication is not running");
 		state->lag_s = result->lag_s < 0 ? 0 : result->lag_s;
-		if (check->lag_limit >= 0 && state->lag_s * 1000 > check->lag_limit)
+		if (check->max_lag_ms >= 0 && state->lag_s * 1000 > check->max_lag_ms)
 			return exchange_finish(exchange, OUTCOME_MISMATCH, "lag %lld s",
 					       state->lag_s);
 		break;
@@ -508,7 +509,7 @@ static enum exchange_progress mysql_receive(struct exchange *exchange, bool end)
 	if (exchange->stage == MYSQL_STAGE_TLS) {
 		/* Discard data received before the TLS handshake, because it is unauthenticated. */
 		buf_clear(&exchange->in);
-		if (!exchange->start_tls)
+		if (!exchange->wants_tls)
 			mysql_login(exchange, 2);
 		return EXCHANGE_IN_PROGRESS;
 	}
@@ -538,7 +539,7 @@ static enum exchange_progress mysql_receive(struct exchange *exchange, bool end)
 	return EXCHANGE_IN_PROGRESS;
 }
 
-const struct check_type kind_mysql = {
+const struct check_type check_type_mysql = {
 	.name = "mysql",
 	.default_port = 3306,
 	.transport = TRANSPORT_TCP,

@@ -24,7 +24,7 @@ void outcome_set(struct outcome *outcome, enum outcome_code code, const char *fo
 	va_end(arguments);
 }
 
-const char *outcome_text(enum outcome_code code)
+const char *outcome_code_text(enum outcome_code code)
 {
 	static const char *const texts[OUTCOME_COUNT] = {
 		[OUTCOME_NONE] = "unchecked",	      [OUTCOME_OK] = "OK",

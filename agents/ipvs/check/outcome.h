@@ -49,4 +49,4 @@ void outcome_vset(struct outcome *outcome, enum outcome_code code, const char *f
 		  va_list arguments) PRINTF_LIKE(3, 0);
 
 /* Returns the code's abbreviation, such as "OK" or "L4TOUT". */
-const char *outcome_text(enum outcome_code code);
+const char *outcome_code_text(enum outcome_code code);

@@ -12,7 +12,7 @@
 
 #define PATTERN_SONAME "libpcre2-8.so.0"
 #define PATTERN_MATCH_LIMIT 100000 /* match limit; takes about ten milliseconds */
-#define PATTERN_HEAP_KIB 512
+#define PATTERN_HEAP_LIMIT_KIB 512
 
 #define PCRE_FUNCTIONS(FUNCTION)                                                                   \
 	FUNCTION(compile)                                                                          \
@@ -66,7 +66,7 @@ int pattern_compile(const char *text, struct fault *fault, struct pattern **ret_
 	if (!pattern->match_data || !pattern->match_context)
 		return fault_no_memory(fault);
 	(void)pattern->libpcre.set_match_limit(pattern->match_context, PATTERN_MATCH_LIMIT);
-	(void)pattern->libpcre.set_heap_limit(pattern->match_context, PATTERN_HEAP_KIB);
+	(void)pattern->libpcre.set_heap_limit(pattern->match_context, PATTERN_HEAP_LIMIT_KIB);
 	*ret_pattern = TAKE(pattern);
 	return 0;
 }

@@ -74,7 +74,7 @@ static void pgsql_send(struct exchange *exchange, char type, const struct buf *p
 
 static enum exchange_progress pgsql_begin_login(struct exchange *exchange)
 {
-	const struct check *check = exchange->target->check;
+	const struct lb_check *check = exchange->target->check;
 	const char *login = check->login ? check->login : PGSQL_DEFAULT_USER;
 	const char *database = check->database ? check->database : login;
 	const char *const words[] = {"user",   login, "database", database, "application_name",
@@ -112,7 +112,7 @@ static enum exchange_progress pgsql_on_tls_reply(struct exchange *exchange)
 	if (!answer)
 		return EXCHANGE_IN_PROGRESS;
 	if (answer == 'S') {
-		exchange->start_tls = true;
+		exchange->wants_tls = true;
 		exchange->stage = PGSQL_STAGE_TLS;
 		return EXCHANGE_IN_PROGRESS;
 	}
@@ -178,7 +178,7 @@ static enum exchange_progress pgsql_begin_scram(struct exchange *exchange, const
 static enum exchange_progress pgsql_on_auth_request(struct exchange *exchange, uint32_t method,
 						    const char *bytes, size_t length)
 {
-	const struct check *check = exchange->target->check;
+	const struct lb_check *check = exchange->target->check;
 	const struct pgsql_state *state = exchange->private_state;
 	const char *password = check_password_or_empty(check);
 	AUTO_BUF struct buf payload = BUF_INIT;
@@ -349,7 +349,7 @@ static enum exchange_progress pgsql_receive(struct exchange *exchange, bool end)
 		return end ? EXCHANGE_IN_PROGRESS : pgsql_on_tls_reply(exchange);
 	if (exchange->stage == PGSQL_STAGE_TLS) {
 		buf_clear(&exchange->in);
-		if (exchange->start_tls || end)
+		if (exchange->wants_tls || end)
 			return EXCHANGE_IN_PROGRESS;
 		state->tls_active = true;
 		return pgsql_begin_login(exchange);
@@ -362,7 +362,7 @@ static enum exchange_progress pgsql_receive(struct exchange *exchange, bool end)
 	return EXCHANGE_DONE;
 }
 
-const struct check_type kind_pgsql = {
+const struct check_type check_type_pgsql = {
 	.name = "pgsql",
 	.default_port = 5432,
 	.transport = TRANSPORT_TCP,

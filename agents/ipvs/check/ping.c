@@ -69,7 +69,7 @@ static enum exchange_progress ping_receive(struct exchange *exchange, bool end)
 	return EXCHANGE_IN_PROGRESS;
 }
 
-const struct check_type kind_ping = {
+const struct check_type check_type_ping = {
 	.name = "ping",
 	.transport = TRANSPORT_ICMP,
 	.state_size = PING_COOKIE_SIZE,

@@ -32,7 +32,7 @@ enum radius_attribute {
 	RADIUS_MESSAGE_AUTH = 80
 };
 
-static const char *radius_secret(const struct check *check)
+static const char *radius_secret(const struct lb_check *check)
 {
 	return check->radius_secret ? check->radius_secret : check_password_or_empty(check);
 }
@@ -80,7 +80,7 @@ static void radius_add_attribute(struct buf *out, enum radius_attribute type, co
  * Appends User-Password: each 16-byte block is masked with the MD5 of the secret and the previous
  * block.
  */
-static void radius_add_password(struct buf *out, const struct check *check,
+static void radius_add_password(struct buf *out, const struct lb_check *check,
 				const uint8_t authenticator[RADIUS_AUTH_SIZE])
 {
 	const char *password = check_password_or_empty(check);
@@ -103,7 +103,7 @@ static void radius_add_password(struct buf *out, const struct check *check,
 static enum exchange_progress radius_begin(struct exchange *exchange)
 {
 	static const uint8_t placeholder[RADIUS_AUTH_SIZE];
-	const struct check *check = exchange->target->check;
+	const struct lb_check *check = exchange->target->check;
 	const char *login = check->login ? check->login : "";
 	uint8_t *header = exchange->private_state; /* kept to match and verify the reply */
 	struct buf *out = &exchange->out;
@@ -162,7 +162,7 @@ static enum exchange_progress radius_receive(struct exchange *exchange, bool end
 			       "the server did not accept the login (RADIUS code %u)", bytes[0]);
 }
 
-const struct check_type kind_radius = {
+const struct check_type check_type_radius = {
 	.name = "radius",
 	.default_port = 1812,
 	.default_tls_port = 2083,

@@ -88,7 +88,7 @@ static enum exchange_progress sip_receive(struct exchange *exchange, bool end)
 	return EXCHANGE_IN_PROGRESS;
 }
 
-const struct check_type kind_sip = {
+const struct check_type check_type_sip = {
 	.name = "sip",
 	.default_port = 5060,
 	.default_tls_port = 5061,

@@ -167,8 +167,8 @@ static void sha1_of_pair(const void *a, size_t a_length, const void *b, size_t b
 	SHA1Final(ret_digest, &context);
 }
 
-bool mysql_add_auth(struct buf *out, const char *plugin, const char *password,
-		    const uint8_t scramble[MYSQL_SCRAMBLE_SIZE])
+bool mysql_add_auth_response(struct buf *out, const char *plugin, const char *password,
+			     const uint8_t scramble[MYSQL_SCRAMBLE_SIZE])
 {
 	const bool caching = !strcmp(plugin, MYSQL_PLUGIN_CACHING_SHA2);
 	const size_t size = caching ? SHA256_DIGEST_LENGTH : SHA1_DIGEST_LENGTH;

@@ -32,5 +32,5 @@ int pgsql_scram_response(struct buf *buf, const char nonce[PGSQL_NONCE_SIZE + 1]
  * Appends the plugin's authentication response, which is empty for an empty password. Returns false
  * if the plugin is not supported.
  */
-bool mysql_add_auth(struct buf *out, const char *plugin, const char *password,
-		    const uint8_t scramble[MYSQL_SCRAMBLE_SIZE]);
+bool mysql_add_auth_response(struct buf *out, const char *plugin, const char *password,
+			     const uint8_t scramble[MYSQL_SCRAMBLE_SIZE]);

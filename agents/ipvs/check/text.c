@@ -3,7 +3,7 @@
 
 #include "ipvs/check/kind.h"
 
-#define TEXT_THROTTLE_MATCH_ABOVE_BYTES 4096 /* bytes */
+#define TEXT_MATCH_THROTTLE_MIN_BYTES 4096 /* bytes */
 
 static enum exchange_progress text_begin(struct exchange *exchange)
 {
@@ -11,7 +11,7 @@ static enum exchange_progress text_begin(struct exchange *exchange)
 
 	if (request && *request)
 		buf_addf(&exchange->out, "%s%s", request,
-			 exchange->target->check->no_line_ending ? "" : "\r\n");
+			 exchange->target->check->omit_line_ending ? "" : "\r\n");
 	return EXCHANGE_IN_PROGRESS;
 }
 
@@ -35,19 +35,19 @@ static enum exchange_progress text_match_lines(struct exchange *exchange, bool e
 
 static enum exchange_progress text_receive(struct exchange *exchange, bool end)
 {
-	if (exchange->target->check->no_line_ending)
+	if (exchange->target->check->omit_line_ending)
 		return text_match_lines(exchange, end);
 	if (!exchange->in.length && !end)
 		return EXCHANGE_IN_PROGRESS;
 	/* Match long data again only when it has doubled, to avoid quadratic work on slow input. */
-	if (!end && exchange->in.length > TEXT_THROTTLE_MATCH_ABOVE_BYTES &&
-	    exchange->in.length < 2 * exchange->length_at_last_match)
+	if (!end && exchange->in.length > TEXT_MATCH_THROTTLE_MIN_BYTES &&
+	    exchange->in.length < 2 * exchange->last_match_attempt_length)
 		return EXCHANGE_IN_PROGRESS;
-	exchange->length_at_last_match = exchange->in.length;
+	exchange->last_match_attempt_length = exchange->in.length;
 	return exchange_match_pattern(exchange, exchange->in.data, exchange->in.length, !end);
 }
 
-const struct check_type kind_text = {
+const struct check_type check_type_text = {
 	.name = "text",
 	.transport = TRANSPORT_TCP,
 	.begin = text_begin,

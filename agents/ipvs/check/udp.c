@@ -13,7 +13,7 @@ static void udp_decode_hex(struct buf *out, const char *hex)
 	uint8_t byte = 0;
 
 	for (size_t digits = 0; *hex; hex++) {
-		const int digit = exchange_hex_digit(*hex);
+		const int digit = hex_digit_value(*hex);
 
 		if (digit < 0)
 			continue;
@@ -32,12 +32,12 @@ static bool udp_matches_hex(const char *pattern, const char *bytes, size_t lengt
 		const size_t at = nibbles / 2;
 		int nibble;
 
-		if (*pattern != '?' && exchange_hex_digit(*pattern) < 0)
+		if (*pattern != '?' && hex_digit_value(*pattern) < 0)
 			continue;
 		if (at >= length)
 			return false;
 		nibble = nibbles % 2 ? bytes[at] & 15 : (bytes[at] >> 4) & 15;
-		if (*pattern != '?' && exchange_hex_digit(*pattern) != nibble)
+		if (*pattern != '?' && hex_digit_value(*pattern) != nibble)
 			return false;
 		nibbles++;
 	}
@@ -46,7 +46,7 @@ static bool udp_matches_hex(const char *pattern, const char *bytes, size_t lengt
 
 static enum exchange_progress udp_begin(struct exchange *exchange)
 {
-	const struct check *check = exchange->target->check;
+	const struct lb_check *check = exchange->target->check;
 	const char *request = check->request ? check->request : "";
 
 	if (check->hex_payload)
@@ -60,7 +60,7 @@ static enum exchange_progress udp_begin(struct exchange *exchange)
 
 static enum exchange_progress udp_receive(struct exchange *exchange, bool end)
 {
-	const struct check *check = exchange->target->check;
+	const struct lb_check *check = exchange->target->check;
 
 	if (!check->hex_payload)
 		return exchange_match_pattern(exchange, exchange->in.data, exchange->in.length,
@@ -77,7 +77,7 @@ static bool udp_reply_optional(const struct check_target *target)
 	return !target->check->require_reply && !target->check->reply_pattern;
 }
 
-const struct check_type kind_udp = {
+const struct check_type check_type_udp = {
 	.name = "udp",
 	.transport = TRANSPORT_UDP,
 	.begin = udp_begin,

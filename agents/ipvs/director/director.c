@@ -41,7 +41,7 @@ bool director_lacks_quorum(const struct director *d)
 static void director_update_server_state(struct director *d, size_t id, long long now)
 {
 	struct config_generation *g = d->generation;
-	const struct plan_server *server = &g->plan.servers[id];
+	const struct planned_server *server = &g->plan.servers[id];
 	struct server_state *state = &g->server_states[id];
 	const struct ipvs_server *real = &server->config->ipvs;
 	const struct server_override *override =
@@ -59,7 +59,7 @@ static void director_update_server_state(struct director *d, size_t id, long lon
 		events_report_server_state(&d->notifier, g, server, state);
 	else if ((changes & SERVER_WEIGHT_CHANGED) && !first)
 		events_report_server_weight(&d->notifier, server, state);
-	g->availability[id] = (struct availability){
+	g->server_availability[id] = (struct server_availability){
 		.alive = state->alive,
 		.omit_from_table =
 			state->omit_from_table ||
@@ -79,16 +79,16 @@ int director_apply_table(struct director *d, struct fault *fault, size_t *ret_ch
 	int r;
 
 	if (!before)
-		return fault_errno(fault, -ENOMEM, "cannot compute the IPVS table");
+		return fault_set_errno(fault, -ENOMEM, "cannot compute the IPVS table");
 	(void)generation_read_results(g);
 	for (size_t i = 0; i < g->plan.server_count; i++)
 		director_update_server_state(d, i, now);
 	memcpy(before, g->service_has_quorum, services * sizeof(*before));
-	r = wanted_table_build(&g->lb_config, g->availability, g->service_has_quorum, &want);
+	r = wanted_table_build(&g->lb_config, g->server_availability, g->service_has_quorum, &want);
 	if (!r)
 		r = standby_schedule_only_self(&d->local_host, &g->lb_config, &want);
 	if (r)
-		return fault_errno(fault, r, "cannot compute the IPVS table");
+		return fault_set_errno(fault, r, "cannot compute the IPVS table");
 	events_report_service_quorum(&d->notifier, g, before);
 	if (director_lacks_quorum(d))
 		ipvs_table_release(&want);
@@ -100,10 +100,10 @@ int director_apply_table(struct director *d, struct fault *fault, size_t *ret_ch
  * that server's entry is affected, or if the kernel's table may differ from the last applied one;
  * the caller must then call director_apply_table().
  */
-static bool director_apply_server(struct director *d, size_t id)
+static bool director_apply_server_change(struct director *d, size_t id)
 {
 	const struct config_generation *g = d->generation;
-	const struct plan_server *server = &g->plan.servers[id];
+	const struct planned_server *server = &g->plan.servers[id];
 	const struct lb_service *service = server->service;
 	struct ipvs_server wanted;
 	bool serves;
@@ -113,11 +113,11 @@ static bool director_apply_server(struct director *d, size_t id)
 	    standby_is_real_server(&d->local_host, service))
 		return false;
 	director_update_server_state(d, id, clock_ns(CLOCK_MONOTONIC));
-	if (!service_has_quorum(service, g->availability, true))
+	if (!service_has_quorum(service, g->server_availability, true))
 		return false;
-	serves = wanted_server_entry(server->config, &g->availability[id], &wanted);
-	return table_apply_server(&d->table, &service->ipvs.key, &server->config->ipvs,
-				  serves ? &wanted : NULL);
+	serves = wanted_server_entry(server->config, &g->server_availability[id], &wanted);
+	return table_apply_server_change(&d->table, &service->ipvs.key, &server->config->ipvs,
+					 serves ? &wanted : NULL);
 }
 
 bool director_reread_local_host(struct director *d)
@@ -139,14 +139,14 @@ int director_repair_table(struct director *d, struct fault *fault, size_t *ret_c
 }
 
 /* Reads the kernel's counters while a server is draining or a service uses balance=bytraffic. */
-static void director_poll_traffic(struct director *d)
+static void director_drain_and_rebalance(struct director *d)
 {
 	const bool rebalance = d->tick_count % (BALANCE_STEP_INTERVAL_MS / 1000) == 0 &&
 			       traffic_balancing_enabled(d->generation);
 	AUTO_IPVS_TABLE struct ipvs_table kernel = IPVS_TABLE_INIT;
 	struct fault fault = FAULT_INIT;
 
-	if (!rebalance && !traffic_any_draining(d->generation))
+	if (!rebalance && !any_server_draining(d->generation))
 		return;
 	if (table_read(&d->table, &kernel, &fault)) {
 		log_line(&d->log, LOG_WARNING, "%s", fault.reason);
@@ -191,7 +191,7 @@ static void director_report_config_load(struct director *d, const struct fault *
 			      fault ? fault->reason : "");
 	if (d->start_succeeded)
 		return;
-	if (!notify_ready(fault) && fault)
+	if (!report_startup_status(fault) && fault)
 		(void)fprintf(stderr, "%s\n", fault->reason);
 	d->start_succeeded = !fault;
 	d->start_failed |= fault != NULL;
@@ -245,7 +245,7 @@ static int director_replace_old_daemon(struct director *d, struct fault *fault)
 	}
 	if (!r)
 		r = overrides_load(&d->overrides, d->overrides_path, &d->log, fault);
-	return r ? r : table_open(&d->table, d->table_path, &d->log, fault);
+	return r ? r : table_manager_open(&d->table, d->owned_services_path, &d->log, fault);
 }
 
 /* Activates d->next_generation once its first health checks have ended or timed out. */
@@ -261,7 +261,8 @@ static void director_activate_next_config(struct director *d)
 	if (!reloaded)
 		r = director_replace_old_daemon(d, &fault);
 	if (!r)
-		r = table_reserve_services(&d->table, &d->next_generation->lb_config, &fault);
+		r = table_claim_configured_services(&d->table, &d->next_generation->lb_config,
+						    &fault);
 	if (r) {
 		generation_free(&d->next_generation);
 		director_on_config_error(d, &fault);
@@ -289,7 +290,7 @@ static void director_activate_next_config(struct director *d)
 		notify_run(&d->notifier, d->generation->lb_config.after_reload_command, NULL);
 }
 
-static void director_on_check_changed(void *data)
+static void director_on_result_change(void *data)
 {
 	struct director *d = data;
 	struct fault fault = FAULT_INIT;
@@ -298,7 +299,7 @@ static void director_on_check_changed(void *data)
 	if (d->next_generation && generation_read_results(d->next_generation))
 		director_activate_next_config(d);
 	else if (d->generation && !(generation_read_changes(d->generation, &server) &&
-				    director_apply_server(d, server)))
+				    director_apply_server_change(d, server)))
 		(void)director_apply_table(d, &fault, NULL);
 }
 
@@ -308,7 +309,7 @@ static void director_on_check_changed(void *data)
  */
 static int director_prepare_next_config(struct director *d, bool wait, struct fault *fault)
 {
-	const struct generation_context owner = {d->loop, &d->log, director_on_check_changed, d};
+	const struct generation_context owner = {d->loop, &d->log, director_on_result_change, d};
 	struct config_generation *next = NULL;
 	int r;
 
@@ -415,11 +416,11 @@ void director_send_health_report(struct director *d, struct buf *report)
 {
 	size_t others;
 
-	(void)membership_get_reports(&d->membership, &others);
+	(void)membership_get_health_reports(&d->membership, &others);
 	if (others)
-		ranking_build_report(d->generation, !d->local_host.standby, &d->client_link_report,
+		ranking_build_report(d->generation, !d->local_host.standby, &d->reported_vip_links,
 				     clock_ns(CLOCK_MONOTONIC), report);
-	membership_send_report(&d->membership, report);
+	membership_send_health_report(&d->membership, report);
 }
 
 static void director_on_tick(void *data)
@@ -435,7 +436,7 @@ static void director_on_tick(void *data)
 	if (!d->generation)
 		return;
 	generation_restart_hung_prober(d->generation);
-	director_poll_traffic(d);
+	director_drain_and_rebalance(d);
 	director_autoreload(d);
 	if (director_read_maintenancedir(d) || !d->table.kernel_in_sync ||
 	    any_server_in_slow_start(d->generation))
@@ -481,7 +482,8 @@ static void director_set_paths(struct director *d, const char *base)
 	(void)file_ensure_directory(state);
 	(void)snprintf(d->overrides_path, sizeof(d->overrides_path), "%.200s/%.300s.manual", state,
 		       basename(base));
-	(void)snprintf(d->table_path, sizeof(d->table_path), DIRECTOR_TABLE_PATH_FORMAT, base);
+	(void)snprintf(d->owned_services_path, sizeof(d->owned_services_path),
+		       OWNED_SERVICES_PATH_FORMAT, base);
 }
 
 /* Raises the open file limit, because each running health check needs a descriptor. */
@@ -496,7 +498,7 @@ static void director_raise_file_limit(void)
 }
 
 /* Runs the notification programs configured for a stop (omega), then leaves the loop. */
-static void director_stop(int signal_number, void *data)
+static void director_on_stop_signal(int signal_number, void *data)
 {
 	struct director *d = data;
 
@@ -505,7 +507,7 @@ static void director_stop(int signal_number, void *data)
 	if (d->generation)
 		events_report_shutdown(&d->notifier, d->generation);
 	d->notifier.stop_loop_when_idle = true;
-	if (!d->notifier.running_count)
+	if (!d->notifier.running_program_count)
 		loop_stop(d->loop);
 }
 
@@ -524,16 +526,17 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 	if (r)
 		return fault_set(fault, FAULT_GENERIC, r,
 				 "cannot start quorate-ipvsd: the path %s is too long", base);
-	r = daemon_ctl_lock(&d->daemon_ctl, &d->lock_fd, fault);
+	r = daemon_ctl_lock_at_startup(&d->daemon_ctl, &d->lock_fd, fault);
 	d->params_from_run_record = d->lock_fd < 0;
 	if (!r)
 		r = loop_new(&d->loop, fault);
 	if (r)
 		return r;
 	d->notifier = (struct notifier){.loop = d->loop, .log = &d->log};
-	d->resolver = (struct resolver){d->loop, &d->log, director_on_name_resolved, .data = d};
-	d->membership =
-		(struct membership){d->loop, &d->log, director_on_cluster_changed, .data = d};
+	d->resolver =
+		(struct resolver){d->loop, &d->log, director_on_name_resolved, .callback_data = d};
+	d->membership = (struct membership){d->loop, &d->log, director_on_cluster_changed,
+					    .callback_data = d};
 	loop_timer_init(&d->initial_checks_timer, d->loop, director_on_initial_checks_timeout, d);
 	loop_timer_init(&d->tick_timer, d->loop, director_on_tick, d);
 	r = membership_open(&d->membership, d->agent_call.instance, fault);
@@ -544,8 +547,8 @@ static int director_start(struct director *d, const char *base, struct fault *fa
 		r = server_open(d->loop, d->daemon_ctl.socket_path, d->answer_request, d,
 				&d->control_server, fault);
 	if (!r)
-		r = loop_on_signal(d->loop, SIGTERM, director_stop, d);
-	return r ? r : loop_on_signal(d->loop, SIGINT, director_stop, d);
+		r = loop_add_signal_handler(d->loop, SIGTERM, director_on_stop_signal, d);
+	return r ? r : loop_add_signal_handler(d->loop, SIGINT, director_on_stop_signal, d);
 }
 
 static void director_release(struct director *d)
@@ -561,9 +564,9 @@ static void director_release(struct director *d)
 	membership_close(&d->membership);
 	overrides_release(&d->overrides);
 	overrides_release(&d->maintenancedir_overrides);
-	table_close(&d->table);
+	table_manager_close(&d->table);
 	addr_list_release(&d->local_host.addresses);
-	buf_release(&d->client_link_report);
+	buf_release(&d->reported_vip_links);
 	loop_free(&d->loop);
 	call_release(&d->agent_call);
 }

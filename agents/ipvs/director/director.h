@@ -25,7 +25,7 @@
 
 struct server_request;
 
-#define DIRECTOR_TABLE_PATH_FORMAT "%.500s.table"
+#define OWNED_SERVICES_PATH_FORMAT "%.500s.table"
 #define DIRECTOR_PATH_MAX 600
 
 typedef void request_handler(struct server_request *request, const char *line, void *director);
@@ -38,7 +38,7 @@ struct director {
 	int lock_fd; /* -1 while the daemon that this one will replace holds the lock */
 	struct server *control_server;
 	request_handler *answer_request;
-	char overrides_path[DIRECTOR_PATH_MAX], table_path[DIRECTOR_PATH_MAX];
+	char overrides_path[DIRECTOR_PATH_MAX], owned_services_path[DIRECTOR_PATH_MAX];
 	bool params_from_run_record; /* reload-agent updates that record */
 	bool start_succeeded, start_failed;
 
@@ -60,7 +60,7 @@ struct director {
 	struct table_manager table;
 	struct local_host local_host;
 	struct service_probe service_probe;
-	struct buf client_link_report; /* entries for ranking_build_report() */
+	struct buf reported_vip_links; /* entries for ranking_build_report() */
 	bool sync_paused;	       /* because cluster quorum is lost */
 	bool was_preferred_director;   /* the last answer to the request "preferred" */
 };

@@ -37,7 +37,7 @@ static void notify_on_exit(int status, bool timed_out, void *data)
 			 "notification program %s failed with status %d", notify->name,
 			 spawn_exit_code(status));
 	free(notify);
-	if (!--notifier->running_count && notifier->stop_loop_when_idle)
+	if (!--notifier->running_program_count && notifier->stop_loop_when_idle)
 		loop_stop(notifier->loop);
 }
 
@@ -66,7 +66,7 @@ void notify_run(struct notifier *notifier, const char *const *argv, const char *
 	plan.argv = all;
 	plan.data = notify;
 	if (!child_start(notifier->loop, &plan, &notify->child, &fault)) {
-		notifier->running_count++;
+		notifier->running_program_count++;
 		return;
 	}
 	log_line(notifier->log, LOG_WARNING, "%s", fault.reason);
@@ -76,7 +76,7 @@ void notify_run(struct notifier *notifier, const char *const *argv, const char *
 #define EVENTS_REASON_MAX (OUTCOME_REASON_MAX + 16)
 
 /* Formats a server as "10.0.0.1:80", or "10.0.0.1:80 (web1)" if it is configured by name. */
-static const char *events_server_text(const struct plan_server *server, char *text, size_t size)
+static const char *events_server_text(const struct planned_server *server, char *text, size_t size)
 {
 	const char *name = server->config->host_name;
 	char address[IPVS_KEY_TEXT_MAX];
@@ -98,18 +98,21 @@ static void events_notify(struct notifier *notifier, const struct config_generat
 		reason};
 
 	if (server)
-		notify_run(notifier, up ? server->notify_up : server->notify_down, NULL);
+		notify_run(notifier, up ? server->notify_up_command : server->notify_down_command,
+			   NULL);
 	else
-		notify_run(notifier, up ? service->quorum_up : service->quorum_down, NULL);
+		notify_run(notifier, up ? service->quorum_up_command : service->quorum_down_command,
+			   NULL);
 	notify_run(notifier, g->lb_config.notify_command, words);
 }
 
 void events_report_server_state(struct notifier *notifier, const struct config_generation *g,
-				const struct plan_server *server, const struct server_state *state)
+				const struct planned_server *server,
+				const struct server_state *state)
 {
 	char service[IPVS_KEY_TEXT_MAX], text[IPVS_KEY_TEXT_MAX + 256], reason[EVENTS_REASON_MAX];
 
-	(void)snprintf(reason, sizeof(reason), "%s%s%s", outcome_text(state->outcome),
+	(void)snprintf(reason, sizeof(reason), "%s%s%s", outcome_code_text(state->outcome),
 		       *state->reason ? " " : "", state->reason);
 	log_line(notifier->log, state->alive ? LOG_INFO : LOG_WARNING, "%s: %s %s is %s: %s",
 		 ipvs_key_text(&server->service->ipvs.key, service),
@@ -119,7 +122,8 @@ void events_report_server_state(struct notifier *notifier, const struct config_g
 	events_notify(notifier, g, server->service, server->config, state->alive, reason);
 }
 
-void events_report_server_weight(const struct notifier *notifier, const struct plan_server *server,
+void events_report_server_weight(const struct notifier *notifier,
+				 const struct planned_server *server,
 				 const struct server_state *state)
 {
 	char service[IPVS_KEY_TEXT_MAX], text[IPVS_KEY_TEXT_MAX + 256];
@@ -166,11 +170,11 @@ void events_report_shutdown(struct notifier *notifier, const struct config_gener
 	for (size_t i = 0; i < g->lb_config.service_count; i++) {
 		const struct lb_service *service = &g->lb_config.services[i];
 
-		for (size_t n = 0; service->omega && n < service->server_count; n++)
+		for (size_t n = 0; service->notify_on_stop && n < service->server_count; n++)
 			if (g->server_states[service->servers[n].id].alive)
 				events_notify(notifier, g, service, &service->servers[n], false,
 					      reason);
-		if (service->omega && g->service_has_quorum[i])
+		if (service->notify_on_stop && g->service_has_quorum[i])
 			events_notify(notifier, g, service, NULL, false, reason);
 	}
 }

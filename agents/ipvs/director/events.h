@@ -11,23 +11,25 @@
 struct config_generation;
 struct log;
 struct loop;
-struct plan_server;
+struct planned_server;
 struct server_state;
 
 struct notifier {
 	struct loop *loop;
 	const struct log *log;
 	bool skip_notifications; /* run nothing: the previous daemon has already notified */
-	size_t running_count;
+	size_t running_program_count;
 	bool stop_loop_when_idle; /* when the last program exits */
 };
 
 void events_report_server_state(struct notifier *notifier,
 				const struct config_generation *generation,
-				const struct plan_server *server, const struct server_state *state);
+				const struct planned_server *server,
+				const struct server_state *state);
 
 /* Logs that a server's weight has changed, or that it has left the table. */
-void events_report_server_weight(const struct notifier *notifier, const struct plan_server *server,
+void events_report_server_weight(const struct notifier *notifier,
+				 const struct planned_server *server,
 				 const struct server_state *state);
 
 /*

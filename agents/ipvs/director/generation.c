@@ -23,7 +23,7 @@ static void on_prober_results(int fd, short events, void *data)
 	eventfd_t count;
 
 	(void)eventfd_read(fd, &count);
-	generation->context.on_result_change(generation->context.data);
+	generation->context.on_result_change(generation->context.callback_data);
 }
 
 static void generation_unwatch_prober(struct config_generation *generation)
@@ -74,11 +74,11 @@ static void generation_start_prober(void *data)
 void generation_restart_hung_prober(struct config_generation *generation)
 {
 	if (generation->prober.results &&
-	    prober_heartbeat_age(&generation->prober) > PROBER_HANG_TIMEOUT_MS)
+	    prober_heartbeat_age_ms(&generation->prober) > PROBER_HANG_TIMEOUT_MS)
 		generation_restart_prober(generation, "the health check process hangs");
 }
 
-static uint64_t generation_server_hash(const struct plan_server *server)
+static uint64_t generation_server_hash(const struct planned_server *server)
 {
 	const struct ipvs_server *s = &server->config->ipvs;
 	const uint64_t hashes[] = {ipvs_key_hash(&server->service->ipvs.key),
@@ -87,17 +87,17 @@ static uint64_t generation_server_hash(const struct plan_server *server)
 	return hash_update(HASH_SEED, hashes, sizeof(hashes));
 }
 
-static bool generation_same_server(const struct plan_server *a, const struct plan_server *b)
+static bool generation_same_server(const struct planned_server *a, const struct planned_server *b)
 {
 	const struct ipvs_server *one = &a->config->ipvs, *two = &b->config->ipvs;
 
 	return a->is_fallback == b->is_fallback && one->port == two->port &&
-	       inet_same(&one->address, &two->address) &&
+	       inet_same_address(&one->address, &two->address) &&
 	       ipvs_key_same(&a->service->ipvs.key, &b->service->ipvs.key);
 }
 
-static void generation_inherit_servers(struct config_generation *generation,
-				       const struct config_generation *before)
+static void generation_inherit_server_states(struct config_generation *generation,
+					     const struct config_generation *before)
 {
 	const struct probe_plan *old = &before->plan, *plan = &generation->plan;
 	AUTO_HASH_INDEX struct hash_index lookup = HASH_INDEX_INIT;
@@ -106,7 +106,7 @@ static void generation_inherit_servers(struct config_generation *generation,
 	for (size_t k = 0; k < old->server_count; k++)
 		hash_index_add(&lookup, generation_server_hash(&old->servers[k]), k);
 	for (size_t i = 0; i < plan->server_count; i++) {
-		const struct plan_server *server = &plan->servers[i];
+		const struct planned_server *server = &plan->servers[i];
 		size_t k = hash_index_first(&lookup, generation_server_hash(server));
 
 		while (k < old->server_count && !generation_same_server(server, &old->servers[k]))
@@ -121,13 +121,13 @@ static void generation_inherit_state(struct config_generation *generation,
 {
 	for (size_t i = 0; i < generation->plan.check_count; i++) {
 		const struct planned_check *old =
-			plan_find(&before->plan, generation->plan.checks[i].dedup_key);
+			plan_find_check(&before->plan, generation->plan.checks[i].dedup_key);
 
 		if (old)
 			generation->check_results[i] =
 				before->check_results[old - before->plan.checks];
 	}
-	generation_inherit_servers(generation, before);
+	generation_inherit_server_states(generation, before);
 	for (size_t i = 0; i < generation->lb_config.service_count; i++) {
 		const struct lb_service *old =
 			lb_config_find_service(&before->lb_config, before->lb_config.service_count,
@@ -146,11 +146,12 @@ static int generation_allocate_arrays(struct config_generation *g)
 	g->seen_change_counts =
 		pool_alloc(pool, g->plan.check_count * sizeof(*g->seen_change_counts));
 	g->server_states = pool_alloc(pool, g->plan.server_count * sizeof(*g->server_states));
-	g->availability = pool_alloc(pool, g->plan.server_count * sizeof(*g->availability));
+	g->server_availability =
+		pool_alloc(pool, g->plan.server_count * sizeof(*g->server_availability));
 	g->service_has_quorum =
 		pool_alloc(pool, g->lb_config.service_count * sizeof(*g->service_has_quorum));
-	if (!g->check_results || !g->seen_change_counts || !g->server_states || !g->availability ||
-	    !g->service_has_quorum)
+	if (!g->check_results || !g->seen_change_counts || !g->server_states ||
+	    !g->server_availability || !g->service_has_quorum)
 		return -ENOMEM;
 	for (size_t i = 0; i < g->plan.check_count; i++)
 		g->check_results[i].weight = OUTCOME_NO_WEIGHT;
@@ -240,10 +241,10 @@ int generation_new(const struct generation_context *owner, struct lb_config *lb_
 			return r;
 		generation_watch_prober(generation);
 	}
-	generation->external_checks =
-		(struct external_checks){owner->loop, owner->on_result_change, .data = owner->data};
-	if (programs_start(&generation->external_checks, &generation->plan,
-			   generation->check_results))
+	generation->external_checks = (struct external_checks){
+		owner->loop, owner->on_result_change, .callback_data = owner->callback_data};
+	if (external_checks_start(&generation->external_checks, &generation->plan,
+				  generation->check_results))
 		return fault_no_memory(fault);
 	*ret_generation = TAKE(generation);
 	return 0;
@@ -258,7 +259,7 @@ void generation_free(struct config_generation **generation)
 	loop_timer_clear(&g->prober_restart_timer);
 	generation_unwatch_prober(g);
 	prober_stop(&g->prober);
-	programs_stop(&g->external_checks);
+	external_checks_stop(&g->external_checks);
 	plan_release(&g->plan);
 	lb_config_release(&g->lb_config);
 	free(TAKE(*generation));
@@ -275,8 +276,8 @@ static void generation_read_result(struct config_generation *generation, size_t 
 	const uint32_t changes = check_result_change_count(generation, check);
 
 	/* A result that is being written right now will be reported as changed again. */
-	if (results_read(&generation->prober.results->items[check],
-			 &generation->check_results[check]))
+	if (shared_result_read(&generation->prober.results->items[check],
+			       &generation->check_results[check]))
 		generation->seen_change_counts[check] = changes;
 }
 
@@ -317,10 +318,10 @@ long long generation_initial_checks_timeout_ms(const struct config_generation *g
 	long long longest = 0;
 
 	for (size_t i = 0; i < generation->plan.check_count; i++) {
-		const struct check *check = generation->plan.checks[i].target.check;
+		const struct lb_check *check = generation->plan.checks[i].target.check;
 		const long long time =
-			check->timeout + (check->alpha ? check->rise - 1 : 0) *
-						 (check->timeout + RECHECK_DELAY_MAX_MS);
+			check->timeout_ms + (check->needs_rise_at_start ? check->rise - 1 : 0) *
+						    (check->timeout_ms + RECHECK_DELAY_MAX_MS);
 
 		longest = MAX(longest, time);
 	}
@@ -334,7 +335,7 @@ bool generation_has_server(const struct config_generation *generation, const str
 	for (size_t i = 0; i < generation->plan.server_count; i++) {
 		const struct lb_server *server = generation->plan.servers[i].config;
 
-		if (inet_same(&server->ipvs.address, address) &&
+		if (inet_same_address(&server->ipvs.address, address) &&
 		    (!port || server->ipvs.port == port))
 			return true;
 	}

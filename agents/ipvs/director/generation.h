@@ -26,7 +26,7 @@ struct generation_context {
 	struct loop *loop;
 	const struct log *log;
 	void (*on_result_change)(void *data);
-	void *data;
+	void *callback_data;
 };
 
 struct config_generation {
@@ -40,8 +40,8 @@ struct config_generation {
 	/* The arrays are allocated from the configuration's pool. */
 	struct check_result *check_results; /* indexed like plan.checks, as is the next */
 	uint32_t *seen_change_counts;
-	struct server_state *server_states; /* indexed by server id, as is `availability` */
-	struct availability *availability;
+	struct server_state *server_states; /* indexed by server id, as is `server_availability` */
+	struct server_availability *server_availability;
 	bool *service_has_quorum; /* indexed by service */
 	struct loop_timer prober_restart_timer;
 };

@@ -20,7 +20,7 @@ static bool has_non_nat_servers(const struct lb_config *lb_config)
 
 	for (size_t i = 0; i < lb_config->service_count; i++)
 		for (size_t n = 0; (server = service_server_at(&lb_config->services[i], n)); n++)
-			if (server->ipvs.forward != IPVS_MASQ)
+			if (server->ipvs.forward_method != IPVS_MASQ)
 				return true;
 	return false;
 }
@@ -28,7 +28,7 @@ static bool has_non_nat_servers(const struct lb_config *lb_config)
 static bool local_host_same_addresses(const struct addr_list *a, const struct addr_list *b)
 {
 	for (size_t i = 0; a->count == b->count && i < a->count; i++)
-		if (!inet_same(&a->items[i].inet, &b->items[i].inet))
+		if (!inet_same_address(&a->items[i].inet, &b->items[i].inet))
 			return false;
 	return a->count == b->count;
 }
@@ -64,9 +64,9 @@ static bool is_local_server(const struct local_host *host, const struct lb_servi
 {
 	const struct lb_server *server = service_server_at(service, n);
 
-	return server && !server->unresolved && server->ipvs.forward != IPVS_MASQ &&
+	return server && !server->unresolved && server->ipvs.forward_method != IPVS_MASQ &&
 	       !(n >= service->server_count && inet_is_loopback(&server->ipvs.address)) &&
-	       addr_next_match(&host->addresses, &server->ipvs.address, 0, NULL);
+	       addr_list_find_next(&host->addresses, &server->ipvs.address, 0, NULL);
 }
 
 bool standby_is_real_server(const struct local_host *host, const struct lb_service *service)

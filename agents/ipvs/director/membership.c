@@ -23,7 +23,7 @@
 /* A background job that reads Corosync's node list, because that may block. */
 struct node_list_job {
 	struct membership *membership;
-	struct node_addresses addresses;
+	struct cluster_nodes cluster_nodes;
 	struct fault fault;
 	int error;
 };
@@ -38,16 +38,16 @@ static int cluster_node_add_address(struct cluster_node *node, const char *text)
 	return r == -ENOMEM ? r : 0;
 }
 
-static void node_addresses_release(struct node_addresses *addresses)
+static void cluster_nodes_release(struct cluster_nodes *addresses)
 {
 	for (size_t i = 0; i < addresses->count; i++)
 		inet_list_release(&addresses->nodes[i].addresses);
 	free(addresses->nodes);
-	*addresses = NODE_ADDRESSES_INIT;
+	*addresses = CLUSTER_NODES_INIT;
 }
 
 /* Resolves host names, which may block. Returns 0, or -errno with the fault set. */
-static int node_addresses_read(struct node_addresses *addresses, struct fault *fault)
+static int cluster_nodes_read(struct cluster_nodes *addresses, struct fault *fault)
 {
 	AUTO_NODE_LIST struct node_list list = NODE_LIST_INIT;
 	int r = node_list_read(&list, fault);
@@ -66,14 +66,14 @@ static int node_addresses_read(struct node_addresses *addresses, struct fault *f
 		else
 			(void)snprintf(to->name, sizeof(to->name), "node %u", from->id);
 		r = cluster_node_add_address(to, from->address);
-		for (size_t n = 0; !r && n < NODE_EXTRA_LINKS; n++)
+		for (size_t n = 0; !r && n < NODE_EXTRA_LINKS_MAX; n++)
 			r = cluster_node_add_address(to, from->extra_addresses[n]);
 	}
 	return r ? fault_no_memory(fault) : 0;
 }
 
-static const struct cluster_node *node_addresses_find_by_name(
-	const struct node_addresses *addresses, const char *name)
+static const struct cluster_node *cluster_nodes_find_by_name(const struct cluster_nodes *addresses,
+							     const char *name)
 {
 	long long id;
 
@@ -88,14 +88,14 @@ static const struct cluster_node *node_addresses_find_by_name(
 	return NULL;
 }
 
-const struct cluster_node *node_find_by_address(const struct node_addresses *addresses,
+const struct cluster_node *node_find_by_address(const struct cluster_nodes *addresses,
 						const struct lb_config *lb_config,
 						const struct inet *address)
 {
 	for (size_t i = 0; i < lb_config->node_mapping_count; i++)
-		if (inet_same(&lb_config->node_mappings[i].server_address, address))
-			return node_addresses_find_by_name(addresses,
-							   lb_config->node_mappings[i].node_name);
+		if (inet_same_address(&lb_config->node_mappings[i].server_address, address))
+			return cluster_nodes_find_by_name(addresses,
+							  lb_config->node_mappings[i].node_name);
 	for (size_t i = 0; i < addresses->count; i++)
 		if (inet_list_find(&addresses->nodes[i].addresses, address))
 			return &addresses->nodes[i];
@@ -106,14 +106,14 @@ static void node_list_job_run(void *data)
 {
 	struct node_list_job *job = data;
 
-	job->error = node_addresses_read(&job->addresses, &job->fault);
+	job->error = cluster_nodes_read(&job->cluster_nodes, &job->fault);
 }
 
 static void node_list_job_free(void *data)
 {
 	struct node_list_job *job = data;
 
-	node_addresses_release(&job->addresses);
+	cluster_nodes_release(&job->cluster_nodes);
 	free(job);
 }
 
@@ -125,14 +125,14 @@ static void node_list_job_done(void *data)
 	membership->node_list_job = NULL;
 	if (job->error) {
 		log_line(membership->log, LOG_DEBUG, "%s", job->fault.reason);
-		loop_timer_set(&membership->node_list_retry, MEMBERSHIP_RETRY_DELAY_MS);
+		loop_timer_set(&membership->node_list_retry_timer, MEMBERSHIP_RETRY_DELAY_MS);
 	} else {
-		node_addresses_release(&membership->node_addresses);
-		membership->node_addresses = job->addresses;
-		job->addresses = NODE_ADDRESSES_INIT;
+		cluster_nodes_release(&membership->cluster_nodes);
+		membership->cluster_nodes = job->cluster_nodes;
+		job->cluster_nodes = CLUSTER_NODES_INIT;
 	}
 	node_list_job_free(job);
-	membership->on_change(membership->data);
+	membership->on_change(membership->callback_data);
 }
 
 static void membership_read_nodes(void *data)
@@ -150,7 +150,7 @@ static void membership_read_nodes(void *data)
 	if (!job ||
 	    blocking_job_start(membership->loop, &ops, job, &membership->node_list_job, NULL)) {
 		free(job);
-		loop_timer_set(&membership->node_list_retry, MEMBERSHIP_RETRY_DELAY_MS);
+		loop_timer_set(&membership->node_list_retry_timer, MEMBERSHIP_RETRY_DELAY_MS);
 	}
 }
 
@@ -159,7 +159,7 @@ const char *membership_departed_node(const struct membership *membership,
 {
 	const struct quorum_status *view = quorum_status(membership->quorum_client);
 	const struct cluster_node *node =
-		node_find_by_address(&membership->node_addresses, lb_config, address);
+		node_find_by_address(&membership->cluster_nodes, lb_config, address);
 
 	/* Without quorum, report no node as missing: this node may be the one that is cut off. */
 	if (!node || !view->connected || !view->quorate)
@@ -192,7 +192,7 @@ static void membership_update_quorum(struct membership *membership)
 	const struct quorum_status *view = quorum_status(membership->quorum_client);
 	const struct quorum_facts now = {view->connected, view->quorate,
 					 quorum_is_confirmed(membership->quorum_client),
-					 quorum_expired(membership->quorum_client)};
+					 quorum_grace_is_expired(membership->quorum_client)};
 	const enum quorum_state before = membership->quorum_state;
 
 	membership->quorum_state = quorum_state_next(before, &now);
@@ -220,7 +220,7 @@ static void membership_on_quorum_change(unsigned int events, const struct quorum
 	membership_update_quorum(membership);
 	if (events & (QUORUM_CONFIRMED | QUORUM_MEMBERS_JOINED))
 		membership_read_nodes(membership);
-	membership->on_change(membership->data);
+	membership->on_change(membership->callback_data);
 }
 
 static void membership_on_corosync_timeout(void *data)
@@ -234,9 +234,9 @@ static void membership_on_corosync_timeout(void *data)
 
 /* Reports ----------------------------------------------------------------------------------- */
 
-void membership_send_report(struct membership *membership, const struct buf *report)
+void membership_send_health_report(struct membership *membership, const struct buf *report)
 {
-	struct buf *published = &membership->sent_report;
+	struct buf *published = &membership->sent_health_report;
 
 	if (buf_error(report) || (report->length == published->length &&
 				  !memcmp(report->data, published->data, report->length)))
@@ -248,12 +248,13 @@ void membership_send_report(struct membership *membership, const struct buf *rep
 		(void)peers_send(membership->peers, "", 0);
 }
 
-const struct buf *membership_get_reports(const struct membership *membership, size_t *ret_count)
+const struct buf *membership_get_health_reports(const struct membership *membership,
+						size_t *ret_count)
 {
 	*ret_count = peers_state(membership->peers) == PEERS_DISCONNECTED ?
 			     0 :
 			     membership->remote_director_count;
-	return membership->remote_reports;
+	return membership->remote_health_reports;
 }
 
 static void membership_on_message(struct peer from, const void *bytes, size_t length, void *data)
@@ -261,18 +262,19 @@ static void membership_on_message(struct peer from, const void *bytes, size_t le
 	struct membership *membership = data;
 
 	for (size_t i = 0; i < membership->remote_director_count; i++) {
-		if (membership->remote_directors[i].node != from.node ||
+		if (membership->remote_directors[i].nodeid != from.nodeid ||
 		    membership->remote_directors[i].pid != from.pid)
 			continue;
-		buf_clear(&membership->remote_reports[i]);
-		buf_add(&membership->remote_reports[i], bytes, length);
+		buf_clear(&membership->remote_health_reports[i]);
+		buf_add(&membership->remote_health_reports[i], bytes, length);
 	}
 }
 
-static void membership_forget_reports(struct membership *membership)
+static void membership_forget_health_reports(struct membership *membership)
 {
 	while (membership->remote_director_count)
-		buf_release(&membership->remote_reports[--membership->remote_director_count]);
+		buf_release(
+			&membership->remote_health_reports[--membership->remote_director_count]);
 }
 
 /* Whenever the group changes, every director discards all reports and sends its own again. */
@@ -280,19 +282,20 @@ static void membership_on_group_changed(const struct peers_change *changes, size
 					void *data)
 {
 	struct membership *membership = data;
-	AUTO_BUF struct buf own = membership->sent_report;
+	AUTO_BUF struct buf own = membership->sent_health_report;
 	size_t count;
 	const struct peer *members = peers_members(membership->peers, &count);
 
-	membership_forget_reports(membership);
-	for (size_t i = 0; i < count && membership->remote_director_count < NODE_MAX; i++) {
-		if (members[i].node == peers_self(membership->peers).node)
+	membership_forget_health_reports(membership);
+	for (size_t i = 0; i < count && membership->remote_director_count < COROSYNC_NODES_MAX;
+	     i++) {
+		if (members[i].nodeid == peers_self(membership->peers).nodeid)
 			continue;
 		membership->remote_directors[membership->remote_director_count] = members[i];
-		membership->remote_reports[membership->remote_director_count++] = BUF_INIT;
+		membership->remote_health_reports[membership->remote_director_count++] = BUF_INIT;
 	}
-	membership->sent_report = BUF_INIT;
-	membership_send_report(membership, &own);
+	membership->sent_health_report = BUF_INIT;
+	membership_send_health_report(membership, &own);
 }
 
 int membership_open(struct membership *membership, const char *instance, struct fault *fault)
@@ -304,8 +307,8 @@ int membership_open(struct membership *membership, const char *instance, struct 
 	char group[CPG_GROUP_NAME_MAX];
 	int r;
 
-	membership->sent_report = BUF_INIT;
-	loop_timer_init(&membership->node_list_retry, membership->loop, membership_read_nodes,
+	membership->sent_health_report = BUF_INIT;
+	loop_timer_init(&membership->node_list_retry_timer, membership->loop, membership_read_nodes,
 			membership);
 	loop_timer_init(&membership->connect_timer, membership->loop,
 			membership_on_corosync_timeout, membership);
@@ -321,12 +324,12 @@ int membership_open(struct membership *membership, const char *instance, struct 
 
 void membership_close(struct membership *membership)
 {
-	loop_timer_clear(&membership->node_list_retry);
+	loop_timer_clear(&membership->node_list_retry_timer);
 	loop_timer_clear(&membership->connect_timer);
 	blocking_job_abandon(&membership->node_list_job);
 	quorum_close(&membership->quorum_client);
 	peers_close(&membership->peers);
-	membership_forget_reports(membership);
-	buf_release(&membership->sent_report);
-	node_addresses_release(&membership->node_addresses);
+	membership_forget_health_reports(membership);
+	buf_release(&membership->sent_health_report);
+	cluster_nodes_release(&membership->cluster_nodes);
 }

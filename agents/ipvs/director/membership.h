@@ -55,18 +55,18 @@ struct cluster_node {
 	struct inet_list addresses;
 };
 
-struct node_addresses {
+struct cluster_nodes {
 	struct cluster_node *nodes; /* owned */
 	size_t count;
 };
 
-#define NODE_ADDRESSES_INIT ((struct node_addresses){.nodes = NULL})
+#define CLUSTER_NODES_INIT ((struct cluster_nodes){.nodes = NULL})
 
 /*
  * Returns the node that the nodes parameter assigns to the address, otherwise the node that uses
  * the address for Corosync, otherwise NULL.
  */
-const struct cluster_node *node_find_by_address(const struct node_addresses *addresses,
+const struct cluster_node *node_find_by_address(const struct cluster_nodes *addresses,
 						const struct lb_config *lb_config,
 						const struct inet *address);
 
@@ -75,18 +75,18 @@ struct membership {
 	struct loop *loop;
 	const struct log *log;
 	void (*on_change)(void *data); /* called when quorum or membership changes */
-	void *data;
+	void *callback_data;
 	enum quorum_state quorum_state;
 	char quorum_loss_reason[128];
 	struct peers *peers;
 	struct quorum *quorum_client;
-	struct node_addresses node_addresses;
+	struct cluster_nodes cluster_nodes;
 	struct blocking_job *node_list_job;
-	struct loop_timer node_list_retry, connect_timer;
+	struct loop_timer node_list_retry_timer, connect_timer;
 	unsigned int quorum_event_mask;
-	struct buf sent_report; /* what the other directors have received; may be empty */
-	struct peer remote_directors[NODE_MAX];
-	struct buf remote_reports[NODE_MAX]; /* indexed like `remote_directors` */
+	struct buf sent_health_report; /* what the other directors have received; may be empty */
+	struct peer remote_directors[COROSYNC_NODES_MAX];
+	struct buf remote_health_reports[COROSYNC_NODES_MAX]; /* indexed like `remote_directors` */
 	size_t remote_director_count;
 };
 
@@ -106,10 +106,11 @@ const char *membership_departed_node(const struct membership *membership,
  * Sends this director's report to the others, unless they already have it. Call it periodically:
  * that also retries a failed transmission.
  */
-void membership_send_report(struct membership *membership, const struct buf *report);
+void membership_send_health_report(struct membership *membership, const struct buf *report);
 
 /*
  * Returns the latest report of each director on another node. A report is empty until it has
  * arrived, and earlier releases send none. The array is valid until the event loop continues.
  */
-const struct buf *membership_get_reports(const struct membership *membership, size_t *ret_count);
+const struct buf *membership_get_health_reports(const struct membership *membership,
+						size_t *ret_count);

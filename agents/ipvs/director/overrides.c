@@ -59,7 +59,7 @@ int overrides_set(struct overrides *list, const struct server_override *override
 	size_t kept = 0;
 
 	for (size_t i = 0; i < list->count; i++)
-		if (!inet_same(&override->address, &list->items[i].address) ||
+		if (!inet_same_address(&override->address, &list->items[i].address) ||
 		    (override->port && override->port != list->items[i].port))
 			list->items[kept++] = list->items[i];
 	list->count = kept;
@@ -82,7 +82,7 @@ const struct server_override *overrides_find(const struct overrides *list,
 	for (size_t i = 0; i < list->count; i++) {
 		const struct server_override *item = &list->items[i];
 
-		if (inet_same(&item->address, address) &&
+		if (inet_same_address(&item->address, address) &&
 		    (item->port ? item->port == port : !found))
 			found = item;
 	}
@@ -95,7 +95,7 @@ bool overrides_same(const struct overrides *a, const struct overrides *b)
 		return false;
 	for (size_t i = 0; i < a->count; i++)
 		if (a->items[i].mode != b->items[i].mode || a->items[i].port != b->items[i].port ||
-		    !inet_same(&a->items[i].address, &b->items[i].address))
+		    !inet_same_address(&a->items[i].address, &b->items[i].address))
 			return false;
 	return true;
 }
@@ -151,7 +151,7 @@ void overrides_print(const struct overrides *list, struct buf *text)
 		const struct server_override *item = &list->items[i];
 
 		buf_addf(text, "%s %s %u %lld %lld\n", override_mode_text(item->mode),
-			 inet_host_text(&item->address, address), item->port, item->created_at,
+			 inet_text_no_prefix(&item->address, address), item->port, item->created_at,
 			 item->drain_limit_s);
 	}
 }
@@ -178,7 +178,7 @@ int overrides_load(struct overrides *list, const char *path, const struct log *l
 			"the list of drained and disabled real servers in %s is damaged; ignoring its invalid lines",
 			path);
 	else if (r)
-		return fault_errno(fault, r, "cannot read %s", path);
+		return fault_set_errno(fault, r, "cannot read %s", path);
 	return 0;
 }
 
@@ -191,7 +191,7 @@ int overrides_save(const struct overrides *list, const char *path, struct fault 
 	r = buf_error(&text);
 	if (!r)
 		r = file_replace(path, text.data, text.length);
-	return fault_errno(fault, r, "cannot write %s", path);
+	return fault_set_errno(fault, r, "cannot write %s", path);
 }
 
 /* ldirectord's maintenancedir ------------------------------------------------------------------ */

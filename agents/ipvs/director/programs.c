@@ -17,7 +17,7 @@
 #define SETPRIV_PATH "/usr/bin/setpriv"
 
 struct external_check {
-	struct external_checks *owner;
+	struct external_checks *check_set;
 	const struct check_target *target;
 	struct check_state state;
 	struct check_result *result;
@@ -26,21 +26,21 @@ struct external_check {
 	struct child *child; /* the running program, or NULL; only one runs at a time */
 };
 
-void program_exit_to_outcome(const struct check_target *target, int status, bool timed_out,
-			     struct outcome *ret_outcome)
+void external_check_exit_to_outcome(const struct check_target *target, int status, bool timed_out,
+				    struct outcome *ret_outcome)
 {
 	const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 
 	*ret_outcome = OUTCOME_INIT;
 	if (timed_out)
 		outcome_set(ret_outcome, OUTCOME_TIMEOUT, "the program timed out after %lld ms",
-			    target->check->timeout);
+			    target->check->timeout_ms);
 	else if (!WIFEXITED(status))
 		outcome_set(ret_outcome, OUTCOME_PROGRAM_FAILED, "killed by signal %d",
 			    WTERMSIG(status));
 	else if (!code)
 		outcome_set(ret_outcome, OUTCOME_OK, "%s", "");
-	else if (code == 1 || target->check->command_style != EXTERNAL_MISC_DYNAMIC)
+	else if (code == 1 || target->check->external_style != EXTERNAL_MISC_DYNAMIC)
 		outcome_set(ret_outcome, OUTCOME_PROGRAM_FAILED, "exit status %d", code);
 	else
 		outcome_set(ret_outcome, OUTCOME_OK, "exit status %d", code);
@@ -56,18 +56,18 @@ static void format_ldirectord_arguments(const struct check_target *target,
 	else
 		(void)ipvs_host_text(&target->service_key.address, words[0]);
 	(void)snprintf(words[1], INET_TEXT_MAX, "%u", target->service_key.port);
-	(void)ipvs_host_text(&target->server_address, words[2]);
+	(void)ipvs_host_text(&target->real_server_address, words[2]);
 	(void)snprintf(words[3], INET_TEXT_MAX, "%u", target->port);
 }
 
-int program_build_argv(const struct check_target *target, const char ***ret_argv)
+int external_check_build_argv(const struct check_target *target, const char ***ret_argv)
 {
-	const struct check *check = target->check;
+	const struct lb_check *check = target->check;
 	const struct passwd *user = check->run_as_user ? getpwnam(check->run_as_user) : NULL;
 	const char *setpriv[] = {SETPRIV_PATH, "--init-groups",	   "--regid", NULL,
 				 "--reuid",    check->run_as_user, "--"};
 	const size_t before = check->run_as_user ? ARRAY_SIZE(setpriv) : 0;
-	const size_t after = check->command_style == EXTERNAL_LDIRECTORD ? 4 : 0;
+	const size_t after = check->external_style == EXTERNAL_LDIRECTORD ? 4 : 0;
 	size_t count = 0;
 	char(*words)[INET_TEXT_MAX];
 	const char **argv;
@@ -94,16 +94,16 @@ int program_build_argv(const struct check_target *target, const char ***ret_argv
 }
 
 /* Places the check's next run within its interval, so that programs do not all start together. */
-static void program_stagger_next_run(struct external_check *program, long long now)
+static void external_check_stagger_next_run(struct external_check *program, long long now)
 {
-	const struct check *check = program->target->check;
+	const struct lb_check *check = program->target->check;
 
-	program->state.probe_started_at = now +
-					  check_state_stagger_delay(check, program->check_index) -
-					  check->interval * NS_PER_MS;
+	program->state.probe_started_at =
+		now + check_state_stagger_delay_ns(check, program->check_index) -
+		check->interval_ms * NS_PER_MS;
 }
 
-static void program_schedule(struct external_check *program)
+static void external_check_schedule(struct external_check *program)
 {
 	const long long wait =
 		check_state_next_probe_time(&program->state) - clock_ns(CLOCK_MONOTONIC);
@@ -111,7 +111,8 @@ static void program_schedule(struct external_check *program)
 	loop_timer_set(&program->next_run_timer, wait < 0 ? 0 : wait / NS_PER_MS);
 }
 
-static void program_record_outcome(struct external_check *program, const struct outcome *outcome)
+static void external_check_record_outcome(struct external_check *program,
+					  const struct outcome *outcome)
 {
 	struct check_state *state = &program->state;
 	const bool first = !state->result.state_known;
@@ -119,47 +120,47 @@ static void program_record_outcome(struct external_check *program, const struct 
 	enum check_state_change changed = check_state_update(state, now, duration, outcome);
 
 	if (first && state->result.state_known)
-		program_stagger_next_run(program, now);
+		external_check_stagger_next_run(program, now);
 	*program->result = state->result;
-	program_schedule(program);
+	external_check_schedule(program);
 	if (changed != CHECK_STATE_SAME)
-		program->owner->on_result_change(program->owner->data);
+		program->check_set->on_result_change(program->check_set->callback_data);
 }
 
-static void program_on_exit(int status, bool timed_out, void *data)
+static void external_check_on_exit(int status, bool timed_out, void *data)
 {
 	struct external_check *program = data;
 	struct outcome outcome;
 
 	program->child = NULL;
-	program_exit_to_outcome(program->target, status, timed_out, &outcome);
-	program_record_outcome(program, &outcome);
+	external_check_exit_to_outcome(program->target, status, timed_out, &outcome);
+	external_check_record_outcome(program, &outcome);
 }
 
-static void program_start(void *data)
+static void external_check_start_program(void *data)
 {
-	static const struct child_ops ops = {.done = program_on_exit};
+	static const struct child_ops ops = {.done = external_check_on_exit};
 	struct external_check *program = data;
 	AUTO_FREE const char **argv = NULL;
 	struct fault fault = FAULT_INIT;
 	struct outcome outcome = OUTCOME_INIT;
 	struct child_options plan = {
-		.timeout_ms = program->state.check->timeout, .ops = &ops, .data = program};
-	int r = program_build_argv(program->target, &argv);
+		.timeout_ms = program->state.check->timeout_ms, .ops = &ops, .data = program};
+	int r = external_check_build_argv(program->target, &argv);
 
 	check_state_probe_started(&program->state, clock_ns(CLOCK_MONOTONIC));
 	plan.argv = argv;
 	if (!r)
-		r = child_start(program->owner->loop, &plan, &program->child, &fault);
+		r = child_start(program->check_set->loop, &plan, &program->child, &fault);
 	if (!r)
 		return;
 	outcome_set(&outcome, OUTCOME_PROGRAM_FAILED, "%s",
 		    *fault.reason ? fault.reason : strerror(-r));
-	program_record_outcome(program, &outcome);
+	external_check_record_outcome(program, &outcome);
 }
 
-int programs_start(struct external_checks *programs, const struct probe_plan *plan,
-		   struct check_result *results)
+int external_checks_start(struct external_checks *programs, const struct probe_plan *plan,
+			  struct check_result *results)
 {
 	programs->items = calloc(plan->check_count + 1, sizeof(*programs->items));
 	if (!programs->items)
@@ -171,21 +172,22 @@ int programs_start(struct external_checks *programs, const struct probe_plan *pl
 		if (!plan->checks[i].runs_program)
 			continue;
 		programs->count++;
-		*program = (struct external_check){.owner = programs,
+		*program = (struct external_check){.check_set = programs,
 						   .target = target,
 						   .state = {.check = target->check,
 							     .result = results[i]},
 						   .result = &results[i],
 						   .check_index = (unsigned int)i};
-		loop_timer_init(&program->next_run_timer, programs->loop, program_start, program);
+		loop_timer_init(&program->next_run_timer, programs->loop,
+				external_check_start_program, program);
 		if (results[i].state_known)
-			program_stagger_next_run(program, clock_ns(CLOCK_MONOTONIC));
-		program_schedule(program);
+			external_check_stagger_next_run(program, clock_ns(CLOCK_MONOTONIC));
+		external_check_schedule(program);
 	}
 	return 0;
 }
 
-void programs_stop(struct external_checks *programs)
+void external_checks_stop(struct external_checks *programs)
 {
 	for (size_t i = 0; i < programs->count; i++) {
 		loop_timer_clear(&programs->items[i].next_run_timer);

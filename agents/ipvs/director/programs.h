@@ -16,7 +16,7 @@ struct check_target;
 struct external_checks {
 	struct loop *loop;
 	void (*on_result_change)(void *data); /* called when a state or weight changes */
-	void *data;
+	void *callback_data;
 	struct external_check *items; /* owned */
 	size_t count;
 };
@@ -25,18 +25,18 @@ struct external_checks {
  * Starts the plan's external checks. `results`, indexed like the plan's checks, holds their
  * previous state and is updated. Both `plan` and `results` are borrowed. Returns 0 or -ENOMEM.
  */
-int programs_start(struct external_checks *programs, const struct probe_plan *plan,
-		   struct check_result *results);
+int external_checks_start(struct external_checks *programs, const struct probe_plan *plan,
+			  struct check_result *results);
 
 /* Kills the running programs and frees the set. */
-void programs_stop(struct external_checks *programs);
+void external_checks_stop(struct external_checks *programs);
 
 /* `status` is that of wait(2). */
-void program_exit_to_outcome(const struct check_target *target, int status, bool timed_out,
-			     struct outcome *ret_outcome);
+void external_check_exit_to_outcome(const struct check_target *target, int status, bool timed_out,
+				    struct outcome *ret_outcome);
 
 /*
  * Builds the NULL-terminated command line in one allocation, which the caller frees. Returns 0,
  * -ENOMEM, or -ESRCH if the check's user does not exist.
  */
-int program_build_argv(const struct check_target *target, const char ***ret_argv);
+int external_check_build_argv(const struct check_target *target, const char ***ret_argv);

@@ -12,28 +12,28 @@
 #include "base/hash.h"
 #include "ipvs/director/generation.h"
 
-struct ranking_header {
+struct health_report_header {
 	uint8_t version, role_is_active;
 };
 
-struct __attribute__((packed)) ranking_entry {
+struct __attribute__((packed)) health_report_entry {
 	uint64_t service_hash, server_hash; /* hashes, big-endian */
-	uint8_t state; /* enum service_health for a service, enum ranking_health for a server */
+	uint8_t state; /* enum service_health for a service, enum reported_health for a server */
 };
 
-#define RANKING_ENTRY_KEY_SIZE offsetof(struct ranking_entry, state)
+#define REPORT_ENTRY_KEY_SIZE offsetof(struct health_report_entry, state)
 
-enum ranking_health {
-	RANKING_NOT_REPORTED, /* drained, of weight 0, or changed recently; not reported */
-	RANKING_DOWN,
-	RANKING_UP,
+enum reported_health {
+	SERVER_NOT_REPORTED, /* drained, of weight 0, or changed recently; not reported */
+	SERVER_REPORTED_DOWN,
+	SERVER_REPORTED_UP,
 };
 
 #define INTERFACE_ENTRY_MARKER 3 /* the state of an interface's entry */
 
 static int compare_entry_keys(const void *a, const void *b)
 {
-	return memcmp(a, b, RANKING_ENTRY_KEY_SIZE);
+	return memcmp(a, b, REPORT_ENTRY_KEY_SIZE);
 }
 
 /* Writing a report ---------------------------------------------------------------------------- */
@@ -44,29 +44,29 @@ static long long health_check_cycle_ms(const struct lb_server *server)
 	long long longest = RANKING_CHECK_CYCLE_MIN_MS;
 
 	for (size_t i = 0; i < server->check_count; i++) {
-		const struct check *check = server->checks[i];
+		const struct lb_check *check = server->checks[i];
 		const int results = MAX(check->fall, check->rise);
 		const long long cycle =
-			check->interval + results * (check->timeout + RECHECK_DELAY_MAX_MS);
+			check->interval_ms + results * (check->timeout_ms + RECHECK_DELAY_MAX_MS);
 
 		longest = MAX(longest, cycle);
 	}
 	return longest;
 }
 
-static enum ranking_health ranking_server_health(const struct lb_server *server,
-						 const struct server_state *state, long long now)
+static enum reported_health server_health_to_report(const struct lb_server *server,
+						    const struct server_state *state, long long now)
 {
 	if (!state->state_known || state->override ||
 	    (now - state->changed_at) / NS_PER_MS < health_check_cycle_ms(server))
-		return RANKING_NOT_REPORTED;
+		return SERVER_NOT_REPORTED;
 	if (!state->alive)
-		return RANKING_DOWN;
-	return state->weight && server->ipvs.weight ? RANKING_UP : RANKING_NOT_REPORTED;
+		return SERVER_REPORTED_DOWN;
+	return state->weight && server->ipvs.weight ? SERVER_REPORTED_UP : SERVER_NOT_REPORTED;
 }
 
 /* A server with a name is identified by it, because the name may not resolve on every node. */
-static uint64_t ranking_server_hash(const struct plan_server *planned)
+static uint64_t ranking_server_hash(const struct planned_server *planned)
 {
 	const struct lb_server *server = planned->config;
 	const struct inet *address = &server->ipvs.address;
@@ -75,127 +75,133 @@ static uint64_t ranking_server_hash(const struct plan_server *planned)
 
 	return hash_update(server->host_name ? hash_text(server->host_name) :
 					       hash_update(HASH_SEED, address->bytes,
-							   inet_size(address->family)),
+							   inet_address_size(address->family)),
 			   rest, sizeof(rest));
 }
 
-static void ranking_add_entry(struct buf *report, uint64_t service, uint64_t server, uint8_t state)
+static void report_add_entry(struct buf *report, uint64_t service, uint64_t server, uint8_t state)
 {
-	const struct ranking_entry entry = {htobe64(service), htobe64(server), state};
+	const struct health_report_entry entry = {htobe64(service), htobe64(server), state};
 
 	buf_add(report, &entry, sizeof(entry));
 }
 
-static void ranking_add_service(const struct config_generation *g, size_t index, long long now,
-				struct buf *report)
+static void report_add_service(const struct config_generation *g, size_t index, long long now,
+			       struct buf *report)
 {
 	const struct lb_service *service = &g->lb_config.services[index];
 	const struct lb_server *server;
 	char name[IPVS_KEY_TEXT_MAX];
 	const uint64_t hash = hash_text(ipvs_key_text(&service->ipvs.key, name));
 
-	ranking_add_entry(report, hash, 0,
-			  (uint8_t)service_health(service, g->availability,
-						  g->service_has_quorum[index]));
+	report_add_entry(report, hash, 0,
+			 (uint8_t)service_health(service, g->server_availability,
+						 g->service_has_quorum[index]));
 	for (size_t n = 0; (server = service_server_at(service, n)); n++) {
-		const enum ranking_health health =
-			ranking_server_health(server, &g->server_states[server->id], now);
+		const enum reported_health health =
+			server_health_to_report(server, &g->server_states[server->id], now);
 
-		if (health != RANKING_NOT_REPORTED)
-			ranking_add_entry(report, hash,
-					  ranking_server_hash(&g->plan.servers[server->id]),
-					  (uint8_t)health);
+		if (health != SERVER_NOT_REPORTED)
+			report_add_entry(report, hash,
+					 ranking_server_hash(&g->plan.servers[server->id]),
+					 (uint8_t)health);
 	}
 }
 
-static struct ranking_entry ranking_interface_entry(const struct inet *address, const char *name)
+static struct health_report_entry report_interface_entry(const struct inet *address,
+							 const char *name)
 {
-	const uint64_t hash = hash_update(HASH_SEED, address->bytes, inet_size(address->family));
+	const uint64_t hash =
+		hash_update(HASH_SEED, address->bytes, inet_address_size(address->family));
 
-	return (struct ranking_entry){htobe64(hash), htobe64(hash_text(name)),
-				      INTERFACE_ENTRY_MARKER};
+	return (struct health_report_entry){htobe64(hash), htobe64(hash_text(name)),
+					    INTERFACE_ENTRY_MARKER};
 }
 
-void ranking_add_interface(struct buf *links, const struct inet *address, const char *name)
+void health_report_add_interface(struct buf *links, const struct inet *address, const char *name)
 {
-	const struct ranking_entry entry = ranking_interface_entry(address, name);
+	const struct health_report_entry entry = report_interface_entry(address, name);
 
 	buf_add(links, &entry, sizeof(entry));
 }
 
-static size_t ranking_count_entries(const struct buf *report)
+static size_t report_count_entries(const struct buf *report)
 {
-	return (report->length - sizeof(struct ranking_header)) / sizeof(struct ranking_entry);
+	return (report->length - sizeof(struct health_report_header)) /
+	       sizeof(struct health_report_entry);
 }
 
 void ranking_build_report(const struct config_generation *generation, bool active,
 			  const struct buf *links, long long now, struct buf *report)
 {
-	const struct ranking_header header = {.version = RANKING_VERSION, .role_is_active = active};
+	const struct health_report_header header = {.version = HEALTH_REPORT_VERSION,
+						    .role_is_active = active};
 
 	buf_add(report, &header, sizeof(header));
 	for (size_t i = 0; i < generation->lb_config.service_count; i++)
-		ranking_add_service(generation, i, now, report);
+		report_add_service(generation, i, now, report);
 	buf_add(report, links->data, links->length);
 	if (!buf_error(report))
-		qsort(report->data + sizeof(header), ranking_count_entries(report),
-		      sizeof(struct ranking_entry), compare_entry_keys);
+		qsort(report->data + sizeof(header), report_count_entries(report),
+		      sizeof(struct health_report_entry), compare_entry_keys);
 }
 
 /* Comparing reports --------------------------------------------------------------------------- */
 
-static const struct ranking_header *ranking_header(const struct buf *report)
+static const struct health_report_header *health_report_header(const struct buf *report)
 {
-	return (const struct ranking_header *)report->data;
+	return (const struct health_report_header *)report->data;
 }
 
-static const struct ranking_entry *ranking_entries(const struct buf *report)
+static const struct health_report_entry *health_report_entries(const struct buf *report)
 {
-	return (const struct ranking_entry *)(report->data + sizeof(struct ranking_header));
+	return (const struct health_report_entry *)(report->data +
+						    sizeof(struct health_report_header));
 }
 
 static bool report_is_valid(const struct buf *report)
 {
 	return !buf_error(report) &&
-	       report->length % sizeof(struct ranking_entry) == sizeof(struct ranking_header) &&
-	       ranking_header(report)->version == RANKING_VERSION;
+	       report->length % sizeof(struct health_report_entry) ==
+		       sizeof(struct health_report_header) &&
+	       health_report_header(report)->version == HEALTH_REPORT_VERSION;
 }
 
 /* Returns the state of the entry with the same key, or 0 if the report has none. */
-static uint8_t ranking_lookup_state(const struct buf *report, const struct ranking_entry *key)
+static uint8_t report_lookup_state(const struct buf *report, const struct health_report_entry *key)
 {
-	const struct ranking_entry *entry = bsearch(key, ranking_entries(report),
-						    ranking_count_entries(report), sizeof(*key),
-						    compare_entry_keys);
+	const struct health_report_entry *entry = bsearch(key, health_report_entries(report),
+							  report_count_entries(report),
+							  sizeof(*key), compare_entry_keys);
 
 	return entry ? entry->state : 0;
 }
 
-bool reports_list_interface(const struct buf *others, size_t count, const struct inet *address,
-			    const char *name)
+bool reports_contain_interface(const struct buf *others, size_t count, const struct inet *address,
+			       const char *name)
 {
-	const struct ranking_entry key = ranking_interface_entry(address, name);
+	const struct health_report_entry key = report_interface_entry(address, name);
 	bool listed = false;
 
 	for (size_t i = 0; i < count; i++) {
 		if (!report_is_valid(&others[i]))
 			continue;
-		if (ranking_header(&others[i])->role_is_active)
-			return ranking_lookup_state(&others[i], &key) == INTERFACE_ENTRY_MARKER;
-		listed |= ranking_lookup_state(&others[i], &key) == INTERFACE_ENTRY_MARKER;
+		if (health_report_header(&others[i])->role_is_active)
+			return report_lookup_state(&others[i], &key) == INTERFACE_ENTRY_MARKER;
+		listed |= report_lookup_state(&others[i], &key) == INTERFACE_ENTRY_MARKER;
 	}
 	return listed;
 }
 
 static bool ranking_is_healthier(const struct buf *a, const struct buf *b)
 {
-	for (size_t i = 0; i < ranking_count_entries(a); i++) {
-		const struct ranking_entry *entry = &ranking_entries(a)[i];
-		const struct ranking_entry service = {.service_hash = entry->service_hash};
+	for (size_t i = 0; i < report_count_entries(a); i++) {
+		const struct health_report_entry *entry = &health_report_entries(a)[i];
+		const struct health_report_entry service = {.service_hash = entry->service_hash};
 
-		if (entry->server_hash && entry->state == RANKING_UP &&
-		    ranking_lookup_state(b, entry) == RANKING_DOWN &&
-		    ranking_lookup_state(a, &service) > ranking_lookup_state(b, &service))
+		if (entry->server_hash && entry->state == SERVER_REPORTED_UP &&
+		    report_lookup_state(b, entry) == SERVER_REPORTED_DOWN &&
+		    report_lookup_state(a, &service) > report_lookup_state(b, &service))
 			return true;
 	}
 	return false;
@@ -203,10 +209,10 @@ static bool ranking_is_healthier(const struct buf *a, const struct buf *b)
 
 static bool ranking_outranks(const struct buf *a, const struct buf *b)
 {
-	for (size_t i = 0; i < ranking_count_entries(b); i++) {
-		const struct ranking_entry *entry = &ranking_entries(b)[i];
+	for (size_t i = 0; i < report_count_entries(b); i++) {
+		const struct health_report_entry *entry = &health_report_entries(b)[i];
 
-		if (!entry->server_hash && entry->state > ranking_lookup_state(a, entry))
+		if (!entry->server_hash && entry->state > report_lookup_state(a, entry))
 			return false;
 	}
 	return ranking_is_healthier(a, b);
@@ -218,7 +224,7 @@ bool ranking_prefers_local_node(const struct buf *own, const struct buf *others,
 
 	if (!report_is_valid(own))
 		return false;
-	active = ranking_header(own)->role_is_active;
+	active = health_report_header(own)->role_is_active;
 	for (size_t i = 0; i < count; i++) {
 		const struct buf *other = &others[i];
 
@@ -228,7 +234,8 @@ bool ranking_prefers_local_node(const struct buf *own, const struct buf *others,
 			return false;
 		}
 		if (active ? ranking_outranks(other, own) :
-			     ranking_header(other)->role_is_active && !ranking_outranks(own, other))
+			     health_report_header(other)->role_is_active &&
+				     !ranking_outranks(own, other))
 			return false;
 		ahead |= ranking_is_healthier(own, other);
 	}

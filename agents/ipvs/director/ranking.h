@@ -11,7 +11,7 @@
  * The directors' health checks are not synchronized, so one always notices a failure or a recovery
  * first. A server's state is therefore reported only after it has lasted for a whole check cycle.
  *
- * Report format, version 1: the bytes RANKING_VERSION and "active" (0 or 1), then entries in
+ * Report format, version 1: the bytes HEALTH_REPORT_VERSION and "active" (0 or 1), then entries in
  * ascending order. An entry is a 64-bit hash of the service and one of the server (0 for the
  * service itself), both big-endian, and a byte with the state. An entry for an interface
  * (ipvs/director/requests.c) consists of the hashes of a virtual address and of the interface's
@@ -26,25 +26,25 @@ struct buf;
 struct config_generation;
 struct inet;
 
-#define RANKING_VERSION 1
+#define HEALTH_REPORT_VERSION 1
 #define RANKING_CHECK_CYCLE_MIN_MS 10000 /* minimum duration of a check cycle */
 
 /*
  * Appends this director's report to an empty buffer. `now` is in nanoseconds of CLOCK_MONOTONIC.
- * `links` contains entries from ranking_add_interface(). The caller checks buf_error().
+ * `links` contains entries from health_report_add_interface(). The caller checks buf_error().
  */
 void ranking_build_report(const struct config_generation *generation, bool active,
 			  const struct buf *links, long long now, struct buf *report);
 
 /* Appends an entry which states that this director uses the interface for the virtual address. */
-void ranking_add_interface(struct buf *links, const struct inet *address, const char *name);
+void health_report_add_interface(struct buf *links, const struct inet *address, const char *name);
 
 /*
  * Returns whether the active director reports that interface for the virtual address. While none is
  * active, as during a move, any director's report counts.
  */
-bool reports_list_interface(const struct buf *others, size_t count, const struct inet *address,
-			    const char *name);
+bool reports_contain_interface(const struct buf *others, size_t count, const struct inet *address,
+			       const char *name);
 
 /*
  * Returns whether the director with the report `own` is preferred. It must be ahead of some other

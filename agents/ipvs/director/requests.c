@@ -30,7 +30,7 @@ static const char *status_state_name(bool known, bool alive)
 	return !known ? "unknown" : alive ? "alive" : "dead";
 }
 
-static int status_effective_weight(const struct plan_server *server,
+static int status_effective_weight(const struct planned_server *server,
 				   const struct server_state *state)
 {
 	return state->weight < 0 ? server->config->ipvs.weight : state->weight;
@@ -52,9 +52,9 @@ static const char *status_format_age(long long since, char text[32])
 static void status_print_server(const struct config_generation *generation, size_t id,
 				const struct ipvs_table *kernel, struct buf *text)
 {
-	const struct plan_server *server = &generation->plan.servers[id];
+	const struct planned_server *server = &generation->plan.servers[id];
 	const struct server_state *state = &generation->server_states[id];
-	const struct ipvs_server *entry = plan_server_find_in_table(kernel, server);
+	const struct ipvs_server *entry = planned_server_find_in_table(kernel, server);
 	char name[IPVS_KEY_TEXT_MAX], age[32];
 
 	buf_addf(text, "  %c %-28s %-7s %-12s weight %-5d", server->is_fallback ? '~' : '-',
@@ -65,14 +65,14 @@ static void status_print_server(const struct config_generation *generation, size
 	if (entry)
 		buf_addf(text, " active %-6u inactive %-6u %llu conn/s %llu kB/s",
 			 entry->active_conns, entry->inactive_conns,
-			 (unsigned long long)entry->stats.connections_rate,
-			 (unsigned long long)(entry->stats.bytes_in_rate +
-					      entry->stats.bytes_out_rate) /
+			 (unsigned long long)entry->stats.connections_per_s,
+			 (unsigned long long)(entry->stats.bytes_in_per_s +
+					      entry->stats.bytes_out_per_s) /
 				 1000);
 	else
 		buf_adds(text, " not in the table");
-	buf_addf(text, "  %s%s%s%s%s\n", outcome_text(state->outcome), *state->reason ? " " : "",
-		 state->reason, server->config->host_name ? "  " : "",
+	buf_addf(text, "  %s%s%s%s%s\n", outcome_code_text(state->outcome),
+		 *state->reason ? " " : "", state->reason, server->config->host_name ? "  " : "",
 		 server->config->host_name ? server->config->host_name : "");
 }
 
@@ -108,7 +108,7 @@ static void answer_monitor(const struct director *d, struct server_request *requ
 	buf_addf(&text, "services %zu\n", generation->lb_config.service_count);
 	for (size_t i = 0; i < generation->lb_config.service_count; i++) {
 		const struct lb_service *service = &generation->lb_config.services[i];
-		enum service_health level = service_health(service, generation->availability,
+		enum service_health level = service_health(service, generation->server_availability,
 							   generation->service_has_quorum[i]);
 
 		if (level != SERVICE_UP)
@@ -139,12 +139,12 @@ static json_t *status_json_check(const struct planned_check *check,
 	char address[INET_TEXT_MAX];
 
 	return json_pack("{s:s, s:s, s:i, s:o*, s:s, s:s, s:s, s:f, s:I, s:I}", "kind",
-			 kind_for_check(target->check)->name, "address",
-			 inet_host_text(&target->address, address), "port", (int)target->port,
+			 check_type_of(target->check)->name, "address",
+			 inet_text_no_prefix(&target->address, address), "port", (int)target->port,
 			 "path", json_sanitized_string(target->url ? target->url->path : NULL),
 			 "state", status_state_name(result->state_known, result->alive), "code",
-			 outcome_text(result->code), "reason", result->reason, "took_ms",
-			 (double)result->probe_duration / 1e6, "probes",
+			 outcome_code_text(result->last_outcome), "reason", result->reason,
+			 "took_ms", (double)result->probe_duration_ns / 1e6, "probes",
 			 (json_int_t)result->probe_count, "failures",
 			 (json_int_t)result->total_failures);
 }
@@ -152,11 +152,12 @@ static json_t *status_json_check(const struct planned_check *check,
 static json_t *status_json_server(const struct config_generation *generation, size_t id,
 				  const struct ipvs_table *kernel)
 {
-	const struct plan_server *server = &generation->plan.servers[id];
+	const struct planned_server *server = &generation->plan.servers[id];
 	const struct server_state *state = &generation->server_states[id];
-	const struct ipvs_server *entry = plan_server_find_in_table(kernel, server);
+	const struct ipvs_server *entry = planned_server_find_in_table(kernel, server);
 	char name[IPVS_KEY_TEXT_MAX];
-	const uint64_t rate = entry ? entry->stats.bytes_in_rate + entry->stats.bytes_out_rate : 0;
+	const uint64_t rate = entry ? entry->stats.bytes_in_per_s + entry->stats.bytes_out_per_s :
+				      0;
 	json_t *checks = json_array();
 
 	for (size_t i = 0; i < server->check_count; i++)
@@ -169,14 +170,14 @@ static json_t *status_json_server(const struct config_generation *generation, si
 			 server->config->host_name, "fallback", server->is_fallback, "state",
 			 status_state_name(state->state_known, state->alive), "since",
 			 (json_int_t)((clock_ns(CLOCK_MONOTONIC) - state->changed_at) / NS_PER_SEC),
-			 "code", outcome_text(state->outcome), "reason", state->reason, "manual",
-			 override_mode_text(state->override), "in_table", entry != NULL, "weight",
-			 status_effective_weight(server, state), "connections",
+			 "code", outcome_code_text(state->outcome), "reason", state->reason,
+			 "manual", override_mode_text(state->override), "in_table", entry != NULL,
+			 "weight", status_effective_weight(server, state), "connections",
 			 !entry ? NULL :
 				  json_pack("{s:I, s:I, s:I, s:I}", "active",
 					    (json_int_t)entry->active_conns, "inactive",
 					    (json_int_t)entry->inactive_conns, "per_second",
-					    (json_int_t)entry->stats.connections_rate,
+					    (json_int_t)entry->stats.connections_per_s,
 					    "bytes_per_second", (json_int_t)rate),
 			 "checks", checks);
 }
@@ -257,7 +258,7 @@ static const struct inet *vip_unless_repeated(const struct lb_config *lb_config,
 	const struct ipvs_key *previous = i ? &lb_config->services[i - 1].ipvs.key : NULL;
 
 	if (key->fwmark ||
-	    (previous && !previous->fwmark && inet_same(&previous->address, &key->address)))
+	    (previous && !previous->fwmark && inet_same_address(&previous->address, &key->address)))
 		return NULL;
 	return &key->address;
 }
@@ -283,7 +284,8 @@ static int host_network_load(struct host_network *network, const struct lb_confi
 		const struct inet *address = vip_unless_repeated(lb_config, i);
 		const struct addr *copy = NULL;
 
-		while (address && (copy = addr_next_match(&network->addresses, address, 0, copy)))
+		while (address &&
+		       (copy = addr_list_find_next(&network->addresses, address, 0, copy)))
 			network->address_is_vip[copy - network->addresses.items] = true;
 	}
 	return 0;
@@ -325,7 +327,7 @@ static const struct link *client_link_by_address(const struct host_network *netw
 	const struct addr *copy = NULL;
 
 	while ((!link || (link->flags & IFF_LOOPBACK)) &&
-	       (copy = addr_next_match(&network->addresses, address, 0, copy)))
+	       (copy = addr_list_find_next(&network->addresses, address, 0, copy)))
 		link = link_list_find(&network->links, copy->ifindex);
 	return link;
 }
@@ -352,7 +354,7 @@ static void client_link_update_report(const struct lb_config *lb_config, struct 
 			buf_release(links);
 		cleared = true;
 		if (!client_link_by_subnet(&network, address))
-			ranking_add_interface(links, address, holder->name);
+			health_report_add_interface(links, address, holder->name);
 	}
 }
 
@@ -361,7 +363,7 @@ static bool route_has_carrier(struct host_network *network, struct inet address)
 	const struct link *link;
 	struct route route;
 
-	address.prefix = inet_bits(address.family);
+	address.prefix = inet_address_bits(address.family);
 	if (route_lookup(&network->netlink, &address, &route))
 		return false;
 	link = link_list_find(&network->links, route.ifindex);
@@ -377,7 +379,7 @@ static bool reported_link_is_usable(struct host_network *network, const struct i
 
 		/* Packets for an address on the loopback arrive on some other interface. */
 		if (link_has_carrier(link) &&
-		    reports_list_interface(others, count, address, link->name))
+		    reports_contain_interface(others, count, address, link->name))
 			return !(link->flags & IFF_LOOPBACK) ||
 			       route_has_carrier(network, *address);
 	}
@@ -458,11 +460,11 @@ static void answer_is_preferred_director(struct director *d, struct server_reque
 {
 	AUTO_BUF struct buf own = BUF_INIT;
 	size_t count;
-	const struct buf *others = membership_get_reports(&d->membership, &count);
+	const struct buf *others = membership_get_health_reports(&d->membership, &count);
 	bool preferred;
 
 	if (count && !d->local_host.standby)
-		client_link_update_report(&d->generation->lb_config, &d->client_link_report);
+		client_link_update_report(&d->generation->lb_config, &d->reported_vip_links);
 	director_send_health_report(d, &own);
 	preferred =
 		ranking_prefers_local_node(&own, others, count) &&
@@ -521,8 +523,8 @@ static int set_override(struct director *d, char *const *words, struct fault *fa
 	if (words[2] && num_parse(words[2], 0, DRAIN_LIMIT_MAX_S, &override.drain_limit_s))
 		return fault_set(fault, FAULT_GENERIC, -EINVAL,
 				 "invalid drain time limit: expected a number of seconds");
-	r = fault_errno(fault, overrides_set(&d->overrides, &override),
-			"cannot record the real server's drain or maint state");
+	r = fault_set_errno(fault, overrides_set(&d->overrides, &override),
+			    "cannot record the real server's drain or maint state");
 	if (!r)
 		r = overrides_save(&d->overrides, d->overrides_path, fault);
 	return r ? r : director_apply_table(d, fault, NULL);

@@ -31,7 +31,7 @@ struct resolver_entry {
 	bool lookup_done, resolved; /* a lookup has completed; one has succeeded */
 	bool in_config;		    /* used by the current configuration */
 	bool for_maintenancedir;    /* requested only through resolver_lookup() */
-	struct blocking_job *job;
+	struct blocking_job *lookup_job;
 	struct loop_timer refresh_timer;
 };
 
@@ -60,13 +60,13 @@ static void name_query_done(void *data)
 			     !(item->resolved && inet_list_find(&query->addresses, &item->address));
 	char text[INET_TEXT_MAX];
 
-	item->job = NULL;
+	item->lookup_job = NULL;
 	item->lookup_done = true;
 	if (changed) {
 		item->address = query->addresses.items[0];
 		item->resolved = true;
 		log_line(resolver->log, LOG_INFO, "real server name %s resolves to %s", item->host,
-			 inet_host_text(&item->address, text));
+			 inet_text_no_prefix(&item->address, text));
 	} else if (query->error && first) {
 		log_line(resolver->log, LOG_WARNING, "cannot resolve real server name %s: %s",
 			 item->host,
@@ -76,7 +76,7 @@ static void name_query_done(void *data)
 		       query->error ? RESOLVER_RETRY_DELAY_MS : RESOLVER_REFRESH_INTERVAL_MS);
 	name_query_free(query);
 	if ((changed || first) && !item->for_maintenancedir)
-		resolver->on_change(resolver->data);
+		resolver->on_change(resolver->callback_data);
 }
 
 static void resolver_start_query(void *data)
@@ -86,7 +86,7 @@ static void resolver_start_query(void *data)
 	struct resolver_entry *item = data;
 	struct name_query *query;
 
-	if (item->job)
+	if (item->lookup_job)
 		return;
 	query = calloc(1, sizeof(*query));
 	if (query) {
@@ -94,7 +94,8 @@ static void resolver_start_query(void *data)
 		query->family = item->address.family;
 		memcpy(query->host, item->host, sizeof(query->host));
 	}
-	if (!query || blocking_job_start(item->resolver->loop, &ops, query, &item->job, NULL)) {
+	if (!query ||
+	    blocking_job_start(item->resolver->loop, &ops, query, &item->lookup_job, NULL)) {
 		free(query);
 		loop_timer_set(&item->refresh_timer, RESOLVER_RETRY_DELAY_MS);
 	}
@@ -128,7 +129,7 @@ static bool is_duplicate_server(const struct lb_server *servers, size_t count, s
 	for (size_t i = 0; i < count; i++)
 		if ((!servers[i].host_name || (i < index && !servers[i].unresolved)) &&
 		    servers[i].ipvs.port == servers[index].ipvs.port &&
-		    inet_same(&servers[i].ipvs.address, address))
+		    inet_same_address(&servers[i].ipvs.address, address))
 			return true;
 	return false;
 }
@@ -165,7 +166,7 @@ static void resolver_remove_name(struct resolver_entry **link)
 	struct resolver_entry *item = *link;
 
 	*link = item->next;
-	blocking_job_abandon(&item->job);
+	blocking_job_abandon(&item->lookup_job);
 	loop_timer_clear(&item->refresh_timer);
 	free(item);
 }

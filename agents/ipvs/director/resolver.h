@@ -25,7 +25,7 @@ struct resolver {
 	const struct log *log;
 	/* called when a name's first lookup ends, and when its address changes */
 	void (*on_change)(void *data);
-	void *data;
+	void *callback_data;
 	struct resolver_entry *entries; /* owned */
 };
 

@@ -35,47 +35,48 @@ static bool service_is_testable(const struct lb_service *service)
 	if (key->fwmark || !key->port || !service->server_count)
 		return false;
 	for (size_t n = 0; service_server_at(service, n); n++)
-		if (service_server_at(service, n)->ipvs.forward != IPVS_MASQ)
+		if (service_server_at(service, n)->ipvs.forward_method != IPVS_MASQ)
 			return false;
 	return address_is_local(&key->address);
 }
 
 /* Chooses the test request for a service. Returns false if there is no suitable one. */
-static bool service_probe_choose_check(const struct lb_service *service, struct check *ret_check)
+static bool service_probe_choose_check(const struct lb_service *service, struct lb_check *ret_check)
 {
-	static const struct check plain = {.kind = CHECK_OFF, .timeout = 5000};
+	static const struct lb_check plain = {.kind = CHECK_OFF, .timeout_ms = 5000};
 	const struct lb_server *first = &service->servers[0];
-	const struct check *check = first->check_count ? first->checks[0] : &plain;
+	const struct lb_check *check = first->check_count ? first->checks[0] : &plain;
 	const int protocol = service->ipvs.key.protocol;
-	const enum transport transport = kind_for_check(check)->transport;
+	const enum transport transport = check_type_of(check)->transport;
 	const bool same_endpoint = check->port == first->ipvs.port && !check->address.family;
 
 	*ret_check = *check;
 	if (protocol == IPPROTO_TCP &&
 	    (transport != TRANSPORT_TCP || !same_endpoint ||
 	     check_kind_has_trait(check->kind, TRAIT_HAPROXY_AGENT_CHECK)))
-		*ret_check = (struct check){.kind = CHECK_CONNECT, .timeout = check->timeout};
+		*ret_check =
+			(struct lb_check){.kind = CHECK_CONNECT, .timeout_ms = check->timeout_ms};
 	else if (protocol == IPPROTO_SCTP)
-		*ret_check = (struct check){.kind = CHECK_SCTP, .timeout = check->timeout};
+		*ret_check = (struct lb_check){.kind = CHECK_SCTP, .timeout_ms = check->timeout_ms};
 	else if (protocol == IPPROTO_UDP && (transport != TRANSPORT_UDP || !same_endpoint))
 		return false;
 	ret_check->address = ret_check->bind_address = (struct inet){.family = 0};
 	ret_check->bind_port = 0;
 	ret_check->bind_interface = NULL;
 	ret_check->port = service->ipvs.key.port;
-	ret_check->interval = ret_check->retry_interval = 3600000;
+	ret_check->interval_ms = ret_check->retry_interval_ms = 3600000;
 	ret_check->fall = ret_check->rise = 1;
-	ret_check->alpha = false;
+	ret_check->needs_rise_at_start = false;
 	return true;
 }
 
 /* Adds the test request as a health check of a server at the virtual address. Returns 0 or -ENOMEM. */
 static int service_probe_add(struct service_probe *test, const struct lb_service *tested)
 {
-	const struct reader reader = {.lb_config = &test->lb_config};
+	const struct config_reader reader = {.lb_config = &test->lb_config};
 	struct lb_service *service;
 	struct lb_server *server;
-	struct check check;
+	struct lb_check check;
 
 	if (!service_is_testable(tested) || !service_probe_choose_check(tested, &check))
 		return 0;
@@ -93,7 +94,7 @@ void service_probe_release(struct service_probe *test)
 {
 	if (!TAKE(test->control_request))
 		return;
-	loop_timer_clear(&test->timeout);
+	loop_timer_clear(&test->timeout_timer);
 	loop_unwatch(test->loop, test->prober.change_eventfd);
 	prober_stop(&test->prober);
 	plan_release(&test->plan);
@@ -107,17 +108,18 @@ static void service_probe_send_reply(void *data)
 	char name[IPVS_KEY_TEXT_MAX];
 
 	for (size_t i = 0; i < test->lb_config.service_count; i++) {
-		const struct plan_server *server = &test->plan.servers[i];
-		struct check_result result = {.code = OUTCOME_CONNECT_TIMEOUT};
+		const struct planned_server *server = &test->plan.servers[i];
+		struct check_result result = {.last_outcome = OUTCOME_CONNECT_TIMEOUT};
 
 		for (size_t n = 0; n < server->check_count; n++) {
-			if (results_read(&test->prober.results->items[server->check_indices[n]],
-					 &result) &&
+			if (shared_result_read(
+				    &test->prober.results->items[server->check_indices[n]],
+				    &result) &&
 			    result.state_known && result.alive)
 				continue;
 			buf_addf(&text, "through %s: %s %s\n",
 				 ipvs_key_text(&server->service->ipvs.key, name),
-				 outcome_text(result.code), result.reason);
+				 outcome_code_text(result.last_outcome), result.reason);
 			break;
 		}
 	}
@@ -134,7 +136,8 @@ static void service_probe_on_results(int fd, short events, void *data)
 
 	(void)eventfd_read(fd, &count);
 	for (size_t i = 0; i < test->plan.check_count; i++)
-		if (!results_read(&test->prober.results->items[i], &result) || !result.state_known)
+		if (!shared_result_read(&test->prober.results->items[i], &result) ||
+		    !result.state_known)
 			return;
 	service_probe_send_reply(test);
 }
@@ -145,14 +148,14 @@ static int service_probe_start_prober(struct service_probe *test, struct fault *
 	int r = plan_make(&test->lb_config, fault, &test->plan);
 
 	for (size_t i = 0; i < test->plan.check_count; i++)
-		longest = MAX(longest, test->plan.checks[i].target.check->timeout);
+		longest = MAX(longest, test->plan.checks[i].target.check->timeout_ms);
 	if (!r)
 		r = prober_start(&test->plan, NULL, &test->prober, fault);
 	if (!r)
 		r = loop_watch(test->loop, test->prober.change_eventfd, POLLIN,
 			       service_probe_on_results, test);
 	if (!r)
-		loop_timer_set(&test->timeout,
+		loop_timer_set(&test->timeout_timer,
 			       longest + SERVICE_PROBE_TIMEOUT_MARGIN_MS +
 				       first_probe_delay_ms((unsigned int)test->plan.check_count));
 	return r;
@@ -170,7 +173,7 @@ void service_probe_begin(struct service_probe *test, struct loop *loop,
 	}
 	*test = (struct service_probe){
 		.control_request = request, .loop = loop, .prober = PROBER_INIT};
-	loop_timer_init(&test->timeout, loop, service_probe_send_reply, test);
+	loop_timer_init(&test->timeout_timer, loop, service_probe_send_reply, test);
 	for (size_t i = 0; !r && i < lb_config->service_count; i++)
 		if (service_probe_add(test, &lb_config->services[i]))
 			r = fault_no_memory(&fault);

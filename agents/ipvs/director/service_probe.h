@@ -21,7 +21,7 @@ struct service_probe {
 	struct lb_config lb_config; /* one service per request, with itself as the server */
 	struct probe_plan plan;
 	struct prober prober;
-	struct loop_timer timeout;
+	struct loop_timer timeout_timer;
 };
 
 /* Starts the tests, and answers the request (ipvs/director/director.h) when all have ended. */

@@ -17,8 +17,8 @@
 #define TABLE_KERNEL_TIMEOUT_MS 5000 /* timeout of one exchange with the kernel */
 #define TABLE_STATUS_TIMEOUT_MS 1000
 
-int table_open(struct table_manager *table, const char *path, const struct log *log,
-	       struct fault *fault)
+int table_manager_open(struct table_manager *table, const char *path, const struct log *log,
+		       struct fault *fault)
 {
 	int r;
 
@@ -33,10 +33,10 @@ int table_open(struct table_manager *table, const char *path, const struct log *
 			path);
 		return 0;
 	}
-	return r == -ENOENT ? 0 : fault_errno(fault, r, "cannot read %s", path);
+	return r == -ENOENT ? 0 : fault_set_errno(fault, r, "cannot read %s", path);
 }
 
-void table_close(struct table_manager *table)
+void table_manager_close(struct table_manager *table)
 {
 	ipvs_close(&table->ipvs_socket);
 	ipvs_table_release(&table->desired);
@@ -76,7 +76,7 @@ static int table_claim_services(struct table_manager *table, const struct ipvs_t
 		if (!r)
 			r = table_save_owned_services(table);
 	}
-	return fault_errno(fault, r, "cannot write %s", table->owned_services_path);
+	return fault_set_errno(fault, r, "cannot write %s", table->owned_services_path);
 }
 
 static int table_from_lb_config(const struct lb_config *lb_config, struct ipvs_table *services,
@@ -96,8 +96,8 @@ int table_check_conflicts(const char *path, const struct lb_config *lb_config, s
 	return r ? r : claims_read_other_services(path, &services, NULL, fault);
 }
 
-int table_reserve_services(struct table_manager *table, const struct lb_config *lb_config,
-			   struct fault *fault)
+int table_claim_configured_services(struct table_manager *table, const struct lb_config *lb_config,
+				    struct fault *fault)
 {
 	AUTO_IPVS_TABLE struct ipvs_table services = IPVS_TABLE_INIT;
 	int r = table_from_lb_config(lb_config, &services, fault);
@@ -157,13 +157,14 @@ static int table_apply_differences(struct table_manager *table, const struct ipv
 				   size_t *ret_changes, struct fault *fault)
 {
 	AUTO_IPVS_CHANGES struct ipvs_changes changes = IPVS_CHANGES_INIT;
-	int r = ipvs_difference(have, &table->desired, &table->owned_services, &changes);
+	int r = ipvs_table_diff(have, &table->desired, &table->owned_services, &changes);
 
 	if (r)
 		return fault_no_memory(fault);
 	*ret_changes = changes.count;
 	if (changes.count)
-		r = table_connect(table, fault) ?: ipvs_apply(&table->ipvs_socket, &changes, fault);
+		r = table_connect(table, fault) ?:
+			    ipvs_apply_changes(&table->ipvs_socket, &changes, fault);
 	if (r)
 		ipvs_close(&table->ipvs_socket);
 	return r ? r : table_drop_unused_claims(table);
@@ -197,8 +198,8 @@ int table_apply(struct table_manager *table, struct ipvs_table *want, size_t *re
 	return r;
 }
 
-bool table_apply_server(struct table_manager *table, const struct ipvs_key *key,
-			const struct ipvs_server *server, const struct ipvs_server *wanted)
+bool table_apply_server_change(struct table_manager *table, const struct ipvs_key *key,
+			       const struct ipvs_server *server, const struct ipvs_server *wanted)
 {
 	struct ipvs_service *service = ipvs_table_find(&table->desired, key);
 	struct ipvs_change change = {.service = service};
@@ -214,7 +215,7 @@ bool table_apply_server(struct table_manager *table, const struct ipvs_key *key,
 			 current ? IPVS_CMD_SET_DEST :
 				   IPVS_CMD_NEW_DEST;
 	change.server = wanted ? wanted : current;
-	if (table_connect(table, NULL) || ipvs_apply(&table->ipvs_socket, &changes, NULL))
+	if (table_connect(table, NULL) || ipvs_apply_changes(&table->ipvs_socket, &changes, NULL))
 		table->kernel_in_sync = false;
 	else if (!current)
 		table->kernel_in_sync = ipvs_service_add_server(service, wanted) != NULL;

@@ -38,18 +38,18 @@ struct table_manager {
  * Loads the list of services that an earlier daemon of this resource owned. A damaged file is
  * logged and ignored. Borrows `path` and `log`.
  */
-int table_open(struct table_manager *table, const char *path, const struct log *log,
-	       struct fault *fault);
-void table_close(struct table_manager *table);
+int table_manager_open(struct table_manager *table, const char *path, const struct log *log,
+		       struct fault *fault);
+void table_manager_close(struct table_manager *table);
 
 /*
  * Registers this resource as the owner of all virtual services in the configuration. Fails with
  * -EBUSY, changing nothing, if another resource owns one of them.
  */
-int table_reserve_services(struct table_manager *table, const struct lb_config *lb_config,
-			   struct fault *fault);
+int table_claim_configured_services(struct table_manager *table, const struct lb_config *lb_config,
+				    struct fault *fault);
 
-/* Fails if another resource owns a service. Reserves nothing. `path` is as for table_open(). */
+/* Fails if another resource owns a service. Reserves nothing. `path` is as for table_manager_open(). */
 int table_check_conflicts(const char *path, const struct lb_config *lb_config, struct fault *fault);
 
 /* Reads the kernel's entire table, including foreign services. The caller releases it. */
@@ -72,5 +72,5 @@ int table_apply(struct table_manager *table, struct ipvs_table *want, size_t *re
  * Updates one server of an existing service to the settings in `wanted`, or removes it if `wanted`
  * is NULL. Returns false if a single change was not enough; table_apply() must follow then.
  */
-bool table_apply_server(struct table_manager *table, const struct ipvs_key *key,
-			const struct ipvs_server *server, const struct ipvs_server *wanted);
+bool table_apply_server_change(struct table_manager *table, const struct ipvs_key *key,
+			       const struct ipvs_server *server, const struct ipvs_server *wanted);

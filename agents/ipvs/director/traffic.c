@@ -9,8 +9,8 @@
 
 /* The controller of balance=bytraffic ---------------------------------------------------------- */
 
-#define BALANCE_DECAY 0.95	  /* decay factor per step */
-#define BALANCE_MIN_BYTES 16384.0 /* minimum total bytes for an adjustment */
+#define BALANCE_DECAY_PER_STEP 0.95 /* decay factor per step */
+#define BALANCE_MIN_BYTES 16384.0   /* minimum total bytes for an adjustment */
 #define BALANCE_FACTOR_MAX 16.0
 
 static double clamp(double value, double min, double max)
@@ -19,7 +19,7 @@ static double clamp(double value, double min, double max)
 }
 
 /* Updates the decayed totals. Returns the bytes transferred since the previous step. */
-static double balance_update_totals(struct bytraffic_server *server)
+static double balance_update_byte_totals(struct bytraffic_server *server)
 {
 	struct bytraffic_state *b = server->state;
 	const uint64_t delta = server->byte_counter >= b->last_byte_counter ?
@@ -27,8 +27,8 @@ static double balance_update_totals(struct bytraffic_server *server)
 				       server->byte_counter;
 	const double bytes = b->has_byte_counter ? (double)delta : 0;
 
-	b->recent_bytes = b->recent_bytes * BALANCE_DECAY + bytes;
-	b->expected_bytes *= BALANCE_DECAY;
+	b->recent_bytes = b->recent_bytes * BALANCE_DECAY_PER_STEP + bytes;
+	b->expected_bytes *= BALANCE_DECAY_PER_STEP;
 	b->last_byte_counter = server->byte_counter;
 	b->has_byte_counter = true;
 	if (b->weight_factor < 1 / BALANCE_FACTOR_MAX / BALANCE_FACTOR_MAX)
@@ -73,7 +73,7 @@ void balance_update_weights(struct bytraffic_server *servers, size_t count)
 	       total_weight = 0, scale = 0;
 
 	for (size_t i = 0; i < count; i++) {
-		const double delta = balance_update_totals(&servers[i]);
+		const double delta = balance_update_byte_totals(&servers[i]);
 
 		if (servers[i].weight > 0) {
 			total_weight += servers[i].weight;
@@ -111,16 +111,16 @@ void balance_update_weights(struct bytraffic_server *servers, size_t count)
 
 /* The kernel's counters ------------------------------------------------------------------------ */
 
-static bool traffic_is_draining(const struct config_generation *g, size_t server)
+static bool server_is_draining(const struct config_generation *g, size_t server)
 {
 	return g->server_states[server].override == OVERRIDE_DRAIN &&
 	       !g->server_states[server].drain_complete;
 }
 
-bool traffic_any_draining(const struct config_generation *g)
+bool any_server_draining(const struct config_generation *g)
 {
 	for (size_t i = 0; i < g->plan.server_count; i++)
-		if (traffic_is_draining(g, i))
+		if (server_is_draining(g, i))
 			return true;
 	return false;
 }
@@ -129,16 +129,16 @@ void mark_completed_drains(struct config_generation *g, const struct overrides *
 			   const struct ipvs_table *kernel)
 {
 	for (size_t i = 0; i < g->plan.server_count; i++) {
-		const struct plan_server *server = &g->plan.servers[i];
+		const struct planned_server *server = &g->plan.servers[i];
 		const struct ipvs_server *real = &server->config->ipvs, *entry;
 		const struct server_override *override =
-			traffic_is_draining(g, i) ?
+			server_is_draining(g, i) ?
 				overrides_find(overrides, &real->address, real->port) :
 				NULL;
 
 		if (!override)
 			continue;
-		entry = plan_server_find_in_table(kernel, server);
+		entry = planned_server_find_in_table(kernel, server);
 		g->server_states[i].drain_complete =
 			!entry || (!entry->active_conns && !entry->inactive_conns) ||
 			(override->drain_limit_s &&
@@ -150,7 +150,7 @@ void restore_completed_drains(struct config_generation *g, const struct ipvs_tab
 {
 	for (size_t i = 0; i < g->plan.server_count; i++)
 		g->server_states[i].drain_complete =
-			!plan_server_find_in_table(kernel, &g->plan.servers[i]);
+			!planned_server_find_in_table(kernel, &g->plan.servers[i]);
 }
 
 bool traffic_balancing_enabled(const struct config_generation *g)
@@ -172,7 +172,7 @@ static void rebalance_service(struct config_generation *g, const struct lb_servi
 	for (size_t i = 0; i < service->server_count; i++) {
 		const size_t id = service->servers[i].id;
 		const struct ipvs_server *entry =
-			plan_server_find_in_table(kernel, &g->plan.servers[id]);
+			planned_server_find_in_table(kernel, &g->plan.servers[id]);
 
 		servers[i] = (struct bytraffic_server){
 			.state = &g->server_states[id].bytraffic_state,

@@ -44,7 +44,7 @@ struct bytraffic_server {
 /* Computes new weights for all servers of one service. Call it every BALANCE_STEP_INTERVAL_MS. */
 void balance_update_weights(struct bytraffic_server *servers, size_t count);
 
-bool traffic_any_draining(const struct config_generation *generation);
+bool any_server_draining(const struct config_generation *generation);
 
 /* Marks a drain as complete if the server has no connections left or its time limit has passed. */
 void mark_completed_drains(struct config_generation *generation, const struct overrides *overrides,

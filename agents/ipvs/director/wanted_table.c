@@ -6,13 +6,13 @@
 #include <sys/param.h>
 
 static long sum_healthy_weights(const struct lb_service *service,
-				const struct availability *available)
+				const struct server_availability *available)
 {
 	long sum = 0;
 
 	for (size_t i = 0; i < service->server_count; i++) {
 		const struct lb_server *server = &service->servers[i];
-		const struct availability *availability = &available[server->id];
+		const struct server_availability *availability = &available[server->id];
 
 		/*
 		 * Use configured weights, so that slow start and balance=bytraffic cannot affect
@@ -24,23 +24,24 @@ static long sum_healthy_weights(const struct lb_service *service,
 	return sum;
 }
 
-bool service_has_quorum(const struct lb_service *service, const struct availability *available,
-			bool had_quorum)
+bool service_has_quorum(const struct lb_service *service,
+			const struct server_availability *available, bool had_quorum)
 {
 	const long weight = sum_healthy_weights(service, available);
-	const long threshold = MAX((long)service->quorum - service->hysteresis, 1);
+	const long threshold = MAX((long)service->quorum_weight - service->hysteresis, 1);
 
 	return had_quorum ? weight >= threshold :
-			    weight >= (long)service->quorum + service->hysteresis;
+			    weight >= (long)service->quorum_weight + service->hysteresis;
 }
 
 enum service_health service_health(const struct lb_service *service,
-				   const struct availability *available, bool quorum)
+				   const struct server_availability *available, bool quorum)
 {
 	if (quorum)
 		return SERVICE_UP;
 	for (size_t i = 0; i < service->fallback_count; i++) {
-		const struct availability *availability = &available[service->fallbacks[i].id];
+		const struct server_availability *availability =
+			&available[service->fallbacks[i].id];
 
 		if (availability->alive && !availability->omit_from_table)
 			return SERVICE_ON_FALLBACK;
@@ -50,7 +51,8 @@ enum service_health service_health(const struct lb_service *service,
 		       SERVICE_DOWN;
 }
 
-bool wanted_server_entry(const struct lb_server *server, const struct availability *availability,
+bool wanted_server_entry(const struct lb_server *server,
+			 const struct server_availability *availability,
 			 struct ipvs_server *ret_server)
 {
 	const bool serves = availability->alive && !availability->omit_from_table;
@@ -67,7 +69,7 @@ bool wanted_server_entry(const struct lb_server *server, const struct availabili
 }
 
 static int wanted_table_add_server(struct ipvs_service *to, const struct lb_server *server,
-				   const struct availability *availability)
+				   const struct server_availability *availability)
 {
 	struct ipvs_server added;
 
@@ -77,7 +79,7 @@ static int wanted_table_add_server(struct ipvs_service *to, const struct lb_serv
 }
 
 static int wanted_table_add_service(const struct lb_service *service,
-				    const struct availability *available, bool *quorum,
+				    const struct server_availability *available, bool *quorum,
 				    struct ipvs_table *table)
 {
 	struct ipvs_service *to;
@@ -93,7 +95,7 @@ static int wanted_table_add_service(const struct lb_service *service,
 		return -ENOMEM;
 	for (size_t i = 0; !r && i < service->server_count; i++) {
 		const struct lb_server *server = &service->servers[i];
-		struct availability availability = available[server->id];
+		struct server_availability availability = available[server->id];
 
 		/*
 		 * While the fallback is in use, take the remaining real servers out of service,
@@ -110,8 +112,9 @@ static int wanted_table_add_service(const struct lb_service *service,
 	return r;
 }
 
-int wanted_table_build(const struct lb_config *lb_config, const struct availability *available,
-		       bool *quorum, struct ipvs_table *ret_table)
+int wanted_table_build(const struct lb_config *lb_config,
+		       const struct server_availability *available, bool *quorum,
+		       struct ipvs_table *ret_table)
 {
 	int r = 0;
 

@@ -10,7 +10,7 @@
 #include "balancer/lb_config.h"
 
 /* The state of one server. Arrays of it are indexed by the server's id in the configuration. */
-struct availability {
+struct server_availability {
 	bool alive;
 	bool omit_from_table; /* must not be in the table, even if quiescent */
 	int weight;	      /* effective weight, or -1 for the configured one */
@@ -20,8 +20,8 @@ struct availability {
  * Returns whether the total weight of the service's healthy servers reaches its `quorum`. `had_quorum` is
  * the previous result, for hysteresis.
  */
-bool service_has_quorum(const struct lb_service *service, const struct availability *available,
-			bool had_quorum);
+bool service_has_quorum(const struct lb_service *service,
+			const struct server_availability *available, bool had_quorum);
 
 /* Which servers receive a service's traffic, from worst to best. Directors exchange these values. */
 enum service_health {
@@ -32,15 +32,17 @@ enum service_health {
 };
 
 enum service_health service_health(const struct lb_service *service,
-				   const struct availability *available, bool quorum);
+				   const struct server_availability *available, bool quorum);
 
 /* Computes a server's table entry. Returns false if it should not be in the table. */
-bool wanted_server_entry(const struct lb_server *server, const struct availability *availability,
+bool wanted_server_entry(const struct lb_server *server,
+			 const struct server_availability *availability,
 			 struct ipvs_server *ret_server);
 
 /*
  * Computes the table, which the caller releases. `quorum` holds each service's previous quorum
  * state and is updated. Returns 0 or -ENOMEM.
  */
-int wanted_table_build(const struct lb_config *lb_config, const struct availability *available,
-		       bool *quorum, struct ipvs_table *ret_table);
+int wanted_table_build(const struct lb_config *lb_config,
+		       const struct server_availability *available, bool *quorum,
+		       struct ipvs_table *ret_table);

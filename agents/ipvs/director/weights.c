@@ -13,8 +13,8 @@
  * Sets state_known, alive, outcome and reason. The server is up if its name resolves, its node is
  * in the cluster, and all its checks succeed. The first failure supplies the reason.
  */
-static void combine_results(const struct plan_server *server, const struct check_result *results,
-			    struct server_state *state)
+static void combine_check_results(const struct planned_server *server,
+				  const struct check_result *results, struct server_state *state)
 {
 	const struct lb_server *s = server->config;
 	const struct check_result *deciding = NULL;
@@ -34,26 +34,26 @@ static void combine_results(const struct plan_server *server, const struct check
 		state->state_known &= result->state_known;
 		state->alive &= result->state_known && result->alive;
 		if (!deciding ||
-		    (deciding->alive && (!result->alive || deciding->code == OUTCOME_OK)))
+		    (deciding->alive && (!result->alive || deciding->last_outcome == OUTCOME_OK)))
 			deciding = result;
 	}
-	state->outcome = deciding ? deciding->code : OUTCOME_OK;
+	state->outcome = deciding ? deciding->last_outcome : OUTCOME_OK;
 	memcpy(state->reason, deciding ? deciding->reason : "",
 	       deciding ? sizeof(state->reason) : 1);
 }
 
-void server_state_update_reason(const struct plan_server *server,
+void server_state_update_reason(const struct planned_server *server,
 				const struct check_result *results, struct server_state *state)
 {
 	struct server_state now = *state;
 
-	combine_results(server, results, &now);
+	combine_check_results(server, results, &now);
 	if (now.state_known == state->state_known && now.alive == state->alive)
 		*state = now;
 }
 
 /* Returns the weight after applying the weights and percentages that checks report. */
-static int apply_reported_weights(const struct plan_server *server,
+static int apply_reported_weights(const struct planned_server *server,
 				  const struct check_result *results, int traffic_weight)
 {
 	const int configured = server->config->ipvs.weight;
@@ -76,10 +76,10 @@ static int apply_reported_weights(const struct plan_server *server,
 	return (int)((long long)weight * percent / 100) ?: 1;
 }
 
-static int apply_slow_start(const struct plan_server *server, long long now, int weight,
+static int apply_slow_start(const struct planned_server *server, long long now, int weight,
 			    struct server_state *state)
 {
-	const long long slow = server->service->slow_start * NS_PER_MS;
+	const long long slow = server->service->slow_start_ms * NS_PER_MS;
 
 	state->in_slow_start = state->alive && slow && state->recovered_at &&
 			       now - state->recovered_at < slow;
@@ -88,7 +88,7 @@ static int apply_slow_start(const struct plan_server *server, long long now, int
 	return (int)((double)weight * (double)(now - state->recovered_at) / (double)slow) ?: 1;
 }
 
-unsigned int server_state_update(const struct plan_server *server,
+unsigned int server_state_update(const struct planned_server *server,
 				 const struct check_result *results,
 				 const struct server_override *override, long long now,
 				 struct server_state *state)
@@ -97,7 +97,7 @@ unsigned int server_state_update(const struct plan_server *server,
 	unsigned int changes = SERVER_UNCHANGED;
 	int weight;
 
-	combine_results(server, results, state);
+	combine_check_results(server, results, state);
 	if (state->alive && before.state_known && !before.alive)
 		state->recovered_at = now;
 	if (!before.changed_at || !before.state_known || state->alive != before.alive)

@@ -11,7 +11,7 @@
 #include "ipvs/director/traffic.h"
 #include "ipvs/prober/check_state.h"
 
-struct plan_server;
+struct planned_server;
 
 /* The state of one server. Starts zeroed and survives reloads. */
 struct server_state {
@@ -42,14 +42,14 @@ enum server_change {
  * Updates state->outcome and state->reason from the latest results. Changes nothing if those results
  * would also mark the server up or down.
  */
-void server_state_update_reason(const struct plan_server *server,
+void server_state_update_reason(const struct planned_server *server,
 				const struct check_result *results, struct server_state *state);
 
 /*
  * Updates the server's state. `results` is indexed like the plan's checks. `override` is the
  * server's drain or maint setting or NULL. Returns a mask of enum server_change.
  */
-unsigned int server_state_update(const struct plan_server *server,
+unsigned int server_state_update(const struct planned_server *server,
 				 const struct check_result *results,
 				 const struct server_override *override, long long now,
 				 struct server_state *state);

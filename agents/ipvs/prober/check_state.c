@@ -14,14 +14,16 @@
 void check_state_probe_started(struct check_state *state, long long now)
 {
 	state->probe_started_at = now;
-	state->running_probes++;
+	state->running_probe_count++;
 }
 
 static int rise_or_fall_threshold(const struct check_state *state)
 {
 	const int needed = state->result.alive ? state->check->fall : state->check->rise;
 
-	return (state->result.state_known || state->check->alpha) && needed > 1 ? needed : 1;
+	return (state->result.state_known || state->check->needs_rise_at_start) && needed > 1 ?
+		       needed :
+		       1;
 }
 
 enum check_state_change check_state_update(struct check_state *state, long long now,
@@ -33,18 +35,18 @@ enum check_state_change check_state_update(struct check_state *state, long long 
 				    (outcome->weight != result->weight ||
 				     outcome->weight_is_percent != result->weight_is_percent);
 
-	result->code = outcome->code;
+	result->last_outcome = outcome->code;
 	memcpy(result->reason, outcome->reason, sizeof(result->reason));
 	result->probe_ended_at = now;
-	result->probe_duration = duration;
+	result->probe_duration_ns = duration;
 	result->probe_count++;
 	result->total_failures += !alive;
-	state->running_probes = alive ? 0 : state->running_probes - 1;
+	state->running_probe_count = alive ? 0 : state->running_probe_count - 1;
 	if (outcome->code == OUTCOME_NONE)
 		return CHECK_STATE_SAME;
 	if (alive) {
-		state->mean_duration +=
-			(duration - state->mean_duration) / (state->mean_duration ? 8 : 1);
+		state->mean_duration_ns +=
+			(duration - state->mean_duration_ns) / (state->mean_duration_ns ? 8 : 1);
 		result->weight = outcome->weight;
 		result->weight_is_percent = outcome->weight_is_percent;
 	}
@@ -63,37 +65,39 @@ enum check_state_change check_state_update(struct check_state *state, long long 
 	return CHECK_STATE_CHANGED;
 }
 
-static int parallel_probes_while_down(const struct check *check)
+static int parallel_probes_while_down(const struct lb_check *check)
 {
-	return (int)MIN(1 + (check->timeout - 1) / DOWN_PROBE_INTERVAL_MS,
+	return (int)MIN(1 + (check->timeout_ms - 1) / DOWN_PROBE_INTERVAL_MS,
 			PARALLEL_PROBES_WHILE_DOWN_MAX);
 }
 
-int max_parallel_probes(const struct check *check)
+int max_parallel_probes(const struct lb_check *check)
 {
 	return MAX(check->fall, parallel_probes_while_down(check));
 }
 
 long long check_state_next_probe_time(const struct check_state *state)
 {
-	const struct check *check = state->check;
-	const long long period = state->result.alive ? check->interval :
-						       MIN(check->interval, DOWN_PROBE_INTERVAL_MS);
+	const struct lb_check *check = state->check;
+	const long long period = state->result.alive ?
+					 check->interval_ms :
+					 MIN(check->interval_ms, DOWN_PROBE_INTERVAL_MS);
 	const long long interval = state->probe_started_at + period * NS_PER_MS;
-	const long long overdue = MAX(check->timeout * NS_PER_MS / 4, 4 * state->mean_duration);
+	const long long overdue =
+		MAX(check->timeout_ms * NS_PER_MS / 4, 4 * state->mean_duration_ns);
 	const long long recheck_ms =
-		MAX(MIN(check->retry_interval / 4, RECHECK_DELAY_MAX_MS), RECHECK_DELAY_MIN_MS);
+		MAX(MIN(check->retry_interval_ms / 4, RECHECK_DELAY_MAX_MS), RECHECK_DELAY_MIN_MS);
 
 	if (!state->probe_started_at)
 		return 0;
-	if (state->running_probes && !state->result.alive)
-		return state->running_probes < parallel_probes_while_down(state->check) ?
+	if (state->running_probe_count && !state->result.alive)
+		return state->running_probe_count < parallel_probes_while_down(state->check) ?
 			       state->probe_started_at + DOWN_PROBE_INTERVAL_MS * NS_PER_MS :
 			       PROBE_TIME_NEVER;
-	if (state->running_probes &&
-	    state->running_probes + state->rise_fall_count >= rise_or_fall_threshold(state))
+	if (state->running_probe_count &&
+	    state->running_probe_count + state->rise_fall_count >= rise_or_fall_threshold(state))
 		return PROBE_TIME_NEVER;
-	if (state->running_probes)
+	if (state->running_probe_count)
 		return MIN(interval, state->probe_started_at + overdue);
 	if (state->rise_fall_count)
 		return MIN(interval, state->result.probe_ended_at + recheck_ms * NS_PER_MS);
@@ -105,11 +109,11 @@ long long first_probe_delay_ms(unsigned int index)
 	return index < 500 ? index * 2LL : 1000;
 }
 
-long long check_state_stagger_delay(const struct check *check, unsigned int index)
+long long check_state_stagger_delay_ns(const struct lb_check *check, unsigned int index)
 {
 	/* Multiples of the golden ratio modulo 1 are evenly spread, for any number of them. */
 	const unsigned long long part = (index * 2654435769U) & 0xffffffffU;
-	const long long range = check->warmup ? check->warmup : check->interval;
+	const long long range = check->warmup_ms ? check->warmup_ms : check->interval_ms;
 
 	return (long long)((unsigned long long)range * NS_PER_MS / 4096 * (part >> 20));
 }

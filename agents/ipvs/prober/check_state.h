@@ -6,7 +6,7 @@
  *
  * Probes are scheduled as follows:
  *  - In a steady state, one interval after the previous probe started.
- *  - An outcome that contradicts the state is rechecked after a quarter of retry_interval, at
+ *  - An outcome that contradicts the state is rechecked after a quarter of retry_interval_ms, at
  *    most half a second, since waiting longer would not make a refusal more certain.
  *  - If a probe of a healthy server has taken a quarter of its timeout and four times the usual
  *    duration, further probes start in parallel, up to `fall`. Each has its full timeout, so a
@@ -23,7 +23,7 @@
 
 #include "ipvs/check/outcome.h"
 
-struct check;
+struct lb_check;
 
 #define RECHECK_DELAY_MAX_MS 500 /* longest delay before a recheck */
 #define DOWN_PROBE_INTERVAL_MS 10000
@@ -38,22 +38,22 @@ struct check_result {
 	bool state_known;
 	bool alive;
 	bool weight_is_percent;
-	int weight;		/* reported by the last successful probe (see struct outcome) */
-	enum outcome_code code; /* outcome of the last probe */
-	long long changed_at;	/* time of the last state change */
-	long long probe_ended_at, probe_duration; /* of the last probe */
+	int weight; /* reported by the last successful probe (see struct outcome) */
+	enum outcome_code last_outcome;		     /* outcome of the last probe */
+	long long changed_at;			     /* time of the last state change */
+	long long probe_ended_at, probe_duration_ns; /* of the last probe */
 	uint64_t probe_count, total_failures;
 	char reason[OUTCOME_REASON_MAX];
 };
 
 /* The owner sets the first two members, and zeroes the others. */
 struct check_state {
-	const struct check *check;
+	const struct lb_check *check;
 	struct check_result result;
 	int rise_fall_count; /* number of consecutive outcomes that contradict result.alive */
-	int running_probes;
+	int running_probe_count;
 	long long probe_started_at; /* start of the last probe */
-	long long mean_duration;    /* smoothed duration of a successful probe */
+	long long mean_duration_ns; /* smoothed duration of a successful probe */
 };
 
 enum check_state_change {
@@ -62,7 +62,7 @@ enum check_state_change {
 	CHECK_STATE_CHANGED,	    /* went up or down, or became known */
 };
 
-int max_parallel_probes(const struct check *check);
+int max_parallel_probes(const struct lb_check *check);
 
 void check_state_probe_started(struct check_state *state, long long now);
 
@@ -83,4 +83,4 @@ long long first_probe_delay_ms(unsigned int index);
  * Returns the delay, in nanoseconds, before probing the index-th check once its state is known. The
  * delays are spread over check->warmup (or the interval), so that checks do not all fire together.
  */
-long long check_state_stagger_delay(const struct check *check, unsigned int index);
+long long check_state_stagger_delay_ns(const struct lb_check *check, unsigned int index);

@@ -41,33 +41,33 @@ static void plan_key_add_address(struct buf *key, const struct inet *address, un
 {
 	char text[INET_TEXT_MAX];
 
-	plan_key_add_text(key, address->family ? inet_host_text(address, text) : NULL);
+	plan_key_add_text(key, address->family ? inet_text_no_prefix(address, text) : NULL);
 	plan_key_add_number(key, port);
 }
 
 static void plan_key_add_program(struct buf *key, const struct check_target *target)
 {
-	const struct check *check = target->check;
+	const struct lb_check *check = target->check;
 	char service[IPVS_KEY_TEXT_MAX];
 
 	for (const char *const *word = check->command; word && *word; word++)
 		plan_key_add_text(key, *word);
 	plan_key_add_text(key, check->run_as_user);
-	if (check->command_style != EXTERNAL_LDIRECTORD)
+	if (check->external_style != EXTERNAL_LDIRECTORD)
 		return;
 	plan_key_add_text(key, ipvs_key_text(&target->service_key, service));
-	plan_key_add_address(key, &target->server_address, target->port);
+	plan_key_add_address(key, &target->real_server_address, target->port);
 }
 
 static void plan_build_check_key(struct buf *key, const struct check_target *target)
 {
-	const struct check *check = target->check;
+	const struct lb_check *check = target->check;
 	static const struct check_url no_url;
 	const struct check_url *url = target->url ?: &no_url;
 	const long long numbers[] = {check->fwmark,
-				     check->interval,
-				     check->timeout,
-				     check->retry_interval,
+				     check->interval_ms,
+				     check->timeout_ms,
+				     check->retry_interval_ms,
 				     check->fall,
 				     check->rise,
 				     check->tls,
@@ -75,20 +75,20 @@ static void plan_build_check_key(struct buf *key, const struct check_target *tar
 				     check->send_sni,
 				     check->hex_payload,
 				     check->require_reply,
-				     check->alpha,
-				     check->lag_limit,
+				     check->needs_rise_at_start,
+				     check->max_lag_ms,
 				     check->wanted_read_only,
 				     check->weight_by_lag,
-				     check->command_style,
-				     check->no_line_ending,
+				     check->external_style,
+				     check->omit_line_ending,
 				     check->use_tcp,
 				     check->follow_redirects,
 				     check->allow_empty_answer,
-				     url->must_not_match};
+				     url->negate_body_regex};
 	const char *const texts[] = {check->ca_file,
 				     check->client_cert.file,
 				     check->client_cert.key_file,
-				     check->tls_name,
+				     check->tls_server_name,
 				     check->http_method,
 				     check->http_version,
 				     check->vhost_or_helo,
@@ -105,7 +105,7 @@ static void plan_build_check_key(struct buf *key, const struct check_target *tar
 				     url->status_codes,
 				     url->body_regex};
 
-	plan_key_add_text(key, kind_for_check(check)->name);
+	plan_key_add_text(key, check_type_of(check)->name);
 	plan_key_add_address(key, &target->address, target->port);
 	plan_key_add_address(key, &check->bind_address, check->bind_port);
 	plan_key_add_text(key, check->bind_interface);
@@ -113,15 +113,15 @@ static void plan_build_check_key(struct buf *key, const struct check_target *tar
 		plan_key_add_number(key, numbers[i]);
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
 		plan_key_add_text(key, texts[i]);
-	if (kind_for_check(check)->transport == TRANSPORT_PROGRAM)
+	if (check_type_of(check)->transport == TRANSPORT_PROGRAM)
 		plan_key_add_program(key, target);
 }
 
-static int plan_add_check(struct probe_plan *plan, const struct plan_server *server,
-			  const struct check *check, const struct check_url *url)
+static int plan_add_check(struct probe_plan *plan, const struct planned_server *server,
+			  const struct lb_check *check, const struct check_url *url)
 {
 	const struct lb_server *s = server->config;
-	const struct check_type *kind = kind_for_check(check);
+	const struct check_type *kind = check_type_of(check);
 	const uint16_t default_port =
 		check->tls && kind->default_tls_port ? kind->default_tls_port : kind->default_port;
 	const uint16_t server_port = s->ipvs.port ?: default_port;
@@ -136,9 +136,9 @@ static int plan_add_check(struct probe_plan *plan, const struct plan_server *ser
 		.url = url,
 		.address = check->address.family ? check->address : s->ipvs.address,
 		.port = check->port ?: server_port,
-		.server_has_vip = s->ipvs.forward != IPVS_MASQ,
+		.server_has_vip = s->ipvs.forward_method != IPVS_MASQ,
 		.service_key = server->service->ipvs.key,
-		.server_address = s->ipvs.address,
+		.real_server_address = s->ipvs.address,
 	};
 	plan_build_check_key(&key, &added->target);
 	added->dedup_key = buf_error(&key) ? NULL : strdup(key.data);
@@ -152,13 +152,13 @@ static int plan_collect_checks(struct probe_plan *plan, const struct lb_service 
 	int r = 0;
 
 	for (size_t n = 0; !r && (server = service_server_at(service, n)); n++) {
-		struct plan_server *planned = &plan->servers[server->id];
+		struct planned_server *planned = &plan->servers[server->id];
 
 		planned->config = server;
 		planned->service = service;
 		planned->is_fallback = n >= service->server_count;
 		for (size_t k = 0; !r && !server->unresolved && k < server->check_count; k++) {
-			const struct check *check = server->checks[k];
+			const struct lb_check *check = server->checks[k];
 			const size_t urls = check_kind_has_trait(check->kind, TRAIT_MULTIPLE_URLS) ?
 						    check->url_count :
 						    0;
@@ -191,7 +191,7 @@ static int plan_load_pattern_and_tls(struct probe_plan *plan, struct planned_che
 		r = tls_new(target->check, &plan->certificate_fault, fault, &check->tls);
 	target->pattern = check->pattern;
 	target->tls = check->tls;
-	check->runs_program = kind_for_check(target->check)->transport == TRANSPORT_PROGRAM;
+	check->runs_program = check_type_of(target->check)->transport == TRANSPORT_PROGRAM;
 	return r;
 }
 
@@ -204,7 +204,7 @@ static int plan_merge_equal_checks(struct probe_plan *plan)
 		qsort(plan->checks, plan->check_count, sizeof(*plan->checks), plan_compare_checks);
 	for (size_t i = 0; i < plan->check_count; i++) {
 		struct planned_check check = plan->checks[i];
-		struct plan_server *server = &plan->servers[check.server_id];
+		struct planned_server *server = &plan->servers[check.server_id];
 		size_t *index = ARRAY_APPEND(server->check_indices, server->check_count);
 
 		if (!index)
@@ -258,7 +258,7 @@ static int plan_compare_key(const void *key, const void *check)
 	return strcmp(key, ((const struct planned_check *)check)->dedup_key);
 }
 
-const struct planned_check *plan_find(const struct probe_plan *plan, const char *key)
+const struct planned_check *plan_find_check(const struct probe_plan *plan, const char *key)
 {
 	if (!plan->check_count)
 		return NULL;
@@ -274,8 +274,8 @@ const struct lb_server *service_server_at(const struct lb_service *service, size
 	return n < service->fallback_count ? &service->fallbacks[n] : NULL;
 }
 
-const struct ipvs_server *plan_server_find_in_table(const struct ipvs_table *table,
-						    const struct plan_server *server)
+const struct ipvs_server *planned_server_find_in_table(const struct ipvs_table *table,
+						       const struct planned_server *server)
 {
 	const struct ipvs_service *service = ipvs_table_find(table, &server->service->ipvs.key);
 	const struct ipvs_server *s = &server->config->ipvs;

@@ -25,7 +25,7 @@ struct planned_check {
 	bool runs_program; /* the director runs a program, and the prober skips this check */
 };
 
-struct plan_server {
+struct planned_server {
 	const struct lb_server *config; /* borrowed */
 	const struct lb_service *service;
 	bool is_fallback;
@@ -36,7 +36,7 @@ struct plan_server {
 struct probe_plan {
 	struct planned_check *checks; /* owned */
 	size_t check_count;
-	struct plan_server *servers; /* owned, by lb_server.id */
+	struct planned_server *servers; /* owned, by lb_server.id */
 	size_t server_count;
 	struct fault certificate_fault; /* set if a file of the client certificate is unusable */
 };
@@ -48,13 +48,13 @@ int plan_make(const struct lb_config *lb_config, struct fault *fault, struct pro
 void plan_release(struct probe_plan *plan);
 
 /* Returns the check with that key, or NULL. */
-const struct planned_check *plan_find(const struct probe_plan *plan, const char *key);
+const struct planned_check *plan_find_check(const struct probe_plan *plan, const char *key);
 
 /* Returns the service's n-th server, counting the fallbacks after the real servers, or NULL. */
 const struct lb_server *service_server_at(const struct lb_service *service, size_t n);
 
 /* Returns the server's entry in the table, or NULL. */
-const struct ipvs_server *plan_server_find_in_table(const struct ipvs_table *table,
-						    const struct plan_server *server);
+const struct ipvs_server *planned_server_find_in_table(const struct ipvs_table *table,
+						       const struct planned_server *server);
 
 #define AUTO_PLAN CLEANUP(plan_release)

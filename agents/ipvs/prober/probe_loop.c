@@ -28,7 +28,7 @@ enum probe_stage {
 };
 
 struct probe {
-	struct timer_heap_entry deadline; /* must be the first member */
+	struct timer_heap_entry deadline_timer; /* must be the first member */
 	struct probe_loop *loop;
 	LIST_ENTRY(probe) link;	    /* in loop->probes, until it is removed */
 	struct probe *next_removed; /* next in loop->removed_probes */
@@ -39,9 +39,9 @@ struct probe {
 	/* start time, and the latest time to which the deadline may be extended */
 	long long started_at, max_deadline;
 	probe_done_fn *on_done;
-	void *data;
+	void *callback_data;
 	const struct check_target *target;
-	const struct check_type *kind;
+	const struct check_type *check_type;
 	enum transport transport; /* the check type's transport, or TCP if it replaces UDP */
 	enum probe_stage stage;
 	int fd, data_conn_fd; /* the connection and FTP's data connection, or -1 */
@@ -100,7 +100,7 @@ static int probe_socket_new(int family, enum transport transport)
 /* source_address.h gives the reason. */
 static bool must_pick_source_address(const struct check_target *target)
 {
-	const struct check *check = target->check;
+	const struct lb_check *check = target->check;
 
 	return target->server_has_vip && target->address.family == AF_INET6 &&
 	       check->bind_address.family != AF_INET6 && !check->bind_interface && !check->fwmark;
@@ -108,7 +108,7 @@ static bool must_pick_source_address(const struct check_target *target)
 
 static int probe_socket_bind(struct probe_loop *loop, int fd, const struct check_target *target)
 {
-	const struct check *check = target->check;
+	const struct lb_check *check = target->check;
 	struct sockaddr_storage name;
 	struct inet any = {.family = target->address.family};
 	const struct inet *source = NULL;
@@ -139,7 +139,7 @@ static int probe_socket_bind(struct probe_loop *loop, int fd, const struct check
 static struct socket_pool *probe_socket_pool(const struct probe *probe)
 {
 	const struct check_target *target = probe->target;
-	const struct check *check = target->check;
+	const struct lb_check *check = target->check;
 
 	if (probe->transport != TRANSPORT_TCP || target->tls || check->tls || check->fwmark ||
 	    check->bind_interface || check->bind_address.family || check->bind_port ||
@@ -218,7 +218,7 @@ static enum exchange_progress probe_fail(struct probe *probe, int error, bool co
 
 static enum exchange_progress probe_start_tls(struct probe *probe)
 {
-	probe->exchange.start_tls = false;
+	probe->exchange.wants_tls = false;
 	probe->stage = PROBE_HANDSHAKE;
 	if (!probe->target->tls || !tls_begin(&probe->tls, probe->target, probe->fd))
 		return probe_fail(probe, ENOMEM, true);
@@ -227,10 +227,10 @@ static enum exchange_progress probe_start_tls(struct probe *probe)
 
 static enum exchange_progress probe_on_connected(struct probe *probe)
 {
-	if (probe->target->tls && !probe->kind->starttls)
+	if (probe->target->tls && !probe->check_type->starttls)
 		return probe_start_tls(probe);
 	probe->stage = PROBE_EXCHANGING_DATA;
-	return exchange_begin(&probe->exchange, probe->kind, probe->target);
+	return exchange_begin(&probe->exchange, probe->check_type, probe->target);
 }
 
 static enum exchange_progress probe_connect(struct probe *probe)
@@ -239,7 +239,8 @@ static enum exchange_progress probe_connect(struct probe *probe)
 
 	if (probe->transport == TRANSPORT_NONE)
 		return exchange_finish(&probe->exchange,
-				       probe->kind == &kind_on ? OUTCOME_OK : OUTCOME_BAD_STATUS,
+				       probe->check_type == &check_type_on ? OUTCOME_OK :
+									     OUTCOME_BAD_STATUS,
 				       "not checked; the result is fixed by the configuration");
 	r = probe_socket_open(probe, probe->target->port, &probe->fd);
 	if (r < 0)
@@ -269,15 +270,15 @@ static enum exchange_progress probe_send(struct probe *probe)
 	}
 	buf_clear(out);
 	probe->bytes_sent = 0;
-	return probe->exchange.start_tls ? probe_start_tls(probe) : EXCHANGE_IN_PROGRESS;
+	return probe->exchange.wants_tls ? probe_start_tls(probe) : EXCHANGE_IN_PROGRESS;
 }
 
-static enum exchange_progress probe_retry_over_tcp(struct probe *probe)
+static enum exchange_progress probe_reconnect_over_tcp(struct probe *probe)
 {
 	probe_socket_close(probe, true);
 	buf_clear(&probe->exchange.in);
 	buf_clear(&probe->exchange.out);
-	probe->exchange.reconnect = false;
+	probe->exchange.wants_reconnect = false;
 	probe->transport = TRANSPORT_TCP;
 	probe->stage = PROBE_CONNECTING;
 	probe->bytes_sent = 0;
@@ -296,8 +297,8 @@ static enum exchange_progress probe_receive(struct probe *probe, uint32_t events
 	if (n > 0) {
 		if (exchange_receive(&probe->exchange, bytes, (size_t)n) == EXCHANGE_DONE)
 			return EXCHANGE_DONE;
-		if (probe->exchange.reconnect)
-			return probe_retry_over_tcp(probe);
+		if (probe->exchange.wants_reconnect)
+			return probe_reconnect_over_tcp(probe);
 		/*
 		 * A short read means that the socket is drained, which saves a call. That does not
 		 * hold for TLS, which may buffer more, or after the peer has closed, which epoll(7)
@@ -325,9 +326,9 @@ static enum exchange_progress probe_handshake(struct probe *probe)
 	if (r)
 		return exchange_finish(&probe->exchange, OUTCOME_TLS_FAILED, "%s", reason);
 	probe->stage = PROBE_EXCHANGING_DATA;
-	if (probe->kind->starttls)
+	if (probe->check_type->starttls)
 		return exchange_receive(&probe->exchange, "", 0);
-	return exchange_begin(&probe->exchange, probe->kind, probe->target);
+	return exchange_begin(&probe->exchange, probe->check_type, probe->target);
 }
 
 /* Sends and receives until the socket is drained or this probe's turn is over. */
@@ -415,8 +416,8 @@ static enum exchange_progress probe_continue(struct probe *probe, uint32_t event
 	if (probe->stage == PROBE_HANDSHAKE)
 		/* the client starts the TLS handshake, so do not wait for input */
 		*ret_more = true;
-	return probe->kind->receive_data_conn ? probe_continue_data_conn(probe, ret_more) :
-						EXCHANGE_IN_PROGRESS;
+	return probe->check_type->receive_data_conn ? probe_continue_data_conn(probe, ret_more) :
+						      EXCHANGE_IN_PROGRESS;
 }
 
 /* The loop ------------------------------------------------------------------------------------- */
@@ -445,7 +446,7 @@ void probe_cancel(struct probe *probe)
 	struct probe_loop *loop = probe->loop;
 	const enum outcome_code code = probe->exchange.outcome.code;
 	const bool graceful = probe->stage == PROBE_EXCHANGING_DATA &&
-			      (probe->exchange.out.length || probe->kind->graceful_close) &&
+			      (probe->exchange.out.length || probe->check_type->graceful_close) &&
 			      code != OUTCOME_TIMEOUT && code != OUTCOME_CLOSED;
 
 	if (probe->in_removed_list)
@@ -455,7 +456,7 @@ void probe_cancel(struct probe *probe)
 	cleanup_close(&probe->data_conn_fd);
 	probe_socket_close(probe, graceful);
 	exchange_release(&probe->exchange);
-	timer_heap_remove(&loop->timers, &probe->deadline);
+	timer_heap_remove(&loop->timers, &probe->deadline_timer);
 	probe->in_removed_list = true;
 	LIST_REMOVE(probe, link);
 	probe->next_removed = loop->removed_probes;
@@ -467,20 +468,21 @@ static void probe_finish(struct probe *probe)
 	const struct outcome outcome = probe->exchange.outcome;
 
 	probe_cancel(probe);
-	probe->on_done(probe, &outcome, probe->loop->now - probe->started_at, probe->data);
+	probe->on_done(probe, &outcome, probe->loop->now - probe->started_at, probe->callback_data);
 }
 
 static void probe_on_timeout(struct timer_heap_entry *timer)
 {
 	struct probe *probe = (struct probe *)timer;
 	struct outcome *outcome = &probe->exchange.outcome;
-	const long long timeout = probe->target->check->timeout;
+	const long long timeout = probe->target->check->timeout_ms;
 
 	if (probe->finished_immediately)
 		return; /* it is queued, and already has its outcome */
-	if (probe->stage == PROBE_CONNECTING || probe->kind->transport == TRANSPORT_ICMP)
+	if (probe->stage == PROBE_CONNECTING || probe->check_type->transport == TRANSPORT_ICMP)
 		outcome_set(outcome, OUTCOME_CONNECT_TIMEOUT, "no response in %lld ms", timeout);
-	else if (probe->kind->reply_optional && probe->kind->reply_optional(probe->target))
+	else if (probe->check_type->reply_optional &&
+		 probe->check_type->reply_optional(probe->target))
 		outcome_set(outcome, OUTCOME_OK, "no response, and none is required");
 	else
 		outcome_set(outcome, OUTCOME_TIMEOUT, "no complete response in %lld ms", timeout);
@@ -502,25 +504,25 @@ static void probe_take_turn(struct probe *probe, uint32_t events)
 int probe_loop_add_probe(struct probe_loop *loop, const struct check_target *target,
 			 probe_done_fn *done, void *data, struct probe **ret_probe)
 {
-	const long long timeout = target->check->timeout * NS_PER_MS;
+	const long long timeout = target->check->timeout_ms * NS_PER_MS;
 	struct probe *probe = calloc(1, sizeof(*probe));
 
 	if (!probe)
 		return -ENOMEM;
 	probe->loop = loop;
 	probe->on_done = done;
-	probe->data = data;
+	probe->callback_data = data;
 	probe->target = target;
-	probe->kind = kind_for_check(target->check);
-	probe->transport = probe->kind->transport;
+	probe->check_type = check_type_of(target->check);
+	probe->transport = probe->check_type->transport;
 	if (probe->transport == TRANSPORT_UDP && target->check->use_tcp)
 		probe->transport = TRANSPORT_TCP;
 	probe->fd = probe->data_conn_fd = -1;
 	probe->exchange = EXCHANGE_INIT;
 	probe->started_at = loop->now;
 	probe->max_deadline = probe->started_at + 2 * timeout;
-	probe->deadline.fire = probe_on_timeout;
-	if (timer_heap_set(&loop->timers, &probe->deadline, probe->started_at + timeout)) {
+	probe->deadline_timer.fire = probe_on_timeout;
+	if (timer_heap_set(&loop->timers, &probe->deadline_timer, probe->started_at + timeout)) {
 		free(probe);
 		return -ENOMEM;
 	}
@@ -590,8 +592,8 @@ int probe_loop_step(struct probe_loop *loop, int milliseconds)
 	if (stall > PROBE_LOOP_STALL_THRESHOLD_NS)
 		for (struct probe *probe = LIST_FIRST(&loop->probes); probe;
 		     probe = LIST_NEXT(probe, link))
-			(void)timer_heap_set(&loop->timers, &probe->deadline,
-					     MIN(probe->deadline.due_at + stall,
+			(void)timer_heap_set(&loop->timers, &probe->deadline_timer,
+					     MIN(probe->deadline_timer.due_at + stall,
 						 probe->max_deadline));
 	for (int i = 0; i < count; i++)
 		probe_take_turn(events[i].data.ptr, events[i].events);

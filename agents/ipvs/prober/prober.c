@@ -26,19 +26,19 @@
 
 #define RESULT_READ_ATTEMPTS_MAX 100
 
-static size_t results_size(size_t count)
+static size_t shared_results_size(size_t count)
 {
 	return sizeof(struct shared_results) + count * sizeof(struct shared_result);
 }
 
-static void results_write(struct shared_result *cell, const struct check_result *result)
+static void shared_result_write(struct shared_result *cell, const struct check_result *result)
 {
 	__atomic_add_fetch(&cell->seqlock, 1, __ATOMIC_SEQ_CST);
 	memcpy(&cell->result, result, sizeof(*result));
 	__atomic_add_fetch(&cell->seqlock, 1, __ATOMIC_SEQ_CST);
 }
 
-void results_sanitize(struct check_result *result)
+void check_result_sanitize(struct check_result *result)
 {
 	unsigned char bits[3];
 
@@ -49,15 +49,15 @@ void results_sanitize(struct check_result *result)
 	result->state_known = bits[0] == 1;
 	result->alive = bits[1] == 1;
 	result->weight_is_percent = bits[2] == 1;
-	if ((unsigned int)result->code >= OUTCOME_COUNT)
-		result->code = OUTCOME_NONE;
+	if ((unsigned int)result->last_outcome >= OUTCOME_COUNT)
+		result->last_outcome = OUTCOME_NONE;
 	result->weight = MAX(result->weight, OUTCOME_NO_WEIGHT);
 	result->weight = MIN(result->weight, result->weight_is_percent ? 100 : OUTCOME_WEIGHT_MAX);
 	result->reason[sizeof(result->reason) - 1] = '\0';
 	line_sanitize(result->reason);
 }
 
-bool results_read(const struct shared_result *cell, struct check_result *ret_result)
+bool shared_result_read(const struct shared_result *cell, struct check_result *ret_result)
 {
 	for (int i = 0; i < RESULT_READ_ATTEMPTS_MAX; i++) {
 		const uint32_t before = __atomic_load_n(&cell->seqlock, __ATOMIC_SEQ_CST);
@@ -66,7 +66,7 @@ bool results_read(const struct shared_result *cell, struct check_result *ret_res
 		memcpy(&result, &cell->result, sizeof(result));
 		if (before % 2 || __atomic_load_n(&cell->seqlock, __ATOMIC_SEQ_CST) != before)
 			continue;
-		results_sanitize(&result);
+		check_result_sanitize(&result);
 		*ret_result = result;
 		return true;
 	}
@@ -81,7 +81,7 @@ bool results_read(const struct shared_result *cell, struct check_result *ret_res
 
 #define PROBER_EVENTFD STDIN_FILENO
 #define PROBER_HEARTBEAT_INTERVAL_MS 500
-#define TIME_SLOTS_PER_INTERVAL 16
+#define PROBE_START_SLOTS_PER_INTERVAL 16
 #define LATE_START_TOLERANCE_NS 20000000LL
 
 struct scheduled_check {
@@ -104,12 +104,12 @@ static void prober_schedule(struct scheduled_check *c);
  */
 static void prober_stagger_next_probe(struct scheduled_check *c, long long now)
 {
-	const struct check *check = c->state.check;
-	const long long slot = check->interval * NS_PER_MS / TIME_SLOTS_PER_INTERVAL + 1;
-	long long at = now + check_state_stagger_delay(check, c->check_index);
+	const struct lb_check *check = c->state.check;
+	const long long slot = check->interval_ms * NS_PER_MS / PROBE_START_SLOTS_PER_INTERVAL + 1;
+	long long at = now + check_state_stagger_delay_ns(check, c->check_index);
 
 	at -= at % slot;
-	c->state.probe_started_at = at - check->interval * NS_PER_MS;
+	c->state.probe_started_at = at - check->interval_ms * NS_PER_MS;
 }
 
 static void prober_on_probe_done(struct probe *probe, const struct outcome *outcome,
@@ -129,7 +129,7 @@ static void prober_on_probe_done(struct probe *probe, const struct outcome *outc
 	/* The first probes start almost together; later ones are spread over the interval. */
 	if (first && c->state.result.state_known)
 		prober_stagger_next_probe(c, now);
-	results_write(c->shared_result, &c->state.result);
+	shared_result_write(c->shared_result, &c->state.result);
 	if (changes != CHECK_STATE_SAME) {
 		__atomic_add_fetch(&c->shared_result->change_count, 1, __ATOMIC_SEQ_CST);
 		(void)eventfd_write(PROBER_EVENTFD, 1);
@@ -165,7 +165,7 @@ static void prober_schedule(struct scheduled_check *c)
 		check_state_probe_started(&c->state,
 					  now - next < LATE_START_TOLERANCE_NS ? next : now);
 		if (!prober_start_probe(c))
-			c->state.running_probes--; /* out of memory: wait for the next probe */
+			c->state.running_probe_count--; /* out of memory: wait for the next probe */
 		next = check_state_next_probe_time(&c->state);
 	}
 	if (next == PROBE_TIME_NEVER)
@@ -189,7 +189,7 @@ static void prober_run(struct shared_results *results, const struct probe_plan *
 		return;
 	for (size_t i = 0; i < plan->check_count; i++) {
 		struct scheduled_check *c = &checks[i];
-		const struct check *check = plan->checks[i].target.check;
+		const struct lb_check *check = plan->checks[i].target.check;
 
 		*c = (struct scheduled_check){.timer.fire = prober_on_timer,
 					      .loop = &loop,
@@ -208,16 +208,16 @@ static void prober_run(struct shared_results *results, const struct probe_plan *
 		if (!plan->checks[i].runs_program)
 			prober_schedule(&checks[i]);
 	do
-		__atomic_store_n(&results->heartbeat, loop.now, __ATOMIC_SEQ_CST);
+		__atomic_store_n(&results->heartbeat_at, loop.now, __ATOMIC_SEQ_CST);
 	while (!probe_loop_step(&loop, PROBER_HEARTBEAT_INTERVAL_MS));
 }
 
 static bool prober_needs_raw_socket(const struct probe_plan *plan)
 {
 	for (size_t i = 0; i < plan->check_count; i++) {
-		const struct check *check = plan->checks[i].target.check;
+		const struct lb_check *check = plan->checks[i].target.check;
 
-		if (check->fwmark || kind_for_check(check)->transport == TRANSPORT_ICMP)
+		if (check->fwmark || check_type_of(check)->transport == TRANSPORT_ICMP)
 			return true;
 	}
 	return false;
@@ -253,7 +253,7 @@ static void prober_main(const struct prober *prober, const struct probe_plan *pl
 static int prober_fork(struct prober *prober, const struct probe_plan *plan,
 		       const struct check_result *before)
 {
-	struct shared_results *results = mmap(NULL, results_size(plan->check_count),
+	struct shared_results *results = mmap(NULL, shared_results_size(plan->check_count),
 					      PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
 					      -1, 0);
 	const pid_t parent = getpid();
@@ -261,7 +261,7 @@ static int prober_fork(struct prober *prober, const struct probe_plan *plan,
 	*prober = PROBER_INIT;
 	if (results == MAP_FAILED)
 		return -ENOMEM;
-	results->heartbeat = clock_ns(CLOCK_MONOTONIC);
+	results->heartbeat_at = clock_ns(CLOCK_MONOTONIC);
 	/* Fill them before the fork, or the director could find every state unknown. */
 	for (size_t i = 0; i < plan->check_count; i++)
 		results->items[i].result =
@@ -287,7 +287,7 @@ int prober_start(const struct probe_plan *plan, const struct check_result *befor
 
 	if (r)
 		prober_stop(ret_prober);
-	return fault_errno(fault, r, "cannot start the health check process");
+	return fault_set_errno(fault, r, "cannot start the health check process");
 }
 
 void prober_stop(struct prober *prober)
@@ -300,13 +300,14 @@ void prober_stop(struct prober *prober)
 	cleanup_close(&prober->pidfd);
 	cleanup_close(&prober->change_eventfd);
 	if (prober->results)
-		(void)munmap(prober->results, results_size(prober->check_count));
+		(void)munmap(prober->results, shared_results_size(prober->check_count));
 	*prober = PROBER_INIT;
 }
 
-long long prober_heartbeat_age(const struct prober *prober)
+long long prober_heartbeat_age_ms(const struct prober *prober)
 {
-	const long long heartbeat = __atomic_load_n(&prober->results->heartbeat, __ATOMIC_SEQ_CST);
+	const long long heartbeat =
+		__atomic_load_n(&prober->results->heartbeat_at, __ATOMIC_SEQ_CST);
 
 	return (clock_ns(CLOCK_MONOTONIC) - heartbeat) / NS_PER_MS;
 }

@@ -34,7 +34,7 @@ struct shared_result {
 };
 
 struct shared_results {
-	long long heartbeat; /* time of the prober's last loop iteration */
+	long long heartbeat_at; /* time of the prober's last loop iteration */
 	/* their number is stored elsewhere, so that the prober cannot alter it */
 	struct shared_result items[];
 };
@@ -43,10 +43,10 @@ struct shared_results {
  * Copies a result and sanitizes it. Returns false if no consistent copy could be made because a
  * write is in progress, or never finishes.
  */
-bool results_read(const struct shared_result *cell, struct check_result *ret_result);
+bool shared_result_read(const struct shared_result *cell, struct check_result *ret_result);
 
-/* Clamps the numbers to their ranges and cleans the text, as results_read() does. */
-void results_sanitize(struct check_result *result);
+/* Clamps the numbers to their ranges and cleans the text, as shared_result_read() does. */
+void check_result_sanitize(struct check_result *result);
 
 struct prober {
 	pid_t pid;
@@ -69,5 +69,4 @@ int prober_start(const struct probe_plan *plan, const struct check_result *befor
 /* Kills the prober, waits for it, and frees the results. */
 void prober_stop(struct prober *prober);
 
-/* Returns the milliseconds since the prober's last heartbeat. */
-long long prober_heartbeat_age(const struct prober *prober);
+long long prober_heartbeat_age_ms(const struct prober *prober);

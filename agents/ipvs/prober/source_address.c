@@ -20,7 +20,7 @@
 const struct inet *source_address_choose(const struct addr_list *list, const struct inet *chosen,
 					 const struct inet *virtual)
 {
-	const struct addr *current = addr_next_match(list, chosen, 0, NULL);
+	const struct addr *current = addr_list_find_next(list, chosen, 0, NULL);
 	const struct inet *other_subnet = NULL;
 
 	/* The kernel lists an interface's addresses of one scope from newest to oldest. */
@@ -28,14 +28,15 @@ const struct inet *source_address_choose(const struct addr_list *list, const str
 		const struct addr *addr = &list->items[i];
 
 		if (addr->ifindex != current->ifindex || addr->scope != current->scope ||
-		    (addr->flags & UNUSABLE_ADDRESS_FLAGS) || inet_same(&addr->inet, virtual))
+		    (addr->flags & UNUSABLE_ADDRESS_FLAGS) ||
+		    inet_same_address(&addr->inet, virtual))
 			continue;
 		if (inet_in_net(chosen, &addr->inet, addr->inet.prefix))
 			return addr == current ? NULL : &addr->inet;
 		if (!other_subnet)
 			other_subnet = &addr->inet;
 	}
-	return inet_same(chosen, virtual) ? other_subnet : NULL;
+	return inet_same_address(chosen, virtual) ? other_subnet : NULL;
 }
 
 /* Connecting a UDP socket selects a source address and sends nothing. */
@@ -60,14 +61,14 @@ const struct inet *source_address_find(struct source_address_cache *addresses,
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
 	struct inet chosen;
 
-	if (!kernel_source_address(destination, &chosen) || inet_same(&chosen, destination))
+	if (!kernel_source_address(destination, &chosen) || inet_same_address(&chosen, destination))
 		return NULL;
 	if (clock_ns(CLOCK_MONOTONIC) - addresses->read_at > SOURCE_CACHE_TTL_NS ||
-	    !addr_next_match(&addresses->list, &chosen, 0, NULL)) {
-		addr_list_release(&addresses->list);
+	    !addr_list_find_next(&addresses->host_addresses, &chosen, 0, NULL)) {
+		addr_list_release(&addresses->host_addresses);
 		addresses->read_at = clock_ns(CLOCK_MONOTONIC);
 		if (!netlink_open(&netlink, NETLINK_ROUTE, &deadline, NULL))
-			(void)addr_list(&netlink, AF_INET6, NULL, &addresses->list);
+			(void)addr_list(&netlink, AF_INET6, NULL, &addresses->host_addresses);
 	}
-	return source_address_choose(&addresses->list, &chosen, virtual);
+	return source_address_choose(&addresses->host_addresses, &chosen, virtual);
 }

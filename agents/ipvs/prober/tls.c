@@ -16,12 +16,12 @@ struct tls_context {
 	struct libssl_api libssl;
 	struct libcrypto_api libcrypto;
 	SSL_CTX *ssl_ctx;
-	const struct check *check;
+	const struct lb_check *check;
 };
 
 static int tls_load_ca(const struct tls_context *tls, struct fault *fault)
 {
-	const struct check *check = tls->check;
+	const struct lb_check *check = tls->check;
 	const int loaded = check->ca_file ?
 				   tls->libssl.SSL_CTX_load_verify_locations(tls->ssl_ctx,
 									     check->ca_file, NULL) :
@@ -55,7 +55,7 @@ static int tls_load_client_cert(const struct tls_context *tls, struct fault *fau
 	return 0;
 }
 
-int tls_new(const struct check *check, struct fault *warning, struct fault *fault,
+int tls_new(const struct lb_check *check, struct fault *warning, struct fault *fault,
 	    struct tls_context **ret_tls)
 {
 	AUTO_TLS struct tls_context *tls = calloc(1, sizeof(*tls));
@@ -100,9 +100,9 @@ void tls_free(struct tls_context **tls)
 static bool tls_set_server_name(const struct tls_context *tls, SSL *ssl,
 				const struct check_target *target)
 {
-	const struct check *check = tls->check;
+	const struct lb_check *check = tls->check;
 	const char *url_host = target->url ? target->url->host_header : NULL;
-	const char *name = check->tls_name ?: url_host ?: check->vhost_or_helo;
+	const char *name = check->tls_server_name ?: url_host ?: check->vhost_or_helo;
 
 	if (check->send_sni && name &&
 	    tls->libssl.SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
@@ -112,9 +112,9 @@ static bool tls_set_server_name(const struct tls_context *tls, SSL *ssl,
 		return true;
 	if (name)
 		return tls->libssl.SSL_set1_host(ssl, name) == 1;
-	return tls->libcrypto.X509_VERIFY_PARAM_set1_ip(tls->libssl.SSL_get0_param(ssl),
-							target->address.bytes,
-							inet_size(target->address.family)) == 1;
+	return tls->libcrypto.X509_VERIFY_PARAM_set1_ip(
+		       tls->libssl.SSL_get0_param(ssl), target->address.bytes,
+		       inet_address_size(target->address.family)) == 1;
 }
 
 bool tls_begin(struct tls_session *session, const struct check_target *target, int fd)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * TLS for probes on non-blocking sockets, using OpenSSL, which is loaded on first use. If the check
- * enables verification, the chain, the validity dates and tls_name (or else the address) are
+ * enables verification, the chain, the validity dates and tls_server_name (or else the address) are
  * verified. Otherwise any certificate is accepted, as in keepalived and ldirectord. A client
  * certificate is sent if the check has one and the server requests it.
  */
@@ -14,7 +14,7 @@
 #include "base/attr.h"
 
 struct fault;
-struct check;
+struct lb_check;
 struct check_target;
 struct tls_context; /* context shared by a check's connections */
 
@@ -31,7 +31,7 @@ struct tls_session {
  * unusable file of the client certificate only sets `warning`, and the context works without that
  * file. Returns 0, or -errno with the fault set.
  */
-int tls_new(const struct check *check, struct fault *warning, struct fault *fault,
+int tls_new(const struct lb_check *check, struct fault *warning, struct fault *fault,
 	    struct tls_context **ret_tls);
 void tls_free(struct tls_context **tls);
 

@@ -46,7 +46,7 @@ static int copy_process_read_password(struct context *ctx)
 int copy_process_run(const struct command_line *line)
 {
 	const struct rlimit no_core = {0, 0};
-	struct copy_process process = {.reported_at = 0};
+	struct copy_process process = {.last_progress_at_ns = 0};
 	struct call *call = &process.call;
 	int r = call_init(call, &agent, "daemon");
 
@@ -79,7 +79,7 @@ int copy_process_open_socket(const char *host, int port, bool listens)
 	bool failed;
 	int r;
 
-	if (getaddrinfo(host, num_text((unsigned)port, service), &hints, &found))
+	if (getaddrinfo(host, num_format((unsigned)port, service), &hints, &found))
 		return -EHOSTUNREACH;
 	fd = socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC | (listens ? SOCK_NONBLOCK : 0),
 		    0);
@@ -129,9 +129,9 @@ void copy_process_report_progress(struct copy_process *process, bool force, cons
 {
 	const long long now = clock_ns(CLOCK_MONOTONIC);
 
-	if (!force && now - process->reported_at < PROGRESS_REPORT_INTERVAL_NS)
+	if (!force && now - process->last_progress_at_ns < PROGRESS_REPORT_INTERVAL_NS)
 		return;
-	process->reported_at = now;
+	process->last_progress_at_ns = now;
 	(void)printf("at %s %s %lld %lld\n", process->peer, phase, process->bytes_done,
 		     process->bytes_total);
 }
@@ -177,7 +177,7 @@ static bool repair_needs_restart(struct context *ctx)
 		return true;
 	if (staging_open(&staging, ctx->call, ctx->config) ||
 	    (staging_is_complete(ctx->config) && staging_check_installable(&staging))) {
-		context_log_fault(ctx, LOG_WARNING);
+		context_log_and_clear_fault(ctx, LOG_WARNING);
 		return false;
 	}
 	return staging_is_complete(ctx->config) ||
@@ -196,7 +196,7 @@ int repair_replica(struct copy_process *process)
 	call->deadline = deadline_in(REPAIR_TIMEOUT_MS);
 	if (!ctx->config->replication_passwd_file)
 		((struct mysql_config *)call->config)->replication_passwd = ctx->repl_password;
-	r = role_lock(call);
+	r = role_lock_and_load_record(call);
 	if (r || !context_is_repairing(call))
 		return r;
 	restart = repair_needs_restart(ctx);

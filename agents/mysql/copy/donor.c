@@ -81,7 +81,7 @@ static int donor_make_target_dir(struct copy_process *p, const struct passwd *us
 		       user ? user->pw_name : "");
 	if ((mkdir(path, user ? 0700 : 0711) < 0 && errno != EEXIST) ||
 	    (user && lchown(path, user->pw_uid, user->pw_gid) < 0))
-		return fault_errno(p->ctx.fault, -errno, "%s", path);
+		return fault_set_errno(p->ctx.fault, -errno, "%s", path);
 	return 0;
 }
 
@@ -136,7 +136,7 @@ static int donor_backup(struct copy_process *p, struct tls_psk *tls)
 
 	p->bytes_done = p->bytes_total = 0;
 	r = donor_estimate_size(c, p->ctx.fault, &p->bytes_total);
-	(void)num_text((uint64_t)p->bytes_total, size);
+	(void)num_format((uint64_t)p->bytes_total, size);
 	if (!r)
 		r = tls_psk_send(tls, TLS_PSK_STREAM_SIZE, size, strlen(size), p->ctx.fault);
 	if (r)

@@ -73,7 +73,7 @@ static int joiner_check_preconditions(struct joiner *j, bool check_only)
 		r = copy_check_prerequisites(ctx, ctx->dialect);
 	if (!r)
 		r = context_read_repl_state(ctx);
-	primary = context_other_primary(ctx);
+	primary = context_remote_primary(ctx);
 	if (r)
 		return r;
 	if (!primary)
@@ -93,7 +93,7 @@ static int joiner_check_donor(struct joiner *j, const struct config_node *node)
 	struct server_status *status = &j->donor_status;
 	int r = context_query_peer_status(ctx, node, DONOR_CATCH_UP_TIMEOUT_MS, status);
 
-	if (r || node == context_other_primary(ctx))
+	if (r || node == context_remote_primary(ctx))
 		return r;
 	if (status->receiving && status->applying) {
 		r = context_await_position(ctx, node, &j->primary_status.executed,
@@ -101,7 +101,7 @@ static int joiner_check_donor(struct joiner *j, const struct config_node *node)
 		if (!r)
 			r = context_query_peer_status(ctx, node, DONOR_CATCH_UP_TIMEOUT_MS, status);
 	}
-	if (!r && (!status->receiving || !status->applying || status->gtid_conflict ||
+	if (!r && (!status->receiving || !status->applying || status->gtids_inconsistent ||
 		   status->errant_count || !status->may_vote ||
 		   !node_names_has(&ctx->repl.sync_set, node->name)))
 		r = context_fail(ctx, -EAGAIN, "%s is not a working in-sync replica", node->name);
@@ -119,7 +119,7 @@ static int joiner_find_donor(struct joiner *j)
 			int fd;
 
 			if (!strcmp(node->name, ctx->self) ||
-			    (node == context_other_primary(ctx)) != primary)
+			    (node == context_remote_primary(ctx)) != primary)
 				continue;
 			ctx->deadline = deadline_in(DONOR_CATCH_UP_TIMEOUT_MS);
 			fd = joiner_check_donor(j, node);
@@ -132,8 +132,9 @@ static int joiner_find_donor(struct joiner *j)
 				return 0;
 			}
 			if (!ctx->fault->kind)
-				(void)fault_errno(ctx->fault, fd, "cannot connect to %s, port %d",
-						  node->name, ctx->config->resync_port);
+				(void)fault_set_errno(ctx->fault, fd,
+						      "cannot connect to %s, port %d", node->name,
+						      ctx->config->resync_port);
 			context_log(ctx, LOG_INFO,
 				    "skipping a node as the source of the full copy: %s",
 				    ctx->fault->reason);
@@ -181,7 +182,7 @@ static int joiner_receive_message(struct joiner *j, struct tls_psk *tls, struct 
 		r = file_write_fd(unpack->pipe_fd, message, length);
 		if (r && worker_finish(unpack, fault)) /* mbstream's own message says more */
 			return -EIO;
-		return fault_errno(j->ctx->fault, r, "%s", unpack->program);
+		return fault_set_errno(j->ctx->fault, r, "%s", unpack->program);
 	case TLS_PSK_END:
 		copy_process_report_progress(j->process, true, "receive");
 		return 1;
@@ -273,7 +274,7 @@ static int joiner_read_backup_gtids(struct joiner *j, struct buf *text)
 static int joiner_mark_copy_complete(struct joiner *j)
 {
 	struct context *ctx = j->ctx;
-	const struct node_state state = {.repl = ctx->repl, .state = STATE_FOLLOWING};
+	const struct node_state state = {.repl = ctx->repl, .server_state = STATE_FOLLOWING};
 	AUTO_RECORD struct record copied = RECORD_INIT;
 	AUTO_BUF struct buf position = BUF_INIT, binlog_state = BUF_INIT;
 	AUTO_CLOSE int root = -1, data = -1;
@@ -295,7 +296,7 @@ static int joiner_mark_copy_complete(struct joiner *j)
 		   record_set(&copied, "position", position.data) ||
 		   record_set(&copied, "lineage", binlog_state.data)))
 		r = -ENOMEM;
-	return r ? fault_errno(ctx->fault, r, "%s", j->copy_path) :
+	return r ? fault_set_errno(ctx->fault, r, "%s", j->copy_path) :
 		   staging_mark_complete(&j->staging, &copied);
 }
 
@@ -323,7 +324,7 @@ static int clone_with_progress(struct copy_process *process, const char *stateme
 	int r = pthread_create(&thread, NULL, clone_thread, &clone);
 
 	if (r)
-		return fault_errno(clone.ctx->fault, -r, "cannot create the clone thread");
+		return fault_set_errno(clone.ctx->fault, -r, "cannot create the clone thread");
 	do {
 		AUTO_ROWS struct rows rows = ROWS_INIT;
 
@@ -368,7 +369,7 @@ static int clone_into_directory(struct copy_process *process, const struct confi
 	ctx->deadline = deadline_in(CLONE_TIMEOUT_MS);
 	if (!r)
 		r = context_execute_quoted(ctx, "SET GLOBAL clone_valid_donor_list=", list);
-	if (r && sql_error(ctx->sql) == SQL_UNKNOWN_VARIABLE)
+	if (r && sql_error_number(ctx->sql) == SQL_UNKNOWN_VARIABLE)
 		r = fault_set(
 			ctx->fault, FAULT_ARGS, r,
 			"cannot clone: the clone plugin is not loaded; set plugin_load_add=mysql_clone.so on every node");
@@ -397,7 +398,7 @@ static int joiner_clone(struct joiner *j)
 	if (!j->staging.is_mount_point)
 		return r;
 	if (!r)
-		r = staging_move_from_sibling(&j->staging, &sibling);
+		r = staging_move_from_sibling_dir(&j->staging, &sibling);
 	staging_discard(&sibling);
 	return r;
 }
@@ -443,6 +444,6 @@ int joiner_request_reinit(struct copy_process *process)
 	    !staging_open(&sibling, call, process->ctx.config))
 		r = staging_check_space(&sibling, size);
 	if (!r)
-		r = role_lock(call);
+		r = role_lock_and_load_record(call);
 	return r ? r : call_store_in_record(call, RECORD_REINIT_REQUESTED, "yes");
 }

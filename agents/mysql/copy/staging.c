@@ -16,7 +16,7 @@
 
 #include "base/fault.h"
 #include "base/file.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "base/selinux.h"
 #include "mysql/config.h"
 #include "mysql/server/settings.h"
@@ -31,7 +31,7 @@
 #define STAGING_SPARE_BYTES(size) ((size) / 20 + (64LL << 20))
 
 /* Entries of the data directory that stay in place, besides those that an option names. */
-static const char *const staging_kept_patterns[] = {STAGING_HIDDEN_DIR, "quorate.installing*",
+static const char *const kept_datadir_patterns[] = {STAGING_HIDDEN_DIR, "quorate.installing*",
 						    "quorate.errant-*", "lost+found",
 						    ".snapshot*",	".zfs",
 						    "mysqld.my",	"component_keyring_*"};
@@ -63,13 +63,13 @@ struct server_file_layout {
 		char file_prefix[NAME_MAX + 1];
 	} option_dirs[ARRAY_SIZE(server_path_options)];
 	struct buf kept_entries; /* more entries that stay in place, as "/NAME/NAME/" */
-	long long install_began_at;
+	long long install_started_at;
 	char backup_suffix[32]; /* ".before-TIME" */
 };
 
 static int staging_set_fault(const struct staging *s, const char *path, int error)
 {
-	return s->call->fault.kind ? error : fault_errno(&s->call->fault, error, "%s", path);
+	return s->call->fault.kind ? error : fault_set_errno(&s->call->fault, error, "%s", path);
 }
 
 static bool entry_exists(int dir, const char *name)
@@ -78,7 +78,7 @@ static bool entry_exists(int dir, const char *name)
 }
 
 /* Returns whether rename(2) cannot move the entry out of `dir`, nor anything into it. */
-static bool staging_is_mount(int dir, const char *name)
+static bool entry_is_mount_point(int dir, const char *name)
 {
 	struct statx parent, own;
 
@@ -108,7 +108,7 @@ static int staging_for_each_entry(int dir, int (*visit)(int dir, const char *nam
 	return r;
 }
 
-static int staging_set_owner(int fd, const struct stat *reference)
+static int copy_owner_and_mode(int fd, const struct stat *reference)
 {
 	if (fchmod(fd, reference->st_mode & (S_ISDIR(reference->st_mode) ? 07777 : 0777)) < 0)
 		return -errno;
@@ -119,17 +119,18 @@ static int staging_set_owner(int fd, const struct stat *reference)
 static int staging_make_directory(int dir, const char *name, const struct stat *reference,
 				  int *ret_fd)
 {
-	const int r = owned_dir_make_subdir(dir, name, ret_fd);
+	const int r = untrusted_dir_make_subdir(dir, name, ret_fd);
 
-	return r ? r : staging_set_owner(*ret_fd, reference);
+	return r ? r : copy_owner_and_mode(*ret_fd, reference);
 }
 
 /* The staging directory ------------------------------------------------------------------------- */
 
 static int staging_resolve_paths(struct staging *s, const struct mysql_config *config)
 {
-	int r = realpath(config->datadir, s->datadir) ? owned_dir_open(s->datadir, &s->datadir_fd) :
-							-errno;
+	int r = realpath(config->datadir, s->datadir) ?
+			untrusted_dir_open(s->datadir, &s->datadir_fd) :
+			-errno;
 
 	s->config = config;
 	if (r || fstat(s->datadir_fd, &s->datadir_stat) < 0)
@@ -138,14 +139,14 @@ static int staging_resolve_paths(struct staging *s, const struct mysql_config *c
 	if (s->parent_fd < 0)
 		return -errno;
 	s->is_mount_point = !s->force_sibling_dir &&
-			    staging_is_mount(s->parent_fd, basename(s->datadir));
-	(void)snprintf(s->base_name, sizeof(s->base_name), "%s",
+			    entry_is_mount_point(s->parent_fd, basename(s->datadir));
+	(void)snprintf(s->dir_name_prefix, sizeof(s->dir_name_prefix), "%s",
 		       s->is_mount_point ? "data" : basename(s->datadir));
 	(void)snprintf(s->copy_dir, sizeof(s->copy_dir), "%s%s.copy", s->datadir,
 		       s->is_mount_point ? "/" STAGING_HIDDEN_DIR "/data" : "");
 	if (s->is_mount_point) {
 		cleanup_close(&s->parent_fd);
-		(void)owned_dir_open_subdir(s->datadir_fd, STAGING_HIDDEN_DIR, &s->parent_fd);
+		(void)untrusted_dir_open_subdir(s->datadir_fd, STAGING_HIDDEN_DIR, &s->parent_fd);
 	}
 	return 0;
 }
@@ -164,9 +165,9 @@ void staging_close(struct staging *s)
 
 int staging_open_copy_dirs(const struct staging *s, int *ret_root, int *ret_data)
 {
-	const int r = owned_dir_open_subdir(s->parent_fd, basename(s->copy_dir), ret_root);
+	const int r = untrusted_dir_open_subdir(s->parent_fd, basename(s->copy_dir), ret_root);
 
-	return r ? r : owned_dir_open_subdir(*ret_root, "data", ret_data);
+	return r ? r : untrusted_dir_open_subdir(*ret_root, "data", ret_data);
 }
 
 /* Returns whether the staging directory holds the previous data, after an interrupted exchange. */
@@ -196,7 +197,7 @@ bool staging_is_complete(const struct mysql_config *config)
 void staging_discard(const struct staging *s)
 {
 	if (s->parent_fd >= 0 && !staging_install_is_pending(s))
-		(void)owned_dir_remove(s->parent_fd, basename(s->copy_dir));
+		(void)untrusted_dir_remove(s->parent_fd, basename(s->copy_dir));
 }
 
 void staging_invalidate(const struct mysql_config *config)
@@ -240,17 +241,17 @@ int staging_create_dirs(struct staging *s)
 	if (!r && mkdirat(s->parent_fd, basename(s->copy_dir), 0700) < 0)
 		r = -errno;
 	if (!r)
-		r = owned_dir_open_subdir(s->parent_fd, basename(s->copy_dir), &root);
+		r = untrusted_dir_open_subdir(s->parent_fd, basename(s->copy_dir), &root);
 	if (!r) {
 		selinux_copy_label(root, s->datadir_fd, NULL); /* the copy's files inherit it */
-		r = owned_dir_create(root, "wanted", &wanted);
+		r = untrusted_dir_create(root, "wanted", &wanted);
 	}
 	if (!r)
-		r = staging_set_owner(wanted, &s->datadir_stat);
+		r = copy_owner_and_mode(wanted, &s->datadir_stat);
 	if (!r)
 		r = staging_make_directory(root, "data", &s->datadir_stat, &data);
 	if (!r)
-		r = staging_set_owner(root, &s->datadir_stat);
+		r = copy_owner_and_mode(root, &s->datadir_stat);
 	return staging_set_fault(s, s->copy_dir, r);
 }
 
@@ -315,20 +316,20 @@ static void staging_keep_in_place(struct server_file_layout *layout, const char 
 	buf_addf(&layout->kept_entries, "%.*s/", (int)strcspn(path, "/"), path);
 }
 
-static bool staging_stays_in_place(const struct server_file_layout *layout, const char *name)
+static bool entry_stays_in_place(const struct server_file_layout *layout, const char *name)
 {
 	char entry[STAGING_NAME_MAX];
 
-	for (size_t i = 0; i < ARRAY_SIZE(staging_kept_patterns); i++)
-		if (!fnmatch(staging_kept_patterns[i], name, 0))
+	for (size_t i = 0; i < ARRAY_SIZE(kept_datadir_patterns); i++)
+		if (!fnmatch(kept_datadir_patterns[i], name, 0))
 			return true;
 	(void)snprintf(entry, sizeof(entry), "/%s/", name);
 	return strstr(layout->kept_entries.data, entry);
 }
 
 /* Returns whether the file is one of those that option number `i` places outside the data directory. */
-static bool staging_is_outside_datadir(const struct server_file_layout *layout, size_t i,
-				       const char *name)
+static bool entry_belongs_in_option_dir(const struct server_file_layout *layout, size_t i,
+					const char *name)
 {
 	const char *const *files = server_path_options[i].patterns;
 	const size_t length = strlen(layout->option_dirs[i].file_prefix);
@@ -396,7 +397,7 @@ static void staging_keep_configured_paths(struct server_file_layout *layout, str
 	}
 }
 
-static int staging_is_table_file(int dir, const char *name, void *data)
+static int entry_is_table_file(int dir, const char *name, void *data)
 {
 	return !fnmatch("*.@(frm|ibd)", name, FNM_EXTMATCH);
 }
@@ -405,12 +406,12 @@ static int staging_is_table_file(int dir, const char *name, void *data)
 static int staging_check_entry_movable(int dir, const char *name, void *data)
 {
 	const struct server_file_layout *layout = data;
-	const bool kept = staging_stays_in_place(layout, name);
+	const bool kept = entry_stays_in_place(layout, name);
 	AUTO_CLOSE int fd = -1;
 
-	if (kept ? owned_dir_open_subdir(dir, name, &fd) ||
-			    staging_for_each_entry(fd, staging_is_table_file, NULL) <= 0 :
-		   !staging_is_mount(dir, name))
+	if (kept ? untrusted_dir_open_subdir(dir, name, &fd) ||
+			    staging_for_each_entry(fd, entry_is_table_file, NULL) <= 0 :
+		   !entry_is_mount_point(dir, name))
 		return 0;
 	return fault_set(&layout->staging->call->fault, FAULT_ARGS, -EXDEV,
 			 "a full copy cannot be installed: %.100s/%s %s", layout->staging->datadir,
@@ -460,11 +461,11 @@ static int staging_copy_file(int from, const char *name, int to)
 	if (in < 0 || fstat(in, &st) < 0)
 		return -errno;
 	(void)unlinkat(to, CROSS_FS_TEMP_FILE, 0);
-	r = S_ISREG(st.st_mode) ? owned_dir_create(to, CROSS_FS_TEMP_FILE, &out) : -EINVAL;
+	r = S_ISREG(st.st_mode) ? untrusted_dir_create(to, CROSS_FS_TEMP_FILE, &out) : -EINVAL;
 	while (!r && n > 0)
 		n = sendfile(out, in, NULL, INT_MAX);
 	if (!r)
-		r = n < 0 ? -errno : staging_set_owner(out, &st);
+		r = n < 0 ? -errno : copy_owner_and_mode(out, &st);
 	if (!r &&
 	    (fsync(out) < 0 || renameat(to, CROSS_FS_TEMP_FILE, to, name) < 0 || fsync(to) < 0))
 		r = -errno;
@@ -483,7 +484,7 @@ static int staging_move(int from, const char *name, void *data)
 		return 0;
 	if (errno != EXDEV)
 		return -errno;
-	if (owned_dir_open_subdir(from, name, &source)) {
+	if (untrusted_dir_open_subdir(from, name, &source)) {
 		r = staging_copy_file(from, name, to);
 	} else {
 		r = fstat(source, &st) < 0 ? -errno :
@@ -494,7 +495,7 @@ static int staging_move(int from, const char *name, void *data)
 	return r || !unlinkat(from, name, source < 0 ? 0 : AT_REMOVEDIR) ? r : -errno;
 }
 
-int staging_move_from_sibling(const struct staging *s, const struct staging *sibling)
+int staging_move_from_sibling_dir(const struct staging *s, const struct staging *sibling)
 {
 	AUTO_CLOSE int root = -1, data = -1, other_root = -1, other_data = -1;
 	int r = staging_open_copy_dirs(s, &root, &data);
@@ -520,8 +521,8 @@ static int back_up_old_entry(int dir, const char *name, void *data)
 	int r;
 
 	if (save->option_index == SIZE_MAX ?
-		    staging_stays_in_place(save->layout, name) :
-		    !staging_is_outside_datadir(save->layout, save->option_index, name))
+		    entry_stays_in_place(save->layout, name) :
+		    !entry_belongs_in_option_dir(save->layout, save->option_index, name))
 		return 0;
 	/* The name exists twice if somebody has started a server on the incomplete directory. */
 	r = entry_exists(save->backup_dir_fd, name) ? -EEXIST :
@@ -539,18 +540,18 @@ static int staging_prune_old_backup(int dir, const char *name, void *data)
 		return 0;
 	log_line(&save->layout->staging->call->log, LOG_WARNING,
 		 "removing the data directory saved by an earlier full copy: %s", name);
-	(void)owned_dir_remove(dir, name);
+	(void)untrusted_dir_remove(dir, name);
 	return 0;
 }
 
 /* Moves the previous files of one place aside or, with `prune`, removes those of earlier copies. */
-static int staging_back_up_directory(const struct server_file_layout *layout, size_t location,
+static int staging_save_or_prune_dir(const struct server_file_layout *layout, size_t location,
 				     bool prune)
 {
 	const struct staging *s = layout->staging;
 	const bool is_datadir = location == SIZE_MAX;
 	const int dir = is_datadir ? s->datadir_fd : layout->option_dirs[location].dir_fd;
-	const char *owner = is_datadir ? s->base_name : s->call->instance;
+	const char *owner = is_datadir ? s->dir_name_prefix : s->call->instance;
 	AUTO_CLOSE int hidden = -1, saved = -1;
 	struct old_data_backup save = {.layout = layout, .option_index = location};
 	int r = is_datadir ?
@@ -572,20 +573,20 @@ static int staging_back_up_directory(const struct server_file_layout *layout, si
 	return r || !syncfs(dir) ? r : -errno;
 }
 
-static int staging_save_old_data(const struct server_file_layout *layout, bool prune)
+static int staging_save_or_prune_old_data(const struct server_file_layout *layout, bool prune)
 {
-	int r = staging_back_up_directory(layout, SIZE_MAX, prune);
+	int r = staging_save_or_prune_dir(layout, SIZE_MAX, prune);
 
 	for (size_t i = 0; !r && i < ARRAY_SIZE(layout->option_dirs); i++)
 		if (layout->option_dirs[i].dir_fd >= 0)
-			r = staging_back_up_directory(layout, i, prune);
+			r = staging_save_or_prune_dir(layout, i, prune);
 	return r;
 }
 
 static int staging_destination_dir(const struct server_file_layout *layout, const char *name)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(layout->option_dirs); i++)
-		if (staging_is_outside_datadir(layout, i, name))
+		if (entry_belongs_in_option_dir(layout, i, name))
 			return layout->option_dirs[i].dir_fd;
 	return layout->staging->datadir_fd;
 }
@@ -625,7 +626,7 @@ static int staging_install_entry(int dir, const char *name, void *data)
 	const struct server_file_layout *layout = data;
 	int to = staging_destination_dir(layout, name), r;
 
-	if (!strcmp(name, STAGING_COPY_INFO_FILE) || staging_stays_in_place(layout, name))
+	if (!strcmp(name, STAGING_COPY_INFO_FILE) || entry_stays_in_place(layout, name))
 		return 0;
 	r = staging_move(dir, name, &to);
 	if (!r && to != layout->staging->datadir_fd && fsync(to) < 0)
@@ -634,36 +635,36 @@ static int staging_install_entry(int dir, const char *name, void *data)
 }
 
 /* Durably records the phase that begins: "save" or "install". */
-static int staging_write_phase(const struct server_file_layout *layout, const char *phase)
+static int staging_write_install_phase(const struct server_file_layout *layout, const char *phase)
 {
 	char text[80];
 
 	(void)snprintf(text, sizeof(text), "version=1\ntime=%lld\nphase=%s\n",
-		       layout->install_began_at, phase);
-	return owned_dir_replace(layout->staging->datadir_fd, INSTALL_PHASE_FILE, text,
-				 strlen(text));
+		       layout->install_started_at, phase);
+	return untrusted_dir_replace(layout->staging->datadir_fd, INSTALL_PHASE_FILE, text,
+				     strlen(text));
 }
 
 /* Reads or starts the installation's record. Returns 1 if the previous files are saved, 0 or -errno. */
-static int staging_read_phase(struct server_file_layout *layout)
+static int staging_read_install_phase(struct server_file_layout *layout)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
-	int r = owned_dir_read(layout->staging->datadir_fd, INSTALL_PHASE_FILE,
-			       RECORD_FILE_SIZE_MAX, &text);
+	int r = untrusted_dir_read(layout->staging->datadir_fd, INSTALL_PHASE_FILE,
+				   RECORD_FILE_SIZE_MAX, &text);
 	const char *phase;
 	struct tm tm;
 
-	layout->install_began_at = time(NULL);
+	layout->install_started_at = time(NULL);
 	if (!r)
 		r = record_parse(&record, text.data, text.length);
 	phase = record_get(&record, "phase");
 	if (!r && (!record_has_version(&record, "1") || !phase ||
-		   record_get_number(&record, "time", 0, UINT32_MAX, &layout->install_began_at)))
+		   record_get_number(&record, "time", 0, UINT32_MAX, &layout->install_started_at)))
 		r = -EINVAL;
 	(void)strftime(layout->backup_suffix, sizeof(layout->backup_suffix),
 		       ".before-%Y%m%dT%H%M%SZ",
-		       gmtime_r(&(time_t){(time_t)layout->install_began_at}, &tm));
+		       gmtime_r(&(time_t){(time_t)layout->install_started_at}, &tm));
 	if (r)
 		return r == -ENOENT ? 0 : staging_set_fault(layout->staging, INSTALL_PHASE_FILE, r);
 	return !strcmp(phase, "install");
@@ -673,11 +674,11 @@ static int staging_read_phase(struct server_file_layout *layout)
 static int staging_replace_data(struct server_file_layout *layout, int root, int data)
 {
 	const struct staging *s = layout->staging;
-	const int saved = staging_read_phase(layout);
+	const int saved = staging_read_install_phase(layout);
 	char name[STAGING_NAME_MAX];
 	int r = saved < 0 ? saved : 0;
 
-	(void)snprintf(name, sizeof(name), "%s%s", s->base_name, layout->backup_suffix);
+	(void)snprintf(name, sizeof(name), "%s%s", s->dir_name_prefix, layout->backup_suffix);
 	if (!r && !entry_exists(s->datadir_fd, INSTALL_PHASE_FILE) &&
 	    staging_dirs_were_swapped(root, data))
 		return renameat(root, "data", s->parent_fd, name) < 0 ? -errno : 0;
@@ -689,11 +690,11 @@ static int staging_replace_data(struct server_file_layout *layout, int root, int
 			name);
 	(void)unlinkat(root, LEGACY_SWAP_MARKER_FILE, 0);
 	if (!r && !saved)
-		r = staging_write_phase(layout, "save");
+		r = staging_write_install_phase(layout, "save");
 	if (!r && !saved)
-		r = staging_save_old_data(layout, false);
+		r = staging_save_or_prune_old_data(layout, false);
 	if (!r && !saved)
-		r = staging_write_phase(layout, "install");
+		r = staging_write_install_phase(layout, "install");
 	if (!r && entry_exists(data, STAGING_COPY_INFO_FILE)) {
 		r = staging_for_each_entry(data, staging_install_entry, layout);
 		if (!r && (syncfs(s->datadir_fd) < 0 ||
@@ -737,6 +738,6 @@ int staging_install(struct call *call, const struct mysql_config *config)
 		 "installed a full copy; the previous data directory is saved as %.*s%s",
 		 (int)(strlen(s.copy_dir) - strlen(".copy")), s.copy_dir, layout.backup_suffix);
 	staging_discard(&s);
-	(void)staging_save_old_data(&layout, true);
+	(void)staging_save_or_prune_old_data(&layout, true);
 	return 1;
 }

@@ -43,8 +43,8 @@ struct staging {
 	bool is_mount_point;	/* the data directory is a mount point */
 	bool force_sibling_dir; /* use DATADIR.copy even then, as a temporary place for a copy */
 	char datadir[PATH_MAX]; /* without symbolic links */
-	char base_name[NAME_MAX + 1]; /* the last component of BASE */
-	char copy_dir[PATH_MAX + 32]; /* BASE.copy */
+	char dir_name_prefix[NAME_MAX + 1]; /* the last component of BASE */
+	char copy_dir[PATH_MAX + 32];	    /* BASE.copy */
 };
 
 #define STAGING_INIT ((struct staging){.datadir_fd = -1, .parent_fd = -1})
@@ -56,7 +56,7 @@ int staging_open(struct staging *staging, struct call *call, const struct mysql_
 void staging_close(struct staging *staging);
 
 /* Moves the copy from a STAGING_BESIDE_DATADIR_INIT into the staging directory. */
-int staging_move_from_sibling(const struct staging *staging, const struct staging *sibling);
+int staging_move_from_sibling_dir(const struct staging *staging, const struct staging *sibling);
 
 /* Checks that a copy can be installed, given the locations in the server's options. */
 int staging_check_installable(const struct staging *staging);

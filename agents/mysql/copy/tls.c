@@ -73,7 +73,7 @@ static int tls_psk_set_fault(struct tls_psk *t, int result, const char *operatio
 		break;
 	case SSL_ERROR_SYSCALL:
 		if (saved)
-			return fault_errno(fault, -saved, "%s", operation);
+			return fault_set_errno(fault, -saved, "%s", operation);
 		break;
 	default:
 		return fault_set(
@@ -145,7 +145,7 @@ static int tls_psk_create(int fd, const struct tls_psk_options *options, struct 
 	if (!r)
 		r = tls_psk_configure(t);
 	if (r)
-		return fault_errno(fault, r, "cannot initialize TLS");
+		return fault_set_errno(fault, r, "cannot initialize TLS");
 	*ret_tls = TAKE(t);
 	return 0;
 }
@@ -176,7 +176,7 @@ static int tls_psk_handshake(struct tls_psk *t, struct fault *fault)
 	if (fcntl(t->fd, F_SETFL, 0) < 0 ||
 	    setsockopt(t->fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout)) < 0 ||
 	    setsockopt(t->fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout)) < 0)
-		return fault_errno(fault, -errno, "TLS handshake");
+		return fault_set_errno(fault, -errno, "TLS handshake");
 	return 0;
 }
 
@@ -187,7 +187,7 @@ int tls_psk_open(int fd, const struct tls_psk_options *options, struct fault *fa
 	int r = tls_psk_create(fd, options, fault, &t);
 
 	while (t && (r = tls_psk_handshake(t, fault)) > 0)
-		(void)deadline_poll(&t->handshake_deadline, fd, t->poll_events);
+		(void)deadline_poll_fd(&t->handshake_deadline, fd, t->poll_events);
 	if (!r)
 		*ret_tls = TAKE(t);
 	return r;
@@ -254,7 +254,7 @@ int tls_psk_receive(struct tls_psk *tls, enum tls_psk_message_type *ret_kind,
 	return tls_psk_read(tls, bytes, *ret_length, fault);
 }
 
-static struct tls_psk *tls_listener_take_client(struct tls_listener *listener, size_t index)
+static struct tls_psk *tls_listener_detach_client(struct tls_listener *listener, size_t index)
 {
 	struct tls_psk *client = listener->clients[index];
 
@@ -266,7 +266,7 @@ static struct tls_psk *tls_listener_take_client(struct tls_listener *listener, s
 /* Logs at info level only, because any host that reaches the port can cause this message. */
 static void tls_listener_close_client(struct tls_listener *listener, size_t index, const char *why)
 {
-	struct tls_psk *client = tls_listener_take_client(listener, index);
+	struct tls_psk *client = tls_listener_detach_client(listener, index);
 
 	log_line(listener->log, LOG_INFO, "%s", why);
 	tls_psk_close(&client);
@@ -280,7 +280,7 @@ static int tls_listener_add_client(struct tls_listener *listener, struct fault *
 	if (fd < 0 && (errno == EAGAIN || errno == EINTR || errno == ECONNABORTED))
 		return 0;
 	if (fd < 0)
-		return fault_errno(fault, -errno, "cannot accept a connection on resync_port");
+		return fault_set_errno(fault, -errno, "cannot accept a connection on resync_port");
 	if (listener->client_count == TLS_LISTENER_CLIENTS_MAX)
 		tls_listener_close_client(listener, 0,
 					  "TLS handshake aborted: too many pending connections");
@@ -306,7 +306,8 @@ int tls_listener_accept(struct tls_listener *listener, struct fault *fault,
 						.events = listener->clients[i]->poll_events};
 		/* The first client is the oldest, so it has the earliest deadline. */
 		if (poll(polled, count + 1,
-			 count ? deadline_left(&listener->clients[0]->handshake_deadline) : -1) < 0)
+			 count ? deadline_left_ms(&listener->clients[0]->handshake_deadline) : -1) <
+		    0)
 			continue;
 		for (size_t i = count; i > 0; i--) {
 			struct tls_psk *client = listener->clients[i - 1];
@@ -318,7 +319,7 @@ int tls_listener_accept(struct tls_listener *listener, struct fault *fault,
 			if (result < 0)
 				tls_listener_close_client(listener, i - 1, refusal.reason);
 			if (!result) {
-				*ret_tls = tls_listener_take_client(listener, i - 1);
+				*ret_tls = tls_listener_detach_client(listener, i - 1);
 				return 0;
 			}
 		}

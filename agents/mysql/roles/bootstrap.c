@@ -24,7 +24,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 
 /* Above the IDs that are derived from IPv4 addresses. The low bits hold the fingerprint. */
 #define SYNTHETIC_SERVER_ID_BASE 0xf0000000U
@@ -84,7 +84,7 @@ static int bootstrap_set_gtid_purged(struct context *ctx)
 	r = context_execute(ctx,
 			    "SET GLOBAL gtid_purged='%08" PRIx32 "-0000-0000-0000-000000000000:1'",
 			    fingerprint);
-	return r ? r : context_update_status(ctx);
+	return r ? r : context_read_server_status(ctx);
 }
 
 /*
@@ -97,12 +97,12 @@ static void bootstrap_add_backup_position(const struct context *ctx, struct gtid
 	static const char label[] = "GTID of the last change '";
 	AUTO_CLOSE int dir = -1;
 
-	if (owned_dir_open(ctx->config->datadir, &dir))
+	if (untrusted_dir_open(ctx->config->datadir, &dir))
 		return;
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
 		AUTO_GTID struct gtid_set backup = GTID_SET_INIT(GTID_MARIADB);
 		AUTO_BUF struct buf text = BUF_INIT;
-		char *found = owned_dir_read(dir, names[i], BACKUP_INFO_BYTES_MAX, &text) ?
+		char *found = untrusted_dir_read(dir, names[i], BACKUP_INFO_BYTES_MAX, &text) ?
 				      NULL :
 				      strstr(text.data, label);
 
@@ -133,8 +133,8 @@ int bootstrap_set_initial_gtid(struct context *ctx)
 	if (r <= 0)
 		return r;
 	if (ctx->repl.epoch)
-		bootstrap_add_backup_position(ctx, &ctx->status.applied);
-	gtid_print(&ctx->status.applied, &state);
+		bootstrap_add_backup_position(ctx, &ctx->status.slave_pos);
+	gtid_print(&ctx->status.slave_pos, &state);
 	if (!state.length)
 		buf_addf(&state, "0-%" PRIu32 "-1",
 			 SYNTHETIC_SERVER_ID_BASE | (fingerprint & BOOTSTRAP_FINGERPRINT_MASK));
@@ -144,7 +144,7 @@ int bootstrap_set_initial_gtid(struct context *ctx)
 		    "existing databases predate the binary log; setting its initial position to %s",
 		    state.data);
 	r = context_execute_quoted(ctx, "SET GLOBAL gtid_binlog_state=", state.data);
-	return r ? r : context_update_status(ctx);
+	return r ? r : context_read_server_status(ctx);
 }
 
 /* Returns whether a history contains the last transactions of a position. */
@@ -256,7 +256,7 @@ static enum bootstrap_rank bootstrap_compare_with_peer(struct context *ctx,
 		(void)bootstrap_report_divergence(ctx, node->name);
 		return BOOTSTRAP_DIVERGED;
 	}
-	if (context_is_dual_primary(ctx) && !dual_primary_is_promoted_second(ctx) && empty &&
+	if (context_is_dual_primary(ctx) && !dual_primary_is_second_node(ctx) && empty &&
 	    theirs.executed.count)
 		return fault_set(
 			ctx->fault, FAULT_ARGS, BOOTSTRAP_DIVERGED,
@@ -309,7 +309,7 @@ static bool bootstrap_peer_needs_binlogs(struct context *ctx)
  * Returns 1 if the log covers the whole history, or if the server already refuses replicas that
  * need earlier transactions.
  */
-static int bootstrap_binlog_is_complete(struct context *ctx, const struct logfile_set *logs)
+static int bootstrap_binlog_is_complete(struct context *ctx, const struct logfile_location *logs)
 {
 	struct db_creation_search search = {.database_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT, oldest = ROWS_INIT;
@@ -347,7 +347,7 @@ static int bootstrap_archive_binlog(const char *path, uid_t user)
 	int r = directory ? file_open_as_user(path, user, &file) : -ENOMEM;
 
 	if (!r)
-		r = owned_dir_open(directory, &dir);
+		r = untrusted_dir_open(directory, &dir);
 	if (r)
 		return r;
 	if (fstat(dir, &st) < 0 || st.st_uid != user)
@@ -381,7 +381,7 @@ static int bootstrap_purge_logs(struct context *ctx)
 int bootstrap_archive_binlogs(struct context *ctx)
 {
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
-	struct logfile_set logs;
+	struct logfile_location logs;
 	int r;
 
 	if (ctx->dialect->flavour != GTID_MARIADB)
@@ -404,7 +404,7 @@ int bootstrap_archive_binlogs(struct context *ctx)
 
 		if (path && *path == '/')
 			r = bootstrap_archive_binlog(path, logs.server_uid);
-		r = fault_errno(ctx->fault, r, "cannot archive binary log %s", path);
+		r = fault_set_errno(ctx->fault, r, "cannot archive binary log %s", path);
 	}
 	if (!r)
 		r = bootstrap_purge_logs(ctx);

@@ -29,11 +29,11 @@
 static int demote_await_commits(struct context *ctx)
 {
 	long long waiting = 0; /* the deadline may cut the last query short */
-	int r = context_update_status(ctx);
+	int r = context_read_server_status(ctx);
 
 	while (!r && (waiting = ctx->status.waiting_commits) && !deadline_passed(&ctx->deadline)) {
 		(void)poll(NULL, 0, DEMOTE_POLL_INTERVAL_MS);
-		r = context_update_status(ctx);
+		r = context_read_server_status(ctx);
 	}
 	if (waiting && (!r || r == -ETIMEDOUT))
 		r = context_fail(
@@ -51,7 +51,7 @@ static int demote_kill_clients(struct context *ctx)
 	return r ? r : sessions_kill(ctx);
 }
 
-static bool demote_replica_has_caught_up(struct context *ctx)
+static bool any_replica_has_received_all(struct context *ctx)
 {
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		const struct config_node *node = &ctx->nodes.nodes[i];
@@ -73,7 +73,7 @@ static int demote_await_replica(struct context *ctx)
 
 	if (!context_is_primary(ctx))
 		return 0;
-	while (ctx->repl.sync_set.count > 1 && !demote_replica_has_caught_up(ctx)) {
+	while (ctx->repl.sync_set.count > 1 && !any_replica_has_received_all(ctx)) {
 		if (deadline_passed(&ctx->deadline))
 			return fault_set(
 				ctx->fault, FAULT_TIMEOUT, -ETIMEDOUT,
@@ -99,7 +99,7 @@ int demote_publish_final_position(struct context *ctx)
 	r = context_read_repl_state(ctx);
 	if (!r)
 		r = context_require_quorum(ctx);
-	if (r || !context_is_primary(ctx) || ctx->repl.freshness != TRUST_CURRENT)
+	if (r || !context_is_primary(ctx) || ctx->repl.freshness != FRESHNESS_CURRENT)
 		return r;
 	next = ctx->repl;
 	repl_state_set_min_position(&next, &final);
@@ -134,11 +134,11 @@ int demote_stop_writes(struct context *ctx, pid_t server)
 
 static int demote_gracefully(struct context *ctx, pid_t server)
 {
-	int r = context_update_status(ctx);
+	int r = context_read_server_status(ctx);
 
 	if (!r && context_is_clustered(ctx) && context_is_primary(ctx) &&
 	    primary_publish_disabled_events(ctx)) {
-		context_log_fault(ctx, LOG_WARNING);
+		context_log_and_clear_fault(ctx, LOG_WARNING);
 		r = context_connect(ctx, server);
 	}
 	if (!r)
@@ -147,7 +147,7 @@ static int demote_gracefully(struct context *ctx, pid_t server)
 		r = demote_await_replica(ctx);
 	if (!r)
 		r = demote_await_commits(ctx);
-	return r ? r : sessions_set_semisync(ctx, false);
+	return r ? r : source_set_semisync(ctx, false);
 }
 
 int demote_server(struct context *ctx)
@@ -170,7 +170,7 @@ int demote_server(struct context *ctx)
 		    ctx->fault->reason);
 	*ctx->fault = FAULT_INIT;
 	if (unhealthy)
-		return recovery_kill_until_repair(ctx);
+		return recovery_kill_and_defer_start(ctx);
 	sql_close(&ctx->sql);
 	r = process_stop(ctx->config, true, &ctx->deadline, ctx->fault);
 	if (!r)

@@ -21,7 +21,7 @@
 #define RELAY_LOG_DRAIN_TIMEOUT_MS 5000 /* for the rest of it, in one action */
 #define RECORD_WRITES_BLOCKED "closed"	/* key of the run record: new sessions are read-only */
 
-bool dual_primary_is_promoted_second(const struct context *ctx)
+bool dual_primary_is_second_node(const struct context *ctx)
 {
 	return context_is_dual_primary(ctx) && strcmp(ctx->nodes.nodes[0].name, ctx->self) != 0;
 }
@@ -60,7 +60,7 @@ static int dual_primary_block_writes(struct context *ctx, bool blocked)
 
 int dual_primary_set_variables(struct context *ctx)
 {
-	const int number = config_dual_primary_number(&ctx->nodes, ctx->self);
+	const int number = config_dual_primary_id(&ctx->nodes, ctx->self);
 	int r = dual_primary_block_writes(ctx, false);
 
 	if (!r && ctx->dialect->flavour == GTID_MARIADB)
@@ -93,7 +93,7 @@ bool dual_primary_needs_peer_vote(const struct context *ctx)
 {
 	return context_is_dual_primary(ctx) &&
 	       context_recorded_value(ctx, RECORD_PRIMARY_CRASHED) &&
-	       ctx->saved_state.state == STATE_PRIMARY && ctx->repl.sync_set.count > 1 &&
+	       ctx->datadir_state.server_state == STATE_PRIMARY && ctx->repl.sync_set.count > 1 &&
 	       !ctx->repl.election_forced;
 }
 
@@ -105,7 +105,7 @@ int dual_primary_join(struct context *ctx)
 	const bool writes = dual_primary_query_peer(ctx, &theirs);
 	int r;
 
-	if (theirs.read_only && dual_primary_is_promoted_second(ctx) &&
+	if (theirs.read_only && dual_primary_is_second_node(ctx) &&
 	    name_list_contains(call_get_meta("notify_promote_uname"), other))
 		return context_fail(
 			ctx, -EBUSY,
@@ -133,7 +133,7 @@ int dual_primary_join(struct context *ctx)
 	if (!r)
 		r = dual_primary_set_variables(ctx);
 	if (!r)
-		r = sessions_set_semisync(ctx, true);
+		r = source_set_semisync(ctx, true);
 	if (!r)
 		r = context_save_node_state(ctx, STATE_PRIMARY);
 	return r ? r : context_execute(ctx, "%s", ctx->dialect->enable_writes);
@@ -147,8 +147,8 @@ int dual_primary_join(struct context *ctx)
 static const struct gtid_set *dual_primary_resume_position(const struct context *ctx,
 							   struct server_status *theirs)
 {
-	const uint32_t own = (uint32_t)config_dual_primary_number(&ctx->nodes, ctx->self);
-	const struct gtid_range applied = gtid_last_in_domain(&theirs->applied, own);
+	const uint32_t own = (uint32_t)config_dual_primary_id(&ctx->nodes, ctx->self);
+	const struct gtid_range applied = gtid_last_in_domain(&theirs->slave_pos, own);
 
 	for (size_t i = 0; applied.to && i < theirs->executed.count; i++)
 		if (theirs->executed.ranges[i].domain == own &&
@@ -166,7 +166,7 @@ int dual_primary_follow(struct context *ctx)
 	if (!context_is_dual_primary(ctx) || status_has_data_error(&ctx->status))
 		return 0;
 	if (ctx->status.receiving || status_is_reconnecting(&ctx->status))
-		return ctx->status.sql_error ?
+		return ctx->status.sql_errno ?
 			       context_execute(ctx, "%s", ctx->dialect->start_sql_thread) :
 			       0;
 	if (!dual_primary_query_peer(ctx, &theirs))
@@ -175,8 +175,8 @@ int dual_primary_follow(struct context *ctx)
 	if (r || ctx->repl.sync_set.count < 2)
 		return r;
 	r = replica_set_semisync(ctx, true);
-	if (!r && ctx->status.applying && !ctx->status.io_error) /* this keeps the relay log */
-		return context_execute(ctx, "%s", ctx->dialect->start_io);
+	if (!r && ctx->status.applying && !ctx->status.io_errno) /* this keeps the relay log */
+		return context_execute(ctx, "%s", ctx->dialect->start_io_thread);
 	if (!r && (ctx->status.applying || ctx->status.connecting)) {
 		if (!gtid_contains(&ctx->status.executed, &ctx->status.received))
 			return 0;
@@ -214,19 +214,19 @@ static int dual_primary_stop_receiver(struct context *ctx)
 			return dual_primary_block_writes(ctx, true);
 		}
 		(void)poll(NULL, 0, DUAL_PRIMARY_POLL_INTERVAL_MS);
-		r = context_update_status(ctx);
+		r = context_read_server_status(ctx);
 	}
 	return r;
 }
 
 int dual_primary_detach(struct context *ctx)
 {
-	int r = context_update_status(ctx);
+	int r = context_read_server_status(ctx);
 
 	if (!r)
 		r = dual_primary_stop_receiver(ctx);
 	if (!r)
-		r = sessions_set_semisync(ctx, false);
+		r = source_set_semisync(ctx, false);
 	/* The relay log stays until the conflict is resolved. */
 	if (!r && status_has_data_error(&ctx->status))
 		return dual_primary_block_writes(ctx, false);
@@ -241,5 +241,5 @@ int dual_primary_detach(struct context *ctx)
 		r = dual_primary_block_writes(ctx, false);
 	if (!r)
 		r = context_execute(ctx, "%s", ctx->dialect->reset_replica);
-	return r ? r : context_update_status(ctx);
+	return r ? r : context_read_server_status(ctx);
 }

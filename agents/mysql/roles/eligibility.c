@@ -17,7 +17,7 @@ long long eligibility_errant_count(const struct context *ctx)
 	const struct server_status *status = &ctx->status;
 
 	if (!ctx->watermark.position || !status->has_source ||
-	    ctx->saved_state.state != STATE_FOLLOWING || context_is_dual_primary(ctx) ||
+	    ctx->datadir_state.server_state != STATE_FOLLOWING || context_is_dual_primary(ctx) ||
 	    status->own_gtid_count <= ctx->watermark.own_gtid_count)
 		return status->errant_count;
 	return status->own_gtid_count - ctx->watermark.own_gtid_count;
@@ -28,9 +28,9 @@ struct datadir_facts eligibility_facts(const struct context *ctx)
 	const struct gtid_watermark *mark = &ctx->watermark;
 	struct datadir_facts facts = {.node = ctx->self,
 				      .cluster_repl = &ctx->repl,
-				      .datadir_repl = &ctx->saved_state.repl,
+				      .datadir_repl = &ctx->datadir_state.repl,
 				      .has_errant_gtids = eligibility_errant_count(ctx) > 0,
-				      .data_tainted = ctx->data_tainted || ctx->status.filtered ||
+				      .data_tainted = ctx->data_tainted || ctx->status.has_filter ||
 						      status_has_unlogged_statement(&ctx->status)};
 	char id[DATADIR_IDENTITY_SIZE];
 
@@ -40,7 +40,7 @@ struct datadir_facts eligibility_facts(const struct context *ctx)
 	facts.has_watermark = true;
 	facts.watermark_epoch = mark->epoch;
 	facts.same_datadir = !*mark->datadir_id || !strcmp(mark->datadir_id, id);
-	facts.reaches_watermark = status_has_received_text(&ctx->status, mark->position);
+	facts.reaches_watermark = status_has_received_gtid_text(&ctx->status, mark->position);
 	return facts;
 }
 
@@ -56,13 +56,13 @@ bool eligibility_may_vote(const struct context *ctx)
 	const struct datadir_facts facts = eligibility_facts(ctx);
 
 	/* Crash recovery may have cut commits off that no election has collected yet. */
-	if (ctx->saved_state.may_lack_commits && ctx->repl.epoch <= ctx->saved_state.repl.epoch)
+	if (ctx->datadir_state.may_lack_commits && ctx->repl.epoch <= ctx->datadir_state.repl.epoch)
 		return false;
 	/*
 	 * No election needs the vote of a returning second primary. Without one it keeps its relay
 	 * logs, in which the watcher looks for conflicts (server/conflicts.h).
 	 */
-	if (context_is_dual_primary(ctx) && ctx->saved_state.state == STATE_FOLLOWING &&
+	if (context_is_dual_primary(ctx) && ctx->datadir_state.server_state == STATE_FOLLOWING &&
 	    !context_is_in_sync(ctx))
 		return false;
 	return data_may_vote(&facts);
@@ -106,7 +106,7 @@ static void watermark_save_if_verified(const struct context *ctx, bool exact,
 				       const struct gtid_set *durable)
 {
 	const struct gtid_watermark mark = {
-		.epoch = ctx->saved_state.repl.epoch,
+		.epoch = ctx->datadir_state.repl.epoch,
 		.own_gtid_count = ctx->watermark.position ? ctx->watermark.own_gtid_count :
 							    ctx->status.own_gtid_count,
 		.datadir_id = exact ? "" : NULL};
@@ -144,13 +144,13 @@ static int watermark_replace(struct context *ctx, struct gtid_watermark mark,
 
 	if (!r)
 		watermark_load(&ctx->watermark, ctx->call->instance);
-	return fault_errno(ctx->fault, r,
-			   "cannot store the GTID position of this node in /var/lib/quorate");
+	return fault_set_errno(ctx->fault, r,
+			       "cannot store the GTID position of this node in /var/lib/quorate");
 }
 
 int watermark_mark_incomplete(struct context *ctx)
 {
-	const struct gtid_watermark mark = {.epoch = ctx->saved_state.repl.epoch,
+	const struct gtid_watermark mark = {.epoch = ctx->datadir_state.repl.epoch,
 					    .datadir_id = "incomplete"};
 
 	if (ctx->watermark.position &&
@@ -162,9 +162,9 @@ int watermark_mark_incomplete(struct context *ctx)
 int watermark_set_required(struct context *ctx, const struct server_status *required,
 			   const struct server_status *primary)
 {
-	const struct gtid_watermark mark = {
-		.epoch = ctx->repl.epoch,
-		.own_gtid_count = status_count_from_uuid(primary, ctx->status.server_id_or_uuid)};
+	const struct gtid_watermark mark = {.epoch = ctx->repl.epoch,
+					    .own_gtid_count = status_count_gtids_from_uuid(
+						    primary, ctx->status.server_id_or_uuid)};
 
 	return watermark_replace(ctx, mark, &required->executed);
 }

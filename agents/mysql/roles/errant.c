@@ -23,7 +23,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "host/spawn.h"
 #include "mysql/server/log_tail.h"
 #include "mysql/watcher_client.h"
@@ -49,7 +49,7 @@ struct errant_job {
 	struct context *ctx;
 	int datadir_fd;
 	gid_t datadir_gid;
-	struct logfile_set binlog_location;
+	struct logfile_location binlog_location;
 	struct logfile_list binlog_files;
 	struct log_scan tail_scan; /* MariaDB's errant transactions */
 	char output_name[64];	   /* the name from the last errant_create_file() */
@@ -74,10 +74,10 @@ static int errant_open_binlogs(struct errant_job *e, bool running)
 	struct context *ctx = e->ctx;
 	AUTO_BUF struct buf index = BUF_INIT;
 	struct stat st;
-	int r = owned_dir_open(ctx->config->datadir, &e->datadir_fd);
+	int r = untrusted_dir_open(ctx->config->datadir, &e->datadir_fd);
 
 	if (r || fstat(e->datadir_fd, &st) < 0)
-		return fault_errno(ctx->fault, r ? r : -errno, "%s", ctx->config->datadir);
+		return fault_set_errno(ctx->fault, r ? r : -errno, "%s", ctx->config->datadir);
 	e->datadir_gid = st.st_gid;
 	if (running) {
 		r = context_find_log_index(ctx, LOGFILE_BINARY, &e->binlog_location);
@@ -85,9 +85,9 @@ static int errant_open_binlogs(struct errant_job *e, bool running)
 			       r :
 			       logfile_list_read(&e->binlog_files, &e->binlog_location, ctx->fault);
 	}
-	r = owned_dir_read(e->datadir_fd, BINLOG_INDEX_PATH_FILE, PATH_MAX, &index);
+	r = untrusted_dir_read(e->datadir_fd, BINLOG_INDEX_PATH_FILE, PATH_MAX, &index);
 	if (r)
-		return r == -ENOENT ? 0 : fault_errno(ctx->fault, r, BINLOG_INDEX_PATH_FILE);
+		return r == -ENOENT ? 0 : fault_set_errno(ctx->fault, r, BINLOG_INDEX_PATH_FILE);
 	(void)snprintf(e->binlog_location.index_path, sizeof(e->binlog_location.index_path), "%s",
 		       index.data);
 	e->binlog_location.server_uid = st.st_uid;
@@ -101,17 +101,17 @@ int save_binlog_index_path(struct context *ctx)
 {
 	AUTO_BUF struct buf kept = BUF_INIT;
 	AUTO_CLOSE int dir = -1;
-	struct logfile_set logs;
+	struct logfile_location logs;
 	int r = context_find_log_index(ctx, LOGFILE_BINARY, &logs);
 
 	if (r || !*logs.index_path)
 		return r;
-	r = owned_dir_open(ctx->config->datadir, &dir);
-	if (!r && (owned_dir_read(dir, BINLOG_INDEX_PATH_FILE, PATH_MAX, &kept) ||
+	r = untrusted_dir_open(ctx->config->datadir, &dir);
+	if (!r && (untrusted_dir_read(dir, BINLOG_INDEX_PATH_FILE, PATH_MAX, &kept) ||
 		   strcmp(kept.data, logs.index_path) != 0))
-		r = owned_dir_replace(dir, BINLOG_INDEX_PATH_FILE, logs.index_path,
-				      strlen(logs.index_path));
-	return fault_errno(ctx->fault, r, BINLOG_INDEX_PATH_FILE);
+		r = untrusted_dir_replace(dir, BINLOG_INDEX_PATH_FILE, logs.index_path,
+					  strlen(logs.index_path));
+	return fault_set_errno(ctx->fault, r, BINLOG_INDEX_PATH_FILE);
 }
 
 /* Saving ---------------------------------------------------------------------------------------- */
@@ -127,9 +127,9 @@ static int errant_create_file(struct errant_job *e, const char *suffix, int *ret
 	for (int n = 1; r == -EEXIST && n <= FILE_NAME_COUNTER_MAX; n++) {
 		(void)snprintf(e->output_name, sizeof(e->output_name), "quorate.errant-%s-%d.%s",
 			       timestamp, n, suffix);
-		r = owned_dir_create(e->datadir_fd, e->output_name, ret_fd);
+		r = untrusted_dir_create(e->datadir_fd, e->output_name, ret_fd);
 	}
-	return fault_errno(e->ctx->fault, r, "%s", e->output_name);
+	return fault_set_errno(e->ctx->fault, r, "%s", e->output_name);
 }
 
 /* Syncs the file and logs that it holds `what`, or removes it if writing it failed with `error`. */
@@ -145,7 +145,7 @@ static int errant_finish_file(struct errant_job *e, int file, int error, const c
 		return 0;
 	}
 	(void)unlinkat(e->datadir_fd, e->output_name, 0);
-	return ctx->fault->kind ? error : fault_errno(ctx->fault, error, "%s", e->output_name);
+	return ctx->fault->kind ? error : fault_set_errno(ctx->fault, error, "%s", e->output_name);
 }
 
 static int errant_finish_transaction_file(struct errant_job *e, int file, int error, uint64_t count,
@@ -185,8 +185,8 @@ static int errant_copy_binlogs(struct errant_job *e, size_t first, const char *s
 
 		r = logfile_open(&e->binlog_location, e->binlog_files.names[i], &log);
 		if (r || fstat(log, &st) < 0)
-			return fault_errno(e->ctx->fault, r ? r : -errno, "%s",
-					   e->binlog_files.names[i]);
+			return fault_set_errno(e->ctx->fault, r ? r : -errno, "%s",
+					       e->binlog_files.names[i]);
 		r = errant_create_file(e, suffix, &file);
 		if (!r)
 			r = errant_finish_file(
@@ -204,7 +204,7 @@ static int errant_run_program(struct context *ctx, const struct spawn_options *p
 	int status = 0, r;
 
 	call_unsetenv_secrets(ctx->call);
-	r = spawn_run_with(plan, &ctx->deadline, &output, &status);
+	r = spawn_run_with_options(plan, &ctx->deadline, &output, &status);
 	if (r)
 		return fault_set(ctx->fault, r == -ETIMEDOUT ? FAULT_TIMEOUT : FAULT_GENERIC, r,
 				 "%s: %s", plan->argv[0], strerror(-r));
@@ -247,7 +247,7 @@ static int errant_write_option_file(const struct context *ctx, int *ret_fd)
  */
 static int errant_dump_sql(struct errant_job *e, const char *option, int output)
 {
-	const size_t first = logfile_list_find(&e->binlog_files, e->tail_scan.match_file);
+	const size_t first = logfile_list_find(&e->binlog_files, e->tail_scan.first_gtid_file);
 	char start[48], *paths[ERRANT_BINLOG_FILES_MAX] = {NULL};
 	const char *argv[ERRANT_BINLOG_FILES_MAX + 6] = {MARIADB_BINLOG_TOOL, "--no-defaults",
 							 option, start, "--"};
@@ -259,10 +259,10 @@ static int errant_dump_sql(struct errant_job *e, const char *option, int output)
 	int r = e->binlog_files.count - first > ERRANT_BINLOG_FILES_MAX ? -E2BIG : 0;
 
 	(void)snprintf(start, sizeof(start), "--start-position=%" PRIu64,
-		       e->tail_scan.match_offset);
+		       e->tail_scan.first_gtid_offset);
 	if (e->tail_scan.encrypted) {
 		argv[1] = "--defaults-file=/dev/stdin";
-		argv[5] = basename(e->tail_scan.match_file);
+		argv[5] = basename(e->tail_scan.first_gtid_file);
 		r = errant_write_option_file(e->ctx, &login);
 	}
 	for (size_t i = 0; !r && !e->tail_scan.encrypted && first + i < e->binlog_files.count;
@@ -272,7 +272,7 @@ static int errant_dump_sql(struct errant_job *e, const char *option, int output)
 		r = paths[i] ? 0 : -ENOMEM;
 	}
 	plan.stdin_fd = login;
-	r = r ? fault_errno(e->ctx->fault, r, MARIADB_BINLOG_TOOL) :
+	r = r ? fault_set_errno(e->ctx->fault, r, MARIADB_BINLOG_TOOL) :
 		errant_run_program(e->ctx, &plan);
 	for (size_t i = 0; i < ERRANT_BINLOG_FILES_MAX; i++)
 		free(paths[i]);
@@ -291,14 +291,14 @@ static int errant_save_to_file(struct errant_job *e)
 
 	if (tail->has_unsafe_table_name || tail->encrypted)
 		return errant_copy_binlogs(
-			e, logfile_list_find(&e->binlog_files, tail->match_file), "binlog",
+			e, logfile_list_find(&e->binlog_files, tail->first_gtid_file), "binlog",
 			tail->encrypted ? ENCRYPTED_BINLOG_MESSAGE : UNSAFE_TABLE_NAME_MESSAGE);
 	r = errant_create_file(e, "sql", &file);
 	/* --verbose adds the changed rows as comments */
 	return r ? r :
 		   errant_finish_transaction_file(e, file, errant_dump_sql(e, "--verbose", file),
-						  tail->match_count, tail->first_match_gtid,
-						  tail->last_match_gtid);
+						  tail->missing_count, tail->first_missing_gtid,
+						  tail->last_missing_gtid);
 }
 
 static int is_crash_binlog_copy(const struct dirent *entry)
@@ -318,7 +318,7 @@ static int errant_copy_last_binlog(struct errant_job *e, const char *why)
 
 	for (int i = 0; i < count; i++) {
 		if (i <= count - CRASH_BINLOG_COPIES_MAX)
-			(void)owned_dir_remove(e->datadir_fd, entries[i]->d_name);
+			(void)untrusted_dir_remove(e->datadir_fd, entries[i]->d_name);
 		free(entries[i]);
 	}
 	free(entries);
@@ -338,7 +338,7 @@ int errant_save_offline(struct context *ctx, const struct binlog_state *theirs)
 			"cannot identify errant transactions without the GTID history of another node");
 	r = log_scan_tail(&e.tail_scan, &e.binlog_location, theirs, ctx->fault);
 	if (r != -EOPNOTSUPP)
-		return r || !e.tail_scan.match_count ? r : errant_save_to_file(&e);
+		return r || !e.tail_scan.missing_count ? r : errant_save_to_file(&e);
 	*ctx->fault = FAULT_INIT;
 	return errant_copy_last_binlog(&e, ENCRYPTED_BINLOG_MESSAGE);
 }
@@ -381,7 +381,7 @@ static int errant_refuse_fk_cascades(struct errant_job *e)
 	AUTO_ROWS struct rows keys = ROWS_INIT;
 	AUTO_BUF struct buf sql = BUF_INIT;
 	AUTO_CLOSE int fd = memfd_create("errant", MFD_CLOEXEC);
-	int r = fd < 0 ? fault_errno(ctx->fault, -errno, "memfd_create") :
+	int r = fd < 0 ? fault_set_errno(ctx->fault, -errno, "memfd_create") :
 			 context_execute(ctx, "SET sql_log_bin=0");
 
 	if (!r)
@@ -417,11 +417,11 @@ static int errant_run_flashback(struct errant_job *e)
 {
 	struct context *ctx = e->ctx;
 	AUTO_CLOSE int script = memfd_create("flashback", MFD_CLOEXEC);
-	int r = script < 0 ? fault_errno(ctx->fault, -errno, "memfd_create") :
+	int r = script < 0 ? fault_set_errno(ctx->fault, -errno, "memfd_create") :
 			     errant_dump_sql(e, "--flashback", script);
 
 	if (!r && lseek(script, 0, SEEK_SET) < 0)
-		r = fault_errno(ctx->fault, -errno, "lseek");
+		r = fault_set_errno(ctx->fault, -errno, "lseek");
 	if (!r)
 		r = context_set_tainted(ctx, true);
 	if (!r && !errant_execute_script(ctx, script))
@@ -431,8 +431,8 @@ static int errant_run_flashback(struct errant_job *e)
 }
 
 /* Resets the server's GTID history to the last position that it shares with the primary. */
-static int errant_reset_history(struct context *ctx, const struct server_status *primary,
-				const struct gtid_set *common)
+static int errant_reset_gtid_history(struct context *ctx, const struct server_status *primary,
+				     const struct gtid_set *common)
 {
 	AUTO_FREE char *position = gtid_text(common);
 	AUTO_BUF struct buf state = BUF_INIT;
@@ -444,7 +444,7 @@ static int errant_reset_history(struct context *ctx, const struct server_status 
 }
 
 /* Returns why flashback cannot undo the errant transactions, or NULL. */
-static const char *errant_flashback_obstacle(const struct log_scan *tail, const char *image)
+static const char *errant_why_no_flashback(const struct log_scan *tail, const char *image)
 {
 	if (tail->known_gtid_after_errant)
 		return "replicated transactions were applied after the errant ones";
@@ -452,7 +452,7 @@ static const char *errant_flashback_obstacle(const struct log_scan *tail, const 
 		return UNSAFE_TABLE_NAME_MESSAGE;
 	if (tail->has_statements)
 		return "the transactions contain statements other than row changes";
-	if (tail->maintenance_count < tail->match_count && strcasecmp(image, "FULL") != 0)
+	if (tail->maintenance_count < tail->missing_count && strcasecmp(image, "FULL") != 0)
 		return "binlog_row_image is not FULL";
 	return NULL;
 }
@@ -461,7 +461,7 @@ static const char *errant_flashback_obstacle(const struct log_scan *tail, const 
  * Saving and undoing data changes can take any time, so it is left to the watcher's repair, which a
  * monitor starts after -ESTALE. Without a watcher, a start does it.
  */
-static int errant_save_online(struct errant_job *e)
+static int errant_save_or_defer(struct errant_job *e)
 {
 	struct context *ctx = e->ctx;
 	const bool monitor = context_is_action(ctx, "monitor");
@@ -470,7 +470,7 @@ static int errant_save_online(struct errant_job *e)
 		return errant_save_to_file(e);
 	return context_fail(ctx, monitor ? -ESTALE : -EAGAIN,
 			    "errant transactions have changed data on this replica: %s to %s",
-			    e->tail_scan.first_match_gtid, e->tail_scan.last_match_gtid);
+			    e->tail_scan.first_missing_gtid, e->tail_scan.last_missing_gtid);
 }
 
 static int errant_save_and_undo(struct errant_job *e)
@@ -479,13 +479,13 @@ static int errant_save_and_undo(struct errant_job *e)
 	const struct log_scan *tail = &e->tail_scan;
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	int r = context_query(ctx, &rows, "SELECT @@global.binlog_row_image AS image");
-	const char *obstacle = errant_flashback_obstacle(tail, rows_text(&rows, 0, "image"));
+	const char *obstacle = errant_why_no_flashback(tail, rows_text(&rows, 0, "image"));
 
-	if (r || (!obstacle && tail->maintenance_count == tail->match_count))
+	if (r || (!obstacle && tail->maintenance_count == tail->missing_count))
 		return r;
 	if (!obstacle && ctx->config->rejoin != REJOIN_AUTO)
 		obstacle = "they change data, which requires rejoin=auto";
-	r = errant_save_online(e);
+	r = errant_save_or_defer(e);
 	if (!r)
 		r = obstacle ? errant_refuse_rollback(ctx, obstacle) : errant_refuse_fk_cascades(e);
 	return r ? r : errant_run_flashback(e);
@@ -501,14 +501,14 @@ static int errant_scan_binlogs(struct errant_job *e, const struct server_status 
 			     e->ctx->fault);
 }
 
-int errant_export(struct context *ctx, const struct server_status *primary)
+int errant_scan_and_save(struct context *ctx, const struct server_status *primary)
 {
 	AUTO_ERRANT_JOB struct errant_job e = {.ctx = ctx, .datadir_fd = -1};
 	const int r = errant_scan_binlogs(&e, primary);
 
-	return r || e.tail_scan.maintenance_count == e.tail_scan.match_count ?
+	return r || e.tail_scan.maintenance_count == e.tail_scan.missing_count ?
 		       r :
-		       errant_save_online(&e);
+		       errant_save_or_defer(&e);
 }
 
 static int errant_rollback_mariadb(struct errant_job *e, const struct server_status *primary)
@@ -519,27 +519,27 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
 	int r = 0;
 
 	/* Find the last position that this server shares with the primary. */
-	if (status->errant_count && status_has_received(primary, &status->applied))
-		r = gtid_merge(&common, &status->applied) ? fault_no_memory(ctx->fault) : 0;
+	if (status->errant_count && status_has_received(primary, &status->slave_pos))
+		r = gtid_merge(&common, &status->slave_pos) ? fault_no_memory(ctx->fault) : 0;
 	else if (binlog_state_common_position(&status->binlog_state, &primary->binlog_state,
 					      &common))
 		r = errant_refuse_rollback(
 			ctx, "the history of the primary does not go back far enough");
 	if (!r)
 		r = errant_scan_binlogs(e, primary);
-	if (!r && (!e->tail_scan.match_count ||
-		   e->tail_scan.match_count < (uint64_t)ctx->status.errant_count))
+	if (!r && (!e->tail_scan.missing_count ||
+		   e->tail_scan.missing_count < (uint64_t)ctx->status.errant_count))
 		r = errant_refuse_rollback(ctx, "the transactions were purged from the binary log");
 	if (!r)
 		r = errant_save_and_undo(e);
 	if (!r)
-		r = errant_reset_history(ctx, primary, &common);
+		r = errant_reset_gtid_history(ctx, primary, &common);
 	if (!r)
 		r = context_set_tainted(ctx, false);
 	if (!r)
 		context_log(ctx, LOG_WARNING,
 			    "rolled back errant transactions %s to %s on this node",
-			    e->tail_scan.first_match_gtid, e->tail_scan.last_match_gtid);
+			    e->tail_scan.first_missing_gtid, e->tail_scan.last_missing_gtid);
 	return r;
 }
 
@@ -550,7 +550,7 @@ static int errant_rollback_mariadb(struct errant_job *e, const struct server_sta
  * discards the server UUID. Otherwise the server would reuse the removed GTIDs, and a node that
  * received the originals could not tell them apart. Returns 0 or -errno.
  */
-static int errant_truncate_log(struct errant_job *e, int log, uint64_t length)
+static int errant_truncate_and_drop_uuid(struct errant_job *e, int log, uint64_t length)
 {
 	AUTO_CLOSE int fd = -1;
 	char fd_path[40];
@@ -606,8 +606,9 @@ int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known)
 	r = errant_finish_transaction_file(&e, file, r, tail.transaction_count, tail.first_gtid,
 					   tail.last_gtid);
 	return r ? r :
-		   fault_errno(ctx->fault, errant_truncate_log(&e, log, tail.start_offset), "%s",
-			       name);
+		   fault_set_errno(ctx->fault,
+				   errant_truncate_and_drop_uuid(&e, log, tail.start_offset), "%s",
+				   name);
 }
 
 /* Counts the maintenance statements that are not in `known`, newest first and up to `wanted`. */
@@ -651,7 +652,7 @@ static int errant_rollback_mysql(struct errant_job *e, const struct server_statu
 	text = gtid_text(&kept);
 	r = text ? context_execute(ctx, "RESET BINARY LOGS AND GTIDS") :
 		   fault_no_memory(ctx->fault);
-	if (r == -EREMOTEIO && sql_error(ctx->sql) == SQL_SYNTAX_ERROR) { /* before 8.2 */
+	if (r == -EREMOTEIO && sql_error_number(ctx->sql) == SQL_SYNTAX_ERROR) { /* before 8.2 */
 		*ctx->fault = FAULT_INIT;
 		r = context_execute(ctx, "RESET MASTER");
 	}
@@ -681,10 +682,10 @@ int errant_rollback(struct context *ctx, const struct server_status *primary)
 	 * Crash recovery has discarded every commit that was still waiting. One that remains had been
 	 * completed, so something other than a node of the cluster has acknowledged or released it.
 	 */
-	if (ctx->saved_state.may_lack_commits &&
-	    (r == -ESTALE || e.tail_scan.maintenance_count < e.tail_scan.match_count))
+	if (ctx->datadir_state.may_lack_commits &&
+	    (r == -ESTALE || e.tail_scan.maintenance_count < e.tail_scan.missing_count))
 		context_alert_data_loss(
 			ctx,
 			"commits of this former primary were lost in the failover, although they may have been acknowledged: see quorate.errant-* and its previous data");
-	return r ? r : context_update_status(ctx);
+	return r ? r : context_read_server_status(ctx);
 }

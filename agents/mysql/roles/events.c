@@ -113,7 +113,7 @@ static int events_alter(struct context *ctx, const struct rows *events, size_t i
 	if (r == -EREMOTEIO) { /* one broken event must not hold back the others */
 		fault_prefix(ctx->fault, "cannot change the status of event %.60s: ",
 			     rows_text(events, i, "name"));
-		context_log_fault(ctx, LOG_ERR);
+		context_log_and_clear_fault(ctx, LOG_ERR);
 		r = 0;
 	}
 	return r ? r : context_execute(ctx, "SET NAMES utf8mb4, sql_log_bin=1");

@@ -68,8 +68,9 @@ static bool replica_is_broken(const struct context *ctx, const char *node,
 	/* As a second primary, it would take acknowledgements from a client outside the cluster. */
 	if (context_is_dual_primary(ctx) && theirs->semisync_clients > ctx->status.has_source)
 		return true;
-	return !theirs->read_only || theirs->filtered || (theirs->sql_error && !theirs->applying) ||
-	       theirs->io_error == IO_ERROR_FATAL || status_has_errant(theirs, &ctx->status);
+	return !theirs->read_only || theirs->has_filter ||
+	       (theirs->sql_errno && !theirs->applying) || theirs->io_errno == IO_ERROR_FATAL ||
+	       status_has_errant(theirs, &ctx->status);
 }
 
 /*
@@ -93,7 +94,7 @@ static int primary_poll_replica(struct context *ctx, const struct config_node *n
 				struct server_status *theirs)
 {
 	const struct deadline wait = deadline_capped(&ctx->deadline, timeout_ms);
-	const int r = context_query_peer_status(ctx, node, deadline_left(&wait), theirs);
+	const int r = context_query_peer_status(ctx, node, deadline_left_ms(&wait), theirs);
 
 	while (!r && peer_is_semisync_client(ctx, theirs) &&
 	       !replica_has_position(ctx, theirs, position)) {
@@ -101,7 +102,7 @@ static int primary_poll_replica(struct context *ctx, const struct config_node *n
 
 		(void)poll(NULL, 0, PRIMARY_POLL_INTERVAL_MS);
 		if (deadline_passed(&wait) ||
-		    context_query_peer_status(ctx, node, deadline_left(&wait), &later)) {
+		    context_query_peer_status(ctx, node, deadline_left_ms(&wait), &later)) {
 			status_release(&later);
 			break;
 		}
@@ -121,20 +122,20 @@ static bool replica_rows_contain(const struct rows *replicas, const char *column
 }
 
 /* One round of queries to the replicas. */
-struct replica_snapshot {
+struct replica_observation {
 	struct gtid_set primary_position; /* the primary's, taken first */
 	struct rows replica_rows;	  /* the server's list of connected replicas */
 	struct node_names semisync_nodes; /* nodes that may be among its semi-synchronous clients */
 };
 
-static void replica_snapshot_release(struct replica_snapshot *snapshot)
+static void replica_observation_release(struct replica_observation *snapshot)
 {
 	gtid_release(&snapshot->primary_position);
 	rows_release(&snapshot->replica_rows);
 }
 
 static int primary_observe_replica(struct context *ctx, const struct config_node *node,
-				   struct replica_snapshot *snapshot, long long timeout_ms,
+				   struct replica_observation *snapshot, long long timeout_ms,
 				   struct sync_set_facts *facts)
 {
 	const char *identity = ctx->dialect->flavour == GTID_MARIADB ? "Server_id" : "Replica_UUID";
@@ -153,7 +154,7 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 		(void)node_names_add(&facts->stopped_nodes, node->name);
 	if (r)
 		return 0;
-	r = context_update_status(ctx);
+	r = context_read_server_status(ctx);
 	if (r)
 		return r;
 	if (theirs.receiving && !theirs.semisync_replica)
@@ -183,9 +184,10 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
  * the queries may prove nothing.
  */
 static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
-				    struct sync_set_facts *facts, struct replica_snapshot *snapshot)
+				    struct sync_set_facts *facts,
+				    struct replica_observation *snapshot)
 {
-	int r = context_update_status(ctx);
+	int r = context_read_server_status(ctx);
 	const long long clients = ctx->status.semisync_clients;
 	bool denied;
 
@@ -197,7 +199,7 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 	/* If sql_user lacks the privilege for that list, every node is assumed to be connected. */
 	denied = r == -EREMOTEIO;
 	if (denied) {
-		context_log_fault(ctx, LOG_DEBUG);
+		context_log_and_clear_fault(ctx, LOG_DEBUG);
 		r = 0;
 	}
 	for (size_t i = 0; !r && i < ctx->nodes.count; i++) {
@@ -251,7 +253,7 @@ static int primary_observe_membership(struct context *ctx, struct sync_set_facts
  */
 static void primary_observe_watchers(struct context *ctx, struct sync_set_facts *facts)
 {
-	struct peer_report reports[NODE_NAMES_MAX] = {{.awaits_copy = false}};
+	struct peer_report reports[NODE_NAMES_MAX] = {{.awaits_full_copy = false}};
 	const size_t count = watcher_client_query_votes(ctx->call, &ctx->deadline,
 							ctx->dialect->flavour, reports);
 	struct node_names unlisted = ctx->repl.ack_nodes;
@@ -263,8 +265,8 @@ static void primary_observe_watchers(struct context *ctx, struct sync_set_facts 
 		node_names_remove(&unlisted, reports[i].vote.node);
 		if (reports[i].state == STATE_DOWN)
 			(void)node_names_add(&facts->server_down_nodes, reports[i].vote.node);
-		if (reports[i].awaits_copy || (reports[i].state == STATE_DOWN &&
-					       reports[i].health.problem == PROBLEM_STORAGE))
+		if (reports[i].awaits_full_copy || (reports[i].state == STATE_DOWN &&
+						    reports[i].health.problem == PROBLEM_STORAGE))
 			(void)node_names_add(&facts->stopped_nodes, reports[i].vote.node);
 		peer_report_release(&reports[i]);
 	}
@@ -278,15 +280,15 @@ static int primary_stop_requiring_acks(struct context *ctx, struct sync_set_fact
 {
 	const int r = primary_observe_membership(ctx, facts);
 
-	if (r || !sync_plan_may_commit_alone(&ctx->repl, facts))
+	if (r || !sync_plan_may_skip_acks(&ctx->repl, facts))
 		return r;
 	if (facts->requires_ack)
 		context_log(ctx, LOG_WARNING,
 			    "no replica is in sync: commits no longer wait for an acknowledgement");
 	if (ctx->sql && dual_primary_must_detach(ctx))
 		return dual_primary_detach(ctx);
-	return ctx->sql ? sessions_set_semisync(ctx, false) :
-			  watcher_client_release_commits(ctx->call, &ctx->deadline);
+	return ctx->sql ? source_set_semisync(ctx, false) :
+			  watcher_client_disable_semisync(ctx->call, &ctx->deadline);
 }
 
 /*
@@ -296,8 +298,8 @@ static int primary_stop_requiring_acks(struct context *ctx, struct sync_set_fact
 static int primary_apply_sync_plan(struct context *ctx, struct sync_set_facts facts,
 				   long long timeout_ms)
 {
-	CLEANUP(replica_snapshot_release)
-	struct replica_snapshot snapshot = {.semisync_nodes.count = 0};
+	CLEANUP(replica_observation_release)
+	struct replica_observation snapshot = {.semisync_nodes.count = 0};
 	const struct node_names before = ctx->repl.sync_set;
 	AUTO_BUF struct buf names = BUF_INIT;
 	struct sync_plan plan;
@@ -322,7 +324,7 @@ static int primary_apply_sync_plan(struct context *ctx, struct sync_set_facts fa
 		return primary_stop_requiring_acks(ctx, &facts);
 	if (r || plan.requires_ack == facts.requires_ack)
 		return r;
-	r = sessions_set_semisync(ctx, true);
+	r = source_set_semisync(ctx, true);
 	return r ? r : 1;
 }
 
@@ -341,7 +343,7 @@ static int primary_take_over_sync_set(struct context *ctx, struct sync_set_facts
 	    !node_names_has(&facts->broken_replicas, first))
 		return 0;
 	r = primary_observe_membership(ctx, facts);
-	if (r || !sync_plan_may_commit_alone(&ctx->repl, facts))
+	if (r || !sync_plan_may_skip_acks(&ctx->repl, facts))
 		return r;
 	next = repl_state_next_epoch(&ctx->repl, ctx->self, &ctx->repl.ack_nodes);
 	return context_write_repl_state(ctx, &next);
@@ -356,7 +358,7 @@ static int primary_update_sync_set(struct context *ctx, struct sync_set_facts fa
 {
 	int r = context_read_repl_state(ctx);
 
-	if (!r && context_is_primary(ctx) && context_other_primary(ctx))
+	if (!r && context_is_primary(ctx) && context_remote_primary(ctx))
 		r = primary_take_over_sync_set(ctx, &facts);
 	if (r || !context_is_primary(ctx) || strcmp(ctx->repl.primary, ctx->self) != 0)
 		return r;
@@ -396,7 +398,7 @@ int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts
 static bool primary_ack_is_overdue(const struct context *ctx, long long elapsed)
 {
 	const long long limit = ctx->config->ack_timeout;
-	const long long extra = context_other_primary(ctx) ? SECOND_PRIMARY_STALL_DELAY_MS : 0;
+	const long long extra = context_remote_primary(ctx) ? SECOND_PRIMARY_STALL_DELAY_MS : 0;
 
 	return limit && elapsed >= MAX(limit - ACK_TIMEOUT_MARGIN_MS, limit / 4) + extra;
 }
@@ -415,7 +417,7 @@ long long primary_commit_stall_ms(const struct context *ctx)
 	if (ctx->status.waiting_commits <= 0 || !before ||
 	    strcmp(before, primary_format_ack_count(ctx, now)))
 		return -1;
-	return timer_elapsed(ctx->call, RECORD_COMMITS_WAITING_SINCE);
+	return timer_elapsed_ms(ctx->call, RECORD_COMMITS_WAITING_SINCE);
 }
 
 static bool primary_has_all_replicas(const struct context *ctx)
@@ -438,13 +440,13 @@ bool primary_needs_repair(const struct context *ctx)
 
 static bool is_within_rejoin_delay(const struct context *ctx, const char *timer)
 {
-	const long long elapsed = timer_elapsed(ctx->call, timer);
+	const long long elapsed = timer_elapsed_ms(ctx->call, timer);
 
 	return elapsed >= 0 && elapsed < SYNC_REJOIN_DELAY_MS;
 }
 
 /* Updates the timers. Returns whether commits are stalled, but not yet for too long. */
-static bool primary_update_timers(struct context *ctx, struct sync_set_facts *facts)
+static bool primary_update_stall_timers(struct context *ctx, struct sync_set_facts *facts)
 {
 	const long long stalled = primary_commit_stall_ms(ctx);
 	const bool missing = ctx->status.semisync_clients + 1 < (long long)ctx->repl.sync_set.count;
@@ -500,7 +502,7 @@ static int primary_recover_from_gtid_reset(struct context *ctx)
 		return r;
 	r = primary_create_gtid_gap(ctx);
 	if (!r)
-		r = context_update_status(ctx);
+		r = context_read_server_status(ctx);
 	next = ctx->repl;
 	repl_state_set_min_position(&next, &ctx->status.executed);
 	if (!r)
@@ -527,8 +529,8 @@ int primary_publish_disabled_events(struct context *ctx)
 	if (!r)
 		r = context_require_quorum(ctx);
 	if (!r) /* the write fence may have disabled the events in the meantime */
-		r = context_update_status(ctx);
-	if (r || ctx->status.read_only || !context_is_primary(ctx) || context_other_primary(ctx))
+		r = context_read_server_status(ctx);
+	if (r || ctx->status.read_only || !context_is_primary(ctx) || context_remote_primary(ctx))
 		return r;
 	next = ctx->repl;
 	memcpy(next.disabled_events, listed.disabled_events, sizeof(next.disabled_events));
@@ -539,7 +541,7 @@ int primary_publish_disabled_events(struct context *ctx)
  * Connects to the local server unless already connected. If that fails, ctx->status is kept: a
  * stalled account statement, such as GRANT, can block every new login, and must still be released.
  */
-static int primary_connect(struct context *ctx)
+static int primary_ensure_connected(struct context *ctx)
 {
 	const struct deadline action_deadline = ctx->deadline;
 	int r;
@@ -551,7 +553,7 @@ static int primary_connect(struct context *ctx)
 	ctx->deadline = action_deadline;
 	if (r)
 		sql_close(&ctx->sql);
-	return r ? r : context_update_status(ctx);
+	return r ? r : context_read_server_status(ctx);
 }
 
 int primary_reconcile(struct context *ctx, bool thorough)
@@ -565,14 +567,14 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	 * Commits are stalled, but not yet for too long. Querying a hung replica now would only
 	 * delay their release. If this node is at fault, the replicas stay in sync to take over.
 	 */
-	if ((primary_update_timers(ctx, &facts) || ctx->status.freeze_sync_set) && !reset)
+	if ((primary_update_stall_timers(ctx, &facts) || ctx->status.freeze_sync_set) && !reset)
 		return 0;
 	if (!thorough && !reset && !facts.commits_stalled && primary_has_all_replicas(ctx) &&
 	    !context_recorded_value(ctx, RECORD_REPAIR_ERROR))
 		return 0;
-	r = primary_connect(ctx);
+	r = primary_ensure_connected(ctx);
 	if (facts.commits_stalled) {
-		context_log_fault(ctx, LOG_INFO);
+		context_log_and_clear_fault(ctx, LOG_INFO);
 		r = primary_update_sync_set(ctx, facts, 0);
 		if (r || ctx->repl.sync_set.count > 1)
 			return r;
@@ -589,10 +591,10 @@ int primary_reconcile(struct context *ctx, bool thorough)
 	if (!r)
 		r = primary_update_sync_set(ctx, facts, MONITOR_CATCH_UP_TIMEOUT_MS);
 	/* An administrator may have changed the settings. A second primary always waits. */
-	if (!r && context_other_primary(ctx))
-		r = sessions_set_semisync(ctx, true);
+	if (!r && context_remote_primary(ctx))
+		r = source_set_semisync(ctx, true);
 	else if (!r && ctx->status.semisync_source)
-		r = sessions_configure_semisync(ctx);
+		r = source_configure_semisync(ctx);
 	if (!r)
 		r = primary_publish_disabled_events(ctx);
 	if (!r && ctx->nodes.count > 1 &&

@@ -28,9 +28,9 @@
 struct votes {
 	struct election_vote list[NODE_NAMES_MAX];
 	size_t count;
-	struct node_names quiesced_nodes;	    /* see voter_is_quiesced() */
-	struct peer_report reports[NODE_NAMES_MAX]; /* from the watchers */
-	size_t report_count;
+	struct node_names quiesced_nodes;		    /* see voter_is_quiesced() */
+	struct peer_report watcher_reports[NODE_NAMES_MAX]; /* from the watchers */
+	size_t watcher_report_count;
 	struct node_names errant_nodes; /* voters that cannot be promoted */
 	bool voter_timed_out; /* a live node's server timed out; a retry may get its vote */
 };
@@ -39,8 +39,8 @@ struct votes {
 
 static void votes_release(struct votes *votes)
 {
-	while (votes->report_count)
-		peer_report_release(&votes->reports[--votes->report_count]);
+	while (votes->watcher_report_count)
+		peer_report_release(&votes->watcher_reports[--votes->watcher_report_count]);
 	while (votes->count)
 		gtid_release(&votes->list[--votes->count].received_gtids);
 }
@@ -71,9 +71,9 @@ static struct election_vote *votes_add(const struct context *ctx, struct votes *
 
 static const struct peer_report *votes_find_report(const struct votes *votes, const char *node)
 {
-	for (size_t i = 0; i < votes->report_count; i++)
-		if (!strcmp(votes->reports[i].vote.node, node))
-			return &votes->reports[i];
+	for (size_t i = 0; i < votes->watcher_report_count; i++)
+		if (!strcmp(votes->watcher_reports[i].vote.node, node))
+			return &votes->watcher_reports[i];
 	return NULL;
 }
 
@@ -93,7 +93,7 @@ static bool voter_is_quiesced(const struct server_status *status)
 static bool vote_is_final(const struct context *ctx, const struct votes *votes,
 			  const struct server_status *status)
 {
-	if (!status->read_only || !status->may_vote || status->gtid_conflict)
+	if (!status->read_only || !status->may_vote || status->gtids_inconsistent)
 		return false;
 	for (size_t i = 0; status->receiving && i < votes->quiesced_nodes.count; i++)
 		if (replicates_from(status,
@@ -117,7 +117,7 @@ static int votes_query_status(struct context *ctx, const struct config_node *nod
 	if (r || ctx->dialect->flavour != GTID_MYSQL || !ctx->repl.revision ||
 	    context_is_dual_primary(ctx) || !strcmp(node->name, ctx->repl.primary))
 		return r;
-	(void)gtid_parse(&known, ctx->repl.min_position);
+	(void)gtid_parse(&known, ctx->repl.promotion_min_position);
 	if ((ctx->status.received.count && gtid_merge(&known, &ctx->status.received)) ||
 	    status_exclude_errant_mysql(ret_status, &known))
 		return fault_no_memory(ctx->fault);
@@ -158,13 +158,15 @@ static void votes_query_server(struct context *ctx, const struct config_node *no
 	}
 	is_final = vote_is_final(ctx, votes, &status);
 	if (!is_final)
-		context_log(
-			ctx, LOG_INFO, "the vote of %s does not count in the election%s%s%s%s%s",
-			node->name, status.read_only ? "" : "; its server is not read-only",
-			status.may_vote ? "" : "; its data is not verified yet",
-			status.gtid_conflict ? "; its GTID positions contradict each other" : "",
-			status.receiving ? "; it still replicates from " : "",
-			status.receiving ? status.source_host : "");
+		context_log(ctx, LOG_INFO,
+			    "the vote of %s does not count in the election%s%s%s%s%s", node->name,
+			    status.read_only ? "" : "; its server is not read-only",
+			    status.may_vote ? "" : "; its data is not verified yet",
+			    status.gtids_inconsistent ?
+				    "; its GTID positions contradict each other" :
+				    "",
+			    status.receiving ? "; it still replicates from " : "",
+			    status.receiving ? status.source_host : "");
 	(void)votes_add(ctx, votes, node->name, is_final, &status.received);
 }
 
@@ -196,7 +198,7 @@ static bool votes_should_query(const struct context *ctx, const struct config_no
 	return strcmp(node->name, ctx->self) &&
 	       (!available || name_list_contains(available, node->name)) &&
 	       (!vote || !vote->position_final) &&
-	       (!votes->report_count || (report && report->state != STATE_DOWN) ||
+	       (!votes->watcher_report_count || (report && report->state != STATE_DOWN) ||
 		!votes_would_elect(ctx, votes, ctx->self, NULL));
 }
 
@@ -230,14 +232,14 @@ static void votes_query_servers(struct context *ctx, struct votes *votes)
 /* Collects all votes, the local one first. A later call renews those that did not count. */
 static void votes_collect(struct context *ctx, struct votes *votes)
 {
-	while (votes->report_count)
-		peer_report_release(&votes->reports[--votes->report_count]);
-	votes->report_count = watcher_client_query_votes(ctx->call, &ctx->deadline,
-							 ctx->dialect->flavour, votes->reports);
+	while (votes->watcher_report_count)
+		peer_report_release(&votes->watcher_reports[--votes->watcher_report_count]);
+	votes->watcher_report_count = watcher_client_query_votes(
+		ctx->call, &ctx->deadline, ctx->dialect->flavour, votes->watcher_reports);
 	votes->voter_timed_out = false;
-	votes_add(ctx, votes, ctx->self, !ctx->status.gtid_conflict, &ctx->status.received)
-		->may_lack_commits = ctx->saved_state.may_lack_commits &&
-				     ctx->saved_state.repl.epoch >= ctx->repl.epoch;
+	votes_add(ctx, votes, ctx->self, !ctx->status.gtids_inconsistent, &ctx->status.received)
+		->may_lack_commits = ctx->datadir_state.may_lack_commits &&
+				     ctx->datadir_state.repl.epoch >= ctx->repl.epoch;
 	/* A report of a final position without errant transactions saves a query to that server. */
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		const char *node = ctx->nodes.nodes[i].name;
@@ -298,7 +300,7 @@ bool promote_is_possible(struct context *ctx)
 		if (promote_require_peer_vote(ctx, &votes))
 			return false;
 		gtid_release(&other->received_gtids);
-		if (dual_primary_is_promoted_second(ctx) && other->position_final &&
+		if (dual_primary_is_second_node(ctx) && other->position_final &&
 		    node_names_has(&ctx->repl.sync_set, other->node)) {
 			(void)context_fail(ctx, -EAGAIN, "%s must be promoted first", other->node);
 			return false;
@@ -311,19 +313,19 @@ bool promote_is_possible(struct context *ctx)
 
 /* The milliseconds of each phase so far, for quorate-mysql status: ",look=4,ledger=11". */
 struct promotion_timing {
-	long long phase_started_at; /* from clock_ns(CLOCK_MONOTONIC) */
+	long long phase_started_at_ns; /* from clock_ns(CLOCK_MONOTONIC) */
 	char durations_text[PROMOTION_TIMING_TEXT_MAX];
 };
 
-static void promote_end_phase(struct promotion_timing *timing, const char *name)
+static void promotion_timing_end_phase(struct promotion_timing *timing, const char *name)
 {
 	const long long now = clock_ns(CLOCK_MONOTONIC);
 	const size_t length = strlen(timing->durations_text);
 
 	(void)snprintf(timing->durations_text + length, sizeof(timing->durations_text) - length,
 		       ",%s=%lld", name,
-		       (now - timing->phase_started_at + NS_PER_MS / 2) / NS_PER_MS);
-	timing->phase_started_at = now;
+		       (now - timing->phase_started_at_ns + NS_PER_MS / 2) / NS_PER_MS);
+	timing->phase_started_at_ns = now;
 }
 
 /*
@@ -343,7 +345,7 @@ static int promote_verify_data(struct context *ctx)
  * Each of two primaries may lack transactions of the other's domain. They are fetched before the
  * votes are compared. Those of a node that has left the in-sync set are errant.
  */
-static int promote_fetch_other_domain(struct context *ctx, struct votes *votes)
+static int promote_fetch_from_other_primary(struct context *ctx, struct votes *votes)
 {
 	struct election_vote *own = &votes->list[0], *theirs = &votes->list[1];
 	int r = replica_apply_relay_log(ctx);
@@ -377,7 +379,7 @@ static int promote_hold_election(struct context *ctx, struct votes *votes,
 		int r;
 
 		votes_collect(ctx, votes);
-		r = context_is_dual_primary(ctx) ? promote_fetch_other_domain(ctx, votes) : 0;
+		r = context_is_dual_primary(ctx) ? promote_fetch_from_other_primary(ctx, votes) : 0;
 		if (r)
 			return r;
 		outcome = election_decide(&ctx->repl, ctx->self, votes->list, votes->count, &best,
@@ -412,11 +414,11 @@ static int promote_await_voter_apply(struct context *ctx, const struct config_no
 				voter->name);
 		if (r || gtid_contains(&theirs.executed, &ctx->status.executed))
 			return r;
-		if (!theirs.applying && (theirs.sql_error || deadline_passed(&limit)))
+		if (!theirs.applying && (theirs.sql_errno || deadline_passed(&limit)))
 			return context_fail(
 				ctx, -EAGAIN,
 				"%s has received more transactions but cannot apply them: %s",
-				voter->name, theirs.error);
+				voter->name, theirs.error_message);
 		if (deadline_passed(&limit))
 			return context_fail(ctx, -EINPROGRESS, "%s is still applying its relay log",
 					    voter->name);
@@ -438,7 +440,7 @@ static int promote_catch_up(struct context *ctx, const struct election_vote *ahe
 			r = replica_fetch_from_voter(ctx, voter, &ahead->received_gtids);
 	}
 	if (!r)
-		r = context_update_status(ctx);
+		r = context_read_server_status(ctx);
 	if (r || (!ctx->status.errant_count &&
 		  gtid_contains(&ctx->status.executed, &ctx->status.received)))
 		return r;
@@ -460,7 +462,7 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 	next = repl_state_next_epoch(&ctx->repl, ctx->self, &ctx->state_confirmed_by);
 	repl_state_set_min_position(&next, &ctx->status.executed);
 	staging_invalidate(ctx->config);
-	ctx->saved_state.may_lack_commits = false;
+	ctx->datadir_state.may_lack_commits = false;
 	if (!r && ctx->status.has_source) {
 		/* A crash during the purge leaves an index of missing files, which were all applied. */
 		if (ctx->dialect->flavour == GTID_MARIADB)
@@ -476,7 +478,7 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 				    ctx->dialect->semisync_replica_prefix);
 	if (!r)
 		r = context_write_repl_state(ctx, &next);
-	return r ? r : sessions_set_semisync(ctx, next.ack_nodes.count > 1);
+	return r ? r : source_set_semisync(ctx, next.ack_nodes.count > 1);
 }
 
 static int promote_by_election(struct context *ctx, struct promotion_timing *timing)
@@ -488,27 +490,27 @@ static int promote_by_election(struct context *ctx, struct promotion_timing *tim
 
 	if (!r)
 		r = promote_verify_data(ctx);
-	promote_end_phase(timing, "freeze");
+	promotion_timing_end_phase(timing, "freeze");
 	if (!r)
 		r = promote_hold_election(ctx, &votes, &ahead);
-	promote_end_phase(timing, "votes");
+	promotion_timing_end_phase(timing, "votes");
 	if (!r)
 		r = promote_catch_up(ctx, ahead);
-	promote_end_phase(timing, "drain");
-	if (!r && clock_ns(CLOCK_MONOTONIC) - ctx->call->start_time > MEMBERSHIP_MAX_AGE_NS)
+	promotion_timing_end_phase(timing, "drain");
+	if (!r && clock_ns(CLOCK_MONOTONIC) - ctx->call->started_at_ns > MEMBERSHIP_MAX_AGE_NS)
 		r = context_require_quorum(ctx);
 	if (!r)
 		r = promote_start_epoch(ctx, &votes);
-	promote_end_phase(timing, "epoch");
+	promotion_timing_end_phase(timing, "epoch");
 	if (!r && context_is_dual_primary(ctx))
 		r = dual_primary_set_variables(ctx);
 	if (!r)
 		r = context_execute(ctx, "%s", ctx->dialect->enable_writes);
-	promote_end_phase(timing, "open");
+	promotion_timing_end_phase(timing, "open");
 	if (r)
 		return r;
 	if (events_enable(ctx))
-		context_log_fault(ctx, LOG_ERR);
+		context_log_and_clear_fault(ctx, LOG_ERR);
 	/* "EPOCH@TIME:look=4,...", with the time in seconds since 1970. */
 	(void)snprintf(text, sizeof(text), "%lld@%lld:%s", ctx->repl.epoch, (long long)time(NULL),
 		       timing->durations_text + 1);
@@ -518,16 +520,16 @@ static int promote_by_election(struct context *ctx, struct promotion_timing *tim
 
 int promote_server(struct context *ctx)
 {
-	struct promotion_timing timing = {.phase_started_at = ctx->call->start_time};
+	struct promotion_timing timing = {.phase_started_at_ns = ctx->call->started_at_ns};
 	int r;
 
-	promote_end_phase(&timing, "look");
+	promotion_timing_end_phase(&timing, "look");
 	r = context_require_quorum(ctx);
 	if (!r)
 		r = context_read_repl_state(ctx);
 	if (!r && !ctx->repl.epoch)
 		r = bootstrap_archive_binlogs(ctx);
-	promote_end_phase(&timing, "ledger");
+	promotion_timing_end_phase(&timing, "ledger");
 	if (r)
 		return r;
 	r = context_is_dual_primary(ctx) ? dual_primary_join(ctx) : -EAGAIN;
@@ -535,7 +537,7 @@ int promote_server(struct context *ctx)
 		r = promote_by_election(ctx, &timing);
 	if (r)
 		return r;
-	context_record_flag(ctx, RECORD_PROMOTING, false);
+	context_record_flag(ctx, RECORD_PENDING_PROMOTION, false);
 	context_record_flag(ctx, RECORD_PRIMARY_CRASHED, false);
 	context_record_flag(ctx, RECORD_WRITE_FENCED, false);
 	context_record_flag(ctx, RECORD_UNPROMOTABLE, false);
@@ -549,7 +551,7 @@ int promote_or_defer(struct context *ctx)
 
 	ctx->promoting = true;
 	/* A new election would stop the receiver in the middle of a transaction that it fetches. */
-	if (promote_is_pending(ctx) && replica_is_catching_up(ctx) && ctx->status.receiving &&
+	if (promote_is_pending(ctx) && replica_catch_up_pending(ctx) && ctx->status.receiving &&
 	    ctx->status.applying)
 		r = replica_catch_up(ctx);
 	if (!r)
@@ -560,12 +562,12 @@ int promote_or_defer(struct context *ctx)
 		context_log(ctx, LOG_WARNING, "a monitor will complete the promotion: %s",
 			    ctx->fault->reason);
 	*ctx->fault = FAULT_INIT;
-	context_record_number(ctx->call, RECORD_PROMOTING, ctx->repl.epoch);
+	context_record_number(ctx->call, RECORD_PENDING_PROMOTION, ctx->repl.epoch);
 	return 0;
 }
 
 bool promote_is_pending(const struct context *ctx)
 {
-	return context_recorded_number(ctx->call, RECORD_PROMOTING) == ctx->repl.epoch &&
+	return context_recorded_number(ctx->call, RECORD_PENDING_PROMOTION) == ctx->repl.epoch &&
 	       context_has_role(ctx, "active") && ctx->status.read_only;
 }

@@ -18,7 +18,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "mysql/server/process.h"
 #include "mysql/server/settings.h"
 #include "mysql/watcher_client.h"
@@ -31,10 +31,10 @@
 
 static bool recovery_was_primary(const struct context *ctx)
 {
-	if (context_is_dual_primary(ctx) && ctx->saved_state.state == STATE_PRIMARY)
+	if (context_is_dual_primary(ctx) && ctx->datadir_state.server_state == STATE_PRIMARY)
 		return true;
-	return context_is_clustered(ctx) && !strcmp(ctx->saved_state.repl.primary, ctx->self) &&
-	       ctx->saved_state.state != STATE_FOLLOWING;
+	return context_is_clustered(ctx) && !strcmp(ctx->datadir_state.repl.primary, ctx->self) &&
+	       ctx->datadir_state.server_state != STATE_FOLLOWING;
 }
 
 /*
@@ -45,8 +45,8 @@ static bool recovery_was_primary(const struct context *ctx)
 static bool recovery_primary_was_replaced(struct context *ctx)
 {
 	const bool later =
-		ctx->repl.epoch > ctx->saved_state.repl.epoch ||
-		(context_is_dual_primary(ctx) && ctx->repl.epoch == ctx->saved_state.repl.epoch &&
+		ctx->repl.epoch > ctx->datadir_state.repl.epoch ||
+		(context_is_dual_primary(ctx) && ctx->repl.epoch == ctx->datadir_state.repl.epoch &&
 		 !context_is_in_sync(ctx));
 	const bool replaced = later && strcmp(ctx->repl.primary, ctx->self) != 0 &&
 			      (repl_state_is_storable(&ctx->repl) || context_primary_is_live(ctx));
@@ -89,11 +89,11 @@ static int recovery_choose_dialect(struct context *ctx)
 }
 
 /* The position is needed before crash recovery. The primary may still be busy being promoted. */
-static int recovery_query_primary(struct context *ctx, struct gtid_set *known)
+static int recovery_query_primary_gtids(struct context *ctx, struct gtid_set *known)
 {
 	const struct config_node *primary = config_find_node(&ctx->nodes, ctx->repl.primary);
 	const struct deadline wait =
-		deadline_capped(&ctx->deadline, deadline_left(&ctx->deadline) / 2);
+		deadline_capped(&ctx->deadline, deadline_left_ms(&ctx->deadline) / 2);
 	int r = primary ? -EAGAIN : -ENOENT;
 
 	while (primary && r) {
@@ -101,7 +101,7 @@ static int recovery_query_primary(struct context *ctx, struct gtid_set *known)
 
 		*ctx->fault = FAULT_INIT;
 		r = context_query_peer_status(
-			ctx, primary, MIN(deadline_left(&wait), PEER_QUERY_TIMEOUT_MS), &status);
+			ctx, primary, MIN(deadline_left_ms(&wait), PEER_QUERY_TIMEOUT_MS), &status);
 		if (!r)
 			return status.received.flavour == known->flavour ?
 				       gtid_merge(known, &status.received) :
@@ -123,7 +123,7 @@ static int recovery_drop_errant(struct context *ctx)
 	if (r)
 		return r;
 	if (ctx->dialect->flavour == GTID_MYSQL) {
-		r = recovery_query_primary(ctx, &known);
+		r = recovery_query_primary_gtids(ctx, &known);
 		return r ? r : errant_save_and_truncate(ctx, &known);
 	}
 	/* Merge the GTID histories of all other nodes that respond. */
@@ -145,22 +145,22 @@ static int recovery_drop_errant(struct context *ctx)
  * Records whether the recovery discards the waiting commits of a crashed primary that had a replica in
  * sync. That only adds evidence, so a failure does not prevent the start.
  */
-static void recovery_mark_discarded_commits(struct context *ctx, bool discards)
+static void recovery_set_may_lack_commits(struct context *ctx, bool discards)
 {
 	AUTO_CLOSE int dir = -1;
 
 	if (!ctx->watermark.position || !*ctx->watermark.datadir_id ||
-	    ctx->saved_state.repl.sync_set.count < 2)
+	    ctx->datadir_state.repl.sync_set.count < 2)
 		return;
-	ctx->saved_state.may_lack_commits = discards;
-	if (!owned_dir_open(ctx->config->datadir, &dir))
-		(void)node_state_save(&ctx->saved_state, dir);
+	ctx->datadir_state.may_lack_commits = discards;
+	if (!untrusted_dir_open(ctx->config->datadir, &dir))
+		(void)node_state_save(&ctx->datadir_state, dir);
 }
 
 /* A slow crash recovery is never killed. The first monitor that reaches the server takes over. */
 static int recovery_spawn_server(struct context *ctx, struct server_start_options *plan)
 {
-	const long long half = deadline_left(&ctx->deadline) / 2;
+	const long long half = deadline_left_ms(&ctx->deadline) / 2;
 	int r;
 
 	if (context_is_clustered(ctx)) /* only an action holds the lock, and the watcher has time */
@@ -190,12 +190,12 @@ static int recovery_check_space(struct context *ctx)
 int recovery_start_server(struct context *ctx)
 {
 	AUTO_ROWS struct rows options = ROWS_INIT;
-	struct server_start_options plan = {
-		.configured_options = &options,
-		.agent_log = &ctx->call->log,
-		.node = ctx->self,
-		.dual_primary_number = config_dual_primary_number(&ctx->nodes, ctx->self),
-		.replicates = context_uses_replication(ctx)};
+	struct server_start_options plan = {.configured_options = &options,
+					    .agent_log = &ctx->call->log,
+					    .node = ctx->self,
+					    .dual_primary_id =
+						    config_dual_primary_id(&ctx->nodes, ctx->self),
+					    .replicates = context_uses_replication(ctx)};
 	int r = recovery_check_space(ctx);
 
 	while (!r && peer_replicates_from_us(ctx)) {
@@ -209,13 +209,13 @@ int recovery_start_server(struct context *ctx)
 	if (r)
 		return r;
 	if (settings_read(&options, ctx->config, &ctx->call->deadline, ctx->fault))
-		context_log_fault(ctx, LOG_WARNING);
+		context_log_and_clear_fault(ctx, LOG_WARNING);
 	/* Until an election has collected every acknowledged commit, this may be the only copy. */
 	if (recovery_was_primary(ctx) && recovery_primary_was_replaced(ctx) &&
 	    ctx->config->rejoin != REJOIN_MANUAL) {
 		plan.recover_as_replica = !recovery_drop_errant(ctx);
 		if (!plan.recover_as_replica) /* the data stays unchanged for the administrator */
-			context_log_fault(ctx, LOG_WARNING);
+			context_log_and_clear_fault(ctx, LOG_WARNING);
 	}
 	/* A crashed primary's events are still enabled. */
 	plan.event_scheduler_off = context_is_clustered(ctx) && !context_is_dual_primary(ctx) &&
@@ -223,15 +223,15 @@ int recovery_start_server(struct context *ctx)
 	context_log(ctx, LOG_INFO, "starting the server%s",
 		    plan.recover_as_replica ? " as a replica" : "");
 	if (plan.recover_as_replica)
-		recovery_mark_discarded_commits(ctx, true);
+		recovery_set_may_lack_commits(ctx, true);
 	r = recovery_spawn_server(ctx, &plan);
 	if (r != -ECHILD || !plan.recover_as_replica || recovery_check_space(ctx))
 		return r;
 	/* MariaDB exits if it would have to cut off DDL or a non-transactional change. */
 	fault_prefix(ctx->fault, "starting again without discarding unacknowledged commits: ");
-	context_log_fault(ctx, LOG_WARNING);
+	context_log_and_clear_fault(ctx, LOG_WARNING);
 	plan.recover_as_replica = false;
-	recovery_mark_discarded_commits(ctx, false);
+	recovery_set_may_lack_commits(ctx, false);
 	return recovery_spawn_server(ctx, &plan);
 }
 
@@ -285,11 +285,11 @@ bool recovery_defer_to_watcher(struct context *ctx, bool starts)
 	return true;
 }
 
-int recovery_kill_until_repair(struct context *ctx)
+int recovery_kill_and_defer_start(struct context *ctx)
 {
 	int r;
 
-	context_log_fault(ctx, LOG_WARNING);
+	context_log_and_clear_fault(ctx, LOG_WARNING);
 	context_log(ctx, LOG_WARNING, "the server stays down until this node can serve again");
 	sql_close(&ctx->sql);
 	r = process_stop(ctx->config, true, &ctx->call->deadline, ctx->fault);

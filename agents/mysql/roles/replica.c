@@ -6,7 +6,7 @@
  * MariaDB purges relay logs whenever START SLAVE finds both threads stopped. So the applier is
  * started before the receiver is stopped, and relay logs from before a restart are replayed from
  * their files before any START SLAVE. Each function expects a current ctx->status, from
- * context_update_status(). The agent owns only the default channel, which has no name.
+ * context_read_server_status(). The agent owns only the default channel, which has no name.
  */
 
 #include "mysql/roles/roles.h"
@@ -44,7 +44,7 @@
 /* The replication source ----------------------------------------------------------------------- */
 
 /* Lowers `position` to what `theirs` has too, and drops the domains that it lacks. */
-static void replica_limit_position(struct gtid_set *position, const struct gtid_set *theirs)
+static void replica_limit_to_common_gtids(struct gtid_set *position, const struct gtid_set *theirs)
 {
 	size_t kept = 0;
 
@@ -88,7 +88,7 @@ static int replica_set_resume_position(struct context *ctx, const struct gtid_se
 	if (gtid_copy(&position, &ctx->status.executed))
 		return fault_no_memory(ctx->fault);
 	if (theirs) {
-		replica_limit_position(&position, theirs);
+		replica_limit_to_common_gtids(&position, theirs);
 		/* Strict mode would reject a position that is behind the local binary log. */
 		r = context_execute(ctx, "SET GLOBAL gtid_strict_mode=0");
 	}
@@ -188,10 +188,10 @@ int replica_change_source(struct context *ctx, const struct config_node *node,
 		r = replica_set_resume_position(ctx, theirs);
 	if (!r)
 		r = replica_configure_source(ctx, node);
-	if (r != -EREMOTEIO || sql_error(ctx->sql) != SQL_MASTER_INFO_ERROR)
+	if (r != -EREMOTEIO || sql_error_number(ctx->sql) != SQL_MASTER_INFO_ERROR)
 		return r;
 	/* A full disk or a power failure has damaged master.info, which only a reset removes. */
-	context_log_fault(ctx, LOG_WARNING);
+	context_log_and_clear_fault(ctx, LOG_WARNING);
 	r = context_execute(ctx, "%s", ctx->dialect->reset_replica);
 	return r ? r : replica_configure_source(ctx, node);
 }
@@ -214,7 +214,7 @@ static int replica_kill_receiver(struct context *ctx)
 		return 0;
 	r = context_query(ctx, &rows, "%s", receivers);
 	if (r == -EREMOTEIO) { /* that table needs space in tmpdir */
-		context_log_fault(ctx, LOG_INFO);
+		context_log_and_clear_fault(ctx, LOG_INFO);
 		return 0;
 	}
 	if (r || rows_count(&rows) != 1) /* other channels are not ours */
@@ -243,8 +243,8 @@ int replica_stop_receiver(struct context *ctx)
 	if (!r)
 		r = replica_kill_receiver(ctx);
 	if (!r)
-		r = context_execute(ctx, "%s", ctx->dialect->stop_io);
-	return r ? r : context_update_status(ctx);
+		r = context_execute(ctx, "%s", ctx->dialect->stop_io_thread);
+	return r ? r : context_read_server_status(ctx);
 }
 
 /* Records the position that the applier is working toward, so that later actions can resume waiting. */
@@ -258,7 +258,7 @@ static void replica_record_target_position(struct context *ctx, const struct gti
 
 /* Locates MariaDB's relay logs, and reads the number of parallel appliers into `settings`. */
 static int replica_find_relay_logs(struct context *ctx, struct rows *settings,
-				   struct logfile_set *logs)
+				   struct logfile_location *logs)
 {
 	const int r = context_find_log_index(ctx, LOGFILE_RELAY, logs);
 
@@ -279,7 +279,7 @@ static int may_have_restarted_since_errant(struct context *ctx)
 	const char *text;
 	int r;
 
-	if (!gtid_contains(&ctx->status.applied, &ctx->status.received_from_source))
+	if (!gtid_contains(&ctx->status.slave_pos, &ctx->status.received_from_source))
 		return 0;
 	r = context_query(ctx, &log, "SHOW MASTER STATUS");
 	text = rows_get(&log, 0, "File");
@@ -292,14 +292,14 @@ static int may_have_restarted_since_errant(struct context *ctx)
 	text = rows_get(&rows, 0, "start");
 	return r ? r :
 		   !text || gtid_parse(&start, text) ||
-			       !gtid_contains(&ctx->status.applied, &start);
+			       !gtid_contains(&ctx->status.slave_pos, &start);
 }
 
 int replica_taint_if_unlogged(struct context *ctx)
 {
-	AUTO_LOG_SCAN struct log_scan pending = {.match_count = 0};
+	AUTO_LOG_SCAN struct log_scan pending = {.missing_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	struct logfile_set logs;
+	struct logfile_location logs;
 	uint64_t appliers;
 	int r = 0;
 
@@ -313,7 +313,7 @@ int replica_taint_if_unlogged(struct context *ctx)
 	/* No unapplied transaction can commit, so each applier has begun at most one. */
 	appliers = (uint64_t)rows_number(&rows, 0, "appliers", 0);
 	if (log_scan_tail(&pending, &logs, &ctx->status.binlog_state, ctx->fault))
-		context_log_fault(ctx, LOG_WARNING);
+		context_log_and_clear_fault(ctx, LOG_WARNING);
 	else if (!pending.irreversible_ordinal ||
 		 pending.irreversible_ordinal > (appliers ? appliers : 1))
 		return 0;
@@ -339,10 +339,10 @@ int replica_enforce_commit_order(struct context *ctx, const struct gtid_set *pos
  */
 static int replica_replay_relay_log(struct context *ctx)
 {
-	AUTO_LOG_SCAN struct log_scan relay = {.match_count = 0};
+	AUTO_LOG_SCAN struct log_scan relay = {.missing_count = 0};
 	AUTO_ROWS struct rows rows = ROWS_INIT;
 	AUTO_BUF struct buf file = BUF_INIT;
-	struct logfile_set logs;
+	struct logfile_location logs;
 	int r = replica_find_relay_logs(ctx, &rows, &logs);
 
 	if (r || !*logs.index_path)
@@ -350,14 +350,14 @@ static int replica_replay_relay_log(struct context *ctx)
 	r = log_scan_unapplied(&relay, &logs, &ctx->status.executed, &ctx->status.binlog_state,
 			       ctx->fault);
 	if (r == -ENOENT) { /* the remaining files may continue after a gap */
-		context_log_fault(ctx, LOG_WARNING);
+		context_log_and_clear_fault(ctx, LOG_WARNING);
 		return watermark_mark_incomplete(ctx);
 	}
-	if (r || !relay.match_count)
+	if (r || !relay.missing_count)
 		return r;
-	sql_quote(&file, basename(relay.match_file));
-	context_log(ctx, LOG_INFO, "replaying relay logs from %s:%" PRIu64, relay.match_file,
-		    relay.match_offset);
+	sql_quote(&file, basename(relay.first_gtid_file));
+	context_log(ctx, LOG_INFO, "replaying relay logs from %s:%" PRIu64, relay.first_gtid_file,
+		    relay.first_gtid_offset);
 	replica_record_target_position(ctx, &relay.received);
 	if (!replica_is_replaying(ctx))
 		context_record_number(ctx->call, RECORD_SAVED_APPLIER_THREADS,
@@ -367,7 +367,7 @@ static int replica_replay_relay_log(struct context *ctx)
 		r = context_execute(ctx,
 				    "CHANGE MASTER TO MASTER_USE_GTID=no, MASTER_DELAY=0, "
 				    "RELAY_LOG_FILE=%s, RELAY_LOG_POS=%" PRIu64,
-				    file.data, relay.match_offset);
+				    file.data, relay.first_gtid_offset);
 	if (!r)
 		r = context_execute(ctx, "%s", ctx->dialect->start_sql_thread);
 	if (r)
@@ -429,12 +429,12 @@ bool replica_is_replaying(const struct context *ctx)
 	return context_recorded_number(ctx->call, RECORD_SAVED_APPLIER_THREADS) >= 0;
 }
 
-bool replica_is_catching_up(const struct context *ctx)
+bool replica_catch_up_pending(const struct context *ctx)
 {
 	return replica_is_replaying(ctx) || context_recorded_value(ctx, RECORD_CATCH_UP_POSITION);
 }
 
-long long replica_backlog(const struct context *ctx)
+long long replica_unapplied_count(const struct context *ctx)
 {
 	const char *target = context_recorded_value(ctx, RECORD_CATCH_UP_POSITION);
 	const struct server_status *status = &ctx->status;
@@ -452,7 +452,7 @@ bool replica_has_data_error(const struct server_status *status, enum data_verdic
 	       !status->errant_count && verdict != DATA_ERRANT && verdict != DATA_TAINTED;
 }
 
-int replica_stop_applier(struct context *ctx)
+int replica_stop_replication(struct context *ctx)
 {
 	const long long appliers = context_recorded_number(ctx->call, RECORD_SAVED_APPLIER_THREADS);
 	int r = context_execute(ctx, "%s", ctx->dialect->stop_replica);
@@ -465,7 +465,7 @@ int replica_stop_applier(struct context *ctx)
 		return r;
 	context_record_flag(ctx, RECORD_SAVED_APPLIER_THREADS, false);
 	context_record_flag(ctx, RECORD_CATCH_UP_POSITION, false);
-	return context_update_status(ctx);
+	return context_read_server_status(ctx);
 }
 
 /*
@@ -484,7 +484,7 @@ static int replica_await_position(struct context *ctx, const struct gtid_set *wa
 		if (r != -ETIMEDOUT || deadline_passed(&ctx->deadline))
 			break;
 		*ctx->fault = FAULT_INIT;
-		r = context_update_status(ctx);
+		r = context_read_server_status(ctx);
 		/* If the server stalled on a busy disk, the timeout has closed the connection. */
 		if (r == -ETIMEDOUT && !deadline_passed(&ctx->deadline)) {
 			*ctx->fault = FAULT_INIT;
@@ -494,11 +494,11 @@ static int replica_await_position(struct context *ctx, const struct gtid_set *wa
 			r = sessions_unblock_applier(ctx);
 		if (!r && !ctx->status.applying)
 			r = context_fail(ctx, -EIO, "the applier has stopped: %s",
-					 ctx->status.error);
+					 ctx->status.error_message);
 		else if (!r && receives && !ctx->status.receiving && !ctx->status.connecting)
 			r = context_fail(ctx, -EIO, "the receiver has stopped: %s",
-					 ctx->status.error);
-		else if (!r && deadline_left(&limit) < GTID_WAIT_TIMEOUT_MS / 2)
+					 ctx->status.error_message);
+		else if (!r && deadline_left_ms(&limit) < GTID_WAIT_TIMEOUT_MS / 2)
 			r = context_fail(ctx, -EINPROGRESS, "the relay log is still being applied");
 	}
 	if (r == -EINPROGRESS)
@@ -517,7 +517,7 @@ static int replica_start_applier(struct context *ctx)
 	if (ctx->dialect->flavour == GTID_MARIADB)
 		return replica_replay_relay_log(ctx);
 	r = context_execute(ctx, "%s", ctx->dialect->start_sql_thread);
-	if (r != -EREMOTEIO || sql_error(ctx->sql) != SQL_RELAY_LOG_INIT_ERROR)
+	if (r != -EREMOTEIO || sql_error_number(ctx->sql) != SQL_RELAY_LOG_INIT_ERROR)
 		return r;
 	*ctx->fault = FAULT_INIT;
 	return 0;
@@ -532,13 +532,14 @@ static int replica_cancel_apply_delay(struct context *ctx)
 {
 	int r;
 
-	if (!ctx->status.delayed || gtid_contains(&ctx->status.executed, &ctx->status.received))
+	if (!ctx->status.has_apply_delay ||
+	    gtid_contains(&ctx->status.executed, &ctx->status.received))
 		return 0;
 	if (ctx->dialect->flavour != GTID_MARIADB)
 		return context_fail(ctx, -ESTALE,
 				    "cannot apply the relay log: a replication delay is set");
 	r = context_execute(ctx, "%s", ctx->dialect->stop_replica);
-	return r ? r : context_update_status(ctx);
+	return r ? r : context_read_server_status(ctx);
 }
 
 int replica_catch_up(struct context *ctx)
@@ -573,7 +574,7 @@ int replica_reset_former_primary(struct context *ctx)
 	const struct server_status *status = &ctx->status;
 	int r;
 
-	if (!context_is_dual_primary(ctx) || ctx->saved_state.state != STATE_PRIMARY ||
+	if (!context_is_dual_primary(ctx) || ctx->datadir_state.server_state != STATE_PRIMARY ||
 	    context_is_in_sync(ctx) || !status->has_source || status->applying ||
 	    status->receiving || status->connecting || status->may_vote)
 		return 0;
@@ -583,7 +584,7 @@ int replica_reset_former_primary(struct context *ctx)
 	/* The other node returns this node's GTIDs, so gtid_slave_pos can include discarded ones. */
 	if (!r && ctx->dialect->flavour == GTID_MARIADB)
 		r = context_execute(ctx, "SET GLOBAL gtid_slave_pos=@@global.gtid_binlog_pos");
-	return r ? r : context_update_status(ctx);
+	return r ? r : context_read_server_status(ctx);
 }
 
 int replica_apply_relay_log(struct context *ctx)
@@ -606,7 +607,7 @@ int replica_apply_relay_log(struct context *ctx)
 		r = replica_start_applier(ctx);
 	if (!r)
 		r = replica_catch_up(ctx);
-	return r ? r : replica_stop_applier(ctx);
+	return r ? r : replica_stop_replication(ctx);
 }
 
 int replica_fetch_from_voter(struct context *ctx, const struct config_node *voter,
@@ -627,14 +628,14 @@ int replica_fetch_from_voter(struct context *ctx, const struct config_node *vote
 		r = context_execute(ctx, "%s", ctx->dialect->start_replica);
 	if (!r)
 		r = replica_await_position(ctx, position, true);
-	return r ? r : replica_stop_applier(ctx);
+	return r ? r : replica_stop_replication(ctx);
 }
 
 int replica_publish_may_vote(struct context *ctx)
 {
 	/* During a replay, the server's position does not include the rest of the relay log. */
 	const bool may_vote = eligibility_may_vote(ctx) &&
-			      !(replica_is_replaying(ctx) && replica_backlog(ctx));
+			      !(replica_is_replaying(ctx) && replica_unapplied_count(ctx));
 	const int r = context_execute(ctx, "SET GLOBAL relay_log_purge=%d", may_vote);
 
 	if (!r)

@@ -112,7 +112,7 @@ int replica_stop_receiver(struct context *ctx);
 /*
  * Waits for ctx->apply_timeout_ms at most until the running applier has finished the relay log, with
  * relaxed durability if the backlog is long. Returns -EINPROGRESS if it is still working; the
- * durability then stays relaxed, and replica_is_catching_up() holds until replica_stop_applier().
+ * durability then stays relaxed, and replica_catch_up_pending() holds until replica_stop_replication().
  */
 int replica_catch_up(struct context *ctx);
 
@@ -136,10 +136,10 @@ int replica_fetch_from_voter(struct context *ctx, const struct config_node *vote
 bool replica_is_replaying(const struct context *ctx);
 
 /* Returns whether an earlier action has left the applier working on the relay log. No I/O. */
-bool replica_is_catching_up(const struct context *ctx);
+bool replica_catch_up_pending(const struct context *ctx);
 
 /* Returns the number of transactions that are left to apply; 1 if that is unknown. No I/O. */
-long long replica_backlog(const struct context *ctx);
+long long replica_unapplied_count(const struct context *ctx);
 
 /*
  * Returns whether the applier has stopped at a transaction that conflicts with the local data, which
@@ -170,7 +170,7 @@ int replica_taint_if_unlogged(struct context *ctx);
 int replica_enforce_commit_order(struct context *ctx, const struct gtid_set *position);
 
 /* Stops replication, restores the settings changed to apply the relay log, and updates ctx->status. */
-int replica_stop_applier(struct context *ctx);
+int replica_stop_replication(struct context *ctx);
 
 /*
  * Removes the source and the relay log of a former primary that has restarted outside the in-sync
@@ -203,7 +203,7 @@ int standby_adopt_running_server(struct context *ctx);
 bool standby_waits_for_copy(const struct context *ctx);
 
 /* Tells the watcher to start the full copy, or to cancel it once replication has resumed. */
-void standby_update_copy_job(struct context *ctx);
+void standby_start_or_cancel_copy(struct context *ctx);
 
 /* Returns whether replication is set up for the primary and epoch of ctx->repl. No I/O. */
 bool replication_is_configured(const struct context *ctx);
@@ -221,7 +221,7 @@ int follow_primary(struct context *ctx, const struct config_node *primary);
 /* dual_primary.c ------------------------------------------------------------------------------- */
 
 /* Returns whether the other node is promoted first when both are unpromoted. */
-bool dual_primary_is_promoted_second(const struct context *ctx);
+bool dual_primary_is_second_node(const struct context *ctx);
 
 const struct config_node *dual_primary_peer(const struct context *ctx);
 
@@ -273,7 +273,7 @@ bool recovery_defer_to_watcher(struct context *ctx, bool starts);
  * Kills the server, and leaves its start to a repair (see repair_replica()). A monitor requests that
  * when the storage works, and a primary that has stepped down has a successor.
  */
-int recovery_kill_until_repair(struct context *ctx);
+int recovery_kill_and_defer_start(struct context *ctx);
 
 /*
  * Returns whether a primary that demote killed stays down until the next start. MySQL's crash
@@ -347,7 +347,7 @@ int errant_save_offline(struct context *ctx, const struct binlog_state *theirs);
 int errant_save_and_truncate(struct context *ctx, const struct gtid_set *known);
 
 /* Saves the data changes on a running MariaDB server that the primary lacks. */
-int errant_export(struct context *ctx, const struct server_status *primary);
+int errant_scan_and_save(struct context *ctx, const struct server_status *primary);
 
 /*
  * Removes the transactions that the primary lacks from the history of the running, read-only server,
@@ -418,13 +418,13 @@ int sessions_unblock_applier(struct context *ctx);
  * Returns the age in seconds of the oldest uncommitted write or schema change, which a demotion
  * would roll back; 0 if it is only a few seconds old or the query fails.
  */
-long long sessions_longest_write(struct context *ctx);
+long long sessions_longest_write_s(struct context *ctx);
 
 /* Sets the variables so that no commit returns without an acknowledgement. */
-int sessions_configure_semisync(struct context *ctx);
+int source_configure_semisync(struct context *ctx);
 
 /*
  * Sets whether commits wait indefinitely for a replica. They must not on a replica, where that would
  * block the applier.
  */
-int sessions_set_semisync(struct context *ctx, bool requires_ack);
+int source_set_semisync(struct context *ctx, bool requires_ack);

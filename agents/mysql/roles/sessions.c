@@ -24,7 +24,7 @@ int sessions_kill(struct context *ctx)
 		const long long id = rows_number(&rows, i, "id", -1);
 
 		if (id > 0 && context_execute(ctx, "KILL %lld", id))
-			r = sql_error(ctx->sql) == SQL_UNKNOWN_THREAD ? 0 : -EIO;
+			r = sql_error_number(ctx->sql) == SQL_UNKNOWN_THREAD ? 0 : -EIO;
 	}
 	if (!r)
 		*ctx->fault = FAULT_INIT;
@@ -70,7 +70,7 @@ static bool is_schema_change(const char *statement)
 }
 
 /* Unlike information_schema.processlist, SHOW PROCESSLIST needs no temporary table on disk. */
-long long sessions_longest_write(struct context *ctx)
+long long sessions_longest_write_s(struct context *ctx)
 {
 	AUTO_ROWS struct rows writes = ROWS_INIT, sessions = ROWS_INIT;
 	long long longest;
@@ -88,7 +88,7 @@ long long sessions_longest_write(struct context *ctx)
 	return longest >= LONG_WRITE_THRESHOLD_S ? longest : 0;
 }
 
-int sessions_configure_semisync(struct context *ctx)
+int source_configure_semisync(struct context *ctx)
 {
 	const char *name = ctx->dialect->semisync_source_prefix;
 
@@ -99,9 +99,9 @@ int sessions_configure_semisync(struct context *ctx)
 			       strstr(name, "source") ? "replica" : "slave");
 }
 
-int sessions_set_semisync(struct context *ctx, bool requires_ack)
+int source_set_semisync(struct context *ctx, bool requires_ack)
 {
-	const int r = requires_ack ? sessions_configure_semisync(ctx) : 0;
+	const int r = requires_ack ? source_configure_semisync(ctx) : 0;
 
 	return r ? r :
 		   context_execute(ctx, "SET GLOBAL %s_enabled=%d",

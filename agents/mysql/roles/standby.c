@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "base/num.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "mysql/check_host.h"
 #include "mysql/copy/staging.h"
 #include "mysql/server/process.h"
@@ -34,19 +34,19 @@ static int standby_read_repl_state(struct context *ctx)
 {
 	const int r = context_read_repl_state(ctx);
 
-	if (r || ctx->saved_state.repl.epoch <= ctx->repl.epoch)
+	if (r || ctx->datadir_state.repl.epoch <= ctx->repl.epoch)
 		return r;
 	return fault_set(
 		ctx->fault, FAULT_ARGS, -EEXIST,
 		"cannot start: datadir is from epoch %lld, the cluster is at %lld; if another cluster or resource used it, remove its quorate.state",
-		ctx->saved_state.repl.epoch, ctx->repl.epoch);
+		ctx->datadir_state.repl.epoch, ctx->repl.epoch);
 }
 
-static int standby_join_cluster(struct context *ctx)
+static int standby_check_and_bootstrap(struct context *ctx)
 {
-	int r = check_started_server(ctx);
+	int r = check_settings_after_start(ctx);
 
-	if (!r && !ctx->saved_state.repl.epoch)
+	if (!r && !ctx->datadir_state.repl.epoch)
 		r = bootstrap_set_initial_gtid(ctx);
 	if (r || ctx->repl.epoch)
 		return r;
@@ -65,16 +65,16 @@ static int standby_load_copied_position(struct context *ctx)
 	AUTO_BUF struct buf text = BUF_INIT;
 	AUTO_CLOSE int home = -1;
 	const char *history, *position;
-	int r = owned_dir_open(ctx->config->datadir, &home);
+	int r = untrusted_dir_open(ctx->config->datadir, &home);
 
 	if (!r)
-		r = owned_dir_read(home, STAGING_COPY_INFO_FILE, RECORD_FILE_SIZE_MAX, &text);
+		r = untrusted_dir_read(home, STAGING_COPY_INFO_FILE, RECORD_FILE_SIZE_MAX, &text);
 	if (!r)
 		r = record_parse(&copied, text.data, text.length);
 	if (r)
 		return r == -ENOENT ? 0 :
-				      fault_errno(ctx->fault, r, "%s/" STAGING_COPY_INFO_FILE,
-						  ctx->config->datadir);
+				      fault_set_errno(ctx->fault, r, "%s/" STAGING_COPY_INFO_FILE,
+						      ctx->config->datadir);
 	history = record_get(&copied, "lineage");
 	position = record_get(&copied, "position");
 	if (ctx->dialect->flavour == GTID_MYSQL) /* drop the donor's replication settings */
@@ -89,7 +89,7 @@ int standby_adopt_running_server(struct context *ctx)
 {
 	const int r = standby_read_repl_state(ctx);
 
-	return r ? r : standby_join_cluster(ctx);
+	return r ? r : standby_check_and_bootstrap(ctx);
 }
 
 int standby_start(struct context *ctx)
@@ -121,10 +121,10 @@ int standby_finish_start(struct context *ctx)
 	if (!r && clustered)
 		r = standby_load_copied_position(ctx);
 	if (!r)
-		r = context_update_status(ctx);
+		r = context_read_server_status(ctx);
 	if (!r && clustered)
 		r = replica_taint_if_unlogged(ctx);
-	return r || !clustered ? r : standby_join_cluster(ctx);
+	return r || !clustered ? r : standby_check_and_bootstrap(ctx);
 }
 
 bool standby_waits_for_copy(const struct context *ctx)
@@ -132,7 +132,7 @@ bool standby_waits_for_copy(const struct context *ctx)
 	return context_recorded_value(ctx, RECORD_RESYNC_REASON);
 }
 
-void standby_update_copy_job(struct context *ctx)
+void standby_start_or_cancel_copy(struct context *ctx)
 {
 	const bool follows = ctx->status.receiving;
 
@@ -148,8 +148,8 @@ void standby_update_copy_job(struct context *ctx)
 
 bool replication_is_configured(const struct context *ctx)
 {
-	return replicates_from(&ctx->status, context_other_primary(ctx)) &&
-	       ctx->saved_state.repl.epoch == ctx->repl.epoch;
+	return replicates_from(&ctx->status, context_remote_primary(ctx)) &&
+	       ctx->datadir_state.repl.epoch == ctx->repl.epoch;
 }
 
 static bool may_acknowledge_commits(const struct context *ctx)
@@ -183,18 +183,18 @@ static int follow_wait_until(struct context *ctx, bool (*holds)(const struct con
 			     long long ms)
 {
 	const struct deadline wait = deadline_capped(&ctx->deadline, ms);
-	int r = context_update_status(ctx);
+	int r = context_read_server_status(ctx);
 
 	while (!r && !holds(ctx) && !deadline_passed(&wait)) {
 		(void)poll(NULL, 0, FOLLOW_POLL_INTERVAL_MS);
-		r = context_update_status(ctx);
+		r = context_read_server_status(ctx);
 	}
 	return r;
 }
 
 static bool follow_applier_is_idle(const struct context *ctx)
 {
-	return !ctx->status.applying || !replica_backlog(ctx);
+	return !ctx->status.applying || !replica_unapplied_count(ctx);
 }
 
 static bool follow_connect_attempt_ended(const struct context *ctx)
@@ -207,7 +207,7 @@ static bool follow_receiver_has_stopped(const struct context *ctx)
 	return !ctx->status.receiving;
 }
 
-static bool follow_has_caught_up(const struct context *ctx)
+static bool follow_catch_up_ended(const struct context *ctx)
 {
 	return !ctx->status.receiving || eligibility_verdict(ctx) == DATA_VERIFIED;
 }
@@ -225,7 +225,7 @@ static int follow_await_applier(struct context *ctx)
 	if (r || follow_applier_is_idle(ctx))
 		return r;
 	r = sessions_are_blocking_applier(ctx);
-	if (r < 0 || (!r && (ctx->status.delayed ||
+	if (r < 0 || (!r && (ctx->status.has_apply_delay ||
 			     gtid_count_transactions(&ctx->status.executed) != before)))
 		return r;
 	return context_fail(ctx, -EAGAIN, "cannot switch to primary %s yet: %s", ctx->repl.primary,
@@ -238,20 +238,20 @@ static int follow_stop_replication(struct context *ctx)
 {
 	int r = replica_stop_receiver(ctx);
 
-	if (ctx->status.delayed)
+	if (ctx->status.has_apply_delay)
 		context_log(ctx, LOG_WARNING,
 			    "removing the replication delay: it would hold up a failover");
 	if (!r)
 		r = follow_await_applier(ctx);
 	if (r)
 		return r;
-	if (ctx->status.delayed || ctx->status.errant_count ||
-	    !repl_state_needs_relay_log(&ctx->repl, ctx->self, &ctx->saved_state.repl))
-		return ctx->status.has_source ? replica_stop_applier(ctx) :
-						context_update_status(ctx);
+	if (ctx->status.has_apply_delay || ctx->status.errant_count ||
+	    !repl_state_needs_relay_log(&ctx->repl, ctx->self, &ctx->datadir_state.repl))
+		return ctx->status.has_source ? replica_stop_replication(ctx) :
+						context_read_server_status(ctx);
 	r = replica_apply_relay_log(ctx);
 	if (r != -EINPROGRESS)
-		return r == -EIO && ctx->status.sql_error ? -ESTALE : r;
+		return r == -EIO && ctx->status.sql_errno ? -ESTALE : r;
 	fault_prefix(ctx->fault, "cannot switch to primary %s yet: ", ctx->repl.primary);
 	return -EAGAIN;
 }
@@ -265,20 +265,20 @@ static int follow_refuse_tainted(struct context *ctx, const struct server_status
 		return 0;
 	if (ctx->dialect->flavour == GTID_MARIADB && context_is_action(ctx, "start") &&
 	    status_has_errant(&ctx->status, theirs))
-		r = errant_export(ctx, theirs);
+		r = errant_scan_and_save(ctx, theirs);
 	return r ? r : context_fail(ctx, -ESTALE, "%s", data_verdict_message(DATA_TAINTED));
 }
 
 /* Removes errant transactions, and sets the position from which the data count as complete. */
-static int follow_verify_history(struct context *ctx, const struct server_status *theirs)
+static int follow_reconcile_history(struct context *ctx, const struct server_status *theirs)
 {
 	const struct datadir_facts facts = eligibility_facts(ctx);
 	const bool verified = data_verdict(&facts) == DATA_VERIFIED;
 	const bool errant = status_has_errant(&ctx->status, theirs);
-	const bool catches_up = data_must_catch_up(&facts, errant || ctx->status.delayed);
+	const bool catches_up = data_must_catch_up(&facts, errant || ctx->status.has_apply_delay);
 	int r = 0;
 
-	if (errant && verified && ctx->saved_state.state == STATE_FOLLOWING &&
+	if (errant && verified && ctx->datadir_state.server_state == STATE_FOLLOWING &&
 	    ctx->status.has_source && ctx->repl.revision && context_is_in_sync(ctx))
 		return context_fail(
 			ctx, -EAGAIN,
@@ -351,17 +351,17 @@ static int follow_configure_source(struct context *ctx, const struct config_node
 	if (!r)
 		r = follow_await_ack_permission(ctx, &theirs);
 	if (!r)
-		r = follow_verify_history(ctx, &theirs);
+		r = follow_reconcile_history(ctx, &theirs);
 	if (!r)
 		r = replica_enforce_commit_order(ctx, &theirs.executed);
 	/* Left enabled, semi-synchronous commits would block the applier. */
 	if (!r)
-		r = sessions_set_semisync(ctx, false);
+		r = source_set_semisync(ctx, false);
 	if (r)
 		return r;
 	/* Discard a pending full copy: it may lack commits that this node acknowledges next. */
 	staging_invalidate(ctx->config);
-	ctx->saved_state.may_lack_commits = false;
+	ctx->datadir_state.may_lack_commits = false;
 	r = replica_change_source(ctx, primary, NULL);
 	/*
 	 * Save the new epoch before the receiver starts, so that after a crash the relay log is
@@ -383,7 +383,7 @@ static int follow_configure_source(struct context *ctx, const struct config_node
 static int follow_start_replication(struct context *ctx, const char *statement)
 {
 	const struct server_status *status = &ctx->status;
-	const bool was_refused = status->io_error == IO_ERROR_FATAL;
+	const bool was_refused = status->io_errno == IO_ERROR_FATAL;
 	int r = replica_set_semisync(ctx, may_acknowledge_commits(ctx));
 
 	if (!r)
@@ -394,20 +394,20 @@ static int follow_start_replication(struct context *ctx, const char *statement)
 		r = follow_wait_until(ctx, follow_receiver_has_stopped,
 				      REPLICATION_THREAD_TIMEOUT_MS);
 	if (!r && !status->may_vote)
-		r = follow_wait_until(ctx, follow_has_caught_up, REPLICATION_THREAD_TIMEOUT_MS);
+		r = follow_wait_until(ctx, follow_catch_up_ended, REPLICATION_THREAD_TIMEOUT_MS);
 	if (!r && !status->may_vote)
 		r = replica_publish_may_vote(ctx);
 	if (r || status->receiving)
 		return r;
-	r = status->io_error == IO_ERROR_FATAL &&
+	r = status->io_errno == IO_ERROR_FATAL &&
 			    (ctx->config->resync != RESYNC_NONE || watcher_is_installed()) ?
 		    -ESTALE :
 		    -EIO;
 	(void)context_fail(ctx, r, "cannot replicate from %s: %s", ctx->repl.primary,
-			   *status->error ? status->error : "not connected yet");
+			   *status->error_message ? status->error_message : "not connected yet");
 	if (!status_is_reconnecting(status))
 		return r;
-	context_log_fault(ctx, LOG_WARNING);
+	context_log_and_clear_fault(ctx, LOG_WARNING);
 	return 0;
 }
 
@@ -422,7 +422,7 @@ static bool replication_can_resume(const struct context *ctx, const struct serve
 	return !status_has_errant(&ctx->status, theirs) &&
 	       (verdict == DATA_VERIFIED ||
 		(verdict == DATA_BELOW_WATERMARK &&
-		 status_has_received_text(theirs, ctx->watermark.position)));
+		 status_has_received_gtid_text(theirs, ctx->watermark.position)));
 }
 
 static int follow_set_up_replication(struct context *ctx, const struct config_node *primary)
@@ -439,9 +439,9 @@ static int follow_set_up_replication(struct context *ctx, const struct config_no
 		context_alert_data_loss(
 			ctx,
 			"several GTID domains were applied in parallel, so this replica may differ from the primary: verify it, and set slave_parallel_mode=minimal");
-	if (!replication_is_configured(ctx) || status->delayed || !status->applying ||
-	    status->io_error || status_may_reorder_commits(status) || status->semisync_source ||
-	    replica_is_catching_up(ctx) || !replication_can_resume(ctx, &theirs)) {
+	if (!replication_is_configured(ctx) || status->has_apply_delay || !status->applying ||
+	    status->io_errno || status_may_reorder_commits(status) || status->semisync_source ||
+	    replica_catch_up_pending(ctx) || !replication_can_resume(ctx, &theirs)) {
 		r = follow_configure_source(ctx, primary);
 		return r ? r : follow_start_replication(ctx, ctx->dialect->start_replica);
 	}
@@ -449,7 +449,7 @@ static int follow_set_up_replication(struct context *ctx, const struct config_no
 		return 0;
 	/* Restarting only the receiver keeps the relay log. */
 	r = replica_stop_receiver(ctx);
-	return r ? r : follow_start_replication(ctx, ctx->dialect->start_io);
+	return r ? r : follow_start_replication(ctx, ctx->dialect->start_io_thread);
 }
 
 /* Returns whether this empty server was refused because the primary's data predates its logs. */
@@ -457,8 +457,8 @@ static bool empty_replica_is_refused(const struct context *ctx)
 {
 	const struct server_status *status = &ctx->status;
 
-	return status->io_error == IO_ERROR_FATAL && !status->executed.count &&
-	       !status->receiving && ctx->saved_state.repl.epoch == ctx->repl.epoch;
+	return status->io_errno == IO_ERROR_FATAL && !status->executed.count &&
+	       !status->receiving && ctx->datadir_state.repl.epoch == ctx->repl.epoch;
 }
 
 /*
@@ -481,14 +481,14 @@ static int follow_await_first_event(struct context *ctx)
 		if (r || !log || *log)
 			break;
 		(void)poll(NULL, 0, FOLLOW_POLL_INTERVAL_MS);
-		r = context_update_status(ctx);
+		r = context_read_server_status(ctx);
 	}
 	return r;
 }
 
 int follow_primary(struct context *ctx, const struct config_node *primary)
 {
-	int r = ctx->saved_state.repl.epoch ? 0 : bootstrap_verify_replica(ctx, primary);
+	int r = ctx->datadir_state.repl.epoch ? 0 : bootstrap_verify_replica(ctx, primary);
 
 	if (!r && !empty_replica_is_refused(ctx)) {
 		r = follow_set_up_replication(ctx, primary);

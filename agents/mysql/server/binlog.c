@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "mysql/server/gtid.h"
 
 #define LOGFILE_INDEX_BYTES_MAX (1U << 20)
@@ -23,14 +23,15 @@
 #define BINLOG_MAGIC "\376bin"
 #define BINLOG_MAGIC_ENCRYPTED "\375bin" /* MySQL; MariaDB announces encryption in an event */
 #define BINLOG_MAGIC_LENGTH 4
-#define BINLOG_HEADER_SIZE 19 /* time (4), type (1), server (4), size (4), end (4), flags (2) */
+#define BINLOG_EVENT_HEADER_SIZE                                                                   \
+	19 /* time (4), type (1), server (4), size (4), end (4), flags (2) */
 #define BINLOG_QUERY_HEADER_SIZE                                                                   \
 	13 /* thread (4), duration (4), database (1), error (2), status (2) */
-#define BINLOG_BUFFER_SIZE (2 * BINLOG_BODY_MAX)
+#define BINLOG_BUFFER_SIZE (2 * BINLOG_EVENT_BODY_MAX)
 #define BINLOG_GTID_BODY_SIZE 13 /* sequence (8), domain (4), flags (1) */
-#define BINLOG_GTID_STANDALONE 1
-#define BINLOG_GTID_TRANSACTIONAL 4
-#define BINLOG_GTID_DDL 32
+#define BINLOG_GTID_FLAG_STANDALONE 1
+#define BINLOG_GTID_FLAG_TRANSACTIONAL 4
+#define BINLOG_GTID_FLAG_DDL 32
 #define BINLOG_TABLE_MAP_HEADER_SIZE 8 /* table ID and flags */
 /* Limits of one SHOW BINLOG EVENTS, during which the server cannot write to that log. */
 #define SHOW_EVENTS_ROWS_MAX 2000
@@ -40,7 +41,8 @@
 
 /* The index ------------------------------------------------------------------------------------ */
 
-int logfile_list_read(struct logfile_list *list, const struct logfile_set *set, struct fault *fault)
+int logfile_list_read(struct logfile_list *list, const struct logfile_location *set,
+		      struct fault *fault)
 {
 	AUTO_CLOSE int fd = -1;
 	int r = file_open_as_user(set->index_path, set->server_uid, &fd);
@@ -49,7 +51,7 @@ int logfile_list_read(struct logfile_list *list, const struct logfile_set *set, 
 	if (!r)
 		r = file_read_fd(fd, LOGFILE_INDEX_BYTES_MAX, &list->index_text);
 	if (r)
-		return fault_errno(fault, r, "cannot read log index %s", set->index_path);
+		return fault_set_errno(fault, r, "cannot read log index %s", set->index_path);
 	list->count = 0;
 	list->names = calloc(list->index_text.length + 1, sizeof(*list->names));
 	if (!list->names)
@@ -74,7 +76,7 @@ size_t logfile_list_find(const struct logfile_list *list, const char *name)
 	return i;
 }
 
-char *logfile_path(const struct logfile_set *set, const char *name)
+char *logfile_path(const struct logfile_location *set, const char *name)
 {
 	const char *slash = strrchr(set->index_path, '/');
 	const int directory_length = *name == '/' || !slash ? 0 :
@@ -84,7 +86,7 @@ char *logfile_path(const struct logfile_set *set, const char *name)
 	return asprintf(&path, "%.*s%s", directory_length, set->index_path, name) < 0 ? NULL : path;
 }
 
-int logfile_open(const struct logfile_set *set, const char *name, int *ret_fd)
+int logfile_open(const struct logfile_location *set, const char *name, int *ret_fd)
 {
 	AUTO_FREE char *path = logfile_path(set, name);
 
@@ -155,10 +157,10 @@ static int binlog_reader_check_magic(struct binlog_reader *reader)
 	return 0;
 }
 
-int binlog_reader_open(struct binlog_reader *reader, const struct logfile_set *logs,
+int binlog_reader_open(struct binlog_reader *reader, const struct logfile_location *logs,
 		       const char *name)
 {
-	*reader = (struct binlog_reader){.fd = -1, .logs = logs, .name = name};
+	*reader = (struct binlog_reader){.fd = -1, .logs = logs, .file_name = name};
 	return logfile_open(logs, name, &reader->fd);
 }
 
@@ -166,7 +168,7 @@ int binlog_reader_set_fault(const struct binlog_reader *reader, int error, struc
 {
 	if (!error)
 		return 0;
-	return fault_set(fault, FAULT_GENERIC, error, "cannot read log %s: %s", reader->name,
+	return fault_set(fault, FAULT_GENERIC, error, "cannot read log %s: %s", reader->file_name,
 			 reader->fault.kind ? reader->fault.reason : strerror(-error));
 }
 
@@ -177,19 +179,19 @@ static int64_t binlog_reader_event_size(struct binlog_reader *reader, uint64_t p
 	uint32_t size;
 	int r;
 
-	if (reader->file_size - position < BINLOG_HEADER_SIZE)
+	if (reader->file_size - position < BINLOG_EVENT_HEADER_SIZE)
 		return 0;
-	r = binlog_reader_peek(reader, position, BINLOG_HEADER_SIZE, &header);
+	r = binlog_reader_peek(reader, position, BINLOG_EVENT_HEADER_SIZE, &header);
 	if (r)
 		return r;
 	size = binlog_read_le32(header + 9);
-	return size < BINLOG_HEADER_SIZE || size > reader->file_size - position ? 0 : size;
+	return size < BINLOG_EVENT_HEADER_SIZE || size > reader->file_size - position ? 0 : size;
 }
 
 /* Queries the next events. The limit excludes an incomplete one, at which the server would fail. */
 static int binlog_reader_show_events(struct binlog_reader *reader, int64_t size)
 {
-	const struct logfile_set *logs = reader->logs;
+	const struct logfile_location *logs = reader->logs;
 	AUTO_BUF struct buf name = BUF_INIT;
 	uint64_t bytes = (uint64_t)size;
 	unsigned count = 1;
@@ -198,7 +200,7 @@ static int binlog_reader_show_events(struct binlog_reader *reader, int64_t size)
 	       (size = binlog_reader_event_size(reader, reader->position + bytes)) > 0 &&
 	       (bytes += (uint64_t)size) <= SHOW_EVENTS_BYTES_MAX)
 		count++;
-	sql_quote(&name, basename(reader->name));
+	sql_quote(&name, basename(reader->file_name));
 	rows_release(&reader->show_events_rows);
 	reader->show_events_index = 0;
 	if (buf_error(&name))
@@ -251,10 +253,10 @@ int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_ev
 	if (size <= 0)
 		return (int)size;
 	*ret_event = (struct binlog_event){.position = reader->position};
-	length = MIN((size_t)size - BINLOG_HEADER_SIZE, BINLOG_BODY_MAX);
+	length = MIN((size_t)size - BINLOG_EVENT_HEADER_SIZE, BINLOG_EVENT_BODY_MAX);
 	r = reader->encrypted ? binlog_reader_read_encrypted(reader, size, ret_event) :
 				binlog_reader_peek(reader, reader->position,
-						   BINLOG_HEADER_SIZE + length, &header);
+						   BINLOG_EVENT_HEADER_SIZE + length, &header);
 	if (r)
 		return r;
 	if (header)
@@ -262,7 +264,7 @@ int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_ev
 						   .time = binlog_read_le32(header),
 						   .type = header[4],
 						   .server_id = binlog_read_le32(header + 5),
-						   .body = header + BINLOG_HEADER_SIZE,
+						   .body = header + BINLOG_EVENT_HEADER_SIZE,
 						   .body_size = length};
 	reader->encrypted |= ret_event->type == BINLOG_MARIADB_START_ENCRYPTION;
 	reader->position += (uint64_t)size;
@@ -301,13 +303,13 @@ bool binlog_gtid_parse(const struct binlog_event *event, struct binlog_gtid *ret
 		return sscanf(text, "GTID %10" SCNu32 "-%10" SCNu32 "-%20" SCNu64,
 			      &ret_gtid->domain, &ret_gtid->server, &ret_gtid->sequence) == 3;
 	}
-	*ret_gtid =
-		(struct binlog_gtid){.domain = binlog_read_le32(event->body + 8),
-				     .server = event->server_id,
-				     .sequence = binlog_read_le64(event->body),
-				     .standalone = event->body[12] & BINLOG_GTID_STANDALONE,
-				     .ddl = event->body[12] & BINLOG_GTID_DDL,
-				     .transactional = event->body[12] & BINLOG_GTID_TRANSACTIONAL};
+	*ret_gtid = (struct binlog_gtid){
+		.domain = binlog_read_le32(event->body + 8),
+		.server = event->server_id,
+		.sequence = binlog_read_le64(event->body),
+		.standalone = event->body[12] & BINLOG_GTID_FLAG_STANDALONE,
+		.ddl = event->body[12] & BINLOG_GTID_FLAG_DDL,
+		.transactional = event->body[12] & BINLOG_GTID_FLAG_TRANSACTIONAL};
 	return true;
 }
 
@@ -480,7 +482,7 @@ int db_creation_search_file(struct db_creation_search *search, int fd)
 	return 0;
 }
 
-int db_creation_search(struct db_creation_search *search, const struct logfile_set *logs,
+int db_creation_search(struct db_creation_search *search, const struct logfile_location *logs,
 		       struct fault *fault)
 {
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};
@@ -494,7 +496,7 @@ int db_creation_search(struct db_creation_search *search, const struct logfile_s
 		r = logfile_open(logs, files.names[i], &fd);
 		if (!r)
 			r = db_creation_search_file(search, fd);
-		r = fault_errno(fault, r, "cannot read binary log %s", files.names[i]);
+		r = fault_set_errno(fault, r, "cannot read binary log %s", files.names[i]);
 	}
 	return r;
 }
@@ -528,7 +530,7 @@ int binlog_check_file_gaps(struct binlog_gap_check *sequence, struct binlog_read
 	return r;
 }
 
-int binlog_check_gaps(struct binlog_gap_check *sequence, const struct logfile_set *logs,
+int binlog_check_gaps(struct binlog_gap_check *sequence, const struct logfile_location *logs,
 		      const char *file, uint64_t offset, struct fault *fault)
 {
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};

@@ -21,7 +21,7 @@ struct gtid_set;
 /*
  * Locates a server's binary and relay logs through their index. The server's user can replace these
  * files at any time, so each is opened only once, and only if that user could read it too
- * (base/owned_dir.h).
+ * (base/untrusted_dir.h).
  */
 
 enum logfile_kind {
@@ -29,7 +29,7 @@ enum logfile_kind {
 	LOGFILE_RELAY,
 };
 
-struct logfile_set {
+struct logfile_location {
 	char index_path[PATH_MAX]; /* path of the index, which lists one file per line */
 	uid_t server_uid;
 	enum logfile_kind kind;
@@ -45,7 +45,7 @@ struct logfile_list {
 };
 
 /* Reads the index into a zeroed list. Returns 0, or -errno with the fault set. */
-int logfile_list_read(struct logfile_list *list, const struct logfile_set *set,
+int logfile_list_read(struct logfile_list *list, const struct logfile_location *set,
 		      struct fault *fault);
 void logfile_list_release(struct logfile_list *list);
 
@@ -58,10 +58,10 @@ size_t logfile_list_find(const struct logfile_list *list, const char *name);
  * Resolves an index entry, which is absolute or relative to the index's directory. Returns a path
  * that the caller frees, or NULL if out of memory.
  */
-char *logfile_path(const struct logfile_set *set, const char *name);
+char *logfile_path(const struct logfile_location *set, const char *name);
 
 /* Opens a file listed in the index for reading; the caller closes it. Returns 0 or -errno. */
-int logfile_open(const struct logfile_set *set, const char *name, int *ret_fd);
+int logfile_open(const struct logfile_location *set, const char *name, int *ret_fd);
 
 /*
  * Reads the events of one binary or relay log file of MariaDB or MySQL.
@@ -78,7 +78,7 @@ int logfile_open(const struct logfile_set *set, const char *name, int *ret_fd);
  */
 
 /* Longer bodies are cut off. A query event's statement always starts within the first 65 KiB. */
-#define BINLOG_BODY_MAX ((size_t)128 * 1024)
+#define BINLOG_EVENT_BODY_MAX ((size_t)128 * 1024)
 
 enum binlog_event_type {
 	BINLOG_QUERY = 2,
@@ -101,7 +101,7 @@ struct binlog_event {
 	uint32_t server_id; /* server_id of its origin */
 	unsigned type;
 	const uint8_t *body; /* valid until the next call of the reader; may end in a checksum */
-	size_t body_size;    /* at most BINLOG_BODY_MAX */
+	size_t body_size;    /* at most BINLOG_EVENT_BODY_MAX */
 	/* From SHOW BINLOG EVENTS, for an encrypted event, which has no body or time; else NULL. */
 	const char *info_column;
 };
@@ -112,8 +112,8 @@ struct binlog_reader {
 	uint64_t position;  /* offset of the next event; 0 before the first read */
 	uint8_t *buffer;
 	uint64_t buffer_file_start, buffer_file_end;
-	const struct logfile_set *logs; /* set by binlog_reader_open(), which owns `fd` */
-	const char *name;
+	const struct logfile_location *logs; /* set by binlog_reader_open(), which owns `fd` */
+	const char *file_name;
 	bool encrypted;
 	struct rows show_events_rows; /* for the next encrypted events */
 	size_t show_events_index;
@@ -123,7 +123,7 @@ struct binlog_reader {
 #define BINLOG_READER_INIT(file) ((struct binlog_reader){.fd = (file)})
 
 /* Opens an entry of the index; the arguments are borrowed. Returns 0 or -errno. */
-int binlog_reader_open(struct binlog_reader *reader, const struct logfile_set *logs,
+int binlog_reader_open(struct binlog_reader *reader, const struct logfile_location *logs,
 		       const char *name);
 
 /* Sets the fault for an error of a reader that binlog_reader_open() was called on. Returns `error`. */
@@ -205,7 +205,7 @@ int db_creation_search_file(struct db_creation_search *search, int fd);
  * Scans the files in the index until all databases are found, skipping encrypted events. Returns 0,
  * or -errno with the fault set.
  */
-int db_creation_search(struct db_creation_search *search, const struct logfile_set *logs,
+int db_creation_search(struct db_creation_search *search, const struct logfile_location *logs,
 		       struct fault *fault);
 
 bool binlog_creates_all_databases(const struct db_creation_search *search);
@@ -228,5 +228,5 @@ int binlog_check_file_gaps(struct binlog_gap_check *sequence, struct binlog_read
  * Checks the binary log for gaps, from `offset` in `file` to the end of the log. Returns 0, or
  * -errno with the fault set: -ENOENT if that file was purged.
  */
-int binlog_check_gaps(struct binlog_gap_check *sequence, const struct logfile_set *logs,
+int binlog_check_gaps(struct binlog_gap_check *sequence, const struct logfile_location *logs,
 		      const char *file, uint64_t offset, struct fault *fault);

@@ -16,12 +16,12 @@
 #define EVENT_UPDATE_ROWS 31
 #define EVENT_DELETE_ROWS 32
 #define CHECKSUM_SIZE 4
-#define ROWS_HEADER_SIZE 8		 /* table ID and flags */
+#define ROWS_EVENT_HEADER_SIZE 8	 /* table ID and flags */
 #define TWO_BYTE_COLUMN_COUNT_PREFIX 252 /* prefix of a column count above 250 */
 #define UUID_SIZE 16
 
 struct conflict_reader {
-	const struct logfile_set *logs;
+	const struct logfile_location *logs;
 	struct conflict_cursor *cursor;
 	struct logfile_list files;
 	size_t file_index;
@@ -48,7 +48,7 @@ static void conflict_reader_open_file(struct conflict_reader *log)
 	    binlog_reader_next(&log->reader, &first) <= 0 || fstat(log->reader.fd, &st) < 0)
 		return;
 	log->own_server_id = first.server_id;
-	identity = hash_update(hash_text(log->reader.name) ^ st.st_ino, &first.time,
+	identity = hash_update(hash_text(log->reader.file_name) ^ st.st_ino, &first.time,
 			       sizeof(first.time));
 	if (identity == cursor->file_identity && cursor->offset) {
 		binlog_reader_skip_to(&log->reader, cursor->offset);
@@ -58,7 +58,7 @@ static void conflict_reader_open_file(struct conflict_reader *log)
 	    (log->file_index == 0 ||
 	     strcmp(cursor->file, basename(log->files.names[log->file_index - 1])) != 0))
 		cursor->transaction.source_hash = 0; /* its remainder was in a file that is gone */
-	(void)snprintf(cursor->file, sizeof(cursor->file), "%s", basename(log->reader.name));
+	(void)snprintf(cursor->file, sizeof(cursor->file), "%s", basename(log->reader.file_name));
 	cursor->file_identity = identity;
 	cursor->offset = 0;
 	log->reader.position = first.position;
@@ -82,7 +82,7 @@ static void conflict_hash_rows(struct conflict_cursor *cursor, const struct binl
 		event->type == EVENT_UPDATE_ROWS_V1 || event->type == EVENT_UPDATE_ROWS ? 2 : 1;
 	const size_t trailer = cursor->has_checksums ? CHECKSUM_SIZE : 0;
 	const uint8_t *body = event->body;
-	size_t layout = ROWS_HEADER_SIZE, rows;
+	size_t layout = ROWS_EVENT_HEADER_SIZE, rows;
 
 	if (event->type >= EVENT_UPDATE_ROWS && event->body_size >= layout + 4)
 		layout += binlog_read_le32(body + layout) & UINT16_MAX; /* extra data */
@@ -93,7 +93,7 @@ static void conflict_hash_rows(struct conflict_cursor *cursor, const struct binl
 		       1 + (body[layout] + 7U) / 8 * images;
 	if (event->body_size < layout + rows + trailer)
 		return;
-	cursor->transaction.column_set_hashes |=
+	cursor->transaction.column_layout_bits |=
 		1ULL << hash_update(HASH_SEED, body + layout, rows) % 61;
 	rows += layout;
 	cursor->transaction.rows_hash = hash_update(cursor->transaction.rows_hash, body + rows,
@@ -147,8 +147,8 @@ static bool conflict_read_transaction(struct conflict_reader *log, const struct 
 	return true;
 }
 
-uint64_t conflicts_find(struct conflict_scan *search, const struct logfile_set *relay,
-			const struct logfile_set *binary, const struct deadline *deadline)
+uint64_t conflicts_find(struct conflict_scan *search, const struct logfile_location *relay,
+			const struct logfile_location *binary, const struct deadline *deadline)
 {
 	CLEANUP(conflict_reader_close)
 	struct conflict_reader received = {.logs = relay, .cursor = &search->relay_cursor},
@@ -171,7 +171,7 @@ uint64_t conflicts_find(struct conflict_scan *search, const struct logfile_set *
 		if (!same_source || theirs->sequence > ours->sequence)
 			continue;
 		theirs->source_hash = 0;
-		if (ours->column_set_hashes == theirs->column_set_hashes &&
+		if (ours->column_layout_bits == theirs->column_layout_bits &&
 		    ours->rows_hash != theirs->rows_hash)
 			return ours->sequence;
 	}

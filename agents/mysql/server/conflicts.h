@@ -15,14 +15,14 @@
 #include <stdint.h>
 
 struct deadline;
-struct logfile_set;
+struct logfile_location;
 
 /* A transaction of another server. */
 struct transaction_digest {
 	uint64_t source_hash; /* of its GTID's source; 0 between transactions */
 	uint64_t sequence;
-	uint64_t rows_hash;	    /* hash of the updated and deleted rows */
-	uint64_t column_set_hashes; /* one bit per hash of a row layout; only equal sets compare */
+	uint64_t rows_hash;	     /* hash of the updated and deleted rows */
+	uint64_t column_layout_bits; /* one bit per hash of a row layout; only equal sets compare */
 	bool complete;
 };
 
@@ -43,5 +43,5 @@ struct conflict_scan {
  * Continues the search until the end of a log, or the deadline. Returns the sequence number of a
  * conflicting transaction, or 0. A file that is purged or unreadable is skipped.
  */
-uint64_t conflicts_find(struct conflict_scan *search, const struct logfile_set *relay,
-			const struct logfile_set *binary, const struct deadline *deadline);
+uint64_t conflicts_find(struct conflict_scan *search, const struct logfile_location *relay,
+			const struct logfile_location *binary, const struct deadline *deadline);

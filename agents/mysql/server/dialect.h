@@ -31,8 +31,8 @@ struct dialect {
 	const char *channel_query;	/* status of the default channel; no row without a source */
 	const char *all_channels_query; /* the same, with one row per channel */
 	const char *replicas_query;	/* the connected replicas, with the column Host */
-	const char *start_replica, *start_sql_thread, *start_io, *stop_io, *stop_replica,
-		*reset_replica;
+	const char *start_replica, *start_sql_thread, *start_io_thread, *stop_io_thread,
+		*stop_replica, *reset_replica;
 	const char *
 		gtid_wait_function; /* (position, seconds); returns 0 once the position is applied */
 	const char *disable_writes, *enable_writes;

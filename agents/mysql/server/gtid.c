@@ -248,8 +248,8 @@ char *gtid_text(const struct gtid_set *set)
 }
 
 /* Returns the range that contains transaction `number` of the key's source, or NULL. */
-static const struct gtid_range *gtid_find(const struct gtid_set *set, struct gtid_range key,
-					  uint64_t number)
+static const struct gtid_range *gtid_find_range(const struct gtid_set *set, struct gtid_range key,
+						uint64_t number)
 {
 	size_t low = 0, high = set->count;
 
@@ -278,7 +278,7 @@ bool gtid_contains(const struct gtid_set *a, const struct gtid_set *b)
 {
 	for (size_t i = 0; i < b->count; i++) {
 		const struct gtid_range *r = &b->ranges[i];
-		const struct gtid_range *found = gtid_find(a, *r, r->from);
+		const struct gtid_range *found = gtid_find_range(a, *r, r->from);
 
 		if (!found || found->to < r->to || gtid_ranges_conflict(found, r))
 			return false;
@@ -302,7 +302,7 @@ int gtid_merge(struct gtid_set *set, const struct gtid_set *other)
 
 	for (size_t i = 0; i < set->count; i++) {
 		const struct gtid_range *found =
-			gtid_find(other, set->ranges[i], set->ranges[i].to);
+			gtid_find_range(other, set->ranges[i], set->ranges[i].to);
 
 		if (found && gtid_ranges_conflict(found, &set->ranges[i]))
 			return -ESTALE;

@@ -36,23 +36,24 @@ static bool event_ends_transaction(const struct scan_transaction *transaction,
 	return false;
 }
 
-static void scan_record_match(struct log_scan *scan, const char *text)
+static void scan_record_missing(struct log_scan *scan, const char *text)
 {
 	const struct scan_transaction *transaction = &scan->transaction;
 
-	scan->match_count++;
+	scan->missing_count++;
 	scan->maintenance_count += transaction->changes_no_data;
 	scan->has_statements |= transaction->has_statement && !transaction->changes_no_data;
 	scan->has_unsafe_table_name |= transaction->has_unsafe_table_name;
 	if (transaction->irreversible && !transaction->changes_no_data &&
 	    !scan->irreversible_ordinal)
-		scan->irreversible_ordinal = scan->match_count;
-	(void)snprintf(scan->last_match_gtid, sizeof(scan->last_match_gtid), "%s", text);
-	if (scan->match_count > 1)
+		scan->irreversible_ordinal = scan->missing_count;
+	(void)snprintf(scan->last_missing_gtid, sizeof(scan->last_missing_gtid), "%s", text);
+	if (scan->missing_count > 1)
 		return;
-	(void)snprintf(scan->first_match_gtid, sizeof(scan->first_match_gtid), "%s", text);
-	(void)snprintf(scan->match_file, sizeof(scan->match_file), "%s", transaction->file);
-	scan->match_offset = transaction->position;
+	(void)snprintf(scan->first_missing_gtid, sizeof(scan->first_missing_gtid), "%s", text);
+	(void)snprintf(scan->first_gtid_file, sizeof(scan->first_gtid_file), "%s",
+		       transaction->file);
+	scan->first_gtid_offset = transaction->position;
 }
 
 static bool history_contains(const struct binlog_state *history, const struct binlog_gtid *gtid)
@@ -73,8 +74,8 @@ static int scan_finish_transaction(struct log_scan *scan)
 		       transaction->gtid.server, transaction->gtid.sequence);
 	if (scan->known_history) {
 		if (!history_contains(scan->known_history, &transaction->gtid))
-			scan_record_match(scan, text);
-		else if (scan->match_count)
+			scan_record_missing(scan, text);
+		else if (scan->missing_count)
 			scan->known_gtid_after_errant = true;
 		else
 			scan->known_gtid_before_errant = true;
@@ -86,17 +87,17 @@ static int scan_finish_transaction(struct log_scan *scan)
 	r = gtid_contains(&scan->received, &single) ? -ESTALE :
 						      gtid_merge(&scan->received, &single);
 	if (!r)
-		scan_record_match(scan, text);
+		scan_record_missing(scan, text);
 	if (r != -ESTALE)
 		return r;
 	/*
 	 * A transaction whose sequence number the server has already reached may be skipped only if the
 	 * server has executed that very transaction. Otherwise an errant one has taken its number.
 	 */
-	if (!scan->executed_history || scan->match_count ||
+	if (!scan->executed_history || scan->missing_count ||
 	    history_contains(scan->executed_history, &transaction->gtid))
 		return 0;
-	(void)snprintf(scan->first_match_gtid, sizeof(scan->first_match_gtid), "%s", text);
+	(void)snprintf(scan->first_missing_gtid, sizeof(scan->first_missing_gtid), "%s", text);
 	return -ESTALE;
 }
 
@@ -138,8 +139,8 @@ int log_scan_file(struct log_scan *scan, const char *name, struct binlog_reader 
 	return r;
 }
 
-static int scan_read_file(struct log_scan *scan, const struct logfile_set *logs, const char *name,
-			  struct fault *fault)
+static int scan_read_file(struct log_scan *scan, const struct logfile_location *logs,
+			  const char *name, struct fault *fault)
 {
 	AUTO_BINLOG_READER struct binlog_reader reader = BINLOG_READER_INIT(-1);
 	int r = binlog_reader_open(&reader, logs, name);
@@ -150,11 +151,11 @@ static int scan_read_file(struct log_scan *scan, const struct logfile_set *logs,
 		return fault_set(
 			fault, FAULT_GENERIC, r,
 			"cannot apply transaction %s from the relay log: an errant transaction has taken its sequence number",
-			scan->first_match_gtid);
+			scan->first_missing_gtid);
 	return binlog_reader_set_fault(&reader, r, fault);
 }
 
-int log_scan_unapplied(struct log_scan *scan, const struct logfile_set *logs,
+int log_scan_unapplied(struct log_scan *scan, const struct logfile_location *logs,
 		       const struct gtid_set *executed, const struct binlog_state *history,
 		       struct fault *fault)
 {
@@ -181,7 +182,7 @@ int log_scan_unapplied(struct log_scan *scan, const struct logfile_set *logs,
  * Searches backward for the last file that starts with a transaction in `known`, then scans forward
  * from there: the errant transactions start in that file or a later one.
  */
-int log_scan_tail(struct log_scan *scan, const struct logfile_set *logs,
+int log_scan_tail(struct log_scan *scan, const struct logfile_location *logs,
 		  const struct binlog_state *known, struct fault *fault)
 {
 	AUTO_LOGFILE_LIST struct logfile_list files = {.count = 0};

@@ -34,10 +34,10 @@ struct scan_transaction {
 struct log_scan {
 	/* Owned; the executed transactions plus the complete ones in the files. */
 	struct gtid_set received;
-	uint64_t match_count; /* unapplied (or errant) transactions */
+	uint64_t missing_count; /* unapplied (or errant) transactions */
 	/* Where the first of them starts; the file is named as in the index. */
-	char match_file[LOG_SCAN_FILE_NAME_MAX];
-	uint64_t match_offset;
+	char first_gtid_file[LOG_SCAN_FILE_NAME_MAX];
+	uint64_t first_gtid_offset;
 	struct scan_transaction transaction;
 	/*
 	 * The server's history. If set, the scan fails with -ESTALE when an errant transaction has
@@ -59,7 +59,7 @@ struct log_scan {
 	bool has_unsafe_table_name; /* control characters in a table name could inject SQL */
 	bool known_gtid_before_errant; /* a transaction in `known_history` precedes the first errant one */
 	bool encrypted;		       /* the server has described some of the events */
-	char first_match_gtid[64], last_match_gtid[64];
+	char first_missing_gtid[64], last_missing_gtid[64];
 };
 
 void log_scan_release(struct log_scan *scan);
@@ -75,7 +75,7 @@ int log_scan_file(struct log_scan *scan, const char *name, struct binlog_reader 
  * Scans all relay logs in the order of their index. Returns 0 (also if there is no index, because
  * nothing was received), or -errno with the fault set: -ENOENT if a listed file is missing.
  */
-int log_scan_unapplied(struct log_scan *scan, const struct logfile_set *logs,
+int log_scan_unapplied(struct log_scan *scan, const struct logfile_location *logs,
 		       const struct gtid_set *executed, const struct binlog_state *history,
 		       struct fault *fault);
 
@@ -83,7 +83,7 @@ int log_scan_unapplied(struct log_scan *scan, const struct logfile_set *logs,
  * Scans binary or relay logs for the trailing transactions that `known` lacks. Returns 0, or -errno
  * with the fault set.
  */
-int log_scan_tail(struct log_scan *scan, const struct logfile_set *logs,
+int log_scan_tail(struct log_scan *scan, const struct logfile_location *logs,
 		  const struct binlog_state *known, struct fault *fault);
 
 #define AUTO_LOG_SCAN CLEANUP(log_scan_release)

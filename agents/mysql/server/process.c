@@ -32,7 +32,7 @@
 #include "base/fault.h"
 #include "base/file.h"
 #include "base/log.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "base/selinux.h"
 #include "host/launch.h"
 #include "host/proc.h"
@@ -156,8 +156,8 @@ static int directories_make(const struct mysql_config *config, const struct pass
 			       files[i].file);
 		r = directory_make(path, user, config, files[i].type);
 		if (r)
-			return fault_errno(fault, r, "%s: cannot create directory %s",
-					   files[i].parameter, path);
+			return fault_set_errno(fault, r, "%s: cannot create directory %s",
+					       files[i].parameter, path);
 	}
 	return 0;
 }
@@ -236,7 +236,7 @@ static int error_log_open_existing(const char *path, const struct passwd *user, 
 	if (linked)
 		fd = open(path, flags);
 	if (fd < 0 || fstat(fd, st) < 0 || fcntl(fd, F_SETFL, O_APPEND) < 0)
-		return fault_errno(fault, -errno, "log: %s", path);
+		return fault_set_errno(fault, -errno, "log: %s", path);
 	if ((linked || st->st_nlink > 1) && geteuid() == 0 && st->st_uid != user->pw_uid)
 		return fault_set(fault, FAULT_ARGS, -EPERM,
 				 "log: %s links to a file that the server's user does not own",
@@ -266,7 +266,7 @@ static int error_log_prepare(const struct mysql_config *config, struct fault *fa
 	*ret_log =
 		open(path, O_WRONLY | O_APPEND | O_CLOEXEC | O_CREAT | O_EXCL | O_NOFOLLOW, 0640);
 	if (*ret_log >= 0 && geteuid() == 0 && fchown(*ret_log, user->pw_uid, user->pw_gid) < 0)
-		return fault_errno(fault, -errno, "log: %s", path);
+		return fault_set_errno(fault, -errno, "log: %s", path);
 	if (*ret_log < 0)
 		*ret_log = error_log_open_existing(path, user, &st, fault);
 	else
@@ -406,7 +406,7 @@ static pid_t process_find_lock_holder(const struct mysql_config *config)
 	return 0;
 }
 
-/* For proc_each(): returns the PID if that process runs the binary on the data directory. */
+/* For proc_for_each_pid(): returns the PID if that process runs the binary on the data directory. */
 static int process_match_command(pid_t pid, void *data)
 {
 	const struct mysql_config *config = *(const struct mysql_config **)data;
@@ -427,7 +427,7 @@ static pid_t process_find_of_any_resource(const struct mysql_config *config)
 	pid_t pid = process_find_lock_holder(config);
 
 	if (!pid)
-		pid = proc_each(process_match_command, &config);
+		pid = proc_for_each_pid(process_match_command, &config);
 	return MAX(pid, 0);
 }
 
@@ -440,7 +440,7 @@ static const char *process_status_field(pid_t pid, const char *name, const char 
 	return found ? found + strlen(label) : "";
 }
 
-static bool process_cannot_exit(const struct mysql_config *config, pid_t pid)
+static bool pid_is_unkillable(const struct mysql_config *config, pid_t pid)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	char path[320];
@@ -463,7 +463,7 @@ static bool process_cannot_exit(const struct mysql_config *config, pid_t pid)
 
 bool process_is_unkillable(const struct mysql_config *config)
 {
-	return process_cannot_exit(config, process_find_lock_holder(config));
+	return pid_is_unkillable(config, process_find_lock_holder(config));
 }
 
 pid_t process_find(const struct mysql_config *config)
@@ -471,14 +471,13 @@ pid_t process_find(const struct mysql_config *config)
 	const pid_t pid = process_find_of_any_resource(config);
 	char owner[PROCESS_RESOURCE_NAME_MAX];
 
-	return pid && (process_cannot_exit(config, pid) ||
-		       process_is_of_other_resource(pid, owner)) ?
+	return pid && (pid_is_unkillable(config, pid) || process_is_of_other_resource(pid, owner)) ?
 		       0 :
 		       pid;
 }
 
-pid_t process_of_other_resource(const struct mysql_config *config,
-				char resource[PROCESS_RESOURCE_NAME_MAX])
+pid_t process_find_of_other_resource(const struct mysql_config *config,
+				     char resource[PROCESS_RESOURCE_NAME_MAX])
 {
 	const pid_t pid = process_find_of_any_resource(config);
 
@@ -577,11 +576,11 @@ static int process_fill_arguments(struct buf *args, const struct mysql_config *c
 	 */
 	if (!is_mariadb && plan->replicates)
 		process_add_argument(args, "--replicate-same-server-id");
-	if (plan->dual_primary_number && is_mariadb)
-		process_add_argument(args, "--gtid-domain-id=%d", plan->dual_primary_number);
-	if (plan->dual_primary_number) {
+	if (plan->dual_primary_id && is_mariadb)
+		process_add_argument(args, "--gtid-domain-id=%d", plan->dual_primary_id);
+	if (plan->dual_primary_id) {
 		process_add_argument(args, "--auto-increment-increment=2");
-		process_add_argument(args, "--auto-increment-offset=%d", plan->dual_primary_number);
+		process_add_argument(args, "--auto-increment-offset=%d", plan->dual_primary_id);
 	}
 	if (plan->event_scheduler_off)
 		process_add_argument(args, EVENT_SCHEDULER_OFF_OPTION);
@@ -743,10 +742,11 @@ static int process_await_ready(const struct mysql_config *c, struct process_laun
 
 	while (!deadline_passed(deadline)) {
 		const struct deadline slice = deadline_capped(deadline, PROCESS_POLL_INTERVAL_MS);
-		const int ready = poll(polled, 2, deadline_left(&slice));
+		const int ready = poll(polled, 2, deadline_left_ms(&slice));
 
 		if (ready < 0 && errno != EINTR)
-			return fault_errno(fault, -errno, "cannot wait for the server to start");
+			return fault_set_errno(fault, -errno,
+					       "cannot wait for the server to start");
 		if (ready == 0 ? !launch->uses_sd_notify && process_sends_greeting(c) :
 				 polled[0].revents && process_is_ready(launch))
 			return 0;
@@ -789,7 +789,7 @@ static int process_start_as_user(const struct mysql_config *config,
 				 r == -E2BIG ? "too many options" : strerror(-r));
 	launch.notify_fd = process_open_notify_socket(notify_variable);
 	if (launch.notify_fd < 0)
-		return fault_errno(
+		return fault_set_errno(
 			fault, -errno,
 			"cannot create the socket for the server's readiness notification");
 	process_raise_file_limit();
@@ -854,7 +854,7 @@ static int remove_socket_and_pid_file(const struct mysql_config *config)
 	AUTO_CLOSE int fd = process_connect(config);
 	char owner[PROCESS_RESOURCE_NAME_MAX];
 
-	if (fd < 0 && !process_of_other_resource(config, owner)) {
+	if (fd < 0 && !process_find_of_other_resource(config, owner)) {
 		remove_unless_in_datadir(config, config->socket);
 		remove_unless_in_datadir(config, config->pid_file);
 	}
@@ -880,7 +880,7 @@ int process_stop(const struct mysql_config *config, bool kill, const struct dead
 		 struct fault *fault)
 {
 	AUTO_CLOSE int fd = process_open_pidfd(config);
-	int left = deadline_left(deadline);
+	int left = deadline_left_ms(deadline);
 
 	if (fd < 0 && process_find(config))
 		return fault_set(fault, FAULT_GENERIC, -EPERM,
@@ -892,14 +892,14 @@ int process_stop(const struct mysql_config *config, bool kill, const struct dead
 			deadline_in(MAX(left - SIGKILL_DEADLINE_MARGIN_MS, left / 2));
 
 		(void)syscall(SYS_pidfd_send_signal, fd, SIGTERM, NULL, 0);
-		if (!deadline_poll(&grace, fd, POLLIN))
+		if (!deadline_poll_fd(&grace, fd, POLLIN))
 			return remove_socket_and_pid_file(config);
 	}
 	(void)syscall(SYS_pidfd_send_signal, fd, SIGKILL, NULL, 0);
 	do {
 		const struct deadline slice = deadline_capped(deadline, KILLED_EXIT_TIMEOUT_MS);
 
-		if (!deadline_poll(&slice, fd, POLLIN))
+		if (!deadline_poll_fd(&slice, fd, POLLIN))
 			return remove_socket_and_pid_file(config);
 		if (process_is_unkillable(config))
 			return 0;

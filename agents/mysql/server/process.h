@@ -36,8 +36,8 @@ bool process_is_unkillable(const struct mysql_config *config);
 #define PROCESS_RESOURCE_NAME_MAX 256 /* bytes of a resource's name with its NUL */
 
 /* Returns the PID and resource name of another resource's server on the data directory, or 0. */
-pid_t process_of_other_resource(const struct mysql_config *config,
-				char resource[PROCESS_RESOURCE_NAME_MAX]);
+pid_t process_find_of_other_resource(const struct mysql_config *config,
+				     char resource[PROCESS_RESOURCE_NAME_MAX]);
 
 /* Both describe how the server was started. */
 bool process_started_by_agent(pid_t server);
@@ -57,8 +57,8 @@ struct server_start_options {
 	const struct rows
 		*configured_options; /* from settings_read(); they replace the agent's defaults */
 	const struct log *agent_log;
-	const char *node;	 /* identifies this node in replica lists */
-	int dual_primary_number; /* see config_dual_primary_number() */
+	const char *node;    /* identifies this node in replica lists */
+	int dual_primary_id; /* see config_dual_primary_id() */
 	/* Recovery discards transactions that were never acknowledged (MariaDB's --init-rpl-role). */
 	bool recover_as_replica;
 	bool event_scheduler_off;

@@ -197,7 +197,7 @@ static int settings_run_program(const char *const argv[], const struct server_os
 		plan.groups = account->groups;
 		plan.group_count = account->group_count;
 	}
-	r = spawn_run_with(&plan, deadline, output, &status);
+	r = spawn_run_with_options(&plan, deadline, output, &status);
 	if (r)
 		return r;
 	return WIFSIGNALED(status) ? -EINTR : WEXITSTATUS(status);
@@ -241,7 +241,7 @@ int settings_read(struct rows *options, const struct mysql_config *config,
 {
 	const int r = settings_read_as_user(options, config, NULL, deadline);
 
-	return r < 0 ? fault_errno(fault, r, "cannot read the server's settings") : 0;
+	return r < 0 ? fault_set_errno(fault, r, "cannot read the server's settings") : 0;
 }
 
 /*
@@ -313,7 +313,8 @@ static bool setting_rule_applies(const struct setting_rule *rule,
 	 * The clone plugin is checked even if only required settings are: the earlier check of the
 	 * option file cannot detect that it is missing.
 	 */
-	if (scope->required_only && !rule->is_fatal && rule->applies_to != APPLIES_TO_CLONE_RESYNC)
+	if (scope->fatal_rules_only && !rule->is_fatal &&
+	    rule->applies_to != APPLIES_TO_CLONE_RESYNC)
 		return false;
 	if (rule->applies_to == APPLIES_TO_ALL_SERVERS)
 		return true;
@@ -324,7 +325,7 @@ static bool setting_rule_applies(const struct setting_rule *rule,
 	if (rule->applies_to == APPLIES_TO_CLONE_RESYNC)
 		return scope->uses_clone_plugin;
 	return scope->replicates &&
-	       (rule->applies_to != APPLIES_TO_NON_LOOPBACK || scope->non_loopback);
+	       (rule->applies_to != APPLIES_TO_NON_LOOPBACK || scope->non_loopback_address);
 }
 
 static bool setting_is_valid(const struct setting_rule *rule, const char *value)

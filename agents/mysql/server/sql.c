@@ -123,7 +123,7 @@ struct sql {
 	} lib;
 	MYSQL *mysql;
 	bool closed;
-	unsigned error;
+	unsigned error_number;
 };
 
 /*
@@ -138,7 +138,7 @@ static int sql_wait(struct sql *sql, int wanted, const struct deadline *deadline
 	polled.events = (short)((wanted & MYSQL_WAIT_READ ? POLLIN : 0) |
 				(wanted & MYSQL_WAIT_WRITE ? POLLOUT : 0) |
 				(wanted & MYSQL_WAIT_EXCEPT ? POLLPRI : 0));
-	if (sql->closed || poll(&polled, 1, deadline_left(deadline)) <= 0 ||
+	if (sql->closed || poll(&polled, 1, deadline_left_ms(deadline)) <= 0 ||
 	    deadline_passed(deadline)) {
 		sql->closed = true;
 		(void)shutdown(polled.fd, SHUT_RDWR);
@@ -165,10 +165,10 @@ static int sql_set_fault(struct sql *sql, struct fault *fault)
 {
 	const char *message = sql->lib.mysql_error(sql->mysql);
 
-	sql->error = sql->lib.mysql_errno(sql->mysql);
+	sql->error_number = sql->lib.mysql_errno(sql->mysql);
 	if (sql->closed)
 		return sql_set_timeout_fault(fault);
-	switch (sql->error) {
+	switch (sql->error_number) {
 	case 2002: /* CR_CONNECTION_ERROR */
 	case 2003: /* CR_CONN_HOST_ERROR */
 		return fault_set(fault, FAULT_GENERIC, -ECONNREFUSED, "%s", message);
@@ -193,7 +193,8 @@ static int sql_set_fault(struct sql *sql, struct fault *fault)
 			fault, FAULT_GENERIC, -EPERM,
 			"refusing to send a cleartext password; the account must use mysql_native_password or ed25519 (MySQL: caching_sha2_password)");
 	default:
-		return fault_set(fault, FAULT_GENERIC, -EREMOTEIO, "%s (%u)", message, sql->error);
+		return fault_set(fault, FAULT_GENERIC, -EREMOTEIO, "%s (%u)", message,
+				 sql->error_number);
 	}
 }
 
@@ -341,12 +342,12 @@ int sql_query(struct sql *sql, const struct deadline *deadline, struct fault *fa
 	if (rows)
 		r = sql_copy_result(sql, result, rows);
 	sql->lib.mysql_free_result(result);
-	return fault_errno(fault, r, "cannot read the query result");
+	return fault_set_errno(fault, r, "cannot read the query result");
 }
 
-unsigned sql_error(const struct sql *sql)
+unsigned sql_error_number(const struct sql *sql)
 {
-	return sql->error;
+	return sql->error_number;
 }
 
 bool sql_is_storage_error(long long error)

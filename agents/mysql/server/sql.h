@@ -101,11 +101,11 @@ void sql_close(struct sql **sql);
 /*
  * Executes one statement; `rows` (may be NULL) receives its result. Returns 0; -ETIMEDOUT or
  * -ECONNRESET, after which the connection cannot be used; -EREMOTEIO for an error of the server,
- * whose number is sql_error().
+ * whose number is sql_error_number().
  */
 int sql_query(struct sql *sql, const struct deadline *deadline, struct fault *fault,
 	      struct rows *rows, const char *format, ...) PRINTF_LIKE(5, 6);
-unsigned sql_error(const struct sql *sql);
+unsigned sql_error_number(const struct sql *sql);
 
 /* Returns whether a server error means that a file could not be written. */
 bool sql_is_storage_error(long long error);

@@ -30,7 +30,7 @@ void status_release(struct server_status *status)
 {
 	gtid_release(&status->executed);
 	gtid_release(&status->received);
-	gtid_release(&status->applied);
+	gtid_release(&status->slave_pos);
 	gtid_release(&status->received_from_source);
 	binlog_state_release(&status->binlog_state);
 }
@@ -43,7 +43,7 @@ static int status_merge_gtids(struct server_status *status, struct gtid_set *set
 
 	if (!r)
 		r = gtid_merge(set, &added);
-	status->gtid_conflict |= r == -ESTALE;
+	status->gtids_inconsistent |= r == -ESTALE;
 	return r == -ESTALE ? 0 : r;
 }
 
@@ -75,17 +75,17 @@ static void status_read_channel(struct server_status *status, const struct diale
 	status->receiving = rows_is_true(rows, 0, d->io_running_column);
 	status->connecting = io && !status->receiving && strcmp(io, "No") != 0;
 	status->applying = rows_is_true(rows, 0, d->sql_running_column);
-	status->filtered = status_has_filter(rows);
-	status->delayed = rows_number(rows, 0, "SQL_Delay", 0) > 0;
+	status->has_filter = status_has_filter(rows);
+	status->has_apply_delay = rows_number(rows, 0, "SQL_Delay", 0) > 0;
 	status->lag = rows_number(rows, 0, d->lag_column, STATUS_LAG_UNKNOWN);
-	status->io_error = rows_number(rows, 0, "Last_IO_Errno", 0);
-	if (status->io_error == IO_ERROR_FATAL_MYSQL)
-		status->io_error = IO_ERROR_FATAL;
-	status->sql_error = rows_number(rows, 0, "Last_SQL_Errno", 0);
+	status->io_errno = rows_number(rows, 0, "Last_IO_Errno", 0);
+	if (status->io_errno == IO_ERROR_FATAL_MYSQL)
+		status->io_errno = IO_ERROR_FATAL;
+	status->sql_errno = rows_number(rows, 0, "Last_SQL_Errno", 0);
 	status->source_port = rows_number(rows, 0, d->port_column, 0);
 	(void)snprintf(status->source_host, sizeof(status->source_host), "%s",
 		       rows_text(rows, 0, d->host_column));
-	(void)snprintf(status->error, sizeof(status->error), "%s",
+	(void)snprintf(status->error_message, sizeof(status->error_message), "%s",
 		       *error ? error : rows_text(rows, 0, "Last_IO_Error"));
 }
 
@@ -115,7 +115,7 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 	int r;
 
 	*status = (struct server_status){.lag = STATUS_LAG_UNKNOWN};
-	status->executed = status->received = status->applied = status->received_from_source =
+	status->executed = status->received = status->slave_pos = status->received_from_source =
 		GTID_SET_INIT(dialect->flavour);
 	if (!executed)
 		return -EINVAL;
@@ -142,11 +142,11 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 	if (!r)
 		r = status_merge_gtids(status, &status->executed, applied);
 	if (!r)
-		r = status_merge_gtids(status, &status->applied, applied);
+		r = status_merge_gtids(status, &status->slave_pos, applied);
 	if (!r)
 		r = gtid_merge(&status->received, &status->executed);
 	if (!r)
-		r = gtid_merge(&status->received_from_source, &status->applied);
+		r = gtid_merge(&status->received_from_source, &status->slave_pos);
 	for (size_t i = 0; !r && dialect->flavour == GTID_MARIADB && i < ARRAY_SIZE(histories); i++)
 		r = binlog_state_add_text(&status->binlog_state,
 					  rows_text(positions, 0, histories[i]));
@@ -157,7 +157,7 @@ int status_from_rows(struct server_status *status, const struct dialect *dialect
 		if (!r)
 			r = status_merge_gtids(status, &status->received_from_source, received);
 	}
-	status->own_gtid_count = status_count_from_uuid(status, status->server_id_or_uuid);
+	status->own_gtid_count = status_count_gtids_from_uuid(status, status->server_id_or_uuid);
 	return r == -E2BIG ? -EINVAL : r;
 }
 
@@ -193,14 +193,14 @@ int status_exclude_errant(struct server_status *status)
 		return 0;
 	for (size_t i = 0; i < status->executed.count; i++) {
 		const struct gtid_range *last = &status->executed.ranges[i];
-		const uint64_t applied = gtid_last_in_domain(&status->applied, last->domain).to;
+		const uint64_t applied = gtid_last_in_domain(&status->slave_pos, last->domain).to;
 
 		if (last->server == self && last->to > applied)
 			status->errant_count += (long long)((last->to - applied) & UINT32_MAX);
 	}
 	if (!status->errant_count)
 		return 0;
-	status->gtid_conflict = false;
+	status->gtids_inconsistent = false;
 	return gtid_copy(&status->received, &status->received_from_source);
 }
 
@@ -244,7 +244,7 @@ bool status_has_received(const struct server_status *status, const struct gtid_s
 	return true;
 }
 
-bool status_has_received_text(const struct server_status *status, const char *position)
+bool status_has_received_gtid_text(const struct server_status *status, const char *position)
 {
 	AUTO_GTID struct gtid_set set = GTID_SET_INIT(status->received.flavour);
 
@@ -276,7 +276,7 @@ bool status_has_errant(const struct server_status *replica, const struct server_
 	       binlog_state_has_errant(&replica->binlog_state, &primary->binlog_state);
 }
 
-long long status_count_from_uuid(const struct server_status *status, const char *identity)
+long long status_count_gtids_from_uuid(const struct server_status *status, const char *identity)
 {
 	uint64_t count = 0;
 
@@ -303,9 +303,9 @@ bool status_has_data_error(const struct server_status *status)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(temporary); i++)
-		if (status->sql_error == temporary[i])
+		if (status->sql_errno == temporary[i])
 			return false;
-	return status->sql_error && !sql_is_storage_error(status->sql_error);
+	return status->sql_errno && !sql_is_storage_error(status->sql_errno);
 }
 
 bool status_has_unlogged_statement(const struct server_status *status)
@@ -313,9 +313,9 @@ bool status_has_unlogged_statement(const struct server_status *status)
 	/* The check before execution has the same number, but not this prefix of a failed query. */
 	static const char executed[] = "Error '";
 
-	return (status->sql_error == SQL_GTID_OUT_OF_ORDER ||
-		(status->sql_error == SQL_PRIOR_COMMIT_FAILED && status->errant_count)) &&
-	       !strncmp(status->error, executed, sizeof(executed) - 1);
+	return (status->sql_errno == SQL_GTID_OUT_OF_ORDER ||
+		(status->sql_errno == SQL_PRIOR_COMMIT_FAILED && status->errant_count)) &&
+	       !strncmp(status->error_message, executed, sizeof(executed) - 1);
 }
 
 bool status_may_reorder_commits(const struct server_status *status)
@@ -330,7 +330,7 @@ bool status_is_reconnecting(const struct server_status *status)
 					      2002, 2003, 2005, 2006, 2013};
 
 	for (size_t i = 0; status->connecting && i < ARRAY_SIZE(transient); i++)
-		if (status->io_error == transient[i])
+		if (status->io_errno == transient[i])
 			return true;
 	return false;
 }
@@ -367,16 +367,16 @@ static const struct status_field {
 	STATUS_FIELD_AS(FIELD_TYPE_BOOL, semisync_source, "semi_writer"),
 	STATUS_FIELD_AS(FIELD_TYPE_BOOL, semisync_replica, "semi_replica"),
 	STATUS_FIELD_AS(FIELD_TYPE_BOOL, legacy_semisync_plugins, "semi_old"),
-	STATUS_FIELD_AS(FIELD_TYPE_BOOL, gtid_conflict, "conflict"),
+	STATUS_FIELD_AS(FIELD_TYPE_BOOL, gtids_inconsistent, "conflict"),
 	STATUS_FIELD_AS(FIELD_TYPE_BOOL, repl_state_stale, "outdated"),
 	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, semisync_clients, "semi_clients"),
 	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, waiting_commits, "semi_waiting"),
 	STATUS_FIELD(FIELD_TYPE_NUMBER, lag),
-	STATUS_FIELD(FIELD_TYPE_NUMBER, io_error),
-	STATUS_FIELD(FIELD_TYPE_NUMBER, sql_error),
+	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, io_errno, "io_error"),
+	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, sql_errno, "sql_error"),
 	STATUS_FIELD(FIELD_TYPE_NUMBER, source_port),
 	STATUS_FIELD(FIELD_TYPE_TEXT, source_host),
-	STATUS_FIELD(FIELD_TYPE_TEXT, error),
+	STATUS_FIELD_AS(FIELD_TYPE_TEXT, error_message, "error"),
 	STATUS_FIELD(FIELD_TYPE_GTID_SET, executed),
 	STATUS_FIELD(FIELD_TYPE_GTID_SET, received),
 	STATUS_FIELD(FIELD_TYPE_BINLOG_STATE, binlog_state),
@@ -388,14 +388,14 @@ static const struct status_field {
 	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, own_gtid_count, "own"),
 	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, errant_count, "errant"),
 	STATUS_FIELD_AS(FIELD_TYPE_TEXT, copy_error, "copy"),
-	STATUS_FIELD(FIELD_TYPE_NUMBER, peers_hash),
-	STATUS_FIELD(FIELD_TYPE_BOOL, filtered),
-	STATUS_FIELD(FIELD_TYPE_BOOL, delayed),
+	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, config_hash, "peers_hash"),
+	STATUS_FIELD_AS(FIELD_TYPE_BOOL, has_filter, "filtered"),
+	STATUS_FIELD_AS(FIELD_TYPE_BOOL, has_apply_delay, "delayed"),
 	STATUS_FIELD_AS(FIELD_TYPE_NUMBER, primary_problem, "problem"),
 	STATUS_FIELD_AS(FIELD_TYPE_BOOL, freeze_sync_set, "hold"),
-	STATUS_FIELD(FIELD_TYPE_BOOL, step_down),
+	STATUS_FIELD_AS(FIELD_TYPE_BOOL, must_step_down, "step_down"),
 	STATUS_FIELD_AS(FIELD_TYPE_BOOL, domains_apply_unordered, "unordered"),
-	STATUS_FIELD(FIELD_TYPE_BOOL, live_primary),
+	STATUS_FIELD_AS(FIELD_TYPE_BOOL, primary_is_live, "live_primary"),
 };
 
 static void status_print_field(enum status_field_type kind, const void *member, struct buf *text)

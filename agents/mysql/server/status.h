@@ -18,7 +18,7 @@ struct sql;
 #define SHOW_STATUS_LIKE "SHOW GLOBAL STATUS LIKE '%s'"
 
 #define STATUS_LAG_UNKNOWN (-1)
-#define IO_ERROR_FATAL 1236 /* io_error: the source cannot send the requested transactions */
+#define IO_ERROR_FATAL 1236 /* io_errno: the source cannot send the requested transactions */
 
 /*
  * `may_vote` says whether the server may vote in an election. It is the value of relay_log_purge:
@@ -36,8 +36,8 @@ struct server_status {
 	bool has_source;       /* replication is configured */
 	/* The states of the receiver (I/O thread) and of the applier (SQL thread). */
 	bool receiving, connecting, applying;
-	bool filtered;		      /* replication skips some transactions */
-	bool delayed;		      /* a replication delay (MASTER_DELAY) is configured */
+	bool has_filter;	      /* replication skips some transactions */
+	bool has_apply_delay;	      /* a replication delay (MASTER_DELAY) is configured */
 	bool domains_apply_unordered; /* MariaDB: the appliers keep the order only within a GTID domain */
 	bool legacy_semisync_plugins; /* MySQL: the plugins with the old names are loaded */
 	bool semisync_source;	      /* commits require an acknowledgement */
@@ -46,32 +46,32 @@ struct server_status {
 	long long waiting_commits;
 	long long acked_commits; /* commits acknowledged so far */
 	long long lag;		 /* seconds, or STATUS_LAG_UNKNOWN */
-	long long io_error, sql_error;
+	long long io_errno, sql_errno;
 	long long connections, max_connections;
-	long long scheduler_ddl_count; /* CREATE, ALTER and DROP EVENT statements so far */
-	long long own_gtid_count; /* MySQL: executed transactions that originated on this server */
+	long long event_ddl_count; /* CREATE, ALTER and DROP EVENT statements so far */
+	long long own_gtid_count;  /* MySQL: executed transactions that originated on this server */
 	/* Number of transactions written on this replica (status_exclude_errant()). */
 	long long errant_count;
 	char source_host[256];
 	long long source_port;
-	char error[256];		      /* the last replication error */
+	char error_message[256];	      /* the last replication error */
 	struct gtid_set executed;	      /* applied, or written by clients */
 	struct gtid_set received;	      /* executed, or in the relay log */
-	struct gtid_set applied;	      /* MariaDB: committed by the applier */
+	struct gtid_set slave_pos;	      /* MariaDB: committed by the applier */
 	struct gtid_set received_from_source; /* applied, or in the relay log */
 	struct binlog_state binlog_state;     /* MariaDB: the last GTID of each server ID */
-	bool gtid_conflict;		      /* the server's positions contradict each other */
+	bool gtids_inconsistent;	      /* the server's positions contradict each other */
 
 	/* Known only to the watcher. */
-	long long peers_hash;  /* config_replication_hash() of the watcher's parameters */
+	long long config_hash; /* config_replication_hash() of the watcher's parameters */
 	bool repl_state_stale; /* another node reports a different replication state */
 	bool no_primary;       /* the primary in the replication state accepts no writes */
-	bool live_primary;     /* it reports that it does; both are false without its report */
+	bool primary_is_live;  /* it reports that it does; both are false without its report */
 	bool applier_blocked;  /* the applier has a backlog and makes no progress */
 	/* The next three are from health_decide(). */
 	long long primary_problem; /* an enum primary_problem */
 	bool freeze_sync_set;	   /* leave the in-sync set and waiting commits as they are */
-	bool step_down;		   /* this node must not be the primary */
+	bool must_step_down;	   /* this node must not be the primary */
 	char copy_error[256];	   /* why the last attempt at a full copy failed */
 };
 
@@ -108,7 +108,7 @@ int status_exclude_errant_mysql(struct server_status *status, const struct gtid_
 bool status_has_received(const struct server_status *status, const struct gtid_set *position);
 
 /* Like status_has_received(), for a position given as text. Returns false if the text is invalid. */
-bool status_has_received_text(const struct server_status *status, const char *position);
+bool status_has_received_gtid_text(const struct server_status *status, const char *position);
 
 /*
  * Returns whether the replica has executed transactions that the primary lacks. The snapshot
@@ -121,7 +121,7 @@ int status_find_errant(const struct server_status *replica, const struct server_
 		       struct gtid_set *errant);
 
 /* Returns the number of executed transactions that originated on the MySQL server with that UUID. */
-long long status_count_from_uuid(const struct server_status *status, const char *identity);
+long long status_count_gtids_from_uuid(const struct server_status *status, const char *identity);
 
 /* Returns whether the appliers are working on several GTID domains without a common order. */
 bool status_may_reorder_commits(const struct server_status *status);

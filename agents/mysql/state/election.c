@@ -68,7 +68,7 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 	for (size_t i = 0; i < count; i++)
 		(void)node_names_add(&answered, votes[i].node);
 	if (!missing)
-		missing = repl_state_unconfirmed_node(repl, &answered);
+		missing = repl_state_node_to_wait_for(repl, &answered);
 	if (missing || !best)
 		return fault_set(fault, FAULT_GENERIC, ELECTION_INCOMPLETE,
 				 ELECTION_NOT_VOTED_MESSAGE, missing ? missing : candidate);
@@ -91,7 +91,7 @@ enum election_outcome election_decide(const struct repl_state *repl, const char 
 		return fault_set(
 			fault, FAULT_GENERIC, ELECTION_INCOMPLETE,
 			"cannot elect a primary: no running node has reached the last known position %.80s. Start the other nodes, or see quorate-mysql force-election",
-			repl->min_position);
+			repl->promotion_min_position);
 	*ret_best = best;
 	return strcmp(best->node, candidate) ? ELECTION_BEHIND : ELECTION_WON;
 }

@@ -11,23 +11,23 @@
 
 #include "base/file.h"
 #include "base/line.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "host/lockfile.h"
 #include "ocf/call.h"
 
 #define NODE_STATE_BYTES_MAX 65536U
-#define NODE_FILES_DIRECTORY "/var/lib/quorate"
-#define NODE_FILE_BYTES_MAX (1U << 20)
+#define STATEDIR_DEFAULT "/var/lib/quorate"
+#define STATEDIR_FILE_BYTES_MAX (1U << 20)
 #define BOOT_ID_TEXT_MAX 64
 
-const char *const state_names[] = {
+const char *const server_state_names[] = {
 	[STATE_DOWN] = "down",		 [STATE_NOT_REPLICATING] = "detached",
 	[STATE_FOLLOWING] = "following", [STATE_RECEIVER_STOPPED] = "frozen",
 	[STATE_PRIMARY] = "writer",	 [STATE_DEMOTING] = "retiring",
 	[STATE_DIVERGED] = "diverged",	 NULL,
 };
 
-bool state_may_vote(enum server_state state)
+bool server_state_may_vote(enum server_state state)
 {
 	return state == STATE_NOT_REPLICATING || state == STATE_RECEIVER_STOPPED;
 }
@@ -35,7 +35,7 @@ bool state_may_vote(enum server_state state)
 void node_state_print(const struct node_state *state, struct buf *text)
 {
 	repl_state_print(&state->repl, text);
-	buf_addf(text, "\nstate=%s partial=%d\n", state_names[state->state],
+	buf_addf(text, "\nstate=%s partial=%d\n", server_state_names[state->server_state],
 		 state->may_lack_commits);
 }
 
@@ -50,7 +50,7 @@ int node_state_parse(struct node_state *state, const char *text)
 
 	if (!rest || text[strlen(text) - 1] != '\n' || repl_state_parse(&read.repl, first))
 		return copy ? -EINVAL : -ENOMEM;
-	read.state = fields_next_choice(&f, "state=", state_names);
+	read.server_state = fields_next_choice(&f, "state=", server_state_names);
 	read.may_lack_commits = fields_next_number(&f, "partial=", 0, 1);
 	if (f.parse_failed || !line_is_key_value_list(f.unparsed_text))
 		return -EINVAL;
@@ -61,7 +61,7 @@ int node_state_parse(struct node_state *state, const char *text)
 int node_state_load(struct node_state *state, int dir)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	const int r = owned_dir_read(dir, NODE_STATE_FILE, NODE_STATE_BYTES_MAX, &text);
+	const int r = untrusted_dir_read(dir, NODE_STATE_FILE, NODE_STATE_BYTES_MAX, &text);
 
 	if (r)
 		return r == -EFBIG ? -EINVAL : r;
@@ -73,22 +73,23 @@ int node_state_save(const struct node_state *state, int dir)
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	node_state_print(state, &text);
-	return buf_error(&text) ? -ENOMEM :
-				  owned_dir_replace(dir, NODE_STATE_FILE, text.data, text.length);
+	return buf_error(&text) ?
+		       -ENOMEM :
+		       untrusted_dir_replace(dir, NODE_STATE_FILE, text.data, text.length);
 }
 
 /* The files in /var/lib/quorate ---------------------------------------------------------------- */
 
-static const char *node_files_directory(void)
+static const char *statedir_path(void)
 {
 	const char *directory = getenv("QUORATE_STATEDIR");
 
-	return directory && *directory ? directory : NODE_FILES_DIRECTORY;
+	return directory && *directory ? directory : STATEDIR_DEFAULT;
 }
 
-static int node_files_path(const char *instance, const char *suffix, char path[PATH_MAX])
+static int statedir_file_path(const char *instance, const char *suffix, char path[PATH_MAX])
 {
-	const char *directory = node_files_directory();
+	const char *directory = statedir_path();
 
 	if (snprintf(path, PATH_MAX, "%s/mysql-%.*s.%s", directory, resource_name_length(instance),
 		     instance, suffix) >= PATH_MAX)
@@ -99,45 +100,45 @@ static int node_files_path(const char *instance, const char *suffix, char path[P
 	return 0;
 }
 
-static int node_files_prepare_path(const char *instance, const char *suffix, char path[PATH_MAX])
+static int statedir_prepare_file_path(const char *instance, const char *suffix, char path[PATH_MAX])
 {
-	const int r = node_files_path(instance, suffix, path);
+	const int r = statedir_file_path(instance, suffix, path);
 
-	return r ? r : file_ensure_directory(node_files_directory());
+	return r ? r : file_ensure_directory(statedir_path());
 }
 
-static int node_files_read(const char *instance, const char *suffix, struct buf *text)
+static int statedir_read_file(const char *instance, const char *suffix, struct buf *text)
 {
 	char path[PATH_MAX];
-	const int r = node_files_path(instance, suffix, path);
+	const int r = statedir_file_path(instance, suffix, path);
 
-	return r ? r : file_read(path, NODE_FILE_BYTES_MAX, text);
+	return r ? r : file_read(path, STATEDIR_FILE_BYTES_MAX, text);
 }
 
 /* Replaces the file atomically. If `durable` is set, the file is on disk when this returns. */
-static int node_files_write(const char *instance, const char *suffix, const struct buf *text,
-			    bool durable)
+static int statedir_write_file(const char *instance, const char *suffix, const struct buf *text,
+			       bool durable)
 {
 	AUTO_CLOSE int dir = -1;
 	char path[PATH_MAX];
-	int r = node_files_prepare_path(instance, suffix, path);
+	int r = statedir_prepare_file_path(instance, suffix, path);
 
 	if (!r)
 		r = buf_error(text);
 	if (r || !durable)
 		return r ? r : file_replace(path, text->data, text->length);
-	r = owned_dir_open(node_files_directory(), &dir);
-	return r ? r : owned_dir_replace(dir, strrchr(path, '/') + 1, text->data, text->length);
+	r = untrusted_dir_open(statedir_path(), &dir);
+	return r ? r : untrusted_dir_replace(dir, strrchr(path, '/') + 1, text->data, text->length);
 }
 
 int data_loss_alert_save(const char *instance, const char *message)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	char path[PATH_MAX];
-	const int r = node_files_path(instance, "alert", path);
+	const int r = statedir_file_path(instance, "alert", path);
 
 	buf_addf(&text, "version=1\nmessage=%s; then remove %s\n", message, path);
-	return r ? r : node_files_write(instance, "alert", &text, true);
+	return r ? r : statedir_write_file(instance, "alert", &text, true);
 }
 
 void data_loss_alert_load(const char *instance, char *message, size_t size)
@@ -146,7 +147,7 @@ void data_loss_alert_load(const char *instance, char *message, size_t size)
 	AUTO_BUF struct buf text = BUF_INIT;
 	const char *found;
 
-	if (!node_files_read(instance, "alert", &text))
+	if (!statedir_read_file(instance, "alert", &text))
 		(void)record_parse(&record, text.data, text.length);
 	found = record_get(&record, "message");
 	(void)snprintf(message, size, "%s", found ? found : "");
@@ -155,7 +156,7 @@ void data_loss_alert_load(const char *instance, char *message, size_t size)
 int repl_state_load(const char *instance, struct repl_state *ret_repl)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	const int r = node_files_read(instance, "ledger", &text);
+	const int r = statedir_read_file(instance, "ledger", &text);
 	char *end = strchr(text.data, '\n');
 
 	if (r || !end)
@@ -171,9 +172,9 @@ int repl_state_save(const char *instance, const struct repl_state *repl)
 
 	repl_state_print_full(repl, &text);
 	buf_adds(&text, "\n");
-	if (!node_files_read(instance, "ledger", &old) && !strcmp(old.data, text.data))
+	if (!statedir_read_file(instance, "ledger", &old) && !strcmp(old.data, text.data))
 		return 0;
-	r = node_files_write(instance, "ledger", &text, true);
+	r = statedir_write_file(instance, "ledger", &text, true);
 	return r ? r : 1;
 }
 
@@ -196,7 +197,7 @@ void watermark_load(struct gtid_watermark *mark, const char *instance)
 	const char *written;
 
 	watermark_release(mark);
-	if (node_files_read(instance, "watermark", &text) ||
+	if (statedir_read_file(instance, "watermark", &text) ||
 	    record_parse(record, text.data, text.length))
 		return;
 	mark->datadir_id = record_get(record, "files");
@@ -232,7 +233,7 @@ int watermark_save(const struct gtid_watermark *mark, const struct gtid_watermar
 	if (previous && watermark_equal(mark, previous))
 		return 0;
 	/* The watcher writes without the instance lock. */
-	r = node_files_prepare_path(instance, "lock", path);
+	r = statedir_prepare_file_path(instance, "lock", path);
 	if (!r)
 		r = lockfile_take(path, deadline, &lock);
 	if (r)
@@ -244,7 +245,7 @@ int watermark_save(const struct gtid_watermark *mark, const struct gtid_watermar
 	buf_addf(&text, "epoch=%lld\nown=%lld\nfiles=%s\nboot=%s\nposition=%s\ndurable=%s\n",
 		 mark->epoch, mark->own_gtid_count, mark->datadir_id, boot.data, mark->position,
 		 mark->durable_position);
-	return node_files_write(instance, "watermark", &text, !previous);
+	return statedir_write_file(instance, "watermark", &text, !previous);
 }
 
 void datadir_identity(const char *datadir, char id[DATADIR_IDENTITY_SIZE])
@@ -254,7 +255,7 @@ void datadir_identity(const char *datadir, char id[DATADIR_IDENTITY_SIZE])
 	AUTO_CLOSE int dir = -1;
 
 	/* innodb_data_home_dir can move the system tablespace; the system schema is always here. */
-	if (!owned_dir_open(datadir, &dir) &&
+	if (!untrusted_dir_open(datadir, &dir) &&
 	    statx(dir, "ibdata1", AT_SYMLINK_NOFOLLOW, wanted, &st) < 0)
 		(void)statx(dir, "mysql", AT_SYMLINK_NOFOLLOW, wanted, &st);
 	(void)snprintf(id, DATADIR_IDENTITY_SIZE, "%llu:%lld.%u", (unsigned long long)st.stx_ino,

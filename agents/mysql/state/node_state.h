@@ -26,14 +26,14 @@ enum server_state {
 	STATE_DIVERGED,		/* the server's GTID positions contradict each other */
 };
 
-extern const char *const state_names[]; /* ends with NULL */
+extern const char *const server_state_names[]; /* ends with NULL */
 
 /* Returns whether a server in that state receives no transactions, so that it can vote. */
-bool state_may_vote(enum server_state state);
+bool server_state_may_vote(enum server_state state);
 
 struct node_state {
 	struct repl_state repl; /* the replication state last known to this node */
-	enum server_state state;
+	enum server_state server_state;
 	/*
 	 * Crash recovery may have discarded acknowledged commits (see election.h); cleared when the
 	 * node next follows a primary or is promoted.

@@ -43,8 +43,8 @@ const char *primary_problem_text(long long problem)
 	return problem >= 0 && problem < PROBLEM_COUNT ? primary_problems[problem].text : "";
 }
 
-const char *primary_problem_describe(long long problem, const struct config_node *primary,
-				     char text[PROBLEM_TEXT_MAX])
+const char *primary_problem_text_with_port(long long problem, const struct config_node *primary,
+					   char text[PROBLEM_TEXT_MAX])
 {
 	if (problem != PROBLEM_UNREACHABLE || !primary)
 		return primary_problem_text(problem);
@@ -62,21 +62,21 @@ void peer_report_print(const struct peer_report *report, struct buf *text)
 		 PEER_REPORT_HEADER
 		 "node=%s state=%s epoch=%lld partial=%d settled=%d ring=%" PRIu32 ":%" PRIu64
 		 " asked=%" PRIu32 ":%lld lag=%lld semi=%s waiting=%lld sync=",
-		 vote->node, state_names[report->state], vote->epoch, vote->may_lack_commits,
+		 vote->node, server_state_names[report->state], vote->epoch, vote->may_lack_commits,
 		 report->may_vote, report->ring_leader_id, report->ring_seq,
-		 report->reply_to.sender_id, report->reply_to.sequence, report->lag,
+		 report->in_reply_to.sender_id, report->in_reply_to.query_id, report->lag_s,
 		 semisync_role_names[report->semisync], report->waiting_commits);
 	node_names_print(&report->sync_set, text);
 	buf_addf(text, " office=%s received=",
 		 *report->promotion_timing ? report->promotion_timing : "-");
 	gtid_print(&vote->received_gtids, text);
 	/* Omitted in normal operation, because the first release rejects additional fields. */
-	if (report->errant_count || report->awaits_copy || report->apply_backlog ||
+	if (report->errant_count || report->awaits_full_copy || report->unapplied_transactions ||
 	    report->longest_write_s)
 		buf_addf(text, " errant=%lld copying=%d", report->errant_count,
-			 report->awaits_copy);
-	if (report->apply_backlog || report->longest_write_s)
-		buf_addf(text, " backlog=%lld longest_write=%lld", report->apply_backlog,
+			 report->awaits_full_copy);
+	if (report->unapplied_transactions || report->longest_write_s)
+		buf_addf(text, " backlog=%lld longest_write=%lld", report->unapplied_transactions,
 			 report->longest_write_s);
 	if (!health->problem && !health->can_take_over && !health->reached_nodes.count &&
 	    !health->unreached_nodes.count)
@@ -148,15 +148,15 @@ int peer_report_parse(struct peer_report *report, const char *text, size_t lengt
 	if (!body)
 		return -EINVAL;
 	fields_copy_next(&f, "node=", vote->node, sizeof(vote->node));
-	report->state = fields_next_choice(&f, "state=", state_names);
+	report->state = fields_next_choice(&f, "state=", server_state_names);
 	vote->epoch = fields_next_number(&f, "epoch=", 0, LLONG_MAX);
 	vote->may_lack_commits = fields_next_number(&f, "partial=", 0, 1);
 	report->may_vote = fields_next_number(&f, "settled=", 0, 1);
-	vote->position_final = report->may_vote && state_may_vote(report->state);
+	vote->position_final = report->may_vote && server_state_may_vote(report->state);
 	report->ring_seq = (uint64_t)parse_node_and_number(&f, "ring=", &report->ring_leader_id);
-	report->reply_to.sequence =
-		parse_node_and_number(&f, "asked=", &report->reply_to.sender_id);
-	report->lag = fields_next_number(&f, "lag=", PEER_REPORT_LAG_UNKNOWN, LLONG_MAX);
+	report->in_reply_to.query_id =
+		parse_node_and_number(&f, "asked=", &report->in_reply_to.sender_id);
+	report->lag_s = fields_next_number(&f, "lag=", PEER_REPORT_LAG_UNKNOWN, LLONG_MAX);
 	report->semisync = fields_next_choice(&f, "semi=", semisync_role_names);
 	report->waiting_commits = fields_next_number(&f, "waiting=", 0, LLONG_MAX);
 	if (node_names_parse(&report->sync_set, fields_next_text(&f, "sync=")))
@@ -167,8 +167,8 @@ int peer_report_parse(struct peer_report *report, const char *text, size_t lengt
 	    !node_name_is_valid(vote->node) || !promotion_timing_is_valid(report->promotion_timing))
 		return -EINVAL;
 	report->errant_count = fields_next_number(&f, "errant=", 0, LLONG_MAX);
-	report->awaits_copy = fields_next_number(&f, "copying=", 0, 1);
-	report->apply_backlog = fields_next_number(&f, "backlog=", 0, LLONG_MAX);
+	report->awaits_full_copy = fields_next_number(&f, "copying=", 0, 1);
+	report->unapplied_transactions = fields_next_number(&f, "backlog=", 0, LLONG_MAX);
 	report->longest_write_s = fields_next_number(&f, "longest_write=", 0, LLONG_MAX);
 	peer_report_parse_health(report, fields_next_text(&f, "health="));
 	vote->received_gtids.flavour = gtid_flavour_of(position, vote->received_gtids.flavour);
@@ -192,7 +192,7 @@ size_t peer_report_parse_lines(char *text, enum gtid_flavour flavour,
 void peer_query_print(const struct peer_query *query, struct buf *text)
 {
 	buf_addf(text, PEER_REPORT_HEADER PEER_QUERY_PREFIX "%" PRIu32 ":%lld", query->sender_id,
-		 query->sequence);
+		 query->query_id);
 }
 
 int peer_query_parse(struct peer_query *query, const char *text, size_t length)
@@ -201,13 +201,13 @@ int peer_query_parse(struct peer_query *query, const char *text, size_t length)
 	struct field_parser f = {.unparsed_text = body};
 
 	if (body)
-		query->sequence = parse_node_and_number(&f, PEER_QUERY_PREFIX, &query->sender_id);
+		query->query_id = parse_node_and_number(&f, PEER_QUERY_PREFIX, &query->sender_id);
 	return !body || f.parse_failed || *f.unparsed_text ? -EINVAL : 0;
 }
 
 /* The table of reports ------------------------------------------------------------------------- */
 
-static size_t peer_reports_index(const struct peer_reports *reports, uint32_t node)
+static size_t peer_reports_index_of_node(const struct peer_reports *reports, uint32_t node)
 {
 	size_t i = 0;
 
@@ -219,7 +219,7 @@ static size_t peer_reports_index(const struct peer_reports *reports, uint32_t no
 int peer_reports_update(struct peer_reports *reports, uint32_t node, uint32_t pid,
 			struct peer_report *report)
 {
-	const size_t i = peer_reports_index(reports, node);
+	const size_t i = peer_reports_index_of_node(reports, node);
 	struct peer_entry *entry = &reports->entries[i];
 
 	if (i == NODE_NAMES_MAX) {
@@ -229,9 +229,9 @@ int peer_reports_update(struct peer_reports *reports, uint32_t node, uint32_t pi
 	if (i == reports->count)
 		reports->entries[reports->count++] = (struct peer_entry){.node_id = node};
 	peer_report_release(&entry->report);
-	if (report->reply_to.sender_id == reports->local_node_id &&
-	    report->reply_to.sequence > entry->last_answered_seq)
-		entry->last_answered_seq = report->reply_to.sequence;
+	if (report->in_reply_to.sender_id == reports->local_node_id &&
+	    report->in_reply_to.query_id > entry->last_answered_query_id)
+		entry->last_answered_query_id = report->in_reply_to.query_id;
 	entry->watcher_pid = pid;
 	entry->report = *report;
 	entry->received_at = clock_ms(CLOCK_MONOTONIC);
@@ -247,7 +247,7 @@ void peer_reports_snapshot_gtids(struct peer_reports *reports)
 
 void peer_reports_remove(struct peer_reports *reports, uint32_t node, uint32_t pid)
 {
-	const size_t i = peer_reports_index(reports, node);
+	const size_t i = peer_reports_index_of_node(reports, node);
 
 	if (i == reports->count || reports->entries[i].watcher_pid != pid)
 		return;

@@ -48,8 +48,8 @@ const char *primary_problem_text(long long problem);
 struct config_node;
 
 /* The same, with the port of an unreachable primary, unless that is NULL. The result may point to `text`. */
-const char *primary_problem_describe(long long problem, const struct config_node *primary,
-				     char text[PROBLEM_TEXT_MAX]);
+const char *primary_problem_text_with_port(long long problem, const struct config_node *primary,
+					   char text[PROBLEM_TEXT_MAX]);
 
 /* Sent as "health=1:PROBLEM:READY:REACHED:UNREACHED", and only while something is wrong. */
 struct peer_health {
@@ -60,7 +60,7 @@ struct peer_health {
 
 struct peer_query {
 	uint32_t sender_id; /* Corosync ID of the node that asks; 0: no query */
-	long long sequence;
+	long long query_id;
 };
 
 struct peer_report {
@@ -71,13 +71,13 @@ struct peer_report {
 	bool may_vote;
 	uint32_t ring_leader_id;
 	uint64_t ring_seq;
-	struct peer_query reply_to;
-	long long lag;		/* seconds, or PEER_REPORT_LAG_UNKNOWN */
+	struct peer_query in_reply_to;
+	long long lag_s;	/* seconds, or PEER_REPORT_LAG_UNKNOWN */
 	long long errant_count; /* number of transactions that were written on this replica */
-	bool awaits_copy; /* waits for a full copy, and acknowledges nothing before its next start */
+	bool awaits_full_copy; /* waits for a full copy, and acknowledges nothing before its next start */
 	/* Unapplied transactions, if the receiver stops or the applier is slow. */
-	long long apply_backlog;
-	long long longest_write_s; /* the primary's sessions_longest_write() */
+	long long unapplied_transactions;
+	long long longest_write_s; /* the primary's sessions_longest_write_s() */
 	struct peer_health health;
 	enum semisync_role semisync;
 	long long waiting_commits; /* number of commits that wait for an acknowledgement */
@@ -110,7 +110,7 @@ struct peer_entry {
 	uint32_t node_id, watcher_pid; /* Corosync's identifiers for the watcher */
 	struct peer_report report;
 	/* Identifies this node's latest request for a report that the peer has answered, or 0. */
-	long long last_answered_seq;
+	long long last_answered_query_id;
 	struct gtid_set gtids_snapshot; /* owned; see peer_reports_snapshot_gtids() */
 	long long received_at; /* when the report arrived, in milliseconds of CLOCK_MONOTONIC */
 };

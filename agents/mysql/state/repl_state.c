@@ -96,12 +96,14 @@ int repl_state_parse_full(struct repl_state *repl, const char *text)
 	if (!strncmp(f.unparsed_text,
 		     "superseded=", 11)) /* obsolete, but stored files may contain it */
 		(void)fields_next_text(&f, "superseded=");
-	fields_copy_next(&f, "floor=", read.min_position, sizeof(read.min_position));
+	fields_copy_next(&f, "floor=", read.promotion_min_position,
+			 sizeof(read.promotion_min_position));
 	fields_copy_next(&f, "events=", read.disabled_events, sizeof(read.disabled_events));
 	/* The values are passed to Pacemaker's tools, and read back from their quoted output. */
-	if (f.parse_failed || strchr(read.min_position, '"') || strchr(read.disabled_events, '"'))
+	if (f.parse_failed || strchr(read.promotion_min_position, '"') ||
+	    strchr(read.disabled_events, '"'))
 		return -EINVAL;
-	read.min_transactions = fields_next_number(&f, "floor_size=", 0, LLONG_MAX);
+	read.promotion_min_transactions = fields_next_number(&f, "floor_size=", 0, LLONG_MAX);
 	*repl = read;
 	return 0;
 }
@@ -110,9 +112,9 @@ void repl_state_print_full(const struct repl_state *repl, struct buf *text)
 {
 	repl_state_print(repl, text);
 	buf_addf(text, " revision=%lld forced=%d floor=%s events=%s", repl->revision,
-		 repl->election_forced, repl->min_position, repl->disabled_events);
-	if (repl->min_transactions)
-		buf_addf(text, " floor_size=%lld", repl->min_transactions);
+		 repl->election_forced, repl->promotion_min_position, repl->disabled_events);
+	if (repl->promotion_min_transactions)
+		buf_addf(text, " floor_size=%lld", repl->promotion_min_transactions);
 }
 
 bool repl_state_is_newer(const struct repl_state *a, const struct repl_state *b)
@@ -127,26 +129,26 @@ void repl_state_set_min_position(struct repl_state *repl, const struct gtid_set 
 
 	gtid_print(position, &text);
 	length = buf_error(&text) ? 0 : text.length;
-	while (length >= sizeof(repl->min_position) ||
+	while (length >= sizeof(repl->promotion_min_position) ||
 	       (length && text.data[length] != ',' && text.data[length]))
 		length--;
-	(void)snprintf(repl->min_position, sizeof(repl->min_position), "%.*s", (int)length,
-		       text.data);
-	repl->min_transactions = !buf_error(&text) && length == text.length ?
-					 0 :
-					 (long long)gtid_count_transactions(position);
+	(void)snprintf(repl->promotion_min_position, sizeof(repl->promotion_min_position), "%.*s",
+		       (int)length, text.data);
+	repl->promotion_min_transactions = !buf_error(&text) && length == text.length ?
+						   0 :
+						   (long long)gtid_count_transactions(position);
 }
 
 bool repl_state_min_position_reached(const struct repl_state *repl, const struct gtid_set *position)
 {
 	AUTO_GTID struct gtid_set min_position = GTID_SET_INIT(position->flavour);
 
-	return !gtid_parse(&min_position, repl->min_position) &&
+	return !gtid_parse(&min_position, repl->promotion_min_position) &&
 	       gtid_contains(position, &min_position) &&
-	       gtid_count_transactions(position) >= (uint64_t)repl->min_transactions;
+	       gtid_count_transactions(position) >= (uint64_t)repl->promotion_min_transactions;
 }
 
-bool repl_state_equal(const struct repl_state *a, const struct repl_state *b)
+bool repl_state_same_topology(const struct repl_state *a, const struct repl_state *b)
 {
 	return a->epoch == b->epoch && !strcmp(a->primary, b->primary) &&
 	       node_names_equal(&a->sync_set, &b->sync_set) &&
@@ -165,29 +167,30 @@ struct repl_state repl_state_next_epoch(const struct repl_state *repl, const cha
 	return next;
 }
 
-static bool repl_state_may_change(const struct repl_state *repl, const char *primary,
-				  const char *node)
+static bool repl_state_may_edit_replica(const struct repl_state *repl, const char *primary,
+					const char *node)
 {
 	return repl->epoch && !strcmp(repl->primary, primary) && strcmp(primary, node) != 0;
 }
 
 int repl_state_add_to_acks(struct repl_state *repl, const char *primary, const char *node)
 {
-	if (!repl_state_may_change(repl, primary, node))
+	if (!repl_state_may_edit_replica(repl, primary, node))
 		return -EPERM;
 	return node_names_has(&repl->ack_nodes, node) ? 0 : node_names_add(&repl->ack_nodes, node);
 }
 
 int repl_state_add_to_sync(struct repl_state *repl, const char *primary, const char *node)
 {
-	if (!repl_state_may_change(repl, primary, node) || !node_names_has(&repl->ack_nodes, node))
+	if (!repl_state_may_edit_replica(repl, primary, node) ||
+	    !node_names_has(&repl->ack_nodes, node))
 		return -EPERM;
 	return node_names_has(&repl->sync_set, node) ? 0 : node_names_add(&repl->sync_set, node);
 }
 
 int repl_state_remove_node(struct repl_state *repl, const char *primary, const char *node)
 {
-	if (!repl_state_may_change(repl, primary, node))
+	if (!repl_state_may_edit_replica(repl, primary, node))
 		return -EPERM;
 	node_names_remove(&repl->sync_set, node);
 	node_names_remove(&repl->ack_nodes, node);
@@ -197,7 +200,7 @@ int repl_state_remove_node(struct repl_state *repl, const char *primary, const c
 bool repl_state_needs_relay_log(const struct repl_state *repl, const char *node,
 				const struct repl_state *own)
 {
-	if (repl->freshness == TRUST_CIB_ONLY)
+	if (repl->freshness == FRESHNESS_CIB_ONLY)
 		return true;
 	if (!node_names_has(&repl->ack_nodes, node) || !strcmp(repl->primary, node))
 		return false;
@@ -243,8 +246,8 @@ static bool cib_option_is_contradicted(const struct repl_state_copies *copies,
 		!strcmp(copies->writable_node, latest->primary));
 }
 
-static struct repl_state repl_state_with_trust(const struct repl_state *repl,
-					       enum repl_state_trust trust)
+static struct repl_state repl_state_with_freshness(const struct repl_state *repl,
+						   enum repl_state_freshness trust)
 {
 	struct repl_state resolved = *repl;
 
@@ -252,21 +255,21 @@ static struct repl_state repl_state_with_trust(const struct repl_state *repl,
 	return resolved;
 }
 
-static struct repl_state resolve_without_revision(const struct repl_state_copies *copies)
+static struct repl_state select_latest_without_revision(const struct repl_state_copies *copies)
 {
 	const struct repl_state *known = copies->datadir_copy.epoch > copies->disk_copy.epoch ?
 						 &copies->datadir_copy :
 						 &copies->disk_copy;
 
 	if (copies->cib_option.epoch < known->epoch)
-		return repl_state_with_trust(known, TRUST_MAY_BE_STALE);
+		return repl_state_with_freshness(known, FRESHNESS_MAY_BE_STALE);
 	if (copies->cib_option.epoch)
-		return repl_state_with_trust(&copies->cib_option, TRUST_CURRENT);
+		return repl_state_with_freshness(&copies->cib_option, FRESHNESS_CURRENT);
 	return (struct repl_state){.sync_set = copies->configured_nodes,
 				   .ack_nodes = copies->configured_nodes};
 }
 
-struct repl_state repl_state_resolve(const struct repl_state_copies *copies)
+struct repl_state repl_state_select_latest(const struct repl_state_copies *copies)
 {
 	const struct repl_state *option = &copies->cib_option;
 	const bool announced = copies->attrd_copy.epoch &&
@@ -274,24 +277,25 @@ struct repl_state repl_state_resolve(const struct repl_state_copies *copies)
 	const struct repl_state *latest = announced ? &copies->attrd_copy : &copies->disk_copy;
 
 	if (!latest->revision)
-		return resolve_without_revision(copies);
+		return select_latest_without_revision(copies);
 	if (option->epoch > latest->epoch) {
 		/*
 		 * An earlier release recorded its epoch only in the data directory. On a node with a
 		 * stored copy, a directory from a later epoch was copied there, and proves nothing.
 		 */
 		if (copies->no_local_copy && option->epoch == copies->datadir_copy.epoch)
-			return repl_state_with_trust(option, TRUST_CURRENT);
+			return repl_state_with_freshness(option, FRESHNESS_CURRENT);
 		if (!cib_option_is_contradicted(copies, latest))
-			return repl_state_with_trust(option, TRUST_CIB_ONLY);
+			return repl_state_with_freshness(option, FRESHNESS_CIB_ONLY);
 	}
-	return repl_state_with_trust(latest, announced ? TRUST_CURRENT : TRUST_MAY_BE_STALE);
+	return repl_state_with_freshness(latest,
+					 announced ? FRESHNESS_CURRENT : FRESHNESS_MAY_BE_STALE);
 }
 
-const char *repl_state_unconfirmed_node(const struct repl_state *repl,
+const char *repl_state_node_to_wait_for(const struct repl_state *repl,
 					const struct node_names *answered)
 {
-	for (size_t i = 0; repl->freshness != TRUST_CURRENT && i < repl->sync_set.count; i++)
+	for (size_t i = 0; repl->freshness != FRESHNESS_CURRENT && i < repl->sync_set.count; i++)
 		if (!node_names_has(answered, repl->sync_set.names[i]))
 			return repl->sync_set.names[i];
 	return NULL;
@@ -299,5 +303,5 @@ const char *repl_state_unconfirmed_node(const struct repl_state *repl,
 
 bool repl_state_is_storable(const struct repl_state *repl)
 {
-	return repl->revision || (repl->epoch && repl->freshness == TRUST_CURRENT);
+	return repl->revision || (repl->epoch && repl->freshness == FRESHNESS_CURRENT);
 }

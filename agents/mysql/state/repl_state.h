@@ -43,17 +43,17 @@ int fields_next_choice(struct field_parser *f, const char *key,
 #define EXTERNAL_REPLICA_NAME "outside.client"
 
 /*
- * How certain it is that no later version of the replication state exists. Set by repl_state_resolve(),
+ * How certain it is that no later version of the replication state exists. Set by repl_state_select_latest(),
  * never stored.
  */
-enum repl_state_trust {
-	TRUST_CURRENT,	    /* this is the latest version */
-	TRUST_MAY_BE_STALE, /* a node that is down may know a later version */
+enum repl_state_freshness {
+	FRESHNESS_CURRENT,	/* this is the latest version */
+	FRESHNESS_MAY_BE_STALE, /* a node that is down may know a later version */
 	/*
-	 * As doubtful, and only the CIB option names this epoch. Either a primary of an earlier
+	 * As FRESHNESS_MAY_BE_STALE, and only the CIB option names this epoch. Either a primary of an earlier
 	 * release wrote it, or it was edited.
 	 */
-	TRUST_CIB_ONLY,
+	FRESHNESS_CIB_ONLY,
 };
 
 struct repl_state {
@@ -66,10 +66,11 @@ struct repl_state {
 	 * complete.
 	 */
 	bool election_forced;
-	char min_position[REPL_STATE_FIELD_MAX]; /* the next primary must contain it; may be "" */
-	long long min_transactions;		 /* its size, if only a part of it fits; or 0 */
+	char promotion_min_position
+		[REPL_STATE_FIELD_MAX];	      /* the next primary must contain it; may be "" */
+	long long promotion_min_transactions; /* its size, if only a part of it fits; or 0 */
 	char disabled_events[REPL_STATE_FIELD_MAX]; /* see roles/events.c; "" if unknown */
-	enum repl_state_trust freshness;
+	enum repl_state_freshness freshness;
 };
 
 /*
@@ -88,7 +89,7 @@ int repl_state_parse_full(struct repl_state *repl, const char *text);
 void repl_state_print_full(const struct repl_state *repl, struct buf *text);
 
 /* Returns whether two states have the same epoch, primary, `sync_set` and `ack_nodes`. */
-bool repl_state_equal(const struct repl_state *a, const struct repl_state *b);
+bool repl_state_same_topology(const struct repl_state *a, const struct repl_state *b);
 
 /* Returns whether `a` is a later version than `b`, comparing the epoch, then the revision. */
 bool repl_state_is_newer(const struct repl_state *a, const struct repl_state *b);
@@ -123,7 +124,7 @@ int repl_state_remove_node(struct repl_state *repl, const char *primary, const c
  * Returns whether this replica's relay log may hold the only replicated copy of a commit, and must
  * be applied before it is purged. `own` is the replication state in which the node last started
  * replicating. That can be the previous epoch: a replica reconnects to a re-elected primary without
- * the agent. A TRUST_CIB_ONLY state is no evidence to the contrary, so the result is then true.
+ * the agent. A FRESHNESS_CIB_ONLY state is no evidence to the contrary, so the result is then true.
  */
 bool repl_state_needs_relay_log(const struct repl_state *repl, const char *node,
 				const struct repl_state *own);
@@ -156,18 +157,18 @@ void repl_state_copies_add_disk(struct repl_state_copies *copies, const char *no
  * release, which writes no other copy. A node accepts such an epoch by storing it when it starts to
  * replicate from that primary (context_save_node_state()).
  */
-struct repl_state repl_state_resolve(const struct repl_state_copies *copies);
+struct repl_state repl_state_select_latest(const struct repl_state_copies *copies);
 
 /*
- * Returns a node that may have written a later state than this result of repl_state_resolve(), or NULL.
+ * Returns a node that may have written a later state than this result of repl_state_select_latest(), or NULL.
  * Only a member of `sync_set` can have done so, and its stored copy is visible only while it runs the
  * resource. Until all of them are in `answered`, no node may write the state or start replicating.
  */
-const char *repl_state_unconfirmed_node(const struct repl_state *repl,
+const char *repl_state_node_to_wait_for(const struct repl_state *repl,
 					const struct node_names *answered);
 
 /*
- * Returns whether a result of repl_state_resolve() may be saved to disk. An uncertain state for which
+ * Returns whether a result of repl_state_select_latest() may be saved to disk. An uncertain state for which
  * the CIB option is the only evidence may not.
  */
 bool repl_state_is_storable(const struct repl_state *repl);

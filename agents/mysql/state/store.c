@@ -181,7 +181,7 @@ static int store_await_attrd(const struct repl_store *store, const struct node_n
 		if (r)
 			return r;
 		if (!repl_state_is_newer(repl, &seen.attrd_copy)) {
-			if (!repl_state_equal(repl, &seen.attrd_copy))
+			if (!repl_state_same_topology(repl, &seen.attrd_copy))
 				return fault_set(
 					store->fault, FAULT_GENERIC, -ESTALE,
 					"cannot update the replication state: another node changed it concurrently");
@@ -217,7 +217,7 @@ int store_announce_repl_state(const struct repl_store *store, const struct node_
 	int r;
 
 	repl->revision++;
-	repl->freshness = TRUST_CURRENT;
+	repl->freshness = FRESHNESS_CURRENT;
 	repl_state_print_full(repl, &text);
 	(void)store_attribute_name(store, "current", name);
 	for (; tools.count < members->count; tools.count++)
@@ -257,8 +257,8 @@ int store_publish_local_copy(const struct repl_store *store, const struct repl_s
 
 /* The members ---------------------------------------------------------------------------------- */
 
-int store_read_members(const struct repl_store *store, const struct node_names *preferred,
-		       struct node_names *ret_members)
+int store_read_partition_members(const struct repl_store *store, const struct node_names *preferred,
+				 struct node_names *ret_members)
 {
 	AUTO_TOOLS struct pcmk_tools tools = {
 		{{.argv = {CRM_NODE_PATH, "-q"}}, {.argv = {CRM_NODE_PATH, "-p"}}}, 2};

@@ -56,8 +56,8 @@ void store_parse_attributes(char *output, struct repl_state_copies *copies, stor
  * Lists the members of this node's partition; in a cluster too large for the list, the nodes in
  * `preferred` come first. Returns 0, -EPERM without quorum, or another -errno, with the fault set.
  */
-int store_read_members(const struct repl_store *store, const struct node_names *preferred,
-		       struct node_names *ret_members);
+int store_read_partition_members(const struct repl_store *store, const struct node_names *preferred,
+				 struct node_names *ret_members);
 
 /* Returns whether Pacemaker has fenced the node or has seen it shut down. */
 bool store_node_is_down(const char *node, const struct deadline *deadline);

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-bool sync_plan_may_commit_alone(const struct repl_state *repl, const struct sync_set_facts *facts)
+bool sync_plan_may_skip_acks(const struct repl_state *repl, const struct sync_set_facts *facts)
 {
 	for (size_t i = 0; !facts->has_majority && i < facts->unclean_nodes.count; i++)
 		if (node_names_has(&repl->ack_nodes, facts->unclean_nodes.names[i]))
@@ -63,7 +63,7 @@ struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync
 						   node_names_has(&facts->connected_nodes, node));
 	}
 	plan.requires_ack |= next->sync_set.count > 1;
-	if (facts->requires_ack && !plan.requires_ack && !sync_plan_may_commit_alone(next, facts))
+	if (facts->requires_ack && !plan.requires_ack && !sync_plan_may_skip_acks(next, facts))
 		return (struct sync_plan){.next_state = *repl, .requires_ack = true};
 	return plan;
 }

@@ -41,4 +41,4 @@ struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync
  * Returns whether commits may stop waiting for acknowledgements. That is safe only if no replica
  * outside the primary's partition can be holding an election.
  */
-bool sync_plan_may_commit_alone(const struct repl_state *repl, const struct sync_set_facts *facts);
+bool sync_plan_may_skip_acks(const struct repl_state *repl, const struct sync_set_facts *facts);

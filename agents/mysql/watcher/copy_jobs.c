@@ -28,7 +28,7 @@ static const struct privileges copy_job_privileges = {
 			CAP_BIT(CAP_IPC_LOCK) | CAP_BIT(CAP_SYS_PTRACE) | CAP_BIT(CAP_SYS_RESOURCE),
 	.no_new_privs = true};
 
-static void copy_job_print(const struct copy_job *job, struct buf *text)
+static void copy_job_print_progress(const struct copy_job *job, struct buf *text)
 {
 	buf_addf(text, "%sfull copy ", text->length ? "; " : "");
 	if (!job->transferring) {
@@ -62,7 +62,7 @@ static void copy_job_read_line(struct copy_job *job, const char *text)
 	job->progress.bytes_total = status.bytes_total;
 	if (!progress_log_is_due(&job->progress, now))
 		return;
-	copy_job_print(job, &message);
+	copy_job_print_progress(job, &message);
 	log_line(&job->watcher->log, LOG_INFO, "%s", message.data);
 }
 
@@ -102,7 +102,7 @@ static void copy_job_on_exit(int status, bool timed_out, void *data)
 		return;
 	}
 	if (job == &jobs->repair) {
-		jobs->copy_complete = false;
+		jobs->copy_awaits_install = false;
 		background_monitor_schedule(job->watcher);
 	} else if (!status && job == &jobs->reinit_check) {
 		*jobs->joiner.error = '\0';
@@ -111,7 +111,7 @@ static void copy_job_on_exit(int status, bool timed_out, void *data)
 		background_monitor_schedule(job->watcher);
 	} else if (!status && job == &jobs->joiner) {
 		jobs->copy_requested = false;
-		jobs->copy_complete = true;
+		jobs->copy_awaits_install = true;
 	}
 	if (!status)
 		return;
@@ -144,7 +144,7 @@ static int copy_job_start(struct copy_job *job)
 		job->password_hash = hash_text(ctx.repl_password);
 		*job->error = '\0';
 		buf_clear(&job->partial_line);
-		r = watcher_spawn(w, plan, &job->child, &fault);
+		r = watcher_spawn_subcommand(w, plan, &job->child, &fault);
 	}
 	if (r)
 		copy_job_on_failure(job, fault.reason);
@@ -168,7 +168,7 @@ static void copy_job_init(struct copy_job *job, struct watcher *w, const char *n
 		   copy_job_on_retry, job);
 }
 
-void copy_jobs_open(struct watcher *w)
+void copy_jobs_init(struct watcher *w)
 {
 	copy_job_init(&w->copy_jobs.donor, w, "donate");
 	copy_job_init(&w->copy_jobs.joiner, w, "receive");
@@ -186,16 +186,16 @@ static void copy_job_cancel(struct copy_job *job)
 	(void)kill(-child_pid(job->child), SIGKILL);
 }
 
-int copy_jobs_set_requested(struct watcher *w, bool wanted)
+int copy_jobs_set_copy_requested(struct watcher *w, bool wanted)
 {
 	struct copy_jobs *jobs = &w->copy_jobs;
 
 	if (!w->clustered)
 		return -ENOENT;
-	if (wanted && jobs->copy_complete && !jobs->repair.child)
+	if (wanted && jobs->copy_awaits_install && !jobs->repair.child)
 		return 0;
 	jobs->copy_requested = wanted;
-	jobs->copy_complete = false;
+	jobs->copy_awaits_install = false;
 	if (!wanted && jobs->joiner.child)
 		copy_job_cancel(&jobs->joiner);
 	else if (wanted && !jobs->joiner.child && !jobs->joiner.retry.timer.is_armed)
@@ -205,12 +205,12 @@ int copy_jobs_set_requested(struct watcher *w, bool wanted)
 
 int copy_jobs_start_repair(struct watcher *w)
 {
-	const bool copied = copy_jobs_is_requested(&w->copy_jobs);
+	const bool copied = copy_jobs_copy_is_pending(&w->copy_jobs);
 
 	if (!w->clustered || w->copy_jobs.repair.child)
 		return w->clustered ? 0 : -ENOENT;
-	(void)copy_jobs_set_requested(w, false);
-	w->copy_jobs.copy_complete = copied;
+	(void)copy_jobs_set_copy_requested(w, false);
+	w->copy_jobs.copy_awaits_install = copied;
 	return copy_job_start(&w->copy_jobs.repair);
 }
 
@@ -221,22 +221,22 @@ void copy_jobs_update_password(struct copy_jobs *jobs, const char *password)
 		copy_job_cancel(&jobs->donor);
 }
 
-bool copy_jobs_is_requested(const struct copy_jobs *jobs)
+bool copy_jobs_copy_is_pending(const struct copy_jobs *jobs)
 {
-	return jobs->copy_requested || jobs->copy_complete;
+	return jobs->copy_requested || jobs->copy_awaits_install;
 }
 
-const char *copy_jobs_error(const struct copy_jobs *jobs)
+const char *copy_jobs_joiner_error(const struct copy_jobs *jobs)
 {
 	return jobs->copy_requested ? jobs->joiner.error : "";
 }
 
-void copy_jobs_print(const struct copy_jobs *jobs, struct buf *text)
+void copy_jobs_print_progress(const struct copy_jobs *jobs, struct buf *text)
 {
 	if (jobs->joiner.transferring || jobs->copy_requested)
-		copy_job_print(&jobs->joiner, text);
+		copy_job_print_progress(&jobs->joiner, text);
 	if (jobs->donor.transferring)
-		copy_job_print(&jobs->donor, text);
+		copy_job_print_progress(&jobs->donor, text);
 }
 
 /* quorate-mysql reinit -------------------------------------------------------------------------- */
@@ -261,16 +261,16 @@ static int reinit_start(struct watcher *w, struct fault *fault)
 	return refusal ? fault_set(fault, FAULT_GENERIC, -ENOTSUP, "%s", refusal) : 0;
 }
 
-static const char *reinit_stage(struct watcher *w, const struct buf *copy)
+static const char *reinit_stage_text(struct watcher *w, const struct buf *copy)
 {
 	const struct local_server *s = &w->server;
 
 	call_load_record(&w->call);
 	if (w->copy_jobs.reinit_check.child)
 		return "checking that a copy is possible";
-	if (copy->length && copy_jobs_is_requested(&w->copy_jobs))
+	if (copy->length && copy_jobs_copy_is_pending(&w->copy_jobs))
 		return copy->data;
-	if (copy_jobs_is_requested(&w->copy_jobs) || context_is_repairing(&w->call) ||
+	if (copy_jobs_copy_is_pending(&w->copy_jobs) || context_is_repairing(&w->call) ||
 	    !s->has_status)
 		return "installing the copy";
 	if (record_get(&w->call.run_record, RECORD_REINIT_REQUESTED) ||
@@ -295,15 +295,15 @@ void reinit_handle_request(struct watcher *w, struct server_request *request, bo
 	if (!r && *w->copy_jobs.reinit_check.error)
 		r = fault_set(&fault, FAULT_GENERIC, -EREMOTEIO, "%s; nothing was changed",
 			      w->copy_jobs.reinit_check.error);
-	if (!r && *copy_jobs_error(&w->copy_jobs) && !w->copy_jobs.reinit_check.child)
+	if (!r && *copy_jobs_joiner_error(&w->copy_jobs) && !w->copy_jobs.reinit_check.child)
 		r = fault_set(&fault, FAULT_GENERIC, -EREMOTEIO,
 			      "the full copy failed and will be retried: %s",
-			      copy_jobs_error(&w->copy_jobs));
+			      copy_jobs_joiner_error(&w->copy_jobs));
 	if (r) {
 		server_answer_with_error(request, r, &fault);
 		return;
 	}
-	copy_jobs_print(&w->copy_jobs, &copy);
-	buf_addf(&text, "%s %s", w->server.poll_results.datadir_id, reinit_stage(w, &copy));
+	copy_jobs_print_progress(&w->copy_jobs, &copy);
+	buf_addf(&text, "%s %s", w->server.poll_results.datadir_id, reinit_stage_text(w, &copy));
 	server_answer(request, buf_error(&text), text.data);
 }

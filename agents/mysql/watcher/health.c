@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "base/num.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "host/privileges.h"
 #include "mysql/server/process.h"
 #include "mysql/watcher/private.h"
@@ -36,35 +36,36 @@
 
 #define CHECK_FAILED 1
 #define CHECK_UNKNOWN (-1)
-#define CHECK_PENDING (-2)
+#define CHECK_OVERDUE (-2)
 
 static bool health_check_is_due(const struct health_check *check)
 {
 	return !check->running &&
-	       clock_ms(CLOCK_MONOTONIC) - check->started >= HEALTH_CHECK_INTERVAL_MS;
+	       clock_ms(CLOCK_MONOTONIC) - check->started_at >= HEALTH_CHECK_INTERVAL_MS;
 }
 
-static void health_check_begin(struct health_check *check, int error)
+static void health_check_mark_started(struct health_check *check, int error)
 {
 	check->running = !error;
-	check->started = clock_ms(CLOCK_MONOTONIC);
+	check->started_at = clock_ms(CLOCK_MONOTONIC);
 }
 
-static void health_check_end(struct health_check *check, int result)
+static void health_check_mark_ended(struct health_check *check, int result)
 {
-	*check = (struct health_check){
-		.started = check->started, .ended = clock_ms(CLOCK_MONOTONIC), .result = result};
+	*check = (struct health_check){.started_at = check->started_at,
+				       .ended_at = clock_ms(CLOCK_MONOTONIC),
+				       .result = result};
 }
 
-/* Returns the last result, CHECK_PENDING or CHECK_UNKNOWN. */
+/* Returns the last result, CHECK_OVERDUE or CHECK_UNKNOWN. */
 static int health_check_result(const struct health_check *check)
 {
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 
-	if (check->running && now - check->started >= SLOW_CHECK_THRESHOLD_MS)
-		return CHECK_PENDING;
-	return check->ended && now - check->ended < HEALTH_RESULT_MAX_AGE_MS ? check->result :
-									       CHECK_UNKNOWN;
+	if (check->running && now - check->started_at >= SLOW_CHECK_THRESHOLD_MS)
+		return CHECK_OVERDUE;
+	return check->ended_at && now - check->ended_at < HEALTH_RESULT_MAX_AGE_MS ? check->result :
+										     CHECK_UNKNOWN;
 }
 
 /* The commit probe ----------------------------------------------------------------------------- */
@@ -113,19 +114,19 @@ static int health_probe_commit(struct server_job *job)
 
 static enum commit_probe_outcome classify_commit_probe(const struct server_job *job)
 {
-	const unsigned error = job->ctx.sql ? sql_error(job->ctx.sql) : 0;
+	const unsigned error = job->ctx.sql ? sql_error_number(job->ctx.sql) : 0;
 
 	if (!job->result || job->result == -EUSERS || job->result == -EROFS)
-		return PROBE_NONE;
+		return COMMIT_PROBE_NO_ERROR;
 	if (error == SQL_LOCK_TIMEOUT_ERROR || error == SQL_DEADLOCK)
-		return PROBE_LOCK_TIMEOUT;
-	return sql_is_storage_error(error) ? PROBE_STORAGE_ERROR : PROBE_FAILED;
+		return COMMIT_PROBE_LOCK_TIMEOUT;
+	return sql_is_storage_error(error) ? COMMIT_PROBE_STORAGE_ERROR : COMMIT_PROBE_OTHER_ERROR;
 }
 
 static void health_record_commit(struct watcher *w)
 {
 	w->health.committed_at = clock_ms(CLOCK_MONOTONIC);
-	w->health.no_commit_yet = false;
+	w->health.no_commit_since_promotion = false;
 }
 
 void health_on_poll_done(struct watcher *w, const struct server_status *next)
@@ -147,18 +148,19 @@ static void on_commit_probe_done(struct watcher *w, struct server_job *job)
 	struct health *h = &w->health;
 	const enum commit_probe_outcome outcome = classify_commit_probe(job);
 
-	if (outcome >= PROBE_STORAGE_ERROR && (int)outcome != h->commit_probe.result)
+	if (outcome >= COMMIT_PROBE_STORAGE_ERROR && (int)outcome != h->commit_probe.result)
 		log_line(&w->log, LOG_WARNING, "the commit probe has failed: %s",
 			 job->call.fault.reason);
-	health_check_end(&h->commit_probe, (int)outcome);
+	health_check_mark_ended(&h->commit_probe, (int)outcome);
 	if (!job->result)
 		health_record_commit(w);
 }
 
-static bool health_is_primary(const struct watcher *w)
+static bool local_node_is_primary(const struct watcher *w)
 {
 	return w->peers && w->health.nodes.count > 1 && server_is_writable(w) &&
-	       w->server.node_state.state == STATE_PRIMARY && w->fence.stopping_since < 0;
+	       w->server.node_state.server_state == STATE_PRIMARY &&
+	       w->write_fence.stopping_writes_since < 0;
 }
 
 void health_start_commit_probe(struct watcher *w)
@@ -170,11 +172,11 @@ void health_start_commit_probe(struct watcher *w)
 
 	/* A probe that races with the write fence would become an errant transaction. */
 	if (w->config->commit_probe && idle && !write_fence_is_imminent(w) &&
-	    health_is_primary(w) && !w->server.poll_error &&
+	    local_node_is_primary(w) && !w->server.poll_error &&
 	    w->server.poll_results.data_verdict == DATA_VERIFIED && !w->server.commits_stalled &&
 	    health_check_is_due(&h->commit_probe))
-		health_check_begin(&h->commit_probe,
-				   server_job_start(w, &plan, HEALTH_JOB_TIMEOUT_MS, NULL));
+		health_check_mark_started(&h->commit_probe,
+					  server_job_start(w, &plan, HEALTH_JOB_TIMEOUT_MS, NULL));
 }
 
 /* Logins to other nodes ------------------------------------------------------------------------ */
@@ -198,7 +200,7 @@ static void health_on_login_done(struct watcher *w, struct server_job *job)
 	const bool failed = job->result == -ECONNREFUSED;
 	const bool known = health_check_result(check) == failed;
 
-	health_check_end(check, failed);
+	health_check_mark_ended(check, failed);
 	if (!known)
 		watcher_defer(w, TASK_BROADCAST_REPORT);
 }
@@ -215,8 +217,8 @@ static void health_start_login_tests(struct watcher *w, bool all)
 
 		if (peer && strcmp(node, w->self) != 0 && health_check_is_due(check) &&
 		    (all || peer->report.state == STATE_PRIMARY))
-			health_check_begin(check,
-					   server_job_start(w, &plan, HEALTH_JOB_TIMEOUT_MS, NULL));
+			health_check_mark_started(
+				check, server_job_start(w, &plan, HEALTH_JOB_TIMEOUT_MS, NULL));
 	}
 }
 
@@ -226,12 +228,12 @@ static int health_write_test_file(const char *directory)
 {
 	static const char block[WRITE_TEST_BYTES];
 	AUTO_CLOSE int dir = -1, file = -1;
-	int r = owned_dir_open(directory, &dir);
+	int r = untrusted_dir_open(directory, &dir);
 
 	if (r)
 		return r;
 	(void)unlinkat(dir, WRITE_TEST_FILE, 0);
-	r = owned_dir_create(dir, WRITE_TEST_FILE, &file);
+	r = untrusted_dir_create(dir, WRITE_TEST_FILE, &file);
 	if (r) /* other users and servers share a temporary directory */
 		return r == -EEXIST ? 0 : r;
 	(void)unlinkat(dir, WRITE_TEST_FILE, 0);
@@ -269,10 +271,10 @@ static bool health_storage_is_failing(const struct health *h)
 {
 	const int result = health_check_result(&h->storage_test);
 
-	return result == CHECK_PENDING || result == CHECK_FAILED;
+	return result == CHECK_OVERDUE || result == CHECK_FAILED;
 }
 
-static bool health_storage_is_untested(const struct health *h)
+static bool health_storage_test_is_pending(const struct health *h)
 {
 	return h->storage_test.running && health_check_result(&h->storage_test) == CHECK_UNKNOWN;
 }
@@ -291,13 +293,13 @@ static void health_report_crash_if_due(struct watcher *w)
 
 	if (health_storage_is_failing(h))
 		h->storage_failed_at = clock_ms(CLOCK_MONOTONIC);
-	if (!h->crash_unreported || health_storage_is_untested(h))
+	if (!h->crash_unreported || health_storage_test_is_pending(h))
 		return;
 	h->crash_unreported = false;
 	if (health_storage_failed_recently(h))
 		log_line(&w->log, LOG_WARNING,
 			 "the server has died, and the storage hangs, fails or is full");
-	else if (!w->fence_or_start_job && !process_find(w->config))
+	else if (!w->write_fence_or_start_job && !process_find(w->config))
 		report_resource_failure(w, "the server has died");
 }
 
@@ -305,7 +307,7 @@ static void health_on_storage_test_done(int status, bool timed_out, void *data)
 {
 	struct watcher *w = data;
 
-	health_check_end(&w->health.storage_test, status != 0);
+	health_check_mark_ended(&w->health.storage_test, status != 0);
 	health_report_crash_if_due(w);
 }
 
@@ -323,7 +325,8 @@ static void health_start_storage_test(struct watcher *w)
 	struct child *child;
 
 	if (health_check_is_due(&w->health.storage_test))
-		health_check_begin(&w->health.storage_test, watcher_spawn(w, plan, &child, NULL));
+		health_check_mark_started(&w->health.storage_test,
+					  watcher_spawn_subcommand(w, plan, &child, NULL));
 }
 
 void health_on_server_exit(struct watcher *w)
@@ -331,7 +334,7 @@ void health_on_server_exit(struct watcher *w)
 	struct health_check *test = &w->health.storage_test;
 
 	if (!test->running) /* the last result is from before the crash */
-		test->started = test->ended = 0;
+		test->started_at = test->ended_at = 0;
 	w->health.crash_unreported = true;
 	health_start_storage_test(w);
 	health_report_crash_if_due(w);
@@ -357,7 +360,7 @@ static bool health_primary_is_suspect(const struct watcher *w)
 	return false;
 }
 
-void health_test_suspect_primary(struct watcher *w)
+void health_start_failover_tests(struct watcher *w)
 {
 	if (!health_primary_is_suspect(w))
 		return;
@@ -371,7 +374,7 @@ void health_add_to_report(const struct watcher *w, struct peer_health *report)
 	const struct local_server *s = &w->server;
 	const bool suspect = health_primary_is_suspect(w);
 
-	if (health_is_primary(w))
+	if (local_node_is_primary(w))
 		report->problem = h->decision.problem;
 	else if (s->poll_error == -ESRCH && health_storage_is_failing(h))
 		report->problem = PROBLEM_STORAGE;
@@ -403,14 +406,15 @@ static void health_evaluate(struct watcher *w)
 		.health_timeout_ms = w->config->health_timeout,
 		.since_commit_ms = now - h->committed_at,
 		.ack_wait_ms = w->server.commits_stalled ? now - w->server.acked_at : 0,
-		.commit_probe = probe == CHECK_PENDING ? PROBE_PENDING :
-				probe == CHECK_UNKNOWN ? PROBE_NONE :
+		.commit_probe = probe == CHECK_OVERDUE ? COMMIT_PROBE_OVERDUE :
+				probe == CHECK_UNKNOWN ? COMMIT_PROBE_NO_ERROR :
 							 (enum commit_probe_outcome)probe,
 		.storage_failed = health_storage_is_failing(h),
-		.storage_untested = health_storage_is_untested(h),
-		.has_committed = !h->no_commit_yet,
-		.has_new_clients = h->session_id_at_outage >= 0 &&
-				   w->server.poll_results.max_session_id > h->session_id_at_outage,
+		.storage_test_pending = health_storage_test_is_pending(h),
+		.committed_since_promotion = !h->no_commit_since_promotion,
+		.has_new_clients = h->max_session_id_at_outage >= 0 &&
+				   w->server.poll_results.max_session_id >
+					   h->max_session_id_at_outage,
 	};
 	const struct health_decision next = health_decide(&facts, h->decision.problem_since);
 	const struct config_node *self = config_find_node(&h->nodes, w->self);
@@ -418,7 +422,7 @@ static void health_evaluate(struct watcher *w)
 
 	if (next.problem != h->decision.problem)
 		log_line(&w->log, next.problem ? LOG_WARNING : LOG_NOTICE, "%s",
-			 next.problem ? primary_problem_describe(next.problem, self, text) :
+			 next.problem ? primary_problem_text_with_port(next.problem, self, text) :
 					"the primary is healthy again");
 	if (next.step_down && !h->decision.step_down)
 		log_line(
@@ -426,18 +430,18 @@ static void health_evaluate(struct watcher *w)
 			"giving up the primary role after health_timeout: an in-sync replica is healthy");
 	h->decision = next;
 	if (next.problem != PROBLEM_UNREACHABLE)
-		h->session_id_at_outage = -1;
-	else if (h->session_id_at_outage < 0)
-		h->session_id_at_outage = w->server.poll_results.max_session_id;
+		h->max_session_id_at_outage = -1;
+	else if (h->max_session_id_at_outage < 0)
+		h->max_session_id_at_outage = w->server.poll_results.max_session_id;
 	if (!next.problem_since || next.has_successor || h->primary_failed_at)
 		h->primary_failed_at = next.problem_since ? facts.now : 0;
 	if (facts.ack_wait_ms || (facts.since_commit_ms >= IDLE_BEFORE_STORAGE_TEST_MS &&
-				  facts.commit_probe != PROBE_LOCK_TIMEOUT &&
+				  facts.commit_probe != COMMIT_PROBE_LOCK_TIMEOUT &&
 				  (h->commit_probe.running || facts.commit_probe)))
 		health_start_storage_test(w);
 }
 
-bool health_primary_has_failed(const struct watcher *w)
+bool health_local_primary_has_failed(const struct watcher *w)
 {
 	return w->health.primary_failed_at &&
 	       clock_ms(CLOCK_MONOTONIC) - w->health.primary_failed_at < SUCCESSOR_WAIT_TIMEOUT_MS;
@@ -446,7 +450,7 @@ bool health_primary_has_failed(const struct watcher *w)
 /* A server that starts before the election could win it, or vote with commits that no node can fetch. */
 bool health_awaits_successor(const struct watcher *w)
 {
-	return health_primary_has_failed(w) &&
+	return health_local_primary_has_failed(w) &&
 	       peer_reports_max_epoch(&w->reports) <= w->health.primary_epoch;
 }
 
@@ -466,8 +470,8 @@ void health_reply_storage_state(struct watcher *w, struct server_request *reques
 	char text[24];
 
 	health_start_storage_test(w);
-	server_answer(request, health_storage_is_untested(&w->health) ? -EINPROGRESS : 0,
-		      num_text(health_storage_state(w), text));
+	server_answer(request, health_storage_test_is_pending(&w->health) ? -EINPROGRESS : 0,
+		      num_format(health_storage_state(w), text));
 }
 
 void health_tick(struct watcher *w)
@@ -475,14 +479,14 @@ void health_tick(struct watcher *w)
 	struct health *h = &w->health;
 
 	health_start_login_tests(w, false);
-	health_test_suspect_primary(w);
-	if (health_is_primary(w)) {
+	health_start_failover_tests(w);
+	if (local_node_is_primary(w)) {
 		h->primary_epoch = w->server.node_state.repl.epoch;
 		health_evaluate(w);
 	} else {
 		h->decision = (struct health_decision){.problem = PROBLEM_NONE};
 		h->committed_at = clock_ms(CLOCK_MONOTONIC);
-		h->no_commit_yet |= w->server.has_status;
+		h->no_commit_since_promotion |= w->server.has_status;
 	}
 	if (watcher_server_hangs(w) || (w->server.poll_error && health_storage_failed_recently(h)))
 		health_start_storage_test(w);
@@ -492,12 +496,12 @@ void health_tick(struct watcher *w)
 void health_add_to_status(struct watcher *w, struct server_status *status)
 {
 	const struct health_decision *d = &w->health.decision;
-	const bool primary = health_is_primary(w);
+	const bool primary = local_node_is_primary(w);
 
 	/* A monitor would release a stall that this status shows, but the last tick did not see. */
 	if (primary)
 		health_evaluate(w);
 	status->primary_problem = primary ? d->problem : PROBLEM_NONE;
 	status->freeze_sync_set = primary && d->freeze_sync_set;
-	status->step_down = primary ? d->step_down : health_awaits_successor(w);
+	status->must_step_down = primary ? d->step_down : health_awaits_successor(w);
 }

@@ -14,7 +14,7 @@
 #include "mysql/watcher/private.h"
 
 #define EXIT_POLL_INTERVAL_MS 500 /* between checks for the exit of a killed server */
-#define WATCHER_ARGUMENTS_MAX 8
+#define SUBCOMMAND_ARGUMENTS_MAX 8
 
 bool server_is_writable(const struct watcher *w)
 {
@@ -32,11 +32,11 @@ void watcher_defer(struct watcher *w, unsigned tasks)
 	loop_timer_set(&w->defer_timer, 0);
 }
 
-int watcher_spawn(struct watcher *w, struct child_options plan, struct child **ret_child,
-		  struct fault *fault)
+int watcher_spawn_subcommand(struct watcher *w, struct child_options plan, struct child **ret_child,
+			     struct fault *fault)
 {
 	char program[DAEMON_PROGRAM_PATH_MAX];
-	const char *argv[WATCHER_ARGUMENTS_MAX] = {program};
+	const char *argv[SUBCOMMAND_ARGUMENTS_MAX] = {program};
 	const int r = daemon_find_program("quorate-mysql", program, fault);
 
 	for (size_t i = 0; plan.argv[i]; i++)
@@ -53,7 +53,7 @@ static void server_job_free(void *data)
 	context_close(&job->ctx);
 	record_release(&job->call.run_record);
 	cleanup_close(&job->pidfd);
-	job->watcher->job_count--;
+	job->watcher->server_job_count--;
 	free(job);
 }
 
@@ -100,7 +100,7 @@ int server_job_start(struct watcher *w, const struct server_job *plan, long long
 	job->call.fault = FAULT_INIT;
 	job->call.lock_fd = job->pidfd = -1;
 	job->call.deadline = deadline_in(milliseconds);
-	w->job_count++;
+	w->server_job_count++;
 	r = blocking_job_start(w->loop, &ops, job, ret_job ? ret_job : &unused, NULL);
 	if (r)
 		server_job_free(job);
@@ -119,7 +119,7 @@ int server_job_connect(struct server_job *job)
 	if (!server)
 		return context_fail(ctx, -ESRCH, "no server is running on the data directory");
 	if (ctx->sql && !dialect_choose(sql_version(ctx->sql), ctx->fault, &ctx->dialect)) {
-		r = context_update_status(ctx);
+		r = context_read_server_status(ctx);
 		if (!r || r == -ETIMEDOUT)
 			return r;
 	}
@@ -144,7 +144,7 @@ static int server_job_start_server(struct server_job *job)
 
 void server_job_on_recovery_done(struct watcher *w, struct server_job *job)
 {
-	w->fence_or_start_job = NULL;
+	w->write_fence_or_start_job = NULL;
 	if (job->result)
 		log_line(&w->log, LOG_WARNING, "cannot restart the database server: %s",
 			 job->call.fault.reason);
@@ -153,12 +153,12 @@ void server_job_on_recovery_done(struct watcher *w, struct server_job *job)
 	watcher_defer(w, TASK_POLL);
 }
 
-int server_job_recover(struct watcher *w, long long milliseconds,
-		       void (*done)(struct watcher *, struct server_job *))
+int server_job_start_recovery(struct watcher *w, long long milliseconds,
+			      void (*done)(struct watcher *, struct server_job *))
 {
 	const struct server_job plan = {.run = server_job_start_server, .done = done};
 
-	return w->fence_or_start_job ?
+	return w->write_fence_or_start_job ?
 		       0 :
-		       server_job_start(w, &plan, milliseconds, &w->fence_or_start_job);
+		       server_job_start(w, &plan, milliseconds, &w->write_fence_or_start_job);
 }

@@ -20,7 +20,7 @@ static bool report_is_stale(const struct cluster_status *s, const struct peer_en
 {
 	if (s->clustered && !s->last_peer_query_id) /* the other nodes could not be queried */
 		return strcmp(entry->report.vote.node, s->self) != 0;
-	return entry->last_answered_seq <
+	return entry->last_answered_query_id <
 	       (entry->report.may_vote ? s->first_peer_query_id : s->last_peer_query_id);
 }
 
@@ -28,7 +28,7 @@ static bool report_is_stale(const struct cluster_status *s, const struct peer_en
 struct output_row {
 	const char *role;
 	bool stale, in_sync;
-	long long lag;
+	long long lag_s;
 	uint64_t errant_count;
 	struct buf position, errant_position;
 };
@@ -56,17 +56,17 @@ static struct output_row output_row(const struct cluster_status *s, const struct
 				 .errant_position = BUF_INIT};
 
 	/* The applier of a node that waits for a full copy still runs, but not for an election. */
-	row.role = state_names[r->awaits_copy && r->state == STATE_RECEIVER_STOPPED ?
-				       STATE_NOT_REPLICATING :
-				       r->state];
-	row.lag = row.stale ? PEER_REPORT_LAG_UNKNOWN : r->lag;
+	row.role = server_state_names[r->awaits_full_copy && r->state == STATE_RECEIVER_STOPPED ?
+					      STATE_NOT_REPLICATING :
+					      r->state];
+	row.lag_s = row.stale ? PEER_REPORT_LAG_UNKNOWN : r->lag_s;
 	gtid_print(&r->vote.received_gtids, &row.position);
 	/*
 	 * The primary's position counts only if it was read after the baseline: an older one lacks
 	 * ordinary transactions that replicas have received.
 	 */
 	if (!primary || primary == entry || !primary->report.may_vote ||
-	    primary->last_answered_seq < s->last_peer_query_id ||
+	    primary->last_answered_query_id < s->last_peer_query_id ||
 	    gtid_subtract(&entry->gtids_snapshot, &primary->report.vote.received_gtids, &errant))
 		return row;
 	gtid_print(&errant, &row.errant_position);
@@ -102,9 +102,9 @@ static const char *output_format_time(time_t when, char text[40])
 static const char *output_problem_text(const struct cluster_status *s, const struct peer_report *r,
 				       char text[PROBLEM_TEXT_MAX])
 {
-	return primary_problem_describe(r->health.problem,
-					s->nodes ? config_find_node(s->nodes, r->vote.node) : NULL,
-					text);
+	return primary_problem_text_with_port(
+		r->health.problem, s->nodes ? config_find_node(s->nodes, r->vote.node) : NULL,
+		text);
 }
 
 static void output_print_node(const struct cluster_status *s, const struct peer_entry *entry,
@@ -116,8 +116,8 @@ static void output_print_node(const struct cluster_status *s, const struct peer_
 	const struct peer_report *r = &entry->report;
 	char lag[24] = "-", problem[PROBLEM_TEXT_MAX];
 
-	if (row.lag != PEER_REPORT_LAG_UNKNOWN)
-		(void)snprintf(lag, sizeof(lag), "%llds", row.lag);
+	if (row.lag_s != PEER_REPORT_LAG_UNKNOWN)
+		(void)snprintf(lag, sizeof(lag), "%llds", row.lag_s);
 	buf_addf(text, "%c %-16s %-10s %5lld %-7s %7s %-12s %6" PRIu64 "  %s",
 		 strcmp(r->vote.node, s->self) ? ' ' : '*', r->vote.node,
 		 row.stale ? "unknown" : row.role, r->vote.epoch, row.in_sync ? "yes" : "no", lag,
@@ -125,19 +125,19 @@ static void output_print_node(const struct cluster_status *s, const struct peer_
 		 row.position.length ? row.position.data : "-");
 	if (row.stale)
 		buf_addf(text, NODE_NOT_RESPONDING_TEXT "%s)", row.role);
-	else if (r->state == STATE_FOLLOWING && r->lag == PEER_REPORT_LAG_UNKNOWN)
+	else if (r->state == STATE_FOLLOWING && r->lag_s == PEER_REPORT_LAG_UNKNOWN)
 		buf_adds(text, ", replication is interrupted");
 	if (r->health.problem)
 		buf_addf(text, ", %s", output_problem_text(s, r, problem));
 	if (r->waiting_commits)
 		buf_addf(text, ", %lld commit(s) waiting for acknowledgement", r->waiting_commits);
-	if (r->apply_backlog)
-		buf_addf(text, ", %lld transaction(s) left to apply", r->apply_backlog);
+	if (r->unapplied_transactions)
+		buf_addf(text, ", %lld transaction(s) left to apply", r->unapplied_transactions);
 	if (r->longest_write_s)
 		buf_addf(text, ", a write has been running for %lld s", r->longest_write_s);
 	if (r->vote.may_lack_commits)
 		buf_adds(text, ", crash recovery may have discarded commits");
-	if (r->awaits_copy)
+	if (r->awaits_full_copy)
 		buf_adds(text, ", waiting for a full copy");
 	if (row.errant_position.length)
 		buf_addf(text, ", errant: %s", row.errant_position.data);
@@ -173,8 +173,8 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 	if (s->server_exited_at > 0)
 		buf_addf(text, "the local server last exited at %s\n",
 			 output_format_time((time_t)s->server_exited_at, when));
-	if (*s->copy_progress)
-		buf_addf(text, "%s\n", s->copy_progress);
+	if (*s->copy_progress_text)
+		buf_addf(text, "%s\n", s->copy_progress_text);
 }
 
 static json_t *output_json_failover(const struct cluster_status *s)
@@ -210,14 +210,14 @@ static json_t *output_json_node(const struct cluster_status *s, const struct pee
 		"node", json_sanitized_string(r->vote.node), "role", row.role, "position",
 		row.position.data, "errant_position", row.errant_position.data, "semi_sync",
 		semisync_role_names[r->semisync], "lag",
-		row.lag == PEER_REPORT_LAG_UNKNOWN ? json_null() : json_integer(r->lag), "epoch",
-		(json_int_t)r->vote.epoch, "in_sync", row.in_sync, "waiting",
+		row.lag_s == PEER_REPORT_LAG_UNKNOWN ? json_null() : json_integer(r->lag_s),
+		"epoch", (json_int_t)r->vote.epoch, "in_sync", row.in_sync, "waiting",
 		(json_int_t)r->waiting_commits, "errant", (json_int_t)row.errant_count, "partial",
-		r->vote.may_lack_commits, "settled", r->may_vote, "copying", r->awaits_copy,
+		r->vote.may_lack_commits, "settled", r->may_vote, "copying", r->awaits_full_copy,
 		"transactions", (json_int_t)gtid_count_transactions(&r->vote.received_gtids),
-		"stale", row.stale, "backlog", (json_int_t)r->apply_backlog, "longest_write",
-		(json_int_t)r->longest_write_s, "problem", output_problem_text(s, r, problem),
-		"may_vote", r->may_vote);
+		"stale", row.stale, "backlog", (json_int_t)r->unapplied_transactions,
+		"longest_write", (json_int_t)r->longest_write_s, "problem",
+		output_problem_text(s, r, problem), "may_vote", r->may_vote);
 }
 
 static json_t *output_json_full_copy(const struct copy_status *copy)
@@ -243,7 +243,7 @@ void cluster_status_print_json(const struct cluster_status *s, struct buf *text)
 			  "resource", json_sanitized_string(s->resource), "node",
 			  json_sanitized_string(s->self), "writer", json_sanitized_string(name),
 			  "error", json_sanitized_string(s->poll_error), "copy",
-			  json_sanitized_string(s->copy_progress), "copy_progress",
+			  json_sanitized_string(s->copy_progress_text), "copy_progress",
 			  output_json_full_copy(s->incoming_copy), "last_failover",
 			  output_json_failover(s), "epoch",
 			  (json_int_t)peer_reports_max_epoch(s->reports), "quorate", s->quorate,

@@ -66,9 +66,9 @@ static int gtid_skip_detector_read(struct context *ctx, struct gtid_skip_detecto
 	if (r || !file || !position || strlen(position) >= sizeof(now->gtid_binlog_pos) ||
 	    !rows_is_true(&variables, 0, "row_format"))
 		return r;
-	(void)snprintf(now->file, sizeof(now->file), "%s", file);
+	(void)snprintf(now->binlog_file, sizeof(now->binlog_file), "%s", file);
 	(void)snprintf(now->gtid_binlog_pos, sizeof(now->gtid_binlog_pos), "%s", position);
-	now->offset = rows_number(&log, 0, "Position", 0);
+	now->binlog_offset = rows_number(&log, 0, "Position", 0);
 	return 0;
 }
 
@@ -78,16 +78,17 @@ static int gtid_skip_detector_scan(const struct gtid_skip_detector *last,
 {
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(GTID_MARIADB);
 	struct binlog_gap_check sequence = {.last_gtids = &position};
-	struct logfile_set logs;
+	struct logfile_location logs;
 	long long resets = 0;
 	int r = gtid_parse(&position, last->gtid_binlog_pos);
 
 	if (r)
-		return fault_errno(ctx->fault, r, "cannot check for skipped transactions");
+		return fault_set_errno(ctx->fault, r, "cannot check for skipped transactions");
 	r = context_find_log_index(ctx, LOGFILE_BINARY, &logs);
 	if (r || !*logs.index_path)
 		return r;
-	r = binlog_check_gaps(&sequence, &logs, last->file, (uint64_t)last->offset, ctx->fault);
+	r = binlog_check_gaps(&sequence, &logs, last->binlog_file, (uint64_t)last->binlog_offset,
+			      ctx->fault);
 	if (r)
 		return r;
 	now->scan_pending = now->start_slave_count != last->start_slave_count ||
@@ -95,7 +96,7 @@ static int gtid_skip_detector_scan(const struct gtid_skip_detector *last,
 	/* The applier logs a transaction before it updates gtid_slave_pos, so that is ahead only after a skip. */
 	for (size_t i = 0; i < position.count; i++)
 		sequence.found_gap |=
-			gtid_last_in_domain(&ctx->status.applied, position.ranges[i].domain).to >
+			gtid_last_in_domain(&ctx->status.slave_pos, position.ranges[i].domain).to >
 			position.ranges[i].to;
 	if (!sequence.found_gap)
 		return 0;
@@ -105,7 +106,7 @@ static int gtid_skip_detector_scan(const struct gtid_skip_detector *last,
 	context_log(ctx, LOG_ERR, "this replica has skipped transactions of the primary after %s",
 		    last->gtid_binlog_pos);
 	/* A running monitor may already have checked the taint marker. */
-	ctx->status.filtered = true;
+	ctx->status.has_filter = true;
 	return context_set_tainted(ctx, true);
 }
 
@@ -135,8 +136,8 @@ static int detect_skipped_gtids(struct gtid_skip_detector *skipped_gtids, struct
 	 * files.
 	 */
 	if (!ctx->status.may_vote || last.com_reset_count != skipped_gtids->com_reset_count)
-		*skipped_gtids->file = '\0';
-	if (!*last.file || !*skipped_gtids->file || last.server_pid != server ||
+		*skipped_gtids->binlog_file = '\0';
+	if (!*last.binlog_file || !*skipped_gtids->binlog_file || last.server_pid != server ||
 	    (last.start_slave_count == skipped_gtids->start_slave_count && !last.scan_pending))
 		return 0;
 	return gtid_skip_detector_scan(&last, skipped_gtids, ctx);
@@ -179,7 +180,7 @@ static void collect_log_directories(struct server_job *job)
 static int inspect_write_conflicts(struct context *ctx, struct conflict_scan *search)
 {
 	const struct deadline limit = deadline_capped(&ctx->deadline, CONFLICT_SCAN_TIMEOUT_MS);
-	struct logfile_set relay, binary;
+	struct logfile_location relay, binary;
 	uint64_t sequence;
 	int r;
 
@@ -197,9 +198,10 @@ static int inspect_write_conflicts(struct context *ctx, struct conflict_scan *se
 		    "transaction number %" PRIu64
 		    " of the other node has replaced a row that differed here",
 		    sequence);
-	if (ctx->saved_state.state == STATE_FOLLOWING && ctx->config->resync != RESYNC_NONE)
+	if (ctx->datadir_state.server_state == STATE_FOLLOWING &&
+	    ctx->config->resync != RESYNC_NONE)
 		return context_set_tainted(ctx, true);
-	if (ctx->saved_state.state == STATE_FOLLOWING ||
+	if (ctx->datadir_state.server_state == STATE_FOLLOWING ||
 	    (!ctx->status.read_only && ctx->repl.sync_set.count > 1))
 		context_alert_data_loss(
 			ctx,
@@ -207,26 +209,27 @@ static int inspect_write_conflicts(struct context *ctx, struct conflict_scan *se
 	return 0;
 }
 
-static int inspect_replication(struct server_job *job)
+static int inspect_and_adjust_replication(struct server_job *job)
 {
 	struct context *ctx = &job->ctx;
 	struct poll_results *results = &job->poll_results;
-	const long long limit = adjust_max_connections(&results->connection_headroom, &ctx->status);
+	const long long limit = plan_max_connections(&results->connection_headroom, &ctx->status);
 	AUTO_ROWS struct rows clients = ROWS_INIT;
 	int r = 0;
 
 	if (detect_skipped_gtids(&results->skip_detector, ctx, job->server_pid) ||
 	    (!job->poll_options.peer_query_count &&
 	     inspect_write_conflicts(ctx, &results->conflict_scan)))
-		context_log_fault(ctx, LOG_WARNING);
+		context_log_and_clear_fault(ctx, LOG_WARNING);
 	datadir_identity(ctx->config->datadir, results->datadir_id);
 	results->data_verdict = eligibility_verdict(ctx);
 	results->may_vote = eligibility_may_vote(ctx);
 	results->errant_count = eligibility_errant_count(ctx);
-	results->applier_backlog = replica_backlog(ctx);
-	results->applier_caught_up = !results->applier_backlog && replica_is_catching_up(ctx);
+	results->unapplied_transactions = replica_unapplied_count(ctx);
+	results->applier_caught_up = !results->unapplied_transactions &&
+				     replica_catch_up_pending(ctx);
 	results->longest_write_s = job->poll_options.peer_query_count && !ctx->status.read_only ?
-					   sessions_longest_write(ctx) :
+					   sessions_longest_write_s(ctx) :
 					   0;
 	/* Writing the watermark file would delay a node that is waiting for this server's position. */
 	if (!job->poll_options.peer_query_count)
@@ -237,10 +240,10 @@ static int inspect_replication(struct server_job *job)
 			"setting max_connections to %lld (configured: %lld); the limit is raised temporarily while the cluster needs connections",
 			limit, results->connection_headroom.configured_limit);
 		if (context_execute(ctx, "SET GLOBAL max_connections=%lld", limit))
-			context_log_fault(ctx, LOG_WARNING);
+			context_log_and_clear_fault(ctx, LOG_WARNING);
 	}
 	if (job->poll_options.disable_semisync && ctx->repl.sync_set.count == 1)
-		r = sessions_set_semisync(ctx, false);
+		r = source_set_semisync(ctx, false);
 	if (!r && job->poll_options.read_max_session_id)
 		r = context_query(
 			ctx, &clients,
@@ -277,11 +280,11 @@ static int inspect_server(struct server_job *job)
 	if (!r)
 		r = sum_status_vars(ctx, "Threads_connected", &status->connections);
 	if (!r && !status->read_only)
-		r = sum_status_vars(ctx, "Com%event", &status->scheduler_ddl_count);
+		r = sum_status_vars(ctx, "Com%event", &status->event_ddl_count);
 	status->connections_full = status->max_connections &&
 				   status->connections >= status->max_connections;
 	if (!r)
-		r = inspect_replication(job);
+		r = inspect_and_adjust_replication(job);
 	if (!*job->poll_results.log_path_prefixes &&
 	    (job->server_pid || context_recorded_value(ctx, RECORD_REPAIR_STATUS)))
 		collect_log_directories(job);
@@ -303,11 +306,11 @@ static enum server_state classify_server_state(const struct watcher *w)
 
 	if (!w->server.pid || !w->server.has_status)
 		return STATE_DOWN;
-	if (w->fence.stopping_since >= 0)
+	if (w->write_fence.stopping_writes_since >= 0)
 		return STATE_DEMOTING;
 	if (!status->read_only)
 		return STATE_PRIMARY;
-	if (status->gtid_conflict)
+	if (status->gtids_inconsistent)
 		return STATE_DIVERGED;
 	if (status->has_source && (status->receiving || status->connecting))
 		return STATE_FOLLOWING;
@@ -325,8 +328,9 @@ int poll_build_report(struct watcher *w, struct peer_report *report)
 			 .may_lack_commits = s->node_state.may_lack_commits,
 			 .received_gtids.flavour = status->received.flavour},
 		.state = classify_server_state(w),
-		.lag = PEER_REPORT_LAG_UNKNOWN,
-		.awaits_copy = copy_jobs_is_requested(&w->copy_jobs) && !status->semisync_replica,
+		.lag_s = PEER_REPORT_LAG_UNKNOWN,
+		.awaits_full_copy = copy_jobs_copy_is_pending(&w->copy_jobs) &&
+				    !status->semisync_replica,
 		.sync_set = s->repl.sync_set,
 	};
 	(void)snprintf(report->vote.node, sizeof(report->vote.node), "%s", w->self);
@@ -340,12 +344,14 @@ int poll_build_report(struct watcher *w, struct peer_report *report)
 	/* A server that no longer answers must not vote with its last known position. */
 	report->may_vote = !s->poll_error && s->poll_results.may_vote && status->may_vote;
 	report->errant_count = s->poll_results.errant_count;
-	report->lag = !s->poll_error && status->has_source ? status->lag : PEER_REPORT_LAG_UNKNOWN;
+	report->lag_s = !s->poll_error && status->has_source ? status->lag :
+							       PEER_REPORT_LAG_UNKNOWN;
 	report->semisync = status->semisync_source  ? SEMISYNC_SOURCE :
 			   status->semisync_replica ? SEMISYNC_REPLICA :
 						      SEMISYNC_OFF;
-	report->apply_backlog =
-		status->applier_blocked || !status->receiving ? s->poll_results.applier_backlog : 0;
+	report->unapplied_transactions = status->applier_blocked || !status->receiving ?
+						 s->poll_results.unapplied_transactions :
+						 0;
 	report->longest_write_s = s->poll_results.longest_write_s;
 	report->waiting_commits = status->waiting_commits;
 	return gtid_merge(&report->vote.received_gtids, &status->received);
@@ -353,13 +359,13 @@ int poll_build_report(struct watcher *w, struct peer_report *report)
 
 void poll_broadcast_report(struct watcher *w, const struct peer_query *query)
 {
-	AUTO_PEER_REPORT struct peer_report report = {.lag = PEER_REPORT_LAG_UNKNOWN};
+	AUTO_PEER_REPORT struct peer_report report = {.lag_s = PEER_REPORT_LAG_UNKNOWN};
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	if (!w->peers || poll_build_report(w, &report))
 		return;
 	if (query)
-		report.reply_to = *query;
+		report.in_reply_to = *query;
 	peer_report_print(&report, &text);
 	if (!buf_error(&text))
 		(void)peers_send(w->peers, text.data, text.length);
@@ -386,7 +392,7 @@ static void poll_on_server_exit(int fd, short events, void *data)
 	(void)waitpid(w->server.pid, NULL, WNOHANG); /* reap the server if the watcher started it */
 	poll_forget_server(w);
 	poll_broadcast_report(w, NULL);
-	if (w->fence.server_killed)
+	if (w->write_fence.server_killed)
 		write_fence_restart_server(w);
 	else
 		health_on_server_exit(w);
@@ -421,8 +427,8 @@ static void poll_store_results(struct watcher *w, struct server_job *job)
 	s->poll_error = job->result;
 	if (job->result != -ETIMEDOUT)
 		s->answered_at = clock_ms(CLOCK_MONOTONIC);
-	s->fault = job->call.fault;
-	s->node_state = ctx->saved_state;
+	s->poll_fault = job->call.fault;
+	s->node_state = ctx->datadir_state;
 	s->repl = ctx->repl;
 	s->poll_results.connection_headroom = job->poll_results.connection_headroom;
 	s->poll_results.skip_detector = job->poll_results.skip_detector;
@@ -465,23 +471,23 @@ static void poll_add_cluster_state(struct watcher *w)
 	const struct peer_entry *stored_primary = peer_reports_find(&w->reports, s->repl.primary);
 
 	s->status.no_primary = stored_primary && stored_primary->report.state != STATE_PRIMARY;
-	s->status.live_primary = stored_primary && !s->status.no_primary;
+	s->status.primary_is_live = stored_primary && !s->status.no_primary;
 	s->status.repl_state_stale =
 		peer_reports_max_epoch(&w->reports) > s->node_state.repl.epoch ||
 		(stored_primary &&
 		 !node_names_equal(&stored_primary->report.sync_set, &s->repl.sync_set));
 	health_add_to_status(w, &s->status);
-	s->status.peers_hash = config_replication_hash(w->config);
+	s->status.config_hash = config_replication_hash(w->config);
 	s->poll_results.connection_headroom.wanted = cluster_needs_connections(w);
 	(void)snprintf(s->status.copy_error, sizeof(s->status.copy_error), "%s",
-		       copy_jobs_error(&w->copy_jobs));
+		       copy_jobs_joiner_error(&w->copy_jobs));
 }
 
 /*
  * A request is answered only by a poll that started after it, because the agent may just have
  * changed the server. After a timeout it waits for another poll, until its own deadline.
  */
-static void poll_reply_all(struct watcher *w)
+static void poll_answer_requests(struct watcher *w)
 {
 	struct poll_queue *q = &w->polls;
 	const struct local_server *s = &w->server;
@@ -495,7 +501,7 @@ static void poll_reply_all(struct watcher *w)
 		    !deadline_passed(&q->requests[i].deadline))
 			q->requests[kept++] = q->requests[i];
 		else if (r)
-			server_answer_with_error(q->requests[i].request, r, &s->fault);
+			server_answer_with_error(q->requests[i].request, r, &s->poll_fault);
 		else
 			server_answer(q->requests[i].request, 0, text.data);
 	q->request_count = kept;
@@ -518,20 +524,20 @@ static void poll_on_done(struct watcher *w, struct server_job *job)
 	}
 	poll_store_results(w, job);
 	poll_add_cluster_state(w);
-	(void)notify_ready(NULL); /* a server exit is detected from now on */
-	poll_reply_all(w);
+	(void)report_startup_status(NULL); /* a server exit is detected from now on */
+	poll_answer_requests(w);
 	write_fence_on_poll_done(w);
 	if (!job->poll_options.peer_query_count)
 		poll_broadcast_report(w, NULL);
 	for (size_t i = 0; i < job->poll_options.peer_query_count; i++)
 		poll_broadcast_report(w, &job->poll_options.peer_queries[i]);
 	copy_jobs_update_password(&w->copy_jobs, job->ctx.repl_password);
-	if (q->may_start_monitor && (w->server.pid || health_storage_state(w)) &&
-	    !w->fence_or_start_job)
+	if (q->may_start_background_monitor && (w->server.pid || health_storage_state(w)) &&
+	    !w->write_fence_or_start_job)
 		background_monitor_tick(w);
-	q->may_start_monitor = false;
+	q->may_start_background_monitor = false;
 	if (q->has_queued_poll || q->request_count)
-		poll_start(w, q->request_count ? deadline_left(&q->requests[0].deadline) :
+		poll_start(w, q->request_count ? deadline_left_ms(&q->requests[0].deadline) :
 						 POLL_TIMEOUT_MS);
 }
 
@@ -562,14 +568,14 @@ void poll_tick(struct watcher *w)
 {
 	struct poll_queue *q = &w->polls;
 
-	q->may_start_monitor = true;
+	q->may_start_background_monitor = true;
 	if (!q->job) {
 		poll_start(w, POLL_TIMEOUT_MS);
 		return;
 	}
 	if (!watcher_server_hangs(w))
 		return;
-	if (!w->fence_or_start_job)
+	if (!w->write_fence_or_start_job)
 		background_monitor_tick(w);
 	if (health_storage_state(w) < STORAGE_FAILING)
 		return;

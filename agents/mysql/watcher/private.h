@@ -39,8 +39,8 @@ struct poll_options {
 /* The end of the binary log at the previous check for skipped transactions. */
 struct gtid_skip_detector {
 	pid_t server_pid;
-	char file[NAME_MAX + 1]; /* empty: unknown */
-	long long offset;
+	char binlog_file[NAME_MAX + 1]; /* empty: unknown */
+	long long binlog_offset;
 	char gtid_binlog_pos[1024];		      /* read after the offset */
 	long long start_slave_count, com_reset_count; /* START SLAVE and RESET statements so far */
 	bool scan_pending; /* no transaction was logged since the last START SLAVE */
@@ -55,10 +55,10 @@ struct poll_results {
 	bool may_vote;
 	long long errant_count;
 	char datadir_id[DATADIR_IDENTITY_SIZE]; /* datadir_identity() */
-	long long max_session_id;     /* highest ID of a remote session; -1 unless requested */
-	char log_path_prefixes[2048]; /* one path per line, of files that a commit may write */
-	long long applier_backlog;    /* replica_backlog() */
-	long long longest_write_s;    /* only queried to answer a query */
+	long long max_session_id;	  /* highest ID of a remote session; -1 unless requested */
+	char log_path_prefixes[2048];	  /* one path per line, of files that a commit may write */
+	long long unapplied_transactions; /* replica_unapplied_count() */
+	long long longest_write_s;	  /* only queried to answer a query */
 	bool applier_caught_up; /* the applier has finished the work that an action left to it */
 };
 
@@ -86,7 +86,7 @@ struct local_server {
 	double exited_at;      /* when the server last exited, in seconds since 1970; 0: never */
 	int poll_error;	       /* of the last poll */
 	long long answered_at; /* when a poll last ended without a timeout */
-	struct fault fault;
+	struct fault poll_fault;
 	struct node_state node_state;
 	struct repl_state repl; /* this node's copy of the replication state */
 	char promotion_timing[PROMOTION_TIMING_TEXT_MAX]; /* as in struct peer_report */
@@ -101,7 +101,7 @@ struct local_server {
 struct poll_queue {
 	struct blocking_job *job; /* the running poll */
 	bool has_queued_poll;
-	bool may_start_monitor; /* when the next poll completes */
+	bool may_start_background_monitor; /* when the next poll completes */
 	struct poll_options next_options;
 	struct {
 		struct server_request *request;
@@ -118,7 +118,7 @@ struct write_fence {
 	bool server_killed;	  /* SIGKILL was sent; the server has not been restarted yet */
 	bool fenced;		  /* writes were stopped, and quorum has not returned */
 	bool run_record_outdated; /* the run record does not show the fence yet */
-	long long stopping_since; /* when stopping writes started; -1: not in progress */
+	long long stopping_writes_since; /* when stopping writes started; -1: not in progress */
 	struct attribute promotion_score;
 	char low_score[24];	      /* its value after writes were stopped */
 	struct loop_timer kill_timer; /* expires after retire_timeout */
@@ -126,7 +126,7 @@ struct write_fence {
 
 struct health_check {
 	bool running;
-	long long started, ended;
+	long long started_at, ended_at;
 	int result;
 };
 
@@ -135,9 +135,9 @@ struct health {
 	struct health_check commit_probe;		 /* result: an enum commit_probe_outcome */
 	struct health_check storage_test;		 /* result: whether it failed */
 	struct health_check login_tests[NODE_NAMES_MAX]; /* likewise; indexed like `nodes` */
-	bool no_commit_yet; /* no commit was seen since the promotion */
+	bool no_commit_since_promotion;
 	long long committed_at;
-	long long session_id_at_outage; /* max_session_id when this node became unreachable */
+	long long max_session_id_at_outage; /* max_session_id when this node became unreachable */
 	struct health_decision decision;
 	/* When this node was last a failing primary with a successor (0: it is not), and the epoch. */
 	long long primary_failed_at, primary_epoch;
@@ -149,11 +149,11 @@ struct background_monitor {
 	struct child *child;
 	uint64_t state_hash_at_tick,
 		state_hash_at_run; /* the last hash_cluster_state() at those times */
-	long long started;
+	long long started_at;
 	const char *pending_failure; /* is reported when `child` has ended */
 	struct child *crm_resource_child;
 	struct child *fail_count_child; /* reads the fail count from before the report */
-	long long fail_count;
+	long long prior_fail_count;
 };
 
 struct copy_jobs {
@@ -171,7 +171,7 @@ struct copy_jobs {
 		uint64_t password_hash; /* hash of the password that the child was given */
 	} donor, joiner, reinit_check, repair;
 	bool copy_requested;
-	bool copy_complete; /* it has been received, and is not installed yet */
+	bool copy_awaits_install; /* it has been received, and is not installed yet */
 };
 
 /* Requests that wait for new reports from all nodes. */
@@ -184,7 +184,7 @@ struct peer_query_round {
 			REPLY_WITH_JSON
 		} reply_format;
 		bool query_sent; /* the outstanding query was sent after this request arrived */
-		long long first_round_id; /* the first query that was completed for it, or 0 */
+		long long first_query_id; /* the first query that was completed for it, or 0 */
 	} requests[WATCHER_QUEUE_MAX];
 	size_t request_count;
 	long long query_id;	 /* identifies the outstanding query; 0: none */
@@ -202,15 +202,15 @@ struct watcher {
 	struct daemon_ctl daemon_ctl;
 	int lock_fd;
 	struct server *control_server;
-	struct loop_timer tick, defer_timer;
+	struct loop_timer tick_timer, defer_timer;
 	unsigned deferred_tasks; /* the tasks that `defer_timer` runs */
 
-	atomic_int job_count; /* server jobs that exist, including abandoned ones */
+	atomic_int server_job_count; /* server jobs that exist, including abandoned ones */
 	/* Only one job at a time may change the server. */
-	struct blocking_job *fence_or_start_job;
+	struct blocking_job *write_fence_or_start_job;
 	struct background_monitor background_monitor;
 	struct copy_jobs copy_jobs;
-	struct write_fence fence;
+	struct write_fence write_fence;
 	struct health health;
 	struct local_server server;
 	struct poll_queue polls;
@@ -241,8 +241,8 @@ void watcher_defer(struct watcher *w, unsigned tasks);
  * Like child_start(), for a subcommand of this program: plan.argv lacks the program's path, and
  * plan.input is a string.
  */
-int watcher_spawn(struct watcher *w, struct child_options plan, struct child **ret_child,
-		  struct fault *fault);
+int watcher_spawn_subcommand(struct watcher *w, struct child_options plan, struct child **ret_child,
+			     struct fault *fault);
 
 /*
  * Starts a job with a time limit, and stores its handle in *ret_job unless that is NULL. The job is a
@@ -260,22 +260,22 @@ int server_job_connect(struct server_job *job);
 
 /*
  * Starts the stopped server in a job (roles/recovery.c). `done` must call server_job_on_recovery_done().
- * Returns 0, also if w->fence_or_start_job is already running, or -errno.
+ * Returns 0, also if w->write_fence_or_start_job is already running, or -errno.
  */
-int server_job_recover(struct watcher *w, long long milliseconds,
-		       void (*done)(struct watcher *, struct server_job *));
+int server_job_start_recovery(struct watcher *w, long long milliseconds,
+			      void (*done)(struct watcher *, struct server_job *));
 void server_job_on_recovery_done(struct watcher *w, struct server_job *job);
 
 /* refresh.c: monitors and failure reports between Pacemaker's monitors ------------------------- */
 
-/* Called every second. Starts a refresh if one is due. */
+/* Called every second. Starts a background monitor if one is due. */
 void background_monitor_tick(struct watcher *w);
 
-/* Makes the next refresh due. */
+/* Makes the next background monitor due. */
 void background_monitor_schedule(struct watcher *w);
 
 /*
- * Ends a running refresh, and makes the next one due. Does not wait for the process, which may be
+ * Ends a running background monitor, and makes the next one due. Does not wait for the process, which may be
  * blocked on the data disk; it holds the instance lock until w->background_monitor.child is NULL.
  */
 void background_monitor_cancel(struct watcher *w);
@@ -289,32 +289,32 @@ void report_resource_failure(struct watcher *w, const char *why);
 
 /* copy_jobs.c: full copies and repairs --------------------------------------------------------- */
 
-void copy_jobs_open(struct watcher *w);
+void copy_jobs_init(struct watcher *w);
 
 /* Starts the repair, unless it is running. Returns 0 or -errno. */
 int copy_jobs_start_repair(struct watcher *w);
 
 /* Requests or cancels a full copy. Returns 0, or -ENOENT without a cluster. */
-int copy_jobs_set_requested(struct watcher *w, bool wanted);
+int copy_jobs_set_copy_requested(struct watcher *w, bool wanted);
 
 /* Restarts an idle donor after a change of the replication password, which is its TLS key. */
 void copy_jobs_update_password(struct copy_jobs *jobs, const char *password);
 
 /* Returns whether this node waits for a copy, or for its installation. */
-bool copy_jobs_is_requested(const struct copy_jobs *jobs);
+bool copy_jobs_copy_is_pending(const struct copy_jobs *jobs);
 
 /* Returns why the last attempt at a wanted copy failed, or "". */
-const char *copy_jobs_error(const struct copy_jobs *jobs);
+const char *copy_jobs_joiner_error(const struct copy_jobs *jobs);
 
 /* Appends the progress of the copies that this node is receiving or sending, if any. */
-void copy_jobs_print(const struct copy_jobs *jobs, struct buf *text);
+void copy_jobs_print_progress(const struct copy_jobs *jobs, struct buf *text);
 
 /* Answers a reinit request. If `start` is set, requests a full copy; otherwise reports progress. */
 void reinit_handle_request(struct watcher *w, struct server_request *request, bool start);
 
 /* write_fence.c: stops writes when another node may be promoted -------------------------------- */
 
-void write_fence_open(struct watcher *w);
+void write_fence_init(struct watcher *w);
 
 /*
  * Decides whether writes must stop or the server must be killed, and acts on that. Call it whenever
@@ -345,7 +345,7 @@ void health_tick(struct watcher *w);
 void health_start_commit_probe(struct watcher *w);
 
 /* Starts the additional checks if a report casts doubt on a primary. */
-void health_test_suspect_primary(struct watcher *w);
+void health_start_failover_tests(struct watcher *w);
 
 /* Looks for commits between w->server.status and the next status of the same server. */
 void health_on_poll_done(struct watcher *w, const struct server_status *next);
@@ -354,7 +354,7 @@ void health_on_poll_done(struct watcher *w, const struct server_status *next);
 void health_on_server_exit(struct watcher *w);
 
 /* Returns whether this node is a failing primary that has a successor, or was one recently. */
-bool health_primary_has_failed(const struct watcher *w);
+bool health_local_primary_has_failed(const struct watcher *w);
 
 /* Returns whether that is so, and the successor has not been elected yet. */
 bool health_awaits_successor(const struct watcher *w);

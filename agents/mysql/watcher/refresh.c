@@ -27,8 +27,8 @@
 #include "ocf/agent.h"
 #include "ocf/role.h"
 
-#define REFRESH_TIMEOUT_MS 15000
-#define REFRESH_PASSWORD_MAX 4096
+#define BACKGROUND_MONITOR_TIMEOUT_MS 15000
+#define BACKGROUND_MONITOR_PASSWORD_MAX 4096
 #define FAILURE_REPORT_TIMEOUT_MS 30000
 
 /* Intervals between refreshes while nothing changes. */
@@ -43,7 +43,7 @@ static uint64_t hash_cluster_state(const struct watcher *w)
 	const struct local_server *s = &w->server;
 	const struct server_status *status = &s->status;
 	const int result = watcher_server_hangs(w) ? -ETIMEDOUT : s->poll_error;
-	const bool step_down = status->step_down || w->health.decision.step_down;
+	const bool step_down = status->must_step_down || w->health.decision.step_down;
 	const long long own[] = {s->pid,
 				 result,
 				 s->poll_results.data_verdict,
@@ -55,7 +55,7 @@ static uint64_t hash_cluster_state(const struct watcher *w)
 				 status->connections_full,
 				 status->semisync_source,
 				 status->semisync_clients,
-				 status->scheduler_ddl_count,
+				 status->event_ddl_count,
 				 status->primary_problem,
 				 status->freeze_sync_set,
 				 step_down,
@@ -73,7 +73,7 @@ static uint64_t hash_cluster_state(const struct watcher *w)
 					  (long long)r->sync_set.count,
 					  r->may_vote,
 					  r->errant_count > 0,
-					  r->awaits_copy};
+					  r->awaits_full_copy};
 
 		hash = hash_update(hash, peer, sizeof(peer));
 	}
@@ -116,7 +116,7 @@ void background_monitor_tick(struct watcher *w)
 	const struct child_options plan = {.argv = (const char *const[]){WATCHER_MONITOR_ACTION,
 									 NULL},
 					   .input = w->config->replication_passwd,
-					   .timeout_ms = REFRESH_TIMEOUT_MS,
+					   .timeout_ms = BACKGROUND_MONITOR_TIMEOUT_MS,
 					   .ops = &ops,
 					   .data = w};
 	struct fault fault = FAULT_INIT;
@@ -127,11 +127,11 @@ void background_monitor_tick(struct watcher *w)
 
 	w->background_monitor.state_hash_at_tick = hash;
 	if (w->background_monitor.child ||
-	    !(changed || now - w->background_monitor.started >= background_monitor_interval(w)))
+	    !(changed || now - w->background_monitor.started_at >= background_monitor_interval(w)))
 		return;
 	w->background_monitor.state_hash_at_run = hash;
-	w->background_monitor.started = now;
-	if (watcher_spawn(w, plan, &w->background_monitor.child, &fault))
+	w->background_monitor.started_at = now;
+	if (watcher_spawn_subcommand(w, plan, &w->background_monitor.child, &fault))
 		log_line(&w->log, LOG_WARNING,
 			 "cannot start the background monitor (quorate-mysql refresh): %s",
 			 fault.reason);
@@ -155,9 +155,9 @@ int background_monitor_run(const struct command_line *line)
 	struct call call;
 	int r = call_init(&call, &agent, WATCHER_MONITOR_ACTION);
 
-	call.deadline = deadline_in(REFRESH_TIMEOUT_MS);
+	call.deadline = deadline_in(BACKGROUND_MONITOR_TIMEOUT_MS);
 	if (!r)
-		r = file_read_fd(STDIN_FILENO, REFRESH_PASSWORD_MAX, &password);
+		r = file_read_fd(STDIN_FILENO, BACKGROUND_MONITOR_PASSWORD_MAX, &password);
 	if (!r && password.length)
 		r = setenv("OCF_RESKEY_replication_passwd", password.data, 1);
 	if (!r)
@@ -190,7 +190,7 @@ static void on_failure_reported(int status, bool timed_out, void *data)
 static void on_fail_count_output(bool errors, const char *bytes, size_t length, void *data)
 {
 	AUTO_FREE char *text = errors ? NULL : strndup(bytes, length);
-	long long *count = &((struct watcher *)data)->background_monitor.fail_count;
+	long long *count = &((struct watcher *)data)->background_monitor.prior_fail_count;
 	const char *node, *value;
 
 	if (node_attribute_parse_next(&(char *){text}, &node, &value) && *value &&
@@ -198,24 +198,24 @@ static void on_fail_count_output(bool errors, const char *bytes, size_t length, 
 		*count = -1; /* INFINITY */
 }
 
-static void refresh_record_fail_count(int status, bool timed_out, void *data)
+static void record_prior_fail_count(int status, bool timed_out, void *data)
 {
 	struct watcher *w = data;
 
 	w->background_monitor.fail_count_child = NULL;
-	if (!timed_out && w->background_monitor.fail_count >= 0)
+	if (!timed_out && w->background_monitor.prior_fail_count >= 0)
 		context_record_number(&w->call, RECORD_PRIOR_FAIL_COUNT,
-				      w->background_monitor.fail_count);
+				      w->background_monitor.prior_fail_count);
 }
 
 /*
  * Records the fail count for watcher_client_correct_fail_count(). The query runs in parallel with the
  * report, which must not be delayed. If it loses that race, the count is only corrected less.
  */
-static void refresh_query_fail_count(struct watcher *w)
+static void query_prior_fail_count(struct watcher *w)
 {
 	static const struct child_ops ops = {.output = on_fail_count_output,
-					     .done = refresh_record_fail_count};
+					     .done = record_prior_fail_count};
 	char name[sizeof(w->resource) + 32];
 	const char *const argv[] = {ATTRD_UPDATER_PATH, "-n", name, "-Q", "-N", w->self, NULL};
 	const struct child_options plan = {
@@ -223,7 +223,7 @@ static void refresh_query_fail_count(struct watcher *w)
 
 	(void)snprintf(name, sizeof(name), FAIL_COUNT_ATTRIBUTE_FORMAT, (int)strlen(w->resource),
 		       w->resource);
-	w->background_monitor.fail_count = 0; /* a missing attribute prints nothing */
+	w->background_monitor.prior_fail_count = 0; /* a missing attribute prints nothing */
 	if (!w->background_monitor.fail_count_child)
 		(void)child_start(w->loop, &plan, &w->background_monitor.fail_count_child, NULL);
 }
@@ -252,7 +252,7 @@ void report_resource_failure(struct watcher *w, const char *why)
 	log_line(&w->log, LOG_WARNING,
 		 "%s: notifying Pacemaker, which shows it as %s_asyncmon_0, \"Simulated failure\"",
 		 why, w->resource);
-	refresh_query_fail_count(w);
+	query_prior_fail_count(w);
 	if (child_start(w->loop, &plan, &w->background_monitor.crm_resource_child, &fault))
 		log_line(&w->log, LOG_WARNING, "%s", fault.reason);
 }

@@ -15,12 +15,12 @@
 #define PEER_REPORTS_TIMEOUT_MS 1000
 #define RECOVERY_JOB_TIMEOUT_MS 3600000
 
-static void requests_reply(struct server_request *request, const struct buf *text)
+static void requests_answer_text(struct server_request *request, const struct buf *text)
 {
 	server_answer(request, buf_error(text), buf_error(text) ? strerror(ENOMEM) : text->data);
 }
 
-static bool requests_is_quorate(const struct watcher *w)
+static bool local_node_is_quorate(const struct watcher *w)
 {
 	return w->quorum && quorum_is_confirmed(w->quorum);
 }
@@ -33,24 +33,24 @@ static void requests_answer_status(struct watcher *w, const struct waiting_reque
 		.self = w->self,
 		.nodes = &w->health.nodes,
 		.reports = &w->reports,
-		.first_peer_query_id = waiting->first_round_id,
-		.last_peer_query_id = waiting->first_round_id ? w->report_round.query_id : 0,
+		.first_peer_query_id = waiting->first_query_id,
+		.last_peer_query_id = waiting->first_query_id ? w->report_round.query_id : 0,
 		.clustered = w->clustered,
-		.quorate = requests_is_quorate(w),
-		.write_fenced = w->fence.fenced,
+		.quorate = local_node_is_quorate(w),
+		.write_fenced = w->write_fence.fenced,
 		.server_exited_at = w->server.exited_at,
-		.poll_error = w->server.poll_error ? w->server.fault.reason : "",
+		.poll_error = w->server.poll_error ? w->server.poll_fault.reason : "",
 		.incoming_copy = w->copy_jobs.joiner.transferring ? &w->copy_jobs.joiner.status :
 								    NULL,
 	};
 
-	copy_jobs_print(&w->copy_jobs, &copy);
-	status.copy_progress = copy.data;
+	copy_jobs_print_progress(&w->copy_jobs, &copy);
+	status.copy_progress_text = copy.data;
 	if (waiting->reply_format == REPLY_WITH_STATUS)
 		cluster_status_print(&status, &text);
 	else
 		cluster_status_print_json(&status, &text);
-	requests_reply(waiting->request, &text);
+	requests_answer_text(waiting->request, &text);
 }
 
 /* Replies with one report per line. Only an answer from the current membership is a vote. */
@@ -64,26 +64,26 @@ static void requests_answer_votes(struct watcher *w, struct server_request *requ
 	for (size_t i = 0; i < w->reports.count; i++) {
 		const struct peer_report *report = &w->reports.entries[i].report;
 
-		if (w->reports.entries[i].last_answered_seq != w->report_round.query_id ||
+		if (w->reports.entries[i].last_answered_query_id != w->report_round.query_id ||
 		    report->ring_leader_id != ring_node || report->ring_seq != ring_seq)
 			continue;
 		peer_report_print(report, &text);
 		buf_adds(&text, "\n");
 	}
-	requests_reply(request, &text);
+	requests_answer_text(request, &text);
 }
 
 /* Queries all nodes once on behalf of all pending requests. */
 static void start_report_round(struct watcher *w)
 {
-	const struct peer_query query = {peers_self(w->peers).node, clock_ms(CLOCK_MONOTONIC)};
+	const struct peer_query query = {peers_self(w->peers).nodeid, clock_ms(CLOCK_MONOTONIC)};
 	struct peer_query_round *r = &w->report_round;
 	AUTO_BUF struct buf text = BUF_INIT;
 	bool sent;
 
 	for (size_t i = 0; i < r->request_count; i++)
 		r->requests[i].query_sent = true;
-	r->query_id = query.sequence;
+	r->query_id = query.query_id;
 	peer_query_print(&query, &text);
 	sent = !buf_error(&text) && !peers_send(w->peers, text.data, text.length);
 	loop_timer_set(&r->timer, sent ? PEER_REPORTS_TIMEOUT_MS : 0);
@@ -104,8 +104,8 @@ static void end_report_round(void *data)
 		struct waiting_request *waiting = &r->requests[i];
 
 		if (!waiting->query_sent ||
-		    (waiting->reply_format != REPLY_WITH_VOTES && !waiting->first_round_id)) {
-			waiting->first_round_id = waiting->query_sent ? r->query_id : 0;
+		    (waiting->reply_format != REPLY_WITH_VOTES && !waiting->first_query_id)) {
+			waiting->first_query_id = waiting->query_sent ? r->query_id : 0;
 			r->requests[kept++] = *waiting;
 		} else if (waiting->reply_format == REPLY_WITH_VOTES) {
 			requests_answer_votes(w, waiting->request);
@@ -128,7 +128,7 @@ void end_report_round_if_complete(struct watcher *w)
 		return;
 	(void)peers_members(w->peers, &members);
 	for (size_t i = 0; i < w->reports.count; i++)
-		answers += w->reports.entries[i].last_answered_seq == w->report_round.query_id;
+		answers += w->reports.entries[i].last_answered_query_id == w->report_round.query_id;
 	if (answers >= members)
 		end_report_round(w);
 }
@@ -161,7 +161,7 @@ static void requests_await_reports(struct watcher *w, struct server_request *req
 static void requests_on_request(struct server_request *request, const char *line, void *data)
 {
 	struct watcher *w = data;
-	const bool recovering = w->fence_or_start_job || w->copy_jobs.repair.child ||
+	const bool recovering = w->write_fence_or_start_job || w->copy_jobs.repair.child ||
 				(!w->server.has_status && health_awaits_successor(w));
 	long long timeout_ms;
 
@@ -172,24 +172,25 @@ static void requests_on_request(struct server_request *request, const char *line
 		server_answer(request, -EINVAL, "look requires a timeout in milliseconds");
 	else if (!strcmp(line, WATCHER_START_COPY) || !strcmp(line, WATCHER_CANCEL_COPY))
 		server_answer(request,
-			      copy_jobs_set_requested(w, !strcmp(line, WATCHER_START_COPY)), "");
+			      copy_jobs_set_copy_requested(w, !strcmp(line, WATCHER_START_COPY)),
+			      "");
 	else if (!strcmp(line, "release"))
 		poll_queue_request(w, request, POLL_TIMEOUT_MS);
 	else if (!strcmp(line, "reinit") || !strcmp(line, "reinit progress"))
 		reinit_handle_request(w, request, !strcmp(line, "reinit"));
 	else if (!strcmp(line, QUERY_NODE_QUORATE))
-		server_answer(request, requests_is_quorate(w) ? 0 : -EPERM, "");
+		server_answer(request, local_node_is_quorate(w) ? 0 : -EPERM, "");
 	else if (!strcmp(line, "repair"))
 		server_answer(request, copy_jobs_start_repair(w), "");
 	else if (!strcmp(line, WATCHER_RECOVER_SERVER))
 		server_answer(request,
-			      server_job_recover(w, RECOVERY_JOB_TIMEOUT_MS,
-						 server_job_on_recovery_done),
+			      server_job_start_recovery(w, RECOVERY_JOB_TIMEOUT_MS,
+							server_job_on_recovery_done),
 			      "");
 	else if (!strcmp(line, QUERY_SERVER_RECOVERING))
 		server_answer(request, recovering ? 0 : -ENOENT, "");
 	else if (!strcmp(line, QUERY_PRIMARY_UNHEALTHY))
-		server_answer(request, health_primary_has_failed(w) ? 0 : -ENOENT, "");
+		server_answer(request, health_local_primary_has_failed(w) ? 0 : -ENOENT, "");
 	else if (!strcmp(line, WATCHER_QUERY_STORAGE))
 		health_reply_storage_state(w, request);
 	else if (!strcmp(line, "votes"))

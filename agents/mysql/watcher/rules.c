@@ -21,17 +21,16 @@
 
 enum write_fence_decision write_fence_decide(const struct write_fence_facts *f)
 {
-	if (f->stopping_for_ms >= 0)
-		return f->stopping_for_ms >= f->kill_timeout_ms ? WRITE_FENCE_KILL :
-								  WRITE_FENCE_NO_ACTION;
+	if (f->stopping_writes_for_ms >= 0)
+		return f->stopping_writes_for_ms >= f->kill_timeout_ms ? WRITE_FENCE_KILL :
+									 WRITE_FENCE_NO_ACTION;
 	return f->writable && f->enabled &&
-			       (f->quorum_lost || f->quorum_expired || f->primary_replaced) ?
+			       (f->quorum_lost || f->quorum_grace_expired || f->primary_replaced) ?
 		       WRITE_FENCE_STOP_WRITES :
 		       WRITE_FENCE_NO_ACTION;
 }
 
-static const struct peer_report *health_recent_report(const struct health_facts *f,
-						      const char *node)
+static const struct peer_report *find_recent_report(const struct health_facts *f, const char *node)
 {
 	const struct peer_entry *entry = peer_reports_find(f->reports, node);
 
@@ -46,7 +45,7 @@ static bool primary_is_unreachable(const struct health_facts *f)
 
 	for (size_t i = 0; i < f->reports->count; i++) {
 		const char *node = f->reports->entries[i].report.vote.node;
-		const struct peer_report *report = health_recent_report(f, node);
+		const struct peer_report *report = find_recent_report(f, node);
 
 		if (!report || !strcmp(node, f->self))
 			continue;
@@ -62,9 +61,9 @@ static bool primary_is_unreachable(const struct health_facts *f)
  * the votes of all other nodes that may have acknowledged a commit, and they must be able to connect
  * to it. If there are none, the primary must.
  */
-static bool health_can_take_over(const struct health_facts *f, const char *node)
+static bool node_can_take_over(const struct health_facts *f, const char *node)
 {
-	const struct peer_report *candidate = health_recent_report(f, node);
+	const struct peer_report *candidate = find_recent_report(f, node);
 	const struct node_names *acks = &f->repl->ack_nodes;
 
 	if (!strcmp(node, f->self) || !candidate || !candidate->health.can_take_over ||
@@ -72,7 +71,7 @@ static bool health_can_take_over(const struct health_facts *f, const char *node)
 		return false;
 	for (size_t i = 0; i < acks->count; i++) {
 		const char *name = acks->names[i];
-		const struct peer_report *voter = health_recent_report(f, name);
+		const struct peer_report *voter = find_recent_report(f, name);
 
 		if (!strcmp(name, node) || (!strcmp(name, f->self) && acks->count > 2))
 			continue;
@@ -87,8 +86,7 @@ static bool health_can_take_over(const struct health_facts *f, const char *node)
 static bool primary_was_replaced(const struct health_facts *f)
 {
 	for (size_t i = 0; i < f->repl->sync_set.count; i++) {
-		const struct peer_report *other =
-			health_recent_report(f, f->repl->sync_set.names[i]);
+		const struct peer_report *other = find_recent_report(f, f->repl->sync_set.names[i]);
 
 		if (other && other->state == STATE_PRIMARY && other->sync_set.count &&
 		    other->vote.epoch >= f->repl->epoch &&
@@ -107,17 +105,17 @@ static enum primary_problem diagnose_primary_problem(const struct health_facts *
 	const bool overdue = f->since_commit_ms >= NO_COMMIT_TIMEOUT_MS;
 
 	/* A snapshot backup freezes the filesystem while it holds a read lock. */
-	if (overdue && f->commit_probe != PROBE_LOCK_TIMEOUT &&
-	    (f->storage_failed || f->commit_probe == PROBE_STORAGE_ERROR))
+	if (overdue && f->commit_probe != COMMIT_PROBE_LOCK_TIMEOUT &&
+	    (f->storage_failed || f->commit_probe == COMMIT_PROBE_STORAGE_ERROR))
 		return PROBLEM_STORAGE;
 	if (primary_is_unreachable(f))
 		return PROBLEM_UNREACHABLE;
 	if (!overdue || f->ack_wait_ms ||
-	    f->commit_probe == PROBE_NONE) /* ack_timeout covers a stall */
+	    f->commit_probe == COMMIT_PROBE_NO_ERROR) /* ack_timeout covers a stall */
 		return PROBLEM_NONE;
-	return f->commit_probe == PROBE_LOCK_TIMEOUT ? PROBLEM_LOCK_WAIT :
-	       f->commit_probe == PROBE_FAILED	     ? PROBLEM_COMMIT_PROBE_FAILED :
-						       PROBLEM_SLOW_COMMITS;
+	return f->commit_probe == COMMIT_PROBE_LOCK_TIMEOUT ? PROBLEM_LOCK_WAIT :
+	       f->commit_probe == COMMIT_PROBE_OTHER_ERROR  ? PROBLEM_COMMIT_PROBE_FAILED :
+							      PROBLEM_SLOW_COMMITS;
 }
 
 struct health_decision health_decide(const struct health_facts *f, long long since)
@@ -128,12 +126,12 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 	/* A change of the in-sync set would block on failed storage, with the instance lock. */
 	d.freeze_sync_set = d.problem == PROBLEM_STORAGE ||
 			    (f->ack_wait_ms && (f->ack_wait_ms < STALL_DIAGNOSIS_TIMEOUT_MS ||
-						f->storage_untested || f->storage_failed));
+						f->storage_test_pending || f->storage_failed));
 	if (d.problem != PROBLEM_STORAGE && d.problem != PROBLEM_UNREACHABLE)
 		return d;
 	d.problem_since = since ? since : f->now;
 	for (size_t i = 0; i < f->repl->sync_set.count; i++)
-		d.has_successor |= health_can_take_over(f, f->repl->sync_set.names[i]);
+		d.has_successor |= node_can_take_over(f, f->repl->sync_set.names[i]);
 	/*
 	 * An unreachable primary that clients do reach stays if it still commits. It also stays if there
 	 * is only one other node, which may be the one at fault.
@@ -142,7 +140,7 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 		     (f->since_commit_ms < NO_COMMIT_TIMEOUT_MS || f->node_count == 2 ||
 		      !f->health_timeout_ms);
 	/* If the previous failover has not helped, neither would the next. */
-	keeps_role |= !d.has_successor || !f->has_committed;
+	keeps_role |= !d.has_successor || !f->committed_since_promotion;
 	/* On failed storage, this node may be unable to store that, and no monitor would notice. */
 	if (d.problem == PROBLEM_STORAGE && primary_was_replaced(f)) {
 		d.has_successor = true;
@@ -156,7 +154,7 @@ struct health_decision health_decide(const struct health_facts *f, long long sin
 	return d;
 }
 
-long long adjust_max_connections(struct connection_headroom *h, const struct server_status *status)
+long long plan_max_connections(struct connection_headroom *h, const struct server_status *status)
 {
 	/* The limit was not raised, or the administrator has changed it. */
 	if (h->raised_limit != status->max_connections) {

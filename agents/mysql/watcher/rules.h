@@ -10,10 +10,10 @@ struct write_fence_facts {
 	bool writable;
 	bool enabled;		   /* write_fence is set, and this node is part of a cluster */
 	bool quorum_lost;	   /* Corosync reports quorate=0, or is gone */
-	bool quorum_expired;	   /* quorum has been unconfirmed for too long */
+	bool quorum_grace_expired; /* quorum has been unconfirmed for too long */
 	bool primary_replaced;	   /* another node is the primary of a later epoch */
-	long long stopping_for_ms; /* -1: not started */
-	long long kill_timeout_ms; /* the parameter retire_timeout */
+	long long stopping_writes_for_ms; /* -1: not started */
+	long long kill_timeout_ms;	  /* the parameter retire_timeout */
 };
 
 enum write_fence_decision {
@@ -26,11 +26,11 @@ enum write_fence_decision write_fence_decide(const struct write_fence_facts *fac
 
 /* The last word of the commit probe since a commit was seen. */
 enum commit_probe_outcome {
-	PROBE_NONE,    /* not tried, or there was no free connection */
-	PROBE_PENDING, /* the server has not answered */
-	PROBE_LOCK_TIMEOUT,
-	PROBE_STORAGE_ERROR, /* the server reported a write error */
-	PROBE_FAILED,	     /* any other error */
+	COMMIT_PROBE_NO_ERROR, /* no failure: it succeeded, was not tried, or had no connection */
+	COMMIT_PROBE_OVERDUE,  /* the server has not answered */
+	COMMIT_PROBE_LOCK_TIMEOUT,
+	COMMIT_PROBE_STORAGE_ERROR, /* the server reported a write error */
+	COMMIT_PROBE_OTHER_ERROR,   /* any other error */
 };
 
 /* The inputs of health_decide(), on a primary. Times are in milliseconds. */
@@ -44,10 +44,10 @@ struct health_facts {
 	long long since_commit_ms;
 	long long ack_wait_ms; /* how long commits have waited for an acknowledgement, or 0 */
 	enum commit_probe_outcome commit_probe;
-	bool storage_failed;   /* a test write fails or hangs */
-	bool storage_untested; /* the first test write is in progress */
-	bool has_committed;    /* since its promotion */
-	bool has_new_clients;  /* a remote client has connected while no node could */
+	bool storage_failed;		/* a test write fails or hangs */
+	bool storage_test_pending;	/* the first test write is in progress */
+	bool committed_since_promotion; /* since its promotion */
+	bool has_new_clients;		/* a remote client has connected while no node could */
 };
 
 struct health_decision {
@@ -74,8 +74,8 @@ struct connection_headroom {
  * restores it afterwards: the server reserves only one connection, and none for replicas. Returns the
  * new value, or 0 to leave it unchanged.
  */
-long long adjust_max_connections(struct connection_headroom *headroom,
-				 const struct server_status *status);
+long long plan_max_connections(struct connection_headroom *headroom,
+			       const struct server_status *status);
 
 /*
  * Computes a replication state in which the surviving nodes, which `reports` describes, can elect a

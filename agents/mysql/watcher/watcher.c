@@ -29,7 +29,7 @@ static void watcher_on_tick(void *data)
 {
 	struct watcher *w = data;
 
-	loop_timer_set(&w->tick, WATCHER_TICK_INTERVAL_MS);
+	loop_timer_set(&w->tick_timer, WATCHER_TICK_INTERVAL_MS);
 	write_fence_evaluate(w);
 	health_tick(w);
 	poll_tick(w);
@@ -54,7 +54,7 @@ static void watcher_on_message(struct peer from, const void *bytes, size_t lengt
 	struct watcher *w = data;
 	struct poll_options *next = &w->polls.next_options;
 	struct peer_query query;
-	struct peer_report report = {.lag = 0};
+	struct peer_report report = {.lag_s = 0};
 
 	if (!peer_query_parse(&query, bytes, length)) {
 		if (next->peer_query_count < WATCHER_QUEUE_MAX)
@@ -66,18 +66,18 @@ static void watcher_on_message(struct peer from, const void *bytes, size_t lengt
 	if (peer_report_parse(&report, bytes, length)) {
 		log_line(&w->log, LOG_WARNING,
 			 "ignoring an unrecognized message from the watcher on Corosync node %u",
-			 from.node);
+			 from.nodeid);
 		return;
 	}
-	w->reports.local_node_id = peers_self(w->peers).node;
-	if (peer_reports_update(&w->reports, from.node, from.pid, &report))
+	w->reports.local_node_id = peers_self(w->peers).nodeid;
+	if (peer_reports_update(&w->reports, from.nodeid, from.pid, &report))
 		return;
 	/* If another node reports a later epoch, this primary may have been replaced. */
 	if (server_is_writable(w) && !w->polls.job &&
 	    peer_reports_max_epoch(&w->reports) > w->server.node_state.repl.epoch)
 		poll_start(w, POLL_TIMEOUT_MS);
 	health_start_commit_probe(w);
-	health_test_suspect_primary(w);
+	health_start_failover_tests(w);
 	end_report_round_if_complete(w);
 }
 
@@ -87,7 +87,8 @@ static void watcher_on_members_changed(const struct peers_change *changes, size_
 
 	for (size_t i = 0; i < count; i++)
 		if (changes[i].reason != PEER_REASON_JOIN)
-			peer_reports_remove(&w->reports, changes[i].peer.node, changes[i].peer.pid);
+			peer_reports_remove(&w->reports, changes[i].peer.nodeid,
+					    changes[i].peer.pid);
 	poll_broadcast_report(w, NULL);
 	end_report_round_if_complete(w);
 }
@@ -169,16 +170,16 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
 	log_init(&w->log, "quorate-mysql", w->resource);
 	r = daemon_ctl_init(&w->daemon_ctl, base);
 	if (r)
-		return fault_errno(fault, r, "%.80s", base);
-	r = daemon_ctl_lock(&w->daemon_ctl, &w->lock_fd, fault);
+		return fault_set_errno(fault, r, "%.80s", base);
+	r = daemon_ctl_lock_at_startup(&w->daemon_ctl, &w->lock_fd, fault);
 	if (!r)
 		r = loop_new(&w->loop, fault);
 	if (r)
 		return r;
-	write_fence_open(w);
-	copy_jobs_open(w);
-	w->background_monitor.started = clock_ms(CLOCK_MONOTONIC);
-	loop_timer_init(&w->tick, w->loop, watcher_on_tick, w);
+	write_fence_init(w);
+	copy_jobs_init(w);
+	w->background_monitor.started_at = clock_ms(CLOCK_MONOTONIC);
+	loop_timer_init(&w->tick_timer, w->loop, watcher_on_tick, w);
 	loop_timer_init(&w->defer_timer, w->loop, watcher_run_deferred, w);
 	r = watcher_join_cluster(w, fault);
 	if (!r)
@@ -186,8 +187,8 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
 	if (!r)
 		r = daemon_ctl_kill_predecessor(&w->daemon_ctl, &w->lock_fd, fault);
 	if (!r)
-		r = loop_on_signal(w->loop, SIGTERM, watcher_on_sigterm, w);
-	loop_timer_set(&w->tick, 0);
+		r = loop_add_signal_handler(w->loop, SIGTERM, watcher_on_sigterm, w);
+	loop_timer_set(&w->tick_timer, 0);
 	return r;
 }
 
@@ -197,7 +198,8 @@ static int watcher_open(struct watcher *w, const char *base, struct fault *fault
  */
 int watcher_run(const struct command_line *line)
 {
-	struct watcher w = {.lock_fd = -1, .server.pidfd = -1, .health.session_id_at_outage = -1};
+	struct watcher w = {
+		.lock_fd = -1, .server.pidfd = -1, .health.max_session_id_at_outage = -1};
 	struct fault *fault = &w.call.fault;
 	const int r = watcher_open(&w, line->operands[0], fault);
 
@@ -206,12 +208,12 @@ int watcher_run(const struct command_line *line)
 	} else {
 		if (!fault->kind)
 			(void)fault_set(fault, FAULT_GENERIC, r, "%s", strerror(-r));
-		if (!notify_ready(fault))
+		if (!report_startup_status(fault))
 			(void)fprintf(stderr, "quorate-mysql: %s\n", fault->reason);
 	}
 	server_close(&w.control_server);
 	/* A running job uses libraries that exit() would clean up. */
-	if (w.job_count)
+	if (w.server_job_count)
 		_exit(r ? EXIT_FAILURE : EXIT_SUCCESS);
 	exit(r ? EXIT_FAILURE : EXIT_SUCCESS);
 }

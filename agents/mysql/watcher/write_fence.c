@@ -28,19 +28,19 @@
 
 #define SERVER_RESTART_TIMEOUT_MS 120000
 
-static void write_fence_mark_stopped(struct watcher *w)
+static void write_fence_mark_writes_stopped(struct watcher *w)
 {
-	w->fence.stopping_since = -1;
-	w->fence.server_killed = w->fence.primary_replaced = false;
-	w->fence.fenced = true;
+	w->write_fence.stopping_writes_since = -1;
+	w->write_fence.server_killed = w->write_fence.primary_replaced = false;
+	w->write_fence.fenced = true;
 }
 
 static void write_fence_kill_server(struct watcher *w, const char *why)
 {
-	if (w->fence.server_killed || w->server.pidfd < 0)
+	if (w->write_fence.server_killed || w->server.pidfd < 0)
 		return;
 	log_line(&w->log, LOG_WARNING, "killing the server: %s", why);
-	w->fence.server_killed = true;
+	w->write_fence.server_killed = true;
 	if (syscall(SYS_pidfd_send_signal, w->server.pidfd, SIGKILL, NULL, 0) < 0)
 		log_line(&w->log, LOG_ERR, "cannot send SIGKILL to the database server: %s",
 			 strerror(errno));
@@ -57,16 +57,16 @@ static int write_fence_make_read_only(struct server_job *job)
 	 * No commit is waiting any more. If semi-synchronous commits stayed enabled, they would
 	 * block the applier once this server is a replica.
 	 */
-	return r ? r : sessions_set_semisync(&job->ctx, false);
+	return r ? r : source_set_semisync(&job->ctx, false);
 }
 
 static void write_fence_on_writes_stopped(struct watcher *w, struct server_job *job)
 {
-	w->fence_or_start_job = NULL;
-	if (w->fence.server_killed)
+	w->write_fence_or_start_job = NULL;
+	if (w->write_fence.server_killed)
 		return; /* write_fence_restart_server() follows */
 	if (job->result == -ESRCH || job->server_pid != w->server.pid) {
-		write_fence_mark_stopped(w);
+		write_fence_mark_writes_stopped(w);
 		return;
 	}
 	if (job->result) {
@@ -74,7 +74,7 @@ static void write_fence_on_writes_stopped(struct watcher *w, struct server_job *
 		return;
 	}
 	log_line(&w->log, LOG_WARNING, "the server is read-only and all clients are disconnected");
-	write_fence_mark_stopped(w);
+	write_fence_mark_writes_stopped(w);
 	if (!w->server.sql)
 		w->server.sql = TAKE(job->ctx.sql);
 	w->server.status.read_only = true;
@@ -87,8 +87,9 @@ static void write_fence_on_writes_stopped(struct watcher *w, struct server_job *
  */
 static void write_fence_lower_score(struct watcher *w)
 {
-	attribute_set(&w->fence.promotion_score, w->fence.low_score);
-	attribute_resend(&w->fence.promotion_score); /* the agent may have changed it meanwhile */
+	attribute_set(&w->write_fence.promotion_score, w->write_fence.low_score);
+	attribute_resend(
+		&w->write_fence.promotion_score); /* the agent may have changed it meanwhile */
 }
 
 /*
@@ -99,14 +100,14 @@ static void write_fence_save_state(struct watcher *w)
 {
 	const char *role;
 
-	if (call_store_in_record(&w->call, "score", w->fence.low_score) == -ETIMEDOUT)
+	if (call_store_in_record(&w->call, "score", w->write_fence.low_score) == -ETIMEDOUT)
 		return;
 	call_load_record(&w->call);
 	role = record_get(&w->call.run_record, "role");
 	if (role && !strcmp(role, "active") &&
 	    call_store_in_record(&w->call, RECORD_WRITE_FENCED, "yes") == -ETIMEDOUT)
 		return;
-	w->fence.run_record_outdated = false;
+	w->write_fence.run_record_outdated = false;
 	if (role)
 		write_fence_lower_score(w);
 }
@@ -120,58 +121,60 @@ static void write_fence_stop_writes(struct watcher *w, const struct write_fence_
 		 facts->primary_replaced ? "another node is the primary" :
 		 facts->quorum_lost	 ? "quorum is lost" :
 					   "quorum was not confirmed in time");
-	w->fence.stopping_since = clock_ms(CLOCK_MONOTONIC);
-	loop_timer_set(&w->fence.kill_timer, facts->kill_timeout_ms);
+	w->write_fence.stopping_writes_since = clock_ms(CLOCK_MONOTONIC);
+	loop_timer_set(&w->write_fence.kill_timer, facts->kill_timeout_ms);
 	/* With two primaries, any positive score would have a replaced one promoted again. */
-	(void)snprintf(w->fence.low_score, sizeof(w->fence.low_score), "%d",
+	(void)snprintf(w->write_fence.low_score, sizeof(w->write_fence.low_score), "%d",
 		       facts->primary_replaced ? SCORE_UNPROMOTABLE : SCORE_LAST_RESORT);
 	write_fence_lower_score(w);
 	plan.ctx.sql = TAKE(w->server.sql);
-	if (server_job_start(w, &plan, facts->kill_timeout_ms, &w->fence_or_start_job))
+	if (server_job_start(w, &plan, facts->kill_timeout_ms, &w->write_fence_or_start_job))
 		write_fence_kill_server(w, "cannot start a thread");
 	background_monitor_cancel(w);
-	w->fence.run_record_outdated = true;
+	w->write_fence.run_record_outdated = true;
 	watcher_defer(w, TASK_BROADCAST_REPORT);
 }
 
 static bool write_fence_is_enabled(const struct watcher *w)
 {
-	return w->clustered && w->config->write_fence && w->fence.armed;
+	return w->clustered && w->config->write_fence && w->write_fence.armed;
 }
 
 bool write_fence_is_imminent(const struct watcher *w)
 {
-	return w->fence.stopping_since >= 0 ||
+	return w->write_fence.stopping_writes_since >= 0 ||
 	       (write_fence_is_enabled(w) && !quorum_is_confirmed(w->quorum));
 }
 
 void write_fence_evaluate(struct watcher *w)
 {
 	const struct quorum_status *quorum = w->quorum ? quorum_status(w->quorum) : NULL;
-	const struct write_fence *f = &w->fence;
+	const struct write_fence *f = &w->write_fence;
 	const struct write_fence_facts facts = {
 		.writable = server_is_writable(w),
 		.enabled = write_fence_is_enabled(w),
 		.quorum_lost = f->corosync_gone ||
 			       (quorum && quorum->connected && !quorum->quorate),
-		.quorum_expired = w->quorum && quorum_expired(w->quorum),
+		.quorum_grace_expired = w->quorum && quorum_grace_is_expired(w->quorum),
 		.primary_replaced = f->primary_replaced,
-		.stopping_for_ms =
-			f->stopping_since < 0 ? -1 : clock_ms(CLOCK_MONOTONIC) - f->stopping_since,
+		.stopping_writes_for_ms =
+			f->stopping_writes_since < 0 ?
+				-1 :
+				clock_ms(CLOCK_MONOTONIC) - f->stopping_writes_since,
 		.kill_timeout_ms = w->config->retire_timeout,
 	};
 	const enum write_fence_decision decision = write_fence_decide(&facts);
 
 	/* The server is a primary again, so cancel any pending update that lowers its score. */
-	if (facts.writable && facts.stopping_for_ms < 0) {
-		attribute_release(&w->fence.promotion_score);
-		w->fence.run_record_outdated = false;
+	if (facts.writable && facts.stopping_writes_for_ms < 0) {
+		attribute_release(&w->write_fence.promotion_score);
+		w->write_fence.run_record_outdated = false;
 	}
 	if (decision == WRITE_FENCE_STOP_WRITES)
 		write_fence_stop_writes(w, &facts);
 	else if (decision == WRITE_FENCE_KILL)
 		write_fence_kill_server(w, "writes did not stop within retire_timeout");
-	if (w->fence.run_record_outdated)
+	if (w->write_fence.run_record_outdated)
 		write_fence_save_state(w);
 }
 
@@ -185,15 +188,16 @@ void write_fence_on_poll_done(struct watcher *w)
 	const struct repl_state *repl = &w->server.repl;
 	const long long epoch = w->server.node_state.repl.epoch;
 
-	w->fence.primary_replaced = server_is_writable(w) &&
-				    (peer_reports_max_epoch(&w->reports) > epoch ||
-				     (repl->epoch > epoch && strcmp(repl->primary, w->self) != 0));
+	w->write_fence.primary_replaced =
+		server_is_writable(w) &&
+		(peer_reports_max_epoch(&w->reports) > epoch ||
+		 (repl->epoch > epoch && strcmp(repl->primary, w->self) != 0));
 	write_fence_evaluate(w);
 }
 
 void write_fence_on_quorum_changed(struct watcher *w, unsigned events)
 {
-	struct write_fence *f = &w->fence;
+	struct write_fence *f = &w->write_fence;
 
 	if (events & QUORUM_DISCONNECTED)
 		f->corosync_gone = true;
@@ -207,7 +211,7 @@ void write_fence_on_quorum_changed(struct watcher *w, unsigned events)
 
 static void write_fence_on_server_restarted(struct watcher *w, struct server_job *job)
 {
-	write_fence_mark_stopped(w);
+	write_fence_mark_writes_stopped(w);
 	server_job_on_recovery_done(w, job);
 }
 
@@ -215,20 +219,21 @@ static void write_fence_on_server_restarted(struct watcher *w, struct server_job
 void write_fence_restart_server(struct watcher *w)
 {
 	call_load_record(&w->call);
-	blocking_job_abandon(&w->fence_or_start_job);
+	blocking_job_abandon(&w->write_fence_or_start_job);
 	if (!record_get(&w->call.run_record, "role") ||
-	    server_job_recover(w, SERVER_RESTART_TIMEOUT_MS, write_fence_on_server_restarted))
-		write_fence_mark_stopped(w);
+	    server_job_start_recovery(w, SERVER_RESTART_TIMEOUT_MS,
+				      write_fence_on_server_restarted))
+		write_fence_mark_writes_stopped(w);
 }
 
-void write_fence_open(struct watcher *w)
+void write_fence_init(struct watcher *w)
 {
 	char name[ATTRIBUTE_NAME_MAX];
 
 	/* Pacemaker's daemons pass the name of the cluster layer on in their environment. */
-	w->fence.armed = getenv("HA_cluster_type") || getenv("PCMK_cluster_type");
-	w->fence.stopping_since = -1;
+	w->write_fence.armed = getenv("HA_cluster_type") || getenv("PCMK_cluster_type");
+	w->write_fence.stopping_writes_since = -1;
 	(void)snprintf(name, sizeof(name), "master-%s", w->resource);
-	attribute_init(&w->fence.promotion_score, w->loop, name);
-	loop_timer_init(&w->fence.kill_timer, w->loop, write_fence_on_timer, w);
+	attribute_init(&w->write_fence.promotion_score, w->loop, name);
+	loop_timer_init(&w->write_fence.kill_timer, w->loop, write_fence_on_timer, w);
 }

@@ -18,7 +18,7 @@ static bool cluster_has_all_states(const struct cluster *c)
 
 	for (size_t i = 0; i < count; i++) {
 		const struct node_table_entry *entry =
-			node_table_find(&c->node_table, members[i].node);
+			node_table_find(&c->node_table, members[i].nodeid);
 
 		if (!entry || entry->pid != members[i].pid)
 			return false;
@@ -26,7 +26,7 @@ static bool cluster_has_all_states(const struct cluster *c)
 	return count;
 }
 
-void cluster_check_states_received(struct cluster *c)
+void cluster_update_states_received(struct cluster *c)
 {
 	const bool timed_out = peers_state(c->peers) != PEERS_DISCONNECTED &&
 			       clock_sec(CLOCK_MONOTONIC) - c->membership_changed_at >=
@@ -35,7 +35,7 @@ void cluster_check_states_received(struct cluster *c)
 	if (c->all_states_received || (!timed_out && !cluster_has_all_states(c)))
 		return;
 	c->all_states_received = true;
-	c->ops->all_states_received(c->data);
+	c->ops->on_all_states_received(c->callback_data);
 }
 
 static void cluster_on_message(struct peer from, const void *bytes, size_t length, void *data)
@@ -44,26 +44,26 @@ static void cluster_on_message(struct peer from, const void *bytes, size_t lengt
 	const struct node_table_entry *entry;
 	struct message message;
 
-	if (message_read(bytes, length, &message)) {
+	if (message_decode(bytes, length, &message)) {
 		log_line(&c->instance->log, LOG_WARNING,
 			 "ignoring an invalid message from %s; it may run an incompatible release",
-			 instance_node_name(c->instance, from.node));
+			 instance_node_name(c->instance, from.nodeid));
 		return;
 	}
 	if (message.kind == MESSAGE_CHANGES) {
 		entry = node_table_find_source(&c->node_table);
-		if (entry && entry->node == from.node)
-			c->ops->on_file_changes(&message, c->data);
+		if (entry && entry->node == from.nodeid)
+			c->ops->on_file_changes(&message, c->callback_data);
 		return;
 	}
 	/* This node's state was recorded when it was sent. */
-	if (from.node != c->instance->nodes.local_id &&
-	    !(message.state.flags & MESSAGE_LEGACY_DUPLICATE)) {
-		node_table_update(&c->node_table, from.node, from.pid, &message);
-		if ((entry = node_table_find(&c->node_table, from.node)))
-			c->ops->on_node_state(entry, c->data);
+	if (from.nodeid != c->instance->nodes.local_id &&
+	    !(message.state.flags & MESSAGE_DUPLICATE_FOR_OLD_PEERS)) {
+		node_table_store_state(&c->node_table, from.nodeid, from.pid, &message);
+		if ((entry = node_table_find(&c->node_table, from.nodeid)))
+			c->ops->on_node_state(entry, c->callback_data);
 	}
-	cluster_check_states_received(c);
+	cluster_update_states_received(c);
 }
 
 static void cluster_on_membership(const struct peers_change *changes, size_t count, void *data)
@@ -76,15 +76,15 @@ static void cluster_on_membership(const struct peers_change *changes, size_t cou
 	c->membership_changed_at = clock_sec(CLOCK_MONOTONIC);
 	for (size_t i = 0; i < count; i++) {
 		if (changes[i].reason == PEER_REASON_JOIN ||
-		    changes[i].peer.node == c->instance->nodes.local_id)
+		    changes[i].peer.nodeid == c->instance->nodes.local_id)
 			continue;
-		source_left |= changes[i].peer.node == source_node;
-		node_table_remove(&c->node_table, changes[i].peer.node, changes[i].peer.pid);
+		source_left |= changes[i].peer.nodeid == source_node;
+		node_table_remove(&c->node_table, changes[i].peer.nodeid, changes[i].peer.pid);
 	}
-	c->ops->on_membership(source_left, c->data);
+	c->ops->on_membership(source_left, c->callback_data);
 }
 
-static void cluster_on_connection(enum peers_state state, void *data)
+static void cluster_on_corosync_connection(enum peers_state state, void *data)
 {
 	struct cluster *c = data;
 
@@ -92,7 +92,7 @@ static void cluster_on_connection(enum peers_state state, void *data)
 		c->all_states_received = false;
 		c->node_table.count = 0;
 	}
-	c->ops->on_connection(state, c->data);
+	c->ops->on_corosync_connection(state, c->callback_data);
 }
 
 static void cluster_on_quorum(unsigned events, const struct quorum_status *view, void *data)
@@ -101,7 +101,7 @@ static void cluster_on_quorum(unsigned events, const struct quorum_status *view,
 	char text[128];
 
 	log_line(&c->instance->log, LOG_INFO, "cluster: %s", quorum_events_text(events, text));
-	c->ops->on_quorum(events, c->data);
+	c->ops->on_quorum(events, c->callback_data);
 }
 
 int cluster_open(struct cluster *c, struct instance *instance, const struct cluster_ops *ops,
@@ -109,12 +109,13 @@ int cluster_open(struct cluster *c, struct instance *instance, const struct clus
 {
 	static const struct peers_ops peers_ops = {.on_message = cluster_on_message,
 						   .on_members_changed = cluster_on_membership,
-						   .on_state_changed = cluster_on_connection};
+						   .on_state_changed =
+							   cluster_on_corosync_connection};
 	static const struct quorum_ops quorum_ops = {.on_changed = cluster_on_quorum};
 	char name[CPG_GROUP_NAME_MAX];
 	int r;
 
-	*c = (struct cluster){.instance = instance, .ops = ops, .data = data};
+	*c = (struct cluster){.instance = instance, .ops = ops, .callback_data = data};
 	cpg_group_name("rsync", instance->resource, name);
 	r = peers_open(instance->loop, name, &peers_ops, c, &c->peers, fault);
 	return r ? r : quorum_open(instance->loop, c->peers, &quorum_ops, c, &c->quorum, fault);
@@ -126,14 +127,14 @@ int cluster_send_state(struct cluster *c, const struct lineage *lineage,
 	const struct message own = {.kind = MESSAGE_LINEAGE, .state = *state, .lineage = *lineage};
 	AUTO_BUF struct buf history = BUF_INIT, plain = BUF_INIT;
 	struct message_state repeated = *state;
-	int r = message_print_lineage(lineage, state, &history);
+	int r = message_encode_lineage(lineage, state, &history);
 
-	node_table_update(&c->node_table, c->instance->nodes.local_id, peers_self(c->peers).pid,
-			  &own);
-	repeated.flags |= MESSAGE_LEGACY_DUPLICATE;
+	node_table_store_state(&c->node_table, c->instance->nodes.local_id,
+			       peers_self(c->peers).pid, &own);
+	repeated.flags |= MESSAGE_DUPLICATE_FOR_OLD_PEERS;
 	if (!r)
-		r = message_print_state(lineage->position.generation, lineage->position.sequence,
-					&repeated, &plain);
+		r = message_encode_state(lineage->position.generation, lineage->position.sequence,
+					 &repeated, &plain);
 	if (!r)
 		r = peers_send_ignorable(c->peers, history.data, history.length);
 	return r ? r : peers_send(c->peers, plain.data, plain.length);

@@ -22,17 +22,17 @@ struct cluster_ops {
 	/* Called when daemons have joined or left; `source_left` if the source was among them. */
 	void (*on_membership)(bool source_left, void *data);
 
-	void (*on_connection)(enum peers_state state, void *data); /* to Corosync */
-	void (*on_quorum)(unsigned events, void *data);		   /* a mask of enum quorum_event */
+	void (*on_corosync_connection)(enum peers_state state, void *data); /* to Corosync */
+	void (*on_quorum)(unsigned events, void *data); /* a mask of enum quorum_event */
 
 	/* Called when `all_states_received` is set, so a promotion score can be calculated. */
-	void (*all_states_received)(void *data);
+	void (*on_all_states_received)(void *data);
 };
 
 struct cluster {
 	struct instance *instance;
 	const struct cluster_ops *ops;
-	void *data;
+	void *callback_data;
 	struct peers *peers;
 	struct quorum *quorum;
 	struct node_table node_table;
@@ -49,4 +49,4 @@ int cluster_send_state(struct cluster *cluster, const struct lineage *lineage,
 		       const struct message_state *state);
 
 /* Call it periodically: it also sets `all_states_received` after a timeout. */
-void cluster_check_states_received(struct cluster *cluster);
+void cluster_update_states_received(struct cluster *cluster);

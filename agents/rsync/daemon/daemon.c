@@ -36,7 +36,7 @@
 
 static void daemon_check_local_copy(struct daemon *d)
 {
-	if (local_copy_check_promotable(&d->local_copy))
+	if (local_copy_update_promotable(&d->local_copy))
 		publish_state_soon(d);
 }
 
@@ -50,11 +50,11 @@ static void requests_answer_text(struct server_request *request, const struct bu
 static void requests_handle_monitor(struct server_request *request, struct daemon *d)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
-	struct status status;
+	struct rsync_status status;
 
-	source_verify_directory(d->source);
+	source_verify_directory(d->local_source);
 	status = daemon_status(d);
-	(void)status_print(&status, &text);
+	(void)rsync_status_print(&status, &text);
 	requests_answer_text(request, &text);
 }
 
@@ -63,7 +63,7 @@ static const char *requests_role_name(enum message_role role)
 	return role == MESSAGE_ROLE_SOURCE ? "source" : "target";
 }
 
-/* Before the first promotion, `sequence` carries the content size (guard_measure_content()). */
+/* Before the first promotion, `sequence` carries the content size (guard_measure_content_size()). */
 static uint64_t displayed_sequence(const struct node_table_entry *e)
 {
 	return e->lineage.position.generation ? e->lineage.position.sequence : 0;
@@ -71,16 +71,16 @@ static uint64_t displayed_sequence(const struct node_table_entry *e)
 
 static void requests_print_unreplicated(const struct unreplicated_scan *scan, struct buf *text)
 {
-	if (scan->omitted_text.length)
-		buf_addf(text, "  %s\n", scan->omitted_text.data);
+	if (scan->paths_warning.length)
+		buf_addf(text, "  %s\n", scan->paths_warning.data);
 	if (scan->database_warning.length)
 		buf_addf(text, "  %s\n", scan->database_warning.data);
 }
 
 static void requests_print_status(struct daemon *d, uint64_t updates, struct buf *text)
 {
-	const struct source_status source = source_get_status(d->source);
-	const struct status status = daemon_status(d);
+	const struct source_status source = source_get_status(d->local_source);
+	const struct rsync_status status = daemon_status(d);
 
 	buf_addf(text, "%s: %s of %s%s\n", d->instance.resource,
 		 status.is_source ? "source" : "target", d->instance.config->directory,
@@ -88,7 +88,7 @@ static void requests_print_status(struct daemon *d, uint64_t updates, struct buf
 	if (status.message[0])
 		buf_addf(text, "  %s\n", status.message);
 	requests_print_unreplicated(&d->instance.unreplicated_scan, text);
-	if (d->source)
+	if (d->local_source)
 		buf_addf(text, "  watches %zu directories with %zu KiB%s\n", source.watcher.watches,
 			 source.watcher.memory_bytes / 1024,
 			 source.watcher.scanning ? ", scanning" : "");
@@ -97,13 +97,13 @@ static void requests_print_status(struct daemon *d, uint64_t updates, struct buf
 	for (size_t i = 0; i < d->cluster.node_table.count; i++) {
 		const struct node_table_entry *e = &d->cluster.node_table.entries[i];
 		const char *role = requests_role_name(e->state.role);
-		const bool stale = node_table_awaits_reply(e, updates);
+		const bool stale = node_table_entry_owes_reply(e, updates);
 		const struct position *at = &e->lineage.position;
 
 		buf_addf(text, "%c %-16s %-7s %10" PRIu64 " %10" PRIu64 " %7us %8u",
 			 e->node == d->instance.nodes.local_id ? '*' : ' ',
 			 instance_node_name(&d->instance, e->node), stale ? "unknown" : role,
-			 at->generation, displayed_sequence(e), e->state.lag,
+			 at->generation, displayed_sequence(e), e->state.lag_s,
 			 e->state.pending_paths);
 		if (stale)
 			buf_addf(text, NODE_NOT_RESPONDING_TEXT "%s)", role);
@@ -129,22 +129,22 @@ static json_t *requests_build_node_json(const struct daemon *d, const struct nod
 	return json_pack(
 		"{s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:o, s:s, s:o, s:b, s:o, s:b, s:b}",
 		"id", (json_int_t)e->node, "generation", (json_int_t)e->lineage.position.generation,
-		"sequence", (json_int_t)displayed_sequence(e), "lag", (json_int_t)e->state.lag,
+		"sequence", (json_int_t)displayed_sequence(e), "lag", (json_int_t)e->state.lag_s,
 		"pending", (json_int_t)e->state.pending_paths, "whole",
 		!!(flags & MESSAGE_COPY_COMPLETE), "dirty", !!(flags & MESSAGE_OUT_OF_SYNC), "held",
 		!!(flags & MESSAGE_DELETIONS_HELD), "sick", !!(flags & MESSAGE_DIR_REJECTED),
 		"node", json_sanitized_string(instance_node_name(&d->instance, e->node)), "role",
 		requests_role_name(e->state.role), "error", json_sanitized_string(e->state.error),
-		"stale", node_table_awaits_reply(e, updates), "problem",
+		"stale", node_table_entry_owes_reply(e, updates), "problem",
 		json_sanitized_string(failing ? e->state.error : ""), "complete",
 		!!(flags & MESSAGE_COPY_COMPLETE), "rejected", !!(flags & MESSAGE_DIR_REJECTED));
 }
 
 static void requests_print_status_json(struct daemon *d, uint64_t updates, struct buf *text)
 {
-	const struct status s = daemon_status(d);
-	const struct dir_watcher_status watcher = source_get_status(d->source).watcher;
-	const struct target_status target = target_get_status(d->target);
+	const struct rsync_status s = daemon_status(d);
+	const struct dir_watcher_status watcher = source_get_status(d->local_source).watcher;
+	const struct target_status target = target_get_status(d->local_target);
 	const struct node_table *table = &d->cluster.node_table;
 	const struct instance *in = &d->instance;
 	json_t *nodes = json_array(), *pass = json_null(), *status;
@@ -166,7 +166,7 @@ static void requests_print_status_json(struct daemon *d, uint64_t updates, struc
 		"directory", json_sanitized_string(in->config->directory), "role",
 		s.is_source ? "source" : "target", "error", json_sanitized_string(s.message),
 		"pass", pass, "omitted",
-		json_sanitized_string(in->unreplicated_scan.omitted_text.data), "warning",
+		json_sanitized_string(in->unreplicated_scan.paths_warning.data), "warning",
 		json_sanitized_string(in->unreplicated_scan.database_warning.data), "nodes", nodes);
 	json_dump_and_free(status, JSON_COMPACT, text);
 }
@@ -174,8 +174,8 @@ static void requests_print_status_json(struct daemon *d, uint64_t updates, struc
 static bool status_request_must_wait(const struct daemon *d, const struct status_request *waiting)
 {
 	for (size_t i = 0; i < d->cluster.node_table.count; i++)
-		if (node_table_awaits_reply(&d->cluster.node_table.entries[i],
-					    waiting->node_updates_at_start))
+		if (node_table_entry_owes_reply(&d->cluster.node_table.entries[i],
+						waiting->node_updates_at_start))
 			return !deadline_passed(&waiting->deadline);
 	return false;
 }
@@ -185,7 +185,7 @@ static void requests_answer_due_status(void *data)
 {
 	struct daemon *d = data;
 
-	loop_timer_clear(&d->status_timeout);
+	loop_timer_clear(&d->status_request_timer);
 	while (d->status_request_count && !status_request_must_wait(d, d->status_requests)) {
 		const struct status_request oldest = *d->status_requests;
 		AUTO_BUF struct buf text = BUF_INIT;
@@ -199,7 +199,8 @@ static void requests_answer_due_status(void *data)
 		requests_answer_text(oldest.request, &text);
 	}
 	if (d->status_request_count)
-		loop_timer_set(&d->status_timeout, deadline_left(&d->status_requests->deadline));
+		loop_timer_set(&d->status_request_timer,
+			       deadline_left_ms(&d->status_requests->deadline));
 }
 
 static void requests_handle_status(struct server_request *request, const char *line,
@@ -215,8 +216,8 @@ static void requests_handle_status(struct server_request *request, const char *l
 		.node_updates_at_start = d->cluster.node_table.update_count,
 		.deadline = deadline_in(STATUS_QUERY_TIMEOUT_MS),
 	};
-	unreplicated_scan_refresh(&d->instance.unreplicated_scan);
-	publish_state_query(d); /* also refreshes this node's own row */
+	unreplicated_scan_run_if_quick(&d->instance.unreplicated_scan);
+	publish_state_and_query_peers(d); /* also refreshes this node's own row */
 	requests_answer_due_status(d);
 }
 
@@ -227,7 +228,7 @@ static void requests_on_sync_done(int result, const struct fault *fault, void *d
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	buf_adds(&text, "in sync\n");
-	unreplicated_scan_refresh(&d->instance.unreplicated_scan);
+	unreplicated_scan_run_if_quick(&d->instance.unreplicated_scan);
 	requests_print_unreplicated(&d->instance.unreplicated_scan, &text);
 	if (source && !strncmp(source->state.error, UNREPLICATED_MESSAGE_PREFIX,
 			       strlen(UNREPLICATED_MESSAGE_PREFIX)))
@@ -240,7 +241,7 @@ static void requests_handle_sync(struct server_request *request, const char *lin
 	struct fault fault = FAULT_INIT;
 	int r;
 
-	if (!d->target) {
+	if (!d->local_target) {
 		server_answer(request, -EINVAL,
 			      "this node is the source; run the command on a target");
 		return;
@@ -250,15 +251,16 @@ static void requests_handle_sync(struct server_request *request, const char *lin
 		return;
 	}
 	d->sync_request = request;
-	publish_state_query(d); /* for the paths that the source omits */
-	r = target_sync(d->target, !strcmp(line, "allow"), requests_on_sync_done, d, &fault);
+	publish_state_and_query_peers(d); /* for the paths that the source omits */
+	r = target_start_manual_sync(d->local_target, !strcmp(line, "allow"), requests_on_sync_done,
+				     d, &fault);
 	if (r)
 		requests_on_sync_done(r, &fault, d);
 }
 
 static void requests_handle_progress(struct server_request *request, struct daemon *d)
 {
-	const struct target_status status = target_get_status(d->target);
+	const struct target_status status = target_get_status(d->local_target);
 	char text[64];
 
 	(void)snprintf(text, sizeof(text), "%zu %zu\n", status.paths_done, status.paths_total);
@@ -270,8 +272,8 @@ static void requests_handle_reload(struct server_request *request, struct daemon
 	struct fault fault = FAULT_INIT;
 	int r = instance_read_parameters(&d->instance, &fault);
 
-	if (!r && d->target)
-		target_reload(d->target);
+	if (!r && d->local_target)
+		target_reload(d->local_target);
 	answer_request(&request, r, fault.reason);
 }
 
@@ -376,17 +378,18 @@ static void daemon_on_tick(void *data)
 	struct daemon *d = data;
 
 	loop_timer_set(&d->tick_timer, DAEMON_TICK_INTERVAL_MS);
-	if (d->source)
-		source_verify_directory(d->source);
+	if (d->local_source)
+		source_verify_directory(d->local_source);
 	else
 		daemon_check_local_copy(d);
-	cluster_check_states_received(&d->cluster);
+	cluster_update_states_received(&d->cluster);
 	election_gather_inputs(d);
 	follower_update_source(d);
 	private_dir_restore_mode(d->instance.config->directory);
 	unreplicated_scan_run_if_due(&d->instance.unreplicated_scan);
 	trash_enforce_limits(&d->instance.ctx);
-	conflicts_find_newest(d->instance.config, d->local_copy.pass_history.newest_conflict_dir);
+	conflicts_find_newest_set(d->instance.config,
+				  d->local_copy.pass_history.newest_conflict_dir);
 	publish_attributes(d);
 }
 
@@ -402,7 +405,7 @@ static void daemon_on_node_state(const struct node_table_entry *now, void *data)
 	d->local_copy.pass_history.source_refilled = source &&
 						     source->state.flags & MESSAGE_DIR_REFILLED;
 	publish_score_soon(d);
-	role_change_step(d);
+	role_change_advance(d);
 	follower_update_source(d);
 	if (now->state.flags & MESSAGE_STATE_QUERY)
 		publish_state(d);
@@ -413,7 +416,7 @@ static void daemon_on_membership(bool source_left, void *data)
 {
 	struct daemon *d = data;
 
-	d->checkpoint_on_change = true;
+	d->checkpoint_on_next_change = true;
 	if (source_left)
 		follower_on_source_lost(d);
 	election_gather_inputs(d);
@@ -425,7 +428,7 @@ static void daemon_on_membership(bool source_left, void *data)
 	requests_answer_due_status(d);
 }
 
-static void daemon_on_connection(enum peers_state state, void *data)
+static void daemon_on_corosync_connection(enum peers_state state, void *data)
 {
 	struct daemon *d = data;
 
@@ -440,7 +443,7 @@ static void daemon_on_connection(enum peers_state state, void *data)
 		attribute_resend(&d->attributes[i]);
 }
 
-static void daemon_on_all_states(void *data)
+static void daemon_on_all_states_received(void *data)
 {
 	struct daemon *d = data;
 
@@ -477,10 +480,10 @@ static void daemon_on_quorum_resume(void *data)
 
 /* Renewal -------------------------------------------------------------------------------------- */
 
-static int daemon_open_server(struct daemon *d, struct fault *fault)
+static int daemon_open_control_socket(struct daemon *d, struct fault *fault)
 {
 	return server_open(d->instance.loop, d->instance.daemon_ctl.socket_path, requests_dispatch,
-			   d, &d->server, fault);
+			   d, &d->control_server, fault);
 }
 
 /*
@@ -492,13 +495,14 @@ static void daemon_finish_reexec(struct daemon *d)
 	struct fault fault = FAULT_INIT;
 	const bool ranked = quorum_is_confirmed(d->cluster.quorum) &&
 			    d->cluster.all_states_received;
-	const bool resumed = d->role == ROLE_SOURCE ? source_get_status(d->source).serving : ranked;
+	const bool resumed = d->role == ROLE_SOURCE ? source_get_status(d->local_source).serving :
+						      ranked;
 
 	if (!resumed && d->reexec_resume_polls++ < REEXEC_RESUME_POLLS_MAX) {
 		loop_timer_set(&d->reexec_timer, REEXEC_RESUME_POLL_INTERVAL_MS);
 		return;
 	}
-	if (daemon_open_server(d, &fault)) {
+	if (daemon_open_control_socket(d, &fault)) {
 		log_line(&d->instance.log, LOG_ERR, "%s", fault.reason);
 		loop_stop(d->instance.loop);
 		return;
@@ -516,14 +520,14 @@ static void daemon_on_reexec_timer(void *data)
 		daemon_finish_reexec(d);
 		return;
 	}
-	if (!d->server) {
+	if (!d->control_server) {
 		d->reexec_due = true;
 		loop_stop(d->instance.loop);
 		return;
 	}
 	d->handover = HANDOVER_INIT;
 	d->status_request_count = 0;
-	server_hand_over(&d->server, &d->handover);
+	server_hand_over(&d->control_server, &d->handover);
 	/*
 	 * The source first announces that there is no source, because the others would treat its
 	 * disappearance as a failure and save their files as conflicts.
@@ -539,7 +543,7 @@ static void daemon_on_reexec_timer(void *data)
 
 /* Startup and shutdown ------------------------------------------------------------------------- */
 
-static void daemon_on_term(int number, void *data)
+static void daemon_on_sigterm(int number, void *data)
 {
 	loop_stop(data);
 }
@@ -547,36 +551,37 @@ static void daemon_on_term(int number, void *data)
 /* Joins the cluster as a target, and starts answering requests. */
 static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 {
-	static const struct cluster_ops cluster_ops = {.on_node_state = daemon_on_node_state,
-						       .on_file_changes = follower_on_changes,
-						       .on_membership = daemon_on_membership,
-						       .on_connection = daemon_on_connection,
-						       .on_quorum = daemon_on_quorum,
-						       .all_states_received = daemon_on_all_states};
+	static const struct cluster_ops cluster_ops = {
+		.on_node_state = daemon_on_node_state,
+		.on_file_changes = follower_on_changes,
+		.on_membership = daemon_on_membership,
+		.on_corosync_connection = daemon_on_corosync_connection,
+		.on_quorum = daemon_on_quorum,
+		.on_all_states_received = daemon_on_all_states_received};
 	struct loop *loop = d->instance.loop;
 	int r;
 
-	d->completed_renew_id = handover_take("number");
+	d->completed_renew_id = handover_take_number("number");
 	publish_open(d);
 	local_copy_open(&d->local_copy);
 	loop_timer_init(&d->tick_timer, loop, daemon_on_tick, d);
-	loop_timer_init(&d->status_timeout, loop, requests_answer_due_status, d);
+	loop_timer_init(&d->status_request_timer, loop, requests_answer_due_status, d);
 	loop_timer_init(&d->hooks_timer, loop, follower_run_hooks, d);
-	loop_timer_init(&d->role_change_timer, loop, role_change_step, d);
+	loop_timer_init(&d->role_change_timer, loop, role_change_advance, d);
 	loop_timer_init(&d->quorum_resume_timer, loop, daemon_on_quorum_resume, d);
-	loop_timer_init(&d->ready_timeout, loop, publish_ready, d);
+	loop_timer_init(&d->ready_timer, loop, publish_ready, d);
 	loop_timer_init(&d->reexec_timer, loop, daemon_on_reexec_timer, d);
 	r = follower_start(d, fault);
 	if (!r)
 		r = cluster_open(&d->cluster, &d->instance, &cluster_ops, d, fault);
 	if (r)
 		return r;
-	r = loop_on_signal(loop, SIGTERM, daemon_on_term, loop);
+	r = loop_add_signal_handler(loop, SIGTERM, daemon_on_sigterm, loop);
 	if (r)
-		return fault_errno(fault, r, "cannot install the SIGTERM handler");
-	loop_timer_set(&d->ready_timeout, DAEMON_READY_TIMEOUT_MS);
+		return fault_set_errno(fault, r, "cannot install the SIGTERM handler");
+	loop_timer_set(&d->ready_timer, DAEMON_READY_TIMEOUT_MS);
 	if (!handover_was_received())
-		return daemon_open_server(d, fault);
+		return daemon_open_control_socket(d, fault);
 	loop_timer_set(&d->reexec_timer, 0);
 	return 0;
 }
@@ -584,14 +589,14 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 /* The daemon's own timers outlive the loop, so they need not be cleared. */
 static void daemon_shut_down(struct daemon *d)
 {
-	source_stop(&d->source);
+	source_stop(&d->local_source);
 	follower_stop(d);
 	quorum_close(&d->cluster.quorum);
 	peers_close(&d->cluster.peers);
 	local_copy_close(&d->local_copy);
 	election_close(d);
 	publish_close(d);
-	server_close(&d->server);
+	server_close(&d->control_server);
 	instance_close(&d->instance);
 }
 
@@ -603,12 +608,12 @@ static void daemon_reexec(struct daemon *d)
 	int r;
 
 	if (d->reexec_as_source) {
-		handover_add(&d->handover, "sequence",
-			     (long long)d->local_copy.state.lineage.position.sequence);
-		source_hand_over(&d->source, &d->handover);
+		handover_add_number(&d->handover, "sequence",
+				    (long long)d->local_copy.state.lineage.position.sequence);
+		source_hand_over(&d->local_source, &d->handover);
 	}
 	handover_add_fd(&d->handover, "lock", d->instance.lock_fd);
-	handover_add(&d->handover, "number", d->renew_request_id);
+	handover_add_number(&d->handover, "number", d->renew_request_id);
 	daemon_shut_down(d);
 	r = handover_exec(&d->handover, d->new_program, record);
 	log_line(&log, LOG_ERR, "cannot execute the new daemon %s: %s", d->new_program,
@@ -630,11 +635,11 @@ int daemon_run(const char *record)
 		r = daemon_join_cluster(d, &fault);
 	if (r) {
 		log_line(&d->instance.log, LOG_ERR, "%s", fault.reason);
-		if (!notify_ready(&fault))
+		if (!report_startup_status(&fault))
 			(void)fprintf(stderr, "%s\n", fault.reason);
 	} else {
 		daemon_check_local_copy(d);
-		role_change_after_reexec(d);
+		role_change_resume_after_reexec(d);
 		if (d->role == ROLE_SOURCE) /* its score needs its state in the node table */
 			publish_state(d);
 		daemon_on_tick(d);

@@ -30,7 +30,7 @@ enum node_role {
 enum daemon_attribute {
 	ATTRIBUTE_SCORE,
 	ATTRIBUTE_LAG,
-	ATTRIBUTE_PENDING,
+	ATTRIBUTE_PENDING_PATHS,
 	ATTRIBUTE_GENERATION,
 	DAEMON_ATTRIBUTE_COUNT,
 };
@@ -39,7 +39,7 @@ enum daemon_attribute {
 struct status_request {
 	struct server_request *request;
 	bool json;
-	uint64_t node_updates_at_start; /* see node_table_awaits_reply() */
+	uint64_t node_updates_at_start; /* see node_table_entry_owes_reply() */
 	struct deadline deadline;
 };
 
@@ -47,15 +47,15 @@ struct daemon {
 	struct instance instance;
 	struct local_copy local_copy;
 	struct cluster cluster;
-	struct loop_timer tick_timer, ready_timeout, quorum_resume_timer;
+	struct loop_timer tick_timer, ready_timer, quorum_resume_timer;
 	bool attributes_lost; /* Corosync was down, so Pacemaker may have lost the node attributes */
 
 	/* Requests. */
-	struct server *server;
+	struct server *control_server;
 	struct server_request *sync_request;			   /* pending */
 	struct status_request status_requests[SERVER_CLIENTS_MAX]; /* oldest first */
 	size_t status_request_count;
-	struct loop_timer status_timeout;
+	struct loop_timer status_request_timer;
 
 	/* State for replacing this executable, or for resuming after a replacement. */
 	struct loop_timer reexec_timer;
@@ -70,20 +70,20 @@ struct daemon {
 
 	/* role_change.c */
 	enum node_role role;
-	struct source *source;	    /* while the node is the source and there is quorum */
-	uint32_t certificate_flags; /* from certificate_identity_flags() */
-	bool checkpoint_on_change;  /* because the membership has changed */
+	struct source *local_source;	/* while the node is the source and there is quorum */
+	uint32_t certificate_flags;	/* from certificate_identity_flags() */
+	bool checkpoint_on_next_change; /* because the membership has changed */
 	bool source_failing; /* the source has a problem, described in local_copy.error_text */
 	struct loop_timer role_change_timer;
 	long long role_change_deadline; /* in monotonic seconds */
 	/* extends the demotion timeout; in monotonic seconds */
 	long long catch_up_deadline;
 	/* the sequence number that covers all writes before the demotion; 0: none yet */
-	uint64_t demote_sequence;
+	uint64_t pre_demote_sequence;
 	struct server_request *promote_request, *demote_request; /* pending requests */
 
 	/* follower.c */
-	struct target *target; /* NULL while the node is the source */
+	struct target *local_target; /* NULL while the node is the source */
 	bool follows_source;
 	/* Sequence numbers that this copy had reached at least one and two announcement delays ago. */
 	uint64_t sampled_sequence, confirmed_sequence;
@@ -95,17 +95,17 @@ struct daemon {
 
 	/* election.c */
 	struct blocking_job *content_size_job;
-	uint64_t content_size; /* the directory's content size plus 1; 0: not known yet */
+	uint64_t content_size_plus_one; /* the directory's content size plus 1; 0: not known yet */
 	struct child *attribute_query;
 	struct buf attribute_query_output;
 	long long
-		membership_at_last_query; /* cluster.membership_changed_at when the last query ended */
+		membership_time_at_last_query; /* cluster.membership_changed_at when the last query ended */
 
 	/* publish.c */
 	struct loop_timer state_send_timer, score_timer;
 	struct attribute attributes[DAEMON_ATTRIBUTE_COUNT];
 	unsigned int lagging_ticks; /* consecutive ticks with a lasting replication lag */
-	bool state_query_due;	    /* the next state message carries MESSAGE_STATE_QUERY */
+	bool peer_state_query_due;  /* the next state message carries MESSAGE_STATE_QUERY */
 };
 
 /*
@@ -118,8 +118,8 @@ int daemon_run(const char *record);
 void answer_request(struct server_request **request, int result, const char *reason);
 void role_change_promote(struct daemon *d, struct server_request *request);
 void role_change_demote(struct daemon *d, struct server_request *request, long long seconds);
-void role_change_step(void *data);
-void role_change_after_reexec(struct daemon *d);
+void role_change_advance(void *data);
+void role_change_resume_after_reexec(struct daemon *d);
 void role_change_on_quorum_lost(struct daemon *d);
 void role_change_resume_serving(struct daemon *d);
 void role_change_roll_back_snapshot(struct daemon *d, struct server_request *request);
@@ -139,13 +139,13 @@ void election_on_node_state(struct daemon *d, const struct node_table_entry *ent
 void election_close(struct daemon *d);
 
 /* publish.c */
-struct status daemon_status(const struct daemon *d);
+struct rsync_status daemon_status(const struct daemon *d);
 void publish_score(void *data);
 void publish_score_soon(struct daemon *d);
 void publish_attributes(struct daemon *d);
 void publish_state(void *data);
 void publish_state_soon(struct daemon *d);
-void publish_state_query(struct daemon *d);
+void publish_state_and_query_peers(struct daemon *d);
 void publish_ready(void *data);
 void publish_ready_if_score_known(struct daemon *d);
 void publish_state_and_score(struct daemon *d);
@@ -154,5 +154,5 @@ void publish_close(struct daemon *d);
 
 /* score.c */
 int score_check_promotable(const struct daemon *d, struct fault *fault);
-bool score_is_first_election(const struct daemon *d);
+bool is_first_election(const struct daemon *d);
 int score_calculate(const struct daemon *d);

@@ -3,7 +3,7 @@
  * Finds out whether a node that is not in the node table, or not ranked by it, has a better copy.
  *
  * Before the first promotion each node may have different content. The one with the most is preferred,
- * so each announces the content size of its directory (guard_measure_content()).
+ * so each announces the content size of its directory (guard_measure_content_size()).
  *
  * Afterwards, a node may have missed changes while it was stopped, stalled or without quorum. Running
  * nodes report their last change in their state messages. For a stopped one, the agent leaves it in a
@@ -45,17 +45,17 @@ static void content_size_job_run(void *data)
 {
 	struct content_size_job *job = data;
 
-	job->content_size = guard_measure_content(job->directory, &job->filter);
+	job->content_size = guard_measure_content_size(job->directory, &job->filter);
 }
 
 static void content_size_job_done(void *data)
 {
 	struct content_size_job *job = data;
 	struct daemon *d = job->daemon;
-	const bool changed = d->content_size != job->content_size + 1;
+	const bool changed = d->content_size_plus_one != job->content_size + 1;
 
 	d->content_size_job = NULL;
-	d->content_size = job->content_size + 1;
+	d->content_size_plus_one = job->content_size + 1;
 	content_size_job_free(job);
 	if (changed)
 		publish_state_and_score(d);
@@ -72,7 +72,7 @@ static void election_measure_content(struct daemon *d)
 		return;
 	job->daemon = d;
 	job->directory = strdup(instance->config->directory);
-	if (!job->directory || filter_read(instance->config, &job->filter, NULL) ||
+	if (!job->directory || filter_load_from_config(instance->config, &job->filter, NULL) ||
 	    blocking_job_start(instance->loop, &ops, job, &d->content_size_job, NULL))
 		content_size_job_free(job);
 }
@@ -93,7 +93,7 @@ static void election_record_missed_change(struct local_copy *copy, uint32_t node
 	    !position_is_after(changed, &state->lineage.position))
 		return;
 	state->missed_change = *changed;
-	state->missed_change_node = node;
+	state->node_with_missed_change = node;
 	state->highest_generation = MAX(state->highest_generation, changed->generation);
 	local_copy_save_state(copy);
 }
@@ -115,7 +115,7 @@ static void election_on_query_done(int status, bool timed_out, void *data)
 	struct position changed;
 
 	d->attribute_query = NULL;
-	d->membership_at_last_query = d->cluster.membership_changed_at;
+	d->membership_time_at_last_query = d->cluster.membership_changed_at;
 	while (election_may_have_missed_changes(d) &&
 	       node_attribute_parse_next(&output, &name, &value))
 		for (const struct node *n = nodes->nodes; n < nodes->nodes + nodes->count; n++)
@@ -141,7 +141,7 @@ static void election_query_attributes(struct daemon *d)
 /* Starts measuring the directory or querying the attributes, if either is still of interest. */
 void election_gather_inputs(struct daemon *d)
 {
-	if (score_is_first_election(d) && !d->content_size_job)
+	if (is_first_election(d) && !d->content_size_job)
 		election_measure_content(d);
 	if (election_may_have_missed_changes(d) && !d->local_copy.state.missed_change.generation &&
 	    !d->attribute_query && d->cluster.all_states_received &&
@@ -156,14 +156,14 @@ void election_on_node_state(struct daemon *d, const struct node_table_entry *ent
 	struct state_file *state = &d->local_copy.state;
 
 	/* Waiting is useless if that node has returned without the change. */
-	if (state->missed_change.generation && state->missed_change_node == entry->node &&
+	if (state->missed_change.generation && state->node_with_missed_change == entry->node &&
 	    (rejected || position_is_after(&state->missed_change, &entry->lineage.position))) {
 		state->missed_change.generation = 0;
 		local_copy_save_state(&d->local_copy);
 	}
 	if (election_may_have_missed_changes(d) && !rejected)
 		election_record_missed_change(&d->local_copy, entry->node,
-					      &entry->lineage.last_change);
+					      &entry->lineage.last_file_change);
 }
 
 void election_close(struct daemon *d)

@@ -45,7 +45,8 @@ static void follower_record_complete_copy(struct daemon *d, uint64_t sequence)
 	const bool urgent = changed || copy->state.missed_change.generation;
 	struct fault fault = FAULT_INIT;
 
-	if (guard_write_token(d->instance.config->directory, lineage.position.generation, &fault)) {
+	if (guard_write_generation_token(d->instance.config->directory, lineage.position.generation,
+					 &fault)) {
 		log_line(&d->instance.log, LOG_ERR, "%s", fault.reason);
 		return;
 	}
@@ -68,7 +69,7 @@ static void follower_set_sequence(struct daemon *d, uint64_t sequence)
 		d->sampled_sequence = own->position.sequence;
 		d->sequence_sampled_at = clock_sec(CLOCK_MONOTONIC);
 	}
-	own->last_change = d->local_copy.receipt_validity.source_lineage.last_change;
+	own->last_file_change = d->local_copy.receipt_validity.source_lineage.last_file_change;
 	lineage_set_sequence(own, sequence);
 	if (position_is_after(&own->position, &d->local_copy.flushed_lineage.position))
 		local_copy_checkpoint_soon(&d->local_copy, false);
@@ -100,7 +101,7 @@ static void follower_on_pass_done(const struct target_status *status, bool compl
 {
 	struct daemon *d = data;
 
-	if (hooks_due(&d->instance.hooks)) {
+	if (hooks_due_or_running(&d->instance.hooks)) {
 		if (!d->hooks_deadline)
 			d->hooks_deadline = clock_sec(CLOCK_MONOTONIC) + FOLLOWER_HOOKS_DELAY_MAX_S;
 		if (!d->hooks_timer.is_armed || clock_sec(CLOCK_MONOTONIC) < d->hooks_deadline)
@@ -113,7 +114,7 @@ static void follower_on_pass_done(const struct target_status *status, bool compl
 		follower_record_pass(d, status);
 	}
 	if (status->in_sync)
-		d->local_copy.state.last_in_sync = time(NULL);
+		d->local_copy.state.last_in_sync_at = time(NULL);
 	publish_state_soon(d);
 	if (d->role == ROLE_PROMOTING)
 		loop_timer_set(&d->role_change_timer, 0);
@@ -123,7 +124,7 @@ void follower_run_hooks(void *data)
 {
 	struct daemon *d = data;
 
-	if (target_get_status(d->target).pass_running &&
+	if (target_get_status(d->local_target).pass_running &&
 	    clock_sec(CLOCK_MONOTONIC) < d->hooks_deadline) {
 		loop_timer_set(&d->hooks_timer, FOLLOWER_HOOKS_DELAY_MS);
 		return;
@@ -134,12 +135,12 @@ void follower_run_hooks(void *data)
 
 int follower_start(struct daemon *d, struct fault *fault)
 {
-	return target_start(&d->instance.ctx, follower_on_pass_done, d, &d->target, fault);
+	return target_start(&d->instance.ctx, follower_on_pass_done, d, &d->local_target, fault);
 }
 
 void follower_stop(struct daemon *d)
 {
-	target_stop(&d->target);
+	target_stop(&d->local_target);
 	d->follows_source = false;
 }
 
@@ -166,7 +167,7 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 		.may_have_conflicts = state->may_have_conflicts || state->was_source ||
 				      !own->generation || relation == LINEAGE_DESCENDANT ||
 				      relation == LINEAGE_DIVERGED,
-		.last_in_sync = state->last_in_sync};
+		.last_in_sync_at = state->last_in_sync_at};
 
 	log_line(&d->instance.log, LOG_INFO,
 		 "replicating from %s, generation %llu; the local copy %s",
@@ -175,7 +176,7 @@ static void follower_attach_source(struct daemon *d, const struct node_table_ent
 	d->follows_source = true;
 	d->sampled_sequence = d->confirmed_sequence = basis.sequence;
 	d->local_copy.receipt_validity.last_confirmed_position = state->last_confirmed_position;
-	target_follow(d->target, &source, &basis);
+	target_follow(d->local_target, &source, &basis);
 }
 
 static bool follower_accepts_source(const struct daemon *d, const struct node_table_entry *source)
@@ -201,11 +202,11 @@ void follower_update_source(struct daemon *d)
 	struct state_file *state = &d->local_copy.state;
 	bool same;
 
-	if (!d->target || d->role != ROLE_TARGET)
+	if (!d->local_target || d->role != ROLE_TARGET)
 		return;
 	if (!follower_accepts_source(d, entry)) {
 		if (d->follows_source)
-			target_follow(d->target, NULL, NULL);
+			target_follow(d->local_target, NULL, NULL);
 		d->follows_source = false;
 		return;
 	}
@@ -229,7 +230,7 @@ void follower_update_source(struct daemon *d)
 	source->ancestry_assumed = source->ancestry_assumed && !state->may_have_conflicts &&
 				   !state->was_source;
 	if (d->follows_source && same)
-		target_notify_sequence(d->target, source->position.sequence);
+		target_on_source_sequence(d->local_target, source->position.sequence);
 	else
 		follower_attach_source(d, entry);
 }
@@ -237,9 +238,9 @@ void follower_update_source(struct daemon *d)
 /* Returns whether replication has stalled for longer than a normal lag. */
 bool follower_is_stalled(const struct daemon *d)
 {
-	const struct target_status status = target_get_status(d->target);
+	const struct target_status status = target_get_status(d->local_target);
 
-	return d->follows_source && status.stalled && status.lag >= LAG_TOLERANCE_S;
+	return d->follows_source && status.stalled && status.lag_s >= LAG_TOLERANCE_S;
 }
 
 /* Call when the source has left without a demotion, before follower_update_source(). */
@@ -247,7 +248,7 @@ void follower_on_source_lost(struct daemon *d)
 {
 	struct state_file *state = &d->local_copy.state;
 
-	if (!d->target || !d->local_copy.receipt_validity.source_lineage.position.generation)
+	if (!d->local_target || !d->local_copy.receipt_validity.source_lineage.position.generation)
 		return;
 	state->may_have_conflicts = true;
 	if (!state->last_confirmed_position.generation) {
@@ -263,10 +264,11 @@ void follower_on_changes(const struct message *changes, void *data)
 	struct daemon *d = data;
 	struct lineage *source = &d->local_copy.receipt_validity.source_lineage;
 
-	if (!d->target || !d->follows_source || changes->generation != source->position.generation)
+	if (!d->local_target || !d->follows_source ||
+	    changes->generation != source->position.generation)
 		return;
 	source->position.sequence = changes->sequence;
 	if (changes->path_count)
-		source->last_change = source->position;
-	target_notify_changes(d->target, changes);
+		source->last_file_change = source->position;
+	target_on_source_changes(d->local_target, changes);
 }

@@ -31,7 +31,7 @@ int instance_read_parameters(struct instance *i, struct fault *fault)
 	int r = record_load(&record, i->record_path);
 
 	if (r)
-		return fault_errno(fault, r, "cannot read the run record %s", i->record_path);
+		return fault_set_errno(fault, r, "cannot read the run record %s", i->record_path);
 	r = config_read(&record, &config, fault);
 	if (!r)
 		r = hook_list_read(config->hooks, &hooks, fault);
@@ -69,24 +69,24 @@ static bool address_from_sockaddr(const struct sockaddr *from, struct inet *ret_
  * direct routing is on the loopback interface of every node, and an address with a host prefix (/32
  * or /128) is probably a floating IP.
  */
-static int instance_score_address(const struct node *own, const struct ifaddrs *a,
-				  const struct inet *address)
+static int instance_rate_address(const struct node *own, const struct ifaddrs *a,
+				 const struct inet *address)
 {
 	struct inet other;
 
-	for (size_t link = 0; link <= NODE_EXTRA_LINKS; link++)
+	for (size_t link = 0; link <= NODE_EXTRA_LINKS_MAX; link++)
 		if (!inet_parse(link ? own->extra_addresses[link - 1] : own->address, &other) &&
-		    inet_in_net(address, &other, inet_bits(other.family)))
+		    inet_in_net(address, &other, inet_address_bits(other.family)))
 			return 4;
 	if (a->ifa_flags & IFF_LOOPBACK)
 		return 1;
 	if (!address_from_sockaddr(a->ifa_netmask, &other))
 		return 3;
-	return other.bytes[inet_size(other.family) - 1] == 0xff ? 2 : 3;
+	return other.bytes[inet_address_size(other.family) - 1] == 0xff ? 2 : 3;
 }
 
-static bool instance_pick_address_in(const struct node *own, const struct inet *network,
-				     struct inet *ret_address)
+static bool instance_pick_address_in_net(const struct node *own, const struct inet *network,
+					 struct inet *ret_address)
 {
 	struct ifaddrs *all = NULL;
 	int best = 0;
@@ -100,7 +100,7 @@ static bool instance_pick_address_in(const struct node *own, const struct inet *
 		if (!address_from_sockaddr(a->ifa_addr, &address) ||
 		    !inet_in_net(&address, network, network->prefix))
 			continue;
-		rating = instance_score_address(own, a, &address);
+		rating = instance_rate_address(own, a, &address);
 		if (rating > best) {
 			best = rating;
 			*ret_address = address;
@@ -118,17 +118,17 @@ static int instance_find_address(struct instance *i, struct fault *fault)
 	bool known = false;
 
 	if (i->config->network.family) {
-		if (instance_pick_address_in(own, &i->config->network, &i->address))
+		if (instance_pick_address_in_net(own, &i->config->network, &i->listen_address))
 			return 0;
 		/* FAULT_GENERIC, since an interface or a lease may bring the address later. */
 		return fault_set(fault, FAULT_GENERIC, -EADDRNOTAVAIL,
 				 "network: this node has no address in %s",
 				 inet_text(&i->config->network, text));
 	}
-	if (!inet_parse(own->address, &i->address))
+	if (!inet_parse(own->address, &i->listen_address))
 		return 0;
 	if (!getaddrinfo(own->address, NULL, NULL, &found)) {
-		known = address_from_sockaddr(found->ai_addr, &i->address);
+		known = address_from_sockaddr(found->ai_addr, &i->listen_address);
 		freeaddrinfo(found);
 	}
 	if (known)
@@ -166,12 +166,12 @@ int instance_open(struct instance *i, const char *record, struct fault *fault)
 	log_init(&i->log, "quorate-rsync", i->resource);
 	r = daemon_ctl_init(&i->daemon_ctl, record);
 	if (r)
-		return fault_errno(fault, r, "cannot derive the daemon's socket path from %.80s",
-				   record);
-	r = daemon_ctl_lock(&i->daemon_ctl, &i->lock_fd, fault);
+		return fault_set_errno(fault, r,
+				       "cannot derive the daemon's socket path from %.80s", record);
+	r = daemon_ctl_lock_at_startup(&i->daemon_ctl, &i->lock_fd, fault);
 	if (!r)
 		r = instance_read_parameters(i, fault);
-	return r ? r : filter_read(i->config, &i->filter, fault);
+	return r ? r : filter_load_from_config(i->config, &i->filter, fault);
 }
 
 int instance_init_loop_and_nodes(struct instance *i, struct fault *fault)

@@ -32,7 +32,7 @@ struct instance {
 	int lock_fd;
 	struct loop *loop;
 	struct node_list nodes;
-	struct inet address; /* where this node serves */
+	struct inet listen_address; /* where this node serves */
 	char tls_verify_option[TLS_VERIFY_OPTION_MAX];
 	struct unreplicated_scan unreplicated_scan;
 	struct daemon_context ctx;

@@ -41,10 +41,10 @@ int local_copy_load_state(struct local_copy *copy, struct instance *instance, st
 	if (!r)
 		r = file_ensure_directory(directory);
 	if (r)
-		return fault_errno(fault, r, "cannot create the state directory %s", directory);
+		return fault_set_errno(fault, r, "cannot create the state directory %s", directory);
 	r = state_file_path(name, instance->config->directory, copy->state_path);
 	if (r)
-		return fault_errno(fault, r, "cannot build the state file's path for %s", name);
+		return fault_set_errno(fault, r, "cannot build the state file's path for %s", name);
 	r = state_file_load(copy->state_path, &copy->state, fault);
 	if (r == -EBADMSG) { /* the daemon still runs, so that the administrator can use "accept" */
 		log_line(&instance->log, LOG_ERR, "%s", fault->reason);
@@ -68,7 +68,7 @@ static int local_copy_write_state(const struct local_copy *copy, struct fault *f
 		return 0;
 	stored.lineage = copy->flushed_lineage;
 	r = state_file_save(copy->state_path, &stored);
-	return fault_errno(fault, r, "cannot write state file %s", copy->state_path);
+	return fault_set_errno(fault, r, "cannot write state file %s", copy->state_path);
 }
 
 void local_copy_save_state(struct local_copy *copy)
@@ -89,7 +89,7 @@ static struct checkpoint_job checkpoint_job_init(struct local_copy *copy)
 	return flush;
 }
 
-static void checkpoint_job_sync(void *data)
+static void checkpoint_job_syncfs(void *data)
 {
 	struct checkpoint_job *flush = data;
 
@@ -101,8 +101,8 @@ static void checkpoint_job_sync(void *data)
 static int checkpoint_job_save_state(const struct checkpoint_job *flush, struct fault *fault)
 {
 	if (flush->error)
-		return fault_errno(fault, flush->error, "cannot flush %s to disk",
-				   flush->copy->instance->config->directory);
+		return fault_set_errno(fault, flush->error, "cannot flush %s to disk",
+				       flush->copy->instance->config->directory);
 	flush->copy->flushed_lineage = flush->lineage;
 	return local_copy_write_state(flush->copy, fault);
 }
@@ -121,7 +121,8 @@ static void checkpoint_job_done(void *data)
 
 static void checkpoint_job_start(void *data)
 {
-	static const struct blocking_job_ops ops = {checkpoint_job_sync, checkpoint_job_done, free};
+	static const struct blocking_job_ops ops = {checkpoint_job_syncfs, checkpoint_job_done,
+						    free};
 	struct local_copy *copy = data;
 	struct checkpoint_job *flush = copy->checkpoint_job ? NULL : malloc(sizeof(*flush));
 
@@ -142,7 +143,7 @@ int local_copy_checkpoint(struct local_copy *copy, struct fault *fault)
 
 	blocking_job_abandon(&copy->checkpoint_job);
 	loop_timer_clear(&copy->checkpoint_timer);
-	checkpoint_job_sync(&flush);
+	checkpoint_job_syncfs(&flush);
 	return checkpoint_job_save_state(&flush, fault);
 }
 
@@ -158,7 +159,7 @@ void local_copy_open(struct local_copy *copy)
 	copy->instance->ctx.pass_history = &copy->pass_history;
 	copy->instance->ctx.receipt_validity = &copy->receipt_validity;
 	copy->instance->ctx.lineage = &copy->state.lineage;
-	copy->pass_history.was_source_until = copy->state.was_source_until;
+	copy->pass_history.legacy_source_until_ns = copy->state.legacy_source_until_ns;
 	copy->state.unclean_shutdown = true;
 	local_copy_save_state(copy);
 }
@@ -191,7 +192,7 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 static uint64_t local_copy_generation(const struct local_copy *copy)
 {
 	const uint64_t generation = copy->state.lineage.position.generation;
-	struct directory_state dir = {.has_token = false};
+	struct directory_state dir = {.has_generation_token = false};
 
 	if (copy->state_file_damaged &&
 	    !guard_inspect_directory(copy->instance->config, NULL, &dir, NULL))
@@ -206,8 +207,8 @@ int local_copy_accept(struct local_copy *copy, bool raise, struct fault *fault)
 	struct state_file *state = &copy->state;
 	int r;
 
-	(void)local_copy_check_promotable(copy);
-	r = generation ? guard_set_generation(directory, generation, fault) :
+	(void)local_copy_update_promotable(copy);
+	r = generation ? guard_init_dir_for_generation(directory, generation, fault) :
 			 guard_create_private_dirs(directory, fault);
 	if (r)
 		return r;
@@ -222,7 +223,7 @@ int local_copy_accept(struct local_copy *copy, bool raise, struct fault *fault)
 		state->lineage = (struct lineage){.parent_count = 0};
 		lineage_start_generation(&state->lineage, generation);
 		lineage_set_sequence(&state->lineage, sequence);
-		receipts_set_position(receipts, &state->lineage.position);
+		receipts_set_current_position(receipts, &state->lineage.position);
 	}
 	state->highest_generation = MAX(state->highest_generation, generation);
 	state->missed_change.generation = 0;
@@ -241,7 +242,7 @@ static bool local_copy_rewind_if_restored(struct local_copy *copy)
 	const char *directory = copy->instance->config->directory;
 	const bool stamped = lineage->position.generation_id && lineage->position.sequence;
 	AUTO_CLOSE int receipts = stamped ? receipts_open(directory, true) : -1;
-	const struct position stamp = receipts_position(receipts);
+	const struct position stamp = receipts_current_position(receipts);
 
 	if (receipts < 0 || !position_is_after(&lineage->position, &stamp))
 		return false;
@@ -254,7 +255,7 @@ static bool local_copy_rewind_if_restored(struct local_copy *copy)
 	return true;
 }
 
-bool local_copy_check_promotable(struct local_copy *copy)
+bool local_copy_update_promotable(struct local_copy *copy)
 {
 	const struct rsync_config *config = copy->instance->config;
 	const bool was_rejected = copy->dir_rejected, was_empty = copy->never_had_content;
@@ -269,8 +270,8 @@ bool local_copy_check_promotable(struct local_copy *copy)
 			"the state file is damaged: if the replicated directory is valid, run quorate-rsync accept (file: %s)",
 			copy->state_path);
 	else if (!r && !(config->mode == CONFIG_MODE_SNAPSHOT && !dir.exists))
-		r = guard_check_source(config, &dir, copy->state.lineage.position.generation,
-				       &fault);
+		r = guard_check_source_dir(config, &dir, copy->state.lineage.position.generation,
+					   &fault);
 	copy->dir_rejected = r != 0;
 	copy->never_had_content = !r && !copy->state.lineage.position.generation &&
 				  (!dir.exists || dir.empty);

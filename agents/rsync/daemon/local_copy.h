@@ -61,4 +61,4 @@ void local_copy_mark_complete(struct local_copy *copy, const struct lineage *lin
 int local_copy_accept(struct local_copy *copy, bool raise, struct fault *fault);
 
 /* Checks whether the directory is fit to be the source. Returns whether that has changed. */
-bool local_copy_check_promotable(struct local_copy *copy);
+bool local_copy_update_promotable(struct local_copy *copy);

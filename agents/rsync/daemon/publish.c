@@ -26,7 +26,7 @@ static bool daemon_awaits_newer_node(const struct daemon *d, struct fault *fault
 }
 
 /* Selects the most urgent message for a status. */
-static void select_status_text(const struct daemon *d, const char *error, struct status *s)
+static void select_status_text(const struct daemon *d, const char *error, struct rsync_status *s)
 {
 	static const char prefix[] = "the source ";
 	const char *hook = d->instance.hooks.error;
@@ -51,7 +51,7 @@ static void select_status_text(const struct daemon *d, const char *error, struct
 }
 
 /* Collects the status that the agent, the other nodes and the administrator receive. */
-struct status daemon_status(const struct daemon *d)
+struct rsync_status daemon_status(const struct daemon *d)
 {
 	const struct node_table_entry *entry = node_table_find_source(&d->cluster.node_table);
 	const struct local_copy *copy = &d->local_copy;
@@ -59,9 +59,9 @@ struct status daemon_status(const struct daemon *d)
 	/* During a deployment at the source a target may lack files or hold back deletions. */
 	const bool refilling = d->follows_source && entry &&
 			       entry->state.flags & MESSAGE_DIR_REFILLING;
-	const struct target_status target = target_get_status(d->target);
-	const struct source_status source = source_get_status(d->source);
-	struct status status = {
+	const struct target_status target = target_get_status(d->local_target);
+	const struct source_status source = source_get_status(d->local_source);
+	struct rsync_status status = {
 		.is_source = serves,
 		.quorate = quorum_is_confirmed(d->cluster.quorum),
 		.serving = source.serving,
@@ -74,7 +74,7 @@ struct status daemon_status(const struct daemon *d)
 		.has_conflicts = *copy->pass_history.newest_conflict_dir,
 		.generation = copy->state.lineage.position.generation,
 		.sequence = copy->state.lineage.position.sequence,
-		.lag = d->follows_source ? target.lag : 0,
+		.lag_s = d->follows_source ? target.lag_s : 0,
 		.pending_paths = serves ? source.pending_paths : target.pending_paths,
 		.score = score_calculate(d),
 	};
@@ -113,29 +113,29 @@ void publish_score_soon(struct daemon *d)
  */
 void publish_attributes(struct daemon *d)
 {
-	const struct status status = daemon_status(d);
-	const bool lasting = status.lag >= LAG_TOLERANCE_S || !status.quorate;
+	const struct rsync_status status = daemon_status(d);
+	const bool lasting = status.lag_s >= LAG_TOLERANCE_S || !status.quorate;
 
 	d->lagging_ticks = lasting ? d->lagging_ticks + 1 : 0;
 	if (!lasting || d->lagging_ticks % PUBLISH_LAG_EVERY_TICKS == 1) {
-		publish_numeric_attribute(d, ATTRIBUTE_LAG, lasting ? status.lag : 0);
-		publish_numeric_attribute(d, ATTRIBUTE_PENDING,
+		publish_numeric_attribute(d, ATTRIBUTE_LAG, lasting ? status.lag_s : 0);
+		publish_numeric_attribute(d, ATTRIBUTE_PENDING_PATHS,
 					  lasting ? (long long)status.pending_paths : 0);
 	}
 	publish_numeric_attribute(d, ATTRIBUTE_GENERATION, (long long)status.generation);
 	publish_score(d);
 }
 
-static uint32_t build_state_flags(const struct daemon *d, const struct status *status)
+static uint32_t build_state_flags(const struct daemon *d, const struct rsync_status *status)
 {
-	const struct source_status source = source_get_status(d->source);
+	const struct source_status source = source_get_status(d->local_source);
 
-	return MESSAGE_SUPPORTS_QUERY | (d->state_query_due ? MESSAGE_STATE_QUERY : 0) |
+	return MESSAGE_SUPPORTS_STATE_QUERY | (d->peer_state_query_due ? MESSAGE_STATE_QUERY : 0) |
 	       (status->generation ? MESSAGE_COPY_COMPLETE : 0) |
-	       (status->pending_paths || status->lag ? MESSAGE_OUT_OF_SYNC : 0) |
+	       (status->pending_paths || status->lag_s ? MESSAGE_OUT_OF_SYNC : 0) |
 	       (status->deletions_held ? MESSAGE_DELETIONS_HELD : 0) |
 	       (status->dir_rejected ? MESSAGE_DIR_REJECTED : 0) |
-	       (target_get_status(d->target).failing ? MESSAGE_SYNC_STALLED : 0) |
+	       (target_get_status(d->local_target).failing ? MESSAGE_SYNC_STALLED : 0) |
 	       (d->local_copy.pass_history.paths_under_mounts ? MESSAGE_PATHS_UNDER_MOUNT : 0) |
 	       (source.dir_refilling ? MESSAGE_DIR_REFILLING : 0) |
 	       (source.dir_refilled ? MESSAGE_DIR_REFILLED : 0) |
@@ -145,30 +145,30 @@ static uint32_t build_state_flags(const struct daemon *d, const struct status *s
 void publish_state(void *data)
 {
 	struct daemon *d = data;
-	const struct status status = daemon_status(d);
+	const struct rsync_status status = daemon_status(d);
 	const enum message_role role = status.is_source ? MESSAGE_ROLE_SOURCE : MESSAGE_ROLE_TARGET;
 	struct message_state state = {.role = role,
 				      .flags = build_state_flags(d, &status),
 				      .pending_paths = (uint32_t)status.pending_paths,
-				      .lag = (uint32_t)status.lag};
+				      .lag_s = (uint32_t)status.lag_s};
 	const struct unreplicated_scan *scan = &d->instance.unreplicated_scan;
 	struct lineage lineage = d->local_copy.state.lineage;
 
-	if (score_is_first_election(d))
-		lineage.position.sequence = d->content_size;
+	if (is_first_election(d))
+		lineage.position.sequence = d->content_size_plus_one;
 	if (status.serving) {
-		state.address = d->instance.address;
+		state.address = d->instance.listen_address;
 		state.port = (uint16_t)d->instance.config->port;
 	}
 	(void)snprintf(state.error, sizeof(state.error), "%.120s",
-		       *status.message		 ? status.message :
-		       scan->omitted_text.length ? scan->omitted_text.data :
-						   scan->database_warning.data);
+		       *status.message		  ? status.message :
+		       scan->paths_warning.length ? scan->paths_warning.data :
+						    scan->database_warning.data);
 	loop_timer_clear(&d->state_send_timer);
 	if (cluster_send_state(&d->cluster, &lineage, &state) == -ENOBUFS)
 		loop_timer_set(&d->state_send_timer, PUBLISH_SCORE_DELAY_MS);
 	else
-		d->state_query_due = false;
+		d->peer_state_query_due = false;
 	publish_score_soon(d);
 }
 
@@ -178,9 +178,9 @@ void publish_state_soon(struct daemon *d)
 		loop_timer_set(&d->state_send_timer, PUBLISH_STATE_DELAY_MS);
 }
 
-void publish_state_query(struct daemon *d)
+void publish_state_and_query_peers(struct daemon *d)
 {
-	d->state_query_due = true;
+	d->peer_state_query_due = true;
 	publish_state(d);
 }
 
@@ -189,9 +189,9 @@ void publish_ready(void *data)
 {
 	struct daemon *d = data;
 
-	loop_timer_clear(&d->ready_timeout);
-	if (d->server) /* after a re-exec, daemon_finish_reexec() reports readiness */
-		(void)notify_ready(NULL);
+	loop_timer_clear(&d->ready_timer);
+	if (d->control_server) /* after a re-exec, daemon_finish_reexec() reports readiness */
+		(void)report_startup_status(NULL);
 }
 
 /* Reports readiness once the promotion score is known, since the agent's start queries it next. */
@@ -207,7 +207,7 @@ void publish_state_and_score(struct daemon *d)
 {
 	publish_state(d);
 	publish_score(d);
-	if (d->ready_timeout.is_armed)
+	if (d->ready_timer.is_armed)
 		publish_ready_if_score_known(d);
 }
 

@@ -42,7 +42,7 @@ static void role_change_start_target(struct daemon *d)
 {
 	struct fault fault = FAULT_INIT;
 
-	if (!d->target && follower_start(d, &fault))
+	if (!d->local_target && follower_start(d, &fault))
 		log_line(&d->instance.log, LOG_ERR, "%s", fault.reason);
 	publish_state(d);
 	follower_update_source(d);
@@ -54,7 +54,7 @@ static void role_change_start_target(struct daemon *d)
  * Announces the changes in one or more messages. Returns false unless all were sent. After a
  * failure the source resends the whole set with new sequence numbers.
  */
-static bool role_change_announce_changes(const struct changes *changes, void *data)
+static bool broadcast_file_changes(const struct changes *changes, void *data)
 {
 	struct daemon *d = data;
 	struct state_file *state = &d->local_copy.state;
@@ -66,18 +66,18 @@ static bool role_change_announce_changes(const struct changes *changes, void *da
 	do {
 		AUTO_BUF struct buf bytes = BUF_INIT;
 
-		if (message_print_changes(at->generation, at->sequence + 1, changes, &from,
-					  &bytes) ||
+		if (message_encode_changes(at->generation, at->sequence + 1, changes, &from,
+					   &bytes) ||
 		    peers_send(d->cluster.peers, bytes.data, bytes.length))
 			return false;
 		at->sequence++;
-		state->last_in_sync = time(NULL);
+		state->last_in_sync_at = time(NULL);
 	} while (from < changes->count && !changes->needs_full_sync);
 	if (!changes->needs_full_sync)
-		state->lineage.last_change = *at;
+		state->lineage.last_file_change = *at;
 	/* After a power failure, the state file must show that a node which had left is outdated. */
-	local_copy_checkpoint_soon(&d->local_copy, d->checkpoint_on_change);
-	d->checkpoint_on_change = d->checkpoint_on_change && changes->needs_full_sync;
+	local_copy_checkpoint_soon(&d->local_copy, d->checkpoint_on_next_change);
+	d->checkpoint_on_next_change = d->checkpoint_on_next_change && changes->needs_full_sync;
 	publish_state_soon(d);
 	return true;
 }
@@ -87,7 +87,7 @@ static void on_source_found_changes(void *data)
 	struct daemon *d = data;
 	struct lineage *lineage = &d->local_copy.state.lineage;
 
-	lineage->last_change = lineage->position;
+	lineage->last_file_change = lineage->position;
 	local_copy_checkpoint_soon(&d->local_copy, true);
 	publish_state_soon(d);
 }
@@ -101,14 +101,14 @@ static void role_change_read_certificate(struct daemon *d)
 
 	if (i->config->transport != CONFIG_TRANSPORT_TLS)
 		return;
-	d->certificate_flags =
-		certificate_identity_flags(i->config->tls_certificate_file, name, &i->address);
+	d->certificate_flags = certificate_identity_flags(i->config->tls_certificate_file, name,
+							  &i->listen_address);
 	if (!d->certificate_flags)
 		log_line(
 			&i->log, LOG_WARNING,
 			"certificate %s names neither %s nor %s, so targets accept any certificate of its CA as this source",
 			i->config->tls_certificate_file, name,
-			inet_host_text(&i->address, address));
+			inet_text_no_prefix(&i->listen_address, address));
 }
 
 static void on_source_serving(void *data)
@@ -139,11 +139,11 @@ static void on_source_failing(const struct fault *fault, void *data)
 }
 
 /* A deployment is not a failure, so Pacemaker sees no change. */
-static void on_source_refilling(void *data)
+static void on_source_refill_change(void *data)
 {
 	struct daemon *d = data;
 	const char *text = d->local_copy.error_text;
-	const struct source_status status = source_get_status(d->source);
+	const struct source_status status = source_get_status(d->local_source);
 
 	*d->local_copy.error_text = '\0';
 	if (status.dir_emptied)
@@ -161,7 +161,7 @@ static void on_source_refilling(void *data)
 	publish_state(d);
 }
 
-/* This runs inside the source, so stopping the source is left to role_change_step(). */
+/* This runs inside the source, so stopping the source is left to role_change_advance(). */
 static void on_source_directory_lost(const struct fault *fault, void *data)
 {
 	struct daemon *d = data;
@@ -173,30 +173,30 @@ static void on_source_directory_lost(const struct fault *fault, void *data)
 
 static int role_change_open_source(struct daemon *d, struct fault *fault)
 {
-	static const struct source_ops ops = {.announce = role_change_announce_changes,
-					      .scan_found_changes = on_source_found_changes,
+	static const struct source_ops ops = {.announce = broadcast_file_changes,
+					      .on_scan_found_changes = on_source_found_changes,
 					      .on_serving = on_source_serving,
 					      .on_failure = on_source_failing,
-					      .on_refill_change = on_source_refilling,
-					      .directory_lost = on_source_directory_lost};
+					      .on_refill_change = on_source_refill_change,
+					      .on_directory_lost = on_source_directory_lost};
 	struct instance *i = &d->instance;
 	int r = i->config->mode == CONFIG_MODE_SNAPSHOT ?
 			snapshot_init_layout(i->config->directory, fault) :
 			0;
 
-	return r ? r : source_start(&i->ctx, &i->address, &ops, d, &d->source, fault);
+	return r ? r : source_start(&i->ctx, &i->listen_address, &ops, d, &d->local_source, fault);
 }
 
 /* Promotion ------------------------------------------------------------------------------------ */
 
-static int role_change_write_token(struct daemon *d, uint64_t generation, struct fault *fault)
+static int role_change_write_generation(struct daemon *d, uint64_t generation, struct fault *fault)
 {
 	const struct rsync_config *config = d->instance.config;
 	int r = config->mode == CONFIG_MODE_SNAPSHOT ?
 			snapshot_init_layout(config->directory, fault) :
 			0;
 
-	return r ? r : guard_set_generation(config->directory, generation, fault);
+	return r ? r : guard_init_dir_for_generation(config->directory, generation, fault);
 }
 
 static int role_change_become_source(struct daemon *d, struct fault *fault)
@@ -206,7 +206,7 @@ static int role_change_become_source(struct daemon *d, struct fault *fault)
 	const uint64_t known = node_table_highest_generation(&d->cluster.node_table);
 	const uint64_t generation = MAX(known, state->highest_generation) + 1;
 	struct lineage lineage = state->lineage;
-	int r = role_change_write_token(d, generation, fault);
+	int r = role_change_write_generation(d, generation, fault);
 
 	if (r)
 		return r;
@@ -217,7 +217,7 @@ static int role_change_become_source(struct daemon *d, struct fault *fault)
 	lineage_start_generation(&lineage, generation);
 	local_copy_mark_complete(&d->local_copy, &lineage);
 	state->was_source = true;
-	state->was_source_until = 0;
+	state->legacy_source_until_ns = 0;
 	r = local_copy_checkpoint(&d->local_copy, fault);
 	if (!r)
 		r = role_change_open_source(d, fault);
@@ -254,7 +254,7 @@ static int role_change_check_promotion(struct daemon *d, struct fault *fault)
 		return fault_set(
 			fault, FAULT_GENERIC, -ESTALE,
 			"another node has a newer copy and now has a higher promotion score");
-	if (target_get_status(d->target).pass_running &&
+	if (target_get_status(d->local_target).pass_running &&
 	    clock_sec(CLOCK_MONOTONIC) <
 		    d->role_change_deadline - PROMOTE_TIMEOUT_S + PROMOTE_PASS_TIMEOUT_S)
 		return fault_set(fault, FAULT_GENERIC, -EAGAIN,
@@ -264,7 +264,7 @@ static int role_change_check_promotion(struct daemon *d, struct fault *fault)
 
 static void role_change_abort_promotion(struct daemon *d, int result, const char *reason)
 {
-	source_stop(&d->source);
+	source_stop(&d->local_source);
 	d->role = ROLE_TARGET;
 	d->source_failing = false;
 	log_line(&d->instance.log, LOG_ERR, "cannot become the source: %s", reason);
@@ -277,7 +277,7 @@ static void role_change_try_to_promote(struct daemon *d)
 	struct fault fault = FAULT_INIT;
 	int r;
 
-	if (local_copy_check_promotable(&d->local_copy))
+	if (local_copy_update_promotable(&d->local_copy))
 		publish_state_soon(d);
 	r = role_change_check_promotion(d, &fault);
 	if (r == -EAGAIN && clock_sec(CLOCK_MONOTONIC) < d->role_change_deadline) {
@@ -295,7 +295,7 @@ static void role_change_await_rsyncd(struct daemon *d)
 {
 	struct fault fault = FAULT_INIT;
 
-	if (clock_sec(CLOCK_MONOTONIC) < d->role_change_deadline && d->source)
+	if (clock_sec(CLOCK_MONOTONIC) < d->role_change_deadline && d->local_source)
 		loop_timer_set(&d->role_change_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
 	else
 		role_change_abort_promotion(
@@ -315,7 +315,7 @@ void role_change_promote(struct daemon *d, struct server_request *request)
 	if (d->role != ROLE_SOURCE) {
 		d->role = ROLE_PROMOTING;
 		role_change_try_to_promote(d);
-	} else if (source_get_status(d->source).serving) {
+	} else if (source_get_status(d->local_source).serving) {
 		answer_request(&d->promote_request, 0, NULL);
 	} else {
 		loop_timer_set(&d->role_change_timer, 0);
@@ -330,7 +330,7 @@ void role_change_promote(struct daemon *d, struct server_request *request)
  */
 static void role_change_become_target(struct daemon *d, bool conflicts)
 {
-	source_stop(&d->source);
+	source_stop(&d->local_source);
 	rsyncd_kill_inherited(d->instance.loop);
 	d->role = ROLE_TARGET;
 	d->local_copy.state.may_have_conflicts = conflicts;
@@ -339,7 +339,7 @@ static void role_change_become_target(struct daemon *d, bool conflicts)
 }
 
 struct demote_target_counts {
-	size_t count;
+	size_t total;
 	size_t have_pre_demote_writes;
 	size_t caught_up;   /* targets that also have all later changes */
 	size_t catching_up; /* targets that still lack earlier writes, but report no error */
@@ -348,18 +348,18 @@ struct demote_target_counts {
 static struct demote_target_counts role_change_count_targets(const struct daemon *d)
 {
 	const struct node_table *node_table = &d->cluster.node_table;
-	struct demote_target_counts targets = {.count = 0};
+	struct demote_target_counts targets = {.total = 0};
 
 	for (size_t i = 0; i < node_table->count; i++) {
 		const struct node_table_entry *entry = &node_table->entries[i];
 		const struct position *at = &entry->lineage.position;
 		const bool flushed =
 			position_same_generation(at, &d->local_copy.state.lineage.position) &&
-			d->demote_sequence && at->sequence >= d->demote_sequence;
+			d->pre_demote_sequence && at->sequence >= d->pre_demote_sequence;
 
 		if (entry->node == d->instance.nodes.local_id)
 			continue;
-		targets.count++;
+		targets.total++;
 		targets.have_pre_demote_writes += flushed;
 		targets.caught_up += flushed &&
 				     at->sequence >= d->local_copy.state.lineage.position.sequence;
@@ -372,29 +372,31 @@ static struct demote_target_counts role_change_count_targets(const struct daemon
 
 static void role_change_try_to_demote(struct daemon *d)
 {
-	const struct source_status status = source_get_status(d->source);
+	const struct source_status status = source_get_status(d->local_source);
 	struct demote_target_counts targets;
 	bool waits, shared;
 
-	if (status.writes_announced && !d->demote_sequence)
-		d->demote_sequence = d->local_copy.state.lineage.position.sequence;
+	if (status.pre_demote_writes_announced && !d->pre_demote_sequence)
+		d->pre_demote_sequence = d->local_copy.state.lineage.position.sequence;
 	targets = role_change_count_targets(d);
 	if (clock_sec(CLOCK_MONOTONIC) < d->role_change_deadline)
-		waits = targets.count &&
-			(status.pending_paths || targets.caught_up < targets.count);
+		waits = targets.total &&
+			(status.pending_paths || targets.caught_up < targets.total);
 	else
-		waits = targets.catching_up && (status.flushing || status.writes_announced) &&
+		waits = targets.catching_up &&
+			(status.scanning_open_files || status.pre_demote_writes_announced) &&
 			clock_sec(CLOCK_MONOTONIC) < d->catch_up_deadline;
-	shared = d->source && targets.count && targets.have_pre_demote_writes == targets.count;
-	if (waits && d->source && quorum_is_confirmed(d->cluster.quorum)) {
+	shared = d->local_source && targets.total &&
+		 targets.have_pre_demote_writes == targets.total;
+	if (waits && d->local_source && quorum_is_confirmed(d->cluster.quorum)) {
 		loop_timer_set(&d->role_change_timer, ROLE_CHANGE_POLL_INTERVAL_MS);
 		return;
 	}
 	role_change_become_target(d, !shared);
 	d->source_failing = false;
-	log_line(&d->instance.log, shared || !targets.count ? LOG_INFO : LOG_WARNING,
+	log_line(&d->instance.log, shared || !targets.total ? LOG_INFO : LOG_WARNING,
 		 "demoted: %zu of %zu targets have confirmed all earlier writes%s",
-		 targets.have_pre_demote_writes, targets.count,
+		 targets.have_pre_demote_writes, targets.total,
 		 shared ? "" : "; files that the next source lacks will be saved as conflicts");
 	role_change_start_target(d);
 	answer_request(&d->demote_request, 0, NULL);
@@ -420,9 +422,9 @@ void role_change_demote(struct daemon *d, struct server_request *request, long l
 	d->role = ROLE_DEMOTING;
 	d->role_change_deadline = clock_sec(CLOCK_MONOTONIC) + DEMOTE_TIMEOUT_S;
 	d->catch_up_deadline = clock_sec(CLOCK_MONOTONIC) + seconds;
-	d->demote_sequence = 0;
-	if (d->source)
-		source_flush(d->source);
+	d->pre_demote_sequence = 0;
+	if (d->local_source)
+		source_prepare_demotion(d->local_source);
 	role_change_try_to_demote(d);
 }
 
@@ -440,7 +442,7 @@ static void role_change_step_down(struct daemon *d)
 /* Common steps ---------------------------------------------------------------------------------- */
 
 /* Continues a pending role change after an event. */
-void role_change_step(void *data)
+void role_change_advance(void *data)
 {
 	struct daemon *d = data;
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
@@ -455,8 +457,8 @@ void role_change_step(void *data)
 		role_change_step_down(d);
 	else if (d->promote_request && d->source_failing)
 		role_change_await_rsyncd(d);
-	else if (d->local_copy.dir_rejected && d->source)
-		source_stop(&d->source);
+	else if (d->local_copy.dir_rejected && d->local_source)
+		source_stop(&d->local_source);
 	else if (d->role == ROLE_DEMOTING)
 		role_change_try_to_demote(d);
 }
@@ -465,17 +467,17 @@ void role_change_step(void *data)
  * Resumes the source role after a re-exec. An older release passes the sequence number 0. Its daemon
  * was demoted first, so the state file contains the real number.
  */
-void role_change_after_reexec(struct daemon *d)
+void role_change_resume_after_reexec(struct daemon *d)
 {
 	struct state_file *state = &d->local_copy.state;
-	const long long sequence = handover_take("sequence");
+	const long long sequence = handover_take_number("sequence");
 
 	if (sequence < 0 || !state->lineage.position.generation)
 		return;
 	if (sequence)
 		state->lineage.position.sequence = (uint64_t)sequence;
 	state->was_source = d->local_copy.up_to_date = true;
-	(void)role_change_write_token(d, state->lineage.position.generation, NULL);
+	(void)role_change_write_generation(d, state->lineage.position.generation, NULL);
 	local_copy_save_state(&d->local_copy);
 	follower_stop(d);
 	d->role = ROLE_SOURCE;
@@ -485,10 +487,10 @@ void role_change_on_quorum_lost(struct daemon *d)
 {
 	rsyncd_kill_inherited(d->instance.loop);
 	d->local_copy.up_to_date = d->local_copy.up_to_date && d->role != ROLE_TARGET;
-	if (!d->source)
+	if (!d->local_source)
 		return;
 	log_line(&d->instance.log, LOG_WARNING, "no quorum: no longer serving the directory");
-	source_stop(&d->source);
+	source_stop(&d->local_source);
 }
 
 /* Call when quorum is back. Serves again, unless another node has become the source. */
@@ -496,8 +498,8 @@ void role_change_resume_serving(struct daemon *d)
 {
 	struct fault fault = FAULT_INIT;
 
-	role_change_step(d);
-	if (d->role == ROLE_SOURCE && !d->source && !d->local_copy.dir_rejected &&
+	role_change_advance(d);
+	if (d->role == ROLE_SOURCE && !d->local_source && !d->local_copy.dir_rejected &&
 	    role_change_open_source(d, &fault))
 		on_source_failing(&fault, d);
 }
@@ -515,11 +517,11 @@ void role_change_roll_back_snapshot(struct daemon *d, struct server_request *req
 				      "rollback requires mode=snapshot");
 		return;
 	}
-	source_stop(&d->source);
+	source_stop(&d->local_source);
 	r = snapshot_roll_back(config->directory, &fault);
 	if (!r)
-		r = role_change_write_token(d, d->local_copy.state.lineage.position.generation,
-					    &fault);
+		r = role_change_write_generation(d, d->local_copy.state.lineage.position.generation,
+						 &fault);
 	answer_request(&request, r, fault.reason);
 	role_change_resume_serving(d);
 }

@@ -37,25 +37,26 @@ int score_check_promotable(const struct daemon *d, struct fault *fault)
 		return fault_set(
 			fault, FAULT_GENERIC, -ESTALE,
 			"this copy is outdated: waiting for %.40s; to promote this node anyway, run quorate-rsync accept",
-			instance_node_name(&d->instance, copy->state.missed_change_node));
+			instance_node_name(&d->instance, copy->state.node_with_missed_change));
 	return 0;
 }
 
 /* Returns whether no node is known to have been the source yet. */
-bool score_is_first_election(const struct daemon *d)
+bool is_first_election(const struct daemon *d)
 {
 	return !d->local_copy.state.highest_generation && !d->local_copy.state_file_damaged;
 }
 
 /* Returns whether another node may still turn out to be the better source. */
-static bool score_is_undecided(const struct daemon *d)
+static bool better_source_may_exist(const struct daemon *d)
 {
 	const struct node_list *nodes = &d->instance.nodes;
 	const long long since = clock_sec(CLOCK_MONOTONIC) - d->cluster.membership_changed_at;
 
-	if (d->attribute_query && d->membership_at_last_query != d->cluster.membership_changed_at)
+	if (d->attribute_query &&
+	    d->membership_time_at_last_query != d->cluster.membership_changed_at)
 		return true;
-	if (!score_is_first_election(d) || since >= FIRST_ELECTION_TIMEOUT_S)
+	if (!is_first_election(d) || since >= FIRST_ELECTION_TIMEOUT_S)
 		return false;
 	if (since < ELECTION_CONTENT_SIZE_TIMEOUT_S &&
 	    !node_table_has_content_sizes(&d->cluster.node_table, nodes->count))
@@ -65,7 +66,7 @@ static bool score_is_undecided(const struct daemon *d)
 
 int score_calculate(const struct daemon *d)
 {
-	if (score_check_promotable(d, NULL) || score_is_undecided(d))
+	if (score_check_promotable(d, NULL) || better_source_may_exist(d))
 		return SCORE_NEVER_PROMOTE;
 	if (!d->cluster.all_states_received && d->role != ROLE_SOURCE)
 		return SCORE_NEVER_PROMOTE;

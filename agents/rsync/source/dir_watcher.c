@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 #include "base/fault.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "rsync/state/changes.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
@@ -53,7 +53,7 @@ static struct statx dir_watcher_stat(const struct dir_watcher *watcher, const ch
 }
 
 /* Returns whether a close event will follow the creation, as for a file but not for a link or a device. */
-static bool dir_watcher_awaits_close(const struct dir_watcher *watcher, const char *path)
+static bool dir_watcher_expects_close_event(const struct dir_watcher *watcher, const char *path)
 {
 	const struct statx st = dir_watcher_stat(watcher, path);
 
@@ -83,7 +83,7 @@ void top_level_entry_remove(struct dir_watcher *watcher, const char *path, bool 
 	if (appeared > e->baseline_number)
 		return;
 	e->baseline_remaining--;
-	e->deleted_weight += directory ? 2 : 1;
+	e->weighted_deletions += directory ? 2 : 1;
 }
 
 /* inotify -------------------------------------------------------------------------------------- */
@@ -96,7 +96,7 @@ void top_level_entry_remove(struct dir_watcher *watcher, const char *path, bool 
 /* A watched directory. It refers to others by their watch descriptors; 0 means none. */
 struct watched_dir {
 	char *name; /* owned; NULL after it was dropped */
-	int wd, parent, first_child, next_sibling, previous_sibling;
+	int wd, parent_wd, first_child_wd, next_sibling_wd, previous_sibling_wd;
 	bool needs_listing;
 	bool report_entries; /* when it is listed, its entries are reported as changes */
 };
@@ -117,8 +117,8 @@ static size_t inotify_index_of_wd(const struct dir_watcher *watcher, int wd)
 	return low;
 }
 
-/* Returns the directory or NULL. The pointer is valid until the next inotify_insert(). */
-static struct watched_dir *inotify_find(const struct dir_watcher *watcher, int wd)
+/* Returns the directory or NULL. The pointer is valid until the next inotify_insert_dir(). */
+static struct watched_dir *inotify_find_dir(const struct dir_watcher *watcher, int wd)
 {
 	const size_t at = inotify_index_of_wd(watcher, wd);
 
@@ -131,9 +131,9 @@ static struct watched_dir *inotify_find(const struct dir_watcher *watcher, int w
 static void inotify_append_path(const struct dir_watcher *watcher, const struct watched_dir *w,
 				struct buf *path)
 {
-	if (!w || !w->parent)
+	if (!w || !w->parent_wd)
 		return;
-	inotify_append_path(watcher, inotify_find(watcher, w->parent), path);
+	inotify_append_path(watcher, inotify_find_dir(watcher, w->parent_wd), path);
 	buf_adds(path, w->name);
 	buf_adds(path, "/");
 }
@@ -143,14 +143,14 @@ static void inotify_drop_watch(struct dir_watcher *watcher, struct watched_dir *
 {
 	struct watched_dir *other;
 
-	while ((other = inotify_find(watcher, w->first_child)))
+	while ((other = inotify_find_dir(watcher, w->first_child_wd)))
 		inotify_drop_watch(watcher, other, watched);
-	if ((other = inotify_find(watcher, w->previous_sibling)))
-		other->next_sibling = w->next_sibling;
-	else if ((other = inotify_find(watcher, w->parent)))
-		other->first_child = w->next_sibling;
-	if ((other = inotify_find(watcher, w->next_sibling)))
-		other->previous_sibling = w->previous_sibling;
+	if ((other = inotify_find_dir(watcher, w->previous_sibling_wd)))
+		other->next_sibling_wd = w->next_sibling_wd;
+	else if ((other = inotify_find_dir(watcher, w->parent_wd)))
+		other->first_child_wd = w->next_sibling_wd;
+	if ((other = inotify_find_dir(watcher, w->next_sibling_wd)))
+		other->previous_sibling_wd = w->previous_sibling_wd;
 	if (watched)
 		(void)inotify_rm_watch(watcher->notify_fd, w->wd);
 	watcher->status.watches--;
@@ -160,7 +160,7 @@ static void inotify_drop_watch(struct dir_watcher *watcher, struct watched_dir *
 }
 
 /* Removes the dropped directories from the array, and resizes it to hold half as many again. */
-static int inotify_resize(struct dir_watcher *watcher)
+static int inotify_resize_dirs(struct dir_watcher *watcher)
 {
 	const size_t capacity = watcher->status.watches * 3 / 2 + 64, count = watcher->dir_count;
 	struct watched_dir *dirs;
@@ -178,26 +178,26 @@ static int inotify_resize(struct dir_watcher *watcher)
 	return 0;
 }
 
-static struct watched_dir *inotify_insert(struct dir_watcher *watcher, int parent, const char *name,
-					  int wd)
+static struct watched_dir *inotify_insert_dir(struct dir_watcher *watcher, int parent,
+					      const char *name, int wd)
 {
 	AUTO_FREE char *copy = strdup(name);
 	struct watched_dir *w, *above, *next;
 	size_t at;
 
-	if (!copy || (watcher->dir_count == watcher->dir_capacity && inotify_resize(watcher)))
+	if (!copy || (watcher->dir_count == watcher->dir_capacity && inotify_resize_dirs(watcher)))
 		return NULL;
 	at = inotify_index_of_wd(watcher, wd);
 	w = &watcher->dirs[at];
 	if (at == watcher->dir_count || w->wd != wd)
 		memmove(w + 1, w, (watcher->dir_count++ - at) * sizeof(*w));
-	*w = (struct watched_dir){.name = TAKE(copy), .wd = wd, .parent = parent};
-	if ((above = inotify_find(watcher, parent))) {
-		w->next_sibling = above->first_child;
-		above->first_child = wd;
+	*w = (struct watched_dir){.name = TAKE(copy), .wd = wd, .parent_wd = parent};
+	if ((above = inotify_find_dir(watcher, parent))) {
+		w->next_sibling_wd = above->first_child_wd;
+		above->first_child_wd = wd;
 	}
-	if ((next = inotify_find(watcher, w->next_sibling)))
-		next->previous_sibling = wd;
+	if ((next = inotify_find_dir(watcher, w->next_sibling_wd)))
+		next->previous_sibling_wd = wd;
 	watcher->status.watches++;
 	watcher->status.memory_bytes += strlen(name) + 1;
 	return w;
@@ -213,7 +213,7 @@ static void inotify_watch(struct dir_watcher *watcher, int parent, const char *p
 	const char *slash = strrchr(path, '/');
 	const char *name = slash ? slash + 1 : path;
 	AUTO_CLOSE int directory = -1;
-	int r = owned_dir_open_subdir(watcher->top_fd, *path ? path : ".", &directory), wd = -1;
+	int r = untrusted_dir_open_subdir(watcher->top_fd, *path ? path : ".", &directory), wd = -1;
 	struct watched_dir *w;
 	char link[32];
 
@@ -227,18 +227,18 @@ static void inotify_watch(struct dir_watcher *watcher, int parent, const char *p
 			watcher->status.watch_error = -r;
 		return;
 	}
-	w = inotify_find(watcher, wd);
+	w = inotify_find_dir(watcher, wd);
 	/* It is already watched under another name: it was moved, and that event is still to come. */
-	if (w && w->parent && (w->parent != parent || strcmp(w->name, name) != 0)) {
+	if (w && w->parent_wd && (w->parent_wd != parent || strcmp(w->name, name) != 0)) {
 		/* If its new parent is still recorded below it, that event lists both again. */
-		for (const struct watched_dir *above = inotify_find(watcher, parent); above;
-		     above = inotify_find(watcher, above->parent))
+		for (const struct watched_dir *above = inotify_find_dir(watcher, parent); above;
+		     above = inotify_find_dir(watcher, above->parent_wd))
 			if (above == w)
 				return;
 		inotify_drop_watch(watcher, w, false);
 		w = NULL;
 	}
-	if (!w && !(w = inotify_insert(watcher, parent, name, wd))) {
+	if (!w && !(w = inotify_insert_dir(watcher, parent, name, wd))) {
 		watcher->status.watch_error = ENOMEM;
 		return;
 	}
@@ -248,7 +248,7 @@ static void inotify_watch(struct dir_watcher *watcher, int parent, const char *p
 		watcher->first_queued_index = (size_t)(w - watcher->dirs);
 }
 
-static void inotify_free(struct dir_watcher *watcher)
+static void inotify_free_dirs(struct dir_watcher *watcher)
 {
 	for (size_t i = 0; i < watcher->dir_count; i++)
 		free(watcher->dirs[i].name);
@@ -273,7 +273,7 @@ static int inotify_open(struct dir_watcher *watcher, struct fault *fault)
 
 	watcher->notify_fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
 	r = watcher->notify_fd < 0 ? -errno : inotify_start_scan(watcher);
-	return fault_errno(fault, r, "cannot watch %s", watcher->directory);
+	return fault_set_errno(fault, r, "cannot watch %s", watcher->directory);
 }
 
 /*
@@ -286,7 +286,7 @@ static void inotify_restart(struct dir_watcher *watcher, struct changes *changes
 	for (size_t i = 0; i < watcher->dir_count; i++)
 		if (watcher->dirs[i].name)
 			(void)inotify_rm_watch(watcher->notify_fd, watcher->dirs[i].wd);
-	inotify_free(watcher);
+	inotify_free_dirs(watcher);
 	(void)inotify_start_scan(watcher);
 }
 
@@ -299,7 +299,7 @@ static void inotify_recheck_moved_name(struct dir_watcher *watcher, int parent, 
 {
 	const mode_t mode = dir_watcher_stat(watcher, path).stx_mode;
 
-	if (!mode || filter_excludes_entry(watcher->filter, path, S_ISDIR(mode)))
+	if (!mode || filter_excludes_leaf(watcher->filter, path, S_ISDIR(mode)))
 		return;
 	changes_add(changes, S_ISDIR(mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
 	top_level_entry_add(watcher, path);
@@ -316,8 +316,8 @@ static void inotify_on_entry_event(struct dir_watcher *watcher, const struct ino
 
 	inotify_append_path(watcher, parent, &path);
 	buf_adds(&path, event->name);
-	if (filter_excludes_entry(watcher->filter, path.data, directory) ||
-	    (event->mask & IN_CREATE && dir_watcher_awaits_close(watcher, path.data)))
+	if (filter_excludes_leaf(watcher->filter, path.data, directory) ||
+	    (event->mask & IN_CREATE && dir_watcher_expects_close_event(watcher, path.data)))
 		return;
 	if (gone) {
 		top_level_entry_remove(watcher, path.data, directory);
@@ -331,8 +331,8 @@ static void inotify_on_entry_event(struct dir_watcher *watcher, const struct ino
 	if (!(event->mask & IN_MOVED_FROM))
 		return;
 	/* A directory that was moved away would keep its watch under the old name. */
-	for (struct watched_dir *w = inotify_find(watcher, parent->first_child); directory && w;
-	     w = inotify_find(watcher, w->next_sibling))
+	for (struct watched_dir *w = inotify_find_dir(watcher, parent->first_child_wd);
+	     directory && w; w = inotify_find_dir(watcher, w->next_sibling_wd))
 		if (!strcmp(w->name, event->name)) {
 			inotify_drop_watch(watcher, w, true);
 			break;
@@ -347,14 +347,15 @@ static int inotify_read_events(struct dir_watcher *watcher, struct changes *chan
 
 	for (ssize_t at = 0; at < n;) {
 		const struct inotify_event *event = (const struct inotify_event *)(bytes + at);
-		struct watched_dir *w = inotify_find(watcher, event->wd);
+		struct watched_dir *w = inotify_find_dir(watcher, event->wd);
 
 		at += (ssize_t)(sizeof(*event) + event->len);
 		if (event->mask & IN_Q_OVERFLOW) {
 			inotify_restart(watcher, changes);
 			break; /* later events refer to watches that have been removed */
 		}
-		if (w && !w->parent && event->mask & (IN_UNMOUNT | INOTIFY_MASK_ROOT | IN_IGNORED))
+		if (w && !w->parent_wd &&
+		    event->mask & (IN_UNMOUNT | INOTIFY_MASK_ROOT | IN_IGNORED))
 			return DIR_WATCHER_ROOT_LOST;
 		if (w && event->mask & IN_IGNORED)
 			inotify_drop_watch(watcher, w, false);
@@ -364,7 +365,7 @@ static int inotify_read_events(struct dir_watcher *watcher, struct changes *chan
 	return n > (ssize_t)(sizeof(bytes) / 2) ? DIR_WATCHER_MORE_WORK : 0;
 }
 
-static int inotify_list_queued(struct dir_watcher *watcher, struct changes *changes)
+static int inotify_list_queued_dirs(struct dir_watcher *watcher, struct changes *changes)
 {
 	for (size_t done = 0; done < DIR_WATCHER_DIRS_PER_STEP &&
 			      watcher->first_queued_index < watcher->dir_count;) {
@@ -376,7 +377,7 @@ static int inotify_list_queued(struct dir_watcher *watcher, struct changes *chan
 			continue;
 		w->needs_listing = false;
 		done++;
-		inotify_append_path(watcher, inotify_find(watcher, w->parent), &path);
+		inotify_append_path(watcher, inotify_find_dir(watcher, w->parent_wd), &path);
 		buf_adds(&path, w->name);
 		r = buf_error(&path) ?
 			    -ENOMEM :
@@ -384,7 +385,7 @@ static int inotify_list_queued(struct dir_watcher *watcher, struct changes *chan
 						       w->report_entries ? changes : NULL);
 		if (r == -ENOMEM)
 			watcher->status.watch_error = ENOMEM;
-		if (r == -EXDEV && w->parent) /* another filesystem, which is not replicated */
+		if (r == -EXDEV && w->parent_wd) /* another filesystem, which is not replicated */
 			inotify_drop_watch(watcher, w, true);
 	}
 	return watcher->first_queued_index < watcher->dir_count ? DIR_WATCHER_MORE_WORK : 0;
@@ -409,8 +410,8 @@ static int fanotify_open(struct dir_watcher *watcher, struct fault *fault)
 		return 0;
 	if (errno == EPERM)
 		return fault_set(fault, FAULT_PERM, -EPERM, "fanotify needs CAP_SYS_ADMIN");
-	return fault_errno(fault, -errno, "fanotify: cannot watch the filesystem of %s",
-			   watcher->directory);
+	return fault_set_errno(fault, -errno, "fanotify: cannot watch the filesystem of %s",
+			       watcher->directory);
 }
 
 static void fanotify_queue_directory(struct buf *pending, const char *path, struct changes *changes)
@@ -440,8 +441,7 @@ static bool fanotify_resolve_path(struct dir_watcher *watcher,
 	if (fd < 0)
 		return false;
 	(void)snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
-	if (readlink(link, path, sizeof(path) - 1) < 0 ||
-	    !entry_is_within(path, watcher->directory))
+	if (readlink(link, path, sizeof(path) - 1) < 0 || !path_is_within(path, watcher->directory))
 		return false;
 	buf_adds(relative, path[length] ? path + length + 1 : "");
 	/* An event on a directory itself, such as a mode change, has the name ".". */
@@ -469,7 +469,7 @@ static void fanotify_report_change(struct dir_watcher *watcher, uint64_t mask, c
 	top_level_entry_add(watcher, path);
 	/* A new file is reported when it is closed. */
 	if (!(mask & FANOTIFY_MASK & ~(uint64_t)(FAN_CREATE | FAN_ONDIR)) &&
-	    dir_watcher_awaits_close(watcher, path))
+	    dir_watcher_expects_close_event(watcher, path))
 		return;
 	changes_add(changes, S_ISDIR(mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
 	if (S_ISDIR(mode) && mask & FAN_MOVED_TO)
@@ -511,7 +511,7 @@ static int fanotify_read_events(struct dir_watcher *watcher, struct changes *cha
 	return n > (ssize_t)(sizeof(bytes) / 2) ? DIR_WATCHER_MORE_WORK : 0;
 }
 
-static int fanotify_list_queued(struct dir_watcher *watcher, struct changes *changes)
+static int fanotify_list_queued_dirs(struct dir_watcher *watcher, struct changes *changes)
 {
 	struct buf *pending = &watcher->pending_dirs;
 
@@ -540,7 +540,7 @@ int dir_watcher_list_directory(struct dir_watcher *watcher, const char *path, in
 	int r = -ENOENT;
 
 	if (dir_watcher_open_root(watcher))
-		r = owned_dir_open_subdir(watcher->top_fd, *path ? path : ".", &directory);
+		r = untrusted_dir_open_subdir(watcher->top_fd, *path ? path : ".", &directory);
 	if (r)
 		return r;
 	/* Another filesystem is not replicated, but a bind mount of the same one is. */
@@ -595,7 +595,7 @@ void dir_watcher_close(struct dir_watcher **watcher)
 
 	if (!w)
 		return;
-	inotify_free(w);
+	inotify_free_dirs(w);
 	buf_release(&w->pending_dirs);
 	cleanup_close(&w->top_fd);
 	cleanup_close(&w->notify_fd);
@@ -613,8 +613,8 @@ int dir_watcher_step(struct dir_watcher *watcher, struct changes *changes)
 		r = watcher->uses_fanotify ? fanotify_read_events(watcher, changes) :
 					     inotify_read_events(watcher, changes);
 	if (!r)
-		r = watcher->uses_fanotify ? fanotify_list_queued(watcher, changes) :
-					     inotify_list_queued(watcher, changes);
+		r = watcher->uses_fanotify ? fanotify_list_queued_dirs(watcher, changes) :
+					     inotify_list_queued_dirs(watcher, changes);
 	if (!r && watcher->status.scanning) { /* changes made before the scan caused no event */
 		changes_require_full_sync(changes);
 		dir_watcher_set_baseline(watcher);
@@ -631,7 +631,8 @@ struct dir_watcher_status dir_watcher_get_status(const struct dir_watcher *watch
 	struct dir_watcher_status status = watcher->status;
 
 	/* A single file does not count, because editors replace files that way. */
-	status.content_replaced = !e->overflowed && !e->baseline_remaining && e->deleted_weight > 1;
+	status.content_replaced = !e->overflowed && !e->baseline_remaining &&
+				  e->weighted_deletions > 1;
 	return status;
 }
 
@@ -639,5 +640,5 @@ void dir_watcher_set_baseline(struct dir_watcher *watcher)
 {
 	watcher->top_level_entries.baseline_number++;
 	watcher->top_level_entries.baseline_remaining = watcher->top_level_entries.count;
-	watcher->top_level_entries.deleted_weight = 0;
+	watcher->top_level_entries.weighted_deletions = 0;
 }

@@ -39,8 +39,8 @@ struct top_level_entries {
 	struct path_times names;
 	int64_t baseline_number;
 	size_t count, baseline_remaining; /* of all names, and of the last baseline's */
-	size_t deleted_weight; /* names of that baseline that were deleted; a directory counts twice */
-	bool overflowed;       /* `names` has overflowed */
+	size_t weighted_deletions; /* names of that baseline that were deleted; a directory counts twice */
+	bool overflowed;	   /* `names` has overflowed */
 };
 
 struct dir_watcher {

@@ -40,9 +40,9 @@
 #define SLEEP_PROGRAM "/bin/sleep"
 #define RSYNCD_PROC_CWD_PATH "/proc/self/cwd"
 #define RSYNCD_CONF_SIZE_MAX 65536
-#define RSYNCD_PROBE_INTERVAL_MS 10
-#define RSYNCD_POLL_INTERVAL_MS 5000  /* interval of checks for abandoned connections */
-#define RSYNCD_STABLE_UPTIME_MS 60000 /* resets the count of failures */
+#define RSYNCD_READY_CHECK_INTERVAL_MS 10
+#define RSYNCD_HOUSEKEEPING_INTERVAL_MS 5000 /* interval of checks for abandoned connections */
+#define RSYNCD_STABLE_UPTIME_MS 60000	     /* resets the count of failures */
 
 /* The server may read any file, but write only files that root owns. */
 #define RSYNCD_PRIVILEGES                                                                          \
@@ -52,7 +52,7 @@
 struct rsyncd {
 	const struct daemon_context *ctx; /* a reload replaces its `config` */
 	struct rsyncd_ops ops;
-	void *data;
+	void *callback_data;
 	struct inet address;
 	char conf_path[PATH_MAX], tls_conf_path[PATH_MAX],
 		secrets_copy_path[PATH_MAX]; /* the generated files */
@@ -63,7 +63,8 @@ struct rsyncd {
 	struct rsync_output output;
 	struct loop_timer
 		startup_timer; /* the next readiness check, or the next start of the server */
-	struct loop_timer poll_timer;  /* set while it serves: checks for abandoned connections */
+	struct loop_timer
+		housekeeping_timer;    /* set while it serves: checks for abandoned connections */
 	struct changes abandoned_pids; /* the process IDs that the last check has found */
 	unsigned failures;
 	struct deadline failure_reset_at; /* after RSYNCD_STABLE_UPTIME_MS */
@@ -75,7 +76,7 @@ struct rsyncd {
 	"write-devices append append-verify inplace compress"
 
 /* rsync strips trailing blanks, joins lines at a backslash, and expands variables. */
-static bool rsyncd_conf_can_contain(const char *path)
+static bool rsyncd_conf_can_contain_path(const char *path)
 {
 	const char last = path[strlen(path) - 1];
 
@@ -89,7 +90,7 @@ static int rsyncd_write_file(const char *path, const struct buf *text, struct fa
 {
 	const int r = buf_error(text) ? -ENOMEM : file_replace(path, text->data, text->length);
 
-	return fault_errno(fault, r, "cannot write %s", path);
+	return fault_set_errno(fault, r, "cannot write %s", path);
 }
 
 static int rsyncd_write_conf(const struct rsyncd *server, const char *path, struct fault *fault)
@@ -101,7 +102,7 @@ static int rsyncd_write_conf(const struct rsyncd *server, const char *path, stru
 
 	buf_addf(&conf,
 		 "# Written by ocf:quorate:rsync at each promote.\naddress = %s\nport = %d\n",
-		 tls ? "127.0.0.1" : inet_host_text(&server->address, host), config->port);
+		 tls ? "127.0.0.1" : inet_text_no_prefix(&server->address, host), config->port);
 	buf_adds(&conf, "socket options = TCP_NODELAY\nreverse lookup = no\nforward lookup = no\n"
 			"use chroot = yes\nuid = 0\ngid = 0\nnumeric ids = yes\n"
 			"munge symlinks = no\nmax connections = 64\n"
@@ -135,7 +136,7 @@ static int rsyncd_write_tls_conf(const struct rsyncd *server, struct fault *faul
 		 "cert = %s\nkey = %s\nCAfile = %s\nverifyChain = yes\n"
 		 "sslVersionMin = TLSv1.2\nexec = " RSYNC_PROGRAM "\n"
 		 "execArgs = rsync --daemon --config=%s\n",
-		 inet_host_text(&server->address, host), c->port, c->tls_certificate_file,
+		 inet_text_no_prefix(&server->address, host), c->port, c->tls_certificate_file,
 		 c->tls_key_file, c->tls_ca_file, server->conf_path);
 	return rsyncd_write_file(server->tls_conf_path, &conf, fault);
 }
@@ -158,14 +159,14 @@ static int rsyncd_write_secrets(struct rsyncd *server, struct fault *fault)
 	r = secret_read(path, fault, &secrets);
 	if (r)
 		return r;
-	r = file_read(path, SECRET_MAX, &raw);
+	r = file_read(path, SECRET_FILE_SIZE_MAX, &raw);
 	server->secrets_copied = r || strcmp(raw.data, secrets.text) != 0 ||
-				 !rsyncd_conf_can_contain(path);
+				 !rsyncd_conf_can_contain_path(path);
 	explicit_bzero(raw.data, raw.length);
 	if (!server->secrets_copied)
 		return 0;
 	r = file_replace(server->secrets_copy_path, secrets.text, strlen(secrets.text));
-	return fault_errno(fault, r, "cannot write %s", server->secrets_copy_path);
+	return fault_set_errno(fault, r, "cannot write %s", server->secrets_copy_path);
 }
 
 static int rsyncd_write_confs(struct rsyncd *server, struct fault *fault)
@@ -178,7 +179,7 @@ static int rsyncd_write_confs(struct rsyncd *server, struct fault *fault)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "cannot resolve %s",
 				 config->directory);
 	r = rsyncd_write_secrets(server, fault);
-	if (!r && !rsyncd_conf_can_contain(path))
+	if (!r && !rsyncd_conf_can_contain_path(path))
 		r = fault_set(fault, FAULT_GENERIC, -EINVAL,
 			      "rsync cannot serve a directory with this name; rename it: '%s'",
 			      path);
@@ -213,7 +214,7 @@ static void rsyncd_reload_secrets(struct rsyncd *server)
  * Returns 1 if the process has a matching socket, 0 if not, or -1 if pidfd_getfd(2) is refused, which needs
  * CAP_SYS_PTRACE. Each duplicate is closed immediately, since it would keep its connection open.
  */
-static int rsyncd_find_socket(pid_t process, bool (*matches)(int socket))
+static int process_has_socket(pid_t process, bool (*matches)(int socket))
 {
 	AUTO_CLOSE int pidfd = (int)syscall(SYS_pidfd_open, process, 0);
 	char path[64], target[64];
@@ -238,7 +239,7 @@ static int rsyncd_find_socket(pid_t process, bool (*matches)(int socket))
 	return found;
 }
 
-static int rsyncd_socket_option(int socket, int option)
+static int socket_get_option(int socket, int option)
 {
 	socklen_t length = sizeof(int);
 	int value = 0;
@@ -246,17 +247,17 @@ static int rsyncd_socket_option(int socket, int option)
 	return getsockopt(socket, SOL_SOCKET, option, &value, &length) < 0 ? -1 : value;
 }
 
-static bool rsyncd_is_listening(int socket)
+static bool socket_is_listening(int socket)
 {
-	return rsyncd_socket_option(socket, SO_ACCEPTCONN) == 1;
+	return socket_get_option(socket, SO_ACCEPTCONN) == 1;
 }
 
-static bool rsyncd_client_has_closed(int socket)
+static bool socket_peer_has_closed(int socket)
 {
 	struct pollfd polled = {.fd = socket, .events = POLLRDHUP};
 
-	return rsyncd_socket_option(socket, SO_TYPE) == SOCK_STREAM &&
-	       rsyncd_socket_option(socket, SO_ACCEPTCONN) == 0 && poll(&polled, 1, 0) == 1 &&
+	return socket_get_option(socket, SO_TYPE) == SOCK_STREAM &&
+	       socket_get_option(socket, SO_ACCEPTCONN) == 0 && poll(&polled, 1, 0) == 1 &&
 	       polled.revents & (POLLRDHUP | POLLHUP | POLLERR);
 }
 
@@ -265,7 +266,7 @@ static bool rsyncd_client_has_closed(int socket)
  * disconnected would add another one. Kills the server's children whose client was gone at two consecutive
  * checks, which leaves time for a normal exit.
  */
-static void rsyncd_kill_abandoned(struct rsyncd *server)
+static void rsyncd_kill_abandoned_children(struct rsyncd *server)
 {
 	AUTO_CHANGES struct changes before = CHANGES_INIT(0);
 	const int pid = (int)child_pid(server->child);
@@ -279,7 +280,7 @@ static void rsyncd_kill_abandoned(struct rsyncd *server)
 		return;
 	for (char *rest = children.data, *word; (word = strsep(&rest, " "));) {
 		if (num_parse(word, 1, INT_MAX, &child) ||
-		    rsyncd_find_socket((pid_t)child, rsyncd_client_has_closed) != 1)
+		    process_has_socket((pid_t)child, socket_peer_has_closed) != 1)
 			continue;
 		if (changes_find(&before, word))
 			(void)kill((pid_t)child, SIGKILL);
@@ -288,13 +289,13 @@ static void rsyncd_kill_abandoned(struct rsyncd *server)
 	}
 }
 
-static void rsyncd_on_poll_timer(void *data)
+static void rsyncd_on_housekeeping_timer(void *data)
 {
 	struct rsyncd *server = data;
 
 	rsyncd_reload_secrets(server);
-	rsyncd_kill_abandoned(server);
-	loop_timer_set(&server->poll_timer, RSYNCD_POLL_INTERVAL_MS);
+	rsyncd_kill_abandoned_children(server);
+	loop_timer_set(&server->housekeeping_timer, RSYNCD_HOUSEKEEPING_INTERVAL_MS);
 }
 
 /* Returns whether a socket listens on the server's address. Like the server, it sets SO_REUSEADDR. */
@@ -307,8 +308,8 @@ static bool rsyncd_port_is_used(const struct rsyncd *server)
 	bool used;
 
 	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)) < 0 ||
-	    getaddrinfo(inet_host_text(&server->address, host),
-			num_text((unsigned)server->ctx->config->port, port), &numeric, &at))
+	    getaddrinfo(inet_text_no_prefix(&server->address, host),
+			num_format((unsigned)server->ctx->config->port, port), &numeric, &at))
 		return false;
 	used = bind(fd, at->ai_addr, at->ai_addrlen) < 0 && errno == EADDRINUSE;
 	freeaddrinfo(at);
@@ -322,8 +323,8 @@ static void rsyncd_probe_readiness(struct rsyncd *server)
 	char directory[32];
 
 	if (server->ctx->config->transport != CONFIG_TRANSPORT_SSH &&
-	    (!rsyncd_port_is_used(server) || !rsyncd_find_socket(pid, rsyncd_is_listening))) {
-		loop_timer_set(&server->startup_timer, RSYNCD_PROBE_INTERVAL_MS);
+	    (!rsyncd_port_is_used(server) || !process_has_socket(pid, socket_is_listening))) {
+		loop_timer_set(&server->startup_timer, RSYNCD_READY_CHECK_INTERVAL_MS);
 		return;
 	}
 	(void)snprintf(directory, sizeof(directory), "/proc/%d/cwd", (int)pid);
@@ -331,8 +332,8 @@ static void rsyncd_probe_readiness(struct rsyncd *server)
 		log_line(
 			server->ctx->log, LOG_INFO,
 			"the server can follow symbolic links within the directory; preventing that needs Linux 5.14, CAP_SYS_ADMIN and a shared root mount");
-	loop_timer_set(&server->poll_timer, RSYNCD_POLL_INTERVAL_MS);
-	server->ops.ready(server->data);
+	loop_timer_set(&server->housekeeping_timer, RSYNCD_HOUSEKEEPING_INTERVAL_MS);
+	server->ops.ready(server->callback_data);
 }
 
 /*
@@ -347,8 +348,8 @@ static int rsyncd_chdir(struct rsyncd *server, struct fault *fault)
 	if (r)
 		return r;
 	if (fchdir(top_fd) < 0)
-		return fault_errno(fault, -errno, "cannot enter %s",
-				   server->ctx->config->directory);
+		return fault_set_errno(fault, -errno, "cannot enter %s",
+				       server->ctx->config->directory);
 	server->serves_cwd = true;
 	return 0;
 }
@@ -363,7 +364,7 @@ static void rsyncd_on_startup_timer(void *data)
 	if (server->child) {
 		rsyncd_probe_readiness(server);
 	} else if (rsyncd_spawn_or_adopt(server, &fault)) {
-		server->ops.failed(&fault, server->data);
+		server->ops.failed(&fault, server->callback_data);
 		loop_timer_set(&server->startup_timer, retry_delay_ms(++server->failures));
 	}
 }
@@ -381,7 +382,7 @@ static void rsyncd_on_exit(int status, bool timed_out, void *data)
 	struct fault fault = FAULT_INIT;
 
 	server->child = NULL;
-	loop_timer_clear(&server->poll_timer);
+	loop_timer_clear(&server->housekeeping_timer);
 	file_remove(server->conf_path); /* it may name the process, whose ID can now be reused */
 	rsync_output_end(&server->output);
 	if (deadline_passed(&server->failure_reset_at))
@@ -391,7 +392,7 @@ static void rsyncd_on_exit(int status, bool timed_out, void *data)
 			WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status),
 			*server->output.error ? ": " : "", server->output.error);
 	loop_timer_set(&server->startup_timer, retry_delay_ms(++server->failures));
-	server->ops.failed(&fault, server->data);
+	server->ops.failed(&fault, server->callback_data);
 }
 
 /* With transport=ssh, a process only holds the directory, and sshd's rsync enters it through /proc. */
@@ -449,9 +450,11 @@ int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 
 	if (!server)
 		return -ENOMEM;
-	*server = (struct rsyncd){.ctx = ctx, .ops = *ops, .data = data, .address = *address};
+	*server = (struct rsyncd){
+		.ctx = ctx, .ops = *ops, .callback_data = data, .address = *address};
 	loop_timer_init(&server->startup_timer, ctx->loop, rsyncd_on_startup_timer, server);
-	loop_timer_init(&server->poll_timer, ctx->loop, rsyncd_on_poll_timer, server);
+	loop_timer_init(&server->housekeeping_timer, ctx->loop, rsyncd_on_housekeeping_timer,
+			server);
 	(void)snprintf(server->conf_path, PATH_MAX, "%s" RSYNCD_CONF_SUFFIX, ctx->run_file_prefix);
 	(void)snprintf(server->tls_conf_path, PATH_MAX, "%s" RSYNCD_TLS_CONF_SUFFIX,
 		       ctx->run_file_prefix);
@@ -465,7 +468,7 @@ int rsyncd_start(const struct daemon_context *ctx, const struct inet *address,
 
 bool rsyncd_is_serving(const struct rsyncd *rsyncd)
 {
-	return rsyncd && rsyncd->poll_timer.is_armed;
+	return rsyncd && rsyncd->housekeeping_timer.is_armed;
 }
 
 void rsyncd_kill_inherited(struct loop *loop)
@@ -480,7 +483,7 @@ void rsyncd_kill_inherited(struct loop *loop)
 static void rsyncd_free(struct rsyncd *server)
 {
 	loop_timer_clear(&server->startup_timer);
-	loop_timer_clear(&server->poll_timer);
+	loop_timer_clear(&server->housekeeping_timer);
 	rsync_output_release(&server->output);
 	changes_clear(&server->abandoned_pids);
 	free(server);

@@ -64,20 +64,20 @@ struct file_inventory {
 	const struct daemon_context *ctx;
 	/* a scan has issued receipts, so some file has changed */
 	void (*on_changes_found)(void *data);
-	void *data;
+	void *callback_data;
 	int top_fd; /* the watched directory; -1 if there is none */
 	/* Files that are open for writing get no receipt: a write through a mapping would not invalidate it. */
 	bool demoting;
 
 	struct replaced_files replaced_files;
-	bool replaced_unsaved;
+	bool replaced_files_unsaved;
 	struct path_times new_directories; /* when directories have appeared */
 
-	struct loop_timer step_timer; /* set during a scan */
+	struct loop_timer scan_timer; /* set during a scan */
 	struct walk walk;
 	int receipts_fd;	      /* open during a scan */
 	int64_t full_announcement_at; /* FILE_TIME_CLOCK at the last full announcement */
-	bool rescan_due, expires_receipts;
+	bool rescan_due, scan_expires_receipts;
 	bool scans_for_replaced; /* the scan completes `replaced_files` */
 	bool scan_issued_receipt;
 	size_t entry_count;	/* counted by the last scan */
@@ -88,7 +88,7 @@ struct source {
 	const struct daemon_context *ctx;
 	struct inet address;
 	const struct source_ops *ops;
-	void *data;
+	void *callback_data;
 	struct dir_watcher *watcher; /* NULL: the directory was removed, and may come back */
 	struct rsyncd *rsyncd;
 	struct changes changes;
@@ -106,36 +106,36 @@ struct source {
 	struct loop_timer token_restore_timer;
 	struct walk open_files_walk; /* the scan before a demotion */
 	struct changes open_files;   /* files open for writing, found by `open_files_walk` */
-	struct loop_timer flush_timer;
-	bool flushing, writes_announced;
+	struct loop_timer open_files_timer;
+	bool scanning_open_files, pre_demote_writes_announced;
 	/* Times in monotonic seconds, 0 for none. */
 	long long token_missing_since;
-	long long emptied_at;  /* since when the directory has been empty */
-	long long refilled_at; /* when content reappeared */
-	long long deletions_held_since;
-	long long watcher_wait_since; /* since when an announcement has waited for a listing */
+	long long emptied_at;		 /* since when the directory has been empty */
+	long long content_reappeared_at; /* when content reappeared */
+	long long deletions_delayed_since;
+	long long awaiting_listing_since; /* since when an announcement has waited for a listing */
 	bool refilling;
-	bool full_sync_requested;
+	bool refill_complete;
 	size_t pending_deletions; /* number of unannounced deletions at the last check */
 	int watch_error;	  /* the last reported value of dir_watcher_status.watch_error */
 };
 
 /* The inventory -------------------------------------------------------------------------------- */
 
-static void inventory_save_replaced(struct file_inventory *i)
+static void inventory_save_replaced_files(struct file_inventory *i)
 {
-	i->replaced_unsaved = !replaced_save(&i->replaced_files, i->top_fd);
+	i->replaced_files_unsaved = !replaced_list_save(&i->replaced_files, i->top_fd);
 }
 
-static void inventory_add_replaced(struct file_inventory *i, const char *path, long long time)
+static void inventory_add_replaced_path(struct file_inventory *i, const char *path, long long time)
 {
-	if (replaced_latest_time(&i->replaced_files, path) >= time - REPLACED_TIME_TOLERANCE_S)
+	if (replaced_list_latest_time(&i->replaced_files, path) >= time - REPLACED_TIME_TOLERANCE_S)
 		return;
-	replaced_add(&i->replaced_files, path, time);
-	i->replaced_unsaved = true;
+	replaced_list_add(&i->replaced_files, path, time);
+	i->replaced_files_unsaved = true;
 }
 
-static bool inventory_is_backdated(const struct entry *e, long long arrived)
+static bool file_is_backdated(const struct entry *e, long long arrived)
 {
 	return entry_is_file(e) && (e->st.stx_mtime.tv_sec < arrived - JUST_WRITTEN_AGE_MAX_S ||
 				    e->st.stx_mtime.tv_sec > arrived + JUST_WRITTEN_AGE_MAX_S);
@@ -152,7 +152,7 @@ static void inventory_add_backdated(struct file_inventory *i, const char *path, 
 		(void)snprintf(part, sizeof(part), "%.*s", (int)length, path);
 	} while (path[length] &&
 		 path_times_get(&i->new_directories, part) < now - NEW_DIRECTORY_AGE_MAX_S);
-	inventory_add_replaced(i, part, now);
+	inventory_add_replaced_path(i, part, now);
 }
 
 static void inventory_record_events(struct file_inventory *i, const struct changes *changes)
@@ -167,11 +167,11 @@ static void inventory_record_events(struct file_inventory *i, const struct chang
 			path_times_set(&i->new_directories, c->path, now,
 				       now - NEW_DIRECTORY_AGE_MAX_S);
 		else if (c->kind == CHANGE_FILE && !entry_open(i->top_fd, c->path, &e) &&
-			 inventory_is_backdated(&e, now))
+			 file_is_backdated(&e, now))
 			inventory_add_backdated(i, c->path, now);
 	}
 	if (changes->needs_full_sync) {
-		i->replaced_unsaved = i->replaced_files.scanning = true;
+		i->replaced_files_unsaved = i->replaced_files.scanning = true;
 		i->scans_for_replaced = false;
 	}
 }
@@ -183,12 +183,12 @@ static bool inventory_must_expire_receipts(const struct file_inventory *i)
 
 static void inventory_end_scan(struct file_inventory *i)
 {
-	loop_timer_clear(&i->step_timer);
+	loop_timer_clear(&i->scan_timer);
 	walk_release(&i->walk);
 	cleanup_close(&i->receipts_fd);
 	i->receipts_fd = -1;
 	if (i->scan_issued_receipt)
-		i->on_changes_found(i->data);
+		i->on_changes_found(i->callback_data);
 	i->rescan_due = i->scan_issued_receipt = false;
 }
 
@@ -200,21 +200,21 @@ static void inventory_start_scan(struct file_inventory *i)
 	/* A deployment may have deleted the receipts; the source restores them with the token. */
 	i->receipts_fd = receipts_open(config->directory, false);
 	if (i->receipts_fd < 0) {
-		loop_timer_set(&i->step_timer, INVENTORY_RETRY_DELAY_MS);
+		loop_timer_set(&i->scan_timer, INVENTORY_RETRY_DELAY_MS);
 		return;
 	}
-	receipts_set_position(i->receipts_fd, &i->ctx->lineage->position);
+	receipts_set_current_position(i->receipts_fd, &i->ctx->lineage->position);
 	/* With mode=snapshot the receipts also cover older snapshots, so they stay as long as possible. */
-	i->expires_receipts = config->mode != CONFIG_MODE_SNAPSHOT ||
-			      inventory_must_expire_receipts(i);
-	if (i->expires_receipts) {
+	i->scan_expires_receipts = config->mode != CONFIG_MODE_SNAPSHOT ||
+				   inventory_must_expire_receipts(i);
+	if (i->scan_expires_receipts) {
 		receipts_begin_expiry(i->receipts_fd);
 		i->receipts_issued = 0;
 	}
 	i->entry_count = 0;
 	i->scans_for_replaced = i->replaced_files.scanning;
 	walk_start(&i->walk, i->top_fd, "", i->ctx->filter);
-	loop_timer_set(&i->step_timer, 0);
+	loop_timer_set(&i->scan_timer, 0);
 }
 
 static void inventory_scan_entry(struct file_inventory *i, const struct entry *e)
@@ -225,14 +225,14 @@ static void inventory_scan_entry(struct file_inventory *i, const struct entry *e
 	/* Renaming a directory changes its ctime, but neither its modification time nor its files. */
 	if (i->scans_for_replaced &&
 	    (entry_is_directory(e) ?
-		     entry_time_ns(e->st.stx_ctime) != entry_time_ns(e->st.stx_mtime) :
-		     inventory_is_backdated(e, e->st.stx_ctime.tv_sec)))
-		inventory_add_replaced(i, e->path, e->st.stx_ctime.tv_sec);
-	if (receipts_find(i->receipts_fd, e, &stamp) && stamp.generation &&
+		     statx_time_ns(e->st.stx_ctime) != statx_time_ns(e->st.stx_mtime) :
+		     file_is_backdated(e, e->st.stx_ctime.tv_sec)))
+		inventory_add_replaced_path(i, e->path, e->st.stx_ctime.tv_sec);
+	if (receipts_get_entry_position(i->receipts_fd, e, &stamp) && stamp.generation &&
 	    lineage_contains(i->ctx->lineage, &stamp)) {
 		receipts_renew(i->receipts_fd, e, &stamp, i->ctx->lineage);
-	} else if (entry_time_ns(e->st.stx_ctime) <= i->full_announcement_at &&
-		   !(i->demoting && entry_has_writer(e))) {
+	} else if (statx_time_ns(e->st.stx_ctime) <= i->full_announcement_at &&
+		   !(i->demoting && entry_is_open_for_writing(e))) {
 		receipts_add(i->receipts_fd, e);
 		i->scan_issued_receipt = true;
 	}
@@ -250,15 +250,15 @@ static void inventory_scan_step(void *data)
 	while (walk_next_replicated(&i->walk)) {
 		inventory_scan_entry(i, &i->walk.entry);
 		if (deadline_passed(&slice)) {
-			loop_timer_set(&i->step_timer, 1);
+			loop_timer_set(&i->scan_timer, 1);
 			return;
 		}
 	}
-	if (i->expires_receipts)
+	if (i->scan_expires_receipts)
 		receipts_end_expiry(i->receipts_fd);
 	if (i->scans_for_replaced) {
 		i->replaced_files.scanning = false;
-		inventory_save_replaced(i);
+		inventory_save_replaced_files(i);
 	}
 	if (i->rescan_due)
 		inventory_start_scan(i);
@@ -272,32 +272,32 @@ static void inventory_issue_receipts(struct file_inventory *i, const struct chan
 	const bool scan = changes->needs_full_sync || receipts < 0;
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
 
-	receipts_set_position(receipts, &i->ctx->lineage->position);
+	receipts_set_current_position(receipts, &i->ctx->lineage->position);
 	if (scan)
 		i->full_announcement_at = clock_ns(FILE_TIME_CLOCK);
 	for (size_t n = 0; !scan && n < changes->count; n++) {
 		if (changes->items[n].kind == CHANGE_DELETED ||
 		    entry_open(i->top_fd, changes->items[n].path, &e))
 			continue;
-		if (i->demoting && entry_has_writer(&e))
+		if (i->demoting && entry_is_open_for_writing(&e))
 			receipts_remove(receipts, &e);
 		else
 			receipts_add(receipts, &e);
 		i->receipts_issued++;
 	}
-	if (i->step_timer.is_armed)
+	if (i->scan_timer.is_armed)
 		i->rescan_due = i->rescan_due || scan;
 	else if (scan || inventory_must_expire_receipts(i))
 		inventory_start_scan(i);
 }
 
 /* Starts with the saved record of a directory. Another one than the first has replaced everything. */
-static void inventory_init_replaced(struct file_inventory *i, bool first)
+static void inventory_init_replaced_files(struct file_inventory *i, bool first)
 {
 	struct stat st;
 
 	if (first)
-		(void)replaced_load(&i->replaced_files, i->top_fd);
+		(void)replaced_list_load(&i->replaced_files, i->top_fd);
 	else
 		i->replaced_files.all_replaced_at = time(NULL);
 	/* Switching a symbolic link to the directory, as a rollback does, replaces everything. */
@@ -305,7 +305,7 @@ static void inventory_init_replaced(struct file_inventory *i, bool first)
 	    st.st_ctime > i->replaced_files.all_replaced_at)
 		i->replaced_files.all_replaced_at = st.st_ctime;
 	i->replaced_files.scanning = true;
-	inventory_save_replaced(i);
+	inventory_save_replaced_files(i);
 }
 
 /* The directory -------------------------------------------------------------------------------- */
@@ -325,11 +325,11 @@ static void source_close_watcher(struct source *s)
 	s->inventory.top_fd = -1;
 }
 
-static void source_end_flush(struct source *s)
+static void source_end_open_files_scan(struct source *s)
 {
-	loop_timer_clear(&s->flush_timer);
+	loop_timer_clear(&s->open_files_timer);
 	walk_release(&s->open_files_walk);
-	s->flushing = false;
+	s->scanning_open_files = false;
 	changes_clear(&s->open_files);
 }
 
@@ -337,7 +337,7 @@ static void source_close(struct source *s)
 {
 	rsyncd_stop(&s->rsyncd);
 	source_close_watcher(s);
-	source_end_flush(s);
+	source_end_open_files_scan(s);
 	loop_timer_clear(&s->announce_timer);
 	loop_timer_clear(&s->refill_timer);
 	loop_timer_clear(&s->token_restore_timer);
@@ -361,10 +361,10 @@ static int source_get_dir_status(const struct source *s, struct fault *fault)
 static void source_begin_refilling(struct source *s)
 {
 	s->refilling = true;
-	s->full_sync_requested = false;
-	s->refilled_at = clock_sec(CLOCK_MONOTONIC);
+	s->refill_complete = false;
+	s->content_reappeared_at = clock_sec(CLOCK_MONOTONIC);
 	loop_timer_set(&s->refill_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
-	s->ops->on_refill_change(s->data);
+	s->ops->on_refill_change(s->callback_data);
 }
 
 /* Waits while deletions continue, because a token written during `rm -r` would make rm fail. */
@@ -384,19 +384,19 @@ static void source_restore_token(void *data)
 	struct fault fault = FAULT_INIT;
 
 	s->token_missing_since = 0;
-	if (source_get_dir_status(s, &fault) == GUARD_TOKEN_MISSING &&
-	    guard_set_generation(s->ctx->config->directory, s->generation, &fault))
-		s->ops->on_failure(&fault, s->data);
-	inventory_save_replaced(&s->inventory);
+	if (source_get_dir_status(s, &fault) == GUARD_GENERATION_TOKEN_MISSING &&
+	    guard_init_dir_for_generation(s->ctx->config->directory, s->generation, &fault))
+		s->ops->on_failure(&fault, s->callback_data);
+	inventory_save_replaced_files(&s->inventory);
 }
 
 /* Returns false if the source is waiting for content or has lost the directory. */
-static bool source_can_announce(struct source *s)
+static bool source_prepare_to_announce(struct source *s)
 {
 	struct fault fault = FAULT_INIT;
 	int r = source_get_dir_status(s, &fault);
 
-	if (r == GUARD_TOKEN_MISSING) {
+	if (r == GUARD_GENERATION_TOKEN_MISSING) {
 		source_schedule_token_restore(s);
 		r = GUARD_DIR_UNCHANGED;
 	}
@@ -409,7 +409,7 @@ static bool source_can_announce(struct source *s)
 			      s->ctx->config->directory, SOURCE_REFILL_TIMEOUT_S);
 	if (r < 0) {
 		source_close(s);
-		s->ops->directory_lost(&fault, s->data);
+		s->ops->on_directory_lost(&fault, s->callback_data);
 	}
 	if (r == GUARD_DIR_EMPTIED) {
 		if (!s->emptied_at) {
@@ -421,14 +421,14 @@ static bool source_can_announce(struct source *s)
 	}
 	if (r != GUARD_DIR_UNCHANGED)
 		return false;
-	if (!s->token_missing_since && s->inventory.replaced_unsaved)
-		inventory_save_replaced(&s->inventory);
+	if (!s->token_missing_since && s->inventory.replaced_files_unsaved)
+		inventory_save_replaced_files(&s->inventory);
 	if (s->emptied_at) {
 		dir_watcher_set_baseline(s->watcher);
 		s->emptied_at = 0;
-		s->refilled_at = clock_sec(CLOCK_MONOTONIC);
+		s->content_reappeared_at = clock_sec(CLOCK_MONOTONIC);
 		loop_timer_set(&s->refill_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
-		s->ops->on_refill_change(s->data);
+		s->ops->on_refill_change(s->callback_data);
 	}
 	return true;
 }
@@ -436,7 +436,7 @@ static bool source_can_announce(struct source *s)
 void source_verify_directory(struct source *s)
 {
 	if (s && s->rsyncd)
-		(void)source_can_announce(s);
+		(void)source_prepare_to_announce(s);
 }
 
 /* Announcing changes --------------------------------------------------------------------------- */
@@ -448,14 +448,14 @@ static bool source_awaits_more_deletions(struct source *s)
 	const bool more = deletions > SOURCE_IMMEDIATE_DELETIONS_MAX &&
 			  deletions != s->pending_deletions;
 
-	if (!s->deletions_held_since)
-		s->deletions_held_since = clock_sec(CLOCK_MONOTONIC);
+	if (!s->deletions_delayed_since)
+		s->deletions_delayed_since = clock_sec(CLOCK_MONOTONIC);
 	s->pending_deletions = deletions;
 	if (more &&
-	    clock_sec(CLOCK_MONOTONIC) - s->deletions_held_since < SOURCE_DELETION_DELAY_MAX_S)
+	    clock_sec(CLOCK_MONOTONIC) - s->deletions_delayed_since < SOURCE_DELETION_DELAY_MAX_S)
 		return true;
 	s->pending_deletions = 0;
-	s->deletions_held_since = 0;
+	s->deletions_delayed_since = 0;
 	return false;
 }
 
@@ -463,7 +463,7 @@ static const struct changes full_sync_request = {.needs_full_sync = true};
 
 static bool source_send_changes(struct source *s, const struct changes *changes)
 {
-	if (!s->ops->announce(changes, s->data))
+	if (!s->ops->announce(changes, s->callback_data))
 		return false;
 	inventory_issue_receipts(&s->inventory, changes);
 	return true;
@@ -516,17 +516,17 @@ static void source_on_announce_timer(void *data)
 {
 	struct source *s = data;
 
-	if (!source_can_announce(s) || !changes_has_any(&s->changes))
+	if (!source_prepare_to_announce(s) || !changes_has_any(&s->changes))
 		return;
-	if (!s->watcher_wait_since)
-		s->watcher_wait_since = clock_sec(CLOCK_MONOTONIC);
+	if (!s->awaiting_listing_since)
+		s->awaiting_listing_since = clock_sec(CLOCK_MONOTONIC);
 	/* Wait for the watcher if it is still listing new directories. */
 	if (s->watcher_timer.is_armed &&
-	    clock_sec(CLOCK_MONOTONIC) - s->watcher_wait_since < WATCHER_LISTING_TIMEOUT_S) {
+	    clock_sec(CLOCK_MONOTONIC) - s->awaiting_listing_since < WATCHER_LISTING_TIMEOUT_S) {
 		loop_timer_set(&s->announce_timer, 1);
 		return;
 	}
-	s->watcher_wait_since = 0;
+	s->awaiting_listing_since = 0;
 	if (source_awaits_more_deletions(s)) {
 		source_announce_non_deletions(s);
 		return;
@@ -538,8 +538,8 @@ static void source_on_announce_timer(void *data)
 	changes_clear(&s->changes);
 	dir_watcher_set_baseline(s->watcher);
 	/* The wait is bounded, since a busy directory is never idle. */
-	if (s->refilling && !s->full_sync_requested &&
-	    clock_sec(CLOCK_MONOTONIC) - s->refilled_at < SOURCE_REFILL_TIMEOUT_S)
+	if (s->refilling && !s->refill_complete &&
+	    clock_sec(CLOCK_MONOTONIC) - s->content_reappeared_at < SOURCE_REFILL_TIMEOUT_S)
 		loop_timer_set(&s->refill_timer, SOURCE_REFILL_SETTLE_DELAY_MS);
 }
 
@@ -551,13 +551,13 @@ static void source_finish_refill(void *data)
 {
 	struct source *s = data;
 
-	if (s->full_sync_requested) {
+	if (s->refill_complete) {
 		s->refilling = false;
-		s->ops->on_refill_change(s->data);
+		s->ops->on_refill_change(s->callback_data);
 		return;
 	}
-	s->full_sync_requested = true;
-	s->ops->on_refill_change(s->data);
+	s->refill_complete = true;
+	s->ops->on_refill_change(s->callback_data);
 	changes_require_full_sync(&s->changes);
 	loop_timer_set(&s->announce_timer, 0);
 	loop_timer_set(&s->refill_timer, TARGET_COMPARE_TIMEOUT_MS);
@@ -577,7 +577,7 @@ static void source_check_watcher(struct source *s)
 				"cannot watch all of %s: raise fs.inotify.max_user_watches or use fanotify=yes" :
 				"cannot watch all of %s",
 			directory);
-		s->ops->on_failure(&fault, s->data);
+		s->ops->on_failure(&fault, s->callback_data);
 	}
 	s->watch_error = status.watch_error;
 	if (status.content_replaced && !s->emptied_at &&
@@ -597,7 +597,7 @@ static void source_read_watcher(void *data)
 	changes_add_all(&s->changes, &seen);
 	if (r == DIR_WATCHER_ROOT_LOST) { /* unmounted, moved or removed */
 		source_close_watcher(s);
-		(void)source_can_announce(s);
+		(void)source_prepare_to_announce(s);
 		return;
 	}
 	inventory_record_events(&s->inventory, &seen);
@@ -616,47 +616,47 @@ static void source_read_watcher(void *data)
  * Writes to a file that stays open cause no event, and writes through a mapping may not even change its
  * modification time. This scan finds such files, so that the targets compare them by content.
  */
-static void source_flush_step(void *data)
+static void source_open_files_scan_step(void *data)
 {
 	const struct deadline slice = deadline_in(WALK_TIME_SLICE_MS);
 	struct source *s = data;
 
 	while (walk_next_replicated(&s->open_files_walk)) {
-		if (entry_has_writer(&s->open_files_walk.entry))
+		if (entry_is_open_for_writing(&s->open_files_walk.entry))
 			changes_add(&s->open_files, CHANGE_FILE, s->open_files_walk.entry.path);
 		if (deadline_passed(&slice)) {
-			loop_timer_set(&s->flush_timer, 0);
+			loop_timer_set(&s->open_files_timer, 0);
 			return;
 		}
 	}
 	if (s->watcher)
 		source_read_watcher(s);
-	if (!s->flushing || !source_can_announce(s)) {
-		source_end_flush(s);
+	if (!s->scanning_open_files || !source_prepare_to_announce(s)) {
+		source_end_open_files_scan(s);
 		return;
 	}
 	if (!s->changes.needs_full_sync)
 		changes_add_all(&s->open_files, &s->changes);
 	if ((s->open_files.count && !source_send_changes(s, &s->open_files)) ||
 	    !source_send_changes(s, &full_sync_request)) {
-		loop_timer_set(&s->flush_timer, ANNOUNCE_RETRY_DELAY_MS);
+		loop_timer_set(&s->open_files_timer, ANNOUNCE_RETRY_DELAY_MS);
 		return;
 	}
 	changes_clear(&s->changes);
-	s->writes_announced = !s->open_files_walk.error;
-	source_end_flush(s);
+	s->pre_demote_writes_announced = !s->open_files_walk.error;
+	source_end_open_files_scan(s);
 }
 
-void source_flush(struct source *s)
+void source_prepare_demotion(struct source *s)
 {
-	source_end_flush(s);
-	s->writes_announced = false;
+	source_end_open_files_scan(s);
+	s->pre_demote_writes_announced = false;
 	s->inventory.demoting = true;
-	s->flushing = s->rsyncd && s->watcher;
-	if (!s->flushing)
+	s->scanning_open_files = s->rsyncd && s->watcher;
+	if (!s->scanning_open_files)
 		return;
 	walk_start(&s->open_files_walk, s->inventory.top_fd, "", s->ctx->filter);
-	loop_timer_set(&s->flush_timer, 0);
+	loop_timer_set(&s->open_files_timer, 0);
 }
 
 /* Starting and stopping ------------------------------------------------------------------------ */
@@ -684,7 +684,7 @@ static int source_open(struct source *s, struct fault *fault)
 		return r;
 	if (!s->refilling)
 		s->generation = s->served_dir.generation;
-	inventory_init_replaced(&s->inventory, !s->refilling);
+	inventory_init_replaced_files(&s->inventory, !s->refilling);
 	r = dir_watcher_open(config->directory, s->ctx->filter, config->fanotify, &s->watcher,
 			     fault);
 	if (!r)
@@ -693,7 +693,7 @@ static int source_open(struct source *s, struct fault *fault)
 	if (r)
 		return r;
 	loop_timer_set(&s->watcher_timer, 0);
-	return rsyncd_start(s->ctx, &s->address, &ops, s->data, &s->rsyncd, fault);
+	return rsyncd_start(s->ctx, &s->address, &ops, s->callback_data, &s->rsyncd, fault);
 }
 
 /*
@@ -709,7 +709,7 @@ static int source_switch_directory(struct source *s, struct fault *fault)
 	if (!s->refilling)
 		source_begin_refilling(s);
 	rsyncd_stop(&s->rsyncd);
-	r = guard_set_generation(s->ctx->config->directory, s->generation, fault);
+	r = guard_init_dir_for_generation(s->ctx->config->directory, s->generation, fault);
 	return r ? r : source_open(s, fault);
 }
 
@@ -725,19 +725,19 @@ int source_start(const struct daemon_context *ctx, const struct inet *address,
 	*s = (struct source){.ctx = ctx,
 			     .address = *address,
 			     .ops = ops,
-			     .data = data,
+			     .callback_data = data,
 			     .inventory = {.ctx = ctx,
-					   .on_changes_found = ops->scan_found_changes,
-					   .data = data,
+					   .on_changes_found = ops->on_scan_found_changes,
+					   .callback_data = data,
 					   .top_fd = -1,
 					   .receipts_fd = -1},
 			     .changes = CHANGES_INIT((size_t)ctx->config->max_queued_paths)};
 	loop_timer_init(&s->watcher_timer, ctx->loop, source_read_watcher, s);
 	loop_timer_init(&s->announce_timer, ctx->loop, source_on_announce_timer, s);
-	loop_timer_init(&s->flush_timer, ctx->loop, source_flush_step, s);
+	loop_timer_init(&s->open_files_timer, ctx->loop, source_open_files_scan_step, s);
 	loop_timer_init(&s->token_restore_timer, ctx->loop, source_restore_token, s);
 	loop_timer_init(&s->refill_timer, ctx->loop, source_finish_refill, s);
-	loop_timer_init(&s->inventory.step_timer, ctx->loop, inventory_scan_step, &s->inventory);
+	loop_timer_init(&s->inventory.scan_timer, ctx->loop, inventory_scan_step, &s->inventory);
 	unreplicated_scan_set_role(ctx->unreplicated_scan, true);
 	r = source_open(s, fault);
 	if (!r)
@@ -777,9 +777,9 @@ struct source_status source_get_status(const struct source *s)
 		.serving = rsyncd_is_serving(s->rsyncd),
 		.dir_emptied = s->emptied_at != 0,
 		.dir_refilling = s->refilling,
-		.dir_refilled = s->refilling && s->full_sync_requested,
-		.flushing = s->flushing,
-		.writes_announced = s->writes_announced,
+		.dir_refilled = s->refilling && s->refill_complete,
+		.scanning_open_files = s->scanning_open_files,
+		.pre_demote_writes_announced = s->pre_demote_writes_announced,
 		.pending_paths = s->changes.count + s->changes.needs_full_sync,
 		.watcher = s->watcher ? dir_watcher_get_status(s->watcher) : unwatched};
 }

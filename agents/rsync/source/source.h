@@ -32,7 +32,7 @@ struct source_ops {
 	bool (*announce)(const struct changes *changes, void *data);
 
 	/* A full announcement has turned out to cover changed files. */
-	void (*scan_found_changes)(void *data);
+	void (*on_scan_found_changes)(void *data);
 
 	/* The server accepts connections. Called after the start and after each restart. */
 	void (*on_serving)(void *data);
@@ -47,7 +47,7 @@ struct source_ops {
 	void (*on_refill_change)(void *data);
 
 	/* The directory was removed, unmounted or replaced. The source has stopped; call source_stop(). */
-	void (*directory_lost)(const struct fault *fault, void *data);
+	void (*on_directory_lost)(const struct fault *fault, void *data);
 };
 
 struct source_status {
@@ -58,10 +58,10 @@ struct source_status {
 	 * targets have had time to fetch the new content
 	 */
 	bool dir_refilling;
-	bool dir_refilled;     /* the new content is complete, and the targets are comparing it */
-	bool flushing;	       /* source_flush() is scanning */
-	bool writes_announced; /* all that was written before source_flush() has been announced */
-	size_t pending_paths;  /* paths that are not announced yet */
+	bool dir_refilled; /* the new content is complete, and the targets are comparing it */
+	bool scanning_open_files; /* source_prepare_demotion() is scanning */
+	bool pre_demote_writes_announced; /* all that was written before source_prepare_demotion() has been announced */
+	size_t pending_paths; /* paths that are not announced yet */
 	struct dir_watcher_status watcher;
 };
 
@@ -74,7 +74,7 @@ int source_start(const struct daemon_context *ctx, const struct inet *address,
 		 struct fault *fault);
 
 /*
- * Checks the directory now, and calls directory_lost() if it is gone. A lazy unmount causes no event while an rsync
+ * Checks the directory now, and calls on_directory_lost() if it is gone. A lazy unmount causes no event while an rsync
  * still uses it. Accepts NULL.
  */
 void source_verify_directory(struct source *source);
@@ -83,7 +83,7 @@ void source_verify_directory(struct source *source);
  * Call before a demotion. Announces the files that are open for writing, and
  * makes the targets compare the whole directory.
  */
-void source_flush(struct source *source);
+void source_prepare_demotion(struct source *source);
 
 /* Stops serving and watching the directory before it returns. */
 void source_stop(struct source **source);

@@ -13,7 +13,7 @@ bool changes_is_valid_path(const char *path)
 {
 	const char *piece = path;
 
-	if (strnlen(path, PATH_MAX) == PATH_MAX || entry_is_within(path, CONFIG_PRIVATE_DIR))
+	if (strnlen(path, PATH_MAX) == PATH_MAX || path_is_within(path, CONFIG_PRIVATE_DIR))
 		return false;
 	for (;;) {
 		size_t length = strcspn(piece, "/");

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "rsync/config.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/guard.h"
@@ -38,9 +38,9 @@ static int conflicts_save_in_set(int store, const char *set, int top_fd, const s
 	int r;
 
 	buf_addf(&path, "%s%s", e->path, entry_is_directory(e) ? "/." : "");
-	r = buf_error(&path) ? -ENOMEM : owned_dir_make_subdir(store, set, &dir);
+	r = buf_error(&path) ? -ENOMEM : untrusted_dir_make_subdir(store, set, &dir);
 	if (!r)
-		r = entry_open_with_parents(dir, path.data, top_fd, &saved);
+		r = entry_open_creating_parents(dir, path.data, top_fd, &saved);
 	if (!r)
 		return entry_is_directory(e) ? 1 : entry_same_inode(e, &saved) ? 0 : -EEXIST;
 	if (r != -ENOENT || saved.parent_fd < 0)
@@ -51,7 +51,7 @@ static int conflicts_save_in_set(int store, const char *set, int top_fd, const s
 	return r ? r : 1;
 }
 
-int conflicts_save(int store, const struct conflicts_set *set, int top_fd, const struct entry *e,
+int conflicts_save(int store, const struct conflicts_set_id *set, int top_fd, const struct entry *e,
 		   bool copy)
 {
 	char date[32], name[96];
@@ -120,12 +120,12 @@ time_t conflicts_time_of_set(const char *name)
 	return strptime(name, CONFLICTS_DATE_FORMAT, &day) ? timegm(&day) : 0;
 }
 
-uint64_t conflicts_entry_usage(const struct entry *e)
+uint64_t conflicts_entry_bytes(const struct entry *e)
 {
 	return MAX(e->st.stx_blocks * 512, CONFLICTS_MIN_FILE_BYTES);
 }
 
-uint64_t conflicts_usage(int store)
+uint64_t conflicts_store_bytes(int store)
 {
 	AUTO_WALK struct walk walk = WALK_INIT;
 	uint64_t bytes = 0;
@@ -134,11 +134,11 @@ uint64_t conflicts_usage(int store)
 		if (!strchr(walk.entry.path, '/'))
 			walk.descend = !fnmatch(CONFLICTS_SET_NAME_GLOB, walk.entry.name, 0);
 		else if (!entry_is_directory(&walk.entry))
-			bytes += conflicts_entry_usage(&walk.entry);
+			bytes += conflicts_entry_bytes(&walk.entry);
 	return bytes;
 }
 
-void conflicts_find_newest(const struct rsync_config *config, char path[CONFLICTS_PATH_MAX])
+void conflicts_find_newest_set(const struct rsync_config *config, char path[CONFLICTS_PATH_MAX])
 {
 	AUTO_CONFLICTS_SETS struct conflicts_sets sets = {.items = NULL};
 	const char *base = config->conflict_dir ? config->conflict_dir : config->directory;

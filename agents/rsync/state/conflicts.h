@@ -25,7 +25,7 @@ struct rsync_config;
 #define CONFLICTS_MIN_FILE_BYTES 4096
 #define CONFLICTS_PATH_MAX 512
 
-struct conflicts_set {
+struct conflicts_set_id {
 	time_t time;
 	uint64_t generation;
 };
@@ -45,7 +45,7 @@ int conflicts_open(const struct rsync_config *config, bool create, int *ret_stor
  * open descriptor are saved too. Returns 1 if it was saved, 0 if the set contains this inode
  * already, or -errno.
  */
-int conflicts_save(int store, const struct conflicts_set *set, int top_fd,
+int conflicts_save(int store, const struct conflicts_set_id *set, int top_fd,
 		   const struct entry *entry, bool copy);
 
 /* Removes a saved file or an empty directory, and the parents that become empty. 0 or -errno. */
@@ -59,8 +59,8 @@ time_t conflicts_time_of_set(const char *name);
 bool conflicts_set_is_legacy(const char *name);
 
 /* Return the bytes that count against conflict_limit. The second reads the whole store. */
-uint64_t conflicts_entry_usage(const struct entry *entry);
-uint64_t conflicts_usage(int store);
+uint64_t conflicts_entry_bytes(const struct entry *entry);
+uint64_t conflicts_store_bytes(int store);
 
 /* Finds the absolute path of the newest set of conflicts, or "" if there is none. */
-void conflicts_find_newest(const struct rsync_config *config, char path[CONFLICTS_PATH_MAX]);
+void conflicts_find_newest_set(const struct rsync_config *config, char path[CONFLICTS_PATH_MAX]);

@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 #include "base/deadline.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "rsync/state/filter.h"
 
 /* largest file compared, in bytes; the comparison blocks the event loop */
@@ -93,13 +93,13 @@ static int entry_make_directory(int top_fd, const char *path, int model)
 
 	if (r != -ENOENT || made.parent_fd < 0)
 		return r;
-	r = owned_dir_make_subdir(made.parent_fd, made.name, &dir);
+	r = untrusted_dir_make_subdir(made.parent_fd, made.name, &dir);
 	if (r || entry_open(model, path, &like) || !entry_is_directory(&like))
 		return r;
 	return entry_copy_owner_and_mode(dir, &like);
 }
 
-int entry_open_with_parents(int top_fd, const char *path, int model, struct entry *e)
+int entry_open_creating_parents(int top_fd, const char *path, int model, struct entry *e)
 {
 	int r = entry_open(top_fd, path, e);
 
@@ -145,7 +145,7 @@ bool entry_same_inode(const struct entry *a, const struct entry *b)
 	       a->st.stx_dev_minor == b->st.stx_dev_minor;
 }
 
-bool entry_has_writer(const struct entry *e)
+bool entry_is_open_for_writing(const struct entry *e)
 {
 	AUTO_CLOSE int fd = -1;
 	const int r = entry_open_file(e, &fd);
@@ -188,7 +188,7 @@ static int entry_copy_file(const struct entry *from, const struct entry *to, boo
 	ssize_t n = 1;
 
 	if (!r)
-		r = owned_dir_create(to->parent_fd, to->name, &out);
+		r = untrusted_dir_create(to->parent_fd, to->name, &out);
 	if (r)
 		return r;
 	while (n > 0)
@@ -223,13 +223,13 @@ int entry_copy(const struct entry *from, const struct entry *to, bool durable)
 	return 0;
 }
 
-int64_t entry_time_ns(struct statx_timestamp time)
+int64_t statx_time_ns(struct statx_timestamp time)
 {
 	/* Calculated unsigned, because a user may set a file time that overflows. */
 	return (int64_t)((uint64_t)time.tv_sec * NS_PER_SEC + time.tv_nsec);
 }
 
-bool entry_is_within(const char *path, const char *above)
+bool path_is_within(const char *path, const char *above)
 {
 	const size_t length = strlen(above);
 
@@ -267,7 +267,7 @@ static void walk_enter(struct walk *w, int directory, const char *path)
 		walk_record_error(w, -ENOMEM);
 }
 
-static void walk_pop(struct walk *w)
+static void walk_enter_next_dir(struct walk *w)
 {
 	const char *last = memrchr(w->pending_dirs.data, '\0', w->pending_dirs.length);
 	int fd;
@@ -297,7 +297,7 @@ static bool walk_read(struct walk *w)
 	w->entry.path = w->path.data;
 	w->entry.name = found->d_name;
 	r = buf_error(&w->path);
-	if (w->types_only && found->d_type == DT_REG)
+	if (w->skip_file_stat && found->d_type == DT_REG)
 		w->entry.st = (struct statx){.stx_mode = S_IFREG};
 	else if (!r)
 		r = entry_stat(&w->entry);
@@ -307,7 +307,7 @@ static bool walk_read(struct walk *w)
 		return false;
 	}
 	w->excluded = w->filter &&
-		      filter_excludes_entry(w->filter, w->path.data, entry_is_directory(&w->entry));
+		      filter_excludes_leaf(w->filter, w->path.data, entry_is_directory(&w->entry));
 	w->descend = entry_is_directory(&w->entry) && !w->is_mount && !w->excluded;
 	return true;
 }
@@ -326,7 +326,7 @@ void walk_start_single_dir(struct walk *w, int directory, const char *path,
 	walk_release(w);
 	w->top_fd = -1;
 	w->filter = filter;
-	w->types_only = true;
+	w->skip_file_stat = true;
 	walk_enter(w, directory, path);
 }
 
@@ -337,7 +337,7 @@ bool walk_next(struct walk *w)
 	w->descend = false;
 	while (w->error != -ENOMEM && (w->dir_stream || w->pending_dirs.length)) {
 		if (!w->dir_stream)
-			walk_pop(w);
+			walk_enter_next_dir(w);
 		else if (walk_read(w))
 			return true;
 	}

@@ -34,7 +34,7 @@ int entry_stat(struct entry *entry); /* refreshes st; results as for entry_open(
 void entry_close(struct entry *entry);
 
 /* Like entry_open(), but creates missing parents with the owner and mode they have below `model`. */
-int entry_open_with_parents(int top_fd, const char *path, int model, struct entry *entry);
+int entry_open_creating_parents(int top_fd, const char *path, int model, struct entry *entry);
 
 /* Opens the directory at a path, "" for the top directory. Errors as for entry_open(). */
 int entry_open_directory(int top_fd, const char *path, int *ret_dir);
@@ -47,7 +47,7 @@ bool entry_is_symlink(const struct entry *entry);
 bool entry_same_inode(const struct entry *a, const struct entry *b);
 
 /* A mapping for writing counts too. Returns false on a filesystem without leases. */
-bool entry_has_writer(const struct entry *entry);
+bool entry_is_open_for_writing(const struct entry *entry);
 
 /* Returns whether two files or symbolic links are equal; false for files larger than 16 MiB. */
 bool entry_same_content(const struct entry *a, const struct entry *b);
@@ -58,14 +58,14 @@ bool entry_same_content(const struct entry *a, const struct entry *b);
  */
 int entry_copy(const struct entry *from, const struct entry *to, bool durable);
 
-int64_t entry_time_ns(struct statx_timestamp time); /* nanoseconds */
+int64_t statx_time_ns(struct statx_timestamp time); /* nanoseconds */
 /* The clock of file times: a file that changes later never gets an earlier time. */
 #define FILE_TIME_CLOCK CLOCK_REALTIME_COARSE
 
 char *entry_parent_path(const char *path); /* "" at the top; the caller frees it */
 
 /* Returns whether `path` equals `above` or lies below it. */
-bool entry_is_within(const char *path, const char *above);
+bool path_is_within(const char *path, const char *above);
 
 #define AUTO_ENTRY CLEANUP(entry_close)
 
@@ -82,9 +82,9 @@ bool entry_is_within(const char *path, const char *above);
 struct walk {
 	struct entry entry; /* the current entry; valid until the next walk_next() */
 	bool is_mount, excluded;
-	bool descend;	 /* enter the current entry; the caller may clear it */
-	bool types_only; /* set after walk_start(): for a regular file, entry.st has only the type */
-	int error;	 /* the first -errno; if set, part of the directory was skipped */
+	bool descend;	     /* enter the current entry; the caller may clear it */
+	bool skip_file_stat; /* set after walk_start(): for a regular file, entry.st has only the type */
+	int error;	     /* the first -errno; if set, part of the directory was skipped */
 
 	int top_fd;
 	const struct filter *filter;

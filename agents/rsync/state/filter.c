@@ -104,7 +104,7 @@ static bool filter_pattern_matches(const char *pattern, const char *path)
 	return true;
 }
 
-bool filter_excludes_entry(const struct filter *filter, const char *path, bool directory)
+bool filter_excludes_leaf(const struct filter *filter, const char *path, bool directory)
 {
 	for (size_t i = 0; i < filter->count; i++)
 		if ((directory || !filter->rules[i].directories_only) &&
@@ -119,13 +119,13 @@ bool filter_excludes_path(const struct filter *filter, const char *path, bool di
 
 	for (char *slash; part && (slash = strrchr(part, '/'));) {
 		*slash = '\0';
-		if (filter_excludes_entry(filter, part, true))
+		if (filter_excludes_leaf(filter, part, true))
 			return true;
 	}
-	return filter_excludes_entry(filter, path, directory);
+	return filter_excludes_leaf(filter, path, directory);
 }
 
-bool filter_matches(const char *pattern, const char *path)
+bool filter_pattern_covers_path(const char *pattern, const char *path)
 {
 	const size_t length = strlen(pattern);
 	AUTO_FREE char *name =
@@ -136,8 +136,8 @@ bool filter_matches(const char *pattern, const char *path)
 		      filter_pattern_matches(pattern, path);
 }
 
-static int filter_add(struct filter *filter, bool include, const char *text, size_t length,
-		      struct fault *fault)
+static int filter_add_rule(struct filter *filter, bool include, const char *text, size_t length,
+			   struct fault *fault)
 {
 	const bool directory = length > 1 && text[length - 1] == '/';
 	AUTO_FREE char *pattern = strndup(text, length - directory);
@@ -166,7 +166,7 @@ int filter_add_patterns(struct filter *filter, const char *text, struct fault *f
 	while (!r && text && *(text += strspn(text, blanks))) {
 		size_t length = strcspn(text, blanks);
 
-		r = filter_add(filter, false, text, length, fault);
+		r = filter_add_rule(filter, false, text, length, fault);
 		text += length;
 	}
 	return r;
@@ -183,7 +183,7 @@ static int filter_add_lines(struct filter *filter, const char *path, const char 
 		const bool rule = (*text == '+' || *text == '-') && text[1] == ' ' && length > 2;
 
 		if (rule)
-			r = filter_add(filter, *text == '+', text + 2, length - 2, NULL);
+			r = filter_add_rule(filter, *text == '+', text + 2, length - 2, NULL);
 		else if (length && *text != '#')
 			r = -EINVAL;
 		if (r == -EINVAL)
@@ -197,7 +197,8 @@ static int filter_add_lines(struct filter *filter, const char *path, const char 
 	return r;
 }
 
-int filter_read(const struct rsync_config *config, struct filter *filter, struct fault *fault)
+int filter_load_from_config(const struct rsync_config *config, struct filter *filter,
+			    struct fault *fault)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	char reason[FILE_ERROR_TEXT_MAX];

@@ -36,15 +36,16 @@ struct filter {
  * and '#' comments) into an empty filter. Returns 0, or -errno with the fault set.
  * The caller releases the filter in either case.
  */
-int filter_read(const struct rsync_config *config, struct filter *filter, struct fault *fault);
+int filter_load_from_config(const struct rsync_config *config, struct filter *filter,
+			    struct fault *fault);
 int filter_add_patterns(struct filter *filter, const char *text, struct fault *fault);
 void filter_release(struct filter *filter);
 
 /* Returns whether a pattern matches the path. A trailing '/' also matches everything below it. */
-bool filter_matches(const char *pattern, const char *path);
+bool filter_pattern_covers_path(const char *pattern, const char *path);
 
 /* Returns whether the path is excluded, assuming that none of its parents is. */
-bool filter_excludes_entry(const struct filter *filter, const char *path, bool directory);
+bool filter_excludes_leaf(const struct filter *filter, const char *path, bool directory);
 
 /* Returns whether the path or one of its parents is excluded. */
 bool filter_excludes_path(const struct filter *filter, const char *path, bool directory);

@@ -15,14 +15,14 @@
 #include "base/fault.h"
 #include "base/line.h"
 #include "base/num.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "rsync/config.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/receipts.h"
 #include "rsync/state/trusted_path.h"
 
-#define GUARD_TOKEN_SIZE_MAX 64
+#define GUARD_GENERATION_TOKEN_SIZE_MAX 64
 #define GUARD_DELETIONS_ALWAYS_ALLOWED 10 /* regardless of the percentage */
 
 bool guard_dir_is_empty(const char *path, const struct filter *filter)
@@ -39,22 +39,23 @@ bool guard_dir_is_empty(const char *path, const struct filter *filter)
 	return true;
 }
 
-static int guard_read_token(const char *directory, int fd, struct directory_state *dir,
-			    struct fault *fault)
+static int guard_read_generation_token(const char *directory, int fd, struct directory_state *dir,
+				       struct fault *fault)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	AUTO_CLOSE int private_dir = -1;
 	long long generation;
 	char *more;
-	int r = owned_dir_open_subdir(fd, CONFIG_PRIVATE_DIR, &private_dir);
+	int r = untrusted_dir_open_subdir(fd, CONFIG_PRIVATE_DIR, &private_dir);
 
 	if (r == -ENOENT || r == -ENOTDIR)
 		return 0;
 	if (r)
-		return private_dir_fault(directory, "", r, fault);
-	r = owned_dir_read(private_dir, GUARD_TOKEN_FILE, GUARD_TOKEN_SIZE_MAX, &text);
+		return private_dir_set_fault(directory, "", r, fault);
+	r = untrusted_dir_read(private_dir, GUARD_GENERATION_TOKEN_FILE,
+			       GUARD_GENERATION_TOKEN_SIZE_MAX, &text);
 	if (r && r != -ENOENT && r != -EFBIG)
-		return private_dir_fault(directory, GUARD_TOKEN_FILE, r, fault);
+		return private_dir_set_fault(directory, GUARD_GENERATION_TOKEN_FILE, r, fault);
 	if (r || !text.length)
 		return 0;
 	text.data[strcspn(text.data, "\n")] = '\0';
@@ -65,7 +66,7 @@ static int guard_read_token(const char *directory, int fd, struct directory_stat
 	if (strncmp(text.data, "generation=", 11) || !line_is_key_value_list(more) ||
 	    num_parse(text.data + 11, 0, INT64_MAX, &generation))
 		return 0;
-	dir->has_token = true;
+	dir->has_generation_token = true;
 	dir->generation = (uint64_t)generation;
 	return 0;
 }
@@ -88,7 +89,7 @@ int guard_inspect_directory(const struct rsync_config *config,
 	if ((statx(fd, "", AT_EMPTY_PATH, STATX_INO | STATX_MNT_ID, &st) < 0 ||
 	     fstatat(fd, "..", &parent, 0) < 0) &&
 	    !r)
-		return fault_errno(fault, -errno, "cannot inspect %s", config->directory);
+		return fault_set_errno(fault, -errno, "cannot inspect %s", config->directory);
 	*ret_dir = (struct directory_state){.device = makedev(st.stx_dev_major, st.stx_dev_minor),
 					    .inode = st.stx_ino,
 					    .mount_id = st.stx_mnt_id,
@@ -98,11 +99,11 @@ int guard_inspect_directory(const struct rsync_config *config,
 					  ret_dir->mount_id != previous->mount_id);
 	ret_dir->was_replaced = previous &&
 				(r || ret_dir->remounted || ret_dir->inode != previous->inode);
-	return r ? 0 : guard_read_token(config->directory, fd, ret_dir, fault);
+	return r ? 0 : guard_read_generation_token(config->directory, fd, ret_dir, fault);
 }
 
-int guard_check_target(const struct rsync_config *config, const struct directory_state *dir,
-		       uint64_t generation, struct fault *fault)
+int guard_check_target_dir(const struct rsync_config *config, const struct directory_state *dir,
+			   uint64_t generation, struct fault *fault)
 {
 	const char *d = config->directory;
 
@@ -113,7 +114,7 @@ int guard_check_target(const struct rsync_config *config, const struct directory
 	if (config->require_mountpoint && !dir->is_mountpoint)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
 				 "nothing is mounted on %s, but mountpoint=yes is set", d);
-	if (generation && !dir->has_token)
+	if (generation && !dir->has_generation_token)
 		return fault_set(
 			fault, FAULT_GENERIC, -ESTALE,
 			"%s has lost its token file: unmounted or replaced? If its content is valid, run quorate-rsync accept",
@@ -121,17 +122,17 @@ int guard_check_target(const struct rsync_config *config, const struct directory
 	return 0;
 }
 
-int guard_check_source(const struct rsync_config *config, const struct directory_state *dir,
-		       uint64_t generation, struct fault *fault)
+int guard_check_source_dir(const struct rsync_config *config, const struct directory_state *dir,
+			   uint64_t generation, struct fault *fault)
 {
-	int r = guard_check_target(config, dir, generation, fault);
+	int r = guard_check_target_dir(config, dir, generation, fault);
 
 	if (r)
 		return r;
 	if (generation && dir->empty)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
 				 "%s is empty but had content before", config->directory);
-	if (dir->has_token && dir->generation < generation)
+	if (dir->has_generation_token && dir->generation < generation)
 		return fault_set(fault, FAULT_GENERIC, -ESTALE,
 				 "%s is an older copy: generation %llu, expected %llu",
 				 config->directory, (unsigned long long)dir->generation,
@@ -153,22 +154,22 @@ int guard_check_served_dir(const struct rsync_config *config, const struct direc
 	 */
 	if (!dir->remounted) {
 		now.was_replaced = false;
-		now.has_token = true;
-		now.generation = dir->has_token ? dir->generation : generation;
+		now.has_generation_token = true;
+		now.generation = dir->has_generation_token ? dir->generation : generation;
 	}
 	now.empty = false;
-	r = guard_check_source(config, &now, generation, fault);
+	r = guard_check_source_dir(config, &now, generation, fault);
 	if (r)
 		return r;
 	if (dir->empty)
 		return GUARD_DIR_EMPTIED;
 	if (dir->was_replaced)
 		return GUARD_DIR_REPLACED;
-	return dir->has_token ? GUARD_DIR_UNCHANGED : GUARD_TOKEN_MISSING;
+	return dir->has_generation_token ? GUARD_DIR_UNCHANGED : GUARD_GENERATION_TOKEN_MISSING;
 }
 
-int guard_check_deletions(const struct rsync_config *config, size_t deletions, size_t paths,
-			  struct fault *fault)
+int guard_check_deletion_limits(const struct rsync_config *config, size_t deletions, size_t paths,
+				struct fault *fault)
 {
 	const size_t limit = (size_t)config->max_delete;
 	const size_t percent = (size_t)config->max_delete_percent;
@@ -188,7 +189,7 @@ int guard_check_deletions(const struct rsync_config *config, size_t deletions, s
 	return 0;
 }
 
-uint64_t guard_measure_content(const char *directory, const struct filter *filter)
+uint64_t guard_measure_content_size(const char *directory, const struct filter *filter)
 {
 	AUTO_WALK struct walk walk = WALK_INIT;
 	AUTO_CLOSE int top_fd = -1;
@@ -203,17 +204,17 @@ uint64_t guard_measure_content(const char *directory, const struct filter *filte
 	return MIN(files, INT32_MAX) << 32 | MIN(bytes, INT32_MAX);
 }
 
-int guard_write_token(const char *directory, uint64_t generation, struct fault *fault)
+int guard_write_generation_token(const char *directory, uint64_t generation, struct fault *fault)
 {
 	AUTO_CLOSE int private_dir = -1;
-	char text[GUARD_TOKEN_SIZE_MAX];
+	char text[GUARD_GENERATION_TOKEN_SIZE_MAX];
 	int r = private_dir_open(directory, "", &private_dir, fault);
 
 	if (r)
 		return r;
 	(void)snprintf(text, sizeof(text), "generation=%llu\n", (unsigned long long)generation);
-	r = owned_dir_replace(private_dir, GUARD_TOKEN_FILE, text, strlen(text));
-	return private_dir_fault(directory, GUARD_TOKEN_FILE, r, fault);
+	r = untrusted_dir_replace(private_dir, GUARD_GENERATION_TOKEN_FILE, text, strlen(text));
+	return private_dir_set_fault(directory, GUARD_GENERATION_TOKEN_FILE, r, fault);
 }
 
 int guard_create_private_dirs(const char *directory, struct fault *fault)
@@ -225,8 +226,9 @@ int guard_create_private_dirs(const char *directory, struct fault *fault)
 	for (size_t i = 0; !r && i < ARRAY_SIZE(names); i++) {
 		AUTO_CLOSE int dir = -1;
 
-		r = private_dir_fault(directory, names[i],
-				      owned_dir_make_subdir(private_dir, names[i], &dir), fault);
+		r = private_dir_set_fault(directory, names[i],
+					  untrusted_dir_make_subdir(private_dir, names[i], &dir),
+					  fault);
 	}
 	/* Opening the conflict store later reports any error, and follows no symbolic link. */
 	if (!r)
@@ -234,12 +236,12 @@ int guard_create_private_dirs(const char *directory, struct fault *fault)
 	return r;
 }
 
-int guard_set_generation(const char *directory, uint64_t generation, struct fault *fault)
+int guard_init_dir_for_generation(const char *directory, uint64_t generation, struct fault *fault)
 {
 	const int r = guard_create_private_dirs(directory, fault);
 	AUTO_CLOSE int receipts = r ? -1 : receipts_open(directory, true);
 
 	/* With a token but unused receipts, its files would count as copies made by an earlier release. */
-	receipts_set_checked_generation(receipts, 0);
-	return r ? r : guard_write_token(directory, generation, fault);
+	receipts_set_verified_generation(receipts, 0);
+	return r ? r : guard_write_generation_token(directory, generation, fault);
 }

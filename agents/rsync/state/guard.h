@@ -30,7 +30,7 @@ struct directory_state {
 	bool remounted;	   /* it is on another mount than before */
 	bool is_mountpoint;
 	bool empty; /* it contains no replicated entry */
-	bool has_token;
+	bool has_generation_token;
 	uint64_t generation; /* read from the generation token */
 };
 
@@ -46,14 +46,14 @@ int guard_inspect_directory(const struct rsync_config *config,
 bool guard_dir_is_empty(const char *directory, const struct filter *filter);
 
 /*
- * guard_check_source() checks that the directory may be the source, and guard_check_target() that
+ * guard_check_source_dir() checks that the directory may be the source, and guard_check_target_dir() that
  * it may be written to. `generation` is from the state file, or 0 for a new directory. Both return
  * 0, or -errno with the fault set.
  */
-int guard_check_source(const struct rsync_config *config, const struct directory_state *dir,
-		       uint64_t generation, struct fault *fault);
-int guard_check_target(const struct rsync_config *config, const struct directory_state *dir,
-		       uint64_t generation, struct fault *fault);
+int guard_check_source_dir(const struct rsync_config *config, const struct directory_state *dir,
+			   uint64_t generation, struct fault *fault);
+int guard_check_target_dir(const struct rsync_config *config, const struct directory_state *dir,
+			   uint64_t generation, struct fault *fault);
 
 /*
  * The states of a directory that is being served. A deployment may empty or remove it, and copy new content
@@ -61,8 +61,8 @@ int guard_check_target(const struct rsync_config *config, const struct directory
  */
 enum guard_dir_status {
 	GUARD_DIR_UNCHANGED,
-	GUARD_TOKEN_MISSING, /* its generation token is missing, perhaps because `rm -r` is running */
-	GUARD_DIR_EMPTIED,   /* it is empty; a deployment may be running */
+	GUARD_GENERATION_TOKEN_MISSING, /* its generation token is missing, perhaps because `rm -r` is running */
+	GUARD_DIR_EMPTIED,		/* it is empty; a deployment may be running */
 	GUARD_DIR_REPLACED, /* a new directory with content, but no token yet, has replaced it */
 };
 int guard_check_served_dir(const struct rsync_config *config, const struct directory_state *dir,
@@ -72,18 +72,18 @@ int guard_check_served_dir(const struct rsync_config *config, const struct direc
  * Applies max_delete and max_delete_percent to a directory with `paths` entries. Returns 0, or
  * -EDQUOT with a fault that states the numbers and the command that allows them.
  */
-int guard_check_deletions(const struct rsync_config *config, size_t deletions, size_t paths,
-			  struct fault *fault);
+int guard_check_deletion_limits(const struct rsync_config *config, size_t deletions, size_t paths,
+				struct fault *fault);
 
 /*
  * Returns a number that ranks directories when the first source is chosen: the file count in the
  * upper 32 bits, and the total size in the lower ones. Excluded paths do not count. Reads the whole
  * directory.
  */
-uint64_t guard_measure_content(const char *directory, const struct filter *filter);
+uint64_t guard_measure_content_size(const char *directory, const struct filter *filter);
 #define CONTENT_SIZE_FILE_COUNT(content_size) ((content_size) >> 32)
 
-#define GUARD_TOKEN_FILE "generation"
+#define GUARD_GENERATION_TOKEN_FILE "generation"
 #define GUARD_CONFLICTS_DIR "conflicts" /* subdirectory of .quorate (rsync/state/trusted_path.h) */
 
 /* Creates .quorate and its subdirectories. Returns 0, or -errno with the fault set. */
@@ -93,7 +93,7 @@ int guard_create_private_dirs(const char *directory, struct fault *fault);
  * Writes the generation token atomically and durably, after guard_create_private_dirs(). Returns 0, or -errno
  * with the fault set.
  */
-int guard_write_token(const char *directory, uint64_t generation, struct fault *fault);
+int guard_write_generation_token(const char *directory, uint64_t generation, struct fault *fault);
 
 /* Calls guard_create_private_dirs(), creates the receipts if necessary, and writes the token. */
-int guard_set_generation(const char *directory, uint64_t generation, struct fault *fault);
+int guard_init_dir_for_generation(const char *directory, uint64_t generation, struct fault *fault);

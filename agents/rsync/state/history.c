@@ -13,9 +13,9 @@
 
 void history_release(struct pass_history *history)
 {
-	path_times_release(&history->new_paths);
+	path_times_release(&history->new_path_arrivals);
 	path_times_release(&history->cutover_grace_starts);
-	changes_clear(&history->deletions_held);
+	changes_clear(&history->held_deletion_paths);
 	changes_clear(&history->approved_deletions);
 	changes_clear(&history->unverified_files);
 	blocking_job_abandon(&history->trash.sweep_job);
@@ -25,23 +25,23 @@ void history_record_new_path(struct pass_history *history, const char *path)
 {
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 
-	path_times_set(&history->new_paths, path, now, now - DELETION_WINDOW_S);
+	path_times_set(&history->new_path_arrivals, path, now, now - DELETION_WINDOW_S);
 }
 
 bool history_is_new_path(const struct pass_history *history, const char *path)
 {
-	const int64_t arrived = path_times_get(&history->new_paths, path);
+	const int64_t arrived = path_times_get(&history->new_path_arrivals, path);
 
 	return arrived && arrived >= clock_sec(CLOCK_MONOTONIC) - DELETION_WINDOW_S;
 }
 
 size_t history_count_new_paths(const struct pass_history *history)
 {
-	return path_times_count(&history->new_paths,
-				clock_sec(CLOCK_MONOTONIC) - DELETION_WINDOW_S);
+	return path_times_count_since(&history->new_path_arrivals,
+				      clock_sec(CLOCK_MONOTONIC) - DELETION_WINDOW_S);
 }
 
-size_t history_net_shrinkage(struct pass_history *history, size_t before, size_t after)
+size_t history_track_net_shrinkage(struct pass_history *history, size_t before, size_t after)
 {
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 	size_t reference;

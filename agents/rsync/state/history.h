@@ -21,18 +21,18 @@
 #define DEPLOYMENT_REFILL_TIMEOUT_S 600
 
 struct pass_history {
-	struct path_times new_paths;		/* when new paths arrived, in monotonic seconds */
+	struct path_times new_path_arrivals;	/* when new paths arrived, in monotonic seconds */
 	struct path_times cutover_grace_starts; /* of links and deletions, in monotonic ns */
-	struct changes deletions_held;		/* deletions that wait for the administrator */
+	struct changes held_deletion_paths;	/* deletions that wait for the administrator */
 	/* deletions that passed the deletion guard but were deferred */
 	struct changes approved_deletions;
 	/* existing files not yet proven to be copies (rsync/target/pass.c) */
 	struct changes unverified_files;
 	/* number of local paths before deletions were held; 0 if none are held */
 	size_t path_count_before_hold;
-	long long deletions_held_since; /* when deletions were first held, in monotonic seconds */
-	long long was_source_until;	/* copy of state_file.was_source_until */
-	bool source_refilled;		/* the source was emptied and has new content */
+	long long deletions_held_since;	  /* when deletions were first held, in monotonic seconds */
+	long long legacy_source_until_ns; /* copy of state_file.legacy_source_until_ns */
+	bool source_refilled;		  /* the source was emptied and has new content */
 	/* number of the source's paths that a local mount covers */
 	size_t paths_under_mounts;
 	char newest_conflict_dir
@@ -54,7 +54,7 @@ size_t history_count_new_paths(const struct pass_history *history);
  * shrinks, or SIZE_MAX if this cannot be a deployment because the deletions have waited too long or
  * the source has grown too much.
  */
-size_t history_net_shrinkage(struct pass_history *history, size_t before, size_t after);
+size_t history_track_net_shrinkage(struct pass_history *history, size_t before, size_t after);
 
 /* Counts the deletions of the last minute. max_delete limits their sum, across all passes. */
 struct recent_deletions {

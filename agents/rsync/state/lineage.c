@@ -76,8 +76,8 @@ void lineage_start_generation(struct lineage *l, uint64_t generation)
 void lineage_set_sequence(struct lineage *l, uint64_t sequence)
 {
 	l->position.sequence = sequence;
-	if (position_is_after(&l->last_change, &l->position))
-		l->last_change = l->position;
+	if (position_is_after(&l->last_file_change, &l->position))
+		l->last_file_change = l->position;
 }
 
 void position_print(const struct position *p, struct buf *text)
@@ -108,7 +108,7 @@ int position_parse(const char *text, size_t length, struct position *ret_positio
 
 void lineage_print(const struct lineage *l, struct buf *text)
 {
-	position_print(&l->last_change, text);
+	position_print(&l->last_file_change, text);
 	for (size_t i = 0; i <= l->parent_count; i++) {
 		buf_adds(text, " ");
 		position_print(i ? &l->parents[i - 1] : &l->position, text);
@@ -132,7 +132,7 @@ int lineage_parse(const char *text, size_t length, struct lineage *ret_lineage)
 	if (count < 2)
 		return -EBADMSG;
 	*ret_lineage = (struct lineage){
-		.last_change = words[0], .position = words[1], .parent_count = count - 2};
+		.last_file_change = words[0], .position = words[1], .parent_count = count - 2};
 	memcpy(ret_lineage->parents, words + 2, (count - 2) * sizeof(*words));
 	ret_lineage->ancestry_assumed = lineage_has_assumed_ancestry(ret_lineage);
 	return 0;

@@ -26,7 +26,7 @@ struct position {
 struct lineage {
 	struct position position;
 	/* the last announcement that changed a file; later ones only requested comparisons */
-	struct position last_change;
+	struct position last_file_change;
 	/* where earlier generations ended, newest first */
 	struct position parents[LINEAGE_PARENTS_MAX];
 	size_t parent_count;
@@ -64,7 +64,7 @@ void lineage_set_sequence(struct lineage *lineage, uint64_t sequence);
 
 /*
  * A position is written as GENERATION:ID:SEQUENCE. A history is a list of positions, separated by
- * spaces: `last_change`, `position`, and the parents. The parsers return 0 or -EBADMSG.
+ * spaces: `last_file_change`, `position`, and the parents. The parsers return 0 or -EBADMSG.
  */
 void position_print(const struct position *position, struct buf *text);
 int position_parse(const char *text, size_t length, struct position *ret_position);

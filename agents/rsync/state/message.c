@@ -26,7 +26,7 @@ struct message_header {
 struct wire_state {
 	uint8_t role, family;
 	uint16_t port;
-	uint32_t flags, pending_paths, lag;
+	uint32_t flags, pending_paths, lag_s;
 	uint8_t address[16];
 } __attribute__((packed));
 
@@ -39,8 +39,8 @@ static struct message_header message_header(enum message_kind kind, uint64_t gen
 				       .sequence = htobe64(sequence)};
 }
 
-int message_print_changes(uint64_t generation, uint64_t sequence, const struct changes *changes,
-			  size_t *from, struct buf *bytes)
+int message_encode_changes(uint64_t generation, uint64_t sequence, const struct changes *changes,
+			   size_t *from, struct buf *bytes)
 {
 	struct message_header head = message_header(MESSAGE_CHANGES, generation, sequence);
 	size_t length = sizeof(head), to = *from;
@@ -63,8 +63,8 @@ int message_print_changes(uint64_t generation, uint64_t sequence, const struct c
 	return buf_error(bytes);
 }
 
-static int message_print_wire_state(struct message_header head, const struct message_state *state,
-				    struct buf *bytes)
+static int message_encode_wire_state(struct message_header head, const struct message_state *state,
+				     struct buf *bytes)
 {
 	struct wire_state body = {
 		.role = (uint8_t)state->role,
@@ -74,7 +74,7 @@ static int message_print_wire_state(struct message_header head, const struct mes
 		.port = htobe16(state->port),
 		.flags = htobe32(state->flags),
 		.pending_paths = htobe32(state->pending_paths),
-		.lag = htobe32(state->lag),
+		.lag_s = htobe32(state->lag_s),
 	};
 
 	memcpy(body.address, state->address.bytes, sizeof(body.address));
@@ -84,25 +84,26 @@ static int message_print_wire_state(struct message_header head, const struct mes
 	return buf_error(bytes);
 }
 
-int message_print_state(uint64_t generation, uint64_t sequence, const struct message_state *state,
-			struct buf *bytes)
+int message_encode_state(uint64_t generation, uint64_t sequence, const struct message_state *state,
+			 struct buf *bytes)
 {
-	return message_print_wire_state(message_header(MESSAGE_STATE, generation, sequence), state,
-					bytes);
+	return message_encode_wire_state(message_header(MESSAGE_STATE, generation, sequence), state,
+					 bytes);
 }
 
-int message_print_lineage(const struct lineage *lineage, const struct message_state *state,
-			  struct buf *bytes)
+int message_encode_lineage(const struct lineage *lineage, const struct message_state *state,
+			   struct buf *bytes)
 {
-	(void)message_print_wire_state(message_header(MESSAGE_LINEAGE, lineage->position.generation,
-						      lineage->position.sequence),
-				       state, bytes);
+	(void)message_encode_wire_state(message_header(MESSAGE_LINEAGE,
+						       lineage->position.generation,
+						       lineage->position.sequence),
+					state, bytes);
 	buf_add(bytes, "", 1);
 	lineage_print(lineage, bytes);
 	return buf_error(bytes);
 }
 
-static int message_read_state(const char *bytes, size_t length, struct message_state *state)
+static int message_decode_state(const char *bytes, size_t length, struct message_state *state)
 {
 	struct wire_state body;
 
@@ -115,7 +116,7 @@ static int message_read_state(const char *bytes, size_t length, struct message_s
 	state->role = body.role;
 	state->flags = be32toh(body.flags);
 	state->pending_paths = be32toh(body.pending_paths);
-	state->lag = be32toh(body.lag);
+	state->lag_s = be32toh(body.lag_s);
 	state->port = be16toh(body.port);
 	if (body.family)
 		state->address =
@@ -126,7 +127,7 @@ static int message_read_state(const char *bytes, size_t length, struct message_s
 	return 0;
 }
 
-static int message_read_lineage(const char *bytes, size_t length, struct message *m)
+static int message_decode_lineage(const char *bytes, size_t length, struct message *m)
 {
 	const size_t body = sizeof(struct wire_state);
 	const char *end = length > body ? memchr(bytes + body, '\0', length - body) : NULL;
@@ -134,7 +135,7 @@ static int message_read_lineage(const char *bytes, size_t length, struct message
 
 	if (!end || lineage_parse(end + 1, length - size - 1, &m->lineage))
 		return -EBADMSG;
-	return message_read_state(bytes, size, &m->state);
+	return message_decode_state(bytes, size, &m->state);
 }
 
 static int message_check_paths(const char *paths, size_t length, size_t count)
@@ -154,7 +155,7 @@ static int message_check_paths(const char *paths, size_t length, size_t count)
 	return seen == count ? 0 : -EBADMSG;
 }
 
-int message_read(const void *bytes, size_t length, struct message *ret_message)
+int message_decode(const void *bytes, size_t length, struct message *ret_message)
 {
 	struct message m = {.kind = 0};
 	struct message_header head;
@@ -178,9 +179,9 @@ int message_read(const void *bytes, size_t length, struct message *ret_message)
 			    -EBADMSG :
 			    message_check_paths(m.paths, m.paths_length, m.path_count);
 	else if (m.kind == MESSAGE_STATE && !m.path_count && !m.needs_full_sync)
-		r = message_read_state(m.paths, m.paths_length, &m.state);
+		r = message_decode_state(m.paths, m.paths_length, &m.state);
 	else if (m.kind == MESSAGE_LINEAGE && !m.path_count && !m.needs_full_sync)
-		r = message_read_lineage(m.paths, m.paths_length, &m);
+		r = message_decode_lineage(m.paths, m.paths_length, &m);
 	if (!r)
 		*ret_message = m;
 	return r;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The messages that the daemons exchange over Corosync's CPG. They are big endian and untrusted:
- * message_read() rejects an incomplete message, or one with a path that changes_is_valid_path() refuses.
+ * message_decode() rejects an incomplete message, or one with a path that changes_is_valid_path() refuses.
  *
  *	changes	part of the source's changes, at most MESSAGE_SIZE_MAX bytes. Each has the next sequence
  *		number, so that a receiver detects a gap. A full one has no paths: anything may have
@@ -43,18 +43,18 @@ enum message_role {
 #define MESSAGE_DIR_REFILLING 16U /* the source's directory was emptied; new content is expected */
 #define MESSAGE_DIR_REFILLED 32U  /* the source's new content is complete */
 #define MESSAGE_CERT_HAS_NAME 64U /* the source's certificate was issued for its node name */
-#define MESSAGE_CERT_HAS_ADDRESS 128U  /* the source's certificate was issued for its address */
-#define MESSAGE_SYNC_STALLED 256U      /* transfers to this target are failing */
-#define MESSAGE_PATHS_UNDER_MOUNT 512U /* a mount on this target covers paths of the source */
-#define MESSAGE_STATE_QUERY 1024U      /* requests a state message from every other node */
-#define MESSAGE_SUPPORTS_QUERY 2048U   /* earlier releases do not respond to that */
-#define MESSAGE_LEGACY_DUPLICATE 4096U /* the state repeats a history message */
+#define MESSAGE_CERT_HAS_ADDRESS 128U	   /* the source's certificate was issued for its address */
+#define MESSAGE_SYNC_STALLED 256U	   /* transfers to this target are failing */
+#define MESSAGE_PATHS_UNDER_MOUNT 512U	   /* a mount on this target covers paths of the source */
+#define MESSAGE_STATE_QUERY 1024U	   /* requests a state message from every other node */
+#define MESSAGE_SUPPORTS_STATE_QUERY 2048U /* earlier releases do not respond to that */
+#define MESSAGE_DUPLICATE_FOR_OLD_PEERS 4096U /* the state repeats a history message */
 
 struct message_state {
 	enum message_role role;
 	uint32_t flags;
 	uint32_t pending_paths;
-	uint32_t lag;	     /* seconds since the node was last in sync */
+	uint32_t lag_s;	     /* seconds since the node was last in sync */
 	struct inet address; /* where the node serves the directory; family 0 if it does not */
 	uint16_t port;
 	char error[128]; /* the last error, or "" */
@@ -77,14 +77,14 @@ struct message {
  * Appends one message with as many changes as fit, starting at index *from, and advances *from. A full set
  * takes one message. Returns 0 or -ENOMEM.
  */
-int message_print_changes(uint64_t generation, uint64_t sequence, const struct changes *changes,
-			  size_t *from, struct buf *bytes);
-int message_print_state(uint64_t generation, uint64_t sequence, const struct message_state *state,
-			struct buf *bytes);
-int message_print_lineage(const struct lineage *lineage, const struct message_state *state,
-			  struct buf *bytes);
+int message_encode_changes(uint64_t generation, uint64_t sequence, const struct changes *changes,
+			   size_t *from, struct buf *bytes);
+int message_encode_state(uint64_t generation, uint64_t sequence, const struct message_state *state,
+			 struct buf *bytes);
+int message_encode_lineage(const struct lineage *lineage, const struct message_state *state,
+			   struct buf *bytes);
 
 /* Parses a message, which borrows from the bytes. Returns 0 or -EBADMSG. */
-int message_read(const void *bytes, size_t length, struct message *ret_message);
+int message_decode(const void *bytes, size_t length, struct message *ret_message);
 
 void message_get_changes(const struct message *message, struct changes *changes);

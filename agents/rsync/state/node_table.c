@@ -26,8 +26,8 @@ static struct lineage node_table_derive_lineage(const struct node_table_entry *b
 	return lineage;
 }
 
-void node_table_update(struct node_table *table, uint32_t node, uint32_t pid,
-		       const struct message *message)
+void node_table_store_state(struct node_table *table, uint32_t node, uint32_t pid,
+			    const struct message *message)
 {
 	const struct node_table_entry *before = node_table_find(table, node);
 	const struct lineage lineage = node_table_derive_lineage(before, message);
@@ -43,9 +43,9 @@ void node_table_update(struct node_table *table, uint32_t node, uint32_t pid,
 							  .update_number = ++table->update_count};
 }
 
-bool node_table_awaits_reply(const struct node_table_entry *entry, uint64_t updates)
+bool node_table_entry_owes_reply(const struct node_table_entry *entry, uint64_t updates)
 {
-	return entry->state.flags & MESSAGE_SUPPORTS_QUERY && entry->update_number <= updates;
+	return entry->state.flags & MESSAGE_SUPPORTS_STATE_QUERY && entry->update_number <= updates;
 }
 
 void node_table_remove(struct node_table *table, uint32_t node, uint32_t pid)
@@ -103,7 +103,7 @@ static int node_table_compare_copies(const struct node_table_entry *a,
 
 	for (size_t i = 0; i < 2; i++) {
 		const struct node_table_entry *e = i ? b : a;
-		const bool keeps_up = e->state.lag < LAG_TOLERANCE_S &&
+		const bool keeps_up = e->state.lag_s < LAG_TOLERANCE_S &&
 				      !(e->state.flags & MESSAGE_SYNC_STALLED);
 
 		ranks[i][0] = !(e->state.flags & MESSAGE_DIR_REJECTED);

@@ -28,8 +28,8 @@ struct node_table {
 };
 
 /* Stores a node's latest state. Nodes beyond NODE_TABLE_ENTRIES_MAX are ignored. */
-void node_table_update(struct node_table *table, uint32_t node, uint32_t pid,
-		       const struct message *message);
+void node_table_store_state(struct node_table *table, uint32_t node, uint32_t pid,
+			    const struct message *message);
 
 /* Removes a daemon that has left. The entry of a newer daemon on that node stays. */
 void node_table_remove(struct node_table *table, uint32_t node, uint32_t pid);
@@ -40,7 +40,7 @@ const struct node_table_entry *node_table_find(const struct node_table *table, u
  * `updates` is node_table.update_count when the MESSAGE_STATE_QUERY was sent.
  * A hung daemon stays in the node table, so its last state proves nothing.
  */
-bool node_table_awaits_reply(const struct node_table_entry *entry, uint64_t updates);
+bool node_table_entry_owes_reply(const struct node_table_entry *entry, uint64_t updates);
 
 /*
  * Returns the source with the highest generation. Returns NULL if there is none, or if two share that
@@ -54,7 +54,7 @@ size_t node_table_count_better_copies(const struct node_table *table, uint32_t n
 
 /*
  * Before the first promotion, the `sequence` field of a state message carries the content size of the
- * node's directory (guard_measure_content()), or 0 if it is not known yet. node_table_has_content_sizes() returns
+ * node's directory (guard_measure_content_size()), or 0 if it is not known yet. node_table_has_content_sizes() returns
  * whether the content sizes of that many nodes are known. node_table_wins_first_election() returns whether the node
  * should be the first source: the highest content size wins, and then the lowest node ID.
  */

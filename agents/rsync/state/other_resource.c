@@ -55,7 +55,7 @@ static int other_resource_check_each(const char *own_record, const struct rsync_
  * Returns the path that `inner` has in the mount of `outer`, which differs from its own path if it
  * is a bind mount. Returns NULL if they are on different filesystems.
  */
-static char *other_resource_path_in_mount(const char *inner, const char *outer)
+static char *path_as_seen_in_mount(const char *inner, const char *outer)
 {
 	AUTO_FREE struct file_handle *handle = calloc(1, sizeof(*handle) + MAX_HANDLE_SZ);
 	AUTO_CLOSE int mount = open(outer, O_RDONLY | O_DIRECTORY | O_CLOEXEC), alias = -1;
@@ -82,20 +82,20 @@ static char *other_resource_path_in_mount(const char *inner, const char *outer)
 /* Returns whether `path` is `top`, or lies below it and is not excluded. */
 static bool directory_covers_path(const struct filter *filter, const char *top, const char *path)
 {
-	if (!top || !path || !entry_is_within(path, top))
+	if (!top || !path || !path_is_within(path, top))
 		return false;
 	path += strlen(top);
 	return !*path || !filter_excludes_path(filter, path + 1, true);
 }
 
-static bool other_resource_replicates(const struct rsync_config *outer, const char *directory)
+static bool resource_replicates_directory(const struct rsync_config *outer, const char *directory)
 {
 	AUTO_FREE char *top = trusted_path_resolve(outer->directory);
 	AUTO_FREE char *real = trusted_path_resolve(directory);
-	AUTO_FREE char *alias = top && real ? other_resource_path_in_mount(real, top) : NULL;
+	AUTO_FREE char *alias = top && real ? path_as_seen_in_mount(real, top) : NULL;
 	AUTO_FILTER struct filter filter = FILTER_INIT;
 
-	(void)filter_read(outer, &filter, NULL);
+	(void)filter_load_from_config(outer, &filter, NULL);
 	if (!top || !real) /* mode=snapshot creates its directory later */
 		return directory_covers_path(&filter, outer->directory, directory);
 	return directory_covers_path(&filter, top, real) ||
@@ -106,8 +106,8 @@ static int other_resource_check_overlap(const struct rsync_config *own,
 					const struct rsync_config *other, const char *name,
 					struct fault *fault)
 {
-	const bool inside = other_resource_replicates(other, own->directory);
-	const bool contains = other_resource_replicates(own, other->directory);
+	const bool inside = resource_replicates_directory(other, own->directory);
+	const bool contains = resource_replicates_directory(own, other->directory);
 
 	if (inside && contains)
 		return fault_set(

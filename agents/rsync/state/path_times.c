@@ -8,7 +8,7 @@
 #include "base/hash.h"
 
 #define PATH_TIMES_INITIAL_SLOTS 1024
-#define PATH_TIMES_REFUSALS_PER_PURGE 4096
+#define PATH_TIMES_REFUSALS_PER_REBUILD 4096
 
 static uint64_t path_times_hash(const char *path)
 {
@@ -30,7 +30,7 @@ static struct path_time *path_times_slot(const struct path_times *times, uint64_
 /* Rebuilds the table without expired entries, and enlarges it if it is crowded. */
 static int path_times_rebuild(struct path_times *times, int64_t oldest)
 {
-	const size_t live = path_times_count(times, oldest);
+	const size_t live = path_times_count_since(times, oldest);
 	struct path_times renewed = {.slot_count = PATH_TIMES_INITIAL_SLOTS};
 
 	if (live >= PATH_TIMES_ENTRIES_MAX)
@@ -57,7 +57,7 @@ void path_times_set(struct path_times *times, const char *path, int64_t time, in
 
 	/* If nothing expires, rebuilding a full table at every call would be slow. */
 	if (times->used_slots * 2 >= times->slot_count &&
-	    (times->refused_inserts++ % PATH_TIMES_REFUSALS_PER_PURGE ||
+	    (times->refused_inserts++ % PATH_TIMES_REFUSALS_PER_REBUILD ||
 	     path_times_rebuild(times, oldest)))
 		return;
 	slot = path_times_slot(times, hash);
@@ -76,7 +76,7 @@ void path_times_drop(struct path_times *times, const char *path)
 		path_times_slot(times, path_times_hash(path))->time = 0;
 }
 
-size_t path_times_count(const struct path_times *times, int64_t oldest)
+size_t path_times_count_since(const struct path_times *times, int64_t oldest)
 {
 	size_t count = 0;
 

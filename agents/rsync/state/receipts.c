@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "base/hash.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/trusted_path.h"
 
@@ -30,7 +30,7 @@ struct receipts_header {
 	uint64_t magic;
 	/* inode of this file; differs after a restore from backup, when no receipt is valid */
 	uint64_t own_inode;
-	uint64_t checked_generation;
+	uint64_t verified_generation;
 	struct receipts_slot slot_template; /* the stamp and round of new receipts */
 	uint64_t oldest_expiry_round; /* equals slot_template.expiry_round, except during a round */
 };
@@ -38,7 +38,7 @@ struct receipts_header {
 struct receipts_bucket {
 	struct receipts_header file_header;
 	struct receipts_slot slots[RECEIPTS_SLOTS_PER_BUCKET];
-	uint64_t buckets_in_file; /* in the file */
+	uint64_t buckets_in_file;
 	off_t offset;
 };
 
@@ -100,7 +100,7 @@ static void receipts_write_slot(int fd, const struct receipts_bucket *b, size_t 
 	(void)!pwrite(fd, &b->slots[i], size, b->offset + (off_t)(i * size));
 }
 
-static bool receipts_is_live(const struct receipts_bucket *b, const struct receipts_slot *slot)
+static bool receipts_slot_is_live(const struct receipts_bucket *b, const struct receipts_slot *slot)
 {
 	return slot->key &&
 	       (off_t)(receipts_bucket_index(slot->key, b->buckets_in_file) + 1) *
@@ -129,7 +129,7 @@ static bool receipts_grow(int fd, uint64_t count)
 	return true;
 }
 
-static bool receipts_lookup(int fd, uint64_t key, struct position *ret_stamp)
+static bool receipts_lookup_key(int fd, uint64_t key, struct position *ret_stamp)
 {
 	struct receipts_bucket b;
 
@@ -137,7 +137,7 @@ static bool receipts_lookup(int fd, uint64_t key, struct position *ret_stamp)
 	if (!receipts_read_bucket(fd, key, &b))
 		return false;
 	for (size_t i = 0; i < RECEIPTS_SLOTS_PER_BUCKET; i++)
-		if (b.slots[i].key == key && receipts_is_live(&b, &b.slots[i])) {
+		if (b.slots[i].key == key && receipts_slot_is_live(&b, &b.slots[i])) {
 			if (ret_stamp)
 				*ret_stamp = receipts_slot_position(&b.slots[i]);
 			return true;
@@ -146,7 +146,7 @@ static bool receipts_lookup(int fd, uint64_t key, struct position *ret_stamp)
 }
 
 /* Without a stamp, the receipt gets the file's current one. */
-static void receipts_insert(int fd, uint64_t key, const struct position *stamp)
+static void receipts_insert_key(int fd, uint64_t key, const struct position *stamp)
 {
 	struct receipts_bucket b;
 
@@ -157,8 +157,8 @@ static void receipts_insert(int fd, uint64_t key, const struct position *stamp)
 		while (i < RECEIPTS_SLOTS_PER_BUCKET && b.slots[i].key != key)
 			i++;
 		if (i == RECEIPTS_SLOTS_PER_BUCKET)
-			for (i = 0;
-			     i < RECEIPTS_SLOTS_PER_BUCKET && receipts_is_live(&b, &b.slots[i]);)
+			for (i = 0; i < RECEIPTS_SLOTS_PER_BUCKET &&
+				    receipts_slot_is_live(&b, &b.slots[i]);)
 				i++;
 		if (i < RECEIPTS_SLOTS_PER_BUCKET) {
 			b.slots[i] = b.file_header.slot_template;
@@ -173,7 +173,7 @@ static void receipts_insert(int fd, uint64_t key, const struct position *stamp)
 	}
 }
 
-static void receipts_erase(int fd, uint64_t key)
+static void receipts_erase_key(int fd, uint64_t key)
 {
 	struct receipts_bucket b;
 
@@ -199,7 +199,7 @@ static void receipts_convert_v1(int from, int to)
 			return;
 		for (size_t i = 0; i < RECEIPTS_SLOTS_PER_BUCKET; i++)
 			if (keys[i] && receipts_bucket_index(keys[i], count) == n)
-				receipts_insert(to, keys[i], NULL);
+				receipts_insert_key(to, keys[i], NULL);
 	}
 }
 
@@ -222,9 +222,9 @@ int receipts_open(const char *directory, bool create)
 	else if (old.magic == RECEIPTS_MAGIC && st.st_size >= 2 * RECEIPTS_BUCKET_SIZE)
 		return TAKE_FD(fd);
 	if (unlinkat(private_dir, RECEIPTS_FILE, 0) < 0 ||
-	    (old.magic == RECEIPTS_MAGIC_V1 && old.checked_generation == RECEIPTS_NO_GENERATION))
-		header.checked_generation = RECEIPTS_NO_GENERATION;
-	if (owned_dir_create(private_dir, RECEIPTS_FILE, &created) || fstat(created, &st) < 0)
+	    (old.magic == RECEIPTS_MAGIC_V1 && old.verified_generation == RECEIPTS_NO_GENERATION))
+		header.verified_generation = RECEIPTS_NO_GENERATION;
+	if (untrusted_dir_create(private_dir, RECEIPTS_FILE, &created) || fstat(created, &st) < 0)
 		return -1;
 	header.own_inode = st.st_ino;
 	if (!receipts_write_header(created, &header) ||
@@ -235,27 +235,27 @@ int receipts_open(const char *directory, bool create)
 	return TAKE_FD(created);
 }
 
-uint64_t receipts_checked_generation(int fd)
+uint64_t receipts_verified_generation(int fd)
 {
-	return receipts_header(fd).checked_generation;
+	return receipts_header(fd).verified_generation;
 }
 
-void receipts_set_checked_generation(int fd, uint64_t generation)
+void receipts_set_verified_generation(int fd, uint64_t generation)
 {
 	struct receipts_header header = receipts_header(fd);
 
-	header.checked_generation = generation;
+	header.verified_generation = generation;
 	(void)receipts_write_header(fd, &header);
 }
 
-struct position receipts_position(int fd)
+struct position receipts_current_position(int fd)
 {
 	const struct receipts_header header = receipts_header(fd);
 
 	return receipts_slot_position(&header.slot_template);
 }
 
-void receipts_set_position(int fd, const struct position *position)
+void receipts_set_current_position(int fd, const struct position *position)
 {
 	struct receipts_header header = receipts_header(fd);
 
@@ -286,25 +286,25 @@ void receipts_end_expiry(int fd)
 static uint64_t receipts_key(const struct entry *e)
 {
 	const uint64_t facts[] = {e->st.stx_mode & S_IFMT, e->st.stx_ino, e->st.stx_size,
-				  (uint64_t)entry_time_ns(e->st.stx_mtime)};
+				  (uint64_t)statx_time_ns(e->st.stx_mtime)};
 
 	return hash_update(hash_text(e->path), facts,
 			   entry_is_directory(e) ? sizeof(facts[0]) : sizeof(facts));
 }
 
-bool receipts_find(int fd, const struct entry *e, struct position *ret_stamp)
+bool receipts_get_entry_position(int fd, const struct entry *e, struct position *ret_stamp)
 {
-	return receipts_lookup(fd, receipts_key(e), ret_stamp);
+	return receipts_lookup_key(fd, receipts_key(e), ret_stamp);
 }
 
 bool receipts_has(int fd, const struct entry *e)
 {
-	return receipts_find(fd, e, NULL);
+	return receipts_get_entry_position(fd, e, NULL);
 }
 
 void receipts_add(int fd, const struct entry *e)
 {
-	receipts_insert(fd, receipts_key(e), NULL);
+	receipts_insert_key(fd, receipts_key(e), NULL);
 }
 
 void receipts_renew(int fd, const struct entry *e, const struct position *stamp,
@@ -314,22 +314,22 @@ void receipts_renew(int fd, const struct entry *e, const struct position *stamp,
 	const bool old = lineage->parent_count > middle &&
 			 !position_is_after(stamp, &lineage->parents[middle]);
 
-	receipts_insert(fd, receipts_key(e), old ? &lineage->parents[0] : stamp);
+	receipts_insert_key(fd, receipts_key(e), old ? &lineage->parents[0] : stamp);
 }
 
 void receipts_remove(int fd, const struct entry *e)
 {
-	receipts_erase(fd, receipts_key(e));
+	receipts_erase_key(fd, receipts_key(e));
 	if (entry_is_directory(e))
-		receipts_erase(fd, hash_text(e->path));
+		receipts_erase_key(fd, hash_text(e->path));
 }
 
 void receipts_mark_new_directory(int fd, const char *path)
 {
-	receipts_insert(fd, hash_text(path), NULL);
+	receipts_insert_key(fd, hash_text(path), NULL);
 }
 
 bool receipts_is_new_directory(int fd, const char *path)
 {
-	return receipts_lookup(fd, hash_text(path), NULL);
+	return receipts_lookup_key(fd, hash_text(path), NULL);
 }

@@ -39,15 +39,16 @@ struct receipt_validity {
 int receipts_open(const char *directory, bool create);
 
 /* The stamp of receipts that are added from now on. It is kept in the file, and is zero in a new one. */
-struct position receipts_position(int receipts);
-void receipts_set_position(int receipts, const struct position *position);
+struct position receipts_current_position(int receipts);
+void receipts_set_current_position(int receipts, const struct position *position);
 
 bool receipts_has(int receipts, const struct entry *entry);
 void receipts_add(int receipts, const struct entry *entry); /* also renews the stamp */
 void receipts_remove(int receipts, const struct entry *entry);
 
 /* Like receipts_has(). The stamp is zero for a receipt of version 1. */
-bool receipts_find(int receipts, const struct entry *entry, struct position *ret_stamp);
+bool receipts_get_entry_position(int receipts, const struct entry *entry,
+				 struct position *ret_stamp);
 
 /*
  * Keeps a receipt whose stamp is part of the history. A stamp that the history will soon forget is
@@ -69,5 +70,5 @@ bool receipts_is_new_directory(int receipts, const char *path);
 
 /* The source generation against which existing files were last checked; 0: none. */
 #define RECEIPTS_NO_GENERATION UINT64_MAX /* the file was just created, as after an upgrade */
-uint64_t receipts_checked_generation(int receipts);
-void receipts_set_checked_generation(int receipts, uint64_t generation);
+uint64_t receipts_verified_generation(int receipts);
+void receipts_set_verified_generation(int receipts, uint64_t generation);

@@ -11,13 +11,13 @@
 
 #include "base/file.h"
 #include "base/num.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "rsync/state/entry.h"
 
 #define REPLACED_HEADER_COMPLETE "replaced 1"
 #define REPLACED_HEADER_SCANNING "scanning 1"
 
-long long replaced_latest_time(const struct replaced_files *r, const char *path)
+long long replaced_list_latest_time(const struct replaced_files *r, const char *path)
 {
 	AUTO_FREE char *part = strdup(path);
 	long long latest = part ? r->all_replaced_at : LLONG_MAX;
@@ -40,7 +40,7 @@ static int replaced_compare_times(const void *a, const void *b)
 }
 
 /* Merges the older half of the paths into the time for the whole directory. */
-static void replaced_shrink(struct replaced_files *r)
+static void replaced_list_merge_oldest(struct replaced_files *r)
 {
 	AUTO_CHANGES struct changes old = CHANGES_INIT(0);
 	long long sorted[REPLACED_PATHS_MAX];
@@ -57,19 +57,19 @@ static void replaced_shrink(struct replaced_files *r)
 		}
 }
 
-void replaced_add(struct replaced_files *r, const char *path, long long time)
+void replaced_list_add(struct replaced_files *r, const char *path, long long time)
 {
 	const struct change *entry;
 
 	if (r->paths.count == REPLACED_PATHS_MAX)
-		replaced_shrink(r);
+		replaced_list_merge_oldest(r);
 	changes_add(&r->paths, CHANGE_FILE, path);
 	entry = changes_find(&r->paths, path);
 	if (entry)
 		r->times[entry - r->paths.items] = time;
 }
 
-int replaced_parse(struct replaced_files *r, const char *bytes, size_t length)
+int replaced_list_parse(struct replaced_files *r, const char *bytes, size_t length)
 {
 	const char *const end = bytes + length, *at = bytes + sizeof(REPLACED_HEADER_COMPLETE);
 	long long time;
@@ -86,27 +86,27 @@ int replaced_parse(struct replaced_files *r, const char *bytes, size_t length)
 		at += strlen(at) + 1;
 		if (at == end || !changes_is_valid_path(at))
 			return -EBADMSG;
-		replaced_add(r, at, time);
+		replaced_list_add(r, at, time);
 	}
 	return r->paths.needs_full_sync ? -ENOMEM : 0;
 }
 
-int replaced_load(struct replaced_files *r, int top_fd)
+int replaced_list_load(struct replaced_files *r, int top_fd)
 {
 	AUTO_ENTRY struct entry file = ENTRY_INIT;
 	AUTO_BUF struct buf bytes = BUF_INIT;
-	int error = entry_open(top_fd, REPLACED_RECORD_PATH, &file);
+	int error = entry_open(top_fd, REPLACED_LIST_PATH, &file);
 
 	if (error == -ENOENT)
 		return 0;
 	if (!error)
-		error = owned_dir_read(file.parent_fd, file.name,
-				       (size_t)REPLACED_PATHS_MAX * 2 * PATH_MAX, &bytes);
-	return error ? error : replaced_parse(r, bytes.data, bytes.length);
+		error = untrusted_dir_read(file.parent_fd, file.name,
+					   (size_t)REPLACED_PATHS_MAX * 2 * PATH_MAX, &bytes);
+	return error ? error : replaced_list_parse(r, bytes.data, bytes.length);
 }
 
 /* The file is not flushed, since the scan after a restart finds recent entries again. */
-bool replaced_save(const struct replaced_files *r, int top_fd)
+bool replaced_list_save(const struct replaced_files *r, int top_fd)
 {
 	AUTO_ENTRY struct entry file = ENTRY_INIT;
 	AUTO_BUF struct buf bytes = BUF_INIT;
@@ -117,15 +117,15 @@ bool replaced_save(const struct replaced_files *r, int top_fd)
 		 r->paths.needs_full_sync ? (long long)time(NULL) : r->all_replaced_at, 0);
 	for (size_t i = 0; i < r->paths.count; i++)
 		buf_addf(&bytes, "%lld%c%s%c", r->times[i], 0, r->paths.items[i].path, 0);
-	(void)entry_open(top_fd, REPLACED_RECORD_PATH FILE_TEMP_SUFFIX, &file);
+	(void)entry_open(top_fd, REPLACED_LIST_PATH FILE_TEMP_SUFFIX, &file);
 	(void)unlinkat(file.parent_fd, file.name, 0);
-	if (!buf_error(&bytes) && !owned_dir_create(file.parent_fd, file.name, &fd) &&
+	if (!buf_error(&bytes) && !untrusted_dir_create(file.parent_fd, file.name, &fd) &&
 	    !file_write_fd(fd, bytes.data, bytes.length) &&
 	    !renameat(file.parent_fd, file.name, file.parent_fd,
-		      strchr(REPLACED_RECORD_PATH, '/') + 1))
+		      strchr(REPLACED_LIST_PATH, '/') + 1))
 		return true;
 	/* An empty record needs no space, and makes targets compare everything. */
-	if (!entry_open(top_fd, REPLACED_RECORD_PATH, &file) &&
+	if (!entry_open(top_fd, REPLACED_LIST_PATH, &file) &&
 	    !unlinkat(file.parent_fd, file.name, 0))
 		(void)mknodat(file.parent_fd, file.name, S_IFREG | 0600, 0);
 	return false;

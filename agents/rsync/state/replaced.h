@@ -18,7 +18,7 @@
 #include "rsync/config.h"
 #include "rsync/state/changes.h"
 
-#define REPLACED_RECORD_PATH CONFIG_PRIVATE_DIR "/replaced"
+#define REPLACED_LIST_PATH CONFIG_PRIVATE_DIR "/replaced"
 #define REPLACED_PATHS_MAX 2048
 
 struct replaced_files {
@@ -29,12 +29,12 @@ struct replaced_files {
 };
 
 /* Returns the latest time at which the path may have been replaced, or 0. */
-long long replaced_latest_time(const struct replaced_files *replaced, const char *path);
-void replaced_add(struct replaced_files *replaced, const char *path, long long time);
+long long replaced_list_latest_time(const struct replaced_files *replaced, const char *path);
+void replaced_list_add(struct replaced_files *replaced, const char *path, long long time);
 
 /* Adds the content of a record. Returns 0, or -EBADMSG, also for an unknown version. */
-int replaced_parse(struct replaced_files *replaced, const char *bytes, size_t length);
+int replaced_list_parse(struct replaced_files *replaced, const char *bytes, size_t length);
 
 /* Adds the record below a directory. Returns 0, also if there is none, or -errno. */
-int replaced_load(struct replaced_files *replaced, int top_fd);
-bool replaced_save(const struct replaced_files *replaced, int top_fd); /* true on success */
+int replaced_list_load(struct replaced_files *replaced, int top_fd);
+bool replaced_list_save(const struct replaced_files *replaced, int top_fd); /* true on success */

@@ -69,7 +69,7 @@ static void rsync_output_emit_item(const struct rsync_output *output,
 
 static void rsync_output_parse_item(struct rsync_output *output, char *line)
 {
-	static const char hard[] = "// => "; /* the "//%L" part of RSYNC_OUTPUT_FORMAT_LINKED */
+	static const char hard[] = "// => "; /* the "//%L" part of RSYNC_OUTPUT_FORMAT_WITH_LINK */
 	char *name = line + ITEMIZE_CODE_LENGTH + 1, *end;
 	const size_t digits = strspn(name, "0123456789");
 	struct rsync_output_item item = {.kind = *line == '*'	? CHANGE_DELETED :
@@ -88,11 +88,11 @@ static void rsync_output_parse_item(struct rsync_output *output, char *line)
 	rsync_output_unescape(name);
 	end = strstr(name, "//");
 	if (end && !strncmp(end, hard, strlen(hard)))
-		item.linked_to = end + strlen(hard);
+		item.hard_link_to = end + strlen(hard);
 	if (!end)
 		end = strchr(name, '\0');
 	end[end - name > 1 && end[-1] == '/' ? -1 : 0] = '\0';
-	output->deleted += item.kind == CHANGE_DELETED;
+	output->deleted_count += item.kind == CHANGE_DELETED;
 	output->listed_count += item.kind != CHANGE_DELETED;
 	item.path = name;
 	if (output->on_item && !strcmp(name, "."))
@@ -109,7 +109,7 @@ static void rsync_output_parse_skipped(struct rsync_output *output, char *line)
 
 	if (length > LIST_ONLY_NAME_COLUMN && !strncmp(line, "*missing ", 9) &&
 	    strspn(line + 8, " ") >= LIST_ONLY_NAME_COLUMN - 8) {
-		output->deleted++;
+		output->deleted_count++;
 		rsync_output_unescape(line);
 		rsync_output_emit_item(
 			output, &(struct rsync_output_item){.kind = CHANGE_DELETED,
@@ -204,7 +204,7 @@ void rsync_output_release(struct rsync_output *output)
 #define RETRY_DELAY_MAX_MS 30000
 #define RSYNC_EXIT_VANISHED 24
 
-enum outcome outcome_from_status(int status, bool stopped, bool partial, bool full)
+enum outcome outcome_from_wait_status(int status, bool stopped, bool partial, bool full)
 {
 	static const enum outcome outcome_by_exit_code[] = {
 		[5] = OUTCOME_AUTH,	[10] = OUTCOME_NETWORK,	     [12] = OUTCOME_NETWORK,

@@ -17,8 +17,8 @@
 #include "rsync/state/changes.h"
 
 #define RSYNC_OUTPUT_FORMAT "%i %n"
-#define RSYNC_OUTPUT_FORMAT_SIZED "%i %l %n"   /* used if rsync_output.with_sizes is set */
-#define RSYNC_OUTPUT_FORMAT_LINKED "%i %n//%L" /* no path contains two slashes in a row */
+#define RSYNC_OUTPUT_FORMAT_WITH_SIZE "%i %l %n"  /* used if rsync_output.with_sizes is set */
+#define RSYNC_OUTPUT_FORMAT_WITH_LINK "%i %n//%L" /* no path contains two slashes in a row */
 /* Room for a line with two fully escaped paths. Longer lines are dropped. */
 #define RSYNC_OUTPUT_LINE_MAX (10U * 4096 + 64)
 
@@ -26,7 +26,7 @@ struct rsync_output_item {
 	enum change_kind kind; /* CHANGE_DELETED: a deletion, or missing according to --list-only */
 	/* valid according to changes_is_valid_path(), or "" for the top directory */
 	const char *path;
-	const char *linked_to;	    /* another hard link to the file, or NULL */
+	const char *hard_link_to;   /* another hard link to the file, or NULL */
 	bool needs_transfer;	    /* its content is transferred */
 	bool attributes_only;	    /* it differs in attributes, but not in content */
 	bool only_checksum_differs; /* it differs in checksum, but not in size or time */
@@ -37,10 +37,10 @@ struct rsync_output_item {
 struct rsync_output {
 	void (*on_item)(const struct rsync_output_item *item, void *data); /* may be NULL */
 	void *data;
-	bool with_sizes; /* the format is RSYNC_OUTPUT_FORMAT_SIZED; set it after rsync_output_init() */
+	bool with_sizes; /* the format is RSYNC_OUTPUT_FORMAT_WITH_SIZE; set it after rsync_output_init() */
 	struct buf partial_lines[2]; /* of stdout and stderr */
 	size_t listed_count;	     /* excluding deletions */
-	size_t deleted;
+	size_t deleted_count;
 	uint64_t file_count;	/* "Number of files" from --stats, or 0 */
 	uint64_t created_count; /* "Number of created files" from --stats */
 	bool summary_seen;	/* the closing summary has been read */
@@ -77,7 +77,7 @@ enum outcome {
  * earlier rsync run of the same pull was partial, and `full` if rsync reported a full disk or an
  * exceeded quota.
  */
-enum outcome outcome_from_status(int status, bool stopped, bool partial, bool full);
+enum outcome outcome_from_wait_status(int status, bool stopped, bool partial, bool full);
 
 /* Returns whether the outcome concerns only some paths, so that the others can be used. */
 bool outcome_can_continue(enum outcome outcome);

@@ -11,7 +11,7 @@
 #include "base/fault.h"
 #include "base/file.h"
 #include "base/hash.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "ocf/record.h"
 
 #define STATE_FILE_SIZE_MAX 4096
@@ -35,7 +35,7 @@ static int state_file_parse_v2_keys(const struct record *record, struct state_fi
 	    record_get_number(record, "missed_node", 0, INT64_MAX, &node) ||
 	    record_get_number(record, "unclean", 0, INT64_MAX, &unclean))
 		return -EBADMSG;
-	state->missed_change_node = (uint32_t)node;
+	state->node_with_missed_change = (uint32_t)node;
 	state->unclean_shutdown = unclean;
 	return 0;
 }
@@ -61,8 +61,8 @@ int state_file_parse(const char *text, size_t length, struct state_file *ret_sta
 		.highest_generation = (uint64_t)values[2],
 		.was_source = values[3],
 		.may_have_conflicts = values[5],
-		.last_in_sync = values[6],
-		.was_source_until = source_until,
+		.last_in_sync_at = values[6],
+		.legacy_source_until_ns = source_until,
 	};
 	if ((record_get(&record, "version") && state_file_parse_v2_keys(&record, &state)) ||
 	    state.lineage.position.generation > state.highest_generation)
@@ -80,13 +80,13 @@ int state_file_print(const struct state_file *state, struct buf *text)
 		 (unsigned long long)state->lineage.position.sequence,
 		 (unsigned long long)state->highest_generation, state->was_source,
 		 state->lineage.position.generation != 0, state->may_have_conflicts,
-		 state->last_in_sync, state->was_source_until, state->unclean_shutdown);
+		 state->last_in_sync_at, state->legacy_source_until_ns, state->unclean_shutdown);
 	lineage_print(&state->lineage, text);
 	buf_adds(text, "\ndoubt=");
 	position_print(&state->last_confirmed_position, text);
 	buf_adds(text, "\nmissed=");
 	position_print(&state->missed_change, text);
-	buf_addf(text, "\nmissed_node=%u\nend=1\n", state->missed_change_node);
+	buf_addf(text, "\nmissed_node=%u\nend=1\n", state->node_with_missed_change);
 	return buf_error(text);
 }
 
@@ -103,7 +103,7 @@ int state_file_load(const char *path, struct state_file *ret_state, struct fault
 		r = state_file_parse(text.data, text.length, ret_state);
 	if (r == -EBADMSG)
 		return fault_set(fault, FAULT_GENERIC, r, "state file %s is damaged", path);
-	return fault_errno(fault, r, "cannot read state file %s", path);
+	return fault_set_errno(fault, r, "cannot read state file %s", path);
 }
 
 int state_file_save(const char *path, const struct state_file *state)
@@ -115,8 +115,8 @@ int state_file_save(const char *path, const struct state_file *state)
 	int r = parent ? state_file_print(state, &text) : -ENOMEM;
 
 	if (!r)
-		r = owned_dir_open(parent, &directory);
-	return r ? r : owned_dir_replace(directory, name, text.data, text.length);
+		r = untrusted_dir_open(parent, &directory);
+	return r ? r : untrusted_dir_replace(directory, name, text.data, text.length);
 }
 
 const char *state_file_directory(void)

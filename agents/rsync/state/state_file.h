@@ -31,14 +31,14 @@ struct state_file {
 	bool unclean_shutdown; /* files may have been written that are not on disk */
 	/* a change that this copy has missed, and the node that has it (rsync/daemon/election.c) */
 	struct position missed_change;
-	uint32_t missed_change_node;
+	uint32_t node_with_missed_change;
 	/* when the copy was last in sync, in seconds since the epoch; 0: never */
-	long long last_in_sync;
+	long long last_in_sync_at;
 	/*
 	 * When this node stopped being the source under an earlier Quorate release that kept no
 	 * receipts (rsync/state/receipts.h), in nanoseconds since the epoch; 0 if unknown.
 	 */
-	long long was_source_until;
+	long long legacy_source_until_ns;
 };
 
 /* Returns 0 or -EBADMSG. Unknown keys are ignored. */

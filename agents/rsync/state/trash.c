@@ -12,7 +12,7 @@
 #include "base/fault.h"
 #include "base/hash.h"
 #include "base/log.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "daemon/blocking_job.h"
 #include "rsync/config.h"
 #include "rsync/state/conflicts.h"
@@ -36,13 +36,13 @@ struct trash_disk_space {
 	/* free space beyond the reserve; negative if it is short */
 	int64_t spare_bytes, spare_inodes;
 	uint64_t size, free; /* bytes, as root sees them; the size is 0 if unknown */
-	uint64_t min_entry_cost;
+	uint64_t min_charged_bytes;
 };
 
 /* The cost of the entries at or below one path, in the sets that a sweep has visited. */
 struct trash_path_usage {
 	uint64_t hash;
-	uint64_t cost, cost_in_newer_sets; /* the latter excludes set `last_set_index` */
+	uint64_t charged_bytes, bytes_in_newer_sets; /* the latter excludes set `last_set_index` */
 	int last_set_index;
 	unsigned newer_set_count; /* up to TRASH_NEWER_SETS_MAX */
 };
@@ -55,7 +55,7 @@ struct trash_sweep { /* until the blocking job is done, only its thread uses thi
 	struct trash_usage usage_before, usage;
 	uint64_t evicted_entries; /* entries discarded because the disk was short */
 	struct trash_path_usage path_usage[TRASH_PATH_USAGE_SLOTS];
-	uint64_t cost_by_rank[TRASH_EVICTION_RANKS]; /* see trash_eviction_rank() */
+	uint64_t bytes_by_rank[TRASH_EVICTION_RANKS]; /* see trash_eviction_rank() */
 };
 
 int trash_open(const struct rsync_config *config, bool create, int *ret_store, struct fault *fault)
@@ -72,14 +72,14 @@ int trash_open(const struct rsync_config *config, bool create, int *ret_store, s
 	for (size_t i = 0; !r && i < ARRAY_SIZE(names); i++) {
 		AUTO_CLOSE int parent = TAKE_FD(dir);
 
-		r = create ? owned_dir_make_subdir(parent, names[i], &dir) :
-			     owned_dir_open_subdir(parent, names[i], &dir);
+		r = create ? untrusted_dir_make_subdir(parent, names[i], &dir) :
+			     untrusted_dir_open_subdir(parent, names[i], &dir);
 	}
 	/* Undoes a `chmod -R` or `chown -R` from above. */
 	if (!r && create && (fchown(dir, geteuid(), (gid_t)-1) < 0 || fchmod(dir, 0700) < 0))
 		r = -errno;
 	if (r)
-		return fault_errno(fault, r, "cannot open the trash in %s", top.data);
+		return fault_set_errno(fault, r, "cannot open the trash in %s", top.data);
 	*ret_store = TAKE_FD(dir);
 	return 0;
 }
@@ -87,7 +87,7 @@ int trash_open(const struct rsync_config *config, bool create, int *ret_store, s
 static struct trash_disk_space trash_measure_disk(int store, uint64_t limit)
 {
 	struct trash_disk_space d = {.spare_bytes = INT64_MAX / 2,
-				     .min_entry_cost = CONFLICTS_MIN_FILE_BYTES};
+				     .min_charged_bytes = CONFLICTS_MIN_FILE_BYTES};
 	struct statvfs fs;
 
 	if (fstatvfs(store, &fs) < 0 || !fs.f_blocks)
@@ -101,7 +101,7 @@ static struct trash_disk_space trash_measure_disk(int store, uint64_t limit)
 	if (!fs.f_files || fs.f_files > 10ULL * TRASH_ENTRIES_MAX)
 		fs.f_files = 10ULL * TRASH_ENTRIES_MAX;
 	if (!limit)
-		d.min_entry_cost = MAX(d.min_entry_cost, d.size / fs.f_files);
+		d.min_charged_bytes = MAX(d.min_charged_bytes, d.size / fs.f_files);
 	return d;
 }
 
@@ -116,8 +116,8 @@ static uint64_t trash_entry_bytes(const struct entry *e)
  * automatic limit does not count the largest set, so that one mass deletion always fits. Apart from
  * that set, the trash takes at most half of the space that other files leave.
  */
-static uint64_t trash_cost_over_limit(const struct trash_usage *u, const struct trash_disk_space *d,
-				      uint64_t limit)
+static uint64_t trash_bytes_over_limit(const struct trash_usage *u,
+				       const struct trash_disk_space *d, uint64_t limit)
 {
 	const uint64_t rest = u->charged_bytes - u->largest_set_bytes;
 	uint64_t allowed = ((uint64_t)MAX(d->spare_bytes, 0) + rest) / 2, excess;
@@ -169,7 +169,7 @@ static uint64_t trash_discard_oldest(int store, time_t expire_before, uint64_t b
  * added to each, times the number of those sets: churn recurs, and an accident does not. Paths that
  * share a counter wear each other down, so the costly one keeps it.
  */
-static uint64_t trash_add_path_cost(struct trash_sweep *s, const char *path, int set, uint64_t cost)
+static uint64_t trash_charge_path(struct trash_sweep *s, const char *path, int set, uint64_t cost)
 {
 	uint64_t newer_cost = 0, hash = HASH_SEED;
 
@@ -179,19 +179,19 @@ static uint64_t trash_add_path_cost(struct trash_sweep *s, const char *path, int
 		end = strchrnul(path + 1, '/');
 		hash = hash_update(hash, path, (size_t)(end - path));
 		c = &s->path_usage[(hash ^ hash >> 32) % TRASH_PATH_USAGE_SLOTS];
-		if (c->hash != hash && c->cost >= cost) {
-			c->cost -= cost;
+		if (c->hash != hash && c->charged_bytes >= cost) {
+			c->charged_bytes -= cost;
 			continue;
 		}
 		if (c->hash != hash)
 			*c = (struct trash_path_usage){.hash = hash, .last_set_index = set};
-		if (c->last_set_index != set && c->cost_in_newer_sets != c->cost) {
-			c->cost_in_newer_sets = c->cost;
+		if (c->last_set_index != set && c->bytes_in_newer_sets != c->charged_bytes) {
+			c->bytes_in_newer_sets = c->charged_bytes;
 			c->newer_set_count += c->newer_set_count < TRASH_NEWER_SETS_MAX;
 		}
 		c->last_set_index = set;
-		c->cost += cost;
-		newer_cost += c->cost_in_newer_sets * c->newer_set_count;
+		c->charged_bytes += cost;
+		newer_cost += c->bytes_in_newer_sets * c->newer_set_count;
 	}
 	return newer_cost;
 }
@@ -214,12 +214,12 @@ static unsigned trash_eviction_rank(uint64_t score)
 static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflicts_sets *sets,
 				 unsigned last, uint64_t kept)
 {
-	const uint64_t min_cost = trash_measure_disk(s->trash_fd, s->size_limit).min_entry_cost;
+	const uint64_t min_cost = trash_measure_disk(s->trash_fd, s->size_limit).min_charged_bytes;
 	AUTO_WALK struct walk walk = WALK_INIT;
 	bool discarded = false;
 
 	memset(s->path_usage, 0, sizeof(s->path_usage));
-	memset(s->cost_by_rank, 0, sizeof(s->cost_by_rank));
+	memset(s->bytes_by_rank, 0, sizeof(s->bytes_by_rank));
 	s->usage = (struct trash_usage){.charged_bytes = 0};
 	for (int i = sets->count - 1; i >= 0; i--) {
 		const uint64_t newer_cost = s->usage.charged_bytes;
@@ -230,16 +230,16 @@ static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflicts_s
 			const char *path = strchr(e->path, '/');
 			const uint64_t cost = MAX(trash_entry_bytes(e), min_cost);
 			/* Newer trash elsewhere counts a little, so that age breaks ties. */
-			const unsigned rank = trash_eviction_rank(
-				newer_cost / 16 + trash_add_path_cost(s, path, i, 0));
+			const unsigned rank = trash_eviction_rank(newer_cost / 16 +
+								  trash_charge_path(s, path, i, 0));
 
-			s->cost_by_rank[rank] += cost;
-			if (rank > last || (rank == last && s->cost_by_rank[rank] > kept)) {
+			s->bytes_by_rank[rank] += cost;
+			if (rank > last || (rank == last && s->bytes_by_rank[rank] > kept)) {
 				discarded = !conflicts_remove(s->trash_fd, e) || discarded;
 				continue;
 			}
 			if (!entry_is_directory(e))
-				(void)trash_add_path_cost(s, path, i, cost);
+				(void)trash_charge_path(s, path, i, cost);
 			s->usage.bytes += trash_entry_bytes(e);
 			s->usage.charged_bytes += cost;
 		}
@@ -260,13 +260,13 @@ static bool trash_shrink(struct trash_sweep *s)
 
 	(void)trash_rank_and_evict(s, &sets, TRASH_EVICTION_RANKS, 0);
 	usage = s->usage;
-	excess = trash_cost_over_limit(&usage, &disk, s->size_limit);
+	excess = trash_bytes_over_limit(&usage, &disk, s->size_limit);
 	if (!excess)
 		return false;
-	for (; last && excess > s->cost_by_rank[last]; last--)
-		excess -= s->cost_by_rank[last];
+	for (; last && excess > s->bytes_by_rank[last]; last--)
+		excess -= s->bytes_by_rank[last];
 	if (trash_rank_and_evict(s, &sets, last,
-				 s->cost_by_rank[last] - MIN(excess, s->cost_by_rank[last])))
+				 s->bytes_by_rank[last] - MIN(excess, s->bytes_by_rank[last])))
 		return true;
 	s->usage = usage;
 	return false;
@@ -332,7 +332,7 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 	disk = trash_measure_disk(store, limit);
 	due = llabs(now - t->measured_at) > age / 50 ||
 	      disk.spare_bytes < (int64_t)t->bytes_to_make_free || disk.spare_inodes < 0 ||
-	      trash_cost_over_limit(&t->usage, &disk, limit);
+	      trash_bytes_over_limit(&t->usage, &disk, limit);
 	s = !t->measured_at || (t->usage.charged_bytes && due) ? calloc(1, sizeof(*s)) : NULL;
 	if (!s)
 		return;
@@ -370,7 +370,7 @@ bool trash_make_room(const struct daemon_context *ctx, uint64_t bytes)
 	return evicted;
 }
 
-bool trash_evict_quarter(const struct daemon_context *ctx)
+bool trash_evict_oldest_quarter(const struct daemon_context *ctx)
 {
 	const struct trash *t = &ctx->pass_history->trash;
 	AUTO_CLOSE int store = -1;
@@ -380,7 +380,7 @@ bool trash_evict_quarter(const struct daemon_context *ctx)
 					    t->usage.bytes / 4);
 }
 
-int trash_put(const struct daemon_context *ctx, int *store, const struct conflicts_set *set,
+int trash_put(const struct daemon_context *ctx, int *store, const struct conflicts_set_id *set,
 	      int top_fd, const struct entry *e)
 {
 	const struct rsync_config *config = ctx->config;
@@ -403,7 +403,7 @@ int trash_put(const struct daemon_context *ctx, int *store, const struct conflic
 	}
 	if (r > 0) {
 		const uint64_t min_cost =
-			trash_measure_disk(*store, config->trash_limit != 0).min_entry_cost;
+			trash_measure_disk(*store, config->trash_limit != 0).min_charged_bytes;
 
 		t->usage.bytes += trash_entry_bytes(e);
 		t->usage.charged_bytes += MAX(trash_entry_bytes(e), min_cost) + min_cost;

@@ -20,7 +20,7 @@
 #include <stdint.h>
 #include <time.h>
 
-struct conflicts_set;
+struct conflicts_set_id;
 struct daemon_context;
 struct entry;
 struct fault;
@@ -48,7 +48,7 @@ int trash_open(const struct rsync_config *config, bool create, int *ret_store, s
  * the caller closes, initially -1. Returns 0 or -errno. It also returns 0 if the trash is turned
  * off, or if the disk is full although the trash is empty.
  */
-int trash_put(const struct daemon_context *ctx, int *store, const struct conflicts_set *set,
+int trash_put(const struct daemon_context *ctx, int *store, const struct conflicts_set_id *set,
 	      int top_fd, const struct entry *entry);
 
 /*
@@ -59,7 +59,7 @@ int trash_put(const struct daemon_context *ctx, int *store, const struct conflic
 bool trash_make_room(const struct daemon_context *ctx, uint64_t bytes);
 
 /* The same for the oldest quarter, after a transfer of unknown size has filled the disk. */
-bool trash_evict_quarter(const struct daemon_context *ctx);
+bool trash_evict_oldest_quarter(const struct daemon_context *ctx);
 
 /* Enforces the limits, in a thread. Call it every few seconds in any role; it is usually free. */
 void trash_enforce_limits(const struct daemon_context *ctx);

@@ -15,7 +15,7 @@
 
 #include "base/attr.h"
 #include "base/fault.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "rsync/config.h"
 
 #define TRUSTED_PATH_SYMLINKS_MAX 40 /* the kernel's limit for one path */
@@ -60,8 +60,8 @@ static bool is_snapshot_link(const char *name, const char *text)
 
 static int trusted_path_walk(struct path_resolution *at, const char *path);
 
-static int trusted_path_follow(struct path_resolution *at, const char *name, int link,
-			       const struct statx *st, const struct stat *parent)
+static int trusted_path_follow_link(struct path_resolution *at, const char *name, int link,
+				    const struct statx *st, const struct stat *parent)
 {
 	char text[PATH_MAX + 1] = "";
 	struct stat reached;
@@ -102,7 +102,7 @@ static int trusted_path_open_component(struct path_resolution *at, const char *n
 	at->replaceable_by_others = at->replaceable_by_others ||
 				    is_replaceable_by_others(&parent, &st);
 	if (S_ISLNK(st.stx_mode))
-		return trusted_path_follow(at, name, next, &st, &parent);
+		return trusted_path_follow_link(at, name, next, &st, &parent);
 	cleanup_close(&at->dir_fd);
 	at->dir_fd = TAKE_FD(next);
 	return S_ISDIR(st.stx_mode) ? 0 : -ENOTDIR;
@@ -143,7 +143,7 @@ int trusted_path_open(const char *path, int *ret_dir, struct fault *fault)
 			fault, FAULT_GENERIC, r,
 			"refusing symbolic link %.40s in %.100s: a user other than root may have placed it; remove it, or recreate it as root",
 			at.refused_link, path);
-	return fault_errno(fault, r, "cannot open %s", path);
+	return fault_set_errno(fault, r, "cannot open %s", path);
 }
 
 static int trusted_path_apply_to_parent(const char *path,
@@ -186,7 +186,7 @@ char *trusted_path_resolve(const char *path)
 
 /* The private directory ------------------------------------------------------------------------ */
 
-int private_dir_fault(const char *directory, const char *path, int error, struct fault *fault)
+int private_dir_set_fault(const char *directory, const char *path, int error, struct fault *fault)
 {
 	const char *slash = *path ? "/" : "";
 
@@ -196,7 +196,8 @@ int private_dir_fault(const char *directory, const char *path, int error, struct
 			"%s/" CONFIG_PRIVATE_DIR
 			"%s%s is a symbolic link or is inside one, which is not allowed: remove the link",
 			directory, slash, path);
-	return fault_errno(fault, error, "%s/" CONFIG_PRIVATE_DIR "%s%s", directory, slash, path);
+	return fault_set_errno(fault, error, "%s/" CONFIG_PRIVATE_DIR "%s%s", directory, slash,
+			       path);
 }
 
 /* `chmod -R` and `chown -R` on the replicated directory also change .quorate. This undoes that. */
@@ -225,15 +226,15 @@ int private_dir_open(const char *directory, const char *path, int *ret_dir, stru
 
 	if (r)
 		return r;
-	r = owned_dir_open_subdir(top_fd, CONFIG_PRIVATE_DIR, &private_dir);
+	r = untrusted_dir_open_subdir(top_fd, CONFIG_PRIVATE_DIR, &private_dir);
 	if (!r)
-		r = owned_dir_open_subdir(private_dir, *path ? path : ".", ret_dir);
-	return private_dir_fault(directory, private_dir < 0 ? "" : path, r, fault);
+		r = untrusted_dir_open_subdir(private_dir, *path ? path : ".", ret_dir);
+	return private_dir_set_fault(directory, private_dir < 0 ? "" : path, r, fault);
 }
 
 int private_dir_make_subdir(int parent, const char *name, int *ret_dir)
 {
-	const int r = owned_dir_make_subdir(parent, name, ret_dir);
+	const int r = untrusted_dir_make_subdir(parent, name, ret_dir);
 
 	if (!r)
 		private_dir_restrict(*ret_dir);
@@ -248,5 +249,5 @@ int private_dir_make(const char *directory, int *ret_dir, struct fault *fault)
 	if (r)
 		return r;
 	r = private_dir_make_subdir(top_fd, CONFIG_PRIVATE_DIR, ret_dir);
-	return private_dir_fault(directory, "", r, fault);
+	return private_dir_set_fault(directory, "", r, fault);
 }

@@ -36,7 +36,7 @@ char *trusted_path_resolve(const char *path);
  * Access to .quorate, the agent's private directory inside the replicated one.
  *
  * The replicated directory may belong to the web server's user, who can replace .quorate or a directory in
- * it with a symbolic link at any time. It is therefore opened by descriptor (base/owned_dir.h), without
+ * it with a symbolic link at any time. It is therefore opened by descriptor (base/untrusted_dir.h), without
  * following links.
  */
 
@@ -56,4 +56,4 @@ int private_dir_make_subdir(int parent, const char *name, int *ret_dir);
 void private_dir_restore_mode(const char *directory);
 
 /* Sets the fault for an error at a path below .quorate. Returns the error, which may be 0. */
-int private_dir_fault(const char *directory, const char *path, int error, struct fault *fault);
+int private_dir_set_fault(const char *directory, const char *path, int error, struct fault *fault);

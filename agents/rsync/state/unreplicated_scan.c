@@ -33,8 +33,8 @@ static bool is_sqlite_database(const struct daemon_context *ctx, const char *pat
 }
 
 /* Replaces a result, and logs it if it is new. */
-static void unreplicated_scan_report(const struct unreplicated_scan *s, struct buf *result,
-				     struct buf *text)
+static void unreplicated_scan_set_warning(const struct unreplicated_scan *s, struct buf *result,
+					  struct buf *text)
 {
 	if (text->length)
 		line_sanitize(text->data);
@@ -58,7 +58,7 @@ void unreplicated_scan_detect_database(struct unreplicated_scan *s, const char *
 	s->db_warning_expiry = deadline_in(DATABASE_WARNING_TTL_MS);
 	buf_addf(&text, "%s is a live SQLite database, whose copies can be corrupt: exclude it",
 		 database);
-	unreplicated_scan_report(s, &s->database_warning, &text);
+	unreplicated_scan_set_warning(s, &s->database_warning, &text);
 }
 
 /* Returns why the walk's current entry is not replicated, or NULL if it is. */
@@ -83,8 +83,8 @@ static void unreplicated_scan_end(struct unreplicated_scan *s)
 	walk_release(&s->walk);
 	cleanup_close(&s->top_fd);
 	s->top_fd = -1;
-	buf_clear(&s->omitted_text_draft);
-	s->omitted_count = 0;
+	buf_clear(&s->paths_warning_draft);
+	s->path_count = 0;
 }
 
 static void unreplicated_scan_step(void *data)
@@ -97,15 +97,15 @@ static void unreplicated_scan_step(void *data)
 	if (s->top_fd < 0 && !trusted_path_open(s->ctx->config->directory, &s->top_fd, NULL)) {
 		s->elapsed_ns = 0;
 		walk_start(&s->walk, s->top_fd, "", s->ctx->filter);
-		s->walk.types_only = true;
+		s->walk.skip_file_stat = true;
 	}
 	while (!deadline_passed(&slice) && (more = walk_next(&s->walk))) {
 		const char *reason = s->walk.excluded ? NULL : unreplicated_reason(s);
 
 		unreplicated_scan_detect_database(s, s->walk.entry.path);
-		if (reason && s->omitted_count++ < REPORTED_PATHS_MAX)
-			buf_addf(&s->omitted_text_draft, "%s%s (%s)",
-				 s->omitted_text_draft.length ? ", " : UNREPLICATED_MESSAGE_PREFIX,
+		if (reason && s->path_count++ < REPORTED_PATHS_MAX)
+			buf_addf(&s->paths_warning_draft, "%s%s (%s)",
+				 s->paths_warning_draft.length ? ", " : UNREPLICATED_MESSAGE_PREFIX,
 				 s->walk.entry.path, reason);
 	}
 	s->elapsed_ns += clock_ns(CLOCK_MONOTONIC) - started;
@@ -113,10 +113,10 @@ static void unreplicated_scan_step(void *data)
 		loop_timer_set(&s->step_timer, WALK_TIME_SLICE_MS);
 		return;
 	}
-	if (s->omitted_count > REPORTED_PATHS_MAX)
-		buf_addf(&s->omitted_text_draft, " and %zu more",
-			 s->omitted_count - REPORTED_PATHS_MAX);
-	unreplicated_scan_report(s, &s->omitted_text, &s->omitted_text_draft);
+	if (s->path_count > REPORTED_PATHS_MAX)
+		buf_addf(&s->paths_warning_draft, " and %zu more",
+			 s->path_count - REPORTED_PATHS_MAX);
+	unreplicated_scan_set_warning(s, &s->paths_warning, &s->paths_warning_draft);
 	if (deadline_passed(&s->db_warning_expiry))
 		buf_clear(&s->database_warning);
 	unreplicated_scan_end(s);
@@ -130,7 +130,7 @@ void unreplicated_scan_run_if_due(struct unreplicated_scan *s)
 		unreplicated_scan_step(s);
 }
 
-void unreplicated_scan_refresh(struct unreplicated_scan *s)
+void unreplicated_scan_run_if_quick(struct unreplicated_scan *s)
 {
 	if (s && s->top_fd < 0 && s->elapsed_ns < WALK_TIME_SLICE_MS * NS_PER_MS)
 		unreplicated_scan_step(s);
@@ -149,11 +149,11 @@ void unreplicated_scan_set_role(struct unreplicated_scan *s, bool source)
 
 void unreplicated_scan_open(struct unreplicated_scan *s, const struct daemon_context *ctx)
 {
-	*s = (struct unreplicated_scan){.omitted_text = BUF_INIT,
+	*s = (struct unreplicated_scan){.paths_warning = BUF_INIT,
 					.database_warning = BUF_INIT,
 					.ctx = ctx,
 					.top_fd = -1,
-					.omitted_text_draft = BUF_INIT};
+					.paths_warning_draft = BUF_INIT};
 	loop_timer_init(&s->step_timer, ctx->loop, unreplicated_scan_step, s);
 }
 
@@ -163,7 +163,7 @@ void unreplicated_scan_close(struct unreplicated_scan *s)
 		return;
 	loop_timer_clear(&s->step_timer);
 	unreplicated_scan_end(s);
-	buf_release(&s->omitted_text_draft);
-	buf_release(&s->omitted_text);
+	buf_release(&s->paths_warning_draft);
+	buf_release(&s->paths_warning);
 	buf_release(&s->database_warning);
 }

@@ -16,10 +16,10 @@
 #include "daemon/loop.h"
 #include "rsync/state/entry.h"
 
-#define UNREPLICATED_MESSAGE_PREFIX "not replicated: " /* starts `omitted_text` */
+#define UNREPLICATED_MESSAGE_PREFIX "not replicated: " /* starts `paths_warning` */
 
 struct unreplicated_scan {
-	struct buf omitted_text;     /* a line that names the first omitted paths, or empty */
+	struct buf paths_warning;    /* a line that names the first omitted paths, or empty */
 	struct buf database_warning; /* a warning about a database, or empty */
 
 	const struct daemon_context *ctx;
@@ -28,8 +28,8 @@ struct unreplicated_scan {
 	struct deadline next_scan;
 	int top_fd; /* -1 between two scans */
 	struct walk walk;
-	struct buf omitted_text_draft;
-	size_t omitted_count;
+	struct buf paths_warning_draft;
+	size_t path_count;
 	long long elapsed_ns;		   /* spent in the scan */
 	struct deadline db_warning_expiry; /* until then, the database counts as live */
 };
@@ -45,4 +45,4 @@ void unreplicated_scan_set_role(struct unreplicated_scan *scan, bool source);
 void unreplicated_scan_detect_database(struct unreplicated_scan *scan, const char *path);
 
 /* Updates the results now, if that takes only a moment. */
-void unreplicated_scan_refresh(struct unreplicated_scan *scan);
+void unreplicated_scan_run_if_quick(struct unreplicated_scan *scan);

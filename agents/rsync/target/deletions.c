@@ -31,15 +31,15 @@
 
 static enum deletion_class deletions_classify(const struct deletions *d, const struct entry *e)
 {
-	const struct pass_history *history = d->install->ctx->pass_history;
+	const struct pass_history *history = d->installer->ctx->pass_history;
 
 	if (changes_find(d->moved_files, e->path) ||
 	    changes_find(&history->approved_deletions, e->path))
 		return DELETION_UNCOUNTED;
-	if (changes_find(&history->deletions_held, e->path))
+	if (changes_find(&history->held_deletion_paths, e->path))
 		return DELETION_HELD;
 	if (history_is_new_path(history, e->path) ||
-	    (!d->count_local_files && !receipts_has(d->install->receipts_fd, e)))
+	    (!d->count_without_receipt && !receipts_has(d->installer->receipts_fd, e)))
 		return DELETION_UNCOUNTED;
 	return DELETION_DATA_LOSS;
 }
@@ -49,13 +49,13 @@ static void deletions_add(struct deletions *d, const struct entry *e)
 	const char class = (char)deletions_classify(d, e);
 
 	if (!changes_is_valid_path(e->path))
-		(void)install_set_error(d->install, "delete", e->path, -ENAMETOOLONG);
+		(void)install_set_error(d->installer, "delete", e->path, -ENAMETOOLONG);
 	changes_add(&d->entries, entry_is_directory(e) ? CHANGE_DIRECTORY : CHANGE_FILE, e->path);
 	if (d->entries.count > d->classes.length)
 		buf_add(&d->classes, &class, 1);
 	if (d->entries.needs_full_sync || buf_error(&d->classes)) {
 		changes_require_full_sync(&d->entries);
-		(void)install_set_error(d->install, "delete", e->path, -ENOMEM);
+		(void)install_set_error(d->installer, "delete", e->path, -ENOMEM);
 	}
 	d->files_in_root += entry_is_file(e);
 	d->renamed_in_root += changes_find(d->moved_files, e->path) != NULL;
@@ -76,7 +76,7 @@ static bool deletions_dir_resembles_sibling(const struct deletions *d, const cha
 			continue;
 		buf_addf(&path, "%s%s", sibling, d->entries.items[i].path + strlen(root));
 		tried++;
-		found += !entry_open(d->install->top_fd, path.data, &counterpart);
+		found += !entry_open(d->installer->top_fd, path.data, &counterpart);
 	}
 	return 2 * found > tried;
 }
@@ -105,7 +105,7 @@ static void collect_link_targets(const struct installer *in, const char *directo
 static enum deletion_class deletions_classify_old_release(const struct deletions *d,
 							  const char *root)
 {
-	const struct installer *in = d->install;
+	const struct installer *in = d->installer;
 	const size_t size = d->entries.count - d->root_first_entry;
 	const size_t limit = (size_t)in->ctx->config->max_delete;
 	AUTO_FREE char *parent = entry_parent_path(root);
@@ -142,7 +142,7 @@ static enum deletion_class deletions_classify_old_release(const struct deletions
 /* Returns whether the path is inside a directory that matches max_delete_exempt. */
 static bool deletions_is_exempt(struct deletions *d, const char *root)
 {
-	const char *patterns = d->install->ctx->config->max_delete_exempt;
+	const char *patterns = d->installer->ctx->config->max_delete_exempt;
 	AUTO_FREE char *parent = entry_parent_path(root);
 
 	return parent && *parent &&
@@ -168,7 +168,7 @@ static void deletions_finish_subtree(struct deletions *d, const char *root)
 }
 
 /* Lists one more entry to delete. Returns false after the last. Errors go to install_set_error(). */
-bool deletions_expand_step(struct deletions *d)
+bool deletions_list_next_entry(struct deletions *d)
 {
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
 	const struct change *root;
@@ -180,14 +180,14 @@ bool deletions_expand_step(struct deletions *d)
 			return true;
 		}
 		if (d->walk.error)
-			(void)install_set_error(d->install, "read", root->path, d->walk.error);
+			(void)install_set_error(d->installer, "read", root->path, d->walk.error);
 		deletions_finish_subtree(d, root->path);
 		return true;
 	}
 	if (d->next_root == d->roots->count)
 		return false;
 	root = &d->roots->items[d->next_root++];
-	if (entry_open(d->install->top_fd, root->path, &e))
+	if (entry_open(d->installer->top_fd, root->path, &e))
 		return true;
 	d->root_first_entry = d->entries.count;
 	d->files_in_root = d->renamed_in_root = 0;
@@ -195,13 +195,13 @@ bool deletions_expand_step(struct deletions *d)
 		deletions_add(d, &e);
 	d->walking = entry_is_directory(&e);
 	if (d->walking)
-		walk_start(&d->walk, d->install->top_fd, root->path, d->install->ctx->filter);
+		walk_start(&d->walk, d->installer->top_fd, root->path, d->installer->ctx->filter);
 	else
 		deletions_finish_subtree(d, root->path);
 	return true;
 }
 
-static size_t deletions_count(const struct deletions *d, enum deletion_class class)
+static size_t deletions_count_class(const struct deletions *d, enum deletion_class class)
 {
 	size_t count = 0;
 
@@ -222,30 +222,30 @@ static void deletions_reclassify(struct deletions *d, enum deletion_class from,
 static bool deletions_exceed_limits(const struct deletions *d, size_t losses, size_t paths,
 				    struct fault *fault)
 {
-	struct rsync_config limits = *d->install->ctx->config;
+	struct rsync_config limits = *d->installer->ctx->config;
 	const size_t earlier =
-		d->options->recent_deletion_count + d->options->old_release_deletions;
+		d->options->recent_deletion_count + d->options->recent_old_release_count;
 
-	if (losses &&
-	    guard_check_deletions(&limits, losses + d->options->recent_deletion_count,
-				  paths ? paths + d->options->recent_deletion_count : 0, fault))
+	if (losses && guard_check_deletion_limits(
+			      &limits, losses + d->options->recent_deletion_count,
+			      paths ? paths + d->options->recent_deletion_count : 0, fault))
 		return true;
 	limits.max_delete = INT32_MAX;
-	return d->old_deployment_count &&
-	       guard_check_deletions(&limits, losses + d->old_deployment_count + earlier,
-				     paths + earlier, fault);
+	return d->old_release_deletions &&
+	       guard_check_deletion_limits(&limits, losses + d->old_release_deletions + earlier,
+					   paths + earlier, fault);
 }
 
 /* Returns true if a batch's deletions are approved, or false if that needs a full comparison. */
 bool deletions_evaluate_batch(struct deletions *d)
 {
-	d->counted_deletions = deletions_count(d, DELETION_DATA_LOSS);
-	d->old_deployment_count = deletions_count(d, DELETION_OLD_RELEASE);
+	d->counted_deletions = deletions_count_class(d, DELETION_DATA_LOSS);
+	d->old_release_deletions = deletions_count_class(d, DELETION_OLD_RELEASE);
 	/* A full comparison must confirm more than a few unannounced deletions. */
 	for (size_t i = 0; d->counted_deletions > MASS_DELETION_THRESHOLD && i < d->roots->count;
 	     i++) {
 		const struct change *announced =
-			changes_find(d->options->paths, d->roots->items[i].path);
+			changes_find(d->options->announced_paths, d->roots->items[i].path);
 
 		if (!announced || announced->kind == CHANGE_DIRECTORY)
 			return false;
@@ -254,7 +254,7 @@ bool deletions_evaluate_batch(struct deletions *d)
 	 * Pruned releases are checked as a percentage of the directory's current size, which only a
 	 * full comparison provides.
 	 */
-	return !d->old_deployment_count && !deletions_count(d, DELETION_HELD) &&
+	return !d->old_release_deletions && !deletions_count_class(d, DELETION_HELD) &&
 	       !deletions_exceed_limits(d, d->counted_deletions,
 					(size_t)d->options->last_path_count, NULL);
 }
@@ -267,28 +267,29 @@ bool deletions_evaluate_batch(struct deletions *d)
 static bool deletions_is_deployment(const struct deletions *d, size_t local_paths,
 				    size_t source_paths)
 {
-	const struct rsync_config *config = d->install->ctx->config;
-	struct pass_history *history = d->install->ctx->pass_history;
-	const size_t before =
-		local_paths + d->options->recent_deletion_count + d->options->old_release_deletions;
+	const struct rsync_config *config = d->installer->ctx->config;
+	struct pass_history *history = d->installer->ctx->pass_history;
+	const size_t before = local_paths + d->options->recent_deletion_count +
+			      d->options->recent_old_release_count;
 	const size_t new_paths = history_count_new_paths(history);
-	const size_t shrinkage = history_net_shrinkage(
+	const size_t shrinkage = history_track_net_shrinkage(
 		history, before > new_paths ? before - new_paths : 0, source_paths);
 
 	if (!source_paths || !config->max_delete || !config->max_delete_percent)
 		return false;
-	return (shrinkage != SIZE_MAX && !guard_check_deletions(config, shrinkage, before, NULL)) ||
+	return (shrinkage != SIZE_MAX &&
+		!guard_check_deletion_limits(config, shrinkage, before, NULL)) ||
 	       (history->source_refilled && source_paths >= DEPLOYED_RELEASE_MIN_PATHS);
 }
 
-static void deletions_record_held(const struct deletions *d)
+static void deletions_save_held_in_history(const struct deletions *d)
 {
-	struct pass_history *history = d->install->ctx->pass_history;
+	struct pass_history *history = d->installer->ctx->pass_history;
 
-	changes_clear(&history->deletions_held);
+	changes_clear(&history->held_deletion_paths);
 	for (size_t i = 0; i < d->entries.count; i++)
 		if (d->classes.data[i] == DELETION_HELD)
-			changes_add(&history->deletions_held, CHANGE_DELETED,
+			changes_add(&history->held_deletion_paths, CHANGE_DELETED,
 				    d->entries.items[i].path);
 }
 
@@ -296,11 +297,11 @@ static void deletions_mark_held(struct deletions *d)
 {
 	deletions_reclassify(d, DELETION_DATA_LOSS, DELETION_HELD);
 	deletions_reclassify(d, DELETION_OLD_RELEASE, DELETION_HELD);
-	d->counted_deletions = d->old_deployment_count = 0;
+	d->counted_deletions = d->old_release_deletions = 0;
 }
 
 /* Paths that were held before stay held; the new deletions are evaluated without them. */
-static void deletions_hold(struct deletions *d, size_t remaining, const char *reason)
+static void deletions_hold_if_over_limit(struct deletions *d, size_t remaining, const char *reason)
 {
 	const bool exceeded = deletions_exceed_limits(d, d->counted_deletions, remaining, NULL);
 
@@ -308,29 +309,29 @@ static void deletions_hold(struct deletions *d, size_t remaining, const char *re
 	 * A small number of new deletions is held only for this pass. They are not added to
 	 * history.deletions_held, so the next full pass evaluates them again.
 	 */
-	if (exceeded && d->counted_deletions + d->old_deployment_count > MASS_DELETION_THRESHOLD)
+	if (exceeded && d->counted_deletions + d->old_release_deletions > MASS_DELETION_THRESHOLD)
 		deletions_mark_held(d);
-	deletions_record_held(d);
+	deletions_save_held_in_history(d);
 	if (exceeded)
 		deletions_mark_held(d);
-	d->withheld_deletions = deletions_count(d, DELETION_HELD);
+	d->withheld_deletions = deletions_count_class(d, DELETION_HELD);
 	(void)snprintf(d->hold_reason, sizeof(d->hold_reason), "%s", reason);
 }
 
 /* Approves or holds the deletions. `local_paths` is the number of local paths before the pass. */
 void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_t source_paths)
 {
-	const size_t deletions_held = deletions_count(d, DELETION_HELD);
+	const size_t deletions_held = deletions_count_class(d, DELETION_HELD);
 	struct fault fault = FAULT_INIT;
 
-	d->counted_deletions = deletions_count(d, DELETION_DATA_LOSS);
-	d->old_deployment_count = deletions_count(d, DELETION_OLD_RELEASE);
+	d->counted_deletions = deletions_count_class(d, DELETION_DATA_LOSS);
+	d->old_release_deletions = deletions_count_class(d, DELETION_OLD_RELEASE);
 	if (!d->options->ignore_limits && !source_paths && d->entries.count) {
 		/* This only records the number of paths before the source was emptied. */
 		(void)deletions_is_deployment(d, local_paths, source_paths);
 		deletions_reclassify(d, DELETION_UNCOUNTED, DELETION_HELD);
 		deletions_mark_held(d);
-		deletions_hold(
+		deletions_hold_if_over_limit(
 			d, 0,
 			"the directory is empty on the source; run quorate-rsync allow to delete everything here too");
 		return;
@@ -338,20 +339,20 @@ void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_
 	if (!d->options->ignore_limits &&
 	    deletions_exceed_limits(d, d->counted_deletions + deletions_held, local_paths,
 				    &fault)) {
-		d->content_replaced = deletions_is_deployment(d, local_paths, source_paths);
-		if (!d->content_replaced) {
-			deletions_hold(
+		d->is_full_deployment = deletions_is_deployment(d, local_paths, source_paths);
+		if (!d->is_full_deployment) {
+			deletions_hold_if_over_limit(
 				d, local_paths > deletions_held ? local_paths - deletions_held : 1,
 				fault.reason);
 			return;
 		}
 	}
 	d->counted_deletions += deletions_held;
-	if (d->content_replaced)
-		d->counted_deletions = d->old_deployment_count = 0;
+	if (d->is_full_deployment)
+		d->counted_deletions = d->old_release_deletions = 0;
 	deletions_reclassify(d, DELETION_HELD, DELETION_DATA_LOSS);
-	deletions_record_held(d);
-	d->install->ctx->pass_history->path_count_before_hold = 0;
+	deletions_save_held_in_history(d);
+	d->installer->ctx->pass_history->path_count_before_hold = 0;
 }
 
 /* Returns whether the path or anything below it is withheld. */
@@ -359,7 +360,7 @@ bool deletions_is_path_held(const struct deletions *d, const char *path)
 {
 	for (size_t i = 0; d->withheld_deletions && i < d->entries.count; i++)
 		if (d->classes.data[i] == DELETION_HELD &&
-		    entry_is_within(d->entries.items[i].path, path))
+		    path_is_within(d->entries.items[i].path, path))
 			return true;
 	return false;
 }

@@ -24,15 +24,15 @@ void hooks_release(struct hook_runner *hooks)
 	*hooks->error = '\0';
 }
 
-void hooks_match_path(struct hook_runner *hooks, const char *path)
+void hooks_mark_due_for_path(struct hook_runner *hooks, const char *path)
 {
 	for (size_t i = 0; i < hooks->list.count; i++)
 		if (!hooks->list.items[i].run_due &&
-		    filter_matches(hooks->list.items[i].pattern, path))
+		    filter_pattern_covers_path(hooks->list.items[i].pattern, path))
 			hooks->list.items[i].run_due = true;
 }
 
-bool hooks_due(const struct hook_runner *hooks)
+bool hooks_due_or_running(const struct hook_runner *hooks)
 {
 	for (size_t i = 0; i < hooks->list.count; i++)
 		if (hooks->list.items[i].run_due)

@@ -27,9 +27,9 @@ struct hook_runner {
 
 void hooks_release(struct hook_runner *hooks); /* kills the running hook */
 
-void hooks_match_path(struct hook_runner *hooks, const char *path);
-/* true from a matching hooks_match_path() until the hooks have ended */
-bool hooks_due(const struct hook_runner *hooks);
+void hooks_mark_due_for_path(struct hook_runner *hooks, const char *path);
+/* true from a matching hooks_mark_due_for_path() until the hooks have ended */
+bool hooks_due_or_running(const struct hook_runner *hooks);
 
 /* Runs the hooks that are due. If hooks are already running, the due ones run after them. */
 void hooks_run(const struct daemon_context *ctx);

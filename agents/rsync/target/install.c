@@ -11,7 +11,7 @@
 
 #include "base/log.h"
 #include "base/num.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "base/selinux.h"
 #include "rsync/state/daemon_context.h"
 #include "rsync/state/entry.h"
@@ -58,7 +58,7 @@ static void stage_clear(int stage)
 	AUTO_WALK struct walk walk = WALK_INIT;
 
 	walk_start(&walk, stage, "", NULL);
-	while (walk_next(&walk) && !owned_dir_remove(stage, walk.entry.name))
+	while (walk_next(&walk) && !untrusted_dir_remove(stage, walk.entry.name))
 		walk.descend = false;
 	(void)mkdirat(stage, STAGE_SPACE_RESERVE_DIR, 0700);
 }
@@ -71,12 +71,12 @@ static int stage_remove(int parent, const char *name)
 	struct stat st;
 	int r;
 
-	(void)owned_dir_remove(parent, STAGE_UNREMOVABLE_DIR);
-	r = owned_dir_remove(parent, name);
+	(void)untrusted_dir_remove(parent, STAGE_UNREMOVABLE_DIR);
+	r = untrusted_dir_remove(parent, name);
 	if (!r || fstatat(parent, name, &st, AT_SYMLINK_NOFOLLOW) < 0 ||
-	    owned_dir_make_subdir(parent, STAGE_UNREMOVABLE_DIR, &aside))
+	    untrusted_dir_make_subdir(parent, STAGE_UNREMOVABLE_DIR, &aside))
 		return r;
-	return renameat(parent, name, aside, num_text(st.st_ino, number)) < 0 ? r : 0;
+	return renameat(parent, name, aside, num_format(st.st_ino, number)) < 0 ? r : 0;
 }
 
 /*
@@ -93,19 +93,19 @@ static int stage_open(const char *directory, const char *slot, int *ret_stage, s
 		return r;
 	r = private_dir_make_subdir(private_dir, slot ? slot : ".", &parent);
 	if (!r && slot) /* removes the temporary file of a killed rsync */
-		r = owned_dir_remove_files(parent);
+		r = untrusted_dir_remove_files(parent);
 	if (!r)
 		r = private_dir_make_subdir(parent, STAGE_PARTIAL_DIR, &partial);
 	/* rsync addresses the stage by path. No other user can have a new directory open. */
 	if (!r)
 		r = stage_remove(parent, name);
 	if (!r)
-		r = owned_dir_make_subdir(parent, name, ret_stage);
+		r = untrusted_dir_make_subdir(parent, name, ret_stage);
 	if (!r && mkdirat(*ret_stage, STAGE_TEMP_DIR, 0700) < 0) {
 		(void)unlinkat(*ret_stage, STAGE_SPACE_RESERVE_DIR, AT_REMOVEDIR);
 		r = mkdirat(*ret_stage, STAGE_TEMP_DIR, 0700) < 0 ? -errno : 0;
 	}
-	return private_dir_fault(directory, slot ? slot : STAGE_PASS_DIR, r, fault);
+	return private_dir_set_fault(directory, slot ? slot : STAGE_PASS_DIR, r, fault);
 }
 
 struct stage_seed stage_seed(const struct installer *in, const struct entry *basis,
@@ -113,7 +113,7 @@ struct stage_seed stage_seed(const struct installer *in, const struct entry *bas
 {
 	AUTO_ENTRY struct entry staged = ENTRY_INIT;
 
-	if (entry_open_with_parents(in->staging_fd, path, in->top_fd, &staged) != -ENOENT ||
+	if (entry_open_creating_parents(in->staging_fd, path, in->top_fd, &staged) != -ENOENT ||
 	    linkat(basis->parent_fd, basis->name, staged.parent_fd, staged.name, 0) < 0)
 		return (struct stage_seed){.inode = 0};
 	/*
@@ -126,14 +126,14 @@ struct stage_seed stage_seed(const struct installer *in, const struct entry *bas
 	}
 	return (struct stage_seed){.inode = basis->st.stx_ino,
 				   .size = basis->st.stx_size,
-				   .mtime = entry_time_ns(basis->st.stx_mtime),
+				   .mtime = statx_time_ns(basis->st.stx_mtime),
 				   .had_receipt = receipts_has(in->receipts_fd, basis)};
 }
 
 bool stage_seed_is_intact(const struct stage_seed *seed, const struct entry *staged)
 {
 	return seed->inode == staged->st.stx_ino && seed->size == staged->st.stx_size &&
-	       seed->mtime == entry_time_ns(staged->st.stx_mtime);
+	       seed->mtime == statx_time_ns(staged->st.stx_mtime);
 }
 
 void disk_remove_partial_files(const char *directory, const char *name)
@@ -143,7 +143,7 @@ void disk_remove_partial_files(const char *directory, const char *name)
 
 	(void)snprintf(path, sizeof(path), "%s/partial", name);
 	if (!private_dir_open(directory, path, &parts, NULL))
-		(void)owned_dir_remove_files(parts);
+		(void)untrusted_dir_remove_files(parts);
 }
 
 uint64_t disk_partial_file_size(const char *directory, const char *name)
@@ -217,8 +217,8 @@ int install_open(struct installer *in, const struct daemon_context *ctx, const c
 		return r;
 	trash_make_room(ctx, 0);
 	if (ctx->receipt_validity)
-		receipts_set_position(in->receipts_fd,
-				      &ctx->receipt_validity->source_lineage.position);
+		receipts_set_current_position(in->receipts_fd,
+					      &ctx->receipt_validity->source_lineage.position);
 	return stage_open(directory, slot, &in->staging_fd, fault);
 }
 
@@ -233,7 +233,7 @@ void install_close(struct installer *in)
 			 "saved %zu more local files as conflicts; see quorate-rsync conflicts",
 			 in->conflicts_saved - LOGGED_CONFLICTS_MAX);
 	if (in->conflicts_fd >= 0)
-		conflicts_find_newest(ctx->config, ctx->pass_history->newest_conflict_dir);
+		conflicts_find_newest_set(ctx->config, ctx->pass_history->newest_conflict_dir);
 	if (in->trash_fd >= 0)
 		trash_enforce_limits(ctx);
 	if (in->staging_fd >= 0)
@@ -246,7 +246,7 @@ void install_close(struct installer *in)
 }
 
 /* Everything that one pass displaces is in one set, dated by its first entry. */
-static const struct conflicts_set *install_get_conflict_set(struct installer *in)
+static const struct conflicts_set_id *install_get_conflict_set(struct installer *in)
 {
 	if (!in->conflict_set.time)
 		in->conflict_set.time = time(NULL);
@@ -267,13 +267,13 @@ static int install_save_conflict(struct installer *in, const struct entry *e,
 		return r;
 	}
 	if (in->conflict_bytes == UINT64_MAX)
-		in->conflict_bytes = conflicts_usage(in->conflicts_fd);
+		in->conflict_bytes = conflicts_store_bytes(in->conflicts_fd);
 	if (limit && !in->ignore_conflict_limit && in->conflict_bytes >= limit)
 		return -ENOBUFS;
 	r = conflicts_save(in->conflicts_fd, install_get_conflict_set(in), in->top_fd, e, false);
 	if (r <= 0)
 		return r;
-	in->conflict_bytes += conflicts_entry_usage(e);
+	in->conflict_bytes += conflicts_entry_bytes(e);
 	if (in->conflicts_saved++ < LOGGED_CONFLICTS_MAX)
 		log_line(
 			in->ctx->log, LOG_WARNING,
@@ -345,8 +345,9 @@ int install_prune_snapshot_file(struct installer *in, int top_fd, const struct e
 static int install_recheck_displaced(struct installer *in, struct entry *e)
 {
 	/* Check for writers first: once the last one is gone, the size and time are final. */
-	int r = entry_has_writer(e) ? install_save_conflict(in, e, CONFLICT_QUOTA_UNLIMITED) :
-				      entry_stat(e);
+	int r = entry_is_open_for_writing(e) ?
+			install_save_conflict(in, e, CONFLICT_QUOTA_UNLIMITED) :
+			entry_stat(e);
 
 	if (!r)
 		r = install_save_if_conflict(in, e, NULL, CONFLICT_QUOTA_UNLIMITED);
@@ -363,13 +364,13 @@ static int install_recheck_displaced(struct installer *in, struct entry *e)
 static int install_mark_hooks_due(const struct installer *in, const char *path)
 {
 	if (in->ctx->hooks)
-		hooks_match_path(in->ctx->hooks, path);
+		hooks_mark_due_for_path(in->ctx->hooks, path);
 	return 1;
 }
 
 /* Applies one phase to the contents of a directory that a file replaces. Returns 0 or -errno. */
-static int install_displace_children(struct installer *in, const char *path,
-				     enum displace_phase phase)
+static int install_back_up_children(struct installer *in, const char *path,
+				    enum displace_phase phase)
 {
 	AUTO_WALK struct walk walk = WALK_INIT;
 	int r = 0;
@@ -430,29 +431,29 @@ static int install_exchange(const struct installer *in, const struct entry *stag
 static int install_replace(struct installer *in, struct entry *staged, const struct entry *live)
 {
 	int r = entry_is_directory(live) ?
-			install_displace_children(in, live->path, DISPLACE_SAVE_CONFLICTS) :
+			install_back_up_children(in, live->path, DISPLACE_SAVE_CONFLICTS) :
 			install_back_up_entry(in, live, staged, CONFLICT_QUOTA_OVERWRITE);
 
 	if (!r && entry_is_directory(live))
-		r = install_displace_children(in, live->path, DISPLACE_SAVE_TO_TRASH);
+		r = install_back_up_children(in, live->path, DISPLACE_SAVE_TO_TRASH);
 	if (!r)
 		r = install_exchange(in, staged, live);
 	if (r)
 		return r;
 	r = entry_stat(staged); /* after the exchange, `staged` is the old entry */
 	if (!r && entry_is_directory(staged))
-		r = install_displace_children(in, staged->path, DISPLACE_RECHECK);
+		r = install_back_up_children(in, staged->path, DISPLACE_RECHECK);
 	if (!r)
 		r = install_recheck_displaced(in, staged);
 	if (r)
 		(void)install_exchange(in, staged, live);
 	else
-		(void)owned_dir_remove(staged->parent_fd, staged->name);
+		(void)untrusted_dir_remove(staged->parent_fd, staged->name);
 	return r;
 }
 
 /* Like entry_open(), but also returns -EBUSY for an excluded entry. */
-static int install_open_live(const struct installer *in, const char *path, struct entry *live)
+static int install_open_existing(const struct installer *in, const char *path, struct entry *live)
 {
 	const int r = entry_open(in->top_fd, path, live);
 
@@ -461,7 +462,7 @@ static int install_open_live(const struct installer *in, const char *path, struc
 		       r;
 }
 
-static bool install_same_special_file(const struct entry *a, const struct entry *b)
+static bool is_same_special_file(const struct entry *a, const struct entry *b)
 {
 	return !is_file_or_link(a) && !entry_is_directory(a) &&
 	       (a->st.stx_mode & S_IFMT) == (b->st.stx_mode & S_IFMT) &&
@@ -518,12 +519,12 @@ int install_entry(struct installer *in, const char *path)
 	/* Nothing would listen on a copy of a socket, and it could never be removed again. */
 	if (S_ISSOCK(staged.st.stx_mode))
 		return install_remove(in, path, false);
-	r = install_open_live(in, path, &live);
+	r = install_open_existing(in, path, &live);
 	if (r == -EXDEV && live.parent_fd < 0)
 		return 0;
 	if (!r && (entry_same_inode(&staged, &live) || S_ISSOCK(live.st.stx_mode)))
 		return 0;
-	if (!r && install_same_special_file(&staged, &live))
+	if (!r && is_same_special_file(&staged, &live))
 		return install_update_special_file(in, &staged, &live);
 	if (!in->ctx->config->xattrs && selinux_has_label(live.parent_fd))
 		install_set_selinux_label(&staged, &live, !r);
@@ -605,7 +606,7 @@ int install_copy_attributes(const struct rsync_config *config, int from, int to)
 static int install_create_directory(struct installer *in, const char *path)
 {
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
-	int r = install_open_live(in, path, &live);
+	int r = install_open_existing(in, path, &live);
 	const bool missing = r == -ENOENT && live.parent_fd >= 0;
 
 	if (missing)
@@ -635,11 +636,11 @@ int install_directory(struct installer *in, const char *path)
 	return *path && (r || created) ? install_mark_hooks_due(in, path) : r;
 }
 
-void install_revoke_receipt(struct installer *in, const struct entry *staged,
-			    const struct entry *live)
+void install_revoke_ambiguous_receipt(struct installer *in, const struct entry *staged,
+				      const struct entry *live)
 {
 	if (staged->st.stx_size == live->st.stx_size &&
-	    entry_time_ns(staged->st.stx_mtime) == entry_time_ns(live->st.stx_mtime))
+	    statx_time_ns(staged->st.stx_mtime) == statx_time_ns(live->st.stx_mtime))
 		receipts_remove(in->receipts_fd, live);
 }
 
@@ -651,11 +652,12 @@ void install_record_same_content(struct installer *in, const struct stage_seed *
 	 * modification time and the ctime to the same value.
 	 */
 	const bool retimed = updated && seed->size == staged->st.stx_size &&
-			     entry_time_ns(staged->st.stx_mtime) !=
-				     entry_time_ns(staged->st.stx_ctime);
+			     statx_time_ns(staged->st.stx_mtime) !=
+				     statx_time_ns(staged->st.stx_ctime);
 
-	if (seed->had_receipt ? retimed || receipts_has(in->receipts_fd, staged) :
-				stage_seed_is_intact(seed, staged) && !entry_has_writer(staged))
+	if (seed->had_receipt ?
+		    retimed || receipts_has(in->receipts_fd, staged) :
+		    stage_seed_is_intact(seed, staged) && !entry_is_open_for_writing(staged))
 		receipts_add(in->receipts_fd, staged);
 	if (updated)
 		(void)install_mark_hooks_due(in, staged->path);
@@ -701,7 +703,7 @@ static int install_remove_directory(struct installer *in, const struct entry *li
 int install_remove(struct installer *in, const char *path, bool renamed)
 {
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
-	int r = install_open_live(in, path, &live);
+	int r = install_open_existing(in, path, &live);
 
 	if (r == -ENOENT || r == -ENOTDIR || r == -EXDEV || r == -EBUSY ||
 	    S_ISSOCK(live.st.stx_mode))

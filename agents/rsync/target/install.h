@@ -48,7 +48,7 @@ struct stage_seed {
 struct installer {
 	const struct daemon_context *ctx; /* NULL while the installer is closed */
 	int top_fd, staging_fd, receipts_fd, conflicts_fd, trash_fd;
-	struct conflicts_set conflict_set;
+	struct conflicts_set_id conflict_set;
 	uint64_t conflict_bytes; /* bytes in the conflict store; UINT64_MAX: not measured */
 
 	/* Set by the caller. */
@@ -92,8 +92,8 @@ void install_record_same_content(struct installer *install, const struct stage_s
  * staged version has the same size and time, nothing shows which side has changed, so the local
  * file loses its receipt and will be saved as a conflict.
  */
-void install_revoke_receipt(struct installer *install, const struct entry *staged,
-			    const struct entry *live);
+void install_revoke_ambiguous_receipt(struct installer *install, const struct entry *staged,
+				      const struct entry *live);
 
 /* Saves an entry of an old snapshot as a conflict, unless it is a copy. Returns 0 or -errno. */
 int install_save_snapshot_conflict(struct installer *install, const struct entry *entry);

@@ -66,7 +66,7 @@ struct large_files {
 	struct pull *size_query; /* for the sizes of the `queried_paths` files */
 	struct changes queried_paths;
 	struct loop_timer timer;
-	struct deadline next_report; /* the progress is not reported again before this */
+	struct deadline next_progress_report; /* the progress is not reported again before this */
 };
 
 /* Returns the index of the path, or `count`. */
@@ -127,7 +127,7 @@ static void large_files_on_size(const struct rsync_output_item *item, void *data
 }
 
 /* An error is left to the file's pass, which reports it. */
-static void large_files_on_query_done(const struct pull_result *result, void *data)
+static void large_files_on_size_query_done(const struct pull_result *result, void *data)
 {
 	struct large_files *queue = data;
 
@@ -142,9 +142,9 @@ static void large_files_on_query_done(const struct pull_result *result, void *da
 static void large_files_query_sizes(struct large_files *queue)
 {
 	static const struct pull_ops ops = {.on_item = large_files_on_size,
-					    .done = large_files_on_query_done};
+					    .done = large_files_on_size_query_done};
 	const struct pull_options options = {.kind = PULL_MEASURE_SIZES,
-					     .pass = &queue->pass_options,
+					     .pass_options = &queue->pass_options,
 					     .directory = queue->ctx->config->directory,
 					     .paths = &queue->queried_paths};
 
@@ -162,7 +162,7 @@ static void large_files_query_sizes(struct large_files *queue)
 	}
 	if (changes_has_any(&queue->queried_paths) &&
 	    pull_start(queue->ctx, &options, &ops, queue, &queue->size_query, NULL))
-		large_files_on_query_done(NULL, queue);
+		large_files_on_size_query_done(NULL, queue);
 }
 
 static void large_files_postpone(struct large_file *file, const char *error, bool report)
@@ -184,7 +184,7 @@ static void large_files_on_file_done(const struct pass_result *result, void *dat
 		free(TAKE(file->renamed_from));
 	/* The first failure is not reported: a file that changed while it was read arrives next time. */
 	if (result->outcome != OUTCOME_DONE)
-		large_files_postpone(file, result->reason, file->failures);
+		large_files_postpone(file, result->failure_reason, file->failures);
 	else if (file->requeued_sequence == UINT64_MAX)
 		large_files_remove(queue, large_files_find(queue, file->path));
 	else
@@ -239,7 +239,7 @@ static void large_files_start_transfer(struct large_files_slot *slot, struct lar
 	options.full_pass = options.ignore_limits = options.break_hard_links = false;
 	options.idle_rsync = NULL;
 	options.large_files = NULL;
-	options.paths = &slot->pass_paths;
+	options.announced_paths = &slot->pass_paths;
 	options.large_file_slot = (struct pass_large_file_slot){
 		.dir_name = slot->directory_name,
 		.renamed_from = file->renamed_from,
@@ -294,17 +294,17 @@ static void large_files_run_queue(void *data)
 		for (struct large_file *file;
 		     !queue->slots[i].file && (file = large_files_choose_next(queue, i));) {
 			large_files_start_transfer(&queue->slots[i], file);
-			queue->next_report.at_ns = 0;
+			queue->next_progress_report.at_ns = 0;
 		}
 	large_files_query_sizes(queue);
 	for (size_t i = 0; !queue->size_query && i < queue->count; i++)
 		if (queue->items[i]->size_state == LARGE_FILE_NEW)
-			delay = MIN(delay, deadline_left(&queue->items[i]->retry_at));
+			delay = MIN(delay, deadline_left_ms(&queue->items[i]->retry_at));
 	if (!queue->timer.is_armed)
 		loop_timer_set(&queue->timer, delay);
-	if (!deadline_passed(&queue->next_report))
+	if (!deadline_passed(&queue->next_progress_report))
 		return;
-	queue->next_report = deadline_in(LARGE_FILES_TICK_INTERVAL_MS / 2);
+	queue->next_progress_report = deadline_in(LARGE_FILES_TICK_INTERVAL_MS / 2);
 	queue->on_change(false, queue->data);
 }
 
@@ -389,10 +389,10 @@ void large_files_add(struct large_files *queue, const char *path, enum large_fil
 	loop_timer_set(&queue->timer, 0);
 }
 
-void large_files_forget(struct large_files *queue, const char *path)
+void large_files_cancel_path(struct large_files *queue, const char *path)
 {
 	for (size_t i = queue ? queue->count : 0; i--;)
-		if (entry_is_within(queue->items[i]->path, path))
+		if (path_is_within(queue->items[i]->path, path))
 			large_files_remove(queue, i);
 }
 
@@ -416,8 +416,8 @@ void large_files_before_pass(struct large_files *queue, const struct pass_option
 	queue->applied_sequence = sequence;
 	for (size_t i = queue->count; i--;) {
 		queue->items[i]->added_in_latest_pass = false;
-		if (changes_has(options->paths, CHANGE_DELETED, queue->items[i]->path) ||
-		    changes_find_removed_parent(options->paths, queue->items[i]->path))
+		if (changes_has(options->announced_paths, CHANGE_DELETED, queue->items[i]->path) ||
+		    changes_find_removed_parent(options->announced_paths, queue->items[i]->path))
 			large_files_remove(queue, i);
 	}
 	large_files_pause(queue, queue->ctx->config->bwlimit != 0);
@@ -444,7 +444,7 @@ const char *large_files_next_pending(const struct large_files *queue, size_t *in
 	return NULL;
 }
 
-size_t large_files_pending(const struct large_files *queue)
+size_t large_files_pending_count(const struct large_files *queue)
 {
 	size_t pending = queue && queue->overflowed;
 
@@ -458,7 +458,7 @@ struct large_files_status large_files_get_status(const struct large_files *queue
 	const struct large_files_slot *slot = queue ? &queue->slots[queue->slots[1].file != NULL] :
 						      NULL;
 	const struct large_file *file = slot ? slot->file : NULL;
-	struct large_files_status status = {.pending = large_files_pending(queue),
+	struct large_files_status status = {.pending_count = large_files_pending_count(queue),
 					    .applied_sequence = UINT64_MAX};
 	char size[DISK_SIZE_TEXT_MAX];
 
@@ -466,12 +466,12 @@ struct large_files_status large_files_get_status(const struct large_files *queue
 		status.applied_sequence =
 			MIN(status.applied_sequence, queue->items[i - 1]->queued_sequence);
 	if (file && file->needs_transfer && file->size)
-		(void)snprintf(status.text, sizeof(status.text), "transferring %.100s: %d %% of %s",
-			       file->path,
+		(void)snprintf(status.progress_or_error, sizeof(status.progress_or_error),
+			       "transferring %.100s: %d %% of %s", file->path,
 			       (int)(large_files_bytes_received(slot) * 100 / file->size),
 			       disk_size_text(file->size, size));
 	else if (file)
-		(void)snprintf(status.text, sizeof(status.text),
+		(void)snprintf(status.progress_or_error, sizeof(status.progress_or_error),
 			       "comparing %.100s by checksum (%s)", file->path,
 			       disk_size_text(file->size, size));
 	for (size_t i = 0; queue && i < queue->count; i++)
@@ -479,7 +479,8 @@ struct large_files_status large_files_get_status(const struct large_files *queue
 			status.failing = true;
 			status.start_refused = status.start_refused ||
 					       queue->items[i]->start_refused;
-			memcpy(status.text, queue->items[i]->error, sizeof(status.text));
+			memcpy(status.progress_or_error, queue->items[i]->error,
+			       sizeof(status.progress_or_error));
 		}
 	return status;
 }

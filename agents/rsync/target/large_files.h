@@ -29,12 +29,12 @@ struct pass_options;
 #define LARGE_FILES_QUEUED_MAX 1000 /* after an overflow, a full pass finds the rest */
 
 struct large_files_status {
-	size_t pending; /* outstanding files */
+	size_t pending_count; /* outstanding files */
 	uint64_t
 		applied_sequence; /* if there are any: the last change message that is fully applied */
-	bool failing;		  /* a file cannot be transferred; see `text` */
+	bool failing;		  /* a file cannot be transferred; see `progress_or_error` */
 	bool start_refused;	  /* its transfer could not start, typically for lack of space */
-	char text[160];		  /* the progress or the error, or "" */
+	char progress_or_error[160]; /* the progress or the error, or "" */
 };
 
 /*
@@ -71,9 +71,9 @@ void large_files_add(struct large_files *queue, const char *path, enum large_fil
 		     const char *origin);
 
 /* Removes a path that no longer is a large file on the source. */
-void large_files_forget(struct large_files *queue, const char *path);
+void large_files_cancel_path(struct large_files *queue, const char *path);
 
-size_t large_files_pending(const struct large_files *queue);
+size_t large_files_pending_count(const struct large_files *queue);
 
 /* Iterates over the outstanding files, from *index = 0. Returns NULL at the end. */
 const char *large_files_next_pending(const struct large_files *queue, size_t *index);

@@ -44,16 +44,16 @@ static void pass_set_outcome(struct pass *p, enum outcome outcome, const char *r
 	    (p->result.outcome == OUTCOME_DISK_FULL && outcome == OUTCOME_PARTIAL))
 		return;
 	p->result.outcome = outcome;
-	(void)snprintf(p->result.reason, sizeof(p->result.reason), "%s", reason);
+	(void)snprintf(p->result.failure_reason, sizeof(p->result.failure_reason), "%s", reason);
 }
 
 static void pass_report_install_error(struct pass *p)
 {
-	const bool disk_full = p->install.error == -ENOSPC || p->install.error == -EDQUOT;
+	const bool disk_full = p->installer.error == -ENOSPC || p->installer.error == -EDQUOT;
 
-	if (p->install.error)
+	if (p->installer.error)
 		pass_set_outcome(p, disk_full ? OUTCOME_DISK_FULL : OUTCOME_PARTIAL,
-				 p->install.fault.reason);
+				 p->installer.fault.reason);
 }
 
 /* Returns whether the comparison by size and time has found no difference at the path. */
@@ -69,9 +69,9 @@ static void pass_start_pull(struct pass *p, enum pull_kind kind, const struct ch
 {
 	const struct pull_options options = {
 		.kind = kind,
-		.pass = &p->options,
+		.pass_options = &p->options,
 		.directory = p->directory.data,
-		.staging_fd = p->install.staging_fd,
+		.staging_fd = p->installer.staging_fd,
 		.fetch_replaced_list = p->step == PASS_FETCH_REPLACED_LIST,
 		.paths = paths,
 		.max_size = p->step == PASS_FETCH_REPLACED_LIST ? 0 :
@@ -91,7 +91,7 @@ static void pass_on_pull_done(const struct pull_result *result, void *data)
 	p->pull = NULL;
 	p->transfer.pull_complete = outcome_can_continue(result->outcome);
 	p->transfer.pull_had_errors = result->outcome != OUTCOME_DONE;
-	pass_set_outcome(p, result->outcome, result->reason);
+	pass_set_outcome(p, result->outcome, result->failure_reason);
 	pass_run(p);
 }
 
@@ -99,7 +99,7 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
 {
 	/* These values must match those in pass_start_pull(), or the idle rsync will not be used. */
 	const struct pull_options pull = {.kind = PULL_PATHS,
-					  .pass = options,
+					  .pass_options = options,
 					  .directory = ctx->config->directory,
 					  .max_size =
 						  large_files_size_threshold(options->large_files)};
@@ -132,19 +132,19 @@ void pass_prewarm_rsync(const struct daemon_context *ctx, const struct pass_opti
  */
 static int64_t adoption_legacy_cutoff(const struct daemon_context *ctx, const struct entry *token)
 {
-	const int64_t served = ctx->pass_history->was_source_until -
+	const int64_t served = ctx->pass_history->legacy_source_until_ns -
 			       2 * ctx->config->full_sync_interval * NS_PER_MS;
 
-	return MAX(served, entry_time_ns(token->st.stx_mtime));
+	return MAX(served, statx_time_ns(token->st.stx_mtime));
 }
 
 /* Returns false if there is nothing to do. */
 static bool adoption_start(struct pass *p)
 {
 	AUTO_ENTRY struct entry token = ENTRY_INIT;
-	const bool has_token =
-		!entry_open(p->install.top_fd, CONFIG_PRIVATE_DIR "/" GUARD_TOKEN_FILE, &token);
-	const uint64_t generation = receipts_checked_generation(p->install.receipts_fd);
+	const bool has_token = !entry_open(
+		p->installer.top_fd, CONFIG_PRIVATE_DIR "/" GUARD_GENERATION_TOKEN_FILE, &token);
+	const uint64_t generation = receipts_verified_generation(p->installer.receipts_fd);
 	static const struct receipt_validity none;
 
 	p->receipt_validity = p->ctx->receipt_validity ? p->ctx->receipt_validity : &none;
@@ -152,8 +152,8 @@ static bool adoption_start(struct pass *p)
 	    !p->receipt_validity->unclean_shutdown)
 		return false;
 	if (generation == RECEIPTS_NO_GENERATION && has_token && !p->options.may_have_conflicts)
-		p->legacy_sync_cutoff = adoption_legacy_cutoff(p->ctx, &token);
-	walk_start(&p->walk, p->install.top_fd, "", p->ctx->filter);
+		p->replicated_before_ns = adoption_legacy_cutoff(p->ctx, &token);
+	walk_start(&p->walk, p->installer.top_fd, "", p->ctx->filter);
 	return true;
 }
 
@@ -161,16 +161,16 @@ static bool adoption_start(struct pass *p)
  * Files keep their ctime when a directory is moved here, so the ctime of that directory is checked
  * too.
  */
-static bool adoption_file_was_replicated(const struct pass *p, const struct entry *e)
+static bool adoption_file_predates_receipts(const struct pass *p, const struct entry *e)
 {
 	AUTO_ENTRY struct entry root = ENTRY_INIT;
 	const struct change *obsolete;
 
-	if (entry_time_ns(e->st.stx_ctime) > p->legacy_sync_cutoff)
+	if (statx_time_ns(e->st.stx_ctime) > p->replicated_before_ns)
 		return false;
 	obsolete = changes_find_removed_parent(&p->differences, e->path);
-	return !obsolete || (!entry_open(p->install.top_fd, obsolete->path, &root) &&
-			     entry_time_ns(root.st.stx_ctime) <= p->legacy_sync_cutoff);
+	return !obsolete || (!entry_open(p->installer.top_fd, obsolete->path, &root) &&
+			     statx_time_ns(root.st.stx_ctime) <= p->replicated_before_ns);
 }
 
 /* Returns whether the source's history includes the version that a receipt was issued for. */
@@ -192,10 +192,10 @@ static void adoption_keep_receipt(struct pass *p, const struct position *stamp, 
 	const struct entry *e = &p->walk.entry;
 
 	if (stamp->generation)
-		receipts_renew(p->install.receipts_fd, e, stamp,
+		receipts_renew(p->installer.receipts_fd, e, stamp,
 			       &p->receipt_validity->source_lineage);
 	else if (equal)
-		receipts_add(p->install.receipts_fd, e);
+		receipts_add(p->installer.receipts_fd, e);
 	if (equal && entry_is_file(e) && p->receipt_validity->unclean_shutdown &&
 	    !position_is_after(&p->receipt_validity->flushed_position, stamp)) {
 		changes_add(&p->ctx->pass_history->unverified_files, CHANGE_FILE, e->path);
@@ -206,7 +206,7 @@ static void adoption_keep_receipt(struct pass *p, const struct position *stamp, 
 static enum pass_step pass_adopt_local_files(struct pass *p)
 {
 	const struct entry *e = &p->walk.entry;
-	const int receipts = p->install.receipts_fd;
+	const int receipts = p->installer.receipts_fd;
 	const bool suspect = p->options.local_generation && (p->options.may_have_conflicts ||
 							     p->receipt_validity->unclean_shutdown);
 	struct position stamp;
@@ -216,20 +216,20 @@ static enum pass_step pass_adopt_local_files(struct pass *p)
 		return PASS_FETCH_REPLACED_LIST;
 	if (!walk_next_replicated(&p->walk)) {
 		if (!p->walk.error)
-			receipts_set_checked_generation(receipts, p->options.source_generation);
+			receipts_set_verified_generation(receipts, p->options.source_generation);
 		return PASS_FETCH_REPLACED_LIST;
 	}
 	equal = pass_path_matches_source(p, e->path);
-	if (receipts_find(receipts, e, &stamp)) {
+	if (receipts_get_entry_position(receipts, e, &stamp)) {
 		if (source_history_has_version(p, &stamp)) {
 			adoption_keep_receipt(p, &stamp, equal);
 			return PASS_ADOPT_LOCAL_FILES;
 		}
 		receipts_remove(receipts, e);
 	}
-	proven = equal && entry_time_ns(e->st.stx_ctime) < p->compared_at &&
+	proven = equal && statx_time_ns(e->st.stx_ctime) < p->compared_at_ns &&
 		 !(suspect && entry_is_file(e));
-	if ((proven || adoption_file_was_replicated(p, e)) && !entry_has_writer(e))
+	if ((proven || adoption_file_predates_receipts(p, e)) && !entry_is_open_for_writing(e))
 		receipts_add(receipts, e);
 	else if (entry_is_file(e))
 		changes_add(&p->ctx->pass_history->unverified_files, CHANGE_FILE, e->path);
@@ -248,11 +248,11 @@ static void adoption_request_unverified(struct pass *p)
 		const char *path = files.items[i].path;
 		const bool equal = pass_path_matches_source(p, path);
 
-		if (equal && (entry_open(p->install.top_fd, path, &e) || !entry_is_file(&e) ||
-			      receipts_has(p->install.receipts_fd, &e)))
+		if (equal && (entry_open(p->installer.top_fd, path, &e) || !entry_is_file(&e) ||
+			      receipts_has(p->installer.receipts_fd, &e)))
 			continue;
 		changes_add(&history->unverified_files, CHANGE_FILE, path);
-		if (equal && !entry_has_writer(&e))
+		if (equal && !entry_is_open_for_writing(&e))
 			changes_add(&p->differences, CHANGE_FILE, path);
 	}
 }
@@ -269,12 +269,12 @@ static void pass_add_difference(const struct rsync_output_item *item, void *data
 	p->top_dir_differs = p->top_dir_differs || !*item->path;
 	if (item->kind != CHANGE_DELETED || !changes_find(&p->differences, item->path))
 		changes_add(&p->differences, item->kind, item->path);
-	p->transfer.has_hard_links = p->transfer.has_hard_links || item->linked_to;
-	if (item->linked_to)
-		changes_add(&p->differences, CHANGE_FILE, item->linked_to);
+	p->transfer.has_hard_links = p->transfer.has_hard_links || item->hard_link_to;
+	if (item->hard_link_to)
+		changes_add(&p->differences, CHANGE_FILE, item->hard_link_to);
 	/* rsync also lists a bind mount's contents for deletion; those do not count. */
 	if (item->kind == CHANGE_DELETED &&
-	    entry_open(p->install.top_fd, item->path, &live) != -EXDEV)
+	    entry_open(p->installer.top_fd, item->path, &live) != -EXDEV)
 		p->local_path_count++;
 }
 
@@ -288,7 +288,7 @@ static void pass_check_initial_sync(struct pass *p, size_t extra)
 
 	if (!p->options.may_have_conflicts || p->options.local_generation ||
 	    p->options.ignore_limits ||
-	    !guard_check_deletions(p->ctx->config, extra, p->local_path_count, NULL))
+	    !guard_check_deletion_limits(p->ctx->config, extra, p->local_path_count, NULL))
 		return;
 	(void)snprintf(
 		reason, sizeof(reason),
@@ -326,7 +326,7 @@ static enum pass_step pass_scan_differences(struct pass *p)
 	static const struct pull_ops ops = {.on_item = pass_add_difference,
 					    .done = pass_on_scan_done};
 
-	p->compared_at = clock_ns(FILE_TIME_CLOCK);
+	p->compared_at_ns = clock_ns(FILE_TIME_CLOCK);
 	pass_start_pull(p, PULL_SCAN_DIFFERENCES, NULL, &ops);
 	return PASS_ADOPT_LOCAL_FILES;
 }
@@ -338,13 +338,14 @@ static void pass_on_replaced_list_fetched(const struct pull_result *result, void
 
 	p->pull = NULL;
 	if (!outcome_can_continue(result->outcome))
-		pass_set_outcome(p, result->outcome, result->reason);
-	if (result->outcome != OUTCOME_DONE || replaced_load(replaced, p->install.staging_fd) ||
+		pass_set_outcome(p, result->outcome, result->failure_reason);
+	if (result->outcome != OUTCOME_DONE ||
+	    replaced_list_load(replaced, p->installer.staging_fd) ||
 	    (replaced->scanning && ++p->replaced_list_polls == REPLACED_POLLS_MAX)) {
 		replaced->all_replaced_at = LLONG_MAX;
 		replaced->scanning = false;
 	}
-	(void)unlinkat(p->install.staging_fd, REPLACED_RECORD_PATH, 0);
+	(void)unlinkat(p->installer.staging_fd, REPLACED_LIST_PATH, 0);
 	if (replaced->scanning)
 		p->step = PASS_FETCH_REPLACED_LIST;
 	loop_timer_set(&p->step_timer, replaced->scanning ? (long long)p->replaced_list_polls *
@@ -357,7 +358,7 @@ static enum pass_step pass_fetch_replaced_list(struct pass *p)
 	static const struct pull_ops ops = {.done = pass_on_replaced_list_fetched};
 
 	if (p->options.changes_missed_since || p->ctx->config->checksum_percent)
-		walk_start(&p->walk, p->install.top_fd, "", p->ctx->filter);
+		walk_start(&p->walk, p->installer.top_fd, "", p->ctx->filter);
 	p->replaced_files.scanning = false;
 	if (p->options.changes_missed_since)
 		pass_start_pull(p, PULL_PATHS, &p->checksum_files, &ops);
@@ -372,7 +373,7 @@ static enum pass_checksum_reason pass_checksum_reason(const struct pass *p,
 	const long long since = p->options.changes_missed_since;
 
 	/* Pre-existing content never came from the source. */
-	if (since && replaced_latest_time(&p->replaced_files, file->path) >= since)
+	if (since && replaced_list_latest_time(&p->replaced_files, file->path) >= since)
 		return p->options.may_have_conflicts && !p->options.local_generation ?
 			       CHECKSUM_MAYBE_CONFLICT :
 			       CHECKSUM_MAYBE_OUTDATED;
@@ -394,7 +395,7 @@ static enum pass_step pass_choose_checksum_files(struct pass *p)
 		return PASS_COMPARE_CHECKSUMS;
 	reason = entry_is_file(e) ? pass_checksum_reason(p, e) : CHECKSUM_NOT_NEEDED;
 	if (reason == CHECKSUM_NOT_NEEDED || !pass_path_matches_source(p, e->path) ||
-	    changes_find(p->options.paths, e->path))
+	    changes_find(p->options.announced_paths, e->path))
 		return PASS_CHOOSE_CHECKSUM_FILES;
 	changes_add(&p->checksum_files, CHANGE_FILE, e->path);
 	if (reason == CHECKSUM_MAYBE_CONFLICT)
@@ -438,7 +439,7 @@ static void pass_request_root_attributes(struct pass *p)
 {
 	AUTO_WALK struct walk walk = WALK_INIT;
 
-	walk_start(&walk, p->install.top_fd, "", p->ctx->filter);
+	walk_start(&walk, p->installer.top_fd, "", p->ctx->filter);
 	if (walk_next_replicated(&walk) && !changes_find(&p->differences, walk.entry.path))
 		changes_add(&p->differences,
 			    entry_is_directory(&walk.entry) ? CHANGE_DIRECTORY : CHANGE_FILE,
@@ -450,16 +451,16 @@ static enum pass_step pass_merge_announced_paths(struct pass *p)
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
 	const char *path;
 
-	if (p->announced_index == p->options.paths->count) {
+	if (p->announced_index == p->options.announced_paths->count) {
 		adoption_request_unverified(p);
 		if (p->top_dir_differs)
 			pass_request_root_attributes(p);
 		return PASS_SELECT_PATHS;
 	}
-	path = p->options.paths->items[p->announced_index++].path;
+	path = p->options.announced_paths->items[p->announced_index++].path;
 	if (pass_path_matches_source(p, path) &&
 	    !filter_excludes_path(p->ctx->filter, path, false) &&
-	    !entry_open(p->install.top_fd, path, &live) && entry_is_file(&live))
+	    !entry_open(p->installer.top_fd, path, &live) && entry_is_file(&live))
 		changes_add(&p->differences, CHANGE_FILE, path);
 	return PASS_MERGE_ANNOUNCED_PATHS;
 }
@@ -490,10 +491,10 @@ static void pass_remove_snapshot(struct pass *p, const char *name)
 		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
 }
 
-static enum pass_step pass_remove_new_snapshot(struct pass *p)
+static enum pass_step pass_remove_unfinished_snapshot(struct pass *p)
 {
-	install_close(&p->install);
-	pass_remove_snapshot(p, SNAPSHOT_NEW_NAME);
+	install_close(&p->installer);
+	pass_remove_snapshot(p, SNAPSHOT_UNFINISHED_NAME);
 	return p->in_new_snapshot ? PASS_END : PASS_COPY_SNAPSHOT;
 }
 
@@ -503,11 +504,11 @@ static int pass_open_installer(struct pass *p, struct fault *fault)
 					   guard_create_private_dirs(p->directory.data, fault);
 
 	if (!r)
-		r = install_open(&p->install, p->ctx, p->directory.data,
+		r = install_open(&p->installer, p->ctx, p->directory.data,
 				 p->options.large_file_slot.dir_name, p->options.source_generation,
 				 fault);
-	p->install.ignore_conflict_limit = p->options.ignore_limits;
-	p->install.initial_sync_done = p->options.local_generation || !p->options.full_pass;
+	p->installer.ignore_conflict_limit = p->options.ignore_limits;
+	p->installer.initial_sync_done = p->options.local_generation || !p->options.full_pass;
 	return r;
 }
 
@@ -523,10 +524,10 @@ static enum pass_step pass_copy_snapshot(struct pass *p)
 	if (r == -ENOSPC || r == -EDQUOT) {
 		pass_set_outcome(p, OUTCOME_DISK_FULL,
 				 "cannot create a snapshot: the disk is full");
-		return PASS_REMOVE_NEW_SNAPSHOT;
+		return PASS_REMOVE_UNFINISHED_SNAPSHOT;
 	}
 	buf_clear(&p->directory);
-	(void)snapshot_path(directory, SNAPSHOT_NEW_NAME, &p->directory);
+	(void)snapshot_path(directory, SNAPSHOT_UNFINISHED_NAME, &p->directory);
 	if (r || pass_open_installer(p, &fault))
 		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
 	return PASS_SEED_STAGING_DIR;
@@ -541,7 +542,7 @@ static bool pass_may_switch_snapshot(const struct pass *p)
 {
 	return p->result.outcome == OUTCOME_DONE ||
 	       (p->result.outcome == OUTCOME_PARTIAL && p->options.allow_partial_snapshot) ||
-	       (p->result.outcome == OUTCOME_DISK_FULL && p->options.low_space);
+	       (p->result.outcome == OUTCOME_DISK_FULL && p->options.disk_was_full);
 }
 
 static enum pass_step pass_switch_snapshot(struct pass *p)
@@ -553,19 +554,19 @@ static enum pass_step pass_switch_snapshot(struct pass *p)
 
 	pass_report_install_error(p);
 	if (!pass_may_switch_snapshot(p) ||
-	    (p->install.error && p->result.outcome == OUTCOME_DISK_FULL))
+	    (p->installer.error && p->result.outcome == OUTCOME_DISK_FULL))
 		return PASS_END;
 	p->snapshot_is_partial = p->result.outcome == OUTCOME_PARTIAL;
 	if (!p->in_new_snapshot)
 		return PASS_END;
-	p->install.error = 0; /* from here on, an error stops the pruning */
-	if (!p->install.deleted_count &&
-	    (p->result.outcome == OUTCOME_DISK_FULL || !p->result.transferred))
-		return PASS_REMOVE_NEW_SNAPSHOT;
+	p->installer.error = 0; /* from here on, an error stops the pruning */
+	if (!p->installer.deleted_count &&
+	    (p->result.outcome == OUTCOME_DISK_FULL || !p->result.transferred_count))
+		return PASS_REMOVE_UNFINISHED_SNAPSHOT;
 	if (snapshot_switch(config->directory, p->options.source_generation, &fault))
 		pass_set_outcome(p, OUTCOME_FAILED, fault.reason);
 	else if (previous)
-		snapshot_rescue_start(&p->snapshot_walk, &p->install, previous, false);
+		snapshot_rescue_start(&p->snapshot_walk, &p->installer, previous, false);
 	p->snapshots_to_keep = p->result.outcome == OUTCOME_DISK_FULL ? 0 :
 									config->snapshots_to_keep;
 	return PASS_SAVE_SNAPSHOT_CONFLICTS;
@@ -575,7 +576,7 @@ static enum pass_step pass_save_snapshot_conflicts(struct pass *p)
 {
 	if (snapshot_rescue_step(&p->snapshot_walk))
 		return PASS_SAVE_SNAPSHOT_CONFLICTS;
-	if (p->pruned_snapshot.length && !p->install.error)
+	if (p->pruned_snapshot.length && !p->installer.error)
 		pass_remove_snapshot(p, strrchr(p->pruned_snapshot.data, '/') + 1);
 	return PASS_PRUNE_SNAPSHOTS;
 }
@@ -583,12 +584,13 @@ static enum pass_step pass_save_snapshot_conflicts(struct pass *p)
 static enum pass_step pass_prune_snapshots(struct pass *p)
 {
 	buf_clear(&p->pruned_snapshot);
-	if (!p->install.error && snapshot_find_surplus(p->ctx->config->directory,
-						       p->snapshots_to_keep, &p->pruned_snapshot))
+	if (!p->installer.error &&
+	    snapshot_find_next_to_prune(p->ctx->config->directory, p->snapshots_to_keep,
+					&p->pruned_snapshot))
 		pass_set_outcome(p, OUTCOME_FAILED, "cannot list the old snapshots");
 	if (!p->pruned_snapshot.length)
-		return p->in_new_snapshot ? PASS_END : PASS_REMOVE_NEW_SNAPSHOT;
-	snapshot_rescue_start(&p->snapshot_walk, &p->install, p->pruned_snapshot.data, true);
+		return p->in_new_snapshot ? PASS_END : PASS_REMOVE_UNFINISHED_SNAPSHOT;
+	snapshot_rescue_start(&p->snapshot_walk, &p->installer, p->pruned_snapshot.data, true);
 	return PASS_SAVE_SNAPSHOT_CONFLICTS;
 }
 
@@ -627,8 +629,8 @@ static enum pass_step pass_confirm_deletions(struct pass *p)
 	    t->blocked_paths.needs_full_sync)
 		pass_set_outcome(p, OUTCOME_FAILED, "out of memory");
 	if (p->options.large_file_slot.dir_name && (t->retry_paths.count || t->cutover_paths.count))
-		(void)install_set_error(&p->install, "install", p->options.paths->items[0].path,
-					-EAGAIN);
+		(void)install_set_error(&p->installer, "install",
+					p->options.announced_paths->items[0].path, -EAGAIN);
 	if (p->options.large_file_slot.dir_name ||
 	    (p->in_new_snapshot && !pass_may_switch_snapshot(p)))
 		return PASS_END;
@@ -659,7 +661,7 @@ static enum pass_step pass_upgrade_to_full(struct pass *p)
 
 static enum pass_step pass_check_deletion_limits(struct pass *p)
 {
-	if (deletions_expand_step(&p->transfer.deletions))
+	if (deletions_list_next_entry(&p->transfer.deletions))
 		return PASS_CHECK_DELETION_LIMITS;
 	if (p->options.full_pass)
 		deletions_evaluate_full_pass(&p->transfer.deletions, p->local_path_count,
@@ -667,7 +669,7 @@ static enum pass_step pass_check_deletion_limits(struct pass *p)
 	else if (!deletions_evaluate_batch(&p->transfer.deletions))
 		return pass_upgrade_to_full(p);
 	p->result.counted_deletions = p->transfer.deletions.counted_deletions;
-	p->result.old_deployment_count = p->transfer.deletions.old_deployment_count;
+	p->result.old_release_deletions = p->transfer.deletions.old_release_deletions;
 	transfer_start_cutover(&p->transfer, p->directory.data);
 	return PASS_CUTOVER;
 }
@@ -690,7 +692,7 @@ static void pass_run(void *data)
 		[PASS_COMPARE_CHECKSUMS] = pass_compare_checksums,
 		[PASS_MERGE_ANNOUNCED_PATHS] = pass_merge_announced_paths,
 		[PASS_SELECT_PATHS] = transfer_select_paths,
-		[PASS_REMOVE_NEW_SNAPSHOT] = pass_remove_new_snapshot,
+		[PASS_REMOVE_UNFINISHED_SNAPSHOT] = pass_remove_unfinished_snapshot,
 		[PASS_COPY_SNAPSHOT] = pass_copy_snapshot,
 		[PASS_SEED_STAGING_DIR] = transfer_seed_staging_dir,
 		[PASS_PULL] = pass_pull_chunk,
@@ -707,8 +709,7 @@ static void pass_run(void *data)
 
 	while (!p->pull && !p->rm_child && !p->step_timer.is_armed) {
 		if (!pass_can_continue(p) || deadline_passed(&slice)) {
-			loop_timer_set(pass_can_continue(p) ? &p->step_timer : &p->deferred_finish,
-				       0);
+			loop_timer_set(pass_can_continue(p) ? &p->step_timer : &p->finish_timer, 0);
 			return;
 		}
 		p->step = steps[p->step](p);
@@ -724,10 +725,10 @@ void pass_kill(struct pass **pass)
 	pull_kill(&p->pull);
 	child_kill(&p->rm_child);
 	loop_timer_clear(&p->step_timer);
-	loop_timer_clear(&p->deferred_finish);
+	loop_timer_clear(&p->finish_timer);
 	snapshot_walk_release(&p->snapshot_walk);
 	transfer_release(&p->transfer);
-	install_close(&p->install);
+	install_close(&p->installer);
 	changes_clear(&p->differences);
 	changes_clear(&p->checksum_files);
 	walk_release(&p->walk);
@@ -744,16 +745,16 @@ static void pass_report_held_deletions(struct pass *p)
 	if (!outcome_can_continue(result->outcome))
 		return;
 	result->withheld_deletions =
-		p->transfer.deletions.withheld_deletions + p->install.local_files_kept;
+		p->transfer.deletions.withheld_deletions + p->installer.local_files_kept;
 	result->deletions_held = result->withheld_deletions != 0;
 	if (p->transfer.deletions.withheld_deletions)
 		(void)snprintf(result->hold_reason, sizeof(result->hold_reason), "%s",
 			       p->transfer.deletions.hold_reason);
-	else if (p->install.local_files_kept)
+	else if (p->installer.local_files_kept)
 		(void)snprintf(
 			result->hold_reason, sizeof(result->hold_reason),
 			"conflict_limit is reached: %zu local files stay in place; remove old conflicts or exclude these paths",
-			p->install.local_files_kept);
+			p->installer.local_files_kept);
 }
 
 /* Names the first blocked path, which rsync's message may not do. */
@@ -762,8 +763,8 @@ static void pass_report_blocked_paths(struct pass *p)
 	const bool snapshots = p->ctx->config->mode == CONFIG_MODE_SNAPSHOT;
 	const struct changes *blocked = &p->transfer.blocked_paths;
 	struct pass_result *result = &p->result;
-	const char *cause = strrchr(result->reason, ':');
-	char more[48] = "", reason[sizeof(result->reason)];
+	const char *cause = strrchr(result->failure_reason, ':');
+	char more[48] = "", reason[sizeof(result->failure_reason)];
 
 	if (!outcome_can_continue(result->outcome) ||
 	    (snapshots && result->outcome == OUTCOME_DISK_FULL))
@@ -771,7 +772,7 @@ static void pass_report_blocked_paths(struct pass *p)
 	result->blocked_paths = snapshots && !p->snapshot_is_partial ? NULL : blocked;
 	result->comparison_incomplete = result->comparison_incomplete ||
 					(result->outcome != OUTCOME_DONE && !blocked->count);
-	if (!blocked->count || !strcmp(result->reason, p->install.fault.reason))
+	if (!blocked->count || !strcmp(result->failure_reason, p->installer.fault.reason))
 		return;
 	if (blocked->count > 1)
 		(void)snprintf(more, sizeof(more), " and %zu more paths", blocked->count - 1);
@@ -780,7 +781,7 @@ static void pass_report_blocked_paths(struct pass *p)
 		       result->outcome == OUTCOME_DISK_FULL ? ": the disk is full" :
 		       cause				    ? cause :
 							      "");
-	memcpy(result->reason, reason, sizeof(reason));
+	memcpy(result->failure_reason, reason, sizeof(reason));
 }
 
 static void pass_finish(void *data)
@@ -799,7 +800,7 @@ static void pass_finish(void *data)
 				p->transfer.paths_under_mounts);
 		p->ctx->pass_history->paths_under_mounts = p->transfer.paths_under_mounts;
 	}
-	install_close(&p->install); /* done() may start the next pass */
+	install_close(&p->installer); /* done() may start the next pass */
 	/* Partial files may be obsolete or fill the disk, and some rsync releases cannot resume them. */
 	if (result->outcome == OUTCOME_DISK_FULL || result->outcome == OUTCOME_PARTIAL ||
 	    (p->options.full_pass && !result->found_differences && result->outcome == OUTCOME_DONE))
@@ -807,12 +808,13 @@ static void pass_finish(void *data)
 					  p->options.large_file_slot.dir_name ?
 						  p->options.large_file_slot.dir_name :
 						  ".");
-	result->trash_evicted = result->outcome == OUTCOME_DISK_FULL && trash_evict_quarter(p->ctx);
+	result->trash_evicted = result->outcome == OUTCOME_DISK_FULL &&
+				trash_evict_oldest_quarter(p->ctx);
 	transfer_queue_large_files(p);
 	pass_report_held_deletions(p);
 	pass_report_blocked_paths(p);
 	result->was_full_pass = p->options.full_pass;
-	result->deleted = p->install.deleted_count;
+	result->deleted_count = p->installer.deleted_count;
 	result->deferred_paths = &p->transfer.deferred_paths;
 	p->done(result, p->data);
 }
@@ -838,13 +840,13 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 			   .snapshot_walk = SNAPSHOT_WALK_INIT};
 	transfer_init(p);
 	loop_timer_init(&p->step_timer, ctx->loop, pass_run, p);
-	loop_timer_init(&p->deferred_finish, ctx->loop, pass_finish, p);
+	loop_timer_init(&p->finish_timer, ctx->loop, pass_finish, p);
 	r = config->mode == CONFIG_MODE_SNAPSHOT ? snapshot_init_layout(config->directory, fault) :
 						   0;
 	if (!r)
 		r = guard_inspect_directory(config, NULL, &dir, fault);
 	if (!r)
-		r = guard_check_target(config, &dir, p->options.local_generation, fault);
+		r = guard_check_target_dir(config, &dir, p->options.local_generation, fault);
 	buf_adds(&p->directory, config->directory);
 	if (!r)
 		r = pass_open_installer(p, fault);

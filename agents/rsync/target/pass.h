@@ -26,7 +26,7 @@ struct pass_large_file_slot {
 	const char *renamed_from; /* the deleted file that it was probably renamed from, or NULL */
 	uint64_t size;
 	bool compare_checksum; /* compare by checksum if size and time are equal */
-	bool unannounced;      /* no change was announced; see install_revoke_receipt() */
+	bool unannounced;      /* no change was announced; see install_revoke_ambiguous_receipt() */
 };
 
 struct pass_options {
@@ -37,17 +37,19 @@ struct pass_options {
 	/* give differing hard-linked files new inodes, because an earlier repair did not last */
 	bool break_hard_links;
 	bool allow_partial_snapshot; /* single paths have failed before, so they no longer hold back a snapshot */
-	bool low_space; /* the previous pass ran out of disk space */
-	/* totals of pass_result.counted_deletions and .old_deployment_count over the last minute */
-	size_t recent_deletion_count, old_release_deletions;
+	bool disk_was_full; /* the previous pass ran out of disk space */
+	/* totals of pass_result.counted_deletions and .old_release_deletions over the last minute */
+	size_t recent_deletion_count, recent_old_release_count;
 	bool may_have_conflicts; /* this node may have the only copy of files that it once received */
 	/* names the conflicts and the snapshot */
 	uint64_t source_generation;
-	uint64_t local_generation; /* the generation in the state file, for guard_check_target() */
-	uint64_t last_path_count;  /* paths counted by the last full pass; 0: unknown */
+	uint64_t
+		local_generation; /* the generation in the state file, for guard_check_target_dir() */
+	uint64_t last_path_count; /* paths counted by the last full pass; 0: unknown */
 	struct inet source_address;
 	int port;
-	const struct changes *paths;	   /* the announced paths; borrowed until the pass ends */
+	const struct changes
+		*announced_paths;	   /* the announced paths; borrowed until the pass ends */
 	const struct changes *newer_paths; /* paths announced while the pass runs; may be NULL */
 	/* required with `newer_paths`; true if paths that it does not list may have changed too */
 	const bool *newer_paths_incomplete;
@@ -66,9 +68,9 @@ struct pass_result {
 	bool deletions_held;  /* deletions over the limit wait for the administrator */
 	bool was_full_pass;   /* it was a full pass, or became one */
 	bool trash_evicted;   /* the disk was full, and the trash has given way */
-	size_t transferred, deleted;
+	size_t transferred_count, deleted_count;
 	size_t counted_deletions,
-		old_deployment_count; /* deletions that count against the limits */
+		old_release_deletions; /* deletions that count against the limits */
 	size_t repaired_entries; /* entries replaced although they had not changed recently on the source */
 	const struct changes *deferred_paths; /* paths deferred to a later pass; may be NULL */
 	/*
@@ -77,13 +79,13 @@ struct pass_result {
 	 */
 	const struct changes *blocked_paths;
 	bool comparison_incomplete; /* an error concerns paths that only a full pass can find again */
-	bool in_grace_period;	    /* a deferred path only waits for its grace period to end */
-	size_t withheld_deletions;  /* deletions that were not done */
-	uint64_t source_path_count; /* 0 if unknown */
-	bool found_differences;	    /* a full pass found something to do */
-	size_t checksum_mismatches; /* files that differ only in content */
-	char reason[256];	    /* the error, or "" */
-	char hold_reason[256];	    /* why deletions are held, or "" */
+	bool waits_for_grace_period; /* a deferred path only waits for its grace period to end */
+	size_t withheld_deletions;   /* deletions that were not done */
+	uint64_t source_path_count;  /* 0 if unknown */
+	bool found_differences;	     /* a full pass found something to do */
+	size_t checksum_mismatches;  /* files that differ only in content */
+	char failure_reason[256];    /* the error, or "" */
+	char hold_reason[256];	     /* why deletions are held, or "" */
 };
 
 /*

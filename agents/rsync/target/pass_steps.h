@@ -47,7 +47,7 @@ enum deletion_class {
 };
 
 struct deletions {
-	struct installer *install;
+	struct installer *installer;
 	const struct pass_options *options;
 	/*
 	 * The topmost paths to delete. CHANGE_FILE marks a directory that a file replaces, of which
@@ -56,14 +56,14 @@ struct deletions {
 	const struct changes *roots;
 	const struct changes *moved_files;
 	/* receipts were only just issued, so a missing one does not prove that a file is local */
-	bool count_local_files;
+	bool count_without_receipt;
 
-	struct changes entries;				/* parents before their children */
-	struct buf classes;				/* one enum deletion_class per entry */
-	size_t counted_deletions, old_deployment_count; /* approved ones */
+	struct changes entries;				 /* parents before their children */
+	struct buf classes;				 /* one enum deletion_class per entry */
+	size_t counted_deletions, old_release_deletions; /* approved ones */
 	size_t withheld_deletions;
-	bool content_replaced; /* approved because a deployment has replaced the content */
-	char hold_reason[256]; /* why entries are withheld */
+	bool is_full_deployment; /* approved because a deployment has replaced the content */
+	char hold_reason[256];	 /* why entries are withheld */
 
 	struct filter exempt_filter; /* max_delete_exempt; read when it is first needed */
 	struct walk walk;
@@ -75,7 +75,7 @@ struct deletions {
 struct transfer {
 	const struct daemon_context *ctx;
 	struct pass_history *history;
-	struct installer *install;
+	struct installer *installer;
 	const struct pass_options *options;
 	struct pass_result *result;
 	const struct changes *changes; /* the paths that were announced, or found by a comparison */
@@ -107,7 +107,7 @@ struct transfer {
 	struct changes deferred_paths; /* links and deletions that are left to a later pass */
 
 	long long started_ns;		    /* from clock_ns(CLOCK_MONOTONIC) */
-	char *real_dir;			    /* of the directory; owned */
+	char *resolved_directory;	    /* of the directory; owned */
 	struct changes incomplete_paths;    /* paths that have not arrived yet, and their parents */
 	struct changes link_targets_in_use; /* by links that are still to be switched */
 	struct changes cutover_done_paths;
@@ -137,8 +137,8 @@ enum pass_step {
 	PASS_COMPARE_CHECKSUMS,
 	PASS_MERGE_ANNOUNCED_PATHS, /* adds the announced files, which may differ only in content */
 	PASS_SELECT_PATHS,
-	PASS_REMOVE_NEW_SNAPSHOT, /* removes the unfinished snapshot of a killed pass */
-	PASS_COPY_SNAPSHOT,	  /* creates the new snapshot */
+	PASS_REMOVE_UNFINISHED_SNAPSHOT, /* removes the unfinished snapshot of a killed pass */
+	PASS_COPY_SNAPSHOT,		 /* creates the new snapshot */
 	PASS_SEED_STAGING_DIR, /* PASS_SEED_STAGING_DIR, PASS_PULL and PASS_INSTALL repeat for each chunk of paths */
 	PASS_PULL,
 	PASS_INSTALL,
@@ -163,7 +163,7 @@ struct pass {
 	bool adopts_local_files;
 	const struct receipt_validity *receipt_validity; /* set if it does */
 	/* files older than this were replicated by an earlier Quorate release; 0 if unknown */
-	int64_t legacy_sync_cutoff;
+	int64_t replicated_before_ns;
 	struct buf directory; /* path of the directory that it works on */
 
 	struct changes differences; /* found by a comparison */
@@ -173,10 +173,10 @@ struct pass {
 	unsigned replaced_list_polls;
 	size_t announced_index;	 /* position in options.paths */
 	size_t local_path_count; /* number of local paths, according to the comparison */
-	int64_t compared_at;	 /* FILE_TIME_CLOCK before the comparison */
+	int64_t compared_at_ns;	 /* FILE_TIME_CLOCK before the comparison */
 	bool top_dir_differs;
 
-	struct installer install;
+	struct installer installer;
 	struct transfer transfer;
 	struct snapshot_walk snapshot_walk;
 	long snapshots_to_keep;	    /* old snapshots; 0 to free space */
@@ -184,7 +184,7 @@ struct pass {
 
 	struct pull *pull;
 	struct child *rm_child;
-	struct loop_timer step_timer, deferred_finish;
+	struct loop_timer step_timer, finish_timer;
 	size_t paths_done;
 	struct pass_result result;
 };
@@ -204,7 +204,7 @@ enum pass_step transfer_cutover(struct pass *p);
 void transfer_queue_large_files(const struct pass *p);
 
 /* The deletion guard, in deletions.c. */
-bool deletions_expand_step(struct deletions *d);
+bool deletions_list_next_entry(struct deletions *d);
 bool deletions_evaluate_batch(struct deletions *d);
 void deletions_evaluate_full_pass(struct deletions *d, size_t local_paths, size_t source_paths);
 bool deletions_is_path_held(const struct deletions *d, const char *path);

@@ -74,8 +74,8 @@ struct pull {
 	struct child *child;
 	char host[INET_TEXT_MAX + 2]; /* the source; an IPv6 address is in brackets */
 	struct buf argv, environment;
-	const char *secret_password_warning; /* a likely mistake in secrets_file, or NULL */
-	int work_dir; /* rsync's working directory, outside which it cannot write */
+	const char *password_warning; /* a likely mistake in secrets_file, or NULL */
+	int work_dir_fd;	      /* rsync's working directory, outside which it cannot write */
 	struct buf file_list;
 	struct rsync_output output;
 	size_t next_checksum_index;
@@ -129,7 +129,7 @@ static void pull_add_source_args(const struct pull *pull, uint64_t bytes, struct
 		ARGV_ADD(argv, "--sockopts=TCP_NODELAY", "--");
 		ARGV_ADDF(argv, "rsync://%s%s:%d/" RSYNC_MODULE_NAME "/",
 			  config->secrets_file ? RSYNC_AUTH_USER "@" : "", pull->host,
-			  pull->options.pass->port);
+			  pull->options.pass_options->port);
 		return;
 	}
 	/* ssh is confined like the rsync that starts it, so it cannot write a control socket or known_hosts. */
@@ -137,7 +137,7 @@ static void pull_add_source_args(const struct pull *pull, uint64_t bytes, struct
 		  "--rsh=ssh -l root -p %d -o BatchMode=yes -o StrictHostKeyChecking=yes "
 		  "-o ConnectTimeout=%d -o ServerAliveInterval=15 -o LogLevel=ERROR "
 		  "-o ControlMaster=no -o UpdateHostKeys=no%s%s",
-		  pull->options.pass->port, PULL_CONNECT_TIMEOUT_S, key ? " -i " : "",
+		  pull->options.pass_options->port, PULL_CONNECT_TIMEOUT_S, key ? " -i " : "",
 		  key ? key : "");
 	/* With the module's configuration, the directory is read-only and served only by the source. */
 	ARGV_ADDF(argv, "--rsync-path=" RSYNC_PROGRAM " --config=%s" RSYNCD_CONF_SUFFIX,
@@ -159,8 +159,7 @@ static int pull_add_secret(struct pull *pull, const char *path, struct fault *fa
 	}
 	for (char *rest = file.text, *line; (line = strsep(&rest, "\n"));)
 		if (!strncmp(line, user, strlen(user))) {
-			pull->secret_password_warning =
-				secret_password_warning(line + strlen(user));
+			pull->password_warning = secret_password_warning(line + strlen(user));
 			ARGV_ADDF(&pull->environment, "RSYNC_PASSWORD=%s", line + strlen(user));
 			return buf_error(&pull->environment);
 		}
@@ -183,7 +182,7 @@ static int pull_build_environment(struct pull *pull, struct fault *fault)
 			  "-verify_return_error -noservername -CAfile %s -cert %s -key %s "
 			  "-connect %s:%d %s",
 			  config->tls_ca_file, config->tls_certificate_file, config->tls_key_file,
-			  pull->host, pull->options.pass->port,
+			  pull->host, pull->options.pass_options->port,
 			  pull->ctx->tls_verify_option ? pull->ctx->tls_verify_option : "");
 	return config->secrets_file ? pull_add_secret(pull, config->secrets_file, fault) :
 				      buf_error(&pull->environment);
@@ -229,7 +228,7 @@ static void pull_add_run_args(const struct pull *pull, struct buf *argv)
 		ARGV_ADD(argv, "--dry-run");
 	} else {
 		/* A pass's --temp-dir is relative, because rsync resolves an absolute one four times per file. */
-		ARGV_ADD(argv, options->pass->large_file_slot.dir_name ?
+		ARGV_ADD(argv, options->pass_options->large_file_slot.dir_name ?
 				       "--temp-dir=" CHILD_WRITABLE_DIR_PATH :
 				       "--temp-dir=" STAGE_TEMP_DIR);
 		if (config->keep_partial_files)
@@ -243,8 +242,8 @@ static void pull_add_run_args(const struct pull *pull, struct buf *argv)
 		ARGV_ADDF(argv, "--max-size=%llu", (unsigned long long)options->max_size);
 		ARGV_ADD(argv, "--info=skip1");
 	}
-	ARGV_ADD(argv, pull->output.with_sizes ? "--out-format=" RSYNC_OUTPUT_FORMAT_SIZED :
-		       config->hard_links      ? "--out-format=" RSYNC_OUTPUT_FORMAT_LINKED :
+	ARGV_ADD(argv, pull->output.with_sizes ? "--out-format=" RSYNC_OUTPUT_FORMAT_WITH_SIZE :
+		       config->hard_links      ? "--out-format=" RSYNC_OUTPUT_FORMAT_WITH_LINK :
 						 "--out-format=" RSYNC_OUTPUT_FORMAT);
 }
 
@@ -275,9 +274,9 @@ static int pull_build_argv(struct pull *pull, uint64_t bytes)
 	pull_add_source_args(pull, bytes, argv);
 	/* rsync before 3.5 would prefix a relative destination with its working directory's path. */
 	ARGV_ADDF(argv, CHILD_WRITABLE_DIR_PATH "/%s/",
-		  pull->options.kind != PULL_PATHS	       ? "." :
-		  pull->options.pass->large_file_slot.dir_name ? STAGE_LARGE_FILE_DIR :
-								 STAGE_PASS_DIR);
+		  pull->options.kind != PULL_PATHS		       ? "." :
+		  pull->options.pass_options->large_file_slot.dir_name ? STAGE_LARGE_FILE_DIR :
+									 STAGE_PASS_DIR);
 	return buf_error(argv);
 }
 
@@ -288,7 +287,7 @@ static void pull_on_item(const struct rsync_output_item *item, void *data)
 	struct pull *pull = data;
 	const struct changes *paths = pull->options.paths;
 	const struct change *requested = paths ? changes_find(paths, item->path) : NULL;
-	const struct pass_large_file_slot *slot = &pull->options.pass->large_file_slot;
+	const struct pass_large_file_slot *slot = &pull->options.pass_options->large_file_slot;
 	/* Two edits within one tick of the kernel's clock can have the same size and time. */
 	const bool checksum =
 		pull->options.kind == PULL_COMPARE_CHECKSUMS ||
@@ -349,16 +348,16 @@ static int pull_spawn(struct pull *pull, const struct child_ops *ops, struct fau
 	 */
 	const bool ssh = config->transport == CONFIG_TRANSPORT_SSH;
 	const struct privileges all = {.capabilities = UINT64_MAX,
-				       .no_new_privs = ssh && selinux_has_label(pull->work_dir)};
+				       .no_new_privs = ssh && selinux_has_label(pull->work_dir_fd)};
 	AUTO_FREE const char **argv = argv_split(&pull->argv);
 	AUTO_FREE const char **environment = argv_split(&pull->environment);
 	const struct child_options plan = {
 		.argv = argv,
 		.environment = environment,
-		.writable_dir_fd = &pull->work_dir,
+		.writable_dir_fd = &pull->work_dir_fd,
 		.input = pull->file_list.length ? pull->file_list.data : NULL,
 		.input_length = pull->file_list.length,
-		.deferred_input = pull->prewarmed,
+		.input_is_deferred = pull->prewarmed,
 		.max_privileges = ssh ? &all : &privileges,
 		.ops = ops,
 		.data = pull,
@@ -382,7 +381,7 @@ static void pull_request_path(struct pull *pull, const char *path)
 	buf_add(&pull->file_list, path, strlen(path) + 1);
 }
 
-static void pull_request_remaining(struct pull *pull)
+static void pull_request_unlisted_paths(struct pull *pull)
 {
 	for (size_t i = 0; pull->options.paths && i < pull->options.paths->count; i++)
 		if (pull->path_states[i] == PULL_PATH_UNLISTED)
@@ -394,7 +393,7 @@ static uint64_t pull_request_checksum_chunk(struct pull *pull)
 {
 	AUTO_ENTRY struct entry e = ENTRY_INIT;
 	const int top_fd = pull->options.kind == PULL_PATHS ? pull->options.staging_fd :
-							      pull->work_dir;
+							      pull->work_dir_fd;
 	uint64_t bytes = 0;
 
 	for (; pull->checksums_pending && pull->next_checksum_index < pull->options.paths->count;
@@ -450,14 +449,14 @@ static int pull_prepare_next_run(struct pull *pull)
 		pull->outcome = OUTCOME_DONE;
 		pull->current_run = PULL_RUN_BY_MTIME;
 		pull_reset_output(pull);
-		pull_request_remaining(pull);
+		pull_request_unlisted_paths(pull);
 		if (!pull_fits_on_disk(pull))
 			pull->current_run = PULL_RUN_LIST_MISSING;
 	} else if ((bytes = pull_request_checksum_chunk(pull))) {
 		pull->current_run = PULL_RUN_BY_CHECKSUM;
 	} else if (pull->outcome != OUTCOME_DONE && pull->ops->on_path_failed) {
 		pull->current_run = PULL_RUN_LIST_MISSING;
-		pull_request_remaining(pull);
+		pull_request_unlisted_paths(pull);
 	}
 	if (buf_error(&pull->file_list) || pull_build_argv(pull, bytes))
 		return -ENOMEM;
@@ -484,18 +483,18 @@ static void pull_finish(struct pull *pull)
 				     .source_path_count = pull->output.file_count,
 				     .locally_missing_count = pull->output.created_count,
 				     .paths_skipped = pull->paths_skipped};
-	const char *cause = result.outcome == OUTCOME_AUTH && pull->secret_password_warning ?
-				    pull->secret_password_warning :
+	const char *cause = result.outcome == OUTCOME_AUTH && pull->password_warning ?
+				    pull->password_warning :
 				    pull->output.error;
 	const char *refusal = strstr(cause, "failed to connect to ");
 	char port[32] = "";
 
 	if (result.outcome == OUTCOME_NETWORK) {
-		(void)snprintf(port, sizeof(port), " on port %d", pull->options.pass->port);
+		(void)snprintf(port, sizeof(port), " on port %d", pull->options.pass_options->port);
 		cause = refusal ? refusal : cause; /* other nodes receive only 120 bytes */
 	}
 	if (result.outcome != OUTCOME_DONE)
-		(void)snprintf(result.reason, sizeof(result.reason), "%s%s%s%s",
+		(void)snprintf(result.failure_reason, sizeof(result.failure_reason), "%s%s%s%s",
 			       outcome_text(result.outcome), port, *cause ? ": " : "", cause);
 	if (result.outcome != OUTCOME_DONE && outcome_can_continue(result.outcome) &&
 	    ops->on_path_failed)
@@ -515,8 +514,8 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 	pull->child = NULL;
 	loop_timer_clear(&pull->response_timer);
 	rsync_output_end(output);
-	outcome = outcome_from_status(status, timed_out, pull->outcome == OUTCOME_PARTIAL,
-				      output->full_disk);
+	outcome = outcome_from_wait_status(status, timed_out, pull->outcome == OUTCOME_PARTIAL,
+					   output->full_disk);
 	if (WIFSIGNALED(status) && !timed_out && !*output->error)
 		(void)snprintf(output->error, sizeof(output->error), "killed by signal %d",
 			       WTERMSIG(status));
@@ -598,9 +597,9 @@ static bool pull_can_reuse_idle_rsync(const struct pull *idle, const struct pull
 	struct stat own, wanted;
 
 	return idle && idle->child && idle->prewarmed && argv_same(&idle->argv, &pull->argv) &&
-	       argv_same(&idle->environment, &pull->environment) && !fstat(idle->work_dir, &own) &&
-	       !fstat(pull->work_dir, &wanted) && own.st_dev == wanted.st_dev &&
-	       own.st_ino == wanted.st_ino;
+	       argv_same(&idle->environment, &pull->environment) &&
+	       !fstat(idle->work_dir_fd, &own) && !fstat(pull->work_dir_fd, &wanted) &&
+	       own.st_dev == wanted.st_dev && own.st_ino == wanted.st_ino;
 }
 
 /* Starting and ending -------------------------------------------------------------------------- */
@@ -613,7 +612,7 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 	const bool snapshot = stages && !options->fetch_replaced_list &&
 			      ctx->config->mode == CONFIG_MODE_SNAPSHOT;
 	const size_t path_count = options->paths ? options->paths->count : 0;
-	const uint64_t size = options->pass->large_file_slot.size;
+	const uint64_t size = options->pass_options->large_file_slot.size;
 	struct pull *pull = calloc(1, sizeof(*pull) + path_count);
 	char address[INET_TEXT_MAX];
 	int r = 0;
@@ -624,26 +623,26 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 	*pull = (struct pull){.ctx = ctx,
 			      .options = *options,
 			      .current_run = snapshot ? PULL_RUN_SUM_SIZES : PULL_RUN_BY_MTIME,
-			      .work_dir = -1,
+			      .work_dir_fd = -1,
 			      .environment = BUF_INIT,
 			      .file_list = BUF_INIT};
 	(void)snprintf(pull->host, sizeof(pull->host),
-		       options->pass->source_address.family == AF_INET6 ? "[%s]" : "%s",
-		       inet_host_text(&options->pass->source_address, address));
+		       options->pass_options->source_address.family == AF_INET6 ? "[%s]" : "%s",
+		       inet_text_no_prefix(&options->pass_options->source_address, address));
 	loop_timer_init(&pull->idle_restart_timer, ctx->loop, pull_restart_idle_rsync, pull);
 	loop_timer_init(&pull->response_timer, ctx->loop, pull_on_response_timeout, pull);
 	pull_reset_output(pull);
 	if (!stages)
-		r = trusted_path_open(options->directory, &pull->work_dir, fault);
+		r = trusted_path_open(options->directory, &pull->work_dir_fd, fault);
 	else if (!options->paths) /* an idle rsync starts before the staging directory is opened */
-		r = private_dir_open(options->directory, "", &pull->work_dir, fault);
-	else if ((pull->work_dir = openat(options->staging_fd, "..", O_PATH | O_CLOEXEC)) < 0)
-		r = private_dir_fault(options->directory, "", -errno, fault);
+		r = private_dir_open(options->directory, "", &pull->work_dir_fd, fault);
+	else if ((pull->work_dir_fd = openat(options->staging_fd, "..", O_PATH | O_CLOEXEC)) < 0)
+		r = private_dir_set_fault(options->directory, "", -errno, fault);
 	if (r)
 		return r;
 	if (options->fetch_replaced_list)
-		pull_request_path(pull, REPLACED_RECORD_PATH);
-	pull_request_remaining(pull);
+		pull_request_path(pull, REPLACED_LIST_PATH);
+	pull_request_unlisted_paths(pull);
 	/* The sender may compare a whole large file before it sends anything. */
 	if (buf_error(&pull->file_list) ||
 	    pull_build_argv(pull,
@@ -655,10 +654,11 @@ static int pull_new(const struct daemon_context *ctx, const struct pull_options 
 int pull_start(const struct daemon_context *ctx, const struct pull_options *options,
 	       const struct pull_ops *ops, void *data, struct pull **ret_pull, struct fault *fault)
 {
-	const bool batch = options->kind == PULL_PATHS && !options->pass->full_pass;
+	const bool batch = options->kind == PULL_PATHS && !options->pass_options->full_pass;
 	CLEANUP(pull_kill)
-	struct pull *idle = batch && options->pass->idle_rsync ? TAKE(*options->pass->idle_rsync) :
-								 NULL;
+	struct pull *idle = batch && options->pass_options->idle_rsync ?
+				    TAKE(*options->pass_options->idle_rsync) :
+				    NULL;
 	CLEANUP(pull_kill) struct pull *pull = NULL;
 	int r = pull_new(ctx, options, &pull, fault);
 
@@ -685,11 +685,11 @@ void pull_prewarm(const struct daemon_context *ctx, const struct pull_options *o
 	CLEANUP(pull_kill) struct pull *pull = NULL;
 
 	if (pull_new(ctx, options, &pull, NULL) ||
-	    pull_can_reuse_idle_rsync(*options->pass->idle_rsync, pull))
+	    pull_can_reuse_idle_rsync(*options->pass_options->idle_rsync, pull))
 		return;
-	pull_kill(options->pass->idle_rsync);
+	pull_kill(options->pass_options->idle_rsync);
 	pull_start_idle_rsync(pull);
-	*options->pass->idle_rsync = TAKE(pull);
+	*options->pass_options->idle_rsync = TAKE(pull);
 }
 
 void pull_stop(struct pull *pull)
@@ -715,7 +715,7 @@ void pull_kill(struct pull **pull)
 	loop_timer_clear(&p->response_timer);
 	buf_release(&p->argv);
 	buf_release(&p->environment);
-	cleanup_close(&p->work_dir);
+	cleanup_close(&p->work_dir_fd);
 	buf_release(&p->file_list);
 	rsync_output_release(&p->output);
 	free(p);

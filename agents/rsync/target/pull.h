@@ -27,9 +27,10 @@ enum pull_kind {
 
 struct pull_options {
 	enum pull_kind kind;
-	const struct pass_options *pass; /* the source, the slot and the idle rsync; borrowed */
-	const char *directory;		 /* absolute path of the directory, or of a new snapshot */
-	int staging_fd;			 /* PULL_PATHS: descriptor of the staging directory */
+	const struct pass_options
+		*pass_options;	  /* the source, the slot and the idle rsync; borrowed */
+	const char *directory;	  /* absolute path of the directory, or of a new snapshot */
+	int staging_fd;		  /* PULL_PATHS: descriptor of the staging directory */
 	bool fetch_replaced_list; /* PULL_PATHS: also fetch the source's record of replaced files */
 	const struct changes *paths; /* the list; borrowed until done() */
 	uint64_t max_size;	     /* larger files are skipped; 0: no limit */
@@ -40,7 +41,7 @@ struct pull_result {
 	uint64_t source_path_count;	/* PULL_SCAN_DIFFERENCES: paths in the source's directory */
 	uint64_t locally_missing_count; /* of those paths */
 	bool paths_skipped;		/* rsync has skipped paths that vanished or failed */
-	char reason[256];		/* the error, or "" */
+	char failure_reason[256];	/* the error, or "" */
 };
 
 /* Only done() is required. */

@@ -15,7 +15,7 @@
 #include "base/attr.h"
 #include "base/fault.h"
 #include "base/num.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "base/selinux.h"
 #include "rsync/config.h"
 #include "rsync/state/daemon_context.h"
@@ -32,13 +32,13 @@ struct snapshots {
 	const char *link_name;	 /* the link's name; borrowed */
 	struct dirent **entries; /* the snapshots, oldest first; owned */
 	int count;
-	int current; /* index of the snapshot that the link names, or -1 */
+	int current_index; /* index of the snapshot that the link names, or -1 */
 };
 
-#define AUTO_SNAPSHOTS CLEANUP(snapshot_close)
-#define SNAPSHOTS_INIT ((struct snapshots){.parent_fd = -1, .store_fd = -1, .current = -1})
+#define AUTO_SNAPSHOTS CLEANUP(snapshots_release)
+#define SNAPSHOTS_INIT ((struct snapshots){.parent_fd = -1, .store_fd = -1, .current_index = -1})
 
-static void snapshot_close(struct snapshots *s)
+static void snapshots_release(struct snapshots *s)
 {
 	for (int i = 0; i < s->count; i++)
 		free(s->entries[i]);
@@ -63,7 +63,7 @@ int snapshot_open_store(const char *directory, int *ret_store, struct fault *fau
 	return buf_error(&path) ? -ENOMEM : trusted_path_mkdirs(path.data, ret_store, fault);
 }
 
-static int snapshot_open(const char *directory, struct snapshots *s, struct fault *fault)
+static int snapshots_load(const char *directory, struct snapshots *s, struct fault *fault)
 {
 	char text[PATH_MAX + 1] = "";
 	const char *slash;
@@ -76,12 +76,12 @@ static int snapshot_open(const char *directory, struct snapshots *s, struct faul
 	s->link_name = strrchr(directory, '/') + 1;
 	s->count = scandirat(s->store_fd, ".", &s->entries, snapshot_has_valid_name, alphasort);
 	if (s->count < 0)
-		return fault_errno(fault, -errno, "cannot list the snapshots of %s", directory);
+		return fault_set_errno(fault, -errno, "cannot list the snapshots of %s", directory);
 	slash = readlinkat(s->parent_fd, s->link_name, text, PATH_MAX) < 0 ? NULL :
 									     strrchr(text, '/');
 	for (int i = 0; slash && i < s->count; i++)
 		if (!strcmp(s->entries[i]->d_name, slash + 1))
-			s->current = i;
+			s->current_index = i;
 	return 0;
 }
 
@@ -106,7 +106,7 @@ int snapshot_init_layout(const char *directory, struct fault *fault)
 	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
 	AUTO_CLOSE int private_dir = -1, content = -1;
 	struct stat st;
-	int r = snapshot_open(directory, &s, fault);
+	int r = snapshots_load(directory, &s, fault);
 
 	if (r)
 		return r;
@@ -120,14 +120,14 @@ int snapshot_init_layout(const char *directory, struct fault *fault)
 		r = -ENOTDIR;
 	else if (renameat(s.parent_fd, s.link_name, s.store_fd, first) < 0)
 		r = -errno;
-	if (!r && !owned_dir_open_subdir(s.store_fd, first, &content))
+	if (!r && !untrusted_dir_open_subdir(s.store_fd, first, &content))
 		selinux_copy_label(s.store_fd, content, NULL); /* the link inherits it */
 	if (!r)
 		r = snapshot_set_link(&s, first);
 	/* Inside the snapshots, the trash of mode=live would be copied forever. */
 	if (!r && !private_dir_open(directory, "", &private_dir, NULL))
 		(void)renameat(private_dir, "trash", s.store_fd, ".trash");
-	return fault_errno(fault, r, "cannot convert %s to a snapshot", directory);
+	return fault_set_errno(fault, r, "cannot convert %s to a snapshot", directory);
 }
 
 int snapshot_path(const char *directory, const char *name, struct buf *path)
@@ -152,42 +152,44 @@ int snapshot_switch(const char *directory, uint64_t generation, struct fault *fa
 {
 	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
 	char name[SNAPSHOT_NAME_MAX];
-	int r = snapshot_open(directory, &s, fault);
+	int r = snapshots_load(directory, &s, fault);
 
 	if (r)
 		return r;
 	(void)snprintf(name, sizeof(name), "%0*llu.%0*lld", SNAPSHOT_NUMBER_DIGITS,
 		       (unsigned long long)generation, SNAPSHOT_NUMBER_DIGITS,
 		       snapshot_next_number(&s));
-	r = renameat(s.store_fd, SNAPSHOT_NEW_NAME, s.store_fd, name) < 0 ?
+	r = renameat(s.store_fd, SNAPSHOT_UNFINISHED_NAME, s.store_fd, name) < 0 ?
 		    -errno :
 		    snapshot_set_link(&s, name);
-	return fault_errno(fault, r, "cannot switch the current snapshot of %s", directory);
+	return fault_set_errno(fault, r, "cannot switch the current snapshot of %s", directory);
 }
 
-int snapshot_find_surplus(const char *directory, long keep, struct buf *path)
+int snapshot_find_next_to_prune(const char *directory, long keep, struct buf *path)
 {
 	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
-	const int r = snapshot_open(directory, &s, NULL);
+	const int r = snapshots_load(directory, &s, NULL);
 
-	if (r || s.current < 0)
+	if (r || s.current_index < 0)
 		return r ? r : -ENOENT;
-	return s.count - 1 > keep ? snapshot_path(directory, s.entries[!s.current]->d_name, path) :
-				    0;
+	return s.count - 1 > keep ?
+		       snapshot_path(directory, s.entries[!s.current_index]->d_name, path) :
+		       0;
 }
 
 int snapshot_roll_back(const char *directory, struct fault *fault)
 {
 	AUTO_SNAPSHOTS struct snapshots s = SNAPSHOTS_INIT;
-	const int r = snapshot_open(directory, &s, fault);
+	const int r = snapshots_load(directory, &s, fault);
 
 	if (r)
 		return r;
-	if (s.current < 1)
+	if (s.current_index < 1)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "%s has no snapshot older than %s",
-				 directory, s.current ? "the current one" : s.entries[0]->d_name);
-	return fault_errno(fault, snapshot_set_link(&s, s.entries[s.current - 1]->d_name),
-			   "cannot switch the current snapshot of %s", directory);
+				 directory,
+				 s.current_index ? "the current one" : s.entries[0]->d_name);
+	return fault_set_errno(fault, snapshot_set_link(&s, s.entries[s.current_index - 1]->d_name),
+			       "cannot switch the current snapshot of %s", directory);
 }
 
 void snapshot_walk_release(struct snapshot_walk *s)
@@ -241,9 +243,9 @@ static int snapshot_copy_open(struct snapshot_walk *s, const char *directory, st
 	if (r)
 		return r;
 	walk_start(&s->walk, s->top_fd, "", NULL);
-	s->walk.types_only = true;
-	r = private_dir_make_subdir(store, SNAPSHOT_NEW_NAME, &s->successor_fd);
-	return r ? fault_errno(fault, r, "cannot create a snapshot of %s", directory) : 1;
+	s->walk.skip_file_stat = true;
+	r = private_dir_make_subdir(store, SNAPSHOT_UNFINISHED_NAME, &s->successor_fd);
+	return r ? fault_set_errno(fault, r, "cannot create a snapshot of %s", directory) : 1;
 }
 
 int snapshot_copy_step(struct snapshot_walk *s, const char *directory, struct fault *fault)
@@ -261,7 +263,7 @@ int snapshot_copy_step(struct snapshot_walk *s, const char *directory, struct fa
 	} else if (!s->linking_done) {
 		s->linking_done = true;
 		walk_start(&s->walk, s->top_fd, "", NULL);
-		s->walk.types_only = true;
+		s->walk.skip_file_stat = true;
 	} else if (!(r = snapshot_copy_attributes(s, ""))) { /* only now can other users enter */
 		snapshot_walk_release(s);
 		return 0;
@@ -274,7 +276,7 @@ int snapshot_copy_step(struct snapshot_walk *s, const char *directory, struct fa
 }
 
 /*
- * Returns the value for min_birth_time. The modification time of a snapshot's .quorate records when
+ * Returns the value for min_birth_time_ns. The modification time of a snapshot's .quorate records when
  * the snapshot was first searched. If this node may have been the source since then, applications
  * have legitimately written to inodes that the snapshot shares. In that case only files that were
  * created later count as local.
@@ -287,23 +289,24 @@ static int64_t snapshot_rescue_cutoff(const struct snapshot_walk *s, const char 
 		(void)utimensat(s->top_fd, CONFIG_PRIVATE_DIR, NULL, AT_SYMLINK_NOFOLLOW);
 		return 0;
 	}
-	if (strtoull(strrchr(snapshot, '/') + 1, NULL, 10) == s->install->conflict_set.generation ||
+	if (strtoull(strrchr(snapshot, '/') + 1, NULL, 10) ==
+		    s->installer->conflict_set.generation ||
 	    entry_open(s->top_fd, CONFIG_PRIVATE_DIR, &private_dir) ||
 	    !(private_dir.st.stx_mask & STATX_BTIME))
 		return 0;
-	return entry_time_ns(private_dir.st.stx_mtime);
+	return statx_time_ns(private_dir.st.stx_mtime);
 }
 
 static void snapshot_open_successor(struct snapshot_walk *s, const char *snapshot)
 {
 	AUTO_SNAPSHOTS struct snapshots all = SNAPSHOTS_INIT;
 
-	if (snapshot_open(s->install->ctx->config->directory, &all, NULL))
+	if (snapshots_load(s->installer->ctx->config->directory, &all, NULL))
 		return;
 	for (int i = 1; i < all.count; i++)
 		if (!strcmp(all.entries[i - 1]->d_name, strrchr(snapshot, '/') + 1))
-			(void)owned_dir_open_subdir(all.store_fd, all.entries[i]->d_name,
-						    &s->successor_fd);
+			(void)untrusted_dir_open_subdir(all.store_fd, all.entries[i]->d_name,
+							&s->successor_fd);
 }
 
 void snapshot_rescue_start(struct snapshot_walk *s, struct installer *in, const char *snapshot,
@@ -313,7 +316,7 @@ void snapshot_rescue_start(struct snapshot_walk *s, struct installer *in, const 
 	int r;
 
 	snapshot_walk_release(s);
-	s->install = in;
+	s->installer = in;
 	s->pruning = pruning;
 	if (pruning)
 		snapshot_open_successor(s, snapshot);
@@ -326,7 +329,7 @@ void snapshot_rescue_start(struct snapshot_walk *s, struct installer *in, const 
 	 */
 	else if (entry_open(s->top_fd, CONFIG_PRIVATE_DIR "/" RECEIPTS_FILE, &receipts) != -ENOENT)
 		walk_start(&s->walk, s->top_fd, "", NULL);
-	s->min_birth_time = r ? 0 : snapshot_rescue_cutoff(s, snapshot);
+	s->min_birth_time_ns = r ? 0 : snapshot_rescue_cutoff(s, snapshot);
 }
 
 /*
@@ -339,13 +342,13 @@ static void snapshot_rescue_excluded(const struct snapshot_walk *s, const struct
 
 	if (s->pruning || old->st.stx_nlink > 1)
 		return;
-	if (entry_open_with_parents(s->install->top_fd, old->path, s->top_fd, &current) !=
+	if (entry_open_creating_parents(s->installer->top_fd, old->path, s->top_fd, &current) !=
 		    -ENOENT ||
 	    linkat(old->parent_fd, old->name, current.parent_fd, current.name, 0) < 0)
-		(void)install_save_snapshot_conflict(s->install, old);
+		(void)install_save_snapshot_conflict(s->installer, old);
 }
 
-static bool snapshot_contains(int top_fd, const struct entry *e)
+static bool snapshot_shares_inode(int top_fd, const struct entry *e)
 {
 	AUTO_ENTRY struct entry counterpart = ENTRY_INIT;
 
@@ -355,22 +358,22 @@ static bool snapshot_contains(int top_fd, const struct entry *e)
 
 static void snapshot_rescue_file(const struct snapshot_walk *s, struct entry *old)
 {
-	struct installer *in = s->install;
+	struct installer *in = s->installer;
 
 	if (filter_excludes_path(in->ctx->filter, old->path, false)) {
 		snapshot_rescue_excluded(s, old);
 		return;
 	}
-	if (snapshot_contains(in->top_fd, old))
+	if (snapshot_shares_inode(in->top_fd, old))
 		return;
-	if (entry_time_ns(old->st.stx_btime) >= s->min_birth_time)
+	if (statx_time_ns(old->st.stx_btime) >= s->min_birth_time_ns)
 		(void)install_save_snapshot_conflict(in, old);
 	/*
 	 * Delete the file before its receipt. Otherwise, a pruning that is interrupted and repeated
 	 * would find the file without a receipt and save it as a conflict.
 	 */
 	if (s->pruning && !in->error && !entry_stat(old) &&
-	    !snapshot_contains(s->successor_fd, old) &&
+	    !snapshot_shares_inode(s->successor_fd, old) &&
 	    !install_prune_snapshot_file(in, s->top_fd, old))
 		receipts_remove(in->receipts_fd, old);
 }
@@ -381,13 +384,13 @@ bool snapshot_rescue_step(struct snapshot_walk *s)
 
 	if (!walk_next(&s->walk)) {
 		if (s->walk.error)
-			(void)install_set_error(s->install, "read", "an old snapshot",
+			(void)install_set_error(s->installer, "read", "an old snapshot",
 						s->walk.error);
 		snapshot_walk_release(s);
 		return false;
 	}
 	if (s->walk.is_mount)
-		(void)install_set_error(s->install, "prune an old snapshot that contains",
+		(void)install_set_error(s->installer, "prune an old snapshot that contains",
 					old->path, -EBUSY);
 	else if (!strcmp(old->path, CONFIG_PRIVATE_DIR))
 		s->walk.descend = false;

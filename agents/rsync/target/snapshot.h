@@ -23,7 +23,7 @@ struct fault;
 /* Turns the directory into a link to a first snapshot, which takes over any existing content. */
 int snapshot_init_layout(const char *directory, struct fault *fault);
 
-#define SNAPSHOT_NEW_NAME "new"
+#define SNAPSHOT_UNFINISHED_NAME "new"
 
 /* Appends the path DIRECTORY.snapshots/NAME. Returns 0 or -ENOMEM. */
 int snapshot_path(const char *directory, const char *name, struct buf *path);
@@ -35,7 +35,7 @@ int snapshot_open_store(const char *directory, int *ret_store, struct fault *fau
 int snapshot_switch(const char *directory, uint64_t generation, struct fault *fault);
 
 /* Appends the path of the oldest snapshot if there are more than `keep` old ones. 0 or -errno. */
-int snapshot_find_surplus(const char *directory, long keep, struct buf *path);
+int snapshot_find_next_to_prune(const char *directory, long keep, struct buf *path);
 
 /* Switches back to the previous snapshot. Returns 0, -ENOENT, or -errno with the fault set. */
 int snapshot_roll_back(const char *directory, struct fault *fault);
@@ -45,15 +45,16 @@ struct snapshot_walk {
 	int top_fd, successor_fd; /* the snapshot, -1 if no walk is running, and its successor */
 	struct walk walk;
 	bool linking_done; /* the copy has all entries, and its directories now get their attributes */
-	struct installer *install; /* the installer of the current snapshot; receives the errors */
+	struct installer
+		*installer; /* the installer of the current snapshot; receives the errors */
 	bool pruning;
-	int64_t min_birth_time; /* files created before this time (ns) are skipped; 0 skips none */
+	int64_t min_birth_time_ns; /* files created before this time (ns) are skipped; 0 skips none */
 };
 
 #define SNAPSHOT_WALK_INIT ((struct snapshot_walk){.top_fd = -1, .successor_fd = -1})
 
 /*
- * Copies one more entry of the current snapshot to SNAPSHOT_NEW_NAME, which must not exist before the first
+ * Copies one more entry of the current snapshot to SNAPSHOT_UNFINISHED_NAME, which must not exist before the first
  * call. Returns 1, 0 when the copy is complete, or -errno with the fault set.
  */
 int snapshot_copy_step(struct snapshot_walk *walk, const char *directory, struct fault *fault);

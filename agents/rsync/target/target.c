@@ -26,7 +26,7 @@
 #define TARGET_REPAIR_PASSES_MAX 4
 #define DIR_REJECTED_RETRY_DELAY_MS 10000
 #define CLOCK_SKEW_MARGIN_S 60	  /* seconds; exceeds any clock difference between nodes */
-#define TARGET_SYNC_REPEATS_MAX 2 /* of a requested pass, for changes announced meanwhile */
+#define MANUAL_SYNC_REPEATS_MAX 2 /* of a requested pass, for changes announced meanwhile */
 
 /* Only `retry_timer`, a new source or the administrator ends the last two states. */
 enum target_state {
@@ -55,10 +55,10 @@ enum target_due_work {
 /* The administrator's request for a full pass. */
 struct manual_sync {
 	enum {
-		TARGET_SYNC_NONE,
-		TARGET_SYNC_WAITING,
-		TARGET_SYNC_RUNNING,
-		TARGET_SYNC_FINISHING
+		MANUAL_SYNC_NONE,
+		MANUAL_SYNC_WAITING,
+		MANUAL_SYNC_RUNNING,
+		MANUAL_SYNC_FINISHING
 	} stage;
 	void (*done)(int result, const struct fault *fault, void *data);
 	void *data;
@@ -90,14 +90,14 @@ struct target {
 	uint64_t pass_sequence;
 
 	struct pass *pass;
-	struct pass_options options;	/* of the running or last pass */
-	struct pass_result last_result; /* its result, without the sets */
-	bool deletions_held;		/* deletions wait for the administrator */
-	bool low_space; /* paths are blocked, or the pass has failed, for lack of space */
+	struct pass_options pass_options; /* of the running or last pass */
+	struct pass_result last_result;	  /* its result, without the sets */
+	bool deletions_held;		  /* deletions wait for the administrator */
+	bool disk_was_full; /* paths are blocked, or the pass has failed, for lack of space */
 	bool comparison_incomplete; /* the last comparison has missed some paths */
 	/* Consecutive passes that failed, left the same paths blocked, deferred, or repaired. */
-	unsigned failures, blocked_passes, deferrals, repair_passes;
-	uint64_t path_count;
+	unsigned failed_passes, blocked_passes, deferring_passes, repair_passes;
+	uint64_t source_path_count;
 	unsigned checksum_round;
 	struct recent_deletions recent_deletions, old_release_deletions;
 
@@ -106,7 +106,7 @@ struct target {
 	struct loop_timer retry_timer, verify_timer, defer_timer;
 	/* in monotonic seconds; 0: in sync */
 	long long out_of_sync_since;
-	long long last_in_sync; /* when it was last in sync, in seconds since the epoch */
+	long long last_in_sync_at; /* when it was last in sync, in seconds since the epoch */
 	char failure_reason[256], blocked_reason[256], hold_reason[256];
 };
 
@@ -120,17 +120,17 @@ static bool target_in_sync(const struct target *t)
 {
 	return t->copy_state != TARGET_COPY_UNCOMPARED &&
 	       t->applied_sequence == t->latest_sequence && !changes_has_any(&t->pending_paths) &&
-	       !target_has_postponed_paths(t) && !large_files_pending(t->large_files) &&
-	       !(t->due_work & TARGET_DUE_FULL_PASS) && !t->repair_passes && !t->failures &&
+	       !target_has_postponed_paths(t) && !large_files_pending_count(t->large_files) &&
+	       !(t->due_work & TARGET_DUE_FULL_PASS) && !t->repair_passes && !t->failed_passes &&
 	       !t->deletions_held && t->state != TARGET_DIR_REJECTED &&
-	       (!t->pass || t->options.full_pass);
+	       (!t->pass || t->pass_options.full_pass);
 }
 
 static void target_update_lag(struct target *t)
 {
 	if (target_in_sync(t)) {
 		t->out_of_sync_since = 0;
-		t->last_in_sync = time(NULL);
+		t->last_in_sync_at = time(NULL);
 	} else if (!t->out_of_sync_since) {
 		t->out_of_sync_since = clock_sec(CLOCK_MONOTONIC);
 	}
@@ -142,20 +142,20 @@ static void target_schedule_comparison(struct target *t, enum target_due_work du
 	t->due_work |= due;
 	t->missed_announcements = t->missed_announcements || due == TARGET_DUE_FULL_PASS;
 	if (!t->changes_missed_since)
-		t->changes_missed_since = t->last_in_sync - CLOCK_SKEW_MARGIN_S;
+		t->changes_missed_since = t->last_in_sync_at - CLOCK_SKEW_MARGIN_S;
 }
 
 /* Reporting ------------------------------------------------------------------------------------ */
 
-static void target_answer_sync(struct target *t, int error, const char *reason)
+static void target_answer_manual_sync(struct target *t, int error, const char *reason)
 {
 	const struct manual_sync sync = t->sync_request;
 	struct fault fault = FAULT_INIT;
 
-	t->sync_request = (struct manual_sync){.stage = TARGET_SYNC_NONE};
+	t->sync_request = (struct manual_sync){.stage = MANUAL_SYNC_NONE};
 	if (error)
 		(void)fault_set(&fault, FAULT_GENERIC, error, "%s", reason);
-	if (sync.stage != TARGET_SYNC_NONE)
+	if (sync.stage != MANUAL_SYNC_NONE)
 		sync.done(error, &fault, sync.data);
 }
 
@@ -163,21 +163,21 @@ static void target_answer_sync(struct target *t, int error, const char *reason)
 static void target_advance_manual_sync(struct target *t, const struct target_status *status)
 {
 	const bool outstanding = target_has_postponed_paths(t) ||
-				 large_files_pending(t->large_files);
+				 large_files_pending_count(t->large_files);
 
-	if (t->sync_request.stage != TARGET_SYNC_FINISHING)
+	if (t->sync_request.stage != MANUAL_SYNC_FINISHING)
 		return;
 	if (status->failing || t->last_result.outcome != OUTCOME_DONE) {
-		target_answer_sync(t, -EIO, status->error);
+		target_answer_manual_sync(t, -EIO, status->error);
 	} else if (t->deletions_held) {
-		target_answer_sync(t, -EDQUOT, t->hold_reason);
+		target_answer_manual_sync(t, -EDQUOT, t->hold_reason);
 	} else if (t->repair_passes ||
 		   (!outstanding && t->sync_request.start_sequence != t->latest_sequence &&
-		    t->sync_request.repeats++ < TARGET_SYNC_REPEATS_MAX)) {
-		t->sync_request.stage = TARGET_SYNC_WAITING;
+		    t->sync_request.repeats++ < MANUAL_SYNC_REPEATS_MAX)) {
+		t->sync_request.stage = MANUAL_SYNC_WAITING;
 		t->sync_request.ignore_limits = false;
 	} else if (!outstanding) {
-		target_answer_sync(t, 0, NULL);
+		target_answer_manual_sync(t, 0, NULL);
 	}
 }
 
@@ -205,40 +205,42 @@ struct target_status target_get_status(const struct target *t)
 
 	const bool rejected = t->state == TARGET_DIR_REJECTED;
 	/* In a busy directory, paths often fail once because they change during the transfer. */
-	const bool failing = t->failures > (t->last_result.outcome == OUTCOME_PARTIAL) ||
-			     t->blocked_passes > 1 || (t->blocked_passes && t->low_space);
+	const bool failing = t->failed_passes > (t->last_result.outcome == OUTCOME_PARTIAL) ||
+			     t->blocked_passes > 1 || (t->blocked_passes && t->disk_was_full);
 	const struct large_files_status large = large_files_get_status(t->large_files);
 	struct target_status status = {
 		.pass_running = t->pass != NULL,
-		.copy_complete = !large.pending && (t->copy_state == TARGET_COPY_COMPLETE ||
-						    (t->copy_state == TARGET_COPY_COMPARED &&
-						     !target_has_postponed_paths(t))),
+		.copy_complete = !large.pending_count && (t->copy_state == TARGET_COPY_COMPLETE ||
+							  (t->copy_state == TARGET_COPY_COMPARED &&
+							   !target_has_postponed_paths(t))),
 		.in_sync = target_in_sync(t),
 		.deletions_held = t->deletions_held,
 		.dir_rejected = rejected,
 		.failing = failing || large.failing,
-		.stalled = t->failures > 1 || (t->blocked_passes && t->low_space) ||
+		.stalled = t->failed_passes > 1 || (t->blocked_passes && t->disk_was_full) ||
 			   large.start_refused,
-		.only_blocked_paths = t->blocked_passes > 1 && !t->failures && !t->low_space &&
-				      !large.pending,
-		.applied_sequence = large.pending && large.applied_sequence < t->applied_sequence ?
+		.only_blocked_paths = t->blocked_passes > 1 && !t->failed_passes &&
+				      !t->disk_was_full && !large.pending_count,
+		.applied_sequence = large.pending_count &&
+						    large.applied_sequence < t->applied_sequence ?
 					    large.applied_sequence :
 					    t->applied_sequence,
 		.pending_paths = t->pending_paths.count +
 				 (t->pass ? t->paths_in_pass.count : t->deferred_paths.count) +
-				 t->blocked_paths.count + large.pending +
+				 t->blocked_paths.count + large.pending_count +
 				 (t->due_work & TARGET_DUE_FULL_PASS ||
 				  t->pending_paths.needs_full_sync || t->comparison_incomplete),
-		.lag = t->out_of_sync_since ? clock_sec(CLOCK_MONOTONIC) - t->out_of_sync_since : 0,
+		.lag_s = t->out_of_sync_since ? clock_sec(CLOCK_MONOTONIC) - t->out_of_sync_since :
+						0,
 	};
 
 	if (t->pass)
 		pass_progress(t->pass, &status.paths_done, &status.paths_total);
 	(void)snprintf(status.error, sizeof(status.error), "%s",
-		       t->failures || rejected ? t->failure_reason :
-		       *t->blocked_reason      ? t->blocked_reason :
-		       t->deletions_held       ? t->hold_reason :
-						 large.text);
+		       t->failed_passes || rejected ? t->failure_reason :
+		       *t->blocked_reason	    ? t->blocked_reason :
+		       t->deletions_held	    ? t->hold_reason :
+						      large.progress_or_error);
 	return status;
 }
 
@@ -249,10 +251,10 @@ static void target_requeue_paths(struct target *t)
 {
 	changes_add_all(&t->paths_in_pass, &t->pending_paths);
 	changes_move(&t->pending_paths, &t->paths_in_pass);
-	if (t->options.full_pass)
+	if (t->pass_options.full_pass)
 		t->due_work |= TARGET_DUE_FULL_PASS;
-	if (t->options.changes_missed_since)
-		t->changes_missed_since = t->options.changes_missed_since;
+	if (t->pass_options.changes_missed_since)
+		t->changes_missed_since = t->pass_options.changes_missed_since;
 }
 
 static void target_on_pass_failed(struct target *t)
@@ -260,30 +262,31 @@ static void target_on_pass_failed(struct target *t)
 	const bool changed = changes_has_any(&t->pending_paths);
 
 	target_requeue_paths(t);
-	(void)snprintf(t->failure_reason, sizeof(t->failure_reason), "%s", t->last_result.reason);
-	if (++t->failures >= BATCH_FAILURES_MAX)
+	(void)snprintf(t->failure_reason, sizeof(t->failure_reason), "%s",
+		       t->last_result.failure_reason);
+	if (++t->failed_passes >= BATCH_FAILURES_MAX)
 		t->due_work |= TARGET_DUE_FULL_PASS;
 	/* A file that was renamed during the pass fails under its old name, and is pending under its new one. */
-	if (t->last_result.outcome == OUTCOME_PARTIAL && t->failures == 1 && changed)
+	if (t->last_result.outcome == OUTCOME_PARTIAL && t->failed_passes == 1 && changed)
 		return;
 	t->state = TARGET_BACKOFF;
-	loop_timer_set(&t->retry_timer, retry_delay_ms(t->failures));
+	loop_timer_set(&t->retry_timer, retry_delay_ms(t->failed_passes));
 }
 
 /* Replaces the blocked paths that the pass has tried with those that have failed in it. */
-static void target_update_blocked(struct target *t, const struct pass_result *result)
+static void target_update_blocked_paths(struct target *t, const struct pass_result *result)
 {
 	struct changes blocked = CHANGES_INIT(0);
 	bool again = t->comparison_incomplete && result->comparison_incomplete;
 
-	for (size_t i = 0; !t->options.full_pass && i < t->blocked_paths.count; i++) {
+	for (size_t i = 0; !t->pass_options.full_pass && i < t->blocked_paths.count; i++) {
 		const struct change *c = &t->blocked_paths.items[i];
 
 		if (!changes_find(&t->paths_in_pass, c->path) &&
 		    !changes_find_removed_parent(&t->paths_in_pass, c->path))
 			changes_add(&blocked, c->kind, c->path);
 	}
-	if (t->options.full_pass || result->was_full_pass || result->comparison_incomplete)
+	if (t->pass_options.full_pass || result->was_full_pass || result->comparison_incomplete)
 		t->comparison_incomplete = result->comparison_incomplete;
 	if (!blocked.count && !t->comparison_incomplete)
 		*t->blocked_reason = '\0';
@@ -295,7 +298,8 @@ static void target_update_blocked(struct target *t, const struct pass_result *re
 	}
 	changes_move(&t->blocked_paths, &blocked);
 	if (result->outcome != OUTCOME_DONE)
-		(void)snprintf(t->blocked_reason, sizeof(t->blocked_reason), "%s", result->reason);
+		(void)snprintf(t->blocked_reason, sizeof(t->blocked_reason), "%s",
+			       result->failure_reason);
 	t->blocked_passes = changes_has_any(&t->blocked_paths) || t->comparison_incomplete ?
 				    t->blocked_passes + (again || !t->blocked_passes) :
 				    0;
@@ -304,31 +308,34 @@ static void target_update_blocked(struct target *t, const struct pass_result *re
 	    (t->blocked_paths.count || t->blocked_passes <= BATCH_FAILURES_MAX))
 		loop_timer_set(&t->retry_timer, retry_delay_ms(t->blocked_passes));
 	/* The deletions or the trash may have made room. */
-	if (t->blocked_passes && (result->deleted || result->trash_evicted) && t->low_space)
+	if (t->blocked_passes && (result->deleted_count || result->trash_evicted) &&
+	    t->disk_was_full)
 		t->due_work |= TARGET_DUE_BLOCKED_PATHS;
 }
 
 static void target_on_pass_succeeded(struct target *t, const struct pass_result *result)
 {
-	t->failures = 0;
-	target_update_blocked(t, result);
+	t->failed_passes = 0;
+	target_update_blocked_paths(t, result);
 	changes_clear(&t->paths_in_pass);
 	changes_clear(&t->deferred_paths);
 	if (result->deferred_paths)
 		changes_add_all(&t->deferred_paths, result->deferred_paths);
-	t->deferrals = changes_has_any(&t->deferred_paths) && t->deferrals < TARGET_DEFERRALS_MAX ?
-			       t->deferrals + 1 :
-			       0;
+	t->deferring_passes = changes_has_any(&t->deferred_paths) &&
+					      t->deferring_passes < TARGET_DEFERRALS_MAX ?
+				      t->deferring_passes + 1 :
+				      0;
 	if (!target_has_postponed_paths(t))
 		t->applied_sequence = t->pass_sequence;
 	if (result->was_full_pass)
-		t->path_count = result->source_path_count;
+		t->source_path_count = result->source_path_count;
 	/* A batch does not examine the deletions that an earlier pass has held. */
-	t->deletions_held = result->deletions_held ||
-			    (t->deletions_held && !t->options.full_pass && !result->was_full_pass);
+	t->deletions_held =
+		result->deletions_held ||
+		(t->deletions_held && !t->pass_options.full_pass && !result->was_full_pass);
 	if (result->deletions_held)
 		(void)snprintf(t->hold_reason, sizeof(t->hold_reason), "%s", result->hold_reason);
-	if (!t->options.full_pass)
+	if (!t->pass_options.full_pass)
 		return;
 	t->copy_state = TARGET_COPY_COMPARED;
 	t->local_state.may_have_conflicts = false;
@@ -342,7 +349,7 @@ static void target_on_pass_succeeded(struct target *t, const struct pass_result 
  */
 static bool target_check_convergence(struct target *t)
 {
-	if (!t->options.full_pass)
+	if (!t->pass_options.full_pass)
 		return true;
 	t->repair_passes = t->last_result.repaired_entries &&
 					   t->latest_sequence == t->pass_sequence &&
@@ -355,7 +362,7 @@ static bool target_check_convergence(struct target *t)
 		return true;
 	t->last_result.outcome = OUTCOME_FAILED;
 	(void)snprintf(
-		t->last_result.reason, sizeof(t->last_result.reason),
+		t->last_result.failure_reason, sizeof(t->last_result.failure_reason),
 		"replication does not converge: %zu paths differ again after every pass; check for local writers",
 		t->last_result.repaired_entries);
 	return false;
@@ -370,17 +377,18 @@ static void target_on_pass_done(const struct pass_result *result, void *data)
 
 	t->pass = NULL;
 	t->last_result = *result;
-	t->low_space = result->outcome == OUTCOME_DISK_FULL || (t->low_space && t->blocked_passes);
+	t->disk_was_full = result->outcome == OUTCOME_DISK_FULL ||
+			   (t->disk_was_full && t->blocked_passes);
 	t->last_result.deferred_paths = t->last_result.blocked_paths = NULL;
-	large_files_after_pass(t->large_files, t->options.full_pass && applied);
+	large_files_after_pass(t->large_files, t->pass_options.full_pass && applied);
 	recent_deletions_add(&t->recent_deletions, clock_sec(CLOCK_MONOTONIC),
 			     result->counted_deletions);
 	recent_deletions_add(&t->old_release_deletions, clock_sec(CLOCK_MONOTONIC),
-			     result->old_deployment_count);
-	if (t->options.ignore_limits)
+			     result->old_release_deletions);
+	if (t->pass_options.ignore_limits)
 		t->recent_deletions = t->old_release_deletions = RECENT_DELETIONS_INIT;
-	if (t->sync_request.stage == TARGET_SYNC_RUNNING)
-		t->sync_request.stage = TARGET_SYNC_FINISHING;
+	if (t->sync_request.stage == MANUAL_SYNC_RUNNING)
+		t->sync_request.stage = MANUAL_SYNC_FINISHING;
 	if (t->state != TARGET_RUNNING) { /* another node is the source now, or none is */
 		target_requeue_paths(t);
 	} else {
@@ -400,26 +408,26 @@ static void target_set_pass_options(struct target *t, bool full)
 {
 	const long long now = clock_sec(CLOCK_MONOTONIC);
 
-	t->options = (struct pass_options){
+	t->pass_options = (struct pass_options){
 		.full_pass = full,
-		.ignore_limits = t->sync_request.stage == TARGET_SYNC_WAITING &&
+		.ignore_limits = t->sync_request.stage == MANUAL_SYNC_WAITING &&
 				 t->sync_request.ignore_limits,
-		.may_defer_cutover = t->failures < BATCH_FAILURES_MAX &&
-				     t->deferrals < TARGET_DEFERRALS_MAX,
+		.may_defer_cutover = t->failed_passes < BATCH_FAILURES_MAX &&
+				     t->deferring_passes < TARGET_DEFERRALS_MAX,
 		.break_hard_links = t->repair_passes != 0,
 		.allow_partial_snapshot =
 			t->blocked_passes ||
-			(t->failures && t->last_result.outcome == OUTCOME_PARTIAL),
-		.low_space = t->low_space,
+			(t->failed_passes && t->last_result.outcome == OUTCOME_PARTIAL),
+		.disk_was_full = t->disk_was_full,
 		.recent_deletion_count = recent_deletions_sum(&t->recent_deletions, now),
-		.old_release_deletions = recent_deletions_sum(&t->old_release_deletions, now),
+		.recent_old_release_count = recent_deletions_sum(&t->old_release_deletions, now),
 		.may_have_conflicts = t->local_state.may_have_conflicts,
 		.source_generation = t->source.generation,
 		.local_generation = t->local_state.local_generation,
-		.last_path_count = t->path_count,
+		.last_path_count = t->source_path_count,
 		.source_address = t->source.address,
 		.port = t->source.port,
-		.paths = &t->paths_in_pass,
+		.announced_paths = &t->paths_in_pass,
 		.newer_paths = &t->pending_paths,
 		.newer_paths_incomplete = &t->missed_announcements,
 		.blocked_paths = &t->blocked_paths,
@@ -443,10 +451,10 @@ static void target_start_pass(struct target *t, bool full)
 	if (t->paths_in_pass.needs_full_sync)
 		target_schedule_comparison(t, TARGET_DUE_FULL_PASS);
 	target_set_pass_options(t, full || t->paths_in_pass.needs_full_sync);
-	if (t->options.full_pass)
+	if (t->pass_options.full_pass)
 		t->changes_missed_since = 0;
-	if (t->sync_request.stage == TARGET_SYNC_WAITING) {
-		t->sync_request.stage = TARGET_SYNC_RUNNING;
+	if (t->sync_request.stage == MANUAL_SYNC_WAITING) {
+		t->sync_request.stage = MANUAL_SYNC_RUNNING;
 		t->sync_request.start_sequence = t->latest_sequence;
 	}
 	t->due_work = 0;
@@ -454,8 +462,8 @@ static void target_start_pass(struct target *t, bool full)
 	t->pass_sequence = t->latest_sequence;
 	t->state = TARGET_RUNNING;
 	loop_timer_clear(&t->defer_timer);
-	large_files_before_pass(t->large_files, &t->options, t->applied_sequence);
-	if (!pass_start(t->ctx, &t->options, target_on_pass_done, t, &t->pass, &fault))
+	large_files_before_pass(t->large_files, &t->pass_options, t->applied_sequence);
+	if (!pass_start(t->ctx, &t->pass_options, target_on_pass_done, t, &t->pass, &fault))
 		return;
 	large_files_after_pass(t->large_files, false);
 	target_requeue_paths(t);
@@ -463,7 +471,7 @@ static void target_start_pass(struct target *t, bool full)
 	t->due_work |= TARGET_DUE_FULL_PASS;
 	(void)snprintf(t->failure_reason, sizeof(t->failure_reason), "%.250s", fault.reason);
 	loop_timer_set(&t->retry_timer, DIR_REJECTED_RETRY_DELAY_MS);
-	target_answer_sync(t, -EIO, fault.reason);
+	target_answer_manual_sync(t, -EIO, fault.reason);
 	target_report_status(t);
 }
 
@@ -472,7 +480,7 @@ static void target_start_next_pass(struct target *t)
 {
 	const bool full = t->due_work & (TARGET_DUE_FULL_PASS | TARGET_DUE_VERIFY) ||
 			  t->copy_state == TARGET_COPY_UNCOMPARED ||
-			  t->sync_request.stage == TARGET_SYNC_WAITING;
+			  t->sync_request.stage == MANUAL_SYNC_WAITING;
 
 	if (t->state != TARGET_READY || t->pass) {
 		target_update_lag(t);
@@ -486,11 +494,11 @@ static void target_start_next_pass(struct target *t)
 		t->due_work = 0;
 		/* After TARGET_DEFERRALS_MAX, paths that wait for a file are retried when that file is. */
 		if (t->deferred_paths.count && !t->defer_timer.is_armed &&
-		    (t->deferrals || t->last_result.in_grace_period ||
-		     !(t->blocked_paths.count || large_files_pending(t->large_files))))
+		    (t->deferring_passes || t->last_result.waits_for_grace_period ||
+		     !(t->blocked_paths.count || large_files_pending_count(t->large_files))))
 			loop_timer_set(&t->defer_timer, TARGET_DEFER_DELAY_MS);
 		target_set_pass_options(t, false);
-		pass_prewarm_rsync(t->ctx, &t->options);
+		pass_prewarm_rsync(t->ctx, &t->pass_options);
 	}
 	target_update_lag(t);
 }
@@ -583,7 +591,7 @@ static void target_unfollow(struct target *t)
 		pass_stop(t->pass);
 	/* Either directory may change until a source is followed again. */
 	target_schedule_comparison(t, TARGET_DUE_VERIFY);
-	target_answer_sync(t, -EAGAIN, "cannot sync: no source is available");
+	target_answer_manual_sync(t, -EAGAIN, "cannot sync: no source is available");
 }
 
 void target_stop(struct target **target)
@@ -593,7 +601,7 @@ void target_stop(struct target **target)
 	if (!t)
 		return;
 	pass_kill(&t->pass);
-	target_answer_sync(t, -ECANCELED, "sync cancelled: this node is no longer a target");
+	target_answer_manual_sync(t, -ECANCELED, "sync cancelled: this node is no longer a target");
 	target_unfollow(t);
 	large_files_close(&t->large_files);
 	changes_clear(&t->pending_paths);
@@ -607,13 +615,13 @@ void target_follow(struct target *t, const struct followed_source *source,
 		   const struct target_local_state *local)
 {
 	const bool same = source && t->source.generation == source->generation &&
-			  inet_same(&t->source.address, &source->address) &&
+			  inet_same_address(&t->source.address, &source->address) &&
 			  t->source.port == source->port;
 
 	/* A copy that was never in sync has received nothing before now. */
-	if (source && !t->last_in_sync)
-		t->last_in_sync = local->last_in_sync ? local->last_in_sync : time(NULL);
-	if (!same && t->last_in_sync)
+	if (source && !t->last_in_sync_at)
+		t->last_in_sync_at = local->last_in_sync_at ? local->last_in_sync_at : time(NULL);
+	if (!same && t->last_in_sync_at)
 		target_unfollow(t);
 	if (!source)
 		return;
@@ -625,17 +633,17 @@ void target_follow(struct target *t, const struct followed_source *source,
 		t->copy_state = local->copy_complete ? TARGET_COPY_COMPLETE :
 						       TARGET_COPY_UNCOMPARED;
 		t->latest_sequence = t->applied_sequence = local->sequence;
-		t->failures = t->blocked_passes = t->repair_passes = 0;
+		t->failed_passes = t->blocked_passes = t->repair_passes = 0;
 		t->comparison_incomplete = false;
 		*t->blocked_reason = '\0';
 	}
 	t->source = *source;
 	if (t->state == TARGET_NO_SOURCE)
 		t->state = TARGET_READY;
-	target_notify_sequence(t, source->sequence);
+	target_on_source_sequence(t, source->sequence);
 }
 
-void target_notify_changes(struct target *t, const struct message *changes)
+void target_on_source_changes(struct target *t, const struct message *changes)
 {
 	if (t->state == TARGET_NO_SOURCE || changes->generation != t->source.generation ||
 	    changes->sequence <= t->latest_sequence)
@@ -653,7 +661,7 @@ void target_notify_changes(struct target *t, const struct message *changes)
 		target_start_next_pass(t);
 }
 
-void target_notify_sequence(struct target *target, uint64_t sequence)
+void target_on_source_sequence(struct target *target, uint64_t sequence)
 {
 	if (target->state == TARGET_NO_SOURCE)
 		return;
@@ -665,18 +673,18 @@ void target_notify_sequence(struct target *target, uint64_t sequence)
 		target_start_next_pass(target);
 }
 
-int target_sync(struct target *target, bool force,
-		void (*done)(int result, const struct fault *fault, void *data), void *data,
-		struct fault *fault)
+int target_start_manual_sync(struct target *target, bool force,
+			     void (*done)(int result, const struct fault *fault, void *data),
+			     void *data, struct fault *fault)
 {
 	if (target->state == TARGET_NO_SOURCE)
 		return fault_set(fault, FAULT_GENERIC, -EAGAIN,
 				 "cannot sync: no source is available");
-	if (target->sync_request.stage != TARGET_SYNC_NONE)
+	if (target->sync_request.stage != MANUAL_SYNC_NONE)
 		return fault_set(fault, FAULT_GENERIC, -EBUSY,
 				 "another sync request is already running");
 	target->sync_request = (struct manual_sync){
-		.stage = TARGET_SYNC_WAITING, .done = done, .data = data, .ignore_limits = force};
+		.stage = MANUAL_SYNC_WAITING, .done = done, .data = data, .ignore_limits = force};
 	target_end_backoff(target);
 	target_start_next_pass(target);
 	return 0;

@@ -42,7 +42,7 @@ struct target_status {
 	bool only_blocked_paths; /* the last pass has applied everything except paths that keep failing */
 	uint64_t applied_sequence; /* sequence number of the last fully applied change message */
 	size_t pending_paths;	   /* pending paths; a full pass that is due counts as one */
-	long long lag;		   /* seconds since it was last in sync; 0: in sync */
+	long long lag_s;	   /* seconds since it was last in sync; 0: in sync */
 	/* progress of the running pass: paths listed so far, and their total */
 	size_t paths_done, paths_total;
 	char error[256]; /* the current error, or "" */
@@ -69,7 +69,7 @@ struct target_local_state {
 	uint64_t local_generation, sequence;
 	bool copy_complete, may_have_conflicts;
 	/* when the copy was last in sync, in seconds since the epoch; 0: never */
-	long long last_in_sync;
+	long long last_in_sync_at;
 };
 
 /* Follows a source, or none if `source` is NULL. Stops a pass from another source. */
@@ -77,22 +77,22 @@ void target_follow(struct target *target, const struct followed_source *source,
 		   const struct target_local_state *local);
 
 /* Queues the changes that the followed source has announced. */
-void target_notify_changes(struct target *target, const struct message *changes);
+void target_on_source_changes(struct target *target, const struct message *changes);
 
 /*
  * Receives the sequence number from the source's state message. If it is ahead of the target's, a
  * change message was missed and a full pass follows.
  */
-void target_notify_sequence(struct target *target, uint64_t sequence);
+void target_on_source_sequence(struct target *target, uint64_t sequence);
 
 /*
  * Runs a full pass now. done() gets 0, or -errno with the fault set: -EAGAIN without a source,
  * -EDQUOT if deletions are held, or -EIO. `force` lifts the deletion limits. Returns -EBUSY
  * if another request is pending.
  */
-int target_sync(struct target *target, bool force,
-		void (*done)(int result, const struct fault *fault, void *data), void *data,
-		struct fault *fault);
+int target_start_manual_sync(struct target *target, bool force,
+			     void (*done)(int result, const struct fault *fault, void *data),
+			     void *data, struct fault *fault);
 
 /* Applies the configuration after the daemon has reread it. */
 void target_reload(struct target *target);

@@ -44,12 +44,13 @@ void transfer_init(struct pass *p)
 
 	*t = (struct transfer){.ctx = p->ctx,
 			       .history = p->ctx->pass_history,
-			       .install = &p->install,
+			       .installer = &p->installer,
 			       .options = &p->options,
 			       .result = &p->result,
-			       .changes = p->options.full_pass ? &p->differences : p->options.paths,
+			       .changes = p->options.full_pass ? &p->differences :
+								 p->options.announced_paths,
 			       .started_ns = clock_ns(CLOCK_MONOTONIC)};
-	t->deletions = (struct deletions){.install = &p->install,
+	t->deletions = (struct deletions){.installer = &p->installer,
 					  .options = &p->options,
 					  .roots = &t->to_delete,
 					  .moved_files = &t->moved_files,
@@ -79,7 +80,7 @@ void transfer_release(struct transfer *t)
 	buf_release(&t->deletions.classes);
 	filter_release(&t->deletions.exempt_filter);
 	walk_release(&t->deletions.walk);
-	free(TAKE(t->real_dir));
+	free(TAKE(t->resolved_directory));
 	free(TAKE(t->items));
 	for (size_t i = 0; i < t->renames.count; i++)
 		free(t->renames.items[i].path);
@@ -95,7 +96,7 @@ void transfer_release(struct transfer *t)
  */
 uint64_t transfer_max_file_size(const struct transfer *t)
 {
-	return t->has_hard_links && !t->options->low_space ?
+	return t->has_hard_links && !t->options->disk_was_full ?
 		       0 :
 		       large_files_size_threshold(t->options->large_files);
 }
@@ -142,9 +143,9 @@ static bool renames_have_same_parent(const char *root, const char *path, const c
 	       strchrnul(path + parent, '/') == key - (*key && key != path);
 }
 
-static const struct rename_origin *renames_take_origin_by_key(struct rename_origins *r,
-							      const char *path, const char *key,
-							      bool in_place)
+static const struct rename_origin *renames_claim_origin_by_suffix(struct rename_origins *r,
+								  const char *path, const char *key,
+								  bool in_place)
 {
 	const uint64_t hash = hash_text(key);
 	size_t examined = 0;
@@ -165,8 +166,8 @@ static const struct rename_origin *renames_take_origin_by_key(struct rename_orig
 }
 
 /* Returns each origin at most once. With `in_place`, only renames within one parent match. */
-static const struct rename_origin *renames_take_origin(struct rename_origins *r, const char *path,
-						       bool in_place)
+static const struct rename_origin *renames_claim_origin(struct rename_origins *r, const char *path,
+							bool in_place)
 {
 	if (r->indexed_count != r->count) {
 		hash_index_allocate(&r->lookup, r->count);
@@ -176,7 +177,7 @@ static const struct rename_origin *renames_take_origin(struct rename_origins *r,
 	}
 	for (const char *key = path;; key += *key == '/') {
 		const struct rename_origin *origin =
-			renames_take_origin_by_key(r, path, key, in_place);
+			renames_claim_origin_by_suffix(r, path, key, in_place);
 
 		if (origin || !*key)
 			return origin;
@@ -199,7 +200,7 @@ static void transfer_select_path(struct transfer *t, const struct change *c)
 	 */
 	if (changes_find_removed_parent(t->changes, c->path))
 		return;
-	r = entry_open(t->install->top_fd, c->path, &live);
+	r = entry_open(t->installer->top_fd, c->path, &live);
 	if (filter_excludes_path(filter, c->path,
 				 gone ? entry_is_directory(&live) : c->kind == CHANGE_DIRECTORY))
 		return;
@@ -212,7 +213,7 @@ static void transfer_select_path(struct transfer *t, const struct change *c)
 	t->has_new_files = t->has_new_files || (r == -ENOENT && c->kind == CHANGE_FILE);
 	changes_add(&t->requested_paths, c->kind, c->path);
 	if (t->options->large_file_slot.renamed_from &&
-	    !entry_open(t->install->top_fd, t->options->large_file_slot.renamed_from, &live))
+	    !entry_open(t->installer->top_fd, t->options->large_file_slot.renamed_from, &live))
 		renames_add_candidate(&t->renames, t->options->large_file_slot.renamed_from, &live);
 }
 
@@ -228,11 +229,11 @@ static void transfer_expand_path(struct transfer *t, const struct change *c)
 			     changes_find(t->changes, c->path);
 	const bool replaced = c->kind == CHANGE_DIRECTORY && !t->options->full_pass;
 
-	if ((!renamed && !replaced) || entry_open(t->install->top_fd, c->path, &live))
+	if ((!renamed && !replaced) || entry_open(t->installer->top_fd, c->path, &live))
 		return;
 	if (entry_is_directory(&live)) {
 		t->walk_root = c->path;
-		walk_start(&t->walk, t->install->top_fd, c->path, t->ctx->filter);
+		walk_start(&t->walk, t->installer->top_fd, c->path, t->ctx->filter);
 	} else if (renamed) {
 		renames_add_candidate(&t->renames, c->path, &live);
 	}
@@ -276,15 +277,16 @@ enum pass_step transfer_select_paths(struct pass *p)
 		AUTO_ENTRY struct entry live = ENTRY_INIT;
 
 		if (c->kind == CHANGE_FILE &&
-		    entry_open(t->install->top_fd, c->path, &live) == -ENOENT)
+		    entry_open(t->installer->top_fd, c->path, &live) == -ENOENT)
 			t->items[t->rename_match_index - 1].renamed_from =
-				renames_take_origin(&t->renames, c->path, true);
+				renames_claim_origin(&t->renames, c->path, true);
 	} else if (!t->requested_paths.count) {
 		return PASS_CONFIRM_DELETIONS;
 	} else if (p->ctx->config->mode != CONFIG_MODE_SNAPSHOT || p->in_new_snapshot) {
 		return PASS_SEED_STAGING_DIR;
 	} else {
-		return p->options.low_space ? PASS_PRUNE_SNAPSHOTS : PASS_REMOVE_NEW_SNAPSHOT;
+		return p->options.disk_was_full ? PASS_PRUNE_SNAPSHOTS :
+						  PASS_REMOVE_UNFINISHED_SNAPSHOT;
 	}
 	return PASS_SELECT_PATHS;
 }
@@ -294,17 +296,17 @@ enum pass_step transfer_select_paths(struct pass *p)
 static void transfer_seed_path(struct transfer *t, const struct change *c,
 			       struct transfer_item *item)
 {
-	const struct installer *in = t->install;
+	const struct installer *in = t->installer;
 	AUTO_ENTRY struct entry basis = ENTRY_INIT;
 	const struct rename_origin *matched = TAKE(item->renamed_from);
 	int r = entry_open(in->top_fd, c->path, &basis);
 
 	if (r == -ENOENT && c->kind == CHANGE_FILE) {
 		item->renamed_from = matched ? matched :
-					       renames_take_origin(&t->renames, c->path, false);
+					       renames_claim_origin(&t->renames, c->path, false);
 		if (!item->renamed_from ||
 		    entry_open(in->top_fd, item->renamed_from->path, &basis) ||
-		    !receipts_has(in->receipts_fd, &basis) || entry_has_writer(&basis)) {
+		    !receipts_has(in->receipts_fd, &basis) || entry_is_open_for_writing(&basis)) {
 			item->renamed_from = NULL;
 			return;
 		}
@@ -334,7 +336,7 @@ enum pass_step transfer_seed_staging_dir(struct pass *p)
 	c = &t->requested_paths.items[t->seed_index];
 	/* A queued large file would otherwise be transferred twice. */
 	if (c->kind == CHANGE_FILE && t->has_hard_links && !transfer_max_file_size(t))
-		large_files_forget(t->options->large_files, c->path);
+		large_files_cancel_path(t->options->large_files, c->path);
 	transfer_seed_path(t, c, &t->items[t->seed_index++]);
 	changes_add(&t->chunk, c->kind, c->path);
 	return PASS_SEED_STAGING_DIR;
@@ -370,8 +372,8 @@ void transfer_on_path_failed(const struct change *c, void *data)
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
 	/* A directory's unconfirmed deletion would hide later announcements of its contents. */
 	const bool directory =
-		c->kind == CHANGE_DELETED && !changes_find(t->options->paths, c->path) &&
-		!entry_open(t->install->top_fd, c->path, &live) && entry_is_directory(&live);
+		c->kind == CHANGE_DELETED && !changes_find(t->options->announced_paths, c->path) &&
+		!entry_open(t->installer->top_fd, c->path, &live) && entry_is_directory(&live);
 
 	changes_add(&t->blocked_paths, directory ? CHANGE_DIRECTORY : c->kind, c->path);
 }
@@ -412,7 +414,7 @@ static void transfer_record_result(struct transfer *t, enum change_kind kind,
 		changes_add(&t->blocked_paths, kind, live->path);
 	if (result <= 0)
 		return;
-	t->result->transferred++;
+	t->result->transferred_count++;
 	if (!live->st.stx_mode && !t->options->full_pass && !t->options->large_file_slot.dir_name)
 		history_record_new_path(t->history, live->path);
 }
@@ -430,7 +432,7 @@ static void transfer_install_directory(struct transfer *t, const struct entry *l
 			changes_add(&t->cutover_paths, CHANGE_DIRECTORY, live->path);
 		return;
 	}
-	r = install_directory(t->install, live->path);
+	r = install_directory(t->installer, live->path);
 	t->result->repaired_entries += r > 0 && entry_is_directory(live);
 	transfer_record_result(t, CHANGE_DIRECTORY, live, r);
 }
@@ -446,8 +448,8 @@ static void transfer_prepare_large_file(struct transfer *t, const struct entry *
 }
 
 /* rsync keeps a seed (the hard link to the local version) if the source has the same content. */
-static void transfer_install_kept_seed(struct transfer *t, const struct entry *staged,
-				       const struct entry *live)
+static void transfer_install_unchanged_seed(struct transfer *t, const struct entry *staged,
+					    const struct entry *live)
 {
 	const struct transfer_item *item = transfer_item(t, live->path);
 	const bool intact = t->pull_complete && stage_seed_is_intact(&item->seed, staged);
@@ -460,13 +462,13 @@ static void transfer_install_kept_seed(struct transfer *t, const struct entry *s
 		const bool updated = changes_find(&t->attributes_updated, live->path);
 
 		if (t->pull_complete || item->seed.had_receipt)
-			install_record_same_content(t->install, &item->seed, staged, updated);
-		t->result->transferred += updated;
+			install_record_same_content(t->installer, &item->seed, staged, updated);
+		t->result->transferred_count += updated;
 		t->result->repaired_entries += updated;
 		(void)unlinkat(staged->parent_fd, staged->name, 0);
 	} else if (origin && intact) {
-		r = install_entry(t->install, live->path);
-		t->result->transferred += r > 0;
+		r = install_entry(t->installer, live->path);
+		t->result->transferred_count += r > 0;
 		if (r)
 			changes_add(r > 0 ? &t->moved_files : &t->blocked_paths, CHANGE_FILE,
 				    r > 0 ? origin : live->path);
@@ -484,16 +486,16 @@ static bool transfer_is_unchanged(const struct transfer *t, const struct entry *
 	return !t->options->full_pass && !entry_is_file(staged) && a->stx_mode == b->stx_mode &&
 	       a->stx_uid == b->stx_uid && a->stx_gid == b->stx_gid &&
 	       a->stx_rdev_major == b->stx_rdev_major && a->stx_rdev_minor == b->stx_rdev_minor &&
-	       entry_time_ns(a->stx_mtime) == entry_time_ns(b->stx_mtime) &&
+	       statx_time_ns(a->stx_mtime) == statx_time_ns(b->stx_mtime) &&
 	       (!entry_is_symlink(staged) || entry_same_content(staged, live));
 }
 
 static void transfer_install_file(struct transfer *t, const struct entry *staged,
 				  const struct entry *live)
 {
-	large_files_forget(t->options->large_files, live->path);
+	large_files_cancel_path(t->options->large_files, live->path);
 	if (staged->st.stx_ino == transfer_item(t, live->path)->seed.inode) {
-		transfer_install_kept_seed(t, staged, live);
+		transfer_install_unchanged_seed(t, staged, live);
 	} else if (transfer_is_unchanged(t, staged, live)) {
 		path_times_drop(&t->history->cutover_grace_starts, live->path);
 	} else if (entry_is_symlink(staged) || entry_is_directory(live)) {
@@ -503,12 +505,13 @@ static void transfer_install_file(struct transfer *t, const struct entry *staged
 	} else {
 		if (t->options->large_file_slot.unannounced ||
 		    changes_find(&t->conflict_candidates, live->path))
-			install_revoke_receipt(t->install, staged, live);
+			install_revoke_ambiguous_receipt(t->installer, staged, live);
 		t->result->repaired_entries +=
 			live->st.stx_mode &&
-			entry_time_ns(staged->st.stx_mtime) <
+			statx_time_ns(staged->st.stx_mtime) <
 				clock_ns(FILE_TIME_CLOCK) - REPAIR_MIN_FILE_AGE_NS;
-		transfer_record_result(t, CHANGE_FILE, live, install_entry(t->install, live->path));
+		transfer_record_result(t, CHANGE_FILE, live,
+				       install_entry(t->installer, live->path));
 	}
 }
 
@@ -518,7 +521,7 @@ static void transfer_install_path(struct transfer *t, const struct change *c, bo
 	const struct transfer_item *item = transfer_item(t, c->path);
 	const bool directory = c->kind == CHANGE_DIRECTORY;
 	AUTO_ENTRY struct entry staged = ENTRY_INIT, live = ENTRY_INIT;
-	struct installer *in = t->install;
+	struct installer *in = t->installer;
 	int r, found;
 
 	if (overwrite != (item->seed.inode && !item->renamed_from && !directory) ||
@@ -554,7 +557,7 @@ enum pass_step transfer_install(struct pass *p)
 		transfer_install_path(t, &t->listed_by_rsync.items[t->overwrite_index++], true);
 	} else {
 		if (t->top_dir_listed && t->pull_complete)
-			t->result->transferred += install_directory(t->install, "") > 0;
+			t->result->transferred_count += install_directory(t->installer, "") > 0;
 		if (!p->pull) /* which borrows it */
 			changes_clear(&t->chunk);
 		return PASS_SEED_STAGING_DIR;
@@ -570,7 +573,8 @@ enum pass_step transfer_confirm_deletions(struct pass *p)
 	AUTO_FREE char *parent = NULL;
 	const struct change *c;
 
-	t->deletions.count_local_files = p->adopts_local_files && !p->options.may_have_conflicts;
+	t->deletions.count_without_receipt = p->adopts_local_files &&
+					     !p->options.may_have_conflicts;
 	if (t->confirm_index >= t->requested_paths.count)
 		return PASS_CHECK_DELETION_LIMITS;
 	c = &t->requested_paths.items[t->confirm_index++];
@@ -643,7 +647,7 @@ static void cutover_mark_incomplete(struct transfer *t, const char *path)
 {
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
 
-	if (!entry_open(t->install->top_fd, path, &live))
+	if (!entry_open(t->installer->top_fd, path, &live))
 		return;
 	changes_add(&t->incomplete_paths, CHANGE_FILE, path);
 	cutover_add_parents(&t->incomplete_paths, path);
@@ -670,14 +674,14 @@ static char *cutover_link_destination(const struct transfer *t, const struct ent
 	AUTO_FREE char *real = NULL;
 	const char *missing = NULL;
 
-	if (!t->real_dir || !entry_is_symlink(link) ||
+	if (!t->resolved_directory || !entry_is_symlink(link) ||
 	    readlinkat(link->parent_fd, link->name, text, PATH_MAX) < 0)
 		return NULL;
 	if (*text != '/')
-		buf_addf(&path, "%s/%.*s%s", t->real_dir,
+		buf_addf(&path, "%s/%.*s%s", t->resolved_directory,
 			 (int)(strlen(link->path) - strlen(link->name)), link->path, text);
-	else if (entry_is_within(text, directory)) /* real_dir may be the next snapshot */
-		buf_addf(&path, "%s%s", t->real_dir, text + strlen(directory));
+	else if (path_is_within(text, directory)) /* resolved_directory may be the next snapshot */
+		buf_addf(&path, "%s%s", t->resolved_directory, text + strlen(directory));
 	else
 		buf_adds(&path, text);
 	while (!(real = realpath(path.data, NULL))) {
@@ -690,9 +694,10 @@ static char *cutover_link_destination(const struct transfer *t, const struct ent
 	}
 	*ret_dangling = missing != NULL;
 	buf_addf(&resolved, "%s%s%s", real, missing ? "/" : "", missing ? missing : "");
-	if (!entry_is_within(resolved.data, t->real_dir) || resolved.length == strlen(t->real_dir))
+	if (!path_is_within(resolved.data, t->resolved_directory) ||
+	    resolved.length == strlen(t->resolved_directory))
 		return NULL;
-	return strdup(resolved.data + strlen(t->real_dir) + 1);
+	return strdup(resolved.data + strlen(t->resolved_directory) + 1);
 }
 
 /*
@@ -730,13 +735,14 @@ static void find_unannounced_deletions(struct transfer *t)
 {
 	const struct changes *roots = &t->to_delete;
 
-	if (!t->options->newer_paths || t->options->ignore_limits || t->deletions.content_replaced)
+	if (!t->options->newer_paths || t->options->ignore_limits ||
+	    t->deletions.is_full_deployment)
 		return;
 	for (size_t i = 0; i < roots->count; i++) {
 		const char *path = roots->items[i].path;
 
 		if (roots->items[i].kind != CHANGE_DELETED ||
-		    changes_has(t->options->paths, CHANGE_DELETED, path) ||
+		    changes_has(t->options->announced_paths, CHANGE_DELETED, path) ||
 		    changes_has(t->options->newer_paths, CHANGE_DELETED, path) ||
 		    changes_find(&t->history->approved_deletions, path) ||
 		    !changes_find(&t->deletions.entries, path))
@@ -746,7 +752,7 @@ static void find_unannounced_deletions(struct transfer *t)
 	}
 	t->searching_links = t->options->full_pass && t->unannounced_deletions.count;
 	if (t->searching_links)
-		walk_start(&t->walk, t->install->top_fd, "", t->ctx->filter);
+		walk_start(&t->walk, t->installer->top_fd, "", t->ctx->filter);
 }
 
 /* The cutover replaces history.approved_deletions with the deletions that it defers. */
@@ -762,15 +768,15 @@ void transfer_start_cutover(struct transfer *t, const char *directory)
 	changes_add_all(&t->deferred_paths, &t->retry_paths);
 	if (!t->cutover_paths.count && !t->deletions.entries.count)
 		return;
-	t->real_dir = trusted_path_resolve(directory);
+	t->resolved_directory = trusted_path_resolve(directory);
 	/* Links that were announced during the pass keep their destinations until the next one. */
 	for (size_t i = 0; options->newer_paths && i < options->newer_paths->count; i++)
-		if (!entry_open(t->install->top_fd, options->newer_paths->items[i].path, &live))
+		if (!entry_open(t->installer->top_fd, options->newer_paths->items[i].path, &live))
 			cutover_keep_link_target(t, &live);
 	if (options->may_defer_cutover && options->newer_paths)
 		cutover_mark_all_incomplete(t, options->newer_paths);
 	cutover_mark_all_incomplete(t, &t->retry_paths);
-	t->expects_more_files = options->may_defer_cutover && !t->deletions.content_replaced &&
+	t->expects_more_files = options->may_defer_cutover && !t->deletions.is_full_deployment &&
 				(t->path_vanished || t->incomplete_paths.count ||
 				 (options->newer_paths && (options->newer_paths->needs_full_sync ||
 							   *options->newer_paths_incomplete)));
@@ -782,13 +788,14 @@ void transfer_start_cutover(struct transfer *t, const char *directory)
 		cutover_mark_incomplete(t, path);
 	large = large_files_get_status(options->large_files);
 	/* Do not defer deletions for a failing transfer: it may need the space that they free. */
-	t->large_files_outstanding = (large.pending || t->skipped_large.count) && !large.failing;
+	t->large_files_outstanding = (large.pending_count || t->skipped_large.count) &&
+				     !large.failing;
 }
 
 /* Starts a path's grace period, unless an earlier pass has started it and deferred the path. */
 static void cutover_start_grace_period(const struct transfer *t, const char *path)
 {
-	const struct changes *paths = t->options->paths;
+	const struct changes *paths = t->options->announced_paths;
 
 	if (!path_times_get(&t->history->cutover_grace_starts, path) ||
 	    !(paths->needs_full_sync || changes_find(paths, path)))
@@ -803,7 +810,7 @@ static bool cutover_grace_period_active(const struct transfer *t, const char *pa
 	const long long start = path_times_get(&t->history->cutover_grace_starts, path);
 	const bool lasts = start && t->started_ns < start + CUTOVER_GRACE_PERIOD_MS * NS_PER_MS;
 
-	t->result->in_grace_period = t->result->in_grace_period || lasts;
+	t->result->waits_for_grace_period = t->result->waits_for_grace_period || lasts;
 	return lasts;
 }
 
@@ -825,8 +832,8 @@ static bool cutover_link_in_grace_period(const struct transfer *t, const struct 
 	return cutover_grace_period_active(t, live->path);
 }
 
-static bool cutover_must_wait(struct transfer *t, const struct entry *staged,
-			      const struct entry *live)
+static bool cutover_switch_must_wait(struct transfer *t, const struct entry *staged,
+				     const struct entry *live)
 {
 	const struct pass_options *options = t->options;
 	bool dangling = false;
@@ -857,20 +864,20 @@ static void cutover_switch_path(struct transfer *t, const struct change *change,
 	if (changes_find(&t->cutover_done_paths, change->path) ||
 	    (round == CUTOVER_DIRECTORIES && change->kind != CHANGE_DIRECTORY))
 		return;
-	exists = entry_open(t->install->top_fd, change->path, &live) != -ENOENT;
+	exists = entry_open(t->installer->top_fd, change->path, &live) != -ENOENT;
 	if (round == CUTOVER_NEW_LINKS && exists)
 		return;
 	changes_add(&t->cutover_done_paths, change->kind, change->path);
 	if (entry_is_directory(&live) && deletions_is_path_held(&t->deletions, change->path))
 		return;
-	if (!entry_open(t->install->staging_fd, change->path, &staged) &&
-	    cutover_must_wait(t, &staged, &live)) {
+	if (!entry_open(t->installer->staging_fd, change->path, &staged) &&
+	    cutover_switch_must_wait(t, &staged, &live)) {
 		changes_add(&t->deferred_paths, CHANGE_FILE, change->path);
 		cutover_mark_incomplete(t, change->path);
 		cutover_keep_link_target(t, &live);
 		return;
 	}
-	r = install_entry(t->install, change->path);
+	r = install_entry(t->installer, change->path);
 	transfer_record_result(t, change->kind, &live, r);
 	if (r < 0) {
 		cutover_mark_incomplete(t, change->path);
@@ -910,7 +917,7 @@ static bool cutover_awaits_rename(const struct transfer *t, const char *root)
 {
 	/* A large file that replaces a directory has not vanished. */
 	if (!t->options->newer_paths || t->options->ignore_limits ||
-	    t->deletions.content_replaced || changes_find(&t->skipped_large, root))
+	    t->deletions.is_full_deployment || changes_find(&t->skipped_large, root))
 		return false;
 	if (!changes_has(&t->requested_paths, CHANGE_DELETED, root) ||
 	    (t->comparison_skipped_paths &&
@@ -923,13 +930,13 @@ static bool cutover_is_large_file(const struct transfer *t, const char *path)
 {
 	AUTO_ENTRY struct entry live = ENTRY_INIT;
 
-	return !entry_open(t->install->top_fd, path, &live) && entry_is_file(&live) &&
+	return !entry_open(t->installer->top_fd, path, &live) && entry_is_file(&live) &&
 	       live.st.stx_size > large_files_size_threshold(t->options->large_files);
 }
 
-static void cutover_remove(struct transfer *t, const char *path)
+static void cutover_remove_or_defer(struct transfer *t, const char *path)
 {
-	struct installer *in = t->install;
+	struct installer *in = t->installer;
 	const struct change *root = changes_find_topmost_ancestor(&t->to_delete, path);
 	int r;
 
@@ -943,7 +950,7 @@ static void cutover_remove(struct transfer *t, const char *path)
 		     cutover_is_large_file(t, path)))
 			changes_add(&t->deferred_paths, CHANGE_DELETED, root->path);
 		else if ((r = install_remove(in, path, changes_find(&t->moved_files, path))) > 0)
-			path_times_drop(&t->history->new_paths, path);
+			path_times_drop(&t->history->new_path_arrivals, path);
 		else if (r)
 			changes_add(&t->blocked_paths, CHANGE_DELETED, root->path);
 	}
@@ -969,7 +976,7 @@ enum pass_step transfer_cutover(struct pass *p)
 		const size_t i = d->entries.count - ++t->remove_index;
 
 		if (d->classes.data[i] != DELETION_HELD)
-			cutover_remove(t, d->entries.items[i].path);
+			cutover_remove_or_defer(t, d->entries.items[i].path);
 	} else {
 		return PASS_SWITCH_SNAPSHOT;
 	}
@@ -984,7 +991,7 @@ void transfer_queue_large_files(const struct pass *p)
 	for (size_t i = 0; !p->stopping && i < t->skipped_large.count; i++) {
 		const char *path = t->skipped_large.items[i].path;
 		const char *origin = transfer_rename_origin(t, path);
-		const bool by_content = origin || changes_find(p->options.paths, path) ||
+		const bool by_content = origin || changes_find(p->options.announced_paths, path) ||
 					changes_find(&p->ctx->pass_history->unverified_files, path);
 
 		large_files_add(p->options.large_files, path,

@@ -16,7 +16,7 @@
 #include <cmocka.h>
 
 #include "base/attr.h"
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 #include "scratch.h"
 
 #define STRANGER (getuid() == 65534 ? 65533 : 65534)
@@ -25,7 +25,7 @@ static int open_scratch(struct scratch *scratch)
 {
 	int dir = -1;
 
-	assert_int_equal(owned_dir_open(scratch->directory, &dir), 0);
+	assert_int_equal(untrusted_dir_open(scratch->directory, &dir), 0);
 	return dir;
 }
 
@@ -35,15 +35,15 @@ static void test_read_in_user_directory_accepts_only_regular_files(void **state)
 	AUTO_BUF struct buf buf = BUF_INIT;
 
 	scratch_write(*state, "file", "text");
-	assert_int_equal(owned_dir_read(dir, "file", 4, &buf), 0);
+	assert_int_equal(untrusted_dir_read(dir, "file", 4, &buf), 0);
 	assert_string_equal(buf.data, "text");
-	assert_int_equal(owned_dir_read(dir, "file", 3, &buf), -EFBIG);
-	assert_int_equal(owned_dir_read(dir, "none", 4, &buf), -ENOENT);
+	assert_int_equal(untrusted_dir_read(dir, "file", 3, &buf), -EFBIG);
+	assert_int_equal(untrusted_dir_read(dir, "none", 4, &buf), -ENOENT);
 	assert_int_equal(symlinkat("file", dir, "link"), 0);
-	assert_int_equal(owned_dir_read(dir, "link", 4, &buf), -ELOOP);
+	assert_int_equal(untrusted_dir_read(dir, "link", 4, &buf), -ELOOP);
 	assert_int_equal(mkfifoat(dir, "pipe", 0600), 0);
-	assert_int_equal(owned_dir_read(dir, "pipe", 4, &buf), -EINVAL);
-	assert_int_equal(owned_dir_read(dir, ".", 4, &buf), -EISDIR);
+	assert_int_equal(untrusted_dir_read(dir, "pipe", 4, &buf), -EINVAL);
+	assert_int_equal(untrusted_dir_read(dir, ".", 4, &buf), -EISDIR);
 }
 
 static void test_write_in_user_directory_does_not_follow_symlinks(void **state)
@@ -56,15 +56,15 @@ static void test_write_in_user_directory_does_not_follow_symlinks(void **state)
 	scratch_write(*state, "precious", "kept");
 	assert_int_equal(symlinkat("precious", dir, "name"), 0);
 	assert_int_equal(symlinkat("precious", dir, "name.new"), 0);
-	assert_int_equal(owned_dir_create(dir, "name", &fd), -EEXIST);
-	assert_int_equal(owned_dir_replace(dir, "name", "text", 4), 0);
-	assert_int_equal(owned_dir_read(dir, "name", 4, &buf), 0);
+	assert_int_equal(untrusted_dir_create(dir, "name", &fd), -EEXIST);
+	assert_int_equal(untrusted_dir_replace(dir, "name", "text", 4), 0);
+	assert_int_equal(untrusted_dir_read(dir, "name", 4, &buf), 0);
 	assert_string_equal(buf.data, "text");
 	assert_int_equal(fstatat(dir, "name", &st, AT_SYMLINK_NOFOLLOW), 0);
 	assert_int_equal(st.st_mode, S_IFREG | 0600);
 	assert_int_equal(fstatat(dir, "name.new", &st, AT_SYMLINK_NOFOLLOW), -1);
 	buf_clear(&buf);
-	assert_int_equal(owned_dir_read(dir, "precious", 4, &buf), 0);
+	assert_int_equal(untrusted_dir_read(dir, "precious", 4, &buf), 0);
 	assert_string_equal(buf.data, "kept");
 }
 
@@ -74,18 +74,18 @@ static void test_opening_subdirectory_rejects_symlinks_and_dot_dot(void **state)
 	AUTO_CLOSE int made = -1;
 	int entered = -1;
 
-	assert_int_equal(owned_dir_make_subdir(dir, "a", &made), 0);
+	assert_int_equal(untrusted_dir_make_subdir(dir, "a", &made), 0);
 	assert_int_equal(mkdirat(made, "b", 0700), 0);
-	assert_int_equal(owned_dir_open_subdir(dir, "a/b", &entered), 0);
+	assert_int_equal(untrusted_dir_open_subdir(dir, "a/b", &entered), 0);
 	(void)close(entered);
-	assert_int_equal(owned_dir_make_subdir(dir, "a", &entered), 0);
+	assert_int_equal(untrusted_dir_make_subdir(dir, "a", &entered), 0);
 	(void)close(entered);
 	assert_int_equal(symlinkat("a", dir, "link"), 0);
-	assert_int_equal(owned_dir_open_subdir(dir, "link", &entered), -ELOOP);
-	assert_int_equal(owned_dir_open_subdir(dir, "link/b", &entered), -ELOOP);
-	assert_int_equal(owned_dir_make_subdir(dir, "link", &entered), -ELOOP);
-	assert_int_equal(owned_dir_open_subdir(dir, "..", &entered), -EXDEV);
-	assert_int_equal(owned_dir_open_subdir(dir, "none", &entered), -ENOENT);
+	assert_int_equal(untrusted_dir_open_subdir(dir, "link", &entered), -ELOOP);
+	assert_int_equal(untrusted_dir_open_subdir(dir, "link/b", &entered), -ELOOP);
+	assert_int_equal(untrusted_dir_make_subdir(dir, "link", &entered), -ELOOP);
+	assert_int_equal(untrusted_dir_open_subdir(dir, "..", &entered), -EXDEV);
+	assert_int_equal(untrusted_dir_open_subdir(dir, "none", &entered), -ENOENT);
 }
 
 static void test_removing_files_of_directory_keeps_subdirectories(void **state)
@@ -95,10 +95,10 @@ static void test_removing_files_of_directory_keeps_subdirectories(void **state)
 	scratch_write(*state, "file", "text");
 	assert_int_equal(symlinkat("..", dir, "link"), 0);
 	assert_int_equal(mkdirat(dir, "kept", 0700), 0);
-	assert_int_equal(owned_dir_remove_files(dir), 0);
+	assert_int_equal(untrusted_dir_remove_files(dir), 0);
 	assert_int_equal(scratch_count(*state, ""), 1);
 	assert_int_equal(scratch_count(*state, "kept"), 1);
-	assert_int_equal(owned_dir_remove_files(-1), -EBADF);
+	assert_int_equal(untrusted_dir_remove_files(-1), -EBADF);
 }
 
 static void test_removal_in_user_directory_does_not_follow_symlinks(void **state)
@@ -109,16 +109,16 @@ static void test_removal_in_user_directory_does_not_follow_symlinks(void **state
 
 	scratch_write(*state, "precious", "kept");
 	assert_int_equal(mkdirat(dir, "tree", 0700), 0);
-	assert_int_equal(owned_dir_open_subdir(dir, "tree", &deep), 0);
+	assert_int_equal(untrusted_dir_open_subdir(dir, "tree", &deep), 0);
 	assert_int_equal(symlinkat("../precious", deep, "file"), 0);
 	assert_int_equal(symlinkat("..", deep, "directory"), 0);
 	assert_int_equal(mkdirat(deep, "below", 0700), 0);
 	assert_int_equal(mkfifoat(deep, "below/pipe", 0600), 0);
-	assert_int_equal(owned_dir_remove(dir, "tree"), 0);
+	assert_int_equal(untrusted_dir_remove(dir, "tree"), 0);
 	assert_int_equal(fstatat(dir, "tree", &st, AT_SYMLINK_NOFOLLOW), -1);
 	assert_int_equal(fstatat(dir, "precious", &st, AT_SYMLINK_NOFOLLOW), 0);
-	assert_int_equal(owned_dir_remove(dir, "tree"), 0);
-	assert_int_equal(owned_dir_remove(dir, "precious"), 0);
+	assert_int_equal(untrusted_dir_remove(dir, "tree"), 0);
+	assert_int_equal(untrusted_dir_remove(dir, "precious"), 0);
 	assert_int_equal(scratch_count(*state, ""), 0);
 }
 
@@ -132,11 +132,11 @@ static void test_removes_deeply_nested_directories(void **state)
 		int next = -1;
 
 		assert_int_equal(mkdirat(at, "d", 0700), 0);
-		assert_int_equal(owned_dir_open_subdir(at, "d", &next), 0);
+		assert_int_equal(untrusted_dir_open_subdir(at, "d", &next), 0);
 		(void)close(at);
 		at = next;
 	}
-	assert_int_equal(owned_dir_remove(dir, "d"), 0);
+	assert_int_equal(untrusted_dir_remove(dir, "d"), 0);
 	assert_int_equal(faccessat(dir, "d", F_OK, 0), -1);
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "base/owned_dir.h"
+#include "base/untrusted_dir.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -21,13 +21,13 @@
 
 #define REMOVE_DEPTH_MAX 100 /* maximum recursion; each level holds a descriptor */
 
-int owned_dir_open(const char *path, int *ret_dir)
+int untrusted_dir_open(const char *path, int *ret_dir)
 {
 	*ret_dir = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	return *ret_dir < 0 ? -errno : 0;
 }
 
-int owned_dir_open_subdir(int dir, const char *path, int *ret_dir)
+int untrusted_dir_open_subdir(int dir, const char *path, int *ret_dir)
 {
 	const struct open_how how = {.flags = O_RDONLY | O_DIRECTORY | O_CLOEXEC,
 				     .resolve = RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS};
@@ -36,18 +36,18 @@ int owned_dir_open_subdir(int dir, const char *path, int *ret_dir)
 	return *ret_dir < 0 ? -errno : 0;
 }
 
-int owned_dir_make_subdir(int dir, const char *name, int *ret_dir)
+int untrusted_dir_make_subdir(int dir, const char *name, int *ret_dir)
 {
 	*ret_dir = -1;
 	if (mkdirat(dir, name, 0700) < 0 && errno != EEXIST)
 		return -errno;
-	return owned_dir_open_subdir(dir, name, ret_dir);
+	return untrusted_dir_open_subdir(dir, name, ret_dir);
 }
 
 /* Without O_NONBLOCK, opening a FIFO that has no writer would block forever. */
 #define READ_OPEN_FLAGS (O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC)
 
-static int owned_dir_check_regular(int fd, struct stat *st)
+static int check_regular_file(int fd, struct stat *st)
 {
 	if (fstat(fd, st) < 0)
 		return -errno;
@@ -56,22 +56,22 @@ static int owned_dir_check_regular(int fd, struct stat *st)
 	return 0;
 }
 
-int owned_dir_read(int dir, const char *name, size_t limit, struct buf *buf)
+int untrusted_dir_read(int dir, const char *name, size_t limit, struct buf *buf)
 {
 	AUTO_CLOSE int fd = openat(dir, name, READ_OPEN_FLAGS | O_NOFOLLOW);
 	struct stat st;
-	int r = fd < 0 ? -errno : owned_dir_check_regular(fd, &st);
+	int r = fd < 0 ? -errno : check_regular_file(fd, &st);
 
 	return r ? r : file_read_fd(fd, limit, buf);
 }
 
-int owned_dir_create(int dir, const char *name, int *ret_fd)
+int untrusted_dir_create(int dir, const char *name, int *ret_fd)
 {
 	*ret_fd = openat(dir, name, O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
 	return *ret_fd < 0 ? -errno : 0;
 }
 
-int owned_dir_replace(int dir, const char *name, const void *bytes, size_t length)
+int untrusted_dir_replace(int dir, const char *name, const void *bytes, size_t length)
 {
 	AUTO_BUF struct buf temporary = BUF_INIT;
 	AUTO_CLOSE int fd = -1;
@@ -81,7 +81,7 @@ int owned_dir_replace(int dir, const char *name, const void *bytes, size_t lengt
 	if (buf_error(&temporary))
 		return -ENOMEM;
 	(void)unlinkat(dir, temporary.data, 0);
-	r = owned_dir_create(dir, temporary.data, &fd);
+	r = untrusted_dir_create(dir, temporary.data, &fd);
 	if (r)
 		return r;
 	r = file_write_fd(fd, bytes, length);
@@ -92,17 +92,17 @@ int owned_dir_replace(int dir, const char *name, const void *bytes, size_t lengt
 	return r;
 }
 
-struct owned_dir_removal {
+struct dir_removal {
 	dev_t root_st_dev;
-	int top_dir;	     /* the directory that is being removed */
+	int top_dir_fd;	     /* the directory that is being removed */
 	bool moved_deep_dir; /* a directory was moved into it */
 };
 
-static int owned_dir_remove_at(struct owned_dir_removal *removal, int dir, const char *name,
-			       int depth);
+static int untrusted_dir_remove_at(struct dir_removal *removal, int dir, const char *name,
+				   int depth);
 
 /* Removes all that it can, and returns the first error. */
-static int owned_dir_remove_contents(struct owned_dir_removal *removal, int fd, int depth)
+static int untrusted_dir_remove_contents(struct dir_removal *removal, int fd, int depth)
 {
 	AUTO_DIR DIR *directory = fdopendir(fd);
 	int r = 0;
@@ -112,10 +112,11 @@ static int owned_dir_remove_contents(struct owned_dir_removal *removal, int fd, 
 		return -ENOMEM;
 	}
 	if (depth == 1)
-		removal->top_dir = fd;
+		removal->top_dir_fd = fd;
 	for (const struct dirent *entry; (entry = readdir(directory));) {
 		const bool dots = !strcmp(entry->d_name, ".") || !strcmp(entry->d_name, "..");
-		const int error = dots ? 0 : owned_dir_remove_at(removal, fd, entry->d_name, depth);
+		const int error = dots ? 0 :
+					 untrusted_dir_remove_at(removal, fd, entry->d_name, depth);
 
 		r = r ? r : error;
 	}
@@ -123,8 +124,8 @@ static int owned_dir_remove_contents(struct owned_dir_removal *removal, int fd, 
 }
 
 /* Removes name recursively. Does not descend into mount points. */
-static int owned_dir_remove_at(struct owned_dir_removal *removal, int dir, const char *name,
-			       int depth)
+static int untrusted_dir_remove_at(struct dir_removal *removal, int dir, const char *name,
+				   int depth)
 {
 	AUTO_CLOSE int fd = -1;
 	char moved[32];
@@ -137,22 +138,22 @@ static int owned_dir_remove_at(struct owned_dir_removal *removal, int dir, const
 	if (!unlinkat(dir, name, AT_REMOVEDIR))
 		return 0;
 	/* Empty the directory even if it cannot be removed itself. */
-	if (owned_dir_open_subdir(dir, name, &fd))
+	if (untrusted_dir_open_subdir(dir, name, &fd))
 		return r;
 	if (fstat(fd, &st) < 0 || st.st_dev != removal->root_st_dev)
 		return -EXDEV;
 	if (depth == REMOVE_DEPTH_MAX) { /* the next round removes it from the top */
 		(void)snprintf(moved, sizeof(moved), ".deep-%llu", (unsigned long long)st.st_ino);
 		removal->moved_deep_dir = true;
-		return renameat(dir, name, removal->top_dir, moved) < 0 ? -errno : 0;
+		return renameat(dir, name, removal->top_dir_fd, moved) < 0 ? -errno : 0;
 	}
-	r = owned_dir_remove_contents(removal, TAKE_FD(fd), depth + 1);
+	r = untrusted_dir_remove_contents(removal, TAKE_FD(fd), depth + 1);
 	if (r || !unlinkat(dir, name, AT_REMOVEDIR))
 		return r;
 	return !depth && removal->moved_deep_dir ? -EAGAIN : -errno;
 }
 
-int owned_dir_remove_files(int dir)
+int untrusted_dir_remove_files(int dir)
 {
 	const int fd = openat(dir, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	AUTO_DIR DIR *directory = fd < 0 ? NULL : fdopendir(fd);
@@ -168,17 +169,17 @@ int owned_dir_remove_files(int dir)
 	return 0;
 }
 
-int owned_dir_remove(int dir, const char *name)
+int untrusted_dir_remove(int dir, const char *name)
 {
-	struct owned_dir_removal removal;
+	struct dir_removal removal;
 	struct stat st;
 	int r;
 
 	if (fstat(dir, &st) < 0)
 		return -errno;
 	do {
-		removal = (struct owned_dir_removal){.root_st_dev = st.st_dev};
-		r = owned_dir_remove_at(&removal, dir, name, 0);
+		removal = (struct dir_removal){.root_st_dev = st.st_dev};
+		r = untrusted_dir_remove_at(&removal, dir, name, 0);
 	} while (r == -EAGAIN && removal.moved_deep_dir);
 	return r;
 }
@@ -194,18 +195,18 @@ int owned_dir_remove(int dir, const char *name)
 #endif
 
 struct user_credentials {
-	uid_t user;
-	gid_t group, groups[USER_GROUPS_MAX];
+	uid_t uid;
+	gid_t gid, groups[USER_GROUPS_MAX];
 	int group_count;
 };
 
 /* setfsuid() and setfsgid() report no errors; an invalid ID queries the current one. */
 static int switch_credentials(const struct user_credentials *to)
 {
-	(void)setfsgid(to->group);
-	(void)setfsuid(to->user);
+	(void)setfsgid(to->gid);
+	(void)setfsuid(to->uid);
 	if (syscall(SETGROUPS_SYSCALL, to->group_count, to->groups) < 0 ||
-	    (gid_t)setfsgid((gid_t)-1) != to->group || (uid_t)setfsuid((uid_t)-1) != to->user)
+	    (gid_t)setfsgid((gid_t)-1) != to->gid || (uid_t)setfsuid((uid_t)-1) != to->uid)
 		return -EPERM;
 	return 0;
 }
@@ -215,7 +216,7 @@ static int open_with_credentials(const struct user_credentials *other, const cha
 {
 	const struct open_how how = {.flags = (unsigned int)flags,
 				     .resolve = RESOLVE_NO_MAGICLINKS};
-	struct user_credentials own = {.user = geteuid(), .group = getegid()};
+	struct user_credentials own = {.uid = geteuid(), .gid = getegid()};
 	const int dumpable = prctl(PR_GET_DUMPABLE);
 	int death_signal = 0, r;
 
@@ -236,13 +237,13 @@ static int open_with_credentials(const struct user_credentials *other, const cha
 }
 
 /*
- * Opens `path` with the file system identity of `user`, in the calling thread only, so that the kernel
+ * Opens `path` with the file system identity of `uid`, in the calling thread only, so that the kernel
  * checks every directory and link as it would for that user. Links such as /proc/self/fd/N are not
  * followed. A caller that is not root uses its own permissions. Returns 0 or -errno.
  */
 static int open_as_user(uid_t user, const char *path, int flags, int *ret_fd)
 {
-	struct user_credentials other = {.user = user, .group = NOGROUP_GID};
+	struct user_credentials other = {.uid = user, .gid = NOGROUP_GID};
 	struct passwd entry, *found = NULL;
 	char strings[4096];
 	int r;
@@ -253,7 +254,7 @@ static int open_as_user(uid_t user, const char *path, int flags, int *ret_fd)
 		return *ret_fd < 0 ? -errno : 0;
 	}
 	if (!getpwuid_r(user, &entry, strings, sizeof(strings), &found) && found)
-		other.group = found->pw_gid;
+		other.gid = found->pw_gid;
 	r = open_with_credentials(&other, path, flags, ret_fd);
 	if (r != -EACCES || !found)
 		return r;
@@ -262,7 +263,7 @@ static int open_as_user(uid_t user, const char *path, int flags, int *ret_fd)
 	 * query a directory server.
 	 */
 	other.group_count = USER_GROUPS_MAX;
-	if (getgrouplist(found->pw_name, other.group, other.groups, &other.group_count) < 0)
+	if (getgrouplist(found->pw_name, other.gid, other.groups, &other.group_count) < 0)
 		return r;
 	return open_with_credentials(&other, path, flags, ret_fd);
 }
@@ -274,7 +275,7 @@ int file_open_as_user(const char *path, uid_t user, int *ret_fd)
 	int r = open_as_user(user, path, READ_OPEN_FLAGS, &fd);
 
 	if (!r)
-		r = owned_dir_check_regular(fd, &st);
+		r = check_regular_file(fd, &st);
 	if (r)
 		return r == -EACCES ? -EPERM : r;
 	if (user && st.st_uid != user && !(st.st_mode & S_IROTH))

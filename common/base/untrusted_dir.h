@@ -15,28 +15,28 @@
 #include "base/buf.h"
 
 /* Opens the directory. This path is trusted (the administrator sets it), so links are followed. */
-int owned_dir_open(const char *path, int *ret_dir);
+int untrusted_dir_open(const char *path, int *ret_dir);
 
 /* Opens a directory below dir, rejecting symbolic links anywhere in path. */
-int owned_dir_open_subdir(int dir, const char *path, int *ret_dir);
+int untrusted_dir_open_subdir(int dir, const char *path, int *ret_dir);
 
 /* Opens a subdirectory, creating it with mode 0700 if necessary. */
-int owned_dir_make_subdir(int dir, const char *name, int *ret_dir);
+int untrusted_dir_make_subdir(int dir, const char *name, int *ret_dir);
 
 /* Appends the contents of a regular file; -EFBIG if they exceed limit. */
-int owned_dir_read(int dir, const char *name, size_t limit, struct buf *buf);
+int untrusted_dir_read(int dir, const char *name, size_t limit, struct buf *buf);
 
 /* Creates a file with mode 0600, open for reading and writing; -EEXIST if the name exists. */
-int owned_dir_create(int dir, const char *name, int *ret_fd);
+int untrusted_dir_create(int dir, const char *name, int *ret_fd);
 
 /* Atomically replaces the file, with mode 0600, and syncs both the file and the directory. */
-int owned_dir_replace(int dir, const char *name, const void *bytes, size_t length);
+int untrusted_dir_replace(int dir, const char *name, const void *bytes, size_t length);
 
 /* Removes all files in dir, but not subdirectories. */
-int owned_dir_remove_files(int dir);
+int untrusted_dir_remove_files(int dir);
 
 /* Removes a file or a directory tree, staying on one file system. Succeeds if it does not exist. */
-int owned_dir_remove(int dir, const char *name);
+int untrusted_dir_remove(int dir, const char *name);
 
 /*
  * Opens a regular file for reading, at a path that `user` controls. Returns -EPERM unless the user
