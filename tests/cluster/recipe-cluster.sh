@@ -81,7 +81,7 @@ cluster_up()
 	trap recipe_end EXIT
 	trap 'exit 1' INT TERM
 	chmod 711 "$work"
-	need "the agents are prepared for the nodes" agents_without_ipvs "$work"
+	need "the agents, with a stand-in for ipvs, are prepared for the test cluster's nodes" agents_without_ipvs "$work"
 	need "a cluster of $1 nodes starts" lab --root copy up "$1"
 	[[ $1 != 2 ]] || need "Corosync is configured with two_node" two_nodes
 	need "the emulated cloud for fencing starts" lab cloud serve digitalocean

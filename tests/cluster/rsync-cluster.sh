@@ -226,7 +226,7 @@ failover_round() {
 		unset "copies[$node]"
 		[[ $node != "$new" ]] || { copy_before "$node" && copies[$node]=$REPLY; }
 	done
-	check "the promoted node $new had the newest complete copy" newest "${copies[$new]}" "${copies[@]}"
+	check "the new rsync source $new had the newest complete copy before the failover" newest "${copies[$new]}" "${copies[@]}"
 	check "the surviving nodes are in sync after the failover" eventually 180 level "${left[@]}"
 	for node in "${left[@]}"; do
 		all_numbers "$node" "$work/has.$node"

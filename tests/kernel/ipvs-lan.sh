@@ -83,7 +83,7 @@ lan_run() {
 lan_must() {
 	local result
 	result=$(lan_run "$@")
-	[[ $result == 0 ]] || check_is "this command succeeds: $*" "$result" 0
+	[[ $result == 0 ]] || check_is "a setup action succeeds (node, resource, action: $*)" "$result" 0
 }
 
 lan_tool() {

@@ -124,8 +124,8 @@ refused()
 {
 	state_of_nodes >"$work/before"
 	playbook "${@:3}" >"$work/error"
-	check_is "$1: the playbook fails" "$?" 2
-	check "$1: the playbook's error names the cause" error_matches "$2"
+	check_is "invalid scenario '$1': ansible-playbook fails" "$?" 2
+	check "invalid scenario '$1': ansible-playbook's error message names the cause" error_matches "$2"
 	check_unchanged "$1"
 }
 
@@ -146,6 +146,6 @@ check_no_secret_in_output()
 	# shellcheck disable=SC2016 # expanded on the node
 	on n1 sh -c 'for file in /etc/quorate/*.secret /etc/corosync/authkey; do
 		grep -aoE "[[:alnum:]-]{12}" "$file"; head -c 12 "$file" | base64; done' >"$work/secrets"
-	check "the deployed secrets can be read from n1" test "$(wc -l <"$work/secrets")" -ge 6
+	check "the secret files on n1 are collected to search the playbooks' output for them" test "$(wc -l <"$work/secrets")" -ge 6
 	check_is "the playbooks' output contains no secret" "$(grep -cFf "$work/secrets" "$work/all-output")" 0
 }

@@ -146,7 +146,7 @@ check_is "the fresh machine has no Quorate file before the installation" "$(ours
 check "Pacemaker is installed" install_pacemaker
 check "the README's command installs the packages" readme_block 'apt install ./quorate'
 check "the packages pull in mariadb-backup and rsync" hash mariadb-backup rsync
-check_is "the packages pull in no compiler, server or emulator" "$(test_only_packages; command -v gcc mariadbd nginx)" ""
+check_is "installing the Quorate packages pulls in no compiler, server or emulator" "$(test_only_packages; command -v gcc mariadbd nginx)" ""
 check "a cluster of one node starts" eval 'plug_in && start_cluster'
 check "the README's first commands succeed" "${node[@]}" bash -e "$here/first-address"
 check "the README's virtual IP starts" eventually 60 has_address
@@ -164,14 +164,14 @@ check_is "removing the package without resources prints no warning" "$(warnings 
 check "the package is reinstalled after its removal without resources" dpkg --install ./quorate_*.deb
 stop_cluster
 check "apt installs the quorate-doc package" install_others
-check "the demo fails over addresses, with and without fencing" demo
+check "the demo script completes its virtual IP failovers, with and without fencing" demo
 rm -rf /run/quorate-lab
 check "ocf-tester passes on the installed agents" ocf_tester
 rm -rf /var/cache/quorate-tests
 check_is "ocf-tester has passed for all seven agents" "$(sed -n 's/^ok \(.*\): ocf-tester passes$/\1/p' ocf-tester.log | xargs)" "floatip mysql notify rsync track vip ipvs"
 install -D -m 600 /dev/null /var/lib/quorate/rsync/site
-check "apt removes the packages" apt-get purge -qy quorate quorate-fence-agents quorate-doc
-check "the purge keeps the replication state" test -e /var/lib/quorate/rsync/site
+check "apt purges the Quorate packages" apt-get purge -qy quorate quorate-fence-agents quorate-doc
+check "purging the package keeps the replication state files" test -e /var/lib/quorate/rsync/site
 check_is "only /etc/quorate and /var/lib/quorate remain after the purge" \
 	"$(ours | grep -v ^/run/ | xargs)" "/etc/quorate /var/lib/quorate"
 check_done

@@ -84,7 +84,7 @@ phase()
 		refused=$(awk -v since="$phase_start" '$1 > since' "$work/$kind.refused")
 		echo "# $name: $kind paused for at most $pause ms; $(grep -c . <<<"$refused") requests failed"
 		[[ " ${*:2} " != *" $kind "* ]] || continue
-		check_is "$name: no client request to write $kind fails" "$refused" ""
+		check_is "$name: no client request fails while writing $kind" "$refused" ""
 		check "$name: client writes of $kind never pause for $longest_stall_ms ms or longer" test "$pause" -lt "$longest_stall_ms"
 	done
 	phase_start=$(now_ms)

@@ -46,7 +46,7 @@ add_quorum_device()
 		step "$node" "corosync-qdevice"
 	done
 	step n1 "quorum device add" <<<lab-secret
-	need "the quorum device votes" eventually 120 on n1 sh -c 'corosync-quorumtool -s | grep "Total votes: *3"'
+	need "the quorum device contributes its vote" eventually 120 on n1 sh -c 'corosync-quorumtool -s | grep "Total votes: *3"'
 }
 
 create_cluster()
@@ -82,7 +82,7 @@ machines_up()
 		LAB_PACKAGES=$("$TOP/tests/lab/packages")
 		export LAB_PACKAGES
 	fi
-	need "$1 servers boot with systemd" lab "${2:---systemd}" up "$1"
+	need "a cluster of $1 nodes boots with systemd" lab "${2:---systemd}" up "$1"
 	need "the emulated fencing API starts" lab cloud serve "${fencing_api:-redfish}"
 }
 

@@ -36,7 +36,7 @@ static void test_parses_shell_quoting_in_openrc(void **state)
 	reads("OS_PASSWORD=a\nif [ -z \"$OS_PASSWORD\" ]; then unset OS_PASSWORD; fi", NULL, "a");
 }
 
-static void test_prompted_password_counts_as_unset(void **state)
+static void test_openrc_password_prompt_counts_as_unset_password(void **state)
 {
 	reads("read -sr OS_PASSWORD_INPUT\nOS_PASSWORD=$OS_PASSWORD_INPUT", NULL, "(unset)");
 	reads("OS_PASSWORD_INPUT=a\nOS_PASSWORD=$OS_PASSWORD_INPUT", NULL, "a");
@@ -44,7 +44,7 @@ static void test_prompted_password_counts_as_unset(void **state)
 	reads("OS_PASSWORD=$OS_PASSWORD_INPUT\nOS_PASSWORD=a", NULL, "a");
 }
 
-static void test_non_shell_values_are_read_literally(void **state)
+static void test_openrc_values_with_invalid_shell_syntax_are_literal(void **state)
 {
 	reads("OS_PASSWORD=pa$word#1;x\\y", NULL, "pa$word#1;x\\y");
 	reads("os_password = it's two words  ", NULL, "it's two words");
@@ -70,8 +70,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_parses_shell_quoting_in_openrc),
-		cmocka_unit_test(test_prompted_password_counts_as_unset),
-		cmocka_unit_test(test_non_shell_values_are_read_literally),
+		cmocka_unit_test(test_openrc_password_prompt_counts_as_unset_password),
+		cmocka_unit_test(test_openrc_values_with_invalid_shell_syntax_are_literal),
 		cmocka_unit_test(test_reads_credentials_from_clouds_yaml),
 	};
 

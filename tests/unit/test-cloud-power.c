@@ -245,7 +245,7 @@ static void test_rejects_ambiguous_server_name(void **state)
 }
 
 /* An ID is absent only if the list lacks it too. A failed query does not mean absent. */
-static void test_unknown_server_id_is_absent_only_if_server_list_lacks_it(void **state)
+static void test_server_id_is_missing_only_if_server_list_also_lacks_it(void **state)
 {
 	struct cloud cloud = with(&cloud_digitalocean);
 	enum power_state is = POWER_ON;
@@ -550,7 +550,7 @@ int main(void)
 		cmocka_unit_test(test_selects_server_by_id),
 		cmocka_unit_test(test_selects_server_by_name),
 		cmocka_unit_test(test_rejects_ambiguous_server_name),
-		cmocka_unit_test(test_unknown_server_id_is_absent_only_if_server_list_lacks_it),
+		cmocka_unit_test(test_server_id_is_missing_only_if_server_list_also_lacks_it),
 		cmocka_unit_test(test_server_list_follows_pagination),
 		cmocka_unit_test(test_lists_instances_of_all_aws_reservations),
 		cmocka_unit_test(test_tracks_progress_of_power_request),

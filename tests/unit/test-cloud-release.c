@@ -28,7 +28,7 @@ static struct cloud accepted(void)
 						   .saved_last_success_at = then}};
 }
 
-static void test_accepted_release_counts_as_done_unless_address_is_still_held(void **state)
+static void test_accepted_ip_release_counts_as_done_unless_still_assigned(void **state)
 {
 	struct cloud cloud = accepted();
 
@@ -54,7 +54,7 @@ static void test_slow_api_is_not_evidence_of_address_release(void **state)
 }
 
 /* The API may refuse the node's new source address. */
-static void test_api_refusal_after_accepted_release_counts_as_released(void **state)
+static void test_api_error_after_accepted_ip_release_counts_as_released(void **state)
 {
 	const struct deadline later = deadline_in(60000);
 	struct cloud cloud = accepted();
@@ -79,7 +79,7 @@ static void test_address_release_with_lost_response_needs_metadata_proof(void **
 	assert_false(address_appears_released(&cloud, METADATA_LACKS_IP, true));
 }
 
-static void test_address_last_seen_in_metadata_is_not_counted_as_released(void **state)
+static void test_address_still_listed_in_metadata_is_not_released(void **state)
 {
 	struct cloud cloud = accepted();
 
@@ -91,10 +91,10 @@ static void test_address_last_seen_in_metadata_is_not_counted_as_released(void *
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_address_last_seen_in_metadata_is_not_counted_as_released),
-		cmocka_unit_test(test_accepted_release_counts_as_done_unless_address_is_still_held),
+		cmocka_unit_test(test_address_still_listed_in_metadata_is_not_released),
+		cmocka_unit_test(test_accepted_ip_release_counts_as_done_unless_still_assigned),
 		cmocka_unit_test(test_slow_api_is_not_evidence_of_address_release),
-		cmocka_unit_test(test_api_refusal_after_accepted_release_counts_as_released),
+		cmocka_unit_test(test_api_error_after_accepted_ip_release_counts_as_released),
 		cmocka_unit_test(test_address_release_with_lost_response_needs_metadata_proof),
 	};
 

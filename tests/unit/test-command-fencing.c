@@ -170,7 +170,7 @@ static void test_finds_error_on_fence_agent_stdout(void **state)
 	assert_string_equal(events.items[0].detail, "the outlet is locked");
 }
 
-static void test_status_metrics_and_why_show_failed_fencing(void **state)
+static void test_status_metrics_and_why_commands_show_failed_fencing(void **state)
 {
 	AUTO_STAGE struct stage stage = stage_read("fencing/levels.xml", "fencing/n2.log");
 	AUTO_BUF struct buf xml = BUF_INIT, metrics = BUF_INIT, screen = BUF_INIT;
@@ -272,7 +272,7 @@ int main(void)
 		cmocka_unit_test(test_parses_failed_list_action_of_fence_device),
 		cmocka_unit_test(test_reports_errors_of_only_the_latest_fencing_attempt),
 		cmocka_unit_test(test_finds_error_on_fence_agent_stdout),
-		cmocka_unit_test(test_status_metrics_and_why_show_failed_fencing),
+		cmocka_unit_test(test_status_metrics_and_why_commands_show_failed_fencing),
 		cmocka_unit_test(test_explains_that_partition_without_quorum_does_not_fence),
 		cmocka_unit_test(test_timeline_shows_failed_fence_devices),
 	};

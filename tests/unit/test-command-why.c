@@ -47,7 +47,7 @@ static void test_healthy_cluster_has_no_findings(void **state)
 		"web is promoted on n1.\ndb-ip is running on n2.\nweb-ip is running on n1.\n");
 }
 
-static void test_why_rejects_unknown_resource(void **state)
+static void test_why_command_rejects_unknown_resource(void **state)
 {
 	CLEANUP(explanation_release) struct explanation explanation = EXPLANATION_INIT;
 	struct fault fault = FAULT_INIT;
@@ -149,7 +149,7 @@ static void expect_of_daemon(const struct planted *planted)
 	planted_expect_remedy(planted, &findings->items[0].fixes);
 }
 
-static void test_why_reports_daemon_problems(void **state)
+static void test_why_command_reports_daemon_problems(void **state)
 {
 	assert_true(planted_each("daemons", expect_of_daemon) >= 6);
 }
@@ -158,10 +158,10 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_healthy_cluster_has_no_findings),
-		cmocka_unit_test(test_why_rejects_unknown_resource),
+		cmocka_unit_test(test_why_command_rejects_unknown_resource),
 		cmocka_unit_test(test_explains_state_of_clone_instances),
 		cmocka_unit_test(test_explains_why_resource_is_inactive),
-		cmocka_unit_test(test_why_reports_daemon_problems),
+		cmocka_unit_test(test_why_command_reports_daemon_problems),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

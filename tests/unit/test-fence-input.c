@@ -73,7 +73,7 @@ static void test_parses_name_value_lines(void **state)
 }
 
 /* Unknown names are reported in order, and so is the first line that is not NAME=VALUE. */
-static void test_reports_unknown_parameters(void **state)
+static void test_fence_agent_reports_unknown_parameters(void **state)
 {
 	static const struct {
 		const char *text, *names;
@@ -100,7 +100,7 @@ static void test_reports_unknown_parameters(void **state)
 	}
 }
 
-static void test_rejects_oversized_names_and_values(void **state)
+static void test_rejects_oversized_fence_parameter_names_and_values(void **state)
 {
 	AUTO_FENCE_INPUT struct fence_input input = FENCE_INPUT_INIT;
 	static char large[FENCE_INPUT_MAX + 2];
@@ -124,7 +124,7 @@ static void test_rejects_oversized_names_and_values(void **state)
 	assert_string_equal(fence_input_get("b", &input), "2");
 }
 
-static void test_reads_input_until_eof_or_timeout(void **state)
+static void test_reads_fence_parameters_until_eof_or_timeout(void **state)
 {
 	AUTO_FENCE_INPUT struct fence_input input = FENCE_INPUT_INIT;
 	struct deadline soon = deadline_in(100);
@@ -210,9 +210,9 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_parses_name_value_lines),
-		cmocka_unit_test(test_reports_unknown_parameters),
-		cmocka_unit_test(test_rejects_oversized_names_and_values),
-		cmocka_unit_test(test_reads_input_until_eof_or_timeout),
+		cmocka_unit_test(test_fence_agent_reports_unknown_parameters),
+		cmocka_unit_test(test_rejects_oversized_fence_parameter_names_and_values),
+		cmocka_unit_test(test_reads_fence_parameters_until_eof_or_timeout),
 		cmocka_unit_test(test_parses_command_line_arguments),
 		cmocka_unit_test(test_rejects_invalid_arguments_without_leaking_secrets),
 		cmocka_unit_test(test_parses_help_and_version_options),

@@ -80,7 +80,7 @@ static void test_only_redfish_power_state_off_counts_as_off(void **state)
 }
 
 /* A BMC that was too busy for ForceOff may be powering the system on. */
-static void test_overloaded_bmc_cannot_confirm_off(void **state)
+static void test_off_state_from_overloaded_bmc_does_not_confirm_fencing(void **state)
 {
 	overloaded = true;
 	assert_int_equal(read_state("off", "Off"), FENCE_IN_TRANSITION);
@@ -93,7 +93,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(test_only_redfish_power_state_off_counts_as_off),
-		TEST(test_overloaded_bmc_cannot_confirm_off),
+		TEST(test_off_state_from_overloaded_bmc_does_not_confirm_fencing),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -162,7 +162,7 @@ static int act(const char *action, const char *plug, long long milliseconds)
 	return code;
 }
 
-static void test_off_powers_off_only_the_given_plug(void **state)
+static void test_power_off_affects_only_the_given_plug(void **state)
 {
 	assert_int_equal(act("off", "a", 2000), FENCE_EXIT_OK);
 	assert_int_equal(device.plugs[0].state, FENCE_OFF);
@@ -177,7 +177,7 @@ static void test_off_powers_off_only_the_given_plug(void **state)
 	assert_int_equal(device.plugs[0].state, FENCE_ON);
 }
 
-static void test_off_must_succeed_for_every_plug(void **state)
+static void test_power_off_must_succeed_for_every_plug(void **state)
 {
 	assert_int_equal(act("off", " a , b,", 2000), FENCE_EXIT_OK);
 	assert_int_equal(device.plugs[0].state, FENCE_OFF);
@@ -232,7 +232,7 @@ static int refuse_then_hang(struct fence *fence, const char *name, enum fence_st
 	return fault_set(&fence->fault, FAULT_TIMEOUT, FENCE_UNCONFIRMED, "no time left");
 }
 
-static void test_timeout_message_quotes_the_last_refusal(void **state)
+static void test_fence_timeout_message_quotes_last_device_error(void **state)
 {
 	device.ops.set_power = refuse_then_hang;
 	assert_int_equal(act("off", "a", 300), FENCE_EXIT_FAILED);
@@ -274,7 +274,7 @@ static int refuse_ambiguously(struct fence *fence, const char *name, enum fence_
 }
 
 /* The device shows nothing of a power-on from elsewhere, but is too busy for the off request. */
-static void test_off_succeeds_while_device_is_busy_with_a_power_on(void **state)
+static void test_power_off_succeeds_while_device_is_busy_powering_on(void **state)
 {
 	device.plugs[0] = (struct plug){
 		.state = FENCE_OFF, .wanted = FENCE_ON, .left = 5, .switches_after = 2};
@@ -291,7 +291,7 @@ static void device_identify(struct fence *fence, const char *name, struct buf *i
 }
 
 /* The device has accepted a power-on from this node, but shows no effect yet. */
-static void test_off_waits_for_pending_power_on_from_this_node(void **state)
+static void test_power_off_waits_for_pending_power_on_from_this_node(void **state)
 {
 	setup(state);
 	device.ops.append_machine_id = device_identify;
@@ -432,7 +432,7 @@ static void test_rejects_empty_or_oversized_plug_list(void **state)
 	assert_int_equal(act("monitor", NULL, 100), FENCE_EXIT_OK);
 }
 
-static void test_advertises_only_supported_actions(void **state)
+static void test_fence_agent_advertises_only_supported_actions(void **state)
 {
 	size_t n = 0;
 
@@ -448,19 +448,20 @@ static void test_advertises_only_supported_actions(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup(test_off_powers_off_only_the_given_plug, setup),
-		cmocka_unit_test_setup(test_off_must_succeed_for_every_plug, setup),
+		cmocka_unit_test_setup(test_power_off_affects_only_the_given_plug, setup),
+		cmocka_unit_test_setup(test_power_off_must_succeed_for_every_plug, setup),
 		cmocka_unit_test_setup(test_fencing_fails_if_first_plug_stays_on, setup),
 		cmocka_unit_test_setup(test_fencing_fails_if_accepted_request_has_no_effect, setup),
 		cmocka_unit_test_setup(test_busy_device_is_retried_until_timeout, setup),
-		cmocka_unit_test_setup(test_timeout_message_quotes_the_last_refusal, setup),
+		cmocka_unit_test_setup(test_fence_timeout_message_quotes_last_device_error, setup),
 		cmocka_unit_test_setup(test_aborted_power_request_is_repeated, setup),
 		cmocka_unit_test_setup(test_reboot_powers_off_then_on, setup),
 		cmocka_unit_test_setup(test_reboot_succeeds_even_if_power_on_fails, setup),
-		cmocka_unit_test_setup(test_off_succeeds_while_device_is_busy_with_a_power_on,
+		cmocka_unit_test_setup(test_power_off_succeeds_while_device_is_busy_powering_on,
 				       setup),
-		cmocka_unit_test_setup_teardown(test_off_waits_for_pending_power_on_from_this_node,
-						scratch_setup, scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_power_off_waits_for_pending_power_on_from_this_node, scratch_setup,
+			scratch_teardown),
 		cmocka_unit_test_setup(test_reboot_uses_power_cycle_only_if_supported, setup),
 		cmocka_unit_test_setup(test_status_reports_power_state, setup),
 		cmocka_unit_test_setup(test_missing_machine_fails_unless_missing_as_off, setup),
@@ -468,7 +469,7 @@ int main(void)
 		cmocka_unit_test_setup(test_refuses_to_fence_machine_mapped_to_two_nodes, setup),
 		cmocka_unit_test_setup(test_list_prints_plugs_and_power_states, setup),
 		cmocka_unit_test_setup(test_rejects_empty_or_oversized_plug_list, setup),
-		cmocka_unit_test_setup(test_advertises_only_supported_actions, setup),
+		cmocka_unit_test_setup(test_fence_agent_advertises_only_supported_actions, setup),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -47,7 +47,7 @@ static void test_floatip_accepts_newly_registered_provider(void **state)
 	params_release(&table, config);
 }
 
-static void test_provider_parameters_are_validated(void **state)
+static void test_floatip_validates_provider_specific_parameters(void **state)
 {
 	refused(VALUES("provider", "newcloud", "ip", "192.0.2.1", "project", "p"),
 		"token_file must be given: the credentials for New Cloud");
@@ -100,7 +100,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_floatip_accepts_newly_registered_provider),
-		cmocka_unit_test(test_provider_parameters_are_validated),
+		cmocka_unit_test(test_floatip_validates_provider_specific_parameters),
 		cmocka_unit_test(test_derives_address_mode_from_parameters),
 	};
 

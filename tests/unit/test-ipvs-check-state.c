@@ -108,7 +108,7 @@ static void test_refused_connection_is_retried_before_server_is_down(void **stat
 	assert_int_equal(check_state_next_probe_time(&tested), AT(6500 + 5000));
 }
 
-static void test_retries_start_before_unanswered_check_times_out(void **state)
+static void test_check_retry_starts_before_unanswered_check_times_out(void **state)
 {
 	static const long long begins[] = {5000, 5750, 6500, 7250};
 	struct check_state tested;
@@ -127,7 +127,7 @@ static void test_retries_start_before_unanswered_check_times_out(void **state)
 	assert_int_equal(tested.running_probe_count, 0);
 }
 
-static void test_usually_slow_server_gets_no_early_retry(void **state)
+static void test_habitually_slow_server_gets_no_early_check_retry(void **state)
 {
 	struct check_state tested;
 
@@ -311,8 +311,8 @@ int main(void)
 		cmocka_unit_test(test_first_health_check_sets_server_state),
 		cmocka_unit_test(test_alpha_mode_needs_rise_successes_at_startup),
 		cmocka_unit_test(test_refused_connection_is_retried_before_server_is_down),
-		cmocka_unit_test(test_retries_start_before_unanswered_check_times_out),
-		cmocka_unit_test(test_usually_slow_server_gets_no_early_retry),
+		cmocka_unit_test(test_check_retry_starts_before_unanswered_check_times_out),
+		cmocka_unit_test(test_habitually_slow_server_gets_no_early_check_retry),
 		cmocka_unit_test(test_successful_check_cancels_pending_retries),
 		cmocka_unit_test(test_server_recovers_after_rise_successes),
 		cmocka_unit_test(test_long_check_interval_does_not_delay_server_recovery),

@@ -107,7 +107,7 @@ static void test_http_check_compares_body_digest(void **state)
 	}
 }
 
-static void test_head_check_expects_no_response_body(void **state)
+static void test_http_head_check_expects_no_response_body(void **state)
 {
 	const struct check_url url = {.path = "/", .body_md5 = EMPTY};
 
@@ -255,7 +255,7 @@ int main(void)
 		cmocka_unit_test(test_http_check_evaluates_status_code),
 		cmocka_unit_test(test_http_check_compares_body_digest),
 		cmocka_unit_test(test_http_check_matches_pattern_only_in_body),
-		cmocka_unit_test(test_head_check_expects_no_response_body),
+		cmocka_unit_test(test_http_head_check_expects_no_response_body),
 		cmocka_unit_test(test_builds_http_request_line_and_headers),
 		cmocka_unit_test(test_rejects_endless_http_headers),
 		cmocka_unit_test(test_rejects_oversized_http_body),

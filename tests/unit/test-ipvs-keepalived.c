@@ -231,7 +231,7 @@ static void test_expands_keepalived_variables(void **state)
 }
 
 /* Lines that apply to only one host, identified as keepalived identifies it. */
-static void test_conditional_lines_apply_only_to_named_host(void **state)
+static void test_keepalived_conditional_lines_apply_only_to_named_host(void **state)
 {
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	AUTO_BUF struct buf out = BUF_INIT;
@@ -452,7 +452,7 @@ static void test_tracked_file_sets_server_state_and_weight(void **state)
 /*
  * Glob patterns, paths relative to the including file, and files that keepalived does not include.
  */
-static void test_include_resolves_globs_and_relative_paths(void **state)
+static void test_keepalived_include_resolves_globs_and_relative_paths(void **state)
 {
 	AUTO_LB_CONFIG struct lb_config lb_config = LB_CONFIG_INIT;
 	AUTO_BUF struct buf out = BUF_INIT;
@@ -575,7 +575,7 @@ int main(void)
 		cmocka_unit_test(test_missing_or_invalid_keepalived_settings_get_defaults),
 		cmocka_unit_test(test_expands_virtual_server_groups),
 		cmocka_unit_test(test_expands_keepalived_variables),
-		cmocka_unit_test(test_conditional_lines_apply_only_to_named_host),
+		cmocka_unit_test(test_keepalived_conditional_lines_apply_only_to_named_host),
 		cmocka_unit_test(test_accepts_keepalived_formatting_variants),
 		cmocka_unit_test(test_duplicate_keepalived_services_and_servers_are_merged),
 		cmocka_unit_test(test_finds_duplicate_servers_in_large_keepalived_file),
@@ -585,8 +585,9 @@ int main(void)
 		cmocka_unit_test(test_script_user_is_default_user_of_misc_check),
 		cmocka_unit_test_setup_teardown(test_tracked_file_sets_server_state_and_weight,
 						scratch_setup, scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_include_resolves_globs_and_relative_paths,
-						scratch_setup, scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_keepalived_include_resolves_globs_and_relative_paths, scratch_setup,
+			scratch_teardown),
 		cmocka_unit_test(test_all_keepalived_syntax_errors_are_reported),
 		cmocka_unit_test(test_lists_known_keepalived_keywords),
 	};

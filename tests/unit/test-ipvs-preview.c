@@ -118,7 +118,7 @@ static void check_difference(const struct running *running)
 }
 
 /* The director's server states apply, and services that it does not own are ignored. */
-static void test_previews_table_changes_of_reload(void **state)
+static void test_previews_ipvs_table_changes_of_reload(void **state)
 {
 	static const struct running rows[] = {
 		{"", "",
@@ -176,7 +176,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_prints_table_in_ipvsadm_syntax),
 		cmocka_unit_test(test_previews_ipvs_table_of_configuration),
-		cmocka_unit_test(test_previews_table_changes_of_reload),
+		cmocka_unit_test(test_previews_ipvs_table_changes_of_reload),
 		cmocka_unit_test(test_reload_preview_does_not_add_dead_real_server),
 	};
 

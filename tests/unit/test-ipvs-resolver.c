@@ -35,7 +35,7 @@ static struct lb_server by_address(uint16_t port)
 }
 
 /* The kernel has one entry for an address and a port, so only one server may claim it. */
-static void test_name_that_duplicates_another_server_stays_unresolved(void **state)
+static void test_real_server_name_with_duplicate_address_stays_unresolved(void **state)
 {
 	struct lb_server servers[] = {by_address(80), by_name(80), by_name(81),
 				      by_address(81), by_name(82), by_name(82)};
@@ -63,7 +63,7 @@ static void test_name_that_duplicates_another_server_stays_unresolved(void **sta
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_name_that_duplicates_another_server_stays_unresolved),
+		cmocka_unit_test(test_real_server_name_with_duplicate_address_stays_unresolved),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -54,7 +54,7 @@ static unsigned int look(struct scene *scene, const struct server_override *over
 	return server_state_update(&scene->planned, scene->results, override, now, &scene->state);
 }
 
-static void test_new_check_failure_reason_keeps_time_server_went_down(void **state)
+static void test_down_timestamp_is_kept_when_check_failure_reason_changes(void **state)
 {
 	struct scene scene;
 
@@ -105,7 +105,7 @@ static void test_server_without_health_checks_is_up(void **state)
 }
 
 /* A server whose node has left, or which has no address, is dead whatever its checks report. */
-static void test_server_without_node_or_address_is_down(void **state)
+static void test_real_server_is_down_if_node_left_or_name_is_unresolved(void **state)
 {
 	struct scene scene;
 
@@ -348,10 +348,10 @@ static void test_traffic_based_weights_are_stable(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_new_check_failure_reason_keeps_time_server_went_down),
+		cmocka_unit_test(test_down_timestamp_is_kept_when_check_failure_reason_changes),
 		cmocka_unit_test(test_real_server_is_up_only_if_all_its_checks_succeed),
 		cmocka_unit_test(test_server_without_health_checks_is_up),
-		cmocka_unit_test(test_server_without_node_or_address_is_down),
+		cmocka_unit_test(test_real_server_is_down_if_node_left_or_name_is_unresolved),
 		cmocka_unit_test(test_derives_server_weight_from_check_results),
 		cmocka_unit_test(test_slow_start_ramps_up_recovered_server_weight),
 		cmocka_unit_test(test_manual_override_takes_precedence_over_checks),

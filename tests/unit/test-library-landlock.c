@@ -57,7 +57,7 @@ static void prepare(struct scratch *scratch)
 	assert_int_equal(symlink("../outside", scratch_path(scratch, "inside/link")), 0);
 }
 
-static void test_allows_writes_inside_sandbox(void **state)
+static void test_landlock_allows_writes_inside_sandbox(void **state)
 {
 	static const char *const works[] = {
 		"echo text >inside/file && echo more >>inside/file",
@@ -73,7 +73,7 @@ static void test_allows_writes_inside_sandbox(void **state)
 			fail_msg("%s", works[i]);
 }
 
-static void test_denies_writes_outside_sandbox(void **state)
+static void test_landlock_denies_writes_outside_sandbox(void **state)
 {
 	static const char *const fails[] = {
 		"echo text >outside/file",	  "echo text >outside/new",
@@ -94,10 +94,10 @@ static void test_denies_writes_outside_sandbox(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(test_allows_writes_inside_sandbox, scratch_setup,
-						scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_denies_writes_outside_sandbox, scratch_setup,
-						scratch_teardown),
+		cmocka_unit_test_setup_teardown(test_landlock_allows_writes_inside_sandbox,
+						scratch_setup, scratch_teardown),
+		cmocka_unit_test_setup_teardown(test_landlock_denies_writes_outside_sandbox,
+						scratch_setup, scratch_teardown),
 	};
 
 	return cmocka_run_group_tests_name("landlock", tests, NULL, NULL);

@@ -99,7 +99,7 @@ static void test_logs_to_configured_files(void **state)
 }
 
 /* A file that cannot be written must not disturb anything. */
-static void test_unusable_log_file_prints_nothing(void **state)
+static void test_unusable_log_file_is_skipped_silently(void **state)
 {
 	struct stat target;
 
@@ -176,7 +176,7 @@ int main(void)
 		TEST(test_logs_to_stderr_by_default),
 		TEST(test_debug_messages_need_ha_debug),
 		TEST(test_logs_to_configured_files),
-		TEST(test_unusable_log_file_prints_nothing),
+		TEST(test_unusable_log_file_is_skipped_silently),
 		TEST(test_log_message_is_one_bounded_line),
 		TEST(test_log_tag_is_truncated_and_sanitized),
 		TEST(test_terminal_shows_all_but_quiet_messages),

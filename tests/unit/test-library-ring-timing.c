@@ -113,7 +113,7 @@ static void test_quorum_expiry_needs_at_most_three_wakeups(void **state)
 	}
 }
 
-static void test_only_a_long_stall_may_hide_a_membership_change(void **state)
+static void test_only_long_process_stall_may_hide_a_membership_change(void **state)
 {
 	assert_false(ring_may_have_changed(&usual, 1500)); /* a busy machine */
 	assert_true(ring_may_have_changed(&usual, 5000));
@@ -124,7 +124,7 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_computes_time_until_quorum_expiry),
 		cmocka_unit_test(test_quorum_expiry_needs_at_most_three_wakeups),
-		cmocka_unit_test(test_only_a_long_stall_may_hide_a_membership_change),
+		cmocka_unit_test(test_only_long_process_stall_may_hide_a_membership_change),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -81,7 +81,7 @@ static void test_valid_parameter_subset_drops_invalid_optional_ones(void **state
 	expect(VALUES("which", "192.0.2.1", "least", "50", "size", "60"), "", 60, 50);
 }
 
-static void test_valid_parameter_subset_needs_required_parameter(void **state)
+static void test_valid_parameter_subset_fails_without_required_parameter(void **state)
 {
 	const char *const *const cases[] = {
 		VALUES(NULL),
@@ -104,7 +104,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_valid_parameter_subset_keeps_all_valid_parameters),
 		cmocka_unit_test(test_valid_parameter_subset_drops_invalid_optional_ones),
-		cmocka_unit_test(test_valid_parameter_subset_needs_required_parameter),
+		cmocka_unit_test(test_valid_parameter_subset_fails_without_required_parameter),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -137,7 +137,7 @@ static void say_trace(const char *text, struct buf *said)
 	take_line(path, said);
 }
 
-static void test_messages_sanitize_special_characters(void **state)
+static void test_error_and_log_messages_sanitize_special_characters(void **state)
 {
 	static const struct {
 		const char *name;
@@ -215,7 +215,7 @@ static void test_json_output_sanitizes_special_characters(void **state)
 }
 
 /* Each name maps to a separate file in the run directory. */
-static void test_file_names_escape_special_characters(void **state)
+static void test_run_record_file_name_escapes_special_characters(void **state)
 {
 	static const struct param none[] = {{.name = NULL}};
 	static const struct action actions[] = {{.name = "stop", .timeout = "20s"}, {.name = NULL}};
@@ -336,13 +336,15 @@ static void test_ldirectord_callback_gets_file_name_as_one_argument(void **state
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(test_messages_sanitize_special_characters,
-						scratch_setup, scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_error_and_log_messages_sanitize_special_characters, scratch_setup,
+			scratch_teardown),
 		cmocka_unit_test(test_records_preserve_special_characters),
 		cmocka_unit_test(test_cloud_templates_escape_special_characters),
 		cmocka_unit_test(test_json_output_sanitizes_special_characters),
-		cmocka_unit_test_setup_teardown(test_file_names_escape_special_characters,
-						scratch_setup, scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_run_record_file_name_escapes_special_characters, scratch_setup,
+			scratch_teardown),
 		cmocka_unit_test(test_health_checks_prevent_line_injection),
 		cmocka_unit_test(test_ldirectord_callback_gets_file_name_as_one_argument),
 	};

@@ -103,19 +103,19 @@ static void expect(const char *folder)
 	assert_string_equal(output.data, expected.data);
 }
 
-static void test_converts_keepalived(void **state)
+static void test_migration_converts_keepalived_configurations(void **state)
 {
 	expect("pair");
 	expect("director");
 	expect("scripts");
 }
 
-static void test_converts_ldirectord(void **state)
+static void test_migration_converts_ldirectord_configuration(void **state)
 {
 	expect("ldirectord");
 }
 
-static void test_converts_heartbeat(void **state)
+static void test_migration_converts_heartbeat_configurations(void **state)
 {
 	expect("heartbeat");
 	expect("directors");
@@ -145,9 +145,9 @@ static void test_quotes_words_for_the_shell(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_converts_keepalived),
-		cmocka_unit_test(test_converts_ldirectord),
-		cmocka_unit_test(test_converts_heartbeat),
+		cmocka_unit_test(test_migration_converts_keepalived_configurations),
+		cmocka_unit_test(test_migration_converts_ldirectord_configuration),
+		cmocka_unit_test(test_migration_converts_heartbeat_configurations),
 		cmocka_unit_test(test_migration_reports_rejected_settings),
 		cmocka_unit_test(test_quotes_words_for_the_shell),
 	};

@@ -259,12 +259,12 @@ static const struct row storage_faults[] = {
 };
 /* clang-format on */
 
-static void test_monitor_selects_repair_for_server_state(void **state)
+static void test_mysql_monitor_selects_repair_for_each_server_state(void **state)
 {
 	CHECK_ROWS(monitors);
 }
 
-static void test_probe_and_refresh_leave_replication_alone(void **state)
+static void test_probe_and_watcher_monitor_do_not_restart_replication(void **state)
 {
 	CHECK_ROWS(probes);
 }
@@ -274,23 +274,23 @@ static void test_start_replicates_from_primary_or_prepares_election(void **state
 	CHECK_ROWS(starts);
 }
 
-static void test_clone_notifications_select_expected_action(void **state)
+static void test_mysql_selects_actions_for_each_clone_notification(void **state)
 {
 	CHECK_ROWS(notifications);
 }
 
-static void test_monitor_does_not_interrupt_long_catch_up(void **state)
+static void test_monitor_does_not_interrupt_long_relay_log_catch_up(void **state)
 {
 	CHECK_ROWS(catch_ups);
 }
 
-static void test_storage_fault_degrades_instead_of_failing(void **state)
+static void test_storage_fault_makes_mysql_degraded_instead_of_failed(void **state)
 {
 	CHECK_ROWS(storage_faults);
 }
 
 /* Overload can delay both the server's answer and a test write. */
-static void test_silent_primary_keeps_its_role_until_the_timeout(void **state)
+static void test_unresponsive_primary_keeps_its_role_until_the_timeout(void **state)
 {
 	AUTO_OBSERVATION struct observation o = {.server_pid = 0};
 	struct fault problem = FAULT_INIT;
@@ -337,13 +337,13 @@ static void test_lag_on_one_of_two_primaries_is_only_a_warning(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_monitor_selects_repair_for_server_state),
-		cmocka_unit_test(test_probe_and_refresh_leave_replication_alone),
+		cmocka_unit_test(test_mysql_monitor_selects_repair_for_each_server_state),
+		cmocka_unit_test(test_probe_and_watcher_monitor_do_not_restart_replication),
 		cmocka_unit_test(test_start_replicates_from_primary_or_prepares_election),
-		cmocka_unit_test(test_clone_notifications_select_expected_action),
-		cmocka_unit_test(test_monitor_does_not_interrupt_long_catch_up),
-		cmocka_unit_test(test_storage_fault_degrades_instead_of_failing),
-		cmocka_unit_test(test_silent_primary_keeps_its_role_until_the_timeout),
+		cmocka_unit_test(test_mysql_selects_actions_for_each_clone_notification),
+		cmocka_unit_test(test_monitor_does_not_interrupt_long_relay_log_catch_up),
+		cmocka_unit_test(test_storage_fault_makes_mysql_degraded_instead_of_failed),
+		cmocka_unit_test(test_unresponsive_primary_keeps_its_role_until_the_timeout),
 		cmocka_unit_test(test_lag_on_one_of_two_primaries_is_only_a_warning),
 	};
 

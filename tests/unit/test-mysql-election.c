@@ -275,7 +275,7 @@ static void long_position(struct gtid_set *set, int last)
 	assert_int_equal(gtid_parse(set, text.data), 0);
 }
 
-static void test_election_enforces_long_minimum_gtid_position(void **state)
+static void test_election_enforces_minimum_position_with_long_gtid_set(void **state)
 {
 	struct election_vote own = {.node = "a", .epoch = 7, .position_final = true};
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(GTID_MYSQL);
@@ -307,7 +307,7 @@ int main(void)
 		cmocka_unit_test(test_cib_state_from_older_release_needs_local_confirmation),
 		cmocka_unit_test(test_validates_changes_to_in_sync_set),
 		cmocka_unit_test(test_parses_only_consistent_replication_state),
-		cmocka_unit_test(test_election_enforces_long_minimum_gtid_position),
+		cmocka_unit_test(test_election_enforces_minimum_position_with_long_gtid_set),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

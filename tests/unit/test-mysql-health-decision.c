@@ -147,7 +147,7 @@ static void test_lock_waits_and_slow_commits_cause_no_failover(void **state)
 	expect(&s, 10 * TIMEOUT, PROBLEM_NONE, false, false);
 }
 
-static void test_stalled_primary_may_drop_replicas_if_any_node_reaches_it(void **state)
+static void test_stalled_primary_may_shrink_sync_set_if_a_node_reaches_it(void **state)
 {
 	struct scene s;
 
@@ -160,7 +160,7 @@ static void test_stalled_primary_may_drop_replicas_if_any_node_reaches_it(void *
 	expect(&s, 0, PROBLEM_NONE, false, false);
 }
 
-static void test_stalled_primary_keeps_replicas_if_its_storage_is_suspect(void **state)
+static void test_stalled_primary_freezes_sync_set_if_storage_is_suspect(void **state)
 {
 	struct scene s;
 
@@ -190,7 +190,7 @@ static void test_unreachable_primary_keeps_replicas_in_sync_set(void **state)
 	expect(&s, 10 * TIMEOUT, PROBLEM_UNREACHABLE, true, false);
 }
 
-static void test_unreachable_primary_stays_while_it_serves_clients(void **state)
+static void test_unreachable_primary_stays_while_commits_succeed(void **state)
 {
 	struct scene s;
 
@@ -287,10 +287,10 @@ int main(void)
 		cmocka_unit_test(test_failed_storage_causes_failover_after_timeout),
 		cmocka_unit_test(test_failed_storage_demotes_one_of_two_primaries),
 		cmocka_unit_test(test_lock_waits_and_slow_commits_cause_no_failover),
-		cmocka_unit_test(test_stalled_primary_may_drop_replicas_if_any_node_reaches_it),
-		cmocka_unit_test(test_stalled_primary_keeps_replicas_if_its_storage_is_suspect),
+		cmocka_unit_test(test_stalled_primary_may_shrink_sync_set_if_a_node_reaches_it),
+		cmocka_unit_test(test_stalled_primary_freezes_sync_set_if_storage_is_suspect),
 		cmocka_unit_test(test_unreachable_primary_keeps_replicas_in_sync_set),
-		cmocka_unit_test(test_unreachable_primary_stays_while_it_serves_clients),
+		cmocka_unit_test(test_unreachable_primary_stays_while_commits_succeed),
 		cmocka_unit_test(test_fault_on_all_nodes_causes_no_failover),
 		cmocka_unit_test(test_health_failover_needs_all_voters_to_be_available),
 		cmocka_unit_test(test_peer_without_health_report_causes_no_failover),

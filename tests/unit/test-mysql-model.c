@@ -160,7 +160,7 @@ static void test_crashes_and_partitions_lose_no_commit(void **state)
 	assert_true(counts.fenced > 20 && counts.killed > 50 && counts.returned > 2);
 }
 
-static void test_administrator_actions_lose_no_commit(void **state)
+static void test_no_commit_is_lost_under_random_administrator_actions(void **state)
 {
 	const struct world_counts counts = run_walks(true);
 
@@ -312,12 +312,12 @@ static void start_under_edited_option(bool restored)
 	assert_ptr_equal(world_primary(&w), restored ? NULL : candidate);
 }
 
-static void test_vote_includes_relay_log_despite_edited_cib_state(void **state)
+static void test_vote_counts_relay_log_if_cib_edit_omits_the_replica(void **state)
 {
 	start_under_edited_option(false);
 }
 
-static void test_restored_node_cannot_vote_despite_edited_cib_state(void **state)
+static void test_node_restored_from_backup_cannot_vote_after_cib_edit(void **state)
 {
 	start_under_edited_option(true);
 }
@@ -327,10 +327,10 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_replaced_primary_acknowledges_no_commit),
 		cmocka_unit_test(test_copied_datadir_does_not_prove_node_is_in_sync),
-		cmocka_unit_test(test_vote_includes_relay_log_despite_edited_cib_state),
-		cmocka_unit_test(test_restored_node_cannot_vote_despite_edited_cib_state),
+		cmocka_unit_test(test_vote_counts_relay_log_if_cib_edit_omits_the_replica),
+		cmocka_unit_test(test_node_restored_from_backup_cannot_vote_after_cib_edit),
 		cmocka_unit_test(test_crashes_and_partitions_lose_no_commit),
-		cmocka_unit_test(test_administrator_actions_lose_no_commit),
+		cmocka_unit_test(test_no_commit_is_lost_under_random_administrator_actions),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

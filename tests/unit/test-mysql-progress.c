@@ -31,7 +31,7 @@ static void test_formats_copy_progress_with_size_and_rate(void **state)
 	}
 }
 
-static void test_progress_logging_is_rate_limited(void **state)
+static void test_copy_progress_logging_is_rate_limited(void **state)
 {
 	struct copy_progress progress = {.bytes_total = 100};
 
@@ -48,7 +48,7 @@ int main(void)
 {
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_formats_copy_progress_with_size_and_rate),
-		cmocka_unit_test(test_progress_logging_is_rate_limited),
+		cmocka_unit_test(test_copy_progress_logging_is_rate_limited),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

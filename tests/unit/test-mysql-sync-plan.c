@@ -53,7 +53,7 @@ static void test_primary_commits_without_acks_after_peer_has_stopped(void **stat
 }
 
 /* The stopped replica may have been the only one to acknowledge a commit. */
-static void test_remaining_replica_stays_in_sync_set_only_if_caught_up(void **state)
+static void test_replica_stays_in_sync_set_after_peer_stop_if_caught_up(void **state)
 {
 	struct sync_set_facts facts = {
 		.requires_ack = true, .stopped_nodes = nodes("c"), .connected_nodes = nodes("b")};
@@ -81,7 +81,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(test_primary_keeps_waiting_for_acks_of_unfenced_peer),
 		TEST(test_primary_commits_without_acks_after_peer_has_stopped),
-		TEST(test_remaining_replica_stays_in_sync_set_only_if_caught_up),
+		TEST(test_replica_stays_in_sync_set_after_peer_stop_if_caught_up),
 		TEST(test_replica_joins_sync_set_only_once_commits_require_acks),
 	};
 

@@ -246,7 +246,7 @@ static void test_status_shows_stale_peer_as_not_responding(void **state)
 	peer_reports_release(&reports);
 }
 
-static void test_server_status_round_trip(void **state)
+static void test_mysql_server_status_round_trip(void **state)
 {
 	struct server_status status = {.read_only = true,
 				       .receiving = true,
@@ -318,7 +318,7 @@ int main(void)
 		cmocka_unit_test(test_status_table_shows_primary_and_gtid_positions),
 		cmocka_unit_test(test_status_shows_node_awaiting_full_copy_as_detached),
 		cmocka_unit_test(test_status_shows_stale_peer_as_not_responding),
-		cmocka_unit_test(test_server_status_round_trip),
+		cmocka_unit_test(test_mysql_server_status_round_trip),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

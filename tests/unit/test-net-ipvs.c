@@ -116,7 +116,7 @@ static void test_parses_captured_sync_daemon_list(void **state)
 	assert_int_equal(syncs[1].mcast_group.family, AF_INET6);
 }
 
-static void test_compares_sync_daemon_settings(void **state)
+static void test_compares_ipvs_sync_daemon_settings(void **state)
 {
 	const struct ipvs_sync_daemon wanted = {
 		.role = IPVS_SYNC_MASTER, .interface = "d0", .id = 7};
@@ -184,7 +184,7 @@ static void test_rejects_malformed_ipvs_replies(void **state)
 	assert_int_equal(read_service(message), 0);
 }
 
-static void test_matches_batch_replies_to_requests(void **state)
+static void test_matches_netlink_batch_replies_to_requests(void **state)
 {
 	struct netlink_bytes bytes;
 	int errors[2] = {7, 7};
@@ -253,10 +253,10 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_parses_captured_ipvs_table),
 		cmocka_unit_test(test_parses_captured_sync_daemon_list),
-		cmocka_unit_test(test_compares_sync_daemon_settings),
+		cmocka_unit_test(test_compares_ipvs_sync_daemon_settings),
 		cmocka_unit_test(test_parses_captured_netlink_family_id),
 		cmocka_unit_test(test_rejects_malformed_ipvs_replies),
-		cmocka_unit_test(test_matches_batch_replies_to_requests),
+		cmocka_unit_test(test_matches_netlink_batch_replies_to_requests),
 		cmocka_unit_test(test_parses_ipvs_table_from_text),
 	};
 

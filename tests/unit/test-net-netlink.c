@@ -80,7 +80,7 @@ static void test_netlink_error_is_returned_with_reason(void **state)
 	assert_int_equal(read_all(&bytes, 1, NULL, &interrupted, NULL), -ENODEV);
 }
 
-static void test_error_includes_extended_ack_message(void **state)
+static void test_netlink_error_includes_extended_ack_message(void **state)
 {
 	struct fault fault = FAULT_INIT;
 	struct netlink_bytes bytes;
@@ -360,7 +360,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_netlink_ack_completes_only_matching_request),
 		cmocka_unit_test(test_netlink_error_is_returned_with_reason),
-		cmocka_unit_test(test_error_includes_extended_ack_message),
+		cmocka_unit_test(test_netlink_error_includes_extended_ack_message),
 		cmocka_unit_test(test_malformed_extended_ack_falls_back_to_errno),
 		cmocka_unit_test(test_eperm_is_reported_as_permission_error),
 		cmocka_unit_test(test_rejects_netlink_error_code_out_of_range),

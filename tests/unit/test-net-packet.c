@@ -146,7 +146,7 @@ static void test_builds_neighbor_advertisement_on_infiniband(void **state)
 			 "00000000000000000001");
 }
 
-static void test_announcement_rejects_wrong_address_family(void **state)
+static void test_address_announcement_rejects_wrong_family(void **state)
 {
 	const struct inet four = inet_of("192.0.2.10"), six = inet_of("2001:db8::10");
 	struct packet packet;
@@ -269,7 +269,7 @@ int main(void)
 		cmocka_unit_test(test_builds_gratuitous_arp_on_infiniband),
 		cmocka_unit_test(test_builds_neighbor_advertisement),
 		cmocka_unit_test(test_builds_neighbor_advertisement_on_infiniband),
-		cmocka_unit_test(test_announcement_rejects_wrong_address_family),
+		cmocka_unit_test(test_address_announcement_rejects_wrong_family),
 		cmocka_unit_test(test_builds_arp_probe),
 		cmocka_unit_test(test_builds_neighbor_solicitation),
 		cmocka_unit_test(test_computes_packet_checksum_of_odd_lengths),

@@ -26,7 +26,7 @@ static void expect(const char *entry, bool passing, bool fault, int priority)
 	assert_int_equal(notify_clamped_priority(&health), priority);
 }
 
-static void test_track_weights_adjust_priority(void **state)
+static void test_track_script_weights_adjust_vrrp_priority(void **state)
 {
 	expect("a", true, false, 100);
 	expect("a", false, true, 100);
@@ -80,7 +80,7 @@ static void test_parses_track_entries_and_rejects_weights_out_of_range(void **st
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_track_weights_adjust_priority),
+		cmocka_unit_test(test_track_script_weights_adjust_vrrp_priority),
 		cmocka_unit_test(test_parses_per_node_priorities_and_node_lists),
 		cmocka_unit_test(test_parses_track_entries_and_rejects_weights_out_of_range),
 	};

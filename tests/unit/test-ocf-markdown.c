@@ -20,19 +20,19 @@ static void expect(const char *text, const char *markdown)
 	assert_string_equal(page.data, markdown);
 }
 
-static void test_markdown_paragraphs_are_unwrapped(void **state)
+static void test_markdown_joins_the_lines_of_a_paragraph(void **state)
 {
 	expect("", "");
 	expect("one\ntwo  three\n\nfour", "\none two three\n\nfour\n");
 }
 
-static void test_inline_markup_is_escaped(void **state)
+static void test_markdown_escapes_inline_markup(void **state)
 {
 	expect("*.tmp <a> NAME[=X] \\;", "\n\\*.tmp \\<a> NAME\\[=X\\] \\\\;\n");
 	expect("node_list _x_", "\nnode_list \\_x\\_\n");
 }
 
-static void test_block_markup_is_escaped_at_line_starts(void **state)
+static void test_markdown_escapes_block_markup_at_line_starts(void **state)
 {
 	expect("- a - b\n\n# c\n\n10. d 10.", "\n\\- a - b\n\n\\# c\n\n10\\. d 10.\n");
 }
@@ -40,9 +40,9 @@ static void test_block_markup_is_escaped_at_line_starts(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_markdown_paragraphs_are_unwrapped),
-		cmocka_unit_test(test_inline_markup_is_escaped),
-		cmocka_unit_test(test_block_markup_is_escaped_at_line_starts),
+		cmocka_unit_test(test_markdown_joins_the_lines_of_a_paragraph),
+		cmocka_unit_test(test_markdown_escapes_inline_markup),
+		cmocka_unit_test(test_markdown_escapes_block_markup_at_line_starts),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -202,7 +202,7 @@ static void test_promoted_warning_sets_degraded_attribute(void **state)
 	expect_told(fake, "web-degraded=- ");
 }
 
-static void test_clears_attributes_of_an_earlier_release(void **state)
+static void test_clears_node_attributes_set_by_an_earlier_release(void **state)
 {
 	static const char record[] =
 		"param.name=a\nparam.size=1\nrole=standby\nscore=5\nnotice=a lags\n";
@@ -450,7 +450,7 @@ int main(void)
 		TEST(test_monitor_maps_role_and_state_to_exit_code),
 		TEST(test_lagging_standby_sets_degraded_attribute),
 		TEST(test_promoted_warning_sets_degraded_attribute),
-		TEST(test_clears_attributes_of_an_earlier_release),
+		TEST(test_clears_node_attributes_set_by_an_earlier_release),
 		TEST(test_monitor_repairs_broken_instance),
 		TEST(test_monitor_skips_repair_while_locked),
 		TEST(test_clone_actions_succeed_from_every_state),

@@ -60,7 +60,7 @@ static void test_failed_activation_is_rolled_back(void **state)
 }
 
 /* The next stop cleans up what the rollback could not, whatever its parameters are. */
-static void test_failed_rollback_keeps_record_for_stop(void **state)
+static void test_failed_rollback_of_start_keeps_run_record_for_stop(void **state)
 {
 	struct fake *fake = *state;
 	char text[64];
@@ -76,7 +76,7 @@ static void test_failed_rollback_keeps_record_for_stop(void **state)
 	assert_int_equal(records(fake), 0);
 }
 
-static void test_failed_host_check_affects_only_start(void **state)
+static void test_failed_host_check_fails_start_but_not_monitor_or_stop(void **state)
 {
 	struct fake *fake = *state;
 
@@ -89,7 +89,7 @@ static void test_failed_host_check_affects_only_start(void **state)
 	expect(fake, "stop", OCF_SUCCESS, NULL);
 }
 
-static void test_failed_stop_keeps_record(void **state)
+static void test_failed_stop_keeps_run_record(void **state)
 {
 	struct fake *fake = *state;
 
@@ -156,7 +156,7 @@ static void test_namespace_error_maps_to_exit_code_per_action(void **state)
 	assert_int_equal(records(fake), 0);
 }
 
-static void test_unusable_secret_affects_only_start(void **state)
+static void test_unusable_secret_file_fails_start_but_not_monitor_or_stop(void **state)
 {
 	struct fake *fake = *state;
 
@@ -193,7 +193,7 @@ static void test_start_creates_missing_run_directory(void **state)
 	assert_int_equal(fake_state(fake, "a"), ROLE_ABSENT);
 }
 
-static void test_unwritable_record_affects_only_start(void **state)
+static void test_unwritable_run_record_fails_start_but_not_monitor_or_stop(void **state)
 {
 	struct fake *fake = *state;
 
@@ -302,15 +302,15 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(test_failed_activation_is_rolled_back),
-		TEST(test_failed_rollback_keeps_record_for_stop),
-		TEST(test_failed_host_check_affects_only_start),
-		TEST(test_failed_stop_keeps_record),
+		TEST(test_failed_rollback_of_start_keeps_run_record_for_stop),
+		TEST(test_failed_host_check_fails_start_but_not_monitor_or_stop),
+		TEST(test_failed_stop_keeps_run_record),
 		TEST(test_stop_fails_if_resource_still_runs),
 		TEST(test_failed_state_query_fails_every_action),
 		TEST(test_namespace_error_maps_to_exit_code_per_action),
-		TEST(test_unusable_secret_affects_only_start),
+		TEST(test_unusable_secret_file_fails_start_but_not_monitor_or_stop),
 		TEST(test_start_creates_missing_run_directory),
-		TEST(test_unwritable_record_affects_only_start),
+		TEST(test_unwritable_run_record_fails_start_but_not_monitor_or_stop),
 		TEST(test_monitor_and_stop_survive_lost_record),
 		TEST(test_action_waits_for_resource_lock),
 		TEST(test_action_times_out_on_held_lock),

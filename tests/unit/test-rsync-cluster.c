@@ -210,7 +210,7 @@ static void test_lost_corosync_connection_clears_member_list(void **state)
 }
 
 /* A member with another release may send messages that this one cannot parse. */
-static void test_silent_member_delays_member_list_only_temporarily(void **state)
+static void test_waiting_for_state_of_silent_member_times_out(void **state)
 {
 	struct world *w = *state;
 
@@ -234,8 +234,8 @@ int main(void)
 			teardown),
 		cmocka_unit_test_setup_teardown(test_lost_corosync_connection_clears_member_list,
 						setup, teardown),
-		cmocka_unit_test_setup_teardown(
-			test_silent_member_delays_member_list_only_temporarily, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_waiting_for_state_of_silent_member_times_out,
+						setup, teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

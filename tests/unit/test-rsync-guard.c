@@ -116,7 +116,7 @@ static void test_refuses_unsafe_source_directory(void **state)
 }
 
 /* A deployment may empty or replace the directory, but an unmounted one is refused. */
-static void test_source_may_be_emptied_but_not_unmounted(void **state)
+static void test_source_directory_may_be_emptied_but_not_unmounted(void **state)
 {
 	static const struct {
 		struct directory_state view;
@@ -325,8 +325,9 @@ int main(void)
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_refuses_unsafe_source_directory, scratch_setup,
 						scratch_teardown),
-		cmocka_unit_test_setup_teardown(test_source_may_be_emptied_but_not_unmounted,
-						scratch_setup, scratch_teardown),
+		cmocka_unit_test_setup_teardown(
+			test_source_directory_may_be_emptied_but_not_unmounted, scratch_setup,
+			scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_refuses_target_that_lost_its_generation_token,
 						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(

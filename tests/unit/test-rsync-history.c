@@ -58,7 +58,7 @@ static void test_tracks_recently_received_files(void **state)
 }
 
 /* The limit uses the directory's size before the deletions were held, not later additions. */
-static void test_directory_shrinkage_counts_from_size_before_deletions(void **state)
+static void test_net_shrinkage_uses_path_count_before_held_deletions(void **state)
 {
 	struct pass_history history = {.legacy_source_until_ns = 0};
 
@@ -77,7 +77,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_stores_and_expires_timestamps_per_path),
 		cmocka_unit_test(test_tracks_recently_received_files),
-		cmocka_unit_test(test_directory_shrinkage_counts_from_size_before_deletions),
+		cmocka_unit_test(test_net_shrinkage_uses_path_count_before_held_deletions),
 	};
 
 	return cmocka_run_group_tests_name("rsync-history", tests, NULL, NULL);

@@ -23,7 +23,7 @@ static int parse(struct replaced_files *replaced, const char *text)
 	return replaced_list_parse(replaced, bytes, length);
 }
 
-static void test_replacement_time_of_directory_applies_to_its_files(void **state)
+static void test_file_inherits_replacement_time_of_its_directory(void **state)
 {
 	struct replaced_files r = {.all_replaced_at = 0};
 
@@ -47,7 +47,7 @@ static void test_malformed_replaced_file_records_are_rejected(void **state)
 	assert_true(r.scanning);
 }
 
-static void test_full_replaced_file_list_still_covers_oldest_paths(void **state)
+static void test_replaced_file_list_overflow_still_covers_oldest_paths(void **state)
 {
 	const int count = 3 * REPLACED_PATHS_MAX;
 	struct replaced_files r = {.all_replaced_at = 0};
@@ -69,9 +69,9 @@ static void test_full_replaced_file_list_still_covers_oldest_paths(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_replacement_time_of_directory_applies_to_its_files),
+		cmocka_unit_test(test_file_inherits_replacement_time_of_its_directory),
 		cmocka_unit_test(test_malformed_replaced_file_records_are_rejected),
-		cmocka_unit_test(test_full_replaced_file_list_still_covers_oldest_paths),
+		cmocka_unit_test(test_replaced_file_list_overflow_still_covers_oldest_paths),
 	};
 
 	return cmocka_run_group_tests_name("rsync-replaced-record", tests, NULL, NULL);

@@ -205,7 +205,7 @@ static void test_promotion_records_parent_generation(void **state)
 	assert_true(lineage.parents[0].generation == 5 && lineage.parents[0].sequence == 40);
 }
 
-static void test_directory_hidden_by_mount_starts_new_history(void **state)
+static void test_promoting_copy_with_paths_under_a_mount_resets_history(void **state)
 {
 	struct world *w = *state;
 
@@ -460,7 +460,7 @@ static void test_source_stops_when_its_directory_is_unmounted(void **state)
 	assert_null(w->daemon.local_source);
 }
 
-static void test_rollback_needs_snapshot_mode_and_source_role(void **state)
+static void test_snapshot_rollback_needs_snapshot_mode_and_source_role(void **state)
 {
 	struct world *w = *state;
 
@@ -486,7 +486,7 @@ int main(void)
 		WITH_WORLD(test_promotion_times_out_without_quorum_or_with_old_source),
 		WITH_WORLD(test_unmounted_empty_or_older_copy_is_not_promoted),
 		WITH_WORLD(test_promotion_records_parent_generation),
-		WITH_WORLD(test_directory_hidden_by_mount_starts_new_history),
+		WITH_WORLD(test_promoting_copy_with_paths_under_a_mount_resets_history),
 		WITH_WORLD(test_copy_that_missed_a_change_is_not_promoted),
 		WITH_WORLD(test_promotion_fails_if_rsync_server_cannot_start),
 		WITH_WORLD(test_demotion_cancels_starting_source),
@@ -500,7 +500,7 @@ int main(void)
 		WITH_WORLD(test_source_steps_down_for_newer_generation),
 		WITH_WORLD(test_quorum_loss_suspends_source),
 		WITH_WORLD(test_source_stops_when_its_directory_is_unmounted),
-		WITH_WORLD(test_rollback_needs_snapshot_mode_and_source_role),
+		WITH_WORLD(test_snapshot_rollback_needs_snapshot_mode_and_source_role),
 	};
 
 	return cmocka_run_group_tests_name("rsync-role-change", tests, NULL, NULL);

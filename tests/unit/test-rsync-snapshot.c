@@ -34,7 +34,7 @@ static void make_new(struct scratch *scratch, const char *content)
 	scratch_write(scratch, "www.snapshots/new/f", content);
 }
 
-static void test_creates_and_switches_snapshots(void **state)
+static void test_creates_and_switches_directory_snapshots(void **state)
 {
 	struct scratch *scratch = *state;
 	AUTO_FREE char *www = strdup(scratch_path(scratch, "www"));
@@ -94,8 +94,8 @@ static void test_snapshot_setup_creates_missing_directory(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(test_creates_and_switches_snapshots, scratch_setup,
-						scratch_teardown),
+		cmocka_unit_test_setup_teardown(test_creates_and_switches_directory_snapshots,
+						scratch_setup, scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_snapshot_setup_creates_missing_directory,
 						scratch_setup, scratch_teardown),
 	};

@@ -375,7 +375,7 @@ static void test_new_changes_do_not_reset_retry_backoff(void **state)
 	}
 }
 
-static void test_missed_announcement_causes_full_sync(void **state)
+static void test_missed_change_announcement_causes_full_sync(void **state)
 {
 	struct world *w = *state;
 
@@ -486,7 +486,7 @@ static void test_sync_request_waits_for_large_files(void **state)
 }
 
 /* A repair that never lasts is reported instead of "in sync". */
-static void test_sync_that_never_converges_reports_failure(void **state)
+static void test_sync_fails_if_every_pass_still_repairs_files(void **state)
 {
 	const struct pass_result repaired = {.repaired_entries = 1};
 	struct world *w = *state;
@@ -660,12 +660,12 @@ int main(void)
 		WITH_WORLD(test_file_renamed_during_sync_is_not_a_failure),
 		WITH_WORLD(test_failed_sync_is_retried_with_backoff),
 		WITH_WORLD(test_three_failed_syncs_cause_full_sync),
-		WITH_WORLD(test_missed_announcement_causes_full_sync),
+		WITH_WORLD(test_missed_change_announcement_causes_full_sync),
 		WITH_WORLD(test_unmounted_target_reports_error_and_recovers),
 		WITH_WORLD(test_pending_large_file_keeps_target_out_of_sync),
 		WITH_WORLD(test_copy_is_complete_after_large_files_arrive),
 		WITH_WORLD(test_sync_request_waits_for_large_files),
-		WITH_WORLD(test_sync_that_never_converges_reports_failure),
+		WITH_WORLD(test_sync_fails_if_every_pass_still_repairs_files),
 		WITH_WORLD(test_failing_path_does_not_block_sync_of_other_paths),
 		WITH_WORLD(test_deletion_triggers_retry_of_sync_failed_on_full_disk),
 		WITH_WORLD(test_unreadable_paths_are_retried_once_per_interval),

@@ -39,7 +39,7 @@ static void test_rise_and_fall_count_only_consecutive_results(void **state)
 	expect(&(struct track_config){.rise = 1, .fall = 1}, "101100", "101100");
 }
 
-static void test_init_fail_starts_failed_until_rise_successes(void **state)
+static void test_init_fail_reports_failure_until_rise_count_is_reached(void **state)
 {
 	expect(&(struct track_config){.rise = 3, .fall = 1, .init_fail = true}, "1111", "0011");
 	expect(&(struct track_config){.rise = 1, .fall = 1, .init_fail = true}, "10", "10");
@@ -50,7 +50,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_first_script_result_sets_initial_state),
 		cmocka_unit_test(test_rise_and_fall_count_only_consecutive_results),
-		cmocka_unit_test(test_init_fail_starts_failed_until_rise_successes),
+		cmocka_unit_test(test_init_fail_reports_failure_until_rise_count_is_reached),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -221,7 +221,7 @@ static void test_parses_preferred_lft_parameter(void **state)
 		"preferred_lft must be seconds or forever, not '10s'");
 }
 
-static void test_parses_proto_as_name_or_number(void **state)
+static void test_parses_route_protocol_as_name_or_number(void **state)
 {
 	static const struct {
 		const char *text;
@@ -293,7 +293,7 @@ int main(void)
 		cmocka_unit_test(test_validates_ip_parameter),
 		cmocka_unit_test(test_validates_broadcast_parameter),
 		cmocka_unit_test(test_parses_preferred_lft_parameter),
-		cmocka_unit_test(test_parses_proto_as_name_or_number),
+		cmocka_unit_test(test_parses_route_protocol_as_name_or_number),
 		cmocka_unit_test(test_validates_every_route_and_rule),
 	};
 

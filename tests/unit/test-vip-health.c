@@ -168,7 +168,7 @@ static void test_missing_address_error_names_down_or_deleted_interface(void **st
 }
 
 /* An address that a promotable instance has left on lo counts as neither a standby nor absent. */
-static void test_address_left_on_loopback_is_not_active(void **state)
+static void test_address_on_lo_is_standby_only_for_promotable_clone(void **state)
 {
 	AUTO_VIP struct vip_config *config = vip_given(VALUES("ip", "192.0.2.10"));
 	struct scene scene;
@@ -313,7 +313,7 @@ int main(void)
 		cmocka_unit_test(test_lvs_standby_must_hold_addresses_on_loopback),
 		cmocka_unit_test(test_monitor_expects_prefix_chosen_at_start),
 		cmocka_unit_test(test_missing_address_error_names_down_or_deleted_interface),
-		cmocka_unit_test(test_address_left_on_loopback_is_not_active),
+		cmocka_unit_test(test_address_on_lo_is_standby_only_for_promotable_clone),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
